@@ -1,6 +1,7 @@
 /*
  * A failure is real only if the program shows it without simrun's instruments. So a search repeats the first failure of
- * each group from the beginning, without profiles and line coverage.
+ * each group from the beginning, without profiles and line coverage. Shrinking ends with such a run, so a source may
+ * put off the report of a failure that it shrinks, and save the repetition.
  */
 #include "engine/job.h"
 
@@ -44,15 +45,10 @@ static bool is_find(const struct run_result *res)
 	return outcome_is_bad(res) || res->matched_output;
 }
 
-bool confirm_begin(struct engine *en, struct job *job)
+static void make_plain(struct job *job)
 {
 	struct trial *t = &job->trial;
 
-	/* Those two classes are reports about simrun or about -check, which one more run cannot refute. */
-	if (!t->confirm || !is_find(&t->res) || t->res.cls == CLASS_HARNESS || t->res.cls == CLASS_NONDETERMINISM)
-		return false;
-	if (!instruments_of(t) || groups_cover(&en->confirmed, &t->res))
-		return false;
 	ENSURE(!job->suspect);
 	job->suspect = xnew(struct job);
 	*job->suspect =
@@ -62,6 +58,36 @@ bool confirm_begin(struct engine *en, struct job *job)
 	t->cfg.trace_fd = t->cfg.output_fd = job->own_trace = -1;
 	t->cfg.files = NULL;
 	remove_instruments(&t->cfg, ~0u);
+}
+
+bool confirm_begin(struct engine *en, const struct source *source, struct job *job)
+{
+	struct trial *t = &job->trial;
+
+	/* Those two classes are reports about simrun or about -check, which one more run cannot refute. */
+	if (!t->confirm || !is_find(&t->res) || t->res.cls == CLASS_HARNESS || t->res.cls == CLASS_NONDETERMINISM)
+		return false;
+	if (!instruments_of(t) || groups_cover(&en->confirmed, &t->res))
+		return false;
+	/* A profile can be the cause of a failure, and shrinking would keep it. */
+	job->was_spared = t->is_unconfirmed = !(instruments_of(t) & (THREAD_PROFILE | STORE_PROFILE)) &&
+					      source->confirms_later && source->confirms_later(source->ctx, t);
+	if (!job->was_spared)
+		make_plain(job);
+	return !job->was_spared;
+}
+
+bool confirm_begin_late(struct engine *en, struct job *job)
+{
+	struct trial *t = &job->trial;
+
+	if (job->was_spared && !t->is_unconfirmed)
+		groups_add(&en->confirmed, t->cfg.seed, &t->res);
+	if (!t->is_unconfirmed)
+		return false;
+	job->was_spared = t->is_unconfirmed = t->kept = t->postponed = t->has_applied = false;
+	plan_clear(&t->applied);
+	make_plain(job);
 	return true;
 }
 

@@ -77,6 +77,8 @@ static struct job *new_job(struct round *r)
 	*job = (struct job){.trial = {.index = r->en->started, .cfg = r->en->o->cfg},
 			    .round = r,
 			    .sites = r->en->sites,
+			    .patience = &(lender ?: r)->en->patience,
+			    .is_aside = r->source->aside,
 			    .own_trace = -1};
 	cfg->timeout_s = engine_time_limit_s(r->en->o, r->source->usual_ms);
 	cfg->sites = &job->sites;
@@ -117,6 +119,8 @@ static void start(struct round *r, struct job *job)
 {
 	r->running++;
 	job->copies = 0;
+	if (!r->en->o->check && !INPUT_GIVEN((lender ?: r)->en->o, timeout_s))
+		patience_shorten(job, r->source->usual_ms ?: lender ? lender->source->usual_ms : 0);
 	lanes_start(r->lanes, &job->trial, r->en->o->check && !job->is_copy, &r->en->e);
 }
 
@@ -297,6 +301,7 @@ static void finish(struct round *r, struct job *job)
 	r->source->result(r->source->ctx, t);
 	ENSURE(!t->dir || r->source->stores);
 	ENSURE(!t->postponed || (t->kept && !r->source->aside));
+	ENSURE(!t->is_unconfirmed || t->postponed);
 	if (!r->source->aside && !t->postponed)
 		count(r, t);
 	if (!r->source->aside)
@@ -305,6 +310,8 @@ static void finish(struct round *r, struct job *job)
 		job_files_store(en, job);
 	if (!r->source->aside && !t->postponed)
 		report(r, t);
+	if (t->is_unconfirmed && r->source->until_fail) /* as count() will */
+		drop_trials(r, t->index);
 	if (!t->kept)
 		release(r, job);
 	drop_trials(r, r->drop_from);
@@ -316,6 +323,11 @@ void engine_settle(struct engine *en, struct trial *t)
 	struct round *r = job->round;
 
 	ENSURE(t->kept && r == lender && r->en == en);
+	if (confirm_begin_late(en, job)) {
+		job_files_attach(en, r->source, job);
+		start(r, job);
+		return;
+	}
 	if (t->postponed) {
 		count(r, t);
 		report(r, t);
@@ -334,6 +346,7 @@ static void run_ended(struct job *job)
 	struct round *r = job->round;
 
 	r->running--;
+	patience_restore(job);
 	if (job->is_copy) {
 		release(r, job);
 	} else if (full_disk_ended(&job->trial.res)) {
@@ -341,7 +354,7 @@ static void run_ended(struct job *job)
 		release(r, job);
 	} else if (restart_prepare(r->en, r->source, job)) {
 		start(r, job);
-	} else if (confirm_begin(r->en, job)) {
+	} else if (confirm_begin(r->en, r->source, job)) {
 		job_files_attach(r->en, r->source, job);
 		start(r, job);
 	} else {
@@ -595,5 +608,6 @@ int engine_close(struct engine *en)
 	tally_clear(tally);
 	knowledge_clear(&en->known);
 	groups_clear(&en->confirmed);
+	groups_clear(&en->patience.endless);
 	return status;
 }

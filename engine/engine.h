@@ -40,6 +40,11 @@ struct source {
 	 * meanwhile. May be NULL.
 	 */
 	bool (*explain)(void *ctx);
+	/*
+	 * Whether explain() is going to make a plain run with the trial's failure, so that no confirmation is needed.
+	 * result() must then postpone the trial. May be NULL.
+	 */
+	bool (*confirms_later)(void *ctx, const struct trial *t);
 	/* Whether result() must not see the trial until explain() has done more. May be NULL. */
 	bool (*defers)(void *ctx, const struct trial *t);
 	size_t deferred_max; /* no trial starts while so many are deferred */
@@ -51,6 +56,13 @@ struct source {
 	bool until_fail;
 	int64_t for_ms;   /* no trial starts once the command's runs have taken this wall-clock time; 0: no limit */
 	int64_t usual_ms; /* what a normal run takes, which limits the others unless -timeout is given; 0: not known */
+};
+
+/* What long runs have shown; see engine/patience.c. */
+struct patience {
+	bool met_slow_run;     /* one that was cut has ended when it was repeated */
+	bool met_endless_run;  /* one has not */
+	struct groups endless; /* the reported ones of those */
 };
 
 struct engine {
@@ -73,7 +85,8 @@ struct engine {
 	bool store_full, store_failed; /* of the input store; either was reported */
 	struct thread_knowledge known; /* for -switch auto */
 	struct groups confirmed;       /* failures that a plain run has shown */
-	unsigned banned;               /* instruments that have disturbed the program */
+	struct patience patience;
+	unsigned banned; /* instruments that have disturbed the program */
 };
 
 /* main() supplies the simulator before any engine opens. */
@@ -90,7 +103,8 @@ void engine_keep_journal(struct engine *en, struct journal *journal);
 bool engine_run(struct engine *en, const struct source *source);
 /*
  * Ends a trial that source.result() has marked as kept, from within source.explain(). Its run directory was written
- * when its run ended. A postponed trial is counted and reported now.
+ * when its run ended. A postponed trial is counted and reported now. If it is still unconfirmed, it is repeated as a
+ * plain run instead, which source.result() gets as well.
  */
 void engine_settle(struct engine *en, struct trial *t);
 /* Whether its source starts no trial, because source.deferred_max are deferred. */

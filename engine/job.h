@@ -16,6 +16,13 @@ struct job {
 	json_t *header;      /* the contents of run.json, once the run has ended; may be NULL */
 	char *pcap;          /* what cfg.pcap points to, if there are several runs */
 	struct job *suspect; /* the failure that this run is to confirm; NULL: none */
+	bool was_spared;     /* a confirmation, by source.confirms_later() */
+
+	struct patience *patience; /* of the command's engine */
+	bool is_aside;
+	int64_t whole_limit_s; /* while cfg.timeout_s is the short limit; otherwise 0 */
+	bool reached_short_limit;
+	bool was_cut; /* an earlier attempt has reached it */
 };
 
 /* ---- job_files.c ---- */
@@ -37,12 +44,23 @@ void job_files_release(struct engine *en, struct job *job);
 /* Whether the run that has ended asks to be made again. If so, the job is ready for that. */
 bool restart_prepare(struct engine *en, const struct source *source, struct job *job);
 
+/* ---- patience.c ---- */
+
+/* Gives the next attempt the short limit, if it may have it. `usual_ms` is as in struct source. */
+void patience_shorten(struct job *job, int64_t usual_ms);
+/* Takes that back, when the attempt has ended. */
+void patience_restore(struct job *job);
+/* Whether the attempt was cut, and must be repeated with the whole limit. If so, the job's options are ready. */
+bool patience_repeats(struct job *job);
+
 /* ---- confirm.c ---- */
 
 /* Removes the instruments that have disturbed the program. */
 void confirm_ban(const struct engine *en, struct run_config *cfg);
 /* Whether the job's failure must be repeated first. If so, the job is now the plain run, and has no files. */
-bool confirm_begin(struct engine *en, struct job *job);
+bool confirm_begin(struct engine *en, const struct source *source, struct job *job);
+/* The same for a trial that was spared that, and that its source now settles. */
+bool confirm_begin_late(struct engine *en, struct job *job);
 /* Compares the plain run with the failure. The plain run is the trial's result. */
 void confirm_end(struct engine *en, struct job *job);
 /* Releases job->suspect. */

@@ -168,7 +168,7 @@ uint64_t family_key(const struct run_config *cfg, const char **why)
 	fixed.store_profile = NULL;
 	fixed.snapshot_points = NULL;
 	fixed.family = NULL;
-	fixed.shows_early_deaths = fixed.covers_lines = false;
+	fixed.shows_early_deaths = fixed.covers_lines = fixed.records_control = fixed.stops_at_workload = false;
 	fixed.since = (struct timespec){0};
 	return mix(key, &fixed, sizeof fixed) | 1;
 }

@@ -139,6 +139,7 @@ struct run_config {
 	bool ends_at_verdict;    /* the run may leave out a SHUTDOWN_PLAIN */
 	struct json_t *disk_stacks; /* numbers of operations: run_result.disks has the stacks that made them; NULL: none */
 	unsigned conversation;   /* the most events of run_result.conversation; 0: none is recorded */
+	bool records_control;    /* without `conversation`: one is recorded if it stays short, and not in branches */
 	bool covers_lines;       /* marks the source lines that it executes: run/line_store.h */
 	bool log_turns;          /* fills run_result.turns */
 	bool log_accesses;       /* fill run_result.accesses */
@@ -156,6 +157,7 @@ struct run_config {
 	bool sites_complete;     /* but do not: this run was made before, with no other than `sites` */
 	struct loop_sample resample; /* break off at the start of this sample's time slice, and choose its site again */
 	bool epoch_follows;      /* a newer file of the host ends the run with run_result.later_epoch_s */
+	bool stops_at_workload;  /* simrun workload ends the run with run_result.met_workload */
 	int64_t until_ns;        /* replay: stop there, in virtual time since the start; 0: no such stop */
 	const char *until_event; /* replay: stop at the first line of the trace that this regex matches; NULL: none */
 	const char *gdb;         /* replay: where it stops, or fails, gdb gets a process: "NODE" or "NODE:PID"; NULL: none */
@@ -286,6 +288,7 @@ struct run_result {
 	struct loop_sample sample; /* that chose it; none if run_config.resample did not find its loop */
 	int64_t later_epoch_s;   /* the run met a newer file and must be repeated with this date; 0: no */
 	bool needs_copies;       /* it must be repeated without run_config.maps_linked_files */
+	bool met_workload;       /* it must be repeated with scenario.faults_after_setup */
 	struct echoed echoed[2];
 	struct branch_report branch;
 	enum limit_kind limit;   /* with CLASS_LIMIT: the one that was exceeded */
@@ -296,7 +299,7 @@ struct run_result {
 /* Whether the result is only a request to make the run again in another way (engine/restart.c). */
 static inline bool run_wants_restart(const struct run_result *res)
 {
-	return res->again || res->later_epoch_s || res->needs_copies;
+	return res->again || res->later_epoch_s || res->needs_copies || res->met_workload;
 }
 
 /* Runs the simulation in this process, which afterwards is fit for nothing but reporting (it has entered the run's

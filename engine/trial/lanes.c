@@ -79,6 +79,7 @@ static int start_phase(struct lanes *l, struct lane *lane, enum phase phase, str
 		cfg.trace = TRACE_OFF;
 		cfg.pcap = NULL;
 		cfg.conversation = 0;
+		cfg.records_control = false;
 		cfg.verbose = cfg.shows_early_deaths = false;
 		cfg.unjudged = true;
 		cfg.observe = cfg.covers_lines = false;

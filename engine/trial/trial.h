@@ -14,6 +14,7 @@ struct trial {
 	bool control;          /* it has none of the faults under test, so its pass says nothing about them */
 	bool should_fail;      /* a failure is the wanted result, and does not fail the command */
 	bool confirm;          /* a failure that simrun's instruments may have caused is repeated without them */
+	bool may_be_cut;       /* it gets a short wall-clock limit first; see engine/patience.c */
 	void *user;            /* the source's */
 
 	/* Storage that cfg may point to. */
@@ -30,8 +31,9 @@ struct trial {
 	bool as_recorded; /* a replay that repeated its run directory */
 
 	/* For a source that needs further runs to understand this one; see engine_settle(). */
-	bool kept;      /* the engine does not release it */
-	bool postponed; /* nor does it count or report it yet */
+	bool kept;           /* the engine does not release it */
+	bool postponed;      /* nor does it count or report it yet */
+	bool is_unconfirmed; /* after source.confirms_later(), until the source has seen a plain run fail alike */
 
 	/* What the source adds for the reports. Each may be zero. */
 	bool known;          /* its failure is an accepted one, and does not fail the command */

@@ -54,7 +54,7 @@ struct hunt {
 	struct buf flaky;        /* the line on that, if one of them passed */
 	struct buf undecided;    /* the command that replays a run without faults that has no verdict */
 	struct journal *journal; /* of a shard; NULL */
-	bool has_workload;       /* a run without faults has shown that the command runs simrun workload */
+	json_t *controls;        /* see control_conversation() */
 	int64_t refresh_ms;      /* when a shard reads the corpus next */
 	const char *walk;        /* as in struct hunt_scope */
 	bool warned_of_first_run;
@@ -73,6 +73,12 @@ static void refresh(struct hunt *h)
 	h->refresh_ms = start + MAX((sweep_now_ms() - start) * REFRESH_COST_FACTOR, (int64_t)REFRESH_MS);
 }
 
+/* Only a run shows whether a script uses `simrun workload`, for whose set-up faults can wait. */
+static bool may_wait_for_setup(const struct run_options *o)
+{
+	return !o->scenario.faults_after_setup && !o->scenario.templates.dir && !o->faults.plan.n;
+}
+
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	struct hunt *h = ctx;
@@ -85,16 +91,14 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	if (search_state(h->search) != SEARCH_READY)
 		return search_state(h->search) == SEARCH_WAITS ? SOURCE_WAIT : SOURCE_END;
 	refresh(h);
-	/* Only now, because the run that has shown the workload must be stored with the scenario that it had. */
-	h->o->run.scenario.faults_after_setup |= h->has_workload;
 	search_use_job(h->search, h->en.lane);
 	t->user = recipe = search_next(h->search, &t->cfg);
 	t->run = h->triage.started = recipe->number;
 	t->control = search_state(h->search) == SEARCH_WAITS;
 	t->cfg.shows_early_deaths = t->run == 1 && !h->o->watcher && !h->o->run.quiet;
-	t->confirm = true;
-	/* A family knows its scenario only by the address, which the next hunt may use again. */
-	h->en.more_tests &= !h->has_workload;
+	t->cfg.records_control = t->control && !h->o->watcher;
+	t->cfg.stops_at_workload = t->control && may_wait_for_setup(&h->o->run);
+	t->confirm = t->may_be_cut = true;
 	return SOURCE_TRIAL;
 }
 
@@ -167,18 +171,6 @@ static void add_match(struct hunt *h, struct trial *t, const char *dir)
 	folder_replay_command(&t->command, dir);
 }
 
-/*
- * `simrun workload` always declares the end of set-up, so faults can wait for that. Only a run shows that a script uses
- * it. That run is repeated, because its profile includes the set-up.
- */
-static bool reveals_workload(const struct hunt *h, const struct trial *t)
-{
-	const struct run_options *o = &h->o->run;
-
-	return search_state(h->search) == SEARCH_WAITS && t->res.cls == CLASS_PASS && t->res.workload.clients &&
-	       !o->scenario.faults_after_setup && !o->scenario.templates.dir && !o->faults.plan.n;
-}
-
 /* The run without faults has given the search its profile. */
 static void begin_search(struct hunt *h, const struct trial *t)
 {
@@ -205,6 +197,8 @@ static void result(void *ctx, struct trial *t)
 	const struct recipe *recipe = t->user;
 	bool first = false;
 
+	if (t->cfg.records_control)
+		control_remember(h->controls, t);
 	if (t->control) /* it had another file system only for the sake of its branches */
 		t->cfg.disk = h->o->run.cfg.disk;
 	else
@@ -213,19 +207,17 @@ static void result(void *ctx, struct trial *t)
 	triage_count_avoided(&h->triage, t);
 	if (outcome_is_bad(&t->res))
 		first = triage_add(&h->triage, t, dir);
+	if (t->is_unconfirmed && !h->o->run.quiet)
+		reporter_message(&h->en.reporter, "run %" PRIu64 " fails; shrinking %s", t->run, dir);
 	if (t->res.matched_output)
 		add_match(h, t, dir);
-	if (reveals_workload(h, t)) {
-		h->has_workload = true;
-		search_retry(h->search, t->cfg.seed);
-	} else {
-		if (search_learn(h->search, t->user, &t->res, trial_applied(t), first)) {
-			h->last_new_run = t->run;
-			h->last_new_ms = h->en.tally.elapsed_ms;
-		}
-		if (t->control && t->res.cls == CLASS_PASS)
-			begin_search(h, t);
+	/* A recipe that has its faults already belongs to a branch, which this plain run has repeated. */
+	if (!recipe->applied && search_learn(h->search, t->user, &t->res, trial_applied(t), first)) {
+		h->last_new_run = t->run;
+		h->last_new_ms = h->en.tally.elapsed_ms;
 	}
+	if (t->control && t->res.cls == CLASS_PASS)
+		begin_search(h, t);
 	if (t->res.ended_early)
 		t->members = json_pack("{s:b}", "ended_early", true);
 	else if (t->res.shutdown == SHUTDOWN_SKIPPED)
@@ -335,7 +327,6 @@ static void add_conversation(struct hunt *h, const struct find *find)
 static void compare_conversations(struct hunt *h)
 {
 	const int64_t began_ms = sweep_now_ms(), timeout_s = engine_time_limit_s(&h->o->run, h->source.usual_ms);
-	json_t *controls = json_object();
 	int64_t spent_ms;
 
 	for (size_t i = 0; i < h->triage.finds.n; i++) {
@@ -344,7 +335,7 @@ static void compare_conversations(struct hunt *h)
 		if (!find->record.dir || find_is_accepted(find) || !control_is_needed(find->record.dir))
 			continue;
 		if (!h->en.tally.signal)
-			h->en.tally.signal = control_compare_dir(find->record.dir, timeout_s, controls);
+			h->en.tally.signal = control_compare_dir(find->record.dir, timeout_s, h->controls);
 		if (control_is_needed(find->record.dir))
 			buf_addf(
 				&h->en.reporter.hunt_scope,
@@ -354,7 +345,6 @@ static void compare_conversations(struct hunt *h)
 	spent_ms = sweep_now_ms() - began_ms;
 	h->en.tally.elapsed_ms += spent_ms;
 	h->held_ms += spent_ms;
-	json_decref(controls);
 }
 
 static bool explain_next(struct hunt *h)
@@ -392,6 +382,14 @@ static bool explain(void *ctx)
 	if (h->triage.started == started)
 		h->held_ms += h->en.tally.elapsed_ms - before_ms;
 	return worked;
+}
+
+/* A shard's journal, and a caller that watches, must get a failure at once. */
+static bool confirms_later(void *ctx, const struct trial *t)
+{
+	const struct hunt *h = ctx;
+
+	return !h->journal && !h->o->watcher && triage_would_shrink(&h->triage, t);
 }
 
 static bool defers(void *ctx, const struct trial *t)
@@ -530,6 +528,7 @@ static int hunt(struct hunt *h)
 				    .release = release,
 				    .progress = progress,
 				    .explain = explain,
+				    .confirms_later = confirms_later,
 				    .defers = defers,
 				    /* Each run that a pin file may accept needs further runs, also after -for. */
 				    .deferred_max = o->jobs + (h->o->known ? 0 : REPETITIONS_MAX),
@@ -559,7 +558,7 @@ static int hunt(struct hunt *h)
 
 int hunt_run(struct hunt_options *o)
 {
-	struct hunt h = {.o = o};
+	struct hunt h = {.o = o, .controls = json_object()};
 	struct err e = {0};
 	int status = STATUS_HARNESS;
 
@@ -573,6 +572,7 @@ int hunt_run(struct hunt_options *o)
 	else
 		status = hunt(&h);
 	triage_clear(&h.triage);
+	json_decref(h.controls);
 	json_decref(o->run.bounds);
 	o->run.bounds = NULL;
 	buf_clear(&h.flaky);

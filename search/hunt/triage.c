@@ -292,6 +292,17 @@ bool triage_defers(const struct triage *tr, const struct trial *t)
 	return false;
 }
 
+/* Only the first failure is sure to be shrunk, because it can join no find. */
+bool triage_would_shrink(const struct triage *tr, const struct trial *t)
+{
+	struct failures all = failures_of(&t->res);
+	const bool has_one_symptom = all.n == 1;
+
+	failures_clear(&all);
+	return has_one_symptom && !tr->finds.n && !tr->finds.groups.n && !t->control && !t->res.matched_output &&
+	       !tr->o->run.max_failures && is_shrinkable(tr, t) && !may_be_tolerated(tr, t);
+}
+
 bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 {
 	struct groups *groups = &tr->finds.groups;
@@ -317,7 +328,7 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 	if (needs_dir)
 		t->dir = xstrdup(dir);
 	/* A new symptom is reported at once. Otherwise the verdict and the directory depend on what comes out. */
-	t->postponed = t->kept && !has_new_find;
+	t->postponed = t->kept && (!has_new_find || t->is_unconfirmed);
 	t->known = !has_new_find;
 	if (has_new_find)
 		folder_replay_command(&t->command, dir);
@@ -466,6 +477,12 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 		triage_shrink(tr, fresh, group, to, urgency(x, group));
 		free(to);
 	}
+	/* After a signal no further run can tell, and the failure must not be lost. */
+	x->t->is_unconfirmed &= !fresh->record.shrunk && !tr->en->tally.signal;
+	if (x->t->is_unconfirmed) {
+		find_free(fresh);
+		return NULL;
+	}
 	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
 	find_suggest_dependency(fresh, &tr->stock);
 	fresh->tolerated = tolerate(x, fresh);
@@ -534,6 +551,8 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 		find = find_by_default(x, group);
 	if (!find)
 		find = find_by_shrinking(x, group, position);
+	if (!find)
+		return;
 	attribute(x->tr, x->t, find, group);
 	x->dir_in_use |= x->t->dir && find->record.dir && !strcmp(find->record.dir, x->t->dir);
 }
@@ -551,7 +570,7 @@ static void examine(struct triage *tr, struct trial *t)
 	for (size_t g = 0; g < groups; g++)
 		if (is_in(tr, t, g))
 			examine_symptom(&x, g, --tr->further_symptoms);
-	if (t->postponed && t->dir && !x.dir_in_use && !tr->o->run.keep) {
+	if (t->postponed && t->dir && !x.dir_in_use && (!tr->o->run.keep || t->is_unconfirmed)) {
 		remove_tree_at(AT_FDCWD, t->dir);
 		free(t->dir);
 		t->dir = NULL;
@@ -565,7 +584,7 @@ static struct trial *dequeue(struct triage *tr)
 	struct trial *t;
 
 	for (size_t i = tr->nqueued; i--;)
-		if (!tr->queue[i]->postponed)
+		if (!tr->queue[i]->postponed || tr->queue[i]->is_unconfirmed)
 			at = i;
 	t = tr->queue[at];
 	memmove(&tr->queue[at], &tr->queue[at + 1], (--tr->nqueued - at) * sizeof(struct trial *));

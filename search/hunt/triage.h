@@ -40,6 +40,8 @@ void triage_take_profile(struct triage *tr, const struct run_result *res);
 bool triage_is_beside_search(const struct triage *tr);
 /* For source.defers(): the run has no new symptom, and an earlier run with one of its symptoms is not yet explained. */
 bool triage_defers(const struct triage *tr, const struct trial *t);
+/* For source.confirms_later(). */
+bool triage_would_shrink(const struct triage *tr, const struct trial *t);
 /*
  * For source.result() of a bad run. It sets t->dir to a copy of `dir` if the run must be stored. If further runs must
  * decide, it sets t->kept, and queues the trial.

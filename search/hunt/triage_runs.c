@@ -17,12 +17,16 @@ int64_t triage_left_ms(const struct triage *tr)
 	return tr->o->run.for_s ? tr->o->run.for_s * 1000 - tr->en->tally.elapsed_ms : INT64_MAX;
 }
 
+/* An unconfirmed failure is not yet in the tally. */
+static bool has_enough(const struct triage *tr)
+{
+	return tr->en->tally.found || tr->en->tally.enough ||
+	       (tr->o->run.until_fail && tr->examined && tr->examined->is_unconfirmed);
+}
+
 bool triage_search_goes_on(const struct triage *tr)
 {
-	const struct tally *tally = &tr->en->tally;
-
-	return !tr->search_ended && !tally->found && !tally->enough && tr->started < tally->total &&
-	       triage_left_ms(tr) > 0;
+	return !tr->search_ended && !has_enough(tr) && tr->started < tr->en->tally.total && triage_left_ms(tr) > 0;
 }
 
 /* A limited number of runs or failures must not be spent on a cause that is about to be avoided. */
@@ -40,7 +44,7 @@ static uint64_t runs_left(const struct triage *tr)
 	const double for_ms = (double)tr->o->run.for_s * 1000;
 	uint64_t planned = tally->total;
 
-	if (tally->found || tally->enough)
+	if (has_enough(tr))
 		planned = tr->started;
 	else if (tr->o->run.for_s)
 		planned = MIN(planned, (uint64_t)((double)tr->started * for_ms / (double)MAX(tally->elapsed_ms, 1)));
@@ -167,7 +171,7 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 		find_explain(find);
 		find->record.lacks_retry &= find->harm > HARM_JITTER;
 		triage_note_setup(tr, find, report.setup);
-	} else if (!report.signal) {
+	} else if (!report.signal && !(tr->examined && tr->examined->is_unconfirmed)) {
 		reporter_message(&tr->en->reporter, "%s is not shrunk: %s", find->record.dir, e.msg);
 	}
 	tr->en->tally.signal = report.signal;

@@ -23,6 +23,34 @@ struct control {
 	char *key;
 };
 
+/* Of a configuration without faults. Its file system and its time limit do not change its messages. */
+static char *key_of(const struct run_config *cfg)
+{
+	struct run_config plain = *cfg;
+
+	plain.disk = DISK_EXT4;
+	plain.timeout_s = 0;
+	return xasprintf("%" PRIx64, rundir_config_digest(&plain));
+}
+
+static void remember(json_t *known, const char *key, json_t *events, int64_t until_ns)
+{
+	json_object_set_new(known, key, json_pack("{s:O*, s:I}", "events", events, "until_ns", (json_int_t)until_ns));
+}
+
+void control_remember(json_t *known, struct trial *t)
+{
+	if (t->res.cls == CLASS_PASS && t->res.conversation.len && !t->res.disks.len) {
+		json_t *events = conversation_parse(&t->res.conversation, "all");
+		char *key = key_of(&t->cfg);
+
+		remember(known, key, events, INT64_MAX);
+		json_decref(events);
+		free(key);
+	}
+	buf_clear(&t->res.conversation);
+}
+
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	struct control *c = ctx;
@@ -37,7 +65,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	if (plan_check(&t->plan, &(struct err){0}) < 0)
 		return SOURCE_END;
 	trial_use_plan(t);
-	c->key = xasprintf("%" PRIx64, rundir_config_digest(&t->cfg));
+	c->key = key_of(&t->cfg);
 	made = json_object_get(c->known, c->key);
 	if (made && json_count_at(made, "until_ns") >= c->until_ns) {
 		c->events = json_incref(json_object_get(made, "events"));
@@ -57,9 +85,7 @@ static void result(void *ctx, struct trial *t)
 	if (!verdict_by_host(&t->res) && t->res.conversation.len)
 		c->events = conversation_parse(&t->res.conversation, "all");
 	if (c->known) /* also if the host has ended the run, which would take as long again */
-		json_object_set_new(c->known, c->key,
-				    json_pack("{s:O*, s:I}", "events", c->events, "until_ns",
-					      (json_int_t)(t->res.stopped ? t->cfg.until_ns - MARGIN_NS : INT64_MAX)));
+		remember(c->known, c->key, c->events, t->res.stopped ? t->cfg.until_ns - MARGIN_NS : INT64_MAX);
 }
 
 static void progress(void *ctx)

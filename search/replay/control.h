@@ -9,6 +9,8 @@
  * NULL if the run broke off. `known` is an object in which finds share their controls, or NULL.
  */
 json_t *control_conversation(struct engine *en, const struct plan *plan, int64_t until_ns, json_t *known);
+/* Moves the conversation of a run with run_config.records_control into `known`. */
+void control_remember(json_t *known, struct trial *t);
 /* Whether the run directory has faults, and shows messages that are not compared. */
 bool control_is_needed(const char *dir);
 /* Compares the conversation of such a directory. As replay_add_conversation() otherwise. */

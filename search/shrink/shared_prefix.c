@@ -22,7 +22,7 @@ void shrinker_join_family(const struct shrinker *s, struct run_config *cfg)
 			config_copy(row, cfg, &own);
 	cfg->sites = own.sites;
 	cfg->trace_fd = cfg->output_fd = cfg->guest_out = cfg->guest_err = -1;
-	cfg->shows_early_deaths = false;
+	cfg->shows_early_deaths = cfg->records_control = cfg->stops_at_workload = false;
 	cfg->files = NULL;
 	cfg->pcap = NULL;
 	cfg->store_profile = NULL;

@@ -20,8 +20,9 @@
 struct attempt {
 	const struct candidate *of;
 	uint64_t digest;
-	bool is_probe;  /* no later run starts like it */
-	int64_t cut_ns; /* the run is given up there; 0: never */
+	bool is_probe;   /* no later run starts like it */
+	int64_t cut_ns;  /* the run is given up there; 0: never */
+	bool may_be_cut; /* by the wall clock, since no pass concludes anything from that */
 	bool done;
 	struct run_result res;
 	struct plan applied;
@@ -214,7 +215,8 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 	struct scenario scenario = s->o->scenario;
 	struct fault_config faults;
 
-	*a = (struct attempt){.of = c, .cut_ns = may_cut(s, c) ? s->cut_ns : 0};
+	*a = (struct attempt){
+		.of = c, .may_be_cut = s->accepted && may_cut(s, c), .cut_ns = may_cut(s, c) ? s->cut_ns : 0};
 	if (plan_check(c->plan, &(struct err){0}) < 0)
 		return false;
 	candidate_configure(c, &cfg, &faults, &scenario);
@@ -252,6 +254,7 @@ static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
 	const struct candidate *c = b->v[n]->of;
 
 	t->user = b->v[n];
+	t->may_be_cut = b->v[n]->may_be_cut;
 	shrinker_join_family(b->s, &t->cfg);
 	t->scenario = b->s->o->scenario;
 	candidate_configure(c, &t->cfg, &t->faults, &t->scenario);
@@ -437,7 +440,7 @@ bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_re
 	struct attempt a = {0};
 
 	if (runs_left(s) && prepare(s, c, &a)) {
-		a.is_probe = true;
+		a.is_probe = a.may_be_cut = true;
 		a.cut_ns = 0;
 		run(s, &a, 1);
 		s->charged++;

@@ -28,7 +28,7 @@ void output_end_line(struct sim *s)
 {
 	const struct run_result *res = s->res;
 
-	if (report_file.in_line && !res->again && !res->later_epoch_s && !res->needs_copies)
+	if (report_file.in_line && !run_wants_restart(res))
 		echo_write(&s->echo[0], "\n", 1);
 }
 

@@ -60,7 +60,7 @@ bool message_log_is_wanted(const struct sim *s)
 
 static bool is_needed(const struct sim *s)
 {
-	if (s->cfg->conversation || message_log_is_wanted(s) || has_text_trigger(s))
+	if (s->cfg->conversation || s->cfg->records_control || message_log_is_wanted(s) || has_text_trigger(s))
 		return true;
 	if (!s->faults)
 		return false;

@@ -323,7 +323,11 @@ static void take_traffic(struct net *net, const struct capture_traffic *t)
 	if (!r || r->stopped)
 		return;
 	add_new_faults(s);
-	if (r->talk.n >= s->cfg->conversation)
+	if (!s->cfg->conversation && r->talk.n >= CONVERSATION_OF_FIND) {
+		s->recorder = NULL; /* a control without its first events is useless */
+		return;
+	}
+	if (s->cfg->conversation && r->talk.n >= s->cfg->conversation)
 		make_room(&r->talk);
 	if (t->via == VIA_UDP) {
 		take_datagram(s, t);
@@ -352,7 +356,7 @@ static void take_traffic(struct net *net, const struct capture_traffic *t)
 
 void recorder_begin(struct sim *s)
 {
-	if (!s->cfg->conversation)
+	if (!s->cfg->conversation && !s->cfg->records_control)
 		return;
 	s->recorder = xnew(struct recorder);
 	if (!s->net->capture)

@@ -5,7 +5,8 @@
 struct plan;
 struct sim;
 
-/* Each does nothing without run_config.conversation. The first must follow pcap_begin(), whose capture it shares. */
+/* Each does nothing without run_config.conversation or .records_control.
+ *  The first must follow pcap_begin(), whose capture it shares. */
 void recorder_begin(struct sim *s);
 /* The run is over, and its threads still exist. */
 void recorder_stop(struct sim *s);

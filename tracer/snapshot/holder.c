@@ -110,6 +110,7 @@ static struct run_config configuration_of(const struct order *o)
 
 	cfg.store_profile = o->request.has_store_profile ? &o->request.store_profile : NULL;
 	cfg.snapshot_points = &o->request.points;
+	cfg.records_control = cfg.stops_at_workload = false;
 	return cfg;
 }
 
@@ -248,6 +249,8 @@ static void become_branch(struct sim *s, struct run_snapshot *snap, struct order
 		return;
 	}
 	tree_close(&snap->tree);
+	if (!s->cfg->conversation)
+		s->recorder = NULL;
 	fault_replan(s, o->plan);
 	branch_set_points(s, &o->request.points);
 	take_signals();

@@ -136,6 +136,10 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 		sim_verdict(s, CLASS_HARNESS, "simrun workload: %s", e.msg);
 		return false;
 	}
+	if (s->cfg->stops_at_workload) {
+		s->finished = s->res->met_workload = true;
+		return false;
+	}
 	limit_size(&spec, sc, &s->res->workload);
 	g = s->sdk->workload = xnew(struct guest_workload);
 	g->pid = c->proc->pid;

@@ -25,18 +25,28 @@ hunt() { # NAME OPTION...
 	exits 1 "$1" simrun hunt -c setup.json -j 1 -seed 1 -v -faults crash -snapshots stats "${@:2}" sh test.sh
 }
 
-# One run from nothing records the messages of a find, whether it is shrunk or not.
+# One run from nothing records the messages of a find. If that is shrunk, the same run confirms its failure.
 hunt 'a find that is not shrunk' -runs 20 -until-fail -shrink 0
 unshrunk=$(whole_runs)
 hunt 'a find' -runs 20 -until-fail
 says 'has one fault' '^  needs 1 fault: server crashes'
-equal 'shrinking repeats no start-up' "$(whole_runs)" "$unshrunk"
+says 'the hunt says at once that it fails' '^simrun: run [0-9]+ fails; shrinking \.simrun/hunt-'
+equal 'shrinking repeats no start-up, and saves the confirmation' "$(whole_runs)" $((unshrunk - 1))
 holds 'it takes few runs' "$(further_runs) <= 10"
 hash=$(find_hash)
 equal 'it is stored with the usual file system' "$(jq -r .config.disk "$(find_dir)/run.json")" ext4
 answers 1 'and replays' "determinism hash $hash" simrun replay "$(find_dir)"
 hunt 'without snapshots' -runs 20 -until-fail -snapshots off
 equal 'the find is the same' "$(find_hash)" "$hash"
+
+cat >workload.sh <<'END'
+SIMRUN_NODE=server sh -c 'while sleep 1; do :; done' &
+simrun workload register -clients 1 -keys 1 -for 1s -rate 10 \
+	-write 'echo $VALUE >v.$KEY' -read 'cat v.$KEY 2>/dev/null || :'
+END
+capture simrun hunt -j 1 -runs 2 -keep -json runs.json sh workload.sh
+equal 'a workload has one run without faults' "$(jq -r '.determinism_hash // empty' runs.json | sort -u | wc -l)" 2
+equal 'whose faults would wait for its set-up' "$(jq .config.scenario.faults_after_setup .simrun/hunt-1-1/run.json)" true
 
 # Only the shutdown differs between the two hunts.
 executed() { sed -n 's/.*syscalls executed: //p' "$out_file"; }
@@ -92,6 +102,16 @@ if have 'a retry' python3; then
 		put() or put()
 		sys.exit(0 if put() else "the second put is lost")
 	END
+	cat >once.sh <<-'END'
+		SIMRUN_NODE=db python3 -S retry.py server &
+		sleep 0.5
+		simrun setup-complete
+		python3 -S retry.py
+	END
+	answers 1 'a find with messages' 'selected messages' simrun hunt -c setup.json -j 1 -runs 20 -until-fail \
+		-dependency db -faults lost-message -snapshots stats sh once.sh
+	silent 'they are compared' 'not compared'
+	equal 'with those of the first run, so only the stored run follows' "$(whole_runs)" 2
 	lose=lost-message:on=driver,data=put
 	exits 1 'a harmless fault shifts the count of another' simrun -q -seed 2 -sched fifo -fault $lose,when=1 -fault $lose,when=3 \
 		sh -c 'SIMRUN_NODE=db python3 -S retry.py server & python3 -S retry.py'

@@ -25,6 +25,7 @@
 static struct shared {
 	unsigned runs;
 	bool held;
+	int64_t seconds;
 } *shared;
 
 static char directory[] = "/tmp/engine-test-XXXXXX";
@@ -127,6 +128,7 @@ struct how {
 	bool narrows;  /* to one job, at the first result */
 	bool waits;    /* for each result */
 	bool profiled; /* the trials have a thread profile, and ask for confirmation */
+	bool cuts;     /* the trials may be cut; a normal run takes a second */
 	const char *until_output;
 	int trace_fd; /* 0: none */
 };
@@ -158,6 +160,7 @@ static enum source_answer on_next(void *ctx, uint64_t n, struct trial *t)
 	l->most_running = MAX(l->most_running, l->begun - l->released);
 	t->user = l;
 	t->confirm = l->how.profiled;
+	t->may_be_cut = l->how.cuts;
 	t->cfg.thread_profile = l->profile;
 	if (l->how.trace_fd) {
 		t->cfg.trace = TRACE_CALLS;
@@ -245,6 +248,7 @@ static struct tally sweep(struct log *l, run_fn *run, const char *seeds, struct 
 	source.count = seeds_count(&l->seeds);
 	source.until_fail = how.until_fail;
 	source.aside = how.aside;
+	source.usual_ms = how.cuts ? 1000 : 0;
 	source.explain = how.explains ? on_explain : NULL;
 	source.defers = on_defers;
 	source.deferred_max = 3;
@@ -662,6 +666,37 @@ static void test_disturbance(void **state)
 	log_clear(&l);
 }
 
+/* The seed is the time that the run needs. Its limits are 13 and 50 seconds. */
+static int run_long(const struct run_config *cfg, struct run_result *res, struct err *e)
+{
+	res->cls = (int64_t)cfg->seed > cfg->timeout_s ? CLASS_TIMEOUT : CLASS_PASS;
+	shared->seconds += MIN((int64_t)cfg->seed, cfg->timeout_s);
+	return 0;
+}
+
+static void test_short_limit(void **state)
+{
+	static const struct {
+		const char *seeds, *statuses;
+		bool aside;
+		int64_t seconds;
+	} rows[] = {
+		{"900,901,902", "900:124 901:124 902:124 ", false, 13 + 50 + 13 + 13},
+		{"900,901,902", "900:124 901:124 902:124 ", true, 13 + 50 + 13 + 13},
+		{"1,20,30,900", "1:0 20:0 30:0 900:124 ", false, 1 + 13 + 20 + 30 + 50},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct log l;
+
+		shared->seconds = 0;
+		sweep(&l, run_long, rows[i].seeds, (struct how){.cuts = true, .aside = rows[i].aside});
+		assert_string_equal(l.text.data, rows[i].statuses);
+		assert_int_equal(shared->seconds, rows[i].seconds);
+		log_clear(&l);
+	}
+}
+
 static void test_time_limit(void **state)
 {
 	struct run_options o = {.cfg.timeout_s = 600};
@@ -701,6 +736,7 @@ int main(void)
 		T(test_failure_is_confirmed),
 		T(test_disturbance),
 		T(test_borderline_timeout),
+		T(test_short_limit),
 		T(test_time_limit),
 	};
 

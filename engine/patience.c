@@ -1,0 +1,50 @@
+/*
+ * A run that computes or waits for ever ends only at the wall-clock limit, which must allow for a busy host. So a
+ * search's runs first get a short limit, and one that reaches it is repeated with the whole limit. If it then ends, it
+ * was only slow, and no further run is cut. If it does not, later runs that are cut need no repetition: either they
+ * only serve a search, which draws no conclusion from them, or they have the symptom of a timeout that was reported.
+ */
+#include "engine/job.h"
+
+enum { SHORT_FACTOR = 10, SHORT_EXTRA_S = 3 };
+
+void patience_shorten(struct job *job, int64_t usual_ms)
+{
+	struct run_config *cfg = &job->trial.cfg;
+	const int64_t short_s = SHORT_EXTRA_S + SHORT_FACTOR * usual_ms / 1000;
+
+	ENSURE(!job->whole_limit_s);
+	if (!job->trial.may_be_cut || !usual_ms || short_s >= cfg->timeout_s || job->patience->met_slow_run)
+		return;
+	if (job->was_cut || job->suspect || cfg->thread_profile || cfg->store_profile) /* a profile costs many runs */
+		return;
+	job->whole_limit_s = cfg->timeout_s;
+	cfg->timeout_s = short_s;
+}
+
+void patience_restore(struct job *job)
+{
+	job->reached_short_limit = job->whole_limit_s && job->trial.res.cls == CLASS_TIMEOUT;
+	job->trial.cfg.timeout_s = job->whole_limit_s ?: job->trial.cfg.timeout_s;
+	job->whole_limit_s = 0;
+}
+
+bool patience_repeats(struct job *job)
+{
+	struct patience *p = job->patience;
+	struct trial *t = &job->trial;
+
+	if (job->was_cut && t->res.cls != CLASS_TIMEOUT) {
+		p->met_slow_run = true;
+	} else if (job->was_cut) {
+		p->met_endless_run = true;
+		if (!job->is_aside)
+			groups_add(&p->endless, t->cfg.seed, &t->res);
+	}
+	if (!job->reached_short_limit || (job->is_aside ? p->met_endless_run : groups_cover(&p->endless, &t->res)))
+		return false;
+	/* Without these instruments, the repetition is also the confirmation. */
+	t->cfg.snapshot_points = NULL;
+	t->cfg.covers_lines = false;
+	return job->was_cut = true;
+}
