@@ -132,6 +132,19 @@ static bool needs_disturbance(const struct shrinker *s)
 	return shrinker_needs_fault(s) || shrinker_needs_stall(s);
 }
 
+static void describe_cuts(const struct shrinker *s, struct find_lines *out)
+{
+	char time[32];
+
+	duration_print(s->cut_ns / NS_PER_S * NS_PER_S, time, sizeof time);
+	if (s->cut)
+		find_say(out, "%" PRIu64 " smaller run%s had not ended after %s of virtual time, and might fail later",
+			 s->cut, s->cut == 1 ? "" : "s", time);
+	if (s->timeouts)
+		find_say(out, "%" PRIu64 " smaller run%s reached the wall-clock limit, and might fail later",
+			 s->timeouts, s->timeouts == 1 ? "" : "s");
+}
+
 static void describe(const struct shrinker *s, bool out_of_time, struct find_lines *out)
 {
 	if (!needs_disturbance(s))
@@ -139,6 +152,8 @@ static void describe(const struct shrinker *s, bool out_of_time, struct find_lin
 	shrinker_describe(s, out);
 	if (s->best.ops)
 		find_say(out, "needs %" PRId64 " of %" PRId64 " operations", s->best.ops, s->ops_asked);
+	if (plan_count_faults(s->best.plan, INT64_MAX) > 1) /* a run that was cut does not show that all are needed */
+		describe_cuts(s, out);
 	if (out_of_time)
 		find_say(out, "shrinking ran out of time, so the cause may be incomplete; run simrun shrink to go on");
 }
@@ -260,17 +275,6 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 }
 
 /* ---- simrun shrink ---- */
-
-static void describe_cuts(const struct shrinker *s, struct find_lines *out)
-{
-	char time[32];
-
-	if (!s->cut)
-		return;
-	duration_print(s->cut_ns / NS_PER_S * NS_PER_S, time, sizeof time);
-	find_say(out, "%" PRIu64 " smaller run%s had not ended after %s of virtual time, and might fail later", s->cut,
-		 s->cut == 1 ? "" : "s", time);
-}
 
 static void print_found(struct shrinker *s)
 {

@@ -354,6 +354,7 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	s->charged++;
 	map_put(&s->seen, a->digest, s);
 	s->cut += reaches_cut(a, &a->res);
+	s->timeouts += a->done && a->res.cls == CLASS_TIMEOUT;
 	if (!a->done || reaches_cut(a, &a->res) || !shrinker_is_alike(s, &a->res))
 		return false;
 	/* A fault that moves into setup would make a real failure look like a fragile script. */
