@@ -67,7 +67,7 @@ bool confirm_begin(struct engine *en, const struct source *source, struct job *j
 	/* Those two classes are reports about simrun or about -check, which one more run cannot refute. */
 	if (!t->confirm || !is_find(&t->res) || t->res.cls == CLASS_HARNESS || t->res.cls == CLASS_NONDETERMINISM)
 		return false;
-	if (!instruments_of(t) || groups_cover(&en->confirmed, &t->res))
+	if (!instruments_of(t) || job->reached_short_limit || groups_cover(&en->confirmed, &t->res))
 		return false;
 	/* A profile can be the cause of a failure, and shrinking would keep it. */
 	job->was_spared = t->is_unconfirmed = !(instruments_of(t) & (THREAD_PROFILE | STORE_PROFILE)) &&
@@ -87,6 +87,9 @@ bool confirm_begin_late(struct engine *en, struct job *job)
 		return false;
 	job->was_spared = t->is_unconfirmed = t->kept = t->postponed = t->has_applied = false;
 	plan_clear(&t->applied);
+	buf_reset(&t->command);
+	json_decref(job->header);
+	job->header = NULL;
 	make_plain(job);
 	return true;
 }

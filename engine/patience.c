@@ -24,8 +24,12 @@ void patience_shorten(struct job *job, int64_t usual_ms)
 
 void patience_restore(struct job *job)
 {
-	job->reached_short_limit = job->whole_limit_s && job->trial.res.cls == CLASS_TIMEOUT;
-	job->trial.cfg.timeout_s = job->whole_limit_s ?: job->trial.cfg.timeout_s;
+	struct trial *t = &job->trial;
+
+	/* A supervisor that had to be killed reports no time. */
+	t->timed_out = t->res.cls == CLASS_TIMEOUT && (!t->res.real_ms || t->res.real_ms >= t->cfg.timeout_s * 900);
+	job->reached_short_limit = job->whole_limit_s && t->timed_out;
+	t->cfg.timeout_s = job->whole_limit_s ?: t->cfg.timeout_s;
 	job->whole_limit_s = 0;
 }
 
@@ -34,7 +38,7 @@ bool patience_repeats(struct job *job)
 	struct patience *p = job->patience;
 	struct trial *t = &job->trial;
 
-	if (job->was_cut && t->res.cls != CLASS_TIMEOUT) {
+	if (job->was_cut && !t->timed_out) {
 		p->met_slow_run = true;
 	} else if (job->was_cut) {
 		p->met_endless_run = true;

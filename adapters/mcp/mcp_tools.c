@@ -157,7 +157,7 @@ static json_t *load_stored(const char *dir, const char *name)
 	return j;
 }
 
-/* A failure as its run directory has it: a hunt shrinks the run after it has written the run's object. */
+/* A failure as its run directory has it: the run's object describes the run before shrinking. */
 static json_t *stored_failure(json_t *run, const char *dir)
 {
 	static const char *const of_run[] = {"run_folder", "run", "retest", "neighbour", "same_failure"};

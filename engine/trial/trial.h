@@ -28,6 +28,7 @@ struct trial {
 	struct plan applied; /* use trial_applied() */
 	bool has_applied;
 	bool checked;     /* with -check: two runs were compared, and res.cls says if they differed */
+	bool timed_out;   /* by the wall clock; an idle run can have that class without waiting for it */
 	bool as_recorded; /* a replay that repeated its run directory */
 
 	/* For a source that needs further runs to understand this one; see engine_settle(). */

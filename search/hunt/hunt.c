@@ -207,8 +207,6 @@ static void result(void *ctx, struct trial *t)
 	triage_count_avoided(&h->triage, t);
 	if (outcome_is_bad(&t->res))
 		first = triage_add(&h->triage, t, dir);
-	if (t->is_unconfirmed && !h->o->run.quiet)
-		reporter_message(&h->en.reporter, "run %" PRIu64 " fails; shrinking %s", t->run, dir);
 	if (t->res.matched_output)
 		add_match(h, t, dir);
 	/* A recipe that has its faults already belongs to a branch, which this plain run has repeated. */
@@ -347,6 +345,15 @@ static void compare_conversations(struct hunt *h)
 	h->held_ms += spent_ms;
 }
 
+/* Its report waits for the end of shrinking, but its directory is there already. */
+static void announce_unconfirmed(struct hunt *h)
+{
+	const struct trial *t = h->triage.nqueued ? h->triage.queue[0] : NULL;
+
+	if (t && t->is_unconfirmed && t->dir && !h->o->run.quiet)
+		reporter_message(&h->en.reporter, "run %" PRIu64 " fails; shrinking %s", t->run, t->dir);
+}
+
 static bool explain_next(struct hunt *h)
 {
 	struct trial *t;
@@ -358,6 +365,7 @@ static bool explain_next(struct hunt *h)
 		return true;
 	}
 	h->triage.search_ended = search_state(h->search) == SEARCH_BASELINE;
+	announce_unconfirmed(h);
 	t = triage_examine(&h->triage);
 	if (t)
 		engine_settle(&h->en, t);

@@ -469,6 +469,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	find_add_group(fresh, group);
 	triage_note_setup(tr, fresh, x->t->res.setup);
 	fresh->stall_ns = recipe_stall_ns(x->t->user);
+	x->t->is_unconfirmed &= !tr->en->tally.signal; /* as in triage_shrink() */
 	if (x->may_shrink && x->t->dir && !tr->en->tally.signal && !triage_skips_margin(tr, fresh)) {
 		char *to =
 			position || x->dir_in_use ? xasprintf("%s.%zu", x->t->dir, position + 1) : xstrdup(x->t->dir);
@@ -477,8 +478,6 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 		triage_shrink(tr, fresh, group, to, urgency(x, group));
 		free(to);
 	}
-	/* After a signal no further run can tell, and the failure must not be lost. */
-	x->t->is_unconfirmed &= !fresh->record.shrunk && !tr->en->tally.signal;
 	if (x->t->is_unconfirmed) {
 		find_free(fresh);
 		return NULL;

@@ -174,6 +174,9 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 	} else if (!report.signal && !(tr->examined && tr->examined->is_unconfirmed)) {
 		reporter_message(&tr->en->reporter, "%s is not shrunk: %s", find->record.dir, e.msg);
 	}
+	/* After a signal no further run can confirm the failure, and it must not be lost. */
+	if (tr->examined && (shrunk || (report.signal && !report.differs)))
+		tr->examined->is_unconfirmed = false;
 	tr->en->tally.signal = report.signal;
 	tr->runs += report.runs;
 	tr->ms += sweep_now_ms() - start;

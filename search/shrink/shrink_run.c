@@ -98,12 +98,13 @@ static struct source last_source(struct last_run *last)
 
 /* ---- for other searches ---- */
 
-static int store(struct shrinker *s, const char *dir, struct failure *failure)
+static int store(struct shrinker *s, const char *dir, struct failure *failure, bool *differs)
 {
 	struct last_run last = {.s = s, .dir = dir, .failure = failure};
 	const struct source source = last_source(&last);
 
 	shrinker_run(s, &source);
+	*differs = last.differs;
 	if (last.differs)
 		return err_set(&s->e, 0,
 			       "the run did not fail in the same way again; use -check to find the difference");
@@ -182,6 +183,7 @@ int shrink_run(const struct shrink_request *request, struct find_record *f, stru
 			     .varied = request->varied,
 			     .polish_until = request->polish_until};
 	struct find_record made = {0};
+	bool differs = false;
 	int rc = -1;
 
 	s.symptom = request->symptom;
@@ -190,13 +192,13 @@ int shrink_run(const struct shrink_request *request, struct find_record *f, stru
 	o.keep_inputs = request->keep_inputs;
 	if (shrinker_open(&s, f->dir, &rec, REPORT_NONE) == 0 && shrinker_search(&s, &rec) == 0) {
 		made.cut_short = shrinker_out_of_time(&s) && !is_complete(&s);
-		rc = store(&s, request->to, &made.failure);
+		rc = store(&s, request->to, &made.failure, &differs);
 	}
 	if (rc == 0)
 		complete_record(&s, request->to, &made);
 	else
 		*e = s.e;
-	*report = (struct shrink_report){s.setup, s.runs, s.signal};
+	*report = (struct shrink_report){s.setup, s.runs, differs, s.signal};
 	shrinker_close(&s);
 	find_record_clear(rc == 0 ? f : &made);
 	if (rc == 0)

@@ -37,7 +37,8 @@ struct shrink_request {
 struct shrink_report {
 	enum setup_state setup; /* of the smallest run */
 	uint64_t runs;
-	int signal; /* that ended the search early, or 0; the caller should pass it to sweep_reraise() */
+	bool differs; /* the plain run at the end has not failed in the same way */
+	int signal;   /* that ended the search early, or 0; the caller should pass it to sweep_reraise() */
 };
 
 /*

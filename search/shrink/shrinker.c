@@ -277,6 +277,7 @@ static void attempted(void *ctx, struct trial *t)
 	struct shrinker *s = ((struct batch *)ctx)->s;
 
 	s->runs++;
+	s->timeouts += t->timed_out && !a->is_probe;
 	remember(s, a, t->res);
 	a->done = true;
 	plan_copy(&a->applied, trial_applied(t));
@@ -354,7 +355,6 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	s->charged++;
 	map_put(&s->seen, a->digest, s);
 	s->cut += reaches_cut(a, &a->res);
-	s->timeouts += a->done && a->res.cls == CLASS_TIMEOUT;
 	if (!a->done || reaches_cut(a, &a->res) || !shrinker_is_alike(s, &a->res))
 		return false;
 	/* A fault that moves into setup would make a real failure look like a fragile script. */
@@ -441,7 +441,8 @@ bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_re
 	struct attempt a = {0};
 
 	if (runs_left(s) && prepare(s, c, &a)) {
-		a.is_probe = a.may_be_cut = true;
+		a.is_probe = true;
+		a.may_be_cut = s->accepted; /* other callers take a missing result for an answer */
 		a.cut_ns = 0;
 		run(s, &a, 1);
 		s->charged++;

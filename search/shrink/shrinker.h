@@ -74,7 +74,7 @@ struct shrinker {
 	uint64_t runs;     /* that were made */
 	uint64_t charged;  /* of them, those that one job would have made too: the budget must not depend on -j */
 	uint64_t cut;      /* of those, the candidates that were given up at cut_ns */
-	uint64_t timeouts; /* and those that reached the wall-clock limit */
+	uint64_t timeouts; /* the candidates that reached the wall-clock limit */
 	uint64_t reserved; /* runs that later passes need */
 	uint64_t granted;  /* until so many are charged, the present pass ignores max_ms */
 	int64_t started_ms;

@@ -670,7 +670,10 @@ static void test_disturbance(void **state)
 static int run_long(const struct run_config *cfg, struct run_result *res, struct err *e)
 {
 	res->cls = (int64_t)cfg->seed > cfg->timeout_s ? CLASS_TIMEOUT : CLASS_PASS;
-	shared->seconds += MIN((int64_t)cfg->seed, cfg->timeout_s);
+	res->real_ms = 1000 * MIN((int64_t)cfg->seed, cfg->timeout_s);
+	shared->seconds += res->real_ms / 1000;
+	if (cfg->seed == 7) /* it is idle, which needs no waiting */
+		res->cls = CLASS_TIMEOUT;
 	return 0;
 }
 
@@ -683,6 +686,7 @@ static void test_short_limit(void **state)
 	} rows[] = {
 		{"900,901,902", "900:124 901:124 902:124 ", false, 13 + 50 + 13 + 13},
 		{"900,901,902", "900:124 901:124 902:124 ", true, 13 + 50 + 13 + 13},
+		{"7,900", "7:124 900:124 ", true, 7 + 13 + 50},
 		{"1,20,30,900", "1:0 20:0 30:0 900:124 ", false, 1 + 13 + 20 + 30 + 50},
 	};
 
