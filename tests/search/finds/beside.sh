@@ -17,7 +17,7 @@ has_failures() { (($(failures) + 0 >= $1)); }
 start() { # FAILURES
 	rm -rf .simrun "$work/runs.json"
 	env --default-signal "${hunt[@]}" >"$out_file" 2>&1 &
-	if (($1 == 1)); then await $! grep -q 'fails; shrinking' "$out_file"; else await $! has_failures "$1"; fi
+	await $! has_failures "$1"
 }
 
 for count in 1 20; do

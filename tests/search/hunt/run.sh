@@ -156,7 +156,7 @@ wait $!
 equal 'under nohup, SIGTERM ends it, and not the SIGHUP before' $? 143
 mkfifo lines
 env --default-signal simrun hunt -for 5m -env SYNC=nothing sh store.sh >lines 2>&1 &
-{ sed -u '/fails; shrinking/q' && kill -INT $! && cat; } <lines >out
+{ sed -u '/fails; shrinking\|run folder/q' && kill -INT $! && cat; } <lines >out
 wait $!
 equal 'Ctrl-C between a find and its shrinking' $? 130
 says 'prints the find' '^reproduce: simrun replay'
