@@ -79,6 +79,18 @@ static bool may_wait_for_setup(const struct run_options *o)
 	return !o->scenario.faults_after_setup && !o->scenario.templates.dir && !o->faults.plan.n;
 }
 
+/*
+ * Recording messages adds a third to the first run. That pays for the client of a dependency, whose finds mostly have
+ * the first run's seed, and are compared with it.
+ */
+static bool has_dependency(const struct scenario *sc)
+{
+	for (size_t i = 0; i < sc->n; i++)
+		if (sc->program[i].service.settings.dependency)
+			return true;
+	return sc->dependencies.n > 0;
+}
+
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	struct hunt *h = ctx;
@@ -96,7 +108,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	t->run = h->triage.started = recipe->number;
 	t->control = search_state(h->search) == SEARCH_WAITS;
 	t->cfg.shows_early_deaths = t->run == 1 && !h->o->watcher && !h->o->run.quiet;
-	t->cfg.records_control = t->control && !h->o->watcher;
+	t->cfg.records_control = t->control && !h->o->watcher && has_dependency(&h->o->run.scenario);
 	t->cfg.stops_at_workload = t->control && may_wait_for_setup(&h->o->run);
 	t->confirm = t->may_be_cut = true;
 	return SOURCE_TRIAL;
