@@ -13,8 +13,8 @@
 #include <unistd.h>
 
 enum { ENTRY_MAX = 24 << 20, GO_MOD_MAX = 1 << 20 };
-/* Each line costs time. At twice this size, a hunt of a minute takes over a tenth longer (bench/coverage.sh). */
-enum { DEFAULT_LINES_MAX = 50000 };
+/* A larger program would add about a tenth to a hunt of a minute, or more (bench/coverage.sh). */
+enum { DEFAULT_LINES_MAX = 40000 };
 
 /* An entry of the cache. The lines, the blocks, the marks, the name and the sources follow it. */
 struct entry {

@@ -100,17 +100,17 @@ without_lines() {
 # Assembly builds much faster than C. Each basic block has 100 lines.
 large_program() {
 	local n
-	for n in 50000 50001; do
+	for n in 40000 40001; do
 		{
 			printf '.file 1 "%s"\n.globl main\n.type main, @function\nmain:\n.cfi_startproc\n' "$PWD/paths.c"
 			seq -f '.loc 1 %.0f; xor %%eax, %%eax' $n | sed '0~100s/$/; jmp 1f; 1:/'
 			printf 'ret\n.cfi_endproc\n.size main, . - main\n.section .note.GNU-stack\n'
 		} | gcc -x assembler -g -o lines$n - || exit 1
 	done
-	answers 0 'a hunt leaves out a large program' '^no line coverage of lines50001 \(large, so only with -coverage FILE\)' \
-		simrun hunt -runs 1 sh -c './lines50000; ./lines50001'
-	says 'but not one at the limit' '^50000 of 50000 source lines ran'
-	answers 0 '-coverage FILE takes it' '^50001 of 50001 source lines ran' simrun hunt -runs 1 -coverage "$lines" ./lines50001
+	answers 0 'a hunt leaves out a large program' '^no line coverage of lines40001 \(large, so only with -coverage FILE\)' \
+		simrun hunt -runs 1 sh -c './lines40000; ./lines40001'
+	says 'but not one at the limit' '^40000 of 40000 source lines ran'
+	answers 0 '-coverage FILE takes it' '^40001 of 40001 source lines ran' simrun hunt -runs 1 -coverage "$lines" ./lines40001
 }
 
 transparency() {
