@@ -14,6 +14,7 @@ enum { LINES_READ = 2000 };
 
 #define SOURCE_FILE "[^][ \t\"'(),:=<>]+\\.(go|rs|py|java|kt|scala|groovy|[cm]?[jt]sx?|[ch]|cc|[ch]pp|cxx|rb)"
 #define LOCATION "(" SOURCE_FILE ")(:|\", line )([0-9]+)"
+#define TYPE_AND_MESSAGE "^[A-Za-z0-9_.$]*(Error|Exception)( \\[[A-Za-z_]+\\])?: (.+)"
 #define LIBRARY                                                                                                           \
 	"node_modules/|node:|(site|dist)-packages/|/lib(64)?/python|/rustc/|/\\.cargo/registry/|/pkg/mod/|/usr/include/|" \
 	"/src/(runtime|testing)/|(^|[ \t])testing\\.go:|at org\\.(assertj|hamcrest|mockito|awaitility)\\."
@@ -89,14 +90,15 @@ void failure_report_add(struct failure_report *r, const char *message, const cha
 
 /* ---- matching ---- */
 
-/* Runs change the numbers in a message, and runners add words around it or cut its end. */
+/* Runs change the numbers in a message. Reporters add words around it, such as an exception's type, or cut its end. */
 static bool has_words_of(const char *words, const char *message)
 {
 	struct buf wanted = {0};
 	char *rest = NULL;
+	struct captures c;
 	bool has = true;
 
-	symptom_add_template(&wanted, message);
+	symptom_add_template(&wanted, text_matches(message, TYPE_AND_MESSAGE, &c) ? c.group[3] : message);
 	buf_addc(&wanted, ' ');
 	for (char *word = strtok_r(wanted.data, " ", &rest); has && word; word = strtok_r(NULL, " ", &rest))
 		has = strstr(words, word) || strstr(word, "...");

@@ -189,11 +189,10 @@ static void an_abandoned_pass_names_its_one_cpu(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(hunts_get_half),
-					   cmocka_unit_test(hunts_precede_a_pass_that_cannot_end),
-					   cmocka_unit_test(a_reported_test_is_hunted_first),
-					   cmocka_unit_test(suspects_precede_a_possible_find),
-					   cmocka_unit_test(an_abandoned_pass_names_its_one_cpu)};
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(hunts_get_half), cmocka_unit_test(hunts_precede_a_pass_that_cannot_end),
+		cmocka_unit_test(a_reported_test_is_hunted_first), cmocka_unit_test(suspects_precede_a_possible_find),
+		cmocka_unit_test(an_abandoned_pass_names_its_one_cpu)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
