@@ -122,8 +122,6 @@ static void describe(const struct test_record *test, const struct find *best, st
 	buf_adds(out, match == REPORT_SAME ? "reproduced" : "not reproduced");
 	if (match != REPORT_SAME)
 		buf_addf(out, " in %" PRIu64 " run%s", test->tally.done, test->tally.done == 1 ? "" : "s");
-	else if (best->tolerated)
-		buf_adds(out, best->stall_ns ? " only beyond -max-stall" : " only at a rare date");
 	buf_adds(out, ": ");
 	printable_add(out, test->listed->name, strlen(test->listed->name));
 	buf_addf(out, "%s%s\n", reported.len ? ": " : "", reported.len ? reported.data : "");
@@ -132,6 +130,8 @@ static void describe(const struct test_record *test, const struct find *best, st
 	if (match == REPORT_MOVED)
 		buf_adds(out,
 			 "  a find has that message at another line; it is the same if the file was edited since\n");
+	if (best && best->tolerated && match_of(test, best) == REPORT_SAME)
+		buf_addf(out, "  it fails there only %s\n", best->stall_ns ? "beyond -max-stall" : "at a rare date");
 	if (match != REPORT_SAME)
 		describe_tries(test, out);
 	buf_clear(&reported);
@@ -145,7 +145,7 @@ void reproduction_conclude(struct test_record *test)
 		test->finds.v[i]->reported = match_of(test, test->finds.v[i]);
 	if (!test->reproduction.report)
 		return;
-	test->reproduction.match = best ? match_of(test, best) : REPORT_OTHER;
+	test->reproduction.match = best && !best->tolerated ? match_of(test, best) : REPORT_OTHER;
 	describe(test, best, &test->reproduction.summary);
 }
 

@@ -149,11 +149,7 @@ enum report_match failure_report_match(const struct failure_report *r, const str
 		return REPORT_SAME;
 	if (!has_message(r, f))
 		return REPORT_OTHER;
-	if (!r->source || !*location)
-		return REPORT_SAME;
-	return strcspn(location, ":") == strlen(r->source) && !strncmp(location, r->source, strlen(r->source))
-		       ? REPORT_MOVED
-		       : REPORT_OTHER;
+	return r->source && *location ? REPORT_MOVED : REPORT_SAME;
 }
 
 void failure_report_describe(const struct failure_report *r, struct buf *out)

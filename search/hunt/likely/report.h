@@ -17,7 +17,7 @@ struct failure_report {
 enum report_match {
 	REPORT_ABSENT, /* there is no report */
 	REPORT_OTHER,
-	REPORT_MOVED, /* it has the message and the file, but another line: an edit, or a similar assertion */
+	REPORT_MOVED, /* it has the message, but another line: an edit, a helper, or a similar assertion */
 	REPORT_SAME,
 };
 

@@ -25,6 +25,10 @@ reported() {
 	answers 1 'an assertion that has moved' '^  has the reported message, but another line$' \
 		"${flaky[@]}" -runs 60 -shrink 0 -failed job.log ctest
 
+	fails_at 'now_ms() - start_ms < 200'
+	answers 0 'a failure beyond -max-stall is a miss' '^  it fails there only beyond -max-stall$' \
+		"${flaky[@]}" -runs 60 -shrink 0 -max-stall 50ms -failed job.log ctest
+
 	fails_at 'stage == 2'
 	set -- -max-stall 50ms -failed job.log ctest
 	answers 0 'a miss keeps the status' '^not reproduced in 120 runs: stages: Assertion' "${flaky[@]}" -runs 120 -shrink 0 "$@"

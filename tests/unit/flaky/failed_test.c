@@ -189,7 +189,7 @@ static void matches(void **state)
 	} rows[] = {
 		{"got 2 items", "/ci/q_test.go:31", "got none", "q_test.go", "31", REPORT_SAME},
 		{"got 2 items", "q_test.go:31", "got 3 items", "q_test.go", "35", REPORT_MOVED},
-		{"got 2 items", "q_test.go:31", "got 3 items", "r_test.go", "31", REPORT_OTHER},
+		{"got 2 items", "q_test.go:31", "got 3 items", "r_test.go", "31", REPORT_MOVED},
 		{"got 2 items", "q_test.go:31", "too slow", "q_test.go", "3", REPORT_OTHER},
 		{"got 2 items", "q_test.go:31", "Error: got 3 items", "", "", REPORT_SAME},
 		{"AssertionError [ERR_ASSERTION]: got 2 items", "", "got 3 items", "q.js", "4", REPORT_SAME},
