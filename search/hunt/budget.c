@@ -1,9 +1,9 @@
 /*
  * Which part gets a run. A part that works through a list takes every n-th run (`turns`). Any other run goes to the
  * part that is furthest below its share of the cost (`shares`). The first run shows whether the system is a cluster, a
- * store or an application, and that selects the shares; a dependency adds its own. A strategy can only rate its work.
- * Stale work gets a quarter of its turns or of its share. Promising work takes every run if it has turns, and otherwise
- * gets four times its share. docs/design/hunt.md has the reason for each part.
+ * store, a store behind another server, or an application. That selects the shares, and a dependency adds its own. A
+ * strategy can only rate its work. Stale work gets a quarter of its turns or of its share. Promising work takes every
+ * run if it has turns, and otherwise gets four times its share. docs/design/hunt.md has the reason for each part.
  */
 #include "search/hunt/budget.h"
 
@@ -16,13 +16,14 @@
 enum { RATING_FACTOR = 4 };
 
 /* clang-format off */
-enum { CLUSTER, STORE, APPLICATION, DEPENDENCY };
+enum { CLUSTER, STORE, TIERED_STORE, APPLICATION, DEPENDENCY };
 static const double shares[][PARTS_WITH_SHARE] = {
-	/*               chains episodes mild extension storage messages schedules */
-	[CLUSTER]     = {100,   25,      3,   3,        2,      1,       4},
-	[STORE]       = {55,    30,      4,   12,       80,     4,       8},
-	[APPLICATION] = {25,    45,      60,  22,       20,     70,      10},
-	[DEPENDENCY]  = {0,     0,       0,   0,        0,      330,     60},
+	/*                chains episodes mild extension storage messages schedules */
+	[CLUSTER]      = {100,   25,      3,   3,        2,      1,       4},
+	[STORE]        = {55,    30,      4,   12,       80,     4,       8},
+	[TIERED_STORE] = {40,    30,      4,   12,       40,     70,      8},
+	[APPLICATION]  = {25,    45,      60,  22,       20,     70,      10},
+	[DEPENDENCY]   = {0,     0,       0,   0,        0,      330,     60},
 };
 /* clang-format on */
 
@@ -61,7 +62,8 @@ bool system_is_application(const struct system_traits *traits)
 
 void budget_divide(struct budget *b, const struct system_traits *traits, struct startup_costs costs)
 {
-	const double *own = shares[traits->is_cluster ? CLUSTER : traits->is_store ? STORE : APPLICATION];
+	const int store = traits->has_tiers ? TIERED_STORE : STORE;
+	const double *own = shares[traits->is_cluster ? CLUSTER : traits->is_store ? store : APPLICATION];
 
 	b->traits = *traits;
 	b->usual_cost = (double)traits->calls + start_calls;

@@ -45,6 +45,7 @@ struct system_traits {
 	bool is_store;            /* a target syncs files, or a history is checked */
 	bool embeds_store;        /* instead: it exchanges messages, and syncs only files of SQLite */
 	bool is_cluster;          /* replicas exchange messages */
+	bool has_tiers;           /* different programs do */
 	bool has_own_files;       /* a history is checked, or a program that is not installed changes files */
 	bool has_dependency;      /* so a client library is under test */
 	bool has_browser;         /* that a test drives; the strategy of late replies reports it */

@@ -74,6 +74,7 @@ static void take_traits(struct hunt_context *h, uint64_t targets, bool has_histo
 					   .is_expensive = h->is_expensive,
 					   .has_long_startup = h->has_long_startup,
 					   .has_dependency = h->focus && focus_is_on_messages(h->focus),
+					   .has_tiers = profile_has_tiers(&h->profile, targets),
 					   .is_cluster = profile_has_replicas(&h->profile, targets),
 					   .calls = h->calls - (h->has_long_startup ? seen->run.startup.calls : 0)};
 	for (unsigned i = 0; i < seen->run.nnodes; i++) {

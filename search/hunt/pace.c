@@ -180,7 +180,6 @@ void pace_describe_expenses(const struct pace *p, struct buf *out)
 			buf_adds(out, "let one process do those operations, "
 				      "like the client for HTTP that simrun init writes\n");
 		else
-			buf_adds(out,
-				 "start it less often, or bypass the wrapper that starts it, such as pyenv's shim\n");
+			buf_adds(out, "start it less often\n");
 	}
 }

@@ -45,6 +45,16 @@ bool profile_has_replicas(const struct profile *p, uint64_t nodes)
 	return false;
 }
 
+bool profile_has_tiers(const struct profile *p, uint64_t nodes)
+{
+	for (unsigned a = 1; a < p->seen.run.nnodes; a++)
+		for (unsigned b = 1; b < a; b++)
+			if ((nodes >> a & nodes >> b & 1) && exchange_packets(p, a, b) &&
+			    p->seen.node[a].program != p->seen.node[b].program)
+				return true;
+	return false;
+}
+
 static bool is_link_target(const struct profile *p, unsigned node)
 {
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)

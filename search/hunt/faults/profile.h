@@ -45,6 +45,8 @@ int profile_node(const struct profile *p, const char *name);
 uint64_t profile_peers(const struct profile *p, unsigned kind, unsigned node);
 /* Whether one of these nodes exchanges packets with others of them that are its replicas. */
 bool profile_has_replicas(const struct profile *p, uint64_t nodes);
+/* Whether two of these nodes exchange messages and have different programs, such as a proxy and its server. */
+bool profile_has_tiers(const struct profile *p, uint64_t nodes);
 /* The length of a fault: near a timeout that some guest uses, a part of the workload, or very short. */
 int64_t profile_duration(const struct profile *p, struct rng *r, int64_t at_most_ns);
 
