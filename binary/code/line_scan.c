@@ -22,6 +22,7 @@ struct row {
 };
 
 enum { FOREIGN = 1, FIRST_SOURCE };
+static const uint32_t no_source = UINT32_MAX; /* of a row that only ends the one before it */
 
 struct scan {
 	struct code_map *m;
@@ -102,8 +103,11 @@ static bool add_row(void *ctx, const struct line_row *from)
 		source = add_source(s, from);
 		map_put(&s->source_of_pointer, (uintptr_t)from->at.path, (void *)source);
 	}
-	if (source < FIRST_SOURCE)
+	if (source < FIRST_SOURCE) {
+		if (from->at.function)
+			ARRAY_APPEND(s->rows, s->nrows, (struct row){from->address, no_source, 0});
 		return false;
+	}
 	row = (struct row){from->address, (uint32_t)(source - FIRST_SOURCE), (uint32_t)from->at.line};
 	if (row.address)
 		ARRAY_APPEND(s->rows, s->nrows, row);
@@ -165,11 +169,15 @@ static void add_block(struct scan *s, uint64_t offset, const struct row *row)
 	ARRAY_APPEND(out->blocks, out->nblocks, (struct line_block){(uint32_t)offset, (uint32_t)line - 1});
 }
 
-/* Adds the rows of one function, and returns the first row after it. */
+/*
+ * Adds the rows of one function, and returns the first row after it. Go has a row only where the line changes, and that
+ * may be in dead code after a call of log.Fatal(). So there each block up to the next row counts for the line.
+ */
 static const struct row *add_function(struct scan *s, const struct code_function *f, const struct row *row)
 {
 	const struct row *end = s->rows + s->nrows;
 	const uint64_t offset = (uint64_t)(f->bytes - s->m->unwind.data);
+	const struct row *open = NULL;
 	struct code_body b = {0};
 	uint64_t block = 0;
 
@@ -179,9 +187,13 @@ static const struct row *add_function(struct scan *s, const struct code_function
 		/* A jump table may lead to any line. A syscall may wait, like a call. */
 		if (i == b.v || i->branch_target || i[-1].ends_block || !i[-1].steppable || b.indirect_jump)
 			block = i->address;
-		for (; row < end && row->address <= i->address; row++)
-			if (row->address == i->address)
-				add_block(s, offset + block - f->address, row);
+		for (; row < end && row->address <= i->address; row++) {
+			open = row->address == i->address && row->source != no_source ? row : NULL;
+			if (open)
+				add_block(s, offset + block - f->address, open);
+		}
+		if (open && s->m->go.n && i->branch_target)
+			add_block(s, offset + block - f->address, open);
 	}
 	code_body_clear(&b);
 	while (row < end && row->address < f->address + f->size)

@@ -4,6 +4,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"log"
 	"os"
 	"sort"
 	"strconv"
@@ -66,6 +67,21 @@ func run(words []string) {
 	fmt.Println(numbers)
 }
 
+func must(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+// The compiler gives the dead code after log.Fatal() the next line.
+func syncDirectory() {
+	d, err := os.Open(".")
+	must(err)
+	must(d.Sync())
+	must(d.Close())
+}
+
 func main() {
+	syncDirectory()
 	run([]string{"1", "x", "0", "7"})
 }
