@@ -62,11 +62,26 @@ static void a_conflict_of_the_runtime_alone_is_shown(void **state)
 	causes_clear(&causes);
 }
 
+static void a_system_library_has_no_address_beside_a_line(void **state)
+{
+	json_t *conflict = conflict_json("cache", "cache.c", true);
+	struct causes causes;
+
+	json_object_set_new(json_object_get(conflict, "other"), "stack",
+			    json_pack("[{s:s,s:i},{s:s,s:s}]", "file", "libc.so.6", "address", 0x1234, "file",
+				      "libc.so.6", "function", "free"));
+	causes = explain(json_pack("{s:o}", "after", conflict));
+	assert_true(mentions(&causes, "meanwhile locks cache in free of libc.so.6"));
+	assert_false(mentions(&causes, "0x1234"));
+	causes_clear(&causes);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_conflict_of_the_program_hides_that_of_the_runtime),
 		cmocka_unit_test(a_conflict_of_the_runtime_alone_is_shown),
+		cmocka_unit_test(a_system_library_has_no_address_beside_a_line),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
