@@ -27,7 +27,8 @@ static void add_message_line(struct symptom *s, const char *line)
 
 /* ---- Go ---- */
 
-#define GO_LOG "^ +([^ :]+\\.go):([0-9]+): ?(.*)"
+/* With -v, Go 1.14 begins the line with the name of the test. */
+#define GO_LOG "^ +(Test[^ ]*: )?([^ :]+\\.go):([0-9]+): ?(.*)"
 
 /* Only the source tells t.Log() from t.Error(). A Go test runs in the directory that has it. */
 static bool source_only_logs(const char *file, unsigned long line)
@@ -57,9 +58,9 @@ static enum go_rank go_rank(const char *line)
 
 	if (!text_matches(line, GO_LOG, &m))
 		return GO_NO_LOG;
-	if (source_only_logs(m.group[1], strtoul(m.group[2], NULL, 10)))
+	if (source_only_logs(m.group[2], strtoul(m.group[3], NULL, 10)))
 		return GO_ONLY_LOGS;
-	return ends_with(m.group[1], "_test.go") ? GO_FROM_TEST : GO_FROM_LIBRARY;
+	return ends_with(m.group[2], "_test.go") ? GO_FROM_TEST : GO_FROM_LIBRARY;
 }
 
 /* Of lines with the same rank the last is taken, since t.Fatal() prints that one. */
@@ -70,8 +71,15 @@ static size_t later_go_log(const struct printed *p, size_t best, size_t i)
 	return rank != GO_NO_LOG && rank >= go_rank(printed_at(p, best)) ? i : best;
 }
 
+static bool is_go_test(const char *name, const char *test, bool or_subtest)
+{
+	const size_t n = strlen(test);
+
+	return !strncmp(name, test, n) && (!name[n] || !strcmp(name + n, ": ") || (or_subtest && name[n] == '/'));
+}
+
 /* With -v, the logs precede the result, and lines with "===" say to which test they belong. */
-static size_t verbose_go_log(const struct printed *p, size_t at, const char *test)
+static size_t verbose_go_log(const struct printed *p, size_t at, const char *test, bool or_subtest)
 {
 	size_t best = p->n;
 	bool is_ours = false;
@@ -81,12 +89,25 @@ static size_t verbose_go_log(const struct printed *p, size_t at, const char *tes
 		const char *line = printed_at(p, i);
 
 		if (!strncmp(line, "=== ", 4))
-			is_ours = ends_with(line, test) && text_matches(line, "^=== [A-Z]+ +(.*)", &m) &&
-				  !strcmp(m.group[1], test);
-		else if (is_ours)
+			is_ours = strstr(line, test) && text_matches(line, "^=== [A-Z]+ +(.*)", &m) &&
+				  is_go_test(m.group[1], test, or_subtest);
+		else if (!strncmp(past_blanks(line), "Test", 4) && text_matches(line, GO_LOG, &m) && *m.group[1])
+			is_ours = is_go_test(m.group[1], test, or_subtest);
+		if (is_ours)
 			best = later_go_log(p, best, i);
 	}
 	return best;
+}
+
+static bool has_subtest_result(const struct printed *p, const char *test)
+{
+	char *subtest = xasprintf(": %s/", test);
+	bool found = false;
+
+	for (size_t i = 0; !found && i < p->n; i++)
+		found = !strncmp(past_blanks(printed_at(p, i)), "--- ", 4) && strstr(printed_at(p, i), subtest);
+	free(subtest);
+	return found;
 }
 
 static bool has_failing_subtest(const struct printed *p, size_t at, const char *test)
@@ -115,11 +136,13 @@ bool read_go_test(const struct printed *p, size_t at, const struct captures *c, 
 	    read_go_panic(p, end, &m, s))
 		return true;
 	if (log == p->n)
-		log = verbose_go_log(p, at, c->group[1]);
+		log = verbose_go_log(p, at, c->group[1], false);
+	if (log == p->n && !has_subtest_result(p, c->group[1])) /* the output was cut before them */
+		log = verbose_go_log(p, at, c->group[1], true);
 	if (!text_matches(printed_at(p, log), GO_LOG, &m))
 		return true;
-	symptom_set_frame(s, "", m.group[1], m.group[2]);
-	SYMPTOM_SET(s->message, m.group[3]);
+	symptom_set_frame(s, "", m.group[2], m.group[3]);
+	SYMPTOM_SET(s->message, m.group[4]);
 	symptom_quote(s, printed_at(p, log));
 	more = *s->message ? p->n : printed_find(p, log + 1, log + 12, "^[\t ]+Error:[\t ]*(.*)", &m); /* testify */
 	if (more < p->n) {

@@ -7,7 +7,9 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "base/strvec.h"
 #include "run/result/symptom/formats.h"
+#include "run/result/symptom/readers.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -146,6 +148,67 @@ static void read_symptom(struct log *l, size_t at)
 	free(location);
 }
 
+/* ---- Go's panics ---- */
+
+#define GO_PACKAGE_END "^(ok|FAIL)[ \t]+[^ \t]"
+
+/* Whether the last word about the test before this line is that it runs. */
+static bool is_running(const struct log *l, const char *test, size_t at)
+{
+	struct captures c;
+
+	while (at--)
+		if (strstr(printed_at(&l->p, at), test) &&
+		    text_matches(printed_at(&l->p, at), "^(=== RUN|=== CONT|=== PAUSE|--- [A-Z]+:) +([^ ]+)", &c) &&
+		    !strcmp(c.group[2], test))
+			return !strcmp(c.group[1], "=== RUN") || !strcmp(c.group[1], "=== CONT");
+	return false;
+}
+
+/* The test in the stack of the goroutine that has panicked, or else those that were running. */
+static void find_panicked_tests(const struct log *l, size_t at, struct strvec *tests)
+{
+	const size_t stack = printed_find(&l->p, at, at + SECTION_LINES, "^goroutine [0-9]+ ", NULL);
+	const size_t end = printed_find(&l->p, stack, l->p.n, "^$|" GO_PACKAGE_END, NULL);
+	struct captures c;
+
+	if (printed_find(&l->p, stack, end, "^(created by )?([^ \t(]*/)?[^ \t(./]+\\.(Test[A-Za-z0-9_]*)([.( ]|$)",
+			 &c) < end &&
+	    strcmp(c.group[3], "TestMain") != 0) {
+		strvec_add(tests, c.group[3]);
+		return;
+	}
+	for (size_t i = at; i-- && !text_matches(printed_at(&l->p, i), GO_PACKAGE_END, NULL);)
+		if (text_matches(printed_at(&l->p, i), "^=== RUN +([^ /]+)$", &c) && !strvec_has(tests, c.group[1]) &&
+		    is_running(l, c.group[1], at))
+			strvec_add(tests, c.group[1]);
+}
+
+/* A panic outside the test's own goroutine ends the program, and no test gets a result. */
+static void read_panic(struct log *l, size_t at)
+{
+	const char *line = printed_at(&l->p, at);
+	struct strvec tests = {0};
+	struct symptom s = {0};
+	struct captures c;
+	char *location;
+	size_t next;
+
+	if (!text_matches(line, GO_PANIC, &c) || strstr(line, " [recovered") || strstr(line, "test timed out") ||
+	    !read_go_panic(&l->p, at, &c, &s))
+		return;
+	next = printed_find(&l->p, at, l->p.n, "^(=== (RUN|CONT)|--- [A-Z]+:|PASS$|ok[ \t]|FAIL)", NULL);
+	if (next < l->p.n && !starts_with(printed_at(&l->p, next), "FAIL")) /* the tests went on */
+		return;
+	find_panicked_tests(l, at, &tests);
+	location = s.line ? xasprintf("%s:%u", s.file, s.line) : xstrdup("");
+	for (size_t i = 0; i < tests.n; i++)
+		add_failure(l, text_matches(printed_at(&l->p, next), "^FAIL\t([^\t ]+)", &c) ? c.group[1] : "",
+			    tests.v[i], s.message, location);
+	free(location);
+	strvec_clear(&tests);
+}
+
 /* ---- sections ---- */
 
 #define ERROR_LINE "^[ \t]*(Uncaught )?([A-Za-z_.]*(Error|Exception)[ :].*)"
@@ -263,6 +326,8 @@ size_t job_log_parse(struct reported_tests *out, const struct runner *runner, co
 	for (size_t i = 0, of_symptoms = out->n - before; !of_symptoms && i < ARRAY_LEN(sections); i++)
 		if (is_read(&l, sections[i].runner))
 			read_sections(&l, &sections[i]);
+	for (size_t at = 0; is_read(&l, &go_runner) && at < l.p.n; at++)
+		read_panic(&l, at);
 	printed_clear(&l.p);
 	out->documents++;
 	out->has_log = true;

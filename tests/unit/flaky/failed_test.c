@@ -39,6 +39,26 @@ static const struct log {
 	 "{\"Action\":\"output\",\"Test\":\"TestB\",\"Output\":\"    q_test.go:50: all is well\\n\"}\n",
 	 "|TestA|got 2 (q_test.go:31)\n"},
 	{&go_runner, "--- FAIL: TestPut (0.01s)\nError:     q_test.go:31: got 2\n", "|TestPut|got 2 (q_test.go:31)\n"},
+	{&go_runner,
+	 "=== RUN   TestA\n=== RUN   TestB\n    TestA: q_test.go:31: got 2\n    TestB: q_test.go:50: all is well\n"
+	 "--- FAIL: TestA (0.01s)\n",
+	 "|TestA|got 2 (q_test.go:31)\n"},
+	{&go_runner, "=== RUN   TestA\n=== RUN   TestA/full\n    q_test.go:31: got 2\n--- FAIL: TestA (0.01s)\n",
+	 "|TestA|got 2 (q_test.go:31)\n"},
+	{&go_runner,
+	 "=== RUN   TestA/ok\n    q_test.go:9: all is well\n--- FAIL: TestA (0.01s)\n    --- PASS: TestA/ok (0.00s)\n",
+	 "|TestA|\n"},
+	{&go_runner,
+	 "=== RUN   TestA\n--- PASS: TestA (0.00s)\n=== RUN   TestB\n=== PAUSE TestB\n=== RUN   TestC\n=== RUN   TestC/x\n"
+	 "panic: no item\n\ngoroutine 9 [running]:\nexample.com/q.get()\n\t/ci/q.go:30 +0x27\nFAIL\texample.com/q\t1s\n",
+	 "example.com/q|TestC|panic: no item (q.go:30)\n"},
+	{&go_runner,
+	 "panic: no item\n\ngoroutine 9 [running]:\nexample.com/q.get()\n\t/ci/q.go:30 +0x27\n"
+	 "created by example.com/q.TestGet in goroutine 6\n\t/ci/q_test.go:8 +0x1\n",
+	 "|TestGet|panic: no item (q.go:30)\n"},
+	{&go_runner,
+	 "=== RUN   TestA\npanic: of a child\n\ngoroutine 1 [running]:\nmain.main()\n\t/ci/m.go:3\n--- PASS: TestA (0.00s)\n",
+	 ""},
 	{&pytest_runner,
 	 "___ test_a ___\nE   assert 2 == 1\nt.py:12: AssertionError\n_ test_long _\nE   assert 0\nt.py:20: AssertionError\n"
 	 "=== short test summary info ===\nFAILED t.py::test_a\nFAILED t.py::test_long\n",
