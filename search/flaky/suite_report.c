@@ -470,6 +470,11 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 		count(tally, &tests[i], row_of(&tests[i], fail_on));
 		add_test(r, &tests[i], row_of(&tests[i], fail_on));
 	}
+	for (size_t i = n; i < with_folded; i++)
+		if (tests[i].reproduction.match) { /* its runs are printed, so the total has them too */
+			tally->done += tests[i].tally.done;
+			tally->decided += tests[i].tally.done;
+		}
 	r->lists_from = r->said.len;
 	for (size_t i = 0; i < n; i += counts[tests[i].result])
 		print_list(r, &tests[i], &r->summary.tests[i], counts[tests[i].result]);

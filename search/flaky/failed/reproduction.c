@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+enum { FEW_RUNS = 100 }; /* hunts with fewer have seldom tried each place */
+
 const struct failure_report *reproduction_report(const struct test_record *test)
 {
 	return (test->parent ?: test)->reproduction.report;
@@ -111,6 +113,8 @@ static void describe_tries(const struct test_record *test, struct buf *out)
 		 test->passes == 1 ? "" : "s");
 	if (r->walk.len)
 		buf_addf(out, "  %s\n", r->walk.data);
+	if (r->hunted_runs < FEW_RUNS && !test->problem.len && !test->unhuntable && !test->skips)
+		buf_adds(out, "  the search has barely begun; a longer -for or more -runs would try more\n");
 }
 
 static void describe(const struct test_record *test, const struct find *best, struct buf *out)

@@ -16,9 +16,9 @@ struct walk {
 	const struct hunt_context *h;
 	struct walk_list places;
 	bool is_enabled, may_switch;
-	bool has_survey;
 	size_t profiled_sources; /* for so many of places.sources, a run has been asked to list the lines */
-	json_t *unsaved;         /* records of the places that were tried */
+	json_t *unsaved;         /* records of the places that were tried or held */
+	json_t *awaited;         /* [switch, place.key] for each run whose result is still to come */
 };
 
 static int by_value(const void *a, const void *b)
@@ -45,7 +45,8 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 			   .places.longest_ns = h->max_stall_ns,
 			   .is_enabled = !h->focus && hunt_may_stall(h),
 			   .may_switch = !(h->given & DIMENSION_SWITCHES),
-			   .unsaved = json_array()};
+			   .unsaved = json_array(),
+			   .awaited = json_array()};
 	if (!w->is_enabled || !h->aim)
 		return w;
 	w->places.aim = *h->aim;
@@ -61,6 +62,7 @@ static void destroy(void *self)
 
 	walk_list_clear(&w->places);
 	json_decref(w->unsaved);
+	json_decref(w->awaited);
 	free(w);
 }
 
@@ -94,7 +96,14 @@ static int64_t stall_ns(const struct walk *w)
 	return w->h->max_stall_ns;
 }
 
-static void add_switch(const struct walk *w, const struct walk_place *place, struct recipe *t)
+static void mark_held(struct walk *w, uint64_t key)
+{
+	walk_list_mark_held(&w->places, key);
+	if (w->places.aim.test)
+		json_array_append_new(w->unsaved, json_pack("{s:I}", "held", (json_int_t)key));
+}
+
+static void add_switch(struct walk *w, const struct walk_place *place, struct recipe *t)
 {
 	json_t *spec = json_loads(place->site, 0, NULL);
 	const bool is_stall = place->kind == PLACE_PASS;
@@ -105,6 +114,7 @@ static void add_switch(const struct walk *w, const struct walk_place *place, str
 		json_object_set_new(spec, "last_pass", json_integer(MIN(place->last_pass, (int64_t)SWITCH_PASS_MAX)));
 	if (is_stall)
 		json_object_set_new(spec, "stall", json_true());
+	json_array_append_new(w->awaited, json_pack("[o,I]", json_deep_copy(spec), (json_int_t)place->key));
 	json_object_set_new(t->options, is_stall ? "stall" : "switches", is_stall ? spec : json_pack("[o]", spec));
 }
 
@@ -137,6 +147,8 @@ static void choose(void *self, struct recipe *t)
 	walk_list_mark_tried(&w->places, place->key);
 	if (w->places.aim.test) /* the few loops of other hunts are tried in each */
 		json_array_append_new(w->unsaved, json_pack("{s:I}", "tried", (json_int_t)place->key));
+	if (place->kind == PLACE_WRITE)
+		mark_held(w, place->key);
 }
 
 /* The strategies of stalls and threads apply the switches. */
@@ -154,6 +166,27 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 
 /* ---- learning ---- */
 
+/* A run may end, or take another path, before it reaches its place. */
+static void learn_hold(struct walk *w, const struct recipe *t, const struct run_result *res)
+{
+	const json_t *spec =
+		json_object_get(t->options, "stall") ?: json_array_get(json_object_get(t->options, "switches"), 0);
+
+	for (size_t i = 0; i < json_array_size(w->awaited); i++) {
+		const json_t *awaited = json_array_get(w->awaited, i);
+		json_t *threads;
+
+		if (!json_equal(spec, json_array_get(awaited, 0)))
+			continue;
+		threads = threads_result(res);
+		if (threads_first_hold_ns(threads) >= 0)
+			mark_held(w, (uint64_t)json_integer_value(json_array_get(awaited, 1)));
+		json_decref(threads);
+		json_array_remove(w->awaited, i);
+		return;
+	}
+}
+
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct walk *w = self;
@@ -161,6 +194,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	json_t *threads = w->is_enabled && w->may_switch && has_profile ? threads_result(res) : NULL;
 	const json_t *profile = json_object_get(threads, "profile");
 
+	learn_hold(w, t, res);
 	if (profile && t->thread_profile)
 		walk_list_survey(&w->places, profile);
 	if (profile)
@@ -184,6 +218,8 @@ static size_t load(void *self, const json_t *record)
 
 	if (json_is_integer(json_object_get(record, "tried")))
 		walk_list_mark_tried(&w->places, (uint64_t)json_number_at(record, "tried"));
+	if (json_is_integer(json_object_get(record, "held")))
+		walk_list_mark_held(&w->places, (uint64_t)json_number_at(record, "held"));
 	return 0;
 }
 

@@ -236,6 +236,11 @@ void walk_list_mark_tried(struct walk_list *p, uint64_t key)
 	map_increment(&p->tried, key);
 }
 
+void walk_list_mark_held(struct walk_list *p, uint64_t key)
+{
+	map_increment(&p->held, key);
+}
+
 /* ---- the summary ---- */
 
 struct progress {
@@ -248,9 +253,11 @@ static void add_progress(struct progress *g, const char *what, const char *where
 
 	if (all && out->len)
 		buf_adds(out, ", ");
-	if (all > tried)
+	if (all && !tried)
+		buf_addf(out, "no %s%s has been late yet", what, where);
+	if (tried && all > tried)
 		buf_addf(out, "%zu of ", tried);
-	if (all)
+	if (tried)
 		buf_addf(out, "%s%zu %s%s%s %s late once", all == tried && all > 1 ? "each of " : "", all, what,
 			 all == 1 ? "" : "s", where, all == tried || tried == 1 ? "was" : "were");
 	map_clear(&g->all);
@@ -267,7 +274,7 @@ void walk_list_describe(const struct walk_list *p, struct buf *out)
 		has_tried |= map_get(&p->tried, p->v[i].key) != NULL;
 	for (const struct walk_place *place = p->v; has_tried && place < p->v + p->n; place++) {
 		struct progress *g = place->line ? &lines : place->kind == PLACE_WRITE ? &writes : &loops;
-		const bool is_tried = map_get(&p->tried, place->key);
+		const bool is_tried = map_get(&p->held, place->key);
 
 		has_ends |= place->kind == PLACE_ENDS && is_tried;
 		if (place->kind != PLACE_ENDS)
@@ -283,7 +290,7 @@ void walk_list_describe(const struct walk_list *p, struct buf *out)
 	add_progress(&loops, "loop", "", out);
 	add_progress(&writes, "sampled write", " to a file", out);
 	if (has_ends)
-		buf_addf(out, "%sgoroutines ended late", out->len ? ", " : "");
+		buf_addf(out, "%sone run delayed the ends of goroutines", out->len ? ", " : "");
 	buf_clear(&files);
 }
 
@@ -295,5 +302,6 @@ void walk_list_clear(struct walk_list *p)
 	strvec_clear(&p->sources);
 	map_clear(&p->listed);
 	map_clear(&p->tried);
+	map_clear(&p->held);
 	map_clear(&p->conflicts);
 }

@@ -49,7 +49,7 @@ struct walk_list {
 
 	/* Private. */
 	unsigned test_line;
-	struct map listed, tried, conflicts; /* the first two by place.key, the third by place.line */
+	struct map listed, tried, held, conflicts; /* the first three by place.key, the last by place.line */
 };
 
 /* Learns the test's file and the lines with conflicts from a search profile. Without an aim, it adds the hottest loops.
@@ -62,6 +62,8 @@ void walk_list_add_write(struct walk_list *p, unsigned number, int64_t at_ns);
 /* The first place that was not tried, or NULL. It is valid until the next one is added. */
 const struct walk_place *walk_list_next(const struct walk_list *p);
 void walk_list_mark_tried(struct walk_list *p, uint64_t key);
+/* The run that tried the place has reached it. Only those count as late. */
+void walk_list_mark_held(struct walk_list *p, uint64_t key);
 /* Appends "each of 14 lines of queue_test.go was late once", and so on. Appends nothing if no place was tried. */
 void walk_list_describe(const struct walk_list *p, struct buf *out);
 void walk_list_clear(struct walk_list *p);

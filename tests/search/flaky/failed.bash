@@ -34,6 +34,7 @@ reported() {
 	answers 0 'a miss keeps the status' '^not reproduced in 120 runs: stages: Assertion' "${flaky[@]}" -runs 120 -shrink 0 "$@"
 	says 'it says what was tried' '^  each of [0-9]+ lines of late.c was late once$'
 	exits 2 'a miss with -strict' "${flaky[@]}" -runs 4 -strict -shard 1/1 "$@"
+	says 'a short search says so' '^  the search has barely begun; a longer -for'
 	answers 2 'and its merge' '^not reproduced in 4 runs' simrun merge
 	echo '100% tests passed' >job.log
 	answers 125 'a log without a failure' "'job.log' names no failed test" "${flaky[@]}" "$@"

@@ -47,6 +47,7 @@ static void expect_next(struct walk_list *list, unsigned n, const char *expected
 		else
 			buf_addf(&got, " %d/%d", line, (int)place->pass);
 		walk_list_mark_tried(list, place->key);
+		walk_list_mark_held(list, place->key);
 		json_decref(spec);
 	}
 	assert_string_equal(got.data + 1, expected);
@@ -63,7 +64,7 @@ static void file_of_the_test(void **state)
 	walk_list_add_write(&list, 1, 100);
 	walk_list_add_write(&list, 2, 200);
 	expect_next(&list, 2, "2* 12/1",
-		    "2 of 3 lines of t.py were late once, 0 of 2 sampled writes to a file were late once");
+		    "2 of 3 lines of t.py were late once, no sampled write to a file has been late yet");
 	expect_next(&list, 99, "10/1 w2 w1 2/1 12/3 12* 12/2",
 		    "each of 3 lines of t.py was late once, each of 2 sampled writes to a file was late once");
 	walk_list_clear(&list);
@@ -74,6 +75,15 @@ static void file_of_the_assertion(void **state)
 	struct walk_list list = list_for((struct walk_aim){.test = "test_put", .source = "h.py", .line = 5});
 
 	expect_next(&list, 3, "2* 5/1 12/1", "3 of 4 lines of h.py and t.py were late once");
+	walk_list_clear(&list);
+}
+
+static void place_not_reached(void **state)
+{
+	struct walk_list list = list_for((struct walk_aim){.test = "test_put"});
+
+	walk_list_mark_tried(&list, walk_list_next(&list)->key);
+	expect_next(&list, 1, "12/1", "1 of 3 lines of t.py was late once");
 	walk_list_clear(&list);
 }
 
@@ -88,7 +98,7 @@ static void no_test(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(file_of_the_test), cmocka_unit_test(file_of_the_assertion),
-					   cmocka_unit_test(no_test)};
+					   cmocka_unit_test(place_not_reached), cmocka_unit_test(no_test)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
