@@ -36,7 +36,7 @@ enum { OTHER_SEEDS = 8 };
 /* So many repetitions of unexplained failures, besides one for each job, show that searching on is of little use. */
 enum { REPETITIONS_MAX = 8 };
 
-enum { TEST_NAME_MAX = 48, LONG_FIRST_RUN_MS = 3000 };
+enum { TEST_NAME_MAX = 48, LONG_FIRST_RUN_MS = 3000, LONG_LAST_RUN_MS = 10000 };
 
 struct hunt {
 	struct hunt_options *o;
@@ -57,7 +57,8 @@ struct hunt {
 	json_t *controls;        /* see control_conversation() */
 	int64_t refresh_ms;      /* when a shard reads the corpus next */
 	const char *walk;        /* as in struct hunt_scope */
-	bool warned_of_first_run;
+	int64_t explained_ms;    /* when explain() last did some work */
+	bool warned_of_first_run, warned_of_last_run;
 	uint64_t seed;
 	uint64_t last_new_run; /* the last run that showed a new behaviour, */
 	int64_t last_new_ms;   /* and when it ended */
@@ -264,6 +265,21 @@ static void warn_of_long_first_run(struct hunt *h)
 			 h->o->run.cfg.timeout_s);
 }
 
+/* Otherwise the hunt would seem to hang. */
+static void warn_of_long_last_run(struct hunt *h)
+{
+	const int64_t since_ms = MAX(h->source.for_ms, h->explained_ms);
+
+	if (h->warned_of_last_run || h->o->watcher || h->o->run.quiet || !h->source.for_ms ||
+	    h->en.tally.elapsed_ms < since_ms + MAX(2 * h->source.usual_ms, (int64_t)LONG_LAST_RUN_MS))
+		return;
+	h->warned_of_last_run = true;
+	reporter_message(&h->en.reporter,
+			 "a run outlasts -for, and may take %" PRId64
+			 " s; Ctrl-C shows where it waits, and a lower -timeout makes it a find sooner",
+			 engine_time_limit_s(&h->o->run, h->source.usual_ms));
+}
+
 /* Only -for gives a countdown: an estimate from -runs would go up with every find. */
 static void progress(void *ctx)
 {
@@ -288,6 +304,8 @@ static void progress(void *ctx)
 		status_line_show(left_ms, "profiling a run without faults");
 		return;
 	}
+	if (!h->explains)
+		warn_of_long_last_run(h);
 	status_line_show(left_ms, "%" PRIu64 " run%s  %zu find%s  last new behaviour %" PRId64 " s ago", tally->done,
 			 tally->done == 1 ? "" : "s", finds, finds == 1 ? "" : "s",
 			 (tally->elapsed_ms - h->last_new_ms) / 1000);
@@ -363,7 +381,8 @@ static void announce_unconfirmed(struct hunt *h)
 	const struct trial *t = h->triage.nqueued ? h->triage.queue[0] : NULL;
 
 	if (t && t->is_unconfirmed && t->dir && !h->o->run.quiet)
-		reporter_message(&h->en.reporter, "run %" PRIu64 " fails; shrinking %s", t->run, t->dir);
+		reporter_message(&h->en.reporter, "run %" PRIu64 " fails; shrinking %s (%s)", t->run, t->dir,
+				 h->triage.finds.groups.v[0].failure.text);
 }
 
 static bool explain_next(struct hunt *h)
@@ -399,6 +418,8 @@ static bool explain(void *ctx)
 	h->explains = true;
 	worked = explain_next(h);
 	h->explains = false;
+	if (worked)
+		h->explained_ms = h->en.tally.elapsed_ms;
 	if (h->triage.started == started)
 		h->held_ms += h->en.tally.elapsed_ms - before_ms;
 	return worked;

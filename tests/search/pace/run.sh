@@ -29,6 +29,17 @@ wait
 says 'a first run that does not end is reported' 'the run without faults outlasts -for' endless
 silent 'without advice of a longer hunt' 'should allow' endless
 
+cat >restart.sh <<'END'
+SIMRUN_NODE=a sh -c 'echo >>starts; exec sleep 99' &
+sleep 2
+until [ "$(wc -l <starts)" = 1 ]; do sleep 0.01; done
+END
+simrun hunt -j 1 -for 3s -fault crash:node=a,at=1s,downtime=1ms sh restart.sh >endless 2>&1 &
+await $! grep -q outlasts endless
+kill $!
+wait
+says 'so is a last run' 'a run outlasts -for, and may take [0-9]+ s' endless
+
 if [ "$(nproc)" -lt 2 ] || [ "$(awk '/MemTotal/ {print $2}' /proc/meminfo)" -lt $((6 << 20)) ] || ! unshare -rm true; then
 	skip 'the default jobs' 'needs two CPUs, 6 GiB and a mount namespace'
 	done_testing
