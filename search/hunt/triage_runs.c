@@ -3,10 +3,7 @@
 #include "base/mem.h"
 #include "run/result.h"
 #include "search/dimension/dimension.h"
-#include "search/hunt/likely/triage_likely.h"
 #include "search/hunt/recipe.h"
-
-#include <stdlib.h>
 
 enum { CHAIN_FACTOR = 3 };
 
@@ -181,43 +178,4 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 	tr->runs += report.runs;
 	tr->ms += sweep_now_ms() - start;
 	return shrunk;
-}
-
-/* ---- shrinking that was cut short ---- */
-
-/* A find with a stall stays as it is, because its length has decided the verdicts of runs. */
-static bool may_resume(const struct triage *tr, const struct find *find)
-{
-	return find->record.cut_short && !find->resumed && !find->stall_ns && !tr->en->tally.signal &&
-	       budget_may_resume(triage_left_ms(tr), tr->usual_ms) &&
-	       (!causes_need_posix(&find->record.causes) || triage_is_beside_search(tr));
-}
-
-static void resume(struct triage *tr, struct find *find)
-{
-	const enum harm harm = find->harm;
-	const bool was_avoided = !avoidance_is_empty(&find->avoidance);
-	char *dir = xstrdup(find->record.dir);
-
-	find->resumed = true;
-	if (triage_shrink(
-		    tr, find, find->groups[0], dir,
-		    (struct explaining){.is_first = true, .needs_posix = causes_need_posix(&find->record.causes)}))
-		find_suggest_dependency(find, &tr->stock);
-	find->harm = MIN(find->harm, harm);
-	triage_rate(tr, find);
-	if (!was_avoided)
-		find->avoided_after = tr->started;
-	avoidance_merge(&tr->avoidance, &find->avoidance);
-	free(dir);
-}
-
-bool triage_resume(struct triage *tr)
-{
-	for (size_t i = 0; i < tr->finds.n; i++)
-		if (may_resume(tr, tr->finds.v[i])) {
-			resume(tr, tr->finds.v[i]);
-			return true;
-		}
-	return false;
 }

@@ -1,4 +1,4 @@
-#include "search/hunt/pace.h"
+#include "search/hunt/advice/pace.h"
 
 #include "base/duration.h"
 #include "base/mem.h"

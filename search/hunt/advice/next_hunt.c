@@ -1,4 +1,4 @@
-#include "search/hunt/next_hunt.h"
+#include "search/hunt/advice/next_hunt.h"
 
 #include "base/duration.h"
 #include "base/mem.h"
