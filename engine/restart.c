@@ -112,7 +112,7 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 		cfg->snapshot_points = NULL;
 	} else if (res->again) {
 		learn_site(en, job, resampled, !source->aside);
-	} else if (raise_shared_limit(en, &job->trial)) {
+	} else if (raise_shared_limit(en, &job->trial) || (!run_wants_restart(res) && patience_repeats(job))) {
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else if (res->needs_copies) { /* it writes a hard link that a reader has mapped */
 		cfg->maps_linked_files = false;
@@ -120,8 +120,6 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 	} else if (res->met_workload) { /* that always declares the end of set-up, so faults can wait for it */
 		en->o->scenario.faults_after_setup = true;
 		cfg->stops_at_workload = cfg->shows_early_deaths = false;
-		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
-	} else if (patience_repeats(job)) {
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else if (is_cut_short(&job->trial) && (outcome_of(res) != OUTCOME_PASSED || res->matched_output)) {
 		/* A replay would go on, so only the whole run can be a find. */

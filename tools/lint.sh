@@ -90,7 +90,7 @@ clean 'form: no function that cannot be used safely' \
 
 # ---- simrun does not parse its own sentences ----
 # These files read other programs' text, or sentences that earlier releases have stored without their facts.
-parsers='search/(flaky/runners/[a-z]*|hunt/messages/words|retest/pinned_test|shrink/loss_words|flaky/run_events)'
+parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|retest/pinned_test|shrink/loss_words|flaky/run_events)'
 parsers+='|engine/(report/page/recording|report/text/terminal|threads/race|find/describe)'
 clean 'text: no search or report looks for a phrase; give the fact a member' \
 	"$(grep -rnE --include='*.[ch]' '\b(strstr|strncmp)\([^"]*"[^"]* [^"]*"' search engine | grep -vE "^($parsers)\.c:")"

@@ -203,7 +203,8 @@ static void say_when(struct cause *cause, const json_t *named_hold, const json_t
 		cause_say(cause, "  the stall follows call %lld of %s there",
 			  (long long)json_integer_value(json_object_get(named_hold, "syscall_pass")), syscall);
 	else if (!strcmp(json_text_at(named_hold, "at"), switch_at_name(SWITCH_AT_CODE)))
-		cause_say(cause, "  the delay precedes pass %lld of that line", (long long)json_number_at(named_hold, "pass"));
+		cause_say(cause, "  the delay precedes pass %lld of that line",
+			  (long long)json_number_at(named_hold, "pass"));
 	else if (at)
 		cause_say(cause, "  the stall begins %lldms into the run",
 			  (long long)json_integer_value(at) / MILLISECOND_NS);
