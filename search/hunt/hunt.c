@@ -2,16 +2,10 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "engine/engine.h"
 #include "engine/pack/folder.h"
-#include "engine/report/text/status_line.h"
-#include "engine/shard/journal.h"
 #include "run/config/hidden.h"
 #include "search/dimension/bounds.h"
-#include "search/hunt/advice/next_hunt.h"
-#include "search/hunt/advice/pace.h"
-#include "search/hunt/search.h"
-#include "search/hunt/triage.h"
+#include "search/hunt/hunt_state.h"
 #include "run/observed.h"
 #include "run/result.h"
 #include "run/result/setup.h"
@@ -19,7 +13,6 @@
 #include "engine/trial/reproduce.h"
 #include "search/replay/add_conversation.h"
 #include "search/replay/control.h"
-#include "engine/report/summary/text.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -36,33 +29,7 @@ enum { OTHER_SEEDS = 8 };
 /* So many repetitions of unexplained failures, besides one for each job, show that searching on is of little use. */
 enum { REPETITIONS_MAX = 8 };
 
-enum { TEST_NAME_MAX = 48, LONG_FIRST_RUN_MS = 3000, LONG_LAST_RUN_MS = 10000 };
-
-struct hunt {
-	struct hunt_options *o;
-	struct engine en;
-	struct source source;
-	struct search *search;
-	struct corpus corpus;
-	struct triage triage;
-	struct pace pace;
-	bool explains;           /* explain() is running */
-	int64_t held_ms;         /* for which that has held up the search */
-	size_t completed;        /* the finds that add_conversation() has seen */
-	char *baseline;          /* the directory of a run without faults that has just failed; or NULL */
-	uint64_t other_seeds;    /* that were tried because the run without faults failed */
-	struct buf flaky;        /* the line on that, if one of them passed */
-	struct buf undecided;    /* the command that replays a run without faults that has no verdict */
-	struct journal *journal; /* of a shard; NULL */
-	json_t *controls;        /* see control_conversation() */
-	int64_t refresh_ms;      /* when a shard reads the corpus next */
-	const char *walk;        /* as in struct hunt_scope */
-	int64_t explained_ms;    /* when explain() last did some work */
-	bool warned_of_first_run, warned_of_last_run;
-	uint64_t seed;
-	uint64_t last_new_run; /* the last run that showed a new behaviour, */
-	int64_t last_new_ms;   /* and when it ended */
-};
+enum { TEST_NAME_MAX = 48 };
 
 static void refresh(struct hunt *h)
 {
@@ -252,65 +219,6 @@ static void release(void *ctx, struct trial *t)
 	search_release(((struct hunt *)ctx)->search, t->user);
 }
 
-/* The usual cause is a script that waits without a deadline for a server that has not started. */
-static void warn_of_long_first_run(struct hunt *h)
-{
-	if (h->warned_of_first_run || h->o->watcher || h->o->run.quiet || !h->source.for_ms ||
-	    h->en.tally.elapsed_ms < MAX(h->source.for_ms, (int64_t)LONG_FIRST_RUN_MS))
-		return;
-	h->warned_of_first_run = true;
-	reporter_message(&h->en.reporter,
-			 "the run without faults outlasts -for, and may go on until -timeout %" PRId64
-			 "s; to see its output, run the test with simrun -faults none",
-			 h->o->run.cfg.timeout_s);
-}
-
-/* Otherwise the hunt would seem to hang. */
-static void warn_of_long_last_run(struct hunt *h)
-{
-	const int64_t since_ms = MAX(h->source.for_ms, h->explained_ms);
-
-	if (h->warned_of_last_run || h->o->watcher || h->o->run.quiet || !h->source.for_ms ||
-	    h->en.tally.elapsed_ms < since_ms + MAX(2 * h->source.usual_ms, (int64_t)LONG_LAST_RUN_MS))
-		return;
-	h->warned_of_last_run = true;
-	reporter_message(&h->en.reporter,
-			 "a run outlasts -for, and may take %" PRId64
-			 " s; Ctrl-C shows where it waits, and a lower -timeout makes it a find sooner",
-			 engine_time_limit_s(&h->o->run, h->source.usual_ms));
-}
-
-/* Only -for gives a countdown: an estimate from -runs would go up with every find. */
-static void progress(void *ctx)
-{
-	struct hunt *h = ctx;
-	const struct tally *tally = &h->en.tally;
-	const size_t finds = finds_failures(&h->triage.finds);
-	const int64_t left_ms = status_line_left(tally->elapsed_ms, h->source.for_ms, 0, 0);
-
-	if (h->baseline) {
-		status_line_show(left_ms, "the run without faults fails; trying seed %" PRIu64,
-				 h->seed + h->other_seeds);
-		return;
-	}
-	if (h->triage.examined) {
-		status_line_show(left_ms, "%" PRIu64 " run%s  %zu find%s  explaining the failure of run %" PRIu64,
-				 tally->done, tally->done == 1 ? "" : "s", finds, finds == 1 ? "" : "s",
-				 h->triage.examined->run);
-		return;
-	}
-	if (!tally->done) {
-		warn_of_long_first_run(h);
-		status_line_show(left_ms, "profiling a run without faults");
-		return;
-	}
-	if (!h->explains)
-		warn_of_long_last_run(h);
-	status_line_show(left_ms, "%" PRIu64 " run%s  %zu find%s  last new behaviour %" PRId64 " s ago", tally->done,
-			 tally->done == 1 ? "" : "s", finds, finds == 1 ? "" : "s",
-			 (tally->elapsed_ms - h->last_new_ms) / 1000);
-}
-
 /* ---- explaining ---- */
 
 static bool may_go_on(struct hunt *h)
@@ -438,81 +346,7 @@ static bool defers(void *ctx, const struct trial *t)
 	return triage_defers(&((struct hunt *)ctx)->triage, t);
 }
 
-/* ---- the summary ---- */
-
-static void describe_search(struct hunt *h, struct reporter *r)
-{
-	struct buf *out = &r->hunt_scope;
-	const struct tally *tally = &h->en.tally;
-	const struct corpus *c = &h->corpus;
-	const bool verbose = h->o->run.cfg.verbose;
-	const bool still_learns = !tally_bad(tally) && h->last_new_run * 10 > tally->done * 9;
-	struct hunt_scope scope = {0};
-
-	buf_add(out, h->flaky.data, h->flaky.len);
-	search_describe(h->search, &scope);
-	h->walk = scope.walk;
-	r->summary.tested = scope.tested;
-	r->summary.untested = scope.untested;
-	r->lists_from = out->len;
-	if (verbose || !tally_bad(tally))
-		summary_text_scope(&r->summary, out);
-	else
-		for (size_t i = 0; i < scope.opaque.n; i++)
-			buf_addf(out, "not tested, among other things: %s\n", scope.opaque.v[i]);
-	strvec_clear(&scope.opaque);
-	r->lists_to = out->len;
-	next_hunt_command(h->o, &r->faults, still_learns, &r->next_command);
-	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
-	pace_describe_expenses(&h->pace, out);
-	if (h->last_new_run && (verbose || still_learns))
-		buf_addf(out, "%" PRIu64 " behaviour%s seen, the last new one in run %" PRIu64 "%s\n",
-			 search_behaviours(h->search), search_behaviours(h->search) == 1 ? "" : "s", h->last_new_run,
-			 still_learns ? "; a longer hunt would see more" : "");
-	if (h->triage.runs && verbose)
-		buf_addf(out, "shrinking and remedies took %" PRIu64 " further run%s\n", h->triage.runs,
-			 h->triage.runs == 1 ? "" : "s");
-	if (c->path)
-		buf_addf(out, "corpus %s: %" PRIu64 " record%s read, %" PRIu64 " added\n", c->path, c->loaded,
-			 c->loaded == 1 ? "" : "s", c->added);
-	if (c->damaged)
-		buf_addf(out,
-			 "warning: %" PRIu64 " files of the corpus are damaged or not simrun's, and were ignored\n",
-			 c->damaged);
-	if (c->error)
-		buf_addf(out, "warning: cannot write to the corpus: %s\n", strerror(c->error));
-}
-
-static void conclude(struct hunt *h)
-{
-	struct tally *tally = &h->en.tally;
-	struct reporter *r = &h->en.reporter;
-	const struct finds *finds = &h->triage.finds;
-
-	if (search_state(h->search) != SEARCH_BASELINE) {
-		pace_describe_shortfall(&h->pace, &h->o->run, tally, search_has_targets(h->search), &r->hunt_caveat);
-		describe_search(h, r);
-	} else if (tally->worst != STATUS_HARNESS) {
-		buf_addf(&r->hunt_scope, "the run without faults %s, so nothing else was tested\n",
-			 tally_bad(tally) || tally->known ? "does not pass" : "is inconclusive");
-		strvec_add(&r->summary.untested, "any fault or schedule, because the run without faults did not pass");
-		if (h->undecided.len)
-			buf_addf(&r->hunt_scope, "see what it did: %s\n", h->undecided.data);
-		if (h->other_seeds && !h->flaky.len && !tally->signal)
-			buf_addf(&r->hunt_scope, "nor does it pass with %" PRIu64 " other seed%s\n", h->other_seeds,
-				 h->other_seeds == 1 ? "" : "s");
-		if (tally->known && !tally_bad(tally))
-			tally_worsen(tally, STATUS_UNKNOWN);
-		tally->enough = true;
-	}
-	finds_report(finds, r);
-	for (size_t i = 0; h->journal && i < finds->n; i++)
-		journal_add_find(h->journal, find_json(finds->v[i]));
-	if (h->o->watcher)
-		h->o->watcher->end(h->o->watcher->ctx,
-				   &(struct hunt_summary){finds, tally, h->en.e.msg, tally->elapsed_ms - h->held_ms,
-							  h->last_new_run, h->other_seeds, h->flaky.len > 0, h->walk});
-}
+/* ---- the whole ---- */
 
 /* Each shard is a hunt with its own seed. The first has the seed of the command. */
 static int open_shard(struct hunt *h, struct err *e)
@@ -567,7 +401,7 @@ static int hunt(struct hunt *h)
 				    .next = next,
 				    .result = result,
 				    .release = release,
-				    .progress = progress,
+				    .progress = hunt_show_progress,
 				    .explain = explain,
 				    .confirms_later = confirms_later,
 				    .defers = defers,
@@ -589,7 +423,7 @@ static int hunt(struct hunt *h)
 	search_avoid(h->search, &h->triage.avoidance);
 	engine_run(&h->en, &h->source);
 	compare_conversations(h);
-	conclude(h);
+	hunt_conclude(h);
 	search_free(h->search);
 	status = engine_close(&h->en);
 	fflush(NULL);

@@ -7,7 +7,7 @@
  *    likely while they are not, or if a find still has a long chain of faults and the run's chain is no longer.
  * 2. Give it to a pin of -known that accepts the faults that it needs.
  * 3. Give it to an earlier find whose remedy removes the failure.
- * 4. If SAMPLES_MAX runs of the symptom have been shrunk, or time is up, give it to one of that symptom's finds
+ * 4. If enough runs of the symptom have been shrunk, or time is up, give it to one of that symptom's finds
  *    unshrunk. This step never chooses a known or tolerated find.
  * 5. Shrink it. It then joins a find with the same cause, or becomes a new one.
  */
@@ -18,20 +18,19 @@
 #include "base/remove_tree.h"
 #include "run/config/json_text.h"
 #include "engine/pack/folder.h"
+#include "run/observed.h"
 #include "run/result.h"
 #include "search/clock/clock.h"
 #include "search/hunt/dates/dates.h"
 #include "search/hunt/likely/triage_likely.h"
 #include "search/hunt/recipe.h"
-#include "search/hunt/triage_runs.h"
-#include "run/observed.h"
-#include "search/hunt/triage_known.h"
+#include "search/hunt/triage/fit.h"
+#include "search/hunt/triage/known.h"
+#include "search/hunt/triage/runs.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-
-enum { SAMPLES_MAX = 3, MILDER_PROBES_MAX = 6, SIMPLER_TRIES = 4 };
 
 /* One failed run while it is examined. */
 struct exam {
@@ -85,141 +84,7 @@ static bool remedy_helps(const struct exam *x, const struct find *find, size_t g
 	return helps;
 }
 
-/* ---- what is clear without a run ---- */
-
-static bool has_avoided(const struct trial *t, const struct find *find)
-{
-	const struct recipe *recipe = t->user;
-
-	return recipe->avoids && t->run > find->avoided_after && !avoidance_is_empty(&find->avoidance);
-}
-
-static bool has_ingredients(struct trial *t, const struct find *find)
-{
-	return !find->ingredients || (find->ingredients & ingredients_of_run(t));
-}
-
-/* Only shrinking can tell whether the failure of such a run counts. */
-static bool may_be_tolerated(const struct triage *tr, const struct trial *t)
-{
-	return (recipe_stall_ns(t->user) > tr->o->max_stall_ns || recipe_has_date(t->user)) &&
-	       verdict_status(t->res.cls) == STATUS_FAIL;
-}
-
-static bool has_pinned_assertion(const struct trial *t, const struct find *find)
-{
-	struct failure own = failure_of(&t->res, failure_key(&find->pinned));
-	const bool has = failure_same_assertion(&find->pinned, &own);
-
-	failure_clear(&own);
-	return has;
-}
-
-/* Whether the run can have failed for the find's cause. */
-static bool fits(struct trial *t, const struct find *find)
-{
-	if (find->pin && !has_pinned_assertion(t, find))
-		return false;
-	if (find->tolerated && recipe_stall_ns(t->user) < find->stall_ns)
-		return false;
-	if ((clock_blames_date(&find->record.causes) && !t->cfg.usual_epoch_s) ||
-	    clock_precedes_expiry(&find->record.causes, t->cfg.epoch_s) ||
-	    (find->record.lacks_retry && !cause_hints_at_retry(t->res.hints.data, t->res.hints.len)))
-		return false;
-	if (find_is_harsher(find, harm_of_plan(trial_applied(t))))
-		return false;
-	return has_ingredients(t, find) && !(find->avoidance.remedy && has_avoided(t, find));
-}
-
-static bool is_shrinkable(const struct triage *tr, const struct trial *t)
-{
-	return tr->o->shrink_runs && verdict_status(t->res.cls) == STATUS_FAIL && !verdict_by_host(&t->res);
-}
-
-/* Whether only further runs can show that a pin file accepts a run that fits it. */
-static bool needs_proof(struct trial *t, const struct find *find)
-{
-	return find->pin &&
-	       (find->avoidance.remedy || find_needed_faults(find) || find_foreign_faults(find, ingredients_of_run(t)));
-}
-
-/* The mildest find of the symptom, if it is harsher than `harm`; otherwise NULL. */
-static struct find *harsher_find(const struct finds *f, size_t group, enum harm harm)
-{
-	struct find *mildest = NULL;
-
-	for (size_t i = 0; i < f->n; i++)
-		if (find_has_group(f->v[i], group) && (!mildest || f->v[i]->harm < mildest->harm))
-			mildest = f->v[i];
-	return mildest && find_is_harsher(mildest, harm) ? mildest : NULL;
-}
-
-/* The find that could hide a failure that the run's milder faults cause alone, if a run may test that; or NULL. */
-static struct find *hiding_find(const struct triage *tr, struct trial *t, size_t group)
-{
-	const struct plan *applied = trial_applied(t);
-	struct find *find = harsher_find(&tr->finds, group, HARM_MILD);
-
-	if (!find || find->avoidance.remedy || find->milder_probes == MILDER_PROBES_MAX || !is_shrinkable(tr, t) ||
-	    !triage_affords_a_run(tr) || harm_of_plan(applied) < find->harm)
-		return NULL;
-	plan_each(entry, applied)
-		if (fault_spec_is_fault(&entry->spec) && harm_of_fault(entry) < find->harm)
-			return find;
-	return NULL;
-}
-
-/*
- * A find whose chain of faults has not become short, if the run fits it and had fewer faults until it failed; or NULL.
- * Such a chain seldom shrinks further, but a hunt often meets its bug again on a shorter way.
- */
-static struct find *longer_find(const struct triage *tr, struct trial *t, size_t group)
-{
-	const size_t faults = plan_count_faults(trial_applied(t), failure_time(&t->res));
-
-	for (size_t i = 0; i < tr->finds.n && is_shrinkable(tr, t) && triage_has_time(tr); i++) {
-		struct find *find = tr->finds.v[i];
-
-		if (find_has_group(find, group) && find->record.shrunk && plan_is_chain(&find->record.plan) &&
-		    fits(t, find) && find->simpler_tries < SIMPLER_TRIES &&
-		    faults <= plan_count_faults(&find->record.plan, INT64_MAX))
-			return find;
-	}
-	return NULL;
-}
-
-static bool wants_sample(const struct triage *tr, size_t group)
-{
-	return tr->samples[group] < SAMPLES_MAX && triage_left_ms(tr) > 0;
-}
-
-/* A run that does not fit a known find is examined however many were before it, or it would be accepted unseen. */
-static struct find *obvious_find(const struct triage *tr, struct trial *t, size_t group)
-{
-	const bool may_sample = is_shrinkable(tr, t) && wants_sample(tr, group);
-	struct find *fitting = NULL, *first = finds_of_group(&tr->finds, group);
-	unsigned remedies = 0;
-
-	for (size_t i = 0; i < tr->finds.n; i++) {
-		struct find *find = tr->finds.v[i];
-
-		if (!find_has_group(find, group) || !fits(t, find))
-			continue;
-		if (needs_proof(t, find))
-			return NULL;
-		remedies += fitting && (find->avoidance.remedy || fitting->avoidance.remedy);
-		if (!fitting || (find_is_accepted(fitting) && !find_is_accepted(find)) ||
-		    triage_find_is_likelier(tr, find, fitting))
-			fitting = find;
-	}
-	if (remedies && triage_affords_a_run(tr))
-		return NULL;
-	if (fitting)
-		return fitting;
-	if (harsher_find(&tr->finds, group, harm_of_plan(trial_applied(t))))
-		return NULL;
-	return first && !find_is_accepted(first) && !may_sample ? first : NULL;
-}
+/* ---- the outcome ---- */
 
 /* Gives the group to the known finds that have its symptom. */
 static void match_pins(struct triage *tr, const struct trial *t, size_t group)
@@ -231,8 +96,6 @@ static void match_pins(struct triage *tr, const struct trial *t, size_t group)
 			find_add_group(tr->finds.v[i], group);
 	failure_clear(&own);
 }
-
-/* ---- the outcome ---- */
 
 static json_t *acceptance_json(const struct find *find)
 {
@@ -300,7 +163,7 @@ bool triage_would_shrink(const struct triage *tr, const struct trial *t)
 
 	failures_clear(&all);
 	return has_one_symptom && !tr->finds.n && !tr->finds.groups.n && !t->control && !t->res.matched_output &&
-	       !tr->o->run.max_failures && is_shrinkable(tr, t) && !may_be_tolerated(tr, t);
+	       !tr->o->run.max_failures && triage_may_shrink(tr, t) && !triage_may_tolerate(tr, t);
 }
 
 bool triage_add(struct triage *tr, struct trial *t, const char *dir)
@@ -318,12 +181,12 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 		if (!is_in(tr, t, g))
 			continue;
 		match_pins(tr, t, g);
-		find = hiding_find(tr, t, g) || longer_find(tr, t, g) || triage_run_is_likelier(tr, t, g)
+		find = triage_hiding_find(tr, t, g) || triage_longer_find(tr, t, g) || triage_run_is_likelier(tr, t, g)
 			       ? NULL
-			       : obvious_find(tr, t, g);
+			       : triage_obvious_find(tr, t, g);
 		t->kept |= !find;
 		needs_dir |= !find || !find->record.dir;
-		has_new_find |= !finds_of_group(&tr->finds, g) && !may_be_tolerated(tr, t);
+		has_new_find |= !finds_of_group(&tr->finds, g) && !triage_may_tolerate(tr, t);
 	}
 	if (needs_dir)
 		t->dir = xstrdup(dir);
@@ -334,7 +197,7 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 		folder_replay_command(&t->command, dir);
 	for (size_t g = 0; !t->kept && g < groups->n; g++)
 		if (is_in(tr, t, g))
-			attribute(tr, t, obvious_find(tr, t, g), g);
+			attribute(tr, t, triage_obvious_find(tr, t, g), g);
 	if (t->kept)
 		ARRAY_APPEND(tr->queue, tr->nqueued, t);
 	return groups->n > before;
@@ -384,7 +247,8 @@ static struct find *find_by_remedy(const struct exam *x, size_t group)
 		for (size_t i = 0; i < f->n; i++) {
 			struct find *find = f->v[i];
 
-			if (find_has_group(find, group) != same_symptom || !find->avoidance.remedy || !fits(x->t, find))
+			if (find_has_group(find, group) != same_symptom || !find->avoidance.remedy ||
+			    !triage_fits(x->t, find))
 				continue;
 			if (!same_symptom && !may_join_unshrunk(x, find))
 				continue;
@@ -407,7 +271,7 @@ static struct find *find_by_needs(const struct exam *x, size_t group)
 	for (size_t i = 0; x->t->dir && i < f->n && f->v[i]->pin; i++) {
 		struct find *find = f->v[i];
 
-		if (find_has_group(find, group) && !find->avoidance.remedy && fits(x->t, find) &&
+		if (find_has_group(find, group) && !find->avoidance.remedy && triage_fits(x->t, find) &&
 		    triage_accepts(&suspect, find))
 			return find;
 	}
@@ -423,7 +287,7 @@ static bool tolerate(const struct exam *x, struct find *find)
 
 	if (recipe_has_date(x->t->user))
 		return clock_blames_expiry(&find->record.causes);
-	if (!may_be_tolerated(x->tr, x->t) || find->stall_ns <= limit_ns)
+	if (!triage_may_tolerate(x->tr, x->t) || find->stall_ns <= limit_ns)
 		return false;
 	if (!limit_ns || !x->t->dir)
 		return true;
@@ -453,7 +317,7 @@ static struct explaining urgency(const struct exam *x, size_t group)
 
 	return (struct explaining){.is_first = !earlier || find_is_accepted(earlier),
 				   .needs_posix = !earlier && seems_to_need_posix(x, group),
-				   .may_overrun = (earlier && earlier->pin) || may_be_tolerated(x->tr, x->t)};
+				   .may_overrun = (earlier && earlier->pin) || triage_may_tolerate(x->tr, x->t)};
 }
 
 /* The finds of one run each need a directory. The one that is examined last gets the run's own, if that is free. */
@@ -507,13 +371,13 @@ static struct find *find_by_default(const struct exam *x, size_t group)
 	const struct finds *f = &x->tr->finds;
 	struct find *chosen = NULL;
 
-	if (x->may_shrink && wants_sample(x->tr, group))
+	if (x->may_shrink && triage_wants_sample(x->tr, group))
 		return NULL;
 	for (size_t i = 0; i < f->n; i++) {
 		struct find *find = f->v[i];
 
 		if (find_has_group(find, group) && !find_is_accepted(find) &&
-		    (!chosen || (!fits(x->t, chosen) && fits(x->t, find))))
+		    (!chosen || (!triage_fits(x->t, chosen) && triage_fits(x->t, find))))
 			chosen = find;
 	}
 	return chosen;
@@ -524,24 +388,24 @@ static bool has_milder_cause(const struct exam *x, size_t group)
 {
 	const struct failure failure = *failure_of_group(x->tr, group);
 	const struct suspect suspect = {x->tr, x->t, &failure};
-	struct find *find = x->may_shrink && x->t->dir ? hiding_find(x->tr, x->t, group) : NULL;
+	struct find *find = x->may_shrink && x->t->dir ? triage_hiding_find(x->tr, x->t, group) : NULL;
 
 	if (!find)
-		return harsher_find(&x->tr->finds, group, harm_of_plan(trial_applied(x->t))) != NULL;
+		return triage_harsher_find(&x->tr->finds, group, harm_of_plan(trial_applied(x->t))) != NULL;
 	find->milder_probes++;
 	return triage_repeat_without(&suspect, 0, find->harm) == SYMPTOM_STAYS;
 }
 
 static void examine_symptom(struct exam *x, size_t group, size_t position)
 {
-	struct find *find = x->may_shrink && x->t->dir ? longer_find(x->tr, x->t, group) : NULL;
+	struct find *find = x->may_shrink && x->t->dir ? triage_longer_find(x->tr, x->t, group) : NULL;
 
 	x->seeks_simpler = find != NULL;
 	if (find)
 		find->simpler_tries++;
 	find = find || triage_run_is_likelier(x->tr, x->t, group) || has_milder_cause(x, group)
 		       ? find_by_shrinking(x, group, position)
-		       : obvious_find(x->tr, x->t, group);
+		       : triage_obvious_find(x->tr, x->t, group);
 	if (!find)
 		find = find_by_needs(x, group);
 	if (!find)
@@ -561,7 +425,7 @@ static void examine(struct triage *tr, struct trial *t)
 	const size_t groups = tr->finds.groups.n;
 	struct exam x = {.tr = tr,
 			 .t = t,
-			 .may_shrink = !tr->search_ended && is_shrinkable(tr, t),
+			 .may_shrink = !tr->search_ended && triage_may_shrink(tr, t),
 			 .dir_in_use = t->res.matched_output};
 
 	for (size_t g = 0; g < groups; g++)
@@ -627,7 +491,7 @@ void triage_take_profile(struct triage *tr, const struct run_result *res)
 void triage_count_avoided(struct triage *tr, const struct trial *t)
 {
 	for (size_t i = 0; i < tr->finds.n; i++)
-		tr->finds.v[i]->avoided_runs += has_avoided(t, tr->finds.v[i]);
+		tr->finds.v[i]->avoided_runs += triage_has_avoided(t, tr->finds.v[i]);
 }
 
 void triage_clear(struct triage *tr)

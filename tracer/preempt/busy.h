@@ -7,7 +7,7 @@
  *   preempted after each quantum, and its work takes virtual time.
  *
  * The watchdog notices a loop sooner than any machine can do that much work. So it makes no difference to a run whether
- * the site was known at its start. The exceptions (docs/limits.md) are a site that another loop passes, a site that
+ * the site was known at its start. The exceptions are a site that another loop passes, a site that
  * needs a hardware breakpoint, -preempt, and a site that a long computation leaves in code that a later busy loop runs.
  *
  * A loop with atomic instructions is preempted before one of them, and before each in turn. One of these acquires the

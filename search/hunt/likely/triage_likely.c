@@ -5,7 +5,7 @@
 #include "run/result.h"
 #include "search/hunt/likely/likelihood.h"
 #include "search/hunt/recipe.h"
-#include "search/hunt/triage_runs.h"
+#include "search/hunt/triage/runs.h"
 
 enum { OTHER_SHARE = 4 };
 

@@ -1,9 +1,9 @@
-#include "search/hunt/triage_known.h"
+#include "search/hunt/triage/known.h"
 
 #include "base/mem.h"
 #include "run/observed.h"
 #include "search/hunt/find_sites.h"
-#include "search/hunt/triage_runs.h"
+#include "search/hunt/triage/runs.h"
 
 /* `disks` is as in struct probe_request. */
 static enum recurrence repeat_with(const struct suspect *s, const struct plan *plan, const struct buf *disks)

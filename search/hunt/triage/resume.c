@@ -1,5 +1,5 @@
 /* Goes on with a find whose shrinking had to yield to another. */
-#include "search/hunt/triage_runs.h"
+#include "search/hunt/triage/runs.h"
 
 #include "base/mem.h"
 #include "search/hunt/likely/triage_likely.h"

@@ -1,4 +1,4 @@
-#include "search/hunt/triage_runs.h"
+#include "search/hunt/triage/runs.h"
 
 #include "base/mem.h"
 #include "run/result.h"

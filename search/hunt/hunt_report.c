@@ -1,0 +1,148 @@
+/* What a hunt says while it runs, and at its end. */
+#include "search/hunt/hunt_state.h"
+
+#include "base/mem.h"
+#include "engine/report/summary/text.h"
+#include "engine/report/text/status_line.h"
+#include "search/hunt/advice/next_hunt.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum { LONG_FIRST_RUN_MS = 3000, LONG_LAST_RUN_MS = 10000 };
+
+/* Whether to warn that a run goes on at `at_ms`. Without that, the hunt would seem to hang. */
+static bool warns_once(const struct hunt *h, bool *has_warned, int64_t at_ms)
+{
+	if (*has_warned || h->o->watcher || h->o->run.quiet || !h->source.for_ms || h->en.tally.elapsed_ms < at_ms)
+		return false;
+	return *has_warned = true;
+}
+
+/* The usual cause is a script that waits without a deadline for a server that has not started. */
+static void warn_of_long_first_run(struct hunt *h)
+{
+	if (!warns_once(h, &h->warned_of_first_run, MAX(h->source.for_ms, (int64_t)LONG_FIRST_RUN_MS)))
+		return;
+	reporter_message(&h->en.reporter,
+			 "the run without faults outlasts -for, and may go on until -timeout %" PRId64
+			 "s; to see its output, run the test with simrun -faults none",
+			 h->o->run.cfg.timeout_s);
+}
+
+static void warn_of_long_last_run(struct hunt *h)
+{
+	const int64_t since_ms = MAX(h->source.for_ms, h->explained_ms);
+
+	if (!warns_once(h, &h->warned_of_last_run, since_ms + MAX(2 * h->source.usual_ms, (int64_t)LONG_LAST_RUN_MS)))
+		return;
+	reporter_message(&h->en.reporter,
+			 "a run outlasts -for, and may take %" PRId64
+			 " s; Ctrl-C shows where it waits, and a lower -timeout makes it a find sooner",
+			 engine_time_limit_s(&h->o->run, h->source.usual_ms));
+}
+
+/* Only -for gives a countdown: an estimate from -runs would go up with every find. */
+void hunt_show_progress(void *ctx)
+{
+	struct hunt *h = ctx;
+	const struct tally *tally = &h->en.tally;
+	const size_t finds = finds_failures(&h->triage.finds);
+	const int64_t left_ms = status_line_left(tally->elapsed_ms, h->source.for_ms, 0, 0);
+
+	if (h->baseline) {
+		status_line_show(left_ms, "the run without faults fails; trying seed %" PRIu64,
+				 h->seed + h->other_seeds);
+		return;
+	}
+	if (h->triage.examined) {
+		status_line_show(left_ms, "%" PRIu64 " run%s  %zu find%s  explaining the failure of run %" PRIu64,
+				 tally->done, tally->done == 1 ? "" : "s", finds, finds == 1 ? "" : "s",
+				 h->triage.examined->run);
+		return;
+	}
+	if (!tally->done) {
+		warn_of_long_first_run(h);
+		status_line_show(left_ms, "profiling a run without faults");
+		return;
+	}
+	if (!h->explains)
+		warn_of_long_last_run(h);
+	status_line_show(left_ms, "%" PRIu64 " run%s  %zu find%s  last new behaviour %" PRId64 " s ago", tally->done,
+			 tally->done == 1 ? "" : "s", finds, finds == 1 ? "" : "s",
+			 (tally->elapsed_ms - h->last_new_ms) / 1000);
+}
+
+static void describe_search(struct hunt *h, struct reporter *r)
+{
+	struct buf *out = &r->hunt_scope;
+	const struct tally *tally = &h->en.tally;
+	const struct corpus *c = &h->corpus;
+	const bool verbose = h->o->run.cfg.verbose;
+	const bool still_learns = !tally_bad(tally) && h->last_new_run * 10 > tally->done * 9;
+	struct hunt_scope scope = {0};
+
+	buf_add(out, h->flaky.data, h->flaky.len);
+	search_describe(h->search, &scope);
+	h->walk = scope.walk;
+	r->summary.tested = scope.tested;
+	r->summary.untested = scope.untested;
+	r->lists_from = out->len;
+	if (verbose || !tally_bad(tally))
+		summary_text_scope(&r->summary, out);
+	else
+		for (size_t i = 0; i < scope.opaque.n; i++)
+			buf_addf(out, "not tested, among other things: %s\n", scope.opaque.v[i]);
+	strvec_clear(&scope.opaque);
+	r->lists_to = out->len;
+	next_hunt_command(h->o, &r->faults, still_learns, &r->next_command);
+	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
+	pace_describe_expenses(&h->pace, out);
+	if (h->last_new_run && (verbose || still_learns))
+		buf_addf(out, "%" PRIu64 " behaviour%s seen, the last new one in run %" PRIu64 "%s\n",
+			 search_behaviours(h->search), search_behaviours(h->search) == 1 ? "" : "s", h->last_new_run,
+			 still_learns ? "; a longer hunt would see more" : "");
+	if (h->triage.runs && verbose)
+		buf_addf(out, "shrinking and remedies took %" PRIu64 " further run%s\n", h->triage.runs,
+			 h->triage.runs == 1 ? "" : "s");
+	if (c->path)
+		buf_addf(out, "corpus %s: %" PRIu64 " record%s read, %" PRIu64 " added\n", c->path, c->loaded,
+			 c->loaded == 1 ? "" : "s", c->added);
+	if (c->damaged)
+		buf_addf(out,
+			 "warning: %" PRIu64 " files of the corpus are damaged or not simrun's, and were ignored\n",
+			 c->damaged);
+	if (c->error)
+		buf_addf(out, "warning: cannot write to the corpus: %s\n", strerror(c->error));
+}
+
+void hunt_conclude(struct hunt *h)
+{
+	struct tally *tally = &h->en.tally;
+	struct reporter *r = &h->en.reporter;
+	const struct finds *finds = &h->triage.finds;
+
+	if (search_state(h->search) != SEARCH_BASELINE) {
+		pace_describe_shortfall(&h->pace, &h->o->run, tally, search_has_targets(h->search), &r->hunt_caveat);
+		describe_search(h, r);
+	} else if (tally->worst != STATUS_HARNESS) {
+		buf_addf(&r->hunt_scope, "the run without faults %s, so nothing else was tested\n",
+			 tally_bad(tally) || tally->known ? "does not pass" : "is inconclusive");
+		strvec_add(&r->summary.untested, "any fault or schedule, because the run without faults did not pass");
+		if (h->undecided.len)
+			buf_addf(&r->hunt_scope, "see what it did: %s\n", h->undecided.data);
+		if (h->other_seeds && !h->flaky.len && !tally->signal)
+			buf_addf(&r->hunt_scope, "nor does it pass with %" PRIu64 " other seed%s\n", h->other_seeds,
+				 h->other_seeds == 1 ? "" : "s");
+		if (tally->known && !tally_bad(tally))
+			tally_worsen(tally, STATUS_UNKNOWN);
+		tally->enough = true;
+	}
+	finds_report(finds, r);
+	for (size_t i = 0; h->journal && i < finds->n; i++)
+		journal_add_find(h->journal, find_json(finds->v[i]));
+	if (h->o->watcher)
+		h->o->watcher->end(h->o->watcher->ctx,
+				   &(struct hunt_summary){finds, tally, h->en.e.msg, tally->elapsed_ms - h->held_ms,
+							  h->last_new_run, h->other_seeds, h->flaky.len > 0, h->walk});
+}
