@@ -132,8 +132,8 @@ static void describe(const struct test_record *test, const struct find *best, st
 	if (match == REPORT_SAME && !reported.len)
 		buf_adds(out, "  the report names no assertion, so any failure of the test counts\n");
 	if (match == REPORT_MOVED)
-		buf_adds(out,
-			 "  a find has that message at another line; it is the same if the file was edited since\n");
+		buf_adds(out, "  a find has that message at another line; it may be the same if the file was edited "
+			      "since, or if a helper has the assertion\n");
 	if (best && best->tolerated && match_of(test, best) == REPORT_SAME)
 		buf_addf(out, "  it fails there only %s\n", best->stall_ns ? "beyond -max-stall" : "at a rare date");
 	if (match != REPORT_SAME)

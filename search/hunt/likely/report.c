@@ -14,7 +14,8 @@ enum { LINES_READ = 2000 };
 
 #define SOURCE_FILE "[^][ \t\"'(),:=<>]+\\.(go|rs|py|java|kt|scala|groovy|[cm]?[jt]sx?|[ch]|cc|[ch]pp|cxx|rb)"
 #define LOCATION "(" SOURCE_FILE ")(:|\", line )([0-9]+)"
-#define TYPE_AND_MESSAGE "^[A-Za-z0-9_.$]*(Error|Exception)( \\[[A-Za-z_]+\\])?: (.+)"
+/* One word, as in "KeyError: 3", identifies nothing without its type. */
+#define TYPE_AND_MESSAGE "^[A-Za-z0-9_.$]*(Error|Exception)( \\[[A-Za-z_]+\\])?: ([^ ]+ +[^ ].*)"
 #define LIBRARY                                                                                                           \
 	"node_modules/|node:|(site|dist)-packages/|/lib(64)?/python|/rustc/|/\\.cargo/registry/|/pkg/mod/|/usr/include/|" \
 	"/src/(runtime|testing)/|(^|[ \t])testing\\.go:|at org\\.(assertj|hamcrest|mockito|awaitility)\\."

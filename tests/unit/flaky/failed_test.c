@@ -213,6 +213,8 @@ static void matches(void **state)
 		{"got 2 items", "q_test.go:31", "too slow", "q_test.go", "3", REPORT_OTHER},
 		{"got 2 items", "q_test.go:31", "Error: got 3 items", "", "", REPORT_SAME},
 		{"AssertionError [ERR_ASSERTION]: got 2 items", "", "got 3 items", "q.js", "4", REPORT_SAME},
+		{"KeyError: 3", "t.py:12", "3 threads are left", "", "", REPORT_OTHER},
+		{"KeyError: 3", "", "KeyError: 4", "t.py", "12", REPORT_SAME},
 		{"got 2 ite...", "", "got 3 items", "q_test.go", "35", REPORT_SAME},
 		{"got 2 items", "", "got 3 apples", "q_test.go", "35", REPORT_OTHER},
 		{"race detected", "testing.go:1465: x", "race detected", "testing.go", "1712", REPORT_SAME},
