@@ -448,6 +448,17 @@ static void print_reproductions(struct reporter *r, struct tally *tally, const s
 		tally_worsen(tally, STATUS_UNKNOWN);
 }
 
+/* A folded test's subtests have its runs only from the time when they were known. The total must not be less. */
+static void count_reported_runs(struct tally *tally, const struct test_record *tests, size_t n)
+{
+	uint64_t runs = 0;
+
+	for (size_t i = 0; i < n; i++)
+		runs += tests[i].reproduction.match ? tests[i].tally.done : 0;
+	tally->done = MAX(tally->done, runs);
+	tally->decided = MAX(tally->decided, runs);
+}
+
 void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on, struct test_record *tests, size_t n)
 {
 	size_t counts[TEST_RESULTS] = {0}, unhunted = 0, other_unhunted = 0;
@@ -470,11 +481,7 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 		count(tally, &tests[i], row_of(&tests[i], fail_on));
 		add_test(r, &tests[i], row_of(&tests[i], fail_on));
 	}
-	for (size_t i = n; i < with_folded; i++)
-		if (tests[i].reproduction.match) { /* its runs are printed, so the total has them too */
-			tally->done += tests[i].tally.done;
-			tally->decided += tests[i].tally.done;
-		}
+	count_reported_runs(tally, tests, with_folded);
 	r->lists_from = r->said.len;
 	for (size_t i = 0; i < n; i += counts[tests[i].result])
 		print_list(r, &tests[i], &r->summary.tests[i], counts[tests[i].result]);
