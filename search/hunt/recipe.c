@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "engine/threads/result.h"
 #include "engine/threads/stall.h"
 #include "run/config/plan/setup_time.h"
 #include "run/config/switch_spec.h"
@@ -94,6 +95,22 @@ void recipe_add_switches(struct recipe *t, json_t *more, struct run_config *cfg)
 int64_t recipe_stall_ns(const struct recipe *t)
 {
 	return MAX(stall_ns_of(json_object_get(t->options, "stall")), stall_of(NULL, &t->plan).ns);
+}
+
+bool recipe_has_stalled(const struct recipe *t, const struct run_result *res)
+{
+	const struct stall stall = stall_of(t->stall_switches, &t->plan);
+	json_t *threads;
+	bool held;
+
+	if (stall.fault)
+		return t->applied && plan_had_effect(plan_lookup(t->applied, stall.fault->id));
+	if (!stall.ns)
+		return false;
+	threads = threads_result(res);
+	held = threads_switch_fired(threads, stall.index);
+	json_decref(threads);
+	return held;
 }
 
 uint64_t recipe_own_calls(const struct recipe *t, const struct run_result *res)

@@ -67,6 +67,8 @@ json_t *recipe_hold(struct recipe *t, json_t *value);
 void recipe_add_switches(struct recipe *t, json_t *more, struct run_config *cfg);
 /* The length of the stall that the hunt has given the run; 0: none. */
 int64_t recipe_stall_ns(const struct recipe *t);
+/* For strategy.learn(): whether the run had such a stall, and has reached it. */
+bool recipe_has_stalled(const struct recipe *t, const struct run_result *res);
 /* The syscalls of its run, without a start-up that it shares. */
 uint64_t recipe_own_calls(const struct recipe *t, const struct run_result *res);
 json_t *recipe_json(const struct recipe *t);

@@ -10,7 +10,6 @@
 #include "run/observed.h"
 #include "search/hunt/likely/likelihood.h"
 #include "search/hunt/weighted.h"
-#include "engine/threads/result.h"
 #include "engine/threads/stall_place.h"
 
 #include <inttypes.h>
@@ -155,25 +154,12 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 
 /* ---- learning ---- */
 
-static bool has_held(struct stall stall, const struct recipe *t, const struct run_result *res)
-{
-	json_t *threads;
-	bool held;
-
-	if (stall.kind == STALL_DISK)
-		return t->applied && plan_had_effect(plan_lookup(t->applied, t->plan.v[stall.index].spec.id));
-	threads = threads_result(res);
-	held = threads_switch_fired(threads, stall.index);
-	json_decref(threads);
-	return held;
-}
-
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct stall_search *ss = self;
 	const struct stall stall = stall_of(t->stall_switches, &t->plan);
 
-	if (stall.ns && stall.kind != STALL_REPLY && has_held(stall, t, res)) {
+	if (stall.kind != STALL_REPLY && recipe_has_stalled(t, res)) {
 		ss->held[stall.kind].runs++;
 		ss->held[stall.kind].longest_ns = MAX(ss->held[stall.kind].longest_ns, stall.ns);
 	}

@@ -18,7 +18,12 @@ struct walk {
 	bool is_enabled, may_switch;
 	size_t profiled_sources; /* for so many of places.sources, a run has been asked to list the lines */
 	json_t *unsaved;         /* records of the places that were tried or held */
-	json_t *awaited;         /* [switch, place.key] for each run whose result is still to come */
+};
+
+/* The state of a recipe that tries a place. */
+struct attempt {
+	enum place_kind kind;
+	uint64_t key;
 };
 
 static int by_value(const void *a, const void *b)
@@ -45,8 +50,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 			   .places.longest_ns = h->max_stall_ns,
 			   .is_enabled = !h->focus && hunt_may_stall(h),
 			   .may_switch = !(h->given & DIMENSION_SWITCHES),
-			   .unsaved = json_array(),
-			   .awaited = json_array()};
+			   .unsaved = json_array()};
 	if (!w->is_enabled || !h->aim)
 		return w;
 	w->places.aim = *h->aim;
@@ -62,7 +66,6 @@ static void destroy(void *self)
 
 	walk_list_clear(&w->places);
 	json_decref(w->unsaved);
-	json_decref(w->awaited);
 	free(w);
 }
 
@@ -96,13 +99,6 @@ static int64_t stall_ns(const struct walk *w)
 	return w->h->max_stall_ns;
 }
 
-static void mark_held(struct walk *w, uint64_t key)
-{
-	walk_list_mark_held(&w->places, key);
-	if (w->places.aim.test)
-		json_array_append_new(w->unsaved, json_pack("{s:I}", "held", (json_int_t)key));
-}
-
 static void add_switch(struct walk *w, const struct walk_place *place, struct recipe *t)
 {
 	json_t *spec = json_loads(place->site, 0, NULL);
@@ -114,7 +110,6 @@ static void add_switch(struct walk *w, const struct walk_place *place, struct re
 		json_object_set_new(spec, "last_pass", json_integer(MIN(place->last_pass, (int64_t)SWITCH_PASS_MAX)));
 	if (is_stall)
 		json_object_set_new(spec, "stall", json_true());
-	json_array_append_new(w->awaited, json_pack("[o,I]", json_deep_copy(spec), (json_int_t)place->key));
 	json_object_set_new(t->options, is_stall ? "stall" : "switches", is_stall ? spec : json_pack("[o]", spec));
 }
 
@@ -132,6 +127,7 @@ static void choose(void *self, struct recipe *t)
 {
 	struct walk *w = self;
 	const struct walk_place *place = walk_list_next(&w->places);
+	struct attempt *attempt;
 
 	if (w->places.has_goroutines && !(w->h->given & DIMENSION_CPUS) &&
 	    (needs_profile(w) || place->kind != PLACE_WRITE))
@@ -147,8 +143,8 @@ static void choose(void *self, struct recipe *t)
 	walk_list_mark_tried(&w->places, place->key);
 	if (w->places.aim.test) /* the few loops of other hunts are tried in each */
 		json_array_append_new(w->unsaved, json_pack("{s:I}", "tried", (json_int_t)place->key));
-	if (place->kind == PLACE_WRITE)
-		mark_held(w, place->key);
+	attempt = t->state = xnew(struct attempt);
+	*attempt = (struct attempt){place->kind, place->key};
 }
 
 /* The strategies of stalls and threads apply the switches. */
@@ -169,22 +165,19 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 /* A run may end, or take another path, before it reaches its place. */
 static void learn_hold(struct walk *w, const struct recipe *t, const struct run_result *res)
 {
-	const json_t *spec =
-		json_object_get(t->options, "stall") ?: json_array_get(json_object_get(t->options, "switches"), 0);
+	const struct attempt *attempt = t->chosen_by == &walk_strategy ? t->state : NULL;
+	json_t *threads;
+	bool held;
 
-	for (size_t i = 0; i < json_array_size(w->awaited); i++) {
-		const json_t *awaited = json_array_get(w->awaited, i);
-		json_t *threads;
-
-		if (!json_equal(spec, json_array_get(awaited, 0)))
-			continue;
-		threads = threads_result(res);
-		if (threads_first_hold_ns(threads) >= 0)
-			mark_held(w, (uint64_t)json_integer_value(json_array_get(awaited, 1)));
-		json_decref(threads);
-		json_array_remove(w->awaited, i);
+	if (!attempt)
 		return;
-	}
+	threads = threads_result(res);
+	held = attempt->kind == PLACE_WRITE ? recipe_has_stalled(t, res) : threads_first_hold_ns(threads) >= 0;
+	json_decref(threads);
+	if (held)
+		walk_list_mark_held(&w->places, attempt->key);
+	if (held && w->places.aim.test)
+		json_array_append_new(w->unsaved, json_pack("{s:I}", "held", (json_int_t)attempt->key));
 }
 
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)
