@@ -22,9 +22,7 @@ static int64_t offset(const struct variation *v, int64_t most)
 /* The time of a fault that may be moved; -1 if it has none. */
 static int64_t movable_time(const struct fault_spec *f)
 {
-	if (f->kind->flags & (KIND_AT_START | KIND_FOR_RUN))
-		return -1;
-	return fault_counts_from_setup(f) ? f->trigger.lag_ns : fault_spec_given(f, fault_spec_time_key(f));
+	return f->kind->flags & (KIND_AT_START | KIND_FOR_RUN) ? -1 : fault_given_time(f);
 }
 
 /* The time of the first fault that has one; -1 if none has. */

@@ -70,30 +70,22 @@ static void loosen(const struct neighbourhood *around, unsigned what, struct fau
 		lose_in_any_file(fault, losses);
 }
 
-/* The fault's at=, since=, or time after set-up; -1 if it has none. */
-static int64_t planned_ns(const struct fault_spec *fault)
-{
-	return fault_counts_from_setup(fault) ? fault->trigger.lag_ns
-					      : fault_spec_given(fault, fault_spec_time_key(fault));
-}
-
 /*
  * The last timed loss that has ended when `later` is due, and the time between the two; or NULL. since= says only when
- * a fault may fire, so `is_late` assumes that its syscall came just after the last loss.
+ * a fault may fire, so its syscall may have come just after the last loss.
  */
-static const struct fault_spec *loss_before(const struct plan *stored, const struct fault_spec *later, bool is_late,
-					    int64_t *gap_ns)
+static const struct fault_spec *loss_before(const struct plan *stored, const struct fault_spec *later, int64_t *gap_ns)
 {
 	const struct fault_spec *last = NULL;
 
 	plan_each(entry, stored) {
 		const struct fault_spec *loss = &entry->spec;
-		const int64_t apart_ns = planned_ns(later) - planned_ns(loss);
+		const int64_t apart_ns = fault_given_time(later) - fault_given_time(loss);
 		const bool has_ended = fault_counts_from_setup(loss) == fault_counts_from_setup(later) &&
 				       apart_ns > 0 && apart_ns >= fault_spec_duration(loss);
 
-		if (loses_at_fixed_time(loss) && (has_ended || is_late) &&
-		    (!last || planned_ns(loss) > planned_ns(last))) {
+		if (loses_at_fixed_time(loss) && (has_ended || later->trigger.since_ns) &&
+		    (!last || fault_given_time(loss) > fault_given_time(last))) {
 			last = loss;
 			*gap_ns = has_ended ? apart_ns - fault_spec_duration(loss) : 0;
 		}
@@ -103,16 +95,17 @@ static const struct fault_spec *loss_before(const struct plan *stored, const str
 
 /*
  * A power loss that waits for a sync ends at another time, and a fault that interrupted its recovery must still do so.
- * A fault has only one trigger, so one of the node's next writes replaces a named syscall. That recovery may be shorter
- * than the stored one, so the wait for a write begins earlier.
+ * A fault has only one trigger, so one of the node's next writes replaces a named syscall. Half of the runs keep the
+ * syscall, which the bug may need. The recovery may be shorter than the stored one, so the wait for a write begins
+ * earlier.
  */
 static void follow_loss(const struct plan *stored, struct rng *rng, struct fault_spec *fault)
 {
 	const struct fault_spec *own = &plan_lookup(stored, fault->id)->spec;
 	int64_t gap_ns = 0;
-	const struct fault_spec *loss = loss_before(stored, own, own->trigger.since_ns && rng_below(rng, 2), &gap_ns);
+	const struct fault_spec *loss = loss_before(stored, own, &gap_ns);
 
-	if (!loss || !fault_kind_has(fault->kind, "moment"))
+	if ((own->trigger.since_ns && !rng_below(rng, 2)) || !loss || !fault_kind_has(fault->kind, "moment"))
 		return;
 	if (fault_spec_by_call(fault)) {
 		fault_spec_drop(fault, "call|path|peer|on|when");

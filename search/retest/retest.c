@@ -139,7 +139,7 @@ static enum retest_sort sort_in_turn(const struct retest *r, uint64_t number)
 	return number % distant_period == 1 ? SORT_DISTANT : SORT_CLOSE;
 }
 
-/* Until it is done, the second hunt takes two of three turns from the close neighbours. */
+/* Until it is done, the second hunt takes the turns of the close neighbours, except one in each period. */
 static enum source_answer next_at_sites(struct retest *r, uint64_t number, struct trial *t)
 {
 	enum { FIRST = 5, PERIOD = 8, LEFT_TO_NEIGHBOURS = 3 };

@@ -19,7 +19,13 @@ static inline bool fault_follows_setup(const struct fault_spec *f)
 	return fault_counts_from_setup(f) && f->trigger.lag_ns;
 }
 
-/* The lag of such a fault, and at_ns of any other. */
+/* Its at=, since=, or time after set-up; -1 if it has none. */
+static inline int64_t fault_given_time(const struct fault_spec *f)
+{
+	return fault_counts_from_setup(f) ? f->trigger.lag_ns : fault_spec_given(f, fault_spec_time_key(f));
+}
+
+/* The lag of a fault that follows set-up, and at_ns of any other. */
 static inline int64_t *fault_planned_time(struct fault_spec *f)
 {
 	return fault_follows_setup(f) ? &f->trigger.lag_ns : &f->at_ns;

@@ -102,9 +102,11 @@ capture simrun retest -runs 24 -json "$json" timed.json
 holds 'the crash follows a loss that waits for its sync' \
 	"$(jq -s 'map(select(.same_failure and (.plan | join(" ") | test("before-sync.*end-of=loss,")))) | length' "$json") > 0"
 jq --arg loss $loss,at=1s --arg crash $repair,since=1.0101s '.faults = [$loss, $crash]' recovery.json >timed.json
-capture simrun retest -runs 24 -json "$json" timed.json
+capture simrun retest -runs 64 -json "$json" timed.json
 holds 'also if it names a syscall' \
 	"$(jq -s 'map(select(.same_failure and (.plan | join(" ") | test("at-write,end-of=loss,")))) | length' "$json") > 0"
+holds 'some of those runs keep the syscall' \
+	"$(jq -s 'map(select(.plan | join(" ") | test("before-sync.*call=write"))) | length' "$json") > 0"
 
 echo 'SIMRUN_NODE=app sh -c "sleep 1; . ./save.sh; sleep 1" || simrun fail "nothing is saved"' >test.sh
 echo 'sleep 1; echo new >>settings || exit' >save.sh
