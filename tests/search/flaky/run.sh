@@ -161,6 +161,14 @@ shared_finds() {
 	equal 'pytest: the runs are the same' "$(kept_hashes)" "$hashes"
 }
 
+late_java_line() {
+	cp "$here/projects/late/LateTest.java" src/test/java
+	printf '%s\n' '[ERROR] stages(LateTest)  Time elapsed: 0.1 s  <<< FAILURE!' \
+		'java.lang.AssertionError: Values should be different. Actual: 1' $'\tat LateTest.stages(LateTest.java:17)' >job.log
+	answers 1 'maven: the reported failure' '^reproduced: ' simrun flaky -j 1 -runs 60 -timeout 5m -failed job.log mvn -o test
+	says 'maven: it needs a delay at a line' 'late in .*LateTest.java:(9|10)\)'
+}
+
 build_ctest() {
 	enter ctest
 	capture cmake -S . -B build -DCMAKE_BUILD_TYPE=Debug && capture cmake --build build
@@ -225,6 +233,7 @@ adapter() { # NAME
 		have maven mvn && enter maven || return
 		suite maven 12 mvn -o test
 		filtered maven mvn -o test '-Dtest=SuiteTest#heal*'
+		late_java_line
 		;;
 	sharing)
 		# shellcheck source=tests/search/flaky/sharing.bash
