@@ -152,15 +152,15 @@ static void note_files(struct core *c)
 /* ---- memory ---- */
 
 /* Does the process have a page here that no file does? */
-static bool own_page(struct core *c, uint64_t addr)
+static bool own_page(struct core *c, uint64_t addr, uint64_t end)
 {
-	return pagemap_state(&c->pagemap, addr) == PAGE_PRIVATE;
+	return pagemap_state(&c->pagemap, addr, end) == PAGE_PRIVATE;
 }
 
 static bool any_own_page(struct core *c, const struct mapping *m)
 {
 	for (uint64_t at = m->lo; at < m->hi; at += ARCH_PAGE)
-		if (own_page(c, at))
+		if (own_page(c, at, m->hi))
 			return true;
 	return false;
 }
@@ -222,8 +222,8 @@ static bool emit_memory(struct core *c, const Elf64_Phdr *ph, bool sparse)
 
 	for (uint64_t i = 0; i < ph->p_filesz; i += ARCH_PAGE) {
 		uint64_t at = ph->p_vaddr + i;
-		if ((sparse && !own_page(c, at)) || pread(c->mem, page, ARCH_PAGE, (off_t)at) != ARCH_PAGE ||
-		    !memcmp(page, zeros, ARCH_PAGE))
+		if ((sparse && !own_page(c, at, ph->p_vaddr + ph->p_filesz)) ||
+		    pread(c->mem, page, ARCH_PAGE, (off_t)at) != ARCH_PAGE || !memcmp(page, zeros, ARCH_PAGE))
 			continue;
 		if (!emit(c, page, ARCH_PAGE, ph->p_offset + i))
 			return false;

@@ -1,6 +1,8 @@
 #include "tracer/limits/pagemap.h"
 
 #include "arch/arch.h"
+#include "base/err.h"
+#include "base/mem.h"
 #include "tracer/core/proc_file.h"
 
 #include <fcntl.h>
@@ -20,22 +22,24 @@ bool pagemap_open(struct pagemap *p, int proc, pid_t pid)
 	return p->fd >= 0;
 }
 
-static void read_window(struct pagemap *p, uint64_t page)
+static void read_window(struct pagemap *p, uint64_t page, uint64_t end_page)
 {
-	const ssize_t got = pread(p->fd, p->entries, sizeof p->entries, (off_t)(page * sizeof *p->entries));
+	const size_t n = MIN(end_page - page, (uint64_t)PAGEMAP_WINDOW);
+	const ssize_t got = pread(p->fd, p->entries, n * sizeof *p->entries, (off_t)(page * sizeof *p->entries));
 
 	p->first = page;
-	p->end = page + PAGEMAP_WINDOW;
+	p->end = page + n;
 	p->known = got < 0 ? 0 : (size_t)got / sizeof *p->entries;
 }
 
-enum page_state pagemap_state(struct pagemap *p, uint64_t address)
+enum page_state pagemap_state(struct pagemap *p, uint64_t address, uint64_t end)
 {
 	const uint64_t page = address / ARCH_PAGE;
 	uint64_t entry;
 
+	ENSURE(address < end);
 	if (page < p->first || page >= p->end)
-		read_window(p, page);
+		read_window(p, page, (end - 1) / ARCH_PAGE + 1);
 	if (page - p->first >= p->known)
 		return PAGE_UNKNOWN;
 	entry = p->entries[page - p->first];

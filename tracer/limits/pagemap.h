@@ -29,8 +29,8 @@ struct pagemap {
 
 /* `proc` is as for maps_open(). After a failure every page is unknown, and pagemap_close() does nothing. */
 bool pagemap_open(struct pagemap *p, int proc, pid_t pid);
-/* Ascending addresses take the fewest reads. */
-enum page_state pagemap_state(struct pagemap *p, uint64_t address);
+/* Ascending addresses take the fewest reads. It reads ahead up to `end`, because each present page costs time. */
+enum page_state pagemap_state(struct pagemap *p, uint64_t address, uint64_t end);
 void pagemap_close(struct pagemap *p);
 
 static inline bool page_is_present(enum page_state state)

@@ -82,9 +82,9 @@ static bool is_over(const struct search *s, uint64_t address)
 	return address / CHUNK * CHUNK > s->found_in;
 }
 
-static bool may_be_written(struct search *s, uint64_t address)
+static bool may_be_written(struct search *s, uint64_t address, uint64_t end)
 {
-	const enum page_state state = pagemap_state(&s->pagemap, address);
+	const enum page_state state = pagemap_state(&s->pagemap, address, end);
 
 	return state == PAGE_PRIVATE || state == PAGE_UNKNOWN;
 }
@@ -105,7 +105,7 @@ static void search_mapping(struct search *s, uint64_t at, uint64_t end)
 		const uint64_t most = MIN(end - at, CHUNK - at % CHUNK);
 		size_t size = 0;
 
-		while (size < most && may_be_written(s, at + size))
+		while (size < most && may_be_written(s, at + size, end))
 			size += ARCH_PAGE;
 		if (size && search_pages(s, at, size))
 			s->found_in = at / CHUNK * CHUNK;

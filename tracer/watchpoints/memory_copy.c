@@ -46,7 +46,7 @@ static void compare_range(const struct comparison *c, struct pagemap *pagemap, u
 		const size_t most = MIN((hi - lo) / PAGE, (uint64_t)READ_PAGES);
 		size_t run = 0;
 
-		while (run < most && page_is_present(pagemap_state(pagemap, lo + run * PAGE)))
+		while (run < most && page_is_present(pagemap_state(pagemap, lo + run * PAGE, hi)))
 			run++;
 		if (run && !gm_read_raw(c->task->tid, now, lo, run * PAGE))
 			for (size_t k = 0; k < run; k++)

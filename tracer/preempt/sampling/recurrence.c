@@ -48,7 +48,7 @@ static bool digest_mapping(const struct task *t, struct pagemap *pagemap, const 
 	static unsigned char page[ARCH_PAGE_MAX];
 
 	for (uint64_t at = m->lo; at < m->hi; at += ARCH_PAGE) {
-		const enum page_state state = pagemap_state(pagemap, at);
+		const enum page_state state = pagemap_state(pagemap, at, m->hi);
 
 		if (state == PAGE_ABSENT)
 			continue;
