@@ -20,20 +20,34 @@ void symbols_map(struct symbols *s, const char *path)
 		elf_file_open_memory(&s->file, s->image.data, s->image.size);
 }
 
-void symbols_read(struct symbols *s)
+/* Fills out->v. With `last_before`, only with the functions that begin last at or before that address. */
+static void collect(const struct elf_file *file, const uint64_t *last_before, struct symbols *out)
 {
 	struct elf_symbols table;
 
-	if (s->v || (!elf_file_symbols(&s->file, SHT_SYMTAB, &table) && !elf_file_symbols(&s->file, SHT_DYNSYM, &table)))
+	if (!elf_file_symbols(file, SHT_SYMTAB, &table) && !elf_file_symbols(file, SHT_DYNSYM, &table))
 		return;
-	s->v = xnewn(struct symbol, table.n + 1);
+	out->v = xnewn(struct symbol, table.n + 1);
 	for (size_t i = 0; i < table.n; i++) {
 		const Elf64_Sym *y = &table.v[i];
-		const char *name = elf_symbol_name(&table, y);
-		if (name && *name && ELF64_ST_TYPE(y->st_info) == STT_FUNC && y->st_shndx != SHN_UNDEF)
-			s->v[s->n++] = (struct symbol){y->st_value, y->st_size, name};
+		const char *name;
+
+		if (last_before && (y->st_value > *last_before || y->st_value < out->v[0].at))
+			continue;
+		name = elf_symbol_name(&table, y);
+		if (!name || !*name || ELF64_ST_TYPE(y->st_info) != STT_FUNC || y->st_shndx == SHN_UNDEF)
+			continue;
+		if (last_before && y->st_value > out->v[0].at)
+			out->n = 0;
+		out->v[out->n++] = (struct symbol){y->st_value, y->st_size, name};
 	}
-	qsort(s->v, s->n, sizeof *s->v, by_address);
+	qsort(out->v, out->n, sizeof *out->v, by_address);
+}
+
+void symbols_read(struct symbols *s)
+{
+	if (!s->v)
+		collect(&s->file, NULL, s);
 }
 
 void symbols_open(struct symbols *s, const char *path)
@@ -74,4 +88,21 @@ const struct symbol *symbols_find(const struct symbols *s, uint64_t addr)
 			return &s->v[i];
 		}
 	return NULL;
+}
+
+struct symbol symbols_look_up(struct symbols *s, uint64_t addr)
+{
+	enum { SCANS_MAX = 16 }; /* sorting costs more than so many */
+	struct symbols nearest = {0};
+	const struct symbol *found;
+	struct symbol copy;
+
+	if (s->v || ++s->scans > SCANS_MAX)
+		symbols_read(s);
+	else
+		collect(&s->file, &addr, &nearest);
+	found = symbols_find(s->v ? s : &nearest, addr);
+	copy = found ? *found : (struct symbol){0};
+	free(nearest.v);
+	return copy;
 }

@@ -19,6 +19,7 @@ struct symbols {
 	struct elf_file file;
 	struct symbol *v; /* by address */
 	size_t n;
+	unsigned scans; /* of symbols_look_up() */
 };
 
 /* Never fails: a file without names has none. */
@@ -31,5 +32,7 @@ void symbols_close(struct symbols *s);
 uint64_t symbols_address(const struct symbols *s, uint64_t off);
 /* The function that holds the address; NULL: none is known. */
 const struct symbol *symbols_find(const struct symbols *s, uint64_t addr);
+/* The same without symbols_read(), since most runs name only a few places. The name is NULL if none is known. */
+struct symbol symbols_look_up(struct symbols *s, uint64_t addr);
 
 #endif

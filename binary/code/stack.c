@@ -67,7 +67,7 @@ void stack_add(struct stack *s, struct code_map *m, uint64_t address, uint64_t p
 {
 	struct inlined_calls calls;
 	const uint64_t inside = address - returns;
-	const struct symbol *symbol = NULL;
+	struct symbol symbol = {0};
 	size_t n, go_index;
 	uint64_t start;
 
@@ -78,13 +78,11 @@ void stack_add(struct stack *s, struct code_map *m, uint64_t address, uint64_t p
 	calls = *code_map_inlined(m, inside);
 	n = MAX(calls.n, (size_t)1);
 	go_index = go_table_find(&m->go, inside);
-	if (go_index == m->go.n) {
-		symbols_read(&m->symbols);
-		symbol = symbols_find(&m->symbols, inside);
-	}
-	if (symbol) /* debug information may have only the unqualified name */
-		calls.v[n - 1].function = symbol->name;
-	start = symbol ? symbol->at : go_index < m->go.n ? go_table_address(&m->go, go_index) : address;
+	if (go_index == m->go.n)
+		symbol = symbols_look_up(&m->symbols, inside);
+	if (symbol.name) /* debug information may have only the unqualified name */
+		calls.v[n - 1].function = symbol.name;
+	start = symbol.name ? symbol.at : go_index < m->go.n ? go_table_address(&m->go, go_index) : address;
 	for (size_t i = 0; i < n; i++) {
 		struct stack_frame *f = new_frame(s);
 		*f = (struct stack_frame){.address = address,

@@ -108,6 +108,25 @@ static void header_alone(void **state)
 	elf_file_close(&f);
 }
 
+static void a_scan_finds_the_same_symbol(void **state)
+{
+	struct symbols unread;
+
+	symbols_map(&unread, "/proc/self/exe");
+	assert_true(self.n > 0);
+	for (uint64_t at = self.v[0].at - 1; at < self.v[self.n - 1].at + 4096; at += 61) {
+		const struct symbol *expected = symbols_find(&self, at);
+		struct symbol got;
+
+		unread.scans = 0;
+		got = symbols_look_up(&unread, at);
+		assert_string_equal(got.name ?: "", expected ? expected->name : "");
+		assert_int_equal(got.at, expected ? expected->at : 0);
+	}
+	assert_null(unread.v);
+	symbols_close(&unread);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -116,6 +135,7 @@ int main(void)
 		cmocka_unit_test(fields_that_linux_ignores),
 		cmocka_unit_test(truncated_files),
 		cmocka_unit_test(header_alone),
+		cmocka_unit_test(a_scan_finds_the_same_symbol),
 	};
 	int failed;
 
