@@ -1,6 +1,7 @@
 #include "tracer/process/futex_exit.h"
 
 #include "tracer/core/gmem.h"
+#include "tracer/core/maps_index.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/alias.h"
 
@@ -14,11 +15,11 @@
 struct futex_key futex_key_of(struct task *t, uint64_t addr, bool shared)
 {
 	struct futex_key key = {FUTEX_KEY_PRIVATE | t->thread->proc->mm->id, addr};
-	struct gm_mapping m;
+	struct mapping m;
 
 	if (!shared)
 		return key;
-	if (t->thread->proc->mm->has_shared && gm_mapping_at(t->sim, t->tid, addr, &m) && m.perm[3] == 's')
+	if (t->thread->proc->mm->has_shared && maps_find(t, addr, addr + 1, &m) && m.perm[3] == 's')
 		return (struct futex_key){inodes_key(makedev(m.major, m.minor), m.ino) & ~(FUTEX_KEY_PRIVATE | KEY_SHARED_FLAG),
 					  m.off + (addr - m.lo)};
 	key.a |= KEY_SHARED_FLAG;

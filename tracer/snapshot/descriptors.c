@@ -5,8 +5,8 @@
 #include "tracer/sandbox/files.h"
 #include "tracer/snapshot/branch.h"
 #include "tracer/snapshot/state.h"
-#include "tracer/core/gmem.h"
 #include "tracer/core/maps.h"
+#include "tracer/core/maps_index.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/vfs/bigfile.h"
@@ -119,7 +119,7 @@ void branch_mapped_shared(struct task *t, int fd, uint64_t address)
 	struct branching *b = t->sim->branching;
 	const bool writable = (fcntl(fd, F_GETFL) & O_ACCMODE) == O_RDWR;
 	struct shared_file file = {.mapped = true};
-	struct gm_mapping m;
+	struct mapping m;
 	struct stat st;
 
 	if (writable)
@@ -137,7 +137,7 @@ void branch_mapped_shared(struct task *t, int fd, uint64_t address)
 			return;
 	if (b->shared_files.len / sizeof file > b->shared_files_limit + SPARE_FILES)
 		forget_unmapped(t->sim);
-	file.fd = gm_mapping_at(t->sim, t->tid, address, &m) ? reopen_fd(fd, O_PATH) : -1;
+	file.fd = maps_find(t, address, address + 1, &m) ? reopen_fd(fd, O_PATH) : -1;
 	if (file.fd < 0)
 		return; /* no snapshot is taken while it is mapped */
 	file.file = inodes_key(makedev(m.major, m.minor), m.ino);
