@@ -70,6 +70,17 @@ void symptom_show_more(struct symptom *s, const char *separator, const char *tex
 	free(longer);
 }
 
+void symptom_take_heading(struct symptom *s)
+{
+	if (*s->shown.message)
+		SYMPTOM_SET(s->message, s->shown.message);
+	if (s->shown.has_frame) {
+		SYMPTOM_SET(s->function, s->shown.function);
+		SYMPTOM_SET(s->file, s->shown.file);
+		s->line = s->shown.line;
+	}
+}
+
 void symptom_quote(struct symptom *s, const char *line)
 {
 	const size_t used = strlen(s->lines), room = sizeof s->lines / SYMPTOM_LINES;
@@ -226,18 +237,17 @@ static void move_text(json_t *j, const char *name, struct buf *text)
 	buf_clear(text);
 }
 
-static void add_heading(const struct symptom *s, struct buf *out)
+static void set_heading(json_t *j, const struct symptom *s)
 {
 	struct symptom copy = *s;
+	struct buf text = {0};
 
-	if (*s->shown.message)
-		SYMPTOM_SET(copy.message, s->shown.message);
-	if (s->shown.has_frame) {
-		SYMPTOM_SET(copy.function, s->shown.function);
-		SYMPTOM_SET(copy.file, s->shown.file);
-		copy.line = s->shown.line;
-	}
-	symptom_text(&copy, out);
+	symptom_take_heading(&copy);
+	symptom_text(&copy, &text);
+	move_text(j, "heading", &text);
+	if (s->shown.has_frame)
+		add_location(&copy, &text);
+	move_text(j, "heading_location", &text);
 }
 
 json_t *symptom_json(const struct symptom *s, const char *const *replicas)
@@ -249,8 +259,7 @@ json_t *symptom_json(const struct symptom *s, const char *const *replicas)
 	symptom_text(s, &text);
 	move_text(j, "text", &text);
 	if (*s->shown.message || s->shown.has_frame)
-		add_heading(s, &text);
-	move_text(j, "heading", &text);
+		set_heading(j, s);
 	add_key(s, replicas, &text);
 	move_text(j, "key", &text);
 	if (*s->former) {

@@ -211,6 +211,21 @@ static size_t pytest_section(const struct printed *p, size_t before, const char 
 	return found;
 }
 
+/* With --tb=native. Pin files have the summary's text, so this goes into the heading. */
+static size_t show_pytest_trace(const struct printed *p, size_t at, struct symptom *s)
+{
+	struct symptom trace = {0};
+	const size_t end = read_python_trace(p, at, &trace);
+
+	symptom_take_heading(&trace);
+	SYMPTOM_SET(s->shown.message, trace.message);
+	SYMPTOM_SET(s->shown.file, trace.file);
+	s->shown.line = trace.line;
+	s->shown.has_frame = true;
+	memcpy(s->lines, trace.lines, sizeof s->lines);
+	return end;
+}
+
 /* The summary's message is cut to the width of the terminal, so the test's section is preferred. */
 bool read_pytest(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
 {
@@ -240,6 +255,8 @@ bool read_pytest(const struct printed *p, size_t at, const struct captures *c, s
 		if (text_matches(line, "^([^ :]+\\.py):([0-9]+): ", &m) &&
 		    !text_matches(m.group[1], "/lib(64)?/python[0-9.]*/|/site-packages/", NULL))
 			symptom_set_frame(s, "", m.group[1], m.group[2]);
+		if (text_matches(line, PYTHON_TRACEBACK, NULL))
+			i = show_pytest_trace(p, i, s);
 	}
 	if (!*s->lines)
 		symptom_quote(s, printed_at(p, at));

@@ -142,6 +142,8 @@ static void read_symptom(struct log *l, size_t at)
 
 	if (!formats_failing_test_at(&l->p, at, &s) || !reads_format(l, s.format))
 		return;
+	if (!s.line)
+		symptom_take_heading(&s);
 	has_package = l->runner == &go_runner && printed_find(&l->p, at, l->p.n, "^FAIL\t([^\t ]+)", &package) < l->p.n;
 	location = s.line ? xasprintf("%s:%u", s.file, s.line) : xstrdup("");
 	add_failure(l, has_package ? package.group[1] : "", s.test, s.message, location);

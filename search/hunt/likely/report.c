@@ -142,7 +142,8 @@ static bool ends_with_location(const struct failure_report *r, const struct fail
 /* Many assertions of a test have the same message, so only the line identifies one. */
 enum report_match failure_report_match(const struct failure_report *r, const struct failure *f)
 {
-	const char *location = json_text_at(f->symptom, "location");
+	const char *location =
+		json_text_at(f->symptom, json_object_get(f->symptom, "location") ? "location" : "heading_location");
 
 	if (!r)
 		return REPORT_ABSENT;

@@ -74,6 +74,9 @@ goroutines() {
 python_lines() {
 	echo '<testsuite><testcase name="test_stages"><failure>test_late.py:15: AssertionError</failure></testcase></testsuite>' >ci.xml
 	answers 1 'a line of Python is late' '^reproduced: ' "${flaky[@]}" -runs 60 -shrink 0 -failed ci.xml python3 -m unittest
+	have 'tracebacks of pytest' pytest || return 0
+	answers 1 'pytest prints a native traceback' '^reproduced: ' "${flaky[@]}" -runs 60 -shrink 0 -failed ci.xml pytest --tb=native
+	says 'the heading has its line' '^  test_late.py::Stages::test_stages: AssertionError: 1 == 1 \(test_late.py:15\)$'
 }
 
 enter late

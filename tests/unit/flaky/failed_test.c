@@ -76,6 +76,10 @@ static const struct log {
 	 "=== FAILURES ===\n___ Queue.test_put ___\ntests/test_queue.py:12: in test_put\ntests/helper.py:3: in check\n"
 	 "/venv/lib/python3.11/site-packages/x.py:9: in equal\nE   assert 2 == 1\n=== 1 failed in 0.1s ===\n",
 	 "|Queue.test_put|assert 2 == 1 (helper.py:3)\n"},
+	{&pytest_runner,
+	 "___ test_a ___\nTraceback (most recent call last):\n  File \"/ci/t.py\", line 12, in test_a\n    assert a == 1\n"
+	 "AssertionError: a is too large\n=== short test summary info ===\nFAILED t.py::test_a - AssertionError: a i...\n",
+	 "|t.py::test_a|AssertionError: a is too large (t.py:12)\n"},
 	{&django_runner,
 	 "==========\nFAIL: test_put (t.Queue.test_put)\n----------\nTraceback (most recent call last):\n"
 	 "  File \"/ci/t.py\", line 7, in test_put\n    self.assertEqual(size, 1)\nAssertionError: 2 != 1\n",
