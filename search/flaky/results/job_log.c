@@ -225,21 +225,24 @@ static const struct section {
 	const char *not_heading;
 	const char *file_line; /* the last such line before the heading has the file, in group 2 */
 	const char *end;       /* it also ends at the next heading */
+	const char *stack;     /* the end comes after the first such line, since a message may look like it */
 	const char *message;   /* in group 2 */
+	unsigned number;       /* the heading's group with which earlier lines of the test begin, before ": " */
 	bool has_long_title;   /* the name goes on in further lines, up to a colon */
 } sections[] = {
 	{&jest_runner, NULL, "^  \u25cf (.+)", 0, 1, "^  \u25cf (Console$|Test suite failed to run)",
 	 "^ ?FAIL +([^ ]+ +)?([^ ]+\\.[cm]?[jt]sx?)( \\(.*)?$", "^( ?(PASS|FAIL) |Test Suites: )", .message = ANY_LINE},
 	{&vitest_runner, NULL, "^ FAIL +([^ ]+ +)?([^ ]+) > (.+)", 2, 3, .end = "^\u23af", .message = ERROR_LINE},
-	{&mocha_runner, "^  [0-9]+ failing", "^  [0-9]+\\) (.+)", 0, 1, .end = "^[^ ]", .message = ERROR_LINE,
-	 .has_long_title = true},
+	{&mocha_runner, "^  [0-9]+ failing", "^  [0-9]+\\) (.+)", 0, 1, .end = "^[^ ]", .stack = "^ +at ",
+	 .message = ERROR_LINE, .has_long_title = true},
 	{&playwright_runner, NULL, "^  [0-9]+\\) (\\[.*\\] \u203a )?([^ ]+):[0-9]+:[0-9]+ \u203a (.+)", 2, 3,
 	 .end = "^  [0-9]+ (failed|flaky|passed)", .message = ERROR_LINE},
 	{&node_runner, "^\u2716 failing tests:", "^\u2716 (.+) \\([0-9.]+ms\\)", 0, 1, .end = "^[^ ]",
 	 .message = ANY_LINE},
 	{&ctest_runner, NULL,
-	 "^ *[0-9]+/[0-9]+ Test +#[0-9]+: (.*[^ .]) \\.* *(\\*\\*\\*(Failed|Exception|Timeout)|[A-Za-z]+ aborted)", 0,
-	 1, .end = "^( +Start +[0-9]+: | *[0-9]+/[0-9]+ Test |[0-9]+% tests passed)", .message = "()(Assertion .*)"},
+	 "^ *[0-9]+/[0-9]+ Test +#([0-9]+): (.*[^ .]) \\.* *(\\*\\*\\*(Failed|Exception|Timeout)|[A-Za-z]+ aborted)", 0,
+	 2, .number = 1, .end = "^( +Start +[0-9]+: | *[0-9]+/[0-9]+ Test |[0-9]+% tests passed)",
+	 .message = "()(Assertion .*)"},
 	/* Without its short summary. */
 	{&pytest_runner, "^=+ FAILURES =+$", "^_+ ([^_ ].*) _+$", 0, 1, .end = "^(=+ .* =+|-+ Captured .*)$",
 	 .message = "^(E +)(.*)"},
@@ -251,11 +254,22 @@ static const struct section {
 
 static size_t end_of_section(const struct log *l, const struct section *s, size_t from)
 {
-	const size_t limit = MIN(from + SECTION_LINES, l->p.n);
+	const size_t most = MIN(from + SECTION_LINES, l->p.n);
+	const size_t limit = MIN(printed_find(&l->p, from, most, s->heading, NULL), most);
+	const size_t stack = s->stack ? printed_find(&l->p, from, limit, s->stack, NULL) : limit;
 
-	return MIN(
-		MIN(printed_find(&l->p, from, limit, s->heading, NULL), printed_find(&l->p, from, limit, s->end, NULL)),
-		limit);
+	return MIN(printed_find(&l->p, stack < limit ? stack : from, limit, s->end, NULL), limit);
+}
+
+/* ctest -V prints a test's lines as they come, and the result after them. */
+static void add_numbered_lines(const struct log *l, size_t heading, const char *number, struct buf *out)
+{
+	char *prefix = xasprintf("%s: ", number);
+
+	for (size_t i = heading - MIN(heading, (size_t)SECTION_LINES); i < heading; i++)
+		if (starts_with(printed_at(&l->p, i), prefix))
+			buf_addf(out, "%s\n", printed_at(&l->p, i) + strlen(prefix));
+	free(prefix);
 }
 
 /* Returns the last line of the title. */
@@ -288,6 +302,8 @@ static void read_section(struct log *l, const struct section *s, size_t at, cons
 	buf_adds(&name, c->group[s->name]);
 	if (s->has_long_title)
 		at = read_title(l, at, &name);
+	if (s->number)
+		add_numbered_lines(l, at, c->group[s->number], &details);
 	end = end_of_section(l, s, at + 1);
 	for (size_t i = at + 1; i < end; i++)
 		buf_addf(&details, "%s\n", printed_at(&l->p, i));
