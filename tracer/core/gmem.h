@@ -37,7 +37,7 @@ void gm_before_step(pid_t tid);
 /* As gm_read(), but with every patch. */
 int gm_read_raw(pid_t tid, void *dst, uint64_t src, size_t n);
 
-/* The mapping that an address lies in, as proc_pid_maps(5) has it. False: there is none. */
+/* The mapping that an address lies in, as proc_pid_maps(5) has it. False: there is none. maps_find() is faster. */
 struct gm_mapping {
 	uint64_t lo, hi, off, ino;
 	unsigned major, minor;

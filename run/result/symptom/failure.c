@@ -175,11 +175,6 @@ const char *failure_key(const struct failure *f)
 
 /* ---- sameness ---- */
 
-static bool same_member(const struct failure *a, const struct failure *b, const char *name)
-{
-	return !strcmp(json_text_at(a->symptom, name), json_text_at(b->symptom, name));
-}
-
 /* Scripts report many causes with one exit status, so their last line tells failures apart. */
 static bool same_verdict(const struct failure *a, const struct failure *b)
 {
@@ -262,6 +257,11 @@ static bool is_of_other_checkout(const char *stored, const char *key)
 	return same;
 }
 
+const char *failure_location(const struct failure *f)
+{
+	return json_text_at(f->symptom, json_object_get(f->symptom, "location") ? "location" : "heading_location");
+}
+
 bool failure_same_symptom(const struct failure *earlier, const struct failure *later)
 {
 	ENSURE(!later->stored);
@@ -270,8 +270,8 @@ bool failure_same_symptom(const struct failure *earlier, const struct failure *l
 	if (earlier->stored)
 		return symptom_has_stored_key(later->symptom, failure_key(earlier)) || is_moved_fail(earlier, later) ||
 		       is_of_other_checkout(failure_key(earlier), failure_key(later));
-	return same_member(earlier, later, "key") &&
-	       (!json_object_get(earlier->symptom, "location") || same_member(earlier, later, "location"));
+	return !strcmp(failure_key(earlier), failure_key(later)) &&
+	       (!*failure_location(earlier) || !strcmp(failure_location(earlier), failure_location(later)));
 }
 
 bool failure_has_last_line_of(const struct failure *stored, const struct failure *later)
@@ -312,8 +312,8 @@ bool failure_same_assertion(const struct failure *earlier, const struct failure 
 	if (earlier->stored)
 		return !*text || !later->symptom || fails_at_same_line(text, later->symptom) ||
 		       symptom_same_template(text, json_text_at(later->symptom, "text"));
-	return json_object_get(earlier->symptom, "location") ? same_member(earlier, later, "location")
-							     : !strcmp(earlier->text, later->text);
+	return *failure_location(earlier) ? !strcmp(failure_location(earlier), failure_location(later))
+					  : !strcmp(earlier->text, later->text);
 }
 
 bool failure_shown_by(const struct failure *f, const struct run_result *res)

@@ -62,6 +62,8 @@ bool failure_has_last_line_of(const struct failure *stored, const struct failure
  * subtest. That is no proof either.
  */
 bool failure_is_regrouped(const struct failure *stored, const struct failure *later);
+/* The FILE:LINE of its symptom, or else of its heading; or "". */
+const char *failure_location(const struct failure *f);
 /* For two failures of one test. True if `earlier` is stored without an assertion. */
 bool failure_same_assertion(const struct failure *earlier, const struct failure *later);
 /* Whether any failure of the run has the same symptom, whatever its cause. */

@@ -247,6 +247,10 @@ bool read_pytest(const struct printed *p, size_t at, const struct captures *c, s
 		const char *line = printed_at(p, i);
 		const bool is_error = !strncmp(line, "E  ", 3);
 
+		if (is_error && s->shown.has_frame) { /* that trace was only a cause, such as a worker's */
+			s->shown = (struct symptom_shown){0};
+			*s->lines = 0;
+		}
 		if (is_error && !in_error)
 			SYMPTOM_SET(s->message, line + 1);
 		in_error = is_error;

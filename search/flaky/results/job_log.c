@@ -233,7 +233,7 @@ static const struct section {
 	{&jest_runner, NULL, "^  \u25cf (.+)", 0, 1, "^  \u25cf (Console$|Test suite failed to run)",
 	 "^ ?FAIL +([^ ]+ +)?([^ ]+\\.[cm]?[jt]sx?)( \\(.*)?$", "^( ?(PASS|FAIL) |Test Suites: )", .message = ANY_LINE},
 	{&vitest_runner, NULL, "^ FAIL +([^ ]+ +)?([^ ]+) > (.+)", 2, 3, .end = "^\u23af", .message = ERROR_LINE},
-	{&mocha_runner, "^  [0-9]+ failing", "^  [0-9]+\\) (.+)", 0, 1, .end = "^[^ ]", .stack = "^ +at ",
+	{&mocha_runner, "^  [0-9]+ failing", "^  [0-9]+\\) (.+)", 0, 1, .end = "^[^ ]", .stack = "^      at ",
 	 .message = ERROR_LINE, .has_long_title = true},
 	{&playwright_runner, NULL, "^  [0-9]+\\) (\\[.*\\] \u203a )?([^ ]+):[0-9]+:[0-9]+ \u203a (.+)", 2, 3,
 	 .end = "^  [0-9]+ (failed|flaky|passed)", .message = ERROR_LINE},
@@ -296,6 +296,7 @@ static void read_section(struct log *l, const struct section *s, size_t at, cons
 {
 	struct buf name = {0}, details = {0};
 	struct captures message;
+	struct printed lines;
 	bool has_message;
 	size_t end;
 
@@ -307,7 +308,9 @@ static void read_section(struct log *l, const struct section *s, size_t at, cons
 	end = end_of_section(l, s, at + 1);
 	for (size_t i = at + 1; i < end; i++)
 		buf_addf(&details, "%s\n", printed_at(&l->p, i));
-	has_message = s->message && printed_find(&l->p, at + 1, end, s->message, &message) < end;
+	printed_split(&lines, details.data, details.len);
+	has_message = s->message && printed_find(&lines, 0, lines.n, s->message, &message) < lines.n;
+	printed_clear(&lines);
 	remove_decoration(name.data);
 	add_failure(l, s->file ? c->group[s->file] : file, name.data, has_message ? message.group[2] : "",
 		    details.len ? details.data : "");

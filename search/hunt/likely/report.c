@@ -142,8 +142,7 @@ static bool ends_with_location(const struct failure_report *r, const struct fail
 /* Many assertions of a test have the same message, so only the line identifies one. */
 enum report_match failure_report_match(const struct failure_report *r, const struct failure *f)
 {
-	const char *location =
-		json_text_at(f->symptom, json_object_get(f->symptom, "location") ? "location" : "heading_location");
+	const char *location = failure_location(f);
 
 	if (!r)
 		return REPORT_ABSENT;

@@ -84,8 +84,9 @@ static const struct log {
 	 "  1 failing\n\n  1) queue\n       puts:\n\n      AssertionError [ERR_ASSERTION]: Values differ:\n\n2 !== 1\n\n"
 	 "      at Context.<anonymous> (q.test.js:4:10)\n\nnpm error at other.js:1\n",
 	 "|queue puts|AssertionError [ERR_ASSERTION]: Values differ: (q.test.js:4)\n"},
-	{&ctest_runner, "2: other.c:9: fine\n1: /ci/t.cc:4: Failure\n1/2 Test #1: q ....***Failed    0.00 sec\n",
-	 "|q|t.cc:4\n"},
+	{&ctest_runner,
+	 "2: other.c:9: fine\n1: /ci/t.c:4: Assertion `a' failed.\n1/2 Test #1: q ....***Failed    0.00 sec\n",
+	 "|q|Assertion `a' failed. (t.c:4)\n"},
 	{&django_runner,
 	 "==========\nFAIL: test_put (t.Queue.test_put)\n----------\nTraceback (most recent call last):\n"
 	 "  File \"/ci/t.py\", line 7, in test_put\n    self.assertEqual(size, 1)\nAssertionError: 2 != 1\n",
