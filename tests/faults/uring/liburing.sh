@@ -11,10 +11,10 @@ time_limit=600
 
 # With package lists of its own, so that the host's stay as they are.
 build_liburing() {
-	local apt=(apt-get -q -o "Dir::Etc::SourceList=$PWD/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$PWD"
+	local apt=(apt-get -q -o "Dir::Etc::SourceList=$PWD/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$PWD/lists"
 		-o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache=)
 	echo 'deb-src [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian bookworm main' >sources.list
-	mkdir partial && "${apt[@]}" update && "${apt[@]}" source liburing && cd liburing-2.3 &&
+	mkdir -p lists/partial && "${apt[@]}" update && "${apt[@]}" source liburing && cd liburing-2.3 &&
 		./configure && make -C src CFLAGS=-O1 && make -C test CFLAGS=-O1
 }
 
