@@ -3,7 +3,6 @@
 #include "base/line_template.h"
 
 #include <string.h>
-#include <xxhash.h>
 
 static void add_array(struct buf *out, const void *array, size_t bytes)
 {
@@ -30,16 +29,6 @@ void observed_view(const struct buf *in, struct observed *o)
 	o->messages = (struct buf){.data = (char *)(o->cls + o->run.nclasses), .len = o->run.message_bytes};
 	if (o->messages.data + o->messages.len != in->data + in->len)
 		*o = (struct observed){0};
-}
-
-uint64_t mix_word(uint64_t hash, uint64_t word)
-{
-	return XXH3_64bits_withSeed(&word, sizeof word, hash);
-}
-
-uint64_t mix_text(uint64_t hash, const char *text)
-{
-	return XXH3_64bits_withSeed(text, strlen(text), hash);
 }
 
 uint64_t mix_template(uint64_t hash, const char *text, unsigned words)

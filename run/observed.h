@@ -6,6 +6,7 @@
 #define RUN_OBSERVED_H
 
 #include "base/buf.h"
+#include "base/mix.h"
 #include "run/config/kind_set.h"
 #include "run/result/expenses.h"
 
@@ -113,10 +114,7 @@ struct observed {
 void observed_pack(struct buf *out, const struct observed *o);
 /* Points *o into `in`. An incomplete message gives an empty observation. */
 void observed_view(const struct buf *in, struct observed *o);
-/* Combines a word, or a string, with a hash. */
-uint64_t mix_word(uint64_t hash, uint64_t word);
-uint64_t mix_text(uint64_t hash, const char *text);
-/* The same for the first words of a line's template that are not numbers. */
+/* Like mix_text(), for the first words of a line's template that are not numbers. */
 uint64_t mix_template(uint64_t hash, const char *text, unsigned words);
 
 #endif

@@ -4,7 +4,7 @@
 
 #include "base/buf.h"
 #include "base/map.h"
-#include "run/secrets/rule.h"
+#include "protocol/secrets/rule.h"
 
 enum { SHAPE_BYTES = 256 };
 

@@ -2,14 +2,15 @@
  * The decoders of conversations read whatever guests send. An input selects the beginning of a sample connection, and
  * goes on with writes of its own.
  *
- * fuzz: run/result/conversation/decoder.c run/result/conversation/protocols.c run/result/conversation/http2.c
- * fuzz: run/result/conversation/hpack.c run/result/conversation/mysql.c run/result/conversation/unknown_protocol.c
- * fuzz: run/result/conversation/mask.c run/result/conversation/sql_text.c run/result/conversation/statements.c
- * fuzz: run/result/conversation/translation.c run/result/conversation/operation.c
+ * fuzz: protocol/decoder.c protocol/http1.c protocol/resp.c protocol/postgres.c protocol/tls.c
+ * fuzz: protocol/table.c protocol/http2.c
+ * fuzz: protocol/text/hpack.c protocol/mysql.c protocol/unknown.c
+ * fuzz: protocol/text/mask.c protocol/text/sql_text.c protocol/text/statements.c
+ * fuzz: protocol/translation.c protocol/operation.c
  */
-#include "run/result/conversation/cursor.h"
-#include "run/result/conversation/operation.h"
-#include "run/result/conversation/translation.h"
+#include "protocol/cursor.h"
+#include "protocol/operation.h"
+#include "protocol/translation.h"
 #include "tests/unit/result/connections.h"
 
 #include <assert.h>

@@ -4,7 +4,7 @@
  *
  * fuzz: tracer/tls/session.c tracer/tls/gcm.c
  */
-#include "run/result/conversation/cursor.h"
+#include "protocol/cursor.h"
 #include "tracer/tls/session.h"
 
 #include <assert.h>

@@ -2,8 +2,8 @@
 
 #include "base/mem.h"
 #include "run/behaviour.h"
-#include "run/result/conversation/hpack.h"
-#include "run/result/conversation/translation.h"
+#include "protocol/text/hpack.h"
+#include "protocol/translation.h"
 #include "tracer/fault/fault_engine.h"
 
 #include <stdlib.h>

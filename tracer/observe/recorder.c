@@ -5,7 +5,7 @@
 #include "netsim/capture.h"
 #include "run/result.h"
 #include "run/result/conversation/conversation.h"
-#include "run/result/conversation/decoder.h"
+#include "protocol/decoder.h"
 #include "run/result/trace/fault_spans.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/position.h"

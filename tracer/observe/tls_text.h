@@ -4,7 +4,7 @@
 #define TRACER_OBSERVE_TLS_TEXT_H
 
 #include "netsim/capture.h"
-#include "run/result/conversation/decoder.h"
+#include "protocol/decoder.h"
 #include "tracer/tls/session.h"
 
 struct sim;

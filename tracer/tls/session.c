@@ -5,7 +5,7 @@
 #include "tracer/tls/session.h"
 
 #include "base/err.h"
-#include "run/result/conversation/cursor.h"
+#include "protocol/cursor.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "run/observed.h"
-#include "run/result/conversation/mask.h"
+#include "protocol/text/mask.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -12,7 +12,7 @@
 #include "engine/report/summary/page_source.h"
 #include "engine/report/summary/text.h"
 #include "run/result.h"
-#include "run/secrets/rule.h"
+#include "protocol/secrets/rule.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 #include "base/line_template.h"
 #include "base/map.h"
 #include "base/mem.h"
-#include "run/result/conversation/operation.h"
+#include "protocol/operation.h"
 
 #include <fnmatch.h>
 #include <stdio.h>

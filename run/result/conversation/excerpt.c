@@ -8,7 +8,7 @@
 #include "base/parse/prefix.h"
 #include "run/result/conversation/compare.h"
 #include "run/result/conversation/exchanges.h"
-#include "run/result/conversation/operation.h"
+#include "protocol/operation.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -6,7 +6,7 @@
 #include "run/config/plan/message_log.h"
 #include "run/config/plan/plan.h"
 #include "run/observed.h"
-#include "run/result/conversation/operation.h"
+#include "protocol/operation.h"
 
 /* What is tried at a message, the mildest first. */
 enum move {

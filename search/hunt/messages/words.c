@@ -2,8 +2,8 @@
 
 #include "base/mem.h"
 #include "run/observed.h"
-#include "run/result/conversation/decoder.h"
-#include "run/secrets/rule.h"
+#include "protocol/decoder.h"
+#include "protocol/secrets/rule.h"
 
 #include <ctype.h>
 #include <string.h>

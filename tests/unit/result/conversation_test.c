@@ -10,9 +10,9 @@
 #include "base/printable.h"
 #include "base/rng.h"
 #include "run/result/conversation/conversation.h"
-#include "run/result/conversation/decoder.h"
-#include "run/result/conversation/mask.h"
-#include "run/result/conversation/sql_text.h"
+#include "protocol/decoder.h"
+#include "protocol/text/mask.h"
+#include "protocol/text/sql_text.h"
 
 #define BYTES(text)                                                                                                    \
 	{                                                                                                              \

@@ -8,8 +8,8 @@
 
 #include "base/printable.h"
 #include "base/rng.h"
-#include "run/result/conversation/operation.h"
-#include "run/result/conversation/translation.h"
+#include "protocol/operation.h"
+#include "protocol/translation.h"
 #include "tests/unit/result/connections.h"
 
 static void writes_are_readable(void **state)

@@ -1,6 +1,6 @@
 /* The operations by which a hunt sorts requests. */
 #include "base/mem.h"
-#include "run/result/conversation/operation.h"
+#include "protocol/operation.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

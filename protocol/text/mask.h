@@ -1,9 +1,9 @@
 /* Replaces secrets in a stream of text with "***". */
-#ifndef CONVERSATION_MASK_H
-#define CONVERSATION_MASK_H
+#ifndef PROTOCOL_MASK_H
+#define PROTOCOL_MASK_H
 
 #include "base/buf.h"
-#include "run/secrets/rule.h"
+#include "protocol/secrets/rule.h"
 
 #include <stdbool.h>
 

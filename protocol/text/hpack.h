@@ -1,8 +1,8 @@
 /* Decompresses the headers of HTTP/2 (RFC 7541) with libnghttp2, which is loaded on demand. */
-#ifndef CONVERSATION_HPACK_H
-#define CONVERSATION_HPACK_H
+#ifndef PROTOCOL_HPACK_H
+#define PROTOCOL_HPACK_H
 
-#include "run/result/conversation/cursor.h"
+#include "protocol/cursor.h"
 
 #include <stdbool.h>
 

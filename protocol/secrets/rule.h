@@ -1,6 +1,6 @@
 /* What counts as a secret, in messages, triggers, pins and archives (docs/reference/secrets.md). */
-#ifndef RUN_SECRETS_RULE_H
-#define RUN_SECRETS_RULE_H
+#ifndef PROTOCOL_SECRETS_RULE_H
+#define PROTOCOL_SECRETS_RULE_H
 
 #include <stdbool.h>
 #include <stddef.h>

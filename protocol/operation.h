@@ -2,8 +2,8 @@
  * What a client's write asks for, without its values. Each write is decoded by itself, because a hunt knows neither the
  * rest of a long write nor what a connection has carried during set-up.
  */
-#ifndef CONVERSATION_OPERATION_H
-#define CONVERSATION_OPERATION_H
+#ifndef PROTOCOL_OPERATION_H
+#define PROTOCOL_OPERATION_H
 
 #include "base/map.h"
 

@@ -2,9 +2,9 @@
  * HTTP/2 (RFC 9113), and gRPC on it. Streams interleave, so a reply names its request. The numbers of streams are left
  * out, because they would make equal requests of two runs differ.
  */
-#include "run/result/conversation/decoder.h"
+#include "protocol/decoder.h"
 
-#include "run/result/conversation/hpack.h"
+#include "protocol/text/hpack.h"
 
 #include <stdio.h>
 #include <stdlib.h>

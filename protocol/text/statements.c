@@ -1,4 +1,4 @@
-#include "run/result/conversation/statements.h"
+#include "protocol/text/statements.h"
 
 #include "base/array.h"
 #include "base/mem.h"

@@ -1,10 +1,12 @@
 /* Reads the fields of a binary message. A field that the message lacks is empty, or 0. */
-#ifndef CONVERSATION_CURSOR_H
-#define CONVERSATION_CURSOR_H
+#ifndef PROTOCOL_CURSOR_H
+#define PROTOCOL_CURSOR_H
 
 #include "base/mem.h"
 
 #include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
 
 struct cursor {
 	const char *p;
@@ -45,6 +47,23 @@ static inline uint64_t take_little_endian(struct cursor *c, size_t n)
 	while (part.n--)
 		value = value << 8 | (unsigned char)part.p[part.n];
 	return value;
+}
+
+/* The length of the first line with its end, or 0. *text is that without its end. */
+static inline size_t line_length(const char *p, size_t n, size_t *text)
+{
+	const char *end = memchr(p, '\n', n);
+
+	*text = end ? (size_t)(end - p) - (end > p && end[-1] == '\r') : 0;
+	return end ? (size_t)(end - p) + 1 : 0;
+}
+
+static inline uint32_t number_in(const char *p, size_t n, int base)
+{
+	char digits[16] = "";
+
+	memcpy(digits, p, MIN(n, sizeof digits - 1));
+	return (uint32_t)strtoul(digits, NULL, base);
 }
 
 #endif

@@ -9,10 +9,10 @@
  *
  * Nothing is masked.
  */
-#ifndef CONVERSATION_TRANSLATION_H
-#define CONVERSATION_TRANSLATION_H
+#ifndef PROTOCOL_TRANSLATION_H
+#define PROTOCOL_TRANSLATION_H
 
-#include "run/result/conversation/decoder.h"
+#include "protocol/decoder.h"
 
 /* All zero is a new connection. */
 struct translator {

@@ -1,4 +1,4 @@
-#include "run/result/conversation/decoder.h"
+#include "protocol/decoder.h"
 
 #include "base/mem.h"
 #include "base/printable.h"

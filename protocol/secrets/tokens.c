@@ -1,4 +1,4 @@
-#include "run/secrets/tokens.h"
+#include "protocol/secrets/tokens.h"
 
 #include "base/mem.h"
 

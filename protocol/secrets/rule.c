@@ -1,7 +1,7 @@
-#include "run/secrets/rule.h"
+#include "protocol/secrets/rule.h"
 
 #include "base/mem.h"
-#include "run/secrets/tokens.h"
+#include "protocol/secrets/tokens.h"
 
 #include <ctype.h>
 #include <fnmatch.h>

@@ -1,6 +1,6 @@
 /* SQL as one line without secrets. */
-#ifndef CONVERSATION_SQL_TEXT_H
-#define CONVERSATION_SQL_TEXT_H
+#ifndef PROTOCOL_SQL_TEXT_H
+#define PROTOCOL_SQL_TEXT_H
 
 #include "base/buf.h"
 

@@ -2,7 +2,7 @@
  * Any other protocol. Text is shown as it is, and binary data by its readable strings. A binary login has its password
  * without a label, so a connection's first messages are shown only up to their first string.
  */
-#include "run/result/conversation/decoder.h"
+#include "protocol/decoder.h"
 
 #include "base/mem.h"
 #include "base/utf8.h"

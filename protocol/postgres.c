@@ -1,163 +1,13 @@
-/* HTTP/1, RESP, PostgreSQL and the records of TLS. The list of all protocols is at the end. */
-#include "run/result/conversation/decoder.h"
+/* PostgreSQL: "Message Formats" in its manual. */
+#include "protocol/decoder.h"
 
-#include "base/mem.h"
-#include "run/result/conversation/cursor.h"
-#include "run/result/conversation/sql_text.h"
+#include "protocol/cursor.h"
+#include "protocol/text/sql_text.h"
 
 #include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
 #include <xxhash.h>
-
-/* The length of the first line with its end, or 0. *text is that without its end. */
-static size_t line_length(const char *p, size_t n, size_t *text)
-{
-	const char *end = memchr(p, '\n', n);
-
-	*text = end ? (size_t)(end - p) - (end > p && end[-1] == '\r') : 0;
-	return end ? (size_t)(end - p) + 1 : 0;
-}
-
-static uint32_t number_in(const char *p, size_t n, int base)
-{
-	char digits[16] = "";
-
-	memcpy(digits, p, MIN(n, sizeof digits - 1));
-	return (uint32_t)strtoul(digits, NULL, base);
-}
-
-static bool starts_with(const char *p, size_t n, const char *prefix)
-{
-	return n >= strlen(prefix) && !strncasecmp(p, prefix, strlen(prefix));
-}
-
-static int64_t step_opaque(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
-{
-	return (int64_t)n;
-}
-
-/* ---- HTTP/1: RFC 9112 ---- */
-
-enum { HTTP_START, HTTP_HEADERS, HTTP_BODY, HTTP_CHUNK_SIZE, HTTP_TRAILERS };
-
-void decoder_header(const char *p, size_t n, struct buf *out)
-{
-	static const char *const shown[] = {"connection: close", "keep-alive:", "retry-after:",    "upgrade:",
-					    "authorization:",    "expect:",     "idempotency-key:"};
-
-	for (size_t i = 0; i < ARRAY_LEN(shown) && out->len <= DECODED_MAX; i++)
-		if (starts_with(p, n, shown[i])) {
-			buf_adds(out, ", ");
-			mask_add(&(struct mask){0}, p, n, VALUE_WIDTH, out);
-		}
-}
-
-static void http_header(struct decoder_stream *s, const char *p, size_t n)
-{
-	static const char length[] = "content-length:";
-
-	if (starts_with(p, n, length))
-		s->left = number_in(p + strlen(length), n - strlen(length), 10);
-	s->chunked |= starts_with(p, n, "transfer-encoding:");
-	decoder_header(p, n, &s->message);
-}
-
-static int64_t http_start(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
-{
-	static const char version[] = "HTTP/1.";
-	const size_t suffix = strlen(" HTTP/1.1");
-	const bool is_request = s == d->side;
-	size_t text, line = line_length(p, n, &text);
-
-	if (line && !text)
-		return (int64_t)line;
-	if (*p != '\r' && (is_request ? !isupper((unsigned char)*p) : memcmp(p, version, MIN(n, strlen(version))) != 0))
-		return STEP_OTHER;
-	if (!line)
-		return STEP_MORE;
-	if (is_request && (text <= suffix || !starts_with(p + text - suffix + 1, suffix - 1, version)))
-		return STEP_OTHER;
-	decoder_end_message(d, s);
-	decoder_report(d, TOKEN_HTTP_START, p, text);
-	decoder_value(s, p, is_request ? text - suffix : text, DECODED_MAX / 2);
-	s->state = HTTP_HEADERS;
-	s->left = s->chunked = 0;
-	return (int64_t)line;
-}
-
-static int64_t step_http1(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
-{
-	size_t text, line;
-
-	/* The response to HEAD announces a body that it does not have. */
-	if (s->state == HTTP_START || (s != d->side && starts_with(p, n, "HTTP/1.")))
-		return http_start(d, s, p, n);
-	if (s->state == HTTP_BODY) {
-		n = MIN(n, s->left);
-		s->left -= n;
-		s->state = s->left ? HTTP_BODY : s->chunked ? HTTP_CHUNK_SIZE : HTTP_START;
-		mask_add(&s->mask, p, n, decoder_width(p, n, DECODED_MAX), &s->message);
-		decoder_flush(d, s);
-		return (int64_t)n;
-	}
-	line = line_length(p, n, &text);
-	if (!line)
-		return STEP_MORE;
-	if (s->state == HTTP_HEADERS && text) {
-		http_header(s, p, text);
-	} else if (s->state == HTTP_HEADERS) {
-		decoder_end_message(d, s);
-		s->state = s->chunked ? HTTP_CHUNK_SIZE : s->left ? HTTP_BODY : HTTP_START;
-	} else if (s->state == HTTP_CHUNK_SIZE && text) {
-		s->left = number_in(p, text, 16);
-		s->state = s->left ? HTTP_BODY : HTTP_TRAILERS;
-	} else if (s->state == HTTP_TRAILERS && !text) {
-		s->state = HTTP_START;
-	}
-	return (int64_t)line;
-}
-
-/* ---- RESP 2 and 3. `left` counts the elements that the message still lacks. ---- */
-
-static int64_t step_resp(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
-{
-	size_t text, length = line_length(p, n, &text);
-	const size_t count = text ? number_in(p + 1, text - 1, 10) : 0;
-	const bool is_bulk = *p && strchr("$=!", *p), is_list = *p && strchr("*%~>|", *p);
-
-	if (!length)
-		return STEP_MORE;
-	if (*p == '_' || ((is_bulk || is_list) && p[1] == '-')) {
-		decoder_value(s, "(nil)", strlen("(nil)"), VALUE_WIDTH);
-	} else if ((is_bulk || is_list) && !isdigit((unsigned char)p[1])) {
-		return STEP_OTHER;
-	} else if (is_bulk) {
-		const size_t head = MIN(count, (size_t)TOKEN_MAX);
-
-		decoder_report(d, TOKEN_RESP_STRING, p + length, MIN(head, n - length));
-		if (n < length + head)
-			return STEP_MORE;
-		decoder_value(s, count ? p + length : "\"\"", count ? head : 2,
-			      decoder_width(p + length, head, VALUE_WIDTH));
-		length += count + strlen("\r\n");
-	} else if (is_list) {
-		decoder_report(d, TOKEN_RESP_LIST, p, text);
-		s->left = MAX(s->left, 1) + (*p == '%' || *p == '|' ? 2 * count : count);
-		if (!count)
-			decoder_value(s, "(empty)", strlen("(empty)"), VALUE_WIDTH);
-	} else {
-		decoder_value(s, p, text, DECODED_MAX / 2);
-	}
-	if (!s->left || !--s->left)
-		decoder_end_message(d, s);
-	return (int64_t)length;
-}
-
-/* ---- PostgreSQL: "Message Formats" in its manual ---- */
 
 enum { PG_STARTUP, PG_ASKED_FOR_TLS, PG_MESSAGES };
 
@@ -419,31 +269,6 @@ static int64_t step_postgres(struct decoder *d, struct decoder_stream *s, const 
 	return (int64_t)length;
 }
 
-/* ---- TLS (RFC 8446), unless it is decrypted: only the types of records ---- */
-
-static int64_t step_tls(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
-{
-	static const char *const types[] = {"cipher change", "alert", "handshake", "data"};
-	enum { FIRST_TYPE = 20, HEADER = 5 };
-	const uint32_t type = big_endian(p, 1) - FIRST_TYPE;
-
-	if (type >= ARRAY_LEN(types))
-		return STEP_OTHER;
-	if (n < HEADER)
-		return STEP_MORE;
-	buf_addf(&s->message, "TLS %s, %u bytes", types[type], big_endian(p + 3, 2));
-	decoder_end_message(d, s);
-	return HEADER + big_endian(p + 3, 2);
-}
-
-const struct protocol protocol_opaque = {.step = step_opaque};
-const struct protocol protocol_tls = {"\x16\x03", step_tls, &protocol_opaque, NULL};
-static const struct protocol http1 = {"GET /|HEAD /|POST /|PUT /|PATCH /|DELETE /|OPTIONS ", step_http1,
-				      &protocol_unknown, NULL};
-static const struct protocol resp = {"*9|PING\r", step_resp, &protocol_opaque, NULL};
-static const struct protocol postgres = {"00..0\x03"
-					 "0|000.\x04\xd2\x16",
-					 step_postgres, &protocol_opaque, NULL};
-
-const struct protocol *const protocols[] = {&http1,          &resp,         &postgres, &protocol_http2,
-					    &protocol_mysql, &protocol_tls, NULL};
+const struct protocol protocol_postgres = {"00..0\x03"
+					   "0|000.\x04\xd2\x16",
+					   step_postgres, &protocol_opaque, NULL};

@@ -1,4 +1,4 @@
-#include "run/result/conversation/mask.h"
+#include "protocol/text/mask.h"
 
 #include "base/utf8.h"
 

@@ -1,9 +1,9 @@
 /* MySQL and MariaDB: "Client/Server Protocol" in their documentation. */
-#include "run/result/conversation/decoder.h"
+#include "protocol/decoder.h"
 
 #include "base/array.h"
-#include "run/result/conversation/cursor.h"
-#include "run/result/conversation/sql_text.h"
+#include "protocol/cursor.h"
+#include "protocol/text/sql_text.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,4 +1,4 @@
-#include "run/result/conversation/translation.h"
+#include "protocol/translation.h"
 
 struct translating {
 	const struct decoder *decoder;

@@ -1,8 +1,8 @@
-#include "run/result/conversation/operation.h"
+#include "protocol/operation.h"
 
 #include "base/mem.h"
-#include "run/observed.h"
-#include "run/result/conversation/decoder.h"
+#include "base/mix.h"
+#include "protocol/decoder.h"
 
 #include <ctype.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* Tokens that their issuers mark with a prefix, so that scanners can find them. */
-#ifndef RUN_SECRETS_TOKENS_H
-#define RUN_SECRETS_TOKENS_H
+#ifndef PROTOCOL_SECRETS_TOKENS_H
+#define PROTOCOL_SECRETS_TOKENS_H
 
 #include <stddef.h>
 

@@ -2,11 +2,11 @@
  * Turns the bytes of a connection into short, readable text without secrets. It follows the framing of the protocols
  * in protocols.c, so the result does not depend on how messages are split over writes.
  */
-#ifndef CONVERSATION_DECODER_H
-#define CONVERSATION_DECODER_H
+#ifndef PROTOCOL_DECODER_H
+#define PROTOCOL_DECODER_H
 
-#include "run/result/conversation/mask.h"
-#include "run/result/conversation/statements.h"
+#include "protocol/text/mask.h"
+#include "protocol/text/statements.h"
 
 #include <stdint.h>
 

@@ -1,8 +1,8 @@
 /* The tokens are those of "Lexical Structure" in PostgreSQL's manual, and of "Language Structure" in MySQL's. */
-#include "run/result/conversation/sql_text.h"
+#include "protocol/text/sql_text.h"
 
 #include "base/mem.h"
-#include "run/result/conversation/mask.h"
+#include "protocol/text/mask.h"
 
 #include <ctype.h>
 #include <stdio.h>

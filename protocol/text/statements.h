@@ -2,8 +2,8 @@
  * The prepared statements of a PostgreSQL connection. Parameters and rows do not say which types they have, or whether
  * they may be secret, so this follows which statement each belongs to. A client may send many before the first reply.
  */
-#ifndef CONVERSATION_STATEMENTS_H
-#define CONVERSATION_STATEMENTS_H
+#ifndef PROTOCOL_STATEMENTS_H
+#define PROTOCOL_STATEMENTS_H
 
 #include "base/map.h"
 

@@ -1,4 +1,4 @@
-#include "run/result/conversation/hpack.h"
+#include "protocol/text/hpack.h"
 
 #include <dlfcn.h>
 #include <nghttp2/nghttp2.h>

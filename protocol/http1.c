@@ -1,0 +1,94 @@
+/* HTTP/1: RFC 9112. */
+#include "protocol/decoder.h"
+
+#include "protocol/cursor.h"
+
+#include <ctype.h>
+#include <strings.h>
+
+enum { HTTP_START, HTTP_HEADERS, HTTP_BODY, HTTP_CHUNK_SIZE, HTTP_TRAILERS };
+
+static bool starts_with(const char *p, size_t n, const char *prefix)
+{
+	return n >= strlen(prefix) && !strncasecmp(p, prefix, strlen(prefix));
+}
+
+void decoder_header(const char *p, size_t n, struct buf *out)
+{
+	static const char *const shown[] = {"connection: close", "keep-alive:", "retry-after:",    "upgrade:",
+					    "authorization:",    "expect:",     "idempotency-key:"};
+
+	for (size_t i = 0; i < ARRAY_LEN(shown) && out->len <= DECODED_MAX; i++)
+		if (starts_with(p, n, shown[i])) {
+			buf_adds(out, ", ");
+			mask_add(&(struct mask){0}, p, n, VALUE_WIDTH, out);
+		}
+}
+
+static void http_header(struct decoder_stream *s, const char *p, size_t n)
+{
+	static const char length[] = "content-length:";
+
+	if (starts_with(p, n, length))
+		s->left = number_in(p + strlen(length), n - strlen(length), 10);
+	s->chunked |= starts_with(p, n, "transfer-encoding:");
+	decoder_header(p, n, &s->message);
+}
+
+static int64_t http_start(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
+{
+	static const char version[] = "HTTP/1.";
+	const size_t suffix = strlen(" HTTP/1.1");
+	const bool is_request = s == d->side;
+	size_t text, line = line_length(p, n, &text);
+
+	if (line && !text)
+		return (int64_t)line;
+	if (*p != '\r' && (is_request ? !isupper((unsigned char)*p) : memcmp(p, version, MIN(n, strlen(version))) != 0))
+		return STEP_OTHER;
+	if (!line)
+		return STEP_MORE;
+	if (is_request && (text <= suffix || !starts_with(p + text - suffix + 1, suffix - 1, version)))
+		return STEP_OTHER;
+	decoder_end_message(d, s);
+	decoder_report(d, TOKEN_HTTP_START, p, text);
+	decoder_value(s, p, is_request ? text - suffix : text, DECODED_MAX / 2);
+	s->state = HTTP_HEADERS;
+	s->left = s->chunked = 0;
+	return (int64_t)line;
+}
+
+static int64_t step_http1(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
+{
+	size_t text, line;
+
+	/* The response to HEAD announces a body that it does not have. */
+	if (s->state == HTTP_START || (s != d->side && starts_with(p, n, "HTTP/1.")))
+		return http_start(d, s, p, n);
+	if (s->state == HTTP_BODY) {
+		n = MIN(n, s->left);
+		s->left -= n;
+		s->state = s->left ? HTTP_BODY : s->chunked ? HTTP_CHUNK_SIZE : HTTP_START;
+		mask_add(&s->mask, p, n, decoder_width(p, n, DECODED_MAX), &s->message);
+		decoder_flush(d, s);
+		return (int64_t)n;
+	}
+	line = line_length(p, n, &text);
+	if (!line)
+		return STEP_MORE;
+	if (s->state == HTTP_HEADERS && text) {
+		http_header(s, p, text);
+	} else if (s->state == HTTP_HEADERS) {
+		decoder_end_message(d, s);
+		s->state = s->chunked ? HTTP_CHUNK_SIZE : s->left ? HTTP_BODY : HTTP_START;
+	} else if (s->state == HTTP_CHUNK_SIZE && text) {
+		s->left = number_in(p, text, 16);
+		s->state = s->left ? HTTP_BODY : HTTP_TRAILERS;
+	} else if (s->state == HTTP_TRAILERS && !text) {
+		s->state = HTTP_START;
+	}
+	return (int64_t)line;
+}
+
+const struct protocol protocol_http1 = {"GET /|HEAD /|POST /|PUT /|PATCH /|DELETE /|OPTIONS ", step_http1,
+					&protocol_unknown, NULL};
