@@ -215,6 +215,14 @@ enum shutdown_state {
 };
 
 /* Each struct buf needs a row in the table of run/result_fields.c. */
+/* Whether the driver failed because it did not retry a request (tracer/fault/fault_retry.c). */
+enum gave_up {
+	GAVE_UP_NOT,
+	GAVE_UP_UNKNOWN, /* its last reply was encrypted, and the run did not decrypt */
+	GAVE_UP_UNANSWERED,
+	GAVE_UP_AT_ERROR,
+};
+
 struct run_result {
 	enum verdict_class cls;
 	char message[512];
@@ -257,6 +265,8 @@ struct run_result {
 	struct buf inputs;       /* the text of inputs.json: see engine/rundir/inputs.h; owned */
 	bool matched_output;     /* until_output matched */
 	char node[64];           /* whose fault it is, where one node's it is */
+	char busiest_node[64];   /* at the wall-clock limit; the host's timing selects it, so it is not blamed */
+	enum gave_up gave_up;
 	char group[192];         /* what failures of one kind have in common, without what changes from run to run; or empty */
 	char last_line[256];     /* of class exit: the last line that the node printed */
 	struct buf observed;     /* see observed.h; owned */
