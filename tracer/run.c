@@ -126,6 +126,7 @@ static void on_reseed(struct sim *s)
 {
 	rng_init(&s->sdk->random, guest_seed(s->cfg, s->seed), "sdk");
 	preempt_reseed(s);
+	tool_workload_reseed(s);
 	if (s->templates)
 		templates_reseed(s);
 }

@@ -86,6 +86,7 @@ enum fault_effect {
 	EFFECT_ERROR_REPLIES,
 	EFFECT_REQUESTS_REPEATED,
 	EFFECT_ADDRESSES_CHANGED,
+	EFFECT_LOADS_CHANGED,
 	EFFECTS,
 };
 const char *fault_effect_name(enum fault_effect e); /* "processes_killed" */

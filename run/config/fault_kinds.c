@@ -430,7 +430,7 @@ const struct fault_kind fault_kinds[] = {
 	},
 	{
 		.name = "disk-slow", .group = FAULT_DISKS, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW | KIND_STALL,
-		.help = "reads and syncs take longer, or never finish (by=forever)",
+		.help = "reads, syncs and synchronous writes take longer, or never finish (by=forever)",
 		.phrase = "{call:a read or sync} is delayed{stall}{p}{for}",
 		.params = {WHOSE, CHANCE(1, 100, 100, "how likely each"),
 			   TIME("by", 1, VCLOCK_NEVER, 100 * US, 2 * SEC, 100 * MS, "how much longer"),
@@ -617,6 +617,14 @@ const struct fault_kind fault_kinds[] = {
 		.params = {NODE, DOWNTIME},
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECT_ADDRESSES_CHANGED, EFFECTS},
 		.weight = 3, .need = NEED_NAME, .milder = "crash",
+	},
+	{
+		.name = "other-load", .group = FAULT_RUN, .level = LEVEL_NONE, .flags = KIND_NO_FAULT | KIND_FOR_RUN,
+		.help = "the load of simrun workload gets a higher rate, or another share of writes",
+		.phrase = "the load changes[ to {times} times its rate][, with {writes} % writes]",
+		.params = {{.name = "times", .type = FV_COUNT, .min = 0, .max = 1000, .help = "multiplies the rate; 0: no change"},
+			   {.name = "writes", .type = FV_COUNT, .min = 0, .max = 100, .help = "writes in percent; 0: no change"}},
+		.effects = {EFFECT_LOADS_CHANGED, EFFECTS},
 	},
 };
 

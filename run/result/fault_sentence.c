@@ -425,6 +425,11 @@ static void add_cue(const struct sentence *s)
 		buf_adds(s->out, "the end of set-up");
 		return;
 	}
+	if (fault_is_last(s->f)) {
+		add_lag(s, "when ");
+		buf_adds(s->out, "the faults end");
+		return;
+	}
 	add_lag(s, "when ");
 	switch (t->type) {
 	case TRIGGER_SYSCALL:

@@ -32,6 +32,12 @@ struct child_script {
 	struct workload_syscall call[5];
 };
 
+/* A member that is zero changes nothing. */
+struct load_change {
+	int64_t times; /* multiplies the rate */
+	int64_t write_percent;
+};
+
 struct workload_host {
 	char *const *env;
 	const char *client_path; /* where the client program was found */
@@ -53,6 +59,8 @@ struct workload_host {
 	int64_t (*begin_faults)(struct workload_host *host);
 	/* At the end of the load: for how much longer it is to go on. May be NULL. */
 	int64_t (*longer_load)(struct workload_host *host);
+	/* During the load: what has changed since the last call. May be NULL. */
+	struct load_change (*other_load)(struct workload_host *host);
 	void (*end_faults)(struct workload_host *host);
 	bool (*had_faults)(struct workload_host *host);
 };

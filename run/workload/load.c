@@ -93,6 +93,22 @@ bool lacks_reads_or_writes(const struct workload *w)
 	return !w->load_ok_writes || (!w->load_ok_reads && w->generator.write_percent < 100);
 }
 
+void change_load(struct workload *w)
+{
+	const struct load_change change = w->host->other_load ? w->host->other_load(w->host) : (struct load_change){0};
+	int64_t planned, allowed;
+
+	if (change.write_percent && !(w->model->flags & MODEL_FINAL_READS))
+		w->generator.write_percent = change.write_percent;
+	if (change.times <= 1 || w->now_ns >= w->phase_end_ns)
+		return;
+	w->spec.rate = MIN(w->spec.rate * change.times, (int64_t)WORKLOAD_RATE_MAX);
+	planned = w->load_sent + (int64_t)((__int128)w->spec.rate * (w->phase_end_ns - w->now_ns) / NS_PER_S);
+	allowed = w->host->budget(w->host, planned);
+	w->ops_left = MAX(allowed - w->load_sent, (int64_t)0);
+	w->is_shortened |= allowed < planned;
+}
+
 bool lengthen_load(struct workload *w)
 {
 	const int64_t ns = w->host->longer_load ? w->host->longer_load(w->host) : 0;

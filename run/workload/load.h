@@ -10,6 +10,8 @@ void after_load_request(struct workload *w, struct client *client, const json_t 
 /* A type of request that the load has tried, and always in vain; or NULL. A shortened load has too few tries. */
 const char *failing_type(const struct workload *w);
 bool lacks_reads_or_writes(const struct workload *w);
+/* Applies an other-load fault, if one has fired. */
+void change_load(struct workload *w);
 /* Applies a longer-load fault. Returns whether the load goes on. */
 bool lengthen_load(struct workload *w);
 /* A long fault may have covered nearly all of the load. Another second of it costs less than an inconclusive run. */

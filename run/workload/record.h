@@ -2,6 +2,7 @@
 #ifndef WORKLOAD_RECORD_H
 #define WORKLOAD_RECORD_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 /* How the history is to be checked. An empty string stands for the checker's default. */
@@ -14,6 +15,7 @@ struct workload_record {
 	struct workload_checker checker;
 	int64_t clients, keys; /* that it was asked for, before the limits of the scenario */
 	int64_t fewest_keys;
+	bool has_free_rate, has_free_mix; /* a hunt may change them */
 };
 
 #endif

@@ -64,7 +64,7 @@ struct workload {
 	bool caught_up;             /* in that round all targets had caught up */
 	bool saw_value;             /* a result has had more than an empty store would give */
 	int64_t count[3];           /* recorded operations, by enum op_outcome */
-	int64_t load_ok, load_ok_writes, load_ok_reads;
+	int64_t load_sent, load_ok, load_ok_writes, load_ok_reads;
 	json_t *troubles; /* for each type of request in the load: null if one was ok, or else why the last was not */
 	json_t *outage;   /* the same for types that were tried only after a fault, with no ok request since */
 	json_t *working;  /* for each type that has worked in any phase: whether its last request did */

@@ -358,6 +358,7 @@ static json_t *next_request(struct workload *w, const struct client *client)
 		return w->kind->probe(&w->generator);
 	case PHASE_LOAD:
 		w->ops_left--;
+		w->load_sent++;
 		return w->kind->generate(&w->generator);
 	case PHASE_FINAL_WRITE:
 		return w->kind->final_write(&w->generator);
@@ -414,6 +415,8 @@ static int64_t advance(struct workload *w)
 		json_decref(request);
 		json_decref(answer.result);
 	}
+	if (w->phase == PHASE_LOAD)
+		change_load(w);
 	if (w->outcome.end == WORKLOAD_RUNS && w->now_ns >= w->phase_end_ns)
 		on_phase_end(w);
 	for (size_t i = 0; i < w->nclients && w->outcome.end == WORKLOAD_RUNS; i++)
@@ -503,6 +506,12 @@ struct workload *workload_new(const struct workload_spec *spec, struct workload_
 					       .process = (int64_t)i,
 					       .results = json_array()};
 	return w;
+}
+
+void workload_reseed(struct workload *w, uint64_t seed)
+{
+	rng_init(&w->generator.rng, seed, "operations");
+	rng_init(&w->timing, seed, "timing");
 }
 
 void workload_free(struct workload *w)

@@ -38,6 +38,9 @@ void workload_free(struct workload *w);
  */
 bool workload_step(struct workload *w, int64_t result, int64_t now_ns, struct workload_syscall *next);
 
+/* Later operations, and their times, come from this seed. */
+void workload_reseed(struct workload *w, uint64_t seed);
+
 const struct workload_outcome *workload_outcome(const struct workload *w);
 struct workload_checker workload_checker(const struct workload *w);
 

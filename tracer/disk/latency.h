@@ -8,5 +8,7 @@ struct call;
 
 /* True for a syscall that the page cache cannot complete: a sync, a synchronous write, or direct I/O. */
 bool waits_for_disk(struct call *c);
+/* The syscalls that may do so, besides reads and syncs. */
+#define DISK_WRITE_CALLS "write+writev+pwrite64+pwritev+pwritev2+sync_file_range"
 
 #endif

@@ -20,6 +20,7 @@ struct sim;
 struct node;
 struct strvec;
 struct faults;
+struct load_change;
 
 /* Before the filter is built: decides what this seed injects. s->faults stays NULL when that is nothing. 0 or -1. */
 int faults_init(struct sim *s, struct err *e);
@@ -43,6 +44,11 @@ enum fault_phase {
 void fault_phase(struct sim *s, enum fault_phase p);
 /* Fires the faults that wait for the end of set-up. fault_phase() includes this. */
 void fault_setup_ends(struct sim *s);
+/*
+ * Just before recovery or a quiet period: the faults of event=faults_end become due. They start before any thread runs,
+ * and end at once, so they take no time from what follows. Returns false if no fault could have started anyway.
+ */
+bool fault_last_chance(struct sim *s);
 /* Nothing starts for so long, and what is under way ends; nodes that are down come back when they would have. */
 void fault_quiet(struct sim *s, int64_t for_ns);
 /* Takes part or not, whatever the configuration says: workloads and programs that check the end do not. Of the kinds in
@@ -53,6 +59,8 @@ bool fault_buggify(struct sim *s, struct node *n, const char *site);
 
 /* The time by which entries of the kind longer-load lengthen a generated workload. Each counts in one call only. */
 int64_t fault_take_longer_load(struct sim *s);
+/* The same for other-load. */
+struct load_change fault_take_other_load(struct sim *s);
 
 /* ---- hooks ---- */
 

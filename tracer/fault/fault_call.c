@@ -7,8 +7,10 @@
  *     interrupt  when it would have to wait, it ends as by a signal
  *     until_ns   it is performed at that time
  */
+#include "run/behaviour.h"
 #include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
+#include "tracer/disk/latency.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/fault_journal.h"
@@ -40,6 +42,12 @@ enum fault_match fault_match_caller(const struct faults *fs, const struct fault 
 	return name ? fault_match_name(fs, f, name, o) : fault_match_target(fs, f, o);
 }
 
+bool fault_slows_disk(const struct faults *fs, const struct fault *f)
+{
+	return fault_ops_of(f->spec.kind)->act == fault_disk_slow_act && !f->spec.calls &&
+	       run_has(fs->s->cfg, BEHAVIOUR_SLOW_SYNCHRONOUS_WRITES);
+}
+
 static bool is_matched(const struct faults *fs, struct fault *f, struct call *c)
 {
 	const struct fault_origin origin = {.node = sim_node_of(fs->s, c->proc)};
@@ -49,7 +57,8 @@ static bool is_matched(const struct faults *fs, struct fault *f, struct call *c)
 		return false; /* its window has ended */
 	if (m->trigger.since_ns && (f->state == FAULT_OVER || sim_elapsed_ns(fs->s) < m->trigger.since_ns))
 		return false;
-	return callset_has(&m->set, c->nr) && fault_match_caller(fs, f, &origin) == FAULT_MATCHES &&
+	return (callset_has(&m->set, c->nr) || (fault_slows_disk(fs, f) && waits_for_disk(c))) &&
+	       fault_match_caller(fs, f, &origin) == FAULT_MATCHES &&
 	       (!m->path || fault_path_matches(c, m->path)) &&
 	       (!m->peer || m->trigger.type == TRIGGER_DATA || fault_peer_matches(c, m->peer)) &&
 	       (!fault_ops_of(m->kind)->concerns || fault_ops_of(m->kind)->concerns(c));

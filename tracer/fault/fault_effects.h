@@ -97,6 +97,7 @@ FAULT_START(fault_at_change_start);
 
 /* fault_load.c */
 FAULT_START(fault_longer_load_start);
+FAULT_START(fault_other_load_start);
 
 /* fault_buggify.c */
 FAULT_START(fault_buggify_start);

@@ -2,9 +2,11 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "run/config/plan/setup_time.h"
 #include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
+#include "tracer/disk/latency.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/ops.h"
 
@@ -389,8 +391,10 @@ static bool settle_target(struct faults *fs, struct fault *f)
 void fault_start(struct faults *fs, struct fault *f)
 {
 	const struct fault_kind *k = f->spec.kind;
-	const char *why = fault_forbidden_for(fs, f);
+	const bool is_last = f->is_last;
+	const char *why = is_last ? NULL : fault_forbidden_for(fs, f);
 
+	f->is_last = false;
 	if (f->state == FAULT_ACTIVE)
 		return; /* it came again before it was over */
 	if (why) {
@@ -422,7 +426,9 @@ void fault_start(struct faults *fs, struct fault *f)
 		f->first_ns = fault_now(fs);
 	tell(fs, f, "starts");
 	fault_announce(fs, f, TRIGGER_START_OF);
-	if (k->flags & KIND_WINDOW) {
+	if (is_last && fault_ops_of(k)->stop) {
+		fault_ends_in(fs, f, 0);
+	} else if (k->flags & KIND_WINDOW) {
 		fault_ends_in(fs, f, fault_spec_number(&f->spec, "for"));
 	} else if (!fault_ops_of(k)->stop) {
 		f->state = f->dynamic && comes_again(f) ? FAULT_WAITING : FAULT_OVER;
@@ -467,9 +473,13 @@ void fault_watch(struct faults *fs, struct fault *f, bool on)
 	if (on)
 		list_add_tail(&fs->live, &f->in_live);
 	fs->watched = (struct callset){0};
-	list_each(o, &fs->live, struct fault, in_live)
+	list_each(o, &fs->live, struct fault, in_live) {
+		struct callset more = {0};
+
+		ENSURE(!fault_slows_disk(fs, o) || !callset_parse(DISK_WRITE_CALLS, &more, &(struct err){0}));
 		for (unsigned i = 0; i < FAULT_CALL_WORDS; i++)
-			fs->watched.bits[i] |= o->spec.set.bits[i];
+			fs->watched.bits[i] |= o->spec.set.bits[i] | more.bits[i];
+	}
 }
 
 /* ---- phases ---- */
@@ -515,6 +525,19 @@ void fault_setup_ends(struct sim *s)
 		return;
 	s->faults->setup_ns = fault_now(s->faults) - s->faults->origin_ns;
 	fault_event(s, s->nodes[0], SETUP_EVENT);
+}
+
+bool fault_last_chance(struct sim *s)
+{
+	struct faults *fs = s->faults;
+
+	if (!fs || fault_forbidden(fs) || !run_has(s->cfg, BEHAVIOUR_FAULTS_END_EVENT))
+		return false;
+	fault_event(s, s->nodes[0], FAULTS_END_EVENT);
+	/* Nodes that are only now coming back still count as down. */
+	list_each(f, &fs->due, struct fault, in_due)
+		f->is_last = fault_is_last(&f->spec) && (!fs->cfg->plan.max_down || fault_count_down(fs, f) <= fs->cfg->plan.max_down);
+	return true;
 }
 
 void fault_phase(struct sim *s, enum fault_phase p)

@@ -4,6 +4,7 @@
 
 #include "base/list.h"
 #include "run/config/plan/message_log.h"
+#include "run/workload/host.h"
 #include "tracer/core/call.h"
 #include "tracer/fault/fault.h"
 #include "tracer/process/node.h"
@@ -39,6 +40,7 @@ struct fault {
 	bool armed;          /* its time has come; it strikes at a call: spec.set, pick, after_call */
 	bool struck;         /* and has */
 	bool after_call;
+	bool is_last;        /* it is due because of fault_last_chance() */
 	bool awaits_node;    /* its time has come, its node has not */
 	bool by_call;        /* a loss of power that tells stores apart by calls */
 	bool of_caller;      /* it names nobody: each time it is about the one that makes the call */
@@ -92,6 +94,7 @@ struct faults {
 	struct survey *survey; /* survey.c; NULL until it has seen a syscall */
 	struct online *online; /* the first of those that choose faults at syscalls (online/online.h); or NULL */
 	int64_t longer_load_ns;
+	struct load_change other_load;
 	bool by_call;        /* some fault is so */
 	bool has_disk_history; /* the disk model keeps earlier versions */
 	bool has_healed;     /* there has been a quiet period or a recovery */
@@ -228,6 +231,8 @@ void fault_restart_node(struct faults *fs, struct node *n);
 
 /* ---- fault_call.c ---- */
 
+/* Whether it is about every syscall that waits for the disk, besides those of spec.set. */
+bool fault_slows_disk(const struct faults *fs, const struct fault *f);
 /* Whether the syscalls of that node count for the fault. */
 enum fault_match fault_match_caller(const struct faults *fs, const struct fault *f, const struct fault_origin *o);
 /* Whether fault_before() would start a fault or apply one to this syscall. It has no side effect. */

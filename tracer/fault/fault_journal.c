@@ -3,6 +3,7 @@
 #include "kernel/abi/syscalls.h"
 #include "base/array.h"
 #include "base/mem.h"
+#include "tracer/disk/latency.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/ops.h"
 #include "tracer/process/auto_node.h"
@@ -23,6 +24,7 @@ struct context {
 struct call_class {
 	struct context context;
 	long nr;
+	bool waits; /* for the disk */
 	uint64_t count;
 	size_t size;
 	char subjects[]; /* fault_call_subjects() */
@@ -75,17 +77,19 @@ void fault_journal_call(struct faults *fs, struct call *c)
 	const struct context context = context_of(fs, sim_node_of(fs->s, c->proc));
 	struct call_class *cls;
 	uint64_t key;
+	bool waits;
 
 	if (!c->row || j->class_bytes > JOURNAL_BYTES_MAX)
 		return;
 	buf_reset(&j->subjects);
 	fault_call_subjects(c, &j->subjects);
-	key = XXH3_64bits_withSeed(&context, sizeof context, (uint64_t)c->nr);
+	waits = waits_for_disk(c);
+	key = XXH3_64bits_withSeed(&context, sizeof context, (uint64_t)c->nr << 1 | waits);
 	key = XXH3_64bits_withSeed(j->subjects.data, j->subjects.len, key);
 	cls = map_get(&j->classes, key);
 	if (!cls) {
 		cls = xmalloc(sizeof *cls + j->subjects.len);
-		*cls = (struct call_class){.context = context, .nr = c->nr, .size = j->subjects.len};
+		*cls = (struct call_class){.context = context, .nr = c->nr, .waits = waits, .size = j->subjects.len};
 		if (cls->size)
 			memcpy(cls->subjects, j->subjects.data, cls->size);
 		map_put(&j->classes, key, cls);
@@ -120,9 +124,10 @@ static bool is_forbidden(const struct fault *f, const struct context *c)
 
 static enum fault_match match_call(const struct faults *fs, const struct fault *f, const struct call_class *cls)
 {
+	const bool is_about = callset_has(&f->spec.set, cls->nr) || (cls->waits && fault_slows_disk(fs, f));
 	enum fault_match m;
 
-	if (!callset_has(&f->spec.set, cls->nr) || is_forbidden(f, &cls->context) ||
+	if (!is_about || is_forbidden(f, &cls->context) ||
 	    !fault_subjects_fit(cls->subjects, cls->size, f->spec.path, f->spec.peer))
 		return FAULT_MISSES;
 	m = fault_match_caller(fs, f, &cls->context.origin);

@@ -1,5 +1,5 @@
-/* The plan entry `longer-load`. A longer fault phase spreads the cost of set-up and of the final check over more
- * faults. */
+/* The plan entries `longer-load` and `other-load`. A longer fault phase spreads the cost of set-up and of the final
+ * check over more faults. */
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 
@@ -17,4 +17,23 @@ int64_t fault_take_longer_load(struct sim *s)
 	if (ns)
 		s->faults->longer_load_ns = 0;
 	return ns;
+}
+
+bool fault_other_load_start(struct faults *fs, struct fault *f)
+{
+	struct load_change *change = &fs->other_load;
+
+	change->times = fault_spec_number(&f->spec, "times") ?: change->times;
+	change->write_percent = fault_spec_number(&f->spec, "writes") ?: change->write_percent;
+	fault_did(f, EFFECT_LOADS_CHANGED, 1);
+	return true;
+}
+
+struct load_change fault_take_other_load(struct sim *s)
+{
+	const struct load_change none = {0}, change = s->faults ? s->faults->other_load : none;
+
+	if (s->faults)
+		s->faults->other_load = none;
+	return change;
 }

@@ -87,6 +87,7 @@ static const struct fault_ops ops[] = {
 	{.name = "repeated-request", .start = fault_request_start},
 	{.name = "new-address", .choose = fault_choose_node, .start = fault_new_address_start,
 	 .stop = fault_new_address_stop},
+	{.name = "other-load", .start = fault_other_load_start},
 };
 
 const struct fault_ops *fault_ops_of(const struct fault_kind *k)

@@ -202,6 +202,11 @@ size_t observe_startup_candidates(const struct sim *s)
 	return s->observer->startup.ncandidates;
 }
 
+void observe_faults_end(struct sim *s)
+{
+	s->observer->run.fault_ends++;
+}
+
 void observe_buggify(struct sim *s)
 {
 	s->observer->run.buggify_calls += observer_faults_allowed(s);

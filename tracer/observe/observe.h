@@ -37,6 +37,7 @@ void observe_listen(struct sim *s, const struct proc *p);
 /* The number of moments so far at which start-up may have ended (startup.h). */
 size_t observe_startup_candidates(const struct sim *s);
 void observe_buggify(struct sim *s);
+void observe_faults_end(struct sim *s);
 void observe_end(struct sim *s);
 
 #endif

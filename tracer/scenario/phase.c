@@ -103,6 +103,12 @@ static void on_recovery_over(struct timer *t)
 	sim_verdict(s, CLASS_LIVENESS, "%s did not finish within %s of the recovery phase starting at %s", who, within, since);
 }
 
+static void announce_faults_end(struct sim *s)
+{
+	if (fault_last_chance(s) && s->observer)
+		observe_faults_end(s);
+}
+
 static void begin_recovery(struct sim *s, const char *why)
 {
 	struct phases *ph = s->phases;
@@ -135,7 +141,7 @@ static void on_faults_over(struct timer *t)
 	const bool recovers = scenario(s)->within_ns || s->sdk->workload;
 
 	if (recovers)
-		begin_recovery(s, "the fault period ended");
+		phase_recovery(s, "the fault period ended");
 	if (!stage_faults_over(s) && !recovers)
 		on_horizon(t);
 }
@@ -248,12 +254,19 @@ void phase_quiet(struct sim *s, const struct proc *p, int64_t for_ns)
 	duration_print(for_ns, time, sizeof time);
 	line(s, p, "quiet for %s, asked by %s: no faults; partitions, clogs and slowdowns end", time,
 	     instance_name(s, p, name, sizeof name));
+	announce_faults_end(s);
 	fault_quiet(s, for_ns);
 }
 
 void phase_recovery(struct sim *s, const char *why)
 {
+	announce_faults_end(s);
 	begin_recovery(s, why);
+}
+
+void phase_shutdown(struct sim *s)
+{
+	begin_recovery(s, "the run is over");
 }
 
 /* The duration bounds it anew, as it does setup: with only what the workload has left, the slowest seeds would go unchecked. */

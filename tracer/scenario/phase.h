@@ -27,6 +27,8 @@ int64_t phase_faults_left_ns(const struct sim *s);
 void phase_quiet(struct sim *s, const struct proc *p, int64_t for_ns);
 /* The workload is done: recovery begins, unless it has already, and then the programs that check the end. */
 void phase_recovery(struct sim *s, const char *why);
+/* A recovery that no check follows, so event=faults_end does not fire. */
+void phase_shutdown(struct sim *s);
 void phase_finally(struct sim *s);
 /* replay -exec: no further phase or fault starts. Active faults end when they would have. */
 void phase_hold(struct sim *s);

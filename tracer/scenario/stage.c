@@ -261,7 +261,7 @@ static void part(struct sim *s)
 		sim_verdict(s, CLASS_PASS, "%s", "");
 		return;
 	}
-	phase_recovery(s, "the run is over");
+	phase_shutdown(s);
 	st->parting = true;
 	timer_arm(&s->kern.clock, &st->grace, vclock_add(s->kern.clock.now_ns, grace_ns), on_grace_over);
 	for (unsigned i = 1; i < s->nnodes; i++)

@@ -1,6 +1,7 @@
 #include "tracer/tool/tool_workload.h"
 
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "run/config/scenario.h"
 #include "kernel/wall.h"
 #include "run/exit_codes.h"
@@ -78,6 +79,11 @@ static int64_t longer_load(struct workload_host *host)
 	return MIN(ns, phase_faults_left_ns(call_of(host)->sim));
 }
 
+static struct load_change other_load(struct workload_host *host)
+{
+	return fault_take_other_load(call_of(host)->sim);
+}
+
 static void end_faults(struct workload_host *host)
 {
 	phase_recovery(call_of(host)->sim, "the workload begins its final phase");
@@ -107,6 +113,16 @@ static void take_run_options(struct workload_spec *spec, const struct scenario *
 	/* Just before the run's own limit, whose verdict could not name the target. */
 	if (!spec->within_ns)
 		spec->within_ns = sc->within_ns - sc->within_ns / 1000;
+}
+
+/* A shell command costs a process for each operation, so more of them would leave a hunt few runs. */
+static void note_freedom(const struct workload_spec *spec, struct workload_record *record)
+{
+	const struct workload_kind *kind = workload_kind_find(spec->name);
+
+	record->has_free_rate = !spec->rate && spec->client;
+	record->has_free_mix = !spec->write_percent && kind != &kind_ids &&
+			       !(workload_model_find(kind, spec->model)->flags & MODEL_FINAL_READS);
 }
 
 static void limit_size(struct workload_spec *spec, const struct scenario *sc, struct workload_record *record)
@@ -140,6 +156,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 		s->finished = s->res->met_workload = true;
 		return false;
 	}
+	note_freedom(&spec, &s->res->workload);
 	limit_size(&spec, sc, &s->res->workload);
 	g = s->sdk->workload = xnew(struct guest_workload);
 	g->pid = c->proc->pid;
@@ -155,12 +172,19 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 					 .budget = budget,
 					 .begin_faults = begin_faults,
 					 .longer_load = longer_load,
+					 .other_load = other_load,
 					 .end_faults = end_faults,
 					 .had_faults = had_faults};
 	g->workload = workload_new(&spec, &g->host);
 	s->res->workload.checker = workload_checker(g->workload);
 	node_host(sim_node_of(s, c->proc))->runs_workload = true;
 	return true;
+}
+
+void tool_workload_reseed(struct sim *s)
+{
+	if (s->sdk->workload && run_has(s->cfg, BEHAVIOUR_RESEEDS_WORKLOAD))
+		workload_reseed(s->sdk->workload->workload, guest_seed(s->cfg, s->seed));
 }
 
 /* ---- the end ---- */

@@ -10,6 +10,8 @@
 bool tool_workload_begin(struct call *c, const struct tool *t);
 /* Replaces *last, whose result is set, by the next syscall of the workload's process or of a child of it. */
 void tool_workload_next(struct call *c, struct tool_syscall *last);
+/* After a reseed of the run. */
+void tool_workload_reseed(struct sim *s);
 /* After the history has been checked: a run that would pass gets the verdict that its workload has reserved. */
 void tool_workload_result(struct sim *s);
 

@@ -40,6 +40,7 @@ const char *fault_effect_name(enum fault_effect e)
 		[EFFECT_SIGKILLS] = "sigkills",
 		[EFFECT_FAULTS_CHOSEN] = "faults_chosen",
 		[EFFECT_LOADS_LENGTHENED] = "loads_lengthened",
+		[EFFECT_LOADS_CHANGED] = "loads_changed",
 		[EFFECT_ADDRESSES_CHANGED] = "addresses_changed",
 		[EFFECT_ERROR_REPLIES] = "error_replies",
 		[EFFECT_REQUESTS_REPEATED] = "requests_repeated",

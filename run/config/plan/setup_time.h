@@ -1,4 +1,4 @@
-/* Faults whose time counts from the end of set-up: event=setup_complete,lag=TIME. */
+/* Faults at the two ends of the fault phase: event=setup_complete,lag=TIME and event=faults_end. */
 #ifndef CONFIG_PLAN_SETUP_TIME_H
 #define CONFIG_PLAN_SETUP_TIME_H
 
@@ -7,6 +7,12 @@
 #include <string.h>
 
 #define SETUP_EVENT "setup_complete"
+#define FAULTS_END_EVENT "faults_end"
+
+static inline bool fault_is_last(const struct fault_spec *f)
+{
+	return f->trigger.type == TRIGGER_EVENT && !strcmp(f->trigger.text, FAULTS_END_EVENT);
+}
 
 /* Its lag may be 0. */
 static inline bool fault_counts_from_setup(const struct fault_spec *f)

@@ -1,0 +1,46 @@
+#!/usr/bin/env bash
+# How the runs of a store differ: their operations, their load and their ending.
+set -u
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+cp "$here"/*.sh .
+
+# ---- the load ----
+workload='simrun workload register -model register -clients 1 -for 2s'
+requests() { # OPTION...
+	simrun -v "$@" sh -c "$workload -- ./register.sh" 2>&1 | grep -o 'request {.*'
+}
+requests -faults none >usual
+requests -fault reseed:at=1s,seed=2 >reseeded
+equal 'a reseed keeps the earlier operations' "$(head -n 10 reseeded)" "$(head -n 10 usual)"
+exits 1 'and changes the later ones' cmp <(head -n 35 usual) <(head -n 35 reseeded)
+holds 'other-load multiplies the rate' "$(requests -fault other-load:at=0s,times=10 | wc -l) > 6 * $(wc -l <usual)"
+holds 'within -ops' "$(requests -ops 60 -fault other-load:at=0s,times=10 | wc -l) < 75"
+holds 'and changes the mix' "$(requests -fault other-load:at=0s,writes=5 | grep -c write) * 2 < $(grep -c write usual)"
+
+# ---- a slow disk ----
+seconds_of_write() { # FLAG FAULT
+	simrun -v -fault "$2" sh -c "SIMRUN_NODE=db sh -c 'sleep 2; dd if=/dev/zero of=log count=1 oflag=$1; echo done' & wait" 2>&1 |
+		sed -n 's/^ *\([0-9]*\)\..*| done$/\1/p'
+}
+equal 'disk-slow delays a synchronous write' "$(seconds_of_write dsync disk-slow:at=1s,by=5s,path=log)" 7
+equal 'but no buffered one' "$(seconds_of_write noatime disk-slow:at=1s,by=5s,path=log)" 2
+equal 'nor one that call= leaves out' "$(seconds_of_write dsync disk-slow:at=1s,by=5s,path=log,call=fsync)" 2
+
+# ---- event=faults_end ----
+starts() { # ENDING OPTION...: the node and second of each start
+	simrun -v "${@:2}" sh -c "for n in a b; do SIMRUN_NODE=\$n sh -c 'echo up; exec sleep 99' & done; sleep 3; $1" 2>&1 |
+		sed -n 's/^ *\([0-9]*\)\.[0-9s]* *\([ab]\).*| up$/\2\1/p' | sort | xargs
+}
+quiet='simrun quiet 5s; sleep 4'
+last=(-fault 'power:event=faults_end,spec=all,downtime=2s')
+equal 'a last power loss takes no time from a quiet period' "$(starts "$quiet" "${last[@]}")" 'a0 a3 b0 b3'
+equal 'it precedes the final reads' "$(starts "$workload -- ./register.sh; sleep 1" "${last[@]}")" 'a0 a5 b0 b5'
+equal 'but not the shutdown' "$(starts true "${last[@]}")" 'a0 b0'
+equal 'it spares exempt nodes' "$(starts "$quiet" -faults none,exempt=a "${last[@]}")" 'a0 b0 b3'
+equal 'and dependencies' "$(starts "$quiet" "${last[@]}" -dependency b)" 'a0 a3 b0'
+equal 'max_down counts a node that is only now coming back' \
+	"$(starts "$quiet" -faults none,max_down=1 -fault pause:node=a,at=1s,for=9s -fault crash:node=b,event=faults_end)" 'a0 b0'
+
+done_testing
