@@ -471,7 +471,7 @@ int run_options_parse_with(const struct option *table, struct run_options *o, in
 		seeds_set(&o->seeds, o->faults.plan.seed, o->faults.plan.seed);
 	if (!o->explore && fault_config_complete(&o->faults)) {
 		o->cfg.faults = &o->faults;
-		o->faults_by_default = true;
+		o->faults_by_default = !fault_config_asks(&o->faults);
 	}
 	if (o->shard.count && !o->keep_inputs_given) /* a shard's .simrun is usually published */
 		o->keep_inputs = 0;

@@ -228,7 +228,7 @@ const struct config_row config_table[] = {
 		    NUMBER_IN(CFG, random_seed, 0, INT32_MAX), .group = GROUP_THREADS}},
 	{"disk", ROW_REQUIRED,
 	 .option = {"disk", "ext4|xfs|btrfs|posix", FOR_NEW,
-		    "the nodes' file system, which determines what survives a\npower loss (-faults power); default ext4",
+		    "the nodes' file system, which determines what survives a\npower loss (-faults +power); default ext4",
 		    CHOICE_IN(CFG, disk, "file system", "ext4|xfs|btrfs|posix"), .group = GROUP_FAULTS}},
 	{"durable", 0, .option = {OTHER_IN(CFG, durable)}, .write = write_durable, .read = read_durable},
 	{"faults", ROW_REQUIRED | ROW_BRANCH | ROW_LOCAL, .option = {OTHER_IN(CFG, faults)},

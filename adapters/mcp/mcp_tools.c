@@ -255,7 +255,7 @@ static const struct param hunt_params[] = {
 	{"for", "the wall-clock budget, as in \"30s\"; default 1m, unless runs is given", TEXT, "-for", false},
 	{"runs", "stop after this many runs", NUMBER, "-runs", false},
 	{"seed", "the seed of the hunt; default 1", NUMBER, "-seed", false},
-	{"faults", "narrows or widens the kinds of fault, as in \"crash,partition\" or \"default,fsync-error\"", TEXT, "-faults", false},
+	{"faults", "narrows or widens the kinds of fault, as in \"crash,partition\" or \"+fsync-error\"", TEXT, "-faults", false},
 	{"model", "the model for checking the recorded history; default kv", TEXT, "-model", false},
 	{"corpus", "a directory that keeps what was learnt for the next hunt", TEXT, "-corpus", false},
 	{"jobs", "number of parallel runs; default: one for each available CPU, or 1 with runs or seed", NUMBER, "-j", false},

@@ -91,8 +91,15 @@ static const struct fault_kind *drawable(const char *name, size_t len, struct er
 	return k;
 }
 
+static void enable(struct fault_setting *s, bool plus)
+{
+	s->added = plus && (s->added || !s->on);
+	s->on = true;
+	s->off = false;
+}
+
 /* "crash:rate=6/m,downtime=1s..5s" */
-static int add_kind(struct fault_config *c, const char *text, struct err *e)
+static int add_kind(struct fault_config *c, const char *text, bool plus, struct err *e)
 {
 	size_t len = strcspn(text, ":");
 	const struct fault_kind *k = drawable(text, len, e);
@@ -102,8 +109,7 @@ static int add_kind(struct fault_config *c, const char *text, struct err *e)
 	if (!k)
 		return -1;
 	s = setting_of(c, k);
-	s->on = true;
-	s->off = false;
+	enable(s, plus);
 	for (const char *at = text + len + 1; !rc && *at;) {
 		size_t n = strcspn(at, ",");
 		char *word = xstrndup(at, n), *eq = strchr(word, '=');
@@ -129,7 +135,7 @@ static int add_word(struct fault_config *c, const char *word, struct err *e)
 	const size_t n = strlen(word);
 	static const char exempt[] = "exempt=", down[] = "max_down=";
 	int level = fault_level_parse(word, n);
-	bool minus = n > 1 && *word == '-';
+	bool minus = n > 1 && *word == '-', plus = n > 1 && *word == '+';
 	const struct fault_kind *k;
 
 	if (level >= 0) {
@@ -153,9 +159,12 @@ static int add_word(struct fault_config *c, const char *word, struct err *e)
 		return plan_set_exempt(&c->plan, word + sizeof exempt - 1, e);
 	if (n > sizeof down - 1 && !strncmp(word, down, sizeof down - 1))
 		return plan_set_max_down(&c->plan, word + sizeof down - 1, e);
-	k = drawable(word + minus, n - minus, e);
+	if (plus && fault_level_parse(word + 1, n - 1) >= 0)
+		return err_set(e, 0, "'%s' is a preset, and '+' adds a kind; leave out the '+'", word + 1);
+	k = drawable(word + (minus || plus), n - (minus || plus), e);
 	if (!k)
 		return -1;
+	enable(setting_of(c, k), plus);
 	setting_of(c, k)->on = !minus;
 	setting_of(c, k)->off = minus;
 	return 0;
@@ -170,7 +179,7 @@ int fault_config_add(struct fault_config *c, const char *text, struct err *e)
 	for (const char *s = text;;) {
 		size_t n = strcspn(s, ",");
 		if (memchr(s, ':', n))
-			return add_kind(c, s, e); /* the commas that follow are between its settings */
+			return add_kind(c, s + (*s == '+'), *s == '+', e); /* the commas that follow are between its settings */
 		char *word = xstrndup(s, n);
 		int rc = add_word(c, word, e);
 		free(word);
@@ -194,17 +203,27 @@ void fault_config_view(struct fault_config *c, const struct plan *plan)
 	*c = (struct fault_config){.plan = *plan, .is_plan = true};
 }
 
-bool fault_config_empty(const struct fault_config *c)
+static bool names_kind(const struct fault_config *c, bool also_added)
 {
 	for (unsigned i = 0; i < fault_nkinds(); i++)
-		if (c->kind[i].on)
-			return false;
-	return c->preset == LEVEL_NONE && !c->plan.n;
+		if (c->kind[i].on && (also_added || !c->kind[i].added))
+			return true;
+	return false;
+}
+
+bool fault_config_empty(const struct fault_config *c)
+{
+	return c->preset == LEVEL_NONE && !c->plan.n && !names_kind(c, true);
+}
+
+bool fault_config_asks(const struct fault_config *c)
+{
+	return c->by_default ? names_kind(c, true) : !fault_config_empty(c);
 }
 
 bool fault_config_complete(struct fault_config *c)
 {
-	if (c->none_said || c->is_plan || !fault_config_empty(c))
+	if (c->none_said || c->is_plan || c->preset != LEVEL_NONE || c->plan.n || names_kind(c, false))
 		return false;
 	c->preset = LEVEL_DEFAULT;
 	c->by_default = true;
@@ -237,6 +256,7 @@ static int kind_from_json(struct fault_config *c, const char *name, const json_t
 
 	if (!k)
 		return -1;
+	s->added = false;
 	if (json_is_boolean(v)) {
 		s->on = json_is_true(v);
 		s->off = !s->on;

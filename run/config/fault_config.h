@@ -17,6 +17,7 @@ enum { FAULT_KINDS_MAX = 72 };
 /* What -faults or the configuration says of one kind. */
 struct fault_setting {
 	bool on;             /* in every seed, whatever the preset */
+	bool added;          /* on by +KIND, which takes the place of no other kind */
 	bool off;            /* never, whatever the preset */
 	int64_t interval_ns; /* mean, of "rate"; 0: a seed draws it */
 	struct {
@@ -29,14 +30,14 @@ struct fault_setting {
 struct fault_config {
 	enum fault_level preset; /* LEVEL_NONE, LIGHT, DEFAULT, HEAVY */
 	bool none_said;          /* by name: not what fault_config_complete() adds */
-	bool by_default;         /* fault_config_complete() chose the preset: the user asked for nothing */
+	bool by_default;         /* fault_config_complete() chose the preset: the user at most added kinds */
 	bool steady;             /* the preset's kinds are on in every seed (no swarm) */
 	struct fault_setting kind[FAULT_KINDS_MAX]; /* by place in the table */
 	struct plan plan;        /* the faults of -fault or -plan, and who is a target of any fault */
 	bool is_plan;            /* those are all faults: none is random */
 };
 
-/* A value of -faults: "default", "crash,partition", "heavy,driver,exempt=n3", or one kind: "crash:rate=6/m,downtime=1s..5s".
+/* A value of -faults: "default", "crash,partition", "+bit-rot", "heavy,driver,exempt=n3", or one kind: "crash:rate=6/m,downtime=1s..5s".
  * A kind with settings is the last word of a text.
  * Each word adds to what is there. 0 or -1. */
 int fault_config_add(struct fault_config *c, const char *text, struct err *e);
@@ -51,6 +52,8 @@ json_t *fault_config_json(const struct fault_config *c);
 void fault_config_view(struct fault_config *c, const struct plan *plan);
 /* If nobody said what to inject, not even "none", it is the preset default. True: it is so now. */
 bool fault_config_complete(struct fault_config *c);
+/* Whether the user asked for any fault, rather than only getting the default. */
+bool fault_config_asks(const struct fault_config *c);
 /* Is there anything to do? */
 bool fault_config_empty(const struct fault_config *c);
 void fault_config_clear(struct fault_config *c);

@@ -61,7 +61,11 @@ int bounds_parse(struct bounds *b, json_t *j, struct err *e)
 		return err_set(
 			e, 0,
 			"invalid \"bounds\"; expected any of \"faults\", \"all_kinds\", and the numbers \"max_stall_ns\" and \"ops\"");
-	return faults && fault_config_from_json(&b->faults, faults, e) < 0 ? err_wrap(e, "bounds") : 0;
+	if (faults && fault_config_from_json(&b->faults, faults, e) < 0)
+		return err_wrap(e, "bounds");
+	for (unsigned kind = 0; all_kinds && kind < fault_nkinds(); kind++)
+		b->faults.kind[kind].added = b->faults.kind[kind].on;
+	return 0;
 }
 
 static int64_t longest_ns(const struct fault_config *faults, const struct fault_kind *k, const char *key)

@@ -25,14 +25,14 @@ static void drop_default_faults(struct fault_config *faults)
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		if (fault_kinds[kind].level != LEVEL_NONE && fault_kinds[kind].need != NEED_BUGGIFY_SITES &&
 		    !(fault_kinds[kind].flags & KIND_NO_FAULT))
-			faults->kind[kind].off = true;
+			faults->kind[kind].off = !faults->kind[kind].on;
 }
 
 void test_options_use_services(struct run_options *run, struct reporter *r)
 {
 	struct scenario *sc = &run->scenario;
 
-	if (run->faults_by_default && !run->faults.plan.driver)
+	if (run->faults.by_default && !run->faults.plan.driver)
 		drop_default_faults(&run->faults);
 	if (!scenario_has(sc, ROLE_NODE))
 		return;

@@ -421,6 +421,7 @@ static int hunt(struct hunt *h)
 	h->search = search_new(h->o, h->seed, h->corpus.path ? &h->corpus : NULL);
 	engine_keep_journal(&h->en, h->journal);
 	search_avoid(h->search, &h->triage.avoidance);
+	hunt_announce_preset(h);
 	engine_run(&h->en, &h->source);
 	compare_conversations(h);
 	hunt_conclude(h);

@@ -5,11 +5,28 @@
 #include "engine/report/summary/text.h"
 #include "engine/report/text/status_line.h"
 #include "search/hunt/advice/next_hunt.h"
+#include "search/hunt/faults/fault_scope.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 enum { LONG_FIRST_RUN_MS = 3000, LONG_LAST_RUN_MS = 10000 };
+
+void hunt_announce_preset(struct hunt *h)
+{
+	const struct fault_config *faults = &h->o->run.faults;
+	struct buf kinds = {0};
+
+	if (faults->preset != LEVEL_NONE && !h->o->watcher && !h->o->run.quiet)
+		fault_scope_left_out(faults, false, &kinds);
+	if (kinds.len)
+		reporter_message(&h->en.reporter, "the preset %s leaves out %s%s", fault_level_name(faults->preset),
+				 kinds.data,
+				 faults->preset == LEVEL_MILD
+					 ? ""
+					 : "; without a preset, -faults +KIND adds a kind and removes none");
+	buf_clear(&kinds);
+}
 
 /* Whether to warn that a run goes on at `at_ms`. Without that, the hunt would seem to hang. */
 static bool warns_once(const struct hunt *h, bool *has_warned, int64_t at_ms)

@@ -34,6 +34,8 @@ struct hunt {
 	int64_t last_new_ms;   /* and when it ended */
 };
 
+/* Before the first run: names the kinds of a default hunt that a preset leaves out. */
+void hunt_announce_preset(struct hunt *h);
 /* For source.progress(). */
 void hunt_show_progress(void *ctx);
 /* After the last run: hands the finds and what was tested to the reporter, the journal and the watcher. */

@@ -246,7 +246,7 @@ static bool loses_power(const struct fault_config *c)
 int mutate_check(const struct run_options *o, struct err *e)
 {
 	if (!options_ask_for_faults(o) || !loses_power(o->cfg.faults))
-		return err_set(e, 0, "mutations have no effect without power loss; add for example -faults power");
+		return err_set(e, 0, "mutations have no effect without power loss; add for example -faults +power");
 	if (seeds_count(&o->seeds) == UINT64_MAX && !o->for_s)
 		return err_set(e, 0, "the runs without a mutation would never end; give -seeds or -for");
 	return 0;

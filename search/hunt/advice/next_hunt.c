@@ -4,30 +4,37 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "engine/trial/reproduce.h"
+#include "search/hunt/faults/profile.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <string.h>
 
 enum { LONGER = 10, LONGER_MIN_MINUTES = 10 };
 
-static size_t kind_index(const char *name)
+/* Appends +NAME, unless the hunt had that kind or the user has excluded it. */
+static void offer_kind(const struct fault_config *given, const char *name, struct buf *out)
 {
-	return (size_t)(fault_kind_find(name, strlen(name)) - fault_kinds);
+	const unsigned kind = kind_named(name);
+
+	if (!given->kind[kind].off && profile_kind_weight(given, kind) == 0)
+		buf_addf(out, "%s+%s", out->len ? "," : "", name);
 }
 
-/* The value of -faults to add, or NULL. A power loss has an effect only on nodes that write files. */
-static const char *further_faults(const struct fault_config *given, const struct fault_tally *faults)
+/* The value of -faults to add, if any. A power loss has an effect only on nodes that write files. */
+static void further_faults(const struct fault_config *given, const struct fault_tally *faults, struct buf *out)
 {
-	const struct fault_setting *sync_errors = &given->kind[kind_index("fsync-error")];
-
-	if (given->is_plan || given->none_said)
-		return NULL;
+	if (given->is_plan || given->none_said || given->preset == LEVEL_MILD)
+		return;
 	if (given->preset == LEVEL_NONE)
-		return "default";
-	if (faults->kind[kind_index("power")].effective && !sync_errors->on && !sync_errors->off)
-		return given->by_default ? "default,fsync-error" : "fsync-error";
-	return NULL;
+		buf_adds(out, "default");
+	offer_kind(given, "power", out);
+	offer_kind(given, "disk-slow", out);
+	if (out->len || !faults->kind[kind_named("power")].effective)
+		return;
+	offer_kind(given, "disk-full", out);
+	offer_kind(given, "disk-error", out);
+	if (!out->len)
+		offer_kind(given, "fsync-error", out);
 }
 
 static void add_option(struct buf *out, const char *name, const char *value)
@@ -43,7 +50,7 @@ void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally
 		       struct buf *out)
 {
 	const struct run_options *o = &hunt->run;
-	const char *further = still_learns ? NULL : further_faults(&o->faults, faults);
+	struct buf further = {0};
 	struct run_options program = *o;
 	char stall[32];
 
@@ -57,10 +64,13 @@ void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally
 	}
 	if (o->jobs_given)
 		buf_addf(out, "-j %" PRIu64 " ", o->jobs);
-	if (further)
-		buf_addf(out, "-faults %s ", further);
+	if (!still_learns)
+		further_faults(&o->faults, faults, &further);
+	if (further.len)
+		buf_addf(out, "-faults %s ", further.data);
 	else
 		buf_addf(out, "-for %" PRId64 "m ", MAX(o->for_s * LONGER / 60, (int64_t)LONGER_MIN_MINUTES));
+	buf_clear(&further);
 	program.repro = (struct buf){0};
 	repro_arguments(out, &program);
 }

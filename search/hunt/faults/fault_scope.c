@@ -108,7 +108,7 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 		strvec_add(&out->untested, "network faults (no target exchanges packets with another or with a client; "
 					   "Unix sockets have no faults)");
 	if (!errors)
-		strvec_add(&out->untested, "I/O errors and corruption (only if -faults names them)");
+		strvec_add(&out->untested, "I/O errors and corruption (as with -faults +disk-error,+bit-rot)");
 }
 
 static void describe_given(const struct fault_scope *s, const struct plan *given, struct hunt_scope *out)
@@ -170,11 +170,38 @@ static void describe_requests(const struct profile *p, struct hunt_scope *out)
 		strvec_add(&out->untested, "requests (no client has sent one to a server; add a workload)");
 }
 
+void fault_scope_left_out(const struct fault_config *options, bool also_excluded, struct buf *list)
+{
+	struct fault_config usual = {.by_default = true};
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		usual.kind[kind].off = options->kind[kind].off && !also_excluded;
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (profile_kind_weight(&usual, kind) > 0 && profile_kind_weight(options, kind) == 0)
+			add_item(list, fault_kinds[kind].name);
+}
+
+static void describe_left_out(const struct fault_config *options, struct hunt_scope *out)
+{
+	struct buf list = {0};
+
+	if (fault_config_empty(options))
+		buf_adds(&list, "faults");
+	else
+		fault_scope_left_out(options, true, &list);
+	add_phrase(&out->untested, &list, " (left out by the options)");
+}
+
 void fault_scope_describe(const struct fault_scope *s, const struct profile *p, const struct run_options *o,
 			  struct hunt_scope *out)
 {
+	/* A terminal shows only the first untested thing, and a preset does not say what it lacks. */
+	const bool by_preset = o->faults.preset != LEVEL_NONE && !o->faults.by_default && p->seen.run.nnodes > 1;
+
 	describe_tested(s, out);
 	describe_requests(p, out);
+	if (by_preset)
+		describe_left_out(&o->faults, out);
 	describe_clients(s, p, out);
 	describe_dependencies(p, out);
 	describe_given(s, &o->faults.plan, out);
@@ -187,8 +214,8 @@ void fault_scope_describe(const struct fault_scope *s, const struct profile *p, 
 		return;
 	}
 	describe_kinds(s, p, out);
-	if (!o->faults.by_default)
-		strvec_add(&out->untested, "the kinds of fault that the options leave out");
+	if (!by_preset)
+		describe_left_out(&o->faults, out);
 	if (!o->faults.plan.driver)
 		strvec_add(&out->untested, "faults of the driver (-faults driver)");
 	if (p->seen.run.nnodes == OBSERVED_NODES_MAX)

@@ -18,6 +18,8 @@ void fault_scope_add(struct fault_scope *s, const struct recipe *t, const struct
 		     const struct plan *applied);
 /* Notes which of the user's faults had an effect in a run. */
 void fault_scope_add_given(struct fault_scope *s, const struct plan *given, const struct plan *applied);
+/* Lists the kinds of a default hunt that the options leave out. Those of -KIND count only with `also_excluded`. */
+void fault_scope_left_out(const struct fault_config *options, bool also_excluded, struct buf *list);
 void fault_scope_clear(struct fault_scope *s);
 void fault_scope_describe(const struct fault_scope *s, const struct profile *p, const struct run_options *o,
 			  struct hunt_scope *out);

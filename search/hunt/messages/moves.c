@@ -126,8 +126,9 @@ static bool allows_on_link(const struct mover *mv, enum move move, const struct 
 	if (moves[move].needs_dependency &&
 	    (!serves_as_dependency(&mv->h->profile, m) || (move == MOVE_CUT && !m->from_server)))
 		return false;
-	/* A kind that -faults names brings no other with it. */
-	return !set->off && !options->kind[like].on && reaches_link(&mv->h->profile, like, m);
+	/* A kind that -faults names brings no other with it, but +KIND removes none. */
+	return !set->off && (!options->kind[like].on || options->kind[like].added) &&
+	       reaches_link(&mv->h->profile, like, m);
 }
 
 static bool allows_on_node(const struct mover *mv, const char *name, unsigned node)
@@ -356,8 +357,7 @@ void moves_describe_unused(const struct mover *mv, struct hunt_scope *scope)
 		const struct message_place *m = &mv->classes.v[i].messages[0]->place;
 
 		if ((m->fates >> FATE_REPEATED & 1) && !serves_as_dependency(&mv->h->profile, m)) {
-			strvec_add(&scope->untested,
-				   "HTTP requests that arrive twice (-faults default,repeated-request)");
+			strvec_add(&scope->untested, "HTTP requests that arrive twice (-faults +repeated-request)");
 			return;
 		}
 	}

@@ -51,7 +51,7 @@ passing_hunt() {
 	says 'it names a branch that never ran' '^  store.c:24  puts\("the log is'
 	silent 'but no function that never ran, and no abort' 'no function that ran|nor this one|cannot seek'
 	says 'it names the programs without coverage' '^no line coverage of dash \(interpreted\); sleep \(no line table\)$'
-	says 'it suggests a command' '^next: simrun hunt -faults crash -(faults default|for 10m) ./test.sh$'
+	says 'it suggests a command' '^next: simrun hunt -faults crash -(faults default,\+power,\+disk-slow|for 10m) ./test.sh$'
 	says 'a pipe gets the lists too' '^not tested:$'
 	equal 'and its last line has the counts' "$(tail -n 1 "$out_file" | cut -d , -f 1)" '12 runs: 12 passed'
 	says 'it names its page' '^report: .simrun/passed.html$'

@@ -64,7 +64,7 @@ server=("${hunt[@]}" -runs 20 -faults repeated-request)
 answers 1 'a hunt finds a race with a copy' 'request arrives twice($|, at)' "${server[@]}" -env BUG=race "${pay[@]}"
 answers 1 'and a server that forgets its keys' 'request arrives twice, .* apart' "${server[@]}" -env BUG=forgets "${pay[@]}"
 answers 0 'the correct server passes' 'repeated-request [1-9]' "${server[@]}" "${pay[@]}"
-answers 0 'other hunts name the kind' 'default,repeated-request' "${hunt[@]}" -runs 3 -faults mild,-stop -env BUG=race "${pay[@]}"
+answers 0 'other hunts name the kind' '\+repeated-request' "${hunt[@]}" -runs 3 -faults mild,-stop -env BUG=race "${pay[@]}"
 
 requires 'errors of Redis' redis-server redis-cli
 # resp NAME EXPECTED FAULT PARTS...: the last reply is that of a further INCR.

@@ -26,6 +26,16 @@ exits 0 'a hunt with a named kind' "${hunt[@]}" -runs 30 -faults default,bit-rot
 holds 'has it in several runs' "$(runs_with bit-rot) >= 4"
 sed -i 3q runs.json
 holds 'and in one of the first' "$(runs_with bit-rot) == 1"
+says 'it first says what its preset lacks' 'the preset default leaves out power, disk-slow'
+says 'and again in its pass' '^  power, disk-slow.*left out by the options'
+answers 1 'an added kind keeps power losses' 'db loses power' "${hunt[@]}" -runs 2 -shrink 0 -faults +fsync-error sh store.sh checked
+silent 'and leaves out nothing' 'leaves out'
+answers 0 'a pass names an excluded kind' '^  stop \(left out by the options' "${hunt[@]}" -runs 12 -faults +bit-rot,-stop sh store.sh anything
+holds 'the added kind is injected' "$(runs_with bit-rot) >= 1"
+sweep_hash() { capture simrun -seed 3 "$@" sh store.sh anything && last_hash; }
+equal 'a sweep adds to its preset' "$(sweep_hash -faults steady,+power:rate=1/s)" "$(sweep_hash -faults steady,default,power:rate=1/s)"
+equal 'or to the named kinds' "$(sweep_hash -faults steady,crash,+crash:rate=1/s)" "$(sweep_hash -faults crash:rate=1/s)"
+answers 129 'a preset cannot be added' "'heavy' is a preset" simrun -faults +heavy true
 
 cat >impatient.sh <<'END'
 SIMRUN_NODE=db ./shop &
