@@ -1,0 +1,112 @@
+#include "run/result/symptom/exception.h"
+
+#include "base/mem.h"
+#include "run/result/symptom/formats.h"
+#include "run/result/symptom/readers.h"
+
+#include <string.h>
+
+enum { MESSAGE_LINES = 6 };
+
+#define FRAME "^[ \t]+at .*(\\)|\\]|:[0-9]+)( \\{)?$"
+#define NAMES_EXCEPTION "(Exception|Error|Throwable)( \\[[A-Z_]+\\])?(: |:?$)"
+
+/* The first line from `at` on that does not match. */
+static size_t skip(const struct printed *p, size_t at, const char *pattern)
+{
+	while (at < p->n && text_matches(printed_at(p, at), pattern, NULL))
+		at++;
+	return at;
+}
+
+/* Each reader returns the line after the report, or 0. */
+
+/* Libraries wrap the errors of lower ones, so the last of a chain is the one that has reached the program. */
+static size_t read_python(const struct printed *p, size_t at, struct symptom *out)
+{
+	size_t end = 0;
+
+	while (text_matches(printed_at(p, at), PYTHON_TRACEBACK, NULL)) {
+		end = skip(p, read_python_trace(p, at, out) + 1, "^[ \t]+[|+]|^\t|^(DETAIL|HINT|CONTEXT): ");
+		at = 2 + printed_find(p, end, end + MESSAGE_LINES, "^(During handling of the|The) above exception", NULL);
+	}
+	return end;
+}
+
+/* A printed frame does not say which jar it is from, so this goes by the usual packages of libraries. */
+static void prefer_own_java_frame(const struct printed *p, struct symptom *out)
+{
+	struct captures m;
+
+	for (size_t i = 0; i < p->n; i++)
+		if (text_matches(printed_at(p, i), "^\t+at ([^ (]*/)?([^ (/]+)\\(([^:)]+):([0-9]+)\\)", &m) &&
+		    !text_matches(m.group[2],
+				  "^(javax?|jakarta|jdk|sun|kotlinx?|scala|org|io|redis|reactor|okhttp3|okio|"
+				  "com\\.(sun|google|zaxxer|mysql|mongodb|rabbitmq|fasterxml))\\.",
+				  NULL)) {
+			symptom_set_frame(out, m.group[2], m.group[3], m.group[4]);
+			return;
+		}
+}
+
+/* Java and Node.js. The latter adds the members of an error, between braces. */
+static size_t read_frames(const struct printed *p, size_t at, struct symptom *out)
+{
+	const size_t frames = printed_find(p, at + 1, at + MESSAGE_LINES, FRAME "|" NAMES_EXCEPTION, NULL);
+	struct printed trace = {.line = p->line + at, .program = ""};
+	size_t end;
+
+	if (!text_matches(printed_at(p, frames), FRAME, NULL) || !text_matches(printed_at(p, at), NAMES_EXCEPTION, NULL))
+		return 0;
+	end = skip(p, frames, FRAME "|^[ \t]*(\\.\\.\\. [0-9]+ |(Caused by|Suppressed): )");
+	for (trace.n = end - at; trace.n && !text_matches(printed_at(&trace, trace.n - 1), FRAME, NULL);)
+		trace.n--;
+	if (!formats_final_trace(&trace, out))
+		return 0;
+	prefer_own_java_frame(&trace, out);
+	return text_matches(printed_at(p, end - 1), "\\{$", NULL) ? skip(p, end, "^(  |\\}$)") : end;
+}
+
+/* net/http recovers from the panic of a handler, and logs it. */
+static size_t read_go(const struct printed *p, size_t at, struct symptom *out)
+{
+	size_t end = printed_find(p, at + 1, at + MESSAGE_LINES, "^goroutine [0-9]+ .*\\]:$", NULL);
+	struct captures c;
+
+	if (end == p->n || !text_matches(printed_at(p, at), "(panic.*)", &c) || !read_go_panic(p, at, &c, out))
+		return 0;
+	for (end++; *printed_at(p, end + 1) == '\t';)
+		end += 2;
+	return end;
+}
+
+static size_t read_rust(const struct printed *p, size_t at, struct symptom *out)
+{
+	struct captures c;
+
+	if (!text_matches(printed_at(p, at), RUST_PANIC, &c) || !read_rust_panic(p, at, &c, out))
+		return 0;
+	return skip(p, at + 1 + (*c.group[3] != '\''), "^( +(left:|right:|[0-9]+:|at) |note: |stack backtrace:)");
+}
+
+size_t exception_read(const struct printed *p, size_t at, struct symptom *out)
+{
+	static const struct {
+		const char *clue;
+		size_t (*read)(const struct printed *p, size_t at, struct symptom *out);
+	} readers[] = {{"Traceback (", read_python}, {" panicked at ", read_rust}, {"panic", read_go},
+		       {"Exception", read_frames},   {"Error", read_frames},       {"Throwable", read_frames}};
+
+	for (size_t i = 0; i < ARRAY_LEN(readers); i++) {
+		size_t end;
+
+		if (!strstr(printed_at(p, at), readers[i].clue))
+			continue;
+		*out = (struct symptom){.source = SYMPTOM_CRASH};
+		end = readers[i].read(p, at, out);
+		symptom_take_heading(out);
+		if (end && *out->message)
+			return MIN(end, p->n) - at;
+	}
+	return 0;
+}
