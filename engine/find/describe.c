@@ -233,7 +233,7 @@ void find_each_output(const struct run_result *res, int spool, output_excerpt_vi
 	failure_clear(&f);
 }
 
-static void print_output(void *out, const struct spool_line *line)
+static void print_output(void *out, const struct spool_line *line, enum output_reason reason)
 {
 	buf_adds(out, "  ");
 	output_excerpt_format(line, out);
@@ -328,15 +328,19 @@ struct quotation {
 	size_t of_node;
 };
 
-static void quote_output(void *ctx, const struct spool_line *line)
+static void quote_output(void *ctx, const struct spool_line *line, enum output_reason reason)
 {
 	enum { FIRST_LINES = 2 };
 	struct quotation *q = ctx;
-	const bool is_own = !strcmp(line->node, q->node), is_first = is_own && q->of_node++ < FIRST_LINES;
+	enum line_rank rank = reason == OUTPUT_EXCEPTION ? RANK_EXCEPTION
+			      : reason == OUTPUT_RARE    ? RANK_UNUSUAL
+							 : RANK_CONTEXT;
 	struct buf text = {0};
 
+	if (reason == OUTPUT_LAST && !strcmp(line->node, q->node))
+		rank = q->of_node++ < FIRST_LINES ? RANK_SYMPTOM : RANK_REACTION;
 	output_excerpt_format(line, &text);
-	find_lines_add(q->out, ROLE_OUTPUT, is_first ? RANK_SYMPTOM : is_own ? RANK_REACTION : RANK_CONTEXT, text.data);
+	find_lines_add(q->out, ROLE_OUTPUT, rank, text.data);
 	buf_clear(&text);
 }
 
@@ -347,6 +351,7 @@ static void add_output(const struct find_record *f, struct output_excerpt excerp
 	output_excerpt_of_dir(&excerpt, f->dir, quote_output, &q);
 	if (f->failure.cls == CLASS_TIMEOUT && (!excerpt.node || strcmp(excerpt.node, "driver") != 0)) {
 		excerpt.node = "driver"; /* its last lines say how far the test has got */
+		excerpt.adds_unusual = false;
 		output_excerpt_of_dir(&excerpt, f->dir, quote_output, &q);
 	}
 }
@@ -385,9 +390,9 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	if (verbose)
 		find_say_specs(out, &plan);
 	add_output(f,
-		   (struct output_excerpt){busiest ?: failed_node(&f->failure), symptom,
-					   f->shrunk ? first_fault_ns(&plan) : -1, end_of_violation(f),
-					   programs_of(run, "workload"), shown},
+		   (struct output_excerpt){busiest ?: failed_node(&f->failure), symptom, first_fault_ns(&plan),
+					   end_of_violation(f), programs_of(run, "workload"), shown,
+					   .adds_unusual = true, .usual = f->usual_output},
 		   out);
 	conversation_lines(&messages, out);
 	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) /* no retry would remove a violation */

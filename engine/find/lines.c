@@ -93,13 +93,14 @@ struct offer {
 	bool chosen;
 };
 
-/* Guests' text gets one row, or two if it is the symptom. Notes that do not fit there follow, if they matter. */
+/* Guests' text gets one row, or two for the symptom or an exception. Notes that do not fit there follow, if they
+ * matter. */
 static void add_briefly(const struct find_line *line, size_t columns, struct buf *out)
 {
 	const char *notes = line->notes_at ? line->text + line->notes_at : "";
 	char *text = xasprintf("    %.*s", (int)(strlen(line->text) - strlen(notes)), line->text);
 
-	terminal_add_cut(text, (line->role == ROLE_OUTPUT && line->rank == RANK_SYMPTOM ? 2 : 1) * columns, out);
+	terminal_add_cut(text, (line->role == ROLE_OUTPUT && line->rank <= RANK_SYMPTOM ? 2 : 1) * columns, out);
 	if (out->len + strlen(notes) <= columns)
 		buf_adds(out, notes);
 	else if (*notes && line->notes_matter)

@@ -16,6 +16,8 @@ json_t *find_record_json(const struct find_record *f)
 		      json_exact(f->failure.text), "symptom", f->failure.symptom, "causes", causes_json(&f->causes),
 		      "needs", notes.len ? json_exact(notes.data) : NULL, "shrunk", f->shrunk, "cut_short",
 		      f->cut_short, "lacks_retry", f->lacks_retry, "dir", f->dir ? json_exact(f->dir) : NULL);
+	if (f->usual_output)
+		json_object_set(j, "usual_output", f->usual_output);
 	buf_clear(&notes);
 	return j;
 }
@@ -35,6 +37,7 @@ bool find_record_from_json(struct find_record *f, const json_t *j)
 	f->cut_short = json_is_true(json_object_get(j, "cut_short"));
 	f->lacks_retry = json_is_true(json_object_get(j, "lacks_retry"));
 	f->dir = json_exact_text(json_object_get(j, "dir"));
+	f->usual_output = json_incref(json_object_get(j, "usual_output"));
 	free(notes);
 	return class && f->failure.node && f->failure.text;
 }
@@ -45,6 +48,7 @@ void find_record_clear(struct find_record *f)
 	plan_clear(&f->plan);
 	causes_clear(&f->causes);
 	find_lines_clear(&f->notes);
+	json_decref(f->usual_output);
 	free(f->dir);
 	buf_clear(&f->command);
 	*f = (struct find_record){0};

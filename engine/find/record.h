@@ -12,6 +12,7 @@ struct find_record {
 	struct plan plan; /* with outcomes */
 	struct causes causes;
 	struct find_lines notes; /* its faults, its causes, and what else it depends on */
+	json_t *usual_output;    /* as output_excerpt.usual */
 	bool shrunk;
 	bool cut_short;     /* its shrinking ran out of time */
 	bool lacks_retry;   /* the driver gave up when its own request met an outage */

@@ -3,12 +3,42 @@
 #include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
+#include "base/whole_file.h"
 #include "run/config/fault_value.h"
 #include "run/result.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+static const json_t *other_symptom(const json_t *result, const char *key)
+{
+	const json_t *symptom;
+
+	for (size_t i = 1; (symptom = json_array_get(json_object_get(result, "symptoms"), i)); i++)
+		if (!strcmp(json_text_at(symptom, "key"), key))
+			break;
+	return symptom;
+}
+
+char *recorded_failure_add_test(const char *dir, const char *key)
+{
+	char *path = xasprintf("%s/result.json", dir), *text = NULL, *file = NULL;
+	json_t *result = json_load_file(path, 0, NULL);
+	const json_t *symptom = other_symptom(result, key);
+
+	if (symptom) {
+		json_object_update_missing_new(result, json_pack("{s:[]}", RECORDED_OTHER_TESTS));
+		json_array_append_new(json_object_get(result, RECORDED_OTHER_TESTS), json_string(key));
+		file = json_dumps(result, JSON_INDENT(2));
+	}
+	if (file && whole_file_replace(AT_FDCWD, path, file, strlen(file)) == 0)
+		text = xstrdup(json_text_at(symptom, "text"));
+	json_decref(result);
+	free(file);
+	free(path);
+	return text;
+}
 
 json_t *recorded_failure_read(const char *dir)
 {
@@ -26,6 +56,8 @@ json_t *recorded_failure_read(const char *dir)
 	value = json_array_get(json_object_get(result, "symptoms"), 0);
 	if (failure && *json_text_at(value, "test") && *json_text_at(value, "text"))
 		json_object_set(failure, "assertion", json_object_get(value, "text"));
+	if (failure && (value = json_object_get(result, RECORDED_OTHER_TESTS)))
+		json_object_set(failure, RECORDED_OTHER_TESTS, value);
 	json_decref(result);
 	free(path);
 	return failure;

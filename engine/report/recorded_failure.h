@@ -9,7 +9,11 @@
 /* The members of result.json that identify a failure, as for word_index(). All are strings.
  * "symptom" is the key of the first of its "symptoms". "assertion" is its text, if the key is only a test's name. */
 #define RECORDED_FAILURE_KEYS "class|node|message|group|last_line|symptom|assertion"
+/* One more member, a list: the keys of the other tests of a hunt's find. */
+#define RECORDED_OTHER_TESTS "other_tests"
 
+/* Adds the key to that list in DIR/result.json, if the run has such a symptom. Returns a copy of its text, or NULL. */
+char *recorded_failure_add_test(const char *dir, const char *key);
 /* A new object with those members of DIR/result.json. NULL if the run passed or has no result. */
 json_t *recorded_failure_read(const char *dir);
 /* Such an object as a stored failure, which the caller clears. It has no time, and is all zero if `failure` is NULL. */

@@ -81,7 +81,7 @@ static const char *failed_node(const struct trial *o)
 	return *o->res.node ? o->res.node : "driver";
 }
 
-static void keep_line(void *list, const struct spool_line *line)
+static void keep_line(void *list, const struct spool_line *line, enum output_reason reason)
 {
 	json_array_append_new(list,
 			      json_pack("[I, o, b, o]", (json_int_t)line->time_ns, text_json(line->text, line->len),

@@ -7,6 +7,7 @@
 #include "engine/pack/folder.h"
 #include "engine/find/describe.h"
 #include "run/result.h"
+#include "run/result/symptom/symptom.h"
 #include "engine/threads/race.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
@@ -250,6 +251,20 @@ void find_add_also(struct find *find, const char *text)
 		strvec_add(&find->also, text);
 }
 
+void find_add_test(struct find *find, const char *text)
+{
+	if (text && !strvec_has(&find->other_tests, text))
+		strvec_add(&find->other_tests, text);
+}
+
+bool find_pins(const struct find *find, const struct failure *failure)
+{
+	for (size_t i = 0; i < json_array_size(find->pinned_tests); i++)
+		if (symptom_has_stored_key(failure->symptom, json_string_value(json_array_get(find->pinned_tests, i))))
+			return true;
+	return failure_same_symptom(&find->pinned, failure);
+}
+
 const struct cause *find_proved_cause(const struct find *find)
 {
 	for (size_t i = 0; i < find->record.causes.n; i++)
@@ -262,6 +277,8 @@ void find_free(struct find *find)
 {
 	find_record_clear(&find->record);
 	strvec_clear(&find->also);
+	strvec_clear(&find->other_tests);
+	json_decref(find->pinned_tests);
 	free(find->pin);
 	failure_clear(&find->pinned);
 	avoidance_clear(&find->avoidance);
@@ -376,6 +393,8 @@ void find_absorb(struct find *into, struct find *other)
 		find_add_also(into, other->record.failure.text);
 	for (size_t i = 0; i < other->also.n; i++)
 		find_add_also(into, other->also.v[i]);
+	for (size_t i = 0; i < other->other_tests.n; i++)
+		find_add_test(into, other->other_tests.v[i]);
 	for (size_t i = 0; i < other->ngroups; i++)
 		find_add_group(into, other->groups[i]);
 	if (other->count)
@@ -397,12 +416,22 @@ static json_t *text_json(const char *text)
 	return text ? json_exact(text) : NULL;
 }
 
+json_t *find_other_tests_json(const struct find *find)
+{
+	json_t *tests = json_array();
+
+	for (size_t i = 0; i < find->other_tests.n; i++)
+		json_array_append_new(tests, json_string(find->other_tests.v[i]));
+	return tests;
+}
+
 json_t *find_json(const struct find *find)
 {
 	json_t *j = find_record_json(&find->record), *also = json_array();
 
 	for (size_t i = 0; i < find->also.n; i++)
 		json_array_append_new(also, json_exact(find->also.v[i]));
+	json_object_set_new(j, "other_tests", find_other_tests_json(find));
 	json_object_update_new(j, json_pack("{s:i, s:i, s:I, s:I, s:o, s:o*, s:o*, s:I, s:I, s:b, s:b, s:o}", "harm",
 					    (int)find->harm, "ingredients", (int)find->ingredients, "count",
 					    (json_int_t)find->count, "index", (json_int_t)find->index, "also", also,
@@ -424,7 +453,7 @@ static void read_text(struct buf *to, const json_t *value)
 
 struct find *find_from_json(const json_t *j)
 {
-	const json_t *also = json_object_get(j, "also");
+	const json_t *also = json_object_get(j, "also"), *tests = json_object_get(j, "other_tests");
 	struct find *find = xnew(struct find);
 
 	if (!find_record_from_json(&find->record, j)) {
@@ -443,6 +472,8 @@ struct find *find_from_json(const json_t *j)
 			find_add_also(find, text);
 		free(text);
 	}
+	for (size_t i = 0; i < json_array_size(tests); i++)
+		find_add_test(find, json_string_value(json_array_get(tests, i)));
 	find->pin = json_exact_text(json_object_get(j, "pin"));
 	read_text(&find->avoided_by, json_object_get(j, "avoided_by"));
 	find->avoided_runs = (uint64_t)json_number_at(j, "avoided_runs");

@@ -37,11 +37,13 @@ struct find {
 	uint64_t run;               /* the first of them */
 	uint64_t index;             /* trial.index of the run that its record comes from */
 	struct strvec also;         /* the texts of other symptoms that its remedy removes too */
+	struct strvec other_tests;  /* the texts of the other tests that fail in its run */
 	bool matched;               /* it is no failure, but the run that -until-output looks for */
 	enum report_match reported; /* at the end of simrun flaky -failed */
 
 	char *pin;             /* the pin file that makes it known; NULL: it fails the command */
 	struct failure pinned; /* the failure in that file */
+	json_t *pinned_tests;  /* the keys of its other tests; or NULL */
 
 	struct avoidance avoidance;
 	struct buf avoided_by; /* printable, as "-durable write:log"; empty if it cannot be avoided */
@@ -92,6 +94,9 @@ bool find_has_group(const struct find *find, size_t group);
 void find_add_group(struct find *find, size_t group);
 /* Notes that the find has another symptom too. */
 void find_add_also(struct find *find, const char *text);
+void find_add_test(struct find *find, const char *text);
+/* Whether the pin file of a known find has this symptom. */
+bool find_pins(const struct find *find, const struct failure *failure);
 /* Its cause with a remedy that made the shrunk run pass, or NULL. */
 const struct cause *find_proved_cause(const struct find *find);
 
@@ -104,6 +109,7 @@ bool find_take_if_simpler(struct find *find, struct find *other);
 /* Moves the runs, symptoms and avoidance of `other` to `into`, and frees it. */
 void find_absorb(struct find *into, struct find *other);
 
+json_t *find_other_tests_json(const struct find *find);
 /* For the journal of a shard. The result of find_from_json() has no plan, and is NULL if the object is no find. */
 json_t *find_json(const struct find *find);
 struct find *find_from_json(const json_t *j);

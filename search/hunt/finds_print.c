@@ -58,6 +58,8 @@ json_t *find_public_json(const struct find *find)
 		      "run_folder", text_json(f->dir), "reproduce", text_json(f->command.data), "explanation",
 		      text_json(notes.data), "shrunk", f->shrunk, "lacks_retry", lacks_retry(find), "tolerated",
 		      find->tolerated);
+	if (find->other_tests.n)
+		json_object_set_new(j, "other_tests", find_other_tests_json(find));
 	buf_clear(&message);
 	buf_clear(&notes);
 	return j;
@@ -91,6 +93,8 @@ static void report_find(const struct find *find, struct reporter *r)
 	} else if (entry->status == FIND_TOLERATED) {
 		entry->label = find->stall_ns ? "beyond -max-stall" : "only at a later date";
 	} else {
+		for (size_t i = 0; i < find->other_tests.n; i++)
+			find_say(&entry->body, "also fails: %s", find->other_tests.v[i]);
 		for (size_t i = 0; i < find->also.n; i++) {
 			char *text = wording_of(WORDING_FAILURE, find->also.v[i]);
 

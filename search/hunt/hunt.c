@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/pack/folder.h"
+#include "engine/report/text/unusual_output.h"
 #include "run/config/hidden.h"
 #include "search/dimension/bounds.h"
 #include "search/hunt/hunt_state.h"
@@ -156,6 +157,8 @@ static void begin_search(struct hunt *h, const struct trial *t)
 {
 	struct buf line = {0};
 
+	json_decref(h->usual_output);
+	h->usual_output = usual_output_of(t->cfg.output_fd);
 	triage_take_profile(&h->triage, &t->res);
 	pace_begin(&h->pace, &h->o->run, &t->res, search_shares_startup(h->search), &line);
 	if (!h->o->watcher && !h->o->run.quiet)
@@ -266,8 +269,9 @@ static void compare_conversations(struct hunt *h)
 	int64_t spent_ms;
 
 	for (size_t i = 0; i < h->triage.finds.n; i++) {
-		const struct find *find = h->triage.finds.v[i];
+		struct find *find = h->triage.finds.v[i];
 
+		find->record.usual_output = json_incref(h->usual_output);
 		if (!find->record.dir || find_is_accepted(find) || !control_is_needed(find->record.dir))
 			continue;
 		if (!h->en.tally.signal)
@@ -449,6 +453,7 @@ int hunt_run(struct hunt_options *o)
 		status = hunt(&h);
 	triage_clear(&h.triage);
 	json_decref(h.controls);
+	json_decref(h.usual_output);
 	json_decref(o->run.bounds);
 	o->run.bounds = NULL;
 	buf_clear(&h.flaky);

@@ -25,6 +25,7 @@ struct hunt {
 	struct buf undecided;    /* the command that replays a run without faults that has no verdict */
 	struct journal *journal; /* of a shard; NULL */
 	json_t *controls;        /* see control_conversation() */
+	json_t *usual_output;    /* of the run without faults, if that has passed */
 	int64_t refresh_ms;      /* when a shard reads the corpus next */
 	const char *walk;        /* as in struct hunt_scope */
 	int64_t explained_ms;    /* when explain() last did some work */

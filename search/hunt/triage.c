@@ -6,7 +6,7 @@
  * 1. Shrink the run if it could improve on the finds of its symptom. It could if it fails with milder faults, if it is
  *    likely while they are not, or if a find still has a long chain of faults and the run's chain is no longer.
  * 2. Give it to a pin of -known that accepts the faults that it needs.
- * 3. Give it to an earlier find whose remedy removes the failure.
+ * 3. Give it to a find whose shrunk run fails this test too, or whose remedy removes the failure.
  * 4. If enough runs of the symptom have been shrunk, or time is up, give it to one of that symptom's finds
  *    unshrunk. This step never chooses a known or tolerated find.
  * 5. Shrink it. It then joins a find with the same cause, or becomes a new one.
@@ -27,6 +27,7 @@
 #include "search/hunt/triage/fit.h"
 #include "search/hunt/triage/known.h"
 #include "search/hunt/triage/runs.h"
+#include "search/hunt/triage/same_run.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -92,7 +93,7 @@ static void match_pins(struct triage *tr, const struct trial *t, size_t group)
 	struct failure own = failure_of(&t->res, failure_key(failure_of_group(tr, group)));
 
 	for (size_t i = 0; i < tr->finds.n && tr->finds.v[i]->pin; i++)
-		if (verdict_status(t->res.cls) == STATUS_FAIL && failure_same_symptom(&tr->finds.v[i]->pinned, &own))
+		if (verdict_status(t->res.cls) == STATUS_FAIL && find_pins(tr->finds.v[i], &own))
 			find_add_group(tr->finds.v[i], group);
 	failure_clear(&own);
 }
@@ -408,6 +409,8 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 		       : triage_obvious_find(x->tr, x->t, group);
 	if (!find)
 		find = find_by_needs(x, group);
+	if (!find)
+		find = triage_join_same_run(x->tr, x->t, group);
 	if (!find)
 		find = find_by_remedy(x, group);
 	if (!find)

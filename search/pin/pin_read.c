@@ -91,8 +91,10 @@ static bool is_failure(const json_t *j)
 	json_t *v;
 
 	json_object_foreach((json_t *)(uintptr_t)j, key,
-			    v) if (!json_is_string(v) ||
-				   word_index(RECORDED_FAILURE_KEYS, key, strlen(key)) < 0) return false;
+			    v) if (!strcmp(key, RECORDED_OTHER_TESTS)
+					   ? !all_strings(v)
+					   : !json_is_string(v) || word_index(RECORDED_FAILURE_KEYS, key, strlen(key)) <
+									   0) return false;
 	return json_string_value(json_object_get(j, "class")) != NULL;
 }
 

@@ -3,6 +3,7 @@
 #include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
+#include "engine/report/text/unusual_output.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/symptom/printed.h"
 #include "run/result/symptom/symptom.h"
@@ -19,6 +20,7 @@ struct kept_line {
 	uint64_t number; /* in the output of all nodes, from 1; 0: none was kept */
 	int64_t time_ns;
 	struct buf node, text; /* the text is cut one byte after LINE_BYTES */
+	enum output_reason reason;
 };
 
 struct picker {
@@ -26,7 +28,8 @@ struct picker {
 	const json_t *quoted;
 	size_t nquoted;
 	uint64_t lines, lines_of_node;
-	struct kept_line after_fault, last[LAST_LINES];
+	struct output_digest digest;
+	struct kept_line unusual[UNUSUAL_MAX], last[LAST_LINES];
 	/* Output may repeat the quoted lines. The last occurrence of all of them in their order counts. */
 	struct kept_line partial[SYMPTOM_LINES], complete[SYMPTOM_LINES];
 	size_t npartial;
@@ -59,7 +62,7 @@ static struct picker start(const struct output_excerpt *x, bool has_output)
 
 	if (!has_output || strcmp(json_text_at(x->symptom, "source"), "last_line") != 0)
 		p.nquoted = MIN(json_array_size(p.quoted), (size_t)SYMPTOM_LINES);
-	for (size_t i = 0; i < json_array_size(x->conversation); i++) {
+	for (size_t i = 0; x->fault_ns < 0 && i < json_array_size(x->conversation); i++) {
 		add_other_node(&p, json_text_at(json_array_get(x->conversation, i), "from"));
 		add_other_node(&p, json_text_at(json_array_get(x->conversation, i), "to"));
 	}
@@ -107,17 +110,6 @@ static void match_quoted(struct picker *p, const struct spool_line *line)
 	p->npartial = 0;
 }
 
-static bool is_client(const struct output_excerpt *x, const char *node)
-{
-	for (size_t i = 0; i < json_array_size(x->clients); i++) {
-		const char *name = json_string_value(json_object_get(json_array_get(x->clients, i), "name"));
-
-		if (name && !strcmp(name, node))
-			return true;
-	}
-	return false;
-}
-
 static struct spool_line without_test_event(struct spool_line line)
 {
 	static const char mark[] = TEST_EVENT_MARK "{";
@@ -134,14 +126,13 @@ static int take_line(void *ctx, const struct spool_line *whole)
 	struct picker *p = ctx;
 	struct other_node *other = other_node(p, line->node);
 
-	if (!line->len)
+	if (p->x->until_ns && line->time_ns > p->x->until_ns)
 		return 0;
 	p->lines++;
-	if (p->x->until_ns && (line->time_ns > p->x->until_ns || line->time_ns < p->x->fault_ns))
+	if (p->x->adds_unusual)
+		output_digest_add(&p->digest, line);
+	if (!line->len || (p->x->until_ns && line->time_ns < p->x->fault_ns))
 		return 0;
-	if (p->x->fault_ns >= 0 && line->time_ns >= p->x->fault_ns && !p->after_fault.number &&
-	    !is_client(p->x, line->node))
-		keep(p, &p->after_fault, line);
 	if (other && line->time_ns >= json_count_at(json_array_get(p->x->conversation, 0), "time_ns"))
 		keep(p, &other->last[other->lines++ % LAST_LINES], line);
 	if (!p->x->node || strcmp(line->node, p->x->node) != 0)
@@ -161,8 +152,10 @@ static void take_traced_line(void *ctx, const struct traced_line *line)
 static void hand_over(const struct kept_line *line, output_excerpt_visitor *visit, void *ctx)
 {
 	if (line->number)
-		visit(ctx, &(struct spool_line){line->time_ns, line->node.len ? line->node.data : "", line->text.data,
-						line->text.len, false});
+		visit(ctx,
+		      &(struct spool_line){line->time_ns, line->node.len ? line->node.data : "", line->text.data,
+					   line->text.len, false},
+		      line->reason);
 }
 
 static void release(struct kept_line *lines, size_t n)
@@ -186,17 +179,34 @@ static bool is_before_fault(const struct picker *p, const struct kept_line *line
 	return line->time_ns < p->x->fault_ns && p->last[(p->lines_of_node - 1) % LAST_LINES].time_ns >= p->x->fault_ns;
 }
 
+static void keep_unusual(struct picker *p, struct failure_lines quoted)
+{
+	const struct digest_entry *entries[UNUSUAL_MAX];
+
+	output_digest_end(&p->digest);
+	for (size_t i = unusual_output_choose(&p->digest, p->x, quoted, entries); i--;) {
+		const struct digest_entry *e = entries[i];
+
+		keep(p, &p->unusual[i], &(struct spool_line){e->time_ns, e->node, e->text, strlen(e->text), false});
+		p->unusual[i].number = e->line;
+		p->unusual[i].reason = e->is_exception ? OUTPUT_EXCEPTION : OUTPUT_RARE;
+	}
+	output_digest_clear(&p->digest);
+}
+
 /* Visits the chosen lines, and releases all. */
 static void finish(struct picker *p, output_excerpt_visitor *visit, void *ctx)
 {
 	const struct kept_line *older = &p->last[p->lines_of_node < LAST_LINES ? 0 : p->lines_of_node % LAST_LINES];
 	const bool quotes = p->complete[0].number;
 	const uint64_t first = quotes ? p->complete[0].number : older->number;
-	struct kept_line chosen[1 + SYMPTOM_LINES + OTHER_NODES * LAST_LINES];
+	struct kept_line chosen[UNUSUAL_MAX + SYMPTOM_LINES + OTHER_NODES * LAST_LINES];
 	size_t n = 0;
 
-	if (p->after_fault.number < first || !first || (!quotes && is_before_fault(p, older)))
-		chosen[n++] = p->after_fault;
+	keep_unusual(p, (struct failure_lines){first, quotes && json_object_get(p->x->symptom, "format"),
+					       p->complete[0].time_ns});
+	for (size_t i = 0; i < UNUSUAL_MAX; i++)
+		chosen[n++] = p->unusual[i];
 	for (size_t i = 0; quotes && i < p->nquoted; i++)
 		chosen[n++] = p->complete[i];
 	for (size_t i = 0; !quotes && i < LAST_LINES; i++)
@@ -210,7 +220,7 @@ static void finish(struct picker *p, output_excerpt_visitor *visit, void *ctx)
 			hand_over(&chosen[i], visit, ctx);
 	for (size_t i = 0; i < p->nothers; i++)
 		release(p->others[i].last, LAST_LINES);
-	release(&p->after_fault, 1);
+	release(p->unusual, UNUSUAL_MAX);
 	release(p->last, LAST_LINES);
 	release(p->partial, SYMPTOM_LINES);
 	release(p->complete, SYMPTOM_LINES);
@@ -251,8 +261,10 @@ void output_excerpt_of_dir(const struct output_excerpt *x, const char *dir, outp
 		close(fd);
 	}
 	for (size_t i = 0; !p.lines && i < p.nquoted; i++)
-		visit(ctx, &(struct spool_line){-1, x->node ?: "driver", quoted_line(&p, i), strlen(quoted_line(&p, i)),
-						false});
+		visit(ctx,
+		      &(struct spool_line){-1, x->node ?: "driver", quoted_line(&p, i), strlen(quoted_line(&p, i)),
+					   false},
+		      OUTPUT_LAST);
 	finish(&p, visit, ctx);
 	free(path);
 }

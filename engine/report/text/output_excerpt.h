@@ -10,13 +10,18 @@
 struct output_excerpt {
 	const char *node;      /* that failed; NULL if no node's last lines matter */
 	const json_t *symptom; /* the lines that it quotes take the place of the node's last lines; may be NULL */
-	int64_t fault_ns; /* the first line from this time on that is no client's is shown too; negative: none is */
-	int64_t until_ns; /* later lines are left out, and so are all before fault_ns; 0: none are */
+	int64_t fault_ns;      /* of the first fault; negative: there is none */
+	int64_t until_ns;      /* later lines are left out, and so are all before fault_ns; 0: none are */
 	const json_t *clients; /* programs of a scenario, which only say that the fault has hit them; may be NULL */
-	const json_t *conversation; /* an excerpt: adds what its other nodes have printed last during it; may be NULL */
+	const json_t *conversation; /* without a fault: adds the last lines of this excerpt's nodes; may be NULL */
+	bool adds_unusual;          /* see unusual_output.h */
+	const json_t *usual;        /* what a run without faults prints; may be NULL */
+	int64_t test_end_ns;        /* when the failed test was over; 0: not known */
 };
 
-typedef void output_excerpt_visitor(void *ctx, const struct spool_line *line);
+enum output_reason { OUTPUT_LAST, OUTPUT_RARE, OUTPUT_EXCEPTION };
+
+typedef void output_excerpt_visitor(void *ctx, const struct spool_line *line, enum output_reason reason);
 
 /* Visits the lines in their order. A spool with only these lines has the same excerpt. */
 void output_excerpt_each(const struct output_excerpt *x, int spool, output_excerpt_visitor *visit, void *ctx);

@@ -32,10 +32,8 @@ static void count(struct output_digest *d, struct digest_entry entry, const char
 		return;
 	entry.key = mix_text(mix_text(entry.key, entry.node), shape);
 	known = map_get(&d->by_key, entry.key);
-	if (!known && d->n >= (entry.is_exception ? ENTRIES_MAX : LINES_MAX)) {
-		d->is_full = true;
+	if (!known && d->n >= (entry.is_exception ? ENTRIES_MAX : LINES_MAX))
 		return;
-	}
 	if (!known) {
 		*(known = xnew(struct digest_entry)) = entry;
 		known->text = xstrdup(text);
@@ -60,8 +58,7 @@ static size_t read_entry(struct output_digest *d, const struct window *w, const 
 				    .is_exception = of_exception > 0,
 				    .node = w->node,
 				    .time_ns = w->origin[at].time_ns,
-				    .line = w->origin[at].line,
-				    .last_line = w->origin[at + lines - 1].line},
+				    .line = w->origin[at].line},
 	      text.data ?: printed_at(p, at));
 	buf_clear(&text);
 	return lines;
@@ -93,7 +90,8 @@ void output_digest_add(struct output_digest *d, const struct spool_line *line)
 		map_put(&d->pending, node, w = xnew(struct window));
 		w->node = xstrdup(line->node);
 	}
-	buf_add(&w->text, line->text, MIN(newline ? (size_t)(newline - line->text) : line->len, (size_t)PRINTED_LINE_MAX));
+	buf_add(&w->text, line->text,
+		MIN(newline ? (size_t)(newline - line->text) : line->len, (size_t)PRINTED_LINE_MAX));
 	buf_addc(&w->text, '\n');
 	w->origin[w->n++] = (struct origin){line->time_ns, ++d->lines};
 	if (w->n == WINDOW)

@@ -1,6 +1,7 @@
 /*
  * A run's output with each thing once. A logged exception is one entry, and so are all lines of a node that have one
- * template. It takes output of any length in bounded memory.
+ * template. It takes output of any length in bounded memory: it keeps the first 20,000 entries, and then only
+ * exceptions.
  */
 #ifndef RESULT_SYMPTOM_DIGEST_H
 #define RESULT_SYMPTOM_DIGEST_H
@@ -16,7 +17,7 @@ struct digest_entry {
 	const char *node;
 	char *text; /* of an exception: "KeyError: 7 in get (api.py:12)"; neither masked nor escaped */
 	int64_t time_ns;
-	uint64_t line, last_line; /* among all that were added, from 1 */
+	uint64_t line; /* among all that were added, from 1 */
 };
 
 /* All zero is empty. */
@@ -24,7 +25,6 @@ struct output_digest {
 	struct digest_entry **v; /* in the order of the output */
 	size_t n;
 	struct map by_key;
-	bool is_full; /* it lacks later entries */
 
 	struct map pending; /* by node */
 	uint64_t lines;

@@ -28,7 +28,8 @@ static size_t read_python(const struct printed *p, size_t at, struct symptom *ou
 
 	while (text_matches(printed_at(p, at), PYTHON_TRACEBACK, NULL)) {
 		end = skip(p, read_python_trace(p, at, out) + 1, "^[ \t]+[|+]|^\t|^(DETAIL|HINT|CONTEXT): ");
-		at = 2 + printed_find(p, end, end + MESSAGE_LINES, "^(During handling of the|The) above exception", NULL);
+		at = 2 +
+		     printed_find(p, end, end + MESSAGE_LINES, "^(During handling of the|The) above exception", NULL);
 	}
 	return end;
 }
@@ -56,7 +57,8 @@ static size_t read_frames(const struct printed *p, size_t at, struct symptom *ou
 	struct printed trace = {.line = p->line + at, .program = ""};
 	size_t end;
 
-	if (!text_matches(printed_at(p, frames), FRAME, NULL) || !text_matches(printed_at(p, at), NAMES_EXCEPTION, NULL))
+	if (!text_matches(printed_at(p, frames), FRAME, NULL) ||
+	    !text_matches(printed_at(p, at), NAMES_EXCEPTION, NULL))
 		return 0;
 	end = skip(p, frames, FRAME "|^[ \t]*(\\.\\.\\. [0-9]+ |(Caused by|Suppressed): )");
 	for (trace.n = end - at; trace.n && !text_matches(printed_at(&trace, trace.n - 1), FRAME, NULL);)

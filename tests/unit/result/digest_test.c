@@ -51,7 +51,8 @@ static void expect(const struct row *row, unsigned lines_before)
 	output_digest_end(&d);
 	for (size_t i = 0; i < d.n; i++)
 		if (d.v[i]->time_ns == 7)
-			buf_addf(&entries, "%d%c%s|", (int)d.v[i]->count, d.v[i]->is_exception ? '!' : ' ', d.v[i]->text);
+			buf_addf(&entries, "%d%c%s|", (int)d.v[i]->count, d.v[i]->is_exception ? '!' : ' ',
+				 d.v[i]->text);
 	assert_string_equal(entries.data, row->entries);
 	assert_int_equal(d.v[0]->line, lines_before + 1);
 	buf_clear(&entries);
