@@ -4,9 +4,11 @@
 
 #include "base/mem.h"
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 struct cursor {
 	const char *p;
@@ -64,6 +66,12 @@ static inline uint32_t number_in(const char *p, size_t n, int base)
 
 	memcpy(digits, p, MIN(n, sizeof digits - 1));
 	return (uint32_t)strtoul(digits, NULL, base);
+}
+
+/* In either case. */
+static inline bool starts_with(const char *p, size_t n, const char *prefix)
+{
+	return n >= strlen(prefix) && !strncasecmp(p, prefix, strlen(prefix));
 }
 
 #endif

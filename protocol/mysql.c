@@ -2,8 +2,10 @@
 #include "protocol/decoder.h"
 
 #include "base/array.h"
+#include "base/mix.h"
 #include "protocol/cursor.h"
-#include "protocol/text/sql_text.h"
+#include "protocol/text/sql.h"
+#include "protocol/translation.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -13,6 +15,11 @@
 enum { HEADER = 4, PACKET_MAX = 0xffffff, VALUES_MAX = 64, STATEMENTS_MAX = 1024, OPEN_MAX = 1024 };
 enum { COMPRESS = 1 << 5, SSL = 1 << 11, DEPRECATE_EOF = 1 << 24, ZSTD = 1 << 26, QUERY_ATTRIBUTES = 1 << 27 };
 enum { QUIT = 1, INIT_DB, QUERY, PING = 14, CHANGE_USER = 17, PREPARE = 22, EXECUTE, LONG_DATA, CLOSE };
+enum {
+	IS_MYSQL = 1,
+	EXTENDED_METADATA = 1 << 3,
+	BULK_EXECUTE = 250
+}; /* MariaDB lacks the first, and adds the others */
 enum { OK = 0, NULL_VALUE = 0xfb, END = 0xfe, ERROR = 0xff };
 enum { TINY = 1, SHORT, LONG, FLOAT, DOUBLE, TIMESTAMP = 7, LONGLONG, INT24, DATE, TIME, DATETIME, YEAR };
 enum { UNSIGNED = 0x8000 }; /* with a type */
@@ -31,13 +38,13 @@ struct prepared {
 
 struct command {
 	unsigned code;
-	uint32_t statement;
+	uint32_t statement, exchange;
 	bool is_secret;
 };
 
 struct mysql {
 	enum { GREETING, LOGIN, AUTHENTICATION, COMMANDS } phase;
-	uint32_t capabilities;
+	uint32_t capabilities, mariadb_capabilities;
 	struct map statements; /* by their id */
 	struct prepared next;  /* the statement whose id the server has yet to give */
 	uint32_t last_id;
@@ -162,16 +169,23 @@ static void take_parameters(struct decoder_stream *s, struct cursor *c, struct t
 /* ---- the client ---- */
 
 /* Returns whether its values may be secret. */
-static bool show_statement(struct decoder *d, struct decoder_stream *s, const char *name, const char *keyword,
-			   struct cursor sql)
+static bool show_statement(struct decoder *d, struct decoder_stream *s, unsigned code, struct cursor sql)
 {
+	const char *keyword = code == QUERY ? "QUERY" : code == PREPARE ? "PREPARE" : "EXECUTE";
+	struct request_operation op = sql_operation(sql.p, sql.n, SQL_MYSQL);
 	struct buf line = {0};
 
-	buf_addf(&s->message, "%s ", name);
-	sql_add_masked(sql.p, sql.n, SQL_MYSQL, DECODED_MAX, &s->message);
+	op.key = mix_word(op.key, (uint64_t)*keyword);
+	op.changes &= code != PREPARE;
+	decoder_operation(d, &op);
 	buf_addf(&line, "%s %.*s", keyword, (int)MIN(sql.n, (size_t)TOKEN_MAX), sql.p);
-	decoder_report(d, TOKEN_TRANSLATION, line.data, line.len);
+	if (d->translation && !(code == BULK_EXECUTE && d->translation->is_narrow))
+		translation_add(d->translation, 0, line.data, line.len);
 	buf_clear(&line);
+	buf_adds(&s->message, code == QUERY ? "Query " : code == PREPARE ? "Prepare " : "Execute ");
+	if (s->skips_values)
+		return true;
+	sql_add_masked(sql.p, sql.n, SQL_MYSQL, DECODED_MAX, &s->message);
 	return mask_finds_label(sql.p, sql.n) || sql.n > PENDING_MAX / 2; /* a long one may have been cut */
 }
 
@@ -185,15 +199,35 @@ static void show_query(struct decoder *d, struct decoder_stream *s, struct curso
 		take_count(&c);
 		take_parameters(NULL, &c, &attributes, true);
 	}
-	command->is_secret = show_statement(d, s, "Query", "QUERY", c);
+	command->is_secret = show_statement(d, s, QUERY, c);
 	/* EXECUTE and CALL return the rows of a statement that was given earlier. */
 	d->hides_values |= command->is_secret;
 	command->is_secret |= d->hides_values && !sql_is_on_tables(c.p, c.n);
 }
 
+/* Each value of a batch follows a byte that says whether it is there. */
+static void show_batch(struct decoder_stream *s, struct cursor c, struct types *t, bool has_types)
+{
+	enum { HAS_VALUE, IS_NULL };
+
+	if (!t->n || t->n > VALUES_MAX)
+		return;
+	for (size_t i = 0; has_types && i < t->n; i++)
+		t->v[i] = (uint16_t)take_little_endian(&c, 2);
+	for (size_t i = 0; c.n && s->message.len <= DECODED_MAX; i++) {
+		const uint32_t indicator = take_number(&c, 1);
+		const char *absent = indicator == IS_NULL ? "NULL" : "DEFAULT";
+		char text[40];
+
+		buf_adds(&s->message, i && i % t->n == 0 ? "," : "");
+		add_text(s, indicator == HAS_VALUE ? take_binary(&c, t->v[i % t->n], text, sizeof text)
+						   : (struct cursor){absent, strlen(absent)});
+	}
+}
+
 static void show_execute(struct decoder *d, struct decoder_stream *s, struct cursor c, struct command *command)
 {
-	enum { HAS_COUNT = 8 };
+	enum { HAS_COUNT = 8, HAS_TYPES = 128 };
 	struct mysql *m = d->own;
 	const uint32_t id = (uint32_t)take_little_endian(&c, 4), flags = take_number(&c, 1);
 	const bool with_names = m->capabilities & QUERY_ATTRIBUTES;
@@ -207,13 +241,17 @@ static void show_execute(struct decoder *d, struct decoder_stream *s, struct cur
 		buf_addf(&s->message, "Execute statement %u", id);
 		return;
 	}
-	show_statement(d, s, "Execute", "EXECUTE", (struct cursor){p->sql.data, p->sql.len});
-	take(&c, 4);
+	show_statement(d, s, command->code, (struct cursor){p->sql.data, p->sql.len});
+	take(&c, command->code == BULK_EXECUTE ? 1 : 4);
 	if (with_names && (p->parameters.n || flags & HAS_COUNT))
 		p->parameters.n = take_count(&c);
 	if (p->parameters.n)
 		buf_adds(&s->message, p->is_secret ? " with ***" : " with");
-	take_parameters(p->is_secret ? NULL : s, &c, &p->parameters, with_names);
+	if (command->code == EXECUTE)
+		take_parameters(p->is_secret ? NULL : s, &c, &p->parameters, with_names);
+	else if (!p->is_secret)
+		show_batch(s, c, &p->parameters, flags & HAS_TYPES);
+	command->code = EXECUTE; /* their replies are alike */
 }
 
 static void show_command(struct decoder *d, struct decoder_stream *s, struct cursor c)
@@ -221,14 +259,19 @@ static void show_command(struct decoder *d, struct decoder_stream *s, struct cur
 	struct mysql *m = d->own;
 	struct command command = {.code = take_number(&c, 1)};
 
+	if (command.code == CLOSE)
+		decoder_begin(s, DECODED_ROUTINE, 0);
+	else /* a long parameter is the beginning of its Execute */
+		decoder_begin(s, DECODED_REQUEST, command.code == LONG_DATA ? d->asked + 1 : ++d->asked);
+	command.exchange = d->asked;
 	if (command.code == QUERY) {
 		show_query(d, s, c, &command);
 	} else if (command.code == PREPARE) {
 		buf_clear(&m->next.sql);
-		m->next = (struct prepared){.is_secret = show_statement(d, s, "Prepare", "PREPARE", c)};
+		m->next = (struct prepared){.is_secret = show_statement(d, s, PREPARE, c)};
 		buf_addf(&m->next.sql, "%.*s", (int)MIN(c.n, (size_t)TOKEN_MAX), c.p);
 		command.is_secret = m->next.is_secret;
-	} else if (command.code == EXECUTE) {
+	} else if (command.code == EXECUTE || command.code == BULK_EXECUTE) {
 		show_execute(d, s, c, &command);
 	} else if (command.code == CLOSE) {
 		forget(m, (uint32_t)take_little_endian(&c, 4));
@@ -252,10 +295,11 @@ static void show_command(struct decoder *d, struct decoder_stream *s, struct cur
 
 static void show_login(struct mysql *m, struct decoder_stream *s, struct cursor c)
 {
-	enum { BEFORE_USER = 28 };
+	enum { BEFORE_MARIADB = 24 };
 	const uint32_t wanted = (uint32_t)take_little_endian(&c, 4);
 
-	take(&c, BEFORE_USER);
+	take(&c, BEFORE_MARIADB);
+	m->mariadb_capabilities &= (uint32_t)take_little_endian(&c, 4);
 	if (!c.n && wanted & SSL) {
 		buf_adds(&s->message, "SSLRequest");
 		s->state = SSL;
@@ -271,7 +315,7 @@ static void show_login(struct mysql *m, struct decoder_stream *s, struct cursor 
 
 static void show_greeting(struct mysql *m, struct decoder_stream *s, struct cursor c)
 {
-	enum { BEFORE_CAPABILITIES = 14, BETWEEN_CAPABILITIES = 3 };
+	enum { BEFORE_CAPABILITIES = 14, BETWEEN_CAPABILITIES = 3, BEFORE_MARIADB = 7 };
 
 	take(&c, 1);
 	buf_adds(&s->message, "MySQL");
@@ -280,21 +324,26 @@ static void show_greeting(struct mysql *m, struct decoder_stream *s, struct curs
 	m->capabilities = (uint32_t)take_little_endian(&c, 2);
 	take(&c, BETWEEN_CAPABILITIES);
 	m->capabilities |= (uint32_t)take_little_endian(&c, 2) << 16;
+	take(&c, BEFORE_MARIADB);
+	m->mariadb_capabilities = m->capabilities & IS_MYSQL ? 0 : (uint32_t)take_little_endian(&c, 4);
 	m->phase = LOGIN;
 }
 
 /* An error quotes the values of its statement. */
 static void show_error(struct mysql *m, struct decoder_stream *s, struct cursor c)
 {
-	enum { PROGRESS = 0xffff, SQLSTATE = 5 };
+	enum { PROGRESS = 0xffff, SQLSTATE = 5, TOO_MANY_CLIENTS = 1040, LOCK_TIMEOUT = 1205 };
 	const unsigned code = (unsigned)take_little_endian(&c, 2);
+	struct cursor state = {"", 0};
 	const char *quote;
 
 	if (code == PROGRESS)
 		return;
 	buf_addf(&s->message, "ERROR %u", code);
 	if (c.n && *c.p == '#' && take(&c, 1).n)
-		add_text(s, take(&c, SQLSTATE));
+		add_text(s, state = take(&c, SQLSTATE));
+	s->record.status =
+		code == TOO_MANY_CLIENTS || code == LOCK_TIMEOUT ? REPLY_TRY_AGAIN : sql_status(state.p, state.n);
 	quote = m->answered.is_secret ? memchr(c.p, '\'', c.n) : NULL;
 	decoder_value(s, c.p, quote ? (size_t)(quote - c.p) : c.n, DECODED_MAX);
 	buf_adds(&s->message, quote ? "***" : "");
@@ -328,8 +377,10 @@ static void note_column(struct mysql *m, struct cursor c)
 	for (int i = 0; i < NAMES; i++) {
 		const struct cursor name = take_string(&c);
 
-		m->answered.is_secret |= mask_finds_label(name.p, name.n);
+		m->answered.is_secret = m->answered.is_secret || mask_finds_label(name.p, name.n);
 	}
+	if (m->mariadb_capabilities & EXTENDED_METADATA)
+		take_string(&c);
 	take(&c, BEFORE_TYPE);
 	type = take_number(&c, 1);
 	if (m->column < VALUES_MAX)
@@ -380,8 +431,20 @@ static void begin_result(struct mysql *m, struct decoder_stream *s, struct curso
 	}
 }
 
-static void show_reply(struct mysql *m, struct decoder_stream *s, unsigned sequence, struct cursor c)
+/* Of an OK or EOF packet. */
+static bool says_in_transaction(struct cursor c, bool is_ok)
 {
+	enum { IN_TRANSACTION = 1 };
+
+	take(&c, is_ok ? 1 : 3);
+	for (int i = 0; is_ok && i < 2; i++) /* the number of rows, and the last id */
+		take_count(&c);
+	return take_number(&c, 1) & IN_TRANSACTION;
+}
+
+static void show_reply(struct decoder *d, struct decoder_stream *s, unsigned sequence, struct cursor c)
+{
+	struct mysql *m = d->own;
 	const unsigned first = c.n ? (unsigned char)*c.p : END;
 
 	/* The numbers of a long result's packets wrap around. */
@@ -392,6 +455,10 @@ static void show_reply(struct mysql *m, struct decoder_stream *s, unsigned seque
 		m->expects = RESULT;
 	}
 	m->sequence = sequence;
+	if (m->phase == COMMANDS)
+		decoder_begin(s, m->answered.exchange ? DECODED_REPLY : DECODED_PUSH, m->answered.exchange);
+	if (m->expects == RESULT ? first == OK && m->answered.code != PREPARE : m->expects == ROWS && first == END)
+		d->in_transaction = says_in_transaction(c, first == OK || m->capabilities & DEPRECATE_EOF);
 	if (first == ERROR) {
 		take(&c, 1);
 		show_error(m, s, c);
@@ -413,12 +480,13 @@ static void show_reply(struct mysql *m, struct decoder_stream *s, unsigned seque
 }
 
 /* False if compression follows. */
-static bool show_server(struct mysql *m, struct decoder_stream *s, unsigned sequence, struct cursor c)
+static bool show_server(struct decoder *d, struct decoder_stream *s, unsigned sequence, struct cursor c)
 {
+	struct mysql *m = d->own;
 	const unsigned first = c.n ? (unsigned char)*c.p : END;
 
 	if (m->phase == COMMANDS || first == ERROR) {
-		show_reply(m, s, sequence, c);
+		show_reply(d, s, sequence, c);
 	} else if (m->phase == GREETING) {
 		show_greeting(m, s, c);
 	} else if (first == OK && m->phase == AUTHENTICATION) {
@@ -442,7 +510,7 @@ static int64_t step_mysql(struct decoder *d, struct decoder_stream *s, const cha
 	if (n < HEADER)
 		return STEP_MORE;
 	if (s->state == SSL && m->phase == LOGIN && sequence != 2) { /* it is not decrypted */
-		d->side[1].protocol = s->protocol = &protocol_tls;
+		decoder_switch(d, &protocol_tls);
 		return protocol_tls.step(d, s, p, n);
 	}
 	if (length == PACKET_MAX || m->nopen == OPEN_MAX) {
@@ -452,9 +520,14 @@ static int64_t step_mysql(struct decoder *d, struct decoder_stream *s, const cha
 	if (c.n < head)
 		return STEP_MORE;
 	c.n = head;
+	d->asked = MAX(d->asked, 1U); /* the login */
+	if (m->phase == GREETING)
+		decoder_begin(s, DECODED_PUSH, 0);
+	else if (m->phase != COMMANDS || s == d->side)
+		decoder_begin(s, s == d->side ? DECODED_REQUEST : DECODED_REPLY, d->asked);
 	if (s != d->side) {
-		if (!show_server(m, s, sequence, c))
-			d->side[0].protocol = s->protocol = &protocol_opaque;
+		if (!show_server(d, s, sequence, c))
+			decoder_switch(d, &protocol_opaque);
 	} else if (m->phase == LOGIN) {
 		show_login(m, s, c);
 	} else if (m->phase != COMMANDS) {
@@ -469,4 +542,5 @@ static int64_t step_mysql(struct decoder *d, struct decoder_stream *s, const cha
 }
 
 /* The greeting has the protocol's version and the server's. A server that has too many clients sends an error. */
-const struct protocol protocol_mysql = {NULL, step_mysql, &protocol_opaque, ".000\n9|.000\xff.\x04"};
+const struct protocol protocol_mysql = {
+	NULL, step_mysql, &protocol_opaque, ".000\n9|.000\xff.\x04", .is_translated = true, .continues_in_tls = true};

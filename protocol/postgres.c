@@ -1,8 +1,10 @@
-/* PostgreSQL: "Message Formats" in its manual. */
+/* PostgreSQL: "Message Formats" in its manual. An exchange lasts up to a ReadyForQuery. */
 #include "protocol/decoder.h"
 
+#include "base/mix.h"
 #include "protocol/cursor.h"
-#include "protocol/text/sql_text.h"
+#include "protocol/text/sql.h"
+#include "protocol/text/statements.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -10,6 +12,26 @@
 #include <xxhash.h>
 
 enum { PG_STARTUP, PG_ASKED_FOR_TLS, PG_MESSAGES };
+
+struct postgres {
+	struct statements statements;
+	struct request_operation parsed; /* by the latest Parse */
+	bool awaits_sync;                /* the client's next message belongs to the current exchange */
+	bool is_extended;                /* a Sync has ended the latest request */
+	bool is_described;               /* the client's incomplete message has its record */
+};
+
+static void free_postgres(void *own)
+{
+	statements_clear(&((struct postgres *)own)->statements);
+	free(own);
+}
+
+static struct postgres *state_of(struct decoder *d)
+{
+	d->free_own = free_postgres;
+	return d->own = d->own ?: xnew(struct postgres);
+}
 
 /*
  * Fields: s a string, q SQL, e the fields of an error, z the state of the transaction. Routine messages have no name.
@@ -54,7 +76,8 @@ static const char *pg_sql(struct decoder_stream *s, struct cursor *c)
 
 	take(c, 1);
 	buf_adds(&s->message, sql.n ? " " : "");
-	sql_add_masked(sql.p, sql.n, SQL_POSTGRES, TOKEN_MAX, &s->message);
+	if (!s->skips_values)
+		sql_add_masked(sql.p, sql.n, SQL_POSTGRES, TOKEN_MAX, &s->message);
 	*buf_reserve(&s->message, 1) = 0;
 	return s->message.data + start;
 }
@@ -148,6 +171,7 @@ static int64_t pg_startup(struct decoder *d, struct decoder_stream *s, const cha
 		return STEP_OTHER;
 	if (n < length)
 		return STEP_MORE;
+	decoder_begin_in_order(d, s);
 	if (code == TLS || code == GSS) {
 		buf_adds(&s->message, code == TLS ? "SSLRequest" : "GSSENCRequest");
 		d->side[1].state = PG_ASKED_FOR_TLS;
@@ -155,7 +179,7 @@ static int64_t pg_startup(struct decoder *d, struct decoder_stream *s, const cha
 		buf_adds(&s->message, code == CANCEL ? "CancelRequest" : "Startup");
 		for (struct cursor c = {p + HEADER, length - HEADER}; c.n && code != CANCEL;)
 			pg_string(s, &c, true);
-		statements_request(&d->statements, USE_SYNC, (struct statement_use){0});
+		statements_request(&state_of(d)->statements, USE_SYNC, (struct statement_use){0});
 		s->state = PG_MESSAGES;
 	}
 	decoder_end_message(d, s);
@@ -165,8 +189,11 @@ static int64_t pg_startup(struct decoder *d, struct decoder_stream *s, const cha
 static void pg_parse(struct decoder *d, struct decoder_stream *s, struct cursor c)
 {
 	struct cursor name = c;
-	struct statement *statement = statements_prepare(&d->statements, take_name(&name));
+	struct statement *statement = statements_prepare(&state_of(d)->statements, take_name(&name));
 
+	statement->operation = state_of(d)->parsed;
+	if (s->skips_values)
+		return;
 	statement->is_secret |= mask_finds_label(c.p, c.n) || c.n > PENDING_MAX / 2; /* a long one may have been cut */
 	pg_string(s, &c, true);
 	/* FETCH and EXECUTE return the rows of an earlier statement. */
@@ -177,7 +204,7 @@ static void pg_parse(struct decoder *d, struct decoder_stream *s, struct cursor 
 
 static void pg_bind(struct decoder *d, struct decoder_stream *s, struct cursor c)
 {
-	struct statements *all = &d->statements;
+	struct statements *all = &state_of(d)->statements;
 	const struct statement *of;
 	uint64_t binary;
 
@@ -193,7 +220,7 @@ static void pg_bind(struct decoder *d, struct decoder_stream *s, struct cursor c
 
 static void pg_request(struct decoder *d, struct decoder_stream *s, char type, struct cursor c)
 {
-	struct statements *all = &d->statements;
+	struct statements *all = &state_of(d)->statements;
 
 	if (type == 'P')
 		pg_parse(d, s, c);
@@ -210,7 +237,7 @@ static void pg_request(struct decoder *d, struct decoder_stream *s, char type, s
 
 static void pg_reply(struct decoder *d, struct decoder_stream *s, char type, struct cursor c)
 {
-	struct statements *all = &d->statements;
+	struct statements *all = &state_of(d)->statements;
 	const struct statement_use use = statements_answered(all, type == 'D' ? USE_EXECUTE : USE_DESCRIBE);
 
 	if (type == 'D') {
@@ -219,7 +246,7 @@ static void pg_reply(struct decoder *d, struct decoder_stream *s, char type, str
 			  use.of ? use.of->integer_columns & use.binary_columns : 0);
 	} else if (type == 't' && use.of) {
 		use.of->integer_parameters = take_types(&c, false);
-	} else if (type == 'T' && use.of) {
+	} else if (type == 'T' && use.of && !s->skips_values) {
 		use.of->has_columns = true;
 		use.of->is_secret |= mask_finds_label(c.p, c.n);
 		use.of->integer_columns = take_types(&c, true);
@@ -227,6 +254,52 @@ static void pg_reply(struct decoder *d, struct decoder_stream *s, char type, str
 	if (strchr("TnCIsZ", type))
 		statements_end_reply(all, type == 'Z' ? USE_SYNC : strchr("Tn", type) ? USE_DESCRIBE : USE_EXECUTE);
 	all->is_lost |= type == 'G' || type == 'W'; /* during COPY, the server ignores a Sync */
+}
+
+/* It needs only the beginning, so that the first write of a long request has its operation. */
+static void describe_request(struct decoder *d, struct decoder_stream *s, char type, struct cursor c)
+{
+	struct postgres *pg = state_of(d);
+	const struct statement *of;
+	struct request_operation op;
+
+	if (strchr("pdcf", type)) { /* the server has asked for it, and has ignored the Sync before a COPY's data */
+		decoder_begin(s, DECODED_REQUEST, d->asked);
+		pg->awaits_sync |= pg->is_extended;
+		return;
+	}
+	if (pg->awaits_sync)
+		decoder_begin(s, DECODED_REQUEST, d->asked);
+	else
+		decoder_begin_in_order(d, s);
+	pg->awaits_sync = !strchr("SQF", type);
+	pg->is_extended = type == 'S';
+	if (type == 'P' || type == 'B')
+		take_name(&c);
+	if (type == 'P' || type == 'Q')
+		op = pg->parsed = sql_operation(c.p, strnlen(c.p, c.n), SQL_POSTGRES);
+	else if (type == 'B' && (of = statements_named(&pg->statements, take_name(&c)).of))
+		op = of->operation;
+	else
+		return;
+	op.key = mix_word(op.key, (uint64_t)type);
+	decoder_operation(d, &op);
+}
+
+static void describe_reply(struct decoder *d, struct decoder_stream *s, char type, struct cursor c)
+{
+	if (type == 'A')
+		decoder_begin(s, DECODED_PUSH, 0);
+	else
+		decoder_begin_in_order(d, s);
+	if (type == 'Z') {
+		d->in_transaction = take_number(&c, 1) != 'I';
+		decoder_end_reply(d);
+	} else if (type == 'E') {
+		while (c.n && take_number(&c, 1) != 'C')
+			take_name(&c);
+		s->record.status = sql_status(c.p, c.n);
+	}
 }
 
 static int64_t step_postgres(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
@@ -237,12 +310,14 @@ static int64_t step_postgres(struct decoder *d, struct decoder_stream *s, const 
 	struct cursor body;
 
 	if (s == d->side && s->state == PG_STARTUP && *p == TLS_HANDSHAKE) {
-		d->side[1].protocol = s->protocol = &protocol_tls;
+		decoder_switch(d, &protocol_tls);
 		return protocol_tls.step(d, s, p, n);
 	}
 	if (s == d->side && s->state == PG_STARTUP)
 		return pg_startup(d, s, p, n);
 	if (s->state == PG_ASKED_FOR_TLS) {
+		decoder_begin_in_order(d, s);
+		decoder_end_reply(d);
 		buf_adds(&s->message, *p == 'N' ? "no encryption" : "encryption follows");
 		decoder_end_message(d, s);
 		s->state = PG_MESSAGES;
@@ -250,12 +325,21 @@ static int64_t step_postgres(struct decoder *d, struct decoder_stream *s, const 
 	}
 	if (length < HEADER || !isalnum((unsigned char)*p))
 		return STEP_OTHER;
-	decoder_report(d, TOKEN_POSTGRES, p, MIN(n, head));
+	if (n < MIN(head, (size_t)2 * TOKEN_MAX))
+		return STEP_MORE;
+	body = (struct cursor){p + HEADER, MIN(n, head) - HEADER};
+	if (s == d->side) {
+		if (!state_of(d)->is_described)
+			describe_request(d, s, *p, body);
+		state_of(d)->is_described = n < head;
+		s->has_part = true;
+	}
 	if (n < head)
 		return STEP_MORE;
-	body = (struct cursor){p + HEADER, head - HEADER};
+	if (s != d->side)
+		describe_reply(d, s, *p, body);
 	/* For values whose statement is not known. 'T' has the names of a result's columns. */
-	if (*p == 'P' || *p == 'T')
+	if ((*p == 'P' || *p == 'T') && !s->skips_values)
 		d->hides_values |= mask_finds_label(body.p, body.n);
 	for (const struct pg_message *m = pg_messages; m < pg_messages + ARRAY_LEN(pg_messages); m++) {
 		if (m->type != *p || m->side != s - d->side)
@@ -271,4 +355,4 @@ static int64_t step_postgres(struct decoder *d, struct decoder_stream *s, const 
 
 const struct protocol protocol_postgres = {"00..0\x03"
 					   "0|000.\x04\xd2\x16",
-					   step_postgres, &protocol_opaque, NULL};
+					   step_postgres, &protocol_opaque, .verb_writes = sql_verb_writes};

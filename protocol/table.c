@@ -1,13 +1,19 @@
+/* The protocols that a connection can begin with. The first whose opening or greeting fits is taken. */
 #include "protocol/decoder.h"
 
-extern const struct protocol protocol_http1, protocol_resp, protocol_postgres;
+/* clang-format off */
+#define PROTOCOLS(row) \
+	row(protocol_http1) \
+	row(protocol_resp) \
+	row(protocol_postgres) \
+	row(protocol_http2) \
+	row(protocol_mysql) \
+	row(protocol_tls)
+/* clang-format on */
 
-static int64_t step_opaque(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
-{
-	return (int64_t)n;
-}
+#define DECLARE(name) extern const struct protocol name;
+#define LIST(name) &(name),
 
-const struct protocol protocol_opaque = {.step = step_opaque};
+PROTOCOLS(DECLARE) /* NOLINT(readability-redundant-declaration): some protocols hand over to others */
 
-const struct protocol *const protocols[] = {
-	&protocol_http1, &protocol_resp, &protocol_postgres, &protocol_http2, &protocol_mysql, &protocol_tls, NULL};
+const struct protocol *const protocols[] = {PROTOCOLS(LIST) NULL};

@@ -13,9 +13,10 @@ static int64_t step_tls(struct decoder *d, struct decoder_stream *s, const char 
 		return STEP_OTHER;
 	if (n < HEADER)
 		return STEP_MORE;
+	decoder_begin(s, DECODED_OPAQUE, 0);
 	buf_addf(&s->message, "TLS %s, %u bytes", types[type], big_endian(p + 3, 2));
 	decoder_end_message(d, s);
 	return HEADER + big_endian(p + 3, 2);
 }
 
-const struct protocol protocol_tls = {"\x16\x03", step_tls, &protocol_opaque, NULL};
+const struct protocol protocol_tls = {"\x16\x03", step_tls, .otherwise = &protocol_opaque};

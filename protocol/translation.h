@@ -17,19 +17,24 @@
 /* All zero is a new connection. */
 struct translator {
 	struct decoder decoder;
-	bool is_needless; /* the connection has another protocol */
+	bool is_narrow; /* for older plans: no upgrade to HTTP/2 and no batch of MariaDB is translated */
+	bool has_ended; /* it gives only records, as a narrow one does after another protocol */
 };
 
 /* Of one write. */
 struct translation {
 	struct buf lines;
+	bool is_narrow;     /* as its translator */
 	bool is_translated; /* its connection is, even if it has no lines */
 	bool is_routine;    /* it only keeps the protocol going */
 	uint64_t streams;   /* for each stream of HTTP/2 that it concerns, a bit that other streams may share */
 };
 
-/* Empties *out first. */
-void translate_write(struct translator *t, unsigned side, const char *data, size_t n, struct translation *out);
+/* Empties *out first. Returns the result of decoder_feed(), whose records have no text. */
+const struct decoded_write *translate_write(struct translator *t, unsigned side, const char *data, size_t n,
+					    struct translation *out);
 void translator_clear(struct translator *t);
+/* For the protocols. `out` may be NULL, and `stream` 0. */
+void translation_add(struct translation *out, uint32_t stream, const char *line, size_t n);
 
 #endif

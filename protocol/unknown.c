@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/utf8.h"
+#include "protocol/text/guess.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -117,7 +118,9 @@ static int64_t step_unknown(struct decoder *d, struct decoder_stream *s, const c
 	l->is_binary |= is_binary;
 	if (begins && is_binary)
 		s->mask = (struct mask){0};
-	if (in_login && l->is_binary) {
+	if (s->skips_values) {
+		buf_add(&s->message, p, framing_length(p, n));
+	} else if (in_login && l->is_binary) {
 		const size_t shown = framing_length(p, n);
 
 		buf_add(&s->message, p, shown);
@@ -130,6 +133,7 @@ static int64_t step_unknown(struct decoder *d, struct decoder_stream *s, const c
 		if (!decoder_strings(&s->mask, p, n, &s->message))
 			mask_add(&before, p, n, BINARY_WIDTH, &s->message);
 	}
+	guess_record(d, s, p, n);
 	decoder_flush(d, s);
 	return (int64_t)n;
 }

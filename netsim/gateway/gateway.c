@@ -142,7 +142,7 @@ static bool answer(struct conn *c, bool replaces_write)
 
 	bytes_peek(&j->text, buf_reserve(&text, j->text.len), j->text.len);
 	text.len = j->text.len;
-	if (j->is_tls && !c->net->plaintext->seal(c->net, c->number, replaces_write, &text)) {
+	if (c->net->plaintext && !c->net->plaintext->seal(c->net, c->number, replaces_write, &text)) {
 		buf_clear(&text);
 		return false;
 	}

@@ -31,7 +31,8 @@ struct plaintext_ops {
 	/* Sees each write first. Returns whether it has filled *out, for an error reply. */
 	bool (*read)(struct net *n, const struct message_place *m, const void *data, size_t size,
 		     struct plaintext *out);
-	/* Turns the text into the server's next record, or into one that replaces its latest write. May fail. */
+	/* Sees each error reply. With TLS, makes it the server's next record, or replaces its latest write; may fail.
+	 */
 	bool (*seal)(struct net *n, uint64_t connection, bool replaces_write, struct buf *text);
 	void (*forget)(struct net *n, uint64_t connection);
 };

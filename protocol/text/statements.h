@@ -6,12 +6,14 @@
 #define PROTOCOL_STATEMENTS_H
 
 #include "base/map.h"
+#include "protocol/message.h"
 
 #include <stdbool.h>
 
 struct statement {
 	uint64_t version; /* a name can be prepared again */
 	char summary[64];
+	struct request_operation operation;
 	bool is_secret, has_columns;
 	uint64_t integer_parameters, integer_columns; /* a bit for each of the first 64 */
 };

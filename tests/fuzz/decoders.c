@@ -2,14 +2,12 @@
  * The decoders of conversations read whatever guests send. An input selects the beginning of a sample connection, and
  * goes on with writes of its own.
  *
- * fuzz: protocol/decoder.c protocol/http1.c protocol/resp.c protocol/postgres.c protocol/tls.c
- * fuzz: protocol/table.c protocol/http2.c
- * fuzz: protocol/text/hpack.c protocol/mysql.c protocol/unknown.c
- * fuzz: protocol/text/mask.c protocol/text/sql_text.c protocol/text/statements.c
- * fuzz: protocol/translation.c protocol/operation.c
+ * fuzz: protocol/decoder.c protocol/message.c protocol/translation.c protocol/http1.c protocol/http2.c
+ * fuzz: protocol/resp.c protocol/postgres.c protocol/mysql.c protocol/tls.c protocol/unknown.c
+ * fuzz: protocol/text/hpack.c protocol/text/mask.c protocol/text/sql_text.c protocol/text/statements.c
+ * fuzz: protocol/text/sql.c protocol/text/http.c protocol/text/json_body.c protocol/text/guess.c
  */
 #include "protocol/cursor.h"
-#include "protocol/operation.h"
 #include "protocol/translation.h"
 #include "tests/unit/result/connections.h"
 
@@ -20,21 +18,22 @@
 struct readers {
 	struct decoder decoder;
 	struct translator translator;
-	struct operation_reader operations;
 };
 
 static void feed(struct readers *r, unsigned side, const char *data, size_t n)
 {
 	struct buf text = {0};
 	struct translation t = {0};
+	const struct records *all = &decoder_feed(&r->decoder, side, data, n, &text)->records;
 
-	decoder_feed(&r->decoder, side, data, n, &text);
+	assert(all->n <= RECORDS_MAX);
+	for (size_t i = 0; i < all->n; i++)
+		assert((size_t)all->v[i].text_at + all->v[i].text_size <= text.len);
 	for (size_t i = 0; i < text.len; i++)
 		assert(!iscntrl((unsigned char)text.data[i]));
 	assert(text.len <= DECODED_MAX + strlen("..."));
 	assert(r->decoder.side[side].pending.len <= PENDING_MAX);
 	translate_write(&r->translator, side, data, n, &t);
-	operation_read(&r->operations, side, t.lines.len ? t.lines.data : data, t.lines.len ? t.lines.len : n);
 	buf_clear(&t.lines);
 	buf_clear(&text);
 }
@@ -63,6 +62,5 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	}
 	decoder_clear(&r.decoder);
 	translator_clear(&r.translator);
-	operation_reader_clear(&r.operations);
 	return 0;
 }

@@ -11,7 +11,7 @@
 
 #include <string.h>
 
-enum { LOG_BYTES_MAX = 4 << 20 };
+enum { LOG_BYTES_MAX = 6 << 20 };
 
 /* ---- the trigger ---- */
 
@@ -145,6 +145,8 @@ void fault_message(struct net *n, const struct message_place *place, const void 
 		return;
 	m = message_log_add(&fs->messages, &(struct sent_message){*place, sim_elapsed_ns(s), size, view}, data,
 			    reading ? reading->text : NULL);
+	if (reading && reading->is_decoded)
+		m = message_log_add_records(&fs->messages, m, &reading->records, &reading->operation);
 	list_each(f, &fs->cued, struct fault, in_cued)
 		if (f->spec.trigger.type == TRIGGER_DATA)
 			cue_by_message(fs, f, m);

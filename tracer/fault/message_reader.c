@@ -115,7 +115,7 @@ static void begin_tls(struct followed *c)
 	c->tls = xnew(struct tls_session);
 	*c->tls = (struct tls_session){find_key, c, .opacity = opacity};
 	decoder_begin_tls(&c->translator.decoder);
-	c->translator.is_needless = false;
+	c->translator.has_ended = false;
 	for (size_t i = 0; i < ARRAY_LEN(c->side); i++)
 		c->side[i].texts = c->side[i].had_routine = 0;
 }
@@ -132,13 +132,19 @@ static void set_text(struct followed *c, unsigned side, const char *data, size_t
 {
 	struct message_reader *r = c->s->reader;
 	const struct translation *t = &r->translation;
+	const struct decoded_write *decoded;
 
-	if (r->has_libraries)
-		translate_write(&c->translator, side, data, size, &r->translation);
+	c->translator.is_narrow = !run_has(c->s->cfg, BEHAVIOUR_TEXT_OF_UPGRADES_AND_BATCHES);
+	c->translator.has_ended |= !r->has_libraries;
+	decoded = translate_write(&c->translator, side, data, size, &r->translation);
 	if (t->is_routine) {
 		set_routine(c, side, &out->view);
 		return;
 	}
+	out->is_decoded = true;
+	out->operation = decoded->operation;
+	out->records.n = 0;
+	records_append(&out->records, &decoded->records);
 	out->view.text_position = ++c->side[side].texts;
 	if (!c->tls && !t->is_translated)
 		return;
@@ -170,6 +176,7 @@ static bool read_write(struct net *n, const struct message_place *m, const void 
 	if (!c->tls && !side && m->position <= BEFORE_TLS_MAX && tls_begins(data, size))
 		begin_tls(c);
 	w->view = (struct message_view){.is_tls = c->tls};
+	w->is_decoded = false;
 	if (!c->tls) {
 		set_text(c, side, data, size, w);
 		return false;
@@ -192,7 +199,14 @@ static bool seal_reply(struct net *n, uint64_t connection, bool replaces_write, 
 	struct followed *c = map_get(&r->connections, connection);
 	struct buf record = {0};
 
-	ENSURE(c && c->tls);
+	if (!c || !c->tls) {
+		struct translation unused = {0};
+
+		if (c && !r->has_stopped) /* later replies are counted from this one */
+			translate_write(&c->translator, 1, text->data, text->len, &unused);
+		buf_clear(&unused.lines);
+		return true;
+	}
 	if (!tls_seal(c->tls, replaces_write, text->data, text->len, &record))
 		return false;
 	buf_clear(&r->forged.tls.plain);

@@ -1,6 +1,7 @@
 /*
- * Gives each write to a TCP connection its text: the plaintext of TLS, and the translation of HTTP/2 and MySQL.
- * Triggers, error replies, the hunt's log and the conversation share it, so none of them changes what another one gets.
+ * Gives each write to a TCP connection its records and its text: the plaintext of TLS, and the translation of HTTP/2
+ * and MySQL. Triggers, error replies, the hunt's log and the conversation share it, so none of them changes what
+ * another one gets.
  *
  * A run reads all its connections from the start, or none. It stops when it is sure not to need the text any more.
  */
@@ -18,6 +19,9 @@ struct message_reading {
 	struct message_view view;
 	const char *text;     /* of view.text_size bytes */
 	struct tls_write tls; /* if view.is_tls */
+	bool is_decoded;      /* then, as in struct decoded_write: */
+	struct records records;
+	struct request_operation operation;
 };
 
 /* Before the sandbox hides the host's libraries. 0, or -1 if the plan needs one that is missing. */

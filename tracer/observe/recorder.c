@@ -95,6 +95,7 @@ static void make_room(struct conversation *c)
 			c->v[n++] = (struct talk_event){e.id, TALK_OMITTED, e.time_ns, .from = "", .to = ""};
 		c->v[n - 1].count += e.kind == TALK_OMITTED ? e.count : 1;
 		free(e.text);
+		free(e.records.v);
 		free(e.source);
 	}
 	c->n = n;
@@ -182,10 +183,13 @@ static void take_datagram(struct sim *s, const struct capture_traffic *t)
 		return;
 	}
 	if (!id) {
+		struct decoded_message record;
+
 		buf_adds(&text, t->len ? "UDP " : "UDP (0 bytes)");
-		decoder_datagram(t->data, t->len, &text);
+		record = decoder_datagram(t->data, t->len, &text);
 		id = xnew(uint64_t);
 		*id = add_traffic(s, t, TALK_DATA, text.data)->id;
+		records_add(&event_of(s->recorder, *id)->records, &record);
 		event_of(s->recorder, *id)->source = source_of_write(s, t);
 	}
 	map_put(&s->recorder->datagrams, t->key, id);
@@ -197,10 +201,11 @@ static void send_data(struct sim *s, struct connection *c, const struct capture_
 	struct direction *d = &c->side[t->side];
 	struct talk_event *e = event_of(s->recorder, d->last[TALK_DATA]);
 	struct buf text = {0};
+	struct records records = {0};
 	bool is_routine;
 
 	*buf_reserve(&text, 0) = 0; /* a write that completes no message has an empty text */
-	is_routine = tls_text_decode(&c->tls, &c->decoder, t, &text);
+	is_routine = tls_text_decode(&c->tls, &c->decoder, t, &text, &records);
 	if (e && e->id == s->recorder->last_id && sim_elapsed_ns(s) - e->time_ns < JOIN_NS && !(text.len && *e->text)) {
 		is_routine |= e->is_routine;
 		buf_adds(&text, e->text);
@@ -214,6 +219,8 @@ static void send_data(struct sim *s, struct connection *c, const struct capture_
 		else
 			e->source = source_of_write(s, t);
 	}
+	records_append(&e->records, &records);
+	records_clear(&records);
 	e->is_routine = is_routine;
 	d->last[TALK_DATA] = e->id;
 	if (t->via != VIA_TCP)
@@ -311,7 +318,7 @@ static void note_end(struct connection *c, const struct capture_traffic *t)
 	if (!c->side[0].has_ended || !c->side[1].has_ended)
 		return;
 	decoder_clear(&c->decoder);
-	c->decoder.side[0].protocol = c->decoder.side[1].protocol = &protocol_opaque;
+	decoder_switch(&c->decoder, &protocol_opaque);
 }
 
 static void take_traffic(struct net *net, const struct capture_traffic *t)

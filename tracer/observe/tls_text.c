@@ -44,7 +44,14 @@ static struct tls_write take_sent(struct unsent_records *u, uint64_t upto)
 	return all;
 }
 
-bool tls_text_decode(struct tls_text *text, struct decoder *d, const struct capture_traffic *t, struct buf *out)
+static bool keep(const struct decoded_write *w, struct records *records)
+{
+	records_append(records, &w->records);
+	return w->is_routine;
+}
+
+bool tls_text_decode(struct tls_text *text, struct decoder *d, const struct capture_traffic *t, struct buf *out,
+		     struct records *records)
 {
 	struct unsent_records *u = &text->side[t->side];
 	const uint64_t first = t->upto - t->len;
@@ -52,19 +59,21 @@ bool tls_text_decode(struct tls_text *text, struct decoder *d, const struct capt
 	bool is_routine = false;
 
 	if (!u->is_tls || t->upto <= u->from)
-		return decoder_feed(d, t->side, t->data, t->len, out);
+		return keep(decoder_feed(d, t->side, t->data, t->len, out), records);
 	if (first < u->from)
-		decoder_feed(d, t->side, t->data, u->from - first, out);
+		keep(decoder_feed(d, t->side, t->data, u->from - first, out), records);
 	if (!text->has_begun)
 		decoder_begin_tls(d);
 	text->has_begun = true;
 	sent = take_sent(u, t->upto);
 	if (sent.plain.len)
-		is_routine = decoder_feed(d, t->side, sent.plain.data, sent.plain.len, out);
+		is_routine = keep(decoder_feed(d, t->side, sent.plain.data, sent.plain.len, out), records);
 	else if (sent.has_unread)
 		buf_addf(out, "TLS data, %zu bytes", t->len);
 	else if ((is_routine = sent.others && !out->len))
 		buf_addf(out, "(TLS %s)", sent.others);
+	if (!sent.plain.len && (sent.has_unread || is_routine))
+		records_add(records, &(struct decoded_message){.role = is_routine ? DECODED_ROUTINE : DECODED_OPAQUE});
 	buf_clear(&sent.plain);
 	return is_routine;
 }

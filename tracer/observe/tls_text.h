@@ -24,7 +24,8 @@ struct tls_text {
 };
 
 void tls_text_note_write(const struct sim *s, struct tls_text *text, const struct capture_traffic *t);
-/* decoder_feed() for a segment, with or without TLS. */
-bool tls_text_decode(struct tls_text *text, struct decoder *d, const struct capture_traffic *t, struct buf *out);
+/* decoder_feed() for a segment, with or without TLS. Adds to `records`, and returns whether all is routine. */
+bool tls_text_decode(struct tls_text *text, struct decoder *d, const struct capture_traffic *t, struct buf *out,
+		     struct records *records);
 
 #endif

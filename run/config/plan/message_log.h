@@ -4,6 +4,7 @@
 
 #include "base/buf.h"
 #include "netsim/tcp/tcp_message.h"
+#include "protocol/message.h"
 #include "run/config/plan/fault_trigger.h"
 
 #include <regex.h>
@@ -16,6 +17,7 @@ enum opacity { OPAQUE_NOT, OPAQUE_OPTION, OPAQUE_LIBRARY, OPAQUE_CIPHER, OPAQUE_
 /* What is known of a message besides its bytes. All zero: nothing, so its text is those bytes. */
 struct message_view {
 	uint64_t streams;       /* as in struct translation */
+	uint32_t records_size;  /* message_log_add_records() sets it */
 	uint32_t text_size;     /* of FORM_TEXT; at most MESSAGE_HEAD_MAX */
 	uint32_t text_position; /* as message_place.position, but it counts only those with text, and since TLS began */
 	enum { FORM_WIRE, FORM_TEXT, FORM_NO_TEXT } form;
@@ -41,6 +43,12 @@ size_t message_bytes(const struct sent_message *m);
 /* Appends *m with its head. The result is valid until the log changes. */
 const struct sent_message *message_log_add(struct buf *log, const struct sent_message *m, const void *data,
 					   const char *text);
+/* Gives the log's last message the records of its write, and what they ask for together. Returns its new place. */
+const struct sent_message *message_log_add_records(struct buf *log, const struct sent_message *last,
+						   const struct records *records, const struct request_operation *op);
+struct request_operation message_operation(const struct sent_message *m);
+/* Only their roles, exchanges, statuses and `changes`. A message that was not decoded has one opaque record. */
+struct records message_records(const struct sent_message *m);
 /* The message after `m`, or the first if that is NULL. NULL at the end. */
 const struct sent_message *message_log_next(const struct buf *log, const struct sent_message *m);
 /* Whether it fits data= or text=, size= and position=. `regex` is the compiled t->text. */

@@ -2,7 +2,9 @@
 #include "run/result/conversation/conversation.h"
 
 #include "base/mem.h"
+#include "protocol/pairing.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 enum {
@@ -105,7 +107,7 @@ static struct talk_event *advance(struct conversation *c, struct scan *s)
 /* A reply says little without its request, nor does a refusal without its connect. */
 static void choose(struct conversation *c, struct talk_event *e)
 {
-	struct talk_event *before = is_reply(e) || e->kind == TALK_REFUSED ? neighbour(c, e, -1) : NULL;
+	struct talk_event *before = e->kind == TALK_REFUSED ? neighbour(c, e, -1) : e->request;
 
 	e->in_excerpt = true;
 	if (before && before->from_client)
@@ -113,13 +115,9 @@ static void choose(struct conversation *c, struct talk_event *e)
 }
 
 /* Retries and polls are chosen once. Different requests often have the same reply. */
-static bool repeats(struct conversation *c, const struct talk_event *a, const struct talk_event *b)
+static bool repeats(const struct talk_event *a, const struct talk_event *b)
 {
-	if (!are_alike(a, b))
-		return false;
-	if (!is_reply(a) || !(a = neighbour(c, a, -1)) || !(b = neighbour(c, b, -1)))
-		return true;
-	return are_alike(a, b);
+	return are_alike(a, b) && (!a->request || !b->request || are_alike(a->request, b->request));
 }
 
 static void choose_next(struct conversation *c, struct scan s, unsigned count)
@@ -131,7 +129,7 @@ static void choose_next(struct conversation *c, struct scan s, unsigned count)
 		bool skipped = is_routine(c, e);
 
 		for (unsigned k = 0; k < n && !skipped; k++)
-			skipped = repeats(c, chosen[k], e);
+			skipped = repeats(chosen[k], e);
 		if (s.step < 0 && s.seen > count + count / 2)
 			return;
 		if (skipped)
@@ -189,7 +187,7 @@ static bool has_gone_on(const struct talk_event *request, const struct talk_even
 static void choose_retry(struct conversation *c, const struct talk_event *request, const struct talk_event *fault)
 {
 	struct scan s = {(size_t)(MAX(request, fault) - c->v), 1, .nodes = request->from};
-	struct talk_event *e, *reply;
+	struct talk_event *e;
 
 	while (*request->text && (e = advance(c, &s)))
 		if (is_request(e) && e->connection != request->connection && e->bytes == request->bytes &&
@@ -198,24 +196,40 @@ static void choose_retry(struct conversation *c, const struct talk_event *reques
 				return;
 			e->in_excerpt = true;
 			e->repeats = request->connection;
-			if (is_reply(reply = neighbour(c, e, 1)))
-				reply->in_excerpt = true;
+			if (e->reply)
+				e->reply->in_excerpt = true;
 			return;
 		}
+}
+
+/* Whether the connection of `e` is closed or reset between the two. */
+static bool ends_before(struct conversation *c, const struct talk_event *e, const struct talk_event *later)
+{
+	while ((e = neighbour(c, e, 1)) && e < later)
+		if (e->kind != TALK_DATA)
+			return true;
+	return false;
+}
+
+/* The latest write stands for its request. */
+static bool is_open_at(struct conversation *c, const struct talk_event *e, const struct talk_event *now)
+{
+	return is_request(e) && !e->request && (!e->rest || e->rest > now) && (!e->reply || e->reply > now) &&
+	       !ends_before(c, e, now);
 }
 
 /* The requests that still wait for their replies when the scan begins. */
 static void choose_open_requests(struct conversation *c, struct scan s)
 {
 	const struct talk_event *now = &c->v[s.at];
-	struct talk_event *e, *next;
+	struct talk_event *e;
 
 	for (unsigned n = 0; n < OPEN_REQUESTS && (e = advance(c, &s));)
-		if (is_request(e) && (!(next = neighbour(c, e, 1)) || next > now)) {
+		if (is_open_at(c, e, now)) {
 			e->in_excerpt = true;
 			if (now->kind == TALK_FAULT)
 				choose_if_abandoned(c, e);
-			if (now->kind == TALK_FAULT && !is_reply(next))
+			if (now->kind == TALK_FAULT && (!e->reply || ends_before(c, e, e->reply)))
 				choose_retry(c, e, now);
 			n++;
 		}
@@ -241,7 +255,7 @@ static void choose_meanwhile(struct conversation *c, const struct talk_event *de
 	struct talk_event *e, *request, *best = NULL;
 
 	while ((e = advance(c, &s)) && e->time_ns < MAX(delayed->arrived_ns, delayed->read_ns))
-		if (is_reply(e) && !is_late(e) && is_request(request = neighbour(c, e, -1)) &&
+		if (is_reply(e) && !is_late(e) && is_request(request = e->request) &&
 		    (!best || likeness(own->text, request->text) > likeness(own->text, best->text)))
 			best = request;
 	if (!best)
@@ -264,7 +278,7 @@ static bool choose_victim(struct conversation *c, struct scan s)
 		s.at -= 2;
 	while ((e = advance(c, &s)) && s.seen < VICTIM_WITHIN)
 		if (is_late(e)) {
-			const struct talk_event *request = is_reply(e) ? neighbour(c, e, -1) : e;
+			const struct talk_event *request = is_reply(e) ? e->request : e;
 
 			choose(c, e);
 			if (is_request(request)) {
@@ -359,8 +373,25 @@ static void choose_waits(struct conversation *c, size_t failure, bool of_all_nod
 	}
 }
 
+static void pair_events(const struct conversation *c)
+{
+	struct paired_write *v = xnewn(struct paired_write, c->n + 1);
+
+	for (const struct talk_event *e = c->v; e < c->v + c->n; e++)
+		v[e - c->v] = (struct paired_write){e->kind == TALK_DATA && !e->is_routine ? e->connection : 0,
+						    !e->from_client, e->kind == TALK_OMITTED, .records = e->records};
+	pair_writes(v, c->n);
+	for (size_t i = 0; i < c->n; i++) {
+		c->v[i].request = v[i].request ? c->v + (v[i].request - v) : NULL;
+		c->v[i].reply = v[i].reply ? c->v + (v[i].reply - v) : NULL;
+		c->v[i].rest = v[i].rest ? c->v + (v[i].rest - v) : NULL;
+	}
+	free(v);
+}
+
 void conversation_choose(struct conversation *c, bool with_messages, bool missed_deadline)
 {
+	pair_events(c);
 	for (size_t i = 0; i < c->n; i++) {
 		if (c->v[i].kind != TALK_FAILURE)
 			continue;

@@ -5,9 +5,8 @@
 #include "base/line_template.h"
 #include "base/map.h"
 #include "base/mem.h"
-#include "protocol/operation.h"
+#include "run/result/conversation/exchanges.h"
 
-#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,6 +29,7 @@ enum {
 enum likeness { EQUAL_WITH_SOURCE, EQUAL, SAME_SHAPE, LIKENESSES };
 
 struct item {
+	const struct turn *turn;
 	json_t *event;
 	const char *text;
 	int64_t ns, effect_ns; /* of sending and of reading */
@@ -42,7 +42,8 @@ struct item {
 };
 
 struct side {
-	struct item *v, *end;
+	struct exchanges x;
+	struct item *v, *end;                            /* one for each turn before the failure */
 	struct map first[LIKENESSES], count[LIKENESSES]; /* of the requests, by key */
 };
 
@@ -98,31 +99,27 @@ static void index_requests(struct side *s, int64_t from_ns)
 	}
 }
 
-/* Sizes, and the first bytes of a binary message, do not identify a request. */
-static bool is_readable(const char *text)
+static bool is_readable(const struct turn *t)
 {
-	enum { COMMAND_BYTES = 10 };
-
-	return *text != '(' && strncmp(text, "TLS ", strlen("TLS ")) != 0 && fnmatch("*[AES] stream [1-9]*", text, 0) &&
-	       !memmem(text, strnlen(text, COMMAND_BYTES), "\\x", 2);
+	for (size_t i = 0; i < t->records.n; i++)
+		if (t->records.v[i].role != DECODED_OPAQUE && t->records.v[i].text_size)
+			return true;
+	return false;
 }
 
 static void read_side(struct comparison *c, struct side *s, const json_t *events)
 {
-	struct map latest = {0}; /* the request of each connection */
-	struct map gaps = {0};   /* texts that have lacked a source: a later source would match the wrong occurrence */
+	struct map gaps = {0}; /* texts that have lacked a source: a later source would match the wrong occurrence */
 	json_t *e;
 
+	exchanges_index(&s->x, events);
 	s->v = s->end = xnewn(struct item, json_array_size(events) + 1);
 	for (size_t at = 0; (e = json_array_get(events, at)) && !is_kind(e, "failure"); at++) {
-		const uint64_t connection = (uint64_t)json_count_at(e, "connection");
 		struct item *i = s->end++;
 
-		*i = (struct item){.event = e, .text = json_text_at(e, "text"), .ns = json_count_at(e, "time_ns")};
-		if (at && is_kind(i[-1].event, "omitted")) {
+		*i = (struct item){&s->x.v[at], e, s->x.v[at].text, .ns = s->x.v[at].ns};
+		if (at && is_kind(i[-1].event, "omitted"))
 			c->from_ns = MAX(c->from_ns, i->ns + 1);
-			map_clear(&latest);
-		}
 		if (!is_kind(e, "data") || json_flag_at(e, "routine") ||
 		    !strcmp(json_text_at(e, "from"), json_text_at(e, "to")))
 			continue;
@@ -135,15 +132,16 @@ static void read_side(struct comparison *c, struct side *s, const json_t *events
 		if (*json_text_at(e, "source") && !map_count(&gaps, i->key[EQUAL]))
 			i->key[EQUAL_WITH_SOURCE] = hash_of(json_text_at(e, "source"), i->key[EQUAL]);
 		i->key[SAME_SHAPE] = shape_of(i->text, i->route);
-		i->is_reply = json_flag_at(e, "reply");
-		i->is_request = !i->is_reply && is_readable(i->text);
-		i->is_write = i->is_request && operation_text_changes(i->text);
-		if (!i->is_reply)
-			map_put(&latest, connection, i);
-		else if ((i->other = map_get(&latest, connection)) && !i->other->other)
-			i->other->other = i;
+		i->is_reply = i->turn->is_reply;
+		i->is_request = !i->is_reply && is_readable(i->turn);
+		i->is_write = i->is_request && i->turn->writes;
 	}
-	map_clear(&latest);
+	each_item(i, s) {
+		const struct turn *other = i->is_reply ? i->turn->request : i->turn->reply;
+
+		if (i->route && turn_is(other, "data") && other - s->x.v < s->end - s->v)
+			i->other = s->v + (other - s->x.v);
+	}
 	map_clear(&gaps);
 }
 
@@ -154,6 +152,7 @@ static void side_clear(struct side *s)
 		map_clear(&s->count[k]);
 	}
 	free(s->v);
+	exchanges_clear(&s->x);
 }
 
 static unsigned count_like(const struct side *s, const struct item *i, enum likeness k)
@@ -207,25 +206,9 @@ static void show(struct item *i, json_t *difference)
 /* The first error among the messages of a reply, or NULL. */
 static const char *error_in(const struct item *i)
 {
-	static const char *const forms[] = {"HTTP/2 [45]*",
-					    "grpc-status [1-9]*",
-					    "GOAWAY *",
-					    "-[A-Z][A-Z][A-Z]*",
-					    "HTTP/1.? [45]*",
-					    "ERR*",
-					    "FATAL *",
-					    "RST_STREAM *",
-					    "SERVER_ERROR*",
-					    "CLIENT_ERROR*",
-					    "{*\"error\":[{\"][!}\"]*",
-					    "{\"errors\":[[]{*"};
-
-	for (const char *at = i->text; i->is_reply && at; at = strstr(at, "; ")) {
-		at += strspn(at, "; ");
-		for (size_t k = 0; k < ARRAY_LEN(forms); k++)
-			if (!fnmatch(forms[k], at, 0))
-				return at;
-	}
+	for (size_t k = 0; i->is_reply && k < i->turn->records.n; k++)
+		if (i->turn->records.v[k].status >= REPLY_CLIENT_ERROR)
+			return i->text + i->turn->records.v[k].text_at;
 	return NULL;
 }
 
@@ -273,13 +256,20 @@ static int64_t period_of(const struct comparison *c, const struct item *like)
 	return period < TALK_LATE_NS ? 0 : period;
 }
 
+static void withdraw_note(json_t *event)
+{
+	json_object_del(event, "note");
+	json_object_del(event, "abandoned");
+	json_object_del(event, "repeats");
+}
+
 /* conversation_choose() guesses which requests stop. A rare one that is the last without faults too does not. */
 static void withdraw_guesses(struct comparison *c)
 {
 	each_item(i, &c->found)
 		if (i->twin && !i->twin->next[SAME_SHAPE] && count_like(&c->control, i, SAME_SHAPE) < HABIT &&
-		    !fnmatch(TALK_ABANDONED "*", json_text_at(i->event, "note"), 0))
-			json_object_del(i->event, "note");
+		    i->turn->is_abandoned)
+			withdraw_note(i->event);
 }
 
 static void show_stopped(struct comparison *c)
@@ -338,7 +328,8 @@ static void show_order(struct comparison *c)
 	ns = first->ns;
 	need(first);
 	need(first->other);
-	show(second, json_sprintf(TALK_OVERTAKEN "%lld.%06llds", (long long)(ns / 1000000000),
+	json_object_set_new(second->event, "overtaken_by", json_integer(ns));
+	show(second, json_sprintf("overtaken by the request of %lld.%06llds", (long long)(ns / 1000000000),
 				  (long long)(ns / 1000 % 1000000)));
 }
 
@@ -387,17 +378,40 @@ static void add_missing(struct comparison *c, json_t *events)
 		}
 }
 
+/* The part of the reply's text that answers the request's nth message, which the caller frees. It may be empty. */
+static char *reply_text(const struct item *request, size_t nth)
+{
+	const struct turn *reply = request->other->turn;
+	const uint32_t exchange = request->turn->records.v[nth].exchange;
+	struct buf text = {0};
+
+	if (!exchange)
+		return xstrdup(reply->is_guess ? "" : reply->text);
+	for (size_t k = 0; k < reply->records.n; k++) {
+		const struct decoded_message *m = &reply->records.v[k];
+
+		if (m->exchange == exchange && m->text_size)
+			buf_addf(&text, "%s%.*s", text.len ? "; " : "", (int)m->text_size, reply->text + m->text_at);
+	}
+	return text.data ?: xstrdup("");
+}
+
 /* Longer replies differ in times and ids. */
 static void note_other_replies(struct comparison *c)
 {
 	each_item(i, &c->found) {
-		const struct item *usual = i->twin && i->twin->key[EQUAL] == i->key[EQUAL] ? i->twin->other : NULL;
-		struct item *reply = i->other;
+		if (!i->twin || i->twin->key[EQUAL] != i->key[EQUAL] || !i->twin->other || !i->other || i->turn->rest ||
+		    !json_flag_at(i->other->event, "excerpt"))
+			continue;
+		for (size_t k = 0; k < MIN(i->turn->records.n, i->twin->turn->records.n); k++) {
+			char *own = reply_text(i, k), *usual = reply_text(i->twin, k);
 
-		if (usual && reply && json_flag_at(reply->event, "excerpt") &&
-		    !*json_text_at(reply->event, "difference") && strlen(usual->text) <= SHORT_REPLY &&
-		    strcmp(usual->text, reply->text) != 0)
-			show(reply, json_sprintf("without faults: %s", usual->text));
+			if (*own && *usual && strlen(usual) <= SHORT_REPLY && strcmp(own, usual) != 0 &&
+			    !*json_text_at(i->other->event, "difference"))
+				show(i->other, json_sprintf("without faults: %s", usual));
+			free(own);
+			free(usual);
+		}
 	}
 }
 
@@ -498,7 +512,7 @@ static uint64_t identity_of(const json_t *e)
 
 bool conversation_keep_comparison(json_t *events, const json_t *earlier)
 {
-	static const char *const members[] = {"excerpt", "difference", "compared"};
+	static const char *const members[] = {"excerpt", "difference", "overtaken_by", "compared"};
 	const size_t n = json_array_size(events);
 	struct map known = {0};
 	json_t *e;
@@ -514,7 +528,7 @@ bool conversation_keep_comparison(json_t *events, const json_t *earlier)
 		const json_t *same = map_get(&known, identity_of(e = json_array_get(events, i)));
 
 		if (same && !*json_text_at(same, "note")) /* see withdraw_guesses() */
-			json_object_del(e, "note");
+			withdraw_note(e);
 		for (size_t k = 0; k < ARRAY_LEN(members); k++) {
 			json_t *value = json_object_get(same, members[k]);
 

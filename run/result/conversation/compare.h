@@ -7,9 +7,6 @@
 
 #include "run/result/conversation/conversation.h"
 
-/* Begins a difference. The time of the other request follows. */
-#define TALK_OVERTAKEN "overtaken by the request of "
-
 /* The time of the failure; 0 if no fault precedes it, or if the excerpt has no messages or is already compared. */
 int64_t conversation_compared_until(const json_t *events);
 /* The control must not have been stopped before that time. */

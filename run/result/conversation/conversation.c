@@ -2,6 +2,7 @@
 
 #include "base/parse/json_get.h"
 #include "base/mem.h"
+#include "run/result/conversation/records.h"
 #include "run/result/message.h"
 #include "run/result/trace/lines.h"
 
@@ -65,10 +66,14 @@ static void add_delivery(const struct talk_event *e, int64_t end_ns, struct buf 
 	if (e->is_forged)
 		buf_addf(&note, "%ssent by the fault", note.len ? ", " : "");
 	else if (e->repeats)
-		buf_addf(&note, "%s" TALK_REPEATS "%" PRIu64, note.len ? ", " : "", e->repeats);
+		buf_addf(&note, "%sas on #%" PRIu64, note.len ? ", " : "", e->repeats);
+	if (e->repeats && !e->is_forged)
+		buf_addf(out, ",\"repeats\":%" PRIu64, e->repeats);
+	if (e->is_abandoned && !note.len)
+		buf_adds(out, ",\"abandoned\":true");
 	if (e->is_abandoned)
-		buf_addf(&note, "%s" TALK_ABANDONED "%.*s of %s", note.len ? ", " : "", (int)strcspn(e->text, " "),
-			 e->text, e->from);
+		buf_addf(&note, "%sthe last %.*s of %s", note.len ? ", " : "", (int)strcspn(e->text, " "), e->text,
+			 e->from);
 	add_member(out, "note", note.data);
 	buf_clear(&note);
 }
@@ -100,6 +105,8 @@ void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf 
 			buf_adds(out, ",\"reply\":true");
 		if (e->is_routine)
 			buf_adds(out, ",\"routine\":true");
+		if (e->kind == TALK_DATA)
+			records_dump(&e->records, out);
 		if (talk_is_traffic(e))
 			add_delivery(e, end_ns, out);
 		buf_adds(out, e->in_excerpt ? "," EXCERPT_MEMBER "}\n" : "}\n");

@@ -7,6 +7,7 @@
 #define CONVERSATION_CONVERSATION_H
 
 #include "base/buf.h"
+#include "protocol/message.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -15,10 +16,6 @@
 #define CONVERSATION_FILE "conversation.jsonl"
 /* In place of a source location. */
 #define TALK_SOURCE_OMITTED "an unrecorded line (too many writes)"
-/* In a note, before talk_event.repeats. */
-#define TALK_REPEATS "as on #"
-/* In a note, for talk_event.is_abandoned. */
-#define TALK_ABANDONED "the last "
 
 /* Values of run_config.conversation. */
 enum { CONVERSATION_OF_FIND = 10000, CONVERSATION_WHOLE = 200000 };
@@ -50,8 +47,10 @@ struct talk_event {
 		uint64_t count; /* of omitted events */
 		size_t span;    /* of a fault: its index in struct fault_spans */
 	};
-	char *text;         /* owned */
-	char *source;       /* owned: the lines that have sent it; or NULL */
+	char *text;                                /* owned */
+	struct records records;                    /* of data; owned */
+	struct talk_event *request, *reply, *rest; /* as in struct paired_write; conversation_choose() sets them */
+	char *source;                              /* owned: the lines that have sent it; or NULL */
 	uint64_t repeats;   /* the connection on which a fault has hit a request that looks the same; or 0 */
 	uint64_t cut_after; /* a fault lets only so many of its bytes through; or 0 */
 	bool is_dropped;    /* a fault lets none through */

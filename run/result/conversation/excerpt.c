@@ -5,13 +5,12 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/parse/json_get.h"
-#include "base/parse/prefix.h"
-#include "run/result/conversation/compare.h"
+#include "run/result/conversation/conversation.h"
 #include "run/result/conversation/exchanges.h"
-#include "protocol/operation.h"
 
 #include <ctype.h>
 #include <stdlib.h>
+#include <string.h>
 #include <xxhash.h>
 
 enum {
@@ -121,27 +120,21 @@ static void find_peers(struct chooser *c)
 
 static bool is_in_reordered_pair(const struct chooser *c, const struct turn *t)
 {
-	char *difference = xasprintf(TALK_OVERTAKEN "%lld.%06llds", (long long)(t->ns / 1000000000),
-				     (long long)(t->ns / 1000 % 1000000));
-	bool is = text_after(json_text_at(t->event, "difference"), TALK_OVERTAKEN);
+	bool is = t->overtaken_by_us >= 0;
 
 	each_turn(other, &c->x)
-		is |= !strcmp(json_text_at(other->event, "difference"), difference);
-	free(difference);
+		is |= other->overtaken_by_us == t->ns / 1000;
 	return is;
 }
 
 /* Whether it is a retry, or the request that one repeats. */
 static bool is_repeated(const struct chooser *c, const struct turn *t)
 {
-	for (const struct turn *later = t; later < c->failure; later++) {
-		const char *note = strstr(json_text_at(later->event, "note"), TALK_REPEATS);
-
-		if (note &&
-		    (later == t || (!strcmp(later->text, t->text) && strtoll(note + strlen(TALK_REPEATS), NULL, 10) ==
-									     json_number_at(t->event, "connection"))))
+	for (const struct turn *later = t; later < c->failure; later++)
+		if (later->repeats &&
+		    (later == t || (!strcmp(later->text, t->text) &&
+				    later->repeats == (uint64_t)json_count_at(t->event, "connection"))))
 			return true;
-	}
 	return false;
 }
 
@@ -186,8 +179,7 @@ static bool says_nothing(const struct chooser *c, const struct turn *t)
 /* That reads have changed their order, or that a request is the last of its kind, is often chance. */
 static bool is_weak_hint(const struct chooser *c, const struct turn *t)
 {
-	return t->is_request && (text_after(json_text_at(t->event, "note"), TALK_ABANDONED) ||
-				 (!operation_text_changes(t->text) && is_in_reordered_pair(c, t)));
+	return t->is_request && (t->is_abandoned || (!t->writes && is_in_reordered_pair(c, t)));
 }
 
 static enum relevance relevance_of(const struct chooser *c, const struct turn *t)
@@ -204,7 +196,7 @@ static enum relevance relevance_of(const struct chooser *c, const struct turn *t
 		return RELEVANCE_DECIDING;
 	if (is_remarked(t) || (turn_is(t, "refused") && !of_peers))
 		return RELEVANCE_UNUSUAL;
-	if (t->is_request && !of_peers && operation_text_changes(t->text))
+	if (t->is_request && !of_peers && t->writes)
 		return RELEVANCE_WRITE;
 	return c->first_fault && t < c->first_fault ? RELEVANCE_EARLY : RELEVANCE_NEAR;
 }
@@ -314,24 +306,23 @@ static struct turn *last_request(const struct chooser *c)
 /* Fills `turns` with the request of `t`, its answer, and `t`, in their order. Returns their number. */
 static size_t exchange_around(const struct chooser *c, struct turn *t, struct turn *turns[EXCHANGE_TURNS])
 {
-	struct turn *request = turn_asks(t) ? t : t->request, *head, *answer;
+	struct turn *request = t->request ?: turn_asks(t) ? t : NULL, *head, *answer;
 	size_t n = 0;
 
 	if (request && !request->is_request && request != t && !turn_is(t, "refused"))
 		request = NULL;
-	head = request ? request->previous : NULL;
+	head = request ? request->head : NULL;
 	answer = request ? request->answer : NULL;
-	if (head && head->is_request && request->ns - head->ns < ONE_WRITE_NS &&
-	    !(head->previous && head->previous->is_request))
+	if (head && request->ns - head->ns < ONE_WRITE_NS && !head->head)
 		turns[n++] = head;
 	if (request)
 		turns[n++] = request;
 	if (answer && (answer->is_reply || (answer < c->failure && !says_nothing(c, answer))) &&
 	    (request->is_request || !turn_is(request->next, "data")))
 		turns[n++] = answer;
-	if (answer && answer->is_reply && n && turns[n - 1] == answer && answer->next && answer->next->is_reply &&
-	    answer->next->ns - answer->ns < ONE_WRITE_NS)
-		turns[n++] = answer->next;
+	if (answer && answer->is_reply && n && turns[n - 1] == answer && answer->rest &&
+	    answer->rest->ns - answer->ns < ONE_WRITE_NS)
+		turns[n++] = answer->rest;
 	for (size_t i = 0; i < n; i++)
 		if (turns[i] == t)
 			return n;
@@ -409,8 +400,8 @@ static void add_line(const struct chooser *c, struct turn *t, struct excerpt *ou
 		line.follows = out->n - mark_of(c, m->follows)->line;
 		for (size_t i = 1; i < line.follows; i++)
 			is_apart |= json_object_get(out->v[out->n - i].event, "to") != NULL;
-		line.request = is_apart && !is_between_peers(c, t) && t->is_reply && t->previous == m->follows &&
-					       m->follows->is_request
+		line.request = is_apart && !is_between_peers(c, t) && t->is_reply && t->request == m->follows &&
+					       !t->head && m->follows->is_request
 				       ? m->follows->event
 				       : NULL;
 		out->v[out->n - line.follows].is_followed = true;

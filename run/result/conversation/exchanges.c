@@ -4,9 +4,11 @@
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "base/parse/prefix.h"
+#include "protocol/pairing.h"
+#include "run/result/conversation/records.h"
+#include "run/result/older.h"
 
 #include <ctype.h>
-#include <fnmatch.h>
 #include <stdlib.h>
 
 bool turn_is(const struct turn *t, const char *kind)
@@ -19,45 +21,94 @@ bool turn_asks(const struct turn *t)
 	return t && (t->is_request || turn_is(t, "connect"));
 }
 
-static void join(struct turn *t, struct turn *previous)
+static struct turn turn_of(json_t *e)
 {
-	t->previous = previous;
-	previous->next = t;
-	t->request = t->is_request ? NULL : turn_asks(previous) ? previous : previous->request;
-	if (!t->request || strcmp(t->from, t->request->to) != 0 || (!t->is_reply && t->request->answer))
+	struct turn t = {e,
+			 json_text_at(e, "kind"),
+			 json_text_at(e, "from"),
+			 json_text_at(e, "to"),
+			 json_text_at(e, "text"),
+			 .ns = json_count_at(e, "time_ns")};
+	const bool is_older = !json_object_get(e, "records");
+	/* A new recording may have kept an older comparison. */
+	const int64_t overtaken_by =
+		json_object_get(e, "overtaken_by") ? json_count_at(e, "overtaken_by") : older_overtaken_by(e);
+
+	t.overtaken_by_us = overtaken_by < 0 ? -1 : overtaken_by / 1000;
+	if (!turn_is(&t, "data") || json_flag_at(e, "routine")) /* a ticket of TLS, for example, answers no request */
+		return t;
+	t.is_reply = json_count_at(e, "connection") && json_flag_at(e, "reply");
+	t.is_request = !t.is_reply;
+	t.records = records_of_event(e);
+	for (size_t i = 0; i < t.records.n; i++)
+		t.writes |= t.records.v[i].operation.changes;
+	t.repeats = is_older ? older_repeats(e) : (uint64_t)json_count_at(e, "repeats");
+	t.is_abandoned = is_older ? older_abandoned(e) : json_flag_at(e, "abandoned");
+	return t;
+}
+
+static void pair_data(const struct exchanges *x)
+{
+	const size_t n = (size_t)(x->end - x->v);
+	struct paired_write *v = xnewn(struct paired_write, n + 1);
+
+	each_turn(t, x)
+		v[t - x->v] = (struct paired_write){
+			t->is_request || t->is_reply ? (uint64_t)json_count_at(t->event, "connection") : 0, t->is_reply,
+			turn_is(t, "omitted"), .records = t->records};
+	pair_writes(v, n);
+	each_turn(t, x) {
+		const struct paired_write *w = &v[t - x->v];
+
+		t->request = w->request ? x->v + (w->request - v) : NULL;
+		t->answer = t->reply = w->reply ? x->v + (w->reply - v) : NULL;
+		t->head = w->head ? x->v + (w->head - v) : NULL;
+		t->rest = w->rest ? x->v + (w->rest - v) : NULL;
+		t->is_guess = w->is_guess;
+	}
+	free(v);
+}
+
+/* A server's first word answers the connect, and its end answers all that is open. */
+static void join_to_connection(struct turn *t, struct turn *last_asked, struct turn *connect)
+{
+	if (!t->is_reply || last_asked == connect)
+		t->request = last_asked;
+	if (!last_asked || strcmp(t->from, last_asked->to) != 0)
 		return;
-	for (struct turn *open = t->request; turn_asks(open) && !open->answer; open = open->previous)
-		open->answer = t;
+	if (connect && !connect->answer)
+		connect->answer = t;
+	for (struct turn *open = last_asked; open && !t->is_reply; open = open->previous)
+		if (open->is_request && !open->request && (!open->answer || open->answer > t))
+			open->answer = t;
 }
 
 void exchanges_index(struct exchanges *x, const json_t *events)
 {
-	struct map latest = {0};
-	json_t *e;
+	enum { ANY, ASKING, CONNECT, SORTS };
+	struct map latest = {0}; /* of each sort on each connection */
 
 	*x = (struct exchanges){0};
 	x->v = x->end = xnewn(struct turn, json_array_size(events) + 1);
-	for (size_t i = 0; (e = json_array_get(events, i)); i++) {
-		const uint64_t connection = (uint64_t)json_count_at(e, "connection");
-		struct turn *t = x->end++, *previous;
+	for (size_t i = 0; i < json_array_size(events); i++)
+		*x->end++ = turn_of(json_array_get(events, i));
+	pair_data(x);
+	each_turn(t, x) {
+		const uint64_t key = SORTS * (uint64_t)json_count_at(t->event, "connection");
 
-		*t = (struct turn){e,
-				   json_text_at(e, "kind"),
-				   json_text_at(e, "from"),
-				   json_text_at(e, "to"),
-				   json_text_at(e, "text"),
-				   .ns = json_count_at(e, "time_ns")};
-		if (json_flag_at(e, "routine")) /* a ticket of TLS, for example, answers no request */
-			continue;
-		t->is_reply = turn_is(t, "data") && connection && json_flag_at(e, "reply");
-		t->is_request = turn_is(t, "data") && !t->is_reply;
 		if (turn_is(t, "omitted"))
 			map_clear(&latest);
-		if (!connection || !*t->to || turn_is(t, "missing"))
+		if (!key || !*t->to || json_flag_at(t->event, "routine"))
 			continue;
-		if ((previous = map_get(&latest, connection)))
-			join(t, previous);
-		map_put(&latest, connection, t);
+		if ((t->previous = map_get(&latest, key + ANY)))
+			t->previous->next = t;
+		map_put(&latest, key + ANY, t);
+		if (turn_is(t, "connect"))
+			map_put(&latest, key + CONNECT, t);
+		if (turn_asks(t))
+			map_put(&latest, key + ASKING, t);
+		else
+			join_to_connection(t, map_get(&latest, key + ASKING), map_get(&latest, key + CONNECT));
 		if (t->is_request && strcmp(t->from, t->to) != 0 && !strvec_has(&x->servers, t->to))
 			strvec_add(&x->servers, t->to);
 	}
@@ -66,15 +117,17 @@ void exchanges_index(struct exchanges *x, const json_t *events)
 
 void exchanges_clear(struct exchanges *x)
 {
+	each_turn(t, x)
+		records_clear(&t->records);
 	free(x->v);
 	strvec_clear(&x->servers);
 }
 
 bool turn_is_redirected(const struct turn *request)
 {
-	const char *reply = request->answer ? request->answer->text : "";
+	const struct decoded_message *reply = request->answer ? records_main(&request->answer->records) : NULL;
 
-	return !fnmatch("HTTP/1.? 30[12378]*", reply, 0) || text_after(reply, "-MOVED ") || text_after(reply, "-ASK ");
+	return reply && reply->status == REPLY_REDIRECT;
 }
 
 /* The decoders write a newline as \n, and a version or a status is not the value that it looks like. */
@@ -97,8 +150,7 @@ static bool answer_has_word(const struct turn *request, const char *word, size_t
 	const struct turn *answer = request->answer;
 
 	return answer && answer->is_reply &&
-	       (has_word(answer->text, word, n) ||
-		(answer->next && answer->next->is_reply && has_word(answer->next->text, word, n)));
+	       (has_word(answer->text, word, n) || (answer->rest && has_word(answer->rest->text, word, n)));
 }
 
 bool exchange_has_word(const struct turn *request, const char *word, size_t n)

@@ -1,8 +1,9 @@
-/* The events of a stored conversation, with each request joined to its answer. */
+/* The events of a stored conversation, with each request joined to its answer (protocol/pairing.h). */
 #ifndef CONVERSATION_EXCHANGES_H
 #define CONVERSATION_EXCHANGES_H
 
 #include "base/strvec.h"
+#include "protocol/message.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -14,8 +15,17 @@ struct turn {
 	int64_t ns;
 	bool is_request, is_reply;    /* data; a datagram is a request */
 	struct turn *previous, *next; /* on its connection */
-	struct turn *request;         /* of what a server does: its client's last data, or else the connect */
-	struct turn *answer;          /* the reverse: the server's next reply, close, reset or refusal */
+	struct turn
+		*request; /* of a reply or a cancellation; of a close, the client's last data; or else the connect */
+	struct turn
+		*answer; /* of a request or a connect: its reply, or the server's close, reset or refusal before that */
+	struct turn *reply, *head, *rest; /* as in struct paired_write */
+	bool is_guess;                    /* likewise */
+	struct records records;
+	bool writes;             /* one of them changes data */
+	bool is_abandoned;       /* as in struct talk_event, and it has no other note */
+	uint64_t repeats;        /* as there */
+	int64_t overtaken_by_us; /* when the request was sent that follows it without faults; or -1 */
 };
 
 /* It points into the events. */

@@ -36,27 +36,6 @@ static size_t route_of(struct message_classes *all, const struct observed *first
 	return all->nroutes - 1;
 }
 
-static struct request_operation read_operation(struct operation_reader *r, const struct sent_message *m)
-{
-	if (m->view.form == FORM_NO_TEXT)
-		return (struct request_operation){0};
-	return operation_read(r, m->place.from_server, (const char *)m->head, message_head_size(m));
-}
-
-static struct request_operation operation_in(const struct buf *log, const struct sent_message *m)
-{
-	struct operation_reader reader = {0};
-	struct request_operation op = {0};
-
-	for (const struct sent_message *at = NULL; at != m;) {
-		at = message_log_next(log, at);
-		if (at->size && at->place.connection == m->place.connection)
-			op = read_operation(&reader, at);
-	}
-	operation_reader_clear(&reader);
-	return op;
-}
-
 static uint64_t key_of(const struct message_class *cls, const struct sent_message *m,
 		       const struct request_operation *op)
 {
@@ -107,30 +86,27 @@ static bool is_known_reply(const struct message_classes *all, struct message_cla
 	return known && all->v[known - 1].conversation != like.conversation;
 }
 
-/* The latest message of a connection. */
-struct latest {
-	const struct sent_message *message;
-	size_t class_plus_one;
-	struct operation_reader reader;
-};
-
-static void add_message(struct message_classes *all, struct message_class like, const struct sent_message *m,
-			struct latest *latest)
+static bool is_at_once(const struct sent_message *m, const struct sent_message *before)
 {
-	const struct latest before = *latest;
-	const bool at_once = before.message && m->time_ns - before.message->time_ns < AT_ONCE_NS;
-	const bool answers = before.message && before.message->place.from_server != m->place.from_server;
-	struct message_class *cls;
+	return before && m->time_ns - before->time_ns < AT_ONCE_NS;
+}
 
-	latest->message = m;
-	if (at_once && !answers && before.message->size > MESSAGE_HEAD_MAX && !like.operation.kind)
+static void add_message(struct message_classes *all, struct message_class like, const struct sent_message *m)
+{
+	const struct log_pairs *pairs = &like.conversation->pairs;
+	const struct sent_message *head = log_linked(pairs, m, LINK_HEAD), *rest = log_linked(pairs, m, LINK_REST);
+	const bool answers = !head && is_at_once(m, log_linked(pairs, m, LINK_REQUEST));
+	struct message_class *cls;
+	size_t class_plus_one;
+
+	if (is_at_once(m, head) && head->size > MESSAGE_HEAD_MAX && !like.operation.kind)
 		return; /* the middle of a long message */
-	if (answers && before.class_plus_one)
-		all->v[before.class_plus_one - 1].is_answered = true;
 	if (m->place.from_server)
-		like.role = (answers && at_once) || is_known_reply(all, like, m) ? MESSAGE_REPLY : MESSAGE_PUSH;
-	latest->class_plus_one = classify(all, &like, m);
-	cls = latest->class_plus_one ? &all->v[latest->class_plus_one - 1] : NULL;
+		like.role = answers || is_known_reply(all, like, m) ? MESSAGE_REPLY : MESSAGE_PUSH;
+	class_plus_one = classify(all, &like, m);
+	cls = class_plus_one ? &all->v[class_plus_one - 1] : NULL;
+	if (cls && log_linked(pairs, m, LINK_REPLY) && (!rest || m->size > MESSAGE_HEAD_MAX))
+		cls->is_answered = true;
 	if (cls && cls->conversation == like.conversation)
 		ARRAY_APPEND(cls->messages, cls->nmessages, m);
 }
@@ -144,6 +120,7 @@ static void conversation_free(struct conversation *c)
 {
 	plan_clear(&c->plan);
 	buf_clear(&c->log);
+	log_pairs_clear(&c->pairs);
 	free(c);
 }
 
@@ -151,7 +128,6 @@ void classes_add(struct message_classes *all, const struct observed *first, cons
 		 const struct plan *plan, int64_t from_ns)
 {
 	const size_t known = all->n;
-	struct map connections = {0};
 	struct conversation *c;
 
 	if (!run->messages.len)
@@ -159,28 +135,18 @@ void classes_add(struct message_classes *all, const struct observed *first, cons
 	c = xnew(struct conversation);
 	plan_copy(&c->plan, plan);
 	buf_add(&c->log, run->messages.data, run->messages.len);
+	c->pairs = log_pairs_of(&c->log);
 	for (const struct sent_message *m = NULL; (m = message_log_next(&c->log, m));) {
-		struct latest *latest = map_get(&connections, m->place.connection);
-		struct message_class like = {.conversation = c};
+		struct message_class like = {.conversation = c, .operation = message_operation(m)};
 
 		if (!m->size || m->place.from == m->place.to || !is_same_node(first, run, m->place.from) ||
 		    !is_same_node(first, run, m->place.to))
 			continue;
-		if (!latest) {
-			latest = xnew(struct latest);
-			map_put(&connections, m->place.connection, latest);
-		}
-		like.operation = read_operation(&latest->reader, m); /* an earlier message may prepare a statement */
 		if (m->time_ns < from_ns)
 			continue;
 		like.route = route_of(all, first, &m->place);
-		add_message(all, like, m, latest);
+		add_message(all, like, m);
 	}
-	map_each(&connections, i) {
-		operation_reader_clear(&((struct latest *)connections.vals[i])->reader);
-		free(connections.vals[i]);
-	}
-	map_clear(&connections);
 	if (all->n > known)
 		ARRAY_APPEND(all->conversations, all->nconversations, c);
 	else
@@ -213,31 +179,40 @@ void message_set_trigger(const struct buf *log, const struct sent_message *m, co
 	fault_spec_put(fault, "when", nth);
 }
 
+/* An operation may lie beyond the bytes that triggers see. */
+static bool head_matches(const struct sent_message *m, const char *words)
+{
+	regex_t regex;
+	bool matches;
+
+	ENSURE(!regcomp(&regex, words, REG_EXTENDED | REG_NOSUB));
+	matches = message_fits(m, &(struct fault_trigger){.reads_text = m->view.form == FORM_TEXT}, &regex);
+	regfree(&regex);
+	return matches;
+}
+
 void class_set_trigger(const struct message_class *cls, const struct sent_message *m, const struct observed *first,
 		       struct fault_spec *fault)
 {
 	const struct buf *log = &cls->conversation->log;
-	const struct request_operation op = operation_in(log, m);
+	const struct request_operation op = message_operation(m);
 	const struct message_words words = message_words(m);
 
-	message_set_trigger(log, m, *op.regex ? op.regex : words.regex, first, fault);
+	message_set_trigger(log, m, *op.regex && head_matches(m, op.regex) ? op.regex : words.regex, first, fault);
 }
 
 const struct sent_message *class_request_of(const struct message_class *cls, const struct sent_message *reply)
 {
-	const struct sent_message *request = NULL;
+	const struct sent_message *request = log_linked(&cls->conversation->pairs, reply, LINK_REQUEST);
 
-	for (const struct sent_message *m = NULL; (m = message_log_next(&cls->conversation->log, m)) != reply;)
-		if (m->size && m->place.connection == reply->place.connection)
-			request = m;
 	ENSURE(request && !request->place.from_server);
 	return request;
 }
 
-bool class_message_is_like(const struct message_class *cls, const struct sent_message *own, const struct buf *log,
+bool class_message_is_like(const struct message_class *cls, const struct sent_message *own,
 			   const struct sent_message *m)
 {
-	const struct request_operation op = operation_in(log, m);
+	const struct request_operation op = message_operation(m);
 
 	return m->place.from == own->place.from && m->place.to == own->place.to &&
 	       key_of(cls, m, &op) == key_of(cls, own, &cls->operation);
@@ -249,6 +224,7 @@ const char *class_criterion(const struct message_class *cls)
 		[OPERATION_REDIS] = "Redis command",      [OPERATION_HTTP] = "HTTP method and path",
 		[OPERATION_SQL] = "SQL statement",        [OPERATION_GRAPHQL] = "GraphQL operation",
 		[OPERATION_JSON_RPC] = "JSON-RPC method", [OPERATION_GRPC] = "gRPC method",
+		[OPERATION_COMMAND] = "command",
 	};
 
 	if (cls->is_coarse)

@@ -6,7 +6,7 @@
 #include "run/config/plan/message_log.h"
 #include "run/config/plan/plan.h"
 #include "run/observed.h"
-#include "protocol/operation.h"
+#include "search/hunt/messages/log_pairs.h"
 
 /* What is tried at a message, the mildest first. */
 enum move {
@@ -43,6 +43,7 @@ enum message_role {
 struct conversation {
 	struct plan plan;
 	struct buf log;
+	struct log_pairs pairs;
 };
 
 /* The classes of one direction between two commands. */
@@ -92,10 +93,10 @@ void message_set_trigger(const struct buf *log, const struct sent_message *m, co
 /* Gives the fault the trigger that fires at this message of the class's conversation. */
 void class_set_trigger(const struct message_class *cls, const struct sent_message *m, const struct observed *first,
 		       struct fault_spec *fault);
-/* The request that this message of a class of replies follows. */
+/* The request that this message of a class of replies answers. */
 const struct sent_message *class_request_of(const struct message_class *cls, const struct sent_message *reply);
 /* Whether `m`, in the log of any run, has the ends of `own` and belongs to its class. */
-bool class_message_is_like(const struct message_class *cls, const struct sent_message *own, const struct buf *log,
+bool class_message_is_like(const struct message_class *cls, const struct sent_message *own,
 			   const struct sent_message *m);
 /* What tells the class from others, as in "classes go by ...". */
 const char *class_criterion(const struct message_class *cls);

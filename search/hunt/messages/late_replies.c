@@ -76,28 +76,27 @@ static void find_replies(struct reply_search *rs)
 {
 	const struct observed *seen = &rs->h->profile.seen;
 	const struct plan *given = &rs->h->options->faults.plan;
-	struct map latest = {0}, counts = {0}; /* the first: by connection, without the later parts of a request */
+	struct log_pairs pairs = log_pairs_of(&seen->messages);
+	struct map latest = {0}, counts = {0}; /* the first: of each connection's server */
 
 	for (const struct sent_message *m = NULL; (m = message_log_next(&seen->messages, m));) {
 		const struct sent_message *before = map_get(&latest, m->place.connection);
-		const bool is_asked = before && !before->place.from_server;
+		const bool is_first = !log_linked(&pairs, m, LINK_HEAD);
 
-		if (!m->size || (is_asked && !m->place.from_server && !m->view.streams) ||
-		    plan_exempts(given, seen->node[m->place.from].name) ||
+		if (!m->size || plan_exempts(given, seen->node[m->place.from].name) ||
 		    plan_exempts(given, seen->node[m->place.to].name))
 			continue;
-		if (m->view.streams) { /* HTTP/2 sends further requests before the reply */
-			if (!m->place.from_server && has_text(m, " HTTP/2"))
+		if (!m->place.from_server) {
+			if (is_first && log_linked(&pairs, m, LINK_REPLY))
 				add_reply(rs, m, &counts);
-			map_del(&latest, m->place.connection);
 			continue;
 		}
-		if (is_asked)
-			add_reply(rs, before, &counts);
-		else if (m->place.from_server && (!before || m->time_ns - before->time_ns > BURST_NS))
+		if (!(is_first && log_linked(&pairs, m, LINK_REQUEST)) && !m->view.streams &&
+		    (!before || m->time_ns - before->time_ns > BURST_NS))
 			add_reply(rs, m, &counts);
 		map_put(&latest, m->place.connection, (void *)m);
 	}
+	log_pairs_clear(&pairs);
 	map_clear(&latest);
 	map_clear(&counts);
 }

@@ -395,7 +395,7 @@ static const struct sent_message *message_hit(const struct message_class *cls, c
 	while (is_reply && hit &&
 	       !(hit->size && hit->place.from_server && hit->place.connection == trigger->place.connection))
 		hit = message_log_next(log, hit);
-	return hit && class_message_is_like(cls, a->message, log, hit) ? hit : NULL;
+	return hit && class_message_is_like(cls, a->message, hit) ? hit : NULL;
 }
 
 /* When the group's first fault after this time fired, or VCLOCK_NEVER. */

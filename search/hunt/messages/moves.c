@@ -71,10 +71,7 @@ bool move_holds_reply(const struct message_class *cls, enum move move)
 /* The reply to the message, or the message itself if the log has none. */
 static const struct sent_message *reply_to(const struct message_class *cls, const struct sent_message *m)
 {
-	for (const struct sent_message *next = m; (next = message_log_next(&cls->conversation->log, next));)
-		if (next->size && next->place.connection == m->place.connection && next->place.from_server)
-			return next;
-	return m;
+	return log_linked(&cls->conversation->pairs, m, LINK_REPLY) ?: m;
 }
 
 /* ---- what the options allow ---- */

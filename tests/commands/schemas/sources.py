@@ -23,13 +23,15 @@ TABLES = {
     "switch": ("run/config/switch_spec.c", r"members\[\] = .*?int switch_spec_read", r'(?:\{|\(name, )"(\w+)"'),
     "test_result": ("search/flaky/suite_report.c", r"results\[TEST_RESULTS\] = .*?\n};", ROW),
     "symptom_source": ("run/result/symptom/symptom.c", r"source_names\[\] = .*?;", WORD),
+    "record_role": ("run/result/conversation/records.c", r"roles\[\] = .*?;", WORD),
+    "record_status": ("run/result/conversation/records.c", r"statuses\[\] = .*?;", WORD),
     "line_kind": ("run/result/trace/lines.c", r"\*line_kind_name.*?;", WORD),
 }
 # Each key that these files write is in the schema.
 WRITERS = {
     "result": "run/result.c run/result/property.c run/result/symptom/symptom.c run/result/conversation/conversation.c "
     "engine/report/report_run.c engine/report/replay_compare.c search/retest/retest.c tracer/disk/disk_power.c "
-    "tracer/disk/disk_class.c",
+    "tracer/disk/disk_class.c run/result/conversation/records.c",
     "check": "checker/report/report_json.c",
     "pin": "search/pin/pin_write.c search/pin/variables.c search/dimension/bounds.c",
     "syscalls": "engine/report/reference/syscall_list.c",

@@ -24,11 +24,11 @@ static json_t *events_of(const char *script, bool fails)
 		ns += 1000000000;
 		if (*script != '.')
 			json_array_append_new(events,
-					      json_pack("{s:I, s:I, s:I, s:s, s:s, s:s, s:b, s:s%, s:s%}", "index", ns,
-							"time_ns", ns, "read_ns", ns, "kind", kind, "from",
-							reply ? "db" : "app", "to", reply ? "app" : "db", "reply",
-							reply, "text", script + reply, text - reply, "source",
-							script + source, n - source));
+					      json_pack("{s:i, s:I, s:I, s:I, s:s, s:s, s:s, s:b, s:s%, s:s%}",
+							"connection", 1, "index", ns, "time_ns", ns, "read_ns", ns,
+							"kind", kind, "from", reply ? "db" : "app", "to",
+							reply ? "app" : "db", "reply", reply, "text", script + reply,
+							text - reply, "source", script + source, n - source));
 	}
 	if (fails)
 		json_array_append_new(events, json_pack("{s:I, s:s}", "time_ns", ns + 1, "kind", "failure"));

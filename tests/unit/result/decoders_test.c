@@ -8,7 +8,6 @@
 
 #include "base/printable.h"
 #include "base/rng.h"
-#include "protocol/operation.h"
 #include "protocol/translation.h"
 #include "tests/unit/result/connections.h"
 
@@ -93,48 +92,12 @@ static void damaged_connections_stay_printable(void **state)
 	buf_clear(&text);
 }
 
-static struct request_operation operation_of(const char *line)
-{
-	struct operation_reader reader = {0};
-	const struct request_operation op = operation_read(&reader, false, line, strlen(line));
-
-	operation_reader_clear(&reader);
-	return op;
-}
-
-static void translations_name_operations(void **state)
-{
-	const struct request_operation add = operation_of("POST /shop.v1.Cart/Add HTTP/2 gRPC\nDATA "),
-				       get = operation_of("POST /shop.v1.Cart/GetAll HTTP/2 gRPC"),
-				       insert = operation_of("EXECUTE INSERT INTO orders VALUES (?)");
-
-	assert_true(add.kind == OPERATION_GRPC && add.changes && !get.changes && add.key != get.key);
-	assert_true(add.key != operation_of("POST /shop.v1.List/Add HTTP/2 gRPC").key);
-	assert_string_equal(add.regex, "Cart/Add");
-	/* The expression must match its own message, which a name that has been cut would not. */
-	assert_string_equal(
-		operation_of(
-			"POST /ServiceWithAVeryLongNameThatAGeneratorOfCodeHasMadeFromSeveralOthers/Add HTTP/2 gRPC")
-			.regex,
-		"");
-	assert_true(operation_of("PUT /a/7 HTTP/2").changes && operation_of("PUT /a/7 HTTP/2").kind == OPERATION_HTTP);
-	assert_true(operation_of("PUT /a/7 HTTP/2").key == operation_of("PUT /a/81 HTTP/2\nDATA x").key);
-	assert_true(insert.kind == OPERATION_SQL && insert.changes);
-	assert_false(operation_of("PREPARE INSERT INTO orders VALUES (?)").changes);
-	assert_true(operation_of("QUERY select a from t where b = 1").key ==
-		    operation_of("QUERY select a from t where b = 'x'").key);
-	assert_true(operation_text_changes("Execute INSERT INTO t") &&
-		    !operation_text_changes("Prepare INSERT INTO t"));
-	assert_true(operation_text_changes("POST /a.B/Add (gRPC)") && !operation_text_changes("POST /a.B/List (gRPC)"));
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(writes_are_readable),
 		cmocka_unit_test(no_split_shows_a_secret),
 		cmocka_unit_test(damaged_connections_stay_printable),
-		cmocka_unit_test(translations_name_operations),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,6 +1,6 @@
 /* The operations by which a hunt sorts requests. */
 #include "base/mem.h"
-#include "protocol/operation.h"
+#include "protocol/decoder.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -10,8 +10,9 @@
 #include <cmocka.h>
 
 #define BYTES(literal) literal, sizeof(literal) - 1
-#define POST "POST /api HTTP/1.1\r\nContent-Length: 99\r\n\r\n"
-#define QUERY "Q\0\0\1\0"
+#define POST "POST /api HTTP/1.1\r\nContent-Length: 66\r\n\r\n"
+#define QUERY "Q\0\0\0\0"
+#define STARTUP "\0\0\0\10\0\3\0\0"
 
 /* Rows with the same number are one operation. */
 static const struct row {
@@ -45,14 +46,27 @@ static const struct row {
 	{0, OPERATION_UNKNOWN, false, BYTES("EXISTS update\n")},
 };
 
-/* The copy lets a sanitizer see a read past the end. */
+static struct request_operation feed(struct decoder *d, unsigned side, const char *data, size_t n)
+{
+	struct buf text = {0};
+	const struct request_operation op = decoder_feed(d, side, data, n, &text)->operation;
+
+	buf_clear(&text);
+	return op;
+}
+
 static struct request_operation read_prefix(const struct row *row, size_t n)
 {
-	char *copy = memcpy(xmalloc(n), row->data, n);
-	struct operation_reader r = {0};
-	const struct request_operation op = operation_read(&r, false, copy, n);
+	char *copy = memcpy(xmalloc(row->size), row->data, row->size);
+	struct decoder d = {0};
+	struct request_operation op;
 
-	operation_reader_clear(&r);
+	if (row->kind == OPERATION_SQL) {
+		feed(&d, 0, BYTES(STARTUP));
+		copy[4] = (char)(row->size - 1);
+	}
+	op = feed(&d, 0, copy, n);
+	decoder_clear(&d);
 	free(copy);
 	return op;
 }
@@ -73,31 +87,30 @@ static void test_single_writes(void **state)
 
 static void test_prepared_statements(void **state)
 {
-	struct operation_reader r = {0};
+	struct decoder r = {0};
 	struct request_operation first;
 
-	operation_read(&r, false, BYTES("P\0\0\0\20\0UPDATE a\0\0\0P\0\0\0\21s\0SELECT a\0\0\0"));
-	first = operation_read(&r, false, BYTES("B\0\0\0\6\0\0"));
+	feed(&r, 0, BYTES(STARTUP "P\0\0\0\20\0UPDATE a\0\0\0P\0\0\0\21s\0SELECT a\0\0\0"));
+	first = feed(&r, 0, BYTES("B\0\0\0\6\0\0"));
 	assert_true(first.changes);
-	assert_false(operation_read(&r, false, BYTES("B\0\0\0\7\0s\0")).changes);
-	operation_read(&r, false, BYTES("P\0\0\0\20\0UPDATE b\0\0\0"));
-	assert_int_not_equal(operation_read(&r, false, BYTES("B\0\0\0\6\0\0")).key, first.key);
-	operation_reader_clear(&r);
+	feed(&r, 0, BYTES("S\0\0\0\4"));
+	assert_false(feed(&r, 0, BYTES("B\0\0\0\7\0s\0")).changes);
+	feed(&r, 0, BYTES("P\0\0\0\20\0UPDATE b\0\0\0"));
+	assert_int_not_equal(feed(&r, 0, BYTES("B\0\0\0\6\0\0")).key, first.key);
+	decoder_clear(&r);
 }
 
 static void test_body_in_its_own_write(void **state)
 {
-	struct operation_reader r = {0};
+	struct decoder r = {0};
 
-	operation_read(&r, false, BYTES(POST));
-	assert_true(operation_read(&r, false, BYTES("n=1")).changes);
-	assert_string_equal(operation_read(&r, false, BYTES("{\"query\":\"mutation{pay(pin:1)}\"}")).regex,
-			    "mutation.*pay");
-	assert_string_equal(operation_read(&r, false, BYTES("{\"jsonrpc\":\"2.0\",\"method\":\"a(b\"}")).regex,
-			    "method.*a.b");
-	operation_read(&r, true, BYTES("HTTP/1.1 101 Switching Protocols\r\n\r\n"));
-	assert_false(operation_read(&r, false, BYTES("n=1")).changes);
-	operation_reader_clear(&r);
+	feed(&r, 0, BYTES(POST));
+	assert_true(feed(&r, 0, BYTES("n=1")).changes);
+	assert_string_equal(feed(&r, 0, BYTES("{\"query\":\"mutation{pay(pin:1)}\"}")).regex, "mutation.*pay");
+	assert_string_equal(feed(&r, 0, BYTES("{\"jsonrpc\":\"2.0\",\"method\":\"a(b\"}")).regex, "method.*a.b");
+	feed(&r, 1, BYTES("HTTP/1.1 101 Switching Protocols\r\n\r\n"));
+	assert_false(feed(&r, 0, BYTES("n=1")).changes);
+	decoder_clear(&r);
 }
 
 int main(void)

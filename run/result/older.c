@@ -1,0 +1,101 @@
+#include "run/result/older.h"
+
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "base/parse/prefix.h"
+#include "protocol/text/guess.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- conversations ---- */
+
+/* Sizes, and the first bytes of a binary message, do not identify a request. */
+static bool is_readable(const char *text)
+{
+	enum { COMMAND_BYTES = 10 };
+
+	return *text != '(' && strncmp(text, "TLS ", strlen("TLS ")) != 0 && fnmatch("*[AES] stream [1-9]*", text, 0) &&
+	       !memmem(text, strnlen(text, COMMAND_BYTES), "\\x", 2);
+}
+
+/* The first error among the messages of a reply, or NULL. */
+static const char *error_in(const char *text)
+{
+	static const char *const forms[] = {"HTTP/2 [45]*",
+					    "grpc-status [1-9]*",
+					    "GOAWAY *",
+					    "-[A-Z][A-Z][A-Z]*",
+					    "HTTP/1.? [45]*",
+					    "ERR*",
+					    "FATAL *",
+					    "RST_STREAM *",
+					    "SERVER_ERROR*",
+					    "CLIENT_ERROR*",
+					    "{*\"error\":[{\"][!}\"]*",
+					    "{\"errors\":[[]{*"};
+
+	for (const char *at = text; at; at = strstr(at, "; ")) {
+		at += strspn(at, "; ");
+		for (size_t k = 0; k < ARRAY_LEN(forms); k++)
+			if (!fnmatch(forms[k], at, 0))
+				return at;
+	}
+	return NULL;
+}
+
+static bool writes(const char *text)
+{
+	static const char reads[] =
+		"*/@(Get|List|Check|Watch|Read|Search|Query|Find|Describe|Lookup|Fetch|Range|BatchGet|Ping)*([!/]) (gRPC)*";
+	const char *bind = strstr(text, "Bind (");
+
+	if (strstr(text, " (gRPC)"))
+		return fnmatch(reads, text, FNM_EXTMATCH) != 0;
+	text = bind ? bind + strlen("Bind (") : text;
+	text = text_after(text, "Query ") ?: text_after(text, "Execute ") ?: text_after(text, "Parse ") ?: text;
+	return guess_writes(text, strlen(text));
+}
+
+struct records older_records(const json_t *event)
+{
+	const char *text = json_text_at(event, "text"), *error = error_in(text);
+	struct decoded_message m = {.role = DECODED_REPLY};
+	struct records all = {0};
+
+	if (!json_flag_at(event, "reply")) {
+		m.role = is_readable(text) ? DECODED_REQUEST : DECODED_OPAQUE;
+		m.operation.changes = writes(text);
+	} else if (!fnmatch("HTTP/1.? 30[12378]*", text, 0) || text_after(text, "-MOVED ") ||
+		   text_after(text, "-ASK ")) {
+		m.status = REPLY_REDIRECT;
+	} else if (error) {
+		m.status = REPLY_SERVER_ERROR;
+		m.text_at = (uint32_t)(error - text);
+	}
+	m.text_size = (uint32_t)strlen(text + m.text_at);
+	records_add(&all, &m);
+	return all;
+}
+
+uint64_t older_repeats(const json_t *event)
+{
+	const char *note = strstr(json_text_at(event, "note"), "as on #");
+
+	return note ? strtoull(note + strlen("as on #"), NULL, 10) : 0;
+}
+
+int64_t older_overtaken_by(const json_t *event)
+{
+	const char *time = text_after(json_text_at(event, "difference"), "overtaken by the request of ");
+	char *end = NULL;
+	const int64_t seconds = time ? (uint32_t)strtoul(time, &end, 10) : 0;
+
+	return end && *end == '.' ? seconds * 1000000000 + (int64_t)(uint32_t)strtoul(end + 1, NULL, 10) * 1000 : -1;
+}
+
+bool older_abandoned(const json_t *event)
+{
+	return text_after(json_text_at(event, "note"), "the last ");
+}

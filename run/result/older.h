@@ -1,0 +1,18 @@
+/*
+ * Older releases stored some facts only within their sentences. This is the one place that reads those back. Its
+ * phrases are those of the stored files, and do not follow today's wording.
+ */
+#ifndef RUN_RESULT_OLDER_H
+#define RUN_RESULT_OLDER_H
+
+#include "protocol/message.h"
+
+#include <jansson.h>
+
+/* Of a conversation's event without the member of that name. */
+struct records older_records(const json_t *event);
+uint64_t older_repeats(const json_t *event);
+int64_t older_overtaken_by(const json_t *event); /* to the microsecond; or -1 */
+bool older_abandoned(const json_t *event);
+
+#endif

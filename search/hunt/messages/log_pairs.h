@@ -1,0 +1,20 @@
+/* The requests and replies of a run's log of messages (protocol/pairing.h). */
+#ifndef SEARCH_HUNT_MESSAGES_LOG_PAIRS_H
+#define SEARCH_HUNT_MESSAGES_LOG_PAIRS_H
+
+#include "base/map.h"
+#include "run/config/plan/message_log.h"
+
+/* It points into the log. */
+struct log_pairs {
+	struct map links;
+};
+
+enum log_link { LINK_REQUEST, LINK_REPLY, LINK_HEAD, LINK_REST }; /* as in struct paired_write */
+
+struct log_pairs log_pairs_of(const struct buf *log);
+/* May be NULL. */
+const struct sent_message *log_linked(const struct log_pairs *pairs, const struct sent_message *m, enum log_link link);
+void log_pairs_clear(struct log_pairs *pairs);
+
+#endif
