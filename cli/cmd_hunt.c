@@ -77,7 +77,7 @@ static const struct option own_options[] = {
 	{"cpus", .help = "the number of CPUs that guests see; default 2, varied in some runs"},
 	{"syscall-cost", .help = "the virtual time that a syscall takes;\ndefault 1us, varied in some runs"},
 	{"disk-cost", .help = "the virtual time that a sync or direct I/O takes;\ndefault 0, varied in some runs"},
-	{"throttle", .help = "slow down storms of refused TCP connections; default: in some runs"},
+	{"throttle", .help = "slow down storms of retries and short sleeps; default: in some runs"},
 	{"epoch", .help = "the date at which runs start, or now; default 2027-01-01, or just\n"
 			  "after the newest file that the run reads; varied in long tests"},
 	{"timeout",

@@ -27,6 +27,7 @@ enum {
 	/* A run that takes this much longer than a normal one will hardly end. Load alone must not look like that. */
 	TIMEOUT_FACTOR = 20,
 	TIMEOUT_EXTRA_S = 30,
+	COSTLY_FACTOR = 3, /* other runs get so many times the syscalls of the costly ones */
 };
 
 /* One call of engine_run(). */
@@ -45,6 +46,8 @@ struct round {
 	int64_t ready_ms;  /* since then */
 	struct job **deferred;
 	size_t ndeferred;
+	struct job *costly;  /* see source.set_aside(); or NULL */
+	int64_t costly_debt; /* syscalls that other runs must make before it is resumed */
 };
 
 /* The round whose source.explain() is running, or NULL. It lends its lanes, of which a process has one set. */
@@ -227,10 +230,23 @@ bool engine_is_paused(const struct engine *en)
 	return lender && lender->en == en && is_paused(lender);
 }
 
+/* A costly run may be a livelock, so the round does not end without it. */
+static void resume_costly(struct round *r)
+{
+	if (!r->costly || r->ready || (!r->closed && r->costly_debt > 0))
+		return;
+	r->ready = r->costly;
+	r->costly = NULL;
+	r->ready->is_costly = true;
+	patience_resume(r->ready);
+	job_files_rewind(r->en, r->ready);
+}
+
 static void fill_lanes(struct round *r)
 {
 	while (may_go_on(r->en) && !is_paused(r) && r->running < width(r)) {
 		close_at_limit(r);
+		resume_costly(r);
 		r->en->lane = first_free_lane(r);
 		if (!has_room(r) || (!r->ready && (r->closed || !take_next(r))) || awaits_snapshot(r))
 			return;
@@ -265,6 +281,11 @@ static void drop_trials(struct round *r, uint64_t from_index)
 	if (r->ready && r->ready->trial.index >= from_index) {
 		release(r, r->ready);
 		r->ready = NULL;
+	}
+	if (r->costly &&
+	    (!from_index || r->en->tally.found || r->en->tally.enough)) { /* the verdict no longer needs it */
+		release(r, r->costly);
+		r->costly = NULL;
 	}
 }
 
@@ -347,6 +368,10 @@ static void run_ended(struct job *job)
 
 	r->running--;
 	patience_restore(job);
+	r->costly_debt =
+		MAX(r->costly_debt + (int64_t)job->trial.res.calls *
+					     (job->is_costly || job->trial.res.too_costly ? COSTLY_FACTOR : -1),
+		    0);
 	if (job->is_copy) {
 		release(r, job);
 	} else if (full_disk_ended(&job->trial.res)) {
@@ -354,6 +379,9 @@ static void run_ended(struct job *job)
 		release(r, job);
 	} else if (restart_prepare(r->en, r->source, job)) {
 		start(r, job);
+	} else if (job->trial.res.too_costly && !r->costly && !r->en->tally.found) {
+		r->costly = job;
+		r->source->set_aside(r->source->ctx, &job->trial);
 	} else if (confirm_begin(r->en, r->source, job)) {
 		job_files_attach(r->en, r->source, job);
 		start(r, job);
@@ -435,7 +463,7 @@ static void run_round(struct round *r)
 {
 	struct engine *en = r->en;
 
-	for (fill_lanes(r); may_go_on(en) && (r->running || r->ready || !r->closed); fill_lanes(r)) {
+	for (fill_lanes(r); may_go_on(en) && (r->running || r->ready || r->costly || !r->closed); fill_lanes(r)) {
 		struct trial *t;
 
 		if (lender)

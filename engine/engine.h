@@ -48,6 +48,11 @@ struct source {
 	/* Whether result() must not see the trial until explain() has done more. May be NULL. */
 	bool (*defers)(void *ctx, const struct trial *t);
 	size_t deferred_max; /* no trial starts while so many are deferred */
+	/*
+	 * Sees the beginning of a trial that has reached cfg.until_calls, and that the engine keeps to make in full
+	 * later. It keeps one at a time; result() gets the others as they are. May be NULL if no trial has that limit.
+	 */
+	void (*set_aside)(void *ctx, struct trial *t);
 
 	bool aside;           /* its trials only serve the search: they are neither counted nor reported */
 	bool stores;          /* its trials may get run directories, so they record a trace and their inputs */

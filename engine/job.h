@@ -22,7 +22,8 @@ struct job {
 	bool is_aside;
 	int64_t whole_limit_s; /* while cfg.timeout_s is the short limit; otherwise 0 */
 	bool reached_short_limit;
-	bool was_cut; /* an earlier attempt has reached it */
+	bool is_costly; /* it was set aside, and now runs to its end */
+	bool was_cut;   /* an earlier attempt has reached it */
 };
 
 /* ---- job_files.c ---- */
@@ -52,6 +53,10 @@ void patience_shorten(struct job *job, int64_t usual_ms);
 void patience_restore(struct job *job);
 /* Whether the attempt was cut, and must be repeated with the whole limit. If so, the job's options are ready. */
 bool patience_repeats(struct job *job);
+/* Whether the attempt was too costly, and -throttle would make it cheaper. If so, the job now has that. */
+bool patience_throttles(struct job *job);
+/* Prepares a job that was too costly for a run to its end. */
+void patience_resume(struct job *job);
 
 /* ---- confirm.c ---- */
 

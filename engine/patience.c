@@ -3,10 +3,12 @@
  * search's runs first get a short limit, and one that reaches it is repeated with the whole limit. If it then ends, it
  * was only slow, and no further run is cut. If it does not, later runs that are cut need no repetition: either they
  * only serve a search, which draws no conclusion from them, or they have the symptom of a timeout that was reported.
+ *
+ * A hunt's runs also stop at a number of syscalls. engine.c postpones such a run, unless -throttle makes it affordable.
  */
 #include "engine/job.h"
 
-enum { SHORT_FACTOR = 10, SHORT_EXTRA_S = 3 };
+enum { SHORT_FACTOR = 10, SHORT_EXTRA_S = 3, STORM_SHARE = 10 };
 
 void patience_shorten(struct job *job, int64_t usual_ms)
 {
@@ -38,6 +40,8 @@ bool patience_repeats(struct job *job)
 	struct patience *p = job->patience;
 	struct trial *t = &job->trial;
 
+	if (t->res.too_costly)
+		return false;
 	if (job->was_cut && !t->timed_out) {
 		p->met_slow_run = true;
 	} else if (job->was_cut) {
@@ -51,4 +55,28 @@ bool patience_repeats(struct job *job)
 	t->cfg.snapshot_points = NULL;
 	t->cfg.covers_lines = false;
 	return job->was_cut = true;
+}
+
+bool patience_throttles(struct job *job)
+{
+	struct trial *t = &job->trial;
+
+	if (!t->res.too_costly || t->cfg.throttle || !t->throttle_from_ns ||
+	    t->res.storm_waits < t->res.calls / STORM_SHARE)
+		return false;
+	t->cfg.throttle_from_ns = t->throttle_from_ns;
+	return t->cfg.throttle = true;
+}
+
+void patience_resume(struct job *job)
+{
+	struct trial *t = &job->trial;
+
+	ENSURE(t->res.too_costly && !t->cfg.until_calls);
+	run_result_clear(&t->res);
+	plan_clear(&t->applied);
+	t->has_applied = false;
+	t->cfg.snapshot_points = NULL;
+	t->cfg.covers_lines = false;
+	job->was_cut = !job->patience->met_endless_run;
 }

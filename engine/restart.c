@@ -112,7 +112,8 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 		cfg->snapshot_points = NULL;
 	} else if (res->again) {
 		learn_site(en, job, resampled, !source->aside);
-	} else if (raise_shared_limit(en, &job->trial) || (!run_wants_restart(res) && patience_repeats(job))) {
+	} else if (raise_shared_limit(en, &job->trial) || patience_throttles(job) ||
+		   (!run_wants_restart(res) && patience_repeats(job))) {
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else if (res->needs_copies) { /* it writes a hard link that a reader has mapped */
 		cfg->maps_linked_files = false;
@@ -121,6 +122,8 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 		en->o->scenario.faults_after_setup = true;
 		cfg->stops_at_workload = cfg->shows_early_deaths = false;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
+	} else if (res->too_costly && (res->cls != CLASS_PASS || res->matched_output)) {
+		cfg->until_calls = 0; /* only the whole run can be a find */
 	} else if (is_cut_short(&job->trial) && (outcome_of(res) != OUTCOME_PASSED || res->matched_output)) {
 		/* A replay would go on, so only the whole run can be a find. */
 		cfg->ends_after_recovery = cfg->ends_at_verdict = false;
@@ -129,7 +132,11 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 		cfg->epoch_follows = ++job->date_restarts < DATE_RESTARTS_MAX;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else {
-		res->ended_early = cfg->ends_after_recovery && res->stopped;
+		res->ended_early = cfg->ends_after_recovery && res->stopped && !res->too_costly;
+		cfg->until_calls = 0;
+		if (res->too_costly)
+			snprintf(res->no_evidence, sizeof res->no_evidence,
+				 "it was stopped, because it cost many times the usual");
 		if (res->used_site)
 			warn_of_site(en);
 		return false;

@@ -511,7 +511,8 @@ static bool stop_reached(struct sim *s)
 		gdb_between_steps(s, reached);
 		return s->finished;
 	}
-	if (!reached)
+	s->res->too_costly = s->cfg->until_calls && s->hash.calls >= s->cfg->until_calls;
+	if (!reached && !s->res->too_costly)
 		return false;
 	s->finished = s->res->stopped = true;
 	return true;

@@ -385,10 +385,10 @@ int rundir_write(const char *path, json_t *header, const struct run_config *cfg,
 				     write_history(dir, res, e) < 0 || write_lost(dir, &res->lost, e) < 0 ||
 				     write_threads(dir, cfg, &res->threads, e) < 0 || write_inputs(dir, &res->inputs, e) < 0 ||
 				     write_conversation(dir, &res->conversation, e) < 0 ||
-				     write_causes(dir, cfg->causes, e) < 0 || write_result(dir, cfg, res, e) < 0
+				     write_causes(dir, cfg->causes, e) < 0 || (!res->too_costly && write_result(dir, cfg, res, e) < 0)
 			     ? -1
 			     : 0;
-		if (!rc)
+		if (!rc && !res->too_costly) /* only its replay will have a result */
 			rc = write_page(dir, path, cfg->output_fd, e);
 		if (!rc)
 			rundir_write_files(dir, cfg->files);

@@ -9,13 +9,14 @@
 #include <jansson.h>
 
 struct trial {
-	uint64_t index;        /* its position in the order in which the command's trials start */
-	struct run_config cfg; /* a copy of the command's, which the source changes */
-	bool control;          /* it has none of the faults under test, so its pass says nothing about them */
-	bool should_fail;      /* a failure is the wanted result, and does not fail the command */
-	bool confirm;          /* a failure that simrun's instruments may have caused is repeated without them */
-	bool may_be_cut;       /* it gets a short wall-clock limit first; see engine/patience.c */
-	void *user;            /* the source's */
+	uint64_t index;           /* its position in the order in which the command's trials start */
+	struct run_config cfg;    /* a copy of the command's, which the source changes */
+	bool control;             /* it has none of the faults under test, so its pass says nothing about them */
+	bool should_fail;         /* a failure is the wanted result, and does not fail the command */
+	bool confirm;             /* a failure that simrun's instruments may have caused is repeated without them */
+	bool may_be_cut;          /* it gets a short wall-clock limit first; see engine/patience.c */
+	int64_t throttle_from_ns; /* from then on, -throttle may keep it below cfg.until_calls; 0: it may not */
+	void *user;               /* the source's */
 
 	/* Storage that cfg may point to. */
 	struct plan plan;

@@ -69,6 +69,8 @@ static int set_of_kind(struct fault_setting *s, const struct fault_kind *k, cons
 
 	if (!strcmp(name, "rate") && !(k->flags & KIND_AT_START))
 		return rate_parse(value, &s->interval_ns, e) < 0 ? err_wrap(e, "%s: rate", k->name) : 0;
+	if (fault_kind_has(k, "lasts") && word_index("lasts|times", name, strlen(name)) >= 0)
+		return err_set(e, 0, "%s: '%s' is a setting of -fault; for a hunt, use -faults lasts=FORM", k->name, name);
 	if (calls)
 		return set_calls(s, calls, k, value, e);
 	if (i < 0 && !strcmp(name, "path")) /* data at rest: of which files */
@@ -130,10 +132,21 @@ static void set_preset(struct fault_config *c, enum fault_level level)
 	c->none_said = level == LEVEL_NONE;
 }
 
+static int set_lasts(struct fault_config *c, const char *word, struct err *e)
+{
+	const int form = lasts_parse(word, e);
+
+	if (form < 0)
+		return -1;
+	c->has_lasts = true;
+	c->lasts = (enum lasts)form;
+	return 0;
+}
+
 static int add_word(struct fault_config *c, const char *word, struct err *e)
 {
 	const size_t n = strlen(word);
-	static const char exempt[] = "exempt=", down[] = "max_down=";
+	static const char exempt[] = "exempt=", down[] = "max_down=", lasts[] = "lasts=";
 	int level = fault_level_parse(word, n);
 	bool minus = n > 1 && *word == '-', plus = n > 1 && *word == '+';
 	const struct fault_kind *k;
@@ -159,6 +172,8 @@ static int add_word(struct fault_config *c, const char *word, struct err *e)
 		return plan_set_exempt(&c->plan, word + sizeof exempt - 1, e);
 	if (n > sizeof down - 1 && !strncmp(word, down, sizeof down - 1))
 		return plan_set_max_down(&c->plan, word + sizeof down - 1, e);
+	if (!strncmp(word, lasts, sizeof lasts - 1))
+		return set_lasts(c, word + sizeof lasts - 1, e);
 	if (plus && fault_level_parse(word + 1, n - 1) >= 0)
 		return err_set(e, 0, "'%s' is a preset, and '+' adds a kind; leave out the '+'", word + 1);
 	k = drawable(word + (minus || plus), n - (minus || plus), e);
@@ -320,6 +335,8 @@ static int member_from_json(struct fault_config *c, const char *name, const json
 		c->steady = json_is_false(v);
 		return json_is_boolean(v) ? 0 : err_set(e, 0, "'swarm' must be true or false");
 	}
+	if (!strcmp(name, "lasts"))
+		return set_lasts(c, json_string_value(v), e);
 	if (!strcmp(name, "at"))
 		return specs_from_json(c, v, e);
 	if (!strcmp(name, "plan"))
@@ -381,6 +398,8 @@ json_t *fault_config_json(const struct fault_config *c)
 		json_object_set_new(j, "preset", json_string(fault_level_name(c->preset)));
 	if (c->steady)
 		json_object_set_new(j, "swarm", json_false());
+	if (c->has_lasts)
+		json_object_set_new(j, "lasts", json_string(lasts_name(c->lasts)));
 	plan_scope_json(&c->plan, j);
 	for (unsigned i = 0; i < fault_nkinds(); i++) {
 		if (c->kind[i].on)

@@ -6,6 +6,7 @@
 #define TRACER_FAULT_CONFIG_H
 
 #include "base/err.h"
+#include "run/config/plan/lasting.h"
 #include "run/config/plan/plan.h"
 
 #include <jansson.h>
@@ -32,6 +33,8 @@ struct fault_config {
 	bool none_said;          /* by name: not what fault_config_complete() adds */
 	bool by_default;         /* fault_config_complete() chose the preset: the user at most added kinds */
 	bool steady;             /* the preset's kinds are on in every seed (no swarm) */
+	bool has_lasts;          /* the user has chosen */
+	enum lasts lasts;        /* the longest form of fault that a hunt may use */
 	struct fault_setting kind[FAULT_KINDS_MAX]; /* by place in the table */
 	struct plan plan;        /* the faults of -fault or -plan, and who is a target of any fault */
 	bool is_plan;            /* those are all faults: none is random */

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "run/config/plan/fault_selector.h"
+#include "run/config/plan/lasting.h"
 #include "vclock/clock.h"
 
 #include <ctype.h>
@@ -251,7 +252,7 @@ static int check(struct fault_spec *f, struct err *e)
 				       f->kind->params[i].help);
 	if (!f->calls && f->kind->calls && callset_parse(f->kind->calls, &f->set, e) < 0)
 		BUG("the calls of %s: %s", f->kind->name, e->msg);
-	return fault_trigger_check(f, e) < 0 ? -1 : check_when(f, e);
+	return fault_trigger_check(f, e) < 0 || lasts_check(f, e) < 0 ? -1 : check_when(f, e);
 }
 
 static int begin(struct fault_spec *f, const char *kind, size_t len, struct err *e)

@@ -18,6 +18,7 @@
 #include "base/mem.h"
 #include "run/config/plan/setup_time.h"
 #include "run/config/plan/fault_selector.h"
+#include "run/config/plan/lasting.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>
@@ -529,6 +530,7 @@ void fault_sentence(const struct plan *plan, const struct plan_entry *entry, str
 		add_phrase(&s);
 		add_trigger(&s);
 	}
+	add_choice(out, "|, and so at every retry|, also beyond simrun quiet", fault_lasts(s.f));
 	add_outcome(&entry->outcome, out);
 	add_sigkill(&s);
 }

@@ -206,6 +206,12 @@ void find_set_dir(struct find *find, const char *dir)
 	folder_replay_command(&find->record.command, copy);
 }
 
+bool failure_is_of_system(const struct failure *f)
+{
+	return (*f->node && strcmp(f->node, "driver") != 0) || !strcmp(json_text_at(f->symptom, "source"), "checker") ||
+	       !strcmp(json_text_at(f->symptom, "format"), "sanitizer");
+}
+
 void find_suggest_dependency(struct find *find, const struct strvec *stock)
 {
 	plan_each(entry, &find->record.plan) {
@@ -340,7 +346,8 @@ static bool has_other_cause(const struct find *earlier, const struct find *later
 	     !clock_blames_date(&later->record.causes)) ||
 	    (clock_blames_date(&later->record.causes) && find_needed_faults(earlier) &&
 	     !clock_blames_date(&earlier->record.causes)) ||
-	    (earlier->tolerated && !later->tolerated))
+	    (earlier->tolerated && !later->tolerated) || earlier->gave_up != later->gave_up ||
+	    find_is_beyond_quiet(earlier) != find_is_beyond_quiet(later))
 		return true;
 	/* A stall also shows what a shorter preemption does, but a failure without one must not hide behind it. */
 	if (earlier->stall_ns)
@@ -439,6 +446,8 @@ json_t *find_json(const struct find *find)
 					    "avoided_runs", (json_int_t)find->avoided_runs, "stall_ns",
 					    (json_int_t)find->stall_ns, "tolerated", find->tolerated, "diffuse",
 					    find->is_diffuse, "demands", demands_json(&find->demands)));
+	if (find->gave_up)
+		json_object_set_new(j, "gave_up", json_true());
 	return j;
 }
 
@@ -479,6 +488,7 @@ struct find *find_from_json(const json_t *j)
 	find->avoided_runs = (uint64_t)json_number_at(j, "avoided_runs");
 	find->stall_ns = (int64_t)(uint64_t)json_number_at(j, "stall_ns");
 	find->demands = demands_from_json(json_object_get(j, "demands"));
+	find->gave_up = json_is_true(json_object_get(j, "gave_up"));
 	find->tolerated = json_is_true(json_object_get(j, "tolerated"));
 	return find;
 }

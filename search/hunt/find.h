@@ -31,6 +31,7 @@ struct find {
 	enum harm harm;   /* the least with which a run has shown it */
 	int64_t stall_ns; /* that it needs; 0: none */
 	bool tolerated;   /* that exceeds -max-stall, or something has expired; it does not fail the command */
+	bool gave_up;     /* it is tolerated because the driver has only given up under lasts=retries */
 	bool is_diffuse;  /* it has no proved cause, and its faults strike too often for a reader to follow */
 
 	uint64_t count;             /* of the runs that showed it */
@@ -67,6 +68,11 @@ static inline bool find_is_accepted(const struct find *find)
 	return find->pin || find->tolerated;
 }
 
+static inline bool find_is_beyond_quiet(const struct find *find)
+{
+	return plan_lasting(&find->record.plan, LASTS_BEYOND_QUIET);
+}
+
 /* The families of the faults that had an effect in the run, and of its switches. */
 unsigned ingredients_of_run(struct trial *t);
 /* Removes the faults of these families. Without lost operations, a power loss remains as a restart. */
@@ -87,6 +93,8 @@ void find_explain(struct find *find);
 /* A find that needs a restart and has no remedy learns further crash points from the runs that show it. One that lacks
  * a retry learns outages. */
 void find_learn(struct find *find, const struct plan *applied);
+/* A node that has died, a violation and a sanitizer's report are bugs, even if the script then gave up. */
+bool failure_is_of_system(const struct failure *f);
 /* Adds a note if it seems to lie in the recovery of one of these nodes. */
 void find_suggest_dependency(struct find *find, const struct strvec *stock);
 void find_count(struct find *find, uint64_t run);

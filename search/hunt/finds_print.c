@@ -22,19 +22,12 @@ enum find_status find_status_of(const struct find *find)
 	return find->pin ? FIND_KNOWN : find->tolerated ? FIND_TOLERATED : find->matched ? FIND_MATCH : FIND_NEW;
 }
 
-/* A node that has died, a violation and a sanitizer's report are bugs, even if the script then gave up. */
-static bool is_bug_of_system(const struct failure *f)
-{
-	return (*f->node && strcmp(f->node, "driver") != 0) || !strcmp(json_text_at(f->symptom, "source"), "checker") ||
-	       !strcmp(json_text_at(f->symptom, "format"), "sanitizer");
-}
-
 /* Unlike triage, a report also trusts the hint of a run that is not shrunk. */
 static bool lacks_retry(const struct find *find)
 {
 	const struct find_record *f = &find->record;
 
-	if (is_bug_of_system(&f->failure))
+	if (find->gave_up || failure_is_of_system(&f->failure))
 		return false;
 	return f->shrunk || !f->dir ? f->lacks_retry : find->harm > HARM_JITTER && find_lacks_retry(f->dir);
 }
@@ -91,7 +84,9 @@ static void report_find(const struct find *find, struct reporter *r)
 		entry->pin = xstrdup(find->pin);
 		add_avoidance(find, &entry->remark);
 	} else if (entry->status == FIND_TOLERATED) {
-		entry->label = find->stall_ns ? "beyond -max-stall" : "only at a later date";
+		entry->label = find->gave_up    ? "gave up after its retries"
+			       : find->stall_ns ? "beyond -max-stall"
+						: "only at a later date";
 	} else {
 		for (size_t i = 0; i < find->other_tests.n; i++)
 			find_say(&entry->body, "also fails: %s", find->other_tests.v[i]);
@@ -125,6 +120,8 @@ static bool goes_before(const struct find *a, const struct find *b)
 {
 	if (lacks_retry(a) != lacks_retry(b))
 		return lacks_retry(b);
+	if (find_is_beyond_quiet(a) != find_is_beyond_quiet(b))
+		return find_is_beyond_quiet(b);
 	if (a->stall_ns != b->stall_ns)
 		return a->stall_ns < b->stall_ns;
 	if (causes_need_posix(&a->record.causes) != causes_need_posix(&b->record.causes))

@@ -80,6 +80,8 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	t->cfg.records_control = t->control && !h->o->watcher && has_dependency(&h->o->run.scenario);
 	t->cfg.stops_at_workload = t->control && may_wait_for_setup(&h->o->run);
 	t->confirm = t->may_be_cut = true;
+	if (!h->o->watcher && !h->journal) /* those could not list an unfinished run */
+		costly_limit(&h->costly, &h->o->run, t);
 	return SOURCE_TRIAL;
 }
 
@@ -187,12 +189,13 @@ static void result(void *ctx, struct trial *t)
 	else
 		pace_add(&h->pace, t, recipe->start.shared_calls > 0);
 	warn_of_idle_faults(h, t);
+	costly_learn(&h->costly, t, dir);
 	triage_count_avoided(&h->triage, t);
 	if (outcome_is_bad(&t->res))
 		first = triage_add(&h->triage, t, dir);
 	if (t->res.matched_output)
 		add_match(h, t, dir);
-	/* A recipe that has its faults already belongs to a branch, which this plain run has repeated. */
+	/* A recipe that has its faults already belongs to a branch or a costly run, which this one has repeated. */
 	if (!recipe->applied && search_learn(h->search, t->user, &t->res, trial_applied(t), first)) {
 		h->last_new_run = t->run;
 		h->last_new_ms = h->en.tally.elapsed_ms;
@@ -215,6 +218,12 @@ static void result(void *ctx, struct trial *t)
 	if (h->o->watcher && !h->o->watcher->run(h->o->watcher->ctx, t))
 		h->en.tally.enough = true;
 	free(dir);
+}
+
+/* The search must know the cost at once, or it would choose more such runs. */
+static void set_aside(void *ctx, struct trial *t)
+{
+	search_learn(((struct hunt *)ctx)->search, t->user, &t->res, trial_applied(t), false);
 }
 
 static void release(void *ctx, struct trial *t)
@@ -409,6 +418,7 @@ static int hunt(struct hunt *h)
 				    .explain = explain,
 				    .confirms_later = confirms_later,
 				    .defers = defers,
+				    .set_aside = set_aside,
 				    /* Each run that a pin file may accept needs further runs, also after -for. */
 				    .deferred_max = o->jobs + (h->o->known ? 0 : REPETITIONS_MAX),
 				    .count = seeds_count(&o->seeds),
@@ -456,6 +466,7 @@ int hunt_run(struct hunt_options *o)
 	json_decref(h.usual_output);
 	json_decref(o->run.bounds);
 	o->run.bounds = NULL;
+	strvec_clear(&h.costly.listed);
 	buf_clear(&h.flaky);
 	buf_clear(&h.undecided);
 	corpus_close(&h.corpus);

@@ -100,6 +100,7 @@ static void describe_search(struct hunt *h, struct reporter *r)
 	struct hunt_scope scope = {0};
 
 	buf_add(out, h->flaky.data, h->flaky.len);
+	costly_describe(&h->costly, &scope.untested);
 	search_describe(h->search, &scope);
 	h->walk = scope.walk;
 	r->summary.tested = scope.tested;
@@ -112,7 +113,7 @@ static void describe_search(struct hunt *h, struct reporter *r)
 			buf_addf(out, "not tested, among other things: %s\n", scope.opaque.v[i]);
 	strvec_clear(&scope.opaque);
 	r->lists_to = out->len;
-	next_hunt_command(h->o, &r->faults, still_learns, &r->next_command);
+	next_hunt_command(h->o, &r->faults, still_learns, scope.offers_silence, &r->next_command);
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
 	pace_describe_expenses(&h->pace, out);
 	if (h->last_new_run && (verbose || still_learns))

@@ -5,6 +5,7 @@
 #include "engine/engine.h"
 #include "engine/shard/journal.h"
 #include "search/hunt/advice/pace.h"
+#include "search/hunt/endings/costly.h"
 #include "search/hunt/search.h"
 #include "search/hunt/triage.h"
 
@@ -16,6 +17,7 @@ struct hunt {
 	struct corpus corpus;
 	struct triage triage;
 	struct pace pace;
+	struct costly costly;
 	bool explains;           /* explain() is running */
 	int64_t held_ms;         /* for which that has held up the search */
 	size_t completed;        /* the finds that add_conversation() has seen */

@@ -13,6 +13,7 @@
 struct hunt_scope {
 	struct strvec tested, untested;
 	struct strvec opaque; /* those untested things that also keep a find from showing its messages */
+	bool offers_silence;  /* -faults lasts=beyond-quiet would test more */
 	const char *walk;     /* the one of `tested` that describes the walk; or NULL */
 };
 

@@ -18,6 +18,7 @@
 #include "base/remove_tree.h"
 #include "run/config/json_text.h"
 #include "engine/pack/folder.h"
+#include "run/config/plan/message_log.h"
 #include "run/observed.h"
 #include "run/result.h"
 #include "search/clock/clock.h"
@@ -26,6 +27,7 @@
 #include "search/hunt/recipe.h"
 #include "search/hunt/triage/fit.h"
 #include "search/hunt/triage/known.h"
+#include "search/hunt/triage/lasting.h"
 #include "search/hunt/triage/runs.h"
 #include "search/hunt/triage/same_run.h"
 
@@ -39,6 +41,7 @@ struct exam {
 	struct trial *t;
 	bool may_shrink;
 	bool seeks_simpler; /* than a find that it fits */
+	bool gave_up;       /* triage_has_given_up() */
 	bool dir_in_use;    /* a find has the run's directory, so it must stay as it is */
 };
 
@@ -102,6 +105,8 @@ static json_t *acceptance_json(const struct find *find)
 {
 	if (find->pin)
 		return json_pack("{s:o}", "known", json_bytes(find->pin, strlen(find->pin)));
+	if (find->gave_up)
+		return json_pack("{s:b}", "tolerated_giving_up", true);
 	if (clock_blames_expiry(&find->record.causes))
 		return json_pack("{s:b}", "tolerated_expiry", true);
 	return json_pack("{s:I}", "tolerated_stall_ns", (json_int_t)find->stall_ns);
@@ -335,7 +340,8 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	triage_note_setup(tr, fresh, x->t->res.setup);
 	fresh->stall_ns = recipe_stall_ns(x->t->user);
 	x->t->is_unconfirmed &= !tr->en->tally.signal; /* as in triage_shrink() */
-	if (x->may_shrink && x->t->dir && !tr->en->tally.signal && !triage_skips_margin(tr, fresh)) {
+	fresh->gave_up = x->gave_up;
+	if (x->may_shrink && x->t->dir && !x->gave_up && !tr->en->tally.signal && !triage_skips_margin(tr, fresh)) {
 		char *to =
 			position || x->dir_in_use ? xasprintf("%s.%zu", x->t->dir, position + 1) : xstrdup(x->t->dir);
 
@@ -349,7 +355,8 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	}
 	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
 	find_suggest_dependency(fresh, &tr->stock);
-	fresh->tolerated = tolerate(x, fresh);
+	fresh->tolerated = fresh->gave_up || tolerate(x, fresh);
+	triage_note_options(tr, fresh);
 	if (!fresh->tolerated && (!fresh->record.shrunk || clock_blames_date(&fresh->record.causes)))
 		recipe_describe_date(x->t->user, &fresh->record.notes);
 	triage_rate(tr, fresh);
@@ -399,12 +406,14 @@ static bool has_milder_cause(const struct exam *x, size_t group)
 
 static void examine_symptom(struct exam *x, size_t group, size_t position)
 {
+	const struct failure failure = *failure_of_group(x->tr, group);
 	struct find *find = x->may_shrink && x->t->dir ? triage_longer_find(x->tr, x->t, group) : NULL;
 
+	x->gave_up = triage_has_given_up(x->tr, x->t, &failure);
 	x->seeks_simpler = find != NULL;
 	if (find)
 		find->simpler_tries++;
-	find = find || triage_run_is_likelier(x->tr, x->t, group) || has_milder_cause(x, group)
+	find = find || x->gave_up || triage_run_is_likelier(x->tr, x->t, group) || has_milder_cause(x, group)
 		       ? find_by_shrinking(x, group, position)
 		       : triage_obvious_find(x->tr, x->t, group);
 	if (!find)
@@ -486,6 +495,8 @@ void triage_take_profile(struct triage *tr, const struct run_result *res)
 
 	tr->declares_setup = res->setup != SETUP_OPEN;
 	observed_view(&res->observed, &seen);
+	for (const struct sent_message *m = NULL; (m = message_log_next(&seen.messages, m));)
+		tr->has_other_clients |= m->place.from && m->place.to;
 	for (size_t i = 1; !res->ops.ok && i < seen.run.nnodes; i++)
 		if (seen.node[i].is_stock && !seen.node[i].is_dependency)
 			strvec_add(&tr->stock, seen.node[i].name);

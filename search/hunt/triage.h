@@ -18,8 +18,9 @@ struct triage {
 	int64_t usual_ms;  /* what its first run took */
 	bool search_ended; /* there is no run without faults to go on from */
 
-	bool declares_setup; /* the run without faults has reported setup-complete */
-	struct strvec stock; /* the nodes that may be dependencies; see triage_take_profile() */
+	bool declares_setup;    /* the run without faults has reported setup-complete */
+	bool has_other_clients; /* nodes send requests too, so the driver's may be mere checks */
+	struct strvec stock;    /* the nodes that may be dependencies; see triage_take_profile() */
 
 	struct avoidance avoidance; /* of all finds */
 	uint64_t runs;              /* that shrinking and remedies have taken, */

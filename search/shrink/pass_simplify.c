@@ -100,6 +100,35 @@ void pass_one_occurrence(struct shrinker *s)
 	}
 }
 
+/* ---- how long a fault lasts ---- */
+
+static struct candidate with_times(void *ctx, int64_t n)
+{
+	const struct series *r = ctx;
+	const struct candidate c = shrinker_copy(r->s);
+
+	if (n > 1)
+		fault_spec_put(&c.plan->v[r->index].spec, "times", n);
+	else
+		fault_spec_drop(&c.plan->v[r->index].spec, "lasts|times");
+	return c;
+}
+
+void pass_lasting(struct shrinker *s)
+{
+	for (size_t i = 0; i < s->best.plan->n && !shrinker_spent(s); i++) {
+		struct series r = {.s = s, .index = i, .count = s->best.plan->v[i].outcome.applied};
+		const enum lasts form = fault_lasts(&s->best.plan->v[i].spec);
+		struct candidate once;
+
+		if (form == LASTS_ONCE)
+			continue;
+		once = with_times(&r, 1);
+		if (!shrinker_try(s, &once) && form == LASTS_RETRIES && r.count > 2)
+			shrinker_bisect(s, &(struct bisection){&r, with_times, false}, &r.count);
+	}
+}
+
 /* ---- settings ---- */
 
 /*
@@ -108,7 +137,7 @@ void pass_one_occurrence(struct shrinker *s)
  */
 static bool has_plain_default(const struct fault_param *param)
 {
-	if (param->required || word_index("policy|state", param->name, strlen(param->name)) >= 0)
+	if (param->required || word_index("policy|state|lasts", param->name, strlen(param->name)) >= 0)
 		return false;
 	switch (param->type) {
 	case FV_WORD:

@@ -158,7 +158,7 @@ static void pass_throttle(struct shrinker *s)
 	struct candidate c = s->best;
 
 	c.cfg.throttle = false;
-	s->needs_throttle = s->best.cfg.throttle && !shrinker_try(s, &c) && !s->signal;
+	s->needs_throttle = s->best.cfg.throttle && !s->has_wait_storm && !shrinker_try(s, &c) && !s->signal;
 }
 
 /* ---- a plainer file system ---- */
@@ -218,6 +218,7 @@ static const struct {
 	{pass_chain, NULL, false},
 	{pass_remove_faults, NULL, false},
 	{pass_one_occurrence, NULL, true},
+	{pass_lasting, NULL, true},
 	{pass_remove_faults, NULL, false},
 	{pass_one_message, NULL, true},
 	{pass_one_power_loss, NULL, false},
@@ -313,6 +314,9 @@ void shrinker_describe(const struct shrinker *s, struct find_lines *out)
 		find_say(out, "needs %" PRId64 " of %" PRId64 " keys", s->best.keys, s->workload.keys);
 	if (s->needs_posix)
 		find_say(out, "needs -disk posix: does not fail with -disk ext4");
+	if (s->best.cfg.throttle && s->has_wait_storm)
+		find_say(out,
+			 "has -throttle on, which lengthens the very short sleeps of a loop; not tried without it");
 	if (s->needs_throttle)
 		find_say(out,
 			 "needs -throttle on: does not fail in the same way if connections are refused without delay");

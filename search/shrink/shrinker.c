@@ -16,6 +16,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* Of run_result.storm_waits. Without -throttle, a run with more would take seconds. */
+enum { STORM_WAITS_MAX = 100000 };
+
 /* One run of a candidate. */
 struct attempt {
 	const struct candidate *of;
@@ -367,6 +370,7 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	s->accepted++;
 	s->loses_power = a->res.disks.len;
 	s->virtual_ns = a->res.virtual_ns;
+	s->has_wait_storm = a->res.storm_waits > STORM_WAITS_MAX;
 	if (!is_held(s, s->best.plan))
 		ARRAY_APPEND(s->plans, s->nplans, s->best.plan);
 	plan_take_outcomes(s->best.plan, &a->applied);

@@ -62,6 +62,7 @@ struct shrinker {
 
 	struct thread_order order;
 	bool needs_posix, needs_throttle;
+	bool has_wait_storm;     /* the best run has a long loop of very short waits */
 	unsigned machine;        /* the dimensions that pass_machine() could not reset */
 	bool had_power_loss;     /* the recorded run had one */
 	bool fewest_faults;      /* pass_remove_faults() ended within the budget */
@@ -199,6 +200,7 @@ void pass_one_fault(struct shrinker *s);
 void pass_chain(struct shrinker *s);
 void pass_remove_faults(struct shrinker *s);
 void pass_one_occurrence(struct shrinker *s);
+void pass_lasting(struct shrinker *s);
 void pass_one_message(struct shrinker *s);
 void pass_one_power_loss(struct shrinker *s);
 void pass_fixed_rounds(struct shrinker *s);

@@ -4,6 +4,7 @@
 #include "kernel/wall.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
+#include "tracer/core/slack.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -226,7 +227,7 @@ void call_wait_rel(struct call *c, int64_t rel_ns)
 {
 	if (!c->s[7])
 		c->s[7] = (uint64_t)vclock_add(mono_now(c->k, c->proc->node), rel_ns);
-	thread_wait_until(c->k, c->thread, mono_deadline(c->proc->node, (int64_t)c->s[7]));
+	thread_wait_until(c->k, c->thread, slack_deadline(c, mono_deadline(c->proc->node, (int64_t)c->s[7])));
 }
 
 struct file *call_hold(struct call *c, uint64_t fd)

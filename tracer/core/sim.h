@@ -76,10 +76,10 @@ struct tick_state {
 	bool saw_output;
 };
 
-/* Private to tracer/net/throttle.c. */
+/* Private to tracer/net/throttle.c and slack.c. */
 struct throttle_state {
 	struct storm *storms; /* NULL until it counts a refusal */
-	int64_t calm_from_ns; /* no connection was refused at this time or later */
+	int64_t calm_from_ns; /* there was nothing to throttle at this time or later */
 };
 
 struct hang_watch {

@@ -235,6 +235,8 @@ void fault_after(struct call *c, int64_t result)
 	fault_watch_request(fs, c, result);
 	dependency_after(c, result);
 	fault_watch_addresses(c, result);
+	if (result == -EMFILE)
+		lasting_note_exhaustion(fs);
 	if (c->fault.cap && result == (int64_t)c->fault.cap) {
 		fault_did(c->fault.by, EFFECT_CALLS_SHORTENED, 1);
 		fault_tell_call(c->fault.by, c, "moves %lld bytes only", (long long)result);

@@ -487,7 +487,7 @@ void fault_watch(struct faults *fs, struct fault *f, bool on)
 static bool ends_with_healing(const struct fault *f)
 {
 	/* What somebody wrote about calls, without an end, is of the program's world; it only rests. */
-	return f->state == FAULT_ACTIVE && (f->spec.kind->flags & KIND_WINDOW) &&
+	return f->state == FAULT_ACTIVE && (f->spec.kind->flags & KIND_WINDOW) && fault_lasts(&f->spec) != LASTS_BEYOND_QUIET &&
 	       !((f->spec.kind->flags & KIND_CALL) && f->ends_ns == VCLOCK_NEVER);
 }
 
@@ -497,6 +497,7 @@ static unsigned fault_heal_all(struct sim *s)
 	unsigned n = 0;
 
 	s->faults->has_healed = true;
+	lasting_end(s->faults);
 	list_each(f, &s->faults->all, struct fault, link)
 		if (ends_with_healing(f)) {
 			fault_end(s->faults, f);

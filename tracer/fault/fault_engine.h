@@ -33,6 +33,8 @@ struct fault {
 	struct message_place message; /* that was its trigger, or that it hits */
 	uint64_t message_streams;     /* those of HTTP/2 that its trigger has used */
 	bool awaits_message; /* it is armed for one */
+	struct retries *retries;  /* of lasts=retries, from its first message on; fault_lasting.c */
+	struct fault *original;   /* it is that fault's copy for one retry; or NULL */
 	struct node *source; /* whose syscall, line or event was the trigger; or NULL */
 	enum fault_state state;
 	int64_t quiet_told_ns;  /* the end of the last quiet period that it was told of */
@@ -104,6 +106,7 @@ struct faults {
 	struct retry_watch *retries; /* fault_retry.c; NULL until the driver has used TCP */
 	struct buf messages; /* a log, for the journal and the observer */
 	bool awaits_message; /* some fault may */
+	bool driver_awaits_reply; /* it has sent a message since it last got one */
 };
 
 /* Whose syscall, line or event is matched: now, or in the past that the journal holds. It has no padding. */
@@ -197,6 +200,19 @@ bool fault_has_message(const struct fault *f);
 /* fault_journal_count() for data=. */
 bool fault_count_messages(const struct faults *fs, struct fault *f);
 bool fault_log_has_all_messages(const struct faults *fs);
+
+/* ---- fault_lasting.c ---- */
+
+/* A message has triggered the fault. */
+void lasting_begin(struct faults *fs, struct fault *f);
+/* A later message, for a fault with `retries`. `fits`: it matches the trigger. */
+void lasting_message(struct faults *fs, struct fault *f, const struct sent_message *m, bool fits);
+/* Ends all lasts=retries. */
+void lasting_end(struct faults *fs);
+/* A syscall has failed for lack of descriptors. */
+void lasting_note_exhaustion(struct faults *fs);
+/* The fault with the starts and effects of its copies. It shares the memory of *f. */
+struct fault lasting_total(const struct fault *f);
 
 /* ---- fault_retry.c ---- */
 

@@ -79,6 +79,8 @@ bool fault_count_messages(const struct faults *fs, struct fault *f)
 
 static void cue_by_message(struct faults *fs, struct fault *f, const struct sent_message *m)
 {
+	if (f->retries)
+		lasting_message(fs, f, m, is_trigger(fs, f, m));
 	if (f->cues >= f->spec.when.last || fault_forbidden_for(fs, f) || !is_trigger(fs, f, m))
 		return;
 	if (f->awaits_message && !connection_is_open(fs->s->net, &f->message)) /* its reply will never come */
@@ -86,6 +88,7 @@ static void cue_by_message(struct faults *fs, struct fault *f, const struct sent
 	if (fault_cue(fs, f, fs->s->nodes[m->place.from])) {
 		f->message = m->place;
 		f->message_streams = m->view.streams;
+		lasting_begin(fs, f);
 	}
 }
 
@@ -139,6 +142,8 @@ void fault_message(struct net *n, const struct message_place *place, const void 
 	const struct message_view view = reading ? reading->view : (struct message_view){0};
 	const struct sent_message *m;
 
+	if (size && (!place->from || !place->to))
+		fs->driver_awaits_reply = place->to;
 	if (size && fs->awaits_message)
 		offer_to_armed(fs, place, &view);
 	if (!keeps && list_empty(&fs->cued))

@@ -15,8 +15,10 @@
 
 static bool had_effect(const struct fault *f)
 {
+	const struct fault total = lasting_total(f);
+
 	for (int i = 0; i < EFFECTS; i++)
-		if (f->effect[i])
+		if (total.effect[i])
 			return true;
 	return (f->spec.kind->flags & (KIND_NO_FAULT | KIND_GENERATOR)) == KIND_NO_FAULT;
 }
@@ -59,9 +61,12 @@ void fault_applied_plan(const struct sim *s, struct plan *plan)
 		if (r && callset_has(faults_counted(fs->s), nr) && (r->cls == CLS_NATIVE || r->argf))
 			callset_add(&plan->notify, nr);
 	}
-	list_each(f, &fs->all, struct fault, link)
-		if (!(f->spec.kind->flags & KIND_GENERATOR))
-			add_entry(fs, f, plan);
+	list_each(f, &fs->all, struct fault, link) {
+		const struct fault total = lasting_total(f);
+
+		if (!(f->spec.kind->flags & KIND_GENERATOR) && !f->original)
+			add_entry(fs, &total, plan);
+	}
 }
 
 void fault_plan_json(const struct sim *s, struct buf *out)
@@ -244,7 +249,7 @@ void fault_summary(const struct sim *s, struct buf *kinds, struct buf *idle)
 	for (unsigned i = 0; i < fault_nkinds(); i++) {
 		unsigned applied = 0, effective = 0;
 		list_each(f, &fs->all, struct fault, link)
-			if (f->spec.kind == &fault_kinds[i] && f->applied) {
+			if (f->spec.kind == &fault_kinds[i] && !f->original && lasting_total(f).applied) {
 				applied++;
 				effective += had_effect(f);
 			}
@@ -252,7 +257,7 @@ void fault_summary(const struct sim *s, struct buf *kinds, struct buf *idle)
 			buf_addf(kinds, "%s %u %u\n", fault_kinds[i].name, applied, effective);
 	}
 	list_each(f, &fs->all, struct fault, link)
-		if (!had_effect(f)) {
+		if (!f->original && !had_effect(f)) {
 			buf_adds(idle, f->spec.id);
 			add_why(fs, f, idle);
 			buf_addc(idle, '\n');

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "kernel/cred.h"
 #include "tracer/core/sim.h"
+#include "tracer/core/slack.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -16,7 +17,7 @@
 #include <string.h>
 #include <sys/resource.h>
 
-enum { SLACK_DEFAULT_NS = 50000, NICE_MIN = -20, NICE_MAX = 19 };
+enum { NICE_MIN = -20, NICE_MAX = 19 };
 
 static struct thread *writer(const struct procctx *x)
 {

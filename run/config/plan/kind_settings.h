@@ -3,6 +3,7 @@
 #define CONFIG_PLAN_KIND_SETTINGS_H
 
 #include "run/config/fault_kind.h"
+#include "run/config/plan/lasting.h"
 #include "vclock/clock.h"
 
 #define US NS_PER_US
@@ -43,6 +44,11 @@
 
 #define WHICH {.name = "which", .type = FV_WORD, .to = 1, .words = "message|reply", \
 	       .help = "the message that data= matches, or the reply to it; after another trigger, the next message or reply"}
+
+#define LASTS \
+	{.name = "lasts", .type = FV_WORD, .words = LASTS_WORDS, \
+	 .help = "retries: later matching messages meet it too; beyond-quiet: simrun quiet does not end a silence"}, \
+	{.name = "times", .type = FV_COUNT, .min = 1, .max = 1000, .def = 100, .help = "with lasts=retries, the most messages that meet it"}
 
 #define GENERATOR (KIND_NO_FAULT | KIND_GENERATOR | KIND_FOR_RUN)
 #define MOST_FAULTS {.name = "count", .type = FV_COUNT, .min = 1, .max = 10000, .def = 40, .help = "maximum number of faults"}

@@ -47,7 +47,7 @@ static void add_option(struct buf *out, const char *name, const char *value)
 }
 
 void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool still_learns,
-		       struct buf *out)
+		       bool offers_silence, struct buf *out)
 {
 	const struct run_options *o = &hunt->run;
 	struct buf further = {0};
@@ -66,6 +66,8 @@ void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally
 		buf_addf(out, "-j %" PRIu64 " ", o->jobs);
 	if (!still_learns)
 		further_faults(&o->faults, faults, &further);
+	if (offers_silence && !further.len)
+		add_option(out, "faults", "lasts=beyond-quiet");
 	if (further.len)
 		buf_addf(out, "-faults %s ", further.data);
 	else

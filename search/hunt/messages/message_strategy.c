@@ -8,6 +8,7 @@
 #include "search/hunt/messages/moves.h"
 #include "search/hunt/weighted.h"
 
+#include <float.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,11 +21,10 @@ enum {
 	ALONE_FACTOR = 4,      /* the same for its first run alone, after one in a group */
 	GROUP_MAX = 6,
 	LATER_CLASS_PERIOD = 4, /* in runs: first faults for classes of RANK_LATER */
+	LASTING_PERIOD = 4,     /* in runs, and in shares of the cost: early tries of the longer forms */
 	STALL_PERCENT = 20,     /* of the other strategies' runs with faults */
 };
 
-/* About as long as TCP retransmits. A test whose deadline is later does not fail, and no hang is left to guess at. */
-static const int64_t longest_silence_ns = 900 * NS_PER_S;
 static const int64_t least_timeout_ns = 20 * NS_PER_MS;
 
 /* A class and a move. */
@@ -51,11 +51,12 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	double affordable_ns;
 
 	mv->h = h;
+	moves_begin(mv);
 	rng_init(&mv->rng, h->profile.seed, "hunt messages");
 	mv->usual_cost = (double)(RUN_COST + h->calls - MIN(startup->calls, h->calls));
 	affordable_ns = (double)(h->virtual_ns - startup->time_ns) * SILENCE_COST / mv->usual_cost;
 	mv->silence_ns = stall_round_up(
-		(int64_t)MIN(MAX(affordable_ns, 4.0 * (double)h->profile.longest_ns), (double)longest_silence_ns));
+		(int64_t)MIN(MAX(affordable_ns, 4.0 * (double)h->profile.longest_ns), (double)LONGEST_SILENCE_NS));
 	/* A client's first request may be what ends start-up. */
 	classes_add(&mv->classes, seen, seen, &h->options->faults.plan, h->spares_startup ? startup->time_ns - 1 : 0);
 	if (h->focus && h->focus->at_sites)
@@ -129,7 +130,7 @@ static unsigned depth_of(const struct message_class *cls)
 	unsigned depth = 0;
 
 	for (enum move move = 0; move < MOVES; move++)
-		depth += cls->tries[move] || (cls->grouped >> move & 1);
+		depth += !move_lasts(move) && (cls->tries[move] || (cls->grouped >> move & 1));
 	return depth;
 }
 
@@ -226,6 +227,33 @@ static bool pick(const struct mover *mv, const struct attempts *g, struct attemp
 	return least >= 0;
 }
 
+/*
+ * Two longer forms do not wait for the first pass: a write that takes effect at each retry, and the silence that the
+ * user has asked for. Each route gets one try, those to dependencies first, and more while that is cheap.
+ */
+static bool pick_lasting(const struct mover *mv, struct attempt *best)
+{
+	static const enum move early[] = {MOVE_SILENCE_BEYOND, MOVE_LOSE_REPLY_RETRIES};
+	double least = mv->spent_lasting * LASTING_PERIOD < mv->spent ? DBL_MAX : RUN_COST;
+	bool found = false;
+
+	for (const enum move *move = early; move < early + ARRAY_LEN(early); move++)
+		for (size_t i = 0; i < mv->classes.n; i++) {
+			const struct message_class *cls = &mv->classes.v[i];
+			const double score = mv->classes.routes[cls->route].spent[*move] +
+					     !mv->h->profile.seen.node[cls->messages[0]->place.to].is_dependency;
+
+			if (score >= least || cls->tries[*move] || needs_earlier_fault(mv, cls) ||
+			    (*move != MOVE_SILENCE_BEYOND && !cls->operation.changes) ||
+			    !move_is_possible(mv, cls, *move))
+				continue;
+			least = score;
+			*best = (struct attempt){.cls = i, .move = *move};
+			found = true;
+		}
+	return found;
+}
+
 static bool has_first_pass(const struct mover *mv, enum rank below)
 {
 	return pick_first(mv, &(struct attempts){0}, below, &(struct attempt){0});
@@ -298,8 +326,10 @@ static void choose(void *self, struct recipe *t)
 	struct message_class *cls;
 	bool takes_more;
 
-	g->is_first_pass = has_first_pass(mv, ++mv->runs % LATER_CLASS_PERIOD ? RANK_LATER : RANKS);
-	ENSURE(pick(mv, g, g->v));
+	if (++mv->runs % LASTING_PERIOD != LASTING_PERIOD - 1 || !pick_lasting(mv, g->v)) {
+		g->is_first_pass = has_first_pass(mv, mv->runs % LATER_CLASS_PERIOD ? RANK_LATER : RANKS);
+		ENSURE(pick(mv, g, g->v));
+	}
 	cls = &mv->classes.v[g->v->cls];
 	takes_more = may_be_grouped(mv, g, cls, g->v->move);
 	recipe_set_plan(t, &cls->conversation->plan);
@@ -439,7 +469,8 @@ static bool learn_attempt(struct mover *mv, const struct recipe *t, struct attem
 	struct message_class *cls = &mv->classes.v[a.cls];
 	struct observed run;
 
-	if (plan_fired_at(fault) < 0 || !plan_had_effect(fault) || (!is_alone && res->cls != CLASS_PASS))
+	if (plan_fired_at(fault) < 0 || !plan_had_effect(fault) || res->too_costly ||
+	    (!is_alone && res->cls != CLASS_PASS))
 		return false;
 	observed_view(&res->observed, &run);
 	if (!is_alone)
@@ -450,8 +481,8 @@ static bool learn_attempt(struct mover *mv, const struct recipe *t, struct attem
 		learn_timeout(mv, &a, fault, &run.messages);
 		learn_retry(cls, a.message, &run.messages);
 	}
-	if (res->cls == CLASS_PASS && a.move != MOVE_SILENCE && !a.has_stall && !needs_earlier_fault(mv, cls) &&
-	    next_fault_ns(t, -1) == plan_fired_at(fault))
+	if (res->cls == CLASS_PASS && a.move != MOVE_SILENCE && !move_lasts(a.move) && !a.has_stall &&
+	    !needs_earlier_fault(mv, cls) && next_fault_ns(t, -1) == plan_fired_at(fault))
 		learn_classes(mv, t, fault, run);
 	return true;
 }
@@ -474,6 +505,8 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 		return 0;
 	/* A move's other classes are likely to show the same failure. */
 	cost = RUN_COST + cost_of_run(mv, t, res) + (res->cls == CLASS_PASS ? 0 : 3 * mv->usual_cost);
+	mv->spent += cost;
+	mv->spent_lasting += move_lasts(g->v->move) ? cost : 0;
 	for (const struct attempt *a = g->v; a < g->v + g->n; a++) {
 		const bool is_tested = learn_attempt(mv, t, *a, res);
 		struct message_class *cls = &mv->classes.v[a->cls];

@@ -43,6 +43,28 @@ static const struct {
 	[MOVE_REPEAT_LATER] = {"repeated-request", "repeated-request", .fate = FATE_REPEATED},
 };
 
+/* These have no row above, but that of the move which they lengthen. */
+static const struct {
+	enum lasts lasts;
+	enum move once;
+} forms[MOVES] = {
+	[MOVE_LOSE_REPLY_RETRIES] = {LASTS_RETRIES, MOVE_LOSE_REPLY},
+	[MOVE_LATE_REPLY_RETRIES] = {LASTS_RETRIES, MOVE_LATE_REPLY},
+	[MOVE_503_RETRIES] = {LASTS_RETRIES, MOVE_503},
+	[MOVE_LOSE_RETRIES] = {LASTS_RETRIES, MOVE_LOSE},
+	[MOVE_SILENCE_BEYOND] = {LASTS_BEYOND_QUIET, MOVE_SILENCE},
+};
+
+enum lasts move_lasts(enum move move)
+{
+	return forms[move].lasts;
+}
+
+static enum move once_of(enum move move)
+{
+	return move_lasts(move) ? forms[move].once : move;
+}
+
 static unsigned client_of(const struct sent_message *m)
 {
 	return m->place.from_server ? m->place.to : m->place.from;
@@ -148,7 +170,7 @@ static bool allows_stall(const struct mover *mv, unsigned node)
 	return kind_set_has(mv->h->profile.allowed, pause) && ((mv->h->profile.clients & 1) || options->plan.driver);
 }
 
-bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move)
+static bool is_possible_once(const struct mover *mv, const struct message_class *cls, enum move move)
 {
 	const struct sent_message *m = cls->messages[0];
 
@@ -170,9 +192,41 @@ bool move_is_possible(const struct mover *mv, const struct message_class *cls, e
 				: allows_on_node(mv, moves[move].kind, node_of(move, m));
 }
 
+/* A user who has named a kind or bounded the faults has not asked for longer ones. A retest keeps its find's form. */
+static bool allows_form(const struct mover *mv, enum move move)
+{
+	const struct fault_config *options = &mv->h->options->faults;
+
+	if (mv->h->focus)
+		return plan_lasting(mv->h->focus->find.plan, move_lasts(move));
+	if (options->has_lasts)
+		return options->preset != LEVEL_MILD && move_lasts(move) <= options->lasts;
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
+		const char *length = fault_kind_duration(&fault_kinds[kind]);
+
+		if (length &&
+		    options->kind[kind].param[fault_param_index(&fault_kinds[kind], length, strlen(length))].set)
+			return false;
+	}
+	return move_lasts(move) == LASTS_RETRIES && options->preset >= LEVEL_DEFAULT && !mv->h->options->cfg.test &&
+	       !options->kind[kind_named(moves[once_of(move)].kind)].on;
+}
+
+void moves_begin(struct mover *mv)
+{
+	for (enum move move = 0; move < MOVES; move++)
+		mv->has_form[move] = !move_lasts(move) || allows_form(mv, move);
+}
+
+bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move)
+{
+	return mv->has_form[move] && (move_lasts(move) != LASTS_RETRIES || cls->role == MESSAGE_REQUEST) &&
+	       is_possible_once(mv, cls, once_of(move));
+}
+
 bool moves_go_together(enum move a, enum move b)
 {
-	return a != MOVE_SILENCE && !strcmp(moves[a].kind, moves[b].kind);
+	return a != MOVE_SILENCE && !move_lasts(a) && !move_lasts(b) && !strcmp(moves[a].kind, moves[b].kind);
 }
 
 /* ---- entries ---- */
@@ -261,12 +315,13 @@ static int64_t gap_of(struct mover *mv, const struct message_class *cls, const s
 							   : rng_range(&mv->rng, NS_PER_MS, left_ns));
 }
 
-void move_add(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move move,
+void move_add(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move form,
 	      struct plan *plan)
 {
+	const enum move move = once_of(form);
 	struct fault_spec fault = fault_spec_of(moves[move].kind);
 	const char *duration = fault_kind_duration(fault.kind);
-	const bool varies = cls->tries[move] && move != MOVE_SILENCE && move != MOVE_TIE;
+	const bool varies = form == move && cls->tries[move] && move != MOVE_SILENCE && move != MOVE_TIE;
 
 	class_set_trigger(cls, move_holds_reply(cls, move) ? class_request_of(cls, m) : m, &mv->h->profile.seen,
 			  &fault);
@@ -275,7 +330,10 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 	if (!moves[move].like)
 		fault_spec_put_text(&fault, "node", mv->h->profile.seen.node[node_of(move, m)].name);
 	if (duration)
-		fault_spec_put(&fault, duration, duration_of(mv, cls, move));
+		fault_spec_put(&fault, duration,
+			       form == MOVE_SILENCE_BEYOND ? LONGEST_SILENCE_NS : duration_of(mv, cls, move));
+	if (move_lasts(form))
+		fault_spec_put(&fault, "lasts", move_lasts(form));
 	if (fault_kind_has(fault.kind, "error"))
 		fault_spec_put(&fault, "error", moves[move].fate);
 	if (varies && fault_kind_has(fault.kind, "bytes"))
@@ -344,12 +402,24 @@ static void describe_links(const struct mover *mv, struct hunt_scope *scope)
 	map_clear(&known);
 }
 
+static void offer_silence(const struct mover *mv, struct hunt_scope *scope)
+{
+	if (mv->h->focus || mv->h->options->faults.has_lasts || !mv->has_form[MOVE_LOSE_RETRIES])
+		return;
+	for (size_t i = 0; i < mv->classes.n; i++)
+		scope->offers_silence |= move_is_possible(mv, &mv->classes.v[i], MOVE_SILENCE);
+	if (scope->offers_silence)
+		strvec_add(&scope->untested,
+			   "connections that stay silent for 15 minutes (-faults lasts=beyond-quiet)");
+}
+
 void moves_describe_unused(const struct mover *mv, struct hunt_scope *scope)
 {
 	const struct fault_setting *set = &mv->h->options->faults.kind[kind_named(moves[MOVE_REPEAT].kind)];
 
 	if (!mv->h->focus)
 		describe_links(mv, scope);
+	offer_silence(mv, scope);
 	for (size_t i = 0; i < mv->classes.n && !set->on && !set->off && !mv->h->focus; i++) {
 		const struct message_place *m = &mv->classes.v[i].messages[0]->place;
 

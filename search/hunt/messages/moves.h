@@ -11,9 +11,16 @@ struct mover {
 	struct rng rng; /* its own stream, so that the other strategies choose what they would without messages */
 	uint64_t runs;
 	int64_t silence_ns;
-	double usual_cost; /* of a run after start-up, in syscalls */
+	bool has_form[MOVES];        /* the options allow a fault that lasts so long */
+	double spent, spent_lasting; /* by all its runs, and by those with a longer form of fault */
+	double usual_cost;           /* of a run after start-up, in syscalls */
 };
 
+/* About as long as TCP retransmits. A test whose deadline is later does not fail, and no hang is left to guess at. */
+#define LONGEST_SILENCE_NS (900 * NS_PER_S)
+
+void moves_begin(struct mover *mv);
+enum lasts move_lasts(enum move move);
 bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move);
 /* Such a fault has its trigger at the request, because the words of a reply are mostly data. */
 bool move_holds_reply(const struct message_class *cls, enum move move);

@@ -5,6 +5,7 @@
 #include "search/hunt/dates/dates.h"
 #include "search/hunt/likely/triage_likely.h"
 #include "search/hunt/recipe.h"
+#include "search/hunt/triage/lasting.h"
 #include "search/hunt/triage/runs.h"
 
 enum { SAMPLES_MAX = 3, MILDER_PROBES_MAX = 6, SIMPLER_TRIES = 4 };
@@ -23,7 +24,8 @@ static bool has_ingredients(struct trial *t, const struct find *find)
 
 bool triage_may_tolerate(const struct triage *tr, const struct trial *t)
 {
-	return (recipe_stall_ns(t->user) > tr->o->max_stall_ns || recipe_has_date(t->user)) &&
+	return (recipe_stall_ns(t->user) > tr->o->max_stall_ns || recipe_has_date(t->user) ||
+		triage_may_have_given_up(tr, t)) &&
 	       verdict_status(t->res.cls) == STATUS_FAIL;
 }
 
@@ -39,6 +41,9 @@ static bool has_pinned_assertion(const struct trial *t, const struct find *find)
 bool triage_fits(struct trial *t, const struct find *find)
 {
 	if (find->pin && !has_pinned_assertion(t, find))
+		return false;
+	if ((find->gave_up && (!t->res.out_of_patience || *t->res.violation.summary)) ||
+	    (find_is_beyond_quiet(find) && !plan_lasting(trial_applied(t), LASTS_BEYOND_QUIET)))
 		return false;
 	if (find->tolerated && recipe_stall_ns(t->user) < find->stall_ns)
 		return false;

@@ -14,6 +14,7 @@
 #include "tracer/sys/proc/sys_time.h"
 #include "tracer/sys/table.h"
 #include "kernel/abi/timespec.h"
+#include "tracer/core/slack.h"
 
 #include <errno.h>
 #include <linux/futex.h>
@@ -73,8 +74,9 @@ static int read_timeout(struct call *c, const struct op *o)
 static void wait_here(struct call *c, uint64_t addr, const char *what)
 {
 	if (c->s[5])
-		thread_wait_until(c->k, c->thread, c->follows_wall ? wall_deadline(c->k, c->proc->node, (int64_t)c->s[6]) :
-								     mono_deadline(c->proc->node, (int64_t)c->s[6]));
+		thread_wait_until(c->k, c->thread,
+				  slack_deadline(c, c->follows_wall ? wall_deadline(c->k, c->proc->node, (int64_t)c->s[6]) :
+								      mono_deadline(c->proc->node, (int64_t)c->s[6])));
 	c->thread->wait_what = what;
 	c->thread->wait_detail = addr;
 }

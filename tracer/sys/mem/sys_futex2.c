@@ -7,6 +7,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/sys/table.h"
 #include "kernel/abi/timespec.h"
+#include "tracer/core/slack.h"
 
 #include <errno.h>
 
@@ -51,8 +52,9 @@ static int read_timeout(struct call *c, uint64_t addr, int clock)
 static struct verdict wait_here(struct call *c, uint64_t addr)
 {
 	if (c->s[5])
-		thread_wait_until(c->k, c->thread, c->follows_wall ? wall_deadline(c->k, c->proc->node, (int64_t)c->s[6]) :
-								     mono_deadline(c->proc->node, (int64_t)c->s[6]));
+		thread_wait_until(c->k, c->thread,
+				  slack_deadline(c, c->follows_wall ? wall_deadline(c->k, c->proc->node, (int64_t)c->s[6]) :
+								      mono_deadline(c->proc->node, (int64_t)c->s[6])));
 	c->thread->wait_what = "a futex";
 	c->thread->wait_detail = addr;
 	return BLOCK(c->s[5] ? -EINTR : -K_ERESTARTSYS);

@@ -4,13 +4,13 @@
 #include "tracer/core/sim.h"
 #include "tracer/process/compilers.h"
 #include "tracer/sys/table.h"
+#include "tracer/core/slack.h"
 
 #include <errno.h>
 #include <linux/prctl.h>
 #include <string.h>
 #include <sys/personality.h>
 
-#define SLACK_DEFAULT_NS (50 * NS_PER_US)
 
 /* Newer than Debian 12's headers. */
 enum { K_PR_SET_MDWE = 65, K_PR_GET_MDWE = 66, K_PR_SET_MEMORY_MERGE = 67, K_PR_GET_MEMORY_MERGE = 68 };

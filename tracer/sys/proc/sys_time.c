@@ -8,6 +8,7 @@
 #include "kernel/wall.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/table.h"
+#include "tracer/core/slack.h"
 
 #include <errno.h>
 #include <sys/time.h>
@@ -247,6 +248,8 @@ static struct verdict sleep_on(struct call *c, int64_t off, uint64_t rem)
 {
 	int64_t at = (int64_t)c->s[SLEEP_AT], now = c->k->clock.now_ns + off;
 
+	if (at != VCLOCK_NEVER)
+		at = slack_deadline(c, at - off) + off;
 	if (now >= at)
 		return REPLY(0);
 	c->thread->wait_what = "sleep";

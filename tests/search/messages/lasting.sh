@@ -1,0 +1,94 @@
+#!/usr/bin/env bash
+# How long a fault at a message lasts, and what a hunt does with a run that costs too much.
+# shellcheck disable=SC2016 # guests expand what is in single quotes
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+for program in search/messages/shop search/messages/till guest/time/naps; do
+	${CC:-gcc} -O1 -static -pthread -o "${program##*/}" "$top/tests/$program.c" || exit 1
+done
+export start='SIMRUN_NODE=db ./${SERVER:-till} & sleep 0.1; simrun setup-complete'
+cat >hunt <<'END'
+#!/bin/bash
+# hunt SCRIPT OPTIONS...
+rm -rf .simrun
+exec simrun hunt -j 1 -seed 1 -runs 12 -until-fail -dependency db -json runs.json "${@:2}" sh -c "$start; $1"
+END
+chmod +x hunt
+
+plans() {
+	local lost=lost-message:data=POST,lasts=retries fault error hash
+	local dead=(-env SERVER=shop sh -c "$start; ./shop talk PING & sleep 5; simrun quiet 1h; ./shop talk NEW; wait \$!")
+
+	for fault in lost-message: 'lost-message:which=reply,' 'late-message:which=reply,for=1m,' silence: 'partial-message:which=reply,' \
+		error-reply: 'error-reply:error=504,'; do
+		answers 0 "each retry meets $fault" 'at attempt 8$' simrun -keep -fault "${fault}data=POST,lasts=retries,times=7" sh -c "$start; ./till 999"
+		equal 'as one entry of the plan' "$(jq -c '[.faults[].applied]' .simrun/seed-1/plan.json)" '[7]'
+	done
+	hash=$(last_hash)
+	capture simrun -plan .simrun/seed-1/plan.json sh -c "$start; ./till 999"
+	equal 'which repeats the run' "$(last_hash)" "$hash"
+	answers 0 'by default a hundred times' 'at attempt 101$' simrun -fault $lost sh -c "$start; ./till 999"
+	answers 0 'a quiet period ends it for good' 'at attempt 1$' simrun -fault $lost sh -c "$start; ./till 3; simrun quiet 1s; sleep 2; ./till 3"
+	answers 0 'a quiet period resets a silent connection' 'broken after 5$' simrun -fault silence:data=PING,for=10m "${dead[@]}"
+	answers 0 'unless the silence lasts beyond it' 'broken after 600$' simrun -fault silence:data=PING,for=10m,lasts=beyond-quiet "${dead[@]}"
+	says 'new connections work meanwhile' 'NEW after 0'
+	answers 0 "TCP's timeout applies" 'broken after 924$' simrun -fault silence:data=PING,lasts=beyond-quiet "${dead[@]}"
+	while IFS='|' read -r fault error; do
+		answers 129 "$fault is refused" "$error" simrun "${fault% *}" "${fault#* }" true
+	done <<'END'
+-fault lost-message:at=1s,lasts=retries|needs data= or text=
+-fault lost-message:data=x,lasts=beyond-quiet|only a silence
+-fault lost-message:data=x,times=3|lasts=retries, which is missing
+-fault lost-message:data=x,lasts=retries,when=2+|expected when=N
+-faults silence:lasts=retries|a setting of -fault
+-faults lasts=long|must be once, retries or beyond-quiet
+END
+}
+
+retries() {
+	local bug='./till 40 || [ ! -e charged ] || simrun fail "a failed order was charged"' faults
+	local worker='SIMRUN_NODE=worker sh -c'
+
+	answers 1 'a hunt makes the retries run out' 'a failed order was charged' ./hunt "$bug"
+	says 'and says how' 'at every retry \(40 times\)'
+	says 'and what leaves that out' 'faults lasts=once'
+	answers 1 'a retest fails too' 'a failed order was charged' simrun retest -j 1 .simrun/hunt-1-*
+	for faults in lasts=once mild lost-message default,clog:for=1s..2s; do
+		succeeds "not with -faults $faults" ./hunt "$bug" -faults $faults
+	done
+	exits 1 'a named kind lasts on request' ./hunt "$bug" -faults lost-message,lasts=retries
+	answers 0 'a client that only gives up is listed' 'gave up after its retries' ./hunt './till 40' -runs 40
+	says 'also in JSON' '"tolerated_giving_up":true' runs.json
+	answers 0 'so is a test that gives up on a worker that still retries' 'gave up after its retries' \
+		./hunt "$worker './till 999; : >paid; sleep 999' & ./till 70 'GET /paid'"
+	exits 1 'but not if the worker has dropped the job' ./hunt "$worker './till 40 && : >paid; sleep 999' & ./till 70 'GET /paid'"
+	exits 1 'nor a client that has seen a wrong state' ./hunt "./till 40 || ! ./till 1 'GET /till'"
+	answers 1 'nor one that runs out of descriptors' 'at every retry' ./hunt 'ulimit -n 50; LEAK=1 ./till 999'
+	answers 1 'shrinking finds how many retries matter' 'at every retry \(30 times\)' ./hunt './till 999 | grep -qE " ([12]?[0-9]|30)$"'
+	answers 1 "a fault at the test's own check names the exemption" 'add -faults exempt=driver' \
+		./hunt "$worker './till 999; sleep 999' & sleep 9; ./till 1 'GET /till'" -faults lost-message
+}
+
+silences() {
+	local test='(./shop persist 0; : >ended) & sleep 5; simrun quiet 1h; sleep 300; [ -e ended ] || simrun fail deaf'
+
+	answers 0 'a pass offers the lasting silence' '^next: .*-faults lasts=beyond-quiet' ./hunt "$test" -env SERVER=shop
+	answers 1 'which finds a client without a timeout' 'no timeout ended the wait.*lasts=retries' ./hunt "$test" -env SERVER=shop -faults lasts=beyond-quiet
+	succeeds 'one with a timeout passes' ./hunt "$test" -env SERVER=shop -env FIXED=1 -faults lasts=beyond-quiet -runs 30
+}
+
+costs() {
+	local slow='./till 1 || { ./naps poll 0 800' options=(-faults lost-message -shrink 0 -runs 3)
+
+	answers 0 'a pass lists a costly run' 'the end of run 3, which cost many times the usual \(simrun replay ' ./hunt "$slow; }" "${options[@]}"
+	equal 'and has finished another one last' "$(jq -sc 'map(select(.run) | [.run, has("no_evidence")])' runs.json)" '[[1,false],[3,true],[2,false]]'
+	answers 0 'the command makes the whole run' '^rounds ' simrun replay .simrun/hunt-1-3
+	answers 1 'a postponed run can fail the hunt' '^failure.*livelock' ./hunt "$slow; simrun fail livelock; }" "${options[@]}" -runs 2
+	answers 1 'a storm of short sleeps is throttled' 'has -throttle on' \
+		./hunt './till 1 || { ./naps futex 50 20000; simrun fail late; }' -faults lost-message -runs 2 -shrink 4
+}
+
+[ $# -gt 0 ] || set -- plans retries silences
+for part; do "$part"; done
+done_testing

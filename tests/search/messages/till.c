@@ -1,0 +1,74 @@
+/* A payment provider on HTTP, and its client: till [ATTEMPTS [REQUEST]]. With LEAK, a failed attempt leaks its socket.
+ */
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { PORT = 7100, TEXT = 256, TIMEOUT_MS = 2000 };
+
+static struct sockaddr_in address;
+
+/* The file `charged` is its ledger. GET /NAME says whether such a file exists. */
+static void answer(int fd)
+{
+	char request[TEXT] = "", name[TEXT] = "charged";
+
+	if (recv(fd, request, sizeof request - 1, 0) <= 0)
+		return;
+	if (sscanf(request, "GET /%200s", name) != 1)
+		close(creat(name, 0644));
+	dprintf(fd, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n%d\n", !access(name, F_OK));
+}
+
+static int serve(void)
+{
+	const int listener = socket(AF_INET, SOCK_STREAM, 0);
+
+	setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
+	if (bind(listener, (struct sockaddr *)&address, sizeof address) || listen(listener, SOMAXCONN))
+		return 1;
+	for (;;) {
+		const int fd = accept(listener, NULL, NULL);
+
+		if (poll(&(struct pollfd){fd, POLLIN, 0}, 1, TIMEOUT_MS / 2) > 0)
+			answer(fd);
+		close(fd);
+	}
+}
+
+static bool ask(int fd, const char *request)
+{
+	char reply[TEXT] = "";
+
+	return !connect(fd, (struct sockaddr *)&address, sizeof address) &&
+	       dprintf(fd, "%s HTTP/1.1\r\nHost: provider\r\nContent-Length: 0\r\n\r\n", request) > 0 &&
+	       poll(&(struct pollfd){fd, POLLIN, 0}, 1, TIMEOUT_MS) > 0 && recv(fd, reply, sizeof reply - 1, 0) > 0 &&
+	       strstr(reply, "\r\n\r\n1\n");
+}
+
+int main(int argc, char **argv)
+{
+	address = (struct sockaddr_in){
+		.sin_family = AF_INET, .sin_port = htons(PORT), .sin_addr = {htonl(INADDR_LOOPBACK)}};
+	signal(SIGPIPE, SIG_IGN);
+	if (argc < 2)
+		return serve();
+	for (long attempt = 1; attempt <= strtol(argv[1], NULL, 10); attempt++) {
+		const int fd = socket(AF_INET, SOCK_STREAM, 0);
+
+		if (fd < 0)
+			return 2;
+		if (ask(fd, argc > 2 ? argv[2] : "POST /charges"))
+			return printf("succeeded at attempt %ld\n", attempt) < 0;
+		if (!getenv("LEAK"))
+			close(fd);
+		sleep(1);
+	}
+	return 1;
+}

@@ -1,0 +1,183 @@
+/*
+ * lasts=retries. Ids and TLS change the bytes of a retry, so every later message that fits the trigger counts as one.
+ * Each gets a copy of the fault, because an earlier attempt may still be held on another connection.
+ *
+ * A correct program may give up under such a fault. The driver has *run out of patience* if it fails while the retries
+ * go on, and has had no news that could have shown it a wrong state. News is a message to the driver whose content it
+ * has not had since the fault began, other than an HTTP server error.
+ */
+#include "tracer/fault/fault_engine.h"
+
+#include "base/mem.h"
+#include "base/mix.h"
+#include "netsim/gateway/exchange.h"
+
+#include <string.h>
+
+enum { CONTENTS_MAX = 64, BACKOFF_FACTOR = 3 };
+
+struct retries {
+	int64_t count; /* of the messages that have met the fault */
+	bool has_ended;
+	int64_t last_ns, longest_gap_ns;
+	struct message_place last;
+
+	/* The driver's view. */
+	int64_t news_at, request_at; /* `count` at its latest news and its latest request */
+	bool is_answered;            /* that request */
+	uint64_t error_connection;   /* it is receiving an error there; or 0 */
+	bool lacked_descriptors;
+	uint64_t contents[CONTENTS_MAX]; /* a ring of hashes */
+	size_t ncontents;
+};
+
+/* ---- the driver's news ---- */
+
+static bool is_http_response(const struct sent_message *m)
+{
+	return message_head_size(m) > strlen("HTTP/1.1 ") && !memcmp(m->head, "HTTP/1.", strlen("HTTP/1."));
+}
+
+/* Headers have dates and ids, so only the status and the body count. */
+static uint64_t content_of(const struct sent_message *m)
+{
+	const size_t size = message_head_size(m);
+	const unsigned char *body = is_http_response(m) ? memmem(m->head, size, "\r\n\r\n", 4) : NULL;
+	uint64_t hash = mix_word(m->place.from, m->size);
+
+	for (size_t i = 0; i < size; i++)
+		if (!body || i < strlen("HTTP/1.1 200") || m->head + i >= body)
+			hash = mix_word(hash, m->head[i]);
+	return hash;
+}
+
+static void note_content(struct retries *r, uint64_t content)
+{
+	for (size_t i = 0; i < MIN(r->ncontents, (size_t)CONTENTS_MAX); i++)
+		if (r->contents[i] == content)
+			return;
+	r->contents[r->ncontents++ % CONTENTS_MAX] = content;
+	r->news_at = r->count;
+}
+
+/* Whether the fault keeps the message from its receiver. */
+static bool is_withheld(const struct faults *fs, const struct fault *f, const struct sent_message *m)
+{
+	list_each(hit, &fs->all, struct fault, link)
+		if ((hit == f || hit->original == f) && hit->message.connection == m->place.connection &&
+		    (hit->armed || hit->state == FAULT_ACTIVE || fault_spec_given(&hit->spec, "error") == FATE_504))
+			return true;
+	return false;
+}
+
+static void follow_driver(const struct faults *fs, const struct fault *f, const struct sent_message *m)
+{
+	struct retries *r = f->retries;
+
+	if (!m->size || m->view.form == FORM_NO_TEXT)
+		return;
+	if (!m->place.from) {
+		r->request_at = r->count;
+		r->is_answered = false;
+		r->error_connection = 0;
+	}
+	if (m->place.to || is_withheld(fs, f, m))
+		return;
+	if (is_http_response(m) && m->head[strlen("HTTP/1.1 ")] == '5')
+		r->error_connection = m->place.connection;
+	if (r->error_connection == m->place.connection)
+		return;
+	r->is_answered = true;
+	note_content(r, content_of(m));
+}
+
+void lasting_note_exhaustion(struct faults *fs)
+{
+	list_each(f, &fs->all, struct fault, link)
+		if (f->retries)
+			f->retries->lacked_descriptors = true;
+}
+
+static bool has_outlasted_driver(const struct faults *fs, const struct retries *r)
+{
+	if (r->count < 2 || r->has_ended || r->lacked_descriptors ||
+	    fault_now(fs) - r->last_ns > BACKOFF_FACTOR * r->longest_gap_ns + NS_PER_S)
+		return false;
+	if (!r->last.from)
+		return r->news_at < r->count;
+	/* Another node can retry between the driver's news and its failure. */
+	return r->news_at < r->count - 1 && (r->request_at >= r->count - 1 || !r->is_answered);
+}
+
+void fault_note_patience(struct sim *s)
+{
+	if (!s->faults || (s->res->cls != CLASS_EXIT && s->res->cls != CLASS_ASSERT) ||
+	    strcmp(s->res->node, s->nodes[0]->name) != 0 || *s->lost_node)
+		return;
+	list_each(f, &s->faults->all, struct fault, link)
+		s->res->out_of_patience |= f->retries && has_outlasted_driver(s->faults, f->retries);
+}
+
+/* ---- the copies ---- */
+
+void lasting_begin(struct faults *fs, struct fault *f)
+{
+	if (fault_lasts(&f->spec) != LASTS_RETRIES)
+		return;
+	f->retries = arena_new_of(fs->s->kern.arena, struct retries);
+	*f->retries = (struct retries){
+		.count = 1, .last_ns = fault_now(fs), .last = f->message, .is_answered = !fs->driver_awaits_reply};
+}
+
+static void hit_retry(struct faults *fs, struct fault *f, const struct sent_message *m)
+{
+	struct fault *copy = fault_new(fs, &f->written);
+	struct retries *r = f->retries;
+
+	r->count++;
+	r->longest_gap_ns = MAX(r->longest_gap_ns, fault_now(fs) - r->last_ns);
+	r->last_ns = fault_now(fs);
+	r->last = copy->message = m->place;
+	copy->message_streams = m->view.streams;
+	copy->original = f;
+	copy->cues = f->cues; /* it awaits no further trigger */
+	fault_triggered(fs, copy);
+	fault_reckon(fs);
+}
+
+void lasting_message(struct faults *fs, struct fault *f, const struct sent_message *m, bool fits)
+{
+	struct retries *r = f->retries;
+
+	r->has_ended |= fits && r->count == fault_spec_number(&f->spec, "times");
+	if (r->has_ended)
+		return;
+	if (fits)
+		hit_retry(fs, f, m);
+	follow_driver(fs, f, m);
+}
+
+void lasting_end(struct faults *fs)
+{
+	list_each(f, &fs->all, struct fault, link)
+		if (f->retries)
+			f->retries->has_ended = true;
+}
+
+struct fault lasting_total(const struct fault *f)
+{
+	struct fault total = *f;
+
+	if (!f->retries)
+		return total;
+	list_each(copy, &f->fs->all, struct fault, link) {
+		if (copy->original != f || !copy->applied)
+			continue;
+		total.applied += copy->applied;
+		total.first_ns = total.first_ns < 0 ? copy->first_ns : total.first_ns;
+		total.suppressed = NULL;
+		for (int e = 0; e < EFFECTS; e++)
+			total.effect[e] += copy->effect[e];
+	}
+	return total;
+}
