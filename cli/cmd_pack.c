@@ -38,7 +38,7 @@ static const struct option options[] = {
 	{"public", NULL, 0, "leave out files of unknown origin, private files, files of\ncredentials and secret values",
 	 FLAG_IN(struct pack_options, is_public)},
 	{"include", "PATH", 0, "with -public, keep this file or directory whatever its origin", .set = add_included},
-	{"env", "NAME", 0, "treat the secret of this name as harmless", .set = add_harmless},
+	{"env", "NAME", 0, "keep this secret or passed variable; it is harmless", .set = add_harmless},
 	{"mask", "DIR", 0,
 	 "write no archive; overwrite the secrets of RUN and of your\nenvironment in the reports below DIR",
 	 NAME_IN(struct pack_options, mask, "a directory")},

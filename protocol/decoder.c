@@ -254,7 +254,7 @@ static void choose_protocol(struct decoder *d, unsigned side, const char *data, 
 
 	if (certain || side)
 		client->protocol = d->side[1].protocol = p;
-	else
+	else if (!d->hides_unknown)
 		buf_add(&d->text, data, n);
 	if (side) {
 		mask_add(&client->mask, client->pending.data, client->pending.len, 0, &client->message);

@@ -7,6 +7,7 @@
 
 #include "base/map.h"
 #include "protocol/message.h"
+#include "protocol/text/mail_login.h"
 #include "protocol/text/mask.h"
 
 #include <stdint.h>
@@ -45,6 +46,7 @@ struct decoder_login {
 	bool is_binary;
 	unsigned last_side;
 	size_t last_size;
+	struct mail_login mail;
 };
 
 struct decoded_write {
@@ -61,7 +63,8 @@ struct decoder {
 	bool is_unpaired;              /* further requests and replies cannot be counted */
 	bool in_transaction;
 	struct decoder_login login;
-	void *own; /* the protocol's further state */
+	bool hides_unknown; /* of a protocol without a decoder, only the sizes are shown */
+	void *own;          /* the protocol's further state */
 	void (*free_own)(void *own);
 	struct buf text;    /* of the current write */
 	struct buf routine; /* is shown, in parentheses, only if the write has no other text */

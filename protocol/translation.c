@@ -40,6 +40,13 @@ const struct decoded_write *translate_write(struct translator *t, unsigned side,
 	return w;
 }
 
+bool translator_has_decoder(const struct translator *t, unsigned side)
+{
+	const struct protocol *protocol = t->decoder.side[side].protocol;
+
+	return protocol && protocol != &protocol_unknown && protocol != &protocol_opaque;
+}
+
 void translator_clear(struct translator *t)
 {
 	decoder_clear(&t->decoder);

@@ -33,6 +33,8 @@ struct translation {
 /* Empties *out first. Returns the result of decoder_feed(), whose records have no text. */
 const struct decoded_write *translate_write(struct translator *t, unsigned side, const char *data, size_t n,
 					    struct translation *out);
+/* Whether a decoder knows the protocol of that side's latest write. */
+bool translator_has_decoder(const struct translator *t, unsigned side);
 void translator_clear(struct translator *t);
 /* For the protocols. `out` may be NULL, and `stream` 0. */
 void translation_add(struct translation *out, uint32_t stream, const char *line, size_t n);

@@ -1,6 +1,7 @@
 /*
  * Any other protocol. Text is shown as it is, and binary data by its readable strings. A binary login has its password
- * without a label, so a connection's first messages are shown only up to their first string.
+ * without a label, so a connection's first messages are shown only up to their first string. No rule finds every
+ * secret of an unknown protocol, so what TLS has hidden stays hidden unless the user asks for it.
  */
 #include "protocol/decoder.h"
 
@@ -40,6 +41,13 @@ static bool is_readable(const char *p, size_t n)
 	return n >= STRING_MIN && usual * 4 > n * 3;
 }
 
+static bool ends_with_label(const char *p, size_t n)
+{
+	const size_t word = MIN(n, (size_t)VALUE_WIDTH);
+
+	return mask_finds_label(p + n - word, word);
+}
+
 bool decoder_strings(struct mask *m, const char *p, size_t n, struct buf *out)
 {
 	const size_t before = out->len;
@@ -47,6 +55,8 @@ bool decoder_strings(struct mask *m, const char *p, size_t n, struct buf *out)
 	for (size_t at = 0, length; at < n; at += MAX(length, (size_t)1)) {
 		bool is_shown;
 
+		if (out->len > DECODED_MAX && n - at > MASK_LOOK_BACK)
+			at = n - MASK_LOOK_BACK;
 		length = string_length(p + at, n - at);
 		is_shown = is_readable(p + at, length) && out->len <= DECODED_MAX;
 		if (!length)
@@ -54,7 +64,7 @@ bool decoder_strings(struct mask *m, const char *p, size_t n, struct buf *out)
 		mask_add(m, " ", 1, is_shown && out->len, out);
 		mask_add(m, p + at, length, is_shown ? DECODED_MAX : 0, out);
 		/* The type or the length of a value may look like a letter of the label before it. */
-		if (!m->hiding && mask_finds_label(p + at, length - 1)) {
+		if (!m->hiding && ends_with_label(p + at, length - 1)) {
 			m->hiding = true;
 			buf_adds(out, is_shown ? " ***" : "");
 		}
@@ -107,6 +117,23 @@ static size_t framing_length(const char *p, size_t n)
 	return at;
 }
 
+static void add_text(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
+{
+	struct buf text = {0};
+
+	mail_login_filter(&d->login.mail, s != d->side, p, n, &text);
+	mask_add(&s->mask, text.data, text.len, DECODED_MAX, &s->message);
+	buf_clear(&text);
+}
+
+static int64_t show_size(struct decoder *d, struct decoder_stream *s, size_t n)
+{
+	decoder_begin(s, DECODED_OPAQUE, 0);
+	buf_addf(&s->message, "TLS data, %zu bytes (see -tls-text)", n);
+	decoder_flush(d, s);
+	return (int64_t)n;
+}
+
 static int64_t step_unknown(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
 {
 	struct decoder_login *l = &d->login;
@@ -115,6 +142,8 @@ static int64_t step_unknown(struct decoder *d, struct decoder_stream *s, const c
 	/* If only the server sends, there is no login. */
 	const bool in_login = l->messages <= LOGIN_MESSAGES && (l->messages || s->left++ < LOGIN_MESSAGES);
 
+	if (d->hides_unknown)
+		return show_size(d, s, n);
 	l->is_binary |= is_binary;
 	if (begins && is_binary)
 		s->mask = (struct mask){0};
@@ -126,7 +155,7 @@ static int64_t step_unknown(struct decoder *d, struct decoder_stream *s, const c
 		buf_add(&s->message, p, shown);
 		buf_adds(&s->message, !shown ? "***" : shown < n ? "..." : "");
 	} else if (!is_binary) {
-		mask_add(&s->mask, p, n, DECODED_MAX, &s->message);
+		add_text(d, s, p, n);
 	} else {
 		struct mask before = s->mask;
 

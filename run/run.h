@@ -140,6 +140,7 @@ struct run_config {
 	struct json_t *disk_stacks; /* numbers of operations: run_result.disks has the stacks that made them; NULL: none */
 	unsigned conversation;   /* the most events of run_result.conversation; 0: none is recorded */
 	bool records_control;    /* without `conversation`: one is recorded if it stays short, and not in branches */
+	bool tls_text;           /* decrypted messages without a decoder show their text, and not only their sizes */
 	bool covers_lines;       /* marks the source lines that it executes: run/line_store.h */
 	bool log_turns;          /* fills run_result.turns */
 	bool log_accesses;       /* fill run_result.accesses */

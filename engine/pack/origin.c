@@ -98,6 +98,50 @@ static bool is_made_of_tracked(const struct origins *o, const struct input *f, c
 	return found;
 }
 
+/* ---- settings ---- */
+
+static bool is_named_like_settings(const char *path)
+{
+	static const char names[] = "@(*@(config|settings|secret|credential)*|"
+				    "?(*[-_.])@(conf|cfg|env|environment|local|key|keys|creds|private)?([-_.]*))";
+	const int flags = FNM_EXTMATCH | FNM_CASEFOLD;
+	char *directory = xstrndup(path, (size_t)(basename(path) - 1 - path));
+	const bool found = !fnmatch(names, basename(path), flags) || !fnmatch(names, basename(directory), flags);
+
+	free(directory);
+	return found;
+}
+
+static bool has_tracked_namesake(const struct origins *o, const char *path)
+{
+	struct strvec namesakes = {0};
+	bool found = false;
+
+	tracked_namesakes(&o->tracked, path, &namesakes);
+	for (size_t i = 0; i < namesakes.n; i++)
+		found |= !strcmp(basename(namesakes.v[i]), basename(path));
+	strvec_clear(&namesakes);
+	return found;
+}
+
+/*
+ * Git ignores both settings and what a build writes. A build has a directory of its own, where src/config.js becomes
+ * dist/config.js, or it says in a file's first lines that this is generated.
+ */
+static enum origin origin_of_source(const struct origins *o, const char *path, const struct buf *source)
+{
+	enum { FIRST_BYTES = 512 };
+	const enum ignoring ignoring = path ? tracked_ignoring(&o->tracked, path) : NOT_IGNORED;
+	const char *mark = source->len ? strcasestr(source->data, "generated") : NULL;
+	bool is_settings = *o->tracked.error.msg && path && is_named_like_settings(path); /* Git cannot say */
+
+	if (ignoring == IGNORED_ALONE)
+		is_settings = is_named_like_settings(path) || !mark || mark - source->data > FIRST_BYTES;
+	else if (ignoring == IGNORED_WITH_DIRECTORY)
+		is_settings = is_named_like_settings(path) && !has_tracked_namesake(o, path);
+	return is_settings ? ORIGIN_SETTINGS : ORIGIN_LOCAL_CODE;
+}
+
 /* ---- the decision ---- */
 
 /* The path of this machine's file with the recorded content. Heap, or NULL. */
@@ -126,19 +170,20 @@ static bool is_included(const struct origins *o, const char *path)
 }
 
 /* Python reads DIR/__pycache__/NAME.TAG.pyc in place of DIR/NAME.py, and that has the same constants. */
-static bool is_local_bytecode(struct origins *o, const char *path, struct buf *source)
+static enum origin origin_of_bytecode(struct origins *o, const char *path, struct buf *source)
 {
-	const char *cache = path && has_name(path, "*.pyc") ? strstr(path, "/__pycache__/") : NULL;
+	const char *cache = strstr(path, "/__pycache__/");
+	enum origin origin = ORIGIN_PROJECT;
 	char *file;
-	bool local;
 
 	if (!cache)
-		return false;
+		return origin;
 	file = xasprintf("%.*s/%.*s.py", (int)(cache - path), path, (int)strcspn(basename(path), "."), basename(path));
-	local = tracked_state(&o->tracked, file) != TRACKED && !is_included(o, file) &&
-		!whole_file_read(AT_FDCWD, file, source, SIZE_MAX);
+	if (tracked_state(&o->tracked, file) != TRACKED && !is_included(o, file) &&
+	    !whole_file_read(AT_FDCWD, file, source, SIZE_MAX))
+		origin = origin_of_source(o, file, source);
 	free(file);
-	return local;
+	return origin;
 }
 
 static enum origin origin_on_host(struct origins *o, const struct input *f, const struct buf *start, const char *path,
@@ -151,15 +196,16 @@ static enum origin origin_on_host(struct origins *o, const struct input *f, cons
 		return ORIGIN_INSTALLED;
 	if (tracking == TRACKED || is_included(o, f->path) || is_included(o, path))
 		return ORIGIN_PROJECT;
-	if (is_local_bytecode(o, path, source))
-		return ORIGIN_LOCAL_CODE;
+	if (path && has_name(path, "*.pyc"))
+		return origin_of_bytecode(o, path, source);
 	if (is_elf_code(start) || has_name(f->path, output_names) || is_made_of_tracked(o, f, start))
 		return ORIGIN_PROJECT;
 	if (!is_source(f, start))
 		return tracking == UNTRACKED ? ORIGIN_UNKNOWN : ORIGIN_CHANGED;
 	buf_add(source, start->data, start->len);
 	buf_adds(source, "");
-	return ORIGIN_LOCAL_CODE;
+	return f->use == INPUT_EXECUTED || tracking != UNTRACKED ? ORIGIN_LOCAL_CODE
+								 : origin_of_source(o, path, source);
 }
 
 enum origin origin_of(struct origins *o, const struct input *f, const struct buf *start, struct buf *source)

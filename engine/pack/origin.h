@@ -11,7 +11,8 @@
 enum origin {
 	ORIGIN_INSTALLED,  /* an image, a package, a toolchain or the system */
 	ORIGIN_PROJECT,    /* tracked, built, or named by the user */
-	ORIGIN_LOCAL_CODE, /* source code that Git does not have, such as local_settings.py */
+	ORIGIN_LOCAL_CODE, /* source code that Git does not have */
+	ORIGIN_SETTINGS,   /* settings in a programming language that Git ignores, such as local_settings.py */
 	ORIGIN_CHANGED,    /* tracked, but perhaps with another content */
 	ORIGIN_UNKNOWN,
 };
@@ -25,7 +26,7 @@ struct origins {
 
 /* `included` are the paths of pack -include. Close *o in either case. Returns 0, or -1 with *e. */
 int origins_open(struct origins *o, const struct inputs *in, const struct strvec *included, struct err *e);
-/* `start` is the beginning of the file's content, or all of it. ORIGIN_LOCAL_CODE appends its source text to *source.
+/* `start` is the beginning of the file's content, or all of it. Local code and settings append their text to *source.
  */
 enum origin origin_of(struct origins *o, const struct input *f, const struct buf *start, struct buf *source);
 void origins_close(struct origins *o);

@@ -13,6 +13,7 @@
 #include "run/host_files/format.h"
 #include "run/host_files/roots.h"
 #include "run/host_files/source.h"
+#include "run/secrets/passed.h"
 #include "engine/report/page/run_page.h"
 
 #include <errno.h>
@@ -23,6 +24,8 @@
 #include <unistd.h>
 
 enum { PIECE = 4 << 20, OVERLAP = 128 << 10 }; /* no variable is longer than the overlap */
+
+enum { SHORTEST_PIN = 6 }; /* a shorter passed value, such as "test", deserves no warning */
 
 /* ---- the files that the run read ---- */
 
@@ -84,6 +87,8 @@ static char *reason_by_content(struct secrets *values, const struct buf *piece, 
 
 static const char *reason_by_origin(enum origin origin)
 {
+	if (origin == ORIGIN_SETTINGS)
+		return "it may hold settings, and Git does not track it";
 	if (origin == ORIGIN_CHANGED)
 		return "it may differ from the file that Git has";
 	return origin == ORIGIN_UNKNOWN ? "not tracked by Git, installed or built" : NULL;
@@ -106,13 +111,29 @@ static enum origin learn_origin(struct run_secrets *s, struct origins *o, const 
 	struct buf source = {0};
 	const enum origin origin = read_piece(fd, f, 0, piece) ? origin_of(o, f, piece, &source) : ORIGIN_UNKNOWN;
 
-	if (origin == ORIGIN_LOCAL_CODE)
+	if (origin == ORIGIN_LOCAL_CODE || origin == ORIGIN_SETTINGS)
 		secrets_add_source(&s->values, &source);
 	else if (reason_by_origin(origin))
 		secrets_add_presumed(&s->values, f->path, piece);
+	if (origin == ORIGIN_SETTINGS)
+		secrets_add_unlabelled(&s->values, &source);
+	else if (!fnmatch("@(*.env|.env*|*secret*|*credential*)", basename(f->path), FNM_EXTMATCH) &&
+		 reason_by_origin(origin))
+		secrets_add_unlabelled(&s->values, piece);
 	buf_clear(&source);
 	close_keeping_errno(fd);
 	return origin;
+}
+
+/* Such a value costs a replay no file and no path, so the user must know where it stays. */
+static void note_passed(struct run_secrets *s, const struct buf *text, const char *where)
+{
+	for (size_t i = 0; i < s->values.n; i++) {
+		const struct secret *x = s->values.v[i];
+
+		if (x->passed && x->distinctive && !x->kept && memmem(text->data, text->len, x->value, x->length))
+			strvec_addf(&s->warnings, "the value of %s looks like no key, and stays in %s", x->name, where);
+	}
 }
 
 static void check_input(struct run_secrets *s, const struct inputs *in, struct input *f, enum origin origin,
@@ -130,6 +151,8 @@ static void check_input(struct run_secrets *s, const struct inputs *in, struct i
 		reason = xstrdup(reason_by_origin(origin));
 		s->by_origin++;
 	}
+	if (!reason && origin == ORIGIN_LOCAL_CODE)
+		note_passed(s, piece, f->path);
 	if (reason)
 		ARRAY_APPEND(s->files, s->n_files, (struct secret_file){f, reason});
 	close_keeping_errno(fd);
@@ -182,6 +205,7 @@ int run_secrets_find(struct run_secrets *s, struct stored_run *r, const struct p
 			learn_values(s, in, in->v[i], &piece);
 	origins = xcalloc(in->n + 1, sizeof *origins);
 	rc = find_origins(s, in, o, origins, e);
+	secrets_add_passed(&s->values, s->header, o->is_public || o->mask ? PASSED_ALL : PASSED_RANDOM);
 	for (size_t i = 0; !rc && i < harmless->n; i++)
 		if (!secrets_keep(&s->values, harmless->v[i]))
 			rc = err_set(e, 0, "-env %s: the run has no such secret; simrun pack names them",
@@ -201,8 +225,8 @@ static void note_common(struct run_secrets *s, const struct buf *text)
 	for (size_t i = 0; i < s->values.n; i++) {
 		const struct secret *x = s->values.v[i];
 
-		if (x->replaced && !x->distinctive && !strvec_has(&s->common, x->name) &&
-		    memmem(text->data, text->len, x->value, x->length))
+		if (x->replaced && !x->distinctive && (!x->passed || !x->presumed || x->length >= SHORTEST_PIN) &&
+		    !strvec_has(&s->common, x->name) && memmem(text->data, text->len, x->value, x->length))
 			strvec_add(&s->common, x->name);
 	}
 }
@@ -335,6 +359,7 @@ static int write_inputs(struct run_secrets *s, struct inputs *in, struct err *e)
 	}
 	inputs_filter(in, is_worth_recording, &s->values);
 	inputs_format(in, &text);
+	note_passed(s, &text, "a path that the run used");
 	x = secrets_within(&s->values, text.data, text.len);
 	rc = x ? err_set(e, 0, "the value of %s is in a path that the run used; if it is harmless, add -env %s",
 			 x->name, x->name)
@@ -369,6 +394,10 @@ static int write_header(struct run_secrets *s, struct err *e)
 
 int run_secrets_remove(struct run_secrets *s, struct stored_run *r, struct err *e)
 {
+	if (json_is_true(json_object_get(s->header, "env_all")))
+		strvec_add(
+			&s->warnings,
+			"-env-all has passed every variable, and only recognised secrets are left out; prefer -env NAME");
 	if (temp_dir_create(&s->copy, e) < 0 || write_inputs(s, &r->inputs, e) < 0 || write_header(s, e) < 0)
 		return -1;
 	return mask_tree(s, r->dir, s->copy.path, not_copied, e);
@@ -398,6 +427,11 @@ void run_secrets_print(const struct run_secrets *s, bool removed)
 		printable_put(stdout, s->masked.v[i]);
 		putchar('\n');
 	}
+	for (size_t i = 0; removed && i < s->warnings.n; i++) {
+		fputs("warning: ", stdout);
+		printable_put(stdout, s->warnings.v[i]);
+		putchar('\n');
+	}
 	for (size_t i = 0; removed && i < s->common.n; i++)
 		printf("warning: the value of %s is too ordinary to search for, and still occurs without a label\n",
 		       s->common.v[i]);
@@ -412,5 +446,6 @@ void run_secrets_clear(struct run_secrets *s)
 	json_decref(s->header);
 	strvec_clear(&s->masked);
 	strvec_clear(&s->common);
+	strvec_clear(&s->warnings);
 	temp_dir_remove(&s->copy);
 }

@@ -14,11 +14,12 @@ struct run_secrets {
 		char *reason;
 	} * files;
 	size_t n_files;
-	size_t by_origin;     /* how many of them are there only for their origin */
-	struct err git_error; /* why Git's files are not known */
-	struct strvec masked; /* the files of the run directory that have a secret */
-	struct strvec common; /* the names of values that are not distinctive, and remain in one of its files */
-	struct temp_dir copy; /* the run directory without secrets */
+	size_t by_origin;       /* how many of them are there only for their origin */
+	struct err git_error;   /* why Git's files are not known */
+	struct strvec masked;   /* the files of the run directory that have a secret */
+	struct strvec common;   /* the names of values that are not distinctive, and remain in one of its files */
+	struct strvec warnings; /* of what else stays */
+	struct temp_dir copy;   /* the run directory without secrets */
 };
 
 /* Clear *s in either case. All return 0, or -1 with *e. */

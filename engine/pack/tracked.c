@@ -77,6 +77,23 @@ static int list(struct tracked *t, const char *top, const char *first, const cha
 	return rc;
 }
 
+static void list_ignored(struct tracked *t, const char *top)
+{
+	const char *const argv[] = {
+		"git",         "-C", top, "-c", "core.fsmonitor=", "ls-files", "-zoi", "--exclude-standard",
+		"--directory", NULL};
+	struct buf out = {0};
+	const int rc = pack_query(argv, &out, &t->error);
+
+	for (size_t at = 0; !rc && at < out.len; at += strlen(out.data + at) + 1) {
+		char *path = xasprintf("%s/%s", top, out.data + at);
+
+		map_put(&t->ignored, path_key(path), t);
+		free(path);
+	}
+	buf_clear(&out);
+}
+
 /* With a filter such as git-crypt, the repository has only the encrypted file. */
 static void add_repository(struct tracked *t, const char *top)
 {
@@ -85,6 +102,7 @@ static void add_repository(struct tracked *t, const char *top)
 	strvec_add(&t->repositories, top);
 	if (!list(t, top, ":(exclude,attr:!filter)", ":(exclude,attr:filter=lfs)", TRACKED_BUT_CHANGED))
 		list(t, top, NULL, NULL, TRACKED);
+	list_ignored(t, top);
 }
 
 void tracked_open(struct tracked *t, const char *project)
@@ -106,6 +124,16 @@ enum tracking tracked_state(struct tracked *t, const char *path)
 	return x && !strcmp(x->path, path) ? x->state : UNTRACKED;
 }
 
+enum ignoring tracked_ignoring(const struct tracked *t, const char *path)
+{
+	if (map_get(&t->ignored, path_key(path)))
+		return IGNORED_ALONE;
+	for (const char *slash = path; (slash = strchr(slash + 1, '/'));)
+		if (map_get(&t->ignored, XXH3_64bits(path, (size_t)(slash + 1 - path))))
+			return IGNORED_WITH_DIRECTORY;
+	return NOT_IGNORED;
+}
+
 void tracked_namesakes(const struct tracked *t, const char *path, struct strvec *out)
 {
 	for (const struct entry *x = map_get(&t->by_stem, stem_key(path)); x; x = x->namesake)
@@ -123,6 +151,7 @@ void tracked_close(struct tracked *t)
 	}
 	map_clear(&t->by_path);
 	map_clear(&t->by_stem);
+	map_clear(&t->ignored);
 	strvec_clear(&t->repositories);
 	free(t->top);
 	*t = (struct tracked){0};

@@ -19,7 +19,7 @@
 #define ENDS_VALUE " \t\r\n\"'`\\<>"
 
 enum { SHORTEST_DISTINCTIVE = 6, LONGEST_WORD = 11, SHORTEST_TOKEN = 20, LONGEST_COUNT = 3, KEY_LINE = 40 };
-enum { SHORTEST_GENERATED = 8, LONGEST_LOGIN = 256 };
+enum { SHORTEST_GENERATED = 8, SHORTEST_KEY = 16, LONGEST_LOGIN = 256 };
 
 /* ---- words ---- */
 
@@ -68,10 +68,29 @@ static const struct sign {
 	{"session", HINT},
 };
 
+/* Masks ask at each letter of a message. The last three letters reject nearly all of them. */
+static bool may_end_sign(const char *end)
+{
+	static uint32_t endings[32][32];
+	static bool is_filled;
+
+	for (size_t i = 0; !is_filled && i < ARRAY_LEN(signs); i++) {
+		const char *last = strchr(signs[i].text, 0);
+
+		endings[last[-3] & 31][last[-2] & 31] |= 1U << (last[-1] & 31);
+	}
+	is_filled = true;
+	return endings[end[-3] & 31][end[-2] & 31] >> (end[-1] & 31) & 1;
+}
+
 static bool ends_with_sign(const struct secret_word *w, unsigned uses)
 {
+	const char *end = w->last + sizeof w->last;
+
+	if (!may_end_sign(end))
+		return false;
 	for (const struct sign *s = signs; s < signs + ARRAY_LEN(signs); s++)
-		if (s->uses & uses && !memcmp(w->last + sizeof w->last - strlen(s->text), s->text, strlen(s->text)))
+		if (s->uses & uses && !memcmp(end - strlen(s->text), s->text, strlen(s->text)))
 			return true;
 	return false;
 }
@@ -148,6 +167,17 @@ static bool is_setting(const char *name, const char *value, size_t n)
 	       (n <= LONGEST_COUNT && strspn(text, DIGITS) == n) || is_existing_path(text);
 }
 
+/* simrun adds its own options to GOFLAGS and those of sanitizers, so a replay could not restore them. */
+bool secret_is_passed_setting(const char *name, const char *value)
+{
+	char *as_last_part = xasprintf("_%s", name);
+	const bool is_harmless = is_setting(as_last_part, value, strlen(value)) ||
+				 matches("@(*path|goflags|?san_options|gpg_key)", name);
+
+	free(as_last_part);
+	return is_harmless;
+}
+
 static bool names_secret(const char *name)
 {
 	const char *last = strrchr(name, '_');
@@ -196,6 +226,16 @@ bool secret_looks_generated(const char *value, size_t n)
 		has_letter |= isalpha((unsigned char)value[i]) != 0;
 	}
 	return n >= SHORTEST_GENERATED && has_digit && has_letter;
+}
+
+const char *secret_random_word(const char *text, size_t *n)
+{
+	for (; *text; text += MAX(*n, (size_t)1)) {
+		*n = strspn(text, LOWER UPPER DIGITS);
+		if (*n > LONGEST_WORD && secret_looks_generated(text, *n))
+			return text;
+	}
+	return NULL;
 }
 
 bool secret_file_name(const char *path)
@@ -356,6 +396,23 @@ static bool in_connection_string(struct secret_scan *s, const char *word, size_t
 	return !is_setting("password", value, length) && found(s, value, length);
 }
 
+/* ?key=VALUE may also name an entry of a store, so the value decides. */
+static bool is_query_key(struct secret_scan *s, const char *word, size_t n)
+{
+	const char *value = s->at + 1;
+	size_t length;
+
+	if (!s->in_query || *s->at != '=' || n >= sizeof s->label)
+		return false;
+	snprintf(s->label, sizeof s->label, "%.*s", (int)n, word);
+	if (!matches("@(*key|appid)", s->label) || matches("idempotency*", s->label))
+		return false;
+	length = span_until(value, ENDS_VALUE "&;,)", s->longest ? s->longest : SIZE_MAX);
+	if (s->is_eager)
+		return length >= SHORTEST_GENERATED && found(s, value, length);
+	return length >= SHORTEST_KEY && secret_looks_generated(value, length) && found(s, value, length);
+}
+
 static bool after_http_scheme(struct secret_scan *s, const char *word)
 {
 	static const char *const schemes[] = {"bearer ", "authorization: basic ", "authorization: token ",
@@ -442,8 +499,9 @@ bool secret_scan_next(struct secret_scan *s)
 			n++;
 		*s->label = 0;
 		s->at += MAX(n, 1);
-		is_secret = n && (is_jwt(s, word, n) || is_token(s, word) || after_http_scheme(s, word) ||
-				  in_dsn(s, word) || in_connection_string(s, word, n) || after_label(s, word, n));
+		is_secret = n &&
+			    (is_jwt(s, word, n) || is_token(s, word) || after_http_scheme(s, word) || in_dsn(s, word) ||
+			     in_connection_string(s, word, n) || after_label(s, word, n) || is_query_key(s, word, n));
 		s->previous = s->at[-1];
 		if (is_secret)
 			return true;

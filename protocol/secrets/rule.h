@@ -26,6 +26,10 @@ bool secret_variable(const char *name, const char *value);
 bool secret_is_distinctive(const char *value, size_t n);
 /* A narrower test, for a value that only a label makes suspect: it has letters and digits, and no blank. */
 bool secret_looks_generated(const char *value, size_t n);
+/* The first long word that has both letters and digits, as keys do; or NULL. *n is its length. */
+const char *secret_random_word(const char *text, size_t *n);
+/* Whether a variable from the user's environment is known to be harmless. */
+bool secret_is_passed_setting(const char *name, const char *value);
 bool secret_file_name(const char *path);
 bool secret_has_private_key(const char *text, size_t n);
 
@@ -41,6 +45,7 @@ struct secret_scan {
 	const char *at, *end;
 	enum secret_syntax syntax;
 	size_t longest; /* if not 0, a labelled value is cut to this length */
+	bool is_eager;  /* a wrong guess costs little, because the text is only shown */
 	bool in_path, in_query;
 	char previous;     /* the character before `at` */
 	const char *value; /* the secret that was found */

@@ -96,6 +96,7 @@ void sql_add_masked(const char *sql, size_t n, enum sql_dialect dialect, size_t 
 	const size_t limit = out->len + width;
 	const char name_quote = dialect == SQL_MYSQL ? '`' : '"';
 	struct mask mask = {0};
+	struct buf stars = {0};
 	bool on_tables = false;
 	char previous = ';';
 
@@ -115,12 +116,17 @@ void sql_add_masked(const char *sql, size_t n, enum sql_dialect dialect, size_t 
 		for (const char *c = p; c < next && out->len <= limit; c++) {
 			const char *shown = isspace((unsigned char)*c) ? " " : c;
 
-			if (on_tables && !value && mask.hiding)
+			if (mask_is_in_value(sql, n, (size_t)(c - sql), &stars)) {
+				mask_add(&mask, shown, 1, 0, out);
+				mask_add_stars(out);
+			} else if (on_tables && !value && mask.hiding) {
 				buf_addc(out, *shown);
-			else
+			} else {
 				mask_add(&mask, shown, 1, 1, out);
+			}
 		}
 	}
+	buf_clear(&stars);
 }
 
 void sql_summary(const char *masked, char *out, size_t size)

@@ -1,6 +1,7 @@
 #include "run/secrets/matcher.h"
 
 #include "base/array.h"
+#include "base/err.h"
 #include "base/mem.h"
 
 #include <ctype.h>
@@ -83,15 +84,25 @@ static struct range narrow(struct range r, char c)
 	return r;
 }
 
+/* The string that ends at `at`, or else one that may have been cut there; or NULL. */
+static const struct pattern *ending_at(const struct search *s, struct range r, const char *at)
+{
+	if (!r.first->text[r.depth])
+		return r.first;
+	if (s->mode == MATCH_EXACT || r.depth < MATCH_SHORTEST_PIECE || !strchr("\"\\.\r\n<[" ELLIPSIS, *at))
+		return NULL;
+	while (r.first < r.end && r.first->must_be_whole)
+		r.first++;
+	return r.first < r.end ? r.first : NULL;
+}
+
 static void note_match(struct search *s, struct range r, const char *at)
 {
-	const bool whole = !r.first->text[r.depth];
-	const bool cut = s->mode != MATCH_EXACT && r.depth >= MATCH_SHORTEST_PIECE && strchr("\"\\.\n<[" ELLIPSIS, *at);
+	const struct pattern *match = ending_at(s, r, at);
 
-	if ((whole || cut) && (size_t)(at - s->start) > s->length &&
-	    !(s->mode == MATCH_WORD && isalnum((unsigned char)*at))) {
+	if (match && (size_t)(at - s->start) > s->length && !(s->mode == MATCH_WORD && isalnum((unsigned char)*at))) {
 		s->length = (size_t)(at - s->start);
-		s->owner = r.first->owner;
+		s->owner = match->owner;
 	}
 }
 
@@ -186,7 +197,7 @@ void matcher_add(struct matcher *m, const char *text, void *owner)
 
 	if (!first)
 		return;
-	ARRAY_APPEND(m->v, m->n, (struct pattern){text, owner, m->n});
+	ARRAY_APPEND(m->v, m->n, (struct pattern){text, owner, m->n, false});
 	m->sorted = false;
 	allow_start(m, first, second);
 	if (!second)
@@ -197,6 +208,12 @@ void matcher_add(struct matcher *m, const char *text, void *owner)
 		if (!isalnum(second))
 			allow_start(m, first, (unsigned char)*c);
 	}
+}
+
+void matcher_require_whole(struct matcher *m)
+{
+	ENSURE(m->n && !m->sorted);
+	m->v[m->n - 1].must_be_whole = true;
 }
 
 void matcher_clear(struct matcher *m)

@@ -30,6 +30,7 @@ struct matcher {
 		const char *text;
 		void *owner;
 		size_t order;
+		bool must_be_whole;
 	} * v;
 	size_t n;
 	bool sorted;
@@ -38,6 +39,8 @@ struct matcher {
 
 /* `text` is not copied. Of equal strings, the first that was added is found. */
 void matcher_add(struct matcher *m, const char *text, void *owner);
+/* The string that was added last does not match if it is cut short. */
+void matcher_require_whole(struct matcher *m);
 /* The owner of the longest match at the start of the string `text`, or NULL. *n is its length there. */
 void *matcher_at(struct matcher *m, const char *text, enum match_mode mode, size_t *n);
 /* The owner of the first exact match in n bytes, which a NUL must follow; or NULL. */

@@ -106,7 +106,10 @@ static struct secret_scan scan_of(const struct walk *w, const char *text)
 static struct secret *whole_secret(const struct walk *w, const char *text)
 {
 	struct secret_scan scan = scan_of(w, text);
+	struct secret *passed = w->name && w->in_environment ? secrets_passed(w->secrets, w->name, text) : NULL;
 
+	if (passed)
+		return passed;
 	if (w->name && w->in_environment &&
 	    (secret_variable(w->name, text) || (secret_scan_next(&scan) && scan.length == strlen(text))))
 		return secrets_add(w->secrets, w->name, text, strlen(text), SECRET_VALUE);

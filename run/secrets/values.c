@@ -4,6 +4,7 @@
 #include "base/line_template.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
+#include "run/secrets/forms.h"
 #include "run/secrets/matcher.h"
 
 #include <ctype.h>
@@ -15,7 +16,7 @@
 
 #define PART_SUFFIX "_SECRET"
 
-enum { SHORTEST_SHAPE = 5, LONGEST_SETTING = 256, SHORTEST_KEY_LINE = 20, SETTINGS_BYTES_MAX = 64 << 10 };
+enum { SHORTEST_SHAPE = 5, LONGEST_SETTING = 256, SHORTEST_KEY_LINE = 20 };
 
 struct secret_matchers {
 	struct matcher values;   /* the distinctive ones */
@@ -23,6 +24,7 @@ struct secret_matchers {
 	struct matcher forms;    /* the distinctive values, shapes and lines */
 	struct matcher tails;    /* their ends */
 	struct matcher labelled; /* all values */
+	struct strvec derived;   /* owns the texts from forms.h */
 };
 
 static void drop_matchers(struct secrets *s)
@@ -34,6 +36,7 @@ static void drop_matchers(struct secrets *s)
 	matcher_clear(&s->matchers->forms);
 	matcher_clear(&s->matchers->tails);
 	matcher_clear(&s->matchers->labelled);
+	strvec_clear(&s->matchers->derived);
 	free(s->matchers);
 	s->matchers = NULL;
 }
@@ -55,8 +58,7 @@ static bool has_value(const struct secret *x, const char *value, size_t n)
 	return x && x->length == n && !memcmp(x->value, value, n);
 }
 
-/* The first that is no container. */
-static struct secret *with_value(const struct secrets *s, const char *value, size_t n)
+struct secret *secrets_with_value(const struct secrets *s, const char *value, size_t n)
 {
 	struct secret *x = map_get(&s->by_value, XXH3_64bits(value, n));
 
@@ -67,7 +69,7 @@ static void enter(struct secrets *s, struct secret *x)
 {
 	if (!secrets_named(s, x->name))
 		map_put(&s->by_name, name_key(x->name), x);
-	if (x->kind != SECRET_CONTAINER && !with_value(s, x->value, x->length))
+	if (x->kind != SECRET_CONTAINER && !secrets_with_value(s, x->value, x->length))
 		map_put(&s->by_value, XXH3_64bits(x->value, x->length), x);
 	drop_matchers(s);
 }
@@ -110,7 +112,8 @@ static void add_key_lines(struct secrets *s, const char *name, const char *text)
 
 		while (isalnum((unsigned char)line[coded]) || line[coded] == '+' || line[coded] == '/')
 			coded++;
-		if (coded >= SHORTEST_KEY_LINE && coded + strspn(line + coded, "=") == n && !with_value(s, line, n))
+		if (coded >= SHORTEST_KEY_LINE && coded + strspn(line + coded, "=") == n &&
+		    !secrets_with_value(s, line, n))
 			append(s, name, line, n, SECRET_LINE);
 		line += n;
 	}
@@ -130,10 +133,24 @@ static char *variable_name(const char *label)
 	return xstrdup("PASSWORD");
 }
 
+static uint64_t both_key(const char *base, const char *value, size_t n)
+{
+	return XXH3_64bits_withSeed(value, n, name_key(base));
+}
+
+struct secret *secrets_passed(const struct secrets *s, const char *name, const char *value)
+{
+	char *base = variable_name(name);
+	struct secret *x = map_get(&s->by_both, both_key(base, value, strlen(value)));
+
+	free(base);
+	return has_value(x, value, strlen(value)) && x->passed ? x : NULL;
+}
+
 struct secret *secrets_add(struct secrets *s, const char *name, const char *value, size_t n, enum secret_kind kind)
 {
 	char *base = variable_name(name), *unique = xstrdup(base);
-	const uint64_t key = XXH3_64bits_withSeed(value, n, name_key(base));
+	const uint64_t key = both_key(base, value, n);
 	struct secret *first = secrets_named(s, base), *x = map_get(&s->by_both, key);
 
 	if (!has_value(x, value, n))
@@ -156,9 +173,22 @@ struct secret *secrets_add(struct secrets *s, const char *name, const char *valu
 	return x;
 }
 
+struct secret *secrets_add_whole(struct secrets *s, const char *name, const char *value)
+{
+	struct secret *x = secrets_add(s, name, value, strlen(value), SECRET_CONTAINER);
+
+	x->kind = SECRET_VALUE;
+	x->has_parts = true;
+	enter(s, x);
+	if (!strstr(value, "://")) /* the shape of a URL fits harmless ones too */
+		add_shape(s, x);
+	add_key_lines(s, x->name, value);
+	return x;
+}
+
 struct secret *secrets_add_found(struct secrets *s, const struct secret_scan *scan, const char *within)
 {
-	struct secret *x = with_value(s, scan->value, scan->length);
+	struct secret *x = secrets_with_value(s, scan->value, scan->length);
 	char *name;
 
 	if (x && x->kind != SECRET_LINE)
@@ -190,7 +220,7 @@ char *secret_from_environment(const char *name)
 
 static void add_distinctive(struct secrets *s, const char *name, const char *value, size_t n)
 {
-	if (secret_is_distinctive(value, n) && !with_value(s, value, n))
+	if (secret_is_distinctive(value, n) && !secrets_with_value(s, value, n))
 		secrets_add(s, name, value, n, SECRET_VALUE);
 }
 
@@ -256,11 +286,19 @@ void secrets_add_source(struct secrets *s, const struct buf *text)
 	drop_matchers(s);
 }
 
-void secrets_add_surroundings(struct secrets *s, const char *directory)
+void secrets_read_dotenv(const char *directory, struct buf *text)
 {
 	char *path = xasprintf("%s/.env", directory);
-	struct buf text = {0};
 	struct stat st;
+
+	if (!stat(path, &st) && S_ISREG(st.st_mode) && whole_file_read(AT_FDCWD, path, text, SETTINGS_BYTES_MAX) < 0)
+		buf_clear(text);
+	free(path);
+}
+
+void secrets_add_surroundings(struct secrets *s, const char *directory)
+{
+	struct buf text = {0};
 
 	for (char **v = environ; *v; v++) {
 		char *value = xstrdup(*v), *name = strsep(&value, "=");
@@ -271,10 +309,9 @@ void secrets_add_surroundings(struct secrets *s, const char *directory)
 			add_text(s, value, SECRETS_IN_COMMAND, name);
 		free(name);
 	}
-	if (!stat(path, &st) && S_ISREG(st.st_mode) && !whole_file_read(AT_FDCWD, path, &text, SETTINGS_BYTES_MAX))
-		secrets_add_file(s, path, &text);
+	secrets_read_dotenv(directory, &text);
+	secrets_add_file(s, ".env", &text);
 	buf_clear(&text);
-	free(path);
 }
 
 bool secrets_keep(struct secrets *s, const char *name)
@@ -284,7 +321,8 @@ bool secrets_keep(struct secrets *s, const char *name)
 	for (size_t i = 0; harmless && i < s->n; i++) {
 		struct secret *x = s->v[i];
 
-		x->kept |= secrets_named(s, x->name)->kept || strstr(harmless->value, x->value);
+		x->kept |= secrets_named(s, x->name)->kept || x == harmless ||
+			   ((x->distinctive || !x->passed) && strstr(harmless->value, x->value));
 	}
 	drop_matchers(s);
 	return harmless != NULL;
@@ -318,6 +356,12 @@ void secrets_clear(struct secrets *s)
 
 /* ---- searching ---- */
 
+/* Harmless text begins like such a value, as in http://127.0.0.1:8000 and shop.settings.test. */
+static bool has_common_start(const struct secret *x)
+{
+	return x->has_parts && (x->presumed || strstr(x->value, "://"));
+}
+
 static void add_to_matchers(struct secret_matchers *m, struct secret *x)
 {
 	if (x->kept || x->kind == SECRET_CONTAINER)
@@ -327,7 +371,9 @@ static void add_to_matchers(struct secret_matchers *m, struct secret *x)
 	if (!x->distinctive)
 		return;
 	matcher_add(&m->forms, x->value, x);
-	for (size_t from = 1; from + MATCH_SHORTEST_PIECE <= x->length; from++)
+	if (has_common_start(x))
+		matcher_require_whole(&m->forms);
+	for (size_t from = 1; !(x->passed && x->presumed) && from + MATCH_SHORTEST_PIECE <= x->length; from++)
 		matcher_add(&m->tails, x->value + from, x);
 	if (x->kind == SECRET_VALUE)
 		matcher_add(&m->values, x->value, x);
@@ -335,12 +381,41 @@ static void add_to_matchers(struct secret_matchers *m, struct secret *x)
 		matcher_add(&m->certain, x->value, x);
 }
 
+static void add_derived(struct secret_matchers *m, struct secret *x)
+{
+	struct strvec forms = {0};
+	size_t encodings;
+
+	if (x->kept || x->kind != SECRET_VALUE || !x->distinctive)
+		return;
+	secret_add_encodings(x->value, &forms);
+	encodings = forms.n;
+	if (x->has_parts)
+		secret_add_random_words(x->value, &forms);
+	for (size_t i = 0; i < forms.n; i++) {
+		strvec_add(&m->derived, forms.v[i]);
+		matcher_add(&m->forms, m->derived.v[m->derived.n - 1], x);
+		if (i < encodings && has_common_start(x))
+			matcher_require_whole(&m->forms);
+		if (i < encodings && !x->presumed)
+			matcher_add(&m->certain, m->derived.v[m->derived.n - 1], x);
+	}
+	strvec_clear(&forms);
+}
+
+/* Of equal texts, the first wins. The user knows the names of passed variables. */
 static struct secret_matchers *matchers_of(struct secrets *s)
 {
 	if (!s->matchers) {
 		s->matchers = xcalloc(1, sizeof *s->matchers);
 		for (size_t i = 0; i < s->n; i++)
-			add_to_matchers(s->matchers, s->v[i]);
+			if (s->v[i]->passed)
+				add_to_matchers(s->matchers, s->v[i]);
+		for (size_t i = 0; i < s->n; i++)
+			if (!s->v[i]->passed)
+				add_to_matchers(s->matchers, s->v[i]);
+		for (size_t i = 0; i < s->n; i++)
+			add_derived(s->matchers, s->v[i]);
 	}
 	return s->matchers;
 }
@@ -359,7 +434,7 @@ struct secret *secrets_within(struct secrets *s, const char *data, size_t n)
 
 bool secrets_is_kept(const struct secrets *s, const char *value, size_t n)
 {
-	const struct secret *x = with_value(s, value, n);
+	const struct secret *x = secrets_with_value(s, value, n);
 
 	return x && x->kept;
 }
@@ -402,6 +477,12 @@ void secrets_mask_values(struct secrets *s, struct buf *text)
 {
 	mask_values(s, text, text->data);
 	mask_tails(s, text, text->data);
+}
+
+void secrets_mask_piece(struct secrets *s, const struct buf *text, char *masked)
+{
+	mask_values(s, text, masked);
+	mask_at(s, &matchers_of(s)->tails, MATCH_LOOSE, text->data, masked);
 }
 
 /* A label alone is not enough in JSON or in a page's script, so the value must be a known one. */

@@ -6,7 +6,7 @@
 #include "base/map.h"
 #include "protocol/secrets/rule.h"
 
-enum { SHAPE_BYTES = 256 };
+enum { SHAPE_BYTES = 256, SETTINGS_BYTES_MAX = 64 << 10 };
 
 struct secret {
 	char *name, *value;
@@ -19,6 +19,8 @@ struct secret {
 	} kind;
 	bool distinctive; /* it is a secret wherever it occurs, and not only after a label */
 	bool presumed;    /* from a file that may be harmless, so another file or a path may have it too */
+	bool passed;      /* -env NAME took it from the environment */
+	bool has_parts;   /* its random words are secrets by themselves */
 	bool kept;        /* the user has called it harmless */
 	bool replaced;    /* by a placeholder */
 	bool masked;
@@ -34,6 +36,8 @@ struct secrets {
 
 /* Returns the entry, which may be an earlier one. A name that another value has gets a number. */
 struct secret *secrets_add(struct secrets *s, const char *name, const char *value, size_t n, enum secret_kind kind);
+/* The same for a value of unknown structure. The caller may change the entry's flags until the next search. */
+struct secret *secrets_add_whole(struct secrets *s, const char *name, const char *value);
 /* The entry for what the scan has found, in the variable `within` unless that is NULL. */
 struct secret *secrets_add_found(struct secrets *s, const struct secret_scan *scan, const char *within);
 /* Adds the values of a file of credentials. */
@@ -44,9 +48,15 @@ void secrets_add_presumed(struct secrets *s, const char *path, const struct buf 
 void secrets_add_source(struct secrets *s, const struct buf *text);
 /* Adds those of this process's environment and of `directory`/.env, which a shell or Compose may have inserted. */
 void secrets_add_surroundings(struct secrets *s, const char *directory);
+/* Leaves *text empty if there is no `directory`/.env. */
+void secrets_read_dotenv(const char *directory, struct buf *text);
 /* This process's value for the name; for URL_SECRET also the only secret within $URL. Heap, or NULL. */
 char *secret_from_environment(const char *name);
 struct secret *secrets_named(const struct secrets *s, const char *name);
+/* The first entry that is no container, or NULL. */
+struct secret *secrets_with_value(const struct secrets *s, const char *value, size_t n);
+/* The entry of this variable if it is `passed`, or NULL. */
+struct secret *secrets_passed(const struct secrets *s, const char *name, const char *value);
 /* Marks the value of this name as harmless, under every name. False if there is none. */
 bool secrets_keep(struct secrets *s, const char *name);
 /* Makes a container a secret as a whole. */
@@ -58,7 +68,7 @@ bool secret_shape_reveals(const char *shape, size_t n);
 bool secrets_is_kept(const struct secrets *s, const char *value, size_t n);
 /*
  * The longest distinctive value at the start of the string, or NULL. *n is its length there. Unless `exact`, it may be
- * escaped or cut short.
+ * encoded, escaped or cut short.
  */
 struct secret *secrets_at(struct secrets *s, const char *text, bool exact, size_t *n);
 /* A distinctive value, and no presumed one, that the bytes contain; or NULL. A NUL must follow them. */
@@ -67,5 +77,7 @@ struct secret *secrets_within(struct secrets *s, const char *data, size_t n);
 bool secrets_mask(struct secrets *s, struct buf *text);
 /* Overwrites only the distinctive values. */
 void secrets_mask_values(struct secrets *s, struct buf *text);
+/* The same for a piece of a stream, which may begin within a value. The stars go to `masked`, a copy of it. */
+void secrets_mask_piece(struct secrets *s, const struct buf *text, char *masked);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "run/result.h"
+#include "run/secrets/passed.h"
 #include "run/secrets/placeholders.h"
 
 #include <stdlib.h>
@@ -163,6 +164,7 @@ int pin_remove_secrets(json_t **pin, const struct subject *s, const struct pin_r
 
 	ENSURE(all);
 	secrets_collect(&secrets, all, ".");
+	secrets_add_passed(&secrets, s->rec.header, PASSED_RANDOM);
 	rc = keep_wanted(&secrets, &s->o, request->variables, e);
 	name_variables(json_object_get(*pin, "env"), &secrets, &s->o, &taken);
 	*pin = secrets_replace(&secrets, *pin);

@@ -61,6 +61,8 @@ static void store(struct replay *rp, struct trial *o)
 	const char *aside = rp->aside;
 	struct buf *notes = rp->compared.differs ? &o->res.details : &rp->compared.notes;
 	char *from = xasprintf("%s/trace.jsonl", aside), *to = xasprintf("%s/trace.jsonl", rp->dir);
+	/* What replay -tls-text shows must not reach a later archive. */
+	const bool may_store = o->as_recorded && !rp->en.o->given[offsetof(struct run_config, tls_text)];
 	bool in_place = o->as_recorded || !rp->rec.has_result;
 	struct err e = {0};
 
@@ -75,7 +77,7 @@ static void store(struct replay *rp, struct trial *o)
 		buf_addf(notes, "no history: %s\n", e.msg);
 	if (o->as_recorded && o->res.conversation.len)
 		keep_comparison(rp->dir, &o->res.conversation);
-	if (o->as_recorded && o->res.conversation.len && rundir_add_conversation(rp->dir, rp->name, &o->res, &e) < 0)
+	if (may_store && o->res.conversation.len && rundir_add_conversation(rp->dir, rp->name, &o->res, &e) < 0)
 		buf_addf(notes, "the conversation is not stored: %s\n", e.msg);
 	if (rmdir(aside) < 0 && errno == ENOTEMPTY && !in_place)
 		buf_addf(notes, "the files of this replay are in %s; those of the recorded run are unchanged\n", aside);

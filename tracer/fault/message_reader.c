@@ -5,6 +5,7 @@
 #include "protocol/text/hpack.h"
 #include "protocol/translation.h"
 #include "tracer/fault/fault_engine.h"
+#include "tracer/fault/known_secrets.h"
 
 #include <stdlib.h>
 
@@ -149,6 +150,7 @@ static void set_text(struct followed *c, unsigned side, const char *data, size_t
 	if (!c->tls && !t->is_translated)
 		return;
 	out->view.form = FORM_TEXT;
+	out->view.hides_text = c->tls && !translator_has_decoder(&c->translator, side) && !c->s->cfg->tls_text;
 	out->view.streams = t->streams;
 	out->text = t->lines.len ? t->lines.data : data;
 	out->view.text_size = (uint32_t)MIN(t->lines.len ? t->lines.len : size, (size_t)MESSAGE_HEAD_MAX);
@@ -237,6 +239,7 @@ int message_reader_begin(struct sim *s, struct err *e)
 	s->reader = xnew(struct message_reader);
 	s->reader->has_libraries = hpack_is_available() && gcm_is_available();
 	s->net->plaintext = &ops;
+	known_secrets_begin(s->cfg);
 	if (!s->reader->has_libraries && has_text_trigger(s))
 		return err_set(e, 0,
 			       "the trigger text= needs " GCM_LIBRARY " and " HPACK_LIBRARY

@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "tracer/core/sim.h"
 #include "tracer/fault/message_reader.h"
 
 #include <string.h>
@@ -18,6 +19,7 @@ void tls_text_note_write(const struct sim *s, struct tls_text *text, const struc
 	if (!u->is_tls)
 		u->from = t->upto - t->len;
 	u->is_tls = true;
+	text->shows_unknown = s->cfg->tls_text;
 	w.records = (struct tls_write){.others = reading->tls.others, .has_unread = reading->tls.has_unread};
 	if (reading->tls.plain.len)
 		buf_add(&w.records.plain, reading->tls.plain.data, reading->tls.plain.len);
@@ -65,6 +67,7 @@ bool tls_text_decode(struct tls_text *text, struct decoder *d, const struct capt
 	if (!text->has_begun)
 		decoder_begin_tls(d);
 	text->has_begun = true;
+	d->hides_unknown = !text->shows_unknown;
 	sent = take_sent(u, t->upto);
 	if (sent.plain.len)
 		is_routine = keep(decoder_feed(d, t->side, sent.plain.data, sent.plain.len, out), records);

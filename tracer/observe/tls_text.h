@@ -20,6 +20,7 @@ struct tls_text {
 		uint64_t from; /* where TLS begins in the stream */
 		bool is_tls;
 	} side[2];
+	bool shows_unknown;
 	bool has_begun; /* for the decoder */
 };
 

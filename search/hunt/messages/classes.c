@@ -161,6 +161,8 @@ void message_set_trigger(const struct buf *log, const struct sent_message *m, co
 	int64_t nth = 0;
 	regex_t regex;
 
+	if (m->view.hides_text)
+		words = "";
 	*t = (struct fault_trigger){.type = TRIGGER_DATA, .text = xstrdup(*words ? words : DATA_ANY)};
 	t->reads_text = m->view.form == FORM_TEXT;
 	if (!*words && m->place.position <= HANDSHAKE_MESSAGES)

@@ -53,13 +53,27 @@ static bool is_word(const char *token)
 	return length >= (is_upper_case(token) ? 2U : 3U);
 }
 
+/* As a client of SMTP answers a challenge. A command has letters of one case. */
+static bool is_base64_line(const struct sent_message *m)
+{
+	const size_t size = message_head_size(m);
+	bool has_lower = false, has_upper = false;
+	size_t n = 0;
+
+	for (; n < size && (isalnum(m->head[n]) || (m->head[n] && strchr("+/=", m->head[n]))); n++) {
+		has_lower |= islower(m->head[n]) != 0;
+		has_upper |= isupper(m->head[n]) != 0;
+	}
+	return has_lower && has_upper && n % 4 == 0 && n < size && m->head[n] == '\r';
+}
+
 /* A login may consist of bare values, and a reply is mostly data. Only a keyword shows that more is there. */
 static unsigned words_to_show(const struct sent_message *m, const char *first, unsigned tokens)
 {
 	if (m->place.from_server)
 		return m->head[0] == (unsigned char)*first && is_upper_case(first) && tokens > 1;
 	if (message_position(m) > LOGIN_MESSAGES)
-		return WORDS_MAX;
+		return is_base64_line(m) ? 0 : WORDS_MAX;
 	if (has_binary_framing(m))
 		return is_upper_case(first) && tokens > WORDS_MAX && memchr(m->head, ' ', message_head_size(m))
 			       ? WORDS_MAX

@@ -184,7 +184,9 @@ test_strings() {
 
 # shellcheck source=tests/commands/secrets/origins.bash
 . "$top/tests/commands/secrets/origins.bash"
-[ $# != 0 ] || set -- pin forms strings harmless mask nodes archive unused stand_in origins python
+# shellcheck source=tests/commands/secrets/unlabelled.bash
+. "$top/tests/commands/secrets/unlabelled.bash"
+[ $# != 0 ] || set -- pin forms strings harmless mask nodes archive unused stand_in origins python passed ignored mail
 for part; do
 	if declare -F "test_$part" >/dev/null; then "test_$part"; else not_ok "$part" 'no such part'; fi
 done

@@ -70,7 +70,7 @@ triggers() {
 secrets() {
 	local tls
 	for tls in '' tls; do
-		succeeds "logins ${tls:-without TLS}" simrun -keep -faults none sh -c "$(between "$python listen $tls" "$python talk $tls")"
+		succeeds "logins ${tls:-without TLS}" simrun -tls-text -keep -faults none sh -c "$(between "$python listen $tls" "$python talk $tls")"
 		capture simrun replay -messages all seed-1
 		jq -r 'select(.kind == "data" and (.routine | not)) | .text' .simrun/seed-1/conversation.jsonl >"texts$tls"
 	done

@@ -50,6 +50,7 @@ static void test_secrets(void **state)
 		{BYTES("p\0\0\0\13HUNTER\0"), 2, ""},
 		{BYTES("\20\36\0\4MQTT\4\302\0<\0\1c\0\3bob\0\6hunter"), 1, ""},
 		{BYTES("hunter\n"), 1, ""},
+		{BYTES("aHVudGVy\r\n"), 9, ""},
 		{BYTES("bob hunter\n"), 2, ""},
 		{BYTES("GET / HTTP/1.1\r\nAuthorization: hunter\r\n"), 9, "GET.*HTTP"},
 		{BYTES("GET /?p=hunter HTTP/1.1\r\n"), 9, "GET"},
