@@ -45,6 +45,7 @@ static const struct option changed_options[] = {
 	{"c", .help = "start the nodes of this simrun.json as services of the tests"},
 	{"compose", .help = "start the services of this Compose file for the tests"},
 	{"templates", .flags = OPTION_REFUSED, .help = "use simrun hunt for a scenario"},
+	{"vary", .flags = OPTION_REFUSED, .help = "use simrun hunt, or -env with one value"},
 	OPTIONS_END,
 };
 

@@ -111,7 +111,7 @@ static void print_help(const struct option *table)
 	       "  simrun hunt -for 1h -corpus .simrun/corpus -- ./test\n"
 	       "\n");
 	/* Released versions of the GitHub Action look for -strict here. */
-	help_options(table, "hunt", "c until-fail for strict faults dependency env");
+	help_options(table, "hunt", "c until-fail for runs j strict faults dependency env vary");
 }
 
 void hunt_options_init(struct hunt_options *o)

@@ -9,8 +9,10 @@
 #include "run/config/hidden.h"
 #include "run/config/source_range.h"
 #include "run/config/switch_spec.h"
+#include "run/config/varied.h"
 #include "engine/snapshots/pool.h"
 #include "run/sandbox.h"
+#include "run/values.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -158,8 +160,17 @@ LIMIT_SETTER(set_max_files, LIMIT_FILES)
 LIMIT_SETTER(set_max_output, LIMIT_OUTPUT)
 LIMIT_SETTER(set_max_processes, LIMIT_PROCESSES)
 
+static int set_vary(void *to, const char *v, struct err *e)
+{
+	return varied_parse(&((struct run_options *)to)->scenario.vary, v, e);
+}
+
 static int set_env(void *to, const char *v, struct err *e)
 {
+	char *name = xstrndup(v, strcspn(v, "="));
+
+	json_object_del(((struct run_options *)to)->scenario.vary, name);
+	free(name);
 	strvec_add(&((struct run_options *)to)->env_options, v);
 	return guestenv_add(&((struct run_options *)to)->env_added, v, e);
 }
@@ -309,6 +320,8 @@ static const struct option options[] = {
 	 "hide this host file or directory from guests, for example\none that changes during runs", .set = set_hide},
 	{"env", "K[=V]", FOR_NEW | OPTION_REPRO, "pass a variable to the guests, with its current value or V",
 	 .set = set_env},
+	{"vary", "NAME=A,B,C", FOR_RUN | FOR_HUNT | OPTION_REPRO,
+	 "try these values of a variable; A is the usual one", .set = set_vary},
 	{"env-all", NULL, FOR_NEW | OPTION_REPRO, "pass the whole environment to the guests; run.json records it",
 	 FLAG_IN(OPTS, cfg.env_all)},
 
@@ -444,6 +457,19 @@ static int limit_duration(struct run_options *o, struct err *e)
 	return scenario_blame(&o->scenario, o->scenario_path, scenario_has(&o->scenario, ROLE_NODE) ? "nodes" : "finally", e);
 }
 
+/* Commands that vary nothing keep these. */
+static void add_usual_values(struct run_options *o)
+{
+	json_t *usual = json_object(), *values;
+	const char *name;
+
+	json_object_foreach(o->scenario.vary, name, values)
+		json_object_set(usual, name, json_array_get(values, 0));
+	values_put(&o->env_added, usual);
+	values_put(&o->env_options, usual);
+	json_decref(usual);
+}
+
 int run_options_parse_with(const struct option *table, struct run_options *o, int argc, char **argv, struct err *e)
 {
 	int n;
@@ -477,6 +503,7 @@ int run_options_parse_with(const struct option *table, struct run_options *o, in
 		o->keep_inputs = 0;
 	o->cfg.argv = argv + n;
 	o->cfg.scenario = &o->scenario;
+	add_usual_values(o);
 	if (o->cfg.env_all)
 		guestenv_inherit(&o->env_added, environ);
 	o->env = guestenv_make(&o->env_added, environ);

@@ -15,10 +15,11 @@ static int apply_file_options(struct run_options *o, const char *file, struct er
 {
 	struct option *table = run_option_table(FOR_RUN, NULL);
 	const char *key;
-	json_t *v, *item;
+	json_t *v, *item, *vary = o->scenario.vary;
 	size_t i;
 	int rc = 0;
 
+	o->scenario.vary = NULL; /* the file's "env" does not override that */
 	json_object_foreach(o->scenario.options, key, v) {
 		const struct option *opt = options_named(table, key);
 
@@ -27,6 +28,7 @@ static int apply_file_options(struct run_options *o, const char *file, struct er
 		json_array_foreach(v, i, item)
 			option_set(opt, o, json_string_value(item), &(struct err){0});
 	}
+	o->scenario.vary = vary;
 	free(table);
 	return rc;
 }
@@ -59,7 +61,7 @@ static int check_position(const struct run_options *o, struct err *e)
 	if (o->scenario_path)
 		return err_set(e, 0, "one file only");
 	if (o->scenario.judging.model || o->scenario.catalog.n || o->scenario.ops || o->scenario.has_grace ||
-	    o->scenario.inconclusive_exit || o->scenario.templates.dir || o->scenario.dependencies.n)
+	    o->scenario.inconclusive_exit || o->scenario.templates.dir || o->scenario.dependencies.n || o->scenario.vary)
 		return err_set(e, 0, "must come before the options that override it");
 	return 0;
 }

@@ -624,6 +624,8 @@ int engine_close(struct engine *en)
 	}
 	if (en->journal)
 		journal_end(en->journal, &en->reporter, tally, en->e.msg);
+	if (!tally->partial)
+		value_counts_gaps(&en->reporter.values, &tally->gaps);
 	tally->unreached = reporter_unreached(&en->reporter);
 	if (en->started || !*en->e.msg)
 		reporter_end(&en->reporter, tally);

@@ -214,3 +214,17 @@ void line_store_each(void (*fn)(void *ctx, const struct line_program *p), void *
 {
 	memo_each(MEMO_LINES, visit, &(struct visitor){fn, ctx});
 }
+
+static void count_reached(void *count, const struct line_program *p)
+{
+	for (size_t i = 0; i < p->nlines; i++)
+		*(uint64_t *)count += p->marks[i] != LINE_NOT_RUN;
+}
+
+uint64_t line_store_count_reached(void)
+{
+	uint64_t count = 0;
+
+	line_store_each(count_reached, &count);
+	return count;
+}

@@ -51,5 +51,7 @@ void line_store_close(void);
  */
 bool line_store_add(const char *path, int fd, struct line_program *out);
 void line_store_each(void (*fn)(void *ctx, const struct line_program *p), void *ctx);
+/* The lines that have run so far. */
+uint64_t line_store_count_reached(void);
 
 #endif

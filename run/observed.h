@@ -93,7 +93,7 @@ struct observed_summary {
 	/* When the driver made some of its syncs, and some of its writes to files; or 0. */
 	int64_t sync_ns[OBSERVED_WAIT_SAMPLES], write_ns[OBSERVED_WAIT_SAMPLES];
 	uint64_t buggify_calls;
-	uint64_t fault_ends; /* occurrences of event=faults_end */
+	uint64_t fault_ends;                             /* occurrences of event=faults_end */
 	int64_t epoch_s;                                 /* the run's date */
 	char zones[OBSERVED_ZONES][OBSERVED_ZONE_BYTES]; /* the time zones that guests use, as values of TZ; or empty */
 	bool lacks_zones;                                /* there are more */

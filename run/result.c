@@ -4,6 +4,7 @@
 #include "run/edges_seen.h"
 #include "run/fault_tally.h"
 #include "run/result_fields.h"
+#include "run/values.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -296,6 +297,7 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 	json_object_set_new(j, "determinism_hash", json_hash(r->hash));
 	json_object_set_new(j, "sched", json_string(sched_policy_name(sched_policy_for(cfg->sched, seed))));
 	json_object_set_new(j, "epoch_s", json_integer(cfg->epoch_s));
+	json_object_set_new(j, "vary", values_of(cfg));
 	if (r->cls == CLASS_LIMIT)
 		json_object_set_new(j, "limit", json_string(limit_name(r->limit)));
 	if (*r->node)

@@ -206,6 +206,8 @@ static json_t *tell_nothing(const json_t *args, const struct mcp_tally *tally)
 
 #define DIRECTORY {"directory", "working directory; default: that of this server", TEXT, NULL, false}
 
+#define VARY {"vary", "variables with several values, the usual one first, as in \"SNAPSHOT_EVERY=10000,5\"", TEXTS, "-vary", false}
+
 static const struct param run_params[] = {
 	{"config", "a simrun.json, see simrun-config(5)", TEXT, "-c", false},
 	{"seeds", "the seeds to run, as in \"1-100\" or \"7\"; default 1", TEXT, "-seeds", false},
@@ -214,6 +216,7 @@ static const struct param run_params[] = {
 	{"fault", "explicit faults, as in \"crash:node=n2,call=fdatasync,when=3,after\"", TEXTS, "-fault", false},
 	{"model", "the model for checking the recorded history; default kv", TEXT, "-model", false},
 	{"jobs", "number of parallel runs", NUMBER, "-j", false},
+	VARY,
 	{"check", "run every seed twice and compare", FLAG, "-check", false},
 	{"until_fail", "stop at the first run that does not pass", FLAG, "-until-fail", false},
 	{"options", "further options, as on the command line (simrun help run)", TEXTS, "", false},
@@ -260,6 +263,7 @@ static const struct param hunt_params[] = {
 	{"corpus", "a directory that keeps what was learnt for the next hunt", TEXT, "-corpus", false},
 	{"jobs", "number of parallel runs; default: one for each available CPU, or 1 with runs or seed", NUMBER, "-j", false},
 	{"until_fail", "stop at the first failure", FLAG, "-until-fail", false},
+	VARY,
 	OPTIONS_OF("hunt"),
 	DIRECTORY,
 	{"command", "the program and its arguments; it may start a whole cluster; not needed with config", TEXTS, NULL, false},

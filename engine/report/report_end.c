@@ -158,6 +158,7 @@ static void print_totals(struct reporter *r, const struct tally *tally, enum aud
 		if (!r->hunt && audience == TO_READER)
 			groups_print(&r->groups, r->out);
 		print_with_lists(r, &r->hunt_scope, audience);
+		value_counts_print(&r->values, r->out);
 	}
 	if (r->many || tally->signal)
 		print_summary(r, tally);
@@ -193,6 +194,7 @@ static void print_verdict_of_pass(struct reporter *r, const struct tally *tally)
 	print_text(r, &r->hunt_caveat);
 	print_warnings(r, tally);
 	print_with_lists(r, &r->hunt_scope, TO_PAGE);
+	value_counts_print(&r->values, r->out);
 }
 
 /* A terminal gets the verdict first, and only what fits. The page has the rest. Returns false if it prints nothing. */

@@ -24,6 +24,7 @@
 #include "engine/report/report_screen.h"
 #include "engine/find/describe.h"
 #include "run/spool.h"
+#include "run/values.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -199,6 +200,17 @@ static void print_word_and_times(const struct trial *o, FILE *out)
 }
 
 /* Scripts read this line, so only a terminal gets plainer words than those of the releases. */
+static void print_values(const struct trial *o, FILE *out)
+{
+	json_t *values = trial_values(o);
+	char *text = values_text(values);
+
+	if (*text)
+		fprintf(out, "  values: %s\n", text);
+	free(text);
+	json_decref(values);
+}
+
 static void print_verdict(const struct reporter *r, const struct trial *o, FILE *out)
 {
 	const bool plainer = isatty(fileno(r->raw));
@@ -224,6 +236,7 @@ static void print_verdict(const struct reporter *r, const struct trial *o, FILE 
 		fputs("  two runs, no difference", out);
 	cause_print(res, out);
 	fputc('\n', out);
+	print_values(o, out);
 }
 
 static void print_hash(struct reporter *r, const struct run_result *res)
@@ -490,6 +503,7 @@ void reporter_trial(struct reporter *r, const struct trial *o)
 	status_line_hide();
 	alike = note_coverage(r, o->run ? o->run : o->cfg.seed, &o->res);
 	note_for_others(r, o);
+	value_counts_add_run(&r->values, o);
 	rare_output_add(&r->reach.output, &o->res.observed, o->run);
 	report_slow_run(r, &o->res);
 	each_line(r, &o->res.auto_nodes, note_auto_node);
@@ -533,6 +547,7 @@ bool reporter_clear(struct reporter *r)
 	coverage_clear(&r->coverage);
 	edges_seen_clear(&r->edges);
 	reach_clear(&r->reach);
+	value_counts_clear(&r->values);
 	buf_clear(&r->next_command);
 	groups_clear(&r->groups);
 	groups_clear(&r->gave_up);

@@ -10,6 +10,7 @@
 #include "engine/report/groups.h"
 #include "engine/report/summary/page_files.h"
 #include "engine/report/summary/summary.h"
+#include "engine/report/value_counts.h"
 #include "engine/trial/settings.h"
 #include "engine/trial/tally.h"
 
@@ -51,6 +52,7 @@ struct reporter {
 	struct fault_tally faults;
 	struct edges_seen edges; /* of instrumented programs, in all seeds */
 	struct reach reach;
+	struct value_counts values;
 	struct buf next_command; /* that a hunt suggests if it passes */
 	struct op_counts ops; /* of all histories */
 	struct summary summary;

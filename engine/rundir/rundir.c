@@ -14,6 +14,7 @@
 #include "engine/rundir/rundir_files.h"
 #include "engine/rundir/unfinished.h"
 #include "engine/rundir/inputs.h"
+#include "run/values.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -70,12 +71,15 @@ json_t *rundir_header(const struct run_config *cfg)
 
 uint64_t rundir_config_digest(const struct run_config *cfg)
 {
-	json_t *header = rundir_header(cfg);
-	char *text = json_dumps(json_object_get(header, "config"), JSON_COMPACT);
-	const uint64_t digest = XXH3_64bits_withSeed(text, strlen(text), cfg->seed);
+	json_t *config = config_json(cfg);
+	uint64_t digest;
+	char *text;
 
+	json_object_set_new(config, "vary", values_of(cfg));
+	text = json_dumps(config, JSON_COMPACT);
+	digest = XXH3_64bits_withSeed(text, strlen(text), cfg->seed);
 	free(text);
-	json_decref(header);
+	json_decref(config);
 	return digest;
 }
 

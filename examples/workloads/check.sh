@@ -27,6 +27,8 @@ if have redis redis-server redis-cli; then
 fi
 if have etcd etcd etcdctl; then
 	example etcd READS=s 'partition:groups=etcd1|etcd2+etcd3,event=setup_complete,for=3s' 'linearizability: .*stale read'
+	succeeds 'etcd with an operator passes' simrun -c simrun.json -faults none -env SNAPSHOT_EVERY=5 "$here/operated-etcd.sh"
+	for action in compact 'upgrade 3' promote; do says "the operator gets through: $action" "^operator: $action"; done
 fi
 if have postgres psql setpriv /usr/bin/python3; then
 	share_with_users

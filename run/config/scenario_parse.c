@@ -8,6 +8,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
+#include "run/config/varied.h"
 
 #include <errno.h>
 #include <regex.h>
@@ -339,6 +340,23 @@ static int top_env(struct parser *p, const json_t *j, void *to)
 	return rc;
 }
 
+static int top_vary(struct parser *p, const json_t *j, void *to)
+{
+	struct err e = {0};
+	const char *name;
+	json_t *values;
+
+	if (!json_is_object(j))
+		return json_wrong_type(p, j, "an object");
+	json_object_foreach((json_t *)(uintptr_t)j, name, values) {
+		json_enter_key(p, name);
+		if (varied_set(&p->sc->vary, name, values, &e) < 0)
+			return json_fail(p, "%s", e.msg);
+		json_leave(p);
+	}
+	return 0;
+}
+
 static int top_durable(struct parser *p, const json_t *j, void *to)
 {
 	struct strvec rules = {0};
@@ -423,6 +441,7 @@ static const struct field scenario_fields[] = {
 	 .init = INIT_NONE},
 	{"max_keys", top_max_keys, "1", .help = "upper limit on its keys", .init = INIT_NONE},
 	{"env", top_env, "{\"LOG\": \"debug\"}", .help = "environment variables for all programs"},
+	{"vary", top_vary, "{\"SNAPSHOT_EVERY\": [10000, 5]}", .help = "variables with several values, the usual one first, as `-vary`"},
 	{"sched", take_option, "\"random\"", .help = "the scheduling policy, as `-sched`"},
 	{"cpus", take_option, "2", .help = "the number of CPUs that each node sees, as `-cpus`"},
 	{"disk", take_option, "\"ext4\"", .help = "the file system whose guarantees apply on power loss, as `-disk`"},

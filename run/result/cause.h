@@ -13,6 +13,8 @@
 #include <stdbool.h>
 
 #define CAUSE_FILE "cause.json"
+/* The kind of cause whose places are the values of -vary that a failure needs, each as NAME=VALUE. */
+#define CAUSE_VALUES "values"
 
 /* A run's hint that its failure may be the script's own. A hunt shows it in the find. */
 #define CAUSE_HINT_NO_RETRY                                                                                            \

@@ -37,6 +37,7 @@ enum gap {
 	GAP_UNFINISHED_WORK,  /* a workload, or the driver */
 	GAP_UNFINISHED_CHECK, /* a program of "finally" */
 	GAP_DISTURBED,        /* what the search went on without */
+	GAP_UNTESTED_VALUE,   /* NAME=VALUE of -vary */
 };
 
 /* Appends a line that describes the gap. */

@@ -77,7 +77,7 @@ static json_t *walk(struct walk w, json_t *j)
 		struct walk inner = w;
 
 		inner.name = w.in_environment ? key : NULL;
-		inner.in_environment |= is_one_of("env|Env|environment|env_options", key);
+		inner.in_environment |= is_one_of("env|Env|environment|env_options|vary", key);
 		inner.in_symptom = w.syntax == SECRETS_IN_TEXT && is_one_of("symptom|group", key);
 		inner.in_runner = !strcmp(key, "runner");
 		/* The name of a test, such as TestLogin/password=wrong, is no command. */
@@ -89,7 +89,8 @@ static json_t *walk(struct walk w, json_t *j)
 	{
 		const char *before = i ? json_string_value(json_array_get(j, i - 1)) : NULL;
 
-		w.name = before && *before == '-' && !w.in_environment ? before : NULL;
+		if (!w.in_environment)
+			w.name = before && *before == '-' ? before : NULL;
 		json_array_set_new(copy, i, walk(w, v));
 	}
 	return copy;

@@ -17,14 +17,37 @@
 
 enum { RECORD_BYTES_MAX = 64 << 20, KIND_MAX = 31 };
 
+static bool open_directory(struct corpus *c)
+{
+	return (!mkdir(c->path, 0777) || errno == EEXIST) &&
+	       (c->dir = open(c->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)) >= 0;
+}
+
 int corpus_open(struct corpus *c, const char *path, const char *command, struct err *e)
 {
 	*c = (struct corpus){.path = xasprintf("%s/%016" PRIx64, path, mix_text(0, command)), .dir = -1};
 	make_directories(path);
-	if ((mkdir(c->path, 0777) < 0 && errno != EEXIST) ||
-	    (c->dir = open(c->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0)
+	if (!open_directory(c))
 		return err_set(e, errno, "cannot use '%s' as a corpus directory", path);
 	return 0;
+}
+
+bool corpus_open_beside(struct corpus *c, struct corpus *first, const char *name)
+{
+	*c = (struct corpus){.path = xasprintf("%s-%016" PRIx64, first->path, mix_text(0, name)), .dir = -1};
+	if (open_directory(c))
+		return true;
+	first->error = first->error ?: errno;
+	corpus_close(c);
+	return false;
+}
+
+void corpus_add_counts(struct corpus *to, const struct corpus *from)
+{
+	to->loaded += from->loaded;
+	to->added += from->added;
+	to->damaged += from->damaged;
+	to->error = to->error ?: from->error;
 }
 
 static char *record_name(const char *kind, const char *text)

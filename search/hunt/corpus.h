@@ -9,6 +9,7 @@
 #include "base/map.h"
 
 #include <jansson.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 struct corpus {
@@ -23,6 +24,9 @@ typedef void corpus_record_fn(void *ctx, const char *kind, json_t *record);
 
 /* Creates the directories. `command` identifies the program and the options that change its runs. */
 int corpus_open(struct corpus *c, const char *path, const char *command, struct err *e);
+/* Opens a further subdirectory for the command of `first`. After an error it sets first->error and returns false. */
+bool corpus_open_beside(struct corpus *c, struct corpus *first, const char *name);
+void corpus_add_counts(struct corpus *to, const struct corpus *from);
 /* Visits the records that are new to this hunt, in the order of their names. Returns their digest; 0 if there are none.
  */
 uint64_t corpus_load(struct corpus *c, corpus_record_fn *visit, void *ctx);

@@ -11,6 +11,7 @@
 #include "engine/threads/race.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
+#include "run/values.h"
 #include "search/clock/clock.h"
 #include "search/hunt/find_sites.h"
 
@@ -168,6 +169,57 @@ void find_learn(struct find *find, const struct plan *applied)
 
 /* ---- one find ---- */
 
+static void list_values(struct find_lines *out, const struct trial *t)
+{
+	json_t *unusual = values_unusual(&t->cfg);
+	char *text = values_text(unusual);
+
+	if (unusual)
+		find_say(out, "found with %s", text);
+	free(text);
+	json_decref(unusual);
+}
+
+static struct strvec needed_values(const struct find *find)
+{
+	for (size_t i = 0; i < find->record.causes.n; i++)
+		if (!strcmp(find->record.causes.v[i].kind, CAUSE_VALUES))
+			return find->record.causes.v[i].places;
+	return (struct strvec){0};
+}
+
+/* Another unusual value of the variable, such as a still smaller buffer, most likely shows the same bug. */
+bool find_needs_other_values(const struct find *find, const struct run_config *cfg)
+{
+	json_t *all = values_of(cfg), *unusual = values_unusual(cfg), *value;
+	const char *name;
+	bool needs = false;
+
+	json_object_foreach(all, name, value)
+	{
+		const char *needed = env_get(needed_values(find).v, name);
+
+		needs |= needed && !json_object_get(unusual, name) && strcmp(needed, json_string_value(value)) != 0;
+	}
+	json_decref(all);
+	json_decref(unusual);
+	return needs;
+}
+
+bool find_needs_more_values(const struct find *a, const struct find *b)
+{
+	const struct strvec needed = needed_values(a);
+	bool needs = false;
+
+	for (size_t i = 0; b->record.shrunk && i < needed.n; i++) {
+		char *name = xstrndup(needed.v[i], strcspn(needed.v[i], "="));
+
+		needs |= !env_get(needed_values(b).v, name);
+		free(name);
+	}
+	return needs;
+}
+
 static void list_faults(struct find_lines *out, struct trial *t)
 {
 	json_t *threads = threads_result(&t->res);
@@ -193,6 +245,7 @@ struct find *find_new(const struct failure *failure, struct trial *t, const char
 	find->demands = demands_of_run(t);
 	find->index = t->index;
 	list_faults(&find->record.notes, t);
+	list_values(&find->record.notes, t);
 	return find;
 }
 
@@ -336,6 +389,8 @@ static bool has_other_cause(const struct find *earlier, const struct find *later
 {
 	const struct cause *proved = find_proved_cause(earlier);
 
+	if (earlier->pin ? earlier->lacked_values == later->index + 1 : find_needs_more_values(earlier, later))
+		return true;
 	if (earlier->pinned.stored && !failure_same_assertion(&earlier->pinned, &later->record.failure))
 		return true;
 	if (earlier->pin && !earlier->avoidance.remedy &&
@@ -382,8 +437,9 @@ bool find_take_if_simpler(struct find *find, struct find *other)
 	const struct find_record own = find->record;
 
 	if (find_is_accepted(find) || find_is_accepted(other) || other->harm > find->harm ||
-	    !find_shares_symptom(find, other) ||
-	    plan_count_faults(&other->record.plan, INT64_MAX) >= plan_count_faults(&find->record.plan, INT64_MAX))
+	    !find_shares_symptom(find, other) || find_needs_more_values(other, find) ||
+	    (!find_needs_more_values(find, other) &&
+	     plan_count_faults(&other->record.plan, INT64_MAX) >= plan_count_faults(&find->record.plan, INT64_MAX)))
 		return false;
 	find->record = other->record;
 	other->record = own;

@@ -58,6 +58,7 @@ struct find {
 	uint64_t examined_run;   /* the same among the runs that waited for triage */
 	bool resumed;            /* it was shrunk again after it was cut short */
 	uint64_t refused;        /* of a known find: trial.index + 1 of the last run with another message or file */
+	uint64_t lacked_values;  /* likewise, for find_needs_other_values() */
 	bool site_seen;          /* a run has had the message or file of its fault */
 	size_t *groups, ngroups; /* its symptoms, as indexes into finds.groups */
 };
@@ -122,5 +123,9 @@ json_t *find_other_tests_json(const struct find *find);
 json_t *find_json(const struct find *find);
 struct find *find_from_json(const json_t *j);
 void find_free(struct find *find);
+
+/* Whether it needs a value of -vary for a variable that has its usual value in the run, or in `b`. */
+bool find_needs_other_values(const struct find *find, const struct run_config *cfg);
+bool find_needs_more_values(const struct find *a, const struct find *b);
 
 #endif

@@ -32,13 +32,13 @@ enum { REPETITIONS_MAX = 8 };
 
 enum { TEST_NAME_MAX = 48 };
 
-static void refresh(struct hunt *h)
+static void refresh(struct hunt *h, struct search *search)
 {
 	const int64_t start = sweep_now_ms();
 
 	if (!h->journal || start < h->refresh_ms)
 		return;
-	search_refresh(h->search);
+	search_refresh(search);
 	h->refresh_ms = start + MAX((sweep_now_ms() - start) * REFRESH_COST_FACTOR, (int64_t)REFRESH_MS);
 }
 
@@ -63,7 +63,7 @@ static bool has_dependency(const struct scenario *sc)
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	struct hunt *h = ctx;
-	struct recipe *recipe;
+	struct search *search;
 
 	if (h->explains && (h->baseline || !triage_is_beside_search(&h->triage)))
 		return SOURCE_WAIT;
@@ -71,14 +71,15 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 		return SOURCE_END;
 	if (search_state(h->search) != SEARCH_READY)
 		return search_state(h->search) == SEARCH_WAITS ? SOURCE_WAIT : SOURCE_END;
-	refresh(h);
-	search_use_job(h->search, h->en.lane);
-	t->user = recipe = search_next(h->search, &t->cfg);
-	t->run = h->triage.started = recipe->number;
-	t->control = search_state(h->search) == SEARCH_WAITS;
+	search = turns_next(h->turns, &t->cfg);
+	refresh(h, search);
+	search_use_job(search, h->en.lane);
+	t->user = search_next(search, &t->cfg);
+	t->run = ++h->triage.started;
+	t->control = search_state(search) == SEARCH_WAITS;
 	t->cfg.shows_early_deaths = t->run == 1 && !h->o->watcher && !h->o->run.quiet;
 	t->cfg.records_control = t->control && !h->o->watcher && has_dependency(&h->o->run.scenario);
-	t->cfg.stops_at_workload = t->control && may_wait_for_setup(&h->o->run);
+	t->cfg.stops_at_workload = t->control && search == h->search && may_wait_for_setup(&h->o->run);
 	t->confirm = t->may_be_cut = true;
 	if (!h->o->watcher && !h->journal) /* those could not list an unfinished run */
 		costly_limit(&h->costly, &h->o->run, t);
@@ -159,6 +160,10 @@ static void begin_search(struct hunt *h, const struct trial *t)
 {
 	struct buf line = {0};
 
+	if (turns_search_of(h->turns, t) != h->search) { /* other values may make all runs much longer */
+		h->source.usual_ms = MAX(h->source.usual_ms, t->res.real_ms);
+		return;
+	}
 	json_decref(h->usual_output);
 	h->usual_output = usual_output_of(t->cfg.output_fd);
 	triage_take_profile(&h->triage, &t->res);
@@ -182,6 +187,7 @@ static void result(void *ctx, struct trial *t)
 	const struct recipe *recipe = t->user;
 	bool first = false;
 
+	turns_check_setup(h->turns, t);
 	if (t->cfg.records_control)
 		control_remember(h->controls, t);
 	if (t->control) /* it had another file system only for the sake of its branches */
@@ -196,7 +202,7 @@ static void result(void *ctx, struct trial *t)
 	if (t->res.matched_output)
 		add_match(h, t, dir);
 	/* A recipe that has its faults already belongs to a branch or a costly run, which this one has repeated. */
-	if (!recipe->applied && search_learn(h->search, t->user, &t->res, trial_applied(t), first)) {
+	if (!recipe->applied && turns_learn(h->turns, t, first)) {
 		h->last_new_run = t->run;
 		h->last_new_ms = h->en.tally.elapsed_ms;
 	}
@@ -206,7 +212,8 @@ static void result(void *ctx, struct trial *t)
 		t->members = json_pack("{s:b}", "ended_early", true);
 	else if (t->res.shutdown == SHUTDOWN_SKIPPED)
 		t->members = json_pack("{s:b}", "skipped_shutdown", true);
-	t->behaviours = search_behaviours(h->search);
+	t->behaviours = turns_behaviours(h->turns);
+	plateau_add(&h->plateau, t->behaviours, h->triage.finds.groups.n);
 	if (t->run == 1)
 		h->source.usual_ms = h->triage.usual_ms = MAX(t->res.real_ms, 1);
 	if (!t->dir && (t->res.matched_output || h->o->run.keep || search_state(h->search) == SEARCH_BASELINE))
@@ -223,12 +230,12 @@ static void result(void *ctx, struct trial *t)
 /* The search must know the cost at once, or it would choose more such runs. */
 static void set_aside(void *ctx, struct trial *t)
 {
-	search_learn(((struct hunt *)ctx)->search, t->user, &t->res, trial_applied(t), false);
+	turns_learn(((struct hunt *)ctx)->turns, t, false);
 }
 
 static void release(void *ctx, struct trial *t)
 {
-	search_release(((struct hunt *)ctx)->search, t->user);
+	search_release(turns_search_of(((struct hunt *)ctx)->turns, t), t->user);
 }
 
 /* ---- explaining ---- */
@@ -435,10 +442,13 @@ static int hunt(struct hunt *h)
 	h->search = search_new(h->o, h->seed, h->corpus.path ? &h->corpus : NULL);
 	engine_keep_journal(&h->en, h->journal);
 	search_avoid(h->search, &h->triage.avoidance);
+	h->turns = turns_new(h->o, h->seed, h->search, h->corpus.path ? &h->corpus : NULL, &h->triage.avoidance,
+			     &h->en.reporter.values);
 	hunt_announce_preset(h);
 	engine_run(&h->en, &h->source);
 	compare_conversations(h);
 	hunt_conclude(h);
+	turns_free(h->turns);
 	search_free(h->search);
 	status = engine_close(&h->en);
 	fflush(NULL);

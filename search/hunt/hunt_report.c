@@ -96,12 +96,13 @@ static void describe_search(struct hunt *h, struct reporter *r)
 	const struct tally *tally = &h->en.tally;
 	const struct corpus *c = &h->corpus;
 	const bool verbose = h->o->run.cfg.verbose;
-	const bool still_learns = !tally_bad(tally) && h->last_new_run * 10 > tally->done * 9;
+	bool still_learns = !tally_bad(tally) && h->last_new_run * 10 > tally->done * 9;
 	struct hunt_scope scope = {0};
 
 	buf_add(out, h->flaky.data, h->flaky.len);
 	costly_describe(&h->costly, &scope.untested);
 	search_describe(h->search, &scope);
+	turns_conclude(h->turns, &scope);
 	h->walk = scope.walk;
 	r->summary.tested = scope.tested;
 	r->summary.untested = scope.untested;
@@ -113,12 +114,16 @@ static void describe_search(struct hunt *h, struct reporter *r)
 			buf_addf(out, "not tested, among other things: %s\n", scope.opaque.v[i]);
 	strvec_clear(&scope.opaque);
 	r->lists_to = out->len;
+	/* Without fault targets a hunt varies schedules, whose novelty it cannot see. */
+	if (!h->o->watcher && h->o->feedback && search_has_targets(h->search) &&
+	    plateau_describe(&h->plateau, &h->o->run, r->faults.kind[kind_named("power")].effective, out))
+		still_learns = false;
 	next_hunt_command(h->o, &r->faults, still_learns, scope.offers_silence, &r->next_command);
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
 	pace_describe_expenses(&h->pace, out);
 	if (h->last_new_run && (verbose || still_learns))
 		buf_addf(out, "%" PRIu64 " behaviour%s seen, the last new one in run %" PRIu64 "%s\n",
-			 search_behaviours(h->search), search_behaviours(h->search) == 1 ? "" : "s", h->last_new_run,
+			 turns_behaviours(h->turns), turns_behaviours(h->turns) == 1 ? "" : "s", h->last_new_run,
 			 still_learns ? "; a longer hunt would see more" : "");
 	if (h->triage.runs && verbose)
 		buf_addf(out, "shrinking and remedies took %" PRIu64 " further run%s\n", h->triage.runs,

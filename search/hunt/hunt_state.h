@@ -5,15 +5,19 @@
 #include "engine/engine.h"
 #include "engine/shard/journal.h"
 #include "search/hunt/advice/pace.h"
+#include "search/hunt/advice/plateau.h"
 #include "search/hunt/endings/costly.h"
 #include "search/hunt/search.h"
 #include "search/hunt/triage.h"
+#include "search/hunt/values/turns.h"
 
 struct hunt {
 	struct hunt_options *o;
 	struct engine en;
 	struct source source;
-	struct search *search;
+	struct search *search; /* with the usual values */
+	struct turns *turns;
+	struct plateau plateau;
 	struct corpus corpus;
 	struct triage triage;
 	struct pace pace;

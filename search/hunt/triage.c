@@ -361,12 +361,16 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 		recipe_describe_date(x->t->user, &fresh->record.notes);
 	triage_rate(tr, fresh);
 	fresh->avoided_after = tr->started;
+	for (size_t i = 0; i < tr->finds.n; i++)
+		if (find_needs_other_values(tr->finds.v[i], &x->t->cfg))
+			tr->finds.v[i]->lacked_values = x->t->index + 1;
 	alike = finds_alike(&tr->finds, fresh);
 	if (!alike || triage_find_is_likelier(tr, fresh, alike))
 		return finds_append(&tr->finds, fresh);
 	if (avoidance_is_empty(&alike->avoidance))
 		alike->avoided_after = tr->started;
-	if (fresh->record.shrunk && !(x->seeks_simpler && find_take_if_simpler(alike, fresh)) &&
+	if (fresh->record.shrunk &&
+	    !((x->seeks_simpler || find_needs_more_values(alike, fresh)) && find_take_if_simpler(alike, fresh)) &&
 	    strcmp(fresh->record.dir, x->t->dir) != 0)
 		remove_tree_at(AT_FDCWD, fresh->record.dir);
 	find_absorb(alike, fresh);

@@ -58,13 +58,14 @@ static void add_causes(json_t *pin, const struct causes *causes)
 /* Every option of run.json, known to this version or not, except the local ones. A failure may need its limits. */
 static json_t *portable_config(const struct subject *s)
 {
-	json_t *config = json_copy(json_object_get(s->rec.header, "config"));
+	json_t *config = json_deep_copy(json_object_get(s->rec.header, "config"));
 	const char *class = json_string_value(json_object_get(s->failure, "class"));
 	const bool needs_limits = class && !strcmp(class, verdict_class_name(CLASS_LIMIT));
 
 	for (const struct config_row *row = config_table; row->key; row++)
 		if (row->flags & ROW_LOCAL && !(needs_limits && !strcmp(row->key, "limits")))
 			json_object_del(config, row->key);
+	json_object_del(json_object_get(config, "scenario"), "vary"); /* "env" has the values of the run */
 	return config;
 }
 

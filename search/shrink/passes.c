@@ -5,6 +5,7 @@
 #include "engine/threads/stall.h"
 #include "search/shrink/shrink.h"
 #include "run/config/plan/fault_harm.h"
+#include "run/result/fault_sentence.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -236,6 +237,7 @@ static const struct {
 	{pass_shorter, NULL, true},
 	{pass_generated_operations, NULL, false},
 	{pass_remove_faults, NULL, false},
+	{pass_values, NULL, false},
 	{pass_throttle, runs_for_throttle, false},
 	{pass_disk, runs_for_disk, false},
 	{pass_machine, runs_for_machine, false},
@@ -255,6 +257,8 @@ static bool has_only_late_reply(const struct shrinker *s)
 
 static void run_passes(struct shrinker *s)
 {
+	s->granted = s->charged + runs_for_values(s);
+	pass_values(s);
 	if (has_only_late_reply(s)) {
 		s->granted = s->charged + runs_for_stall(s);
 		s->fewest_faults = true;
@@ -291,14 +295,28 @@ int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
 		run_passes(s);
 	if (s->e.msg[0])
 		return -1;
+	pass_values_cause(s);
 	/* Only now, because the snapshots have the recorded file system. The last run checks it. */
 	if (s->best.cfg.disk == DISK_POSIX && !shrinker_needs_disk(s))
 		s->best.cfg.disk = DISK_EXT4;
 	fault_config_clear(&o->faults);
-	candidate_configure(&s->best, &o->cfg, &o->faults, &o->scenario);
+	shrinker_configure(&s->best, &o->cfg, &o->faults, &o->scenario);
 	plan_copy(&o->faults.plan, s->best.plan); /* the options own their plan */
 	o->cfg.causes = shrinker_hold(s, causes_json(&s->causes));
 	return 0;
+}
+
+static void describe_load(const struct shrinker *s, struct find_lines *out)
+{
+	plan_each(entry, s->best.plan) {
+		struct buf text = {0};
+
+		if (entry->spec.kind != fault_spec_of("other-load").kind)
+			continue;
+		fault_sentence(s->best.plan, entry, &text);
+		find_say(out, "%s", text.data);
+		buf_clear(&text);
+	}
 }
 
 void shrinker_describe(const struct shrinker *s, struct find_lines *out)
@@ -308,6 +326,7 @@ void shrinker_describe(const struct shrinker *s, struct find_lines *out)
 	find_say_causes(out, &s->causes);
 	if (!s->order.explained)
 		find_say_switches(out, s->threads);
+	describe_load(s, out);
 	if (s->best.clients)
 		find_say(out, "needs %" PRId64 " of %" PRId64 " clients", s->best.clients, s->workload.clients);
 	if (s->best.keys)

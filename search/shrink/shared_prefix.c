@@ -63,7 +63,7 @@ static int64_t first_difference(const struct shrinker *s, const struct candidate
 
 static bool has_same_workload(const struct candidate *a, const struct candidate *b)
 {
-	return a->ops == b->ops && a->clients == b->clients && a->keys == b->keys;
+	return a->ops == b->ops && a->clients == b->clients && a->keys == b->keys && a->cfg.env == b->cfg.env;
 }
 
 bool shrinker_shares_startup(const struct shrinker *s, const struct candidate *c)

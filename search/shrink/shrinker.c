@@ -208,7 +208,17 @@ static bool may_cut(const struct shrinker *s, const struct candidate *c)
 	for (const struct config_row *row = config_table; row->key; row++)
 		if (config_differs(row, &c->cfg, &s->best.cfg))
 			return false;
-	return true;
+	return c->cfg.env == s->best.cfg.env;
+}
+
+void shrinker_configure(const struct candidate *c, struct run_config *cfg, struct fault_config *faults,
+			struct scenario *scenario)
+{
+	candidate_configure(c, cfg, faults, scenario);
+	if (scenario->vary) {
+		cfg->env = c->cfg.env;
+		cfg->env_options = c->cfg.env_options;
+	}
 }
 
 /* Returns false if the candidate is no valid plan. */
@@ -222,7 +232,7 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 		.of = c, .may_be_cut = s->accepted && may_cut(s, c), .cut_ns = may_cut(s, c) ? s->cut_ns : 0};
 	if (plan_check(c->plan, &(struct err){0}) < 0)
 		return false;
-	candidate_configure(c, &cfg, &faults, &scenario);
+	shrinker_configure(c, &cfg, &faults, &scenario);
 	a->digest = rundir_config_digest(&cfg);
 	return true;
 }
@@ -260,7 +270,7 @@ static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
 	t->may_be_cut = b->v[n]->may_be_cut;
 	shrinker_join_family(b->s, &t->cfg);
 	t->scenario = b->s->o->scenario;
-	candidate_configure(c, &t->cfg, &t->faults, &t->scenario);
+	shrinker_configure(c, &t->cfg, &t->faults, &t->scenario);
 	/* A remedy is tried with several states of the disk. */
 	if (!b->v[n]->is_probe || (b->s->accepted && c->cfg.durable != b->s->best.cfg.durable))
 		shrinker_snapshot_points(b->s, c, &t->points);
@@ -556,6 +566,10 @@ int shrinker_close(struct shrinker *s)
 	for (size_t i = 0; i < s->norders; i++)
 		free(s->orders[i]);
 	free(s->orders);
+	for (size_t i = 0; i < s->nenvs; i++)
+		values_env_clear(&s->envs[i]);
+	free(s->envs);
+	strvec_clear(&s->needed_variables);
 	for (size_t i = 0; i < s->nmade; i++)
 		buf_clear(&s->made[i].packed);
 	free(s->made);

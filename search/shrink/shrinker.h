@@ -6,6 +6,7 @@
 #include "engine/engine.h"
 #include "run/observed.h"
 #include "run/result/cause.h"
+#include "run/values.h"
 #include "engine/report/groups.h"
 #include "engine/rundir/rundir.h"
 #include "engine/threads/stall.h"
@@ -59,6 +60,10 @@ struct shrinker {
 	int64_t virtual_ns;
 	enum setup_state setup;
 	uint64_t accepted; /* candidates so far */
+
+	struct values_env *envs; /* of the candidates with other values of -vary */
+	size_t nenvs;
+	struct strvec needed_variables;
 
 	struct thread_order order;
 	bool needs_posix, needs_throttle;
@@ -115,6 +120,9 @@ int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec);
 /* For a probe: adds a remedy (run/result/cause.h), which may be NULL; or leaves out the syncs that -durable adds. */
 void shrinker_add_remedy(struct shrinker *s, const json_t *remedy, struct candidate *c);
 void shrinker_keep_own_syncs(struct shrinker *s, struct candidate *c);
+/* candidate_configure(), and the values of -vary. */
+void shrinker_configure(const struct candidate *c, struct run_config *cfg, struct fault_config *faults,
+			struct scenario *scenario);
 /* Takes over a reference, and returns it. */
 json_t *shrinker_hold(struct shrinker *s, json_t *j);
 /* The best candidate with a plan of its own. It must be passed to shrinker_first(), which takes that over. */
@@ -192,6 +200,7 @@ static inline bool shrinker_may_polish(const struct shrinker *s)
 
 /* ---- the passes, in the order of passes.c ---- */
 
+void pass_values(struct shrinker *s);
 void pass_clock(struct shrinker *s);
 void pass_late_faults(struct shrinker *s);
 void pass_schedule_before_switches(struct shrinker *s);
@@ -222,8 +231,10 @@ void pass_race_cause(struct shrinker *s);
 void pass_random_cause(struct shrinker *s);
 void pass_power_cause(struct shrinker *s);
 void pass_machine_cause(struct shrinker *s);
+void pass_values_cause(struct shrinker *s);
 
 /* The runs that earlier passes leave to the pass of that name. It makes them even after the time limit. */
+unsigned runs_for_values(const struct shrinker *s);
 unsigned runs_for_late_faults(const struct shrinker *s);
 unsigned runs_for_fixed_rounds(const struct shrinker *s);
 unsigned runs_for_stall(const struct shrinker *s);

@@ -7,8 +7,35 @@
 #include "engine/shard/journal.h"
 #include "engine/rundir/remember.h"
 #include "engine/rundir/rundir.h"
+#include "run/values.h"
+#include "search/values/combinations.h"
 
 #include <inttypes.h>
+
+struct sweep {
+	struct engine en; /* the context of its sources */
+	struct combinations combinations;
+	struct values_env env[COMBINATIONS_MAX]; /* of those taken, but for the usual one */
+	enum headway usual;
+};
+
+/* Seeds take the combinations in turn, so a seed has the same values in every sweep and shard. */
+static void give_values(struct sweep *sw, struct run_config *cfg)
+{
+	struct combinations *all = &sw->combinations;
+	const uint64_t index = (cfg->seed - 1) % all->total;
+	struct combination c;
+
+	while (all->n <= index && combinations_propose(all, &c)) {
+		json_t *values = combination_values(all, &c);
+
+		sw->env[all->n] = values_env_make(&sw->en.o->cfg, values);
+		combinations_take(all, &c);
+		json_decref(values);
+	}
+	if (index)
+		values_env_use(&sw->env[index], cfg);
+}
 
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
@@ -16,6 +43,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 
 	if (!seeds_next(&en->o->seeds, &t->cfg.seed))
 		return SOURCE_END;
+	give_values(container_of(en, struct sweep, en), &t->cfg);
 	if (en->o->keep)
 		t->dir = rundir_path(t->cfg.seed);
 	return SOURCE_TRIAL;
@@ -24,9 +52,12 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 static void result(void *ctx, struct trial *t)
 {
 	struct engine *en = ctx;
-	const bool says_nothing = outcome_of(&t->res) == OUTCOME_UNDECIDED || t->res.cls == CLASS_HARNESS;
 	struct err e = {0};
+	bool says_nothing;
 
+	if (t->cfg.env != en->o->cfg.env)
+		combination_check_setup(&t->res, container_of(en, struct sweep, en)->usual);
+	says_nothing = outcome_of(&t->res) == OUTCOME_UNDECIDED || t->res.cls == CLASS_HARNESS;
 	if (en->o->remember && !says_nothing && remember_seed(en->o, t->cfg.seed, outcome_is_bad(&t->res), &e) < 0)
 		reporter_message(&en->reporter, "%s", e.msg);
 	if (!t->dir && reporter_is_culprit(&en->reporter, &t->res))
@@ -82,10 +113,28 @@ static void run_control(struct engine *en)
 		engine_run(en, &source);
 }
 
+static void usual_result(void *ctx, struct trial *t)
+{
+	container_of(ctx, struct sweep, en)->usual = headway_of(&t->res);
+}
+
+/* Only a run with the usual values shows whether the script reports the end of its set-up. */
+static void prepare_values(struct engine *en)
+{
+	const struct source source = {
+		.ctx = en, .count = 1, .next = next_control, .result = usual_result, .aside = true};
+
+	if (!json_object_size(en->o->scenario.vary) || !en->reporter.many)
+		return;
+	value_counts_expect(&en->reporter.values, en->o->scenario.vary);
+	engine_run(en, &source);
+}
+
 static int run_seeds(struct run_options *o, struct journal *journal)
 {
-	struct engine en;
-	const struct source source = {.ctx = &en,
+	struct sweep sw = {0};
+	struct engine *en = &sw.en;
+	const struct source source = {.ctx = en,
 				      .count = seeds_count(&o->seeds),
 				      .next = next,
 				      .result = result,
@@ -95,16 +144,21 @@ static int run_seeds(struct run_options *o, struct journal *journal)
 				      .for_ms = o->for_s * 1000};
 	int status;
 
-	if (engine_open(&en, o, o->parallel || source.count > 1 ? REPORT_SWEEP : REPORT_RUN) == 0) {
-		en.tally.total = source.count;
-		en.tally.needs_match = o->cfg.until_output;
-		en.tally.wants_faults = options_ask_for_faults(o);
-		engine_keep_journal(&en, journal);
-		engine_run(&en, &source);
-		run_control(&en);
+	combinations_init(&sw.combinations, o->scenario.vary, 0);
+	if (engine_open(en, o, o->parallel || source.count > 1 ? REPORT_SWEEP : REPORT_RUN) == 0) {
+		en->tally.total = source.count;
+		en->tally.needs_match = o->cfg.until_output;
+		en->tally.wants_faults = options_ask_for_faults(o);
+		engine_keep_journal(en, journal);
+		prepare_values(en);
+		engine_run(en, &source);
+		run_control(en);
 	}
-	status = engine_close(&en);
-	sweep_reraise(en.tally.signal);
+	status = engine_close(en);
+	for (unsigned i = 0; i < sw.combinations.n; i++)
+		values_env_clear(&sw.env[i]);
+	combinations_clear(&sw.combinations);
+	sweep_reraise(en->tally.signal);
 	return status;
 }
 

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "engine/pack/folder.h"
 #include "engine/trial/tally.h"
+#include "search/hunt/faults/variety.h"
 #include "search/hunt/recipe.h"
 
 #include <inttypes.h>
@@ -14,7 +15,7 @@ void costly_limit(const struct costly *c, const struct run_options *o, struct tr
 	const struct recipe *recipe = t->user;
 	uint64_t startups = 1;
 
-	if (t->control || !c->runs || o->check)
+	if (t->control || !c->runs || o->check || variety_is_fast(&recipe->plan))
 		return;
 	plan_each(entry, &recipe->plan) {
 		const struct fault_kind *kind = entry->spec.kind;
@@ -32,7 +33,7 @@ void costly_limit(const struct costly *c, const struct run_options *o, struct tr
 void costly_learn(struct costly *c, struct trial *t, const char *dir)
 {
 	if (t->control)
-		c->first_calls = t->res.calls;
+		c->first_calls = MAX(c->first_calls, t->res.calls); /* each combination of -vary has one */
 	if (t->control || outcome_of(&t->res) == OUTCOME_PASSED) {
 		c->runs++;
 		c->calls += recipe_own_calls(t->user, &t->res);

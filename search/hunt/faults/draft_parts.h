@@ -60,6 +60,8 @@ void draft_add_mild(struct draft *d);
 
 /* ---- peers.c ---- */
 
+/* Takes over an entry, which starts with the load. */
+void draft_add_for_load(struct draft *d, struct fault_spec *spec);
 /* Adds a generator of restarts at file changes. False if no target changes a file. */
 bool draft_add_restarts(struct draft *d);
 /* Adds a moving outage, and perhaps restarts at file changes and a power loss. False if no outage can move. */

@@ -6,6 +6,7 @@
 #include "search/hunt/faults/fault_scope.h"
 #include "search/hunt/faults/pool.h"
 #include "search/hunt/faults/tour.h"
+#include "search/hunt/faults/variety.h"
 #include "search/hunt/weighted.h"
 #include "run/result.h"
 
@@ -32,6 +33,7 @@ struct fault_search {
 	bool had_harsh_failure;
 	struct map tries;
 	struct waste waste;
+	struct variety variety;
 	struct pool pool;
 	bool has_corpus_runs;
 	json_t *unsaved; /* the record of the last run, if it was kept */
@@ -126,6 +128,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	fs->late_ns = allows_late_timers(fs) ? h->max_stall_ns : 0;
 	fs->named = named_kinds(h);
 	fs->tour = choose_tour(h);
+	fs->variety = variety_of(h, first);
 	return fs;
 }
 
@@ -256,6 +259,7 @@ static void choose(void *self, struct recipe *t)
 			    .late_ns = fs->late_ns};
 	if (!fs->h->has_targets) {
 		draft_add_late_timers(d);
+		variety_add(&fs->variety, d);
 		return;
 	}
 	d->affords_startup = fs->late_ns && fs->h->profile.seen.run.startup.calls < CHEAP_STARTUP_CALLS;
@@ -276,6 +280,7 @@ static void choose(void *self, struct recipe *t)
 		tour_add_step(&fs->tour, d);
 	else
 		draft_from_scratch(d);
+	variety_add(&fs->variety, d);
 	/* A storm of retries can be most of a run, but a quarter of the runs keep it for the bugs that need one. */
 	if ((fs->h->is_expensive || fs->waste.costly_runs) && percent_chance(r, 75))
 		json_object_set_new(t->options, "throttle_from_ns", json_integer(t->first_fault_ns));
@@ -310,7 +315,7 @@ static double cost(void *self, const struct recipe *t, const struct run_result *
 {
 	struct fault_search *fs = self;
 	const struct draft *d = t->state;
-	const double empty = waste_add(&fs->waste, res, t->applied);
+	const double empty = variety_is_fast(&t->plan) ? 0 : waste_add(&fs->waste, res, t->applied);
 
 	if (d->aims_at_startup) /* budget_charge_exposure() has charged it */
 		return 0;
@@ -334,6 +339,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	struct observed run;
 
 	fault_scope_add(&fs->scope, t, res, t->applied);
+	variety_learn(&fs->variety, t, res);
 	if (fs->h->budget.runs)
 		fault_scope_add_given(&fs->scope, &fs->h->options->faults.plan, t->applied);
 	if (t->chosen_by == &fault_strategy || t->chosen_by == &storage_strategy)
@@ -367,6 +373,7 @@ static void describe(void *self, struct hunt_scope *scope)
 	const struct fault_search *fs = self;
 
 	fault_scope_describe(&fs->scope, &fs->h->profile, fs->h->options, scope);
+	variety_describe(&fs->variety, scope);
 }
 
 static void destroy(void *self)

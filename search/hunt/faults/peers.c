@@ -53,7 +53,7 @@ static bool has_own_length(const struct fault_config *options, unsigned kind)
 	return options->kind[kind].param[fault_param_index(&fault_kinds[kind], name, strlen(name))].set;
 }
 
-static void add_entry(struct draft *d, struct fault_spec *spec)
+void draft_add_for_load(struct draft *d, struct fault_spec *spec)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
 	const bool is_known = run->startup.said || run->startup.served;
@@ -94,7 +94,7 @@ static bool add_moving_outage(struct draft *d, unsigned kind, int64_t length_ns)
 	    !has_own_length(d->options, reset) && percent_chance(d->rng, 50))
 		fault_spec_put_text(&spec, "resets", "half");
 	outlasts_load = fault_spec_number(&spec, "sends") * fault_spec_number(&spec, "count") > sends / 2;
-	add_entry(d, &spec);
+	draft_add_for_load(d, &spec);
 	return outlasts_load;
 }
 
@@ -117,7 +117,7 @@ bool draft_add_restarts(struct draft *d)
 	fault_spec_put(&spec, "changes", MAX(changes, (int64_t)CHANGES_MIN));
 	fault_spec_put(&spec, "down", length_of(d, (unsigned)kind, rng_range(d->rng, 1, 30) * NS_PER_MS));
 	fault_spec_put(&spec, "count", d->few_restarts ? 2 : 2 * RESTARTS_MAX);
-	add_entry(d, &spec);
+	draft_add_for_load(d, &spec);
 	return true;
 }
 
@@ -141,7 +141,7 @@ bool draft_add_peers(struct draft *d)
 		struct fault_spec spec = fault_spec_of("longer-load");
 
 		fault_spec_put(&spec, "by", MIN((LOAD_FACTOR - 1) * length_ns, 3600 * NS_PER_S));
-		add_entry(d, &spec);
+		draft_add_for_load(d, &spec);
 	}
 	return true;
 }

@@ -45,6 +45,8 @@ bool triage_fits(struct trial *t, const struct find *find)
 	if ((find->gave_up && (!t->res.out_of_patience || *t->res.violation.summary)) ||
 	    (find_is_beyond_quiet(find) && !plan_lasting(trial_applied(t), LASTS_BEYOND_QUIET)))
 		return false;
+	if (find_needs_other_values(find, &t->cfg))
+		return false;
 	if (find->tolerated && recipe_stall_ns(t->user) < find->stall_ns)
 		return false;
 	if ((clock_blames_date(&find->record.causes) && !t->cfg.usual_epoch_s) ||

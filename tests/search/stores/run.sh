@@ -43,4 +43,29 @@ equal 'and dependencies' "$(starts "$quiet" "${last[@]}" -dependency b)" 'a0 a3 
 equal 'max_down counts a node that is only now coming back' \
 	"$(starts "$quiet" -faults none,max_down=1 -fault pause:node=a,at=1s,for=9s -fault crash:node=b,event=faults_end)" 'a0 b0'
 
+# ---- hunts ----
+echo '{"faults_after_setup": true}' >simrun.json
+cat >late.sh <<'END'
+for n in a b; do SIMRUN_NODE=$n sh -c 'while :; do echo 1 >>$SIMRUN_NODE; sync $SIMRUN_NODE; sleep 1; done' & done
+simrun workload register -model register -clients 1 -for 1s -keys 1 "$@" -- ./register.sh
+END
+entries() { # JQ_CONDITION OPTION...: the entries of a hunt's plans
+	rm -rf .simrun
+	capture simrun hunt -c simrun.json -runs 24 -keep -keep-inputs off "${@:2}"
+	cat .simrun/hunt-*/plan.json >plans
+	jq -s "[.[].faults[] | select($1)] | length" plans
+}
+is_last='.event == "faults_end"'
+holds 'hunts restart all nodes before the final reads' "$(entries "$is_last and .with" sh late.sh) > 0"
+says 'and vary the load' 'runs with a higher rate of operations: [1-9]'
+equal 'but not what the script has fixed' \
+	"$(entries '.kind == "other-load"' -faults crash,max_down=1 sh late.sh -rate 20 -write-percent 50)" 0
+equal 'without power, max_down nodes crash' \
+	"$(jq -cs "map([.faults[] | select($is_last).kind]) | unique" plans)" '[[],["crash"]]'
+equal 'and without both, none does' "$(entries "$is_last" -faults pause sh late.sh -rate 20)" 0
+silent 'a short hunt gives no advice' 'stopped finding'
+answers 0 'a long one says that it finds nothing new' '^the hunt has stopped finding anything new' \
+	simrun hunt -runs 128 -faults pause sh -c 'SIMRUN_NODE=a sleep 1 & wait'
+says 'and what to do' '^  try -vary'
+
 done_testing

@@ -1,0 +1,156 @@
+#include "engine/report/value_counts.h"
+
+#include "base/printable.h"
+#include "engine/trial/tally.h"
+#include "run/config/json_text.h"
+#include "run/values.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { INVALID_SHOWN = 8 };
+
+json_t *trial_values(const struct trial *t)
+{
+	return json_incref(json_object_get(t->members, "vary")) ?: values_of(&t->cfg);
+}
+
+static json_t *counts_of(struct value_counts *c, const char *name, const json_t *value)
+{
+	char *key = value_text(name, value);
+	json_t *counts = json_object_get(c->by_value, key);
+
+	if (!counts) {
+		c->by_value = c->by_value ?: json_object();
+		json_object_set_new_nocheck(c->by_value, key, counts = json_array());
+		while (json_array_size(counts) < VALUE_COUNTS)
+			json_array_append_new(counts, json_integer(0));
+	}
+	free(key);
+	return counts;
+}
+
+static long long count(const json_t *counts, enum value_count which)
+{
+	return json_integer_value(json_array_get(counts, which));
+}
+
+void value_counts_expect(struct value_counts *c, json_t *vary)
+{
+	const char *name;
+	json_t *list;
+
+	json_object_foreach(vary, name, list)
+	{
+		for (size_t i = 0; i < json_array_size(list); i++)
+			counts_of(c, name, json_array_get(list, i));
+	}
+}
+
+void value_counts_add(struct value_counts *c, json_t *values, enum value_count which, uint64_t n)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(values, name, value)
+	{
+		json_t *counts = counts_of(c, name, value);
+
+		json_integer_set(json_array_get(counts, which), count(counts, which) + (long long)n);
+	}
+}
+
+static void add_invalid(struct value_counts *c, json_t *values, const struct run_result *res)
+{
+	char *key = values_text(values);
+	struct buf why = {0};
+
+	buf_addf(&why, "%s%s%s", res->message, *res->last_line ? ": " : "", res->last_line);
+	c->invalid = c->invalid ?: json_object();
+	json_object_set_new_nocheck(c->invalid, key, json_bytes(why.data, why.len));
+	buf_clear(&why);
+	free(key);
+}
+
+void value_counts_add_run(struct value_counts *c, const struct trial *t)
+{
+	const enum outcome outcome = outcome_of(&t->res);
+	json_t *values = trial_values(t);
+
+	value_counts_add(c, values, VALUE_RUNS, 1);
+	value_counts_add(c, values, VALUE_FAILED, outcome == OUTCOME_FAILED);
+	value_counts_add(c, values, VALUE_DECIDED, outcome == OUTCOME_FAILED || outcome == OUTCOME_PASSED);
+	if (values && t->res.cls == CLASS_SETUP && !t->res.faults.len)
+		add_invalid(c, values, &t->res);
+	json_decref(values);
+}
+
+void value_counts_gaps(const struct value_counts *c, struct buf *gaps)
+{
+	const char *value;
+	json_t *counts;
+
+	json_object_foreach(c->by_value, value, counts)
+	{
+		if (!count(counts, VALUE_DECIDED))
+			gap_add(gaps, GAP_UNTESTED_VALUE, value);
+	}
+}
+
+static void print_count(const char *before, long long n, const char *noun, FILE *out)
+{
+	if (n)
+		fprintf(out, "%s%lld %s%s", before, n, noun, n == 1 ? "" : "s");
+}
+
+static void print_value(const char *value, const json_t *counts, bool has_gains, FILE *out)
+{
+	fprintf(out, "  %s", value);
+	print_count(": ", count(counts, VALUE_RUNS), "run", out);
+	if (count(counts, VALUE_FAILED))
+		fprintf(out, ", %lld failed", count(counts, VALUE_FAILED));
+	print_count("; first to reach ", count(counts, VALUE_LINES), "source line", out);
+	print_count("; alone in showing ", count(counts, VALUE_BEHAVIOURS), "behaviour", out);
+	if (has_gains && !count(counts, VALUE_LINES) && !count(counts, VALUE_BEHAVIOURS) &&
+	    !count(counts, VALUE_FAILED))
+		fputs("; added nothing", out);
+	fputc('\n', out);
+}
+
+void value_counts_print(const struct value_counts *c, FILE *out)
+{
+	struct buf untested = {0};
+	size_t tested = 0, invalid = 0;
+	const char *key;
+	json_t *item;
+
+	json_object_foreach(c->by_value, key, item)
+	{
+		if (!count(item, VALUE_DECIDED)) {
+			buf_addf(&untested, " %s", key);
+			continue;
+		}
+		fputs(tested++ ? "" : "values:\n", out);
+		print_value(key, item, c->has_gains, out);
+	}
+	json_object_foreach(c->invalid, key, item)
+	{
+		if (invalid++ >= INVALID_SHOWN)
+			continue;
+		fprintf(out, "invalid, because its set-up fails: %s: ", key);
+		printable_put(out, json_string_value(item));
+		fputc('\n', out);
+	}
+	if (invalid > INVALID_SHOWN)
+		fprintf(out, "and %zu more; -json has the values of each run\n", invalid - INVALID_SHOWN);
+	if (untested.len)
+		fprintf(out, "values not tested:%s\n", untested.data);
+	buf_clear(&untested);
+}
+
+void value_counts_clear(struct value_counts *c)
+{
+	json_decref(c->by_value);
+	json_decref(c->invalid);
+	*c = (struct value_counts){0};
+}

@@ -1,0 +1,30 @@
+/* What the runs of a command had of each value of -vary. */
+#ifndef ENGINE_REPORT_VALUE_COUNTS_H
+#define ENGINE_REPORT_VALUE_COUNTS_H
+
+#include "engine/trial/trial.h"
+
+#include <stdio.h>
+
+/* All zero if nothing varies. */
+struct value_counts {
+	json_t *by_value; /* for each "NAME=VALUE", an array by enum value_count */
+	json_t *invalid;  /* for the text of each combination whose set-up has failed, why */
+	bool has_gains;   /* the search counts lines and behaviours */
+};
+
+enum value_count { VALUE_RUNS, VALUE_FAILED, VALUE_DECIDED, VALUE_LINES, VALUE_BEHAVIOURS, VALUE_COUNTS };
+
+/* Lists all values, so that those without a run are reported too. `vary` may be NULL. */
+void value_counts_expect(struct value_counts *c, json_t *vary);
+void value_counts_add(struct value_counts *c, json_t *values, enum value_count which, uint64_t n);
+void value_counts_add_run(struct value_counts *c, const struct trial *t);
+/* Appends a gap for each value with which no run has passed or failed. */
+void value_counts_gaps(const struct value_counts *c, struct buf *gaps);
+void value_counts_print(const struct value_counts *c, FILE *out);
+void value_counts_clear(struct value_counts *c);
+
+/* The values of a run, also of one from a journal: a new reference, or NULL. */
+json_t *trial_values(const struct trial *t);
+
+#endif

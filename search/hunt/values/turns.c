@@ -1,0 +1,335 @@
+#include "search/hunt/values/turns.h"
+
+#include "base/mem.h"
+#include "run/line_store.h"
+#include "run/values.h"
+#include "search/values/combinations.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+enum {
+	ACTIVE_MAX = 4,     /* besides the usual one */
+	RUN_COST = 200,     /* in syscalls, besides those of its guests */
+	FIRST_SEEDS = 2,    /* with which a combination may fail without faults before it is given up */
+	RUNS_PER_VALUE = 6, /* under -runs, an untried value waits for no more than these */
+	MIXED = UINT8_MAX,
+	BEHAVIOURS_MAX = 1 << 16,
+};
+
+static const char failed_record[] = "values";
+
+/* One combination. */
+struct turn {
+	struct search *search;
+	struct values_env env;
+	struct corpus corpus;
+	bool is_active;
+	uint64_t runs;
+	uint64_t first_cost;
+	uint64_t cost;  /* of its later runs */
+	uint64_t level; /* the same, raised to that of the others when it becomes active */
+};
+
+struct turns {
+	const struct hunt_options *o;
+	const struct avoidance *avoidance;
+	struct value_counts *counts;
+	struct corpus *corpus, failed; /* the latter has the combinations that have had finds */
+	json_t *wanted;                /* its records that have not had their turn */
+	struct combinations combinations;
+	struct turn turn[COMBINATIONS_MAX];
+	struct combination proposal;
+	enum novelty novelty; /* of that */
+	enum headway usual;
+	uint64_t runs, activations;
+	uint64_t cost, activation_cost, others_cost; /* the last is the sum of turn.cost without the usual one's */
+	uint64_t lines, behaviours;
+	struct map shown_by; /* for each behaviour, a combination with MIXED for the variables that do not matter */
+};
+
+static void load_wanted(void *ctx, const char *kind, json_t *record)
+{
+	json_array_append(((struct turns *)ctx)->wanted, record);
+}
+
+struct turns *turns_new(const struct hunt_options *o, uint64_t seed, struct search *usual, struct corpus *corpus,
+			const struct avoidance *avoidance, struct value_counts *counts)
+{
+	struct turns *all = xnew(struct turns);
+
+	all->o = o;
+	all->avoidance = avoidance;
+	all->counts = counts;
+	all->corpus = corpus;
+	all->wanted = json_array();
+	all->turn[0].search = usual;
+	combinations_init(&all->combinations, o->watcher ? NULL : o->run.scenario.vary, seed);
+	value_counts_expect(counts, all->combinations.vary);
+	counts->has_gains = all->combinations.names;
+	if (corpus && all->combinations.names && corpus_open_beside(&all->failed, corpus, failed_record))
+		corpus_load(&all->failed, load_wanted, all);
+	return all;
+}
+
+/* ---- choosing ---- */
+
+static void propose(struct turns *all)
+{
+	for (; json_array_size(all->wanted); json_array_remove(all->wanted, 0)) {
+		all->proposal = combination_of(&all->combinations, json_array_get(all->wanted, 0));
+		all->novelty = NOVELTY_VALUE;
+		if (combinations_may_take(&all->combinations, &all->proposal))
+			return;
+	}
+	all->novelty = combinations_propose(&all->combinations, &all->proposal);
+}
+
+static uint64_t fresh_seed(struct turns *all)
+{
+	return 1 + rng_below(&all->combinations.rng, SEED_LIMIT);
+}
+
+static struct turn *open_proposal(struct turns *all)
+{
+	struct turn *turn = &all->turn[all->combinations.n];
+	json_t *values = combination_values(&all->combinations, &all->proposal);
+	char *name = values_text(values);
+	const bool has_corpus = all->corpus && corpus_open_beside(&turn->corpus, all->corpus, name);
+
+	combinations_take(&all->combinations, &all->proposal);
+	turn->env = values_env_make(&all->o->run.cfg, values);
+	turn->search = search_new(all->o, fresh_seed(all), has_corpus ? &turn->corpus : NULL);
+	turn->first_cost = all->turn[0].first_cost; /* until its own is known */
+	search_avoid(turn->search, all->avoidance);
+	propose(all);
+	free(name);
+	json_decref(values);
+	return turn;
+}
+
+/* Of the combinations other than the usual one. Each may be NULL. */
+struct standing {
+	unsigned active;
+	struct turn *next, *oldest; /* of the active ones */
+	struct turn *rested;        /* the inactive one that has had least */
+};
+
+static struct standing standing_of(struct turns *all)
+{
+	struct standing s = {0};
+
+	for (unsigned i = 1; i < all->combinations.n; i++) {
+		struct turn *turn = &all->turn[i];
+
+		if (all->combinations.is_broken[i] || search_state(turn->search) != SEARCH_READY)
+			continue;
+		s.active += turn->is_active;
+		if (turn->is_active && (!s.next || turn->level < s.next->level))
+			s.next = turn;
+		if (turn->is_active && (!s.oldest || turn->cost > s.oldest->cost))
+			s.oldest = turn;
+		if (!turn->is_active && (!s.rested || turn->cost < s.rested->cost))
+			s.rested = turn;
+	}
+	return s;
+}
+
+/* The last factor grows, so that a long hunt also goes deep in each combination. */
+static bool affords_activation(const struct turns *all)
+{
+	const uint64_t factor = all->novelty == NOVELTY_VALUE  ? 3
+				: all->novelty == NOVELTY_PAIR ? 6
+							       : 6 + all->activations;
+
+	if (all->novelty == NOVELTY_VALUE && all->o->run.max_runs && all->runs > RUNS_PER_VALUE * all->activations)
+		return true;
+	return factor * all->activation_cost <= all->cost;
+}
+
+static struct turn *choose(struct turns *all)
+{
+	const struct standing s = standing_of(all);
+	struct turn *turn;
+
+	if ((!all->novelty && !s.rested) || !affords_activation(all))
+		return s.next && all->others_cost < MIN(s.active, 2U) * all->turn[0].cost ? s.next : all->turn;
+	if (s.oldest && s.active >= ACTIVE_MAX)
+		s.oldest->is_active = false;
+	turn = all->novelty ? open_proposal(all) : s.rested;
+	turn->is_active = true;
+	turn->level = s.next ? s.next->level : 0;
+	all->activations++;
+	all->activation_cost += turn->first_cost * all->o->run.jobs;
+	all->cost += turn->first_cost * all->o->run.jobs;
+	return turn;
+}
+
+struct search *turns_next(struct turns *all, struct run_config *cfg)
+{
+	struct turn *turn = choose(all);
+
+	ENSURE(search_state(turn->search) == SEARCH_READY);
+	all->runs++;
+	turn->runs++;
+	if (turn != all->turn)
+		values_env_use(&turn->env, cfg);
+	return turn->search;
+}
+
+/* ---- results ---- */
+
+static unsigned index_of(const struct turns *all, const struct trial *t)
+{
+	unsigned i = all->combinations.n - 1;
+
+	while (i && t->cfg.env != (const char *const *)all->turn[i].env.env.v)
+		i--;
+	return i;
+}
+
+struct search *turns_search_of(struct turns *all, const struct trial *t)
+{
+	return all->turn[index_of(all, t)].search;
+}
+
+void turns_check_setup(struct turns *all, struct trial *t)
+{
+	if (t->control && index_of(all, t))
+		combination_check_setup(&t->res, all->usual);
+}
+
+static void begin(struct turns *all, const struct run_result *first)
+{
+	all->usual = headway_of(first);
+	all->turn[0].first_cost = RUN_COST + first->calls;
+	all->cost = all->turn[0].first_cost * all->o->run.jobs;
+	if (all->corpus) /* so that the next hunt tries other combinations */
+		rng_init(&all->combinations.rng, fresh_seed(all) + all->corpus->loaded, "combinations");
+	propose(all);
+}
+
+static void learn_first_run(struct turns *all, unsigned index, const struct run_result *res)
+{
+	struct turn *turn = &all->turn[index];
+	const uint64_t cost = RUN_COST + res->calls, correction = (cost - turn->first_cost) * all->o->run.jobs;
+
+	all->activation_cost += correction; /* modulo 2^64, it may be negative */
+	all->cost += correction;
+	turn->first_cost = cost;
+	if (res->cls == CLASS_PASS)
+		return;
+	if (res->cls != CLASS_SETUP && res->cls != CLASS_TIMEOUT && turn->runs < FIRST_SEEDS) {
+		search_retry(turn->search, fresh_seed(all));
+		return;
+	}
+	combinations_reject(&all->combinations, index);
+	propose(all);
+}
+
+/* Returns how many of the run's behaviours no run has shown before. */
+static size_t note_behaviours(struct turns *all, const struct combination *c, const struct run_result *res)
+{
+	const size_t before = all->shown_by.len;
+	struct observed seen;
+
+	observed_view(&res->observed, &seen);
+	for (size_t k = 0; k < seen.run.nclasses; k++) {
+		struct combination *common = map_get(&all->shown_by, seen.cls[k].id);
+
+		if (!seen.cls[k].occurred || (!common && all->shown_by.len == BEHAVIOURS_MAX))
+			continue;
+		if (!common) {
+			map_put(&all->shown_by, seen.cls[k].id, common = xnew(struct combination));
+			*common = *c;
+		}
+		for (unsigned i = 0; i < all->combinations.names; i++)
+			common->pick[i] = common->pick[i] == c->pick[i] ? c->pick[i] : MIXED;
+	}
+	return all->shown_by.len - before;
+}
+
+/* A line is marked only once in a hunt, so only the first run that reaches it is known. */
+static void note_lines(struct turns *all, const struct trial *t)
+{
+	const uint64_t lines = line_store_count_reached();
+	json_t *values = values_unusual(&t->cfg) ?: values_of(&t->cfg);
+
+	if (t->res.cls != CLASS_SETUP)
+		value_counts_add(all->counts, values, VALUE_LINES, lines - MIN(all->lines, lines));
+	all->lines = lines;
+	json_decref(values);
+}
+
+size_t turns_learn(struct turns *all, struct trial *t, bool first_of_group)
+{
+	const unsigned index = index_of(all, t);
+	const uint64_t cost = RUN_COST + recipe_own_calls(t->user, &t->res);
+	struct turn *turn = &all->turn[index];
+	size_t found = search_learn(turn->search, t->user, &t->res, trial_applied(t), first_of_group), unseen;
+
+	if (!all->combinations.names)
+		return found;
+	if (!t->control) {
+		turn->cost += cost;
+		turn->level += cost;
+		all->cost += cost;
+		all->others_cost += index ? cost : 0;
+	} else if (index) {
+		learn_first_run(all, index, &t->res);
+	} else if (t->res.cls == CLASS_PASS) {
+		begin(all, &t->res);
+	}
+	if (index && first_of_group && all->failed.path)
+		corpus_add(&all->failed, failed_record, values_of(&t->cfg));
+	note_lines(all, t);
+	unseen = t->res.cls == CLASS_SETUP ? 0 : note_behaviours(all, &all->combinations.taken[index], &t->res);
+	found = MIN(found, unseen);
+	all->behaviours += found;
+	return found;
+}
+
+uint64_t turns_behaviours(const struct turns *all)
+{
+	return all->combinations.names ? all->behaviours : search_behaviours(all->turn[0].search);
+}
+
+/* ---- the end ---- */
+
+void turns_conclude(struct turns *all, struct hunt_scope *scope)
+{
+	const unsigned others = all->combinations.n - 1;
+
+	map_each(&all->shown_by, i) {
+		json_t *values = combination_values(&all->combinations, all->shown_by.vals[i]);
+
+		value_counts_add(all->counts, values, VALUE_BEHAVIOURS, 1);
+		json_decref(values);
+	}
+	for (unsigned i = 1; all->corpus && i <= others; i++)
+		corpus_add_counts(all->corpus, &all->turn[i].corpus);
+	if (others)
+		strvec_addf(&scope->tested,
+			    "%u other combination%s of values, in %" PRIu64 " of %" PRIu64
+			    " runs; the rest of these lists is about the usual values",
+			    others, others == 1 ? "" : "s", all->runs - all->turn[0].runs, all->runs);
+	if (all->novelty)
+		strvec_add(&scope->untested,
+			   all->novelty >= NOVELTY_PAIR ? "some pairs of values" : "some combinations of values");
+}
+
+void turns_free(struct turns *all)
+{
+	for (unsigned i = 1; i < all->combinations.n; i++) {
+		search_free(all->turn[i].search);
+		values_env_clear(&all->turn[i].env);
+		corpus_close(&all->turn[i].corpus);
+	}
+	map_each(&all->shown_by, i)
+		free(all->shown_by.vals[i]);
+	map_clear(&all->shown_by);
+	combinations_clear(&all->combinations);
+	corpus_close(&all->failed);
+	json_decref(all->wanted);
+	free(all);
+}

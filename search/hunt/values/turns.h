@@ -1,0 +1,33 @@
+/*
+ * The searches of a hunt: one for each combination of -vary, because each has its own start-up, files and messages.
+ * Without -vary there is only the usual one.
+ *
+ * A few combinations are active at a time, so that their snapshots fit into memory, and the one that has cost least
+ * gets the next run. The usual one always keeps a third of the cost. Activating another takes a start-up in each job,
+ * so it waits until such start-ups are a small enough share of the hunt. The less it can add, the smaller that share
+ * is.
+ */
+#ifndef HUNT_VALUES_TURNS_H
+#define HUNT_VALUES_TURNS_H
+
+#include "engine/report/value_counts.h"
+#include "search/hunt/search.h"
+
+struct turns;
+
+/* It keeps all pointers. `usual` and `corpus`, which may be NULL, stay the caller's. */
+struct turns *turns_new(const struct hunt_options *o, uint64_t seed, struct search *usual, struct corpus *corpus,
+			const struct avoidance *avoidance, struct value_counts *counts);
+/* The search whose turn it is. It gives *cfg its values. The usual search must be ready. */
+struct search *turns_next(struct turns *all, struct run_config *cfg);
+struct search *turns_search_of(struct turns *all, const struct trial *t);
+/* Before triage: corrects the verdict of a combination whose set-up has failed. */
+void turns_check_setup(struct turns *all, struct trial *t);
+/* As search_learn(). A behaviour is new only if no other combination has shown it. */
+size_t turns_learn(struct turns *all, struct trial *t, bool first_of_group);
+uint64_t turns_behaviours(const struct turns *all);
+/* After the last run: completes the counts and those of the corpus, and adds to the lists. */
+void turns_conclude(struct turns *all, struct hunt_scope *scope);
+void turns_free(struct turns *all);
+
+#endif

@@ -1,0 +1,188 @@
+#include "search/values/combinations.h"
+
+#include "base/mem.h"
+#include "engine/trial/tally.h"
+#include "run/observed.h"
+#include "run/result/setup.h"
+
+#include <string.h>
+
+enum { CANDIDATES = 64, VALUE_WORTH = VARIED_NAMES_MAX * VARIED_NAMES_MAX };
+
+/* A value is the pair of a variable with itself. */
+static uint64_t pair_key(const struct combination *c, unsigned i, unsigned k)
+{
+	return i << 24 | (unsigned)c->pick[i] << 16 | k << 8 | c->pick[k];
+}
+
+static void cover(const struct combinations *all, const struct combination *c, struct map *pairs)
+{
+	for (unsigned i = 0; i < all->names; i++)
+		for (unsigned k = i; k < all->names; k++)
+			map_increment(pairs, pair_key(c, i, k));
+}
+
+static bool is_suspect(const struct combinations *all, uint64_t key)
+{
+	return map_count(&all->suspect, key) && !map_count(&all->covered, key);
+}
+
+/* Negative if it has a value that has never worked. A pair that has never worked gets a second chance. */
+static int worth(const struct combinations *all, const struct combination *c)
+{
+	int sum = 0;
+
+	for (unsigned i = 0; i < all->names; i++) {
+		if (is_suspect(all, pair_key(c, i, i)))
+			return -1;
+		for (unsigned k = i; k < all->names; k++) {
+			const uint64_t key = pair_key(c, i, k);
+
+			if (!map_count(&all->covered, key) && map_count(&all->suspect, key) < 2)
+				sum += i == k ? VALUE_WORTH : 1;
+		}
+	}
+	return sum;
+}
+
+bool combinations_may_take(const struct combinations *all, const struct combination *c)
+{
+	for (unsigned i = 0; i < all->n; i++)
+		if (!memcmp(&all->taken[i], c, sizeof *c))
+			return false;
+	return all->n < all->total;
+}
+
+void combinations_take(struct combinations *all, const struct combination *c)
+{
+	ENSURE(combinations_may_take(all, c));
+	all->taken[all->n++] = *c;
+	cover(all, c, &all->covered);
+}
+
+void combinations_reject(struct combinations *all, unsigned index)
+{
+	all->is_broken[index] = true;
+	cover(all, &all->taken[index], &all->suspect);
+	map_clear(&all->covered);
+	for (unsigned i = 0; i < all->n; i++)
+		if (!all->is_broken[i])
+			cover(all, &all->taken[i], &all->covered);
+}
+
+static bool isolate_suspect(const struct combinations *all, struct combination *next)
+{
+	for (unsigned i = 0; i < all->names; i++)
+		for (*next = (struct combination){0}; ++next->pick[i] < all->sizes[i];)
+			if (is_suspect(all, pair_key(next, i, i)) && combinations_may_take(all, next))
+				return true;
+	return false;
+}
+
+/* Each variable gets a value that no combination has had, if there is one. */
+static struct combination random_candidate(struct combinations *all)
+{
+	struct combination c = {0};
+
+	do {
+		for (unsigned i = 0; i < all->names; i++) {
+			c.pick[i] = (uint8_t)rng_below(&all->rng, all->sizes[i]);
+			for (unsigned left = all->sizes[i]; left && (map_count(&all->covered, pair_key(&c, i, i)) ||
+								     map_count(&all->suspect, pair_key(&c, i, i)));
+			     left--)
+				c.pick[i] = (uint8_t)((c.pick[i] + 1U) % all->sizes[i]);
+		}
+	} while (!combinations_may_take(all, &c));
+	return c;
+}
+
+enum novelty combinations_propose(struct combinations *all, struct combination *next)
+{
+	int best = 0;
+
+	if (all->n == all->total)
+		return NOVELTY_NONE;
+	if (isolate_suspect(all, next))
+		return NOVELTY_VALUE;
+	for (unsigned i = 0; i < CANDIDATES; i++) {
+		const struct combination c = random_candidate(all);
+		const int own = worth(all, &c);
+
+		if (!i || own > best) {
+			best = own;
+			*next = c;
+		}
+	}
+	return best >= VALUE_WORTH ? NOVELTY_VALUE : best > 0 ? NOVELTY_PAIR : NOVELTY_COMBINATION;
+}
+
+void combinations_init(struct combinations *all, json_t *vary, uint64_t seed)
+{
+	const char *name;
+	json_t *list;
+
+	*all = (struct combinations){.vary = vary, .total = 1};
+	rng_init(&all->rng, seed, "combinations");
+	json_object_foreach(vary, name, list)
+	{
+		all->sizes[all->names++] = (unsigned)json_array_size(list);
+		all->total = (unsigned)MIN(all->total * json_array_size(list), (size_t)COMBINATIONS_MAX);
+	}
+	combinations_take(all, &(struct combination){0});
+}
+
+void combinations_clear(struct combinations *all)
+{
+	map_clear(&all->covered);
+	map_clear(&all->suspect);
+}
+
+json_t *combination_values(const struct combinations *all, const struct combination *c)
+{
+	json_t *values = json_object(), *list;
+	const uint8_t *pick = c->pick;
+	const char *name;
+
+	json_object_foreach(all->vary, name, list)
+	{
+		json_object_set(values, name, json_array_get(list, *pick++));
+	}
+	return values;
+}
+
+struct combination combination_of(const struct combinations *all, const json_t *values)
+{
+	struct combination c = {0};
+	uint8_t *pick = c.pick;
+	const char *name;
+	json_t *list;
+
+	json_object_foreach(all->vary, name, list)
+	{
+		for (size_t i = 0; i < json_array_size(list); i++)
+			if (json_equal(json_array_get(list, i), json_object_get(values, name)))
+				*pick = (uint8_t)i;
+		pick++;
+	}
+	return c;
+}
+
+/* ---- invalid combinations ---- */
+
+enum headway headway_of(const struct run_result *res)
+{
+	struct observed seen;
+
+	observed_view(&res->observed, &seen);
+	return res->setup != SETUP_OPEN ? HEADWAY_SET_UP : seen.run.startup.served ? HEADWAY_SERVED : HEADWAY_NONE;
+}
+
+void combination_check_setup(struct run_result *res, enum headway usual)
+{
+	const bool is_of_simrun =
+		res->cls == CLASS_HARNESS || res->cls == CLASS_UNKNOWN || res->cls == CLASS_NONDETERMINISM;
+
+	if (outcome_is_bad(res) && !is_of_simrun && !res->faults.len &&
+	    (headway_of(res) < usual || (res->setup == SETUP_OPEN && setup_cannot_work(res))))
+		res->cls = CLASS_SETUP;
+}
