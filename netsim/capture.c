@@ -241,7 +241,7 @@ static void report_tcp(struct flow *f, enum traffic_stage stage, enum traffic_ki
 {
 	struct conn *c = f->conn;
 	const unsigned side = side_of(f);
-	struct capture_traffic t = {VIA_TCP, stage, what, 2 * c->number, side, conn_node(c, side), conn_node(c, !side),
+	struct capture_traffic t = {VIA_TCP, stage, what, CAPTURE_TCP_KEY(c->number), side, conn_node(c, side), conn_node(c, !side),
 				    .port = c->who[1].port, .upto = upto, .end_at = f->end_at, .len = (size_t)(upto - from)};
 	char *data;
 
@@ -274,6 +274,11 @@ void capture_tcp_written(struct flow *f, size_t n, bool is_forged)
 void capture_tcp_dropped(struct flow *f, uint64_t from, uint64_t upto)
 {
 	report_tcp(f, TRAFFIC_DROPPED, TRAFFIC_DATA, from, upto);
+}
+
+void capture_tcp_closed(struct flow *f)
+{
+	report_tcp(f, TRAFFIC_WRITTEN, TRAFFIC_CLOSE, 0, 0);
 }
 
 void capture_tcp_read(struct flow *f)

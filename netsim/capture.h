@@ -16,6 +16,9 @@ struct flow;
 struct machine;
 struct segment;
 
+/* Of a connection. It is even, and not 0. */
+#define CAPTURE_TCP_KEY(number) (2 * ((number) + 1))
+
 /* The same traffic as programs see it: without acknowledgements and retransmitted data, and with Unix streams. */
 struct capture_traffic {
 	enum { VIA_TCP, VIA_UNIX, VIA_UDP } via;
@@ -65,6 +68,8 @@ void capture_tcp_written(struct flow *f, size_t n, bool is_forged);
 /* A fault has taken these bytes out of the stream. */
 void capture_tcp_dropped(struct flow *f, uint64_t from, uint64_t upto);
 void capture_tcp_read(struct flow *f);
+/* The sender of f gives up its socket, whether or not a segment says so: TRAFFIC_WRITTEN of a TRAFFIC_CLOSE. */
+void capture_tcp_closed(struct flow *f);
 void capture_unix(const struct sock *from, const struct sock *to, enum traffic_kind what, const void *data, size_t len);
 
 struct capture_datagram {

@@ -24,11 +24,12 @@ enum { FAULTS_SHOWN = 6 }; /* of a run that is not shrunk, or of a chain */
 
 /* ---- notes ---- */
 
-static void say_fault(struct find_lines *out, const char *lead, const struct plan *plan, const struct plan_entry *entry)
+static void say_fault(struct find_lines *out, const char *lead, const struct plan *plan, const struct plan_entry *entry,
+		      const json_t *events)
 {
 	struct buf sentence = {0};
 
-	fault_sentence(plan, entry, &sentence);
+	fault_sentence(plan, entry, events, &sentence);
 	find_say(out, "%s%s", lead, sentence.data);
 	buf_clear(&sentence);
 }
@@ -42,7 +43,7 @@ static int by_time(const void *a, const void *b)
 }
 
 /* The last faults of a chain cause the failure. The earlier ones mostly decide which node has which role by then. */
-static void say_chain(struct find_lines *out, const struct plan *plan)
+static void say_chain(struct find_lines *out, const struct plan *plan, const json_t *events)
 {
 	const struct plan_entry **faults = xnewn(const struct plan_entry *, plan->n);
 	size_t n = 0, skipped;
@@ -55,11 +56,11 @@ static void say_chain(struct find_lines *out, const struct plan *plan)
 	if (skipped)
 		find_say(out, "  %zu earlier ones (plan.json lists them), and then:", skipped);
 	for (size_t i = skipped; i < n; i++)
-		say_fault(out, "  ", plan, faults[i]);
+		say_fault(out, "  ", plan, faults[i], events);
 	free(faults);
 }
 
-void find_say_faults(struct find_lines *out, const struct plan *plan, enum fault_claim claim)
+void find_say_faults(struct find_lines *out, const struct plan *plan, enum fault_claim claim, const json_t *events)
 {
 	const bool needed = claim != FAULTS_UNSHRUNK;
 	size_t total = 0, shown = 0;
@@ -73,18 +74,32 @@ void find_say_faults(struct find_lines *out, const struct plan *plan, enum fault
 						   : "needs",
 			 total);
 	if (needed && total > 1 && plan_is_chain(plan)) {
-		say_chain(out, plan);
+		say_chain(out, plan, events);
 		return;
 	}
 	plan_each(entry, plan) {
 		if (!fault_spec_is_fault(&entry->spec) ||
 		    (!needed && (!plan_had_effect(entry) || shown == FAULTS_SHOWN)))
 			continue;
-		say_fault(out, total > 1 ? "  " : needed ? "needs 1 fault: " : "had 1 fault: ", plan, entry);
+		say_fault(out, total > 1 ? "  " : needed ? "needs 1 fault: " : "had 1 fault: ", plan, entry, events);
 		shown++;
 	}
 	if (shown < total)
 		find_say(out, "  and %zu more; simrun shrink finds those that matter", total - shown);
+}
+
+void find_quote_faults(struct find_record *f)
+{
+	json_t *events = conversation_load(AT_FDCWD, f->dir, "all");
+	struct find_lines notes = {0};
+
+	find_say_faults(&notes, &f->plan, FAULTS_UNSHRUNK, events);
+	ENSURE(!f->shrunk && notes.n <= f->notes.n);
+	if (notes.n < f->notes.n)
+		find_lines_copy(&notes, &(struct find_lines){f->notes.v + notes.n, f->notes.n - notes.n});
+	find_lines_clear(&f->notes);
+	f->notes = notes;
+	json_decref(events);
 }
 
 void find_say_specs(struct find_lines *out, const struct plan *plan)
@@ -389,10 +404,12 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	plan_from_dir(&plan, f->dir, &(struct err){0}); /* a run without faults has no plan */
 	if (verbose)
 		find_say_specs(out, &plan);
+	conversation_effect_lines(events, out);
 	add_output(f,
 		   (struct output_excerpt){busiest ?: failed_node(&f->failure), symptom, first_fault_ns(&plan),
 					   end_of_violation(f), programs_of(run, "workload"), shown,
-					   .adds_unusual = true, .usual = f->usual_output},
+					   .adds_unusual = true, .usual = f->usual_output,
+					   .test_end_ns = messages.test_end_ns},
 		   out);
 	conversation_lines(&messages, out);
 	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) /* no retry would remove a violation */

@@ -29,8 +29,11 @@ void find_output_of_run(const struct run_result *res, int spool, struct buf *out
 /* Visits the same lines, for a shard's journal. */
 void find_each_output(const struct run_result *res, int spool, output_excerpt_visitor *visit, void *ctx);
 
-/* These add notes: on the faults that had an effect, on the same in the syntax of -fault, and on causes. */
-void find_say_faults(struct find_lines *out, const struct plan *plan, enum fault_claim claim);
+/* These add notes: on the faults that had an effect, on the same in the syntax of -fault, and on causes. `events` is as
+ * for fault_sentence(). */
+void find_say_faults(struct find_lines *out, const struct plan *plan, enum fault_claim claim, const json_t *events);
+/* Rewrites the first notes of a find that is not shrunk, once its run directory has a conversation. */
+void find_quote_faults(struct find_record *f);
 void find_say_specs(struct find_lines *out, const struct plan *plan);
 void find_say_causes(struct find_lines *out, const struct causes *causes);
 /* Adds a note for each switch that fired. `threads` is a threads_result(). */

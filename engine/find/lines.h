@@ -24,6 +24,7 @@ enum line_role {
 enum line_rank {
 	RANK_ALWAYS, /* even without room */
 	RANK_CAUSE,
+	RANK_HIT,
 	RANK_EXCEPTION,
 	RANK_DECIDING,
 	RANK_SYMPTOM,

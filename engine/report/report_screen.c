@@ -74,7 +74,7 @@ void report_screen_body(const struct reporter *r, const struct trial *t, const c
 	size_t columns, rows;
 
 	plan_from_result(&f.plan, &res->plan);
-	find_say_faults(&f.notes, &f.plan, FAULTS_UNSHRUNK);
+	find_say_faults(&f.notes, &f.plan, FAULTS_UNSHRUNK, NULL);
 	say_other_failures(res, &f.notes);
 	say_disks(res, &f.notes);
 	if (!res->judged && res->details.len) /* the stacks; the page has the checker's report */

@@ -1,5 +1,6 @@
 /* How TCP connections end, and what their sockets do by the clock. The names of the kernel's functions are given where their
  * order of checks is kept. */
+#include "netsim/capture.h"
 #include "netsim/tcp/tcp.h"
 
 #include "base/err.h"
@@ -398,6 +399,8 @@ void tcp_close(struct sock *s)
 {
 	struct tcp *t = tcp_of(s);
 
+	if (t->conn && s->net->capture)
+		capture_tcp_closed(tcp_out(t));
 	s->shut = SOCK_SHUT_BOTH;
 	if (t->state == TCP_LISTEN) {
 		tcp_stop_listening(t);
@@ -425,6 +428,8 @@ void tcp_vanish(struct sock *s)
 {
 	struct tcp *t = tcp_of(s);
 
+	if (t->conn && s->net->capture)
+		capture_tcp_closed(tcp_out(t));
 	if (t->listener)
 		return; /* goes with its listener */
 	while (!list_empty(&t->queue))

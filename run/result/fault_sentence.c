@@ -16,9 +16,11 @@
 #include "run/result/fault_sentence.h"
 
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "run/config/plan/setup_time.h"
 #include "run/config/plan/fault_selector.h"
 #include "run/config/plan/lasting.h"
+#include "run/result/conversation/quote.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>
@@ -30,6 +32,7 @@ struct sentence {
 	const struct plan_entry *entry;
 	const struct fault_spec *f;
 	struct buf *out;
+	const json_t *events;
 };
 
 /* ---- values ---- */
@@ -398,15 +401,49 @@ static void add_other_fault(const struct sentence *s)
 	add_nodes(s->out, " of ", node);
 }
 
+/* A hunt's expression is a few words of the message. */
+static void add_expression(struct buf *out, const char *text)
+{
+	for (const char *gap; (gap = strstr(text, ".*")); text = gap + 2)
+		buf_addf(out, "%.*s ... ", (int)(gap - text), text);
+	buf_adds(out, text);
+}
+
+/* when= counts all messages that fit the expression, so a later one is named by its time. */
+static bool add_quoted_data(const struct sentence *s)
+{
+	const bool is_single = s->f->when.first == s->f->when.last;
+	struct buf text = {0};
+	const json_t *message;
+
+	if (!strcmp(s->f->trigger.text, DATA_ANY) ||
+	    !(message = conversation_quote_trigger(s->events, s->f->id, &text)))
+		return false;
+	add_source(s, is_single ? json_text_at(message, "from") : "a program");
+	buf_addf(s->out, "sends %s\"%s\"", is_single ? "" : "a message like ", text.data);
+	add_nodes(s->out, " to ", is_single ? json_text_at(message, "to") : s->f->peer);
+	if (!is_single) {
+		add_occurrences(s->out, s->f->when, 1);
+	} else if (s->f->when.first > 1) {
+		buf_adds(s->out, " at ");
+		add_time(s->out, json_count_at(message, "time_ns"));
+	}
+	buf_clear(&text);
+	return true;
+}
+
 static void add_data(const struct sentence *s)
 {
 	const struct fault_trigger *t = &s->f->trigger;
 
 	add_source(s, "a program");
-	if (strcmp(t->text, DATA_ANY) != 0)
-		buf_addf(s->out, "sends \"%s\"%s", t->text, t->position ? " as " : "");
-	else
+	if (strcmp(t->text, DATA_ANY) != 0) {
+		buf_adds(s->out, "sends \"");
+		add_expression(s->out, t->text);
+		buf_adds(s->out, t->position ? "\" as " : "\"");
+	} else {
 		buf_adds(s->out, t->position ? "sends " : "sends a message");
+	}
 	if (t->position) {
 		buf_adds(s->out, "a connection's ");
 		add_ordinal(s->out, t->position);
@@ -441,6 +478,8 @@ static void add_cue(const struct sentence *s)
 		buf_addf(s->out, "reports the event %s", t->text);
 		break;
 	case TRIGGER_DATA:
+		if (add_quoted_data(s))
+			return;
 		add_data(s);
 		break;
 	case TRIGGER_OUTPUT:
@@ -517,9 +556,9 @@ static void add_sigkill(const struct sentence *s)
 	buf_addc(s->out, ')');
 }
 
-void fault_sentence(const struct plan *plan, const struct plan_entry *entry, struct buf *out)
+void fault_sentence(const struct plan *plan, const struct plan_entry *entry, const json_t *events, struct buf *out)
 {
-	const struct sentence s = {plan, entry, &entry->spec, out};
+	const struct sentence s = {plan, entry, &entry->spec, out, events};
 
 	ENSURE(entry->spec.kind->phrase);
 	if ((s.f->kind->flags & KIND_MESSAGE) && s.f->trigger.type == TRIGGER_DATA) {

@@ -9,6 +9,7 @@
  * fault had no effect. `plan` has the faults that its trigger refers to. Names and paths come from guests, so the
  * caller must escape the text for a page or a terminal.
  */
-void fault_sentence(const struct plan *plan, const struct plan_entry *entry, struct buf *out);
+/* With the `events` of the run's conversation, which may be NULL, it quotes the message that triggered the fault. */
+void fault_sentence(const struct plan *plan, const struct plan_entry *entry, const json_t *events, struct buf *out);
 
 #endif

@@ -224,7 +224,7 @@ static void list_faults(struct find_lines *out, struct trial *t)
 {
 	json_t *threads = threads_result(&t->res);
 
-	find_say_faults(out, trial_applied(t), FAULTS_UNSHRUNK);
+	find_say_faults(out, trial_applied(t), FAULTS_UNSHRUNK, NULL);
 	if (t->cfg.disk == DISK_POSIX && t->res.disks.len)
 		find_say(out, "found with -disk posix");
 	find_say_switches(out, threads);

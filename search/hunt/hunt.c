@@ -268,14 +268,15 @@ static void try_other_seeds(struct hunt *h)
 }
 
 /* A run that the host has ended would take as long again. */
-static void add_conversation(struct hunt *h, const struct find *find)
+static void add_conversation(struct hunt *h, struct find *find)
 {
 	const bool repeats = find->matched || (verdict_status(find->record.failure.cls) == STATUS_FAIL &&
 					       find->record.failure.cls != CLASS_LIMIT);
 
-	if (repeats && find->record.dir && !find->record.shrunk && !find->pin && !h->en.tally.signal)
-		h->en.tally.signal =
-			replay_add_conversation(find->record.dir, find->record.failure.cls == CLASS_LIVENESS);
+	if (!repeats || !find->record.dir || find->record.shrunk || find->pin || h->en.tally.signal)
+		return;
+	h->en.tally.signal = replay_add_conversation(find->record.dir, find->record.failure.cls == CLASS_LIVENESS);
+	find_quote_faults(&find->record);
 }
 
 /* Only at the end, since a find may still get another run before. Finds with the same seed share one control. */

@@ -36,7 +36,7 @@ static void print_body(const struct failure_group *group, const struct retest_fa
 	struct plan plan;
 
 	plan_from_result(&plan, &f->res.plan);
-	find_say_faults(&lines, &plan, FAULTS_UNSHRUNK);
+	find_say_faults(&lines, &plan, FAULTS_UNSHRUNK, NULL);
 	plan_clear(&plan);
 	find_record_lines(&(struct find_record){.failure = group->failure, .dir = f->dir}, false, &lines);
 	find_lines_text(&lines, &text);

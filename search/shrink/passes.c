@@ -313,16 +313,16 @@ static void describe_load(const struct shrinker *s, struct find_lines *out)
 
 		if (entry->spec.kind != fault_spec_of("other-load").kind)
 			continue;
-		fault_sentence(s->best.plan, entry, &text);
+		fault_sentence(s->best.plan, entry, NULL, &text);
 		find_say(out, "%s", text.data);
 		buf_clear(&text);
 	}
 }
 
-void shrinker_describe(const struct shrinker *s, struct find_lines *out)
+void shrinker_describe(const struct shrinker *s, const json_t *events, struct find_lines *out)
 {
 	if (shrinker_needs_fault(s) && !has_only_late_reply(s)) /* a reseed alone is no fault */
-		find_say_faults(out, s->best.plan, s->fewest_faults ? FAULTS_ALL_NEEDED : FAULTS_SUFFICE);
+		find_say_faults(out, s->best.plan, s->fewest_faults ? FAULTS_ALL_NEEDED : FAULTS_SUFFICE, events);
 	find_say_causes(out, &s->causes);
 	if (!s->order.explained)
 		find_say_switches(out, s->threads);

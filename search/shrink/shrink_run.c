@@ -13,6 +13,7 @@
 #include "search/shrink/losses.h"
 #include "search/shrink/shrinker.h"
 
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,7 +25,7 @@ struct last_run {
 	struct shrinker *s;
 	const char *dir;
 	bool reported; /* then it is stored even if it does not fail in the same way */
-	bool differs, stored;
+	bool differs, stored, printed;
 	struct failure *failure; /* gets the failure of the run; may be NULL */
 	json_t *control;         /* the events of the run without faults, or NULL */
 };
@@ -146,11 +147,14 @@ static void describe_cuts(const struct shrinker *s, struct find_lines *out)
 			 s->timeouts, s->timeouts == 1 ? "" : "s");
 }
 
-static void describe(const struct shrinker *s, bool out_of_time, struct find_lines *out)
+static void describe(const struct shrinker *s, const char *dir, bool out_of_time, struct find_lines *out)
 {
+	json_t *events = conversation_load(AT_FDCWD, dir, "all");
+
 	if (!needs_disturbance(s))
 		find_say(out, "needs no fault");
-	shrinker_describe(s, out);
+	shrinker_describe(s, events, out);
+	json_decref(events);
 	if (s->best.ops)
 		find_say(out, "needs %" PRId64 " of %" PRId64 " operations", s->best.ops, s->ops_asked);
 	if (plan_count_faults(s->best.plan, INT64_MAX) > 1) /* a run that was cut does not show that all are needed */
@@ -167,7 +171,7 @@ static void complete_record(const struct shrinker *s, const char *to, struct fin
 	folder_replay_command(&made->command, to);
 	plan_from_dir(&made->plan, to, &(struct err){0}); /* a run without faults has no plan */
 	causes_read(&made->causes, to);
-	describe(s, made->cut_short, &made->notes);
+	describe(s, to, made->cut_short, &made->notes);
 	made->cut_short |= s->signal != 0;
 }
 
@@ -278,8 +282,9 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 
 /* ---- simrun shrink ---- */
 
-static void print_found(struct shrinker *s)
+static void print_found(struct shrinker *s, const struct buf *conversation)
 {
+	json_t *events = conversation_parse(conversation, "all");
 	FILE *out = s->en.reporter.out;
 	struct find_lines lines = {0};
 
@@ -295,7 +300,8 @@ static void print_found(struct shrinker *s)
 	if (s->best.ops)
 		fprintf(out, " and %" PRId64 " of %" PRId64 " operations", s->best.ops, s->ops_asked);
 	fprintf(out, " (%" PRIu64 " run%s)\n", s->runs, s->runs == 1 ? "" : "s");
-	shrinker_describe(s, &lines);
+	shrinker_describe(s, events, &lines);
+	json_decref(events);
 	describe_cuts(s, &lines);
 	if (s->o->cfg.verbose)
 		find_say_specs(&lines, s->best.plan);
@@ -304,6 +310,16 @@ static void print_found(struct shrinker *s)
 	find_lines_print(&lines, out);
 	find_lines_clear(&lines);
 	fflush(out);
+}
+
+/* Only the last run has the messages that the faults' sentences quote. */
+static void print_with_result(void *ctx, struct trial *t)
+{
+	struct last_run *last = ctx;
+
+	print_found(last->s, &t->res.conversation);
+	last->printed = true;
+	result(last, t);
 }
 
 /* A path beside the run directory that is also valid in the launch directory. The caller frees it. */
@@ -323,7 +339,7 @@ int shrink_command(const char *word, struct run_options *o)
 	struct shrinker s = {.o = o, .max_runs = o->max_runs, .max_ms = o->for_s * 1000};
 	char *from = rundir_find(word), *to = NULL;
 	struct last_run last = {.s = &s, .reported = true};
-	const struct source source = last_source(&last);
+	struct source source = last_source(&last);
 	struct rundir_record rec;
 	int refusal = 0, status;
 
@@ -333,12 +349,14 @@ int shrink_command(const char *word, struct run_options *o)
 		refusal = folder_enter(from, o, &rec);
 	}
 	if (to && !refusal && shrinker_search(&s, &rec) == 0) {
-		print_found(&s);
+		source.result = print_with_result;
 		if (!s.signal && shrinker_needs_fault(&s) && !is_explained(&s.causes) && replay_may_have_nodes(from))
 			last.control = control_conversation(&s.en, s.best.plan, s.virtual_ns, NULL);
 		s.en.tally.signal = 0; /* as during the search, the result is still stored */
 		s.en.tally.total = 1;
 		engine_run(&s.en, &source);
+		if (!last.printed)
+			print_found(&s, &(struct buf){0});
 	}
 	status = shrinker_close(&s);
 	sweep_reraise(s.en.tally.signal);

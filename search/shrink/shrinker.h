@@ -107,7 +107,7 @@ int shrinker_open(struct shrinker *s, const char *dir, struct rundir_record *rec
  */
 int shrinker_search(struct shrinker *s, const struct rundir_record *rec);
 /* Appends indented lines: the faults of the smallest run, and what else it depends on. */
-void shrinker_describe(const struct shrinker *s, struct find_lines *out);
+void shrinker_describe(const struct shrinker *s, const json_t *events, struct find_lines *out);
 /* Runs a source. A signal or an error ends up in s->signal or s->e, so that the engine can still make the last run. */
 void shrinker_run(struct shrinker *s, const struct source *source);
 /* Closes the engine, and returns its exit status. */

@@ -286,6 +286,7 @@ void fault_answer(struct fault *f, struct call *c, int64_t value)
 
 	snprintf(text, sizeof text, "fails with %s", name ? name : "an error");
 	fault_answer_with(f, c, value, EFFECT_CALLS_FAILED, text);
+	fault_hit_syscall(f, c, text);
 }
 
 void fault_errno_act(struct faults *fs, struct fault *f, struct call *c)

@@ -5,6 +5,7 @@
 #include "base/list.h"
 #include "run/config/plan/message_log.h"
 #include "run/workload/host.h"
+#include "tracer/fault/hits.h"
 #include "tracer/core/call.h"
 #include "tracer/fault/fault.h"
 #include "tracer/process/node.h"
@@ -104,6 +105,7 @@ struct faults {
 	int64_t head_start_ns; /* fault_draw_since() */
 	int64_t origin_ns;   /* the run's start, on its clock */
 	struct retry_watch *retries; /* fault_retry.c; NULL until the driver has used TCP */
+	struct fault_hits hits;
 	struct buf messages; /* a log, for the journal and the observer */
 	bool awaits_message; /* some fault may */
 	bool driver_awaits_reply; /* it has sent a message since it last got one */

@@ -87,6 +87,7 @@ static void cue_by_message(struct faults *fs, struct fault *f, const struct sent
 		f->awaits_message = f->armed = false;
 	if (fault_cue(fs, f, fs->s->nodes[m->place.from])) {
 		f->message = m->place;
+		fault_hit_message(f, HIT_TRIGGER);
 		f->message_streams = m->view.streams;
 		lasting_begin(fs, f);
 	}
@@ -173,6 +174,8 @@ static bool waits(struct faults *fs, struct fault *f)
 {
 	f->awaits_message = f->armed = !fault_has_message(f);
 	fs->awaits_message |= f->armed;
+	if (!f->armed)
+		fault_hit_message(f, HIT_MESSAGE);
 	return f->armed;
 }
 

@@ -9,6 +9,7 @@
 #include "run/result/trace/fault_spans.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/position.h"
+#include "tracer/observe/marks.h"
 #include "tracer/observe/sender.h"
 #include "tracer/observe/tls_text.h"
 #include "run/result/symptom/failure.h"
@@ -16,7 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { NEAR_FAULT = 100, JOIN_NS = 1000000 };
+enum { NEAR_FAULT = 100, JOIN_NS = 1000000, UNSENT_MAX = 1000 };
 
 /* One direction of a connection. Events are known by their ids, since old ones are dropped. */
 struct direction {
@@ -26,10 +27,12 @@ struct direction {
 	size_t n, arrived, read;   /* the last two are indexes */
 	uint64_t last[TALK_FAULT]; /* the latest event of each kind */
 	struct unsent {
-		uint64_t from, upto;
-		char *source; /* NULL: a fault has written it */
-	} * unsent;           /* the writes to TCP whose sender is known */
-	size_t nunsent;
+		struct capture_traffic write; /* it owns the data */
+		int64_t time_ns;
+		char *source;
+	} * unsent; /* the writes to TCP, of which those before `sent` have left whole */
+	size_t nunsent, sent;
+	uint64_t sent_upto;
 	bool has_ended; /* it sends no more data */
 };
 
@@ -125,6 +128,8 @@ static struct talk_event *add_traffic(struct sim *s, const struct capture_traffi
 	e->connection = c ? c->number : 0;
 	e->from_client = !t->side;
 	e->bytes = t->len;
+	e->tcp_key = t->via == VIA_TCP ? t->key : 0;
+	e->offset = t->upto - t->len;
 	if (t->via == VIA_UNIX || t->stage == TRAFFIC_FORGED)
 		e->arrived_ns = e->time_ns;
 	return e;
@@ -142,26 +147,35 @@ static char *source_of_write(struct sim *s, const struct capture_traffic *t)
 static void note_write(struct sim *s, struct connection *c, const struct capture_traffic *t)
 {
 	struct direction *d = &c->side[t->side];
-	char *source = t->stage == TRAFFIC_FORGED ? NULL : source_of_write(s, t);
+	struct unsent u = {*t, sim_elapsed_ns(s), t->stage == TRAFFIC_FORGED ? NULL : source_of_write(s, t)};
 
 	tls_text_note_write(s, &c->tls, t);
-	if (source || t->stage == TRAFFIC_FORGED)
-		ARRAY_APPEND(d->unsent, d->nunsent, (struct unsent){t->upto - t->len, t->upto, source});
+	u.write.data = t->data ? memcpy(xmalloc(t->len), t->data, t->len) : NULL;
+	ARRAY_APPEND(d->unsent, d->nunsent, u);
+}
+
+static void forget_sent(struct direction *d, uint64_t upto)
+{
+	d->sent_upto = upto;
+	for (; d->sent < d->nunsent && d->unsent[d->sent].write.upto <= upto; d->sent++) {
+		free(d->unsent[d->sent].source);
+		free((void *)(uintptr_t)d->unsent[d->sent].write.data);
+	}
+	if (d->sent == d->nunsent)
+		d->sent = d->nunsent = 0;
 }
 
 /* A segment has the sender of its first byte. */
-static void name_sender(struct talk_event *e, struct direction *d, const struct capture_traffic *t)
+static void name_sender(struct talk_event *e, struct direction *d)
 {
-	const uint64_t first = t->upto - t->len;
+	const struct unsent *u;
 
-	while (d->nunsent && d->unsent->upto <= first) {
-		free(d->unsent->source);
-		memmove(d->unsent, d->unsent + 1, --d->nunsent * sizeof *d->unsent);
-	}
-	if (!d->nunsent || d->unsent->from > first)
+	forget_sent(d, e->offset);
+	u = d->nunsent ? &d->unsent[d->sent] : NULL;
+	if (!u || u->write.upto - u->write.len > e->offset)
 		return;
-	e->is_forged = !d->unsent->source;
-	e->source = e->is_forged ? NULL : xstrdup(d->unsent->source);
+	e->is_forged = u->write.stage == TRAFFIC_FORGED;
+	e->source = u->source ? xstrdup(u->source) : NULL;
 }
 
 static void note_arrival(struct sim *s, uint64_t id)
@@ -215,7 +229,7 @@ static void send_data(struct sim *s, struct connection *c, const struct capture_
 	} else {
 		e = add_traffic(s, t, TALK_DATA, text.data);
 		if (t->via == VIA_TCP)
-			name_sender(e, d, t);
+			name_sender(e, d);
 		else
 			e->source = source_of_write(s, t);
 	}
@@ -225,12 +239,63 @@ static void send_data(struct sim *s, struct connection *c, const struct capture_
 	d->last[TALK_DATA] = e->id;
 	if (t->via != VIA_TCP)
 		return;
+	forget_sent(d, t->upto);
 	if (d->read < d->n && d->v[d->n - 1].id == e->id)
 		d->n--;
 	d->arrived = MIN(d->arrived, d->n);
 	e->arrived_ns = e->read_ns = TALK_NEVER;
 	e->awaits_read = true;
 	ARRAY_APPEND(d->v, d->n, (struct unread){e->id, t->upto});
+}
+
+static void skip_bytes(struct capture_traffic *t, size_t n)
+{
+	t->data = t->data ? t->data + n : NULL;
+	t->len -= n;
+}
+
+/* Makes the oldest write in the send buffer, or its rest, an event with the time of its syscall. */
+static struct talk_event *send_waiting(struct sim *s, struct connection *c, struct direction *d)
+{
+	struct talk_event *e = event_of(s->recorder, d->last[TALK_DATA]);
+	struct capture_traffic write = d->unsent[d->sent].write;
+	const int64_t ns = MAX(d->unsent[d->sent].time_ns, e ? e->time_ns : 0);
+
+	skip_bytes(&write, write.len - MIN(write.len, write.upto - d->sent_upto));
+	d->last[TALK_DATA] = 0; /* so that it joins no other */
+	send_data(s, c, &write);
+	e = event_of(s->recorder, d->last[TALK_DATA]);
+	e->time_ns = ns;
+	return e;
+}
+
+/* After an outage, one segment has all that the program has written meanwhile. */
+static void send_segment(struct sim *s, struct connection *c, struct capture_traffic t)
+{
+	struct direction *d = &c->side[t.side];
+
+	while (d->nunsent) {
+		const struct unsent u = d->unsent[d->sent];
+
+		if (sim_elapsed_ns(s) - u.time_ns < TALK_LATE_NS || u.write.upto > t.upto ||
+		    u.write.upto - u.write.len != t.upto - t.len)
+			break;
+		send_waiting(s, c, d);
+		skip_bytes(&t, u.write.len);
+		if (!t.len)
+			return;
+	}
+	send_data(s, c, &t);
+}
+
+/* Call it when nothing more can leave the send buffers. */
+static void add_unsent(struct sim *s, struct connection *c)
+{
+	for (struct direction *d = c->side; d < c->side + 2; d++) {
+		for (unsigned n = 0; d->nunsent && n < UNSENT_MAX; n++)
+			send_waiting(s, c, d)->is_buffered = true;
+		forget_sent(d, UINT64_MAX);
+	}
 }
 
 static void receive_data(struct sim *s, struct direction *d, const struct capture_traffic *t)
@@ -309,7 +374,7 @@ static void take_control(struct sim *s, struct connection *c, const struct captu
 }
 
 /* Frees the decoder after the last data. A sender goes on after a forged end, and until its peer's reset arrives. */
-static void note_end(struct connection *c, const struct capture_traffic *t)
+static void note_end(struct sim *s, struct connection *c, const struct capture_traffic *t)
 {
 	if (t->what != TRAFFIC_CLOSE && t->what != TRAFFIC_RESET)
 		return;
@@ -317,8 +382,17 @@ static void note_end(struct connection *c, const struct capture_traffic *t)
 	c->side[!t->side].has_ended |= t->via == VIA_UNIX || (t->what == TRAFFIC_RESET && t->stage == TRAFFIC_ARRIVED);
 	if (!c->side[0].has_ended || !c->side[1].has_ended)
 		return;
+	add_unsent(s, c);
 	decoder_clear(&c->decoder);
 	decoder_switch(&c->decoder, &protocol_opaque);
+}
+
+static void note_socket_closed(struct sim *s, const struct direction *d)
+{
+	struct talk_event *connect = event_of(s->recorder, d->last[TALK_CONNECT]);
+
+	if (connect)
+		connect->closed_ns = connect->closed_ns ?: sim_elapsed_ns(s);
 }
 
 static void take_traffic(struct net *net, const struct capture_traffic *t)
@@ -346,17 +420,19 @@ static void take_traffic(struct net *net, const struct capture_traffic *t)
 		map_put(&r->connections, t->key, c = xnew(struct connection));
 		c->number = r->connections.len;
 	}
-	if (t->what != TRAFFIC_DATA)
+	if (t->what == TRAFFIC_CLOSE && t->stage == TRAFFIC_WRITTEN)
+		note_socket_closed(s, &c->side[t->side]);
+	else if (t->what != TRAFFIC_DATA)
 		take_control(s, c, t);
 	else if (t->stage == TRAFFIC_WRITTEN || t->stage == TRAFFIC_FORGED)
 		note_write(s, c, t);
 	else if (t->stage == TRAFFIC_DROPPED)
 		drop_data(r, &c->side[t->side], t->upto - t->len, t->upto);
 	else if (t->stage == TRAFFIC_SENT)
-		send_data(s, c, t);
+		send_segment(s, c, *t);
 	else
 		receive_data(s, &c->side[t->side], t);
-	note_end(c, t);
+	note_end(s, c, t);
 	if (t->via == VIA_TCP)
 		drop_data(r, &c->side[t->side], t->end_at, UINT64_MAX);
 }
@@ -383,6 +459,8 @@ void recorder_stop(struct sim *s)
 	if (!s->recorder)
 		return;
 	s->recorder->stopped = true;
+	map_each(&s->recorder->connections, i)
+		add_unsent(s, s->recorder->connections.vals[i]);
 	add_new_faults(s);
 	if (s->res->cls == CLASS_ASSERT || s->res->cls == CLASS_LIVENESS)
 		position_each_wait(s, s->res->node, add_wait);
@@ -463,6 +541,7 @@ void recorder_result(struct sim *s, const struct plan *applied)
 	if (s->fault_spans) {
 		fault_spans_resolve(s->fault_spans, applied);
 		describe_faults(s);
+		marks_of_faults(&r->talk, s, applied);
 	}
 	if (verdict_status(res->cls) == STATUS_FAIL || res->matched_output)
 		add_event(r, TALK_FAILURE, failure_time(res), res->node,
@@ -471,6 +550,8 @@ void recorder_result(struct sim *s, const struct plan *applied)
 		return;
 	qsort(r->talk.v, r->talk.n, sizeof *r->talk.v, by_time);
 	put_faults_before_effects(&r->talk);
+	marks_of_tests(&r->talk, &r->senders);
+	conversation_add_left_behind(&r->talk);
 	conversation_choose(&r->talk, !has_local_cause(s, applied), res->cls == CLASS_LIVENESS);
 	conversation_dump(&r->talk, res->virtual_ns, &res->conversation);
 }

@@ -1,9 +1,11 @@
 #include "tracer/observe/sender.h"
 
+#include "base/array.h"
 #include "base/line_template.h"
 #include "base/mem.h"
 #include "netsim/net.h"
 #include "run/result/conversation/conversation.h"
+#include "run/result/symptom/printed.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/goroutines.h"
 #include "tracer/debug/thread_stack.h"
@@ -123,6 +125,25 @@ static struct sending_process *process_of(struct senders *all, const struct proc
 	return map_get(&all->processes, key);
 }
 
+/* Runners print a test's failure long after it, so only stacks show when the next test began. */
+static void note_test(struct sim *s, struct senders *all, const struct node *from, const struct stack *stack)
+{
+	struct captures name;
+
+	for (size_t i = stack->n; i--;) {
+		const struct stack_frame *f = &stack->v[i];
+
+		if (!f->own || !f->function || !strcasestr(f->function, "test") ||
+		    !text_matches(f->function, "(^|\\.)([Tt]est[^.]+)(\\.func[0-9.]+)?$", &name))
+			continue;
+		if (!all->ntests || strcmp(all->tests[all->ntests - 1].function, name.group[2]) != 0)
+			ARRAY_APPEND(all->tests, all->ntests,
+				     (struct sending_test){sim_elapsed_ns(s), s->nodes[node_index(from)]->name,
+							   xstrdup(name.group[2])});
+		return;
+	}
+}
+
 char *sender_location(struct sim *s, struct senders *all, const struct node *from, const char *data, size_t n)
 {
 	struct task *t = s->current;
@@ -149,6 +170,7 @@ char *sender_location(struct sim *s, struct senders *all, const struct node *fro
 	p->has_lines |= location.len || stack.goroutine || (stack.n && stack.v[stack.n - 1].managed);
 	all->since_fault += stacks;
 	all->total += stacks;
+	note_test(s, all, from, &stack);
 	stack_clear(&stack);
 	return location.data;
 }

@@ -12,6 +12,11 @@ struct senders {
 	struct map processes;
 	struct map alike; /* since the last fault: the number of stacks for each kind of write */
 	unsigned since_fault, total;
+	struct sending_test {
+		int64_t time_ns;
+		const char *node, *function;
+	} * tests; /* each time that another test function is on a sender's stack */
+	size_t ntests;
 };
 
 /*

@@ -179,18 +179,21 @@ static void add_faults(struct buf *b, const struct recording *r)
 }
 
 /* One sentence for each fault of the plan, by its id. */
-static void add_sentences(struct buf *b, const struct recording *r)
+static void add_sentences(struct buf *b, const struct recording *r, int dir)
 {
+	json_t *events = conversation_load(dir, ".", "all");
+
 	buf_adds(b, "\"sentences\":[");
 	plan_each(entry, &r->plan) {
 		struct buf sentence = {0};
 
-		fault_sentence(&r->plan, entry, &sentence);
+		fault_sentence(&r->plan, entry, events, &sentence);
 		add_string(b, "[", entry->spec.id);
 		add_string(b, ",", sentence.data);
 		buf_addf(b, ",%d],\n", plan_had_effect(entry) && fault_spec_is_fault(&entry->spec));
 		buf_clear(&sentence);
 	}
+	json_decref(events);
 	close_list(b, "],\n");
 }
 
@@ -316,7 +319,7 @@ static void add_page(struct buf *out, const struct builder *p, int dir, const ch
 	add_summary(&data, &p->run, dir, path);
 	add_nodes(&data, &p->run);
 	add_faults(&data, &p->run);
-	add_sentences(&data, &p->run);
+	add_sentences(&data, &p->run, dir);
 	add_conversation(&data, dir, json_array_get(json_object_get(p->run.result, "symptoms"), 0));
 	add_ops(&data, &p->run);
 	template_copy_to(out, &rest, "{{style}}");

@@ -113,10 +113,10 @@ static void add_event(const json_t *event, int times, int routes, size_t width, 
 /* The last line of an exchange brings the others onto a screen. */
 static enum line_rank rank_of(const struct excerpt_line *l)
 {
-	static const enum line_rank ranks[] = {
-		[RELEVANCE_NONE] = RANK_CONTEXT,    [RELEVANCE_EARLY] = RANK_ROUTINE,
-		[RELEVANCE_NEAR] = RANK_CONTEXT,    [RELEVANCE_WRITE] = RANK_REACTION,
-		[RELEVANCE_UNUSUAL] = RANK_UNUSUAL, [RELEVANCE_DECIDING] = RANK_DECIDING};
+	static const enum line_rank ranks[] = {[RELEVANCE_NONE] = RANK_CONTEXT,    [RELEVANCE_EARLY] = RANK_ROUTINE,
+					       [RELEVANCE_NEAR] = RANK_CONTEXT,    [RELEVANCE_WRITE] = RANK_REACTION,
+					       [RELEVANCE_UNUSUAL] = RANK_UNUSUAL, [RELEVANCE_DECIDING] = RANK_DECIDING,
+					       [RELEVANCE_HIT] = RANK_HIT};
 
 	if (l->is_followed)
 		return RANK_NEVER;
@@ -175,6 +175,30 @@ void conversation_lines(const struct excerpt *excerpt, struct find_lines *out)
 	add_waits(excerpt, out);
 }
 
+static void add_effects(const json_t *events, const char *kind, const char *lead, struct find_lines *out)
+{
+	enum { SHOWN = 3 };
+	const json_t *e;
+	size_t n = 0;
+
+	for (size_t i = 0; (e = json_array_get(events, i)); i++) {
+		const char *source =
+			strcmp(json_text_at(e, "source"), TALK_SOURCE_OMITTED) ? json_text_at(e, "source") : "";
+
+		if (has_kind(e, kind) && n++ < SHOWN)
+			find_say(out, "%.*s: %.*s%s%.*s", NAME_WIDTH, lead ?: json_text_at(e, "node"), WHOLE_WIDTH,
+				 json_text_at(e, "text"), *source ? "  at " : "", WHOLE_WIDTH, source);
+	}
+	if (n > SHOWN)
+		find_say(out, "  and %zu more", n - SHOWN);
+}
+
+void conversation_effect_lines(const json_t *events, struct find_lines *out)
+{
+	add_effects(events, "syscall", NULL, out);
+	add_effects(events, "left", "left behind", out);
+}
+
 /* ---- of a replay ---- */
 
 static bool has_traffic(const json_t *events)
@@ -226,6 +250,8 @@ void conversation_print(const struct run_result *res, const char *nodes, FILE *o
 
 	for (size_t i = 0; nodes && i < json_array_size(events); i++)
 		ARRAY_APPEND(x.v, x.n, (struct excerpt_line){.event = json_array_get(events, i)});
+	if (!nodes)
+		conversation_effect_lines(events, &shown);
 	if (nodes && !has_traffic(events))
 		add_absence(&res->conversation, nodes, &shown);
 	else

@@ -70,22 +70,17 @@ static bool is_reply(const struct talk_event *e)
 	return e && e->kind == TALK_DATA && !e->from_client;
 }
 
-static bool is_late(const struct talk_event *e)
-{
-	return e->arrived_ns == TALK_NEVER || MAX(e->arrived_ns, e->read_ns) - e->time_ns >= TALK_LATE_NS;
-}
-
 /* A close that follows a close or a timely reply, and a connect that succeeds at once. */
 static bool is_routine(struct conversation *c, const struct talk_event *e)
 {
 	const struct talk_event *other;
 
 	if (e->is_routine)
-		return !is_late(e);
+		return !talk_is_late(e);
 	if (e->kind == TALK_CLOSE)
 		return (other = neighbour(c, e, -1)) &&
-		       (other->kind == TALK_CLOSE || (e->from_client && is_reply(other) && !is_late(other)));
-	return e->kind == TALK_CONNECT && !is_late(e) && (other = neighbour(c, e, 1)) && other->kind == TALK_DATA;
+		       (other->kind == TALK_CLOSE || (e->from_client && is_reply(other) && !talk_is_late(other)));
+	return e->kind == TALK_CONNECT && !talk_is_late(e) && (other = neighbour(c, e, 1)) && other->kind == TALK_DATA;
 }
 
 /* The next event that the scan is about, or NULL. */
@@ -140,30 +135,6 @@ static void choose_next(struct conversation *c, struct scan s, unsigned count)
 		if (s.step < 0 && e->kind == TALK_CLOSE && is_reply(e = neighbour(c, e, -1)))
 			choose(c, e);
 	}
-}
-
-/* A consumer that stops to consume leaves no message to show, so this shows the last request like an open one. */
-static void choose_if_abandoned(struct conversation *c, struct talk_event *request)
-{
-	enum { HABIT = 3, OTHERS = 10, WORD_MAX = 20 };
-	const size_t word = strcspn(request->text, " ");
-	struct talk_event *last = request;
-	unsigned alike = 0, later = 0;
-
-	for (struct talk_event *e = c->v; e < c->v + c->n && word && word < WORD_MAX; e++) {
-		if (e->kind == TALK_OMITTED && e > request)
-			return;
-		if (!is_request(e) || strcmp(e->from, request->from) != 0)
-			continue;
-		later++;
-		if (memmem(e->text, strlen(e->text), request->text, word)) {
-			last = e;
-			alike++;
-			later = 0;
-		}
-	}
-	if (alike >= HABIT && later >= OTHERS && !strncmp(last->text, request->text, word))
-		last->in_excerpt = last->is_abandoned = true;
 }
 
 /* Whether the client has read the server's reply before `later`, and then that to a further request. */
@@ -227,8 +198,6 @@ static void choose_open_requests(struct conversation *c, struct scan s)
 	for (unsigned n = 0; n < OPEN_REQUESTS && (e = advance(c, &s));)
 		if (is_open_at(c, e, now)) {
 			e->in_excerpt = true;
-			if (now->kind == TALK_FAULT)
-				choose_if_abandoned(c, e);
 			if (now->kind == TALK_FAULT && (!e->reply || ends_before(c, e, e->reply)))
 				choose_retry(c, e, now);
 			n++;
@@ -255,7 +224,7 @@ static void choose_meanwhile(struct conversation *c, const struct talk_event *de
 	struct talk_event *e, *request, *best = NULL;
 
 	while ((e = advance(c, &s)) && e->time_ns < MAX(delayed->arrived_ns, delayed->read_ns))
-		if (is_reply(e) && !is_late(e) && is_request(request = e->request) &&
+		if (is_reply(e) && !talk_is_late(e) && is_request(request = e->request) &&
 		    (!best || likeness(own->text, request->text) > likeness(own->text, best->text)))
 			best = request;
 	if (!best)
@@ -277,7 +246,7 @@ static bool choose_victim(struct conversation *c, struct scan s)
 			 (fault[-1].arrived_ns > fault->time_ns && fault->time_ns - fault[-1].time_ns < TALK_LATE_NS)))
 		s.at -= 2;
 	while ((e = advance(c, &s)) && s.seen < VICTIM_WITHIN)
-		if (is_late(e)) {
+		if (talk_is_late(e)) {
 			const struct talk_event *request = is_reply(e) ? e->request : e;
 
 			choose(c, e);
@@ -326,13 +295,14 @@ static void choose_messages(struct conversation *c, size_t failure, bool terse)
 	bool has_traffic = false;
 
 	for (size_t i = 0; i < c->n; i++)
-		c->v[i].in_excerpt = false;
+		c->v[i].in_excerpt = i < failure && (c->v[i].hit_by || c->v[i].triggers);
 	choose_next(c, back, choose_around_faults(c, failure, terse) ? BEFORE_FAILURE : WITHOUT_FAULTS);
 	choose_open_requests(c, back);
 	c->v[failure].in_excerpt = true;
 	for (size_t i = 0; i < failure; i++) {
 		has_traffic |= c->v[i].in_excerpt && talk_is_traffic(&c->v[i]);
-		if (i && c->v[i - 1].in_excerpt && c->v[i + 1].in_excerpt) /* a gap takes a line too */
+		if (i && c->v[i].kind != TALK_SYSCALL && c->v[i - 1].in_excerpt &&
+		    c->v[i + 1].in_excerpt) /* a gap takes a line too */
 			c->v[i].in_excerpt = true;
 	}
 	for (size_t i = 0; i <= failure && !has_traffic; i++)

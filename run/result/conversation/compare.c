@@ -18,8 +18,9 @@ enum {
 	USUAL_LINES = 24,
 	SHORT_REPLY = 24,
 	SHAPE_BYTES = 64,
-	HABIT = 4,   /* so many requests make a period */
-	REACH = 400, /* events between two that have changed their order */
+	BACKOFF_S = 3, /* a correct client may wait so long before it tries again */
+	HABIT = 4,     /* so many requests make a period */
+	REACH = 400,   /* events between two that have changed their order */
 };
 
 /*
@@ -50,6 +51,7 @@ struct side {
 struct comparison {
 	struct side found, control;
 	int64_t fault_ns, failure_ns;
+	int64_t calm_ns; /* the last start or end of a fault before the failure */
 	int64_t from_ns; /* from then on, neither run has omitted events */
 	const char *failed_node;
 	struct map shown; /* shapes */
@@ -99,14 +101,6 @@ static void index_requests(struct side *s, int64_t from_ns)
 	}
 }
 
-static bool is_readable(const struct turn *t)
-{
-	for (size_t i = 0; i < t->records.n; i++)
-		if (t->records.v[i].role != DECODED_OPAQUE && t->records.v[i].text_size)
-			return true;
-	return false;
-}
-
 static void read_side(struct comparison *c, struct side *s, const json_t *events)
 {
 	struct map gaps = {0}; /* texts that have lacked a source: a later source would match the wrong occurrence */
@@ -120,6 +114,8 @@ static void read_side(struct comparison *c, struct side *s, const json_t *events
 		*i = (struct item){&s->x.v[at], e, s->x.v[at].text, .ns = s->x.v[at].ns};
 		if (at && is_kind(i[-1].event, "omitted"))
 			c->from_ns = MAX(c->from_ns, i->ns + 1);
+		if (is_kind(e, "fault") || is_kind(e, "fault_end"))
+			c->calm_ns = MAX(c->calm_ns, i->ns);
 		if (!is_kind(e, "data") || json_flag_at(e, "routine") ||
 		    !strcmp(json_text_at(e, "from"), json_text_at(e, "to")))
 			continue;
@@ -133,7 +129,7 @@ static void read_side(struct comparison *c, struct side *s, const json_t *events
 			i->key[EQUAL_WITH_SOURCE] = hash_of(json_text_at(e, "source"), i->key[EQUAL]);
 		i->key[SAME_SHAPE] = shape_of(i->text, i->route);
 		i->is_reply = i->turn->is_reply;
-		i->is_request = !i->is_reply && is_readable(i->turn);
+		i->is_request = !i->is_reply && turn_is_readable(i->turn);
 		i->is_write = i->is_request && i->turn->writes;
 	}
 	each_item(i, s) {
@@ -256,20 +252,12 @@ static int64_t period_of(const struct comparison *c, const struct item *like)
 	return period < TALK_LATE_NS ? 0 : period;
 }
 
-static void withdraw_note(json_t *event)
+/* Whether the run went on long enough, after that time and after its faults, to say that a request does not come. */
+static bool has_waited(const struct comparison *c, int64_t since_ns, int64_t period_ns)
 {
-	json_object_del(event, "note");
-	json_object_del(event, "abandoned");
-	json_object_del(event, "repeats");
-}
+	const int64_t waited_ns = c->failure_ns - MAX(since_ns, c->calm_ns);
 
-/* conversation_choose() guesses which requests stop. A rare one that is the last without faults too does not. */
-static void withdraw_guesses(struct comparison *c)
-{
-	each_item(i, &c->found)
-		if (i->twin && !i->twin->next[SAME_SHAPE] && count_like(&c->control, i, SAME_SHAPE) < HABIT &&
-		    i->turn->is_abandoned)
-			withdraw_note(i->event);
+	return waited_ns / 1000000000 >= BACKOFF_S && waited_ns / HABIT >= period_ns;
 }
 
 static void show_stopped(struct comparison *c)
@@ -280,7 +268,7 @@ static void show_stopped(struct comparison *c)
 		const int64_t period = i->is_request && !i->next[SAME_SHAPE] ? period_of(c, i) : 0;
 		char text[32];
 
-		if (!period || (c->failure_ns - i->ns) / HABIT < period)
+		if (!period || !has_waited(c, i->ns, period))
 			continue;
 		/* A loop may simply have ended. */
 		if (count_like(&c->found, i, SAME_SHAPE) >= count_like(&c->control, i, SAME_SHAPE))
@@ -351,23 +339,25 @@ static void show_surplus(struct comparison *c, bool writes, unsigned shown[2])
 	}
 }
 
-/* What the failed node would have sent after its last request is only a result of the failure. */
+/* A request is missing if its sender has gone past it. A node other than the failed one may also have stopped. */
 static void add_missing(struct comparison *c, json_t *events)
 {
-	const struct item *reached = c->control.v;
+	struct map reached = {0}; /* by sender: its last request that both runs have */
 	unsigned shown = 0;
 
 	each_item(i, &c->control)
-		if (i->twin && !strcmp(json_text_at(i->event, "from"), c->failed_node))
-			reached = i;
+		if (i->twin)
+			map_put(&reached, hash_of(json_text_at(i->event, "from"), 0), i);
 	for (int writes = 1; writes >= 0 && !shown; writes--)
 		each_item(i, &c->control) {
 			const char *from = json_text_at(i->event, "from");
+			const struct item *last = map_get(&reached, hash_of(from, 0));
+			const bool is_due =
+				(last && i < last) || (strcmp(from, c->failed_node) != 0 && has_waited(c, i->ns, 0));
 
 			if (!i->is_request || i->twin || i->is_write != writes || i->ns < c->fault_ns ||
-			    i->ns >= c->failure_ns || (i > reached && !strcmp(from, c->failed_node)) ||
-			    shown == OF_EACH_KIND || map_increment(&c->shown, i->key[SAME_SHAPE]) > 1 ||
-			    (!writes && period_of(c, i)))
+			    i->ns >= c->failure_ns || !is_due || shown == OF_EACH_KIND ||
+			    map_increment(&c->shown, i->key[SAME_SHAPE]) > 1 || (!writes && period_of(c, i)))
 				continue;
 			shown++;
 			json_array_append_new(events, json_pack("{s:I, s:s, s:s, s:s, s:s, s:O*, s:s, s:b}", "time_ns",
@@ -376,6 +366,7 @@ static void add_missing(struct comparison *c, json_t *events)
 								"source", json_object_get(i->event, "source"),
 								"difference", "missing", "excerpt", true));
 		}
+	map_clear(&reached);
 }
 
 /* The part of the reply's text that answers the request's nth message, which the caller frees. It may be empty. */
@@ -483,7 +474,6 @@ void conversation_compare(json_t *events, const json_t *control)
 		match(&c, EQUAL);
 		match(&c, SAME_SHAPE);
 		show_order(&c);
-		withdraw_guesses(&c);
 		show_stopped(&c);
 		show_surplus(&c, true, surplus);
 		show_surplus(&c, false, surplus);
@@ -527,8 +517,6 @@ bool conversation_keep_comparison(json_t *events, const json_t *earlier)
 	for (size_t i = 0; i < n; i++) {
 		const json_t *same = map_get(&known, identity_of(e = json_array_get(events, i)));
 
-		if (same && !*json_text_at(same, "note")) /* see withdraw_guesses() */
-			withdraw_note(e);
 		for (size_t k = 0; k < ARRAY_LEN(members); k++) {
 			json_t *value = json_object_get(same, members[k]);
 

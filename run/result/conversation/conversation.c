@@ -16,6 +16,11 @@
 
 enum { JUST_SENT_NS = 1000000 };
 
+bool talk_is_late(const struct talk_event *e)
+{
+	return e->arrived_ns == TALK_NEVER || MAX(e->arrived_ns, e->read_ns) - e->time_ns >= TALK_LATE_NS;
+}
+
 bool talk_names(const char *list, const char *node)
 {
 	while (*list) {
@@ -54,7 +59,9 @@ static void add_delivery(const struct talk_event *e, int64_t end_ns, struct buf 
 		buf_addf(out, ",\"read_ns\":%" PRId64, e->read_ns);
 	if (e->arrived_ns - e->time_ns >= TALK_LATE_NS)
 		add_time(&note, "arrives", e->arrived_ns);
-	if (e->arrived_ns == TALK_NEVER)
+	if (e->is_buffered && !e->is_dropped)
+		buf_adds(&note, "stays in the send buffer");
+	else if (e->arrived_ns == TALK_NEVER)
 		buf_adds(&note, e->is_dropped || end_ns - e->time_ns > JUST_SENT_NS ? "never arrives" : "");
 	else if (e->read_ns - e->arrived_ns >= TALK_LATE_NS)
 		add_time(&note, "read", e->read_ns);
@@ -69,19 +76,14 @@ static void add_delivery(const struct talk_event *e, int64_t end_ns, struct buf 
 		buf_addf(&note, "%sas on #%" PRIu64, note.len ? ", " : "", e->repeats);
 	if (e->repeats && !e->is_forged)
 		buf_addf(out, ",\"repeats\":%" PRIu64, e->repeats);
-	if (e->is_abandoned && !note.len)
-		buf_adds(out, ",\"abandoned\":true");
-	if (e->is_abandoned)
-		buf_addf(&note, "%sthe last %.*s of %s", note.len ? ", " : "", (int)strcspn(e->text, " "), e->text,
-			 e->from);
 	add_member(out, "note", note.data);
 	buf_clear(&note);
 }
 
 void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf *out)
 {
-	static const char *const kinds[] = {"connect", "data",      "close",   "reset",   "refused",
-					    "fault",   "fault_end", "failure", "omitted", "wait"};
+	static const char *const kinds[] = {"connect",   "data",    "close",   "reset",   "refused", "fault",
+					    "fault_end", "failure", "omitted", "syscall", "wait",    "left"};
 
 	for (size_t i = 0, index = 0; i < c->n; i++) {
 		const struct talk_event *e = &c->v[i];
@@ -101,6 +103,9 @@ void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf 
 			buf_addf(out, ",\"text\":\"(%" PRIu64 " byte%s)\"", e->bytes, e->bytes == 1 ? "" : "s");
 		add_member(out, "text", e->text);
 		add_member(out, "source", e->source);
+		add_member(out, "triggers", e->triggers);
+		add_member(out, "hit_by", e->hit_by);
+		add_member(out, "test", e->test);
 		if (e->kind == TALK_DATA && !e->from_client)
 			buf_adds(out, ",\"reply\":true");
 		if (e->is_routine)

@@ -31,7 +31,9 @@ enum talk_kind {
 	TALK_FAULT_END,
 	TALK_FAILURE,
 	TALK_OMITTED,
+	TALK_SYSCALL, /* that a fault has made fail */
 	TALK_WAIT,
+	TALK_LEFT, /* a connection that a fault has left behind */
 };
 
 enum { TALK_NEVER = -1, TALK_LATE_NS = 10000000 };
@@ -57,9 +59,14 @@ struct talk_event {
 	bool is_forged;     /* a fault has sent it, not the node */
 	bool is_routine;    /* it only keeps the protocol going, so it is neither a request nor a reply */
 	bool from_client;
-	bool awaits_read;  /* reads are observed only for TCP */
-	bool is_abandoned; /* its sender goes on, but never again begins a request with this word */
+	bool awaits_read; /* reads are observed only for TCP */
+	bool is_buffered; /* it was written, but TCP has never sent it */
 	bool in_excerpt;
+
+	uint64_t tcp_key, offset;      /* capture_traffic.key, or 0; and the position of its data in the stream */
+	int64_t closed_ns;             /* of a connect: when the client closed its socket; or 0 */
+	const char *triggers, *hit_by; /* the ids of faults; or NULL */
+	const char *test;              /* the test function that begins to send with it; or NULL */
 };
 
 struct conversation {
@@ -72,10 +79,14 @@ static inline bool talk_is_traffic(const struct talk_event *e)
 	return e->kind < TALK_FAULT;
 }
 
+/* Also if it never arrives. */
+bool talk_is_late(const struct talk_event *e);
 /* Whether a list such as "a+b|c" or "a>b" has the node. */
 bool talk_names(const char *list, const char *node);
 /* Marks the candidates for the excerpt. The events must be in the order of time. */
 void conversation_choose(struct conversation *c, bool with_messages, bool missed_deadline);
+/* Appends the events of the kind TALK_LEFT. The same order is needed. */
+void conversation_add_left_behind(struct conversation *c);
 /* Appends the JSON lines. */
 void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf *out);
 

@@ -18,6 +18,8 @@ enum {
 	FOR_FURTHER_FAULT = 2,
 	DECIDING_BEYOND = 4, /* deciding messages may exceed the room by so many */
 	RARE = 6,            /* a word in more exchanges than this identifies none */
+	HITS_OF_FAULT = 3,   /* of more, the first and the last are shown */
+	HITS_SHOWN = 20,
 	NAMED_SHOWN = 3,
 	HABIT = 8, /* so many requests of one shape are routine */
 	SHAPE_BYTES = 64,
@@ -35,7 +37,9 @@ struct mark {
 struct chooser {
 	struct exchanges x;
 	struct mark *marks;
-	struct turn *failure, *first_fault;
+	struct turn *failure; /* or the first message of a later test */
+	struct turn *first_fault;
+	const char *failed_node;
 	struct map shapes; /* the number of requests with each shape, from any node to any node */
 	struct map peers;  /* routes */
 	size_t room, used;
@@ -138,10 +142,10 @@ static bool is_repeated(const struct chooser *c, const struct turn *t)
 	return false;
 }
 
-/* A fault follows the message that triggers it. */
+/* A fault follows the message that triggers it. offer_hits() has those that suffer it. */
 static bool is_trigger(const struct turn *t)
 {
-	return turn_is(t, "data") && turn_is(t + 1, "fault") && t[1].ns == t->ns;
+	return turn_is(t, "data") && !*json_text_at(t->event, "hit_by") && turn_is(t + 1, "fault") && t[1].ns == t->ns;
 }
 
 static bool is_request_later(const struct turn *t)
@@ -287,8 +291,7 @@ static void offer_named(const struct chooser *c, const json_t *symptom)
 /* The last request of the failed node, or to it; or else of any client. */
 static struct turn *last_request(const struct chooser *c)
 {
-	const char *node =
-		*json_text_at(c->failure->event, "node") ? json_text_at(c->failure->event, "node") : "driver";
+	const char *node = c->failed_node;
 	struct turn *other = NULL;
 
 	for (struct turn *t = c->failure; t-- > c->x.v;) {
@@ -299,6 +302,88 @@ static struct turn *last_request(const struct chooser *c)
 		other = other || strvec_has(&c->x.servers, t->from) ? other : t;
 	}
 	return other;
+}
+
+/* ---- what the faults have hit ---- */
+
+/* The last other thing that a client asks of the server while its own write is still on the way. */
+static const struct turn *overtaker_of(const struct chooser *c, const struct turn *late)
+{
+	const struct turn *last = NULL;
+
+	for (const struct turn *t = late;
+	     late->writes && t < c->failure && t->ns < json_count_at(late->event, "arrived_ns"); t++)
+		if (t->is_request && route_of(t->from, t->to) == route_of(late->from, late->to) && t->reply &&
+		    t->reply->ns < json_count_at(late->event, "arrived_ns"))
+			last = t;
+	return last;
+}
+
+static void offer_hits(const struct chooser *c)
+{
+	struct map total = {0}, seen = {0};
+	unsigned shown = 0;
+
+	for (struct turn *t = c->x.v; t < c->failure; t++)
+		map_increment(&total, hash_of(json_text_at(t->event, "hit_by"), 0));
+	for (struct turn *t = c->failure; t-- > c->x.v && shown < HITS_SHOWN;) {
+		const char *fault = json_text_at(t->event, "hit_by");
+		const uint64_t hits = map_count(&total, hash_of(fault, 0)),
+			       nth = map_increment(&seen, hash_of(fault, 0));
+
+		if (!*fault || (hits > HITS_OF_FAULT && nth != 1 && nth != hits))
+			continue;
+		offer(c, t, RELEVANCE_HIT);
+		if (!shown++)
+			offer(c, overtaker_of(c, t), RELEVANCE_DECIDING);
+	}
+	map_clear(&total);
+	map_clear(&seen);
+}
+
+/* ---- the failed test ---- */
+
+/* Whether a name such as "shop.py::test_pay[visa]" has the function. */
+static bool names_function(const char *test, const char *function)
+{
+	for (size_t n; *test; test += MAX(n, (size_t)1))
+		if ((n = word_length(test)) == strlen(function) && !strncmp(test, function, n))
+			return true;
+	return false;
+}
+
+/* The first message of the test after this one. NULL if there is none, or if tests overlap. */
+static struct turn *next_test(const struct chooser *c, const char *test)
+{
+	struct turn *next = NULL;
+	unsigned starts = 0;
+
+	for (struct turn *t = c->x.v; t < c->failure; t++) {
+		const char *function = json_text_at(t->event, "test");
+
+		if (*function && names_function(test, function))
+			starts++;
+		else if (*function && starts && !next)
+			next = t;
+	}
+	while (next && next > c->x.v && turn_is(next - 1, "connect"))
+		next--;
+	return starts == 1 && (!c->first_fault || (next && next > c->first_fault)) ? next : NULL;
+}
+
+/* A test acts, and then checks. What follows its last check is mostly the clean-up. */
+static void focus_on_test(const struct chooser *c, struct turn *last)
+{
+	const struct turn *action = NULL;
+
+	for (struct turn *t = c->first_fault ?: c->failure; t < c->failure; t++)
+		if (t->is_request && t->writes && !strcmp(t->from, c->failed_node))
+			action = t;
+	offer(c, action, RELEVANCE_DECIDING);
+	for (struct turn *t = last->answer ?: c->failure; t < c->failure; t++)
+		if (c->first_fault && c->first_fault < last->answer && mark_of(c, t)->offered < RELEVANCE_DECIDING &&
+		    !*json_text_at(t->event, "difference"))
+			mark_of(c, t)->offered = RELEVANCE_NONE;
 }
 
 /* ---- taking them ---- */
@@ -342,9 +427,10 @@ static void take(struct chooser *c, struct turn *t, enum relevance relevance)
 
 	for (size_t i = 0; i < n; i++)
 		needed += !mark_of(c, turns[i])->taken;
-	if (c->used + needed > c->room + (relevance == RELEVANCE_DECIDING ? DECIDING_BEYOND : 0))
+	if (relevance != RELEVANCE_HIT &&
+	    c->used + needed > c->room + (relevance == RELEVANCE_DECIDING ? DECIDING_BEYOND : 0))
 		return;
-	c->used += needed;
+	c->used += relevance == RELEVANCE_HIT ? MIN(needed, (size_t)FOR_FURTHER_FAULT) : needed;
 	for (size_t i = 0; i < n; i++) {
 		struct mark *m = mark_of(c, turns[i]);
 
@@ -365,13 +451,18 @@ static struct turn *choose_messages(struct chooser *c, const json_t *symptom)
 			c->room += c->first_fault && is_candidate(t) ? FOR_FURTHER_FAULT : 0;
 			c->first_fault = c->first_fault ?: t;
 		}
+	c->failed_node = *json_text_at(c->failure->event, "node") ? json_text_at(c->failure->event, "node") : "driver";
+	c->failure = next_test(c, json_text_at(symptom, "test")) ?: c->failure;
 	find_peers(c);
 	offer_named(c, symptom);
 	each_turn(t, &c->x)
 		c->has_named |= mark_of(c, t)->offered == RELEVANCE_DECIDING;
 	offer_candidates(c);
 	offer(c, last = last_request(c), RELEVANCE_DECIDING);
-	for (enum relevance relevance = RELEVANCE_DECIDING; relevance; relevance--)
+	offer_hits(c);
+	if (last && *json_text_at(symptom, "test"))
+		focus_on_test(c, last);
+	for (enum relevance relevance = RELEVANCE_HIT; relevance; relevance--)
 		for (struct turn *t = c->x.end; t-- > c->x.v;)
 			if (mark_of(c, t)->offered == relevance)
 				take(c, t, relevance);
@@ -385,7 +476,7 @@ static bool is_missed(const struct chooser *c, const struct turn *missing)
 		if (t->is_request && strcmp(t->to, missing->to) != 0 && !strcmp(t->from, missing->from) &&
 		    !strcmp(t->text, missing->text))
 			return false;
-	return !is_between_peers(c, missing);
+	return !is_between_peers(c, missing) && (!c->failure || missing->ns < c->failure->ns);
 }
 
 static void add_line(const struct chooser *c, struct turn *t, struct excerpt *out)
@@ -422,6 +513,7 @@ struct excerpt excerpt_choose(const json_t *events, const json_t *symptom)
 			c.failure = t;
 	if (c.failure)
 		last = choose_messages(&c, symptom);
+	out.test_end_ns = c.failure && !turn_is(c.failure, "failure") ? c.failure->ns : 0;
 	out.last_server = last ? last->to : NULL;
 	each_turn(t, &c.x)
 		if (turn_is(t, "missing") ? is_missed(&c, t)

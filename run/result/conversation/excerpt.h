@@ -17,6 +17,7 @@ enum relevance {
 	RELEVANCE_WRITE,    /* likewise, and it changes something */
 	RELEVANCE_UNUSUAL,  /* it is late or lost, or differs from the run without faults */
 	RELEVANCE_DECIDING, /* it triggers a fault, is repeated or overtaken, is named by the symptom, or is the last */
+	RELEVANCE_HIT,      /* by a fault; it needs no room */
 };
 
 struct excerpt_line {
@@ -33,6 +34,7 @@ struct excerpt {
 	struct excerpt_line *v;
 	size_t n;
 	const char *last_server; /* of the last exchange before the failure; or NULL */
+	int64_t test_end_ns;     /* when the test after the failed one began; 0: not known */
 };
 
 /* `events` has all events of a run. `symptom` may be NULL. The caller frees the result's `v`. */

@@ -43,7 +43,7 @@ static struct turn turn_of(json_t *e)
 	for (size_t i = 0; i < t.records.n; i++)
 		t.writes |= t.records.v[i].operation.changes;
 	t.repeats = is_older ? older_repeats(e) : (uint64_t)json_count_at(e, "repeats");
-	t.is_abandoned = is_older ? older_abandoned(e) : json_flag_at(e, "abandoned");
+	t.is_abandoned = is_older && older_abandoned(e);
 	return t;
 }
 
@@ -121,6 +121,14 @@ void exchanges_clear(struct exchanges *x)
 		records_clear(&t->records);
 	free(x->v);
 	strvec_clear(&x->servers);
+}
+
+bool turn_is_readable(const struct turn *t)
+{
+	for (size_t i = 0; i < t->records.n; i++)
+		if (t->records.v[i].role != DECODED_OPAQUE && t->records.v[i].text_size)
+			return true;
+	return false;
 }
 
 bool turn_is_redirected(const struct turn *request)

@@ -23,8 +23,8 @@ struct turn {
 	bool is_guess;                    /* likewise */
 	struct records records;
 	bool writes;             /* one of them changes data */
-	bool is_abandoned;       /* as in struct talk_event, and it has no other note */
-	uint64_t repeats;        /* as there */
+	bool is_abandoned;       /* an older release has guessed that it is the last of its kind */
+	uint64_t repeats;        /* as in struct talk_event */
 	int64_t overtaken_by_us; /* when the request was sent that follows it without faults; or -1 */
 };
 
@@ -42,6 +42,8 @@ void exchanges_clear(struct exchanges *x);
 bool turn_is(const struct turn *t, const char *kind);
 /* Whether it is a request or a connect. */
 bool turn_asks(const struct turn *t);
+/* Whether its text tells it from other messages. */
+bool turn_is_readable(const struct turn *t);
 /* Whether its answer only names another server. */
 bool turn_is_redirected(const struct turn *request);
 /* Whether the request or its answer has these `n` bytes as a whole word. */

@@ -22,7 +22,7 @@ static void assert_sentence(const struct plan *plan, const char *expected)
 {
 	struct buf text = {0};
 
-	fault_sentence(plan, &plan->v[plan->n - 1], &text);
+	fault_sentence(plan, &plan->v[plan->n - 1], NULL, &text);
 	assert_string_equal(text.data, expected);
 	buf_clear(&text);
 }
@@ -150,7 +150,7 @@ static bool check_kind(const struct fault_kind *kind, const char *trigger, const
 	buf_adds(&fault, trigger);
 	valid = plan_add_text(&plan, fault.data, &(struct err){0}) == 0;
 	if (valid) {
-		fault_sentence(&plan, &plan.v[0], &text);
+		fault_sentence(&plan, &plan.v[0], NULL, &text);
 		if (text.len < 15 || strpbrk(text.data, "[]|=\n") || strstr(text.data, "  ") ||
 		    strstr(text.data, " ,") || strstr(text.data, "(null)") || text.data[text.len - 1] == ' ' ||
 		    !strstr(text.data, words))

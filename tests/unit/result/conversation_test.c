@@ -224,30 +224,6 @@ static void values_follow_their_statement(void **state)
 	buf_clear(&text);
 }
 
-/* A worker pops three times, and only sends heartbeats after a crash of its broker. */
-static void an_abandoned_request_is_in_the_excerpt(void **state)
-{
-	enum { FAULT = 3, LAST_POP = 20, EVENTS = 100 };
-	struct talk_event v[EVENTS];
-	char pop[] = "POP jobs", beat[] = "BEAT";
-	struct buf lines = {0};
-
-	for (int i = 0; i < EVENTS; i++)
-		v[i] = (struct talk_event){.kind = TALK_DATA,
-					   .from = "w",
-					   .to = "db",
-					   .connection = 1,
-					   .from_client = true,
-					   .text = i < FAULT || i == LAST_POP ? pop : beat};
-	v[FAULT] = (struct talk_event){.kind = TALK_FAULT, .from = "db", .to = ""};
-	v[EVENTS - 1] = (struct talk_event){.kind = TALK_FAILURE, .from = "", .to = ""};
-	conversation_choose(&(struct conversation){v, EVENTS}, true, false);
-	conversation_dump(&(struct conversation){v + LAST_POP, 1}, 0, &lines);
-	assert_non_null(strstr(lines.data, "\"the last POP of w\",\"excerpt\":true"));
-	assert_false(v[LAST_POP + 1].in_excerpt);
-	buf_clear(&lines);
-}
-
 /* While the update of a is delayed, b sends many requests. One of them is its own update. */
 static void the_other_half_of_a_race_is_in_the_excerpt(void **state)
 {
@@ -337,7 +313,6 @@ int main(void)
 		cmocka_unit_test(damaged_streams_stay_printable),
 		cmocka_unit_test(sql_keeps_its_names),
 		cmocka_unit_test(values_follow_their_statement),
-		cmocka_unit_test(an_abandoned_request_is_in_the_excerpt),
 		cmocka_unit_test(the_other_half_of_a_race_is_in_the_excerpt),
 		cmocka_unit_test(a_concurrent_request_is_no_retry),
 		cmocka_unit_test(a_request_that_succeeded_has_no_retry),

@@ -1,0 +1,61 @@
+#include "tracer/fault/hits.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "kernel/abi/syscalls.h"
+#include "tracer/debug/thread_stack.h"
+#include "tracer/fault/fault_engine.h"
+
+#include <string.h>
+
+enum { HITS_MAX = 2000, STACKS_MAX = 50 };
+
+static bool keeps_hits(const struct faults *fs)
+{
+	return fs->s->cfg->conversation && fs->hits.n < HITS_MAX;
+}
+
+static void add(const struct fault *f, struct fault_hit hit)
+{
+	hit.fault = xstrdup(f->spec.id);
+	hit.time_ns = sim_elapsed_ns(f->fs->s);
+	ARRAY_APPEND(f->fs->hits.v, f->fs->hits.n, hit);
+}
+
+void fault_hit_message(const struct fault *f, enum hit_type type)
+{
+	if (keeps_hits(f->fs))
+		add(f, (struct fault_hit){type, .message = f->message});
+}
+
+static bool has_source(const struct fault_hits *hits, const char *source)
+{
+	for (size_t i = 0; i < hits->n; i++)
+		if (hits->v[i].source && !strcmp(hits->v[i].source, source))
+			return true;
+	return false;
+}
+
+void fault_hit_syscall(const struct fault *f, struct call *c, const char *what)
+{
+	struct faults *fs = f->fs;
+	struct stack stack = {0};
+	struct buf source = {0};
+
+	if (!keeps_hits(fs) || (c->aio && !c->aio->in_submission) || fs->hits.stacks == STACKS_MAX)
+		return;
+	fs->hits.stacks++;
+	thread_stack(fs->s, thread_task(c->thread), &stack);
+	stack_program_lines(&stack, &source);
+	if (source.len && !has_source(&fs->hits, source.data))
+		add(f,
+		    (struct fault_hit){HIT_SYSCALL, .node = sim_node_of(fs->s, c->proc)->name,
+				       .text = xasprintf("%s %s", c->row->name, what), .source = xstrdup(source.data)});
+	buf_clear(&source);
+	stack_clear(&stack);
+}
+
+struct fault_hits fault_hits_of(const struct sim *s)
+{
+	return s->faults ? s->faults->hits : (struct fault_hits){0};
+}

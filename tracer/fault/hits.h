@@ -1,0 +1,34 @@
+/* The messages and syscalls that faults have hit. Only a run that records its conversation keeps them. */
+#ifndef TRACER_FAULT_HITS_H
+#define TRACER_FAULT_HITS_H
+
+#include "netsim/tcp/tcp_message.h"
+
+struct call;
+struct fault;
+struct sim;
+
+enum hit_type { HIT_TRIGGER, HIT_MESSAGE, HIT_SYSCALL };
+
+/* Its texts last as long as the run. */
+struct fault_hit {
+	enum hit_type type;
+	const char *fault; /* its id */
+	int64_t time_ns;
+	struct message_place message;
+	const char *node, *text, *source; /* of a syscall: "db", "write fails with EIO", "db.c:7, from db.c:20" */
+};
+
+struct fault_hits {
+	struct fault_hit *v;
+	size_t n;
+	unsigned stacks;
+};
+
+/* The fault's present message has triggered it, or suffers it. */
+void fault_hit_message(const struct fault *f, enum hit_type type);
+/* It keeps each source location once, and no syscall that has none. */
+void fault_hit_syscall(const struct fault *f, struct call *c, const char *what);
+struct fault_hits fault_hits_of(const struct sim *s);
+
+#endif
