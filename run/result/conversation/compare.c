@@ -290,10 +290,12 @@ static size_t rivalry(const struct item *a, const struct item *b)
 	return 1 + n + (size_t)(a->is_write + b->is_write) * SHAPE_BYTES;
 }
 
+/* The order of two equal requests that change nothing cannot matter to the server. */
 static bool has_overtaken(const struct item *early, const struct item *late)
 {
 	return early->twin && early->receiver == late->receiver && early->effect_ns && late->twin->effect_ns &&
-	       early->effect_ns < late->effect_ns && early->twin->effect_ns > late->twin->effect_ns;
+	       early->effect_ns < late->effect_ns && early->twin->effect_ns > late->twin->effect_ns &&
+	       (late->is_write || strcmp(early->text, late->text) != 0);
 }
 
 /* A delay reorders many requests. Two writes of the same thing are most likely to matter. */

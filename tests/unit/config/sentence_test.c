@@ -88,6 +88,8 @@ static void test_targets_and_settings(void **state)
 		 "the network is partitioned into a ring among a, b and c for 5 s, at 1 s"},
 		{"cut:from=a,to=b+c,at=1s", "all packets from a to b and c are dropped for 5 s, at 1 s"},
 		{"reset:nodes=a+b,bytes=1,at=1s", "connections between a and b are reset after 1 byte for 5 s, at 1 s"},
+		{"late-message:on=a,data=GET.*cart",
+		 "when a first sends \"GET ... cart\", the message is held back for 1 s"},
 		{"late-message:on=a,data=GET", "when a first sends \"GET\", the message is held back for 1 s"},
 		{"clog:nodes=a,at=1s", "packets from and to a are held back for 1 s, at 1 s"},
 		{"power:node=a,with=b,spec=most,disk=wipe,at=1s",

@@ -63,6 +63,7 @@ static void differences_are_shown(void **state)
 {
 	expect("!,GET a,UNDO,<ok", ".,GET a", "UNDO [new] ok [] ");
 	expect("!,GET a,GET b", ".,SET a,GET a,GET b", "SET a [missing] ");
+	expect("!,GET a,.,.,.,.", ".,GET a,SET a", "SET a [missing] ");
 	expect("POST 1,!,POST 1", "POST 1,.,.,POST 2", "POST 1 [] POST 1 [sent 2 times, 1 without faults] ");
 	expect("!,GET a,SET a y,GET b,SET b,SET a x", ".,SET b,SET a x,GET b,GET a,SET a y",
 	       "SET a y [] SET a x [overtaken by the request of 3.000000s] ");
@@ -78,6 +79,9 @@ static void noise_is_not_shown(void **state)
 	expect("PING,!,PING,PING,PING,PING,PING", "PING,PING,PING,PING", "");
 	expect("!,A,A,A,A,.,.,.,.,.,.", ".,A,A,A,A", "");
 	expect("!,A@" TALK_SOURCE_OMITTED ",!,A@1", ".,A@1,.,A@1", "");
+	expect("POP,POP,!,.,.,!,.", "POP,POP,POP,POP,POP", "");
+	expect("!,GET a,.,.", ".,GET a,SET a", "");
+	expect("!,GET a@2,GET a@1", ".,GET a@1,GET a@2", "");
 	expect("!,?,B", ".,A,B", "");
 	expect("!,TLS data,TLS data", ".,TLS data", "");
 }

@@ -16,7 +16,8 @@ enum { MS = 1000000, HEARTBEATS = 9 };
 
 /*
  * A line is "FROM>TO CONNECTION TEXT", with < for a reply, or "fault" or "failure". A leading * marks a candidate, and
- * ! a late one. Line N is sent at 10*N ms. Every conversation begins with the heartbeats of a to b and c.
+ * ! a late one. The text "hit" is hit by a fault, and one with "test_" begins that test. Line N is sent at 10*N ms.
+ * Every conversation begins with the heartbeats of a to b and c.
  */
 static void add_event(json_t *events, const char *line, json_int_t ns)
 {
@@ -34,6 +35,11 @@ static void add_event(json_t *events, const char *line, json_int_t ns)
 	json_object_set_new(e, "reply", json_boolean(*to == '<'));
 	json_object_set_new(e, "connection", json_integer(strtol(to + strcspn(to, " "), &text, 10)));
 	json_object_set_new(e, "text", json_string(text + 1));
+	if (strstr(text, "hit"))
+		json_object_update_new(e,
+				       json_pack("{s:s, s:I}", "hit_by", "f", "arrived_ns", ns + 35 * (json_int_t)MS));
+	if (strstr(text, "test_"))
+		json_object_set_new(e, "test", json_string(text + 1));
 	if (!strcmp(text + 1, "close"))
 		json_object_set_new(e, "kind", json_string("close"));
 }
@@ -76,13 +82,25 @@ static const struct row {
 	{"closes at the end say nothing", "", "driver>a 1 get|a<driver 1 1|*a<driver 1 close|*a>b 97 close|failure",
 	 "get|1"},
 	{"a close may be the answer", "", "driver>a 1 get|fault|a<driver 1 close|failure", "get|close"},
+	{"each hit is shown", "", "w>d 1 hit1|w>d 2 hit2|w>d 3 hit3|driver>a 5 end|failure", "hit1|hit2|hit3|end"},
+	{"of many, the first and the last", "", "w>d 1 hit1|w>d 2 hit2|w>d 3 hit3|w>d 4 hit4|driver>a 5 end|failure",
+	 "hit1|hit4|end"},
+	{"a request that overtakes a late write", "",
+	 "w>d 1 PUT hit|w>d 2 GET|d<w 2 none|w>d 3 GET|d<w 3 one|driver>a 5 end|failure", "PUT hit|GET|none|end"},
+	{"a test's last write and check", "a.py::test_ab[1]",
+	 "driver>a 1 test_a|driver>a 2 test_ab|fault|driver>a 3 PUT 1|driver>a 4 PUT 2|w>d 5 PUT 3|driver>a 6 check|a<driver 6 no|*w>d 7 bye|*driver>a 8 test_c|driver>a 9 test_d|failure",
+	 "PUT 2|check|no"},
+	{"tests that overlap have no end", "a.py::test_a",
+	 "fault|driver>a 1 test_a|driver>a 2 test_b|driver>a 3 test_a|driver>a 4 end|failure", "end"},
+	{"nor has a test that seems to precede the fault", "a.py::test_a",
+	 "driver>a 1 test_a|driver>a 2 test_b|fault|driver>a 4 end|failure", "end"},
 	{"a run without a failure has no excerpt", "", "*driver>a 1 get", ""},
 };
 
 static void messages_are_chosen(void **state)
 {
 	for (const struct row *row = rows; row < rows + ARRAY_LEN(rows); row++) {
-		json_t *symptom = json_pack("{s:s}", "text", row->symptom);
+		json_t *symptom = json_pack("{s:s}", strstr(row->symptom, "::") ? "test" : "text", row->symptom);
 		json_t *shown = excerpt_events(conversation_of(row->events), symptom);
 		struct buf texts = {0};
 
