@@ -151,6 +151,8 @@ static void set_text(struct followed *c, unsigned side, const char *data, size_t
 		return;
 	out->view.form = FORM_TEXT;
 	out->view.hides_text = c->tls && !translator_has_decoder(&c->translator, side) && !c->s->cfg->tls_text;
+	if (out->view.hides_text)
+		*out->operation.name = 0;
 	out->view.streams = t->streams;
 	out->text = t->lines.len ? t->lines.data : data;
 	out->view.text_size = (uint32_t)MIN(t->lines.len ? t->lines.len : size, (size_t)MESSAGE_HEAD_MAX);
