@@ -106,7 +106,7 @@ static int write_starter(const struct init_command *cmd)
 	const int status = write_configuration(cmd, "simrun.json");
 
 	if (!write_script("cluster.sh", starter_cluster, "a test of a cluster that needs no configuration") ||
-	    !write_script("http_client.py", starter_client, "its client"))
+	    !write_script("http_client.py", starter_client, "a client to edit if no built-in one fits"))
 		return status ?: STATUS_HARNESS;
 	puts("next: put your servers into cluster.sh, then run: simrun hunt ./cluster.sh");
 	return status;
@@ -117,7 +117,7 @@ static void print_help(void)
 	printf("usage: simrun init [-compose FILE [-images FILE]] [FILE | -manual]\n"
 	       "\n"
 	       "Writes a starter configuration to FILE (default simrun.json; - is standard output).\n"
-	       "Without arguments it also writes the test cluster.sh and its client http_client.py,\n"
+	       "Without arguments it also writes the test cluster.sh and a client http_client.py,\n"
 	       "unless they exist. Their comments say what to edit. To read the full reference:\n"
 	       "\n"
 	       "  simrun init -manual | man -l -\n"

@@ -24,6 +24,7 @@
 #include "tracer/filter/filter.h"
 #include "run/after_loading.h"
 #include "run/result/judge.h"
+#include "run/workload/wire/password.h"
 #include "tracer/core/maps.h"
 #include "tracer/hooks/hooks.h"
 #include "tracer/watchpoints/jit.h"
@@ -383,6 +384,7 @@ static int start(struct sim *s, struct err *e)
 	limits_begin(s);
 	init_kernel(s);
 	s->notif = xcalloc(1, sizeof *s->notif);
+	password_load_library();
 	if (pcap_begin(s, e) < 0 || message_reader_begin(s, e) < 0 || enter_view(s, e) < 0)
 		return -1;
 	recorder_begin(s);

@@ -13,7 +13,7 @@
 #define DURATION_IN(member) TIME_IN(SPEC, member, 1, WORKLOAD_TIME_MAX)
 
 static const struct option table[] = {
-	{"targets", "A,B,C", 0, "what the clients connect to; each gets one in SIMRUN_TARGET", TEXT_IN(SPEC, targets)},
+	{"targets", "A,B,C", 0, "URLs, or any names that your clients get in SIMRUN_TARGET", TEXT_IN(SPEC, targets)},
 	{"clients", "N", 0, "number of clients (default: 4, or one for each target)",
 	 NUMBER_IN(SPEC, clients, 1, WORKLOAD_CLIENTS_MAX)},
 	{"for", "DURATION", 0, "how long operations are generated (default: 10s)", DURATION_IN(for_ns)},
@@ -28,8 +28,17 @@ static const struct option table[] = {
 	{"min-ops", "N", 0, "a run with fewer ok operations is inconclusive (default: 10)",
 	 NUMBER_IN(SPEC, min_ops, 1, INT64_MAX)},
 	{"model", "NAME", 0, "a weaker model than the workload's first", TEXT_IN(SPEC, model)},
-	{"consistency", "LEVEL", 0, "of transactions (default: strict-serializable)", TEXT_IN(SPEC, consistency)},
+	{"consistency", "LEVEL", 0, "of transactions (default: strict-serializable, or what -isolation promises)",
+	 TEXT_IN(SPEC, consistency)},
 	{"order", "ORDER", 0, "realtime (default), or process for sequential consistency", TEXT_IN(SPEC, order)},
+	{"isolation", "LEVEL", 0, "postgres://: serializable (default), repeatable-read or read-committed",
+	 TEXT_IN(SPEC, isolation)},
+	{"etcd-reads", "KIND", 0, "etcd://: linearizable (default) or serializable", TEXT_IN(SPEC, etcd_reads)},
+	{"http-read", "TEMPLATE", 0, "http://: the request of a read (default: GET /$KEY)", TEXT_IN(SPEC, http_read)},
+	{"http-write", "TEMPLATE", 0, "http://: the request of a write (default: PUT /$KEY $VALUE)",
+	 TEXT_IN(SPEC, http_write)},
+	{"http-value", "PATH", 0, "http://: the member of a JSON reply that has the value", TEXT_IN(SPEC, http_value)},
+	{"http-ok", "TEXT", 0, "http://: a write whose reply lacks this text is unknown", TEXT_IN(SPEC, http_ok)},
 	{"read", "COMMAND", 0, "prints the value of $KEY, the set's elements or the count",
 	 TEXT_IN(SPEC, command[SHELL_READ])},
 	{"write", "COMMAND", 0, "sets $KEY to $VALUE", TEXT_IN(SPEC, command[SHELL_WRITE])},
@@ -45,10 +54,12 @@ static const struct option table[] = {
 
 static void help(FILE *out)
 {
-	fputs("usage: simrun workload NAME [OPTIONS] -- CLIENT [ARGS]\n"
+	fputs("usage: simrun workload NAME [OPTIONS] -targets URL,...\n"
+	      "       simrun workload NAME [OPTIONS] -- CLIENT [ARGS]\n"
 	      "       simrun workload NAME [OPTIONS] -read COMMAND -write COMMAND ...\n"
 	      "\n"
 	      "Generates operations from the seed, records their history and has it checked.\n"
+	      "There are built-in clients for redis://, postgres://, etcd:// and http://.\n"
 	      "CLIENT reads one JSON request a line and answers each with one line:\n"
 	      "\n"
 	      "  {\"type\":\"write\",\"msg_id\":1,\"key\":0,\"value\":3}     {\"type\":\"write_ok\"}\n"

@@ -11,6 +11,7 @@
 #include "run/workload/workload.h"
 
 #include <errno.h>
+#include <netdb.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -78,9 +79,22 @@ static bool had_no_faults(struct workload_host *host)
 	return false;
 }
 
+static void resolve(const char *name, struct buf *lines)
+{
+	struct addrinfo *all;
+	char address[NI_MAXHOST];
+
+	if (getaddrinfo(name, NULL, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &all))
+		return;
+	for (const struct addrinfo *a = all; a; a = a->ai_next)
+		if (!getnameinfo(a->ai_addr, a->ai_addrlen, address, sizeof address, NULL, 0, NI_NUMERICHOST))
+			buf_addf(lines, "%s %s\n", address, name);
+	freeaddrinfo(all);
+}
+
 static int64_t perform(const struct workload_syscall *call)
 {
-	const long result = syscall((long)call->nr, call->arg[0], call->arg[1], call->arg[2], call->arg[3], 0L);
+	const long result = syscall((long)call->nr, call->arg[0], call->arg[1], call->arg[2], call->arg[3], 0L, 0L);
 
 	return result < 0 ? -errno : result;
 }
@@ -139,6 +153,9 @@ int workload_run_natively(const struct tool *t)
 					     .seed = simrun_random(),
 					     .checks_all = true,
 					     .doubts_client = true,
+					     .loads_clients_once = true,
+					     .store_id = simrun_random() >> 16,
+					     .resolve = resolve,
 					     .memory = (uintptr_t)native.memory,
 					     .put = put,
 					     .get = get,

@@ -15,5 +15,8 @@ done
 
 # 2. Give them work. The workload waits until every target answers, reads and writes keys for 5 s of virtual time,
 # and checks that the history is linearizable. "simrun workload -h" lists other workloads.
-# http_client.py turns each operation into a request; edit it to match your API.
-simrun workload register -targets "$peers" -for 5s -- ./http_client.py
+# Edit the two requests to match your API. Targets with redis://, postgres:// or etcd:// need neither.
+# For another API, replace both options by "-- ./http_client.py", and edit that program.
+# shellcheck disable=SC2016 # simrun fills in $KEY and $VALUE
+simrun workload register -targets http://127.0.0.1:7001,http://127.0.0.1:7002,http://127.0.0.1:7003 -for 5s \
+	-http-read 'GET /kv/$KEY' -http-write 'PUT /kv/$KEY $VALUE'

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A client for "simrun workload register". It reads one operation a line, and turns it into an HTTP request.
 
-It keeps running, which is faster than starting curl for each operation. Edit perform() to match your API.
+You need it only if -http-read and -http-write cannot express your API. Edit perform() to match that.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ import sys
 from http.client import HTTPConnection, HTTPException
 from urllib.parse import urljoin, urlsplit
 
-TARGET = os.environ["SIMRUN_TARGET"]  # HOST:PORT, one of -targets
+TARGET = os.environ["SIMRUN_TARGET"].split("://")[-1]  # HOST:PORT of one of -targets
 TIMEOUT = 1.5  # seconds; after the workload's -timeout, simrun would start a new client
 UNSUPPORTED, NO_EFFECT = 10, 11  # an error without a code may or may not have taken effect
 

@@ -6,13 +6,14 @@ here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/lib/example_begin.bash
 . "$here/../../tests/lib/example_begin.bash"
 soak=${1:-}
+time_limit=1200
 cp "$here/simrun.json" .
 
 example() { # NAME UNSAFE_SETTING FAULT FAILURE [OPTION...]
 	local name=$1 unsafe=$2 fault=$3 failure="^FAIL .* $4" command=("${@:5}" "$here/$1.sh")
 	if [ "$soak" ]; then
-		answers 0 "$name: a hunt of 100 runs passes" '^100 runs: (9[0-9]|100) passed, 0 failed' \
-			simrun hunt -c simrun.json -runs 100 "${command[@]}"
+		answers 0 "$name: a hunt of 200 runs passes" '^200 runs: (1[89][0-9]|200) passed, 0 failed' \
+			simrun hunt -c simrun.json -runs 200 "${command[@]}"
 		answers 1 "$name: a hunt catches $unsafe" "$failure" \
 			simrun hunt -c simrun.json -runs 100 -until-fail -shrink 0 -env "$unsafe" "${command[@]}"
 	else
@@ -22,20 +23,20 @@ example() { # NAME UNSAFE_SETTING FAULT FAILURE [OPTION...]
 	fi
 }
 
-if have redis redis-server redis-cli; then
+if have redis redis-server; then
 	example redis READS=replica cut:from=primary,to=replica,event=setup_complete,for=2s 'linearizability: .*stale read'
 fi
 if have etcd etcd etcdctl; then
-	example etcd READS=s 'partition:groups=etcd1|etcd2+etcd3,event=setup_complete,for=3s' 'linearizability: .*stale read'
+	example etcd READS=serializable 'partition:groups=etcd1|etcd2+etcd3,event=setup_complete,for=3s' 'linearizability: .*stale read'
 	succeeds 'etcd with an operator passes' simrun -c simrun.json -faults none -env SNAPSHOT_EVERY=5 "$here/operated-etcd.sh"
 	for action in compact 'upgrade 3' promote; do says "the operator gets through: $action" "^operator: $action"; done
 fi
-if have postgres psql setpriv /usr/bin/python3; then
+if have postgres psql setpriv; then
 	share_with_users
 	install -d -m 777 "$work/postgres"
 	export DATA=$work/postgres/data
 	answers 0 'postgres: natively' '^[1-9][0-9]* acknowledged' "$private_net" "$here/postgres.sh"
-	example postgres 'ISOLATION=read committed' slow-link:from=postgres,to=driver,delay=2ms,event=setup_complete,for=1s \
+	example postgres ISOLATION=repeatable-read slow-link:from=postgres,to=driver,delay=2ms,event=setup_complete,for=1s \
 		'isolation: .* not serializable' -env DATA
 fi
 done_testing

@@ -62,10 +62,7 @@ for n in 1 2 3; do
 done
 for n in 1 2 3; do retry is_healthy $n; done
 
-# shellcheck disable=SC2016 # the commands' shell expands the variables
-simrun workload register -targets "$targets" -clients 3 -keys 1 -for 15s -rate 2 \
-	-read 'etcdctl --endpoints $TARGET get --print-value-only $KEY' \
-	-write 'etcdctl --endpoints $TARGET put $KEY $VALUE' &
+simrun workload register -targets "${targets//http/etcd}" -clients 3 -keys 1 -for 15s -rate 2 &
 workload=$!
 sleep 1
 operate

@@ -1,8 +1,7 @@
 #!/bin/bash
-# One PostgreSQL server, checked as serializable. ISOLATION='read committed' runs the transactions at that level.
+# One PostgreSQL server, checked as serializable. ISOLATION=repeatable-read runs the transactions at that level.
 # DATA names a data directory to keep. If a native run has made it, simulated runs are spared initdb.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
 for bin in /usr/lib/postgresql/*/bin; do :; done # the newest
 dir=$(mktemp -d)
 data=${DATA:-$dir/data}
@@ -18,7 +17,5 @@ SIMRUN_NODE=postgres "${as[@]}" sh -c 'rm -f "$0/postmaster.pid"; exec "$@"' "$d
 	"$bin/postgres" -D "$data" -p 15432 -k '' -h 127.0.0.1 -c shared_buffers=1MB \
 	-c deadlock_timeout=50ms -c recovery_init_sync_method=syncfs -c autovacuum=off >log 2>&1 &
 
-table='drop table if exists lists; create table lists (key int primary key, list int[])'
-for _ in {1..300}; do "$bin/psql" -h 127.0.0.1 -p 15432 -U postgres -qc "$table" 2>/dev/null && break; sleep 0.2; done
-PYTHONPATH=$here/../../sdk/python/src simrun workload list-append -targets 15432 -clients 2 -keys 2 -for 1s -rate 30 \
-	-consistency serializable -- /usr/bin/python3 "$here/postgres.py"
+simrun workload list-append -targets postgres://postgres@127.0.0.1:15432 -isolation "${ISOLATION:-serializable}" \
+	-consistency serializable -clients 2 -keys 2 -for 1s -rate 30

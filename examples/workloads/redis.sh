@@ -12,13 +12,6 @@ start() { # name port options...
 start primary 7001
 start replica 7002 --replicaof 127.0.0.1 7001
 
-targets=7001
-[ "${READS:-}" != replica ] || targets=7001,7002
-
-# Without -e, redis-cli exits with 0 after an error, which would count as an acknowledgement.
-export SWAP="if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end redis.call('set', KEYS[1], ARGV[2]) return 1"
-# shellcheck disable=SC2016 # the commands' shell expands the variables
-simrun workload register -targets $targets -keys 1 -for 1s -rate 10 \
-	-read 'redis-cli -e -p $TARGET get $KEY' \
-	-write 'redis-cli -e -p 7001 set $KEY $VALUE' \
-	-cas 'redis-cli -e -p 7001 eval "$SWAP" 1 $KEY $FROM $TO'
+targets=redis://127.0.0.1:7001
+[ "${READS:-}" != replica ] || targets+=,redis://127.0.0.1:7002
+simrun workload register -targets $targets -keys 1 -for 1s -rate 10

@@ -135,6 +135,36 @@ static int take_order(struct parser *p, const json_t *j, void *to)
 	return take_text(p, j, to, &spec_of(to)->order);
 }
 
+static int take_isolation(struct parser *p, const json_t *j, void *to)
+{
+	return take_text(p, j, to, &spec_of(to)->isolation);
+}
+
+static int take_etcd_reads(struct parser *p, const json_t *j, void *to)
+{
+	return take_text(p, j, to, &spec_of(to)->etcd_reads);
+}
+
+static int take_http_read(struct parser *p, const json_t *j, void *to)
+{
+	return take_text(p, j, to, &spec_of(to)->http_read);
+}
+
+static int take_http_write(struct parser *p, const json_t *j, void *to)
+{
+	return take_text(p, j, to, &spec_of(to)->http_write);
+}
+
+static int take_http_value(struct parser *p, const json_t *j, void *to)
+{
+	return take_text(p, j, to, &spec_of(to)->http_value);
+}
+
+static int take_http_ok(struct parser *p, const json_t *j, void *to)
+{
+	return take_text(p, j, to, &spec_of(to)->http_ok);
+}
+
 static int take_command(struct parser *p, const json_t *j, void *to)
 {
 	return take_text(p, j, to, &spec_of(to)->command[shell_op_find(p->way[p->depth - 1].key)]);
@@ -142,7 +172,8 @@ static int take_command(struct parser *p, const json_t *j, void *to)
 
 static const struct field generate_fields[] = {
 	{"name", take_name, "\"register\"", .help = "the workload; `simrun workload -h` lists them"},
-	{"targets", take_targets, "[\"n1:7001\", \"n2:7001\"]", .help = "what the clients connect to"},
+	{"targets", take_targets, "[\"n1:7001\", \"n2:7001\"]",
+	 .help = "what the clients connect to; without a command, URLs select a built-in client"},
 	{"clients", take_clients, "8", .help = "the number of clients; default 4, or one for each target"},
 	{"for", take_duration, "\"5s\"", .help = "how long operations are generated; default `duration`, or else 10s"},
 	{"rate", take_rate, "50", .help = "operations a second, of all clients; default 20"},
@@ -154,8 +185,19 @@ static const struct field generate_fields[] = {
 	{"min_ops", take_min_ops, "50", .help = "a run with fewer ok operations is inconclusive; default 10"},
 	{"model", take_model, "\"set-full\"", .help = "a weaker model than the workload's first"},
 	{"consistency", take_consistency, "\"serializable\"",
-	 .help = "the level of transactions; default `strict-serializable`"},
+	 .help = "the level of transactions; default `strict-serializable`, or what `isolation` promises"},
 	{"order", take_order, "\"process\"", .help = "`realtime`, or `process` for sequential consistency"},
+	{"isolation", take_isolation, "\"repeatable-read\"",
+	 .help = "for postgres://, serializable (default), repeatable-read or read-committed"},
+	{"etcd_reads", take_etcd_reads, "\"serializable\"",
+	 .help = "for etcd://, linearizable (default) or serializable"},
+	{"http_read", take_http_read, "\"GET /kv/$KEY\"",
+	 .help = "for http://, the request of a read (default: GET /$KEY)"},
+	{"http_write", take_http_write, "\"POST /kv/$KEY $VALUE\"",
+	 .help = "for http://, the request of a write (default: PUT /$KEY $VALUE)"},
+	{"http_value", take_http_value, "\"node.value\"",
+	 .help = "for http://, the member of a JSON reply that has the value"},
+	{"http_ok", take_http_ok, "\"true\"", .help = "for http://, a write whose reply lacks this text is unknown"},
 	{"read", take_command, "\"kv get $KEY\"", .help = "the shell command that prints the value, set or count"},
 	{"write", take_command, "\"kv put $KEY $VALUE\"", .help = "the shell command that writes a register"},
 	{"cas", take_command, "\"kv cas $KEY $FROM $TO\"",

@@ -1,4 +1,5 @@
-/* One client: its process, the recording of its requests, and the rule that whatever is unclear is unknown. */
+/* One client: its process or session, the recording of its requests, and the rule that whatever is unclear is unknown.
+ */
 #include "run/workload/state.h"
 
 #include "base/duration.h"
@@ -15,7 +16,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
-enum { QUOTE_MAX = 160 };
+enum { QUOTE_MAX = 160, DENIALS_MAX = 6 };
 
 void workload_end(struct workload *w, enum workload_end end, const char *group, const char *format, ...)
 {
@@ -96,6 +97,10 @@ void client_send(struct workload *w, struct client *client, json_t *request, boo
 	client->op = recorded ? record(w, invocation_message(request, w->model->flags, client->process)) : -1;
 	client->sent_ns = w->now_ns;
 	client->deadline_ns = w->now_ns + timeout_ns;
+	if (client->session) {
+		session_send(client->session, request, w->phase < PHASE_LOAD);
+		return;
+	}
 	if (!w->spec.client) {
 		start_command(w, client);
 		return;
@@ -145,7 +150,7 @@ static void end_with_corrupt_read(struct workload *w, const struct client *clien
 	buf_add_json(&request, client->request);
 	workload_end(w, WORKLOAD_CORRUPT_READ, UNWRITTEN_VALUE, UNWRITTEN_VALUE ": %s; the request was %s%s",
 		     client->trouble.data, request.data,
-		     w->spec.client ? "" : " (after an error, a command must not exit with 0)");
+		     w->spec.client || client->session ? "" : " (after an error, a command must not exit with 0)");
 	buf_clear(&request);
 }
 
@@ -154,7 +159,7 @@ static void note_answer(struct workload *w, struct client *client, const struct 
 {
 	buf_reset(&client->trouble);
 	if (answer->outcome != OUTCOME_OK) {
-		buf_adds(&client->trouble, "the answer was ");
+		buf_adds(&client->trouble, client->session ? "" : "the answer was ");
 		quote(&client->trouble, text, len);
 	}
 	if (answer->malformed)
@@ -166,7 +171,7 @@ static void note_answer(struct workload *w, struct client *client, const struct 
 /* The text shows a command whose variables the script has expanded by mistake. */
 static void note_command(const struct workload *w, struct client *client)
 {
-	if (w->spec.client)
+	if (w->spec.client || client->session)
 		return;
 	buf_adds(&client->trouble, "; the command was: ");
 	quote(&client->trouble, command_of(w, client), strlen(command_of(w, client)));
@@ -238,6 +243,35 @@ static bool find_answer(struct workload *w, struct client *client, struct answer
 	return true;
 }
 
+/* A few tries give a new user or password the time to reach a replica. */
+static void note_denial(struct workload *w, struct client *client, bool is_denied)
+{
+	client->denials = is_denied && w->phase < PHASE_LOAD ? client->denials + 1 : 0;
+	if (client->denials >= DENIALS_MAX && !w->host->had_faults(w->host))
+		workload_end(w, WORKLOAD_BAD_CLIENT, "access denied",
+			     "access denied by %s; check the login in the target, %s://USER:PASSWORD@HOST",
+			     client->trouble.data, w->sessions.protocol->scheme);
+}
+
+/* As find_answer(), for a built-in client, which may be idle. */
+static bool find_reply(struct workload *w, struct client *client, struct answer *answer)
+{
+	const struct session_result *result = session_poll(client->session);
+
+	if (!result && client->request && w->now_ns >= client->deadline_ns) {
+		note_timeout(w, client);
+		result = session_abandon(client->session, client->trouble.data);
+	}
+	if (!result)
+		return false;
+	answer->outcome = result->outcome;
+	if (result->outcome == OUTCOME_OK)
+		*answer = answer_of_value(w->kind, client->request, result->value);
+	note_answer(w, client, answer, result->text.data, result->text.len);
+	note_denial(w, client, result->is_denied);
+	return true;
+}
+
 /* An operation with an unknown outcome stays open for ever, so its process number cannot be used again. */
 static json_t *complete(struct workload *w, struct client *client, const struct answer *answer)
 {
@@ -258,7 +292,8 @@ static json_t *complete(struct workload *w, struct client *client, const struct 
 		w->generator.with_cas = false;
 	if (answer->outcome == OUTCOME_UNKNOWN && client->op >= 0)
 		client->process += (int64_t)w->nclients;
-	if (answer->outcome == OUTCOME_UNKNOWN || !w->spec.client)
+	if ((answer->outcome == OUTCOME_UNKNOWN && !(answer->renewed && w->host->loads_clients_once)) ||
+	    !w->spec.client)
 		child_stop(&w->children, client->child);
 	return request;
 }
@@ -280,7 +315,7 @@ json_t *client_poll(struct workload *w, struct client *client, struct answer *an
 	json_t *request = NULL;
 
 	*answer = (struct answer){.outcome = OUTCOME_UNKNOWN};
-	if (client->request && find_answer(w, client, answer))
+	if (client->session ? find_reply(w, client, answer) : client->request && find_answer(w, client, answer))
 		request = complete(w, client, answer);
 	if (!client->request)
 		check_idle(w, client);
@@ -289,6 +324,8 @@ json_t *client_poll(struct workload *w, struct client *client, struct answer *an
 
 void client_stop(struct workload *w, struct client *client)
 {
+	if (client->session)
+		session_stop(client->session);
 	if (client->request)
 		json_decref(complete(w, client, &(struct answer){.outcome = OUTCOME_UNKNOWN}));
 	child_stop(&w->children, client->child);

@@ -3,10 +3,12 @@
  *
  * A workload makes no syscall. It names one after the other, and the host makes them. In a simulation they enter the
  * run's hash, as do the requests, so stored runs depend on all code of this folder. A change of what a workload does
- * needs a new value of run_config.builtin_tool, with the old behaviour for the old value.
+ * needs a row of run/behaviours.def, which reaches it as a flag of the host.
  */
 #ifndef WORKLOAD_HOST_H
 #define WORKLOAD_HOST_H
+
+#include "base/buf.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -46,6 +48,11 @@ struct workload_host {
 	bool checks_all;
 	/* Without a fault, a final phase that waits for a type of request that never worked gives no verdict. */
 	bool doubts_client;
+	/* Set-up starts every client, and a client program that renews itself is not replaced. */
+	bool loads_clients_once;
+	/* If not 0, it is in the names of the built-in clients' keys, because the store may have those of earlier runs.
+	 */
+	uint64_t store_id;
 	uint64_t memory; /* the address of WORKLOAD_MEMORY bytes in the process, for the arguments of syscalls */
 
 	/* These two copy to and from the start of that memory. */
@@ -63,6 +70,8 @@ struct workload_host {
 	struct load_change (*other_load)(struct workload_host *host);
 	void (*end_faults)(struct workload_host *host);
 	bool (*had_faults)(struct workload_host *host);
+	/* Appends the name's addresses as lines of hosts(5). NULL: /etc/hosts has all names. */
+	void (*resolve)(const char *name, struct buf *lines);
 };
 
 #endif

@@ -104,7 +104,7 @@ static struct answer bad_result(const json_t *request, const char *expected)
 	return answer;
 }
 
-static struct answer answer_of_value(const struct workload_kind *kind, const json_t *request, const json_t *value)
+struct answer answer_of_value(const struct workload_kind *kind, const json_t *request, const json_t *value)
 {
 	json_t *result = kind->result(request, value);
 
@@ -173,10 +173,11 @@ struct answer answer_of_line(const struct workload_kind *kind, const json_t *req
 			     size_t len)
 {
 	json_t *body = json_loadb(line, len, JSON_REJECT_DUPLICATES, NULL);
-	const struct answer answer = answer_of_body(kind, request, msg_id, body);
+	struct answer answer = answer_of_body(kind, request, msg_id, body);
 
 	if (!body && is_whole_success(request, line, len))
 		return bad_result(request, answer.malformed);
+	answer.renewed = !answer.malformed && json_flag_at(body, "renewed");
 	json_decref(body);
 	return answer;
 }

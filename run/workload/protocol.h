@@ -11,6 +11,7 @@ struct answer {
 	const char *malformed; /* what was expected instead, or NULL. The outcome is then unknown */
 	bool corrupt;          /* it is malformed, but says that a read has succeeded */
 	bool unsupported;      /* the client does not have this operation */
+	bool renewed;          /* after an unknown outcome: the client is as new, and need not be replaced */
 };
 
 const char *request_type(const json_t *request);
@@ -22,6 +23,8 @@ void request_variables(const json_t *request, struct strvec *env);
 bool request_only_reads(const json_t *request);
 bool request_observes(const json_t *request);
 
+/* The answer of a request that has succeeded with this value, which may be NULL. */
+struct answer answer_of_value(const struct workload_kind *kind, const json_t *request, const json_t *value);
 /* Interprets a line of a client program. */
 struct answer answer_of_line(const struct workload_kind *kind, const json_t *request, int64_t msg_id, const char *line,
 			     size_t len);

@@ -5,6 +5,7 @@
 #include "checker/txn/txn.h"
 #include "vclock/clock.h"
 #include "run/workload/kind.h"
+#include "run/workload/wire/wire.h"
 
 #include <string.h>
 
@@ -69,7 +70,7 @@ static int check_commands(const struct workload_spec *spec, const struct workloa
 	const unsigned optional = 1U << SHELL_CAS;
 
 	if (!spec->client && !kind->shell_ops)
-		return err_set(e, 0, "the workload %s needs a client program", kind->name);
+		return err_set(e, 0, "the workload %s needs URLs as targets, or a client program", kind->name);
 	for (unsigned op = 0; op < SHELL_OPS; op++) {
 		const char *name = shell_op_names[op], *command = spec->command[op];
 
@@ -80,7 +81,8 @@ static int check_commands(const struct workload_spec *spec, const struct workloa
 		if (command && !*command)
 			return err_set(e, 0, "the command for '%s' is empty", name);
 		if (!command && !spec->client && (kind->shell_ops & ~optional) >> op & 1)
-			return err_set(e, 0, "the workload %s needs a client program, or a command for '%s'",
+			return err_set(e, 0,
+				       "the workload %s needs URLs as targets, a client program, or a command for '%s'",
 				       kind->name, name);
 	}
 	if (spec->command[SHELL_CAS] && !(workload_model_find(kind, spec->model)->flags & MODEL_CAS))
@@ -96,14 +98,16 @@ int workload_spec_check(const struct workload_spec *spec, struct err *e)
 	if (!kind)
 		return unknown_kind(spec->name, e);
 	if (targets && (!*targets || *targets == ',' || strstr(targets, ",,") || targets[strlen(targets) - 1] == ','))
-		return err_set(e, 0, "a target is empty in '%s'; expected names with commas between them", targets);
+		return err_set(e, 0, "a target is empty; expected names with commas between them");
 	if (count_targets(spec) > WORKLOAD_CLIENTS_MAX)
 		return err_set(e, 0, "too many targets; at most %d are allowed", WORKLOAD_CLIENTS_MAX);
 	if (spec->keys && !kind->keys)
 		return err_set(e, 0, "the workload %s has no keys; leave out their number", kind->name);
 	if (spec->keys && spec->keys < kind->fewest_keys)
 		return err_set(e, 0, "the workload %s needs at least %u keys", kind->name, kind->fewest_keys);
-	return check_checker(spec, kind, e) < 0 ? -1 : check_commands(spec, kind, e);
+	if (check_checker(spec, kind, e) < 0 || wire_check(spec, e) < 0)
+		return -1;
+	return wire_is_wanted(spec) ? 0 : check_commands(spec, kind, e);
 }
 
 static void default_to(int64_t *member, int64_t value)
@@ -115,6 +119,7 @@ static void default_to(int64_t *member, int64_t value)
 void workload_spec_complete(struct workload_spec *spec)
 {
 	const struct workload_kind *kind = workload_kind_find(spec->name);
+	const struct wire_protocol *protocol = wire_protocol_of(spec);
 
 	default_to(&spec->clients, MAX(count_targets(spec), 4U));
 	default_to(&spec->keys, kind->keys);
@@ -128,5 +133,6 @@ void workload_spec_complete(struct workload_spec *spec)
 	if (!spec->model)
 		spec->model = kind->models[0].name;
 	if (!spec->consistency && kind->has_transactions)
-		spec->consistency = "strict-serializable";
+		spec->consistency =
+			protocol && protocol->consistency ? protocol->consistency(spec) : "strict-serializable";
 }

@@ -4,6 +4,7 @@
 
 #include "run/workload/children.h"
 #include "run/workload/protocol.h"
+#include "run/workload/wire/session.h"
 #include "run/workload/workload.h"
 
 #define UNWRITTEN_VALUE "a read returned a value that no client wrote"
@@ -11,6 +12,8 @@
 /* Makes one request at a time, to one target. */
 struct client {
 	struct child *child;
+	struct session *session; /* of a built-in client, which has no process; otherwise NULL */
+	unsigned denials;        /* of its last requests in set-up */
 	const char *target;
 	int64_t process; /* its number in the history */
 	int64_t msg_id;
@@ -32,6 +35,7 @@ struct client {
 enum workload_phase {
 	PHASE_PREPARE,     /* set-up: one target accepts the kind's first request */
 	PHASE_PROBE,       /* set-up: every target answers */
+	PHASE_WARM_UP,     /* set-up: the other clients try once, so that a snapshot has them loaded and connected */
 	PHASE_LOAD,        /* the clients make generated requests */
 	PHASE_FINAL_WRITE, /* one target accepts a write */
 	PHASE_FINAL_READ,  /* rounds in which every target is read, until all have caught up */
@@ -45,6 +49,7 @@ struct workload {
 	struct generator generator;
 	struct rng timing;
 	struct children children;
+	struct sessions sessions;
 	struct strvec targets;
 	struct client *client; /* client i has target i modulo their number, and each target has a client */
 	size_t nclients;
@@ -81,7 +86,7 @@ void client_send(struct workload *w, struct client *client, json_t *request, boo
  * the result. The client is idle then.
  */
 json_t *client_poll(struct workload *w, struct client *client, struct answer *answer);
-/* Kills the client's process. An open request becomes unknown. */
+/* Kills the client's process, or closes its connections. An open request becomes unknown. */
 void client_stop(struct workload *w, struct client *client);
 
 /* workload.c */

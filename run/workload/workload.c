@@ -51,7 +51,7 @@ static void begin_round(struct workload *w, int64_t at_ns)
 		struct client *client = &w->client[i];
 
 		json_array_clear(client->results);
-		client->done = i >= w->targets.n;
+		client->done = w->phase == PHASE_WARM_UP ? i < w->targets.n : i >= w->targets.n;
 		client->next_ns = at_ns;
 		client->backoff_ns = 0;
 	}
@@ -68,7 +68,7 @@ void workload_enter(struct workload *w, enum workload_phase phase)
 /* The first client that has not finished its part of the round, or NULL. */
 static const struct client *first_undone(const struct workload *w)
 {
-	for (size_t i = 0; i < w->targets.n; i++)
+	for (size_t i = 0; i < w->nclients; i++)
 		if (!w->client[i].done)
 			return &w->client[i];
 	return NULL;
@@ -268,6 +268,8 @@ static void on_phase_end(struct workload *w)
 		workload_end(w, WORKLOAD_NO_SETUP, "set-up was not complete", "%s was not ready within %s: %s",
 			     target_name(client), time_text(w->spec.setup_ns).text, client_trouble(client));
 		break;
+	case PHASE_WARM_UP:
+		BUG("the warm-up has no time limit");
 	case PHASE_LOAD:
 		if (!lengthen_load(w) && !extend_load(w))
 			begin_final_phase(w);
@@ -296,6 +298,28 @@ static void after_try(struct workload *w, enum op_outcome outcome)
 		w->client[next].next_ns = w->now_ns + (next ? 0 : longer_pause(&w->pause_ns));
 }
 
+static bool has_commands(const struct workload *w)
+{
+	return !w->spec.client && !w->sessions.protocol;
+}
+
+/* The other clients start only now, because each try before the targets are ready may cost a process. */
+static void begin_warm_up(struct workload *w)
+{
+	workload_enter(w, PHASE_WARM_UP);
+	w->phase_end_ns = INT64_MAX; /* each request has its own limit */
+	if (!w->host->loads_clients_once || has_commands(w) || !first_undone(w))
+		begin_load(w);
+}
+
+/* Any outcome will do: a server may accept fewer clients than there are. */
+static void after_warm_up(struct workload *w, struct client *client)
+{
+	client->done = true;
+	if (!first_undone(w))
+		begin_load(w);
+}
+
 static void after_probe(struct workload *w, struct client *client, const struct answer *answer)
 {
 	client->done = answer->result && (!w->kind->is_ready || w->kind->is_ready(&w->generator, answer->result));
@@ -305,7 +329,7 @@ static void after_probe(struct workload *w, struct client *client, const struct 
 		add_result(&client->trouble, answer->result);
 	}
 	if (!first_undone(w))
-		begin_load(w);
+		begin_warm_up(w);
 }
 
 static void after_final_read(struct workload *w, struct client *client, json_t *result)
@@ -327,6 +351,8 @@ static void after_answer(struct workload *w, struct client *client, const json_t
 		after_try(w, answer->outcome);
 	else if (w->phase == PHASE_PROBE)
 		after_probe(w, client, answer);
+	else if (w->phase == PHASE_WARM_UP)
+		after_warm_up(w, client);
 	else if (answer->result)
 		after_final_read(w, client, answer->result);
 	else
@@ -355,6 +381,7 @@ static json_t *next_request(struct workload *w, const struct client *client)
 	case PHASE_PREPARE:
 		return w->kind->prepare(&w->generator);
 	case PHASE_PROBE:
+	case PHASE_WARM_UP:
 		return w->kind->probe(&w->generator);
 	case PHASE_LOAD:
 		w->ops_left--;
@@ -369,7 +396,7 @@ static json_t *next_request(struct workload *w, const struct client *client)
 
 static bool is_recorded(const struct workload *w, const json_t *request)
 {
-	if (w->phase == PHASE_PROBE)
+	if (w->phase == PHASE_PROBE || w->phase == PHASE_WARM_UP)
 		return !request_only_reads(request);
 	if (w->phase == PHASE_FINAL_READ && (w->model->flags & MODEL_FINAL_READS))
 		return w->caught_up;
@@ -441,12 +468,20 @@ static void shut_down(struct workload *w)
 	if (w->phase == PHASE_FINAL_READ)
 		buf_addf(&w->children.report, "%" PRId64 " acknowledged, %" PRId64 " unknown, %" PRId64 " refused\n",
 			 w->count[OUTCOME_OK], w->count[OUTCOME_UNKNOWN], w->count[OUTCOME_FAILED]);
-	if (w->phase == PHASE_FINAL_READ && !w->spec.client && !w->saw_value)
+	if (w->phase == PHASE_FINAL_READ && has_commands(w) && !w->saw_value)
 		buf_adds(&w->children.report,
 			 "no read has shown a value; do the commands exit with 0 after an error?\n");
+	if (w->phase == PHASE_FINAL_READ && w->sessions.protocol == &wire_http && !w->saw_value)
+		buf_adds(&w->children.report,
+			 "no read has shown a value; do -http-read and -http-value fit the server?\n");
 	if (w->generator.renames_accounts && w->host->checks_all)
 		buf_adds(&w->children.report,
 			 "lost transfers go unnoticed, because reads do not name the accounts 0, 1 and so on\n");
+}
+
+static bool choose_work(struct workload *w, struct workload_syscall *next)
+{
+	return sockets_work(&w->sessions.sockets, next) || children_work(&w->children, next);
 }
 
 bool workload_step(struct workload *w, int64_t result, int64_t now_ns, struct workload_syscall *next)
@@ -454,7 +489,9 @@ bool workload_step(struct workload *w, int64_t result, int64_t now_ns, struct wo
 	int64_t wake_ns;
 
 	w->now_ns = now_ns;
-	if (w->started) {
+	if (w->sessions.sockets.awaits_result) {
+		sockets_result(&w->sessions.sockets, result);
+	} else if (w->started) {
 		children_result(&w->children, result);
 	} else {
 		w->started = true;
@@ -462,24 +499,28 @@ bool workload_step(struct workload *w, int64_t result, int64_t now_ns, struct wo
 		workload_enter(w, w->kind->prepare ? PHASE_PREPARE : PHASE_PROBE);
 	}
 	/* Pending reads come first, or an answer that has arrived could count as timed out. */
-	if (children_work(&w->children, next))
+	if (choose_work(w, next))
 		return true;
 	if (w->outcome.end != WORKLOAD_RUNS)
 		return false;
 	wake_ns = advance(w);
 	if (w->outcome.end != WORKLOAD_RUNS)
 		shut_down(w);
-	if (children_work(&w->children, next))
+	if (choose_work(w, next))
 		return true;
 	if (w->outcome.end != WORKLOAD_RUNS)
 		return false;
-	children_wait(&w->children, MAX(wake_ns - now_ns, (int64_t)0), next);
+	if (w->sessions.protocol)
+		sockets_wait(&w->sessions.sockets, MAX(wake_ns - now_ns, (int64_t)0), next);
+	else
+		children_wait(&w->children, MAX(wake_ns - now_ns, (int64_t)0), next);
 	return true;
 }
 
 struct workload *workload_new(const struct workload_spec *spec, struct workload_host *host)
 {
 	struct workload *w = xnew(struct workload);
+	const struct wire_protocol *protocol = wire_protocol_of(spec);
 	char *list = xstrdup(spec->targets ? spec->targets : ""), *rest = list;
 
 	w->spec = *spec;
@@ -491,7 +532,8 @@ struct workload *workload_new(const struct workload_spec *spec, struct workload_
 	w->kind = workload_kind_find(spec->name);
 	w->model = workload_model_find(w->kind, spec->model);
 	generator_init(&w->generator, host->seed, w->spec.keys);
-	w->generator.with_cas = (w->model->flags & MODEL_CAS) && (spec->client || spec->command[SHELL_CAS]);
+	w->generator.with_cas = (w->model->flags & MODEL_CAS) &&
+				(protocol ? protocol->has_cas : spec->client || spec->command[SHELL_CAS]);
 	w->generator.write_percent = w->model->flags & MODEL_FINAL_READS ? 100 : w->spec.write_percent;
 	rng_init(&w->timing, host->seed, "timing");
 	while (rest)
@@ -500,8 +542,11 @@ struct workload *workload_new(const struct workload_spec *spec, struct workload_
 	w->nclients = MAX((size_t)w->spec.clients, w->targets.n);
 	w->client = xnewn(struct client, w->nclients);
 	children_init(&w->children, host, w->nclients);
+	if (protocol)
+		sessions_init(&w->sessions, &w->spec, host, &w->targets, w->nclients);
 	for (size_t i = 0; i < w->nclients; i++)
 		w->client[i] = (struct client){.child = &w->children.v[i],
+					       .session = protocol ? session_at(&w->sessions, i) : NULL,
 					       .target = w->targets.v[i % w->targets.n],
 					       .process = (int64_t)i,
 					       .results = json_array()};
@@ -523,6 +568,7 @@ void workload_free(struct workload *w)
 	}
 	free(w->client);
 	children_clear(&w->children);
+	sessions_clear(&w->sessions);
 	strvec_clear(&w->targets);
 	generator_clear(&w->generator);
 	buf_clear(&w->difference);

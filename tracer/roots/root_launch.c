@@ -166,6 +166,8 @@ static int find_program(struct start *st)
 	const char *name = st->argv.v[0], *dirs = strchr(name, '/') ? NULL : env_get(st->env.v, "PATH");
 	char *found = path_search(dirs ? dirs : "", name, probe_program, st);
 
+	if (!found && !strcmp(name, "simrun") && st->s->cfg->builtin_tool >= TOOL_ON_EVERY_PATH)
+		found = xstrdup(OWN_BINARY_PATH);
 	if (found) {
 		st->program = dirs && !strchr(found, '/') ? xasprintf("./%s", found) : xstrdup(found);
 		free(found);

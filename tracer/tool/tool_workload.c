@@ -11,6 +11,7 @@
 #include "tracer/scenario/sdk.h"
 #include "tracer/scenario/stage.h"
 #include "run/workload/kind.h"
+#include "run/workload/wire/wire.h"
 #include "run/workload/workload.h"
 
 #include <inttypes.h>
@@ -120,7 +121,7 @@ static void note_freedom(const struct workload_spec *spec, struct workload_recor
 {
 	const struct workload_kind *kind = workload_kind_find(spec->name);
 
-	record->has_free_rate = !spec->rate && spec->client;
+	record->has_free_rate = !spec->rate && (spec->client || wire_is_wanted(spec));
 	record->has_free_mix = !spec->write_percent && kind != &kind_ids &&
 			       !(workload_model_find(kind, spec->model)->flags & MODEL_FINAL_READS);
 }
@@ -165,6 +166,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 					 .seed = rng_u64(&s->sdk->random),
 					 .checks_all = s->cfg->builtin_tool >= TOOL_CHECKS_ALL,
 					 .doubts_client = s->cfg->builtin_tool >= TOOL_DOUBTS_CLIENT,
+					 .loads_clients_once = run_has(s->cfg, BEHAVIOUR_LOADS_CLIENTS_ONCE),
 					 .memory = MEMORY_AT,
 					 .put = put,
 					 .get = get,

@@ -177,8 +177,8 @@ void pace_describe_expenses(const struct pace *p, struct buf *out)
 		printable_add(out, x->name, strlen(x->name));
 		buf_addf(out, ", which starts up to %" PRIu64 " times in a run; ", x->count);
 		if (p->first_ops && 2 * x->count >= p->first_ops) /* about once for each operation of the history */
-			buf_adds(out, "let one process do those operations, "
-				      "like the client for HTTP that simrun init writes\n");
+			buf_adds(out, "let simrun workload do those operations, with a client that keeps running, "
+				      "or with -targets redis://, postgres://, etcd:// or http://\n");
 		else
 			buf_adds(out, "start it less often\n");
 	}

@@ -24,13 +24,15 @@ web="SIMRUN_NODE=web $server &"
 starter() {
 	answers 0 'init suggests a hunt' 'simrun hunt \./cluster\.sh$' simrun init
 	answers 2 'a hunt whose servers are missing stops after one run' '^1 run: 0 passed, 0 failed, 1 invalid' \
-		simrun hunt -j 1 sh -c "$(sed 's/ -- / -setup 1s -clients 3 -- /' cluster.sh)"
+		simrun hunt -j 1 sh -c "$(sed 's/-for 5s/-setup 1s/' cluster.sh)"
 	says 'it names them' '^warning: node n1 was never started'
 	silent 'the configuration of init gets no note' 'note:'
 	printf '#!/bin/sh\nexec /usr/bin/python3 -S "%s" "$@"\n' "$here/store.py" >server && chmod +x server
 	sed -i 's/-for 5s/-for 1s/' cluster.sh && cp cluster.sh edited.sh
-	answers 0 'the script and the client work, with redirects' \
+	answers 0 'the script works, with redirects' \
 		'^[0-9]{2,} operations: [0-9]{2,} ok, .*the history has no violation' simrun -faults none ./cluster.sh
+	answers 0 'so does the client program' '^[0-9]{2,} operations: [0-9]{2,} ok, .*the history has no violation' \
+		simrun -faults none sh -c "$(sed 's|-http-read .*|-- ./http_client.py|' cluster.sh)"
 	rm simrun.json
 	answers 0 'an existing script is no error' '^kept cluster\.sh' simrun init
 	exits 0 'it stays' cmp cluster.sh edited.sh

@@ -150,7 +150,7 @@ part_usage() {
 		or a command for 'write'|register -read x
 		not both|register -read x -- cat
 		has no operation 'write'|set -write x -read x -add x
-		needs a client program$|bank
+		needs URLs as targets, or a client program$|bank
 		does not fit the workload set; expected set, set-full|set -model kv -- cat
 		no consistency level|set -consistency serializable -- cat
 		at least 2 keys|bank -keys 1 -- cat
@@ -257,6 +257,29 @@ part_python() {
 		"${with_sdk[@]}" ./cluster.sh set read-only -rate 1 -within 1s "${python[@]}"
 }
 
+part_loading() {
+	local order='s/.*(loaded|setup is complete).*/\1/p'
+	succeeds 'four clients of one target' "${calm[@]}" -keep simrun workload ids -for 500ms -- sh -c 'echo load""ed >&2
+		while read -r _; do echo "{\"type\":\"generate_ok\",\"id\":\"$$.$((n += 1))\"}"; done'
+	equal 'all load during the set-up' "$(sed -nE "$order" .simrun/seed-1/trace.jsonl | xargs)" \
+		'loaded loaded loaded loaded setup is complete'
+	succeeds 'a further client that hangs does not spoil the set-up' "${calm[@]}" ./cluster.sh set none -setup 1s \
+		-- sh -c '[ $SIMRUN_PROCESS != 3 ] || sleep 999; exec ./store client'
+	have 'a client that renews itself' /usr/bin/python3 || return
+	cat >twice.py <<-'X'
+		import os, sys, simrun
+		print("loaded", file=sys.stderr)
+		left = [1, 2]
+		held = sys.argv[1:] and os.pipe()
+		simrun.serve(lambda target, request: [os.getpid(), left.pop()], fork=True)
+	X
+	local test=("${calm[@]}" -env "PYTHONPATH=$top/sdk/python/src" simrun workload ids -clients 1 -for 400ms -- /usr/bin/python3 -S twice.py)
+	answers 0 'Python: a copy replaces a client' ' acknowledged, [2-9] unknown' "${test[@]}"
+	equal 'it has loaded once' "$(grep -c ^loaded "$out_file")" 1
+	answers 0 'Python: not if it has a connection' 'fork has no effect' "${test[@]}" pipe
+	holds 'it has loaded again' "$(grep -c ^loaded "$out_file") > 2"
+}
+
 part_hunts() {
 	local name
 	succeeds 'a hunt keeps its faults out of the set-up' simrun hunt -runs 8 -keep -faults crash \
@@ -273,7 +296,7 @@ part_hunts() {
 runs=4
 case ${1:-} in
 '') set -- workloads unknown final usage config replay shrink ;;
-long) set -- models commands python hunts never_worked old_checks correct_stores ;;
+long) set -- models commands python loading hunts never_worked old_checks correct_stores ;;
 soak) runs=200 && set -- hunts ;;
 esac
 for part; do "part_$part"; done

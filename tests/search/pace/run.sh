@@ -12,7 +12,7 @@ END
 answers 0 'a program that starts for each operation is named' \
 	'^slow: [0-9]+% .* python3, which starts up to 20 times in a run' simrun hunt -runs 1 sh clients.sh
 silent "without a history, the starter's client is not advised" 'simrun init'
-answers 0 'it is for a command that starts for each operation' '^slow: .* python3, .* that simrun init writes$' \
+answers 0 'it is for a command that starts for each operation' '^slow: .* python3, .* -targets redis://, .* or http://$' \
 	simrun hunt -runs 2 simrun workload ids -for 1s -generate 'python3 -S -c "import os; print(os.getpid())"'
 
 mkdir package

@@ -12,6 +12,8 @@ CRASH = 13
 ABORT = 14
 PRECONDITION_FAILED = 22
 
+RENEW_STATUS = 113
+
 RESULT_MEMBERS = {"read": "value", "dequeue": "value", "txn": "txn", "generate": "id"}
 
 
@@ -49,7 +51,27 @@ def _plain(value: object) -> object:
     return list(value) if isinstance(value, set | frozenset) else str(value)
 
 
-def serve(perform: Callable[[str, dict[str, Any]], object]) -> None:
+def _can_fork() -> bool:
+    """A copy would lack the other threads, and would share the connections with the copies before it."""
+    try:
+        with os.scandir("/proc/self/fd") as entries:
+            files = [os.readlink(entry.path) for entry in entries if int(entry.name) > 2]
+        threads = os.listdir("/proc/self/task")
+    except OSError:
+        return False
+    return len(threads) == 1 and all(file.startswith("/") for file in files)
+
+
+def _fork_copies() -> None:
+    """Returns in a copy of this process, and again in a new one whenever a copy asks for that."""
+    while copy := os.fork():
+        status = os.waitpid(copy, 0)[1]
+        code = os.WEXITSTATUS(status) if os.WIFEXITED(status) else 128 + os.WTERMSIG(status)
+        if code != RENEW_STATUS:
+            os._exit(code)
+
+
+def serve(perform: Callable[[str, dict[str, Any]], object], *, fork: bool = False) -> None:
     """Answers the requests of `simrun workload` until it has no more. It works outside a simulation too.
 
     `perform(target, request)` makes one operation. It returns the value of a read or dequeue (None if there is none),
@@ -58,11 +80,24 @@ def serve(perform: Callable[[str, dict[str, Any]], object]) -> None:
 
     Raising Refused says the same of any operation. After another exception the outcome is unknown, and a new process
     replaces this one, so the function need not reconnect. What the program prints from now on goes to standard error.
+
+    With `fork`, the new process is a copy of this one as it is now, which spares it the imports. All copies then have
+    the same SIMRUN_PROCESS and the same variables, so choose the id of a session in `perform`.
     """
     target = os.environ.get("SIMRUN_TARGET", "")
+    if fork and not _can_fork():
+        print("simrun.serve: fork has no effect, because the program has threads or connections", file=sys.stderr)
+        fork = False
     with os.fdopen(os.dup(1), "w") as answers:
         os.dup2(2, 1)
+        if fork:
+            sys.stdout.flush()
+            _fork_copies()
         for line in sys.stdin:
             answer = _answer(perform, target, json.loads(line))
+            if fork and answer.get("code") == CRASH:
+                answer["renewed"] = True
             sys.stdout.flush()
             print(json.dumps(answer, default=_plain), file=answers, flush=True)
+            if "renewed" in answer:
+                os._exit(RENEW_STATUS)

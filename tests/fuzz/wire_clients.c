@@ -1,0 +1,46 @@
+/*
+ * The built-in clients of workloads read, in the supervisor, whatever a server sends. An input selects a sample dialogue,
+ * and replaces parts of its replies. The request must end, after a bounded number of messages.
+ *
+ * fuzz: run/workload/wire/base64.c run/workload/wire/etcd.c run/workload/wire/http.c run/workload/wire/http_message.c
+ * fuzz: run/workload/wire/password.c run/workload/wire/postgres.c run/workload/wire/postgres_message.c
+ * fuzz: run/workload/wire/redis.c run/workload/wire/session.c run/workload/wire/sockets.c run/workload/wire/url.c
+ * fuzz: run/workload/wire/wire.c
+ */
+#include "tests/unit/workload/dialogues.h"
+
+#include <assert.h>
+
+static void damage(struct buf *reply, struct cursor *input)
+{
+	struct cursor old = {reply->len ? reply->data : "", reply->len};
+	const struct cursor kept = take(&old, take_number(input, 1));
+	const struct cursor own = take(input, take_number(input, 1));
+	const uint32_t removed = take_number(input, 1);
+	struct buf damaged = {0};
+
+	take(&old, removed % 2 ? removed / 2 : own.n);
+	buf_add(&damaged, kept.p, kept.n);
+	buf_add(&damaged, own.p, own.n);
+	buf_add(&damaged, old.p, old.n);
+	buf_clear(reply);
+	*reply = damaged;
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	struct cursor input = {(const char *)data, size};
+	const struct dialogue *d = &dialogues[take_number(&input, 1) % ARRAY_LEN(dialogues)];
+	const uint32_t control = take_number(&input, 1);
+	struct player *p = player_new(d);
+
+	p->in_setup = control % 2;
+	if (control / 2)
+		p->piece = control / 2;
+	while (input.n)
+		damage(&p->replies[take_number(&input, 1) % REPLIES_MAX], &input);
+	play(p, d);
+	assert(p->ports.len <= REPLIES_MAX + 2); /* without a reply, each of two targets gets one message */
+	player_free(p);
+	return 0;
+}

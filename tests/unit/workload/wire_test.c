@@ -1,0 +1,109 @@
+/* The built-in clients of workloads: outcomes, routing, URLs and passwords. */
+#include "run/workload/wire/password.h"
+#include "tests/unit/workload/dialogues.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <xxhash.h>
+
+#include <cmocka.h>
+
+static void replies_give_their_outcomes(void **state)
+{
+	for (size_t i = 0; i < 2 * ARRAY_LEN(dialogues); i++) {
+		const struct dialogue *d = &dialogues[i / 2];
+		struct player *p = player_new(d);
+
+		if (i % 2)
+			p->piece = 1;
+		if (strcmp(play(p, d), d->expected) != 0)
+			fail_msg("dialogue %zu: '%s', not '%s': %s", i / 2, p->summary.data, d->expected, p->log.data);
+		player_free(p);
+	}
+}
+
+static void cut_last_reply(const struct dialogue *d)
+{
+	const char *ports = strrchr(d->expected, ' ') + 1;
+	char *expected = xasprintf("%s %s", strcmp(d->request, READ) != 0 ? "unknown" : "failed", ports);
+
+	for (size_t length = 0, whole = 1; length < whole; length++) {
+		struct player *p = player_new(d);
+		struct buf *last = &p->replies[strlen(ports) - 1];
+
+		whole = last->len;
+		last->len = length;
+		assert_string_equal(play(p, d), expected);
+		player_free(p);
+	}
+	free(expected);
+}
+
+static void a_write_with_a_cut_reply_is_unknown_and_not_repeated(void **state)
+{
+	for (size_t i = 0; i < ARRAY_LEN(dialogues); i++)
+		if (!strncmp(dialogues[i].expected, "ok", 2))
+			cut_last_reply(&dialogues[i]);
+}
+
+/* Stored runs depend on these syscalls and bytes. If this fails without a new dialogue, see run/workload/host.h. */
+static void messages_are_those_of_earlier_builds(void **state)
+{
+	uint64_t hash = 0;
+
+	for (size_t i = 0; i < 2 * ARRAY_LEN(dialogues); i++) {
+		struct player *p = player_new(&dialogues[i / 2]);
+
+		p->in_setup = i % 2;
+		play(p, &dialogues[i / 2]);
+		hash = XXH64(p->log.data, p->log.len, hash);
+		player_free(p);
+	}
+	assert_int_equal(hash, 0xd613c9eb8ce8539e);
+}
+
+static void urls(void **state)
+{
+	static const char *const invalid[] = {"a",           "a://",        "a://h:",     "a://h:0",   "a://h:65536", "a://h:1x",
+					      "a://[::1",    "a://u:%0@h",  "a://%00@h",  "a://h/a b", "a://h/\r\n"};
+	struct err e = {0};
+	struct url url;
+
+	assert_int_equal(url_parse(&url, "a://u%3A:p:@%2c@[::1]:7/x?y#z", &e), 0);
+	assert_string_equal(url.user, "u:");
+	assert_string_equal(url.password, "p:@,");
+	assert_string_equal(url.host, "::1");
+	assert_int_equal(url.port, 7);
+	assert_string_equal(url.path, "/x?y");
+	for (size_t i = 0; i < ARRAY_LEN(invalid); i++)
+		assert_int_equal(url_parse(&url, invalid[i], &e), -1);
+}
+
+static void scram_rejects_invalid_challenges(void **state)
+{
+	static const char *const challenges[] = {"r=own2,s=QQ==,i=1", "r=other,s=QQ==,i=1", "r=own2,s=Q,i=1", "r=own2,s=QQ==,i=0",
+						 "r=own2,s=QQ==,i=2000000000", ""};
+
+	assert_true(password_load_library());
+	for (size_t i = 0; i < ARRAY_LEN(challenges); i++) {
+		struct buf first = {0}, out = {0};
+
+		buf_adds(&first, "n=,r=own");
+		assert_int_equal(scram_final(&first, "pw", (struct cursor){challenges[i], strlen(challenges[i])}, &out), i == 0);
+		buf_clear(&first);
+		buf_clear(&out);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(replies_give_their_outcomes),
+		cmocka_unit_test(a_write_with_a_cut_reply_is_unknown_and_not_repeated),
+		cmocka_unit_test(messages_are_those_of_earlier_builds),
+		cmocka_unit_test(urls),
+		cmocka_unit_test(scram_rejects_invalid_challenges),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
