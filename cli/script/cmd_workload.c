@@ -38,7 +38,7 @@ static const struct option table[] = {
 	{"http-write", "TEMPLATE", 0, "http://: the request of a write (default: PUT /$KEY $VALUE)",
 	 TEXT_IN(SPEC, http_write)},
 	{"http-value", "PATH", 0, "http://: the member of a JSON reply that has the value", TEXT_IN(SPEC, http_value)},
-	{"http-ok", "TEXT", 0, "http://: a write whose reply lacks this text is unknown", TEXT_IN(SPEC, http_ok)},
+	{"http-error", "TEXT", 0, "http://: a reply with this text is no success", TEXT_IN(SPEC, http_error)},
 	{"read", "COMMAND", 0, "prints the value of $KEY, the set's elements or the count",
 	 TEXT_IN(SPEC, command[SHELL_READ])},
 	{"write", "COMMAND", 0, "sets $KEY to $VALUE", TEXT_IN(SPEC, command[SHELL_WRITE])},

@@ -55,4 +55,4 @@ def bootstrap() -> None:
 if sys.argv[2:] == ["bootstrap"]:
     bootstrap()
 else:
-    simrun.serve(perform)
+    simrun.serve(perform, fork=True)

@@ -160,9 +160,9 @@ static int take_http_value(struct parser *p, const json_t *j, void *to)
 	return take_text(p, j, to, &spec_of(to)->http_value);
 }
 
-static int take_http_ok(struct parser *p, const json_t *j, void *to)
+static int take_http_error(struct parser *p, const json_t *j, void *to)
 {
-	return take_text(p, j, to, &spec_of(to)->http_ok);
+	return take_text(p, j, to, &spec_of(to)->http_error);
 }
 
 static int take_command(struct parser *p, const json_t *j, void *to)
@@ -197,7 +197,7 @@ static const struct field generate_fields[] = {
 	 .help = "for http://, the request of a write (default: PUT /$KEY $VALUE)"},
 	{"http_value", take_http_value, "\"node.value\"",
 	 .help = "for http://, the member of a JSON reply that has the value"},
-	{"http_ok", take_http_ok, "\"true\"", .help = "for http://, a write whose reply lacks this text is unknown"},
+	{"http_error", take_http_error, "\"error\"", .help = "for http://, a reply with this text is no success"},
 	{"read", take_command, "\"kv get $KEY\"", .help = "the shell command that prints the value, set or count"},
 	{"write", take_command, "\"kv put $KEY $VALUE\"", .help = "the shell command that writes a register"},
 	{"cas", take_command, "\"kv cas $KEY $FROM $TO\"",

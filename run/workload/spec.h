@@ -32,7 +32,8 @@ struct workload_spec {
 	bool has_other_checker; /* the run has its own order or a custom model, which may allow stale reads */
 	const char *command[SHELL_OPS];
 	char *const *client; /* the arguments of the client program; NULL: shell commands, or a built-in client */
-	const char *isolation, *etcd_reads, *http_read, *http_write, *http_value, *http_ok; /* for built-in clients */
+	const char *isolation, *etcd_reads, *http_read, *http_write, *http_value,
+		*http_error; /* for built-in clients */
 };
 
 /* Returns 0 if the members fit together, or else -1 with *e. */

@@ -1,6 +1,6 @@
 /*
- * The built-in clients of workloads read, in the supervisor, whatever a server sends. An input selects a sample dialogue,
- * and replaces parts of its replies. The request must end, after a bounded number of messages.
+ * The built-in clients of workloads read, in the supervisor, whatever a server sends. An input selects a sample
+ * dialogue, and replaces parts of its replies. The request must end, after a bounded number of messages.
  *
  * fuzz: run/workload/wire/base64.c run/workload/wire/etcd.c run/workload/wire/http.c run/workload/wire/http_message.c
  * fuzz: run/workload/wire/password.c run/workload/wire/postgres.c run/workload/wire/postgres_message.c

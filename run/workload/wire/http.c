@@ -177,10 +177,10 @@ static enum wire_step after_response(struct attempt *a, const char *path)
 
 	if (r.status != 200 && r.status != 201 && r.status != 204)
 		step = reads && r.status == 404 ? WIRE_DONE : after_failure(a, &r, path);
+	else if (a->spec->http_error && strstr(r.body.data, a->spec->http_error))
+		step = WIRE_UNCLEAR;
 	else if (reads)
 		step = after_read(a, &r);
-	else if (a->spec->http_ok && !strstr(r.body.data, a->spec->http_ok))
-		step = WIRE_UNCLEAR;
 	buf_clear(&r.body);
 	return step;
 }

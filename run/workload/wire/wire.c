@@ -94,7 +94,7 @@ int wire_check(const struct workload_spec *spec, struct err *e)
 	} options[] = {
 		{"isolation", spec->isolation, &wire_postgres}, {"etcd-reads", spec->etcd_reads, &wire_etcd},
 		{"http-read", spec->http_read, &wire_http},     {"http-write", spec->http_write, &wire_http},
-		{"http-value", spec->http_value, &wire_http},   {"http-ok", spec->http_ok, &wire_http},
+		{"http-value", spec->http_value, &wire_http},   {"http-error", spec->http_error, &wire_http},
 	};
 
 	if (wire_is_wanted(spec) && check_targets(spec, e) < 0)

@@ -27,7 +27,8 @@ troubles() { # NAME NODE WRITE_PATTERN WORKLOAD...
 
 hides_password() { # NAME
 	clean "$1: the password is in no report" \
-		"$(grep -rlaE "s3cr|$(printf app:%s $password | base64 | cut -c1-12)" --exclude-dir=files .simrun/seed-1 "$out_file")"
+		"$([ -s .simrun/seed-1/report.html ] || echo no page
+		grep -rlaE "s3cr|$(printf app:%s "$password" | base64 | cut -c1-12)" --exclude-dir=files .simrun/seed-1 "$out_file")"
 }
 
 wrong_password() { # NAME REGEX
@@ -72,12 +73,12 @@ redis='redis-server --protected-mode no --repl-diskless-sync-delay 0 --logfile /
 part_redis() {
 	local name
 	have redis redis-server || return
-	printf 'appendonly yes\nuser default off\nuser app on >%s ~* +@all\n' $password >redis.conf
+	printf 'appendonly yes\nuser default off\nuser app on >%s ~* +@all\n' "$password" >redis.conf
 	script "simrun start db -ip 10.0.0.2 ${redis/ / ./redis.conf } &" "redis://$login@db/2"
 	for name in set counter queue list-append ids register; do
-		succeeds "redis: $name" "${calm[@]}" ./test.sh $name -for 2s
+		succeeds "redis: $name" "${calm[@]}" ./test.sh "$name" -for 2s
 	done
-	says 'redis: with a cas' '"type":"ok".*"f":"cas"' $history
+	says 'redis: with a cas' '"type":"ok".*"f":"cas"' "$history"
 	hides_password redis
 	answers 0 'redis: the run replays' '^the same run as recorded' simrun replay seed-1
 	troubles redis db INCRBY counter
@@ -119,7 +120,7 @@ part_http() {
 		"http://$login@web2:7002/kv,http://$login@web1:7001/kv/" "-http-write 'POST /\$KEY {\"v\": \$VALUE}'"
 	answers 125 'http: JSON needs a member' 'JSON, of which -http-value must select' "${calm[@]}" ./test.sh register
 	answers 0 'http: redirects, and an error with status 200' ' 1 unknown, 0 refused' \
-		"${calm[@]}" -env DROP=3 ./test.sh register -http-value rows.0.v -http-ok stored
+		"${calm[@]}" -env DROP=3 ./test.sh register -http-value rows.0.v -http-error error
 	hides_password http
 	troubles http web1 'Host: web1.*"v"' register -http-value rows.0.v
 	wrong_password http 'status 401'
@@ -133,8 +134,8 @@ part_etcd() {
 		etcdctl user grant-role app root; etcdctl auth enable" "etcd://$login@localhost" '-keys 1'
 	echo 'etcdctl --user root:x get -w fields simrun/0' >>test.sh
 	troubles etcd db '^POST /v3/kv/[pt]' register
-	says 'etcd: with a cas' '"type":"ok".*"f":"cas"' $history
-	says 'etcd: each write took effect once' "\"Version\" : $(grep -cE '"type":"(ok|info)".*"f":"(write|cas)","key":"0"' $history)$"
+	says 'etcd: with a cas' '"type":"ok".*"f":"cas"' "$history"
+	says 'etcd: each write took effect once' "\"Version\" : $(grep -cE '"type":"(ok|info)".*"f":"(write|cas)","key":"0"' "$history")$"
 	hides_password etcd
 	wrong_password etcd '.*authentication failed'
 }
@@ -171,7 +172,7 @@ part_postgres() {
 	succeeds 'postgres: bank' "${calm[@]}" ./test.sh bank -isolation read-committed -keys 2
 	succeeds 'postgres: register, with MD5 and a plain password' "${calm[@]}" -env "PGPASSWORD=$password" \
 		./test.sh register -keys 1 -targets 'postgresql://old@db/postgres,postgres://plain@db/postgres?sslmode=disable'
-	says 'postgres: with a cas' '"type":"ok".*"f":"cas"' $history
+	says 'postgres: with a cas' '"type":"ok".*"f":"cas"' "$history"
 	wrong_password postgres 'password authentication failed'
 }
 
@@ -181,7 +182,7 @@ part_postgres_levels() {
 	script "SIMRUN_NODE=db $postgres $data &" "postgres://$login@db/postgres"
 	for name in register list-append rw-register bank; do
 		for level in read-committed repeatable-read serializable; do
-			succeeds "postgres: $name, $level" "${calm[@]}" ./test.sh $name -isolation $level -keys 2 -rate 100
+			succeeds "postgres: $name, $level" "${calm[@]}" ./test.sh "$name" -isolation "$level" -keys 2 -rate 100
 		done
 	done
 	capture simrun pack -o run.tar.zst seed-1
@@ -201,7 +202,7 @@ part_postgres_failover() {
 		: >$data/standby.signal; SIMRUN_NODE=a $postgres $data -c primary_conninfo='host=b port=5433 user=postgres') &" \
 		postgres://b:5433,postgres://a
 	for level in serializable repeatable-read; do
-		succeeds "postgres: a failover, $level" "${calm[@]}" ./test.sh bank -for 4s -isolation $level
+		succeeds "postgres: a failover, $level" "${calm[@]}" ./test.sh bank -for 4s -isolation "$level"
 		says 'postgres: it took place' '^ t$'
 	done
 }

@@ -56,12 +56,13 @@ readme_cluster() {
 	one_run=$(grep '^    simrun -seed .*cluster\.sh' "$top/README.md")
 	code_block README.md sh 2 >cluster.sh
 	chmod +x cluster.sh
-	capture bash -c "$one_run"
+	answers 1 'README: its seed gives a stale read' '^FAIL .* linearizability: .*stale read' bash -c "$one_run"
 	hash=$(last_hash)
 	capture bash -c "$one_run"
 	equal 'README: the same seed gives the same run' "$(last_hash)" "$hash"
-	answers 1 'README: the cluster is not linearizable' '^FAIL .* linearizability: ' \
-		simrun -fault cut:from=primary,to=replica,at=500ms,for=3s ./cluster.sh
+	answers 1 'README: also on a host whose programs start more slowly' '^FAIL .* stale read' \
+		bash -c "${one_run/.\/cluster.sh/sh -c \"sleep 0.05; ./cluster.sh\"}"
+	succeeds 'README: the cluster passes without faults' simrun -faults none ./cluster.sh
 	[ -n "${WHOLE-}" ] || return 0
 	answers 1 'README: its hunt shows that' '^failure [0-9]+ of .*: key [0-9]+: ' bash -c "$command"
 	says 'README: that hunt also has runs that pass' '^[0-9]+ runs: [1-9][0-9]* passed'
@@ -247,6 +248,6 @@ if [[ README =~ ${1-.} ]]; then
 	cd "$(mktemp -d "$work/XXXXXX")" || exit 1
 	have 'README: the first screen' sqlite3 && first_screen
 	have 'README: the application' redis-server redis-cli python3 && readme_application
-	have 'README: the cluster' redis-server redis-cli && readme_cluster
+	have 'README: the cluster' redis-server && readme_cluster
 fi
 done_testing

@@ -45,6 +45,8 @@ tutorial() {
 		name="$guide: $(<"$step.name")"
 		if [ -s "$step.gdb" ] && ! command -v gdb >/dev/null; then
 			skip "$name" 'gdb is not installed'
+		elif grep -q redis-server "$block" && ! command -v redis-server >/dev/null; then
+			skip "$name" 'redis-server is not installed'
 		else
 			check_step "$name" "$step"
 		fi

@@ -43,6 +43,7 @@ struct dialogue {
 #define MOVED(status, to) EMPTY(status "\r\nLocation: " to)
 #define BODY(status, length, text) "HTTP/1.1 " status "\r\nContent-Length: " #length "\r\n\r\n" text
 
+/* NOLINTBEGIN(bugprone-suspicious-missing-comma): macros join the replies */
 static const struct dialogue dialogues[] = {
 	{REDIS, WRITE, "ok null 1", {"+OK\r\n"}},
 	{REDIS, WRITE, "ok null 12", {"-READONLY no\r\n", "+OK\r\n"}},
@@ -75,14 +76,23 @@ static const struct dialogue dialogues[] = {
 	{POSTGRES, TRANSFER, "ok null 11111111", {BEGUN, ROW("\1", "0"), ROW("\1", "5"), CHANGED, CHANGED, COMMITTED}},
 	{POSTGRES, TRANSFER, "failed 1111111", {BEGUN, ROW("\1", "9"), ROW("\1", "4"), CHANGED, "CROLLBACK~|ZI|"}},
 	/* A server that does not know the password. The nonce is that of seed 0. */
-	{POSTGRES, "bank", READ, "failed 111", {"R~~~\12SCRAM-SHA-256~~|", "R~~~\13r=RNA7CxtzFB1VXUp0DCmKo6hwx,s=c2FsdA==,i=2|", "R~~~\14v=AAAA|" LOGIN}},
+	{POSTGRES,
+	 "bank",
+	 READ,
+	 "failed 111",
+	 {"R~~~\12SCRAM-SHA-256~~|", "R~~~\13r=RNA7CxtzFB1VXUp0DCmKo6hwx,s=c2FsdA==,i=2|", "R~~~\14v=AAAA|" LOGIN}},
 
 	{ETCD, WRITE, "ok null 1", {BODY("200", 13, "{\"header\":{}}")}},
 	{ETCD, WRITE, "unknown 1", {BODY("503", 11, "{\"code\":14}")}},
 	{ETCD, WRITE, "unknown 1", {BODY("429", 10, "{\"code\":8}")}},
 	{ETCD, CAS, "failed 1", {BODY("200", 13, "{\"header\":{}}")}},
 	{ETCD, CAS, "unknown 1", {EMPTY("200")}},
-	{TWO("etcd://u:pw@"), "register", READ, "ok 12 11", {BODY("200", 25, "{\"header\":{},\"token\":\"t\"}"), BODY("200", 38, "{\"header\":{},\"kvs\":[{\"value\":\"MTI=\"}]}")}},
+	{TWO("etcd://u:pw@"),
+	 "register",
+	 READ,
+	 "ok 12 11",
+	 {BODY("200", 25, "{\"header\":{},\"token\":\"t\"}"),
+	  BODY("200", 38, "{\"header\":{},\"kvs\":[{\"value\":\"MTI=\"}]}")}},
 
 	{HTTP, WRITE, "ok null 133", {MOVED("307", "http://127.0.0.1:3/a/b"), MOVED("308", "c?d"), EMPTY("204")}},
 	{HTTP, WRITE, "ok null 13", {MOVED("302", "//127.0.0.1:3/0"), EMPTY("200")}},
@@ -93,11 +103,22 @@ static const struct dialogue dialogues[] = {
 	{HTTP, WRITE, "unknown 1", {EMPTY("202")}},
 	{HTTP, WRITE, "failed 12", {EMPTY("404"), MOVED("307", "https://127.0.0.1:3/0")}},
 	{HTTP, "register", READ, "ok null 1", {EMPTY("404")}},
-	{HTTP, "register", READ, "ok 12 1", {"HTTP/1.1 100\r\n\r\nHTTP/1.1 200\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n1\r\n2\r\n2\n\r\n0\r\n\r\n"}},
+	{HTTP,
+	 "register",
+	 READ,
+	 "ok 12 1",
+	 {"HTTP/1.1 100\r\n\r\nHTTP/1.1 200\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n1\r\n2\r\n2\n\r\n0\r\n\r\n"}},
 	{HTTP, "register", READ, "ok 7 1", {"HTTP/1.0 200 OK\r\n\r\n7"}},
 	{HTTP, "register", READ, "corrupt 1", {BODY("200", 2, "1x")}},
-	{HTTP, "register", READ, "failed 111111", {MOVED("307", "0"), MOVED("307", "0"), MOVED("307", "0"), MOVED("307", "0"), MOVED("307", "0"), MOVED("307", "0")}},
+	{HTTP,
+	 "register",
+	 READ,
+	 "failed 111111",
+	 {MOVED("307", "0"), MOVED("307", "0"), MOVED("307", "0"), MOVED("307", "0"), MOVED("307", "0"),
+	  MOVED("307", "0")}},
 };
+
+/* NOLINTEND(bugprone-suspicious-missing-comma) */
 
 /* A server closes the connection if its client waits for more than the reply. */
 struct player {
@@ -170,7 +191,8 @@ static int64_t player_syscall(struct player *p, const struct workload_syscall *c
 		return ++p->next_fd;
 	case SYS_connect:
 		buf_adds(&p->log, "(connect)");
-		p->port_of[fd] = (char)('0' + (unsigned char)p->memory[offsetof(struct sockaddr_in, sin_port) + 1] % 10);
+		p->port_of[fd] =
+			(char)('0' + (unsigned char)p->memory[offsetof(struct sockaddr_in, sin_port) + 1] % 10);
 		return 0;
 	case SYS_sendto:
 		buf_add_escaped(&p->log, p->memory, call->arg[2]);

@@ -64,8 +64,9 @@ static void messages_are_those_of_earlier_builds(void **state)
 
 static void urls(void **state)
 {
-	static const char *const invalid[] = {"a",           "a://",        "a://h:",     "a://h:0",   "a://h:65536", "a://h:1x",
-					      "a://[::1",    "a://u:%0@h",  "a://%00@h",  "a://h/a b", "a://h/\r\n"};
+	static const char *const invalid[] = {"a",           "a://",      "a://h:",    "a://h:0",
+					      "a://h:65536", "a://h:1x",  "a://[::1",  "a://u:%0@h",
+					      "a://%00@h",   "a://h/a b", "a://h/\r\n"};
 	struct err e = {0};
 	struct url url;
 
@@ -81,15 +82,16 @@ static void urls(void **state)
 
 static void scram_rejects_invalid_challenges(void **state)
 {
-	static const char *const challenges[] = {"r=own2,s=QQ==,i=1", "r=other,s=QQ==,i=1", "r=own2,s=Q,i=1", "r=own2,s=QQ==,i=0",
-						 "r=own2,s=QQ==,i=2000000000", ""};
+	static const char *const challenges[] = {"r=own2,s=QQ==,i=1", "r=other,s=QQ==,i=1",         "r=own2,s=Q,i=1",
+						 "r=own2,s=QQ==,i=0", "r=own2,s=QQ==,i=2000000000", ""};
 
 	assert_true(password_load_library());
 	for (size_t i = 0; i < ARRAY_LEN(challenges); i++) {
 		struct buf first = {0}, out = {0};
 
 		buf_adds(&first, "n=,r=own");
-		assert_int_equal(scram_final(&first, "pw", (struct cursor){challenges[i], strlen(challenges[i])}, &out), i == 0);
+		assert_int_equal(scram_final(&first, "pw", (struct cursor){challenges[i], strlen(challenges[i])}, &out),
+				 i == 0);
 		buf_clear(&first);
 		buf_clear(&out);
 	}
