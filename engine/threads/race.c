@@ -349,6 +349,19 @@ static void set_sides(json_t *details, const struct parked *p)
 				    : side_json(p->other[main_side(p)].at));
 }
 
+/* Their names, without indexes, tell the races of one function apart after its lines have moved. */
+static void add_variables(json_t *list, const struct parked *p)
+{
+	for (int side = 0; side < SIDES; side++) {
+		const char *name = json_text_at(p->own[side].json, "variable");
+		json_t *text = json_stringn(name, strcspn(name, "["));
+
+		if (json_string_length(text) && !json_equal(text, json_array_get(list, json_array_size(list) - 1)))
+			json_array_append(list, text);
+		json_decref(text);
+	}
+}
+
 /* It is the same if the sides change roles. */
 static char *key_of(const struct strvec *places)
 {
@@ -402,7 +415,7 @@ void race_add_cause(const json_t *threads, struct causes *out)
 	if (!json_array_size(holds))
 		return;
 	cause = causes_add(out, CAUSE_RACE);
-	cause->details = json_pack("{s:O}", "holds", holds);
+	cause->details = json_pack("{s:O,s:[]}", "holds", holds, "variables");
 	ranges = json_array();
 	for (size_t i = 0; i < json_array_size(holds); i++) {
 		struct parked p;
@@ -414,6 +427,7 @@ void race_add_cause(const json_t *threads, struct causes *out)
 		conflicts = say_others(cause, &p);
 		if (!i || (conflicts && !has_conflict))
 			set_sides(cause->details, &p);
+		add_variables(json_object_get(cause->details, "variables"), &p);
 		add_remedy(ranges, &p);
 		has_conflict |= conflicts;
 		incomplete |= json_is_true(json_object_get(p.hold.json, "incomplete"));

@@ -43,13 +43,20 @@ static void add_hidden(json_t *pin, const struct run_options *o)
 	json_decref(list);
 }
 
-/* The details have this machine's paths and addresses. */
+/* The details have this machine's paths and addresses. Only those stay by which retest knows a race. */
 static void add_causes(json_t *pin, const struct causes *causes)
 {
 	json_t *list = causes_json(causes);
 
-	for (size_t i = 0; i < causes->n; i++)
+	for (size_t i = 0; i < causes->n; i++) {
+		const json_t *all = causes->v[i].details;
+		json_t *kept = json_pack("{s:O, s:O, s:O*}", "parked", json_object_get(all, "parked"), "other",
+					 json_object_get(all, "other"), "variables", json_object_get(all, "variables"));
+
 		json_object_del(json_array_get(list, i), "details");
+		if (kept)
+			json_object_set_new(json_array_get(list, i), "details", kept);
+	}
 	if (causes->n)
 		json_object_set(pin, "causes", list);
 	json_decref(list);

@@ -293,6 +293,7 @@ static void run_all(struct retest *r, const char *from)
 	r->at_sites = NULL;
 	if (!r->checks_pin)
 		retest_keep_failures(r, from);
+	retest_compare_causes(r);
 	conclude(r);
 }
 

@@ -1,7 +1,7 @@
 /*
  * The retest of one stored run, with today's code: its plan, neighbours of it, and a hunt in the dimensions that it
  * needs. A second hunt tries other kinds of fault at its message or file. Any failure of the plan or a close neighbour
- * counts. The other runs reach other bugs too, so there only the stored symptom counts.
+ * counts. The other runs reach other bugs too, so there only the stored symptom or cause counts.
  */
 #ifndef CLI_RETEST_RETEST_H
 #define CLI_RETEST_RETEST_H
@@ -18,13 +18,19 @@ enum retest_sort { SORT_CLOSE, SORT_DISTANT, SORT_HUNTED, SORTS };
 
 /* The runs that did not pass, of one group. */
 struct retest_failure {
-	bool counts;     /* otherwise it is only listed */
-	uint64_t number; /* the lowest run, of those that count if any does; the members below describe it */
-	bool same;       /* as the recorded failure */
+	bool counts;      /* otherwise it is only listed */
+	uint64_t number;  /* the lowest run, of those that count if any does; the members below describe it */
+	bool same;        /* as the recorded failure */
+	struct buf cause; /* printable lines, if it counts only because this is the stored cause */
 	enum retest_sort sort;
 	struct candidate run; /* it owns the plan, the switches and the thread profile */
 	struct run_result res;
 	char *dir; /* its run directory, as the user can name it; NULL: none was kept */
+};
+
+struct retest_listed {
+	uint64_t number;
+	size_t group;
 };
 
 struct retest {
@@ -55,8 +61,10 @@ struct retest {
 	struct run_result stored; /* of the stored plan */
 	struct groups groups;
 	struct retest_failure *failures; /* one for each group */
-	uint64_t *hits;                  /* for each stored fault, the close runs in which it had an effect */
-	json_t *objects;                 /* for -json, by the number of the run */
+	struct retest_listed *listed;    /* the failures of the runs that the tally has as known */
+	size_t nlisted;
+	uint64_t *hits;  /* for each stored fault, the close runs in which it had an effect */
+	json_t *objects; /* for -json, by the number of the run */
 	int64_t elapsed_ms;
 	struct err e; /* why it could not be done */
 };
@@ -74,6 +82,8 @@ void retest_clear(struct retest *r);
 void retest_treat_match_as_failure(struct run_result *res);
 bool retest_has_stored_symptom(const struct retest *r, const struct run_result *res);
 void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sort sort, bool counts);
+/* Makes the runs of a group fail the retest after all. No other group may count. */
+void retest_count_listed(struct retest *r, size_t group);
 /* Repeats the first runs of the groups, for their directories. `from` is the directory in which the user is. */
 void retest_keep_failures(struct retest *r, const char *from);
 /* Its place in reports, from 0: the stored symptom first, and those that are only listed last. */
@@ -81,6 +91,11 @@ size_t retest_rank(const struct retest *r, const struct retest_failure *f);
 /* The failure that is reported first; NULL if none counts. */
 const struct retest_failure *retest_first_failure(const struct retest *r);
 void retest_clear_failures(struct retest *r);
+
+/* ---- pinned_cause.c ---- */
+
+/* Unless a failure counts already, counts the first kept one that has the stored race or missing sync. */
+void retest_compare_causes(struct retest *r);
 
 /* ---- commands; they return the exit status, and do not return after a signal ---- */
 

@@ -1,6 +1,7 @@
 /* The failures of a retest, by symptom, and their run directories. */
 #include "search/retest/retest.h"
 
+#include "base/array.h"
 #include "base/mem.h"
 #include "engine/report/recorded_failure.h"
 #include "run/result.h"
@@ -27,6 +28,7 @@ static void clear_failure(struct retest_failure *f)
 	json_decref(f->run.cfg.switches);
 	json_decref(f->run.cfg.thread_profile);
 	run_result_clear(&f->res);
+	buf_clear(&f->cause);
 	free(f->dir);
 }
 
@@ -85,9 +87,29 @@ void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sor
 	for (size_t i = 0; i < r->groups.n; i++) {
 		if (i >= known)
 			r->failures[i] = (struct retest_failure){.number = UINT64_MAX};
-		if (i >= known || failure_shown_by(&r->groups.v[i].failure, &t->res))
-			offer(r, i, (struct retest_failure){.counts = counts, .number = t->run - 1, .sort = sort}, t);
+		if (i < known && !failure_shown_by(&r->groups.v[i].failure, &t->res))
+			continue;
+		offer(r, i, (struct retest_failure){.counts = counts, .number = t->run - 1, .sort = sort}, t);
+		if (!counts && outcome_of(&t->res) == OUTCOME_FAILED)
+			ARRAY_APPEND(r->listed, r->nlisted, (struct retest_listed){t->run - 1, i});
 	}
+}
+
+void retest_count_listed(struct retest *r, size_t group)
+{
+	json_t *kept = json_array_get(r->objects, r->failures[group].number);
+
+	ENSURE(!retest_first_failure(r));
+	r->failures[group].counts = true;
+	for (size_t i = 0; i < r->nlisted; i++)
+		if (r->listed[i].group == group) {
+			json_object_set_new(json_array_get(r->objects, r->listed[i].number), "only_listed",
+					    json_false());
+			r->en.tally.known--;
+		}
+	tally_worsen(&r->en.tally, STATUS_FAIL);
+	json_object_set(kept, "run_folder", json_object_get(kept, "listed_folder"));
+	json_object_del(kept, "listed_folder");
 }
 
 size_t retest_rank(const struct retest *r, const struct retest_failure *f)
@@ -112,6 +134,7 @@ void retest_clear_failures(struct retest *r)
 	for (size_t i = 0; i < r->groups.n; i++)
 		clear_failure(&r->failures[i]);
 	free(r->failures);
+	free(r->listed);
 	groups_clear(&r->groups);
 }
 

@@ -53,7 +53,10 @@ static void print_failure(const struct retest *r, const struct retest_failure *f
 	const struct run_result *res = &f->res;
 	const struct failure_group *group = &r->groups.v[f - r->failures];
 	const uint64_t count = group->count;
-	const char *how = f->same ? " in the same way" : r->subject.failure ? " in another way" : "";
+	const char *how = f->same              ? " in the same way"
+			  : f->cause.len       ? " with the same cause"
+			  : r->subject.failure ? " in another way"
+					       : "";
 
 	fprintf(out, "  %" PRIu64 " fail%s%s%s: %s: ", count, count == 1 ? "s" : "", how,
 		!f->counts   ? " (only listed)"
@@ -69,6 +72,8 @@ static void print_failure(const struct retest *r, const struct retest_failure *f
 	}
 	fputc('\n', out);
 	groups_print_symptoms(res, group, "    ", out);
+	if (f->cause.len)
+		fputs(f->cause.data, out);
 	if (f->counts)
 		print_body(group, f, out);
 	if (f->dir) {
@@ -82,7 +87,7 @@ static void print_failures(const struct retest *r, FILE *out)
 {
 	const struct retest_failure *first = retest_first_failure(r);
 
-	if (first && first->same && r->stored.cls == CLASS_PASS)
+	if (first && (first->same || first->cause.len) && r->stored.cls == CLASS_PASS)
 		fputs("  the stored plan passes now, but the failure has only moved\n", out);
 	for (size_t rank = 0; rank < r->groups.n; rank++)
 		for (size_t i = 0; i < r->groups.n; i++)
