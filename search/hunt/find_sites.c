@@ -60,11 +60,41 @@ static bool covers_file(struct fault_site glob, struct fault_site file)
 	return glob.type != SITE_MESSAGE && !fnmatch(basename(glob.text), basename(file.text), 0);
 }
 
+/*
+ * Appends the words of an HTTP request's method and path, in their order. False if the expression does not show where
+ * the path ends, as those of messages/words.h do.
+ */
+static bool add_route(struct fault_site site, struct buf *out)
+{
+	enum { SHORTEST = 3 }; /* message_words() leaves out shorter ones */
+	struct strvec words;
+
+	if (site.type != SITE_MESSAGE || !site.text ||
+	    fnmatch("?(^)[A-Z][A-Z][A-Z]*@([* ]HTTP*|\\[ \\?\\])", site.text, FNM_EXTMATCH))
+		return false;
+	words = words_of(site);
+	for (size_t i = 0; i < words.n && strcmp(words.v[i], "HTTP") != 0; i++)
+		if (strlen(words.v[i]) >= SHORTEST)
+			buf_addf(out, "%s ", words.v[i]);
+	strvec_clear(&words);
+	return out->len > 0;
+}
+
+static bool are_other_routes(struct fault_site a, struct fault_site b)
+{
+	struct buf x = {0}, y = {0};
+	const bool differ = add_route(a, &x) && add_route(b, &y) && strcmp(x.data, y.data) != 0;
+
+	buf_clear(&x);
+	buf_clear(&y);
+	return differ;
+}
+
 static bool is_same_site(struct fault_site a, struct fault_site b)
 {
 	struct strvec x = words_of(a), y = words_of(b);
-	const bool same =
-		a.type == b.type && (has_all(&x, &y) || has_all(&y, &x) || covers_file(a, b) || covers_file(b, a));
+	const bool same = a.type == b.type && !are_other_routes(a, b) &&
+			  (has_all(&x, &y) || has_all(&y, &x) || covers_file(a, b) || covers_file(b, a));
 
 	strvec_clear(&x);
 	strvec_clear(&y);
@@ -182,12 +212,12 @@ static const struct sent_message *last_message(const struct plan_entry *entry, c
 	return last;
 }
 
-/* Whether the message that `b` hit fits `a` too. */
+/* Whether the message that `b` hit fits `a` too. The wildcards of a route also fit the routes below it. */
 static bool share_message(const struct plan_entry *a, const struct plan_entry *b, const struct buf *log)
 {
 	const struct sent_message *hit = last_message(b, log, b->outcome.first_ns);
 
-	return hit && last_message(a, log, hit->time_ns) == hit;
+	return hit && last_message(a, log, hit->time_ns) == hit && !are_other_routes(site_of(a), site_of(b));
 }
 
 void sites_add_same_messages(struct plan *pinned, const struct plan *plan, const struct buf *log)

@@ -1,7 +1,7 @@
 /*
  * The site of a fault is the message (data=) or file (path=, lose=) that it names. -known tells bugs apart by it.
  * Two sites are the same if one has all words of the other. Numbers, directories and the node's name do not count.
- * A file is also the same as a glob that matches its name.
+ * A file is also the same as a glob that matches its name. Two whole HTTP routes must have the same words.
  *
  * A late message or a failing write acts on its site. For a crash or a pause the site only gives the time, and one bug
  * can have many such sites.

@@ -82,7 +82,7 @@ static unsigned words_to_show(const struct sent_message *m, const char *first, u
 }
 
 struct scan {
-	char word[WORDS_MAX][WORD_LENGTH_MAX + 1];
+	char word[ROUTE_WORDS_MAX][WORD_LENGTH_MAX + 1];
 	unsigned words, tokens;
 	unsigned harmless; /* the words before a value or the sign of a secret */
 };
@@ -112,6 +112,28 @@ static void scan_words(const struct sent_message *m, unsigned wanted, struct sca
 	}
 }
 
+static bool is_http_request(const struct sent_message *m)
+{
+	struct buf route = {0};
+	bool is;
+
+	message_http_regex(m, &route);
+	is = route.len > 0;
+	buf_clear(&route);
+	return is;
+}
+
+/* -known tells a route from those below it only if the expression reaches the end of the path. */
+static void complete_route(const struct sent_message *m, char *regex)
+{
+	struct scan s = {0};
+
+	scan_words(m, ROUTE_WORDS_MAX, &s);
+	for (unsigned i = 0; i < s.harmless && strcmp(s.word[i], "HTTP") != 0; i++)
+		regex = stpcpy(stpcpy(regex, s.word[i]), ".*");
+	memcpy(regex, "HTTP", sizeof "HTTP");
+}
+
 struct message_words message_words(const struct sent_message *m)
 {
 	struct message_words w = {0};
@@ -127,6 +149,8 @@ struct message_words message_words(const struct sent_message *m)
 		w.all = mix_text(w.all, s.word[i]);
 	for (unsigned i = 0; i < MIN(s.harmless, words_to_show(m, s.word[0], s.tokens)); i++)
 		end = stpcpy(stpcpy(end, i ? ".*" : ""), s.word[i]);
+	if (*w.regex && !strstr(w.regex, ".*HTTP") && is_http_request(m))
+		complete_route(m, w.regex);
 	return w;
 }
 

@@ -7,11 +7,11 @@
 
 #include "run/config/plan/message_log.h"
 
-enum { WORDS_MAX = 4, WORD_LENGTH_MAX = 24 };
+enum { WORDS_MAX = 4, ROUTE_WORDS_MAX = 8, WORD_LENGTH_MAX = 24 };
 
 struct message_words {
-	uint64_t first, all;                               /* hashes; 0 if it has no words, as with TLS */
-	char regex[WORDS_MAX * (WORD_LENGTH_MAX + 2) + 1]; /* empty if no word may be shown */
+	uint64_t first, all;                                       /* hashes; 0 if it has no words, as with TLS */
+	char regex[(ROUTE_WORDS_MAX + 1) * (WORD_LENGTH_MAX + 2)]; /* empty if no word may be shown */
 };
 
 struct message_words message_words(const struct sent_message *m);

@@ -39,6 +39,23 @@ pin files.sh $power,lose=write:mails-1
 accepts 'a power loss that also takes another file' $power,lose=write:mails-2+write:notes
 refuses 'a power loss that takes only another file' $power,lose=write:charges-1
 
+gcc -O1 -static -o bank "$top/tests/faults/answers/bank.c" || exit 1
+cat >routes.sh <<'END'
+SIMRUN_NODE=bank ./bank serve &
+sleep 1
+for path in charges charges/{7,8} charges/7/refunds; do
+	{ printf 'POST /%s HTTP/1.1\r\n\r\n' $path >&3 && read -r -t 1 <&3; } 3<>/dev/tcp/127.0.0.1/8080 || simrun fail 'no reply'
+done
+END
+route() { echo "late-message:on=driver,peer=bank,for=2s,data=^POST /${1}[ ?]"; }
+pin routes.sh "$(route 'charges/[^ ]*')"
+accepts 'the route with another id' "$(route charges/8)"
+refuses 'a route that its wildcard matches' "$(route charges/7/refunds)"
+words=late-message:on=driver,peer=bank,for=2s,data=POST
+pin routes.sh "$words.*charges.*HTTP"
+accepts "the route of a hunt's pin" "$(route charges)"
+refuses 'a route below that' "$words.*charges.*refunds.*HTTP"
+
 requires 'messages' redis-server redis-cli
 cat >counts.sh <<'END'
 for node in east west; do

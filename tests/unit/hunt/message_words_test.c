@@ -22,7 +22,9 @@ static struct message_words words_of(const char *data, size_t size, uint32_t pos
 static void test_names(void **state)
 {
 	assert_string_equal(words_of(BYTES("*2\r\n$5\r\nblpop\r\n$7\r\njobs:17\r\n"), 1, false).regex, "blpop.*jobs");
-	assert_string_equal(words_of(BYTES("GET /orders/7?x=1 HTTP/1.1\r\n"), 1, false).regex, "GET.*orders");
+	assert_string_equal(words_of(BYTES("GET /orders/7?x=1 HTTP/1.1\r\n"), 1, false).regex, "GET.*orders.*HTTP");
+	assert_string_equal(words_of(BYTES("PUT /api/shop/orders/7/items HTTP/1.1\r\n"), 1, false).regex,
+			    "PUT.*api.*shop.*orders.*items.*HTTP");
 	assert_string_equal(words_of(BYTES("Q\0\0\0BSELECT stock FROM items WHERE id\0"), 3, false).regex,
 			    "SELECT.*stock.*FROM.*items");
 	assert_string_equal(words_of(BYTES("HTTP/1.1 200 OK\r\n"), 1, true).regex, "HTTP");
@@ -53,7 +55,7 @@ static void test_secrets(void **state)
 		{BYTES("aHVudGVy\r\n"), 9, ""},
 		{BYTES("bob hunter\n"), 2, ""},
 		{BYTES("GET / HTTP/1.1\r\nAuthorization: hunter\r\n"), 9, "GET.*HTTP"},
-		{BYTES("GET /?p=hunter HTTP/1.1\r\n"), 9, "GET"},
+		{BYTES("GET /?p=hunter HTTP/1.1\r\n"), 9, "GET.*HTTP"},
 		{BYTES("GET ftp://me:hunter@host"), 9, "GET.*ftp"},
 		{BYTES("SELECT crypt('hunter')"), 9, "SELECT.*crypt"},
 		{BYTES("CHECK eyJhbGc.hunter.hunter"), 9, "CHECK"},
