@@ -62,27 +62,49 @@ static const struct line_block *block_from(const struct covered_mapping *m, uint
 	return m->program->blocks + lo;
 }
 
-/* Sets the breakpoints that the range needs, or removes those that it no longer needs. Returns whether it needs any. */
-static bool update(const struct task *t, const struct covered_mapping *m, uint64_t lo, uint64_t hi, bool sets)
+/* Lists the blocks of the page that have a line that has not run, or else the others. Returns their number. */
+static size_t list_blocks(const struct covered_mapping *m, uint64_t page, bool needed, uint16_t offsets[ARCH_PAGE_MIN])
 {
-	const struct line_block *end = block_from(m, hi);
-	bool any = false;
+	const struct line_block *end = block_from(m, MIN(page + ARCH_PAGE_MIN, m->hi));
+	const atomic_uchar *marks = m->program->marks;
+	size_t n = 0;
 
-	patch_batch_begin();
-	for (const struct line_block *b = block_from(m, lo); b < end;) {
+	for (const struct line_block *b = block_from(m, MAX(page, m->lo)); b < end;) {
 		const uint32_t offset = b->offset;
-		bool needed = false;
+		bool is_new = false;
 
 		for (; b < end && b->offset == offset; b++)
-			needed |= m->program->marks[b->line] == LINE_NOT_RUN;
-		if (needed && sets)
-			patch_set_breakpoint(t, PATCH_COVERAGE, m->base + offset);
-		else if (!needed && !sets)
-			patch_clear_breakpoint(t, PATCH_COVERAGE, m->base + offset);
-		any |= needed;
+			is_new |= marks[b->line] == LINE_NOT_RUN;
+		if (is_new == needed)
+			offsets[n++] = (uint16_t)(m->base + offset - page);
 	}
-	patch_batch_end();
+	return n;
+}
+
+/* Returns whether the mapping needs any. */
+static bool set_breakpoints(const struct task *t, const struct covered_mapping *m)
+{
+	uint16_t offsets[ARCH_PAGE_MIN];
+	bool any = false;
+
+	for (uint64_t page = m->lo - m->lo % ARCH_PAGE_MIN; page < m->hi; page += ARCH_PAGE_MIN) {
+		const size_t n = list_blocks(m, page, true, offsets);
+
+		patch_set_breakpoints(t, PATCH_COVERAGE, page, offsets, n);
+		any |= n > 0;
+	}
 	return any;
+}
+
+static void clear_known_blocks(const struct task *t, const struct covered_mapping *m, uint64_t page)
+{
+	uint16_t offsets[ARCH_PAGE_MIN];
+	const size_t n = list_blocks(m, page, false, offsets);
+
+	patch_batch_begin();
+	for (size_t i = 0; i < n; i++)
+		patch_clear_breakpoint(t, PATCH_COVERAGE, page + offsets[i]);
+	patch_batch_end();
 }
 
 void line_coverage_mapped(struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr)
@@ -93,7 +115,7 @@ void line_coverage_mapped(struct task *t, int host_fd, uint64_t off, uint64_t le
 	if (!takes_coverage(t->sim))
 		return;
 	m.program = program_of(t->sim, host_fd);
-	if (!m.program->nblocks || !update(t, &m, m.lo, m.hi, true))
+	if (!m.program->nblocks || !set_breakpoints(t, &m))
 		return;
 	patch->covered = xmemdup(&m, sizeof m);
 	t->sim->res->had_line_breakpoints = true;
@@ -119,5 +141,5 @@ void line_coverage_hit(struct task *t, uint64_t pc, bool after_fault)
 	}
 	/* The process follows the path of another one, and would trap at each further block. */
 	if (!is_new)
-		update(t, m, MAX(page, m->lo), MIN(page + ARCH_PAGE_MIN, m->hi), false);
+		clear_known_blocks(t, m, page);
 }

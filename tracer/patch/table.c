@@ -214,17 +214,21 @@ unsigned patch_breakpoints_at(const struct task *t, uint64_t at)
 
 /* ---- the editor ---- */
 
+static void write_page(unsigned lo, unsigned hi)
+{
+	if (lo < hi && gm_poke_fd(editor.memory, editor.page->at + lo, editor.bytes + lo, hi - lo))
+		editor.failed = true;
+}
+
 /* Writes the changes of the page, and removes the entries that no owner needs. */
 static void close_page(void)
 {
 	struct page *page = editor.page;
-	const unsigned lo = editor.dirty_lo, hi = editor.dirty_hi;
 	size_t kept = 0;
 
 	if (!page)
 		return;
-	if (lo < hi && gm_poke_fd(editor.memory, page->at + lo, editor.bytes + lo, hi - lo))
-		editor.failed = true;
+	write_page(editor.dirty_lo, editor.dirty_hi);
 	for (const struct patched_byte *b = page->v; b < page->v + page->n; b++) {
 		ENSURE(editor.bytes[b->offset] == in_memory(b));
 		ENSURE(b->owner ? !(b->inner && b->breakpoints) : !b->inner && b->code == b->original);
@@ -422,6 +426,36 @@ bool patch_set_breakpoint(const struct task *t, enum patch_owner owner, uint64_t
 {
 	X86_ONLY();
 	return change_breakpoint(t, owner, at, true);
+}
+
+/* The open page has no entry yet, as after each exec, so no byte needs a search. Closes the page. */
+static void fill_page(enum patch_owner owner, const uint16_t *offsets, size_t n)
+{
+	struct patched_byte *v = editor.page->v = array_grow(editor.page->v, n, sizeof *v);
+
+	for (size_t i = 0; i < n; i++) {
+		const uint8_t original = editor.bytes[offsets[i]];
+
+		v[i] = (struct patched_byte){offsets[i], original, original, .breakpoints = (uint8_t)PATCH_BIT(owner)};
+		editor.bytes[offsets[i]] = INT3;
+	}
+	editor.page->n = n;
+	write_page(offsets[0], offsets[n - 1] + 1u);
+	editor.page = NULL;
+}
+
+void patch_set_breakpoints(const struct task *t, enum patch_owner owner, uint64_t page, const uint16_t *offsets,
+			   size_t n)
+{
+	X86_ONLY();
+	ENSURE(page == page_of(page) && (PATCH_BIT(owner) & PATCH_BREAKPOINTS));
+	patch_batch_begin();
+	if (n && open_page(t, page + offsets[0]) && !editor.page->n)
+		fill_page(owner, offsets, n);
+	else
+		for (size_t i = 0; i < n; i++)
+			change_breakpoint(t, owner, page + offsets[i], true);
+	patch_batch_end();
 }
 
 void patch_clear_breakpoint(const struct task *t, enum patch_owner owner, uint64_t at)

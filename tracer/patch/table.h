@@ -72,6 +72,9 @@ bool patch_replace(const struct task *t, enum patch_owner owner, uint64_t at, co
 void patch_restore(const struct task *t, enum patch_owner owner, uint64_t at, size_t n);
 /* False: the byte cannot be written, or is inside a replacement. */
 bool patch_set_breakpoint(const struct task *t, enum patch_owner owner, uint64_t at);
+/* The same for many addresses of one page, as rising offsets in it. It skips the bytes that cannot have one. */
+void patch_set_breakpoints(const struct task *t, enum patch_owner owner, uint64_t page, const uint16_t *offsets,
+			   size_t n);
 /* The int3 stays while it has other owners. */
 void patch_clear_breakpoint(const struct task *t, enum patch_owner owner, uint64_t at);
 
