@@ -3,8 +3,8 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
+#include "binary/code/interpreter.h"
 #include "binary/code/package.h"
-#include "run/host_files/interpreters.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -124,20 +124,9 @@ static struct line_program view(const struct entry *e)
 	return p;
 }
 
-/* Its library counts too, as in libpython3.11.so.1.0. */
-static bool is_interpreter(const char *name)
-{
-	const char *suffix = strncmp(name, "lib", 3) ? NULL : strstr(name, ".so");
-	char *program = suffix ? xstrndup(name + 3, (size_t)(suffix - name) - 3) : xstrdup(name);
-	const bool is = program_is_interpreter(program);
-
-	free(program);
-	return is;
-}
-
 static enum line_gap scan_file(struct code_map *m, struct line_scan *scan)
 {
-	if (is_interpreter(basename(m->path)))
+	if (code_is_interpreter(m))
 		return LINES_INTERPRETED;
 	if (package_in_native(m, 0, NULL))
 		return LINES_NO_SOURCES;

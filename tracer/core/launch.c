@@ -2,7 +2,6 @@
 
 #include "base/mem.h"
 #include "tracer/core/sim.h"
-#include "run/host_files/interpreters.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -71,11 +70,6 @@ const char *launch_env(const struct launch *l, const char *name)
 		if (!strncmp(*e, name, n) && (*e)[n] == '=')
 			return *e + n + 1;
 	return NULL;
-}
-
-bool launch_is_interpreter(const struct launch *l)
-{
-	return program_is_interpreter(launch_program(l));
 }
 
 const char *launch_program(const struct launch *l)

@@ -48,7 +48,6 @@ struct launch *launch_new(const char *path, const char *cwd, char **argv, char *
 struct launch *launch_ref(struct launch *l);                                            /* NULL is allowed */
 void launch_unref(struct sim *s, struct launch *l);                                     /* NULL is allowed */
 const char *launch_env(const struct launch *l, const char *name); /* the value, or NULL */
-bool launch_is_interpreter(const struct launch *l);
 const char *launch_program(const struct launch *l);               /* the last component of argv[0] */
 
 #endif

@@ -39,6 +39,7 @@ struct nodehost {
 	struct buf output;   /* the last lines of its output, and earlier reports of failures: formats_capture() */
 	struct last_words *last_words; /* private to tracer/process/last_words.c; may be NULL */
 	char program[128];   /* what its replicas have in common */
+	char former_program[128]; /* see program_former_name() */
 	uint64_t program_id; /* equal for nodes with the same executable; it outlasts the launch */
 	uint64_t command_id; /* equal if their arguments also differ only in numbers */
 	int64_t up_since_ns; /* when the present incarnation began, or its server listened again after a crash */

@@ -8,6 +8,7 @@
 #include "tracer/fault/fault_engine.h"
 #include "tracer/observe/observer.h"
 #include "run/result/symptom/printed.h"
+#include "tracer/process/program_name.h"
 
 #include <ctype.h>
 #include <math.h>
@@ -193,7 +194,7 @@ void observe_listen(struct sim *s, const struct proc *p)
 
 	if (l && n->index < OBSERVED_NODES_MAX)
 		s->observer->node[n->index].is_stock =
-			text_matches(l->path, "^/(usr|opt|s?bin)/", NULL) && !launch_is_interpreter(l);
+			text_matches(l->path, "^/(usr|opt|s?bin)/", NULL) && !program_is_interpreter(l);
 	startup_listens(&s->observer->startup, n->index);
 }
 

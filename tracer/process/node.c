@@ -15,6 +15,7 @@
 #include "tracer/process/exit.h"
 #include "tracer/process/last_words.h"
 #include "tracer/process/node_setup.h"
+#include "tracer/process/program_name.h"
 #include "tracer/process/spawn.h"
 #include "tracer/process/start_order.h"
 #include "tracer/process/visit.h"
@@ -120,22 +121,6 @@ static void adopt_tree(struct sim *s, struct proc *p, struct node *n)
 			adopt_tree(s, c, n);
 }
 
-/* A shell or an interpreter is told from others by its script. For `sh -c TEXT`, the text's first word is taken. */
-static void name_program(const struct launch *l, char *name, size_t size)
-{
-	char *const *arg = l->argv[0] ? l->argv + 1 : l->argv;
-	const char *script = "";
-
-	if (launch_is_interpreter(l)) {
-		while (*arg && **arg == '-')
-			arg++;
-		script = *arg ? *arg : "";
-	}
-	if (!strncmp(script, "exec ", 5))
-		script += 5;
-	snprintf(name, size, "%.60s%s%.*s", launch_program(l), *script ? " " : "", (int)MIN(strcspn(script, " \n"), 60), script);
-}
-
 static uint64_t command_id_of(const struct launch *l)
 {
 	uint64_t hash = mix_text(0, l->path);
@@ -172,7 +157,8 @@ static void become_node(struct sim *s, struct node *n, struct proc *root, struct
 	h->up_since_ns = s->kern.clock.now_ns;
 	launch_unref(s, h->launch);
 	h->launch = launch_ref(l);
-	name_program(l, h->program, sizeof h->program);
+	snprintf(h->program, sizeof h->program, "%s", program_name(l).text);
+	snprintf(h->former_program, sizeof h->former_program, "%s", program_former_name(l).text);
 	h->program_id = mix_text(1, l->path);
 	h->command_id = command_id_of(l);
 	take_restart_policy(s, n, l);

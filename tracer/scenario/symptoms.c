@@ -25,18 +25,25 @@ struct choice {
 	const struct node *blamed; /* may be NULL */
 	struct printed output;     /* of the blamed node */
 	const char **replicas;
+	const char **former_replicas; /* these two by program_former_name() */
+	char former_key[sizeof((struct symptom *)0)->key];
 	json_t *list;
 };
 
+static const char *program_of(const struct node *n, bool former)
+{
+	return !n || !n->index ? "driver" : former ? node_host(n)->former_program : node_host(n)->program;
+}
+
 /* The names of the nodes that run the same program as another. */
-static const char **replicas_of(const struct sim *s)
+static const char **replicas_of(const struct sim *s, bool former)
 {
 	const char **names = xnewn(const char *, s->nnodes + 1);
 	size_t n = 0;
 
 	for (unsigned i = 1; i < s->nnodes; i++)
 		for (unsigned k = 1; k < s->nnodes; k++)
-			if (k != i && !strcmp(node_host(s->nodes[i])->program, node_host(s->nodes[k])->program)) {
+			if (k != i && !strcmp(program_of(s->nodes[i], former), program_of(s->nodes[k], former))) {
 				names[n++] = s->nodes[i]->name;
 				break;
 			}
@@ -45,9 +52,19 @@ static const char **replicas_of(const struct sim *s)
 
 static void add(struct choice *c, struct symptom *symptom)
 {
+	json_t *now, *former;
+
 	if (!*symptom->node && c->blamed)
 		SYMPTOM_SET(symptom->node, c->blamed->name);
-	json_array_append_new(c->list, symptom_json(symptom, c->replicas));
+	now = symptom_json(symptom, c->replicas);
+	if (*c->former_key)
+		memcpy(symptom->key, c->former_key, sizeof symptom->key);
+	*c->former_key = 0;
+	former = symptom_json(symptom, c->former_replicas);
+	if (!json_equal(json_object_get(now, "key"), json_object_get(former, "key")))
+		json_object_set(now, "former_key", json_object_get(former, "key"));
+	json_decref(former);
+	json_array_append_new(c->list, now);
 }
 
 static void quote_output(const struct choice *c, struct symptom *symptom)
@@ -57,10 +74,10 @@ static void quote_output(const struct choice *c, struct symptom *symptom)
 }
 
 /* For a failure that says nothing itself, it matters which program has failed. */
-static void key_by_program(struct symptom *symptom, const struct node *n, const char *what)
+static void key_by_program(struct choice *c, struct symptom *symptom, const struct node *n, const char *what)
 {
-	snprintf(symptom->key, sizeof symptom->key, "%.100s %.200s", n && n->index ? node_host(n)->program : "driver",
-		 what);
+	snprintf(symptom->key, sizeof symptom->key, "%.100s %.200s", program_of(n, false), what);
+	snprintf(c->former_key, sizeof c->former_key, "%.100s %.200s", program_of(n, true), what);
 }
 
 static void add_property(struct choice *c)
@@ -154,7 +171,7 @@ static bool add_dead_node(struct choice *c)
 	symptom = first->symptom;
 	if (symptom.source == SYMPTOM_LAST_WORDS) {
 		if (!*symptom.message)
-			key_by_program(&symptom, dead, ending_of(first->status).text);
+			key_by_program(c, &symptom, dead, ending_of(first->status).text);
 		text = xasprintf("%s %s%s%s", dead->name, ending_of(first->status).text, *symptom.message ? ": " : "",
 				 symptom.message);
 		SYMPTOM_SET(symptom.message, text);
@@ -253,7 +270,7 @@ static void add_last_resort(struct choice *c)
 	if (r->cls == CLASS_DEADLOCK || r->cls == CLASS_HANG)
 		SYMPTOM_SET(symptom.key, "deadlock");
 	else if (!*r->last_line && *r->group)
-		key_by_program(&symptom, c->blamed, r->group);
+		key_by_program(c, &symptom, c->blamed, r->group);
 	if (r->cls == CLASS_EXIT)
 		formats_error_of_runner(&c->output, &symptom);
 	quote_output(c, &symptom);
@@ -328,7 +345,8 @@ void symptoms_result(struct sim *s)
 		return;
 	of_checker = symptoms_parse(&r->symptoms);
 	c.list = json_array();
-	c.replicas = replicas_of(s);
+	c.replicas = replicas_of(s, false);
+	c.former_replicas = replicas_of(s, true);
 	if (c.blamed)
 		printed_split(&c.output, node_host(c.blamed)->output.data, node_host(c.blamed)->output.len);
 	if (!add_specific(&c) && !json_array_size(of_checker))
@@ -339,5 +357,6 @@ void symptoms_result(struct sim *s)
 	symptoms_store(&r->symptoms, c.list);
 	printed_clear(&c.output);
 	free(c.replicas);
+	free(c.former_replicas);
 	json_decref(of_checker);
 }

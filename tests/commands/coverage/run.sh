@@ -44,6 +44,14 @@ killed_node() {
 		"$(count_of store.c 'of a killed node') $(count_of store.c 'the next one')" '1 0'
 }
 
+namesakes() {
+	local name
+	for name in node java python3 sh; do
+		cp paths "$name"
+		answers 0 "a C program named $name is covered" 'lines.info: [1-9][0-9]* of' simrun -faults none -coverage "$lines" "./$name"
+	done
+}
+
 passing_hunt() {
 	local hunt=(hunt -runs 12 -faults crash ./test.sh)
 	exits 0 'a hunt passes' simrun "${hunt[@]}"
@@ -211,6 +219,7 @@ if [ "${1-}" = long ]; then
 	transparency
 	rare_output
 	without_lines
+	namesakes
 	large_program
 	have 'searches' genhtml && searches
 	have 'Go' go && agrees_with_go
