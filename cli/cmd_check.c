@@ -1,5 +1,6 @@
 #include "cli/cmd_check.h"
 
+#include "base/closed_pipe.h"
 #include "base/duration.h"
 #include "checker/model/user.h"
 
@@ -294,7 +295,7 @@ int check_main(int argc, char **argv)
 		return STATUS_USAGE;
 	}
 	r = check_history(&c);
-	if (fflush(stdout) || ferror(stdout)) {
+	if ((fflush(stdout) || ferror(stdout)) && !closed_pipe_signal()) {
 		fprintf(stderr, "simrun: cannot write standard output: %s\n", strerror(errno));
 		r = STATUS_HARNESS;
 	}

@@ -1,6 +1,7 @@
 #include "engine/engine.h"
 
 #include "arch/arch.h"
+#include "base/closed_pipe.h"
 #include "run/config/switch_spec.h"
 #include "base/array.h"
 #include "base/mem.h"
@@ -470,6 +471,8 @@ static void run_round(struct round *r)
 			serve_lender();
 		else
 			warm_lanes(r);
+		if (!en->tally.signal && !r->source->aside && r->source->count > 1) /* other runs complete a report */
+			en->tally.signal = closed_pipe_signal();
 		if (!may_go_on(en))
 			break;
 		t = lanes_wait(r->lanes, &en->tally.signal);

@@ -1,9 +1,11 @@
 #include "cli/help/commands.h"
 
+#include "base/closed_pipe.h"
 #include "base/commit.h"
 #include "cli/cmd.h"
 #include "cli/cmd_check.h"
 #include "cli/help/help.h"
+#include "engine/trial/worker.h"
 #include "run/exit_codes.h"
 
 #include <stdbool.h>
@@ -89,6 +91,19 @@ static int cmd_version(int argc, char **argv)
 	return STATUS_PASS;
 }
 
+static int run_to_end(int (*command)(int argc, char **argv), int argc, char **argv)
+{
+	int status;
+
+	if (command == cmd_tool || command == cmd_mcp || command == cmd_export) /* they have only one output */
+		return command(argc, argv);
+	closed_pipe_defer();
+	status = command(argc, argv);
+	fflush(NULL);
+	sweep_reraise(closed_pipe_signal());
+	return status;
+}
+
 int command_main(int argc, char **argv)
 {
 	const struct cli_command *command;
@@ -102,5 +117,5 @@ int command_main(int argc, char **argv)
 	if (is_flag(argv[1], "h") || is_flag(argv[1], "help"))
 		return cmd_help(1, argv);
 	command = command_find(argv[1]);
-	return command ? command->main(argc - 1, argv + 1) : cmd_run(argc, argv);
+	return command ? run_to_end(command->main, argc - 1, argv + 1) : run_to_end(cmd_run, argc, argv);
 }

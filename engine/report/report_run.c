@@ -1,6 +1,7 @@
 #include "engine/report/report_run.h"
 
 #include "base/array.h"
+#include "base/closed_pipe.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
@@ -567,8 +568,8 @@ bool reporter_clear(struct reporter *r)
 		ok = ok && !ferror(r->json) && !(r->json == stdout ? fflush(r->json) : fclose(r->json));
 	if (r->finds)
 		ok = !(ferror(r->finds) | fclose(r->finds)) && ok;
-	ok = !fclose(r->out) && ok;
-	ok = !fflush(r->raw) && !ferror(r->raw) && ok;
+	ok = (!fclose(r->out) || closed_pipe_signal()) && ok;
+	ok = ((!fflush(r->raw) && !ferror(r->raw)) || closed_pipe_signal()) && ok;
 	*r = (struct reporter){0};
 	return ok;
 }

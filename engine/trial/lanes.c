@@ -30,6 +30,7 @@ enum phase { RUN_FIRST, RUN_AGAIN, RECORD_FIRST, RECORD_AGAIN, RECORD_LAST = REC
 
 struct lane {
 	unsigned number;
+	int cpu;             /* -1: any */
 	struct trial *trial; /* NULL: the lane is free */
 	bool check;
 	enum phase phase;
@@ -48,23 +49,36 @@ struct lanes {
 	struct pollfd *polled;
 	int signals; /* signalfd */
 	sigset_t old_mask;
-	cpu_set_t cpus;
 };
 
 /* ---- starting ---- */
 
-/* Lanes take the allowed CPUs in turn. A single lane stays where the kernel has put this process. */
-static int cpu_of(const struct lanes *l, const struct lane *lane)
+/* Lanes take the allowed CPUs in turn, from the one on which the kernel has put this process. */
+static void deal_cpus(struct lanes *l)
 {
-	int count = CPU_COUNT(&l->cpus), left;
+	int cpu = sched_getcpu();
+	cpu_set_t allowed;
+	const bool is_known = cpu >= 0 && sched_getaffinity(0, sizeof allowed, &allowed) == 0;
 
-	if (l->n == 1 || !count)
-		return sched_getcpu();
-	left = (int)(lane->number % (unsigned)count);
-	for (int cpu = 0; cpu < CPU_SETSIZE; cpu++)
-		if (CPU_ISSET(cpu, &l->cpus) && left-- == 0)
-			return cpu;
-	return -1;
+	for (struct lane *lane = l->v; lane < l->v + l->n; lane++) {
+		while (is_known && !CPU_ISSET(cpu % CPU_SETSIZE, &allowed))
+			cpu++;
+		lane->cpu = is_known ? cpu++ % CPU_SETSIZE : -1;
+	}
+}
+
+/*
+ * This process is not pinned, and the kernel wakes it on an idle CPU if there is one. The lane moves there, unless
+ * another has it. So commands that meet on a CPU part again, even if they are in different containers.
+ */
+static int choose_cpu(const struct lanes *l, struct lane *lane)
+{
+	const int here = sched_getcpu();
+
+	for (const struct lane *other = l->v; other < l->v + l->n; other++)
+		if (other->cpu == here)
+			return lane->cpu;
+	return lane->cpu = here;
 }
 
 static int start_phase(struct lanes *l, struct lane *lane, enum phase phase, struct err *e)
@@ -146,7 +160,7 @@ int lanes_start(struct lanes *l, struct trial *t, bool check, struct err *e)
 	ENSURE(lane);
 	lane->check = check;
 	lane->trial = t;
-	t->cfg.pin_cpu = cpu_of(l, lane);
+	t->cfg.pin_cpu = choose_cpu(l, lane);
 	return start_phase(l, lane, RUN_FIRST, e);
 }
 
@@ -403,8 +417,7 @@ struct lanes *lanes_open(const struct simulator *simulator, unsigned n, struct e
 	signal(SIGCHLD, SIG_DFL);
 	/* Pid 1 of a run's namespace outlives its supervisor for a moment, and is reparented to this process. */
 	prctl(PR_SET_CHILD_SUBREAPER, 1);
-	if (sched_getaffinity(0, sizeof l->cpus, &l->cpus) < 0)
-		CPU_ZERO(&l->cpus);
+	deal_cpus(l);
 	return l;
 }
 

@@ -1,6 +1,7 @@
 #include "search/flaky/rounds.h"
 
 #include "base/array.h"
+#include "base/closed_pipe.h"
 #include "base/duration.h"
 #include "base/mem.h"
 #include "engine/report/text/status_line.h"
@@ -219,7 +220,8 @@ static void await_news(struct rounds *r)
 {
 	static const char *const names[] = {
 		[TASK_HUNT] = "hunts", [TASK_PASS] = "suite runs", [TASK_ISOLATION] = "failures examined"};
-	const int sig = sigtimedwait(&r->awaited, NULL, &(struct timespec){.tv_nsec = POLL_NS});
+	const int closed = r->s->en->tally.signal ? 0 : closed_pipe_signal();
+	const int sig = closed ?: sigtimedwait(&r->awaited, NULL, &(struct timespec){.tv_nsec = POLL_NS});
 
 	if (sig > 0 && sig != SIGCHLD) {
 		signal_tasks(r, r->s->en->tally.signal ? SIGKILL : SIGTERM);
