@@ -173,11 +173,15 @@ static void describe_requests(const struct profile *p, struct hunt_scope *out)
 void fault_scope_left_out(const struct fault_config *options, bool also_excluded, struct buf *list)
 {
 	struct fault_config usual = {.by_default = true};
+	kind_set given = 0;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		usual.kind[kind].off = options->kind[kind].off && !also_excluded;
+	plan_each(entry, &options->plan)
+		given |= kind_bit((unsigned)(entry->spec.kind - fault_kinds));
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if (profile_kind_weight(&usual, kind) > 0 && profile_kind_weight(options, kind) == 0)
+		if (!kind_set_has(given, kind) && profile_kind_weight(&usual, kind) > 0 &&
+		    profile_kind_weight(options, kind) == 0)
 			add_item(list, fault_kinds[kind].name);
 }
 
