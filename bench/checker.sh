@@ -2,13 +2,13 @@
 # shellcheck disable=SC2086 # $check is a command with its arguments
 # The checkers against Porcupine on the same files in the same run, and transactions by size.
 #   CHECK       the command (default "$SIMRUN check", "./simrun check")
-#   HISTORIES   public histories (default ../shared/histories); without them only the generated files are used
+#   HISTORIES   public histories, as for tests/checker/histories.sh; without them only the generated files are used
 # checker.sh [-json FILE]: the figures with goals, a line each, are appended to FILE. Fails when a goal is missed.
 cd "$(dirname "$0")/.." || exit 99
 json=/dev/null
 [ "${1:-}" = -json ] && json=$2
 check=${CHECK:-${SIMRUN:-./simrun} check}
-dir=${HISTORIES:-../shared/histories}
+dir=${HISTORIES-}
 tmp=$(mktemp -d) || exit 99
 trap 'rm -rf "$tmp"' EXIT
 limit=20s
@@ -40,7 +40,7 @@ ours() {
 }
 
 files=
-[ -f "$dir/manifest.tsv" ] && files="$(ls "$dir"/porcupine/jepsen/*.log "$dir"/porcupine/kv/*.txt)"
+[ -n "$dir" ] && [ -f "$dir/manifest.tsv" ] && files="$(ls "$dir"/porcupine/jepsen/*.log "$dir"/porcupine/kv/*.txt)"
 : >"$tmp/ours"
 for f in $files; do
 	case $f in *.log) ours "$f" "-model cas-register" ;; *) ours "$f" "" ;; esac >>"$tmp/ours"

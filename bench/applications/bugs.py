@@ -17,7 +17,7 @@ from pathlib import Path
 from bench.measuring import Cause
 
 HERE = Path(__file__).resolve().parent
-CACHE = Path(os.environ.get("APPLICATIONS_DIR", Path.home() / ".cache/simrun/applications")).resolve()
+CACHE = Path(os.environ.get("APPLICATIONS_DIR", HERE.parents[1] / "build/cache/applications")).resolve()
 SKIP_STATUS = 77
 COMPILED = (".go", ".java")
 

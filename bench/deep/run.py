@@ -34,7 +34,7 @@ from bench.deep.rates import HEADING, Result, columns  # noqa: E402
 from bench.measuring import SIMRUN, Bug, CannotMeasure, Cause, search_once, simrun_arguments  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
-CACHE = Path(os.environ.get("DEEP_DIR", Path.home() / ".cache/simrun/deep"))
+CACHE = Path(os.environ.get("DEEP_DIR", HERE.parents[1] / "build/cache/deep"))
 # Hashes must not depend on where a workload was built, or on the caller's PATH.
 GUEST_SETTINGS = ["-at", "/deep", "-env", "PATH=/deep/.bin:/usr/bin:/bin:/usr/sbin:/sbin", "-q"]
 SEEDS_PER_ATTEMPT = 100_000

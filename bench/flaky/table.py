@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 ROWS = Path(__file__).resolve().parent / "rows"
-CACHE = Path.home() / ".cache/simrun/flaky-bench"
+CACHE = ROWS.parents[2] / "build/cache/flaky-bench"
 CHANGED = re.compile(r"(\S+):(\d+)-(\d+) \S.*")
 
 

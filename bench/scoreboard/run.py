@@ -28,7 +28,7 @@ from bench.scoreboard import scores  # noqa: E402
 from bench.scoreboard.parts import Parts, Share, read_parts  # noqa: E402
 from bench.scoreboard.rows import FAMILIES, SWEEPS, SYSTEM_PATH, Row, Skipped, read_rows, target_rows  # noqa: E402
 
-CACHE = Path(os.environ.get("SCOREBOARD_DIR", Path.home() / ".cache/simrun/scoreboard")).resolve()
+CACHE = Path(os.environ.get("SCOREBOARD_DIR", Path(__file__).resolve().parents[2] / "build/cache/scoreboard")).resolve()
 # Runs must not depend on the path of the workspace, or on the caller's PATH.
 SETTINGS = ["-j", "1", "-at", "/app", "-env", f"PATH=/app/.bin:{SYSTEM_PATH}"]
 SWEEP_LABELS = {"sweep": "plain", "dense": "dense"}  # by search

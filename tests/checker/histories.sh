@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Every history of tests/checker/own gets its expected verdict, and so does every public one, if they are there.
 # tests/checker/histories.tsv says which model and options a public history needs, and why.
-#   HISTORIES   folder with manifest.tsv (default ../shared/histories; not part of the product)
+#   HISTORIES   folder with manifest.tsv and the public histories; the first column of that file is a history's path,
+#               and the fourth its verdict, ok or bad
 #   CHECK       the command (default "simrun check")
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../lib/command.sh"
 cd "$top" || exit 99
 check=${CHECK:-simrun check} out_file=$work/out time_limit=
-dir=${HISTORIES:-../shared/histories}
+dir=${HISTORIES-}
 table=tests/checker/histories.tsv
 
 # one FILE OPTIONS EXPECTED
@@ -33,9 +34,10 @@ while IFS="$tab" read -r file options edit want text; do
 done <tests/checker/own/verdicts.tsv
 
 manifest=$dir/manifest.tsv
-if [ ! -f "$manifest" ]; then
-	echo "# no $manifest: only the project's own histories were checked"
-	manifest=/dev/null
+if [ -z "$dir" ] || [ ! -f "$manifest" ]; then
+	skip 'the public histories' "HISTORIES names no folder with a manifest.tsv; they are published on github.com, in \
+anishathalye/porcupine, jepsen-io/knossos, jepsen-io/elle and ligurio/elle-cli"
+	done_testing
 fi
 while IFS="$tab" read -r path _ _ verdict _; do
 	[ "$path" = path ] && continue

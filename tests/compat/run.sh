@@ -83,10 +83,11 @@ if [[ ${1-} = format* ]]; then
 	format=${1#format} parts=(stored interface)
 	shift
 	((format < 2)) || parts+=(searches clients)
-	((format < 3)) || parts+=(scenarios threads flaky)
+	((format < 3)) || parts+=(workloads scenarios threads flaky)
 	((format < 4)) || parts+=(finds inputs)
 	((format < 5)) || parts+=(answers sandboxes pins)
 	((format != 5)) || parts+=(guessed)
+	((format < 6)) || parts+=(transports)
 	parts+=(schemas)
 fi
 if ! read -r _ RELEASE release_name < <(grep "^$format"$'\t' "$top/tools/releases.tsv"); then

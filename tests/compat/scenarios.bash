@@ -1,20 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2016
-# A release's runs and finds with `simrun workload` and with Compose open in the present build.
+# A release's runs and finds with Compose open in the present build.
 # shellcheck source=tests/compat/programs.bash
 . "$here/programs.bash"
-
-enter_with workload
-gcc -O1 -o store "$(tests_of commands/workload)/store.c" -ljansson || exit 1
-cp "$(tests_of commands/workload)/cluster.sh" . || exit 1
-client=(-for 1s -- ./store client)
-for workload in register set counter queue list-append rw-register bank ids; do
-	recorded "the workload $workload" 'all(.operations.all > 0)' -seeds 1-2 ./cluster.sh "$workload" none "${client[@]}"
-	run "$new" -faults none ./cluster.sh "$workload" none "${client[@]}"
-	ended "the workload $workload: the release's client works" 0 'PASS seed 1 '
-done
-recorded 'a workload of shell commands' 'all(.operations.all > 0)' simrun workload ids -for 200ms -generate 'echo $$'
-hunted 'a find of a workload' '.[1].faults | length > 0' -faults crash ./cluster.sh set forget "${client[@]}"
-opens 'a find of a workload'
 
 enter_with compose
 cp -r "$release/examples/compose/uploads/." . && sed -i 's/-for 10s/-for 2s/' test.sh || exit 1

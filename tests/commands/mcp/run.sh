@@ -9,7 +9,7 @@ here=$(realpath "$(dirname "$0")")
 . "$here/../../lib/tap.sh"
 SIMRUN=$(realpath "${SIMRUN:-$here/../../../build/simrun}")
 export SIMRUN
-venv=${MCP_VENV:-${XDG_CACHE_HOME:-$HOME/.cache}/simrun/mcp-venv}
+venv=${MCP_VENV:-$(realpath "$here/../../..")/build/cache/mcp-venv}
 work=$(mktemp -d)
 trap 'cd /; rm -rf "$work"' EXIT
 

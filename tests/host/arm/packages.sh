@@ -10,7 +10,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 umask 022
-cache=$(realpath -m "${VM_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/simrun-vm}/arm64")
+cache=$(realpath -m "${VM_CACHE:-build/cache/vm}/arm64")
 programs=(base-files base-passwd busybox-static bash dash coreutils diffutils findutils grep sed mawk tar gzip zstd util-linux mount
 	libc-bin hostname procps iproute2 netbase tzdata perl-base curl jq netcat-openbsd strace gcc make dpkg dpkg-dev
 	sqlite3 redis-server python3 python3-pytest nodejs default-jre-headless)

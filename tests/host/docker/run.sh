@@ -8,7 +8,7 @@ set -u
 . "$(dirname "$0")/../../lib/command.sh"
 PATH=$PATH:/usr/sbin:/sbin
 requires 'Docker in a virtual machine' go qemu-system-x86_64 busybox cpio apt-get
-cache=${VM_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/simrun-vm}
+cache=${VM_CACHE:-$top/build/cache/vm}
 
 add_packages() (
 	set -e

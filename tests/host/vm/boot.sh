@@ -48,7 +48,7 @@ copy_checkout() { # TO
 	tar -c --exclude=./{.git,.simrun,build,build-san,simrun} . | tar -xp --no-same-owner -C "$1"
 	[ -d "$build" ] || return 0
 	mkdir "$1/build"
-	tar -c -C "$build" --exclude=./{arm,compat,libsimrun.a} --exclude='*.[od]' . | tar -xp --no-same-owner -C "$1/build"
+	tar -c -C "$build" --exclude=./{arm,cache,compat,libsimrun.a} --exclude='*.[od]' . | tar -xp --no-same-owner -C "$1/build"
 	[ ! -e "$binary" ] || cp -p "$binary" "$1/simrun"
 }
 

@@ -3,10 +3,10 @@
 # The first call downloads the kernel package with apt-get and unpacks it; nothing is installed.
 #
 #   environment: VM_KERNEL   the package (default: the one that linux-image-amd64 depends on)
-#                VM_CACHE    default: $XDG_CACHE_HOME/simrun-vm
+#                VM_CACHE    default: build/cache/vm
 #                VM_ARM      4k or 16k: Debian 13's kernel for 64-bit Arm, with pages of this size
 set -euo pipefail
-cache=${VM_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/simrun-vm}
+cache=${VM_CACHE:-$(realpath "$(dirname "$0")/../../..")/build/cache/vm}
 modules=(virtio_pci virtio_blk virtio_console 9pnet_virtio 9p crc32c_generic ext4 overlay loop fuse
 	vfat nls_cp437 nls_ascii nls_utf8 veth)
 

@@ -126,7 +126,7 @@ done
 [ "$(id -u)" = 0 ] || die "needs root, for debootstrap and pivot_root"
 PATH=$PATH:/usr/sbin:/sbin
 umask 022
-base=$(realpath -m "${README_BASE:-${VM_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/simrun-vm}/$codename}")
+base=$(realpath -m "${README_BASE:-${VM_CACHE:-build/cache/vm}/$codename}")
 logs=${README_LOGS:-build/readme-$codename}
 mkdir -p "$logs" "$(dirname "$base")" || exit 1
 exec 9>"$base.lock"

@@ -6,7 +6,7 @@ set -u
 # shellcheck source=tests/search/shards/common.sh
 . "$(dirname "$0")/common.sh"
 requirements=$top/tests/search/shards/requirements.txt
-venv=${XDG_CACHE_HOME:-$HOME/.cache}/simrun/kubernetes-venv
+venv=$top/build/cache/kubernetes-venv
 
 install_validator() {
 	mkdir -p "$venv" || return
