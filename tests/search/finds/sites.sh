@@ -51,7 +51,7 @@ route() { echo "late-message:on=driver,peer=bank,for=2s,data=^POST /${1}[ ?]"; }
 pin routes.sh "$(route 'charges/[^ ]*')"
 accepts 'the route with another id' "$(route charges/8)"
 refuses 'a route that its wildcard matches' "$(route charges/7/refunds)"
-words=late-message:on=driver,peer=bank,for=2s,data=POST
+words='late-message:on=driver,peer=bank,for=2s,data=POST'
 pin routes.sh "$words.*charges.*HTTP"
 accepts "the route of a hunt's pin" "$(route charges)"
 refuses 'a route below that' "$words.*charges.*refunds.*HTTP"
