@@ -1,12 +1,12 @@
 #include "cli/cmd_check.h"
 
-#include "base/closed_pipe.h"
 #include "base/duration.h"
 #include "checker/model/user.h"
 
 #include "base/mem.h"
 #include "cli/help/help.h"
 #include "engine/report/check_history.h"
+#include "engine/trial/closed_pipe.h"
 #include "run/exit_codes.h"
 
 #include <errno.h>

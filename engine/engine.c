@@ -1,7 +1,7 @@
 #include "engine/engine.h"
 
 #include "arch/arch.h"
-#include "base/closed_pipe.h"
+#include "engine/trial/closed_pipe.h"
 #include "run/config/switch_spec.h"
 #include "base/array.h"
 #include "base/mem.h"

@@ -1,10 +1,10 @@
 #include "cli/help/commands.h"
 
-#include "base/closed_pipe.h"
 #include "base/commit.h"
 #include "cli/cmd.h"
 #include "cli/cmd_check.h"
 #include "cli/help/help.h"
+#include "engine/trial/closed_pipe.h"
 #include "engine/trial/worker.h"
 #include "run/exit_codes.h"
 

@@ -1,10 +1,10 @@
 #include "search/flaky/rounds.h"
 
 #include "base/array.h"
-#include "base/closed_pipe.h"
 #include "base/duration.h"
 #include "base/mem.h"
 #include "engine/report/text/status_line.h"
+#include "engine/trial/closed_pipe.h"
 #include "search/flaky/account.h"
 #include "search/flaky/failed/reproduction.h"
 #include "search/flaky/hunt_plan.h"

@@ -64,7 +64,8 @@ END
 			"${hunt[@]}" -runs 2 sh address.sh "$way"
 	done
 	capture "${hunt[@]}" -runs 2 -faults -crash sh address.sh caches
-	silent 'nor without crashes' new-address
+	says 'nor without crashes' '^  crash, .*new-address \(left out by the options'
+	silent 'so none is injected' 'new-address [0-9]'
 	says 'no run had a fault during start-up' 'faults during start-up; it ends'
 	answers 0 'names and SIMRUN_IP follow' '^10.0.0.253,fd00::fd 10.0.0.253 ' simrun -check -fault new-address:node=db,at=1s sh -c \
 		'simrun start db -ip 10.0.0.2,fd00::2 -alias store sh -c "echo \$SIMRUN_IP >own; sleep 9" & sleep 5

@@ -1,4 +1,4 @@
-#include "base/closed_pipe.h"
+#include "engine/trial/closed_pipe.h"
 
 #include <signal.h>
 #include <stddef.h>
