@@ -146,7 +146,7 @@ static json_t *stack_json(struct sim *s, struct task *t)
 	struct stack stack = {0};
 	json_t *frames;
 
-	thread_stack(s, t, &stack);
+	thread_stack_for_report(s, t, &stack);
 	frames = stack_to_json(&stack);
 	stack_clear(&stack);
 	return frames;

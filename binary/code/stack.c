@@ -106,6 +106,25 @@ void stack_add_source(struct stack *s, const char *function, const char *path, i
 	f->managed = f->function != NULL;
 }
 
+void stack_add_javascript(struct stack *s, const char *function, const char *path, int line)
+{
+	static const char modules[] = "/node_modules/", index[] = "index.";
+	const char *name = base_name(path);
+	struct stack_frame *f = new_frame(s);
+
+	if (name > path && !strncmp(name, index, strlen(index)))
+		for (name--; name > path && name[-1] != '/';)
+			name--;
+	for (const char *at = path; (at = strstr(at, modules)); at++) {
+		name = at + strlen(modules);
+		f->in_node_modules = true;
+	}
+	f->function = stack_printable(function);
+	f->source = stack_printable(name);
+	f->line = line;
+	f->own = f->managed = true;
+}
+
 void stack_clear(struct stack *s)
 {
 	for (size_t i = 0; i < s->n; i++) {
@@ -203,6 +222,13 @@ void stack_frame_name(const struct stack_frame *f, struct buf *out)
 		add_without_templates(f->function, out);
 }
 
+static void add_source_line(const char *before, const struct stack_frame *f, struct buf *out)
+{
+	buf_addf(out, "%s%s", before, f->source);
+	if (f->line || !f->managed)
+		buf_addf(out, ":%d", f->line);
+}
+
 void stack_frame_short(const struct stack_frame *f, struct buf *out)
 {
 	if (f->managed && !f->source) {
@@ -214,7 +240,7 @@ void stack_frame_short(const struct stack_frame *f, struct buf *out)
 		buf_adds(out, " (");
 	}
 	if (f->source)
-		buf_addf(out, "%s:%d", f->source, f->line);
+		add_source_line("", f, out);
 	else if (f->file)
 		buf_addf(out, "%s+0x%" PRIx64, f->file, f->address);
 	else if (!f->function)
@@ -229,9 +255,29 @@ static bool is_same_call(const struct stack_frame *inner, const struct stack_fra
 	return inner->inlined && inner->function && outer->function && !strcmp(inner->function, outer->function);
 }
 
+const struct stack_frame *stack_outside_node_modules(const struct stack *s)
+{
+	for (size_t i = 0; i < s->n; i++)
+		if (s->v[i].own && !s->v[i].in_node_modules)
+			return &s->v[i];
+	return NULL;
+}
+
+/* Of more than `max` frames, the last one shown is the innermost. */
+static void add_called_packages(const struct stack *s, const struct stack_frame *f, unsigned max, struct buf *out)
+{
+	while (max-- && f > s->v && f[-1].in_node_modules) {
+		const bool skips = !max && f - 1 != stack_first_own(s);
+
+		f = skips ? stack_first_own(s) : f - 1;
+		buf_adds(out, skips ? ", ..., via " : ", via ");
+		stack_frame_short(f, out);
+	}
+}
+
 void stack_short(const struct stack *s, unsigned max, struct buf *out)
 {
-	const struct stack_frame *f = stack_location(s);
+	const struct stack_frame *program = stack_outside_node_modules(s), *f = program ?: stack_location(s);
 
 	if (!f) {
 		buf_adds(out, "an unknown location");
@@ -239,11 +285,13 @@ void stack_short(const struct stack *s, unsigned max, struct buf *out)
 	}
 	stack_frame_short(f, out);
 	for (unsigned shown = 1; shown < max && ++f < s->v + s->n;)
-		if (f->own && !is_same_call(f - 1, f)) {
+		if (f->own && !is_same_call(f - 1, f) && !(program && f->in_node_modules)) {
 			buf_adds(out, ", from ");
 			stack_frame_short(f, out);
 			shown++;
 		}
+	if (program)
+		add_called_packages(s, program, max, out);
 }
 
 static bool has_own_line(const struct stack_frame *f)
@@ -274,12 +322,40 @@ void stack_program_lines(const struct stack *s, struct buf *out)
 	}
 }
 
+static void add_line_or_function(const char *before, const struct stack_frame *f, struct buf *out)
+{
+	buf_adds(out, before);
+	if (f->line)
+		add_source_line("", f, out);
+	else
+		stack_frame_short(f, out);
+}
+
+/* A package's innermost line is the same write() for all its messages. */
+void stack_javascript_lines(const struct stack *s, struct buf *out)
+{
+	enum { OF_PROGRAM = 2 };
+	const struct stack_frame *package = NULL;
+	unsigned shown = 0;
+
+	for (size_t i = 0; i < s->n && shown < OF_PROGRAM; i++) {
+		const struct stack_frame *f = &s->v[i];
+
+		if (f->managed && f->source && !f->in_node_modules)
+			add_line_or_function(shown++ ? ", from " : "", f, out);
+		else if (f->managed && f->source && !shown)
+			package = f;
+	}
+	if (package)
+		add_line_or_function(shown ? ", via " : "", package, out);
+}
+
 void stack_frame_long(const struct stack_frame *f, struct buf *out)
 {
 	if (f->managed) {
 		buf_adds(out, f->function);
 		if (f->source)
-			buf_addf(out, " in %s:%d", f->source, f->line);
+			add_source_line(" in ", f, out);
 		return;
 	}
 	if (f->function && f->inlined)
@@ -320,6 +396,8 @@ json_t *stack_to_json(const struct stack *s)
 							f->inlined, "own", f->own, "go", f->is_go));
 		if (f->managed)
 			json_object_set_new(json_array_get(frames, i), "managed", json_true());
+		if (f->in_node_modules)
+			json_object_set_new(json_array_get(frames, i), "node_modules", json_true());
 	}
 	return frames;
 }
@@ -346,5 +424,7 @@ void stack_from_json(struct stack *s, const json_t *frames)
 							     .is_go = json_is_true(json_object_get(j, "go"))};
 		if (json_is_object(j) && s->v[s->n - 1].function)
 			s->v[s->n - 1].managed = json_is_true(json_object_get(j, "managed"));
+		if (json_is_object(j) && s->v[s->n - 1].own)
+			s->v[s->n - 1].in_node_modules = json_flag_at(j, "node_modules");
 	}
 }

@@ -17,7 +17,7 @@ struct json_t;
 /* The strings are printable UTF-8, and NULL where nothing is known. */
 struct stack_frame {
 	char *function; /* demangled */
-	char *source;   /* without its directory */
+	char *source;   /* without its directory, but see stack_add_javascript() */
 	int line;
 	char *file;       /* the ELF file, without its directory */
 	uint64_t address; /* in that file, as addr2line takes it */
@@ -27,7 +27,8 @@ struct stack_frame {
 	bool inlined;     /* into the next frame, whose address it shares */
 	bool own;         /* the program's own code: no standard library and no runtime */
 	bool is_go;
-	bool managed; /* of Java or Python: it has a function, but no file and no address */
+	bool managed; /* of Java, Python or JavaScript: it has a function, but no file and no address */
+	bool in_node_modules;
 };
 
 /* The innermost frame is first. All zero is the empty stack. */
@@ -44,6 +45,8 @@ struct stack {
 void stack_add(struct stack *s, struct code_map *m, uint64_t address, uint64_t pc, bool returns);
 /* Appends a frame of a managed language, which has no ELF file and no address. `path` may be NULL. */
 void stack_add_source(struct stack *s, const char *function, const char *path, int line, bool own);
+/* The source keeps its path below node_modules, and an index.js keeps its directory. `line` may be 0. */
+void stack_add_javascript(struct stack *s, const char *function, const char *path, int line);
 /* A copy of a guest's name that is safe in JSON and on a terminal; NULL if the name is NULL or empty. */
 char *stack_printable(const char *text);
 void stack_clear(struct stack *s);
@@ -52,6 +55,8 @@ void stack_clear(struct stack *s);
 const struct stack_frame *stack_first_own(const struct stack *s);
 /* That frame, else the innermost one; NULL if the stack is empty. */
 const struct stack_frame *stack_location(const struct stack *s);
+/* As stack_first_own(), without the packages of Node.js. */
+const struct stack_frame *stack_outside_node_modules(const struct stack *s);
 
 /* Appends the function's name without template arguments and without Go's import path, or "??". */
 void stack_frame_name(const struct stack_frame *f, struct buf *out);
@@ -60,6 +65,7 @@ void stack_frame_short(const struct stack_frame *f, struct buf *out);
 /*
  * Appends up to `max` frames of the program's own code: "Buffer::length (buffer.cc:42), from Buffer::append
  * (buffer.cc:69)". A stack without any gives its innermost frame, and an empty one gives "an unknown location".
+ * The frames in node_modules that the program has called come last, each after ", via ", from the outermost on.
  */
 void stack_short(const struct stack *s, unsigned max, struct buf *out);
 /*
@@ -67,6 +73,8 @@ void stack_short(const struct stack *s, unsigned max, struct buf *out);
  * the innermost line of each package.
  */
 void stack_program_lines(const struct stack *s, struct buf *out);
+/* The same, with the line of the package that was called: "shop.js:5, via store/index.js:9". */
+void stack_javascript_lines(const struct stack *s, struct buf *out);
 /* Appends "work+0x12 in counter.c:31 (counter+0x1234)", or "add in counter.c:9 (inlined)". */
 void stack_frame_long(const struct stack_frame *f, struct buf *out);
 /* Appends a backtrace: an indented line for each frame, up to `max` frames that are not inlined. */

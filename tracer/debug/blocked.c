@@ -10,8 +10,10 @@
 #include "tracer/debug/hotspot.h"
 #include "tracer/debug/report.h"
 #include "tracer/debug/thread_stack.h"
+#include "tracer/debug/v8.h"
 #include "tracer/debug/wait_graph.h"
 
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -84,7 +86,8 @@ bool blocked_takes_clients(const struct blocked_thread *b)
 static bool is_same_frame(const struct stack_frame *a, const struct stack_frame *b)
 {
 	return a->pc == b->pc && a->line == b->line &&
-	       (!a->managed || !b->managed || !strcmp(a->function, b->function));
+	       (!a->managed || !b->managed ||
+		(!strcmp(a->function, b->function) && !strcmp(a->source ?: "", b->source ?: "")));
 }
 
 bool blocked_are_alike(const struct blocked_thread *a, const struct blocked_thread *b)
@@ -143,6 +146,12 @@ static void add_goroutines(struct sim *s, struct thread *th, struct blocked *out
 	free(all);
 }
 
+static void warn_once(struct sim *s, const char *line)
+{
+	if (!s->res->warnings.len || !strstr(s->res->warnings.data, line))
+		buf_adds(&s->res->warnings, line);
+}
+
 static void add_tasks(struct sim *s, size_t loop, struct blocked *out)
 {
 	static const char too_many[] =
@@ -152,9 +161,8 @@ static void add_tasks(struct sim *s, size_t loop, struct blocked *out)
 	struct cpython py;
 	size_t n = 0;
 
-	if (cpython_find(s, thread_task(th), &py) && !coroutine_stacks(&py, thread_task(th), &all, &n) &&
-	    !(s->res->warnings.len && strstr(s->res->warnings.data, too_many)))
-		buf_adds(&s->res->warnings, too_many);
+	if (cpython_find(s, thread_task(th), &py) && !coroutine_stacks(&py, thread_task(th), &all, &n))
+		warn_once(s, too_many);
 	for (size_t i = 0; i < n; i++) {
 		struct blocked_thread b = {.thread = th, .stack = all[i], .off_thread = true, .is_task = true};
 
@@ -200,6 +208,79 @@ void blocked_collect(struct sim *s, const struct proc *only, struct blocked *out
 	}
 }
 
+/* Chains with a line of the program come first, and then the longer ones. Equal chains become neighbours. */
+static int by_interest(const void *a, const void *b)
+{
+	const struct stack *x = a, *y = b;
+	int order = (!stack_outside_node_modules(x) - !stack_outside_node_modules(y)) ?: (int)y->n - (int)x->n;
+
+	for (size_t i = 0; !order && i < x->n; i++)
+		order = strcmp(x->v[i].source ?: "", y->v[i].source ?: "") ?: x->v[i].line - y->v[i].line;
+	return order;
+}
+
+/* Returns the thread's await_gap. A find shows that, but no warnings. */
+static const char *add_awaits(struct sim *s, struct thread *th, struct blocked *out)
+{
+	struct stack *all;
+	size_t n;
+	const bool is_complete = v8_pending_awaits(s, thread_task(th), &all, &n);
+
+	if (!is_complete)
+		warn_once(
+			s,
+			"a process of Node.js has too large a heap or too many pending awaits, so some may not be shown\n");
+	if (n)
+		qsort(all, n, sizeof *all, by_interest);
+	for (size_t i = 0; i < n; i++)
+		ARRAY_APPEND(
+			out->v, out->n,
+			(struct blocked_thread){.thread = th, .stack = all[i], .off_thread = true, .is_await = true});
+	free(all);
+	if (!v8_is_readable(s, thread_task(th)))
+		return "simrun cannot read the awaits of this release of Node.js";
+	if (!is_complete)
+		return "only a part of its heap was read";
+	return n ? NULL : "no await was found (V8 collects those that nothing can resume)";
+}
+
+static bool has_frame(const struct stack *stack, const char *function, const char *file)
+{
+	for (size_t i = 0; i < stack->n; i++)
+		if (!fnmatch(function, stack->v[i].function ?: "", FNM_EXTMATCH) &&
+		    !fnmatch(file, stack->v[i].file ?: "", 0))
+			return true;
+	return false;
+}
+
+/* A thread in a native addon keeps its stack. */
+void blocked_add_javascript(struct sim *s, struct blocked *all)
+{
+	for (size_t i = 0, threads = all->n; i < threads; i++) {
+		struct thread *th = all->v[i].thread;
+		struct stack frames = {0};
+		const char *gap;
+
+		if (all->v[i].off_thread || !v8_is_node(s, thread_task(th)))
+			continue;
+		gap = th->tid == th->proc->pid ? add_awaits(s, th, all) : NULL;
+		if (has_frame(&all->v[i].stack, "*", "*.node"))
+			continue;
+		thread_javascript_stack(s, thread_task(th), &frames);
+		if (frames.n) {
+			stack_clear(&all->v[i].stack);
+			all->v[i].stack = frames;
+		} else if (!gap) {
+			all->v[i].is_idle |=
+				has_frame(&all->v[i].stack, "@(uv_cond_wait|uv_sem_wait|epoll_?(p)wait)", "*");
+		} else if (th->state == THREAD_BLOCKED && !th->stopped &&
+			   has_frame(&all->v[i].stack, "epoll_?(p)wait", "*")) {
+			all->v[i].await_gap = gap;
+			stack_clear(&all->v[i].stack);
+		}
+	}
+}
+
 struct blocked blocked_of(const struct blocked *all, const struct proc *p)
 {
 	struct blocked own = {0};
@@ -232,6 +313,8 @@ void blocked_name(struct sim *s, const struct blocked_thread *b, struct buf *out
 		buf_addf(out, ", thread %d (%s)", th->tid, th->comm);
 	if (b->is_task)
 		buf_adds(out, ", a task");
+	if (b->is_await)
+		buf_adds(out, ", an async function");
 	if (b->stack.goroutine)
 		buf_addf(out, ", goroutine %" PRIu64, b->stack.goroutine);
 }
@@ -254,7 +337,11 @@ void blocked_wait(const struct blocked_thread *b, struct buf *out)
 	const struct task *t = thread_task(th);
 	const char *what = th->stopped ? "SIGCONT (stopped)" : th->wait_what;
 
-	if (b->off_thread) {
+	if (b->is_await) {
+		buf_adds(out, "waits for a promise");
+	} else if (b->await_gap) {
+		buf_addf(out, "waits in its event loop; %s", b->await_gap);
+	} else if (b->off_thread) {
 		add_library_wait(b, out);
 	} else if (!th->stopped && th->state != THREAD_BLOCKED) {
 		buf_adds(out, "runs");

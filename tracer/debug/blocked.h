@@ -16,8 +16,10 @@ struct thread;
 struct blocked_thread {
 	struct thread *thread; /* of a goroutine that is on no thread: some thread of its process */
 	struct stack stack;
+	const char *await_gap; /* of the event loop of Node.js: why awaits may be missing; or NULL */
 	bool off_thread;
 	bool is_task;      /* of asyncio: it is off_thread, and `thread` runs its event loop */
+	bool is_await;     /* a chain of awaits in Node.js: it is off_thread */
 	bool has_tasks;    /* it waits in that loop, and a task is in own code */
 	bool is_idle;      /* a task, or a thread of a JVM or of Go, that is not in the program's own code */
 	bool is_bystander; /* of an idle server beside a deadlock: see idleness_of() */
@@ -31,6 +33,11 @@ struct blocked {
 
 /* Stops the threads of one process, or of all if it is NULL. */
 void blocked_collect(struct sim *s, const struct proc *only, struct blocked *out);
+/*
+ * For Node.js, adds the chains of awaits and the threads' JavaScript frames, and marks idle threads. Call it only after
+ * the verdict and the symptom are known: stored runs and pin files are compared by those.
+ */
+void blocked_add_javascript(struct sim *s, struct blocked *all);
 /* The part of `all` that belongs to one process. They must have been collected one process at a time. */
 struct blocked blocked_of(const struct blocked *all, const struct proc *p);
 void blocked_clear(struct blocked *all);

@@ -67,7 +67,7 @@ static void describe(struct sim *s, const char *role, const struct blocked_threa
 static const struct blocked_thread *main_thread(const struct blocked *all)
 {
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
-		if (stack_first_own(&b->stack) && stack_first_own(&b->stack)->source)
+		if (!b->is_idle && stack_first_own(&b->stack) && stack_first_own(&b->stack)->source)
 			return b;
 	return all->v;
 }
@@ -94,6 +94,7 @@ static bool describe_driver(struct sim *s, const struct task *busiest, struct bu
 		struct blocked all;
 
 		blocked_collect(s, p, &all);
+		blocked_add_javascript(s, &all);
 		b = main_thread(&all);
 		if (b) {
 			const bool same = busiest && !b->off_thread && b->thread == busiest->thread;
@@ -136,7 +137,7 @@ void position_describe(struct sim *s, struct buf *out)
 		report_stop_thread(s, s->current);
 	if (!describe_driver(s, t, out) && t) {
 		if (report_stop_thread(s, t))
-			thread_stack(s, t, &busiest.stack);
+			thread_stack_for_report(s, t, &busiest.stack);
 		describe(s, "the busiest thread is", &busiest, out);
 		stack_clear(&busiest.stack);
 	}
@@ -159,7 +160,7 @@ static enum interest interest_of(struct sim *s, const struct blocked_thread *b, 
 		return is_late ? LATE_FOR_LOCK : WANTS_LOCK;
 	if (is_late)
 		return IS_LATE;
-	return own && own->function ? IN_OWN_CODE : IN_OTHER_CODE;
+	return (own && own->function) || b->await_gap ? IN_OWN_CODE : IN_OTHER_CODE;
 }
 
 /* Whether no thread before it has been at this place in this node. */
@@ -189,6 +190,7 @@ void position_describe_waits(struct sim *s, const char *late_node, struct buf *o
 	struct blocked all;
 
 	blocked_collect(s, NULL, &all);
+	blocked_add_javascript(s, &all);
 	for (const struct blocked_thread *b = all.v; b < all.v + all.n; b++) {
 		const enum interest interest = interest_of(s, b, late_node);
 
@@ -226,31 +228,49 @@ static bool says_little(const struct blocked_thread *b, bool has_failed)
 	return blocked_awaits_child(b) || b->thread->state != THREAD_BLOCKED || b->thread->tid != b->thread->proc->pid;
 }
 
-void position_each_wait(struct sim *s, const char *late_node,
-			void (*visit)(struct sim *s, const char *node, const char *text))
+/* A find cuts long lines, which must not shorten a line number after the long paths of packages. */
+static unsigned brief_frames(const struct blocked_thread *b)
 {
-	enum { FRAMES = 3 };
+	enum { FRAMES = 3, PACKAGE_FRAMES = 6, BYTES_MAX = 370 };
+	unsigned frames = b->is_await && !stack_outside_node_modules(&b->stack) ? PACKAGE_FRAMES : FRAMES;
+
+	for (bool fits = !b->is_await; !fits && frames > 1; frames -= !fits) {
+		struct buf text = {0};
+
+		stack_short(&b->stack, frames, &text);
+		fits = text.len <= BYTES_MAX;
+		buf_clear(&text);
+	}
+	return frames;
+}
+
+void position_each_wait(struct sim *s, const char *late_node,
+			void (*visit)(struct sim *s, const char *node, const char *text, bool is_await))
+{
 	struct strvec places = {0}, nodes = {0};
 	struct blocked all;
 
 	blocked_collect(s, NULL, &all);
+	blocked_add_javascript(s, &all);
 	for (enum interest wanted = LATE_FOR_LOCK; wanted < NO_INTEREST; wanted++)
 		for (const struct blocked_thread *b = all.v; b < all.v + all.n; b++) {
 			const char *node = sim_node_of(s, b->thread->proc)->name;
 			const bool has_failed = wanted == IS_LATE && s->res->cls == CLASS_ASSERT;
+			const unsigned frames = brief_frames(b);
 			struct buf text = {0};
 
 			if (interest_of(s, b, late_node) != wanted ||
 			    (wanted == IN_OTHER_CODE && strvec_has(&nodes, node)))
 				continue;
-			if ((wanted > WANTS_LOCK && says_little(b, has_failed)) || !is_new_place(s, b, 1, &places))
+			if ((wanted > WANTS_LOCK && says_little(b, has_failed)) ||
+			    !is_new_place(s, b, b->is_await ? frames : 1, &places))
 				continue;
 			blocked_wait(b, &text);
 			if (has_own_frame(b)) {
 				buf_adds(&text, ", in ");
-				stack_short(&b->stack, FRAMES, &text);
+				stack_short(&b->stack, frames, &text);
 			}
-			visit(s, node, text.data);
+			visit(s, node, text.data, b->is_await);
 			strvec_add(&nodes, node);
 			buf_clear(&text);
 		}

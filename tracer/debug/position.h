@@ -4,6 +4,8 @@
 
 #include "base/buf.h"
 
+#include <stdbool.h>
+
 struct sim;
 struct task;
 
@@ -17,6 +19,6 @@ void position_describe(struct sim *s, struct buf *out);
 void position_describe_waits(struct sim *s, const char *late_node, struct buf *out);
 /* The same in brief: "waits for read, in main (db.c:7)". A node with threads in its own code has only those. */
 void position_each_wait(struct sim *s, const char *late_node,
-			void (*visit)(struct sim *s, const char *node, const char *text));
+			void (*visit)(struct sim *s, const char *node, const char *text, bool is_await));
 
 #endif

@@ -79,12 +79,14 @@ static size_t count_alike(const struct blocked_thread *b, const struct blocked_t
 	return n;
 }
 
-void report_blocked(struct sim *s, const struct blocked *all)
+void report_blocked(struct sim *s, struct blocked *all)
 {
 	struct buf *out = &s->res->details;
-	const struct blocked_thread *end = all->v + all->n;
+	const struct blocked_thread *end;
 	size_t idle = 0, alike;
 
+	blocked_add_javascript(s, all);
+	end = all->v + all->n;
 	for (const struct blocked_thread *b = all->v; b < end; b++) {
 		idle += b->is_idle && !b->off_thread;
 		if (b->is_idle || blocked_repeats(all, b))
@@ -109,7 +111,6 @@ void report_deadlock(struct sim *s, bool timers_fire)
 	enum idleness idle;
 
 	blocked_collect(s, NULL, &all);
-	report_blocked(s, &all);
 	idle = idleness_of(s, &all);
 	if (idle == MERELY_IDLE && (timers_fire || s->cfg->idle_verdict)) {
 		sim_hint(s, "start servers with &, and do not wait for them; if this one should have ended, check its stacks");
@@ -124,5 +125,6 @@ void report_deadlock(struct sim *s, bool timers_fire)
 		s->deadlock = deadlock_symptom(s, "no thread can run: deadlock", all.v, all.n);
 		sim_verdict(s, CLASS_DEADLOCK, "no thread can run and %s, %zu thread%s left", timers, n, n == 1 ? "" : "s");
 	}
+	report_blocked(s, &all);
 	blocked_clear(&all);
 }

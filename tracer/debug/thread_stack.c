@@ -12,6 +12,7 @@
 #include "tracer/debug/goroutines.h"
 #include "tracer/debug/hotspot.h"
 #include "tracer/debug/places.h"
+#include "tracer/debug/v8.h"
 #include "tracer/guest/vdso_image.h"
 
 #include <libunwind.h>
@@ -333,20 +334,41 @@ static void add_frames(struct sim *s, const struct task *t, struct raw_stack *ou
 		add_java_frames(s, t, f, n, out);
 }
 
-void raw_stack_take(struct sim *s, struct task *t, struct raw_stack *out)
+/* V8's generated code has frame pointers and no unwind rules. In libraries it can be the reverse. */
+static void add_javascript_frames(struct sim *s, const struct task *t, struct raw_stack *out)
+{
+	struct raw_frame f[DEPTH];
+	struct regs r;
+	unsigned n, i = 0;
+
+	if (!arch_get_regs(t->tid, &r))
+		return;
+	n = unwind(s, t, &r, f);
+	while (i < n && has_unwind_rules(s, t, f[i].ip - f[i].returns))
+		i++;
+	if (i < n)
+		v8_stack(s, t, f[i].values.reg[ARCH_DWARF_FP], f[i].ip + !f[i].returns, &out->managed);
+}
+
+static void with_stopped(struct sim *s, struct task *t, __typeof__(add_frames) *add, struct raw_stack *out)
 {
 	const bool in_notification = t->park == PARK_NOTIFY;
 	const uint64_t waits_since = t->waits_since;
 
-	*out = (struct raw_stack){0};
 	if (in_notification && !t->exited)
 		waiting_hold_now(s, t);
 	if (!t->exited)
-		add_frames(s, t, out);
+		add(s, t, out);
 	if (in_notification && !t->exited) {
 		waiting_return(s, t);
 		t->waits_since = waits_since;
 	}
+}
+
+void raw_stack_take(struct sim *s, struct task *t, struct raw_stack *out)
+{
+	*out = (struct raw_stack){0};
+	with_stopped(s, t, add_frames, out);
 }
 
 void raw_stack_symbolise(const struct raw_stack *raw, struct stack *out)
@@ -398,6 +420,23 @@ void thread_stack(struct sim *s, struct task *t, struct stack *out)
 	raw_stack_take(s, t, &raw);
 	raw_stack_symbolise(&raw, out);
 	raw_stack_clear(&raw);
+}
+
+bool thread_javascript_stack(struct sim *s, struct task *t, struct stack *out)
+{
+	struct raw_stack raw = {.managed = *out};
+
+	if (!v8_is_readable(s, t))
+		return false;
+	with_stopped(s, t, add_javascript_frames, &raw);
+	*out = raw.managed;
+	return true;
+}
+
+void thread_stack_for_report(struct sim *s, struct task *t, struct stack *out)
+{
+	if (!thread_javascript_stack(s, t, out) || !out->n)
+		thread_stack(s, t, out);
 }
 
 /* A goroutine that has not started continues at the entry of a function, which is no return address. */

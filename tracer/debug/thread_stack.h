@@ -35,10 +35,14 @@ struct raw_stack {
 void thread_stack(struct sim *s, struct task *t, struct stack *out);
 /* The same for a goroutine of the thread's process that is on no thread. */
 void goroutine_stack(struct sim *s, const struct task *t, const struct goroutine *g, struct stack *out);
+/* Appends the thread's JavaScript frames, which thread_stack() lacks (see v8.h). False: it is in no known Node.js. */
+bool thread_javascript_stack(struct sim *s, struct task *t, struct stack *out);
+/* Fills an empty stack with those frames if the thread has any, and else as thread_stack() does. */
+void thread_stack_for_report(struct sim *s, struct task *t, struct stack *out);
 
 /*
- * The same in two steps, for a caller that reports few of the stacks that it takes: symbols cost more than unwinding.
- * raw_stack_take() also accepts a running thread whose trap is being handled.
+ * thread_stack() in two steps, for a caller that reports few of the stacks that it takes: symbols cost more than
+ * unwinding. raw_stack_take() also accepts a running thread whose trap is being handled.
  */
 void raw_stack_take(struct sim *s, struct task *t, struct raw_stack *out);
 void raw_stack_of_goroutine(struct sim *s, const struct task *t, const struct goroutine *g, struct raw_stack *out);

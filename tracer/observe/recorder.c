@@ -449,9 +449,9 @@ void recorder_begin(struct sim *s)
 
 /* ---- the end ---- */
 
-static void add_wait(struct sim *s, const char *node, const char *text)
+static void add_wait(struct sim *s, const char *node, const char *text, bool is_await)
 {
-	add_event(s->recorder, TALK_WAIT, sim_elapsed_ns(s), node, xstrdup(text));
+	add_event(s->recorder, TALK_WAIT, sim_elapsed_ns(s), node, xstrdup(text))->is_await = is_await;
 }
 
 void recorder_stop(struct sim *s)

@@ -97,7 +97,7 @@ static unsigned find_http_caller(struct sim *s, struct task *t, struct sending_p
 
 /* ---- any program ---- */
 
-/* Stacks have no frames of JavaScript, and those of Node.js and its libuv are not the program's. */
+/* An unknown release has only the frames of Node.js and its libuv, which are not the program's. */
 static bool is_of_node_js(const struct stack *stack)
 {
 	for (size_t i = 0; i < stack->n; i++)
@@ -151,6 +151,7 @@ char *sender_location(struct sim *s, struct senders *all, const struct node *fro
 	struct stack stack = {0};
 	struct buf location = {0};
 	unsigned stacks = 1;
+	bool is_javascript;
 
 	if (!t || !t->in_call || (t->call.aio && !t->call.aio->in_submission) || t->thread->proc->doomed ||
 	    node_index(t->thread->proc->node) != node_index(from))
@@ -161,13 +162,17 @@ char *sender_location(struct sim *s, struct senders *all, const struct node *fro
 	if (all->since_fault >= SINCE_FAULT_MAX || all->total >= TOTAL_MAX ||
 	    map_increment(&all->alike, kind_of_write(from, data, n)) > ALIKE_MAX)
 		return xstrdup(TALK_SOURCE_OMITTED);
-	thread_stack(s, t, &stack);
-	if (has_function(&stack, "net/http.(*persistConn).writeLoop"))
+	is_javascript = thread_javascript_stack(s, t, &stack);
+	if (!is_javascript)
+		thread_stack(s, t, &stack);
+	if (is_javascript)
+		stack_javascript_lines(&stack, &location);
+	else if (has_function(&stack, "net/http.(*persistConn).writeLoop"))
 		stacks += find_http_caller(s, t, p, &location);
 	else if (!is_of_node_js(&stack))
 		stack_program_lines(&stack, &location);
 	p->stacks++;
-	p->has_lines |= location.len || stack.goroutine || (stack.n && stack.v[stack.n - 1].managed);
+	p->has_lines |= is_javascript || location.len || stack.goroutine || (stack.n && stack.v[stack.n - 1].managed);
 	all->since_fault += stacks;
 	all->total += stacks;
 	note_test(s, all, from, &stack);

@@ -304,11 +304,11 @@ static void fail(const struct survey *y, const struct proc *p, enum verdict_clas
 		blocked_collect(s, y->sealed[i], &more);
 		move_stacks(&more, &all);
 	}
-	report_blocked(s, &all);
 	for (size_t i = 0; i < all.n; i++)
 		all.v[i].is_bystander = all.v[i].thread->proc != p &&
 					!(all.v[i].thread->proc == p->parent && blocked_awaits_child(&all.v[i]));
 	s->deadlock = deadlock_symptom(s, cls == CLASS_HANG ? "blocked" : "deadlock", all.v, all.n);
+	report_blocked(s, &all);
 	give_verdict(y, sim_node_of(s, p), cls);
 	blocked_clear(&all);
 }

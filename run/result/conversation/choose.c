@@ -19,6 +19,7 @@ enum {
 	BEFORE_FAILURE = 4,
 	WITHOUT_FAULTS = 12,
 	WAITS_OF_NODE = 2,
+	AWAITS_OF_NODE = 4, /* a stuck chain looks like those that wait for timers */
 	WAITS_SHOWN = 6,
 	REACH = 200, /* events that one scan examines */
 };
@@ -338,7 +339,8 @@ static void choose_waits(struct conversation *c, size_t failure, bool of_all_nod
 			continue;
 		for (size_t k = i - 1; c->v[k].kind == TALK_WAIT; k--)
 			of_node += !strcmp(c->v[k].from, e->from);
-		e->in_excerpt = of_node < WAITS_OF_NODE && (of_all_nodes || took_part(c, e->from));
+		e->in_excerpt = of_node < (e->is_await ? AWAITS_OF_NODE : WAITS_OF_NODE) &&
+				(of_all_nodes || took_part(c, e->from));
 		shown += e->in_excerpt;
 	}
 }

@@ -61,6 +61,7 @@ struct talk_event {
 	bool from_client;
 	bool awaits_read; /* reads are observed only for TCP */
 	bool is_buffered; /* it was written, but TCP has never sent it */
+	bool is_await;    /* of a wait: it is a chain of async functions */
 	bool in_excerpt;
 
 	uint64_t tcp_key, offset;      /* capture_traffic.key, or 0; and the position of its data in the stream */

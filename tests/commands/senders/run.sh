@@ -57,9 +57,9 @@ in_java() {
 	sends Java 'java com.shop.App' 'PING.*  at Client.java:3, from App.java:2$'
 }
 
-# It matters for a build of Node.js that has libuv's line tables.
+# The event loop writes this, once it is connected. It matters for a build of Node.js that has libuv's line tables.
 in_node() {
-	printf %s 'const c = require("net").connect(6379, "127.0.0.1", () => c.end("PING\n").resume())' >app.js
+	printf %s 'require("net").connect(6379, "127.0.0.1").end("PING\n").resume()' >app.js
 	sends 'Node.js, without a location in libuv' 'node app.js' 'PING\\n$'
 }
 
