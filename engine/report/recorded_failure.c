@@ -6,6 +6,7 @@
 #include "base/whole_file.h"
 #include "run/config/fault_value.h"
 #include "run/result.h"
+#include "run/result/symptom/symptom.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -38,6 +39,16 @@ char *recorded_failure_add_test(const char *dir, const char *key)
 	free(file);
 	free(path);
 	return text;
+}
+
+bool recorded_tests_have(const json_t *tests, const struct failure *f)
+{
+	const char *key;
+
+	for (size_t i = 0; (key = json_string_value(json_array_get(tests, i))); i++)
+		if (symptom_has_stored_key(f->symptom, key))
+			return true;
+	return false;
 }
 
 json_t *recorded_failure_read(const char *dir)

@@ -14,6 +14,8 @@
 
 /* Adds the key to that list in DIR/result.json, if the run has such a symptom. Returns a copy of its text, or NULL. */
 char *recorded_failure_add_test(const char *dir, const char *key);
+/* Whether such a list, which may be NULL, has the failure's test. */
+bool recorded_tests_have(const json_t *tests, const struct failure *f);
 /* A new object with those members of DIR/result.json. NULL if the run passed or has no result. */
 json_t *recorded_failure_read(const char *dir);
 /* Such an object as a stored failure, which the caller clears. It has no time, and is all zero if `failure` is NULL. */

@@ -7,7 +7,7 @@
 #include "engine/pack/folder.h"
 #include "engine/find/describe.h"
 #include "run/result.h"
-#include "run/result/symptom/symptom.h"
+#include "engine/report/recorded_failure.h"
 #include "engine/threads/race.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
@@ -318,10 +318,7 @@ void find_add_test(struct find *find, const char *text)
 
 bool find_pins(const struct find *find, const struct failure *failure)
 {
-	for (size_t i = 0; i < json_array_size(find->pinned_tests); i++)
-		if (symptom_has_stored_key(failure->symptom, json_string_value(json_array_get(find->pinned_tests, i))))
-			return true;
-	return failure_same_symptom(&find->pinned, failure);
+	return failure_same_symptom(&find->pinned, failure) || recorded_tests_have(find->pinned_tests, failure);
 }
 
 const struct cause *find_proved_cause(const struct find *find)

@@ -44,7 +44,8 @@ static bool is_stored_symptom(const struct retest *r, const struct failure *f)
 {
 	struct failure stored = recorded_failure_load(r->subject.failure);
 	const bool same = failure_same_symptom(&stored, f) || failure_has_last_line_of(&stored, f) ||
-			  failure_is_regrouped(&stored, f);
+			  failure_is_regrouped(&stored, f) ||
+			  recorded_tests_have(json_object_get(r->subject.failure, RECORDED_OTHER_TESTS), f);
 
 	failure_clear(&stored);
 	return same;

@@ -490,7 +490,7 @@ static void add_line(const struct chooser *c, struct turn *t, struct excerpt *ou
 
 		line.follows = out->n - mark_of(c, m->follows)->line;
 		for (size_t i = 1; i < line.follows; i++)
-			is_apart |= json_object_get(out->v[out->n - i].event, "to") != NULL;
+			is_apart |= !strcmp(json_text_at(out->v[out->n - i].event, "kind"), "data");
 		line.request = is_apart && !is_between_peers(c, t) && t->is_reply && t->request == m->follows &&
 					       !t->head && m->follows->is_request
 				       ? m->follows->event

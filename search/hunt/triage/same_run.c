@@ -16,6 +16,7 @@ static bool has_final_run(const struct find *find)
 	return find->record.shrunk && !find->record.cut_short && !plan_is_chain(&find->record.plan);
 }
 
+/* A failure on a real file system must not hide in a find that needs posix. */
 struct find *triage_join_same_run(struct triage *tr, const struct trial *t, size_t group)
 {
 	const struct failure *failure = &tr->finds.groups.v[group].failure;
@@ -25,7 +26,7 @@ struct find *triage_join_same_run(struct triage *tr, const struct trial *t, size
 		char *text;
 
 		if (find->index != t->index || find_is_accepted(find) || !has_final_run(find) ||
-		    !is_of_test(&find->record.failure) ||
+		    causes_need_posix(&find->record.causes) || !is_of_test(&find->record.failure) ||
 		    !(text = recorded_failure_add_test(find->record.dir, failure_key(failure))))
 			continue;
 		find_add_test(find, text);

@@ -147,12 +147,13 @@ printf 'not ok 1 - apples\nnot ok 2 - pears\n'
 exit 1
 END
 	exits 1 'a hunt in which two tests fail together' simrun hunt -runs 6 -shrink 4 -faults crash -timeout 5m sh two.sh
-	equal 'they are two finds' "$(grep -c '^failure . of 2, .*: \(apples\|pears\) fails$' out)" 2
-	local second
-	second=$(sed -n '/^failure . of 2, .*pears/,/^reproduce: /s/^reproduce: simrun replay //p' out)
-	equal 'the second has a directory of its own' "$(grep -m1 -o '"test": ".*"' "$second/result.json")" '"test": "pears"'
-	exits 1 'retest' simrun retest -runs 3 "$second"
-	equal 'it lists both tests' "$(grep -o 'symptom: .*' out | xargs)" 'symptom: pears fails symptom: apples fails'
+	equal 'they are one find' "$(grep -c '^failure 1 of 1, .*: apples fails$\|^  also fails: pears fails$' out)" 2
+	local dir
+	dir=$(sed -n 's/^reproduce: simrun replay //p' out | tail -n 1)
+	exits 1 'retest' simrun retest -runs 3 "$dir"
+	equal 'it lists both tests' "$(grep -o 'symptom: .*' out | xargs)" 'symptom: apples fails symptom: pears fails'
+	sed -i 's/not ok 1/ok 1/' two.sh
+	answers 1 'the second test alone is still that find' 'fails in the same way' simrun retest -runs 1 "$dir"
 }
 
 part_checker() {
