@@ -10,7 +10,7 @@
 #include "tracer/debug/hotspot.h"
 #include "tracer/debug/report.h"
 #include "tracer/debug/thread_stack.h"
-#include "tracer/debug/v8.h"
+#include "tracer/debug/v8/frames.h"
 #include "tracer/debug/wait_graph.h"
 
 #include <fnmatch.h>

@@ -12,7 +12,7 @@
 #include "tracer/debug/goroutines.h"
 #include "tracer/debug/hotspot.h"
 #include "tracer/debug/places.h"
-#include "tracer/debug/v8.h"
+#include "tracer/debug/v8/frames.h"
 #include "tracer/guest/vdso_image.h"
 
 #include <libunwind.h>

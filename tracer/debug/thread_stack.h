@@ -35,7 +35,8 @@ struct raw_stack {
 void thread_stack(struct sim *s, struct task *t, struct stack *out);
 /* The same for a goroutine of the thread's process that is on no thread. */
 void goroutine_stack(struct sim *s, const struct task *t, const struct goroutine *g, struct stack *out);
-/* Appends the thread's JavaScript frames, which thread_stack() lacks (see v8.h). False: it is in no known Node.js. */
+/* Appends the thread's JavaScript frames, which thread_stack() lacks (see v8/frames.h). False: it is in no known
+ * Node.js. */
 bool thread_javascript_stack(struct sim *s, struct task *t, struct stack *out);
 /* Fills an empty stack with those frames if the thread has any, and else as thread_stack() does. */
 void thread_stack_for_report(struct sim *s, struct task *t, struct stack *out);

@@ -45,8 +45,12 @@ void fault_hit_syscall(const struct fault *f, struct call *c, const char *what)
 	if (!keeps_hits(fs) || (c->aio && !c->aio->in_submission) || fs->hits.stacks == STACKS_MAX)
 		return;
 	fs->hits.stacks++;
-	thread_stack(fs->s, thread_task(c->thread), &stack);
-	stack_program_lines(&stack, &source);
+	if (thread_javascript_stack(fs->s, thread_task(c->thread), &stack)) {
+		stack_javascript_lines(&stack, &source);
+	} else {
+		thread_stack(fs->s, thread_task(c->thread), &stack);
+		stack_program_lines(&stack, &source);
+	}
 	if (source.len && !has_source(&fs->hits, source.data))
 		add(f,
 		    (struct fault_hit){HIT_SYSCALL, .node = sim_node_of(fs->s, c->proc)->name,

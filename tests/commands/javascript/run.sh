@@ -10,7 +10,7 @@ out_file=$work/out
 host_path=$PATH
 
 use() {
-	local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/simrun/node/${1/:/-} bin=$1 install=()
+	local prefix=$top/build/cache/node/${1/:/-} bin=$1 install=()
 	PATH=$host_path
 	case $1 in
 	npm:*)
@@ -129,6 +129,8 @@ disk() {
 	touch state mark
 	answers 1 'a write to a file' 'save \(save.js:2\), from main \(save.js:4\)' simrun hunt -j 1 -seed 1 -runs 3 -until-fail \
 		-fault power:node=app,at=1s,downtime=1ms,policy=all-lost sh -c 'SIMRUN_NODE=app node save.js & sleep 3'
+	answers 1 'a write that fails' ' at save.js:2, from save.js:4' simrun hunt -j 1 -seed 1 -runs 3 -shrink 0 -until-fail \
+		-fault disk-error:call=write,path=state,when=1 sh -c 'SIMRUN_NODE=app node save.js'
 }
 
 bad_heaps() {

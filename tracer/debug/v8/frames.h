@@ -5,10 +5,10 @@
  * has a reaction, and the context of the reaction's handler holds the function that awaits it. A stack continues along
  * these links, as V8's async stack traces do. It ends at a promise with several reactions.
  */
-#ifndef TRACER_DEBUG_V8_H
-#define TRACER_DEBUG_V8_H
+#ifndef TRACER_DEBUG_V8_FRAMES_H
+#define TRACER_DEBUG_V8_FRAMES_H
 
-#include "tracer/debug/v8_heap.h"
+#include "tracer/debug/v8/heap.h"
 
 struct stack;
 

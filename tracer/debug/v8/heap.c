@@ -1,4 +1,4 @@
-#include "tracer/debug/v8_heap.h"
+#include "tracer/debug/v8/heap.h"
 
 #include "base/mem.h"
 #include "binary/code/code_map.h"

@@ -2,7 +2,7 @@
 #ifndef TRACER_DEBUG_V8_SOURCE_H
 #define TRACER_DEBUG_V8_SOURCE_H
 
-#include "tracer/debug/v8_heap.h"
+#include "tracer/debug/v8/heap.h"
 
 struct stack;
 

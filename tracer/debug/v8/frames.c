@@ -1,4 +1,4 @@
-#include "tracer/debug/v8.h"
+#include "tracer/debug/v8/frames.h"
 
 #include "base/array.h"
 #include "base/mem.h"
@@ -6,7 +6,7 @@
 #include "tracer/core/gmem.h"
 #include "tracer/core/maps.h"
 #include "tracer/core/sim.h"
-#include "tracer/debug/v8_source.h"
+#include "tracer/debug/v8/source.h"
 #include "tracer/limits/pagemap.h"
 
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "tracer/debug/v8_source.h"
+#include "tracer/debug/v8/source.h"
 
 #include "base/array.h"
 #include "base/mem.h"
