@@ -116,8 +116,8 @@ faults_at_requests() {
 	local post='POST / HTTP/1.1|Content-Length: 2||ab'
 	cc -static -o bank "$top/tests/faults/answers/bank.c"
 	notes 'a request that an error replaces' 'POST [never arrives] 503 [sent by the fault]' error-reply:error=503 "$post"
-	notes 'a reply that an error replaces' 'POST [] 504 [sent by the fault]' error-reply:error=504 "$post"
-	notes 'the rest of a pipeline' 'POST [cut after 40 of 80 bytes] 504 [sent by the fault]' error-reply:error=504 "$post$post"
+	notes 'a reply that an error replaces' 'POST [] 504 [sent by the fault] 200 [never arrives]' error-reply:error=504 "$post"
+	notes 'the rest of a pipeline' 'POST [cut after 40 of 80 bytes] 504 [sent by the fault] 200 [never arrives]' error-reply:error=504 "$post$post"
 	notes 'a copy' 'POST [] 200 [] POST [sent by the fault] 200 []' repeated-request:gap=500ms "$post"
 	notes 'a cut request' 'POST [cut after 11 of 40 bytes]' partial-message:bytes=11 "$post"
 }
