@@ -3,6 +3,7 @@
 
 /* clang-format off */
 #define PROTOCOLS(row) \
+	row(protocol_mongodb) /* its first bytes are a length, which may look like another opening */ \
 	row(protocol_http1) \
 	row(protocol_resp) \
 	row(protocol_postgres) \
