@@ -49,7 +49,7 @@ static int64_t http_start(struct decoder *d, struct decoder_stream *s, const cha
 
 	if (line && !text)
 		return (int64_t)line;
-	if (*p != '\r' && (is_request ? !isupper((unsigned char)*p) : memcmp(p, version, MIN(n, strlen(version))) != 0))
+	if (*p != '\r' && (is_request ? !isupper((unsigned char)*p) : !http_may_be_status_line(p, n)))
 		return STEP_OTHER;
 	if (!line)
 		return STEP_MORE;

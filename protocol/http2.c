@@ -343,7 +343,9 @@ static void show_data(struct decoder *d, struct decoder_stream *s, struct frame 
 		decoder_strings(&stream->mask[f.side], f.payload.p, f.payload.n, &s->message);
 	else if (is_shown && !stream->is_grpc)
 		decoder_body(d, s, &stream->mask[f.side], f.payload.p, f.payload.n);
-	if (!s->message.len && (!d->text.len || s->left != f.stream))
+	if (!f.payload.n && !d->translation) /* for text=, it is a message */
+		decoder_routine(d, "end of stream");
+	else if (!s->message.len && (!d->text.len || s->left != f.stream))
 		buf_addf(&s->message, "DATA, %zu bytes", f.payload.n);
 	if (s->message.len)
 		name_request(d, s, &f);

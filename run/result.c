@@ -5,6 +5,7 @@
 #include "run/fault_tally.h"
 #include "run/result_fields.h"
 #include "run/values.h"
+#include "run/result/gave_up.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -337,6 +338,10 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 	json_object_set_new(j, "warnings", json_lines(&r->warnings));
 	if (r->hints.len && r->cls != CLASS_PASS)
 		json_object_set_new(j, "hints", json_lines(&r->hints));
+	if (r->cls != CLASS_PASS)
+		gave_up_store(r->gave_up, j);
+	if (*r->busiest_node)
+		json_object_set_new(j, "busiest_node", json_string(r->busiest_node));
 	if (r->auto_nodes.len)
 		json_object_set_new(j, "auto_nodes", json_lines(&r->auto_nodes));
 	if (cfg->until_output)
@@ -354,6 +359,7 @@ bool result_verdict_from_json(const json_t *j, struct run_result *r)
 		if (strcmp(verdict, verdict_name(cls)) != 0 || strcmp(name, verdict_class_name(cls)) != 0)
 			continue;
 		r->cls = cls;
+		r->gave_up = gave_up_load(j);
 		r->inconclusive = cls == CLASS_PASS && json_is_true(json_object_get(j, "inconclusive"));
 		r->ended_early = cls == CLASS_PASS && json_is_true(json_object_get(j, "ended_early"));
 		snprintf(r->no_evidence, sizeof r->no_evidence, "%s", no_evidence ? no_evidence : "");

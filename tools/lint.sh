@@ -89,11 +89,15 @@ clean 'form: no function that cannot be used safely' \
 	"$(grep -nHE '(^|[^_a-z])(gets|sprintf|vsprintf|strcat|strtok|alloca|tmpnam|mktemp)\(' "${all_c[@]}" "${all_h[@]}")"
 
 # ---- simrun does not parse its own sentences ----
-# These files read other programs' text, or sentences that earlier releases have stored without their facts.
-parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|retest/pinned_test|shrink/loss_words|flaky/run_events)'
-parsers+='|engine/(report/page/recording|report/text/terminal|threads/race|find/describe)'
-clean 'text: no search or report looks for a phrase; give the fact a member' \
-	"$(grep -rnE --include='*.[ch]' '\b(strstr|strncmp)\([^"]*"[^"]* [^"]*"' search engine | grep -vE "^($parsers)\.c:")"
+# These files read other programs' text.
+parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|shrink/loss_words)|engine/find/suspect'
+parsers+='|run/(line_store|result/symptom/(digest|retries|runtimes|test_runners))|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
+# These read what is stored: older files, the keys of symptoms, and the trace. A terminal knows the lines that scripts read.
+parsers+='|run/result/(older|symptom/regrouped|trace/(excerpt|fault_spans))|search/flaky/run_events|engine/report/(page/recording|text/terminal)'
+clean 'text: no source looks for a phrase; give the fact a member' \
+	"$({ printf '%s\n' "${all_c[@]}" "${all_h[@]}" | grep -vxFf tools/lint-exempt.txt; find search engine run/result -name '*.[ch]'; } |
+		sort -u | grep -vE "^($parsers)\.c$" |
+		xargs grep -nHP '\b(strstr|strcasestr|strncmp|text_after|fnmatch|memmem)\([^"]*"(?=[^"]*[A-Za-z]{2})[^"]* [^"]*"' | cat)"
 # The trace has only sentences. Some are put together from a subject and the rest. The others are of old releases.
 clean 'text: the supervisor still writes each event that run/result/trace/lines.c looks for' \
 	"$(sed -n '/events\[\] = /,/};/s/^\t*{"\([^"]*\)".*/\1/p' run/result/trace/lines.c |

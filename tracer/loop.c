@@ -338,6 +338,8 @@ static void end_at_wall_limit(struct sim *s)
 	if (t)
 		buf_addf(&running, " while running %s: process %d, thread %d (%s)%s%s", sim_node_of(s, t->thread->proc)->name,
 			 t->thread->proc->pid, t->thread->tid, t->thread->comm, *s->lost_node ? "; before that " : "", s->lost_node);
+	if (t)
+		snprintf(s->res->busiest_node, sizeof s->res->busiest_node, "%s", sim_node_of(s, t->thread->proc)->name);
 	server_wait_hint(s);
 	position_describe(s, &where);
 	if (t && !yield_hint_timeout(s, t))

@@ -13,6 +13,8 @@
 #include "engine/report/text/conversation_text.h"
 #include "run/result.h"
 #include "run/result/wording.h"
+#include "run/result/gave_up.h"
+#include "run/result/older.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -120,8 +122,15 @@ void find_say_causes(struct find_lines *out, const struct causes *causes)
 {
 	struct buf text = {0};
 
-	causes_print(causes, "", &text);
-	find_say_each(out, text.data, 0);
+	for (size_t i = 0, at = out->n; i < causes->n; i++) {
+		struct cause *cause = &causes->v[i];
+
+		buf_reset(&text);
+		causes_print(&(struct causes){cause, 1}, "", &text);
+		find_say_each(out, text.len ? text.data : NULL, 0);
+		for (size_t k = 0; at < out->n; at++, k++)
+			out->v[at].is_kept = k < 32 && cause->preemptions >> k & 1;
+	}
 	buf_clear(&text);
 }
 
@@ -138,6 +147,8 @@ void find_say_switches(struct find_lines *out, const json_t *threads)
 				 more > 1 ? "es" : "");
 		else if (text)
 			find_say(out, "%s", text);
+		if (text)
+			out->v[out->n - 1].is_kept = true;
 	}
 }
 
@@ -225,19 +236,6 @@ static const char *failed_node(const struct failure *f)
 	return f->cls == CLASS_EXIT || json_array_size(json_object_get(f->symptom, "lines")) ? "driver" : NULL;
 }
 
-/*
- * The node of a timeout's busiest thread, which the caller frees; or NULL. Only the message (tracer/loop.c) has it: the
- * host's timing selects the thread, so the verdict blames no node.
- */
-static char *busiest_node(const struct failure *f)
-{
-	static const char lead[] = " while running ";
-	const char *at = f->cls == CLASS_TIMEOUT ? strstr(f->text, lead) : NULL;
-	const char *name = at ? at + strlen(lead) : "", *end = strstr(name, ": process ");
-
-	return end ? xstrndup(name, (size_t)(end - name)) : NULL;
-}
-
 void find_each_output(const struct run_result *res, int spool, output_excerpt_visitor *visit, void *ctx)
 {
 	struct failure f = failure_of(res, NULL);
@@ -274,36 +272,43 @@ static const json_t *programs_of(const json_t *run, const char *role)
 	return json_object_get(json_object_get(json_object_get(run, "config"), "scenario"), role);
 }
 
-static void add_retry_hint(const char *dir, struct find_lines *out)
+/* The node of a timeout's busiest thread, which the caller frees; or NULL. */
+static char *busiest_node(const struct find_record *f)
+{
+	json_t *result = f->failure.cls == CLASS_TIMEOUT ? load(f->dir, "result.json") : NULL;
+	const char *stored = json_text_at(result, "busiest_node");
+	char *node = *stored ? xstrdup(stored) : older_busiest_node(result);
+
+	json_decref(result);
+	return node;
+}
+
+static const char *retry_hint(const char *dir)
 {
 	json_t *result = load(dir, "result.json");
-	const json_t *hints = json_object_get(result, "hints");
+	const enum gave_up how = gave_up_load(result) ?: older_gave_up(result);
 
-	for (size_t i = 0; i < json_array_size(hints); i++) {
-		const char *hint = json_string_value(json_array_get(hints, i));
-		char *line;
-
-		if (!hint || !cause_hints_at_retry(hint, strlen(hint)))
-			continue;
-		line = xasprintf("hint: %s", hint);
-		find_lines_add(out, ROLE_HINT, RANK_ALWAYS, line);
-		find_lines_add(
-			out, ROLE_HINT, RANK_ALWAYS,
-			"if a library sent the request and your code cannot catch the error, the bug is the library's");
-		free(line);
-	}
 	json_decref(result);
+	return gave_up_hint(how);
+}
+
+static void add_retry_hint(const char *dir, struct find_lines *out)
+{
+	const char *hint = retry_hint(dir);
+	char *line;
+
+	if (!hint)
+		return;
+	line = xasprintf("hint: %s", hint);
+	find_lines_add(out, ROLE_HINT, RANK_ALWAYS, line);
+	find_lines_add(out, ROLE_HINT, RANK_ALWAYS,
+		       "if a library sent the request and your code cannot catch the error, the bug is the library's");
+	free(line);
 }
 
 bool find_lacks_retry(const char *dir)
 {
-	struct find_lines hint = {0};
-	bool lacks;
-
-	add_retry_hint(dir, &hint);
-	lacks = hint.n > 0;
-	find_lines_clear(&hint);
-	return lacks;
+	return retry_hint(dir);
 }
 
 static void add_next_steps(const char *dir, const char *node, struct find_lines *out)
@@ -400,7 +405,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	shown = json_array();
 	for (size_t i = 0; i < messages.n; i++)
 		json_array_append(shown, messages.v[i].event);
-	busiest = busiest_node(&f->failure);
+	busiest = busiest_node(f);
 	plan_from_dir(&plan, f->dir, &(struct err){0}); /* a run without faults has no plan */
 	if (verbose)
 		find_say_specs(out, &plan);

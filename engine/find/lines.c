@@ -131,8 +131,9 @@ static struct offer *offers_of(const struct find_lines *l, size_t columns)
 }
 
 /* A long cause leaves half of the rows to the deciding messages. Its first line stays, and what scripts read. */
-static void rank_cause(struct offer *offers, size_t n, size_t rows)
+static void rank_cause(const struct find_lines *l, struct offer *offers, size_t rows)
 {
+	const size_t n = l->n;
 	size_t used = 0;
 
 	for (struct offer *o = offers; o < offers + n; o++)
@@ -140,7 +141,7 @@ static void rank_cause(struct offer *offers, size_t n, size_t rows)
 	for (struct offer *o = offers; o < offers + n; o++) {
 		if (o->rank != RANK_CAUSE)
 			continue;
-		if (!used || strstr(o->text.data, TERMINAL_RACE_MARK))
+		if (!used || l->v[o - offers].is_kept)
 			o->rank = RANK_ALWAYS;
 		else if (used >= rows / 2)
 			o->rank = RANK_MORE_CAUSE;
@@ -185,7 +186,7 @@ void find_lines_fit(const struct find_lines *l, size_t columns, size_t rows, str
 		return;
 	out->len = start;
 	offers = offers_of(l, columns);
-	rank_cause(offers, l->n, rows);
+	rank_cause(l, offers, rows);
 	choose(offers, l->n, rows);
 	for (size_t i = 0; i < l->n; i++) {
 		buf_adds(out, offers[i].chosen ? offers[i].text.data : "");

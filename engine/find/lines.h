@@ -40,6 +40,7 @@ struct find_line {
 	enum line_role role;
 	enum line_rank rank;
 	bool is_deep;      /* it belongs to the line before it, or keeps its columns */
+	bool is_kept;      /* scripts read it, so a screen has it even without room */
 	bool notes_matter; /* so they take a row of their own where the line is cut */
 	char *text;        /* escaped for a terminal, without indentation */
 	size_t follows;    /* it is not shown without the line that is so many before it; 0: there is none */

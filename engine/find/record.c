@@ -2,13 +2,14 @@
 
 #include "run/config/json_text.h"
 #include "run/result.h"
+#include "run/result/older.h"
 
 #include <stdlib.h>
 
 json_t *find_record_json(const struct find_record *f)
 {
 	struct buf notes = {0};
-	json_t *j;
+	json_t *kept = json_array(), *j;
 
 	find_lines_text(&f->notes, &notes);
 	j = json_pack("{s:s, s:o, s:o, s:O*, s:o, s:o*, s:b, s:b, s:b, s:o*}", "class",
@@ -18,8 +19,23 @@ json_t *find_record_json(const struct find_record *f)
 		      f->cut_short, "lacks_retry", f->lacks_retry, "dir", f->dir ? json_exact(f->dir) : NULL);
 	if (f->usual_output)
 		json_object_set(j, "usual_output", f->usual_output);
+	for (size_t i = 0; i < f->notes.n; i++)
+		if (f->notes.v[i].is_kept)
+			json_array_append_new(kept, json_integer((json_int_t)i));
+	if (json_array_size(kept))
+		json_object_set(j, "kept_needs", kept);
+	json_decref(kept);
 	buf_clear(&notes);
 	return j;
+}
+
+static void mark_kept(const struct find_lines *notes, const json_t *indexes)
+{
+	for (size_t i = 0; i < notes->n; i++) {
+		notes->v[i].is_kept = !indexes && older_names_preemption(notes->v[i].text);
+		for (size_t k = 0; k < json_array_size(indexes); k++)
+			notes->v[i].is_kept |= json_integer_value(json_array_get(indexes, k)) == (json_int_t)i;
+	}
 }
 
 bool find_record_from_json(struct find_record *f, const json_t *j)
@@ -33,6 +49,7 @@ bool find_record_from_json(struct find_record *f, const json_t *j)
 				      .symptom = json_incref(json_object_get(j, "symptom"))};
 	causes_from_json(&f->causes, json_object_get(j, "causes"));
 	find_say_each(&f->notes, notes, 2);
+	mark_kept(&f->notes, json_object_get(j, "kept_needs"));
 	f->shrunk = json_is_true(json_object_get(j, "shrunk"));
 	f->cut_short = json_is_true(json_object_get(j, "cut_short"));
 	f->lacks_retry = json_is_true(json_object_get(j, "lacks_retry"));

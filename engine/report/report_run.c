@@ -26,6 +26,7 @@
 #include "engine/find/describe.h"
 #include "run/spool.h"
 #include "run/values.h"
+#include "run/result/gave_up.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -152,8 +153,6 @@ void reporter_position(struct reporter *r, const struct buf *position)
 
 static void print_hint(struct reporter *r, const char *line, size_t n)
 {
-	if (r->hunt && cause_hints_at_retry(line, n))
-		return; /* the find has it */
 	fprintf(r->out, "hint: %.*s\n", (int)n, line);
 }
 
@@ -303,6 +302,8 @@ static void note_culprit(struct reporter *r, const struct trial *o, bool folder)
 	buf_reset(&r->culprit_hints);
 	if (o->res.cls != CLASS_PASS)
 		buf_add(&r->culprit_hints, o->res.hints.data, o->res.hints.len);
+	if (o->res.cls != CLASS_PASS && gave_up_hint(o->res.gave_up) && !r->hunt) /* a find has it */
+		buf_addf(&r->culprit_hints, "%s\n", gave_up_hint(o->res.gave_up));
 	r->culprit_shrinks = folder && !o->command.len && o->res.faults.len && verdict_status(o->res.cls) == STATUS_FAIL;
 }
 

@@ -198,6 +198,7 @@ static void say_hold(struct cause *cause, const struct parked *p)
 			 duration);
 	if (json_number_at(hold, "holds") > 1)
 		buf_addf(&text, " (one of %d such preemptions)", (int)json_number_at(hold, "holds"));
+	cause->preemptions |= cause->sentences.n < 32 ? 1U << cause->sentences.n : 0;
 	cause_say(cause, "%s", text.data);
 	buf_clear(&text);
 }

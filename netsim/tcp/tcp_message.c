@@ -14,6 +14,7 @@ void tcp_note_message(struct tcp *t, const void *data, size_t size)
 	if (!c || (!c->net->message && !c->net->plaintext))
 		return;
 	m = (struct message_place){.connection = c->number,
+				   .offset = tcp_out(t)->written,
 				   .from = node_index(conn_node(c, t->side)),
 				   .to = node_index(conn_node(c, !t->side)),
 				   .position = ++tcp_out(t)->messages,

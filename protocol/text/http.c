@@ -51,9 +51,15 @@ struct request_operation http_operation(const char *p, size_t n)
 	return op;
 }
 
+bool http_may_be_status_line(const char *p, size_t n)
+{
+	return !memcmp(p, "HTTP/1.", MIN(n, strlen("HTTP/1.")));
+}
+
 unsigned http_code_in(const char *p, size_t n)
 {
-	return n >= HTTP_STATUS_BYTES && starts_with(p, n, "HTTP/1.") ? number_in(p + HTTP_STATUS_BYTES - 3, 3, 10) : 0;
+	return n >= HTTP_STATUS_BYTES && http_may_be_status_line(p, n) ? number_in(p + HTTP_STATUS_BYTES - 3, 3, 10)
+								       : 0;
 }
 
 enum reply_status http_status(unsigned code)

@@ -12,6 +12,8 @@ struct request_operation http_operation(const char *p, size_t n);
 bool http_method_writes(const char *method);
 /* The code of a status line of HTTP/1, or 0 if the bytes do not begin with one. */
 unsigned http_code_in(const char *p, size_t n);
+/* Whether they may be the beginning of one. */
+bool http_may_be_status_line(const char *p, size_t n);
 enum reply_status http_status(unsigned code);
 /* Appends the line "name: value" of a header, if it can explain a failure. */
 void http_add_header(const char *p, size_t n, struct buf *out);

@@ -231,9 +231,3 @@ json_t *remedy_apply(const json_t *remedy, struct run_config *cfg, struct err *e
 	*cfg = changed;
 	return lists;
 }
-
-bool cause_hints_at_retry(const char *hints, size_t n)
-{
-	return n && (memmem(hints, n, CAUSE_HINT_NO_RETRY, strlen(CAUSE_HINT_NO_RETRY)) ||
-		     memmem(hints, n, CAUSE_HINT_ERROR_REPLY, strlen(CAUSE_HINT_ERROR_REPLY)));
-}

@@ -11,18 +11,11 @@
 
 #include <jansson.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 #define CAUSE_FILE "cause.json"
 /* The kind of cause whose places are the values of -vary that a failure needs, each as NAME=VALUE. */
 #define CAUSE_VALUES "values"
-
-/* A run's hint that its failure may be the script's own. A hunt shows it in the find. */
-#define CAUSE_HINT_NO_RETRY                                                                                            \
-	"the driver gave up at its first request without a reply after a fault; a script must retry its requests"
-#define CAUSE_HINT_ERROR_REPLY                                                                                         \
-	"the driver gave up at its first error reply during an outage; a script must retry its requests"
-/* Whether these `n` bytes have one of the two. */
-bool cause_hints_at_retry(const char *hints, size_t n);
 
 struct run_config;
 
@@ -39,6 +32,7 @@ struct cause {
 	 * unescaped.
 	 */
 	struct strvec sentences;
+	uint32_t preemptions; /* a bit for each of the first sentences that names a preempted thread; not stored */
 	/*
 	 * An object. Each member is named as a list option in run.json, and has the elements to add to that list:
 	 * {"durable": ["write:data/log"]}. NULL: no remedy is known.

@@ -99,3 +99,32 @@ bool older_abandoned(const json_t *event)
 {
 	return text_after(json_text_at(event, "note"), "the last ");
 }
+
+/* ---- results ---- */
+
+enum gave_up older_gave_up(const json_t *result)
+{
+	const json_t *hints = json_object_get(result, "hints");
+
+	for (size_t i = 0; i < json_array_size(hints); i++) {
+		const char *rest = text_after(json_string_value(json_array_get(hints, i)) ?: "",
+					      "the driver gave up at its first ");
+
+		if (rest)
+			return text_after(rest, "error") ? GAVE_UP_AT_ERROR : GAVE_UP_UNANSWERED;
+	}
+	return GAVE_UP_NOT;
+}
+
+char *older_busiest_node(const json_t *result)
+{
+	const char *at = strstr(json_text_at(result, "message"), " while running ");
+	const char *name = at ? at + strlen(" while running ") : "", *end = strstr(name, ": process ");
+
+	return end ? xstrndup(name, (size_t)(end - name)) : NULL;
+}
+
+bool older_names_preemption(const char *line)
+{
+	return strstr(line, "is preempted");
+}

@@ -6,6 +6,7 @@
 #define RUN_RESULT_OLDER_H
 
 #include "protocol/message.h"
+#include "run/run.h"
 
 #include <jansson.h>
 
@@ -14,5 +15,11 @@ struct records older_records(const json_t *event);
 uint64_t older_repeats(const json_t *event);
 int64_t older_overtaken_by(const json_t *event); /* to the microsecond; or -1 */
 bool older_abandoned(const json_t *event);
+
+/* Likewise of a result, which may be NULL. */
+enum gave_up older_gave_up(const json_t *result);
+char *older_busiest_node(const json_t *result); /* the caller frees it; or NULL */
+/* Of a line of a journal's find. */
+bool older_names_preemption(const char *line);
 
 #endif

@@ -3,7 +3,7 @@
  * goes on with writes of its own.
  *
  * fuzz: protocol/decoder.c protocol/message.c protocol/translation.c protocol/http1.c protocol/http2.c
- * fuzz: protocol/resp.c protocol/postgres.c protocol/mysql.c protocol/tls.c protocol/unknown.c
+ * fuzz: protocol/resp.c protocol/postgres.c protocol/mysql.c protocol/mongodb.c protocol/tls.c protocol/unknown.c
  * fuzz: protocol/text/hpack.c protocol/text/mask.c protocol/text/sql_text.c protocol/text/statements.c
  * fuzz: protocol/text/sql.c protocol/text/http.c protocol/text/json_body.c protocol/text/guess.c
  */

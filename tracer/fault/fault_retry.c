@@ -5,9 +5,10 @@
 #include "tracer/fault/fault_engine.h"
 
 #include "base/mem.h"
-#include "netsim/sock.h"
-#include "run/result/cause.h"
+#include "netsim/tcp/tcp.h"
+#include "protocol/text/http.h"
 #include "tracer/core/gmem.h"
+#include "tracer/fault/message_reader.h"
 
 #include <errno.h>
 #include <string.h>
@@ -31,7 +32,8 @@ struct driver_request {
 	bool begun;                /* there is one */
 	bool unanswered;           /* it has connected, or a connection has broken */
 	bool got_error;            /* the reply is an injected error, or an HTTP server error that a fault explains */
-	unsigned status_bytes;     /* so much of the reply has been read, and all of it fits such an HTTP error */
+	char status_line[HTTP_STATUS_BYTES];
+	size_t status_bytes; /* so much of it has been read */
 };
 
 /*
@@ -48,6 +50,7 @@ struct job {
 struct retry_watch {
 	struct driver_request all, foreground;
 	struct job jobs[JOBS_MAX];
+	bool uses_tls;
 };
 
 /* ---- requests ---- */
@@ -74,13 +77,14 @@ static enum step step_of(long nr)
 	}
 }
 
-static bool is_on_tcp(struct call *c)
+static struct tcp *tcp_of_call(struct call *c)
 {
 	const struct file *f =
 		c->task->fds && !c->aio ? fdtab_get(c->task->fds, (int)c->arg[0]) : call_file(c, c->arg[0]);
-	const struct sock *sock = f ? sock_of(f) : NULL;
+	struct sock *sock = f ? sock_of(f) : NULL;
 
-	return sock && (sock->family == AF_INET || sock->family == AF_INET6) && sock->type == SOCK_STREAM;
+	return sock && (sock->family == AF_INET || sock->family == AF_INET6) && sock->type == SOCK_STREAM ? tcp_of(sock)
+													  : NULL;
 }
 
 /* A fault of one connection does not count: a client that hangs on that connection may have a bug. */
@@ -150,42 +154,57 @@ static bool is_near_fault(const struct faults *fs, const struct driver_request *
 	return false;
 }
 
-/* ! is 3 or 4. With those two statuses a server asks its client to try again, so any fault explains them. */
-static const char any_error[] = "HTTP/1.? 5", try_again[] = "HTTP/1.? 50!";
-
-static bool fits(char pattern, char c)
+/* A server that asks its client to try again may do so after any fault. */
+static bool is_explained(const struct faults *fs, const struct driver_request *r, enum reply_status status)
 {
-	return pattern == '?' || (pattern == '!' ? c == '3' || c == '4' : c == pattern);
+	return status >= REPLY_SERVER_ERROR &&
+	       (explains_server_error(fs, r) ||
+		(status == REPLY_TRY_AGAIN && request_met_fault(fs, r) && is_near_fault(fs, r)));
 }
 
-/* Whether the reply so far fits the status line of the pattern. A shell reads it byte by byte. */
-static bool follow_status(struct driver_request *r, const char *pattern, struct call *c, size_t size)
+/*
+ * Most runs decode nothing, so the status line of plain HTTP is taken from the guest's buffer. A shell reads it byte by
+ * byte. Returns false if the reply has none.
+ */
+static bool follow_status(struct driver_request *r, struct call *c, size_t size)
 {
-	const size_t n = MIN(size, strlen(pattern) - MIN(r->status_bytes, strlen(pattern)));
-	char text[sizeof try_again];
+	const size_t n = MIN(size, sizeof r->status_line - r->status_bytes);
 
-	if ((c->nr != SYS_read && c->nr != SYS_recvfrom) || gm_read(c->task->tid, text, c->arg[1], n))
+	if ((c->nr != SYS_read && c->nr != SYS_recvfrom) ||
+	    gm_read(c->task->tid, r->status_line + r->status_bytes, c->arg[1], n))
 		return false;
-	for (size_t i = 0; i < n; i++, r->status_bytes++)
-		if (!fits(pattern[r->status_bytes], text[i]))
-			return false;
-	r->got_error = r->status_bytes >= strlen(pattern);
-	return true;
+	r->status_bytes += n;
+	return http_may_be_status_line(r->status_line, r->status_bytes);
 }
 
-static void take_reply(const struct faults *fs, struct driver_request *r, struct call *c, size_t size)
+static void take_reply(const struct faults *fs, struct driver_request *r, struct call *c, size_t size,
+		       const struct https_state *https)
 {
-	const char *pattern;
+	enum reply_status status = https ? https->status : REPLY_PLAIN;
+	bool is_incomplete = false;
 
 	r->broken_ns = fault_now(fs);
-	pattern = request_met_fault(fs, r) && is_near_fault(fs, r) ? try_again : NULL;
-	if (explains_server_error(fs, r))
-		pattern = any_error;
-	r->got_error = r->begun && has_injected_error(fs, r);
-	if (r->got_error || (r->begun && pattern && follow_status(r, pattern, c, size)))
+	if (!https && r->begun && is_explained(fs, r, REPLY_TRY_AGAIN) && follow_status(r, c, size)) {
+		is_incomplete = r->status_bytes < sizeof r->status_line;
+		status = http_status(http_code_in(r->status_line, r->status_bytes));
+	}
+	r->got_error = r->begun && (has_injected_error(fs, r) || is_explained(fs, r, status));
+	if (r->got_error || is_incomplete)
 		r->unanswered = r->got_error;
 	else
 		*r = (struct driver_request){.reply_ns = fault_now(fs)};
+}
+
+/* Whether the send has begun a connection with a handshake. */
+static bool begins_tls(struct tcp *t, int64_t sent)
+{
+	uint8_t start[16];
+
+	if (!t->conn || sent < (int64_t)sizeof start || t->conn->flow[t->side].written != (uint64_t)sent ||
+	    t->conn->flow[t->side].buf.len != (uint64_t)sent)
+		return false;
+	bytes_peek(&t->conn->flow[t->side].buf, start, sizeof start);
+	return tls_begins(start, sizeof start);
 }
 
 static void follow_request(const struct faults *fs, struct driver_request *r, struct call *c, int64_t result)
@@ -193,11 +212,17 @@ static void follow_request(const struct faults *fs, struct driver_request *r, st
 	const enum step step = step_of(c->nr);
 	const bool failed =
 		result == -ECONNRESET || result == -EPIPE || result == -ETIMEDOUT || result == -EHOSTUNREACH;
+	const struct tcp *t = tcp_of_call(c);
+	const struct https_state *https = t->conn && !t->side ? message_reader_https(fs->s, t->conn->number) : NULL;
 
+	/* A handshake, a ticket or a goodbye of TLS is neither a request nor a reply. */
+	if (https && result > 0 &&
+	    (step == STEP_SEND ? !https->is_asking : !https->reply_at || t->conn->flow[1].read <= https->reply_at))
+		return;
 	if (step == STEP_RECEIVE && r->got_error) /* the rest of that reply */
 		return;
 	if (step == STEP_RECEIVE && result > 0) {
-		take_reply(fs, r, c, (size_t)result);
+		take_reply(fs, r, c, (size_t)result, https);
 	} else if (step == STEP_RECEIVE) {
 		if (r->begun && (failed || !result)) {
 			r->unanswered = true;
@@ -282,10 +307,11 @@ void fault_watch_request(struct faults *fs, struct call *c, int64_t result)
 	     i++)
 		if (fs->retries->jobs[i].pid)
 			note_reader(&fs->retries->jobs[i], c->proc);
-	if (!is_on_tcp(c))
+	if (!tcp_of_call(c))
 		return;
 	if (!fs->retries)
 		fs->retries = arena_new_of(fs->s->kern.arena, struct retry_watch);
+	fs->retries->uses_tls |= step == STEP_SEND && begins_tls(tcp_of_call(c), result);
 	follow_request(fs, request_of(fs->retries, c->proc), c, result);
 	follow_request(fs, &fs->retries->all, c, result);
 }
@@ -344,5 +370,7 @@ void fault_hint_retry(struct sim *s)
 		return;
 	r = abandoned_request(s);
 	if (r)
-		sim_hint(s, "%s", r->got_error ? CAUSE_HINT_ERROR_REPLY : CAUSE_HINT_NO_RETRY);
+		s->res->gave_up = r->got_error ? GAVE_UP_AT_ERROR : GAVE_UP_UNANSWERED;
+	else if (s->faults->retries->uses_tls && !(s->cfg->decrypt && message_reader_latest(s, false)))
+		s->res->gave_up = GAVE_UP_UNKNOWN;
 }

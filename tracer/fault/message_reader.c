@@ -15,6 +15,7 @@ struct followed {
 	struct sim *s;
 	struct tls_session *tls; /* NULL: it has not begun */
 	struct translator translator;
+	struct https_state https;
 	struct {
 		int pid; /* of its latest writer */
 		uint32_t node, texts;
@@ -158,6 +159,21 @@ static void set_text(struct followed *c, unsigned side, const char *data, size_t
 	out->view.text_size = (uint32_t)MIN(t->lines.len ? t->lines.len : size, (size_t)MESSAGE_HEAD_MAX);
 }
 
+static void follow_https(struct https_state *h, const struct message_place *m, const struct message_reading *w)
+{
+	const struct decoded_message *record = w->is_decoded ? records_main(&w->records) : NULL;
+	const bool takes_part = w->is_decoded && !(record && record->role == DECODED_PUSH);
+
+	if (!m->from_server && takes_part) {
+		*h = (struct https_state){.is_asking = true};
+	} else if (!m->from_server) {
+		h->is_asking = false;
+	} else if (takes_part) {
+		h->reply_at = h->reply_at ?: m->offset;
+		h->status = record && record->status > h->status ? record->status : h->status;
+	}
+}
+
 static bool read_write(struct net *n, const struct message_place *m, const void *data, size_t size,
 		       struct plaintext *out)
 {
@@ -193,6 +209,7 @@ static bool read_write(struct net *n, const struct message_place *m, const void 
 		w->view.form = FORM_NO_TEXT;
 	else
 		set_routine(c, side, &w->view);
+	follow_https(&c->https, m, w);
 	*out = (struct plaintext){w->tls.plain.data, w->tls.plain.len, w->tls.skip};
 	return !c->tls->opacity && run_has(s->cfg, BEHAVIOUR_TLS_ERROR_REPLIES);
 }
@@ -215,6 +232,7 @@ static bool seal_reply(struct net *n, uint64_t connection, bool replaces_write, 
 		return false;
 	buf_clear(&r->forged.tls.plain);
 	r->forged = (struct message_reading){.view.is_tls = true, .tls.plain = *text};
+	c->https.reply_at = 1; /* nothing follows an error */
 	*text = record;
 	return true;
 }
@@ -254,4 +272,13 @@ const struct message_reading *message_reader_latest(const struct sim *s, bool is
 	if (!s->reader || s->reader->has_stopped)
 		return NULL;
 	return is_forged ? &s->reader->forged : &s->reader->written;
+}
+
+const struct https_state *message_reader_https(const struct sim *s, uint64_t connection)
+{
+	const struct followed *c =
+		s->reader && !s->reader->has_stopped ? map_get(&s->reader->connections, connection) : NULL;
+	const struct protocol *protocol = c ? c->translator.decoder.side[0].protocol : NULL;
+
+	return c && c->tls && !c->tls->opacity && (!protocol || protocol->is_http) ? &c->https : NULL;
 }

@@ -24,10 +24,19 @@ struct message_reading {
 	struct request_operation operation;
 };
 
+/* How far the client's latest request is. */
+struct https_state {
+	bool is_asking;           /* its latest write is part of a request */
+	uint64_t reply_at;        /* where a reply since then begins in the server's stream; or 0 */
+	enum reply_status status; /* the worst that those replies have stated */
+};
+
 /* Before the sandbox hides the host's libraries. 0, or -1 if the plan needs one that is missing. */
 int message_reader_begin(struct sim *s, struct err *e);
 /* Of the write that is entering its stream, or of the error reply that is. NULL if the run does not read. */
 const struct message_reading *message_reader_latest(const struct sim *s, bool is_forged);
+/* NULL unless the connection is decrypted, and has HTTP or no data yet. */
+const struct https_state *message_reader_https(const struct sim *s, uint64_t connection);
 /* Whether a hunt reads the messages of this run. */
 bool message_log_is_wanted(const struct sim *s);
 

@@ -127,8 +127,8 @@ static const struct line_style *style_of(const char *line)
 /* Commands, paths, guests' output and the line that scripts read about a race. */
 static bool must_stay_whole(const char *line)
 {
-	static const char *const marks[] = {"simrun ", "  debug: ",        "  page: ", "  run folder: ",
-					    " | ",     TERMINAL_RACE_MARK, ":id=",     "  avoided in "};
+	static const char *const marks[] = {
+		"simrun ", "  debug: ", "  page: ", "  run folder: ", " | ", "is preempted", ":id=", "  avoided in "};
 
 	for (size_t i = 0; i < ARRAY_LEN(marks); i++)
 		if (strstr(line, marks[i]))

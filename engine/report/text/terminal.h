@@ -7,9 +7,6 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/* Scripts find the line about a race by these words, so it is never wrapped or left out. */
-#define TERMINAL_RACE_MARK "is preempted"
-
 /* Whether the stream is a terminal that understands escape sequences. */
 bool terminal_is_capable(FILE *stream);
 /* The number of columns; 0 if it is unknown, or if the stream is no terminal. */

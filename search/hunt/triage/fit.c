@@ -51,7 +51,7 @@ bool triage_fits(struct trial *t, const struct find *find)
 		return false;
 	if ((clock_blames_date(&find->record.causes) && !t->cfg.usual_epoch_s) ||
 	    clock_precedes_expiry(&find->record.causes, t->cfg.epoch_s) ||
-	    (find->record.lacks_retry && !cause_hints_at_retry(t->res.hints.data, t->res.hints.len)))
+	    (find->record.lacks_retry && t->res.gave_up == GAVE_UP_NOT))
 		return false;
 	if (find_is_harsher(find, harm_of_plan(trial_applied(t))))
 		return false;

@@ -67,6 +67,24 @@ triggers() {
 	equal 'the reply to the copy has its own text' "$(grep -c 'api -> driver .* 200.*clear' "$out_file")" 2
 }
 
+gave_up() { # PATH OPTION...: prints that member of a run, and of a replay that decrypts
+	capture simrun -json plain.json -fault crash:node=db,at=9s,downtime=5s \
+		sh -c "SIMRUN_NODE=db sleep 99 & $(between "${nginx/nginx.conf/down.conf}" "$curl ${*:2} ${url%/*}$1; exit 1")"
+	capture simrun replay -messages all -json read.json seed-1
+	jq -r 'select(.verdict) | .gave_up // "no"' plain.json read.json | xargs
+}
+
+records() {
+	have 'the hint to retry' nginx || return
+	sed 's,return 200 paid;,location /up { return 200; } location /down { return 503; },' nginx.conf >down.conf
+	equal 'a script gives up at a 503' "$(gave_up /down --http1.1)" 'unknown at_error'
+	says 'and gets the hint' '^hint: .*first error reply'
+	equal 'also with HTTP/2' "$(gave_up /down --http2)" 'unknown at_error'
+	equal 'the conversation has the records' "$(jq -r '.records[]? | select(.exchange == 1) | .operation // .status // empty' \
+		.simrun/seed-1/conversation.jsonl | uniq | xargs)" 'POST /down try_again'
+	equal 'a success is no reason to retry' "$(gave_up /up --http2)" 'unknown no'
+}
+
 secrets() {
 	local tls
 	for tls in '' tls; do
@@ -141,6 +159,6 @@ soak() {
 	mysql
 }
 
-[ $# -gt 0 ] || set -- sample triggers secrets hunts
+[ $# -gt 0 ] || set -- sample triggers records secrets hunts
 for part; do "$part"; done
 done_testing

@@ -11,7 +11,13 @@
 #pragma GCC diagnostic ignored "-Wmissing-field-initializers"
 
 struct part {
-	enum { RAW, FRAME, PACKET } kind; /* the last two get the length of HTTP/2 or of MySQL */
+	enum {
+		RAW,
+		FRAME,
+		PACKET,
+		POSTGRES,
+		BSON
+	} kind; /* the others get the framing of HTTP/2, MySQL, PostgreSQL or MongoDB */
 	const char *data;
 	size_t n;
 };
@@ -34,7 +40,17 @@ struct write {
 	{                                                                                                              \
 		PACKET, sequence text, sizeof(text)                                                                    \
 	}
+#define G(text)                                                                                                        \
+	{                                                                                                              \
+		POSTGRES, text, sizeof(text) - 1                                                                       \
+	}
+#define B(id, answers, elements)                                                                                       \
+	{                                                                                                              \
+		BSON, id "\0\0\0" answers "\0\0\0\335\7\0\0\0\0\0\0\0" elements, sizeof(elements) + 17                 \
+	}
 
+#define BSON_OK "\1ok\0\0\0\0\0\0\0\360\77"
+#define MARIADB_COLUMN(type) "\3def\0\0\0\1a\0\0\14\0\0\0\0\0\0" type "\0\0\0\0\0"
 #define PREFACE R("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
 #define GRPC "\17\20\20application/grpc"
 #define GREETING(high) P("\0", "\n8.4.0\0\1\0\0\0~~~~~~~~\0\377\377\0\0\0" high "\0mysql_native_password\0")
@@ -84,8 +100,8 @@ static const struct connection {
 	    F("\1\5", "\3", "\0\13grpc-status\0010")},
 	   "HTTP/2 200 (for POST /s.User/Login); grpc-status 0 OK"},
 	  {1,
-	   {F("\1\5", "\1", "\210\0\13grpc-status\00214\0\14grpc-message\4down")},
-	   "grpc-status 14 UNAVAILABLE (for POST /s.Cart/Add) down",
+	   {F("\1\5", "\1", "\210\0\13grpc-status\00214\0\14grpc-message\15d%C3%B6wn 5%2")},
+	   "grpc-status 14 UNAVAILABLE (for POST /s.Cart/Add) döwn 5%2",
 	   "grpc-status 14 UNAVAILABLE"},
 	  {0,
 	   {F("\1\4", "\5", "\203\4\16/s.Cart/SignIn" GRPC), F("\0\1", "\5", "\0\0\0\0\11\n\7hunter~")},
@@ -133,6 +149,58 @@ static const struct connection {
 	  {1, {P("\1", "\0\1\0\0\0\1\0\0\0\0\0\0"), P("\2", COLUMN("\1a", "\2"))}, "Prepared"},
 	  {0, {P("\0", "\27\1\0\0\0\0\1\0\0\0")}, "Execute select a from t"},
 	  {1, {P("\1", "\1"), P("\2", COLUMN("\1a", "\2")), P("\3", "\0\0\1\1")}, "Row 257"}}},
+	{"MariaDB",
+	 true,
+	 {{1, {P("\0", "\n11.4\0\1\0\0\0~~~~~~~~\0\376\377\0\0\0\0\0\0\0\0\0\0\0\0\14\0\0\0")}, "MySQL 11.4"},
+	  {0, {P("\1", "\0\2\0\0\0\0\0\1\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\14\0\0\0app\0")}, "Login app"},
+	  {1, {P("\2", OK_PACKET)}, "OK"},
+	  {0, {P("\0", "\26insert into t values (?,?) returning a")}, "Prepare insert into t values (?,?) returning a"},
+	  {1, {P("\1", "\0\1\0\0\0\1\0\2\0\0\0\0")}, "Prepared"},
+	  {0,
+	   {P("\0", "\372\1\0\0\0\200\0\1\0\376\0\0\7\1\2\0\2ab")},
+	   "Execute insert into t values (?,?) returning a with 7 NULL, DEFAULT ab",
+	   "EXECUTE insert into t values (?,?) returning a"},
+	  {1, {P("\1", "\1"), P("\2", MARIADB_COLUMN("\2")), P("\3", EOF_PACKET), P("\4", "\0\0\1\1")}, "Row 257"}}},
+	{"h2c",
+	 true,
+	 {{0, {R("GET /a HTTP/1.1\r\nUpgrade: h2c\r\n\r\n")}, "GET /a, Upgrade: h2c"},
+	  {1,
+	   {R("HTTP/1.1 101 Go\r\nUpgrade: h2c\r\n\r\n"), F("\1\4", "\1", "\210"), F("\0\0", "\1", "hi")},
+	   "HTTP/1.1 101 Go, Upgrade: h2c; HTTP/2 200 (for GET /a); hi"},
+	  {1, {F("\0\1", "\1", "")}, "(end of stream)"},
+	  {0, {PREFACE, F("\1\5", "\3", "\202\204")}, "GET /", "GET / HTTP/2"}}},
+	{"MongoDB",
+	 true,
+	 {{0,
+	   {R("\55\0\0\0\1\0\0\0\0\0\0\0\324\7\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\20\0\0\0\10isMaster\0\1\0")},
+	   "(hello)"},
+	  {1, {B("\1", "\1", "\2payload\0\2\0\0\0~\0")}, "(hello)"},
+	  {0, {B("\2", "\0", "\20saslStart\0\1\0\0\0\2payload\0\2\0\0\0~\0")}, "saslStart ***"},
+	  {1, {B("\2", "\2", "\2payload\0\2\0\0\0~\0")}, "ok ***"},
+	  {0,
+	   {B("\3", "\0",
+	      "\2find\0\2\0\0\0a\0\3filter\0\27\0\0\0\4n\0\17\0\0\0\0200\0\376\377\377\377\0121\0\0\0"
+	      "\5b\0\1\0\0\0\0~\2$db\0\1\0\0\0\0")},
+	   "find: a, filter: { n: [ -2, null ] }, b: (1 bytes)"},
+	  {1,
+	   {B("\3", "\3", "\7_id\0abcdefghijkl\21t\0\2\0\0\0\1\0\0\0" BSON_OK)},
+	   "_id: 6162636465666768696a6b6c, t: 1:2, ok: 1"},
+	  {0,
+	   {R("\103\0\0\0\4\0\0\0\0\0\0\0\335\7\0\0\0\0\0\0\1\32\0\0\0d\0\24\0\0\0\10a\0\1\2pwd\0\2\0\0\0~\0\0"),
+	    R("\0\23\0\0\0\2insert\0\2\0\0\0u\0\0")},
+	   "insert: u, d: { a: true, pwd:***"},
+	  {0, {B("\5", "\0", "\2distinct\0\2\0\0\0u\0\2k\0\4\0\0\0pwd\0")}, "distinct: u, k: pwd"},
+	  {1, {B("\5", "\5", "\2values\0\2\0\0\0~\0")}, "ok ***"}}},
+	{"RESP",
+	 true,
+	 {{0, {R("*2\r\n$4\r\nEVAL\r\n$1\r\na\r\nSUBSCRIBE a\r\n")}, "EVAL a; SUBSCRIBE a"},
+	  {1, {R("-ERR\r\n>1\r\n+message\r\n")}, "-ERR; +message"}}},
+	{"PostgreSQL",
+	 true,
+	 {{0,
+	   {R("\0\0\0\10\0\3\0\0"), G("Pa\0update t\0\0\0"), G("B\0a\0"), G("S")},
+	   "Startup; Parse a update t; Bind (update t); Sync"},
+	  {1, {G("EC40001\0\0"), G("ZI")}, "40001; Ready"}}},
 	{"MySQL with opaque TLS",
 	 true,
 	 {{1, {GREETING("\0\0")}, "MySQL 8.4.0"},
@@ -178,11 +246,20 @@ static inline struct buf write_bytes(const struct write *w)
 	struct buf out = {0};
 
 	for (const struct part *p = w->parts; p < w->parts + ARRAY_LEN(w->parts) && p->data; p++) {
+		const size_t before_length = p->kind == POSTGRES ? 1 : p->kind == BSON ? 17 : 0;
+
 		if (p->kind == FRAME)
 			buf_add(&out, (const char[]){0, 0, (char)(p->n - 6)}, 3);
 		if (p->kind == PACKET)
 			buf_add(&out, (const char[]){(char)(p->n - 1), 0, 0}, 3);
-		buf_add(&out, p->data, p->n);
+		if (p->kind == BSON)
+			buf_add(&out, (const char[]){(char)(p->n + 8), 0, 0, 0}, 4);
+		buf_add(&out, p->data, before_length);
+		if (p->kind == POSTGRES)
+			buf_add(&out, (const char[]){0, 0, 0, (char)(p->n + 3)}, 4);
+		if (p->kind == BSON)
+			buf_add(&out, (const char[]){(char)(p->n - 13), 0, 0, 0}, 4);
+		buf_add(&out, p->data + before_length, p->n - before_length);
 	}
 	assert(out.len && out.data);
 	return out;

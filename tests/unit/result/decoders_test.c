@@ -37,7 +37,8 @@ static void writes_are_readable(void **state)
 	}
 }
 
-/* `damaged` is the write in which a random byte changes. A server's greeting must come in one piece. */
+/* `damaged` is the write in which a random byte changes. A server's greeting, and MongoDB's first header, must come in
+ * one piece. */
 static void decode(const struct connection *c, size_t piece, const struct write *damaged, struct rng *rng,
 		   struct buf *text)
 {
@@ -46,7 +47,7 @@ static void decode(const struct connection *c, size_t piece, const struct write 
 	buf_reset(text);
 	for (const struct write *w = c->writes; w->text; w++) {
 		struct buf data = write_bytes(w);
-		const size_t most = w == c->writes && w->side ? data.len : piece;
+		const size_t most = w == c->writes && (w->side || !strcmp(c->name, "MongoDB")) ? data.len : piece;
 
 		if (w == damaged)
 			data.data[rng_below(rng, data.len)] = (char)rng_below(rng, 256);
