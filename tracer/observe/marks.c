@@ -3,7 +3,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "netsim/capture.h"
-#include "tracer/fault/hits.h"
+#include "tracer/fault/hits/hits.h"
 
 #include <string.h>
 

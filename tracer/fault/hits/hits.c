@@ -1,4 +1,4 @@
-#include "tracer/fault/hits.h"
+#include "tracer/fault/hits/hits.h"
 
 #include "base/array.h"
 #include "base/mem.h"
