@@ -40,8 +40,8 @@ static void add_event(json_t *events, const char *line, json_int_t ns)
 				       json_pack("{s:s, s:I}", "hit_by", "f", "arrived_ns", ns + 35 * (json_int_t)MS));
 	if (strstr(text, "test_"))
 		json_object_set_new(e, "test", json_string(text + 1));
-	if (!strcmp(text + 1, "close"))
-		json_object_set_new(e, "kind", json_string("close"));
+	if (!strcmp(text + 1, "close") || !strcmp(text + 1, "connect"))
+		json_object_set_new(e, "kind", json_string(text + 1));
 }
 
 static json_t *conversation_of(const char *lines)
@@ -88,7 +88,7 @@ static const struct row {
 	{"a request that overtakes a late write", "",
 	 "w>d 1 PUT hit|w>d 2 GET|d<w 2 none|w>d 3 GET|d<w 3 one|driver>a 5 end|failure", "PUT hit|GET|none|end"},
 	{"a test's last write and check", "a.py::test_ab[1]",
-	 "driver>a 1 test_a|driver>a 2 test_ab|fault|driver>a 3 PUT 1|driver>a 4 PUT 2|w>d 5 PUT 3|driver>a 6 check|a<driver 6 no|*w>d 7 bye|*driver>a 8 test_c|driver>a 9 test_d|failure",
+	 "driver>a 1 test_a|driver>a 2 test_ab|fault|driver>a 3 PUT 1|driver>a 4 PUT 2|w>d 5 PUT 3|driver>a 6 check|a<driver 6 no|*w>d 7 bye|!driver>a 8 connect|*driver>a 8 test_c|driver>a 9 test_d|failure",
 	 "PUT 2|check|no"},
 	{"tests that overlap have no end", "a.py::test_a",
 	 "fault|driver>a 1 test_a|driver>a 2 test_b|driver>a 3 test_a|driver>a 4 end|failure", "end"},

@@ -15,7 +15,7 @@ enum { STEP_NS = 400000000 };
 /*
  * One event in each step, after a connect. q is a request and r a reply; Q and R never arrive, and L is read late. t is
  * a reply in a transaction. c and s are closes by the client and the server. o is a request on another connection. ! is
- * a fault, ? stands for omitted events, and . for none.
+ * a fault, $ the failure, ? omitted events, and . for none.
  */
 static const struct row {
 	const char *events, *left;
@@ -24,6 +24,8 @@ static const struct row {
 	{"qr!qR..", "is still open"},
 	{"!Q..oc", "is still open"}, /* it closes at its exit */
 	{"!Q.", NULL},
+	{"!Q..Rc", NULL}, /* a reply does not show that the client goes on */
+	{"!Q.$...", NULL},
 	{"Q...", NULL},
 	{"!q...", NULL},
 	{"!Q...c", NULL}, /* after a timeout */
