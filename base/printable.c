@@ -2,7 +2,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
-#include "base/utf8.h"
+#include "base/parse/utf8.h"
 
 #include <ctype.h>
 #include <stdbool.h>

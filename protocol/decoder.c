@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/mix.h"
 #include "base/printable.h"
-#include "base/utf8.h"
+#include "base/parse/utf8.h"
 #include "protocol/text/guess.h"
 #include "protocol/text/json_body.h"
 

@@ -6,7 +6,7 @@
 #include "protocol/decoder.h"
 
 #include "base/mem.h"
-#include "base/utf8.h"
+#include "base/parse/utf8.h"
 #include "protocol/text/guess.h"
 
 #include <ctype.h>

@@ -1,7 +1,7 @@
 #include "checker/history/value.h"
 
 #include "base/printable.h"
-#include "base/utf8.h"
+#include "base/parse/utf8.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

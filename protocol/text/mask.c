@@ -1,7 +1,7 @@
 #include "protocol/text/mask.h"
 
 #include "base/mem.h"
-#include "base/utf8.h"
+#include "base/parse/utf8.h"
 
 #include <ctype.h>
 #include <string.h>

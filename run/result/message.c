@@ -1,7 +1,7 @@
 #include "run/result/message.h"
 
 #include "base/mem.h"
-#include "base/utf8.h"
+#include "base/parse/utf8.h"
 #include "checker/history/scan.h"
 
 #include <errno.h>

@@ -5,7 +5,7 @@
 #include "base/duration.h"
 #include "base/env.h"
 #include "base/mem.h"
-#include "base/utf8.h"
+#include "base/parse/utf8.h"
 
 #include <ctype.h>
 #include <errno.h>

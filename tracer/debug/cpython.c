@@ -2,7 +2,7 @@
 
 #include "arch/linux.h"
 #include "base/mem.h"
-#include "base/utf8.h"
+#include "base/parse/utf8.h"
 #include "binary/code/code_map.h"
 #include "binary/code/python_paths.h"
 #include "tracer/core/gmem.h"

@@ -5,7 +5,7 @@
 #include "run/result/catalog/catalog.h"
 
 #include "base/mem.h"
-#include "base/utf8.h"
+#include "base/parse/utf8.h"
 #include "base/whole_file.h"
 
 #include <dirent.h>

@@ -3,7 +3,7 @@
 #include "base/array.h"
 #include "base/buf.h"
 #include "base/mem.h"
-#include "base/utf8.h"
+#include "base/parse/utf8.h"
 #include "run/result/catalog/catalog.h"
 
 #include <ctype.h>

@@ -6,7 +6,7 @@
 #include "base/remove_tree.h"
 #include "base/rng.h"
 #include "base/tmpdir.h"
-#include "base/utf8.h"
+#include "base/parse/utf8.h"
 #include "base/whole_file.h"
 
 #include <errno.h>

@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/mix.h"
 #include "base/parse/prefix.h"
-#include "base/utf8.h"
+#include "base/parse/utf8.h"
 #include "binary/code/stack.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/files.h"

@@ -1,4 +1,4 @@
-#include "base/utf8.h"
+#include "base/parse/utf8.h"
 
 size_t utf8_decode(const void *text, size_t n, uint32_t *code)
 {

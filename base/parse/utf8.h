@@ -1,6 +1,6 @@
 /* UTF-8, as RFC 3629 defines it. */
-#ifndef BASE_UTF8_H
-#define BASE_UTF8_H
+#ifndef BASE_PARSE_UTF8_H
+#define BASE_PARSE_UTF8_H
 
 #include "base/buf.h"
 
