@@ -154,7 +154,7 @@ static struct request_operation grpc_operation(const char *path)
 	const char *dot = strrchr(path, '.'), *end = path + strlen(path);
 	struct request_operation op = {OPERATION_GRPC, .key = mix_span(0, (struct span){path, end})};
 	struct span s = {dot ? dot + 1 : path, end};
-	char service[NAME_SIZE], method[NAME_SIZE];
+	char service[NAME_SIZE], method[NAME_SIZE] = "";
 
 	take_text(&s, "/");
 	take_name(&s, service);

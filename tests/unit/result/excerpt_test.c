@@ -94,6 +94,13 @@ static const struct row {
 	 "fault|driver>a 1 test_a|driver>a 2 test_b|driver>a 3 test_a|driver>a 4 end|failure", "end"},
 	{"nor has a test that seems to precede the fault", "a.py::test_a",
 	 "driver>a 1 test_a|driver>a 2 test_b|fault|driver>a 4 end|failure", "end"},
+	{"a second close says nothing", "",
+	 "driver>a 1 get|*driver>a 1 close|fault|*a<driver 1 close|driver>a 2 end|failure", "end"},
+	{"the end of a word is none", "lost k6", "driver>a 1 stock6|driver>a 2 b|driver>a 3 end|failure", "end"},
+	{"a word ends before a last dash", "lost k6-", "driver>a 1 k6|driver>a 2 b|driver>a 3 end|failure", "k6|end"},
+	{"one fault has room for ten, and a write comes first", "",
+	 "fault|*w>d 1 PUT|*w>d 2 a|*w>d 3 b|*w>d 4 c|*w>d 5 d|*w>d 6 e|*w>d 7 f|*w>d 8 g|*w>d 9 h|*w>d 10 i|driver>a 11 end|failure",
+	 "PUT|b|c|d|e|f|g|h|i|end"},
 	{"a run without a failure has no excerpt", "", "*driver>a 1 get", ""},
 };
 
@@ -115,6 +122,17 @@ static void messages_are_chosen(void **state)
 		json_decref(shown);
 		json_decref(symptom);
 	}
+}
+
+static void a_reply_follows_an_earlier_close(void **state)
+{
+	json_t *events = conversation_of("w>d 1 get|!w>d 1 close|d<w 1 late|driver>a 2 end|failure");
+	const struct excerpt x = excerpt_choose(events, NULL);
+
+	assert_int_equal(x.n, 5);
+	assert_true(x.v[1].follows == 1 && x.v[2].follows == 1);
+	free(x.v);
+	json_decref(events);
 }
 
 static void expect_heading(const char *lines, const char *expected)
@@ -147,6 +165,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(messages_are_chosen),
+		cmocka_unit_test(a_reply_follows_an_earlier_close),
 		cmocka_unit_test(servers_are_named_only_if_certain),
 	};
 
