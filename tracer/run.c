@@ -448,10 +448,10 @@ static void fill_result(struct sim *s)
 		survey_end(s);
 	if (s->disks)
 		disks_end(s);
-	fault_note_patience(s);
 	fault_summary(s, &r->faults, &r->idle_faults);
 	fault_warnings(s, &r->warnings);
 	fault_hint_retry(s);
+	fault_note_patience(s);
 	if (s->observer)
 		observe_end(s);
 	jit_end(s);

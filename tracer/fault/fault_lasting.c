@@ -4,13 +4,14 @@
  *
  * A correct program may give up under such a fault. The driver has *run out of patience* if it fails while the retries
  * go on, and has had no news that could have shown it a wrong state. News is a message to the driver whose content it
- * has not had since the fault began, other than an HTTP server error.
+ * has not had since the fault began, other than a server's error.
  */
 #include "tracer/fault/fault_engine.h"
 
 #include "base/mem.h"
 #include "base/mix.h"
 #include "netsim/gateway/exchange.h"
+#include "tracer/fault/message_reader.h"
 
 #include <string.h>
 
@@ -72,6 +73,8 @@ static bool is_withheld(const struct faults *fs, const struct fault *f, const st
 
 static void follow_driver(const struct faults *fs, const struct fault *f, const struct sent_message *m)
 {
+	const struct message_reading *reading = m->size ? message_reader_latest(fs->s, false) : NULL;
+	const struct decoded_message *record = reading && reading->is_decoded ? records_main(&reading->records) : NULL;
 	struct retries *r = f->retries;
 
 	if (!m->size || m->view.form == FORM_NO_TEXT)
@@ -83,7 +86,7 @@ static void follow_driver(const struct faults *fs, const struct fault *f, const 
 	}
 	if (m->place.to || is_withheld(fs, f, m))
 		return;
-	if (is_http_response(m) && m->head[strlen("HTTP/1.1 ")] == '5')
+	if (record && record->status >= REPLY_SERVER_ERROR)
 		r->error_connection = m->place.connection;
 	if (r->error_connection == m->place.connection)
 		return;
@@ -100,8 +103,11 @@ void lasting_note_exhaustion(struct faults *fs)
 
 static bool has_outlasted_driver(const struct faults *fs, const struct retries *r)
 {
-	if (r->count < 2 || r->has_ended || r->lacked_descriptors ||
-	    fault_now(fs) - r->last_ns > BACKOFF_FACTOR * r->longest_gap_ns + NS_PER_S)
+	if (r->count < 2 || r->has_ended || r->lacked_descriptors)
+		return false;
+	if (fs->s->res->gave_up)
+		return true;
+	if (fault_now(fs) - r->last_ns > BACKOFF_FACTOR * r->longest_gap_ns + NS_PER_S)
 		return false;
 	if (!r->last.from)
 		return r->news_at < r->count;

@@ -62,6 +62,7 @@ retries() {
 	says 'also in JSON' '"tolerated_giving_up":true' runs.json
 	answers 0 'so is a test that gives up on a worker that still retries' 'gave up after its retries' \
 		./hunt "$worker './till 999; : >paid; sleep 999' & ./till 70 'GET /paid'"
+	answers 0 'or on errors that differ' 'gave up after its retries' ./hunt "$worker './till 999; : >receipt; sleep 999' & ./till 70 'GET /receipt'"
 	exits 1 'but not if the worker has dropped the job' ./hunt "$worker './till 40 && : >paid; sleep 999' & ./till 70 'GET /paid'"
 	exits 1 'nor a client that has seen a wrong state' ./hunt "./till 40 || ! ./till 1 'GET /till'"
 	answers 1 'nor one that runs out of descriptors' 'at every retry' ./hunt 'ulimit -n 50; LEAK=1 ./till 999'

@@ -14,13 +14,19 @@ enum { PORT = 7100, TEXT = 256, TIMEOUT_MS = 2000 };
 
 static struct sockaddr_in address;
 
-/* The file `charged` is its ledger. GET /NAME says whether such a file exists. */
+/* The file `charged` is its ledger. GET /NAME says whether such a file exists; a receipt is an error until then. */
 static void answer(int fd)
 {
 	char request[TEXT] = "", name[TEXT] = "charged";
 
 	if (recv(fd, request, sizeof request - 1, 0) <= 0)
 		return;
+	if (strstr(request, "/receipt") && access("receipt", F_OK)) {
+		static int id;
+
+		dprintf(fd, "HTTP/1.1 500 Error\r\nContent-Length: 4\r\n\r\n%4d", id++);
+		return;
+	}
 	if (sscanf(request, "GET /%200s", name) != 1)
 		close(creat(name, 0644));
 	dprintf(fd, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n%d\n", !access(name, F_OK));
