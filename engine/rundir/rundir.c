@@ -383,7 +383,7 @@ int rundir_write(const char *path, json_t *header, const struct run_config *cfg,
 		if (res->hook_code.len)
 			json_object_set_new(json_object_get(header, "config"), "hook_code",
 					    json_loadb(res->hook_code.data, res->hook_code.len, 0, NULL));
-		rc = write_json_at(dir, "run.json", header, e) < 0 || write_plan(dir, &res->plan, e) < 0 ||
+		rc = write_json_at(dir, "run.json", header, e) < 0 || (!res->too_costly && write_plan(dir, &res->plan, e) < 0) ||
 				     write_trace(dir, trace_fd, bytes_kept(res), e) < 0 ||
 				     write_output(dir, cfg->output_fd, bytes_kept(res), e) < 0 ||
 				     write_history(dir, res, e) < 0 || write_lost(dir, &res->lost, e) < 0 ||

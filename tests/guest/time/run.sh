@@ -73,6 +73,15 @@ quick() {
 	refuses -syscall-cost 5
 	refuses -disk-cost -1ms
 	refuses -disk-cost forever
+
+	for how in sleep absolute poll futex; do
+		prints "a loop of very short waits gets timer slack: $how" 1900 2100 ./naps $how 50 100
+	done
+	prints 'a longer sleep stays exact' 980 1000 ./naps sleep 100000 100
+	prints 'a thread can lower its slack' 1600 2100 ./naps sleep 50 10 5000
+	prints 'a poll without a timeout has none' 900 1000 ./naps poll 0 1
+	prints '-throttle lengthens the slack' 2400 2550 -keep -throttle on ./naps futex 50 10000
+	repeats 'also in a replay' "$simrun" replay seed-1
 }
 
 more() {
@@ -109,15 +118,6 @@ more() {
 	prints '-throttle: a refusal takes at most 10 ms' 2000000 2020000 -throttle on ./refused same 400
 	prints '-throttle: a loop with a backoff is unchanged' 200000 202000 -throttle on ./refused backoff 200
 	prints '-throttle: a port scan is unchanged' 1000 1100 -throttle on ./refused ports 200
-
-	for how in sleep absolute poll futex; do
-		prints "a loop of very short waits gets timer slack: $how" 1900 2100 ./naps $how 50 100
-	done
-	prints 'a longer sleep stays exact' 980 1000 ./naps sleep 100000 100
-	prints 'a thread can lower its slack' 1600 2100 ./naps sleep 50 10 5000
-	prints 'a poll without a timeout has none' 900 1000 ./naps poll 0 1
-	prints '-throttle lengthens the slack' 2400 2550 -keep -throttle on ./naps futex 50 10000
-	repeats 'also in a replay' "$simrun" replay seed-1
 }
 
 # shellcheck disable=SC2016 # the guest's shell expands it

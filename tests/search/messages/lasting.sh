@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # How long a fault at a message lasts, and what a hunt does with a run that costs too much.
 # shellcheck disable=SC2016 # guests expand what is in single quotes
+# shellcheck disable=SC2317 # the arguments name the functions
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -55,7 +56,7 @@ retries() {
 	says 'and what leaves that out' 'faults lasts=once'
 	answers 1 'a retest fails too' 'a failed order was charged' simrun retest -j 1 .simrun/hunt-1-*
 	for faults in lasts=once mild lost-message default,clog:for=1s..2s; do
-		succeeds "not with -faults $faults" ./hunt "$bug" -faults $faults
+		succeeds "not with -faults $faults" ./hunt "$bug" -faults "$faults"
 	done
 	exits 1 'a named kind lasts on request' ./hunt "$bug" -faults lost-message,lasts=retries
 	answers 0 'a client that only gives up is listed' 'gave up after its retries' ./hunt './till 40' -runs 40
@@ -79,12 +80,15 @@ silences() {
 	succeeds 'one with a timeout passes' ./hunt "$test" -env SERVER=shop -env FIXED=1 -faults lasts=beyond-quiet -runs 30
 }
 
-costs() {
-	local slow='./till 1 || { ./naps poll 0 800' options=(-faults lost-message -shrink 0 -runs 3)
+slow='./till 1 || { ./naps poll 0 800' options=(-faults lost-message -shrink 0 -runs 3)
 
+costly_passes() {
 	answers 0 'a pass lists a costly run' 'the end of run 3, which cost many times the usual \(simrun replay ' ./hunt "$slow; }" "${options[@]}"
 	equal 'and has finished another one last' "$(jq -sc 'map(select(.run) | [.run, has("no_evidence")])' runs.json)" '[[1,false],[3,true],[2,false]]'
 	answers 0 'the command makes the whole run' '^rounds ' simrun replay .simrun/hunt-1-3
+}
+
+costly_failures() {
 	answers 1 'a postponed run can fail the hunt' '^failure.*livelock' ./hunt "$slow; simrun fail livelock; }" "${options[@]}" -runs 2
 	answers 1 'a storm of short sleeps is throttled' 'has -throttle on' \
 		./hunt './till 1 || { ./naps futex 50 20000; simrun fail late; }' -faults lost-message -runs 2 -shrink 4
