@@ -4,7 +4,7 @@
 #include "kernel/wall.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
-#include "tracer/core/slack.h"
+#include "tracer/core/vtime.h"
 
 #include <errno.h>
 #include <stdarg.h>

@@ -1,4 +1,5 @@
-#include "tracer/core/slack.h"
+/* Timer slack for loops of very short waits (docs/design/time.md). */
+#include "tracer/core/vtime.h"
 
 #include "base/mem.h"
 #include "run/behaviour.h"

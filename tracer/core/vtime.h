@@ -71,4 +71,11 @@ void note_starved(struct sim *s, const struct task *t);
 /* Sets the wall clock to the run's date, plus the time since its start. */
 void set_run_date(struct sim *s);
 
+/* ---- slack.c ---- */
+
+enum { SLACK_DEFAULT_NS = 50000 };
+
+/* When a wait ends that the syscall has asked to end at this time of the run's clock. Call it once in each try. */
+int64_t slack_deadline(struct call *c, int64_t at_ns);
+
 #endif

@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "kernel/cred.h"
 #include "tracer/core/sim.h"
-#include "tracer/core/slack.h"
+#include "tracer/core/vtime.h"
 
 #include <ctype.h>
 #include <errno.h>

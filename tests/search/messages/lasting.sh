@@ -29,8 +29,8 @@ plans() {
 	hash=$(last_hash)
 	capture simrun -plan .simrun/seed-1/plan.json sh -c "$start; ./till 999"
 	equal 'which repeats the run' "$(last_hash)" "$hash"
-	answers 0 'by default a hundred times' 'at attempt 101$' simrun -fault $lost sh -c "$start; ./till 999"
-	answers 0 'a quiet period ends it for good' 'at attempt 1$' simrun -fault $lost sh -c "$start; ./till 3; simrun quiet 1s; sleep 2; ./till 3"
+	answers 0 'by default a hundred times' 'at attempt 101$' simrun -fault "$lost" sh -c "$start; ./till 999"
+	answers 0 'a quiet period ends it for good' 'at attempt 1$' simrun -fault "$lost" sh -c "$start; ./till 3; simrun quiet 1s; sleep 2; ./till 3"
 	answers 0 'a quiet period resets a silent connection' 'broken after 5$' simrun -fault silence:data=PING,for=10m "${dead[@]}"
 	answers 0 'unless the silence lasts beyond it' 'broken after 600$' simrun -fault silence:data=PING,for=10m,lasts=beyond-quiet "${dead[@]}"
 	says 'new connections work meanwhile' 'NEW after 0'

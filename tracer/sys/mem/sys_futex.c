@@ -14,7 +14,7 @@
 #include "tracer/sys/proc/sys_time.h"
 #include "tracer/sys/table.h"
 #include "kernel/abi/timespec.h"
-#include "tracer/core/slack.h"
+#include "tracer/core/vtime.h"
 
 #include <errno.h>
 #include <linux/futex.h>

@@ -7,7 +7,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/sys/table.h"
 #include "kernel/abi/timespec.h"
-#include "tracer/core/slack.h"
+#include "tracer/core/vtime.h"
 
 #include <errno.h>
 

@@ -4,7 +4,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/process/compilers.h"
 #include "tracer/sys/table.h"
-#include "tracer/core/slack.h"
+#include "tracer/core/vtime.h"
 
 #include <errno.h>
 #include <linux/prctl.h>

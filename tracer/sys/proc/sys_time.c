@@ -8,7 +8,7 @@
 #include "kernel/wall.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/table.h"
-#include "tracer/core/slack.h"
+#include "tracer/core/vtime.h"
 
 #include <errno.h>
 #include <sys/time.h>
