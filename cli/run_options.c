@@ -9,10 +9,10 @@
 #include "run/config/hidden.h"
 #include "run/config/source_range.h"
 #include "run/config/switch_spec.h"
-#include "run/config/varied.h"
+#include "run/config/vary/varied.h"
 #include "engine/snapshots/pool.h"
 #include "run/sandbox.h"
-#include "run/values.h"
+#include "run/vary/values.h"
 
 #include <errno.h>
 #include <stdlib.h>

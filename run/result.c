@@ -4,7 +4,7 @@
 #include "run/edges_seen.h"
 #include "run/fault_tally.h"
 #include "run/result_fields.h"
-#include "run/values.h"
+#include "run/vary/values.h"
 #include "run/result/gave_up.h"
 
 #include <inttypes.h>

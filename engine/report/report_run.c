@@ -25,7 +25,7 @@
 #include "engine/report/report_screen.h"
 #include "engine/find/describe.h"
 #include "run/spool.h"
-#include "run/values.h"
+#include "run/vary/values.h"
 #include "run/result/gave_up.h"
 
 #include <errno.h>

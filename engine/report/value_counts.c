@@ -3,7 +3,7 @@
 #include "base/printable.h"
 #include "engine/trial/tally.h"
 #include "run/config/json_text.h"
-#include "run/values.h"
+#include "run/vary/values.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -14,7 +14,7 @@
 #include "engine/rundir/rundir_files.h"
 #include "engine/rundir/unfinished.h"
 #include "engine/rundir/inputs.h"
-#include "run/values.h"
+#include "run/vary/values.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -8,7 +8,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
-#include "run/config/varied.h"
+#include "run/config/vary/varied.h"
 
 #include <errno.h>
 #include <regex.h>

@@ -11,7 +11,7 @@
 #include "engine/threads/race.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
-#include "run/values.h"
+#include "run/vary/values.h"
 #include "search/clock/clock.h"
 #include "search/hunt/find_sites.h"
 

@@ -6,7 +6,7 @@
 #include "engine/engine.h"
 #include "run/observed.h"
 #include "run/result/cause.h"
-#include "run/values.h"
+#include "run/vary/values.h"
 #include "engine/report/groups.h"
 #include "engine/rundir/rundir.h"
 #include "engine/threads/stall.h"

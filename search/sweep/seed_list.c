@@ -7,7 +7,7 @@
 #include "engine/shard/journal.h"
 #include "engine/rundir/remember.h"
 #include "engine/rundir/rundir.h"
-#include "run/values.h"
+#include "run/vary/values.h"
 #include "search/values/combinations.h"
 
 #include <inttypes.h>

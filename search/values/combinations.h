@@ -7,7 +7,7 @@
 
 #include "base/map.h"
 #include "base/rng.h"
-#include "run/config/varied.h"
+#include "run/config/vary/varied.h"
 #include "run/run.h"
 
 enum { COMBINATIONS_MAX = 256 }; /* that one command tries */
@@ -40,7 +40,7 @@ void combinations_take(struct combinations *all, const struct combination *c);
 void combinations_reject(struct combinations *all, unsigned index);
 void combinations_clear(struct combinations *all);
 
-/* As in run/values.h. An index that is out of range leaves its variable out. */
+/* As in run/vary/values.h. An index that is out of range leaves its variable out. */
 json_t *combination_values(const struct combinations *all, const struct combination *c);
 /* The reverse. An unknown value becomes the usual one. */
 struct combination combination_of(const struct combinations *all, const json_t *values);

@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "run/line_store.h"
-#include "run/values.h"
+#include "run/vary/values.h"
 #include "search/values/combinations.h"
 
 #include <inttypes.h>

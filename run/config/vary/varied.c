@@ -1,4 +1,4 @@
-#include "run/config/varied.h"
+#include "run/config/vary/varied.h"
 
 #include "base/mem.h"
 

@@ -1,4 +1,4 @@
-/* The values that one run has for the variables of -vary (run/config/varied.h), as a JSON object of strings. */
+/* The values that one run has for the variables of -vary (run/config/vary/varied.h), as a JSON object of strings. */
 #ifndef RUN_VALUES_H
 #define RUN_VALUES_H
 

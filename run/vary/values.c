@@ -1,4 +1,4 @@
-#include "run/values.h"
+#include "run/vary/values.h"
 
 #include "base/mem.h"
 #include "base/printable.h"
