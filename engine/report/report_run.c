@@ -509,7 +509,7 @@ void reporter_trial(struct reporter *r, const struct trial *o)
 	rare_output_add(&r->reach.output, &o->res.observed, o->run);
 	report_slow_run(r, &o->res);
 	each_line(r, &o->res.auto_nodes, note_auto_node);
-	if (culprit)
+	if (culprit && !(r->many && value_counts_lists(&r->values, o)))
 		note_culprit(r, o, dir != NULL);
 	if (r->many) {
 		report_among_many(r, o, dir, culprit, alike);

@@ -60,12 +60,19 @@ void value_counts_add(struct value_counts *c, json_t *values, enum value_count w
 	}
 }
 
+bool value_counts_lists(const struct value_counts *c, const struct trial *t)
+{
+	return c->by_value && t->res.cls == CLASS_SETUP && !t->res.faults.len;
+}
+
 static void add_invalid(struct value_counts *c, json_t *values, const struct run_result *res)
 {
 	char *key = values_text(values);
 	struct buf why = {0};
 
 	buf_addf(&why, "%s%s%s", res->message, *res->last_line ? ": " : "", res->last_line);
+	if (res->hints.len)
+		buf_addf(&why, "; %.*s", (int)strcspn(res->hints.data, "\n"), res->hints.data);
 	c->invalid = c->invalid ?: json_object();
 	json_object_set_new_nocheck(c->invalid, key, json_bytes(why.data, why.len));
 	buf_clear(&why);
@@ -80,7 +87,7 @@ void value_counts_add_run(struct value_counts *c, const struct trial *t)
 	value_counts_add(c, values, VALUE_RUNS, 1);
 	value_counts_add(c, values, VALUE_FAILED, outcome == OUTCOME_FAILED);
 	value_counts_add(c, values, VALUE_DECIDED, outcome == OUTCOME_FAILED || outcome == OUTCOME_PASSED);
-	if (values && t->res.cls == CLASS_SETUP && !t->res.faults.len)
+	if (value_counts_lists(c, t))
 		add_invalid(c, values, &t->res);
 	json_decref(values);
 }
@@ -121,17 +128,20 @@ void value_counts_print(const struct value_counts *c, FILE *out)
 {
 	struct buf untested = {0};
 	size_t tested = 0, invalid = 0;
-	const char *key;
+	const char *key, *previous = "";
 	json_t *item;
 
 	json_object_foreach(c->by_value, key, item)
 	{
+		const bool is_usual = strncmp(previous, key, strcspn(key, "=") + 1) != 0;
+
+		previous = key;
 		if (!count(item, VALUE_DECIDED)) {
 			buf_addf(&untested, " %s", key);
 			continue;
 		}
 		fputs(tested++ ? "" : "values:\n", out);
-		print_value(key, item, c->has_gains, out);
+		print_value(key, item, c->has_gains && !is_usual, out);
 	}
 	json_object_foreach(c->invalid, key, item)
 	{

@@ -19,6 +19,8 @@ enum value_count { VALUE_RUNS, VALUE_FAILED, VALUE_DECIDED, VALUE_LINES, VALUE_B
 void value_counts_expect(struct value_counts *c, json_t *vary);
 void value_counts_add(struct value_counts *c, json_t *values, enum value_count which, uint64_t n);
 void value_counts_add_run(struct value_counts *c, const struct trial *t);
+/* Whether it lists the run as invalid, with its first hint. */
+bool value_counts_lists(const struct value_counts *c, const struct trial *t);
 /* Appends a gap for each value with which no run has passed or failed. */
 void value_counts_gaps(const struct value_counts *c, struct buf *gaps);
 void value_counts_print(const struct value_counts *c, FILE *out);

@@ -223,6 +223,8 @@ static void add_duration(const struct sentence *s, const char *unused)
 {
 	const int64_t ns = fault_spec_duration(s->f);
 
+	if (fault_is_last(s->f) && !s->f->trigger.lag_ns) /* it ends at once */
+		return;
 	if (ns == VCLOCK_NEVER) {
 		buf_adds(s->out, s->f->kind->flags & KIND_DOWN ? " for good" : "");
 		return;

@@ -21,7 +21,7 @@ answers 129 'a file names the line' 'bad.json:2: vary.A: expected each value' si
 succeeds 'the usual values hide the bug' "${hunt[@]}" -runs 24 -vary ENGINE=log,tree,none -vary COLOUR=red,blue,green ./store.sh
 says 'it says what a value added' '^  ENGINE=tree: [0-9]+ runs; alone in showing 1 behaviour$'
 says 'and which added nothing' '^  COLOUR=green: [0-9]+ runs; added nothing$'
-says 'a failing set-up is named' '^invalid, because its set-up fails: ENGINE=none COLOUR='
+says 'a failing set-up is named' '^invalid, because its set-up fails: ENGINE=none COLOUR=.*no such engine'
 says 'and hides no other value' '^values not tested: ENGINE=none$'
 answers 2 '-strict objects to that value' 'no run with ENGINE=none reached a verdict' \
 	simrun hunt -strict -runs 3 -faults none -vary ENGINE=log,none ./store.sh
@@ -66,6 +66,8 @@ answers 1 'simrun.json varies a sweep' '^  A=x,y: 2 runs, 2 failed$' simrun -c v
 exits 1 'a seed keeps its values' sh -c "$(sed -n 's/^reproduce: //p' "$out_file")"
 succeeds 'a later -env fixes the variable' simrun -c vary.json -env A=1 -seeds 1-4 sh -c '[ $A = 1 ]'
 answers 0 'a sweep names an invalid value' '^invalid, .* ENGINE=none: ' simrun -seeds 1-2 -faults none -vary ENGINE=log,none ./store.sh
+answers 1 'and reproduces a failure instead' '^reproduce: .* -seed 3 ' \
+	simrun -seeds 2-3 -vary A=1,2 sh -c '[ $A = 1 ] && simrun setup-complete; false'
 for shard in 1 2; do
 	capture simrun -shard $shard/2 -shard-dir sweep -seeds 1-6 -vary A=1,2,3 true
 	capture simrun hunt -shard $shard/2 -shard-dir hunt -runs 8 -vary A=1,2 sh -c '[ $A = 1 ]'
