@@ -110,6 +110,24 @@ special_waits() {
 	silent 'the symptom, which pin files store, has no JavaScript' '^symptom: .*\.js'
 }
 
+loaders() {
+	local name
+	for name in moved wrapped; do printf '\n(async function %s() { await never(); })(); // \xe9\n' $name >$name.src; done
+	printf '\xef\xbb\xbf\r\n(async function marked() { await never(); })();' >marked.mjs
+	printf '%s\n' 'interface Größe {' '}' '(async function typed(n?: Größe): Promise<void> { await never(); })();' >typed.cts
+	cat >loader.js <<-'E'
+		const kept = []; globalThis.never = () => new Promise(done => kept.push(done));
+		require.extensions['.src'] = (m, path) => m._compile(`{${path.includes('moved') ? '\n' : ''}${require('fs').readFileSync(path)}}`, path);
+		require('./moved.src'); require('./wrapped.src'); import('./marked.mjs'); setTimeout(() => {}, 1e6);
+		if (process.features.typescript) require('./typed.cts');
+	E
+	fails 'a loader without source maps' loader.js
+	says 'moved text has no lines' 'in moved \(moved.src\)'
+	says 'wrapped text keeps them' 'in wrapped \(wrapped.src:2\)'
+	says 'as does a file with a byte order mark' 'in marked \(marked.mjs:2\)'
+	[ "$(node -p process.features.typescript)" != strip ] || says 'and one whose types are stripped' 'in typed \(typed.cts:3\)'
+}
+
 deadline() {
 	echo '(async function start() { await new Promise(done => setTimeout(done, 1e6)); })()' >late.js
 	answers 1 'a missed deadline' 'in start \(late.js:1\)' \
@@ -167,6 +185,7 @@ for source in "${@:-$(dirname "$(command -v node)")}"; do
 	for seed in $seeds; do tiers "$seed"; done
 	a_find
 	special_waits
+	loaders
 	deadline
 	disk
 	bad_heaps

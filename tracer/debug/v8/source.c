@@ -5,13 +5,16 @@
 #include "base/mix.h"
 #include "base/parse/prefix.h"
 #include "base/parse/utf8.h"
+#include "base/whole_file.h"
 #include "binary/code/stack.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/files.h"
+#include "tracer/sandbox/node_root.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 /* These are the same in all known releases. */
 enum {
@@ -189,21 +192,63 @@ static char *path_of(struct v8 *v, uint64_t script)
 	return name;
 }
 
-/* Loaders such as Jest and tsx run other text under the file's name, and add a source map to it. */
+/* Reads the beginning of a file that has more than `limit` bytes. False: the guest has no such file. */
+static bool read_file(struct v8 *v, const char *path, size_t limit, struct buf *out)
+{
+	const int root = proc_host(v->task->thread->proc)->fs->root;
+	const int entry = *path != '/' ? -1 : root < 0 ? view_open(path, O_PATH | O_CLOEXEC) : open_in_root(root, path);
+	struct stat st;
+	int fd;
+
+	if (entry < 0)
+		return false;
+	fd = !view_fstat(entry, &st) && S_ISREG(st.st_mode) ? view_reopen(entry, O_RDONLY | O_CLOEXEC) : -1;
+	close(entry);
+	if (fd < 0)
+		return false;
+	whole_file_read_fd(fd, out, limit);
+	close(fd);
+	return true;
+}
+
+/* Decoding drops a byte order mark, and replaces invalid bytes. */
+static void keep_ascii(struct buf *text)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < text->len; i++)
+		if (isascii(text->data[i]))
+			text->data[n++] = text->data[i];
+	text->len = n;
+}
+
+/* A wrapper may precede the file in its first line. Node.js overwrites TypeScript's types with blanks and punctuation.
+ */
+static bool keeps_lines(const struct buf *text, const struct buf *file)
+{
+	const char *start = memmem(text->data, text->len, file->data, file->len);
+	bool fits = file->len <= text->len;
+
+	if (start)
+		return file->len && !memchr(text->data, '\n', (size_t)(start - text->data));
+	for (size_t i = 0; fits && i < file->len; i++)
+		fits = text->data[i] == file->data[i] || (file->data[i] != '\n' && strchr(" ;()", text->data[i]));
+	return fits;
+}
+
+/* Loaders such as Jest and tsx run other text under a file's name. Without the file, only their source map tells. */
 static bool is_rewritten(struct v8 *v, const char *path, const uint16_t *units, size_t n)
 {
-	static const uint16_t mark[] = u"//# sourceMappingURL=data:";
-	const int root = proc_host(v->task->thread->proc)->fs->root;
-	struct buf text;
-	struct stat st;
-	bool differs;
+	struct buf text = as_utf8(units, n), file = {0};
+	bool differs = strstr(text.data, "//# sourceMappingURL=data:");
 
-	if (!memmem(units, n * sizeof *units, mark, sizeof mark - sizeof *mark))
-		return false;
-	text = as_utf8(units, n);
-	differs = (root < 0 ? view_stat(path, &st) : view_fstatat(root, path + 1, &st, 0)) ||
-		  (size_t)st.st_size != text.len;
+	if (read_file(v, path, 2 * text.len, &file)) {
+		keep_ascii(&text);
+		keep_ascii(&file);
+		differs = !keeps_lines(&text, &file);
+	}
 	buf_clear(&text);
+	buf_clear(&file);
 	return differs;
 }
 
@@ -221,7 +266,7 @@ static const struct line_ends *line_ends_of(struct v8 *v, uint64_t script, const
 	map_put(&scripts, key, ends = xnew(struct line_ends));
 	c = v8_string(v, v8_field(v, script, V8_SCRIPT, SCRIPT_SOURCE), SOURCE_UNITS_MAX - source_units, &n);
 	source_units += n;
-	if (c && !is_rewritten(v, path, c, n))
+	if (n && !is_rewritten(v, path, c, n))
 		for (size_t i = 0; i < n; i++)
 			if (i + 1 == n || c[i] == '\n' || (c[i] == '\r' && c[i + 1] != '\n') ||
 			    c[i] == LINE_SEPARATOR || c[i] == PARAGRAPH_SEPARATOR)
