@@ -86,14 +86,15 @@ static bool has_placed_cause(const struct causes *causes)
 	return false;
 }
 
-static void examine(struct retest *r, size_t group)
+static void examine(struct retest *r, size_t group, int64_t max_ms)
 {
 	struct retest_failure *f = &r->failures[group];
 	char *to = xasprintf("%s.cause", f->dir);
 	const struct shrink_request request = {.to = to,
 					       .symptom = failure_key(&r->groups.v[group].failure),
 					       .jobs = (unsigned)r->options->jobs,
-					       .max_runs = SHRINK_RUNS};
+					       .max_runs = SHRINK_RUNS,
+					       .max_ms = max_ms};
 	struct find_record found = {.dir = xstrdup(f->dir)};
 	struct shrink_report report;
 	struct err e = {0};
@@ -101,6 +102,7 @@ static void examine(struct retest *r, size_t group)
 	if (shrink_run(&request, &found, &report, &e) < 0 && !report.signal)
 		reporter_message(&r->en.reporter, "the cause of %s is not known: %s", f->dir, e.msg);
 	r->en.tally.signal = report.signal;
+	r->lacks_cause |= found.cut_short && !report.signal;
 	for (size_t i = 0; i < found.causes.n && !f->counts; i++)
 		if (is_stored_cause(r, &found.causes.v[i])) {
 			causes_print(&(struct causes){&found.causes.v[i], 1}, "    ", &f->cause);
@@ -111,11 +113,26 @@ static void examine(struct retest *r, size_t group)
 	free(to);
 }
 
+bool retest_needs_time_for_causes(const struct retest *r)
+{
+	return r->deadline_ms && r->nlisted && !r->checks_pin && !retest_first_failure(r) &&
+	       has_placed_cause(&r->subject.rec.causes) &&
+	       r->deadline_ms - sweep_now_ms() < r->options->for_s * 1000 / 3;
+}
+
 void retest_compare_causes(struct retest *r)
 {
 	if (!has_placed_cause(&r->subject.rec.causes))
 		return;
-	for (size_t i = 0; i < r->groups.n && !retest_first_failure(r) && !r->en.tally.signal; i++)
-		if (r->failures[i].dir && outcome_of(&r->failures[i].res) == OUTCOME_FAILED)
-			examine(r, i);
+	for (size_t i = 0; i < r->groups.n && !retest_first_failure(r) && !r->en.tally.signal; i++) {
+		const int64_t left_ms = r->deadline_ms ? r->deadline_ms - sweep_now_ms() : 0;
+
+		if (!r->failures[i].dir || outcome_of(&r->failures[i].res) != OUTCOME_FAILED)
+			continue;
+		if (r->deadline_ms && left_ms <= 0)
+			r->lacks_cause = true;
+		else
+			examine(r, i, left_ms);
+	}
+	r->lacks_cause &= !retest_first_failure(r);
 }

@@ -160,7 +160,7 @@ static enum source_answer next(void *ctx, uint64_t number, struct trial *t)
 
 	if (number >= NEIGHBOUR_VARIED && r->runs[SORT_CLOSE].done < NEIGHBOUR_VARIED)
 		return SOURCE_WAIT;
-	if (r->en.tally.worst == STATUS_HARNESS)
+	if (r->en.tally.worst == STATUS_HARNESS || retest_needs_time_for_causes(r))
 		return SOURCE_END;
 	if (sort == SORT_HUNTED) {
 		const enum source_answer answer = rehunt_next(r->hunt, t);
@@ -262,6 +262,8 @@ static void conclude(struct retest *r)
 	if (r->lacks_profile)
 		gap_add(&tally->gaps, GAP_NO_HUNT, "");
 	tally_gaps(tally, &r->gaps);
+	if (r->lacks_cause)
+		buf_adds(&r->gaps, UNCOMPARED_CAUSE "\n");
 	if (!ARCH_X86_CODE)
 		buf_adds(&r->gaps, UNTESTED_SWITCHES "\n");
 	if (tally->worst == STATUS_PASS && (tally_doubts(&r->close, &r->doubt) || tally_doubts(tally, &r->doubt)))
@@ -276,6 +278,8 @@ static void run_all(struct retest *r, const char *from)
 		r->hunt = rehunt_new(&r->around, (r->options->max_runs + 1) / 2);
 		r->at_sites = rehunt_at_sites(&r->around, (r->options->max_runs + 3) / 4);
 	}
+	if (r->options->for_s)
+		r->deadline_ms = sweep_now_ms() + r->options->for_s * 1000;
 	engine_run(&r->en, &(struct source){.ctx = r,
 					    .count = r->options->max_runs,
 					    .next = next,

@@ -63,8 +63,10 @@ struct retest {
 	struct retest_failure *failures; /* one for each group */
 	struct retest_listed *listed;    /* the failures of the runs that the tally has as known */
 	size_t nlisted;
-	uint64_t *hits;  /* for each stored fault, the close runs in which it had an effect */
-	json_t *objects; /* for -json, by the number of the run */
+	uint64_t *hits;      /* for each stored fault, the close runs in which it had an effect */
+	json_t *objects;     /* for -json, by the number of the run */
+	int64_t deadline_ms; /* of -for, as sweep_now_ms() counts; 0: none */
+	bool lacks_cause;    /* it came before the cause of a listed failure was known */
 	int64_t elapsed_ms;
 	struct err e; /* why it could not be done */
 };
@@ -94,6 +96,10 @@ void retest_clear_failures(struct retest *r);
 
 /* ---- pinned_cause.c ---- */
 
+#define UNCOMPARED_CAUSE "-for left no time to check whether a listed failure has the stored cause"
+
+/* Whether the search must end, to leave the rest of -for to retest_compare_causes(). */
+bool retest_needs_time_for_causes(const struct retest *r);
 /* Unless a failure counts already, counts the first kept one that has the stored race or missing sync. */
 void retest_compare_causes(struct retest *r);
 

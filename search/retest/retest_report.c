@@ -131,6 +131,8 @@ static void print_warnings(const struct retest *r, FILE *out)
 			fputs("no run; search again with simrun hunt, or correct its node or trigger in the pin\n",
 			      out);
 	}
+	if (r->lacks_cause)
+		fputs("warning: " UNCOMPARED_CAUSE "\n", out);
 	if (r->lacks_profile && !retest_first_failure(r))
 		fputs("warning: nothing was hunted, because no run without faults passes\n", out);
 	for (const char *line = r->stored.warnings.data, *end = line ? line + r->stored.warnings.len : NULL, *nl;

@@ -62,6 +62,9 @@ store 'echo new >>log; sync; echo new >>index' 'the files differ'
 answers 0 'the fix passes beside a missing sync of another file' 'only listed' "${retest[@]}" pin.json
 
 [ "${1-}" = soak ] || done_testing
+store 'echo new >>index; sync; echo new >>log' 'the files differ'
+sed -i s/NODE=db/NODE=store/ test.sh
+answers 1 'a search that would fill -for leaves time for causes' 'with the same cause' "${retest[@]}" -runs 100000 -for 30s pin.json
 requires 'a test that gets a parameter' go pytest
 echo 'module shop' >go.mod
 cat >stock_test.go <<'END'
