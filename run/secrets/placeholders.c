@@ -4,10 +4,12 @@
 #include "base/line_template.h"
 #include "base/mem.h"
 #include "run/config/fault_value.h"
+#include "base/text.h"
 #include "run/config/json_text.h"
 
 #include <stdlib.h>
 #include <string.h>
+#include <wordexp.h>
 
 #define SHAPE_PLACEHOLDER "${SIMRUN_ENV_SHAPE:"
 
@@ -179,6 +181,54 @@ static void replace(const struct walk *w, const char *text, struct buf *out)
 json_t *secrets_replace(struct secrets *s, json_t *j)
 {
 	return walk((struct walk){.change = replace, .secrets = s, .syntax = SECRETS_IN_COMMAND}, j);
+}
+
+/* Overwrites `word`. A placeholder that the user wrote stays text. */
+static void add_shell_word(const struct secrets *s, char *word, struct buf *out)
+{
+	char *rest = word;
+
+	for (char *at = word, *end; (at = strstr(at, SECRET_PLACEHOLDER)) && (end = strchr(at, '}')); at = end + 1) {
+		const char *name = at + strlen(SECRET_PLACEHOLDER);
+
+		*end = 0;
+		if (!secrets_named(s, name)) {
+			*end = '}';
+			continue;
+		}
+		*at = 0;
+		if (*rest)
+			shell_quote(out, rest);
+		buf_addf(out, "\"${%s?}\"", name);
+		rest = end + 1;
+	}
+	if (*rest || rest == word)
+		shell_quote(out, rest);
+}
+
+void secrets_replace_in_command(struct buf *command)
+{
+	json_t *words = json_array(), *replaced;
+	struct secrets s = {0};
+	wordexp_t split;
+
+	ENSURE(!wordexp(command->data, &split, WRDE_NOCMD));
+	for (size_t i = 0; i < split.we_wordc; i++)
+		json_array_append_new(words, json_exact(split.we_wordv[i]));
+	secrets_collect(&s, words, ".");
+	replaced = secrets_replace(&s, words);
+	buf_reset(command);
+	for (size_t i = 0; i < split.we_wordc; i++) {
+		char *word = json_exact_text(json_array_get(replaced, i));
+
+		buf_adds(command, i ? " " : "");
+		add_shell_word(&s, word, command);
+		free(word);
+	}
+	wordfree(&split);
+	json_decref(replaced);
+	json_decref(words);
+	secrets_clear(&s);
 }
 
 /* ---- expanding ---- */

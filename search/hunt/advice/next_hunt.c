@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "engine/trial/reproduce.h"
+#include "run/secrets/placeholders.h"
 #include "search/hunt/faults/profile.h"
 
 #include <errno.h>
@@ -75,4 +76,5 @@ void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally
 	buf_clear(&further);
 	program.repro = (struct buf){0};
 	repro_arguments(out, &program);
+	secrets_replace_in_command(out);
 }
