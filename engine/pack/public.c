@@ -125,14 +125,15 @@ static enum origin learn_origin(struct run_secrets *s, struct origins *o, const 
 	return origin;
 }
 
-/* Such a value costs a replay no file and no path, so the user must know where it stays. */
+/* A replay needs the paths and files that such a value is part of, so the user must know where it stays. */
 static void note_passed(struct run_secrets *s, const struct buf *text, const char *where)
 {
 	for (size_t i = 0; i < s->values.n; i++) {
 		const struct secret *x = s->values.v[i];
 
 		if (x->passed && x->distinctive && !x->kept && memmem(text->data, text->len, x->value, x->length))
-			strvec_addf(&s->warnings, "the value of %s looks like no key, and stays in %s", x->name, where);
+			strvec_addf(&s->warnings, "the value of %s %s stays in %s", x->name,
+				    x->presumed ? "looks like no key, and" : "may be a key, but", where);
 	}
 }
 
@@ -251,12 +252,25 @@ static bool is_page(const char *name, const struct buf *text)
 	       (text->len && !strncmp(text->data, start, strlen(start)));
 }
 
+/* A pin stops working with stars for a passed name of its program, test or node. */
+static bool mask_text(struct secrets *values, struct buf *text)
+{
+	static const char pin_start[] = "{\n  \"simrun_pin\":";
+	bool changed;
+
+	if (text->len && !strncmp(text->data, pin_start, strlen(pin_start)))
+		secrets_overlook(values, OVERLOOK_PRESUMED);
+	changed = secrets_mask(values, text);
+	secrets_overlook(values, OVERLOOK_NONE);
+	return changed;
+}
+
 /* A file that is masked in place keeps its mode, and is not touched if it has no secret. */
 static int mask_file(struct run_secrets *s, const FTSENT *entry, const char *name, const char *to, struct buf *text,
 		     struct err *e)
 {
 	const bool had_source = is_page(name, text) && sources_remove(text);
-	const bool changed = secrets_mask(&s->values, text) || had_source, in_place = to && to != s->copy.path;
+	const bool changed = mask_text(&s->values, text) || had_source, in_place = to && to != s->copy.path;
 
 	if (changed)
 		strvec_add(&s->masked, name);
@@ -360,7 +374,9 @@ static int write_inputs(struct run_secrets *s, struct inputs *in, struct err *e)
 	inputs_filter(in, is_worth_recording, &s->values);
 	inputs_format(in, &text);
 	note_passed(s, &text, "a path that the run used");
+	secrets_overlook(&s->values, OVERLOOK_ALL);
 	x = secrets_within(&s->values, text.data, text.len);
+	secrets_overlook(&s->values, OVERLOOK_NONE);
 	rc = x ? err_set(e, 0, "the value of %s is in a path that the run used; if it is harmless, add -env %s",
 			 x->name, x->name)
 	       : write_text(s->copy.path, INPUTS_FILE, &text, e);

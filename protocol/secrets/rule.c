@@ -172,7 +172,8 @@ bool secret_is_passed_setting(const char *name, const char *value)
 {
 	char *as_last_part = xasprintf("_%s", name);
 	const bool is_harmless = is_setting(as_last_part, value, strlen(value)) ||
-				 matches("@(*path|goflags|?san_options|gpg_key)", name);
+				 matches("@(*path|goflags|?san_options|gpg_key)", name) ||
+				 matches("*_@(sha?(1)|commit|revision|version)", as_last_part);
 
 	free(as_last_part);
 	return is_harmless;

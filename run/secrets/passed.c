@@ -33,12 +33,14 @@ static void add_passed(struct secrets *s, const char *name, const char *value, e
 	const size_t n = strlen(value);
 	const struct secret *known = secrets_with_value(s, value, n);
 	const bool is_certain = is_random || (known && !known->presumed);
+	const bool only_passed = !known || known->presumed || known->only_passed;
 	struct secret *x;
 
 	if (secret_is_passed_setting(name, value) || (scope == PASSED_RANDOM && !is_random))
 		return;
 	x = secrets_add_whole(s, name, value);
 	x->passed = true;
+	x->only_passed = only_passed;
 	x->presumed = !is_certain;
 	x->distinctive = secret_is_distinctive(value, n) && (is_certain || n >= SHORTEST_PASSED);
 }

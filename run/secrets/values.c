@@ -403,19 +403,34 @@ static void add_derived(struct secret_matchers *m, struct secret *x)
 	strvec_clear(&forms);
 }
 
+void secrets_overlook(struct secrets *s, enum overlooked which)
+{
+	if (s->overlooked != which)
+		drop_matchers(s);
+	s->overlooked = which;
+}
+
+/* A shape has the name of its value. */
+static bool is_sought(const struct secrets *s, const struct secret *x)
+{
+	x = secrets_named(s, x->name);
+	return !x->only_passed || s->overlooked < (x->presumed ? OVERLOOK_PRESUMED : OVERLOOK_ALL);
+}
+
 /* Of equal texts, the first wins. The user knows the names of passed variables. */
 static struct secret_matchers *matchers_of(struct secrets *s)
 {
 	if (!s->matchers) {
 		s->matchers = xcalloc(1, sizeof *s->matchers);
 		for (size_t i = 0; i < s->n; i++)
-			if (s->v[i]->passed)
+			if (s->v[i]->passed && is_sought(s, s->v[i]))
 				add_to_matchers(s->matchers, s->v[i]);
 		for (size_t i = 0; i < s->n; i++)
-			if (!s->v[i]->passed)
+			if (!s->v[i]->passed && is_sought(s, s->v[i]))
 				add_to_matchers(s->matchers, s->v[i]);
 		for (size_t i = 0; i < s->n; i++)
-			add_derived(s->matchers, s->v[i]);
+			if (is_sought(s, s->v[i]))
+				add_derived(s->matchers, s->v[i]);
 	}
 	return s->matchers;
 }

@@ -20,6 +20,7 @@ struct secret {
 	bool distinctive; /* it is a secret wherever it occurs, and not only after a label */
 	bool presumed;    /* from a file that may be harmless, so another file or a path may have it too */
 	bool passed;      /* -env NAME took it from the environment */
+	bool only_passed; /* and nothing else marks it as a secret */
 	bool has_parts;   /* its random words are secrets by themselves */
 	bool kept;        /* the user has called it harmless */
 	bool replaced;    /* by a placeholder */
@@ -27,7 +28,11 @@ struct secret {
 	unsigned numbered; /* how many other values have asked for this name */
 };
 
+/* Which values a search overlooks, of those that are `only_passed`. */
+enum overlooked { OVERLOOK_NONE, OVERLOOK_PRESUMED, OVERLOOK_ALL };
+
 struct secrets {
+	enum overlooked overlooked;
 	struct secret **v;
 	size_t n;
 	struct map by_name, by_value, by_both;
@@ -59,6 +64,7 @@ struct secret *secrets_with_value(const struct secrets *s, const char *value, si
 struct secret *secrets_passed(const struct secrets *s, const char *name, const char *value);
 /* Marks the value of this name as harmless, under every name. False if there is none. */
 bool secrets_keep(struct secrets *s, const char *name);
+void secrets_overlook(struct secrets *s, enum overlooked which);
 /* Makes a container a secret as a whole. */
 void secrets_withhold_whole(struct secrets *s, const char *name);
 void secrets_clear(struct secrets *s);

@@ -186,7 +186,7 @@ test_strings() {
 . "$top/tests/commands/secrets/origins.bash"
 # shellcheck source=tests/commands/secrets/unlabelled.bash
 . "$top/tests/commands/secrets/unlabelled.bash"
-[ $# != 0 ] || set -- pin forms strings harmless mask nodes archive unused stand_in origins python passed ignored mail
+[ $# != 0 ] || set -- pin forms strings harmless mask nodes archive unused stand_in origins python passed identifiers next ignored mail
 for part; do
 	if declare -F "test_$part" >/dev/null; then "test_$part"; else not_ok "$part" 'no such part'; fi
 done

@@ -29,6 +29,40 @@ test_passed() {
 	answers 0 'pack warns of -env-all' '^warning: -env-all' simrun pack -public seed-1
 }
 
+test_identifiers() {
+	local -x GITHUB_SHA=3f786850e387550fdab836ed7e6dc881de23001b JOB=7d444840-9dc0-11d1-b245-5ffdce74fad2 SERVICE=orders-db
+	local run=(-env GITHUB_SHA -env JOB -env SERVICE -fault 'crash:node=orders-db,at=1s,downtime=1ms' sh t.sh)
+	project identifiers
+	put "$JOB/version" "$GITHUB_SHA"
+	put t.sh 'cat $JOB/version; SIMRUN_NODE=$SERVICE sh -c "echo >>up; sleep 9" & sleep 3
+		[ $(wc -l <up) = 1 ] || simrun fail "$SERVICE has restarted"'
+	commit .
+	exits 1 "a run with a CI job's variables" simrun "${run[@]}"
+	answers 0 'an id in a path only gives a warning' 'JOB may be a key, but stays in a path' simrun pack -public -o ../j.tar.zst seed-1
+	equal 'the commit costs no file' "$(held ../j.tar.zst)" "$JOB/version t.sh"
+	answers 1 'and no variable' '^the same run as recorded' env -u GITHUB_SHA simrun replay ../j.tar.zst
+	put reports/log $SERVICE
+	capture simrun pin seed-1 reports/a.json
+	capture simrun pack -mask reports seed-1
+	silent 'a masked log lacks a passed name' $SERVICE reports/log
+	answers 1 'but a masked pin still works' 'fails in the same way' simrun retest -runs 1 reports/a.json
+	API_TOKEN=$JOB capture simrun -env API_TOKEN "${run[@]}"
+	capture simrun pack -public -o ../j.tar.zst seed-1
+	says 'a labelled value in a path is refused' 'is in a path that the run used; if it is harmless'
+}
+
+test_next() {
+	local next words
+	project next
+	MY_TOKEN=madeup1 GITHUB_STEP_SUMMARY=$work/summary answers 0 'a hunt with secret arguments passes' '^next: ' \
+		simrun hunt -j 1 -runs 2 -env API_KEY=madeup2 true --api-token madeup1 '' "it's redis://me:madeup3@db/ \$x" --password "madeup'4"
+	silent 'its log lacks them' madeup
+	silent 'and so does the job summary' madeup "$work/summary"
+	next=$(sed -n 's/^next: .* true //p' "$out_file")
+	words=$(MY_TOKEN=a SECRET=b PASSWORD='c d' sh -c "printf '<%s>' $next")
+	equal 'a shell takes them from variables' "$words" "<--api-token><a><><it's redis://me:b@db/ \$x><--password><c d>"
+}
+
 test_ignored() {
 	local name code='api_pb2.py dist/bundle.js dist/config.js new.js' settings='config.local.js instance/config.py mine.rb secrets.yml'
 	project ignored
