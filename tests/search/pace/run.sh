@@ -34,6 +34,7 @@ SIMRUN_NODE=a sh -c 'echo >>starts; exec sleep 99' &
 sleep 2
 until [ "$(wc -l <starts)" = 1 ]; do sleep 0.01; done
 END
+: >endless # or await could match the previous hunt's line
 simrun hunt -j 1 -for 3s -fault crash:node=a,at=1s,downtime=1ms sh restart.sh >endless 2>&1 &
 await $! grep -q outlasts endless
 kill $!
