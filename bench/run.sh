@@ -73,7 +73,8 @@ report() { # NAME VALUE REFERENCE UNIT GOAL WHAT
 		"$1" "$2" "$3" "$4" "$ratio" "${5:-null}" >>"$json"
 }
 
-sim=("$simrun" -q -faults none -trace off -seed 1 --)
+# With the default date, a file that the benchmarks have just built would make each run restart.
+sim=("$simrun" -epoch "@$(($(date +%s) + 86400))" -q -faults none -trace off -seed 1 --)
 
 # compare NAME FROM GOAL WHAT -- SIMULATED... -- REFERENCE...: one loop of each; they take turns.
 compare() {

@@ -5,7 +5,8 @@ set -u
 for bin in /usr/lib/postgresql/*/bin; do :; done # the newest
 dir=$(mktemp -d)
 data=${DATA:-$dir/data}
-trap 'kill -INT $(jobs -p) 2>/dev/null; wait; rm -rf "$dir"' EXIT
+# A simulation ends its nodes and discards its files by itself, and faster.
+[ "${SIMRUN_OUTPUT-}" ] || trap 'kill -INT $(jobs -p) 2>/dev/null; wait; rm -rf "$dir"' EXIT
 
 as=() # the server refuses to run as root
 [ "$(id -u)" != 0 ] || { chown postgres "$dir" && as=(setpriv --reuid postgres --regid postgres --clear-groups); }

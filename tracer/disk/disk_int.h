@@ -52,6 +52,7 @@ struct edit {
 	struct dnode *node; /* NULL: nobody asks */
 	struct disk *model; /* the first that is told; NULL: it is durable at once */
 	uint64_t off, len, old_len, old_size;
+	uint64_t data_len;  /* of `old`, without a hole at its end */
 	unsigned char *old; /* in disks.scratch, or */
 	bool sparse;        /* a mapping of its own */
 	bool allocates;     /* some of it is a hole, or was allocated and never written */

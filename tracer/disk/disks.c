@@ -166,7 +166,7 @@ static unsigned char *sparse_scratch(uint64_t n)
 }
 
 /* Of a large piece only what is no hole. */
-static int read_data(int fd, const struct edit *e)
+static int read_data(int fd, struct edit *e)
 {
 	for (uint64_t at = 0; at < e->old_len;) {
 		off_t data = e->sparse ? lseek(fd, (off_t)(e->off + at), SEEK_DATA) : (off_t)(e->off + at), hole = -1;
@@ -176,9 +176,11 @@ static int read_data(int fd, const struct edit *e)
 			return errno == ENXIO ? 0 : -1;
 		if (e->sparse && (hole = lseek(fd, data, SEEK_HOLE)) >= 0)
 			end = MIN(end, (uint64_t)hole - e->off);
-		for (at = MIN((uint64_t)data - e->off, end); at < end; at += (uint64_t)n)
+		for (at = MIN((uint64_t)data - e->off, end); at < end; at += (uint64_t)n) {
 			if ((n = pread(fd, e->old + at, end - at, (off_t)(e->off + at))) <= 0)
 				return -1;
+			e->data_len = at + (uint64_t)n;
+		}
 		if (hole < 0)
 			break;
 	}
@@ -285,7 +287,7 @@ void disks_wrote(struct sim *s, struct realfile *rf, uint64_t off, uint64_t len)
 		return;
 	ENSURE(off == e->off && len <= e->len);
 	for (struct disk *m = e->model; m; m = disk_next_model(d, m)) {
-		struct disk_op *op = disk_wrote(m, &who, disks_file_of(m, e->node), off, len, e->old, MIN(len, e->old_len), e->old_size);
+		struct disk_op *op = disk_wrote(m, &who, disks_file_of(m, e->node), off, len, e->old, MIN(len, e->data_len), e->old_size);
 
 		op->allocates = e->allocates;
 		edit_made(d, m, op);
@@ -311,7 +313,7 @@ void disks_resized(struct sim *s, uint64_t size)
 		return;
 	/* Truncation to the size that a file has is nothing that could be lost. */
 	for (struct disk *m = e->model; m && size != e->old_size; m = disk_next_model(d, m))
-		edit_made(d, m, disk_resized(m, &who, disks_file_of(m, e->node), e->old_size, size, e->old, e->old_len));
+		edit_made(d, m, disk_resized(m, &who, disks_file_of(m, e->node), e->old_size, size, e->old, e->data_len));
 	end_edit(d, MIN(size, e->old_size), UINT64_MAX);
 }
 
@@ -330,7 +332,7 @@ void disks_punched(struct sim *s)
 		return;
 	/* Behind the end is nothing that could come back. */
 	for (struct disk *m = e->model; m && e->off < e->old_size; m = disk_next_model(d, m))
-		edit_made(d, m, disk_punched(m, &who, disks_file_of(m, e->node), e->off, e->len, e->old, e->old_len, e->old_size));
+		edit_made(d, m, disk_punched(m, &who, disks_file_of(m, e->node), e->off, e->len, e->old, e->data_len, e->old_size));
 	end_edit(d, e->off, e->len);
 }
 

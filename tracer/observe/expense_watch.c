@@ -75,6 +75,7 @@ static void note_path(struct expense_watch *w, struct call *c, struct process_ti
 
 		if (!folder)
 			continue;
+		w->calm_calls = 0;
 		if (creates && p->has_lookup) {
 			cache->count++;
 			cache->ns += ns;
@@ -87,10 +88,15 @@ static void note_path(struct expense_watch *w, struct call *c, struct process_ti
 	}
 }
 
+/* Reading the clock is a syscall here. While nothing of interest happens, a sample of the syscalls gets all the time.
+ */
 static int64_t take_time(struct expense_watch *w)
 {
+	enum { CALM_CALLS = 1000, SAMPLE_EVERY = 31 };
 	const int64_t before = w->last_ns;
 
+	if (++w->calm_calls > CALM_CALLS && w->calm_calls % SAMPLE_EVERY)
+		return 0;
 	w->last_ns = real_ms() * NS_PER_MS;
 	return before ? w->last_ns - before : 0;
 }
@@ -107,6 +113,8 @@ void expense_watch_call(struct expense_watch *w, struct call *c)
 		*w = (struct expense_watch){.from_syscall = from_syscall};
 	}
 	p = entry_of(&w->processes, pid, sizeof *p);
+	if (c->nr == SYS_execve || c->nr == SYS_exit_group)
+		w->calm_calls = 0;
 	ns = take_time(w);
 	p->ns += ns;
 	w->sum.total_ns += ns;

@@ -14,6 +14,7 @@ struct expense_watch {
 	struct expenses sum;
 	uint64_t from_syscall; /* where the branch that is measured began */
 	int64_t last_ns;       /* 0: there was no syscall yet */
+	uint64_t calm_calls;   /* since a program last started or ended, or used a cache */
 	int64_t longest_miss_ns[CACHE_KINDS];
 	struct map processes; /* by pid */
 	struct map programs;  /* by node and name */
