@@ -5,6 +5,7 @@
 #include "engine/pack/folder.h"
 #include "engine/report/text/unusual_output.h"
 #include "run/config/hidden.h"
+#include "search/hunt/mentions.h"
 #include "search/dimension/bounds.h"
 #include "search/hunt/hunt_state.h"
 #include "run/observed.h"
@@ -79,7 +80,11 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	t->control = search_state(search) == SEARCH_WAITS;
 	t->cfg.shows_early_deaths = t->run == 1 && !h->o->watcher && !h->o->run.quiet;
 	t->cfg.records_control = t->control && !h->o->watcher && has_dependency(&h->o->run.scenario);
-	t->cfg.stops_at_workload = t->control && search == h->search && may_wait_for_setup(&h->o->run);
+	if (t->control && search == h->search && may_wait_for_setup(&h->o->run)) {
+		t->expects_workload = t->run == 1 && !h->o->run.cfg.test && mentions_workload(&t->cfg);
+		h->en.o->scenario.faults_after_setup = t->expects_workload;
+		t->cfg.stops_at_workload = !t->expects_workload;
+	}
 	t->confirm = t->may_be_cut = true;
 	if (!h->o->watcher && !h->journal) /* those could not list an unfinished run */
 		costly_limit(&h->costly, &h->o->run, t);
