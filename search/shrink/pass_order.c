@@ -106,7 +106,7 @@ static bool probe_schedule(struct shrinker *s, enum sched_policy policy, uint64_
 {
 	const struct candidate c = with_schedule(s, policy, seed);
 	struct run_result res;
-	const bool ran = shrinker_probe(s, &c, &res), alike = ran && shrinker_is_alike(s, &res);
+	const bool ran = shrinker_recheck(s, &c, &res), alike = ran && shrinker_is_alike(s, &res);
 
 	run_result_clear(&res);
 	if (ran && !alike)
@@ -117,16 +117,9 @@ static bool probe_schedule(struct shrinker *s, enum sched_policy policy, uint64_
 /* Stops at the first random schedule that does not show the failure. */
 static void try_other_schedules(struct shrinker *s)
 {
-	for (unsigned *alike = &s->order.alike; *alike < schedules_wanted(s); ++*alike) {
-		struct candidate next[SCHEDULES];
-		size_t n = 0;
-
-		for (unsigned i = *alike; i < schedules_wanted(s); i++)
-			next[n++] = with_schedule(s, sched_policy_in_turn(i), i + 1);
-		shrinker_foresee(s, next, n);
+	for (unsigned *alike = &s->order.alike; *alike < schedules_wanted(s); ++*alike)
 		if (!probe_schedule(s, sched_policy_in_turn(*alike), *alike + 1))
 			return;
-	}
 }
 
 /* Whether the schedules may begin where start-up ends, so that they continue from its snapshot. */

@@ -3,6 +3,7 @@
 #include "search/shrink/shrinker.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
+#include "search/shrink/scout.h"
 #include "search/shrink/shrink.h"
 #include "run/config/plan/fault_harm.h"
 #include "run/result/fault_sentence.h"
@@ -291,8 +292,12 @@ int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
 {
 	struct run_options *o = s->o;
 
-	if (shrinker_baseline(s, rec) == 0)
+	if (shrinker_baseline(s, rec) == 0) {
+		s->may_scout = true;
 		run_passes(s);
+		scout_stop(s);
+		s->may_scout = false;
+	}
 	if (s->e.msg[0])
 		return -1;
 	pass_values_cause(s);

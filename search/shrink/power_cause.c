@@ -108,7 +108,6 @@ static enum probe_result with_remedy(const struct explanation *x, bool all_lost,
 {
 	const struct candidate c = remedied(x, all_lost);
 
-	shrinker_foresee(x->s, (struct candidate[]){remedied(x, all_lost), remedied(x, true)}, 2);
 	return probe(x->s, &c, losses);
 }
 
@@ -263,14 +262,7 @@ static enum probe_result on_file_system(struct shrinker *s, enum disk_profile pr
  */
 static void try_file_systems(struct explanation *x)
 {
-	struct candidate all[DISK_PROFILES];
-	size_t n = 0;
-
 	x->on[DISK_POSIX] = x->on[x->s->best.cfg.disk] = FAILS_ALIKE;
-	for (enum disk_profile profile = 0; profile < DISK_PROFILES; profile++)
-		if (x->on[profile] == NOT_RUN)
-			all[n++] = with_file_system(x->s, profile, true, NULL);
-	shrinker_foresee(x->s, all, n);
 	for (enum disk_profile profile = 0; profile < DISK_PROFILES; profile++)
 		if (x->on[profile] == NOT_RUN)
 			x->on[profile] = on_file_system(x->s, profile, true, NULL);

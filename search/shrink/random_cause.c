@@ -12,30 +12,17 @@ enum { OTHER_SEEDS = 8 };
 static bool probe_passes(struct shrinker *s, const struct candidate *c)
 {
 	struct run_result res;
-	const bool passed = shrinker_probe(s, c, &res) && outcome_of(&res) == OUTCOME_PASSED;
+	const bool passed = shrinker_recheck(s, c, &res) && outcome_of(&res) == OUTCOME_PASSED;
 
 	run_result_clear(&res);
 	return passed;
 }
 
-static struct candidate with_random_seed(struct shrinker *s, uint64_t random_seed)
+static bool passes_with(struct shrinker *s, uint64_t random_seed)
 {
 	struct candidate c = shrinker_copy(s);
 
 	c.cfg.random_seed = random_seed;
-	return c;
-}
-
-/* The seeds up to `last` may follow. */
-static bool passes_with(struct shrinker *s, uint64_t random_seed, uint64_t last)
-{
-	const struct candidate c = with_random_seed(s, random_seed);
-	struct candidate next[OTHER_SEEDS];
-	size_t n = 0;
-
-	for (uint64_t seed = random_seed; seed <= last && n < ARRAY_LEN(next); seed++)
-		next[n++] = with_random_seed(s, seed);
-	shrinker_foresee(s, next, n);
 	return probe_passes(s, &c);
 }
 
@@ -112,7 +99,7 @@ static void try_behind_schedule(struct shrinker *s)
 	for (uint64_t seed = 1; passes < PASSES; seed++) {
 		if (seed - 1 - passes > SEEDS - PASSES || shrinker_spent(s))
 			return;
-		if (passes_with(s, seed, SEEDS)) {
+		if (passes_with(s, seed)) {
 			passes++;
 			passing_seed = seed;
 		}
@@ -139,7 +126,7 @@ void pass_random_cause(struct shrinker *s)
 	for (uint64_t seed = 1; seed <= OTHER_SEEDS && !shrinker_spent(s); seed++) {
 		struct cause *cause;
 
-		if (seed == s->best.cfg.random_seed || !passes_with(s, seed, OTHER_SEEDS))
+		if (seed == s->best.cfg.random_seed || !passes_with(s, seed))
 			continue;
 		cause = causes_add(&s->causes, "random");
 		cause_say(

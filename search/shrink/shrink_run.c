@@ -305,6 +305,8 @@ static void print_found(struct shrinker *s, const struct buf *conversation)
 	describe_cuts(s, &lines);
 	if (s->o->cfg.verbose)
 		find_say_specs(&lines, s->best.plan);
+	if (s->o->cfg.verbose && s->runs_ahead)
+		find_say(&lines, "idle jobs made %" PRIu64 " of these runs ahead", s->runs_ahead);
 	if (!s->signal && shrinker_spent(s))
 		find_say(&lines, "stopped at the limit of -runs or -for; shrink the result to continue");
 	find_lines_print(&lines, out);

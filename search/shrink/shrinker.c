@@ -9,6 +9,7 @@
 #include "run/result.h"
 #include "search/dimension/bounds.h"
 #include "search/shrink/losses.h"
+#include "search/shrink/scout.h"
 #include "engine/threads/result.h"
 #include "run/config/plan/fault_harm.h"
 
@@ -19,22 +20,17 @@
 /* Of run_result.storm_waits. Without -throttle, a run with more would take seconds. */
 enum { STORM_WAITS_MAX = 100000 };
 
-/* One run of a candidate. */
-struct attempt {
-	const struct candidate *of;
-	uint64_t digest;
-	bool is_probe;   /* no later run starts like it */
-	int64_t cut_ns;  /* the run is given up there; 0: never */
-	bool may_be_cut; /* by the wall clock, since no pass concludes anything from that */
-	bool done;
-	struct run_result res;
-	struct plan applied;
-};
+/* Estimates of attempt.chance. */
+#define CHANCE_OF_TRY 0.4
+#define CHANCE_OF_PROBE 0.25
+#define CHANCE_OF_RECHECK 0.85
 
 /* The result of an attempt, for a pass that asks for the same run. */
 struct made_run {
 	uint64_t digest;
 	bool was_cut;
+	bool is_ahead, ends_at_verdict; /* these three as in struct attempt */
+	int64_t cut_ns;
 	struct buf packed;
 };
 
@@ -122,18 +118,15 @@ bool shrinker_spent(const struct shrinker *s)
 	return !runs_left(s);
 }
 
-uint64_t shrinker_jobs(const struct shrinker *s)
+/* How many runs may be made ahead, beside one that a pass wants. */
+static size_t idle_jobs(const struct shrinker *s)
 {
-	return s->clock ? MIN(s->o->jobs, (uint64_t)s->clock->jobs(s->clock->ctx)) : s->o->jobs;
+	const uint64_t jobs = s->clock ? MIN(s->o->jobs, (uint64_t)s->clock->jobs(s->clock->ctx)) : s->o->jobs;
+
+	return s->may_scout && jobs > 1 ? MIN(jobs - 1, (uint64_t)FORECASTS_MAX) : 0;
 }
 
 /* ---- results that are known ---- */
-
-/* The digest does not cover these. */
-static bool has_observer(const struct candidate *c)
-{
-	return c->cfg.disk_stacks || c->cfg.observe || c->cfg.until_ns;
-}
 
 static bool reaches_cut(const struct attempt *a, const struct run_result *res)
 {
@@ -141,19 +134,32 @@ static bool reaches_cut(const struct attempt *a, const struct run_result *res)
 }
 
 /* The latest, since a whole run may have followed one that was cut. */
-static const struct made_run *find_made(const struct shrinker *s, const struct attempt *a)
+static struct made_run *find_made(const struct shrinker *s, const struct attempt *a)
 {
-	for (size_t i = s->nmade; i-- && !has_observer(a->of);)
-		if (s->made[i].digest == a->digest && (a->cut_ns || !s->made[i].was_cut))
-			return &s->made[i];
-	return NULL;
+	struct made_run *ahead = NULL;
+
+	for (size_t i = s->nmade; i-- && !a->of->cfg.observe;) {
+		struct made_run *made = &s->made[i];
+
+		if (made->digest != a->digest)
+			continue;
+		if (!made->is_ahead && (a->cut_ns || !made->was_cut))
+			return made;
+		if (made->is_ahead && made->cut_ns == a->cut_ns && made->ends_at_verdict == a->ends_at_verdict)
+			ahead = made;
+	}
+	return ahead;
 }
 
 static void remember(struct shrinker *s, const struct attempt *a, struct run_result res)
 {
-	struct made_run made = {.digest = a->digest, .was_cut = reaches_cut(a, &res)};
+	struct made_run made = {.digest = a->digest,
+				.was_cut = reaches_cut(a, &res),
+				.is_ahead = a->is_ahead,
+				.cut_ns = a->cut_ns,
+				.ends_at_verdict = a->ends_at_verdict};
 
-	if (has_observer(a->of))
+	if (a->of->cfg.observe || (a->is_ahead && verdict_by_host(&res)))
 		return;
 	res.observed = res.accesses = res.inputs = (struct buf){0};
 	result_pack(&made.packed, &res);
@@ -166,12 +172,15 @@ static void remember(struct shrinker *s, const struct attempt *a, struct run_res
 	ARRAY_APPEND(s->made, s->nmade, made);
 }
 
-static bool recall(const struct shrinker *s, struct attempt *a)
+static bool recall(struct shrinker *s, struct attempt *a)
 {
-	const struct made_run *made = find_made(s, a);
+	struct made_run *made = find_made(s, a);
 
 	if (!made)
 		return false;
+	s->runs += made->is_ahead;
+	s->runs_ahead += made->is_ahead;
+	made->is_ahead = false;
 	a->done = result_unpack(&made->packed, &a->res) == 0;
 	ENSURE(a->done);
 	plan_from_result(&a->applied, &a->res.plan);
@@ -179,12 +188,6 @@ static bool recall(const struct shrinker *s, struct attempt *a)
 }
 
 /* ---- attempts ---- */
-
-static void attempt_clear(struct attempt *a)
-{
-	run_result_clear(&a->res);
-	plan_clear(&a->applied);
-}
 
 /* judge() would refuse such a run, which could not use a snapshot either. */
 static bool moves_fault_into_setup(const struct shrinker *s, const struct candidate *c)
@@ -221,6 +224,11 @@ void shrinker_configure(const struct candidate *c, struct run_config *cfg, struc
 	}
 }
 
+static bool has_observer(const struct candidate *c)
+{
+	return c->cfg.disk_stacks || c->cfg.observe || c->cfg.until_ns || c->cfg.thread_profile;
+}
+
 /* Returns false if the candidate is no valid plan. */
 static bool prepare(const struct shrinker *s, const struct candidate *c, struct attempt *a)
 {
@@ -234,6 +242,12 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 		return false;
 	shrinker_configure(c, &cfg, &faults, &scenario);
 	a->digest = rundir_config_digest(&cfg);
+	if (c->cfg.until_ns)
+		a->digest = mix_word(a->digest, (uint64_t)c->cfg.until_ns);
+	for (size_t i = 0; i < json_array_size(c->cfg.disk_stacks); i++)
+		a->digest = mix_word(a->digest, (uint64_t)json_integer_value(json_array_get(c->cfg.disk_stacks, i)));
+	/* A remedy has another start-up, so only a whole run proves it. */
+	a->ends_at_verdict = s->skips_shutdown && shrinker_shares_startup(s, c) && !has_observer(c);
 	return true;
 }
 
@@ -278,9 +292,7 @@ static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
 	t->cfg.disk_stacks = c->cfg.disk_stacks;
 	t->cfg.observe |= c->cfg.observe;
 	t->cfg.until_ns = c->cfg.until_ns ?: b->v[n]->cut_ns;
-	/* A remedy has another start-up, so only a whole run proves it. */
-	t->cfg.ends_at_verdict =
-		b->s->skips_shutdown && shrinker_shares_startup(b->s, c) && !has_observer(c) && !c->cfg.thread_profile;
+	t->cfg.ends_at_verdict = b->v[n]->ends_at_verdict;
 	return SOURCE_TRIAL;
 }
 
@@ -289,9 +301,11 @@ static void attempted(void *ctx, struct trial *t)
 	struct attempt *a = t->user;
 	struct shrinker *s = ((struct batch *)ctx)->s;
 
+	remember(s, a, t->res);
+	if (a->is_ahead)
+		return;
 	s->runs++;
 	s->timeouts += t->timed_out && !a->is_probe;
-	remember(s, a, t->res);
 	a->done = true;
 	plan_copy(&a->applied, trial_applied(t));
 	a->res = t->res;
@@ -300,6 +314,7 @@ static void attempted(void *ctx, struct trial *t)
 
 void shrinker_run(struct shrinker *s, const struct source *source)
 {
+	ENSURE(!s->scout);
 	engine_run(&s->en, source);
 	engine_take_error(&s->en, &s->e);
 	if (s->en.tally.signal)
@@ -319,16 +334,26 @@ static void show_progress(void *ctx)
 			 s->best.plan ? s->best.plan->n : s->recorded_faults, s->recorded_faults, ops);
 }
 
-static void run(struct shrinker *s, struct attempt *a, size_t n)
+/* A scout takes a run to pass, or to be like the best one. */
+static void guess(struct shrinker *s, struct attempt *a)
 {
-	struct attempt **unknown = xnewn(struct attempt *, n);
-	size_t count = 0;
+	if (scout_guess(s, a))
+		ENSURE(result_unpack(&s->best_result, &a->res) == 0);
+	else
+		a->res.cls = CLASS_PASS;
+	a->done = true;
+	plan_copy(&a->applied, a->of->plan);
+	remember(s, a, a->res);
+}
 
-	for (size_t i = 0; i < n; i++)
-		if (!recall(s, &a[i]))
-			unknown[count++] = &a[i];
-	shrinker_run(s, &(struct source){.ctx = &(struct batch){s, unknown},
-					 .count = count,
+static void run_together(struct shrinker *s, struct attempt *wanted, struct forecast *ahead, size_t nahead)
+{
+	struct attempt *all[1 + FORECASTS_MAX] = {wanted};
+
+	for (size_t i = 0; i < nahead; i++)
+		all[1 + i] = &ahead[i].attempt;
+	shrinker_run(s, &(struct source){.ctx = &(struct batch){s, all},
+					 .count = 1 + nahead,
 					 .stores = s->origin != NULL, /* as the runs of its family */
 					 .next = next_attempt,
 					 .result = attempted,
@@ -336,7 +361,25 @@ static void run(struct shrinker *s, struct attempt *a, size_t n)
 					 .aside = true,
 					 .keeps_snapshots = true,
 					 .usual_ms = s->real_ms});
-	free(unknown);
+}
+
+static void run(struct shrinker *s, struct attempt *a)
+{
+	const size_t room = idle_jobs(s);
+	struct forecast *ahead;
+	size_t nahead;
+
+	if (recall(s, a))
+		return;
+	ahead = xnewn(struct forecast, room + 1);
+	nahead = scouts_send(s, a, ahead, room);
+	if (s->scout)
+		guess(s, a);
+	else
+		run_together(s, a, ahead, nahead);
+	while (nahead)
+		forecast_clear(&ahead[--nahead]);
+	free(ahead);
 }
 
 bool shrinker_is_alike(const struct shrinker *s, const struct run_result *res)
@@ -368,6 +411,8 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	s->charged++;
 	map_put(&s->seen, a->digest, s);
 	s->cut += reaches_cut(a, &a->res);
+	s->latest_ms = a->res.real_ms;
+	s->has_long_startup |= a->res.branch.from_syscall > a->res.calls / 3;
 	if (!a->done || reaches_cut(a, &a->res) || !shrinker_is_alike(s, &a->res))
 		return false;
 	/* A fault that moves into setup would make a real failure look like a fragile script. */
@@ -376,6 +421,8 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	if (s->accepted && obscures_harm(s->best.plan, &a->applied))
 		return false;
 	s->best = *a->of;
+	buf_reset(&s->best_result);
+	result_pack(&s->best_result, &a->res);
 	s->setup = a->res.setup;
 	s->accepted++;
 	s->loses_power = a->res.disks.len;
@@ -393,64 +440,28 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	return true;
 }
 
-static bool is_worth_a_run(const struct shrinker *s, const struct attempt *batch, size_t n)
-{
-	for (size_t i = 0; i < n; i++)
-		if (batch[i].digest == batch[n].digest)
-			return false;
-	return !map_get(&s->seen, batch[n].digest) && !moves_fault_into_setup(s, batch[n].of);
-}
-
 int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)
 {
-	struct attempt *batch = xnewn(struct attempt, MIN(s->o->jobs, n) + 1);
-	size_t next = 0, room;
 	int found = -1;
 
-	while (found < 0 && next < n && (room = MIN(runs_left(s), shrinker_jobs(s)))) {
-		size_t count = 0;
-		while (next < n && count < room) {
-			if (prepare(s, &c[next++], &batch[count]) && is_worth_a_run(s, batch, count))
-				count++;
-		}
-		if (count)
-			run(s, batch, count);
-		for (size_t i = 0; i < count; i++) {
-			if (found < 0 && judge(s, &batch[i]))
-				found = (int)(batch[i].of - c);
-			attempt_clear(&batch[i]);
-		}
+	for (size_t i = 0; found < 0 && i < n && runs_left(s); i++) {
+		struct attempt a;
+
+		if (!prepare(s, &c[i], &a) || map_get(&s->seen, a.digest) || moves_fault_into_setup(s, &c[i]))
+			continue;
+		a.chance = 1 / (1 / CHANCE_OF_TRY + (double)(n - 1 - i)); /* less, while others remain */
+		run(s, &a);
+		if (judge(s, &a))
+			found = (int)i;
+		attempt_clear(&a);
 	}
 	for (size_t i = 0; i < n; i++)
 		if (!is_held(s, c[i].plan))
 			free_plan(c[i].plan);
-	free(batch);
 	return found;
 }
 
-void shrinker_foresee(struct shrinker *s, const struct candidate *c, size_t n)
-{
-	const size_t room = MIN(MIN(runs_left(s), shrinker_jobs(s)), n);
-	struct attempt *batch = xnewn(struct attempt, room + 1);
-	size_t count = 0;
-
-	for (size_t i = 0; room > 1 && i < n && count < room; i++) {
-		if (prepare(s, &c[i], &batch[count]) && is_worth_a_run(s, batch, count) && !find_made(s, &batch[count]))
-			batch[count++].is_probe =
-				!shrinker_shares_startup(s, &c[i]); /* its lane may lack the snapshot */
-		else if (!i)
-			break; /* the pass can go on without waiting */
-	}
-	if (count > 1)
-		run(s, batch, count);
-	for (size_t i = 0; i < count; i++)
-		attempt_clear(&batch[i]);
-	for (size_t i = 0; i < n; i++)
-		shrinker_discard(&c[i]);
-	free(batch);
-}
-
-bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_result *res)
+static bool probe(struct shrinker *s, const struct candidate *c, double chance, struct run_result *res)
 {
 	struct attempt a = {0};
 
@@ -458,13 +469,24 @@ bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_re
 		a.is_probe = true;
 		a.may_be_cut = s->accepted; /* other callers take a missing result for an answer */
 		a.cut_ns = 0;
-		run(s, &a, 1);
+		a.chance = chance;
+		run(s, &a);
 		s->charged++;
 	}
 	shrinker_discard(c);
 	plan_clear(&a.applied);
 	*res = a.res;
 	return a.done && (!verdict_by_host(res) || shrinker_is_alike(s, res));
+}
+
+bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_result *res)
+{
+	return probe(s, c, CHANCE_OF_PROBE, res);
+}
+
+bool shrinker_recheck(struct shrinker *s, const struct candidate *c, struct run_result *res)
+{
+	return probe(s, c, CHANCE_OF_RECHECK, res);
 }
 
 /* ---- the beginning and the end ---- */
@@ -540,7 +562,7 @@ int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 
 	ENSURE(prepare(s, &whole, &a));
 	learn_from_origin(s, rec, &a);
-	run(s, &a, 1);
+	run(s, &a);
 	if (a.done && verdict_status(a.res.cls) == STATUS_FAIL) {
 		s->failure = failure_of(&a.res, s->symptom ? s->symptom : recorded_failure_symptom(s->recorded));
 		s->cut_ns = cut_time(&a.res);
@@ -581,6 +603,7 @@ int shrinker_close(struct shrinker *s)
 	json_decref(s->recorded);
 	failure_clear(&s->failure);
 	buf_clear(&s->ticks);
+	buf_clear(&s->best_result);
 	map_clear(&s->seen);
 	return s->en.o ? engine_close(&s->en) : STATUS_HARNESS;
 }

@@ -77,8 +77,16 @@ struct shrinker {
 	bool tear_needs_no_sync; /* the best run loses power during the operation that it tears */
 	struct causes causes;    /* of the best run; the last passes add them */
 
-	uint64_t runs;     /* that were made */
-	uint64_t charged;  /* of them, those that one job would have made too: the budget must not depend on -j */
+	/* See scout.h. */
+	bool may_scout;         /* the passes are under way */
+	struct scout *scout;    /* NULL unless this process is one */
+	struct buf best_result; /* packed */
+	bool has_long_startup;  /* a snapshot has saved much of a run */
+	int64_t latest_ms;      /* that a candidate took */
+	uint64_t runs_ahead;    /* of `runs`: those that were made before a pass asked */
+
+	uint64_t runs;     /* that were made and used, which does not depend on -j */
+	uint64_t charged;  /* results that the passes have asked for, known ones included */
 	uint64_t cut;      /* of those, the candidates that were given up at cut_ns */
 	uint64_t timeouts; /* the candidates that reached the wall-clock limit */
 	uint64_t reserved; /* runs that later passes need */
@@ -113,7 +121,7 @@ void shrinker_run(struct shrinker *s, const struct source *source);
 /* Closes the engine, and returns its exit status. */
 int shrinker_close(struct shrinker *s);
 
-/* ---- for passes ---- */
+/* ---- for passes, which change nothing but memory, because scouts execute them too ---- */
 
 /* Runs the recorded plan, which defines the failure. Returns 0, or -1 with s->e. */
 int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec);
@@ -147,12 +155,8 @@ void shrinker_discard(const struct candidate *c);
  * clears *res.
  */
 bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_result *res);
-/*
- * Says that the pass will probably try or probe these candidates of shrinker_copy() next, in this order, and releases
- * them. With several jobs, the first few run now, together. They are charged and judged only when the pass asks for
- * them, so this changes no result.
- */
-void shrinker_foresee(struct shrinker *s, const struct candidate *c, size_t n);
+/* The same, for one that will probably fail in the same way. */
+bool shrinker_recheck(struct shrinker *s, const struct candidate *c, struct run_result *res);
 
 struct bisection {
 	void *ctx;
@@ -185,8 +189,6 @@ void shrinker_join_family(const struct shrinker *s, struct run_config *cfg);
 void shrinker_snapshot_points(const struct shrinker *s, const struct candidate *c, struct snapshot_points *points);
 /* Whether it differs from the best run only in what a branch can change. */
 bool shrinker_shares_startup(const struct shrinker *s, const struct candidate *c);
-/* How many runs it may make at once now; at most s->o->jobs. */
-uint64_t shrinker_jobs(const struct shrinker *s);
 /* Whether the present pass may make no more runs. */
 bool shrinker_spent(const struct shrinker *s);
 /* Whether max_ms has passed. */
