@@ -30,7 +30,10 @@ struct observed_node {
 	kind_set kinds;   /* of which the node is a target */
 	uint64_t peers;   /* bit i: it sent to node i over the network */
 	uint64_t sends, wall_reads;
-	int64_t first_ns; /* its first syscall */
+	int64_t first_ns;          /* its first syscall */
+	int64_t longest_outage_ns; /* for which a fault has kept it down or paused, and after which it came back */
+	int64_t failed_ns;         /* when it first exited with an error by itself, */
+	int failed_status;         /* and that exit status; 0: it did not */
 	bool changes_files, syncs, sends_datagrams;
 	bool has_sending_threads; /* a thread other than the first of its process sends over the network */
 	bool maps_files;          /* shared and writable */

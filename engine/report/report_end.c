@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { PASS_ROWS = 15 };
+enum { PASS_ROWS = 22 }; /* with the prompt, it fits the smallest screen */
 
 static void print_rate(const struct reporter *r, FILE *out, const struct tally *tally)
 {

@@ -8,48 +8,110 @@
 #include <stdint.h>
 #include <string.h>
 
-enum { BRANCHES_MAX = 4, OUTPUT_MAX = 3, PIPE_COLUMNS = 200 };
+enum { BRANCHES_MAX = 4, OUTPUT_MAX = 3, ITEMS_MAX = 10, PIPE_COLUMNS = 200 };
 
-/* Takes the text, if there is any, and appends it as one row. */
-static void add_row(struct buf *out, const char *indent, struct buf *text, size_t columns)
+/* In the order of their importance. */
+enum { EXCEPTIONS, WRITES, BRANCHES, OUTPUT, LISTS };
+
+struct listing {
+	const char *title;
+	bool is_essential;   /* it shows at least one item, and says how many more there are */
+	struct strvec items; /* whole lines, which are printable */
+	size_t shown;
+};
+
+/* Takes the text, if there is any, and appends it as a line. */
+static void add_line(struct buf *out, struct buf *text)
 {
-	if (text->len) {
-		buf_adds(out, indent);
-		terminal_add_cut(text->data, columns - strlen(indent), out);
-		buf_addc(out, '\n');
-	}
+	if (text->len)
+		buf_addf(out, "%s\n", text->data);
 	buf_clear(text);
 }
 
-/* The two lists take turns at the rows. Each needs one more for its title. */
-static void add_lists(const struct reach *reach, size_t columns, size_t rows, struct buf *out)
+/* Takes the text. Only quotations of source and output are cut, and never advice. */
+static void add_quotation(struct listing *list, struct buf *text, size_t columns)
 {
-	const struct branch *best[BRANCHES_MAX];
-	size_t nbranches = branches_best(&reach->branches, best, BRANCHES_MAX);
-	size_t noutput = MIN(reach->output.n, (size_t)OUTPUT_MAX);
-	struct buf text = {0};
+	struct buf row = {0};
 
-	while (nbranches + !!nbranches + noutput + !!noutput > rows)
-		--*(nbranches > noutput ? &nbranches : &noutput);
-	buf_adds(out, nbranches ? "never ran, in functions that did:\n" : "");
-	for (size_t i = 0; i < nbranches; i++) {
-		reach_text_branch(best[i], &text);
-		add_row(out, "  ", &text, columns);
-	}
-	buf_adds(out, noutput ? "rarest output:\n" : "");
-	for (size_t i = 0; i < noutput; i++) {
-		reach_text_output(&reach->output.v[i], &text);
-		add_row(out, "  ", &text, columns);
+	terminal_add_cut(text->data, columns - 2, &row);
+	strvec_addf(&list->items, "  %s\n", row.data);
+	buf_clear(&row);
+	buf_clear(text);
+}
+
+static void add_phrases(struct listing *list, const struct strvec *phrases)
+{
+	for (size_t i = 0; i < phrases->n; i++) {
+		struct buf text = {0};
+
+		printable_add(&text, phrases->v[i], strlen(phrases->v[i]));
+		strvec_addf(&list->items, "  %s\n", text.data);
+		buf_clear(&text);
 	}
 }
 
-static void add_untested(const struct strvec *untested, struct buf *out)
+static void fill_lists(const struct reach *reach, size_t columns, struct listing lists[LISTS])
 {
-	if (untested->n > 1)
-		buf_addf(out, "not tested (%zu more on the page): ", untested->n - 1);
-	else
-		buf_adds(out, "not tested: ");
-	printable_add(out, untested->v[0], strlen(untested->v[0]));
+	const struct branch *best[BRANCHES_MAX];
+	const size_t nbranches = branches_best(&reach->branches, best, BRANCHES_MAX);
+	struct strvec writes = {0};
+	struct buf text = {0};
+
+	for (size_t i = 0; i < reach->unnoticed.n; i++) {
+		unnoticed_text(&reach->unnoticed.v[i], &text);
+		strvec_add(&lists[EXCEPTIONS].items, text.data);
+		buf_clear(&text);
+	}
+	requests_untested_writes(&reach->requests, &writes);
+	add_phrases(&lists[WRITES], &writes);
+	strvec_clear(&writes);
+	for (size_t i = 0; i < nbranches; i++) {
+		reach_text_branch(best[i], &text);
+		add_quotation(&lists[BRANCHES], &text, columns);
+	}
+	for (size_t i = 0; i < MIN(reach->output.n, (size_t)OUTPUT_MAX); i++) {
+		reach_text_output(&reach->output.v[i], &text);
+		add_quotation(&lists[OUTPUT], &text, columns);
+	}
+}
+
+/* Takes the items. */
+static void add_list(struct listing *list, struct buf *out)
+{
+	if (list->is_essential && list->shown < list->items.n)
+		buf_addf(out, "%s (%zu more on the page):\n", list->title, list->items.n - list->shown);
+	else if (list->shown)
+		buf_addf(out, "%s:\n", list->title);
+	for (size_t i = 0; i < list->shown; i++)
+		buf_adds(out, list->items.v[i]);
+	strvec_clear(&list->items);
+}
+
+/* The lists take turns at the rows. Each needs one more for its title. */
+static void add_lists(const struct reach *reach, size_t columns, size_t rows, struct buf *out)
+{
+	struct listing lists[LISTS] = {
+		[EXCEPTIONS] = {.title = "exceptions that the test did not notice", .is_essential = true},
+		[WRITES] = {.title = "untested faults at writes", .is_essential = true},
+		[BRANCHES] = {.title = "never ran, in functions that did"},
+		[OUTPUT] = {.title = "rarest output"},
+	};
+
+	fill_lists(reach, columns, lists);
+	for (size_t i = 0; i < ITEMS_MAX; i++)
+		for (struct listing *list = lists; list < lists + LISTS; list++) {
+			size_t needed;
+
+			if (list->shown < i || i == list->items.n)
+				continue;
+			needed = !i + terminal_rows(list->items.v[i], columns);
+			if (needed <= rows || (!i && list->is_essential)) {
+				rows -= MIN(needed, rows);
+				list->shown++;
+			}
+		}
+	for (size_t i = 0; i < LISTS; i++)
+		add_list(&lists[i], out);
 }
 
 static void add_pass(const struct reporter *r, bool with_untested, size_t columns, size_t rows, struct buf *out)
@@ -57,20 +119,25 @@ static void add_pass(const struct reporter *r, bool with_untested, size_t column
 	struct buf text = {0}, head = {0}, tail = {0};
 
 	reach_text_counts(&r->reach, true, &text);
-	add_row(&head, "", &text, columns);
+	add_line(&head, &text);
+	outages_text(&r->reach.outages, &text);
+	add_line(&head, &text);
 	reach_text_missing(&r->reach, &text);
-	add_row(&tail, "", &text, columns);
+	add_line(&tail, &text);
 	reach_text_gaps(&r->reach, &text);
-	add_row(&tail, "", &text, columns);
-	if (with_untested && r->summary.untested.n)
-		add_untested(&r->summary.untested, &text);
-	add_row(&tail, "", &text, columns);
-	if (r->next_command.len) { /* a command is never cut */
+	add_line(&tail, &text);
+	if (with_untested && r->summary.untested.n) {
+		struct listing untested = {.title = "not tested", .is_essential = true, .shown = 1};
+
+		add_phrases(&untested, &r->summary.untested);
+		add_list(&untested, &tail);
+	}
+	if (r->next_command.len) {
 		buf_adds(&tail, "next: ");
 		printable_add(&tail, r->next_command.data, r->next_command.len);
 		buf_addc(&tail, '\n');
 	}
-	rows -= MIN(rows, (head.len > 0) + terminal_rows(tail.data ?: "", columns));
+	rows -= MIN(rows, terminal_rows(head.data ?: "", columns) + terminal_rows(tail.data ?: "", columns));
 	buf_add(out, head.data, head.len);
 	add_lists(&r->reach, columns, rows, out);
 	buf_add(out, tail.data, tail.len);

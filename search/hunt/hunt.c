@@ -200,6 +200,8 @@ static void result(void *ctx, struct trial *t)
 	else
 		pace_add(&h->pace, t, recipe->start.shared_calls > 0);
 	warn_of_idle_faults(h, t);
+	if (!h->o->watcher)
+		reach_add_run(&h->en.reporter.reach, t);
 	costly_learn(&h->costly, t, dir);
 	triage_count_avoided(&h->triage, t);
 	if (outcome_is_bad(&t->res))

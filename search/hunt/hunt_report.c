@@ -97,7 +97,7 @@ static void describe_search(struct hunt *h, struct reporter *r)
 	const struct corpus *c = &h->corpus;
 	const bool verbose = h->o->run.cfg.verbose;
 	bool still_learns = !tally_bad(tally) && h->last_new_run * 10 > tally->done * 9;
-	struct hunt_scope scope = {0};
+	struct hunt_scope scope = {.requests = &r->reach.requests};
 
 	buf_add(out, h->flaky.data, h->flaky.len);
 	costly_describe(&h->costly, &scope.untested);
@@ -144,6 +144,7 @@ void hunt_conclude(struct hunt *h)
 	struct tally *tally = &h->en.tally;
 	struct reporter *r = &h->en.reporter;
 	const struct finds *finds = &h->triage.finds;
+	struct err e = {0};
 
 	if (search_state(h->search) != SEARCH_BASELINE) {
 		pace_describe_shortfall(&h->pace, &h->o->run, tally, search_has_targets(h->search), &r->hunt_caveat);
@@ -161,6 +162,10 @@ void hunt_conclude(struct hunt *h)
 			tally_worsen(tally, STATUS_UNKNOWN);
 		tally->enough = true;
 	}
+	if (tally_bad(tally))
+		unnoticed_clear(&r->reach.unnoticed);
+	else if (unnoticed_end(&r->reach.unnoticed, h->seed, &e) < 0)
+		reporter_message(r, "%s", e.msg);
 	finds_report(finds, r);
 	for (size_t i = 0; h->journal && i < finds->n; i++)
 		journal_add_find(h->journal, find_json(finds->v[i]));

@@ -7,14 +7,16 @@
 #define HUNT_STRATEGY_H
 
 #include "base/strvec.h"
+#include "engine/report/pass/requests.h"
 #include "search/hunt/context.h"
 
 /* What the summary says, as short phrases. */
 struct hunt_scope {
 	struct strvec tested, untested;
-	struct strvec opaque; /* those untested things that also keep a find from showing its messages */
-	bool offers_silence;  /* -faults lasts=beyond-quiet would test more */
-	const char *walk;     /* the one of `tested` that describes the walk; or NULL */
+	struct strvec opaque;           /* those untested things that also keep a find from showing its messages */
+	bool offers_silence;            /* -faults lasts=beyond-quiet would test more */
+	const char *walk;               /* the one of `tested` that describes the walk; or NULL */
+	struct request_table *requests; /* to fill; or NULL */
 };
 
 /* Functions other than create() and destroy() may be NULL; choose() only if it gets no run. */

@@ -63,10 +63,22 @@ bool fault_can_go_down(const struct node *n)
 	return n->index && n->up && h->root && h->launch && !h->stopping;
 }
 
+static void end_outage(struct faults *fs, struct node *n, bool had_effect)
+{
+	struct nodehost *h = node_host(n);
+
+	if (!h->away_since_ns || !n->up)
+		return;
+	if (had_effect)
+		h->longest_outage_ns = MAX(h->longest_outage_ns, fault_now(fs) - h->away_since_ns);
+	h->away_since_ns = 0;
+}
+
 static void kill_node(struct faults *fs, struct fault *f)
 {
 	fault_did(f, EFFECT_CONNECTIONS_LOST, net_count_node_connections(fs->s->net, f->node, NET_OPEN));
 	fault_did(f, EFFECT_PROCESSES_KILLED, node_crash(fs->s, f->node));
+	node_host(f->node)->away_since_ns = fault_now(fs);
 }
 
 bool fault_crash_start(struct faults *fs, struct fault *f)
@@ -84,6 +96,7 @@ void fault_restart_node(struct faults *fs, struct node *n)
 {
 	int rc = node_restart(fs->s, n);
 
+	end_outage(fs, n, true);
 	if (rc)
 		sim_warn(fs->s, "node %s could not be started again: %s", n->name, strerror(-rc));
 }
@@ -172,11 +185,15 @@ bool fault_pause_start(struct faults *fs, struct fault *f)
 		if (sim_node_of(fs->s, p) == f->node)
 			list_each(t, &p->threads, struct thread, in_proc)
 				any |= hold(fs, f, t);
+	if (any && (f->spec.kind->flags & KIND_DOWN))
+		node_host(f->node)->away_since_ns = fault_now(fs);
 	return any;
 }
 
 void fault_pause_stop(struct faults *fs, struct fault *f)
 {
+	if (f->spec.kind->flags & KIND_DOWN)
+		end_outage(fs, f->node, f->effect[EFFECT_TURNS_HELD] > 0);
 	list_each(p, &fs->s->kern.proc_list, struct proc, in_kern)
 		list_each(t, &p->threads, struct thread, in_proc)
 			if (t->held == &f->effect[EFFECT_TURNS_HELD])

@@ -229,6 +229,9 @@ void observe_end(struct sim *s)
 		memcpy(o->node[i].name, n->name, sizeof n->name);
 		o->node[i].program = program_of(n);
 		o->node[i].is_dependency = node_is_dependency(n);
+		o->node[i].longest_outage_ns = node_host(n)->longest_outage_ns;
+		o->node[i].failed_ns = node_host(n)->failed_ns;
+		o->node[i].failed_status = node_host(n)->failed_status;
 		o->node[i].is_movable = s->faults && fault_is_movable(s->faults, n);
 		for (unsigned k = 0; s->faults && k < fault_nkinds(); k++)
 			if (fault_takes_part(s->faults, n, &fault_kinds[k]) &&

@@ -273,7 +273,7 @@ static bool explain_exit(struct sim *s, struct proc *p, bool asked_to_end)
 const struct symptom *last_words_exit(struct sim *s, struct proc *p)
 {
 	const struct node *n = sim_node_of(s, p);
-	const struct nodehost *h = node_host(n);
+	struct nodehost *h = node_host(n);
 	const bool asked_to_end = h->terminated || h->asked;
 	struct last_words *w = words_of(n);
 	bool has_crashed;
@@ -288,6 +288,10 @@ const struct symptom *last_words_exit(struct sim *s, struct proc *p)
 		w->has_died = false;
 	if (!explain_exit(s, p, asked_to_end) || !n->index)
 		return NULL;
+	if (p == h->root && !asked_to_end && !h->sent && WIFEXITED(p->exit_status) && !h->failed_status) {
+		h->failed_status = WEXITSTATUS(p->exit_status);
+		h->failed_ns = sim_elapsed_ns(s);
+	}
 	has_crashed = w->last.symptom.source == SYMPTOM_CRASH && (p == h->root || is_server(w, p));
 	if (has_crashed || (p == h->root && !asked_to_end && !node_killed_by_others(n, p->exit_status))) {
 		if (has_crashed && w->has_died && w->death.pid == w->last.pid)

@@ -1,6 +1,7 @@
 #include "engine/report/lines/rare_output.h"
 
 #include "base/array.h"
+#include "base/line_template.h"
 #include "base/mem.h"
 #include "run/observed.h"
 #include "protocol/text/mask.h"
@@ -34,13 +35,21 @@ void rare_output_add(struct rare_output *r, const struct buf *observed, uint64_t
 		if (!known) {
 			ARRAY_APPEND(r->v, r->n,
 				     (struct output_line){xstrdup(o.node[cls->node].name), masked(cls->text),
-							  .first_run = run});
+							  .first_run = run, .key = mix_text(0, cls->text)});
 			known = r->n;
 			map_put(&r->index_of_family, cls->family, (void *)known);
 		}
 		r->v[known - 1].runs += r->v[known - 1].last_run != run;
 		r->v[known - 1].last_run = run;
 	}
+}
+
+void rare_output_hide(struct rare_output *r, const char *line)
+{
+	char text[sizeof((struct event_class){0}).text];
+
+	if (r->hidden.len < KINDS_MAX && line_template(text, sizeof text, line_message(line)))
+		map_increment(&r->hidden, mix_text(0, text));
 }
 
 static int by_rarity(const void *a, const void *b)
@@ -64,6 +73,9 @@ static void drop_last(struct rare_output *r)
 void rare_output_end(struct rare_output *r)
 {
 	map_clear(&r->index_of_family);
+	for (size_t i = 0; i < r->n; i++)
+		if (map_count(&r->hidden, r->v[i].key))
+			r->v[i].runs = r->runs; /* so it is not rare */
 	if (r->n)
 		qsort(r->v, r->n, sizeof *r->v, by_rarity);
 	while (r->n && 2 * r->v[r->n - 1].runs > r->runs)
@@ -75,6 +87,7 @@ void rare_output_clear(struct rare_output *r)
 	while (r->n)
 		drop_last(r);
 	free(r->v);
+	map_clear(&r->hidden);
 	map_clear(&r->index_of_family);
 	*r = (struct rare_output){0};
 }

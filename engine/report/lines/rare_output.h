@@ -11,6 +11,7 @@
 struct output_line {
 	char *node, *text; /* of its first run; the text has N in place of each number */
 	uint64_t runs, first_run, last_run;
+	uint64_t key; /* of its text before masking */
 };
 
 struct rare_output {
@@ -18,10 +19,13 @@ struct rare_output {
 	size_t n;
 	uint64_t runs;
 	struct map index_of_family; /* from 1 */
+	struct map hidden;          /* keys */
 };
 
 /* `observed` is that of the run's result. */
 void rare_output_add(struct rare_output *r, const struct buf *observed, uint64_t run);
+/* Leaves out the lines that are like this one, whenever they are added. */
+void rare_output_hide(struct rare_output *r, const char *line);
 /* Keeps only the lines that at most half of the runs printed, the rarest first. No run may be added afterwards. */
 void rare_output_end(struct rare_output *r);
 void rare_output_clear(struct rare_output *r);

@@ -3,9 +3,11 @@
 #include "arch/arch.h"
 #include "base/mem.h"
 #include "base/printable.h"
+#include "engine/trial/tally.h"
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum { GAP_NAMES_MAX = 3 };
@@ -20,6 +22,16 @@ int reach_open(struct reach *r, const char *path, bool takes_lines, struct err *
 	if (takes_lines && ARCH_X86_CODE)
 		line_store_open(!path); /* a report needs the sources, but a tracefile may go to another host */
 	return 0;
+}
+
+void reach_add_run(struct reach *r, const struct trial *t)
+{
+	struct observed seen;
+
+	observed_view(&t->res.observed, &seen);
+	if (outcome_of(&t->res) == OUTCOME_PASSED)
+		outages_add(&r->outages, &seen);
+	unnoticed_add(&r->unnoticed, t, &r->outages, &r->output);
 }
 
 void reach_end(struct reach *r)
@@ -64,6 +76,8 @@ void reach_clear(struct reach *r)
 	branches_clear(&r->branches);
 	line_table_clear(&r->table);
 	rare_output_clear(&r->output);
+	free(r->requests.v);
+	unnoticed_clear(&r->unnoticed);
 	*r = (struct reach){0};
 }
 

@@ -1,10 +1,11 @@
-/* What a command's runs have reached of the user's program: its source lines, and the lines of its output. */
+/* What a command's runs have reached of the user's program: its source lines, output, requests and exceptions. */
 #ifndef REPORT_LINES_REACH_H
 #define REPORT_LINES_REACH_H
 
 #include "base/err.h"
 #include "engine/report/lines/branches.h"
 #include "engine/report/lines/rare_output.h"
+#include "engine/report/pass/unnoticed.h"
 
 /* All zero is a command that has reached nothing. */
 struct reach {
@@ -14,11 +15,16 @@ struct reach {
 	struct line_table table;
 	struct branches branches;
 	struct rare_output output;
+	struct request_table requests;
+	struct outages outages;
+	struct unnoticed unnoticed;
 	bool ended;
 };
 
 /* Opens the file of -coverage, unless `path` is NULL. Returns 0, or -1 with *e. */
 int reach_open(struct reach *r, const char *path, bool takes_lines, struct err *e);
+/* Takes the outages and exceptions of a hunt's run. */
+void reach_add_run(struct reach *r, const struct trial *t);
 /* After the last run. Further calls do nothing. */
 void reach_end(struct reach *r);
 /* Writes and closes the file of -coverage, if there is one. Returns 0, or -1 with *e. */

@@ -119,6 +119,8 @@ static void add_output(const struct rare_output *output, struct buf *out)
 
 void reach_html(const struct reach *r, struct buf *out)
 {
+	requests_html(&r->requests, &r->outages, out);
+	unnoticed_html(&r->unnoticed, out);
 	add_lines(r, out);
 	add_output(&r->output, out);
 }

@@ -152,6 +152,9 @@ static void add_header(const struct summary_page *p, struct buf *b)
 	summary_text_find_counts(s, b);
 	buf_adds(b, "</b>");
 	add_between(b, " · ", s->counts.data, "");
+	if (p->reach && p->reach->unnoticed.n)
+		buf_addf(b, " · <a href=\"#unnoticed\">%zu unnoticed exception%s</a>", p->reach->unnoticed.n,
+			 p->reach->unnoticed.n == 1 ? "" : "s");
 	if (untested)
 		buf_adds(b, " · <a href=\"#coverage\">what was not tested</a>");
 	if (has_table(s))

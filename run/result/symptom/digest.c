@@ -30,6 +30,7 @@ static void count(struct output_digest *d, struct digest_entry entry, const char
 
 	if (!line_template(shape, sizeof shape, line_message(text)))
 		return;
+	entry.shape = mix_text(entry.key, shape);
 	entry.key = mix_text(mix_text(entry.key, entry.node), shape);
 	known = map_get(&d->by_key, entry.key);
 	if (!known && d->n >= (entry.is_exception ? ENTRIES_MAX : LINES_MAX))
@@ -51,6 +52,10 @@ static size_t read_entry(struct output_digest *d, const struct window *w, const 
 	const size_t of_exception = exception_read(p, at, &exception), lines = MAX(of_exception, (size_t)1);
 	struct buf text = {0};
 
+	if (!of_exception && d->only_exceptions)
+		return lines;
+	for (size_t i = 0; d->on_exception_line && i < of_exception; i++)
+		d->on_exception_line(d->ctx, printed_at(p, at + i));
 	if (of_exception)
 		symptom_text(&exception, &text);
 	count(d,

@@ -10,7 +10,8 @@
 #include "run/spool.h"
 
 struct digest_entry {
-	uint64_t key; /* the same in other runs */
+	uint64_t key;   /* the same in other runs */
+	uint64_t shape; /* also the same for other nodes */
 	uint64_t count;
 	bool is_exception;
 	/* Of the first occurrence: */
@@ -22,6 +23,10 @@ struct digest_entry {
 
 /* All zero is empty. */
 struct output_digest {
+	bool only_exceptions;
+	void (*on_exception_line)(void *ctx, const char *line); /* may be NULL */
+	void *ctx;
+
 	struct digest_entry **v; /* in the order of the output */
 	size_t n;
 	struct map by_key;

@@ -28,6 +28,7 @@ static size_t read_python(const struct printed *p, size_t at, struct symptom *ou
 
 	while (text_matches(printed_at(p, at), PYTHON_TRACEBACK, NULL)) {
 		end = skip(p, read_python_trace(p, at, out) + 1, "^[ \t]+[|+]|^\t|^(DETAIL|HINT|CONTEXT): ");
+		prefer_own_python_frame(p, at, end, out);
 		at = 2 +
 		     printed_find(p, end, end + MESSAGE_LINES, "^(During handling of the|The) above exception", NULL);
 	}

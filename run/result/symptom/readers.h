@@ -22,6 +22,8 @@ format_reader read_googletest, read_tap, read_minitest, read_rspec;
 void read_java_trace(const struct printed *p, size_t at, const char *exception, struct symptom *s);
 /* Returns the line that names the exception. */
 size_t read_python_trace(const struct printed *p, size_t at, struct symptom *s);
+/* Also passes over Cython and generated code, whose paths name no package. Stored symptoms have such frames. */
+void prefer_own_python_frame(const struct printed *p, size_t from, size_t to, struct symptom *s);
 void read_node_frames(const struct printed *p, size_t from, size_t to, struct symptom *s);
 
 #define GO_PANIC "^(panic: .*|fatal error: .*)"

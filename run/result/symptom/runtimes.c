@@ -161,6 +161,7 @@ bool read_java_exception(const struct printed *p, size_t at, const struct captur
 
 /* ---- Python ---- */
 
+#define PYTHON_LIBRARY "/lib(64)?/python[0-9.]*/|/site-packages/|^<frozen "
 #define PYTHON_FRAME "^[ |]+File \"(.*)\", line ([0-9]+), in (.*)"
 
 /* A stack without a frame of the program's own is shown with the innermost one of a package. */
@@ -174,6 +175,16 @@ static void show_python_package(const struct printed *p, size_t from, size_t to,
 			symptom_show_frame(s, m.group[3], m.group[1], m.group[2]);
 }
 
+void prefer_own_python_frame(const struct printed *p, size_t from, size_t to, struct symptom *s)
+{
+	struct captures m;
+
+	for (size_t i = from; i < to; i++)
+		if (text_matches(printed_at(p, i), PYTHON_FRAME, &m) &&
+		    !text_matches(m.group[1], PYTHON_LIBRARY "|\\.(pyx|pxi|pxd)$|^<", NULL))
+			symptom_set_frame(s, m.group[3], m.group[1], m.group[2]);
+}
+
 size_t read_python_trace(const struct printed *p, size_t at, struct symptom *s)
 {
 	size_t i = at + 1, frame = p->n;
@@ -185,7 +196,7 @@ size_t read_python_trace(const struct printed *p, size_t at, struct symptom *s)
 
 		if (!text_matches(printed_at(p, i), PYTHON_FRAME, &m))
 			continue;
-		own = !text_matches(m.group[1], "/lib(64)?/python[0-9.]*/|/site-packages/|^<frozen ", NULL);
+		own = !text_matches(m.group[1], PYTHON_LIBRARY, NULL);
 		if (has_own && !own)
 			continue;
 		symptom_set_frame(s, m.group[3], m.group[1], m.group[2]);

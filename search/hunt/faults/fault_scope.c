@@ -111,6 +111,17 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 		strvec_add(&out->untested, "I/O errors and corruption (as with -faults +disk-error,+bit-rot)");
 }
 
+static void describe_full_disk(const struct fault_scope *s, const struct profile *p, struct hunt_scope *out)
+{
+	const unsigned kind = kind_named("disk-full");
+	bool writes = false;
+
+	for (size_t i = 1; i < p->seen.run.nnodes; i++)
+		writes |= p->seen.node[i].changes_files && !p->seen.node[i].is_dependency;
+	if (writes && !kind_set_has(p->allowed, kind) && !s->tally.kind[kind].effective)
+		strvec_add(&out->untested, "a full disk (-faults +disk-full)");
+}
+
 static void describe_given(const struct fault_scope *s, const struct plan *given, struct hunt_scope *out)
 {
 	struct buf list = {0};
@@ -218,6 +229,7 @@ void fault_scope_describe(const struct fault_scope *s, const struct profile *p, 
 		return;
 	}
 	describe_kinds(s, p, out);
+	describe_full_disk(s, p, out);
 	if (!by_preset)
 		describe_left_out(&o->faults, out);
 	if (!o->faults.plan.driver)

@@ -4,8 +4,10 @@
 #include "base/mem.h"
 #include "engine/snapshots/pool.h"
 #include "engine/threads/stall.h"
+#include "engine/trial/tally.h"
 #include "run/result.h"
 #include "search/hunt/messages/moves.h"
+#include "search/hunt/messages/requests.h"
 #include "search/hunt/weighted.h"
 
 #include <float.h>
@@ -505,6 +507,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 		return 0;
 	/* A move's other classes are likely to show the same failure. */
 	cost = RUN_COST + cost_of_run(mv, t, res) + (res->cls == CLASS_PASS ? 0 : 3 * mv->usual_cost);
+	mv->results++;
 	mv->spent += cost;
 	mv->spent_lasting += move_lasts(g->v->move) ? cost : 0;
 	for (const struct attempt *a = g->v; a < g->v + g->n; a++) {
@@ -515,6 +518,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 		if (!g->is_first_pass)
 			mv->classes.routes[cls->route].spent[a->move] += cost / g->n - mv->usual_cost;
 		if (is_tested) {
+			requests_count(mv, cls, a->move, outcome_of(res) == OUTCOME_PASSED);
 			*(g->n == 1 ? &cls->hits : &cls->group_hits) |= bit;
 			continue;
 		}
@@ -550,6 +554,8 @@ static void describe(void *self, struct hunt_scope *scope)
 	struct buf criteria = {0};
 
 	moves_describe_unused(mv, scope);
+	if (scope->requests)
+		requests_describe(mv, scope->requests);
 	if (!c.classes)
 		return;
 	if (mv->h->focus && mv->h->focus->at_sites) {
@@ -580,6 +586,7 @@ static void destroy(void *self)
 	struct mover *mv = self;
 
 	classes_clear(&mv->classes);
+	free(mv->requests.v);
 	free(mv);
 }
 

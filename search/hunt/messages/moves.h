@@ -9,7 +9,8 @@ struct mover {
 	const struct hunt_context *h;
 	struct message_classes classes;
 	struct rng rng; /* its own stream, so that the other strategies choose what they would without messages */
-	uint64_t runs;
+	uint64_t runs, results;
+	struct request_table requests;
 	int64_t silence_ns;
 	bool has_form[MOVES];        /* the options allow a fault that lasts so long */
 	double spent, spent_lasting; /* by all its runs, and by those with a longer form of fault */

@@ -1,0 +1,62 @@
+/* What a hunt has done to each request, and for how long it has taken each dependency away. */
+#ifndef REPORT_PASS_REQUESTS_H
+#define REPORT_PASS_REQUESTS_H
+
+#include "base/strvec.h"
+#include "run/observed.h"
+
+enum request_fault {
+	REQUEST_LATE,
+	REQUEST_LOST,
+	REQUEST_REPLY_LOST,
+	REQUEST_CUT,
+	REQUEST_ERROR,
+	REQUEST_TWICE,
+	REQUEST_SILENCE,
+	REQUEST_CRASH,
+	REQUEST_RETRIES,
+	REQUEST_LONG_SILENCE,
+	REQUEST_FAULTS,
+};
+
+struct request_cell {
+	bool is_possible; /* with this protocol and these options */
+	uint64_t passed, failed, last_run;
+};
+
+struct request_row {
+	char client[64], server[64], name[64];
+	bool writes;
+	struct request_cell cell[REQUEST_FAULTS];
+};
+
+/* All zero is empty. The rows of a link are adjacent, and its writes come first. */
+struct request_table {
+	struct request_row *v;
+	size_t n;
+};
+
+struct outages {
+	struct outage {
+		char node[64];
+		int64_t ns;
+	} v[OBSERVED_NODES_MAX];
+	size_t n;
+};
+
+/* The row with the link, the name and `writes` of *like, which is added if it is new. Valid until the next call. */
+struct request_row *requests_row(struct request_table *t, const struct request_row *like);
+/* A run counts once, however many of the cell's messages it has hit. `run` is not 0. */
+void request_cell_count(struct request_cell *cell, uint64_t run, bool passed);
+/* Adds "POST /charges (worker to provider): lost, error" for each write with untested cells, the least tested first. */
+void requests_untested_writes(const struct request_table *t, struct strvec *out);
+/* Appends a section of the page, or nothing. */
+void requests_html(const struct request_table *t, const struct outages *outages, struct buf *out);
+
+/* Takes the dependencies of a run that has passed. */
+void outages_add(struct outages *all, const struct observed *run);
+bool outages_has_dependency(const struct outages *all, const char *node);
+/* Appends one printable line without its newline, or nothing. */
+void outages_text(const struct outages *all, struct buf *out);
+
+#endif

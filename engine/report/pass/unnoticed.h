@@ -1,0 +1,41 @@
+/*
+ * The exceptions and the failed nodes of runs that have passed. For the first run of each, only run.json is kept: such
+ * a run may have skipped its shutdown, so no replay would have its hash, and a whole directory would slow the hunt.
+ */
+#ifndef REPORT_PASS_UNNOTICED_H
+#define REPORT_PASS_UNNOTICED_H
+
+#include "engine/report/lines/rare_output.h"
+#include "engine/report/pass/requests.h"
+#include "engine/trial/trial.h"
+
+struct unnoticed_error {
+	uint64_t key, runs, last_run;
+	/* Of its first run: */
+	uint64_t run;
+	bool without_faults;
+	int64_t time_ns;
+	json_t *header;
+	struct buf text;    /* "api | KeyError: 7 in get (api.py:12)", masked and printable */
+	struct buf command; /* empty if the run could not be stored */
+};
+
+/* All zero is empty. */
+struct unnoticed {
+	struct unnoticed_error *v;
+	size_t n;
+	bool has_more;
+};
+
+/* Takes any run of a hunt, and hides the lines of its stack traces in `rare`. Dependencies are not under test. */
+void unnoticed_add(struct unnoticed *u, const struct trial *t, const struct outages *dependencies,
+		   struct rare_output *rare);
+/* Puts the rarest first, and stores their runs. Returns 0, or -1 with *e. */
+int unnoticed_end(struct unnoticed *u, uint64_t hunt_seed, struct err *e);
+/* Appends its indented lines. */
+void unnoticed_text(const struct unnoticed_error *error, struct buf *out);
+/* Appends a section of the page, or nothing. */
+void unnoticed_html(const struct unnoticed *u, struct buf *out);
+void unnoticed_clear(struct unnoticed *u);
+
+#endif

@@ -1,0 +1,112 @@
+#include "search/hunt/messages/requests.h"
+
+#include "base/mem.h"
+#include "search/hunt/messages/words.h"
+
+#include <string.h>
+
+/* It has no default, so that the compiler asks for the column of a new move. */
+static enum request_fault column_of(enum move move)
+{
+	switch (move) {
+	case MOVE_HOLD:
+	case MOVE_LATE_REPLY:
+	case MOVE_OVERDUE_REPLY:
+	case MOVE_TIE:
+	case MOVE_OVERTAKE:
+	case MOVE_STALE_REPLY:
+		return REQUEST_LATE;
+	case MOVE_LOSE:
+		return REQUEST_LOST;
+	case MOVE_LOSE_REPLY:
+		return REQUEST_REPLY_LOST;
+	case MOVE_CUT_REPLY:
+	case MOVE_CUT:
+		return REQUEST_CUT;
+	case MOVE_503:
+	case MOVE_504:
+	case MOVE_429:
+	case MOVE_LOADING:
+	case MOVE_READONLY:
+		return REQUEST_ERROR;
+	case MOVE_REPEAT:
+	case MOVE_REPEAT_LATER:
+		return REQUEST_TWICE;
+	case MOVE_SILENCE:
+		return REQUEST_SILENCE;
+	case MOVE_CRASH_RECEIVER:
+	case MOVE_CRASH_SENDER:
+		return REQUEST_CRASH;
+	case MOVE_LOSE_REPLY_RETRIES:
+	case MOVE_LATE_REPLY_RETRIES:
+	case MOVE_503_RETRIES:
+	case MOVE_LOSE_RETRIES:
+		return REQUEST_RETRIES;
+	case MOVE_SILENCE_BEYOND:
+		return REQUEST_LONG_SILENCE;
+	case MOVES:
+		break;
+	}
+	BUG("move %d has no column", move);
+}
+
+/* Without a decoder's name, it has the words that a trigger may show. */
+static void add_name(const struct sent_message *m, const struct request_operation *op, struct buf *out)
+{
+	struct message_words words = message_words(m);
+
+	if (*op->name || m->view.hides_text) {
+		buf_adds(out, op->name);
+		return;
+	}
+	for (char *rest = words.regex, *word; (word = strsep(&rest, ".*"));)
+		if (*word)
+			buf_addf(out, "%s%s", out->len ? " " : "", word);
+}
+
+static struct request_row *row_of(const struct mover *mv, const struct message_class *cls, struct request_table *t)
+{
+	const struct observed_node *nodes = mv->h->profile.seen.node;
+	const struct sent_message *m = cls->messages[0];
+	const struct request_operation op = message_operation(m);
+	const bool is_push = m->place.from_server;
+	struct request_row row = {.writes = op.changes && !is_push};
+	struct buf name = {0};
+
+	if (!is_push && !cls->is_coarse)
+		add_name(m, &op, &name);
+	if (!name.len)
+		buf_adds(&name, is_push      ? "(other data of the server)"
+				: row.writes ? "(other writes)"
+					     : "(other requests)");
+	snprintf(row.name, sizeof row.name, "%s", name.data);
+	memcpy(row.client, nodes[is_push ? m->place.to : m->place.from].name, sizeof row.client);
+	memcpy(row.server, nodes[is_push ? m->place.from : m->place.to].name, sizeof row.server);
+	buf_clear(&name);
+	return requests_row(t, &row);
+}
+
+/* A class of replies such as "200 OK" may answer many requests, and must not speak for the first of them. */
+static bool has_row(const struct message_class *cls)
+{
+	return cls->role != MESSAGE_REPLY;
+}
+
+void requests_count(struct mover *mv, const struct message_class *cls, enum move move, bool passed)
+{
+	if (has_row(cls))
+		request_cell_count(&row_of(mv, cls, &mv->requests)->cell[column_of(move)], mv->results, passed);
+}
+
+void requests_describe(const struct mover *mv, struct request_table *out)
+{
+	for (size_t i = 0; i < mv->requests.n; i++)
+		requests_row(out, &mv->requests.v[i]);
+	for (size_t i = 0; i < mv->classes.n; i++) {
+		const struct message_class *cls = &mv->classes.v[i];
+		struct request_row *row = has_row(cls) ? row_of(mv, cls, out) : NULL;
+
+		for (enum move move = 0; row && move < MOVES; move++)
+			row->cell[column_of(move)].is_possible |= move_is_possible(mv, cls, move);
+	}
+}

@@ -1,0 +1,12 @@
+/* Translates classes and moves into the user's terms: the rows and columns of engine/report/pass/requests.h. */
+#ifndef HUNT_MESSAGES_REQUESTS_H
+#define HUNT_MESSAGES_REQUESTS_H
+
+#include "search/hunt/messages/moves.h"
+
+/* The move has had an effect on the class in the run mv->results. */
+void requests_count(struct mover *mv, const struct message_class *cls, enum move move, bool passed);
+/* Fills an empty table with the counts, and with all that could be tried. */
+void requests_describe(const struct mover *mv, struct request_table *out);
+
+#endif
