@@ -1,4 +1,4 @@
-/* simrun why: continues a failing run from successive moments with fresh randomness (docs/guides/finds.md). */
+/* simrun why: continues a failing run from successive moments with fresh randomness (docs/guides/why.md). */
 #ifndef CLI_WHY_WHY_H
 #define CLI_WHY_WHY_H
 
