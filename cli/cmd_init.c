@@ -38,7 +38,7 @@ static void print_configuration(FILE *f, const char *text)
 		scenario_example(f);
 }
 
-static int write_to(const char *path, const char *text)
+static int write_to(const char *path, const char *text, bool with_scripts)
 {
 	struct err e = {0};
 	FILE *f = fopen(path, "wxe");
@@ -54,7 +54,10 @@ static int write_to(const char *path, const char *text)
 		fprintf(stderr, "simrun: cannot write '%s'\n", path);
 		return STATUS_HARNESS;
 	}
-	printf("wrote %s; edit it, then run: simrun -c %s -seed 1%s\n", path, path, text ? " ./test.sh" : "");
+	if (with_scripts)
+		printf("wrote %s, an optional configuration for -c\n", path);
+	else
+		printf("wrote %s; edit it, then run: simrun -c %s -seed 1%s\n", path, path, text ? " ./test.sh" : "");
 	return STATUS_PASS;
 }
 
@@ -69,7 +72,7 @@ static int write_configuration(const struct init_command *cmd, const char *path)
 	if (cmd->compose.files.n && compose_translate(&cmd->compose, &text, &e) < 0)
 		return err_wrap(&e, "%s", cmd->compose.files.v[0]), usage_error(&e);
 	if (strcmp(path, "-"))
-		status = write_to(path, text.data);
+		status = write_to(path, text.data, false);
 	else
 		print_configuration(stdout, text.data);
 	if (!status && text.data && scenario_parse(&parsed, path, text.data, text.len, &e) < 0)
@@ -101,9 +104,9 @@ static bool write_script(const char *path, const char *text, const char *purpose
 }
 
 /* The scripts do not use the configuration, so they are written even if that exists. */
-static int write_starter(const struct init_command *cmd)
+static int write_starter(void)
 {
-	const int status = write_configuration(cmd, "simrun.json");
+	const int status = write_to("simrun.json", NULL, true);
 
 	if (!write_script("cluster.sh", starter_cluster, "a test of a cluster that needs no configuration") ||
 	    !write_script("http_client.py", starter_client, "a client to edit if no built-in one fits"))
@@ -147,7 +150,7 @@ int cmd_init(int argc, char **argv)
 	else if (cmd.manual)
 		scenario_manual(stdout);
 	else if (!cmd.file && !cmd.compose.files.n)
-		status = write_starter(&cmd);
+		status = write_starter();
 	else
 		status = write_configuration(&cmd, cmd.file ? cmd.file : "simrun.json");
 	strvec_clear(&cmd.compose.files);

@@ -16,7 +16,7 @@ clean 'each -h fits on a screen' "$(too_long -h && for name in "${names[@]}"; do
 exits 0 '-h' simrun -h
 clean '-h names every command' "$(for name in hunt "${names[@]}"; do grep -qw -- "$name" out || echo "$name"; done)"
 answers 0 'hunt -h says where the rest is' '^simrun help hunt lists [0-9]+ more options' simrun hunt -h
-says 'hunt -h has -dependency' '^  -dependency '
+for option in dependency runs j vary; do says "hunt -h has -$option" "^  -$option "; done
 says 'and -strict, for which the Action looks' '^  -strict '
 answers 0 'help replay has what -h leaves out' '^  -max-memory ' simrun help replay
 answers 0 'so has help workload' '^  -dequeue ' simrun help workload
