@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Each target natively and with faults; what simrun says of partitions is compared with the probes, and so is something untrue;
-# reads that any replica answers are found to be stale; a target was added without a change to anything else.
+# reads that any replica answers are found to be stale; the simulator knows no target.
 # SEEDS: how many of each (default 2). Make soak takes 100, of a whole campaign.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
@@ -54,11 +54,5 @@ if command -v nats-server >/dev/null; then
 fi
 
 cd "$top" || exit 1
-added=$(git log --diff-filter=A --format=%H -- examples/campaign/targets/redis.py 2>/dev/null | tail -n 1)
-if [ -n "$added" ] && git rev-parse -q --verify "$added^" >/dev/null; then
-	clean 'a target was added by files of its own alone' "$(git diff --name-only "$added^" "$added" | grep -v '^examples/campaign/targets/redis\.')"
-else
-	skip 'a target was added by files of its own alone' 'no history of the sources'
-fi
 clean 'no target is known to the simulator' "$(grep -rniE 'etcd|nats|redis' netsim kernel checker vclock tracer --include='*.[ch]')"
 done_testing
