@@ -77,7 +77,7 @@ static void follow_driver(const struct faults *fs, const struct fault *f, const 
 	const struct decoded_message *record = reading && reading->is_decoded ? records_main(&reading->records) : NULL;
 	struct retries *r = f->retries;
 
-	if (!m->size || m->view.form == FORM_NO_TEXT)
+	if (!m->size || (m->view.form == FORM_NO_TEXT && !m->view.opacity)) /* unread TLS may say anything */
 		return;
 	if (!m->place.from) {
 		r->request_at = r->count;
@@ -105,7 +105,7 @@ static bool has_outlasted_driver(const struct faults *fs, const struct retries *
 {
 	if (r->count < 2 || r->has_ended || r->lacked_descriptors)
 		return false;
-	if (fs->s->res->gave_up)
+	if (fs->s->res->gave_up == GAVE_UP_UNANSWERED || fs->s->res->gave_up == GAVE_UP_AT_ERROR)
 		return true;
 	if (fault_now(fs) - r->last_ns > BACKOFF_FACTOR * r->longest_gap_ns + NS_PER_S)
 		return false;

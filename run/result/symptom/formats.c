@@ -1,6 +1,7 @@
 #include "run/result/symptom/formats.h"
 
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "run/result/symptom/readers.h"
 
 #include <string.h>
@@ -397,4 +398,13 @@ void formats_capture(struct buf *text, const char *data, size_t n, size_t keep)
 	buf_add(&kept, text->data + cut, text->len - cut);
 	buf_clear(text);
 	*text = kept;
+}
+
+bool formats_is_defect(const json_t *symptom)
+{
+	const bool is_crash = !strcmp(json_text_at(symptom, "source"), "crash");
+
+	return (is_crash && text_matches(json_text_at(symptom, "format"),
+					 "^$|^(sanitizer|UBSan|Go fatal error|Go race detector)$", NULL)) ||
+	       text_matches(json_text_at(symptom, "text"), "panic: runtime error: ", NULL);
 }

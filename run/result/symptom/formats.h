@@ -40,4 +40,7 @@ bool format_was_last_line(const char *name);
 /* The name of each format in turn; NULL after the last. */
 const char *format_name(size_t i);
 
+/* Whether a symptom_json() is a fatal signal or a run-time check, and so no way in which programs report an error. */
+bool formats_is_defect(const json_t *symptom);
+
 #endif

@@ -42,7 +42,7 @@ bool triage_fits(struct trial *t, const struct find *find)
 {
 	if (find->pin && !has_pinned_assertion(t, find))
 		return false;
-	if ((find->gave_up && (!t->res.out_of_patience || *t->res.violation.summary)) ||
+	if ((find->gave_up && !triage_has_plainly_given_up(t)) ||
 	    (find_is_beyond_quiet(find) && !plan_lasting(trial_applied(t), LASTS_BEYOND_QUIET)))
 		return false;
 	if (find_needs_other_values(find, &t->cfg))

@@ -1,22 +1,34 @@
 #include "search/hunt/triage/lasting.h"
 
+#include "run/result/symptom/formats.h"
 #include "search/hunt/triage/runs.h"
 
 #include <string.h>
 
 /* The supervisor has seen only the end of the run, so it cannot speak for an earlier test or for the history. */
-bool triage_may_have_given_up(const struct triage *tr, const struct trial *t)
+static bool looks_like_giving_up(const struct trial *t)
 {
 	struct failures all;
 	bool has_one_symptom;
 
-	if (!t->res.out_of_patience || *t->res.violation.summary ||
-	    plan_lasting(&tr->o->run.faults.plan, LASTS_RETRIES))
+	if (!t->res.out_of_patience || *t->res.violation.summary)
 		return false;
 	all = failures_of(&t->res);
-	has_one_symptom = all.n == 1 && !failure_is_of_system(all.v);
+	has_one_symptom = all.n == 1 && !failure_is_of_system(all.v) && !formats_is_defect(all.v->symptom);
 	failures_clear(&all);
 	return has_one_symptom;
+}
+
+bool triage_may_have_given_up(const struct triage *tr, const struct trial *t)
+{
+	return !plan_lasting(&tr->o->run.faults.plan, LASTS_RETRIES) && looks_like_giving_up(t);
+}
+
+bool triage_has_plainly_given_up(struct trial *t)
+{
+	const struct plan_entry *lasting = plan_lasting(trial_applied(t), LASTS_RETRIES);
+
+	return lasting && fault_spec_given(&lasting->spec, "which") <= 0 && looks_like_giving_up(t);
 }
 
 /*
@@ -34,7 +46,7 @@ bool triage_has_given_up(struct triage *tr, struct trial *t, const struct failur
 
 	if (!lasting || !t->dir || !triage_may_have_given_up(tr, t))
 		return false;
-	if (fault_spec_given(&lasting->spec, "which") <= 0)
+	if (triage_has_plainly_given_up(t))
 		return true;
 	plan_copy(&plan, trial_applied(t));
 	fault = &plan_lookup(&plan, lasting->spec.id)->spec;

@@ -8,6 +8,8 @@
 bool triage_may_have_given_up(const struct triage *tr, const struct trial *t);
 /* Decides that, which may take a run. */
 bool triage_has_given_up(struct triage *tr, struct trial *t, const struct failure *failure);
+/* Whether that needs no run, because the requests had no effect. */
+bool triage_has_plainly_given_up(struct trial *t);
 /* Adds the options that leave out the find's faults, where the user may not have meant the test to survive those. */
 void triage_note_options(const struct triage *tr, struct find *find);
 

@@ -72,6 +72,22 @@ retries() {
 		./hunt "$worker './till 999; sleep 999' & sleep 9; ./till 1 'GET /till'" -faults lost-message
 }
 
+disguises() {
+	local only=(-faults 'lost-message,lasts=retries' -shrink 0 -runs 30)
+	local https='SIMRUN_NODE=api openssl s_server -quiet -accept 127.0.0.1:7200 -WWW'
+
+	answers 1 'a crash is no giving up' '^failure.*SIGSEGV' ./hunt './till 40 || sh -c "kill -SEGV \$\$"' "${only[@]}"
+	exits 1 'nor is a wrong state with the same symptom' \
+		./hunt './till 40 "POST /a" >log || exit 1; rm charged; ./till 40 "POST /b" || [ ! -e charged ]' "${only[@]}"
+	exits 1 'nor another assertion of the same test' ./hunt './till 40 || { line=9; [ -e charged ] || line=5
+		printf "%s\n" "--- FAIL: TestPay (0.00s)" "    pay_test.go:$line: no" FAIL; exit 1; }' "${only[@]}"
+	have 'unread TLS' openssl curl || return
+	openssl req -x509 -newkey ed25519 -nodes -subj /CN=api -keyout - >server.pem 2>/dev/null
+	answers 1 'nor a wrong state behind unread TLS' 'at every retry' ./hunt "$https & echo paid >state
+		SIMRUN_NODE=worker sh -c './till 40 || echo lost >state; sleep 999' & sleep 200
+		curl -sk https://127.0.0.1:7200/state | grep paid" "${only[@]}" -runs 6 -decrypt off -faults exempt=driver
+}
+
 silences() {
 	local test='(./shop persist 0; : >ended) & sleep 5; simrun quiet 1h; sleep 300; [ -e ended ] || simrun fail deaf'
 
@@ -94,6 +110,6 @@ costly_failures() {
 		./hunt './till 1 || { ./naps futex 50 20000; simrun fail late; }' -faults lost-message -runs 2 -shrink 4
 }
 
-[ $# -gt 0 ] || set -- plans retries silences
+[ $# -gt 0 ] || set -- plans retries disguises silences
 for part; do "$part"; done
 done_testing
