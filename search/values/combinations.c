@@ -177,12 +177,16 @@ enum headway headway_of(const struct run_result *res)
 	return res->setup != SETUP_OPEN ? HEADWAY_SET_UP : seen.run.startup.served ? HEADWAY_SERVED : HEADWAY_NONE;
 }
 
-void combination_check_setup(struct run_result *res, enum headway usual)
+bool combination_check_setup(struct run_result *res, enum headway usual)
 {
 	const bool is_of_simrun =
 		res->cls == CLASS_HARNESS || res->cls == CLASS_UNKNOWN || res->cls == CLASS_NONDETERMINISM;
 
-	if (outcome_is_bad(res) && !is_of_simrun && !res->faults.len &&
-	    (headway_of(res) < usual || (res->setup == SETUP_OPEN && setup_cannot_work(res))))
-		res->cls = CLASS_SETUP;
+	/* A supervisor that was killed has reported no syscalls, and neither its set-up nor its faults. */
+	if (!outcome_is_bad(res) || is_of_simrun || !res->calls || res->faults.len || *res->violation.summary)
+		return false;
+	if (headway_of(res) >= usual && !(res->setup == SETUP_OPEN && setup_cannot_work(res)))
+		return false;
+	res->cls = CLASS_SETUP;
+	return true;
 }

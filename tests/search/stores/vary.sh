@@ -68,6 +68,8 @@ succeeds 'a later -env fixes the variable' simrun -c vary.json -env A=1 -seeds 1
 answers 0 'a sweep names an invalid value' '^invalid, .* ENGINE=none: ' simrun -seeds 1-2 -faults none -vary ENGINE=log,none ./store.sh
 answers 1 'and reproduces a failure instead' '^reproduce: .* -seed 3 ' \
 	simrun -seeds 2-3 -vary A=1,2 sh -c '[ $A = 1 ] && simrun setup-complete; false'
+answers 2 'a set-up that fails only in some seeds is no pass' 'its values work in other seeds; repeat it with -seed [0-9]' \
+	simrun -seeds 1-16 -vary A=1,2 sh -c '[ $A = 1 ] || [ $(od -An -N1 -tu1 /dev/urandom) -lt 128 ] && simrun setup-complete'
 for shard in 1 2; do
 	capture simrun -shard $shard/2 -shard-dir sweep -seeds 1-6 -vary A=1,2,3 true
 	capture simrun hunt -shard $shard/2 -shard-dir hunt -runs 8 -vary A=1,2 sh -c '[ $A = 1 ]'
