@@ -147,6 +147,9 @@ test('retest after the fix', (s['exit_status'], s['runs'], s['passed'], s['failu
 s = in_sub('simrun_replay', run='bug.tar.zst')
 test('the archive still has the bug', s['determinism_hash'] == find['determinism_hash'] and s['exit_status'] == 1, s)
 
+s = in_sub('simrun_hunt', runs=2, vary=['A=1,2'], command=['sh', '-c', '[ $A = 1 ]'])
+test('a find has its values', s['exit_status'] == 1 and s['failures'][0]['vary'] == {'A': '2'}, s)
+
 coin = ['bash', '-c', '((SRANDOM % 2))']
 s = in_sub('simrun_flaky', command=coin, runs_per_test=30, options=['-shrink', '0'])
 test('flaky', (s['exit_status'], s['error'], s['results']) == (1, False, {'flaky': 1}) and 'flaky' in s['report'], s)
