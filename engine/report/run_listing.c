@@ -104,6 +104,8 @@ int runs_list_or_remove(const struct runs_request *request)
 	}
 	if (request->remove && status != STATUS_USAGE)
 		input_store_trim(RUNDIR_PARENT);
+	if (request->remove && !request->words.n)
+		run_list_trim_unnoticed(0);
 	if (status)
 		printable_error(e.msg);
 	else if (request->remove)

@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 static bool file_time(const char *dir, const char *name, struct timespec *time)
 {
@@ -29,9 +30,9 @@ static bool file_time(const char *dir, const char *name, struct timespec *time)
 }
 
 /* A run that was killed under -keep has only run.json. */
-static void add_if_run(struct run_list *list, const char *name)
+static void add_if_run(struct run_list *list, const char *parent, const char *name)
 {
-	struct listed_run run = {.path = xasprintf(RUNDIR_PARENT "/%s", name)};
+	struct listed_run run = {.path = xasprintf("%s/%s", parent, name)};
 	struct stat st;
 
 	if (*name == '.' || lstat(run.path, &st) < 0 || !S_ISDIR(st.st_mode) ||
@@ -51,19 +52,24 @@ static int oldest_first(const void *x, const void *y)
 	return order ? order : strverscmp(a->path, b->path);
 }
 
-int run_list_read(struct run_list *list, struct err *e)
+static int read_in(const char *parent, struct run_list *list, struct err *e)
 {
-	DIR *dir = opendir(RUNDIR_PARENT);
+	DIR *dir = opendir(parent);
 
 	*list = (struct run_list){0};
 	if (!dir)
-		return errno == ENOENT ? 0 : err_set(e, errno, "cannot read " RUNDIR_PARENT);
+		return errno == ENOENT ? 0 : err_set(e, errno, "cannot read %s", parent);
 	for (const struct dirent *entry; (entry = readdir(dir));)
-		add_if_run(list, entry->d_name);
+		add_if_run(list, parent, entry->d_name);
 	closedir(dir);
 	if (list->n)
 		qsort(list->v, list->n, sizeof *list->v, oldest_first);
 	return 0;
+}
+
+int run_list_read(struct run_list *list, struct err *e)
+{
+	return read_in(RUNDIR_PARENT, list, e);
 }
 
 void run_list_clear(struct run_list *list)
@@ -104,4 +110,17 @@ int run_list_remove(const struct listed_run *run, struct err *e)
 		rc = err_set(e, errno, "cannot remove all of %s; the rest is in %s", run->path, doomed);
 	free(doomed);
 	return rc;
+}
+
+void run_list_trim_unnoticed(size_t kept)
+{
+	struct run_list list;
+
+	unfinished_remove_stale(UNNOTICED_DIR);
+	read_in(UNNOTICED_DIR, &list, &(struct err){0});
+	for (size_t i = 0; i + kept < list.n; i++)
+		run_list_remove(&list.v[i], &(struct err){0});
+	run_list_clear(&list);
+	if (!kept)
+		rmdir(UNNOTICED_DIR);
 }

@@ -25,4 +25,9 @@ const char *run_list_newest(struct err *e);
 /* Removes a run directory, whole or not at all. Returns 0, or -1 with *e. */
 int run_list_remove(const struct listed_run *run, struct err *e);
 
+/* For passing runs with an exception. Scripts take the directories in RUNDIR_PARENT itself for failures. */
+#define UNNOTICED_DIR RUNDIR_PARENT "/unnoticed"
+/* Removes all but the newest of those, as far as it can. */
+void run_list_trim_unnoticed(size_t kept);
+
 #endif

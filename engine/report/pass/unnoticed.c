@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "engine/report/markup.h"
 #include "engine/report/summary/page_source.h"
+#include "engine/rundir/run_list.h"
 #include "engine/rundir/rundir.h"
 #include "engine/trial/tally.h"
 #include "run/config/paths.h"
@@ -18,10 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Scripts take the directories in RUNDIR_PARENT itself for failures. */
-#define FOLDER RUNDIR_PARENT "/unnoticed"
-
-enum { ERRORS_MAX = 100, PRINTING_MS = 50 };
+enum { ERRORS_MAX = 100, OLDER_RUNS_KEPT = 100, PRINTING_MS = 50 };
 
 static void set_text(struct unnoticed_error *error, const char *node, const char *message)
 {
@@ -111,11 +109,12 @@ int unnoticed_end(struct unnoticed *u, uint64_t hunt_seed, struct err *e)
 	if (!u->n)
 		return 0;
 	qsort(u->v, u->n, sizeof *u->v, by_rarity);
-	make_directories(FOLDER);
+	run_list_trim_unnoticed(OLDER_RUNS_KEPT);
+	make_directories(UNNOTICED_DIR);
 	for (struct unnoticed_error *error = u->v; error < u->v + u->n; error++) {
-		char dir[sizeof FOLDER + 48];
+		char dir[sizeof UNNOTICED_DIR + 48];
 
-		snprintf(dir, sizeof dir, FOLDER "/%" PRIu64 "-%" PRIu64, hunt_seed, error->run);
+		snprintf(dir, sizeof dir, UNNOTICED_DIR "/%" PRIu64 "-%" PRIu64, hunt_seed, error->run);
 		if (rundir_begin(dir, error->header, e) < 0)
 			return -1;
 		shell_quote(&error->command, program_invocation_name);

@@ -71,7 +71,11 @@ exceptions() {
 	equal 'no directory looks like a failure' "$(echo .simrun/*/)" .simrun/unnoticed/
 	command=$(sed -nE 's/^    in [0-9]+ runs?: //p' "$out_file")
 	answers 0 'its command shows it' 'line 6, in charge' sh -c "$command"
+	mkdir .simrun/unnoticed/7-{1..120} && touch -d yesterday .simrun/unnoticed/7-{1..120}/run.json
 	answers 0 'one of the first run is marked' '^    in 1 run, also without faults: ' "${hunt[@]}" -runs 1 sh -c "$start; $log; $log"
+	equal 'the oldest runs make room' "$(echo .simrun/unnoticed/7-* | wc -w)" 99
+	capture simrun runs -remove -all
+	equal 'simrun runs -remove -all leaves only the page' "$(echo .simrun/*)" $page
 	answers 0 "a compiled library's line is not the program's" 'OSError: gone in get \(api.py:7\)$' "${hunt[@]}" -runs 1 printf '%s\n' \
 		'Traceback (most recent call last):' '  File "/app/api.py", line 7, in get' '  File "db/wire.pyx", line 9, in fetch' 'OSError: gone'
 	succeeds 'a dependency logs one' "${hunt[@]}" -runs 1 sh -c "SIMRUN_NODE=db $log"
