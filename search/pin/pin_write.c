@@ -130,7 +130,8 @@ static void note_foreign(struct paths *p, const char *at)
 
 	while (in_name(at[len]) || at[len] == '/')
 		len++;
-	if (first + 1 >= len || word_index(common, at + 1, first) >= 0)
+	/* Two slashes begin the authority of a URL. */
+	if (!first || first + 1 >= len || word_index(common, at + 1, first) >= 0)
 		return;
 	path = xstrndup(at, len);
 	if (access(path, F_OK) == 0 && !strvec_has(&p->foreign, path))

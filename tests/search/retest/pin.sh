@@ -24,7 +24,7 @@ exits 125 'pin: does not replace a file' simrun pin seed-1 $pin
 exits 0 'pin -env' simrun pin -f -env FROM_CALLER -env API_TOKEN seed-1 "$work/values.json"
 equal 'pin -env: stores the value' "$(grep -c FROM_CALLER=caller-value "$work/values.json")" 1
 mkdir "$work/tools" && touch "$work/tools/python"
-capture simrun -seed 2 -env HOME=/nowhere false "$work/tools" "$work/tools/python"
+capture simrun -seed 2 -env HOME=/nowhere false "$work/tools" "$work/tools/python" 'redis://[::1]'
 exits 0 'pin: paths outside the checkout' simrun pin seed-2 "$work/outside.json"
 equal 'pin: names the file, and not also its directory' "$(grep -o '[a-z]* is outside the checkout' "$out_file")" \
 	'python is outside the checkout'
