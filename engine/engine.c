@@ -123,7 +123,7 @@ static void start(struct round *r, struct job *job)
 {
 	r->running++;
 	job->copies = 0;
-	if (!r->en->o->check && !INPUT_GIVEN((lender ?: r)->en->o, timeout_s))
+	if (!r->en->o->check && (job->trial.is_optional || !INPUT_GIVEN((lender ?: r)->en->o, timeout_s)))
 		patience_shorten(job, r->source->usual_ms ?: lender ? lender->source->usual_ms : 0);
 	lanes_start(r->lanes, &job->trial, r->en->o->check && !job->is_copy, &r->en->e);
 }

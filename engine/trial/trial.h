@@ -15,6 +15,7 @@ struct trial {
 	bool should_fail;         /* a failure is the wanted result, and does not fail the command */
 	bool confirm;             /* a failure that simrun's instruments may have caused is repeated without them */
 	bool may_be_cut;          /* it gets a short wall-clock limit first; see engine/patience.c */
+	bool is_optional;         /* it gets that limit despite -timeout, and no repetition after it */
 	bool expects_workload;    /* the command has faults_after_setup only if it runs `simrun workload` */
 	int64_t throttle_from_ns; /* from then on, -throttle may keep it below cfg.until_calls; 0: it may not */
 	void *user;               /* the source's */

@@ -282,6 +282,7 @@ static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
 
 	t->user = b->v[n];
 	t->may_be_cut = b->v[n]->may_be_cut;
+	t->is_optional = b->v[n]->is_ahead;
 	shrinker_join_family(b->s, &t->cfg);
 	t->scenario = b->s->o->scenario;
 	shrinker_configure(c, &t->cfg, &t->faults, &t->scenario);
@@ -302,8 +303,10 @@ static void attempted(void *ctx, struct trial *t)
 	struct shrinker *s = ((struct batch *)ctx)->s;
 
 	remember(s, a, t->res);
-	if (a->is_ahead)
+	if (a->is_ahead) {
+		s->may_scout &= !t->timed_out; /* further guesses would hold up the passes again */
 		return;
+	}
 	s->runs++;
 	s->timeouts += t->timed_out && !a->is_probe;
 	a->done = true;

@@ -78,7 +78,7 @@ struct shrinker {
 	struct causes causes;    /* of the best run; the last passes add them */
 
 	/* See scout.h. */
-	bool may_scout;         /* the passes are under way */
+	bool may_scout;         /* the passes are under way, and no guess has timed out */
 	struct scout *scout;    /* NULL unless this process is one */
 	struct buf best_result; /* packed */
 	bool has_long_startup;  /* a snapshot has saved much of a run */

@@ -42,6 +42,16 @@ simrun workload register -clients 2 -keys 2 -for 1s -rate 10 -min-ops 1 \
 END
 same_with_jobs 'a workload' 'needs 1 fault: db ' '-runs 12' -fault crash:node=db,at=300ms,downtime=1ms sh workload.sh
 
+cat >endless.sh <<'END'
+for n in a b c; do SIMRUN_NODE=$n sh -c "echo >>$n; exec sleep 999" & done
+sleep 500
+[ $(wc -l <a) = 1 ] || exit 1
+[ $(wc -l <c) = 1 ] || while :; do :; done
+END
+exits 1 'a run that is endless without its first fault' simrun -q -seed 2 -timeout 3600s \
+	-fault crash:node=a,at=1s,downtime=1ms -fault crash:node=b,at=2s,downtime=1ms -fault crash:node=c,at=3s,downtime=1ms sh endless.sh
+answers 1 'the shrink does not wait for that wrong guess' 'needs 1 fault: a ' simrun shrink -j 6 -timeout 3600s seed-2
+
 hunt() { # JOBS
 	rm -rf .simrun
 	answers 1 "a hunt with -j $1" 'passes with -durable' simrun hunt -v -seed 1 -runs 2 -j "$1" "${power[@]}" sh disk.sh
