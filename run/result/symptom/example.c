@@ -46,14 +46,29 @@ json_t *example_of_reason(const char *reason)
 	return json_pack("{s:o*}", "reason", reason ? json_bytes(reason, strnlen(reason, REASON_BYTES)) : NULL);
 }
 
-/* The two operations that contradict each other most directly, in the order of their calls. */
-json_t *example_of_part(const struct part_result *p)
+struct pair {
+	uint32_t first, last;
+};
+
+/* The two operations that contradict each other most directly. enum why says what each of a reason's is. */
+static struct pair contradiction(const struct part_result *p)
 {
 	const bool is_named = p->why.why != WHY_SEARCH && p->why.nop;
 	const uint32_t *ops = is_named ? p->why.op : p->core, n = is_named ? p->why.nop : p->ncore;
-	const struct op *first = op_of_lop(p->part, ops[n - MIN(n, 2U)]), *last = op_of_lop(p->part, ops[n - 1]);
-	const bool speaks_for_itself =
-		p->why.why == WHY_STALE && last->reads && p->part->ops[ops[n - 1]].code == C_READ;
+
+	if (n == 3 && (p->why.why == WHY_LOST || p->why.why == WHY_LIFO))
+		return (struct pair){ops[1], ops[0]};
+	if (n == 3 && p->why.why == WHY_ORDER) /* the first element never came out */
+		return (struct pair){ops[0], ops[2]};
+	return (struct pair){ops[n - MIN(n, 2U)], ops[n - 1]};
+}
+
+/* The operations are in the order of their calls. */
+json_t *example_of_part(const struct part_result *p)
+{
+	const struct pair ops = contradiction(p);
+	const struct op *first = op_of_lop(p->part, ops.first), *last = op_of_lop(p->part, ops.last);
+	const bool speaks_for_itself = p->why.why == WHY_STALE && last->reads && p->part->ops[ops.last].code == C_READ;
 	json_t *example = example_of_reason(speaks_for_itself ? NULL : p->words.data), *list = json_array();
 
 	json_array_append_new(list, operation_json(p->part->h, first));

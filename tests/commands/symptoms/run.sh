@@ -226,6 +226,22 @@ END
 	answers 129 'a workload with a policy' 'only nodes are restarted' "${run[@]}" -c bad.json
 }
 
+heading() { # MODEL REGEX OPERATION...: each is NAME:INPUT:OUTPUT
+	local op name input output
+	for op in "${@:3}"; do
+		IFS=: read -r name input output <<<"$op"
+		echo "simrun op -json ok \$(simrun op invoke 0 $name k $input) '${output:-null}'; sleep 1"
+	done >history.sh
+	answers 1 "the heading of a $1 has the operations that contradict each other" "^failure 1 of 1.*: $2" \
+		simrun hunt -runs 1 -shrink 0 -model "$1" sh history.sh
+}
+
+part_headings() {
+	heading set 'add 1 was acknowledged, then read returned \["2"\]' add:1 add:2 'read::["2"]'
+	heading queue 'enqueue 1 was acknowledged, then dequeue returned 2' enqueue:1 enqueue:2 'dequeue::"2"'
+	heading stack 'push 2 was acknowledged, then pop returned 1' push:1 push:2 'pop::"1"' 'pop::"2"'
+}
+
 part_hints() {
 	local variables=(env GOMODCACHE=/m PYTHONPATH=/p LD_LIBRARY_PATH=/l)
 	exits 1 'a failure without a toolchain' "${variables[@]}" "${run[@]}" false
@@ -241,7 +257,7 @@ part_hints() {
 	answers 0 'every test skips' 'every test was skipped; .* without -env' "${run[@]}" echo '=== 2 skipped in 0.01s ==='
 }
 
-(($#)) || set -- panics python deadlocks sources finds checker forbidden restart hints
+(($#)) || set -- panics python deadlocks sources finds checker headings forbidden restart hints
 for part; do
 	"part_$part"
 done
