@@ -253,6 +253,18 @@ static void note_denial(struct workload *w, struct client *client, bool is_denie
 			     client->trouble.data, w->sessions.protocol->scheme);
 }
 
+/* Nodes without an address share 127.0.0.1. The run would pass without having read the other servers. */
+static void refuse_alias(struct workload *w, const struct client *client)
+{
+	const struct url *alias = w->phase < PHASE_LOAD ? session_alias(client->session) : NULL;
+
+	if (alias)
+		workload_end(w, WORKLOAD_BAD_CLIENT, "two targets are one server",
+			     "%s and another target are one server, as both names mean 127.0.0.1; "
+			     "list the addresses that the servers listen on, or use simrun start NAME -ip ADDRESS",
+			     alias->authority);
+}
+
 /* As find_answer(), for a built-in client, which may be idle. */
 static bool find_reply(struct workload *w, struct client *client, struct answer *answer)
 {
@@ -269,6 +281,7 @@ static bool find_reply(struct workload *w, struct client *client, struct answer 
 		*answer = answer_of_value(w->kind, client->request, result->value);
 	note_answer(w, client, answer, result->text.data, result->text.len);
 	note_denial(w, client, result->is_denied);
+	refuse_alias(w, client);
 	return true;
 }
 

@@ -24,6 +24,7 @@ struct session {
 	struct channel channels[ROUTES];
 	bool reconnects; /* now and then, so that servers also accept connections under faults */
 	uint64_t requests;
+	bool is_at_localhost; /* its own target has answered there */
 
 	const json_t *request; /* NULL: it is idle */
 	bool in_setup;
@@ -199,6 +200,8 @@ static void end_try(struct session *s, enum wire_step step, bool has_time)
 	s->result.value = s->attempt.value;
 	s->result.is_denied = step == WIRE_DENIED;
 	describe_try(s, &s->result.text);
+	if (step != WIRE_UNCLEAR && s->channel == &s->channels[ROUTE_OWN])
+		s->is_at_localhost = socket_is_to_localhost(s->channel->socket);
 	if (step == WIRE_UNCLEAR || step == WIRE_DENIED || s->attempt.closes || !s->channel->is_logged_in)
 		close_channel(s, s->channel);
 	if (step == WIRE_REDIRECTED && s->redirects < REDIRECTS_MAX) {
@@ -241,6 +244,19 @@ const struct session_result *session_poll(struct session *s)
 		end_try(s, step, true);
 	}
 	return &s->result;
+}
+
+const struct url *session_alias(const struct session *s)
+{
+	const struct url *own = &s->all->targets[s->own];
+
+	for (const struct session *other = s->all->v; s->is_at_localhost && other < s->all->v + s->all->n; other++) {
+		const struct url *url = &s->all->targets[other->own];
+
+		if (other->is_at_localhost && url->port == own->port && !url_same_server(url, own))
+			return url;
+	}
+	return NULL;
 }
 
 const struct session_result *session_abandon(struct session *s, const char *why)

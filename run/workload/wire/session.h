@@ -46,6 +46,8 @@ struct session *session_at(struct sessions *all, size_t i);
 void session_send(struct session *s, const json_t *request, bool in_setup);
 /* Handles what has arrived, also for an idle session. Returns the result of a request once, and otherwise NULL. */
 const struct session_result *session_poll(struct session *s);
+/* Another target that has answered at the same port of 127.0.0.1 as the session's own, under another name; or NULL. */
+const struct url *session_alias(const struct session *s);
 /* Gives up the open request. */
 const struct session_result *session_abandon(struct session *s, const char *why);
 /* Closes the connections, and forgets the request. */

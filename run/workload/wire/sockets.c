@@ -69,6 +69,11 @@ const char *socket_end_text(const struct client_socket *s)
 
 /* ---- addresses ---- */
 
+bool socket_is_to_localhost(const struct client_socket *s)
+{
+	return s->address.v4.sin_family == AF_INET && s->address.v4.sin_addr.s_addr == htonl(INADDR_LOOPBACK);
+}
+
 /* Of several addresses the first one of IPv4 wins, because more servers listen there. */
 static void offer_address(struct client_socket *s, const char *text)
 {

@@ -54,6 +54,8 @@ void socket_connect(struct sockets *all, struct client_socket *s, const struct u
 /* Closes the connection, if there is one, and empties the place. */
 void socket_close(struct sockets *all, struct client_socket *s);
 const char *socket_end_text(const struct client_socket *s);
+/* Whether the server's address is 127.0.0.1. */
+bool socket_is_to_localhost(const struct client_socket *s);
 
 /* As children_result(), children_work() and children_wait(). */
 void sockets_result(struct sockets *all, int64_t result);

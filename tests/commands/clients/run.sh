@@ -95,6 +95,11 @@ part_redis_replicas() {
 	sed -i '2a (sleep 2; redis-cli -p 7001 failover; sleep 0.5; redis-cli -p 7002 role) \&' test.sh
 	succeeds 'redis: a failover' "${calm[@]}" ./test.sh queue -for 3s
 	says 'redis: it took place' '^master$'
+	script "SIMRUN_NODE=a $redis --bind 127.0.0.1 & SIMRUN_NODE=b $redis --bind 127.0.0.2 &" redis://a,redis://b
+	answers 125 'redis: two names of one address' ' [ab] and another target are one server' "${calm[@]}" ./test.sh set
+	answers 1 'redis: the addresses reach both servers' 'is not linearizable' \
+		"${calm[@]}" ./test.sh set -targets redis://a,redis://127.0.0.2 -within 1s
+	succeeds 'redis: a target may be repeated' "${calm[@]}" ./test.sh set -targets redis://a,redis://a
 }
 
 part_hosts() {
