@@ -62,6 +62,8 @@ static void add_whole(const struct find_line *line, struct buf *out)
 {
 	static const char *const leads[] = {[ROLE_PAGE] = "page:  ", [ROLE_DEBUG] = "debug: ", [ROLE_KEEP] = "keep:  "};
 
+	if (line->is_kept)
+		terminal_keep_whole(line->text);
 	buf_addf(out, "%s%s%s\n", line->is_deep ? "    " : "  ", leads[line->role] ?: "", line->text);
 }
 

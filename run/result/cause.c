@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "run/config/json_text.h"
 #include "run/config_table.h"
+#include "run/result/older.h"
 #include "run/result/wording.h"
 
 #include <stdlib.h>
@@ -86,13 +87,22 @@ static json_t *texts_json(const struct strvec *texts)
 	return array;
 }
 
+static json_t *preemptions_json(const struct cause *cause)
+{
+	json_t *indexes = cause->preemptions ? json_array() : NULL;
+
+	for (uint32_t rest = cause->preemptions; rest; rest &= rest - 1)
+		json_array_append_new(indexes, json_integer(__builtin_ctz(rest)));
+	return indexes;
+}
+
 static json_t *cause_json(const struct cause *cause)
 {
-	return json_pack("{s:s, s:o*, s:o*, s:o, s:O*, s:b, s:b, s:O*}", "kind", cause->kind, "key",
+	return json_pack("{s:s, s:o*, s:o*, s:o, s:O*, s:b, s:b, s:O*, s:o*}", "kind", cause->kind, "key",
 			 cause->key ? json_bytes(cause->key, strlen(cause->key)) : NULL, "places",
 			 cause->places.n ? texts_json(&cause->places) : NULL, "sentences",
 			 texts_json(&cause->sentences), "remedy", cause->remedy, "proved", cause->proved, "needs_posix",
-			 cause->needs_posix, "details", cause->details);
+			 cause->needs_posix, "details", cause->details, "preemptions", preemptions_json(cause));
 }
 
 json_t *causes_json(const struct causes *list)
@@ -140,6 +150,17 @@ static void derive_places(struct cause *cause)
 	free(key);
 }
 
+static void read_preemptions(struct cause *cause, const json_t *indexes)
+{
+	for (size_t i = 0; i < MIN(cause->sentences.n, (size_t)32); i++) {
+		bool names = !indexes && older_names_preemption(cause->sentences.v[i]);
+
+		for (size_t k = 0; k < json_array_size(indexes); k++)
+			names |= json_integer_value(json_array_get(indexes, k)) == (json_int_t)i;
+		cause->preemptions |= (uint32_t)names << i;
+	}
+}
+
 void causes_from_json(struct causes *list, const json_t *array)
 {
 	for (size_t i = 0; i < json_array_size(array); i++) {
@@ -154,6 +175,7 @@ void causes_from_json(struct causes *list, const json_t *array)
 		cause->key = key ? xstrdup(key) : NULL;
 		read_texts(&cause->places, json_object_get(object, "places"));
 		read_texts(&cause->sentences, json_object_get(object, "sentences"));
+		read_preemptions(cause, json_object_get(object, "preemptions"));
 		cause->remedy = object_member(object, "remedy");
 		cause->details = object_member(object, "details");
 		cause->proved = json_is_true(json_object_get(object, "proved"));

@@ -32,7 +32,7 @@ struct cause {
 	 * unescaped.
 	 */
 	struct strvec sentences;
-	uint32_t preemptions; /* a bit for each of the first sentences that names a preempted thread; not stored */
+	uint32_t preemptions; /* a bit for each of the first sentences that names a preempted thread */
 	/*
 	 * An object. Each member is named as a list option in run.json, and has the elements to add to that list:
 	 * {"durable": ["write:data/log"]}. NULL: no remedy is known.

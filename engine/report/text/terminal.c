@@ -1,7 +1,9 @@
 #include "engine/report/text/terminal.h"
 
 #include "base/err.h"
+#include "base/map.h"
 #include "base/mem.h"
+#include "base/mix.h"
 #include "base/printable.h"
 
 #include <stdlib.h>
@@ -128,16 +130,29 @@ static const struct line_style *style_of(const char *line)
 	return &none;
 }
 
-/* Commands, paths, guests' output and the line that scripts read about a race. */
+/* A mark within a line would also reach the pages and files that share its text, so the lines are listed here. */
+static struct map whole_lines;
+
+static uint64_t key_of(const char *line)
+{
+	return mix_text(0, line + strspn(line, " "));
+}
+
+void terminal_keep_whole(const char *line)
+{
+	map_increment(&whole_lines, key_of(line));
+}
+
+/* Those lines, and commands, paths and guests' output. */
 static bool must_stay_whole(const char *line)
 {
 	static const char *const marks[] = {
-		"simrun ", "  debug: ", "  page: ", "  run folder: ", " | ", "is preempted", ":id=", "  avoided in "};
+		"simrun ", "  debug: ", "  page: ", "  run folder: ", " | ", ":id=", "  avoided in "};
 
 	for (size_t i = 0; i < ARRAY_LEN(marks); i++)
 		if (strstr(line, marks[i]))
 			return true;
-	return false;
+	return map_count(&whole_lines, key_of(line)) > 0;
 }
 
 /* The length of the longest run of whole words that fits, or of the first word. */

@@ -13,6 +13,8 @@ bool terminal_is_capable(FILE *stream);
 size_t terminal_width(FILE *stream);
 /* The size that a find must fit, which is at least 80 by 24. False if the stream is no terminal. */
 bool terminal_size(FILE *stream, size_t *columns, size_t *rows);
+/* No terminal_stream() will wrap this escaped line, however it is indented. */
+void terminal_keep_whole(const char *line);
 /* The most rows that escaped lines take, whether simrun or the terminal wraps them. */
 size_t terminal_rows(const char *lines, size_t columns);
 /* Appends the first line of escaped text without its newline. If that is wider than `columns`, it ends with "...". */

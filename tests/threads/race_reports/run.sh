@@ -16,6 +16,10 @@ lost_update() {
 		simrun hunt -q -j 1 -until-fail -runs 100 ./counter
 	says 'and the other side' '^  thread [0-9]+ meanwhile writes plain in add \(counter.c:[0-9]+\)'
 	dir=$(stored)
+	equal 'the cause marks that sentence' "$(cause "$dir" '.sentences[.preemptions[0]] | test("is preempted")')" true
+	answers 1 'a narrow terminal does not wrap it' 'is preempted .* in add .*writes plain' \
+		python3 "$top/tests/commands/pages/on_terminal.py" 40 simrun shrink -j 1 "$dir"
+	says 'but wraps the other side' 'meanwhile writes plain in add$'
 	answers 1 'replay shows the stored explanation' 'meanwhile writes plain' simrun replay "$dir"
 	equal 'the remedy is proved' "$(cause "$dir" '"\(.kind) \(.proved)"')" 'race true'
 	cause "$dir" .key >"$out_file"
