@@ -85,7 +85,7 @@ if [[ ${1-} = format* ]]; then
 	((format < 2)) || parts+=(searches clients)
 	((format < 3)) || parts+=(workloads scenarios threads flaky)
 	((format < 4)) || parts+=(finds inputs)
-	((format < 5)) || parts+=(answers sandboxes pins)
+	((format < 5)) || parts+=(answers sandboxes pins conversations)
 	((format != 5)) || parts+=(guessed)
 	((format < 6)) || parts+=(transports)
 	parts+=(schemas)
