@@ -56,9 +56,10 @@ static void add_new_lines(const struct find_record *f, bool shows_driver, struct
 	find_record_lines(f, false, out);
 	for (size_t i = kept; i < out->n; i++) {
 		const struct find_line *line = &out->v[i];
+		const bool is_of_failed_node =
+			line->role == ROLE_OUTPUT && (line->rank == RANK_SYMPTOM || line->rank == RANK_REACTION);
 
-		if (line->role == ROLE_HINT ||
-		    (line->role == ROLE_OUTPUT && line->rank != RANK_CONTEXT && is_of_driver && shows_driver))
+		if (line->role == ROLE_HINT || (is_of_failed_node && is_of_driver && shows_driver))
 			free(line->text);
 		else
 			out->v[kept++] = *line;

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/pack/folder.h"
+#include "engine/report/recorded_failure.h"
 #include "engine/threads/race.h"
 #include "run/result/conversation/compare.h"
 #include "run/result/symptom/symptom.h"
@@ -324,6 +325,16 @@ static void print_with_result(void *ctx, struct trial *t)
 	result(last, t);
 }
 
+/* Those tests of the find that the smaller run still fails. */
+static void keep_other_tests(const json_t *recorded, const char *to)
+{
+	const json_t *tests = json_object_get(recorded, RECORDED_OTHER_TESTS);
+	const char *key;
+
+	for (size_t i = 0; (key = json_string_value(json_array_get(tests, i))); i++)
+		free(recorded_failure_add_test(to, key));
+}
+
 /* A path beside the run directory that is also valid in the launch directory. The caller frees it. */
 static char *beside(const char *dir, const char *launch)
 {
@@ -357,6 +368,8 @@ int shrink_command(const char *word, struct run_options *o)
 		s.en.tally.signal = 0; /* as during the search, the result is still stored */
 		s.en.tally.total = 1;
 		engine_run(&s.en, &source);
+		if (last.stored)
+			keep_other_tests(s.recorded, to);
 		if (!last.printed)
 			print_found(&s, &(struct buf){0});
 	}

@@ -387,12 +387,15 @@ static void note_end(struct sim *s, struct connection *c, const struct capture_t
 	decoder_switch(&c->decoder, &protocol_opaque);
 }
 
-static void note_socket_closed(struct sim *s, const struct direction *d)
+static void note_socket_closed(struct sim *s, const struct connection *c, unsigned side)
 {
-	struct talk_event *connect = event_of(s->recorder, d->last[TALK_CONNECT]);
+	struct talk_event *connect = event_of(s->recorder, c->side[0].last[TALK_CONNECT]);
+	int64_t *ns;
 
-	if (connect)
-		connect->closed_ns = connect->closed_ns ?: sim_elapsed_ns(s);
+	if (!connect)
+		return;
+	ns = side ? &connect->server_closed_ns : &connect->closed_ns;
+	*ns = *ns ?: sim_elapsed_ns(s);
 }
 
 static void take_traffic(struct net *net, const struct capture_traffic *t)
@@ -421,7 +424,7 @@ static void take_traffic(struct net *net, const struct capture_traffic *t)
 		c->number = r->connections.len;
 	}
 	if (t->what == TRAFFIC_CLOSE && t->stage == TRAFFIC_WRITTEN)
-		note_socket_closed(s, &c->side[t->side]);
+		note_socket_closed(s, c, t->side);
 	else if (t->what != TRAFFIC_DATA)
 		take_control(s, c, t);
 	else if (t->stage == TRAFFIC_WRITTEN || t->stage == TRAFFIC_FORGED)

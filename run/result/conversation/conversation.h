@@ -66,6 +66,7 @@ struct talk_event {
 
 	uint64_t tcp_key, offset;      /* capture_traffic.key, or 0; and the position of its data in the stream */
 	int64_t closed_ns;             /* of a connect: when the client closed its socket; or 0 */
+	int64_t server_closed_ns;      /* the same of the server, which sends nothing if it loses power */
 	const char *triggers, *hit_by; /* the ids of faults; or NULL */
 	const char *test;              /* the test function that begins to send with it; or NULL */
 };

@@ -73,11 +73,11 @@ static bool is_abandoned(const struct life *l)
 static char *describe(const struct lives *all, const struct life *l)
 {
 	const struct talk_event *c = l->connect;
+	const int64_t ended_ns = c->server_closed_ns ?: l->ended_by_server ? l->ended_by_server->time_ns : 0;
 	int64_t ns;
 
 	if (l->reply && l->reply->records.n && l->reply->records.v[l->reply->records.n - 1].in_transaction &&
-	    (l->hit || l->reply > all->first_fault) &&
-	    (ns = open_for(all, l, l->reply->time_ns, l->ended_by_server ? l->ended_by_server->time_ns : 0)) >= IDLE_NS)
+	    (l->hit || l->reply > all->first_fault) && (ns = open_for(all, l, l->reply->time_ns, ended_ns)) >= IDLE_NS)
 		return xasprintf("connection #%" PRIu64
 				 " of %s to %s is still in a transaction, %.1f s after its last reply",
 				 c->connection, c->from, c->to, (double)ns / 1e9);

@@ -152,7 +152,9 @@ END
 	dir=$(sed -n 's/^reproduce: simrun replay //p' out | tail -n 1)
 	exits 1 'retest' simrun retest -runs 3 "$dir"
 	equal 'it lists both tests' "$(grep -o 'symptom: .*' out | xargs)" 'symptom: apples fails symptom: pears fails'
+	simrun pin "$dir" two.pin.json >/dev/null
 	sed -i 's/not ok 1/ok 1/' two.sh
+	answers 1 'its pin still fails when only the first test is mended' 'fails in the same way' simrun retest -runs 1 two.pin.json
 	answers 1 'the second test alone is still that find' 'fails in the same way' simrun retest -runs 1 "$dir"
 }
 

@@ -87,6 +87,24 @@ def stream() -> None:
     sys.exit(server.recv(99).count(b"ok") != 12)
 
 
+def database() -> None:
+    """Speaks PostgreSQL's protocol, and answers each query as if it were BEGIN."""
+    client = socket.create_server(("10.0.0.9", 7000)).accept()[0]
+    client.recv(99)
+    client.sendall(b"Z\0\0\0\5I")
+    with contextlib.suppress(OSError):
+        while client.recv(99):
+            client.sendall(b"Z\0\0\0\5T")
+
+
+def transaction() -> None:
+    server = socket.create_connection(("10.0.0.9", 7000), 3)
+    for message in b"\0\0\0\x10\0\3\0\0user\0a\0\0", b"Q\0\0\0\nBEGIN\0", b"Q\0\0\0\rSELECT 1\0":
+        time.sleep(1)
+        server.sendall(message)
+        server.recv(99)
+
+
 def save() -> None:
     with contextlib.suppress(OSError):
         os.write(os.open("saved", os.O_WRONLY | os.O_CREAT), b"data")

@@ -8,8 +8,10 @@ server="SIMRUN_NODE=db $app serve & sleep 0.5;"
 hunt=(simrun hunt -j 1 -seed 1 -runs 2 -faults none)
 out_file=$work/out
 
+find_dir() { sed -n 's/^reproduce: .* replay //p' "$out_file" | tail -n 1; }
+
 pin_find() { # FILE
-	simrun pin "$(sed -n 's/^reproduce: .* replay //p' "$out_file" | tail -n 1)" "$1" >/dev/null
+	simrun pin "$(find_dir)" "$1" >/dev/null
 }
 
 tests_of_one_run() {
@@ -26,10 +28,15 @@ tests_of_one_run() {
 	says "it has the failed test's request" 'driver -> db .*GET order 1'
 	silent 'and nothing of a later test' 'a complaint|GET later'
 	pin_find all/bug.json
+	exits 1 'it is shrunk again' simrun shrink -j 1 -runs 1 "$(find_dir)"
+	pin_find shrunk.json
+	equal 'and keeps the other test' "$(jq -c .failure.other_tests shrunk.json)" "$(jq -c .failure.other_tests all/bug.json)"
 	answers 0 'its pin accepts both tests' '^known, in 1 run' "${crash[@]}" -known all sh -c "$server $app suite"
 	jq 'del(.failure.other_tests)' all/bug.json >one/bug.json
 	answers 1 'a pin of one test does not' '^failure 1 of 1, .*test_b' "${crash[@]}" -known one sh -c "$server $app suite"
 	says 'but matches its own' '^known, in 1 run'
+	answers 1 "a single run on a terminal has the server's exception" "db \\| KeyError: 'no such order' in handle" \
+		python3 "$top/tests/commands/pages/on_terminal.py" 80x24 simrun "${crash[@]: -2}" sh -c "$server $app suite"
 }
 
 connections() {
@@ -56,6 +63,16 @@ connections() {
 	answers 1 'has them too' ' 55\.[0-9]+s .*reading 11.*stays in the send buffer' simrun replay -messages all seed-1
 }
 
+transactions() {
+	local script="SIMRUN_NODE=db SIMRUN_IP=10.0.0.9 $app database & sleep 0.5; $app transaction"
+
+	answers 1 'a silence leaves a transaction' '^  left behind: .* is still in a transaction' \
+		"${hunt[@]}" -shrink 0 -fault silence:data=SELECT sh -c "$script"
+	answers 1 'a power loss of the server' 'driver -> db .*SELECT 1' \
+		"${hunt[@]}" -shrink 0 -fault power:node=db,at=3s,downtime=20s sh -c "$script"
+	silent 'ends it without a word' 'still in a transaction'
+}
+
 disk() {
 	answers 1 'a failed write has its line' '^  db: write fails with ENOSPC  at shown.py:[0-9]+, from' \
 		"${hunt[@]}" -shrink 2 -fault errno:call=write,path=saved,errno=ENOSPC sh -c "SIMRUN_NODE=db $app save; test -s saved"
@@ -63,5 +80,6 @@ disk() {
 
 tests_of_one_run
 connections
+transactions
 disk
 done_testing
