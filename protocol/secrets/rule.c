@@ -163,7 +163,7 @@ static bool is_setting(const char *name, const char *value, size_t n)
 		       name) ||
 	       (matches("*auth?(_*)_@(url|uri|endpoint)", name) && !contains_sign(name, WITHIN)) ||
 	       matches("@(--no-*|*public_key|gpg_key)", name) || !strcmp(name, "PWD") || !strcmp(name, "OLDPWD") ||
-	       matches("@(yes|no|true|false|on|off|none|trust)", text) ||
+	       matches("@(yes|no|true|false|on|off|none|trust|scram-sha-@(1|256|512))", text) ||
 	       (n <= LONGEST_COUNT && strspn(text, DIGITS) == n) || is_existing_path(text);
 }
 

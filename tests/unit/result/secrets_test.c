@@ -68,6 +68,7 @@ static void commands(void **state)
 		 ""},
 		{"curl http://host:80/a@b ssh://git@host db://u:$PW@host", ""},
 		{"token=$(get) pass=0 sig=term initdb --auth=trust --password -v", ""},
+		{"initdb --auth=scram-sha-256 -c password_encryption=SCRAM-SHA-256", ""},
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
