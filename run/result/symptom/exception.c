@@ -51,7 +51,13 @@ static void prefer_own_java_frame(const struct printed *p, struct symptom *out)
 		}
 }
 
-/* Java and Node.js. The latter adds the members of an error, between braces. */
+/* After its frames, Node.js adds the members of an error, between braces. */
+static size_t skip_members(const struct printed *p, size_t end)
+{
+	return text_matches(printed_at(p, end - 1), "\\{$", NULL) ? skip(p, end, "^(  |\\}$)") : end;
+}
+
+/* Java and Node.js. */
 static size_t read_frames(const struct printed *p, size_t at, struct symptom *out)
 {
 	const size_t frames = printed_find(p, at + 1, at + MESSAGE_LINES, FRAME "|" NAMES_EXCEPTION, NULL);
@@ -67,7 +73,22 @@ static size_t read_frames(const struct printed *p, size_t at, struct symptom *ou
 	if (!formats_final_trace(&trace, out))
 		return 0;
 	prefer_own_java_frame(&trace, out);
-	return text_matches(printed_at(p, end - 1), "\\{$", NULL) ? skip(p, end, "^(  |\\}$)") : end;
+	return skip_members(p, end);
+}
+
+/* An error of Node.js may be named just "error", as a database's are. So is a log level, so a frame must follow. */
+static size_t read_plain_error(const struct printed *p, size_t at, struct symptom *out)
+{
+	struct captures c;
+	size_t end;
+
+	if (!text_matches(printed_at(p, at + 1), "^ +at .*:[0-9]+:[0-9]+", NULL) ||
+	    !text_matches(printed_at(p, at), "(error: .*)", &c))
+		return 0;
+	end = skip(p, at + 1, FRAME);
+	SYMPTOM_SET(out->message, c.group[1]);
+	read_node_frames(p, at, end, out);
+	return skip_members(p, end);
 }
 
 /* net/http recovers from the panic of a handler, and logs it. */
@@ -98,7 +119,8 @@ size_t exception_read(const struct printed *p, size_t at, struct symptom *out)
 		const char *clue;
 		size_t (*read)(const struct printed *p, size_t at, struct symptom *out);
 	} readers[] = {{"Traceback (", read_python}, {" panicked at ", read_rust}, {"panic", read_go},
-		       {"Exception", read_frames},   {"Error", read_frames},       {"Throwable", read_frames}};
+		       {"Exception", read_frames},   {"Error", read_frames},       {"Throwable", read_frames},
+		       {"error: ", read_plain_error}};
 
 	for (size_t i = 0; i < ARRAY_LEN(readers); i++) {
 		size_t end;

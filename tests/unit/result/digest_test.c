@@ -27,6 +27,9 @@ static const struct row {
 	 "1 SEVERE Error: request|1!java.io.EOFException in shop.Api.get (Api.java:3)|1 next|"},
 	{"Error: closed\n    at run (/a/node_modules/db/index.js:9:1)\n    at get (/a/api.js:3:7) {\n  code: 5\n}\nnext\n",
 	 "1!Error: closed in get (api.js:3)|1 next|"},
+	{"error: retrying\nPOST / error: deadlock detected\n    at /a/node_modules/db/index.js:9:1\n"
+	 "    at get (/a/api.js:3:7) {\n  code: '40P01'\n}\nnext\n",
+	 "1 error: retrying|1!error: deadlock detected in get (api.js:3)|1 next|"},
 	{"12:00 http: panic serving a: no row\ngoroutine 7 [running]:\nnet/http.(*conn).serve.func1()\n"
 	 "\t/usr/lib/go/src/net/http/server.go:1850 +0xbf\nmain.get({0x1})\n\t/a/api.go:3 +0x27\nnext\n",
 	 "1!panic serving a: no row in main.get (api.go:3)|1 next|"},
