@@ -19,6 +19,7 @@ struct life {
 	const struct talk_event *connect, *request, *reply; /* the last of each */
 	const struct talk_event *hit;                       /* the last event that a fault has affected */
 	const struct talk_event *ended_by_server;
+	bool has_written; /* in its current transaction; some clients always idle in one that only reads */
 };
 
 struct lives {
@@ -34,12 +35,27 @@ static bool is_affected(const struct lives *all, const struct talk_event *e)
 	return e->kind == TALK_DATA ? talk_is_late(e) : !e->from_client && e->time_ns == all->last_fault->time_ns;
 }
 
+static bool is_in_transaction(const struct talk_event *reply)
+{
+	return reply && reply->records.n && reply->records.v[reply->records.n - 1].in_transaction;
+}
+
+static void note_writes(struct life *l, const struct talk_event *request)
+{
+	if (l->request && l->reply && l->reply > l->request && !is_in_transaction(l->reply))
+		l->has_written = false;
+	for (size_t i = 0; i < request->records.n; i++)
+		l->has_written |= request->records.v[i].operation.changes;
+}
+
 static void follow(struct lives *all, struct talk_event *e)
 {
 	struct life *l = map_get(&all->by_connection, e->connection);
 
 	if (!l)
 		map_put(&all->by_connection, e->connection, l = xnew(struct life));
+	if (e->kind == TALK_DATA && e->from_client)
+		note_writes(l, e);
 	if (e->kind == TALK_CONNECT)
 		l->connect = e;
 	else if (e->kind == TALK_DATA)
@@ -76,8 +92,8 @@ static char *describe(const struct lives *all, const struct life *l)
 	const int64_t ended_ns = c->server_closed_ns ?: l->ended_by_server ? l->ended_by_server->time_ns : 0;
 	int64_t ns;
 
-	if (l->reply && l->reply->records.n && l->reply->records.v[l->reply->records.n - 1].in_transaction &&
-	    (l->hit || l->reply > all->first_fault) && (ns = open_for(all, l, l->reply->time_ns, ended_ns)) >= IDLE_NS)
+	if (is_in_transaction(l->reply) && (l->hit || l->has_written || l->reply > all->first_fault) &&
+	    (ns = open_for(all, l, l->reply->time_ns, ended_ns)) >= IDLE_NS)
 		return xasprintf("connection #%" PRIu64
 				 " of %s to %s is still in a transaction, %.1f s after its last reply",
 				 c->connection, c->from, c->to, (double)ns / 1e9);

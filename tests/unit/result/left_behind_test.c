@@ -15,7 +15,7 @@ enum { STEP_NS = 400000000 };
 /*
  * One event in each step, after a connect. q is a request and r a reply; Q and R never arrive, and L is read late. t is
  * a reply in a transaction. c and s are closes by the client and the server. o is a request on another connection. ! is
- * a fault, $ the failure, ? omitted events, and . for none.
+ * a fault, $ the failure, ? omitted events, and . for none. w is a request that writes.
  */
 static const struct row {
 	const char *events, *left;
@@ -36,6 +36,9 @@ static const struct row {
 	{"!qt...", "is still in a transaction, 1.6 s after"},
 	{"qt!Qc...", "is still in a transaction"},
 	{"qt!...", NULL},
+	{"wt!...", "is still in a transaction"}, /* the fault has hit another connection */
+	{"wtqt!...", "is still in a transaction"},
+	{"wtqrqt!...", NULL},
 	{"!qt.", NULL},
 	{"!qtqr...", NULL},
 	{"!qts...o", NULL},
@@ -43,15 +46,15 @@ static const struct row {
 
 static void add(struct conversation *c, char what, int64_t ns)
 {
-	static struct decoded_message in_transaction = {.in_transaction = true};
+	static struct decoded_message in_transaction = {.in_transaction = true}, writes = {.operation.changes = true};
 	static const enum talk_kind kinds[] = {TALK_CONNECT, TALK_CLOSE, TALK_FAULT, TALK_OMITTED, TALK_FAILURE};
 	static const char signs[] = "^s!?$";
 	const char *sign = strchr(signs, what);
 	struct talk_event e = {0,    sign ? kinds[sign - signs] : TALK_DATA, ns, ns, ns, "app",
-			       "db", .from_client = strchr("^qQo", what)};
+			       "db", .from_client = strchr("^qQow", what)};
 
 	e.connection = e.tcp_key = !talk_is_traffic(&e) ? 0 : what == 'o' ? 2 : 1;
-	e.records = (struct records){&in_transaction, what == 't'};
+	e.records = (struct records){what == 'w' ? &writes : &in_transaction, what == 't' || what == 'w'};
 	e.awaits_read = strchr("QR", what);
 	e.arrived_ns = e.awaits_read ? TALK_NEVER : what == 'L' ? ns + STEP_NS : ns;
 	if (what == 'c')
