@@ -1,6 +1,6 @@
 /*
  * Selectors name operations of the disk model by what they do and where: "create:data/wal-*", "write:log@2-5". The
- * option -durable and the setting lose= of a power loss take them (docs/guides/finds.md).
+ * option -durable and the setting lose= of a power loss take them (docs/reference/causes.md).
  */
 #ifndef FSFAULTS_SELECTOR_H
 #define FSFAULTS_SELECTOR_H

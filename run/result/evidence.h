@@ -38,6 +38,7 @@ enum gap {
 	GAP_UNFINISHED_CHECK, /* a program of "finally" */
 	GAP_DISTURBED,        /* what the search went on without */
 	GAP_UNTESTED_VALUE,   /* NAME=VALUE of -vary */
+	GAP_UNCOMPARED_CAUSE, /* none */
 };
 
 /* Appends a line that describes the gap. */

@@ -261,9 +261,9 @@ static void conclude(struct retest *r)
 			gap_add(&tally->gaps, GAP_IDLE_PIN, r->subject.plan.v[i].spec.id);
 	if (r->lacks_profile)
 		gap_add(&tally->gaps, GAP_NO_HUNT, "");
-	tally_gaps(tally, &r->gaps);
 	if (r->lacks_cause)
-		buf_adds(&r->gaps, UNCOMPARED_CAUSE "\n");
+		gap_add(&tally->gaps, GAP_UNCOMPARED_CAUSE, "");
+	tally_gaps(tally, &r->gaps);
 	if (!ARCH_X86_CODE)
 		buf_adds(&r->gaps, UNTESTED_SWITCHES "\n");
 	if (tally->worst == STATUS_PASS && (tally_doubts(&r->close, &r->doubt) || tally_doubts(tally, &r->doubt)))

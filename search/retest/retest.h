@@ -96,8 +96,6 @@ void retest_clear_failures(struct retest *r);
 
 /* ---- pinned_cause.c ---- */
 
-#define UNCOMPARED_CAUSE "-for left no time to check whether a listed failure has the stored cause"
-
 /* Whether the search must end, to leave the rest of -for to retest_compare_causes(). */
 bool retest_needs_time_for_causes(const struct retest *r);
 /* Unless a failure counts already, counts the first kept one that has the stored race or missing sync. */

@@ -132,7 +132,7 @@ static void print_warnings(const struct retest *r, FILE *out)
 			      out);
 	}
 	if (r->lacks_cause)
-		fputs("warning: " UNCOMPARED_CAUSE "\n", out);
+		fputs("warning: a listed failure may have the stored cause; raise -for to check that\n", out);
 	if (r->lacks_profile && !retest_first_failure(r))
 		fputs("warning: nothing was hunted, because no run without faults passes\n", out);
 	for (const char *line = r->stored.warnings.data, *end = line ? line + r->stored.warnings.len : NULL, *nl;

@@ -65,6 +65,9 @@ answers 0 'the fix passes beside a missing sync of another file' 'only listed' "
 store 'echo new >>index; sync; echo new >>log' 'the files differ'
 sed -i s/NODE=db/NODE=store/ test.sh
 answers 1 'a search that would fill -for leaves time for causes' 'with the same cause' "${retest[@]}" -runs 100000 -for 30s pin.json
+sed -i '1i for i in $(seq 100); do /bin/true; done' test.sh
+capture "${retest[@]}" -runs 100000 -for 3s pin.json
+holds 'and -strict does not pass if that time is too short' "$? == 1 || $? == 2"
 requires 'a test that gets a parameter' go pytest
 echo 'module shop' >go.mod
 cat >stock_test.go <<'END'
