@@ -179,7 +179,9 @@ unknown_release() {
 }
 
 seeds=${SEEDS:-1${1:+ 2 3 4}}
-[[ $# != 0 || $(node --version) == v2[0246].* ]] || set -- npm:22
+if [[ $# = 0 && $(node --version) != v2[0246].* ]]; then
+	if command -v micromamba >/dev/null; then set -- conda:22; else set -- npm:22; fi
+fi
 for source in "${@:-$(dirname "$(command -v node)")}"; do
 	use "$source" || continue
 	for seed in $seeds; do tiers "$seed"; done
