@@ -468,7 +468,7 @@ clean 'init: the same' "$(cmp simrun.json other.json && "$simrun" init - | cmp -
 run 1 'init: is a configuration' -c simrun.json -seed 1
 says 'init: its workload is started' 'client exited with status 127'
 sed 's,^\( *\)// ",\1",' simrun.json >full.json
-equal 'init: every member is there' "$(grep -c '^ *"' full.json)" 32
+equal 'init: every member is there' "$(grep -c '^ *"' full.json)" 33
 run 2 'init: its comments are members' -c full.json -seed 1 true
 says 'init: that a setup is waited for' 'setup was not complete'
 printf '{ // "one": "two"\n"env": {"A": "http://x\\"//y"}, // and\n"ops": 0}\n' >bad.json

@@ -124,6 +124,12 @@ static void test_outcomes(void **state)
 	plan_clear(&plan);
 }
 
+/* These need particular triggers, so test_lasting_faults() has them. */
+static bool is_about_lasting(const struct fault_kind *kind, const struct fault_param *p)
+{
+	return fault_kind_has(kind, "lasts") && (!strcmp(p->name, "lasts") || !strcmp(p->name, "times"));
+}
+
 /* With `all`, every setting is given, and each word is the last one that its setting has. */
 static void add_settings(struct buf *fault, const struct fault_kind *kind, bool all)
 {
@@ -134,7 +140,7 @@ static void add_settings(struct buf *fault, const struct fault_kind *kind, bool 
 		[FV_GROUPS] = "a|b+c", [FV_TEXT] = "write:x", [FV_SEED] = "7"};
 
 	for (const struct fault_param *p = kind->params; p->name; p++)
-		if (all || p->required)
+		if ((all && !is_about_lasting(kind, p)) || p->required)
 			buf_addf(fault, "%s=%s,", p->name, p->words ? strrchr(p->words, '|') + 1 : values[p->type]);
 	if ((kind->flags & KIND_CALL) && !kind->calls)
 		buf_adds(fault, "call=write,");
@@ -187,6 +193,18 @@ static void test_every_kind_with_every_trigger(void **state)
 		}
 }
 
+static void test_lasting_faults(void **state)
+{
+	for (const struct fault_kind *kind = fault_kinds; kind < fault_kinds + fault_nkinds(); kind++) {
+		if (!fault_kind_has(kind, "lasts"))
+			continue;
+		assert_true(check_kind(kind, "data=PUT,lasts=retries,times=7", "retr", true));
+		assert_false(check_kind(kind, "at=3s,lasts=retries", "", true));
+		assert_int_equal(check_kind(kind, "at=3s,lasts=beyond-quiet", "quiet", true),
+				 !strcmp(kind->name, "silence"));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -194,6 +212,7 @@ int main(void)
 		cmocka_unit_test(test_targets_and_settings),
 		cmocka_unit_test(test_outcomes),
 		cmocka_unit_test(test_every_kind_with_every_trigger),
+		cmocka_unit_test(test_lasting_faults),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
