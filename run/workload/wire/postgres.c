@@ -146,7 +146,8 @@ static enum wire_step begin(struct attempt *a)
 {
 	a->state = request_is(a->request, "read") ? SENT_READ : SENT_BEGIN;
 	if (a->state == SENT_BEGIN)
-		postgres_query(a, "BEGIN ISOLATION LEVEL %s; SHOW transaction_read_only", isolation_of(a->spec)->sql);
+		postgres_query(a, "BEGIN ISOLATION LEVEL %s; %sSHOW transaction_read_only", isolation_of(a->spec)->sql,
+			       postgres_settings(a));
 	else if (has_kind(a, &kind_bank))
 		postgres_query(a, "SELECT string_agg(v::text, ',' ORDER BY k) FROM %s", a->name);
 	else

@@ -7,7 +7,10 @@
 
 enum { VERSION_3_0 = 3 << 16, LENGTH_SIZE = 4, MESSAGE_MAX = 1 << 24 };
 enum { AUTH_OK = 0, AUTH_CLEARTEXT = 3, AUTH_MD5 = 5, AUTH_SASL = 10, AUTH_SASL_CONTINUE = 11, AUTH_SASL_FINAL = 12 };
-enum login_state { SENT_STARTUP, SENT_PASSWORD, SENT_SCRAM_FIRST, SENT_SCRAM_FINAL, SENT_SETTINGS };
+enum login_state { SENT_STARTUP, SENT_PASSWORD, SENT_SCRAM_FIRST, SENT_SCRAM_FINAL, SENT_SHOW };
+
+/* A fault can hide that the client has closed a connection. Its transaction would then keep its locks for hours. */
+#define IDLE_TIMEOUT "idle_in_transaction_session_timeout"
 
 /* ---- sending ---- */
 
@@ -190,6 +193,27 @@ static enum wire_step send_password(struct attempt *a, const struct postgres_rep
 	return send_message(a, "p", &body);
 }
 
+/* PgBouncer gives all its errors the code 08P01, also temporary ones, so only the text tells them apart. */
+static bool is_denial(struct cursor sqlstate, const char *text)
+{
+	return wire_take_prefix(&sqlstate, "28") ||
+	       (wire_equals(sqlstate, "08P01") && strstr(text, "authentication failed"));
+}
+
+/* The setting is local, because a pool gives the server's session to other clients after each transaction. */
+static enum wire_step end_login(struct attempt *a, bool has_idle_timeout)
+{
+	buf_reset(a->credentials);
+	if (has_idle_timeout)
+		buf_adds(a->credentials, "SET LOCAL " IDLE_TIMEOUT " = '10s'; ");
+	return WIRE_DONE;
+}
+
+const char *postgres_settings(const struct attempt *a)
+{
+	return a->credentials->len ? a->credentials->data : "";
+}
+
 enum wire_step postgres_login(struct attempt *a)
 {
 	struct postgres_reply r = postgres_reply(a);
@@ -197,10 +221,10 @@ enum wire_step postgres_login(struct attempt *a)
 
 	if (!a->sent)
 		return send_startup(a);
-	if (a->state == SENT_SETTINGS && r.is_ready) /* also if the server lacks the setting */
-		return WIRE_DONE;
+	if (a->state == SENT_SHOW && r.is_ready)
+		return end_login(a, !r.has_error);
 	if (r.has_error)
-		return wire_take_prefix(&r.sqlstate, "28") ? WIRE_DENIED : WIRE_UNCLEAR;
+		return is_denial(r.sqlstate, a->why.data) ? WIRE_DENIED : WIRE_UNCLEAR;
 	if (a->state == SENT_STARTUP && !r.is_ready)
 		return send_password(a, &r);
 	if (a->state == SENT_SCRAM_FIRST && r.authentication == AUTH_SASL_CONTINUE &&
@@ -211,9 +235,7 @@ enum wire_step postgres_login(struct attempt *a)
 	if (!r.is_ready || a->state == SENT_SCRAM_FIRST ||
 	    (a->state == SENT_SCRAM_FINAL && !wire_equals(r.signature, a->credentials->data)))
 		return wire_end(a, WIRE_UNCLEAR, "invalid reply during authentication");
-	/* A fault can hide that the client has closed a connection. Its transaction would then keep its locks for
-	 * hours. */
-	a->state = SENT_SETTINGS;
-	postgres_query(a, "SET idle_in_transaction_session_timeout = '10s'");
+	a->state = SENT_SHOW;
+	postgres_query(a, "SHOW " IDLE_TIMEOUT);
 	return WIRE_SEND_HARMLESS;
 }

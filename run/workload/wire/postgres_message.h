@@ -18,6 +18,8 @@ struct postgres_reply {
 
 enum reply_state postgres_frame(struct reply_reader *r, const struct buf *input, bool at_eof);
 enum wire_step postgres_login(struct attempt *a);
+/* After the login: the statements that follow each BEGIN, with their semicolons. */
+const char *postgres_settings(const struct attempt *a);
 /* Sets a->message. */
 void postgres_query(struct attempt *a, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Parses a->reply. An error or a warning sets a->why. */

@@ -33,7 +33,7 @@ struct dialogue {
 #define TRANSFER "bank", "{\"type\":\"transfer\",\"from\":1,\"to\":0,\"amount\":5}"
 
 #define QUEUED "+OK\r\n", "+QUEUED\r\n", "+QUEUED\r\n"
-#define LOGIN "R~~~~|ZI|", "CSET~|ZI|"
+#define LOGIN "R~~~~|ZI|", "CSHOW~|ZI|"
 #define ROW(length, text) "D~\1~~~" length text "|CSELECT 1~|ZT|"
 #define BEGUN LOGIN, ROW("\3", "off")
 #define CHANGED "CUPDATE 1~|ZT|"
@@ -132,6 +132,7 @@ struct player {
 	char port_of[256];
 	struct cursor reply;
 	struct buf ports, log, summary;
+	bool is_denied;
 };
 
 static void player_put(struct workload_host *host, const void *from, size_t n)
@@ -258,6 +259,7 @@ static const char *play(struct player *p, const struct dialogue *d)
 		sockets_result(&all.sockets, player_syscall(p, &call));
 	}
 	summarise(p, d, request, result);
+	p->is_denied = result->is_denied;
 	sessions_clear(&all);
 	strvec_clear(&targets);
 	json_decref(request);

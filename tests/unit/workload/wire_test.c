@@ -59,7 +59,41 @@ static void messages_are_those_of_earlier_builds(void **state)
 		hash = XXH64(p->log.data, p->log.len, hash);
 		player_free(p);
 	}
-	assert_int_equal(hash, 0xd613c9eb8ce8539e);
+	assert_int_equal(hash, 0x5d3d627a86f89dd8);
+}
+
+static void the_idle_timeout_is_local_and_optional(void **state)
+{
+	for (int exists = 0; exists < 2; exists++) {
+		const char *shown = exists ? "CSHOW~|ZI|" : ERROR("42704") "ZI|", *begun = ROW("\3", "off");
+		const struct dialogue d = {
+			POSTGRES, WRITE, "ok null 11111", {"R~~~~|ZI|", shown, begun, CHANGED, COMMITTED}};
+		struct player *p = player_new(&d);
+
+		assert_string_equal(play(p, &d), d.expected);
+		assert_int_equal(strstr(p->log.data, "; SET LOCAL idle_") != NULL, exists);
+		assert_null(strstr(p->log.data, "SET idle_"));
+		player_free(p);
+	}
+}
+
+static bool is_denied_by(const char *reply)
+{
+	const struct dialogue d = {POSTGRES, "register", READ, "failed 11", {"R~~~\3|", reply}};
+	struct player *p = player_new(&d);
+	bool is_denied;
+
+	assert_string_equal(play(p, &d), d.expected);
+	is_denied = p->is_denied;
+	player_free(p);
+	return is_denied;
+}
+
+static void a_pool_denies_only_a_wrong_login(void **state)
+{
+	assert_true(is_denied_by("ESFATAL~C08P01~Mpassword authentication failed~~|"));
+	assert_true(is_denied_by("ESFATAL~C08P01~MSASL authentication failed~~|"));
+	assert_false(is_denied_by("ESFATAL~C08P01~Mpgbouncer cannot connect to server~~|"));
 }
 
 static void urls(void **state)
@@ -103,6 +137,8 @@ int main(void)
 		cmocka_unit_test(replies_give_their_outcomes),
 		cmocka_unit_test(a_write_with_a_cut_reply_is_unknown_and_not_repeated),
 		cmocka_unit_test(messages_are_those_of_earlier_builds),
+		cmocka_unit_test(the_idle_timeout_is_local_and_optional),
+		cmocka_unit_test(a_pool_denies_only_a_wrong_login),
 		cmocka_unit_test(urls),
 		cmocka_unit_test(scram_rejects_invalid_challenges),
 	};
