@@ -52,15 +52,27 @@ static const struct option table[] = {
 	OPTIONS_END,
 };
 
-static void help(FILE *out)
+static const char old_options[] =
+	"options:\n"
+	"  -targets A,B,C          what the clients connect to; each gets one in SIMRUN_TARGET\n"
+	"  -for DURATION           how long operations are generated (default: 10s)\n"
+	"  -read COMMAND           prints the value of $KEY, the set's elements or the count\n"
+	"  -write COMMAND          sets $KEY to $VALUE\n"
+	"\n"
+	"simrun help workload lists 16 more options.\n";
+
+/* With `is_old` it is the text of 0.5.0, on which stored runs depend. */
+static void help(FILE *out, bool is_old)
 {
-	fputs("usage: simrun workload NAME [OPTIONS] -targets URL,...\n"
-	      "       simrun workload NAME [OPTIONS] -- CLIENT [ARGS]\n"
+	fputs(is_old ? "usage: " : "usage: simrun workload NAME [OPTIONS] -targets URL,...\n       ", out);
+	fputs("simrun workload NAME [OPTIONS] -- CLIENT [ARGS]\n"
 	      "       simrun workload NAME [OPTIONS] -read COMMAND -write COMMAND ...\n"
 	      "\n"
-	      "Generates operations from the seed, records their history and has it checked.\n"
-	      "There are built-in clients for redis://, postgres://, etcd:// and http://.\n"
-	      "CLIENT reads one JSON request a line and answers each with one line:\n"
+	      "Generates operations from the seed, records their history and has it checked.\n",
+	      out);
+	if (!is_old)
+		fputs("There are built-in clients for redis://, postgres://, etcd:// and http://.\n", out);
+	fputs("CLIENT reads one JSON request a line and answers each with one line:\n"
 	      "\n"
 	      "  {\"type\":\"write\",\"msg_id\":1,\"key\":0,\"value\":3}     {\"type\":\"write_ok\"}\n"
 	      "\n"
@@ -75,7 +87,10 @@ static void help(FILE *out)
 			fprintf(out, " %s%s", model->name, model[1].name ? "," : "\n");
 	}
 	fputc('\n', out);
-	help_options_to(out, table, "workload", "targets for read write");
+	if (is_old)
+		fputs(old_options, out);
+	else
+		help_options_to(out, table, "workload", "targets for read write");
 }
 
 int workload_command_step(struct tool *t, int argc, char **argv, struct err *e)
@@ -87,7 +102,7 @@ int workload_command_step(struct tool *t, int argc, char **argv, struct err *e)
 	*spec = (struct workload_spec){.name = first == 2 ? argv[1] : NULL};
 	n = options_parse(table, spec, argc - first, argv + first, NULL, e);
 	if (n == OPTIONS_HELP) {
-		help(t->out);
+		help(t->out, t->has_old_help);
 		return 0;
 	}
 	if (n < 0)

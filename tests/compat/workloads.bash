@@ -15,3 +15,16 @@ done
 recorded 'a workload of shell commands' 'all(.operations.all > 0)' simrun workload ids -for 200ms -generate 'echo $$'
 hunted 'a find of a workload' '.[1].faults | length > 0' -faults crash ./cluster.sh set forget "${client[@]}"
 opens 'a find of a workload'
+((format < 6)) || recorded "the workload's help" 'all(.host_calls > 0)' simrun workload -h
+
+run "$old" -keep -seed 3 -faults none simrun workload bank
+ended 'a workload without a client' 125 'a client program'
+hash=$(jq -r .determinism_hash .simrun/seed-3/result.json)
+run "$new" replay seed-3
+ended 'a reworded usage error replays' 125 "determinism hash $hash "
+if ((format < 7)); then
+	run "$old" -keep -seed 4 -faults none simrun workload set -targets redis://127.0.0.1 -setup 1s
+	ended 'URLs without a client' 125 'needs a client program'
+	run "$new" replay seed-4
+	ended 'corrected: they get a built-in client' 3 'was not ready within 1s'
+fi
