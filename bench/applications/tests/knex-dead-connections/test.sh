@@ -1,0 +1,5 @@
+#!/bin/bash
+# shellcheck source=bench/applications/tests/common/servers.sh
+. ./servers.sh
+start_postgres
+exec node client.js
