@@ -3,7 +3,7 @@ module server
 go 1.19
 
 replace (
-	lists => ../lib
+	lists => ../lib/lists
 	simrun => ../../../../sdk/go
 )
 

@@ -2,8 +2,8 @@
 package main
 
 import (
-	"errors"
 	"lists"
+	"strings"
 
 	"github.com/nutsdb/nutsdb"
 )
@@ -15,10 +15,8 @@ type txn struct{ *nutsdb.Tx }
 
 func (t txn) Get(key []byte) ([]byte, error) {
 	entry, err := t.Tx.Get(bucket, key)
-	for _, absent := range []error{nutsdb.ErrKeyNotFound, nutsdb.ErrNotFoundKey, nutsdb.ErrBucketNotFound, nutsdb.ErrNotFoundBucket} {
-		if errors.Is(err, absent) {
-			return nil, nil
-		}
+	if err != nil && strings.Contains(err.Error(), "not found") { // the errors' names differ between versions
+		return nil, nil
 	}
 	if err != nil {
 		return nil, err

@@ -24,6 +24,7 @@ class Lists(SyncObj):
             appendEntriesUseBatch=os.environ["BATCHES"] == "1",
             useFork=os.environ["FORK"] == "1",
             connectionRetryTime=1,
+            onStateChanged=lambda _, state: print("now", ("follower", "candidate", "leader")[state], flush=True),
         )
         super().__init__(f"127.0.0.1:800{n}", [f"127.0.0.1:800{m}" for m in "123" if m != n], conf)
         self.lists: dict[int, list[int]] = {}

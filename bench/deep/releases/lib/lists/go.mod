@@ -4,4 +4,4 @@ go 1.19
 
 require simrun v0.0.0
 
-replace simrun => ../../../../sdk/go
+replace simrun => ../../../../../sdk/go

@@ -17,13 +17,6 @@ import (
 // Setting returns a variable of the table vary in bugs.toml.
 func Setting(name string) int { return Must(strconv.Atoi(os.Getenv(name))) }
 
-// AwaitSIGTERM returns when the node is told to stop.
-func AwaitSIGTERM() {
-	stop := make(chan os.Signal, 1)
-	signal.Notify(stop, syscall.SIGTERM)
-	<-stop
-}
-
 // Txn is a transaction of an embedded store. Get returns nil for an absent key, and need not see the own writes.
 type Txn interface {
 	Get(key []byte) ([]byte, error)
@@ -115,7 +108,9 @@ func Serve(store Store) {
 			inUse.RUnlock()
 		}
 	}()
-	AwaitSIGTERM()
+	stop := make(chan os.Signal, 1)
+	signal.Notify(stop, syscall.SIGTERM)
+	<-stop
 	inUse.Lock()
 	Require("close", store.Close())
 }

@@ -1,1 +1,0 @@
-../../../../examples/systems/lib/lists/lists.go

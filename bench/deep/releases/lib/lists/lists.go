@@ -1,0 +1,1 @@
+../../../../../examples/systems/lib/lists/lists.go
