@@ -1,12 +1,13 @@
 #include "run/result/symptom/exception.h"
 
 #include "base/mem.h"
+#include "base/parse/prefix.h"
 #include "run/result/symptom/formats.h"
 #include "run/result/symptom/readers.h"
 
 #include <string.h>
 
-enum { MESSAGE_LINES = 6 };
+enum { MESSAGE_LINES = 6, MIXED_LINES = 250 };
 
 #define FRAME "^[ \t]+at .*(\\)|\\]|:[0-9]+)( \\{)?$"
 #define NAMES_EXCEPTION "(Exception|Error|Throwable)( \\[[A-Z_]+\\])?(: |:?$)"
@@ -19,7 +20,68 @@ static size_t skip(const struct printed *p, size_t at, const char *pattern)
 	return at;
 }
 
+static bool opens_traceback(const char *line)
+{
+	return text_after(line, "Traceback (most recent call last):");
+}
+
+/* The name of a class, alone or before a message. A log level has no small letter. */
+static bool closes_traceback(const char *line)
+{
+	const size_t name = strcspn(line, " \t:-=/[{(\"");
+
+	return strcspn(line, "abcdefghijklmnopqrstuvwxyz") < name && (!line[name] || text_after(line + name, ": "));
+}
+
+/*
+ * Python writes a traceback frame by frame, so those of several threads mix. Their first and last lines are paired as
+ * parentheses are, which gives each exception to one traceback. Returns the last line for the one at `at`, or 0.
+ */
+static size_t closing_line(const struct printed *p, size_t at)
+{
+	int open = 0;
+
+	for (size_t i = at; i < MIN(p->n, at + MIXED_LINES); i++) {
+		open += opens_traceback(printed_at(p, i)) - closes_traceback(printed_at(p, i));
+		if (!open)
+			return i;
+	}
+	return 0;
+}
+
+static bool is_inside_traceback(const struct printed *p, size_t at)
+{
+	int open = 0;
+
+	for (size_t i = at; i-- > at - MIN(at, (size_t)MIXED_LINES);) {
+		open += opens_traceback(printed_at(p, i)) - closes_traceback(printed_at(p, i));
+		if (open > 0)
+			return closing_line(p, i) > at;
+	}
+	return false;
+}
+
 /* Each reader returns the line after the report, or 0. */
+
+/* A traceback with other lines in it. If it overlaps another, a frame may belong to either, so it gets none. */
+static size_t read_mixed_python(const struct printed *p, size_t at, struct symptom *out)
+{
+	const size_t last = closing_line(p, at), next = printed_find(p, at + 1, last, PYTHON_TRACEBACK, NULL);
+
+	if (!last)
+		return 0;
+	*out = (struct symptom){.source = SYMPTOM_CRASH};
+	SYMPTOM_SET(out->message, printed_at(p, last));
+	if (next > last && !is_inside_traceback(p, at))
+		prefer_own_python_frame(p, at, last, out);
+	return MIN(next, last + 1);
+}
+
+static bool is_mixed(const struct printed *p, size_t at)
+{
+	return opens_traceback(printed_at(p, at)) &&
+	       (!closes_traceback(printed_at(p, skip(p, at + 1, "^  "))) || is_inside_traceback(p, at));
+}
 
 /* Libraries wrap the errors of lower ones, so the last of a chain is the one that has reached the program. */
 static size_t read_python(const struct printed *p, size_t at, struct symptom *out)
@@ -27,6 +89,8 @@ static size_t read_python(const struct printed *p, size_t at, struct symptom *ou
 	size_t end = 0;
 
 	while (text_matches(printed_at(p, at), PYTHON_TRACEBACK, NULL)) {
+		if (is_mixed(p, at))
+			return read_mixed_python(p, at, out) ?: end;
 		end = skip(p, read_python_trace(p, at, out) + 1, "^[ \t]+[|+]|^\t|^(DETAIL|HINT|CONTEXT): ");
 		prefer_own_python_frame(p, at, end, out);
 		at = 2 +

@@ -11,6 +11,8 @@
 #define TRACEBACK(line, error)                                                                                         \
 	"Traceback (most recent call last):\n  File \"/srv/api.py\", line " line ", in get\n    db.run()\n"            \
 	"  File \"/v/site-packages/db.py\", line 9, in run\n    raise e\n" error "\n"
+#define OPENS "Traceback (most recent call last):\n"
+#define FRAME(line) "  File \"/srv/api.py\", line " line ", in get\n"
 
 static const struct row {
 	const char *output, *entries;
@@ -22,6 +24,10 @@ static const struct row {
 		 "5", "db.Gone: closed\n\tIt may have crashed."),
 	 "1!db.Gone: closed in get (api.py:5)|"},
 	{"Traceback (most recent call last):\n", "1 Traceback (most recent call last):|"},
+	{OPENS FRAME("2") "-----\nINFO: served\n" FRAME("3") "KeyError: 1\n", "1!KeyError: 1 in get (api.py:3)|"},
+	{OPENS FRAME("2") "has started again\n" TRACEBACK("3", "db.EOF"),
+	 "1 Traceback (most recent call last):|1   File \"/srv/api.py\", line 2, in get|1 has started again|"
+	 "1!db.EOF in get (api.py:3)|"},
 	{"SEVERE Error: request\norg.db.DbException: failed\n\tat org.db.Link.run(Link.java:9)\n\tat shop.Api.get(Api.java:3)\n"
 	 "Caused by: java.io.EOFException\n\tat org.db.Link.read(Link.java:20)\n\t... 2 more\nnext\n",
 	 "1 SEVERE Error: request|1!java.io.EOFException in shop.Api.get (Api.java:3)|1 next|"},
@@ -71,9 +77,18 @@ static void each_thing_is_one_entry(void **state)
 			expect(&rows[i], offsets[k]);
 }
 
+/* What remains of the outer one counts as ordinary output. */
+static void mixed_tracebacks_keep_their_messages(void **state)
+{
+	expect(&(struct row){OPENS FRAME("2") OPENS FRAME("3") "KeyError: 1\n" OPENS FRAME("4") "db.Gone\nOSError\n",
+			     "1!OSError|1!KeyError: 1|1!db.Gone|1 OSError|"},
+	       0);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(each_thing_is_one_entry)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(each_thing_is_one_entry),
+					   cmocka_unit_test(mixed_tracebacks_keep_their_messages)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
