@@ -20,7 +20,6 @@ enum {
 	SHAPE_BYTES = 64,
 	BACKOFF_S = 3, /* a correct client may wait so long before it tries again */
 	HABIT = 4,     /* so many requests make a period */
-	REACH = 400,   /* events between two that have changed their order */
 };
 
 /*
@@ -33,8 +32,8 @@ struct item {
 	const struct turn *turn;
 	json_t *event;
 	const char *text;
-	int64_t ns, effect_ns; /* of sending and of reading */
-	uint64_t receiver, route, key[LIKENESSES];
+	int64_t ns;
+	uint64_t route, key[LIKENESSES];
 	bool is_request, is_reply, is_write;
 	bool is_needed;                /* in the excerpt */
 	struct item *other;            /* a request's first reply, or a reply's request */
@@ -77,12 +76,17 @@ static uint64_t hash_of(const char *text, uint64_t seed)
 	return XXH3_64bits_withSeed(text, strlen(text), seed);
 }
 
+/* It has no '=', as the padding of base64 tells only the length of a value. */
 static uint64_t shape_of(const char *text, uint64_t seed)
 {
-	char shape[SHAPE_BYTES];
+	char shape[2 * SHAPE_BYTES];
+	size_t n = 0;
 
 	line_template(shape, sizeof shape, text);
-	return hash_of(shape, seed);
+	for (const char *at = shape; *at && n < SHAPE_BYTES - 1; at++)
+		if (*at != '=')
+			shape[n++] = *at;
+	return XXH3_64bits_withSeed(shape, n, seed);
 }
 
 /* ---- matching ---- */
@@ -119,9 +123,7 @@ static void read_side(struct comparison *c, struct side *s, const json_t *events
 		if (!is_kind(e, "data") || json_flag_at(e, "routine") ||
 		    !strcmp(json_text_at(e, "from"), json_text_at(e, "to")))
 			continue;
-		i->effect_ns = MAX(json_count_at(e, "arrived_ns"), json_count_at(e, "read_ns"));
-		i->receiver = hash_of(json_text_at(e, "to"), 0);
-		i->route = hash_of(json_text_at(e, "from"), i->receiver);
+		i->route = hash_of(json_text_at(e, "from"), hash_of(json_text_at(e, "to"), 0));
 		i->key[EQUAL] = hash_of(i->text, i->route);
 		if (!strcmp(json_text_at(e, "source"), TALK_SOURCE_OMITTED))
 			map_increment(&gaps, i->key[EQUAL]);
@@ -260,6 +262,17 @@ static bool has_waited(const struct comparison *c, int64_t since_ns, int64_t per
 	return waited_ns / 1000000000 >= BACKOFF_S && waited_ns / HABIT >= period_ns;
 }
 
+/* Whether a later request may be this one with another body of JSON. */
+static bool may_recur(const struct side *s, const struct item *last)
+{
+	const size_t head = strcspn(last->text, "{");
+
+	for (const struct item *i = last + 1; head && i < s->end; i++)
+		if (i->is_request && i->route == last->route && !strncmp(i->text, last->text, head + 1))
+			return true;
+	return false;
+}
+
 static void show_stopped(struct comparison *c)
 {
 	unsigned shown = 0;
@@ -268,7 +281,7 @@ static void show_stopped(struct comparison *c)
 		const int64_t period = i->is_request && !i->next[SAME_SHAPE] ? period_of(c, i) : 0;
 		char text[32];
 
-		if (!period || !has_waited(c, i->ns, period))
+		if (!period || !has_waited(c, i->ns, period) || may_recur(&c->found, i))
 			continue;
 		/* A loop may simply have ended. */
 		if (count_like(&c->found, i, SAME_SHAPE) >= count_like(&c->control, i, SAME_SHAPE))
@@ -278,49 +291,6 @@ static void show_stopped(struct comparison *c)
 		if (shown++ < OF_EACH_KIND)
 			show(i, json_sprintf("the last one; every %s without faults", text));
 	}
-}
-
-/* The length of the common beginning, which has the command and its table, key or path. */
-static size_t rivalry(const struct item *a, const struct item *b)
-{
-	size_t n = 0;
-
-	while (n < SHAPE_BYTES && a->text[n] && a->text[n] == b->text[n])
-		n++;
-	return 1 + n + (size_t)(a->is_write + b->is_write) * SHAPE_BYTES;
-}
-
-/* The order of two equal requests that change nothing cannot matter to the server. */
-static bool has_overtaken(const struct item *early, const struct item *late)
-{
-	return early->twin && early->receiver == late->receiver && early->effect_ns && late->twin->effect_ns &&
-	       early->effect_ns < late->effect_ns && early->twin->effect_ns > late->twin->effect_ns &&
-	       (late->is_write || strcmp(early->text, late->text) != 0);
-}
-
-/* A delay reorders many requests. Two writes of the same thing are most likely to matter. */
-static void show_order(struct comparison *c)
-{
-	struct item *first = NULL, *second = NULL;
-	size_t best = 0;
-	int64_t ns;
-
-	each_item(late, &c->found)
-		for (struct item *early = late - MIN(late - c->found.v, REACH);
-		     late->twin && early < c->found.end && early - late < REACH; early++)
-			if (has_overtaken(early, late) && rivalry(early, late) > best) {
-				best = rivalry(early, late);
-				first = early;
-				second = late;
-			}
-	if (!first)
-		return;
-	ns = first->ns;
-	need(first);
-	need(first->other);
-	json_object_set_new(second->event, "overtaken_by", json_integer(ns));
-	show(second, json_sprintf("overtaken by the request of %lld.%06llds", (long long)(ns / 1000000000),
-				  (long long)(ns / 1000 % 1000000)));
 }
 
 /* A longer run has more polls, which is no difference. */
@@ -475,7 +445,6 @@ void conversation_compare(json_t *events, const json_t *control)
 		match(&c, EQUAL_WITH_SOURCE);
 		match(&c, EQUAL);
 		match(&c, SAME_SHAPE);
-		show_order(&c);
 		show_stopped(&c);
 		show_surplus(&c, true, surplus);
 		show_surplus(&c, false, surplus);
@@ -504,7 +473,7 @@ static uint64_t identity_of(const json_t *e)
 
 bool conversation_keep_comparison(json_t *events, const json_t *earlier)
 {
-	static const char *const members[] = {"excerpt", "difference", "overtaken_by", "compared"};
+	static const char *const members[] = {"excerpt", "difference", "compared"};
 	const size_t n = json_array_size(events);
 	struct map known = {0};
 	json_t *e;

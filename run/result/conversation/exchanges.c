@@ -31,8 +31,7 @@ static struct turn turn_of(json_t *e)
 			 .ns = json_count_at(e, "time_ns")};
 	const bool is_older = !json_object_get(e, "records");
 	/* A new recording may have kept an older comparison. */
-	const int64_t overtaken_by =
-		json_object_get(e, "overtaken_by") ? json_count_at(e, "overtaken_by") : older_overtaken_by(e);
+	const int64_t overtaken_by = older_overtaken_by(e);
 
 	t.overtaken_by_us = overtaken_by < 0 ? -1 : overtaken_by / 1000;
 	if (!turn_is(&t, "data") || json_flag_at(e, "routine")) /* a ticket of TLS, for example, answers no request */

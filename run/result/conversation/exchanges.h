@@ -25,7 +25,7 @@ struct turn {
 	bool writes;             /* one of them changes data */
 	bool is_abandoned;       /* an older release has guessed that it is the last of its kind */
 	uint64_t repeats;        /* as in struct talk_event */
-	int64_t overtaken_by_us; /* when the request was sent that follows it without faults; or -1 */
+	int64_t overtaken_by_us; /* from an older release: the request that follows it without faults; or -1 */
 };
 
 /* It points into the events. */

@@ -65,9 +65,8 @@ static void differences_are_shown(void **state)
 	expect("!,GET a,GET b", ".,SET a,GET a,GET b", "SET a [missing] ");
 	expect("!,GET a,.,.,.,.", ".,GET a,SET a", "SET a [missing] ");
 	expect("POST 1,!,POST 1", "POST 1,.,.,POST 2", "POST 1 [] POST 1 [sent 2 times, 1 without faults] ");
-	expect("!,GET a,SET a y,GET b,SET b,SET a x", ".,SET b,SET a x,GET b,GET a,SET a y",
-	       "SET a y [] SET a x [overtaken by the request of 3.000000s] ");
-	expect("!,SET a@2,SET a@1", ".,SET a@1,SET a@2", "SET a [] SET a [overtaken by the request of 2.000000s] ");
+	expect("PUB a {x},!,PUB b {x},.,.,.,.", "PUB a {x},PUB a {x},PUB a {x},PUB a {x},PUB b {x}",
+	       "PUB a {x} [the last one; every 1s without faults] ");
 	expect("POP,POP,!,.,.,.,.", "POP,POP,POP,POP,POP", "POP [the last one; every 1s without faults] ");
 	expect("!,A,<-ERR x,B,<-ERR x", ".,A,<-ERR x,B,<+OK", "B [] -ERR x [new error] ");
 	expect("!,A,<HTTP/1.1 500", ".,A,<HTTP/1.1 404", "A [] HTTP/1.1 500 [new error] ");
@@ -82,6 +81,9 @@ static void noise_is_not_shown(void **state)
 	expect("POP,POP,!,.,.,!,.", "POP,POP,POP,POP,POP", "");
 	expect("!,GET a,.,.", ".,GET a,SET a", "");
 	expect("!,GET a@2,GET a@1", ".,GET a@1,GET a@2", "");
+	expect("!,SET b,SET a", ".,SET a,SET b", "");
+	expect("BEAT ***,!,BEAT ***=,BEAT ***==,BEAT ***=,.,.", "BEAT ***,BEAT ***,BEAT ***,BEAT ***", "");
+	expect("BEAT {idle},!,.,.,.,.,BEAT {busy}", "BEAT {idle},BEAT {idle},BEAT {idle},BEAT {idle},BEAT {busy}", "");
 	expect("!,?,B", ".,A,B", "");
 	expect("!,TLS data,TLS data", ".,TLS data", "");
 }
