@@ -31,7 +31,7 @@ uring() {
 
 messages() {
 	gcc -O1 -static -o shop "$top/tests/search/messages/shop.c" || exit 1
-	answers 1 'a hunt finds a late message' 'sends "CLIENT.*shop" to db, the (message|reply) is held back' "${hunt[@]}" \
+	answers 1 'a hunt finds a late message' 'sends "CLIENT.*shop\\n" to db, the (message|reply) is held back' "${hunt[@]}" \
 		-dependency db sh -c 'SIMRUN_NODE=db ./shop & sleep 0.1; simrun setup-complete; ./shop handshake'
 	replays
 }
