@@ -91,8 +91,8 @@ clean 'form: no function that cannot be used safely' \
 # ---- simrun does not parse its own sentences ----
 # These files read other programs' text.
 parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|shrink/loss_words)|engine/find/suspect'
-parsers+='|run/(line_store|result/symptom/(digest|retries|runtimes|test_runners))|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
-parsers+='|tracer/debug/v8/source'
+parsers+='|run/(line_store|result/symptom/(digest|exception|retries|runtimes|test_runners))|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
+parsers+='|tracer/debug/v8/source|run/workload/wire/postgres_message'
 parsers+='|tracer/process/program_name|search/hunt/find_sites' # a shell's script, and a trigger's expression
 # These read what is stored: older files, the keys of symptoms, and the trace. A terminal knows the lines that scripts read.
 parsers+='|run/result/(older|symptom/regrouped|trace/(excerpt|fault_spans))|search/flaky/run_events|engine/report/(page/recording|text/terminal)'
