@@ -196,6 +196,7 @@ static bool is_possible_once(const struct mover *mv, const struct message_class 
 static bool allows_form(const struct mover *mv, enum move move)
 {
 	const struct fault_config *options = &mv->h->options->faults;
+	const struct fault_setting *own = &options->kind[kind_named(moves[once_of(move)].kind)];
 
 	if (mv->h->focus)
 		return plan_lasting(mv->h->focus->find.plan, move_lasts(move));
@@ -209,7 +210,7 @@ static bool allows_form(const struct mover *mv, enum move move)
 			return false;
 	}
 	return move_lasts(move) == LASTS_RETRIES && options->preset >= LEVEL_DEFAULT && !mv->h->options->cfg.test &&
-	       !options->kind[kind_named(moves[once_of(move)].kind)].on;
+	       (!own->on || own->added);
 }
 
 void moves_begin(struct mover *mv)

@@ -59,6 +59,7 @@ retries() {
 		succeeds "not with -faults $faults" ./hunt "$bug" -faults "$faults"
 	done
 	exits 1 'a named kind lasts on request' ./hunt "$bug" -faults lost-message,lasts=retries
+	answers 1 'an added kind still lasts' 'a failed order was charged' ./hunt "$bug" -faults +lost-message,+late-message,+error-reply
 	answers 0 'a client that only gives up is listed' 'gave up after its retries' ./hunt './till 40' -runs 40
 	says 'also in JSON' '"tolerated_giving_up":true' runs.json
 	answers 0 'so is a test that gives up on a worker that still retries' 'gave up after its retries' \
