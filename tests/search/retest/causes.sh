@@ -65,6 +65,7 @@ answers 0 'the fix passes beside a missing sync of another file' 'only listed' "
 store 'echo new >>index; sync; echo new >>log' 'the files differ'
 sed -i s/NODE=db/NODE=store/ test.sh
 answers 1 'a search that would fill -for leaves time for causes' 'with the same cause' "${retest[@]}" -runs 100000 -for 30s pin.json
+# shellcheck disable=SC2016 # the guest expands it
 sed -i '1i for i in $(seq 100); do /bin/true; done' test.sh
 capture "${retest[@]}" -runs 100000 -for 3s pin.json
 holds 'and -strict does not pass if that time is too short' "$? == 1 || $? == 2"
