@@ -247,6 +247,7 @@ build_example() { # FOLDER
 			chmod +x again.sh && gcc -O2 -pthread -o bank "$from/c/bank.c"
 		;;
 	model) gcc -shared -fPIC -I"$top" -o max_register.so "$from/max_register.c" && cp "$top/tests/search/snapshots/registers.sh" . ;;
+	orders) cp "$from"/{*.py,schema.sql,test.sh} . && python3 -m venv .venv && .venv/bin/pip install -q -r "$from/requirements.txt" ;;
 	tutorial)
 		sed -n '/^cat >cluster.sh/,/^EOF/{/^EOF/q;/^cat >/!p}' "$top/docs/guides/tutorial.md" >tutorial.sh &&
 			chmod +x tutorial.sh && gcc -g -o kv "$from/kv.c"
