@@ -3,6 +3,7 @@
 #include "base/array.h"
 #include "base/io.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "base/printable.h"
 #include "base/whole_file.h"
 #include "engine/pack/layout.h"
@@ -410,7 +411,7 @@ static int write_header(struct run_secrets *s, struct err *e)
 
 int run_secrets_remove(struct run_secrets *s, struct stored_run *r, struct err *e)
 {
-	if (json_is_true(json_object_get(s->header, "env_all")))
+	if (json_flag_at(s->header, "env_all"))
 		strvec_add(
 			&s->warnings,
 			"-env-all has passed every variable, and only recognised secrets are left out; prefer -env NAME");

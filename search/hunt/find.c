@@ -541,7 +541,7 @@ struct find *find_from_json(const json_t *j)
 	find->avoided_runs = (uint64_t)json_number_at(j, "avoided_runs");
 	find->stall_ns = (int64_t)(uint64_t)json_number_at(j, "stall_ns");
 	find->demands = demands_from_json(json_object_get(j, "demands"));
-	find->gave_up = json_is_true(json_object_get(j, "gave_up"));
+	find->gave_up = json_flag_at(j, "gave_up");
 	find->tolerated = json_is_true(json_object_get(j, "tolerated"));
 	return find;
 }

@@ -196,10 +196,10 @@ static bool read_forecast(const struct shrinker *s, json_t *report, struct forec
 		.digest = shrinker_digest(s, c),
 		.is_ahead = true,
 		/* Its lane may lack the snapshot of the start-up, and should then take one. */
-		.is_probe = json_is_true(json_object_get(report, "is_probe")) && !shrinker_shares_startup(s, c),
+		.is_probe = json_flag_at(report, "is_probe") && !shrinker_shares_startup(s, c),
 		.cut_ns = json_number_at(report, "cut_ns"),
 		.may_be_cut = true,
-		.ends_at_verdict = json_is_true(json_object_get(report, "ends_at_verdict")),
+		.ends_at_verdict = json_flag_at(report, "ends_at_verdict"),
 	};
 	return f->attempt.digest == digest_in(report);
 }
