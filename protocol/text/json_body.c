@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "protocol/text/span.h"
 
+#include <fnmatch.h>
 #include <stdio.h>
 
 static void skip_blanks(struct span *s)
@@ -35,13 +36,24 @@ static void add_named(struct decoder *d, enum operation_kind kind, const char *t
 	decoder_operation(d, &op);
 }
 
-/* As in "jobs.list" and "eth_getBalance", but not in "setBudget". */
-static bool has_verb(const char *name, const char *verb)
+/* Whether a later word of a name in camelCase or snake_case is this one. */
+static bool has_word(const char *name, const char *word)
 {
-	for (const char *at = name; (at = strcasestr(at, verb)); at++)
-		if (at == name || !isalpha((unsigned char)at[-1]) || isupper((unsigned char)*at))
+	for (const char *at = name; *at && (at = strcasestr(at + 1, word));)
+		if ((at[-1] == '_' || isupper((unsigned char)*at)) && !islower((unsigned char)at[strlen(word)]))
 			return true;
 	return false;
+}
+
+/* The verb follows the namespace, as in "jobs.list" and "eth_getBalance". "getOrCreate" only begins like a read. */
+static bool method_writes(const char *name)
+{
+	const char *dot = strrchr(name, '.'), *verb = dot ? dot + 1 : name;
+
+	if (has_word(verb, "or") || has_word(verb, "and"))
+		return true;
+	return fnmatch("@(get|list|+([a-z0-9])_get)*", verb, FNM_EXTMATCH | FNM_CASEFOLD) != 0 &&
+	       fnmatch("+([a-z0-9])_list[[:upper:]]*", verb, FNM_EXTMATCH) != 0;
 }
 
 /* An operation without a name goes by its first field. */
@@ -74,7 +86,7 @@ static void read_method(struct decoder *d, struct span s)
 			break;
 		name[i] = is_in_name(method.at[i]) ? method.at[i] : '.';
 	}
-	add_named(d, OPERATION_JSON_RPC, "method", name, !has_verb(name, "get") && !has_verb(name, "list"));
+	add_named(d, OPERATION_JSON_RPC, "method", name, method_writes(name));
 }
 
 static void read_json(struct decoder *d, struct span all)

@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #define BYTES(literal) literal, sizeof(literal) - 1
+#define RPC(method) "{\"jsonrpc\":\"2.0\",\"method\":\"" method "\"}"
 #define POST "POST /api HTTP/1.1\r\nContent-Length: 66\r\n\r\n"
 #define QUERY "Q\0\0\0\0"
 #define STARTUP "\0\0\0\10\0\3\0\0"
@@ -33,6 +34,16 @@ static const struct row {
 	{7, OPERATION_GRAPHQL, true, BYTES(POST "{\"query\":\"mutation Refund { charge }\"}")},
 	{8, OPERATION_JSON_RPC, true, BYTES(POST "{\"method\":\"jobs/start\",\"jsonrpc\":\"2.0\"}")},
 	{9, OPERATION_JSON_RPC, false, BYTES("{\"jsonrpc\":\"2.0\",\"method\":\"jobs/list\"}")},
+	{100, OPERATION_JSON_RPC, true, BYTES(RPC("getOrCreate"))},
+	{101, OPERATION_JSON_RPC, true, BYTES(RPC("addToList"))},
+	{102, OPERATION_JSON_RPC, true, BYTES(RPC("get_and_set"))},
+	{103, OPERATION_JSON_RPC, true, BYTES(RPC("list.add"))},
+	{104, OPERATION_JSON_RPC, true, BYTES(RPC("delete_list"))},
+	{105, OPERATION_JSON_RPC, true, BYTES(RPC("setBudget"))},
+	{106, OPERATION_JSON_RPC, false, BYTES(RPC("getOrder"))},
+	{107, OPERATION_JSON_RPC, false, BYTES(RPC("eth_getBalance"))},
+	{108, OPERATION_JSON_RPC, false, BYTES(RPC("personal_listAccounts"))},
+	{109, OPERATION_JSON_RPC, false, BYTES(RPC("Shop.GetColor"))},
 	{10, OPERATION_SQL, false, BYTES(QUERY "SELECT a, b, c, d FROM jobs WHERE e IN ('update', 1)\0")},
 	{10, OPERATION_SQL, false,
 	 BYTES(QUERY "/* delete */ SELECT a, b, c, d FROM jobs WHERE e IN ('it''s'::text, NULL)\0")},
