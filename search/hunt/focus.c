@@ -226,35 +226,12 @@ static const struct sent_message *message_of(const struct fault_spec *fault, con
 	return found;
 }
 
-/* A request and its reply, each of which may take several writes. Other connections' messages can lie between. */
-struct exchange_span {
-	const struct sent_message *first, *last;
-};
-
-static struct exchange_span exchange_of(const struct buf *log, const struct sent_message *hit)
-{
-	struct exchange_span span = {0};
-
-	for (const struct sent_message *m = NULL; (m = message_log_next(log, m));) {
-		if (!m->size || m->place.connection != hit->place.connection)
-			continue;
-		if (!span.first || (span.last->place.from_server && !m->place.from_server)) {
-			if (m > hit)
-				break;
-			span.first = m;
-		}
-		span.last = m;
-	}
-	return span;
-}
-
-static void pin_class(struct message_class *cls, const struct sent_message *hit, struct exchange_span span)
+static void pin_class(struct message_class *cls, const struct sent_message *hit)
 {
 	for (size_t i = 0; i < cls->nmessages; i++) {
 		const struct sent_message *m = cls->messages[i];
 
-		if (m == hit ||
-		    (!cls->pinned && m >= span.first && m <= span.last && m->place.connection == hit->place.connection))
+		if (m == hit || (!cls->pinned && log_same_exchange(&cls->conversation->pairs, m, hit)))
 			cls->pinned = m;
 	}
 }
@@ -294,10 +271,9 @@ void focus_pin_classes(const struct hunt_focus *focus, const struct profile *p, 
 	plan_each(entry, focus->find.plan) {
 		const struct buf *log = classes->n && is_needed(entry) ? &classes->conversations[0]->log : NULL;
 		const struct sent_message *hit = log ? message_of(&entry->spec, p, log) : NULL;
-		const struct exchange_span span = hit ? exchange_of(log, hit) : (struct exchange_span){0};
 
 		for (size_t i = 0; hit && i < classes->n; i++)
-			pin_class(&classes->v[i], hit, span);
+			pin_class(&classes->v[i], hit);
 		if (log && is_at_links(entry))
 			pin_links(&entry->spec, p, classes);
 	}

@@ -43,6 +43,22 @@ const struct sent_message *log_linked(const struct log_pairs *pairs, const struc
 	return map_get(&pairs->links, (uintptr_t)m + link);
 }
 
+static const struct sent_message *first_of_exchange(const struct log_pairs *pairs, const struct sent_message *m)
+{
+	m = log_linked(pairs, m, LINK_REQUEST) ?: m;
+	for (const struct sent_message *head; (head = log_linked(pairs, m, LINK_HEAD));)
+		m = head;
+	return m;
+}
+
+/* A write with several replies links to only one of their requests. */
+bool log_same_exchange(const struct log_pairs *pairs, const struct sent_message *a, const struct sent_message *b)
+{
+	return a->place.connection == b->place.connection &&
+	       (log_linked(pairs, a, LINK_REPLY) == b || log_linked(pairs, b, LINK_REPLY) == a ||
+		first_of_exchange(pairs, a) == first_of_exchange(pairs, b));
+}
+
 void log_pairs_clear(struct log_pairs *pairs)
 {
 	map_clear(&pairs->links);

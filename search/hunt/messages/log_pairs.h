@@ -15,6 +15,8 @@ enum log_link { LINK_REQUEST, LINK_REPLY, LINK_HEAD, LINK_REST }; /* as in struc
 struct log_pairs log_pairs_of(const struct buf *log);
 /* May be NULL. */
 const struct sent_message *log_linked(const struct log_pairs *pairs, const struct sent_message *m, enum log_link link);
+/* Whether both writes belong to one request or its reply. */
+bool log_same_exchange(const struct log_pairs *pairs, const struct sent_message *a, const struct sent_message *b);
 void log_pairs_clear(struct log_pairs *pairs);
 
 #endif

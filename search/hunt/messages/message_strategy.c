@@ -418,15 +418,17 @@ static const struct sent_message *message_hit(const struct message_class *cls, c
 {
 	const bool is_reply = move_holds_reply(cls, a->move);
 	const struct message_place *ends = is_reply ? &class_request_of(cls, a->message)->place : &a->message->place;
-	const struct sent_message *trigger = NULL, *hit;
+	const struct sent_message *hit = NULL;
 
 	for (const struct sent_message *m = NULL; (m = message_log_next(log, m)) && m->time_ns <= fired_ns;)
 		if (m->size && m->place.from == ends->from && m->place.to == ends->to)
-			trigger = m;
-	hit = trigger;
-	while (is_reply && hit &&
-	       !(hit->size && hit->place.from_server && hit->place.connection == trigger->place.connection))
-		hit = message_log_next(log, hit);
+			hit = m;
+	if (hit && is_reply) {
+		struct log_pairs pairs = log_pairs_of(log);
+
+		hit = log_linked(&pairs, hit, LINK_REPLY);
+		log_pairs_clear(&pairs);
+	}
 	return hit && class_message_is_like(cls, a->message, hit) ? hit : NULL;
 }
 

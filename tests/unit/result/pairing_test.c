@@ -149,6 +149,36 @@ static void logs_are_paired_alike(void **state)
 	}
 }
 
+static void exchanges_overlap_in_a_log(void **state)
+{
+	/* The digits mark the writes that share an exchange with the second. */
+	static const char *const cases[][2] = {{">1 >2 <1 <2", "0101"},
+					       {">1 >1 >2 <2 <1 <1", "110011"},
+					       {">1 >2 <1a2b", "011"},
+					       {">0 <0 <0 >0 <0", "11100"}};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		const struct sent_message *second, *m = NULL;
+		struct log_pairs pairs;
+		struct buf log = {0};
+
+		each_word(word, cases[i][0]) {
+			const struct sent_message sent = {{.from_server = *word == '<'}, .size = 1};
+			struct records records = records_of(word);
+
+			message_log_add_records(&log, message_log_add(&log, &sent, word, NULL), &records,
+						&(struct request_operation){0});
+			records_clear(&records);
+		}
+		pairs = log_pairs_of(&log);
+		second = message_log_next(&log, message_log_next(&log, NULL));
+		for (const char *same = cases[i][1]; (m = message_log_next(&log, m)); same++)
+			assert_int_equal(log_same_exchange(&pairs, m, second), *same == '1');
+		log_pairs_clear(&pairs);
+		buf_clear(&log);
+	}
+}
+
 static void a_usual_reply_is_that_of_the_same_request(void **state)
 {
 	static const char *const cases[][3] = {
@@ -228,6 +258,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(conversations_are_paired),
 		cmocka_unit_test(logs_are_paired_alike),
+		cmocka_unit_test(exchanges_overlap_in_a_log),
 		cmocka_unit_test(a_usual_reply_is_that_of_the_same_request),
 		cmocka_unit_test(stored_records_stay_within_their_text),
 		cmocka_unit_test(older_files_have_their_facts),
