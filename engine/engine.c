@@ -73,6 +73,14 @@ int64_t engine_time_limit_s(const struct run_options *o, int64_t usual_ms)
 
 /* ---- the start of a trial ---- */
 
+/* A source that explains its failures repeats those that it reports. */
+static bool reports_stacks(const struct source *source, const struct run_options *o)
+{
+	if (source->aside)
+		return source->stores;
+	return !source->explain || o->json_path || o->keep || o->cfg.verbose;
+}
+
 static struct job *new_job(struct round *r)
 {
 	struct job *job = xnew(struct job);
@@ -87,6 +95,7 @@ static struct job *new_job(struct round *r)
 	cfg->timeout_s = engine_time_limit_s(r->en->o, r->source->usual_ms);
 	cfg->sites = &job->sites;
 	cfg->find_sites = true;
+	cfg->brief_stacks = !reports_stacks(r->source, r->en->o);
 	if (!cfg->since.tv_sec) /* a replay has the time of its recording */
 		clock_gettime(CLOCK_REALTIME, &cfg->since);
 	return job;

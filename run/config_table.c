@@ -347,6 +347,7 @@ const struct config_row config_table[] = {
 	{"survey_scope", ROW_UNRECORDED | ROW_BRANCH, .option = {NUMBER_IN(CFG, survey_scope, 0, SURVEY_RECOVERY)}},
 	{"survey_from_ns", ROW_UNRECORDED | ROW_BRANCH, .option = {TIME_IN(CFG, survey_from_ns, 0, INT64_MAX)}},
 	{"ends_after_recovery", ROW_UNRECORDED | ROW_BRANCH, .option = {FLAG_IN(CFG, ends_after_recovery)}},
+	{"brief_stacks", ROW_UNRECORDED | ROW_BRANCH, .option = {FLAG_IN(CFG, brief_stacks)}},
 	{"ends_at_verdict", ROW_UNRECORDED | ROW_BRANCH, .option = {FLAG_IN(CFG, ends_at_verdict)}},
 	{"epoch_follows", ROW_UNRECORDED | ROW_BRANCH, .option = {FLAG_IN(CFG, epoch_follows)}},
 	{"unjudged", ROW_UNRECORDED | ROW_BRANCH, .option = {FLAG_IN(CFG, unjudged)}},

@@ -53,6 +53,11 @@ enum exit_status verdict_status(enum verdict_class c)
 	return classes[c].status;
 }
 
+bool verdict_is_stuck(enum verdict_class c)
+{
+	return c == CLASS_DEADLOCK || c == CLASS_HANG || c == CLASS_LIVENESS;
+}
+
 bool verdict_by_host(const struct run_result *r)
 {
 	bool by_size = r->cls == CLASS_LIMIT && (r->limit == LIMIT_MEMORY || r->limit == LIMIT_FILES);

@@ -16,6 +16,8 @@ bool verdict_is_blocked(enum verdict_class c);
 /* "deadlock"; empty for a run that passed. */
 const char *verdict_class_name(enum verdict_class c);
 enum exit_status verdict_status(enum verdict_class c);
+/* A deadlock, a hang or a missed deadline, which the waits of its threads explain. */
+bool verdict_is_stuck(enum verdict_class c);
 /* Whether the host decided where the run ended, so that its hash cannot be compared with another run's. */
 bool verdict_by_host(const struct run_result *r);
 /* "pass", "fail", "unknown", "unrepeatable", "timeout", "invalid", "inconclusive", "error". */

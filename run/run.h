@@ -136,6 +136,7 @@ struct run_config {
 	enum survey_scope survey_scope;
 	int64_t survey_from_ns;  /* since the start */
 	bool ends_after_recovery; /* with SURVEY_RECOVERY: the run stops once the restarted node has answered a few requests */
+	bool brief_stacks;       /* nobody reads the result's stacks, so they need no JavaScript */
 	bool ends_at_verdict;    /* the run may leave out a SHUTDOWN_PLAIN */
 	struct json_t *disk_stacks; /* numbers of operations: run_result.disks has the stacks that made them; NULL: none */
 	unsigned conversation;   /* the most events of run_result.conversation; 0: none is recorded */

@@ -282,7 +282,7 @@ static void add_conversation(struct hunt *h, struct find *find)
 
 	if (!repeats || !find->record.dir || find->record.shrunk || find->pin || h->en.tally.signal)
 		return;
-	h->en.tally.signal = replay_add_conversation(find->record.dir, find->record.failure.cls == CLASS_LIVENESS);
+	h->en.tally.signal = replay_add_conversation(find->record.dir, verdict_is_stuck(find->record.failure.cls));
 	find_quote_faults(&find->record);
 }
 

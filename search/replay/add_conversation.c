@@ -53,12 +53,12 @@ bool replay_may_have_nodes(const char *dir)
 	return found;
 }
 
-int replay_add_conversation(const char *dir, bool missed_deadline)
+int replay_add_conversation(const char *dir, bool is_stuck)
 {
 	struct addition a = {.dir = dir};
 	struct engine en = {0};
 
-	if (!missed_deadline && !replay_may_have_nodes(dir)) /* the excerpt would be empty */
+	if (!is_stuck && !replay_may_have_nodes(dir)) /* the excerpt would be empty */
 		return 0;
 	run_options_init(&a.o);
 	a.o.jobs = 1;

@@ -8,7 +8,7 @@
  * Adds the conversation to a run directory without printing anything, if a replay has the recorded hash. The current
  * directory must be the one in which the run was made. Returns the signal that ended the replay, or 0.
  */
-int replay_add_conversation(const char *dir, bool missed_deadline);
+int replay_add_conversation(const char *dir, bool is_stuck);
 /* False if the trace of the run directory shows only the driver. */
 bool replay_may_have_nodes(const char *dir);
 

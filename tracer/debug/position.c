@@ -1,6 +1,7 @@
 #include "tracer/debug/position.h"
 
 #include "base/mem.h"
+#include "run/result.h"
 #include "tracer/core/host_signals.h"
 #include "tracer/core/nodehost.h"
 #include "tracer/core/sim.h"
@@ -9,6 +10,7 @@
 #include "tracer/debug/hang.h"
 #include "tracer/debug/report.h"
 #include "tracer/debug/thread_stack.h"
+#include "tracer/debug/v8/heap.h"
 
 #include <string.h>
 
@@ -190,7 +192,8 @@ void position_describe_waits(struct sim *s, const char *late_node, struct buf *o
 	struct blocked all;
 
 	blocked_collect(s, NULL, &all);
-	blocked_add_javascript(s, &all);
+	if (!s->cfg->brief_stacks)
+		blocked_add_javascript(s, &all);
 	for (const struct blocked_thread *b = all.v; b < all.v + all.n; b++) {
 		const enum interest interest = interest_of(s, b, late_node);
 
@@ -259,6 +262,8 @@ void position_each_wait(struct sim *s, const char *late_node,
 			const unsigned frames = brief_frames(b);
 			struct buf text = {0};
 
+			if (verdict_is_blocked(s->res->cls) && !v8_is_node(s, thread_task(b->thread)))
+				continue; /* the symptom has its place */
 			if (interest_of(s, b, late_node) != wanted ||
 			    (wanted == IN_OTHER_CODE && strvec_has(&nodes, node)))
 				continue;

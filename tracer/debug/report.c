@@ -85,7 +85,8 @@ void report_blocked(struct sim *s, struct blocked *all)
 	const struct blocked_thread *end;
 	size_t idle = 0, alike;
 
-	blocked_add_javascript(s, all);
+	if (!s->cfg->brief_stacks)
+		blocked_add_javascript(s, all);
 	end = all->v + all->n;
 	for (const struct blocked_thread *b = all->v; b < end; b++) {
 		idle += b->is_idle && !b->off_thread;

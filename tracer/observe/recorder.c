@@ -465,7 +465,7 @@ void recorder_stop(struct sim *s)
 	map_each(&s->recorder->connections, i)
 		add_unsent(s, s->recorder->connections.vals[i]);
 	add_new_faults(s);
-	if (s->res->cls == CLASS_ASSERT || s->res->cls == CLASS_LIVENESS)
+	if (s->res->cls == CLASS_ASSERT || verdict_is_stuck(s->res->cls))
 		position_each_wait(s, s->res->node, add_wait);
 }
 
@@ -555,6 +555,6 @@ void recorder_result(struct sim *s, const struct plan *applied)
 	put_faults_before_effects(&r->talk);
 	marks_of_tests(&r->talk, &r->senders);
 	conversation_add_left_behind(&r->talk);
-	conversation_choose(&r->talk, !has_local_cause(s, applied), res->cls == CLASS_LIVENESS);
+	conversation_choose(&r->talk, !has_local_cause(s, applied), verdict_is_stuck(res->cls));
 	conversation_dump(&r->talk, res->virtual_ns, &res->conversation);
 }

@@ -361,7 +361,7 @@ static void pair_events(const struct conversation *c)
 	free(v);
 }
 
-void conversation_choose(struct conversation *c, bool with_messages, bool missed_deadline)
+void conversation_choose(struct conversation *c, bool with_messages, bool is_stuck)
 {
 	pair_events(c);
 	for (size_t i = 0; i < c->n; i++) {
@@ -371,6 +371,6 @@ void conversation_choose(struct conversation *c, bool with_messages, bool missed
 			choose_messages(c, i, false);
 		if (lines_of_excerpt(c) > USUAL_LINES)
 			choose_messages(c, i, true);
-		choose_waits(c, i, missed_deadline);
+		choose_waits(c, i, is_stuck);
 	}
 }

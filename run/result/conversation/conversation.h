@@ -86,7 +86,7 @@ bool talk_is_late(const struct talk_event *e);
 /* Whether a list such as "a+b|c" or "a>b" has the node. */
 bool talk_names(const char *list, const char *node);
 /* Marks the candidates for the excerpt. The events must be in the order of time. */
-void conversation_choose(struct conversation *c, bool with_messages, bool missed_deadline);
+void conversation_choose(struct conversation *c, bool with_messages, bool is_stuck);
 /* Appends the events of the kind TALK_LEFT. The same order is needed. */
 void conversation_add_left_behind(struct conversation *c);
 /* Appends the JSON lines. */

@@ -85,6 +85,16 @@ a_find() {
 a promise, in beat (@a/store/index.js:5)"
 }
 
+a_hanging_find() {
+	echo '(async function stuck() { await new Promise(done => globalThis.kept = done); })();
+		Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);' >stuck.js
+	rm -rf .simrun
+	answers 1 'the find of a hang has its await' 'driver waits for a promise, in stuck \(stuck.js:1\)' \
+		simrun hunt -j 1 -seed 1 -runs 1 -shrink 0 node --no-memory-reducer stuck.js
+	answers 0 "the hunt's own run has stacks" 'FutexEmulation|futex' jq .details .simrun/hunt-1-1/result.json
+	silent 'but has not read the heap' 'stuck.js:1'
+}
+
 special_waits() {
 	local map='//# sourceMappingURL=data:application/json,{}'
 	printf '%s\n' '(async function compiled() { await never(); })();' "$map" >built.js
@@ -186,6 +196,7 @@ for source in "${@:-$(dirname "$(command -v node)")}"; do
 	use "$source" || continue
 	for seed in $seeds; do tiers "$seed"; done
 	a_find
+	a_hanging_find
 	special_waits
 	loaders
 	deadline
