@@ -91,6 +91,7 @@ struct resident {
 	uint64_t size, peak;               /* the last measurement, and the largest */
 	uint64_t steady_size, steady_data; /* the resident size and the mapped data at the last change */
 	int64_t measured_ns, changed_ns;
+	int64_t asked_ns, period_ns; /* the last question, and the time since the one before it */
 	unsigned unchanged; /* measurements since that change */
 	unsigned answers;   /* from the last measurement */
 };

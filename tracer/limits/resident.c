@@ -2,6 +2,7 @@
 
 #include "arch/arch.h"
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "tracer/core/layout.h"
 #include "tracer/core/maps_index.h"
 #include "tracer/core/proc_file.h"
@@ -10,6 +11,7 @@
 
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -23,6 +25,8 @@ enum {
 	PEAK_STEP = 8 << 20,  /* munmap records a peak only if it exceeds the last one by so much */
 };
 #define REUSE_MIN_NS (100 * NS_PER_MS)
+#define REUSE_POLLED_NS NS_PER_S
+#define POLL_MIN_NS (10 * NS_PER_MS)
 #define REUSE_MAX_NS (10 * NS_PER_S)
 
 bool resident_follows_use(const struct sim *s)
@@ -126,6 +130,14 @@ static bool can_reuse(const struct resident *r, int64_t now_ns)
 	       now_ns - r->measured_ns < MIN(MAX(steady_ns, REUSE_MIN_NS), REUSE_MAX_NS);
 }
 
+/* Servers poll from a timer. A program that checks the effect of its own work asks out of step, and is measured. */
+static bool can_reuse_for_poll(const struct sim *s, const struct resident *r, int64_t now_ns)
+{
+	return run_has(s->cfg, BEHAVIOUR_POLLED_RESIDENT_SIZE) && r->unchanged && r->period_ns >= POLL_MIN_NS &&
+	       llabs(now_ns - r->asked_ns - r->period_ns) < r->period_ns / 16 &&
+	       now_ns - r->measured_ns < REUSE_POLLED_NS;
+}
+
 struct resident_size resident_ask(const struct sim *s, struct proc *p)
 {
 	const int64_t now_ns = s->kern.clock.now_ns;
@@ -137,7 +149,7 @@ struct resident_size resident_ask(const struct sim *s, struct proc *p)
 		return (struct resident_size){0};
 	r = &proc_host(p)->resident;
 	remapped = differ(mapped.data, r->steady_data);
-	if (remapped || !can_reuse(r, now_ns)) {
+	if (remapped || !(can_reuse(r, now_ns) || can_reuse_for_poll(s, r, now_ns))) {
 		r->size = measure(s, p);
 		r->measured_ns = now_ns;
 		r->answers = 0;
@@ -151,6 +163,8 @@ struct resident_size resident_ask(const struct sim *s, struct proc *p)
 		r->unchanged = 0;
 	}
 	r->answers++;
+	r->period_ns = now_ns - r->asked_ns;
+	r->asked_ns = now_ns;
 	return (struct resident_size){r->size, r->peak};
 }
 

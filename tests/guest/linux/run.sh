@@ -60,6 +60,11 @@ sed -i 's/"procfs_version": *[0-9]*/"procfs_version": 2/' .simrun/seed-3/run.jso
 "$simrun" replay seed-3 >../out 2>&1
 says 'a run with procfs_version 2 sees 16 MiB' '^16 MiB\.'
 
+passes 'a timer that reads its resident size' -seed 4 -faults none -keep ./mem_resident
+sed -i 's/"behaviour": *[0-9]*/"behaviour": 6/' .simrun/seed-4/run.json
+"$simrun" replay seed-4 >../out 2>&1
+says 'gets a new measurement each time in a run of 0.5.0' 'size_after\(100\)\) - \(before\)'
+
 [ "$(id -u)" != 0 ] || as_user=(setpriv --reuid 65534 --regid 65534 --clear-groups)
 rm -rf .simrun
 for name in "${files[@]}" "${others[@]}"; do passes "$name as an ordinary user" -faults none "./$name"; done

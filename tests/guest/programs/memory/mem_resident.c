@@ -127,6 +127,30 @@ static void asks_often(void)
 	OK(munmap((void *)(uintptr_t)p, AREA));
 }
 
+static long size_after(int ms)
+{
+	nap_ms(ms);
+	return pages("/proc/self/statm", 2);
+}
+
+/* A timer sees growth within a second, and any other question sees it at once. */
+static void polls(bool stays_in_step)
+{
+	volatile char *p = map(AREA);
+	const long before = size_after(100);
+
+	for (int i = 0; i < 3; i++)
+		NEAR(size_after(100), before);
+	fill(p, AREA);
+	if (!native())
+		NEAR(size_after(100), before);
+	for (int i = 0; stays_in_step && i < 8; i++)
+		size_after(100);
+	NEAR(size_after(stays_in_step ? 100 : 0), before + AREA);
+	OK(munmap((void *)(uintptr_t)p, AREA));
+	size_after(0);
+}
+
 static void grows(void *unmaps)
 {
 	void *p = fill(map(2 * AREA), 2 * AREA);
@@ -175,6 +199,9 @@ int main(void)
 	follows_use();
 	frees_lazily();
 	asks_often();
+	size_after(0);
+	polls(true);
+	polls(false);
 	CHECK_EQ(peak(RUSAGE_CHILDREN), 0);
 	small = peak_of_child(idles, NULL);
 	CHECK(small > 0 && small < AREA / 2);
