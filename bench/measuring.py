@@ -149,7 +149,7 @@ class Meter:
     def pause(self) -> None:
         """A loaded machine needs fewer samples a second for the same precision."""
         slowness = max((time.monotonic() - self.start) / max(self.last, 0.1), 1)
-        time.sleep(min(max(self.last / 30, 0.02) * slowness, 0.25))
+        time.sleep(min(min(max(self.last / 30, 0.02), 0.25) * slowness, 1))
 
     def interrupt(self) -> None:
         os.kill(self.pid, signal.SIGINT)
