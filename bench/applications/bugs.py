@@ -41,6 +41,7 @@ class Bug:
     packages: str = ""
     dependencies: list[str] = field(default_factory=list)
     only: list[str] = field(default_factory=list)
+    reserved: bool = False
 
     @property
     def expected(self) -> Cause:

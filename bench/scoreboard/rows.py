@@ -142,14 +142,18 @@ def application_rows() -> Iterator[Row]:
             need("redis-server")
         if "mariadb" in bug.dependencies:
             need("mariadbd")
+        if "mosquitto" in bug.dependencies:
+            need("mosquitto")
         bug.copy_to(work, version)
         return ["-env", f"VERSION={version}", "./test.sh"]
 
     for bug in applications.read_bugs():
         options = [word for node in bug.dependencies for word in ("-dependency", node)]
-        yield Row(bug.name, "applications", bug.expected, partial(fill, bug, "affected"), options)
+        yield Row(
+            bug.name, "applications", bug.expected, partial(fill, bug, "affected"), options, reserved=bug.reserved
+        )
         if not bug.only:  # otherwise, other faults rightly fail the fixed version
-            yield control(f"{bug.name}-fixed", partial(fill, bug, "fixed"), options)
+            yield replace(control(f"{bug.name}-fixed", partial(fill, bug, "fixed"), options), reserved=bug.reserved)
 
 
 def deep_rows() -> Iterator[Row]:

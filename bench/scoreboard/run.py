@@ -145,7 +145,7 @@ def score_row(row: Row, who: Contender, args: argparse.Namespace) -> bool:
 
 
 def sections(rows: list[Row]) -> Iterator[tuple[str, list[Row], bool]]:
-    """A title, its rows, and whether it only adds up earlier sections. The reserved mutants come last."""
+    """A title, its rows, and whether it only adds up earlier sections. The reserved rows come last."""
     for reserved, suffix in ((False, ""), (True, ", reserved")):
         own = [row for row in rows if row.reserved == reserved]
         for family in FAMILIES:
@@ -193,7 +193,7 @@ def parse_arguments() -> argparse.Namespace:
     add("binaries", nargs="*", default=[SIMRUN], metavar="'[LABEL=]BINARY [OPTION...]'", help="default: build/simrun")
     add("--rows", default="", metavar="REGEX", help="only the rows that match")
     add("--family", action="append", choices=[*FAMILIES, "mutants"], help="only this family; may be repeated")
-    add("--reserved", action="store_true", help="also the reserved mutants; use them only for final figures")
+    add("--reserved", action="store_true", help="also the reserved bugs; use them only for final figures")
     add("--seed", action="append", type=int, help="this seed in place of each row's own; may be repeated")
     add("--seeds", type=int, metavar="N", help="the seeds 1 to N in place of each row's own")
     add("--cap", type=float, help="CPU seconds for a search, in place of each row's own")

@@ -121,7 +121,9 @@ def board():
     mixed = [title for title, own, _ in sections(rows) if any(row.reserved != ("reserved" in title) for row in own)]
     yield "reserved mutants have sections of their own", mixed, []
     listed = subprocess.check_output([Path(__file__).with_name("run.py"), "--all", "--list"], text=True).split()
-    yield "they need their flag", [row.name for row in rows if row.reserved == (row.name in listed)], []
+    everything = read_rows(True)
+    yield "they need their flag", [row.name for row in everything if row.reserved == (row.name in listed)], []
+    yield "so do six applications", sum(row.reserved for row in everything if row.family == "applications"), 6
 
 
 with tempfile.TemporaryDirectory() as directory:
