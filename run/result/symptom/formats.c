@@ -400,11 +400,28 @@ void formats_capture(struct buf *text, const char *data, size_t n, size_t keep)
 	*text = kept;
 }
 
+/* What a language's own checks raise. A missing key is not among them, because an error reply lacks the usual keys. */
+static const char *const language_errors[] = {
+	"(NullPointer|ClassCast|IndexOutOfBounds|Arithmetic|ConcurrentModification)Exception", /* Java */
+	"(StackOverflow|OutOfMemory)Error",
+	"(^|[^A-Za-z])(Type|Attribute|Name|UnboundLocal|Index|ZeroDivision|Recursion)Error",  /* Python */
+	"(^|[^A-Za-z])(Reference|Range|NoMethod|SystemStack)Error|Cannot (read|set) propert", /* JavaScript, Ruby */
+	"panic: (runtime error: |interface conversion: |assignment to entry in nil map|(send on|close of) closed channel)",
+	"index out of bounds: |attempt to (divide by zero|[a-z ]+ with overflow)", /* Rust */
+};
+
+/* fetch() reports every network error as a TypeError. */
+static bool is_language_error(const char *text)
+{
+	return matches_any(text, language_errors, ARRAY_LEN(language_errors)) &&
+	       !text_matches(text, "TypeError: (fetch failed|terminated)", NULL);
+}
+
 bool formats_is_defect(const json_t *symptom)
 {
 	const bool is_crash = !strcmp(json_text_at(symptom, "source"), "crash");
 
 	return (is_crash && text_matches(json_text_at(symptom, "format"),
-					 "^$|^(sanitizer|UBSan|Go fatal error|Go race detector)$", NULL)) ||
-	       text_matches(json_text_at(symptom, "text"), "panic: runtime error: ", NULL);
+					 "^$|^(C assertion|sanitizer|UBSan|Go fatal error|Go race detector)$", NULL)) ||
+	       is_language_error(json_text_at(symptom, "text")) || is_language_error(json_text_at(symptom, "heading"));
 }

@@ -523,6 +523,40 @@ static void headings_say_more_than_keys(void **state)
 	}
 }
 
+static void defects_are_no_reported_errors(void **state)
+{
+	static const struct {
+		bool is_defect;
+		const char *format, *message;
+	} cases[] = {
+		{true, "C assertion", "Assertion `n > 1' failed"},
+		{true, "Java exception", "java.lang.NullPointerException"},
+		{true, "Java exception", "java.lang.ArrayIndexOutOfBoundsException: 5"},
+		{false, "Java exception", "java.net.SocketTimeoutException: Read timed out"},
+		{true, "Python exception", "UnboundLocalError: cannot access local variable 'reply'"},
+		{false, "Python exception", "aiohttp.client_exceptions.ContentTypeError: 503"},
+		{false, "Python exception", "AssertionError: 503 != 200"},
+		{false, "Python exception", "KeyError: 'id'"},
+		{true, "Node.js exception", "TypeError: done is not a function"},
+		{false, "Node.js exception", "TypeError: fetch failed"},
+		{true, "Go panic", "panic: send on closed channel"},
+		{false, "Go panic", "panic: context deadline exceeded"},
+		{true, "Rust panic", "panic: attempt to multiply with overflow"},
+		{false, "Rust panic", "panic: called `Result::unwrap()` on an `Err` value: TimedOut"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct symptom s = {.source = SYMPTOM_CRASH, .format = cases[i].format};
+		json_t *j;
+
+		SYMPTOM_SET(s.message, cases[i].message);
+		j = symptom_json(&s, NULL);
+		if (formats_is_defect(j) != cases[i].is_defect)
+			fail_msg("%s", s.message);
+		json_decref(j);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -533,6 +567,7 @@ int main(void)
 		cmocka_unit_test(a_frame_from_logback),
 		cmocka_unit_test(a_joined_thread_panics_first),
 		cmocka_unit_test(skipped_tests),
+		cmocka_unit_test(defects_are_no_reported_errors),
 		cmocka_unit_test(the_manual_lists_every_format),
 		cmocka_unit_test(groups_follow_symptoms),
 		cmocka_unit_test(quoted_values_do_not_split_a_failure),
