@@ -28,7 +28,6 @@ enum {
 	/* A run that takes this much longer than a normal one will hardly end. Load alone must not look like that. */
 	TIMEOUT_FACTOR = 20,
 	TIMEOUT_EXTRA_S = 30,
-	COSTLY_FACTOR = 3, /* other runs get so many times the syscalls of the costly ones */
 };
 
 /* One call of engine_run(). */
@@ -247,9 +246,7 @@ static void resume_costly(struct round *r)
 		return;
 	r->ready = r->costly;
 	r->costly = NULL;
-	r->ready->is_costly = true;
-	patience_resume(r->ready);
-	job_files_rewind(r->en, r->ready);
+	patience_resume(r->en, r->ready);
 }
 
 static void fill_lanes(struct round *r)
@@ -378,10 +375,7 @@ static void run_ended(struct job *job)
 
 	r->running--;
 	patience_restore(job);
-	r->costly_debt =
-		MAX(r->costly_debt + (int64_t)job->trial.res.calls *
-					     (job->is_costly || job->trial.res.too_costly ? COSTLY_FACTOR : -1),
-		    0);
+	r->costly_debt = patience_debt(r->costly_debt, job);
 	if (job->is_copy) {
 		release(r, job);
 	} else if (full_disk_ended(&job->trial.res)) {
@@ -392,6 +386,10 @@ static void run_ended(struct job *job)
 	} else if (job->trial.res.too_costly && !r->costly && !r->en->tally.found) {
 		r->costly = job;
 		r->source->set_aside(r->source->ctx, &job->trial);
+	} else if (job->trial.res.too_costly && patience_finishes_all(r->en)) {
+		r->source->set_aside(r->source->ctx, &job->trial);
+		patience_resume(r->en, job);
+		start(r, job);
 	} else if (confirm_begin(r->en, r->source, job)) {
 		job_files_attach(r->en, r->source, job);
 		start(r, job);

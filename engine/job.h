@@ -56,7 +56,11 @@ bool patience_repeats(struct job *job);
 /* Whether the attempt was too costly, and -throttle would make it cheaper. If so, the job now has that. */
 bool patience_throttles(struct job *job);
 /* Prepares a job that was too costly for a run to its end. */
-void patience_resume(struct job *job);
+void patience_resume(struct engine *en, struct job *job);
+/* Whether that also applies to the costly runs that end while another one is postponed. */
+bool patience_finishes_all(const struct engine *en);
+/* The syscalls that other runs must still make before a postponed one is resumed, now that this attempt has ended. */
+int64_t patience_debt(int64_t before, const struct job *job);
 
 /* ---- confirm.c ---- */
 

@@ -8,6 +8,8 @@
  */
 #include "engine/job.h"
 
+#include "base/mem.h"
+
 enum { SHORT_FACTOR = 10, SHORT_EXTRA_S = 3, STORM_SHARE = 10 };
 
 void patience_shorten(struct job *job, int64_t usual_ms)
@@ -68,7 +70,7 @@ bool patience_throttles(struct job *job)
 	return t->cfg.throttle = true;
 }
 
-void patience_resume(struct job *job)
+void patience_resume(struct engine *en, struct job *job)
 {
 	struct trial *t = &job->trial;
 
@@ -79,4 +81,20 @@ void patience_resume(struct job *job)
 	t->cfg.snapshot_points = NULL;
 	t->cfg.covers_lines = false;
 	job->was_cut = !job->patience->met_endless_run;
+	job->is_costly = true;
+	job_files_rewind(en, job);
+}
+
+/* A strict pass leaves no run unfinished, and the merge of a shard may be strict. */
+bool patience_finishes_all(const struct engine *en)
+{
+	return (en->o->strict || en->journal) && !en->tally.found;
+}
+
+int64_t patience_debt(int64_t before, const struct job *job)
+{
+	enum { COSTLY_FACTOR = 3 }; /* other runs get so many times the syscalls of the costly ones */
+	const struct run_result *res = &job->trial.res;
+
+	return MAX(before + (int64_t)res->calls * (job->is_costly || res->too_costly ? COSTLY_FACTOR : -1), 0);
 }

@@ -35,8 +35,10 @@ static void add_counts(const struct reporter *r, const struct tally *tally, stru
 	if (r->o->scenario.duration_ns)
 		buf_addf(out, " (%" PRIu64 " hit the time horizon)", tally->horizons);
 	buf_addf(out, ", %" PRIu64 " failed", tally_bad(tally));
-	if (tally->known)
-		buf_addf(out, ", %" PRIu64 " known", tally->known);
+	if (tally->known > tally->out_of_retries)
+		buf_addf(out, ", %" PRIu64 " known", tally->known - tally->out_of_retries);
+	if (tally->out_of_retries)
+		buf_addf(out, ", %" PRIu64 " gave up", tally->out_of_retries);
 	if (tally->invalid)
 		buf_addf(out, ", %" PRIu64 " invalid", tally->invalid);
 	if (tally->gave_up)

@@ -13,11 +13,9 @@
 /* As many as a report shows. */
 /* What engine/report/ reads of a run among many, besides its result. A field that is zero or empty is left out. */
 static const struct result_field outcome_fields[] = {
-	{FIELD_OF(struct trial, "", behaviours, true)},
-	{FIELD_OF(struct trial, "", checked, true)},
-	{FIELD_OF(struct trial, "", known, true)},
-	{FIELD_OF(struct trial, "", cfg.epoch_s, true)},
-	{0},
+	{FIELD_OF(struct trial, "", behaviours, true)},  {FIELD_OF(struct trial, "", checked, true)},
+	{FIELD_OF(struct trial, "", known, true)},       {FIELD_OF(struct trial, "", out_of_retries, true)},
+	{FIELD_OF(struct trial, "", cfg.epoch_s, true)}, {0},
 };
 
 static json_t *text_json(const char *text, size_t n)

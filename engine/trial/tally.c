@@ -139,6 +139,7 @@ void tally_add(struct tally *t, const struct trial *trial)
 		return;
 	}
 	t->known += trial->known;
+	t->out_of_retries += trial->known && trial->out_of_retries;
 	t->invalid += res->cls == CLASS_SETUP;
 	t->gave_up += res->cls == CLASS_INCONCLUSIVE;
 	t->unchecked += res->cls == CLASS_PASS && res->inconclusive;

@@ -32,6 +32,7 @@ struct tally {
 
 	uint64_t done, count[OUTCOMES];
 	uint64_t known;                              /* of the failed runs, those that were accepted */
+	uint64_t out_of_retries;                     /* of those; reports count them apart */
 	uint64_t invalid, gave_up, unchecked, empty; /* the undecided runs, in the order of the reasons above */
 	char why_empty[sizeof((struct run_result *)0)->no_evidence]; /* of one that has no evidence */
 	uint64_t ended_early; /* passes that run_config.ends_after_recovery has stopped */

@@ -41,6 +41,7 @@ struct trial {
 
 	/* What the source adds for the reports. Each may be zero. */
 	bool known;          /* its failure is an accepted one, and does not fail the command */
+	bool out_of_retries; /* it is accepted because the driver has only given up */
 	char *dir;           /* the run directory to write */
 	char *name;          /* of its JUnit test case, in place of its seed or number */
 	struct buf command;  /* that reproduces it, in place of the command's options with its seed */

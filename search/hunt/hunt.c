@@ -86,7 +86,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 		t->cfg.stops_at_workload = !t->expects_workload;
 	}
 	t->confirm = t->may_be_cut = true;
-	if (!h->o->watcher && !h->journal) /* those could not list an unfinished run */
+	if (!h->o->watcher) /* it could not list an unfinished run */
 		costly_limit(&h->costly, &h->o->run, t);
 	return SOURCE_TRIAL;
 }
@@ -209,7 +209,9 @@ static void result(void *ctx, struct trial *t)
 	if (t->res.matched_output)
 		add_match(h, t, dir);
 	/* A recipe that has its faults already belongs to a branch or a costly run, which this one has repeated. */
-	if (!recipe->applied && turns_learn(h->turns, t, first)) {
+	if (recipe->applied) {
+		search_learn_end(turns_search_of(h->turns, t), t->user, &t->res, trial_applied(t));
+	} else if (turns_learn(h->turns, t, first)) {
 		h->last_new_run = t->run;
 		h->last_new_ms = h->en.tally.elapsed_ms;
 	}

@@ -34,6 +34,7 @@ struct recipe {
 	json_t *options; /* an object: what other strategies add. Each applies its own members in configure(). */
 	bool avoids;     /* the causes that were known when it started */
 	bool is_futile;  /* that has left it none of its faults */
+	bool lacks_end;  /* the strategies have seen only the beginning of its run */
 	json_t *held;    /* see recipe_hold() */
 	const struct strategy *chosen_by; /* NULL: the first run, or one from the corpus */
 	struct budget_ticket ticket;

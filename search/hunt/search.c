@@ -364,6 +364,7 @@ size_t search_learn(struct search *s, struct recipe *t, const struct run_result 
 
 	ENSURE(t->number && t->number <= s->trials);
 	t->applied = applied;
+	t->lacks_end = res->too_costly;
 	if (is_first && !accept_profile(s, res))
 		return 0;
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
@@ -382,6 +383,17 @@ size_t search_learn(struct search *s, struct recipe *t, const struct run_result 
 		corpus_add(s->corpus, failure_record, recipe_json(t));
 	save_records(s);
 	return found;
+}
+
+void search_learn_end(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied)
+{
+	if (!t->lacks_end)
+		return;
+	t->applied = applied;
+	t->lacks_end = false;
+	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
+		if (strategies[i] == t->chosen_by && strategies[i]->learn_end)
+			strategies[i]->learn_end(s->self[i], t, res);
 }
 
 void search_release(struct search *s, struct recipe *t)

@@ -31,6 +31,8 @@ void search_use_job(struct search *s, unsigned job);
 /* Returns the number of new behaviours. `first_of_group`: a failure that a later hunt should try again. */
 size_t search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied,
 		    bool first_of_group);
+/* For a further result of a trial. It matters only if search_learn() saw a run that was stopped for its cost. */
+void search_learn_end(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied);
 /* Learns what other hunts have added to the corpus in the meantime. It leaves their failures to them. */
 void search_refresh(struct search *s);
 void search_release(struct search *s, struct recipe *t);

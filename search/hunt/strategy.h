@@ -40,6 +40,8 @@ struct strategy {
 	size_t (*learn)(void *self, struct recipe *t, const struct run_result *res);
 	/* After learn(): the syscalls for which its own run is charged. Without this, all after a shared start-up. */
 	double (*cost)(void *self, const struct recipe *t, const struct run_result *res);
+	/* Its own run, which was too costly when learn() saw it, has been finished. */
+	void (*learn_end)(void *self, struct recipe *t, const struct run_result *res);
 	/* Its own trial is over, with or without a result. */
 	void (*release)(void *self, struct recipe *t);
 	/* The next record to add to the corpus, or NULL. Called after each run. */

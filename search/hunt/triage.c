@@ -134,6 +134,7 @@ static void attribute(struct triage *tr, struct trial *t, struct find *find, siz
 		buf_add(&t->command, find->record.command.data, find->record.command.len);
 	}
 	t->known &= find_is_accepted(find);
+	t->out_of_retries = t->known && find->gave_up;
 	json_decref(t->members);
 	t->members = t->known ? acceptance_json(find) : NULL;
 }

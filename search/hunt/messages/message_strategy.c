@@ -491,6 +491,28 @@ static bool learn_attempt(struct mover *mv, const struct recipe *t, struct attem
 	return true;
 }
 
+static void learn_attempts(void *self, struct recipe *t, const struct run_result *res)
+{
+	struct mover *mv = self;
+	const struct attempts *g = t->state;
+
+	mv->results++;
+	for (const struct attempt *a = g->v; a < g->v + g->n; a++) {
+		const bool is_tested = learn_attempt(mv, t, *a, res);
+		struct message_class *cls = &mv->classes.v[a->cls];
+		const unsigned bit = 1U << a->move;
+
+		if (is_tested) {
+			requests_count(mv, cls, a->move, outcome_of(res) == OUTCOME_PASSED);
+			*(g->n == 1 ? &cls->hits : &cls->group_hits) |= bit;
+			continue;
+		}
+		cls->grouped &= ~bit;
+		if (a == g->v || res->cls != CLASS_PASS) /* or the same group would come again */
+			cls->stays_alone |= bit;
+	}
+}
+
 static double cost_of_run(void *self, const struct recipe *t, const struct run_result *res)
 {
 	const struct mover *mv = self;
@@ -509,25 +531,11 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 		return 0;
 	/* A move's other classes are likely to show the same failure. */
 	cost = RUN_COST + cost_of_run(mv, t, res) + (res->cls == CLASS_PASS ? 0 : 3 * mv->usual_cost);
-	mv->results++;
 	mv->spent += cost;
 	mv->spent_lasting += move_lasts(g->v->move) ? cost : 0;
-	for (const struct attempt *a = g->v; a < g->v + g->n; a++) {
-		const bool is_tested = learn_attempt(mv, t, *a, res);
-		struct message_class *cls = &mv->classes.v[a->cls];
-		const unsigned bit = 1U << a->move;
-
-		if (!g->is_first_pass)
-			mv->classes.routes[cls->route].spent[a->move] += cost / g->n - mv->usual_cost;
-		if (is_tested) {
-			requests_count(mv, cls, a->move, outcome_of(res) == OUTCOME_PASSED);
-			*(g->n == 1 ? &cls->hits : &cls->group_hits) |= bit;
-			continue;
-		}
-		cls->grouped &= ~bit;
-		if (a == g->v || res->cls != CLASS_PASS) /* or the same group would come again */
-			cls->stays_alone |= bit;
-	}
+	for (const struct attempt *a = g->v; a < g->v + g->n && !g->is_first_pass; a++)
+		mv->classes.routes[mv->classes.v[a->cls].route].spent[a->move] += cost / g->n - mv->usual_cost;
+	learn_attempts(mv, t, res);
 	return 0;
 }
 
@@ -602,6 +610,7 @@ const struct strategy message_strategy = {
 	.amend = amend,
 	.configure = configure,
 	.learn = learn,
+	.learn_end = learn_attempts,
 	.cost = cost_of_run,
 	.describe = describe,
 	.destroy = destroy,

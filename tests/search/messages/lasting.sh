@@ -61,6 +61,7 @@ retries() {
 	exits 1 'a named kind lasts on request' ./hunt "$bug" -faults lost-message,lasts=retries
 	answers 1 'an added kind still lasts' 'a failed order was charged' ./hunt "$bug" -faults +lost-message,+late-message,+error-reply
 	answers 0 'a client that only gives up is listed' 'gave up after its retries' ./hunt './till 40' -runs 40
+	says 'and counted apart' ' 0 failed, [0-9]+ gave up in '
 	says 'also in JSON' '"tolerated_giving_up":true' runs.json
 	answers 0 'so is a test that gives up on a worker that still retries' 'gave up after its retries' \
 		./hunt "$worker './till 999; : >paid; sleep 999' & ./till 70 'GET /paid'"
@@ -78,6 +79,7 @@ disguises() {
 	local https='SIMRUN_NODE=api openssl s_server -quiet -accept 127.0.0.1:7200 -WWW'
 
 	answers 1 'a crash is no giving up' '^failure.*SIGSEGV' ./hunt './till 40 || sh -c "kill -SEGV \$\$"' "${only[@]}"
+	answers 1 'nor is a programming error' '^failure.*TypeError' ./hunt './till 40 || python3 -S -c "len(None)"' "${only[@]}"
 	exits 1 'nor is a wrong state with the same symptom' \
 		./hunt './till 40 "POST /a" >log || exit 1; rm charged; ./till 40 "POST /b" || [ ! -e charged ]' "${only[@]}"
 	exits 1 'nor another assertion of the same test' ./hunt './till 40 || { line=9; [ -e charged ] || line=5
@@ -102,10 +104,19 @@ slow='./till 1 || { ./naps poll 0 800' options=(-faults lost-message -shrink 0 -
 costly_passes() {
 	answers 0 'a pass lists a costly run' 'the end of run 3, which cost many times the usual \(simrun replay ' ./hunt "$slow; }" "${options[@]}"
 	equal 'and has finished another one last' "$(jq -sc 'map(select(.run) | [.run, has("no_evidence")])' runs.json)" '[[1,false],[3,true],[2,false]]'
+	says 'which counts in the table' '<td class="pass">1<' .simrun/passed.html
 	answers 0 'the command makes the whole run' '^rounds ' simrun replay .simrun/hunt-1-3
 }
 
 costly_failures() {
+	local option
+
+	for option in -strict '-shard 1/1'; do
+		# shellcheck disable=SC2086 # an option and its value
+		answers 0 "$option finishes every costly run" '3 runs: 3 passed' ./hunt "$slow; }" "${options[@]}" $option
+		equal 'and still postpones one' "$(jq -sc 'map(.run // empty)' runs.json)" '[1,3,2]'
+	done
+	answers 0 'the merge has them all' '3 runs: 3 passed' simrun merge -strict
 	answers 1 'a postponed run can fail the hunt' '^failure.*livelock' ./hunt "$slow; simrun fail livelock; }" "${options[@]}" -runs 2
 	answers 1 'a storm of short sleeps is throttled' 'has -throttle on' \
 		./hunt './till 1 || { ./naps futex 50 20000; simrun fail late; }' -faults lost-message -runs 2 -shrink 4
