@@ -63,6 +63,7 @@ struct account_key {
 #define ACCOUNT_ANSWERS ACCOUNT_KEY("answers")
 
 /* Of a hunt. */
+#define ACCOUNT_DROPPED_RUNS ACCOUNT_KEY("dropped_runs")
 #define ACCOUNT_FAILED ACCOUNT_KEY("failed")
 #define ACCOUNT_FINDS ACCOUNT_KEY("finds")
 #define ACCOUNT_HAS_CONFLICTS ACCOUNT_KEY("has_conflicts")
@@ -83,9 +84,8 @@ struct account_key {
 #define ACCOUNT_UNREPORTED ACCOUNT_KEY("unreported")
 #define ACCOUNT_WALK ACCOUNT_KEY("walk")
 
-/* Of the news of a hunt: the reported failure, before it is explained. */
-#define ACCOUNT_TEXT ACCOUNT_KEY("text")
-#define ACCOUNT_DIR ACCOUNT_KEY("dir")
+/* Of a line of news (failed/sighting.h), which also has a position and a find. */
+#define ACCOUNT_SIGHTING ACCOUNT_KEY("sighting")
 
 static inline json_t *account_get(const json_t *j, struct account_key key)
 {

@@ -6,6 +6,7 @@
 #include "run/config/hidden.h"
 #include "run/config/json_text.h"
 #include "run/observed.h"
+#include "search/flaky/failed/reproduction.h"
 #include "search/flaky/rounds.h"
 #include "search/flaky/history.h"
 #include "search/flaky/results/report_files.h"
@@ -233,6 +234,8 @@ static void flaky(struct flaky *f, bool only_list)
 	if (check_known(f, e) < 0 || open_scratch(f, e) < 0 || open_corpus(f, e) < 0 || list_tests(f, e) < 0)
 		return;
 	select_tests(f);
+	for (size_t i = 0; i < f->suite.n; i++)
+		reproduction_warn_if_vague(&f->en.reporter, f->suite.tests[i]);
 	if (!only_list && open_journal(f, e) < 0)
 		return;
 	if (!f->suite.n) {

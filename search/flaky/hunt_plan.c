@@ -306,6 +306,7 @@ static struct walk_aim aim_of(const struct test_record *test)
 
 	return (struct walk_aim){.test = top->listed->id ?: "",
 				 .source = report ? report->source : NULL,
+				 .path = report ? report->path : NULL,
 				 .line = report ? report->line : 0,
 				 .series = report ? top->earlier_hunts + 1 : 0};
 }

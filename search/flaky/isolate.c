@@ -16,6 +16,8 @@
 #include "search/flaky/account.h"
 #include "search/flaky/batch_run.h"
 #include "search/flaky/company.h"
+#include "search/flaky/failed/reproduction.h"
+#include "search/flaky/failed/sighting.h"
 #include "search/flaky/likely_reason.h"
 #include "search/flaky/runners/runner.h"
 #include "search/flaky/suite_report.h"
@@ -28,6 +30,7 @@
 enum { FIRST_SEEDS = 2, FEW_SEEDS = 4, ALL_SEEDS = 9 };
 
 struct isolation {
+	const struct task *task;
 	const struct suite *s;
 	const struct test_record *test;
 	const struct listed_test *top; /* the test, or the one of which it is a subtest */
@@ -80,17 +83,18 @@ static const struct test_outcome *outcome_of_test(const struct test_record *test
 	return whole;
 }
 
-/* A known failure must not take the place of the new one that is being isolated. */
-static bool is_known(const struct isolation *x, struct trial *t, const struct test_outcome *outcome)
+/* A known failure must not take the place of a new one, nor another failure that of the reported one. */
+static bool is_other(const struct isolation *x, struct trial *t, const struct test_outcome *outcome)
 {
 	const struct find *suspected = x->test->unisolated ?: x->test->unconfirmed;
 	struct find *find = batch_run_find(t, outcome);
-	bool known;
+	bool other;
 
 	suite_apply_known(x->s, x->test, find);
-	known = suspected && find->pin && !failure_same_assertion(&find->record.failure, &suspected->record.failure);
+	other = suspected && find->pin && !failure_same_assertion(&find->record.failure, &suspected->record.failure);
+	other |= reproduction_is_shown_by(x->test, suspected) && !reproduction_is_shown_by(x->test, find);
 	find_free(find);
-	return known;
+	return other;
 }
 
 /* One run with the usual clock shows for all suspects of the pass whether their failures count. */
@@ -138,7 +142,9 @@ static void see(struct batch_run *run, struct trial *t)
 	if (!outcome ||
 	    !(batch_run_blames(run, t, outcome) || (outcome->state == STATE_RUNNING && t->res.cls == CLASS_TIMEOUT)))
 		return;
-	r->answer = has_ended && is_known(x, t, outcome) ? ANSWER_OTHER : ANSWER_FAILS;
+	if (has_ended && r->res)
+		sighting_send_of_batch(x->task, x->s, run, t, outcome);
+	r->answer = has_ended && is_other(x, t, outcome) ? ANSWER_OTHER : ANSWER_FAILS;
 	if (r->answer == ANSWER_OTHER)
 		return;
 	if (run->pass->tests.n == 1 && !account_get(x->account, ACCOUNT_WARNINGS))
@@ -500,7 +506,7 @@ static void open_shrinker(struct isolation *x, const struct task *task)
 json_t *isolation_run(const struct task *task, const struct suite *s)
 {
 	const struct test_record *test = task->test;
-	struct isolation x = {.s = s, .test = test, .account = json_object(), .extra_ms = task->extra_s * 1000};
+	struct isolation x = {.task = task, .s = s, .test = test, .account = json_object(), .extra_ms = task->extra_s * 1000};
 	const bool is_open = engine_open(&x.en, &s->o->run, REPORT_NONE) == 0;
 
 	x.top = (test->parent ?: test)->listed;

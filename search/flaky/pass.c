@@ -4,6 +4,8 @@
 #include "run/result.h"
 #include "search/flaky/account.h"
 #include "search/flaky/batch_run.h"
+#include "search/flaky/failed/reproduction.h"
+#include "search/flaky/failed/sighting.h"
 #include "search/flaky/likely_reason.h"
 #include "search/flaky/runners/runner.h"
 
@@ -36,6 +38,11 @@ static bool is_reordered(const struct pass *pass, const struct test_record *test
 static bool is_better_evidence(const struct test_record *test, const struct pass *pass, const struct find *find,
 			       enum suspicion suspicion)
 {
+	const struct find *suspected = suspicion == SUSPICION_ODD_CLOCK ? test->unconfirmed : test->unisolated;
+
+	if (test->suspicion == suspicion && find &&
+	    reproduction_is_shown_by(test, find) != reproduction_is_shown_by(test, suspected))
+		return reproduction_is_shown_by(test, find);
 	if (suspicion == SUSPICION_ODD_CLOCK && test->isolations >= ODD_CLOCK_ISOLATIONS)
 		return false;
 	if (test->suspicion == suspicion && test->suspect_reordered != is_reordered(pass, test))
@@ -58,6 +65,7 @@ static bool has_expired(const struct test_record *test)
 /* ---- in the task's process ---- */
 
 struct reading {
+	const struct task *task;
 	const struct suite *s;
 	json_t *account;
 	struct map positions; /* from a listed test to its element of unit->tests */
@@ -100,6 +108,7 @@ static json_t *outcome_json(struct reading *r, const struct batch_run *run, stru
 	struct listed_test **position = map_get(&r->positions, (uintptr_t)outcome->listed);
 	const bool is_timed = outcome->ended_ns > outcome->started_ns;
 	json_t *j = json_object();
+	bool is_sighting;
 	char *text;
 
 	account_set_number(j, ACCOUNT_POSITION, (uint64_t)(position - run->pass->batch->unit->tests));
@@ -124,7 +133,9 @@ static json_t *outcome_json(struct reading *r, const struct batch_run *run, stru
 	}
 	if (run->pass->unfiltered || !suite_record(r->s, outcome->listed) || !batch_run_blames(run, t, outcome))
 		return j;
-	if (outcome->state == STATE_FAILED && !INPUT_GIVEN(&r->s->o->run, ticks) &&
+	is_sighting = sighting_send_of_batch(r->task, r->s, run, t, outcome);
+	r->has_news |= is_sighting;
+	if (!is_sighting && outcome->state == STATE_FAILED && !INPUT_GIVEN(&r->s->o->run, ticks) &&
 	    !(run->pass->batch->unit->flags & UNIT_OPAQUE) &&
 	    clock_excuses(&t->cfg, outcome->ended_ns - outcome->started_ns, r->new_failures)) {
 		account_set_if(j, ACCOUNT_EXCUSED, true);
@@ -326,7 +337,7 @@ static bool make_pass(struct engine *en, struct reading *r, const struct task *t
 json_t *pass_run(const struct task *task, const struct suite *s)
 {
 	const struct test_unit *unit = task->pass->batch->unit;
-	struct reading r = {.s = s, .account = json_object()};
+	struct reading r = {.task = task, .s = s, .account = json_object()};
 	json_t *account, *followers = json_array();
 	struct engine en;
 	bool goes_on;

@@ -229,10 +229,11 @@ static void await_news(struct rounds *r)
 	}
 	for (size_t i = 0; i < r->started; i++) {
 		int status;
+		const bool has_ended = r->tasks.v[i].pid && task_has_ended(&r->tasks.v[i], &status);
 
-		if (r->tasks.v[i].pid && r->tasks.v[i].kind == TASK_HUNT)
+		if (r->tasks.v[i].pid)
 			task_show_news(&r->tasks.v[i], r->s);
-		if (!r->tasks.v[i].pid || !task_has_ended(&r->tasks.v[i], &status))
+		if (!has_ended)
 			continue;
 		finish(r, &r->tasks.v[i], status);
 		r->running--;

@@ -329,7 +329,7 @@ static bool says_more(const struct suite *s, const struct test_record *group)
 static bool is_used(const char *dir, const struct test_record *tests, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		if (tests[i].reproduction.announced_dir && !strcmp(tests[i].reproduction.announced_dir, dir))
+		if (strvec_has(&tests[i].reproduction.announced_dirs, dir))
 			return true;
 	for (size_t i = 0; i < n; i++)
 		for (size_t k = 0; k < tests[i].finds.n; k++)
@@ -344,8 +344,8 @@ void suite_conclude(struct suite *s)
 	size_t n = 0;
 
 	for (size_t i = 0; i < s->n; i++) {
-		test_record_settle(s->tests[i]);
 		reproduction_conclude(s->tests[i]);
+		test_record_settle(s->tests[i]);
 	}
 	for (size_t i = 0; i < s->n; i++) {
 		struct test_record *test = s->tests[i];

@@ -5,7 +5,7 @@
 #include "engine/snapshots/pool.h"
 #include "search/dimension/bounds.h"
 #include "search/flaky/account.h"
-#include "search/flaky/failed/reproduction.h"
+#include "search/flaky/failed/sighting.h"
 #include "search/flaky/isolate.h"
 #include "search/flaky/origin.h"
 #include "search/flaky/pass.h"
@@ -20,8 +20,6 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
-
-enum { NEWS_BYTES = 16384 };
 
 /* A further hunt for a process. That has an old copy of the command's memory, in which only the listing is current. */
 struct order {
@@ -216,21 +214,9 @@ bool task_has_ended(struct task *task, int *status)
 	return task->waits;
 }
 
-/* The two processes share the file's offset. News that is half written is read again next time. */
 void task_show_news(const struct task *task, struct suite *s)
 {
-	char text[NEWS_BYTES], *dir;
-	const ssize_t len = pread(task->news, text, sizeof text, 0);
-	json_t *news = len > 0 ? json_loadb(text, (size_t)len, 0, NULL) : NULL;
-
-	if (!news)
-		return;
-	dir = xasprintf("%s%s%s", task->test->listed->dir, *task->test->listed->dir ? "/" : "",
-			account_text(news, ACCOUNT_DIR));
-	if (!access(dir, F_OK)) /* the run is stored just after the news */
-		reproduction_announce(&s->en->reporter, task->test, account_text(news, ACCOUNT_TEXT), dir);
-	free(dir);
-	json_decref(news);
+	sightings_receive(task, s, directory_of(task));
 }
 
 /* For a task that ended before its account: its last message, or else how it ended. */

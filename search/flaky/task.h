@@ -42,7 +42,7 @@ struct task {
 
 	pid_t pid; /* 0: not running */
 	int account, messages;
-	int news;   /* a file to which a hunt writes the reported failure as soon as a run shows it */
+	int news;   /* a file; see failed/sighting.h */
 	int orders; /* a socket: the process gets its next hunt there, and says when it has ended one */
 	bool waits; /* the hunt has ended, but the process has not */
 	int64_t started_ms;
@@ -52,7 +52,7 @@ struct task {
 int task_start(struct task *task, struct suite *s, const sigset_t *mask, struct err *e);
 /* It never waits. The command gets SIGCHLD when this becomes true. *status is as from wait(2). */
 bool task_has_ended(struct task *task, int *status);
-/* Prints the news of a hunt that is running or has just ended, if it has any. */
+/* Prints the news of a task that is running or has just ended, if it has any. */
 void task_show_news(const struct task *task, struct suite *s);
 /* The task has ended with this status. Returns its account, or NULL if it was ended before it had a result. */
 json_t *task_finish(struct task *task, int status, bool interrupted);

@@ -4,6 +4,7 @@
 #include "engine/threads/stall.h"
 #include "run/observed.h"
 #include "search/flaky/account.h"
+#include "search/flaky/failed/sighting.h"
 #include "search/flaky/hunt_plan.h"
 #include "search/flaky/likely_reason.h"
 #include "search/flaky/origin.h"
@@ -20,7 +21,9 @@ struct account {
 	json_t *j;
 	unsigned usual_cpus;
 	timer_t patience; /* sends SIGTERM, which ends a hunt in good order */
-	bool has_timer, has_failed, has_news;
+	bool has_timer, has_failed;
+	bool has_pins; /* without them, trial.known only means that the symptom has a find */
+	enum sighting_kind sighting;
 };
 
 static void set_patience(const struct account *a, int64_t ms)
@@ -55,28 +58,20 @@ static bool settles_test(const struct task *h, const struct trial *t)
 	       !plan_has_fault(&((const struct recipe *)t->user)->plan);
 }
 
-/* Returns whether the run has the reported failure, with no more than -max-stall. The command then prints it at once.
- */
+/* Returns whether the run has the reported failure, with no more than -max-stall. */
 static bool reproduces(struct account *a, const struct trial *t)
 {
-	const bool counts = outcome_of(&t->res) == OUTCOME_FAILED && t->dir && !t->known &&
-			    recipe_stall_ns(t->user) <= a->hunt->likely.limits.max_stall_ns;
-	struct failures all = counts ? failures_of(&t->res) : (struct failures){0};
-	const struct failure *f = NULL;
+	const enum sighting_kind kind = recipe_stall_ns(t->user) > a->hunt->likely.limits.max_stall_ns ? SIGHTING_LONG_STALL
+												  : SIGHTING_ORDINARY;
+	struct failure failure = {0};
 
-	for (size_t i = 0; !f && i < all.n; i++)
-		if (failure_report_match(a->hunt->likely.report, &all.v[i]) == REPORT_SAME)
-			f = &all.v[i];
-	if (f && !a->has_news) {
-		json_t *news = json_object();
-
-		account_set(news, ACCOUNT_TEXT, json_bytes(f->text, strlen(f->text)));
-		account_set(news, ACCOUNT_DIR, json_bytes(t->dir, strlen(t->dir)));
-		a->has_news = json_dumpfd(news, a->hunt->news, JSON_COMPACT) == 0;
-		json_decref(news);
-	}
-	failures_clear(&all);
-	return f;
+	if (!t->dir || (t->known && a->has_pins) || !failure_report_find(a->hunt->likely.report, &t->res, &failure))
+		return false;
+	if (kind > a->sighting)
+		sighting_send_of_hunt(a->hunt, t, &failure, kind);
+	a->sighting = MAX(a->sighting, kind);
+	failure_clear(&failure);
+	return kind == SIGHTING_ORDINARY;
 }
 
 /* Further runs would only delay the same reply for longer, and a browser's are expensive. */
@@ -138,6 +133,7 @@ static bool see_run(void *ctx, const struct trial *t)
 	account_set_if(j, ACCOUNT_SKIPPED, skipped);
 	account_set_if(j, ACCOUNT_UNREPORTED, state == STATE_WAITING && !test->passes);
 	account_set_if(j, ACCOUNT_NO_TEST, no_test);
+	count_run(j, ACCOUNT_DROPPED_RUNS, t->res.spun_in_hold);
 	count_run(j, ACCOUNT_STALLED_RUNS, recipe_stall_ns(t->user) > 0);
 	count_run(j, ACCOUNT_SWITCHED_RUNS, !recipe_stall_ns(t->user) && threads_first_hold_ns(threads) >= 0);
 	buf_clear(&why);
@@ -201,7 +197,7 @@ static void set_budget(struct run_options *run, const struct task *h, uint64_t g
 int test_hunt(const struct task *h, const struct suite *s)
 {
 	struct hunt_options *o = s->o;
-	struct account account = {.hunt = h, .j = json_object(), .usual_cpus = o->run.cfg.cpus};
+	struct account account = {.hunt = h, .j = json_object(), .usual_cpus = o->run.cfg.cpus, .has_pins = o->known};
 	struct sigevent end = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGTERM};
 	const struct hunt_watcher watcher = {&account, see_run, see_end};
 	int status;

@@ -6,6 +6,7 @@
 #include "search/flaky/failed/reproduction.h"
 #include "search/flaky/suite.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -140,7 +141,8 @@ void test_record_add_find(struct test_record *test, struct find *find)
 		const bool says_more = !earlier->record.shrunk || rate_find(find, test->limits).delay_ns <
 									  rate_find(earlier, test->limits).delay_ns;
 
-		if (!retried && !repeated && !accepted_alike(earlier, find))
+		if ((!retried && !repeated && !accepted_alike(earlier, find)) ||
+		    reproduction_is_shown_by(test, earlier) != reproduction_is_shown_by(test, find))
 			continue;
 		earlier->count = find->count += earlier->count;
 		test->finds.v[i] = (retried || (repeated && says_more)) && find->record.shrunk ? find : earlier;
@@ -306,6 +308,7 @@ void test_record_add_hunt(struct test_record *test, const json_t *account)
 	if (!test->hunts++)
 		test_record_add_notes(test, account);
 	reproduction_add_hunt(test, account);
+	test->dropped_runs += account_number(account, ACCOUNT_DROPPED_RUNS);
 	test->unreported |= account_flag(account, ACCOUNT_UNREPORTED);
 	if (account_flag(account, ACCOUNT_SKIPPED))
 		count_skip(test, account);
@@ -400,7 +403,10 @@ static enum test_result name_pass(struct test_record *test)
 		if (test->finds.v[i]->tolerated)
 			result = test_record_has_tolerated(test) ? TEST_SLOW : TEST_RARE_DATE;
 	}
-	if (result == TEST_PASSED)
+	if (result == TEST_PASSED && test->dropped_runs)
+		buf_addf(&test->reason, "%" PRIu64 " run%s dropped, because a thread spun while another was delayed",
+			 test->dropped_runs, test->dropped_runs == 1 ? " was" : "s were");
+	else if (result == TEST_PASSED)
 		buf_add(&test->reason, test->doubt.data, test->doubt.len);
 	return result;
 }

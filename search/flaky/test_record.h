@@ -37,13 +37,22 @@ enum suspicion {
 	SUSPICION_FAILED,
 };
 
+/* The run that has shown the reported failure. A later value is better evidence. */
+enum sighting_kind {
+	SIGHTING_NONE,
+	SIGHTING_LONG_STALL, /* beyond -max-stall */
+	SIGHTING_ODD_CLOCK,  /* or another date */
+	SIGHTING_ORDINARY,
+};
+
 /* Of a test that -failed names; see failed/reproduction.h. A subtest uses that of its test. */
 struct reproduction {
 	struct failure_report *report; /* NULL: there is none */
 	uint64_t hunted_runs, switched_runs, stalled_runs;
 	struct buf walk; /* printable; as in struct hunt_summary */
-	bool is_announced;
-	char *announced_dir; /* may be NULL */
+	enum sighting_kind sighting; /* the best so far */
+	struct find *seen;      /* its failure and run directory; NULL with SIGHTING_NONE */
+	struct strvec announced_dirs;
 
 	/* After the search. */
 	enum report_match match; /* of its closest find */
@@ -76,6 +85,7 @@ struct test_record {
 	struct buf doubt;         /* what -strict objects to */
 	struct buf notes;         /* printable, indented lines: the warnings and hints of its first run */
 	uint64_t hunts, skips;
+	uint64_t dropped_runs; /* run_result.spun_in_hold */
 	uint64_t passed_alone, failed_alone;
 	bool passed_in_order;  /* among the other tests, in the runner's order */
 	bool passed_whole;     /* with all its subtests */

@@ -88,6 +88,8 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	t->confirm = t->may_be_cut = true;
 	if (!h->o->watcher) /* it could not list an unfinished run */
 		costly_limit(&h->costly, &h->o->run, t);
+	if (h->o->likely && !h->o->run.check)
+		costly_limit_holds(&h->costly, h->source.usual_ms, t);
 	return SOURCE_TRIAL;
 }
 
@@ -225,7 +227,7 @@ static void result(void *ctx, struct trial *t)
 	plateau_add(&h->plateau, t->behaviours, h->triage.finds.groups.n);
 	if (t->run == 1)
 		h->source.usual_ms = h->triage.usual_ms = MAX(t->res.real_ms, 1);
-	if (!t->dir && (t->res.matched_output || h->o->run.keep || search_state(h->search) == SEARCH_BASELINE))
+	if (!t->dir && !t->res.spun_in_hold && (t->res.matched_output || h->o->run.keep || search_state(h->search) == SEARCH_BASELINE))
 		t->dir = xstrdup(dir);
 	if (search_state(h->search) == SEARCH_BASELINE && !outcome_is_bad(&t->res) && !h->undecided.len)
 		folder_replay_command(&h->undecided, dir);

@@ -305,7 +305,7 @@ static bool tolerate(const struct exam *x, struct find *find)
 		find->stall_ns = limit_ns;
 		find_say(&find->record.notes, "also fails with a stall as short as -max-stall");
 	}
-	return !fails;
+	return !fails && !(x->tr->en->tally.signal && triage_is_reported(x->tr, find)); /* that run was not made */
 }
 
 /* It takes a run to tell, which is made only if shrinking could take much of the time that other finds need. */
@@ -443,7 +443,7 @@ static void examine(struct triage *tr, struct trial *t)
 	struct exam x = {.tr = tr,
 			 .t = t,
 			 .may_shrink = !tr->search_ended && triage_may_shrink(tr, t),
-			 .dir_in_use = t->res.matched_output};
+			 .dir_in_use = t->res.matched_output || triage_first_shows_reported(tr, t)};
 
 	for (size_t g = 0; g < groups; g++)
 		tr->further_symptoms += is_in(tr, t, g);

@@ -56,6 +56,8 @@ static json_t *site_json(const struct profile_site *site, struct code_body *b)
 				     : "other",
 		      "sharing", sharing[site->sharing], "passes", (int)site->passes, "capped", site->capped, "actors",
 		      (int)site->ncounts, "threads", threads);
+	if (site->hooked)
+		json_object_set_new(j, "path", json_string(site->hooked->path));
 	if (site->interprocess)
 		json_object_set_new(j, "interprocess", json_true());
 	if (site->successor && site->successor->listed)
@@ -76,15 +78,24 @@ static void promote_successors(struct profile *p)
 			p->sites[i]->successor->sharing = SHARING_CONFLICT;
 }
 
-/* The innermost line of a site that is in profile.sources, which differs from its own if its code is inlined. */
-static json_t *line_json(const struct profile *p, const struct profile_site *site)
+/*
+ * Adds the innermost line of a site that is in profile.sources, which differs from its own if its code is inlined.
+ * Inlined code may come from another file with the name of its caller's, such as a mod.rs of Rust's library.
+ */
+static void add_line(const struct profile *p, const struct profile_site *site, json_t *j)
 {
 	const struct inlined_calls *calls = site->file ? code_map_inlined(site->file->map, site->insn.address) : NULL;
 
-	for (size_t i = 0; calls && i < calls->n; i++)
-		if (profile_has_source(p, calls->v[i].path))
-			return json_pack("{s:s,s:i}", "source", basename(calls->v[i].path), "line", calls->v[i].line);
-	return NULL;
+	for (size_t i = 0; calls && i < calls->n; i++) {
+		const char *path = calls->v[i].path, *outermost = calls->v[calls->n - 1].path ?: "";
+
+		if (!profile_has_source(p, path) ||
+		    (!strcmp(basename(path), basename(outermost)) && strcmp(path, outermost) != 0))
+			continue;
+		json_object_set_new(j, "in", json_pack("{s:s,s:i}", "source", basename(path), "line", calls->v[i].line));
+		json_object_set_new(j, "path", json_string(path));
+		return;
+	}
 }
 
 static json_t *sites_json_of(struct profile *p)
@@ -108,7 +119,7 @@ static json_t *sites_json_of(struct profile *p)
 	for (size_t i = 0; i < n; i++) {
 		json_array_append_new(list, site_json(listed[i], &body));
 		if (p->sources)
-			json_object_set_new(json_array_get(list, i), "in", line_json(p, listed[i]));
+			add_line(p, listed[i], json_array_get(list, i));
 	}
 	code_body_clear(&body);
 	free(listed);

@@ -4,6 +4,7 @@
 #include "base/parse/json_get.h"
 #include "base/printable.h"
 #include "binary/code/java_packages.h"
+#include "run/result.h"
 #include "run/result/symptom/printed.h"
 #include "run/result/symptom/symptom.h"
 
@@ -68,6 +69,8 @@ static void add_locations(struct failure_report *r, const char *text, bool sets_
 		if (!sets_source || is_frame_of_library(line) || (r->source && !comes_last(c.group[1])))
 			continue;
 		free(r->source);
+		free(r->path);
+		r->path = xstrdup(c.group[1]);
 		r->source = xstrdup(file_of(c.group[1]));
 		r->line = (unsigned)strtoul(c.group[4], NULL, 10);
 	}
@@ -87,6 +90,11 @@ void failure_report_add(struct failure_report *r, const char *message, const cha
 	if (strchr(message, ' ') && !strvec_has(&r->messages, message))
 		strvec_add(&r->messages, message);
 	printed_clear(&p);
+}
+
+bool failure_report_is_empty(const struct failure_report *r)
+{
+	return !r->source && !r->messages.n;
 }
 
 /* ---- matching ---- */
@@ -146,11 +154,25 @@ enum report_match failure_report_match(const struct failure_report *r, const str
 
 	if (!r)
 		return REPORT_ABSENT;
-	if ((!r->source && !r->messages.n) || strvec_has(&r->locations, location) || ends_with_location(r, f))
+	if (failure_report_is_empty(r) || strvec_has(&r->locations, location) || ends_with_location(r, f))
 		return REPORT_SAME;
 	if (!has_message(r, f))
 		return REPORT_OTHER;
 	return r->source && *location ? REPORT_MOVED : REPORT_SAME;
+}
+
+bool failure_report_find(const struct failure_report *r, const struct run_result *res, struct failure *out)
+{
+	struct failures all = r && verdict_status(res->cls) == STATUS_FAIL ? failures_of(res) : (struct failures){0};
+	bool found = false;
+
+	for (size_t i = 0; !found && i < all.n; i++) {
+		found = failure_report_match(r, &all.v[i]) == REPORT_SAME;
+		if (found && out)
+			failure_assign(out, &all.v[i]);
+	}
+	failures_clear(&all);
+	return found;
 }
 
 void failure_report_describe(const struct failure_report *r, struct buf *out)
@@ -169,5 +191,6 @@ void failure_report_clear(struct failure_report *r)
 	strvec_clear(&r->locations);
 	strvec_clear(&r->messages);
 	free(r->source);
+	free(r->path);
 	*r = (struct failure_report){0};
 }

@@ -94,6 +94,20 @@ bool triage_skips_margin(struct triage *tr, struct find *find)
 	return rating_of(tr, find).likelihood == LIKELIHOOD_POSSIBLE;
 }
 
+bool triage_is_reported(const struct triage *tr, const struct find *find)
+{
+	return tr->o->likely && failure_report_match(tr->o->likely->report, &find->record.failure) == REPORT_SAME;
+}
+
+bool triage_first_shows_reported(const struct triage *tr, const struct trial *t)
+{
+	for (size_t i = 0; i < tr->finds.n; i++)
+		if (tr->finds.v[i]->count && triage_is_reported(tr, tr->finds.v[i]) &&
+		    (!tr->finds.v[i]->tolerated || recipe_stall_ns(t->user) > tr->o->max_stall_ns))
+			return false;
+	return tr->o->likely && failure_report_find(tr->o->likely->report, &t->res, NULL);
+}
+
 bool triage_run_is_likelier(const struct triage *tr, struct trial *t, size_t group)
 {
 	const struct finds *f = &tr->finds;
@@ -103,6 +117,8 @@ bool triage_run_is_likelier(const struct triage *tr, struct trial *t, size_t gro
 
 	if (!first || find_is_accepted(first))
 		return false;
+	if (triage_first_shows_reported(tr, t))
+		return true;
 	run.record.failure = failure_of(&t->res, failure_key(&f->groups.v[group].failure));
 	run.stall_ns = recipe_stall_ns(t->user);
 	run.demands = demands_of_run(t);
@@ -120,6 +136,8 @@ bool triage_run_is_likelier(const struct triage *tr, struct trial *t, size_t gro
 
 bool triage_find_is_likelier(const struct triage *tr, const struct find *find, const struct find *earlier)
 {
+	if (!earlier->pin && triage_is_reported(tr, find) && !triage_is_reported(tr, earlier))
+		return true;
 	return tr->o->likely && !find_is_accepted(find) && !find_is_accepted(earlier) &&
 	       rating_of(tr, find).likelihood == LIKELIHOOD_LIKELY &&
 	       rating_of(tr, earlier).likelihood != LIKELIHOOD_LIKELY;

@@ -11,7 +11,14 @@ void triage_rate(struct triage *tr, struct find *find);
  * time of other tests. It may take a run.
  */
 bool triage_skips_margin(struct triage *tr, struct find *find);
-/* Whether the failed run is likely as it is, and the symptom has finds, none of which is likely or known. */
+/* Whether it is the failure that likely_search.report describes. */
+bool triage_is_reported(const struct triage *tr, const struct find *find);
+/* Whether the run is the first with that failure, or the first within -max-stall. Its command is printed at once. */
+bool triage_first_shows_reported(const struct triage *tr, const struct trial *t);
+/*
+ * Whether the symptom has finds that would hide the failed run: it is likely as it is, and none of them is likely or
+ * known; or only the run has the reported failure.
+ */
 bool triage_run_is_likelier(const struct triage *tr, struct trial *t, size_t group);
 /* Whether `find` would be hidden as a part of the earlier one. */
 bool triage_find_is_likelier(const struct triage *tr, const struct find *find, const struct find *earlier);

@@ -187,17 +187,70 @@ static void add_line(struct walk_list *p, const json_t *site, const json_t *at)
 		add_loop(p, place, site);
 }
 
-void walk_list_add_lines(struct walk_list *p, const json_t *profile)
+/* The source and line of a site, if that is in a file with this name; or NULL. */
+static const json_t *line_in(const json_t *site, const char *source)
 {
-	const json_t *sites = json_object_get(profile, "sites");
+	const json_t *spec = json_object_get(site, "place");
+	const json_t *at = json_object_get(spec, "file") ? json_object_get(site, "in") : spec;
+
+	return strcmp(json_text_at(at, "source"), source) ? NULL : at;
+}
+
+/* Counts the last components that two paths have in common. A report may come from Windows. */
+static unsigned common_components(const char *a, const char *b)
+{
+	unsigned n = 0;
+
+	for (size_t i = strlen(a), k = strlen(b);; i--, k--) {
+		const bool both_begin = (!i || strchr("/\\", a[i - 1])) && (!k || strchr("/\\", b[k - 1]));
+
+		n += both_begin;
+		if (!i || !k || (!both_begin && a[i - 1] != b[k - 1]))
+			return n;
+	}
+}
+
+static unsigned likeness_to_report(const struct walk_list *p, const char *path)
+{
+	return p->aim.path ? common_components(p->aim.path, path) : 0;
+}
+
+/*
+ * Many files may have one name, such as mod.rs. The test's file is the one with its function. The assertion's is the
+ * one whose path ends most like the reported path; in a tie, it is the test's.
+ */
+static void add_lines_of(struct walk_list *p, const json_t *sites, const char *source)
+{
+	char *function = function_of_test(p->aim.test ?: "");
+	const char *of_test = NULL;
+	unsigned best = 0;
 
 	for (size_t i = 0; i < json_array_size(sites); i++) {
-		const json_t *site = json_array_get(sites, i), *spec = json_object_get(site, "place");
-		const json_t *at = json_object_get(spec, "file") ? json_object_get(site, "in") : spec;
+		const json_t *site = json_array_get(sites, i);
+		const char *path = json_text_at(site, "path");
 
-		if (at && strvec_has(&p->sources, json_text_at(at, "source")))
+		if (!line_in(site, source))
+			continue;
+		best = MAX(best, likeness_to_report(p, path));
+		if (names_function(json_text_at(json_object_get(site, "place"), "function"), function) &&
+		    (!of_test || likeness_to_report(p, path) > likeness_to_report(p, of_test)))
+			of_test = path;
+	}
+	for (size_t i = 0; i < json_array_size(sites); i++) {
+		const json_t *site = json_array_get(sites, i), *at = line_in(site, source);
+		const char *path = json_text_at(site, "path");
+
+		if (at && ((of_test && !strcmp(path, of_test)) ||
+			   (likeness_to_report(p, path) == best && (!of_test || likeness_to_report(p, of_test) < best))))
 			add_line(p, site, at);
 	}
+	free(function);
+}
+
+void walk_list_add_lines(struct walk_list *p, const json_t *profile)
+{
+	for (size_t i = 0; i < p->sources.n; i++)
+		add_lines_of(p, json_object_get(profile, "sites"), p->sources.v[i]);
 }
 
 void walk_list_add_write(struct walk_list *p, unsigned number, int64_t at_ns)
