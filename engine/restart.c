@@ -99,7 +99,8 @@ static bool raise_shared_limit(struct engine *en, struct trial *t)
 
 static bool is_cut_short(const struct trial *t)
 {
-	return (t->cfg.ends_after_recovery && t->res.stopped && !t->res.spun_in_hold) || t->res.shutdown == SHUTDOWN_SKIPPED;
+	return (t->cfg.ends_after_recovery && t->res.stopped && !t->res.spun_in_hold) ||
+	       t->res.shutdown == SHUTDOWN_SKIPPED;
 }
 
 /* A run that the host has ended may have been on its way there, and would only take as long again. */

@@ -14,6 +14,7 @@
 	X(read_new) X(read_free) X(read_open_fd) X(read_next_header) X(read_data) X(read_support_format_tar) \
 	X(entry_symlink) X(entry_perm) X(entry_uid) X(entry_gid) X(entry_mtime) X(entry_mtime_nsec) \
 	X(read_open) X(read_support_format_raw) X(read_support_format_empty) \
+	X(read_open_memory) X(read_support_format_zip) \
 	X(read_support_filter_gzip) X(read_support_filter_zstd) X(read_support_filter_xz) X(read_support_filter_bzip2) \
 	X(write_new) X(write_free) X(write_open_fd) X(write_header) X(write_data) X(write_close) \
 	X(write_set_format_gnutar) X(write_add_filter_zstd)

@@ -506,7 +506,8 @@ static void open_shrinker(struct isolation *x, const struct task *task)
 json_t *isolation_run(const struct task *task, const struct suite *s)
 {
 	const struct test_record *test = task->test;
-	struct isolation x = {.task = task, .s = s, .test = test, .account = json_object(), .extra_ms = task->extra_s * 1000};
+	struct isolation x = {
+		.task = task, .s = s, .test = test, .account = json_object(), .extra_ms = task->extra_s * 1000};
 	const bool is_open = engine_open(&x.en, &s->o->run, REPORT_NONE) == 0;
 
 	x.top = (test->parent ?: test)->listed;

@@ -61,8 +61,9 @@ static bool settles_test(const struct task *h, const struct trial *t)
 /* Returns whether the run has the reported failure, with no more than -max-stall. */
 static bool reproduces(struct account *a, const struct trial *t)
 {
-	const enum sighting_kind kind = recipe_stall_ns(t->user) > a->hunt->likely.limits.max_stall_ns ? SIGHTING_LONG_STALL
-												  : SIGHTING_ORDINARY;
+	const enum sighting_kind kind = recipe_stall_ns(t->user) > a->hunt->likely.limits.max_stall_ns
+						? SIGHTING_LONG_STALL
+						: SIGHTING_ORDINARY;
 	struct failure failure = {0};
 
 	if (!t->dir || (t->known && a->has_pins) || !failure_report_find(a->hunt->likely.report, &t->res, &failure))

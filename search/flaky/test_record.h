@@ -49,9 +49,9 @@ enum sighting_kind {
 struct reproduction {
 	struct failure_report *report; /* NULL: there is none */
 	uint64_t hunted_runs, switched_runs, stalled_runs;
-	struct buf walk; /* printable; as in struct hunt_summary */
+	struct buf walk;             /* printable; as in struct hunt_summary */
 	enum sighting_kind sighting; /* the best so far */
-	struct find *seen;      /* its failure and run directory; NULL with SIGHTING_NONE */
+	struct find *seen;           /* its failure and run directory; NULL with SIGHTING_NONE */
 	struct strvec announced_dirs;
 
 	/* After the search. */

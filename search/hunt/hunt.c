@@ -227,7 +227,8 @@ static void result(void *ctx, struct trial *t)
 	plateau_add(&h->plateau, t->behaviours, h->triage.finds.groups.n);
 	if (t->run == 1)
 		h->source.usual_ms = h->triage.usual_ms = MAX(t->res.real_ms, 1);
-	if (!t->dir && !t->res.spun_in_hold && (t->res.matched_output || h->o->run.keep || search_state(h->search) == SEARCH_BASELINE))
+	if (!t->dir && !t->res.spun_in_hold &&
+	    (t->res.matched_output || h->o->run.keep || search_state(h->search) == SEARCH_BASELINE))
 		t->dir = xstrdup(dir);
 	if (search_state(h->search) == SEARCH_BASELINE && !outcome_is_bad(&t->res) && !h->undecided.len)
 		folder_replay_command(&h->undecided, dir);

@@ -92,7 +92,8 @@ static void add_line(const struct profile *p, const struct profile_site *site, j
 		if (!profile_has_source(p, path) ||
 		    (!strcmp(basename(path), basename(outermost)) && strcmp(path, outermost) != 0))
 			continue;
-		json_object_set_new(j, "in", json_pack("{s:s,s:i}", "source", basename(path), "line", calls->v[i].line));
+		json_object_set_new(j, "in",
+				    json_pack("{s:s,s:i}", "source", basename(path), "line", calls->v[i].line));
 		json_object_set_new(j, "path", json_string(path));
 		return;
 	}

@@ -9,7 +9,7 @@
 enum {
 	IS_TEST = 1,         /* a test runner prints it */
 	SIGNAL_RAISES = 2,   /* a request to end often becomes such a report, which is then no crash */
-	WAS_LAST_LINE = 4,   /* release 0.3.0 did not read it */
+	WAS_LAST_LINE = 4,   /* an earlier release did not read it */
 	ANY_STATUS = -1,     /* every status but 0 */
 	BY_SIGNAL = -2,      /* the program aborts after it */
 	CONTEXT_BEFORE = 20, /* lines that are kept around the opening line of an old report */
@@ -51,6 +51,7 @@ static const struct format {
 	{"Surefire", 0, IS_TEST, "<<< ", "^(\\[ERROR\\] )?(.+) Time elapsed: .*<<< (FAILURE|ERROR)!", read_surefire},
 	{"GoogleTest", 0, IS_TEST, "[  FAILED  ] ", "\\[  FAILED  \\] ([^ ,]+).* \\([0-9]+ ms\\)$", read_googletest},
 	{"TAP", 0, IS_TEST, "not ok", "^ *not ok( [0-9]+)?( - | |$)(.*)", read_tap},
+	{FORMAT_LATE_ERROR, 0, IS_TEST | WAS_LAST_LINE, " asynchronous activity ", LATE_ERROR, read_late_error},
 	{"Minitest", 0, IS_TEST | WAS_LAST_LINE, "#test_", "^([^ ].*#test_.*):$", read_minitest},
 	{"RSpec", 0, IS_TEST | WAS_LAST_LINE, ") ", "^  [0-9]+\\) (.+)", read_rspec},
 };
@@ -203,13 +204,16 @@ bool formats_failing_test_at(const struct printed *p, size_t at, struct symptom 
 	return false;
 }
 
+/* Late errors count only without another failure: pin files know them as that of their file, or not at all. */
 size_t formats_failing_tests(const struct printed *p, struct symptom out[SYMPTOMS_MAX])
 {
 	size_t n = 0;
 
-	for (size_t at = 0; at < p->n && n < SYMPTOMS_MAX; at++)
-		if (formats_failing_test_at(p, at, &out[n]) && !has_test(out, n, out[n].test))
-			n++;
+	for (int late = 0; late <= 1 && !n; late++)
+		for (size_t at = 0; at < p->n && n < SYMPTOMS_MAX; at++)
+			if (formats_failing_test_at(p, at, &out[n]) && !has_test(out, n, out[n].test) &&
+			    (late || strcmp(out[n].format, FORMAT_LATE_ERROR) != 0))
+				n++;
 	return n;
 }
 
@@ -325,7 +329,7 @@ void formats_error_of_runner(const struct printed *p, struct symptom *out)
 	for (size_t at = end; at-- > 0;)
 		if (text_matches(
 			    printed_at(p, at),
-			    "^(E| *Uncaught)? *(([A-Za-z_.]*(Error|Exception)( \\[[A-Z_]+\\])?|panic|fatal error): .+)",
+			    "^(E|#|\u2139| *Uncaught)? *(([A-Za-z_.]*(Error|Exception)( \\[[A-Z_]+\\])?|panic|fatal error): .+)",
 			    &m)) {
 			SYMPTOM_SET(out->shown.message, m.group[2]);
 			symptom_quote(out, printed_at(p, at));

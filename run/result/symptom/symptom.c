@@ -283,9 +283,18 @@ json_t *symptom_json(const struct symptom *s, const char *const *replicas)
 	return j;
 }
 
+/* Releases up to 0.5.0 ended the name of a pytest case at " - ". */
+static bool is_cut_name(const json_t *symptom, const char *key)
+{
+	const char *whole = json_text_at(symptom, "key"), *dash = strstr(whole, " - ");
+
+	return dash && !strcmp(json_text_at(symptom, "format"), "pytest") && strlen(key) == (size_t)(dash - whole) &&
+	       !strncmp(whole, key, strlen(key));
+}
+
 bool symptom_has_stored_key(const json_t *symptom, const char *key)
 {
-	return !strcmp(json_text_at(symptom, "key"), key) ||
+	return !strcmp(json_text_at(symptom, "key"), key) || is_cut_name(symptom, key) ||
 	       (*key && !strcmp(json_text_at(symptom, "former_key"), key));
 }
 

@@ -226,6 +226,28 @@ static size_t show_pytest_trace(const struct printed *p, size_t at, struct sympt
 	return end;
 }
 
+/* The " - " between the test and its message in the summary, or NULL. A parameter may have one too, and brackets. */
+static char *pytest_separator(const struct printed *p, size_t at, char *line)
+{
+	char *dash = strstr(line, " - "), *first = NULL;
+	const char *name = strstr(line, "::");
+
+	if (!dash || !name || name > dash || !memchr(name, '[', (size_t)(dash - name)))
+		return dash;
+	for (char *end = line; (end = strstr(end, "] - "));) {
+		char *test = xstrndup(line, (size_t)(++end - line));
+		const bool has_section = pytest_section(p, at, test) < p->n;
+
+		free(test);
+		if (has_section)
+			return end;
+		first = first ?: end;
+	}
+	if (pytest_section(p, at, line) < p->n)
+		return NULL;
+	return first || ends_with(line, "]") ? first : dash;
+}
+
 /* The summary's message is cut to the width of the terminal, so the test's section is preferred. */
 bool read_pytest(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
 {
@@ -234,7 +256,7 @@ bool read_pytest(const struct printed *p, size_t at, const struct captures *c, s
 	bool in_error = false;
 	struct captures m = *c;
 
-	message = strstr(m.group[2], " - ");
+	message = pytest_separator(p, at, m.group[2]);
 	if (message) {
 		*message = 0;
 		SYMPTOM_SET(s->message, message + 3);
@@ -381,6 +403,43 @@ static bool read_tap_block(const struct printed *p, size_t from, struct symptom 
 	return printed_find(p, from, end, "^ +failureType: 'subtestsFailed'", NULL) == p->n;
 }
 
+/* node:test has reported the test as passed. TAP escapes some characters of the comment. */
+bool read_late_error(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	const bool is_tap = *c->group[1] == '#';
+	const char *error = c->group[4], *end = strstr(error, "\" and would have") ?: error + strlen(error);
+	const char *newline = is_tap ? strstr(error, "\\n") : NULL;
+	struct buf text = {0};
+
+	for (const char *name = c->group[2]; *name; name++) {
+		name += is_tap && *name == '\\' && (name[1] == '#' || name[1] == '\\');
+		buf_addc(&text, *name);
+	}
+	SYMPTOM_SET(s->test, text.len ? text.data : "");
+	buf_reset(&text);
+	end = newline ? MIN(newline, end) : end;
+	while (end > error && end[-1] == '\\')
+		end--;
+	buf_addf(&text, "after the test ended: %.*s", (int)(end - error), error);
+	SYMPTOM_SET(s->message, text.data);
+	symptom_quote(s, printed_at(p, at));
+	buf_clear(&text);
+	return *s->test;
+}
+
+/* node --test then fails the test's file, and says only "test failed". */
+static void show_late_error(const struct printed *p, size_t at, struct symptom *s)
+{
+	struct symptom late = {0};
+	struct captures c;
+
+	while (!strcmp(s->message, "test failed") && *printed_at(p, --at) == '#')
+		if (text_matches(printed_at(p, at), LATE_ERROR, &c) && read_late_error(p, at, &c, &late)) {
+			SYMPTOM_SET(s->shown.message, late.test);
+			symptom_show_more(s, ": ", late.message);
+		}
+}
+
 bool read_tap(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
 {
 	struct captures m;
@@ -389,8 +448,12 @@ bool read_tap(const struct printed *p, size_t at, const struct captures *c, stru
 		return false;
 	SYMPTOM_SET(s->test, *c->group[3] ? c->group[3] : past_blanks(printed_at(p, at)));
 	symptom_quote(s, printed_at(p, at));
-	if (text_matches(printed_at(p, at + 1), "^ +---$", NULL))
-		return read_tap_block(p, at + 2, s);
+	if (text_matches(printed_at(p, at + 1), "^ +---$", NULL)) {
+		const bool has_failed = read_tap_block(p, at + 2, s);
+
+		show_late_error(p, at, s);
+		return has_failed;
+	}
 	for (size_t i = at + 1; i <= at + 1 + MESSAGE_LINES && *past_blanks(printed_at(p, i)) == '#'; i++) {
 		const char *comment = past_blanks(printed_at(p, i)) + 1;
 

@@ -103,7 +103,8 @@ void reproduction_warn_if_vague(struct reporter *r, const struct test_record *te
 	if (!test->reproduction.report || !failure_report_is_empty(test->reproduction.report))
 		return;
 	add_printable(&name, test->listed->name);
-	reporter_message(r, "-failed: cannot read the assertion of %s, so any failure of that test will count", name.data);
+	reporter_message(r, "-failed: cannot read the assertion of %s, so any failure of that test will count",
+			 name.data);
 	buf_clear(&name);
 }
 
@@ -118,12 +119,13 @@ static struct find *copy_of(const struct find *find)
 	return copy;
 }
 
-void reproduction_announce(struct reporter *r, struct test_record *test, const struct find *find, enum sighting_kind kind)
+void reproduction_announce(struct reporter *r, struct test_record *test, const struct find *find,
+			   enum sighting_kind kind)
 {
 	struct reproduction *own = &(test->parent ?: test)->reproduction;
 	struct buf out = {0};
 
-	if (kind < own->sighting || (kind == own->sighting && (own->seen->record.dir || !find->record.dir)))
+	if (kind < own->sighting || (own->seen && kind == own->sighting && (own->seen->record.dir || !find->record.dir)))
 		return;
 	if (own->seen)
 		find_free(own->seen);

@@ -19,7 +19,8 @@ void reproduction_add_hunt(struct test_record *test, const json_t *account);
 /* Before the search: says so if any failure of the test will count. */
 void reproduction_warn_if_vague(struct reporter *r, const struct test_record *test);
 /* Prints and copies a find with the reported failure, unless the test has had as good a sighting. */
-void reproduction_announce(struct reporter *r, struct test_record *test, const struct find *find, enum sighting_kind kind);
+void reproduction_announce(struct reporter *r, struct test_record *test, const struct find *find,
+			   enum sighting_kind kind);
 /* The same if one of the test's finds is that failure, and no command for it was printed. */
 void reproduction_announce_find(struct reporter *r, struct test_record *test);
 /* After the search: sets find.reported, and reproduction.match and .summary. A sighting may become a find. */

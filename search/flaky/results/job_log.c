@@ -1,92 +1,21 @@
 /*
- * First, each line loses what a CI system has put before it. The formats of symptoms then read most runners. Under
- * simrun the others report through a script, so their own output has readers only here.
+ * The formats of symptoms read most runners. Under simrun the others report through a script, so their own output has
+ * readers only here. Runners indent their own lines, so the text alone does not show a log's margin: each is tried, and
+ * the first reading that says the most about a failure counts.
  */
 #include "search/flaky/results/job_log.h"
 
 #include "base/array.h"
 #include "base/mem.h"
-#include "base/parse/json_get.h"
 #include "base/strvec.h"
 #include "run/result/symptom/formats.h"
 #include "run/result/symptom/readers.h"
+#include "search/flaky/results/log_lines.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-enum { SECTION_LINES = 200, TITLE_LINES = 8 };
-
-#define CLOCK_TIME "[0-9]{2}:[0-9]{2}:[0-9]{2}([.,][0-9]+)?"
-#define DATE_TIME "[0-9]{4}-[0-9]{2}-[0-9]{2}[T ]" CLOCK_TIME "(Z|[+-][0-9:]+)?"
-
-/* Each is removed once, in this order. */
-static const char *const prefixes[] = {
-	"^(\xef\xbb\xbf)",
-	"^([^\t]+\t[^\t]+\t(\xef\xbb\xbf)?)[0-9]{4}-[0-9]{2}-",     /* the job and step of gh run view --log */
-	"^(\033_bk;t=[0-9]+\a)",                                    /* Buildkite */
-	"^(" DATE_TIME "( [0-9a-f]{2}[OE][ +]| |$))",               /* GitHub, Azure, GitLab */
-	"^(\\[(" DATE_TIME "|" CLOCK_TIME "| *[0-9.]+s?)\\]( |$))", /* Jenkins, build services */
-	"^(" CLOCK_TIME "(  ?|$))",
-	"^(#[0-9]+ [0-9]+\\.[0-9]+( |$))", /* docker build */
-	"^(##\\[error\\])",
-	"^(Error: ) +[^ :]+\\.go:[0-9]+:", /* the same, as GitHub's page shows it */
-};
-
-/* gh writes the escape character of a colour as ^[. */
-static void add_plain(struct buf *out, const char *line)
-{
-	for (const char *colour; (colour = strstr(line, "^[[")); line = colour + strlen("^[["))
-		buf_addf(out, "%.*s\033[", (int)(colour - line), line);
-	buf_adds(out, line);
-}
-
-/* go test -json leaves out the lines that say which of several parallel tests has logged. `last` is that test. */
-static void add_go_event(struct buf *out, const json_t *event, struct buf *last)
-{
-	const char *test = json_text_at(event, "Test"), *output = json_text_at(event, "Output");
-
-	if (!*output)
-		return;
-	if (*test && *output == ' ' && !starts_with(past_blanks(output), "--- ") &&
-	    (!last->len || strcmp(test, last->data) != 0))
-		buf_addf(out, "%s=== NAME  %s\n", out->len && out->data[out->len - 1] != '\n' ? "\n" : "", test);
-	buf_reset(last);
-	buf_adds(last, test);
-	buf_adds(out, output);
-}
-
-static void add_line(struct buf *out, const char *line, struct buf *go_test)
-{
-	struct captures c;
-	json_t *event;
-
-	for (size_t i = 0; i < ARRAY_LEN(prefixes); i++)
-		if (text_matches(line, prefixes[i], &c))
-			line += strlen(c.group[1]);
-	event = starts_with(line, "{\"") ? json_loads(line, 0, NULL) : NULL;
-	if (json_object_get(event, "Action")) {
-		add_go_event(out, event, go_test);
-	} else if (starts_with(line, "Error:  ")) { /* GitHub's page shows Maven's lines so */
-		buf_addf(out, "[ERROR] %s\n", line + strlen("Error:  "));
-	} else {
-		add_plain(out, line);
-		buf_addc(out, '\n');
-	}
-	json_decref(event);
-}
-
-static void split_log(struct printed *p, const char *text, size_t len)
-{
-	struct buf plain = {0}, go_test = {0};
-
-	printed_split(p, text, len);
-	for (size_t i = 0; i < p->n; i++)
-		add_line(&plain, printed_at(p, i), &go_test);
-	printed_clear(p);
-	printed_split(p, plain.data, plain.len);
-	buf_clear(&plain);
-	buf_clear(&go_test);
-}
+enum { SECTION_LINES = 200, TITLE_LINES = 8, PATH_LINES = 2000, MARGIN_MAX = 8 };
 
 /* ---- failures ---- */
 
@@ -94,14 +23,15 @@ struct log {
 	struct printed p;
 	struct reported_tests *out;
 	const struct runner *runner;
+	bool has_late_error;
+	bool has_summary; /* a format of symptoms has read the runner's list of failures */
 };
 
 static void add_failure(struct log *l, const char *file, const char *name, const char *message, const char *details)
 {
 	ARRAY_APPEND(l->out->v, l->out->n,
 		     (struct reported_test){xstrdup(""), xstrdup(name), xstrdup(file), xstrdup(message),
-					    REPORTED_FAILED, .details = xstrdup(details),
-					    .document = l->out->documents});
+					    REPORTED_FAILED, .details = xstrdup(details)});
 }
 
 static bool is_read(const struct log *l, const struct runner *runner)
@@ -122,6 +52,7 @@ static const struct {
 	{"Surefire", &maven_runner},
 	{"GoogleTest", &googletest_runner},
 	{"TAP", &node_runner},
+	{FORMAT_LATE_ERROR, &node_runner},
 };
 
 static bool reads_format(const struct log *l, const char *format)
@@ -130,6 +61,28 @@ static bool reads_format(const struct log *l, const char *format)
 		if (symptom_formats[i].runner == l->runner && !strcmp(symptom_formats[i].format, format))
 			return true;
 	return l->runner == &any_runner;
+}
+
+/* PATH:LINE, on the heap. A symptom lacks the directories, so they come from the nearest line that has them. */
+static char *location_of(const struct log *l, size_t at, const struct symptom *s)
+{
+	char *plain = xasprintf("%s:%u", s->file, s->line), *python = xasprintf("%s\", line %u", s->file, s->line);
+	char *location = NULL;
+
+	for (size_t n = 0; s->line && !location && n < 2 * MIN(l->p.n, (size_t)PATH_LINES); n++) {
+		const char *line = printed_at(&l->p, n % 2 ? at - n / 2 - 1 : at + n / 2);
+		const char *name = strstr(line, plain) ?: strstr(line, python), *start = name;
+
+		if (!name || name == line || !strchr("/\\", name[-1]))
+			continue;
+		while (start > line && !strchr(" \t\"'(", start[-1]))
+			start--;
+		location = xasprintf("%.*s%s", (int)(name - start), start, plain);
+	}
+	location = location ?: xstrdup(s->line ? plain : "");
+	free(plain);
+	free(python);
+	return location;
 }
 
 /* Tests of two Go packages may have one name. The package's result follows its tests. */
@@ -142,10 +95,14 @@ static void read_symptom(struct log *l, size_t at)
 
 	if (!formats_failing_test_at(&l->p, at, &s) || !reads_format(l, s.format))
 		return;
+	if (word_in(s.format, "TAP") && *s.shown.message) /* a file, whose late error has named its test */
+		return;
+	l->has_late_error |= !strcmp(s.format, FORMAT_LATE_ERROR);
+	l->has_summary |= strcmp(s.format, FORMAT_LATE_ERROR) != 0;
 	if (!s.line)
 		symptom_take_heading(&s);
 	has_package = l->runner == &go_runner && printed_find(&l->p, at, l->p.n, "^FAIL\t([^\t ]+)", &package) < l->p.n;
-	location = s.line ? xasprintf("%s:%u", s.file, s.line) : xstrdup("");
+	location = location_of(l, at, &s);
 	add_failure(l, has_package ? package.group[1] : "", s.test, s.message, location);
 	free(location);
 }
@@ -203,7 +160,7 @@ static void read_panic(struct log *l, size_t at)
 	if (next < l->p.n && !starts_with(printed_at(&l->p, next), "FAIL")) /* the tests went on */
 		return;
 	find_panicked_tests(l, at, &tests);
-	location = s.line ? xasprintf("%s:%u", s.file, s.line) : xstrdup("");
+	location = location_of(l, at, &s);
 	for (size_t i = 0; i < tests.n; i++)
 		add_failure(l, text_matches(printed_at(&l->p, next), "^FAIL\t([^\t ]+)", &c) ? c.group[1] : "",
 			    tests.v[i], s.message, location);
@@ -312,8 +269,10 @@ static void read_section(struct log *l, const struct section *s, size_t at, cons
 	has_message = s->message && printed_find(&lines, 0, lines.n, s->message, &message) < lines.n;
 	printed_clear(&lines);
 	remove_decoration(name.data);
-	add_failure(l, s->file ? c->group[s->file] : file, name.data, has_message ? message.group[2] : "",
-		    details.len ? details.data : "");
+	/* Node.js also fails the file of a test with a late error. */
+	if (!l->has_late_error || !has_message || strcmp(message.group[2], "'test failed'") != 0)
+		add_failure(l, s->file ? c->group[s->file] : file, name.data, has_message ? message.group[2] : "",
+			    details.len ? details.data : "");
 	buf_clear(&name);
 	buf_clear(&details);
 }
@@ -336,21 +295,70 @@ static void read_sections(struct log *l, const struct section *s)
 	free(file);
 }
 
-size_t job_log_parse(struct reported_tests *out, const struct runner *runner, const char *text, size_t len)
-{
-	struct log l = {.out = out, .runner = runner};
-	const size_t before = out->n;
+/* ---- readings ---- */
 
-	split_log(&l.p, text, len);
+enum detail { NO_FAILURE, HAS_NAME, HAS_MESSAGE, HAS_LOCATION };
+
+static enum detail detail_of(const struct reported_tests *tests)
+{
+	enum detail most = NO_FAILURE;
+
+	for (const struct reported_test *test = tests->v; tests->n && test < tests->v + tests->n; test++) {
+		if (text_matches(test->details, "\\.[a-z]+:[0-9]", NULL))
+			return HAS_LOCATION;
+		most = MAX(most, (enum detail)(*test->message ? HAS_MESSAGE : HAS_NAME));
+	}
+	return most;
+}
+
+/* Replaces *best if these lines say more. */
+static void read_lines(struct reported_tests *best, const struct runner *runner, const struct printed *lines)
+{
+	struct reported_tests tests = {0};
+	struct log l = {.p = *lines, .out = &tests, .runner = runner};
+
 	for (size_t at = 0; at < l.p.n; at++)
 		read_symptom(&l, at);
-	for (size_t i = 0, of_symptoms = out->n - before; !of_symptoms && i < ARRAY_LEN(sections); i++)
+	for (size_t i = 0; !l.has_summary && i < ARRAY_LEN(sections); i++)
 		if (is_read(&l, sections[i].runner))
 			read_sections(&l, &sections[i]);
 	for (size_t at = 0; is_read(&l, &go_runner) && at < l.p.n; at++)
 		read_panic(&l, at);
-	printed_clear(&l.p);
+	if (detail_of(&tests) > detail_of(best)) {
+		reported_tests_clear(best);
+		*best = tests;
+	} else {
+		reported_tests_clear(&tests);
+	}
+}
+
+size_t job_log_parse(struct reported_tests *out, const struct runner *runner, const char *text, size_t len)
+{
+	/* Some formats allow a prefix in only a part of their lines, so the log as it is comes last. */
+	enum { OF_SERVICES, UNINDENTED, AS_IT_IS, FORMS };
+	struct printed forms[FORMS] = {0}, part;
+	struct reported_tests best = {0};
+
+	log_lines_split(&forms[AS_IT_IS], text, len);
+	log_lines_of_services(&forms[OF_SERVICES], &forms[AS_IT_IS]);
+	if (log_lines_margin(&forms[AS_IT_IS]))
+		log_lines_unindent(&forms[UNINDENTED], &forms[AS_IT_IS], log_lines_margin(&forms[AS_IT_IS]));
+	for (size_t i = 0; i < FORMS; i++)
+		read_lines(&best, runner, &forms[i]);
+	for (size_t i = 0; i < FORMS; i++) {
+		for (size_t width = 1; width <= MARGIN_MAX && detail_of(&best) < HAS_LOCATION; width++) {
+			log_lines_unindent(&part, &forms[i], width);
+			read_lines(&best, runner, &part);
+			printed_clear(&part);
+		}
+		printed_clear(&forms[i]);
+	}
+	for (size_t i = 0; i < best.n; i++) {
+		best.v[i].document = out->documents;
+		ARRAY_APPEND(out->v, out->n, best.v[i]);
+	}
+	free(best.v);
 	out->documents++;
 	out->has_log = true;
-	return out->n - before;
+	return best.n;
 }

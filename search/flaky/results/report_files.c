@@ -3,6 +3,7 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
+#include "run/image/libarchive.h"
 #include "run/observed.h"
 #include "search/flaky/results/job_log.h"
 
@@ -14,15 +15,98 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#define NOTHING_FOUND                                                                                                  \
+	"'%s' has no JUnit report, and no log with a failed test; expected files named *.xml, *.txt or *.log"
+
+enum { UNPACKED_MAX_MB = 512 };
+
 struct reader {
 	struct reported_tests *out;
 	const struct runner *runner;
 	struct err *e;
 	struct map reports; /* that were read, by device and inode */
 	bool found;         /* for the current name */
+	bool wants_logs;    /* it has no JUnit report */
 };
 
 static int read_pattern(struct reader *r, const char *pattern);
+
+/* Whether a file of a directory, a pattern or an archive is read. */
+static bool is_wanted(const char *path, bool wants_logs)
+{
+	return word_in(strrchr(path, '.'), wants_logs ? ".txt .log" : ".xml");
+}
+
+/* ---- archives ---- */
+
+static bool is_zip(const struct buf *data)
+{
+	return data->len >= 4 && !memcmp(data->data, "PK\3\4", 4);
+}
+
+static int unpack_member(struct archive *a, struct buf *text, size_t *total, struct err *e)
+{
+	char chunk[16384];
+	la_ssize_t n;
+
+	buf_reset(text);
+	while ((n = libarchive.read_data(a, chunk, sizeof chunk)) > 0) {
+		*total += (size_t)n;
+		if (*total > (size_t)UNPACKED_MAX_MB << 20)
+			return err_set(e, 0,
+				       "it has more than %d MB of text; unpack it, and name the log of the failed job",
+				       UNPACKED_MAX_MB);
+		buf_add(text, chunk, (size_t)n);
+	}
+	return n < 0 ? libarchive_error(a, e) : 0;
+}
+
+/* Returns the number of reports, or of logs with a failure; or -1 with *e. */
+static int read_members(struct reader *r, const struct buf *zip, bool wants_logs, struct err *e)
+{
+	struct archive *a = libarchive.read_new();
+	struct archive_entry *entry;
+	struct buf text = {0};
+	size_t total = 0;
+	int status, found = 0;
+
+	ENSURE(a);
+	libarchive.read_support_format_zip(a);
+	status = libarchive.read_open_memory(a, zip->data, zip->len);
+	while (found >= 0 && status >= ARCHIVE_WARN &&
+	       (status = libarchive.read_next_header(a, &entry)) != ARCHIVE_EOF) {
+		/* Without a locale, libarchive gives no name that has other characters than ASCII. Steps often do. */
+		const char *name = status < ARCHIVE_WARN ? "" : libarchive.entry_pathname(entry) ?: ".txt";
+		struct err why = {0};
+
+		if (!is_wanted(name, wants_logs) || starts_with(name, "__MACOSX/"))
+			continue;
+		if (unpack_member(a, &text, &total, e) < 0)
+			found = -1;
+		else if (wants_logs)
+			found += job_log_parse(r->out, r->runner, text.data, text.len) > 0;
+		else if (junit_report_parse(r->out, text.data, text.len, &why) == 0)
+			found++;
+		else if (!r->out->last_was_other_xml)
+			found = err_set(e, 0, "%s: %s", name, why.msg);
+	}
+	if (status < ARCHIVE_WARN)
+		found = libarchive_error(a, e);
+	libarchive.read_free(a);
+	buf_clear(&text);
+	return found;
+}
+
+static int read_zip(struct reader *r, const char *path, const struct buf *zip, struct err *e)
+{
+	const int found = libarchive_load(e) ?: read_members(r, zip, false, e) ?: read_members(r, zip, true, e);
+
+	if (found < 0)
+		return err_wrap(e, "cannot read '%s'", path);
+	return found ? 0 : err_set(e, 0, NOTHING_FOUND, path);
+}
+
+/* ---- files ---- */
 
 /* It is read once, as it may be a pipe. */
 static int read_named(struct reader *r, const char *path, struct err *e)
@@ -32,6 +116,8 @@ static int read_named(struct reader *r, const char *path, struct err *e)
 
 	if (whole_file_read(AT_FDCWD, path, &text, INT_MAX) < 0)
 		rc = err_set(e, errno, "cannot read '%s'", path);
+	else if (is_zip(&text))
+		rc = read_zip(r, path, &text, e);
 	else if (word_in(strrchr(path, '.'), ".xml") ||
 		 (text.len && text.data[strspn(text.data, "\xef\xbb\xbf \t\r\n")] == '<'))
 		rc = junit_report_parse(r->out, text.data, text.len, e) < 0 ? err_wrap(e, "%s", path) : 0;
@@ -53,6 +139,24 @@ static int read_file(struct reader *r, const char *path, const struct stat *st, 
 	map_put(&r->reports, key, r);
 	r->found = true;
 	return 0;
+}
+
+/* Most logs of a workflow have no failure. */
+static int read_log(struct reader *r, const char *path)
+{
+	struct buf text = {0};
+	const int rc = whole_file_read(AT_FDCWD, path, &text, INT_MAX) < 0
+			       ? err_set(r->e, errno, "cannot read '%s'", path)
+			       : 0;
+
+	r->found |= !rc && job_log_parse(r->out, r->runner, text.data, text.len);
+	buf_clear(&text);
+	return rc;
+}
+
+static const char *wanted_files(const struct reader *r)
+{
+	return r->wants_logs ? "*.{txt,log}" : "*.xml";
 }
 
 static int is_visible(const struct dirent *entry)
@@ -109,32 +213,38 @@ static int read_pattern(struct reader *r, const char *pattern)
 	glob(head, GLOB_BRACE, NULL, &matches);
 	for (size_t i = 0; !rc && i < matches.gl_pathc; i++) {
 		const char *path = matches.gl_pathv[i];
-		const bool is_xml = word_in(strrchr(path, '.'), ".xml");
+		const bool has_suffix = is_wanted(path, r->wants_logs);
 		struct stat st;
 
 		if (stat(path, &st) < 0)
-			rc = is_xml ? err_set(r->e, errno, "cannot read '%s'", path) : 0;
-		else if (S_ISDIR(st.st_mode) && (stars || !is_xml))
-			rc = read_tree(r, path, stars ? stars + strlen("**/") : "*.xml");
-		else if (S_ISREG(st.st_mode) && is_xml && !stars)
-			rc = read_file(r, path, &st, false);
+			rc = has_suffix ? err_set(r->e, errno, "cannot read '%s'", path) : 0;
+		else if (S_ISDIR(st.st_mode) && (stars || !has_suffix))
+			rc = read_tree(r, path, stars ? stars + strlen("**/") : wanted_files(r));
+		else if (S_ISREG(st.st_mode) && has_suffix && !stars)
+			rc = r->wants_logs ? read_log(r, path) : read_file(r, path, &st, false);
 	}
 	globfree(&matches);
 	free(head);
 	return rc;
 }
 
-static int read_name(struct reader *r, const char *name)
+static int read_matches(struct reader *r, const char *name, bool wants_logs)
 {
 	struct stat st;
-	int rc;
 
-	r->found = false;
+	r->wants_logs = wants_logs;
 	if (!stat(name, &st))
-		rc = S_ISDIR(st.st_mode) ? read_tree(r, name, "*.xml") : read_file(r, name, &st, true);
-	else
-		rc = strpbrk(name, "*?[{") ? read_pattern(r, name) : err_set(r->e, errno, "cannot read '%s'", name);
-	return rc || r->found ? rc : err_set(r->e, 0, "'%s' has no JUnit report; expected files named *.xml", name);
+		return S_ISDIR(st.st_mode) ? read_tree(r, name, wanted_files(r)) : read_file(r, name, &st, true);
+	return strpbrk(name, "*?[{") ? read_pattern(r, name) : err_set(r->e, errno, "cannot read '%s'", name);
+}
+
+/* Logs count only without a report, since Surefire writes both. */
+static int read_name(struct reader *r, const char *name)
+{
+	r->found = false;
+	if (read_matches(r, name, false) < 0 || (!r->found && read_matches(r, name, true) < 0))
+		return -1;
+	return r->found ? 0 : err_set(r->e, 0, NOTHING_FOUND, name);
 }
 
 int report_files_read(struct reported_tests *out, const struct strvec *names, const struct runner *runner,

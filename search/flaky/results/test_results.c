@@ -13,6 +13,7 @@
 #include "run/spool.h"
 #include "run/result.h"
 #include "run/result/junit_report.h"
+#include "run/result/symptom/readers.h"
 #include "run/result/symptom/retries.h"
 #include "search/flaky/results/progress.h"
 #include "search/flaky/runners/runner.h"
@@ -179,7 +180,19 @@ static int take_line(void *ctx, const struct spool_line *line)
 	return 0;
 }
 
-static void read_output(struct reader *r)
+/* Node.js names a subtest without the tests around it. */
+static void fail_late(struct reader *r, const struct symptom *s)
+{
+	struct entry *t = find(r, s->test);
+
+	for (size_t i = 0; !t && i < r->n; i++)
+		if (r->v[i]->parent && test_name_ends_with(r->v[i]->o.id, s->test))
+			t = r->v[i];
+	if (t)
+		fail(r, t, s);
+}
+
+static void read_output(struct reader *r, bool has_passed)
 {
 	const bool any = progress_is_unknown(r->unit),
 		   has_events = !any && r->unit->runner->progress == PROGRESS_EVENTS;
@@ -189,6 +202,7 @@ static void read_output(struct reader *r)
 	for (size_t at = 0; at < r->nlines; at++) {
 		struct symptom s;
 		const bool describes = formats_failing_test_at(&r->printed, at, &s);
+		const bool is_late = describes && !strcmp(s.format, FORMAT_LATE_ERROR);
 		struct entry *named = describes ? find(r, s.test) : NULL;
 		struct progress p;
 
@@ -199,7 +213,9 @@ static void read_output(struct reader *r)
 			*r->described.test = 0;
 		if (progress_read(r->unit, strsep(&rest, "\n"), printed_at(&r->printed, at), &p))
 			apply(r, &p);
-		else if (describes && (any || (named && named->o.symptom && !*named->o.symptom->message)))
+		else if (is_late && !has_passed && !any)
+			fail_late(r, &s);
+		else if (describes && !is_late && (any || (named && named->o.symptom && !*named->o.symptom->message)))
 			fail(r, entry_of(r, s.test), &s);
 		progress_clear(&p);
 	}
@@ -347,7 +363,7 @@ void test_results_read(struct test_results *out, const struct test_unit *unit, c
 	if (progress_is_unknown(unit) && cfg->files)
 		read_reports(&r, cfg->files->archive);
 	if (!r.n)
-		read_output(&r);
+		read_output(&r, res->cls == CLASS_PASS);
 	if (progress_is_unknown(unit))
 		read_retries(&r, res);
 	if (res->cls == CLASS_PASS && unit->runner->progress != PROGRESS_EVENTS && !progress_is_unknown(unit))

@@ -240,8 +240,9 @@ static void add_lines_of(struct walk_list *p, const json_t *sites, const char *s
 		const json_t *site = json_array_get(sites, i), *at = line_in(site, source);
 		const char *path = json_text_at(site, "path");
 
-		if (at && ((of_test && !strcmp(path, of_test)) ||
-			   (likeness_to_report(p, path) == best && (!of_test || likeness_to_report(p, of_test) < best))))
+		if (at &&
+		    ((of_test && !strcmp(path, of_test)) ||
+		     (likeness_to_report(p, path) == best && (!of_test || likeness_to_report(p, of_test) < best))))
 			add_line(p, site, at);
 	}
 	free(function);

@@ -16,7 +16,7 @@ struct walk_aim {
 	const char *test;   /* the runner's name for it, which ends with that of its function */
 	const char *source; /* the file of the assertion that has failed natively, without its directory */
 	unsigned line;
-	uint64_t series; /* only the places that hunts with the same number have tried are skipped */
+	uint64_t series;  /* only the places that hunts with the same number have tried are skipped */
 	const char *path; /* `source` as the report has it: relative, or in another checkout */
 };
 

@@ -10,16 +10,19 @@ fails_at() { # ASSERTION [LINE]
 		"late: /home/ci/late.c:${2:-$(line_of "assert($1)")}: stages: Assertion \`$1' failed." >job.log
 }
 
+first_command() { sed -n 's/^reproduce: //p' "$out_file" | head -n 1; }
+
 reported() {
 	fails_at 'seen != 1'
-	answers 1 'the reported failure' "^reproduced: stages: Assertion .seen != 1' failed. \(late.c:[0-9]+\)$" \
+	answers 1 'the reported failure' "^reproduced: stages: Assertion .seen != 1' failed in stages \(late.c:[0-9]+\)$" \
 		"${flaky[@]}" -runs 90 -until-fail -failed job.log ctest
+	says 'beside the words of the report' "^  reported: Assertion .seen != 1' failed\. \(late.c:[0-9]+\)$"
 	says 'its line is named' "is 1[01]0ms late in advance \(late.c:$(line_of 'between the stages')\)"
 	equal 'it is first, and another failure has not ended the search' \
 		"$(member stages '"\(.reproduced) \([.finds[].reported])"')" 'true [true,false]'
 	says 'that one is marked' '^  not the reported failure$'
 	says 'it is printed before it is explained' '^reproduced, and not yet explained: stages$'
-	answers 1 'with a command that replays' '^the same run as recorded$' sh -c "$(sed -n 's/^reproduce: //p' "$out_file" | head -n 1)"
+	answers 1 'with a command that replays' '^the same run as recorded$' sh -c "$(first_command)"
 
 	fails_at 'seen != 1' 3
 	answers 1 'an assertion that has moved' '^  has the reported message, but another line$' \
@@ -28,6 +31,8 @@ reported() {
 	fails_at 'now_ms() - start_ms < 200'
 	answers 0 'a failure beyond -max-stall is a miss' '^  it fails there only beyond -max-stall$' \
 		"${flaky[@]}" -runs 60 -shrink 0 -max-stall 50ms -failed job.log ctest
+	says 'but it is printed at once' '^failed as reported, in a run with a stall beyond -max-stall: stages$'
+	answers 1 'and kept' '^the same run as recorded$' sh -c "$(first_command)"
 
 	fails_at 'stage == 2'
 	set -- -max-stall 50ms -failed job.log ctest
@@ -38,6 +43,46 @@ reported() {
 	answers 2 'and its merge' '^not reproduced in 4 runs' simrun merge
 	echo '100% tests passed' >job.log
 	answers 125 'a log without a failure' "'job.log' names no failed test" "${flaky[@]}" "$@"
+}
+
+archives() {
+	fails_at 'seen != 1'
+	mkdir -p logs/test && echo 'all is well' >logs/0_lint.txt && mv job.log 'logs/test/3_Run ✓.txt'
+	answers 0 'a directory of logs' '^stages$' simrun flaky -list -failed logs ctest
+	answers 0 'a pattern of logs' '^stages$' simrun flaky -list -failed 'logs/**/*.txt' ctest
+	answers 125 'logs without a failure' 'no log with a failed test' simrun flaky -list -failed 'logs/*.txt' ctest
+	have 'a zip archive' python3 || return 0
+	python3 -m zipfile -c logs.zip logs
+	answers 0 'a zip archive' '^stages$' simrun flaky -list -failed logs.zip ctest
+	silent 'its assertion is read' 'any failure'
+	answers 125 'a cut one' "cannot read '/dev/fd" simrun flaky -list -failed <(head -c 80 logs.zip) ctest
+	echo '<testsuite><testcase name="writes"><failure/></testcase></testsuite>' >logs/report.xml
+	python3 -m zipfile -c logs.zip logs
+	answers 0 'a report without an assertion' 'assertion of writes, so any failure of that test will count' \
+		simrun flaky -list -failed logs.zip ctest
+	silent 'it is preferred to the logs' stages
+}
+
+odd_runs() {
+	capture cc -g -pthread odd.c -o odd
+	for test in spin livelock midnight; do echo "add_test($test ./odd $test)"; done >CTestTestfile.cmake
+	answers 0 'a spin during a hold costs one run' 'spin: [0-9]+ runs? w[a-z]+ dropped, because a thread spun' \
+		"${flaky[@]}" -runs 20 ctest -R spin
+	equal 'and the search goes on' "$(member spin '"\(.result) \(.runs)"')" 'passed 20'
+	answers 2 'a spin after the hold is reported' 'wall-clock limit' "${flaky[@]}" -runs 20 -until-fail -timeout 2s ctest -R livelock
+
+	printf '%s\n' '1/1 Test #1: midnight ....***Failed' "odd.c:$(grep -n '== day' odd.c | cut -d: -f1): no" >job.log
+	capture "${flaky[@]}" -runs 120 -shrink 0 -failed job.log ctest
+	says 'a suite run with an unusual clock' '^failed as reported, in a run with an unusual clock or date: midnight$'
+	answers 1 'is kept' '^the same run as recorded$' sh -c "$(first_command)"
+}
+
+late_error() {
+	echo "require('node:test')('closes #1', () => { setTimeout(() => { throw new Error('closed twice') }, 5) })" >late.test.js
+	node --test late.test.js >job.log
+	answers 1 'an error after its test' '^reproduced: .*closes #1: after the test ended: Error: closed twice$' \
+		"${flaky[@]}" -runs 2 -failed job.log node --test late.test.js
+	equal 'it also fails in its suite' "$(member . .result)" always-fails
 }
 
 without_a_log() {
@@ -84,8 +129,11 @@ if have failed ctest; then
 	capture cc -g -pthread late.c -o late
 	for test in stages writes; do echo "add_test($test ./late $test)"; done >CTestTestfile.cmake
 	reported
+	archives
 	without_a_log
+	odd_runs
 	declared_dependencies
 fi
+have 'a late error' node && late_error
 have 'lines of Python' python3 && cd python && python_lines && cd ..
 have goroutines go && cd go && goroutines

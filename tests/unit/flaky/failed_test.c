@@ -121,6 +121,23 @@ static const struct log {
 	{&playwright_runner,
 	 "  1) [chromium] \u203a q.spec.js:3:3 \u203a put \u2500\u2500\n\n    Error: no item\n        at /ci/q.spec.js:4:15\n",
 	 "q.spec.js|put|Error: no item (q.spec.js:4)\n"},
+	{&pytest_runner,
+	 "___ test_a[x] - y] ___\nE   assert 2 == 1\nt.py:12: AssertionError\n=== short test summary info ===\n"
+	 "FAILED t.py::test_a[x] - y] - assert 2...\nFAILED t.py::test_b[1 - 2]\nFAILED t.py::test_c - assert v[0] - 1\n",
+	 "|t.py::test_a[x] - y]|assert 2 == 1 (t.py:12)\n|t.py::test_b[1 - 2]|\n|t.py::test_c|assert v[0] - 1\n"},
+	{&pytest_runner,
+	 "It fails on main:\n\n    ___ test_a ___\n    >   assert a == 1\n    E   assert 2 == 1\n\n    t.py:12: AssertionError\n"
+	 "    === short test summary info ===\n    FAILED t.py::test_a\n\nAny idea?\n",
+	 "|t.py::test_a|assert 2 == 1 (t.py:12)\n"},
+#define LATE(name)                                                                                                     \
+	"Error: Test \"" name                                                                                          \
+	"\" at q.js:1:2 generated asynchronous activity after the test ended. This activity created the error \"Error: closed twice\" and would have caused the test to fail\n"
+	{&node_runner,
+	 "ok 1 - put \\#1\n# " LATE(
+		 "put \\#1") "# Subtest: /ci/q.js\nnot ok 1 - /ci/q.js\n  ---\n  error: 'test failed'\n  ...\n",
+	 "|put #1|after the test ended: Error: closed twice\n"},
+	{&node_runner, "\u2139 " LATE("put") "\u2716 failing tests:\n\n\u2716 /ci/q.js (7.1ms)\n  'test failed'\n",
+	 "|put|after the test ended: Error: closed twice\n"},
 	{&any_runner, "--- FAIL: TestPut (0.01s)\n", "|TestPut|\n"},
 	{&pytest_runner, "--- FAIL: TestPut (0.01s)\n", ""},
 	{&go_runner, "ok  \texample.com/q\t0.1s\n", ""},
@@ -137,6 +154,12 @@ static const char *const savers[][2] = {
 	{"[  283s] ", "\n"},
 	{"\033_bk;t=1767323045123\a", "\n"},
 	{"#12 3.456 ", "\n"},
+	{"tests-1  | ", "\ndb-1     | checkpoint complete\n"},
+	{"2026-01-02T03:04:05.1234567Z \033[36mtests_1 |\033[0m 2026-01-02T03:04:05.123456789Z ", "\n"},
+	{"    ", "\n"},
+	{"\t", "\n"},
+	{"> ", "\n"},
+	{"  2026-01-02T03:04:05.1234567Z ", "\n"},
 };
 
 /* Clears the list. */
@@ -171,6 +194,39 @@ static void saved_logs(void **state)
 			expect_failures(&tests, log->expected);
 			buf_clear(&text);
 		}
+}
+
+static void paths(void **state)
+{
+	static const char log[] =
+		"---- put stdout ----\nthread 'put' panicked at src/queue/mod.rs:57:5:\nno item left\n\n"
+		"failures:\n    put\n\ntest result: FAILED. 0 passed; 1 failed\n";
+	struct reported_tests tests = {0};
+	struct failure_report report = {0};
+
+	assert_int_equal(job_log_parse(&tests, &cargo_runner, log, strlen(log)), 1);
+	failure_report_add(&report, tests.v->message, tests.v->details);
+	assert_string_equal(report.path, "src/queue/mod.rs");
+	failure_report_clear(&report);
+	reported_tests_clear(&tests);
+}
+
+static void utf16(void **state)
+{
+	static const uint16_t log[] = u"\ufeffFAILED t.py::test_a[\u00e4\U0001f600] - no item\r\n";
+	struct reported_tests tests = {0};
+
+	job_log_parse(&tests, &pytest_runner, (const char *)log, sizeof log - sizeof *log);
+	expect_failures(&tests, "|t.py::test_a[\u00e4\U0001f600]|no item\n");
+}
+
+static void pinned_name_that_was_cut(void **state)
+{
+	json_t *j = symptom_json(&(struct symptom){SYMPTOM_TEST, "pytest", .test = "t.py::test_a[x - y]"}, NULL);
+
+	assert_true(symptom_has_stored_key(j, "test: t.py::test_a[x"));
+	assert_false(symptom_has_stored_key(j, "test: t.py::test_a"));
+	json_decref(j);
 }
 
 static void cut_logs(void **state)
@@ -257,8 +313,13 @@ static void matches(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(saved_logs), cmocka_unit_test(cut_logs),
-					   cmocka_unit_test(junit_failures), cmocka_unit_test(matches)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(saved_logs),
+					   cmocka_unit_test(cut_logs),
+					   cmocka_unit_test(paths),
+					   cmocka_unit_test(utf16),
+					   cmocka_unit_test(pinned_name_that_was_cut),
+					   cmocka_unit_test(junit_failures),
+					   cmocka_unit_test(matches)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -78,6 +78,33 @@ static void file_of_the_assertion(void **state)
 	walk_list_clear(&list);
 }
 
+static void files_with_one_name(void **state)
+{
+	static const char *const files[][2] = {{"queue::sums", "/here/src/queue/mod.rs"},
+					       {"check::equal", "/here/src/check/mod.rs"},
+					       {"recheck::all", "/here/src/recheck/mod.rs"}};
+	static const char *const rows[][3] = {
+		{"src/queue/mod.rs", "1/1", "1 line of mod.rs was late once"},
+		{"mod.rs", "1/1", "1 line of mod.rs was late once"},
+		{"\\ci\\check\\mod.rs", "1/1 2/1", "each of 2 lines of mod.rs was late once"},
+	};
+	json_t *sites = json_array(), *profile = json_pack("{s:o}", "sites", sites);
+
+	for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+		json_array_append_new(sites, site(files[i][0], "mod.rs", (int)i + 1, 1, "none"));
+		json_object_set_new(json_array_get(sites, i), "path", json_string(files[i][1]));
+	}
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+		struct walk_list list = {.aim = {.test = "queue::sums", .source = "mod.rs", .path = rows[i][0]}};
+
+		strvec_add(&list.sources, "mod.rs");
+		walk_list_add_lines(&list, profile);
+		expect_next(&list, 99, rows[i][1], rows[i][2]);
+		walk_list_clear(&list);
+	}
+	json_decref(profile);
+}
+
 static void place_not_reached(void **state)
 {
 	struct walk_list list = list_for((struct walk_aim){.test = "test_put"});
@@ -98,7 +125,8 @@ static void no_test(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(file_of_the_test), cmocka_unit_test(file_of_the_assertion),
-					   cmocka_unit_test(place_not_reached), cmocka_unit_test(no_test)};
+					   cmocka_unit_test(place_not_reached), cmocka_unit_test(no_test),
+					   cmocka_unit_test(files_with_one_name)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,178 @@
+#include "search/flaky/results/log_lines.h"
+
+#include "base/array.h"
+#include "base/map.h"
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "base/parse/utf8.h"
+#include "run/observed.h"
+#include "search/flaky/runners/runner.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define MARGIN " \t>"
+#define CLOCK_TIME "[0-9]{2}:[0-9]{2}:[0-9]{2}([.,][0-9]+)?"
+#define DATE_TIME "[0-9]{4}-[0-9]{2}-[0-9]{2}[T ]" CLOCK_TIME "(Z|[+-][0-9:]+)?"
+
+/* Each is removed once, in this order. */
+static const char *const prefixes[] = {
+	"^(\xef\xbb\xbf)",
+	"^([^\t]+\t[^\t]+\t(\xef\xbb\xbf)?)[0-9]{4}-[0-9]{2}-",     /* the job and step of gh run view --log */
+	"^(\033_bk;t=[0-9]+\a)",                                    /* Buildkite */
+	"^(" DATE_TIME "( [0-9a-f]{2}[OE][ +]| |$))",               /* GitHub, Azure, GitLab */
+	"^(\\[(" DATE_TIME "|" CLOCK_TIME "| *[0-9.]+s?)\\]( |$))", /* Jenkins, build services */
+	"^(" CLOCK_TIME "(  ?|$))",
+	"^(#[0-9]+ [0-9]+\\.[0-9]+( |$))", /* docker build */
+	"^(##\\[error\\])",
+	"^(Error: ) +[^ :]+\\.go:[0-9]+:", /* the same, as GitHub's page shows it */
+};
+
+/* gh writes the escape character of a colour as ^[. */
+static void add_plain(struct buf *out, const char *line)
+{
+	for (const char *colour; (colour = strstr(line, "^[[")); line = colour + strlen("^[["))
+		buf_addf(out, "%.*s\033[", (int)(colour - line), line);
+	buf_adds(out, line);
+}
+
+/* go test -json leaves out the lines that say which of several parallel tests has logged. `last` is that test. */
+static void add_go_event(struct buf *out, const json_t *event, struct buf *last)
+{
+	const char *test = json_text_at(event, "Test"), *output = json_text_at(event, "Output");
+
+	if (!*output)
+		return;
+	if (*test && *output == ' ' && !starts_with(past_blanks(output), "--- ") &&
+	    (!last->len || strcmp(test, last->data) != 0))
+		buf_addf(out, "%s=== NAME  %s\n", out->len && out->data[out->len - 1] != '\n' ? "\n" : "", test);
+	buf_reset(last);
+	buf_adds(last, test);
+	buf_adds(out, output);
+}
+
+static const char *past_prefixes(const char *line)
+{
+	struct captures c;
+
+	for (size_t i = 0; i < ARRAY_LEN(prefixes); i++)
+		if (text_matches(line, prefixes[i], &c))
+			line += strlen(c.group[1]);
+	return line;
+}
+
+static void add_line(struct buf *out, const char *line, struct buf *go_test)
+{
+	json_t *event = starts_with(line, "{\"") ? json_loads(line, 0, NULL) : NULL;
+
+	if (json_object_get(event, "Action")) {
+		add_go_event(out, event, go_test);
+	} else if (starts_with(line, "Error:  ")) { /* GitHub's page shows Maven's lines so */
+		buf_addf(out, "[ERROR] %s\n", line + strlen("Error:  "));
+	} else {
+		add_plain(out, line);
+		buf_addc(out, '\n');
+	}
+	json_decref(event);
+}
+
+/* Windows PowerShell redirects output so. Returns false for another encoding. */
+static bool decode_utf16(struct buf *out, const unsigned char *text, size_t len)
+{
+	enum { HIGH = 0xd800, LOW = 0xdc00, BITS = 10 };
+	const bool is_big = len >= 2 && !memcmp(text, "\xfe\xff", 2);
+	uint32_t high = 0;
+
+	if (!is_big && (len < 2 || memcmp(text, "\xff\xfe", 2) != 0))
+		return false;
+	for (size_t i = 2; i + 1 < len; i += 2) {
+		const uint32_t unit = (uint32_t)text[i + !is_big] << 8 | text[i + is_big];
+
+		if (unit >> BITS == HIGH >> BITS)
+			high = unit - HIGH;
+		else
+			utf8_add(out, unit >> BITS == LOW >> BITS ? 0x10000 + (high << BITS) + unit - LOW : unit);
+	}
+	return true;
+}
+
+void log_lines_split(struct printed *out, const char *text, size_t len)
+{
+	struct buf plain = {0}, go_test = {0};
+	struct printed raw;
+
+	if (decode_utf16(&plain, (const unsigned char *)text, len))
+		printed_split(&raw, plain.data, plain.len);
+	else
+		printed_split(&raw, text, len);
+	buf_reset(&plain);
+	for (size_t i = 0; i < raw.n; i++)
+		add_line(&plain, past_prefixes(printed_at(&raw, i)), &go_test);
+	printed_split(out, plain.data, plain.len);
+	printed_clear(&raw);
+	buf_clear(&plain);
+	buf_clear(&go_test);
+}
+
+void log_lines_of_services(struct printed *out, const struct printed *log)
+{
+	struct buf **services = NULL, all = {0};
+	struct map by_name = {0};
+	struct captures c;
+	size_t n = 0;
+
+	for (size_t i = 0; i < log->n; i++) {
+		const char *line = printed_at(log, i);
+		struct buf *own;
+
+		if (!strstr(line, " |") || !text_matches(line, "^[" MARGIN "]*([A-Za-z][A-Za-z0-9_.-]+) +\\|( |$)", &c))
+			continue;
+		own = map_get(&by_name, mix_text(0, c.group[1]));
+		if (!own) {
+			own = xnew(struct buf);
+			map_put(&by_name, mix_text(0, c.group[1]), own);
+			ARRAY_APPEND(services, n, own);
+		}
+		buf_addf(own, "%s\n", line + strlen(c.group[0]));
+	}
+	for (size_t i = 0; i < n; i++) {
+		buf_add(&all, services[i]->data, services[i]->len);
+		buf_clear(services[i]);
+		free(services[i]);
+	}
+	log_lines_split(out, all.data, all.len);
+	buf_clear(&all);
+	map_clear(&by_name);
+	free(services);
+}
+
+size_t log_lines_margin(const struct printed *log)
+{
+	size_t least = PRINTED_LINE_MAX;
+
+	for (size_t i = 0; i < log->n; i++) {
+		const size_t margin = strspn(printed_at(log, i), MARGIN);
+
+		if (printed_at(log, i)[margin])
+			least = MIN(least, margin);
+	}
+	return least;
+}
+
+/* A pasted log often lacks the margin in its first line, so the line before an indented one stays. */
+void log_lines_unindent(struct printed *out, const struct printed *log, size_t width)
+{
+	struct buf text = {0};
+
+	for (size_t i = 0; i < log->n; i++) {
+		const char *line = printed_at(log, i);
+		const size_t margin = strspn(line, MARGIN);
+
+		if (margin >= width || !line[margin])
+			buf_addf(&text, "%s\n", line + MIN(margin, width));
+		else if (strspn(printed_at(log, i + 1), MARGIN) >= width)
+			buf_addf(&text, "%s\n", line);
+	}
+	log_lines_split(out, text.data, text.len);
+	buf_clear(&text);
+}
