@@ -15,6 +15,7 @@ from bench.measuring import CannotMeasure, Json, Meter, failure_text, is_among, 
 RELEASES = Path(__file__).resolve().parent / "releases"
 MARKS = (10, 60, 300)  # CPU seconds
 ENDLESS_RUNS = 1_000_000
+ENDLESS_FAULT = "lasts=beyond-quiet"
 STORED_KEYS = {"run", "verdict", "class", "message", "last_line", "symptoms", "details", "faults", "vary"}
 
 Values = dict[str, int]
@@ -124,8 +125,12 @@ class Hunt:
     def covers(self, seconds: float) -> bool:
         return self.ended or self.seconds >= seconds
 
+    def credits(self, bug: FixedBug, run: Json) -> bool:
+        """A run's counts of faults do not tell an endless fault from one that has ended, but the options do."""
+        return (ENDLESS_FAULT not in bug.aim or ENDLESS_FAULT in self.search) and bug.is_shown_by(run)
+
     def found_after(self, bug: FixedBug) -> float | None:
-        return next((run["seconds"] for run in self.failures if bug.is_shown_by(run)), None)
+        return next((run["seconds"] for run in self.failures if self.credits(bug, run)), None)
 
     def add(self, run: Json) -> None:
         self.runs += 1
@@ -209,7 +214,7 @@ def print_report(bugs: list[FixedBug], hunts: list[tuple[Path, Hunt]]) -> None:
 
 def print_other_failures(folder: Path, hunt: Hunt) -> None:
     bugs = [bug for bug in read_bugs() if bug.folder == folder]
-    others = [run for run in hunt.failures if not any(bug.is_shown_by(run) for bug in bugs)]
+    others = [run for run in hunt.failures if not any(hunt.credits(bug, run) for bug in bugs)]
     name = f"{folder.name}, {hunt.search} ({hunt.binary}), seed {hunt.seed}"
     print(f"{name}: {hunt.runs} runs in {hunt.seconds:.0f} s; {len(others)} failures without credit")
     texts = Counter(re.sub(r"\d+|\(model .*", "#", [*symptom_lines(run), failure_text(run)][0]) for run in others)

@@ -283,11 +283,17 @@ def hunt_release(release: recall.Release, search: str, seed: int, args: argparse
     return hunt
 
 
-def measure_recall(bugs: list[recall.FixedBug], args: argparse.Namespace) -> None:
-    releases = {bug.folder: bug.release for bug in bugs}.values()
+def measure_recall(bugs: list[recall.FixedBug], args: argparse.Namespace) -> bool:
+    """Returns whether all hunts have a result. One that has none must not cost those of the others."""
+    releases, is_complete = {bug.folder: bug.release for bug in bugs}.values(), True
     for seed, search, release in itertools.product(range(1, args.attempts + 1), args.search, releases):
-        recall.print_other_failures(release.folder, hunt_release(release, search, seed, args))
+        try:
+            recall.print_other_failures(release.folder, hunt_release(release, search, seed, args))
+        except CannotMeasure as reason:
+            print(reason, file=sys.stderr)
+            is_complete = False
         print(flush=True)
+    return is_complete
 
 
 def print_recall(bugs: list[recall.FixedBug], args: argparse.Namespace) -> None:
@@ -353,8 +359,9 @@ def main() -> int:
     elif args.mode == "check":
         return check(both, args)
     elif args.mode == "recall":
-        measure_recall(bugs, args)
+        is_complete = measure_recall(bugs, args)
         print_recall(bugs, args)
+        return int(not is_complete)
     elif args.mode == "measure":
         for row in rows:
             for search in args.search:
