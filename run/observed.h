@@ -75,6 +75,7 @@ struct event_class {
 	uint64_t sampled; /* those of them from which the samples are drawn */
 	struct occurrence sample[OBSERVED_SAMPLES];
 	struct later_events after_startup; /* only with startup_end.said or .served */
+	bool is_synchronous;               /* they are writes that also sync */
 	bool occurred;
 	struct occurrence first; /* nth is 0 if no fault could start then */
 };

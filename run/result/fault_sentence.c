@@ -369,8 +369,11 @@ static void add_call_trigger(const struct sentence *s)
 	const char *verb = f->peer && is_write(f->calls) ? "sends to" : verb_of(f->calls);
 	const char *object = f->path ? f->path : f->peer;
 	const char *unnamed = s->entry->outcome.caller ? s->entry->outcome.caller : "a node";
+	const bool is_inside = fault_kind_has(f->kind, "policy") &&
+			       fault_spec_given(f, "moment") == 1 && /* before-sync */
+			       strstr(f->calls, "write");
 
-	add_lag(s, f->after ? "just after " : "just before ");
+	add_lag(s, f->after ? "just after " : is_inside ? "while " : "just before ");
 	add_source(s, nodes_of(s->entry, "node") ? "it" : unnamed);
 	if (verb && object) {
 		buf_addf(s->out, "%s %s", verb, object);

@@ -504,6 +504,21 @@ static bool try_random_tear(struct shrinker *s)
 	return fails_with(s, &c);
 }
 
+/* A trigger by time cannot fire inside a synchronous write, so such a power loss stays where it is. */
+static bool tears_synchronous_write(const struct shrinker *s)
+{
+	enum { BEFORE_SYNC = 1 };
+	const json_t *op;
+
+	for (size_t next = 0; (op = power_culprit(s, &next));)
+		if (loss_is_partial(op) && has_known_gap(op) &&
+		    json_number_at(op, "at_ns") == json_number_at(op, "lost_ns") &&
+		    fault_spec_given(&plan_lookup(s->best.plan, json_text_at(op, "fault"))->spec, "moment") ==
+			    BEFORE_SYNC)
+			return true;
+	return false;
+}
+
 /*
  * The power can also fail between an operation and its sync. The operation is then torn, or is missing as after a crash
  * just before it. If the run fails in that state too, it would be wrong to recommend a sync.
@@ -517,7 +532,7 @@ void pass_before_sync(struct shrinker *s)
 	const bool torn = op && loss_is_partial(op), several = count_restarts(s) > 1;
 	const int64_t at_ns = json_number_at(op, torn ? "at_ns" : "previous_ns");
 
-	s->tear_needs_no_sync = try_random_tear(s);
+	s->tear_needs_no_sync = tears_synchronous_write(s) || try_random_tear(s);
 	if (s->tear_needs_no_sync || !has_known_gap(op))
 		return;
 	if (at_ns && (try_moved(s, op, at_ns, torn) || (several && try_added(s, op, at_ns, torn))))

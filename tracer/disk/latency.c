@@ -53,3 +53,15 @@ bool waits_for_disk(struct call *c)
 		return false;
 	}
 }
+
+bool writes_synchronously(struct call *c)
+{
+	const bool writes = c->nr == SYS_write || c->nr == SYS_writev || c->nr == SYS_pwrite64 ||
+			    c->nr == SYS_pwritev || c->nr == SYS_pwritev2;
+
+	if (!writes || c->aio)
+		return false;
+	if (c->nr == SYS_pwritev2 && (c->arg[5] & (RWF_DSYNC | RWF_SYNC)))
+		return disk_file_flags(c) >= 0;
+	return has_flag(c, O_DSYNC);
+}

@@ -10,5 +10,7 @@ struct call;
 bool waits_for_disk(struct call *c);
 /* The syscalls that may do so, besides reads and syncs. */
 #define DISK_WRITE_CALLS "write+writev+pwrite64+pwritev+pwritev2+sync_file_range"
+/* True for a write from memory that returns only when its data is durable. Asynchronous requests do not count. */
+bool writes_synchronously(struct call *c);
 
 #endif

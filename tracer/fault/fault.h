@@ -93,6 +93,8 @@ enum fault_says fault_before(struct call *c);
 /* c->fault.interrupt, and its handler says that it must wait, with this answer to an interruption. False: it cannot be
  * interrupted, and is to be tried again. */
 bool fault_interrupts(struct call *c, int64_t answer);
+/* A synchronous write has its data in the page cache. True: a fault is due first, and the syscall will be retried. */
+bool fault_before_sync(struct call *c);
 /* It is done; the guest does not know yet. */
 void fault_after(struct call *c, int64_t result);
 /* How much longer a call of this process takes. */

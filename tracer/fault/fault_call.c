@@ -58,7 +58,8 @@ static bool is_matched(const struct faults *fs, struct fault *f, struct call *c)
 		return false; /* its window has ended */
 	if (m->trigger.since_ns && (f->state == FAULT_OVER || sim_elapsed_ns(fs->s) < m->trigger.since_ns))
 		return false;
-	return (callset_has(&m->set, c->nr) || (fault_slows_disk(fs, f) && waits_for_disk(c))) &&
+	return (callset_has(&m->set, c->nr) || (fault_slows_disk(fs, f) && waits_for_disk(c)) ||
+		(fault_awaits_sync(f) && writes_synchronously(c))) &&
 	       fault_match_caller(fs, f, &origin) == FAULT_MATCHES &&
 	       (!m->path || fault_path_matches(c, m->path)) &&
 	       (!m->peer || m->trigger.type == TRIGGER_DATA || fault_peer_matches(c, m->peer)) &&
@@ -80,7 +81,7 @@ static void occasion(struct faults *fs, struct fault *f, struct call *c)
 		return;
 	f->node = f->source = sim_node_of(fs->s, c->proc);
 	f->caller_tid = c->thread->tid;
-	if (f->spec.after || f->after_call) {
+	if (f->spec.after || f->after_call || fault_tears_write(f, c)) {
 		if (c->fault.nafter < CALL_FAULTS_AFTER)
 			c->fault.after[c->fault.nafter++] = f;
 		return;
@@ -229,6 +230,32 @@ bool fault_interrupts(struct call *c, int64_t value)
 	return true;
 }
 
+static void trigger_deferred(struct fault *f, struct call *c)
+{
+	if (!fault_is_idle(f))
+		return;
+	f->node = f->source = sim_node_of(c->sim, c->proc);
+	f->caller_tid = c->thread->tid;
+	fault_triggered(f->fs, f);
+}
+
+bool fault_before_sync(struct call *c)
+{
+	const unsigned deferred = c->fault.nafter;
+
+	c->fault.nafter = 0;
+	for (unsigned i = 0; i < deferred; i++)
+		if (fault_tears_write(c->fault.after[i], c))
+			trigger_deferred(c->fault.after[i], c);
+		else
+			c->fault.after[c->fault.nafter++] = c->fault.after[i];
+	if (c->fault.nafter == deferred)
+		return false;
+	thread_wake(c->k, c->thread);
+	fault_reckon(c->sim->faults);
+	return true;
+}
+
 void fault_after(struct call *c, int64_t result)
 {
 	struct faults *fs = c->sim->faults;
@@ -243,14 +270,8 @@ void fault_after(struct call *c, int64_t result)
 		fault_tell_call(c->fault.by, c, "moves %lld bytes only", (long long)result);
 		fault_short_done(c);
 	}
-	for (unsigned i = 0; i < c->fault.nafter; i++) {
-		struct fault *f = c->fault.after[i];
-		if (!fault_is_idle(f))
-			continue;
-		f->node = f->source = sim_node_of(fs->s, c->proc);
-		f->caller_tid = c->thread->tid;
-		fault_triggered(fs, f);
-	}
+	for (unsigned i = 0; i < c->fault.nafter; i++)
+		trigger_deferred(c->fault.after[i], c);
 	c->fault.nafter = 0;
 	fault_reckon(fs);
 }

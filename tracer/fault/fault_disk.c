@@ -1,6 +1,8 @@
 /* Faults of disks: losses of power, errors, full and slow disks, what a disk does silently. */
 #include "arch/arch.h"
+#include "run/behaviour.h"
 #include "tracer/disk/disks.h"
+#include "tracer/disk/latency.h"
 #include "tracer/fault/fault.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
@@ -95,6 +97,22 @@ static void lose_power(struct faults *fs, struct fault *f, struct node *n)
 }
 
 enum { NOW, BEFORE_SYNC, AFTER_SYNC, AT_CHANGE };
+
+static bool has_sync_trigger(const struct fault *f, int64_t moment)
+{
+	return fault_kind_has(f->spec.kind, "policy") && fault_spec_given(&f->spec, "moment") == moment &&
+	       run_has(f->fs->s->cfg, BEHAVIOUR_TORN_SYNCHRONOUS_WRITES);
+}
+
+bool fault_awaits_sync(const struct fault *f)
+{
+	return f->armed && (has_sync_trigger(f, BEFORE_SYNC) || has_sync_trigger(f, AFTER_SYNC));
+}
+
+bool fault_tears_write(const struct fault *f, struct call *c)
+{
+	return !f->spec.after && has_sync_trigger(f, BEFORE_SYNC) && writes_synchronously(c);
+}
 
 static void wait_for_moment(struct faults *fs, struct fault *f, int64_t moment)
 {

@@ -476,7 +476,8 @@ void fault_watch(struct faults *fs, struct fault *f, bool on)
 	list_each(o, &fs->live, struct fault, in_live) {
 		struct callset more = {0};
 
-		ENSURE(!fault_slows_disk(fs, o) || !callset_parse(DISK_WRITE_CALLS, &more, &(struct err){0}));
+		if (fault_slows_disk(fs, o) || fault_awaits_sync(o))
+			ENSURE(!callset_parse(DISK_WRITE_CALLS, &more, &(struct err){0}));
 		for (unsigned i = 0; i < FAULT_CALL_WORDS; i++)
 			fs->watched.bits[i] |= o->spec.set.bits[i] | more.bits[i];
 	}

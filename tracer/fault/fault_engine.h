@@ -247,6 +247,13 @@ void fault_strikes(struct faults *fs, struct fault *f); /* now it has */
 bool fault_can_go_down(const struct node *n);
 void fault_restart_node(struct faults *fs, struct node *n);
 
+/* ---- fault_disk.c ---- */
+
+/* Whether it is a power loss that waits for the next sync, which may be part of a write. */
+bool fault_awaits_sync(const struct fault *f);
+/* Whether it fires inside this write, before the data is durable. */
+bool fault_tears_write(const struct fault *f, struct call *c);
+
 /* ---- fault_call.c ---- */
 
 /* Whether it is about every syscall that waits for the disk, besides those of spec.set. */

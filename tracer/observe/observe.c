@@ -75,6 +75,11 @@ static void note_first(struct event_class *cls, struct occurrence at)
 	cls->occurred = true;
 }
 
+void observer_mark_synchronous(struct sim *s, long index)
+{
+	class_at(s->observer, index)->is_synchronous = true;
+}
+
 void observer_count(struct sim *s, long index, bool notable)
 {
 	struct observer *o = s->observer;

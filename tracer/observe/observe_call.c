@@ -8,6 +8,7 @@
 #include "netsim/sock.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
+#include "tracer/disk/latency.h"
 #include "tracer/fault/call_place.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/observe/observer.h"
@@ -94,8 +95,11 @@ static long descriptor_class(struct call *c, const struct node *n, enum event_ki
 	const uint64_t key = (f->id * OBSERVED_NODES_MAX + n->index) * SYSROW_MAX + (uint64_t)c->nr;
 	long index = (long)(intptr_t)map_get(cache, key) - 1;
 
-	if (index == NO_CLASS && (index = file_class(c, n, kind)) != NO_CLASS)
+	if (index == NO_CLASS && (index = file_class(c, n, kind)) != NO_CLASS) {
 		map_put(cache, key, (void *)(intptr_t)(index + 1));
+		if (writes_synchronously(c))
+			observer_mark_synchronous(c->sim, index);
+	}
 	return index;
 }
 

@@ -34,6 +34,7 @@ long observer_class(struct sim *s, const struct node *n, enum event_kind kind, c
 		    const char *name);
 /* Counts an event of the class. One that is not `notable` only advances the count, as it does for a fault's `when`. */
 void observer_count(struct sim *s, long index, bool notable);
+void observer_mark_synchronous(struct sim *s, long index);
 /* At the end of the run: fills observed.messages. */
 void observer_take_messages(struct sim *s, struct buf *log);
 /* Fills observed_summary.zones. */

@@ -9,7 +9,9 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "kernel/abi/syscalls.h"
+#include "run/behaviour.h"
 #include "run/observed.h"
+#include "tracer/disk/latency.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 
@@ -77,7 +79,11 @@ static void on_call(struct online *o, struct call *c, const struct call_place *p
 	}
 	fault_spec_put_text(&spec, "node", n->name);
 	fault_spec_put(&spec, "downtime", fault_spec_number(own, "down"));
-	spec.after = !syncs;
+	if ((own->kind->flags & KIND_DISK) && writes_synchronously(c) &&
+	    run_has(c->sim->cfg, BEHAVIOUR_TORN_SYNCHRONOUS_WRITES))
+		fault_spec_put_text(&spec, "moment", "before-sync");
+	else
+		spec.after = !syncs;
 	online_add(o, &spec, c, place);
 }
 

@@ -3,6 +3,7 @@
 
 #include "base/mem.h"
 #include "tracer/disk/disks.h"
+#include "tracer/fault/fault.h"
 #include "tracer/process/last_words.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
@@ -222,14 +223,27 @@ int rw_written(struct call *c, struct file *f, int64_t pos, uint64_t n, int rwf)
 	return disks_sync_range(c->sim, realfile_io(f), (uint64_t)pos, n, (f->flags & O_SYNC) != O_SYNC && !(rwf & K_RWF_SYNC));
 }
 
+/* In call.s: what a synchronous write had written when a fault came before its sync. */
+enum { UNSYNCED_BYTES = 1, UNSYNCED_POSITION };
+
+/* The caller has survived that fault. */
+static struct verdict finish_write(struct call *c, struct io *io)
+{
+	const int failed = rw_written(c, io->f, (int64_t)c->s[UNSYNCED_POSITION], c->s[UNSYNCED_BYTES], io->rwf);
+
+	return failed ? FAIL(failed) : REPLY(c->s[UNSYNCED_BYTES]);
+}
+
 static struct verdict do_write(struct call *c, struct io *io)
 {
 	struct file *f = io->f;
 	size_t moved = c->s[0];
 	struct verdict v;
-	int64_t rc;
+	int64_t rc, pos;
 	int failed;
 
+	if (realfile_io(f) && c->s[UNSYNCED_BYTES])
+		return finish_write(c, io);
 	if (!f->ops->write && !f->ops->pwrite)
 		return FAIL(EINVAL);
 	if (!moved && tty_of(f) && !tty_may_write(c, f, &v))
@@ -242,9 +256,16 @@ static struct verdict do_write(struct call *c, struct io *io)
 		sock_keep_error(sock_of(f), rc);
 	else if (rc == -EPIPE)
 		rw_sigpipe(c, f);
-	failed = rw_written(c, f, io->positioned ? io->pos : f->pos, moved, io->rwf);
+	pos = io->positioned ? io->pos : f->pos;
 	if (moved && !io->positioned && !f->ops->write)
 		f->pos += (int64_t)moved;
+	if (moved && fault_before_sync(c)) {
+		c->s[UNSYNCED_BYTES] = moved;
+		c->s[UNSYNCED_POSITION] = (uint64_t)pos;
+		call_keep(c, f);
+		return PAUSE();
+	}
+	failed = rw_written(c, f, pos, moved, io->rwf);
 	if (failed)
 		return FAIL(failed); /* generic_write_sync() */
 	if (rc == -EAGAIN) {
