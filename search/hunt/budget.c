@@ -397,6 +397,20 @@ bool budget_may_explain(const struct explaining *x)
 	return !(is_minor && x->waiting) && x->spent_ms < (x->for_ms - x->began_ms) / parts;
 }
 
+bool budget_is_ending(int64_t for_ms, int64_t elapsed_ms)
+{
+	return for_ms && for_ms - elapsed_ms < for_ms / REVISIT_PARTS;
+}
+
+/* A costly chain takes minutes to shrink, in which the search can find other bugs, or this one with a few faults. */
+bool budget_postpones_explaining(const struct explaining *x)
+{
+	enum { COSTLY_CHAIN_CALLS = 25000 };
+
+	return x->holds_search && !x->may_overrun && x->chain_calls >= COSTLY_CHAIN_CALLS && x->runs >= DROPPING_RUNS &&
+	       !budget_is_ending(x->for_ms, x->began_ms + x->spent_ms);
+}
+
 bool budget_may_polish(const struct explaining *x)
 {
 	return !x->for_ms || (!x->waiting && x->spent_ms < (x->may_overrun ? OVERRUN_MS : x->for_ms / POLISH_PARTS));

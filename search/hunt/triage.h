@@ -25,6 +25,7 @@ struct triage {
 	struct avoidance avoidance; /* of all finds */
 	uint64_t runs;              /* that shrinking and remedies have taken, */
 	int64_t ms;                 /* and their time */
+	uint64_t resuming_run;      /* until which the shrinking of costly chains is postponed */
 	unsigned *samples;          /* for each group, the number of its runs that were shrunk */
 
 	struct trial **queue; /* failed runs that wait for triage_examine() */

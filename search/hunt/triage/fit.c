@@ -98,6 +98,8 @@ struct find *triage_longer_find(const struct triage *tr, struct trial *t, size_t
 {
 	const size_t faults = plan_count_faults(trial_applied(t), failure_time(&t->res));
 
+	if (triage_postpones_chains(tr) && plan_is_chain(trial_applied(t)))
+		return NULL;
 	for (size_t i = 0; i < tr->finds.n && triage_may_shrink(tr, t) && triage_has_time(tr); i++) {
 		struct find *find = tr->finds.v[i];
 

@@ -1,4 +1,4 @@
-/* Goes on with a find whose shrinking had to yield to another. */
+/* Goes on with a find whose shrinking had to yield to another, or to the search. */
 #include "search/hunt/triage/runs.h"
 
 #include "base/mem.h"
@@ -10,6 +10,7 @@
 static bool may_resume(const struct triage *tr, const struct find *find)
 {
 	return find->record.cut_short && !find->resumed && !find->stall_ns && !tr->en->tally.signal &&
+	       !(plan_is_chain(&find->record.plan) && triage_postpones_chains(tr)) &&
 	       budget_may_resume(triage_left_ms(tr), tr->usual_ms) &&
 	       (!causes_need_posix(&find->record.causes) || triage_is_beside_search(tr));
 }

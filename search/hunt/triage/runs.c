@@ -48,6 +48,12 @@ static uint64_t runs_left(const struct triage *tr)
 	return budget_optional_runs(planned, tr->runs);
 }
 
+bool triage_postpones_chains(const struct triage *tr)
+{
+	return tr->started < tr->resuming_run && triage_search_goes_on(tr) &&
+	       !budget_is_ending(tr->o->run.for_s * 1000, tr->en->tally.elapsed_ms);
+}
+
 bool triage_has_time(const struct triage *tr)
 {
 	return budget_may_revisit(tr->o->run.for_s * 1000, tr->en->tally.elapsed_ms, tr->ms);
@@ -62,6 +68,7 @@ bool triage_affords_a_run(const struct triage *tr)
 struct claim {
 	const struct triage *tr;
 	struct explaining x;
+	bool is_postponed;
 };
 
 static const struct explaining *update(struct claim *c)
@@ -76,8 +83,11 @@ static const struct explaining *update(struct claim *c)
 
 static bool may_go_on(void *ctx, uint64_t runs)
 {
-	((struct claim *)ctx)->x.runs = runs;
-	return budget_may_explain(update(ctx));
+	struct claim *c = ctx;
+
+	c->x.runs = runs;
+	c->is_postponed |= budget_postpones_explaining(update(c));
+	return !c->is_postponed && budget_may_explain(&c->x);
 }
 
 static bool may_polish(void *ctx)
@@ -99,7 +109,9 @@ static struct claim claim_time(const struct triage *tr, struct explaining x)
 	x.began_ms = tr->en->tally.elapsed_ms;
 	x.holds_search = triage_search_goes_on(tr) && !triage_is_beside_search(tr);
 	x.may_overrun |= tr->o->watcher != NULL;
-	return (struct claim){tr, x};
+	if (tr->examined && !tr->o->shrink_given && plan_is_chain(trial_applied(tr->examined)))
+		x.chain_calls = recipe_own_calls(tr->examined->user, &tr->examined->res);
+	return (struct claim){.tr = tr, .x = x};
 }
 
 /* ---- runs ---- */
@@ -175,6 +187,8 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 	if (tr->examined && (shrunk || (report.signal && !report.differs)))
 		tr->examined->is_unconfirmed = false;
 	tr->en->tally.signal = report.signal;
+	if (claim.is_postponed && !triage_postpones_chains(tr))
+		tr->resuming_run = tr->started + SEARCH_RUNS_BETWEEN;
 	tr->runs += report.runs;
 	tr->ms += sweep_now_ms() - start;
 	return shrunk;

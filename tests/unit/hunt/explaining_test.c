@@ -42,6 +42,18 @@ static void time_does_not_matter_without_a_limit(void **state)
 	assert_true(budget_may_explain(&x) && budget_may_polish(&x));
 }
 
+#define WAITS(...) budget_postpones_explaining(&(struct explaining){.for_ms = 60000, __VA_ARGS__})
+
+static void a_costly_chain_waits_for_the_search(void **state)
+{
+	assert_true(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 8));
+	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 7));
+	assert_false(WAITS(.holds_search = true, .chain_calls = 5000, .runs = 8));
+	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 8, .began_ms = 41000));
+	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 8, .may_overrun = true));
+	assert_false(WAITS(.chain_calls = 50000, .runs = 8));
+}
+
 static struct find *add(struct finds *f, const char *text, struct find like)
 {
 	struct find *find = finds_append(f, xnew(struct find));
@@ -93,6 +105,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(finds_share_the_time),
 		cmocka_unit_test(time_does_not_matter_without_a_limit),
+		cmocka_unit_test(a_costly_chain_waits_for_the_search),
 		cmocka_unit_test(explained_finds_come_first),
 	};
 

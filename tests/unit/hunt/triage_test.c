@@ -106,6 +106,11 @@ static struct run_result run_with(const struct plan *given)
 	return res;
 }
 
+bool triage_postpones_chains(const struct triage *tr)
+{
+	return false;
+}
+
 int64_t triage_left_ms(const struct triage *tr)
 {
 	return INT64_MAX;
