@@ -636,6 +636,8 @@ int engine_close(struct engine *en)
 		journal_end(en->journal, &en->reporter, tally, en->e.msg);
 	if (!tally->partial)
 		value_counts_gaps(&en->reporter.values, &tally->gaps);
+	if (value_counts_doubt(&en->reporter.values))
+		tally_worsen(tally, STATUS_UNKNOWN);
 	tally->unreached = reporter_unreached(&en->reporter);
 	if (en->started || !*en->e.msg)
 		reporter_end(&en->reporter, tally);

@@ -5,6 +5,7 @@
 #include "run/config/json_text.h"
 #include "run/vary/values.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -79,6 +80,53 @@ static void add_invalid(struct value_counts *c, json_t *values, const struct run
 	free(key);
 }
 
+static json_t *repeat_options(const struct trial *t, json_t *values)
+{
+	struct buf text = {0};
+	const char *name;
+	json_t *value, *options;
+
+	buf_addf(&text, "-seed %" PRIu64, t->cfg.seed);
+	json_object_foreach(t->run ? values : NULL, name, value) /* a sweep's seed selects the values */
+	{
+		char *setting = value_text(name, value);
+
+		buf_addf(&text, " -env %s", setting);
+		free(setting);
+	}
+	options = json_bytes(text.data, text.len);
+	buf_clear(&text);
+	return options;
+}
+
+/* Once a combination works, a hunt's further runs have stalls and switches, which may excuse a set-up. */
+static void note_setup(struct value_counts *c, const struct trial *t, json_t *values)
+{
+	char *key = values_text(values);
+
+	c->working = c->working ?: json_object();
+	c->repeat = c->repeat ?: json_object();
+	if (t->res.setup != SETUP_OPEN || t->res.cls == CLASS_PASS)
+		json_object_set_nocheck(c->working, key, json_true());
+	else if (value_counts_lists(c, t) && !json_object_get(c->repeat, key) &&
+		 !(t->run && json_object_get(c->working, key)))
+		json_object_set_new_nocheck(c->repeat, key, repeat_options(t, values));
+	free(key);
+}
+
+const char *value_counts_doubt(const struct value_counts *c)
+{
+	const char *key;
+	json_t *options;
+
+	json_object_foreach(c->repeat, key, options)
+	{
+		if (json_object_get(c->working, key))
+			return json_string_value(options);
+	}
+	return NULL;
+}
+
 void value_counts_add_run(struct value_counts *c, const struct trial *t)
 {
 	const enum outcome outcome = outcome_of(&t->res);
@@ -89,6 +137,8 @@ void value_counts_add_run(struct value_counts *c, const struct trial *t)
 	value_counts_add(c, values, VALUE_DECIDED, outcome == OUTCOME_FAILED || outcome == OUTCOME_PASSED);
 	if (value_counts_lists(c, t))
 		add_invalid(c, values, &t->res);
+	if (values)
+		note_setup(c, t, values);
 	json_decref(values);
 }
 
@@ -153,6 +203,9 @@ void value_counts_print(const struct value_counts *c, FILE *out)
 	}
 	if (invalid > INVALID_SHOWN)
 		fprintf(out, "and %zu more; -json has the values of each run\n", invalid - INVALID_SHOWN);
+	if (value_counts_doubt(c))
+		fprintf(out, "a set-up fails although its values work in other seeds; repeat it with %s\n",
+			value_counts_doubt(c));
 	if (untested.len)
 		fprintf(out, "values not tested:%s\n", untested.data);
 	buf_clear(&untested);
@@ -162,5 +215,7 @@ void value_counts_clear(struct value_counts *c)
 {
 	json_decref(c->by_value);
 	json_decref(c->invalid);
+	json_decref(c->repeat);
+	json_decref(c->working);
 	*c = (struct value_counts){0};
 }

@@ -10,6 +10,8 @@
 struct value_counts {
 	json_t *by_value; /* for each "NAME=VALUE", an array by enum value_count */
 	json_t *invalid;  /* for the text of each combination whose set-up has failed, why */
+	json_t *repeat;   /* for the same texts, the options that repeat such a run */
+	json_t *working;  /* has the text of each combination that has got through its set-up */
 	bool has_gains;   /* the search counts lines and behaviours */
 };
 
@@ -23,6 +25,8 @@ void value_counts_add_run(struct value_counts *c, const struct trial *t);
 bool value_counts_lists(const struct value_counts *c, const struct trial *t);
 /* Appends a gap for each value with which no run has passed or failed. */
 void value_counts_gaps(const struct value_counts *c, struct buf *gaps);
+/* The options that repeat a failed set-up whose values work in other seeds, or NULL. */
+const char *value_counts_doubt(const struct value_counts *c);
 void value_counts_print(const struct value_counts *c, FILE *out);
 void value_counts_clear(struct value_counts *c);
 

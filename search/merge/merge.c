@@ -376,7 +376,7 @@ static void conclude(struct merge *m, struct buf *open)
 		report_tests(m);
 	tally->total = tally->done;
 	tally->unreached = reporter_unreached(&m->reporter);
-	if (!tally->done)
+	if (!tally->done || value_counts_doubt(&m->reporter.values))
 		tally_worsen(tally, STATUS_UNKNOWN);
 	report_open_shards(m, open);
 	if (s->hunt)

@@ -17,10 +17,6 @@ struct sweep {
 	struct combinations combinations;
 	struct values_env env[COMBINATIONS_MAX]; /* of those taken, but for the usual one */
 	enum headway usual;
-	struct setups {
-		bool has_worked, has_failed;
-		uint64_t failed_seed; /* the lowest */
-	} setups[COMBINATIONS_MAX];
 };
 
 /* Seeds take the combinations in turn, so a seed has the same values in every sweep and shard. */
@@ -46,31 +42,6 @@ static void give_values(struct sweep *sw, struct run_config *cfg)
 		values_env_use(&sw->env[index], cfg);
 }
 
-static void check_setup(struct sweep *sw, struct trial *t)
-{
-	struct setups *own = &sw->setups[combination_of_seed(sw, t->cfg.seed)];
-
-	own->has_worked |= headway_of(&t->res) == HEADWAY_SET_UP;
-	if (!combination_check_setup(&t->res, sw->usual) || (own->has_failed && own->failed_seed < t->cfg.seed))
-		return;
-	own->has_failed = true;
-	own->failed_seed = t->cfg.seed;
-}
-
-/* Only at the end, so that the verdict of a seed does not depend on the order of the runs. */
-static void doubt_invalid_seeds(struct sweep *sw)
-{
-	for (const struct setups *own = sw->setups; own < sw->setups + sw->combinations.n; own++) {
-		if (!own->has_worked || !own->has_failed)
-			continue;
-		reporter_message(
-			&sw->en.reporter,
-			"a set-up fails although its values work in other seeds; repeat it with -seed %" PRIu64,
-			own->failed_seed);
-		tally_worsen(&sw->en.tally, STATUS_UNKNOWN);
-	}
-}
-
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	struct engine *en = ctx;
@@ -90,7 +61,7 @@ static void result(void *ctx, struct trial *t)
 	bool says_nothing;
 
 	if (t->cfg.env != en->o->cfg.env)
-		check_setup(container_of(en, struct sweep, en), t);
+		combination_check_setup(&t->res, container_of(en, struct sweep, en)->usual);
 	says_nothing = outcome_of(&t->res) == OUTCOME_UNDECIDED || t->res.cls == CLASS_HARNESS;
 	if (en->o->remember && !says_nothing && remember_seed(en->o, t->cfg.seed, outcome_is_bad(&t->res), &e) < 0)
 		reporter_message(&en->reporter, "%s", e.msg);
@@ -186,7 +157,6 @@ static int run_seeds(struct run_options *o, struct journal *journal)
 		engine_keep_journal(en, journal);
 		prepare_values(en);
 		engine_run(en, &source);
-		doubt_invalid_seeds(&sw);
 		run_control(en);
 	}
 	status = engine_close(en);
