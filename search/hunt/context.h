@@ -25,6 +25,7 @@ struct hunt_context {
 	unsigned feedback;
 	int64_t max_stall_ns; /* -max-stall */
 	bool skips_long_stalls;
+	bool has_other_values;              /* of -vary than the usual ones, whose search goes first */
 	const struct likely_search *likely; /* may be NULL */
 	const struct walk_aim *aim;         /* may be NULL */
 	struct rng rng;

@@ -71,6 +71,11 @@ void search_avoid(struct search *s, const struct avoidance *avoidance)
 	s->avoidance = avoidance;
 }
 
+void search_take_other_values(struct search *s)
+{
+	s->context.has_other_values = true;
+}
+
 void search_use_job(struct search *s, unsigned job)
 {
 	starts_use_job(s->starts, job);

@@ -20,6 +20,8 @@ struct search *search_new(const struct hunt_options *o, uint64_t seed, struct co
 enum search_state search_state(const struct search *s);
 /* Four of five runs then avoid what *avoidance holds when they start. The search keeps the pointer. */
 void search_avoid(struct search *s, const struct avoidance *avoidance);
+/* It is one of many short searches beside that of the usual values of -vary. */
+void search_take_other_values(struct search *s);
 /* Before there is a profile: the run without faults is made again, with a seed under which it passes. */
 void search_retry(struct search *s, uint64_t seed);
 /* Whether a strategy has something to try. That is always so without a focus. */

@@ -96,6 +96,20 @@ static struct combination random_candidate(struct combinations *all)
 	return c;
 }
 
+/* Unusual values make rare work frequent, so more of them go first, but not in pairs that have never worked. */
+static int appeal(const struct combinations *all, const struct combination *c)
+{
+	int unusual = 0;
+
+	for (unsigned i = 0; i < all->names; i++) {
+		unusual += c->pick[i] != 0;
+		for (unsigned k = i; k < all->names; k++)
+			if (is_suspect(all, pair_key(c, i, k)))
+				return 0;
+	}
+	return unusual;
+}
+
 enum novelty combinations_propose(struct combinations *all, struct combination *next)
 {
 	int best = 0;
@@ -108,7 +122,7 @@ enum novelty combinations_propose(struct combinations *all, struct combination *
 		const struct combination c = random_candidate(all);
 		const int own = worth(all, &c);
 
-		if (!i || own > best) {
+		if (!i || own > best || (!own && !best && appeal(all, &c) > appeal(all, next))) {
 			best = own;
 			*next = c;
 		}

@@ -43,6 +43,10 @@ bool plateau_describe(struct plateau *p, const struct run_options *o, bool has_d
 		buf_addf(out, "  try %s, %s\n", o->scenario.vary ? "more of -vary" : "-vary NAME=A,B",
 			 offers_errors ? "more kinds of operation, or -faults +disk-full,+disk-error"
 				       : "or more kinds of operation");
+		if (!p->last.lines && p->last.behaviours == p->after[0].behaviours)
+			buf_adds(
+				out,
+				"  no run has logged anything that the first did not; a higher log level would guide it\n");
 		return true;
 	}
 	return false;

@@ -8,6 +8,7 @@
 #include <string.h>
 
 enum { OUTAGE_CANDIDATES = 6, EPISODES_MIN = 2, EPISODES_MAX = 14, NAMED_MAX = 4 };
+enum { SLOW_DISK_PERCENT = 25, LONG_LIFE_PERCENT = 15 };
 
 static bool is_stall(unsigned kind)
 {
@@ -92,6 +93,7 @@ struct trigger trigger_of_event(const struct event_class *cls, struct occurrence
 	if (cls->kind <= EVENT_SEND && *cls->text && at.nth) {
 		memcpy(t.call, cls->call, sizeof t.call);
 		memcpy(t.text, cls->text, sizeof t.text);
+		t.is_synchronous = cls->is_synchronous;
 	}
 	return t;
 }
@@ -346,6 +348,16 @@ static bool add_chain(struct draft *d)
 	return (d->is_store && percent_chance(d->rng, 50) && draft_add_restarts(d)) || draft_add_series(d);
 }
 
+static bool add_condition(struct draft *d)
+{
+	if (!d->varies_conditions || d->aims_at_startup)
+		return false;
+	if (map_increment(d->tries, mix_text(0, "condition")) == 1) /* a combination of -vary gets few runs */
+		return draft_add_slow_disk(d, false);
+	return (percent_chance(d->rng, SLOW_DISK_PERCENT) && draft_add_slow_disk(d, percent_chance(d->rng, 60))) ||
+	       (percent_chance(d->rng, LONG_LIFE_PERCENT) && draft_add_long_life(d));
+}
+
 void draft_from_scratch(struct draft *d)
 {
 	const int64_t episodes = draw_magnitude(d->rng, EPISODES_MIN, EPISODES_MAX);
@@ -361,7 +373,7 @@ void draft_from_scratch(struct draft *d)
 	if (d->part == PART_TOUR && add_outage(d, &when))
 		return;
 	add_background(d);
-	if (d->part == PART_CHAINS && add_chain(d))
+	if (add_condition(d) || (d->part == PART_CHAINS && add_chain(d)))
 		return;
 	for (int64_t i = 0; i < episodes; i++)
 		add_one_of(d, kinds, NULL);

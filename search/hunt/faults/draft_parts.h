@@ -7,6 +7,7 @@
 #include <string.h>
 
 enum { TORN_PERCENT = 15 }; /* of the chains */
+enum { LOAD_FACTOR = 4 };   /* of a longer load */
 
 static inline bool restarts_node(unsigned kind)
 {
@@ -48,10 +49,17 @@ const char *draft_add_fault(struct draft *d, const struct chosen_fault *f);
 
 /* Restarts nodes at many occurrences of one class of syscalls. False if there is none. */
 bool draft_add_series(struct draft *d);
-/* Adds one brief power loss of several nodes, after this part of the workload, if the run can afford it. */
+/* Adds a power loss or a crash of several nodes, after this part of the workload, if the run can afford it. */
 void draft_add_blackout(struct draft *d, int64_t from_percent);
 /* Tears one early write of each node that has a certain file, and adds a late blackout. False if it cannot. */
 bool draft_add_torn_writes(struct draft *d);
+
+/* ---- conditions.c ---- */
+
+/* Makes one node's disk slow for the whole load. False if it cannot. */
+bool draft_add_slow_disk(struct draft *d, bool for_one_class);
+/* Adds a longer load with a few graceful stops in its first half. False if it cannot. */
+bool draft_add_long_life(struct draft *d);
 
 /* ---- mild.c ---- */
 
@@ -62,6 +70,7 @@ void draft_add_mild(struct draft *d);
 
 /* Takes over an entry, which starts with the load. */
 void draft_add_for_load(struct draft *d, struct fault_spec *spec);
+void draft_lengthen_load(struct draft *d);
 /* Adds a generator of restarts at file changes. False if no target changes a file. */
 bool draft_add_restarts(struct draft *d);
 /* Adds a moving outage, and perhaps restarts at file changes and a power loss. False if no outage can move. */

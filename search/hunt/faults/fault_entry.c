@@ -180,7 +180,11 @@ static void set_syscall(struct fault_spec *entry, const struct profile *p, const
 	if ((unsigned)t->node != f->node || !fault_kind_has(entry->kind, "node"))
 		fault_spec_put_text(entry, "on", p->seen.node[t->node].name);
 	set_occurrences(entry, t);
-	entry->after = t->after && !(entry->kind->flags & KIND_CALL);
+	/* After a synchronous write, a power loss would have nothing to take. */
+	if (t->after && t->is_synchronous && fault_kind_has(entry->kind, "policy"))
+		fault_spec_put_text(entry, "moment", "before-sync");
+	else
+		entry->after = t->after && !(entry->kind->flags & KIND_CALL);
 }
 
 static void set_trigger(struct fault_spec *entry, const struct profile *p, const struct chosen_fault *f)

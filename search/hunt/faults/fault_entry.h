@@ -11,7 +11,7 @@ struct trigger {
 	enum event_kind event;
 	char call[24], text[96];  /* as in struct event_class; an empty call selects the time */
 	uint64_t nth, step, last; /* the fault fires again at each step up to `last`, if that is set */
-	bool after;
+	bool after, is_synchronous;
 	char other[64]; /* the id of the fault at whose start or end this one fires; empty: none */
 	bool at_end;
 	int64_t lag_ns; /* after that */

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 
 enum { AIMING_RUNS = 32 }; /* until then, each run with an exposed start-up aims at it */
+enum { PLAIN_RUNS = 24 };  /* until then, a store gets only the faults that find shallow bugs soonest */
 enum { CHEAP_STARTUP_CALLS = 4 * SNAPSHOT_GAIN };
 
 enum { NAMED_PERIOD = 4 }; /* in runs */
@@ -137,6 +138,8 @@ static enum work work_of_tour(const struct fault_search *fs)
 {
 	const struct system_traits *traits = &fs->h->traits;
 
+	if (fs->h->has_other_values) /* or a combination would get little else */
+		return WORK_STALE;
 	if (fs->tour.first)
 		return traits->is_cluster ? WORK_NEW : WORK_PROMISING;
 	return fs->tour.later && system_is_application(traits) ? WORK_NEW : WORK_STALE;
@@ -265,6 +268,8 @@ static void choose(void *self, struct recipe *t)
 	d->affords_startup = fs->late_ns && fs->h->profile.seen.run.startup.calls < CHEAP_STARTUP_CALLS;
 	/* The few runs that pay for a start-up should test it. */
 	d->aims_at_startup = hunt_exposes_startup(fs->h, t) && (t->number <= AIMING_RUNS || percent_chance(r, 30));
+	d->varies_conditions = d->is_store && !d->is_cluster && d->has_generated_load && !fs->h->focus &&
+			       (fs->h->has_other_values || t->number > PLAIN_RUNS);
 	d->restarts_left = restarts_allowed(fs, d);
 	d->part = d->aims_at_startup ? PART_CHAINS : t->ticket.part;
 	if (d->part != PART_TOUR)

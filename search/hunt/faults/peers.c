@@ -14,7 +14,6 @@ enum {
 	CHANGES_MIN = 8,
 	RESTARTS_MIN = 3, /* that a run gets, without the second ones */
 	RESTARTS_MAX = 12,
-	LOAD_FACTOR = 4,
 };
 
 /* The kinds of outage that can move, because two of their targets exchange packets. */
@@ -61,6 +60,16 @@ void draft_add_for_load(struct draft *d, struct fault_spec *spec)
 
 	fault_spec_put(spec, "at", at_ns);
 	recipe_add_fault(d->trial, spec, at_ns);
+}
+
+void draft_lengthen_load(struct draft *d)
+{
+	const struct observed_summary *run = &d->profile->seen.run;
+	const int64_t length_ns = MAX(run->last_ns - run->first_ns, NS_PER_MS);
+	struct fault_spec spec = fault_spec_of("longer-load");
+
+	fault_spec_put(&spec, "by", MIN((LOAD_FACTOR - 1) * length_ns, 3600 * NS_PER_S));
+	draft_add_for_load(d, &spec);
 }
 
 /* The events of a sort that targets have in the run without faults; of sends, those to other targets. */
@@ -137,11 +146,7 @@ bool draft_add_peers(struct draft *d)
 		if (d->is_cluster && percent_chance(d->rng, 50))
 			draft_add_blackout(d, 10);
 	}
-	if (outlasts_load && d->has_generated_load && !d->few_restarts && percent_chance(d->rng, 50)) {
-		struct fault_spec spec = fault_spec_of("longer-load");
-
-		fault_spec_put(&spec, "by", MIN((LOAD_FACTOR - 1) * length_ns, 3600 * NS_PER_S));
-		draft_add_for_load(d, &spec);
-	}
+	if (outlasts_load && d->has_generated_load && !d->few_restarts && percent_chance(d->rng, 50))
+		draft_lengthen_load(d);
 	return true;
 }

@@ -130,6 +130,20 @@ static struct fault_spec *last_entry(const struct draft *d)
 	return &d->trial->plan.v[d->trial->plan.n - 1].spec;
 }
 
+/* The nodes return at different times, so a majority can go on without what only the last one knows. */
+static void crash_all(struct draft *d, const struct trigger *when)
+{
+	const int kind = d->options->plan.max_down ? -1 : draft_choose_kind(d, kind_bit(kind_named("crash")));
+
+	for (uint64_t left = kind < 0 ? 0 : d->profile->targets[kind]; left && !draft_is_full(d); left &= left - 1) {
+		struct chosen_fault f = draft_choose_fault(d, (unsigned)kind, when);
+
+		f.node = (unsigned)__builtin_ctzll(left);
+		if (!d->profile->seen.node[f.node].is_dependency && d->profile->seen.node[f.node].changes_files)
+			draft_add_fault(d, &f);
+	}
+}
+
 /* Replicas hide what one node has lost, so a majority or all nodes go down. Half of the time they lose all they can. */
 void draft_add_blackout(struct draft *d, int64_t from_percent)
 {
@@ -137,8 +151,12 @@ void draft_add_blackout(struct draft *d, int64_t from_percent)
 	const struct trigger when = draft_random_time(d, from_percent, 95);
 	struct chosen_fault f;
 
-	if (kind < 0 || d->few_restarts || draft_is_full(d))
+	if (d->few_restarts || draft_is_full(d))
 		return;
+	if (kind < 0) {
+		crash_all(d, &when);
+		return;
+	}
 	f = draft_choose_fault(d, (unsigned)kind, &when);
 	f.with_others = true;
 	f.duration_ns = draft_brief_ns(d);

@@ -56,6 +56,7 @@ struct step {
 	const char *setting, *text;
 	int64_t ns; /* the value if there is no text */
 	bool needs_posix;
+	bool with_leader; /* and all other followers, as when their time server is wrong */
 };
 
 /*
@@ -74,6 +75,7 @@ static const struct step steps[] = {
 	{slows_link, LEADER, REPLICATED, 10, 40, "delay", .ns = 700 * NS_PER_MS},
 	{slows_disk, LEADER, REPLICATED, .from = 20, .to = 60},
 	{steps_clock, LEADER, BOTH, 20, 60, "by", .ns = 120 * NS_PER_S},
+	{steps_clock, FOLLOWER, 0, 20, 60, "by", .ns = 120 * NS_PER_S, .with_leader = true},
 	{pauses, LEADER, .from = 20, .to = 60},
 	{steps_clock, LEADER, 0, 20, 60, "by", .ns = -120 * NS_PER_S},
 	{kills, DEPENDENCY, .from = 10, .to = 40},
@@ -179,26 +181,39 @@ static int64_t busy_time_ns(const struct draft *d, const struct chosen_fault *f)
 	return (ns + draft_brief_ns(d)) / NS_PER_US * NS_PER_US;
 }
 
+static void add_fault(struct draft *d, const struct step *step, const struct chosen_fault *f)
+{
+	struct fault_spec *spec;
+
+	draft_add_fault(d, f);
+	if (!profile_takes_any_setting(d->profile, d->options, f->kind))
+		return;
+	spec = &d->trial->plan.v[d->trial->plan.n - 1].spec;
+	aim(spec, d->profile, f);
+	if (step->ns)
+		fault_spec_put(spec, step->setting, step->ns);
+	else if (step->text && (!step->needs_posix || d->trial->disk == DISK_POSIX))
+		fault_spec_put_text(spec, step->setting, step->text);
+}
+
 void tour_add_step(struct tour *tour, struct draft *d)
 {
 	unsigned *left = tour->first ? &tour->first : &tour->later;
 	const struct step *step = &steps[__builtin_ctz(*left)];
 	const struct cast c = cast_of(d->profile, step);
 	struct chosen_fault f = {.kind = c.kind, .node = random_member(d->rng, c.nodes[step->rank])};
-	struct fault_spec *spec;
 
 	*left &= *left - 1;
 	f.when = draft_random_time(d, step->from, step->to);
 	if (loses_power(f.kind))
 		f.when.time_ns = busy_time_ns(d, &f);
 	f.duration_ns = restarts_node(f.kind) && step->rank != DEPENDENCY ? draft_brief_ns(d) : d->profile->longest_ns;
-	draft_add_fault(d, &f);
-	if (!profile_takes_any_setting(d->profile, d->options, f.kind))
+	if (!step->with_leader) {
+		add_fault(d, step, &f);
 		return;
-	spec = &d->trial->plan.v[d->trial->plan.n - 1].spec;
-	aim(spec, d->profile, &f);
-	if (step->ns)
-		fault_spec_put(spec, step->setting, step->ns);
-	else if (step->text && (!step->needs_posix || d->trial->disk == DISK_POSIX))
-		fault_spec_put_text(spec, step->setting, step->text);
+	}
+	for (uint64_t all = c.nodes[LEADER] | c.nodes[FOLLOWER]; all && !draft_is_full(d); all &= all - 1) {
+		f.node = (unsigned)__builtin_ctzll(all);
+		add_fault(d, step, &f);
+	}
 }

@@ -46,8 +46,16 @@ static bool has_last_fault(const struct plan *plan)
 	return false;
 }
 
-/* A retest gets only what its find has had. */
-struct variety variety_of(const struct hunt_context *h, const struct run_result *first)
+static int64_t fast_estimate(const struct hunt_context *h)
+{
+	return (int64_t)h->traits.calls * FAST_TIMES * (FAST_SHARE - 1);
+}
+
+/*
+ * A retest gets only what its find has had. Other values of -vary begin with a random debt, because a fast run for
+ * each combination would take half of the hunt.
+ */
+struct variety variety_of(struct hunt_context *h, const struct run_result *first)
 {
 	const struct plan *find = h->focus ? h->focus->find.plan : NULL;
 	const bool is_free = !entry_of_kind(&h->options->faults.plan, "other-load") &&
@@ -55,6 +63,7 @@ struct variety variety_of(const struct hunt_context *h, const struct run_result 
 
 	return (struct variety){
 		.h = h,
+		.fast_debt = h->has_other_values ? rng_range(&h->rng, 0, fast_estimate(h)) : 0,
 		.may_restart = h->profile.seen.run.fault_ends && (!find || has_last_fault(find)) &&
 			       (h->traits.is_store || h->traits.is_cluster || h->traits.has_own_files),
 		.may_hasten = is_free && first->workload.has_free_rate && (!find || variety_is_fast(find)),
@@ -116,11 +125,6 @@ static void add_ending(const struct variety *v, struct draft *d)
 
 /* ---- the load ---- */
 
-static int64_t fast_estimate(const struct variety *v)
-{
-	return (int64_t)v->h->traits.calls * FAST_TIMES * (FAST_SHARE - 1);
-}
-
 static void add_load(struct variety *v, struct draft *d)
 {
 	struct fault_spec spec = fault_spec_of("other-load");
@@ -128,7 +132,7 @@ static void add_load(struct variety *v, struct draft *d)
 	if (v->may_hasten && v->fast_debt <= 0 && d->trial->number >= FAST_FROM_RUN &&
 	    !entry_of_kind(&d->trial->plan, "longer-load")) {
 		fault_spec_put(&spec, "times", FAST_TIMES);
-		v->fast_debt += fast_estimate(v); /* at once, or all parallel runs would be fast */
+		v->fast_debt += fast_estimate(v->h); /* at once, or all parallel runs would be fast */
 		d->is_fast = true;
 	} else if (v->may_mix && percent_chance(d->rng, MIX_PERCENT)) {
 		fault_spec_put(&spec, "writes", percent_chance(d->rng, 70) ? 90 : 15);
@@ -144,7 +148,7 @@ void variety_add(struct variety *v, struct draft *d)
 
 	if (d->aims_at_startup || d->part == PART_TOUR)
 		return;
-	if (v->may_restart && is_harsh && !(d->few_restarts && v->h->is_expensive))
+	if (v->may_restart && is_harsh && !d->has_slow_disk && !(d->few_restarts && v->h->is_expensive))
 		add_ending(v, d);
 	if (!d->exact) /* its faults aim at the events of the first run */
 		add_load(v, d);
@@ -160,7 +164,7 @@ void variety_learn(struct variety *v, const struct recipe *t, const struct run_r
 	v->fast_runs += variety_is_fast(&t->plan);
 	v->mixed_runs += changes_load(&t->plan, "writes");
 	if (t->chosen_by == &fault_strategy && ((const struct draft *)t->state)->is_fast)
-		v->fast_debt -= fast_estimate(v);
+		v->fast_debt -= fast_estimate(v->h);
 	if (t->chosen_by)
 		v->fast_debt += variety_is_fast(&t->plan) ? (FAST_SHARE - 1) * calls : -calls;
 }

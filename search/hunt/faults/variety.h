@@ -12,7 +12,7 @@ struct variety {
 	int64_t fast_debt; /* in syscalls: what runs at a higher rate have had beyond their share */
 };
 
-struct variety variety_of(const struct hunt_context *h, const struct run_result *first);
+struct variety variety_of(struct hunt_context *h, const struct run_result *first);
 /* For a run from scratch, after its faults. */
 void variety_add(struct variety *v, struct draft *d);
 /* Sees the result of every run. */

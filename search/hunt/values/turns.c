@@ -13,6 +13,7 @@ enum {
 	RUN_COST = 200,     /* in syscalls, besides those of its guests */
 	FIRST_SEEDS = 2,    /* with which a combination may fail without faults before it is given up */
 	RUNS_PER_VALUE = 6, /* under -runs, an untried value waits for no more than these */
+	WEIGHT_MAX = 16,
 	MIXED = UINT8_MAX,
 	BEHAVIOURS_MAX = 1 << 16,
 };
@@ -27,8 +28,9 @@ struct turn {
 	bool is_active;
 	uint64_t runs;
 	uint64_t first_cost;
-	uint64_t cost;  /* of its later runs */
-	uint64_t level; /* the same, raised to that of the others when it becomes active */
+	uint64_t classes; /* of events in its first run */
+	uint64_t cost;    /* of its later runs, divided by weight_of() */
+	uint64_t level;   /* the same, raised to that of the others when it becomes active */
 };
 
 struct turns {
@@ -43,7 +45,7 @@ struct turns {
 	enum novelty novelty; /* of that */
 	enum headway usual;
 	uint64_t runs, activations;
-	uint64_t cost, activation_cost, others_cost; /* the last is the sum of turn.cost without the usual one's */
+	uint64_t cost, activation_cost, others_cost; /* the last is that of the later runs with other values */
 	uint64_t lines, behaviours;
 	struct map shown_by; /* for each behaviour, a combination with MIXED for the variables that do not matter */
 };
@@ -101,6 +103,7 @@ static struct turn *open_proposal(struct turns *all)
 	turn->env = values_env_make(&all->o->run.cfg, values);
 	turn->search = search_new(all->o, fresh_seed(all), has_corpus ? &turn->corpus : NULL);
 	turn->first_cost = all->turn[0].first_cost; /* until its own is known */
+	search_take_other_values(turn->search);
 	search_avoid(turn->search, all->avoidance);
 	propose(all);
 	free(name);
@@ -147,6 +150,15 @@ static bool affords_activation(const struct turns *all)
 	return factor * all->activation_cost <= all->cost;
 }
 
+/* The first combinations have the most unusual values, and make room soonest. So every third activation is a return. */
+static bool is_return_due(const struct turns *all, const struct standing *s)
+{
+	if (!all->novelty)
+		return true;
+	return all->novelty != NOVELTY_VALUE && s->rested && s->oldest && s->rested->cost < s->oldest->cost &&
+	       all->activations % 3 == 0;
+}
+
 static struct turn *choose(struct turns *all)
 {
 	const struct standing s = standing_of(all);
@@ -156,7 +168,7 @@ static struct turn *choose(struct turns *all)
 		return s.next && all->others_cost < MIN(s.active, 2U) * all->turn[0].cost ? s.next : all->turn;
 	if (s.oldest && s.active >= ACTIVE_MAX)
 		s.oldest->is_active = false;
-	turn = all->novelty ? open_proposal(all) : s.rested;
+	turn = is_return_due(all, &s) ? s.rested : open_proposal(all);
 	turn->is_active = true;
 	turn->level = s.next ? s.next->level : 0;
 	all->activations++;
@@ -199,6 +211,20 @@ void turns_check_setup(struct turns *all, struct trial *t)
 		combination_check_setup(&t->res, all->usual);
 }
 
+static uint64_t count_classes(const struct run_result *res)
+{
+	struct observed seen;
+
+	observed_view(&res->observed, &seen);
+	return seen.run.nclasses;
+}
+
+/* Values under which the system does more kinds of things, such as compactions, get more runs. */
+static uint64_t weight_of(const struct turns *all, const struct turn *turn)
+{
+	return MIN(1 + turn->classes - MIN(turn->classes, all->turn[0].classes), (uint64_t)WEIGHT_MAX);
+}
+
 static void begin(struct turns *all, const struct run_result *first)
 {
 	all->usual = headway_of(first);
@@ -219,7 +245,7 @@ static void learn_first_run(struct turns *all, unsigned index, const struct run_
 	turn->first_cost = cost;
 	if (res->cls == CLASS_PASS)
 		return;
-	if (res->cls != CLASS_SETUP && res->cls != CLASS_TIMEOUT && turn->runs < FIRST_SEEDS) {
+	if (res->cls != CLASS_TIMEOUT && turn->runs < FIRST_SEEDS) {
 		search_retry(turn->search, fresh_seed(all));
 		return;
 	}
@@ -270,9 +296,11 @@ size_t turns_learn(struct turns *all, struct trial *t, bool first_of_group)
 
 	if (!all->combinations.names)
 		return found;
+	if (t->control)
+		turn->classes = count_classes(&t->res);
 	if (!t->control) {
-		turn->cost += cost;
-		turn->level += cost;
+		turn->cost += cost / weight_of(all, turn);
+		turn->level += cost / weight_of(all, turn);
 		all->cost += cost;
 		all->others_cost += index ? cost : 0;
 	} else if (index) {

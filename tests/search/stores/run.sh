@@ -28,6 +28,23 @@ equal 'disk-slow delays a synchronous write' "$(seconds_of_write dsync disk-slow
 equal 'but no buffered one' "$(seconds_of_write noatime disk-slow:at=1s,by=5s,path=log)" 2
 equal 'nor one that call= leaves out' "$(seconds_of_write dsync disk-slow:at=1s,by=5s,path=log,call=fsync)" 2
 
+# ---- a power loss inside a synchronous write ----
+tear='power:node=db,downtime=1ms,lose=head:record@1'
+answers 1 'before-sync tears a synchronous write' 'record is torn' simrun -disk posix -fault "$tear,at=1s,moment=before-sync" ./torn.sh
+answers 1 'also the one that call= names' 'record is torn' \
+	simrun -disk posix -fault "$tear,call=write,path=record,moment=before-sync" ./torn.sh
+capture simrun shrink seed-1
+says 'the report says when' 'while it (first )?writes to record'
+says 'and asks for no sync' 'no sync helps'
+answers 0 'after-sync comes when it is durable' 'power' simrun -strict -disk posix -fault "$tear,at=1s,moment=after-sync" ./torn.sh
+equal 'a write that outlives the trigger is made once, and is durable' "$(
+	simrun -v -fault power:node=other,on=db,call=write,path=log,moment=before-sync -fault power:node=db,at=2s,policy=all-lost,downtime=9s \
+		sh -c ': >log; sync; SIMRUN_NODE=other sleep 9 & sleep 1
+		SIMRUN_NODE=db sh -c "dd if=/dev/zero of=log count=1 conv=notrunc oflag=dsync,append; sleep 9" & sleep 2; wc -c log' 2>&1 |
+		grep -o '[0-9]* log$' | tail -n 1
+)" '512 log'
+answers 1 'a hunt tears one' 'record is torn' simrun hunt -runs 80 -until-fail -shrink 0 -faults power ./torn.sh
+
 # ---- event=faults_end ----
 starts() { # ENDING OPTION...: the node and second of each start
 	simrun -v "${@:2}" sh -c "for n in a b; do SIMRUN_NODE=\$n sh -c 'echo up; exec sleep 99' & done; sleep 3; $1" 2>&1 |
@@ -63,9 +80,12 @@ equal 'but not what the script has fixed' \
 equal 'without power, max_down nodes crash' \
 	"$(jq -cs "map([.faults[] | select($is_last).kind]) | unique" plans)" '[[],["crash"]]'
 equal 'and without both, none does' "$(entries "$is_last" -faults pause sh late.sh -rate 20)" 0
+holds 'other values of -vary soon get a disk that is slow throughout' \
+	"$(entries '.kind == "disk-slow" and (.call | not)' -runs 12 -vary A=1,2 sh late.sh -rate 20) > 0"
 silent 'a short hunt gives no advice' 'stopped finding'
 answers 0 'a long one says that it finds nothing new' '^the hunt has stopped finding anything new' \
 	simrun hunt -runs 128 -faults pause sh -c 'SIMRUN_NODE=a sleep 1 & wait'
 says 'and what to do' '^  try -vary'
+says 'and that it had no logs to go by' 'a higher log level'
 
 done_testing

@@ -68,14 +68,21 @@ succeeds 'a later -env fixes the variable' simrun -c vary.json -env A=1 -seeds 1
 answers 0 'a sweep names an invalid value' '^invalid, .* ENGINE=none: ' simrun -seeds 1-2 -faults none -vary ENGINE=log,none ./store.sh
 answers 1 'and reproduces a failure instead' '^reproduce: .* -seed 3 ' \
 	simrun -seeds 2-3 -vary A=1,2 sh -c '[ $A = 1 ] && simrun setup-complete; false'
+racy=(sh -c '[ $A = 1 ] || [ $(od -An -N1 -tu1 /dev/urandom) -lt 128 ] && simrun setup-complete')
 answers 2 'a set-up that fails only in some seeds is no pass' 'its values work in other seeds; repeat it with -seed [0-9]' \
-	simrun -seeds 1-16 -vary A=1,2 sh -c '[ $A = 1 ] || [ $(od -An -N1 -tu1 /dev/urandom) -lt 128 ] && simrun setup-complete'
+	simrun -seeds 1-16 -vary A=1,2 "${racy[@]}"
+capture simrun hunt -runs 60 -shrink 0 -vary "A=$(seq -s, 12)" "${racy[@]}"
+says 'a hunt tries a second seed' 'work in other seeds; repeat it with -seed [0-9]+ -env A=[0-9]+$'
+read -ra repeat < <(sed -n 's/.*repeat it with //p' "$out_file")
+exits 1 'and names the first' simrun "${repeat[@]}" "${racy[@]}"
 for shard in 1 2; do
+	capture simrun -shard $shard/2 -shard-dir racy -seeds 1-16 -vary A=1,2,3 "${racy[@]}"
 	capture simrun -shard $shard/2 -shard-dir sweep -seeds 1-6 -vary A=1,2,3 true
 	capture simrun hunt -shard $shard/2 -shard-dir hunt -runs 8 -vary A=1,2 sh -c '[ $A = 1 ]'
 done
 answers 0 'a merge counts the values of all shards' '^  A=3: 2 runs$' simrun merge sweep
 answers 1 'and keeps what a find needs' '^  needs A=2: ' simrun merge hunt
+answers 2 'and doubts such a set-up too' 'its values work in other seeds' simrun merge racy
 
 # ---- secrets ----
 capture simrun -seed 2 -vary API_TOKEN=Zq81kfh3Xw0p,Lm29dks8Qy7r,Pp73hsy1Vb5n false
