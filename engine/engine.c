@@ -23,12 +23,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum {
-	PROGRESS_MS = 250,
-	/* A run that takes this much longer than a normal one will hardly end. Load alone must not look like that. */
-	TIMEOUT_FACTOR = 20,
-	TIMEOUT_EXTRA_S = 30,
-};
+enum { PROGRESS_MS = 250 };
 
 /* One call of engine_run(). */
 struct round {
@@ -61,13 +56,6 @@ void engine_use(const struct simulator *simulator)
 static bool may_go_on(const struct engine *en)
 {
 	return !en->tally.signal && !*en->e.msg;
-}
-
-int64_t engine_time_limit_s(const struct run_options *o, int64_t usual_ms)
-{
-	if (INPUT_GIVEN(o, timeout_s) || !usual_ms)
-		return o->cfg.timeout_s;
-	return MIN(o->cfg.timeout_s, TIMEOUT_EXTRA_S + TIMEOUT_FACTOR * usual_ms / 1000);
 }
 
 /* ---- the start of a trial ---- */

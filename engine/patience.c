@@ -98,3 +98,16 @@ int64_t patience_debt(int64_t before, const struct job *job)
 
 	return MAX(before + (int64_t)res->calls * (job->is_costly || res->too_costly ? COSTLY_FACTOR : -1), 0);
 }
+
+enum {
+	/* A run that takes this much longer than a normal one will hardly end. Load alone must not look like that. */
+	TIMEOUT_FACTOR = 20,
+	TIMEOUT_EXTRA_S = 30,
+};
+
+int64_t engine_time_limit_s(const struct run_options *o, int64_t usual_ms)
+{
+	if (INPUT_GIVEN(o, timeout_s) || !usual_ms)
+		return o->cfg.timeout_s;
+	return MIN(o->cfg.timeout_s, TIMEOUT_EXTRA_S + TIMEOUT_FACTOR * usual_ms / 1000);
+}
