@@ -94,18 +94,13 @@ parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|
 parsers+='|run/(line_store|result/symptom/(digest|exception|retries|runtimes|test_runners))|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
 parsers+='|tracer/debug/v8/source|run/workload/wire/postgres_message'
 parsers+='|tracer/process/program_name|search/hunt/find_sites' # a shell's script, and a trigger's expression
-# These read what is stored: older files, the keys of symptoms, and the trace. A terminal knows the lines that scripts read.
-parsers+='|run/result/(older|symptom/regrouped|trace/(excerpt|fault_spans))|search/flaky/run_events|engine/report/(page/recording|text/terminal)'
+parsers+='|run/result/older' # the sentences of older files
 clean 'text: no source looks for a phrase; give the fact a member' \
 	"$({ printf '%s\n' "${all_c[@]}" "${all_h[@]}" | grep -vxFf tools/lint-exempt.txt; find search engine run/result -name '*.[ch]'; } |
 		sort -u | grep -vE "^($parsers)\.c$" |
 		xargs grep -nHP '\b(strstr|strcasestr|strncmp|text_after|fnmatch|memmem)\([^"]*"(?=[^"]*[A-Za-z]{2})[^"]* [^"]*"' | cat)"
-# The trace has only sentences. Some are put together from a subject and the rest. The others are of old releases.
-clean 'text: the supervisor still writes each event that run/result/trace/lines.c looks for' \
-	"$(sed -n '/events\[\] = /,/};/s/^\t*{"\([^"]*\)".*/\1/p' run/result/trace/lines.c |
-		grep -vxE 'fault # in thread|thread # yields' |
-		sed -E 's/^SIG[A-Z]+ /SIG%s /; s/ SIGKILL$//; s/\$$/"/; s/^(thread|process) # (.*)/(\1 # )?\2/; s/#/%d/' |
-		while IFS= read -r event; do grep -rqE --include='*.c' "\"$event" tracer || echo "$event"; done)"
+clean 'text: only the readers of stored texts match a format' \
+	"$(grep -nH '\bunformat(' "${all_c[@]}" | grep -vE '^(base/parse/unformat|run/result/(older|wording|trace/events))\.c:' | cat)"
 
 # ---- every header compiles alone ----
 flags=(-std=gnu11 -I. -D_GNU_SOURCE '-DSIMRUN_VERSION="lint"' -Wall -Wextra -Wno-unused-parameter -Wno-unused-function

@@ -6,6 +6,7 @@
 #include "kernel/posix_timer.h"
 #include "kernel/wall.h"
 #include "netsim/net.h"
+#include "run/result/trace/events.h"
 #include "tracer/filter/outer_filter.h"
 #include "tracer/snapshot/branch.h"
 #include "tracer/core/forced_signal.h"
@@ -293,7 +294,7 @@ static void on_unexpected_end(struct sim *s, struct task *t, int status)
 	struct proc *p = t->thread->proc;
 
 	/* The kernel ended it for a reason of its own, e.g. a signal frame that did not fit on the stack. */
-	sim_event(s, p, "process %d was ended by the kernel: it %s", p->pid, ending_of(status).text);
+	sim_event(s, p, TRACED_PROCESS " " TRACED_ENDED_BY_KERNEL ": it %s", p->pid, ending_of(status).text);
 	t->exited = true;
 	if (!p->doomed)
 		proc_doom(&s->kern, p, WIFSIGNALED(status) ? WTERMSIG(status) : (WEXITSTATUS(status) << 8));

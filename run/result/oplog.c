@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "run/result/trace/events.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -146,7 +147,7 @@ static void line(struct oplog *l, const char *type, const struct logged_op *o, c
 
 static void describe(struct buf *note, const char *type, int64_t id, const struct logged_op *o, const char *value)
 {
-	buf_addf(note, "%s %" PRId64 ": process %s %s", type, id, o->process, o->f);
+	buf_addf(note, TRACED_OPERATION "process %s %s", type, (long long)id, o->process, o->f);
 	if (o->key && strcmp(o->key, "null"))
 		buf_addf(note, " %s", o->key);
 	buf_addf(note, " %s", value);

@@ -1,71 +1,33 @@
 #include "search/flaky/run_events.h"
 
 #include "base/array.h"
-#include "base/parse/json_get.h"
-#include "base/parse/prefix.h"
+#include "base/mem.h"
 #include "run/result/trace/lines.h"
 #include "run/result/turns.h"
-#include "search/flaky/stored.h"
 
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-/* Whether the text is `before`, a number and `after`. */
-static bool is_numbered(const char *text, const char *before, const char *after)
+static void add_event(void *ctx, const struct traced_line *line)
 {
-	const char *number = text_after(text, before);
-
-	return number && !strcmp(number + strspn(number, "0123456789"), after);
-}
-
-/* The text is "connection FROM to ADDRESS:PORT: refused", perhaps with a node's name after the port. */
-static unsigned refused_port(const char *text)
-{
-	const char *v4 = strstr(text, " to 127."), *v6 = strstr(text, " to [::1]:");
-	const char *mapped = strstr(text, " to [::ffff:127.");
-	const char *colon = v4 ? strchr(v4, ':') : v6 || mapped ? strstr(v6 ? v6 : mapped, "]:") : NULL;
-
-	return colon && strstr(colon, ": refused") ? (unsigned)strtoul(colon + strspn(colon, "]:"), NULL, 10) : 0;
-}
-
-static void add_event(struct run_events *events, const json_t *j)
-{
-	const char *text = json_text_at(j, "text");
-	const bool starts = is_numbered(text, "thread ", ""), ends = is_numbered(text, "thread ", " exited");
+	struct run_events *events = ctx;
+	const enum happening what = line->event.what;
+	const bool starts = what == HAPPENED_THREAD_START, ends = what == HAPPENED_THREAD_END;
 	const int before = events->n ? events->v[events->n - 1].threads : 0;
-	const unsigned activity = starts                                           ? ACTIVITY_THREADS
-				  : is_numbered(text, "process ", "")              ? ACTIVITY_PROCESSES
-				  : !strcmp(json_text_at(j, "type"), "connection") ? ACTIVITY_SOCKETS
-										   : 0;
-	const struct run_event event = {(int64_t)(uint64_t)json_count_at(j, "t"), MAX(before + starts - ends, 0),
-					activity, refused_port(text)};
+	const unsigned activity = starts ? ACTIVITY_THREADS : what == HAPPENED_PROCESS_START ? ACTIVITY_PROCESSES
+				  : line->kind == LINE_CONNECTION ? ACTIVITY_SOCKETS : 0;
+	const struct run_event event = {line->time_ns, MAX(before + starts - ends, 0), activity,
+		what == HAPPENED_LOCAL_REFUSAL ? (unsigned)line->event.number : 0};
 
-	if (!strcmp(json_text_at(j, "node"), "driver") && (activity || ends))
+	if (!strcmp(line->node, "driver") && (activity || ends))
 		ARRAY_APPEND(events->v, events->n, event);
 }
 
 struct run_events run_events_read(int fd)
 {
 	struct run_events events = {0};
-	FILE *trace = fd < 0 || lseek(fd, 0, SEEK_SET) < 0 ? NULL : fdopen(dup(fd), "r");
-	char *line = NULL;
-	size_t size = 0;
 
-	if (!trace)
-		return events;
-	while (getline(&line, &size, trace) > 0) {
-		json_t *j = strstr(line, "\"type\":\"event\"") || strstr(line, "\"type\":\"connection\"")
-				    ? json_loads(line, 0, NULL)
-				    : NULL;
-
-		if (j)
-			add_event(&events, j);
-		json_decref(j);
-	}
-	free(line);
-	fclose(trace);
+	if (fd >= 0)
+		trace_each_line(fd, false, add_event, &events);
 	return events;
 }
 

@@ -3,6 +3,7 @@
 #include "kernel/abi/timespec.h"
 #include "base/array.h"
 #include "base/mem.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/output.h"
 #include "tracer/core/trace.h"
 
@@ -70,7 +71,7 @@ void sim_verdict(struct sim *s, enum verdict_class cls, const char *fmt, ...)
 		memcpy(s->res->message, s->decided->message, sizeof s->res->message);
 	}
 	if (*s->res->message)
-		sim_event(s, NULL, "verdict: %s", s->res->message);
+		sim_event(s, NULL, TRACED_VERDICT "%s", s->res->message);
 	else
 		sim_event(s, NULL, "every program has ended well");
 }

@@ -8,6 +8,7 @@
 #include "netsim/net.h"
 #include "netsim/sock.h"
 #include "run/result/message.h"
+#include "run/result/trace/events.h"
 #include "run/result/trace/excerpt.h"
 #include "run/result/trace/fault_spans.h"
 #include "tracer/core/sim.h"
@@ -164,13 +165,11 @@ static void print_tail(const struct sim *s, struct buf *out)
 }
 
 /* Also without a trace, since the verdict line names the faults. */
-static void note_fault(struct sim *s, const char *node, const char *text)
+static void note_fault(struct sim *s, const struct traced_line *line)
 {
-	struct traced_line line = {.time_ns = sim_elapsed_ns(s), .kind = LINE_FAULT, .node = node, .text = text};
-
 	if (!s->fault_spans)
 		s->fault_spans = xnew(struct fault_spans);
-	fault_spans_take(s->fault_spans, &line);
+	fault_spans_take(s->fault_spans, line);
 }
 
 static void name_recent_faults(struct fault_spans *spans, const struct plan *plan, struct run_result *res)
@@ -208,15 +207,16 @@ static void note_event(struct sim *s, const char *text)
 static void add_line(struct sim *s, const struct proc *p, const struct thread *t, const char *kind, const char *text, enum event_weight w)
 {
 	const char *node = p ? sim_node_of(s, p)->name : "";
-	enum line_kind what = line_kind_of(kind, text);
+	struct traced_line line = {.time_ns = sim_elapsed_ns(s), .node = node, .text = text};
 	struct buf b = {0};
 
 	note_event(s, text);
-	if (what == LINE_FAULT)
-		note_fault(s, node, text);
+	traced_line_classify(&line, kind);
+	if (line.kind == LINE_FAULT)
+		note_fault(s, &line);
 	if (!trace_wants(s, TRACE_EVENTS))
 		return;
-	tail_add(s, node, what, text, w);
+	tail_add(s, node, line.kind, text, w);
 	begin(s, &b, kind, p, t);
 	add_json(&b, "text", text, strlen(text));
 	if (strcmp(kind, "verdict"))
@@ -252,13 +252,15 @@ void trace_connection(struct sock *k, const char *what)
 {
 	struct sim *s = k->net->k->host;
 	const struct node *peer = net_peer_node(k, NULL);
-	char from[128], to[128], text[400];
+	char from[128], to[256], text[400];
 	struct buf b = {0};
 
 	if (!trace_wants(s, TRACE_EVENTS) && !s->has_until_event)
 		return;
-	snprintf(text, sizeof text, "connection %s to %s%s%s%s: %s", netaddr_print(&k->local, from, sizeof from),
-		 netaddr_print(&k->remote, to, sizeof to), peer ? " (" : "", peer ? peer->name : "", peer ? ")" : "", what);
+	netaddr_print(&k->remote, to, sizeof to);
+	if (peer)
+		snprintf(to + strlen(to), sizeof to - strlen(to), " (%s)", peer->name);
+	snprintf(text, sizeof text, TRACED_CONNECTION, netaddr_print(&k->local, from, sizeof from), to, what);
 	note_event(s, text);
 	if (!trace_wants(s, TRACE_EVENTS))
 		return;

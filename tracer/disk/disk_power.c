@@ -3,6 +3,7 @@
 
 #include "base/mem.h"
 #include "kernel/node.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/host_signals.h"
 #include "tracer/core/nodehost.h"
 #include "run/result.h"
@@ -158,10 +159,10 @@ static void tell(struct disks *d, struct disk_crash *c, struct power_loss *p)
 	add_line(&d->s->res->disks, j);
 	json_decref(j);
 	if (p->back_ns)
-		sim_event(d->s, NULL, "power loss of %s, and its disk is set back: of %u operations %u are gone", p->node->name, p->pending,
-			  p->lost);
+		sim_event(d->s, NULL, TRACED_POWER_LOSS "%s, and its disk is set back: of %u operations %u are gone", p->node->name,
+			  p->pending, p->lost);
 	else
-		sim_event(d->s, NULL, "power loss of %s (%s, %s): %u operations not durable, %u lost, %u torn", p->node->name,
+		sim_event(d->s, NULL, TRACED_POWER_LOSS "%s (%s, %s): %u operations not durable, %u lost, %u torn", p->node->name,
 			  disk_profile_name(d->disk.profile), policy_text(c), p->pending, p->lost, p->torn);
 }
 

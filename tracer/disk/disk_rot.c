@@ -5,6 +5,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "kernel/node.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/nodehost.h"
 #include "tracer/core/trace.h"
 #include "tracer/sandbox/files.h"
@@ -153,7 +154,7 @@ bool disks_rot(struct sim *s, struct disk_rot *r)
 		spoil(fd, r, past, off, MIN(len, (uint64_t)st.st_size - MIN(off, (uint64_t)st.st_size)));
 	}
 	disk_map_settle(d, n, 0, UINT64_MAX);
-	sim_event(s, NULL, "fault %s: %s of %s at %llu, %llu bytes differ", r->fault,
+	sim_event(s, NULL, TRACED_FAULT_HITS "%s of %s at %llu, %llu bytes differ", r->fault,
 		  r->how == ROT_FLIP ? "a bit" : r->how == ROT_TRUNCATE ? "the end" : "a block", path, (unsigned long long)off,
 		  (unsigned long long)r->spoiled);
 	return true;

@@ -7,6 +7,7 @@
 #include "kernel/abi/syscalls.h"
 #include "netsim/machine.h"
 #include "netsim/sock.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/trace.h"
 #include "tracer/fault/fault_effects.h"
@@ -182,7 +183,7 @@ void fault_new_address_stop(struct faults *fs, struct fault *f)
 			if (m->has[v4])
 				buf_addf(&addresses, "%s%s", addresses.len ? "," : "", hosts_ip_text(&m->ip[v4]).text);
 		update_variable(l, addresses.data);
-		sim_event(fs->s, NULL, "node %s moves to %s", f->node->name, addresses.data);
+		sim_event(fs->s, NULL, TRACED_NODE " moves to %s", f->node->name, addresses.data);
 		fault_did(f, EFFECT_ADDRESSES_CHANGED, 1);
 		buf_clear(&addresses);
 	}

@@ -8,6 +8,7 @@
  *     until_ns   it is performed at that time
  */
 #include "run/behaviour.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
 #include "tracer/disk/latency.h"
@@ -139,8 +140,8 @@ void fault_tell_call(struct fault *f, struct call *c, const char *fmt, ...)
 	va_start(ap, fmt);
 	vsnprintf(text, sizeof text, fmt, ap);
 	va_end(ap);
-	sim_event(f->fs->s, c->proc, "fault %s: %s %s%s", f->spec.id, c->row->name, text,
-		  f->told == LINES ? " (further ones are counted only)" : "");
+	sim_event(f->fs->s, c->proc, TRACED_FAULT_HITS "%s %s%s", f->spec.id, c->row->name, text,
+		  f->told == LINES ? TRACED_LAST_HIT : "");
 }
 
 /* The thread is tried again: at once, or when its time has come. */
@@ -168,7 +169,7 @@ static void suppressed(struct faults *fs, struct call *c)
 		if (!(f->spec.kind->flags & KIND_CALL) || f->quiet_told_ns == fs->quiet_until_ns || !is_matched(fs, f, c))
 			continue;
 		f->quiet_told_ns = fs->quiet_until_ns;
-		sim_event(fs->s, c->proc, "fault %s suppressed: a quiet period", f->spec.id);
+		sim_event(fs->s, c->proc, TRACED_FAULT_SUPPRESSED "a quiet period", f->spec.id);
 	}
 }
 

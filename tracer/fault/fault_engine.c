@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "run/behaviour.h"
 #include "run/config/plan/setup_time.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
 #include "tracer/disk/latency.h"
@@ -323,12 +324,13 @@ static void retire(struct faults *fs, struct fault *f)
 	}
 }
 
-static void tell(struct faults *fs, const struct fault *f, const char *what)
+static void tell(struct faults *fs, const struct fault *f, bool starts)
 {
 	struct buf b = {0};
 
 	fault_spec_print(&f->spec, &b);
-	sim_event_of(fs->s, NULL, EVENT_TURN, "fault %s %s: %s", f->spec.id, what, b.data);
+	sim_event_of(fs->s, NULL, EVENT_TURN, starts ? TRACED_FAULT_STARTS "%s" : TRACED_FAULT " waits for its moment: %s",
+		     f->spec.id, b.data);
 	buf_clear(&b);
 }
 
@@ -339,7 +341,7 @@ static bool not_now(struct faults *fs, struct fault *f, const char *why)
 	f->suppressed = why;
 	if (!fault_spec_by_call(&f->spec))
 		retire(fs, f);
-	sim_event_of(fs->s, NULL, EVENT_TURN, "fault %s suppressed: %s", f->spec.id, why);
+	sim_event_of(fs->s, NULL, EVENT_TURN, TRACED_FAULT_SUPPRESSED "%s", f->spec.id, why);
 	return false;
 }
 
@@ -417,14 +419,14 @@ void fault_start(struct faults *fs, struct fault *f)
 	}
 	f->suppressed = NULL;
 	if (f->armed && !f->struck) {
-		tell(fs, f, "waits for its moment");
+		tell(fs, f, false);
 		return;
 	}
 	f->state = FAULT_ACTIVE;
 	f->applied++;
 	if (f->first_ns < 0)
 		f->first_ns = fault_now(fs);
-	tell(fs, f, "starts");
+	tell(fs, f, true);
 	fault_announce(fs, f, TRIGGER_START_OF);
 	if (is_last && fault_ops_of(k)->stop) {
 		fault_ends_in(fs, f, 0);
@@ -446,7 +448,7 @@ void fault_end(struct faults *fs, struct fault *f)
 	list_del(&f->in_later);
 	f->ended_ns = fault_now(fs);
 	retire(fs, f);
-	sim_event_of(fs->s, NULL, EVENT_TURN, "fault %s ends", f->spec.id);
+	sim_event_of(fs->s, NULL, EVENT_TURN, TRACED_FAULT_ENDS, f->spec.id);
 	fault_announce(fs, f, TRIGGER_END_OF);
 }
 
@@ -561,7 +563,7 @@ void fault_phase(struct sim *s, enum fault_phase p)
 			fs->gen[i].next_ns = VCLOCK_NEVER;
 		fault_reckon(fs);
 	}
-	sim_event_of(s, NULL, EVENT_TURN, "phase %s: %u faults healed, %u nodes restarted", names[p], healed, restarted);
+	sim_event_of(s, NULL, EVENT_TURN, TRACED_PHASE "%s: %u faults healed, %u nodes restarted", names[p], healed, restarted);
 	if (ends_setup)
 		fault_setup_ends(s);
 	if (p == PHASE_FAULTS && !fs->drawing)
@@ -579,7 +581,7 @@ void fault_quiet(struct sim *s, int64_t for_ns)
 	if (!fs || fs->phase != PHASE_FAULTS)
 		return;
 	fs->quiet_until_ns = MAX(fs->quiet_until_ns, vclock_add(fault_now(fs), for_ns));
-	sim_event_of(s, NULL, EVENT_TURN, "quiet period: %u faults healed", fault_heal_all(s));
+	sim_event_of(s, NULL, EVENT_TURN, TRACED_QUIET ": %u faults healed", fault_heal_all(s));
 }
 
 void fault_exempt(struct sim *s, struct node *n, bool exempt, const struct strvec *unlike)

@@ -3,6 +3,7 @@
  * achieves. So a late timer waits for one of another process, as under the timer coalescing of a real kernel.
  */
 #include "base/mem.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/trace.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
@@ -64,7 +65,7 @@ int64_t fault_timer_lateness(struct sim *s, const struct proc *p, int64_t timeou
 		return by_ns;
 	partner->timeout_ns = 0;
 	if (f->told++ < TRACED_MAX)
-		sim_event(s, p, "fault %s: a timer fires %.6fs late, together with one of %s", f->spec.id,
+		sim_event(s, p, TRACED_FAULT_HITS "a timer fires %.6fs late, together with one of %s", f->spec.id,
 			  (double)by_ns / NS_PER_S, sim_node_of(s, partner->proc)->name);
 	return by_ns;
 }

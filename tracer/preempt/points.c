@@ -4,6 +4,7 @@
 #include "binary/code/code_cache.h"
 #include "binary/code/code_role.h"
 #include "binary/x86.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/maps.h"
 #include "tracer/core/sim.h"
@@ -286,7 +287,7 @@ void points_put(struct sim *s, struct task *t)
 	h->preempt->points.at = p;
 	h->patch->point_stubs = (struct stub_range){p->lo, p->hi, p->v};
 	h->preempt->points.count = true;
-	sim_event(s, t->thread->proc, "process %d is counted at %zu points of its code", t->thread->proc->pid, p->n);
+	sim_event(s, t->thread->proc, TRACED_PROCESS " " TRACED_COUNTED " at %zu points of its code", t->thread->proc->pid, p->n);
 }
 
 void points_remove(struct sim *s, struct task *t)

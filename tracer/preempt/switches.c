@@ -1,6 +1,7 @@
 #include "tracer/preempt/switches.h"
 
 #include "base/mem.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/trace.h"
 #include "tracer/debug/places.h"
 #include "tracer/core/ptrace.h"
@@ -34,7 +35,7 @@ void switch_note(struct sim *s, struct task *t, bool spin, const char *why, ...)
 	vsnprintf(reason, sizeof reason, why, ap);
 	va_end(ap);
 	pt_getregs(t->tid, &r);
-	buf_addf(&text, "thread %d %s at ", t->thread->tid, reason);
+	buf_addf(&text, TRACED_THREAD " %s at ", t->thread->tid, reason);
 	if (!place_describe(s, t, r.pc, false, &text))
 		buf_addf(&text, "0x%llx, no file's code", r.pc);
 	buf_addc(&text, 0);

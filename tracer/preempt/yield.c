@@ -3,6 +3,7 @@
 #include "arch/arch.h"
 #include "base/mem.h"
 #include "kernel/aio/aio.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/vtime.h"
 #include "tracer/preempt/hold_cost.h"
@@ -34,7 +35,7 @@ void dispatch_spin(struct sim *s, struct task *t)
 	s->preempt->nspinning++;
 	handover_wait_begins(&t->preempt->spin_bytes, t->tid);
 	go_round(s, t, wait_ns, work_ns, "memory to change (it spins)");
-	switch_note(s, t, true, "spins");
+	switch_note(s, t, true, TRACED_SPINS);
 }
 
 /* Whether it waits or computes is not known: time passes for it, but never so much at once that timeouts would fire. */
@@ -47,7 +48,7 @@ void dispatch_turn(struct sim *s, struct task *t, int64_t work_ns)
 	wait_ns = MAX(wait_ns, aio_thread_spins(t->thread));
 	hash_event(s, t, UINT32_MAX - 3, absorb_reads(s, t));
 	go_round(s, t, wait_ns, work_ns, "its turn (it passed a counting site often)");
-	switch_note(s, t, false, "gives way, time %u without a call,", t->preempt->counted.turns);
+	switch_note(s, t, false, TRACED_YIELDS ", time %u without a call,", t->preempt->counted.turns);
 }
 
 void dispatch_preempt(struct sim *s, struct task *t, const char *far)
@@ -59,7 +60,7 @@ void dispatch_preempt(struct sim *s, struct task *t, const char *far)
 	give_way(s, t, hold_ns, "its turn (preempted between calls)");
 	hold_cost_begin(s, hold_ns);
 	sync_preempted(s, t, hold_ns);
-	switch_note(s, t, false, "is preempted between calls, after %s,", far);
+	switch_note(s, t, false, TRACED_PREEMPTED " between calls, after %s,", far);
 }
 
 /* It has yet to see what the others did last, or its CPU time will make a timer expire. */

@@ -4,6 +4,7 @@
  */
 #include "tracer/process/deliver.h"
 
+#include "run/result/trace/events.h"
 #include "tracer/core/notify.h"
 #include "tracer/filter/outer_filter.h"
 #include "tracer/core/ptrace.h"
@@ -155,8 +156,8 @@ bool deliver_signal(struct sim *s, struct task *t, const struct sigitem *it)
 	if (returns_from_handler(t) && frame_is_bad(s, t, it))
 		return false;
 	if (name)
-		sim_event_of(s, t->thread->proc, it->sig == SIGCHLD ? EVENT_DETAIL : EVENT_USUAL, "SIG%s to thread %d", name,
-			     t->thread->tid);
+		sim_event_of(s, t->thread->proc, it->sig == SIGCHLD ? EVENT_DETAIL : EVENT_USUAL, TRACED_SIGNAL("%s") " thread %d",
+			     name, t->thread->tid);
 	else
 		sim_event(s, t->thread->proc, "signal %d to thread %d", it->sig, t->thread->tid);
 	if (temp && enter_temp_mask(s, t) < 0)

@@ -1,6 +1,7 @@
 /* The end of threads and processes. */
 #include "tracer/process/exit.h"
 
+#include "run/result/trace/events.h"
 #include "tracer/core/proc_file.h"
 #include "tracer/core/trace.h"
 #include "tracer/debug/core.h"
@@ -105,7 +106,7 @@ void task_ended(struct sim *s, struct task *t)
 		await_zombie(s, t->tgid);
 	else
 		pt_wait(t->tid);
-	sim_event_of(s, p, EVENT_DETAIL, "thread %d exited", t->thread->tid);
+	sim_event_of(s, p, EVENT_DETAIL, TRACED_THREAD " " TRACED_EXITED, t->thread->tid);
 	task_forget(s, t);
 }
 
@@ -115,11 +116,11 @@ struct ending ending_of(int status)
 	struct ending e;
 
 	if (sig)
-		snprintf(e.text, sizeof e.text, "was killed by SIG%s", sig);
+		snprintf(e.text, sizeof e.text, TRACED_KILLED "SIG%s", sig);
 	else if (WIFSIGNALED(status))
-		snprintf(e.text, sizeof e.text, "was killed by signal %d", WTERMSIG(status));
+		snprintf(e.text, sizeof e.text, TRACED_KILLED "signal %d", WTERMSIG(status));
 	else
-		snprintf(e.text, sizeof e.text, "exited with status %d", WEXITSTATUS(status));
+		snprintf(e.text, sizeof e.text, TRACED_EXITED " with status %d", WEXITSTATUS(status));
 	return e;
 }
 
@@ -146,7 +147,7 @@ static void proc_finish(struct sim *s, struct proc *p)
 	struct hostproc *h = proc_host(p);
 
 	vfork_release(s, p);
-	sim_event(s, p, "process %d %s", p->pid, ending_of(p->exit_status).text);
+	sim_event(s, p, TRACED_PROCESS " %s", p->pid, ending_of(p->exit_status).text);
 	if (p == s->driver) {
 		if (!s->finished)
 			last_words_exit(s, p);

@@ -7,6 +7,7 @@
 #include "run/behaviour.h"
 #include "run/exit_codes.h"
 #include "run/observed.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/trace.h"
 #include "tracer/disk/busy_text.h"
 #include "tracer/net/hosts.h"
@@ -166,7 +167,7 @@ static void become_node(struct sim *s, struct node *n, struct proc *root, struct
 	node_setup_from_launch(s, n);
 	adopt_tree(s, root, n);
 	s->hooks->node_new(s, n);
-	sim_event(s, root, "node %s is up, incarnation %u", n->name, n->incarnation + 1);
+	sim_event(s, root, TRACED_NODE_UP ", incarnation %u", n->name, n->incarnation + 1);
 	s->hooks->node_up(s, n);
 }
 
@@ -312,7 +313,7 @@ static void end_for_good(struct sim *s, struct node *n, int status)
 	launch_unref(s, h->launch);
 	h->launch = NULL;
 	s->hooks->node_over(s, n);
-	sim_event(s, NULL, "node %s has ended: it %s", n->name, ending_of(status).text);
+	sim_event(s, NULL, TRACED_NODE_ENDED ": it %s", n->name, ending_of(status).text);
 	s->hooks->node_ended(s, n, status);
 }
 
@@ -564,7 +565,7 @@ int node_restart(struct sim *s, struct node *n)
 	if (h->held)
 		proc_set_alias(&s->kern, p, proc_seen_pid(h->held));
 	h->held = NULL;
-	sim_event(s, p, "node %s is up again, incarnation %u", n->name, n->incarnation + 1);
+	sim_event(s, p, TRACED_NODE_UP " again, incarnation %u", n->name, n->incarnation + 1);
 	return 0;
 }
 

@@ -3,6 +3,7 @@
 #include "base/duration.h"
 #include "base/mem.h"
 #include "kernel/chardev.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/nodehost.h"
 #include "tracer/core/trace.h"
 #include "tracer/process/exit.h"
@@ -164,7 +165,7 @@ void health_proc_ended(struct health *h, const struct proc *p)
 		failed(h, h->timed_out ? "exceeded its timeout" : ending_of(p->exit_status).text);
 		return;
 	}
-	sim_event(h->s, NULL, "node %s is healthy", h->node->name);
+	sim_event(h->s, NULL, TRACED_NODE " is healthy", h->node->name);
 	h->report(h->s, h->node, NULL);
 }
 

@@ -9,6 +9,7 @@
 #include "run/config/json_text.h"
 #include "run/config/scenario.h"
 #include "run/result/evidence.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/forced_signal.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/vtime.h"
@@ -229,7 +230,7 @@ static void note_hold(struct sim *s, struct task *t, struct switch_state *due, c
 	char *text;
 
 	duration_print(due->spec.hold_ns, duration, sizeof duration);
-	text = xasprintf("thread %d is preempted for %s %s", t->thread->tid, duration, where);
+	text = xasprintf(TRACED_THREAD " " TRACED_PREEMPTED " for %s %s", t->thread->tid, duration, where);
 	switch_note_text(s, t, text);
 	if (!due->holds++) {
 		due->first_hold =

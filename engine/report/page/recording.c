@@ -3,7 +3,6 @@
 #include "base/array.h"
 #include "base/parse/json_get.h"
 #include "base/mem.h"
-#include "base/parse/prefix.h"
 #include "run/result/cause.h"
 #include "engine/report/page/run_page.h"
 #include "run/result/message.h"
@@ -62,18 +61,11 @@ static void update_state(struct node_lane *node, int64_t time_ns)
 	node->changes[node->nchanges++] = (struct state_change){time_ns, state};
 }
 
-/* "node NAME is up …" or "node NAME has ended: …" */
 static void take_node_line(struct recording *r, const struct traced_line *line)
 {
-	const char *name = text_after(line->text, "node ");
-	size_t n = strcspn(name, " ");
-	bool up = text_after(name + n, " is up");
-	struct node_lane *node;
+	struct node_lane *node = node_named(r, line->event.subject.at, line->event.subject.n);
 
-	if (!up && !text_after(name + n, " has ended"))
-		return;
-	node = node_named(r, name, n);
-	node->life = up ? NODE_UP : NODE_EXITED;
+	node->life = line->event.what == HAPPENED_NODE_START ? NODE_UP : NODE_EXITED;
 	node->root_pid = line->pid;
 	node->stopping = false;
 	update_state(node, line->time_ns);
@@ -88,12 +80,6 @@ static void take_exit(struct node_lane *node, const struct traced_line *line)
 	node->life = NODE_DOWN;
 	update_state(node, line->time_ns);
 	node->changes[node->nchanges - 1].time_ns = line->time_ns;
-}
-
-static bool is_exit(const struct traced_line *line)
-{
-	return line->kind != LINE_OUTPUT && line->pid && text_after(line->text, "process ") &&
-	       (strstr(line->text, " exited with ") || strstr(line->text, " was killed by "));
 }
 
 static void take_fault_line(struct recording *r, const struct traced_line *line)
@@ -129,11 +115,11 @@ static void take_trace_line(void *ctx, const struct traced_line *line)
 
 	r->has_trace = true;
 	r->end_ns = MAX(r->end_ns, line->time_ns);
-	if (line->kind == LINE_NODE)
+	if (line->event.what == HAPPENED_NODE_START || line->event.what == HAPPENED_NODE_END)
 		take_node_line(r, line);
 	else if (line->kind == LINE_FAULT)
 		take_fault_line(r, line);
-	else if (is_exit(line))
+	else if (line->event.what == HAPPENED_PROCESS_END && line->pid)
 		take_exit(node_named(r, line->node, strlen(line->node)), line);
 	reading->visitor->visit(reading->visitor->ctx, line);
 }

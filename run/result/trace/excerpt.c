@@ -2,9 +2,6 @@
 
 #include "base/mem.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 /* Numbers of lines. */
 enum {
 	BEFORE = 12, /* around the line that completes the violation */
@@ -30,16 +27,12 @@ bool excerpt_omits(enum line_kind kind)
 	return kind == LINE_PROCESS || kind == LINE_CONNECTION || kind == LINE_SYSCALL;
 }
 
-/* The text of an operation is "invoke 7: …" or "ok 7: …". */
 static bool is_marked(const struct history_violation *v, const struct traced_line *line)
 {
-	int64_t id;
-
-	if (line->kind != LINE_OPERATION || line->time_ns > v->at_ns)
+	if (line->event.what != HAPPENED_OPERATION || line->time_ns > v->at_ns)
 		return false;
-	id = strtoll(line->text + strcspn(line->text, " "), NULL, 10);
 	for (uint32_t i = 0; i < v->nops; i++)
-		if (v->op[i] == id)
+		if (v->op[i] == line->event.number)
 			return true;
 	return false;
 }
@@ -47,7 +40,7 @@ static bool is_marked(const struct history_violation *v, const struct traced_lin
 static void classify(void *ctx, const struct traced_line *line)
 {
 	struct excerpt *x = ctx;
-	bool fault = (line->kind == LINE_FAULT && !*line->node && !strstr(line->text, " suppressed: ")) ||
+	bool fault = (line->kind == LINE_FAULT && !*line->node && line->event.what != HAPPENED_SUPPRESSION) ||
 		     line->kind == LINE_PHASE;
 
 	if (!excerpt_omits(line->kind))

@@ -58,13 +58,14 @@ static struct fault_span *add_span(struct fault_spans *spans, const char *id, si
 
 const struct fault_span *fault_spans_take(struct fault_spans *spans, const struct traced_line *line)
 {
-	const char *id = text_after(line->text, "fault "), *spec;
-	size_t n = id ? strcspn(id, " :") : 0;
+	const enum happening what = line->event.what;
+	const char *id = line->event.subject.at, *spec = line->event.spec;
+	const size_t n = line->event.subject.n;
 	struct fault_span *span;
 
 	if (!n)
 		return NULL;
-	if ((spec = text_after(id + n, " starts: "))) {
+	if (what == HAPPENED_FAULT_START) {
 		span = add_span(spans, id, n, spec, line->time_ns);
 		span->target = target_of(spec);
 		span->kind = fault_kind_find(spec, strcspn(spec, ": "));
@@ -73,16 +74,16 @@ const struct fault_span *fault_spans_take(struct fault_spans *spans, const struc
 		return span;
 	}
 	span = open_span(spans, id, n);
-	if (span && text_after(id + n, " ends")) {
+	if (span && what == HAPPENED_FAULT_END) {
 		span->to_ns = line->time_ns;
 		return span;
 	}
 	/* A syscall fault without a start time has no "starts" line, only one for each of its first hits. */
-	if (span || id[n] != ':' || !*line->node)
+	if (span || (what != HAPPENED_HIT && what != HAPPENED_LAST_LISTED_HIT) || !*line->node)
 		return NULL;
 	span = add_span(spans, id, n, "", line->time_ns);
 	span->target = xstrdup(line->node);
-	if (strstr(id, "(further ones are counted only)"))
+	if (what == HAPPENED_LAST_LISTED_HIT)
 		span->to_ns = SPAN_OPEN;
 	return span;
 }

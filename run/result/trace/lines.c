@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "run/result/message.h"
+#include "run/result/trace/events.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -19,65 +20,6 @@ const char *line_kind_name(enum line_kind kind)
 	};
 
 	return names[kind];
-}
-
-/* Whether the text matches the start of a pattern, in which '#' is a number and '$' the end. */
-static bool begins(const char *text, const char *pattern)
-{
-	for (; *pattern; pattern++) {
-		size_t digits = *pattern == '#' ? strspn(text, "0123456789") : 0;
-
-		if (*pattern == '$')
-			return !*text;
-		if (!digits && (*pattern == '#' || *text != *pattern))
-			return false;
-		text += digits ? digits : 1;
-	}
-	return true;
-}
-
-enum line_kind line_kind_of(const char *type, const char *text)
-{
-	static const struct rule {
-		const char *text;
-		enum line_kind kind;
-	} types[] = {
-		{"output", LINE_OUTPUT},   {"op", LINE_OPERATION}, {"connection", LINE_CONNECTION},
-		{"verdict", LINE_VERDICT}, {"phase", LINE_PHASE},  {"call", LINE_SYSCALL},
-	};
-	static const struct rule events[] = {
-		{"fault # in thread", LINE_EVENT}, /* how 0.1.0 reports a handled signal */
-		{"fault ", LINE_FAULT},
-		{"power loss of ", LINE_FAULT},
-		{"node ", LINE_NODE},
-		{"phase ", LINE_PHASE},
-		{"quiet period", LINE_PHASE},
-		{"verdict: ", LINE_VERDICT},
-		{"thread # is preempted", LINE_SWITCH},
-		{"thread # gives way", LINE_SWITCH},
-		{"thread # yields", LINE_SWITCH},
-		{"thread # spins", LINE_SWITCH},
-		{"thread #$", LINE_PROCESS},
-		{"thread # exited", LINE_PROCESS},
-		{"process #$", LINE_PROCESS},
-		{"process # exited", LINE_PROCESS},
-		{"process # was killed by SIGKILL", LINE_PROCESS}, /* the fault, or the node's end, has its own line */
-		{"process # is counted", LINE_PROCESS},
-		{"exec ", LINE_PROCESS},
-		{"SIGCHLD to", LINE_PROCESS},
-		{"SIGURG to", LINE_PROCESS}, /* Go's runtime preempts with it */
-	};
-
-	if (!strcmp(type, "event")) {
-		for (size_t i = 0; i < ARRAY_LEN(events); i++)
-			if (begins(text, events[i].text))
-				return events[i].kind;
-		return LINE_EVENT;
-	}
-	for (size_t i = 0; i < ARRAY_LEN(types); i++)
-		if (!strcmp(type, types[i].text))
-			return types[i].kind;
-	return LINE_EVENT;
 }
 
 void traced_line_format(struct buf *out, const struct traced_line *line, bool marked)
@@ -150,10 +92,10 @@ static void parse_line(void *ctx, const char *json, size_t n)
 	if (type && node && text && message_int(&m, "t", &line.time_ns) && line.time_ns >= 0) {
 		message_int(&m, "pid", &line.pid);
 		message_int(&m, "tid", &line.tid);
-		line.kind = line_kind_of(type, text);
+		line.text = text;
+		traced_line_classify(&line, type);
 		/* The trace attributes to the driver what no process did. */
 		line.node = line.pid || line.kind == LINE_OUTPUT || line.kind == LINE_CONNECTION ? node : "";
-		line.text = text;
 		r->visit(r->ctx, &line);
 	} else {
 		r->malformed++;

@@ -3,6 +3,7 @@
 #define RUN_TRACE_LINES_H
 
 #include "base/buf.h"
+#include "base/parse/unformat.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -21,17 +22,41 @@ enum line_kind {
 	LINE_SYSCALL,
 };
 
+enum happening {
+	HAPPENED_OTHER,
+	HAPPENED_FAULT_START,
+	HAPPENED_FAULT_END,
+	HAPPENED_SUPPRESSION,
+	HAPPENED_HIT,
+	HAPPENED_LAST_LISTED_HIT, /* the fault's further hits have no lines */
+	HAPPENED_NODE_START,
+	HAPPENED_NODE_END,
+	HAPPENED_THREAD_START,
+	HAPPENED_THREAD_END,
+	HAPPENED_PROCESS_START,
+	HAPPENED_PROCESS_END,
+	HAPPENED_OPERATION,
+	HAPPENED_LOCAL_REFUSAL, /* of a TCP connection to a loopback address */
+};
+
+/* What a line's text says. It points into that text. */
+struct traced_event {
+	enum happening what;
+	struct text_field subject; /* a fault's id, or a node's name */
+	const char *spec; /* of a fault that starts */
+	int64_t number; /* an operation's id, or the refused port */
+};
+
 struct traced_line {
 	int64_t time_ns;
 	enum line_kind kind;
 	const char *node; /* empty if the line is about the whole run */
 	const char *text;
 	int64_t pid, tid; /* 0: none */
+	struct traced_event event;
 };
 
 const char *line_kind_name(enum line_kind kind);
-/* `type` is the member "type" of the line. */
-enum line_kind line_kind_of(const char *type, const char *text);
 /* Appends "     4.172s  n1        | text" as one line of bounded length, without a newline. `marked` adds a '>'. */
 void traced_line_format(struct buf *out, const struct traced_line *line, bool marked);
 

@@ -1,6 +1,7 @@
 /* execve: the kernel replaces the program; the simulator keeps up and puts its clock page and vDSO into the new one. */
 #include "arch/stubs.h"
 #include "base/array.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/call.h"
 #include "run/result/catalog/catalog.h"
 #include "tracer/core/proc_file.h"
@@ -375,7 +376,7 @@ static void replaced(struct call *c, struct launch *l, const char *simrun, const
 	vfork_release(s, p);
 	node_on_exec(s, p, before);
 	launch_unref(s, before);
-	sim_event(s, p, "exec %s", l->path);
+	sim_event(s, p, TRACED_EXEC "%s", l->path);
 	rc = exec_setup(s, t, program);
 	if (rc)
 		sim_verdict(s, CLASS_HARNESS, "cannot prepare %s for simulation: %s%s", l->path, strerror(-rc),

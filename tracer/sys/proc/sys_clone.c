@@ -1,5 +1,6 @@
 /* clone, clone3, fork, vfork: the kernel makes the thread or process, the simulator gives it its place. */
 #include "tracer/core/call.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
@@ -212,9 +213,9 @@ static struct verdict spawn(struct call *c, const struct spawn *sp)
 	if (sp->flags & CLONE_PIDFD)
 		give_pidfd(c, child->thread->proc, sp->pidfd);
 	if (sp->flags & CLONE_THREAD)
-		sim_event_of(s, c->proc, EVENT_DETAIL, "thread %d", pid);
+		sim_event_of(s, c->proc, EVENT_DETAIL, TRACED_THREAD, pid);
 	else
-		sim_event(s, c->proc, "process %d", pid);
+		sim_event(s, c->proc, TRACED_PROCESS, pid);
 	thread_wake(c->k, child->thread);
 	if (sp->flags & CLONE_VFORK) {
 		restore_regs(t->tid, &saved);
