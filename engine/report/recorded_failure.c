@@ -67,6 +67,10 @@ json_t *recorded_failure_read(const char *dir)
 	value = json_array_get(json_object_get(result, "symptoms"), 0);
 	if (failure && *json_text_at(value, "test") && *json_text_at(value, "text"))
 		json_object_set(failure, "assertion", json_object_get(value, "text"));
+	if (json_object_get(failure, "assertion") && json_is_string(json_object_get(value, "message"))) {
+		json_object_set(failure, "assertion_message", json_object_get(value, "message"));
+		json_object_set_new(failure, "assertion_location", json_string(json_text_at(value, "location")));
+	}
 	if (failure && (value = json_object_get(result, RECORDED_OTHER_TESTS)))
 		json_object_set(failure, RECORDED_OTHER_TESTS, value);
 	json_decref(result);
@@ -90,6 +94,10 @@ struct failure recorded_failure_load(const json_t *failure)
 	if (*json_text_at(failure, "symptom"))
 		f.symptom = json_pack("{s:s, s:s}", "key", json_text_at(failure, "symptom"), "text",
 				      json_text_at(failure, "assertion"));
+	if (f.symptom && json_object_get(failure, "assertion") && json_object_get(failure, "assertion_message")) {
+		json_object_set(f.symptom, "message", json_object_get(failure, "assertion_message"));
+		json_object_set_new(f.symptom, "location", json_string(json_text_at(failure, "assertion_location")));
+	}
 	if (!json_object_get(failure, "last_line")) { /* as in run directories of 0.1.0 */
 		free(f.last_line);
 		f.last_line = NULL;

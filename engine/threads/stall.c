@@ -6,6 +6,7 @@
 #include "binary/code/stack.h"
 #include "run/config/switch_spec.h"
 #include "engine/threads/race.h"
+#include "run/result/wording.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>
@@ -200,7 +201,7 @@ static void say_when(struct cause *cause, const json_t *named_hold, const json_t
 	const char *syscall = json_string_value(json_object_get(named_hold, "syscall"));
 
 	if (syscall)
-		cause_say(cause, "  the stall follows call %lld of %s there",
+		cause_say(cause, STORED_STALL,
 			  (long long)json_integer_value(json_object_get(named_hold, "syscall_pass")), syscall);
 	else if (!strcmp(json_text_at(named_hold, "at"), switch_at_name(SWITCH_AT_CODE)))
 		cause_say(cause, "  the delay precedes pass %lld of that line",

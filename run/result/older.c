@@ -3,7 +3,9 @@
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "base/parse/prefix.h"
+#include "base/parse/unformat.h"
 #include "protocol/text/guess.h"
+#include "run/result/symptom/printed.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>
@@ -86,9 +88,11 @@ uint64_t older_repeats(const json_t *event)
 	return note ? strtoull(note + strlen("as on #"), NULL, 10) : 0;
 }
 
+static const char overtaken[] = "overtaken by the request of ";
+
 int64_t older_overtaken_by(const json_t *event)
 {
-	const char *time = text_after(json_text_at(event, "difference"), "overtaken by the request of ");
+	const char *time = text_after(json_text_at(event, "difference"), overtaken);
 	char *end = NULL;
 	const int64_t seconds = time ? (uint32_t)strtoul(time, &end, 10) : 0;
 
@@ -100,7 +104,34 @@ bool older_abandoned(const json_t *event)
 	return text_after(json_text_at(event, "note"), "the last ");
 }
 
+char *older_note(const char *note)
+{
+	struct text_field f[UNFORMAT_FIELDS];
+
+	if (!unformat(note, "%sthe last %s of %s", f) || text_field_has_blank(f[1]))
+		return xstrdup(note);
+	return xasprintf("%.*s%s never sends %.*s again", (int)f[0].n, f[0].at, f[2].at, (int)f[1].n, f[1].at);
+}
+
+char *older_difference(const char *difference)
+{
+	const char *time = text_after(difference, overtaken);
+
+	return time ? xasprintf("without faults, it precedes the request at %s", time) : xstrdup(difference);
+}
+
 /* ---- results ---- */
+
+/* The text is "TEST: MESSAGE (FILE:LINE)", or "TEST fails (FILE:LINE)". It may lack the line or the location. */
+json_t *older_assertion(const char *text, const char *test)
+{
+	const char *rest = text_after(text, test) ?: "", *message = text_after(rest, ": "), *open = strrchr(rest, '(');
+	const bool is_located = open && open != message && text_matches(open, "^\\([^()]+(\\.[[:alpha:]]+|:[0-9]+)\\)$", NULL);
+	const size_t n = !message ? 0 : is_located ? (size_t)(open - message) - 1 : strlen(message);
+
+	return json_pack("{s:s%, s:s%}", "message", message ?: "", n, "location", is_located ? open + 1 : "",
+			 is_located ? strlen(open) - 2 : 0);
+}
 
 enum gave_up older_gave_up(const json_t *result)
 {

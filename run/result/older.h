@@ -15,10 +15,15 @@ struct records older_records(const json_t *event);
 uint64_t older_repeats(const json_t *event);
 int64_t older_overtaken_by(const json_t *event); /* to the microsecond; or -1 */
 bool older_abandoned(const json_t *event);
+/* These reword the notes that simrun no longer writes, and copy any other. The caller frees the result. */
+char *older_note(const char *note);
+char *older_difference(const char *difference);
 
 /* Likewise of a result, which may be NULL. */
 enum gave_up older_gave_up(const json_t *result);
 char *older_busiest_node(const json_t *result); /* the caller frees it; or NULL */
+/* A new object with the "message" and "location" in the text of a test's symptom. */
+json_t *older_assertion(const char *text, const char *test);
 /* Of a line of a journal's find. */
 bool older_names_preemption(const char *line);
 

@@ -1,70 +1,54 @@
 #include "run/result/wording.h"
 
 #include "base/mem.h"
+#include "base/parse/unformat.h"
 #include "base/printable.h"
+#include "run/result/older.h"
 
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { FIELDS = 3 };
+#define FORBIDDEN "$1 printed a forbidden line (it matches \"$2\"): $3"
 
-/* * matches as little as it can, and so does ?, but only within a word. $1 is the first of them. */
+/* The first rule that matches applies. $1 is its first field. */
 static const struct rule {
 	enum wording kind;
+	unsigned one; /* the field that must be 1; 0: none */
 	const char *stored, *shown;
 } rules[] = {
-	{WORDING_FAILURE, "? printed what \"*\" forbids: *", "$1 printed a forbidden line (it matches \"$2\"): $3"},
-	{WORDING_FAILURE, "output: ? printed what \"*\" forbids: *",
-	 "output: $1 printed a forbidden line (it matches \"$2\"): $3"},
-	{WORDING_CAUSE, "  the stall follows call 1 of ? there",
-	 "  the delay begins after the first $1 syscall at that location"},
-	{WORDING_CAUSE, "  the stall follows call ? of ? there",
-	 "  the delay begins after $1 $2 syscalls at that location"},
-	{WORDING_CAUSE, "it passed a plain run, and got no other",
-	 "it passed once, and was not tried with another schedule or clock"},
-	{WORDING_NOTE, "*as on #*", "$1same request as on connection #$2"},
-	{WORDING_NOTE, "*the last ? of *", "$1$3 never sends $2 again"},
-	{WORDING_DIFFERENCE, "new", "sent only with faults"},
-	{WORDING_DIFFERENCE, "new error", "this error occurs only with faults"},
-	{WORDING_DIFFERENCE, "missing", "not sent in this run"},
-	{WORDING_DIFFERENCE, "sent ? times, 1 without faults", "sent $1 times; without faults, once"},
-	{WORDING_DIFFERENCE, "sent ? times, ? without faults", "sent $1 times; without faults, $2 times"},
-	{WORDING_DIFFERENCE, "overtaken by the request of *", "without faults, it precedes the request at $1"},
-	{WORDING_DIFFERENCE, "the last one; every * without faults", "never sent again; without faults, every $1"},
-	{WORDING_DIFFERENCE, "without faults: *", "without faults, the reply is $1"},
+	{WORDING_FAILURE, 0, STORED_FORBIDDEN, FORBIDDEN},
+	{WORDING_FAILURE, 0, "output: " STORED_FORBIDDEN, "output: " FORBIDDEN},
+	{WORDING_CAUSE, 1, STORED_STALL, "  the delay begins after the first $2 syscall at that location"},
+	{WORDING_CAUSE, 0, STORED_STALL, "  the delay begins after $1 $2 syscalls at that location"},
+	{WORDING_CAUSE, 0, STORED_ONE_RUN, "it passed once, and was not tried with another schedule or clock"},
+	{WORDING_NOTE, 0, "%s" STORED_REPEATS "%s", "$1same request as on connection #$2$3"},
+	{WORDING_DIFFERENCE, 0, "new", "sent only with faults"},
+	{WORDING_DIFFERENCE, 0, "new error", "this error occurs only with faults"},
+	{WORDING_DIFFERENCE, 0, "missing", "not sent in this run"},
+	{WORDING_DIFFERENCE, 2, STORED_SENT, "sent $1 times; without faults, once"},
+	{WORDING_DIFFERENCE, 0, STORED_SENT, "sent $1 times; without faults, $2 times"},
+	{WORDING_DIFFERENCE, 0, STORED_LAST, "never sent again; without faults, every $1"},
+	{WORDING_DIFFERENCE, 0, STORED_USUAL_REPLY, "without faults, the reply is $1"},
 };
 
-struct field {
-	const char *start, *end;
-};
-
-static bool matches(const char *pattern, const char *text, struct field *field)
+static bool matches(const struct rule *r, const char *text, struct text_field fields[UNFORMAT_FIELDS])
 {
-	size_t n = strcspn(pattern, "*?");
+	const char *rest = unformat(text, r->stored, fields);
 
-	if (strncmp(text, pattern, n) != 0)
+	if (!rest || *rest || (r->kind == WORDING_FAILURE && text_field_has_blank(fields[0]))) /* a node's name */
 		return false;
-	for (pattern += n, text += n; *pattern; pattern += n, field++) {
-		const bool is_word = *pattern++ == '?';
-
-		n = strcspn(pattern, "*?");
-		*field = (struct field){text, n ? memmem(text, strlen(text), pattern, n) : text + strlen(text)};
-		if (!field->end || (is_word && memchr(text, ' ', (size_t)(field->end - text))))
-			return false;
-		text = field->end + n;
-	}
-	return !*text;
+	return !r->one || (fields[r->one - 1].n == 1 && *fields[r->one - 1].at == '1');
 }
 
-static char *filled(const char *shown, const struct field *fields)
+static char *filled(const char *shown, const struct text_field *fields)
 {
 	struct buf text = {0};
 
 	for (; *shown; shown++) {
-		const struct field f = *shown == '$' ? fields[*++shown - '1'] : (struct field){shown, shown + 1};
+		const struct text_field f = *shown == '$' ? fields[*++shown - '1'] : (struct text_field){shown, 1};
 
-		buf_addf(&text, "%.*s", (int)(f.end - f.start), f.start);
+		buf_addf(&text, "%.*s", (int)f.n, f.at);
 	}
 	buf_addc(&text, 0);
 	return text.data;
@@ -72,16 +56,17 @@ static char *filled(const char *shown, const struct field *fields)
 
 char *wording_of(enum wording kind, const char *stored)
 {
-	char *text = xstrdup(stored);
+	char *text = kind == WORDING_NOTE ? older_note(stored) : kind == WORDING_DIFFERENCE ? older_difference(stored) : xstrdup(stored);
 
 	for (const struct rule *r = rules; r < rules + ARRAY_LEN(rules); r++) {
-		struct field fields[FIELDS] = {0};
-		char *before = text;
+		struct text_field fields[UNFORMAT_FIELDS] = {0};
 
-		if (r->kind != kind || !matches(r->stored, text, fields))
-			continue;
-		text = filled(r->shown, fields);
-		free(before);
+		if (r->kind == kind && matches(r, text, fields)) {
+			char *shown = filled(r->shown, fields);
+
+			free(text);
+			return shown;
+		}
 	}
 	return text;
 }

@@ -9,6 +9,15 @@
 
 #include <stdio.h>
 
+/* Their writers and wording.c share these formats, which cannot change. Store a new text as reports show it. */
+#define STORED_FORBIDDEN "%s printed what \"%s\" forbids: %s"
+#define STORED_STALL "  the stall follows call %lld of %s there"
+#define STORED_ONE_RUN "it passed a plain run, and got no other"
+#define STORED_REPEATS "as on #%llu"
+#define STORED_SENT "sent %u times, %u without faults"
+#define STORED_LAST "the last one; every %s without faults"
+#define STORED_USUAL_REPLY "without faults: %s"
+
 enum wording {
 	WORDING_FAILURE,    /* a verdict's message, or failure.text */
 	WORDING_CAUSE,      /* a sentence of a cause, or the reason for a test's result */

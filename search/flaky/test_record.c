@@ -2,6 +2,7 @@
 
 #include "base/printable.h"
 #include "run/result.h"
+#include "run/result/wording.h"
 #include "search/flaky/account.h"
 #include "search/flaky/failed/reproduction.h"
 #include "search/flaky/suite.h"
@@ -389,7 +390,7 @@ static enum test_result name_doubt(struct test_record *test)
 	else if (test->skips && !test->tally.decided)
 		return TEST_SKIPPED;
 	else if (test->tally.count[OUTCOME_PASSED] && !test->tally.count[OUTCOME_FAILED])
-		buf_adds(&test->reason, "it passed a plain run, and got no other");
+		buf_adds(&test->reason, STORED_ONE_RUN);
 	return test->unconfirmed || test->tally.count[OUTCOME_FAILED] ? TEST_UNDECIDED : TEST_NOT_REACHED;
 }
 

@@ -6,6 +6,7 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "run/result/conversation/exchanges.h"
+#include "run/result/wording.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -289,7 +290,7 @@ static void show_stopped(struct comparison *c)
 		map_increment(&c->shown, i->key[SAME_SHAPE]);
 		duration_print(period / TALK_LATE_NS * TALK_LATE_NS, text, sizeof text);
 		if (shown++ < OF_EACH_KIND)
-			show(i, json_sprintf("the last one; every %s without faults", text));
+			show(i, json_sprintf(STORED_LAST, text));
 	}
 }
 
@@ -307,7 +308,7 @@ static void show_surplus(struct comparison *c, bool writes, unsigned shown[2])
 		shown[is_new]++;
 		if (usual == 1 && writes)
 			need(map_get(&c->found.first[EQUAL], i->key[EQUAL]));
-		show(i, usual ? json_sprintf("sent %u times, %u without faults", sent, usual) : json_string("new"));
+		show(i, usual ? json_sprintf(STORED_SENT, sent, usual) : json_string("new"));
 	}
 }
 
@@ -371,7 +372,7 @@ static void note_other_replies(struct comparison *c)
 
 			if (*own && *usual && strlen(usual) <= SHORT_REPLY && strcmp(own, usual) != 0 &&
 			    !*json_text_at(i->other->event, "difference"))
-				show(i->other, json_sprintf("without faults: %s", usual));
+				show(i->other, json_sprintf(STORED_USUAL_REPLY, usual));
 			free(own);
 			free(usual);
 		}

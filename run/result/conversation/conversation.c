@@ -5,6 +5,7 @@
 #include "run/result/conversation/records.h"
 #include "run/result/message.h"
 #include "run/result/trace/lines.h"
+#include "run/result/wording.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -73,7 +74,7 @@ static void add_delivery(const struct talk_event *e, int64_t end_ns, struct buf 
 	if (e->is_forged)
 		buf_addf(&note, "%ssent by the fault", note.len ? ", " : "");
 	else if (e->repeats)
-		buf_addf(&note, "%sas on #%" PRIu64, note.len ? ", " : "", e->repeats);
+		buf_addf(&note, "%s" STORED_REPEATS, note.len ? ", " : "", (unsigned long long)e->repeats);
 	if (e->repeats && !e->is_forged)
 		buf_addf(out, ",\"repeats\":%" PRIu64, e->repeats);
 	add_member(out, "note", note.data);

@@ -294,14 +294,20 @@ bool failure_has_last_line_of(const struct failure *stored, const struct failure
 	return has;
 }
 
-/* The texts are "TEST: MESSAGE (FILE:LINE)". The first word of a message is often the type of an exception. */
-static bool fails_at_same_line(const char *text, const json_t *symptom)
+/* The first word of a message is often the type of an exception. */
+static bool fails_at_same_line(const struct failure *stored, const struct failure *later)
 {
-	const char *other = json_text_at(symptom, "text"), *location = strrchr(text, '('), *there = strrchr(other, '(');
-	const size_t name = MIN(strlen(json_text_at(symptom, "test")) + strlen(": "), strlen(other));
+	const char *test = json_text_at(later->symptom, "test");
+	json_t *then = symptom_assertion(stored->symptom, test), *now = symptom_assertion(later->symptom, test);
+	const char *before = json_text_at(then, "message"), *message = json_text_at(now, "message");
+	const char *location = json_text_at(now, "location");
+	const bool same = !strcmp(failure_key(stored), failure_key(later)) && *location &&
+			  !strcmp(location, json_text_at(then, "location")) && !*before == !*message &&
+			  !strncmp(before, message, strcspn(message, " 0123456789\"'"));
 
-	return *json_text_at(symptom, "location") && location && there && !strcmp(location, there) &&
-	       !strncmp(text, other, name + strcspn(other + name, " 0123456789\"'"));
+	json_decref(then);
+	json_decref(now);
+	return same;
 }
 
 /* Edits move an assertion, and runs change the values in its message. One of the two must stay. */
@@ -310,7 +316,7 @@ bool failure_same_assertion(const struct failure *earlier, const struct failure 
 	const char *text = json_text_at(earlier->symptom, "text");
 
 	if (earlier->stored)
-		return !*text || !later->symptom || fails_at_same_line(text, later->symptom) ||
+		return !*text || !later->symptom || fails_at_same_line(earlier, later) ||
 		       symptom_same_template(text, json_text_at(later->symptom, "text"));
 	return *failure_location(earlier) ? !strcmp(failure_location(earlier), failure_location(later))
 					  : !strcmp(earlier->text, later->text);

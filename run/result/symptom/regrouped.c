@@ -4,7 +4,6 @@
 #include "base/mem.h"
 #include "run/result/symptom/printed.h"
 #include "run/result/symptom/symptom.h"
-#include "base/parse/prefix.h"
 #include "base/parse/json_get.h"
 
 #include <ctype.h>
@@ -69,42 +68,24 @@ static bool is_named_in(const char *name, const char *whole)
 
 /* ---- assertions ---- */
 
-struct assertion {
-	char *message;
-	const char *location; /* in parentheses; may be empty */
-};
-
-/* The reverse of symptom_text(). */
-static struct assertion assertion_of(const char *text, const char *test)
-{
-	const char *rest = text_after(text, test) ?: "", *message = text_after(rest, ": "), *open = strrchr(rest, '(');
-	const bool is_located = open && text_matches(open, "^\\([^()]+\\.[[:alpha:]]+(:[0-9]+)?\\)$", NULL);
-
-	if (!message)
-		return (struct assertion){xstrdup(""), is_located ? open : ""};
-	if (!is_located || open == message)
-		return (struct assertion){xstrdup(message), ""};
-	return (struct assertion){xstrndup(message, (size_t)(open - message) - 1), open};
-}
-
 /*
  * Many tests have the message "AssertionError", or "assert 1 == 2" with other values. So unless one name has the other
  * in it, the message must have three words, and keep its values.
  */
-static bool is_regrouped_test(const char *test, const char *text, const json_t *symptom)
+static bool is_regrouped_test(const char *test, const json_t *stored, const json_t *symptom)
 {
 	const char *other = json_text_at(symptom, "test");
-	const struct assertion then = assertion_of(text, test);
-	const struct assertion now = assertion_of(json_text_at(symptom, "text"), other);
+	json_t *then = symptom_assertion(stored, test), *now = symptom_assertion(symptom, other);
+	const char *message = json_text_at(then, "message"), *location = json_text_at(then, "location");
 	bool same;
 
 	if (is_named_in(test, other) || is_named_in(other, test))
-		same = !*then.message || symptom_same_template(then.message, now.message) ||
-		       (*then.location && !strcmp(then.location, now.location));
+		same = !*message || symptom_same_template(message, json_text_at(now, "message")) ||
+		       (*location && !strcmp(location, json_text_at(now, "location")));
 	else
-		same = strchr(then.message, ' ') != strrchr(then.message, ' ') && !strcmp(then.message, now.message);
-	free(then.message);
-	free(now.message);
+		same = strchr(message, ' ') != strrchr(message, ' ') && !strcmp(message, json_text_at(now, "message"));
+	json_decref(then);
+	json_decref(now);
 	return same;
 }
 
@@ -120,9 +101,9 @@ static bool is_in_other_function(const char *stored, const char *key)
 
 bool failure_is_regrouped(const struct failure *stored, const struct failure *later)
 {
-	const char *test = text_after(failure_key(stored), "test: ");
+	const char *test = symptom_test_of_key(failure_key(stored));
 
 	if (test && *json_text_at(later->symptom, "test"))
-		return is_regrouped_test(test, json_text_at(stored->symptom, "text"), later->symptom);
+		return is_regrouped_test(test, stored->symptom, later->symptom);
 	return is_in_other_function(failure_key(stored), failure_key(later));
 }

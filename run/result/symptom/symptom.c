@@ -3,7 +3,9 @@
 #include "base/parse/json_get.h"
 #include "base/line_template.h"
 #include "base/mem.h"
+#include "base/parse/prefix.h"
 #include "run/config/json_text.h"
+#include "run/result/older.h"
 #include "run/result/symptom/printed.h"
 
 #include <ctype.h>
@@ -274,6 +276,8 @@ json_t *symptom_json(const struct symptom *s, const char *const *replicas)
 	if (s->ended_ns)
 		json_object_set_new(j, "ended_ns", json_integer(s->ended_ns));
 	set_text(j, "test", s->test);
+	if (*s->test)
+		json_object_set_new(j, "message", json_bytes(s->message, strlen(s->message)));
 	set_text(j, "function", s->function);
 	add_location(s, &text);
 	move_text(j, "location", &text);
@@ -290,6 +294,18 @@ static bool is_cut_name(const json_t *symptom, const char *key)
 
 	return dash && !strcmp(json_text_at(symptom, "format"), "pytest") && strlen(key) == (size_t)(dash - whole) &&
 	       !strncmp(whole, key, strlen(key));
+}
+
+const char *symptom_test_of_key(const char *key)
+{
+	return text_after(text_after(key, source_names[SYMPTOM_TEST]) ?: "", ": ");
+}
+
+json_t *symptom_assertion(const json_t *symptom, const char *test)
+{
+	if (!json_object_get(symptom, "message"))
+		return older_assertion(json_text_at(symptom, "text"), test);
+	return json_pack("{s:s, s:s}", "message", json_text_at(symptom, "message"), "location", json_text_at(symptom, "location"));
 }
 
 bool symptom_has_stored_key(const json_t *symptom, const char *key)

@@ -453,6 +453,10 @@ static void regrouped_assertions(void **state)
 
 		if (failure_is_regrouped(&then, &now) != rows[i].same)
 			fail_msg("row %zu: %s", i, failure_key(&now));
+		json_object_del(then.symptom, "message");
+		json_object_del(then.symptom, "location");
+		if (failure_is_regrouped(&then, &now) != rows[i].same)
+			fail_msg("row %zu, as in an older pin file: %s", i, failure_key(&now));
 		failure_clear(&then);
 		failure_clear(&now);
 	}
