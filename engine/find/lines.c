@@ -61,10 +61,11 @@ void find_lines_clear(struct find_lines *l)
 static void add_whole(const struct find_line *line, struct buf *out)
 {
 	static const char *const leads[] = {[ROLE_PAGE] = "page:  ", [ROLE_DEBUG] = "debug: ", [ROLE_KEEP] = "keep:  "};
+	const size_t start = out->len;
 
-	if (line->is_kept)
-		terminal_keep_whole(line->text);
 	buf_addf(out, "%s%s%s\n", line->is_deep ? "    " : "  ", leads[line->role] ?: "", line->text);
+	if (line->is_kept || line->role == ROLE_OUTPUT || leads[line->role])
+		terminal_keep_whole(out->data + start);
 }
 
 void find_lines_text(const struct find_lines *l, struct buf *out)
@@ -108,6 +109,8 @@ static void add_briefly(const struct find_line *line, size_t columns, struct buf
 	else if (*notes && line->notes_matter)
 		buf_addf(out, "\n    %s", notes);
 	buf_addc(out, '\n');
+	if (line->role == ROLE_OUTPUT)
+		terminal_keep_whole(out->data);
 	free(text);
 }
 

@@ -94,10 +94,10 @@ struct failure recorded_failure_load(const json_t *failure)
 	if (*json_text_at(failure, "symptom"))
 		f.symptom = json_pack("{s:s, s:s}", "key", json_text_at(failure, "symptom"), "text",
 				      json_text_at(failure, "assertion"));
-	if (f.symptom && json_object_get(failure, "assertion") && json_object_get(failure, "assertion_message")) {
-		json_object_set(f.symptom, "message", json_object_get(failure, "assertion_message"));
-		json_object_set_new(f.symptom, "location", json_string(json_text_at(failure, "assertion_location")));
-	}
+	if (f.symptom && json_object_get(failure, "assertion") && json_object_get(failure, "assertion_message"))
+		json_object_set_new(f.symptom, "assertion",
+				    json_pack("{s:s, s:s}", "message", json_text_at(failure, "assertion_message"),
+					      "location", json_text_at(failure, "assertion_location")));
 	if (!json_object_get(failure, "last_line")) { /* as in run directories of 0.1.0 */
 		free(f.last_line);
 		f.last_line = NULL;

@@ -8,7 +8,8 @@
 
 /* The members of result.json that identify a failure, as for word_index(). All are strings.
  * "symptom" is the key of the first of its "symptoms". "assertion" is its text, if the key is only a test's name. */
-#define RECORDED_FAILURE_KEYS "class|node|message|group|last_line|symptom|assertion|assertion_message|assertion_location"
+#define RECORDED_FAILURE_KEYS                                                                                          \
+	"class|node|message|group|last_line|symptom|assertion|assertion_message|assertion_location"
 /* One more member, a list: the keys of the other tests of a hunt's find. */
 #define RECORDED_OTHER_TESTS "other_tests"
 

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
+#include "engine/report/text/terminal.h"
 #include "engine/trial/tally.h"
 
 #include <inttypes.h>
@@ -56,7 +57,8 @@ static void print_by_group(const struct fault_tally *tally, bool passed, FILE *o
 	if (!total)
 		fputs("faults: none had an effect", out);
 	else if (passed)
-		fprintf(out, "survived %" PRIu64 " fault%s", total, total == 1 ? "" : "s");
+		fprintf(out, "%s%" PRIu64 " fault%s", terminal_styled("survived ", STYLE_PROSE), total,
+			total == 1 ? "" : "s");
 	else
 		fprintf(out, "faults: %" PRIu64 " had an effect", total);
 	for (size_t g = 0; g < ARRAY_LEN(where); g++)

@@ -17,6 +17,7 @@ struct listing {
 	const char *title;
 	bool is_essential;   /* it shows at least one item, and says how many more there are */
 	struct strvec items; /* whole lines, which are printable */
+	enum terminal_style style;
 	size_t shown;
 };
 
@@ -59,6 +60,7 @@ static void fill_lists(const struct reach *reach, size_t columns, struct listing
 
 	for (size_t i = 0; i < reach->unnoticed.n; i++) {
 		unnoticed_text(&reach->unnoticed.v[i], &text);
+		terminal_keep_whole(text.data);
 		strvec_add(&lists[EXCEPTIONS].items, text.data);
 		buf_clear(&text);
 	}
@@ -78,6 +80,7 @@ static void fill_lists(const struct reach *reach, size_t columns, struct listing
 /* Takes the items. */
 static void add_list(struct listing *list, struct buf *out)
 {
+	terminal_styled(list->title, list->style);
 	if (list->is_essential && list->shown < list->items.n)
 		buf_addf(out, "%s (%zu more on the page):\n", list->title, list->items.n - list->shown);
 	else if (list->shown)
@@ -91,8 +94,10 @@ static void add_list(struct listing *list, struct buf *out)
 static void add_lists(const struct reach *reach, size_t columns, size_t rows, struct buf *out)
 {
 	struct listing lists[LISTS] = {
-		[EXCEPTIONS] = {.title = "exceptions that the test did not notice", .is_essential = true},
-		[WRITES] = {.title = "untested faults at writes", .is_essential = true},
+		[EXCEPTIONS] = {.title = "exceptions that the test did not notice",
+				.style = STYLE_WARNING_TITLE,
+				.is_essential = true},
+		[WRITES] = {.title = "untested faults at writes", .style = STYLE_LIST_HEADING, .is_essential = true},
 		[BRANCHES] = {.title = "never ran, in functions that did"},
 		[OUTPUT] = {.title = "rarest output"},
 	};

@@ -99,6 +99,11 @@ int64_t older_overtaken_by(const json_t *event)
 	return end && *end == '.' ? seconds * 1000000000 + (int64_t)(uint32_t)strtoul(end + 1, NULL, 10) * 1000 : -1;
 }
 
+bool older_lost(const json_t *event)
+{
+	return text_after(json_text_at(event, "note"), "never arrives");
+}
+
 bool older_abandoned(const json_t *event)
 {
 	return text_after(json_text_at(event, "note"), "the last ");
@@ -126,7 +131,8 @@ char *older_difference(const char *difference)
 json_t *older_assertion(const char *text, const char *test)
 {
 	const char *rest = text_after(text, test) ?: "", *message = text_after(rest, ": "), *open = strrchr(rest, '(');
-	const bool is_located = open && open != message && text_matches(open, "^\\([^()]+(\\.[[:alpha:]]+|:[0-9]+)\\)$", NULL);
+	const bool is_located =
+		open && open != message && text_matches(open, "^\\([^()]+(\\.[[:alpha:]]+|:[0-9]+)\\)$", NULL);
 	const size_t n = !message ? 0 : is_located ? (size_t)(open - message) - 1 : strlen(message);
 
 	return json_pack("{s:s%, s:s%}", "message", message ?: "", n, "location", is_located ? open + 1 : "",

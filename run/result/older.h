@@ -14,6 +14,7 @@
 struct records older_records(const json_t *event);
 uint64_t older_repeats(const json_t *event);
 int64_t older_overtaken_by(const json_t *event); /* to the microsecond; or -1 */
+bool older_lost(const json_t *event);
 bool older_abandoned(const json_t *event);
 /* These reword the notes that simrun no longer writes, and copy any other. The caller frees the result. */
 char *older_note(const char *note);

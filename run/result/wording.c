@@ -56,7 +56,9 @@ static char *filled(const char *shown, const struct text_field *fields)
 
 char *wording_of(enum wording kind, const char *stored)
 {
-	char *text = kind == WORDING_NOTE ? older_note(stored) : kind == WORDING_DIFFERENCE ? older_difference(stored) : xstrdup(stored);
+	char *text = kind == WORDING_NOTE         ? older_note(stored)
+		     : kind == WORDING_DIFFERENCE ? older_difference(stored)
+						  : xstrdup(stored);
 
 	for (const struct rule *r = rules; r < rules + ARRAY_LEN(rules); r++) {
 		struct text_field fields[UNFORMAT_FIELDS] = {0};

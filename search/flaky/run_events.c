@@ -13,10 +13,12 @@ static void add_event(void *ctx, const struct traced_line *line)
 	const enum happening what = line->event.what;
 	const bool starts = what == HAPPENED_THREAD_START, ends = what == HAPPENED_THREAD_END;
 	const int before = events->n ? events->v[events->n - 1].threads : 0;
-	const unsigned activity = starts ? ACTIVITY_THREADS : what == HAPPENED_PROCESS_START ? ACTIVITY_PROCESSES
-				  : line->kind == LINE_CONNECTION ? ACTIVITY_SOCKETS : 0;
+	const unsigned activity = starts                           ? ACTIVITY_THREADS
+				  : what == HAPPENED_PROCESS_START ? ACTIVITY_PROCESSES
+				  : line->kind == LINE_CONNECTION  ? ACTIVITY_SOCKETS
+								   : 0;
 	const struct run_event event = {line->time_ns, MAX(before + starts - ends, 0), activity,
-		what == HAPPENED_LOCAL_REFUSAL ? (unsigned)line->event.number : 0};
+					what == HAPPENED_LOCAL_REFUSAL ? (unsigned)line->event.number : 0};
 
 	if (!strcmp(line->node, "driver") && (activity || ends))
 		ARRAY_APPEND(events->v, events->n, event);

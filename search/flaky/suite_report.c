@@ -3,6 +3,7 @@
 #include "arch/arch.h"
 #include "base/mem.h"
 #include "base/printable.h"
+#include "engine/report/text/terminal.h"
 #include "run/config/json_text.h"
 #include "run/result/wording.h"
 #include "engine/report/summary/text.h"
@@ -290,8 +291,12 @@ static void print_test(struct reporter *r, const struct test_record *test, const
 	struct buf out = {0};
 
 	buf_adds(&out, test->finds.n ? "\n" : "  ");
-	if (rank)
+	if (rank) {
+		const size_t start = out.len;
+
 		buf_addf(&out, "%zu. ", rank);
+		terminal_styled(out.data + start, STYLE_HEADING);
+	}
 	add_headline(test, &out);
 	if (test->result != TEST_FLAKY && test->finds.n)
 		buf_add(&out, test->notes.data, test->notes.len);

@@ -3,6 +3,7 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "engine/report/text/terminal.h"
 #include "run/config/json_text.h"
 #include "run/result/wording.h"
 
@@ -12,9 +13,11 @@
 
 static void add_avoidance(const struct find *find, struct find_lines *out)
 {
-	if (find->avoided_runs)
-		find_say(out, "avoided in %" PRIu64 " run%s: %s", find->avoided_runs,
-			 find->avoided_runs == 1 ? "" : "s", find->avoided_by.len ? find->avoided_by.data : "");
+	if (!find->avoided_runs)
+		return;
+	find_say(out, "avoided in %" PRIu64 " run%s: %s", find->avoided_runs, find->avoided_runs == 1 ? "" : "s",
+		 find->avoided_by.len ? find->avoided_by.data : "");
+	terminal_keep_whole(out->v[out->n - 1].text);
 }
 
 enum find_status find_status_of(const struct find *find)

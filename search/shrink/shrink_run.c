@@ -5,6 +5,7 @@
 #include "base/printable.h"
 #include "engine/pack/folder.h"
 #include "engine/report/recorded_failure.h"
+#include "engine/report/text/terminal.h"
 #include "engine/threads/race.h"
 #include "run/result/conversation/compare.h"
 #include "run/result/symptom/symptom.h"
@@ -288,9 +289,11 @@ static void print_found(struct shrinker *s, const struct buf *conversation)
 	json_t *events = conversation_parse(conversation, "all");
 	FILE *out = s->en.reporter.out;
 	struct find_lines lines = {0};
+	char *start = xasprintf("seed %" PRIu64 " fails with ", s->best.cfg.seed);
 
 	status_line_hide();
-	fprintf(out, "%sseed %" PRIu64 " fails with ", s->signal ? "interrupted: so far, " : "", s->best.cfg.seed);
+	fprintf(out, "%s%s", s->signal ? "interrupted: so far, " : "", terminal_styled(start, STYLE_HEADING));
+	free(start);
 	if (s->recorded_faults && s->best.plan->n > s->recorded_faults)
 		fprintf(out, "%zu faults in place of its %zu", s->best.plan->n, s->recorded_faults);
 	else if (s->recorded_faults || s->best.plan->n)

@@ -3,6 +3,7 @@
 #include "arch/arch.h"
 #include "base/mem.h"
 #include "base/printable.h"
+#include "engine/report/text/terminal.h"
 #include "engine/trial/tally.h"
 
 #include <errno.h>
@@ -117,10 +118,10 @@ void reach_text_gaps(const struct reach *r, struct buf *out)
 						       [LINES_NOT_BY_DEFAULT] = "large, so only with -coverage FILE"};
 	static const enum line_gap order[] = {LINES_TOO_MANY, LINES_NOT_BY_DEFAULT, LINES_NO_SOURCES, LINES_INTERPRETED,
 					      LINES_STRIPPED};
-	const char *separator = "no line coverage of ";
+	const char *separator = terminal_styled("no line coverage of ", STYLE_PROSE);
 
 	if (r->takes_lines && !ARCH_X86_CODE)
-		buf_adds(out, "no line coverage on " ARCH_NAME);
+		buf_adds(out, terminal_styled("no line coverage on " ARCH_NAME, STYLE_PROSE));
 	for (size_t k = 0; k < ARRAY_LEN(order); k++) {
 		size_t n = 0;
 

@@ -6,6 +6,7 @@
 #include "base/whole_file.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/conversation/excerpt.h"
+#include "run/result/older.h"
 #include "run/result/symptom/example.h"
 #include "run/result/fault_sentence.h"
 #include "engine/report/page/recording.h"
@@ -296,6 +297,8 @@ static void add_conversation(struct buf *b, int dir, const json_t *symptom)
 			json_array_append(kept, json_array_get(all, next));
 	}
 	for (size_t i = 0; i < json_array_size(kept); i++) {
+		if (older_lost(json_array_get(kept, i)))
+			json_object_set_new(json_array_get(kept, i), "lost", json_true());
 		reword(json_object_get(json_array_get(kept, i), "note"), WORDING_NOTE);
 		reword(json_object_get(json_array_get(kept, i), "difference"), WORDING_DIFFERENCE);
 	}

@@ -36,7 +36,7 @@ function arrowOf(e, percentOf) {
   if (e.connection) arrow.append(element("span", "dim", `#${e.connection}`));
   arrow.append(element("span", "label", from === to ? `within ${e.from}: ${e.text}` : e.text));
   if (e.note) arrow.append(element("span", "note", e.note));
-  arrow.classList.toggle("lost", e.kind === "missing" || e.note.startsWith("never arrives"));
+  arrow.classList.toggle("lost", e.kind === "missing" || e.lost === true);
   arrow.classList.toggle("late", isLate(e));
   return arrow;
 }

@@ -53,7 +53,7 @@ void summary_text_command(const struct summary_find *find, struct buf *out)
 
 static void add_known(const struct summary_find *find, bool verbose, struct buf *out)
 {
-	buf_adds(out, "\nknown, ");
+	buf_addf(out, "\n%s", terminal_styled("known, ", STYLE_FIND_HEADING));
 	if (find->count)
 		add_runs(find, verbose, out);
 	else
@@ -61,20 +61,26 @@ static void add_known(const struct summary_find *find, bool verbose, struct buf 
 	add_line(out, ": ", find->pin);
 	add_line(out, "  ", find->heading.data);
 	find_lines_text(&find->remark, out);
-	if (find->count && find->dir)
+	if (find->count && find->dir) {
+		const size_t start = out->len;
+
 		add_line(out, "  run folder: ", find->dir);
+		terminal_keep_whole(out->data + start);
+	}
 }
 
 static void add_find(const struct summary *s, const struct summary_find *find, size_t number, bool verbose,
 		     FILE *terminal, const char *after, struct buf *out)
 {
 	if (find->status == FIND_MATCH) {
-		buf_addf(out, "\n%s in run %" PRIu64 "\n", find->heading.data, find->run);
+		buf_addf(out, "\n%s in run %" PRIu64 "\n", terminal_styled(find->heading.data, STYLE_FIND_HEADING),
+			 find->run);
 	} else {
 		if (find->status == FIND_NEW)
-			buf_addf(out, "\nfailure %zu of %zu, ", number, summary_count(s, FIND_NEW));
+			buf_addf(out, "\n%s%zu of %zu, ", terminal_styled("failure ", STYLE_FAILURE_HEADING), number,
+				 summary_count(s, FIND_NEW));
 		else
-			buf_addf(out, "\n%s, ", find->label);
+			buf_addf(out, "\n%s, ", terminal_styled(find->label, STYLE_HEADING));
 		add_runs(find, verbose, out);
 		add_line(out, ": ", find->heading.data);
 	}
@@ -101,7 +107,7 @@ const struct summary_find *summary_text_folded(const struct summary *s, struct b
 	if (n > 1)
 		buf_addf(out, "failures %zu to %zu", total - n + 1, total);
 	else if (n)
-		buf_addf(out, "failure %zu", total);
+		buf_addf(out, "%s%zu", terminal_styled("failure ", STYLE_FAILURE_HEADING), total);
 	if (n)
 		buf_addf(out, " of %zu, in %" PRIu64 " run%s: the script gave up at one failed request", total, runs,
 			 runs == 1 ? "" : "s");

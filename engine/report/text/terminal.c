@@ -1,15 +1,17 @@
 #include "engine/report/text/terminal.h"
 
+#include "base/array.h"
 #include "base/err.h"
 #include "base/map.h"
 #include "base/mem.h"
-#include "base/mix.h"
+#include "base/parse/prefix.h"
 #include "base/printable.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
+#include <xxhash.h>
 
 enum { WIDTH_MIN = 30, HANGING_INDENT = 2, USUAL_COLUMNS = 80, USUAL_ROWS = 24, TAB_COLUMNS = 8 };
 
@@ -25,33 +27,24 @@ enum {
 	WHOLE = 1 << 2,       /* the colour is for the whole line, and not only for its start */
 };
 
-/* A line that is not listed, or not within listed prose, is left alone. Scripts may read it. */
+/* A line without a label or a style is left alone, unless it is within prose. Scripts may read it. */
 static const struct line_style {
 	const char *start, *colour;
 	unsigned flags;
-} styles[] = {
+} labels[] = {
 	{"PASS ", GREEN, 0},
 	{"FAIL ", RED, 0},
 	{"UNKNOWN ", YELLOW, 0},
 	{"INCONCLUSIVE ", YELLOW, 0},
 	{"INVALID ", YELLOW, 0},
-	{"failure ", RED, WHOLE | OPENS_PROSE},
 	{"failures:", RED, 0},
-	{"known, ", BOLD, WHOLE | OPENS_PROSE},
-	{"output matched ", BOLD, WHOLE | OPENS_PROSE},
-	{"beyond -max-stall, ", NULL, OPENS_PROSE},
-	{"only at a later date, ", NULL, OPENS_PROSE},
 	{"reproduce:", BOLD, 0},
 	{"tested:", BOLD, OPENS_PROSE},
 	{"not tested:", BOLD, PROSE | OPENS_PROSE},
 	{"not tested", BOLD, OPENS_PROSE},
-	{"untested faults at writes", BOLD, OPENS_PROSE},
-	{"exceptions that the test did not notice", YELLOW, 0},
-	{"no line coverage ", NULL, PROSE},
 	{"warning:", YELLOW, PROSE},
 	{"hint:", YELLOW, PROSE},
-	{"survived ", NULL, PROSE},
-	{"faults", NULL, PROSE},
+	{"faults:", NULL, PROSE},
 };
 
 struct terminal {
@@ -111,31 +104,46 @@ void terminal_add_cut(const char *text, size_t columns, struct buf *out)
 	buf_addf(out, "%.*s%s", (int)within(text, columns - strlen(mark)), text, mark);
 }
 
-static bool starts_with(const char *text, const char *start)
+/* A mark within a line would also reach the pages and files that share its text, so writers list their lines here. */
+static struct line_style *styled;
+static size_t nstyled;
+static struct map whole_lines;
+
+const char *terminal_styled(const char *start, enum terminal_style style)
 {
-	return !strncmp(text, start, strlen(start));
+	static const struct line_style styles[] = {
+		[STYLE_PROSE] = {.flags = PROSE},
+		[STYLE_HEADING] = {.flags = OPENS_PROSE},
+		[STYLE_FAILURE_HEADING] = {.colour = RED, .flags = WHOLE | OPENS_PROSE},
+		[STYLE_FIND_HEADING] = {.colour = BOLD, .flags = WHOLE | OPENS_PROSE},
+		[STYLE_LIST_HEADING] = {.colour = BOLD, .flags = OPENS_PROSE},
+		[STYLE_WARNING_TITLE] = {.colour = YELLOW},
+	};
+
+	for (size_t i = 0; i < nstyled; i++)
+		if (!strcmp(styled[i].start, start))
+			return start;
+	ARRAY_APPEND(styled, nstyled, (struct line_style){xstrdup(start), styles[style].colour, styles[style].flags});
+	return start;
 }
 
 static const struct line_style *style_of(const char *line)
 {
-	static const struct line_style none = {"", NULL, 0}, find = {"", NULL, OPENS_PROSE};
+	static const struct line_style none = {"", NULL, 0};
 
-	if (starts_with(line, "seed ") && strstr(line, " fails with "))
-		return &find;
-	if (starts_with(line + strspn(line, "0123456789"), ". ")) /* a flaky test */
-		return &find;
-	for (size_t i = 0; i < ARRAY_LEN(styles); i++)
-		if (starts_with(line, styles[i].start))
-			return &styles[i];
+	for (size_t i = 0; i < ARRAY_LEN(labels); i++)
+		if (text_after(line, labels[i].start))
+			return &labels[i];
+	for (size_t i = 0; i < nstyled; i++)
+		if (text_after(line, styled[i].start))
+			return &styled[i];
 	return &none;
 }
 
-/* A mark within a line would also reach the pages and files that share its text, so the lines are listed here. */
-static struct map whole_lines;
-
 static uint64_t key_of(const char *line)
 {
-	return mix_text(0, line + strspn(line, " "));
+	line += strspn(line, " ");
+	return XXH3_64bits(line, strcspn(line, "\n"));
 }
 
 void terminal_keep_whole(const char *line)
@@ -143,14 +151,13 @@ void terminal_keep_whole(const char *line)
 	map_increment(&whole_lines, key_of(line));
 }
 
-/* Those lines, and commands, paths and guests' output. */
+/* Users paste commands and faults into a shell, from any line. */
 static bool must_stay_whole(const char *line)
 {
-	static const char *const marks[] = {
-		"simrun ", "  debug: ", "  page: ", "  run folder: ", " | ", ":id=", "  avoided in "};
+	static const char *const syntax[] = {"simrun ", ":id="};
 
-	for (size_t i = 0; i < ARRAY_LEN(marks); i++)
-		if (strstr(line, marks[i]))
+	for (size_t i = 0; i < ARRAY_LEN(syntax); i++)
+		if (strstr(line, syntax[i]))
 			return true;
 	return map_count(&whole_lines, key_of(line)) > 0;
 }

@@ -7,13 +7,26 @@
 #include <stdbool.h>
 #include <stdio.h>
 
+/* The indented lines after a heading may be wrapped. */
+enum terminal_style {
+	STYLE_NONE,
+	STYLE_PROSE, /* the line itself may be wrapped */
+	STYLE_HEADING,
+	STYLE_FAILURE_HEADING,
+	STYLE_FIND_HEADING, /* of a find that is not a failure */
+	STYLE_LIST_HEADING,
+	STYLE_WARNING_TITLE, /* not a heading */
+};
+
+/* Gives a style to the lines that the caller begins with this text, in every terminal_stream(). Returns `start`. */
+const char *terminal_styled(const char *start, enum terminal_style style);
 /* Whether the stream is a terminal that understands escape sequences. */
 bool terminal_is_capable(FILE *stream);
 /* The number of columns; 0 if it is unknown, or if the stream is no terminal. */
 size_t terminal_width(FILE *stream);
 /* The size that a find must fit, which is at least 80 by 24. False if the stream is no terminal. */
 bool terminal_size(FILE *stream, size_t *columns, size_t *rows);
-/* No terminal_stream() will wrap this escaped line, however it is indented. */
+/* No terminal_stream() will wrap the first line of this escaped text, however it is indented. */
 void terminal_keep_whole(const char *line);
 /* The most rows that escaped lines take, whether simrun or the terminal wraps them. */
 size_t terminal_rows(const char *lines, size_t columns);

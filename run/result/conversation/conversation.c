@@ -52,8 +52,12 @@ static void add_time(struct buf *note, const char *what, int64_t ns)
 
 static void add_delivery(const struct talk_event *e, int64_t end_ns, struct buf *out)
 {
+	const bool is_lost = e->arrived_ns == TALK_NEVER &&
+			     (e->is_dropped || (!e->is_buffered && end_ns - e->time_ns > JUST_SENT_NS));
 	struct buf note = {0};
 
+	if (is_lost)
+		buf_adds(out, ",\"lost\":true");
 	if (e->arrived_ns != TALK_NEVER)
 		buf_addf(out, ",\"arrived_ns\":%" PRId64, e->arrived_ns);
 	if (e->read_ns != TALK_NEVER)
@@ -63,7 +67,7 @@ static void add_delivery(const struct talk_event *e, int64_t end_ns, struct buf 
 	if (e->is_buffered && !e->is_dropped)
 		buf_adds(&note, "stays in the send buffer");
 	else if (e->arrived_ns == TALK_NEVER)
-		buf_adds(&note, e->is_dropped || end_ns - e->time_ns > JUST_SENT_NS ? "never arrives" : "");
+		buf_adds(&note, is_lost ? "never arrives" : "");
 	else if (e->read_ns - e->arrived_ns >= TALK_LATE_NS)
 		add_time(&note, "read", e->read_ns);
 	else if (e->awaits_read && end_ns - e->arrived_ns > JUST_SENT_NS)

@@ -303,9 +303,12 @@ const char *symptom_test_of_key(const char *key)
 
 json_t *symptom_assertion(const json_t *symptom, const char *test)
 {
+	if (json_object_get(symptom, "assertion")) /* of a recorded failure */
+		return json_incref(json_object_get(symptom, "assertion"));
 	if (!json_object_get(symptom, "message"))
 		return older_assertion(json_text_at(symptom, "text"), test);
-	return json_pack("{s:s, s:s}", "message", json_text_at(symptom, "message"), "location", json_text_at(symptom, "location"));
+	return json_pack("{s:s, s:s}", "message", json_text_at(symptom, "message"), "location",
+			 json_text_at(symptom, "location"));
 }
 
 bool symptom_has_stored_key(const json_t *symptom, const char *key)

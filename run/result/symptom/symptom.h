@@ -77,7 +77,7 @@ bool symptom_same_template(const char *a, const char *b);
 json_t *symptom_json(const struct symptom *s, const char *const *replicas);
 /* NULL unless it is the key of a test's symptom. */
 const char *symptom_test_of_key(const char *key);
-/* A new object with the "message" and "location" of this test's symptom, which any release may have written. */
+/* The "message" and "location" of this test's symptom, from any release. The caller releases the object. */
 json_t *symptom_assertion(const json_t *symptom, const char *test);
 /* Whether a stored run or a pin file with this key means the symptom. An earlier release may have written it. */
 bool symptom_has_stored_key(const json_t *symptom, const char *key);

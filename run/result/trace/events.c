@@ -55,7 +55,8 @@ static void read_event(struct traced_line *line)
 		if (!rest || (r->is_whole && *rest) || text_field_has_blank(fields[0]))
 			continue;
 		line->kind = r->kind;
-		line->event = (struct traced_event){r->what, fields[0], .spec = r->what == HAPPENED_FAULT_START ? rest : ""};
+		line->event =
+			(struct traced_event){r->what, fields[0], .spec = r->what == HAPPENED_FAULT_START ? rest : ""};
 		return;
 	}
 }

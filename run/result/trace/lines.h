@@ -43,8 +43,8 @@ enum happening {
 struct traced_event {
 	enum happening what;
 	struct text_field subject; /* a fault's id, or a node's name */
-	const char *spec; /* of a fault that starts */
-	int64_t number; /* an operation's id, or the refused port */
+	const char *spec;          /* of a fault that starts */
+	int64_t number;            /* an operation's id, or the refused port */
 };
 
 struct traced_line {

@@ -17,7 +17,7 @@ directory, top = map(Path, sys.argv[1:])
 WORD, ROW = r'"([\w-]+)"', r'\{"([\w$-]+)",'
 TABLES = {
     "pin": ("search/pin/pin_read.c", r"members\[\] = .*?\n};", ROW),
-    "failure": ("engine/report/recorded_failure.h", r'KEYS ".*?OTHER_TESTS ".*?"', r'["|](\w+)'),
+    "failure": ("engine/report/recorded_failure.h", r'KEYS[\s\\]+".*?OTHER_TESTS ".*?"', r'["|](\w+)'),
     "runner": ("search/pin/test_origin.c", r"&out->variables, .*?;", WORD),
     "remedy": ("run/result/cause.c", r"remedy_options\[\] = .*?;", WORD),
     "switch": ("run/config/switch_spec.c", r"members\[\] = .*?int switch_spec_read", r'(?:\{|\(name, )"(\w+)"'),

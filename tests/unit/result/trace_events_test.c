@@ -20,7 +20,8 @@ static struct traced_event expect(const char *type, const char *text, enum line_
 
 static void faults_and_nodes(void **state)
 {
-	const struct traced_event start = expect("event", "fault f1 starts: clog:output=a: b ends", LINE_FAULT, HAPPENED_FAULT_START);
+	const struct traced_event start =
+		expect("event", "fault f1 starts: clog:output=a: b ends", LINE_FAULT, HAPPENED_FAULT_START);
 
 	assert_int_equal(start.subject.n, 2);
 	assert_memory_equal(start.subject.at, "f1", 2);

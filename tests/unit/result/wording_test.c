@@ -22,9 +22,12 @@ static void stored_texts_are_reworded(void **state)
 	       "db printed a forbidden line (it matches \"a*\"$1\"): \" forbids: $2");
 	expect(WORDING_NOTE, "never read, as on #4, the last POP of w",
 	       "never read, same request as on connection #4, w never sends POP again");
-	expect(WORDING_CAUSE, "  the stall follows call 1 of read there", "  the delay begins after the first read syscall at that location");
-	expect(WORDING_CAUSE, "  the stall follows call 12 of read there", "  the delay begins after 12 read syscalls at that location");
-	expect(WORDING_DIFFERENCE, "overtaken by the request of 1.5s", "without faults, it precedes the request at 1.5s");
+	expect(WORDING_CAUSE, "  the stall follows call 1 of read there",
+	       "  the delay begins after the first read syscall at that location");
+	expect(WORDING_CAUSE, "  the stall follows call 12 of read there",
+	       "  the delay begins after 12 read syscalls at that location");
+	expect(WORDING_DIFFERENCE, "overtaken by the request of 1.5s",
+	       "without faults, it precedes the request at 1.5s");
 	expect(WORDING_DIFFERENCE, "sent 2 times, 1 without faults", "sent 2 times; without faults, once");
 	expect(WORDING_DIFFERENCE, "sent 12 times, 11 without faults", "sent 12 times; without faults, 11 times");
 	expect(WORDING_DIFFERENCE, "without faults: new", "without faults, the reply is new");
