@@ -8,7 +8,8 @@
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 
-enum { DELAY_MIN_MS = 5, DELAY_MAX_MS = 100, CLASS_DELAY_FACTOR = 5, STOPS_MAX = 3 };
+/* A slower disk would let few requests through. */
+enum { DELAY_MIN_MS = 3, DELAY_MAX_MS = 30, CLASS_DELAY_FACTOR = 12, STOPS_MAX = 3 };
 
 /* disk-slow delays only syscalls on a descriptor. */
 static bool can_be_slow(const struct event_class *cls)
