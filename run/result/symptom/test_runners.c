@@ -433,7 +433,7 @@ static void show_late_error(const struct printed *p, size_t at, struct symptom *
 	struct symptom late = {0};
 	struct captures c;
 
-	while (!strcmp(s->message, "test failed") && *printed_at(p, --at) == '#')
+	while (!strcmp(s->message, "test failed") && *past_blanks(printed_at(p, --at)) == '#')
 		if (text_matches(printed_at(p, at), LATE_ERROR, &c) && read_late_error(p, at, &c, &late)) {
 			SYMPTOM_SET(s->shown.message, late.test);
 			symptom_show_more(s, ": ", late.message);

@@ -125,7 +125,8 @@ void reproduction_announce(struct reporter *r, struct test_record *test, const s
 	struct reproduction *own = &(test->parent ?: test)->reproduction;
 	struct buf out = {0};
 
-	if (kind < own->sighting || (own->seen && kind == own->sighting && (own->seen->record.dir || !find->record.dir)))
+	if (kind < own->sighting ||
+	    (own->seen && kind == own->sighting && (own->seen->record.dir || !find->record.dir)))
 		return;
 	if (own->seen)
 		find_free(own->seen);

@@ -347,6 +347,8 @@ size_t job_log_parse(struct reported_tests *out, const struct runner *runner, co
 		read_lines(&best, runner, &forms[i]);
 	for (size_t i = 0; i < FORMS; i++) {
 		for (size_t width = 1; width <= MARGIN_MAX && detail_of(&best) < HAS_LOCATION; width++) {
+			if (!log_lines_may_have_margin(&forms[i], width))
+				continue;
 			log_lines_unindent(&part, &forms[i], width);
 			read_lines(&best, runner, &part);
 			printed_clear(&part);

@@ -33,7 +33,20 @@ static void add_plain(struct buf *out, const char *line)
 {
 	for (const char *colour; (colour = strstr(line, "^[[")); line = colour + strlen("^[["))
 		buf_addf(out, "%.*s\033[", (int)(colour - line), line);
-	buf_adds(out, line);
+	buf_addf(out, "%s\n", line);
+}
+
+/* A terminal's copy pads lines, and an editor trims them. Go's own blank before an empty message is restored. */
+static void trim_line(struct buf *out, const char *line)
+{
+	size_t n = strlen(line);
+
+	while (n && strchr(" \t", line[n - 1]))
+		n--;
+	buf_reset(out);
+	buf_addf(out, "%.*s", (int)n, line);
+	if (n && line[n - 1] == ':' && text_matches(out->data, "\\.go:[0-9]+:$", NULL))
+		buf_adds(out, " ");
 }
 
 /* go test -json leaves out the lines that say which of several parallel tests has logged. `last` is that test. */
@@ -71,7 +84,6 @@ static void add_line(struct buf *out, const char *line, struct buf *go_test)
 		buf_addf(out, "[ERROR] %s\n", line + strlen("Error:  "));
 	} else {
 		add_plain(out, line);
-		buf_addc(out, '\n');
 	}
 	json_decref(event);
 }
@@ -96,21 +108,40 @@ static bool decode_utf16(struct buf *out, const unsigned char *text, size_t len)
 	return true;
 }
 
+/* A copy from a web page has no-break spaces. A carriage return ends lines only in a text without line feeds. */
+static void split_raw(struct printed *out, const char *text, size_t len)
+{
+	const bool has_newline = len && memchr(text, '\n', len);
+	struct buf plain = {0};
+
+	for (size_t i = 0; i < len; i++) {
+		const bool is_blank = i + 1 < len && text[i] == '\xc2' && text[i + 1] == '\xa0';
+
+		buf_addc(&plain, (char)(is_blank ? ' ' : text[i] == '\r' && !has_newline ? '\n' : text[i]));
+		i += is_blank;
+	}
+	printed_split(out, plain.data, plain.len);
+	buf_clear(&plain);
+}
+
 void log_lines_split(struct printed *out, const char *text, size_t len)
 {
-	struct buf plain = {0}, go_test = {0};
+	struct buf plain = {0}, line = {0}, go_test = {0};
 	struct printed raw;
 
 	if (decode_utf16(&plain, (const unsigned char *)text, len))
-		printed_split(&raw, plain.data, plain.len);
+		split_raw(&raw, plain.data, plain.len);
 	else
-		printed_split(&raw, text, len);
+		split_raw(&raw, text, len);
 	buf_reset(&plain);
-	for (size_t i = 0; i < raw.n; i++)
-		add_line(&plain, past_prefixes(printed_at(&raw, i)), &go_test);
+	for (size_t i = 0; i < raw.n; i++) {
+		trim_line(&line, past_prefixes(printed_at(&raw, i)));
+		add_line(&plain, line.len ? line.data : "", &go_test);
+	}
 	printed_split(out, plain.data, plain.len);
 	printed_clear(&raw);
 	buf_clear(&plain);
+	buf_clear(&line);
 	buf_clear(&go_test);
 }
 
@@ -146,17 +177,36 @@ void log_lines_of_services(struct printed *out, const struct printed *log)
 	free(services);
 }
 
+/* Indented results of Go would be read as those of subtests, so their margin counts even among other text. */
 size_t log_lines_margin(const struct printed *log)
 {
-	size_t least = PRINTED_LINE_MAX;
+	size_t least = PRINTED_LINE_MAX, of_go = PRINTED_LINE_MAX;
 
 	for (size_t i = 0; i < log->n; i++) {
 		const size_t margin = strspn(printed_at(log, i), MARGIN);
 
+		if (starts_with(printed_at(log, i) + margin, "--- FAIL: "))
+			of_go = MIN(of_go, margin);
 		if (printed_at(log, i)[margin])
 			least = MIN(least, margin);
 	}
-	return least;
+	return of_go < PRINTED_LINE_MAX ? of_go : least;
+}
+
+bool log_lines_may_have_margin(const struct printed *log, size_t width)
+{
+	enum { OWN_INDENT_MAX = 2 };
+
+	for (size_t i = 0; i < log->n; i++) {
+		const char *line = printed_at(log, i);
+		const size_t margin = strspn(line, MARGIN);
+
+		if (margin >= width && margin <= width + OWN_INDENT_MAX &&
+		    text_matches(line, "FAIL|[Ff]ail|ERROR|Exception|Timeout|not ok|panic: |fatal error: | 1\\) ",
+				 NULL))
+			return true;
+	}
+	return false;
 }
 
 /* A pasted log often lacks the margin in its first line, so the line before an indented one stays. */

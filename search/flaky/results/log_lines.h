@@ -10,6 +10,8 @@ void log_lines_split(struct printed *out, const char *text, size_t len);
 void log_lines_of_services(struct printed *out, const struct printed *log);
 /* The indentation or quotation that all lines with text have in common. */
 size_t log_lines_margin(const struct printed *log);
+/* A cheap test: whether a line about a failure begins at about that column. */
+bool log_lines_may_have_margin(const struct printed *log, size_t width);
 /* The lines that have so many characters of indentation or quotation, without those. */
 void log_lines_unindent(struct printed *out, const struct printed *log, size_t width);
 

@@ -63,15 +63,21 @@ archives() {
 	silent 'it is preferred to the logs' stages
 }
 
+odd_fails() { # TEST TEXT
+	printf '%s\n' "1/1 Test #1: $1 ....***Failed" "odd.c:$(grep -n "$2" odd.c | cut -d: -f1): no" >job.log
+}
+
 odd_runs() {
 	capture cc -g -pthread odd.c -o odd
 	for test in spin livelock midnight; do echo "add_test($test ./odd $test)"; done >CTestTestfile.cmake
+	odd_fails spin 'done = 1'
 	answers 0 'a spin during a hold costs one run' 'spin: [0-9]+ runs? w[a-z]+ dropped, because a thread spun' \
-		"${flaky[@]}" -runs 20 ctest -R spin
-	equal 'and the search goes on' "$(member spin '"\(.result) \(.runs)"')" 'passed 20'
-	answers 2 'a spin after the hold is reported' 'wall-clock limit' "${flaky[@]}" -runs 20 -until-fail -timeout 2s ctest -R livelock
+		"${flaky[@]}" -runs 60 -failed job.log ctest
+	equal 'and the search goes on' "$(member spin '"\(.result) \(.runs)"')" 'passed 60'
+	odd_fails livelock 'done = 1'
+	answers 2 'a spin after the hold is reported' 'wall-clock limit' "${flaky[@]}" -runs 60 -timeout 2s -failed job.log ctest
 
-	printf '%s\n' '1/1 Test #1: midnight ....***Failed' "odd.c:$(grep -n '== day' odd.c | cut -d: -f1): no" >job.log
+	odd_fails midnight '== day'
 	capture "${flaky[@]}" -runs 120 -shrink 0 -failed job.log ctest
 	says 'a suite run with an unusual clock' '^failed as reported, in a run with an unusual clock or date: midnight$'
 	answers 1 'is kept' '^the same run as recorded$' sh -c "$(first_command)"

@@ -143,8 +143,8 @@ static const struct log {
 	{&go_runner, "ok  \texample.com/q\t0.1s\n", ""},
 };
 
-/* What goes before and after each line. */
-static const char *const savers[][2] = {
+/* What goes before and after each line, and before the log. */
+static const char *const savers[][3] = {
 	{"", "\n"},
 	{"2026-01-02T03:04:05.1234567Z \033[31m", "\033[0m\r\n"},
 	{"test (3.12)\tRun tests\t2026-01-02T03:04:05.1234567Z ", "\n"},
@@ -157,6 +157,10 @@ static const char *const savers[][2] = {
 	{"tests-1  | ", "\ndb-1     | checkpoint complete\n"},
 	{"2026-01-02T03:04:05.1234567Z \033[36mtests_1 |\033[0m 2026-01-02T03:04:05.123456789Z ", "\n"},
 	{"    ", "\n"},
+	{"    ", "\n", "This fails now and then:\n\n"},
+	{"\u00a0 ", "\n"},
+	{"", "   \n"},
+	{"", "\r"},
 	{"\t", "\n"},
 	{"> ", "\n"},
 	{"  2026-01-02T03:04:05.1234567Z ", "\n"},
@@ -188,6 +192,7 @@ static void saved_logs(void **state)
 			struct reported_tests tests = {0};
 			struct buf text = {0};
 
+			buf_adds(&text, savers[i][2] ?: "");
 			for (const char *line = log->text; *line; line = strchr(line, '\n') + 1)
 				buf_addf(&text, "%s%.*s%s", savers[i][0], (int)strcspn(line, "\n"), line, savers[i][1]);
 			job_log_parse(&tests, log->runner, text.data, text.len);
