@@ -28,6 +28,7 @@ struct draft {
 	bool has_generated_load; /* simrun workload makes the operations */
 	bool varies_conditions;  /* it may have a slow disk or a long life in place of its usual faults */
 	bool has_slow_disk;      /* for the whole load; a last restart would cure what that leaves stuck */
+	bool keeps_a_node_up;    /* no crash of all nodes replaces a power loss */
 	bool is_fast;            /* at a higher rate */
 	bool exact;      /* the trial has the profile's seed, so the profile's times hold until its first fault */
 	kind_set barred; /* kinds that it must not have */

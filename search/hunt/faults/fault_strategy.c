@@ -220,6 +220,17 @@ static int restarts_allowed(const struct fault_search *fs, const struct draft *d
 	return MIN(budget_restarts(&fs->h->budget, d->few_restarts, can_do_without), (int)DRAFT_FAULTS_MAX);
 }
 
+/* A retest rules out power losses unless its find has one. That must not give it a harsher fault than the find's. */
+static bool keeps_a_node_up(const struct hunt_context *h)
+{
+	unsigned crashes = 0;
+
+	if (h->focus)
+		plan_each(entry, h->focus->find.plan)
+			crashes += entry->spec.kind == &fault_kinds[kind_named("crash")];
+	return h->options->faults.plan.max_down || (h->focus && crashes < 2);
+}
+
 /* Only a store's own restarts are never held back for the sake of messages. */
 static void limit_disks(const struct fault_search *fs, struct draft *d)
 {
@@ -259,6 +270,7 @@ static void choose(void *self, struct recipe *t)
 			    .is_store = fs->h->traits.is_store && !system_is_application(&fs->h->traits),
 			    .few_restarts = budget_is_thrifty(&fs->h->budget, t->number, fs->h->calls),
 			    .has_generated_load = fs->has_generated_load,
+			    .keeps_a_node_up = keeps_a_node_up(fs->h),
 			    .late_ns = fs->late_ns};
 	if (!fs->h->has_targets) {
 		draft_add_late_timers(d);

@@ -133,7 +133,7 @@ static struct fault_spec *last_entry(const struct draft *d)
 /* The nodes return at different times, so a majority can go on without what only the last one knows. */
 static void crash_all(struct draft *d, const struct trigger *when)
 {
-	const int kind = d->options->plan.max_down ? -1 : draft_choose_kind(d, kind_bit(kind_named("crash")));
+	const int kind = d->keeps_a_node_up ? -1 : draft_choose_kind(d, kind_bit(kind_named("crash")));
 
 	for (uint64_t left = kind < 0 ? 0 : d->profile->targets[kind]; left && !draft_is_full(d); left &= left - 1) {
 		struct chosen_fault f = draft_choose_fault(d, (unsigned)kind, when);
