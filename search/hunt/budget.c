@@ -407,8 +407,11 @@ bool budget_postpones_explaining(const struct explaining *x)
 {
 	enum { COSTLY_CHAIN_CALLS = 25000 };
 
-	return x->holds_search && !x->may_overrun && x->chain_calls >= COSTLY_CHAIN_CALLS && x->runs >= DROPPING_RUNS &&
-	       !budget_is_ending(x->for_ms, x->began_ms + x->spent_ms);
+	if (!x->holds_search || x->may_overrun || x->chain_calls < COSTLY_CHAIN_CALLS || x->runs < DROPPING_RUNS)
+		return false;
+	/* The ending must have the time to go on, even if a long run takes half of it. */
+	return !x->for_ms || (!budget_is_ending(x->for_ms, x->began_ms + x->spent_ms) &&
+			      budget_may_resume(x->for_ms / REVISIT_PARTS / 2, x->spent_ms / (int64_t)x->runs));
 }
 
 bool budget_may_polish(const struct explaining *x)

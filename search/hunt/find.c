@@ -442,6 +442,7 @@ bool find_take_if_simpler(struct find *find, struct find *other)
 	other->record = own;
 	find->demands = other->demands;
 	find->is_diffuse = other->is_diffuse;
+	find->is_postponed = other->is_postponed;
 	find->index = other->index;
 	find->stall_ns = other->stall_ns;
 	return true;

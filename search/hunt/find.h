@@ -56,6 +56,7 @@ struct find {
 	unsigned simpler_tries;  /* later runs that were shrunk because they had fewer faults */
 	uint64_t last_run;       /* that was counted */
 	uint64_t examined_run;   /* the same among the runs that waited for triage */
+	bool is_postponed;       /* its shrinking has yielded to the search, and is still due */
 	bool resumed;            /* it was shrunk again after it was cut short */
 	uint64_t refused;        /* of a known find: trial.index + 1 of the last run with another message or file */
 	uint64_t lacked_values;  /* likewise, for find_needs_other_values() */

@@ -9,10 +9,12 @@
 /* A find with a stall stays as it is, because its length has decided the verdicts of runs. */
 static bool may_resume(const struct triage *tr, const struct find *find)
 {
-	return find->record.cut_short && !find->resumed && !find->stall_ns && !tr->en->tally.signal &&
-	       !(plan_is_chain(&find->record.plan) && triage_postpones_chains(tr)) &&
-	       budget_may_resume(triage_left_ms(tr), tr->usual_ms) &&
-	       (!causes_need_posix(&find->record.causes) || triage_is_beside_search(tr));
+	if (!find->record.cut_short || find->stall_ns || tr->en->tally.signal ||
+	    (plan_is_chain(&find->record.plan) && triage_postpones_chains(tr)) ||
+	    !budget_may_resume(triage_left_ms(tr), tr->usual_ms))
+		return false;
+	return find->is_postponed ||
+	       (!find->resumed && (!causes_need_posix(&find->record.causes) || triage_is_beside_search(tr)));
 }
 
 static void resume(struct triage *tr, struct find *find)
@@ -22,6 +24,7 @@ static void resume(struct triage *tr, struct find *find)
 	char *dir = xstrdup(find->record.dir);
 
 	find->resumed = true;
+	find->is_postponed = false;
 	if (triage_shrink(
 		    tr, find, find->groups[0], dir,
 		    (struct explaining){.is_first = true, .needs_posix = causes_need_posix(&find->record.causes)}))

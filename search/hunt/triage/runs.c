@@ -109,7 +109,8 @@ static struct claim claim_time(const struct triage *tr, struct explaining x)
 	x.began_ms = tr->en->tally.elapsed_ms;
 	x.holds_search = triage_search_goes_on(tr) && !triage_is_beside_search(tr);
 	x.may_overrun |= tr->o->watcher != NULL;
-	if (tr->examined && !tr->o->shrink_given && plan_is_chain(trial_applied(tr->examined)))
+	if (tr->examined && !tr->o->shrink_given && plan_is_chain(trial_applied(tr->examined)) &&
+	    !recipe_stall_ns(tr->examined->user)) /* a find with a stall is never resumed */
 		x.chain_calls = recipe_own_calls(tr->examined->user, &tr->examined->res);
 	return (struct claim){.tr = tr, .x = x};
 }
@@ -178,6 +179,7 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 
 	if (shrunk) {
 		find_explain(find);
+		find->is_postponed = claim.is_postponed;
 		find->record.lacks_retry &= find->harm > HARM_JITTER;
 		triage_note_setup(tr, find, report.setup);
 	} else if (!report.signal && !(tr->examined && tr->examined->is_unconfirmed)) {

@@ -51,6 +51,8 @@ static void a_costly_chain_waits_for_the_search(void **state)
 	assert_false(WAITS(.holds_search = true, .chain_calls = 5000, .runs = 8));
 	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 8, .began_ms = 41000));
 	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 8, .may_overrun = true));
+	assert_true(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 8, .spent_ms = 4000));
+	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 8, .spent_ms = 12000));
 	assert_false(WAITS(.chain_calls = 50000, .runs = 8));
 }
 

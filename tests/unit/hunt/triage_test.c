@@ -108,7 +108,7 @@ static struct run_result run_with(const struct plan *given)
 
 bool triage_postpones_chains(const struct triage *tr)
 {
-	return false;
+	return tr->started < tr->resuming_run;
 }
 
 int64_t triage_left_ms(const struct triage *tr)
@@ -123,7 +123,7 @@ bool triage_search_goes_on(const struct triage *tr)
 
 bool triage_is_beside_search(const struct triage *tr)
 {
-	return true;
+	return tr->o->run.jobs != 1;
 }
 
 bool triage_has_time(const struct triage *tr)
@@ -275,6 +275,28 @@ static void a_find_that_was_cut_short_is_resumed_once(void **state)
 	out_of_time = false;
 }
 
+#define LINK ";crash:node=db,call=write,since=1s"
+
+static void a_postponed_find_is_resumed_even_if_it_needs_posix(void **state)
+{
+	const struct hunt_options o = {.shrink_runs = 30, .max_stall_ns = INT64_MAX, .run = {.keep = true, .jobs = 1}};
+	struct triage tr = {.o = &o, .en = &(struct engine){0}, .resuming_run = 9};
+	struct find *find;
+
+	out_of_time = true;
+	add_run(&tr, "lost" LINK LINK LINK LINK LINK);
+	find = tr.finds.v[0];
+	find->record.causes = (struct causes){.v = &(struct cause){.kind = "", .needs_posix = true}, .n = 1};
+	find->is_postponed = true;
+	assert_false(triage_resume(&tr));
+	tr.started = tr.resuming_run;
+	assert_true(triage_resume(&tr));
+	assert_false(triage_resume(&tr));
+	find->record.causes = (struct causes){0};
+	triage_clear(&tr);
+	out_of_time = false;
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -282,6 +304,7 @@ int main(void)
 		cmocka_unit_test(pins_accept_only_their_bug),
 		cmocka_unit_test(pins_do_so_without_shrinking),
 		cmocka_unit_test(a_find_that_was_cut_short_is_resumed_once),
+		cmocka_unit_test(a_postponed_find_is_resumed_even_if_it_needs_posix),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
