@@ -11,7 +11,7 @@
 #include "tracer/preempt/spin.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/preempt/state.h"
-#include "tracer/preempt/vdso_steps.h"
+#include "tracer/guest/vdso_steps.h"
 #include "tracer/preempt/yield.h"
 
 #include <inttypes.h>

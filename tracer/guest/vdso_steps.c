@@ -1,4 +1,4 @@
-#include "tracer/preempt/vdso_steps.h"
+#include "tracer/guest/vdso_steps.h"
 
 #include "tracer/guest/vdso_image.h"
 
