@@ -83,12 +83,20 @@ static bool is_mixed(const struct printed *p, size_t at)
 	       (!closes_traceback(printed_at(p, skip(p, at + 1, "^  "))) || is_inside_traceback(p, at));
 }
 
+/* A logger may put its own words before the first line. The rest must then be an unbroken traceback. */
+static bool is_logged_traceback(const struct printed *p, size_t at)
+{
+	return text_matches(printed_at(p, at), ".Traceback \\(most recent call last\\):$", NULL) &&
+	       text_after(printed_at(p, at + 1), "  File \"") &&
+	       closes_traceback(printed_at(p, skip(p, at + 1, "^  ")));
+}
+
 /* Libraries wrap the errors of lower ones, so the last of a chain is the one that has reached the program. */
 static size_t read_python(const struct printed *p, size_t at, struct symptom *out)
 {
 	size_t end = 0;
 
-	while (text_matches(printed_at(p, at), PYTHON_TRACEBACK, NULL)) {
+	while (text_matches(printed_at(p, at), PYTHON_TRACEBACK, NULL) || is_logged_traceback(p, at)) {
 		if (is_mixed(p, at))
 			return read_mixed_python(p, at, out) ?: end;
 		end = skip(p, read_python_trace(p, at, out) + 1, "^[ \t]+[|+]|^\t|^(DETAIL|HINT|CONTEXT): ");

@@ -24,6 +24,11 @@ static const struct row {
 		 "5", "db.Gone: closed\n\tIt may have crashed."),
 	 "1!db.Gone: closed in get (api.py:5)|"},
 	{"Traceback (most recent call last):\n", "1 Traceback (most recent call last):|"},
+	{"[ERROR] GET / => " TRACEBACK("3", "db.Busy: 503") "next\n", "1!db.Busy: 503 in get (api.py:3)|1 next|"},
+	{"ERROR:root:" TRACEBACK("3", "OSError") "\nDuring handling of the above exception, another exception "
+						 "occurred:\n\n" TRACEBACK("5", "db.Gone"),
+	 "1!db.Gone in get (api.py:5)|"},
+	{"saw " OPENS "next\n", "1 saw Traceback (most recent call last):|1 next|"},
 	{OPENS FRAME("2") "-----\nINFO: served\n" FRAME("3") "KeyError: 1\n", "1!KeyError: 1 in get (api.py:3)|"},
 	{OPENS FRAME("2") "has started again\n" TRACEBACK("3", "db.EOF"),
 	 "1 Traceback (most recent call last):|1   File \"/srv/api.py\", line 2, in get|1 has started again|"
