@@ -88,7 +88,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	t->confirm = t->may_be_cut = true;
 	if (!h->o->watcher) /* it could not list an unfinished run */
 		costly_limit(&h->costly, &h->o->run, t);
-	if (h->o->likely && !h->o->run.check)
+	if (h->o->likely && !h->o->run.check && !h->o->run.strict) /* a strict pass finishes every run */
 		costly_limit_holds(&h->costly, h->source.usual_ms, t);
 	return SOURCE_TRIAL;
 }
