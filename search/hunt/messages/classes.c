@@ -203,6 +203,22 @@ void class_set_trigger(const struct message_class *cls, const struct sent_messag
 	message_set_trigger(log, m, *op.regex && head_matches(m, op.regex) ? op.regex : words.regex, first, fault);
 }
 
+static bool is_named(const struct sent_message *m)
+{
+	const struct request_operation op = message_operation(m);
+	const struct message_words words = message_words(m);
+
+	return !m->view.hides_text && (*words.regex || (*op.regex && head_matches(m, op.regex)));
+}
+
+const struct sent_message *class_named_write(const struct message_class *cls, const struct sent_message *m)
+{
+	for (const struct sent_message *at = m; at; at = log_linked(&cls->conversation->pairs, at, LINK_HEAD))
+		if (is_named(at))
+			return at;
+	return m;
+}
+
 const struct sent_message *class_request_of(const struct message_class *cls, const struct sent_message *reply)
 {
 	const struct sent_message *request = log_linked(&cls->conversation->pairs, reply, LINK_REQUEST);

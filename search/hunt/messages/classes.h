@@ -101,6 +101,8 @@ void class_set_trigger(const struct message_class *cls, const struct sent_messag
 		       struct fault_spec *fault);
 /* The request that this message of a class of replies answers. */
 const struct sent_message *class_request_of(const struct message_class *cls, const struct sent_message *reply);
+/* The message or an earlier write of its request, whichever a trigger can select by words. Otherwise the message. */
+const struct sent_message *class_named_write(const struct message_class *cls, const struct sent_message *m);
 /* Whether `m`, in the log of any run, has the ends of `own` and belongs to its class. */
 bool class_message_is_like(const struct message_class *cls, const struct sent_message *own,
 			   const struct sent_message *m);

@@ -491,6 +491,12 @@ static bool learn_attempt(struct mover *mv, const struct recipe *t, struct attem
 	return true;
 }
 
+/* A retry on a new connection can escape a trigger by position. */
+static bool may_miss_retries(const struct recipe *t, const struct attempt *a)
+{
+	return move_lasts(a->move) == LASTS_RETRIES && plan_lookup(t->applied, a->id)->spec.trigger.position > 1;
+}
+
 static void learn_attempts(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct mover *mv = self;
@@ -503,7 +509,8 @@ static void learn_attempts(void *self, struct recipe *t, const struct run_result
 		const unsigned bit = 1U << a->move;
 
 		if (is_tested) {
-			requests_count(mv, cls, a->move, outcome_of(res) == OUTCOME_PASSED);
+			if (!may_miss_retries(t, a))
+				requests_count(mv, cls, a->move, outcome_of(res) == OUTCOME_PASSED);
 			*(g->n == 1 ? &cls->hits : &cls->group_hits) |= bit;
 			continue;
 		}

@@ -324,6 +324,8 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 	const char *duration = fault_kind_duration(fault.kind);
 	const bool varies = form == move && cls->tries[move] && move != MOVE_SILENCE && move != MOVE_TIE;
 
+	if (move_lasts(form) == LASTS_RETRIES && !(fault.kind->flags & KIND_REQUEST))
+		m = class_named_write(cls, m); /* a retry may have another position in its connection */
 	class_set_trigger(cls, move_holds_reply(cls, move) ? class_request_of(cls, m) : m, &mv->h->profile.seen,
 			  &fault);
 	if (moves[move].at_reply || move_holds_reply(cls, move) || (move == MOVE_SILENCE && has_reply(cls)))

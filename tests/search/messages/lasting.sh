@@ -74,6 +74,35 @@ retries() {
 		./hunt "$worker './till 999; sleep 999' & sleep 9; ./till 1 'GET /till'" -faults lost-message
 }
 
+# Python writes a body apart from its headers. This one has no words that a trigger may show.
+bodies() {
+	cat >meter.py <<-'END'
+		import http.client, http.server, sys
+		class Handler(http.server.BaseHTTPRequestHandler):
+		    protocol_version = "HTTP/1.1"
+		    def do_GET(self):
+		        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+		        self.send_response(204)
+		        self.end_headers()
+		    do_POST = do_GET
+		if sys.argv[1:]:
+		    http.server.ThreadingHTTPServer(("127.0.0.1", 8086), Handler).serve_forever()
+		c = http.client.HTTPConnection("127.0.0.1", 8086, timeout=2)
+		def send(*request):
+		    for _ in range(40):
+		        try:
+		            c.request(*request)
+		            return c.getresponse().read() is not None
+		        except (OSError, http.client.HTTPException):
+		            c.close()
+		send("GET", "/ping")
+		print("stored" if send("POST", "/write", b"usage value=1") else "dropped")
+	END
+	answers 0 "a retry's body meets the fault on a new connection" '^output matched' \
+		simrun hunt -j 1 -seed 1 -runs 5 -dependency db -until-output '^dropped' \
+		sh -c 'SIMRUN_NODE=db /usr/bin/python3 meter.py serve & sleep 1; simrun setup-complete; /usr/bin/python3 meter.py'
+}
+
 disguises() {
 	local only=(-faults 'lost-message,lasts=retries' -shrink 0 -runs 30)
 	local https='SIMRUN_NODE=api openssl s_server -quiet -accept 127.0.0.1:7200 -WWW'
@@ -122,6 +151,6 @@ costly_failures() {
 		./hunt './till 1 || { ./naps futex 50 20000; simrun fail late; }' -faults lost-message -runs 2 -shrink 4
 }
 
-[ $# -gt 0 ] || set -- plans retries disguises silences
+[ $# -gt 0 ] || set -- plans retries bodies disguises silences
 for part; do "$part"; done
 done_testing
