@@ -71,7 +71,7 @@ answers 1 'and reproduces a failure instead' '^reproduce: .* -seed 3 ' \
 racy=(sh -c '[ $A = 1 ] || [ $(od -An -N1 -tu1 /dev/urandom) -lt 128 ] && simrun setup-complete')
 answers 2 'a set-up that fails only in some seeds is no pass' 'its values work in other seeds; repeat it with -seed [0-9]' \
 	simrun -seeds 1-16 -vary A=1,2 "${racy[@]}"
-capture simrun hunt -runs 60 -shrink 0 -vary "A=$(seq -s, 12)" "${racy[@]}"
+capture simrun hunt -j 1 -runs 150 -shrink 0 -vary "A=$(seq -s, 30)" "${racy[@]}"
 says 'a hunt tries a second seed' 'work in other seeds; repeat it with -seed [0-9]+ -env A=[0-9]+$'
 read -ra repeat < <(sed -n 's/.*repeat it with //p' "$out_file")
 exits 1 'and names the first' simrun "${repeat[@]}" "${racy[@]}"
