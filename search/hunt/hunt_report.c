@@ -118,7 +118,7 @@ static void describe_search(struct hunt *h, struct reporter *r)
 	if (!h->o->watcher && h->o->feedback && search_has_targets(h->search) &&
 	    plateau_describe(&h->plateau, &h->o->run, r->faults.kind[kind_named("power")].effective, out))
 		still_learns = false;
-	next_hunt_command(h->o, &r->faults, still_learns, scope.offers_silence, &r->next_command);
+	next_hunt_command(h->o, &r->faults, still_learns, &r->next_command);
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
 	pace_describe_expenses(&h->pace, out);
 	if (h->last_new_run && (verbose || still_learns))

@@ -14,7 +14,6 @@
 struct hunt_scope {
 	struct strvec tested, untested;
 	struct strvec opaque;           /* those untested things that also keep a find from showing its messages */
-	bool offers_silence;            /* -faults lasts=beyond-quiet would test more */
 	const char *walk;               /* the one of `tested` that describes the walk; or NULL */
 	struct request_table *requests; /* to fill; or NULL */
 };

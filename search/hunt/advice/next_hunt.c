@@ -48,7 +48,7 @@ static void add_option(struct buf *out, const char *name, const char *value)
 }
 
 void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool still_learns,
-		       bool offers_silence, struct buf *out)
+		       struct buf *out)
 {
 	const struct run_options *o = &hunt->run;
 	struct buf further = {0};
@@ -67,8 +67,6 @@ void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally
 		buf_addf(out, "-j %" PRIu64 " ", o->jobs);
 	if (!still_learns)
 		further_faults(&o->faults, faults, &further);
-	if (offers_silence && !further.len)
-		add_option(out, "faults", "lasts=beyond-quiet");
 	if (further.len)
 		buf_addf(out, "-faults %s ", further.data);
 	else

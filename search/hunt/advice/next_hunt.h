@@ -10,6 +10,6 @@
  * not tried.
  */
 void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool still_learns,
-		       bool offers_silence, struct buf *out);
+		       struct buf *out);
 
 #endif

@@ -230,8 +230,8 @@ static bool pick(const struct mover *mv, const struct attempts *g, struct attemp
 }
 
 /*
- * Two longer forms do not wait for the first pass: a write that takes effect at each retry, and the silence that the
- * user has asked for. Each route gets one try, those to dependencies first, and more while that is cheap.
+ * Two longer forms do not wait for the first pass: a write that takes effect at each retry, and the silence if the
+ * user has asked for it. Each route gets one try, those to dependencies first, and more while that is cheap.
  */
 static bool pick_lasting(const struct mover *mv, struct attempt *best)
 {
@@ -246,7 +246,7 @@ static bool pick_lasting(const struct mover *mv, struct attempt *best)
 					     !mv->h->profile.seen.node[cls->messages[0]->place.to].is_dependency;
 
 			if (score >= least || cls->tries[*move] || needs_earlier_fault(mv, cls) ||
-			    (*move != MOVE_SILENCE_BEYOND && !cls->operation.changes) ||
+			    !(*move == MOVE_SILENCE_BEYOND ? mv->h->options->faults.has_lasts : cls->operation.changes) ||
 			    !move_is_possible(mv, cls, *move))
 				continue;
 			least = score;

@@ -209,8 +209,7 @@ static bool allows_form(const struct mover *mv, enum move move)
 		    options->kind[kind].param[fault_param_index(&fault_kinds[kind], length, strlen(length))].set)
 			return false;
 	}
-	return move_lasts(move) == LASTS_RETRIES && options->preset >= LEVEL_DEFAULT && !mv->h->options->cfg.test &&
-	       (!own->on || own->added);
+	return options->preset >= LEVEL_DEFAULT && !mv->h->options->cfg.test && (!own->on || own->added);
 }
 
 void moves_begin(struct mover *mv)
@@ -405,24 +404,12 @@ static void describe_links(const struct mover *mv, struct hunt_scope *scope)
 	map_clear(&known);
 }
 
-static void offer_silence(const struct mover *mv, struct hunt_scope *scope)
-{
-	if (mv->h->focus || mv->h->options->faults.has_lasts || !mv->has_form[MOVE_LOSE_RETRIES])
-		return;
-	for (size_t i = 0; i < mv->classes.n; i++)
-		scope->offers_silence |= move_is_possible(mv, &mv->classes.v[i], MOVE_SILENCE);
-	if (scope->offers_silence)
-		strvec_add(&scope->untested,
-			   "connections that stay silent for 15 minutes (-faults lasts=beyond-quiet)");
-}
-
 void moves_describe_unused(const struct mover *mv, struct hunt_scope *scope)
 {
 	const struct fault_setting *set = &mv->h->options->faults.kind[kind_named(moves[MOVE_REPEAT].kind)];
 
 	if (!mv->h->focus)
 		describe_links(mv, scope);
-	offer_silence(mv, scope);
 	for (size_t i = 0; i < mv->classes.n && !set->on && !set->off && !mv->h->focus; i++) {
 		const struct message_place *m = &mv->classes.v[i].messages[0]->place;
 

@@ -123,9 +123,10 @@ disguises() {
 silences() {
 	local test='(./shop persist 0; : >ended) & sleep 5; simrun quiet 1h; sleep 300; [ -e ended ] || simrun fail deaf'
 
-	answers 0 'a pass offers the lasting silence' '^next: .*-faults lasts=beyond-quiet' ./hunt "$test" -env SERVER=shop
-	answers 1 'which finds a client without a timeout' 'no timeout ended the wait.*lasts=retries' ./hunt "$test" -env SERVER=shop -faults lasts=beyond-quiet
-	succeeds 'one with a timeout passes' ./hunt "$test" -env SERVER=shop -env FIXED=1 -faults lasts=beyond-quiet -runs 30
+	answers 1 'a hunt finds a client without a timeout' 'no timeout ended the wait.*lasts=retries' ./hunt "$test" -env SERVER=shop -runs 40
+	exits 1 'and does so early on request' ./hunt "$test" -env SERVER=shop -faults lasts=beyond-quiet -runs 6 -shrink 0
+	succeeds 'the named option leaves the fault out' ./hunt "$test" -env SERVER=shop -faults lasts=retries -runs 40
+	succeeds 'a client with a timeout passes' ./hunt "$test" -env SERVER=shop -env FIXED=1 -runs 40
 }
 
 slow='./till 1 || { ./naps poll 0 800' options=(-faults lost-message -shrink 0 -runs 3)
