@@ -83,6 +83,6 @@ while True:
             while True:
                 if not step(db):
                     time.sleep(0.2)
-    except psycopg.OperationalError as e:
+    except psycopg.Error as e:
         log.warning("database: %s", e)
         time.sleep(1)

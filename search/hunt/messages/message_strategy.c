@@ -246,7 +246,8 @@ static bool pick_lasting(const struct mover *mv, struct attempt *best)
 					     !mv->h->profile.seen.node[cls->messages[0]->place.to].is_dependency;
 
 			if (score >= least || cls->tries[*move] || needs_earlier_fault(mv, cls) ||
-			    !(*move == MOVE_SILENCE_BEYOND ? mv->h->options->faults.has_lasts : cls->operation.changes) ||
+			    !(*move == MOVE_SILENCE_BEYOND ? mv->h->options->faults.has_lasts
+							   : cls->operation.changes) ||
 			    !move_is_possible(mv, cls, *move))
 				continue;
 			least = score;
