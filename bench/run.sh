@@ -2,6 +2,7 @@
 # What simrun costs, as ratios: what is measured and what it is measured against run in turn, in this one run, so that the
 # machine and its load drop out. A line each; with a goal, whether it is met. -json FILE writes the figures too.
 # bench/run.sh [-json FILE] [NAME...]: only the measurements whose names begin like this.
+# CPU_TIME=1 makes this script's own timings CPU time instead of wall-clock time, for a busy machine.
 set -eu
 cd "$(dirname "$0")/.."
 simrun=${SIMRUN:-build/simrun}

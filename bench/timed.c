@@ -1,6 +1,7 @@
 /*
  * timed RUNS COMMAND...: runs the command that often and prints the fastest run's nanoseconds and the largest memory of
  * one of its processes, in kB. The fastest: other load only ever makes a run slower.
+ * With CPU_TIME=1 in the environment, the time is the CPU time of the command and of all processes that it waits for.
  */
 #define _GNU_SOURCE
 #include <fcntl.h>
@@ -15,7 +16,13 @@
 static int64_t now(void)
 {
 	struct timespec ts;
+	struct rusage ru;
 
+	if (getenv("CPU_TIME")) {
+		getrusage(RUSAGE_CHILDREN, &ru);
+		return (ru.ru_utime.tv_sec + ru.ru_stime.tv_sec) * INT64_C(1000000000) +
+		       (ru.ru_utime.tv_usec + ru.ru_stime.tv_usec) * 1000;
+	}
 	clock_gettime(CLOCK_MONOTONIC, &ts);
 	return ts.tv_sec * INT64_C(1000000000) + ts.tv_nsec;
 }
