@@ -95,6 +95,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--again", action="store_true", help="also repeat the measurements that have results")
     parser.add_argument("--prepare", action="store_true", help="only download and build")
     parser.add_argument("--table", action="store_true", help="only print the results so far")
+    parser.add_argument("--reserved", action="store_true", help="also the reserved rows; only for final figures")
     args = parser.parse_args()
     args.cache = args.cache.resolve()
     args.parts = args.parts or PARTS
@@ -103,7 +104,7 @@ def parse_arguments() -> argparse.Namespace:
 
 def main() -> int:
     args = parse_arguments()
-    rows = [row for row in read_rows() if re.search(args.names, row.name)]
+    rows = [row for row in read_rows() if re.search(args.names, row.name) and (args.reserved or not row.reserved)]
     if not rows:
         raise SystemExit(f"no row matches '{args.names}'")
     results = read_results(args.cache / "results.jsonl")

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 ROWS = Path(__file__).resolve().parent / "rows"
 CACHE = ROWS.parents[2] / "build/cache/flaky-bench"
@@ -38,6 +39,7 @@ class Row:
     fixed: str = ""
     fixed_test: str = ""
     log: str = ""
+    reserved: bool = False
     env: dict[str, str] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
@@ -63,15 +65,23 @@ class Version:
     env: dict[str, str]
 
 
+def read_tables(path: Path) -> dict[str, Any]:
+    try:
+        return tomllib.loads(path.read_text())
+    except (OSError, tomllib.TOMLDecodeError) as error:
+        raise SystemExit(f"{path}: {error}") from None
+
+
 def read_rows() -> list[Row]:
+    """A row that names its language also gets the defaults of that language's file."""
     rows = []
     for path in sorted(ROWS.glob("*.toml")):
-        try:
-            tables = tomllib.loads(path.read_text())
-        except tomllib.TOMLDecodeError as error:
-            raise SystemExit(f"{path}: {error}") from None
-        defaults = tables.pop("defaults", {})
+        tables = read_tables(path)
+        of_file = tables.pop("defaults", {})
         for name, keys in tables.items():
+            defaults = of_file
+            if "language" in keys:
+                defaults = read_tables(ROWS / f"{keys['language'].lower()}.toml")["defaults"] | of_file
             env = defaults.get("env", {}) | keys.get("env", {})
             try:
                 rows.append(Row(name, **defaults | keys | {"env": env}))
@@ -94,7 +104,7 @@ def prepare(row: Row, cache: Path, *, fixed: bool) -> Version:
     number = row.fixed if fixed else row.flaky
     directory = cache / row.name / ("fixed" if fixed else "flaky")
     env = dict(os.environ) | row.env
-    env |= {"PACKAGE": row.package, "VERSION": number, "SHARED": str(cache / "shared")}
+    env |= {"PACKAGE": row.package, "VERSION": number, "SHARED": str(cache / "shared"), "ROWS": str(ROWS)}
     env["TEST"] = row.fixed_test if fixed and row.fixed_test else row.test
     stamp, log = directory.with_suffix(".built"), directory.with_suffix(".setup.log")
     recipe = f"{row.package} {number} {row.env}\n{row.setup}"

@@ -196,7 +196,7 @@ def race_rows() -> Iterator[Row]:
 
 def flaky_rows() -> Iterator[Row]:
     for test in flaky.read_rows():
-        yield Row(test.name, "flaky", Cause("", explanation=test.cause.replace(" ", "-")), test)
+        yield Row(test.name, "flaky", Cause("", explanation=test.cause.replace(" ", "-")), test, reserved=test.reserved)
 
 
 def mutant_rows() -> Iterator[Row]:

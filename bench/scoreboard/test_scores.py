@@ -124,6 +124,7 @@ def board():
     everything = read_rows(True)
     yield "they need their flag", [row.name for row in everything if row.reserved == (row.name in listed)], []
     yield "so do six applications", sum(row.reserved for row in everything if row.family == "applications"), 6
+    yield "and ten flaky tests", sum(row.reserved for row in everything if row.family == "flaky"), 10
 
 
 with tempfile.TemporaryDirectory() as directory:
