@@ -61,8 +61,9 @@ static int liveness_within(struct parser *p, const json_t *j, void *to)
 }
 
 static const struct field liveness_fields[] = {
-	{"within", liveness_within, "\"20s\"", .help = "time limit for the workload and the final programs after faults end",
-	 .more = "At that point all faults are healed and every node is up. A program that does not finish in time fails the run with "
+	{"within", liveness_within, "\"3m\"", .help = "time limit for the workload and the final programs after faults end",
+	 .more = "At that point every node is up, and all faults are healed but a silence with lasts=beyond-quiet. "
+		 "Hunts try that, so allow more than the timeouts of your programs. A program that does not finish in time fails the run with "
 		 "class liveness, and the report shows where the threads wait."},
 	{0},
 };
@@ -418,7 +419,7 @@ static const struct field scenario_fields[] = {
 	 .init = INIT_ON,
 	 .more = "It counts from the end of setup. A run that reaches this limit is checked for deadlocks, and the report "
 		 "marks it with `hit the time horizon`."},
-	{"liveness", top_liveness, "{\"within\": \"20s\"}", .help = "time limit for the workload after faults end",
+	{"liveness", top_liveness, "{\"within\": \"3m\"}", .help = "time limit for the workload after faults end",
 	 .objects = &liveness_schema, .init = INIT_ON},
 	{"guessed_hangs", top_guessed_hangs, "\"warn\"",
 	 .help = "what a thread that only looks stuck at the end of `duration` causes: `warn`, or by default `fail`", .init = INIT_ON,

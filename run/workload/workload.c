@@ -114,6 +114,11 @@ static bool end_if_never_worked(struct workload *w, const struct client *client)
 static void begin_final_phase(struct workload *w)
 {
 	w->host->end_faults(w->host);
+	if (w->host->least_final_ns) {
+		const int64_t least_ns = w->host->least_final_ns(w->host);
+
+		w->spec.within_ns = MAX(w->spec.within_ns, least_ns);
+	}
 	workload_enter(w, PHASE_FINAL_WRITE);
 	w->phase_end_ns = w->now_ns + w->spec.within_ns;
 	/* The final write waits for the open requests, and one that a fault has stalled must not use up its time. */

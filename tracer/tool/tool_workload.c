@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "run/behaviour.h"
+#include "run/config/plan/lasting.h"
 #include "run/config/scenario.h"
 #include "kernel/wall.h"
 #include "run/exit_codes.h"
@@ -90,6 +91,18 @@ static void end_faults(struct workload_host *host)
 	phase_recovery(call_of(host)->sim, "the workload begins its final phase");
 }
 
+/* Only a timeout ends the wait on a silent connection, and a common one is a minute, as in Redis's replication. */
+static int64_t least_final_ns(struct workload_host *host)
+{
+	struct plan applied;
+	bool is_silent;
+
+	fault_applied_plan(call_of(host)->sim, &applied);
+	is_silent = plan_lasting(&applied, LASTS_BEYOND_QUIET);
+	plan_clear(&applied);
+	return is_silent ? 180 * NS_PER_S : 0;
+}
+
 static bool had_faults(struct workload_host *host)
 {
 	return stage_nodes_provoked(call_of(host)->sim);
@@ -143,6 +156,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 	struct sim *s = c->sim;
 	const struct scenario *sc = s->cfg->scenario ? s->cfg->scenario : &no_scenario;
 	struct workload_spec spec = t->workload;
+	const bool has_deadline = spec.within_ns || sc->within_ns;
 	struct guest_workload *g;
 	struct err e = {0};
 
@@ -176,6 +190,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 					 .longer_load = longer_load,
 					 .other_load = other_load,
 					 .end_faults = end_faults,
+					 .least_final_ns = has_deadline ? NULL : least_final_ns,
 					 .had_faults = had_faults};
 	g->workload = workload_new(&spec, &g->host);
 	s->res->workload.checker = workload_checker(g->workload);

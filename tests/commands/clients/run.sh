@@ -92,6 +92,9 @@ part_redis_replicas() {
 	local cut=(simrun -fault 'cut:from=a,to=b,event=setup_complete,for=2s')
 	answers 1 'redis: reads go to the replica too' '^FAIL .* linearizability: .*stale read' "${cut[@]}" ./test.sh register
 	answers 0 'redis: transactions do not' ' 0 unknown, 0 refused' "${cut[@]}" ./test.sh list-append -write-percent 20
+	local silence=(simrun -fault 'silence:on=a,peer=b,data=SADD,lasts=beyond-quiet' ./test.sh set -model set-final)
+	answers 0 "redis: the final phase outlasts a replica's timeout" '^PASS seed 1 +[67][0-9]\.' "${silence[@]}"
+	answers 1 'redis: unless the user limits it' 'did not catch up within 5s' "${silence[@]}" -within 5s
 	sed -i '2a (sleep 2; redis-cli -p 7001 failover; sleep 0.5; redis-cli -p 7002 role) \&' test.sh
 	succeeds 'redis: a failover' "${calm[@]}" ./test.sh queue -for 3s
 	says 'redis: it took place' '^master$'
