@@ -19,7 +19,7 @@ from bench.flaky.table import CACHE, Row, RowError, locked, prepare, read_rows  
 
 PARTS = ["simrun", "native", "fixed"]
 
-Results = dict[tuple[str, str], Result]  # by row and part
+Results = dict[tuple[str, str], Result]  # by row and part; a part may end with the options of its search
 
 
 def read_results(path: Path) -> Results:
@@ -28,12 +28,21 @@ def read_results(path: Path) -> Results:
     return {(record["row"], record["part"]): Result(**record["result"]) for record in records}
 
 
-def measure(row: Row, part: str, args: argparse.Namespace) -> Result:
+def measure(row: Row, part: str, options: list[str], args: argparse.Namespace) -> Result:
     cpu_seconds = args.fixed_budget if part == "fixed" and args.fixed_budget else args.budget
     budget = Budget(cpu_seconds, max(round(cpu_seconds * args.wall_factor), 1))
     version = prepare(row, args.cache, fixed=part == "fixed")
-    extra = ["-fail-on", "likely"] if args.likely else []
+    extra = [*options, "-fail-on", "likely"] if args.likely else options
     return natively(version, budget) if part == "native" else under_simrun(version, budget, extra=extra)
+
+
+def searches(part: str, args: argparse.Namespace) -> dict[str, list[str]]:
+    """The options of each search, by the name of its result."""
+    if part == "native":
+        return {part: []}
+    shrink = ["-shrink", "0"] if args.no_shrink else []
+    lists = [["-seed", str(seed + 1), *shrink] for seed in range(args.seeds)] or [shrink]
+    return {" ".join([part, *options]): options for options in lists}
 
 
 def measure_row(row: Row, results: Results, args: argparse.Namespace) -> None:
@@ -42,11 +51,14 @@ def measure_row(row: Row, results: Results, args: argparse.Namespace) -> None:
             continue
         if args.prepare:
             prepare(row, args.cache, fixed=part == "fixed")
-        elif args.again or (row.name, part) not in results:
-            result = results[row.name, part] = measure(row, part, args)
-            with (args.cache / "results.jsonl").open("a") as log:
-                print(json.dumps({"row": row.name, "part": part, "result": asdict(result)}), file=log)
-            print(f"{row.name}, {part}: {cell(result)}", file=sys.stderr)
+            continue
+        for name, options in searches(part, args).items():
+            if (row.name, name) in results and not args.again:
+                continue
+            result = results[row.name, name] = measure(row, part, options, args)
+            with (args.cache / args.results).open("a") as log:
+                print(json.dumps({"row": row.name, "part": name, "result": asdict(result)}), file=log)
+            print(f"{row.name}, {name}: {cell(result)}", file=sys.stderr)
 
 
 def cell(result: Result | None) -> str:
@@ -83,6 +95,17 @@ def print_table(rows: list[Row], results: Results) -> None:
     print(f"finds of simrun that name a function that the fix changed: {named}")
 
 
+def print_searches(rows: list[Row], results: Results, names: list[str]) -> None:
+    print(f"| Row | {' | '.join(names)} |")
+    print("|---" * (1 + len(names)) + "|")
+    for row in rows:
+        print(f"| {row.name} | {' | '.join(cell(results.get((row.name, name))) for name in names)} |")
+    print()
+    for name in names:
+        measured = [results[row.name, name] for row in rows if (row.name, name) in results]
+        print(f"{name}: {sum(result.found for result in measured)} found of {len(measured)}")
+
+
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("names", nargs="?", default="", help="a regular expression for the rows")
@@ -92,6 +115,9 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--wall-factor", type=float, default=8, help="the wall-clock limit, in budgets; default 8")
     parser.add_argument("--part", dest="parts", action="append", choices=PARTS, help="measure only this; repeatable")
     parser.add_argument("--likely", action="store_true", help="go on after a find that is not likely")
+    parser.add_argument("--seeds", type=int, default=0, metavar="N", help="search with each of the seeds 1 to N")
+    parser.add_argument("--no-shrink", action="store_true", help="do not shrink finds")
+    parser.add_argument("--results", default="results.jsonl", help="the file in the cache; use one for each binary")
     parser.add_argument("--again", action="store_true", help="also repeat the measurements that have results")
     parser.add_argument("--prepare", action="store_true", help="only download and build")
     parser.add_argument("--table", action="store_true", help="only print the results so far")
@@ -107,7 +133,7 @@ def main() -> int:
     rows = [row for row in read_rows() if re.search(args.names, row.name) and (args.reserved or not row.reserved)]
     if not rows:
         raise SystemExit(f"no row matches '{args.names}'")
-    results = read_results(args.cache / "results.jsonl")
+    results = read_results(args.cache / args.results)
     status = 0
     for row in [] if args.table else rows:
         try:
@@ -116,7 +142,11 @@ def main() -> int:
         except RowError as error:
             print(f"{row.name}: {error}", file=sys.stderr)
             status = 1
-    if not args.prepare:
+    if args.prepare:
+        return status
+    if args.seeds or args.no_shrink:
+        print_searches(rows, results, [name for part in args.parts for name in searches(part, args)])
+    else:
         print_table(rows, results)
     return status
 
