@@ -75,7 +75,10 @@ static void load_page(struct sim *s, struct task *t)
 	p->cpu = thread_cpu(t->thread);
 	count_load(s, t);
 	load_clock(s, t);
-	ticks_load(s, t);
+	s->reads_trap = ticks_need_reads(s, t);
+	s->reads_trap |= sync_counts_clock_reads(s, t);
+	if (s->reads_trap)
+		p->limit_ns = p->boot_ns;
 	meter_load(s, t);
 }
 

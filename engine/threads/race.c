@@ -405,6 +405,60 @@ bool race_has_conflict(const struct cause *cause)
 	return false;
 }
 
+/* Whether a thread is held after a clock read, and no hold has let another thread make a conflicting access. */
+static bool are_ticks(const json_t *holds)
+{
+	bool has_read = false, has_conflict = false;
+
+	for (size_t i = 0; i < json_array_size(holds); i++) {
+		struct parked p;
+
+		read_parked(&p, json_array_get(holds, i));
+		has_read |= has(p.hold.json, "at", "clock-read");
+		has_conflict |= is_own_conflict(&p, BEFORE) || is_own_conflict(&p, AFTER);
+		clear_parked(&p);
+	}
+	return has_read && !has_conflict;
+}
+
+static void say_tick(struct cause *cause, const struct parked *p)
+{
+	const int count = (int)json_number_at(p->hold.json, "holds");
+	const bool is_read = has(p->hold.json, "at", "clock-read");
+	struct buf text = {0};
+	char duration[32];
+
+	duration_print(json_number_at(p->hold.json, "hold_ns"), duration, sizeof duration);
+	if (!is_read)
+		buf_addf(&text, "a delay of %s shifts the clock", duration);
+	else if (count > 1)
+		buf_addf(&text, "%s pass after each of %d reads", duration, count);
+	else
+		buf_addf(&text, "%s pass after a read", duration);
+	if (is_read && p->hold.at && p->hold.at->line) { /* else it is probably an engine such as V8 */
+		buf_adds(&text, count > 1 ? ", one of them in " : " in ");
+		stack_short(&p->hold.stack, FRAMES_SHOWN, &text);
+	}
+	cause_say(cause, "  %s", text.data);
+	buf_clear(&text);
+}
+
+static void add_ticks(json_t *holds, struct causes *out)
+{
+	struct cause *cause = causes_add(out, "tick");
+
+	cause->disturbs = true;
+	cause->details = json_pack("{s:O}", "holds", holds);
+	cause_say(cause, "needs a tick: fails if time passes after a read of the clock");
+	for (size_t i = 0; i < json_array_size(holds); i++) {
+		struct parked p;
+
+		read_parked(&p, json_array_get(holds, i));
+		say_tick(cause, &p);
+		clear_parked(&p);
+	}
+}
+
 void race_add_cause(const json_t *threads, struct causes *out)
 {
 	json_t *holds = json_object_get(threads, "holds"), *ranges;
@@ -415,6 +469,10 @@ void race_add_cause(const json_t *threads, struct causes *out)
 		add_preemptions(json_object_get(threads, "preemptions"), out);
 	if (!json_array_size(holds))
 		return;
+	if (are_ticks(holds)) {
+		add_ticks(holds, out);
+		return;
+	}
 	cause = causes_add(out, CAUSE_RACE);
 	cause->details = json_pack("{s:O,s:[]}", "holds", holds, "variables");
 	ranges = json_array();

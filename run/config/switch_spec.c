@@ -16,7 +16,7 @@
 #define USER_ADDRESS_MAX ((int64_t)ARCH_ADDRESS_END - 1)
 #define HOLD_MAX_NS (INT64_C(86400) * 1000000000)
 
-static const char *const at_names[] = {"code", "start", "exit", "step", "access"};
+static const char *const at_names[] = {"code", "start", "exit", "step", "access", "clock-read"};
 
 #define SPEC(member) offsetof(struct switch_spec, member)
 static const struct member {
@@ -98,7 +98,7 @@ int switch_spec_read(const json_t *j, struct switch_spec *out, struct err *e)
 
 	*out = (struct switch_spec){.at = (enum switch_at)at, .pass = 1, .hold_ns = DEFAULT_HOLD_NS};
 	if (at == ARRAY_LEN(at_names))
-		return err_set(e, 0, "'at' must be code, start, exit, step or access");
+		return err_set(e, 0, "'at' must be code, start, exit, step, access or clock-read");
 	out->quiet = json_is_true(json_object_get(j, "quiet"));
 	out->stall = json_is_true(json_object_get(j, "stall"));
 	out->whole_process = out->stall && json_is_true(json_object_get(j, "whole_process"));
@@ -263,7 +263,7 @@ static int parse_settings(json_t *j, char *text, struct err *e)
 	if (!json_object_get(j, "at"))
 		return err_set(
 			e, 0,
-			"'at' is missing; expected FUNCTION, SOURCE:LINE, 0xADDRESS, start, exit, step or access");
+			"'at' is missing; expected FUNCTION, SOURCE:LINE, 0xADDRESS, start, exit, step, access or clock-read");
 	return switch_spec_read(j, &spec, e);
 }
 

@@ -15,11 +15,12 @@
 enum { SWITCHES_MAX = 128, SWITCH_PASS_MAX = 1000000 };
 
 enum switch_at {
-	SWITCH_AT_CODE,   /* before an instruction */
-	SWITCH_AT_START,  /* before the first instruction of a new thread or process */
-	SWITCH_AT_EXIT,   /* before exit_group() ends a process that has other threads */
-	SWITCH_AT_STEP,   /* before any time slice */
-	SWITCH_AT_ACCESS, /* after a read or write of the byte at `data` */
+	SWITCH_AT_CODE,       /* before an instruction */
+	SWITCH_AT_START,      /* before the first instruction of a new thread or process */
+	SWITCH_AT_EXIT,       /* before exit_group() ends a process that has other threads */
+	SWITCH_AT_STEP,       /* before any time slice */
+	SWITCH_AT_ACCESS,     /* after a read or write of the byte at `data` */
+	SWITCH_AT_CLOCK_READ, /* after a read of a clock */
 };
 
 /*

@@ -91,6 +91,8 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	vary(o, pass, &t->cfg);
 	if (w->run->clock)
 		dimensions_copy(DIMENSIONS_OF_CLOCK | DIMENSION_CPUS, &t->cfg, w->run->clock);
+	if (w->run->clock && json_is_array(w->run->clock->switches))
+		t->cfg.switches = w->run->clock->switches;
 	if (pass->pass_seed)
 		begin_after_loading(w, t);
 	t->cfg.log_turns = w->run->logs_turns;

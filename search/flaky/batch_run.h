@@ -14,7 +14,7 @@ enum batch_end {
 struct batch_run {
 	/* Set by the caller. */
 	struct pass *pass;              /* gets its usual date, if it has none */
-	const struct run_config *clock; /* its clock and CPUs replace those of the pass; may be NULL */
+	const struct run_config *clock; /* its clock, CPUs and switches replace those of the pass; may be NULL */
 	int64_t patience_ms;            /* for one test; 0: -timeout */
 	int64_t deadline_ms;            /* as sweep_now_ms(); 0: none */
 	int64_t timeout_s;              /* for the whole run, in place of `patience_ms`; 0: none */

@@ -10,8 +10,10 @@
 #include <string.h>
 
 enum {
-	FIRST_RUNS = 5,                /* the plain run, a thread profile, two runs that use it, and the first stall */
-	LATER_RUNS = 8,                /* at least, because each hunt repeats the plain run and the profile */
+	FIRST_RUNS = 5, /* the plain run, a thread profile, two runs that use it, and the first stall */
+	LATER_RUNS = 8, /* at least, because each hunt repeats the plain run and the profile */
+	SAMPLE_RUNS = 8,
+	LONE_RUNS = 64,                /* of the first hunt of a test without a suite */
 	PASS_SHARE = 3,                /* of -runs */
 	REPORTED_SHARE = 3,            /* of -for or -runs, for the first hunts of the tests of -failed */
 	UNTIL_ITS_TIME_ENDS = 1000000, /* runs */
@@ -102,9 +104,20 @@ static bool is_only_possible(const struct test_record *test)
 	return test->result == TEST_FLAKY && test->likelihood == LIKELIHOOD_POSSIBLE;
 }
 
+static uint64_t full_hunts(const struct test_record *test)
+{
+	return test->hunts - (test->hunts && test->was_sampled);
+}
+
+/* Its passes only vary the clock, and it takes no time from another test. With -runs, a shard must not change that. */
+static bool is_on_its_own(const struct suite *s, const struct test_record *test)
+{
+	return (s->n == 1 || !s->o->run.for_s) && test->batch && batch_is_lone(s, test->batch);
+}
+
 static bool awaits_first_hunt(const struct suite *s, const struct test_record *test)
 {
-	return !test->hunts && !test->abandoned_ms && may_hunt(s, test);
+	return !full_hunts(test) && !test->abandoned_ms && may_hunt(s, test);
 }
 
 void plan_mark_unhunted(const struct suite *s)
@@ -170,9 +183,23 @@ static int by_promise(const void *a, const void *b)
 static uint64_t first_runs(const struct suite *s, const struct test_record *test)
 {
 	if (!reproduction_is_sought(test))
-		return FIRST_RUNS;
+		return is_on_its_own(s, test) ? LONE_RUNS : FIRST_RUNS;
 	return s->o->run.for_s && !s->o->run.max_runs ? UNTIL_ITS_TIME_ENDS
 						      : MAX(s->o->run.max_runs / REPORTED_SHARE, (uint64_t)FIRST_RUNS);
+}
+
+void plan_samples(struct tasks *out, const struct suite *s)
+{
+	for (size_t i = 0; i < s->n; i++) {
+		struct test_record *test = s->tests[i];
+
+		test->was_sampled = reproduction_is_sought(test) && awaits_first_hunt(s, test) &&
+				    plan_passes_allowed(s, test->batch) && !batch_is_lone(s, test->batch) &&
+				    first_runs(s, test) / 2 > SAMPLE_RUNS;
+		if (test->was_sampled)
+			ARRAY_APPEND(out->v, out->n,
+				     (struct task){.test = test, .runs = SAMPLE_RUNS, .skips_profiles = true});
+	}
 }
 
 void plan_first_hunts(struct tasks *out, const struct suite *s, enum claim least)
@@ -244,7 +271,7 @@ void plan_later_hunts(struct tasks *out, const struct suite *s, int64_t round_ms
 	while (s->o->run.for_s && !out->n && share_time(out, s, round_us, left_ms * 1000))
 		;
 	for (size_t i = 0; !s->o->run.for_s && i < s->n; i++)
-		if (s->tests[i]->hunts == 1 && weight(s, s->tests[i], INT64_MAX))
+		if (full_hunts(s->tests[i]) == 1 && weight(s, s->tests[i], INT64_MAX))
 			add_hunt(out, s, s->tests[i], UINT64_MAX);
 }
 
@@ -318,22 +345,24 @@ bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 	int64_t ms;
 
 	/* A first hunt has few stalls, so it leaves the long ones to the next, if -runs allows one. */
-	h->likely = test_record_likely_search(test, !test->hunts && runs_left(s, test) >= h->runs + FIRST_RUNS);
+	h->likely = test_record_likely_search(
+		test, !test->hunts && runs_left(s, test) >= MIN(h->runs, (uint64_t)FIRST_RUNS) + FIRST_RUNS);
 	h->aim = aim_of(test);
+	h->ends_at_failure = !test->hunts && is_on_its_own(s, test);
 	h->likely.suspects_wait = suspects_wait(s, test);
 	/* A find beyond -max-stall is only listed. It must not delay the first round, and one is enough. */
-	h->skips_long_stalls = (!test->hunts && run->for_s) || test_record_has_tolerated(test);
+	h->skips_long_stalls = (!full_hunts(test) && run->for_s) || test_record_has_tolerated(test);
 	if (!run->for_s)
 		return true;
 	/* Later runs may cost far more than the first ones, and must not take the time of the other tests. */
 	ms = test->hunts ? MIN(left_ms, MAX(2 * cost_us(test, h->runs) / 1000, left_ms / 4)) : left_ms;
 	if (!test->hunts && test->searched)
 		ms = MIN(ms, run->for_s * 1000 / 8);
-	if (h->likely.report) { /* its explanation is what the command is for */
-		h->search_ms = test->hunts ? ms
-					   : MIN(run->for_s * 1000 * MIN((int64_t)run->jobs, count_hunted(s)) /
-							 count_hunted(s) / REPORTED_SHARE,
-						 left_ms);
+	if (h->likely.report || h->ends_at_failure) { /* its explanation is what the command is for */
+		h->search_ms = full_hunts(test) ? ms
+						: MIN(run->for_s * 1000 * MIN((int64_t)run->jobs, count_hunted(s)) /
+							      count_hunted(s) / REPORTED_SHARE,
+						      left_ms);
 		ms = left_ms;
 	}
 	h->for_s = MAX((ms + 999) / 1000, (int64_t)1);

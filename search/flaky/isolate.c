@@ -21,6 +21,7 @@
 #include "search/flaky/likely_reason.h"
 #include "search/flaky/runners/runner.h"
 #include "search/flaky/suite_report.h"
+#include "search/hunt/noise/noise.h"
 #include "search/shrink/subject.h"
 
 #include <stdlib.h>
@@ -44,6 +45,7 @@ struct isolation {
 	json_t *account;
 	uint64_t passed_alone;
 	bool is_confirmed;  /* the pass also fails with the usual clock */
+	bool needed_noise;  /* to pass alone */
 	bool needs_company; /* a cause names the other tests of the best run */
 	struct find *find;
 };
@@ -240,6 +242,13 @@ static bool passes_alone(struct isolation *x)
 		if (answer != ANSWER_FAILS)
 			break;
 	}
+	for (unsigned n = 0; answer == ANSWER_FAILS && (c.cfg.switches = noise_for_passing(x->s->o, n)); n++) {
+		c.cfg.seed++;
+		answer = subject_probe(&x->sh, &c);
+		json_decref(c.cfg.switches);
+		failed += answer == ANSWER_FAILS;
+		x->needed_noise = answer == ANSWER_PASSES;
+	}
 	account_set_number(x->account, ACCOUNT_FAILED_ALONE, failed);
 	x->passed_alone = answer == ANSWER_PASSES;
 	return x->passed_alone;
@@ -376,6 +385,8 @@ static bool make_find(struct isolation *x, bool shrinks)
 		if (shrinks && x->s->o->shrink_runs && !shrinker_out_of_time(&x->sh) && !x->en.tally.signal &&
 		    verdict_status(x->find->record.failure.cls) == STATUS_FAIL)
 			shrink_schedule(x, &notes, &all);
+		if (x->needed_noise && !all.n)
+			find_say(&notes, NOISE_PASSES_TEXT);
 		find_lines_clear(&x->find->record.notes);
 		causes_clear(&x->find->record.causes);
 		x->find->record.notes = notes;

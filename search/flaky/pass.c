@@ -1,5 +1,6 @@
 #include "search/flaky/pass.h"
 
+#include "engine/report/report_output.h"
 #include "run/host_files/epoch.h"
 #include "run/result.h"
 #include "search/flaky/account.h"
@@ -232,7 +233,8 @@ static void judge_sharing(struct reading *r, const struct batch_run *run, const 
 	r->never_asked = run->shares_loading && !t->res.test_was_read;
 	account_set_if(r->account, ACCOUNT_MAY_SHARE,
 		       !run->pass->number && unit->runner->asks && !(unit->flags & UNIT_OPAQUE) &&
-			       t->res.calls >= SHARED_CALLS_MIN && t->cfg.epoch_s < EPOCH_LATEST_FILE);
+			       (t->res.calls >= SHARED_CALLS_MIN || batch_is_lone(r->s, run->pass->batch)) &&
+			       t->cfg.epoch_s < EPOCH_LATEST_FILE);
 	account_set_if(r->account, ACCOUNT_ENDS_SHARING,
 		       t->res.branch.is_branch && !t->cfg.ticks && t->res.branch.from_syscall < t->res.calls / 3);
 }
@@ -277,6 +279,8 @@ static void see(struct batch_run *run, struct trial *t)
 	account_set_if(r->account, ACCOUNT_CLEAN, run->end == BATCH_ENDED && t->res.cls == CLASS_PASS);
 	account_set_number(r->account, ACCOUNT_EPOCH_S, (uint64_t)run->pass->epoch_s);
 	account_set_number(r->account, ACCOUNT_VIRTUAL_NS, (uint64_t)t->res.virtual_ns);
+	if (r->s->o->run.cfg.verbose)
+		report_all_output(stderr, t->cfg.output_fd);
 	free(r->events.v);
 }
 
@@ -566,6 +570,7 @@ struct pass *pass_add(struct suite *s, struct pass *pass, const json_t *account)
 	if (!pass->number) {
 		pass->batch->epoch_s = MAX(pass->batch->epoch_s, pass->epoch_s);
 		pass->batch->usual_ms += pass->ms;
+		pass->batch->first_was_cut = account_number(account, ACCOUNT_END) == BATCH_CUT;
 		pass->batch->clock.usual_ns += (int64_t)account_number(account, ACCOUNT_VIRTUAL_NS);
 	}
 	for (size_t i = 0; i < json_array_size(tests); i++)

@@ -101,3 +101,11 @@ void pass_return_numbers(const struct pass *first, uint64_t used)
 	if (first->is_planned && batch->earlier_passes + batch->passes == first->number + first->followers + 1)
 		batch->passes -= first->followers + 1 - used;
 }
+
+void pass_forget_cut_first(struct batch *batch)
+{
+	if (!batch->first_was_cut)
+		return;
+	batch->passes = 0;
+	batch->usual_ms = batch->clock.usual_ns = 0;
+}

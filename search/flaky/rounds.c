@@ -17,6 +17,7 @@
 
 enum {
 	OPENING_PASSES = 10,
+	SAMPLE_PASSES = 4,
 	FOLLOWERS_SHARE = 4,     /* a pass and its followers may take as long as so many plain runs */
 	GROWTH = 3,              /* a round gets this many times what all earlier ones took */
 	PASS_SHARE = 4,          /* of a round's time */
@@ -43,8 +44,9 @@ struct rounds {
 	bool estimates, hurried;
 	bool overtime; /* tasks may start after the budget */
 	int64_t started_ms, tasks_started_ms;
-	int64_t owed_ms;   /* to hunts */
-	int64_t passes_ms; /* that passes have taken */
+	int64_t owed_ms;       /* to hunts */
+	int64_t passes_ms;     /* that passes have taken */
+	int64_t passes_max_ms; /* with -failed */
 	sigset_t awaited, old_mask;
 };
 
@@ -84,7 +86,7 @@ static int64_t left_for_passes_ms(const struct rounds *r)
 {
 	for (size_t i = 0; r->run->for_s && r->s->limits.failed_natively && i < r->s->n; i++)
 		if (r->s->tests[i]->hunts && test_record_wants_hunt(r->s->tests[i]))
-			return r->run->for_s * 1000 / REPORTED_PASS_SHARE - r->passes_ms;
+			return r->passes_max_ms - r->passes_ms;
 	return NO_LIMIT;
 }
 
@@ -415,12 +417,30 @@ static bool has_time_for_second_passes(const struct rounds *r)
 	return !r->run->for_s || MAX(sum_ms / (int64_t)r->run->jobs, longest_ms) < left_ms(r);
 }
 
+/*
+ * A reported test may fail at once, alone or as the job ran it. So a few runs of both kinds come first, at equal cost.
+ * Most other failures need no other test, and a hunt's runs are cheaper.
+ */
+static void seek_reported(struct rounds *r)
+{
+	const int64_t share_ms = r->run->for_s * 1000 / REPORTED_PASS_SHARE;
+
+	plan_samples(&r->tasks, r->s);
+	if (run_tasks(r, NO_LIMIT)) {
+		r->passes_max_ms = MIN(elapsed_ms(r), share_ms);
+		run_passes(r, SAMPLE_PASSES, false, NO_LIMIT);
+		for (size_t i = 0; i < r->s->nbatches; i++)
+			pass_forget_cut_first(r->s->batches[i]);
+	}
+	r->passes_max_ms = share_ms;
+	plan_first_hunts(&r->tasks, r->s, CLAIM_NEEDED);
+	run_tasks(r, NO_LIMIT);
+}
+
 static void first_round(struct rounds *r)
 {
-	if (r->s->limits.failed_natively) { /* most failures need no other test, and a hunt's runs are cheaper */
-		plan_first_hunts(&r->tasks, r->s, CLAIM_NEEDED);
-		run_tasks(r, NO_LIMIT);
-	}
+	if (r->s->limits.failed_natively)
+		seek_reported(r);
 	run_passes(r, 1, false, NO_LIMIT);
 	plan_first_hunts(&r->tasks, r->s, CLAIM_NEEDED);
 	r->estimates = true;

@@ -22,6 +22,7 @@ struct batch {
 	uint64_t passes;         /* that were planned */
 	uint64_t earlier_passes; /* by the corpus */
 	uint64_t clean_runs;     /* without a failure outside the tests */
+	bool first_was_cut;      /* a time limit has ended its first pass */
 	bool shares_loading;     /* its passes gain by a snapshot after loading */
 	bool wants_hunts;        /* a test has failed, or has had threads, timers or sockets */
 };

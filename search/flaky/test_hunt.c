@@ -8,6 +8,7 @@
 #include "search/flaky/hunt_plan.h"
 #include "search/flaky/likely_reason.h"
 #include "search/flaky/origin.h"
+#include "search/hunt/noise/noise.h"
 #include "search/hunt/recipe.h"
 #include "search/flaky/results/test_results.h"
 
@@ -19,7 +20,7 @@ enum { SEED_LIMIT = 1000000, SLEEP_NS = 1000000 };
 struct account {
 	const struct task *hunt;
 	json_t *j;
-	unsigned usual_cpus;
+	unsigned usual_cpus, profiles;
 	timer_t patience; /* sends SIGTERM, which ends a hunt in good order */
 	bool has_timer, has_failed;
 	bool has_pins; /* without them, trial.known only means that the symptom has a find */
@@ -53,8 +54,11 @@ static bool has_patience(struct account *a, const struct trial *t)
  */
 static bool settles_test(const struct task *h, const struct trial *t)
 {
-	return h->for_s && h->test->hunts && t->run > 1 && t->kept && !t->known &&
-	       outcome_of(&t->res) == OUTCOME_FAILED && recipe_stall_ns(t->user) <= LIKELY_DELAY_NS &&
+	if (t->run == 1 || !t->kept || t->known || outcome_of(&t->res) != OUTCOME_FAILED)
+		return false;
+	if (h->ends_at_failure)
+		return true;
+	return h->for_s && h->test->hunts && recipe_stall_ns(t->user) <= LIKELY_DELAY_NS &&
 	       !plan_has_fault(&((const struct recipe *)t->user)->plan);
 }
 
@@ -88,10 +92,10 @@ static bool ends_search(struct account *a, const struct trial *t)
 {
 	const struct task *h = a->hunt;
 
-	if (!h->likely.report)
-		return needs_likely_reply(t) || settles_test(h, t);
+	if (!h->likely.report && (needs_likely_reply(t) || settles_test(h, t)))
+		return true;
 	/* A first run that fails has yet to be tried with other seeds. */
-	return (reproduces(a, t) && t->run > 1) ||
+	return (h->likely.report && reproduces(a, t) && t->run > 1) ||
 	       (h->search_ms && t->run >= HURRIED_RUNS && sweep_now_ms() - h->started_ms >= h->search_ms);
 }
 
@@ -110,6 +114,8 @@ static bool see_run(void *ctx, const struct trial *t)
 	const bool no_test = first_passed && gaps_have(&t->res.gaps, GAP_NO_TEST);
 	const bool skipped = no_test || state == STATE_SKIPPED || (state == STATE_WAITING && test->passes) ||
 			     (first_passed && gaps_have(&t->res.gaps, GAP_ALL_SKIPPED));
+	const bool has_held =
+		((const struct recipe *)t->user)->chosen_by != &noise_strategy && threads_first_hold_ns(threads) >= 0;
 	struct buf why = {0};
 
 	if (t->run == 1) {
@@ -122,10 +128,10 @@ static bool see_run(void *ctx, const struct trial *t)
 		outcome_describe(&t->res, &why);
 		account_set_text(j, ACCOUNT_UNDECIDED, &why);
 	}
-	account_set_if(j, ACCOUNT_HAS_THREADS, threads_first_hold_ns(threads) >= 0);
+	account_set_if(j, ACCOUNT_HAS_THREADS, has_held);
 	account_set_if(j, ACCOUNT_HAS_CONFLICTS,
 		       json_array_size(json_object_get(json_object_get(threads, "profile"), "conflicts")));
-	if (t->run <= TEST_OPENING_RUNS)
+	if (t->run == 1 || (t->cfg.thread_profile && !((struct account *)ctx)->profiles++))
 		account_set_number(j, ACCOUNT_OPENING_MS,
 				   account_number(j, ACCOUNT_OPENING_MS) + (uint64_t)t->res.real_ms);
 	account_set_if(j, ACCOUNT_STUCK_ON_ONE_CPU,
@@ -136,7 +142,7 @@ static bool see_run(void *ctx, const struct trial *t)
 	account_set_if(j, ACCOUNT_NO_TEST, no_test);
 	count_run(j, ACCOUNT_DROPPED_RUNS, t->res.spun_in_hold);
 	count_run(j, ACCOUNT_STALLED_RUNS, recipe_stall_ns(t->user) > 0);
-	count_run(j, ACCOUNT_SWITCHED_RUNS, !recipe_stall_ns(t->user) && threads_first_hold_ns(threads) >= 0);
+	count_run(j, ACCOUNT_SWITCHED_RUNS, !recipe_stall_ns(t->user) && has_held);
 	buf_clear(&why);
 	json_decref(threads);
 	return has_patience(ctx, t) && !ends_search(ctx, t) && !skipped;
@@ -178,6 +184,8 @@ static void see_end(void *ctx, const struct hunt_summary *s)
 	account_set(a->j, ACCOUNT_ERROR, json_bytes(s->error, strlen(s->error)));
 	if (s->walk)
 		account_set(a->j, ACCOUNT_WALK, json_string(s->walk));
+	for (size_t i = 0; s->needed_noise && i < s->finds->n; i++)
+		find_say(&s->finds->v[i]->record.notes, NOISE_PASSES_TEXT);
 	add_finds(a, s->finds);
 	json_dumpfd(a->j, a->hunt->account, JSON_COMPACT);
 }
@@ -209,6 +217,7 @@ int test_hunt(const struct task *h, const struct suite *s)
 	o->run.files.stored = 0;
 	o->watcher = &watcher;
 	o->skips_long_stalls = h->skips_long_stalls;
+	o->skips_profiles = h->skips_profiles;
 	o->likely = &h->likely;
 	o->aim = &h->aim;
 	o->series_s = h->series_s;

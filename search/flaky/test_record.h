@@ -26,7 +26,7 @@ enum test_result {
 /* -fail-on: which flaky tests fail the command. */
 enum fail_on { FAIL_ON_ANY, FAIL_ON_LIKELY };
 
-/* Each hunt begins with the plain run and a thread profile, which can cost as much as dozens of other runs. */
+/* Each hunt repeats the plain run and a thread profile, which can cost as much as dozens of other runs. */
 enum { TEST_OPENING_RUNS = 2 };
 
 /* Why a test is to be isolated. A later one replaces an earlier one. */
@@ -115,6 +115,7 @@ struct test_record {
 	bool has_timers;
 	unsigned activities;                    /* of run_events.h, in its first pass */
 	uint64_t turns;                         /* of threads, in that pass */
+	bool was_sampled;                       /* its first hunt was that of plan_samples() */
 	bool was_hunted;                        /* beyond the plain run with which a hunt begins */
 	bool lacks_hunt;                        /* it is a suspect, and the search has ended */
 	bool may_lack_hunt;                     /* the same for another test with has_threads */

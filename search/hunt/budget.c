@@ -46,8 +46,8 @@ enum {
 	FIRST_RUNS = 32,   /* they go without extensions, and without what costs several runs */
 	THRIFTY_RUNS = 16, /* so many expensive runs have few restarts */
 	FREE_STARTUP_COST = 12000,
-	FIRST_LOADING_GAP = 6,
-	PLAIN_LOADINGS = 10, /* in a row, for a test without threads or timers; a job can keep 16 families */
+	FIRST_LOADING_GAP = 16,
+	AIMED_RUNS = 5, /* a test's first profile and the runs that use it */
 };
 
 static bool is_client(const struct system_traits *traits)
@@ -69,8 +69,8 @@ void budget_divide(struct budget *b, const struct system_traits *traits, struct 
 	b->usual_cost = (double)traits->calls + start_calls;
 	b->costs = costs;
 	b->free_credit = costs.has_known_end ? 0 : FREE_STARTUP_COST - 2 * costs.startup;
-	b->loading_gap = costs.has_work ? FIRST_LOADING_GAP : 1;
-	b->next_loading = costs.has_work ? FIRST_LOADING_GAP : 3; /* the second run is the thread profile */
+	b->loading_gap = costs.has_work ? FIRST_LOADING_GAP : 2;
+	b->next_loading = costs.has_work ? FIRST_LOADING_GAP : 3;
 	for (enum part part = 0; part < PARTS_WITH_SHARE; part++)
 		b->share[part] = own[part] + (is_client(traits) ? shares[DEPENDENCY][part] : 0);
 }
@@ -162,6 +162,26 @@ void budget_count_run(struct budget *b, uint64_t calls)
 
 /* ---- what waits ---- */
 
+/* A short hunt keeps most of its runs for aimed switches, unless a profile would see only the runtime's own code. */
+void budget_open_with_noise(struct budget *b, enum test_code code)
+{
+	static const int64_t profile_costs[] = {
+		[CODE_IS_HOOKED] = 3000, [CODE_IS_NATIVE] = 8000, [CODE_IS_GENERATED] = 80000};
+
+	b->opening_runs = 1 + (uint64_t)(profile_costs[code] / (b->costs.rest + (int64_t)start_calls));
+	if (b->limits.runs && code != CODE_IS_GENERATED)
+		b->opening_runs = MIN(b->opening_runs, b->limits.runs / 4);
+	if (code != CODE_IS_NATIVE) /* syscalls do not show what such a start-up computes */
+		b->free_credit = 0;
+	if (b->limits.skips_profiles)
+		b->opening_runs = UINT64_MAX;
+}
+
+bool budget_affords_noise(const struct budget *b)
+{
+	return b->runs < b->opening_runs || b->runs - b->opening_runs >= AIMED_RUNS;
+}
+
 /* Whether the hunt is still too young for anything that costs a start-up of its own. */
 static bool avoids_startups(const struct budget *b)
 {
@@ -175,7 +195,7 @@ static bool avoids_startups(const struct budget *b)
 bool budget_may_test_threads(const struct budget *b, bool needs_startup)
 {
 	if (!b->traits.has_targets || b->limits.has_focus)
-		return true;
+		return b->runs >= b->opening_runs;
 	if (system_is_application(&b->traits) && b->traits.has_sending_threads)
 		return !(needs_startup && avoids_startups(b));
 	return b->runs >= (b->traits.is_cluster ? 2 * FIRST_RUNS : FIRST_RUNS);
@@ -235,15 +255,15 @@ bool budget_loading_is_due(const struct budget *b, uint64_t run)
 
 /*
  * Loadings come often at first, and later take a third of the cost. A test without threads or timers can differ only by
- * its random numbers, most of which the runner takes as it loads. There they take two thirds.
+ * its random numbers, and the runner takes those for hash tables as it loads. There they take half.
  */
 void budget_charge_loading(struct budget *b, uint64_t run)
 {
-	const int64_t price = b->costs.has_work ? 2 * b->costs.startup : b->costs.startup / 2;
+	const int64_t price = b->costs.has_work ? 2 * b->costs.startup : b->costs.startup;
 
 	b->next_loading = run + b->loading_gap;
-	if (++b->loadings >= PLAIN_LOADINGS || b->costs.has_work)
-		b->loading_gap = MIN(2 * b->loading_gap, (uint64_t)(1 + price / b->costs.rest));
+	b->loadings++;
+	b->loading_gap = MIN(2 * b->loading_gap, (uint64_t)(1 + price / b->costs.rest));
 }
 
 bool budget_take_free_startup(struct budget *b)

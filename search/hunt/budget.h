@@ -77,7 +77,8 @@ struct budget_limits {
 	double job_s;     /* -for, times the jobs; 0: no limit */
 	int64_t series_s; /* as in struct hunt_options */
 	bool has_focus;
-	bool has_report; /* it looks for one assertion, which has failed natively */
+	bool skips_profiles; /* as in struct hunt_options */
+	bool has_report;     /* it looks for one assertion, which has failed natively */
 };
 
 struct budget {
@@ -94,6 +95,7 @@ struct budget {
 	int64_t free_credit, costs_credit, shapes_credit;
 	uint64_t last_exposed; /* a run */
 	uint64_t loadings, loading_gap, next_loading;
+	uint64_t opening_runs;  /* of a test, before its first profile */
 	uint64_t profile_stops; /* a profile that is under way counts with its whole grant */
 };
 
@@ -121,6 +123,12 @@ void budget_count_run(struct budget *b, uint64_t calls);
 
 /* ---- what waits ---- */
 
+/* What a profile of a test has to observe, which decides its cost. */
+enum test_code { CODE_IS_HOOKED, CODE_IS_NATIVE, CODE_IS_GENERATED };
+
+/* Lets thread switches wait until cheaper runs have cost about as much as a profile. */
+void budget_open_with_noise(struct budget *b, enum test_code code);
+bool budget_affords_noise(const struct budget *b);
 /* `needs_startup`: a run with switches cannot share the start-up of the others. */
 bool budget_may_test_threads(const struct budget *b, bool needs_startup);
 /* Whether new runs have had their head start over extensions. */

@@ -44,7 +44,10 @@ struct hunt_context {
 	bool is_expensive;            /* it had EXPENSIVE_RUN_CALLS or more */
 	bool has_long_startup;        /* its start-up has a known end, and is a good part of its cost */
 	bool spares_startup;          /* faults could strike during start-up, and most runs are to have none there */
-	bool has_hooks; /* it had threads in a runtime that can report switch points (run_config.runtime_hooks) */
+	bool has_hooks;       /* it had threads in a runtime that can report switch points (run_config.runtime_hooks) */
+	bool has_jit_threads; /* it had threads in a process that generates code */
+
+	bool shows_no_sharing; /* the thread profiles have found no location for a switch */
 };
 
 /* The run without faults has passed with this seed. */

@@ -6,6 +6,8 @@
 #include "engine/report/text/unusual_output.h"
 #include "run/config/hidden.h"
 #include "search/hunt/mentions.h"
+#include "search/hunt/noise/noise.h"
+#include "search/hunt/triage/runs.h"
 #include "search/dimension/bounds.h"
 #include "search/hunt/hunt_state.h"
 #include "run/observed.h"
@@ -279,6 +281,20 @@ static void try_other_seeds(struct hunt *h)
 	}
 }
 
+/* Such a pass makes a test flaky, but the search needs a plain run to go on from. */
+static void try_other_timing(struct hunt *h)
+{
+	struct probe_request request = {.dir = h->baseline, .has_seed = true, .sched = h->o->run.cfg.sched};
+
+	for (unsigned n = 0; !h->flaky.len && may_go_on(h) && (request.switches = noise_for_passing(h->o, n)); n++) {
+		request.seed = h->seed + ++h->other_seeds;
+		h->needed_noise = triage_passes(&h->triage, request);
+		if (h->needed_noise)
+			buf_adds(&h->flaky, NOISE_PASSES_TEXT "\n");
+		json_decref(request.switches);
+	}
+}
+
 /* A run that the host has ended would take as long again. */
 static void add_conversation(struct hunt *h, struct find *find)
 {
@@ -332,6 +348,8 @@ static bool explain_next(struct hunt *h)
 
 	if (h->baseline) {
 		try_other_seeds(h);
+		if (h->o->aim)
+			try_other_timing(h);
 		free(h->baseline);
 		h->baseline = NULL;
 		return true;

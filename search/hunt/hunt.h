@@ -22,6 +22,7 @@ struct hunt_summary {
 	uint64_t last_new_run;  /* the last run that showed a new behaviour */
 	uint64_t other_seeds;   /* that were tried because the first run failed; the tally does not count them */
 	bool other_seed_passed; /* the last of them */
+	bool needed_noise;      /* to pass */
 	const char *walk;       /* how far the walk has come, with that of earlier hunts; may be NULL */
 };
 
@@ -46,6 +47,7 @@ struct hunt_options {
 	bool shrink_given;      /* otherwise a chain of faults gets more */
 	int64_t max_stall_ns;   /* a find that needs a longer stall does not fail the command; 0: no stalls */
 	bool skips_long_stalls; /* timeouts beyond that limit are not tried */
+	bool skips_profiles;    /* a test's hunt has noise in their place */
 	int64_t series_s;       /* the time of a series of hunts of this program, which pays for profiles; or 0 */
 	unsigned feedback;
 	struct hunt_mask without;

@@ -53,6 +53,8 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	if (first->stores.len == sizeof js->first)
 		memcpy(&js->first, first->stores.data, sizeof js->first);
 	h->has_hooks = js->first.has_hooks;
+	for (unsigned i = 0; i < js->first.nbirths; i++)
+		h->has_jit_threads |= js->first.births[i].generated;
 	if (!ARCH_X86_CODE) /* without watchpoints there is no work */
 		js->first.nbirths = 0;
 	return js;
@@ -84,9 +86,8 @@ static unsigned weight(void *self)
 	const struct jit_search *js = self;
 	unsigned most = js->h->has_targets ? WEIGHT_AMONG_FAULTS : INTERPRETED_WEIGHT;
 
-	for (unsigned i = 0; i < js->first.nbirths && !js->h->has_targets; i++)
-		if (js->first.births[i].generated)
-			most = GENERATED_WEIGHT;
+	if (js->h->has_jit_threads && !js->h->has_targets)
+		most = GENERATED_WEIGHT;
 	return most >> MIN(js->empty_profiles, 5U);
 }
 

@@ -63,11 +63,10 @@ static void offer(void *self, enum work work[PARTS])
 {
 	const struct thread_search *ts = self;
 	const struct system_traits *traits = &ts->h->traits;
-	const bool saw_nothing = ts->known.profiles && !ts->known.nsites && !ts->known.generated;
 
 	if (!budget_may_test_threads(&ts->h->budget, ts->h->has_hooks))
 		return;
-	if (saw_nothing || (traits->has_dependency && !traits->has_sending_threads))
+	if (ts->h->shows_no_sharing || (traits->has_dependency && !traits->has_sending_threads))
 		work[PART_SCHEDULES] = WORK_STALE;
 	else
 		work[PART_SCHEDULES] =
@@ -230,6 +229,7 @@ static size_t learn_profile(struct thread_search *ts, const struct recipe *t, co
 
 	ts->last_profile_cost = PROFILE_COST + (uint64_t)json_integer_value(json_object_get(profile, "traps"));
 	ts->profile_cost += ts->last_profile_cost;
+	ts->h->shows_no_sharing = ts->known.profiles && !ts->known.nsites && !ts->known.generated;
 	ts->stale_profiles = news ? 0 : ts->stale_profiles + 1;
 	if (ts->known.profiles == 1)
 		ts->exhausted_ns = json_integer_value(json_object_get(profile, "exhausted_ns"));

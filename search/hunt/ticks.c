@@ -11,7 +11,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum { TRIES = 12, DRAWS = 8 };
+enum { TRIES = 12, DRAWS = 8, RUNS_BEFORE_LOADING = 32 };
 
 struct tick_search {
 	const struct hunt_context *h;
@@ -35,9 +35,11 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 static void offer(void *self, enum work work[PARTS])
 {
 	const struct tick_search *ts = self;
+	/* Each tick needs a loading of the runner, and noise tests all but the start of a second without one. */
+	const bool loads = ts->h->budget.opening_runs && ts->h->profile.seen.run.startup.loaded;
 
-	if (ts->wants_list || ts->nuntried)
-		work[PART_TICKS] = ts->runs < TRIES && !ts->h->has_long_startup ? WORK_NEW : WORK_STALE;
+	if ((ts->wants_list || ts->nuntried) && !(loads && ts->h->budget.runs < RUNS_BEFORE_LOADING))
+		work[PART_TICKS] = ts->runs < TRIES && !ts->h->has_long_startup && !loads ? WORK_NEW : WORK_STALE;
 }
 
 static size_t nearest_untried(const struct tick_search *ts, int64_t id)

@@ -4,6 +4,8 @@
 #include "engine/threads/race.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
+#include "run/config/switch_spec.h"
+#include "vclock/clock.h"
 
 /* Accesses are observed from this long before the first hold. A long run would otherwise use up the profile. */
 #define LEAD_NS INT64_C(50000000)
@@ -29,6 +31,45 @@ static void prove(struct shrinker *s, struct cause *cause)
 	run_result_clear(&res);
 }
 
+static bool passes_with_hold(struct shrinker *s, int64_t ns)
+{
+	struct candidate c = shrinker_copy(s);
+	struct run_result res;
+	bool passes;
+
+	c.cfg.switches = shrinker_hold(s, json_deep_copy(c.cfg.switches));
+	json_object_set_new(json_array_get(c.cfg.switches, 0), "hold_ns", json_integer(ns));
+	passes = shrinker_probe(s, &c, &res) && outcome_of(&res) == OUTCOME_PASSED;
+	run_result_clear(&res);
+	return passes;
+}
+
+/*
+ * A test's only hold may just shift the clock. A race would also fail with a longer hold, but whole milliseconds
+ * restore the phase of the run that passes.
+ */
+static bool blame_phase(struct shrinker *s)
+{
+	struct switch_spec spec;
+	struct cause *cause;
+	int64_t whole_ns;
+
+	if (!s->best.cfg.test || shrinker_needs_fault(s) || json_array_size(s->best.cfg.switches) != 1 ||
+	    switch_spec_read(json_array_get(s->best.cfg.switches, 0), &spec, &(struct err){0}) < 0 ||
+	    spec.at != SWITCH_AT_STEP || spec.stall || spec.thread || spec.last_pass > spec.pass ||
+	    spec.hold_ns % NS_PER_MS == 0)
+		return false;
+	whole_ns = (spec.hold_ns / NS_PER_MS + 1) * NS_PER_MS;
+	if (!passes_with_hold(s, whole_ns))
+		return false;
+	cause = causes_add(&s->causes, "start-time");
+	cause_say(cause,
+		  "depends on the phase of the clock: fails after a delay of %g ms, and passes after one of %g ms",
+		  (double)spec.hold_ns / NS_PER_MS, (double)whole_ns / NS_PER_MS);
+	cause->details = json_pack("{s:I}", "passing_delay_ns", (json_int_t)(whole_ns - spec.hold_ns));
+	return true;
+}
+
 void pass_race_cause(struct shrinker *s)
 {
 	const int64_t first_ns = threads_first_hold_ns(s->threads);
@@ -39,6 +80,9 @@ void pass_race_cause(struct shrinker *s)
 	bool alike;
 
 	if (!has_slow_disk && first_ns < 0 && (s->best.cfg.preempt == PREEMPT_OFF || !s->order.plainer_tried))
+		return;
+	s->order.explained = blame_phase(s);
+	if (s->order.explained)
 		return;
 	options = has_slow_disk || first_ns < 0 ? json_pack("{s:s}", "purpose", "delays")
 						: json_pack("{s:s,s:I}", "purpose", "explain", "from_ns",

@@ -258,6 +258,8 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 			plan_clear(c.plan);
 			plan_copy(c.plan, request->plan);
 		}
+		if (request->switches)
+			c.cfg.switches = request->switches;
 		if (request->hold_factor > 0 && json_array_size(c.cfg.switches))
 			scale_holds(&s, &c, request->hold_factor);
 		if (request->on_ext4) {

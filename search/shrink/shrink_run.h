@@ -56,6 +56,7 @@ struct probe_request {
 	json_t *remedy;             /* see run/result/cause.h; may be NULL */
 	const struct buf *disks;    /* run_result.disks: each random power loss takes the same again; may be NULL */
 	const struct plan *plan;    /* in place of the recorded faults; may be NULL */
+	json_t *switches;           /* in place of the recorded ones; may be NULL */
 	bool on_ext4;
 	bool observe;       /* fills run_result.observed */
 	bool all_lost;      /* each power loss takes all that it can, in place of a random choice */

@@ -47,14 +47,12 @@ static bool has_ticks(const struct sim *s)
 	return s->cfg->ticks && (s->res->test_was_read || !begins_after_loading(s->cfg));
 }
 
-void ticks_load(struct sim *s, struct task *t)
+bool ticks_need_reads(struct sim *s, struct task *t)
 {
 	if (!has_ticks(s))
-		return;
+		return false;
 	update_period(s, t);
-	s->reads_trap = t->time.ticks.traps < TRAPS_PER_PERIOD;
-	if (s->reads_trap)
-		s->page->limit_ns = s->page->boot_ns;
+	return t->time.ticks.traps < TRAPS_PER_PERIOD;
 }
 
 static enum tick_kind kind_of_clock(clockid_t clock)

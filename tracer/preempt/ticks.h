@@ -2,11 +2,13 @@
 #ifndef TRACER_PREEMPT_TICKS_H
 #define TRACER_PREEMPT_TICKS_H
 
+#include <stdbool.h>
+
 struct sim;
 struct task;
 
-/* After load_clock(): makes the thread's next clock read a syscall, if that could get a tick. */
-void ticks_load(struct sim *s, struct task *t);
+/* Whether the next clock read of the thread that is about to run could get a tick. It must then trap. */
+bool ticks_need_reads(struct sim *s, struct task *t);
 /* The thread has entered a syscall, whose cost is charged. A tick makes it busy before the syscall is performed. */
 void ticks_before_call(struct sim *s, struct task *t);
 

@@ -234,6 +234,8 @@ static struct hold *begin_hold(struct sim *s, struct task *t, const struct switc
 	h->creator = map_get(&x->creators, (uint64_t)h->thread);
 	h->node = node ? xstrdup(node->name) : NULL;
 	raw_stack_take(s, t, &h->stack);
+	if (by->spec.at == SWITCH_AT_CLOCK_READ)
+		raw_stack_leave_vdso(s, t, &h->stack);
 	return h;
 }
 

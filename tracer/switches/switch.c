@@ -211,6 +211,17 @@ void switch_load(struct sim *s, const struct task *t)
 		follow_counting(s, t, &p->patch[i]);
 }
 
+bool sync_counts_clock_reads(struct sim *s, const struct task *t)
+{
+	const struct sync_state *y = s->preempt->sync;
+	bool counts = false;
+
+	for (size_t i = 0; y && i < y->nswitches; i++)
+		if (y->switches[i].spec.at == SWITCH_AT_CLOCK_READ && counts_for(s, &y->switches[i], t))
+			counts = y->switches[i].asked = true; /* a trap changes the run, so no branch may remove it */
+	return counts;
+}
+
 int64_t sync_countdown(const struct sim *s)
 {
 	const struct sync_state *y = s->preempt->sync;
@@ -294,11 +305,12 @@ bool switch_arrive(struct sim *s, struct task *t, enum switch_at at)
 {
 	static const char *const texts[] = {[SWITCH_AT_START] = "its first instruction",
 					    [SWITCH_AT_EXIT] = "the exit of its process",
-					    [SWITCH_AT_STEP] = "its time slice"};
+					    [SWITCH_AT_STEP] = "its time slice",
+					    [SWITCH_AT_CLOCK_READ] = "the return of a clock read"};
 	const struct sync_state *y = s->preempt->sync;
 	struct switch_state *due = NULL;
 
-	if (y->profile && !node_is_dependency(t->thread->proc->node))
+	if (y->profile && at <= SWITCH_AT_STEP && !node_is_dependency(t->thread->proc->node))
 		profile_arrive(s, at);
 	for (struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++)
 		if (w->spec.at == at && counts_for(s, w, t)) {

@@ -3,6 +3,7 @@
 #include "arch/arch.h"
 #include "base/mem.h"
 #include "binary/code/code_cache.h"
+#include "kernel/abi/syscalls.h"
 #include "tracer/hooks/state.h"
 #include "tracer/switches/explain.h"
 #include "tracer/switches/profile.h"
@@ -192,6 +193,11 @@ void sync_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint6
 
 /* ---- the running thread ---- */
 
+static bool has_read_clock(const struct task *t)
+{
+	return t->park != PARK_STOP && t->call.row && (t->call.row->flags & SYSF_CLOCK);
+}
+
 bool sync_holds_slice(struct sim *s, struct task *t)
 {
 	struct sync_task *own = &t->preempt->sync;
@@ -213,7 +219,9 @@ bool sync_holds_slice(struct sim *s, struct task *t)
 	if (own->released)
 		own->released = false;
 	else
-		own->released = (is_new && switch_arrive(s, t, SWITCH_AT_START)) || switch_arrive(s, t, SWITCH_AT_STEP);
+		own->released = (is_new && switch_arrive(s, t, SWITCH_AT_START)) ||
+				(has_read_clock(t) && switch_arrive(s, t, SWITCH_AT_CLOCK_READ)) ||
+				switch_arrive(s, t, SWITCH_AT_STEP);
 	return own->released;
 }
 

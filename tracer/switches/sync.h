@@ -58,6 +58,8 @@ void switch_give_up_jump(const struct task *t, uint64_t at);
 bool sync_holds_slice(struct sim *s, struct task *t);
 /* The thread is about to run. */
 void sync_load(struct sim *s, struct task *t);
+/* Whether a switch counts the clock reads of the thread that is about to run. They must then trap. */
+bool sync_counts_clock_reads(struct sim *s, const struct task *t);
 /* It has entered a syscall. True: a switch has parked it, and dispatch_retry() performs the syscall later. */
 bool sync_holds_call(struct sim *s, struct task *t);
 /* The handlers of a switch's breakpoint or trampoline, and of a profile's breakpoint (tracer/patch/trap.h). */

@@ -66,6 +66,7 @@ static int list(struct listing *l, struct err *e)
 		return -1;
 	words_addf(&env, "PYTHONPATH=%s%s%s", l->scratch, path && *path ? ":" : "", path ? path : "");
 	words_addf(&env, "SIMRUN_ONE_TEST=%s", is_pytest(l->command) ? one_pytest_py : one_unittest_py);
+	words_addf(&env, "SIMRUN_LOADING=%s", loading_py);
 	if (is_pytest(l->command)) {
 		words_addf(&env, "SIMRUN_PLUGIN=%s", no_retries_py);
 		words_add(&argv, l->command);

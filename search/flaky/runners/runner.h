@@ -63,7 +63,7 @@ void choice_add_ids(const struct choice *c, struct strvec *argv);
 void unit_set_command_of(struct listed_test *test);
 
 /* The files of scripts/; see scripts.embed.S. */
-extern const char no_retries_py[];
+extern const char loading_py[], no_retries_py[];
 extern const char intercept_sh[], list_tests_py[], one_pytest_py[], one_unittest_py[], many_tests_py[], events_js[],
 	node_test_js[], jest_js[], vitest_js[], mocha_js[], playwright_js[], launcher_java[], junit4_java[],
 	extension_java[];

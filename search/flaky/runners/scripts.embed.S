@@ -10,6 +10,7 @@
 	script intercept_sh, intercept.sh
 	script list_tests_py, list_tests.py
 	script one_pytest_py, one_pytest.py
+	script loading_py, loading.py
 	script no_retries_py, no_retries.py
 	script one_unittest_py, one_unittest.py
 	script many_tests_py, simrun_many_tests.py

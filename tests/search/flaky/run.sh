@@ -8,6 +8,7 @@
 #   run.sh endings   signals, budgets and what else ends the command early
 #   run.sh failed    the search for a reported failure, and the walk that is late once at each place
 #   run.sh sharing   passes that share a loading, and the order of the hunts
+#   run.sh noise     timing noise, the random numbers of branches, and the first runs of a reported test
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -250,6 +251,10 @@ adapter() { # NAME
 	failed)
 		# shellcheck source=tests/search/flaky/failed.bash
 		. "$here/failed.bash"
+		;;
+	noise)
+		# shellcheck source=tests/search/flaky/noise.bash
+		. "$here/noise.bash"
 		;;
 	likely)
 		# shellcheck source=tests/search/flaky/likely.bash

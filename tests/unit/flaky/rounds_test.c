@@ -13,7 +13,7 @@
 
 enum { TESTS = 100, BUDGET_MS = 60000, RUN_MS = 200 };
 
-static int64_t now_ms, pass_ms, hunts_ms, first_pass_ms;
+static int64_t now_ms, pass_ms, hunts_ms, first_pass_ms, first_full_hunt_ms;
 
 int64_t simulated_now_ms(void)
 {
@@ -32,6 +32,8 @@ int task_start(struct task *task, struct suite *s, const sigset_t *mask, struct 
 		task->test->hunts++;
 		task->test->run_us = RUN_MS * INT64_C(1000);
 		hunts_ms += ms;
+		if (!task->skips_profiles)
+			first_full_hunt_ms = MIN(first_full_hunt_ms, now_ms);
 	}
 	task->started_ms = now_ms;
 	task->pid = getpid();
@@ -119,7 +121,7 @@ static void hunts_precede_a_pass_that_cannot_end(void **state)
 	assert_in_range(time_of_hunts(40000), 10000, 11000);
 }
 
-static void a_reported_test_is_hunted_first(void **state)
+static void a_reported_test_soon_gets_its_suite(void **state)
 {
 	for (pass_ms = 1000; pass_ms <= 64000; pass_ms *= 2) {
 		struct suite s = open_suite(2);
@@ -130,9 +132,10 @@ static void a_reported_test_is_hunted_first(void **state)
 			s.tests[i]->reproduction.report = xnew(struct failure_report);
 		}
 		now_ms = hunts_ms = 0;
-		first_pass_ms = BUDGET_MS;
+		first_pass_ms = first_full_hunt_ms = BUDGET_MS;
 		rounds_run(&s);
-		assert_in_range(first_pass_ms, BUDGET_MS / 3, BUDGET_MS / 2);
+		assert_in_range(first_pass_ms, RUN_MS, BUDGET_MS / 10);
+		assert_in_range(first_full_hunt_ms, first_pass_ms + 1000, 2 * first_pass_ms + 1000);
 		assert_in_range(now_ms - hunts_ms, 1, BUDGET_MS / 3);
 		close_suite(&s);
 	}
@@ -189,10 +192,11 @@ static void an_abandoned_pass_names_its_one_cpu(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(hunts_get_half), cmocka_unit_test(hunts_precede_a_pass_that_cannot_end),
-		cmocka_unit_test(a_reported_test_is_hunted_first), cmocka_unit_test(suspects_precede_a_possible_find),
-		cmocka_unit_test(an_abandoned_pass_names_its_one_cpu)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(hunts_get_half),
+					   cmocka_unit_test(hunts_precede_a_pass_that_cannot_end),
+					   cmocka_unit_test(a_reported_test_soon_gets_its_suite),
+					   cmocka_unit_test(suspects_precede_a_possible_find),
+					   cmocka_unit_test(an_abandoned_pass_names_its_one_cpu)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

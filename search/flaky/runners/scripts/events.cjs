@@ -19,7 +19,7 @@ const isWanted = (id) => !wanted.size || wanted.has(id);
 const relative = (file) => path.relative(cwd, file);
 
 const asks = Boolean(process.env.SIMRUN_ASKS);
-const { createCipheriv } = asks ? require('crypto') : {};
+const { createCipheriv } = asks || wanted.size === 1 ? require('crypto') : {};
 
 // V8 cannot give Math.random another seed. A generator or seed of the project stays.
 function renewRandom(math) {
@@ -41,7 +41,7 @@ function renewRandom(math) {
   };
 }
 
-// Passes share what precedes this call. Returns the numbers of unit_command.order. `math` is the tests' Math.
+// Runs share what precedes this call. Returns the numbers of unit_command.order. `math` is the tests' Math.
 function endLoading(math) {
   appendFileSync('/dev/simrun/output', '{"simrun":"loaded"}\n');
   const order = readFileSync('/dev/simrun/output', 'utf8').split(' ').map(Number);

@@ -13,9 +13,10 @@ from typing import Any
 from simrun_many_tests import cases, cases_by_id, item_id, run_program
 
 SCRATCH = os.environ["SIMRUN_LISTING"]
+LOADING = "SIMRUN_LOADING=" + os.environ["SIMRUN_LOADING"]  # loading.py
 # The variable has one_pytest.py or one_unittest.py, so a pin file needs no file that simrun has written.
-ONE_TEST_VARIABLE = "SIMRUN_ONE_TEST=" + os.environ["SIMRUN_ONE_TEST"]
-MANY_TESTS_VARIABLE = "SIMRUN_ONE_TEST=" + Path(SCRATCH, "simrun_many_tests.py").read_text(encoding="utf-8")
+ONE_TEST_ENV = ["SIMRUN_ONE_TEST=" + os.environ["SIMRUN_ONE_TEST"], LOADING]
+MANY_TESTS_ENV = ["SIMRUN_ONE_TEST=" + Path(SCRATCH, "simrun_many_tests.py").read_text(encoding="utf-8"), LOADING]
 # With this file name, the script has no switch points and is left out of stacks.
 ONE_TEST = ["-c", "import os; exec(compile(os.environ.pop('SIMRUN_ONE_TEST'), '<frozen simrun>', 'exec'), {})"]
 
@@ -68,14 +69,14 @@ def pytest_collection_finish(session: Any) -> None:
         unit="pytest",
         orders=True,
         argv=[*interpreter(), *ONE_TEST, "pytest", first_path, *options, *in_order, *to_the_end],
-        env=[MANY_TESTS_VARIABLE, plugin],
+        env=[*MANY_TESTS_ENV, plugin],
         native=[*command, *in_order],
         all=session.config.option.file_or_dir,
     )
     for item in session.items:
         path = os.path.relpath(item.fspath)
         groups = [node.name for node in item.listchain()[1:-1]]
-        add(id=item_id(item), groups=groups, argv=[*one_test, path], env=[ONE_TEST_VARIABLE, plugin], loads=path)
+        add(id=item_id(item), groups=groups, argv=[*one_test, path], env=[*ONE_TEST_ENV, plugin], loads=path)
 
 
 def same_value(x: object, y: object, seen: set[tuple[int, int]]) -> bool:
@@ -122,13 +123,13 @@ def add_cases(suite: Any, env: list[str] | None) -> None:
             continue
         alone: dict[str, object] = {}
         if env is not None and loads_by_name(case):
-            alone = {"argv": [*PYTHON, *ONE_TEST, module], "env": [*env, ONE_TEST_VARIABLE], "loads": module}
+            alone = {"argv": [*PYTHON, *ONE_TEST, module], "env": [*env, *ONE_TEST_ENV], "loads": module}
         # setUpClass or setUpModule may skip it.
         add(id=name, groups=[module, type(case).__name__], may_be_left_out=True, **alone)
 
 
 def add_unit(name: str, program: list[str], **members: object) -> None:
-    add(unit=name, orders=True, argv=[*PYTHON, *ONE_TEST, "unittest", *program], env=[MANY_TESTS_VARIABLE], **members)
+    add(unit=name, orders=True, argv=[*PYTHON, *ONE_TEST, "unittest", *program], env=MANY_TESTS_ENV, **members)
 
 
 class Lister(unittest.TestProgram):

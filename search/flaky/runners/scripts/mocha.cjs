@@ -23,7 +23,7 @@ module.exports = function report(runner) {
   runner.on('start', () => {
     if (events.isListing) {
       const argv = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
-      const entry = (test) => ({ id: idOf(test), groups: [fileOf(test), ...test.parent.titlePath()] });
+      const entry = (test) => ({ id: idOf(test), loads: idOf(test), groups: [fileOf(test), ...test.parent.titlePath()] });
       events.list({ unit: 'mocha', argv, orders: true }, selected(runner.suite).map(entry));
       exit(0);
     }
@@ -31,6 +31,8 @@ module.exports = function report(runner) {
     if (events.asks) {
       const ids = [...events.wanted.keys()];
       events.endLoading(Math).forEach((position, i) => events.wanted.set(ids[position], i));
+    } else if (events.wanted.size === 1) {
+      events.endLoading(Math); // for the runs of its hunt
     }
     arrange(runner.suite);
   });

@@ -11,6 +11,9 @@ if sys.path[0] == "":  # not with -I or -P
     sys.path[0] = sys.argv[1] or os.getcwd()
 sys.argv[:2] = ["pytest"]
 
+exec(compile(os.environ.pop("SIMRUN_LOADING"), "<frozen simrun>", "exec"), globals())  # loading.py
+loading = globals()["Loading"]()
+
 import threading  # noqa: E402
 
 import pytest  # noqa: E402
@@ -22,11 +25,10 @@ class OneTest:
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtestloop(self, session: "pytest.Session") -> None:
-        with open("/dev/simrun/output", "r+b", buffering=0) as simrun:
-            simrun.write(b'{"simrun":"loaded"}\n')
-            name = os.fsdecode(simrun.read()).partition("::")[2]
-            session.items[:] = [item for item in session.items if item.nodeid.partition("::")[2] == name]
-            if not session.items and not session.testsfailed:  # pytest would exit with 0, and -qq prints no summary
+        name = os.fsdecode(loading.end()).partition("::")[2]
+        session.items[:] = [item for item in session.items if item.nodeid.partition("::")[2] == name]
+        if not session.items and not session.testsfailed:  # pytest would exit with 0, and -qq prints no summary
+            with open("/dev/simrun/output", "r+b", buffering=0) as simrun:
                 simrun.write(b'{"simrun":"inconclusive","message":"pytest has collected no test of this name"}\n')
         # With these, the summary has the output of a test that passed, which -until-output may look for.
         self.may_exit = not {"P", "A"} & set(getattr(session.config.option, "reportchars", ""))

@@ -12,9 +12,9 @@ if sys.path[0] == "":  # not with -I or -P
 
 import unittest  # noqa: E402
 
+exec(compile(os.environ.pop("SIMRUN_LOADING"), "<frozen simrun>", "exec"), globals())  # loading.py
+loading = globals()["Loading"]()
 sys.argv[0] = "python -m unittest"
 __import__(sys.argv[1])
-with open("/dev/simrun/output", "r+b", buffering=0) as simrun:
-    simrun.write(b'{"simrun":"loaded"}\n')
-    sys.argv[1] = re.sub(r" #\d+$", "", os.fsdecode(simrun.read()))  # the listing numbers repeated names
+sys.argv[1] = re.sub(r" #\d+$", "", os.fsdecode(loading.end()))  # the listing numbers repeated names
 unittest.main(module=None)

@@ -47,29 +47,12 @@ def item_id(item: Any) -> str:
     return "".join([os.path.relpath(item.fspath), *item.nodeid.partition("::")[1:]])
 
 
-class Loading:
-    """Passes share what precedes end(), and so would get the same numbers from the module random."""
-
-    def __init__(self) -> None:
-        self.random = __import__("random")
-        self.random.random()  # the generator now keeps its words for about 300 numbers, unless it gets a seed
-        self.words = self.random.getstate()[1][:-1]
-
-    def end(self) -> list[int]:
-        """Returns the order of this pass. A seed that the project has set stays."""
-        with open("/dev/simrun/output", "r+b", buffering=0) as simrun:
-            simrun.write(b'{"simrun":"loaded"}\n')
-            order = [int(word) for word in simrun.read().split()]
-        if self.random.getstate()[1][:-1] == self.words:
-            self.random.seed()
-        return order
-
-
 class Events:
     def __init__(self) -> None:
         self.fd = os.dup(1)  # before the runner captures it
         self.unfiltered = os.environ.pop("SIMRUN_UNFILTERED", None)
-        self.loading = Loading() if os.environ.pop("SIMRUN_ASKS", None) else None
+        exec(compile(os.environ.pop("SIMRUN_LOADING"), "<frozen simrun>", "exec"), globals())  # loading.py
+        self.loading = globals()["Loading"]() if os.environ.pop("SIMRUN_ASKS", None) else None
         self.wanted: list[str] = []
         for number in range(len(os.environ)):
             self.wanted += loads(os.environ.pop(f"SIMRUN_TESTS_{number}", "[]"))
@@ -77,7 +60,7 @@ class Events:
 
     def select(self, tests: dict[str, Any]) -> list[Any]:
         if self.loading:
-            self.wanted = [self.wanted[position] for position in self.loading.end()]
+            self.wanted = [self.wanted[int(position)] for position in self.loading.end().split()]
         if self.unfiltered or not self.wanted:
             return list(tests.values())
         return [tests[name] for name in self.wanted if name in tests]

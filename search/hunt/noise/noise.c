@@ -1,0 +1,177 @@
+#include "search/hunt/noise/noise.h"
+
+#include "base/mem.h"
+#include "engine/threads/stall.h"
+#include "run/config/fault_value.h"
+#include "run/config/switch_spec.h"
+#include "search/hunt/strategy.h"
+#include "vclock/clock.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+enum {
+	US_PER_MS = 1000,
+	PHASE_STEP_US = 618, /* by the golden ratio, so that a few runs cover the millisecond evenly */
+	READS_MAX = 256,
+	SCATTERED_MAX = 12,
+	WEIGHT = 15,
+};
+
+struct noise {
+	struct hunt_context *h;
+	bool is_enabled;
+	int64_t phase_us;
+	uint64_t runs;
+};
+
+/* These options fix the timing. */
+static bool is_allowed(const struct run_options *o, int64_t max_stall_ns)
+{
+	return max_stall_ns >= 2 * NS_PER_MS && !(dimensions_given(o) & (DIMENSION_TICKS | DIMENSION_COSTS));
+}
+
+static json_t *add_holds(json_t *list, enum switch_at at, int64_t pass, int64_t count, int64_t us)
+{
+	json_t *spec = json_pack("{s:s,s:I,s:I,s:b}", "at", switch_at_name(at), "pass", (json_int_t)pass, "hold_ns",
+				 (json_int_t)us * NS_PER_US, "quiet", true);
+
+	if (count > 1)
+		json_object_set_new(spec, "last_pass", json_integer(pass + count - 1));
+	json_array_append_new(list, spec);
+	return spec;
+}
+
+json_t *noise_for_passing(const struct hunt_options *o, unsigned n)
+{
+	enum { PASSES = 20000 };
+	static const struct {
+		int64_t phase_us, hold_us;
+		enum switch_at at;
+	} tries[] = {{500, 23, SWITCH_AT_CLOCK_READ},
+		     {250, 47, SWITCH_AT_STEP},
+		     {750, 170, SWITCH_AT_CLOCK_READ},
+		     {875, 300, SWITCH_AT_START},
+		     {125, 1030, SWITCH_AT_CLOCK_READ}};
+	json_t *list;
+
+	if (n >= ARRAY_LEN(tries) || !is_allowed(&o->run, o->max_stall_ns) || o->run.cfg.switches)
+		return NULL;
+	list = json_array();
+	add_holds(list, SWITCH_AT_STEP, 1, 1, tries[n].phase_us);
+	add_holds(list, tries[n].at, 1, PASSES, tries[n].hold_us);
+	return list;
+}
+
+/* Whether a retest looks for a failure that noise may have found. */
+static bool is_in_focus(const struct hunt_context *h)
+{
+	struct switch_spec first;
+
+	return h->focus && h->options->cfg.test && json_array_size(h->focus->find.cfg.switches) &&
+	       switch_spec_read(json_array_get(h->focus->find.cfg.switches, 0), &first, &(struct err){0}) == 0 &&
+	       !first.stall && (first.at == SWITCH_AT_STEP || first.at == SWITCH_AT_CLOCK_READ);
+}
+
+static void *create(struct hunt_context *h, const struct run_result *first)
+{
+	struct noise *n = xnew(struct noise);
+
+	n->h = h;
+	n->is_enabled = !h->has_targets && (h->aim ? is_allowed(h->options, h->max_stall_ns) : is_in_focus(h));
+	n->phase_us = (int64_t)(h->profile.seed % US_PER_MS);
+	if (n->is_enabled && h->aim)
+		budget_open_with_noise(&h->budget, h->has_hooks         ? CODE_IS_HOOKED
+						   : h->has_jit_threads ? CODE_IS_GENERATED
+									: CODE_IS_NATIVE);
+	return n;
+}
+
+static void offer(void *self, enum work work[PARTS])
+{
+	const struct noise *n = self;
+
+	if (n->is_enabled && budget_affords_noise(&n->h->budget))
+		work[PART_SCHEDULES] = WORK_STALE;
+}
+
+static unsigned weight(void *self)
+{
+	const struct hunt_context *h = ((const struct noise *)self)->h;
+
+	return h->focus || h->shows_no_sharing ? 20 * WEIGHT : WEIGHT;
+}
+
+/* The code between some consecutive clock reads takes time. */
+static void slow_down_reads(struct rng *r, json_t *list, int64_t left_us)
+{
+	const int64_t us = draw_magnitude(r, 8, MIN(left_us, (int64_t)US_PER_MS));
+	const int64_t first = rng_below(r, 3) ? 1 : draw_magnitude(r, 2, READS_MAX);
+	const int64_t most = MIN(left_us / us, (int64_t)READS_MAX);
+
+	add_holds(list, SWITCH_AT_CLOCK_READ, first, rng_below(r, 2) ? most : rng_range(r, 1, most), us);
+}
+
+/* Threads are preempted after random syscalls. The first slices after a random time are those of a wake-up. */
+static void scatter(struct hunt_context *h, json_t *list, int64_t left_us)
+{
+	const struct startup_end *end = &h->profile.seen.run.startup;
+	const int64_t slices = (int64_t)MIN(h->calls - MIN(end->calls, h->calls), (uint64_t)SWITCH_PASS_MAX - 2) + 2;
+	const int64_t count = draw_magnitude(&h->rng, 2, SCATTERED_MAX);
+
+	for (int64_t i = 0; i < count; i++) {
+		const bool wakes = h->virtual_ns > end->time_ns && !rng_below(&h->rng, 3);
+		const int64_t us = rng_range(&h->rng, 1, left_us / (count - i));
+		json_t *spec = add_holds(list, SWITCH_AT_STEP, rng_range(&h->rng, 1, wakes ? 3 : slices), 1, us);
+
+		if (wakes)
+			json_object_set_new(spec, "from_ns",
+					    json_integer(rng_range(&h->rng, end->time_ns, h->virtual_ns)));
+		left_us -= us;
+	}
+}
+
+/*
+ * The delays together are no longer than one preemption on a healthy machine. A run has only one of the two kinds: a
+ * counted clock read also begins a time slice, so neither could be removed without moving the other.
+ */
+static void choose(void *self, struct recipe *t)
+{
+	struct noise *n = self;
+	const int64_t most_us = (n->h->aim ? MIN(n->h->max_stall_ns, STALL_LEAST_NS) : STALL_LEAST_NS) / NS_PER_US;
+	json_t *list = json_array();
+
+	n->phase_us = (n->phase_us + PHASE_STEP_US) % (US_PER_MS - 1);
+	add_holds(list, SWITCH_AT_STEP, 1, 1, 1 + n->phase_us);
+	if (n->runs++ % 2)
+		scatter(n->h, list, most_us - US_PER_MS);
+	else
+		slow_down_reads(&n->h->rng, list, most_us - US_PER_MS);
+	json_object_set_new(t->options, "noise", list);
+}
+
+static void configure(void *self, struct recipe *t, struct run_config *cfg)
+{
+	if (json_object_get(t->options, "noise"))
+		recipe_add_switches(t, json_object_get(t->options, "noise"), cfg);
+}
+
+static void describe(void *self, struct hunt_scope *scope)
+{
+	const struct noise *n = self;
+
+	if (n->runs)
+		strvec_addf(&scope->tested, "timing noise in %" PRIu64 " run%s", n->runs, n->runs == 1 ? "" : "s");
+}
+
+const struct strategy noise_strategy = {
+	.name = "noise",
+	.dimension = DIMENSION_SWITCHES,
+	.create = create,
+	.work = offer,
+	.weight = weight,
+	.choose = choose,
+	.configure = configure,
+	.describe = describe,
+	.destroy = free,
+};

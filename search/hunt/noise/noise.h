@@ -1,0 +1,22 @@
+/*
+ * Timing noise for hunts of tests. In a plain run the monotonic clock has one phase, and computation takes no time, so
+ * the runs of all seeds are more alike than native ones. Noise consists of ordinary switches that need no profile. A
+ * noisy run is therefore a cheap branch, and shrinking reduces it to the delays that the failure needs.
+ */
+#ifndef HUNT_NOISE_NOISE_H
+#define HUNT_NOISE_NOISE_H
+
+#include "search/hunt/hunt.h"
+
+extern const struct strategy noise_strategy;
+
+/*
+ * For a test that has failed under every seed: new switches for its n-th run with other timing, from 0. NULL if there
+ * is no such run. These runs look for a pass, so their delays have no limit.
+ */
+json_t *noise_for_passing(const struct hunt_options *o, unsigned n);
+
+/* What the find of such a test says. */
+#define NOISE_PASSES_TEXT "depends on timing: fails if computation takes no time, and passes with short delays"
+
+#endif

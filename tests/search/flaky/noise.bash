@@ -1,0 +1,68 @@
+# shellcheck shell=bash disable=SC2154
+# Timing noise, the random numbers of branches, and the first runs of a reported test.
+flaky=(simrun flaky -j 1 -seed 1 -timeout 5m -json "$json")
+
+clock_reads() {
+	answers 1 'a switch follows a clock read' 'first_us < 50' simrun -switch at=clock-read,hold=60us ./clocks quick
+	succeeds 'its passes count the reads' simrun -switch at=clock-read,pass=2,hold=60us ./clocks quick
+}
+
+finds_of_noise() {
+	answers 1 'another phase' 'depends on the phase of the clock' "${flaky[@]}" -runs 30 ctest -R rounds_down
+	answers 1 'time between two reads' "pass after a read in .*clocks.c:$(grep -n 'first read' clocks.c | cut -d: -f1)" \
+		"${flaky[@]}" -runs 30 ctest -R quick
+	equal 'it is a likely tick' "$(member quick '"\(.likelihood) \(.finds[0].causes[0].kind)"')" 'likely tick'
+	equal 'shrinking leaves one delay' \
+		"$(jq -c '[.config.switches[] | .at, .last_pass]' "$(member quick '.finds[0].run_folder')/run.json")" '["clock-read",null]'
+	answers 1 'its replay' '^the same run as recorded$' sh -c "$(member quick '.finds[0].reproduce')"
+	capture simrun pin "$(member quick '.finds[0].run_folder')" quick.json
+	answers 1 'its retest' 'first_us < 50' simrun retest -runs 4 quick.json
+	exits 0 '-ticks off has no noise' "${flaky[@]}" -runs 12 -ticks off ctest -R quick
+	exits 0 'noise stays below 10 ms' "${flaky[@]}" -runs 40 ctest -R healthy
+}
+
+always_failing() {
+	answers 1 'a test that passes only with noise' '^1 test: 0 passed, 1 flaky' "${flaky[@]}" -runs 20 ctest -R takes_time
+	says 'its find says so' 'fails if computation takes no time'
+	capture "${flaky[@]}" -runs 3 -ticks off ctest -R takes_time
+	equal 'without noise it never passes' "$(member takes_time .result)" always-fails
+	capture "${flaky[@]}" -runs 3 ctest -R broken
+	equal 'a broken test still always fails' "$(member broken .result)" always-fails
+}
+
+in_a_suite() {
+	printf 'module shelf\ngo 1.19\n' >go.mod
+	cat >shelf_test.go <<'END'
+package shelf
+import ("testing"; "time")
+var cleared bool
+func TestClear(t *testing.T) { cleared = true }
+func TestPut(t *testing.T) { if cleared { t.Error("the item is gone") } }
+func TestTakesTime(t *testing.T) { if d := time.Since(time.Now()).Microseconds(); d < 20 || d > 30 { t.Error("odd") } }
+END
+	printf -- '--- FAIL: TestPut (0.00s)\n    shelf_test.go:5: the item is gone\nFAIL\n' >job.log
+	answers 1 'a reported test that needs its suite' '^reproduced: ' "${flaky[@]}" -runs 900 -failed job.log go test -vet=off
+	holds 'gets it after a few runs' "$(member Put .runs) <= 20"
+	capture "${flaky[@]}" -runs 2 -shrink 0 go test -vet=off -run 'Clear|Takes'
+	equal 'an isolation also looks for a pass with noise' "$(member Takes .result)" flaky
+}
+
+random_numbers() {
+	local name counts=
+	exits 0 'a test with generators' "${flaky[@]}" -runs 8 -v python3 -m unittest test_dice
+	for name in loading module unseeded seeded later copied; do
+		counts+=" $name=$(grep -oE " $name=[0-9a-f]+" "$out_file" | sort -u | wc -l)"
+	done
+	equal 'branches renew only the unseeded ones' "$counts" ' loading=3 module=8 unseeded=8 seeded=1 later=1 copied=1'
+}
+
+enter noise
+if have noise ctest; then
+	capture cc -g clocks.c -o clocks
+	for test in rounds_down quick takes_time broken healthy; do echo "add_test($test ./clocks $test)"; done >CTestTestfile.cmake
+	clock_reads
+	finds_of_noise
+	always_failing
+fi
+have 'random numbers' python3 && random_numbers
+have 'in a suite' go && mkdir go && cd go && in_a_suite
