@@ -31,22 +31,22 @@ static void prove(struct shrinker *s, struct cause *cause)
 	run_result_clear(&res);
 }
 
-static bool passes_with_hold(struct shrinker *s, int64_t ns)
+static bool has_outcome_with_hold(struct shrinker *s, enum outcome outcome, int64_t ns)
 {
 	struct candidate c = shrinker_copy(s);
 	struct run_result res;
-	bool passes;
+	bool has_it;
 
 	c.cfg.switches = shrinker_hold(s, json_deep_copy(c.cfg.switches));
 	json_object_set_new(json_array_get(c.cfg.switches, 0), "hold_ns", json_integer(ns));
-	passes = shrinker_probe(s, &c, &res) && outcome_of(&res) == OUTCOME_PASSED;
+	has_it = shrinker_probe(s, &c, &res) && outcome_of(&res) == outcome;
 	run_result_clear(&res);
-	return passes;
+	return has_it;
 }
 
 /*
- * A test's only hold may just shift the clock. A race would also fail with a longer hold, but whole milliseconds
- * restore the phase of the run that passes.
+ * A test's only hold may just shift the clock. The result then repeats with each further millisecond, while a race
+ * fails in one range of holds.
  */
 static bool blame_phase(struct shrinker *s)
 {
@@ -60,7 +60,8 @@ static bool blame_phase(struct shrinker *s)
 	    spec.hold_ns % NS_PER_MS == 0)
 		return false;
 	whole_ns = (spec.hold_ns / NS_PER_MS + 1) * NS_PER_MS;
-	if (!passes_with_hold(s, whole_ns))
+	if (!has_outcome_with_hold(s, OUTCOME_PASSED, whole_ns) ||
+	    !has_outcome_with_hold(s, OUTCOME_FAILED, spec.hold_ns + NS_PER_MS))
 		return false;
 	cause = causes_add(&s->causes, "start-time");
 	cause_say(cause,
