@@ -106,7 +106,7 @@ static bool is_only_possible(const struct test_record *test)
 
 static uint64_t full_hunts(const struct test_record *test)
 {
-	return test->hunts - (test->hunts && test->was_sampled);
+	return test->hunts - MIN(test->hunts, test->samples);
 }
 
 /* Its passes only vary the clock, and it takes no time from another test. With -runs, a shard must not change that. */
@@ -188,17 +188,21 @@ static uint64_t first_runs(const struct suite *s, const struct test_record *test
 						      : MAX(s->o->run.max_runs / REPORTED_SHARE, (uint64_t)FIRST_RUNS);
 }
 
-void plan_samples(struct tasks *out, const struct suite *s)
+void plan_samples(struct tasks *out, const struct suite *s, int64_t ms)
 {
 	for (size_t i = 0; i < s->n; i++) {
 		struct test_record *test = s->tests[i];
 
-		test->was_sampled = reproduction_is_sought(test) && awaits_first_hunt(s, test) &&
-				    plan_passes_allowed(s, test->batch) && !batch_is_lone(s, test->batch) &&
-				    first_runs(s, test) / 2 > SAMPLE_RUNS;
-		if (test->was_sampled)
-			ARRAY_APPEND(out->v, out->n,
-				     (struct task){.test = test, .runs = SAMPLE_RUNS, .skips_profiles = true});
+		if (!ms && (!plan_passes_allowed(s, test->batch) || batch_is_lone(s, test->batch)))
+			continue;
+		if (!reproduction_is_sought(test) || !awaits_first_hunt(s, test) || first_runs(s, test) / 2 <= SAMPLE_RUNS)
+			continue;
+		test->samples = test->hunts + 1;
+		add_hunt(out, s, test, ms ? first_runs(s, test) : SAMPLE_RUNS);
+	}
+	for (size_t i = 0; i < out->n; i++) {
+		out->v[i].skips_profiles = !ms;
+		out->v[i].search_ms = ms * (int64_t)MIN(s->o->run.jobs, (uint64_t)out->n) / (int64_t)out->n;
 	}
 }
 
@@ -359,10 +363,9 @@ bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 	if (!test->hunts && test->searched)
 		ms = MIN(ms, run->for_s * 1000 / 8);
 	if (h->likely.report || h->ends_at_failure) { /* its explanation is what the command is for */
-		h->search_ms = full_hunts(test) ? ms
-						: MIN(run->for_s * 1000 * MIN((int64_t)run->jobs, count_hunted(s)) /
-							      count_hunted(s) / REPORTED_SHARE,
-						      left_ms);
+		const int64_t own_ms = run->for_s * 1000 * MIN((int64_t)run->jobs, count_hunted(s)) / count_hunted(s);
+
+		h->search_ms = h->search_ms ?: full_hunts(test) ? ms : MIN(own_ms / REPORTED_SHARE, left_ms);
 		ms = left_ms;
 	}
 	h->for_s = MAX((ms + 999) / 1000, (int64_t)1);

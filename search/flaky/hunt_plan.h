@@ -30,8 +30,11 @@ bool plan_is_suspect(const struct test_record *test);
 void plan_mark_unhunted(const struct suite *s);
 /* The first hunts of the tests with at least this claim, the most promising first. */
 void plan_first_hunts(struct tasks *out, const struct suite *s, enum claim least);
-/* A few cheap runs of each reported test that has a suite. They do not count as its first hunt. */
-void plan_samples(struct tasks *out, const struct suite *s);
+/*
+ * A short hunt of each reported test, which does not count as its first. Together they search for `ms`.
+ * With 0, those that have a suite get a few cheap runs.
+ */
+void plan_samples(struct tasks *out, const struct suite *s, int64_t ms);
 /* The same for the tests whose first run was abandoned. */
 void plan_retries(struct tasks *out, const struct suite *s, int64_t left_ms);
 /* Divides so much time of each job among the tests that have had a hunt. Without -for they get all their runs. */

@@ -418,20 +418,26 @@ static bool has_time_for_second_passes(const struct rounds *r)
 }
 
 /*
- * A reported test may fail at once, alone or as the job ran it. So a few runs of both kinds come first, at equal cost.
- * Most other failures need no other test, and a hunt's runs are cheaper.
+ * A reported test may fail alone, or only as the job ran it. So hunts and passes take turns, the first at equal cost.
+ * Later hunts get twice the time of the passes, because most failures need no other test. The turns grow fast, since
+ * each hunt repeats its first run and profile.
  */
 static void seek_reported(struct rounds *r)
 {
 	const int64_t share_ms = r->run->for_s * 1000 / REPORTED_PASS_SHARE;
+	int64_t turn_ms = 0, ms;
 
-	plan_samples(&r->tasks, r->s);
-	if (run_tasks(r, NO_LIMIT)) {
-		r->passes_max_ms = MIN(elapsed_ms(r), share_ms);
-		run_passes(r, SAMPLE_PASSES, false, NO_LIMIT);
+	do {
+		plan_samples(&r->tasks, r->s, turn_ms);
+		if (!run_tasks(r, NO_LIMIT))
+			break;
+		ms = (elapsed_ms(r) - r->tasks_started_ms) / (turn_ms ? 2 : 1);
+		r->passes_max_ms = MIN(r->passes_ms + ms, share_ms);
+		run_passes(r, turn_ms ? UINT64_MAX : SAMPLE_PASSES, false, after_ms(r, ms));
 		for (size_t i = 0; i < r->s->nbatches; i++)
 			pass_forget_cut_first(r->s->batches[i]);
-	}
+		turn_ms = GROWTH * elapsed_ms(r);
+	} while (may_go_on(r) && turn_ms < share_ms && !r->run->max_runs);
 	r->passes_max_ms = share_ms;
 	plan_first_hunts(&r->tasks, r->s, CLAIM_NEEDED);
 	run_tasks(r, NO_LIMIT);

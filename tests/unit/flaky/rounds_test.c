@@ -13,7 +13,7 @@
 
 enum { TESTS = 100, BUDGET_MS = 60000, RUN_MS = 200 };
 
-static int64_t now_ms, pass_ms, hunts_ms, first_pass_ms, first_full_hunt_ms;
+static int64_t now_ms, pass_ms, hunts_ms, first_pass_ms, first_full_hunt_ms, second_turn_ms;
 
 int64_t simulated_now_ms(void)
 {
@@ -28,6 +28,8 @@ int task_start(struct task *task, struct suite *s, const sigset_t *mask, struct 
 	if (task->pass) {
 		task->pass->batch->usual_ms = pass_ms;
 		first_pass_ms = MIN(first_pass_ms, now_ms);
+		if (now_ms > first_full_hunt_ms)
+			second_turn_ms = MIN(second_turn_ms, now_ms);
 	} else {
 		task->test->hunts++;
 		task->test->run_us = RUN_MS * INT64_C(1000);
@@ -141,6 +143,20 @@ static void a_reported_test_soon_gets_its_suite(void **state)
 	}
 }
 
+static void a_reported_test_and_its_suite_take_turns(void **state)
+{
+	struct suite s = open_suite(1);
+
+	s.limits.failed_natively = s.tests[0]->failed_before = true;
+	s.tests[0]->reproduction.report = xnew(struct failure_report);
+	now_ms = 0;
+	pass_ms = RUN_MS;
+	first_full_hunt_ms = second_turn_ms = BUDGET_MS;
+	rounds_run(&s);
+	assert_in_range(second_turn_ms, 2 * first_full_hunt_ms, BUDGET_MS / 5);
+	close_suite(&s);
+}
+
 static void suspects_precede_a_possible_find(void **state)
 {
 	struct suite s = open_suite(2);
@@ -195,6 +211,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {cmocka_unit_test(hunts_get_half),
 					   cmocka_unit_test(hunts_precede_a_pass_that_cannot_end),
 					   cmocka_unit_test(a_reported_test_soon_gets_its_suite),
+					   cmocka_unit_test(a_reported_test_and_its_suite_take_turns),
 					   cmocka_unit_test(suspects_precede_a_possible_find),
 					   cmocka_unit_test(an_abandoned_pass_names_its_one_cpu)};
 
