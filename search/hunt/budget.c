@@ -171,8 +171,7 @@ void budget_open_with_noise(struct budget *b, enum test_code code)
 	b->opening_runs = 1 + (uint64_t)(profile_costs[code] / (b->costs.rest + (int64_t)start_calls));
 	if (b->limits.runs && code != CODE_IS_GENERATED)
 		b->opening_runs = MIN(b->opening_runs, b->limits.runs / 4);
-	if (code != CODE_IS_NATIVE) /* syscalls do not show what such a start-up computes */
-		b->free_credit = 0;
+	b->free_credit = 0; /* noise gives branches their variety */
 	if (b->limits.skips_profiles)
 		b->opening_runs = UINT64_MAX;
 }
