@@ -152,17 +152,17 @@ int thread_profile_check(const json_t *options, struct err *e)
 	const char *purpose = "explain";
 	json_int_t from_ns, thread, syscall, max_traps = 1;
 	json_t *sources = NULL;
-	int deep;
+	int deep, skips_node;
 
-	if (json_unpack((json_t *)options, "{s?I,s?I,s?b,s?s,s?I,s?I,s?o!}", "from_ns", &from_ns, "max_traps",
+	if (json_unpack((json_t *)options, "{s?I,s?I,s?b,s?s,s?I,s?I,s?o,s?b!}", "from_ns", &from_ns, "max_traps",
 			&max_traps, "deep", &deep, "purpose", &purpose, "thread", &thread, "syscall", &syscall,
-			"sources", &sources) ||
+			"sources", &sources, "skips_node", &skips_node) ||
 	    (sources && !json_is_array(sources)) || max_traps < 1 ||
 	    (strcmp(purpose, "explain") != 0 && strcmp(purpose, "delays") != 0))
 		return err_set(e, 0,
 			       "expected an object with at most the integers 'from_ns', 'thread' and 'syscall', "
 			       "a positive 'max_traps', the list 'sources', "
-			       "the boolean 'deep', and the 'purpose' explain or delays");
+			       "the booleans 'deep' and 'skips_node', and the 'purpose' explain or delays");
 	return 0;
 }
 

@@ -159,6 +159,8 @@ static void add_profile(struct thread_search *ts, struct recipe *t)
 	options = t->thread_profile = recipe_hold(t, json_object());
 	if (t->granted < PROFILE_COST + PROFILE_TRAPS_MAX)
 		json_object_set_new(options, "max_traps", json_integer((json_int_t)t->granted - PROFILE_COST));
+	if (ts->h->aim)
+		json_object_set_new(options, "skips_node", json_true());
 	ts->profiles_running++;
 	/* Only a deep profile sees what the system's libraries do in shared mappings. */
 	if (ARCH_X86_CODE && ts->known.profiles % 4 == (ts->known.shared_mappings ? 1 : 3))

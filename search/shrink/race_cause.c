@@ -88,6 +88,8 @@ void pass_race_cause(struct shrinker *s)
 	options = has_slow_disk || first_ns < 0 ? json_pack("{s:s}", "purpose", "delays")
 						: json_pack("{s:s,s:I}", "purpose", "explain", "from_ns",
 							    (json_int_t)MAX(first_ns - LEAD_NS, 0));
+	if (s->best.cfg.test)
+		json_object_set_new(options, "skips_node", json_true());
 	stall_ask_for_pass(shrinker_stall(s), s->threads, options);
 	threads = shrinker_profile(s, &s->best, options, &alike);
 	if (alike && shrinker_needs_stall(s))

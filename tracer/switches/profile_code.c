@@ -5,6 +5,7 @@
 #include "tracer/core/gmem.h"
 #include "tracer/core/maps.h"
 #include "tracer/core/ptrace.h"
+#include "tracer/debug/v8/heap.h"
 #include "tracer/switches/profile.h"
 
 #include <stdlib.h>
@@ -269,6 +270,12 @@ static bool explains_access_in(const struct sync_state *y, const struct sync_fil
 	return false;
 }
 
+/* It has very many functions, and a race of a JavaScript test is in none of them. */
+static bool is_skipped_node(const struct sim *s, const struct sync_file *file)
+{
+	return json_is_true(json_object_get(s->cfg->thread_profile, "skips_node")) && v8_file_is_node(file->map);
+}
+
 static bool describe_module(struct sim *s, const struct task *t, const struct mapping *map, struct module *out)
 {
 	const struct hostproc *h = proc_host(t->thread->proc);
@@ -277,7 +284,9 @@ static bool describe_module(struct sim *s, const struct task *t, const struct ma
 	const uint64_t entry = hostproc_aux(h, AT_ENTRY);
 	const bool is_program = entry >= map->lo && entry < map->hi;
 
-	for (size_t i = 0; file && i < file->map->unwind.file.nsegments; i++) {
+	if (!file || is_skipped_node(s, file))
+		return false;
+	for (size_t i = 0; i < file->map->unwind.file.nsegments; i++) {
 		const Elf64_Phdr *p = &file->map->unwind.file.segments[i];
 		if (!functions_code(&file->map->unwind, p) || p->p_offset >= map->off + (map->hi - map->lo) ||
 		    p->p_offset + p->p_filesz <= map->off)

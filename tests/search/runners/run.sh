@@ -53,6 +53,16 @@ END
 	finds "runs get a manager's variables" found.C.test:passed ./uv run --group test python3 -m unittest found
 }
 
+# Without noise, the profile comes early.
+part_node_profile() {
+	have 'a profile of Node.js' node || return
+	echo "require('node:test')('t', () => {})" >b.test.js
+	exits 0 'a test of Node.js' simrun flaky -j 1 -seed 2 -runs 13 -for 10m -ticks off -keep node --test b.test.js
+	holds 'has a profile' "$(jq -s 'map(select(.config.thread_profile)) | length' .simrun/*/run.json) > 0"
+	equal 'and no switch in Node.js itself' \
+		"$(jq -s '[.[].config.switches[]?.file // empty | select(test("node"))] | length' .simrun/*/run.json)" 0
+}
+
 part_unknown() {
 	cat >check <<'END'
 touch ran

@@ -103,16 +103,23 @@ static bool read_types(const struct code_map *m, struct v8_build *b)
 	return constant(m, "v8dbg_", "class_Map__instance_type__") == MAP_INSTANCE_TYPE;
 }
 
+static const char version[] = "_ZN2v88internal7Version6";
+
+/* An add-on may import that function, but has no V8. */
+bool v8_file_is_node(const struct code_map *m)
+{
+	return elf_file_has_dynamic_symbol(&m->symbols.file, "node_module_register") && constant(m, version, "major_E");
+}
+
 static struct v8_build *read_build(struct sim *s, const struct code_map *m)
 {
-	static const char version[] = "_ZN2v88internal7Version6",
-			  sizes[] = "_ZN2v88internal11interpreter9Bytecodes14kBytecodeSizesE";
+	static const char sizes[] = "_ZN2v88internal11interpreter9Bytecodes14kBytecodeSizesE";
 	const unsigned major = (unsigned)constant(m, version, "major_E"),
 		       minor = (unsigned)constant(m, version, "minor_E");
 	struct elf_symbols table;
 	struct v8_build *b;
 
-	if (!major || !elf_file_has_dynamic_symbol(&m->symbols.file, "node_module_register"))
+	if (!v8_file_is_node(m))
 		return &no_build;
 	b = xnew(struct v8_build);
 	for (size_t i = 0; i < ARRAY_LEN(releases); i++)

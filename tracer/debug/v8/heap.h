@@ -10,6 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+struct code_map;
 struct sim;
 struct task;
 
@@ -72,6 +73,7 @@ struct v8 {
 /* False: the process is no Node.js, or of an unknown release, which gives one warning. It must not run until closed. */
 bool v8_open(struct sim *s, const struct task *t, struct v8 *out);
 void v8_close(struct v8 *v);
+bool v8_file_is_node(const struct code_map *m);
 bool v8_is_node(struct sim *s, const struct task *t);
 /* Whether v8_open() would succeed. */
 bool v8_is_readable(struct sim *s, const struct task *t);
