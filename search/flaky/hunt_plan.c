@@ -195,7 +195,8 @@ void plan_samples(struct tasks *out, const struct suite *s, int64_t ms)
 
 		if (!ms && (!plan_passes_allowed(s, test->batch) || batch_is_lone(s, test->batch)))
 			continue;
-		if (!reproduction_is_sought(test) || !awaits_first_hunt(s, test) || first_runs(s, test) / 2 <= SAMPLE_RUNS)
+		if (!reproduction_is_sought(test) || !awaits_first_hunt(s, test) ||
+		    first_runs(s, test) / 2 <= SAMPLE_RUNS)
 			continue;
 		test->samples = test->hunts + 1;
 		add_hunt(out, s, test, ms ? first_runs(s, test) : SAMPLE_RUNS);

@@ -145,7 +145,7 @@ static void a_reported_test_soon_gets_its_suite(void **state)
 
 static void a_reported_test_and_its_suite_take_turns(void **state)
 {
-	struct suite s = open_suite(1);
+	struct suite s = open_suite(2);
 
 	s.limits.failed_natively = s.tests[0]->failed_before = true;
 	s.tests[0]->reproduction.report = xnew(struct failure_report);
