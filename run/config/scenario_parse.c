@@ -63,7 +63,7 @@ static int liveness_within(struct parser *p, const json_t *j, void *to)
 static const struct field liveness_fields[] = {
 	{"within", liveness_within, "\"3m\"", .help = "time limit for the workload and the final programs after faults end",
 	 .more = "At that point every node is up, and all faults are healed but a silence with lasts=beyond-quiet. "
-		 "Hunts try that, so allow more than the timeouts of your programs. A program that does not finish in time fails the run with "
+		 "By default, hunts try that only if the limit is at least 3m. A program that does not finish in time fails the run with "
 		 "class liveness, and the report shows where the threads wait."},
 	{0},
 };

@@ -91,7 +91,6 @@ static void end_faults(struct workload_host *host)
 	phase_recovery(call_of(host)->sim, "the workload begins its final phase");
 }
 
-/* Only a timeout ends the wait on a silent connection, and a common one is a minute, as in Redis's replication. */
 static int64_t least_final_ns(struct workload_host *host)
 {
 	struct plan applied;
@@ -100,7 +99,7 @@ static int64_t least_final_ns(struct workload_host *host)
 	fault_applied_plan(call_of(host)->sim, &applied);
 	is_silent = plan_lasting(&applied, LASTS_BEYOND_QUIET);
 	plan_clear(&applied);
-	return is_silent ? 180 * NS_PER_S : 0;
+	return is_silent ? SILENCE_RECOVERY_NS : 0;
 }
 
 static bool had_faults(struct workload_host *host)

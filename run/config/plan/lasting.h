@@ -6,6 +6,9 @@
 
 #define LASTS_WORDS "once|retries|beyond-quiet"
 
+/* Only a timeout ends the wait on a silent connection, and a common one is a minute, as in Redis's replication. */
+#define SILENCE_RECOVERY_NS (180 * NS_PER_S)
+
 enum lasts {
 	LASTS_ONCE,
 	LASTS_RETRIES,      /* each later message that fits the trigger meets it too, up to times= in all */

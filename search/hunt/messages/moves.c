@@ -4,6 +4,7 @@
 #include "engine/threads/stall.h"
 #include "netsim/gateway/exchange.h"
 #include "run/config/plan/fault_harm.h"
+#include "run/config/scenario.h"
 #include "search/hunt/faults/fault_entry.h"
 #include "search/hunt/weighted.h"
 
@@ -212,10 +213,20 @@ static bool allows_form(const struct mover *mv, enum move move)
 	return options->preset >= LEVEL_DEFAULT && !mv->h->options->cfg.test && (!own->on || own->added);
 }
 
+/* A correct program could miss such a deadline after a lasting silence, so the user has to ask for that. */
+static bool has_short_recovery(const struct mover *mv)
+{
+	const struct scenario *sc = mv->h->options->cfg.scenario;
+
+	return sc && sc->within_ns && sc->within_ns < SILENCE_RECOVERY_NS && !mv->h->focus &&
+	       !mv->h->options->faults.has_lasts;
+}
+
 void moves_begin(struct mover *mv)
 {
 	for (enum move move = 0; move < MOVES; move++)
 		mv->has_form[move] = !move_lasts(move) || allows_form(mv, move);
+	mv->has_form[MOVE_SILENCE_BEYOND] &= !has_short_recovery(mv);
 }
 
 bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move)
@@ -404,12 +415,25 @@ static void describe_links(const struct mover *mv, struct hunt_scope *scope)
 	map_clear(&known);
 }
 
+static void describe_silence(const struct mover *mv, struct hunt_scope *scope)
+{
+	if (!has_short_recovery(mv) || !allows_form(mv, MOVE_SILENCE_BEYOND))
+		return;
+	for (size_t i = 0; i < mv->classes.n; i++)
+		if (move_is_possible(mv, &mv->classes.v[i], MOVE_SILENCE)) {
+			strvec_add(&scope->untested,
+				   "connections that stay silent during the recovery (-faults lasts=beyond-quiet)");
+			return;
+		}
+}
+
 void moves_describe_unused(const struct mover *mv, struct hunt_scope *scope)
 {
 	const struct fault_setting *set = &mv->h->options->faults.kind[kind_named(moves[MOVE_REPEAT].kind)];
 
 	if (!mv->h->focus)
 		describe_links(mv, scope);
+	describe_silence(mv, scope);
 	for (size_t i = 0; i < mv->classes.n && !set->on && !set->off && !mv->h->focus; i++) {
 		const struct message_place *m = &mv->classes.v[i].messages[0]->place;
 

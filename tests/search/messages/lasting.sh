@@ -13,7 +13,7 @@ cat >hunt <<'END'
 #!/bin/bash
 # hunt SCRIPT OPTIONS...
 rm -rf .simrun
-exec simrun hunt -j 1 -seed 1 -runs 12 -until-fail -dependency db -json runs.json "${@:2}" sh -c "$start; $1"
+exec simrun hunt ${CONFIG:+-c "$CONFIG"} -j 1 -seed 1 -runs 12 -until-fail -dependency db -json runs.json "${@:2}" sh -c "$start; $1"
 END
 chmod +x hunt
 
@@ -127,6 +127,10 @@ silences() {
 	exits 1 'and does so early on request' ./hunt "$test" -env SERVER=shop -faults lasts=beyond-quiet -runs 6 -shrink 0
 	succeeds 'the named option leaves the fault out' ./hunt "$test" -env SERVER=shop -faults lasts=retries -runs 40
 	succeeds 'a client with a timeout passes' ./hunt "$test" -env SERVER=shop -env FIXED=1 -runs 40
+	echo '{"duration": "1h", "liveness": {"within": "20s"}}' >short.json
+	sed s/20s/3m/ short.json >long.json
+	answers 0 'a short limit for the recovery leaves it untested' 'stay silent during the recovery' env CONFIG=short.json ./hunt "$test" -env SERVER=shop -runs 40
+	answers 1 'a long one does not' 'no timeout ended' env CONFIG=long.json ./hunt "$test" -env SERVER=shop -runs 40 -shrink 0
 }
 
 slow='./till 1 || { ./naps poll 0 800' options=(-faults lost-message -shrink 0 -runs 3)
