@@ -347,6 +347,7 @@ bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 {
 	const struct run_options *run = &s->o->run;
 	const struct test_record *test = h->test;
+	const bool may_be_only_hunt = run->max_runs && is_on_its_own(s, test);
 	int64_t ms;
 
 	/* A first hunt has few stalls, so it leaves the long ones to the next, if -runs allows one. */
@@ -356,7 +357,8 @@ bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 	h->ends_at_failure = !test->hunts && is_on_its_own(s, test);
 	h->likely.suspects_wait = suspects_wait(s, test);
 	/* A find beyond -max-stall is only listed. It must not delay the first round, and one is enough. */
-	h->skips_long_stalls = (!full_hunts(test) && run->for_s) || test_record_has_tolerated(test);
+	h->skips_long_stalls =
+		(!full_hunts(test) && run->for_s && !may_be_only_hunt) || test_record_has_tolerated(test);
 	if (!run->for_s)
 		return true;
 	/* Later runs may cost far more than the first ones, and must not take the time of the other tests. */

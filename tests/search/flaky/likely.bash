@@ -16,6 +16,9 @@ stalls() {
 	equal 'its test gets all runs, and has the find once' "$(member ample '"\(.runs) \(.finds | length)"')" '30 1'
 	answers 1 'it replays' '^the same run as recorded$' sh -c "$(member ample '.finds[0].reproduce')"
 
+	capture "${flaky[@]}" -seed 1 -runs 30 -for 10m -max-stall 50ms -shrink 0 ctest -R ample
+	equal "a test's only hunt tries long stalls" "$(member ample .result)" beyond-max-stall
+
 	exits 1 'likely finds fail -fail-on likely' "${likely[@]}" -runs 5 ctest -R 'ample|crash|tight'
 	equal 'they come first' "$(ratings)" 'tight:likely crash:likely ample:possible'
 	says 'the others have a heading' '^not likely, only possible:$'
