@@ -405,20 +405,24 @@ bool race_has_conflict(const struct cause *cause)
 	return false;
 }
 
-/* Whether a thread is held after a clock read, and no hold has let another thread make a conflicting access. */
+/*
+ * Whether a thread is held after a clock read, and only the time matters. If another thread runs meanwhile, the two may
+ * race without any conflict in memory, as over a file or a socket.
+ */
 static bool are_ticks(const json_t *holds)
 {
-	bool has_read = false, has_conflict = false;
+	bool has_read = false, may_race = false;
 
 	for (size_t i = 0; i < json_array_size(holds); i++) {
 		struct parked p;
 
 		read_parked(&p, json_array_get(holds, i));
 		has_read |= has(p.hold.json, "at", "clock-read");
-		has_conflict |= is_own_conflict(&p, BEFORE) || is_own_conflict(&p, AFTER);
+		may_race |= json_is_true(json_object_get(p.hold.json, "overtaken"));
+		may_race |= is_own_conflict(&p, BEFORE) || is_own_conflict(&p, AFTER);
 		clear_parked(&p);
 	}
-	return has_read && !has_conflict;
+	return has_read && !may_race;
 }
 
 static void say_tick(struct cause *cause, const struct parked *p)

@@ -3,8 +3,10 @@
 #include "arch/thread.h"
 #include "base/array.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "binary/code/code_map.h"
 #include "binary/code/code_role.h"
+#include "run/config/switch_spec.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/waiting.h"
@@ -216,6 +218,16 @@ static bool has_unwind_rules(struct sim *s, const struct task *t, uint64_t pc)
 	return m && functions_of(&m->unwind, address);
 }
 
+/* Such a switch parks a thread whose syscall is complete. Other runs keep their stacks, on which -no-switch depends. */
+static bool parks_after_clock_reads(const struct sim *s)
+{
+	for (size_t i = 0; i < json_array_size(s->cfg->switches); i++)
+		if (!strcmp(json_text_at(json_array_get(s->cfg->switches, i), "at"),
+			    switch_at_name(SWITCH_AT_CLOCK_READ)))
+			return true;
+	return false;
+}
+
 /*
  * Code without unwind rules is taken to have no frame if a return address is on top of the stack. That holds for a call
  * through a null pointer, for a syscall of the vDSO, and for the parent in glibc's clone(), whose rules end before the
@@ -223,7 +235,8 @@ static bool has_unwind_rules(struct sim *s, const struct task *t, uint64_t pc)
  */
 static void skip_frameless(struct sim *s, const struct task *t, struct regs *r, struct raw_stack *out)
 {
-	const bool vdso_call = t->in_call && r->pc - proc_host(t->thread->proc)->vdso < vdso_image_size();
+	const bool vdso_call = r->pc - proc_host(t->thread->proc)->vdso < vdso_image_size() &&
+			       (t->in_call || parks_after_clock_reads(s));
 	struct code_address top = {.pc = r->pc};
 	const struct frame_values values = in_dwarf_order(r);
 	uint64_t caller;

@@ -116,6 +116,7 @@ static void add_meanwhile(struct sim *s, struct task *t, struct hold *h, struct 
 	const uint64_t words[] = {a.operand.address, a.instruction, (uintptr_t)a.call, a.operand.locking};
 	const uint64_t key = key_of(words, ARRAY_LEN(words));
 
+	h->overtaken |= a.goroutine && sim_elapsed_ns(s) <= h->until_ns;
 	h->incomplete |= h->nmeanwhile == MEANWHILE_MAX;
 	if (h->nmeanwhile == MEANWHILE_MAX || map_get(&h->meanwhile_keys, key))
 		return;
@@ -229,13 +230,12 @@ static struct hold *begin_hold(struct sim *s, struct task *t, const struct switc
 	}
 	h->by = by;
 	h->pass = by->seen;
+	h->until_ns = sim_elapsed_ns(s) + by->spec.hold_ns;
 	h->thread = t->thread->tid;
 	h->process = t->thread->proc->pid;
 	h->creator = map_get(&x->creators, (uint64_t)h->thread);
 	h->node = node ? xstrdup(node->name) : NULL;
 	raw_stack_take(s, t, &h->stack);
-	if (by->spec.at == SWITCH_AT_CLOCK_READ)
-		raw_stack_leave_vdso(s, t, &h->stack);
 	return h;
 }
 
@@ -301,9 +301,13 @@ void explain_slice(struct sim *s, struct task *t)
 	if (!y->explain)
 		return;
 	stall_count_pass(s, t, &y->explain->passes);
-	for (struct hold *h = y->explain->holds; h; h = h->next)
+	for (struct hold *h = y->explain->holds; h; h = h->next) {
+		/* Go's monitor thread runs during any hold, so only another goroutine overtakes a goroutine. */
+		if (!h->stack.goroutine_id && h->thread != t->thread->tid && sim_elapsed_ns(s) <= h->until_ns)
+			h->overtaken = true;
 		if (hold_search_goroutine(s, t, h) && y->profile)
 			follow_actor(y->profile, t, h);
+	}
 }
 
 /* ---- watchpoints ---- */
@@ -315,7 +319,6 @@ void explain_watched_hold(struct sim *s, struct task *t, const struct switch_sta
 	if (!h)
 		return;
 	h->watched.code = xstrdup(code);
-	h->watched.until_ns = sim_elapsed_ns(s) + by->spec.hold_ns;
 	gm_read(t->tid, &h->watched.value, (uint64_t)by->spec.data, 1);
 }
 
@@ -324,7 +327,7 @@ bool explain_watches(struct sim *s, const struct switch_state *by, const struct 
 	const struct hold *h = hold_of(s->preempt->sync->explain, by);
 
 	return h && h->watched.code && h->process == t->thread->proc->pid && h->thread != t->thread->tid &&
-	       !h->watched.written && h->watched.hits < WATCHED_HITS_MAX && sim_elapsed_ns(s) <= h->watched.until_ns;
+	       !h->watched.written && h->watched.hits < WATCHED_HITS_MAX && sim_elapsed_ns(s) <= h->until_ns;
 }
 
 /* A watchpoint does not report the kind of access, so a write is recognised by the value. It is preferred. */

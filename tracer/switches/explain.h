@@ -43,7 +43,7 @@ enum hold_subject { HOLD_THREAD, HOLD_CALLING_GOROUTINE, HOLD_NEXT_GOROUTINE };
 struct hold {
 	struct hold *next;
 	const struct switch_state *by;
-	int64_t pass;
+	int64_t pass, until_ns;
 	int thread, process;
 	char *node;
 	const struct raw_stack *creator; /* of the thread that started this one; NULL: not known */
@@ -59,6 +59,7 @@ struct hold {
 	struct map meanwhile_keys;
 	unsigned resumed; /* accesses of the thread since the hold */
 	bool incomplete;  /* some accesses of the other threads were not observed */
+	bool overtaken;   /* another thread or goroutine has run meanwhile */
 	/* Of a stall. */
 	const char *syscall;         /* that it follows; NULL: not known */
 	int64_t syscall_pass;        /* among the thread's syscalls of that name and stack */
@@ -71,7 +72,6 @@ struct hold {
 		unsigned char value;
 		bool written;
 		unsigned hits;
-		int64_t until_ns;
 	} watched;
 };
 

@@ -262,6 +262,8 @@ json_t *hold_json(const struct sync_state *y, const struct hold *h)
 	json_object_set_new(j, "process", json_integer(h->process));
 	if (h->subject != HOLD_THREAD)
 		set_text(j, "stack_of", h->subject == HOLD_NEXT_GOROUTINE ? "next goroutine" : "calling goroutine");
+	if (h->by->spec.at == SWITCH_AT_CLOCK_READ)
+		json_object_set_new(j, "overtaken", json_boolean(h->overtaken));
 	if (h->nwaiting)
 		set_waiting(j, h);
 	if (h->creator && !stack_first_own(&stack))

@@ -9,7 +9,7 @@ clock_reads() {
 
 finds_of_noise() {
 	answers 1 'another phase' 'depends on the phase of the clock' "${flaky[@]}" -runs 30 ctest -R rounds_down
-	answers 1 'time between two reads' "pass after a read in .*clocks.c:$(grep -n 'first read' clocks.c | cut -d: -f1)" \
+	answers 1 'time between two reads' "pass after a read in now_us .*clocks.c:$(grep -n 'first read' clocks.c | cut -d: -f1)" \
 		"${flaky[@]}" -runs 30 ctest -R quick
 	equal 'it is a likely tick' "$(member quick '"\(.likelihood) \(.finds[0].causes[0].kind)"')" 'likely tick'
 	equal 'shrinking leaves one delay' \
@@ -19,6 +19,14 @@ finds_of_noise() {
 	answers 1 'its retest' 'first_us < 50' simrun retest -runs 4 quick.json
 	exits 0 '-ticks off has no noise' "${flaky[@]}" -runs 12 -ticks off ctest -R quick
 	exits 0 'noise stays below 10 ms' "${flaky[@]}" -runs 40 ctest -R healthy
+}
+
+overtaken_read() {
+	capture cc -g -pthread late_file.c -o late_file
+	rm -rf .simrun
+	exits 1 'a thread is overtaken after a clock read' simrun -seed 1 -switch at=clock-read,hold=400us ./late_file
+	answers 1 'that is a race, with its line' 'is preempted for .* in create \(late_file.c:12\)' \
+		simrun shrink .simrun/seed-1
 }
 
 always_failing() {
@@ -62,6 +70,7 @@ if have noise ctest; then
 	for test in rounds_down quick takes_time broken healthy; do echo "add_test($test ./clocks $test)"; done >CTestTestfile.cmake
 	clock_reads
 	finds_of_noise
+	overtaken_read
 	always_failing
 fi
 have 'random numbers' python3 && random_numbers
