@@ -3,8 +3,12 @@
 Runs get this text in a variable, and the scripts that start a runner execute it.
 """
 
-import random
+import sys
 import weakref
+
+MAY_BE_SEEDED = "random" in sys.modules  # by sitecustomize or a .pth file
+
+import random  # noqa: E402
 
 
 class Loading:
@@ -12,7 +16,7 @@ class Loading:
 
     def __init__(self) -> None:
         module = vars(random)
-        self.unseeded = weakref.WeakValueDictionary({id(module["_inst"]): module["_inst"]})
+        self.unseeded = weakref.WeakValueDictionary({} if MAY_BE_SEEDED else {id(module["_inst"]): module["_inst"]})
         self.seed = random.Random.seed
         for name in "seed", "setstate":
             self.watch(name)

@@ -48,11 +48,10 @@ def item_id(item: Any) -> str:
 
 
 class Events:
-    def __init__(self) -> None:
+    def __init__(self, loading: Any) -> None:
         self.fd = os.dup(1)  # before the runner captures it
         self.unfiltered = os.environ.pop("SIMRUN_UNFILTERED", None)
-        exec(compile(os.environ.pop("SIMRUN_LOADING"), "<frozen simrun>", "exec"), globals())  # loading.py
-        self.loading = globals()["Loading"]() if os.environ.pop("SIMRUN_ASKS", None) else None
+        self.loading = loading
         self.wanted: list[str] = []
         for number in range(len(os.environ)):
             self.wanted += loads(os.environ.pop(f"SIMRUN_TESTS_{number}", "[]"))
@@ -87,7 +86,7 @@ class Events:
         self.send("failed", subtest, message=message[:400].encode(errors="replace").decode(), file=file, line=line)
 
 
-def pytest_plugin() -> object:
+def pytest_plugin(loading: Any) -> object:
     import pytest
 
     class Plugin(Events):
@@ -119,7 +118,7 @@ def pytest_plugin() -> object:
         def pytest_runtest_logfinish(self) -> None:
             self.send(self.state)
 
-    return Plugin()
+    return Plugin(loading)
 
 
 class UnittestEvents(Events):
@@ -194,15 +193,21 @@ class UnittestEvents(Events):
                     self.fail(detail[1])
 
 
+def begin_loading() -> Any:
+    """Must precede the import of a runner that imports random."""
+    exec(compile(os.environ.pop("SIMRUN_LOADING"), "<frozen simrun>", "exec"), globals())  # loading.py
+    return globals()["Loading"]() if os.environ.pop("SIMRUN_ASKS", None) else None
+
+
 def main() -> None:
     if sys.argv[1] == "pytest":
         if sys.path[0] == "":  # not with -I or -P
             sys.path[0] = sys.argv[2] or os.getcwd()
         sys.argv[:3] = ["pytest"]
-        plugin = pytest_plugin()
+        plugin = pytest_plugin(begin_loading())
         exec(compile(os.environ.pop("SIMRUN_PLUGIN"), "<frozen simrun>", "exec"), globals())  # no_retries.py
         sys.exit(sys.modules["pytest"].main(plugins=[plugin, globals()["NoRetries"]()]))
-    UnittestEvents().install()
+    UnittestEvents(begin_loading()).install()
     run_program(sys.argv[2:])
 
 
