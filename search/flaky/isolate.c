@@ -236,7 +236,7 @@ static bool passes_alone(struct isolation *x)
 	if (x->test->passed_alone || x->passed_alone)
 		return true;
 	c.cfg = x->usual;
-	for (; !has_reason && (failed < 2 || failed + earlier < ALL_SEEDS); failed++) {
+	for (; !has_reason && (failed < 2 || failed + earlier < SEEDS_BEFORE_NOISE); failed++) {
 		c.cfg.seed = x->sh.best.cfg.seed + failed;
 		answer = subject_probe(&x->sh, &c);
 		if (answer != ANSWER_FAILS)

@@ -7,6 +7,7 @@
 #include "run/config/json_text.h"
 #include "run/result/wording.h"
 #include "engine/report/summary/text.h"
+#include "search/hunt/noise/noise.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -179,6 +180,9 @@ static void add_headline(const struct test_record *test, struct buf *out)
 	}
 	if (test->result == TEST_ALWAYS_FAILS && test->has_suite && !test->suite_tried)
 		buf_adds(out, "; not tried in its suite");
+	if (test->result == TEST_ALWAYS_FAILS && !test->reason.len &&
+	    test->tally.count[OUTCOME_FAILED] <= SEEDS_BEFORE_NOISE)
+		buf_adds(out, "; not tried with other timing");
 	if (test->result == TEST_FLAKY && test->likelihood < test_record_likeliest(test))
 		buf_adds(out, "; another run did not pass, and is not explained");
 	buf_addc(out, '\n');

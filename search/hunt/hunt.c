@@ -28,7 +28,7 @@
 enum { REFRESH_MS = 1000, REFRESH_COST_FACTOR = 20 };
 
 /* A failure that half of all seeds show is taken for a permanent one in 1 of 256 hunts. */
-enum { OTHER_SEEDS = 8 };
+enum { OTHER_SEEDS = SEEDS_BEFORE_NOISE - 1 };
 
 /* So many repetitions of unexplained failures, besides one for each job, show that searching on is of little use. */
 enum { REPETITIONS_MAX = 8 };

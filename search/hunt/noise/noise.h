@@ -10,6 +10,8 @@
 
 extern const struct strategy noise_strategy;
 
+enum { SEEDS_BEFORE_NOISE = 9 }; /* under which a test must fail before it gets noise_for_passing() */
+
 /*
  * For a test that has failed under every seed: new switches for its n-th run with other timing, from 0. NULL if there
  * is no such run. These runs look for a pass, so their delays have no limit.

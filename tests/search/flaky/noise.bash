@@ -34,8 +34,10 @@ always_failing() {
 	says 'its find says so' 'fails if computation takes no time'
 	capture "${flaky[@]}" -runs 3 -ticks off ctest -R takes_time
 	equal 'without noise it never passes' "$(member takes_time .result)" always-fails
+	says 'the report admits that' 'of 9 runs; not tried with other timing$'
 	capture "${flaky[@]}" -runs 3 ctest -R broken
 	equal 'a broken test still always fails' "$(member broken .result)" always-fails
+	says 'also with other timing' 'of 14 runs$'
 }
 
 in_a_suite() {
