@@ -323,6 +323,7 @@ const struct config_row config_table[] = {
 	{"sandbox", ROW_LOCAL, .option = {CHOICE_IN(CFG, sandbox, "sandbox", "namespaces|plain")}},
 	{"layout", ROW_LOCAL, .option = {CHOICE_IN(CFG, layout, "layout", "kernel|lower|lowest")}},
 	{"open_files", .option = {NUMBER_IN(CFG, open_files, 0, 1 << 20)}},
+	{"wake_delay_ns", .option = {TIME_IN(CFG, wake_delay_ns, 0, NS_PER_S)}},
 	{"test", ROW_BRANCH, .option = {TEXT_IN(CFG, test)}},
 	{"test_order", ROW_BRANCH, .option = {TEXT_IN(CFG, test_order)}},
 	{"pass_seed", ROW_AFTER_LOADING, .option = {NUMBER_IN(CFG, pass_seed, 0, INT32_MAX)}},

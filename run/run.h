@@ -88,6 +88,7 @@ struct run_config {
 	int64_t first_tick, last_tick; /* the range of their ids; 0: no bound */
 	unsigned cpus;           /* what guests see */
 	unsigned open_files;     /* the soft RLIMIT_NOFILE with which guests start; 0: that of a login, 1024 */
+	int64_t wake_delay_ns;   /* by which a sleep or futex wait outlasts an absolute deadline */
 	int64_t call_cost_ns;    /* virtual cost of a call, default 1000 */
 	bool io_uring;           /* else its syscalls are refused */
 	int64_t disk_cost_ns;    /* of a syscall that waits for the disk, default 0 */

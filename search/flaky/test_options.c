@@ -82,6 +82,8 @@ static void anchor_services(struct scenario *sc)
 int test_options_enter(struct run_options *run, const char *dir, struct err *e)
 {
 	run->cfg.open_files = users_open_files();
+	/* A date in floating point has steps of 238 ns, so an exact sleep could seem too short. */
+	run->cfg.wake_delay_ns = 1000;
 	run->until_fail = false;
 	run->max_failures = 0;
 	run->shard = (struct shard_options){0};

@@ -47,3 +47,8 @@ int64_t slack_deadline(struct call *c, int64_t at_ns)
 		at_ns = vclock_add(at_ns, slack_ns << storm_doublings(c->sim, time->short_waits));
 	return time->short_wait_end_ns = at_ns;
 }
+
+int64_t slack_absolute(const struct call *c, int64_t deadline_ns)
+{
+	return vclock_add(deadline_ns, c->sim->cfg->wake_delay_ns);
+}

@@ -77,5 +77,7 @@ enum { SLACK_DEFAULT_NS = 50000 };
 
 /* When a wait ends that the syscall has asked to end at this time of the run's clock. Call it once in each try. */
 int64_t slack_deadline(struct call *c, int64_t at_ns);
+/* A relative wait is late by the cost of its syscall. This gives an absolute deadline the run's wake_delay_ns. */
+int64_t slack_absolute(const struct call *c, int64_t deadline_ns);
 
 #endif

@@ -69,6 +69,19 @@ random_numbers() {
 	equal 'a seed of sitecustomize stays' "$(grep -oE ' module=[0-9]+' "$out_file" | sort -u | wc -l)" 1
 }
 
+measured_sleeps() {
+	cat >test_sleep.py <<'END'
+import threading, time, unittest
+class Sleep(unittest.TestCase):
+    def test_is_long_enough(self):
+        for wait in [time.sleep, threading.Event().wait] * 20:
+            start = time.time()
+            wait(0.01)
+            self.assertGreaterEqual(time.time() - start, 0.01)
+END
+	answers 0 'rounding makes no sleep too short' '^1 test: 1 passed' "${flaky[@]}" -runs 3 python3 -m unittest test_sleep
+}
+
 enter noise
 if have noise ctest; then
 	capture cc -g clocks.c -o clocks
@@ -79,4 +92,5 @@ if have noise ctest; then
 	always_failing
 fi
 have 'random numbers' python3 && random_numbers
+have 'measured sleeps' python3 && measured_sleeps
 have 'in a suite' go && mkdir go && cd go && in_a_suite

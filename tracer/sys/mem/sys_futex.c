@@ -67,7 +67,7 @@ static int read_timeout(struct call *c, const struct op *o)
 	else if (o->realtime && ns != VCLOCK_NEVER)
 		c->follows_wall = true;
 	c->s[5] = 1;
-	c->s[6] = (uint64_t)ns;
+	c->s[6] = (uint64_t)(o->cmd == FUTEX_WAIT ? ns : slack_absolute(c, ns));
 	return 0;
 }
 

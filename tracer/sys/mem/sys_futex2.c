@@ -44,7 +44,7 @@ static int read_timeout(struct call *c, uint64_t addr, int clock)
 	if (!timespec_valid(&ts))
 		return EINVAL;
 	c->s[5] = 1;
-	c->s[6] = (uint64_t)timespec_ns(&ts);
+	c->s[6] = (uint64_t)slack_absolute(c, timespec_ns(&ts));
 	c->follows_wall = clock == CLOCK_REALTIME;
 	return 0;
 }

@@ -275,6 +275,8 @@ static int read_sleep(struct call *c, uint64_t from, bool absolute, int64_t off)
 	c->s[SLEEP_AT] = (uint64_t)time_ns(t.tv_sec, t.tv_nsec);
 	if (!absolute)
 		c->s[SLEEP_AT] = (uint64_t)vclock_add(c->k->clock.now_ns + off, (int64_t)c->s[SLEEP_AT]);
+	else
+		c->s[SLEEP_AT] = (uint64_t)slack_absolute(c, (int64_t)c->s[SLEEP_AT]);
 	return 0;
 }
 
