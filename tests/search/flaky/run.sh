@@ -128,6 +128,14 @@ END
 		"$(jq -r .result "$json" | sort | xargs) $(find . -name called | wc -l)" 'always-fails passed passed passed 0'
 }
 
+short_summary() {
+	printf 'def test_sum():\n    assert 1 + 1 == 3\n' >test_sum.py
+	printf '%s\n' '___ test_sum ___' 'E   assert (1 + 1) == 3' 'test_sum.py:2: AssertionError' 'FAILED test_sum.py::test_sum' >sum.log
+	capture simrun flaky -runs 3 -shrink 0 -timeout 5m -failed sum.log pytest -rs test_sum.py
+	says 'pytest -rs: a hunt reads the assertion' '^  test_sum.py::test_sum: .*== 3'
+	silent 'pytest -rs: and not only the exit status' 'the driver exited'
+}
+
 # The run collects another name than the listing did. With -qq, pytest does not say that it ran no test.
 changing_name() {
 	cat >test_name.py <<'END'
@@ -200,6 +208,7 @@ adapter() { # NAME
 		suite pytest 12 pytest -q test_suite.py
 		shared_finds
 		filtered pytest python3 -m pytest -k healthy
+		short_summary
 		;;
 	loading)
 		have loading pytest && enter python || return

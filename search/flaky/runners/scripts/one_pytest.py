@@ -32,6 +32,10 @@ class OneTest:
                 simrun.write(b'{"simrun":"inconclusive","message":"pytest has collected no test of this name"}\n')
         # With these, the summary has the output of a test that passed, which -until-output may look for.
         self.may_exit = not {"P", "A"} & set(getattr(session.config.option, "reportchars", ""))
+        # simrun reads a failure from its line in the summary, which an option such as -rs leaves out.
+        reporter = session.config.pluginmanager.get_plugin("terminalreporter")
+        if reporter:
+            reporter.reportchars += "".join(kind for kind in "fE" if kind not in reporter.reportchars)
 
     def pytest_runtest_logreport(self, report: "pytest.TestReport") -> None:
         self.may_exit &= report.passed
