@@ -87,7 +87,12 @@ test_presented_cpuid
 test_program C ./leftovers
 if have Go gofmt; then test_program Go gofmt "$here/../pack/main.go"; fi
 if have Python python3; then test_program Python python3 -c 'import threading; threading.Thread(target=print).start()'; fi
-if have Node.js node; then test_program Node.js node -e 'require("fs").readFile("/etc/passwd", () => console.log("read"))'; fi
+if have Node.js node; then
+	# Debian's build has an RPATH, like Java below.
+	[[ $(readelf -d "$(command -v node)") != *'PATH)'* ]] || levels=''
+	test_program Node.js node -e 'require("fs").readFile("/etc/passwd", () => console.log("read"))'
+	unset levels
+fi
 # Its libraries are on an RPATH, where the dynamic linker looks into a directory for each level of x86-64.
 if have Java java; then levels='' test_program Java java -version; fi
 if have Redis redis-server redis-cli; then
