@@ -199,16 +199,23 @@ static void print_verdict_of_pass(struct reporter *r, const struct tally *tally)
 	value_counts_print(&r->values, r->out);
 }
 
-/* A terminal gets the verdict first, and only what fits. The page has the rest. Returns false if it prints nothing. */
+/*
+ * A terminal's last screen has the verdict first, and only what fits. Known and tolerated finds precede it, and the page
+ * has the rest. Returns false if it prints nothing.
+ */
 static bool print_short_pass(struct reporter *r, const struct tally *tally, const char *page)
 {
 	struct buf text = {0};
 	size_t columns, rows;
 	char *verdict;
 
-	if (!page || !is_passed_hunt(r, tally) || r->summary.nfinds || r->o->cfg.verbose || r->o->fault_counts ||
+	if (!page || !is_passed_hunt(r, tally) || r->o->cfg.verbose || r->o->fault_counts ||
 	    !terminal_size(r->raw, &columns, &rows))
 		return false;
+	summary_text_finds(&r->summary, false, r->raw, &text);
+	if (text.len)
+		fprintf(r->out, "%s\n", text.data);
+	buf_reset(&text);
 	verdict = captured(r, tally, print_verdict_of_pass);
 	rows = PASS_ROWS - 1 - MIN(terminal_rows(verdict, columns), (size_t)PASS_ROWS - 1);
 	reporter_pass_screen(r, columns, rows, &text);

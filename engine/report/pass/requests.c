@@ -56,29 +56,32 @@ void request_cell_count(struct request_cell *cell, uint64_t run, bool passed)
 	cell->is_possible = true;
 }
 
-/* Returns the number of the tested ones. */
+/* A run that gave up or had no verdict never reached the test's last check. Returns the number of cells with a run. */
 static unsigned name_untested_cells(const struct request_row *row, struct buf *out)
 {
-	unsigned tested = 0;
+	unsigned tried = 0;
 
-	for (enum request_fault f = 0; f < REQUEST_FAULTS; f++)
-		if (row->cell[f].last_run)
-			tested++;
-		else if (row->cell[f].is_possible)
-			buf_addf(out, "%s%s", out->len ? ", " : "", columns[f].name);
-	return tested;
+	for (enum request_fault f = 0; f < REQUEST_FAULTS; f++) {
+		const struct request_cell *cell = &row->cell[f];
+
+		tried += cell->passed || cell->failed;
+		if (cell->is_possible && !cell->passed)
+			buf_addf(out, "%s%s%s", out->len ? ", " : "", columns[f].name,
+				 cell->failed ? " (no run passed)" : "");
+	}
+	return tried;
 }
 
 void requests_untested_writes(const struct request_table *t, struct strvec *out)
 {
-	for (unsigned tested = 0; tested < REQUEST_FAULTS; tested++)
+	for (unsigned tried = 0; tried <= REQUEST_FAULTS; tried++)
 		for (size_t i = 0; i < t->n; i++) {
 			const struct request_row *row = &t->v[i];
 			struct buf names = {0};
 
-			if (row->writes && name_untested_cells(row, &names) == tested && names.len)
+			if (row->writes && name_untested_cells(row, &names) == tried && names.len)
 				strvec_addf(out, "%s (%s to %s): %s", row->name, row->client, row->server,
-					    tested ? names.data : "all");
+					    tried ? names.data : "all");
 			buf_clear(&names);
 		}
 }

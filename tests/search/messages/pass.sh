@@ -98,8 +98,18 @@ screen() {
 	silent 'no node writes files there' 'disk-full' $page
 }
 
+giving_up() {
+	exits 0 'a client gives up' "${terminal[@]}" "${hunt[@]}" -runs 20 -faults lost-message,lasts=retries sh -c "$start; ./till 40"
+	sed '/^PASS/,$d' "$out_file" >"$work/before"
+	sed -n '/^PASS/,$p' "$out_file" >"$work/last"
+	says 'its find comes first' '^gave up after its retries' "$work/before"
+	says 'the verdict counts those runs' '^PASS .* [0-9]+ gave up' "$work/last"
+	says 'their fault is untested' '^  POST /charges \(driver to db\): until it gives up \(no run passed\)' "$work/last"
+}
+
 requests
 outages
 exceptions
 screen
+giving_up
 done_testing
