@@ -46,6 +46,8 @@ struct decoded_message {
 	enum reply_status status; /* the part of a reply that states it has a record of its own */
 	bool in_transaction;      /* the server's latest word is that the connection is in one */
 	struct request_operation operation;
+	uint64_t binary_key; /* without a decoder: a hash of the text that it would have after a login; not stored; or 0
+			      */
 	uint32_t text_at, text_size; /* within the text of its write; the size is 0 if that lacks it */
 };
 

@@ -11,6 +11,7 @@
 
 #include <ctype.h>
 #include <string.h>
+#include <xxhash.h>
 
 enum {
 	STRING_MIN = 4,
@@ -126,6 +127,26 @@ static void add_text(struct decoder *d, struct decoder_stream *s, const char *p,
 	buf_clear(&text);
 }
 
+static void add_binary(struct mask *m, const char *p, size_t n, struct buf *out)
+{
+	struct mask before = *m;
+
+	if (!decoder_strings(m, p, n, out))
+		mask_add(&before, p, n, BINARY_WIDTH, out);
+}
+
+/* A retry is often among the first messages of a new connection, whose strings are hidden. */
+static uint64_t key_of_hidden(struct mask m, const char *p, size_t n)
+{
+	struct buf text = {0};
+	uint64_t key;
+
+	add_binary(&m, p, n, &text);
+	key = XXH3_64bits(text.data, text.len);
+	buf_clear(&text);
+	return key;
+}
+
 static int64_t show_size(struct decoder *d, struct decoder_stream *s, size_t n)
 {
 	decoder_begin(s, DECODED_OPAQUE, 0);
@@ -141,6 +162,7 @@ static int64_t step_unknown(struct decoder *d, struct decoder_stream *s, const c
 	const bool is_binary = has_control_byte(p, MIN(n, (size_t)DECODED_MAX));
 	/* If only the server sends, there is no login. */
 	const bool in_login = l->messages <= LOGIN_MESSAGES && (l->messages || s->left++ < LOGIN_MESSAGES);
+	uint64_t key = 0;
 
 	if (d->hides_unknown)
 		return show_size(d, s, n);
@@ -154,15 +176,15 @@ static int64_t step_unknown(struct decoder *d, struct decoder_stream *s, const c
 
 		buf_add(&s->message, p, shown);
 		buf_adds(&s->message, !shown ? "***" : shown < n ? "..." : "");
+		key = key_of_hidden(s->mask, p, n);
 	} else if (!is_binary) {
 		add_text(d, s, p, n);
 	} else {
-		struct mask before = s->mask;
-
-		if (!decoder_strings(&s->mask, p, n, &s->message))
-			mask_add(&before, p, n, BINARY_WIDTH, &s->message);
+		add_binary(&s->mask, p, n, &s->message);
+		key = XXH3_64bits(s->message.data, s->message.len);
 	}
 	guess_record(d, s, p, n);
+	s->record.binary_key = key;
 	decoder_flush(d, s);
 	return (int64_t)n;
 }

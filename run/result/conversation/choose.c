@@ -41,9 +41,14 @@ static bool is_hit(const struct talk_event *e, const char *nodes)
 	return talk_names(nodes, e->from) || talk_names(nodes, e->to);
 }
 
+static bool are_on_same_route(const struct talk_event *a, const struct talk_event *b)
+{
+	return !strcmp(a->from, b->from) && !strcmp(a->to, b->to);
+}
+
 static bool are_alike(const struct talk_event *a, const struct talk_event *b)
 {
-	return a->kind == b->kind && !strcmp(a->from, b->from) && !strcmp(a->to, b->to) && !strcmp(a->text, b->text);
+	return a->kind == b->kind && are_on_same_route(a, b) && !strcmp(a->text, b->text);
 }
 
 static bool is_between_nodes(const struct talk_event *e)
@@ -155,6 +160,15 @@ static bool has_gone_on(const struct talk_event *request, const struct talk_even
 	return answered == 2;
 }
 
+static bool is_same_request(const struct talk_event *a, const struct talk_event *b)
+{
+	const struct decoded_message *x = records_main(&a->records), *y = records_main(&b->records);
+
+	if (a->bytes != b->bytes || !are_on_same_route(a, b))
+		return false;
+	return x && y && x->binary_key && y->binary_key ? x->binary_key == y->binary_key : are_alike(a, b);
+}
+
 /* The same request once more after the fault, and its reply. */
 static void choose_retry(struct conversation *c, const struct talk_event *request, const struct talk_event *fault)
 {
@@ -162,8 +176,7 @@ static void choose_retry(struct conversation *c, const struct talk_event *reques
 	struct talk_event *e;
 
 	while (*request->text && (e = advance(c, &s)))
-		if (is_request(e) && e->connection != request->connection && e->bytes == request->bytes &&
-		    are_alike(e, request)) {
+		if (is_request(e) && e->connection != request->connection && is_same_request(e, request)) {
 			if (has_gone_on(request, e))
 				return;
 			e->in_excerpt = true;
