@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { PASS_ROWS = 22 }; /* with the prompt, it fits the smallest screen */
+enum { ROWS_AROUND_PASS = 3 }; /* the command, the path of the page, and the next prompt */
 
 static void print_rate(const struct reporter *r, FILE *out, const struct tally *tally)
 {
@@ -200,8 +200,8 @@ static void print_verdict_of_pass(struct reporter *r, const struct tally *tally)
 }
 
 /*
- * A terminal's last screen has the verdict first, and only what fits. Known and tolerated finds precede it, and the page
- * has the rest. Returns false if it prints nothing.
+ * A terminal's last screen has the verdict first, and only what fits. Known and tolerated finds precede it, and the
+ * page has the rest. Returns false if it prints nothing.
  */
 static bool print_short_pass(struct reporter *r, const struct tally *tally, const char *page)
 {
@@ -217,7 +217,7 @@ static bool print_short_pass(struct reporter *r, const struct tally *tally, cons
 		fprintf(r->out, "%s\n", text.data);
 	buf_reset(&text);
 	verdict = captured(r, tally, print_verdict_of_pass);
-	rows = PASS_ROWS - 1 - MIN(terminal_rows(verdict, columns), (size_t)PASS_ROWS - 1);
+	rows -= MIN(terminal_rows(verdict, columns) + ROWS_AROUND_PASS, rows);
 	reporter_pass_screen(r, columns, rows, &text);
 	fprintf(r->out, "%s%sreport: %s\n", verdict, text.len ? text.data : "", page);
 	buf_clear(&text);

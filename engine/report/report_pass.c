@@ -10,8 +10,8 @@
 
 enum { BRANCHES_MAX = 4, OUTPUT_MAX = 3, ITEMS_MAX = 10, PIPE_COLUMNS = 200 };
 
-/* In the order of their importance. */
-enum { EXCEPTIONS, WRITES, BRANCHES, OUTPUT, LISTS };
+/* In the order of their importance. The last gets only the rows that the others leave. */
+enum { UNTESTED, EXCEPTIONS, WRITES, BRANCHES, OUTPUT, LISTS };
 
 struct listing {
 	const char *title;
@@ -90,21 +90,11 @@ static void add_list(struct listing *list, struct buf *out)
 	strvec_clear(&list->items);
 }
 
-/* The lists take turns at the rows. Each needs one more for its title. */
-static void add_lists(const struct reach *reach, size_t columns, size_t rows, struct buf *out)
+/* The lists take turns at the rows. Each needs one more for its title. Returns the rows that are left. */
+static size_t share_rows(struct listing *lists, size_t n, size_t columns, size_t rows)
 {
-	struct listing lists[LISTS] = {
-		[EXCEPTIONS] = {.title = "exceptions that the test did not notice",
-				.style = STYLE_WARNING_TITLE,
-				.is_essential = true},
-		[WRITES] = {.title = "untested faults at writes", .style = STYLE_LIST_HEADING, .is_essential = true},
-		[BRANCHES] = {.title = "never ran, in functions that did"},
-		[OUTPUT] = {.title = "rarest output"},
-	};
-
-	fill_lists(reach, columns, lists);
 	for (size_t i = 0; i < ITEMS_MAX; i++)
-		for (struct listing *list = lists; list < lists + LISTS; list++) {
+		for (struct listing *list = lists; list < lists + n; list++) {
 			size_t needed;
 
 			if (list->shown < i || i == list->items.n)
@@ -115,39 +105,54 @@ static void add_lists(const struct reach *reach, size_t columns, size_t rows, st
 				list->shown++;
 			}
 		}
-	for (size_t i = 0; i < LISTS; i++)
-		add_list(&lists[i], out);
+	return rows;
 }
 
 static void add_pass(const struct reporter *r, bool with_untested, size_t columns, size_t rows, struct buf *out)
 {
-	struct buf text = {0}, head = {0}, tail = {0};
+	struct listing lists[LISTS] = {
+		[UNTESTED] = {.title = "not tested", .is_essential = true},
+		[EXCEPTIONS] = {.title = "exceptions that the test did not notice",
+				.style = STYLE_WARNING_TITLE,
+				.is_essential = true},
+		[WRITES] = {.title = "untested faults at writes", .style = STYLE_LIST_HEADING, .is_essential = true},
+		[BRANCHES] = {.title = "never ran, in functions that did"},
+		[OUTPUT] = {.title = "rarest output"},
+	};
+	struct buf text = {0}, head = {0}, gaps = {0}, next = {0};
 
 	reach_text_counts(&r->reach, true, &text);
 	add_line(&head, &text);
 	outages_text(&r->reach.outages, &text);
 	add_line(&head, &text);
+	requests_text_unknown_writes(&r->reach.requests, &text);
+	add_line(&gaps, &text);
 	reach_text_missing(&r->reach, &text);
-	add_line(&tail, &text);
+	add_line(&gaps, &text);
 	reach_text_gaps(&r->reach, &text);
-	add_line(&tail, &text);
-	if (with_untested && r->summary.untested.n) {
-		struct listing untested = {.title = "not tested", .is_essential = true, .shown = 1};
-
-		add_phrases(&untested, &r->summary.untested);
-		add_list(&untested, &tail);
-	}
+	add_line(&gaps, &text);
 	if (r->next_command.len) {
-		buf_adds(&tail, "next: ");
-		printable_add(&tail, r->next_command.data, r->next_command.len);
-		buf_addc(&tail, '\n');
+		buf_adds(&next, "next: ");
+		printable_add(&next, r->next_command.data, r->next_command.len);
 	}
-	rows -= MIN(rows, terminal_rows(head.data ?: "", columns) + terminal_rows(tail.data ?: "", columns));
+	fill_lists(&r->reach, columns, lists);
+	if (with_untested)
+		add_phrases(&lists[UNTESTED], &r->summary.untested);
+
+	buf_addf(&text, "%s%s%s\n", head.data ?: "", gaps.data ?: "", next.data ?: "");
+	rows -= MIN(rows, terminal_rows(text.data, columns));
+	rows = share_rows(lists, OUTPUT, columns, rows);
+	share_rows(&lists[OUTPUT], 1, columns, rows);
+
 	buf_add(out, head.data, head.len);
-	add_lists(&r->reach, columns, rows, out);
-	buf_add(out, tail.data, tail.len);
+	for (size_t i = EXCEPTIONS; i < LISTS; i++)
+		add_list(&lists[i], out);
+	buf_add(out, gaps.data, gaps.len);
+	add_list(&lists[UNTESTED], out);
+	add_line(out, &next);
+	buf_clear(&text);
 	buf_clear(&head);
-	buf_clear(&tail);
+	buf_clear(&gaps);
 }
 
 void reporter_pass_text(const struct reporter *r, struct buf *out)

@@ -86,6 +86,35 @@ void requests_untested_writes(const struct request_table *t, struct strvec *out)
 		}
 }
 
+static bool has_unknown_writes(const struct request_table *t, const struct request_row *first_of_link)
+{
+	for (const struct request_row *row = first_of_link; row < t->v + t->n && !by_link(row, first_of_link); row++)
+		if (row->writes || row->is_decoded)
+			return false;
+	return true;
+}
+
+void requests_text_unknown_writes(const struct request_table *t, struct buf *out)
+{
+	enum { NAMED_LINKS = 2 };
+	struct buf text = {0};
+	size_t n = 0;
+
+	for (size_t i = 0; i < t->n; i++) {
+		const struct request_row *row = &t->v[i];
+
+		if ((!i || by_link(row - 1, row)) && has_unknown_writes(t, row) && n++ < NAMED_LINKS)
+			buf_addf(&text, "%s%s to %s", text.len ? ", " : "", row->client, row->server);
+	}
+	if (!n)
+		return;
+	if (n > NAMED_LINKS)
+		buf_addf(&text, " and %zu more", n - NAMED_LINKS);
+	buf_adds(out, "writes may be untested where simrun cannot recognise them: ");
+	printable_add(out, text.data, text.len);
+	buf_clear(&text);
+}
+
 /* ---- outages ---- */
 
 static size_t index_of(const struct outages *all, const char *node)
@@ -181,6 +210,17 @@ static void add_table(const struct request_table *t, unsigned shown, struct buf 
 	buf_adds(out, "</table>\n");
 }
 
+/* Takes the text, if there is any. */
+static void add_paragraph(struct buf *text, struct buf *out)
+{
+	if (text->len) {
+		buf_adds(out, "<p>");
+		markup_adds(out, text->data);
+		buf_adds(out, "</p>\n");
+	}
+	buf_clear(text);
+}
+
 void requests_html(const struct request_table *t, const struct outages *outages, struct buf *out)
 {
 	struct buf line = {0};
@@ -193,13 +233,10 @@ void requests_html(const struct request_table *t, const struct outages *outages,
 		return;
 	buf_adds(out, "<section id=\"requests\"><h2>Requests and faults</h2>\n<div class=\"panel\">\n");
 	outages_text(outages, &line);
-	if (line.len) {
-		buf_adds(out, "<p>");
-		markup_adds(out, line.data);
-		buf_adds(out, "</p>\n");
-	}
+	add_paragraph(&line, out);
+	requests_text_unknown_writes(t, &line);
+	add_paragraph(&line, out);
 	if (shown)
 		add_table(t, shown, out);
 	buf_adds(out, "</div></section>\n");
-	buf_clear(&line);
 }

@@ -27,6 +27,7 @@ struct request_cell {
 struct request_row {
 	char client[64], server[64], name[64];
 	bool writes;
+	bool is_decoded; /* a decoder has named its operation, so `writes` is more than a guess */
 	struct request_cell cell[REQUEST_FAULTS];
 };
 
@@ -50,6 +51,8 @@ struct request_row *requests_row(struct request_table *t, const struct request_r
 void request_cell_count(struct request_cell *cell, uint64_t run, bool passed);
 /* Adds "POST /charges (worker to provider): lost, error" for each write with untested cells, the least tested first. */
 void requests_untested_writes(const struct request_table *t, struct strvec *out);
+/* Names the links whose writes simrun cannot recognise. Appends one printable line without its newline, or nothing. */
+void requests_text_unknown_writes(const struct request_table *t, struct buf *out);
 /* Appends a section of the page, or nothing. */
 void requests_html(const struct request_table *t, const struct outages *outages, struct buf *out);
 

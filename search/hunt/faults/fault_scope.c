@@ -165,7 +165,8 @@ static void describe_dependencies(const struct profile *p, struct hunt_scope *ou
 	for (size_t i = 0; i < p->seen.run.nnodes; i++)
 		if (p->seen.node[i].is_dependency)
 			buf_addf(&list, "%s%s",
-				 list.len ? ", " : "the disks, clocks, threads and start-up of dependencies: ",
+				 list.len ? ", "
+					  : "power losses, disks, clocks, threads and start-up of dependencies: ",
 				 p->seen.node[i].name);
 	add_phrase(&out->untested, &list, "");
 }
@@ -210,7 +211,7 @@ static void describe_left_out(const struct fault_config *options, struct hunt_sc
 void fault_scope_describe(const struct fault_scope *s, const struct profile *p, const struct run_options *o,
 			  struct hunt_scope *out)
 {
-	/* A terminal shows only the first untested thing, and a preset does not say what it lacks. */
+	/* A terminal may show only the first untested thing, and a preset does not say what it lacks. */
 	const bool by_preset = o->faults.preset != LEVEL_NONE && !o->faults.by_default && p->seen.run.nnodes > 1;
 
 	describe_tested(s, out);

@@ -106,7 +106,10 @@ void requests_describe(const struct mover *mv, struct request_table *out)
 		const struct message_class *cls = &mv->classes.v[i];
 		struct request_row *row = has_row(cls) ? row_of(mv, cls, out) : NULL;
 
-		for (enum move move = 0; row && move < MOVES; move++)
+		if (!row)
+			continue;
+		row->is_decoded |= message_operation(cls->messages[0]).key != 0;
+		for (enum move move = 0; move < MOVES; move++)
 			row->cell[column_of(move)].is_possible |= move_is_possible(mv, cls, move);
 	}
 }

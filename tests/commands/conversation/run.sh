@@ -65,6 +65,19 @@ finds() {
 	answers 1 'the find of a missed deadline has its threads' '^    w waits for .* in serve ' simrun hunt -j 1 -runs 1 -c late.json
 }
 
+binary_protocol() {
+	local wallet="python3 -IS $here/wallet.py"
+	local test=(-dependency db sh -c "SIMRUN_NODE=db $wallet serve & sleep 1; $wallet pay")
+
+	exits 1 'a late binary request' simrun hunt -j 1 -runs 2 -shrink 0 -faults none -fault late-message:data=alice,for=3s "${test[@]}"
+	equal 'its retry is marked, although a login may hide it' "$(grep 'same request as' "$out_file" | grep -o 'db #[0-9]*')" 'db #3'
+	silent 'and stays hidden' '#3 .*alice|carol'
+	answers 0 'a pass admits that it knows no writes' '^writes may be untested .*: driver to db$' simrun hunt -j 1 -runs 1 "${test[@]}"
+	says 'and so does its page' '<p>writes may be untested' .simrun/passed.html
+	succeeds 'a decoded link without writes' simrun hunt -j 1 -runs 1 -dependency shop sh -c "$server $shop chat; :"
+	silent 'needs no such line' '^writes may be'
+}
+
 # The rows of the find that begins with REGEX, on a terminal of 80 columns. $wide takes two columns.
 wide=$'\xe5\xad\x97'
 rows_of() { # REGEX
@@ -88,6 +101,9 @@ screens() {
 	clean 'keeps what decides, and says where the rest is' "$(said '^  had 1 fault' '== fault: clog' 'arrives at 4\.' \
 		'same request as on' "driver \| $wide" 'the page has the rest' '^  page: ' '^reproduce: ' 2>&1)"
 	says 'JUnit has the whole find' ';  selected messages:' "$work/junit.xml"
+	exits 1 'a property fails after some output' "${terminal[@]}" 80x24 simrun hunt -j 1 -runs 2 -shrink 0 -faults none "${late[@]}" \
+		sh -c "$server echo $long; echo $long; echo last $long; $shop pay"
+	says 'the screen keeps its last line' 'driver \| last '
 	answers 1 'the find of a failing test' 'the page has the rest' "${terminal[@]}" 80x24 simrun flaky "${search[@]}"
 	holds 'fits too' "$(rows_of ': failed in') > 10 && $(rows_of ': failed in') <= 23"
 }
@@ -139,6 +155,7 @@ stack_traces() {
 
 replays
 finds
+binary_protocol
 tools
 page
 screens

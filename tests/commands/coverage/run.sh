@@ -72,8 +72,8 @@ passing_hunt() {
 	equal 'the verdict comes first' "$(grep -Ev '^(simrun|progress): ' "$out_file" | head -n 1 | cut -d , -f 1)" \
 		'PASS 12 runs: 12 passed'
 	says 'the branch is there' 'store.c:24'
-	says 'and so is what was not tested' '^not tested'
-	holds 'it fits 15 rows' "$(grep -Ev '^(simrun|progress): ' "$out_file" | fold -w 80 | wc -l) <= 15"
+	says 'and so is what was not tested, whole' '^not tested:'
+	holds 'it fits the screen' "$(grep -Ev '^(simrun|progress): ' "$out_file" | fold -w 80 | wc -l) <= 22"
 	mkdir 'my pins'
 	exits 0 'a hunt without coverage' simrun hunt -runs 2 -coverage off -known 'my pins' -max-stall 5ms -j 1 ./test.sh
 	says 'the next command keeps the known finds and the limits' "^next: simrun hunt -known 'my pins' -max-stall 5ms -j 1 -"

@@ -90,12 +90,15 @@ screen() {
 
 	exits 0 'a pass on a terminal' "${terminal[@]}" simrun hunt -j 1 -runs 1 sh -c "$writer $start; ./till 9; sleep 2"
 	tr -s ' \r\n' ' ' <"$out_file" >"$work/joined"
-	says_text 'has the whole of what it did not test' '(no network fault has had an effect) next:' "$work/joined"
+	says_text 'has the whole of what it did not test' '(no network fault has had an effect) ' "$work/joined"
 	says_text 'a node that writes files has not met a full disk' '-faults +disk-full)' $page
 	exits 0 'many writes' "${terminal[@]}" "${hunt[@]}" -runs 1 bash -c "$start"'; for p in {a..z}; do ./till 9 "POST /path$p"; done'
 	says 'are counted' '^untested faults at writes \([0-9]+ more on the page\):'
 	holds 'and fit the screen' "$(sed -n '/^PASS/,$p' "$out_file" | fold -w 80 | wc -l) < 24"
+	says 'and leave room for what a dependency is spared' '^  power losses, .* of dependencies: db'
 	silent 'no node writes files there' 'disk-full' $page
+	exits 0 'a tall terminal' env NO_COLOR=1 "$top/tests/commands/pages/on_terminal.py" 80x60 "${hunt[@]}" -runs 1 sh -c "$start; ./till 9"
+	says 'has all that was not tested' '^not tested:'
 }
 
 giving_up() {
