@@ -46,9 +46,10 @@ struct decoded_message {
 	enum reply_status status; /* the part of a reply that states it has a record of its own */
 	bool in_transaction;      /* the server's latest word is that the connection is in one */
 	struct request_operation operation;
-	uint64_t binary_key; /* without a decoder: a hash of the text that it would have after a login; not stored; or 0
-			      */
 	uint32_t text_at, text_size; /* within the text of its write; the size is 0 if that lacks it */
+	/* Of a binary message without a decoder. Neither is stored. */
+	uint64_t strings_key; /* a hash of its text with the strings; or 0 */
+	bool hides_strings;   /* because it may be a login */
 };
 
 enum { RECORDS_MAX = 64 };

@@ -184,7 +184,8 @@ static int64_t step_unknown(struct decoder *d, struct decoder_stream *s, const c
 		key = XXH3_64bits(s->message.data, s->message.len);
 	}
 	guess_record(d, s, p, n);
-	s->record.binary_key = key;
+	s->record.strings_key = key;
+	s->record.hides_strings = key && in_login;
 	decoder_flush(d, s);
 	return (int64_t)n;
 }

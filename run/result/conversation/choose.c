@@ -166,7 +166,7 @@ static bool is_same_request(const struct talk_event *a, const struct talk_event 
 
 	if (a->bytes != b->bytes || !are_on_same_route(a, b))
 		return false;
-	return x && y && x->binary_key && y->binary_key ? x->binary_key == y->binary_key : are_alike(a, b);
+	return x && y && x->hides_strings != y->hides_strings ? x->strings_key == y->strings_key : are_alike(a, b);
 }
 
 /* The same request once more after the fault, and its reply. */
