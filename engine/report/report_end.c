@@ -195,6 +195,7 @@ static void print_verdict_of_pass(struct reporter *r, const struct tally *tally)
 	print_counts(r, tally);
 	print_text(r, &r->hunt_caveat);
 	print_warnings(r, tally);
+	report_durable(r->out, r->o->cfg.durable);
 	print_with_lists(r, &r->hunt_scope, TO_PAGE);
 	value_counts_print(&r->values, r->out);
 }

@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include <string.h>
 
-enum { BRANCHES_MAX = 4, OUTPUT_MAX = 3, ITEMS_MAX = 10, PIPE_COLUMNS = 200 };
+enum { BRANCHES_MAX = 4, OUTPUT_MAX = 3, PIPE_ITEMS = 10, PIPE_COLUMNS = 200 };
 
 /* In the order of their importance. The last gets only the rows that the others leave. */
 enum { UNTESTED, EXCEPTIONS, WRITES, BRANCHES, OUTPUT, LISTS };
@@ -91,9 +91,9 @@ static void add_list(struct listing *list, struct buf *out)
 }
 
 /* The lists take turns at the rows. Each needs one more for its title. Returns the rows that are left. */
-static size_t share_rows(struct listing *lists, size_t n, size_t columns, size_t rows)
+static size_t share_rows(struct listing *lists, size_t n, size_t turns, size_t columns, size_t rows)
 {
-	for (size_t i = 0; i < ITEMS_MAX; i++)
+	for (size_t i = 0; i < turns; i++)
 		for (struct listing *list = lists; list < lists + n; list++) {
 			size_t needed;
 
@@ -108,7 +108,7 @@ static size_t share_rows(struct listing *lists, size_t n, size_t columns, size_t
 	return rows;
 }
 
-static void add_pass(const struct reporter *r, bool with_untested, size_t columns, size_t rows, struct buf *out)
+static void add_pass(const struct reporter *r, bool on_screen, size_t columns, size_t rows, struct buf *out)
 {
 	struct listing lists[LISTS] = {
 		[UNTESTED] = {.title = "not tested", .is_essential = true},
@@ -136,13 +136,13 @@ static void add_pass(const struct reporter *r, bool with_untested, size_t column
 		printable_add(&next, r->next_command.data, r->next_command.len);
 	}
 	fill_lists(&r->reach, columns, lists);
-	if (with_untested)
+	if (on_screen)
 		add_phrases(&lists[UNTESTED], &r->summary.untested);
 
 	buf_addf(&text, "%s%s%s\n", head.data ?: "", gaps.data ?: "", next.data ?: "");
 	rows -= MIN(rows, terminal_rows(text.data, columns));
-	rows = share_rows(lists, OUTPUT, columns, rows);
-	share_rows(&lists[OUTPUT], 1, columns, rows);
+	rows = share_rows(lists, OUTPUT, on_screen ? rows + 1 : PIPE_ITEMS, columns, rows);
+	share_rows(&lists[OUTPUT], 1, OUTPUT_MAX, columns, rows);
 
 	buf_add(out, head.data, head.len);
 	for (size_t i = EXCEPTIONS; i < LISTS; i++)

@@ -148,10 +148,11 @@ static void set_text(struct followed *c, unsigned side, const char *data, size_t
 	out->records.n = 0;
 	records_append(&out->records, &decoded->records);
 	out->view.text_position = ++c->side[side].texts;
+	out->view.lacks_decoder = !translator_has_decoder(&c->translator, side);
 	if (!c->tls && !t->is_translated)
 		return;
 	out->view.form = FORM_TEXT;
-	out->view.hides_text = c->tls && !translator_has_decoder(&c->translator, side) && !c->s->cfg->tls_text;
+	out->view.hides_text = c->tls && out->view.lacks_decoder && !c->s->cfg->tls_text;
 	if (out->view.hides_text)
 		*out->operation.name = 0;
 	out->view.streams = t->streams;

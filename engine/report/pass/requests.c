@@ -56,7 +56,7 @@ void request_cell_count(struct request_cell *cell, uint64_t run, bool passed)
 	cell->is_possible = true;
 }
 
-/* A run that gave up or had no verdict never reached the test's last check. Returns the number of cells with a run. */
+/* A run that gave up or hit a known bug may hide another failure. Returns the number of cells with a run. */
 static unsigned name_untested_cells(const struct request_row *row, struct buf *out)
 {
 	unsigned tried = 0;
@@ -89,9 +89,9 @@ void requests_untested_writes(const struct request_table *t, struct strvec *out)
 static bool has_unknown_writes(const struct request_table *t, const struct request_row *first_of_link)
 {
 	for (const struct request_row *row = first_of_link; row < t->v + t->n && !by_link(row, first_of_link); row++)
-		if (row->writes || row->is_decoded)
-			return false;
-	return true;
+		if (row->may_write)
+			return true;
+	return false;
 }
 
 void requests_text_unknown_writes(const struct request_table *t, struct buf *out)

@@ -27,7 +27,7 @@ struct request_cell {
 struct request_row {
 	char client[64], server[64], name[64];
 	bool writes;
-	bool is_decoded; /* a decoder has named its operation, so `writes` is more than a guess */
+	bool may_write; /* although `writes` is false, because no decoder has read it */
 	struct request_cell cell[REQUEST_FAULTS];
 };
 

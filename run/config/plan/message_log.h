@@ -23,6 +23,7 @@ struct message_view {
 	enum { FORM_WIRE, FORM_TEXT, FORM_NO_TEXT } form;
 	enum opacity opacity;
 	bool is_tls;
+	bool lacks_decoder;
 	bool hides_text; /* it is decrypted and has no decoder, so no new trigger may quote it */
 	bool is_routine; /* it has no text, and a hunt need not know it */
 };

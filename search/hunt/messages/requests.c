@@ -98,6 +98,11 @@ void requests_count(struct mover *mv, const struct message_class *cls, enum move
 		request_cell_count(&row_of(mv, cls, &mv->requests)->cell[column_of(move)], mv->results, passed);
 }
 
+static bool is_unknown_request(const struct sent_message *m)
+{
+	return !m->place.from_server && m->size && (m->view.lacks_decoder || m->view.opacity);
+}
+
 void requests_describe(const struct mover *mv, struct request_table *out)
 {
 	for (size_t i = 0; i < mv->requests.n; i++)
@@ -108,7 +113,7 @@ void requests_describe(const struct mover *mv, struct request_table *out)
 
 		if (!row)
 			continue;
-		row->is_decoded |= message_operation(cls->messages[0]).key != 0;
+		row->may_write |= !row->writes && is_unknown_request(cls->messages[0]);
 		for (enum move move = 0; move < MOVES; move++)
 			row->cell[column_of(move)].is_possible |= move_is_possible(mv, cls, move);
 	}

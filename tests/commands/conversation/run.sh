@@ -85,7 +85,7 @@ rows_of() { # REGEX
 }
 
 screens() {
-	local terminal=(env NO_COLOR=1 python3 "$top/tests/commands/pages/on_terminal.py") long
+	local terminal=(env NO_COLOR=1 python3 "$top/tests/commands/pages/on_terminal.py") long rows
 	long=$(printf "$wide%.0s" {1..90})
 	local search=(-j 1 -runs 2 -shrink 0 -faults none "${late[@]}" -junit "$work/junit.xml"
 		sh -c "$server echo $long; echo $long; $shop pay")
@@ -101,9 +101,12 @@ screens() {
 	clean 'keeps what decides, and says where the rest is' "$(said '^  had 1 fault' '== fault: clog' 'arrives at 4\.' \
 		'same request as on' "driver \| $wide" 'the page has the rest' '^  page: ' '^reproduce: ' 2>&1)"
 	says 'JUnit has the whole find' ';  selected messages:' "$work/junit.xml"
-	exits 1 'a property fails after some output' "${terminal[@]}" 80x24 simrun hunt -j 1 -runs 2 -shrink 0 -faults none "${late[@]}" \
-		sh -c "$server echo $long; echo $long; echo last $long; $shop pay"
-	says 'the screen keeps its last line' 'driver \| last '
+	for rows in {24..29}; do
+		"${terminal[@]}" "80x$rows" simrun hunt -j 1 -runs 2 -shrink 0 -faults none "${late[@]}" \
+			sh -c "$server echo 1 $long; echo 2 $long; echo 3 $long; $shop pay" 2>&1 | sed -nE 's/.* driver \| ([0-9]) .*/\1/p' | xargs
+	done >"$out_file"
+	says 'a screen lacks the first line before a failed property' '^[23]'
+	silent 'but never the last' '[12]$'
 	answers 1 'the find of a failing test' 'the page has the rest' "${terminal[@]}" 80x24 simrun flaky "${search[@]}"
 	holds 'fits too' "$(rows_of ': failed in') > 10 && $(rows_of ': failed in') <= 23"
 }

@@ -97,16 +97,18 @@ screen() {
 	holds 'and fit the screen' "$(sed -n '/^PASS/,$p' "$out_file" | fold -w 80 | wc -l) < 24"
 	says 'and leave room for what a dependency is spared' '^  power losses, .* of dependencies: db'
 	silent 'no node writes files there' 'disk-full' $page
-	exits 0 'a tall terminal' env NO_COLOR=1 "$top/tests/commands/pages/on_terminal.py" 80x60 "${hunt[@]}" -runs 1 sh -c "$start; ./till 9"
-	says 'has all that was not tested' '^not tested:'
+	exits 0 'a tall terminal' env NO_COLOR=1 "$top/tests/commands/pages/on_terminal.py" 80x60 "${hunt[@]}" -runs 1 \
+		bash -c "$start"'; for p in {a..l}; do ./till 9 "POST /path$p"; done'
+	clean 'has the whole lists' "$(said '^not tested:' '^untested faults at writes:' 2>&1)"
 }
 
 giving_up() {
-	exits 0 'a client gives up' "${terminal[@]}" "${hunt[@]}" -runs 20 -faults lost-message,lasts=retries sh -c "$start; ./till 40"
+	exits 0 'a client gives up' "${terminal[@]}" "${hunt[@]}" -runs 20 -durable setup -faults lost-message,lasts=retries sh -c "$start; ./till 40"
 	sed '/^PASS/,$d' "$out_file" >"$work/before"
 	sed -n '/^PASS/,$p' "$out_file" >"$work/last"
 	says 'its find comes first' '^gave up after its retries' "$work/before"
 	says 'the verdict counts those runs' '^PASS .* [0-9]+ gave up' "$work/last"
+	says 'and admits -durable' '^durable by -durable' "$work/last"
 	says 'their fault is untested' '^  POST /charges \(driver to db\): until it gives up \(no run passed\)' "$work/last"
 }
 
