@@ -160,13 +160,16 @@ static bool has_gone_on(const struct talk_event *request, const struct talk_even
 	return answered == 2;
 }
 
+/* A text with hidden strings shows the framing instead, so only texts of one form can be compared. */
 static bool is_same_request(const struct talk_event *a, const struct talk_event *b)
 {
 	const struct decoded_message *x = records_main(&a->records), *y = records_main(&b->records);
 
 	if (a->bytes != b->bytes || !are_on_same_route(a, b))
 		return false;
-	return x && y && x->hides_strings != y->hides_strings ? x->strings_key == y->strings_key : are_alike(a, b);
+	if (!x || !y)
+		return are_alike(a, b);
+	return x->strings_key == y->strings_key && (x->hides_strings != y->hides_strings || are_alike(a, b));
 }
 
 /* The same request once more after the fault, and its reply. */

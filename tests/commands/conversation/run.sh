@@ -67,12 +67,16 @@ finds() {
 
 binary_protocol() {
 	local wallet="python3 -IS $here/wallet.py"
-	local test=(-dependency db sh -c "SIMRUN_NODE=db $wallet serve & sleep 1; $wallet pay")
+	local test=(-dependency db sh -c "SIMRUN_NODE=db $wallet serve & sleep 1; $wallet \$0")
+	local held=(simrun hunt -j 1 -runs 2 -shrink 0 -faults none -fault 'late-message:data=alice,for=3s')
 
-	exits 1 'a late binary request' simrun hunt -j 1 -runs 2 -shrink 0 -faults none -fault late-message:data=alice,for=3s "${test[@]}"
+	exits 1 'a late binary request' "${held[@]}" "${test[@]}" pay
 	equal 'its retry is marked, although a login may hide it' "$(grep 'same request as' "$out_file" | grep -o 'db #[0-9]*')" 'db #3'
 	silent 'and stays hidden' '#3 .*alice|carol'
-	answers 0 'a pass admits that it knows no writes' '^writes may be untested .*: driver to db$' simrun hunt -j 1 -runs 1 "${test[@]}"
+	exits 1 'a late request is hidden itself' "${held[@]}" "${test[@]}" pay_at_once
+	equal 'its retry has its strings and its framing' "$(grep 'same request as' "$out_file" | grep -o 'db #[0-9]*')" 'db #4'
+	answers 0 'a pass admits that it knows no writes' '^writes may be untested .*: driver to db$' simrun hunt -j 1 -runs 1 "${test[@]}" pay
+	answers 0 'also beside a decoded request to that node' '^writes may be untested' simrun hunt -j 1 -runs 1 "${test[@]}" check_and_pay
 	says 'and so does its page' '<p>writes may be untested' .simrun/passed.html
 	succeeds 'a decoded link without writes' simrun hunt -j 1 -runs 1 -dependency shop sh -c "$server $shop chat; :"
 	silent 'needs no such line' '^writes may be'

@@ -1,4 +1,4 @@
-"""A binary protocol without a decoder, and a client that retries on a new connection. Usage: wallet.py serve|pay"""
+"""A binary protocol without a decoder, and a client that retries on a new connection. The argument names a function."""
 
 import itertools
 import socket
@@ -19,10 +19,10 @@ def serve():
                 pass
 
 
-def ask(*names):
+def ask(*names, code=None):
     with socket.create_connection(ADDRESS, 2) as c:
         for name in names:
-            c.send(b"\0\0\0%c\0%s" % (next(serial), name))
+            c.send(b"\0\0\0%c\0%s" % (code or next(serial), name))
             c.recv(99)
 
 
@@ -36,4 +36,21 @@ def pay():
         sys.exit(1)
 
 
-{"serve": serve, "pay": pay}[sys.argv[1]]()
+def check_and_pay():
+    with socket.create_connection(ADDRESS) as c:
+        c.send(b"GET /health HTTP/1.1\r\n\r\n")
+        c.recv(99)
+    pay()
+
+
+def pay_at_once():
+    try:
+        ask(b"alice", code=1)
+    except OSError:
+        ask(b"carol", code=1)
+        ask(b"alice", code=2)
+        ask(b"alice", code=1)
+        sys.exit(1)
+
+
+globals()[sys.argv[1]]()
