@@ -203,7 +203,9 @@ static void a_usual_reply_is_that_of_the_same_request(void **state)
 
 static void stored_records_stay_within_their_text(void **state)
 {
-	struct decoded_message m = {DECODED_ROUTINE, 9, REPLY_REDIRECT, true, {.changes = true, .name = "\""}, 2, 99};
+	struct decoded_message m = {
+		DECODED_ROUTINE, 9, REPLY_REDIRECT, true, {.changes = true, .name = "\""}, .text_at = 2,
+		.text_size = 99};
 	struct buf line = {0};
 	struct records back;
 	json_t *event;
