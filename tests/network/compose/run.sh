@@ -172,8 +172,9 @@ test_exits() {
 	local db='db: sh("[ -e /v/up ] && : >/v/again; : >/v/up; sleep 999")'
 	services "{$db"', sut: sh("sleep 15; [ ! -e /v/again ]")}'
 	clean 'a test that fails only under some faults is no pass' "$(ends 2 'sut exits with 0 in some runs' "${hunt[@]}")"
-	services "{$db"', sut: sh("sleep 15; [ ! -e /v/again ] && sleep 999")}'
-	clean 'a server may give up under them' "$(ends 0 'without evidence' "${hunt[@]}")"
+	# A pass needs a run that survives its faults. Few crashes of db allow that, but all of idle do.
+	services "{$db"', idle: sh("sleep 999"), sut: sh("sleep 15; [ ! -e /v/again ] && sleep 999")}'
+	clean 'a server may give up under them' "$(ends 0 ' 0 failed, [1-9][0-9]* without evidence' "${hunt[@]}" -runs 40)"
 }
 
 test_common_keys() {
