@@ -342,12 +342,9 @@ void find_say_keep(const struct find_record *f, struct find_lines *out)
 	buf_clear(&text);
 }
 
-enum { TELLING_LINES = 2 };
-
 struct quotation {
 	struct find_lines *out;
 	const char *node; /* that failed */
-	size_t of_node, first_telling;
 };
 
 static void quote_output(void *ctx, const struct spool_line *line, enum output_reason reason)
@@ -355,30 +352,20 @@ static void quote_output(void *ctx, const struct spool_line *line, enum output_r
 	struct quotation *q = ctx;
 	enum line_rank rank = reason == OUTPUT_EXCEPTION ? RANK_EXCEPTION
 			      : reason == OUTPUT_RARE    ? RANK_UNUSUAL
+			      : reason == OUTPUT_DETAIL  ? RANK_REACTION
 							 : RANK_CONTEXT;
 	struct buf text = {0};
 
-	if (reason == OUTPUT_LAST && !strcmp(line->node, q->node)) {
-		const size_t at = q->of_node++;
-
-		rank = at >= q->first_telling && at < q->first_telling + TELLING_LINES ? RANK_SYMPTOM : RANK_REACTION;
-	}
+	if (reason == OUTPUT_LAST && !strcmp(line->node, q->node))
+		rank = RANK_SYMPTOM;
 	output_excerpt_format(line, &text);
 	find_lines_add(q->out, ROLE_OUTPUT, rank, text.data);
 	buf_clear(&text);
 }
 
-/* A report begins with what matters. A failed property only quotes what the node printed last. */
-static size_t first_telling_line(const json_t *symptom)
-{
-	const size_t n = json_array_size(json_object_get(symptom, "lines"));
-
-	return n > TELLING_LINES && !strcmp(json_text_at(symptom, "source"), "property") ? n - TELLING_LINES : 0;
-}
-
 static void add_output(const struct find_record *f, struct output_excerpt excerpt, struct find_lines *out)
 {
-	struct quotation q = {out, excerpt.node ?: "driver", 0, first_telling_line(excerpt.symptom)};
+	struct quotation q = {out, excerpt.node ?: "driver"};
 
 	output_excerpt_of_dir(&excerpt, f->dir, quote_output, &q);
 	if (f->failure.cls == CLASS_TIMEOUT && (!excerpt.node || strcmp(excerpt.node, "driver") != 0)) {

@@ -76,6 +76,14 @@ static const char *quoted_line(const struct picker *p, size_t i)
 	return text ? text : "";
 }
 
+/* A report begins with what matters. A failed property only quotes what the node printed last. */
+static enum output_reason reason_of_quoted(const struct picker *p, size_t i)
+{
+	const bool is_property = !strcmp(json_text_at(p->x->symptom, "source"), "property");
+
+	return (is_property ? p->nquoted - 1 - i : i) < LAST_LINES ? OUTPUT_LAST : OUTPUT_DETAIL;
+}
+
 static void keep(const struct picker *p, struct kept_line *slot, const struct spool_line *line)
 {
 	slot->number = p->lines;
@@ -207,8 +215,10 @@ static void finish(struct picker *p, output_excerpt_visitor *visit, void *ctx)
 					       p->complete[0].time_ns});
 	for (size_t i = 0; i < UNUSUAL_MAX; i++)
 		chosen[n++] = p->unusual[i];
-	for (size_t i = 0; quotes && i < p->nquoted; i++)
+	for (size_t i = 0; quotes && i < p->nquoted; i++) {
+		p->complete[i].reason = reason_of_quoted(p, i);
 		chosen[n++] = p->complete[i];
+	}
 	for (size_t i = 0; !quotes && i < LAST_LINES; i++)
 		if (&p->last[i] != older || p->lines_of_node < LAST_LINES || !is_before_fault(p, older))
 			chosen[n++] = p->last[i];
@@ -264,7 +274,7 @@ void output_excerpt_of_dir(const struct output_excerpt *x, const char *dir, outp
 		visit(ctx,
 		      &(struct spool_line){-1, x->node ?: "driver", quoted_line(&p, i), strlen(quoted_line(&p, i)),
 					   false},
-		      OUTPUT_LAST);
+		      reason_of_quoted(&p, i));
 	finish(&p, visit, ctx);
 	free(path);
 }

@@ -19,7 +19,12 @@ struct output_excerpt {
 	int64_t test_end_ns;        /* when the failed test was over; 0: not known */
 };
 
-enum output_reason { OUTPUT_LAST, OUTPUT_RARE, OUTPUT_EXCEPTION };
+enum output_reason {
+	OUTPUT_LAST,   /* a node's last lines, or the main ones of the symptom */
+	OUTPUT_DETAIL, /* the symptom's other lines */
+	OUTPUT_RARE,
+	OUTPUT_EXCEPTION,
+};
 
 typedef void output_excerpt_visitor(void *ctx, const struct spool_line *line, enum output_reason reason);
 
