@@ -74,6 +74,8 @@ passing_hunt() {
 	says 'the branch is there' 'store.c:24'
 	says 'and so is what was not tested, whole' '^not tested:'
 	holds 'it fits the screen' "$(grep -Ev '^(simrun|progress): ' "$out_file" | fold -w 80 | wc -l) <= 22"
+	holds 'and 15 rows with one entry of that list' "$(grep -Ev '^(simrun|progress): ' "$out_file" |
+		awk '/^[^ ]/ {list = /^not tested/} list && /^  [^ ]/ {n++} !list || n < 2' | fold -w 80 | wc -l) <= 15"
 	mkdir 'my pins'
 	exits 0 'a hunt without coverage' simrun hunt -runs 2 -coverage off -known 'my pins' -max-stall 5ms -j 1 ./test.sh
 	says 'the next command keeps the known finds and the limits' "^next: simrun hunt -known 'my pins' -max-stall 5ms -j 1 -"

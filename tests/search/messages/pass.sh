@@ -91,6 +91,8 @@ screen() {
 	exits 0 'a pass on a terminal' "${terminal[@]}" simrun hunt -j 1 -runs 1 sh -c "$writer $start; ./till 9; sleep 2"
 	tr -s ' \r\n' ' ' <"$out_file" >"$work/joined"
 	says_text 'has the whole of what it did not test' '(no network fault has had an effect) ' "$work/joined"
+	equal 'the next command follows that list' "$(grep -v '^ ' "$out_file" | grep -A 1 '^not tested' | grep -o '^[a-z ]*' | xargs)" \
+		'not tested next'
 	says_text 'a node that writes files has not met a full disk' '-faults +disk-full)' $page
 	exits 0 'many writes' "${terminal[@]}" "${hunt[@]}" -runs 1 bash -c "$start"'; for p in {a..z}; do ./till 9 "POST /path$p"; done'
 	says 'are counted' '^untested faults at writes \([0-9]+ more on the page\):'
