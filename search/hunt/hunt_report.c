@@ -96,7 +96,8 @@ static void describe_search(struct hunt *h, struct reporter *r)
 	const struct tally *tally = &h->en.tally;
 	const struct corpus *c = &h->corpus;
 	const bool verbose = h->o->run.cfg.verbose;
-	bool still_learns = !tally_bad(tally) && h->last_new_run * 10 > tally->done * 9;
+	enum hunt_progress progress =
+		!tally_bad(tally) && h->last_new_run * 10 > tally->done * 9 ? HUNT_LEARNS : HUNT_SLOWS;
 	struct hunt_scope scope = {.requests = &r->reach.requests};
 
 	buf_add(out, h->flaky.data, h->flaky.len);
@@ -117,14 +118,15 @@ static void describe_search(struct hunt *h, struct reporter *r)
 	/* Without fault targets a hunt varies schedules, whose novelty it cannot see. */
 	if (!h->o->watcher && h->o->feedback && search_has_targets(h->search) &&
 	    plateau_describe(&h->plateau, &h->o->run, r->faults.kind[kind_named("power")].effective, out))
-		still_learns = false;
-	next_hunt_command(h->o, &r->faults, still_learns, &r->next_command);
+		progress = HUNT_AT_PLATEAU;
+	if (!h->o->watcher) /* the command of a suite's test does not work alone */
+		next_hunt_command(h->o, &r->faults, progress, &r->next_command);
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
 	pace_describe_expenses(&h->pace, out);
-	if (h->last_new_run && (verbose || still_learns))
+	if (h->last_new_run && (verbose || progress == HUNT_LEARNS))
 		buf_addf(out, "%" PRIu64 " behaviour%s seen, the last new one in run %" PRIu64 "%s\n",
 			 turns_behaviours(h->turns), turns_behaviours(h->turns) == 1 ? "" : "s", h->last_new_run,
-			 still_learns ? "; a longer hunt would see more" : "");
+			 progress == HUNT_LEARNS ? "; a longer hunt would see more" : "");
 	if (h->triage.runs && verbose)
 		buf_addf(out, "shrinking and remedies took %" PRIu64 " further run%s\n", h->triage.runs,
 			 h->triage.runs == 1 ? "" : "s");

@@ -47,7 +47,7 @@ static void add_option(struct buf *out, const char *name, const char *value)
 	buf_addc(out, ' ');
 }
 
-void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool still_learns,
+void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, enum hunt_progress progress,
 		       struct buf *out)
 {
 	const struct run_options *o = &hunt->run;
@@ -55,6 +55,10 @@ void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally
 	struct run_options program = *o;
 	char stall[32];
 
+	if (progress != HUNT_LEARNS)
+		further_faults(&o->faults, faults, &further);
+	if (progress == HUNT_AT_PLATEAU && !further.len)
+		return;
 	shell_quote(out, program_invocation_name);
 	buf_addf(out, " hunt %s", o->repro.len ? o->repro.data : "");
 	add_option(out, "known", hunt->known);
@@ -65,8 +69,6 @@ void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally
 	}
 	if (o->jobs_given)
 		buf_addf(out, "-j %" PRIu64 " ", o->jobs);
-	if (!still_learns)
-		further_faults(&o->faults, faults, &further);
 	if (further.len)
 		buf_addf(out, "-faults %s ", further.data);
 	else

@@ -87,5 +87,8 @@ answers 0 'a long one says that it finds nothing new' '^the hunt has stopped fin
 	simrun hunt -runs 128 -faults pause sh -c 'SIMRUN_NODE=a sleep 1 & wait'
 says 'and what to do' '^  try -vary'
 says 'and that it had no logs to go by' 'a higher log level'
+says 'its next command has more kinds of fault' '^next: .* -faults default'
+answers 0 'another has had them all' '^the hunt has stopped finding' simrun hunt -j 1 -runs 128 sh -c 'SIMRUN_NODE=a sleep 1 & wait'
+silent 'and does not advise a longer hunt' '^next: |longer hunt'
 
 done_testing
