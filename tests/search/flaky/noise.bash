@@ -64,6 +64,9 @@ random_numbers() {
 		counts+=" $name=$(grep -oE " $name=[0-9a-f]+" "$out_file" | sort -u | wc -l)"
 	done
 	equal 'branches renew only the unseeded ones' "$counts" ' loading=3 module=8 unseeded=8 seeded=1 later=1 copied=1'
+	silent "a test's hunt suggests no command of its own" '^next: '
+	capture "${flaky[@]}" -runs 2 -v python3 -S -m unittest test_dice
+	equal 'unittest imports nothing after the snapshot' "$(grep -o ' imported=.*' "$out_file" | sort -u)" ' imported=[]'
 	mkdir site && echo 'import random; random.seed(1)' >site/sitecustomize.py
 	capture "${flaky[@]}" -runs 2 -v -env "PYTHONPATH=$PWD/site" python3 -m unittest test_dice
 	equal 'a seed of sitecustomize stays' "$(grep -oE ' module=[0-9]+' "$out_file" | sort -u | wc -l)" 1

@@ -10,11 +10,13 @@ import sys
 if sys.path[0] == "":  # not with -I or -P
     sys.path[0] = os.getcwd()
 
+import argparse  # noqa: E402
 import unittest  # noqa: E402
 
 exec(compile(os.environ.pop("SIMRUN_LOADING"), "<frozen simrun>", "exec"), globals())  # loading.py
 loading = globals()["Loading"]()
 sys.argv[0] = "python -m unittest"
+argparse.ArgumentParser()  # its imports would otherwise follow the snapshot, and be repeated in every run
 __import__(sys.argv[1])
 sys.argv[1] = re.sub(r" #\d+$", "", os.fsdecode(loading.end()))  # the listing numbers repeated names
 unittest.main(module=None)
