@@ -168,13 +168,13 @@ test_exits() {
 	clean 'a server may fail until its peer is up' "$(gives 0 'app is restarted by its policy')"
 	services '{db: sh("sleep 999"), sut: sh("sleep 2")}'
 	clean 'a service may succeed, or be killed' "$(gives 0 ^PASS -fault crash:node=sut,at=1s,downtime=forever && gives 0 ^PASS)"
-	local hunt=(hunt -j 1 -runs 12 -faults 'crash,exempt=sut' -compose one.json "${images[@]}")
-	local db='db: sh("[ -e /v/up ] && : >/v/again; : >/v/up; sleep 999")'
+	local hunt=(hunt -j 1 -runs 40 -faults 'crash,exempt=sut' -compose one.json "${images[@]}")
+	# Both verdicts need a run that survives its faults. Few crashes of db allow that, but all of idle do.
+	local db='idle: sh("sleep 999"), db: sh("[ -e /v/up ] && : >/v/again; : >/v/up; sleep 999")'
 	services "{$db"', sut: sh("sleep 15; [ ! -e /v/again ]")}'
 	clean 'a test that fails only under some faults is no pass' "$(ends 2 'sut exits with 0 in some runs' "${hunt[@]}")"
-	# A pass needs a run that survives its faults. Few crashes of db allow that, but all of idle do.
-	services "{$db"', idle: sh("sleep 999"), sut: sh("sleep 15; [ ! -e /v/again ] && sleep 999")}'
-	clean 'a server may give up under them' "$(ends 0 ' 0 failed, [1-9][0-9]* without evidence' "${hunt[@]}" -runs 40)"
+	services "{$db"', sut: sh("sleep 15; [ ! -e /v/again ] && sleep 999")}'
+	clean 'a server may give up under them' "$(ends 0 ' 0 failed, [1-9][0-9]* without evidence' "${hunt[@]}")"
 }
 
 test_common_keys() {
