@@ -116,7 +116,7 @@ static void describe_search(struct hunt *h, struct reporter *r)
 	strvec_clear(&scope.opaque);
 	r->lists_to = out->len;
 	/* Without fault targets a hunt varies schedules, whose novelty it cannot see. */
-	if (!h->o->watcher && h->o->feedback && search_has_targets(h->search) &&
+	if (!h->o->watcher && h->o->feedback && search_has_targets(h->search) && !scope.has_untried_messages &&
 	    plateau_describe(&h->plateau, &h->o->run, r->faults.kind[kind_named("power")].effective, out))
 		progress = HUNT_AT_PLATEAU;
 	if (!h->o->watcher) /* the command of a suite's test does not work alone */

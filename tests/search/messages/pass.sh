@@ -104,6 +104,13 @@ screen() {
 	clean 'has the whole lists' "$(said '^not tested:' '^untested faults at writes:' 2>&1)"
 }
 
+plateau() {
+	local test=(bash -c "$start"'; for p in {a..z}; do ./till 9 "POST /path$p" >/dev/null 2>&1; done; :')
+
+	answers 0 'a hunt ends before it has tried each message' '^next: .* -for ' "${hunt[@]}" -runs 130 "${test[@]}"
+	silent 'that is no plateau' 'stopped finding'
+}
+
 giving_up() {
 	exits 0 'a client gives up' "${terminal[@]}" "${hunt[@]}" -runs 20 -durable setup -faults lost-message,lasts=retries sh -c "$start; ./till 40"
 	sed '/^PASS/,$d' "$out_file" >"$work/before"
@@ -118,5 +125,6 @@ requests
 outages
 exceptions
 screen
+plateau
 giving_up
 done_testing
