@@ -572,7 +572,8 @@ static void describe(void *self, struct hunt_scope *scope)
 	struct buf criteria = {0};
 
 	moves_describe_unused(mv, scope);
-	scope->has_untried_messages = c.untried_pairs && c.hit_pairs < c.pairs;
+	scope->has_untried_messages =
+		system_is_application(&mv->h->budget.traits) && c.untried_pairs && c.hit_pairs < c.pairs;
 	if (scope->requests)
 		requests_describe(mv, scope->requests);
 	if (!c.classes)
