@@ -31,6 +31,7 @@ struct stall_search {
 	struct stall_places places; /* of the first run; the timeouts beyond -max-stall come last */
 	uint64_t chosen;            /* runs with a stall */
 	size_t short_left;          /* the timeouts, from the first on, that get a short stall before all others */
+	size_t nshort, nwithin;     /* the timeouts that a short stall exceeds, and those that -max-stall does */
 	struct {
 		uint64_t runs;
 		int64_t longest_ns;
@@ -64,8 +65,9 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 		return ss;
 	if (h->likely && h->likely->begins_short)
 		stall_places_add_timeouts(&ss->places, &seen->run, 0, short_ns(h));
-	ss->short_left = ss->places.ntimeouts;
+	ss->short_left = ss->nshort = ss->places.ntimeouts;
 	stall_places_add_timeouts(&ss->places, &seen->run, ss->short_left ? short_ns(h) : 0, h->max_stall_ns);
+	ss->nwithin = ss->places.ntimeouts;
 	if (!h->skips_long_stalls)
 		stall_places_add_timeouts(&ss->places, &seen->run, h->max_stall_ns, LONGEST_FACTOR * reach_ns(h));
 	return ss;
@@ -124,10 +126,18 @@ static void stall_threads(struct stall_search *ss, const struct stall_timeout *t
 			    stall_switch(slice, choose_kind(ss, turn), choose_length(ss, timeout, first_try)));
 }
 
+/* The short timeouts have already had a stall, so the others within -max-stall precede them. */
+static const struct stall_timeout *next_timeout(const struct stall_search *ss)
+{
+	const size_t i = ss->chosen % ss->places.ntimeouts;
+
+	return &ss->places.timeouts[i < ss->nwithin ? (i + ss->nshort) % ss->nwithin : i];
+}
+
 static void choose(void *self, struct recipe *t)
 {
 	struct stall_search *ss = self;
-	const struct stall_timeout *timeout = &ss->places.timeouts[ss->chosen % ss->places.ntimeouts];
+	const struct stall_timeout *timeout = next_timeout(ss);
 	const uint64_t turn = ss->chosen / ss->places.ntimeouts;
 
 	if (ss->short_left) {
