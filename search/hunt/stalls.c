@@ -31,7 +31,7 @@ struct stall_search {
 	struct stall_places places; /* of the first run; the timeouts beyond -max-stall come last */
 	uint64_t chosen;            /* runs with a stall */
 	size_t short_left;          /* the timeouts, from the first on, that get a short stall before all others */
-	size_t nshort, nwithin;     /* the timeouts that a short stall exceeds, and those that -max-stall does */
+	size_t nshort, nwithin;     /* how many timeouts are below a short stall, and below -max-stall */
 	struct {
 		uint64_t runs;
 		int64_t longest_ns;
