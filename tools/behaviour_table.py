@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints run/behaviours.def as the table of docs/compatibility.md."""
+"""Prints run/behaviours.def as a table in Markdown."""
 
 import re
 import sys

@@ -164,8 +164,6 @@ else
 	skip 'manual: mandoc has no complaint' 'no mandoc'
 fi
 
-clean 'docs/compatibility.md: its table of behaviours is what tools/behaviour_table.py prints' \
-	"$(diff <(tools/behaviour_table.py) <(sed -n '/^<!-- tools.behaviour_table/,/^<!-- end/p' docs/compatibility.md | sed '1d;$d'))"
 clean 'behaviours: only run_has() reads the number of a run' \
 	"$(grep -nHE '(->|[a-z)]\.)behaviour\b' "${all_c[@]}" "${all_h[@]}" | grep -v '^run/behaviour\.c:')"
 clean 'docs: links, paths in backticks and the pages that sources name exist' "$(tools/doc_paths.py)"

@@ -4,7 +4,7 @@
 #   run.sh                  the built-in tool, and the options and MCP tools of all releases
 #   run.sh builds           the present build against a build by clang
 #   run.sh formatN          the present build against the release of tools/releases.tsv that wrote this format version
-#   run.sh formatN PART...  only these parts; the end of this file has those of each release
+#   run.sh formatN PART...  only these parts, or folders of parts; the end of this file has those of each release
 #
 # Each find is replayed, also from its archive, and its pin file is retested. The other commands get only the first
 # find and the first of some parts, and the two most expensive finds are left out, unless EVERY_FIND is set.
@@ -88,6 +88,7 @@ if [[ ${1-} = format* ]]; then
 	((format < 5)) || parts+=(answers sandboxes pins conversations)
 	((format != 5)) || parts+=(guessed)
 	((format < 6)) || parts+=(transports)
+	((format != 7)) || parts+=(0.6.0)
 	parts+=(schemas)
 fi
 if ! read -r _ RELEASE release_name < <(grep "^$format"$'\t' "$top/tools/releases.tsv"); then
@@ -96,7 +97,11 @@ if ! read -r _ RELEASE release_name < <(grep "^$format"$'\t' "$top/tools/release
 fi
 [ $# != 0 ] || set -- "${parts[@]}"
 for part; do
-	# shellcheck disable=SC1090
-	if [ -f "$here/$part.bash" ]; then . "$here/$part.bash"; else not_ok "$part" 'unknown part'; fi
+	part_files=("$here/$part.bash")
+	[ ! -d "$here/$part" ] || part_files=("$here/$part"/*.bash)
+	for part_file in "${part_files[@]}"; do
+		# shellcheck disable=SC1090
+		if [ -f "$part_file" ]; then . "$part_file"; else not_ok "$part" 'unknown part'; fi
+	done
 done
 done_testing
