@@ -263,7 +263,7 @@ static void whole_truth(const struct part *p, struct reason *w)
 	for (uint32_t i = 0; w->why == WHY_ORDER && w->nop == 3 && i < p->n; i++)
 		if (p->ops[i].code == C_DEQ && p->ops[i].out == w->value)
 			w->op[w->nop++] = i; /* not lost after all, only late */
-	if (w->why != WHY_STALE && w->why != WHY_INTERLEAVED)
+	if ((w->why != WHY_STALE && w->why != WHY_INTERLEAVED) || lop_deletes(p, w->op[newer]))
 		return;
 	for (uint32_t i = 0; i < p->n; i++)
 		if (p->ops[i].code == C_READ && p->ops[i].out == lop_written(&p->ops[w->op[newer]]) &&

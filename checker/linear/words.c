@@ -40,6 +40,11 @@ void lop_name(const struct part *p, uint32_t l, struct buf *b)
 	op_name(p, op_of_lop(p, l), b);
 }
 
+bool lop_deletes(const struct part *p, uint32_t l)
+{
+	return p->model == &model_register && val_named(p->h->v, op_of_lop(p, l)->f, "delete");
+}
+
 static void value(const struct part *p, val x, struct buf *b)
 {
 	val_print(p->h->v, x, b, 60);
@@ -107,7 +112,7 @@ static void deed(const struct part *p, uint32_t i, struct buf *b)
 			with(p, "returned ", l->out, b);
 		return;
 	case C_WRITE:
-		return with(p, "wrote ", l->a, b);
+		return lop_deletes(p, i) ? buf_adds(b, "removed the key") : with(p, "wrote ", l->a, b);
 	case C_CAS:
 		return swap(p, l, b);
 	case C_APPEND: case C_CONCAT:
@@ -179,13 +184,24 @@ static bool reversed(const struct part *p, uint32_t earlier, uint32_t later, str
 	return true;
 }
 
+/* What to call a read that misses `newer`. If a delete's outcome is unknown, only a read of nothing shows it. */
+static const char *stale_read(const struct part *p, uint32_t newer)
+{
+	const bool found_nothing = p->ops[newer].code == C_READ && p->ops[newer].out == VAL_NULL;
+
+	for (uint32_t i = 0; i < p->n; i++)
+		if ((i == newer || found_nothing) && lop_deletes(p, i))
+			return "deleted key: ";
+	return "stale read: ";
+}
+
 static void stale(const struct part *p, const struct reason *w, struct buf *b)
 {
 	bool read = p->ops[w->op[1]].readonly, timed = by_time(p, w->op[0], w->op[1]);
 
 	if (lost_append(p, w->op[1], w->op[0], b) || reversed(p, w->op[0], w->op[1], b))
 		return;
-	buf_adds(b, read ? "stale read: " : "out of order: ");
+	buf_adds(b, read ? stale_read(p, w->op[0]) : "out of order: ");
 	lop_clause(p, w->op[1], b);
 	buf_adds(b, timed ? ", but it started after " : ", but in the given order it comes after ");
 	lop_name(p, w->op[0], b);
@@ -204,7 +220,7 @@ static void interleaved(const struct part *p, const struct reason *w, struct buf
 		lop_clause(p, w->op[0], b);
 		return;
 	}
-	buf_adds(b, read ? "stale read: " : "two values interleave: ");
+	buf_adds(b, read ? stale_read(p, w->op[2]) : "two values interleave: ");
 	lop_clause(p, w->op[3], b);
 	buf_adds(b, " although ");
 	lop_clause(p, w->op[2], b);

@@ -5,6 +5,8 @@
 #include "checker/monitor/monitor.h"
 
 void put_in_words(const struct part *p, const struct reason *why, struct buf *b);
+/* Whether it is the "delete" of a register. */
+bool lop_deletes(const struct part *p, uint32_t l);
 /* "B's read (line 16)" */
 void lop_name(const struct part *p, uint32_t l, struct buf *b);
 /* op, what it did: "B's read (line 16) returned 2" */

@@ -87,7 +87,7 @@ static int compile_register(struct part *p, struct op *o, struct lop *l, struct 
 	}
 	l->code = C_WRITE;
 	l->blind = true;
-	l->a = o->in;
+	l->a = is(p, o, "delete") ? VAL_NULL : o->in;
 	return 0;
 }
 
@@ -149,10 +149,10 @@ const struct model model_cas = {
 	.fs = cas_fs, .with = cas_with, .flags = M_KEYED,
 	.compile = compile_kv_cas, .initial = initial_empty, .step = step, .print = print};
 
-static const char *const register_fs[] = {"read", "write", NULL};
-static const enum completes register_with[] = {WITH_VALUE, WITH_NOTHING};
+static const char *const register_fs[] = {"delete", "read", "write", NULL};
+static const enum completes register_with[] = {WITH_NOTHING, WITH_VALUE, WITH_NOTHING};
 const struct model model_register = {
-	.name = "register", .about = "Jepsen's register: read, write; initially nil",
+	.name = "register", .about = "Jepsen's register: read, write, delete; initially nil",
 	.fs = register_fs, .with = register_with, .flags = M_KEYED,
 	.compile = compile_register, .initial = initial_null, .step = step, .print = print};
 

@@ -45,6 +45,7 @@ static const struct meaning {
 	{"non-repeatable-read", "a transaction reads two values of one key"},
 	{"fractured-read", "a transaction sees only part of another"},
 	{"observed-transaction-vanishes", "a transaction sees only part of another"},
+	{"deleted key", "a deleted key returns"},
 	{"stale", "a read returns a stale value"},
 	{"wrong-get", "a read disagrees with the watched events"},
 	{"gap", "a watcher misses an event"},
