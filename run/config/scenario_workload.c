@@ -155,6 +155,11 @@ static int take_http_write(struct parser *p, const json_t *j, void *to)
 	return take_text(p, j, to, &spec_of(to)->http_write);
 }
 
+static int take_http_delete(struct parser *p, const json_t *j, void *to)
+{
+	return take_text(p, j, to, &spec_of(to)->http_delete);
+}
+
 static int take_http_value(struct parser *p, const json_t *j, void *to)
 {
 	return take_text(p, j, to, &spec_of(to)->http_value);
@@ -195,11 +200,14 @@ static const struct field generate_fields[] = {
 	 .help = "for http://, the request of a read (default: GET /$KEY)"},
 	{"http_write", take_http_write, "\"POST /kv/$KEY $VALUE\"",
 	 .help = "for http://, the request of a write (default: PUT /$KEY $VALUE)"},
+	{"http_delete", take_http_delete, "\"DELETE /kv/$KEY\"",
+	 .help = "for http://, the request of a delete (default: DELETE /$KEY)"},
 	{"http_value", take_http_value, "\"node.value\"",
 	 .help = "for http://, the member of a JSON reply that has the value"},
 	{"http_error", take_http_error, "\"error\"", .help = "for http://, a reply with this text is no success"},
 	{"read", take_command, "\"kv get $KEY\"", .help = "the shell command that prints the value, set or count"},
 	{"write", take_command, "\"kv put $KEY $VALUE\"", .help = "the shell command that writes a register"},
+	{"delete", take_command, "\"kv del $KEY\"", .help = "the shell command that deletes a key"},
 	{"cas", take_command, "\"kv cas $KEY $FROM $TO\"",
 	 .help = "the shell command that compares and sets; it prints 1 or 0"},
 	{"add", take_command, "\"kv add $VALUE\"", .help = "the shell command that adds to the set or the counter"},

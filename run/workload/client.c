@@ -5,6 +5,7 @@
 #include "base/duration.h"
 #include "base/env.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "base/parse/utf8.h"
 
 #include <ctype.h>
@@ -137,7 +138,7 @@ static void reject(struct workload *w, const struct client *client, const char *
 	buf_addf(&what, "; expected %s", expected);
 	if (client->request) {
 		buf_adds(&what, "; the request was ");
-		buf_add_json(&what, client->request);
+		request_describe(client->request, &what);
 	}
 	workload_end(w, WORKLOAD_BAD_CLIENT, "a malformed answer", "malformed answer of a client: %s", what.data);
 	buf_clear(&what);
@@ -154,6 +155,14 @@ static void end_with_corrupt_read(struct workload *w, const struct client *clien
 	buf_clear(&request);
 }
 
+/* This needs no fault, because a race can tear a value too. In set-up, which writes nothing, the client is at fault. */
+static void end_with_damage(struct workload *w, const struct client *client, const struct kv_damage *damage)
+{
+	workload_end(w, WORKLOAD_CORRUPT_READ, damage->heading, "%s: key %" PRId64 "%s%s: %s", damage->heading,
+		     json_number_at(client->request, "key"), w->targets.n > 1 ? " through " : "",
+		     w->targets.n > 1 ? client->target : "", damage->detail);
+}
+
 static void note_answer(struct workload *w, struct client *client, const struct answer *answer, const char *text,
 			size_t len)
 {
@@ -162,6 +171,8 @@ static void note_answer(struct workload *w, struct client *client, const struct 
 		buf_adds(&client->trouble, client->session ? "" : "the answer was ");
 		quote(&client->trouble, text, len);
 	}
+	if (answer->damage.heading && w->phase >= PHASE_LOAD)
+		end_with_damage(w, client, &answer->damage);
 	if (answer->malformed)
 		reject(w, client, answer->malformed, text, len);
 	if (answer->corrupt && w->host->checks_all)
@@ -276,8 +287,12 @@ static bool find_reply(struct workload *w, struct client *client, struct answer 
 	}
 	if (!result)
 		return false;
+	if (result->answer) {
+		*answer = *result->answer;
+		json_incref(answer->result);
+	}
 	answer->outcome = result->outcome;
-	if (result->outcome == OUTCOME_OK)
+	if (result->outcome == OUTCOME_OK && !result->answer)
 		*answer = answer_of_value(w->kind, client->request, result->value);
 	note_answer(w, client, answer, result->text.data, result->text.len);
 	note_denial(w, client, result->is_denied);

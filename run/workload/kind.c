@@ -10,7 +10,7 @@
 
 const struct workload_kind *const workload_kinds[] = {
 	&kind_register,    &kind_set,  &kind_counter, &kind_queue, &kind_list_append,
-	&kind_rw_register, &kind_bank, &kind_ids,     NULL,
+	&kind_rw_register, &kind_bank, &kind_ids,     &kind_kv,    NULL,
 };
 
 const struct workload_kind *workload_kind_find(const char *name)

@@ -35,6 +35,7 @@ struct key_state {
 	int64_t key;     /* list-append replaces a key whose list has become long */
 	int64_t appends; /* to that key */
 	int64_t seen;    /* the value or balance that was last written or read */
+	bool was_written, may_be_deleted; /* in kv */
 };
 
 struct generator {
@@ -59,6 +60,7 @@ struct workload_kind {
 	unsigned keys, fewest_keys;          /* the default number, and the least; 0: it has no keys */
 	unsigned shell_ops;                  /* a bit for each enum shell_op */
 	bool has_transactions;
+	bool has_texts;   /* its values are those of kv_value.h, not numbers */
 	bool reads_words; /* a shell command prints a read's result as several words */
 	int64_t balance;  /* of each key at the start; the checker gets the total */
 
@@ -78,6 +80,8 @@ struct workload_kind {
 	json_t *(*final_write)(struct generator *g);
 	/* The next read, given the array of the target's results so far. NULL: there is no more to read. */
 	json_t *(*final_read)(struct generator *g, const json_t *results);
+	/* The key of the final read with this index. NULL: those reads have no single key. */
+	int64_t (*final_key)(const struct generator *g, size_t index);
 	/* Whether these results lack an acknowledged write. If so, it appends that to `what`. May be NULL. */
 	bool (*lacks)(const struct generator *g, const json_t *results, struct buf *what);
 	/* With MODEL_FINAL_READS: a number in a read's result that the writes so far cannot explain, or NULL. */
@@ -94,7 +98,7 @@ struct workload_kind {
 /* Ends with NULL. */
 extern const struct workload_kind *const workload_kinds[];
 extern const struct workload_kind kind_register, kind_set, kind_counter, kind_queue, kind_ids;
-extern const struct workload_kind kind_list_append, kind_rw_register, kind_bank;
+extern const struct workload_kind kind_list_append, kind_rw_register, kind_bank, kind_kv;
 
 /* These return NULL for an unknown name. A model without a name is the default. */
 const struct workload_kind *workload_kind_find(const char *name);

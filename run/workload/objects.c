@@ -73,6 +73,11 @@ static json_t *register_final_read(struct generator *g, const json_t *results)
 	return key <= g->unused_key ? register_read(key) : NULL;
 }
 
+static int64_t register_final_key(const struct generator *g, size_t index)
+{
+	return (int64_t)index;
+}
+
 static bool register_lacks(const struct generator *g, const json_t *results, struct buf *what)
 {
 	if (!json_is_null(json_array_get(results, (size_t)g->unused_key)))
@@ -126,6 +131,7 @@ const struct workload_kind kind_register = {
 	.completed = register_completed,
 	.final_write = register_final_write,
 	.final_read = register_final_read,
+	.final_key = register_final_key,
 	.lacks = register_lacks,
 	.track = register_track,
 	.find_loss = register_find_loss,

@@ -57,7 +57,10 @@ bool overwrites_find(const struct overwrites *o, int64_t key, int64_t value, str
 
 	if (!lost)
 		return false;
-	buf_addf(what, "every target lacks the acknowledged write %" PRId64 " of key %" PRId64, lost, key);
+	if (lost == OVERWRITES_DELETE)
+		buf_addf(what, "every target lacks the acknowledged delete of key %" PRId64, key);
+	else
+		buf_addf(what, "every target lacks the acknowledged write %" PRId64 " of key %" PRId64, lost, key);
 	if (value)
 		buf_addf(what, ", and reads the earlier value %" PRId64, value);
 	return true;

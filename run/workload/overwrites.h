@@ -11,6 +11,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+enum { OVERWRITES_DELETE = -1 }; /* the value that a delete writes */
+
 struct overwrites {
 	json_t *seen;     /* by key and process: an array of its last write, and of what it has read since */
 	json_t *replaced; /* by key and value: the value of a write that replaced it */

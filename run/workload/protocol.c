@@ -11,8 +11,8 @@
 #include <string.h>
 
 /* Maelstrom's error codes. */
-enum { CODE_NOT_SUPPORTED = 10, CODE_NO_SUCH_KEY = 20 };
-static const int64_t definite_codes[] = {1, CODE_NOT_SUPPORTED, 11, 12, 14, CODE_NO_SUCH_KEY, 21, 22, 30};
+enum { CODE_NOT_SUPPORTED = 10, CODE_NOT_LEADER = 11, CODE_NO_SUCH_KEY = 20 };
+static const int64_t definite_codes[] = {1, CODE_NOT_SUPPORTED, CODE_NOT_LEADER, 12, 14, CODE_NO_SUCH_KEY, 21, 22, 30};
 
 static int append_text(const char *text, size_t n, void *out)
 {
@@ -47,6 +47,32 @@ void request_line(const json_t *request, int64_t msg_id, struct buf *line)
 	json_decref(body);
 }
 
+void request_add_member(const json_t *request, const char *name, struct buf *out)
+{
+	if (json_is_string(json_object_get(request, name)))
+		buf_adds(out, json_text_at(request, name));
+	else
+		buf_addf(out, "%" PRId64, json_number_at(request, name));
+}
+
+static json_t *without_text(const json_t *request)
+{
+	const int64_t write = kv_value_label(json_object_get(request, "value")).write;
+	json_t *copy = json_copy((json_t *)request);
+
+	if (write)
+		json_object_set_new(copy, "value", json_integer(write));
+	return copy;
+}
+
+void request_describe(const json_t *request, struct buf *out)
+{
+	json_t *brief = without_text(request);
+
+	buf_add_json(out, brief);
+	json_decref(brief);
+}
+
 void request_variables(const json_t *request, struct strvec *env)
 {
 	static const struct {
@@ -55,13 +81,14 @@ void request_variables(const json_t *request, struct strvec *env)
 		     {"delta", "VALUE"}, {"from", "FROM"},   {"to", "TO"}};
 
 	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
-		char assignment[48];
+		struct buf assignment = {0};
 
 		if (!json_object_get(request, names[i].member))
 			continue;
-		snprintf(assignment, sizeof assignment, "%s=%" PRId64, names[i].variable,
-			 json_number_at(request, names[i].member));
-		env_put(env, assignment);
+		buf_addf(&assignment, "%s=", names[i].variable);
+		request_add_member(request, names[i].member, &assignment);
+		env_put(env, assignment.data);
+		buf_clear(&assignment);
 	}
 }
 
@@ -104,12 +131,22 @@ static struct answer bad_result(const json_t *request, const char *expected)
 	return answer;
 }
 
+static struct answer bad_text(const json_t *request, const json_t *value)
+{
+	struct answer answer = bad_result(request, "the text that was written, or null if there is none");
+
+	answer.damage = kv_value_damage(value, json_number_at(request, "key"));
+	return answer;
+}
+
 struct answer answer_of_value(const struct workload_kind *kind, const json_t *request, const json_t *value)
 {
 	json_t *result = kind->result(request, value);
 
 	if (result)
 		return (struct answer){.outcome = OUTCOME_OK, .result = result};
+	if (kind->has_texts)
+		return bad_text(request, value);
 	if (request_is(request, "txn"))
 		return bad_result(request, "the request's steps, with only the values of its reads filled in");
 	return bad_result(request, request_is(request, "generate")
@@ -123,11 +160,11 @@ static struct answer answer_of_error(const struct workload_kind *kind, const jso
 
 	if (code && !json_is_integer(code))
 		return malformed("a whole number as \"code\"");
-	if (number == CODE_NO_SUCH_KEY && request_is(request, "read"))
+	if (number == CODE_NO_SUCH_KEY && (request_is(request, "read") || request_is(request, "delete")))
 		return answer_of_value(kind, request, NULL);
 	for (size_t i = 0; i < ARRAY_LEN(definite_codes); i++)
 		if (definite_codes[i] == number)
-			return (struct answer){.outcome = OUTCOME_FAILED, .unsupported = number == CODE_NOT_SUPPORTED};
+			return (struct answer){.outcome = OUTCOME_FAILED, .unsupported = number == CODE_NOT_SUPPORTED, .is_not_leader = number == CODE_NOT_LEADER};
 	return (struct answer){.outcome = OUTCOME_UNKNOWN};
 }
 
@@ -172,11 +209,11 @@ static bool is_whole_success(const json_t *request, const char *line, size_t len
 struct answer answer_of_line(const struct workload_kind *kind, const json_t *request, int64_t msg_id, const char *line,
 			     size_t len)
 {
-	json_t *body = json_loadb(line, len, JSON_REJECT_DUPLICATES, NULL);
+	json_t *body = json_loadb(line, len, JSON_REJECT_DUPLICATES | (kind->has_texts ? JSON_ALLOW_NUL : 0), NULL);
 	struct answer answer = answer_of_body(kind, request, msg_id, body);
 
 	if (!body && is_whole_success(request, line, len))
-		return bad_result(request, answer.malformed);
+		return kind->has_texts && request_observes(request) ? bad_text(request, NULL) : bad_result(request, answer.malformed);
 	answer.renewed = !answer.malformed && json_flag_at(body, "renewed");
 	json_decref(body);
 	return answer;
@@ -215,12 +252,19 @@ static struct answer answer_of_words(const struct workload_kind *kind, const jso
 	return answer_of_value(kind, request, kind->reads_words ? words : json_array_get(words, 0));
 }
 
+json_t *value_of_output(const char *output, size_t len)
+{
+	while (len && isspace((unsigned char)output[len - 1]))
+		len--;
+	return len ? json_stringn_nocheck(output, len) : json_null();
+}
+
 struct answer answer_of_output(const struct workload_kind *kind, const json_t *request, const char *output, size_t len)
 {
-	json_t *words = words_of(output, len);
-	const struct answer answer = answer_of_words(kind, request, words);
+	json_t *value = kind->has_texts ? value_of_output(output, len) : words_of(output, len);
+	const struct answer answer = kind->has_texts ? answer_of_value(kind, request, value) : answer_of_words(kind, request, value);
 
-	json_decref(words);
+	json_decref(value);
 	return answer;
 }
 
@@ -257,7 +301,7 @@ static json_t *history_input(const json_t *request, unsigned flags)
 	for (size_t i = 0; i < ARRAY_LEN(members); i++)
 		if (json_object_get(request, members[i]))
 			return history_value(json_object_get(request, members[i]), flags);
-	return json_null();
+	return request_is(request, "delete") ? history_value(json_null(), flags) : json_null();
 }
 
 static char *text_of(json_t *message)
@@ -273,11 +317,13 @@ char *invocation_message(const json_t *request, unsigned flags, int64_t process)
 {
 	const json_t *key = json_object_get(request, "key");
 	const char *function = type_of(request);
+	json_t *brief = without_text(request), *input = history_input(brief, flags);
 
+	json_decref(brief);
 	if (flags & MODEL_PUT_GET)
 		function = request_is(request, "read") ? "get" : "put";
 	return text_of(json_pack("{sssIsssoso}", "type", "invoke", "process", (json_int_t)process, "f", function, "key",
-				 key ? element_as_string(key) : json_null(), "value", history_input(request, flags)));
+				 key ? element_as_string(key) : json_null(), "value", input));
 }
 
 char *completion_message(const json_t *request, unsigned flags, int64_t id, const struct answer *answer)

@@ -4,6 +4,7 @@
 
 #include "base/strvec.h"
 #include "run/workload/kind.h"
+#include "run/workload/kv_value.h"
 
 struct answer {
 	enum op_outcome outcome;
@@ -12,11 +13,17 @@ struct answer {
 	bool corrupt;          /* it is malformed, but says that a read has succeeded */
 	bool unsupported;      /* the client does not have this operation */
 	bool renewed;          /* after an unknown outcome: the client is as new, and need not be replaced */
+	bool is_not_leader;    /* it has failed, but another target may accept it */
+	struct kv_damage damage; /* if it is corrupt, and the workload has texts */
 };
 
 const char *request_type(const json_t *request);
 /* Appends the request's line for a client program. */
 void request_line(const json_t *request, int64_t msg_id, struct buf *line);
+/* Appends a member of the request, which is a number or a text. */
+void request_add_member(const json_t *request, const char *name, struct buf *out);
+/* Appends the request for a message, with the number of a write in place of its text. */
+void request_describe(const json_t *request, struct buf *out);
 /* Sets the variables by which a shell command gets the request. */
 void request_variables(const json_t *request, struct strvec *env);
 /* Whether the request cannot change the store, and whether its result shows the store's state. */
@@ -25,6 +32,8 @@ bool request_observes(const json_t *request);
 
 /* The answer of a request that has succeeded with this value, which may be NULL. */
 struct answer answer_of_value(const struct workload_kind *kind, const json_t *request, const json_t *value);
+/* The bytes without white space at their end, as a string; null if none are left. */
+json_t *value_of_output(const char *output, size_t len);
 /* Interprets a line of a client program. */
 struct answer answer_of_line(const struct workload_kind *kind, const json_t *request, int64_t msg_id, const char *line,
 			     size_t len);

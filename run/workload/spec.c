@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-static const char *const shell_op_names[SHELL_OPS] = {"read", "write", "cas", "add", "enqueue", "dequeue", "generate"};
+static const char *const shell_op_names[SHELL_OPS] = {"read", "write", "cas", "add", "enqueue", "dequeue", "generate", "delete"};
 
 enum shell_op shell_op_find(const char *type)
 {

@@ -19,6 +19,7 @@ enum shell_op {
 	SHELL_ENQUEUE,
 	SHELL_DEQUEUE,
 	SHELL_GENERATE,
+	SHELL_DELETE,
 	SHELL_OPS
 };
 
@@ -32,7 +33,7 @@ struct workload_spec {
 	bool has_other_checker; /* the run has its own order or a custom model, which may allow stale reads */
 	const char *command[SHELL_OPS];
 	char *const *client; /* the arguments of the client program; NULL: shell commands, or a built-in client */
-	const char *isolation, *etcd_reads, *http_read, *http_write, *http_value,
+	const char *isolation, *etcd_reads, *http_read, *http_write, *http_delete, *http_value,
 		*http_error; /* for built-in clients */
 };
 

@@ -168,8 +168,8 @@ static void describe_disagreement(struct workload *w, const struct client *a, co
 	add_result(&w->difference, json_array_get(a->results, i));
 	buf_addf(&w->difference, " where %s reads ", target_name(b));
 	add_result(&w->difference, json_array_get(b->results, i));
-	if (w->kind == &kind_register)
-		buf_addf(&w->difference, ", for key %zu", i);
+	if (w->kind->final_key)
+		buf_addf(&w->difference, ", for key %" PRId64, w->kind->final_key(&w->generator, i));
 }
 
 /* Sets `difference` and `only_writes_lack` from the results of a complete round. */

@@ -4,7 +4,6 @@
 #include "base/parse/json_get.h"
 #include "run/workload/wire/base64.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 /* gRPC's status codes. Others prove nothing: etcd even applies a write for which it reports an exhausted quota. */
@@ -17,7 +16,7 @@ static json_t *encoded(const struct attempt *a, const char *member)
 
 	if (!strcmp(member, "key"))
 		buf_addf(&plain, "%s/", a->name);
-	buf_addf(&plain, "%" PRId64, json_number_at(a->request, member));
+	request_add_member(a->request, member, &plain);
 	base64_add(&text, plain.data, plain.len);
 	string = json_string(text.data);
 	buf_clear(&plain);
@@ -25,11 +24,11 @@ static json_t *encoded(const struct attempt *a, const char *member)
 	return string;
 }
 
-static json_t *decoded(const char *text)
+static json_t *decoded(const struct attempt *a, const char *text)
 {
 	struct buf plain = {0};
 	const bool is_valid = base64_add_decoded(&plain, text, strlen(text));
-	json_t *value = is_valid ? wire_number((struct cursor){plain.data, plain.len}) : json_false();
+	json_t *value = is_valid ? wire_value(a, (struct cursor){plain.data, plain.len}) : json_false();
 
 	buf_clear(&plain);
 	return value;
@@ -105,6 +104,8 @@ static enum wire_step send_request(struct attempt *a)
 			json_pack("{sosb}", "key", encoded(a, "key"), "serializable", has_serializable_reads(a->spec)));
 	if (request_is(a->request, "write"))
 		return post(a, "/v3/kv/put", put_of(a, "value"));
+	if (request_is(a->request, "delete"))
+		return post(a, "/v3/kv/deleterange", json_pack("{so}", "key", encoded(a, "key")));
 	return post(a, "/v3/kv/txn",
 		    json_pack("{s[{sossso}]s[{so}]}", "compare", "key", encoded(a, "key"), "target", "VALUE", "value",
 			      encoded(a, "from"), "success", "request_put", put_of(a, "to")));
@@ -123,7 +124,7 @@ static enum wire_step perform(struct attempt *a)
 	if (step == WIRE_DONE && request_is(a->request, "cas") && !json_flag_at(body, "succeeded")) {
 		step = wire_end(a, WIRE_FAILED, "the key has another value");
 	} else if (step == WIRE_DONE && pair) {
-		a->value = decoded(json_text_at(pair, "value"));
+		a->value = decoded(a, json_text_at(pair, "value"));
 		wire_end(a, step, "the value %s, in base64", json_text_at(pair, "value"));
 	}
 	json_decref(body);
@@ -148,7 +149,7 @@ static int check(const struct workload_spec *spec, const struct url *url, struct
 const struct wire_protocol wire_etcd = {
 	.scheme = "etcd",
 	.port = 2379,
-	.workloads = (const struct workload_kind *const[]){&kind_register, NULL},
+	.workloads = (const struct workload_kind *const[]){&kind_register, &kind_kv, NULL},
 	.has_cas = true,
 	.check = check,
 	.frame = wire_frame,

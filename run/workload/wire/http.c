@@ -1,15 +1,14 @@
-/* The built-in client for http://: a register whose requests are templates of the form "METHOD PATH [BODY]". */
+/* The built-in client for http://: registers whose requests are templates of the form "METHOD PATH [BODY]". */
 #include "run/workload/wire/http_message.h"
 
 #include "base/parse/json_get.h"
 #include "run/workload/wire/base64.h"
 
 #include <ctype.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-static const char default_read[] = "GET /$KEY", default_write[] = "PUT /$KEY $VALUE";
+static const char default_read[] = "GET /$KEY", default_write[] = "PUT /$KEY $VALUE", default_delete[] = "DELETE /$KEY";
 
 struct filled_template {
 	struct buf method, path, body;
@@ -22,17 +21,25 @@ static void expand(struct buf *out, struct cursor text, const json_t *request)
 	*buf_reserve(out, 1) = 0;
 	while (text.n)
 		if (wire_take_prefix(&text, "$KEY") || wire_take_prefix(&text, "${KEY}"))
-			buf_addf(out, "%" PRId64, json_number_at(request, "key"));
+			request_add_member(request, "key", out);
 		else if (wire_take_prefix(&text, "$VALUE") || wire_take_prefix(&text, "${VALUE}"))
-			buf_addf(out, "%" PRId64, json_number_at(request, "value"));
+			request_add_member(request, "value", out);
 		else
 			buf_addc(out, *take(&text, 1).p);
 }
 
+static const char *template_of(const struct attempt *a)
+{
+	if (request_is(a->request, "read"))
+		return a->spec->http_read ?: default_read;
+	if (request_is(a->request, "delete"))
+		return a->spec->http_delete ?: default_delete;
+	return a->spec->http_write ?: default_write;
+}
+
 static struct filled_template fill_template(const struct attempt *a)
 {
-	const char *text = request_is(a->request, "read") ? a->spec->http_read ?: default_read
-							  : a->spec->http_write ?: default_write;
+	const char *text = template_of(a);
 	struct cursor rest = {text, strlen(text)};
 	const struct cursor method = wire_take_until(&rest, ' '), path = wire_take_until(&rest, ' ');
 	struct filled_template t = {0};
@@ -47,7 +54,7 @@ static struct filled_template fill_template(const struct attempt *a)
 	return t;
 }
 
-static int check_template(const char *option, const char *text, bool writes, struct err *e)
+static int check_template(const char *option, const char *text, const char *example, struct err *e)
 {
 	const char *blank = text + strspn(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ"), *end = blank + (*blank == ' ');
 
@@ -55,10 +62,10 @@ static int check_template(const char *option, const char *text, bool writes, str
 		end++;
 	if (blank == text || *blank != ' ' || blank[1] != '/' || (*end && *end != ' '))
 		return err_set(e, 0, "invalid %s; expected METHOD /PATH [BODY], such as '%s'", option,
-			       writes ? default_write : default_read);
+			       example);
 	if (!strstr(text, "$KEY") && !strstr(text, "${KEY}"))
 		return err_set(e, 0, "%s lacks $KEY; put the template in single quotes", option);
-	if (writes && !strstr(text, "$VALUE") && !strstr(text, "${VALUE}"))
+	if (example == default_write && !strstr(text, "$VALUE") && !strstr(text, "${VALUE}"))
 		return err_set(e, 0, "%s lacks $VALUE; put the template in single quotes", option);
 	return 0;
 }
@@ -67,9 +74,13 @@ static int check(const struct workload_spec *spec, const struct url *url, struct
 {
 	if (strpbrk(url->path, "?$"))
 		return err_set(e, 0, "a query or a variable belongs in -http-read and -http-write, not in the URL");
-	if (spec->http_read && check_template("-http-read", spec->http_read, false, e) < 0)
+	if (spec->http_read && check_template("-http-read", spec->http_read, default_read, e) < 0)
 		return -1;
-	return spec->http_write ? check_template("-http-write", spec->http_write, true, e) : 0;
+	if (spec->http_delete && workload_kind_find(spec->name) != &kind_kv)
+		return err_set(e, 0, "only the workload kv deletes; leave out -http-delete");
+	if (spec->http_delete && check_template("-http-delete", spec->http_delete, default_delete, e) < 0)
+		return -1;
+	return spec->http_write ? check_template("-http-write", spec->http_write, default_write, e) : 0;
 }
 
 /* ---- responses ---- */
@@ -150,11 +161,25 @@ static json_t *find_member(json_t *json, const char *path)
 	return json;
 }
 
+/* A text need not be in quotes. NULL: the body is no value, or may be only the start of one. */
+static json_t *parse_body(const struct attempt *a, const struct http_response *r)
+{
+	json_t *json = json_loadb(r->body.data, r->body.len, JSON_DECODE_ANY | (wire_has_texts(a) ? JSON_ALLOW_NUL : 0), NULL);
+
+	if (json || !wire_has_texts(a) || a->spec->http_value)
+		return json;
+	json = value_of_output(r->body.data, r->body.len);
+	if (!r->ends_by_close || !kv_value_may_be_cut(json))
+		return json;
+	json_decref(json);
+	return NULL;
+}
+
 /* Without a length, a crash after the headers would look like an empty register. */
 static enum wire_step after_read(struct attempt *a, const struct http_response *r)
 {
 	const bool is_blank = strspn(r->body.data, " \t\r\n") == r->body.len;
-	json_t *json = json_loadb(r->body.data, r->body.len, JSON_DECODE_ANY, NULL);
+	json_t *json = parse_body(a, r);
 	json_t *value = a->spec->http_value ? find_member(json, a->spec->http_value) : json;
 
 	if (!json && r->ends_by_close)
@@ -176,7 +201,7 @@ static enum wire_step after_response(struct attempt *a, const char *path)
 	enum wire_step step = WIRE_DONE;
 
 	if (r.status != 200 && r.status != 201 && r.status != 204)
-		step = reads && r.status == 404 ? WIRE_DONE : after_failure(a, &r, path);
+		step = (reads || request_is(a->request, "delete")) && r.status == 404 ? WIRE_DONE : after_failure(a, &r, path);
 	else if (a->spec->http_error && strstr(r.body.data, a->spec->http_error))
 		step = WIRE_UNCLEAR;
 	else if (reads)
@@ -217,7 +242,7 @@ static enum wire_step perform(struct attempt *a)
 const struct wire_protocol wire_http = {
 	.scheme = "http",
 	.port = 80,
-	.workloads = (const struct workload_kind *const[]){&kind_register, NULL},
+	.workloads = (const struct workload_kind *const[]){&kind_register, &kind_kv, NULL},
 	.check = check,
 	.frame = wire_frame,
 	.login = login,

@@ -8,6 +8,7 @@
 #include "base/parse/json_get.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 enum state { SENT_READ, SENT_BEGIN, SENT_STATEMENT, SENT_COMMIT, SENT_ROLLBACK, SENT_CREATE };
@@ -48,12 +49,19 @@ static void select_key(struct attempt *a, int64_t key, bool locks)
 	postgres_query(a, "SELECT v FROM %s WHERE k = %" PRId64 "%s", a->name, key, locks ? " FOR UPDATE" : "");
 }
 
-static void upsert(struct attempt *a, int64_t key, int64_t value)
+static void upsert_text(struct attempt *a, int64_t key, const char *value)
 {
 	postgres_query(a,
-		       "INSERT INTO %s AS t VALUES (%" PRId64 ", '%" PRId64
-		       "') ON CONFLICT (k) DO UPDATE SET v = %sexcluded.v",
+		       "INSERT INTO %s AS t VALUES (%" PRId64 ", '%s') ON CONFLICT (k) DO UPDATE SET v = %sexcluded.v",
 		       a->name, key, value, has_kind(a, &kind_list_append) ? "t.v || ',' || " : "");
+}
+
+static void upsert(struct attempt *a, int64_t key, int64_t value)
+{
+	char text[24];
+
+	snprintf(text, sizeof text, "%" PRId64, value);
+	upsert_text(a, key, text);
 }
 
 /* What a SELECT has read. A key with several rows is corrupt. */
@@ -68,7 +76,7 @@ static json_t *value_of(struct attempt *a, const struct postgres_reply *r, bool 
 	if (r->rows > 1)
 		return json_false();
 	if (!is_list)
-		return wire_number(rest);
+		return wire_value(a, rest);
 	for (list = json_array(); rest.n;)
 		json_array_append_new(list, wire_number(wire_take_until(&rest, ',')));
 	return list;
@@ -128,7 +136,11 @@ static const char *continue_request(struct attempt *a, size_t done, const struct
 	if (done)
 		return request_is(a->request, "cas") && !wire_equals(r->tag, "UPDATE 1") ? "the key has another value"
 											 : NULL;
-	if (request_is(a->request, "write"))
+	if (request_is(a->request, "delete"))
+		postgres_query(a, "DELETE FROM %s WHERE k = %" PRId64, a->name, member(a, "key"));
+	else if (wire_has_texts(a))
+		upsert_text(a, member(a, "key"), json_text_at(a->request, "value"));
+	else if (request_is(a->request, "write"))
 		upsert(a, member(a, "key"), member(a, "value"));
 	else if (request_is(a->request, "cas"))
 		postgres_query(a, "UPDATE %s SET v = %" PRId64 " WHERE k = %" PRId64 " AND v = %" PRId64, a->name,
@@ -168,7 +180,7 @@ static enum wire_step create_table(struct attempt *a, const struct postgres_repl
 	a->state = SENT_CREATE;
 	postgres_query(a, "%sCREATE TABLE IF NOT EXISTS %s (k bigint PRIMARY KEY, v %s NOT NULL)",
 		       r->in_transaction ? "ROLLBACK; " : "", a->name,
-		       has_kind(a, &kind_list_append) ? "text" : "bigint");
+		       has_kind(a, &kind_list_append) || wire_has_texts(a) ? "text" : "bigint");
 	return WIRE_SEND_HARMLESS;
 }
 
@@ -265,7 +277,7 @@ const struct wire_protocol wire_postgres = {
 	.port = 5432,
 	.password_variable = "PGPASSWORD",
 	.workloads = (const struct workload_kind *const[]){&kind_register, &kind_list_append, &kind_rw_register,
-							   &kind_bank, NULL},
+							   &kind_bank, &kind_kv, NULL},
 	.has_cas = true,
 	.check = check,
 	.consistency = consistency,

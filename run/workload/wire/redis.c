@@ -95,7 +95,7 @@ static json_t *take_integer(struct cursor *reply)
 	return take_header(reply, ":", &number) ? json_integer(number) : NULL;
 }
 
-static json_t *take_bulk(struct cursor *reply)
+static json_t *take_bulk(const struct attempt *a, struct cursor *reply)
 {
 	struct cursor text;
 	int64_t length;
@@ -105,16 +105,16 @@ static json_t *take_bulk(struct cursor *reply)
 	if (length == -1)
 		return json_null();
 	text = take(reply, (size_t)length);
-	return wire_take_prefix(reply, "\r\n") ? wire_number(text) : NULL;
+	return wire_take_prefix(reply, "\r\n") ? wire_value(a, text) : NULL;
 }
 
-static json_t *take_array(struct cursor *reply)
+static json_t *take_array(const struct attempt *a, struct cursor *reply)
 {
 	int64_t n;
 	json_t *array = take_header(reply, "*", &n) && n >= 0 ? json_array() : NULL;
 
 	for (; array && n; n--)
-		if (json_array_append_new(array, take_bulk(reply)) < 0) {
+		if (json_array_append_new(array, take_bulk(a, reply)) < 0) {
 			json_decref(array);
 			return NULL;
 		}
@@ -208,7 +208,7 @@ static enum wire_step after_exec(struct attempt *a, size_t commands)
 	if (!take_header(&reply, "*", &n) || n != (int64_t)commands)
 		return end_with_error(a);
 	for (size_t i = 0; i < wire_count_steps(a); i++) {
-		json_t *result = wire_txn_step(a, i).reads ? take_array(&reply) : take_integer(&reply);
+		json_t *result = wire_txn_step(a, i).reads ? take_array(a, &reply) : take_integer(&reply);
 
 		if (!result)
 			return end_with_reply(a, WIRE_UNCLEAR);
@@ -260,7 +260,9 @@ static enum wire_step send_command(struct attempt *a)
 	if (request_is(a->request, "read"))
 		COMMAND(a, has_set(a) ? "SMEMBERS" : "GET", key.text);
 	else if (request_is(a->request, "write"))
-		COMMAND(a, "SET", key.text, member(a, "value").text);
+		COMMAND(a, "SET", key.text, wire_has_texts(a) ? json_text_at(a->request, "value") : member(a, "value").text);
+	else if (request_is(a->request, "delete"))
+		COMMAND(a, "DEL", key.text);
 	else if (request_is(a->request, "cas"))
 		COMMAND(a, "EVAL", cas_script, "1", key.text, member(a, "from").text, member(a, "to").text);
 	else if (request_is(a->request, "add"))
@@ -286,7 +288,7 @@ static enum wire_step perform(struct attempt *a)
 	if (is_cas || request_is(a->request, "write"))
 		return wire_equals(reply, is_cas ? ":1\r\n" : "+OK\r\n") ? WIRE_DONE : end_with_error(a);
 	if (request_is(a->request, "read") || request_is(a->request, "dequeue"))
-		a->value = has_set(a) ? take_array(&reply) : take_bulk(&reply);
+		a->value = has_set(a) ? take_array(a, &reply) : take_bulk(a, &reply);
 	else
 		a->value = take_integer(&reply);
 	return a->value ? end_with_reply(a, WIRE_DONE) : end_with_error(a);
@@ -307,7 +309,7 @@ const struct wire_protocol wire_redis = {
 	.port = 6379,
 	.password_variable = "REDISCLI_AUTH",
 	.workloads = (const struct workload_kind *const[]){&kind_register, &kind_set, &kind_counter, &kind_queue,
-							   &kind_list_append, &kind_ids, NULL},
+							   &kind_list_append, &kind_ids, &kind_kv, NULL},
 	.has_cas = true,
 	.check = check,
 	.frame = frame,

@@ -30,6 +30,7 @@ struct session {
 	bool in_setup;
 	size_t targets_tried, redirects;
 	struct session_result result;
+	bool seeks_leader; /* a server has said that only the leader answers the request */
 
 	/* The present try: */
 	struct url url;
@@ -152,13 +153,24 @@ static enum wire_step continue_try(struct session *s)
 
 static bool needs_primary(const struct session *s)
 {
-	return !request_is(s->request, "read");
+	return s->seeks_leader || !request_is(s->request, "read");
 }
 
 static void try_target(struct session *s, size_t target)
 {
 	s->targets_tried++;
 	begin_try(s, target == s->own ? ROUTE_OWN : ROUTE_PRIMARY, &s->all->targets[target]);
+}
+
+/* The own target has refused a plain read, which now goes the way of a write. */
+static void seek_leader(struct session *s)
+{
+	s->seeks_leader = true;
+	if (s->primary == s->own)
+		s->primary = (s->own + 1) % s->all->ntargets;
+	else
+		s->targets_tried = 0;
+	try_target(s, s->primary);
 }
 
 /* A server that is one of the targets gets that target's password. */
@@ -198,6 +210,7 @@ static void end_try(struct session *s, enum wire_step step, bool has_time)
 
 	s->result.outcome = step == WIRE_DONE ? OUTCOME_OK : is_unknown ? OUTCOME_UNKNOWN : OUTCOME_FAILED;
 	s->result.value = s->attempt.value;
+	s->result.answer = s->attempt.has_answer ? &s->attempt.answer : NULL;
 	s->result.is_denied = step == WIRE_DENIED;
 	describe_try(s, &s->result.text);
 	if (step != WIRE_UNCLEAR && s->channel == &s->channels[ROUTE_OWN])
@@ -206,6 +219,10 @@ static void end_try(struct session *s, enum wire_step step, bool has_time)
 		close_channel(s, s->channel);
 	if (step == WIRE_REDIRECTED && s->redirects < REDIRECTS_MAX) {
 		follow_redirect(s);
+		return;
+	}
+	if (s->attempt.answer.is_not_leader && !needs_primary(s) && s->all->ntargets > 1) {
+		seek_leader(s);
 		return;
 	}
 	if (suspects_target)
@@ -226,6 +243,7 @@ void session_send(struct session *s, const json_t *request, bool in_setup)
 	s->request = request;
 	s->in_setup = in_setup;
 	s->targets_tried = s->redirects = 0;
+	s->seeks_leader = false;
 	try_target(s, needs_primary(s) ? s->primary : s->own);
 }
 

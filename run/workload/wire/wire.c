@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct wire_protocol *const protocols[] = {&wire_redis, &wire_postgres, &wire_etcd, &wire_http, NULL};
+static const struct wire_protocol *const protocols[] = {&wire_redis, &wire_postgres, &wire_etcd, &wire_http, &wire_tcp, NULL};
 
 /* ---- the spec ---- */
 
@@ -95,6 +95,7 @@ int wire_check(const struct workload_spec *spec, struct err *e)
 		{"isolation", spec->isolation, &wire_postgres}, {"etcd-reads", spec->etcd_reads, &wire_etcd},
 		{"http-read", spec->http_read, &wire_http},     {"http-write", spec->http_write, &wire_http},
 		{"http-value", spec->http_value, &wire_http},   {"http-error", spec->http_error, &wire_http},
+		{"http-delete", spec->http_delete, &wire_http},
 	};
 
 	if (wire_is_wanted(spec) && check_targets(spec, e) < 0)
@@ -158,6 +159,16 @@ json_t *wire_number(struct cursor c)
 
 	json_decref(text);
 	return number ? number : json_false();
+}
+
+bool wire_has_texts(const struct attempt *a)
+{
+	return workload_kind_find(a->spec->name)->has_texts;
+}
+
+json_t *wire_value(const struct attempt *a, struct cursor c)
+{
+	return wire_has_texts(a) ? json_stringn_nocheck(c.n ? c.p : "", c.n) : wire_number(c);
 }
 
 size_t wire_count_steps(const struct attempt *a)

@@ -51,6 +51,8 @@ struct attempt {
 	struct buf why; /* the server's error, or what it has read */
 	struct url redirect;
 	bool closes; /* the connection is not to be used again */
+	bool has_answer;
+	struct answer answer; /* of a reply that is a client program's line; `value` then owns its result */
 };
 
 /* All zero is the start of a reply. */
@@ -79,7 +81,7 @@ struct wire_protocol {
 	enum wire_step (*perform)(struct attempt *a);
 };
 
-extern const struct wire_protocol wire_redis, wire_postgres, wire_etcd, wire_http;
+extern const struct wire_protocol wire_redis, wire_postgres, wire_etcd, wire_http, wire_tcp;
 
 /* Whether the spec asks for a built-in client: it has URLs as targets, and no client of its own. */
 bool wire_is_wanted(const struct workload_spec *spec);
@@ -102,6 +104,9 @@ bool wire_take_prefix(struct cursor *c, const char *prefix);
 bool wire_equals(struct cursor c, const char *text);
 /* The bytes as a whole number. If they are none, it is false, which no workload accepts as a value. */
 json_t *wire_number(struct cursor c);
+bool wire_has_texts(const struct attempt *a);
+/* The bytes as a value of the workload: a text, or else as wire_number(). */
+json_t *wire_value(const struct attempt *a, struct cursor c);
 
 /* A step of the request's transaction. */
 struct txn_step {

@@ -1,0 +1,31 @@
+/*
+ * The values of the workload kv. "k3v17n5-x0qd7" is write 17, to key 3, with 5 bytes after the dash. Those bytes follow
+ * from the three numbers, so a value can be verified by itself, and the history needs only the 17.
+ */
+#ifndef WORKLOAD_KV_VALUE_H
+#define WORKLOAD_KV_VALUE_H
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+enum { KV_FILLER_MAX = 20000 };
+
+struct kv_label {
+	int64_t key, write, filler;
+};
+
+struct kv_damage {
+	const char *heading; /* a constant; NULL: the value is intact */
+	char detail[200];    /* in printable ASCII */
+};
+
+json_t *kv_value_new(struct kv_label label);
+/* Its `write` is 0 if the value does not begin with a label. */
+struct kv_label kv_value_label(const json_t *value);
+/* Whether it has no label, or is shorter than that says. */
+bool kv_value_may_be_cut(const json_t *value);
+/* Verifies what a read of the key has returned. That may be any JSON, or a string of any bytes. */
+struct kv_damage kv_value_damage(const json_t *value, int64_t key);
+
+#endif
