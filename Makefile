@@ -136,11 +136,12 @@ $(GUESTS): $(GUEST_DIR)/%: $(wildcard tests/guest/programs/*.h)
 		-o $@ $(filter %.c,$^) -lrt -lm
 
 # The library for guests, as plain as they are.
-$(B)/sdk/libsimrun.a: sdk/c/simrun.c $(wildcard sdk/c/*.h)
+$(B)/sdk/libsimrun.a: sdk/c/simrun.c sdk/c/simrun_listen.c $(wildcard sdk/c/*.h)
 	@mkdir -p $(@D)
 	$(call say,CC $<)
 	$(Q)$(CC) -O2 -g -fPIC -std=gnu11 -Wall -Wextra -Isdk/c -c -o $(@D)/simrun.o $<
-	@rm -f $@ && $(AR) rcs $@ $(@D)/simrun.o
+	$(Q)$(CC) -O2 -g -fPIC -std=gnu11 -Wall -Wextra -Isdk/c -c -o $(@D)/simrun_listen.o sdk/c/simrun_listen.c
+	@rm -f $@ && $(AR) rcs $@ $(@D)/simrun.o $(@D)/simrun_listen.o
 
 units: $(UNITS)
 	$(if $^,,$(error tests/unit has no tests))

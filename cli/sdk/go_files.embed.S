@@ -8,7 +8,7 @@
 	.section .rodata
 	.globl go_sdk_files
 go_sdk_files:
-	.irp name, go.mod, call_linux_amd64.go, call_linux_arm64.go, call_other.go, doc.go, history.go, serve.go, simrun.go, wire.go
+	.irp name, go.mod, call_linux_amd64.go, call_linux_arm64.go, call_other.go, doc.go, history.go, listen_linux.go, listen_other.go, serve.go, simrun.go, wire.go
 	embed "sdk/go", \name
 	.endr
 	embed ".", LICENSE

@@ -137,6 +137,45 @@ const char *simrun_json(const char *s);
 /* Sends a message of docs/reference/sdk.md as it is; the answer, or -1 outside of a simulation. For what has no function here. */
 int64_t simrun_send(const char *json);
 
+/* ---- answering `simrun workload -targets tcp://HOST:PORT`; these need simrun_listen.c and -pthread ---- */
+
+struct simrun_step {
+	const char *f; /* "r", "w" or "append" */
+	int64_t key, value;
+};
+
+/* The members are those of docs/guides/workloads.md. One that the request lacks is 0 or "". */
+struct simrun_request {
+	const char *type;
+	int64_t key, value, from, to, element, delta, amount, balance;
+	int64_t accounts; /* their number; they count from 0 */
+	const char *text; /* the value of a write of kv */
+	size_t length;    /* of the text */
+	const struct simrun_step *steps; /* of a txn */
+	size_t nsteps;
+};
+
+/* Returns 0 if the request has succeeded. Otherwise its outcome is unknown, unless simrun_reply_error() says more. */
+typedef int simrun_perform(struct simrun_request *request, void *arg);
+/*
+ * Calls `perform` for each request, in one thread for each connection. In a simulation it listens on every IPv4 address,
+ * and otherwise on 127.0.0.1. It returns only if it cannot listen: -1, with errno.
+ */
+int simrun_listen(uint16_t port, simrun_perform *perform, void *arg);
+
+/*
+ * These copy the result of a read, dequeue or generate. No call, or NULL as `bytes`, means that there is no value.
+ * A txn needs one call for each step that reads, in their order.
+ */
+void simrun_reply_text(struct simrun_request *request, const void *bytes, size_t n);
+void simrun_reply_number(struct simrun_request *request, int64_t number);
+void simrun_reply_list(struct simrun_request *request, const int64_t *numbers, size_t n);
+
+/* All but SIMRUN_UNKNOWN promise that the request has had no effect. After SIMRUN_NOT_LEADER the next target gets it. */
+enum simrun_error { SIMRUN_UNSUPPORTED = 10, SIMRUN_NOT_LEADER = 11, SIMRUN_UNKNOWN = 13, SIMRUN_REFUSED = 14 };
+/* Makes the answer an error. Returns -1. */
+int simrun_reply_error(struct simrun_request *request, enum simrun_error error, const char *why);
+
 /* ---- below: how the macros work ---- */
 
 enum simrun_kind_ {

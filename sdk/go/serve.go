@@ -12,7 +12,7 @@ import (
 type Request struct {
 	Target   string // of this client
 	Type     string
-	Key      int64 // read, write and cas of a register
+	Key      int64 // read, write, cas, delete
 	Value    int64 // write, enqueue
 	From, To int64 // the values of a cas, or the accounts of a transfer
 	Element  int64 // add to a set
@@ -21,6 +21,7 @@ type Request struct {
 	Accounts []int64
 	Balance  int64 // open: of each of the Accounts
 	Txn      []Step
+	Text     string `json:",omitempty"` // the value of a write of kv
 }
 
 // Step is a part of a transaction. F is "r", "append" or "w".
@@ -48,11 +49,13 @@ func (s Step) MarshalJSON() ([]byte, error) {
 var (
 	ErrRefused     = errors.New("the operation was refused")
 	ErrUnsupported = errors.New("the operation is not supported")
+	ErrNotLeader   = errors.New("this node is not the leader") // tcp:// then tries the next target
 )
 
 // Maelstrom's error codes.
 const (
 	codeNotSupported       = 10
+	codeNotLeader          = 11
 	codeCrash              = 13
 	codeAbort              = 14
 	codePreconditionFailed = 22
@@ -63,9 +66,10 @@ var resultMembers = map[string]string{"read": "value", "dequeue": "value", "txn"
 // Serve answers the requests of `simrun workload` until it has no more. It works outside a simulation too.
 //
 // perform makes one operation. It returns the value of a read or dequeue (nil if there is none), the steps of a txn with
-// their reads filled in, or the new id. For a cas or transfer, false says that it had no effect.
+// their reads filled in, or the new id. For a cas or transfer, false says that it had no effect. The value of kv
+// is a string or a []byte.
 //
-// After an error other than ErrRefused and ErrUnsupported the outcome is unknown, and a new process replaces this one,
+// After an error other than the three above the outcome is unknown, and a new process replaces this one,
 // so the function need not reconnect. From now on, os.Stdout is standard error.
 func Serve(perform func(Request) (any, error)) {
 	answers := os.Stdout
@@ -76,12 +80,12 @@ func Serve(perform func(Request) (any, error)) {
 	}
 }
 
-// ServeStream is Serve for other streams, such as a connection to the node that has an embedded store.
+// ServeStream is Serve for other streams. Listen calls it for each connection.
 func ServeStream(requests io.Reader, answers io.Writer, perform func(Request) (any, error)) error {
 	decoder, encoder := json.NewDecoder(requests), json.NewEncoder(answers)
 	for {
-		request := Request{Target: os.Getenv("SIMRUN_TARGET")}
-		if err := decoder.Decode(&request); errors.Is(err, io.EOF) {
+		request, err := readRequest(decoder)
+		if errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {
 			return err
@@ -93,6 +97,23 @@ func ServeStream(requests io.Reader, answers io.Writer, perform func(Request) (a
 	}
 }
 
+func readRequest(decoder *json.Decoder) (Request, error) {
+	var body struct {
+		Request
+		Value json.RawMessage
+	}
+	body.Target = os.Getenv("SIMRUN_TARGET")
+	if err := decoder.Decode(&body); err != nil || body.Value == nil {
+		return body.Request, err
+	}
+	var field any = &body.Request.Value
+	if body.Value[0] == '"' {
+		field = &body.Text
+	}
+	err := json.Unmarshal(body.Value, field)
+	return body.Request, err
+}
+
 func answerOf(kind string, result any, err error) map[string]any {
 	failure := func(code int, text string) map[string]any {
 		return map[string]any{"type": "error", "code": code, "text": text}
@@ -102,10 +123,15 @@ func answerOf(kind string, result any, err error) map[string]any {
 		return failure(codeAbort, err.Error())
 	case errors.Is(err, ErrUnsupported):
 		return failure(codeNotSupported, err.Error())
+	case errors.Is(err, ErrNotLeader):
+		return failure(codeNotLeader, err.Error())
 	case err != nil:
 		return failure(codeCrash, err.Error())
 	case (kind == "cas" || kind == "transfer") && result == false:
 		return failure(codePreconditionFailed, "the "+kind+" had no effect")
+	}
+	if bytes, _ := result.([]byte); bytes != nil && kind == "read" {
+		result = string(bytes)
 	}
 	answer := map[string]any{"type": kind + "_ok"}
 	if member, hasResult := resultMembers[kind]; hasResult {

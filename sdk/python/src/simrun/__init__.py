@@ -43,11 +43,12 @@ from ._properties import (
     sometimes_less_than_or_equal_to,
     unreachable,
 )
-from ._serve import Refused, serve
+from ._serve import NotLeader, Refused, listen, serve
 
 __all__ = [
     "Inconclusive",
     "Mop",
+    "NotLeader",
     "Op",
     "Refused",
     "active",
@@ -69,6 +70,7 @@ __all__ = [
     "get",
     "inconclusive",
     "invoke",
+    "listen",
     "put",
     "quiet_for",
     "random",

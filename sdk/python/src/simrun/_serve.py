@@ -1,24 +1,36 @@
-"""Makes a function the client of `simrun workload`."""
+"""Makes a function answer the requests of `simrun workload`, as its client program or on a port."""
 
 import json
 import os
 import sys
+import time
 from collections.abc import Callable
-from typing import Any
+from typing import TYPE_CHECKING, Any, NoReturn
+
+from ._control import active
+
+if TYPE_CHECKING:
+    import socket
 
 # Maelstrom's error codes.
 NOT_SUPPORTED = 10
+NOT_LEADER = 11
 CRASH = 13
 ABORT = 14
 PRECONDITION_FAILED = 22
 
 RENEW_STATUS = 113
+ACCEPT_PAUSE = 0.01
 
 RESULT_MEMBERS = {"read": "value", "dequeue": "value", "txn": "txn", "generate": "id"}
 
 
 class Refused(Exception):
-    """Raise it from the function of serve() if the operation certainly had no effect."""
+    """Raise it from the function of serve() or listen() if the operation certainly had no effect."""
+
+
+class NotLeader(Refused):
+    """A refusal after which the client for tcp:// tries the next target."""
 
 
 def _error(code: int, text: str) -> dict[str, object]:
@@ -32,7 +44,7 @@ def _answer(
     try:
         result = perform(target, request)
     except Refused as refusal:
-        return _error(ABORT, str(refusal))
+        return _error(NOT_LEADER if isinstance(refusal, NotLeader) else ABORT, str(refusal))
     except NotImplementedError:
         return _error(NOT_SUPPORTED, f"{kind} is not implemented")
     except Exception as problem:
@@ -46,8 +58,8 @@ def _answer(
 
 def _plain(value: object) -> object:
     """What database drivers return, as JSON can hold it."""
-    if isinstance(value, bytes):
-        return value.decode(errors="replace")
+    if isinstance(value, bytes | bytearray | memoryview):
+        return bytes(value).decode(errors="replace")
     return list(value) if isinstance(value, set | frozenset) else str(value)
 
 
@@ -101,3 +113,31 @@ def serve(perform: Callable[[str, dict[str, Any]], object], *, fork: bool = Fals
             print(json.dumps(answer, default=_plain), file=answers, flush=True)
             if "renewed" in answer:
                 os._exit(RENEW_STATUS)
+
+
+def _serve_connection(connection: "socket.socket", perform: Callable[[dict[str, Any]], object]) -> None:
+    try:
+        with connection, connection.makefile("rb") as requests:
+            while (line := requests.readline()).endswith(b"\n"):  # a fault may have cut the last one
+                answer = _answer(lambda _, request: perform(request), "", json.loads(line))
+                connection.sendall(json.dumps(answer, default=_plain).encode() + b"\n")
+    except (OSError, ValueError):
+        pass  # the client reconnects
+
+
+def listen(port: int, perform: Callable[[dict[str, Any]], object]) -> NoReturn:
+    """Answers `simrun workload -targets tcp://HOST:PORT`, on every IPv4 address in a simulation and else on 127.0.0.1.
+
+    `perform(request)` returns and raises the same as for serve(). Each connection calls it in a thread of its own, and
+    the process outlives an exception.
+    """
+    # Most guests never listen, and every run would pay for these imports.
+    import socket
+    import threading
+
+    with socket.create_server(("" if active() else "127.0.0.1", port)) as listener:
+        while True:
+            try:
+                threading.Thread(target=_serve_connection, args=(listener.accept()[0], perform), daemon=True).start()
+            except (OSError, RuntimeError):  # no descriptor or no thread, which a fault can cause
+                time.sleep(ACCEPT_PAUSE)

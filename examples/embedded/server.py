@@ -1,0 +1,27 @@
+"""Offers SQLite to the workload kv."""
+
+import os
+import sqlite3
+import threading
+from typing import Any
+
+import simrun
+
+STATEMENTS = {
+    "read": "SELECT value FROM kv WHERE key = :key",
+    "write": "INSERT OR REPLACE INTO kv VALUES (:key, :value)",
+    "delete": "DELETE FROM kv WHERE key = :key",
+}
+lock = threading.Lock()
+db = sqlite3.connect("kv.db", isolation_level=None, check_same_thread=False)
+db.execute("PRAGMA synchronous = " + os.environ.get("SYNC", "EXTRA"))
+db.execute("CREATE TABLE IF NOT EXISTS kv (key INTEGER PRIMARY KEY, value TEXT)")
+
+
+def perform(request: dict[str, Any]) -> str | None:
+    with lock:
+        rows = db.execute(STATEMENTS[request["type"]], request).fetchall()
+    return rows[0][0] if rows else None
+
+
+simrun.listen(7001, perform)
