@@ -254,4 +254,8 @@ void call_end(struct call *c)
 	c->held = NULL;
 	if (f)
 		file_unref(c->k, f);
+	while (c->npolled)
+		file_unref(c->k, c->polled[--c->npolled].file);
+	free(c->polled);
+	c->polled = NULL;
 }

@@ -87,6 +87,12 @@ struct call_aio {
 	struct waitq *block_on;
 };
 
+/* A file for whose events poll or select waits. */
+struct polled_file {
+	struct file *file;
+	uint32_t events;
+};
+
 struct call {
 	struct sim *sim;
 	struct kern *k;          /* = &sim->kern */
@@ -103,6 +109,8 @@ struct call {
 	char note[160];          /* the path, peer … shown in traces; set by call_note() */
 	/* Kept while the call waits, even if another thread closes the descriptor (the kernel's fget); see call_hold(). */
 	struct file *held;
+	struct polled_file *polled; /* the same for poll and select */
+	size_t npolled;
 	struct call_fault fault;
 	struct call_aio *aio; /* NULL: the guest made this syscall itself */
 	bool follows_boot; /* its deadline comes though the machine sleeps */
@@ -113,6 +121,11 @@ struct call {
 static inline bool call_interrupted(const struct call *c)
 {
 	return c->fault.interrupt || sig_deliverable(c->k, c->thread);
+}
+/* A fault is holding it back. */
+static inline bool call_is_delayed(const struct call *c)
+{
+	return !c->tries && c->fault.until_ns > c->k->clock.now_ns;
 }
 static inline bool call_is_detached(const struct call *c)
 {

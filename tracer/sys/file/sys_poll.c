@@ -4,7 +4,10 @@
 #include "tracer/sys/table.h"
 #include "kernel/abi/timespec.h"
 
+#include "base/array.h"
 #include "base/mem.h"
+#include "run/behaviour.h"
+#include "tracer/core/sim.h"
 
 #include <string.h>
 
@@ -92,6 +95,34 @@ static struct verdict end_limited(struct call *c, enum time_kind kind, struct ve
 	return v;
 }
 
+/*
+ * Linux takes a reference to each file in its first pass, and only those files wake the caller (__pollwait() and
+ * pollwake() in fs/select.c). Later passes look the descriptors up again. So another thread's close() shows only when
+ * something else has ended the wait.
+ */
+static void watch(struct call *c, struct file *f, uint32_t events, const char *what)
+{
+	call_wait_file(c, f, what);
+	if (run_has(c->sim->cfg, BEHAVIOUR_POLL_KEEPS_FILES))
+		ARRAY_APPEND(c->polled, c->npolled, (struct polled_file){file_ref(f), events | K_EPOLLERR | K_EPOLLHUP});
+}
+
+static struct verdict wait_again(struct call *c, int64_t rel_ns, const char *what)
+{
+	for (size_t i = 0; i < c->npolled; i++)
+		call_wait_file(c, c->polled[i].file, what);
+	return poll_wait(c, rel_ns);
+}
+
+/* False if Linux would have slept through what has caused this pass. */
+static bool is_awake(struct call *c)
+{
+	for (size_t i = 0; i < c->npolled; i++)
+		if (file_poll(c->k, c->polled[i].file) & c->polled[i].events)
+			return true;
+	return !c->npolled || call_interrupted(c);
+}
+
 /* ---- poll ---- */
 
 struct abi_pollfd {
@@ -130,13 +161,15 @@ static struct verdict do_poll(struct call *c, int64_t rel_ns)
 	if (copy_in(c, p, c->arg[0], n * sizeof *p))
 		return FAIL(EFAULT);
 	count = poll_all(c, p, n);
-	if (count || !may_wait(c, rel_ns))
+	if ((count && is_awake(c)) || !may_wait(c, rel_ns))
 		return copy_out(c, c->arg[0], p, n * sizeof *p) ? FAIL(EFAULT) : REPLY(count);
+	if (c->npolled)
+		return wait_again(c, rel_ns, "poll");
 	c->thread->wait_what = "poll of no descriptor";
 	for (size_t i = 0; i < n; i++) {
 		struct file *f = call_file(c, (uint64_t)(int64_t)p[i].fd);
 		if (f)
-			call_wait_file(c, f, "poll");
+			watch(c, f, p[i].events, "poll");
 	}
 	return poll_wait(c, rel_ns);
 }
@@ -178,9 +211,14 @@ static bool bit_of(const uint64_t *set, unsigned i)
 	return set[i / 64] >> (i % 64) & 1;
 }
 
-static bool wanted(const struct selecting *s, unsigned i)
+/* The events of the sets that have this descriptor. */
+static uint32_t wanted(const struct selecting *s, unsigned i)
 {
-	return bit_of(s->in[0], i) || bit_of(s->in[1], i) || bit_of(s->in[2], i);
+	uint32_t events = 0;
+
+	for (int set = 0; set < SETS; set++)
+		events |= bit_of(s->in[set], i) ? set_events[set] : 0;
+	return events;
 }
 
 static int read_sets(struct call *c, struct selecting *s)
@@ -197,7 +235,7 @@ static int read_sets(struct call *c, struct selecting *s)
 		if (c->arg[1 + i] && copy_in(c, s->in[i], c->arg[1 + i], s->words * sizeof *w))
 			return -EFAULT;
 	}
-	for (unsigned i = 0; i < s->n; i++)
+	for (unsigned i = 0; i < s->n && !c->npolled; i++)
 		if (wanted(s, i) && !call_file(c, i))
 			return -EBADF;
 	return 0;
@@ -212,7 +250,7 @@ static int select_all(struct call *c, struct selecting *s)
 		uint32_t events;
 		if (!wanted(s, i))
 			continue;
-		events = file_poll(c->k, call_file(c, i));
+		events = call_file(c, i) ? file_poll(c->k, call_file(c, i)) : K_EPOLLNVAL;
 		for (int set = 0; set < SETS; set++)
 			if (bit_of(s->in[set], i) && (events & set_events[set])) {
 				s->out[set][i / 64] |= 1ull << (i % 64);
@@ -241,12 +279,14 @@ static struct verdict do_select(struct call *c, int64_t rel_ns)
 	if (rc)
 		return REPLY(rc);
 	count = select_all(c, &s);
-	if (count || !may_wait(c, rel_ns))
+	if ((count && is_awake(c)) || !may_wait(c, rel_ns))
 		return write_sets(c, &s) ? FAIL(EFAULT) : REPLY(count);
+	if (c->npolled)
+		return wait_again(c, rel_ns, "select");
 	c->thread->wait_what = "select of no descriptor";
 	for (unsigned i = 0; i < s.n; i++)
 		if (wanted(&s, i))
-			call_wait_file(c, call_file(c, i), "select");
+			watch(c, call_file(c, i), wanted(&s, i), "select");
 	return poll_wait(c, rel_ns);
 }
 
