@@ -178,6 +178,7 @@ static const struct sim_hooks hooks = {
 	.silent_call = mem_silent_call,
 	.reseed = on_reseed,
 	.dispatch_request = dispatch_request,
+	.end_request_delays = requests_end_delays,
 	.proc_ending = requests_proc_ending,
 	.stack_json = stack_json,
 	.template_needed = branch_copy_template,

@@ -22,6 +22,7 @@ struct sim_hooks {
 	void (*node_ended)(struct sim *s, struct node *n, int status); /* after that */
 	void (*draw_since)(struct sim *s, int64_t since_ns);
 	void (*driver_done)(struct sim *s);
+	void (*end_request_delays)(struct sim *s);
 	void (*proc_ending)(struct sim *s, struct proc *p); /* its threads and memory still exist */
 	void (*proc_ended)(struct sim *s, struct proc *p);  /* before its node is told */
 

@@ -340,6 +340,22 @@ void fault_delay_act(struct faults *fs, struct fault *f, struct call *c)
 	fault_tell_call(f, c, "begins %.6fs later", (double)fault_spec_number(&f->spec, "by") / 1e9);
 }
 
+void fault_end_delays(struct faults *fs)
+{
+	if (!run_has(fs->s->cfg, BEHAVIOUR_DELAYS_END_WITH_FAULTS))
+		return;
+	list_each(p, &fs->s->kern.proc_list, struct proc, in_kern)
+		list_each(th, &p->threads, struct thread, in_proc) {
+			struct task *t = thread_task(th);
+
+			if (t && t->in_call && call_is_delayed(&t->call)) {
+				t->call.fault.until_ns = fault_now(fs);
+				thread_wake(&fs->s->kern, th);
+			}
+		}
+	fs->s->hooks->end_request_delays(fs->s);
+}
+
 static bool opens(const struct call *c)
 {
 	return !strncmp(c->row->name, "open", 4);

@@ -9,6 +9,7 @@
 #include "tracer/sandbox/files.h"
 #include "tracer/switches/sync.h"
 #include "tracer/vfs/realfile.h"
+#include "tracer/vfs/vfs.h"
 #include "kernel/abi/syscalls.h"
 
 #include "base/mem.h"
@@ -135,11 +136,14 @@ bool fault_power_start(struct faults *fs, struct fault *f)
 	fault_strikes(fs, f);
 	v = xnewn(struct node *, fs->s->nnodes + 1);
 	n = nodes_of(fs, f, v, fs->s->nnodes + 1);
-	for (unsigned i = 0; i < n; i++)
+	for (unsigned i = 0; i < n; i++) {
+		if (run_has(fs->s->cfg, BEHAVIOUR_POWER_LOSS_DURING_STOP))
+			fault_interrupt_stop(fs, v[i]);
 		if (fault_can_go_down(v[i])) {
 			lose_power(fs, f, v[i]);
 			v[went++] = v[i];
 		}
+	}
 	if (fault_spec_number(&f->spec, "disk") == SWAP && !disks_swap(fs->s, v, went))
 		sim_warn(fs->s, "%s: no disks were swapped; see the trace", f->spec.id);
 	free(v);
@@ -344,9 +348,34 @@ static uint64_t moved_most(struct call *c)
 	return in && in->ops->bytes_readable ? MIN(n, (uint64_t)in->ops->bytes_readable(c->k, in)) : n;
 }
 
+/* Where a write begins; negative: at the file's end. */
+static int64_t write_offset(struct call *c, const struct file *f)
+{
+	int64_t pos = f->pos;
+
+	if ((f->flags & O_APPEND) || (!strcmp(c->row->name, "pwritev2") && (c->arg[5] & RWF_APPEND)))
+		return -1;
+	if (!strncmp(c->row->name, "pwrite", 6) && (int64_t)c->arg[3] != -1)
+		return (int64_t)c->arg[3];
+	return target_arg(c) && c->arg[3] && copy_in_raw(c, &pos, c->arg[3], sizeof pos) ? -1 : pos;
+}
+
+/* Takes room for the holes under a write of `n` bytes. Returns how many bytes precede the first block without room. */
+static uint64_t fill_holes(struct call *c, const struct file *f, uint64_t n, uint64_t *room)
+{
+	const struct realfile *rf = realfile_io(f);
+	const struct inode_times *t = inodes_find_times(&c->sim->vfs->inodes, rf->dev, rf->ino);
+	const int64_t pos = write_offset(c, f);
+
+	if (!t || pos < 0 || !run_has(c->sim->cfg, BEHAVIOUR_HOLES_NEED_SPACE))
+		return n;
+	return holes_fit(&t->holes, (uint64_t)pos, n, room);
+}
+
 void fault_disk_full_act(struct faults *fs, struct fault *f, struct call *c)
 {
-	uint64_t room = (uint64_t)fault_spec_number(&f->spec, "free"), n, more;
+	uint64_t room = (uint64_t)fault_spec_number(&f->spec, "free"), left, n, more, fits;
+	const bool reserves = !strcmp(c->row->name, "fallocate");
 	struct file *file;
 
 	if (makes_file(c)) {
@@ -357,27 +386,26 @@ void fault_disk_full_act(struct faults *fs, struct fault *f, struct call *c)
 	if (!is_regular(disk_file_of(c)))
 		return;
 	file = call_file(c, c->arg[target_arg(c)]);
-	if (!strcmp(c->row->name, "fallocate"))
-		n = more = c->arg[1] & 2 /* FALLOC_FL_PUNCH_HOLE */ ? 0 : c->arg[3];
-	else if (moves(c))
-		more = added_bytes(c, file, n = moved_most(c));
-	else
-		more = added_bytes(c, file, n = fault_asked_for(c));
-	if (!more)
-		return;
-	room -= MIN(room, f->used);
-	if (more <= room) {
-		f->used += more;
+	left = room -= MIN(room, f->used);
+	if (reserves) {
+		fits = n = more = c->arg[1] & 2 /* FALLOC_FL_PUNCH_HOLE */ ? 0 : c->arg[3];
+	} else {
+		n = moves(c) ? moved_most(c) : fault_asked_for(c);
+		fits = fill_holes(c, file, n, &left);
+		more = fits == n ? added_bytes(c, file, n) : 0;
+	}
+	if (more > left)
+		fits -= MIN(fits, more - left);
+	if (fits < n && (!fits || reserves || moves(c))) {
+		fault_answer(f, c, -fault_spec_number(&f->spec, "errno"));
 		return;
 	}
+	f->used += room - left + MIN(more, left);
 	/* What fits is written: a short count, and the error next time. */
-	if (n - (more - room) > 0 && n > more - room && strcmp(c->row->name, "fallocate") && !moves(c)) {
-		f->used += room;
+	if (fits < n) {
 		c->fault.by = f;
-		c->fault.cap = n - (more - room);
-		return;
+		c->fault.cap = fits;
 	}
-	fault_answer(f, c, -fault_spec_number(&f->spec, "errno"));
 }
 
 void fault_disk_readonly_act(struct faults *fs, struct fault *f, struct call *c)

@@ -501,6 +501,7 @@ static unsigned fault_heal_all(struct sim *s)
 
 	s->faults->has_healed = true;
 	lasting_end(s->faults);
+	fault_end_delays(s->faults);
 	list_each(f, &s->faults->all, struct fault, link)
 		if (ends_with_healing(f)) {
 			fault_end(s->faults, f);

@@ -245,6 +245,8 @@ void fault_arm(struct faults *fs, struct fault *f, const char *calls, enum fault
 void fault_strikes(struct faults *fs, struct fault *f); /* now it has */
 
 bool fault_can_go_down(const struct node *n);
+/* Ends a stop whose SIGTERM the node is still handling. The caller kills the node, and restarts it. */
+void fault_interrupt_stop(struct faults *fs, struct node *n);
 void fault_restart_node(struct faults *fs, struct node *n);
 
 /* ---- fault_disk.c ---- */
@@ -265,6 +267,8 @@ bool fault_fires_at(struct call *c);
 /* The call is not performed, this is its result; counted as e. */
 void fault_answer_with(struct fault *f, struct call *c, int64_t value, enum fault_effect e, const char *what);
 void fault_answer(struct fault *f, struct call *c, int64_t value); /* -errno */
+/* Lets every delayed syscall and request proceed. A delay can outlast the fault that began it. */
+void fault_end_delays(struct faults *fs);
 /* A line of the trace; a fault of a long time does not fill it. */
 void fault_tell_call(struct fault *f, struct call *c, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 

@@ -108,6 +108,13 @@ void fault_crash_stop(struct faults *fs, struct fault *f)
 
 /* ---- stop ---- */
 
+enum { STOP_SIGNALLED, STOP_DOWN, STOP_INTERRUPTED }; /* fault.step */
+
+static bool is_stopping(const struct fault *f, const struct node *n)
+{
+	return f->state == FAULT_ACTIVE && f->node == n && (f->spec.kind->flags & KIND_GRACEFUL) && f->step == STOP_SIGNALLED;
+}
+
 static void on_stopped(struct timer *t)
 {
 	struct fault *f = container_of(t, struct fault, timer);
@@ -115,7 +122,7 @@ static void on_stopped(struct timer *t)
 
 	node_host(f->node)->stopping = false;
 	kill_node(fs, f);
-	f->step = 1;
+	f->step = STOP_DOWN;
 	fault_ends_in(fs, f, fault_spec_number(&f->spec, "downtime"));
 }
 
@@ -134,7 +141,7 @@ bool fault_stop_start(struct faults *fs, struct fault *f)
 		return false;
 	node_keep_files(fs->s, f->node);
 	h->stopping = true;
-	f->step = 0;
+	f->step = STOP_SIGNALLED;
 	fault_did(f, EFFECT_SIGNALS_UNHANDLED, !node_terminate(fs->s, f->node));
 	if (grace != VCLOCK_NEVER)
 		timer_arm(&fs->s->kern.clock, &f->timer, vclock_add(fault_now(fs), grace), on_grace_over);
@@ -146,16 +153,30 @@ void fault_node_down(struct sim *s, struct node *n)
 	struct faults *fs = s->faults;
 
 	list_each(f, &fs->all, struct fault, link)
-		if (f->state == FAULT_ACTIVE && f->node == n && (f->spec.kind->flags & KIND_GRACEFUL) && !f->step) {
+		if (is_stopping(f, n)) {
 			fault_did(f, EFFECT_PROCESSES_KILLED, 1);
 			/* Whatever it left behind goes with it, but not while its end is under way. */
 			timer_arm(&s->kern.clock, &f->timer, fault_now(fs), on_stopped);
 		}
 }
 
+void fault_interrupt_stop(struct faults *fs, struct node *n)
+{
+	list_each(f, &fs->all, struct fault, link)
+		if (is_stopping(f, n) && n->up) {
+			fault_did(f, EFFECT_PROCESSES_KILLED, 1); /* without an effect, shrinking would drop it */
+			node_host(n)->stopping = false;
+			f->step = STOP_INTERRUPTED;
+			fault_end(fs, f);
+			ENSURE(fault_can_go_down(n));
+		}
+}
+
 void fault_stop_stop(struct faults *fs, struct fault *f)
 {
-	if (!f->step) {
+	if (f->step == STOP_INTERRUPTED)
+		return;
+	if (f->step == STOP_SIGNALLED) {
 		fault_did(f, EFFECT_SIGKILLS, f->node->up);
 		node_host(f->node)->stopping = false;
 		kill_node(fs, f);

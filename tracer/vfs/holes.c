@@ -123,6 +123,21 @@ void holes_shift(struct holes *h, uint64_t off, uint64_t len, bool insert)
 		add(h, h->v[moved].first, h->v[moved].end); /* joins it with the hole before it */
 }
 
+uint64_t holes_fit(const struct holes *h, uint64_t off, uint64_t len, uint64_t *room)
+{
+	const uint64_t first = off / HOLES_BLOCK, end = blocks_for(off + MIN(len, UINT64_MAX - off));
+
+	for (size_t i = first_after(h, first); len && i < h->n && h->v[i].first < end; i++) {
+		const uint64_t from = MAX(h->v[i].first, first), needed = MIN(h->v[i].end, end) - from;
+		const uint64_t taken = MIN(needed, *room / HOLES_BLOCK);
+
+		*room -= taken * HOLES_BLOCK;
+		if (taken < needed)
+			return MAX((from + taken) * HOLES_BLOCK, off) - off;
+	}
+	return len;
+}
+
 uint64_t holes_blocks_used(const struct holes *h, uint64_t size)
 {
 	uint64_t end = top(h, size), used = end;

@@ -35,6 +35,8 @@ void holes_resize(struct holes *h, uint64_t size, uint64_t new_size);
 void holes_punch(struct holes *h, uint64_t size, uint64_t off, uint64_t end);
 /* FALLOC_FL_INSERT_RANGE and FALLOC_FL_COLLAPSE_RANGE; `off` and `len` are multiples of HOLES_BLOCK. */
 void holes_shift(struct holes *h, uint64_t off, uint64_t len, bool insert);
+/* How many of `len` bytes at `off` can be written if holes may take *room bytes. Subtracts what they take. */
+uint64_t holes_fit(const struct holes *h, uint64_t off, uint64_t len, uint64_t *room);
 /* The number of blocks that a file of `size` bytes occupies. */
 uint64_t holes_blocks_used(const struct holes *h, uint64_t size);
 

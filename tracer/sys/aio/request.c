@@ -167,6 +167,25 @@ bool requests_step(struct sim *s)
 	return r != NULL;
 }
 
+static void end_delay(struct kern *k, struct request *r)
+{
+	r->not_before_ns = r->call.fault.until_ns = k->clock.now_ns;
+	if (r->base.kind == AIO_INLINE && !r->base.context->uring) {
+		thread_wake(k, aio_thread(&r->base));
+	} else {
+		timer_cancel(&k->clock, &r->base.timer);
+		aio_make_due(&r->base);
+	}
+}
+
+void requests_end_delays(struct sim *s)
+{
+	list_each(x, &s->kern.aio.contexts, struct aio_context, link)
+		list_each(r, &x->requests, struct aio_request, in_context)
+			if (call_is_delayed(&request_of(r)->call))
+				end_delay(&s->kern, request_of(r));
+}
+
 static void complete_now(struct sim *s, struct aio_request *r)
 {
 	request_of(r)->aio.begun = true; /* it cannot wait for a fault */

@@ -45,6 +45,8 @@ bool request_continue(struct call *c, struct request *r);
 
 /* Handles one request that is due; false if there is none. No guest may run while one is. */
 bool requests_step(struct sim *s);
+/* Lets the requests proceed that a fault is delaying. */
+void requests_end_delays(struct sim *s);
 /* A sync of the file begins. The writes in flight remember that, in case a power loss takes them. */
 void requests_overtaken(struct sim *s, const struct realfile *rf);
 /* Completes the direct I/O of the file behind a host descriptor, as inode_dio_wait() does before a change of size. */
