@@ -8,6 +8,8 @@
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 
+#include <stdio.h>
+
 /* A slower disk would let few requests through. */
 enum { DELAY_MIN_MS = 3, DELAY_MAX_MS = 30, CLASS_DELAY_FACTOR = 12, STOPS_MAX = 3 };
 
@@ -73,5 +75,39 @@ bool draft_add_long_life(struct draft *d)
 		draft_add_fault(d, &f);
 	}
 	draft_lengthen_load(d);
+	return true;
+}
+
+/* The first run has no shutdown to aim at. So the power fails at a random change of files in it, or just after it. */
+static void add_shutdown(struct draft *d, unsigned node, struct trigger when)
+{
+	struct chosen_fault f = {kind_named("stop"), node, draft_brief_ns(d), .when = when};
+
+	snprintf(when.other, sizeof when.other, "%s", draft_add_fault(d, &f));
+	when.at_end = percent_chance(d->rng, 25);
+	when.waits = !when.at_end;
+	if (when.waits && percent_chance(d->rng, 30))
+		when.lag_ns = draw_magnitude(d->rng, 10 * NS_PER_US, 100 * NS_PER_MS);
+	f.kind = kind_named("power");
+	f.when = when;
+	draft_add_fault(d, &f);
+}
+
+bool draft_add_shutdowns(struct draft *d)
+{
+	enum { SHUTDOWNS = 6, EVERY = 6, FIRST = 3 };
+	const unsigned stop = kind_named("stop"), power = kind_named("power");
+	const uint64_t nodes = d->profile->targets[stop] & d->profile->targets[power];
+	const int64_t n = MIN(d->few_restarts ? 1 : SHUTDOWNS, (int)(DRAFT_FAULTS_MAX - d->nadded) / 2);
+
+	if (!nodes || !d->is_store || d->is_cluster || d->aims_at_startup ||
+	    map_increment(d->tries, mix_text(0, "shutdowns")) % EVERY != FIRST ||
+	    draft_choose_kind(d, kind_bit(stop)) < 0 || draft_choose_kind(d, kind_bit(power)) < 0)
+		return false;
+	for (int64_t i = 0; i < n && d->restarts_left > 0; i++) {
+		const struct trigger when = draft_random_time(d, 100 * i / n, 100 * (i + 1) / n);
+
+		add_shutdown(d, random_member(d->rng, nodes), when);
+	}
 	return true;
 }

@@ -373,7 +373,7 @@ void draft_from_scratch(struct draft *d)
 	if (d->part == PART_TOUR && add_outage(d, &when))
 		return;
 	add_background(d);
-	if (add_condition(d) || (d->part == PART_CHAINS && add_chain(d)))
+	if (add_condition(d) || draft_add_shutdowns(d) || (d->part == PART_CHAINS && add_chain(d)))
 		return;
 	for (int64_t i = 0; i < episodes; i++)
 		add_one_of(d, kinds, NULL);

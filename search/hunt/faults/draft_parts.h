@@ -60,6 +60,8 @@ bool draft_add_torn_writes(struct draft *d);
 bool draft_add_slow_disk(struct draft *d, bool for_one_class);
 /* Adds a longer load with a few graceful stops in its first half. False if it cannot. */
 bool draft_add_long_life(struct draft *d);
+/* In some runs of a single store, adds graceful stops that each have a power loss. Returns whether it did. */
+bool draft_add_shutdowns(struct draft *d);
 
 /* ---- mild.c ---- */
 
