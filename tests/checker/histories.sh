@@ -34,9 +34,12 @@ while IFS="$tab" read -r file options edit want text; do
 done <tests/checker/own/verdicts.tsv
 
 manifest=$dir/manifest.tsv
-if [ -z "$dir" ] || [ ! -f "$manifest" ]; then
-	skip 'the public histories' "HISTORIES names no folder with a manifest.tsv; they are published on github.com, in \
+if [ -z "$dir" ]; then
+	skip 'the public histories' "HISTORIES is not set; they are published on github.com, in \
 anishathalye/porcupine, jepsen-io/knossos, jepsen-io/elle and ligurio/elle-cli"
+	done_testing
+elif [ ! -f "$manifest" ]; then
+	not_ok 'the public histories' "$manifest is missing"
 	done_testing
 fi
 while IFS="$tab" read -r path _ _ verdict _; do
