@@ -31,6 +31,7 @@ KIND_GROUPS = {
     },
     "restart": {"crash", "crash-at-change", "stop"},
     "power": {"power", "power-at-change"},
+    "disk": {"disk-error", "disk-full", "fsync-error"},
     "clock": {"clock-jump", "clock-strobe", "clock-drift"},
 }
 
@@ -45,7 +46,9 @@ class CannotMeasure(Exception):
 
 
 def failure_text(result: Json) -> str:
-    return f"{result['class']}: {result['message']} {result.get('last_line', '')}"
+    symptoms = [f"{symptom['source']}: {symptom.get('text', '')}" for symptom in result.get("symptoms", [])]
+    verdict = f"{result['class']}: {result['message']} {result.get('last_line', '')}"
+    return "\n".join([verdict, *symptoms, *result.get("details", [])])
 
 
 def is_among(fault: Json, words: list[str]) -> bool:
@@ -62,24 +65,33 @@ class Cause:
     symptom: str  # a regular expression for failure_text()
     needs: list[str] = field(default_factory=list)  # one fault of the plan is among these
     only: list[str] = field(default_factory=list)  # all are
-    explanation: str = ""  # a regular expression for a line "KIND: SENTENCE" of cause.json
+    explanation: str = ""  # a regular expression for a line "KIND: SENTENCE" of cause.json, or "fault: JSON"
+    without: list[str] = field(default_factory=list)  # no fault is among these
 
     def has_symptom(self, result: Json) -> bool:
-        return result["verdict"] == "fail" and bool(re.search(self.symptom, failure_text(result)))
+        return result["verdict"] == "fail" and bool(re.search(self.symptom, failure_text(result), re.MULTILINE))
 
     def fits(self, faults: list[Json], causes: list[Json]) -> bool:
         faults = [fault for fault in faults if fault.get("applied") and not fault.get("without_effect")]
         lines = [f"{cause['kind']}: {sentence}" for cause in causes for sentence in cause["sentences"]]
+        lines += [f"fault: {json.dumps(fault)}" for fault in faults]
         return (
             (not self.needs or any(is_among(fault, self.needs) for fault in faults))
             and (not self.only or all(is_among(fault, self.only) for fault in faults))
+            and not any(is_among(fault, self.without) for fault in faults)
             and (not self.explanation or any(re.search(self.explanation, line) for line in lines))
         )
 
-    def is_shown_by(self, directory: Path) -> bool:
-        result = read_json(directory / "result.json", None)
-        faults = read_json(directory / "plan.json", {"faults": []})["faults"]
-        return bool(result) and self.has_symptom(result) and self.fits(faults, read_json(directory / "cause.json", []))
+    def is_shown_by(self, run: Json) -> bool:
+        return bool(run["result"]) and self.has_symptom(run["result"]) and self.fits(run["faults"], run["causes"])
+
+
+def read_run(directory: Path) -> Json:
+    return {
+        "result": read_json(directory / "result.json", None),
+        "faults": read_json(directory / "plan.json", {"faults": []})["faults"],
+        "causes": read_json(directory / "cause.json", []),
+    }
 
 
 def read_json(path: Path, absent: Any) -> Any:
@@ -179,18 +191,17 @@ class Cost:
     symptom_seconds: float = 0
     passes: int = 0
     other_failures: int = 0
-    syscalls: int = 0  # executed ones
     report: str = ""  # what simrun printed
     first_seconds: float = 0  # the CPU time of the first run
+    stored_at: dict[str, float] = field(default_factory=dict)  # the CPU time at which each run directory appeared
+    shrunk_at: dict[str, float] = field(default_factory=dict)
+    finds: list[Json] = field(default_factory=list)  # of a library
+    tags: list[str] = field(default_factory=list)  # facts that the table counts
 
-
-def executed_syscalls(report: str, total: int) -> int:
-    """Those that no snapshot skipped, from the lines of `-snapshots stats`. Release f92f6d7 gives only percentages."""
-    if counts := re.findall(r"^simrun: snapshots: .*syscalls executed: (\d+)", report, re.MULTILINE):
-        return sum(map(int, counts))
-    lines = re.findall(r"of (\d+) runs were branches, (\d+)% of the syscalls skipped.*could not branch: (\d+)", report)
-    skipped_runs = sum(int(runs) * int(percent) / 100 for runs, percent, _ in lines)
-    return round(total * (1 - skipped_runs / max(sum(int(runs) + int(others) for runs, _, others in lines), 1)))
+    def note_stored(self, work: Path) -> None:
+        """A search stores a failed run at once, but may print its result only after shrinking it."""
+        for path in sorted(work.glob(".simrun/*-[0-9]*")):
+            self.stored_at.setdefault(f".simrun/{path.name}", self.seconds)
 
 
 def simrun_arguments(options: list[str], command: list[str]) -> list[str]:
@@ -198,6 +209,13 @@ def simrun_arguments(options: list[str], command: list[str]) -> list[str]:
     start = 1 if options[0] in ("hunt", "retest") else 0
     file = command[:2] if command[0] == "-c" else []
     return [*options[:start], *file, *options[start:], "-json", "-", *command[len(file) :]]
+
+
+def run_all(simrun: Path, work: Path, options: list[str], command: list[str]) -> tuple[list[Json], str]:
+    """The results of a command that needs no cap, and its report."""
+    arguments = simrun_arguments(options, command)
+    done = subprocess.run([simrun, *arguments], cwd=work, stdin=subprocess.DEVNULL, capture_output=True)
+    return [json.loads(line) for line in done.stdout.splitlines()], done.stderr.decode(errors="replace")
 
 
 class Progress:
@@ -216,21 +234,23 @@ class Progress:
         cost.runs += 1
         if cost.runs == 1 and isinstance(run.get("cpu_us"), dict):
             cost.first_seconds = sum(run["cpu_us"].values()) / 1e6
-        cost.syscalls += run.get("host_calls", 0)
         cost.passes += run["verdict"] == "pass"
         if "run_folder" in run:
             self.stored.append(run)
         if not self.bug.cause.has_symptom(run):
             cost.other_failures += run["verdict"] == "fail" or run["class"] == "harness"
         elif not cost.symptom_runs:
-            cost.symptom_runs, cost.symptom_seconds = run.get("run", cost.runs), cost.seconds
+            cost.symptom_runs = run.get("run", cost.runs)
+            cost.symptom_seconds = cost.stored_at.get(run.get("run_folder", ""), cost.seconds)
             cost.found = not self.explained
 
     def look_for_find(self) -> None:
         for run in self.stored if self.explained else []:
-            for directory in filter(self.bug.cause.is_shown_by, shrunk_directories(self.bug.directory, run)):
-                self.find, self.cost.found, self.cost.runs = directory, True, run["run"]
-                return
+            for directory in shrunk_directories(self.bug.directory, run):
+                self.cost.shrunk_at.setdefault(f".simrun/{directory.name}", self.cost.seconds)
+                if self.bug.cause.is_shown_by(read_run(directory)):
+                    self.find, self.cost.found, self.cost.runs = directory, True, run["run"]
+                    return
 
     def check_report(self) -> None:
         """The summary is a second witness, in case a binary stores its runs in another way."""
@@ -269,6 +289,7 @@ def search_once(
             while not (has_ended or cost.found or cost.seconds >= cpu_cap):
                 meter.pause()
                 has_ended, cost.seconds = meter.has_ended(), meter.seconds()
+                cost.note_stored(bug.directory)
                 *lines, partial = (partial + results.read()).split(b"\n")
                 for line in lines:
                     progress.add(json.loads(line))
@@ -283,5 +304,4 @@ def search_once(
     if has_ended and process.returncode < 0:
         raise CannotMeasure(f"{bug.name}: simrun was killed by signal {-process.returncode}\n{cost.report}")
     progress.check_report()
-    cost.syscalls = executed_syscalls(cost.report, cost.syscalls)
     return cost

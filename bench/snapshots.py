@@ -21,8 +21,9 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 sys.dont_write_bytecode = True
+from bench.building import Skipped  # noqa: E402
 from bench.measuring import ROOT, SIMRUN, Bug, Cost, search_once  # noqa: E402
-from bench.scoreboard.rows import SYSTEM_PATH, Skipped, stock_rows  # noqa: E402
+from bench.scoreboard.rows import SYSTEM_PATH, stock_rows  # noqa: E402
 
 SOURCES = ROOT / "bench/snapshots"
 RELEASE = "0fea339"

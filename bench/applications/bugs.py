@@ -1,29 +1,18 @@
 """The table of bugs, their installations, and the rule that says whether a run shows one."""
 
-import fcntl
-import hashlib
 import os
 import re
 import shutil
 import subprocess
-import sys
-import tempfile
-import tomllib
-from collections.abc import Iterator
-from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from bench.building import digest, install, read_tables
 from bench.measuring import Cause
 
 HERE = Path(__file__).resolve().parent
 CACHE = Path(os.environ.get("APPLICATIONS_DIR", HERE.parents[1] / "build/cache/applications")).resolve()
-SKIP_STATUS = 77
 COMPILED = (".go", ".java")
-
-
-class MissingTool(Exception):
-    """This machine cannot install a test."""
 
 
 @dataclass
@@ -65,38 +54,15 @@ class Bug:
         for source in self.sources():
             shutil.copy(source, work)
 
-    @contextmanager
-    def workspace(self, version: str) -> Iterator[Path]:
-        """A private copy of the installation, because simrun writes its run directories there."""
-        CACHE.mkdir(parents=True, exist_ok=True)
-        with tempfile.TemporaryDirectory(dir=CACHE, prefix="run-") as work:
-            self.copy_to(Path(work), version)
-            yield Path(work)
-
 
 def install_once(name: str, arguments: list[str], sources: list[Path]) -> Path:
-    digest = hashlib.sha256(repr([arguments, *map(Path.read_bytes, sources)]).encode()).hexdigest()[:8]
-    directory = CACHE / f"{name}-{digest}"
-    CACHE.mkdir(parents=True, exist_ok=True)
-    with (CACHE / f"{name}.lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not (directory / ".installed").exists():
-            shutil.rmtree(directory, ignore_errors=True)
-            directory.mkdir()
-            for source in sources:
-                shutil.copy(source, directory)
-            status = subprocess.call([HERE / "install.sh", *arguments], cwd=directory, stdout=sys.stderr)
-            if status == SKIP_STATUS:
-                raise MissingTool(f"a tool for {' '.join(arguments)} is missing or too old")
-            if status:
-                raise SystemExit(f"{name}: install.sh exited with status {status}")
-            (directory / ".installed").touch()
-    return directory
+    directory = CACHE / f"{name}-{digest(repr([arguments, *map(Path.read_bytes, sources)]).encode())}"
+    return install(directory, [HERE / "install.sh", *arguments], directory, sources)
 
 
 def read_bugs() -> list[Bug]:
     path = HERE / "bugs.toml"
     try:
-        return [Bug(name, **keys) for name, keys in tomllib.loads(path.read_text()).items()]
-    except (TypeError, tomllib.TOMLDecodeError) as error:
+        return [Bug(name, **keys) for name, keys in read_tables(path).items()]
+    except TypeError as error:
         raise SystemExit(f"{path}: {error}") from error

@@ -9,40 +9,15 @@ import shutil
 import signal
 import subprocess
 import time
-from collections.abc import Sequence
-from dataclasses import dataclass, field
 from pathlib import Path
 
-from bench.flaky.table import RowError, Version
-from bench.measuring import ROOT, SIMRUN, Meter
+from bench.flaky.table import Version
+from bench.measuring import ROOT, CannotMeasure, Cost, Meter
 
 LOOPS = 8
 POLL_SECONDS = 0.1
 HANG_SECONDS = 60  # a native run that takes this long has failed
-
-
-@dataclass
-class Budget:
-    cpu_seconds: float
-    wall_seconds: int
-
-
-@dataclass
-class Result:
-    outcome: str  # a `result` of simrun flaky; for native loops failed, hung or passed
-    runs: int
-    cpu_seconds: float
-    wall_seconds: float
-    budget: float
-    messages: list[str] = field(default_factory=list)
-    kinds: list[str] = field(default_factory=list)  # of the causes
-    explanation: list[str] = field(default_factory=list)  # the sentences of the causes, without the assertion
-    likelihood: str = ""  # of the likeliest find
-    reproduced: bool | None = None  # with a log: a find is the failure in it
-
-    @property
-    def found(self) -> bool:
-        return self.reproduced is not False and self.outcome in ("flaky", "failed", "hung")
+WALL_FACTOR = 20  # the wall-clock limit, in caps
 
 
 class Script(Meter):
@@ -70,45 +45,43 @@ def text_of(path: Path) -> str:
     return path.read_text(errors="replace") if path.exists() else ""
 
 
-def under_simrun(version: Version, budget: Budget, binary: str = SIMRUN, extra: Sequence[str] = ()) -> Result:
-    """The cost is that of the whole command after its build, with the shrinking and the explanation of a find."""
+def under_simrun(version: Version, cap: float, binary: Path, extra: list[str], kind: str | None) -> Cost:
+    """The cost begins after the command's build. A find needs this kind of cause, if one is given."""
     log, report = version.directory.with_suffix(".simrun.log"), version.directory.with_suffix(".simrun.json")
     report.unlink(missing_ok=True)
     for earlier in list(version.directory.rglob(".simrun")):  # its history would steer this search
         shutil.rmtree(earlier)
-    options = ["-j", "1", "-until-fail", "-for", f"{budget.wall_seconds}s", "-json", str(report)]
+    options = ["-j", "1", "-until-fail", "-for", f"{round(cap * WALL_FACTOR)}s", "-json", str(report)]
     if version.row.log:
         version.directory.with_suffix(".job.log").write_text(version.row.log)
         options += ["-failed", str(version.directory.with_suffix(".job.log"))]
-    simrun = shlex.join([binary, "flaky", *options, *extra, "--"])
-    with contextlib.closing(Script(version, f"exec {simrun} {version.row.command}", log)) as script:
+    simrun = shlex.join([str(binary), "flaky", *options, *extra, "--"])
+    cost, cwd = Cost(), version.directory.with_suffix(".cwd")  # the row's script can change the directory
+    text = f'ln -sfn "$PWD" {shlex.quote(str(cwd))}; exec {simrun} {version.row.command}'
+    with contextlib.closing(Script(version, text, log)) as script:
         while not script.has_ended() and not re.search(r"^hunting \d+ test", text_of(log), re.MULTILINE):
             time.sleep(POLL_SECONDS / 10)
-        build_seconds, started = script.seconds(), time.monotonic()
-        while not script.has_ended():
-            if script.seconds() - build_seconds >= budget.cpu_seconds:
-                script.interrupt()
-                break
-            time.sleep(POLL_SECONDS)
-        cpu_seconds, wall_seconds = script.seconds() - build_seconds, time.monotonic() - started
+        build_seconds = script.seconds()
+        while not script.has_ended() and cost.seconds < cap:
+            script.pause()
+            cost.seconds = script.seconds() - build_seconds
+            cost.note_stored(cwd)
+        script.interrupt()
     tests = [json.loads(line) for line in text_of(report).splitlines()]
     if not tests:
-        raise RowError(f"simrun reported no test; see {log}")
-    tests.sort(key=lambda test: test["result"] != "flaky")
+        raise CannotMeasure(f"simrun reported no test; see {log}")
     finds = [find for test in tests for find in test["finds"] if find.get("reported", True)]
     causes = [cause for find in finds for cause in find["causes"]]
-    return Result(
-        next((test["result"] for test in tests if test["result"] != "passed"), "passed"),
-        sum(test["runs"] for test in tests),
-        cpu_seconds,
-        wall_seconds,
-        budget.cpu_seconds,
-        messages=[find.get("message", "") for find in finds],
-        kinds=list(dict.fromkeys(cause["kind"] for cause in causes)),
-        explanation=[sentence for cause in causes for sentence in cause["sentences"]],
-        likelihood=tests[0].get("likelihood", ""),
-        reproduced=any(test.get("reproduced") for test in tests) if version.row.log else None,
-    )
+    cost.runs, cost.report = max(sum(test["runs"] for test in tests), 1), text_of(log)
+    cost.passes = sum(test["runs"] for test in tests if test["result"] == "passed")
+    if any(test["result"] == "flaky" and (test.get("reproduced") or not version.row.log) for test in tests):
+        times = [cost.stored_at.get(find.get("run_folder"), cost.seconds) for find in finds]
+        cost.symptom_runs, cost.symptom_seconds = cost.runs, min(times, default=cost.seconds)
+        cost.found = not kind or any(cause["kind"] == kind for cause in causes)
+        cost.tags += ["likely"] * any(test.get("likelihood") == "likely" for test in tests)
+        if version.row.names_changed_line("\n".join(line for cause in causes for line in cause["sentences"])):
+            cost.tags.append("names a function of the fix")
+    return cost
 
 
 class Loop(Script):
@@ -132,7 +105,7 @@ class Loop(Script):
         return time.time() - self.dots.stat().st_mtime > HANG_SECONDS
 
 
-def natively(version: Version, budget: Budget) -> Result:
+def natively(version: Version, cap: float) -> Cost:
     started = time.monotonic()
     with contextlib.ExitStack() as stack:
         loops = [stack.enter_context(contextlib.closing(Loop(version, number))) for number in range(LOOPS)]
@@ -140,14 +113,15 @@ def natively(version: Version, budget: Budget) -> Result:
             time.sleep(POLL_SECONDS)
             failed = next((loop for loop in loops if loop.has_ended() or loop.has_hung()), None)
             cpu_seconds, wall_seconds = sum(loop.seconds() for loop in loops), time.monotonic() - started
-            if failed or cpu_seconds >= budget.cpu_seconds or wall_seconds >= budget.wall_seconds:
+            if failed or cpu_seconds >= cap or wall_seconds >= cap * WALL_FACTOR:
                 break
-        outcome = "passed" if not failed else "failed" if failed.has_ended() else "hung"
     for loop in loops:
         if loop is failed and not loop.first.exists():
-            raise RowError(f"the native loop did not start; see {loop.dots}")
+            raise CannotMeasure(f"the native loop did not start; see {loop.dots}")
         if loop.passes() and not re.search(version.row.ran, text_of(loop.first), re.MULTILINE):
-            raise RowError(f"the native command passed, but did not run the test; see {loop.first}")
+            raise CannotMeasure(f"the native command passed, but did not run the test; see {loop.first}")
     runs = sum(loop.passes() for loop in loops) + bool(failed)
-    messages = [text_of(failed.latest if failed.passes() else failed.first)[-2000:]] if failed else []
-    return Result(outcome, runs, cpu_seconds, wall_seconds, budget.cpu_seconds, messages)
+    if not failed:
+        return Cost(runs, cpu_seconds)
+    report = text_of(failed.latest if failed.passes() else failed.first)
+    return Cost(runs, cpu_seconds, True, runs, cpu_seconds, report=report)

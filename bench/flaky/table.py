@@ -5,20 +5,16 @@ import os
 import re
 import shutil
 import subprocess
-import tomllib
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
+
+from bench.building import Skipped, read_tables
 
 ROWS = Path(__file__).resolve().parent / "rows"
 CACHE = ROWS.parents[2] / "build/cache/flaky-bench"
 CHANGED = re.compile(r"(\S+):(\d+)-(\d+) \S.*")
-
-
-class RowError(Exception):
-    """A row cannot be built or measured. The other rows go on."""
 
 
 @dataclass
@@ -63,13 +59,6 @@ class Version:
     row: Row
     directory: Path
     env: dict[str, str]
-
-
-def read_tables(path: Path) -> dict[str, Any]:
-    try:
-        return tomllib.loads(path.read_text())
-    except (OSError, tomllib.TOMLDecodeError) as error:
-        raise SystemExit(f"{path}: {error}") from None
 
 
 def read_rows() -> list[Row]:
@@ -118,6 +107,6 @@ def prepare(row: Row, cache: Path, *, fixed: bool) -> Version:
                 ["sh", "-ec", row.setup], cwd=directory, env=env, stdin=subprocess.DEVNULL, stdout=output, stderr=output
             )
         if status:
-            raise RowError(f"the setup of {number} failed; see {log}")
+            raise Skipped(f"the setup of {number} failed; see {log}")
         stamp.write_text(recipe)
     return Version(row, directory, env)

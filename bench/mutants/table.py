@@ -5,7 +5,7 @@ import shutil
 from dataclasses import astuple, dataclass
 from pathlib import Path
 
-from bench.deep import run as deep
+from bench.building import build
 
 HERE = Path(__file__).resolve().parent
 LIST = HERE / "mutants.tsv"
@@ -74,6 +74,6 @@ def read_mutants() -> list[Mutant]:
 
 def fill(workload: str, work: Path) -> list[str]:
     """Puts the workload into an empty directory, and returns simrun's arguments for it."""
-    shutil.copy(deep.build(HERE / "programs", deep.CACHE / "build") / family_of(workload), work)
+    shutil.copy(build(HERE / "programs") / family_of(workload), work)
     shutil.copy(HERE / f"workloads/{workload}.json", work / "simrun.json")
     return ["-c", "simrun.json"]

@@ -4,25 +4,33 @@ import os
 import shlex
 import shutil
 import subprocess
-import tomllib
+import tempfile
 from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 
 from bench.applications import bugs as applications
-from bench.deep import run as deep
+from bench.building import Skipped, build, read_tables
 from bench.flaky import table as flaky
 from bench.measuring import ROOT, Bug, Cause
 from bench.mutants import table as mutants
+from bench.scoreboard.libraries import Library, read_libraries
 
 HERE = Path(__file__).resolve().parent
-FAMILIES = ["shallow", "applications", "deep", "races", "flaky", *mutants.FAMILIES, "controls"]
+CACHE = Path(os.environ.get("SCOREBOARD_DIR", ROOT / "build/cache/scoreboard")).resolve()
+LIBRARIES = {"pool": ROOT / "bench/pool", "stores": ROOT / "bench/deep/releases"}
+MUTANTS = [f"mutants of {name}" for name in mutants.FAMILIES]
+FAMILIES = [*LIBRARIES, "shallow", "applications", "deep", "races", "flaky", *MUTANTS, "controls"]
 SYSTEM_PATH = "/usr/bin:/bin:/usr/sbin:/sbin"
+# Runs must not depend on the path of the workspace, or on the caller's PATH.
+SETTINGS = ["-j", "1", "-at", "/app", "-env", f"PATH=/app/.bin:{SYSTEM_PATH}"]
 CONTROL_RUNS = 50
 MUTANT_SEEDS = 3
-# The families that have sweeps, and whose dense sweep each borrows.
-SWEEPS = {"shallow": "consensus", "deep": "consensus", "applications": "pool", **{own: own for own in mutants.FAMILIES}}
+NO_SYMPTOM = "(?!)"
+# Other rows borrow the sweeps of the mutants that resemble them.
+SWEEPS = {name: {"plain": mutants.PLAIN_SWEEP, "dense": own.dense_sweep} for name, own in mutants.FAMILIES.items()}
 
 # The folders of $BUGS: a program that each needs, and the line with which its workload reports the bug.
 STOCK = {
@@ -43,10 +51,6 @@ EXAMPLE_PROGRAMS = {
 }
 
 
-class Skipped(Exception):
-    """This machine lacks what a row needs."""
-
-
 @dataclass
 class Row:
     name: str
@@ -61,24 +65,41 @@ class Row:
     runs: int = 300
     revision: int = 1
     reserved: bool = False
+    sweeps: dict[str, list[str]] = field(default_factory=SWEEPS["consensus"].copy)
+    hunt: list[str] = field(default_factory=list)  # options that its hunts need, but not its aim
+    library: Library | None = None
+    only_aimed: bool = False  # it is not searched
+    exact_aim: bool = False  # of a control: the aim has an effect, and no run is inconclusive
 
     @property
     def is_mutant(self) -> bool:
-        return self.family in mutants.FAMILIES
+        return self.family in MUTANTS
 
-    def sweep(self, dense: bool) -> list[str]:
-        return mutants.FAMILIES[SWEEPS[self.family]].dense_sweep if dense else mutants.PLAIN_SWEEP
+    @property
+    def bug_names(self) -> list[str]:
+        return list(self.library.bugs) if self.library else [self.name]
 
     def bug(self, work: Path) -> Bug:
         assert callable(self.source)
-        try:
-            return Bug(self.name, self.cause, work, [*self.options, *self.source(work)])
-        except (applications.MissingTool, deep.CannotBuild) as reason:
-            raise Skipped(reason) from reason
+        return Bug(self.name, self.cause, work, [*self.options, *self.source(work)])
+
+    @contextmanager
+    def workspace(self, binary: bytes) -> Iterator[tuple[Path, Bug]]:
+        """A private directory, and the simrun in it: older releases do not add themselves to the guests' PATH."""
+        CACHE.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(dir=CACHE, prefix="run-") as directory:
+            work = Path(directory, "work")
+            work.mkdir()
+            bug = self.bug(work) if callable(self.source) else Bug(self.name, self.cause, work, [])
+            simrun = work / ".bin/simrun"
+            simrun.parent.mkdir()
+            simrun.write_bytes(binary)
+            simrun.chmod(0o755)
+            yield simrun, bug
 
 
-def control(name: str, source: Callable[[Path], list[str]], options: list[str], aim: str = "") -> Row:
-    return Row(name, "controls", Cause(""), source, options, aim, runs=CONTROL_RUNS, cap=600)
+def control(name: str, source: flaky.Row | Callable[[Path], list[str]], options: list[str], aim: str = "") -> Row:
+    return Row(name, "controls", Cause(""), source, options, aim, runs=CONTROL_RUNS, cap=600, sweeps={})
 
 
 def need(program: str) -> None:
@@ -97,9 +118,9 @@ def script_rows() -> Iterator[Row]:
         copy(script.parent, work)
         return [f"./{script.name}"]
 
-    for name, keys in tomllib.loads((HERE / "scripts.toml").read_text()).items():
+    for name, keys in read_tables(HERE / "scripts.toml").items():
         source = partial(fill, keys["program"], HERE / keys["script"])
-        options, aim = shlex.split(keys.get("options", "")), keys.get("aim", "")
+        options, aim = shlex.split(keys.get("options", "")), f"-faults none {keys['aim']}" if "aim" in keys else ""
         yield Row(name, "shallow", Cause(keys["symptom"]), source, options, aim)
         if aim:
             yield control(f"{name}-safe", source, [*options, "-disk", "ext4", "-env", "SAFE=1"], aim)
@@ -148,27 +169,49 @@ def application_rows() -> Iterator[Row]:
         return ["-env", f"VERSION={version}", "./test.sh"]
 
     for bug in applications.read_bugs():
-        options = [word for node in bug.dependencies for word in ("-dependency", node)]
-        yield Row(
-            bug.name, "applications", bug.expected, partial(fill, bug, "affected"), options, reserved=bug.reserved
-        )
-        if not bug.only:  # otherwise, other faults rightly fail the fixed version
-            yield replace(control(f"{bug.name}-fixed", partial(fill, bug, "fixed"), options), reserved=bug.reserved)
+        hunt = [word for node in bug.dependencies for word in ("-dependency", node)]
+        row = Row(bug.name, "applications", bug.expected, partial(fill, bug, "affected"), [], bug.aim, hunt=hunt)
+        sweeps = {name: [*options, *hunt] for name, options in SWEEPS["pool"].items()}
+        yield replace(row, sweeps=sweeps, reserved=bug.reserved)
+        # With `only`, other faults rightly fail the fixed version.
+        row = control(f"{bug.name}-fixed", partial(fill, bug, "fixed"), [], bug.aim)
+        yield replace(row, hunt=hunt, reserved=bug.reserved, only_aimed=bool(bug.only), exact_aim=True)
+
+
+def copy_build(folder: Path, work: Path) -> list[str]:
+    copy(build(folder), work)
+    return []
 
 
 def deep_rows() -> Iterator[Row]:
-    def fill(folder: Path, work: Path) -> list[str]:
-        copy(deep.build(folder, deep.CACHE / "build"), work)
-        return []
+    held_out = (ROOT / "bench/deep/held-out.txt").read_text().splitlines()
+    for path in sorted(ROOT.glob("bench/deep/bugs/*/bugs.toml")):
+        for name, keys in read_tables(path).items():
+            source, sweeps = partial(copy_build, path.parent), {"plain": shlex.split(keys["seeds"])}
+            hunt, revision = shlex.split(keys.get("hunt", "")), keys.get("revision", 1)
+            bug = Row(
+                name, "deep", Cause(keys["failure"]), source, shlex.split(keys["command"]), keys["aim"], runs=1000
+            )
+            for row in (bug, control(f"{name}-fixed", source, shlex.split(keys["control"]), keys["aim"])):
+                yield replace(row, sweeps=row.sweeps | sweeps, hunt=hunt, revision=revision, reserved=name in held_out)
 
-    def words(command: str, hunt: str) -> list[str]:
-        return shlex.split(f"{command} {hunt}" if command.startswith("-c ") else f"{hunt} {command}")
 
-    for bug in deep.read_rows():
-        if not bug.held_out:
-            source = partial(fill, bug.folder)
-            yield Row(bug.name, "deep", Cause(bug.failure), source, words(bug.command, bug.hunt), runs=1000)
-            yield control(f"{bug.name}-fixed", source, words(bug.control, bug.hunt))
+def library_rows(usual: bool) -> Iterator[Row]:
+    """A row for the search of each library, and two for each aim. A fixed version can have other bugs."""
+    for family, parent in LIBRARIES.items():
+        for library in read_libraries(parent):
+            source, sweeps = partial(copy_build, library.folder), SWEEPS["consensus" if library.replicated else "store"]
+            row = Row(
+                library.folder.name, family, Cause(NO_SYMPTOM), source, library=library, reserved=library.reserved
+            )
+            options = [*library.options(library.version, {} if usual else None), *shlex.split(library.hunt)]
+            yield replace(row, options=options, sweeps=sweeps, seeds=2, cap=45, runs=10**6, revision=library.revision)
+            for name, bug in library.bugs.items():
+                if bug.aim:
+                    aimed = replace(row, aim=f"{bug.aim} -epoch 2027-01-01", sweeps={}, only_aimed=True)
+                    options_of = partial(library.options, values=bug.values | bug.aim_values)
+                    yield replace(aimed, name=name, options=options_of(library.version))
+                    yield replace(aimed, name=f"{name}-fixed", family="controls", options=options_of(bug.fixed))
 
 
 def sequence_rows() -> Iterator[Row]:
@@ -190,13 +233,17 @@ def race_rows() -> Iterator[Row]:
 
     for source in sorted((ROOT / "tests/threads/races").iterdir()):
         if source.suffix in (".c", ".cc", ".go"):
-            yield Row(source.stem, "races", Cause("", explanation="^race: "), partial(fill, source, ""))
+            row = Row(source.stem, "races", Cause("", explanation="^race: "), partial(fill, source, ""))
+            yield replace(row, sweeps={"plain": ["-preempt", "default"]})
             yield control(f"{source.stem}-fixed", partial(fill, source, "-fixed"), [])
 
 
 def flaky_rows() -> Iterator[Row]:
     for test in flaky.read_rows():
-        yield Row(test.name, "flaky", Cause("", explanation=test.cause.replace(" ", "-")), test, reserved=test.reserved)
+        cause = Cause("", explanation="" if test.cause == "other" else test.cause.replace(" ", "-"))
+        yield Row(test.name, "flaky", cause, test, cap=60, reserved=test.reserved, sweeps={"loops": []})
+        if test.fixed:
+            yield replace(control(f"{test.name}-fixed", test, []), cap=60, runs=1, reserved=test.reserved)
 
 
 def mutant_rows() -> Iterator[Row]:
@@ -204,8 +251,10 @@ def mutant_rows() -> Iterator[Row]:
     for name, family in mutants.FAMILIES.items():
         for number, mutant in enumerate((mutant for mutant in listed if mutant.family == name), 1):
             source, options = partial(mutants.fill, mutant.workload), ["-env", f"MUTANT={mutant.name}"]
-            row = Row(f"{mutant.workload}-{number}", name, Cause(""), source, options, runs=1000)
-            yield replace(row, seeds=MUTANT_SEEDS, cap=family.cap, reserved=mutant.use == "reserved")
+            row = Row(f"{mutant.workload}-{number}", f"mutants of {name}", Cause(""), source, options, runs=1000)
+            yield replace(
+                row, seeds=MUTANT_SEEDS, cap=family.cap, sweeps=SWEEPS[name], reserved=mutant.use == "reserved"
+            )
 
 
 def unmutated_rows() -> Iterator[Row]:
@@ -214,12 +263,18 @@ def unmutated_rows() -> Iterator[Row]:
             yield control(f"{workload}-unmutated", partial(mutants.fill, workload), [])
 
 
-def read_rows(everything: bool) -> list[Row]:
+def plain_rows(usual: bool = False) -> Iterator[Row]:
+    """All but the mutants, without the settings of board.toml."""
+    for reader in (script_rows, stock_rows, target_rows, application_rows, deep_rows, sequence_rows, race_rows):
+        yield from reader()
+    yield from (*flaky_rows(), *unmutated_rows(), *library_rows(usual))
+
+
+def read_rows(everything: bool, usual: bool = False) -> list[Row]:
     """The mutants and the rows of board.toml, with its settings, and with `everything` also the others."""
-    readers = (script_rows, stock_rows, target_rows, application_rows, deep_rows, sequence_rows, race_rows, flaky_rows)
-    others = {row.name: row for reader in (*readers, unmutated_rows) for row in reader()}
+    others = {row.name: row for row in plain_rows(usual) if not row.only_aimed}
     board = list(mutant_rows())
-    for name, keys in tomllib.loads((HERE / "board.toml").read_text()).items():
+    for name, keys in read_tables(HERE / "board.toml").items():
         if name not in others:
             raise SystemExit(f"{HERE / 'board.toml'}: no benchmark has a bug or control '{name}'")
         row = others.pop(name)

@@ -1,40 +1,37 @@
 #!/usr/bin/env python3
-"""The scoreboard: runs and CPU seconds to an explained find, for several binaries side by side. See README.md.
+"""The scoreboard: runs and CPU seconds to a failure and to its explanation, for several binaries. See README.md.
 
 It makes the searches that have no result yet, one at a time, and prints the table. A ratio below 1 means less
 cost than the first binary's. A word SIMRUN_DEBUG_NAME=VALUE after a binary sets that variable for its searches.
 """
 
 import argparse
-import hashlib
 import json
 import os
 import re
 import shlex
 import signal
 import sys
-import tempfile
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 sys.dont_write_bytecode = True
+from bench.building import Skipped, digest  # noqa: E402
 from bench.flaky import table as flaky  # noqa: E402
-from bench.flaky.measure import Budget, under_simrun  # noqa: E402
-from bench.measuring import SIMRUN, CannotMeasure, Cost, read_json, search_once  # noqa: E402
-from bench.mutants import table as mutants  # noqa: E402
+from bench.flaky.measure import natively, under_simrun  # noqa: E402
+from bench.measuring import SIMRUN, CannotMeasure, Cost, Json, failure_text, read_json, search_once  # noqa: E402
+from bench.scoreboard import rows as board  # noqa: E402
 from bench.scoreboard import scores  # noqa: E402
+from bench.scoreboard.check import check  # noqa: E402
+from bench.scoreboard.libraries import Library, collect_finds  # noqa: E402
 from bench.scoreboard.parts import Parts, Share, read_parts  # noqa: E402
-from bench.scoreboard.rows import FAMILIES, SWEEPS, SYSTEM_PATH, Row, Skipped, read_rows, target_rows  # noqa: E402
+from bench.scoreboard.rows import FAMILIES, MUTANTS, Row  # noqa: E402
 
-CACHE = Path(os.environ.get("SCOREBOARD_DIR", Path(__file__).resolve().parents[2] / "build/cache/scoreboard")).resolve()
-# Runs must not depend on the path of the workspace, or on the caller's PATH.
-SETTINGS = ["-j", "1", "-at", "/app", "-env", f"PATH=/app/.bin:{SYSTEM_PATH}"]
-SWEEP_LABELS = {"sweep": "plain", "dense": "dense"}  # by search
-SUMS = {"shallow and applications": ["shallow", "applications"], "mutants": list(mutants.FAMILIES)}
+SIMPLER = ["plain", "dense", "loops"]
+SUMS = {"shallow and applications": ["shallow", "applications"], "mutants": MUTANTS}
 DEBUG_PREFIX = "SIMRUN_DEBUG_"
-FLAKY_WALL_FACTOR = 20
 TARGET_SEEDS = 3
 
 
@@ -43,104 +40,105 @@ class Contender:
     label: str
     binary: bytes  # read once, because a build may replace the file meanwhile
     digest: str
-    search: str  # hunt, unexplained, sweep, dense, aim or plain
+    search: str  # hunt, unexplained, or one of SIMPLER
     options: list[str]
     environment: list[str]
     column: scores.Column = field(default_factory=dict)
-
-
-def digest(data: bytes) -> str:
-    return hashlib.sha256(data).hexdigest()[:10]
+    credits: dict[str, list[str | None]] = field(default_factory=dict)  # of each library's finds
 
 
 def search_options(row: Row, search: str, seed: int) -> list[str]:
-    if search in SWEEP_LABELS:
-        return ["-seeds", f"{(seed - 1) * row.runs + 1}-{seed * row.runs}", *row.sweep(dense=search == "dense")]
-    hunt = ["hunt", "-seed", str(seed), "-runs", str(row.runs)]
-    return {
-        "hunt": hunt,
-        "unexplained": [*hunt, "-shrink", "0"],
-        "aim": ["-q", "-seed", str(seed), "-faults", "none", *shlex.split(row.aim)],
-        "plain": ["-q", "-seed", str(seed), "-faults", "none"],
-    }[search]
+    if search in SIMPLER:
+        return ["-seeds", f"{(seed - 1) * row.runs + 1}-{seed * row.runs}", *row.sweeps[search]]
+    shrink = ["-shrink", "0"] if search == "unexplained" else []
+    if isinstance(row.source, flaky.Row):
+        return ["-seed", str(seed), *shrink]
+    return ["hunt", "-seed", str(seed), "-runs", str(row.runs), *row.hunt, *shrink]
 
 
-def measure_flaky(row: Row, test: flaky.Row, simrun: Path, options: list[str]) -> Cost:
-    with flaky.locked(test, flaky.CACHE):
-        try:
-            version = flaky.prepare(test, flaky.CACHE, fixed=False)
-        except flaky.RowError as reason:
-            raise Skipped(reason) from reason
-        result = under_simrun(version, Budget(row.cap, round(row.cap * FLAKY_WALL_FACTOR)), str(simrun), options)
-    found = result.found and row.cause.explanation in result.kinds
-    report = "\n".join([result.outcome, *result.messages, *result.kinds, *result.explanation, ""])
-    return Cost(max(result.runs, 1), result.cpu_seconds, found, report=report)
-
-
-def measure(row: Row, who: Contender, seed: int) -> tuple[Cost, Parts]:
-    CACHE.mkdir(parents=True, exist_ok=True)
-    with tempfile.TemporaryDirectory(dir=CACHE, prefix="run-") as directory:
-        work = Path(directory, "work")
-        work.mkdir()
-        subject = row.source if isinstance(row.source, flaky.Row) else row.bug(work)
-        simrun = work / ".bin/simrun"
-        simrun.parent.mkdir()
-        simrun.write_bytes(who.binary)
-        simrun.chmod(0o755)
-        if isinstance(subject, flaky.Row):
-            return measure_flaky(row, subject, simrun, ["-seed", str(seed), *who.options]), {}
-        log = Path(directory, "parts.jsonl")
+def measure(row: Row, who: Contender, seed: int, path: Path) -> tuple[Cost, Parts]:
+    options, explained = search_options(row, who.search, seed), who.search == "hunt" and row.family != "controls"
+    with row.workspace(who.binary) as (simrun, bug):
+        if isinstance(row.source, flaky.Row):
+            with flaky.locked(row.source, flaky.CACHE):
+                version = flaky.prepare(row.source, flaky.CACHE, fixed=row.family == "controls")
+                if who.search == "loops":
+                    return natively(version, row.cap), {}
+                kind = row.cause.explanation if explained else None
+                return under_simrun(version, row.cap, simrun, [*options, *who.options], kind), {}
+        log = bug.directory.with_name("parts.jsonl")
         log.touch()
-        subject.environment = [*who.environment, f"{DEBUG_PREFIX}PARTS={log}"]
-        options = [*search_options(row, who.search, seed), *SETTINGS, *who.options]
-        explained = who.search == "hunt" and row.family != "controls"
-        cost = search_once(subject, options, row.cap, str(simrun), explained=explained)
-        if who.search in SWEEP_LABELS:
+        bug.environment = [*who.environment, f"{DEBUG_PREFIX}PARTS={log}"]
+        options += [*board.SETTINGS, *who.options]
+        cost = search_once(bug, options, row.cap, str(simrun), explained=explained, keep=True)
+        if row.library:
+            collect_finds(bug, cost, simrun, who.search not in SIMPLER, row.cap / 2, path.with_suffix(".finds"))
+        if who.search in SIMPLER:
             cost.first_seconds = 0  # that run has faults
         return cost, read_parts(log.read_text(), cost.runs, cost.found and cost.seconds <= row.cap)
 
 
-def score(row: Row, cost: Cost, parts: Parts) -> scores.Score:
-    if row.family == "controls":
-        return scores.score_control(cost, row.runs)
-    return replace(scores.score_bug(cost, row.cap), parts=parts)
+def save(path: Path, stored: Json) -> None:
+    unfinished = path.with_suffix(f".{os.getpid()}")
+    unfinished.write_text(json.dumps(stored) + "\n")
+    unfinished.replace(path)
 
 
-def score_seed(row: Row, who: Contender, seed: int, args: argparse.Namespace) -> scores.Score | None:
+def stored_search(row: Row, who: Contender, seed: int, args: argparse.Namespace) -> Json | None:
     """A stored result holds unless a lower cap has cut its search short."""
     words = [*search_options(row, who.search, seed), *who.options, *who.environment]
     settings = digest(repr([row.cause, row.options, row.revision, words]).encode())
-    path = CACHE / who.digest / f"{row.name}-{who.search}-{seed}-{settings}.json"
-    stored = None if args.again else read_json(path, None)
-    if stored and (stored["cost"]["seconds"] < stored["cap"] or stored["cap"] >= row.cap):
-        return score(row, Cost(**stored["cost"]), {part: Share(*share) for part, share in stored["parts"].items()})
-    if args.table:
-        return None
-    cost, parts = measure(row, who, seed)
-    path.parent.mkdir(exist_ok=True)
-    path.with_suffix(".log").write_text(cost.report)
-    unfinished = path.with_suffix(f".{os.getpid()}")
-    unfinished.write_text(json.dumps({"cap": row.cap, "cost": asdict(replace(cost, report="")), "parts": parts}) + "\n")
-    unfinished.replace(path)
-    result = score(row, cost, parts)
-    print(f"{row.name} {seed}, {who.label}: {scores.cell(result).strip()}  {path.with_suffix('.log')}", file=sys.stderr)
-    return result
+    folder = board.CACHE / ("native" if who.search == "loops" else who.digest)
+    path = folder / f"{row.name}-{who.search}-{seed}-{settings}.json"
+    stored: Json | None = None if args.again else read_json(path, None)
+    if not stored or (stored["cost"]["seconds"] >= stored["cap"] and stored["cap"] < row.cap):
+        if args.table:
+            return None
+        folder.mkdir(parents=True, exist_ok=True)
+        cost, parts = measure(row, who, seed, path)
+        log = path.with_suffix(".log")
+        log.write_text(cost.report)
+        save(path, stored := {"cap": row.cap, "cost": asdict(replace(cost, report="")), "parts": parts})
+        print(f"{row.name} {seed}, {who.label}: {cost.runs} runs, {cost.seconds:.1f} s  {log}", file=sys.stderr)
+    for find in stored["cost"]["finds"]:
+        while row.library and (version := row.library.untried_fix(find)):
+            with row.workspace(who.binary) as (simrun, bug):
+                row.library.repeat(find, version, simrun, bug.directory)
+            save(path, stored)
+    return stored
+
+
+def score_library(row: Row, library: Library, who: Contender, seed: int, cost: Cost, lists_finds: bool) -> None:
+    for name in library.bugs:
+        who.column[name, seed] = scores.score_bug(library.cost_of(name, cost), row.cap)
+    for find in (find for find in cost.finds if find["failed"] <= row.cap):
+        who.credits.setdefault(row.name, []).append(credit := library.credit(find))
+        if lists_finds:
+            label = credit or ("no credit" if find["shrunk"] else "not shrunk")
+            print(f"{row.name} {seed}, {who.label}: {label}, {find['failed']:.1f} s, {find['directory']}")
+            print(f"    {[fault['kind'] for fault in find['faults']][:8]} {failure_text(find['result'])[:300]!r}")
 
 
 def score_row(row: Row, who: Contender, args: argparse.Namespace) -> bool:
     """Returns whether the row meets its demand: a control passes, and with --targets some seed finds a bug."""
-    if who.search in SWEEP_LABELS and row.family not in SWEEPS:
+    if who.search in SIMPLER and who.search not in row.sweeps:
         return True
     if who.search == "hunt" and row.is_mutant:
         who = replace(who, search="unexplained")  # as a sweep is
-    is_target = args.targets and row.family != "controls"
-    has_failed = False
+    is_control, has_failed = row.family == "controls", False
+    is_target = args.targets and not is_control
     for seed in args.seed or range(1, (TARGET_SEEDS if is_target else row.seeds) + 1):
-        if result := score_seed(row, who, seed, args):
-            who.column[row.name, seed] = result
-            if is_target and result.is_good:
-                return True
-            has_failed |= result.outcome == "FAILED" or (args.targets and not result.is_good)
+        if not (stored := stored_search(row, who, seed, args)):
+            continue
+        cost, parts = Cost(**stored["cost"]), {part: Share(*share) for part, share in stored["parts"].items()}
+        if row.library:
+            score_library(row, row.library, who, seed, cost, args.finds)
+            continue
+        result = scores.score_control(cost, row.runs) if is_control else scores.score_bug(cost, row.cap)
+        who.column[row.name, seed] = result if is_control else replace(result, parts=parts)
+        if is_target and result.is_good:
+            return True
+        has_failed |= result.outcome == "FAILED" or (args.targets and not result.is_good)
     return not has_failed
 
 
@@ -156,35 +154,24 @@ def sections(rows: list[Row]) -> Iterator[tuple[str, list[Row], bool]]:
                 yield title + suffix, members, True
 
 
-def print_table(rows: list[Row], contenders: list[Contender], base: Contender, brief: bool) -> None:
+def print_table(rows: list[Row], contenders: list[Contender], base: Contender, args: argparse.Namespace) -> None:
     columns = [who.column for who in contenders]
-    print(scores.line("row and seed: runs, CPU time", [who.label[1 - scores.WIDTH :] for who in contenders]))
+    if not args.markdown:
+        print(scores.line("row and seed: runs, CPU time", [who.label[1 - scores.WIDTH :] for who in contenders]))
     for title, members, is_sum in sections(rows):
-        if names := [row.name for row in members]:
-            searches = [] if is_sum or brief else scores.row_lines(names, columns)
-            summary = scores.summary_lines(names, columns, base.column)
-            print(title, *searches, *summary, *scores.part_lines(names, columns), sep="\n")
-
-
-def check(rows: list[Row], who: Contender) -> int:
-    tests = [(row, "aim", row.family != "controls") for row in rows if row.aim]
-    tests += [(row, "plain", False) for row, _, must_fail in tests if must_fail]
-    status = 0
-    for number, (row, search, must_fail) in enumerate(tests, 1):
-        how = "with the aimed fault" if search == "aim" else "without faults"
-        title = f"{number} - {row.name} {'shows its bug' if must_fail else 'passes'} {how}"
-        try:
-            cost, _ = measure(row, replace(who, search=search), 1)
-        except Skipped as reason:
-            print(f"ok {title} # SKIP {reason}")
+        if not (names := [name for row in members for name in row.bug_names]):
             continue
-        if cost.found if must_fail else cost.passes:
-            print(f"ok {title}\n# {cost.seconds:.1f} CPU s", flush=True)
-        else:
-            status = 1
-            print(f"not ok {title}", *cost.report.splitlines()[-30:], sep="\n# ")
-    print(f"1..{len(tests)}")
-    return status
+        brief = is_sum or args.brief or any(row.library and row.reserved for row in members)
+        if args.markdown:
+            tables = scores.result_tables(names, {who.label: who.column for who in contenders}, base.column, brief)
+            print(f"### {title}\n", *tables, sep="\n")
+            continue
+        searches = [] if brief else scores.row_lines(names, columns)
+        summary = scores.summary_lines(names, columns, base.column)
+        print(title, *searches, *summary, *scores.part_lines(names, columns), sep="\n")
+        if members[0].library:
+            finds = [[credit for row in members for credit in who.credits.get(row.name, [])] for who in contenders]
+            print(scores.line("  finds to read (without credit)", [f"{len(own)} ({own.count(None)})" for own in finds]))
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -198,14 +185,18 @@ def parse_arguments() -> argparse.Namespace:
     add("--seeds", type=int, metavar="N", help="the seeds 1 to N in place of each row's own")
     add("--cap", type=float, help="CPU seconds for a search, in place of each row's own")
     add("--all", action="store_true", help="also the bugs and controls that board.toml leaves out")
-    add("--sweep", action="store_true", help="add the columns plain and dense, for sweeps with the first binary")
+    add("--runs", type=int, metavar="N", help="runs of a search, in place of each row's own")
+    add("--usual", action="store_true", help="give a library its usual values, and no -vary")
+    add("--beside", action="append", choices=SIMPLER, default=[], help="add a column for a sweep or for native loops")
+    add("--markdown", action="store_true", help="print the tables as docs/results.md has them")
+    add("--finds", action="store_true", help="list the finds in libraries, with their credit")
     add("--base", metavar="LABEL", help="ratios are to this column, not to the first")
     add("--brief", action="store_true", help="print no line for each search")
     add("--unexplained", action="store_true", help="do not shrink, and stop at the first run with the symptom")
     add("--again", action="store_true", help="ignore stored results")
     add("--table", action="store_true", help="only print the stored results")
     add("--list", action="store_true", help="only print the rows")
-    add("--check", action="store_true", help="test the aimed faults of scripts.toml, as TAP")
+    add("--check", action="store_true", help="test the aims, as TAP; with --runs, also search the deep controls")
     add("--targets", action="store_true", help="one of three seeds must find each bug of targets.tsv; controls pass")
     return parser.parse_intermixed_args()
 
@@ -229,10 +220,18 @@ def select_rows(args: argparse.Namespace) -> list[Row]:
         raise SystemExit(f"--rows: {error}") from error
     families = set(args.family or FAMILIES)
     if "mutants" in families:
-        families.update(mutants.FAMILIES)
+        families.update(MUTANTS)
+    if args.check:
+        source = [row for row in board.plain_rows() if row.aim]
+    elif args.targets:
+        source = list(board.target_rows())
+    else:
+        source = board.read_rows(args.all, args.usual)
+        if args.family and not args.all:  # the sample has no library
+            source += [row for row in board.library_rows(args.usual) if not row.only_aimed]
     rows = [
-        replace(row, cap=args.cap or row.cap, seeds=args.seeds or row.seeds)
-        for row in (target_rows() if args.targets else read_rows(args.all))
+        replace(row, cap=args.cap or row.cap, seeds=args.seeds or row.seeds, runs=args.runs or row.runs)
+        for row in source
         if wanted.search(row.name) and row.family in families and (args.reserved or not row.reserved)
     ]
     if not rows:
@@ -245,17 +244,16 @@ def main() -> int:
     rows = select_rows(args)
     if args.list:
         for row in rows:
-            print(f"{row.family:13} {row.name:32} {row.seeds} x {row.cap:g} s")
+            print(f"{row.family:21} {row.name:32} {row.seeds} x {row.cap:g} s")
         print(f"at most {sum(row.seeds * row.cap for row in rows) / 60:.1f} CPU minutes for each binary")
         return 0
     search = "unexplained" if args.unexplained or args.targets else "hunt"
     contenders = [read_contender(word, search) for word in args.binaries]
     if args.check:
-        return check(rows, contenders[0])
+        return check(rows, contenders[0].binary, args.runs)
     if inherited := [name for name in os.environ if name.startswith(DEBUG_PREFIX)]:
         raise SystemExit(f"{inherited[0]} would spoil the stored results; give it after a binary instead")
-    for sweep, label in SWEEP_LABELS.items() if args.sweep else []:
-        contenders.append(replace(contenders[0], label=label, search=sweep, options=[], environment=[], column={}))
+    contenders += [Contender(name, contenders[0].binary, contenders[0].digest, name, [], []) for name in args.beside]
     base = next((who for who in contenders if args.base in (None, who.label)), None)
     if not base:
         raise SystemExit(f"--base: no column '{args.base}'; expected one of {[who.label for who in contenders]}")
@@ -268,10 +266,10 @@ def main() -> int:
             except Skipped as reason:
                 notes.append(f"skipped: {row.name}: {reason}")
                 break
-            except (CannotMeasure, flaky.RowError) as error:
+            except CannotMeasure as error:
                 print(error, file=sys.stderr)
                 notes.append(f"error: {row.name}, {who.label}: {str(error).splitlines()[0]}")
-    print_table(rows, contenders, base, args.brief)
+    print_table(rows, contenders, base, args)
     for note in notes:
         print(note)
     return int(any(not note.startswith("skipped") for note in notes))

@@ -10,7 +10,7 @@ from bench.measuring import Cost
 from bench.scoreboard.parts import Parts, Share, add_up
 
 TICK_SECONDS = 0.01
-WIDTH = 26
+WIDTH = 32
 RESAMPLES = 2000
 ENOUGH_SEARCHES = 50
 
@@ -23,6 +23,8 @@ class Score:
     seconds: float
     first_seconds: float = 0  # of a hunt's first run, which has no faults
     parts: Parts = field(default_factory=dict)
+    failed_seconds: float | None = None  # to the first run with the symptom, if that is within the cap
+    tags: list[str] = field(default_factory=list)
 
     @property
     def is_good(self) -> bool:
@@ -36,7 +38,12 @@ def score_bug(cost: Cost, cap: float) -> Score:
     """A miss counts at the cap, also if the search ended earlier."""
     found = cost.found and cost.seconds <= cap
     seconds = max(cost.seconds, TICK_SECONDS) if found else cap
-    return Score("found" if found else "MISS", cost.runs, cost.symptom_runs or cost.runs, seconds, cost.first_seconds)
+    score = Score("found" if found else "MISS", cost.runs, cost.symptom_runs or cost.runs, seconds, cost.first_seconds)
+    if cost.symptom_runs and cost.symptom_seconds <= cap:
+        score.failed_seconds, score.tags = cost.symptom_seconds, cost.tags
+    elif found:  # only shrinking gave the symptom
+        score.failed_seconds = seconds
+    return score
 
 
 def score_control(cost: Cost, runs: int) -> Score:
@@ -77,7 +84,8 @@ def cell(score: Score | None) -> str:
     if not score:
         return "-"
     runs = f"({score.symptom_runs}) " * (score.symptom_runs != score.runs) + str(score.runs)
-    return f"{'' if score.is_good else score.outcome} {runs} {score.seconds:6.1f} s"
+    failed = "" if score.failed_seconds is None else f" ({score.failed_seconds:.1f} s)"
+    return f"{'' if score.is_good else score.outcome} {runs}{failed} {score.seconds:6.1f} s"
 
 
 def line(title: str, cells: list[str]) -> str:
@@ -98,6 +106,10 @@ def summary_lines(names: list[str], columns: list[Column], base: Column) -> Iter
     scores = [scores_of(names, column) for column in columns]
     totals = [f"{sum(s.is_good for s in own)} of {len(own)} {sum(s.seconds for s in own):6.1f} s" for own in scores]
     yield line("  found or passed", totals)
+    if any(not s.is_good and s.failed_seconds is not None for own in scores for s in own):
+        yield line("  with a failing run", [str(sum(s.failed_seconds is not None for s in own)) for own in scores])
+    for tag in sorted({tag for own in scores for s in own for tag in s.tags}):
+        yield line(f"  {tag}", [str(sum(tag in s.tags for s in own)) for own in scores])
     if len(columns) == 1:
         return
     values: dict[str, Callable[[Score], float]] = {
@@ -125,3 +137,39 @@ def part_lines(names: list[str], columns: list[Column]) -> Iterator[str]:
     for part in sorted(everything, key=lambda part: -everything[part].seconds):
         shares: list[Share | None] = [own.get(part) for own in totals]
         yield line(f"    {part}", [f"{s.finds} {s.runs:5} {s.seconds:6.1f} s" if s else "-" for s in shares])
+
+
+def markdown(heading: list[str], rows: list[list[object]]) -> str:
+    lines = [f"| {' | '.join(map(str, cells))} |" for cells in [list[object](heading), *rows]]
+    return "\n".join([lines[0], "|---" * len(heading) + "|", *lines[1:], ""])
+
+
+def result_tables(names: list[str], columns: dict[str, Column], base: Column, brief: bool) -> Iterator[str]:
+    """The tables of docs/results.md: the totals, the ratios, and the CPU seconds for each bug."""
+    searches = {
+        f"{label}, seed {seed}": {name: column[name, seed] for name in names if (name, seed) in column}
+        for label, column in columns.items()
+        for seed in sorted({seed for name, seed in column if name in names})
+    }
+    totals: list[list[object]] = []
+    for title, own in searches.items():
+        failed = sum(s.failed_seconds is not None or s.outcome == "FAILED" for s in own.values())
+        totals.append([title, len(own), failed, sum(s.is_good for s in own.values())])
+    is_control = any(s.outcome not in ("found", "MISS") for own in searches.values() for s in own.values())
+    yield markdown(["Search", "Rows", "A run fails", "Passed" if is_control else "Found"], totals)
+    ratios = {label: ratio(own, base, names, lambda s: s.seconds) for label, own in columns.items() if own is not base}
+    rows: list[list[object]] = [
+        [label, *(f"{value:.2f}" for value in (r.mean, *r.interval))] for label, r in ratios.items() if r and r.interval
+    ]
+    if rows:
+        yield markdown(["Search", "CPU time, as a ratio", "95 % interval, from", "to"], rows)
+
+    def times(score: Score | None) -> list[str]:
+        if not score:
+            return ["not measured", ""]
+        both = (score.failed_seconds, score.seconds if score.is_good else None)
+        return ["missed" if seconds is None else f"{seconds:.1f}" for seconds in both]
+
+    if not brief and not is_control:
+        rows = [[f"`{name}`", *(text for own in searches.values() for text in times(own.get(name)))] for name in names]
+        yield markdown(["Bug", *(text for title in searches for text in (f"{title}: fails", "found"))], rows)

@@ -11,11 +11,11 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 sys.dont_write_bytecode = True
 from bench.measuring import Bug, Cause, Cost, Progress  # noqa: E402
-from bench.mutants import table as mutants  # noqa: E402
+from bench.scoreboard.libraries import KnownBug, Library  # noqa: E402
 from bench.scoreboard.parts import read_parts  # noqa: E402
-from bench.scoreboard.rows import FAMILIES, read_rows  # noqa: E402
+from bench.scoreboard.rows import FAMILIES, LIBRARIES, MUTANTS, read_rows  # noqa: E402
 from bench.scoreboard.run import sections  # noqa: E402
-from bench.scoreboard.scores import Score, part_lines, ratio, score_bug, score_control, summary_lines  # noqa: E402
+from bench.scoreboard.scores import Score, part_lines, ratio, result_tables, score_bug, score_control, summary_lines  # noqa: E402
 
 
 def fault(kind, **members):
@@ -31,7 +31,11 @@ def words(lines):
 
 
 def arithmetic():
-    yield "a find counts with its cost", score_bug(Cost(7, 3, True, 4), 10), Score("found", 7, 4, 3)
+    yield (
+        "a find counts with its cost",
+        score_bug(Cost(7, 3, True, 4, 2), 10),
+        Score("found", 7, 4, 3, failed_seconds=2),
+    )
     yield "a miss counts at the cap", score_bug(Cost(9, 3), 10), Score("MISS", 9, 9, 10)
     yield "a find beyond the cap is a miss", score_bug(Cost(9, 11, True), 10).outcome, "MISS"
     costs = [Cost(5, passes=5), Cost(5, passes=4), Cost(5, found=True), Cost(6, passes=5, other_failures=1)]
@@ -106,16 +110,42 @@ def finds(work):
     yield "runs count up to the failure", progress.cost.runs, 1
 
 
+def libraries():
+    bugs = {
+        "torn": KnownBug("", "lost", needs=["power"], without=["disk"], values={"SIZE": 1}),
+        "mended": KnownBug("", "hangs", fixed="2"),
+    }
+    library = Library(Path("db"), "1", bugs, {"SIZE": [9, 1]})
+
+    def find(message, kinds=("power",), size="1", **members):
+        result = {"verdict": "fail", "class": "exit", "message": message, "vary": {"SIZE": size}}
+        run = {"result": result, "faults": list(map(fault, kinds)), "causes": [], "shrunk": True, "repeated": {}}
+        return run | members
+
+    yield "a shrunk find has credit", library.credit(find("lost")), "torn"
+    others = [find("lost", shrunk=False), find("lost", size="9"), find("lost", ["power", "disk-full"])]
+    yield "not unshrunk, or with other values or faults", list(map(library.credit, others)), [None] * 3
+    hang = find("hangs")
+    yield "a fix is tried first", (library.credit(hang), library.untried_fix(hang)), (None, "2")
+    yield "no credit if it fails too", library.credit(hang | {"repeated": {"2": hang["result"]}}), None
+    yield "credit if it passes", library.credit(hang | {"repeated": {"2": {"verdict": "pass"}}}), "mended"
+    search = Cost(30, 45, finds=[find("lost", run=9, failed=40, explained=50)])
+    scores = {(name, 1): score_bug(library.cost_of(name, search), 45) for name in bugs}
+    totals, times = (table.splitlines()[2:] for table in result_tables([*bugs], {"new": scores}, scores, False))
+    yield "failing and explaining count apart", totals, ["| new, seed 1 | 2 | 1 | 0 |"]
+    yield "so do their times", times, ["| `torn` | 40.0 | missed |", "| `mended` | missed | missed |"]
+
+
 def board():
     rows = read_rows(everything=False)
-    yield "each family has rows", {row.family for row in rows}, set(FAMILIES)
+    yield "each family has rows", {row.family for row in rows}, set(FAMILIES) - set(LIBRARIES)
     seconds = [sum(row.seeds * row.cap for row in rows if row.is_mutant == wanted) for wanted in (True, False)]
     yield (
         "the caps add up to 10 minutes for the mutants, and 30 more",
         (seconds[0] <= 600, seconds[1] <= 1800),
         (True,) * 2,
     )
-    for family in mutants.FAMILIES:
+    for family in MUTANTS:
         reserved = [row.reserved for row in rows if row.family == family]
         yield f"every second mutant of {family} is reserved", reserved, [n % 2 == 1 for n in range(len(reserved))]
     mixed = [title for title, own, _ in sections(rows) if any(row.reserved != ("reserved" in title) for row in own)]
@@ -123,12 +153,13 @@ def board():
     listed = subprocess.check_output([Path(__file__).with_name("run.py"), "--all", "--list"], text=True).split()
     everything = read_rows(True)
     yield "they need their flag", [row.name for row in everything if row.reserved == (row.name in listed)], []
-    yield "so do six applications", sum(row.reserved for row in everything if row.family == "applications"), 6
-    yield "and ten flaky tests", sum(row.reserved for row in everything if row.family == "flaky"), 10
+    yield "so do three deep bugs", sum(row.reserved for row in everything if row.family == "deep"), 3
+    pool = [row.reserved for row in everything if row.family == "pool"]
+    yield "and half of the pool's libraries", 2 * sum(pool), len(pool)
 
 
 with tempfile.TemporaryDirectory() as directory:
-    tests = [*arithmetic(), *intervals(), *parts(), *causes(), *finds(Path(directory)), *board()]
+    tests = [*arithmetic(), *intervals(), *parts(), *causes(), *finds(Path(directory)), *libraries(), *board()]
 for number, (title, got, expected) in enumerate(tests, 1):
     print(f"ok {number} - {title}" if got == expected else f"not ok {number} - {title}\n# {got}, not {expected}")
 print(f"1..{len(tests)}")
