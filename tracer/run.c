@@ -281,6 +281,8 @@ static void note_connection(struct sock *sock, const char *what)
 {
 	if (!strcmp(what, "refused"))
 		wrong_port_refused(sock);
+	if (!strcmp(what, "connected"))
+		tool_workload_connected(sock);
 	trace_connection(sock, what);
 }
 

@@ -12,8 +12,18 @@
 #define SPEC struct workload_spec
 #define DURATION_IN(member) TIME_IN(SPEC, member, 1, WORKLOAD_TIME_MAX)
 
+static int set_targets(void *to, const char *value, struct err *e)
+{
+	struct workload_spec *spec = to;
+
+	if (spec->targets && spec->nreplaced < WORKLOAD_CLIENTS_MAX)
+		spec->replaced_targets[spec->nreplaced++] = spec->targets;
+	spec->targets = value;
+	return 0;
+}
+
 static const struct option table[] = {
-	{"targets", "A,B,C", 0, "URLs, or any names that your clients get in SIMRUN_TARGET", TEXT_IN(SPEC, targets)},
+	{"targets", "A,B,C", 0, "URLs, or any names that your clients get in SIMRUN_TARGET", .set = set_targets},
 	{"clients", "N", 0, "number of clients (default: 4, or one for each target)",
 	 NUMBER_IN(SPEC, clients, 1, WORKLOAD_CLIENTS_MAX)},
 	{"for", "DURATION", 0, "how long operations are generated (default: 10s)", DURATION_IN(for_ns)},

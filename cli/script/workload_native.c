@@ -112,6 +112,16 @@ static void run(struct workload *w, const struct native_host *native)
 	}
 }
 
+static void warn_of_targets(const struct workload *w)
+{
+	struct strvec phrases = {0};
+
+	workload_untested(w, false, &phrases);
+	for (size_t i = 0; i < phrases.n; i++)
+		fprintf(stderr, "simrun: warning: the target %s\n", phrases.v[i]);
+	strvec_clear(&phrases);
+}
+
 /* Prints why the workload does not pass, if so, and returns the exit status. */
 static int conclude(const struct workload *w, const struct native_host *native)
 {
@@ -154,6 +164,8 @@ int workload_run_natively(const struct tool *t)
 					     .checks_all = true,
 					     .doubts_client = true,
 					     .loads_clients_once = true,
+					     .reads_own_target = true,
+					     .records_loss = true,
 					     .store_id = simrun_random() >> 16,
 					     .resolve = resolve,
 					     .memory = (uintptr_t)native.memory,
@@ -166,6 +178,7 @@ int workload_run_natively(const struct tool *t)
 					     .had_faults = had_no_faults};
 	w = workload_new(&t->workload, &native.host);
 	run(w, &native);
+	warn_of_targets(w);
 	status = conclude(w, &native);
 	workload_free(w);
 	oplog_clear(&native.history);

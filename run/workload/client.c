@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "base/parse/utf8.h"
+#include "protocol/secrets/mask.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -91,6 +92,13 @@ static int64_t record(struct workload *w, char *message)
 	return id;
 }
 
+static enum session_phase session_phase_of(const struct workload *w)
+{
+	if (w->phase < PHASE_LOAD)
+		return SESSION_SETUP;
+	return w->phase == PHASE_FINAL_READ && w->host->reads_own_target ? SESSION_FINAL_READ : SESSION_LOAD;
+}
+
 void client_send(struct workload *w, struct client *client, json_t *request, bool recorded, int64_t timeout_ns)
 {
 	ENSURE(!client->request);
@@ -99,7 +107,7 @@ void client_send(struct workload *w, struct client *client, json_t *request, boo
 	client->sent_ns = w->now_ns;
 	client->deadline_ns = w->now_ns + timeout_ns;
 	if (client->session) {
-		session_send(client->session, request, w->phase < PHASE_LOAD);
+		session_send(client->session, request, session_phase_of(w));
 		return;
 	}
 	if (!w->spec.client) {
@@ -113,16 +121,18 @@ void client_send(struct workload *w, struct client *client, json_t *request, boo
 
 /* ---- answers ---- */
 
-/* Appends the start of a client's text, on one line. */
+/* Appends the start of a client's text, on one line. It masks before it cuts, since half a URL looks harmless. */
 static void quote(struct buf *out, const char *text, size_t len)
 {
-	char start[QUOTE_MAX] = "";
+	char start[QUOTE_MAX + URL_PATH_MAX] = "";
 	size_t n;
 
 	while (len && isspace((unsigned char)text[len - 1]))
 		len--;
-	for (n = 0; n < MIN(len, sizeof start); n++)
+	for (n = 0; n < MIN(len, sizeof start - 1); n++)
 		start[n] = iscntrl((unsigned char)text[n]) ? (char)' ' : text[n];
+	secret_mask_line(start);
+	n = MIN(n, (size_t)QUOTE_MAX);
 	utf8_add_repaired(out, start, n);
 	buf_adds(out, len > n ? "..." : len ? "" : "(nothing)");
 }

@@ -50,6 +50,10 @@ struct workload_host {
 	bool doubts_client;
 	/* Set-up starts every client, and a client program that renews itself is not replaced. */
 	bool loads_clients_once;
+	/* A built-in client makes every final read at its own target, and follows Redis's ASK. */
+	bool reads_own_target;
+	/* Under a model that demands only the final state, the history gets the reads that show a lost write. */
+	bool records_loss;
 	/* If not 0, it is in the names of the built-in clients' keys, because the store may have those of earlier runs.
 	 */
 	uint64_t store_id;

@@ -5,6 +5,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define WORKLOAD_LOST_WRITE_GROUP "an acknowledged write never appears"
+
 /* How the history is to be checked. An empty string stands for the checker's default. */
 struct workload_checker {
 	char model[24], consistency[48], order[16], initial[24];
@@ -16,6 +18,7 @@ struct workload_record {
 	int64_t clients, keys; /* that it was asked for, before the limits of the scenario */
 	int64_t fewest_keys;
 	bool has_free_rate, has_free_mix; /* a hunt may change them */
+	bool was_liveness;                /* up to 0.6.0, its lost write had that class */
 };
 
 #endif

@@ -5,8 +5,10 @@
 #include "checker/txn/txn.h"
 #include "vclock/clock.h"
 #include "run/workload/kind.h"
+#include "run/workload/wire/target.h"
 #include "run/workload/wire/wire.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static const char *const shell_op_names[SHELL_OPS] = {"read", "write", "cas", "add", "enqueue", "dequeue", "generate", "delete"};
@@ -26,6 +28,18 @@ static unsigned count_targets(const struct workload_spec *spec)
 	for (const char *at = spec->targets; at && *at; at++)
 		n += *at == ',';
 	return n;
+}
+
+void workload_split_targets(const struct workload_spec *spec, const char *list, struct strvec *targets)
+{
+	char *copy = xstrdup(list);
+
+	if (wire_is_wanted(spec))
+		target_split(list, targets);
+	else
+		for (char *rest = copy; rest;)
+			strvec_add(targets, strsep(&rest, ","));
+	free(copy);
 }
 
 static int unknown_kind(const char *name, struct err *e)

@@ -3,6 +3,7 @@
 #define WORKLOAD_SPEC_H
 
 #include "base/err.h"
+#include "base/strvec.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -27,6 +28,8 @@ enum shell_op {
 struct workload_spec {
 	const char *name;
 	const char *targets; /* separated by commas */
+	const char *replaced_targets[WORKLOAD_CLIENTS_MAX]; /* the values of earlier uses of -targets */
+	size_t nreplaced;
 	int64_t clients, keys, rate, write_percent, min_ops;
 	int64_t for_ns, timeout_ns, setup_ns, within_ns;
 	const char *model, *consistency, *order;
@@ -41,6 +44,8 @@ struct workload_spec {
 int workload_spec_check(const struct workload_spec *spec, struct err *e);
 /* Gives each member that is zero its default. The spec must have passed the check. */
 void workload_spec_complete(struct workload_spec *spec);
+/* Appends the targets of a list, as the clients of this spec take them. */
+void workload_split_targets(const struct workload_spec *spec, const char *list, struct strvec *targets);
 /* The operation for requests of this type, which must have one. */
 enum shell_op shell_op_find(const char *type);
 

@@ -1,4 +1,4 @@
-/* The state of a running workload. Private to workload.c, which has the phases, load.c and client.c. */
+/* The state of a running workload. Private to workload.c, which has the phases, and its neighbours. */
 #ifndef WORKLOAD_STATE_H
 #define WORKLOAD_STATE_H
 
@@ -15,6 +15,9 @@ struct client {
 	struct session *session; /* of a built-in client, which has no process; otherwise NULL */
 	unsigned denials;        /* of its last requests in set-up */
 	const char *target;
+	char *shown;     /* the target in reports, without secrets */
+	int64_t server;  /* positive if all its connections in set-up have reached this one */
+	bool had_load;   /* it has made a generated request */
 	int64_t process; /* its number in the history */
 	int64_t msg_id;
 
@@ -51,6 +54,7 @@ struct workload {
 	struct children children;
 	struct sessions sessions;
 	struct strvec targets;
+	struct strvec dropped; /* those that only an earlier -targets has, without secrets */
 	struct client *client; /* client i has target i modulo their number, and each target has a client */
 	size_t nclients;
 	int64_t now_ns;
@@ -67,6 +71,8 @@ struct workload {
 	struct buf difference;      /* why the last round of reads was not the final one */
 	bool only_writes_lack;      /* in that round all targets agreed */
 	bool caught_up;             /* in that round all targets had caught up */
+	bool is_last_round;         /* the time limit leaves room for no other after the present one */
+	int64_t round_start_ns;
 	bool saw_value;             /* a result has had more than an empty store would give */
 	int64_t count[3];           /* recorded operations, by enum op_outcome */
 	int64_t load_sent, load_ok, load_ok_writes, load_ok_reads;
@@ -88,6 +94,12 @@ void client_send(struct workload *w, struct client *client, json_t *request, boo
 json_t *client_poll(struct workload *w, struct client *client, struct answer *answer);
 /* Kills the client's process, or closes its connections. An open request becomes unknown. */
 void client_stop(struct workload *w, struct client *client);
+
+/* targets.c */
+/* Sets `targets` and `dropped` from the spec. */
+void targets_init(struct workload *w);
+/* The caller frees it. */
+char *target_shown(const char *target);
 
 /* workload.c */
 void workload_enter(struct workload *w, enum workload_phase phase);

@@ -30,11 +30,6 @@ static struct time_text time_text(int64_t ns)
 	return t;
 }
 
-static const char *target_name(const struct client *client)
-{
-	return *client->target ? client->target : "the target";
-}
-
 const char *client_trouble(const struct client *client)
 {
 	return client->trouble.len ? client->trouble.data : "its request is still open";
@@ -47,6 +42,7 @@ int64_t longer_pause(int64_t *pause_ns)
 
 static void begin_round(struct workload *w, int64_t at_ns)
 {
+	w->round_start_ns = at_ns;
 	for (size_t i = 0; i < w->nclients; i++) {
 		struct client *client = &w->client[i];
 
@@ -164,9 +160,9 @@ static void describe_disagreement(struct workload *w, const struct client *a, co
 
 	while (json_equal(json_array_get(a->results, i), json_array_get(b->results, i)))
 		i++;
-	buf_addf(&w->difference, "%s reads ", target_name(a));
+	buf_addf(&w->difference, "%s reads ", a->shown);
 	add_result(&w->difference, json_array_get(a->results, i));
-	buf_addf(&w->difference, " where %s reads ", target_name(b));
+	buf_addf(&w->difference, " where %s reads ", b->shown);
 	add_result(&w->difference, json_array_get(b->results, i));
 	if (w->kind->final_key)
 		buf_addf(&w->difference, ", for key %" PRId64, w->kind->final_key(&w->generator, i));
@@ -185,7 +181,7 @@ static void compare_targets(struct workload *w)
 		struct buf what = {0};
 
 		if (w->kind->lacks(&w->generator, w->client[i].results, &what))
-			buf_addf(&w->difference, "%s lacks %s", other ? target_name(&w->client[i]) : "every target",
+			buf_addf(&w->difference, "%s lacks %s", other ? w->client[i].shown : "every target",
 				 what.data);
 		buf_clear(&what);
 	}
@@ -208,23 +204,43 @@ static bool forbids_stale_reads(const struct workload *w)
 
 static void end_with_lost_write(struct workload *w)
 {
-	workload_end(w, WORKLOAD_LOST_WRITE, "an acknowledged write never appears", "after the faults ended, %s",
+	w->outcome.fails_final_model = w->host->records_loss && (w->model->flags & MODEL_FINAL_READS);
+	workload_end(w, WORKLOAD_LOST_WRITE, WORKLOAD_LOST_WRITE_GROUP, "after the faults ended, %s",
 		     w->difference.data);
+}
+
+/*
+ * With MODEL_FINAL_READS, a recorded read that lacks a write is a violation. So only the last round may record one. It
+ * begins as late as it safely can, if rounds take at most twice as long as the one that has just ended.
+ */
+static void begin_next_round(struct workload *w)
+{
+	const int64_t round_ns = 2 * (w->now_ns - w->round_start_ns) + NS_PER_MS;
+	const int64_t at_ns = w->now_ns + (w->caught_up ? 0 : longer_pause(&w->pause_ns));
+
+	w->is_last_round = w->host->records_loss && (w->model->flags & MODEL_FINAL_READS) && w->only_writes_lack &&
+			   at_ns + 2 * round_ns >= w->phase_end_ns;
+	begin_round(w, w->is_last_round ? MAX(w->now_ns, w->phase_end_ns - round_ns) : at_ns);
+}
+
+/* With MODEL_FINAL_READS, usually only the round after the one that has caught up. */
+static bool records_round(const struct workload *w)
+{
+	return w->caught_up || w->is_last_round || !(w->model->flags & MODEL_FINAL_READS);
 }
 
 static void after_round(struct workload *w)
 {
-	/* With such a model, the reads of the round after the one that has caught up are the only ones recorded. */
-	const bool was_recorded = w->caught_up || !(w->model->flags & MODEL_FINAL_READS);
+	const bool was_recorded = records_round(w);
 
 	compare_targets(w);
 	w->caught_up = !w->difference.len;
 	if (w->caught_up && was_recorded)
 		finish(w);
-	else if (w->only_writes_lack && forbids_stale_reads(w))
+	else if (w->only_writes_lack && (w->is_last_round || forbids_stale_reads(w)))
 		end_with_lost_write(w);
 	else
-		begin_round(w, w->now_ns + (w->caught_up ? 0 : longer_pause(&w->pause_ns)));
+		begin_next_round(w);
 }
 
 static void fail_final_reads(struct workload *w)
@@ -241,7 +257,7 @@ static void fail_final_reads(struct workload *w)
 	if (!w->difference.len || silent->trouble.len)
 		workload_end(w, WORKLOAD_NOT_LIVE, "a target does not answer",
 			     "%s did not answer the final reads within %s after the faults ended: %s",
-			     target_name(silent), within.text, client_trouble(silent));
+			     silent->shown, within.text, client_trouble(silent));
 	else if (w->only_writes_lack)
 		end_with_lost_write(w);
 	else
@@ -271,7 +287,7 @@ static void on_phase_end(struct workload *w)
 	case PHASE_PREPARE:
 	case PHASE_PROBE:
 		workload_end(w, WORKLOAD_NO_SETUP, "set-up was not complete", "%s was not ready within %s: %s",
-			     target_name(client), time_text(w->spec.setup_ns).text, client_trouble(client));
+			     client->shown, time_text(w->spec.setup_ns).text, client_trouble(client));
 		break;
 	case PHASE_WARM_UP:
 		BUG("the warm-up has no time limit");
@@ -284,7 +300,7 @@ static void on_phase_end(struct workload *w)
 			break;
 		workload_end(w, WORKLOAD_NOT_LIVE, "no target accepts a write",
 			     "no target accepted a write within %s after the faults ended; for %s, %s",
-			     time_text(w->spec.within_ns).text, target_name(client), client_trouble(client));
+			     time_text(w->spec.within_ns).text, client->shown, client_trouble(client));
 		break;
 	case PHASE_FINAL_READ:
 		fail_final_reads(w);
@@ -344,7 +360,7 @@ static void after_final_read(struct workload *w, struct client *client, json_t *
 
 	json_array_append(client->results, result);
 	if (invented)
-		buf_addf(&w->invented, "%s read %lld", target_name(client), (long long)json_integer_value(invented));
+		buf_addf(&w->invented, "%s read %lld", client->shown, (long long)json_integer_value(invented));
 }
 
 static void after_answer(struct workload *w, struct client *client, const json_t *request, const struct answer *answer)
@@ -403,8 +419,8 @@ static bool is_recorded(const struct workload *w, const json_t *request)
 {
 	if (w->phase == PHASE_PROBE || w->phase == PHASE_WARM_UP)
 		return !request_only_reads(request);
-	if (w->phase == PHASE_FINAL_READ && (w->model->flags & MODEL_FINAL_READS))
-		return w->caught_up;
+	if (w->phase == PHASE_FINAL_READ)
+		return records_round(w);
 	return w->phase != PHASE_PREPARE;
 }
 
@@ -423,6 +439,7 @@ static void start_request(struct workload *w, struct client *client)
 	json_t *request = next_request(w, client);
 
 	client->in_load = w->phase == PHASE_LOAD;
+	client->had_load |= client->in_load;
 	if (request) {
 		snprintf(w->awaited, sizeof w->awaited, "%s", type_or_read(request));
 		client_send(w, client, request, is_recorded(w, request), timeout_ns(w));
@@ -526,7 +543,6 @@ struct workload *workload_new(const struct workload_spec *spec, struct workload_
 {
 	struct workload *w = xnew(struct workload);
 	const struct wire_protocol *protocol = wire_protocol_of(spec);
-	char *list = xstrdup(spec->targets ? spec->targets : ""), *rest = list;
 
 	w->spec = *spec;
 	workload_spec_complete(&w->spec);
@@ -541,9 +557,7 @@ struct workload *workload_new(const struct workload_spec *spec, struct workload_
 				(protocol ? protocol->has_cas : spec->client || spec->command[SHELL_CAS]);
 	w->generator.write_percent = w->model->flags & MODEL_FINAL_READS ? 100 : w->spec.write_percent;
 	rng_init(&w->timing, host->seed, "timing");
-	while (rest)
-		strvec_add(&w->targets, strsep(&rest, ","));
-	free(list);
+	targets_init(w);
 	w->nclients = MAX((size_t)w->spec.clients, w->targets.n);
 	w->client = xnewn(struct client, w->nclients);
 	children_init(&w->children, host, w->nclients);
@@ -553,6 +567,7 @@ struct workload *workload_new(const struct workload_spec *spec, struct workload_
 		w->client[i] = (struct client){.child = &w->children.v[i],
 					       .session = protocol ? session_at(&w->sessions, i) : NULL,
 					       .target = w->targets.v[i % w->targets.n],
+					       .shown = target_shown(w->targets.v[i % w->targets.n]),
 					       .process = (int64_t)i,
 					       .results = json_array()};
 	return w;
@@ -570,11 +585,13 @@ void workload_free(struct workload *w)
 		json_decref(w->client[i].request);
 		json_decref(w->client[i].results);
 		buf_clear(&w->client[i].trouble);
+		free(w->client[i].shown);
 	}
 	free(w->client);
 	children_clear(&w->children);
 	sessions_clear(&w->sessions);
 	strvec_clear(&w->targets);
+	strvec_clear(&w->dropped);
 	generator_clear(&w->generator);
 	buf_clear(&w->difference);
 	buf_clear(&w->last_trouble);

@@ -24,6 +24,7 @@ struct workload_outcome {
 	enum workload_end end;
 	const char *group; /* what such ends have in common; a constant */
 	char message[448];
+	bool fails_final_model; /* a write is lost, under a model that demands only the final state */
 };
 
 struct workload;
@@ -40,6 +41,14 @@ bool workload_step(struct workload *w, int64_t result, int64_t now_ns, struct wo
 
 /* Later operations, and their times, come from this seed. */
 void workload_reseed(struct workload *w, uint64_t seed);
+
+/*
+ * A client has connected to a server, for which the host has a positive number. The client is the workload's child
+ * `pid` or a descendant of that; a built-in client has the descriptor `fd`.
+ */
+void workload_connected(struct workload *w, int pid, int fd, int64_t server);
+/* Appends a phrase for each target that was not tested. It begins with the target. `is_shrunk`: to fewer clients. */
+void workload_untested(const struct workload *w, bool is_shrunk, struct strvec *phrases);
 
 const struct workload_outcome *workload_outcome(const struct workload *w);
 struct workload_checker workload_checker(const struct workload *w);

@@ -34,7 +34,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	const uint32_t control = take_number(&input, 1);
 	struct player *p = player_new(d);
 
-	p->in_setup = control % 2;
+	p->phase = control % 3;
 	if (control / 2)
 		p->piece = control / 2;
 	while (input.n)

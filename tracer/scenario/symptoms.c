@@ -253,6 +253,7 @@ static bool add_specific(struct choice *c)
 		return c->sim->deadlock != NULL;
 	case CLASS_IDLE:
 	case CLASS_LIVENESS:
+	case CLASS_LINEARIZABILITY: /* a lost write that the history does not show */
 		return add_dead_node(c);
 	default:
 		return false;
@@ -275,6 +276,24 @@ static void add_last_resort(struct choice *c)
 		formats_error_of_runner(&c->output, &symptom);
 	quote_output(c, &symptom);
 	add(c, &symptom);
+}
+
+/* Gives the first symptom the key that it had with the class liveness, so that older pins match. */
+static void add_key_of_liveness(struct sim *s)
+{
+	struct choice c = {.sim = s, .replicas = replicas_of(s, false), .list = json_array()};
+	struct symptom symptom = {.source = SYMPTOM_VERDICT};
+	json_t *symptoms = symptoms_parse(&s->res->symptoms);
+
+	c.former_replicas = c.replicas;
+	if (!add_dead_node(&c)) {
+		key_by_program(&c, &symptom, NULL, WORKLOAD_LOST_WRITE_GROUP);
+		add(&c, &symptom);
+	}
+	json_object_set(json_array_get(symptoms, 0), "former_key", json_object_get(json_array_get(c.list, 0), "key"));
+	symptoms_store(&s->res->symptoms, symptoms);
+	json_decref(c.list);
+	free(c.replicas);
 }
 
 static void warn_if_no_test_ran(struct sim *s)
@@ -341,6 +360,8 @@ void symptoms_result(struct sim *s)
 		hint_at_last_words(s);
 	if ((r->cls == CLASS_SETUP || r->cls == CLASS_EXIT) && !stage_nodes_provoked(s))
 		wrong_port_hint(s);
+	if (r->workload.was_liveness && r->symptoms.len)
+		add_key_of_liveness(s);
 	if (verdict_status(r->cls) != STATUS_FAIL || (r->judged && r->symptoms.len))
 		return;
 	of_checker = symptoms_parse(&r->symptoms);

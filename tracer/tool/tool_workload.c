@@ -5,7 +5,10 @@
 #include "run/config/plan/lasting.h"
 #include "run/config/scenario.h"
 #include "kernel/wall.h"
+#include "netsim/net.h"
+#include "netsim/tcp/tcp.h"
 #include "run/exit_codes.h"
+#include "run/result/evidence.h"
 #include "tracer/core/sim.h"
 #include "tracer/process/node.h"
 #include "tracer/scenario/phase.h"
@@ -180,6 +183,8 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 					 .checks_all = s->cfg->builtin_tool >= TOOL_CHECKS_ALL,
 					 .doubts_client = s->cfg->builtin_tool >= TOOL_DOUBTS_CLIENT,
 					 .loads_clients_once = run_has(s->cfg, BEHAVIOUR_LOADS_CLIENTS_ONCE),
+					 .reads_own_target = run_has(s->cfg, BEHAVIOUR_READS_OWN_TARGET),
+					 .records_loss = run_has(s->cfg, BEHAVIOUR_RECORDS_LOSS),
 					 .memory = MEMORY_AT,
 					 .put = put,
 					 .get = get,
@@ -201,6 +206,41 @@ void tool_workload_reseed(struct sim *s)
 {
 	if (s->sdk->workload && run_has(s->cfg, BEHAVIOUR_RESEEDS_WORKLOAD))
 		workload_reseed(s->sdk->workload->workload, guest_seed(s->cfg, s->seed));
+}
+
+/* ---- targets ---- */
+
+/* A server is a port, and the process that has opened it. */
+void tool_workload_connected(const struct sock *client)
+{
+	struct sim *s = client->net->k->host;
+	const struct guest_workload *g = s->sdk->workload;
+	const struct tcp *peer = container_of(client, struct tcp, sock)->conn->end[1];
+	struct proc *p = g && peer && client->file ? proc_find(&s->kern, client->cred.pid) : NULL;
+	int64_t server;
+
+	if (!p)
+		return;
+	server = (int64_t)peer->sock.cred.pid << 16 | peer->sock.local.port;
+	for (int fd = 0; p->pid == g->pid && fd < (int)p->fds->cap; fd++)
+		if (fdtab_get(p->fds, fd) == client->file)
+			workload_connected(g->workload, p->pid, fd, server);
+	for (; p->parent; p = p->parent)
+		if (p->parent->pid == g->pid)
+			workload_connected(g->workload, p->pid, -1, server);
+}
+
+/* The warnings are no events, so stored runs keep their traces. */
+static void warn_of_targets(struct sim *s, const struct workload *w)
+{
+	struct strvec phrases = {0};
+
+	workload_untested(w, s->cfg->scenario && s->cfg->scenario->max_clients, &phrases);
+	for (size_t i = 0; i < phrases.n; i++) {
+		gap_add(&s->res->warnings, GAP_UNTESTED_TARGET, phrases.v[i]);
+		gap_add(&s->res->gaps, GAP_UNTESTED_TARGET, phrases.v[i]);
+	}
+	strvec_clear(&phrases);
 }
 
 /* ---- the end ---- */
@@ -237,10 +277,15 @@ void tool_workload_result(struct sim *s)
 	struct run_result *r = s->res;
 	const struct workload_outcome *outcome = g ? workload_outcome(g->workload) : NULL;
 
-	if (!g || r->matched_output || (r->cls != CLASS_PASS && !(r->cls == CLASS_INCONCLUSIVE && r->judged)))
+	if (!g)
+		return;
+	warn_of_targets(s, g->workload);
+	r->workload.was_liveness = outcome->fails_final_model;
+	if (r->matched_output || (r->cls != CLASS_PASS && !(r->cls == CLASS_INCONCLUSIVE && r->judged)))
 		return;
 	if (outcome->end == WORKLOAD_LOST_WRITE)
-		set_result(r, CLASS_LIVENESS, outcome->group, outcome->message);
+		set_result(r, outcome->fails_final_model ? CLASS_LINEARIZABILITY : CLASS_LIVENESS, outcome->group,
+			   outcome->message);
 	else if (outcome->end == WORKLOAD_INVENTED)
 		set_result(r, CLASS_ASSERT, outcome->group, outcome->message);
 	else if (outcome->end == WORKLOAD_TOO_FEW)

@@ -6,12 +6,16 @@
 #include "tracer/core/call.h"
 #include "tracer/tool/tool_image.h"
 
+struct sock;
+
 /* Starts the workload of a step that has chosen TOOL_WORKLOAD. Returns false after a verdict. */
 bool tool_workload_begin(struct call *c, const struct tool *t);
 /* Replaces *last, whose result is set, by the next syscall of the workload's process or of a child of it. */
 void tool_workload_next(struct call *c, struct tool_syscall *last);
 /* After a reseed of the run. */
 void tool_workload_reseed(struct sim *s);
+/* The client's end of any TCP connection is established. */
+void tool_workload_connected(const struct sock *client);
 /* After the history has been checked: a run that would pass gets the verdict that its workload has reserved. */
 void tool_workload_result(struct sim *s);
 

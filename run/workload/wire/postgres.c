@@ -197,6 +197,9 @@ static enum wire_step after_error(struct attempt *a, const struct postgres_reply
 		return WIRE_UNCLEAR;
 	if (wire_equals(r->sqlstate, "42P01") && a->in_setup && a->state != SENT_CREATE) /* undefined table */
 		return create_table(a, r);
+	/* A standby rejects BEGIN ISOLATION LEVEL SERIALIZABLE as "feature not supported". */
+	a->is_read_only =
+		wire_equals(r->sqlstate, "25006") || (a->state == SENT_BEGIN && wire_equals(r->sqlstate, "0A000"));
 	return wire_equals(r->sqlstate, "42501") ? WIRE_DENIED : WIRE_REFUSED; /* insufficient privilege */
 }
 
@@ -206,7 +209,8 @@ static enum wire_step after_statement(struct attempt *a, const struct postgres_r
 
 	if (!r->in_transaction)
 		return wire_end(a, WIRE_UNCLEAR, "the server has no open transaction");
-	if (a->state == SENT_BEGIN && wire_equals(r->value, "on"))
+	a->is_read_only = a->state == SENT_BEGIN && wire_equals(r->value, "on");
+	if (a->is_read_only)
 		return wire_end(a, WIRE_REFUSED, "the server is read-only");
 	obstacle = continue_request(a, a->sent - 1, r);
 	if (obstacle)
@@ -250,13 +254,8 @@ static enum wire_step perform(struct attempt *a)
 
 static int check(const struct workload_spec *spec, const struct url *url, struct err *e)
 {
-	const char *query = strchrnul(url->path, '?');
 	char database[URL_PART_MAX];
 
-	if (strstr(query, "sslmode=require") || strstr(query, "sslmode=verify"))
-		return err_set(e, 0, WIRE_NO_TLS);
-	if (*query && strcmp(query, "?sslmode=disable") != 0 && strcmp(query, "?sslmode=prefer") != 0)
-		return err_set(e, 0, "the only parameter is sslmode=disable; -isolation selects the isolation level");
 	if (!postgres_database(url, database))
 		return err_set(e, 0, "invalid name of a database; expected at most 255 bytes, with %%25 for '%%'");
 	if (!isolation_of(spec))

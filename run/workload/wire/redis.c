@@ -15,7 +15,7 @@ static const char cas_script[] =
 /* Errors with which a server rejects a command before executing it. */
 static const char *const refusals[] = {"-READONLY ",   "-LOADING ", "-MISCONF ",   "-MASTERDOWN ",
 				       "-NOREPLICAS ", "-OOM ",     "-BUSY ",      "-CLUSTERDOWN ",
-				       "-TRYAGAIN ",   "-ASK ",     "-EXECABORT ", NULL};
+				       "-TRYAGAIN ",   "-EXECABORT ", NULL};
 static const char *const denials[] = {"-NOAUTH ",   "-WRONGPASS ",    "-NOPERM ", "-DENIED ", "-ERR invalid password",
 				      "-ERR AUTH ", "-ERR DB index ", NULL};
 
@@ -164,7 +164,9 @@ static enum wire_step end_with_error(struct attempt *a)
 {
 	struct cursor reply = a->reply;
 
-	if (wire_take_prefix(&reply, "-MOVED "))
+	a->is_read_only = is_one_of(reply, (const char *const[]){"-READONLY ", NULL});
+	a->asks = wire_take_prefix(&reply, "-ASK ");
+	if (a->asks || wire_take_prefix(&reply, "-MOVED "))
 		return end_with_reply(a, take_redirect(a, take_line(&reply)) ? WIRE_REDIRECTED : WIRE_REFUSED);
 	if (is_one_of(reply, denials))
 		return end_with_reply(a, WIRE_DENIED);
@@ -294,6 +296,22 @@ static enum wire_step perform(struct attempt *a)
 	return a->value ? end_with_reply(a, WIRE_DONE) : end_with_error(a);
 }
 
+/* ASKING lets the next command or transaction use a slot that the server is still importing. */
+static enum wire_step ask_and_perform(struct attempt *a)
+{
+	if (!a->follows_ask)
+		return perform(a);
+	if (!a->sent) {
+		COMMAND(a, "ASKING");
+		return WIRE_SEND_HARMLESS;
+	}
+	if (!wire_equals(a->reply, "+OK\r\n"))
+		return end_with_error(a);
+	a->follows_ask = false;
+	a->sent = 0;
+	return perform(a);
+}
+
 static int check(const struct workload_spec *spec, const struct url *url, struct err *e)
 {
 	const char *database = url->path + (*url->path == '/');
@@ -314,5 +332,5 @@ const struct wire_protocol wire_redis = {
 	.check = check,
 	.frame = frame,
 	.login = login,
-	.perform = perform,
+	.perform = ask_and_perform,
 };

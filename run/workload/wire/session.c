@@ -27,7 +27,8 @@ struct session {
 	bool is_at_localhost; /* its own target has answered there */
 
 	const json_t *request; /* NULL: it is idle */
-	bool in_setup;
+	enum session_phase phase;
+	bool is_excused; /* a server has redirected the request, or is read-only */
 	size_t targets_tried, redirects;
 	struct session_result result;
 	bool seeks_leader; /* a server has said that only the leader answers the request */
@@ -37,6 +38,7 @@ struct session {
 	struct channel *channel;
 	struct attempt attempt;
 	struct reply_reader reader;
+	bool follows_ask;
 	bool is_risky;    /* the last message can make the request take effect */
 	bool was_exposed; /* by an earlier message */
 };
@@ -64,7 +66,8 @@ static void reset_attempt(struct session *s)
 				      .name = s->all->name,
 				      .url = &s->url,
 				      .request = s->request,
-				      .in_setup = s->in_setup,
+				      .in_setup = s->phase == SESSION_SETUP,
+				      .follows_ask = s->follows_ask,
 				      .is_redirected = s->channel == &s->channels[ROUTE_REDIRECT],
 				      .nonces = &s->all->nonces,
 				      .credentials = &s->channel->credentials};
@@ -115,6 +118,7 @@ static void begin_try(struct session *s, enum route route, const struct url *url
 	const struct client_socket *socket = channel->socket;
 
 	s->url = *url;
+	s->follows_ask = route == ROUTE_REDIRECT && s->attempt.asks;
 	if (socket->step == SOCKET_NONE || socket->input.len || !url_same_server(&socket->url, url)) {
 		close_channel(s, channel);
 		socket_connect(&s->all->sockets, channel->socket, url);
@@ -141,6 +145,8 @@ static enum wire_step continue_try(struct session *s)
 
 		a->reply = (struct cursor){input->data, length};
 		step = take_step(s);
+		if (step == WIRE_REDIRECTED && a->asks && !s->all->sockets.host->reads_own_target)
+			step = WIRE_REFUSED;
 		buf_drop(input, length);
 		if (awaits_reply(step) && input->len)
 			return wire_end(a, WIRE_UNCLEAR, "a reply without a request: %.*s", (int)input->len,
@@ -201,13 +207,18 @@ static void describe_try(const struct session *s, struct buf *out)
 			buf_addc(out, *take(&why, 1).p);
 }
 
+static bool may_leave_target(const struct session *s, enum wire_step step)
+{
+	return s->phase == SESSION_SETUP ? step == WIRE_REFUSED : s->phase == SESSION_LOAD || s->is_excused;
+}
+
 /* Begins another try if one is safe and may help. Otherwise it ends the request. */
 static void end_try(struct session *s, enum wire_step step, bool has_time)
 {
 	const bool is_unknown = step == WIRE_UNCLEAR && is_exposed(s);
 	const bool suspects_target = needs_primary(s) && step != WIRE_DONE && step != WIRE_FAILED;
-	const bool is_not_ready = s->in_setup && step != WIRE_REFUSED;
 
+	s->is_excused |= step == WIRE_REDIRECTED || (step == WIRE_REFUSED && s->attempt.is_read_only);
 	s->result.outcome = step == WIRE_DONE ? OUTCOME_OK : is_unknown ? OUTCOME_UNKNOWN : OUTCOME_FAILED;
 	s->result.value = s->attempt.value;
 	s->result.answer = s->attempt.has_answer ? &s->attempt.answer : NULL;
@@ -227,21 +238,23 @@ static void end_try(struct session *s, enum wire_step step, bool has_time)
 	}
 	if (suspects_target)
 		s->primary = (s->primary + 1) % s->all->ntargets;
-	if (suspects_target && !is_unknown && !is_not_ready && has_time && s->targets_tried < s->all->ntargets)
+	if (suspects_target && !is_unknown && may_leave_target(s, step) && has_time &&
+	    s->targets_tried < s->all->ntargets)
 		try_target(s, s->primary);
 	else
 		s->request = NULL;
 }
 
-void session_send(struct session *s, const json_t *request, bool in_setup)
+void session_send(struct session *s, const json_t *request, enum session_phase phase)
 {
 	ENSURE(!s->request);
-	if (in_setup)
+	if (phase != SESSION_LOAD)
 		s->primary = s->own;
 	else if (s->reconnects && ++s->requests % REQUESTS_PER_CONNECTION == 0)
 		session_stop(s);
 	s->request = request;
-	s->in_setup = in_setup;
+	s->phase = phase;
+	s->is_excused = false;
 	s->targets_tried = s->redirects = 0;
 	s->seeks_leader = false;
 	try_target(s, needs_primary(s) ? s->primary : s->own);
@@ -277,6 +290,11 @@ const struct url *session_alias(const struct session *s)
 	return NULL;
 }
 
+int session_own_fd(const struct session *s)
+{
+	return s->channels[ROUTE_OWN].socket->fd;
+}
+
 const struct session_result *session_abandon(struct session *s, const char *why)
 {
 	ENSURE(s->request);
@@ -304,7 +322,7 @@ static void take_targets(struct sessions *all, struct strvec *targets, char *con
 	for (size_t i = 0; i < targets->n; i++) {
 		struct url *url = &all->targets[i];
 
-		ENSURE(!url_parse(url, targets->v[i], &e));
+		ENSURE(!wire_parse_target(url, targets->v[i], &e));
 		if (!url->port)
 			url->port = all->protocol->port;
 		if (!*url->password && password)

@@ -27,6 +27,13 @@ struct sessions {
 	size_t n;
 };
 
+enum session_phase {
+	SESSION_LOAD,
+	/* In these, a request begins at the session's own target. It goes on to the others only after: */
+	SESSION_SETUP,      /* a refusal */
+	SESSION_FINAL_READ, /* a redirect, or the refusal of a server that is read-only */
+};
+
 /* It is valid until the session's next request. */
 struct session_result {
 	enum op_outcome outcome;
@@ -43,12 +50,14 @@ void sessions_clear(struct sessions *all);
 /* Session i has target i modulo their number. */
 struct session *session_at(struct sessions *all, size_t i);
 
-/* The request must last until its result. In set-up, it succeeds only if the session's own target answers. */
-void session_send(struct session *s, const json_t *request, bool in_setup);
+/* The request must last until its result. */
+void session_send(struct session *s, const json_t *request, enum session_phase phase);
 /* Handles what has arrived, also for an idle session. Returns the result of a request once, and otherwise NULL. */
 const struct session_result *session_poll(struct session *s);
 /* Another target that has answered at the same port of 127.0.0.1 as the session's own, under another name; or NULL. */
 const struct url *session_alias(const struct session *s);
+/* The descriptor of the connection to its own target, or -1. */
+int session_own_fd(const struct session *s);
 /* Gives up the open request. */
 const struct session_result *session_abandon(struct session *s, const char *why);
 /* Closes the connections, and forgets the request. */

@@ -46,6 +46,7 @@ static enum wire_step perform(struct attempt *a)
 	}
 	a->answer = answer_of_line(workload_kind_find(a->spec->name), a->request, *msg_id, line.p, line.n);
 	a->has_answer = true;
+	a->is_read_only = a->answer.is_not_leader;
 	a->value = a->answer.result;
 	return wire_end(a, step_of(&a->answer), "%.*s", (int)line.n, line.p);
 }

@@ -70,11 +70,13 @@ int url_parse(struct url *url, const char *text, struct err *e)
 	*url = (struct url){0};
 	if (strncmp(text + scheme, "://", strlen("://")) != 0 || !copy(url->scheme, sizeof url->scheme, text, scheme))
 		return err_set(e, 0, "expected a URL such as redis://HOST:PORT");
+	for (char *letter = url->scheme; *letter; letter++)
+		*letter = (char)tolower((unsigned char)*letter);
 	server = text + scheme + strlen("://");
 	path = server + strcspn(server, "/?");
 	at = memrchr(server, '@', (size_t)(path - server));
 	if (at && !parse_login(url, server, (size_t)(at - server)))
-		return err_set(e, 0, "invalid user or password; expected at most 255 bytes, with %%25 for '%%'");
+		return err_set(e, 0, URL_INVALID_LOGIN);
 	server = at ? at + 1 : server;
 	if (!copy(url->authority, sizeof url->authority, server, (size_t)(path - server)) || !parse_authority(url))
 		return err_set(e, 0,

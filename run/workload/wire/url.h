@@ -7,11 +7,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define URL_INVALID_LOGIN "invalid user or password; expected at most 255 bytes, with %%25 for '%%'"
+
 enum { URL_PART_MAX = 256, URL_PATH_MAX = 2048 };
 
 /* A part that the URL lacks is empty, or 0. */
 struct url {
-	char scheme[16];
+	char scheme[32];                                 /* in lower case */
 	char user[URL_PART_MAX], password[URL_PART_MAX]; /* decoded */
 	char authority[URL_PART_MAX];                    /* HOST[:PORT] as written; messages name the server so */
 	char host[URL_PART_MAX];

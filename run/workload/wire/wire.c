@@ -1,5 +1,7 @@
 #include "run/workload/wire/wire.h"
 
+#include "run/workload/wire/target.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -7,13 +9,36 @@ static const struct wire_protocol *const protocols[] = {&wire_redis, &wire_postg
 
 /* ---- the spec ---- */
 
+static bool is_scheme(struct cursor text, const char *scheme)
+{
+	return scheme && text.n == strlen(scheme) && !strncasecmp(text.p, scheme, text.n);
+}
+
 static const struct wire_protocol *find_protocol(struct cursor scheme)
 {
 	const struct wire_protocol *const *p = protocols;
 
-	while (*p && !wire_equals(scheme, (*p)->scheme) && !((*p)->alias && wire_equals(scheme, (*p)->alias)))
+	while (*p && !is_scheme(scheme, (*p)->scheme) && !is_scheme(scheme, (*p)->alias))
 		p++;
 	return *p;
+}
+
+/* postgresql+asyncpg:// only names a driver, but redis+sentinel:// is another protocol. */
+const struct wire_protocol *wire_protocol_at(const char *text)
+{
+	text += strspn(text, " \t\r\n");
+	if (find_protocol((struct cursor){text, strcspn(text, "+")}) == &wire_postgres)
+		return &wire_postgres;
+	return find_protocol((struct cursor){text, strcspn(text, ":")});
+}
+
+int wire_parse_target(struct url *url, const char *text, struct err *e)
+{
+	const struct wire_protocol *protocol = wire_protocol_at(text);
+
+	if (url_parse(url, text, e) < 0)
+		return -1;
+	return protocol && protocol != &wire_http ? target_apply_query(url, e) : 0;
 }
 
 bool wire_is_wanted(const struct workload_spec *spec)
@@ -26,7 +51,7 @@ bool wire_is_wanted(const struct workload_spec *spec)
 
 const struct wire_protocol *wire_protocol_of(const struct workload_spec *spec)
 {
-	return wire_is_wanted(spec) ? find_protocol((struct cursor){spec->targets, strcspn(spec->targets, ":")}) : NULL;
+	return wire_is_wanted(spec) ? wire_protocol_at(spec->targets) : NULL;
 }
 
 static int unknown_scheme(const char *scheme, struct err *e)
@@ -49,9 +74,9 @@ static int check_target(const struct workload_spec *spec, const char *target, st
 	const struct wire_protocol *protocol;
 	struct url url;
 
-	if (url_parse(&url, target, e) < 0)
+	if (wire_parse_target(&url, target, e) < 0)
 		return -1;
-	protocol = find_protocol((struct cursor){url.scheme, strlen(url.scheme)});
+	protocol = wire_protocol_at(target);
 	if (!protocol)
 		return unknown_scheme(url.scheme, e);
 	if (protocol != wire_protocol_of(spec))
@@ -61,13 +86,14 @@ static int check_target(const struct workload_spec *spec, const char *target, st
 
 static int check_targets(const struct workload_spec *spec, struct err *e)
 {
-	char *list = xstrdup(spec->targets), *rest = list;
+	struct strvec targets = {0};
 	int rc = 0;
 
-	for (unsigned number = 1; rest && !rc; number++)
-		if (check_target(spec, strsep(&rest, ","), e) < 0)
-			rc = err_wrap(e, "target %u", number);
-	free(list);
+	target_split(spec->targets, &targets);
+	for (size_t i = 0; i < targets.n && !rc; i++)
+		if (check_target(spec, targets.v[i], e) < 0)
+			rc = err_wrap(e, "target %zu", i + 1);
+	strvec_clear(&targets);
 	return rc;
 }
 

@@ -39,6 +39,7 @@ struct attempt {
 	const struct url *url;
 	const json_t *request;
 	bool in_setup, is_redirected;
+	bool follows_ask; /* the last try has set `asks` */
 	struct rng *nonces;
 	struct buf *credentials; /* the protocol's own; they last as long as the connection */
 	unsigned sent;           /* messages so far */
@@ -50,6 +51,8 @@ struct attempt {
 	json_t *value;  /* as in the answer of a client program */
 	struct buf why; /* the server's error, or what it has read */
 	struct url redirect;
+	bool asks;         /* the redirect is only for this request, and the next server must be told so */
+	bool is_read_only; /* with WIRE_REFUSED: the server is a healthy replica or follower */
 	bool closes; /* the connection is not to be used again */
 	bool has_answer;
 	struct answer answer; /* of a reply that is a client program's line; `value` then owns its result */
@@ -89,6 +92,10 @@ bool wire_is_wanted(const struct workload_spec *spec);
 int wire_check(const struct workload_spec *spec, struct err *e);
 /* For a spec that has passed the check. NULL: it wants no built-in client. */
 const struct wire_protocol *wire_protocol_of(const struct workload_spec *spec);
+/* The protocol of the scheme with which the text begins, or NULL. */
+const struct wire_protocol *wire_protocol_at(const char *text);
+/* Parses one target, and applies its query. Returns 0, or -1 with *e. */
+int wire_parse_target(struct url *url, const char *text, struct err *e);
 
 /* ---- for the protocols ---- */
 

@@ -125,7 +125,7 @@ struct player {
 	struct workload_host host;
 	struct buf replies[REPLIES_MAX];
 	size_t piece; /* a read() returns so many bytes at most */
-	bool in_setup;
+	enum session_phase phase;
 
 	char memory[64 << 10];
 	int next_fd, busy_fd;
@@ -252,7 +252,7 @@ static const char *play(struct player *p, const struct dialogue *d)
 		strvec_addf(&targets, "%.*s", (int)target.n, target.p);
 	}
 	sessions_init(&all, &spec, &p->host, &targets, 1);
-	session_send(session_at(&all, 0), request, p->in_setup);
+	session_send(session_at(&all, 0), request, p->phase);
 	while (!(result = session_poll(session_at(&all, 0)))) {
 		if (!sockets_work(&all.sockets, &call))
 			sockets_wait(&all.sockets, 1, &call);

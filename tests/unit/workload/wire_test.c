@@ -54,7 +54,7 @@ static void messages_are_those_of_earlier_builds(void **state)
 	for (size_t i = 0; i < 2 * ARRAY_LEN(dialogues); i++) {
 		struct player *p = player_new(&dialogues[i / 2]);
 
-		p->in_setup = i % 2;
+		p->phase = i % 2 ? SESSION_SETUP : SESSION_LOAD;
 		play(p, &dialogues[i / 2]);
 		hash = XXH64(p->log.data, p->log.len, hash);
 		player_free(p);
