@@ -19,6 +19,6 @@ simrun workload "$1" -targets redis://db:7001 -for 500ms -rate 20
 END
 forgetful=(-j 1 -faults none -fault 'crash:node=db,at=400ms,downtime=10ms' sh redis.sh set)
 recorded 'transactions of a built-in client' 'all(.operations.all > 0)' -seeds 1-2 sh redis.sh list-append
-hunted 'a built-in client' '.[1].faults | any(.kind == "crash")' "${forgetful[@]}"
+hunted 'a built-in client' '.[1].faults | any(.node == "db")' "${forgetful[@]}"
 opens 'a built-in client'
 accepted 'a built-in client' 'known, in ' hunt -runs 2 "${forgetful[@]}"
