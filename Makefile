@@ -88,7 +88,7 @@ $(B)/flags: FORCE
 	@echo '$(CC) $(ALLCFLAGS)' | cmp -s - $@ || \
 		{ tools/check-libraries.sh $(CC) $(CFLAGS) $(CPPFLAGS) $(LDFLAGS) && echo '$(CC) $(ALLCFLAGS)' > $@; }
 
-# The vDSO that guests get: freestanding, one segment, no relocations (see vdso.lds in arch/).
+# The vDSO that guests get: freestanding, one segment, no relocations (see vdso.lds in arch/). mold cannot read that script.
 VDSO_CFLAGS := -O2 -fPIC -ffreestanding -fno-stack-protector -fno-asynchronous-unwind-tables $(ARCH_GUEST_CFLAGS) \
 	-fno-builtin $(ARCH_VDSO_CFLAGS) -I. -Wall -Wextra -Wno-unused-parameter
 $(B)/vdso.so: tracer/guest/vdso/vdso.c $(wildcard arch/$(ARCH)/vdso.*) arch/counter_noise.h tracer/guest/vdso.h $(GUEST_HEADERS)
@@ -96,7 +96,7 @@ $(B)/vdso.so: tracer/guest/vdso/vdso.c $(wildcard arch/$(ARCH)/vdso.*) arch/coun
 	$(call say,CC $<)
 	$(Q)$(CC) $(VDSO_CFLAGS) -nostdlib -shared -Wl,-soname,linux-vdso.so.1 -Wl,--version-script=arch/$(ARCH)/vdso.map \
 		-Wl,--hash-style=both -Wl,-z,max-page-size=4096 -Wl,--build-id=none -Wl,-Bsymbolic \
-		-Wl,-T,arch/$(ARCH)/vdso.lds -o $@ tracer/guest/vdso/vdso.c
+		-fuse-ld=bfd -Wl,-T,arch/$(ARCH)/vdso.lds -o $@ tracer/guest/vdso/vdso.c
 
 $(B)/tracer/guest/vdso_blob.o: tracer/guest/vdso_blob.S $(B)/vdso.so
 	@mkdir -p $(@D)

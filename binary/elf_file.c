@@ -203,9 +203,10 @@ uint64_t elf_file_dynamic(const struct elf_file *f, int64_t tag)
 	return 0;
 }
 
-static bool segment_has_note(const struct elf_file *f, const Elf64_Phdr *p, const char *name, uint32_t type)
+static bool segment_has_note(const struct elf_file *f, const Elf64_Phdr *p, Elf_Type layout, const char *name,
+			     uint32_t type)
 {
-	Elf_Data *data = read_segment(f, p, NOTES_MAX, p->p_align == 8 ? ELF_T_NHDR8 : ELF_T_NHDR);
+	Elf_Data *data = read_segment(f, p, NOTES_MAX, layout);
 	size_t name_at, value_at;
 	Elf64_Nhdr note;
 
@@ -216,10 +217,12 @@ static bool segment_has_note(const struct elf_file *f, const Elf64_Phdr *p, cons
 	return false;
 }
 
+/* mold puts notes with an alignment of 4 into a segment with one of 8. */
 bool elf_file_has_note(const struct elf_file *f, const char *name, uint32_t type)
 {
 	for (size_t i = 0; i < f->nsegments; i++)
-		if (f->segments[i].p_type == PT_NOTE && segment_has_note(f, &f->segments[i], name, type))
+		if (f->segments[i].p_type == PT_NOTE && (segment_has_note(f, &f->segments[i], ELF_T_NHDR, name, type) ||
+							 segment_has_note(f, &f->segments[i], ELF_T_NHDR8, name, type)))
 			return true;
 	return false;
 }

@@ -25,6 +25,18 @@ test_libraries() {
 		"$(xargs -n 1 <"$out" | grep -vx -- -lm | sort)"
 }
 
+# mold lays out notes differently, and simrun recognises its own binary by a note.
+test_mold() {
+	have 'a build with mold' mold || return
+	run_make print-LIBS
+	# shellcheck disable=SC2046 # several words
+	cc -fuse-ld=mold -s -rdynamic -o by-mold "${simrun%/*}"/{cli/main.o,commit.o,libsimrun.a} $(<"$out")
+	succeeds 'a simrun that mold has linked runs a workload' \
+		./by-mold -faults none sh -c './by-mold workload ids -for 100ms -generate "echo \$\$"'
+	run env MAKEFLAGS= make -s -C "$top" B="$work/mold" CC='cc -fuse-ld=mold' "$work"/mold/{vdso.so,voidstar.so,stop_faults}
+	ended_with "the guests' files link if mold is the compiler's linker" 0
+}
+
 test_packages() {
 	local program
 	mkdir no-apt
