@@ -26,7 +26,7 @@ void lines_library(void)
 
 	if (!l)
 		return;
-	dw.loaded = true;
+	dw.loaded = get(l, "dwelf_elf_gnu_build_id", &dw.build_id) && get(l, "dwelf_elf_gnu_debuglink", &dw.debuglink);
 #define X(name) dw.loaded &= get(l, "dwarf_" #name, &dw.name);
 	LIBDW_FUNCTIONS(X)
 #undef X
@@ -39,10 +39,20 @@ void lines_open(struct lines *l, const char *path)
 		l->dwarf = dw.begin(l->fd, DWARF_C_READ);
 }
 
+void lines_open_separate(struct lines *l, struct Elf *elf, struct Elf *shared)
+{
+	*l = (struct lines){dw.begin_elf(elf, DWARF_C_READ, NULL),
+			    shared ? dw.begin_elf(shared, DWARF_C_READ, NULL) : NULL, -1};
+	if (l->dwarf && l->shared)
+		dw.setalt(l->dwarf, l->shared);
+}
+
 void lines_close(struct lines *l)
 {
 	if (l->dwarf)
 		dw.end(l->dwarf);
+	if (l->shared)
+		dw.end(l->shared);
 	if (l->fd >= 0)
 		close(l->fd);
 	*l = (struct lines){.fd = -1};

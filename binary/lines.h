@@ -1,4 +1,4 @@
-/* Source lines and inlined calls, from a file's own debug information (libdw). */
+/* Source lines and inlined calls, from debug information (libdw). */
 #ifndef BINARY_LINES_H
 #define BINARY_LINES_H
 
@@ -7,9 +7,11 @@
 #include <stdint.h>
 
 struct Dwarf;
+struct Elf;
 
 struct lines {
 	struct Dwarf *dwarf; /* NULL: the file has none, or there is no library to read it */
+	struct Dwarf *shared;
 	int fd;
 };
 
@@ -37,6 +39,8 @@ typedef bool line_row_fn(void *ctx, const struct line_row *row);
  */
 void lines_library(void);
 void lines_open(struct lines *l, const char *path);
+/* The same for the two parts of a struct debug_file, which must outlive `l`. */
+void lines_open_separate(struct lines *l, struct Elf *elf, struct Elf *shared);
 void lines_close(struct lines *l);
 /* *file, without its directory, lives as long as `l`. False: the line of this address is not known. */
 bool lines_find(const struct lines *l, uint64_t addr, const char **file, int *line);

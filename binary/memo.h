@@ -23,6 +23,7 @@ enum memo_kind {
 	MEMO_EXECUTED,  /* digest.c: the digest that run folders have */
 	MEMO_CPUID,     /* cpuid_patch.c: the patch for one table of results */
 	MEMO_LINES,     /* run/line_store.c: a file's lines, with marks that runs change */
+	MEMO_FRAMES,    /* debug_frames.c: what a debug file says about an address */
 };
 
 struct memo_digest {

@@ -3,6 +3,7 @@
 #include "base/duration.h"
 #include "base/mem.h"
 #include "adapters/compose/compose.h"
+#include "binary/debug_file.h"
 #include "engine/shard/options.h"
 #include "fsfaults/selector.h"
 #include "run/host_files/epoch.h"
@@ -205,6 +206,18 @@ static int set_hide(void *to, const char *v, struct err *e)
 	return hide_path(&((struct run_options *)to)->hidden, v, e) ? 0 : -1;
 }
 
+static int set_debug_dir(void *to, const char *v, struct err *e)
+{
+	char *slashed = xasprintf("%s/", v), *dir = realpath(*v ? slashed : v, NULL);
+	const int rc = dir ? 0 : err_set(e, errno, "expected a directory with debug files");
+
+	if (dir && !strvec_has(&debug_search.dirs, dir))
+		strvec_add(&debug_search.dirs, dir);
+	free(slashed);
+	free(dir);
+	return rc;
+}
+
 #define OPTS struct run_options
 
 /*
@@ -332,6 +345,7 @@ static const struct option options[] = {
 	{"finds", "FILE", FOR_HUNT, "write one JSON object per find, with its causes", TEXT_IN(OPTS, finds_path)},
 	{"coverage", "FILE|off", FOR_RUN | FOR_HUNT | FOR_RETEST, "write which source lines ran, as an LCOV tracefile",
 	 .set = set_coverage},
+	{"debug-dir", "DIR", FOR_ALL, "also look for separate debug files here; may be repeated", .set = set_debug_dir},
 	{"fault-counts", NULL, FOR_RUN | FOR_HUNT, "after a sweep, print a table of the injected faults",
 	 FLAG_IN(OPTS, fault_counts)},
 	{"trace", "off|events|calls|bytes[:FILE]", FOR_NEW | FOR_REPLAY,

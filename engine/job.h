@@ -11,7 +11,7 @@ struct job {
 	struct site first_choice; /* the first sample's site, while the second is taken */
 	unsigned copies;          /* of its present attempt; see source.warms_lanes */
 	bool is_copy;
-	unsigned site_restarts, date_restarts;
+	unsigned site_restarts, date_restarts, debug_restarts;
 	int own_trace;       /* cfg.trace_fd, if it is a file of this job alone; or -1 */
 	json_t *header;      /* the contents of run.json, once the run has ended; may be NULL */
 	char *pcap;          /* what cfg.pcap points to, if there are several runs */

@@ -7,6 +7,7 @@
  */
 #include "engine/job.h"
 
+#include "engine/find/debug_files.h"
 #include "run/config/paths.h"
 #include "run/result.h"
 
@@ -122,6 +123,15 @@ static void learn_of_workload(struct engine *en, struct trial *t)
 	t->expects_workload = t->cfg.stops_at_workload = t->cfg.shows_early_deaths = false;
 }
 
+/* A debug file may name a second one, of dwz. What the user has waited for or worked in is not repeated. */
+static bool got_debug_files(struct engine *en, struct job *job)
+{
+	const struct trial *t = &job->trial;
+
+	return debug_files_review(&t->res, &en->reporter) && !verdict_by_host(&t->res) && !t->cfg.gdb &&
+	       !t->res.exec_ran && job->debug_restarts++ < 2;
+}
+
 bool restart_prepare(struct engine *en, const struct source *source, struct job *job)
 {
 	struct run_config *cfg = &job->trial.cfg;
@@ -134,7 +144,7 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 	} else if (res->again) {
 		learn_site(en, job, resampled, !source->aside);
 	} else if (raise_shared_limit(en, &job->trial) || patience_throttles(job) ||
-		   (!run_wants_restart(res) && patience_repeats(job))) {
+		   (!run_wants_restart(res) && (patience_repeats(job) || got_debug_files(en, job)))) {
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else if (res->needs_copies) { /* it writes a hard link that a reader has mapped */
 		cfg->maps_linked_files = false;

@@ -56,6 +56,7 @@ const struct result_field result_fields[] = {
 	{BUFFER(threads)},
 	{BUFFER(ticks)},
 	{BUFFER(tick_location)},
+	{BUFFER(missing_debug_files)},
 	{BUFFER(turns)},
 	{BUFFER(hook_code)},
 	{0},

@@ -260,6 +260,7 @@ struct run_result {
 	struct buf hook_code;    /* JSON: run_config.hook_code for a replay, or empty; owned */
 	struct buf ticks;        /* see run/ticks.h; owned */
 	struct buf tick_location; /* the innermost frames at a tick that is both first_tick and last_tick; owned */
+	struct buf missing_debug_files; /* see debug_frames_report(); owned */
 	struct buf turns;        /* see run/result/turns.h; owned */
 	bool test_was_read;      /* a guest has read run_config.test or .test_order */
 	struct buf stores;       /* a struct store_profile, or empty; owned */

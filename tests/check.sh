@@ -164,6 +164,7 @@ export SIMRUN
 # The suites read this to skip what needs namespaces. It also keeps simrun from mentioning its choice in every output.
 ! "$SIMRUN" doctor 2>/dev/null | grep -q '^OK *sandbox *plain' || export SIMRUN_SANDBOX=plain
 unset MAKEFLAGS MAKELEVEL MFLAGS # some tests run make themselves
+unset DEBUGINFOD_URLS            # not every suite sources tests/lib/tap.sh
 jobs=${JOBS:-$(nproc)} limit=${LIMIT:-1800}
 if [ "$tier" = soak ]; then
 	jobs=${JOBS:-1} limit=${LIMIT:-0}

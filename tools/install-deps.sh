@@ -28,7 +28,7 @@ test=(libcmocka-dev ca-certificates git curl procps iproute2 bsdextrautils bsdut
 	python3-pip python3-setuptools python3-wheel python3-yaml python3-pytest python3-pytest-xdist
 	g++ clang libclang-rt-@clang@-dev gdb golang-go default-jdk-headless nodejs rustc tshark jq tzdata shellcheck mandoc
 	bash-completion zsh fish redis-server redis-tools)
-ci=(lintian pkg-config
+ci=(lintian pkg-config dwz mold libdebuginfod1
 	etcd-server etcd-client nats-server memcached nginx-light mosquitto mosquitto-clients postgresql postgresql-client
 	libzookeeper-java slurm-wlm munge chromium expect tmux libpython@python3@-testsuite
 	lcov cmake libgtest-dev python3-coverage python3-jsonschema

@@ -5,6 +5,8 @@
 #include "base/env.h"
 #include "base/mem.h"
 #include "binary/code/code_cache.h"
+#include "binary/code/debug_frames.h"
+#include "binary/debug_file.h"
 #include "netsim/net.h"
 #include "tracer/core/vtime.h"
 #include "tracer/core/layout.h"
@@ -522,6 +524,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 	s->listener = -1;
 	if (cfg->inventory_of)
 		return inventory_take(s, e);
+	debug_search.call_on_host = view_call_on_host;
 	branch_init(s);
 	patch_init(s);
 	patch_traps_init(s, &trap_handlers);
@@ -571,6 +574,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 		switches_report(s, &res->details);
 	switches_clear(s);
 	places_clear(s);
+	debug_frames_report(&s->code_cache, &res->missing_debug_files);
 	code_cache_clear(&s->code_cache);
 	points_clear(s);
 	res->checker_us = cpu_us(RUSAGE_SELF) - res->supervisor_us;

@@ -2,8 +2,10 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
+#include "base/text.h"
 #include "base/tmpdir.h"
 #include "adapters/gdb/server.h"
+#include "binary/debug_file.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -67,13 +69,24 @@ static char *gdb_command(const struct server *sv, const struct listener *l)
 	const char *own = getenv("GDB");
 	const char *command = own && *own ? own : "gdb";
 	int program = (int)strcspn(command, " ");
+	struct buf line = {0}, dirs = {0};
 
 	/* Code is read from its files, because simrun patches it in memory. gdb loads no scripts for "target:" files.
 	 */
-	return xasprintf("exec %.*s -q -iex 'set debuginfod enabled off' -iex 'set remotetimeout 3600' "
-			 "-iex 'set trust-readonly-sections on' -iex 'set sysroot %s' "
-			 "-ex 'target remote /proc/self/fd/%d'%s",
-			 program, command, sv->host_files ? "/" : "target:", l->name, command + program);
+	buf_addf(&line,
+		 "exec %.*s -q -iex 'set debuginfod enabled %s' -iex 'set remotetimeout 3600' "
+		 "-iex 'set trust-readonly-sections on' -iex 'set sysroot %s'",
+		 program, command, *(getenv("DEBUGINFOD_URLS") ?: "") ? "on" : "off", sv->host_files ? "/" : "target:");
+	buf_adds(&dirs, "set debug-file-directory " SYSTEM_DEBUG_DIR);
+	for (size_t i = 0; i < debug_search.dirs.n; i++)
+		buf_addf(&dirs, ":%s", debug_search.dirs.v[i]);
+	if (debug_search.dirs.n) {
+		buf_adds(&line, " -iex ");
+		shell_quote(&line, dirs.data);
+	}
+	buf_addf(&line, " -ex 'target remote /proc/self/fd/%d'%s", l->name, command + program);
+	buf_clear(&dirs);
+	return line.data;
 }
 
 /* In its own process group, gdb gets Ctrl-C and the command does not. */

@@ -18,7 +18,7 @@ bool code_map_open(struct code_map *m, const char *path)
 	return true;
 }
 
-void code_map_close(struct code_map *m)
+static void close_one(struct code_map *m)
 {
 	if (m->lines_opened)
 		lines_close(&m->lines);
@@ -34,6 +34,15 @@ void code_map_close(struct code_map *m)
 	free(m->far_targets);
 	free(m->path);
 	*m = (struct code_map){0};
+}
+
+void code_map_close(struct code_map *m)
+{
+	if (m->debug)
+		close_one(m->debug);
+	free(m->debug);
+	debug_file_close(&m->debug_file);
+	close_one(m);
 }
 
 struct memo_digest code_map_digest(const struct code_map *m)
@@ -148,10 +157,29 @@ const char *code_map_alias(struct code_map *m, const struct code_function *f, si
 
 struct lines *code_map_lines(struct code_map *m)
 {
-	if (!m->lines_opened)
+	if (!m->lines_opened && m->program)
+		lines_open_separate(&m->lines, m->symbols.file.elf, m->program->debug_file.shared.file.elf);
+	else if (!m->lines_opened)
 		lines_open(&m->lines, m->path);
 	m->lines_opened = true;
 	return &m->lines;
+}
+
+struct code_map *code_map_debug(struct code_map *m)
+{
+	struct debug_file *d = &m->debug_file;
+
+	if (m->debug_sought || code_map_lines(m)->dwarf)
+		return m->debug ?: m;
+	m->debug_sought = true;
+	debug_file_find(d, m->path, &m->symbols.file);
+	if (!d->path)
+		return m;
+	m->debug_digest = memo_identify_file(d->path, &d->main.image.st, d->main.image.data, d->main.image.size);
+	m->debug = xnew(struct code_map);
+	*m->debug = (struct code_map){.path = xstrdup(m->path), .symbols = d->main, .program = m};
+	d->main = (struct symbols){0};
+	return m->debug;
 }
 
 bool code_map_line(struct code_map *m, uint64_t address, const char **source, int *line)

@@ -8,6 +8,7 @@
 
 #include "base/map.h"
 #include "binary/code/go_table.h"
+#include "binary/debug_file.h"
 #include "binary/functions.h"
 #include "binary/lines.h"
 #include "binary/memo.h"
@@ -30,6 +31,11 @@ struct code_map {
 	bool rust_units_read;
 	unsigned char *far_targets; /* code_scan.c */
 	uint64_t far_base;
+	bool debug_sought; /* these four: code_map_debug() */
+	struct debug_file debug_file;
+	struct memo_digest debug_digest;
+	struct code_map *debug;
+	const struct code_map *program; /* in a result of code_map_debug(): its argument */
 };
 
 enum { INLINED_MAX = 32 };
@@ -73,6 +79,11 @@ bool code_map_line(struct code_map *m, uint64_t address, const char **source, in
 bool code_map_has_lines(struct code_map *m);
 /* The debug information, opened on first use. */
 struct lines *code_map_lines(struct code_map *m);
+/*
+ * The symbols and lines of the separate debug file, as a map without code that lives as long as `m`. It is `m` if that
+ * has no such file, or needs none. binary/debug_file.h limits its use.
+ */
+struct code_map *code_map_debug(struct code_map *m);
 /* As lines_inlined(), also for Go. The result lives as long as `m`. */
 const struct inlined_calls *code_map_inlined(struct code_map *m, uint64_t address);
 /* The symbol of the variable that holds the address, and the address's offset in it. NULL if there is none. */

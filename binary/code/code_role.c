@@ -173,6 +173,11 @@ bool code_of_system(const char *path)
 	return has_prefix("/lib/ /lib64/ /usr/lib/ /usr/lib64/ ", path);
 }
 
+bool code_of_distribution(const char *path)
+{
+	return code_of_system(path) || has_prefix("/bin/ /sbin/ /usr/bin/ /usr/sbin/ /usr/libexec/ ", path);
+}
+
 bool code_own_file(const char *path)
 {
 	const char *name = strrchr(path, '/');

@@ -27,6 +27,8 @@ bool code_own_in_go(const char *function, const char *source);
 bool code_own_in_native(const char *function, const char *source);
 /* Whether a file is in the system's directories of libraries. */
 bool code_of_system(const char *path);
+/* The same, or one of the system's programs. */
+bool code_of_distribution(const char *path);
 /* False for a shared library in those directories, and for those of a JVM and of Python's standard library. */
 bool code_own_file(const char *path);
 

@@ -54,7 +54,7 @@ static bool is_own(const struct scan *s, const struct line_row *row, const char 
 	const char *function = row->at.function;
 
 	if (!function)
-		return code_own_in_native(NULL, path) && !package_in_native(s->m, row->address, path);
+		return code_own_in_native(NULL, path) && !package_in_native(s->m->debug ?: s->m, row->address, path);
 	return !map_get(&s->foreign_folders, folder_key(path)) && code_own_in_go(function, path) &&
 	       !package_in_go(s->m, function, path);
 }
@@ -225,7 +225,7 @@ void line_scan(struct code_map *m, source_locator *locate, struct line_scan *out
 	if (m->go.n)
 		add_go_rows(&s);
 	else
-		lines_each(code_map_lines(m), add_row, &s);
+		lines_each(code_map_lines(code_of_distribution(m->path) ? m : code_map_debug(m)), add_row, &s);
 	if (s.nrows)
 		qsort(s.rows, s.nrows, sizeof *s.rows, by_address);
 	for (const struct row *row = s.rows; row < s.rows + s.nrows;)

@@ -88,6 +88,8 @@ void stack_add(struct stack *s, struct code_map *m, uint64_t address, uint64_t p
 		*f = (struct stack_frame){.address = address,
 					  .offset = address - start,
 					  .pc = pc,
+					  .map = m,
+					  .returns = returns,
 					  .inlined = i + 1 < n,
 					  .is_go = go_index < m->go.n};
 		name_frame(f, m, &calls.v[i]);

@@ -29,6 +29,9 @@ struct stack_frame {
 	bool is_go;
 	bool managed; /* of Java, Python or JavaScript: it has a function, but no file and no address */
 	bool in_node_modules;
+	/* For debug_frames.h. JSON does not keep them. */
+	struct code_map *map;
+	bool returns, in_interpreter;
 };
 
 /* The innermost frame is first. All zero is the empty stack. */

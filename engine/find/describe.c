@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
+#include "engine/find/debug_files.h"
 #include "run/result/fault_sentence.h"
 #include "run/result/symptom/example.h"
 #include "run/result/symptom/symptom.h"
@@ -192,7 +193,7 @@ void find_heading(const struct failure *f, bool as_stored, struct buf *out)
 {
 	if (!as_stored && add_example(f->symptom, NULL, out))
 		return;
-	if (needs_class(f))
+	if (needs_class(f) && (as_stored || !strstr(json_text_at(f->symptom, "heading"), verdict_class_name(f->cls))))
 		buf_addf(out, "%s: ", verdict_class_name(f->cls));
 	if (*f->node && strcmp(f->node, "driver") != 0 && !strstr(f->text, f->node)) {
 		printable_add(out, f->node, strlen(f->node));
@@ -304,6 +305,21 @@ static void add_retry_hint(const char *dir, struct find_lines *out)
 	find_lines_add(out, ROLE_HINT, RANK_ALWAYS,
 		       "if a library sent the request and your code cannot catch the error, the bug is the library's");
 	free(line);
+}
+
+/* The heading of a crash or deadlock has no frame at all if its stacks have no names. */
+static void add_lines_hint(const struct find_record *f, struct find_lines *out)
+{
+	const struct failure *failure = &f->failure;
+	const bool lacks_frame = !*failure_location(failure) &&
+				 (failure->cls == CLASS_CRASH ||
+				  (failure->cls == CLASS_DEADLOCK && !json_object_get(failure->symptom, "heading")));
+	json_t *result = lacks_frame ? load(f->dir, "result.json") : NULL;
+	char *details = json_dumps(json_object_get(result, "details"), 0);
+
+	debug_files_hint(f, details ?: "", out);
+	free(details);
+	json_decref(result);
 }
 
 bool find_lacks_retry(const char *dir)
@@ -418,6 +434,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	conversation_lines(&messages, out);
 	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) /* no retry would remove a violation */
 		add_retry_hint(f->dir, out);
+	add_lines_hint(f, out);
 	add_next_steps(f->dir,
 		       busiest ?: find_suspect(f, &(struct evidence_of_find){run, &plan, events, messages.last_server}),
 		       out);

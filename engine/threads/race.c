@@ -82,6 +82,11 @@ static bool same_function(const struct stack_frame *a, const struct stack_frame 
 
 /* ---- sentences ---- */
 
+const json_t *race_shown_hold(const json_t *hold)
+{
+	return json_object_get(hold, "with_debug_files") ?: hold;
+}
+
 static void add_actor(const json_t *event, struct buf *out)
 {
 	const char *kind = json_number_at(event, "goroutine") ? "goroutine" : "thread";
@@ -457,7 +462,7 @@ static void add_ticks(json_t *holds, struct causes *out)
 	for (size_t i = 0; i < json_array_size(holds); i++) {
 		struct parked p;
 
-		read_parked(&p, json_array_get(holds, i));
+		read_parked(&p, race_shown_hold(json_array_get(holds, i)));
 		say_tick(cause, &p);
 		clear_parked(&p);
 	}
@@ -484,10 +489,12 @@ void race_add_cause(const json_t *threads, struct causes *out)
 		struct parked p;
 		bool conflicts;
 
-		read_parked(&p, json_array_get(holds, i));
+		read_parked(&p, race_shown_hold(json_array_get(holds, i)));
 		say_hold(cause, &p);
 		race_say_creator(cause, p.hold.json);
 		conflicts = say_others(cause, &p);
+		clear_parked(&p);
+		read_parked(&p, json_array_get(holds, i));
 		if (!i || (conflicts && !has_conflict))
 			set_sides(cause->details, &p);
 		add_variables(json_object_get(cause->details, "variables"), &p);

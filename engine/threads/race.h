@@ -19,5 +19,7 @@ void race_add_cause(const json_t *threads, struct causes *out);
 void race_say_creator(struct cause *cause, const json_t *hold);
 /* Whether the cause is a race with a known other side. */
 bool race_has_conflict(const struct cause *cause);
+/* The hold as sentences describe it. Keys and remedies must not depend on debug files, so they use `hold` itself. */
+const json_t *race_shown_hold(const json_t *hold);
 
 #endif

@@ -13,6 +13,7 @@
  *              member "after" of a stall's entry in "switches", its hold has the "syscall" and the "syscall_pass".
  *     delays   "waits": switches that repeat the longest delays by the scheduling policy. "preemptions": the last
  *              instructions at which -preempt parked a thread, each with a "stack" and, unless generated, a "place".
+ *              A hold has a copy, "with_debug_files", if separate debug files say more about it.
  *              "delayed_call": the "thread" and "stack" of the first syscall that a slow disk delayed.
  */
 #ifndef RUN_THREADS_RESULT_H

@@ -112,7 +112,7 @@ static const json_t *hold_of(struct stall stall, const json_t *threads)
 		return json_object_get(threads, "delayed_call");
 	for (size_t i = 0; i < json_array_size(holds); i++)
 		if (json_integer_value(json_object_get(json_array_get(holds, i), "switch")) == (json_int_t)stall.index)
-			return json_array_get(holds, i);
+			return race_shown_hold(json_array_get(holds, i));
 	return NULL;
 }
 

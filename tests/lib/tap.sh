@@ -4,6 +4,7 @@ tap_n=0
 tap_failed=0
 tap_names= # a line each
 tap_since=$SECONDS
+unset DEBUGINFOD_URLS # simrun and gdb would ask those servers
 
 # What took long is said, so that a slow test is found in its log.
 tap_took() {

@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "binary/code/debug_frames.h"
 #include "run/result/symptom/printed.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/coroutines.h"
@@ -261,6 +262,7 @@ void blocked_add_javascript(struct sim *s, struct blocked *all)
 		struct stack frames = {0};
 		const char *gap;
 
+		stack_use_debug_files(&all->v[i].stack);
 		if (all->v[i].off_thread || !v8_is_node(s, thread_task(th)))
 			continue;
 		gap = th->tid == th->proc->pid ? add_awaits(s, th, all) : NULL;

@@ -35,7 +35,8 @@ struct blocked {
 void blocked_collect(struct sim *s, const struct proc *only, struct blocked *out);
 /*
  * For Node.js, adds the chains of awaits and the threads' JavaScript frames, and marks idle threads. Call it only after
- * the verdict and the symptom are known: stored runs and pin files are compared by those.
+ * the verdict and the symptom are known: stored runs and pin files are compared by those. For the same reason,
+ * it is here that native stacks get the frames of separate debug files.
  */
 void blocked_add_javascript(struct sim *s, struct blocked *all);
 /* The part of `all` that belongs to one process. They must have been collected one process at a time. */

@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "binary/code/debug_frames.h"
 #include "kernel/futex.h"
 #include "netsim/sock.h"
 #include "run/result/symptom/printed.h"
@@ -488,7 +489,7 @@ static struct symptom *describe(const char *lead, struct stack_frame *frames, si
 	return symptom;
 }
 
-struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct blocked_thread *blocked, size_t n)
+static struct symptom *symptom_of(struct sim *s, const char *lead, const struct blocked_thread *blocked, size_t n)
 {
 	struct stack_frame *frames = xnewn(struct stack_frame, n + 1);
 	size_t *holder = xnewn(size_t, n + 1), count = 0;
@@ -510,5 +511,21 @@ struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct b
 	symptom = count ? describe(lead, frames, count) : NULL;
 	free(holder);
 	free(frames);
+	return symptom;
+}
+
+struct symptom *deadlock_symptom(struct sim *s, const char *lead, struct blocked_thread *blocked, size_t n)
+{
+	struct symptom *symptom = symptom_of(s, lead, blocked, n), *shown;
+	bool has_more = false;
+
+	for (size_t i = 0; i < n; i++)
+		has_more |= stack_use_debug_files(&blocked[i].stack);
+	shown = has_more ? symptom_of(s, lead, blocked, n) : NULL;
+	if (shown && !symptom)
+		symptom = xmemdup(&(struct symptom){.source = SYMPTOM_VERDICT}, sizeof *symptom);
+	if (shown)
+		symptom_show_as(symptom, *shown);
+	free(shown);
 	return symptom;
 }

@@ -30,8 +30,9 @@ struct symptom;
 enum doubt { SECOND_LOCK, SECOND_OR_SESSION_LOCK };
 
 /* A new symptom whose message begins with `lead`, or NULL if no thread is blocked in a named function of a program's
- * own code. */
-struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct blocked_thread *blocked, size_t n);
+ * own code. If only separate debug files name one, it is a SYMPTOM_VERDICT with nothing but a heading. The stacks
+ * keep the frames of those files. */
+struct symptom *deadlock_symptom(struct sim *s, const char *lead, struct blocked_thread *blocked, size_t n);
 /* Whether it waits for a lock in a program's own code, which an idle thread does not. */
 bool deadlock_wants_lock(struct sim *s, const struct blocked_thread *b);
 /* NOT_IDLE if some thread waits for a lock, other than as an idle worker of a pool. Sets *waiter, unless it is NULL. */

@@ -2,6 +2,7 @@
 #include "tracer/debug/report.h"
 
 #include "base/mem.h"
+#include "binary/code/debug_frames.h"
 #include "tracer/core/notify.h"
 #include "tracer/debug/deadlock.h"
 #include "tracer/debug/idle.h"
@@ -57,16 +58,28 @@ bool report_stop_thread(struct sim *s, struct task *t)
 	return true;
 }
 
-void report_backtrace(struct sim *s, struct task *t, struct buf *out)
+static void add_backtrace(struct sim *s, struct task *t, bool debug_files, struct buf *out)
 {
 	struct stack stack = {0};
 
 	if (report_stop_thread(s, t))
 		thread_stack(s, t, &stack);
+	if (debug_files && !s->cfg->brief_stacks)
+		stack_use_all_debug_files(&stack);
 	if (stack.goroutine)
 		buf_addf(out, "    goroutine %llu\n", (unsigned long long)stack.goroutine);
 	stack_long(&stack, DEPTH, out);
 	stack_clear(&stack);
+}
+
+void report_backtrace(struct sim *s, struct task *t, struct buf *out)
+{
+	add_backtrace(s, t, true, out);
+}
+
+void report_traced_backtrace(struct sim *s, struct task *t, struct buf *out)
+{
+	add_backtrace(s, t, false, out);
 }
 
 /* The number of goroutines in [from, to) of the list that stand where `b` does. */

@@ -6,6 +6,7 @@
 #include "base/parse/json_get.h"
 #include "binary/code/code_map.h"
 #include "binary/code/code_role.h"
+#include "binary/code/debug_frames.h"
 #include "run/config/switch_spec.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
@@ -392,8 +393,10 @@ void raw_stack_symbolise(const struct raw_stack *raw, struct stack *out)
 		size_t added = out->n;
 
 		stack_add(out, raw->v[i].file, raw->v[i].address, raw->v[i].pc, raw->v[i].returns);
-		for (; file && file == raw->interpreter && added < out->n; added++)
+		for (; file && file == raw->interpreter && added < out->n; added++) {
 			out->v[added].own = false;
+			out->v[added].in_interpreter = true;
+		}
 	}
 	for (size_t i = 0; i < raw->managed.n; i++) {
 		const struct stack_frame *f = &raw->managed.v[i];
@@ -403,16 +406,18 @@ void raw_stack_symbolise(const struct raw_stack *raw, struct stack *out)
 	}
 }
 
-bool raw_stack_name_member(const struct raw_stack *raw, uint64_t address, struct buf *out)
+bool raw_stack_name_member(const struct raw_stack *raw, uint64_t address, bool debug_files, struct buf *out)
 {
 	for (size_t i = 0; i < MIN(raw->n, (size_t)NAMING_FRAMES); i++) {
 		const struct code_address *at = &raw->v[i];
+		struct code_map *m =
+			debug_files && at->file && code_own_file(at->file->path) ? code_map_debug(at->file) : at->file;
 		struct frame_values values = at->values;
 
 		values.stack = raw->memory;
 		values.stack_at = raw->memory_at;
 		values.stack_size = raw->memory_size;
-		if (at->file && member_name(code_map_lines(at->file), at->address - at->returns, &values, address, out))
+		if (m && member_name(code_map_lines(m), at->address - at->returns, &values, address, out))
 			return true;
 	}
 	return false;
@@ -450,6 +455,7 @@ void thread_stack_for_report(struct sim *s, struct task *t, struct stack *out)
 {
 	if (!thread_javascript_stack(s, t, out) || !out->n)
 		thread_stack(s, t, out);
+	stack_use_debug_files(out);
 }
 
 /* A goroutine that has not started continues at the entry of a function, which is no return address. */

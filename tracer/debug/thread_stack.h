@@ -38,7 +38,7 @@ void goroutine_stack(struct sim *s, const struct task *t, const struct goroutine
 /* Appends the thread's JavaScript frames, which thread_stack() lacks (see v8/frames.h). False: it is in no known
  * Node.js. */
 bool thread_javascript_stack(struct sim *s, struct task *t, struct stack *out);
-/* Fills an empty stack with those frames if the thread has any, and else as thread_stack() does. */
+/* Fills an empty stack with those frames if the thread has any, and else as thread_stack(), with debug files. */
 void thread_stack_for_report(struct sim *s, struct task *t, struct stack *out);
 
 /*
@@ -51,7 +51,7 @@ void raw_stack_of_goroutine(struct sim *s, const struct task *t, const struct go
 void raw_stack_leave_vdso(struct sim *s, const struct task *t, struct raw_stack *raw);
 void raw_stack_symbolise(const struct raw_stack *raw, struct stack *out);
 /* As member_name(), with the variables of the innermost frames. */
-bool raw_stack_name_member(const struct raw_stack *raw, uint64_t address, struct buf *out);
+bool raw_stack_name_member(const struct raw_stack *raw, uint64_t address, bool debug_files, struct buf *out);
 void raw_stack_clear(struct raw_stack *raw);
 
 #endif

@@ -3,6 +3,7 @@
 #include "base/array.h"
 #include "base/line_template.h"
 #include "base/mem.h"
+#include "binary/code/debug_frames.h"
 #include "netsim/net.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/symptom/printed.h"
@@ -165,6 +166,7 @@ char *sender_location(struct sim *s, struct senders *all, const struct node *fro
 	is_javascript = thread_javascript_stack(s, t, &stack);
 	if (!is_javascript)
 		thread_stack(s, t, &stack);
+	stack_use_debug_files(&stack);
 	if (is_javascript)
 		stack_javascript_lines(&stack, &location);
 	else if (has_function(&stack, "net/http.(*persistConn).writeLoop"))

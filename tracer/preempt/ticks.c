@@ -1,6 +1,7 @@
 #include "tracer/preempt/ticks.h"
 
 #include "arch/syscall.h"
+#include "binary/code/debug_frames.h"
 #include "kernel/wall.h"
 #include "run/after_loading.h"
 #include "run/result/tick_id.h"
@@ -156,6 +157,7 @@ static void note_location(struct sim *s, struct task *t)
 	raw_stack_take(s, t, &raw);
 	raw_stack_leave_vdso(s, t, &raw);
 	raw_stack_symbolise(&raw, &stack);
+	stack_use_debug_files(&stack);
 	if (stack_first_own(&stack) && stack_first_own(&stack)->line) /* else it is probably an engine such as V8 */
 		stack_short(&stack, FRAMES_SHOWN, &s->res->tick_location);
 	raw_stack_clear(&raw);

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "binary/code/code_map.h"
+#include "binary/code/debug_frames.h"
 #include "binary/code/stack.h"
 #include "run/result/symptom/formats.h"
 #include "tracer/core/call.h"
@@ -173,12 +174,24 @@ static void quote_recent(const struct proc *p, struct symptom *symptom)
 	printed_clear(&recent);
 }
 
-void last_words_signal(struct sim *s, struct proc *p, int sig, const struct stack *stack)
+static struct symptom with_frame(struct symptom symptom, const struct stack *stack)
 {
 	const struct stack_frame *frame = stack_first_own(stack);
+	struct buf name = {0};
+
+	if (frame) {
+		stack_frame_name(frame, &name);
+		symptom_set_frame(&symptom, frame->function ? name.data : "", frame->source ? frame->source : "", "");
+		symptom.line = frame->source ? (unsigned)frame->line : 0;
+		buf_clear(&name);
+	}
+	return symptom;
+}
+
+void last_words_signal(struct sim *s, struct proc *p, int sig, struct stack *stack)
+{
 	struct symptom symptom;
 	struct printed text;
-	struct buf name = {0};
 
 	printed_split(&text, proc_host(p)->stderr_text.data, proc_host(p)->stderr_text.len);
 	if (sig != SIGABRT || !formats_last_report(&text, ABORT_REPORT_LINES, &symptom) || symptom.handled) {
@@ -191,11 +204,10 @@ void last_words_signal(struct sim *s, struct proc *p, int sig, const struct stac
 		}
 	}
 	printed_clear(&text);
-	if (frame && !*symptom.file) {
-		stack_frame_name(frame, &name);
-		symptom_set_frame(&symptom, frame->function ? name.data : "", frame->source ? frame->source : "", "");
-		symptom.line = frame->source ? (unsigned)frame->line : 0;
-		buf_clear(&name);
+	if (!*symptom.file) {
+		symptom = with_frame(symptom, stack);
+		if (stack_use_debug_files(stack))
+			symptom_show_as(&symptom, with_frame(symptom, stack));
 	}
 	note_failure(s, p, sig, &symptom);
 }

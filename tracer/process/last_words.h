@@ -32,7 +32,7 @@ void last_words_write(struct call *c, const struct file *f, const char *data, si
 void last_words_exec(struct sim *s, struct proc *p);
 void last_words_listen(struct sim *s, struct proc *p);
 /* The process is about to die of a signal that it has caused itself. */
-void last_words_signal(struct sim *s, struct proc *p, int sig, const struct stack *stack);
+void last_words_signal(struct sim *s, struct proc *p, int sig, struct stack *stack);
 /* The process has ended. Returns the uncaught panic or exception with which its node has thereby crashed, or NULL. */
 const struct symptom *last_words_exit(struct sim *s, struct proc *p);
 

@@ -56,7 +56,7 @@ void guest_crashed(struct sim *s, struct task *t, int sig, uint64_t addr)
 	struct buf where = {0}, text = {0};
 	struct stack stack = {0};
 
-	report_backtrace(s, t, &where);
+	report_traced_backtrace(s, t, &where);
 	if (!s->finished && !is_visitor(p)) {
 		thread_stack(s, t, &stack);
 		last_words_signal(s, p, sig, &stack);
@@ -68,7 +68,7 @@ void guest_crashed(struct sim *s, struct task *t, int sig, uint64_t addr)
 	if ((n->index && !is_visitor(p)) || p == s->driver) {
 		sim_blame(s, n, "");
 		sim_verdict(s, CLASS_CRASH, "%s", text.data);
-		buf_add(&s->res->details, where.data, where.len);
+		report_backtrace(s, t, &s->res->details);
 	} else {
 		sim_event(s, p, "%s\n%s", text.data, where.data ? where.data : "");
 	}

@@ -248,9 +248,10 @@ static bool add_specific(struct choice *c)
 	case CLASS_HANG:
 		if (add_dead_node(c))
 			return true;
-		if (c->sim->deadlock)
-			add(c, c->sim->deadlock);
-		return c->sim->deadlock != NULL;
+		if (!c->sim->deadlock || c->sim->deadlock->source == SYMPTOM_VERDICT)
+			return false;
+		add(c, c->sim->deadlock);
+		return true;
 	case CLASS_IDLE:
 	case CLASS_LIVENESS:
 	case CLASS_LINEARIZABILITY: /* a lost write that the history does not show */
@@ -272,6 +273,8 @@ static void add_last_resort(struct choice *c)
 		SYMPTOM_SET(symptom.key, "deadlock");
 	else if (!*r->last_line && *r->group)
 		key_by_program(c, &symptom, c->blamed, r->group);
+	if (c->sim->deadlock && (r->cls == CLASS_DEADLOCK || r->cls == CLASS_HANG))
+		symptom.shown = c->sim->deadlock->shown;
 	if (r->cls == CLASS_EXIT)
 		formats_error_of_runner(&c->output, &symptom);
 	quote_output(c, &symptom);

@@ -3,6 +3,7 @@
  * in place of the random decisions. Nothing is patched, so the run keeps its hash.
  */
 #include "base/mem.h"
+#include "binary/code/debug_frames.h"
 #include "tracer/debug/places.h"
 #include "tracer/debug/thread_stack.h"
 #include "tracer/switches/state.h"
@@ -112,6 +113,7 @@ static json_t *delayed_call_json(const struct delays *d)
 	json_t *j;
 
 	raw_stack_symbolise(&d->disk_stack, &stack);
+	stack_use_debug_files(&stack);
 	j = json_pack("{s:i,s:I,s:o}", "thread", d->disk_thread, "goroutine", (json_int_t)stack.goroutine, "stack",
 		      stack_to_json(&stack));
 	stack_clear(&stack);
@@ -133,6 +135,7 @@ static json_t *preemption_json(const struct preemption *p)
 	struct code_function f;
 
 	raw_stack_symbolise(&p->stack, &stack);
+	stack_use_debug_files(&stack);
 	json_object_set_new(j, "stack", stack_to_json(&stack));
 	if (p->file && code_map_find(p->file->map, p->stack.v->address, &f))
 		json_object_set_new(j, "place", locate_json(p->file, p->stack.v->address, &body));

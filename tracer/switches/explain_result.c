@@ -1,5 +1,7 @@
 /* Chooses the conflicts that explain a hold, and writes them as JSON (engine/threads/result.h). */
 #include "base/mem.h"
+#include "binary/code/code_role.h"
+#include "binary/code/debug_frames.h"
 #include "binary/demangle.h"
 #include "run/config/json_text.h"
 #include "tracer/hooks/state.h"
@@ -153,24 +155,28 @@ static void set_text(json_t *j, const char *name, const char *text)
 		json_object_set_new(j, name, json_bytes(text, strlen(text)));
 }
 
-static bool name_member(const struct seen_access *a, struct buf *out)
+static bool name_member(const struct seen_access *a, bool debug_files, struct buf *out)
 {
-	return a->stack && raw_stack_name_member(a->stack, a->operand.address, out);
+	return a->stack && raw_stack_name_member(a->stack, a->operand.address, debug_files, out);
 }
 
 /* Both accesses get one name: the symbol, unless the memory has none or is in the middle of the variable. */
-static json_t *variable_json(const struct pair *p)
+static json_t *variable_json(const struct pair *p, bool debug_files)
 {
 	const struct seen_access *a = p->own;
 	uint64_t offset = 0;
-	const char *symbol = a->data_file ? code_map_variable(a->data_file->map, a->data_address, &offset) : NULL;
+	struct code_map *m = a->data_file ? a->data_file->map : NULL;
+	const char *symbol = m ? code_map_variable(debug_files && code_own_file(m->path) ? code_map_debug(m) : m,
+						   a->data_address, &offset)
+			       : NULL;
 	char *plain = symbol ? demangle(symbol) : NULL;
 	json_t *j = json_object();
 	struct buf member = {0};
 
 	if (a->hooked) {
 		set_text(j, "variable", a->operand.name ? a->operand.name : p->other->operand.name);
-	} else if ((!symbol || offset) && (name_member(p->own, &member) || name_member(p->other, &member))) {
+	} else if ((!symbol || offset) &&
+		   (name_member(p->own, debug_files, &member) || name_member(p->other, debug_files, &member))) {
 		set_text(j, "variable", member.data);
 	} else if (symbol) {
 		set_text(j, "variable", plain ? plain : symbol);
@@ -181,12 +187,14 @@ static json_t *variable_json(const struct pair *p)
 	return j;
 }
 
-static json_t *access_json(const struct seen_access *a, json_t *variable)
+static json_t *access_json(const struct seen_access *a, json_t *variable, bool debug_files)
 {
 	struct stack stack = {0};
 	json_t *j;
 
 	frames_of(a, &stack);
+	if (debug_files)
+		stack_use_debug_files(&stack);
 	j = json_pack("{s:i,s:I,s:s,s:I,s:o}", "thread", a->thread, "goroutine", (json_int_t)a->goroutine, "verb",
 		      verb_of(a, &stack), "address", (json_int_t)a->operand.address, "stack", stack_to_json(&stack));
 	json_object_update(j, variable);
@@ -194,27 +202,27 @@ static json_t *access_json(const struct seen_access *a, json_t *variable)
 	return j;
 }
 
-static void set_pair(json_t *j, const char *name, const struct pair *p)
+static void set_pair(json_t *j, const char *name, const struct pair *p, bool debug_files)
 {
-	json_t *variable = p->own ? variable_json(p) : NULL;
+	json_t *variable = p->own ? variable_json(p, debug_files) : NULL;
 
 	if (variable)
 		json_object_set_new(j, name,
-				    json_pack("{s:o,s:o}", "own", access_json(p->own, variable), "other",
-					      access_json(p->other, variable)));
+				    json_pack("{s:o,s:o}", "own", access_json(p->own, variable, debug_files), "other",
+					      access_json(p->other, variable, debug_files)));
 	json_decref(variable);
 }
 
 /* A side that is much less likely than the other would only distract. */
-static void set_conflicts(json_t *j, const struct hold *h)
+static void set_conflicts(json_t *j, const struct hold *h, bool debug_files)
 {
 	enum { MARGIN = 16 };
 	const struct pair before = best_pair(h, &h->before), after = best_pair(h, &h->after);
 
 	if (!after.own || before.cost <= after.cost + MARGIN)
-		set_pair(j, "before", &before);
+		set_pair(j, "before", &before, debug_files);
 	if (!before.own || after.cost <= before.cost + MARGIN)
-		set_pair(j, "after", &after);
+		set_pair(j, "after", &after, debug_files);
 }
 
 static void set_watched(json_t *j, const struct hold *h)
@@ -230,11 +238,13 @@ static void set_watched(json_t *j, const struct hold *h)
 	json_decref(other);
 }
 
-static void set_stack(json_t *j, const char *name, const struct raw_stack *raw)
+static void set_stack(json_t *j, const char *name, const struct raw_stack *raw, bool debug_files)
 {
 	struct stack stack = {0};
 
 	raw_stack_symbolise(raw, &stack);
+	if (debug_files)
+		stack_use_debug_files(&stack);
 	json_object_set_new(j, name, stack_to_json(&stack));
 	stack_clear(&stack);
 }
@@ -248,12 +258,14 @@ static void set_waiting(json_t *j, const struct hold *h)
 	json_object_set_new(j, "waiting", waiting);
 }
 
-json_t *hold_json(const struct sync_state *y, const struct hold *h)
+static json_t *describe_hold(const struct sync_state *y, const struct hold *h, bool debug_files)
 {
 	struct stack stack = {0};
 	json_t *j;
 
 	raw_stack_symbolise(&h->stack, &stack);
+	if (debug_files)
+		stack_use_debug_files(&stack);
 	j = json_pack("{s:I,s:s,s:I,s:I,s:I,s:i,s:b,s:o}", "switch", (json_int_t)(h->by - y->switches), "at",
 		      switch_at_name(h->by->spec.at), "pass", (json_int_t)h->pass, "holds", (json_int_t)h->by->holds,
 		      "hold_ns", (json_int_t)h->by->spec.hold_ns, "thread", h->thread, "incomplete", h->incomplete,
@@ -267,9 +279,9 @@ json_t *hold_json(const struct sync_state *y, const struct hold *h)
 	if (h->nwaiting)
 		set_waiting(j, h);
 	if (h->creator && !stack_first_own(&stack))
-		set_stack(j, "creator", h->creator);
+		set_stack(j, "creator", h->creator, debug_files);
 	if (h->next_stack.n || h->next_stack.managed.n)
-		set_stack(j, "next_stack", &h->next_stack);
+		set_stack(j, "next_stack", &h->next_stack, debug_files);
 	set_text(j, "syscall", h->syscall);
 	if (h->syscall)
 		json_object_set_new(j, "syscall_pass", json_integer(h->syscall_pass));
@@ -277,7 +289,17 @@ json_t *hold_json(const struct sync_state *y, const struct hold *h)
 	if (h->watched.code)
 		set_watched(j, h);
 	else
-		set_conflicts(j, h);
+		set_conflicts(j, h, debug_files);
 	stack_clear(&stack);
+	return j;
+}
+
+json_t *hold_json(const struct sync_state *y, const struct hold *h)
+{
+	json_t *j = describe_hold(y, h, false), *shown = describe_hold(y, h, true);
+
+	if (!json_equal(j, shown))
+		json_object_set(j, "with_debug_files", shown);
+	json_decref(shown);
 	return j;
 }

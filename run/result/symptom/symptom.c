@@ -83,6 +83,17 @@ void symptom_take_heading(struct symptom *s)
 	}
 }
 
+void symptom_show_as(struct symptom *s, struct symptom other)
+{
+	struct buf text = {0};
+
+	symptom_take_heading(&other);
+	symptom_text(&other, &text);
+	s->shown = (struct symptom_shown){.has_frame = true};
+	SYMPTOM_SET(s->shown.message, text.data);
+	buf_clear(&text);
+}
+
 void symptom_quote(struct symptom *s, const char *line)
 {
 	const size_t used = strlen(s->lines), room = sizeof s->lines / SYMPTOM_LINES;

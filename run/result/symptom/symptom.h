@@ -58,6 +58,8 @@ void symptom_set_frame(struct symptom *s, const char *function, const char *path
 void symptom_show_frame(struct symptom *s, const char *function, const char *path, const char *line);
 /* Continues the message in the heading alone, after `separator`. */
 void symptom_show_more(struct symptom *s, const char *separator, const char *text);
+/* Gives it the heading of `other`, but no location by which failures are compared. */
+void symptom_show_as(struct symptom *s, struct symptom other);
 /* Replaces the message and the frame by those of the heading. */
 void symptom_take_heading(struct symptom *s);
 /* Adds a line of output, unless it is blank or the symptom has SYMPTOM_LINES. */

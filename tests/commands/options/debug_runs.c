@@ -2,6 +2,7 @@
  * A log of the runs that a command starts, in simrun-debug. With SIMRUN_DEBUG_RUNS=FILE, each run appends its run.json
  * and the settings that are not recorded there, as one line. With SIMRUN_DEBUG_SLOW, each also takes over a second.
  */
+#include "binary/debug_file.h"
 #include "run/files_request.h"
 #include "engine/rundir/rundir.h"
 #include "engine/snapshots/pool.h"
@@ -29,6 +30,7 @@ static void log_run(const char *path, unsigned jobs, const struct run_config *cf
 					    cfg->observe, "keep_files",
 					    (json_int_t)(cfg->files ? cfg->files->max_bytes : 0), "gdb", cfg->gdb,
 					    "gdb_start", cfg->gdb_start));
+	json_object_set_new(j, "debug_dirs", json_integer((json_int_t)debug_search.dirs.n));
 	json_dumpf(j, log, JSON_COMPACT);
 	fputc('\n', log);
 	ENSURE(fclose(log) == 0);

@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "binary/code/debug_frames.h"
 #include "kernel/abi/syscalls.h"
 #include "tracer/debug/thread_stack.h"
 #include "tracer/fault/fault_engine.h"
@@ -49,6 +50,7 @@ void fault_hit_syscall(const struct fault *f, struct call *c, const char *what)
 		stack_javascript_lines(&stack, &source);
 	} else {
 		thread_stack(fs->s, thread_task(c->thread), &stack);
+		stack_use_debug_files(&stack);
 		stack_program_lines(&stack, &source);
 	}
 	if (source.len && !has_source(&fs->hits, source.data))

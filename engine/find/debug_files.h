@@ -1,0 +1,14 @@
+/* What a command does about the debug files that its failed runs lack: it fetches them, or says how to get them. */
+#ifndef ENGINE_FIND_DEBUG_FILES_H
+#define ENGINE_FIND_DEBUG_FILES_H
+
+#include "engine/find/record.h"
+
+struct reporter;
+
+/* Asks debuginfod for each file once, and names ignored files once. Returns whether the run would now show more. */
+bool debug_files_review(const struct run_result *res, struct reporter *r);
+/* Adds a hint if the lines, or the stacks in `details`, have an offset in a file that such a run has lacked. */
+void debug_files_hint(const struct find_record *f, const char *details, struct find_lines *lines);
+
+#endif
