@@ -35,11 +35,20 @@ static bool is_in_module(const char *function, const char *module, const char *e
 	return *function == '.' || *function == '/';
 }
 
+/* A line with "=>" follows that of a replaced module. Only a directory can begin with a dot or a slash. */
+static bool is_replaced_by_directory(const char *line, const char *end)
+{
+	const char *next = memchr(line, '\n', (size_t)(end - line));
+
+	return next && end - next > 4 && !memcmp(next, "\n=>\t", 4) && (next[4] == '.' || next[4] == '/');
+}
+
 /* The section has the lines that `go version -m` prints. Test binaries of older releases list no modules. */
 uint64_t package_in_go(const struct code_map *m, const char *function, const char *path)
 {
 	static const char mark[] = "\ndep\t";
-	size_t size = 0;
+	size_t size = 0, longest = 0;
+	uint64_t package = 0;
 	const char *info = elf_file_section(&m->symbols.file, ".go.buildinfo", &size), *tab;
 
 	if (!info || !function || !memmem(info, size, mark, strlen(mark)))
@@ -47,10 +56,12 @@ uint64_t package_in_go(const struct code_map *m, const char *function, const cha
 	for (const char *at = info, *end = info + size; (at = memmem(at, (size_t)(end - at), mark, strlen(mark)));) {
 		at += strlen(mark);
 		tab = memchr(at, '\t', (size_t)(end - at));
-		if (tab && tab + 1 < end && tab[1] == 'v' && is_in_module(function, at, tab))
-			return number_of(at, (size_t)(tab - at));
+		if (!tab || tab + 1 == end || (size_t)(tab - at) < longest || !is_in_module(function, at, tab))
+			continue;
+		longest = (size_t)(tab - at); /* modules can be nested */
+		package = tab[1] == 'v' && !is_replaced_by_directory(tab, end) ? number_of(at, longest) : 0;
 	}
-	return 0;
+	return package;
 }
 
 uint64_t package_in_native(const struct code_map *m, uint64_t address, const char *path)
