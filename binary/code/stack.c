@@ -296,6 +296,15 @@ void stack_short(const struct stack *s, unsigned max, struct buf *out)
 		add_called_packages(s, program, max, out);
 }
 
+void stack_innermost(const struct stack *s, struct buf *out)
+{
+	enum { FRAMES = 4 };
+
+	/* More addresses of a program without symbols tell nothing more. */
+	if (s->n)
+		stack_short(s, stack_location(s)->function ? FRAMES : 1, out);
+}
+
 static bool has_own_line(const struct stack_frame *f)
 {
 	return f->own && f->source && f->line;

@@ -71,6 +71,8 @@ void stack_frame_short(const struct stack_frame *f, struct buf *out);
  * The frames in node_modules that the program has called come last, each after ", via ", from the outermost on.
  */
 void stack_short(const struct stack *s, unsigned max, struct buf *out);
+/* stack_short() with enough frames to get past a library's wrappers of a syscall. */
+void stack_innermost(const struct stack *s, struct buf *out);
 /*
  * Appends the two innermost lines outside installed packages: "shop.py:13, from shop.py:20". If there are none, appends
  * the innermost line of each package.

@@ -114,15 +114,17 @@ static bool was_renamed(const json_t *op)
 void loss_add_sync(const json_t *op, struct buf *out)
 {
 	const char *name = json_text_at(op, "name"), *old = json_text_at(op, "old_name");
+	const bool in_recovery = json_flag_at(op, "before_crash");
 
 	if (has_sync(op, "too-early")) {
 		buf_adds(out, "issue the sync after the write's completion, or link it to the write");
 		return;
 	}
-	if (has_sync(op, "unfinished")) {
+	if (has_sync(op, "unfinished") && !in_recovery) {
 		buf_adds(out, "wait until the sync has succeeded");
 		return;
 	}
+	buf_adds(out, in_recovery ? "after the restart, " : "");
 	buf_adds(out, is_store(op) ? "msync " : "fsync ");
 	if (strcmp(json_text_at(op, "what"), "names") != 0) {
 		buf_addf(out, "%s%s", name, was_renamed(op) ? " before the rename" : "");
@@ -149,16 +151,13 @@ static const char *verb_of(const json_t *op)
 
 void loss_say_stack(const json_t *op, struct cause *cause)
 {
-	enum { FRAMES = 4 }; /* the first are often a library's wrappers */
 	struct stack stack = {0};
 	struct buf frames = {0};
 
 	stack_from_json(&stack, json_object_get(op, "stack"));
-	if (stack.n) {
-		/* More addresses of a program without symbols tell nothing more. */
-		stack_short(&stack, stack_location(&stack)->function ? FRAMES : 1, &frames);
+	stack_innermost(&stack, &frames);
+	if (frames.len)
 		cause_say(cause, "  %s at %s", verb_of(op), frames.data);
-	}
 	buf_clear(&frames);
 	stack_clear(&stack);
 }

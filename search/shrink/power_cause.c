@@ -63,6 +63,8 @@ static void add_to_class(const struct shrinker *s, json_t *classes, const json_t
 
 	if (!shown || is_likelier(s, op, shown)) {
 		shown = json_deep_copy(op);
+		if (!s->fewest_faults) /* the crash may not matter */
+			json_object_del(shown, "before_crash");
 		json_object_set_new(classes, json_text_at(op, "class"), shown);
 	}
 	json_object_set_new(shown, "count", json_integer(count));
@@ -340,6 +342,9 @@ static void say_operation(struct cause *cause, const char *prefix, const json_t 
 	}
 	cause_say(cause, "%s%s", prefix, text.data);
 	loss_say_stack(op, cause);
+	if (with_sync && json_flag_at(op, "before_crash"))
+		cause_say(cause, "  %s crashed before it had synced that, so its recovery must sync what it finds",
+			  json_text_at(op, "node"));
 	buf_clear(&text);
 }
 

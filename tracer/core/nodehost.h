@@ -43,6 +43,7 @@ struct nodehost {
 	uint64_t program_id; /* equal for nodes with the same executable; it outlasts the launch */
 	uint64_t command_id; /* equal if their arguments also differ only in numbers */
 	int64_t up_since_ns; /* when the present incarnation began, or its server listened again after a crash */
+	int64_t crashed_ns;  /* when an incarnation last ended without a shutdown, but not by a power loss; 0: never */
 	int64_t away_since_ns; /* a fault keeps it down or paused; 0: none does */
 	int64_t longest_outage_ns, failed_ns; /* these three are as in struct observed_node */
 	int failed_status;

@@ -57,6 +57,8 @@ static json_t *loss_json(struct disks *d, const struct disk_loss *l)
 	json_object_set_new(j, "what", json_string(kind_text(op)));
 	json_object_set_new(j, "call", json_string(op->call));
 	json_object_set_new(j, "at_ns", json_integer(op->at_ns - d->s->boot_ns));
+	if (op->at_ns <= node_host(d->s->nodes[op->owner])->crashed_ns)
+		json_object_set_new(j, "before_crash", json_true());
 	if (op->kind == DISK_NAMES) {
 		json_object_set_new(j, "path", json_bytes(op->text, strlen(op->text)));
 		if (l->fate == DISK_TORN)

@@ -445,6 +445,8 @@ void node_proc_ended(struct sim *s, struct proc *p)
 		return;
 	}
 	h->nclosing = 0;
+	if (!h->unpowered_by && (h->stopping ? WIFSIGNALED(p->exit_status) : p->exit_status != 0))
+		h->crashed_ns = s->kern.clock.now_ns;
 	if (h->stopping && !h->crashing && node_killed_by_others(n, p->exit_status))
 		h->asked = WTERMSIG(p->exit_status);
 	if (h->crashing || h->stopping) {
