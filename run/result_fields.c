@@ -51,6 +51,7 @@ const struct result_field result_fields[] = {
 	{BUFFER(host_changes)},
 	{BUFFER(stores)},
 	{BUFFER(lost)},
+	{BUFFER(failed_calls)},
 	{BUFFER(accesses)},
 	{BUFFER(inputs)},
 	{BUFFER(threads)},

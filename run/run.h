@@ -254,6 +254,7 @@ struct run_result {
 	struct buf recorded;     /* text of the calls record_from..record_to, one per line; owned */
 	struct buf disks;        /* losses of power: one JSON object a line; owned */
 	struct buf lost;         /* what losses took, where it is too much for `disks`: one JSON object a line; owned */
+	struct buf failed_calls; /* only with run_config.disk_stacks: see run/result/failed_calls.h; owned */
 	struct buf conversation; /* see run/result/conversation/conversation.h; owned */
 	struct buf links;        /* links that lost packets and the like by their nature: one JSON object a line; owned */
 	struct buf threads;      /* JSON: the passes of each switch, and the thread profile; owned */

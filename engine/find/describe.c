@@ -6,6 +6,7 @@
 #include "base/printable.h"
 #include "base/text.h"
 #include "engine/find/debug_files.h"
+#include "run/result/failed_calls.h"
 #include "run/result/fault_sentence.h"
 #include "run/result/symptom/example.h"
 #include "run/result/symptom/symptom.h"
@@ -424,7 +425,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	plan_from_dir(&plan, f->dir, &(struct err){0}); /* a run without faults has no plan */
 	if (verbose)
 		find_say_specs(out, &plan);
-	conversation_effect_lines(events, out);
+	conversation_effect_lines(events, !failed_calls_of(&f->causes), out);
 	add_output(f,
 		   (struct output_excerpt){busiest ?: failed_node(&f->failure), symptom, first_fault_ns(&plan),
 					   end_of_violation(f), programs_of(run, "workload"), shown,

@@ -125,6 +125,10 @@ int fault_param_index(const struct fault_kind *k, const char *name, size_t len);
 bool fault_kind_has(const struct fault_kind *k, const char *setting);
 /* The setting that says how long a fault lasts, or NULL. */
 const char *fault_kind_duration(const struct fault_kind *k);
+static inline bool fault_kind_gives_disk_errors(const struct fault_kind *k)
+{
+	return k->group == FAULT_DISKS && k->effects[0] == EFFECT_CALLS_FAILED;
+}
 /* The setting that can name the one node that a fault hits, or NULL. */
 const char *fault_kind_whom(const struct fault_kind *k);
 const char *fault_group_name(enum fault_group g);

@@ -52,7 +52,7 @@ static void add_time(struct buf *out, int64_t ns)
 		buf_addf(out, "%.4g %s", value, units[unit]);
 }
 
-static void add_ordinal(struct buf *out, uint64_t n)
+void sentence_add_ordinal(struct buf *out, uint64_t n)
 {
 	static const char *const endings[] = {"th", "st", "nd", "rd"};
 
@@ -127,21 +127,21 @@ static void add_occurrences(struct buf *out, struct fault_when when, uint64_t us
 		return;
 	if (when.first == when.last) {
 		buf_adds(out, " for the ");
-		add_ordinal(out, when.first);
+		sentence_add_ordinal(out, when.first);
 		buf_adds(out, " time");
 		return;
 	}
 	buf_adds(out, " every ");
 	if (when.step > 1)
-		add_ordinal(out, when.step);
+		sentence_add_ordinal(out, when.step);
 	buf_adds(out, when.step > 1 ? " time" : "time");
 	if (when.first == 1 && when.last == UINT64_MAX)
 		return;
 	buf_adds(out, " from the ");
-	add_ordinal(out, when.first);
+	sentence_add_ordinal(out, when.first);
 	buf_adds(out, when.last == UINT64_MAX ? " on" : " to the ");
 	if (when.last != UINT64_MAX)
-		add_ordinal(out, when.last);
+		sentence_add_ordinal(out, when.last);
 }
 
 /* ---- the parts of a phrase ---- */
@@ -451,7 +451,7 @@ static void add_data(const struct sentence *s)
 	}
 	if (t->position) {
 		buf_adds(s->out, "a connection's ");
-		add_ordinal(s->out, t->position);
+		sentence_add_ordinal(s->out, t->position);
 		buf_adds(s->out, " message");
 	}
 	if (t->size)

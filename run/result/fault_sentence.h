@@ -11,5 +11,7 @@
  */
 /* With the `events` of the run's conversation, which may be NULL, it quotes the message that triggered the fault. */
 void fault_sentence(const struct plan *plan, const struct plan_entry *entry, const json_t *events, struct buf *out);
+/* As in "3rd". */
+void sentence_add_ordinal(struct buf *out, uint64_t n);
 
 #endif

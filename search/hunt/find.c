@@ -7,6 +7,7 @@
 #include "engine/pack/folder.h"
 #include "engine/find/describe.h"
 #include "run/result.h"
+#include "run/result/failed_calls.h"
 #include "engine/report/recorded_failure.h"
 #include "engine/threads/race.h"
 #include "engine/threads/result.h"
@@ -422,11 +423,18 @@ bool find_shares_symptom(const struct find *a, const struct find *b)
 	return false;
 }
 
+/* One mishandled error shows in many ways, and values of -vary only decide whether a run reaches its syscall. */
+static bool mishandle_same_error(const struct find *a, const struct find *b)
+{
+	return !find_is_accepted(a) && !find_is_accepted(b) &&
+	       failed_calls_alike(&a->record.causes, &b->record.causes, !find_shares_symptom(a, b));
+}
+
 /* A pin file accepts only its own symptom. */
 bool find_same_cause(const struct find *earlier, const struct find *later)
 {
 	return (find_shares_symptom(earlier, later) && !has_other_cause(earlier, later)) ||
-	       (!earlier->pin && any_pair(earlier, later, proved_alike));
+	       (!earlier->pin && any_pair(earlier, later, proved_alike)) || mishandle_same_error(earlier, later);
 }
 
 bool find_take_if_simpler(struct find *find, struct find *other)

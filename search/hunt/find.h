@@ -111,7 +111,7 @@ bool find_pins(const struct find *find, const struct failure *failure);
 const struct cause *find_proved_cause(const struct find *find);
 
 bool find_shares_symptom(const struct find *a, const struct find *b);
-/* Whether one remedy makes both pass, or they have one symptom and their shrinking has shown no difference. */
+/* Whether they share a remedy or their failed syscalls, or have one symptom and shrinking has shown no difference. */
 bool find_same_cause(const struct find *earlier, const struct find *later);
 /* If `other` needs fewer faults and does no more harm, exchanges the runs that the two describe. Returns whether it
  * did. */

@@ -5,6 +5,7 @@
 #include "base/parse/json_get.h"
 #include "engine/report/text/terminal.h"
 #include "run/config/json_text.h"
+#include "run/result/failed_calls.h"
 #include "run/result/wording.h"
 
 #include <inttypes.h>
@@ -96,7 +97,10 @@ static void report_find(const struct find *find, struct reporter *r)
 		for (size_t i = 0; i < find->also.n; i++) {
 			char *text = wording_of(WORDING_FAILURE, find->also.v[i]);
 
-			find_say(&entry->body, "the same remedy removes: %s", text);
+			if (failed_calls_of(&find->record.causes) && !find_proved_cause(find))
+				find_say(&entry->body, "the same error also causes: %s", text);
+			else
+				find_say(&entry->body, "the same remedy removes: %s", text);
 			free(text);
 		}
 		add_avoidance(find, &entry->body);

@@ -10,7 +10,7 @@
 
 /*
  * A new array with one record for each time that a node lost power: its "fault", "node", "at_ns" and "operations", and
- * the time "changed_ns" of the node's last operation.
+ * the time "changed_ns" of the node's last operation. It also reads other lines of JSON.
  */
 json_t *rounds_parse(const struct buf *disks);
 /*

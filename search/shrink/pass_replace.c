@@ -84,7 +84,7 @@ static void merge_add(struct merge *m, size_t i)
 	const struct plan_entry *entry = entry_at(m->s, i);
 	const int64_t start = plan_fired_at(entry);
 
-	if (start < 0 || !fault_spec_is_fault(&entry->spec))
+	if (start < 0 || !fault_spec_is_fault(&entry->spec) || names_failed_calls(&entry->spec))
 		return;
 	m->keep[i] = false;
 	m->members++;

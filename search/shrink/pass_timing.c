@@ -5,6 +5,7 @@
 #include "vclock/clock.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 /* A number of the best candidate that a pass lowers. */
 struct setting {
@@ -20,12 +21,14 @@ static struct candidate with_value(void *ctx, int64_t value)
 	struct candidate c = shrinker_copy(at->s);
 	struct fault_spec *fault = &c.plan->v[at->index].spec;
 	const int64_t from_ns = *fault_planned_time(fault);
+	const uint64_t further = strcmp(at->key, "when") ? 0 : fault->when.last - fault->when.first;
 
 	plan_each(entry, c.plan)
 		if (at->moves_later_faults && *fault_planned_time(&entry->spec) >= from_ns &&
 		    *fault_planned_time(&entry->spec) != VCLOCK_NEVER)
 			*fault_planned_time(&entry->spec) += value - from_ns;
 	fault_spec_put(fault, at->key, value);
+	fault->when.last += further;
 	return c;
 }
 
@@ -141,7 +144,9 @@ void pass_earlier(struct shrinker *s)
 	for (size_t i = 0; i < s->best.plan->n && !shrinker_spent(s); i++) {
 		const struct fault_spec *fault = &s->best.plan->v[i].spec;
 		struct setting count = {.s = s, .index = i, .key = "when"};
-		int64_t when = fault_spec_given(fault, "when");
+		const bool is_burst =
+			names_failed_calls(fault) && fault->when.step == 1 && fault->when.last < INT32_MAX;
+		int64_t when = is_burst ? (int64_t)fault->when.first : fault_spec_given(fault, "when");
 		const int64_t lag_ns = fault_spec_given(fault, "lag");
 
 		if (!fault_spec_is_fault(fault))

@@ -219,6 +219,7 @@ static const struct {
 	{pass_idle_faults, NULL, false},
 	{pass_chain, NULL, false},
 	{pass_remove_faults, NULL, false},
+	{pass_failed_calls, runs_for_failed_calls, false},
 	{pass_one_occurrence, NULL, true},
 	{pass_lasting, NULL, true},
 	{pass_remove_faults, NULL, false},
@@ -228,6 +229,7 @@ static const struct {
 	{pass_delays, NULL, true},
 	{pass_merge, NULL, true},
 	{pass_plainer_faults, NULL, true},
+	{pass_failed_calls, NULL, false},
 	{pass_keys_and_clients, NULL, false},
 	{pass_operations, NULL, false},
 	{pass_remove_faults, NULL, false},
@@ -273,7 +275,7 @@ static void run_passes(struct shrinker *s)
 		return;
 	for (size_t i = 0; i < ARRAY_LEN(passes); i++) {
 		s->granted = s->charged + (passes[i].reserve ? passes[i].reserve(s) : 0);
-		s->reserved = runs_for_power(s);
+		s->reserved = runs_for_power(s) + runs_for_failed_calls_cause(s);
 		for (size_t later = i + 1; later < ARRAY_LEN(passes); later++)
 			s->reserved += passes[later].reserve ? passes[later].reserve(s) : 0;
 		if (!shrinker_spent(s) && !(passes[i].edits_faults && shrinker_stall(s).fault))
@@ -286,6 +288,8 @@ static void run_passes(struct shrinker *s)
 	if (shrinker_needs_stall(s) && !s->order.explained)
 		stall_add_cause(shrinker_stall(s), NULL, s->shortest_stall, &s->causes);
 	pass_machine_cause(s);
+	s->granted = s->charged + runs_for_failed_calls_cause(s);
+	pass_failed_calls_cause(s);
 }
 
 int shrinker_search(struct shrinker *s, const struct rundir_record *rec)

@@ -244,6 +244,8 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 	a->digest = rundir_config_digest(&cfg);
 	if (c->cfg.until_ns)
 		a->digest = mix_word(a->digest, (uint64_t)c->cfg.until_ns);
+	if (c->cfg.disk_stacks)
+		a->digest = mix_text(a->digest, "stacks");
 	for (size_t i = 0; i < json_array_size(c->cfg.disk_stacks); i++)
 		a->digest = mix_word(a->digest, (uint64_t)json_integer_value(json_array_get(c->cfg.disk_stacks, i)));
 	/* A remedy has another start-up, so only a whole run proves it. */

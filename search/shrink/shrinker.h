@@ -210,6 +210,7 @@ void pass_switches(struct shrinker *s);
 void pass_one_fault(struct shrinker *s);
 void pass_chain(struct shrinker *s);
 void pass_remove_faults(struct shrinker *s);
+void pass_failed_calls(struct shrinker *s);
 void pass_one_occurrence(struct shrinker *s);
 void pass_lasting(struct shrinker *s);
 void pass_one_message(struct shrinker *s);
@@ -233,11 +234,14 @@ void pass_race_cause(struct shrinker *s);
 void pass_random_cause(struct shrinker *s);
 void pass_power_cause(struct shrinker *s);
 void pass_machine_cause(struct shrinker *s);
+void pass_failed_calls_cause(struct shrinker *s);
 void pass_values_cause(struct shrinker *s);
 
 /* The runs that earlier passes leave to the pass of that name. It makes them even after the time limit. */
 unsigned runs_for_values(const struct shrinker *s);
 unsigned runs_for_late_faults(const struct shrinker *s);
+unsigned runs_for_failed_calls(const struct shrinker *s);
+unsigned runs_for_failed_calls_cause(const struct shrinker *s);
 unsigned runs_for_fixed_rounds(const struct shrinker *s);
 unsigned runs_for_stall(const struct shrinker *s);
 unsigned runs_for_machine(const struct shrinker *s);
@@ -248,6 +252,8 @@ bool order_is_irrelevant(const struct shrinker *s);
 /* Appends the line on thread order, if there is something to say. */
 void order_describe(const struct shrinker *s, struct find_lines *out);
 
+/* Whether it is a disk error that selects its syscalls by their numbers alone. */
+bool names_failed_calls(const struct fault_spec *f);
 /* How often the faults of the best run took nodes down. */
 unsigned count_restarts(const struct shrinker *s);
 /* The next operation of s->losses, from *next on, whose loss the best run needs; NULL if there is none. */

@@ -15,6 +15,7 @@
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/fault_journal.h"
+#include "tracer/fault/hits/failed_calls.h"
 #include "tracer/fault/online/online.h"
 #include "tracer/fault/ops.h"
 #include "tracer/fault/survey.h"
@@ -210,6 +211,7 @@ enum fault_says fault_before(struct call *c)
 		look_at_call(fs, c);
 	else if (fs->quiet_until_ns > fault_now(fs))
 		suppressed(fs, c);
+	failed_calls_count(c);
 	if (!callset_has(&fs->watched, c->nr))
 		return FAULT_GOES_ON;
 	list_each_safe(f, tmp, &fs->live, struct fault, in_live)
@@ -309,7 +311,7 @@ void fault_answer(struct fault *f, struct call *c, int64_t value)
 
 	snprintf(text, sizeof text, "fails with %s", name ? name : "an error");
 	fault_answer_with(f, c, value, EFFECT_CALLS_FAILED, text);
-	fault_hit_syscall(f, c, text);
+	fault_hit_syscall(f, c, text, 0);
 }
 
 void fault_errno_act(struct faults *fs, struct fault *f, struct call *c)

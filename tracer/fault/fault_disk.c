@@ -405,6 +405,7 @@ void fault_disk_full_act(struct faults *fs, struct fault *f, struct call *c)
 	if (fits < n) {
 		c->fault.by = f;
 		c->fault.cap = fits;
+		fault_hit_syscall(f, c, "is cut short by the full disk", room);
 	}
 }
 

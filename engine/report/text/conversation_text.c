@@ -193,9 +193,10 @@ static void add_effects(const json_t *events, const char *kind, const char *lead
 		find_say(out, "  and %zu more", n - SHOWN);
 }
 
-void conversation_effect_lines(const json_t *events, struct find_lines *out)
+void conversation_effect_lines(const json_t *events, bool with_syscalls, struct find_lines *out)
 {
-	add_effects(events, "syscall", NULL, out);
+	if (with_syscalls)
+		add_effects(events, "syscall", NULL, out);
 	add_effects(events, "left", "left behind", out);
 }
 
@@ -251,7 +252,7 @@ void conversation_print(const struct run_result *res, const char *nodes, FILE *o
 	for (size_t i = 0; nodes && i < json_array_size(events); i++)
 		ARRAY_APPEND(x.v, x.n, (struct excerpt_line){.event = json_array_get(events, i)});
 	if (!nodes)
-		conversation_effect_lines(events, &shown);
+		conversation_effect_lines(events, true, &shown);
 	if (nodes && !has_traffic(events))
 		add_absence(&res->conversation, nodes, &shown);
 	else

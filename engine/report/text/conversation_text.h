@@ -13,7 +13,7 @@ struct run_result;
 /* Adds the messages and the waiting threads, under their titles. */
 void conversation_lines(const struct excerpt *excerpt, struct find_lines *out);
 /* Adds notes on the syscalls that faults made fail, and on the connections that they left behind. */
-void conversation_effect_lines(const json_t *events, struct find_lines *out);
+void conversation_effect_lines(const json_t *events, bool with_syscalls, struct find_lines *out);
 /* A new array with the events of a run that concern `nodes`, as for conversation_parse(); if that is NULL, its excerpt.
  */
 json_t *conversation_of_run(const struct run_result *res, const char *nodes);

@@ -6,7 +6,9 @@
 #include "kernel/abi/syscalls.h"
 #include "tracer/debug/thread_stack.h"
 #include "tracer/fault/fault_engine.h"
+#include "tracer/fault/hits/failed_calls.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 enum { HITS_MAX = 2000, STACKS_MAX = 50 };
@@ -37,12 +39,24 @@ static bool has_source(const struct fault_hits *hits, const char *source)
 	return false;
 }
 
-void fault_hit_syscall(const struct fault *f, struct call *c, const char *what)
+static char *text_of(struct call *c, const char *what, bool with_file)
 {
+	char *file = with_file ? failed_call_file(c) : NULL;
+	char *text = xasprintf("%s%s%s %s", c->row->name, file ? " of " : "", file ?: "", what);
+
+	free(file);
+	return text;
+}
+
+void fault_hit_syscall(const struct fault *f, struct call *c, const char *what, uint64_t room)
+{
+	const bool of_disk = fault_kind_gives_disk_errors(f->spec.kind);
 	struct faults *fs = f->fs;
 	struct stack stack = {0};
 	struct buf source = {0};
 
+	if (of_disk)
+		failed_calls_add(f, c, what, room);
 	if (!keeps_hits(fs) || (c->aio && !c->aio->in_submission) || fs->hits.stacks == STACKS_MAX)
 		return;
 	fs->hits.stacks++;
@@ -51,12 +65,11 @@ void fault_hit_syscall(const struct fault *f, struct call *c, const char *what)
 	} else {
 		thread_stack(fs->s, thread_task(c->thread), &stack);
 		stack_use_debug_files(&stack);
-		stack_program_lines(&stack, &source);
+		(of_disk ? stack_innermost : stack_program_lines)(&stack, &source); /* a store is often a library */
 	}
 	if (source.len && !has_source(&fs->hits, source.data))
-		add(f,
-		    (struct fault_hit){HIT_SYSCALL, .node = sim_node_of(fs->s, c->proc)->name,
-				       .text = xasprintf("%s %s", c->row->name, what), .source = xstrdup(source.data)});
+		add(f, (struct fault_hit){HIT_SYSCALL, .node = sim_node_of(fs->s, c->proc)->name,
+					  .text = text_of(c, what, of_disk), .source = xstrdup(source.data)});
 	buf_clear(&source);
 	stack_clear(&stack);
 }

@@ -2,6 +2,7 @@
 #ifndef TRACER_FAULT_HITS_H
 #define TRACER_FAULT_HITS_H
 
+#include "base/map.h"
 #include "netsim/tcp/tcp_message.h"
 
 struct call;
@@ -23,12 +24,14 @@ struct fault_hits {
 	struct fault_hit *v;
 	size_t n;
 	unsigned stacks;
+	struct map counts; /* these two belong to failed_calls.c */
+	unsigned failed_calls;
 };
 
 /* The fault's present message has triggered it, or suffers it. */
 void fault_hit_message(const struct fault *f, enum hit_type type);
-/* It keeps each source location once, and no syscall that has none. */
-void fault_hit_syscall(const struct fault *f, struct call *c, const char *what);
+/* It keeps each source location once, and no syscall that has none. `room` is for failed_calls_add(). */
+void fault_hit_syscall(const struct fault *f, struct call *c, const char *what, uint64_t room);
 struct fault_hits fault_hits_of(const struct sim *s);
 
 #endif
