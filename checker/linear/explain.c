@@ -16,7 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { FEW = 8 };
+enum { FEW = 8, LONGEST_CHAIN = 32 };
 
 /* It changes nothing, whatever it returns. */
 static bool is_read(const struct lop *l)
@@ -99,10 +99,11 @@ static uint32_t failing_return(struct shrinker *s, uint32_t reached)
 	return l;
 }
 
-static void add_observed(struct shrinker *s, const bool *old)
+/* False: there was nothing to add. */
+static bool add_observed(struct shrinker *s, const bool *old)
 {
 	const struct part *p = s->p;
-	bool *keep = xmemdup(s->keep, p->n + 1);
+	bool *keep = xmemdup(s->keep, p->n + 1), added;
 	struct leaving l;
 
 	leaving_init(&l, p, keep);
@@ -110,13 +111,16 @@ static void add_observed(struct shrinker *s, const bool *old)
 		if (!p->ops[i].readonly && !keep[i] && old[i])
 			s->keep[i] = is_observed(&l, i);
 	s->work += l.work;
+	added = memcmp(keep, s->keep, p->n) != 0;
 	leaving_clear(&l);
 	free(keep);
+	return added;
 }
 
 /*
  * The operations of a monitor's reason for the operations kept now, with the writers of what they observe: often already
- * the smallest history. Whatever they observe must come along, or the rest would fail for no reason.
+ * the smallest history. Whatever they observe must come along, or the rest would fail for no reason. A cas observes its
+ * predecessor in turn; a long chain of them is left to the shrinker.
  */
 static void try_core(struct shrinker *s)
 {
@@ -130,12 +134,13 @@ static void try_core(struct shrinker *s)
 	part_sub(&sub, p, s->keep, map);
 	monitor(&sub, &f, &why);
 	if (f.verdict == NOT_LINEARIZABLE && why.nop) {
+		int rounds = 0;
 		memset(s->keep, 0, p->n + 1);
 		for (uint32_t i = 0; i < why.nop; i++)
 			s->keep[map[why.op[i]]] = true;
-		for (int round = 0; round < 3; round++)
-			add_observed(s, old);
-		if (!keep_fails(s))
+		while (rounds < LONGEST_CHAIN && add_observed(s, old))
+			rounds++;
+		if (rounds == LONGEST_CHAIN || !keep_fails(s))
 			memcpy(s->keep, old, p->n + 1);
 	}
 	found_clear(&f);
