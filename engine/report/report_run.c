@@ -506,7 +506,7 @@ void reporter_trial(struct reporter *r, const struct trial *o)
 	alike = note_coverage(r, o->run ? o->run : o->cfg.seed, &o->res);
 	note_for_others(r, o);
 	value_counts_add_run(&r->values, o);
-	rare_output_add(&r->reach.output, &o->res.observed, o->run);
+	rare_output_add(&r->reach.output, &o->cfg, &o->res.observed, o->run);
 	report_slow_run(r, &o->res);
 	each_line(r, &o->res.auto_nodes, note_auto_node);
 	if (culprit && !(r->many && value_counts_lists(&r->values, o)))

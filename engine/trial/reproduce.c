@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "run/host_files/epoch.h"
+#include "run/secrets/placeholders.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -55,8 +56,20 @@ static void add_derived_options(struct buf *out, const struct run_options *o, co
 	}
 }
 
+bool repro_needs_directory(const struct run_options *o)
+{
+	struct buf arguments = {0};
+	bool has_secret;
+
+	repro_arguments(&arguments, o);
+	has_secret = arguments.len && secrets_replace_in_command(&arguments);
+	buf_clear(&arguments);
+	return has_secret;
+}
+
 void repro_command(struct buf *out, const struct run_options *o, const struct trial *run, const char *const *faults)
 {
+	buf_reset(out);
 	shell_quote(out, program_invocation_name);
 	buf_addf(out, " -seed %" PRIu64 " ", run->cfg.seed);
 	if (o->check && run->res.cls == CLASS_NONDETERMINISM) /* one run alone does not show that two differ */
@@ -71,4 +84,10 @@ void repro_command(struct buf *out, const struct run_options *o, const struct tr
 	add_program(out, o);
 	if (out->data[out->len - 1] == ' ') /* options alone: -c names the programs */
 		out->data[--out->len] = 0;
+	if (!secrets_replace_in_command(out) || !run->dir)
+		return;
+	buf_reset(out);
+	shell_quote(out, program_invocation_name);
+	buf_adds(out, " replay ");
+	shell_quote(out, run->dir);
 }

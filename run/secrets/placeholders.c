@@ -206,19 +206,22 @@ static void add_shell_word(const struct secrets *s, char *word, struct buf *out)
 		shell_quote(out, rest);
 }
 
-void secrets_replace_in_command(struct buf *command)
+bool secrets_replace_in_command(struct buf *command)
 {
 	json_t *words = json_array(), *replaced;
 	struct secrets s = {0};
 	wordexp_t split;
+	bool has_secret;
 
 	ENSURE(!wordexp(command->data, &split, WRDE_NOCMD));
 	for (size_t i = 0; i < split.we_wordc; i++)
 		json_array_append_new(words, json_exact(split.we_wordv[i]));
 	secrets_collect(&s, words, ".");
 	replaced = secrets_replace(&s, words);
-	buf_reset(command);
-	for (size_t i = 0; i < split.we_wordc; i++) {
+	has_secret = !json_equal(words, replaced);
+	if (has_secret)
+		buf_reset(command);
+	for (size_t i = 0; has_secret && i < split.we_wordc; i++) {
 		char *word = json_exact_text(json_array_get(replaced, i));
 
 		buf_adds(command, i ? " " : "");
@@ -229,6 +232,7 @@ void secrets_replace_in_command(struct buf *command)
 	json_decref(replaced);
 	json_decref(words);
 	secrets_clear(&s);
+	return has_secret;
 }
 
 /* ---- expanding ---- */

@@ -14,7 +14,7 @@ void secrets_collect(struct secrets *s, json_t *j, const char *directory);
 json_t *secrets_replace(struct secrets *s, json_t *j);
 /* A copy without the placeholders of `values`, which are NAME=VALUE and end with NULL. */
 json_t *secrets_expand(json_t *j, char *const *values);
-/* Puts "${NAME?}" in place of each secret of a command whose words are from shell_quote(). */
-void secrets_replace_in_command(struct buf *command);
+/* Puts "${NAME?}" in place of each secret of a command whose words are from shell_quote(). False: it has none. */
+bool secrets_replace_in_command(struct buf *command);
 
 #endif

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
+#include "protocol/secrets/mask.h"
 #include "run/config/scenario.h"
 #include "run/run.h"
 
@@ -38,18 +39,33 @@ json_t *values_unusual(const struct run_config *cfg)
 	return collect(cfg, false);
 }
 
-char *value_text(const char *name, const json_t *value)
+static char *assignment(const char *name, const char *value)
 {
 	struct buf raw = {0}, text = {0};
 
 	buf_addf(&raw, "%s=", name);
-	shell_quote(&raw, json_string_value(value) ?: "");
+	shell_quote(&raw, value);
 	printable_add(&text, raw.data, raw.len);
 	buf_clear(&raw);
 	return text.data;
 }
 
-char *values_text(json_t *values)
+char *value_key(const char *name, const json_t *value)
+{
+	return assignment(name, json_string_value(value) ?: "");
+}
+
+char *value_text(const char *name, const json_t *value)
+{
+	char *masked = xstrdup(json_string_value(value) ?: ""), *text;
+
+	secret_mask_variable(name, masked);
+	text = assignment(name, masked);
+	free(masked);
+	return text;
+}
+
+static char *join(json_t *values, char *(*text_of)(const char *name, const json_t *value))
 {
 	struct buf all = {0};
 	const char *name;
@@ -57,12 +73,22 @@ char *values_text(json_t *values)
 
 	json_object_foreach(values, name, value)
 	{
-		char *one = value_text(name, value);
+		char *one = text_of(name, value);
 
 		buf_addf(&all, "%s%s", all.len ? " " : "", one);
 		free(one);
 	}
 	return all.data ?: xstrdup("");
+}
+
+char *values_key(json_t *values)
+{
+	return join(values, value_key);
+}
+
+char *values_text(json_t *values)
+{
+	return join(values, value_text);
 }
 
 static struct strvec replaced(const char *const *list, json_t *values)

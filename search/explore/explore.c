@@ -175,7 +175,8 @@ static void print_point(struct explorer *x, const struct trial *t, const char *c
 	find_output_of_run(&t->res, t->cfg.output_fd, &why);
 	if (why.len)
 		reporter_say(&x->en.reporter, "%s", why.data);
-	report_disks(x->en.reporter.out, &t->res.disks, "the run directory that the command below creates");
+	report_disks(x->en.reporter.out, &t->res.disks,
+		     t->dir ? "the run directory" : "the run directory that the command below creates");
 	reporter_say_command(&x->en.reporter, t->command.data);
 	buf_clear(&why);
 }
@@ -205,6 +206,8 @@ static void tried(void *ctx, struct trial *t)
 	struct explorer *x = ctx;
 	struct attempt *a = t->user;
 	const struct listed_point *p = a->state.point;
+	const bool is_shown = outcome_of(&t->res) != OUTCOME_PASSED && map_increment(&x->shown, (uintptr_t)p) == 1 &&
+			      x->shown.len <= POINTS_SHOWN;
 	char *call = call_of(p->at);
 
 	if (has_lost_power(t))
@@ -216,12 +219,12 @@ static void tried(void *ctx, struct trial *t)
 		map_increment(&x->tried, (uintptr_t)p);
 	t->name = a->faults.n > 1 ? xasprintf("%s %s", a->faults.v[0], a->faults.v[1]) : xstrdup(a->faults.v[0]);
 	t->members = members_of(a, call);
-	repro_command(&t->command, x->en.o, t, (const char *const *)a->faults.v);
-	if (x->en.o->keep)
+	if (x->en.o->keep || (is_shown && repro_needs_directory(x->en.o)))
 		t->dir = xasprintf(RUNDIR_PARENT "/seed-%" PRIu64 ".state-%" PRIu64, x->seed, t->run);
+	repro_command(&t->command, x->en.o, t, (const char *const *)a->faults.v);
 	if (outcome_of(&t->res) == OUTCOME_PASSED)
 		buf_add(&a->recovery, t->res.survey.data, t->res.survey.len);
-	else if (map_increment(&x->shown, (uintptr_t)p) == 1 && x->shown.len <= POINTS_SHOWN)
+	else if (is_shown)
 		print_point(x, t, call);
 	free(call);
 }
@@ -327,7 +330,7 @@ static void explore(struct explorer *x)
 				.result = tried,
 				.release = release,
 				.progress = progress,
-				.stores = o->keep,
+				.stores = o->keep || repro_needs_directory(o),
 				.until_fail = o->until_fail,
 				.for_ms = o->for_s * 1000};
 

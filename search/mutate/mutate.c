@@ -86,9 +86,9 @@ static void result(void *ctx, struct trial *t)
 	r->used_passed += used && outcome == OUTCOME_PASSED;
 	r->tested += used && outcome == OUTCOME_PASSED && had_power_loss(trial_applied(t));
 	t->members = json_pack("{s:s, s:b}", "mutation", r->mutation->key, "mutated", used);
-	repro_command(&t->command, r->en->o, t, (const char *const[]){r->mutation->fault, NULL});
 	if (r->en->o->keep)
 		t->dir = xasprintf(RUNDIR_PARENT "/seed-%" PRIu64 ".mutation-%s", t->cfg.seed, r->mutation->key);
+	repro_command(&t->command, r->en->o, t, (const char *const[]){r->mutation->fault, NULL});
 	if (outcome == OUTCOME_PASSED || (had_failure && (outcome != OUTCOME_FAILED || r->seed < t->cfg.seed)))
 		return;
 	r->seed = t->cfg.seed;

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "run/observed.h"
 #include "protocol/text/mask.h"
+#include "run/secrets/of_run.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -12,16 +13,21 @@
 enum { KINDS_MAX = 20000, TEXT_MAX = 1000 };
 
 /* A line may come from a node's file, and a template such as "hunterN" escapes the masking of a CI service. */
-static char *masked(const char *text)
+static char *masked(struct secrets *secrets, const char *text)
 {
-	struct buf out = {0};
+	struct buf line = {0}, out = {0};
 
-	mask_add(&(struct mask){0}, text, strlen(text), TEXT_MAX, &out);
+	buf_adds(&line, text);
+	secrets_mask_values(secrets, &line);
+	mask_add(&(struct mask){0}, line.data, line.len, TEXT_MAX, &out);
+	buf_clear(&line);
 	return out.data ? out.data : xstrdup("");
 }
 
-void rare_output_add(struct rare_output *r, const struct buf *observed, uint64_t run)
+void rare_output_add(struct rare_output *r, const struct run_config *cfg, const struct buf *observed, uint64_t run)
 {
+	const size_t before = r->n;
+	struct secrets secrets = {0};
 	struct observed o;
 
 	observed_view(observed, &o);
@@ -33,8 +39,10 @@ void rare_output_add(struct rare_output *r, const struct buf *observed, uint64_t
 		if (cls->kind != EVENT_LINE || (!known && r->n == KINDS_MAX))
 			continue;
 		if (!known) {
+			if (r->n == before)
+				secrets_add_run(&secrets, cfg);
 			ARRAY_APPEND(r->v, r->n,
-				     (struct output_line){xstrdup(o.node[cls->node].name), masked(cls->text),
+				     (struct output_line){xstrdup(o.node[cls->node].name), masked(&secrets, cls->text),
 							  .first_run = run, .key = mix_text(0, cls->text)});
 			known = r->n;
 			map_put(&r->index_of_family, cls->family, (void *)known);
@@ -42,6 +50,7 @@ void rare_output_add(struct rare_output *r, const struct buf *observed, uint64_t
 		r->v[known - 1].runs += r->v[known - 1].last_run != run;
 		r->v[known - 1].last_run = run;
 	}
+	secrets_clear(&secrets);
 }
 
 void rare_output_hide(struct rare_output *r, const char *line)

@@ -8,6 +8,8 @@
 #include "base/buf.h"
 #include "base/map.h"
 
+struct run_config;
+
 struct output_line {
 	char *node, *text; /* of its first run; the text has N in place of each number */
 	uint64_t runs, first_run, last_run;
@@ -23,7 +25,7 @@ struct rare_output {
 };
 
 /* `observed` is that of the run's result. */
-void rare_output_add(struct rare_output *r, const struct buf *observed, uint64_t run);
+void rare_output_add(struct rare_output *r, const struct run_config *cfg, const struct buf *observed, uint64_t run);
 /* Leaves out the lines that are like this one, whenever they are added. */
 void rare_output_hide(struct rare_output *r, const char *line);
 /* Keeps only the lines that at most half of the runs printed, the rarest first. No run may be added afterwards. */

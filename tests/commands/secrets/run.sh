@@ -186,7 +186,10 @@ test_strings() {
 . "$top/tests/commands/secrets/origins.bash"
 # shellcheck source=tests/commands/secrets/unlabelled.bash
 . "$top/tests/commands/secrets/unlabelled.bash"
-[ $# != 0 ] || set -- pin forms strings harmless mask nodes archive unused stand_in origins python passed identifiers next ignored mail
+# shellcheck source=tests/commands/secrets/own_lines.bash
+. "$top/tests/commands/secrets/own_lines.bash"
+[ $# != 0 ] || set -- pin forms strings harmless mask nodes archive unused stand_in origins python passed identifiers next ignored mail \
+	targets values reproduce rarest
 for part; do
 	if declare -F "test_$part" >/dev/null; then "test_$part"; else not_ok "$part" 'no such part'; fi
 done
