@@ -11,7 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const char *const shell_op_names[SHELL_OPS] = {"read", "write", "cas", "add", "enqueue", "dequeue", "generate", "delete"};
+static const char *const shell_op_names[SHELL_OPS] = {"read",    "write",   "cas",      "add",
+						      "enqueue", "dequeue", "generate", "delete"};
 
 enum shell_op shell_op_find(const char *type)
 {

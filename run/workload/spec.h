@@ -27,7 +27,7 @@ enum shell_op {
 /* It does not own its strings. A member that is zero has its default. */
 struct workload_spec {
 	const char *name;
-	const char *targets; /* separated by commas */
+	const char *targets;                                /* separated by commas */
 	const char *replaced_targets[WORKLOAD_CLIENTS_MAX]; /* the values of earlier uses of -targets */
 	size_t nreplaced;
 	int64_t clients, keys, rate, write_percent, min_ops;

@@ -73,8 +73,8 @@ struct workload {
 	bool caught_up;             /* in that round all targets had caught up */
 	bool is_last_round;         /* the time limit leaves room for no other after the present one */
 	int64_t round_start_ns;
-	bool saw_value;             /* a result has had more than an empty store would give */
-	int64_t count[3];           /* recorded operations, by enum op_outcome */
+	bool saw_value;   /* a result has had more than an empty store would give */
+	int64_t count[3]; /* recorded operations, by enum op_outcome */
 	int64_t load_sent, load_ok, load_ok_writes, load_ok_reads;
 	json_t *troubles; /* for each type of request in the load: null if one was ok, or else why the last was not */
 	json_t *outage;   /* the same for types that were tried only after a fault, with no ok request since */

@@ -181,8 +181,7 @@ static void compare_targets(struct workload *w)
 		struct buf what = {0};
 
 		if (w->kind->lacks(&w->generator, w->client[i].results, &what))
-			buf_addf(&w->difference, "%s lacks %s", other ? w->client[i].shown : "every target",
-				 what.data);
+			buf_addf(&w->difference, "%s lacks %s", other ? w->client[i].shown : "every target", what.data);
 		buf_clear(&what);
 	}
 	if (other && !w->difference.len)
@@ -256,8 +255,8 @@ static void fail_final_reads(struct workload *w)
 		return;
 	if (!w->difference.len || silent->trouble.len)
 		workload_end(w, WORKLOAD_NOT_LIVE, "a target does not answer",
-			     "%s did not answer the final reads within %s after the faults ended: %s",
-			     silent->shown, within.text, client_trouble(silent));
+			     "%s did not answer the final reads within %s after the faults ended: %s", silent->shown,
+			     within.text, client_trouble(silent));
 	else if (w->only_writes_lack)
 		end_with_lost_write(w);
 	else

@@ -13,8 +13,8 @@ static const char cas_script[] =
 	"if redis.call('get',KEYS[1])~=ARGV[1] then return 0 end redis.call('set',KEYS[1],ARGV[2]) return 1";
 
 /* Errors with which a server rejects a command before executing it. */
-static const char *const refusals[] = {"-READONLY ",   "-LOADING ", "-MISCONF ",   "-MASTERDOWN ",
-				       "-NOREPLICAS ", "-OOM ",     "-BUSY ",      "-CLUSTERDOWN ",
+static const char *const refusals[] = {"-READONLY ",   "-LOADING ",   "-MISCONF ", "-MASTERDOWN ",
+				       "-NOREPLICAS ", "-OOM ",       "-BUSY ",    "-CLUSTERDOWN ",
 				       "-TRYAGAIN ",   "-EXECABORT ", NULL};
 static const char *const denials[] = {"-NOAUTH ",   "-WRONGPASS ",    "-NOPERM ", "-DENIED ", "-ERR invalid password",
 				      "-ERR AUTH ", "-ERR DB index ", NULL};
@@ -262,7 +262,8 @@ static enum wire_step send_command(struct attempt *a)
 	if (request_is(a->request, "read"))
 		COMMAND(a, has_set(a) ? "SMEMBERS" : "GET", key.text);
 	else if (request_is(a->request, "write"))
-		COMMAND(a, "SET", key.text, wire_has_texts(a) ? json_text_at(a->request, "value") : member(a, "value").text);
+		COMMAND(a, "SET", key.text,
+			wire_has_texts(a) ? json_text_at(a->request, "value") : member(a, "value").text);
 	else if (request_is(a->request, "delete"))
 		COMMAND(a, "DEL", key.text);
 	else if (request_is(a->request, "cas"))

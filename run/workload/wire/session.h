@@ -39,7 +39,7 @@ struct session_result {
 	enum op_outcome outcome;
 	const json_t *value;
 	const struct answer *answer; /* if the protocol has checked the reply itself; otherwise NULL */
-	struct buf text; /* names the last server, and has its error or its reply; without the password */
+	struct buf text;             /* names the last server, and has its error or its reply; without the password */
 	bool is_denied;
 };
 

@@ -5,7 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct wire_protocol *const protocols[] = {&wire_redis, &wire_postgres, &wire_etcd, &wire_http, &wire_tcp, NULL};
+static const struct wire_protocol *const protocols[] = {&wire_redis, &wire_postgres, &wire_etcd,
+							&wire_http,  &wire_tcp,      NULL};
 
 /* ---- the spec ---- */
 

@@ -53,7 +53,7 @@ struct attempt {
 	struct url redirect;
 	bool asks;         /* the redirect is only for this request, and the next server must be told so */
 	bool is_read_only; /* with WIRE_REFUSED: the server is a healthy replica or follower */
-	bool closes; /* the connection is not to be used again */
+	bool closes;       /* the connection is not to be used again */
 	bool has_answer;
 	struct answer answer; /* of a reply that is a client program's line; `value` then owns its result */
 };

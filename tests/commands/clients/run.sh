@@ -105,6 +105,36 @@ part_redis_replicas() {
 	succeeds 'redis: a target may be repeated' "${calm[@]}" ./test.sh set -targets redis://a,redis://a
 }
 
+part_final_reads() {
+	local name crash=(simrun -fault 'crash:node=b,event=setup_complete,lag=300ms,downtime=400ms' ./test.sh)
+	have 'final reads' redis-server || return
+	# Node b is a replica at first. After a crash, it runs the command.
+	restarting() { # COMMAND
+		script "SIMRUN_NODE=a $redis --port 7001 &
+			SIMRUN_NODE=b sh -c 'mkdir b && exec $redis --dir b --port 7002 --replicaof a 7001; $1' &" redis://a:7001,redis://b:7002 '-within 2s'
+	}
+	restarting 'sleep 99'
+	for name in list-append queue ids; do
+		answers 1 "$name: a dead target" 'redis://b:7002 did not answer the final reads' "${crash[@]}" "$name"
+	done
+	restarting "exec $redis --dir b --port 7002"
+	answers 1 'a second primary' 'did not catch up.*redis://b:7002 lacks' "${crash[@]}" list-append
+	restarting "exec $redis --dir b --port 7002 --replicaof a 7001"
+	succeeds 'a replica is excused' "${crash[@]}" list-append
+	answers 2 'two addresses of one server' 'the target redis://127.0.0.2:7001 reached the same server as redis://a:7001' \
+		"${calm[@]}" -strict ./test.sh set -targets 'redis://a:7001, redis://127.0.0.2:7001, redis://b:7002' -model set-final
+}
+
+part_redis_migration() {
+	have 'a migrating slot' redis-server redis-cli || return
+	script "for i in 1 2 3; do mkdir \$i; SIMRUN_NODE=n\$i $redis --dir \$i --port 700\$i --cluster-enabled yes & done"'
+		sleep 1; redis-cli --cluster create 127.0.0.1:700{1,2,3} --cluster-yes; sleep 3
+		slot=$(redis-cli -p 7001 cluster keyslot simrun:3)
+		redis-cli -e -p 7001 cluster setslot $slot importing $(redis-cli -p 7003 cluster myid) &&
+		redis-cli -e -p 7003 cluster setslot $slot migrating $(redis-cli -p 7001 cluster myid) || exit' redis://n1:7001,redis://n3:7003
+	answers 0 'redis: a migrating slot' ' 0 unknown' "${calm[@]}" ./test.sh register -keys 4
+}
+
 part_hosts() {
 	have 'other hosts' redis-server || return
 	script "SIMRUN_NODE=db $redis --save '' --requirepass $password &
@@ -212,13 +242,14 @@ part_postgres_failover() {
 	for level in serializable repeatable-read; do
 		succeeds "postgres: a failover, $level" "${calm[@]}" ./test.sh bank -for 4s -isolation "$level"
 		says 'postgres: it took place' '^ t$'
+		succeeds "postgres: a standby is excused from the final reads, $level" "${calm[@]}" ./test.sh list-append -for 4s -isolation "$level"
 	done
 }
 
 case ${1:-} in
 '') set -- usage redis ;;
-long) set -- redis_replicas hosts http etcd postgres ;;
-soak) set -- postgres_levels postgres_failover ;;
+long) set -- redis_replicas final_reads hosts http etcd postgres ;;
+soak) set -- redis_migration postgres_levels postgres_failover ;;
 esac
 for part; do "part_$part"; done
 done_testing

@@ -98,6 +98,25 @@ part_unknown() {
 		-- sh -c 'sleep 0.1; ./store client || echo oops'
 }
 
+part_targets() {
+	local name strict=("${calm[@]}" -strict ./cluster.sh set none)
+	local ids=(simrun workload ids -for 500ms -generate 'echo $$')
+	answers 0 'an unused target is a warning' '^warning: the target b had no client during the load; raise -clients' \
+		"${calm[@]}" "${ids[@]}" -targets a,b -clients 1
+	answers 2 'which means not tested' 'not tested .*the target b had no client' "${calm[@]}" -strict "${ids[@]}" -targets a,b -clients 1
+	answers 2 'a dropped target' 'not tested .*the target a was dropped.*the target b was dropped' \
+		"${calm[@]}" -strict "${ids[@]}" -targets a -targets b,c -targets c
+	succeeds 'a repeated target is tested' "${strict[@]}" -targets 7001,7001 -clients 1 "${client[@]}"
+	answers 2 'two names for one server' 'not tested .*the target 07001 reached the same server as 7001' \
+		"${strict[@]}" -targets 7001,07001 -- sh -c './store client; exit'
+	for name in set counter; do
+		answers 1 "$name-final: a lost write is a violation" '^FAIL .* linearizability: history of .* is not valid' \
+			simrun -fault crash:node=s7001,at=1s,downtime=10ms ./cluster.sh "$name" forget -model "$name-final" -within 3s "${client[@]}"
+	done
+	succeeds 'a write that appears just in time is none' "${calm[@]}" sh -c ': >shown; (sleep 3.3; ln -f added shown) &
+		simrun workload set -model set-final -for 500ms -within 3s -add "echo \$VALUE >>added" -read "cat shown"'
+}
+
 part_final() {
 	answers 1 'a target that does not catch up' '^FAIL .* liveness: .*did not catch up within 3s.*7002 lacks' \
 		"${calm[@]}" ./cluster.sh set none,read-only -model set-final -within 3s "${client[@]}"
@@ -296,7 +315,7 @@ part_hunts() {
 runs=4
 case ${1:-} in
 '') set -- workloads unknown final usage config replay shrink ;;
-long) set -- models commands python loading hunts never_worked old_checks correct_stores ;;
+long) set -- targets models commands python loading hunts never_worked old_checks correct_stores ;;
 soak) runs=200 && set -- hunts ;;
 esac
 for part; do "part_$part"; done

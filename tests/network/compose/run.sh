@@ -324,7 +324,7 @@ soak)
 		skip 'the real Compose' 'needs docker-compose 2 or later on the PATH, or its path in COMPOSE; conda-forge has it'
 	fi
 	finds etcd $file 'not linearizable' -runs 40 -faults partition
-	finds postgres $file 'lacks the acknowledged element' -runs 20 -faults power -disk ext4
+	finds postgres $file 'model set-final.*lost' -runs 20 -faults power -disk ext4
 	finds uploads $file 'an acknowledged write is lost' -runs 20 -faults power
 	;;
 esac

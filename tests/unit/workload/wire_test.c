@@ -1,5 +1,6 @@
 /* The built-in clients of workloads: outcomes, routing, URLs and passwords. */
 #include "run/workload/wire/password.h"
+#include "run/workload/wire/target.h"
 #include "tests/unit/workload/dialogues.h"
 
 #include <setjmp.h>
@@ -114,6 +115,93 @@ static void urls(void **state)
 		assert_int_equal(url_parse(&url, invalid[i], &e), -1);
 }
 
+static void play_all(const struct dialogue *list, size_t n, enum session_phase phase)
+{
+	for (const struct dialogue *d = list; d < list + n; d++) {
+		struct player *p = player_new(d);
+
+		p->host.reads_own_target = true;
+		p->phase = phase;
+		assert_string_equal(play(p, d), d->expected);
+		assert_int_equal(strstr(p->log.data, "ASKING") != NULL, phase == SESSION_LOAD);
+		player_free(p);
+	}
+}
+
+#define GENERATE "ids", "{\"type\":\"generate\"}"
+
+/* NOLINTBEGIN(bugprone-suspicious-missing-comma): macros join the replies */
+static void only_a_replica_or_a_redirect_excuses_a_target(void **state)
+{
+	static const struct dialogue list[] = {
+		{REDIS, GENERATE, "ok 7 12", {"-READONLY no\r\n", ":7\r\n"}},
+		{REDIS, GENERATE, "ok 7 13", {"-MOVED 7 :3\r\n", ":7\r\n"}},
+		{REDIS, GENERATE, "failed 12", {"-READONLY no\r\n", "-READONLY no\r\n"}},
+		{REDIS, GENERATE, "failed 1", {"-LOADING no\r\n", ":7\r\n"}},
+		{REDIS, GENERATE, "failed 1", {"-MISCONF no\r\n", ":7\r\n"}},
+		{REDIS, TXN, "failed 11", {"+OK\r\n"}},
+		{POSTGRES, TXN, "failed 1112", {LOGIN, ROW("\2", "on")}},
+		{POSTGRES, TXN, "failed 1112", {LOGIN, ERROR("0A000") "ZI|"}},
+		{POSTGRES, TXN, "failed 1111", {BEGUN, ERROR("42P01") "ZE|"}},
+	};
+
+	play_all(list, ARRAY_LEN(list), SESSION_FINAL_READ);
+}
+
+static void ask_is_followed(void **state)
+{
+	static const struct dialogue list[] = {
+		{REDIS, WRITE, "ok null 133", {"-ASK 7 :3\r\n", "+OK\r\n", "+OK\r\n"}},
+		{REDIS, WRITE, "unknown 133", {"-ASK 7 :3\r\n", "+OK\r\n"}},
+		{REDIS, WRITE, "ok null 1334", {"-ASK 7 :3\r\n", "+OK\r\n", "-MOVED 7 :4\r\n", "+OK\r\n"}},
+		{TWO("redis://:pw@"),
+		 GENERATE,
+		 "ok 7 11333",
+		 {"+OK\r\n", "-ASK 7 :3\r\n", "+OK\r\n", "+OK\r\n", ":7\r\n"}},
+		{REDIS,
+		 TXN,
+		 "ok [[\"r\",0,[]],[\"append\",1,6]] 1133333",
+		 {"+OK\r\n", "-ASK 7 :3\r\n", "+OK\r\n", QUEUED, "*2\r\n*0\r\n:1\r\n"}},
+	};
+
+	play_all(list, ARRAY_LEN(list), SESSION_LOAD);
+}
+
+/* NOLINTEND(bugprone-suspicious-missing-comma) */
+
+static void targets_as_people_type_them(void **state)
+{
+	static const char *const cases[][2] = {
+		{" redis://a:1 ,\n\tREDIS://b/3/ ", "redis :@a:1;redis :@b/3;"},
+		{"valkey://a?db=1&password=p%26w&socket_timeout=5&ssl=False", "redis :p&w@a/1;"},
+		{"postgres://a/d?sslmode=disable&connect_timeout=5&application_name=x&", "postgres :@a/d;"},
+		{"postgresql://u:p@a:1,[::1]:2,c/d?user=v,postgres://e",
+		 "postgres v:p@a:1/d;postgres v:p@[::1]:2/d;postgres v:p@c/d;postgres :@e;"},
+		{"postgresql+asyncpg://a?dbname=d&schema=public", "postgres :@a/d;"},
+		{"HTTP://a/kv/", "http :@a/kv/;"},
+		{"postgres://u:1,2@a", "postgres :@u:1;refused;"},
+		{"postgres://a?options=-cx,postgres://a?port=1,redis://a?ssl=true,redis+sentinel://a",
+		 "refused;refused;refused;refused;"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct strvec targets = {0};
+		struct buf all = {0};
+		struct url url;
+
+		target_split(cases[i][0], &targets);
+		for (char **target = targets.v; *target; target++)
+			if (wire_parse_target(&url, *target, &(struct err){0}) < 0 || !wire_protocol_at(*target))
+				buf_adds(&all, "refused;");
+			else
+				buf_addf(&all, "%s %s:%s@%s%s;", wire_protocol_at(*target)->scheme, url.user,
+					 url.password, url.authority, url.path);
+		assert_string_equal(all.data, cases[i][1]);
+		strvec_clear(&targets);
+		buf_clear(&all);
+	}
+}
+
 static void scram_rejects_invalid_challenges(void **state)
 {
 	static const char *const challenges[] = {"r=own2,s=QQ==,i=1", "r=other,s=QQ==,i=1",         "r=own2,s=Q,i=1",
@@ -140,6 +228,9 @@ int main(void)
 		cmocka_unit_test(the_idle_timeout_is_local_and_optional),
 		cmocka_unit_test(a_pool_denies_only_a_wrong_login),
 		cmocka_unit_test(urls),
+		cmocka_unit_test(only_a_replica_or_a_redirect_excuses_a_target),
+		cmocka_unit_test(ask_is_followed),
+		cmocka_unit_test(targets_as_people_type_them),
 		cmocka_unit_test(scram_rejects_invalid_challenges),
 	};
 
