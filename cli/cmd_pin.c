@@ -86,7 +86,6 @@ static int complete(struct command *c, struct err *e)
 {
 	struct pinning *p = &c->pin;
 
-	p->exports = c->check;
 	if (!c->check && (c->runs || c->jobs))
 		return err_set(e, 0, "-runs and -j apply to the check of the pin; add -check");
 	if (p->run && !p->file && !fnmatch("*.json", p->run, 0)) {

@@ -16,7 +16,7 @@ enum pin_purpose { PIN_TO_RUN, PIN_TO_COMPARE };
 struct pin_request {
 	const char *directory;          /* the run's working directory, relative to the pin file */
 	const struct strvec *variables; /* those whose recorded values are to be stored in any case */
-	struct strvec *withheld;        /* gets NAME=VALUE for what the pin needs but only names; may be NULL */
+	struct strvec *withheld;        /* gets NAME=VALUE for what the pin needs but only names */
 };
 
 /*
@@ -27,7 +27,11 @@ int pin_write(const struct subject *s, const struct pin_request *request, struct
 	      struct err *e);
 /* Fills in *s, whose options must be initialised. Returns 0, or -1 with *e. */
 int pin_read(struct subject *s, const char *path, enum pin_purpose purpose, struct err *e);
+/* Whether pin_read() would accept this text, for a run in the current directory. Returns 0, or -1 with *e. */
+int pin_check_text(const struct buf *text, struct err *e);
 
+/* A scenario that had only "vary" is empty in a pin. Release 0.6.0 kept it. */
+void pin_drop_empty_scenario(json_t *config);
 /* A copy of `j` in which each string is replaced by what `change` appends. */
 json_t *pin_map_strings(const json_t *j, void (*change)(void *ctx, const char *text, struct buf *out), void *ctx);
 

@@ -30,12 +30,6 @@ static char *target_path(const char *file, struct err *e)
 	return path;
 }
 
-static int write_file(const char *path, const struct buf *text, struct err *e)
-{
-	return whole_file_replace(AT_FDCWD, path, text->data, text->len) ? err_set(e, errno, "cannot write %s", path)
-									 : 0;
-}
-
 static void export_missing(const struct strvec *variables)
 {
 	for (size_t i = 0; i < variables->n; i++) {
@@ -46,11 +40,20 @@ static void export_missing(const struct strvec *variables)
 	}
 }
 
+static int write_checked(const char *path, const struct buf *text, const struct strvec *withheld, struct err *e)
+{
+	export_missing(withheld);
+	if (pin_check_text(text, e) < 0)
+		return err_wrap(e, "no pin is written, because simrun could not read it back");
+	return whole_file_replace(AT_FDCWD, path, text->data, text->len) ? err_set(e, errno, "cannot write %s", path)
+									 : 0;
+}
+
 static int pin_to(const struct pinning *p, const char *dir, const char *path, struct buf *notes, struct err *e)
 {
 	char *beside = xstrdup(path), *cwd = NULL, *way = NULL;
 	struct strvec withheld = {0};
-	struct pin_request request = {.variables = &p->variables, .withheld = p->exports ? &withheld : NULL};
+	struct pin_request request = {.variables = &p->variables, .withheld = &withheld};
 	struct buf text = {0};
 	struct subject s;
 	struct stat st;
@@ -63,12 +66,11 @@ static int pin_to(const struct pinning *p, const char *dir, const char *path, st
 	}
 	if (!status) {
 		request.directory = way = relative_path(dirname(beside), cwd);
-		if (pin_write(&s, &request, &text, notes, e) < 0 || write_file(path, &text, e) < 0)
+		if (pin_write(&s, &request, &text, notes, e) < 0 || write_checked(path, &text, &withheld, e) < 0)
 			status = STATUS_HARNESS;
 		if (!s.failure)
 			buf_adds(notes, "the recorded run did not fail\n");
 	}
-	export_missing(&withheld);
 	strvec_clear(&withheld);
 	subject_clear(&s);
 	buf_clear(&text);

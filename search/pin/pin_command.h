@@ -11,12 +11,14 @@ struct pinning {
 	const char *run, *file;
 	struct strvec variables;
 	bool replace;
-	bool exports; /* sets the variables that the pin needs and this process lacks to their recorded values */
 };
 
 /* The file that pin_run() writes. The caller frees it. */
 char *pin_file_name(const struct pinning *p);
-/* Changes the current directory. Returns the exit status, with *e unless it is 0. */
+/*
+ * Changes the current directory, and sets the variables that the pin needs and this process lacks to their recorded
+ * values. Returns the exit status, with *e unless it is 0.
+ */
 int pin_run(const struct pinning *p, struct err *e);
 
 #endif

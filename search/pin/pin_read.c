@@ -34,6 +34,14 @@ json_t *pin_map_strings(const json_t *j, void (*change)(void *ctx, const char *t
 	return copy;
 }
 
+void pin_drop_empty_scenario(json_t *config)
+{
+	const json_t *scenario = json_object_get(config, "scenario");
+
+	if (json_is_object(scenario) && !json_object_size(scenario))
+		json_object_del(config, "scenario");
+}
+
 /* ---- the file ---- */
 
 /* The magic numbers of zstd and gzip. */
@@ -289,15 +297,14 @@ static int read_options(struct subject *s, const json_t *pin, const char *direct
 	return check_options(&s->o.cfg, config, e);
 }
 
-int pin_read(struct subject *s, const char *path, enum pin_purpose purpose, struct err *e)
+/* It releases `written`. */
+static int read_members(struct subject *s, json_t *written, const char *path, enum pin_purpose purpose, struct err *e)
 {
-	json_t *written = parse_file(path, e), *pin = NULL;
+	json_t *pin = NULL;
 	struct strvec defaults = {0};
 	struct places places = {0};
 	int rc;
 
-	if (!written)
-		return -1;
 	/* A value that is not UTF-8 changes the type of its member. */
 	rc = check_members(written, e) < 0 || pin_insert_secrets(&written, purpose, e) < 0 ? -1
 											   : check_members(written, e);
@@ -307,6 +314,7 @@ int pin_read(struct subject *s, const char *path, enum pin_purpose purpose, stru
 			working_directory(path, json_string_value(json_object_get(written, "directory"))),
 			env_get(defaults.v, "HOME")};
 		pin = pin_map_strings(written, expand, &places);
+		pin_drop_empty_scenario(json_object_get(pin, "config"));
 		s->failure = json_incref(json_object_get(pin, "failure"));
 		if (read_options(s, pin, places.directory, e) < 0 || pin_read_variables(&s->o, pin, purpose, e) < 0 ||
 		    read_plan(s, pin, e) < 0)
@@ -317,5 +325,33 @@ int pin_read(struct subject *s, const char *path, enum pin_purpose purpose, stru
 	strvec_clear(&defaults);
 	json_decref(written);
 	json_decref(pin);
-	return rc < 0 ? err_wrap(e, "%s", path) : 0;
+	return rc;
+}
+
+int pin_read(struct subject *s, const char *path, enum pin_purpose purpose, struct err *e)
+{
+	json_t *written = parse_file(path, e);
+
+	if (!written)
+		return -1;
+	return read_members(s, written, path, purpose, e) < 0 ? err_wrap(e, "%s", path) : 0;
+}
+
+int pin_check_text(const struct buf *text, struct err *e)
+{
+	struct subject s = {0};
+	json_error_t error;
+	json_t *written;
+	int rc;
+
+	if (text->len > PIN_MAX_BYTES)
+		return err_set(e, 0, "too large for a pin file; shrink the run first");
+	written = json_loadb(text->data, text->len, JSON_REJECT_DUPLICATES, &error);
+	if (!written)
+		return err_set(e, 0, "%s", error.text);
+	json_object_set_new(written, "directory", json_string("."));
+	run_options_init(&s.o);
+	rc = read_members(&s, written, "", PIN_TO_COMPARE, e);
+	subject_clear(&s);
+	return rc;
 }

@@ -73,6 +73,7 @@ static json_t *portable_config(const struct subject *s)
 		if (row->flags & ROW_LOCAL && !(needs_limits && !strcmp(row->key, "limits")))
 			json_object_del(config, row->key);
 	json_object_del(json_object_get(config, "scenario"), "vary"); /* "env" has the values of the run */
+	pin_drop_empty_scenario(config);
 	return config;
 }
 

@@ -176,8 +176,7 @@ int pin_remove_secrets(json_t **pin, const struct subject *s, const struct pin_r
 			strvec_add(&taken, secrets.v[i]->name);
 	}
 	note_taken(*pin, &secrets, &taken, notes);
-	if (request->withheld)
-		add_withheld(request->withheld, &taken, &secrets, &s->o);
+	add_withheld(request->withheld, &taken, &secrets, &s->o);
 	if (json_array_size(names))
 		json_object_set(*pin, "secrets", names);
 	strvec_clear(&taken);
