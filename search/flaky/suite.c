@@ -172,7 +172,8 @@ static void apply_pins_of(const struct suite *s, const char *name, struct find *
 		const struct find *pin = pins.v[i];
 
 		if (pin->pinned.symptom && failure_same_symptom(&pin->pinned, &find->record.failure) &&
-		    failure_same_assertion(&pin->pinned, &find->record.failure) && !find_needed_faults(pin))
+		    failure_same_assertion(&pin->pinned, &find->record.failure) && !find_needed_faults(pin) &&
+		    !find_needs_other_values(pin, &s->o->run.cfg))
 			find->pin = xstrdup(pin->pin);
 	}
 	finds_clear(&pins);

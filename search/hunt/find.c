@@ -189,8 +189,25 @@ static struct strvec needed_values(const struct find *find)
 	return (struct strvec){0};
 }
 
+static bool has_needed_values(const struct find *find, const struct run_config *cfg)
+{
+	const struct strvec needed = needed_values(find);
+	bool has = true;
+
+	for (size_t i = 0; has && i < needed.n; i++) {
+		char *value = xstrdup(needed.v[i]), *name = strsep(&value, "=");
+		/* The environment itself may have a runtime's defaults before the value. */
+		const char *own =
+			env_get((char *const *)cfg->env_options, name) ?: env_get((char *const *)cfg->env, name);
+
+		has = own && value && !strcmp(own, value);
+		free(name);
+	}
+	return has;
+}
+
 /* Another unusual value of the variable, such as a still smaller buffer, most likely shows the same bug. */
-bool find_needs_other_values(const struct find *find, const struct run_config *cfg)
+static bool has_usual_value_instead(const struct find *find, const struct run_config *cfg)
 {
 	json_t *all = values_of(cfg), *unusual = values_unusual(cfg), *value;
 	const char *name;
@@ -205,6 +222,11 @@ bool find_needs_other_values(const struct find *find, const struct run_config *c
 	json_decref(all);
 	json_decref(unusual);
 	return needs;
+}
+
+bool find_needs_other_values(const struct find *find, const struct run_config *cfg)
+{
+	return find->pin ? !has_needed_values(find, cfg) : has_usual_value_instead(find, cfg);
 }
 
 bool find_needs_more_values(const struct find *a, const struct find *b)

@@ -125,7 +125,10 @@ json_t *find_json(const struct find *find);
 struct find *find_from_json(const json_t *j);
 void find_free(struct find *find);
 
-/* Whether it needs a value of -vary for a variable that has its usual value in the run, or in `b`. */
+/*
+ * Whether it needs a value of -vary for a variable that has its usual value in the run, or in `b`. A pin needs exactly
+ * its values, whatever the run varies.
+ */
 bool find_needs_other_values(const struct find *find, const struct run_config *cfg);
 bool find_needs_more_values(const struct find *a, const struct find *b);
 

@@ -489,7 +489,8 @@ int triage_open(struct triage *tr, struct err *e)
 	if (tr->o->known && finds_read_known(&tr->finds, tr->o->known, tr->o->run.cfg.test, e) < 0)
 		return err_wrap(e, "-known");
 	for (size_t i = 0; i < tr->finds.n; i++)
-		avoidance_merge(&tr->avoidance, &tr->finds.v[i]->avoidance);
+		if (!find_needs_other_values(tr->finds.v[i], &tr->o->run.cfg)) /* otherwise not before it is seen */
+			avoidance_merge(&tr->avoidance, &tr->finds.v[i]->avoidance);
 	return 0;
 }
 
