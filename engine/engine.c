@@ -278,8 +278,8 @@ static void drop_trials(struct round *r, uint64_t from_index)
 		r->ready = NULL;
 	}
 	if (r->costly &&
-	    (!from_index || r->en->tally.found || r->en->tally.enough)) { /* the verdict no longer needs it */
-		release(r, r->costly);
+	    (!from_index || r->en->tally.found || (r->en->tally.enough && tally_bad(&r->en->tally)))) {
+		release(r, r->costly); /* the verdict no longer needs it */
 		r->costly = NULL;
 	}
 }

@@ -42,7 +42,7 @@ bool patience_repeats(struct job *job)
 	struct patience *p = job->patience;
 	struct trial *t = &job->trial;
 
-	if (t->res.too_costly || t->res.spun_in_hold || t->is_optional)
+	if (t->res.too_costly || t->is_optional)
 		return false;
 	if (job->was_cut && !t->timed_out) {
 		p->met_slow_run = true;

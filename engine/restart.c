@@ -100,8 +100,7 @@ static bool raise_shared_limit(struct engine *en, struct trial *t)
 
 static bool is_cut_short(const struct trial *t)
 {
-	return (t->cfg.ends_after_recovery && t->res.stopped && !t->res.spun_in_hold) ||
-	       t->res.shutdown == SHUTDOWN_SKIPPED;
+	return (t->cfg.ends_after_recovery && t->res.stopped) || t->res.shutdown == SHUTDOWN_SKIPPED;
 }
 
 /* A run that the host has ended may have been on its way there, and would only take as long again. */
@@ -152,9 +151,8 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 	} else if (res->met_workload || lacks_workload(&job->trial)) {
 		learn_of_workload(en, &job->trial);
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
-	} else if ((res->too_costly || res->spun_in_hold) && (res->cls != CLASS_PASS || res->matched_output)) {
+	} else if (res->too_costly && (res->cls != CLASS_PASS || res->matched_output)) {
 		cfg->until_calls = 0; /* only the whole run can be a find */
-		cfg->hold_cpu_ms = 0;
 	} else if (is_cut_short(&job->trial) && (outcome_of(res) != OUTCOME_PASSED || res->matched_output)) {
 		/* A replay would go on, so only the whole run can be a find. */
 		cfg->ends_after_recovery = cfg->ends_at_verdict = false;
@@ -163,10 +161,9 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 		cfg->epoch_follows = ++job->date_restarts < DATE_RESTARTS_MAX;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else {
-		res->ended_early = cfg->ends_after_recovery && res->stopped && !res->too_costly && !res->spun_in_hold;
+		res->ended_early = cfg->ends_after_recovery && res->stopped && !res->too_costly;
 		cfg->until_calls = 0;
-		cfg->hold_cpu_ms = 0;
-		if (res->too_costly || res->spun_in_hold)
+		if (res->too_costly)
 			snprintf(res->no_evidence, sizeof res->no_evidence,
 				 "it was stopped, because it cost many times the usual");
 		if (res->used_site)

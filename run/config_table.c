@@ -344,7 +344,6 @@ const struct config_row config_table[] = {
 		    CHOICE_IN(CFG, debug_stores, "value", "watch|compare|verify")}},
 	{"until_ns", ROW_UNRECORDED | ROW_BRANCH, .option = {TIME_IN(CFG, until_ns, 0, INT64_MAX)}},
 	{"until_calls", ROW_UNRECORDED | ROW_BRANCH, .option = {NUMBER_IN(CFG, until_calls, 0, INT64_MAX)}},
-	{"hold_cpu_ms", ROW_UNRECORDED | ROW_BRANCH, .option = {NUMBER_IN(CFG, hold_cpu_ms, 0, INT64_MAX)}},
 	{"survey", ROW_UNRECORDED | ROW_BRANCH, .option = {NUMBER_IN(CFG, survey, 0, INT32_MAX)}},
 	{"survey_scope", ROW_UNRECORDED | ROW_BRANCH, .option = {NUMBER_IN(CFG, survey_scope, 0, SURVEY_RECOVERY)}},
 	{"survey_from_ns", ROW_UNRECORDED | ROW_BRANCH, .option = {TIME_IN(CFG, survey_from_ns, 0, INT64_MAX)}},

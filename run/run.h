@@ -163,7 +163,6 @@ struct run_config {
 	bool stops_at_workload;  /* simrun workload ends the run with run_result.met_workload */
 	int64_t until_ns;        /* replay: stop there, in virtual time since the start; 0: no such stop */
 	uint64_t until_calls;    /* stop after so many syscalls, with run_result.too_costly; 0: no such stop */
-	int64_t hold_cpu_ms;     /* the limit of tracer/preempt/hold_cost.h; 0: none */
 	const char *until_event; /* replay: stop at the first line of the trace that this regex matches; NULL: none */
 	const char *gdb;         /* replay: where it stops, or fails, gdb gets a process: "NODE" or "NODE:PID"; NULL: none */
 	bool gdb_start;          /* gdb starts at the first instruction of that process's program */
@@ -281,7 +280,6 @@ struct run_result {
 	bool stopped;            /* at until_ns or until_event, or by ends_after_recovery, before its end */
 	bool ended_early;        /* by the last of those; the engine sets it */
 	bool too_costly;         /* it has stopped at run_config.until_calls */
-	bool spun_in_hold;       /* or at run_config.hold_cpu_ms */
 	uint64_t storm_waits;    /* very short waits in long loops, as there would be without -throttle */
 	bool out_of_patience;    /* the driver has only given up under lasts=retries (tracer/fault/fault_lasting.c) */
 	enum shutdown_state shutdown;

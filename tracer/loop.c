@@ -26,7 +26,6 @@
 #include "tracer/limits/enforce.h"
 #include "tracer/patch/trap.h"
 #include "tracer/preempt/count.h"
-#include "tracer/preempt/hold_cost.h"
 #include "tracer/preempt/meter.h"
 #include "tracer/preempt/points.h"
 #include "tracer/preempt/preempt.h"
@@ -371,7 +370,6 @@ static bool wall_limit_hit(struct sim *s)
 	now_ms = real_ms();
 	limits_check_memory(s, now_ms);
 	limits_check_files(s, now_ms);
-	hold_cost_check(s, now_ms);
 	if (now_ms >= s->deadline_ms && !s->finished)
 		end_at_wall_limit(s);
 	return s->finished;

@@ -63,7 +63,7 @@ struct account_key {
 #define ACCOUNT_ANSWERS ACCOUNT_KEY("answers")
 
 /* Of a hunt. */
-#define ACCOUNT_DROPPED_RUNS ACCOUNT_KEY("dropped_runs")
+#define ACCOUNT_COSTLY_RUNS ACCOUNT_KEY("costly_runs")
 #define ACCOUNT_FAILED ACCOUNT_KEY("failed")
 #define ACCOUNT_FINDS ACCOUNT_KEY("finds")
 #define ACCOUNT_HAS_CONFLICTS ACCOUNT_KEY("has_conflicts")

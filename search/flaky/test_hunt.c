@@ -140,7 +140,7 @@ static bool see_run(void *ctx, const struct trial *t)
 	account_set_if(j, ACCOUNT_SKIPPED, skipped);
 	account_set_if(j, ACCOUNT_UNREPORTED, state == STATE_WAITING && !test->passes);
 	account_set_if(j, ACCOUNT_NO_TEST, no_test);
-	count_run(j, ACCOUNT_DROPPED_RUNS, t->res.spun_in_hold);
+	count_run(j, ACCOUNT_COSTLY_RUNS, t->res.too_costly);
 	count_run(j, ACCOUNT_STALLED_RUNS, recipe_stall_ns(t->user) > 0);
 	count_run(j, ACCOUNT_SWITCHED_RUNS, !recipe_stall_ns(t->user) && has_held);
 	buf_clear(&why);

@@ -309,7 +309,7 @@ void test_record_add_hunt(struct test_record *test, const json_t *account)
 	if (!test->hunts++)
 		test_record_add_notes(test, account);
 	reproduction_add_hunt(test, account);
-	test->dropped_runs += account_number(account, ACCOUNT_DROPPED_RUNS);
+	test->costly_runs += account_number(account, ACCOUNT_COSTLY_RUNS);
 	test->unreported |= account_flag(account, ACCOUNT_UNREPORTED);
 	if (account_flag(account, ACCOUNT_SKIPPED))
 		count_skip(test, account);
@@ -404,9 +404,9 @@ static enum test_result name_pass(struct test_record *test)
 		if (test->finds.v[i]->tolerated)
 			result = test_record_has_tolerated(test) ? TEST_SLOW : TEST_RARE_DATE;
 	}
-	if (result == TEST_PASSED && test->dropped_runs)
-		buf_addf(&test->reason, "%" PRIu64 " run%s dropped, because a thread spun while another was delayed",
-			 test->dropped_runs, test->dropped_runs == 1 ? " was" : "s were");
+	if (result == TEST_PASSED && test->costly_runs)
+		buf_addf(&test->reason, "%" PRIu64 " costly run%s not finished; -strict finishes every run",
+			 test->costly_runs, test->costly_runs == 1 ? " was" : "s were");
 	else if (result == TEST_PASSED)
 		buf_add(&test->reason, test->doubt.data, test->doubt.len);
 	return result;

@@ -85,7 +85,7 @@ struct test_record {
 	struct buf doubt;         /* what -strict objects to */
 	struct buf notes;         /* printable, indented lines: the warnings and hints of its first run */
 	uint64_t hunts, skips;
-	uint64_t dropped_runs; /* run_result.spun_in_hold */
+	uint64_t costly_runs; /* run_result.too_costly */
 	uint64_t passed_alone, failed_alone;
 	bool passed_in_order;  /* among the other tests, in the runner's order */
 	bool passed_whole;     /* with all its subtests */

@@ -88,10 +88,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 		t->cfg.stops_at_workload = !t->expects_workload;
 	}
 	t->confirm = t->may_be_cut = true;
-	if (!h->o->watcher) /* it could not list an unfinished run */
-		costly_limit(&h->costly, &h->o->run, t);
-	if (h->o->likely && !h->o->run.check && !h->o->run.strict) /* a strict pass finishes every run */
-		costly_limit_holds(&h->costly, h->source.usual_ms, t);
+	costly_limit(&h->costly, &h->o->run, t);
 	return SOURCE_TRIAL;
 }
 
@@ -206,7 +203,7 @@ static void result(void *ctx, struct trial *t)
 	warn_of_idle_faults(h, t);
 	if (!h->o->watcher)
 		reach_add_run(&h->en.reporter.reach, t);
-	costly_learn(&h->costly, t, dir);
+	costly_learn(&h->costly, t, h->o->watcher ? NULL : dir); /* a watcher only counts unfinished runs */
 	triage_count_avoided(&h->triage, t);
 	if (outcome_is_bad(&t->res))
 		first = triage_add(&h->triage, t, dir);
@@ -229,8 +226,7 @@ static void result(void *ctx, struct trial *t)
 	plateau_add(&h->plateau, t->behaviours, h->triage.finds.groups.n);
 	if (t->run == 1)
 		h->source.usual_ms = h->triage.usual_ms = MAX(t->res.real_ms, 1);
-	if (!t->dir && !t->res.spun_in_hold &&
-	    (t->res.matched_output || h->o->run.keep || search_state(h->search) == SEARCH_BASELINE))
+	if (!t->dir && (t->res.matched_output || h->o->run.keep || search_state(h->search) == SEARCH_BASELINE))
 		t->dir = xstrdup(dir);
 	if (search_state(h->search) == SEARCH_BASELINE && !outcome_is_bad(&t->res) && !h->undecided.len)
 		folder_replay_command(&h->undecided, dir);

@@ -155,11 +155,6 @@ struct sim {
 	int64_t deadline_ms;         /* of real time, as real_ms() */
 	int deadline_seen;           /* the tick in which it was last compared */
 	int others_seen;             /* the tick in which threads that do not run were last asked for */
-	struct hold_cost {           /* tracer/preempt/hold_cost.h */
-		int64_t until_ns, spent_ms;
-		int64_t own_ms, guest_ms; /* the CPU clocks at the last tick; own_ms is 0 if that was outside a hold */
-		pid_t guest;
-	} hold_cost;
 	bool finished;
 	struct decided *decided;     /* private to sim.c; NULL: see sim_decide() */
 	struct symptom *deadlock;    /* where the threads of a deadlock are blocked; NULL: not known */

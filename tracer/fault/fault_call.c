@@ -23,7 +23,6 @@
 
 #include "base/mem.h"
 #include "netsim/sock.h"
-#include "tracer/preempt/hold_cost.h"
 
 #include <sched.h>
 #include <stdarg.h>
@@ -337,7 +336,6 @@ void fault_delay_act(struct faults *fs, struct fault *f, struct call *c)
 {
 	c->fault.by = f;
 	c->fault.until_ns = vclock_add(fault_now(fs), fault_spec_number(&f->spec, "by"));
-	hold_cost_begin(fs->s, fault_spec_number(&f->spec, "by"));
 	fault_did(f, EFFECT_CALLS_DELAYED, 1);
 	fault_tell_call(f, c, "begins %.6fs later", (double)fault_spec_number(&f->spec, "by") / 1e9);
 }

@@ -6,7 +6,6 @@
 #include "run/result/trace/events.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/vtime.h"
-#include "tracer/preempt/hold_cost.h"
 #include "tracer/preempt/sampling/recurrence.h"
 #include "tracer/preempt/state.h"
 
@@ -58,7 +57,6 @@ void dispatch_preempt(struct sim *s, struct task *t, const char *far)
 	hash_event(s, t, UINT32_MAX - 2, absorb_reads(s, t));
 	hold_ns = preempt_hold_ns(s);
 	give_way(s, t, hold_ns, "its turn (preempted between calls)");
-	hold_cost_begin(s, hold_ns);
 	sync_preempted(s, t, hold_ns);
 	switch_note(s, t, false, TRACED_PREEMPTED " between calls, after %s,", far);
 }

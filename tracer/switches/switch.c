@@ -14,7 +14,6 @@
 #include "tracer/core/ptrace.h"
 #include "tracer/core/vtime.h"
 #include "tracer/guest/hooks.h"
-#include "tracer/preempt/hold_cost.h"
 #include "tracer/preempt/watchdog.h"
 #include "tracer/switches/explain.h"
 #include "tracer/switches/profile.h"
@@ -266,7 +265,6 @@ static void park(struct sim *s, struct task *t, int64_t hold_ns)
 	t->park = PARK_STOP;
 	t->steppable = true;
 	hash_event(s, t, HASH_EVENT, absorb_reads(s, t));
-	hold_cost_begin(s, hold_ns);
 	give_way(s, t, hold_ns, "the end of a switch's hold");
 }
 
@@ -295,7 +293,6 @@ static void begin_stall(struct sim *s, struct task *t, const struct switch_spec 
 static void park_in_call(struct sim *s, struct task *t, int64_t hold_ns)
 {
 	hash_event(s, t, HASH_EVENT, 0);
-	hold_cost_begin(s, hold_ns);
 	t->thread->wait_what = "the end of a switch's hold";
 	thread_wait_until(&s->kern, t->thread, vclock_add(s->kern.clock.now_ns, hold_ns));
 	thread_block(&s->kern, t->thread);

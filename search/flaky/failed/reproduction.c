@@ -164,9 +164,9 @@ static void describe_tries(const struct test_record *test, struct buf *out)
 		 " with a stall; %" PRIu64 " suite run%s\n",
 		 r->hunted_runs, r->hunted_runs == 1 ? "" : "s", r->switched_runs, r->stalled_runs, test->passes,
 		 test->passes == 1 ? "" : "s");
-	if (test->dropped_runs)
-		buf_addf(out, "  dropped, because a thread spun while another was delayed: %" PRIu64 " of these\n",
-			 test->dropped_runs);
+	if (test->costly_runs)
+		buf_addf(out, "  not finished, because they cost many times the usual: %" PRIu64 " of these\n",
+			 test->costly_runs);
 	if (r->walk.len)
 		buf_addf(out, "  %s\n", r->walk.data);
 	if (r->hunted_runs < FEW_RUNS && !test->problem.len && !test->unhuntable && !test->skips)

@@ -9,7 +9,6 @@
 #include <inttypes.h>
 
 enum { USUAL_FACTOR = 20, LEAST_CALLS = 200000, LISTED_MAX = 10 };
-enum { HOLD_FACTOR = 4, HOLD_GRACE_MS = 2000 };
 
 void costly_limit(const struct costly *c, const struct run_options *o, struct trial *t)
 {
@@ -31,23 +30,15 @@ void costly_limit(const struct costly *c, const struct run_options *o, struct tr
 		t->throttle_from_ns = MAX(recipe->first_fault_ns, 1);
 }
 
-/* A short spin may lead to the failure. Once a run has been dropped, further spins are likely to be as long. */
-void costly_limit_holds(const struct costly *c, int64_t usual_ms, struct trial *t)
-{
-	if (!t->control && !t->cfg.thread_profile)
-		t->cfg.hold_cpu_ms = HOLD_FACTOR * usual_ms + HOLD_GRACE_MS / (1 + 2 * c->dropped);
-}
-
 void costly_learn(struct costly *c, struct trial *t, const char *dir)
 {
-	c->dropped += t->res.spun_in_hold;
 	if (t->control)
 		c->first_calls = MAX(c->first_calls, t->res.calls); /* each combination of -vary has one */
 	if (t->control || outcome_of(&t->res) == OUTCOME_PASSED) {
 		c->runs++;
 		c->calls += recipe_own_calls(t->user, &t->res);
 	}
-	if (!t->res.too_costly || ++c->unfinished > LISTED_MAX)
+	if (!t->res.too_costly || !dir || ++c->unfinished > LISTED_MAX)
 		return;
 	t->dir = xstrdup(dir);
 	folder_replay_command(&t->command, dir);

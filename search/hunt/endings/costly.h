@@ -9,16 +9,13 @@
 struct costly {
 	uint64_t first_calls;
 	uint64_t runs, calls; /* of the runs that have ended, without shared start-ups */
-	int64_t dropped;      /* runs that have spun in a hold */
 	uint64_t unfinished;
 	struct strvec listed; /* a line for each of the first of those */
 };
 
 /* Gives the trial its limit. Its `user` is its recipe. */
 void costly_limit(const struct costly *c, const struct run_options *o, struct trial *t);
-/* Limits the CPU time that the trial may spend while a thread is held. Such a run is never finished. */
-void costly_limit_holds(const struct costly *c, int64_t usual_ms, struct trial *t);
-/* Sees each result. An unfinished run may get a copy of `dir` as its directory. */
+/* Sees each result. An unfinished run may get a copy of `dir` as its directory, unless that is NULL. */
 void costly_learn(struct costly *c, struct trial *t, const char *dir);
 void costly_describe(const struct costly *c, struct strvec *untested);
 

@@ -169,7 +169,7 @@ static void learn_hold(struct walk *w, const struct recipe *t, const struct run_
 	json_t *threads;
 	bool held;
 
-	if (!attempt || res->spun_in_hold)
+	if (!attempt || res->too_costly)
 		return;
 	threads = threads_result(res);
 	held = attempt->kind == PLACE_WRITE ? recipe_has_stalled(t, res) : threads_first_hold_ns(threads) >= 0;
