@@ -9,5 +9,7 @@
  * that never started; or if the driver's shell could not execute a program.
  */
 bool setup_cannot_work(const struct run_result *res);
+/* Whether a failure of this class, before the end of set-up, may only mean that there was nothing to test. */
+bool setup_may_excuse(enum verdict_class cls);
 
 #endif

@@ -4,6 +4,7 @@
 #include "engine/trial/tally.h"
 #include "run/observed.h"
 #include "run/result/setup.h"
+#include "run/result/symptom/formats.h"
 
 #include <string.h>
 
@@ -191,13 +192,23 @@ enum headway headway_of(const struct run_result *res)
 	return res->setup != SETUP_OPEN ? HEADWAY_SET_UP : seen.run.startup.served ? HEADWAY_SERVED : HEADWAY_NONE;
 }
 
+static bool shows_defect(const struct run_result *res)
+{
+	json_t *symptoms = symptoms_parse(&res->symptoms);
+	bool shows = *res->violation.summary;
+
+	for (size_t i = 0; i < json_array_size(symptoms); i++)
+		shows |= formats_is_defect(json_array_get(symptoms, i));
+	json_decref(symptoms);
+	return shows;
+}
+
 bool combination_check_setup(struct run_result *res, enum headway usual)
 {
-	const bool is_of_simrun =
-		res->cls == CLASS_HARNESS || res->cls == CLASS_UNKNOWN || res->cls == CLASS_NONDETERMINISM;
+	const bool is_too_large = res->cls == CLASS_TIMEOUT || res->cls == CLASS_LIMIT;
 
 	/* A supervisor that was killed has reported no syscalls, and neither its set-up nor its faults. */
-	if (!outcome_is_bad(res) || is_of_simrun || !res->calls || res->faults.len || *res->violation.summary)
+	if (!(setup_may_excuse(res->cls) || is_too_large) || !res->calls || res->faults.len || shows_defect(res))
 		return false;
 	if (headway_of(res) >= usual && !(res->setup == SETUP_OPEN && setup_cannot_work(res)))
 		return false;

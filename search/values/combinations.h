@@ -50,7 +50,7 @@ enum headway { HEADWAY_NONE, HEADWAY_SERVED, HEADWAY_SET_UP };
 enum headway headway_of(const struct run_result *res);
 /*
  * Makes a run with other values invalid if it has failed, without a fault, before it came as far as the usual ones.
- * Returns whether it did.
+ * A crash or a failed check stays a failure. Returns whether it did.
  */
 bool combination_check_setup(struct run_result *res, enum headway usual);
 

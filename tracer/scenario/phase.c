@@ -5,9 +5,12 @@
 #include "run/behaviour.h"
 #include "run/config/scenario.h"
 #include "run/result.h"
+#include "run/result/setup.h"
 #include "tracer/core/trace.h"
 #include "tracer/fault/fault_journal.h"
 #include "tracer/observe/observe.h"
+#include "tracer/process/last_words.h"
+#include "tracer/process/node.h"
 #include "tracer/scenario/horizon.h"
 #include "tracer/scenario/readiness.h"
 #include "tracer/scenario/sdk.h"
@@ -20,6 +23,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 
 struct phases {
 	struct sim *s;
@@ -286,6 +290,16 @@ void phase_hold(struct sim *s)
 	fault_phase(s, PHASE_SETUP); /* the only phase that neither injects nor heals */
 }
 
+/* Whether the blamed script only passes on the fatal signal of its program. */
+static bool follows_crash(struct sim *s)
+{
+	const struct node *blamed = s->res->cls == CLASS_EXIT ? node_find(s, s->res->node) : NULL;
+	const struct process_failure *last = blamed ? last_words_failure(blamed) : NULL;
+
+	return last && last->symptom.source == SYMPTOM_CRASH && WIFSIGNALED(last->status) &&
+	       run_has(s->cfg, BEHAVIOUR_CRASHES_IN_SETUP);
+}
+
 void phase_result(struct sim *s)
 {
 	struct run_result *r = s->res;
@@ -299,7 +313,7 @@ void phase_result(struct sim *s)
 		return;
 	}
 	/* What went wrong before there was anything to test says nothing about it. */
-	if (r->cls != CLASS_EXIT && !verdict_is_blocked(r->cls) && r->cls != CLASS_LIVENESS)
+	if (!setup_may_excuse(r->cls) || follows_crash(s))
 		return;
 	r->cls = CLASS_SETUP;
 	memcpy(was, r->message, sizeof was);
