@@ -113,6 +113,12 @@ void tally_add_spared(struct tally *t, const struct run_result *res)
 	t->can_finish |= outcome_of(res) == OUTCOME_PASSED && !res->horizon;
 }
 
+/* Such a run has not reached its checks, so it is no evidence. */
+static bool is_excused(const struct trial *trial)
+{
+	return trial->known && trial->out_of_retries;
+}
+
 static void add_hit(struct tally *t, const struct trial *trial, enum outcome outcome)
 {
 	if (trial->control || !was_hit(&trial->res)) {
@@ -120,7 +126,7 @@ static void add_hit(struct tally *t, const struct trial *trial, enum outcome out
 		return;
 	}
 	t->hit.runs++;
-	t->hit.undecided += outcome == OUTCOME_UNDECIDED;
+	t->hit.undecided += outcome == OUTCOME_UNDECIDED || is_excused(trial);
 	t->hit.horizons += outcome == OUTCOME_PASSED && trial->res.horizon;
 }
 
@@ -139,7 +145,7 @@ void tally_add(struct tally *t, const struct trial *trial)
 		return;
 	}
 	t->known += trial->known;
-	t->out_of_retries += trial->known && trial->out_of_retries;
+	t->out_of_retries += is_excused(trial);
 	t->invalid += res->cls == CLASS_SETUP;
 	t->gave_up += res->cls == CLASS_INCONCLUSIVE;
 	t->unchecked += res->cls == CLASS_PASS && res->inconclusive;
@@ -147,7 +153,7 @@ void tally_add(struct tally *t, const struct trial *trial)
 	t->horizons += res->horizon && !empty;
 	t->faulted += res->faults.len > 0;
 	t->controls += trial->control;
-	t->decided += !trial->control && (outcome == OUTCOME_PASSED || outcome == OUTCOME_FAILED);
+	t->decided += !trial->control && !is_excused(trial) && (outcome == OUTCOME_PASSED || outcome == OUTCOME_FAILED);
 	add_hit(t, trial, outcome);
 	add_new_lines(&t->exited_ok, &res->exited_ok);
 	add_new_lines(&t->exited_failed, &res->exited_failed);
@@ -255,6 +261,8 @@ bool tally_doubts(const struct tally *t, struct buf *why)
 		return false;
 	if (t->empty && (none_decided || no_fault_decided || no_hit_decided))
 		buf_addf(why, "no run %shas evidence: %s", none_decided ? "" : "with faults ", t->why_empty);
+	else if (t->out_of_retries && (no_fault_decided || no_hit_decided))
+		buf_adds(why, "no run with faults passed, and the driver gave up; hunt for longer, or add -faults lasts=once");
 	else if (none_decided)
 		buf_adds(why, "no run reached a verdict");
 	else if (no_fault_decided)

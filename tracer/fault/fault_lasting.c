@@ -4,7 +4,8 @@
  *
  * A correct program may give up under such a fault. The driver has *run out of patience* if it fails while the retries
  * go on, and has had no news that could have shown it a wrong state. News is a message to the driver whose content it
- * has not had since the fault began, other than a server's error.
+ * has not had since the fault began, other than a server's error. tracer/scenario/symptoms.c also requires that the
+ * driver ends with the error of an outage.
  */
 #include "tracer/fault/fault_engine.h"
 
@@ -117,7 +118,7 @@ static bool has_outlasted_driver(const struct faults *fs, const struct retries *
 
 void fault_note_patience(struct sim *s)
 {
-	if (!s->faults || (s->res->cls != CLASS_EXIT && s->res->cls != CLASS_ASSERT) ||
+	if (!s->faults || s->res->cls != CLASS_EXIT ||
 	    strcmp(s->res->node, s->nodes[0]->name) != 0 || *s->lost_node)
 		return;
 	list_each(f, &s->faults->all, struct fault, link)

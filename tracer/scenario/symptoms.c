@@ -5,6 +5,7 @@
 #include "run/result/symptom/env_hint.h"
 #include "run/result/symptom/formats.h"
 #include "run/result.h"
+#include "run/result/symptom/outage.h"
 #include "tracer/core/output.h"
 #include "tracer/core/sim.h"
 #include "tracer/net/wrong_port.h"
@@ -50,10 +51,27 @@ static const char **replicas_of(const struct sim *s, bool former)
 	return names;
 }
 
+/* A client's error is still the last output if the script goes on, and then fails a silent check. */
+static bool reports_outage(const struct choice *c, const struct symptom *symptom)
+{
+	const struct process_failure *last = last_words_failure(c->blamed);
+	const char *message = *symptom->shown.message ? symptom->shown.message : symptom->message;
+
+	if (symptom->source == SYMPTOM_TEST)
+		return outage_is_error(message);
+	if (!last || !*last->symptom.message || last->status != c->sim->res->exit_status)
+		return false;
+	if (symptom->source != SYMPTOM_CRASH && !*symptom->shown.message)
+		message = last->symptom.message;
+	return outage_is_error(message) || outage_is_wrapped(message, &c->output);
+}
+
 static void add(struct choice *c, struct symptom *symptom)
 {
+	struct run_result *r = c->sim->res;
 	json_t *now, *former;
 
+	r->out_of_patience = r->out_of_patience && c->blamed && reports_outage(c, symptom);
 	if (!*symptom->node && c->blamed)
 		SYMPTOM_SET(symptom->node, c->blamed->name);
 	now = symptom_json(symptom, c->replicas);
