@@ -159,6 +159,7 @@ struct sim {
 	struct decided *decided;     /* private to sim.c; NULL: see sim_decide() */
 	struct symptom *deadlock;    /* where the threads of a deadlock are blocked; NULL: not known */
 	struct forbid *forbid;       /* private to tracer/scenario/forbid.c; NULL: no output is forbidden */
+	struct sanitizers *sanitizers; /* private to tracer/process/sanitizers.c; NULL: none has reported */
 	regex_t until;
 	bool has_until;
 	regex_t until_event;

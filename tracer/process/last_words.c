@@ -13,6 +13,7 @@
 #include "tracer/debug/thread_stack.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/node.h"
+#include "tracer/process/sanitizers.h"
 #include "tracer/process/visit.h"
 
 #include <stdio.h>
@@ -101,6 +102,7 @@ void last_words_write(struct call *c, const struct file *f, const char *data, si
 	const bool is_stderr = f == fdtab_get(c->proc->fds, 2); /* also through another descriptor, as after >&2 */
 	struct buf *text = &h->stderr_text;
 
+	sanitizers_write(c, is_stderr, data, n);
 	if ((!is_stderr && c->arg[0] != 1) || !n ||
 	    memchr(data, 0, MIN(n, (size_t)RECENT_BYTES))) /* binary data has no words */
 		return;

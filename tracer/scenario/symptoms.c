@@ -1,6 +1,7 @@
 #include "tracer/scenario/symptoms.h"
 
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "run/result/evidence.h"
 #include "run/result/symptom/env_hint.h"
 #include "run/result/symptom/formats.h"
@@ -8,10 +9,12 @@
 #include "run/result/symptom/outage.h"
 #include "tracer/core/output.h"
 #include "tracer/core/sim.h"
+#include "tracer/core/trace.h"
 #include "tracer/net/wrong_port.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/last_words.h"
 #include "tracer/process/node.h"
+#include "tracer/process/sanitizers.h"
 #include "tracer/scenario/forbid.h"
 #include "tracer/scenario/stage.h"
 
@@ -367,11 +370,91 @@ static void hint_at_last_words(struct sim *s)
 	}
 }
 
-void symptoms_result(struct sim *s)
+static void add_own_symptoms(struct choice *c)
+{
+	const struct run_result *r = c->sim->res;
+	json_t *of_checker = symptoms_parse(&r->symptoms);
+
+	if (c->blamed)
+		printed_split(&c->output, node_host(c->blamed)->output.data, node_host(c->blamed)->output.len);
+	if (r->judged && r->symptoms.len) {
+		json_array_extend(c->list, of_checker);
+	} else {
+		if (!add_specific(c) && !json_array_size(of_checker))
+			add_last_resort(c);
+		if (json_array_size(of_checker)) /* only a property is more specific */
+			json_array_insert(c->list, r->cls == CLASS_PROPERTY || r->cls == CLASS_ASSERT,
+					  json_array_get(of_checker, 0));
+	}
+	json_decref(of_checker);
+}
+
+/* ---- the reports of sanitizers ---- */
+
+/* Gives the first report's verdict or warning. Returns whether the run fails only because of it. */
+static bool judge_reports(struct sim *s)
 {
 	struct run_result *r = s->res;
+	/* The engine finishes these runs if they fail. A run that was stopped on request gets no verdict. */
+	const bool has_verdict = !r->stopped || r->too_costly || s->cfg->ends_after_recovery;
+	const bool fails = s->cfg->panics == PANICS_FAIL && has_verdict && !run_wants_restart(r) &&
+			   (r->cls == CLASS_PASS || r->cls == CLASS_INCONCLUSIVE || r->cls == CLASS_SETUP);
+	struct symptom report;
+	struct buf text = {0};
+
+	if (!sanitizers_next(s, &(size_t){0}, &report))
+		return false;
+	buf_addf(&text, "%s: ", report.node);
+	symptom_text(&report, &text);
+	if (s->cfg->panics == PANICS_FAIL)
+		r->out_of_patience = false;
+	else if (verdict_status(r->cls) != STATUS_FAIL || strcmp(r->node, report.node) != 0)
+		buf_addf(&r->warnings, "a sanitizer reported in %s; -panics fail makes this a failure\n", text.data);
+	if (fails) {
+		r->cls = CLASS_CRASH;
+		r->inconclusive = r->judged = r->horizon = false;
+		*r->no_evidence = *r->group = *r->last_line = 0;
+		SYMPTOM_SET(r->node, report.node);
+		SYMPTOM_SET(r->message, text.data);
+		trace_line(s, NULL, NULL, "verdict", r->message);
+	}
+	buf_clear(&text);
+	return fails;
+}
+
+static bool last_is_repeated(const json_t *list)
+{
+	const size_t last = json_array_size(list) - 1;
+
+	for (size_t i = 0; i < last; i++)
+		if (!strcmp(json_text_at(json_array_get(list, i), "key"), json_text_at(json_array_get(list, last), "key")))
+			return true;
+	return false;
+}
+
+/*
+ * Each is a symptom, so that an accepted failure hides none. A node that has failed by itself keeps its own symptoms,
+ * which are mostly the same reports or the tests that had them.
+ */
+static void add_reports(struct choice *c)
+{
+	const char *explained = json_array_size(c->list) ? c->sim->res->node : "";
+	struct symptom report;
+
+	for (size_t at = 0; json_array_size(c->list) < SYMPTOMS_MAX && sanitizers_next(c->sim, &at, &report);) {
+		if (!strcmp(report.node, explained))
+			continue;
+		add(c, &report);
+		if (last_is_repeated(c->list))
+			json_array_remove(c->list, json_array_size(c->list) - 1);
+	}
+}
+
+void symptoms_result(struct sim *s)
+{
+	const bool has_only_reports = judge_reports(s);
+	struct run_result *r = s->res;
 	struct choice c = {.sim = s, .blamed = node_find(s, r->node)};
-	json_t *of_checker;
 
 	if (r->cls == CLASS_PASS && !r->stopped)
 		warn_if_no_test_ran(s);
@@ -383,22 +466,17 @@ void symptoms_result(struct sim *s)
 		wrong_port_hint(s);
 	if (r->workload.was_liveness && r->symptoms.len)
 		add_key_of_liveness(s);
-	if (verdict_status(r->cls) != STATUS_FAIL || (r->judged && r->symptoms.len))
+	if (verdict_status(r->cls) != STATUS_FAIL)
 		return;
-	of_checker = symptoms_parse(&r->symptoms);
 	c.list = json_array();
 	c.replicas = replicas_of(s, false);
 	c.former_replicas = replicas_of(s, true);
-	if (c.blamed)
-		printed_split(&c.output, node_host(c.blamed)->output.data, node_host(c.blamed)->output.len);
-	if (!add_specific(&c) && !json_array_size(of_checker))
-		add_last_resort(&c);
-	if (json_array_size(of_checker)) /* only a property is more specific */
-		json_array_insert(c.list, r->cls == CLASS_PROPERTY || r->cls == CLASS_ASSERT,
-				  json_array_get(of_checker, 0));
+	if (!has_only_reports)
+		add_own_symptoms(&c);
+	if (s->cfg->panics == PANICS_FAIL)
+		add_reports(&c);
 	symptoms_store(&r->symptoms, c.list);
 	printed_clear(&c.output);
 	free(c.replicas);
 	free(c.former_replicas);
-	json_decref(of_checker);
 }

@@ -56,6 +56,18 @@ static const struct format {
 	{"RSpec", 0, IS_TEST | WAS_LAST_LINE, ") ", "^  [0-9]+\\) (.+)", read_rspec},
 };
 
+/* By default a program goes on after these. No exit status confirms them, so a time of day must not pass for a file. */
+static const struct {
+	const char *options;
+	struct format format;
+} survived[] = {
+	{"GORACE", {"Go race detector", 0, 0, "WARNING: DATA RACE", "^WARNING: DATA RACE$", read_go_race}},
+	{"TSAN_OPTIONS", {"sanitizer", 0, 0, "ThreadSanitizer: ", "^(WARNING): (ThreadSanitizer: .*)", read_sanitizer}},
+	{"UBSAN_OPTIONS",
+	 {"UBSan", 0, 0, " runtime error: ", "^([^:]*[^:0-9]):([0-9]+):[0-9]+: runtime error: (.*)",
+	  read_undefined_behaviour}},
+};
+
 /* The summaries of Minitest, RSpec and Mocha. */
 #define COUNTS_TESTS "^([1-9][0-9]*) (runs|examples?), [0-9]|^  [1-9][0-9]* passing"
 
@@ -105,6 +117,23 @@ bool formats_uncaught(const struct printed *stderr_text, int status, bool asked_
 				return !(asked_to_end && f->flags & SIGNAL_RAISES);
 		}
 	return false;
+}
+
+bool formats_may_open_survived(const char *data, size_t n)
+{
+	for (size_t i = 0; i < ARRAY_LEN(survived); i++)
+		if (memmem(data, n, survived[i].format.clue, strlen(survived[i].format.clue)))
+			return true;
+	return false;
+}
+
+const char *formats_survived(const struct printed *p, struct symptom *out)
+{
+	for (size_t at = 0; at < p->n; at++)
+		for (size_t i = 0; i < ARRAY_LEN(survived); i++)
+			if (read_at(&survived[i].format, p, at, out))
+				return survived[i].options;
+	return NULL;
 }
 
 static bool read_any_report(const struct printed *p, size_t at, struct symptom *out)

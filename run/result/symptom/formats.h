@@ -18,6 +18,10 @@ size_t formats_logged_exception(const struct printed *p);
 bool formats_final_trace(const struct printed *p, struct symptom *out);
 /* The first report of any runtime that begins within a few lines after line `from`. */
 bool formats_report_at(const struct printed *p, size_t from, struct symptom *out);
+/* Whether the bytes of a write may begin a report for formats_survived(). It is fast. */
+bool formats_may_open_survived(const char *data, size_t n);
+/* Reads the first report that a program survives. Returns the variable with its sanitizer's options, or NULL. */
+const char *formats_survived(const struct printed *p, struct symptom *out);
 /* The failing test that line `at` names. */
 bool formats_failing_test_at(const struct printed *p, size_t at, struct symptom *out);
 /* The failing tests, each once, in the order of the output. Returns their number. */

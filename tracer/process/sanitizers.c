@@ -1,0 +1,87 @@
+#include "tracer/process/sanitizers.h"
+
+#include "base/env.h"
+#include "base/mem.h"
+#include "run/result/symptom/formats.h"
+#include "tracer/core/call.h"
+#include "tracer/core/launch.h"
+#include "tracer/core/sim.h"
+
+#include <string.h>
+
+enum { REPORTS_MAX = 256, REPORT_BYTES = 8 << 10, OPENING_BYTES = 2048 };
+
+struct sanitizers {
+	struct report {
+		const struct node *node;
+		int tid; /* a report takes many writes, all of one thread to one descriptor; 0: it is complete */
+		uint64_t fd;
+		struct buf text;
+	} v[REPORTS_MAX];
+	size_t n;
+};
+
+/* As formats_survived(). */
+static const char *read_report(const char *data, size_t n, struct symptom *out)
+{
+	struct printed lines;
+	const char *variable;
+
+	printed_split(&lines, data, n);
+	variable = formats_survived(&lines, out);
+	printed_clear(&lines);
+	return variable;
+}
+
+/* With exitcode=0 the user has said that a report is no failure. The last value of an option counts. */
+static bool begins_report(const struct call *c, bool is_stderr, const char *data, size_t n)
+{
+	const struct launch *l = proc_host(c->proc)->launch;
+	const char *variable, *options;
+	struct symptom symptom;
+	struct captures code;
+
+	if (!formats_may_open_survived(data, n))
+		return false;
+	variable = read_report(data, n, &symptom);
+	if (!variable)
+		return false;
+	options = (l ? env_get(l->envp, variable) : NULL) ?: "";
+	if (text_matches(options, ".*exitcode=([0-9]+)", &code) && !strcmp(code.group[1], "0"))
+		return false;
+	return is_stderr || strstr(options, "log_path=");
+}
+
+void sanitizers_write(const struct call *c, bool is_stderr, const char *data, size_t n)
+{
+	const bool begins = run_has(c->sim->cfg, BEHAVIOUR_SANITIZER_REPORTS) &&
+			    begins_report(c, is_stderr, data, MIN(n, (size_t)OPENING_BYTES));
+	const int tid = c->task->thread->tid;
+	struct sanitizers *all = c->sim->sanitizers;
+
+	if (!all && !begins)
+		return;
+	if (!all)
+		all = c->sim->sanitizers = xnew(struct sanitizers);
+	for (size_t i = 0; begins && i < all->n; i++)
+		if (all->v[i].tid == tid)
+			all->v[i].tid = 0;
+	if (begins && all->n < REPORTS_MAX)
+		all->v[all->n++] = (struct report){.node = sim_node_of(c->sim, c->proc), .tid = tid, .fd = c->arg[0]};
+	for (struct report *r = all->v; r < all->v + all->n; r++)
+		if (r->tid == tid && r->fd == c->arg[0])
+			buf_add(&r->text, data, MIN(n, REPORT_BYTES - r->text.len));
+}
+
+bool sanitizers_next(const struct sim *s, size_t *position, struct symptom *out)
+{
+	while (s->sanitizers && *position < s->sanitizers->n) {
+		const struct report *r = &s->sanitizers->v[(*position)++];
+
+		if (!read_report(r->text.data, r->text.len, out)) /* its first line went on in another way */
+			continue;
+		SYMPTOM_SET(out->node, r->node->name);
+		return true;
+	}
+	return false;
+}
