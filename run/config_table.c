@@ -268,7 +268,7 @@ const struct config_row config_table[] = {
 		    CHOICE_IN(CFG, auto_nodes, "rule", "listeners|restartable"), .group = GROUP_MACHINE}},
 	{"panics", 0,
 	 .option = {"panics", "warn|fail", FOR_NEW,
-		    "whether a node's uncaught panic or exception fails the run;\ndefault warn",
+		    "whether a node's uncaught panic or exception, or a sanitizer's report,\nfails the run; default warn",
 		    CHOICE_IN(CFG, panics, "value", "warn|fail"), .group = GROUP_MACHINE}},
 	{VERSION(behaviour, RELEASE_NEWEST)},
 	{BEHAVIOUR(awaits_stack_trace)},

@@ -2,6 +2,7 @@
 
 #include "base/env.h"
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "run/result/symptom/formats.h"
 #include "tracer/core/call.h"
 #include "tracer/core/launch.h"

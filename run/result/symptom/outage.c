@@ -21,7 +21,7 @@ static const char *const errors[] = {
 	"deadline[ _]?exceeded|timeout (reading|writing|connecting|awaiting|of [0-9]+ ?ms exceeded)|due to timeout",
 	"timeout(error|exception)(: timed out)?$|error timed out|\\<timedout\\>",
 	/* statuses */
-	"(status|http|error|code)[a-z :='\"]{0,12}50[0234]\\>|\\<50[0234] (internal )?server error",
+	"(status|http(/[0-9.]+)?|error|code)[a-z :='\"]{0,12}50[0234]\\>|\\<50[0234] (internal )?server error",
 	"service ?unavailable|bad ?gateway|gateway ?time-?out|(code = |statuscode\\.|14 |exception: )unavailable",
 	/* libraries that retry */
 	"max(imum)? ?retr(y|ies)",

@@ -72,7 +72,7 @@ static const regex_t *compiled(const char *pattern)
 	static struct {
 		const char *pattern;
 		regex_t regex;
-	} cache[256];
+	} cache[512];
 	size_t i = 0;
 
 	while (cache[i].pattern && cache[i].pattern != pattern)

@@ -71,11 +71,7 @@ odd_runs() {
 	capture cc -g -pthread odd.c -o odd
 	for test in spin livelock midnight; do echo "add_test($test ./odd $test)"; done >CTestTestfile.cmake
 	odd_fails spin 'done = 1'
-	answers 0 'a spin during a hold costs one run' 'spin: [0-9]+ runs? w[a-z]+ dropped, because a thread spun' \
-		"${flaky[@]}" -runs 60 -failed job.log ctest
-	equal 'and the search goes on' "$(member spin '"\(.result) \(.runs)"')" 'passed 60'
-	answers 2 '-strict lets a spin go on' 'wall-clock limit' "${flaky[@]}" -strict -runs 60 -timeout 2s -failed job.log ctest
-	silent 'and drops no run' dropped
+	answers 2 'a spin during a hold is no pass' 'wall-clock limit' "${flaky[@]}" -runs 60 -timeout 2s -failed job.log ctest
 	odd_fails livelock 'done = 1'
 	answers 2 'a spin after the hold is reported' 'wall-clock limit' "${flaky[@]}" -runs 60 -timeout 2s -failed job.log ctest
 

@@ -63,9 +63,9 @@ retries() {
 	answers 0 'a client that only gives up is listed' 'gave up after its retries' ./hunt './till 40' -runs 40
 	says 'and counted apart' ' 0 failed, [0-9]+ gave up in '
 	says 'also in JSON' '"tolerated_giving_up":true' runs.json
-	answers 0 'so is a test that gives up on a worker that still retries' 'gave up after its retries' \
+	answers 1 'a test that polls a worker in vain is a find' 'add -faults lasts=once' \
 		./hunt "$worker './till 999; : >paid; sleep 999' & ./till 70 'GET /paid'"
-	answers 0 'or on errors that differ' 'gave up after its retries' ./hunt "$worker './till 999; : >receipt; sleep 999' & ./till 70 'GET /receipt'"
+	answers 0 'one that ends at errors that differ is listed' 'gave up after its retries' ./hunt "$worker './till 999; : >receipt; sleep 999' & ./till 70 'GET /receipt'"
 	exits 1 'but not if the worker has dropped the job' ./hunt "$worker './till 40 && : >paid; sleep 999' & ./till 70 'GET /paid'"
 	exits 1 'nor a client that has seen a wrong state' ./hunt "./till 40 || ! ./till 1 'GET /till'"
 	answers 1 'nor one that runs out of descriptors' 'at every retry' ./hunt 'ulimit -n 50; LEAK=1 ./till 999'

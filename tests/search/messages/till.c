@@ -1,6 +1,7 @@
 /* A payment provider on HTTP, and its client: till [ATTEMPTS [REQUEST]]. With LEAK, a failed attempt leaks its socket.
  */
 #include <arpa/inet.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
@@ -48,18 +49,29 @@ static int serve(void)
 	}
 }
 
-static bool ask(int fd, const char *request)
+/* Returns NULL, or why it has failed. */
+static const char *ask(int fd, const char *request)
 {
-	char reply[TEXT] = "";
+	static char reply[TEXT];
 
-	return !connect(fd, (struct sockaddr *)&address, sizeof address) &&
-	       dprintf(fd, "%s HTTP/1.1\r\nHost: provider\r\nContent-Length: 0\r\n\r\n", request) > 0 &&
-	       poll(&(struct pollfd){fd, POLLIN, 0}, 1, TIMEOUT_MS) > 0 && recv(fd, reply, sizeof reply - 1, 0) > 0 &&
-	       strstr(reply, "\r\n\r\n1\n");
+	memset(reply, 0, sizeof reply);
+	if (connect(fd, (struct sockaddr *)&address, sizeof address) ||
+	    dprintf(fd, "%s HTTP/1.1\r\nHost: provider\r\nContent-Length: 0\r\n\r\n", request) <= 0)
+		return strerror(errno);
+	if (poll(&(struct pollfd){fd, POLLIN, 0}, 1, TIMEOUT_MS) <= 0)
+		return "the request timed out";
+	if (recv(fd, reply, sizeof reply - 1, 0) <= 0)
+		return "the connection was closed";
+	if (strstr(reply, "\r\n\r\n1\n"))
+		return NULL;
+	reply[strcspn(reply, "\r")] = 0;
+	return reply;
 }
 
 int main(int argc, char **argv)
 {
+	const char *error = "";
+
 	address = (struct sockaddr_in){
 		.sin_family = AF_INET, .sin_port = htons(PORT), .sin_addr = {htonl(INADDR_LOOPBACK)}};
 	signal(SIGPIPE, SIG_IGN);
@@ -70,11 +82,13 @@ int main(int argc, char **argv)
 
 		if (fd < 0)
 			return 2;
-		if (ask(fd, argc > 2 ? argv[2] : "POST /charges"))
+		error = ask(fd, argc > 2 ? argv[2] : "POST /charges");
+		if (!error)
 			return printf("succeeded at attempt %ld\n", attempt) < 0;
 		if (!getenv("LEAK"))
 			close(fd);
 		sleep(1);
 	}
+	fprintf(stderr, "till: %s\n", error);
 	return 1;
 }

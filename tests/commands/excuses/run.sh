@@ -1,0 +1,139 @@
+#!/usr/bin/env bash
+# Bugs that the rules of docs/reference/excused-runs.md might hide. Arguments: the parts to run.
+# shellcheck disable=SC2016 # guests expand what is in single quotes
+# shellcheck disable=SC2317 # the arguments name the functions
+set -u
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/lib/command.sh
+. "$here/../../lib/command.sh"
+hunt=(simrun hunt -j 1 -seed 1)
+once=("${hunt[@]}" -runs 1 -shrink 0)
+pin_find() { mkdir -p "$1" && capture simrun pin "$(sed -n 's/^reproduce: .*replay //p' "$out_file" | head -n 1)" "$1/pin.json"; }
+rules_of() { sed -n 's/^| \[\{0,1\}\([a-z`][^]|]*[^]| ]\).*/\1/p' "$1" | sort; }
+
+table() {
+	local file name
+
+	equal 'each rule has a test' "$(rules_of "$here/README.md")" "$(rules_of "$top/docs/reference/excused-runs.md")"
+	while IFS='|' read -r file name; do
+		grep -qF -- "$name" "$top/tests/$file" && echo found || echo "$file lacks '$name'"
+	done < <(sed -n 's/^|.*| `\([^`]*\)` | \(.*\) |$/\1|\2/p' "$here/README.md") >tests
+	equal 'and each test exists' "$(sort -u tests)" found
+}
+
+reports_of() { # PROGRAM VARIABLE SYMPTOM
+	local test=(sh -c "SIMRUN_NODE=db ./$1 2>/dev/null & sleep 1") hash
+
+	answers 1 "$1: a report fails a hunt" "^failure 1 of .*$3" "${once[@]}" "${test[@]}"
+	answers 0 "$1: a run warns" "^warning: a sanitizer reported in db: .*$3.*-panics fail" simrun -faults none "${test[@]}"
+	hash=$(last_hash)
+	answers 1 "$1: or fails on request" "^FAIL .* crash: db: .*$3" simrun -faults none -panics fail "${test[@]}"
+	equal "$1: in the same run" "$(last_hash)" "$hash"
+	succeeds "$1: exitcode=0 wins" simrun -faults none -panics fail -env "$2=exitcode=0" "${test[@]}"
+	answers 1 "$1: log_path hides nothing" "$3" simrun -faults none -panics fail -env "$2=log_path=report" "${test[@]}"
+}
+
+sanitizers() {
+	local overflow='signed integer overflow.*server.c:10' run=(simrun -faults none -panics fail) ending
+
+	gcc -g -pthread -fsanitize=thread -o tsan "$here/server.c" && gcc -g -pthread -fsanitize=undefined -o ubsan "$here/server.c" || exit 1
+	reports_of tsan TSAN_OPTIONS 'data race in work \(server.c:10\)'
+	reports_of ubsan UBSAN_OPTIONS "$overflow"
+	answers 1 'the failure replays' '^the same run as recorded' simrun replay seed-1
+	echo race:work >accepted
+	succeeds 'a suppression wins' "${run[@]}" -env TSAN_OPTIONS=suppressions=accepted sh -c 'SIMRUN_NODE=db ./tsan & sleep 1'
+	answers 1 "the driver's report counts" "$overflow" "${run[@]}" ./ubsan exit
+	echo '{"faults_after_setup": true}' >setup.json
+	for ending in 'kill -9 $!' 'simrun inconclusive' 'exit 1'; do
+		answers 1 "'$ending' hides no report" "crash: db: $overflow" "${run[@]}" -c setup.json sh -c "SIMRUN_NODE=db ./ubsan & sleep 1; $ending"
+	done
+	succeeds 'a log line is no report' "${run[@]}" sh -c 'echo "12:30:45: runtime error: no such key" >&2'
+	capture "${once[@]}" sh -c 'SIMRUN_NODE=a ./ubsan & sleep 1'
+	pin_find overflow
+	answers 1 'a known report hides no other' '^failure 1 of 1.*data race' \
+		"${once[@]}" -known overflow sh -c 'SIMRUN_NODE=a ./ubsan & sleep 1; SIMRUN_NODE=b ./tsan & sleep 1'
+}
+
+go_race() {
+	have "Go's race detector" go || return
+	go build -race -o go-race "$here/server.go" || exit 1
+	reports_of go-race GORACE 'data race in main.work \(server.go:8\)'
+}
+
+setups() {
+	local step settings
+
+	for settings in '{"forbid_output": ["corrupt"]}' '{"forbid_output": ["corrupt"], "faults_after_setup": true}'; do
+		echo "$settings" >setup.json
+		for step in 'SIMRUN_NODE=db sh -c "kill -SEGV \$\$"' 'sh -c "kill -SEGV \$\$" || exit 1' \
+			'simrun prop always kept false' 'simrun fail lost' 'echo corrupt; exit 1'; do
+			set -- -c setup.json -vary SEGMENT=100,5 sh -c "[ \$SEGMENT = 100 ] || { $step; }; simrun setup-complete"
+			answers 1 "a varied set-up is a find: $step" '^failure 1 of 1' "${hunt[@]}" -runs 4 -shrink 0 "$@"
+			answers 1 'also in a sweep' 'SEGMENT=5: 1 run, 1 failed' simrun -faults none -seeds 1-2 "$@"
+		done
+	done
+	answers 1 'a crash is no invalid set-up' SIGSEGV simrun -c setup.json sh -c 'sh -c "kill -SEGV \$\$" || exit 1'
+}
+
+values() {
+	local lose=("${hunt[@]}" -runs 12 -until-fail -fault 'power:node=db,at=500ms,policy=all-lost') options
+
+	cp "$here/store.sh" .
+	answers 1 'a find needs a value' 'needs SYNC=off' "${lose[@]}" -vary SYNC=on,off sh store.sh
+	pin_find unsynced
+	answers 1 'its pin opens' 'a write is lost' simrun retest -runs 2 unsynced/pin.json
+	answers 0 'and accepts that value' '^known, in ' "${lose[@]}" -known unsynced -env SYNC=off sh store.sh
+	: >regressed
+	for options in '-env SYNC=on' '-env OTHER=1' '-vary SYNC=off,on'; do
+		# shellcheck disable=SC2086 # an option and its value
+		answers 1 "but no loss under $options" '^failure 1 of 1' "${lose[@]}" -runs 30 -known unsynced $options sh store.sh
+	done
+	capture simrun false
+	jq '.config.of_a_later_release = 1' .simrun/seed-1/run.json >run.json && mv run.json .simrun/seed-1/
+	answers 125 'pin reads back what it writes' 'could not read it back: .*of_a_later_release' simrun pin seed-1 unreadable.json
+	exits 1 'and leaves no file' test -e unreadable.json
+}
+
+last_retry() { # STATUS NAME REGEX STATEMENT [REST OF THE SCRIPT]
+	answers "$1" "$2" "$3" "${hunt[@]}" -runs 6 -until-fail -shrink 0 -dependency db -faults lost-message,lasts=retries sh -c \
+		"SIMRUN_NODE=db ./till & sleep 0.1; simrun setup-complete; /usr/bin/python3 -S client.py '$4' ${5-}"
+}
+
+giving_up() {
+	local bug
+
+	cp "$here/client.py" . && gcc -o till "$top/tests/search/messages/till.c" || exit 1
+	last_retry 0 "the fault's error is excused" '^gave up after its retries' 'raise error'
+	last_retry 0 "so is a library's wrapper" '^gave up after its retries' 'raise LibraryError from error'
+	for bug in 'assert not error, error' '{}["order"]' 'error.response' 'import _thread; _thread.allocate_lock().release()'; do
+		last_retry 1 "a bug after the last retry is a find: $bug" 'add -faults lasts=once' "$bug"
+	done
+	last_retry 1 'so is simrun fail' 'add -faults lasts=once' 'raise error' '|| simrun fail "an order is lost: connection reset"'
+	last_retry 1 'and a silent check' 'add -faults lasts=once' 'raise error' '|| grep -q order /dev/null'
+}
+
+unchecked() {
+	local lost='for i in 1 2 3 4; do ids+=($(simrun op invoke $i push-front d $i)); done; for i in ${ids[@]}; do simrun op ok $i; done
+		for i in 3 1 4; do simrun op ok $(simrun op invoke 1 pop-front d) $i; done
+		simrun op ok $(simrun op invoke 1 push-front e 7); simrun op ok $(simrun op invoke 1 pop-front e) 8'
+
+	echo '{"checker": {"model": "deque", "budget": 1}}' >budget.json
+	answers 2 'an unchecked violation is no pass' 'exceeded its budget' simrun -c budget.json bash -c "$lost"
+	answers 1 'with the usual budget it fails' '^FAIL .*linearizability' simrun -model deque bash -c "$lost"
+	answers 1 'a crash during the shutdown fails' SIGSEGV \
+		"${once[@]}" sh -c 'SIMRUN_NODE=db sh -c "trap \"kill -SEGV \$\$\" TERM; sleep 9 & wait" & sleep 1'
+	gcc -g -pthread -o counter "$top/tests/threads/races/counter.c" || exit 1
+	answers 1 'a race survives its confirmation' '^failure 1 of 1' "${hunt[@]}" -runs 100 -until-fail -shrink 0 ./counter
+}
+
+polling() {
+	gcc -g -pthread -o poller "$here/poller.c" || exit 1
+	answers 1 'flaky finishes a run that polls until its deadline' 'the worker is late' \
+		simrun flaky -j 1 -seed 1 -runs 30 -until-fail -shrink 0 ./poller
+	answers 0 'a pass counts the unfinished runs' 'costly runs? w[a-z]+ not finished' simrun flaky -j 1 -seed 1 -runs 30 ./poller patient
+	exits 0 '-strict finishes them' simrun flaky -j 1 -seed 1 -runs 30 -strict ./poller patient
+}
+
+[ $# -gt 0 ] || set -- table sanitizers setups values
+for part; do "$part"; done
+done_testing
