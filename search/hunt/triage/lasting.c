@@ -34,7 +34,7 @@ bool triage_has_plainly_given_up(struct trial *t)
 /*
  * The driver can also learn of a wrong state without a message, as from a file. To a client, a request that never
  * arrives looks like one whose reply does not. So a failure that goes away when the requests have no effect is about
- * that effect.
+ * that effect. The error may change, as when a server closes a connection on which no request arrives.
  */
 bool triage_has_given_up(struct triage *tr, struct trial *t, const struct failure *failure)
 {
@@ -54,7 +54,7 @@ bool triage_has_given_up(struct triage *tr, struct trial *t, const struct failur
 	if (fault_kind_has(fault->kind, "for"))
 		fault_spec_put(fault, "for", t->res.virtual_ns);
 	triage_probe(tr, (struct probe_request){.dir = t->dir, .plan = &plan}, &res);
-	stays = outcome_of(&res) == OUTCOME_FAILED && failure_shown_by(failure, &res);
+	stays = outcome_of(&res) == OUTCOME_FAILED && (res.out_of_patience || failure_shown_by(failure, &res));
 	run_result_clear(&res);
 	plan_clear(&plan);
 	return stays;
