@@ -69,7 +69,8 @@ static const struct option own_options[] = {
 	{"faults", .help = "narrow or widen the kinds of fault, as in crash,partition or\n"
 			   "+fsync-error; also driver, exempt=NODE, max_down=N"},
 	{"preempt", .help = "preempt threads in every run; default: in some runs"},
-	{"panics", .help = "whether a node's uncaught panic or exception, or a sanitizer's report,\nfails the run; default fail"},
+	{"panics",
+	 .help = "whether a node's uncaught panic or exception, or a sanitizer's report,\nfails the run; default fail"},
 	{"disk", .help = "the nodes' file system; default: posix in most runs, because\n"
 			 "it can lose all that ext4 can"},
 	{"ticks", .help = "let a millisecond pass before some clock reads and I/O;\n"

@@ -277,8 +277,7 @@ static void drop_trials(struct round *r, uint64_t from_index)
 		release(r, r->ready);
 		r->ready = NULL;
 	}
-	if (r->costly &&
-	    (!from_index || r->en->tally.found || (r->en->tally.enough && tally_bad(&r->en->tally)))) {
+	if (r->costly && (!from_index || r->en->tally.found || (r->en->tally.enough && tally_bad(&r->en->tally)))) {
 		release(r, r->costly); /* the verdict no longer needs it */
 		r->costly = NULL;
 	}

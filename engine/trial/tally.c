@@ -262,7 +262,9 @@ bool tally_doubts(const struct tally *t, struct buf *why)
 	if (t->empty && (none_decided || no_fault_decided || no_hit_decided))
 		buf_addf(why, "no run %shas evidence: %s", none_decided ? "" : "with faults ", t->why_empty);
 	else if (t->out_of_retries && (no_fault_decided || no_hit_decided))
-		buf_adds(why, "no run with faults passed, and the driver gave up; hunt for longer, or add -faults lasts=once");
+		buf_adds(
+			why,
+			"no run with faults passed, and the driver gave up; hunt for longer, or add -faults lasts=once");
 	else if (none_decided)
 		buf_adds(why, "no run reached a verdict");
 	else if (no_fault_decided)

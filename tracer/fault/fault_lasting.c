@@ -118,8 +118,7 @@ static bool has_outlasted_driver(const struct faults *fs, const struct retries *
 
 void fault_note_patience(struct sim *s)
 {
-	if (!s->faults || s->res->cls != CLASS_EXIT ||
-	    strcmp(s->res->node, s->nodes[0]->name) != 0 || *s->lost_node)
+	if (!s->faults || s->res->cls != CLASS_EXIT || strcmp(s->res->node, s->nodes[0]->name) != 0 || *s->lost_node)
 		return;
 	list_each(f, &s->faults->all, struct fault, link)
 		s->res->out_of_patience |= f->retries && has_outlasted_driver(s->faults, f->retries);

@@ -427,7 +427,8 @@ static bool last_is_repeated(const json_t *list)
 	const size_t last = json_array_size(list) - 1;
 
 	for (size_t i = 0; i < last; i++)
-		if (!strcmp(json_text_at(json_array_get(list, i), "key"), json_text_at(json_array_get(list, last), "key")))
+		if (!strcmp(json_text_at(json_array_get(list, i), "key"),
+			    json_text_at(json_array_get(list, last), "key")))
 			return true;
 	return false;
 }
