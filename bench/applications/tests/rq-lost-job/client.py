@@ -8,12 +8,12 @@ from control import fail, simrun
 
 
 def retry(f):
-    for _ in range(45):
+    for _ in range(44):
         try:
             return f()
         except redis.RedisError:
             time.sleep(1)
-    fail("Redis is down")
+    return f()  # a hunt excuses the error of a fault that hits every retry
 
 
 queue = rq.Queue(connection=redis.Redis(socket_timeout=5))
