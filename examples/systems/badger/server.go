@@ -13,7 +13,7 @@ func main() {
 	db := lists.Must(badger.Open(badger.DefaultOptions("data").WithSyncWrites(true).WithMemTableSize(16 << 10).
 		WithValueThreshold(400).WithValueLogFileSize(1 << 20).WithValueLogMaxEntries(20).
 		WithNumLevelZeroTables(2).WithNumCompactors(2).WithBlockCacheSize(1 << 20)))
-	lists.Listen("7001", func(request simrun.Request) (any, error) {
+	lists.Check(simrun.Listen(7001, func(request simrun.Request) (any, error) {
 		tx := db.NewTransaction(true)
 		defer tx.Discard()
 		for i, step := range request.Txn {
@@ -29,5 +29,5 @@ func main() {
 			return request.Txn, err
 		}
 		return nil, simrun.ErrRefused
-	})
+	}))
 }

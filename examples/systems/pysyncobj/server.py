@@ -2,12 +2,11 @@
 # mypy: disable-error-code="import-not-found, misc"
 # mypy: allow-untyped-decorators
 
-import json
-import socketserver
 import sys
 from typing import Any
 
-from pysyncobj import SyncObj, SyncObjConf, SyncObjException, replicated_sync
+import simrun
+from pysyncobj import SyncObj, SyncObjConf, replicated_sync
 
 
 class Lists(SyncObj):
@@ -31,16 +30,5 @@ class Lists(SyncObj):
         return steps
 
 
-class Handler(socketserver.StreamRequestHandler):
-    def handle(self) -> None:
-        for line in self.rfile:
-            try:
-                reply = {"type": "txn_ok", "txn": lists.txn(json.loads(line)["txn"])}
-            except SyncObjException as error:
-                reply = {"type": "error", "text": str(error.errorCode)}
-            self.wfile.write(json.dumps(reply).encode() + b"\n")
-
-
 lists = Lists(sys.argv[1])
-socketserver.ThreadingTCPServer.allow_reuse_address = True
-socketserver.ThreadingTCPServer(("127.0.0.1", 7000 + int(sys.argv[1])), Handler).serve_forever()
+simrun.listen(7000 + int(sys.argv[1]), lambda request: lists.txn(request["txn"]))

@@ -10,6 +10,7 @@ import (
 	"net/rpc"
 	"os"
 	"simrun"
+	"strconv"
 	"sync"
 	"systems/lib/lists"
 	"time"
@@ -79,5 +80,5 @@ func main() {
 		{ID: "1", Address: "127.0.0.1:8001"}, {ID: "2", Address: "127.0.0.1:8002"}, {ID: "3", Address: "127.0.0.1:8003"}}})
 	lists.Check(rpc.RegisterName("Store", s))
 	go rpc.Accept(lists.Must(net.Listen("tcp", "127.0.0.1:900"+id)))
-	lists.Listen("700"+id, s.perform)
+	lists.Check(simrun.Listen(7000+lists.Must(strconv.Atoi(id)), s.perform))
 }

@@ -4,10 +4,10 @@
 import asyncio
 import json
 import os
-from contextlib import suppress
 from functools import partial
 from typing import Any
 
+import simrun
 from slatedb.uniffi import Db, DbBuilder, Error, IsolationLevel, ObjectStore, Settings
 
 SLOTS = int(os.environ["SLOTS"])  # an append moves a list to its next slot, and deletes the old one
@@ -18,7 +18,7 @@ async def transact(db: Db, steps: list[Any]) -> None:
     for step in steps:
         keys = [f"{step[1]}-{slot}".encode() for slot in range(SLOTS)]
         values = [value for key in keys if (value := await txn.get(key))]
-        assert len(values) <= 1, "a deleted key has a value"
+        simrun.assert_(len(values) <= 1, "a deleted key has a value")
         elements = json.loads(values[0]) if values else []
         if step[0] == "r":
             step[2] = elements
@@ -30,16 +30,12 @@ async def transact(db: Db, steps: list[Any]) -> None:
     await (written.await_durable() if written else db.flush())  # reads see writes that are not yet durable
 
 
-async def answer(db: Db, requests: asyncio.StreamReader, replies: asyncio.StreamWriter) -> None:
-    with suppress(OSError):
-        while (line := await requests.readline()).endswith(b"\n"):
-            reply = {"type": "txn_ok", "txn": json.loads(line)["txn"]}
-            try:
-                await transact(db, reply["txn"])
-            except Error.Transaction:
-                reply = {"type": "error", "code": 30}
-            replies.write(json.dumps(reply).encode() + b"\n")
-    replies.close()
+def perform(db: Db, loop: asyncio.AbstractEventLoop, request: dict[str, Any]) -> object:
+    try:
+        asyncio.run_coroutine_threadsafe(transact(db, request["txn"]), loop).result()
+    except Error.Transaction as conflict:
+        raise simrun.Refused from conflict
+    return request["txn"]
 
 
 async def main() -> None:
@@ -54,8 +50,7 @@ async def main() -> None:
             settings.set(f"garbage_collector_options.{kind}_options.{name}", json.dumps(os.environ["GC"]))
     builder = DbBuilder(f"{os.getcwd()}/data", ObjectStore.resolve("file:///"))
     builder.with_settings(settings)
-    server = await asyncio.start_server(partial(answer, await builder.build()), "127.0.0.1", 7001)
-    await server.serve_forever()
+    await asyncio.to_thread(simrun.listen, 7001, partial(perform, await builder.build(), asyncio.get_running_loop()))
 
 
 asyncio.run(main())

@@ -2,5 +2,4 @@
 # shellcheck source=examples/systems/lib/clients/install.bash
 . ../lib/clients/install.bash
 python_packages stoolap-python==0.5.0b2
-need cc
-cc -O1 -o build/relay ../../../bench/deep/releases/lib/relay.c
+python_sdk

@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 import lists
+import simrun
 import turso
 
 IS_MVCC = os.environ["JOURNAL"] == "mvcc"
@@ -18,7 +19,7 @@ def execute(db: turso.Connection, sql: str) -> list[Any]:
         return list(db.execute(sql).fetchall())
     except turso.Error as error:
         if any(word in str(error).lower() for word in ("busy", "locked", "conflict", "stale")):
-            raise lists.Refused(error) from error
+            raise simrun.Refused(error) from error
         raise
 
 
@@ -40,7 +41,7 @@ def begin(db: turso.Connection) -> Iterator[lists.Execute]:
 
 
 def checkpoint() -> None:
-    with suppress(lists.Refused):
+    with suppress(simrun.Refused):
         execute(main, f"PRAGMA wal_checkpoint({'TRUNCATE' if IS_MVCC else os.environ['CHECKPOINT']})")
 
 

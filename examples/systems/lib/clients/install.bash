@@ -11,6 +11,11 @@ python_packages() { # NAME==VERSION...
 	/usr/bin/python3 -m pip install -q --disable-pip-version-check --root-user-action ignore --target build/lib "$@"
 }
 
+python_sdk() {
+	cp -r ../../../sdk/python/src/simrun build/lib/
+	/usr/bin/python3 -m compileall -q build/lib/simrun
+}
+
 postgres_cluster() { # SQL
 	local versions=(/usr/lib/postgresql/*)
 	need "${versions[-1]}/bin/initdb"

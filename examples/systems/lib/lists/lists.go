@@ -4,7 +4,6 @@ package lists
 import (
 	"bytes"
 	"encoding/json"
-	"net"
 	"simrun"
 )
 
@@ -37,16 +36,6 @@ func ApplyAll(steps []simrun.Step, stored []byte) []byte {
 		}
 	}
 	return Must(json.Marshal(table))
-}
-
-// Listen answers the requests of `simrun workload` on a port.
-func Listen(port string, perform func(simrun.Request) (any, error)) {
-	for listener := Must(net.Listen("tcp", "127.0.0.1:"+port)); ; {
-		go func(connection net.Conn) {
-			defer connection.Close()
-			simrun.ServeStream(connection, connection, perform)
-		}(Must(listener.Accept()))
-	}
 }
 
 // Check panics after an error. That fails the run in a node, and makes the operation unknown in a client.
