@@ -171,6 +171,7 @@ clean 'docs: links, paths in backticks and the pages that sources name exist' "$
 # ---- the library: users build it with their own compilers and warnings ----
 plain() { # COMPILER STANDARD LANGUAGE
 	! command -v "$1" >/dev/null || "$1" -x "$3" "-std=$2" -pedantic -Wall -Wextra -Werror -Isdk/c -c -o /dev/null sdk/c/simrun.c 2>&1
+	! command -v "$1" >/dev/null || "$1" -x "$3" "-std=$2" -pedantic -Wall -Wextra -Werror -c -o /dev/null sdk/c/simrun_listen.c 2>&1
 }
 clean 'the C library: C99 and C++11, gcc and clang' "$(plain gcc c99 c; plain clang c99 c; plain g++ c++11 c++; plain clang++ c++11 c++)"
 

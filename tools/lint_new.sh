@@ -156,7 +156,7 @@ if [ ${#python[@]} != 0 ]; then
 fi
 # One at a time: scripts in different folders may have the same module name.
 for file in "${typed[@]}"; do
-	lint "mypy: $file" "$venv/bin/mypy" --strict --follow-imports=silent --cache-dir=build/mypy "$file"
+	MYPYPATH=sdk/python/src lint "mypy: $file" "$venv/bin/mypy" --strict --follow-imports=silent --cache-dir=build/mypy "$file"
 done
 [ ${#shell[@]} = 0 ] || lint "shellcheck: ${#shell[@]} files" shell_check "${shell[@]}"
 if [ ${#go[@]} != 0 ]; then

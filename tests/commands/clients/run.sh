@@ -75,7 +75,7 @@ part_redis() {
 	have redis redis-server || return
 	printf 'appendonly yes\nuser default off\nuser app on >%s ~* +@all\n' "$password" >redis.conf
 	script "simrun start db -ip 10.0.0.2 ${redis/ / ./redis.conf } &" "redis://$login@db/2"
-	for name in set counter queue list-append ids register; do
+	for name in set counter queue list-append ids kv register; do
 		succeeds "redis: $name" "${calm[@]}" ./test.sh "$name" -for 2s
 	done
 	says 'redis: with a cas' '"type":"ok".*"f":"cas"' "$history"

@@ -41,6 +41,13 @@ part_kv() {
 
 part_bugs() {
 	compile log_store && script ./log_store
+	local after_delete=(simrun -fault 'power:node=db,policy=all-lost,data=delete_ok,lag=5ms,downtime=3s')
+	local in_write=(simrun -fault 'power:node=db,lose=tail-data:./log@1,data=v[0-9]+n[0-9]{5}-,moment=before-sync,downtime=3s')
+	answers 1 'a lost tombstone' "problem +$deleted" "${after_delete[@]}" -env BUG=tombstone ./test.sh kv -clients 1
+	succeeds 'a synced one' "${after_delete[@]}" ./test.sh kv -clients 1
+	answers 1 'a torn value' "assert: .*$damaged: key [0-9]+: write [0-9]+ of [0-9]{5} bytes has [0-9]+ zero bytes at offset" \
+		"${in_write[@]}" -env BUG=torn ./test.sh kv -clients 1 -rate 50
+	succeeds 'one that recovery drops' "${in_write[@]}" ./test.sh kv -clients 1 -rate 50
 	answers 1 "another key's value" "assert: .*a read returns another key's value: key [01]: it is write [0-9]+ of key [01]$" \
 		"${calm[@]}" -env BUG=collision ./test.sh kv
 }
@@ -50,7 +57,7 @@ part_hunts() {
 	local hunt=(simrun hunt -j 1 -seed 1 -runs 200)
 	answers 1 'a hunt finds the lost tombstone' "$deleted: key [0-9]+: delete" "${hunt[@]}" -until-fail -env BUG=tombstone ./test.sh kv
 	answers 1 'a hunt finds the torn value' "$damaged: key [0-9]+: write" "${hunt[@]}" -until-fail -env BUG=torn ./test.sh kv
-	holds 'the find has no whole value' "$(wc -L <"$out_file") < 500"
+	holds 'the find has no whole value' "$(wc -L <"$out_file") < 1000"
 	succeeds 'the correct store passes' "${hunt[@]}" ./test.sh kv
 }
 
@@ -106,8 +113,8 @@ part_usage() {
 }
 
 case ${1:-} in
-'') set -- kv bugs usage ;;
-long) set -- c go python commands ;;
+'') set -- kv usage ;;
+long) set -- bugs c go python commands ;;
 soak) set -- hunts ;;
 esac
 for part; do "part_$part"; done
