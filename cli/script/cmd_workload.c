@@ -65,17 +65,21 @@ static const struct option table[] = {
 	OPTIONS_END,
 };
 
-static const char old_options[] =
-	"options:\n"
-	"  -targets A,B,C          what the clients connect to; each gets one in SIMRUN_TARGET\n"
-	"  -for DURATION           how long operations are generated (default: 10s)\n"
-	"  -read COMMAND           prints the value of $KEY, the set's elements or the count\n"
-	"  -write COMMAND          sets $KEY to $VALUE\n"
-	"\n"
-	"simrun help workload lists 16 more options.\n";
+static void old_options(FILE *out, const char *targets, unsigned more)
+{
+	fprintf(out,
+		"options:\n"
+		"  -targets A,B,C          %s in SIMRUN_TARGET\n"
+		"  -for DURATION           how long operations are generated (default: 10s)\n"
+		"  -read COMMAND           prints the value of $KEY, the set's elements or the count\n"
+		"  -write COMMAND          sets $KEY to $VALUE\n"
+		"\n"
+		"simrun help workload lists %u more options.\n",
+		targets, more);
+}
 
-/* With `is_old` it is the text of 0.5.0, on which stored runs depend. */
-static void help(FILE *out, bool is_old)
+/* Stored runs depend on the texts of 0.5.0, which has both flags, and of 0.6.0, which only lacks kv. */
+static void help(FILE *out, bool is_old, bool lacks_kv)
 {
 	fputs(is_old ? "usage: " : "usage: simrun workload NAME [OPTIONS] -targets URL,...\n       ", out);
 	fputs("simrun workload NAME [OPTIONS] -- CLIENT [ARGS]\n"
@@ -84,7 +88,7 @@ static void help(FILE *out, bool is_old)
 	      "Generates operations from the seed, records their history and has it checked.\n",
 	      out);
 	if (!is_old)
-		fputs("There are built-in clients for redis://, postgres://, etcd:// and http://.\n", out);
+		fprintf(out, "There are built-in clients for %sredis://, postgres://, etcd:// and http://.\n", lacks_kv ? "" : "tcp://, ");
 	fputs("CLIENT reads one JSON request a line and answers each with one line:\n"
 	      "\n"
 	      "  {\"type\":\"write\",\"msg_id\":1,\"key\":0,\"value\":3}     {\"type\":\"write_ok\"}\n"
@@ -95,13 +99,17 @@ static void help(FILE *out, bool is_old)
 	      "workloads, and their models from the strongest:\n",
 	      out);
 	for (const struct workload_kind *const *kind = workload_kinds; *kind; kind++) {
+		if (lacks_kv && *kind == &kind_kv)
+			continue;
 		fprintf(out, "  %-12s", (*kind)->name);
 		for (const struct workload_model *model = (*kind)->models; model->name; model++)
 			fprintf(out, " %s%s", model->name, model[1].name ? "," : "\n");
 	}
 	fputc('\n', out);
 	if (is_old)
-		fputs(old_options, out);
+		old_options(out, "what the clients connect to; each gets one", 16);
+	else if (lacks_kv)
+		old_options(out, "URLs, or any names that your clients get", 22);
 	else
 		help_options_to(out, table, "workload", "targets for read write");
 }
@@ -115,7 +123,7 @@ int workload_command_step(struct tool *t, int argc, char **argv, struct err *e)
 	*spec = (struct workload_spec){.name = first == 2 ? argv[1] : NULL};
 	n = options_parse(table, spec, argc - first, argv + first, NULL, e);
 	if (n == OPTIONS_HELP) {
-		help(t->out, t->has_old_help);
+		help(t->out, t->has_old_help, t->has_help_without_kv);
 		return 0;
 	}
 	if (n < 0)

@@ -170,7 +170,7 @@ static void end_with_damage(struct workload *w, const struct client *client, con
 {
 	workload_end(w, WORKLOAD_CORRUPT_READ, damage->heading, "%s: key %" PRId64 "%s%s: %s", damage->heading,
 		     json_number_at(client->request, "key"), w->targets.n > 1 ? " through " : "",
-		     w->targets.n > 1 ? client->target : "", damage->detail);
+		     w->targets.n > 1 ? client->shown : "", damage->detail);
 }
 
 static void note_answer(struct workload *w, struct client *client, const struct answer *answer, const char *text,

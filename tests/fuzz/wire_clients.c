@@ -5,7 +5,7 @@
  * fuzz: run/workload/wire/base64.c run/workload/wire/etcd.c run/workload/wire/http.c run/workload/wire/http_message.c
  * fuzz: run/workload/wire/password.c run/workload/wire/postgres.c run/workload/wire/postgres_message.c
  * fuzz: run/workload/wire/redis.c run/workload/wire/session.c run/workload/wire/sockets.c run/workload/wire/url.c
- * fuzz: run/workload/wire/wire.c
+ * fuzz: run/workload/kv_value.c run/workload/protocol.c run/workload/wire/tcp.c run/workload/wire/wire.c
  */
 #include "tests/unit/workload/dialogues.h"
 

@@ -176,6 +176,8 @@ part_etcd() {
 	says 'etcd: each write took effect once' "\"Version\" : $(grep -cE '"type":"(ok|info)".*"f":"(write|cas)","key":"0"' "$history")$"
 	hides_password etcd
 	wrong_password etcd '.*authentication failed'
+	script 'SIMRUN_NODE=db etcd &' etcd://db
+	succeeds 'etcd: kv' "${calm[@]}" ./test.sh kv -keys 2
 }
 
 # Makes the data directory natively, once. $postgres starts a server, given its directory.
@@ -207,6 +209,7 @@ part_postgres() {
 	hides_password postgres
 	succeeds 'postgres: repeatable read keeps its promise' "${calm[@]}" "${skew[@]}"
 	answers 1 'postgres: it is not serializable' '^FAIL .* not serializable: G2' "${calm[@]}" "${skew[@]}" -consistency serializable
+	succeeds 'postgres: kv' "${calm[@]}" ./test.sh kv -keys 2
 	succeeds 'postgres: bank' "${calm[@]}" ./test.sh bank -isolation read-committed -keys 2
 	succeeds 'postgres: register, with MD5 and a plain password' "${calm[@]}" -env "PGPASSWORD=$password" \
 		./test.sh register -keys 1 -targets 'postgresql://old@db/postgres,postgres://plain@db/postgres?sslmode=disable'

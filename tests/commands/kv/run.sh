@@ -99,8 +99,8 @@ part_commands() {
 		-write 'echo $VALUE >$KEY' -delete ': >$KEY')
 	succeeds 'shell commands' "${test[@]}"
 	answers 1 'a delete that does nothing' 'deleted key: ' "${test[@]}" -delete :
-	answers 1 'a cut value fails without a fault' "$damaged: key [012]: write [0-9]+ of [0-9]+ bytes ends after 30$" \
-		"${test[@]}" -write 'printf %.30s $VALUE >$KEY'
+	answers 1 'a cut value fails without a fault' "$damaged: key [012] through x://u:\*+@a: write [0-9]+ of [0-9]+ bytes ends after 30$" \
+		"${test[@]}" -write 'printf %.30s $VALUE >$KEY' -targets x://u:s3cret@a,x://b
 }
 
 part_usage() {

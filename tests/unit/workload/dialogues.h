@@ -25,10 +25,14 @@ struct dialogue {
 #define POSTGRES TWO("postgres://u:pw@")
 #define ETCD TWO("etcd://")
 #define HTTP TWO("http://")
+#define TCP TWO("tcp://")
 
 #define READ "{\"type\":\"read\",\"key\":0}"
 #define WRITE "register", "{\"type\":\"write\",\"key\":0,\"value\":3}"
 #define CAS "register", "{\"type\":\"cas\",\"key\":0,\"from\":3,\"to\":4}"
+#define TEXT "k0v7n4-urvs"
+#define PUT "kv", "{\"type\":\"write\",\"key\":0,\"value\":\"" TEXT "\"}"
+#define DELETE "kv", "{\"type\":\"delete\",\"key\":0}"
 #define TXN "list-append", "{\"type\":\"txn\",\"txn\":[[\"r\",0,null],[\"append\",1,6]]}"
 #define TRANSFER "bank", "{\"type\":\"transfer\",\"from\":1,\"to\":0,\"amount\":5}"
 
@@ -42,6 +46,8 @@ struct dialogue {
 #define EMPTY(status) "HTTP/1.1 " status "\r\nContent-Length: 0\r\n\r\n"
 #define MOVED(status, to) EMPTY(status "\r\nLocation: " to)
 #define BODY(status, length, text) "HTTP/1.1 " status "\r\nContent-Length: " #length "\r\n\r\n" text
+#define LINE(type, members) "{\"type\":\"" type "\"" members "}\n"
+#define CODE(number) LINE("error", ",\"code\":" #number)
 
 /* NOLINTBEGIN(bugprone-suspicious-missing-comma): macros join the replies */
 static const struct dialogue dialogues[] = {
@@ -116,6 +122,30 @@ static const struct dialogue dialogues[] = {
 	 "failed 111111",
 	 {MOVED("307", "0"), MOVED("307", "0"), MOVED("307", "0"), MOVED("307", "0"), MOVED("307", "0"),
 	  MOVED("307", "0")}},
+
+	{TCP, PUT, "ok null 1", {"\r\n" LINE("write_ok", ",\"in_reply_to\":1")}},
+	{TCP, PUT, "unknown 1", {LINE("write_ok", ",\"in_reply_to\":2")}},
+	{TCP, PUT, "unknown 1", {LINE("error", "")}},
+	{TCP, PUT, "unknown 1", {"OK\n"}},
+	{TCP, PUT, "failed 1", {CODE(14)}},
+	{TCP, DELETE, "ok null 12", {CODE(11), CODE(20)}},
+	{TCP, "kv", READ, "ok 7 12", {CODE(11), LINE("read_ok", ",\"value\":\"" TEXT "\"")}},
+	{TCP, "kv", READ, "failed 12", {CODE(11), CODE(11)}},
+	{TCP, "kv", READ, "corrupt 1", {LINE("read_ok", ",\"value\":\"k0v7n4-\\u0000\"")}},
+	{TCP, TXN, "corrupt 1", {LINE("txn_ok", ",\"txn\":[[\"r\",0,[5]]]")}},
+	{REDIS, PUT, "ok null 1", {"+OK\r\n"}},
+	{REDIS, DELETE, "ok null 1", {":0\r\n"}},
+	{REDIS, "kv", READ, "ok 7 1", {"$11\r\n" TEXT "\r\n"}},
+	{REDIS, "kv", READ, "corrupt 1", {"$0\r\n\r\n"}},
+	{POSTGRES, PUT, "ok null 11111", {BEGUN, CHANGED, COMMITTED}},
+	{POSTGRES, DELETE, "ok null 11111", {BEGUN, "CDELETE 0~|ZT|", COMMITTED}},
+	{POSTGRES, "kv", READ, "ok 7 111", {LOGIN, ROW("\13", TEXT)}},
+	{ETCD, DELETE, "ok null 1", {BODY("200", 13, "{\"header\":{}}")}},
+	{ETCD, "kv", READ, "corrupt 1", {BODY("200", 38, "{\"header\":{},\"kvs\":[{\"value\":\"/wA=\"}]}")}},
+	{HTTP, DELETE, "ok null 1", {EMPTY("404")}},
+	{HTTP, "kv", READ, "ok 7 1", {"HTTP/1.0 200 OK\r\n\r\n" TEXT}},
+	{HTTP, "kv", READ, "ok 7 1", {BODY("200", 13, "\"" TEXT "\"")}},
+	{HTTP, "kv", READ, "corrupt 1", {BODY("200", 7, "k0v7n4-")}},
 };
 
 /* NOLINTEND(bugprone-suspicious-missing-comma) */
@@ -225,11 +255,14 @@ static int64_t player_syscall(struct player *p, const struct workload_syscall *c
 
 static void summarise(struct player *p, const struct dialogue *d, const json_t *request, const struct session_result *r)
 {
+	const enum op_outcome outcome = r->answer && r->answer->corrupt ? OUTCOME_OK : r->outcome;
 	json_t *value = NULL;
 
-	if (r->outcome == OUTCOME_OK)
+	if (r->answer)
+		value = json_incref(r->answer->result);
+	else if (outcome == OUTCOME_OK)
 		value = answer_of_value(workload_kind_find(d->workload), request, r->value).result;
-	buf_adds(&p->summary, value ? "ok " : (const char *[]){"corrupt", "failed", "unknown"}[r->outcome]);
+	buf_adds(&p->summary, value ? "ok " : (const char *[]){"corrupt", "failed", "unknown"}[outcome]);
 	if (value)
 		buf_add_json(&p->summary, value);
 	buf_addf(&p->summary, " %s", p->ports.data);

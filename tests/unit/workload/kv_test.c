@@ -91,7 +91,7 @@ static void requests_are_mixed_and_those_of_earlier_builds(void **state)
 	assert_in_range(deletes, 100, 200);
 	assert_in_range(tiny, 15, 60);
 	assert_in_range(large, 15, 60);
-	assert_int_equal(XXH64(lines.data, lines.len, 0), 0x0);
+	assert_int_equal(XXH64(lines.data, lines.len, 0), 0x952890e2e5f58f86);
 	buf_clear(&lines);
 	generator_clear(&g);
 }

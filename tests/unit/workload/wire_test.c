@@ -60,7 +60,7 @@ static void messages_are_those_of_earlier_builds(void **state)
 		hash = XXH64(p->log.data, p->log.len, hash);
 		player_free(p);
 	}
-	assert_int_equal(hash, 0x5d3d627a86f89dd8);
+	assert_int_equal(hash, 0x670c5c76003fc01f);
 }
 
 static void the_idle_timeout_is_local_and_optional(void **state)
