@@ -47,7 +47,7 @@ struct tool {
 	/* Set by the executor. */
 	const struct guest_view *guest; /* of the syscall that the supervisor is handling; NULL in the simrun process */
 	bool simulated;
-	bool has_old_help; /* the run is older than the built-in clients, and its output is part of its hash */
+	bool has_old_help;        /* the run is older than the built-in clients, and its output is part of its hash */
 	bool has_help_without_kv; /* the same for the workload kv and tcp:// */
 	char *const *env;
 	FILE *out, *err;

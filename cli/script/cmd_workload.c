@@ -88,7 +88,8 @@ static void help(FILE *out, bool is_old, bool lacks_kv)
 	      "Generates operations from the seed, records their history and has it checked.\n",
 	      out);
 	if (!is_old)
-		fprintf(out, "There are built-in clients for %sredis://, postgres://, etcd:// and http://.\n", lacks_kv ? "" : "tcp://, ");
+		fprintf(out, "There are built-in clients for %sredis://, postgres://, etcd:// and http://.\n",
+			lacks_kv ? "" : "tcp://, ");
 	fputs("CLIENT reads one JSON request a line and answers each with one line:\n"
 	      "\n"
 	      "  {\"type\":\"write\",\"msg_id\":1,\"key\":0,\"value\":3}     {\"type\":\"write_ok\"}\n"

@@ -32,9 +32,9 @@ struct workload_model {
 };
 
 struct key_state {
-	int64_t key;     /* list-append replaces a key whose list has become long */
-	int64_t appends; /* to that key */
-	int64_t seen;    /* the value or balance that was last written or read */
+	int64_t key;                      /* list-append replaces a key whose list has become long */
+	int64_t appends;                  /* to that key */
+	int64_t seen;                     /* the value or balance that was last written or read */
 	bool was_written, may_be_deleted; /* in kv */
 };
 

@@ -60,7 +60,8 @@ bool kv_value_may_be_cut(const json_t *value)
 {
 	const struct kv_label label = kv_value_label(value);
 
-	return !label.write || json_string_length(value) <= strcspn(json_string_value(value), "-") + (size_t)label.filler;
+	return !label.write ||
+	       json_string_length(value) <= strcspn(json_string_value(value), "-") + (size_t)label.filler;
 }
 
 static void add_excerpt(struct buf *out, const char *bytes, size_t n)

@@ -164,7 +164,9 @@ static struct answer answer_of_error(const struct workload_kind *kind, const jso
 		return answer_of_value(kind, request, NULL);
 	for (size_t i = 0; i < ARRAY_LEN(definite_codes); i++)
 		if (definite_codes[i] == number)
-			return (struct answer){.outcome = OUTCOME_FAILED, .unsupported = number == CODE_NOT_SUPPORTED, .is_not_leader = number == CODE_NOT_LEADER};
+			return (struct answer){.outcome = OUTCOME_FAILED,
+					       .unsupported = number == CODE_NOT_SUPPORTED,
+					       .is_not_leader = number == CODE_NOT_LEADER};
 	return (struct answer){.outcome = OUTCOME_UNKNOWN};
 }
 
@@ -213,7 +215,8 @@ struct answer answer_of_line(const struct workload_kind *kind, const json_t *req
 	struct answer answer = answer_of_body(kind, request, msg_id, body);
 
 	if (!body && is_whole_success(request, line, len))
-		return kind->has_texts && request_observes(request) ? bad_text(request, NULL) : bad_result(request, answer.malformed);
+		return kind->has_texts && request_observes(request) ? bad_text(request, NULL)
+								    : bad_result(request, answer.malformed);
 	answer.renewed = !answer.malformed && json_flag_at(body, "renewed");
 	json_decref(body);
 	return answer;
@@ -262,7 +265,8 @@ json_t *value_of_output(const char *output, size_t len)
 struct answer answer_of_output(const struct workload_kind *kind, const json_t *request, const char *output, size_t len)
 {
 	json_t *value = kind->has_texts ? value_of_output(output, len) : words_of(output, len);
-	const struct answer answer = kind->has_texts ? answer_of_value(kind, request, value) : answer_of_words(kind, request, value);
+	const struct answer answer =
+		kind->has_texts ? answer_of_value(kind, request, value) : answer_of_words(kind, request, value);
 
 	json_decref(value);
 	return answer;

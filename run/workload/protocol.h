@@ -8,12 +8,12 @@
 
 struct answer {
 	enum op_outcome outcome;
-	json_t *result;        /* if it is ok; the caller owns it */
-	const char *malformed; /* what was expected instead, or NULL. The outcome is then unknown */
-	bool corrupt;          /* it is malformed, but says that a read has succeeded */
-	bool unsupported;      /* the client does not have this operation */
-	bool renewed;          /* after an unknown outcome: the client is as new, and need not be replaced */
-	bool is_not_leader;    /* it has failed, but another target may accept it */
+	json_t *result;          /* if it is ok; the caller owns it */
+	const char *malformed;   /* what was expected instead, or NULL. The outcome is then unknown */
+	bool corrupt;            /* it is malformed, but says that a read has succeeded */
+	bool unsupported;        /* the client does not have this operation */
+	bool renewed;            /* after an unknown outcome: the client is as new, and need not be replaced */
+	bool is_not_leader;      /* it has failed, but another target may accept it */
 	struct kv_damage damage; /* if it is corrupt, and the workload has texts */
 };
 

@@ -61,8 +61,7 @@ static int check_template(const char *option, const char *text, const char *exam
 	while (isgraph((unsigned char)*end))
 		end++;
 	if (blank == text || *blank != ' ' || blank[1] != '/' || (*end && *end != ' '))
-		return err_set(e, 0, "invalid %s; expected METHOD /PATH [BODY], such as '%s'", option,
-			       example);
+		return err_set(e, 0, "invalid %s; expected METHOD /PATH [BODY], such as '%s'", option, example);
 	if (!strstr(text, "$KEY") && !strstr(text, "${KEY}"))
 		return err_set(e, 0, "%s lacks $KEY; put the template in single quotes", option);
 	if (example == default_write && !strstr(text, "$VALUE") && !strstr(text, "${VALUE}"))
@@ -164,7 +163,8 @@ static json_t *find_member(json_t *json, const char *path)
 /* A text need not be in quotes. NULL: the body is no value, or may be only the start of one. */
 static json_t *parse_body(const struct attempt *a, const struct http_response *r)
 {
-	json_t *json = json_loadb(r->body.data, r->body.len, JSON_DECODE_ANY | (wire_has_texts(a) ? JSON_ALLOW_NUL : 0), NULL);
+	json_t *json =
+		json_loadb(r->body.data, r->body.len, JSON_DECODE_ANY | (wire_has_texts(a) ? JSON_ALLOW_NUL : 0), NULL);
 
 	if (json || !wire_has_texts(a) || a->spec->http_value)
 		return json;
@@ -201,7 +201,8 @@ static enum wire_step after_response(struct attempt *a, const char *path)
 	enum wire_step step = WIRE_DONE;
 
 	if (r.status != 200 && r.status != 201 && r.status != 204)
-		step = (reads || request_is(a->request, "delete")) && r.status == 404 ? WIRE_DONE : after_failure(a, &r, path);
+		step = (reads || request_is(a->request, "delete")) && r.status == 404 ? WIRE_DONE
+										      : after_failure(a, &r, path);
 	else if (a->spec->http_error && strstr(r.body.data, a->spec->http_error))
 		step = WIRE_UNCLEAR;
 	else if (reads)

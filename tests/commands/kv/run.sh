@@ -78,16 +78,15 @@ part_c() {
 
 part_go() {
 	have Go go || return
-	printf 'module store\ngo 1.19\nrequire simrun v0.0.0\nreplace simrun => %s/sdk/go\n' "$top" >go.mod
-	mkdir go && cp "$here/store.go" go/ && go build -buildvcs=false -o go_store ./go || exit 1
-	script ./go_store $follower_first
+	(cd "$here/go" && go build -buildvcs=false -o "$work/cwd/go_store") || exit 1
+	script ./go_store "$follower_first"
 	answers 0 'Go: errors, and a follower' ' 1 unknown, 1 refused' "${calm[@]}" ./test.sh kv
 }
 
 part_python() {
 	have Python /usr/bin/python3 || return
 	local store=(/usr/bin/python3 -S "$here/store.py") run=("${calm[@]}" -env "PYTHONPATH=$top/sdk/python/src")
-	script "${store[*]} listen" $follower_first
+	script "${store[*]} listen" "$follower_first"
 	answers 0 'Python: errors, and a follower' ' 1 unknown, 1 refused' "${run[@]}" ./test.sh kv
 	succeeds 'a client program' "${run[@]}" simrun workload kv -clients 1 -for 2s -- "${store[@]}" serve
 	script "${store[*]} http" http://db:7001

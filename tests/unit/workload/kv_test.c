@@ -120,7 +120,8 @@ static void expect_loss(enum op_outcome of_delete, const char *final_reads, cons
 static void the_final_state_shows_writes_and_deletes(void **state)
 {
 	expect_loss(OUTCOME_OK, "[null]", "");
-	expect_loss(OUTCOME_OK, "[1]", "every target lacks the acknowledged delete of key 5, and reads the earlier value 1");
+	expect_loss(OUTCOME_OK, "[1]",
+		    "every target lacks the acknowledged delete of key 5, and reads the earlier value 1");
 	expect_loss(OUTCOME_UNKNOWN, "[null]", "");
 	expect_loss(OUTCOME_UNKNOWN, "[1]", "");
 	expect_loss(OUTCOME_FAILED, "[null]", "every target lacks the acknowledged write 1 of key 5");
