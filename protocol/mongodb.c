@@ -11,7 +11,7 @@ enum { OP_REPLY = 1, OP_QUERY = 2004, OP_COMPRESSED = 2012, OP_MSG = 2013 };
 enum { HAS_CHECKSUM = 1, MORE_TO_COME = 2 };
 enum { DOUBLE = 1, STRING, DOCUMENT, ARRAY, BINARY, UNDEFINED, OBJECT_ID, BOOLEAN, DATE, NIL, REGEX };
 enum { CODE = 13, SYMBOL, SCOPED_CODE, INT32, TIMESTAMP, INT64, DECIMAL, MAX_KEY = 127, MIN_KEY = 255 };
-enum { HEADER = 16, OPEN_MAX = 64, DEPTH_MAX = 8 };
+enum { HEADER = 16, OPEN_MAX = 64, DEPTH_MAX = 8, SEQUENCES_MAX = 8 };
 
 /* Drivers and servers add these to most messages. */
 static const char unshown[] = " $db $clustertime $readpreference lsid operationtime optime electionid ordered"
@@ -31,8 +31,9 @@ struct element {
 
 struct body {
 	struct cursor command;
-	struct cursor sequence; /* a name, and the documents that the command has under it */
 	uint32_t flags;
+	struct cursor sequences[SEQUENCES_MAX]; /* each is a name, and the documents that the command has under it */
+	size_t nsequences;
 };
 
 /* ---- BSON ---- */
@@ -153,20 +154,35 @@ static void add_elements(struct decoder_stream *s, struct cursor c, unsigned typ
 	add_mark(s, !depth ? "" : type == ARRAY ? " ]" : " }");
 }
 
+static void add_sequence(struct decoder_stream *s, struct cursor c)
+{
+	const struct cursor name = take_terminated(&c);
+
+	add_mark(s, ",");
+	decoder_value(s, name.p, name.n, VALUE_WIDTH);
+	add_mark(s, ":");
+	while (c.n && s->message.len <= DECODED_MAX)
+		add_elements(s, take_sized(&c), DOCUMENT, 2);
+}
+
 /* ---- messages ---- */
 
 static struct body body_of(uint32_t opcode, struct cursor c)
 {
-	struct body b = {{"", 0}, {"", 0}, (uint32_t)take_little_endian(&c, 4)};
+	struct body b = {{"", 0}, .flags = (uint32_t)take_little_endian(&c, 4)};
 
 	if (opcode != OP_MSG) {
 		take(&c, opcode == OP_QUERY ? strnlen(c.p, c.n) + 1 + 8 : 16);
-		return (struct body){take_sized(&c), b.sequence, 0};
+		return (struct body){.command = take_sized(&c)};
 	}
 	while (c.n > (b.flags & HAS_CHECKSUM ? 4 : 0)) {
-		struct cursor *section = take_number(&c, 1) ? &b.sequence : &b.command;
+		const bool is_sequence = take_number(&c, 1);
+		const struct cursor section = take_sized(&c);
 
-		*section = take_sized(&c);
+		if (!is_sequence)
+			b.command = section;
+		else if (b.nsequences < SEQUENCES_MAX)
+			b.sequences[b.nsequences++] = section;
 	}
 	return b;
 }
@@ -201,7 +217,7 @@ static void describe_command(struct decoder *d, struct element first, struct cur
 
 static void show_request(struct decoder *d, struct decoder_stream *s, struct request *r, struct body b)
 {
-	struct cursor rest = b.command, name = take_terminated(&b.sequence);
+	struct cursor rest = b.command;
 	struct element first;
 
 	take_element(&rest, &first);
@@ -220,13 +236,8 @@ static void show_request(struct decoder *d, struct decoder_stream *s, struct req
 		buf_addf(&s->message, "%s ***", first.name);
 	} else {
 		add_elements(s, b.command, DOCUMENT, 0);
-		if (name.n) {
-			add_mark(s, ",");
-			decoder_value(s, name.p, name.n, VALUE_WIDTH);
-			add_mark(s, ":");
-		}
-		while (b.sequence.n && s->message.len <= DECODED_MAX)
-			add_elements(s, take_sized(&b.sequence), DOCUMENT, 2);
+		for (size_t i = 0; i < b.nsequences; i++)
+			add_sequence(s, b.sequences[i]);
 		/* The values of a field may come back without its name, also in the replies to getMore. */
 		r->is_secret = mask_finds_label(b.command.p, b.command.n);
 		d->hides_values |= r->is_secret;
