@@ -194,7 +194,7 @@ static void need(struct item *i)
 	json_object_set_new(i->event, "excerpt", json_true());
 }
 
-/* Takes over `difference`. */
+/* Takes over `difference`, which may be NULL. */
 static void show(struct item *i, json_t *difference)
 {
 	need(i);
@@ -202,35 +202,48 @@ static void show(struct item *i, json_t *difference)
 	json_object_set_new(i->event, "difference", difference);
 }
 
-/* The first error among the messages of a reply, or NULL. */
-static const char *error_in(const struct item *i)
+/* Of the reply's nth message; 0 unless that is an error. The shape alone would lose a status or an SQLSTATE. */
+static uint64_t error_key(const struct item *i, size_t nth)
 {
-	for (size_t k = 0; i->is_reply && k < i->turn->records.n; k++)
-		if (i->turn->records.v[k].status >= REPLY_CLIENT_ERROR)
-			return i->text + i->turn->records.v[k].text_at;
-	return NULL;
+	const struct decoded_message *m = &i->turn->records.v[nth];
+	char error[4 * SHAPE_BYTES];
+
+	if (!i->is_reply || m->status < REPLY_CLIENT_ERROR || !m->text_size)
+		return 0;
+	snprintf(error, sizeof error, "%.*s", (int)m->text_size, i->text + m->text_at);
+	return shape_of(error, XXH3_64bits(error, strnlen(error, strlen("HTTP/1.1 500"))));
 }
 
-/* The shape alone would lose a status or an SQLSTATE. */
-static uint64_t error_key(const struct item *i, bool with_request)
+static uint64_t with_request(const struct item *i, uint64_t error)
 {
-	const char *error = error_in(i);
-	const uint64_t seed = with_request && i->other ? i->other->key[SAME_SHAPE] : i->route;
-
-	return shape_of(error, XXH3_64bits_withSeed(error, strnlen(error, strlen("HTTP/1.1 500")), seed));
+	return error ^ (i->other ? i->other->key[SAME_SHAPE] : i->route);
 }
 
+static void count_errors(const struct side *s, int64_t before_ns, struct map *counts)
+{
+	each_item(i, s)
+		for (size_t k = 0; k < i->turn->records.n && i->ns < before_ns; k++)
+			if (error_key(i, k)) {
+				map_increment(counts, error_key(i, k));
+				map_increment(counts, with_request(i, error_key(i, k)));
+			}
+}
+
+/* A usual error is not new, but it is worth showing if it answers another request. */
 static void show_errors(struct comparison *c)
 {
 	struct map usual = {0}, seen = {0};
 
-	each_item(i, &c->control)
-		if (error_in(i))
-			map_increment(&usual, error_key(i, true));
+	count_errors(&c->control, INT64_MAX, &usual);
+	count_errors(&c->found, c->fault_ns, &usual);
 	each_item(i, &c->found)
-		if (error_in(i) && i->ns >= c->fault_ns && !map_count(&usual, error_key(i, true)) &&
-		    seen.len < ERRORS_SHOWN && map_increment(&seen, error_key(i, false)) == 1)
-			show(i, json_string("new error"));
+		for (size_t k = 0; k < i->turn->records.n && seen.len < ERRORS_SHOWN; k++) {
+			const uint64_t key = error_key(i, k);
+
+			if (key && !map_count(&usual, with_request(i, key)) &&
+			    map_increment(&seen, key ^ i->route) == 1)
+				show(i, map_count(&usual, key) ? NULL : json_string("new error"));
+		}
 	map_clear(&usual);
 	map_clear(&seen);
 }

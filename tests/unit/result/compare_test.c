@@ -68,7 +68,8 @@ static void differences_are_shown(void **state)
 	expect("PUB a {x},!,PUB b {x},.,.,.,.", "PUB a {x},PUB a {x},PUB a {x},PUB a {x},PUB b {x}",
 	       "PUB a {x} [the last one; every 1s without faults] ");
 	expect("POP,POP,!,.,.,.,.", "POP,POP,POP,POP,POP", "POP [the last one; every 1s without faults] ");
-	expect("!,A,<-ERR x,B,<-ERR x", ".,A,<-ERR x,B,<+OK", "B [] -ERR x [new error] ");
+	expect("!,A,<-ERR x,B,<-ERR x", ".,A,<-ERR x,B,<+OK", "B [] -ERR x [without faults: +OK] ");
+	expect("!,A,<-ERR x,B,<-ERR y", ".,A,<-ERR x,B,<+OK", "B [] -ERR y [new error] ");
 	expect("!,A,<HTTP/1.1 500", ".,A,<HTTP/1.1 404", "A [] HTTP/1.1 500 [new error] ");
 }
 
@@ -88,10 +89,29 @@ static void noise_is_not_shown(void **state)
 	expect("!,TLS data,TLS data", ".,TLS data", "");
 }
 
+static void usual_errors_may_share_a_write(void **state)
+{
+	json_t *found = events_of("!,A,A,<-ERR x; -ERR x", true), *control = events_of(".,A,<-ERR x,A,<-ERR x", false);
+	json_t *reply = json_array_get(found, 3), *records = json_array();
+
+	for (int at = 0; at <= 8; at += 8)
+		json_array_append_new(records, json_pack("{s:s, s:s, s:i, s:i}", "role", "reply", "status",
+							 "client_error", "text_at", at, "text_size", 6));
+	json_object_set_new(reply, "records", records);
+	conversation_compare(found, control);
+	assert_string_equal(json_text_at(reply, "difference"), "");
+	json_object_set_new(reply, "text", json_string("-ERR x; -ERR y"));
+	conversation_compare(found, control);
+	assert_string_equal(json_text_at(reply, "difference"), "new error");
+	json_decref(found);
+	json_decref(control);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(differences_are_shown),
+		cmocka_unit_test(usual_errors_may_share_a_write),
 		cmocka_unit_test(noise_is_not_shown),
 	};
 
