@@ -17,7 +17,7 @@ struct record {
 	int64_t time_ns;
 	uint32_t text_len;
 	uint16_t node_len;
-	uint16_t continues;
+	bool continues, is_log;
 };
 
 void spool_flush(struct spool_writer *w)
@@ -32,7 +32,8 @@ enum { UNBUFFERED_LINES = 50000 };
 
 void spool_add(struct spool_writer *w, const struct spool_line *line)
 {
-	struct record r = {line->time_ns, (uint32_t)line->len, (uint16_t)(strlen(line->node) + 1), line->continues};
+	struct record r = {line->time_ns, (uint32_t)line->len, (uint16_t)(strlen(line->node) + 1), line->continues,
+			   line->is_log};
 
 	if (w->fd < 0)
 		return;
@@ -53,7 +54,8 @@ static size_t parse(const char *data, size_t len, struct spool_line *line)
 	memcpy(&r, data, sizeof r);
 	if (len < sizeof r + r.node_len + r.text_len)
 		return 0;
-	*line = (struct spool_line){r.time_ns, data + sizeof r, data + sizeof r + r.node_len, r.text_len, r.continues};
+	*line = (struct spool_line){r.time_ns,  data + sizeof r, data + sizeof r + r.node_len,
+				    r.text_len, r.continues,     r.is_log};
 	return sizeof r + r.node_len + r.text_len;
 }
 

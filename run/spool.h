@@ -19,6 +19,7 @@ struct spool_line {
 	const char *text; /* without the newline */
 	size_t len;
 	bool continues; /* in the node's next line */
+	bool is_log;    /* it was redirected, so no verdict depends on it */
 };
 
 struct spool_writer {

@@ -80,12 +80,12 @@ void groups_print_symptoms(const struct run_result *r, const struct failure_grou
 	struct failures all = failures_of(r);
 
 	for (const struct failure *f = all.v; f < all.v + all.n; f++) {
-		const char *text = json_text_at(f->symptom, "text");
+		const char *text = json_text_at(f->symptom, "text"), *heading = json_text_at(f->symptom, "heading");
 
 		if ((only && !failure_same_symptom(&only->failure, f)) || !failure_says_more(f) || strstr(r->message, text))
 			continue;
 		fprintf(out, "%ssymptom: ", indent);
-		printable_put(out, text);
+		printable_put(out, json_object_get(f->symptom, "format") || !*heading ? text : heading);
 		fputc('\n', out);
 	}
 	failures_clear(&all);

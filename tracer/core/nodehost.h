@@ -37,6 +37,8 @@ struct nodehost {
 	const struct fault *unpowered_by; /* the loss of power that has taken it down, until that ends; or NULL */
 	char last_line[256]; /* the last line of its output that is not blank */
 	struct buf output;   /* the last lines of its output, and earlier reports of failures: formats_capture() */
+	struct buf log_line[2]; /* the unfinished lines of output_log(), */
+	uint64_t log_bytes;     /* and the size of the finished ones */
 	struct last_words *last_words; /* private to tracer/process/last_words.c; may be NULL */
 	char program[128];   /* what its replicas have in common */
 	char former_program[128]; /* see program_former_name() */

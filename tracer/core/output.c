@@ -17,6 +17,7 @@
 #include <string.h>
 
 enum { KEPT_BYTES = 256 << 10 }; /* of each node's output, for the symptoms */
+enum { LOG_BYTES = 16 << 20, LOG_LINE_OVERHEAD = 64 }; /* of each node; the trace stores each line as an object */
 
 /* The verdict follows the driver's output in the file of guest_out, and must begin a line. */
 static struct {
@@ -40,21 +41,27 @@ void output_begin(struct sim *s)
 	echo_init(&s->echo[1], s->cfg->guest_err, s->cfg->echoed[1]);
 }
 
+static void store_line(struct sim *s, const struct spool_line *line)
+{
+	struct buf b = {0};
+
+	spool_add(&s->spool, line);
+	if (s->cfg->verbose) {
+		spool_format(&b, line);
+		echo_write(&s->echo[1], b.data, b.len);
+		buf_clear(&b);
+	}
+}
+
 /* Passes on the line that `part` holds, and empties it. */
 static void whole_line(struct sim *s, struct node *nd, const struct proc *p, struct buf *part, bool continues)
 {
-	struct spool_line line = {sim_elapsed_ns(s), nd->name, NULL, part->len, continues};
-	struct buf b = {0};
+	struct spool_line line = {sim_elapsed_ns(s), nd->name, NULL, part->len, continues, false};
 
 	buf_addc(part, 0);
 	line.text = part->data;
 	part->len = 0;
-	spool_add(&s->spool, &line);
-	if (s->cfg->verbose) {
-		spool_format(&b, &line);
-		echo_write(&s->echo[1], b.data, b.len);
-		buf_clear(&b);
-	}
+	store_line(s, &line);
 	if (s->has_until && !regexec(&s->until, line.text, 0, NULL, 0)) {
 		s->res->matched_output = true;
 		sim_event(s, NULL, "output matched");
@@ -91,6 +98,33 @@ void output_emit(struct sim *s, struct proc *p, bool err, const void *data, size
 	}
 }
 
+static bool log_is_full(const struct sim *s, const struct node *nd)
+{
+	return node_host(nd)->log_bytes >= MIN(s->cfg->limits.max[LIMIT_OUTPUT] ?: UINT64_MAX, (uint64_t)LOG_BYTES);
+}
+
+static void end_log_line(struct sim *s, const struct node *nd, const struct proc *p, struct buf *part)
+{
+	node_host(nd)->log_bytes += part->len + LOG_LINE_OVERHEAD;
+	buf_addf(part, "%s", log_is_full(s, nd) ? " [simrun keeps no further lines of this log]" : "");
+	store_line(s, &(struct spool_line){sim_elapsed_ns(s), nd->name, part->data, part->len, .is_log = true});
+	trace_output(s, nd, p, part->data);
+	part->len = 0;
+}
+
+void output_log(struct sim *s, const struct proc *p, bool err, const char *data, size_t n)
+{
+	struct buf *part = &node_host(p->node)->log_line[err];
+
+	for (const char *end = data + n, *nl; !log_is_full(s, p->node); data = nl + 1) {
+		nl = memchr(data, '\n', (size_t)(end - data));
+		buf_add(part, data, MIN((size_t)((nl ?: end) - data), SPOOL_LINE_MAX - part->len));
+		if (!nl)
+			return;
+		end_log_line(s, p->node, p, part);
+	}
+}
+
 void output_finish(struct sim *s)
 {
 	for (unsigned i = 0; i < s->nnodes; i++)
@@ -99,6 +133,8 @@ void output_finish(struct sim *s)
 			if (part->len)
 				whole_line(s, s->nodes[i], NULL, part, false);
 			buf_clear(part);
+			if ((part = &node_host(s->nodes[i])->log_line[err])->len)
+				end_log_line(s, s->nodes[i], NULL, part);
 		}
 }
 

@@ -10,6 +10,8 @@ struct buf;
 struct sim;
 
 void output_emit(struct sim *s, struct proc *p, bool err, const void *buf, size_t n);
+/* The same for what a node has redirected. It is only shown and stored, and never decides or ends a run. */
+void output_log(struct sim *s, const struct proc *p, bool err, const char *data, size_t n);
 void output_begin(struct sim *s);
 void output_finish(struct sim *s);
 void output_end(struct sim *s);

@@ -7,14 +7,18 @@
 #include "binary/code/code_map.h"
 #include "binary/code/debug_frames.h"
 #include "binary/code/stack.h"
+#include "kernel/chardev.h"
 #include "run/result/symptom/formats.h"
 #include "tracer/core/call.h"
+#include "tracer/core/output.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/thread_stack.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/node.h"
 #include "tracer/process/sanitizers.h"
 #include "tracer/process/visit.h"
+#include "tracer/process/writers.h"
+#include "tracer/vfs/realfile.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -53,6 +57,23 @@ static const char *executable_of(const struct proc *p)
 	const char *path = proc_host(p)->exe, *slash = path ? strrchr(path, '/') : NULL;
 
 	return slash ? slash + 1 : "";
+}
+
+static bool is_shell(const struct proc *p)
+{
+	return text_matches(executable_of(p), "^((ba|da|a|k|z)?sh|busybox)$", NULL);
+}
+
+static bool is_server(const struct last_words *w, const struct proc *p)
+{
+	const struct launch *l = proc_host(p)->launch;
+	size_t i = 0;
+
+	if (!w->server || !l || strcmp(l->path, w->server->path) != 0)
+		return false;
+	while (l->argv[i] && w->server->argv[i] && !strcmp(l->argv[i], w->server->argv[i]))
+		i++;
+	return !l->argv[i] && !w->server->argv[i];
 }
 
 /* ---- while a process runs ---- */
@@ -96,21 +117,42 @@ static bool prints_own_traceback(const struct call *c, const char *data, size_t 
 	return evaluates;
 }
 
+/* The commands of a node's script also write data to descriptor 1, as in `echo 1 >state` or `$(cat key)`. */
+static bool is_log(const struct proc *p, const struct file *f, bool is_stderr)
+{
+	const struct nodehost *h = p->node && p->node->index ? node_host(p->node) : NULL;
+
+	if (!h || !h->launch || file_is_sink(f) || is_visitor(p))
+		return false;
+	for (size_t i = 0; i < h->launch->nfiles && h->launch->files[i].fd <= STDERR_FILENO; i++)
+		if (h->launch->files[i].id == f->id)
+			return true;
+	if (realfile_of(f) && is_stderr)
+		return true;
+	return (realfile_of(f) || chardev_minor(f) >= 0) && (p == h->root || is_server(words_of(p->node), p)) &&
+	       !is_shell(p);
+}
+
 void last_words_write(struct call *c, const struct file *f, const char *data, size_t n)
 {
 	struct hostproc *h = proc_host(c->proc);
 	const bool is_stderr = f == fdtab_get(c->proc->fds, 2); /* also through another descriptor, as after >&2 */
 	struct buf *text = &h->stderr_text;
+	bool marked;
 
 	sanitizers_write(c, is_stderr, data, n);
 	if ((!is_stderr && c->arg[0] != 1) || !n ||
 	    memchr(data, 0, MIN(n, (size_t)RECENT_BYTES))) /* binary data has no words */
 		return;
 	add_recent(&h->recent_text, data, n);
+	if (is_log(c->proc, f, is_stderr))
+		output_log(c->sim, c->proc, is_stderr, data, n);
 	if (!is_stderr)
 		return;
 	/* Without its mark, a traceback counts as a part of a log message. */
-	if ((!text->len || text->data[text->len - 1] == '\n') && !prints_own_traceback(c, data, n))
+	marked = !prints_own_traceback(c, data, n);
+	writers_add(c, data, n, marked);
+	if ((!text->len || text->data[text->len - 1] == '\n') && marked)
 		buf_addc(text, WRITE_MARK);
 	formats_capture(text, data, n, STDERR_BYTES);
 }
@@ -122,6 +164,7 @@ void last_words_exec(struct sim *s, struct proc *p)
 
 	buf_clear(&proc_host(p)->stderr_text);
 	buf_clear(&proc_host(p)->recent_text);
+	writers_forget(proc_host(p));
 	if (!w)
 		return;
 	w->last.went_on |= p->pid >= w->last.later_pids;
@@ -176,6 +219,41 @@ static void quote_recent(const struct proc *p, struct symptom *symptom)
 	printed_clear(&recent);
 }
 
+/* Reads a report again without the lines that other threads have put into it. `status` is 0 after an abort. */
+static void untangle(const struct proc *p, int status, struct symptom *symptom)
+{
+	struct printed text;
+	struct symptom whole;
+
+	writers_split(proc_host(p), &text);
+	text.program = executable_of(p);
+	if ((status ? formats_uncaught(&text, status, false, &whole)
+		    : formats_last_report(&text, ABORT_REPORT_LINES, &whole)) &&
+	    whole.format == symptom->format && strcmp(whole.message, symptom->message) != 0 && !*whole.key) {
+		SYMPTOM_SET(whole.misread.message, symptom->message);
+		SYMPTOM_SET(whole.misread.function, symptom->function);
+		SYMPTOM_SET(whole.misread.file, symptom->file);
+		whole.misread.line = symptom->line;
+		whole.misread.has_frame = *symptom->file;
+		*symptom = whole;
+	}
+	printed_clear(&text);
+}
+
+/* The key keeps the last line of any thread, since a logger's thread may have written the reason. */
+static void show_reason_of_abort(const struct sim *s, const struct proc *p, struct symptom *symptom)
+{
+	struct printed own;
+
+	writers_split_fresh(s->current && s->current->thread->proc == p ? s->current : NULL, &own);
+	while (own.n && !text_matches(printed_at(&own, own.n - 1), "[[:alpha:]]", NULL))
+		own.n--;
+	SYMPTOM_SET(symptom->shown.message, "SIGABRT");
+	if (own.n)
+		symptom_show_more(symptom, " after: ", printed_at(&own, own.n - 1));
+	printed_clear(&own);
+}
+
 static struct symptom with_frame(struct symptom symptom, const struct stack *stack)
 {
 	const struct stack_frame *frame = stack_first_own(stack);
@@ -203,7 +281,10 @@ void last_words_signal(struct sim *s, struct proc *p, int sig, struct stack *sta
 		if (sig == SIGABRT && text.n) { /* a program's own check usually prints a line first */
 			symptom_add_words(&symptom, "after:");
 			symptom_add_words(&symptom, printed_at(&text, text.n - 1));
+			show_reason_of_abort(s, p, &symptom);
 		}
+	} else {
+		untangle(p, 0, &symptom);
 	}
 	printed_clear(&text);
 	if (!*symptom.file) {
@@ -225,6 +306,8 @@ static struct symptom own_symptom(const struct proc *p, bool asked_to_end)
 	    !formats_uncaught(&text, WEXITSTATUS(p->exit_status), asked_to_end, &symptom)) {
 		symptom = (struct symptom){.source = SYMPTOM_LAST_WORDS};
 		quote_recent(p, &symptom);
+	} else {
+		untangle(p, WEXITSTATUS(p->exit_status), &symptom);
 	}
 	printed_clear(&text);
 	return symptom;
@@ -234,11 +317,6 @@ static struct symptom own_symptom(const struct proc *p, bool asked_to_end)
 static bool may_wrap(const struct sim *s, const struct last_words *w, const struct proc *p)
 {
 	return w->has_last && p->pid < w->last.later_pids && s->kern.clock.now_ns - w->last.at_ns <= wrapper_ns;
-}
-
-static bool is_shell(const struct proc *p)
-{
-	return text_matches(executable_of(p), "^((ba|da|a|k|z)?sh|busybox)$", NULL);
 }
 
 /* Whether the process, which has failed with `own`, only passes on the last failure. */
@@ -253,18 +331,6 @@ static bool passes_on(const struct process_failure *last, const struct proc *p, 
 	if (last->symptom.source == SYMPTOM_CRASH && !last->went_on)
 		return true;
 	return is_shell(p) && *last->symptom.message && (!*own->message || (same_status && !last->went_on));
-}
-
-static bool is_server(const struct last_words *w, const struct proc *p)
-{
-	const struct launch *l = proc_host(p)->launch;
-	size_t i = 0;
-
-	if (!w->server || !l || strcmp(l->path, w->server->path) != 0)
-		return false;
-	while (l->argv[i] && w->server->argv[i] && !strcmp(l->argv[i], w->server->argv[i]))
-		i++;
-	return !l->argv[i] && !w->server->argv[i];
 }
 
 /* Whether the last failure is why the process has ended. */

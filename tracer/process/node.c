@@ -38,11 +38,11 @@
 
 /* ---- launches ---- */
 
-static void save_files(struct launch *l, const struct fdtab *t)
+static void save_files(struct launch *l, const struct fdtab *t, unsigned count)
 {
 	l->has_files = true;
 	l->files = xcalloc(t->cap + 1, sizeof *l->files);
-	for (unsigned fd = 0; fd < t->cap; fd++) {
+	for (unsigned fd = 0; fd < MIN(t->cap, count); fd++) {
 		struct file *f = t->ent[fd].file;
 		if (!f)
 			continue;
@@ -181,6 +181,14 @@ bool node_may_start(struct sim *s, const struct proc *p)
 	return run_has(s->cfg, BEHAVIOUR_NODES_START_NODES) && h->listener && p != h->root && !is_visitor(p);
 }
 
+/* As in `nohup server`, or in `server >log 2>&1 &` of a start script that then exits. */
+static bool may_be_wrapped_server(struct sim *s, struct proc *p)
+{
+	const struct proc *root = node_root_of(s, p);
+
+	return root == p || (root && fdtab_get(p->fds, STDOUT_FILENO) == fdtab_get(p->fds, STDERR_FILENO));
+}
+
 void node_on_exec(struct sim *s, struct proc *p, const struct launch *before)
 {
 	struct launch *l = proc_host(p)->launch;
@@ -192,7 +200,9 @@ void node_on_exec(struct sim *s, struct proc *p, const struct launch *before)
 	l->first_own_file = s->kern.next_file_id;
 	l->tree = before ? before->tree : NULL;
 	if (named || (before && before->driver && !now->index))
-		save_files(l, p->fds);
+		save_files(l, p->fds, p->fds->cap);
+	else if (!now->index && may_be_wrapped_server(s, p) && run_has(s->cfg, BEHAVIOUR_RESTART_KEEPS_WRAPPED_STDIO))
+		save_files(l, p->fds, STDERR_FILENO + 1); /* a wrapper's other files may hold locks, which a crash releases */
 	if (!named) {
 		start_order_exec(s, p, before);
 		return;

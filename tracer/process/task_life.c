@@ -5,6 +5,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/patch/patch.h"
 #include "tracer/preempt/life.h"
+#include "tracer/process/writers.h"
 #include "tracer/vfs/vfs.h"
 
 #include <sched.h>
@@ -171,5 +172,6 @@ void hostproc_free(struct sim *s, struct hostproc *h)
 	free(h->exe);
 	buf_clear(&h->stderr_text);
 	buf_clear(&h->recent_text);
+	writers_forget(h);
 	free(h);
 }

@@ -154,7 +154,8 @@ static int take_line(void *ctx, const struct spool_line *whole)
 static void take_traced_line(void *ctx, const struct traced_line *line)
 {
 	if (line->kind == LINE_OUTPUT)
-		take_line(ctx, &(struct spool_line){line->time_ns, line->node, line->text, strlen(line->text), false});
+		take_line(ctx, &(struct spool_line){line->time_ns, line->node, line->text, strlen(line->text), false,
+						    false});
 }
 
 static void hand_over(const struct kept_line *line, output_excerpt_visitor *visit, void *ctx)
@@ -162,7 +163,7 @@ static void hand_over(const struct kept_line *line, output_excerpt_visitor *visi
 	if (line->number)
 		visit(ctx,
 		      &(struct spool_line){line->time_ns, line->node.len ? line->node.data : "", line->text.data,
-					   line->text.len, false},
+					   line->text.len, false, false},
 		      line->reason);
 }
 
@@ -195,7 +196,8 @@ static void keep_unusual(struct picker *p, struct failure_lines quoted)
 	for (size_t i = unusual_output_choose(&p->digest, p->x, quoted, entries); i--;) {
 		const struct digest_entry *e = entries[i];
 
-		keep(p, &p->unusual[i], &(struct spool_line){e->time_ns, e->node, e->text, strlen(e->text), false});
+		keep(p, &p->unusual[i],
+		     &(struct spool_line){e->time_ns, e->node, e->text, strlen(e->text), false, false});
 		p->unusual[i].number = e->line;
 		p->unusual[i].reason = e->is_exception ? OUTPUT_EXCEPTION : OUTPUT_RARE;
 	}
@@ -273,7 +275,7 @@ void output_excerpt_of_dir(const struct output_excerpt *x, const char *dir, outp
 	for (size_t i = 0; !p.lines && i < p.nquoted; i++)
 		visit(ctx,
 		      &(struct spool_line){-1, x->node ?: "driver", quoted_line(&p, i), strlen(quoted_line(&p, i)),
-					   false},
+					   false, false},
 		      reason_of_quoted(&p, i));
 	finish(&p, visit, ctx);
 	free(path);

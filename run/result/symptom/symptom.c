@@ -281,6 +281,13 @@ json_t *symptom_json(const struct symptom *s, const char *const *replicas)
 		SYMPTOM_SET(former.message, s->former);
 		add_key(&former, replicas, &text);
 		move_text(j, "former_key", &text);
+	} else if (*s->misread.message) {
+		struct symptom former = *s;
+
+		former.shown = s->misread;
+		symptom_take_heading(&former);
+		add_key(&former, replicas, &text);
+		move_text(j, "former_key", &text);
 	}
 	set_text(j, "format", s->format);
 	set_text(j, "node", s->node);

@@ -172,6 +172,8 @@ static int take_line(void *ctx, const struct spool_line *line)
 {
 	struct reader *r = ctx;
 
+	if (line->is_log)
+		return 0;
 	for (size_t i = 0; i < line->len; i++)
 		if (line->text[i] && line->text[i] != '\n')
 			buf_addc(&r->text, line->text[i]);

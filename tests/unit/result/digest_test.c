@@ -55,13 +55,13 @@ static void expect(const struct row *row, unsigned lines_before)
 	struct buf entries = {0};
 
 	for (unsigned i = 0; i < lines_before; i++)
-		output_digest_add(&d, &(struct spool_line){0, "api", "", 0, false});
+		output_digest_add(&d, &(struct spool_line){0, "api", "", 0, false, false});
 	for (const char *at = row->output; *at; at += strcspn(at, "\n") + 1) {
-		output_digest_add(&d, &(struct spool_line){7, "api", at, strcspn(at, "\n"), false});
-		output_digest_add(&d, &(struct spool_line){8, "db", "next", 4, false});
+		output_digest_add(&d, &(struct spool_line){7, "api", at, strcspn(at, "\n"), false, false});
+		output_digest_add(&d, &(struct spool_line){8, "db", "next", 4, false, false});
 	}
 	for (unsigned i = 0; i < lines_before; i++)
-		output_digest_add(&d, &(struct spool_line){9, "api", "", 0, false});
+		output_digest_add(&d, &(struct spool_line){9, "api", "", 0, false, false});
 	output_digest_end(&d);
 	for (size_t i = 0; i < d.n; i++)
 		if (d.v[i]->time_ns == 7)

@@ -1,0 +1,19 @@
+/* A process's standard error by thread, since other threads go on logging while one reports a failure. */
+#ifndef TRACER_PROCESS_WRITERS_H
+#define TRACER_PROCESS_WRITERS_H
+
+#include "run/result/symptom/printed.h"
+
+struct call;
+struct hostproc;
+struct task;
+
+/* `marked`: the text gets a WRITE_MARK if it begins a line. */
+void writers_add(const struct call *c, const char *data, size_t n, bool marked);
+/* The latest lines, one thread after the other, and the last writer's last. */
+void writers_split(const struct hostproc *h, struct printed *out);
+/* Those of one thread, or none unless it has just finished a line. */
+void writers_split_fresh(const struct task *t, struct printed *out);
+void writers_forget(struct hostproc *h);
+
+#endif
