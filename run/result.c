@@ -347,6 +347,10 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 		gave_up_store(r->gave_up, j);
 	if (*r->busiest_node)
 		json_object_set_new(j, "busiest_node", json_string(r->busiest_node));
+	if (r->waits_since_ns)
+		json_object_set_new(j, "waits_since_ns", json_integer(r->waits_since_ns));
+	if (r->dependencies.len && r->cls != CLASS_PASS)
+		json_object_set_new(j, "dependencies", json_lines(&r->dependencies));
 	if (r->auto_nodes.len)
 		json_object_set_new(j, "auto_nodes", json_lines(&r->auto_nodes));
 	if (cfg->until_output)

@@ -47,6 +47,7 @@ const struct result_field result_fields[] = {
 	{BUFFER(disks)},
 	{BUFFER(survey)},
 	{BUFFER(links)},
+	{BUFFER(dependencies)},
 	{BUFFER(conversation)},
 	{BUFFER(host_changes)},
 	{BUFFER(stores)},

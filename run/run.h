@@ -177,6 +177,7 @@ struct run_config {
 	struct echoed echoed[2]; /* what they got from an earlier attempt at this seed */
 	int output_fd;           /* the spool of what all guests print, -1: none */
 	bool verbose;            /* -v: "12.345678s node | line" on guest_err for every node */
+	bool stops_in_wait;      /* the driver is known to be stuck at until_ns, so the conversation ends as that of a hang */
 	bool shows_early_deaths; /* a node that dies during set-up is reported on standard error, also without guest_err */
 	struct files_request *files; /* the files to hand over, and -exec; NULL: neither */
 	const struct debug_target *debug; /* set by the gdb session for its supervisors: debug_link.h */
@@ -272,6 +273,8 @@ struct run_result {
 	bool matched_output;     /* until_output matched */
 	char node[64];           /* whose fault it is, where one node's it is */
 	char busiest_node[64];   /* at the wall-clock limit; the host's timing selects it, so it is not blamed */
+	int64_t waits_since_ns;  /* at that limit: when the driver began a wait that fills most of the run; or 0 */
+	struct buf dependencies; /* the nodes that are not under test, one per line; owned */
 	enum gave_up gave_up;
 	char group[192];         /* what failures of one kind have in common, without what changes from run to run; or empty */
 	char last_line[256];     /* of class exit: the last line that the node printed */

@@ -9,6 +9,7 @@
 #include "run/result/trace/events.h"
 #include "tracer/filter/outer_filter.h"
 #include "tracer/snapshot/branch.h"
+#include "run/result/symptom/failure.h"
 #include "tracer/core/forced_signal.h"
 #include "tracer/core/host_signals.h"
 #include "tracer/core/trace.h"
@@ -334,10 +335,21 @@ static bool on_stop(struct sim *s, pid_t tid, int status)
 	return t->park != PARK_RUNNING;
 }
 
+/* How far a run gets depends on the host, so the failure keeps the group that it has without the wait. */
+static void name_timeout_after_wait(struct sim *s, const char *wait)
+{
+	struct failure plain = failure_of(s->res, NULL);
+
+	snprintf(s->res->group, sizeof s->res->group, "%s", plain.verdict);
+	snprintf(s->res->message, sizeof s->res->message, "the wall-clock limit of %lld s expired while %s", (long long)s->cfg->timeout_s,
+		 wait);
+	failure_clear(&plain);
+}
+
 static void end_at_wall_limit(struct sim *s)
 {
 	struct task *t = position_busiest(s);
-	struct buf where = {0}, running = {0};
+	struct buf where = {0}, running = {0}, wait = {0};
 
 	if (t)
 		buf_addf(&running, " while running %s: process %d, thread %d (%s)%s%s", sim_node_of(s, t->thread->proc)->name,
@@ -345,13 +357,17 @@ static void end_at_wall_limit(struct sim *s)
 	if (t)
 		snprintf(s->res->busiest_node, sizeof s->res->busiest_node, "%s", sim_node_of(s, t->thread->proc)->name);
 	server_wait_hint(s);
+	s->res->waits_since_ns = position_long_wait(s, &wait);
 	position_describe(s, &where);
 	if (t && !yield_hint_timeout(s, t))
 		meter_hint_timeout(s, s->current ? s->current : t);
 	sim_verdict(s, CLASS_TIMEOUT, "the wall-clock limit of %lld s expired%s", (long long)s->cfg->timeout_s, t ? running.data : "");
+	if (wait.len && !*s->lost_node)
+		name_timeout_after_wait(s, wait.data);
 	buf_add(&s->res->details, where.data, where.len);
 	buf_clear(&where);
 	buf_clear(&running);
+	buf_clear(&wait);
 }
 
 static bool wall_limit_hit(struct sim *s)

@@ -448,6 +448,9 @@ static void fill_result(struct sim *s)
 		if (!s->refusals[i].probe || s->cfg->verbose)
 			buf_addf(&r->warnings, "%s (%" PRIu64 " time%s)\n", s->refusals[i].text, s->refusals[i].count,
 				 s->refusals[i].count == 1 ? "" : "s");
+	for (unsigned i = 0; i < s->nnodes; i++)
+		if (node_is_dependency(s->nodes[i]))
+			buf_addf(&r->dependencies, "%s\n", s->nodes[i]->name);
 	fault_plan_json(s, &r->plan);
 	if (s->cfg->survey && s->disks)
 		survey_end(s);

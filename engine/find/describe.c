@@ -274,15 +274,14 @@ static const json_t *programs_of(const json_t *run, const char *role)
 	return json_object_get(json_object_get(json_object_get(run, "config"), "scenario"), role);
 }
 
-/* The node of a timeout's busiest thread, which the caller frees; or NULL. */
-static char *busiest_node(const struct find_record *f)
+/* The node of a timeout's busiest thread, which the caller frees; or NULL, also if the driver's wait says more. */
+static char *busiest_node(const struct find_record *f, const json_t *result)
 {
-	json_t *result = f->failure.cls == CLASS_TIMEOUT ? load(f->dir, "result.json") : NULL;
 	const char *stored = json_text_at(result, "busiest_node");
-	char *node = *stored ? xstrdup(stored) : older_busiest_node(result);
 
-	json_decref(result);
-	return node;
+	if (f->failure.cls != CLASS_TIMEOUT || json_count_at(result, "waits_since_ns"))
+		return NULL;
+	return *stored ? xstrdup(stored) : older_busiest_node(result);
 }
 
 static const char *retry_hint(const char *dir)
@@ -393,13 +392,9 @@ static void add_output(const struct find_record *f, struct output_excerpt excerp
 }
 
 /* What the run printed after a violation is about its shutdown. */
-static int64_t end_of_violation(const struct find_record *f)
+static int64_t end_of_violation(const json_t *symptom, const json_t *result)
 {
-	json_t *result = json_object_get(f->failure.symptom, "example") ? load(f->dir, "result.json") : NULL;
-	const int64_t at_ns = json_count_at(json_object_get(result, "violation"), "at_ns");
-
-	json_decref(result);
-	return at_ns;
+	return json_object_get(symptom, "example") ? json_count_at(json_object_get(result, "violation"), "at_ns") : 0;
 }
 
 void find_record_lines(const struct find_record *f, bool verbose, struct find_lines *out)
@@ -408,7 +403,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	const char *reason = json_text_at(json_object_get(symptom, "example"), "reason");
 	struct plan plan = {0};
 	struct excerpt messages;
-	json_t *run, *events, *shown;
+	json_t *run, *result, *events, *shown;
 	char *busiest;
 
 	if (*reason)
@@ -416,19 +411,20 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	if (!f->dir || access(f->dir, F_OK))
 		return;
 	run = load(f->dir, "run.json");
+	result = load(f->dir, "result.json");
 	events = conversation_load(AT_FDCWD, f->dir, "all");
 	messages = excerpt_choose(events, symptom);
 	shown = json_array();
 	for (size_t i = 0; i < messages.n; i++)
 		json_array_append(shown, messages.v[i].event);
-	busiest = busiest_node(f);
+	busiest = busiest_node(f, result);
 	plan_from_dir(&plan, f->dir, &(struct err){0}); /* a run without faults has no plan */
 	if (verbose)
 		find_say_specs(out, &plan);
 	conversation_effect_lines(events, !failed_calls_of(&f->causes), out);
 	add_output(f,
 		   (struct output_excerpt){busiest ?: failed_node(&f->failure), symptom, first_fault_ns(&plan),
-					   end_of_violation(f), programs_of(run, "workload"), shown,
+					   end_of_violation(symptom, result), programs_of(run, "workload"), shown,
 					   .adds_unusual = true, .usual = f->usual_output,
 					   .test_end_ns = messages.test_end_ns},
 		   out);
@@ -436,13 +432,15 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) /* no retry would remove a violation */
 		add_retry_hint(f->dir, out);
 	add_lines_hint(f, out);
-	add_next_steps(f->dir,
-		       busiest ?: find_suspect(f, &(struct evidence_of_find){run, &plan, events, messages.last_server}),
-		       out);
+	add_next_steps(
+		f->dir,
+		find_suspect(f, &(struct evidence_of_find){run, result, &plan, events, messages.last_server, busiest}),
+		out);
 	free(busiest);
 	free(messages.v);
 	json_decref(shown);
 	json_decref(events);
 	json_decref(run);
+	json_decref(result);
 	plan_clear(&plan);
 }

@@ -91,12 +91,45 @@ static const char *first_node(const json_t *run)
 		       : "driver";
 }
 
+static bool is_dependency(const struct evidence_of_find *e, const char *node)
+{
+	const char *name;
+
+	for (size_t i = 0; (name = json_string_value(json_array_get(json_object_get(e->result, "dependencies"), i)));
+	     i++)
+		if (!strcmp(name, node))
+			return true;
+	return false;
+}
+
+/* In place of a dependency: its client whose message a fault has hit, or else its last one. */
+static const char *under_test(const struct evidence_of_find *e, const char *node)
+{
+	const char *last = NULL, *hit = NULL;
+	const json_t *event;
+
+	if (!is_dependency(e, node))
+		return node;
+	for (size_t i = 0; (event = json_array_get(e->events, i)); i++) {
+		const char *from = json_text_at(event, "from"), *to = json_text_at(event, "to");
+		const char *client = !strcmp(from, node) ? to : !strcmp(to, node) ? from : node;
+
+		if (!is_dependency(e, client)) {
+			last = client;
+			hit = *json_text_at(event, "hit_by") || *json_text_at(event, "triggers") ? client : hit;
+		}
+	}
+	return hit ?: last ?: first_node(e->run);
+}
+
 const char *find_suspect(const struct find_record *f, const struct evidence_of_find *e)
 {
 	const json_t *symptom = f->failure.symptom;
 	const char *program = json_string_value(json_array_get(json_object_get(e->run, "argv"), 0));
 	const char *node = f->failure.node;
 
+	if (e->busiest)
+		return under_test(e, e->busiest);
 	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) {
 		if (*node && strcmp(node, "driver") != 0)
 			return node;
@@ -105,5 +138,5 @@ const char *find_suspect(const struct find_record *f, const struct evidence_of_f
 	}
 	node = node_of_race(&f->causes) ?: node_of_violation(symptom, e->events);
 	node = node ?: node_of_fault(e->plan);
-	return node ?: e->last_server ?: first_node(e->run);
+	return under_test(e, node ?: e->last_server ?: first_node(e->run));
 }

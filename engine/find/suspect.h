@@ -6,10 +6,11 @@
 
 /* From the find's run directory. */
 struct evidence_of_find {
-	const json_t *run; /* run.json */
+	const json_t *run, *result; /* run.json and result.json */
 	const struct plan *plan;
 	const json_t *events;    /* the whole conversation */
 	const char *last_server; /* as in struct excerpt */
+	const char *busiest;     /* the node of a timeout; or NULL */
 };
 
 /* The result points into one of the arguments, or is a constant. */

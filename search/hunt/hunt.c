@@ -296,10 +296,13 @@ static void add_conversation(struct hunt *h, struct find *find)
 {
 	const bool repeats = find->matched || (verdict_status(find->record.failure.cls) == STATUS_FAIL &&
 					       find->record.failure.cls != CLASS_LIMIT);
+	const bool timed_out = find->record.failure.cls == CLASS_TIMEOUT;
 
-	if (!repeats || !find->record.dir || find->record.shrunk || find->pin || h->en.tally.signal)
+	if ((!repeats && !timed_out) || !find->record.dir || find->record.shrunk || find->pin || h->en.tally.signal)
 		return;
-	h->en.tally.signal = replay_add_conversation(find->record.dir, verdict_is_stuck(find->record.failure.cls));
+	h->en.tally.signal =
+		timed_out ? replay_add_last_messages(find->record.dir)
+			  : replay_add_conversation(find->record.dir, verdict_is_stuck(find->record.failure.cls));
 	find_quote_faults(&find->record);
 }
 
@@ -333,7 +336,7 @@ static void announce_unconfirmed(struct hunt *h)
 {
 	const struct trial *t = h->triage.nqueued ? h->triage.queue[0] : NULL;
 
-	if (t && t->is_unconfirmed && t->dir && !h->o->run.quiet)
+	if (t && t->is_unconfirmed && t->dir && h->o->run.cfg.verbose)
 		reporter_message(&h->en.reporter, "run %" PRIu64 " fails; shrinking %s (%s)", t->run, t->dir,
 				 h->triage.finds.groups.v[0].failure.text);
 }

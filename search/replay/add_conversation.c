@@ -1,6 +1,8 @@
 #include "search/replay/add_conversation.h"
 
+#include "base/duration.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "base/printable.h"
 #include "engine/engine.h"
 #include "engine/rundir/rundir.h"
@@ -13,6 +15,7 @@
 
 struct addition {
 	const char *dir;
+	int64_t until_ns; /* 0: the whole run */
 	struct run_options o;
 	struct rundir_record rec;
 };
@@ -22,6 +25,8 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	struct addition *a = ctx;
 
 	t->cfg.conversation = CONVERSATION_OF_FIND;
+	t->cfg.until_ns = a->until_ns ?: t->cfg.until_ns;
+	t->cfg.stops_in_wait = a->until_ns;
 	return seeds_next(&a->o.seeds, &t->cfg.seed) ? SOURCE_TRIAL : SOURCE_END;
 }
 
@@ -30,7 +35,8 @@ static void result(void *ctx, struct trial *t)
 	const struct addition *a = ctx;
 	struct err e = {0};
 
-	if (t->res.hash == a->rec.hash && rundir_add_conversation(a->dir, a->dir, &t->res, &e) < 0)
+	if ((a->until_ns ? t->res.stopped : t->res.hash == a->rec.hash) &&
+	    rundir_add_conversation(a->dir, a->dir, &t->res, &e) < 0)
 		printable_error(e.msg);
 }
 
@@ -53,13 +59,11 @@ bool replay_may_have_nodes(const char *dir)
 	return found;
 }
 
-int replay_add_conversation(const char *dir, bool is_stuck)
+static int add(const char *dir, int64_t until_ns)
 {
-	struct addition a = {.dir = dir};
+	struct addition a = {.dir = dir, .until_ns = until_ns};
 	struct engine en = {0};
 
-	if (!is_stuck && !replay_may_have_nodes(dir)) /* the excerpt would be empty */
-		return 0;
 	run_options_init(&a.o);
 	a.o.jobs = 1;
 	if (rundir_load(dir, &a.o, &a.rec, &(struct err){0}) == 0) {
@@ -71,4 +75,21 @@ int replay_add_conversation(const char *dir, bool is_stuck)
 	rundir_record_clear(&a.rec);
 	run_options_clear(&a.o);
 	return en.tally.signal;
+}
+
+int replay_add_conversation(const char *dir, bool is_stuck)
+{
+	return is_stuck || replay_may_have_nodes(dir) ? add(dir, 0) : 0; /* otherwise the excerpt would be empty */
+}
+
+int replay_add_last_messages(const char *dir)
+{
+	enum { WAIT_S = 5 };
+	char *path = xasprintf("%s/result.json", dir);
+	json_t *result = json_load_file(path, 0, NULL);
+	const int64_t since_ns = json_count_at(result, "waits_since_ns");
+
+	json_decref(result);
+	free(path);
+	return since_ns ? add(dir, since_ns + WAIT_S * NS_PER_S) : 0;
 }

@@ -9,6 +9,8 @@
  * directory must be the one in which the run was made. Returns the signal that ended the replay, or 0.
  */
 int replay_add_conversation(const char *dir, bool is_stuck);
+/* The same for a run that reached the wall-clock limit, if its driver was stuck. The replay stops within that wait. */
+int replay_add_last_messages(const char *dir);
 /* False if the trace of the run directory shows only the driver. */
 bool replay_may_have_nodes(const char *dir);
 

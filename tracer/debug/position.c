@@ -1,6 +1,7 @@
 #include "tracer/debug/position.h"
 
 #include "base/mem.h"
+#include "netsim/sock.h"
 #include "run/result.h"
 #include "tracer/core/host_signals.h"
 #include "tracer/core/nodehost.h"
@@ -11,10 +12,14 @@
 #include "tracer/debug/report.h"
 #include "tracer/debug/thread_stack.h"
 #include "tracer/debug/v8/heap.h"
+#include "tracer/debug/wait_graph.h"
 
+#include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 
 enum { HALF_LIFE_TICKS = 512, OWN_FRAMES = 4, OTHER_FRAMES = 6, CHAIN_MAX = 6, WAITERS_MAX = 3, THREADS_MAX = 300 };
+enum { LONG_WAIT_S = 10 };
 
 static unsigned recent_ticks(const struct task *t)
 {
@@ -48,6 +53,54 @@ struct task *position_busiest(struct sim *s)
 	return best;
 }
 
+static bool has_own_frame(const struct blocked_thread *b)
+{
+	return stack_first_own(&b->stack) && stack_first_own(&b->stack)->function;
+}
+
+static bool has_own_line(const struct blocked_thread *b)
+{
+	return has_own_frame(b) && stack_first_own(&b->stack)->source;
+}
+
+/* Whether it is in the program of a node under test, other than a script or its sleep(1). */
+static bool is_under_test(const struct blocked_thread *b)
+{
+	const struct node *node = b->thread->proc->node;
+
+	return node && node->index && !node_is_dependency(node) && stack_first_own(&b->stack) &&
+	       !blocked_awaits_child(b) &&
+	       (b->thread->proc->nthreads > 1 || thread_task(b->thread)->call.nr != SYS_clock_nanosleep);
+}
+
+/* A further thread of such a program, without source lines. */
+static bool is_bare_worker(const struct blocked_thread *b)
+{
+	return is_under_test(b) && !has_own_line(b) && !b->off_thread && b->thread->tid != b->thread->proc->pid;
+}
+
+static int64_t waited_ns(const struct sim *s, const struct thread *th)
+{
+	return th->state == THREAD_BLOCKED && thread_task(th) ? s->kern.clock.now_ns - thread_task(th)->waits_since_ns
+							      : 0;
+}
+
+/* A stripped program names only its exported functions, which say more than offsets. False: nothing was added. */
+static bool add_frames(const struct blocked_thread *b, const char *lead, unsigned max, struct buf *out)
+{
+	struct stack_frame frames[OTHER_FRAMES];
+	struct stack named = {.v = frames};
+
+	for (size_t i = 0; !has_own_frame(b) && i < b->stack.n && named.n < ARRAY_LEN(frames); i++)
+		if (b->stack.v[i].own && (!named.n || b->stack.v[i].function))
+			frames[named.n++] = b->stack.v[i];
+	if (!has_own_frame(b) && !is_under_test(b) && (named.n < 2 || blocked_awaits_child(b)))
+		return false;
+	buf_adds(out, lead);
+	stack_short(named.n > 1 ? &named : &b->stack, max, out);
+	return true;
+}
+
 /* Without frames of the program's own, only a thread that runs has frames that tell something. */
 static void describe(struct sim *s, const char *role, const struct blocked_thread *b, struct buf *out)
 {
@@ -56,13 +109,10 @@ static void describe(struct sim *s, const char *role, const struct blocked_threa
 	buf_adds(out, ": ");
 	blocked_wait(b, out);
 	buf_addc(out, '\n');
-	if (stack_first_own(&b->stack) && stack_first_own(&b->stack)->function) {
-		buf_adds(out, "    in ");
-		stack_short(&b->stack, OWN_FRAMES, out);
-		buf_addc(out, '\n');
-	} else if (b->thread->state != THREAD_BLOCKED) {
+	if (b->thread->state != THREAD_BLOCKED && !has_own_frame(b))
 		stack_long(&b->stack, OTHER_FRAMES, out);
-	}
+	else if (add_frames(b, "    in ", OWN_FRAMES, out))
+		buf_addc(out, '\n');
 }
 
 /* The first thread or goroutine in the program's own code stands for its process. A launcher's thread has no source. */
@@ -130,6 +180,46 @@ static void describe_lock_waiters(struct sim *s, struct buf *out)
 	blocked_clear(&all);
 }
 
+/* The thread that began a long wait last; NULL if the program still does anything. */
+static const struct thread *long_waiter(struct sim *s, const struct proc *p)
+{
+	const int64_t long_ns = MAX(sim_elapsed_ns(s) / 2, (int64_t)LONG_WAIT_S * NS_PER_S);
+	const struct thread *last = NULL;
+
+	list_each(th, &p->threads, struct thread, in_proc) {
+		if (waited_ns(s, th) < long_ns && !hang_is_dormant(s, p, &(size_t){0}))
+			return NULL;
+		if (waited_ns(s, th) >= long_ns && !hang_is_service_thread(s, th) &&
+		    (!last || waited_ns(s, th) < waited_ns(s, last)))
+			last = th;
+	}
+	return last;
+}
+
+int64_t position_long_wait(struct sim *s, struct buf *out)
+{
+	const struct task *busiest = position_busiest(s);
+	const struct proc *p = s->driver;
+	const struct thread *th;
+	struct blocked all;
+	int64_t since_ns;
+
+	while (p && last_command(p))
+		p = last_command(p);
+	if (!p || !busiest || !(th = long_waiter(s, p)))
+		return 0;
+	/* A script that only lets time pass says less than a busy node under test. */
+	if (!node_is_dependency(busiest->thread->proc->node) && (thread_rests(th) || timer_armed(&th->deadline)))
+		return 0;
+	since_ns = MAX(sim_elapsed_ns(s) - waited_ns(s, th), (int64_t)1);
+	blocked_collect(s, p, &all);
+	buf_addf(out, "the driver (%s) ", th->comm);
+	blocked_wait(main_thread(&all), out);
+	buf_addf(out, " since %.3fs", (double)since_ns / NS_PER_S);
+	blocked_clear(&all);
+	return since_ns;
+}
+
 void position_describe(struct sim *s, struct buf *out)
 {
 	struct task *t = position_busiest(s);
@@ -137,7 +227,8 @@ void position_describe(struct sim *s, struct buf *out)
 
 	if (s->current)
 		report_stop_thread(s, s->current);
-	if (!describe_driver(s, t, out) && t) {
+	if (!describe_driver(s, t, out) && t &&
+	    !(s->res->waits_since_ns && node_is_dependency(t->thread->proc->node))) {
 		if (report_stop_thread(s, t))
 			thread_stack_for_report(s, t, &busiest.stack);
 		describe(s, "the busiest thread is", &busiest, out);
@@ -153,7 +244,6 @@ enum interest { LATE_FOR_LOCK, WANTS_LOCK, IS_LATE, IN_OWN_CODE, IN_OTHER_CODE, 
 
 static enum interest interest_of(struct sim *s, const struct blocked_thread *b, const char *late_node)
 {
-	const struct stack_frame *own = stack_first_own(&b->stack);
 	const bool is_late = !strcmp(sim_node_of(s, b->thread->proc)->name, late_node);
 
 	if (b->is_idle)
@@ -162,7 +252,8 @@ static enum interest interest_of(struct sim *s, const struct blocked_thread *b, 
 		return is_late ? LATE_FOR_LOCK : WANTS_LOCK;
 	if (is_late)
 		return IS_LATE;
-	return (own && own->function) || b->await_gap ? IN_OWN_CODE : IN_OTHER_CODE;
+	return has_own_frame(b) || (is_under_test(b) && b->thread->proc->nthreads > 1) || b->await_gap ? IN_OWN_CODE
+												       : IN_OTHER_CODE;
 }
 
 /* Whether no thread before it has been at this place in this node. */
@@ -172,9 +263,7 @@ static bool is_new_place(struct sim *s, const struct blocked_thread *b, unsigned
 	bool is_new;
 
 	buf_addf(&place, "%s ", sim_node_of(s, b->thread->proc)->name);
-	if (stack_first_own(&b->stack) && stack_first_own(&b->stack)->function)
-		stack_short(&b->stack, frames, &place);
-	else
+	if (!add_frames(b, "", frames, &place))
 		blocked_wait(b, &place);
 	is_new = !strvec_has(places, place.data);
 	if (is_new)
@@ -215,20 +304,53 @@ void position_describe_waits(struct sim *s, const char *late_node, struct buf *o
 	blocked_clear(&all);
 }
 
-static bool has_own_frame(const struct blocked_thread *b)
-{
-	return stack_first_own(&b->stack) && stack_first_own(&b->stack)->function;
-}
-
-/* A dependency, the caller of simrun fail, a wrapper script, or a background thread of a stock server. */
+/* A dependency, the caller of simrun fail, a wrapper script, or a background thread of a stock client. */
 static bool says_little(const struct blocked_thread *b, bool has_failed)
 {
 	if (node_is_dependency(b->thread->proc->node) ||
 	    (has_failed && (blocked_awaits_child(b) || (!b->off_thread && b->thread->state != THREAD_BLOCKED))))
 		return true;
-	if (has_own_frame(b) && stack_first_own(&b->stack)->source)
+	if (has_own_line(b))
 		return false;
-	return blocked_awaits_child(b) || b->thread->state != THREAD_BLOCKED || b->thread->tid != b->thread->proc->pid;
+	return blocked_awaits_child(b) || b->thread->state != THREAD_BLOCKED ||
+	       (b->thread->tid != b->thread->proc->pid && !is_bare_worker(b));
+}
+
+/*
+ * Idle workers wait since the start, and timers only for a moment. So the most likely to be stuck waits for a reply, or
+ * else has begun a long wait last. Other threads keep their order, before these.
+ */
+static int64_t suspicion_of(struct sim *s, const struct blocked_thread *b)
+{
+	struct awaited files;
+	bool awaits_reply = false;
+
+	if (!is_bare_worker(b))
+		return INT64_MAX;
+	files = awaited_files(b->thread->proc);
+	for (size_t i = 0; i < files.n; i++)
+		awaits_reply |= files.v[i].thread == b->thread && sock_of(files.v[i].file) &&
+				sock_expects(sock_of(files.v[i].file)) == INPUT_REPLY;
+	free(files.v);
+	return awaits_reply ? 0 : waited_ns(s, b->thread) > NS_PER_S ? -waited_ns(s, b->thread) : INT64_MIN;
+}
+
+static void sort_by_suspicion(struct sim *s, const struct blocked *all)
+{
+	int64_t *ranks = xnewn(int64_t, all->n + 1);
+
+	for (size_t i = 0, at; i < all->n; i++) {
+		const struct blocked_thread b = all->v[i];
+		const int64_t rank = suspicion_of(s, &b);
+
+		for (at = i; at && ranks[at - 1] < rank; at--) {
+			all->v[at] = all->v[at - 1];
+			ranks[at] = ranks[at - 1];
+		}
+		all->v[at] = b;
+		ranks[at] = rank;
+	}
+	free(ranks);
 }
 
 /* A find cuts long lines, which must not shorten a line number after the long paths of packages. */
@@ -255,6 +377,7 @@ void position_each_wait(struct sim *s, const char *late_node,
 
 	blocked_collect(s, NULL, &all);
 	blocked_add_javascript(s, &all);
+	sort_by_suspicion(s, &all);
 	for (enum interest wanted = LATE_FOR_LOCK; wanted < NO_INTEREST; wanted++)
 		for (const struct blocked_thread *b = all.v; b < all.v + all.n; b++) {
 			const char *node = sim_node_of(s, b->thread->proc)->name;
@@ -268,13 +391,10 @@ void position_each_wait(struct sim *s, const char *late_node,
 			    (wanted == IN_OTHER_CODE && strvec_has(&nodes, node)))
 				continue;
 			if ((wanted > WANTS_LOCK && says_little(b, has_failed)) ||
-			    !is_new_place(s, b, b->is_await ? frames : 1, &places))
+			    !is_new_place(s, b, b->is_await || !has_own_line(b) ? frames : 1, &places))
 				continue;
 			blocked_wait(b, &text);
-			if (has_own_frame(b)) {
-				buf_adds(&text, ", in ");
-				stack_short(&b->stack, frames, &text);
-			}
+			add_frames(b, ", in ", frames, &text);
 			visit(s, node, text.data, b->is_await);
 			strvec_add(&nodes, node);
 			buf_clear(&text);

@@ -5,6 +5,7 @@
 #include "base/buf.h"
 
 #include <stdbool.h>
+#include <stdint.h>
 
 struct sim;
 struct task;
@@ -15,6 +16,8 @@ void position_sample(struct sim *s);
 struct task *position_busiest(struct sim *s);
 /* Stops the threads that it describes, so the run must be over. */
 void position_describe(struct sim *s, struct buf *out);
+/* Likewise. If the driver has been in one wait for most of the run, describes that and returns its start; else 0. */
+int64_t position_long_wait(struct sim *s, struct buf *out);
 /* Likewise. Lists the threads of the node that was late, then those that want a lock, then the others. */
 void position_describe_waits(struct sim *s, const char *late_node, struct buf *out);
 /* The same in brief: "waits for read, in main (db.c:7)". A node with threads in its own code has only those. */

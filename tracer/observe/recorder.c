@@ -30,6 +30,7 @@ struct direction {
 		struct capture_traffic write; /* it owns the data */
 		int64_t time_ns;
 		char *source;
+		const char *callers;
 	} * unsent; /* the writes to TCP, of which those before `sent` have left whole */
 	size_t nunsent, sent;
 	uint64_t sent_upto;
@@ -49,7 +50,7 @@ struct recorder {
 	struct map connections; /* by capture_traffic.key */
 	struct map datagrams;   /* the same, to an event's id on the heap */
 	struct map servers;     /* by port: the node that was last reached there */
-	struct senders senders;
+	struct senders senders, binary_senders;
 	uint64_t last_id;
 	size_t faults; /* the spans that have an event */
 	bool stopped, is_set_up;
@@ -113,6 +114,7 @@ static void add_new_faults(struct sim *s)
 
 		add_event(r, TALK_FAULT, span->from_ns, span->target, NULL)->span = r->faults;
 		senders_renew(&r->senders);
+		senders_renew(&r->binary_senders);
 	}
 }
 
@@ -140,15 +142,32 @@ static char *source_of_write(struct sim *s, const struct capture_traffic *t)
 	if (!s->recorder->is_set_up && s->res->setup != SETUP_OPEN) {
 		s->recorder->is_set_up = true;
 		senders_renew(&s->recorder->senders);
+		senders_renew(&s->recorder->binary_senders);
 	}
 	return sender_location(s, &s->recorder->senders, t->from, t->data, t->len);
+}
+
+static const char *callers_of_write(struct sim *s, const struct capture_traffic *t)
+{
+	return s->cfg->conversation ? sender_callers(s, &s->recorder->binary_senders, t->from, t->data, t->len) : "";
+}
+
+/* The decoder gets the bytes only when TCP sends them, and may need several writes to know their protocol. */
+static bool may_be_binary(const struct connection *c, const struct capture_traffic *t)
+{
+	const struct protocol *protocol = c->decoder.side[t->side].protocol;
+
+	return c->decoder.login.is_binary || (t->data && (!protocol || protocol == &protocol_unknown) &&
+					      decoder_width(t->data, t->len, DECODED_MAX) == BINARY_WIDTH);
 }
 
 static void note_write(struct sim *s, struct connection *c, const struct capture_traffic *t)
 {
 	struct direction *d = &c->side[t->side];
-	struct unsent u = {*t, sim_elapsed_ns(s), t->stage == TRAFFIC_FORGED ? NULL : source_of_write(s, t)};
+	struct unsent u = {*t, sim_elapsed_ns(s), t->stage == TRAFFIC_FORGED ? NULL : source_of_write(s, t), NULL};
 
+	if (t->stage != TRAFFIC_FORGED && may_be_binary(c, t))
+		u.callers = callers_of_write(s, t);
 	tls_text_note_write(s, &c->tls, t);
 	u.write.data = t->data ? memcpy(xmalloc(t->len), t->data, t->len) : NULL;
 	ARRAY_APPEND(d->unsent, d->nunsent, u);
@@ -174,6 +193,7 @@ static void name_sender(struct talk_event *e, struct direction *d)
 	u = d->nunsent ? &d->unsent[d->sent] : NULL;
 	if (!u || u->write.upto - u->write.len > e->offset)
 		return;
+	e->callers = u->callers;
 	e->is_forged = u->write.stage == TRAFFIC_FORGED;
 	e->source = u->source ? xstrdup(u->source) : NULL;
 }
@@ -205,6 +225,8 @@ static void take_datagram(struct sim *s, const struct capture_traffic *t)
 		*id = add_traffic(s, t, TALK_DATA, text.data)->id;
 		records_add(&event_of(s->recorder, *id)->records, &record);
 		event_of(s->recorder, *id)->source = source_of_write(s, t);
+		if (record.role == DECODED_OPAQUE && record.text_size)
+			event_of(s->recorder, *id)->callers = callers_of_write(s, t);
 	}
 	map_put(&s->recorder->datagrams, t->key, id);
 }
@@ -234,6 +256,10 @@ static void send_data(struct sim *s, struct connection *c, const struct capture_
 			e->source = source_of_write(s, t);
 	}
 	records_append(&e->records, &records);
+	if (e->records.n && e->records.v[0].strings_key)
+		e->callers = e->callers ?: t->via == VIA_TCP ? "" : callers_of_write(s, t);
+	else
+		e->callers = NULL;
 	records_clear(&records);
 	e->is_routine = is_routine;
 	d->last[TALK_DATA] = e->id;
@@ -465,8 +491,8 @@ void recorder_stop(struct sim *s)
 	map_each(&s->recorder->connections, i)
 		add_unsent(s, s->recorder->connections.vals[i]);
 	add_new_faults(s);
-	if (s->res->cls == CLASS_ASSERT || verdict_is_stuck(s->res->cls))
-		position_each_wait(s, s->res->node, add_wait);
+	if (s->res->cls == CLASS_ASSERT || verdict_is_stuck(s->res->cls) || s->cfg->stops_in_wait)
+		position_each_wait(s, s->cfg->stops_in_wait ? s->nodes[0]->name : s->res->node, add_wait);
 }
 
 /* Messages do not explain a deadlock without faults, or what only disk errors have caused. */
@@ -549,12 +575,16 @@ void recorder_result(struct sim *s, const struct plan *applied)
 	if (verdict_status(res->cls) == STATUS_FAIL || res->matched_output)
 		add_event(r, TALK_FAILURE, failure_time(res), res->node,
 			  xstrdup(res->cls == CLASS_PASS ? "the output matches" : "the run fails"));
+	else if (s->cfg->stops_in_wait)
+		add_event(r, TALK_FAILURE, res->virtual_ns, "", xstrdup("the driver still waits"));
 	if (!r->talk.n)
 		return;
 	qsort(r->talk.v, r->talk.n, sizeof *r->talk.v, by_time);
 	put_faults_before_effects(&r->talk);
+	senders_drop_wrappers(s, &r->talk);
 	marks_of_tests(&r->talk, &r->senders);
 	conversation_add_left_behind(&r->talk);
-	conversation_choose(&r->talk, !has_local_cause(s, applied), verdict_is_stuck(res->cls));
+	conversation_choose(&r->talk, !has_local_cause(s, applied),
+			    verdict_is_stuck(res->cls) || s->cfg->stops_in_wait);
 	conversation_dump(&r->talk, res->virtual_ns, &res->conversation);
 }

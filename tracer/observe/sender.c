@@ -18,6 +18,7 @@
 #include <xxhash.h>
 
 enum { ALIKE_MAX = 100, SINCE_FAULT_MAX = 2000, TOTAL_MAX = 6000, TRIES = 4, GOROUTINES_MAX = 200, HEAD_BYTES = 48 };
+enum { CALLERS_SHOWN = 3 };
 
 struct sending_process {
 	unsigned stacks;
@@ -145,6 +146,18 @@ static void note_test(struct sim *s, struct senders *all, const struct node *fro
 	}
 }
 
+static bool is_sender(const struct task *t, const struct node *from)
+{
+	return t && t->in_call && (!t->call.aio || t->call.aio->in_submission) && !t->thread->proc->doomed &&
+	       node_index(t->thread->proc->node) == node_index(from);
+}
+
+static bool may_take_stack(struct senders *all, uint64_t kind)
+{
+	return all->since_fault < SINCE_FAULT_MAX && all->total < TOTAL_MAX &&
+	       map_increment(&all->alike, kind) <= ALIKE_MAX;
+}
+
 char *sender_location(struct sim *s, struct senders *all, const struct node *from, const char *data, size_t n)
 {
 	struct task *t = s->current;
@@ -154,14 +167,12 @@ char *sender_location(struct sim *s, struct senders *all, const struct node *fro
 	unsigned stacks = 1;
 	bool is_javascript;
 
-	if (!t || !t->in_call || (t->call.aio && !t->call.aio->in_submission) || t->thread->proc->doomed ||
-	    node_index(t->thread->proc->node) != node_index(from))
+	if (!is_sender(t, from))
 		return NULL;
 	p = process_of(all, t->thread->proc);
 	if (p->stacks >= TRIES && !p->has_lines)
 		return NULL;
-	if (all->since_fault >= SINCE_FAULT_MAX || all->total >= TOTAL_MAX ||
-	    map_increment(&all->alike, kind_of_write(from, data, n)) > ALIKE_MAX)
+	if (!may_take_stack(all, kind_of_write(from, data, n)))
 		return xstrdup(TALK_SOURCE_OMITTED);
 	is_javascript = thread_javascript_stack(s, t, &stack);
 	if (!is_javascript)
@@ -180,6 +191,61 @@ char *sender_location(struct sim *s, struct senders *all, const struct node *fro
 	note_test(s, all, from, &stack);
 	stack_clear(&stack);
 	return location.data;
+}
+
+const char *sender_callers(struct sim *s, struct senders *all, const struct node *from, const char *data, size_t n)
+{
+	struct stack stack = {0};
+	struct buf names = {0};
+
+	if (!is_sender(s->current, from) || !may_take_stack(all, kind_of_write(from, data, n) + n))
+		return "";
+	all->since_fault++;
+	all->total++;
+	if (!thread_javascript_stack(s, s->current, &stack))
+		thread_stack(s, s->current, &stack);
+	for (size_t i = 0; i < stack.n; i++)
+		if (stack.v[i].own) {
+			(stack.v[i].function ? stack_frame_name : stack_frame_short)(&stack.v[i], &names);
+			buf_addc(&names, '\n');
+		}
+	stack_clear(&stack);
+	return names.data ?: "";
+}
+
+/* The length of the lines with which all callers of the node's messages begin; 0 if those never differ. */
+static size_t wrappers_of(const struct conversation *c, const char *node)
+{
+	const char *first = NULL;
+	size_t shared = SIZE_MAX;
+
+	for (const struct talk_event *e = c->v; e < c->v + c->n; e++) {
+		size_t n = 0;
+
+		if (e->from != node || !e->callers || !*e->callers || !strcmp(first = first ?: e->callers, e->callers))
+			continue;
+		for (size_t i = 0; first[i] == e->callers[i] && first[i + 1] && e->callers[i + 1]; i++)
+			n = first[i] == '\n' ? i + 1 : n;
+		shared = MIN(shared, n);
+	}
+	return shared == SIZE_MAX ? 0 : shared;
+}
+
+void senders_drop_wrappers(struct sim *s, const struct conversation *c)
+{
+	for (unsigned i = 0; i < s->nnodes; i++) {
+		const size_t wrappers = wrappers_of(c, s->nodes[i]->name);
+
+		for (struct talk_event *e = c->v; e < c->v + c->n; e++) {
+			const char *at =
+				e->from == s->nodes[i]->name && e->callers && *e->callers ? e->callers + wrappers : "";
+			struct buf text = {0};
+
+			for (unsigned n = 0; *at && n < CALLERS_SHOWN; at += strcspn(at, "\n") + 1)
+				buf_addf(&text, "%s%.*s", n++ ? " < " : "", (int)strcspn(at, "\n"), at);
+			e->callers = text.data ?: e->callers;
+		}
+	}
 }
 
 void senders_renew(struct senders *all)

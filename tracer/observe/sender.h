@@ -4,6 +4,7 @@
 
 #include "base/map.h"
 
+struct conversation;
 struct node;
 struct sim;
 
@@ -24,6 +25,10 @@ struct senders {
  * TALK_SOURCE_OMITTED on the heap, or NULL.
  */
 char *sender_location(struct sim *s, struct senders *all, const struct node *from, const char *data, size_t n);
+/* Likewise returns the functions on the stack, each followed by a newline, or "". The text lasts as long as the run. */
+const char *sender_callers(struct sim *s, struct senders *all, const struct node *from, const char *data, size_t n);
+/* Shortens those of each event to "put < main", without the wrappers that all messages of its node share. */
+void senders_drop_wrappers(struct sim *s, const struct conversation *c);
 /* The messages after set-up and after a fault matter most, so they get a new allowance. */
 void senders_renew(struct senders *all);
 

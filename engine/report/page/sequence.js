@@ -24,7 +24,7 @@ function lifelines(events) {
 
 function describeMessage({ event: e }) {
   const after = (what, ns) => ns >= 0 && `${what} ${formatDuration(ns - e.time_ns)} after it was sent`;
-  const facts = [e.connection && `connection ${e.connection}`, e.bytes && count(e.bytes, "byte"), e.source && `at ${e.source}`].filter(Boolean);
+  const facts = [e.connection && `connection ${e.connection}`, e.bytes && count(e.bytes, "byte"), e.callers, e.source && `at ${e.source}`].filter(Boolean);
   return [`${formatTime(e.time_ns)} ${e.to ? `${e.from} to ${e.to}` : ""}`, e.text, facts.join(", "), after("arrived", e.arrived_ns), after("read", e.read_ns), e.note];
 }
 

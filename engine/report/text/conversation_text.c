@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/strvec.h"
+#include "run/result/conversation/records.h"
 #include "run/result/wording.h"
 #include "run/result/symptom/failure.h"
 
@@ -78,6 +79,23 @@ static void add_text(const char *text, size_t width, struct buf *line)
 	buf_addf(line, "%.*s%s", (int)n, text, text[n] ? "..." : "");
 }
 
+/* An excerpt leaves the bytes of a binary message to the page, unless they have readable strings. */
+static void add_content(const json_t *event, bool is_excerpt, size_t width, struct buf *line)
+{
+	const char *callers = json_text_at(event, "callers");
+	const int64_t bytes = json_count_at(event, "bytes");
+	struct records binary = json_flag_at(event, "binary") ? records_of_event(event) : (struct records){0};
+	const bool has_text = !is_excerpt || !binary.n || binary.v[0].role != DECODED_OPAQUE;
+
+	add_text(has_text ? json_text_at(event, "text") : "", width, line);
+	if (binary.n) {
+		buf_addf(line, "%s%" PRId64 " byte%s%s", has_text ? "; " : "", bytes, bytes == 1 ? "" : "s",
+			 *callers ? ", " : "");
+		add_text(callers, width, line);
+	}
+	records_clear(&binary);
+}
+
 static void add_notes(const struct excerpt_line *l, bool is_excerpt, struct buf *line)
 {
 	const json_t *event = l->event;
@@ -87,7 +105,7 @@ static void add_notes(const struct excerpt_line *l, bool is_excerpt, struct buf 
 
 	if (l->request) {
 		buf_adds(line, "  [reply to ");
-		add_text(json_text_at(l->request, "text"), REQUEST_WIDTH, line);
+		add_content(l->request, is_excerpt, REQUEST_WIDTH, line);
 		buf_addc(line, ']');
 	}
 	if (*note)
@@ -100,14 +118,13 @@ static void add_notes(const struct excerpt_line *l, bool is_excerpt, struct buf 
 	free(difference);
 }
 
-static void add_event(const json_t *event, int times, int routes, size_t width, struct buf *line)
+static void add_columns(const json_t *event, int times, int routes, struct buf *line)
 {
 	add_cell(event, add_time, times, line);
 	if (*json_text_at(event, "to"))
 		add_cell(event, add_route, -routes - 1, line);
 	else
 		buf_adds(line, has_kind(event, "fault") || has_kind(event, "fault_end") ? "== fault: " : "== ");
-	add_text(json_text_at(event, "text"), width, line);
 }
 
 /* The last line of an exchange brings the others onto a screen. */
@@ -138,7 +155,8 @@ static void add_messages(const struct excerpt *x, bool is_excerpt, struct find_l
 			find_lines_add(out, ROLE_TITLE, RANK_NEVER, "sent only without faults:");
 		else if (!previous)
 			find_lines_add(out, ROLE_TITLE, RANK_NEVER, is_excerpt ? "selected messages:" : "messages:");
-		add_event(l->event, times, routes, is_excerpt && !l->is_named ? EXCERPT_WIDTH : WHOLE_WIDTH, &text);
+		add_columns(l->event, times, routes, &text);
+		add_content(l->event, is_excerpt, is_excerpt && !l->is_named ? EXCERPT_WIDTH : WHOLE_WIDTH, &text);
 		printable_add(&escaped, text.data, text.len);
 		add_notes(l, is_excerpt, &text);
 		line = find_lines_add(out, is_missing(l->event) ? ROLE_MISSING : ROLE_MESSAGE, rank_of(l), text.data);

@@ -108,6 +108,8 @@ void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf 
 			buf_addf(out, ",\"text\":\"(%" PRIu64 " byte%s)\"", e->bytes, e->bytes == 1 ? "" : "s");
 		add_member(out, "text", e->text);
 		add_member(out, "source", e->source);
+		buf_adds(out, e->callers ? ",\"binary\":true" : "");
+		add_member(out, "callers", e->callers);
 		add_member(out, "triggers", e->triggers);
 		add_member(out, "hit_by", e->hit_by);
 		add_member(out, "test", e->test);

@@ -53,11 +53,12 @@ struct talk_event {
 	struct records records;                    /* of data; owned */
 	struct talk_event *request, *reply, *rest; /* as in struct paired_write; conversation_choose() sets them */
 	char *source;                              /* owned: the lines that have sent it; or NULL */
-	uint64_t repeats;   /* the connection on which a fault has hit a request that looks the same; or 0 */
-	uint64_t cut_after; /* a fault lets only so many of its bytes through; or 0 */
-	bool is_dropped;    /* a fault lets none through */
-	bool is_forged;     /* a fault has sent it, not the node */
-	bool is_routine;    /* it only keeps the protocol going, so it is neither a request nor a reply */
+	const char *callers; /* of binary data without a decoder: "put < main", or empty; otherwise NULL */
+	uint64_t repeats;    /* the connection on which a fault has hit a request that looks the same; or 0 */
+	uint64_t cut_after;  /* a fault lets only so many of its bytes through; or 0 */
+	bool is_dropped;     /* a fault lets none through */
+	bool is_forged;      /* a fault has sent it, not the node */
+	bool is_routine;     /* it only keeps the protocol going, so it is neither a request nor a reply */
 	bool from_client;
 	bool awaits_read; /* reads are observed only for TCP */
 	bool is_buffered; /* it was written, but TCP has never sent it */
