@@ -106,7 +106,7 @@ void job_files_attach(struct engine *en, const struct source *source, struct job
 		cfg->verbose = false;
 		return;
 	}
-	if (alone && !source->aside && !en->o->quiet) {
+	if (alone && !source->aside && !en->o->quiet && !en->reporter.explanation) {
 		cfg->guest_out = fileno(en->reporter.raw);
 		cfg->guest_err = STDERR_FILENO;
 	}

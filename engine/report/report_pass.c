@@ -108,6 +108,15 @@ static size_t share_rows(struct listing *lists, size_t n, size_t turns, size_t c
 	return rows;
 }
 
+/* Every script runs a shell and stock tools, which have no line coverage. */
+static bool has_curable_gap(const struct line_table *table)
+{
+	for (size_t i = 0; i < table->ngaps; i++)
+		if (table->gaps[i].why != LINES_INTERPRETED && table->gaps[i].why != LINES_STRIPPED)
+			return true;
+	return false;
+}
+
 static void add_pass(const struct reporter *r, bool on_screen, size_t columns, size_t rows, struct buf *out)
 {
 	struct listing lists[LISTS] = {
@@ -129,7 +138,8 @@ static void add_pass(const struct reporter *r, bool on_screen, size_t columns, s
 	add_line(&gaps, &text);
 	reach_text_missing(&r->reach, &text);
 	add_line(&gaps, &text);
-	reach_text_gaps(&r->reach, &text);
+	if (r->o->cfg.verbose || has_curable_gap(&r->reach.table))
+		reach_text_gaps(&r->reach, &text);
 	add_line(&gaps, &text);
 	if (r->next_command.len) {
 		buf_adds(&next, "next: ");

@@ -234,7 +234,8 @@ static void print_verdict(const struct reporter *r, const struct trial *o, FILE 
 		fputs("  output matched", out);
 	else if (o->checked)
 		fputs("  two runs, no difference", out);
-	cause_print(res, out);
+	if (!(plainer && r->hunt) || r->o->cfg.verbose) /* a find has sentences in place of the ids of faults */
+		cause_print(res, out);
 	fputc('\n', out);
 	print_values(o, out);
 }
@@ -309,7 +310,7 @@ static void note_culprit(struct reporter *r, const struct trial *o, bool folder)
 
 static int stop_at_other_node(void *ctx, const struct spool_line *line)
 {
-	return strcmp(line->node, "driver") ? -1 : 0;
+	return strcmp(line->node, "driver") && !line->is_log ? -1 : 0;
 }
 
 /* A server's first lines are the driver's, and are shown. Without a word on the others, it would look stuck. */
@@ -320,20 +321,28 @@ static void report_hidden_output(struct reporter *r, const struct trial *o)
 		fputs("what a server prints after it has become a node is hidden; -v shows it\n", r->out);
 }
 
-static void print_screen_head(struct reporter *r, const struct trial *o)
+static void print_screen_head(struct reporter *r, const struct trial *o, bool for_scripts)
 {
 	struct buf heading = {0};
 
-	print_word_and_times(o, r->out);
 	find_heading_of_run(&o->res, &heading);
-	fprintf(r->out, "  %s\n", heading.data);
+	if (for_scripts)
+		print_verdict(r, o, r->out);
+	else
+		print_word_and_times(o, r->out);
+	if (!for_scripts || !strstr(heading.data, o->res.message))
+		fprintf(r->out, "  %s%s\n", for_scripts ? "symptom: " : "", heading.data);
 	buf_clear(&heading);
 }
 
 static void print_screen_tail(struct reporter *r, const struct trial *o)
 {
-	reporter_print_auto_nodes(r);
-	report_hidden_output(r, o);
+	if (r->explanation) {
+		fprintf(r->out, "run folder: %s\n", o->dir);
+	} else {
+		reporter_print_auto_nodes(r);
+		report_hidden_output(r, o);
+	}
 	each_line(r, &o->res.warnings, print_warning);
 	if (o->res.idle_faults.len && r->o->faults.plan.n && !r->o->faults.is_plan) /* an aimed fault has missed */
 		cause_print_run(r->o, &o->res, r->out);
@@ -351,13 +360,13 @@ static void report_on_screen(struct reporter *r, const struct trial *o)
 
 	r->raw = r->out = open_memstream(&others, &n);
 	ENSURE(r->out);
-	print_screen_head(r, o);
+	print_screen_head(r, o, false);
 	print_screen_tail(r, o);
 	fclose(r->out);
 	r->out = out;
 	r->raw = raw;
 	report_screen_body(r, o, others, &body);
-	print_screen_head(r, o);
+	print_screen_head(r, o, !isatty(fileno(raw)));
 	fputs(body.len ? body.data : "", r->out);
 	print_screen_tail(r, o);
 	buf_clear(&body);
@@ -367,6 +376,8 @@ static void report_on_screen(struct reporter *r, const struct trial *o)
 /* What ran alone has shown its output already; of several, -v shows each when it is done. */
 static void report_alone(struct reporter *r, const struct trial *o, const char *dir, bool culprit)
 {
+	if (r->explanation)
+		find_lines_print(r->explanation, r->out);
 	print_verdict(r, o, r->out);
 	if (!o->res.judged) /* the checker's report begins with it */
 		groups_print_symptoms(&o->res, NULL, "", r->out);

@@ -15,6 +15,8 @@ bool report_screen_suits(const struct reporter *r, const struct trial *t)
 	const struct run_result *res = &t->res;
 	size_t columns, rows;
 
+	if (r->explanation)
+		return t->dir && !access(t->dir, F_OK) && res->cls != CLASS_NONDETERMINISM;
 	return t->dir && !access(t->dir, F_OK) && !t->as_recorded && !t->command.len && !res->stopped &&
 	       verdict_status(res->cls) == STATUS_FAIL && res->cls != CLASS_NONDETERMINISM && !r->o->cfg.verbose &&
 	       !r->o->fault_counts && !r->o->messages && terminal_size(r->raw, &columns, &rows);
@@ -74,14 +76,25 @@ void report_screen_body(const struct reporter *r, const struct trial *t, const c
 	struct find_record f = {.failure = failure_of(res, NULL), .dir = xstrdup(t->dir)};
 	size_t columns, rows;
 
-	plan_from_result(&f.plan, &res->plan);
-	find_say_faults(&f.notes, &f.plan, FAULTS_UNSHRUNK, NULL);
-	say_other_failures(res, &f.notes);
-	say_disks(res, &f.notes);
-	if (!res->judged && res->details.len) /* the stacks; the page has the checker's report */
-		find_say_each(&f.notes, res->details.data, 0);
-	add_new_lines(&f, !r->o->quiet, &f.notes);
+	if (r->explanation) {
+		causes_read(&f.causes, f.dir);
+		find_lines_copy(&f.notes, r->explanation);
+		say_other_failures(res, &f.notes);
+	} else {
+		plan_from_result(&f.plan, &res->plan);
+		find_say_faults(&f.notes, &f.plan, FAULTS_UNSHRUNK, NULL);
+		say_other_failures(res, &f.notes);
+		say_disks(res, &f.notes);
+		if (!res->judged && res->details.len) /* the stacks; the page has the checker's report */
+			find_say_each(&f.notes, res->details.data, 0);
+	}
+	add_new_lines(&f, !r->o->quiet && !r->explanation, &f.notes);
+	if (r->explanation)
+		find_say_keep(&f, &f.notes);
 	if (terminal_size(r->raw, &columns, &rows))
-		find_lines_fit(&f.notes, columns, rows - MIN(terminal_rows(others, columns) + PROMPT_ROWS, rows), out);
+		find_lines_fit(&f.notes, columns,
+			       rows - MIN(terminal_rows(others, columns) + PROMPT_ROWS + !!r->explanation, rows), out);
+	else
+		find_lines_text(&f.notes, out);
 	find_record_clear(&f);
 }

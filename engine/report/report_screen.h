@@ -4,7 +4,7 @@
 
 #include "engine/report/report_run.h"
 
-/* Whether the run gets this form. A pipe, -v and a replay get every line of the long one. */
+/* Whether the run gets this form. -v and a replay get the long one, and so does a pipe unless the run is shrunk. */
 bool report_screen_suits(const struct reporter *r, const struct trial *t);
 /* Appends what stands between the run's verdict and its closing lines. `others` has all of these other lines. */
 void report_screen_body(const struct reporter *r, const struct trial *t, const char *others, struct buf *out);

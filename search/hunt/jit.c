@@ -261,6 +261,8 @@ static void describe(void *self, struct hunt_scope *scope)
 		strvec_addf(&scope->tested,
 			    "watchpoints on %" PRIu64 " word%s that threads share, in %" PRIu64 " run%s", js->words,
 			    js->words == 1 ? "" : "s", js->runs, js->runs == 1 ? "" : "s");
+	if (!js->h->options->cfg.verbose)
+		return;
 	if (js->first.nbirths && !js->profiles)
 		strvec_add(&scope->untested, "words that threads share in generated code: no run took a store profile");
 	if (js->first.nbirths && js->aim.profile.exhausted_ns)

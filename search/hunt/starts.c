@@ -502,7 +502,7 @@ void starts_describe(const struct starts *st, struct hunt_scope *scope)
 {
 	char end[32], except[48] = "";
 
-	if (st->shared_runs || (st->h->spares_startup && st->own_runs < st->runs))
+	if (st->h->options->cfg.verbose && (st->shared_runs || (st->h->spares_startup && st->own_runs < st->runs)))
 		strvec_addf(&scope->tested,
 			    "start-up (the first %" PRIu64 " of %" PRIu64 " syscalls) under new seeds in %" PRIu64
 			    " of %" PRIu64 " runs; the others repeat an earlier one",

@@ -30,6 +30,7 @@ struct last_run {
 	bool differs, stored, printed;
 	struct failure *failure; /* gets the failure of the run; may be NULL */
 	json_t *control;         /* the events of the run without faults, or NULL */
+	struct find_lines notes;
 };
 
 /* Messages would only bury the explanation of a race in memory, or of lost disk operations. */
@@ -286,11 +287,11 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 
 /* ---- simrun shrink ---- */
 
-static void print_found(struct shrinker *s, const struct buf *conversation)
+/* The reporter prints the notes if it has them as its explanation. */
+static void print_found(struct shrinker *s, const struct buf *conversation, struct find_lines *notes)
 {
 	json_t *events = conversation_parse(conversation, "all");
 	FILE *out = s->en.reporter.out;
-	struct find_lines lines = {0};
 	char *start = xasprintf("seed %" PRIu64 " fails with ", s->best.cfg.seed);
 
 	status_line_hide();
@@ -306,17 +307,17 @@ static void print_found(struct shrinker *s, const struct buf *conversation)
 	if (s->best.ops)
 		fprintf(out, " and %" PRId64 " of %" PRId64 " operations", s->best.ops, s->ops_asked);
 	fprintf(out, " (%" PRIu64 " run%s)\n", s->runs, s->runs == 1 ? "" : "s");
-	shrinker_describe(s, events, &lines);
+	shrinker_describe(s, events, notes);
 	json_decref(events);
-	describe_cuts(s, &lines);
+	describe_cuts(s, notes);
 	if (s->o->cfg.verbose)
-		find_say_specs(&lines, s->best.plan);
+		find_say_specs(notes, s->best.plan);
 	if (s->o->cfg.verbose && s->runs_ahead)
-		find_say(&lines, "idle jobs made %" PRIu64 " of these runs ahead", s->runs_ahead);
+		find_say(notes, "idle jobs made %" PRIu64 " of these runs ahead", s->runs_ahead);
 	if (!s->signal && shrinker_spent(s))
-		find_say(&lines, "stopped at the limit of -runs or -for; shrink the result to continue");
-	find_lines_print(&lines, out);
-	find_lines_clear(&lines);
+		find_say(notes, "stopped at the limit of -runs or -for; shrink the result to continue");
+	if (!s->en.reporter.explanation)
+		find_lines_print(notes, out);
 	fflush(out);
 }
 
@@ -325,7 +326,7 @@ static void print_with_result(void *ctx, struct trial *t)
 {
 	struct last_run *last = ctx;
 
-	print_found(last->s, &t->res.conversation);
+	print_found(last->s, &t->res.conversation, &last->notes);
 	last->printed = true;
 	result(last, t);
 }
@@ -372,11 +373,13 @@ int shrink_command(const char *word, struct run_options *o)
 			last.control = control_conversation(&s.en, s.best.plan, s.virtual_ns, NULL);
 		s.en.tally.signal = 0; /* as during the search, the result is still stored */
 		s.en.tally.total = 1;
+		s.en.reporter.explanation = o->cfg.verbose ? NULL : &last.notes;
 		engine_run(&s.en, &source);
+		s.en.reporter.explanation = NULL;
 		if (last.stored)
 			keep_other_tests(s.recorded, to);
 		if (!last.printed)
-			print_found(&s, &(struct buf){0});
+			print_found(&s, &(struct buf){0}, &last.notes);
 	}
 	status = shrinker_close(&s);
 	sweep_reraise(s.en.tally.signal);
@@ -384,6 +387,7 @@ int shrink_command(const char *word, struct run_options *o)
 		printable_error(s.e.msg);
 	rundir_record_clear(&rec);
 	json_decref(last.control);
+	find_lines_clear(&last.notes);
 	free(to);
 	free(from);
 	return refusal ? refusal : *s.e.msg ? STATUS_HARNESS : status;

@@ -225,7 +225,10 @@ void requests_html(const struct request_table *t, const struct outages *outages,
 {
 	struct buf line = {0};
 	unsigned shown = 0;
+	bool has_name = false;
 
+	for (size_t i = 0; i < t->n; i++)
+		has_name |= !t->v[i].is_rest;
 	for (size_t i = 0; i < t->n; i++)
 		for (enum request_fault f = 0; f < REQUEST_FAULTS; f++)
 			shown |= (unsigned)t->v[i].cell[f].is_possible << f;
@@ -236,7 +239,7 @@ void requests_html(const struct request_table *t, const struct outages *outages,
 	add_paragraph(&line, out);
 	requests_text_unknown_writes(t, &line);
 	add_paragraph(&line, out);
-	if (shown)
+	if (shown && has_name)
 		add_table(t, shown, out);
 	buf_adds(out, "</div></section>\n");
 }

@@ -27,6 +27,7 @@ struct request_cell {
 struct request_row {
 	char client[64], server[64], name[64];
 	bool writes;
+	bool is_rest;   /* it stands for all requests without a name */
 	bool may_write; /* although `writes` is false, because no decoder has read it */
 	struct request_cell cell[REQUEST_FAULTS];
 };

@@ -80,7 +80,8 @@ static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
 	add_phrase(&out->tested, &list, "");
 }
 
-static void describe_kinds(const struct fault_scope *s, const struct profile *p, struct hunt_scope *out)
+static void describe_kinds(const struct fault_scope *s, const struct profile *p, const struct run_options *o,
+			   struct hunt_scope *out)
 {
 	struct buf missed = {0}, futile = {0};
 	bool network = false, no_links = false, errors = false;
@@ -99,7 +100,8 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 			continue;
 		if (p->weight[kind] > 0)
 			add_item(&missed, fault_kinds[kind].name);
-		else if (!no_links || fault_kinds[kind].group != FAULT_NETWORK)
+		else if ((o->cfg.verbose || o->faults.kind[kind].on) &&
+			 (!no_links || fault_kinds[kind].group != FAULT_NETWORK))
 			add_item(&futile, fault_kinds[kind].name);
 	}
 	add_phrase(&out->untested, &missed, " (none with an effect yet)");
@@ -229,7 +231,7 @@ void fault_scope_describe(const struct fault_scope *s, const struct profile *p, 
 		strvec_add(&out->untested, "faults (no program reported setup-complete)");
 		return;
 	}
-	describe_kinds(s, p, out);
+	describe_kinds(s, p, o, out);
 	describe_full_disk(s, p, out);
 	if (!by_preset)
 		describe_left_out(&o->faults, out);

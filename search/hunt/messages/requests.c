@@ -75,6 +75,7 @@ static struct request_row *row_of(const struct mover *mv, const struct message_c
 
 	if (!is_push && !cls->is_coarse)
 		add_name(m, &op, &name);
+	row.is_rest = !name.len && !row.writes;
 	if (!name.len)
 		buf_adds(&name, is_push      ? "(other data of the server)"
 				: row.writes ? "(other writes)"

@@ -54,11 +54,13 @@ namesakes() {
 
 passing_hunt() {
 	local hunt=(hunt -runs 12 -faults crash ./test.sh)
+	capture simrun hunt -v -runs 1 ./test.sh
+	says '-v names the programs without coverage' '^no line coverage of dash \(interpreted\); sleep \(no line table\)$'
 	exits 0 'a hunt passes' simrun "${hunt[@]}"
 	says 'it counts the lines' '^[0-9]+ of [0-9]+ source lines ran, 1 of them only under faults$'
 	says 'it names a branch that never ran' '^  store.c:24  puts\("the log is'
 	silent 'but no function that never ran, and no abort' 'no function that ran|nor this one|cannot seek'
-	says 'it names the programs without coverage' '^no line coverage of dash \(interpreted\); sleep \(no line table\)$'
+	silent 'it leaves out what no user can change' 'no line coverage|no target that|start-up \(the first'
 	says 'it suggests a command' '^next: simrun hunt -faults crash -(faults default,\+power,\+disk-slow|for 10m) ./test.sh$'
 	says 'a pipe gets the lists too' '^not tested:$'
 	equal 'and its last line has the counts' "$(tail -n 1 "$out_file" | cut -d , -f 1)" '12 runs: 12 passed'

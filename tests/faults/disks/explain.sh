@@ -21,7 +21,7 @@ explain() { # BUG FILE_SYSTEM SETTINGS [OPTION...]
 cause() { jq -c ".[0] | $1" $shrunk/cause.json; }
 
 explain name posix policy=all-lost
-says 'a name: only it is lost' 'lose=create:data/\*@2,'
+says 'a name: only it is lost' 'lose=create:data/\*@2,' $shrunk/trace.jsonl
 silent 'a name: it is the smallest loss' 'not all of these'
 says 'a name: the sync' '^  the name data/00002.mem was never made durable: fsync data/$'
 says 'a name: the stack' '^    created at open_file \(store.c:[0-9]+\), from new_name \(store.c:[0-9]+\), from main '
@@ -186,7 +186,7 @@ SIMRUN_NODE=db sh -c 'echo >>starts; sync starts; n=$(wc -l <starts); seq $n $((
 ! grep -q 'done 2' said || grep -q 2 log
 END
 shrink_of 'a series' -fault $at_nice,when=1..2,policy=all-lost sh rounds.sh
-says 'a series: only one round loses a write' 'lose=write:./log@1#2'
+says 'a series: only one round loses a write' 'lose=write:./log@1#2' $shrunk/trace.jsonl
 says 'a series: that write is named' '^  the write of 6 bytes at offset 2 of log was never made durable'
 
 cat >nodes.sh <<'END'

@@ -44,7 +44,7 @@ both() {
 }
 
 hunts() {
-	both 0 hunt hunt OPTIONS -runs 40 ./slow_start safe
+	both 0 hunt hunt -v OPTIONS -runs 40 ./slow_start safe
 	branched hunt 70 70
 	equal "hunt: every run has its guests' CPU time" "$(jq -s 'length > 0 and all(.cpu_us.guests > 0)' "$work/stats.json")" true
 	says 'hunt: finds the end of start-up' '^  start-up \(the first 12[0-9][0-9] of [0-9]+ syscalls\) under new seeds in [0-9]+ of 40 runs; the others'

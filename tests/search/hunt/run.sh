@@ -155,7 +155,7 @@ await $! awk "END { exit NR <= $runs + 5 }" nohup.json && kill -TERM $!
 wait $!
 equal 'under nohup, SIGTERM ends it, and not the SIGHUP before' $? 143
 mkfifo lines
-env --default-signal simrun hunt -for 5m -env SYNC=nothing sh store.sh >lines 2>&1 &
+env --default-signal simrun hunt -v -for 5m -env SYNC=nothing sh store.sh >lines 2>&1 &
 { sed -u '/fails; shrinking\|run folder/q' && kill -INT $! && cat; } <lines >out
 wait $!
 equal 'Ctrl-C between a find and its shrinking' $? 130

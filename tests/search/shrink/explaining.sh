@@ -115,7 +115,7 @@ if have 'a retry' python3; then
 	lose=lost-message:on=driver,data=put
 	exits 1 'a harmless fault shifts the count of another' simrun -q -seed 2 -sched fifo -fault $lose,when=1 -fault $lose,when=3 \
 		sh -c 'SIMRUN_NODE=db python3 -S retry.py server & python3 -S retry.py'
-	answers 1 'and is removed' 'needs 1 fault: ' simrun shrink -j 1 -runs 8 seed-2
+	answers 1 'and is removed' 'needs 1 fault: ' simrun shrink -v -j 1 -runs 8 seed-2
 	says 'the other has the new count' 'starts: lost-message:.*,when=2$'
 fi
 done_testing

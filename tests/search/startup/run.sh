@@ -9,7 +9,7 @@ branches() { sed -n 's/^simrun: snapshots: \([0-9]*\) of .* 0 runs repeated.*/\1
 
 shares() { # NAME FROM TO SCRIPT: start-up has between FROM and TO syscalls
 	local end
-	succeeds "$1" simrun hunt -j 1 -runs 8 -faults pause,disk-slow -snapshots stats sh -c "$4"
+	succeeds "$1" simrun hunt -v -j 1 -runs 8 -faults pause,disk-slow -snapshots stats sh -c "$4"
 	end=$(sed -n 's/^  start-up (the first \([0-9]*\) of .*/\1/p' "$out_file")
 	holds "$1: the end of start-up" "${end:-0} >= $2 && ${end:-0} <= $3"
 	holds "$1: is shared" "$(branches) >= 6"
