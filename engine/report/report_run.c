@@ -303,7 +303,7 @@ static void note_culprit(struct reporter *r, const struct trial *o, bool folder)
 	buf_reset(&r->culprit_hints);
 	if (o->res.cls != CLASS_PASS)
 		buf_add(&r->culprit_hints, o->res.hints.data, o->res.hints.len);
-	if (o->res.cls != CLASS_PASS && gave_up_hint(o->res.gave_up) && !r->hunt) /* a find has it */
+	if (o->res.cls != CLASS_PASS && gave_up_hint(o->res.gave_up) && !r->hunt && !r->explanation) /* a find has it */
 		buf_addf(&r->culprit_hints, "%s\n", gave_up_hint(o->res.gave_up));
 	r->culprit_shrinks = folder && !o->command.len && o->res.faults.len && verdict_status(o->res.cls) == STATUS_FAIL;
 }
@@ -332,6 +332,7 @@ static void print_screen_head(struct reporter *r, const struct trial *o, bool fo
 		print_word_and_times(o, r->out);
 	if (!for_scripts || !strstr(heading.data, o->res.message))
 		fprintf(r->out, "  %s%s\n", for_scripts ? "symptom: " : "", heading.data);
+	fputs(r->explanation ? r->explanation_title : "", r->out);
 	buf_clear(&heading);
 }
 
@@ -376,8 +377,10 @@ static void report_on_screen(struct reporter *r, const struct trial *o)
 /* What ran alone has shown its output already; of several, -v shows each when it is done. */
 static void report_alone(struct reporter *r, const struct trial *o, const char *dir, bool culprit)
 {
-	if (r->explanation)
+	if (r->explanation) {
+		fputs(r->explanation_title, r->out);
 		find_lines_print(r->explanation, r->out);
+	}
 	print_verdict(r, o, r->out);
 	if (!o->res.judged) /* the checker's report begins with it */
 		groups_print_symptoms(&o->res, NULL, "", r->out);

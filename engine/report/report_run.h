@@ -45,6 +45,7 @@ struct reporter {
 	struct buf said;       /* what it has printed, for the page */
 	struct buf totals;     /* its last lines, which follow the path of the page */
 	const struct find_lines *explanation; /* of a shrunk run, which is then shown like a find; or NULL */
+	const char *explanation_title;        /* the line before it */
 	bool own_cases;        /* the command writes its JUnit test cases itself, in place of one for each run */
 	struct buf incomplete; /* the lines on the shards that a merge lacks */
 	struct coverage coverage;

@@ -49,8 +49,8 @@ static void say_disks(const struct run_result *res, struct find_lines *out)
 	free(text);
 }
 
-/* The driver's output is on the screen already, and the run's hints follow. */
-static void add_new_lines(const struct find_record *f, bool shows_driver, struct find_lines *out)
+/* A single run has the driver's output on the screen already, and its hints follow. */
+static void add_new_lines(const struct find_record *f, bool shows_driver, bool has_hints, struct find_lines *out)
 {
 	const bool is_of_driver = !*f->failure.node || !strcmp(f->failure.node, "driver");
 	size_t kept = out->n;
@@ -61,7 +61,7 @@ static void add_new_lines(const struct find_record *f, bool shows_driver, struct
 		const bool is_of_failed_node =
 			line->role == ROLE_OUTPUT && (line->rank == RANK_SYMPTOM || line->rank == RANK_REACTION);
 
-		if (line->role == ROLE_HINT || (is_of_failed_node && is_of_driver && shows_driver))
+		if ((line->role == ROLE_HINT && !has_hints) || (is_of_failed_node && is_of_driver && shows_driver))
 			free(line->text);
 		else
 			out->v[kept++] = *line;
@@ -88,12 +88,11 @@ void report_screen_body(const struct reporter *r, const struct trial *t, const c
 		if (!res->judged && res->details.len) /* the stacks; the page has the checker's report */
 			find_say_each(&f.notes, res->details.data, 0);
 	}
-	add_new_lines(&f, !r->o->quiet && !r->explanation, &f.notes);
+	add_new_lines(&f, !r->o->quiet && !r->explanation, r->explanation, &f.notes);
 	if (r->explanation)
 		find_say_keep(&f, &f.notes);
 	if (terminal_size(r->raw, &columns, &rows))
-		find_lines_fit(&f.notes, columns,
-			       rows - MIN(terminal_rows(others, columns) + PROMPT_ROWS + !!r->explanation, rows), out);
+		find_lines_fit(&f.notes, columns, rows - MIN(terminal_rows(others, columns) + PROMPT_ROWS, rows), out);
 	else
 		find_lines_text(&f.notes, out);
 	find_record_clear(&f);

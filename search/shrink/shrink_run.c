@@ -30,6 +30,7 @@ struct last_run {
 	bool differs, stored, printed;
 	struct failure *failure; /* gets the failure of the run; may be NULL */
 	json_t *control;         /* the events of the run without faults, or NULL */
+	struct buf title;
 	struct find_lines notes;
 };
 
@@ -288,25 +289,27 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 /* ---- simrun shrink ---- */
 
 /* The reporter prints the notes if it has them as its explanation. */
-static void print_found(struct shrinker *s, const struct buf *conversation, struct find_lines *notes)
+static void print_found(struct last_run *last, const struct buf *conversation)
 {
+	struct shrinker *s = last->s;
+	struct find_lines *notes = &last->notes;
+	struct buf *out = &last->title;
 	json_t *events = conversation_parse(conversation, "all");
-	FILE *out = s->en.reporter.out;
 	char *start = xasprintf("seed %" PRIu64 " fails with ", s->best.cfg.seed);
 
 	status_line_hide();
-	fprintf(out, "%s%s", s->signal ? "interrupted: so far, " : "", terminal_styled(start, STYLE_HEADING));
+	buf_addf(out, "%s%s", s->signal ? "interrupted: so far, " : "", terminal_styled(start, STYLE_HEADING));
 	free(start);
 	if (s->recorded_faults && s->best.plan->n > s->recorded_faults)
-		fprintf(out, "%zu faults in place of its %zu", s->best.plan->n, s->recorded_faults);
+		buf_addf(out, "%zu faults in place of its %zu", s->best.plan->n, s->recorded_faults);
 	else if (s->recorded_faults || s->best.plan->n)
-		fprintf(out, "%zu of its %zu fault%s", s->best.plan->n, s->recorded_faults,
-			s->recorded_faults == 1 ? "" : "s");
+		buf_addf(out, "%zu of its %zu fault%s", s->best.plan->n, s->recorded_faults,
+			 s->recorded_faults == 1 ? "" : "s");
 	else
-		fputs("no faults", out);
+		buf_adds(out, "no faults");
 	if (s->best.ops)
-		fprintf(out, " and %" PRId64 " of %" PRId64 " operations", s->best.ops, s->ops_asked);
-	fprintf(out, " (%" PRIu64 " run%s)\n", s->runs, s->runs == 1 ? "" : "s");
+		buf_addf(out, " and %" PRId64 " of %" PRId64 " operations", s->best.ops, s->ops_asked);
+	buf_addf(out, " (%" PRIu64 " run%s)\n", s->runs, s->runs == 1 ? "" : "s");
 	shrinker_describe(s, events, notes);
 	json_decref(events);
 	describe_cuts(s, notes);
@@ -316,9 +319,12 @@ static void print_found(struct shrinker *s, const struct buf *conversation, stru
 		find_say(notes, "idle jobs made %" PRIu64 " of these runs ahead", s->runs_ahead);
 	if (!s->signal && shrinker_spent(s))
 		find_say(notes, "stopped at the limit of -runs or -for; shrink the result to continue");
-	if (!s->en.reporter.explanation)
-		find_lines_print(notes, out);
-	fflush(out);
+	s->en.reporter.explanation_title = out->data;
+	if (s->en.reporter.explanation)
+		return;
+	fputs(out->data, s->en.reporter.out);
+	find_lines_print(notes, s->en.reporter.out);
+	fflush(s->en.reporter.out);
 }
 
 /* Only the last run has the messages that the faults' sentences quote. */
@@ -326,7 +332,7 @@ static void print_with_result(void *ctx, struct trial *t)
 {
 	struct last_run *last = ctx;
 
-	print_found(last->s, &t->res.conversation, &last->notes);
+	print_found(last, &t->res.conversation);
 	last->printed = true;
 	result(last, t);
 }
@@ -379,7 +385,7 @@ int shrink_command(const char *word, struct run_options *o)
 		if (last.stored)
 			keep_other_tests(s.recorded, to);
 		if (!last.printed)
-			print_found(&s, &(struct buf){0}, &last.notes);
+			print_found(&last, &(struct buf){0});
 	}
 	status = shrinker_close(&s);
 	sweep_reraise(s.en.tally.signal);
@@ -388,6 +394,7 @@ int shrink_command(const char *word, struct run_options *o)
 	rundir_record_clear(&rec);
 	json_decref(last.control);
 	find_lines_clear(&last.notes);
+	buf_clear(&last.title);
 	free(to);
 	free(from);
 	return refusal ? refusal : *s.e.msg ? STATUS_HARNESS : status;

@@ -73,10 +73,11 @@ static bool is_under_test(const struct blocked_thread *b)
 	       (b->thread->proc->nthreads > 1 || thread_task(b->thread)->call.nr != SYS_clock_nanosleep);
 }
 
-/* A further thread of such a program, without source lines. */
-static bool is_bare_worker(const struct blocked_thread *b)
+/* A further thread of such a program, in native code. */
+static bool is_native_worker(const struct blocked_thread *b)
 {
-	return is_under_test(b) && !has_own_line(b) && !b->off_thread && b->thread->tid != b->thread->proc->pid;
+	return is_under_test(b) && !stack_first_own(&b->stack)->managed && !blocked_is_in_go(b) &&
+	       b->thread->tid != b->thread->proc->pid;
 }
 
 static int64_t waited_ns(const struct sim *s, const struct thread *th)
@@ -313,7 +314,7 @@ static bool says_little(const struct blocked_thread *b, bool has_failed)
 	if (has_own_line(b))
 		return false;
 	return blocked_awaits_child(b) || b->thread->state != THREAD_BLOCKED ||
-	       (b->thread->tid != b->thread->proc->pid && !is_bare_worker(b));
+	       (b->thread->tid != b->thread->proc->pid && !is_native_worker(b));
 }
 
 /*
@@ -325,7 +326,7 @@ static int64_t suspicion_of(struct sim *s, const struct blocked_thread *b)
 	struct awaited files;
 	bool awaits_reply = false;
 
-	if (!is_bare_worker(b))
+	if (!is_native_worker(b))
 		return INT64_MAX;
 	files = awaited_files(b->thread->proc);
 	for (size_t i = 0; i < files.n; i++)

@@ -204,6 +204,7 @@ const char *sender_callers(struct sim *s, struct senders *all, const struct node
 	all->total++;
 	if (!thread_javascript_stack(s, s->current, &stack))
 		thread_stack(s, s->current, &stack);
+	stack_use_debug_files(&stack);
 	for (size_t i = 0; i < stack.n; i++)
 		if (stack.v[i].own) {
 			(stack.v[i].function ? stack_frame_name : stack_frame_short)(&stack.v[i], &names);
