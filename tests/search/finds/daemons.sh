@@ -81,6 +81,8 @@ headings() {
 		exit $'thread \'main\' panicked at kv.rs:7:1:\n' $'+tick\n' $'bad page\n'
 }
 
-[ $# != 0 ] || set -- stuck logs messages headings
-for part; do "$part"; done
+stuck
+logs
+messages
+headings
 done_testing
