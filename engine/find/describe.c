@@ -192,18 +192,20 @@ static bool add_example(const json_t *symptom, const json_t *events, struct buf 
 
 void find_heading(const struct failure *f, bool as_stored, struct buf *out)
 {
+	const char *heading = as_stored ? "" : json_text_at(f->symptom, "heading");
+
 	if (!as_stored && add_example(f->symptom, NULL, out))
 		return;
-	if (needs_class(f) && (as_stored || !strstr(json_text_at(f->symptom, "heading"), verdict_class_name(f->cls))))
+	if (needs_class(f) && !strstr(heading, verdict_class_name(f->cls)))
 		buf_addf(out, "%s: ", verdict_class_name(f->cls));
-	if (*f->node && strcmp(f->node, "driver") != 0 && !strstr(f->text, f->node)) {
+	if (*f->node && strcmp(f->node, "driver") != 0 && !strstr(*heading ? heading : f->text, f->node)) {
 		printable_add(out, f->node, strlen(f->node));
 		buf_adds(out, ": ");
 	}
 	if (as_stored)
 		printable_add(out, f->text, strlen(f->text));
-	else if (*json_text_at(f->symptom, "heading"))
-		wording_add(WORDING_FAILURE, json_text_at(f->symptom, "heading"), out);
+	else if (*heading)
+		wording_add(WORDING_FAILURE, heading, out);
 	else /* the text of a checker's failure goes on with the verdict, which may be about another violation */
 		wording_add(WORDING_FAILURE,
 			    json_object_get(f->symptom, "example") ? json_text_at(f->symptom, "text") : f->text, out);

@@ -80,6 +80,8 @@ void report_screen_body(const struct reporter *r, const struct trial *t, const c
 		causes_read(&f.causes, f.dir);
 		find_lines_copy(&f.notes, r->explanation);
 		say_other_failures(res, &f.notes);
+		if (res->cls == CLASS_CRASH && !*failure_location(&f.failure)) /* only its stack says where */
+			find_say_each(&f.notes, res->details.data, 0);
 	} else {
 		plan_from_result(&f.plan, &res->plan);
 		find_say_faults(&f.notes, &f.plan, FAULTS_UNSHRUNK, NULL);
