@@ -1,4 +1,4 @@
-/* A test that polls for its worker. It allows 200 ms; with an argument it waits for as long as it takes. */
+/* A test that polls for its worker. It allows 200 ms. With an argument, a long delay only makes it expensive. */
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -24,10 +24,17 @@ static void *work(void *arg)
 
 int main(int argc, char **argv)
 {
+	const long start_ms = now_ms();
 	pthread_t worker;
 
 	pthread_create(&worker, NULL, work, NULL);
-	for (const long end_ms = now_ms() + 200; !ready && (argc > 1 || now_ms() < end_ms);)
+	if (argc > 1) {
+		pthread_join(worker, NULL);
+		for (int n = now_ms() - start_ms > 20 ? 210000 : 0; n; n--)
+			getppid();
+		return 0;
+	}
+	while (!ready && now_ms() < start_ms + 200)
 		getppid();
 	if (!ready) {
 		puts("the worker is late");
