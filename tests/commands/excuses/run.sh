@@ -16,7 +16,7 @@ table() {
 
 	equal 'each rule has a test' "$(rules_of "$here/README.md")" "$(rules_of "$top/docs/reference/excused-runs.md")"
 	while IFS='|' read -r file name; do
-		grep -qF -- "$name" "$top/tests/$file" && echo found || echo "$file lacks '$name'"
+		grep -qF -- "$name" "$top/$file" && echo found || echo "$file lacks '$name'"
 	done < <(sed -n 's/^|.*| `\([^`]*\)` | \(.*\) |$/\1|\2/p' "$here/README.md") >tests
 	equal 'and each test exists' "$(sort -u tests)" found
 }
