@@ -34,12 +34,19 @@ struct observed_node {
 	int64_t longest_outage_ns; /* for which a fault has kept it down or paused, and after which it came back */
 	int64_t failed_ns;         /* when it first exited with an error by itself, */
 	int failed_status;         /* and that exit status; 0: it did not */
+	int64_t checked_ns;        /* when the last phase without faults began that could check its files, or 0 */
 	bool changes_files, syncs, sends_datagrams;
 	bool has_sending_threads; /* a thread other than the first of its process sends over the network */
 	bool maps_files;          /* shared and writable */
 	bool is_dependency;       /* it is not under test */
 	bool is_stock;            /* an installed program listens in it, and not an interpreter */
 	bool is_movable;          /* its clients find it by name */
+};
+
+/* A process has ended on purpose after a disk error (tracer/process/fail_stop.h). */
+struct excused_stop {
+	int64_t time_ns;
+	char node[64], text[400];
 };
 
 enum event_kind {

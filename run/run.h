@@ -98,6 +98,7 @@ struct run_config {
 	int64_t throttle_from_ns; /* since the start */
 	enum auto_nodes auto_nodes;
 	enum { PANICS_WARN, PANICS_FAIL } panics; /* what a node's uncaught panic or exception causes */
+	bool fail_stop;          /* every disk error has then=restart */
 	bool ends_hangs;         /* a run ends when only periodic timers of runtimes fire; false: at the wall-clock limit */
 	bool idle_verdict;       /* a run that cannot end can have the class `idle` or `hang`; false: `deadlock` */
 	bool checks_horizon;     /* a run is checked for deadlocks when its duration is over */
@@ -262,6 +263,7 @@ struct run_result {
 	struct buf ticks;        /* see run/ticks.h; owned */
 	struct buf tick_location; /* the innermost frames at a tick that is both first_tick and last_tick; owned */
 	struct buf missing_debug_files; /* see debug_frames_report(); owned */
+	struct buf stops;        /* of struct excused_stop (run/observed.h); owned */
 	struct buf turns;        /* see run/result/turns.h; owned */
 	bool test_was_read;      /* a guest has read run_config.test or .test_order */
 	struct buf stores;       /* a struct store_profile, or empty; owned */

@@ -11,6 +11,7 @@
 #include "tracer/core/vtime.h"
 #include "tracer/core/layout.h"
 #include "tracer/filter/outer_filter.h"
+#include "tracer/process/fail_stop.h"
 #include "tracer/snapshot/branch.h"
 #include "tracer/core/digest.h"
 #include "tracer/core/output.h"
@@ -471,6 +472,7 @@ static void fill_result(struct sim *s)
 	sdk_result(s);
 	phase_result(s);
 	stage_result(s);
+	fail_stop_result(s);
 	if (s->unrepeatable && nothing_failed(r)) {
 		r->cls = CLASS_UNREPEATABLE;
 		snprintf(r->message, sizeof r->message, "a thread ran a spin loop that cannot be preempted deterministically");

@@ -104,6 +104,7 @@ struct fault_kind {
 	const char *calls; /* KIND_CALL: what it watches when nothing else is said */
 	/* How often a hunt chooses it. Correct systems need not survive a kind with 0, so -faults must name that. */
 	double weight;
+	double store_weight; /* the same for nodes that sync files, and that a phase without faults checks */
 	enum fault_need need;
 	const char *plainer; /* the kind that shrinking tries in its place, or NULL */
 	const char *milder;  /* the same for a kind that does less harm (plan/fault_harm.h) */
@@ -123,6 +124,11 @@ int fault_kind_unknown(const char *name, size_t len, const char *noun, const cha
 /* The place of a setting in kind->params, or -1. */
 int fault_param_index(const struct fault_kind *k, const char *name, size_t len);
 bool fault_kind_has(const struct fault_kind *k, const char *setting);
+/* Whether it has the settings `scope` and `then`. */
+static inline bool fault_kind_fails_disk(const struct fault_kind *k)
+{
+	return k->group == FAULT_DISKS && fault_kind_has(k, "then");
+}
 /* The setting that says how long a fault lasts, or NULL. */
 const char *fault_kind_duration(const struct fault_kind *k);
 static inline bool fault_kind_gives_disk_errors(const struct fault_kind *k)

@@ -384,7 +384,7 @@ const struct fault_kind fault_kinds[] = {
 		.name = "fsync-error", .group = FAULT_DISKS, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW | KIND_DISK,
 		.help = "writeback fails: fsync reports the error once, and the dirty pages are marked clean (btrfs: discarded)",
 		.phrase = "{call:a sync} fails with {errno}{p}{for}",
-		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), ERRNO(EIO), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
+		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), ERRNO(EIO), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER), FAILING_DISK},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "fsync+fdatasync+msync",
 	},
@@ -403,9 +403,10 @@ const struct fault_kind fault_kinds[] = {
 		.name = "disk-error", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
 		.help = "reading or writing a file fails",
 		.phrase = "{call:a read or write} fails with {errno}{p}{for}",
-		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), ERRNO(EIO), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
+		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), ERRNO(EIO), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER), FAILING_DISK},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "read+pread64+readv+preadv+preadv2+write+pwrite64+writev+pwritev+pwritev2+sendfile+copy_file_range+splice",
+		.store_weight = 1,
 	},
 	{
 		.name = "disk-full", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
@@ -413,10 +414,11 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "{call:a write} finds the disk full{p}{for}",
 		.params = {WHOSE, {.name = "free", .type = FV_BYTES, .min = 0, .max = 1ll << 50, .from = 1, .to = 64 << 10, .def = 0,
 				   .help = "bytes left; the write that exceeds them is short, and the next one fails"},
-			   ERRNO(ENOSPC), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
+			   ERRNO(ENOSPC), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER), FAILING_DISK},
 		.effects = {EFFECT_CALLS_FAILED, EFFECT_CALLS_SHORTENED, EFFECTS},
 		.calls = "write+pwrite64+writev+pwritev+pwritev2+fallocate+open+openat+creat+mkdir+mkdirat+mknod+mknodat+symlink+"
 			 "symlinkat+sendfile+copy_file_range+splice",
+		.store_weight = 1,
 	},
 	{
 		.name = "disk-readonly", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,

@@ -365,6 +365,9 @@ static void after_final_read(struct workload *w, struct client *client, json_t *
 static void after_answer(struct workload *w, struct client *client, const json_t *request, const struct answer *answer)
 {
 	note_working(w, request, answer);
+	if (w->host->request_failed && answer->outcome != OUTCOME_OK && w->now_ns < client->deadline_ns &&
+	    !request_is(request, "cas"))
+		w->host->request_failed(w->host);
 	if (client->in_load)
 		after_load_request(w, client, request, answer->outcome);
 	else if (needs_one_target(w))

@@ -133,11 +133,11 @@ void pass_lasting(struct shrinker *s)
 
 /*
  * Whether the fault is plainer without the setting, and not merely as complex with another value. Other passes handle
- * targets, durations and the state of the disk.
+ * targets, durations and the state of the disk. Without `scope` and `then`, a corrected store could still fail.
  */
 static bool has_plain_default(const struct fault_param *param)
 {
-	if (param->required || word_index("policy|state|lasts", param->name, strlen(param->name)) >= 0)
+	if (param->required || word_index("policy|state|lasts|scope|then", param->name, strlen(param->name)) >= 0)
 		return false;
 	switch (param->type) {
 	case FV_WORD:

@@ -54,6 +54,8 @@ struct nodehost {
 	struct restart_policy restart;
 	uint64_t restarts;   /* by that policy */
 	struct timer restart_timer;
+	bool awaits_disk;    /* it is down until the faults end, so that timer is not armed */
+	struct fail_stop *fail_stop; /* private to tracer/process/fail_stop.c; may be NULL */
 	struct sim *sim;     /* for that timer: */
 	struct node *node;
 	struct backlog backlog;

@@ -12,6 +12,7 @@
 #include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
 #include "tracer/disk/latency.h"
+#include "tracer/fault/fault_data.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/fault_journal.h"
@@ -100,7 +101,7 @@ static void consider(struct faults *fs, struct fault *f, struct call *c)
 		return;
 	}
 	/* One fault a call: which, would be hard to tell afterwards. */
-	if (c->fault.by || !is_lucky(f, &f->rng))
+	if (c->fault.by || !is_lucky(f, &f->rng) || fault_spares_call(f, c))
 		return;
 	fault_ops_of(f->spec.kind)->act(fs, f, c);
 }
@@ -206,6 +207,7 @@ enum fault_says fault_before(struct call *c)
 		fault_journal_call(fs, c);
 	if (!c->row)
 		return FAULT_GOES_ON;
+	fault_note_data(c);
 	if (!fault_forbidden(fs))
 		look_at_call(fs, c);
 	else if (fs->quiet_until_ns > fault_now(fs))
@@ -215,8 +217,10 @@ enum fault_says fault_before(struct call *c)
 		return FAULT_GOES_ON;
 	list_each_safe(f, tmp, &fs->live, struct fault, in_live)
 		consider(fs, f, c);
-	if (c->fault.by)
+	if (c->fault.by) {
 		acted(c->fault.by);
+		fault_note_disk_error(c);
+	}
 	if (c->fault.aside || c->fault.until_ns)
 		return put_aside(fs, c);
 	return c->fault.answered ? FAULT_ANSWERED : FAULT_GOES_ON;

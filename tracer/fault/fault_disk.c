@@ -210,7 +210,9 @@ static bool is_regular(const struct realfile *rf)
 
 void fault_disk_error_act(struct faults *fs, struct fault *f, struct call *c)
 {
-	if (is_regular(disk_file_of(c)) || (moves(c) && is_regular(disk_file_at(c, c->arg[source_arg(c)]))))
+	/* With a scope, fault_spares_call() has checked the file, also that of a syscall with a path. */
+	if (fault_spec_number(&f->spec, "scope") || is_regular(disk_file_of(c)) ||
+	    (moves(c) && is_regular(disk_file_at(c, c->arg[source_arg(c)]))))
 		fault_answer(f, c, -fault_spec_number(&f->spec, "errno"));
 }
 

@@ -5,6 +5,7 @@
 #include "tracer/fault/fault_engine.h"
 
 #include "base/mem.h"
+#include "tracer/process/fail_stop.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -142,6 +143,8 @@ unsigned fault_count_down(const struct faults *fs, const struct fault *f)
 	struct away a = {fs, xnewn(bool, fs->s->nnodes)};
 	unsigned n = 0;
 
+	for (unsigned i = 0; i < fs->s->nnodes; i++) /* it may stop at any time */
+		a.is[i] = fail_stop_applies(fs->s->nodes[i]);
 	for (int nodes = 1; nodes >= 0; nodes--) {
 		list_each(o, &fs->all, struct fault, link)
 			if (o->state == FAULT_ACTIVE)
@@ -152,4 +155,11 @@ unsigned fault_count_down(const struct faults *fs, const struct fault *f)
 		n += a.is[i];
 	free(a.is);
 	return n;
+}
+
+bool fault_exceeds_max_down(const struct faults *fs, struct node *n)
+{
+	const struct fault pause = {.spec = fault_spec_of("pause"), .node = n};
+
+	return fs->cfg->plan.max_down && fault_count_down(fs, &pause) > fs->cfg->plan.max_down;
 }

@@ -105,6 +105,7 @@ struct faults {
 	int64_t head_start_ns; /* fault_draw_since() */
 	int64_t origin_ns;   /* the run's start, on its clock */
 	struct retry_watch *retries; /* fault_retry.c; NULL until the driver has used TCP */
+	struct map data_names; /* fault_data.c */
 	struct fault_hits hits;
 	struct buf messages; /* a log, for the journal and the observer */
 	bool awaits_message; /* some fault may */
@@ -327,5 +328,7 @@ bool fault_subjects_fit(const char *subjects, size_t size, const char *path, con
 enum { PARTITION_HALVES, PARTITION_ISOLATE, PARTITION_RING, PARTITION_BRIDGE }; /* the setting "spec" of a partition */
 /* How many nodes would be down or cut off, if f were active too. */
 unsigned fault_count_down(const struct faults *fs, const struct fault *f);
+/* Whether too many would be, with this node. */
+bool fault_exceeds_max_down(const struct faults *fs, struct node *n);
 
 #endif

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "netsim/gateway/gateway.h"
 #include "run/config/plan/fault_selector.h"
+#include "tracer/fault/fault_data.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/message_reader.h"
@@ -145,6 +146,8 @@ void fault_message(struct net *n, const struct message_place *place, const void 
 
 	if (size && (!place->from || !place->to))
 		fs->driver_awaits_reply = place->to;
+	if (size)
+		fault_note_exchange(fs, place);
 	if (size && fs->awaits_message)
 		offer_to_armed(fs, place, &view);
 	if (!keeps && list_empty(&fs->cued))

@@ -211,6 +211,9 @@ size_t observe_startup_candidates(const struct sim *s)
 void observe_faults_end(struct sim *s)
 {
 	s->observer->run.fault_ends++;
+	for (unsigned i = 1; i < MIN(s->nnodes, (unsigned)OBSERVED_NODES_MAX); i++)
+		if (s->nodes[i]->up && s->observer->node[i].changes_files)
+			s->observer->node[i].checked_ns = sim_elapsed_ns(s);
 }
 
 void observe_buggify(struct sim *s)
@@ -237,6 +240,8 @@ void observe_end(struct sim *s)
 		o->node[i].longest_outage_ns = node_host(n)->longest_outage_ns;
 		o->node[i].failed_ns = node_host(n)->failed_ns;
 		o->node[i].failed_status = node_host(n)->failed_status;
+		if (node_host(n)->over && !node_host(n)->terminated && !node_host(n)->sent)
+			o->node[i].checked_ns = 0; /* it is a task, whose exit the driver may wait for */
 		o->node[i].is_movable = s->faults && fault_is_movable(s->faults, n);
 		for (unsigned k = 0; s->faults && k < fault_nkinds(); k++)
 			if (fault_takes_part(s->faults, n, &fault_kinds[k]) &&

@@ -402,6 +402,15 @@ const struct process_failure *last_words_death(const struct sim *s, const struct
 	return &w->death;
 }
 
+void last_words_forget_death(const struct node *n)
+{
+	struct nodehost *h = node_host(n);
+
+	words_of(n)->has_died = false;
+	if (h->failed_ns == sim_elapsed_ns(h->sim))
+		h->failed_status = 0;
+}
+
 void last_words_show(struct sim *s, const struct node *n)
 {
 	struct last_words *w = words_of(n);

@@ -14,6 +14,7 @@
 #include "tracer/process/auto_node.h"
 #include "tracer/core/sim.h"
 #include "tracer/process/exit.h"
+#include "tracer/process/fail_stop.h"
 #include "tracer/process/last_words.h"
 #include "tracer/process/node_setup.h"
 #include "tracer/process/program_name.h"
@@ -315,6 +316,7 @@ static void end_for_good(struct sim *s, struct node *n, int status)
 	h->root = NULL;
 	h->held = NULL;
 	h->over = true;
+	h->awaits_disk = false;
 	visitors_kill(s, n, 0);
 	timer_cancel(&s->kern.clock, &h->restart_timer);
 	if (h->kept)
@@ -409,17 +411,34 @@ static void on_restart(struct timer *t)
 		sim_warn(h->sim, "node %s could not be started again: %s", h->node->name, strerror(-rc));
 }
 
+void node_restart_at(struct sim *s, struct node *n, int64_t at_ns)
+{
+	struct nodehost *h = node_host(n);
+
+	timer_cancel(&s->kern.clock, &h->restart_timer);
+	h->awaits_disk = at_ns == VCLOCK_NEVER;
+	if (!h->awaits_disk)
+		timer_arm(&s->kern.clock, &h->restart_timer, at_ns, on_restart);
+}
+
+bool node_ends_with(struct sim *s, const struct proc *p)
+{
+	const struct node *n = sim_node_of(s, p);
+
+	return node_host(n)->root == p && (p->exit_status || !next_root(s, n, p));
+}
+
 /* A node that was asked to end, or was killed by the script, stays down. A daemon's parent may exit with status 0. */
 static bool restarts_by_policy(struct sim *s, const struct node *n, const struct proc *root)
 {
 	const struct nodehost *h = node_host(n);
 
 	return restart_policy_applies(&h->restart, root->exit_status, h->restarts) && !s->finished && !h->terminated &&
-	       !h->asked && !node_killed_by_others(n, root->exit_status) && (root->exit_status || !next_root(s, n, root));
+	       !h->asked && !node_killed_by_others(n, root->exit_status) && node_ends_with(s, root);
 }
 
 /* As a service manager does, this kills what the root has left. The script does not see the root end. */
-static void schedule_restart(struct sim *s, struct node *n, struct proc *root)
+static void schedule_restart(struct sim *s, struct node *n, struct proc *root, int64_t at_ns)
 {
 	struct nodehost *h = node_host(n);
 	size_t count;
@@ -433,10 +452,7 @@ static void schedule_restart(struct sim *s, struct node *n, struct proc *root)
 	for (size_t i = 0; i < count; i++)
 		proc_doom(&s->kern, v[i], SIGKILL);
 	free(v);
-	h->restarts++;
-	sim_warn(s, "node %s is restarted by its policy: it %s", n->name, ending_of(root->exit_status).text);
-	timer_arm(&s->kern.clock, &h->restart_timer, vclock_add(s->kern.clock.now_ns, restart_policy_delay_ns(&h->restart)),
-		  on_restart);
+	node_restart_at(s, n, at_ns);
 }
 
 /* A shell, like simrun, has these statuses for a program that it cannot start. */
@@ -470,8 +486,14 @@ void node_proc_ended(struct sim *s, struct proc *p)
 	}
 	if (!n->incarnation && could_not_start(p->exit_status))
 		gap_add(&s->res->gaps, GAP_UNSTARTED_NODE, n->name);
+	if (fail_stop_restart_ns(s, n)) {
+		schedule_restart(s, n, p, fail_stop_restart_ns(s, n));
+		return;
+	}
 	if (restarts_by_policy(s, n, p)) {
-		schedule_restart(s, n, p);
+		schedule_restart(s, n, p, vclock_add(s->kern.clock.now_ns, restart_policy_delay_ns(&h->restart)));
+		h->restarts++;
+		sim_warn(s, "node %s is restarted by its policy: it %s", n->name, ending_of(p->exit_status).text);
 		return;
 	}
 	/* One that exits may have left a daemon behind. One that is killed is gone for good, whatever it leaves. */

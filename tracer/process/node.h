@@ -35,6 +35,10 @@ bool node_killed_by_others(const struct node *n, int status);
 void node_keep_files(struct sim *s, struct node *n);
 /* 0 or -errno. One that the script asked to end before it went down ends for good instead. */
 int node_restart(struct sim *s, struct node *n);
+/* Sets or moves the time of that for a node that is down, and that no fault will restart. */
+void node_restart_at(struct sim *s, struct node *n, int64_t at_ns);
+/* Whether this process, which has ended, is its node's root, and no daemon's parent. */
+bool node_ends_with(struct sim *s, const struct proc *p);
 /* Starts a program as a node without anybody's forking it; *rc is 0 or -errno. */
 struct node *node_start(struct sim *s, const char *name, struct launch *l, int *rc);
 /* The script killed a node that is down: it will not be started again (kern.held_killed). */

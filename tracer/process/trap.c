@@ -17,6 +17,7 @@
 #include "tracer/preempt/count.h"
 #include "tracer/preempt/watchdog.h"
 #include "tracer/mirror/processor.h"
+#include "tracer/process/fail_stop.h"
 #include "tracer/process/last_words.h"
 #include "tracer/process/visit.h"
 
@@ -65,7 +66,7 @@ void guest_crashed(struct sim *s, struct task *t, int sig, uint64_t addr)
 	buf_addf(&text, "%s: process %d (%s), thread %d: SIG%s", n->name, p->pid, t->thread->comm, t->thread->tid, signal_text(sig));
 	if (sig != SIGABRT)
 		buf_addf(&text, " at address 0x%llx", (unsigned long long)addr);
-	if ((n->index && !is_visitor(p)) || p == s->driver) {
+	if ((n->index && !is_visitor(p) && !(sig == SIGABRT && fail_stop_excuses(s, p))) || p == s->driver) {
 		sim_blame(s, n, "");
 		sim_verdict(s, CLASS_CRASH, "%s", text.data);
 		report_backtrace(s, t, &s->res->details);

@@ -9,6 +9,7 @@
 #include "tracer/core/trace.h"
 #include "tracer/fault/fault_journal.h"
 #include "tracer/observe/observe.h"
+#include "tracer/process/fail_stop.h"
 #include "tracer/process/last_words.h"
 #include "tracer/process/node.h"
 #include "tracer/scenario/horizon.h"
@@ -260,12 +261,14 @@ void phase_quiet(struct sim *s, const struct proc *p, int64_t for_ns)
 	     instance_name(s, p, name, sizeof name));
 	announce_faults_end(s);
 	fault_quiet(s, for_ns);
+	fail_stop_checks_begin(s, for_ns, s->phases->now > PHASE_FAULTS && s->sdk->workload);
 }
 
 void phase_recovery(struct sim *s, const char *why)
 {
 	announce_faults_end(s);
 	begin_recovery(s, why);
+	fail_stop_checks_begin(s, VCLOCK_NEVER, s->sdk->workload);
 }
 
 void phase_shutdown(struct sim *s)

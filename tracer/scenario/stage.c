@@ -4,6 +4,7 @@
 #include "run/result/catalog/catalog.h"
 #include "run/result/evidence.h"
 #include "run/exit_codes.h"
+#include "tracer/process/fail_stop.h"
 #include "tracer/vfs/simrun_alias.h"
 #include "tracer/core/trace.h"
 #include "tracer/fault/fault.h"
@@ -30,7 +31,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
-#include <unistd.h>
 
 enum { STAGGER_US = 1000 };
 
@@ -439,7 +439,7 @@ static bool is_error_exit(const struct node *n, int status)
 /* A workload or a final program fails the run by its exit status. */
 void stage_proc_ended(struct sim *s, struct proc *p)
 {
-	const struct symptom *crash = s->finished ? NULL : last_words_exit(s, p);
+	const struct symptom *crash = s->finished ? NULL : fail_stop_filter_exit(s, p, last_words_exit(s, p));
 	const struct node *n = sim_node_of(s, p);
 	const struct program *program = scenario_find(s->cfg->scenario, n->name);
 	struct buf text = {0};

@@ -10,6 +10,7 @@
 #include "run/exit_codes.h"
 #include "run/result/evidence.h"
 #include "tracer/core/sim.h"
+#include "tracer/process/fail_stop.h"
 #include "tracer/process/node.h"
 #include "tracer/scenario/phase.h"
 #include "tracer/scenario/sdk.h"
@@ -92,6 +93,11 @@ static struct load_change other_load(struct workload_host *host)
 static void end_faults(struct workload_host *host)
 {
 	phase_recovery(call_of(host)->sim, "the workload begins its final phase");
+}
+
+static void request_failed(struct workload_host *host)
+{
+	fail_stop_note_failed_request(call_of(host)->sim);
 }
 
 static int64_t least_final_ns(struct workload_host *host)
@@ -194,6 +200,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 					 .longer_load = longer_load,
 					 .other_load = other_load,
 					 .end_faults = end_faults,
+					 .request_failed = request_failed,
 					 .least_final_ns = has_deadline ? NULL : least_final_ns,
 					 .had_faults = had_faults};
 	g->workload = workload_new(&spec, &g->host);

@@ -50,6 +50,12 @@
 	 .help = "retries: later matching messages meet it too; beyond-quiet: simrun quiet does not end a silence"}, \
 	{.name = "times", .type = FV_COUNT, .min = 1, .max = 1000, .def = 100, .help = "with lasts=retries, the most messages that meet it"}
 
+#define FAILING_DISK \
+	{.name = "scope", .type = FV_WORD, .words = "any|data", \
+	 .help = "data: only the files that the node writes, and not its libraries or its output"}, \
+	{.name = "then", .type = FV_WORD, .words = "continue|restart", \
+	 .help = "restart: the node may stop or answer with errors, and is restarted when the disk works again"}
+
 #define GENERATOR (KIND_NO_FAULT | KIND_GENERATOR | KIND_FOR_RUN)
 #define MOST_FAULTS {.name = "count", .type = FV_COUNT, .min = 1, .max = 10000, .def = 40, .help = "maximum number of faults"}
 #define AT_CHANGE_PARAMS \

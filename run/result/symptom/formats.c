@@ -433,6 +433,8 @@ void formats_capture(struct buf *text, const char *data, size_t n, size_t keep)
 	*text = kept;
 }
 
+#define DEFECT_FORMATS "C assertion|sanitizer|UBSan|Go fatal error|Go race detector"
+
 /* What a language's own checks raise. A missing key is not among them, because an error reply lacks the usual keys. */
 static const char *const language_errors[] = {
 	"(NullPointer|ClassCast|IndexOutOfBounds|Arithmetic|ConcurrentModification)Exception", /* Java */
@@ -454,7 +456,28 @@ bool formats_is_defect(const json_t *symptom)
 {
 	const bool is_crash = !strcmp(json_text_at(symptom, "source"), "crash");
 
-	return (is_crash && text_matches(json_text_at(symptom, "format"),
-					 "^$|^(C assertion|sanitizer|UBSan|Go fatal error|Go race detector)$", NULL)) ||
+	return (is_crash && text_matches(json_text_at(symptom, "format"), "^$|^(" DEFECT_FORMATS ")$", NULL)) ||
 	       is_language_error(json_text_at(symptom, "text")) || is_language_error(json_text_at(symptom, "heading"));
+}
+
+/* Further checks whose failure ends a program in the same way as its own handling of an error. */
+static const char *const failed_checks[] = {
+	"(^|[^/A-Za-z]|Failed)([Aa]ssert|ASSERT)|Check failed: ",
+	"(free|alloc|_chunk|_consolidate)\\(\\): |double free or |corrupted (size vs|double-linked)", /* glibc */
+	"\\*\\*\\*: terminated|Fatal (glibc|Python) error",
+	"std::(out_of_range|length_error|bad_[a-z_]+)|^KeyError",
+	"panic: (sync: |close of nil channel)",
+	"on a `None` value|entered unreachable code|out of range for slice|already (mutably )?borrowed|stack overflow",
+};
+
+bool formats_is_deliberate(const struct symptom *s)
+{
+	return !(s->format && text_matches(s->format, "^(" DEFECT_FORMATS ")$", NULL)) &&
+	       !is_language_error(s->message) && !matches_any(s->message, failed_checks, ARRAY_LEN(failed_checks)) &&
+	       !matches_any(s->shown.message, failed_checks, ARRAY_LEN(failed_checks));
+}
+
+bool formats_reports_bad_access(const struct buf *output)
+{
+	return output->len && text_matches(output->data, "SIG(SEGV|BUS)(: | \\(0x)", NULL);
 }

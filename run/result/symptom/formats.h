@@ -46,5 +46,9 @@ const char *format_name(size_t i);
 
 /* Whether a symptom_json() is a fatal signal or a run-time check, and so no way in which programs report an error. */
 bool formats_is_defect(const json_t *symptom);
+/* Whether a program may have chosen to exit or abort so: it is no assertion, memory error or run-time check. */
+bool formats_is_deliberate(const struct symptom *s);
+/* Whether the output is that of a handler of SIGSEGV or SIGBUS, as Go and the JVM have. */
+bool formats_reports_bad_access(const struct buf *output);
 
 #endif

@@ -561,9 +561,41 @@ static void defects_are_no_reported_errors(void **state)
 	}
 }
 
+static void deliberate_stops(void **state)
+{
+	static const struct {
+		bool is_deliberate;
+		const char *format, *message;
+	} cases[] = {
+		{true, NULL, "SIGABRT after: PANIC:  could not wri"},
+		{true, NULL, "cannot write /srv/assertions/log"},
+		{true, "Go panic", "panic: failed to save state"},
+		{true, "Python exception", "OSError: [Errno 28] No space left on device"},
+		{true, "Rust panic", "panic: called `Result::unwrap()` on an `Err` value: Os { code: 5 }"},
+		{false, NULL, "SIGABRT after: malloc(): corrupted top size"},
+		{false, NULL, "SIGABRT after: *** stack smashing detected ***: terminated"},
+		{false, "Go panic", "panic: runtime error: invalid memory address or nil pointer dereference"},
+		{false, "Go fatal error", "fatal error: sync: unlock of unlocked mutex"},
+		{false, "Java exception", "java.lang.AssertionError"},
+		{false, "Python exception", "AssertionError"},
+		{false, "Rust panic", "panic: assertion `left == right` failed"},
+		{false, "Rust panic", "panic: called `Option::unwrap()` on a `None` value"},
+		{false, "sanitizer", "AddressSanitizer: heap-use-after-free"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct symptom s = {.source = SYMPTOM_CRASH, .format = cases[i].format};
+
+		SYMPTOM_SET(s.message, cases[i].message);
+		if (formats_is_deliberate(&s) != cases[i].is_deliberate)
+			fail_msg("%s", s.message);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(deliberate_stops),
 		cmocka_unit_test(real_outputs),
 		cmocka_unit_test(outputs_that_are_cut),
 		cmocka_unit_test(reports_survive_much_later_output),

@@ -53,10 +53,7 @@ bool online_may_hit(const struct online *o, const struct node *n, const struct f
 /* The groups of a partition are settled only when it starts, so a pause of the node stands for every outage. */
 static bool exceeds_max_down(const struct faults *fs, struct node *n, const struct fault_kind *k)
 {
-	const struct fault pause = {.spec = fault_spec_of("pause"), .node = n};
-
-	return fs->cfg->plan.max_down && (k->flags & KIND_DOWN) &&
-	       fault_count_down(fs, &pause) > fs->cfg->plan.max_down;
+	return (k->flags & KIND_DOWN) && fault_exceeds_max_down(fs, n);
 }
 
 struct fault *online_add(struct online *o, struct fault_spec *spec, struct call *c, const struct call_place *place)

@@ -1,0 +1,116 @@
+/*
+ * A node's data is what it opens for writing itself, or renames. Files are known by their last name: the host reuses
+ * inode numbers as it likes, and a directory may be renamed.
+ */
+#include "tracer/fault/fault_data.h"
+
+#include "arch/syscall.h"
+#include "base/mix.h"
+#include "kernel/abi/syscalls.h"
+#include "run/result/symptom/printed.h"
+#include "tracer/process/fail_stop.h"
+#include "tracer/process/visit.h"
+#include "tracer/vfs/realfile.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <string.h>
+
+/* What is on no disk, and the caches of CPython and the JVM. */
+#define NO_DATA "^/(dev|proc|sys)/|/__pycache__(/|$)|/hsperfdata_"
+
+static bool opens(const struct call *c)
+{
+	return c->row->flags & (SYSF_OPEN_ARG1 | SYSF_OPEN_ARG2);
+}
+
+static bool opens_to_write(const struct call *c)
+{
+	return opens(c) && (c->arg[c->row->flags & SYSF_OPEN_ARG1 ? 1 : 2] & (O_ACCMODE | O_CREAT));
+}
+
+static uint64_t name_key(const struct call *c, const char *path)
+{
+	return mix_text(sim_node_of(c->sim, c->proc)->index, strrchr(path, '/') ?: path);
+}
+
+void fault_note_data(struct call *c)
+{
+	struct buf paths = {0};
+
+	if (!opens_to_write(c) && c->nr != SYS_creat && c->nr != SYS_rename && c->nr != SYS_renameat &&
+	    c->nr != SYS_renameat2)
+		return;
+	fault_call_subjects(c, &paths);
+	for (size_t at = 0; at < paths.len; at += strlen(paths.data + at) + 1)
+		map_put(&c->sim->faults->data_names, name_key(c, paths.data + at), c->sim);
+	buf_clear(&paths);
+}
+
+/* A shell writes its data through descriptor 1, too, but has opened that file itself. */
+static bool is_own_file(struct call *c, const struct file *f)
+{
+	const struct launch *of_node = node_host(sim_node_of(c->sim, c->proc))->launch;
+	const struct launch *l = f == call_file(c, 1) ? proc_host(c->proc)->launch : of_node;
+	const struct realfile *rf = realfile_io(f);
+
+	return rf && !rf->memfd && f != call_file(c, 2) && (!l || f->id >= l->first_own_file);
+}
+
+static bool is_about_data(struct call *c)
+{
+	const char *args = c->row->args;
+	const bool has_descriptor = sysarg_next(&args) == ARG_FD;
+	const struct file *f = has_descriptor ? call_file(c, c->arg[0]) : NULL;
+	char path[2 * PATH_MAX];
+
+	if (is_visitor(c->proc) || (has_descriptor && (!f || !is_own_file(c, f))))
+		return false;
+	if (!fault_any_path(c, path, sizeof path))
+		return c->nr == SYS_msync;
+	if (text_matches(path, NO_DATA, NULL))
+		return false;
+	if (f && ((f->flags & O_ACCMODE) || c->nr == SYS_fsync || c->nr == SYS_fdatasync))
+		return true;
+	return (!f && !opens(c)) || map_get(&c->sim->faults->data_names, name_key(c, path));
+}
+
+static bool has_rule(const struct fault *f)
+{
+	return fault_kind_fails_disk(f->spec.kind) && (f->fs->s->cfg->fail_stop || fault_spec_number(&f->spec, "then"));
+}
+
+bool fault_spares_call(const struct fault *f, struct call *c)
+{
+	if (!fault_kind_fails_disk(f->spec.kind))
+		return false;
+	return (fault_spec_number(&f->spec, "scope") && !is_about_data(c)) ||
+	       (has_rule(f) && fault_exceeds_max_down(f->fs, sim_node_of(c->sim, c->proc)));
+}
+
+/* A fault of counted syscalls has no time at which it ends. If it hits the next incarnation, that may stop too. */
+void fault_note_disk_error(struct call *c)
+{
+	const struct fault *f = c->fault.by;
+
+	if (fault_kind_fails_disk(f->spec.kind))
+		fail_stop_note_error(sim_node_of(c->sim, c->proc), has_rule(f),
+				     f->pick.last == UINT64_MAX ? f->ends_ns : fault_now(f->fs));
+}
+
+static bool may_hold_requests(const struct faults *fs)
+{
+	list_each(f, &fs->all, struct fault, link)
+		if (f->state == FAULT_ACTIVE &&
+		    (f->spec.kind->group == FAULT_NETWORK || (f->spec.kind->flags & (KIND_DOWN | KIND_STALL))))
+			return true;
+	return false;
+}
+
+void fault_note_exchange(const struct faults *fs, const struct message_place *m)
+{
+	if (m->from_server)
+		fail_stop_note_reply(fs->s, fs->s->nodes[m->from]);
+	else if (fail_stop_applies(fs->s->nodes[m->to]) && !may_hold_requests(fs))
+		fail_stop_note_request(fs->s, fs->s->nodes[m->to]);
+}

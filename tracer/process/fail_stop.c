@@ -1,0 +1,267 @@
+#include "tracer/process/fail_stop.h"
+
+#include "arch/syscall.h"
+#include "base/mem.h"
+#include "run/config/scenario.h"
+#include "run/observed.h"
+#include "run/result/symptom/formats.h"
+#include "tracer/core/sim.h"
+#include "tracer/core/trace.h"
+#include "tracer/process/exit.h"
+#include "tracer/process/last_words.h"
+#include "tracer/process/node.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+
+static const int64_t patience_ns = NS_PER_S;       /* for a node to recover by itself, while faults go on */
+static const int64_t silence_ns = 200 * NS_PER_MS; /* without a reply, after which a node may be stuck */
+
+struct fail_stop {
+	struct node *node;
+	struct timer restart;
+	int64_t checks_until_ns; /* the end of the last phase without faults */
+	bool is_unchecked;       /* it has stopped, and no such phase has followed */
+	bool has_stopped;
+	struct erred_incarnation {
+		unsigned number;
+		bool is_barred; /* an error without the rule has hit it */
+		bool has_ended; /* and that was excused */
+		bool restarts_at_reply;
+		int stopped_pid;                           /* of the last recorded stop, which a wrapper may pass on */
+		int64_t healthy_ns;                        /* when its disk works again */
+		int64_t first_request_ns, last_request_ns; /* since its last reply; 0: none */
+	} erred;
+};
+
+void fail_stop_note_error(struct node *n, bool has_rule, int64_t until_ns)
+{
+	struct nodehost *h = node_host(n);
+	struct fail_stop *st = h->fail_stop = h->fail_stop ?: xnew(struct fail_stop);
+	const struct program *p = scenario_find(h->sim->cfg->scenario, n->name);
+
+	st->node = n;
+	if (st->erred.number != n->incarnation)
+		st->erred = (struct erred_incarnation){.number = n->incarnation};
+	st->erred.is_barred |= !has_rule || !n->index || h->runs_workload || (p && p->role != ROLE_NODE);
+	st->erred.healthy_ns = MAX(st->erred.healthy_ns, until_ns);
+}
+
+/* NULL unless the rule applies to the present incarnation. */
+static struct fail_stop *state_of(const struct node *n)
+{
+	struct fail_stop *st = node_host(n)->fail_stop;
+
+	return st && st->erred.number == n->incarnation && !st->erred.is_barred && !node_host(n)->over ? st : NULL;
+}
+
+bool fail_stop_applies(const struct node *n)
+{
+	return state_of(n) != NULL;
+}
+
+/* ---- stops ---- */
+
+/* A shell waits for any child, but means the one that it has started last. With threads, one may only collect exits. */
+static bool waits_for_child(const struct proc *parent, const struct proc *child)
+{
+	const struct thread *th = list_first(&parent->threads, struct thread, in_proc);
+	const struct task *t = parent->nthreads == 1 && th->state == THREAD_BLOCKED ? thread_task(th) : NULL;
+
+	if (!t || !t->in_call ||
+	    (t->call.nr != SYS_wait4 && t->call.nr != SYS_waitid && t->call.nr != SYS_rt_sigsuspend))
+		return false;
+	if (t->call.nr == SYS_wait4 && (int)t->call.arg[0] > 0)
+		return (int)t->call.arg[0] == proc_seen_pid(child);
+	list_each(other, &parent->children, struct proc, sibling)
+		if (!other->zombie && proc_seen_pid(other) > proc_seen_pid(child))
+			return false;
+	return true;
+}
+
+static bool driver_waits_for(const struct sim *s, const struct proc *p)
+{
+	for (; p != s->driver; p = p->parent)
+		if (!p->parent || !waits_for_child(p->parent, p))
+			return false;
+	return true;
+}
+
+/* No restart follows the end that the script or the shutdown has asked for, and so no check. */
+static bool can_restart(const struct sim *s, const struct nodehost *h)
+{
+	return !s->finished && h->root && !h->crashing && !h->asked && (!h->terminated || h->stopping) &&
+	       !driver_waits_for(s, h->root);
+}
+
+static bool is_deliberate(const struct proc *p, const struct process_failure *failure)
+{
+	const int sig = WIFSIGNALED(failure->status) ? WTERMSIG(failure->status) : 0;
+
+	return (!sig || sig == SIGABRT || sig == SIGTERM || sig == SIGKILL) &&
+	       formats_is_deliberate(&failure->symptom) && !formats_reports_bad_access(&proc_host(p)->stderr_text) &&
+	       !formats_reports_bad_access(&proc_host(p)->recent_text);
+}
+
+static void record_stop(struct sim *s, const struct proc *p, const struct process_failure *failure)
+{
+	struct excused_stop stop = {.time_ns = sim_elapsed_ns(s)};
+	struct buf text = {0};
+
+	if (failure && *failure->symptom.message)
+		symptom_text(&failure->symptom, &text);
+	else
+		buf_addf(&text, "it %s", ending_of(p->exit_status).text);
+	SYMPTOM_SET(stop.node, p->node->name);
+	SYMPTOM_SET(stop.text, text.data);
+	buf_clear(&text);
+	buf_add(&s->res->stops, &stop, sizeof stop);
+	sim_event(s, p, "a stop of %s after a disk error is excused", stop.node);
+	if (!s->cfg->observe) /* a hunt has a list of them */
+		buf_addf(&s->res->warnings, "node %s stopped after a disk error: %s\n", stop.node, stop.text);
+}
+
+bool fail_stop_excuses(struct sim *s, const struct proc *p)
+{
+	const struct node *n = sim_node_of(s, p);
+	const struct process_failure *failure = p->exit_status || last_words_death(s, n) ? last_words_failure(n) : NULL;
+	const int pid = failure ? failure->pid : p->pid;
+	struct fail_stop *st = state_of(n);
+
+	if (!st || !can_restart(s, node_host(n)) || node_killed_by_others(n, p->exit_status) ||
+	    (failure && !is_deliberate(p, failure)))
+		return false;
+	if (st->erred.stopped_pid != pid)
+		record_stop(s, p, failure);
+	st->erred.stopped_pid = pid;
+	st->erred.has_ended |= p == node_host(n)->root;
+	st->erred.first_request_ns = st->erred.last_request_ns = 0;
+	st->has_stopped = true;
+	st->is_unchecked = s->kern.clock.now_ns >= st->checks_until_ns;
+	last_words_forget_death(n);
+	return true;
+}
+
+const struct symptom *fail_stop_filter_exit(struct sim *s, const struct proc *p, const struct symptom *crash)
+{
+	const struct node *n = sim_node_of(s, p);
+	const bool stops = state_of(n) && (crash || (!node_host(n)->stopping && node_ends_with(s, p)));
+
+	return stops && fail_stop_excuses(s, p) ? NULL : crash;
+}
+
+int64_t fail_stop_restart_ns(const struct sim *s, const struct node *n)
+{
+	const struct fail_stop *st = state_of(n);
+	const int64_t now = s->kern.clock.now_ns;
+
+	if (!st || !st->erred.has_ended)
+		return 0;
+	if (now < st->checks_until_ns)
+		return now;
+	return MAX(st->erred.healthy_ns, vclock_add(now, restart_policy_delay_ns(&node_host(n)->restart)));
+}
+
+/* ---- nodes that run on ---- */
+
+static void on_restart(struct timer *t)
+{
+	struct node *n = container_of(t, struct fail_stop, restart)->node;
+	struct nodehost *h = node_host(n);
+
+	if (!state_of(n) || h->stopping || !can_restart(h->sim, h))
+		return;
+	sim_event(h->sim, NULL, "simrun restarts %s after its disk error", n->name);
+	node_crash(h->sim, n);
+	node_restart_at(h->sim, n, h->sim->kern.clock.now_ns);
+}
+
+/* A syscall is being handled, perhaps one of this node. */
+static void restart_soon(struct sim *s, struct fail_stop *st)
+{
+	if (!timer_armed(&st->restart))
+		timer_arm(&s->kern.clock, &st->restart, s->kern.clock.now_ns, on_restart);
+}
+
+void fail_stop_note_request(const struct sim *s, const struct node *n)
+{
+	struct fail_stop *st = state_of(n);
+
+	if (!st)
+		return;
+	st->erred.last_request_ns = s->kern.clock.now_ns;
+	st->erred.first_request_ns = st->erred.first_request_ns ?: s->kern.clock.now_ns;
+}
+
+void fail_stop_note_reply(struct sim *s, const struct node *n)
+{
+	struct fail_stop *st = state_of(n);
+
+	if (!st)
+		return;
+	st->erred.first_request_ns = st->erred.last_request_ns = 0;
+	if (st->erred.restarts_at_reply)
+		restart_soon(s, st);
+}
+
+/* The request may have gone through another node, or a client program may have reported its own timeout. */
+void fail_stop_note_failed_request(struct sim *s)
+{
+	const int64_t now = s->kern.clock.now_ns;
+
+	for (unsigned i = 1; i < s->nnodes; i++) {
+		struct fail_stop *st = state_of(s->nodes[i]);
+
+		if (st && (now < st->checks_until_ns || now - patience_ns >= st->erred.healthy_ns) &&
+		    (!st->erred.last_request_ns || now - st->erred.last_request_ns < silence_ns))
+			restart_soon(s, st);
+	}
+}
+
+/* A script may fail at the first error, so its nodes restart first. One message without a reply may be a farewell. */
+void fail_stop_checks_begin(struct sim *s, int64_t for_ns, bool sees_errors)
+{
+	const int64_t now = s->kern.clock.now_ns;
+
+	for (unsigned i = 1; for_ns && i < s->nnodes; i++) {
+		struct fail_stop *st = node_host(s->nodes[i])->fail_stop;
+
+		if (!st)
+			continue;
+		st->checks_until_ns = MAX(st->checks_until_ns, vclock_add(now, for_ns));
+		st->is_unchecked = false;
+		st->erred.healthy_ns = now;
+		if (!state_of(st->node))
+			continue;
+		if (timer_armed(&node_host(st->node)->restart_timer) || node_host(st->node)->awaits_disk)
+			node_restart_at(s, st->node, now);
+		else if (!sees_errors && st->erred.last_request_ns - st->erred.first_request_ns < silence_ns)
+			restart_soon(s, st);
+		else
+			st->erred.restarts_at_reply = !sees_errors;
+	}
+}
+
+/* ---- the result ---- */
+
+void fail_stop_result(struct sim *s)
+{
+	struct run_result *r = s->res;
+
+	for (unsigned i = 1; i < s->nnodes && r->cls == CLASS_PASS && !r->stopped && !r->matched_output; i++) {
+		const struct node *n = s->nodes[i];
+		const struct fail_stop *st = node_host(n)->fail_stop;
+
+		if (!st || !st->has_stopped)
+			continue;
+		if (node_host(n)->over && last_words_death(s, n)) {
+			r->cls = CLASS_LIVENESS;
+			snprintf(r->group, sizeof r->group, "did not recover from a disk error");
+			snprintf(r->message, sizeof r->message, "%s did not recover from a disk error", n->name);
+		} else if (st->is_unchecked) {
+			snprintf(r->no_evidence, sizeof r->no_evidence,
+				 "%.40s stopped after a disk error, and no phase without faults followed", n->name);
+		}
+	}
+}

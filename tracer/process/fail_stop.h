@@ -1,0 +1,40 @@
+/*
+ * The fail-stop rule (docs/reference/faults.md): after a disk error, a node may answer with errors, exit or abort.
+ * simrun is then its operator, and restarts it once the disk works again. A restart would also cure a deadlock, so a
+ * node that has stopped answering is left as it is.
+ */
+#ifndef TRACER_PROCESS_FAIL_STOP_H
+#define TRACER_PROCESS_FAIL_STOP_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct node;
+struct proc;
+struct sim;
+struct symptom;
+
+/* A syscall of the node has met a disk that fails until this time. Without the rule, the incarnation may not stop. */
+void fail_stop_note_error(struct node *n, bool has_rule, int64_t until_ns);
+/* Whether its present incarnation has had such an error with the rule. It may have stopped already. */
+bool fail_stop_applies(const struct node *n);
+
+/* Whether the process may end as it does, after last_words.h has seen that. If so, the stop is recorded. */
+bool fail_stop_excuses(struct sim *s, const struct proc *p);
+/* The same for any process that has ended. Returns the result of last_words_exit(), or NULL if that is excused. */
+const struct symptom *fail_stop_filter_exit(struct sim *s, const struct proc *p, const struct symptom *crash);
+/* If the end of the node's root was excused: when to restart it, which may be VCLOCK_NEVER. Otherwise 0. */
+int64_t fail_stop_restart_ns(const struct sim *s, const struct node *n);
+
+/* The node is sent a request, or sends a reply. */
+void fail_stop_note_request(const struct sim *s, const struct node *n);
+void fail_stop_note_reply(struct sim *s, const struct node *n);
+/* A request of a generated workload has failed before its timeout. */
+void fail_stop_note_failed_request(struct sim *s);
+/* A phase without faults begins, for checks. `sees_errors`: its failed requests are reported, and are repeated. */
+void fail_stop_checks_begin(struct sim *s, int64_t for_ns, bool sees_errors);
+
+/* Takes back the pass of a run in which a node has stopped, and was not checked afterwards. */
+void fail_stop_result(struct sim *s);
+
+#endif
