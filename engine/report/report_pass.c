@@ -11,7 +11,7 @@
 enum { BRANCHES_MAX = 4, OUTPUT_MAX = 3, PIPE_ITEMS = 10, PIPE_COLUMNS = 200 };
 
 /* In the order of their importance. The last gets only the rows that the others leave. */
-enum { UNTESTED, EXCEPTIONS, WRITES, BRANCHES, OUTPUT, LISTS };
+enum { UNTESTED, EXCEPTIONS, STOPS, WRITES, BRANCHES, OUTPUT, LISTS };
 
 struct listing {
 	const char *title;
@@ -51,6 +51,18 @@ static void add_phrases(struct listing *list, const struct strvec *phrases)
 	}
 }
 
+static void add_errors(struct listing *list, const struct unnoticed *errors)
+{
+	for (size_t i = 0; i < errors->n; i++) {
+		struct buf text = {0};
+
+		unnoticed_text(&errors->v[i], &text);
+		terminal_keep_whole(text.data);
+		strvec_add(&list->items, text.data);
+		buf_clear(&text);
+	}
+}
+
 static void fill_lists(const struct reach *reach, size_t columns, struct listing lists[LISTS])
 {
 	const struct branch *best[BRANCHES_MAX];
@@ -58,12 +70,8 @@ static void fill_lists(const struct reach *reach, size_t columns, struct listing
 	struct strvec writes = {0};
 	struct buf text = {0};
 
-	for (size_t i = 0; i < reach->unnoticed.n; i++) {
-		unnoticed_text(&reach->unnoticed.v[i], &text);
-		terminal_keep_whole(text.data);
-		strvec_add(&lists[EXCEPTIONS].items, text.data);
-		buf_clear(&text);
-	}
+	add_errors(&lists[EXCEPTIONS], &reach->unnoticed);
+	add_errors(&lists[STOPS], &reach->stops);
 	requests_untested_writes(&reach->requests, &writes);
 	add_phrases(&lists[WRITES], &writes);
 	strvec_clear(&writes);
@@ -124,6 +132,7 @@ static void add_pass(const struct reporter *r, bool on_screen, size_t columns, s
 		[EXCEPTIONS] = {.title = "exceptions that the test did not notice",
 				.style = STYLE_WARNING_TITLE,
 				.is_essential = true},
+		[STOPS] = {.title = "stops after a disk error", .style = STYLE_LIST_HEADING, .is_essential = true},
 		[WRITES] = {.title = "untested faults at writes", .style = STYLE_LIST_HEADING, .is_essential = true},
 		[BRANCHES] = {.title = "never ran, in functions that did"},
 		[OUTPUT] = {.title = "rarest output"},

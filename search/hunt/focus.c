@@ -19,7 +19,10 @@ static void keep_settings(const struct fault_spec *fault, struct fault_setting *
 	const struct fault_kind *k = fault->kind;
 
 	for (int i = 0; k->params[i].name; i++) {
-		if (!fault->val[i].set || set->param[i].set ||
+		/* A hunt would choose these two, and the find must keep its verdict. */
+		const bool is_rule = word_index("scope|then", k->params[i].name, strlen(k->params[i].name)) >= 0;
+
+		if (!(fault->val[i].set || is_rule) || set->param[i].set ||
 		    word_index("node|for|downtime", k->params[i].name, strlen(k->params[i].name)) >= 0)
 			continue;
 		set->param[i].set = true;
@@ -193,6 +196,7 @@ bool focus_other_faults(const struct hunt_focus *focus, struct fault_config *fau
 			faults->kind[kind].on = false;
 			faults->kind[kind].off = true;
 		}
+		faults->kind[kind].off |= fault_kinds[kind].store_weight > 0 && !faults->kind[kind].on;
 		has_other |= profile_kind_weight(faults, kind) > 0;
 	}
 	return has_other && (has_site || has_links);

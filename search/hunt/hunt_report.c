@@ -90,6 +90,11 @@ void hunt_show_progress(void *ctx)
 			 (tally->elapsed_ms - h->last_new_ms) / 1000);
 }
 
+static bool lacks_disk_errors(const struct fault_tally *faults)
+{
+	return faults->kind[kind_named("power")].effective && !faults->kind[kind_named("disk-error")].effective;
+}
+
 static void describe_search(struct hunt *h, struct reporter *r)
 {
 	struct buf *out = &r->hunt_scope;
@@ -117,7 +122,7 @@ static void describe_search(struct hunt *h, struct reporter *r)
 	r->lists_to = out->len;
 	/* Without fault targets a hunt varies schedules, whose novelty it cannot see. */
 	if (!h->o->watcher && h->o->feedback && search_has_targets(h->search) && !scope.has_untried_messages &&
-	    plateau_describe(&h->plateau, &h->o->run, r->faults.kind[kind_named("power")].effective, out))
+	    plateau_describe(&h->plateau, &h->o->run, lacks_disk_errors(&r->faults), out))
 		progress = HUNT_AT_PLATEAU;
 	if (!h->o->watcher) /* the command of a suite's test does not work alone */
 		next_hunt_command(h->o, &r->faults, progress, &r->next_command);
@@ -164,9 +169,11 @@ void hunt_conclude(struct hunt *h)
 			tally_worsen(tally, STATUS_UNKNOWN);
 		tally->enough = true;
 	}
-	if (tally_bad(tally))
+	if (tally_bad(tally)) {
 		unnoticed_clear(&r->reach.unnoticed);
-	else if (unnoticed_end(&r->reach.unnoticed, h->seed, &e) < 0)
+		unnoticed_clear(&r->reach.stops);
+	}
+	if (unnoticed_end(&r->reach.unnoticed, h->seed, &e) < 0 || unnoticed_end(&r->reach.stops, h->seed, &e) < 0)
 		reporter_message(r, "%s", e.msg);
 	finds_report(finds, r);
 	for (size_t i = 0; h->journal && i < finds->n; i++)

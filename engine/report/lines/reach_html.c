@@ -120,7 +120,8 @@ static void add_output(const struct rare_output *output, struct buf *out)
 void reach_html(const struct reach *r, struct buf *out)
 {
 	requests_html(&r->requests, &r->outages, out);
-	unnoticed_html(&r->unnoticed, out);
+	unnoticed_html(&r->unnoticed, "unnoticed", "Exceptions that the test did not notice", out);
+	unnoticed_html(&r->stops, "stops", "Stops after a disk error", out);
 	add_lines(r, out);
 	add_output(&r->output, out);
 }

@@ -1,6 +1,7 @@
 #include "engine/report/pass/unnoticed.h"
 
 #include "base/array.h"
+#include "base/line_template.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
@@ -75,6 +76,20 @@ static void count_exits(struct unnoticed *u, const struct trial *t)
 	}
 }
 
+void unnoticed_add_stops(struct unnoticed *u, const struct trial *t)
+{
+	struct excused_stop *stop = (void *)t->res.stops.data;
+
+	for (size_t i = 0; outcome_of(&t->res) == OUTCOME_PASSED && i < t->res.stops.len / sizeof *stop; i++) {
+		struct digest_entry entry = {.node = stop[i].node, .time_ns = stop[i].time_ns, .text = stop[i].text};
+		char shape[sizeof stop->text];
+
+		line_template(shape, sizeof shape, entry.text);
+		entry.shape = mix_text(0, shape);
+		count(u, t, &entry);
+	}
+}
+
 static void hide_line(void *rare, const char *line)
 {
 	rare_output_hide(rare, line);
@@ -137,12 +152,11 @@ void unnoticed_text(const struct unnoticed_error *error, struct buf *out)
 	buf_addf(out, "%s%s\n", error->command.len ? ": " : "", error->command.data ?: "");
 }
 
-void unnoticed_html(const struct unnoticed *u, struct buf *out)
+void unnoticed_html(const struct unnoticed *u, const char *id, const char *title, struct buf *out)
 {
 	if (!u->n)
 		return;
-	buf_adds(out, "<section id=\"unnoticed\"><h2>Exceptions that the test did not notice</h2>\n"
-		      "<div class=\"panel\"><ul>\n");
+	buf_addf(out, "<section id=\"%s\"><h2>%s</h2>\n<div class=\"panel\"><ul>\n", id, title);
 	for (const struct unnoticed_error *error = u->v; error < u->v + u->n; error++) {
 		buf_adds(out, "<li><p>");
 		page_add_marking_locations(out, error->text.data);

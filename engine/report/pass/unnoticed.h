@@ -30,12 +30,14 @@ struct unnoticed {
 /* Takes any run of a hunt, and hides the lines of its stack traces in `rare`. Dependencies are not under test. */
 void unnoticed_add(struct unnoticed *u, const struct trial *t, const struct outages *dependencies,
 		   struct rare_output *rare);
+/* The same for a list of the stops after disk errors. */
+void unnoticed_add_stops(struct unnoticed *u, const struct trial *t);
 /* Puts the rarest first, and stores their runs. Returns 0, or -1 with *e. */
 int unnoticed_end(struct unnoticed *u, uint64_t hunt_seed, struct err *e);
 /* Appends its indented lines. */
 void unnoticed_text(const struct unnoticed_error *error, struct buf *out);
 /* Appends a section of the page, or nothing. */
-void unnoticed_html(const struct unnoticed *u, struct buf *out);
+void unnoticed_html(const struct unnoticed *u, const char *id, const char *title, struct buf *out);
 void unnoticed_clear(struct unnoticed *u);
 
 #endif

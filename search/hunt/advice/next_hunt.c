@@ -32,8 +32,10 @@ static void further_faults(const struct fault_config *given, const struct fault_
 	offer_kind(given, "disk-slow", out);
 	if (out->len || !faults->kind[kind_named("power")].effective)
 		return;
-	offer_kind(given, "disk-full", out);
-	offer_kind(given, "disk-error", out);
+	if (!faults->kind[kind_named("disk-full")].effective && !faults->kind[kind_named("disk-error")].effective) {
+		offer_kind(given, "disk-full", out);
+		offer_kind(given, "disk-error", out);
+	}
 	if (!out->len)
 		offer_kind(given, "fsync-error", out);
 }

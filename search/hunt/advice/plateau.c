@@ -29,9 +29,10 @@ static bool is_open(const struct fault_config *faults, const char *kind)
 	return !set->on && !set->off;
 }
 
-bool plateau_describe(struct plateau *p, const struct run_options *o, bool has_disks, struct buf *out)
+bool plateau_describe(struct plateau *p, const struct run_options *o, bool lacks_errors, struct buf *out)
 {
-	const bool offers_errors = has_disks && is_open(&o->faults, "disk-full") && is_open(&o->faults, "disk-error");
+	const bool offers_errors =
+		lacks_errors && is_open(&o->faults, "disk-full") && is_open(&o->faults, "disk-error");
 
 	p->last.lines = line_store_count_reached();
 	for (unsigned i = 0; p->runs >= LONG_RUNS && p->runs >> i >= 2; i++) {

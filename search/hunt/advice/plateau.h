@@ -17,6 +17,6 @@ struct plateau {
 /* After each run, with the hunt's totals. */
 void plateau_add(struct plateau *p, uint64_t behaviours, uint64_t symptoms);
 /* Appends two lines and returns true if at least the second half of a long hunt has added next to nothing. */
-bool plateau_describe(struct plateau *p, const struct run_options *o, bool has_disks, struct buf *out);
+bool plateau_describe(struct plateau *p, const struct run_options *o, bool lacks_errors, struct buf *out);
 
 #endif

@@ -8,7 +8,7 @@
 #include <string.h>
 
 enum { OUTAGE_CANDIDATES = 6, EPISODES_MIN = 2, EPISODES_MAX = 14, NAMED_MAX = 4 };
-enum { SLOW_DISK_PERCENT = 25, LONG_LIFE_PERCENT = 15 };
+enum { SLOW_DISK_PERCENT = 25, LONG_LIFE_PERCENT = 15, RECOVERY_ERROR_PERCENT = 35 };
 
 static bool is_stall(unsigned kind)
 {
@@ -26,9 +26,14 @@ static bool is_background(unsigned kind)
 	return (fault_kinds[kind].flags & KIND_FOR_RUN) || (fault_kinds[kind].flags & KIND_AT_START);
 }
 
+static bool may_restart_node(unsigned kind)
+{
+	return restarts_node(kind) || fault_kind_fails_disk(&fault_kinds[kind]);
+}
+
 static double weight_of(const struct draft *d, unsigned kind)
 {
-	if (kind_set_has(d->barred, kind) || (d->restarts_left <= 0 && restarts_node(kind)))
+	if (kind_set_has(d->barred, kind) || (d->restarts_left <= 0 && may_restart_node(kind)))
 		return 0;
 	return d->profile->weight[kind] * waste_factor(d->waste, kind);
 }
@@ -36,7 +41,7 @@ static double weight_of(const struct draft *d, unsigned kind)
 bool draft_can_avoid_restarts(const struct profile *p)
 {
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if (p->weight[kind] > 0 && !restarts_node(kind) && !is_background(kind))
+		if (p->weight[kind] > 0 && !may_restart_node(kind) && !is_background(kind))
 			return true;
 	return false;
 }
@@ -213,6 +218,8 @@ struct chosen_fault draft_choose_fault(const struct draft *d, unsigned kind, con
 		f.node = (unsigned)f.when.node;
 	else if (acts_on_calls)
 		f.when.call[0] = 0;
+	if (!given && fault_kind_fails_disk(&fault_kinds[kind]))
+		f.when = draft_aim_disk_error(d, kind, f.node);
 	/* After a quick restart, the workload reads the node's state before other nodes or later writes replace it. */
 	f.duration_ns = restarts_node(kind) && percent_chance(d->rng, 35)
 				? draft_brief_ns(d)
@@ -226,7 +233,7 @@ const char *draft_add_fault(struct draft *d, const struct chosen_fault *f)
 
 	ENSURE(d->nadded < DRAFT_FAULTS_MAX && (d->profile->targets[f->kind] >> f->node & 1));
 	d->nadded++;
-	d->restarts_left -= restarts_node(f->kind);
+	d->restarts_left -= may_restart_node(f->kind);
 	return recipe_add_fault(d->trial, &spec, f->when.time_ns);
 }
 
@@ -261,7 +268,8 @@ static kind_set choose_kinds(const struct draft *d)
 static void add_minor_faults(struct draft *d)
 {
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if (!is_outage(kind) && percent_chance(d->rng, (unsigned)MIN(weight_of(d, kind) * 40, 50.0)))
+		if (!is_outage(kind) && !fault_kind_fails_disk(&fault_kinds[kind]) &&
+		    percent_chance(d->rng, (unsigned)MIN(weight_of(d, kind) * 40, 50.0)))
 			for (int64_t n = rng_range(d->rng, 1, 4); n; n--)
 				add_one_of(d, kind_bit(kind), NULL);
 }
@@ -387,10 +395,15 @@ static void add_later_restart(struct draft *d, const struct chosen_fault *damage
 	const int kind = draft_choose_kind(d, kinds_that(restarts_node));
 	const int64_t left_ns = MAX(d->profile->seen.run.last_ns - damage->when.time_ns, (int64_t)0);
 	struct chosen_fault f = {.kind = (unsigned)kind, .node = damage->node, .duration_ns = draft_brief_ns(d)};
+	const char *id;
 
 	f.when = (struct trigger){.node = -1, .time_ns = damage->when.time_ns + rng_range(d->rng, 0, left_ns / 2)};
-	if (kind >= 0 && (d->profile->targets[kind] >> f.node & 1))
-		draft_add_fault(d, &f);
+	if (kind < 0 || !(d->profile->targets[kind] >> f.node & 1))
+		return;
+	id = draft_add_fault(d, &f);
+	if (fault_kind_fails_disk(&fault_kinds[damage->kind]) && profile_checks_node(d->profile, f.node) &&
+	    percent_chance(d->rng, RECOVERY_ERROR_PERCENT))
+		draft_add_recovery_error(d, damage->kind, &f, id);
 }
 
 void draft_add_kind(struct draft *d, unsigned kind)

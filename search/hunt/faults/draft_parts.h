@@ -63,6 +63,13 @@ bool draft_add_long_life(struct draft *d);
 /* In some runs of a single store, adds graceful stops that each have a power loss. Returns whether it did. */
 bool draft_add_shutdowns(struct draft *d);
 
+/* ---- disk_errors.c ---- */
+
+/* The trigger of a kind that fails the node's disk. */
+struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsigned node);
+/* Adds such a fault to the recovery after the restart `id`. */
+void draft_add_recovery_error(struct draft *d, unsigned kind, const struct chosen_fault *restart, const char *id);
+
 /* ---- mild.c ---- */
 
 /* Adds graceful stops, or late timers with jitter and short stalls. */

@@ -219,6 +219,29 @@ static void set_stall(struct fault_spec *entry, const struct profile *p, const s
 											 : "write+pwrite64+writev");
 }
 
+/* A few free bytes cut a record short. The path of -faults may be one that the node only reads. */
+static void set_disk_error(struct fault_spec *entry, const struct profile *p, const struct fault_config *options,
+			   const struct chosen_fault *f, struct rng *r)
+{
+	enum { SHORT_WRITE_MAX = 64 };
+	const int64_t length_ns = p->seen.run.last_ns - p->seen.run.first_ns;
+	const bool is_aimed = *f->when.call, writes = !is_aimed || strstr(f->when.call, "write");
+
+	if (p->seen.node[f->node].changes_files && !options->kind[f->kind].path)
+		fault_spec_put_text(entry, "scope", "data");
+	if (profile_checks_node(p, f->node))
+		fault_spec_put_text(entry, "then", "restart");
+	if (is_aimed)
+		fault_spec_drop(entry, "for");
+	else if (!*f->when.other) /* a shorter period would mostly have no syscall on a file */
+		fault_spec_put(entry, "for", rounded(MAX(f->duration_ns, length_ns / 10)));
+	if (!is_aimed && percent_chance(r, 40))
+		return;
+	fault_spec_drop(entry, "p|free");
+	if (fault_kind_has(entry->kind, "free") && writes && percent_chance(r, 60))
+		fault_spec_put(entry, "free", draw_magnitude(r, 1, SHORT_WRITE_MAX));
+}
+
 struct fault_spec fault_entry(const struct profile *p, const struct fault_config *options, const struct chosen_fault *f,
 			      struct rng *r)
 {
@@ -234,6 +257,8 @@ struct fault_spec fault_entry(const struct profile *p, const struct fault_config
 		fault_spec_put(entry, "for", rounded(f->duration_ns));
 	if (k->flags & KIND_STALL)
 		set_stall(entry, p, f, r);
+	if (fault_kind_fails_disk(k))
+		set_disk_error(entry, p, options, f, r);
 	if (fault_kind_has(k, "count") && percent_chance(r, 50))
 		fault_spec_drop(entry, "bytes"); /* the connections end at once */
 	if (!(k->flags & KIND_AT_START))

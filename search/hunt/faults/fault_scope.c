@@ -1,6 +1,7 @@
 #include "search/hunt/faults/fault_scope.h"
 
 #include "base/mem.h"
+#include "engine/trial/tally.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -15,6 +16,8 @@ void fault_scope_add(struct fault_scope *s, const struct recipe *t, const struct
 		moves |= entry->spec.trigger.since_ns && entry->spec.peer && fault_kind_has(entry->spec.kind, "for") &&
 			 plan_had_effect(entry);
 	s->moving_runs += moves;
+	if (outcome_of(res) == OUTCOME_PASSED)
+		s->stops += res->stops.len / sizeof(struct excused_stop);
 	if (!res->disks.len)
 		return;
 	s->disks |= 1u << t->disk;
@@ -75,6 +78,9 @@ static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
 		buf_addf(&list, "runs in which an outage followed the messages between nodes: %" PRIu64,
 			 s->moving_runs);
 	add_phrase(&out->tested, &list, "");
+	if (s->stops)
+		strvec_addf(&out->tested, "stops after a disk error, each followed by a restart and a check: %" PRIu64,
+			    s->stops);
 	if (s->disks)
 		buf_addf(&list, "runs in which a power loss discarded file operations: %" PRIu64, s->lossy_runs);
 	add_phrase(&out->tested, &list, "");
@@ -111,6 +117,8 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 					   "Unix sockets have no faults)");
 	if (!errors)
 		strvec_add(&out->untested, "I/O errors and corruption (as with -faults +disk-error,+bit-rot)");
+	else if (!kind_set_has(p->allowed, kind_named("bit-rot")))
+		strvec_add(&out->untested, "corruption (as with -faults +bit-rot)");
 }
 
 static void describe_full_disk(const struct fault_scope *s, const struct profile *p, struct hunt_scope *out)

@@ -10,6 +10,7 @@ struct fault_scope {
 	struct fault_tally tally;
 	uint64_t lossy_runs;  /* in which a power loss lost or tore an operation */
 	uint64_t moving_runs; /* in which a moving outage had an effect */
+	uint64_t stops;       /* after disk errors, in runs that passed */
 	unsigned disks;       /* a bit for each file system that had a power loss */
 	bool *given;          /* whether each fault of -fault or -plan has had an effect; NULL before their first run */
 };

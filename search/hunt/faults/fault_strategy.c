@@ -16,7 +16,7 @@ enum { AIMING_RUNS = 32 }; /* until then, each run with an exposed start-up aims
 enum { PLAIN_RUNS = 24 };  /* until then, a store gets only the faults that find shallow bugs soonest */
 enum { CHEAP_STARTUP_CALLS = 4 * SNAPSHOT_GAIN };
 
-enum { NAMED_PERIOD = 4 }; /* in runs */
+enum { NAMED_FROM = 2, NAMED_PERIOD = 4, ERRORS_FROM = 8, RARE_ERRORS_PERIOD = 12 }; /* in runs */
 enum { LATE_TIMERS_WEIGHT = 30 };
 
 static const double empty_penalty = 2; /* further charges for a run that says nothing */
@@ -27,8 +27,8 @@ struct fault_search {
 	int64_t late_ns;     /* as in struct draft */
 	enum harm most_harm; /* of the kinds that have a target */
 	struct tour tour;
-	kind_set named; /* the kinds that -faults names, and that get runs of their own */
-	uint64_t named_runs;
+	kind_set named; /* the kinds with runs of their own: those that -faults names, or else disk errors */
+	uint64_t named_runs, named_from, named_period;
 	uint64_t runs_with[FAULT_KINDS_MAX];
 	bool has_mild, has_generated_load;
 	bool had_harsh_failure;
@@ -85,6 +85,26 @@ static kind_set named_kinds(const struct hunt_context *h)
 	return h->focus || kind_set_count(usable) < 2 ? 0 : named & usable;
 }
 
+/* Disk errors follow the first power losses. Most bugs of clusters and applications need other faults. */
+static void choose_named(struct fault_search *fs)
+{
+	const struct hunt_context *h = fs->h;
+	const bool is_single_store = h->traits.is_store && !h->traits.is_cluster && !system_is_application(&h->traits);
+
+	fs->named = named_kinds(h);
+	fs->named_from = NAMED_FROM;
+	fs->named_period = NAMED_PERIOD;
+	if (fs->named || h->focus || !h->options->faults.by_default)
+		return;
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (fault_kind_fails_disk(&fault_kinds[kind]) && workload_profile(h)->weight[kind] > 0)
+			fs->named |= kind_bit(kind);
+	if (!is_single_store)
+		fs->named_from = fs->named_period = RARE_ERRORS_PERIOD;
+	else if (!h->has_other_values)
+		fs->named_from = ERRORS_FROM;
+}
+
 /* The named kind that the fewest runs have had, and of those the mildest. -1 if none is named. */
 static int rarest_named(const struct fault_search *fs)
 {
@@ -101,12 +121,13 @@ static int rarest_named(const struct fault_search *fs)
 	return rarest;
 }
 
-/* From the third run on, the named kinds get one run in four, until half of all runs have had each of them. */
+/* The named kinds get one run in each period, until half of all runs have had each of them. */
 static bool named_is_due(const struct fault_search *fs)
 {
 	const uint64_t runs = fs->h->budget.runs;
 
-	return fs->named && 2 * fs->runs_with[rarest_named(fs)] < runs && runs >= 2 + NAMED_PERIOD * fs->named_runs;
+	return fs->named && 2 * fs->runs_with[rarest_named(fs)] < runs &&
+	       runs >= fs->named_from + fs->named_period * fs->named_runs;
 }
 
 static void *create(struct hunt_context *h, const struct run_result *first)
@@ -127,7 +148,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	}
 	fs->has_generated_load = first->workload.clients;
 	fs->late_ns = allows_late_timers(fs) ? h->max_stall_ns : 0;
-	fs->named = named_kinds(h);
+	choose_named(fs);
 	fs->tour = choose_tour(h);
 	fs->variety = variety_of(h, first);
 	return fs;

@@ -153,12 +153,45 @@ bool profile_takes_any_setting(const struct profile *p, const struct fault_confi
 	return p->weight[kind] > 0 && !options->kind[kind].path;
 }
 
+bool profile_checks_node(const struct profile *p, unsigned node)
+{
+	return p->seen.node[node].checked_ns > p->seen.run.first_ns;
+}
+
+static bool syncs_files(const struct observed *seen, unsigned node)
+{
+	for (const struct event_class *cls = seen->cls; cls < seen->cls + seen->run.nclasses; cls++)
+		if (cls->node == node && cls->is_synchronous)
+			return true;
+	return seen->node[node].syncs;
+}
+
+/* A disk error leads to a restart with half-written files, which -crash and -power say that a system need not survive.
+ */
+static void consider_for_stores(struct profile *p, unsigned kind, const struct fault_config *options)
+{
+	const kind_set needed = kind_bit(kind) | kind_bit(kind_named("crash")) | kind_bit(kind_named("power"));
+
+	if (!options->by_default || options->preset == LEVEL_MILD || options->kind[kind].off ||
+	    options->kind[kind_named("crash")].off || options->kind[kind_named("power")].off)
+		return;
+	for (unsigned i = 1; i < p->seen.run.nnodes; i++)
+		if ((p->seen.node[i].kinds & needed) == needed && profile_checks_node(p, i) &&
+		    syncs_files(&p->seen, i)) {
+			p->allowed |= kind_bit(kind);
+			p->targets[kind] |= 1ull << i;
+			p->weight[kind] = fault_kinds[kind].store_weight;
+		}
+}
+
 static void consider_kind(struct profile *p, unsigned kind, const struct fault_config *options)
 {
 	const struct fault_setting *set = &options->kind[kind];
 	const int pinned = fault_param_index(&fault_kinds[kind], "node", 4);
 	const double weight = profile_kind_weight(options, kind);
 
+	if (weight == 0 && fault_kinds[kind].store_weight > 0)
+		consider_for_stores(p, kind, options);
 	if (weight == 0 || ((fault_kinds[kind].flags & KIND_AT_START) && p->scenario->faults_after_setup && !set->on))
 		return;
 	p->allowed |= kind_bit(kind);
@@ -206,6 +239,16 @@ static uint64_t others_in_startup(const struct observed *seen, const struct even
 	return n;
 }
 
+/* A quiet period may have been a part of the set-up. */
+static void spare_unchecked(struct profile *p, unsigned kind)
+{
+	for (unsigned i = 0; i < p->seen.run.nnodes; i++)
+		if (!profile_checks_node(p, i))
+			p->targets[kind] &= ~(1ull << i);
+	if (!p->targets[kind])
+		p->weight[kind] = 0;
+}
+
 void profile_after_startup(struct profile *p, const struct profile *whole, const struct run_options *o)
 {
 	profile_init(p, &whole->bytes, whole->seed, o);
@@ -225,6 +268,8 @@ void profile_after_startup(struct profile *p, const struct profile *whole, const
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		if ((fault_kinds[kind].flags & KIND_AT_START) || p->seen.run.last_ns <= p->seen.run.first_ns)
 			p->weight[kind] = 0;
+		else if (fault_kind_fails_disk(&fault_kinds[kind]) && !o->faults.kind[kind].on)
+			spare_unchecked(p, kind);
 }
 
 void profile_clear(struct profile *p)

@@ -39,6 +39,8 @@ double profile_kind_weight(const struct fault_config *options, unsigned kind);
 bool profile_takes_any_setting(const struct profile *p, const struct fault_config *options, unsigned kind);
 void profile_clear(struct profile *p);
 
+/* Whether a phase without faults follows the node's work, and would check it after a restart. */
+bool profile_checks_node(const struct profile *p, unsigned node);
 /* The index of the node, or -1. */
 int profile_node(const struct profile *p, const char *name);
 /* The targets of the kind, and the clients, that exchange packets with the node. */

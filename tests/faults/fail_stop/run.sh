@@ -1,0 +1,120 @@
+#!/usr/bin/env bash
+# run.sh [soak|PART...]: what a node may do after a disk error, which files such errors hit, and which hunts inject them.
+# shellcheck disable=SC2016,SC2317 # guests expand their variables; parts are called by name
+set -u
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/lib/command.sh
+. "$here/../../lib/command.sh"
+out_file=$work/out
+${CC:-gcc} -g -w -o store "$here/store.c" || exit 1
+plain=disk-error:node=db,call=write,path=log,when=3
+error=$plain,then=restart
+stopped='node db stopped after a disk error: '
+
+cat >load.sh <<'END'
+SIMRUN_NODE=db ./store $1 &
+simrun workload register -targets http://db:7001 -http-write 'PUT /$KEY/$VALUE' -for 2s -rate 20 -within 4s
+END
+cat >script.sh <<'END'
+put() { exec 3<>/dev/tcp/127.0.0.1/7001 && echo 'PUT /1/1' >&3 && read -t 0.3 -u 3 _ status _ && [ $status = 200 ]; }
+SIMRUN_NODE=db ./store $1 &
+for i in 1 2 3 4 5 6; do sleep 0.1; put; done
+eval "${2-simrun quiet 9s; sleep 1; put}"
+END
+
+part_rule() {
+	local mode run=(simrun -panics fail -fault "$error")
+	for mode in exit zero abort child; do
+		answers 0 "a node may stop: $mode" "$stopped" "${run[@]}" -keep sh load.sh "$mode"
+	done
+	answers 0 'the run replays' '^the same run as recorded' simrun replay seed-1
+	succeeds 'a node may answer with errors' "${run[@]}" -keep sh load.sh refuse
+	says 'it is restarted' 'simrun restarts db' .simrun/seed-1/trace.jsonl
+	answers 1 'one that no longer answers writes is not' 'no target accepted a write' "${run[@]}" sh load.sh stuck
+	answers 1 'an assertion' 'Assertion' "${run[@]}" sh load.sh assert
+	answers 1 'a bad access' 'SIGSEGV' "${run[@]}" sh load.sh segv
+	answers 1 'a damaged heap' 'double free' "${run[@]}" sh load.sh heap
+	answers 1 'lost data' 'not linearizable|never appears' simrun -fault "$plain+,then=restart" \
+		-fault crash:node=db,at=700ms,downtime=10ms sh load.sh ignore
+	local short=disk-full:node=db,call=write,path=log,when=3,free=5,then=restart
+	answers 1 'a failed start on a healthy disk' 'cannot parse the log' simrun -fault "$short" sh load.sh torn
+	answers 1 'also if the test does not notice' 'cannot parse the log' simrun -fault "$short" bash script.sh torn 'simrun quiet 1s'
+	answers 0 'a failed start on a failing disk' "${stopped}cannot read" \
+		"${run[@]}" -fault disk-error:node=db,call=read,path=log,when=3,then=restart sh load.sh exit
+	succeeds 'a disk is full for a second' simrun -fault disk-full:node=db,at=500ms,for=1s,then=restart sh load.sh exit
+	equal 'the restart waits for its end' "$(grep -c "$stopped" "$out_file")" 1
+	succeeds 'or for the end of the faults' simrun -fault disk-full:node=db,at=1500ms,then=restart sh load.sh exit
+}
+
+part_scripts() {
+	local run=(simrun -fault "$error") writer='for i in 1 2 3; do sleep 0.1; echo >>log || exit; done'
+	answers 0 'a quiet period checks the node' "${stopped}giving up" "${run[@]}" bash script.sh exit
+	succeeds 'before it, a node with errors is restarted' "${run[@]}" bash script.sh refuse
+	exits 1 'but not a stuck one' "${run[@]}" bash script.sh stuck
+	answers 2 'an unchecked stop is no pass' 'no phase without faults followed' "${run[@]}" bash script.sh abort :
+	answers 1 'simrun fail counts' 'lost rows' "${run[@]}" bash script.sh exit 'simrun quiet 1s; simrun fail "lost rows"'
+	exits 1 'so does the exit of a node in the foreground' "${run[@]}" sh -ec "SIMRUN_NODE=db sh -c '$writer'; simrun quiet 1s"
+	exits 1 'or after wait' "${run[@]}" sh -ec "SIMRUN_NODE=db sh -c '$writer' & wait \$!; simrun quiet 1s"
+	local two=(-fault 'disk-full:for=1s,then=restart' sh -c
+		"for n in a b; do SIMRUN_NODE=\$n sh -c '$writer; sleep 9' & done; sleep 2; simrun quiet 1s")
+	capture simrun "${two[@]}"
+	equal 'two nodes stop' "$(grep -c 'stopped after' "$out_file")" 2
+	capture simrun -faults max_down=1 "${two[@]}"
+	equal 'with max_down, one does' "$(grep -c 'stopped after' "$out_file")" 1
+}
+
+part_option() {
+	answers 1 'without the rule, an abort fails' 'SIGABRT' simrun -fault "$plain" sh load.sh abort
+	capture simrun pin seed-1 abort.json
+	exits 1 'so does its pin' simrun retest -j 1 -runs 2 abort.json
+	exits 0 'but not with -fail-stop' simrun retest -j 1 -runs 4 -fail-stop on abort.json
+	answers 0 'which applies to -fault too' "$stopped" simrun -fail-stop on -fault "$plain" sh load.sh abort
+	answers 1 'a hunt does not change -fault' 'SIGABRT' simrun hunt -j 1 -runs 2 -shrink 0 -fault "$plain" sh load.sh abort
+}
+
+part_scope() {
+	cat >files.sh <<'END'
+echo 1 >data; echo 1 >new; mv new moved; sleep 2
+for try in 'cat settings' 'echo out' 'echo err >&2' 'echo >&5' 'echo >/dev/null' 'cat data' 'cat moved' 'echo >>data' 'mv data old'; do
+	eval "$try" && result="$result+" || result="$result-"
+done
+echo "result $result"
+END
+	answers 0 "errors hit only the node's data" 'result \+{5}-{4}$' simrun -fault disk-error:at=1s,scope=data,call=%disk+read \
+		sh -c 'echo >settings; SIMRUN_NODE=db sh files.sh >output 2>errors 5>other; cat output'
+}
+
+has_errors() { # HUNT_ARGUMENT...
+	capture simrun hunt -j 1 -runs 10 -shrink 0 -json runs.json "$@"
+	echo "$? $(grep -cE -m 1 '"disk-(error|full)"' runs.json)"
+}
+
+part_defaults() {
+	answers 0 'a default hunt counts the stops' 'stops after a disk error, .*: [1-9]' simrun hunt -j 1 -runs 30 sh load.sh exit
+	says 'and lists their messages' '^  db \| (giving up|cannot )'
+	says 'also on its page' 'Stops after a disk error' .simrun/passed.html
+	equal 'a quiet period is enough' "$(has_errors bash script.sh exit)" '0 1'
+	equal 'a test without one gets no errors' "$(has_errors bash script.sh exit :)" '0 0'
+	says_text 'its pass offers them' '+disk-error'
+	equal 'nor does -power' "$(has_errors -faults -power sh load.sh exit)" '0 0'
+	equal 'or -crash' "$(has_errors -faults -crash sh load.sh exit)" '0 0'
+	equal 'unless they are named' "$(has_errors -faults -crash,+disk-full sh load.sh exit)" '0 1'
+	equal 'a dependency gets none' "$(has_errors -dependency db sh load.sh exit)" '0 0'
+}
+
+part_hunts() {
+	local mode
+	for mode in rename read stuck ignore; do
+		answers 1 "a default hunt finds the bug: $mode" 'EIO|ENOSPC|disk full' simrun hunt -j 1 -runs 600 -until-fail sh load.sh "$mode"
+	done
+	for mode in abort refuse; do
+		succeeds "a correct store passes: $mode" simrun hunt -j 1 -runs 200 sh load.sh "$mode"
+	done
+}
+
+case ${1:-} in
+'') set -- rule scripts option scope defaults ;;
+soak) set -- hunts ;;
+esac
+for part; do "part_$part"; done
+done_testing
