@@ -273,6 +273,15 @@ static bool is_own(const struct part *p, const struct lop *l, const char *state)
 	return same;
 }
 
+/* The register is empty before operation i in every order, and it has a delete. */
+static bool was_deleted(const struct trial *t, uint32_t i)
+{
+	for (uint32_t k = 0; k < t->p->n && t->at[i].n == 1 && t->at[i].what[0] == VAL_NULL; k++)
+		if (lop_deletes(t->p, k))
+			return true;
+	return false;
+}
+
 /* The name of what is wrong, as the monitors name it. `state`: what was there before, in words. */
 static const char *kind(const struct trial *t, uint32_t i, const char *state)
 {
@@ -281,7 +290,7 @@ static const char *kind(const struct trial *t, uint32_t i, const char *state)
 
 	switch (l->code) {
 	case C_READ:
-		return too_early(t, i) ? "value not written yet" : "stale read";
+		return too_early(t, i) ? "value not written yet" : was_deleted(t, i) ? "deleted key" : "stale read";
 	case C_CAS:
 		return l->out == VAL_FALSE ? "it had to succeed" : "lost update";
 	case C_READ_LIST: case C_READ_SET:

@@ -184,15 +184,10 @@ static bool reversed(const struct part *p, uint32_t earlier, uint32_t later, str
 	return true;
 }
 
-/* What to call a read that misses `newer`. If a delete's outcome is unknown, only a read of nothing shows it. */
+/* What to call a read that misses `newer`. */
 static const char *stale_read(const struct part *p, uint32_t newer)
 {
-	const bool found_nothing = p->ops[newer].code == C_READ && p->ops[newer].out == VAL_NULL;
-
-	for (uint32_t i = 0; i < p->n; i++)
-		if ((i == newer || found_nothing) && lop_deletes(p, i))
-			return "deleted key: ";
-	return "stale read: ";
+	return lop_deletes(p, newer) ? "deleted key: " : "stale read: ";
 }
 
 static void stale(const struct part *p, const struct reason *w, struct buf *b)

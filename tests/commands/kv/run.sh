@@ -52,6 +52,17 @@ part_bugs() {
 		"${calm[@]}" -env BUG=collision ./test.sh kv
 }
 
+part_headings() {
+	operation() { # PROCESS FUNCTION INPUT OUTCOME OUTPUT
+		printf '{"type":"%s","process":%s,"f":"%s","value":%s}\n' invoke "$1" "$2" "$3" "$4" "$1" "$2" "$5"
+	}
+	{ operation 0 write 1 ok 1 && operation 1 delete null info null && operation 0 read null ok null; } >start
+	operation 0 read null ok 1 | cat start - >back.jsonl
+	answers 1 'only a read has shown the delete' "^problem +$deleted" simrun check back.jsonl
+	{ cat start && operation 0 write 2 ok 2 && operation 0 read null ok null; } >lost.jsonl
+	answers 1 'a write after the delete is lost' '^problem +a read returns a stale value' simrun check lost.jsonl
+}
+
 part_hunts() {
 	compile log_store && script ./log_store
 	local hunt=(simrun hunt -j 1 -seed 1 -runs 200)
@@ -112,7 +123,7 @@ part_usage() {
 }
 
 case ${1:-} in
-'') set -- kv usage ;;
+'') set -- kv headings usage ;;
 long) set -- bugs c go python commands ;;
 soak) set -- hunts ;;
 esac
