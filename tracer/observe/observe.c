@@ -8,6 +8,7 @@
 #include "tracer/fault/fault_engine.h"
 #include "tracer/observe/observer.h"
 #include "run/result/symptom/printed.h"
+#include "tracer/process/fail_stop.h"
 #include "tracer/process/program_name.h"
 
 #include <ctype.h>
@@ -212,7 +213,7 @@ void observe_faults_end(struct sim *s)
 {
 	s->observer->run.fault_ends++;
 	for (unsigned i = 1; i < MIN(s->nnodes, (unsigned)OBSERVED_NODES_MAX); i++)
-		if (s->nodes[i]->up && s->observer->node[i].changes_files)
+		if (s->nodes[i]->up && fail_stop_suits(s->nodes[i]) && s->observer->node[i].changes_files)
 			s->observer->node[i].checked_ns = sim_elapsed_ns(s);
 }
 

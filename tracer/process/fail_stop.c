@@ -35,16 +35,22 @@ struct fail_stop {
 	} erred;
 };
 
+bool fail_stop_suits(const struct node *n)
+{
+	const struct program *p = scenario_find(node_host(n)->sim->cfg->scenario, n->name);
+
+	return n->index && !node_host(n)->runs_workload && (!p || p->role == ROLE_NODE);
+}
+
 void fail_stop_note_error(struct node *n, bool has_rule, int64_t until_ns)
 {
 	struct nodehost *h = node_host(n);
 	struct fail_stop *st = h->fail_stop = h->fail_stop ?: xnew(struct fail_stop);
-	const struct program *p = scenario_find(h->sim->cfg->scenario, n->name);
 
 	st->node = n;
 	if (st->erred.number != n->incarnation)
 		st->erred = (struct erred_incarnation){.number = n->incarnation};
-	st->erred.is_barred |= !has_rule || !n->index || h->runs_workload || (p && p->role != ROLE_NODE);
+	st->erred.is_barred |= !has_rule || !fail_stop_suits(n);
 	st->erred.healthy_ns = MAX(st->erred.healthy_ns, until_ns);
 }
 

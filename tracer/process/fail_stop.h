@@ -14,6 +14,8 @@ struct proc;
 struct sim;
 struct symptom;
 
+/* False for the driver, a workload and a final check, whose exit is the test's verdict. */
+bool fail_stop_suits(const struct node *n);
 /* A syscall of the node has met a disk that fails until this time. Without the rule, the incarnation may not stop. */
 void fail_stop_note_error(struct node *n, bool has_rule, int64_t until_ns);
 /* Whether its present incarnation has had such an error with the rule. It may have stopped already. */
