@@ -4,6 +4,7 @@
 
 #include "net.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
 
@@ -66,6 +67,8 @@ static inline int log_open(const char *name, void (*replay)(char *text))
 		replay(line + CHECKSUM_LEN);
 		intact += (off_t)n;
 	}
+	if (f ? ferror(f) : errno != ENOENT) /* an error is not the end of the log */
+		die(name);
 	if (f)
 		fclose(f);
 	/* After a crash, the last record may be readable and not yet durable. */

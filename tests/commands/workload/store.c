@@ -206,7 +206,8 @@ static int recover(const char *port)
 	off_t good = 0;
 	struct stat status;
 
-	fstat(log, &status);
+	if (!lines || fstat(log, &status))
+		exit(1);
 	state = json_object();
 	for (json_t *request; fgets(line, sizeof line, lines) && strchr(line, '\n'); good += (off_t)strlen(line)) {
 		const bool is_lost = is(bug, "lose-one") && good + (off_t)strlen(line) == status.st_size;
@@ -218,7 +219,7 @@ static int recover(const char *port)
 		json_decref(perform(state, request, false));
 		json_decref(request);
 	}
-	if (ftruncate(log, good) || fsync(log) || fsync(directory))
+	if (ferror(lines) || ftruncate(log, good) || fsync(log) || fsync(directory))
 		exit(1);
 	fclose(lines);
 	return log;

@@ -17,8 +17,13 @@
 
 static int directory_fd = -1;
 
+/* A server stops when its disk fails. Any other error is a bug. */
 static long checked(long result, const char *call)
 {
+	if (result < 0 && (errno == EIO || errno == ENOSPC)) {
+		perror(call);
+		exit(1);
+	}
 	if (result < 0)
 		SIMRUN_FAIL("%s: %s", call, strerror(errno));
 	return result;
@@ -99,7 +104,7 @@ void directory_enter(const char *name)
 	int parent = CHECKED(open(".", O_RDONLY | O_DIRECTORY));
 
 	if (mkdir(name, 0700) && errno != EEXIST)
-		SIMRUN_FAIL("mkdir %s: %s", name, strerror(errno));
+		checked(-1, "mkdir");
 	CHECKED(fsync(parent));
 	close(parent);
 	CHECKED(chdir(name));
@@ -149,8 +154,7 @@ int file_open(const char *name, int flags)
 {
 	int fd = TEMP_FAILURE_RETRY(open(name, O_RDWR | flags, 0600));
 
-	SIMRUN_ASSERT(fd >= 0 || errno == ENOENT, "open %s: %s", name, strerror(errno));
-	return fd;
+	return fd < 0 && errno == ENOENT ? fd : (int)checked(fd, "open");
 }
 
 size_t file_read(int fd, void *data, size_t size, off_t offset)
