@@ -78,8 +78,8 @@ go_format() { # FILE...
 }
 
 # These files compile only with packages from a registry, so bench/applications/install.sh runs go vet and javac on them.
-# The three programs of the mutants need packages too, and get only gofmt.
-needs_packages() { [[ $1 = bench/applications/tests/* || $1 =~ ^bench/mutants/programs/(consensus|store|pool)/ ]]; }
+# The three programs of the mutants and the pool's servers need packages too, and are only formatted.
+needs_packages() { [[ $1 =~ ^bench/(applications/tests|mutants/programs/(consensus|store|pool)|pool)/ ]]; }
 
 # A file in a module is checked with its package; any other file is a program of its own.
 go_vet() { # FILE...
@@ -143,8 +143,8 @@ if [ ${#c[@]} != 0 ]; then
 	[ -z "$fix" ] || "$format" -i "${c[@]}"
 	lint "clang-format: ${#c[@]} files" "$format" --dry-run --Werror "${c[@]}"
 	[[ $# != 0 || -n ${LINT_ALL-} ]] || mapfile -d '' c < <(changed_since_release "${c[@]}")
-	# The files of other architectures need their system headers.
-	mapfile -t c < <(printf '%s\n' "${c[@]}" | grep -vP "^$|^arch/(?!$(uname -m)/).*/|^tests/host/arm/programs/")
+	# The files of other architectures need their system headers, and the pool's servers those of their libraries.
+	mapfile -t c < <(printf '%s\n' "${c[@]}" | grep -vP "^$|^arch/(?!$(uname -m)/).*/|^tests/host/arm/programs/|^bench/pool/.*/server")
 	[ ${#c[@]} = 0 ] || lint "clang-tidy: ${#c[@]} files" clang_tidy "${c[@]}"
 fi
 if [ ${#python[@]} != 0 ]; then
