@@ -2,7 +2,7 @@
  * A node's data is what it opens for writing itself, or renames. Files are known by their last name: the host reuses
  * inode numbers as it likes, and a directory may be renamed.
  */
-#include "tracer/fault/fault_data.h"
+#include "tracer/fault/fault_engine.h"
 
 #include "arch/syscall.h"
 #include "base/mix.h"

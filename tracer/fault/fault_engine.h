@@ -257,6 +257,16 @@ bool fault_awaits_sync(const struct fault *f);
 /* Whether it fires inside this write, before the data is durable. */
 bool fault_tears_write(const struct fault *f, struct call *c);
 
+/* ---- fault_data.c: the settings `scope` and `then` ---- */
+
+/* Learns from any syscall which files a node writes. A branch of the run may add a fault that needs them. */
+void fault_note_data(struct call *c);
+/* Whether these settings or max_down keep the fault from a syscall that it has matched. */
+bool fault_spares_call(const struct fault *f, struct call *c);
+/* These two inform tracer/process/fail_stop.h: a fault has acted on the syscall; a message is sent. */
+void fault_note_disk_error(struct call *c);
+void fault_note_exchange(const struct faults *fs, const struct message_place *m);
+
 /* ---- fault_call.c ---- */
 
 /* Whether it is about every syscall that waits for the disk, besides those of spec.set. */

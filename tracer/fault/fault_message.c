@@ -5,7 +5,6 @@
 #include "base/mem.h"
 #include "netsim/gateway/gateway.h"
 #include "run/config/plan/fault_selector.h"
-#include "tracer/fault/fault_data.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/message_reader.h"

@@ -20,14 +20,15 @@ static const char *const recovery_calls[] = {
 	"rename+renameat+renameat2+ftruncate+truncate+unlink+unlinkat",
 };
 
-static bool can_fail(unsigned kind, const struct event_class *cls)
+/* Most programs stop when an open or a rename fails, so those fail only where a stop is excused. */
+static bool can_fail(const struct profile *p, unsigned kind, const struct event_class *cls)
 {
 	struct callset own, call;
 	bool is_own = false;
 
 	if (cls->kind > EVENT_SYNC || !*cls->text || !cls->sampled)
 		return false;
-	if (kind == kind_named("disk-error"))
+	if (kind == kind_named("disk-error") && profile_checks_node(p, cls->node))
 		return cls->kind == EVENT_FILE;
 	ENSURE(!callset_parse(fault_kinds[kind].calls, &own, &(struct err){0}));
 	ENSURE(!callset_parse(cls->call, &call, &(struct err){0}));
@@ -60,7 +61,7 @@ struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsign
 	for (const struct event_class *cls = seen->cls; aims && cls < seen->cls + seen->run.nclasses; cls++) {
 		struct occurrence at;
 
-		if (cls->node != node || !can_fail(kind, cls))
+		if (cls->node != node || !can_fail(d->profile, kind, cls))
 			continue;
 		at = draft_choose_sample(d, cls);
 		if (at.time_ns <= last_ns &&
