@@ -6,7 +6,7 @@
 #include "run/config/scenario.h"
 #include "run/config/source_range.h"
 #include "run/config/switch_spec.h"
-#include "run/workload/host.h"
+#include "workload/host.h"
 #include "fsfaults/selector.h"
 #include "run/host_files/epoch.h"
 

@@ -16,7 +16,7 @@
 #include "run/ticks.h"
 #include "run/config/sites.h"
 #include "vclock/sched.h"
-#include "run/workload/record.h"
+#include "workload/record.h"
 
 #include <stdbool.h>
 #include <stdint.h>

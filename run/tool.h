@@ -16,7 +16,7 @@
 #include "run/config/guestenv.h"
 #include "run/config/node/settings.h"
 #include "run/image/request.h"
-#include "run/workload/spec.h"
+#include "workload/spec.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -92,8 +92,8 @@ clean 'form: no function that cannot be used safely' \
 # These files read other programs' text.
 parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|shrink/loss_words)|engine/find/suspect'
 parsers+='|run/(line_store|result/symptom/(digest|exception|retries|runtimes|test_runners))|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
-parsers+='|tracer/debug/v8/source|run/workload/wire/postgres_message'
-parsers+='|tracer/process/program_name|search/hunt/find_sites' # a shell's script, and a trigger's expression
+parsers+='|tracer/debug/v8/source|workload/wire/postgres_message'
+parsers+='|tracer/process/program_name|search/triage/find_sites' # a shell's script, and a trigger's expression
 parsers+='|run/result/older' # the sentences of older files
 clean 'text: no source looks for a phrase; give the fact a member' \
 	"$({ printf '%s\n' "${all_c[@]}" "${all_h[@]}" | grep -vxFf tools/lint-exempt.txt; find search engine run/result -name '*.[ch]'; } |

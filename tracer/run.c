@@ -27,7 +27,7 @@
 #include "tracer/filter/filter.h"
 #include "run/after_loading.h"
 #include "run/result/judge.h"
-#include "run/workload/wire/password.h"
+#include "workload/wire/password.h"
 #include "tracer/core/maps.h"
 #include "tracer/hooks/hooks.h"
 #include "tracer/watchpoints/jit.h"

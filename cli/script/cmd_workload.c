@@ -4,7 +4,7 @@
 #include "cli/help/help.h"
 #include "cli/script/tool_commands.h"
 #include "run/host_files/program_search.h"
-#include "run/workload/kind.h"
+#include "workload/kind.h"
 
 #include <errno.h>
 #include <string.h>

@@ -8,7 +8,7 @@
 #include "run/exit_codes.h"
 #include "run/result.h"
 #include "sdk/c/simrun.h"
-#include "run/workload/workload.h"
+#include "workload/workload.h"
 
 #include <errno.h>
 #include <netdb.h>

@@ -3,7 +3,7 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
-#include "run/workload/spec.h"
+#include "workload/spec.h"
 
 #include <stdlib.h>
 #include <string.h>

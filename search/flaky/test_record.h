@@ -4,8 +4,8 @@
 
 #include "engine/trial/tally.h"
 #include "search/flaky/runners/listing.h"
-#include "search/hunt/finds.h"
-#include "search/hunt/likely/likelihood.h"
+#include "search/triage/finds.h"
+#include "search/triage/likely/likelihood.h"
 
 /* In the order of the report. */
 enum test_result {

@@ -7,7 +7,7 @@
 #include "run/config/hidden.h"
 #include "search/hunt/mentions.h"
 #include "search/hunt/noise/noise.h"
-#include "search/hunt/triage/runs.h"
+#include "search/triage/runs.h"
 #include "search/dimension/bounds.h"
 #include "search/hunt/hunt_state.h"
 #include "run/observed.h"

@@ -8,7 +8,7 @@
 #include "search/hunt/advice/plateau.h"
 #include "search/hunt/endings/costly.h"
 #include "search/hunt/search.h"
-#include "search/hunt/triage.h"
+#include "search/triage/triage.h"
 #include "search/hunt/values/turns.h"
 
 struct hunt {

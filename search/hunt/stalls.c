@@ -8,7 +8,7 @@
 #include "base/mem.h"
 #include "run/config/fault_value.h"
 #include "run/observed.h"
-#include "search/hunt/likely/likelihood.h"
+#include "search/triage/likely/likelihood.h"
 #include "search/hunt/weighted.h"
 #include "engine/threads/stall_place.h"
 

@@ -6,7 +6,7 @@
 #include "engine/report/report_run.h"
 #include "search/flaky/suite_report.h"
 #include "search/flaky/test_journal.h"
-#include "search/hunt/finds.h"
+#include "search/triage/finds.h"
 #include "engine/shard/header.h"
 #include "engine/shard/record.h"
 #include "search/merge/selection.h"

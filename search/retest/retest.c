@@ -5,7 +5,7 @@
 #include "engine/report/text/status_line.h"
 #include "run/host_files/epoch.h"
 #include "run/result.h"
-#include "run/workload/host.h"
+#include "workload/host.h"
 #include "search/retest/rehunt.h"
 
 #include <inttypes.h>

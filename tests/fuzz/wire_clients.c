@@ -2,10 +2,10 @@
  * The built-in clients of workloads read, in the supervisor, whatever a server sends. An input selects a sample
  * dialogue, and replaces parts of its replies. The request must end, after a bounded number of messages.
  *
- * fuzz: run/workload/wire/base64.c run/workload/wire/etcd.c run/workload/wire/http.c run/workload/wire/http_message.c
- * fuzz: run/workload/wire/password.c run/workload/wire/postgres.c run/workload/wire/postgres_message.c
- * fuzz: run/workload/wire/redis.c run/workload/wire/session.c run/workload/wire/sockets.c run/workload/wire/url.c
- * fuzz: run/workload/kv_value.c run/workload/protocol.c run/workload/wire/tcp.c run/workload/wire/wire.c
+ * fuzz: workload/wire/base64.c workload/wire/etcd.c workload/wire/http.c workload/wire/http_message.c
+ * fuzz: workload/wire/password.c workload/wire/postgres.c workload/wire/postgres_message.c
+ * fuzz: workload/wire/redis.c workload/wire/session.c workload/wire/sockets.c workload/wire/url.c
+ * fuzz: workload/kv_value.c workload/protocol.c workload/wire/tcp.c workload/wire/wire.c
  */
 #include "tests/unit/workload/dialogues.h"
 

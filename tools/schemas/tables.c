@@ -10,7 +10,7 @@
 #include "run/config_table.h"
 #include "run/result.h"
 #include "run/result/property.h"
-#include "run/workload/kind.h"
+#include "workload/kind.h"
 
 #include <ctype.h>
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 
 #include "base/list.h"
 #include "run/config/plan/message_log.h"
-#include "run/workload/host.h"
+#include "workload/host.h"
 #include "tracer/fault/hits/hits.h"
 #include "tracer/core/call.h"
 #include "tracer/fault/fault.h"

@@ -15,9 +15,9 @@
 #include "tracer/scenario/phase.h"
 #include "tracer/scenario/sdk.h"
 #include "tracer/scenario/stage.h"
-#include "run/workload/kind.h"
-#include "run/workload/wire/wire.h"
-#include "run/workload/workload.h"
+#include "workload/kind.h"
+#include "workload/wire/wire.h"
+#include "workload/workload.h"
 
 #include <inttypes.h>
 #include <stdio.h>

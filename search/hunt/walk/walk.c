@@ -5,7 +5,7 @@
 #include "engine/threads/result.h"
 #include "engine/threads/stall_place.h"
 #include "run/config/switch_spec.h"
-#include "search/hunt/likely/likelihood.h"
+#include "search/triage/likely/likelihood.h"
 
 #include <stdlib.h>
 

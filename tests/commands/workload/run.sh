@@ -207,7 +207,7 @@ part_config() {
 	silent 'unless it is exempt' '^  clog +[1-9]'
 }
 
-# Stored runs depend on the requests of a seed. If this fails, see run/workload/host.h.
+# Stored runs depend on the requests of a seed. If this fails, see workload/host.h.
 part_replay() {
 	local name hash
 	for name in "${workloads[@]}"; do

@@ -2,7 +2,7 @@
 #include "base/mem.h"
 #include "run/result/symptom/symptom.h"
 #include "search/flaky/results/job_log.h"
-#include "search/hunt/likely/report.h"
+#include "search/triage/likely/report.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* How finds share the time of a hunt, and the order in which they are listed. */
 #include "base/mem.h"
 #include "search/hunt/budget.h"
-#include "search/hunt/finds.h"
+#include "search/triage/finds.h"
 #include "engine/report/summary/text.h"
 
 #include <setjmp.h>

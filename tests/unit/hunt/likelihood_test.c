@@ -1,4 +1,4 @@
-#include "search/hunt/likely/likelihood.h"
+#include "search/triage/likely/likelihood.h"
 
 #include "base/mem.h"
 #include "engine/threads/stall.h"

@@ -1,5 +1,5 @@
 /* The rules by which two finds are one, and by which a pin of -known accepts a find. */
-#include "search/hunt/find.h"
+#include "search/triage/find.h"
 
 #include "base/mem.h"
 #include "engine/threads/race.h"

@@ -3,7 +3,7 @@
 #include "engine/report/recorded_failure.h"
 #include "run/result/symptom/symptom.h"
 #include "search/hunt/recipe.h"
-#include "search/hunt/triage/runs.h"
+#include "search/triage/runs.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

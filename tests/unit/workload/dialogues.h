@@ -3,7 +3,7 @@
 #define TESTS_UNIT_WORKLOAD_DIALOGUES_H
 
 #include "base/list.h"
-#include "run/workload/wire/session.h"
+#include "workload/wire/session.h"
 
 #include <poll.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* Which final states of a bank and of a register show a lost write. */
 #include "base/rng.h"
-#include "run/workload/ledger.h"
-#include "run/workload/overwrites.h"
+#include "workload/ledger.h"
+#include "workload/overwrites.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* The workload kv: its values, its mix of requests, and what its final phase takes for a loss. */
 #include "base/mem.h"
 #include "base/parse/json_get.h"
-#include "run/workload/protocol.h"
+#include "workload/protocol.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -67,7 +67,7 @@ static void any_value_in_an_answer_is_described(void **state)
 	json_decref(request);
 }
 
-/* Stored runs depend on the requests. If only their hash differs, see run/workload/host.h. */
+/* Stored runs depend on the requests. If only their hash differs, see workload/host.h. */
 static void requests_are_mixed_and_those_of_earlier_builds(void **state)
 {
 	size_t hot = 0, deletes = 0, tiny = 0, large = 0;

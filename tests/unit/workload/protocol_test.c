@@ -1,5 +1,5 @@
 /* What the answers of a workload's clients count as. */
-#include "run/workload/protocol.h"
+#include "workload/protocol.h"
 
 #include "base/mem.h"
 

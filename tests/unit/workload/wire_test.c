@@ -1,6 +1,6 @@
 /* The built-in clients of workloads: outcomes, routing, URLs and passwords. */
-#include "run/workload/wire/password.h"
-#include "run/workload/wire/target.h"
+#include "workload/wire/password.h"
+#include "workload/wire/target.h"
 #include "tests/unit/workload/dialogues.h"
 
 #include <setjmp.h>
@@ -47,7 +47,7 @@ static void a_write_with_a_cut_reply_is_unknown_and_not_repeated(void **state)
 			cut_last_reply(&dialogues[i]);
 }
 
-/* Stored runs depend on these syscalls and bytes. If this fails without a new dialogue, see run/workload/host.h. */
+/* Stored runs depend on these syscalls and bytes. If this fails without a new dialogue, see workload/host.h. */
 static void messages_are_those_of_earlier_builds(void **state)
 {
 	uint64_t hash = 0;

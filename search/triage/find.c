@@ -1,0 +1,578 @@
+#include "search/triage/find.h"
+
+#include "base/array.h"
+#include "base/parse/json_get.h"
+#include "base/mem.h"
+#include "run/config/json_text.h"
+#include "engine/pack/folder.h"
+#include "engine/find/describe.h"
+#include "run/result.h"
+#include "run/result/failed_calls.h"
+#include "engine/report/recorded_failure.h"
+#include "engine/threads/race.h"
+#include "engine/threads/result.h"
+#include "engine/threads/stall.h"
+#include "run/vary/values.h"
+#include "search/clock/clock.h"
+#include "search/triage/find_sites.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- ingredients ---- */
+
+static unsigned ingredients_of_kind(const struct fault_kind *kind)
+{
+	if (fault_kind_has(kind, "downtime"))
+		return INGREDIENT_RESTART | (kind->flags & KIND_DISK ? INGREDIENT_LOST_OPERATION : 0);
+	if (kind->flags & KIND_STALL)
+		return INGREDIENT_DELAY;
+	switch (kind->group) {
+	case FAULT_CALLS:
+		return INGREDIENT_SYSCALL;
+	case FAULT_DISKS:
+		return INGREDIENT_DISK_ERROR;
+	case FAULT_CLOCKS:
+		return INGREDIENT_CLOCK;
+	default:
+		return INGREDIENT_DELAY;
+	}
+}
+
+static unsigned ingredients_of_fault(const struct fault_spec *fault)
+{
+	if (!fault_spec_is_fault(fault))
+		return 0;
+	return stall_is_fault(fault) ? INGREDIENT_STALL : ingredients_of_kind(fault->kind);
+}
+
+static unsigned ingredients_of_plan(const struct plan *plan)
+{
+	unsigned ingredients = 0;
+
+	plan_each(entry, plan)
+		if (plan_had_effect(entry))
+			ingredients |= ingredients_of_fault(&entry->spec);
+	return ingredients;
+}
+
+unsigned ingredients_of_run(struct trial *t)
+{
+	const bool switches = json_array_size(t->cfg.switches) || t->cfg.preempt != PREEMPT_OFF;
+	const bool stall = stall_of(t->cfg.switches, NULL).ns > 0;
+
+	return ingredients_of_plan(trial_applied(t)) | (switches ? INGREDIENT_SWITCH : 0) |
+	       (stall ? INGREDIENT_STALL : 0);
+}
+
+void ingredients_remove(struct plan *plan, unsigned ingredients)
+{
+	bool *keep = xnewn(bool, plan->n + 1);
+
+	for (size_t i = 0; i < plan->n; i++) {
+		struct fault_spec *fault = &plan->v[i].spec;
+		const unsigned unwanted = ingredients_of_fault(fault) & ingredients;
+
+		keep[i] = !unwanted;
+		if (unwanted == INGREDIENT_LOST_OPERATION && fault_kind_has(fault->kind, "policy")) {
+			fault_spec_drop(fault, "policy|state|lose|back|disk");
+			fault_spec_put_text(fault, "policy", "none-lost");
+			keep[i] = true;
+		}
+	}
+	plan_keep(plan, keep);
+	free(keep);
+}
+
+unsigned find_needed_faults(const struct find *find)
+{
+	return find->ingredients & ~INGREDIENTS_OF_THREADS;
+}
+
+unsigned find_foreign_faults(const struct find *find, unsigned ingredients)
+{
+	const unsigned implied = find->ingredients & INGREDIENT_LOST_OPERATION ? INGREDIENT_RESTART : 0;
+
+	return ingredients & ~(find->ingredients | implied | INGREDIENTS_OF_TIMING);
+}
+
+/* A find that is not shrunk may not need its worst fault, so there only mild faults make a difference. */
+bool find_is_harsher(const struct find *find, enum harm harm)
+{
+	if (find->pin && harm == HARM_ABRUPT_STOP && find->harm == HARM_CRASH)
+		return false; /* to the program, that is the accepted crash */
+	return find->record.shrunk || find->pin ? harm < find->harm : harm <= HARM_MILD && find->harm > HARM_MILD;
+}
+
+static bool is_race(const struct cause *cause)
+{
+	return !strcmp(cause->kind, CAUSE_RACE);
+}
+
+static void describe_avoidance(struct find *find)
+{
+	buf_reset(&find->avoided_by);
+	avoidance_describe(&find->avoidance, &find->avoided_by);
+}
+
+static bool strikes_often(const struct plan *plan)
+{
+	enum { FEW_STRIKES = 5 };
+	uint64_t strikes = 0;
+
+	plan_each(entry, plan)
+		if (fault_spec_is_fault(&entry->spec))
+			strikes += fault_kind_has(entry->spec.kind, "downtime") ? entry->outcome.applied : 1;
+	return strikes > FEW_STRIKES;
+}
+
+/* A power loss is both a restart and a loss. The cause says which of the two matters. */
+void find_explain(struct find *find)
+{
+	find->ingredients = ingredients_of_plan(&find->record.plan);
+	for (size_t i = 0; i < find->record.causes.n; i++) {
+		const struct cause *cause = &find->record.causes.v[i];
+
+		if (is_race(cause))
+			find->ingredients |= INGREDIENT_SWITCH;
+		else if (!strcmp(cause->kind, "crash"))
+			find->ingredients &= ~INGREDIENT_LOST_OPERATION;
+		else if (find->ingredients & INGREDIENT_LOST_OPERATION)
+			find->ingredients &= ~INGREDIENT_RESTART;
+	}
+	find->harm = harm_of_plan(&find->record.plan);
+	if (!(find->ingredients & (INGREDIENT_LOST_OPERATION | INGREDIENT_DISK_ERROR)))
+		find->harm = MIN(find->harm, HARM_CRASH);
+	find->is_diffuse = !find_proved_cause(find) && strikes_often(&find->record.plan);
+	demands_shrink(&find->demands, &find->record.plan, &find->record.causes);
+	find->stall_ns = causes_stall_ns(&find->record.causes);
+	find->ingredients |= find->stall_ns ? INGREDIENT_STALL : 0;
+	avoidance_learn(&find->avoidance, &find->record.causes, &find->record.plan);
+	describe_avoidance(find);
+}
+
+void find_learn(struct find *find, const struct plan *applied)
+{
+	enum { OFTEN = 2, RUNS_PER_FAILURE = 20 };
+
+	/* A script that lacks only one retry gets past most outages, and those must still be tested. */
+	if (find->record.lacks_retry && find->count >= OFTEN && find->count * RUNS_PER_FAILURE >= find->last_run) {
+		avoidance_learn_outage(&find->avoidance, &find->record.plan);
+		avoidance_learn_outage(&find->avoidance, applied);
+		describe_avoidance(find);
+	}
+	if (!(find->record.shrunk || find->pin) || find->avoidance.remedy ||
+	    !(find->ingredients & INGREDIENT_RESTART) || plan_is_chain(&find->record.plan))
+		return;
+	avoidance_learn_only_point(&find->avoidance, applied);
+	describe_avoidance(find);
+}
+
+/* ---- one find ---- */
+
+static void list_values(struct find_lines *out, const struct trial *t)
+{
+	json_t *unusual = values_unusual(&t->cfg);
+	char *text = values_text(unusual);
+
+	if (unusual)
+		find_say(out, "found with %s", text);
+	free(text);
+	json_decref(unusual);
+}
+
+static struct strvec needed_values(const struct find *find)
+{
+	for (size_t i = 0; i < find->record.causes.n; i++)
+		if (!strcmp(find->record.causes.v[i].kind, CAUSE_VALUES))
+			return find->record.causes.v[i].places;
+	return (struct strvec){0};
+}
+
+static bool has_needed_values(const struct find *find, const struct run_config *cfg)
+{
+	const struct strvec needed = needed_values(find);
+	bool has = true;
+
+	for (size_t i = 0; has && i < needed.n; i++) {
+		char *value = xstrdup(needed.v[i]), *name = strsep(&value, "=");
+		/* The environment itself may have a runtime's defaults before the value. */
+		const char *own =
+			env_get((char *const *)cfg->env_options, name) ?: env_get((char *const *)cfg->env, name);
+
+		has = own && value && !strcmp(own, value);
+		free(name);
+	}
+	return has;
+}
+
+/* Another unusual value of the variable, such as a still smaller buffer, most likely shows the same bug. */
+static bool has_usual_value_instead(const struct find *find, const struct run_config *cfg)
+{
+	json_t *all = values_of(cfg), *unusual = values_unusual(cfg), *value;
+	const char *name;
+	bool needs = false;
+
+	json_object_foreach(all, name, value)
+	{
+		const char *needed = env_get(needed_values(find).v, name);
+
+		needs |= needed && !json_object_get(unusual, name) && strcmp(needed, json_string_value(value)) != 0;
+	}
+	json_decref(all);
+	json_decref(unusual);
+	return needs;
+}
+
+bool find_needs_other_values(const struct find *find, const struct run_config *cfg)
+{
+	return find->pin ? !has_needed_values(find, cfg) : has_usual_value_instead(find, cfg);
+}
+
+bool find_needs_more_values(const struct find *a, const struct find *b)
+{
+	const struct strvec needed = needed_values(a);
+	bool needs = false;
+
+	for (size_t i = 0; b->record.shrunk && i < needed.n; i++) {
+		char *name = xstrndup(needed.v[i], strcspn(needed.v[i], "="));
+
+		needs |= !env_get(needed_values(b).v, name);
+		free(name);
+	}
+	return needs;
+}
+
+static void list_faults(struct find_lines *out, struct trial *t)
+{
+	json_t *threads = threads_result(&t->res);
+
+	find_say_faults(out, trial_applied(t), FAULTS_UNSHRUNK, NULL);
+	if (t->cfg.disk == DISK_POSIX && t->res.disks.len)
+		find_say(out, "found with -disk posix");
+	find_say_switches(out, threads);
+	json_decref(threads);
+	if (t->res.cls == CLASS_TIMEOUT && t->res.details.len) /* it is never shrunk, so only this explains it */
+		find_say_each(out, t->res.details.data, 0);
+}
+
+struct find *find_new(const struct failure *failure, struct trial *t, const char *dir)
+{
+	struct find *find = xnew(struct find);
+
+	failure_assign(&find->record.failure, failure);
+	find_set_dir(find, dir);
+	plan_copy(&find->record.plan, trial_applied(t));
+	find->ingredients = ingredients_of_run(t);
+	find->harm = harm_of_plan(&find->record.plan);
+	find->demands = demands_of_run(t);
+	find->index = t->index;
+	list_faults(&find->record.notes, t);
+	list_values(&find->record.notes, t);
+	return find;
+}
+
+void find_set_dir(struct find *find, const char *dir)
+{
+	char *copy = xstrdup(dir);
+
+	free(find->record.dir);
+	find->record.dir = copy;
+	buf_reset(&find->record.command);
+	folder_replay_command(&find->record.command, copy);
+}
+
+bool failure_is_of_system(const struct failure *f)
+{
+	return (*f->node && strcmp(f->node, "driver") != 0) || !strcmp(json_text_at(f->symptom, "source"), "checker") ||
+	       !strcmp(json_text_at(f->symptom, "format"), "sanitizer");
+}
+
+void find_suggest_dependency(struct find *find, const struct strvec *stock)
+{
+	plan_each(entry, &find->record.plan) {
+		const char *node = plan_target(entry);
+		const enum harm harm = MIN(harm_of_fault(entry), find->harm);
+
+		if (!node || !plan_had_effect(entry) || !strvec_has(stock, node))
+			continue;
+		if (harm == HARM_DISK ||
+		    (fault_kind_has(entry->spec.kind, "downtime") && !strcmp(node, find->record.failure.node))) {
+			find_say(&find->record.notes,
+				 "if the recovery of this stock server is not under test, add -dependency %s", node);
+			return;
+		}
+	}
+}
+
+void find_count(struct find *find, uint64_t run)
+{
+	if (find->last_run == run) /* it may have several symptoms of one run */
+		return;
+	find->last_run = run;
+	find->run = find->count++ ? MIN(find->run, run) : run;
+}
+
+bool find_has_group(const struct find *find, size_t group)
+{
+	for (size_t i = 0; i < find->ngroups; i++)
+		if (find->groups[i] == group)
+			return true;
+	return false;
+}
+
+void find_add_group(struct find *find, size_t group)
+{
+	if (!find_has_group(find, group))
+		ARRAY_APPEND(find->groups, find->ngroups, group);
+}
+
+void find_add_also(struct find *find, const char *text)
+{
+	if (!strvec_has(&find->also, text) && strcmp(find->record.failure.text, text) != 0)
+		strvec_add(&find->also, text);
+}
+
+void find_add_test(struct find *find, const char *text)
+{
+	if (text && !strvec_has(&find->other_tests, text))
+		strvec_add(&find->other_tests, text);
+}
+
+bool find_pins(const struct find *find, const struct failure *failure)
+{
+	return failure_same_symptom(&find->pinned, failure) || recorded_tests_have(find->pinned_tests, failure);
+}
+
+const struct cause *find_proved_cause(const struct find *find)
+{
+	for (size_t i = 0; i < find->record.causes.n; i++)
+		if (find->record.causes.v[i].proved && find->record.causes.v[i].remedy)
+			return &find->record.causes.v[i];
+	return NULL;
+}
+
+void find_free(struct find *find)
+{
+	find_record_clear(&find->record);
+	strvec_clear(&find->also);
+	strvec_clear(&find->other_tests);
+	json_decref(find->pinned_tests);
+	free(find->pin);
+	failure_clear(&find->pinned);
+	avoidance_clear(&find->avoidance);
+	buf_clear(&find->avoided_by);
+	free(find->groups);
+	free(find);
+}
+
+/* ---- two finds ---- */
+
+static bool any_pair(const struct find *a, const struct find *b,
+		     bool (*holds)(const struct cause *x, const struct cause *y))
+{
+	for (size_t i = 0; i < a->record.causes.n; i++)
+		for (size_t k = 0; k < b->record.causes.n; k++)
+			if (a->record.causes.v[i].key && b->record.causes.v[k].key &&
+			    holds(&a->record.causes.v[i], &b->record.causes.v[k]))
+				return true;
+	return false;
+}
+
+/* The key is not enough: a shrunk run may keep a switch that only sets the timing, and names the lines of another bug.
+ * A failure on a real file system must not hide under an earlier one that needs posix.
+ */
+static bool proved_alike(const struct cause *x, const struct cause *y)
+{
+	return x->proved && y->proved && json_equal(x->remedy, y->remedy) && (!x->needs_posix || y->needs_posix);
+}
+
+static bool both_have_keys(const struct cause *x, const struct cause *y)
+{
+	return true;
+}
+
+/* The ingredients of a find that is not shrunk are those that it had, so they cannot show that it needs the pin's. */
+static bool needs_other_faults(const struct find *pinned, const struct find *later)
+{
+	const unsigned needed = find_needed_faults(pinned);
+
+	return find_foreign_faults(pinned, later->ingredients) ||
+	       (needed && !(later->record.shrunk && (later->ingredients & needed)));
+}
+
+/*
+ * The caller has tried the remedy of the earlier one in vain. That refutes a missing sync. It does not refute a race,
+ * which the scheduler can also show without a switch.
+ */
+static bool has_other_cause(const struct find *earlier, const struct find *later)
+{
+	const struct cause *proved = find_proved_cause(earlier);
+
+	if (earlier->pin ? earlier->lacked_values == later->index + 1 : find_needs_more_values(earlier, later))
+		return true;
+	if (earlier->pinned.stored && !failure_same_assertion(&earlier->pinned, &later->record.failure))
+		return true;
+	if (earlier->pin && !earlier->avoidance.remedy &&
+	    (earlier->refused == later->index + 1 || sites_differ(&earlier->record.plan, &later->record.plan)))
+		return true;
+	if ((earlier->record.lacks_retry && !later->record.lacks_retry && later->record.shrunk) ||
+	    (clock_blames_date(&earlier->record.causes) && find_needed_faults(later) &&
+	     !clock_blames_date(&later->record.causes)) ||
+	    (clock_blames_date(&later->record.causes) && find_needed_faults(earlier) &&
+	     !clock_blames_date(&earlier->record.causes)) ||
+	    (earlier->tolerated && !later->tolerated) || earlier->gave_up != later->gave_up ||
+	    find_is_beyond_quiet(earlier) != find_is_beyond_quiet(later))
+		return true;
+	/* A stall also shows what a shorter preemption does, but a failure without one must not hide behind it. */
+	if (earlier->stall_ns)
+		return !later->stall_ns;
+	if (later->stall_ns && !(earlier->ingredients & ~INGREDIENT_SWITCH))
+		return false;
+	if (any_pair(earlier, later, both_have_keys))
+		return !any_pair(earlier, later, cause_shares_place);
+	if (find_is_harsher(earlier, later->harm) || (proved && !is_race(proved)) ||
+	    (earlier->pin && needs_other_faults(earlier, later)))
+		return true;
+	return earlier->ingredients && later->ingredients && !(earlier->ingredients & later->ingredients);
+}
+
+bool find_shares_symptom(const struct find *a, const struct find *b)
+{
+	for (size_t i = 0; i < b->ngroups; i++)
+		if (find_has_group(a, b->groups[i]))
+			return true;
+	return false;
+}
+
+/* One mishandled error shows in many ways, and values of -vary only decide whether a run reaches its syscall. */
+static bool mishandle_same_error(const struct find *a, const struct find *b)
+{
+	return !find_is_accepted(a) && !find_is_accepted(b) &&
+	       failed_calls_alike(&a->record.causes, &b->record.causes, !find_shares_symptom(a, b));
+}
+
+/* A pin file accepts only its own symptom. */
+bool find_same_cause(const struct find *earlier, const struct find *later)
+{
+	return (find_shares_symptom(earlier, later) && !has_other_cause(earlier, later)) ||
+	       (!earlier->pin && any_pair(earlier, later, proved_alike)) || mishandle_same_error(earlier, later);
+}
+
+bool find_take_if_simpler(struct find *find, struct find *other)
+{
+	const struct find_record own = find->record;
+
+	if (find_is_accepted(find) || find_is_accepted(other) || other->harm > find->harm ||
+	    !find_shares_symptom(find, other) || find_needs_more_values(other, find) ||
+	    (!find_needs_more_values(find, other) &&
+	     plan_count_faults(&other->record.plan, INT64_MAX) >= plan_count_faults(&find->record.plan, INT64_MAX)))
+		return false;
+	find->record = other->record;
+	other->record = own;
+	find->demands = other->demands;
+	find->is_diffuse = other->is_diffuse;
+	find->is_postponed = other->is_postponed;
+	find->index = other->index;
+	find->stall_ns = other->stall_ns;
+	return true;
+}
+
+void find_absorb(struct find *into, struct find *other)
+{
+	if (!find_shares_symptom(into, other))
+		find_add_also(into, other->record.failure.text);
+	for (size_t i = 0; i < other->also.n; i++)
+		find_add_also(into, other->also.v[i]);
+	for (size_t i = 0; i < other->other_tests.n; i++)
+		find_add_test(into, other->other_tests.v[i]);
+	for (size_t i = 0; i < other->ngroups; i++)
+		find_add_group(into, other->groups[i]);
+	if (other->count)
+		into->run = into->count ? MIN(into->run, other->run) : other->run;
+	into->harm = MIN(into->harm, other->harm);
+	into->count += other->count;
+	into->avoided_runs += other->avoided_runs;
+	if (!avoidance_is_empty(&other->avoidance)) {
+		avoidance_merge(&into->avoidance, &other->avoidance);
+		describe_avoidance(into);
+	}
+	find_free(other);
+}
+
+/* ---- in a journal ---- */
+
+static json_t *text_json(const char *text)
+{
+	return text ? json_exact(text) : NULL;
+}
+
+json_t *find_other_tests_json(const struct find *find)
+{
+	json_t *tests = json_array();
+
+	for (size_t i = 0; i < find->other_tests.n; i++)
+		json_array_append_new(tests, json_string(find->other_tests.v[i]));
+	return tests;
+}
+
+json_t *find_json(const struct find *find)
+{
+	json_t *j = find_record_json(&find->record), *also = json_array();
+
+	for (size_t i = 0; i < find->also.n; i++)
+		json_array_append_new(also, json_exact(find->also.v[i]));
+	json_object_set_new(j, "other_tests", find_other_tests_json(find));
+	json_object_update_new(j, json_pack("{s:i, s:i, s:I, s:I, s:o, s:o*, s:o*, s:I, s:I, s:b, s:b, s:o}", "harm",
+					    (int)find->harm, "ingredients", (int)find->ingredients, "count",
+					    (json_int_t)find->count, "index", (json_int_t)find->index, "also", also,
+					    "pin", text_json(find->pin), "avoided_by", text_json(find->avoided_by.data),
+					    "avoided_runs", (json_int_t)find->avoided_runs, "stall_ns",
+					    (json_int_t)find->stall_ns, "tolerated", find->tolerated, "diffuse",
+					    find->is_diffuse, "demands", demands_json(&find->demands)));
+	if (find->gave_up)
+		json_object_set_new(j, "gave_up", json_true());
+	return j;
+}
+
+static void read_text(struct buf *to, const json_t *value)
+{
+	char *text = json_exact_text(value);
+
+	if (text)
+		buf_adds(to, text);
+	free(text);
+}
+
+struct find *find_from_json(const json_t *j)
+{
+	const json_t *also = json_object_get(j, "also"), *tests = json_object_get(j, "other_tests");
+	struct find *find = xnew(struct find);
+
+	if (!find_record_from_json(&find->record, j)) {
+		find_free(find);
+		return NULL;
+	}
+	find->ingredients = (unsigned)(uint64_t)json_number_at(j, "ingredients");
+	find->harm = (enum harm)MIN((uint64_t)json_number_at(j, "harm"), (uint64_t)HARM_DISK);
+	find->is_diffuse = json_is_true(json_object_get(j, "diffuse"));
+	find->count = (uint64_t)json_number_at(j, "count");
+	find->index = (uint64_t)json_number_at(j, "index");
+	for (size_t i = 0; i < json_array_size(also); i++) {
+		char *text = json_exact_text(json_array_get(also, i));
+
+		if (text)
+			find_add_also(find, text);
+		free(text);
+	}
+	for (size_t i = 0; i < json_array_size(tests); i++)
+		find_add_test(find, json_string_value(json_array_get(tests, i)));
+	find->pin = json_exact_text(json_object_get(j, "pin"));
+	read_text(&find->avoided_by, json_object_get(j, "avoided_by"));
+	find->avoided_runs = (uint64_t)json_number_at(j, "avoided_runs");
+	find->stall_ns = (int64_t)(uint64_t)json_number_at(j, "stall_ns");
+	find->demands = demands_from_json(json_object_get(j, "demands"));
+	find->gave_up = json_flag_at(j, "gave_up");
+	find->tolerated = json_is_true(json_object_get(j, "tolerated"));
+	return find;
+}

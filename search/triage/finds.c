@@ -1,0 +1,186 @@
+#include "search/triage/finds.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "engine/report/recorded_failure.h"
+#include "run/result.h"
+#include "search/hunt/hunt.h"
+#include "search/pin/pin.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct find *finds_append(struct finds *f, struct find *find)
+{
+	f->v = array_grow(f->v, f->n + 1, sizeof(struct find *));
+	return f->v[f->n++] = find;
+}
+
+size_t finds_failures(const struct finds *f)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < f->n; i++)
+		n += !find_is_accepted(f->v[i]) && !f->v[i]->matched;
+	return n;
+}
+
+struct find *finds_of_group(const struct finds *f, size_t group)
+{
+	struct find *first = NULL;
+
+	for (size_t i = 0; i < f->n; i++)
+		if (find_has_group(f->v[i], group) &&
+		    (!first || (find_is_accepted(first) && !find_is_accepted(f->v[i]))))
+			first = f->v[i];
+	return first;
+}
+
+struct find *finds_alike(const struct finds *f, const struct find *other)
+{
+	for (int same_symptom = 1; same_symptom >= 0; same_symptom--)
+		for (size_t i = 0; i < f->n; i++)
+			if (find_shares_symptom(f->v[i], other) == same_symptom && find_same_cause(f->v[i], other))
+				return f->v[i];
+	return NULL;
+}
+
+/* ---- the finds of shards ---- */
+
+static void add_own_group(const struct finds *f, struct find *find, const struct run_result *res)
+{
+	for (size_t g = 0; g < f->groups.n; g++) {
+		const struct failure *first = &f->groups.v[g].failure;
+
+		if (failure_shown_by(first, res) &&
+		    (!first->symptom || failure_same_symptom(first, &find->record.failure)))
+			find_add_group(find, g);
+	}
+}
+
+/* Only the shard has run the remedies, so its verdict on what is known stands. */
+static bool is_same(const struct find *earlier, const struct find *find)
+{
+	if (earlier->pin || find->pin)
+		return earlier->pin && find->pin && !strcmp(earlier->pin, find->pin);
+	return find_same_cause(earlier, find);
+}
+
+void finds_merge(struct finds *f, struct find *find, const struct run_result *res)
+{
+	if (res)
+		add_own_group(f, find, res);
+	for (size_t i = 0; i < f->n; i++) {
+		if (!is_same(f->v[i], find))
+			continue;
+		if (!f->v[i]->avoided_by.len)
+			buf_add(&f->v[i]->avoided_by, find->avoided_by.data, find->avoided_by.len);
+		find_absorb(f->v[i], find);
+		return;
+	}
+	finds_append(f, find);
+}
+
+/* ---- known finds ---- */
+
+static int check_remedies(const struct causes *causes, const struct run_config *cfg, struct err *e)
+{
+	for (size_t i = 0; i < causes->n; i++) {
+		struct run_config changed = *cfg;
+		json_t *lists = remedy_apply(causes->v[i].remedy, &changed, e);
+
+		if (!lists)
+			return err_wrap(e, "causes[%zu]", i);
+		json_decref(lists);
+	}
+	return 0;
+}
+
+/* Until a run shows it, the find has the words of the pin file. */
+static struct find *take_pin(struct subject *s, const char *path)
+{
+	struct find *find = xnew(struct find);
+	struct buf text = {0};
+
+	recorded_failure_describe(s->failure, &text);
+	*find = (struct find){.record = {.failure = {.node = xstrdup(""), .text = text.data},
+					 .plan = s->plan,
+					 .causes = s->rec.causes},
+			      .pin = xstrdup(path),
+			      .pinned = recorded_failure_load(s->failure)};
+	find->pinned_tests = json_incref(json_object_get(s->failure, RECORDED_OTHER_TESTS));
+	s->plan = (struct plan){0};
+	s->rec.causes = (struct causes){0};
+	find_explain(find);
+	return find;
+}
+
+static bool is_of_other_test(const struct subject *s, const char *test)
+{
+	const char *pinned = s->o.cfg.test;
+
+	return test && pinned && strcmp(test, pinned) != 0;
+}
+
+static int read_pin(struct finds *f, const char *path, const char *test, struct err *e)
+{
+	struct subject s = {0};
+	int rc;
+
+	run_options_init(&s.o);
+	rc = pin_read(&s, path, PIN_TO_COMPARE, e);
+	if (rc == 0 && !s.failure)
+		rc = err_set(e, 0, "%s: the pinned run did not fail, so there is nothing to accept", path);
+	if (rc == 0 && check_remedies(&s.rec.causes, &s.o.cfg, e) < 0)
+		rc = err_wrap(e, "%s", path);
+	if (!test) /* to a hunt of a whole program, all failures of one test are one symptom */
+		json_object_del(s.failure, "assertion");
+	if (rc == 0 && !is_of_other_test(&s, test))
+		finds_append(f, take_pin(&s, path));
+	subject_clear(&s);
+	return rc;
+}
+
+static int is_pin_name(const struct dirent *entry)
+{
+	const char *suffix = strrchr(entry->d_name, '.');
+
+	return entry->d_name[0] != '.' && suffix && !strcmp(suffix, ".json") &&
+	       strcmp(entry->d_name, "simrun.json") != 0;
+}
+
+/* Not by the locale, because the order decides which of two equal pin files a run counts for. */
+static int by_name(const struct dirent **a, const struct dirent **b)
+{
+	return strcmp((*a)->d_name, (*b)->d_name);
+}
+
+int finds_read_known(struct finds *f, const char *dir, const char *test, struct err *e)
+{
+	struct dirent **names;
+	const int n = scandir(dir, &names, is_pin_name, by_name);
+	int rc = 0;
+
+	if (n < 0)
+		return err_set(e, errno, "cannot read the directory '%s'", dir);
+	for (int i = 0; i < n; i++) {
+		char *path = xasprintf("%s%s%s", dir, dir[strlen(dir) - 1] == '/' ? "" : "/", names[i]->d_name);
+
+		if (rc == 0)
+			rc = read_pin(f, path, test, e);
+		free(path);
+		free(names[i]);
+	}
+	free(names);
+	return rc;
+}
+
+void finds_clear(struct finds *f)
+{
+	for (size_t i = 0; i < f->n; i++)
+		find_free(f->v[i]);
+	free(f->v);
+	groups_clear(&f->groups);
+}

@@ -1,0 +1,41 @@
+/* The finds of a hunt, or of the shards of one. triage.h decides which find a failed run belongs to. */
+#ifndef CLI_HUNT_FINDS_H
+#define CLI_HUNT_FINDS_H
+
+#include "search/triage/find.h"
+#include "engine/report/report_run.h"
+
+/* A group can have several finds, and a find several groups. */
+struct finds {
+	struct groups groups;
+	struct find **v; /* in a hunt the known ones first, and the others as they came up */
+	size_t n;
+};
+
+/* Takes over the find, and returns it. */
+struct find *finds_append(struct finds *f, struct find *find);
+/* The finds that fail the command. */
+size_t finds_failures(const struct finds *f);
+/* The first find with this symptom, or NULL. One that is not known goes first. */
+struct find *finds_of_group(const struct finds *f, size_t group);
+/* The find that has the same cause as `other`, by what their shrinking has shown; or NULL. */
+struct find *finds_alike(const struct finds *f, const struct find *other);
+/*
+ * Takes over the find of a shard, and makes it one with an earlier find of the same cause. `res` is the result of its
+ * run, which f->groups has counted; NULL for a known find that the shard has not seen.
+ */
+void finds_merge(struct finds *f, struct find *find, const struct run_result *res);
+/*
+ * Adds a known find for each pin file in the directory. Unless `test` is NULL, it leaves out those that name another
+ * test. Returns 0, or -1 with *e.
+ */
+int finds_read_known(struct finds *f, const char *dir, const char *test, struct err *e);
+void finds_clear(struct finds *f);
+
+/* As -finds and the -json of flaky have it. */
+json_t *find_public_json(const struct find *find);
+enum find_status find_status_of(const struct find *find);
+/* Adds the finds to the reporter's summary, and to the file of -finds, in the order of their rank. */
+void finds_report(const struct finds *f, struct reporter *r);
+
+#endif

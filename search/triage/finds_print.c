@@ -1,0 +1,167 @@
+/* The order of a hunt's finds, and the lines that only a hunt adds to their text and JSON. */
+#include "search/triage/finds.h"
+
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "engine/report/text/terminal.h"
+#include "run/config/json_text.h"
+#include "run/result/failed_calls.h"
+#include "run/result/wording.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+static void add_avoidance(const struct find *find, struct find_lines *out)
+{
+	if (!find->avoided_runs)
+		return;
+	find_say(out, "avoided in %" PRIu64 " run%s: %s", find->avoided_runs, find->avoided_runs == 1 ? "" : "s",
+		 find->avoided_by.len ? find->avoided_by.data : "");
+	terminal_keep_whole(out->v[out->n - 1].text);
+}
+
+enum find_status find_status_of(const struct find *find)
+{
+	return find->pin ? FIND_KNOWN : find->tolerated ? FIND_TOLERATED : find->matched ? FIND_MATCH : FIND_NEW;
+}
+
+/* Unlike triage, a report also trusts the hint of a run that is not shrunk. */
+static bool lacks_retry(const struct find *find)
+{
+	const struct find_record *f = &find->record;
+
+	if (find->gave_up || failure_is_of_system(&f->failure))
+		return false;
+	return f->shrunk || !f->dir ? f->lacks_retry : find->harm > HARM_JITTER && find_lacks_retry(f->dir);
+}
+
+static json_t *text_json(const char *text)
+{
+	return text ? json_bytes(text, strlen(text)) : NULL;
+}
+
+json_t *find_public_json(const struct find *find)
+{
+	const struct find_record *f = &find->record;
+	struct buf message = {0}, notes = {0};
+	json_t *j;
+
+	find_heading(&f->failure, true, &message);
+	find_lines_text(&f->notes, &notes);
+	j = json_pack("{s:o*, s:O*, s:o, s:I, s:o*, s:b, s:o*, s:o*, s:o*, s:b, s:b, s:b}", "message",
+		      text_json(message.data), "symptom", f->failure.symptom, "causes", causes_json(&f->causes), "runs",
+		      (json_int_t)find->count, "known", text_json(find->pin), "matched_output", find->matched,
+		      "run_folder", text_json(f->dir), "reproduce", text_json(f->command.data), "explanation",
+		      text_json(notes.data), "shrunk", f->shrunk, "lacks_retry", lacks_retry(find), "tolerated",
+		      find->tolerated);
+	if (find->other_tests.n)
+		json_object_set_new(j, "other_tests", find_other_tests_json(find));
+	buf_clear(&message);
+	buf_clear(&notes);
+	return j;
+}
+
+/* A find of a merge has its faults only in its run directory. */
+static void write_find(const struct find *find, FILE *file)
+{
+	json_t *j = find_public_json(find);
+	struct plan plan = {0};
+
+	if (find->record.dir && plan_from_dir(&plan, find->record.dir, &(struct err){0}) == 0)
+		json_object_set_new(j, "faults", plan_texts_json(&plan));
+	json_dumpf(j, file, JSON_COMPACT);
+	fputc('\n', file);
+	plan_clear(&plan);
+	json_decref(j);
+}
+
+static void report_find(const struct find *find, struct reporter *r)
+{
+	struct summary_find *entry = summary_add_find(&r->summary, find_status_of(find), &find->record);
+
+	entry->count = find->count;
+	entry->run = find->run;
+	entry->lacks_retry = lacks_retry(find);
+	find_lines_copy(&entry->body, &find->record.notes);
+	if (entry->status == FIND_KNOWN) {
+		entry->pin = xstrdup(find->pin);
+		add_avoidance(find, &entry->remark);
+	} else if (entry->status == FIND_TOLERATED) {
+		entry->label = find->gave_up    ? "gave up after its retries"
+			       : find->stall_ns ? "beyond -max-stall"
+						: "only at a later date";
+	} else {
+		for (size_t i = 0; i < find->other_tests.n; i++)
+			find_say(&entry->body, "also fails: %s", find->other_tests.v[i]);
+		for (size_t i = 0; i < find->also.n; i++) {
+			char *text = wording_of(WORDING_FAILURE, find->also.v[i]);
+
+			if (failed_calls_of(&find->record.causes) && !find_proved_cause(find))
+				find_say(&entry->body, "the same error also causes: %s", text);
+			else
+				find_say(&entry->body, "the same remedy removes: %s", text);
+			free(text);
+		}
+		add_avoidance(find, &entry->body);
+	}
+	find_record_lines(&find->record, r->o->cfg.verbose, &entry->body);
+	if (entry->status == FIND_NEW && !entry->lacks_retry)
+		find_say_keep(&find->record, &entry->body);
+	if (r->finds)
+		write_find(find, r->finds);
+}
+
+/* 0 for a find that is explained. */
+static unsigned obscurity(const struct find *find)
+{
+	return !find->record.shrunk ? 2 : find->record.cut_short || find->is_diffuse;
+}
+
+/*
+ * Explained finds come first, and among them the mildest cause. The finds that need -disk posix follow the others,
+ * because the common file systems do not show them. Those that need a slow machine follow, the shortest stall first.
+ * Those that only show a script without retries come last.
+ */
+static bool goes_before(const struct find *a, const struct find *b)
+{
+	if (lacks_retry(a) != lacks_retry(b))
+		return lacks_retry(b);
+	if (find_is_beyond_quiet(a) != find_is_beyond_quiet(b))
+		return find_is_beyond_quiet(b);
+	if (a->stall_ns != b->stall_ns)
+		return a->stall_ns < b->stall_ns;
+	if (causes_need_posix(&a->record.causes) != causes_need_posix(&b->record.causes))
+		return causes_need_posix(&b->record.causes);
+	if (obscurity(a) != obscurity(b))
+		return obscurity(a) < obscurity(b);
+	return a->harm < b->harm;
+}
+
+/* Equal finds keep their order. The caller frees the result. */
+static const struct find **ranked(const struct finds *f)
+{
+	const struct find **v = xnewn(const struct find *, f->n + 1);
+
+	for (size_t i = 0; i < f->n; i++) {
+		size_t at = i;
+
+		for (; at && goes_before(f->v[i], v[at - 1]); at--)
+			v[at] = v[at - 1];
+		v[at] = f->v[i];
+	}
+	return v;
+}
+
+void finds_report(const struct finds *f, struct reporter *r)
+{
+	const struct find **v = ranked(f);
+
+	for (size_t i = 0; i < f->n; i++)
+		if (!v[i]->pin)
+			report_find(v[i], r);
+	for (size_t i = 0; i < f->n; i++)
+		if (f->v[i]->pin)
+			report_find(f->v[i], r);
+	free(v);
+}

@@ -1,0 +1,145 @@
+#include "search/triage/fit.h"
+
+#include "run/result.h"
+#include "search/clock/clock.h"
+#include "search/hunt/dates/dates.h"
+#include "search/triage/likely/triage_likely.h"
+#include "search/hunt/recipe.h"
+#include "search/triage/lasting.h"
+#include "search/triage/runs.h"
+
+enum { SAMPLES_MAX = 3, MILDER_PROBES_MAX = 6, SIMPLER_TRIES = 4 };
+
+bool triage_has_avoided(const struct trial *t, const struct find *find)
+{
+	const struct recipe *recipe = t->user;
+
+	return recipe->avoids && t->run > find->avoided_after && !avoidance_is_empty(&find->avoidance);
+}
+
+static bool has_ingredients(struct trial *t, const struct find *find)
+{
+	return !find->ingredients || (find->ingredients & ingredients_of_run(t));
+}
+
+bool triage_may_tolerate(const struct triage *tr, const struct trial *t)
+{
+	return (recipe_stall_ns(t->user) > tr->o->max_stall_ns || recipe_has_date(t->user) ||
+		triage_may_have_given_up(tr, t)) &&
+	       verdict_status(t->res.cls) == STATUS_FAIL;
+}
+
+static bool has_pinned_assertion(const struct trial *t, const struct find *find)
+{
+	struct failure own = failure_of(&t->res, failure_key(&find->pinned));
+	const bool has = failure_same_assertion(&find->pinned, &own);
+
+	failure_clear(&own);
+	return has;
+}
+
+bool triage_fits(struct trial *t, const struct find *find)
+{
+	if (find->pin && !has_pinned_assertion(t, find))
+		return false;
+	if ((find->gave_up && !triage_has_plainly_given_up(t)) ||
+	    (find_is_beyond_quiet(find) && !plan_lasting(trial_applied(t), LASTS_BEYOND_QUIET)))
+		return false;
+	if (find_needs_other_values(find, &t->cfg))
+		return false;
+	if (find->tolerated && recipe_stall_ns(t->user) < find->stall_ns)
+		return false;
+	if ((clock_blames_date(&find->record.causes) && !t->cfg.usual_epoch_s) ||
+	    clock_precedes_expiry(&find->record.causes, t->cfg.epoch_s) ||
+	    (find->record.lacks_retry && t->res.gave_up == GAVE_UP_NOT))
+		return false;
+	if (find_is_harsher(find, harm_of_plan(trial_applied(t))))
+		return false;
+	return has_ingredients(t, find) && !(find->avoidance.remedy && triage_has_avoided(t, find));
+}
+
+bool triage_may_shrink(const struct triage *tr, const struct trial *t)
+{
+	return tr->o->shrink_runs && verdict_status(t->res.cls) == STATUS_FAIL && !verdict_by_host(&t->res);
+}
+
+/* Whether only further runs can show that a pin file accepts a run that fits it. */
+static bool needs_proof(struct trial *t, const struct find *find)
+{
+	return find->pin &&
+	       (find->avoidance.remedy || find_needed_faults(find) || find_foreign_faults(find, ingredients_of_run(t)));
+}
+
+struct find *triage_harsher_find(const struct finds *f, size_t group, enum harm harm)
+{
+	struct find *mildest = NULL;
+
+	for (size_t i = 0; i < f->n; i++)
+		if (find_has_group(f->v[i], group) && (!mildest || f->v[i]->harm < mildest->harm))
+			mildest = f->v[i];
+	return mildest && find_is_harsher(mildest, harm) ? mildest : NULL;
+}
+
+struct find *triage_hiding_find(const struct triage *tr, struct trial *t, size_t group)
+{
+	const struct plan *applied = trial_applied(t);
+	struct find *find = triage_harsher_find(&tr->finds, group, HARM_MILD);
+
+	if (!find || find->avoidance.remedy || find->milder_probes == MILDER_PROBES_MAX || !triage_may_shrink(tr, t) ||
+	    !triage_affords_a_run(tr) || harm_of_plan(applied) < find->harm)
+		return NULL;
+	plan_each(entry, applied)
+		if (fault_spec_is_fault(&entry->spec) && harm_of_fault(entry) < find->harm)
+			return find;
+	return NULL;
+}
+
+struct find *triage_longer_find(const struct triage *tr, struct trial *t, size_t group)
+{
+	const size_t faults = plan_count_faults(trial_applied(t), failure_time(&t->res));
+
+	if (triage_postpones_chains(tr) && plan_is_chain(trial_applied(t)))
+		return NULL;
+	for (size_t i = 0; i < tr->finds.n && triage_may_shrink(tr, t) && triage_has_time(tr); i++) {
+		struct find *find = tr->finds.v[i];
+
+		if (find_has_group(find, group) && find->record.shrunk && plan_is_chain(&find->record.plan) &&
+		    triage_fits(t, find) && find->simpler_tries < SIMPLER_TRIES &&
+		    faults <= plan_count_faults(&find->record.plan, INT64_MAX))
+			return find;
+	}
+	return NULL;
+}
+
+bool triage_wants_sample(const struct triage *tr, size_t group)
+{
+	return tr->samples[group] < SAMPLES_MAX && triage_left_ms(tr) > 0;
+}
+
+/* A run that does not fit a known find is examined however many were before it, or it would be accepted unseen. */
+struct find *triage_obvious_find(const struct triage *tr, struct trial *t, size_t group)
+{
+	const bool may_sample = triage_may_shrink(tr, t) && triage_wants_sample(tr, group);
+	struct find *fitting = NULL, *first = finds_of_group(&tr->finds, group);
+	unsigned remedies = 0;
+
+	for (size_t i = 0; i < tr->finds.n; i++) {
+		struct find *find = tr->finds.v[i];
+
+		if (!find_has_group(find, group) || !triage_fits(t, find))
+			continue;
+		if (needs_proof(t, find))
+			return NULL;
+		remedies += fitting && (find->avoidance.remedy || fitting->avoidance.remedy);
+		if (!fitting || (find_is_accepted(fitting) && !find_is_accepted(find)) ||
+		    triage_find_is_likelier(tr, find, fitting))
+			fitting = find;
+	}
+	if (remedies && triage_affords_a_run(tr))
+		return NULL;
+	if (fitting)
+		return fitting;
+	if (triage_harsher_find(&tr->finds, group, harm_of_plan(trial_applied(t))))
+		return NULL;
+	return first && !find_is_accepted(first) && !may_sample ? first : NULL;
+}

@@ -1,0 +1,144 @@
+#include "search/triage/known.h"
+
+#include "base/mem.h"
+#include "run/observed.h"
+#include "search/triage/find_sites.h"
+#include "search/triage/runs.h"
+
+/* `disks` is as in struct probe_request. */
+static enum recurrence repeat_with(const struct suspect *s, const struct plan *plan, const struct buf *disks)
+{
+	enum recurrence recurrence = SYMPTOM_GOES;
+	struct run_result res;
+
+	triage_probe(s->tr, (struct probe_request){.dir = s->t->dir, .plan = plan, .disks = disks}, &res);
+	if (outcome_of(&res) == OUTCOME_ERROR)
+		recurrence = SYMPTOM_UNCLEAR;
+	else if (outcome_of(&res) == OUTCOME_FAILED && failure_shown_by(s->failure, &res))
+		recurrence = SYMPTOM_STAYS;
+	run_result_clear(&res);
+	return recurrence;
+}
+
+enum recurrence triage_repeat_without(const struct suspect *s, unsigned ingredients, enum harm from)
+{
+	enum recurrence recurrence;
+	struct plan plan;
+
+	plan_copy(&plan, trial_applied(s->t));
+	ingredients_remove(&plan, ingredients);
+	if (from != HARM_NONE)
+		harm_remove(&plan, from);
+	recurrence = repeat_with(s, &plan, NULL);
+	plan_clear(&plan);
+	return recurrence;
+}
+
+/* Where lose= cannot describe what a power loss took, a pass with fewer losses shows nothing. */
+static bool needs_other_site(const struct suspect *s, const struct plan *pinned)
+{
+	const struct buf *disks = &s->t->res.disks;
+	struct plan plan;
+	bool needs;
+
+	plan_copy(&plan, trial_applied(s->t));
+	needs = sites_remove_others(pinned, &plan) && repeat_with(s, &plan, NULL) != SYMPTOM_STAYS;
+	if (!needs && sites_spare_other_files(pinned, &plan, disks))
+		needs = repeat_with(s, &plan, NULL) != SYMPTOM_STAYS &&
+			repeat_with(s, trial_applied(s->t), disks) != SYMPTOM_GOES;
+	plan_clear(&plan);
+	return needs;
+}
+
+/* A hunt names a message by its first words, but a user's data= may name any part of it. */
+static bool has_pinned_message(const struct suspect *s, const struct find *known)
+{
+	const struct plan *applied = trial_applied(s->t);
+	struct run_result res;
+	struct observed seen;
+	struct plan named;
+	bool has = false;
+
+	plan_each(entry, &known->record.plan)
+		has |= entry->spec.trigger.type == TRIGGER_DATA;
+	if (!has)
+		return false;
+	triage_probe(s->tr, (struct probe_request){.dir = s->t->dir, .plan = applied, .observe = true}, &res);
+	observed_view(&res.observed, &seen);
+	plan_copy(&named, &known->record.plan);
+	sites_add_same_messages(&named, applied, &seen.messages);
+	has = named.n > known->record.plan.n && !needs_other_site(s, &named);
+	plan_clear(&named);
+	run_result_clear(&res);
+	return has;
+}
+
+/* Whether the program still has the message or file of the pinned fault: on its node, or else on any replica. */
+static bool site_occurs(const struct suspect *s, struct find *known, const struct plan_entry *pinned)
+{
+	static const char *const dropped[] = {"when|since", "on|peer|node"};
+	struct plan plan;
+
+	plan_copy_scope(&plan, trial_applied(s->t));
+	plan_append_copy(&plan, pinned);
+	for (size_t i = 0; i < ARRAY_LEN(dropped) && !known->site_seen; i++) {
+		struct run_result res;
+		struct plan applied;
+
+		fault_spec_drop(&plan.v[0].spec, dropped[i]);
+		triage_probe(s->tr, (struct probe_request){.dir = s->t->dir, .plan = &plan}, &res);
+		plan_from_result(&applied, &res.plan);
+		plan_each(entry, &applied)
+			known->site_seen |= entry->outcome.fired || entry->outcome.seen;
+		plan_clear(&applied);
+		run_result_clear(&res);
+	}
+	plan_clear(&plan);
+	return known->site_seen;
+}
+
+/* Whether the symptom goes if the crash comes on the other side of its syscall. */
+static bool is_at_edge(const struct suspect *s, const struct plan *of, const struct plan_entry *crash)
+{
+	struct fault_spec *moved;
+	struct plan plan;
+	bool goes;
+
+	plan_copy(&plan, of);
+	moved = &plan.v[crash - of->v].spec;
+	moved->has_order = true;
+	moved->after = !moved->after;
+	goes = repeat_with(s, &plan, NULL) == SYMPTOM_GOES;
+	plan_clear(&plan);
+	return goes;
+}
+
+/*
+ * A crash shows a bug anywhere within a window, which may span several files. But only one syscall opens that window
+ * and one closes it, so two that open one, or two that close one, belong to different bugs.
+ */
+static bool is_elsewhere(const struct suspect *s, struct find *known)
+{
+	const struct plan *applied = trial_applied(s->t);
+	const struct plan_entry *pinned = sites_missed(&known->record.plan, applied);
+	const struct plan_entry *crash = pinned ? sites_other_crash_point(pinned, applied) : NULL;
+
+	return (pinned && !site_occurs(s, known, pinned)) ||
+	       (crash && is_at_edge(s, applied, crash) && is_at_edge(s, &known->record.plan, pinned));
+}
+
+bool triage_accepts(const struct suspect *s, struct find *known)
+{
+	const unsigned needed = find_needed_faults(known);
+	const unsigned foreign = find_foreign_faults(known, ingredients_of_run(s->t));
+	const bool other_site = needs_other_site(s, &known->record.plan) && !has_pinned_message(s, known);
+
+	/* One of several faults may only set the timing of the others, which shrinking can show. */
+	if ((other_site && plan_count_faults(trial_applied(s->t), INT64_MAX) == 1) || is_elsewhere(s, known)) {
+		known->refused = s->t->index + 1;
+		return false;
+	}
+	if (other_site || (foreign && triage_repeat_without(s, foreign, HARM_NONE) != SYMPTOM_STAYS))
+		return false;
+	return !needed || triage_repeat_without(s, foreign | needed, HARM_NONE) == SYMPTOM_GOES;
+}

@@ -1,0 +1,524 @@
+/*
+ * Failed runs are grouped by symptom, and each symptom of a run must go to a find. A run fits a find if it can have
+ * failed for that find's cause: for example, it has one of the find's families of faults, and ran without the find's
+ * remedy. If a find of the symptom fits, and no remedy or pin needs a test, triage_add() assigns the run at once.
+ * Otherwise it queues the run for examine_symptom(), which takes the first of these steps that succeeds:
+ * 1. Shrink the run if it could improve on the finds of its symptom. It could if it fails with milder faults, if it is
+ *    likely while they are not, or if a find still has a long chain of faults and the run's chain is no longer.
+ * 2. Give it to a pin of -known that accepts the faults that it needs.
+ * 3. Give it to a find whose shrunk run fails this test too, or whose remedy removes the failure.
+ * 4. If enough runs of the symptom have been shrunk, or time is up, give it to one of that symptom's finds
+ *    unshrunk. This step never chooses a known or tolerated find.
+ * 5. Shrink it. It then joins a find with the same cause, or becomes a new one.
+ */
+#include "search/triage/triage.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "base/remove_tree.h"
+#include "run/config/json_text.h"
+#include "engine/pack/folder.h"
+#include "run/config/plan/message_log.h"
+#include "run/observed.h"
+#include "run/result.h"
+#include "search/clock/clock.h"
+#include "search/hunt/dates/dates.h"
+#include "search/triage/likely/triage_likely.h"
+#include "search/hunt/recipe.h"
+#include "search/triage/fit.h"
+#include "search/triage/known.h"
+#include "search/triage/lasting.h"
+#include "search/triage/runs.h"
+#include "search/triage/same_run.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* One failed run while it is examined. */
+struct exam {
+	struct triage *tr;
+	struct trial *t;
+	bool may_shrink;
+	bool seeks_simpler; /* than a find that it fits */
+	bool gave_up;       /* triage_has_given_up() */
+	bool dir_in_use;    /* a find has the run's directory, so it must stay as it is */
+};
+
+/* The groups may move during any run, but not what their failures point to. */
+static const struct failure *failure_of_group(const struct triage *tr, size_t group)
+{
+	return &tr->finds.groups.v[group].failure;
+}
+
+/* ---- runs ---- */
+
+/*
+ * Whether the run still has the symptom if lose= replaces the random choices of its power losses. On ext4 it has no
+ * remedies, so any failure counts: an earlier find may hide the symptom.
+ */
+static bool fails_with_same_losses(const struct exam *x, size_t group, bool on_ext4)
+{
+	struct run_result res;
+	bool fails;
+
+	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .disks = &x->t->res.disks, .on_ext4 = on_ext4},
+		     &res);
+	fails = outcome_of(&res) == OUTCOME_FAILED &&
+		(on_ext4 || failure_shown_by(failure_of_group(x->tr, group), &res));
+	run_result_clear(&res);
+	return fails;
+}
+
+/*
+ * For a find that has this symptom already, it is enough that the run goes on to another failure. `disks` is as in
+ * struct probe_request.
+ */
+static bool remedy_helps(const struct exam *x, const struct find *find, size_t group, const struct buf *disks)
+{
+	struct run_result res;
+	bool helps;
+
+	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .disks = disks},
+		     &res);
+	helps = outcome_of(&res) == OUTCOME_PASSED ||
+		(find_has_group(find, group) && outcome_of(&res) == OUTCOME_FAILED &&
+		 !failure_shown_by(failure_of_group(x->tr, group), &res));
+	run_result_clear(&res);
+	return helps;
+}
+
+/* ---- the outcome ---- */
+
+/* Gives the group to the known finds that have its symptom. */
+static void match_pins(struct triage *tr, const struct trial *t, size_t group)
+{
+	struct failure own = failure_of(&t->res, failure_key(failure_of_group(tr, group)));
+
+	for (size_t i = 0; i < tr->finds.n && tr->finds.v[i]->pin; i++)
+		if (verdict_status(t->res.cls) == STATUS_FAIL && find_pins(tr->finds.v[i], &own))
+			find_add_group(tr->finds.v[i], group);
+	failure_clear(&own);
+}
+
+static json_t *acceptance_json(const struct find *find)
+{
+	if (find->pin)
+		return json_pack("{s:o}", "known", json_bytes(find->pin, strlen(find->pin)));
+	if (find->gave_up)
+		return json_pack("{s:b}", "tolerated_giving_up", true);
+	if (clock_blames_expiry(&find->record.causes))
+		return json_pack("{s:b}", "tolerated_expiry", true);
+	return json_pack("{s:I}", "tolerated_stall_ns", (json_int_t)find->stall_ns);
+}
+
+/* A trial is known only if all its symptoms are. Its command is that of a find that fails the hunt, if it has one. */
+static void attribute(struct triage *tr, struct trial *t, struct find *find, size_t group)
+{
+	if (!find->count && find->pin) {
+		failure_assign(&find->record.failure, failure_of_group(tr, group));
+		find->index = t->index;
+	}
+	if (!find->record.dir && t->dir)
+		find_set_dir(find, t->dir);
+	if (find->examined_run != t->run)
+		find_count(find, t->run);
+	if (t->kept)
+		find->examined_run = t->run;
+	if (avoidance_is_empty(&find->avoidance))
+		find->avoided_after = tr->started;
+	find_learn(find, trial_applied(t));
+	avoidance_merge(&tr->avoidance, &find->avoidance);
+	if (!find_is_accepted(find) || t->known) {
+		buf_reset(&t->command);
+		buf_add(&t->command, find->record.command.data, find->record.command.len);
+	}
+	t->known &= find_is_accepted(find);
+	t->out_of_retries = t->known && find->gave_up;
+	json_decref(t->members);
+	t->members = t->known ? acceptance_json(find) : NULL;
+}
+
+static bool is_in(const struct triage *tr, const struct trial *t, size_t group)
+{
+	return failure_shown_by(failure_of_group(tr, group), &t->res);
+}
+
+static bool is_pending(const struct triage *tr, size_t group)
+{
+	for (size_t i = 0; i < tr->nqueued; i++)
+		if (is_in(tr, tr->queue[i], group))
+			return true;
+	return tr->examined && is_in(tr, tr->examined, group);
+}
+
+bool triage_defers(const struct triage *tr, const struct trial *t)
+{
+	if (!outcome_is_bad(&t->res) || t->res.matched_output || (!tr->examined && !tr->nqueued))
+		return false;
+	for (size_t g = 0; g < tr->finds.groups.n; g++)
+		if (is_in(tr, t, g) && is_pending(tr, g))
+			return groups_cover(&tr->finds.groups, &t->res);
+	return false;
+}
+
+/* Only the first failure is sure to be shrunk, because it can join no find. */
+bool triage_would_shrink(const struct triage *tr, const struct trial *t)
+{
+	struct failures all = failures_of(&t->res);
+	const bool has_one_symptom = all.n == 1;
+
+	failures_clear(&all);
+	return has_one_symptom && !tr->finds.n && !tr->finds.groups.n && !t->control && !t->res.matched_output &&
+	       !tr->o->run.max_failures && triage_may_shrink(tr, t) && !triage_may_tolerate(tr, t);
+}
+
+bool triage_add(struct triage *tr, struct trial *t, const char *dir)
+{
+	struct groups *groups = &tr->finds.groups;
+	const size_t before = groups->n;
+	bool has_new_find = false, needs_dir = false;
+
+	groups_add(groups, t->run, &t->res);
+	tr->samples = xrealloc(tr->samples, groups->n * sizeof *tr->samples);
+	memset(tr->samples + before, 0, (groups->n - before) * sizeof *tr->samples);
+	for (size_t g = 0; g < groups->n; g++) {
+		const struct find *find;
+
+		if (!is_in(tr, t, g))
+			continue;
+		match_pins(tr, t, g);
+		find = triage_hiding_find(tr, t, g) || triage_longer_find(tr, t, g) || triage_run_is_likelier(tr, t, g)
+			       ? NULL
+			       : triage_obvious_find(tr, t, g);
+		t->kept |= !find;
+		needs_dir |= !find || !find->record.dir;
+		has_new_find |= !finds_of_group(&tr->finds, g) && !triage_may_tolerate(tr, t);
+	}
+	if (needs_dir)
+		t->dir = xstrdup(dir);
+	/* A new symptom is reported at once. Otherwise the verdict and the directory depend on what comes out. */
+	t->postponed = t->kept && (!has_new_find || t->is_unconfirmed);
+	t->known = !has_new_find;
+	if (has_new_find)
+		folder_replay_command(&t->command, dir);
+	for (size_t g = 0; !t->kept && g < groups->n; g++)
+		if (is_in(tr, t, g))
+			attribute(tr, t, triage_obvious_find(tr, t, g), g);
+	if (t->kept)
+		ARRAY_APPEND(tr->queue, tr->nqueued, t);
+	return groups->n > before;
+}
+
+/* ---- what takes runs ---- */
+
+/*
+ * A remedy changes the timing of a run and its random choices, so a run can pass with it by luck. That is likely for a
+ * failure that needs a switch. Such a run is shrunk before its symptom joins another find.
+ */
+static bool may_join_unshrunk(const struct exam *x, const struct find *find)
+{
+	return x->may_shrink && !find->pin && find_proved_cause(find) &&
+	       !((find->ingredients | ingredients_of_run(x->t)) & INGREDIENT_SWITCH);
+}
+
+/*
+ * A sync changes the choices of a random power loss, so the remedy is tried against the losses that the run had. Where
+ * lose= cannot describe them, a pass is weak evidence, which suffices only for a symptom that the find has.
+ */
+static bool has_cause_of(const struct exam *x, const struct find *find, size_t group)
+{
+	const bool same_symptom = find_has_group(find, group);
+
+	if (!remedy_helps(x, find, group, &x->t->res.disks))
+		return false;
+	if (!x->t->res.disks.len)
+		return true;
+	if (!fails_with_same_losses(x, group, false))
+		return same_symptom && remedy_helps(x, find, group, NULL);
+	if (same_symptom)
+		return true;
+	/* One rule can remove several bugs, and readers skip a find that needs posix. */
+	if (causes_need_posix(&find->record.causes) && fails_with_same_losses(x, group, true))
+		return false;
+	return triage_passes(
+		x->tr, (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .all_lost = true});
+}
+
+/* A few runs for each remedy are cheaper than shrinking. Those of the finds with the same symptom go first. */
+static struct find *find_by_remedy(const struct exam *x, size_t group)
+{
+	const struct finds *f = &x->tr->finds;
+
+	for (int same_symptom = 1; x->t->dir && same_symptom >= 0; same_symptom--)
+		for (size_t i = 0; i < f->n; i++) {
+			struct find *find = f->v[i];
+
+			if (find_has_group(find, group) != same_symptom || !find->avoidance.remedy ||
+			    !triage_fits(x->t, find))
+				continue;
+			if (!same_symptom && !may_join_unshrunk(x, find))
+				continue;
+			if (!has_cause_of(x, find, group))
+				continue;
+			if (!same_symptom)
+				find_add_also(find, f->groups.v[group].failure.text);
+			find_add_group(find, group);
+			return find;
+		}
+	return NULL;
+}
+
+static struct find *find_by_needs(const struct exam *x, size_t group)
+{
+	const struct failure failure = *failure_of_group(x->tr, group);
+	const struct suspect suspect = {x->tr, x->t, &failure};
+	const struct finds *f = &x->tr->finds;
+
+	for (size_t i = 0; x->t->dir && i < f->n && f->v[i]->pin; i++) {
+		struct find *find = f->v[i];
+
+		if (find_has_group(find, group) && !find->avoidance.remedy && triage_fits(x->t, find) &&
+		    triage_accepts(&suspect, find))
+			return find;
+	}
+	return NULL;
+}
+
+/* Shrinking may have ended before it tried a stall as short as -max-stall, so one run does. */
+static bool tolerate(const struct exam *x, struct find *find)
+{
+	const int64_t limit_ns = x->tr->o->max_stall_ns;
+	struct run_result res;
+	bool fails;
+
+	if (recipe_has_date(x->t->user))
+		return clock_blames_expiry(&find->record.causes);
+	if (!triage_may_tolerate(x->tr, x->t) || find->stall_ns <= limit_ns)
+		return false;
+	if (!limit_ns || !x->t->dir)
+		return true;
+	triage_probe(x->tr, (struct probe_request){.dir = find->record.dir, .stall_ns = limit_ns}, &res);
+	fails = verdict_status(res.cls) == STATUS_FAIL;
+	run_result_clear(&res);
+	if (fails) {
+		find->stall_ns = limit_ns;
+		find_say(&find->record.notes, "also fails with a stall as short as -max-stall");
+	}
+	return !fails && !(x->tr->en->tally.signal && triage_is_reported(x->tr, find)); /* that run was not made */
+}
+
+/* It takes a run to tell, which is made only if shrinking could take much of the time that other finds need. */
+static bool seems_to_need_posix(const struct exam *x, size_t group)
+{
+	const struct triage *tr = x->tr;
+
+	return x->t->cfg.disk == DISK_POSIX && x->t->res.disks.len && tr->o->run.for_s && triage_search_goes_on(tr) &&
+	       (uint64_t)(triage_left_ms(tr) / 2 / MAX(tr->usual_ms, 1)) < tr->o->shrink_runs &&
+	       !fails_with_same_losses(x, group, true);
+}
+
+static struct explaining urgency(const struct exam *x, size_t group)
+{
+	const struct find *earlier = finds_of_group(&x->tr->finds, group);
+
+	return (struct explaining){.is_first = !earlier || find_is_accepted(earlier),
+				   .needs_posix = !earlier && seems_to_need_posix(x, group),
+				   .may_overrun = (earlier && earlier->pin) || triage_may_tolerate(x->tr, x->t)};
+}
+
+/* The finds of one run each need a directory. The one that is examined last gets the run's own, if that is free. */
+static struct find *find_by_shrinking(struct exam *x, size_t group, size_t position)
+{
+	struct triage *tr = x->tr;
+	/* A group has the words of its first run, in which another assertion of the test may have failed. */
+	struct failure own = failure_of(&x->t->res, failure_key(failure_of_group(tr, group)));
+	struct find *fresh = find_new(&own, x->t, x->t->dir ? x->t->dir : "the run directory");
+	struct find *alike;
+
+	failure_clear(&own);
+	find_add_group(fresh, group);
+	triage_note_setup(tr, fresh, x->t->res.setup);
+	fresh->stall_ns = recipe_stall_ns(x->t->user);
+	x->t->is_unconfirmed &= !tr->en->tally.signal; /* as in triage_shrink() */
+	fresh->gave_up = x->gave_up;
+	if (x->may_shrink && x->t->dir && !x->gave_up && !tr->en->tally.signal && !triage_skips_margin(tr, fresh)) {
+		char *to =
+			position || x->dir_in_use ? xasprintf("%s.%zu", x->t->dir, position + 1) : xstrdup(x->t->dir);
+
+		tr->samples[group] += !x->seeks_simpler;
+		triage_shrink(tr, fresh, group, to, urgency(x, group));
+		free(to);
+	}
+	if (x->t->is_unconfirmed) {
+		find_free(fresh);
+		return NULL;
+	}
+	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
+	find_suggest_dependency(fresh, &tr->stock);
+	fresh->tolerated = fresh->gave_up || tolerate(x, fresh);
+	triage_note_options(tr, fresh);
+	if (!fresh->tolerated && (!fresh->record.shrunk || clock_blames_date(&fresh->record.causes)))
+		recipe_describe_date(x->t->user, &fresh->record.notes);
+	triage_rate(tr, fresh);
+	fresh->avoided_after = tr->started;
+	for (size_t i = 0; i < tr->finds.n; i++)
+		if (find_needs_other_values(tr->finds.v[i], &x->t->cfg))
+			tr->finds.v[i]->lacked_values = x->t->index + 1;
+	alike = finds_alike(&tr->finds, fresh);
+	if (!alike || triage_find_is_likelier(tr, fresh, alike))
+		return finds_append(&tr->finds, fresh);
+	if (avoidance_is_empty(&alike->avoidance))
+		alike->avoided_after = tr->started;
+	if (fresh->record.shrunk &&
+	    !((x->seeks_simpler || find_needs_more_values(alike, fresh)) && find_take_if_simpler(alike, fresh)) &&
+	    strcmp(fresh->record.dir, x->t->dir) != 0)
+		remove_tree_at(AT_FDCWD, fresh->record.dir);
+	find_absorb(alike, fresh);
+	return alike;
+}
+
+/* Where no remedy helps and no more runs may be shrunk, the run goes to a find that has its symptom. */
+static struct find *find_by_default(const struct exam *x, size_t group)
+{
+	const struct finds *f = &x->tr->finds;
+	struct find *chosen = NULL;
+
+	if (x->may_shrink && triage_wants_sample(x->tr, group))
+		return NULL;
+	for (size_t i = 0; i < f->n; i++) {
+		struct find *find = f->v[i];
+
+		if (find_has_group(find, group) && !find_is_accepted(find) &&
+		    (!chosen || (!triage_fits(x->t, chosen) && triage_fits(x->t, find))))
+			chosen = find;
+	}
+	return chosen;
+}
+
+/* Whether the run has a milder cause than every find of its symptom. */
+static bool has_milder_cause(const struct exam *x, size_t group)
+{
+	const struct failure failure = *failure_of_group(x->tr, group);
+	const struct suspect suspect = {x->tr, x->t, &failure};
+	struct find *find = x->may_shrink && x->t->dir ? triage_hiding_find(x->tr, x->t, group) : NULL;
+
+	if (!find)
+		return triage_harsher_find(&x->tr->finds, group, harm_of_plan(trial_applied(x->t))) != NULL;
+	find->milder_probes++;
+	return triage_repeat_without(&suspect, 0, find->harm) == SYMPTOM_STAYS;
+}
+
+static void examine_symptom(struct exam *x, size_t group, size_t position)
+{
+	const struct failure failure = *failure_of_group(x->tr, group);
+	struct find *find = x->may_shrink && x->t->dir ? triage_longer_find(x->tr, x->t, group) : NULL;
+
+	x->gave_up = triage_has_given_up(x->tr, x->t, &failure);
+	x->seeks_simpler = find != NULL;
+	if (find)
+		find->simpler_tries++;
+	find = find || x->gave_up || triage_run_is_likelier(x->tr, x->t, group) || has_milder_cause(x, group)
+		       ? find_by_shrinking(x, group, position)
+		       : triage_obvious_find(x->tr, x->t, group);
+	if (!find)
+		find = find_by_needs(x, group);
+	if (!find)
+		find = triage_join_same_run(x->tr, x->t, group);
+	if (!find)
+		find = find_by_remedy(x, group);
+	if (!find)
+		find = find_by_default(x, group);
+	if (!find)
+		find = find_by_shrinking(x, group, position);
+	if (!find)
+		return;
+	attribute(x->tr, x->t, find, group);
+	x->dir_in_use |= x->t->dir && find->record.dir && !strcmp(find->record.dir, x->t->dir);
+}
+
+static void examine(struct triage *tr, struct trial *t)
+{
+	const size_t groups = tr->finds.groups.n;
+	struct exam x = {.tr = tr,
+			 .t = t,
+			 .may_shrink = !tr->search_ended && triage_may_shrink(tr, t),
+			 .dir_in_use = t->res.matched_output || triage_first_shows_reported(tr, t)};
+
+	for (size_t g = 0; g < groups; g++)
+		tr->further_symptoms += is_in(tr, t, g);
+	for (size_t g = 0; g < groups; g++)
+		if (is_in(tr, t, g))
+			examine_symptom(&x, g, --tr->further_symptoms);
+	if (t->postponed && t->dir && !x.dir_in_use && (!tr->o->run.keep || t->is_unconfirmed)) {
+		remove_tree_at(AT_FDCWD, t->dir);
+		free(t->dir);
+		t->dir = NULL;
+	}
+}
+
+/* The first run with a new symptom, or else the first. */
+static struct trial *dequeue(struct triage *tr)
+{
+	size_t at = 0;
+	struct trial *t;
+
+	for (size_t i = tr->nqueued; i--;)
+		if (!tr->queue[i]->postponed || tr->queue[i]->is_unconfirmed)
+			at = i;
+	t = tr->queue[at];
+	memmove(&tr->queue[at], &tr->queue[at + 1], (--tr->nqueued - at) * sizeof(struct trial *));
+	return t;
+}
+
+struct trial *triage_examine(struct triage *tr)
+{
+	struct trial *t = tr->nqueued ? dequeue(tr) : NULL;
+
+	tr->examined = t;
+	if (t)
+		examine(tr, t);
+	tr->examined = NULL;
+	return t;
+}
+
+/* ---- the whole ---- */
+
+int triage_open(struct triage *tr, struct err *e)
+{
+	if (tr->o->known && finds_read_known(&tr->finds, tr->o->known, tr->o->run.cfg.test, e) < 0)
+		return err_wrap(e, "-known");
+	for (size_t i = 0; i < tr->finds.n; i++)
+		if (!find_needs_other_values(tr->finds.v[i], &tr->o->run.cfg)) /* otherwise not before it is seen */
+			avoidance_merge(&tr->avoidance, &tr->finds.v[i]->avoidance);
+	return 0;
+}
+
+/* A server whose history is checked is under test, wherever it is installed. */
+void triage_take_profile(struct triage *tr, const struct run_result *res)
+{
+	struct observed seen;
+
+	tr->declares_setup = res->setup != SETUP_OPEN;
+	observed_view(&res->observed, &seen);
+	for (const struct sent_message *m = NULL; (m = message_log_next(&seen.messages, m));)
+		tr->has_other_clients |= m->place.from && m->place.to;
+	for (size_t i = 1; !res->ops.ok && i < seen.run.nnodes; i++)
+		if (seen.node[i].is_stock && !seen.node[i].is_dependency)
+			strvec_add(&tr->stock, seen.node[i].name);
+}
+
+void triage_count_avoided(struct triage *tr, const struct trial *t)
+{
+	for (size_t i = 0; i < tr->finds.n; i++)
+		tr->finds.v[i]->avoided_runs += triage_has_avoided(t, tr->finds.v[i]);
+}
+
+void triage_clear(struct triage *tr)
+{
+	finds_clear(&tr->finds);
+	avoidance_clear(&tr->avoidance);
+	strvec_clear(&tr->stock);
+	free(tr->samples);
+	free(tr->queue);
+}

@@ -1,0 +1,130 @@
+/*
+ * The kinds of workloads: which requests each generates, which answers it accepts, and what its final phase expects.
+ *
+ * A request is the JSON object that a client gets, without "msg_id". A result is the checked value of its answer.
+ * Functions that return JSON return a new reference.
+ */
+#ifndef WORKLOAD_KIND_H
+#define WORKLOAD_KIND_H
+
+#include "base/buf.h"
+#include "base/rng.h"
+#include "workload/ledger.h"
+#include "workload/overwrites.h"
+#include "workload/spec.h"
+
+#include <jansson.h>
+
+enum op_outcome { OUTCOME_OK, OUTCOME_FAILED, OUTCOME_UNKNOWN };
+
+enum workload_model_flags {
+	MODEL_LINEARIZABLE = 1 << 0, /* in real-time order; the other models may allow stale reads */
+	MODEL_CAS = 1 << 1,
+	MODEL_STRINGS = 1 << 2,     /* the history has numbers as strings, and "" for no value */
+	MODEL_PUT_GET = 1 << 3,     /* the history calls writes and reads so */
+	MODEL_FINAL_READS = 1 << 4, /* the history has reads only after all targets have caught up */
+};
+
+struct workload_model {
+	const char *name;
+	unsigned flags;
+	const char *checked_as; /* the checker's model; NULL: it has the same name */
+};
+
+struct key_state {
+	int64_t key;                      /* list-append replaces a key whose list has become long */
+	int64_t appends;                  /* to that key */
+	int64_t seen;                     /* the value or balance that was last written or read */
+	bool was_written, may_be_deleted; /* in kv */
+};
+
+struct generator {
+	struct rng rng;
+	int64_t keys;
+	struct key_state *key;
+	int64_t unused_key; /* the lowest one; the final phase writes to it */
+	int64_t last_value; /* values are unique, from 1 */
+	int64_t write_percent;
+	bool with_cas;
+	json_t *acknowledged; /* an object with a member for each write that the final reads must show */
+	json_t *delivered;    /* the same for each element that a dequeue returned */
+	int64_t unknown_dequeues, adds_sent;
+	struct overwrites overwrites;
+	struct ledger ledger;
+	bool renames_accounts; /* the last read of a bank had names that the ledger does not know */
+};
+
+struct workload_kind {
+	const char *name;
+	const struct workload_model *models; /* the default comes first, and one without a name last */
+	unsigned keys, fewest_keys;          /* the default number, and the least; 0: it has no keys */
+	unsigned shell_ops;                  /* a bit for each enum shell_op */
+	bool has_transactions;
+	bool has_texts;   /* its values are those of kv_value.h, not numbers */
+	bool reads_words; /* a shell command prints a read's result as several words */
+	int64_t balance;  /* of each key at the start; the checker gets the total */
+
+	/* Set-up: a request that one target must accept (may be NULL), and one that every target must answer. */
+	json_t *(*prepare)(struct generator *g);
+	json_t *(*probe)(struct generator *g);
+	/* Whether the probe's result shows that the target is ready. NULL: any result does. */
+	bool (*is_ready)(const struct generator *g, const json_t *result);
+
+	json_t *(*generate)(struct generator *g);
+	/* The result of a request whose answer has this value, which may be NULL. Returns NULL if it is malformed. */
+	json_t *(*result)(const json_t *request, const json_t *value);
+	/* Notes a completed request. `result` is NULL unless the outcome is ok. May be NULL. */
+	void (*completed)(struct generator *g, const json_t *request, enum op_outcome outcome, const json_t *result);
+
+	/* The final phase: a write that one target must accept, and then the reads of everything through each. */
+	json_t *(*final_write)(struct generator *g);
+	/* The next read, given the array of the target's results so far. NULL: there is no more to read. */
+	json_t *(*final_read)(struct generator *g, const json_t *results);
+	/* The key of the final read with this index. NULL: those reads have no single key. */
+	int64_t (*final_key)(const struct generator *g, size_t index);
+	/* Whether these results lack an acknowledged write. If so, it appends that to `what`. May be NULL. */
+	bool (*lacks)(const struct generator *g, const json_t *results, struct buf *what);
+	/* With MODEL_FINAL_READS: a number in a read's result that the writes so far cannot explain, or NULL. */
+	const json_t *(*invented)(const struct generator *g, const json_t *result);
+	bool reads_differ; /* the targets' final results need not be equal */
+
+	/* For kinds in which a write hides earlier ones; otherwise NULL. The first is called like completed(). */
+	void (*track)(struct generator *g, int64_t process, const json_t *request, enum op_outcome outcome,
+		      const json_t *result);
+	/* Appends a sentence to `what` if these results, on which all targets agree, show that a write is lost. */
+	void (*find_loss)(const struct generator *g, const json_t *results, struct buf *what);
+};
+
+/* Ends with NULL. */
+extern const struct workload_kind *const workload_kinds[];
+extern const struct workload_kind kind_register, kind_set, kind_counter, kind_queue, kind_ids;
+extern const struct workload_kind kind_list_append, kind_rw_register, kind_bank, kind_kv;
+
+/* These return NULL for an unknown name. A model without a name is the default. */
+const struct workload_kind *workload_kind_find(const char *name);
+const struct workload_model *workload_model_find(const struct workload_kind *kind, const char *name);
+
+void generator_init(struct generator *g, uint64_t seed, int64_t keys);
+void generator_clear(struct generator *g);
+
+/* ---- for the kinds ---- */
+
+/* Chooses at random whether the next operation, or step of a transaction, is a read. */
+bool chooses_read(struct generator *g);
+bool request_is(const json_t *request, const char *type);
+/* A whole number, which may also be given as a string of digits. NULL: the value is none. */
+json_t *result_number(const json_t *value);
+/* The same, but null and no value give null. */
+json_t *result_number_or_null(const json_t *value);
+/* An array of such numbers. Null and no value give an empty one. */
+json_t *result_numbers(const json_t *value);
+
+/* A set of writes is a JSON object whose names are made here. A write without a key has NO_KEY. */
+enum { NO_KEY = -1 };
+void writes_add(json_t *writes, int64_t key, int64_t value);
+void writes_remove(json_t *writes, int64_t key, int64_t value);
+bool writes_have(const json_t *writes, int64_t key, int64_t value);
+/* Whether `shown` lacks one of `writes`. If so, it appends the first to `what`. */
+bool writes_lack(const json_t *writes, const json_t *shown, struct buf *what);
+
+#endif

@@ -1,0 +1,134 @@
+/* The workload kv: registers that can be deleted, with the values of kv_value.h. A result is the number of a write. */
+#include "workload/kind.h"
+
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "workload/kv_value.h"
+
+#include <inttypes.h>
+
+/* Requests overlap on the hot keys. The others keep a value or a tombstone until the store has compacted it. */
+enum { KEYS = 32, HOT_KEYS = 3, DELETE_ONE_IN = 3 };
+
+static json_t *key_request(const char *type, int64_t key)
+{
+	return json_pack("{sssI}", "type", type, "key", (json_int_t)key);
+}
+
+static json_t *write_request(struct generator *g, int64_t key)
+{
+	static const int64_t longest[] = {8, 40, 40, 200, 200, 1000, 5000, KV_FILLER_MAX};
+	const int64_t most = longest[rng_below(&g->rng, ARRAY_LEN(longest))];
+	const struct kv_label label = {key, ++g->last_value, rng_range(&g->rng, most / 5, most)};
+	json_t *request = key_request("write", key);
+
+	g->key[key].was_written = true;
+	json_object_set_new(request, "value", kv_value_new(label));
+	return request;
+}
+
+static json_t *probe(struct generator *g)
+{
+	return key_request("read", 0);
+}
+
+static json_t *generate(struct generator *g)
+{
+	const int64_t among = rng_below(&g->rng, 2) ? g->keys : MIN(g->keys, (int64_t)HOT_KEYS);
+	const int64_t key = (int64_t)rng_below(&g->rng, (uint64_t)among);
+
+	if (chooses_read(g))
+		return key_request("read", key);
+	if (!rng_below(&g->rng, DELETE_ONE_IN) && g->key[key].was_written)
+		return key_request("delete", key);
+	return write_request(g, key);
+}
+
+static json_t *result_of(const json_t *request, const json_t *value)
+{
+	if (!request_is(request, "read") || !value || json_is_null(value))
+		return json_null();
+	if (kv_value_damage(value, json_number_at(request, "key")).heading)
+		return NULL;
+	return json_integer(kv_value_label(value).write);
+}
+
+static void track(struct generator *g, int64_t process, const json_t *request, enum op_outcome outcome,
+		  const json_t *result)
+{
+	const int64_t key = json_number_at(request, "key");
+	const bool deletes = request_is(request, "delete");
+
+	g->key[key].may_be_deleted |= deletes && outcome != OUTCOME_FAILED;
+	if (outcome != OUTCOME_OK)
+		return;
+	if (request_is(request, "read"))
+		overwrites_read(&g->overwrites, process, key, json_integer_value(result));
+	else
+		overwrites_write(&g->overwrites, process, key,
+				 deletes ? OVERWRITES_DELETE : kv_value_label(json_object_get(request, "value")).write);
+}
+
+/* ---- the final phase ---- */
+
+static json_t *final_write(struct generator *g)
+{
+	return write_request(g, g->unused_key);
+}
+
+static int64_t final_key(const struct generator *g, size_t index)
+{
+	for (int64_t key = 0; key <= g->unused_key; key++)
+		if (g->key[key].was_written && !index--)
+			return key;
+	return NO_KEY;
+}
+
+static json_t *final_read(struct generator *g, const json_t *results)
+{
+	const int64_t key = final_key(g, json_array_size(results));
+
+	return key == NO_KEY ? NULL : key_request("read", key);
+}
+
+static bool lacks(const struct generator *g, const json_t *results, struct buf *what)
+{
+	if (!json_is_null(json_array_get(results, json_array_size(results) - 1)))
+		return false;
+	buf_addf(what, "the acknowledged write of key %" PRId64, g->unused_key);
+	return true;
+}
+
+static void find_loss(const struct generator *g, const json_t *results, struct buf *what)
+{
+	for (size_t i = 0; i < json_array_size(results); i++) {
+		const int64_t key = final_key(g, i), write = json_integer_value(json_array_get(results, i));
+
+		if ((write || !g->key[key].may_be_deleted) && overwrites_find(&g->overwrites, key, write, what))
+			return;
+	}
+}
+
+static const struct workload_model models[] = {
+	{.name = "register", .flags = MODEL_LINEARIZABLE},
+	{.name = "kv", .flags = MODEL_LINEARIZABLE | MODEL_STRINGS | MODEL_PUT_GET},
+	{0},
+};
+
+const struct workload_kind kind_kv = {
+	.name = "kv",
+	.models = models,
+	.keys = KEYS,
+	.fewest_keys = 1,
+	.shell_ops = 1U << SHELL_READ | 1U << SHELL_WRITE | 1U << SHELL_DELETE,
+	.has_texts = true,
+	.probe = probe,
+	.generate = generate,
+	.result = result_of,
+	.final_write = final_write,
+	.final_read = final_read,
+	.final_key = final_key,
+	.lacks = lacks,
+	.track = track,
+	.find_loss = find_loss,
+};

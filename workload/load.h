@@ -1,0 +1,20 @@
+/* The load of a workload. Private to workload.c. */
+#ifndef RUN_WORKLOAD_LOAD_H
+#define RUN_WORKLOAD_LOAD_H
+
+#include "workload/state.h"
+
+/* With a smaller budget the clients stop earlier, but the faults last as long. */
+void begin_load(struct workload *w);
+void after_load_request(struct workload *w, struct client *client, const json_t *request, enum op_outcome outcome);
+/* A type of request that the load has tried, and always in vain; or NULL. A shortened load has too few tries. */
+const char *failing_type(const struct workload *w);
+bool lacks_reads_or_writes(const struct workload *w);
+/* Applies an other-load fault, if one has fired. */
+void change_load(struct workload *w);
+/* Applies a longer-load fault. Returns whether the load goes on. */
+bool lengthen_load(struct workload *w);
+/* A long fault may have covered nearly all of the load. Another second of it costs less than an inconclusive run. */
+bool extend_load(struct workload *w);
+
+#endif

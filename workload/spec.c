@@ -1,0 +1,153 @@
+#include "workload/spec.h"
+
+#include "base/buf.h"
+#include "base/mem.h"
+#include "checker/txn/txn.h"
+#include "vclock/clock.h"
+#include "workload/kind.h"
+#include "workload/wire/target.h"
+#include "workload/wire/wire.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static const char *const shell_op_names[SHELL_OPS] = {"read",    "write",   "cas",      "add",
+						      "enqueue", "dequeue", "generate", "delete"};
+
+enum shell_op shell_op_find(const char *type)
+{
+	for (enum shell_op op = 0; op < SHELL_OPS; op++)
+		if (!strcmp(shell_op_names[op], type))
+			return op;
+	BUG("no shell command can perform '%s'", type);
+}
+
+static unsigned count_targets(const struct workload_spec *spec)
+{
+	unsigned n = 1;
+
+	for (const char *at = spec->targets; at && *at; at++)
+		n += *at == ',';
+	return n;
+}
+
+void workload_split_targets(const struct workload_spec *spec, const char *list, struct strvec *targets)
+{
+	char *copy = xstrdup(list);
+
+	if (wire_is_wanted(spec))
+		target_split(list, targets);
+	else
+		for (char *rest = copy; rest;)
+			strvec_add(targets, strsep(&rest, ","));
+	free(copy);
+}
+
+static int unknown_kind(const char *name, struct err *e)
+{
+	struct buf all = {0};
+
+	for (const struct workload_kind *const *kind = workload_kinds; *kind; kind++)
+		buf_addf(&all, "%s%s", all.len ? ", " : "", (*kind)->name);
+	if (name)
+		err_set(e, 0, "unknown workload '%s'; expected one of %s", name, all.data);
+	else
+		err_set(e, 0, "missing the workload's name; expected one of %s", all.data);
+	buf_clear(&all);
+	return -1;
+}
+
+static int check_checker(const struct workload_spec *spec, const struct workload_kind *kind, struct err *e)
+{
+	if (!workload_model_find(kind, spec->model)) {
+		struct buf all = {0};
+
+		for (const struct workload_model *model = kind->models; model->name; model++)
+			buf_addf(&all, "%s%s", all.len ? ", " : "", model->name);
+		err_set(e, 0, "the model '%s' does not fit the workload %s; expected %s", spec->model, kind->name,
+			all.data);
+		buf_clear(&all);
+		return -1;
+	}
+	if (spec->consistency && !kind->has_transactions)
+		return err_set(e, 0, "the workload %s has no consistency level; name a model instead", kind->name);
+	if (spec->consistency && level_find(spec->consistency) < 0)
+		return err_set(e, 0, "unknown consistency level '%s'; simrun check -h lists them", spec->consistency);
+	if (spec->order && strcmp(spec->order, "realtime") != 0 && strcmp(spec->order, "process") != 0)
+		return err_set(e, 0, "invalid order '%s'; expected realtime or process", spec->order);
+	if (spec->order && !(workload_model_find(kind, spec->model)->flags & MODEL_LINEARIZABLE))
+		return err_set(e, 0, "an order applies only to a model that demands linearizability; leave it out");
+	return 0;
+}
+
+static int check_commands(const struct workload_spec *spec, const struct workload_kind *kind, struct err *e)
+{
+	const unsigned optional = 1U << SHELL_CAS;
+
+	if (!spec->client && !kind->shell_ops)
+		return err_set(e, 0, "the workload %s needs URLs as targets, or a client program", kind->name);
+	for (unsigned op = 0; op < SHELL_OPS; op++) {
+		const char *name = shell_op_names[op], *command = spec->command[op];
+
+		if (command && spec->client)
+			return err_set(e, 0, "give a client program or a command for '%s', but not both", name);
+		if (command && !(kind->shell_ops >> op & 1))
+			return err_set(e, 0, "the workload %s has no operation '%s'", kind->name, name);
+		if (command && !*command)
+			return err_set(e, 0, "the command for '%s' is empty", name);
+		if (!command && !spec->client && (kind->shell_ops & ~optional) >> op & 1)
+			return err_set(e, 0,
+				       "the workload %s needs URLs as targets, a client program, or a command for '%s'",
+				       kind->name, name);
+	}
+	if (spec->command[SHELL_CAS] && !(workload_model_find(kind, spec->model)->flags & MODEL_CAS))
+		return err_set(e, 0, "the model %s has no operation 'cas'; leave out its command", spec->model);
+	return 0;
+}
+
+int workload_spec_check(const struct workload_spec *spec, struct err *e)
+{
+	const struct workload_kind *kind = spec->name ? workload_kind_find(spec->name) : NULL;
+	const char *targets = spec->targets;
+
+	if (!kind)
+		return unknown_kind(spec->name, e);
+	if (targets && (!*targets || *targets == ',' || strstr(targets, ",,") || targets[strlen(targets) - 1] == ','))
+		return err_set(e, 0, "a target is empty; expected names with commas between them");
+	if (count_targets(spec) > WORKLOAD_CLIENTS_MAX)
+		return err_set(e, 0, "too many targets; at most %d are allowed", WORKLOAD_CLIENTS_MAX);
+	if (spec->keys && !kind->keys)
+		return err_set(e, 0, "the workload %s has no keys; leave out their number", kind->name);
+	if (spec->keys && spec->keys < kind->fewest_keys)
+		return err_set(e, 0, "the workload %s needs at least %u keys", kind->name, kind->fewest_keys);
+	if (check_checker(spec, kind, e) < 0 || wire_check(spec, e) < 0)
+		return -1;
+	return wire_is_wanted(spec) ? 0 : check_commands(spec, kind, e);
+}
+
+static void default_to(int64_t *member, int64_t value)
+{
+	if (!*member)
+		*member = value;
+}
+
+void workload_spec_complete(struct workload_spec *spec)
+{
+	const struct workload_kind *kind = workload_kind_find(spec->name);
+	const struct wire_protocol *protocol = wire_protocol_of(spec);
+
+	default_to(&spec->clients, MAX(count_targets(spec), 4U));
+	default_to(&spec->keys, kind->keys);
+	default_to(&spec->rate, 20);
+	default_to(&spec->write_percent, 50);
+	default_to(&spec->for_ns, 10 * NS_PER_S);
+	default_to(&spec->timeout_ns, 2 * NS_PER_S);
+	default_to(&spec->setup_ns, 60 * NS_PER_S);
+	/* A connection that a fault has stalled may need twice the fault's length to send again. */
+	default_to(&spec->within_ns, MAX(60 * NS_PER_S, 3 * MIN(spec->for_ns, WORKLOAD_TIME_MAX)));
+	if (!spec->model)
+		spec->model = kind->models[0].name;
+	if (!spec->consistency && kind->has_transactions)
+		spec->consistency =
+			protocol && protocol->consistency ? protocol->consistency(spec) : "strict-serializable";
+}

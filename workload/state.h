@@ -1,0 +1,114 @@
+/* The state of a running workload. Private to workload.c, which has the phases, and its neighbours. */
+#ifndef WORKLOAD_STATE_H
+#define WORKLOAD_STATE_H
+
+#include "workload/children.h"
+#include "workload/protocol.h"
+#include "workload/wire/session.h"
+#include "workload/workload.h"
+
+#define UNWRITTEN_VALUE "a read returned a value that no client wrote"
+
+/* Makes one request at a time, to one target. */
+struct client {
+	struct child *child;
+	struct session *session; /* of a built-in client, which has no process; otherwise NULL */
+	unsigned denials;        /* of its last requests in set-up */
+	const char *target;
+	char *shown;     /* the target in reports, without secrets */
+	int64_t server;  /* positive if all its connections in set-up have reached this one */
+	bool had_load;   /* it has made a generated request */
+	int64_t process; /* its number in the history */
+	int64_t msg_id;
+
+	json_t *request; /* NULL: it is idle */
+	bool in_load;    /* the request is a generated one */
+	int64_t op;      /* the request's id in the history; -1: it is not recorded */
+	int64_t sent_ns, deadline_ns;
+
+	int64_t next_ns;    /* it starts no request before this time */
+	int64_t backoff_ns; /* after its last request; 0: that was answered */
+	struct buf trouble; /* why its last request was not ok; empty: it was */
+
+	/* In the phases that use every target: */
+	json_t *results;
+	bool done;
+};
+
+enum workload_phase {
+	PHASE_PREPARE,     /* set-up: one target accepts the kind's first request */
+	PHASE_PROBE,       /* set-up: every target answers */
+	PHASE_WARM_UP,     /* set-up: the other clients try once, so that a snapshot has them loaded and connected */
+	PHASE_LOAD,        /* the clients make generated requests */
+	PHASE_FINAL_WRITE, /* one target accepts a write */
+	PHASE_FINAL_READ,  /* rounds in which every target is read, until all have caught up */
+};
+
+struct workload {
+	struct workload_spec spec;
+	const struct workload_kind *kind;
+	const struct workload_model *model;
+	struct workload_host *host;
+	struct generator generator;
+	struct rng timing;
+	struct children children;
+	struct sessions sessions;
+	struct strvec targets;
+	struct strvec dropped; /* those that only an earlier -targets has, without secrets */
+	struct client *client; /* client i has target i modulo their number, and each target has a client */
+	size_t nclients;
+	int64_t now_ns;
+	bool started;
+	struct workload_outcome outcome;
+
+	enum workload_phase phase;
+	int64_t phase_end_ns;
+	int64_t load_start_ns, ops_left, min_ops;
+	bool is_shortened;          /* by the run's budget, as in a shrunk run */
+	int64_t latest_load_end_ns; /* of a load that goes on because too few operations have succeeded */
+	size_t turn;                /* the client that tries next, where one target is enough */
+	int64_t pause_ns;           /* before that try, or before the next round of reads */
+	struct buf difference;      /* why the last round of reads was not the final one */
+	bool only_writes_lack;      /* in that round all targets agreed */
+	bool caught_up;             /* in that round all targets had caught up */
+	bool is_last_round;         /* the time limit leaves room for no other after the present one */
+	int64_t round_start_ns;
+	bool saw_value;   /* a result has had more than an empty store would give */
+	int64_t count[3]; /* recorded operations, by enum op_outcome */
+	int64_t load_sent, load_ok, load_ok_writes, load_ok_reads;
+	json_t *troubles; /* for each type of request in the load: null if one was ok, or else why the last was not */
+	json_t *outage;   /* the same for types that were tried only after a fault, with no ok request since */
+	json_t *working;  /* for each type that has worked in any phase: whether its last request did */
+	char awaited[16]; /* the type of the last request that was sent */
+	struct buf invented;     /* the first such value in a read that the history may lack */
+	struct buf last_trouble; /* of any request in the load */
+};
+
+/* client.c */
+/* Takes over the request, and sends it. */
+void client_send(struct workload *w, struct client *client, json_t *request, bool recorded, int64_t timeout_ns);
+/*
+ * Returns the client's request if that has completed or timed out, with its answer. The caller owns the request and
+ * the result. The client is idle then.
+ */
+json_t *client_poll(struct workload *w, struct client *client, struct answer *answer);
+/* Kills the client's process, or closes its connections. An open request becomes unknown. */
+void client_stop(struct workload *w, struct client *client);
+
+/* targets.c */
+/* Sets `targets` and `dropped` from the spec. */
+void targets_init(struct workload *w);
+/* The caller frees it. */
+char *target_shown(const char *target);
+
+/* workload.c */
+void workload_enter(struct workload *w, enum workload_phase phase);
+/* Why its last request was not ok. */
+const char *client_trouble(const struct client *client);
+/* Doubles the pause, within its limits, and returns it. */
+int64_t longer_pause(int64_t *pause_ns);
+/* Ends the workload, unless it has ended. */
+void workload_end(struct workload *w, enum workload_end end, const char *group, const char *format, ...)
+	__attribute__((format(printf, 4, 5)));
+
+#endif
