@@ -110,9 +110,10 @@ static void write_folder(uint64_t seed, const struct spool_line *output)
 
 static void test_contents(void **state)
 {
-	write_folder(7, (struct spool_line[]){{1, "driver", "hello", 5, false}, {2, "n/1", "a | b", 5, false}, {3, "driver", "end", 3, false},
-					      {4, "..", "dots", 4, false}, {5, "driver", "without ", 8, true},
-					      {6, "driver", "end", 3, true}, {0}});
+	write_folder(7, (struct spool_line[]){{1, "driver", "hello", 5, false, false}, {2, "n/1", "a | b", 5, false, false},
+					      {3, "driver", "end", 3, false, false}, {4, "..", "dots", 4, false, false},
+					      {5, "driver", "without ", 8, true, false},
+					      {6, "driver", "end", 3, true, false}, {0}});
 	assert_string_equal(slurp(".simrun/seed-7/output/driver"), "hello\nend\nwithout end");
 	assert_string_equal(slurp(".simrun/seed-7/output/n_1"), "a | b\n");
 	assert_string_equal(slurp(".simrun/seed-7/output/_."), "dots\n");
@@ -173,8 +174,8 @@ static void test_begin(void **state)
 
 static void test_replaces(void **state)
 {
-	write_folder(7, (struct spool_line[]){{1, "old", "x", 1, false}, {0}});
-	write_folder(7, (struct spool_line[]){{1, "new", "x", 1, false}, {0}});
+	write_folder(7, (struct spool_line[]){{1, "old", "x", 1, false, false}, {0}});
+	write_folder(7, (struct spool_line[]){{1, "new", "x", 1, false, false}, {0}});
 	assert_int_equal(access(".simrun/seed-7/output/old", F_OK), -1);
 	assert_int_equal(access(".simrun/seed-7/output/new", F_OK), 0);
 }
