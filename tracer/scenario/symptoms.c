@@ -60,6 +60,8 @@ static bool reports_outage(const struct choice *c, const struct symptom *symptom
 	const struct process_failure *last = last_words_failure(c->blamed);
 	const char *message = *symptom->shown.message ? symptom->shown.message : symptom->message;
 
+	if (outage_only_causes_check(symptom->lines))
+		return false;
 	if (symptom->source == SYMPTOM_TEST)
 		return outage_is_error(message);
 	if (!last || !*last->symptom.message || last->status != c->sim->res->exit_status)

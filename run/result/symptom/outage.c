@@ -5,6 +5,7 @@
 
 #include <ctype.h>
 #include <stdlib.h>
+#include <string.h>
 
 /* The patterns are in lower case. A bare "timed out" is missing, because a test that polls in vain says that too. */
 static const char *const errors[] = {
@@ -67,4 +68,13 @@ bool outage_is_wrapped(const char *message, const struct printed *output)
 			return true;
 	}
 	return false;
+}
+
+bool outage_only_causes_check(const char *lines)
+{
+	char *outermost = xstrndup(lines, strcspn(lines, "\n"));
+	const bool is_check = strstr(lines, "Caused by: ") && has_any(outermost, lookalikes, ARRAY_LEN(lookalikes));
+
+	free(outermost);
+	return is_check;
 }

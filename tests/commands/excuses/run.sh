@@ -102,14 +102,16 @@ last_retry() { # STATUS NAME REGEX STATEMENT [REST OF THE SCRIPT]
 giving_up() {
 	local bug
 
-	cp "$here/client.py" . && gcc -o till "$top/tests/search/messages/till.c" || exit 1
+	cp "$here"/{client.py,throw.sh} . && gcc -o till "$top/tests/search/messages/till.c" || exit 1
 	last_retry 0 "the fault's error is excused" '^gave up after its retries' 'raise error'
 	last_retry 0 "so is a library's wrapper" '^gave up after its retries' 'raise LibraryError from error'
 	for bug in 'assert not error, error' '{}["order"]' 'error.response' 'import _thread; _thread.allocate_lock().release()'; do
 		last_retry 1 "a bug after the last retry is a find: $bug" 'add -faults lasts=once' "$bug"
 	done
-	last_retry 1 'so is simrun fail' 'add -faults lasts=once' 'raise error' '|| simrun fail "an order is lost: connection reset"'
-	last_retry 1 'and a silent check' 'add -faults lasts=once' 'raise error' '|| grep -q order /dev/null'
+	last_retry 0 "Java's wrapper is excused" '^gave up after its retries' 'raise error' '2>/dev/null || sh throw.sh java.io.IOException'
+	last_retry 1 'but not its assertion' 'add -faults lasts=once' 'raise error' '2>/dev/null || sh throw.sh java.lang.AssertionError'
+	last_retry 1 'nor is simrun fail' 'add -faults lasts=once' 'raise error' '|| simrun fail "an order is lost: connection reset"'
+	last_retry 1 'nor a silent check' 'add -faults lasts=once' 'raise error' '|| grep -q order /dev/null'
 }
 
 unchecked() {
@@ -134,6 +136,6 @@ polling() {
 	exits 0 '-strict finishes them' simrun flaky -j 1 -seed 1 -runs 30 -strict ./poller patient
 }
 
-[ $# -gt 0 ] || set -- table sanitizers setups values
+[ $# -gt 0 ] || set -- table sanitizers setups values giving_up
 for part; do "$part"; done
 done_testing
