@@ -192,6 +192,7 @@ static struct strvec needed_values(const struct find *find)
 static bool has_needed_values(const struct find *find, const struct run_config *cfg)
 {
 	const struct strvec needed = needed_values(find);
+	json_t *unusual = values_unusual(cfg);
 	bool has = true;
 
 	for (size_t i = 0; has && i < needed.n; i++) {
@@ -199,10 +200,13 @@ static bool has_needed_values(const struct find *find, const struct run_config *
 		/* The environment itself may have a runtime's defaults before the value. */
 		const char *own =
 			env_get((char *const *)cfg->env_options, name) ?: env_get((char *const *)cfg->env, name);
+		/* pin_insert_secrets() puts the name in place of a secret that is not exported. */
+		const bool is_withheld = value && !strcmp(value, name);
 
-		has = own && value && !strcmp(own, value);
+		has = own && value && (!strcmp(own, value) || (is_withheld && json_object_get(unusual, name)));
 		free(name);
 	}
+	json_decref(unusual);
 	return has;
 }
 

@@ -268,6 +268,7 @@ static void add_summary(struct buf *b, const struct recording *r, int dir, const
 
 		for (size_t k = 0; k < json_array_size(sentences); k++)
 			reword(json_array_get(sentences, k), WORDING_CAUSE);
+		json_object_del(json_array_get(r->causes, i), "places"); /* they can be values of -vary */
 	}
 	add_json(b, "causes", r->causes);
 	add_json(b, "argv", json_object_get(r->header, "argv"));

@@ -27,10 +27,14 @@ test_values() {
 	cat "$out_file" junit >all
 	answers 1 'a find names its value' "needs DSN='postgres://app:\*+@db/shop2'" \
 		simrun hunt -j 1 -runs 20 -until-fail -html page -vary "DSN=$shop_url,${shop_url}2" sh -c '[ "${DSN%2}" = "$DSN" ]'
-	cat "$out_file" page >>all
+	cat "$out_file" page page.runs/*/report.html >>all
 	silent 'no value shows its secret' madeup all
 	capture simrun pin "$(sed -n 's/^reproduce: .* replay //p' "$out_file" | tail -n 1)" a.json
 	answers 1 'its pin needs only the variable' 'fails in the same way' env DSN=${shop_url}2 simrun retest -runs 1 a.json
+	mkdir known && mv a.json known
+	set -- simrun hunt -j 1 -runs 4 -shrink 0 -known known -vary "DSN=$shop_url,${shop_url}2" sh -c
+	answers 0 '-known does not need it' '^known, in ' "$@" '[ "${DSN%2}" = "$DSN" ]'
+	answers 1 'but refuses the usual value' '^failure 1 of 1' "$@" 'exit 1'
 }
 
 pasted() { # NAME ARGS...
