@@ -14,7 +14,7 @@ renamed() { # NAME OLD NEW ARGS...
 	ended "$1: retest" 1 'fails in the same way'
 	run "$new" "${@:4}"
 	ended "$1: the present build" 1 "$3"
-	accepted "$1" known hunt -j 1 -runs 3 "${@:4}"
+	accepted "$1" 'known, in ' hunt -j 1 -runs 3 "${@:4}"
 }
 
 enter_with targets
