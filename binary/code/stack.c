@@ -296,10 +296,29 @@ void stack_short(const struct stack *s, unsigned max, struct buf *out)
 		add_called_packages(s, program, max, out);
 }
 
+/* A store may be a library of the system, and so no own code. Those of runtimes only pass a syscall on. */
+static bool is_in_store_library(const struct stack_frame *f)
+{
+	static const char *const runtimes[] = {"libc.",  "libc-",     "libc++", "libstdc++", "libpthread", "libj",
+					       "libnio", "libpython", "libuv",  "libnode",   "libruby",    "libperl"};
+	bool is = f->function && f->file && !strncmp(f->file, "lib", 3) && strstr(f->file, ".so");
+
+	for (size_t i = 0; i < ARRAY_LEN(runtimes); i++)
+		is = is && strncmp(f->file, runtimes[i], strlen(runtimes[i])) != 0;
+	return is;
+}
+
 void stack_innermost(const struct stack *s, struct buf *out)
 {
-	enum { FRAMES = 4 };
+	enum { FRAMES = 4, IN_LIBRARY = 2 };
+	const struct stack_frame *own = stack_first_own(s), *f = s->v;
 
+	for (unsigned shown = 0; own && f < own && shown < IN_LIBRARY; f++)
+		if (is_in_store_library(f)) {
+			stack_frame_short(f, out);
+			buf_adds(out, ", from ");
+			shown++;
+		}
 	/* More addresses of a program without symbols tell nothing more. */
 	if (s->n)
 		stack_short(s, stack_location(s)->function ? FRAMES : 1, out);
