@@ -76,7 +76,7 @@ struct workload_host {
 	/* After end_faults: the least time that the final phase must allow, or 0. May be NULL. */
 	int64_t (*least_final_ns)(struct workload_host *host);
 	/* A request other than a cas has failed before its timeout. May be NULL. */
-	void (*request_failed)(struct workload_host *host);
+	void (*request_failed)(struct workload_host *host, int64_t took_ns);
 	bool (*had_faults)(struct workload_host *host);
 	/* Appends the name's addresses as lines of hosts(5). NULL: /etc/hosts has all names. */
 	void (*resolve)(const char *name, struct buf *lines);

@@ -367,7 +367,7 @@ static void after_answer(struct workload *w, struct client *client, const json_t
 	note_working(w, request, answer);
 	if (w->host->request_failed && answer->outcome != OUTCOME_OK && w->now_ns < client->deadline_ns &&
 	    !request_is(request, "cas"))
-		w->host->request_failed(w->host);
+		w->host->request_failed(w->host, w->now_ns - client->sent_ns);
 	if (client->in_load)
 		after_load_request(w, client, request, answer->outcome);
 	else if (needs_one_target(w))

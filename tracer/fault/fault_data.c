@@ -82,10 +82,14 @@ static bool has_rule(const struct fault *f)
 
 bool fault_spares_call(const struct fault *f, struct call *c)
 {
+	struct node *n = sim_node_of(c->sim, c->proc);
+
 	if (!fault_kind_fails_disk(f->spec.kind))
 		return false;
-	return (fault_spec_number(&f->spec, "scope") && !is_about_data(c)) ||
-	       (has_rule(f) && fault_exceeds_max_down(f->fs, sim_node_of(c->sim, c->proc)));
+	if (fault_spec_number(&f->spec, "scope") &&
+	    (!is_about_data(c) || (fault_spec_number(&f->spec, "then") && fail_stop_is_awaited(n))))
+		return true;
+	return has_rule(f) && fault_exceeds_max_down(f->fs, n);
 }
 
 /* A fault of counted syscalls has no time at which it ends. If it hits the next incarnation, that may stop too. */

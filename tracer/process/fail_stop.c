@@ -23,11 +23,11 @@ struct fail_stop {
 	struct timer restart;
 	int64_t checks_until_ns; /* the end of the last phase without faults */
 	bool is_unchecked;       /* it has stopped, and no such phase has followed */
-	bool has_stopped;
 	struct erred_incarnation {
 		unsigned number;
-		bool is_barred; /* an error without the rule has hit it */
-		bool has_ended; /* and that was excused */
+		bool is_barred;  /* an error without the rule has hit it */
+		bool has_defect; /* its output since the error reports one */
+		bool has_ended;  /* and that was excused */
 		bool restarts_at_reply;
 		int stopped_pid;                           /* of the last recorded stop, which a wrapper may pass on */
 		int64_t healthy_ns;                        /* when its disk works again */
@@ -94,6 +94,23 @@ static bool driver_waits_for(const struct sim *s, const struct proc *p)
 	return true;
 }
 
+bool fail_stop_is_awaited(const struct node *n)
+{
+	return node_host(n)->root && driver_waits_for(node_host(n)->sim, node_host(n)->root);
+}
+
+void fail_stop_note_output(const struct node *n, const char *data, size_t size)
+{
+	struct fail_stop *st = state_of(n);
+	struct buf text = {0};
+
+	if (!st)
+		return;
+	buf_add(&text, data, size);
+	st->erred.has_defect |= formats_announces_defect(text.data);
+	buf_clear(&text);
+}
+
 /* No restart follows the end that the script or the shutdown has asked for, and so no check. */
 static bool can_restart(const struct sim *s, const struct nodehost *h)
 {
@@ -135,7 +152,7 @@ bool fail_stop_excuses(struct sim *s, const struct proc *p)
 	const int pid = failure ? failure->pid : p->pid;
 	struct fail_stop *st = state_of(n);
 
-	if (!st || !can_restart(s, node_host(n)) || node_killed_by_others(n, p->exit_status) ||
+	if (!st || !can_restart(s, node_host(n)) || node_killed_by_others(n, p->exit_status) || st->erred.has_defect ||
 	    (failure && !is_deliberate(p, failure)))
 		return false;
 	if (st->erred.stopped_pid != pid)
@@ -143,7 +160,6 @@ bool fail_stop_excuses(struct sim *s, const struct proc *p)
 	st->erred.stopped_pid = pid;
 	st->erred.has_ended |= p == node_host(n)->root;
 	st->erred.first_request_ns = st->erred.last_request_ns = 0;
-	st->has_stopped = true;
 	st->is_unchecked = s->kern.clock.now_ns >= st->checks_until_ns;
 	last_words_forget_death(n);
 	return true;
@@ -211,8 +227,18 @@ void fail_stop_note_reply(struct sim *s, const struct node *n)
 		restart_soon(s, st);
 }
 
-/* The request may have gone through another node, or a client program may have reported its own timeout. */
-void fail_stop_note_failed_request(struct sim *s)
+/*
+ * The request may have gone through another node. A slow failure may be a client program's own timeout, while other
+ * clients keep sending. A quick one counts even without replies, since a node may answer by closing connections.
+ */
+static bool seems_stuck(const struct erred_incarnation *erred, int64_t now, int64_t took_ns)
+{
+	const int64_t asked_ns = took_ns < silence_ns ? erred->last_request_ns : erred->first_request_ns;
+
+	return asked_ns && now - asked_ns >= silence_ns;
+}
+
+void fail_stop_note_failed_request(struct sim *s, int64_t took_ns)
 {
 	const int64_t now = s->kern.clock.now_ns;
 
@@ -220,7 +246,7 @@ void fail_stop_note_failed_request(struct sim *s)
 		struct fail_stop *st = state_of(s->nodes[i]);
 
 		if (st && (now < st->checks_until_ns || now - patience_ns >= st->erred.healthy_ns) &&
-		    (!st->erred.last_request_ns || now - st->erred.last_request_ns < silence_ns))
+		    !seems_stuck(&st->erred, now, took_ns))
 			restart_soon(s, st);
 	}
 }
@@ -259,9 +285,10 @@ void fail_stop_result(struct sim *s)
 		const struct node *n = s->nodes[i];
 		const struct fail_stop *st = node_host(n)->fail_stop;
 
-		if (!st || !st->has_stopped)
+		if (!st)
 			continue;
-		if (node_host(n)->over && last_words_death(s, n)) {
+		if (!st->erred.is_barred && st->erred.number < n->incarnation && node_host(n)->over &&
+		    last_words_death(s, n)) {
 			r->cls = CLASS_LIVENESS;
 			snprintf(r->group, sizeof r->group, "did not recover from a disk error");
 			snprintf(r->message, sizeof r->message, "%s did not recover from a disk error", n->name);

@@ -7,6 +7,7 @@
 #define TRACER_PROCESS_FAIL_STOP_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 struct node;
@@ -20,7 +21,11 @@ bool fail_stop_suits(const struct node *n);
 void fail_stop_note_error(struct node *n, bool has_rule, int64_t until_ns);
 /* Whether its present incarnation has had such an error with the rule. It may have stopped already. */
 bool fail_stop_applies(const struct node *n);
+/* Whether the driver is waiting for its exit, as for that of `pg_ctl start`. It may not stop then. */
+bool fail_stop_is_awaited(const struct node *n);
 
+/* One of its processes writes this text to its standard output or error. */
+void fail_stop_note_output(const struct node *n, const char *data, size_t size);
 /* Whether the process may end as it does, after last_words.h has seen that. If so, the stop is recorded. */
 bool fail_stop_excuses(struct sim *s, const struct proc *p);
 /* The same for any process that has ended. Returns the result of last_words_exit(), or NULL if that is excused. */
@@ -32,11 +37,11 @@ int64_t fail_stop_restart_ns(const struct sim *s, const struct node *n);
 void fail_stop_note_request(const struct sim *s, const struct node *n);
 void fail_stop_note_reply(struct sim *s, const struct node *n);
 /* A request of a generated workload has failed before its timeout. */
-void fail_stop_note_failed_request(struct sim *s);
+void fail_stop_note_failed_request(struct sim *s, int64_t took_ns);
 /* A phase without faults begins, for checks. `sees_errors`: its failed requests are reported, and are repeated. */
 void fail_stop_checks_begin(struct sim *s, int64_t for_ns, bool sees_errors);
 
-/* Takes back the pass of a run in which a node has stopped, and was not checked afterwards. */
+/* Takes back the pass of a run in which a node has not started again, or has stopped and was not checked afterwards. */
 void fail_stop_result(struct sim *s);
 
 #endif

@@ -14,6 +14,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/debug/thread_stack.h"
 #include "tracer/process/exit.h"
+#include "tracer/process/fail_stop.h"
 #include "tracer/process/node.h"
 #include "tracer/process/sanitizers.h"
 #include "tracer/process/visit.h"
@@ -145,6 +146,8 @@ void last_words_write(struct call *c, const struct file *f, const char *data, si
 	    memchr(data, 0, MIN(n, (size_t)RECENT_BYTES))) /* binary data has no words */
 		return;
 	add_recent(&h->recent_text, data, n);
+	if (!is_visitor(c->proc))
+		fail_stop_note_output(sim_node_of(c->sim, c->proc), data, n);
 	if (is_log(c->proc, f, is_stderr))
 		output_log(c->sim, c->proc, is_stderr, data, n);
 	if (!is_stderr)

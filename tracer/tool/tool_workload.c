@@ -95,9 +95,9 @@ static void end_faults(struct workload_host *host)
 	phase_recovery(call_of(host)->sim, "the workload begins its final phase");
 }
 
-static void request_failed(struct workload_host *host)
+static void request_failed(struct workload_host *host, int64_t took_ns)
 {
-	fail_stop_note_failed_request(call_of(host)->sim);
+	fail_stop_note_failed_request(call_of(host)->sim, took_ns);
 }
 
 static int64_t least_final_ns(struct workload_host *host)

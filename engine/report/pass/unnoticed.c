@@ -95,6 +95,16 @@ static void hide_line(void *rare, const char *line)
 	rare_output_hide(rare, line);
 }
 
+static bool is_stop(const struct trial *t, const struct digest_entry *exception)
+{
+	const struct excused_stop *stop = (const void *)t->res.stops.data;
+
+	for (size_t i = 0; i < t->res.stops.len / sizeof *stop; i++)
+		if (!strcmp(stop[i].node, exception->node) && !strcmp(stop[i].text, exception->text))
+			return true;
+	return false;
+}
+
 void unnoticed_add(struct unnoticed *u, const struct trial *t, const struct outages *dependencies,
 		   struct rare_output *rare)
 {
@@ -103,7 +113,7 @@ void unnoticed_add(struct unnoticed *u, const struct trial *t, const struct outa
 	output_digest_spool(&d, t->cfg.output_fd);
 	if (outcome_of(&t->res) == OUTCOME_PASSED) {
 		for (size_t i = 0; i < d.n; i++)
-			if (!outages_has_dependency(dependencies, d.v[i]->node))
+			if (!outages_has_dependency(dependencies, d.v[i]->node) && !is_stop(t, d.v[i]))
 				count(u, t, d.v[i]);
 		count_exits(u, t);
 	}

@@ -9,6 +9,7 @@
 #include "vclock/clock.h"
 
 #include <stdio.h>
+#include <string.h>
 
 enum { AIMED_PERCENT = 70, REPEATS_MAX = 3, RECOVERY_NTH_MAX = 4 };
 
@@ -20,15 +21,24 @@ static const char *const recovery_calls[] = {
 	"rename+renameat+renameat2+ftruncate+truncate+unlink+unlinkat",
 };
 
-/* Most programs stop when an open or a rename fails, so those fail only where a stop is excused. */
-static bool can_fail(const struct profile *p, unsigned kind, const struct event_class *cls)
+/* Most programs stop when an open or a rename fails. -faults or a pin may have turned the rule off. */
+static bool fails_any_call(const struct draft *d, unsigned kind, unsigned node)
+{
+	const struct fault_setting *set = &d->options->kind[kind];
+	const int then = fault_param_index(&fault_kinds[kind], "then", strlen("then"));
+
+	return kind == kind_named("disk-error") && profile_checks_node(d->profile, node) &&
+	       (!set->param[then].set || set->param[then].lo.n);
+}
+
+static bool can_fail(const struct draft *d, unsigned kind, const struct event_class *cls)
 {
 	struct callset own, call;
 	bool is_own = false;
 
 	if (cls->kind > EVENT_SYNC || !*cls->text || !cls->sampled)
 		return false;
-	if (kind == kind_named("disk-error") && profile_checks_node(p, cls->node))
+	if (fails_any_call(d, kind, cls->node))
 		return cls->kind == EVENT_FILE;
 	ENSURE(!callset_parse(fault_kinds[kind].calls, &own, &(struct err){0}));
 	ENSURE(!callset_parse(cls->call, &call, &(struct err){0}));
@@ -61,7 +71,7 @@ struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsign
 	for (const struct event_class *cls = seen->cls; aims && cls < seen->cls + seen->run.nclasses; cls++) {
 		struct occurrence at;
 
-		if (cls->node != node || !can_fail(d->profile, kind, cls))
+		if (cls->node != node || !can_fail(d, kind, cls))
 			continue;
 		at = draft_choose_sample(d, cls);
 		if (at.time_ns <= last_ns &&
@@ -89,7 +99,7 @@ void draft_add_recovery_error(struct draft *d, unsigned kind, const struct chose
 	snprintf(f.when.other, sizeof f.when.other, "%s", id);
 	f.duration_ns = d->profile->seen.run.startup.time_ns + draft_brief_ns(d);
 	draft_add_fault(d, &f);
-	if (kind != kind_named("disk-error") || !is_free_to_aim(d, kind))
+	if (!fails_any_call(d, kind, f.node) || !is_free_to_aim(d, kind))
 		return;
 	spec = &d->trial->plan.v[d->trial->plan.n - 1].spec;
 	fault_spec_put_text(spec, "call", recovery_calls[rng_below(d->rng, ARRAY_LEN(recovery_calls))]);

@@ -15,11 +15,30 @@ cat >load.sh <<'END'
 SIMRUN_NODE=db ./store $1 &
 simrun workload register -targets http://db:7001 -http-write 'PUT /$KEY/$VALUE' -for 2s -rate 20 -within 4s
 END
+cat >client.sh <<'END'
+while read -r request; do
+	[[ $request =~ \"key\":([0-9]+)(,\"value\":([0-9]+))? ]]
+	line="GET /${BASH_REMATCH[1]}" type=read_ok
+	[ -z "${BASH_REMATCH[3]}" ] || line="PUT /${BASH_REMATCH[1]}/${BASH_REMATCH[3]}" type=write_ok
+	exec 3<>/dev/tcp/127.0.0.1/7001 && echo "$line" >&3 && read -t 0.3 -d '' -u 3 reply
+	case $request$reply in
+	*'"cas"'*) echo '{"type":"error","code":10}' ;;
+	*'HTTP/1.1 200'*) echo "{\"type\":\"$type\",\"value\":$((${reply##*[^0-9]}))}" ;;
+	*'HTTP/1.1 404'*) echo '{"type":"read_ok","value":null}' ;;
+	*) echo '{"type":"error","code":13}' ;;
+	esac
+	reply=
+done
+END
+cat >impatient.sh <<'END'
+SIMRUN_NODE=db ./store $1 &
+simrun workload register -targets db -for 1s -rate 20 -within 3s -- bash client.sh
+END
 cat >script.sh <<'END'
 put() { exec 3<>/dev/tcp/127.0.0.1/7001 && echo 'PUT /1/1' >&3 && read -t 0.3 -u 3 _ status _ && [ $status = 200 ]; }
 SIMRUN_NODE=db ./store $1 &
 for i in 1 2 3 4 5 6; do sleep 0.1; put; done
-eval "${2-simrun quiet 9s; sleep 1; put}"
+eval "${2-simrun quiet 9s; sleep 8; put}"
 END
 
 part_rule() {
@@ -31,7 +50,10 @@ part_rule() {
 	succeeds 'a node may answer with errors' "${run[@]}" -keep sh load.sh refuse
 	says 'it is restarted' 'simrun restarts db' .simrun/seed-1/trace.jsonl
 	answers 1 'one that no longer answers writes is not' 'no target accepted a write' "${run[@]}" sh load.sh stuck
+	answers 1 "also if the clients' own timeouts overlap" 'no target accepted a write' "${run[@]}" sh impatient.sh frozen
+	succeeds 'errors to those clients lead to a restart' "${run[@]}" sh impatient.sh refuse
 	answers 1 'an assertion' 'Assertion' "${run[@]}" sh load.sh assert
+	answers 1 'also before a long report' 'SIGABRT' "${run[@]}" sh load.sh report
 	answers 1 'a bad access' 'SIGSEGV' "${run[@]}" sh load.sh segv
 	answers 1 'a damaged heap' 'double free' "${run[@]}" sh load.sh heap
 	answers 1 'lost data' 'not linearizable|never appears' simrun -fault "$plain+,then=restart" \
@@ -39,6 +61,7 @@ part_rule() {
 	local short=disk-full:node=db,call=write,path=log,when=3,free=5,then=restart
 	answers 1 'a failed start on a healthy disk' 'cannot parse the log' simrun -fault "$short" sh load.sh torn
 	answers 1 'also if the test does not notice' 'cannot parse the log' simrun -fault "$short" bash script.sh torn 'simrun quiet 1s'
+	answers 1 'also after errors in place of a stop' 'cannot parse the log' simrun -fault "$short" bash script.sh refuse-torn 'simrun quiet 1s; sleep 1'
 	answers 0 'a failed start on a failing disk' "${stopped}cannot read" \
 		"${run[@]}" -fault disk-error:node=db,call=read,path=log,when=3,then=restart sh load.sh exit
 	succeeds 'a disk is full for a second' simrun -fault disk-full:node=db,at=500ms,for=1s,then=restart sh load.sh exit
@@ -55,6 +78,9 @@ part_scripts() {
 	answers 1 'simrun fail counts' 'lost rows' "${run[@]}" bash script.sh exit 'simrun quiet 1s; simrun fail "lost rows"'
 	exits 1 'so does the exit of a node in the foreground' "${run[@]}" sh -ec "SIMRUN_NODE=db sh -c '$writer'; simrun quiet 1s"
 	exits 1 'or after wait' "${run[@]}" sh -ec "SIMRUN_NODE=db sh -c '$writer' & wait \$!; simrun quiet 1s"
+	capture simrun -fault disk-error:node=db,scope=data,then=restart sh -ec \
+		"SIMRUN_NODE=db sh -ec 'echo >pid; exec sh -c \"\$0 &\"' 'sleep 1; $writer'; sleep 2; simrun quiet 1s"
+	equal "a hunt's errors spare a start that the driver waits for, but not its daemon" "$? $(grep -c -m 1 "$stopped" "$out_file")" '0 1'
 	local two=(-fault 'disk-full:for=1s,then=restart' sh -c
 		"for n in a b; do SIMRUN_NODE=\$n sh -c '$writer; sleep 9' & done; sleep 2; simrun quiet 1s")
 	capture simrun "${two[@]}"
@@ -85,12 +111,12 @@ END
 }
 
 has_errors() { # HUNT_ARGUMENT...
-	capture simrun hunt -j 1 -runs 10 -shrink 0 -json runs.json "$@"
+	capture simrun hunt -j 1 -seed 1 -runs 10 -shrink 0 -json runs.json "$@"
 	echo "$? $(grep -cE -m 1 '"disk-(error|full)"' runs.json)"
 }
 
 part_defaults() {
-	answers 0 'a default hunt counts the stops' 'stops after a disk error, .*: [1-9]' simrun hunt -j 1 -runs 30 sh load.sh exit
+	answers 0 'a default hunt counts the stops' 'stops after a disk error, .*: [1-9]' simrun hunt -j 1 -seed 1 -runs 30 sh load.sh exit
 	says 'and lists their messages' '^  db \| (giving up|cannot )'
 	says 'also on its page' 'Stops after a disk error' .simrun/passed.html
 	equal 'a quiet period is enough' "$(has_errors bash script.sh exit)" '0 1'
@@ -100,6 +126,18 @@ part_defaults() {
 	equal 'or -crash' "$(has_errors -faults -crash sh load.sh exit)" '0 0'
 	equal 'unless they are named' "$(has_errors -faults -crash,+disk-full sh load.sh exit)" '0 1'
 	equal 'a dependency gets none' "$(has_errors -dependency db sh load.sh exit)" '0 0'
+}
+
+part_aims() {
+	local hunt=(simrun hunt -j 1 -seed 1 -runs 12 -shrink 0 -until-fail) test=(sh -c 'SIMRUN_NODE=db $0 & sleep 1; simrun quiet 1s')
+	echo 'for i in 1 2 3; do sleep 0.2; echo >>new; mv new data || [ ! -e new ] || simrun fail "no rename"; done; sleep 9' >renames.sh
+	answers 1 'a rename fails' 'no rename' "${hunt[@]}" -faults disk-error "${test[@]}" 'sh renames.sh'
+	succeeds 'but not without the rule' "${hunt[@]}" -faults disk-error:then=continue "${test[@]}" 'sh renames.sh'
+	have 'an exception as a stop' python3 || return
+	printf 'import time\ntime.sleep(0.5)\nopen("log", "wb", 0).write(b"x")\ntime.sleep(9)\n' >writes.py
+	answers 0 'an exception is listed as a stop' '^stops after a disk error' \
+		"${hunt[@]}" -runs 2 -fault disk-error:call=write,path=log,when=1,then=restart "${test[@]}" 'python3 -S writes.py'
+	equal 'and only there' "$(grep -c '^  db | OSError' "$out_file")" 1
 }
 
 part_hunts() {
@@ -113,7 +151,7 @@ part_hunts() {
 }
 
 case ${1:-} in
-'') set -- rule scripts option scope defaults ;;
+'') set -- rule scripts option scope defaults aims ;;
 soak) set -- hunts ;;
 esac
 for part; do "part_$part"; done

@@ -58,17 +58,23 @@ static void recover(void)
 	while ((n = read(fd, &r, sizeof r)) == sizeof r && r.key > 0 && r.key <= KEYS)
 		table[r.key - 1] = r;
 	require(n >= 0 || is("read"), "read the log");
-	require(!n || !is("torn"), "parse the log");
+	require(!n || !strstr(mode, "torn"), "parse the log");
 	close(fd);
 	compact();
 }
 
 static void react(void)
 {
-	is_broken = is("refuse") || is("stuck");
+	is_broken = is("refuse") || is("stuck") || is("refuse-torn");
+	while (is("frozen"))
+		pause();
 	if (is_broken || is("ignore"))
 		return;
 	assert(!is("assert"));
+	if (is("report"))
+		dprintf(1, "=== ASSERTION FAILED ===\n");
+	for (int i = 0; is("report") && i < 300; i++)
+		dprintf(1, "a line of the report: %d\n", i);
 	fputs("giving up\n", stderr);
 	if (is("segv"))
 		raise(SIGSEGV);
@@ -78,7 +84,7 @@ static void react(void)
 		free(p);
 		free(p); /* NOLINT: the bug of this mode */
 	}
-	if (is("abort") || is("child"))
+	if (is("abort") || is("child") || is("report"))
 		abort();
 	exit(!is("zero"));
 }
