@@ -216,6 +216,7 @@ static bool may_leave_target(const struct session *s, enum wire_step step)
 static void end_try(struct session *s, enum wire_step step, bool has_time)
 {
 	const bool is_unknown = step == WIRE_UNCLEAR && is_exposed(s);
+	const bool may_repeat = !is_unknown && !s->attempt.answer.malformed; /* the next answer would hide this one */
 	const bool suspects_target = needs_primary(s) && step != WIRE_DONE && step != WIRE_FAILED;
 
 	s->is_excused |= step == WIRE_REDIRECTED || (step == WIRE_REFUSED && s->attempt.is_read_only);
@@ -238,7 +239,7 @@ static void end_try(struct session *s, enum wire_step step, bool has_time)
 	}
 	if (suspects_target)
 		s->primary = (s->primary + 1) % s->all->ntargets;
-	if (suspects_target && !is_unknown && may_leave_target(s, step) && has_time &&
+	if (suspects_target && may_repeat && may_leave_target(s, step) && has_time &&
 	    s->targets_tried < s->all->ntargets)
 		try_target(s, s->primary);
 	else

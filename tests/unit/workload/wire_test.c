@@ -167,6 +167,24 @@ static void ask_is_followed(void **state)
 	play_all(list, ARRAY_LEN(list), SESSION_LOAD);
 }
 
+#define THREE_TCP TCP ",tcp://127.0.0.1:3"
+#define INTACT LINE("read_ok", ",\"value\":\"" TEXT "\"")
+
+static void another_target_does_not_hide_a_damaged_answer(void **state)
+{
+	static const struct dialogue list[] = {
+		{THREE_TCP, "kv", READ, "corrupt 12", {CODE(11), LINE("read_ok", ",\"value\":\"k0v7n4-\""), INTACT}},
+		{THREE_TCP, "kv", READ, "ok 7 123", {CODE(11), CODE(13), INTACT}},
+		{THREE_TCP,
+		 "list-append",
+		 "{\"type\":\"txn\",\"txn\":[[\"r\",0,null]]}",
+		 "corrupt 12",
+		 {CODE(11), LINE("txn_ok", ",\"txn\":[[\"r\",0,[\"x\"]]]"), CODE(11)}},
+	};
+
+	play_all(list, ARRAY_LEN(list), SESSION_FINAL_READ);
+}
+
 /* NOLINTEND(bugprone-suspicious-missing-comma) */
 
 static void targets_as_people_type_them(void **state)
@@ -230,6 +248,7 @@ int main(void)
 		cmocka_unit_test(urls),
 		cmocka_unit_test(only_a_replica_or_a_redirect_excuses_a_target),
 		cmocka_unit_test(ask_is_followed),
+		cmocka_unit_test(another_target_does_not_hide_a_damaged_answer),
 		cmocka_unit_test(targets_as_people_type_them),
 		cmocka_unit_test(scram_rejects_invalid_challenges),
 	};
