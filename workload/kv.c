@@ -48,7 +48,7 @@ static json_t *result_of(const json_t *request, const json_t *value)
 {
 	if (!request_is(request, "read") || !value || json_is_null(value))
 		return json_null();
-	if (kv_value_damage(value, json_number_at(request, "key")).heading)
+	if (!json_is_string(value) || kv_value_damage(value, json_number_at(request, "key")).heading)
 		return NULL;
 	return json_integer(kv_value_label(value).write);
 }

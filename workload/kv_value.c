@@ -112,7 +112,7 @@ struct kv_damage kv_value_damage(const json_t *value, int64_t key)
 		buf_adds(&what, "it begins with ");
 		add_excerpt(&what, json_string_value(value), json_string_length(value));
 	} else {
-		buf_adds(&what, json_is_string(value) ? "it is empty" : "it is not a valid string");
+		buf_adds(&what, "it is empty");
 	}
 	if (!what.len && label.key == key)
 		return (struct kv_damage){0};

@@ -25,7 +25,7 @@ json_t *kv_value_new(struct kv_label label);
 struct kv_label kv_value_label(const json_t *value);
 /* Whether it has no label, or is shorter than that says. */
 bool kv_value_may_be_cut(const json_t *value);
-/* Verifies what a read of the key has returned. That may be any JSON, or a string of any bytes. */
+/* Verifies the string that a read of the key has returned. It may have any bytes. */
 struct kv_damage kv_value_damage(const json_t *value, int64_t key);
 
 #endif

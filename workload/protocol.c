@@ -135,7 +135,8 @@ static struct answer bad_text(const json_t *request, const json_t *value)
 {
 	struct answer answer = bad_result(request, "the text that was written, or null if there is none");
 
-	answer.damage = kv_value_damage(value, json_number_at(request, "key"));
+	if (json_is_string(value)) /* anything else is more likely a mistake of the client */
+		answer.damage = kv_value_damage(value, json_number_at(request, "key"));
 	return answer;
 }
 
@@ -215,8 +216,7 @@ struct answer answer_of_line(const struct workload_kind *kind, const json_t *req
 	struct answer answer = answer_of_body(kind, request, msg_id, body);
 
 	if (!body && is_whole_success(request, line, len))
-		return kind->has_texts && request_observes(request) ? bad_text(request, NULL)
-								    : bad_result(request, answer.malformed);
+		return bad_result(request, answer.malformed);
 	answer.renewed = !answer.malformed && json_flag_at(body, "renewed");
 	json_decref(body);
 	return answer;

@@ -14,7 +14,7 @@ struct answer {
 	bool unsupported;        /* the client does not have this operation */
 	bool renewed;            /* after an unknown outcome: the client is as new, and need not be replaced */
 	bool is_not_leader;      /* it has failed, but another target may accept it */
-	struct kv_damage damage; /* if it is corrupt, and the workload has texts */
+	struct kv_damage damage; /* if it is corrupt, and a text of kv */
 };
 
 const char *request_type(const json_t *request);

@@ -102,6 +102,8 @@ part_python() {
 	succeeds 'a client program' "${run[@]}" simrun workload kv -clients 1 -for 2s -- "${store[@]}" serve
 	script "${store[*]} http" http://db:7001
 	answers 0 'http://' ' 0 unknown, 0 refused' "${run[@]}" ./test.sh kv -http-delete 'POST /$KEY'
+	answers 125 'a wrapped value is no damage' 'malformed answer.*-http-value must select' \
+		"${run[@]}" ./test.sh kv -http-delete 'POST /$KEY' -targets http://db:7001/json -keys 1
 }
 
 part_commands() {

@@ -39,6 +39,8 @@ def serve_http() -> None:
             kind = {"GET": "read", "PUT": "write", "POST": "delete"}[self.command]
             body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
             value = perform({"type": kind, "key": self.path, "value": body})
+            if value and "/json/" in self.path:
+                value = b'{"v": "%s"}' % value
             self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + value if value else b"HTTP/1.0 404 No\r\n\r\n")
 
     for method in "GET", "PUT", "POST":

@@ -51,8 +51,10 @@ static void any_value_in_an_answer_is_described(void **state)
 		{"\"k99999999999999999999v1n1-a\"", "it begins with \"k999999999999999...\""},
 		{"\"\\u001b[2J%s\"", "it begins with \"\\x1b[2J%s\""},
 		{"\"\"", "it is empty"},
-		{"17", "it is not a valid string"},
-		{"\"\xff\"", "it is not a valid string"},
+		/* These are only malformed, so the report shows the line, and blames the store only after a fault. */
+		{"17", ""},
+		{"[\"k3v1n0-\"]", ""},
+		{"\"\xff\"", ""},
 	};
 	json_t *request = json_pack("{sssi}", "type", "read", "key", 3);
 
@@ -61,6 +63,7 @@ static void any_value_in_an_answer_is_described(void **state)
 		const struct answer answer = answer_of_line(&kind_kv, request, 1, line, strlen(line));
 
 		assert_true(answer.corrupt);
+		assert_int_equal(!answer.damage.heading, !*cases[i][1]);
 		assert_string_equal(answer.damage.detail, cases[i][1]);
 		free(line);
 	}
