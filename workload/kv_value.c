@@ -12,9 +12,10 @@
 /* Every fourth value repeats itself, so that stores compress it. The period is prime, so a misplaced page differs. */
 enum { COMPRESSIBLE_EVERY = 4, PERIOD = 61, DIGITS_MAX = 18, EXCERPT_MAX = 16 };
 
+static const char alphabet[] = "abcdefghijklmnopqrstuvwxyz012345"; /* needs no quoting in JSON, SQL or a URL */
+
 json_t *kv_value_new(struct kv_label label)
 {
-	static const char alphabet[] = "abcdefghijklmnopqrstuvwxyz012345"; /* needs no quoting in JSON, SQL or a URL */
 	const size_t n = (size_t)label.filler;
 	struct buf text = {0};
 	struct rng rng;
@@ -45,15 +46,36 @@ static bool take_number(const char **text, char letter, int64_t *number)
 	return true;
 }
 
+static bool take_label(const char **text, struct kv_label *label)
+{
+	return take_number(text, 'k', &label->key) && take_number(text, 'v', &label->write) &&
+	       take_number(text, 'n', &label->filler) && *(*text)++ == '-' && label->filler <= KV_FILLER_MAX;
+}
+
 struct kv_label kv_value_label(const json_t *value)
 {
 	const char *text = json_string_value(value);
 	struct kv_label label;
 
-	if (text && take_number(&text, 'k', &label.key) && take_number(&text, 'v', &label.write) &&
-	    take_number(&text, 'n', &label.filler) && *text == '-' && label.filler <= KV_FILLER_MAX)
-		return label;
-	return (struct kv_label){0};
+	return text && take_label(&text, &label) ? label : (struct kv_label){0};
+}
+
+bool kv_is_outside_values(const char *part, const char *text)
+{
+	const char *found = strstr(text, part);
+
+	while (found && text <= found) {
+		const char *filler = text;
+
+		if (!take_label(&filler, &(struct kv_label){0})) {
+			text++;
+			continue;
+		}
+		text = filler + strspn(filler, alphabet);
+		if (found < text)
+			found = strstr(text, part);
+	}
+	return found != NULL;
 }
 
 bool kv_value_may_be_cut(const json_t *value)

@@ -23,6 +23,8 @@ struct kv_damage {
 json_t *kv_value_new(struct kv_label label);
 /* Its `write` is 0 if the value does not begin with a label. */
 struct kv_label kv_value_label(const json_t *value);
+/* Whether the text has this part, other than by chance in a value. */
+bool kv_is_outside_values(const char *part, const char *text);
 /* Whether it has no label, or is shorter than that says. */
 bool kv_value_may_be_cut(const json_t *value);
 /* Verifies the string that a read of the key has returned. It may have any bytes. */

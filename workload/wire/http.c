@@ -194,6 +194,13 @@ static enum wire_step after_read(struct attempt *a, const struct http_response *
 	return WIRE_DONE;
 }
 
+static bool has_error_text(const struct attempt *a, const char *body)
+{
+	const char *text = a->spec->http_error;
+
+	return text && (wire_has_texts(a) ? kv_is_outside_values(text, body) : strstr(body, text) != NULL);
+}
+
 static enum wire_step after_response(struct attempt *a, const char *path)
 {
 	const bool reads = request_is(a->request, "read");
@@ -203,7 +210,7 @@ static enum wire_step after_response(struct attempt *a, const char *path)
 	if (r.status != 200 && r.status != 201 && r.status != 204)
 		step = (reads || request_is(a->request, "delete")) && r.status == 404 ? WIRE_DONE
 										      : after_failure(a, &r, path);
-	else if (a->spec->http_error && strstr(r.body.data, a->spec->http_error))
+	else if (has_error_text(a, r.body.data))
 		step = WIRE_UNCLEAR;
 	else if (reads)
 		step = after_read(a, &r);

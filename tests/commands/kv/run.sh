@@ -101,7 +101,7 @@ part_python() {
 	answers 0 'Python: errors, and a follower' ' 1 unknown, 1 refused' "${run[@]}" ./test.sh kv
 	succeeds 'a client program' "${run[@]}" simrun workload kv -clients 1 -for 2s -- "${store[@]}" serve
 	script "${store[*]} http" http://db:7001
-	answers 0 'http://' ' 0 unknown, 0 refused' "${run[@]}" ./test.sh kv -http-delete 'POST /$KEY'
+	answers 0 'http://' ' 0 unknown, 0 refused' "${run[@]}" ./test.sh kv -http-delete 'POST /$KEY' -http-error e
 	answers 125 'a wrapped value is no damage' 'malformed answer.*-http-value must select' \
 		"${run[@]}" ./test.sh kv -http-delete 'POST /$KEY' -targets http://db:7001/json -keys 1
 }

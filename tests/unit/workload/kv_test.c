@@ -70,6 +70,15 @@ static void any_value_in_an_answer_is_described(void **state)
 	json_decref(request);
 }
 
+static void a_word_in_a_value_is_no_error(void **state)
+{
+	assert_false(kv_is_outside_values("error", "k3v1n9-aberrorcd"));
+	assert_false(kv_is_outside_values("error", "[\"k3v1n5-error\",\"k3v2n5-error\"]"));
+	assert_true(kv_is_outside_values("error", "{\"v\":\"k3v1n5-error\",\"error\":1}"));
+	assert_true(kv_is_outside_values("error", "error: k3v1n5-abcde"));
+	assert_true(kv_is_outside_values("error", "disk3v1n5error k3v1n5"));
+}
+
 /* Stored runs depend on the requests. If only their hash differs, see workload/host.h. */
 static void requests_are_mixed_and_those_of_earlier_builds(void **state)
 {
@@ -135,6 +144,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(every_cut_and_every_flipped_bit_is_damage),
 		cmocka_unit_test(any_value_in_an_answer_is_described),
+		cmocka_unit_test(a_word_in_a_value_is_no_error),
 		cmocka_unit_test(requests_are_mixed_and_those_of_earlier_builds),
 		cmocka_unit_test(the_final_state_shows_writes_and_deletes),
 	};
