@@ -202,8 +202,9 @@ static void stale(const struct part *p, const struct reason *w, struct buf *b)
 	lop_name(p, w->op[0], b);
 	buf_adds(b, timed ? " had ended, which " : ", which ");
 	deed(p, w->op[0], b);
-	buf_addf(b, ": a newer value was already %s, and nothing brings the older one back",
-		 p->ops[w->op[0]].readonly ? "observed" : "there");
+	if (!lop_deletes(p, w->op[0]))
+		buf_addf(b, ": a newer value was already %s, and nothing brings the older one back",
+			 p->ops[w->op[0]].readonly ? "observed" : "there");
 }
 
 static void interleaved(const struct part *p, const struct reason *w, struct buf *b)

@@ -59,6 +59,9 @@ part_headings() {
 	{ operation 0 write 1 ok 1 && operation 1 delete null info null && operation 0 read null ok null; } >start
 	operation 0 read null ok 1 | cat start - >back.jsonl
 	answers 1 'only a read has shown the delete' "^problem +$deleted" simrun check back.jsonl
+	{ operation 0 read null ok null && operation 1 write 1 ok 1 && operation 2 delete null ok null; } >acknowledged.jsonl
+	operation 0 read null ok 1 >>acknowledged.jsonl
+	answers 1 'a delete leaves no newer value' 'deleted key: .* which removed the key$' simrun check acknowledged.jsonl
 	{ cat start && operation 0 write 2 ok 2 && operation 0 read null ok null; } >lost.jsonl
 	answers 1 'a write after the delete is lost' '^problem +a read returns a stale value' simrun check lost.jsonl
 }
