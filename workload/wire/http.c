@@ -196,9 +196,9 @@ static enum wire_step after_read(struct attempt *a, const struct http_response *
 
 static bool has_error_text(const struct attempt *a, const char *body)
 {
-	const char *text = a->spec->http_error;
+	const char *part = a->spec->http_error;
 
-	return text && (wire_has_texts(a) ? kv_is_outside_values(text, body) : strstr(body, text) != NULL);
+	return part && (wire_has_texts(a) ? kv_is_outside_values(part, body) : strstr(body, part) != NULL);
 }
 
 static enum wire_step after_response(struct attempt *a, const char *path)

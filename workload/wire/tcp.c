@@ -48,7 +48,9 @@ static enum wire_step perform(struct attempt *a)
 	a->has_answer = true;
 	a->is_read_only = a->answer.is_not_leader;
 	a->value = a->answer.result;
-	return wire_end(a, step_of(&a->answer), "%.*s", (int)line.n, line.p);
+	buf_reset(&a->why);
+	buf_add(&a->why, line.p, line.n); /* wire_end() would stop at a zero byte */
+	return step_of(&a->answer);
 }
 
 static int check(const struct workload_spec *spec, const struct url *url, struct err *e)

@@ -103,6 +103,8 @@ part_python() {
 	script "${store[*]} listen" "$follower_first"
 	answers 0 'Python: errors, and a follower' ' 1 unknown, 1 refused' "${run[@]}" ./test.sh kv
 	succeeds 'a client program' "${run[@]}" simrun workload kv -clients 1 -for 2s -- "${store[@]}" serve
+	script "${store[*]} zeros"
+	answers 125 'a line with zero bytes is shown whole' 'malformed answer.*"a  z"}' "${run[@]}" ./test.sh kv
 	script "${store[*]} http" http://db:7001
 	answers 0 'http://' ' 0 unknown, 0 refused' "${run[@]}" ./test.sh kv -http-delete 'POST /$KEY' -http-error e
 	answers 125 'a wrapped value is no damage' 'malformed answer.*-http-value must select' \

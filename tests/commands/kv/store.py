@@ -1,4 +1,4 @@
-"""store.py listen|serve|http: the workload kv in a dictionary.
+"""store.py listen|serve|http|zeros: the workload kv in a dictionary.
 
 With listen, the third write fails after its effect, the fourth is refused, and port 7002 is a follower.
 """
@@ -48,7 +48,13 @@ def serve_http() -> None:
     HTTPServer(("127.0.0.1", 7001), Handler).serve_forever()
 
 
-if sys.argv[1] == "listen":
+if sys.argv[1] == "zeros":
+    import socket
+
+    with socket.create_server(("127.0.0.1", 7001)).accept()[0] as connection:
+        connection.recv(1000)
+        connection.sendall(b'{"type":"read_ok","value":"a\0\0z"}\n')
+elif sys.argv[1] == "listen":
     threading.Thread(target=simrun.listen, args=(7002, follow)).start()
     simrun.listen(7001, perform)
 elif sys.argv[1] == "serve":
