@@ -345,7 +345,20 @@ static bool took_part(const struct conversation *c, const char *node)
 	return false;
 }
 
-static void choose_waits(struct conversation *c, size_t failure, bool of_all_nodes)
+/* Without messages that point to a node, its threads may wait for each other. A single one is probably idle. */
+static bool may_be_stuck_alone(const struct conversation *c, const char *node)
+{
+	unsigned waits = 0;
+
+	for (const struct talk_event *e = c->v; e < c->v + c->n; e++) {
+		if (e->in_excerpt && talk_is_traffic(e))
+			return false;
+		waits += e->kind == TALK_WAIT && !strcmp(e->from, node);
+	}
+	return waits > 1 && strcmp(node, "driver") != 0;
+}
+
+static void choose_waits(struct conversation *c, size_t failure, bool of_all_nodes, bool with_messages)
 {
 	for (size_t i = failure, shown = 0; i < c->n && shown < WAITS_SHOWN; i++) {
 		struct talk_event *e = &c->v[i];
@@ -355,8 +368,9 @@ static void choose_waits(struct conversation *c, size_t failure, bool of_all_nod
 			continue;
 		for (size_t k = i - 1; c->v[k].kind == TALK_WAIT; k--)
 			of_node += !strcmp(c->v[k].from, e->from);
-		e->in_excerpt = of_node < (e->is_await ? AWAITS_OF_NODE : WAITS_OF_NODE) &&
-				(of_all_nodes || took_part(c, e->from));
+		e->in_excerpt =
+			of_node < (e->is_await ? AWAITS_OF_NODE : WAITS_OF_NODE) &&
+			(of_all_nodes || took_part(c, e->from) || (with_messages && may_be_stuck_alone(c, e->from)));
 		shown += e->in_excerpt;
 	}
 }
@@ -387,6 +401,6 @@ void conversation_choose(struct conversation *c, bool with_messages, bool is_stu
 			choose_messages(c, i, false);
 		if (lines_of_excerpt(c) > USUAL_LINES)
 			choose_messages(c, i, true);
-		choose_waits(c, i, is_stuck);
+		choose_waits(c, i, is_stuck, with_messages);
 	}
 }

@@ -96,6 +96,8 @@ int main(int argc, char **argv)
 		start(await_work, NULL);
 		pthread_join(start(say_goodbye, NULL), NULL);
 	}
+	if (!strcmp(argv[1], "stay"))
+		pthread_join(start(await_work, NULL), NULL);
 	if (!strcmp(argv[1], "binary")) {
 		put();
 		sync_backup();
