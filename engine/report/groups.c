@@ -19,13 +19,21 @@ static struct failure_group *group_of(const struct groups *g, const struct failu
 	return NULL;
 }
 
+/* Without a format, the text may end in a stray line, and lacks the frames of debug files. */
+static const char *shown_text(const struct failure *f)
+{
+	const char *heading = json_text_at(f->symptom, "heading");
+
+	return json_object_get(f->symptom, "format") || !*heading ? json_text_at(f->symptom, "text") : heading;
+}
+
 static struct failure_group *add_group(struct groups *g, const struct failure *f)
 {
 	struct failure_group group = {0};
 
 	failure_assign(&group.failure, f);
 	if (failure_says_more(f) || (f->cls == CLASS_OUTPUT && f->symptom))
-		group.what = xstrdup(json_text_at(f->symptom, "text"));
+		group.what = xstrdup(shown_text(f));
 	else
 		group.what = xasprintf("%s%s%s", f->verdict, *f->last_line ? ":" : "", f->last_line);
 	ARRAY_APPEND(g->v, g->n, group);
@@ -80,12 +88,12 @@ void groups_print_symptoms(const struct run_result *r, const struct failure_grou
 	struct failures all = failures_of(r);
 
 	for (const struct failure *f = all.v; f < all.v + all.n; f++) {
-		const char *text = json_text_at(f->symptom, "text"), *heading = json_text_at(f->symptom, "heading");
+		const char *text = json_text_at(f->symptom, "text");
 
 		if ((only && !failure_same_symptom(&only->failure, f)) || !failure_says_more(f) || strstr(r->message, text))
 			continue;
 		fprintf(out, "%ssymptom: ", indent);
-		printable_put(out, json_object_get(f->symptom, "format") || !*heading ? text : heading);
+		printable_put(out, shown_text(f));
 		fputc('\n', out);
 	}
 	failures_clear(&all);
@@ -131,7 +139,7 @@ void groups_print_as(const struct groups *g, const char *heading, const char *un
 
 void groups_print_example(const struct groups *g, const char *unit, FILE *out)
 {
-	if (!g->n || !strcmp(g->v->failure.text, g->v->what))
+	if (!g->n || !strcmp(g->v->failure.text, g->v->what) || !strcmp(json_text_at(g->v->failure.symptom, "heading"), g->v->what))
 		return;
 	fprintf(out, "  in %s %" PRIu64 ": ", unit, g->v->seed[0]);
 	printable_put(out, g->v->failure.text);

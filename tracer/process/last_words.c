@@ -298,6 +298,19 @@ void last_words_signal(struct sim *s, struct proc *p, int sig, struct stack *sta
 	note_failure(s, p, sig, &symptom);
 }
 
+/* An unfinished line without a word, such as the start of a date, is no reason. The key keeps it, for older pins. */
+static void show_line_before_fragment(const struct proc *p, struct symptom *symptom)
+{
+	const struct buf *text = &proc_host(p)->recent_text;
+	struct printed recent;
+
+	printed_split(&recent, text->data, text->len);
+	if (recent.n > 1 && text->data[text->len - 1] != '\n' &&
+	    !text_matches(symptom->message, "[^[:digit:][:punct:][:space:]]{2}", NULL))
+		SYMPTOM_SET(symptom->shown.message, line_message(printed_at(&recent, recent.n - 2)));
+	printed_clear(&recent);
+}
+
 static struct symptom own_symptom(const struct proc *p, bool asked_to_end)
 {
 	struct symptom symptom;
@@ -309,6 +322,7 @@ static struct symptom own_symptom(const struct proc *p, bool asked_to_end)
 	    !formats_uncaught(&text, WEXITSTATUS(p->exit_status), asked_to_end, &symptom)) {
 		symptom = (struct symptom){.source = SYMPTOM_LAST_WORDS};
 		quote_recent(p, &symptom);
+		show_line_before_fragment(p, &symptom);
 	} else {
 		untangle(p, WEXITSTATUS(p->exit_status), &symptom);
 	}

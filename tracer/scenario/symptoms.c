@@ -1,5 +1,6 @@
 #include "tracer/scenario/symptoms.h"
 
+#include "base/line_template.h"
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "run/result/evidence.h"
@@ -66,7 +67,7 @@ static bool reports_outage(const struct choice *c, const struct symptom *symptom
 		return outage_is_error(message);
 	if (!last || !*last->symptom.message || last->status != c->sim->res->exit_status)
 		return false;
-	if (symptom->source != SYMPTOM_CRASH && !*symptom->shown.message)
+	if (symptom->source == SYMPTOM_LAST_WORDS || (symptom->source != SYMPTOM_CRASH && !*symptom->shown.message))
 		message = last->symptom.message;
 	return outage_is_error(message) || outage_is_wrapped(message, &c->output);
 }
@@ -172,6 +173,15 @@ static void name_long_trace(const struct node *dead, const struct process_failur
 	printed_clear(&output);
 }
 
+/* If the process's last words end in a fragment, the heading has the line before that. */
+static void show_last_words(struct symptom *symptom, const char *lead, const struct process_failure *failure)
+{
+	if (failure->symptom.source != SYMPTOM_LAST_WORDS || !*failure->symptom.shown.message)
+		return;
+	SYMPTOM_SET(symptom->shown.message, lead);
+	symptom_show_more(symptom, ": ", failure->symptom.shown.message);
+}
+
 /* The node that died first, since the others may have died of its absence. */
 static bool add_dead_node(struct choice *c)
 {
@@ -198,6 +208,9 @@ static bool add_dead_node(struct choice *c)
 		text = xasprintf("%s %s%s%s", dead->name, ending_of(first->status).text, *symptom.message ? ": " : "",
 				 symptom.message);
 		SYMPTOM_SET(symptom.message, text);
+		free(text);
+		text = xasprintf("%s %s", dead->name, ending_of(first->status).text);
+		show_last_words(&symptom, text, first);
 		free(text);
 		name_long_trace(dead, first, &symptom);
 	}
@@ -288,10 +301,13 @@ static void add_last_resort(struct choice *c)
 {
 	const struct run_result *r = c->sim->res;
 	struct symptom symptom = {.source = *r->last_line ? SYMPTOM_LAST_LINE : SYMPTOM_VERDICT};
+	const struct process_failure *last = *r->last_line && c->blamed ? last_words_failure(c->blamed) : NULL;
 	char *text = xasprintf("%s: %s", r->group, r->last_line);
 
 	SYMPTOM_SET(symptom.message, *r->last_line ? text : result_message_past_node(r));
 	free(text);
+	if (last && !strcmp(last->symptom.message, line_message(r->last_line)))
+		show_last_words(&symptom, r->message, last);
 	if (r->cls == CLASS_DEADLOCK || r->cls == CLASS_HANG)
 		SYMPTOM_SET(symptom.key, "deadlock");
 	else if (!*r->last_line && *r->group)

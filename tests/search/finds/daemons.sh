@@ -24,6 +24,8 @@ stuck() {
 		"$(said '^  debug: ' '^  keep: ' '^FAIL seed 1 .* assert: ' '^run folder: ' '^reproduce: ' '^determinism hash ')"
 	equal 'and names the failure once' "$(grep -c 'it stays' "$out_file")" 1
 	answers 1 'with -v it has the trace' '^trace:' simrun shrink -v -j 1 -runs 2 seed-1
+	answers 1 'a daemon without messages has its worker too' '^    db waits .*, in await_work ' \
+		"${hunt[@]}" -runs 1 sh -c 'SIMRUN_NODE=db ./daemon stay & sleep 9; simrun fail "it stays"'
 
 	answers 124 "a timeout is named after the driver's wait" '^failure 1 .* while the driver \(daemon\) waits for .* since 1\.00' \
 		"${hunt[@]}" -runs 1 -timeout 2s sh -c "$sink ./daemon ask; :"
@@ -73,12 +75,22 @@ heading() { # NAME REGEX ARGUMENT...
 	answers 1 "$1" "^failure 1 of 1, in 1 run: db: $2" "${hunt[@]}" -runs 1 -panics fail sh -c 'SIMRUN_NODE=db ./daemon "$@"; :' sh "${@:3}"
 }
 
+ending() { # NAME HEADING COMMAND...
+	answers 1 "$1" "^failure 1 of 1, in 1 run: $2\$" "${hunt[@]}" -runs 1 "${@:3}"
+}
+
 headings() {
 	heading 'an abort has the line of its own thread' 'SIGABRT after: bad page in main$' abort $'bad page\n' $'+tick\n'
 	heading 'but no fragment' 'SIGABRT in main$' abort $'started\n2027-01-0'
 	heading 'and no old line' 'SIGABRT in main$' abort $'started\n' sleep
 	heading 'a log line within a panic' 'panic: bad page \(kv.rs:7\)$' \
 		exit $'thread \'main\' panicked at kv.rs:7:1:\n' $'+tick\n' $'bad page\n'
+	answers 1 "a sweep's list has no fragment" '^ +2  crash .* db: SIGABRT in main \(seeds' \
+		simrun -j 1 -seeds 1-2 -faults none sh -c 'SIMRUN_NODE=db ./daemon abort 2027-01-0; :'
+	ending "nor has a node's exit" 'db exited with status 101: no space' sh -c 'SIMRUN_NODE=db "$@" || exit 1' sh \
+		./daemon exit $'no space\n' +2027-01-01T0
+	ending "or the driver's" 'the driver exited with status 101: no space' ./daemon exit $'no space\n' +2027-01-0
+	ending 'words need no newline' 'the driver exited with status 101: no space' ./daemon exit $'started\n' 'no space'
 }
 
 stuck
