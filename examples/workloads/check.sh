@@ -10,10 +10,11 @@ time_limit=1200
 cp "$here/simrun.json" .
 
 example() { # NAME UNSAFE_SETTING FAULT FAILURE [OPTION...]
-	local name=$1 unsafe=$2 fault=$3 failure="^FAIL .* $4" command=("${@:5}" "$here/$1.sh")
+	local name=$1 unsafe=$2 fault=$3 failure="^FAIL .* $4" command=("${@:5}" "$here/$1.sh") faults=()
+	[ "$name" != postgres ] || faults=(-faults +disk-error:call=write+pwrite64+pwritev) # see README.md
 	if [ "$soak" ]; then
 		answers 0 "$name: a hunt of 200 runs passes" '^200 runs: (1[89][0-9]|200) passed, 0 failed' \
-			simrun hunt -c simrun.json -runs 200 "${command[@]}"
+			simrun hunt -c simrun.json -runs 200 "${faults[@]}" "${command[@]}"
 		answers 1 "$name: a hunt catches $unsafe" "$failure" \
 			simrun hunt -c simrun.json -runs 100 -until-fail -shrink 0 -env "$unsafe" "${command[@]}"
 	else

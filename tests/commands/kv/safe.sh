@@ -29,6 +29,7 @@ prepare_postgres() {
 	for bin in /usr/lib/postgresql/*/bin; do :; done
 	requires postgres "$bin/initdb" setpriv
 	share_with_users
+	options+=(-faults +disk-error:call=write+pwrite64+pwritev) # it loses data after a failed read
 	install -d -m 777 "$work/pg"
 	[ "$(id -u)" != 0 ] || as=(setpriv --reuid postgres --regid postgres --clear-groups)
 	"${as[@]}" "$bin/initdb" -D "$data" -U postgres -A trust --no-locale --no-sync --wal-segsize 1 >"$out_file" || exit 1
