@@ -10,7 +10,8 @@ const publish = (text) => execFile('redis-cli', ['publish', 'news', text], { tim
 async function main() {
   const subscriber = createClient({ url: 'redis://127.0.0.1' }).on('error', log);
   await subscriber.connect();
-  await subscriber.subscribe('news', (text) => text === 'last' && process.exit(0));
+  const receive = (text) => text === 'last' && process.exit(0);
+  while (!(await subscriber.subscribe('news', receive).then(() => true, log))) await sleep(1000);
   simrun('setup-complete');
   for (let id = 0; id < 10; id++) {
     await publish(JSON.stringify({ id, text: 'news '.repeat(40) }));
