@@ -26,8 +26,19 @@ public class Client {
         }
     }
 
+    private static Connection firstConnection() throws InterruptedException {
+        while (true) {
+            try {
+                return DriverManager.getConnection(URL);
+            } catch (SQLException e) {
+                System.out.println(e);
+                Thread.sleep(1000);
+            }
+        }
+    }
+
     public static void main(String[] args) throws Exception {
-        var connection = DriverManager.getConnection(URL);
+        var connection = firstConnection();
         Control.setupComplete();
         for (int i = 0; i < 10; i++) {
             try {
