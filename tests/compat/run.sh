@@ -88,6 +88,7 @@ if [[ ${1-} = format* ]]; then
 	((format < 5)) || parts+=(answers sandboxes pins conversations)
 	((format != 5)) || parts+=(guessed)
 	((format < 6)) || parts+=(transports)
+	((format != 6)) || parts+=(misread)
 	((format != 7)) || parts+=(0.6.0)
 	parts+=(schemas)
 fi
