@@ -91,7 +91,7 @@ clean 'form: no function that cannot be used safely' \
 # ---- simrun does not parse its own sentences ----
 # These files read other programs' text.
 parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|shrink/loss_words)|engine/find/suspect'
-parsers+='|run/(line_store|result/symptom/(digest|exception|retries|runtimes|test_runners))|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
+parsers+='|run/(line_store|result/symptom/(digest|exception|outage|retries|runtimes|test_runners))|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
 parsers+='|tracer/debug/v8/source|workload/wire/postgres_message'
 parsers+='|tracer/process/program_name|search/triage/find_sites' # a shell's script, and a trigger's expression
 parsers+='|run/result/older' # the sentences of older files
