@@ -19,7 +19,7 @@
 #define ENDS_VALUE " \t\r\n\"'`\\<>"
 
 enum { SHORTEST_DISTINCTIVE = 6, LONGEST_WORD = 11, SHORTEST_TOKEN = 20, LONGEST_COUNT = 3, KEY_LINE = 40 };
-enum { SHORTEST_GENERATED = 8, SHORTEST_KEY = 16, LONGEST_LOGIN = 256 };
+enum { SHORTEST_GENERATED = 8, SHORTEST_KEY = 16, LONGEST_LOGIN = 256, LONGEST_PORT = 5 };
 
 /* ---- words ---- */
 
@@ -312,10 +312,38 @@ static size_t span_until(const char *text, const char *ends, size_t most)
 	return n;
 }
 
+static bool begins_with_port(const char *text)
+{
+	const size_t n = strspn(text, DIGITS);
+
+	return n && n <= LONGEST_PORT && !isalpha((unsigned char)text[n]) && text[n] != '+';
+}
+
+/*
+ * The @ that ends a URL's login, or NULL. People also paste passwords with a bare '/', as base64 has them. So an @
+ * after the first '/' counts if HOST:PORT follows it, or if what precedes that '/' is no HOST:PORT.
+ */
+static const char *login_end(const char *start)
+{
+	const size_t authority = strcspn(start, ENDS_VALUE "/"), word = span_until(start, ENDS_VALUE, LONGEST_LOGIN);
+	const char *next_url = memmem(start, word, "://", strlen("://"));
+	const char *usual = memrchr(start, '@', authority), *colon = memrchr(start, ':', authority);
+	const char *last = memrchr(start, '@', next_url ? (size_t)(next_url - start) : word), *host_end;
+
+	if (!last || last < start + authority || !colon || *start == '[')
+		return usual;
+	host_end = last + 1 + strspn(last + 1, WORD ".");
+	if (*host_end == ':' && begins_with_port(host_end + 1))
+		return last;
+	if (usual || (*start != ':' && begins_with_port(colon + 1)))
+		return usual;
+	return last;
+}
+
 /* A long user name without a password is a token. */
 static bool in_authority(struct secret_scan *s, const char *start)
 {
-	const char *end = memrchr(start, '@', strcspn(start, ENDS_VALUE "/")), *colon;
+	const char *end = login_end(start), *colon;
 
 	if (!end)
 		return false;

@@ -40,6 +40,12 @@ static void commands(void **state)
 {
 	static const char *const rows[][2] = {
 		{"psql db://u:a@b@host/x", "a@b"},
+		{"redis://:k3/a+Q=@db:7001,redis://:c/d@db:7002", "k3/a+Q="},
+		{"redis://a:1,redis://:12/b@db", "12/b"},
+		{"postgres://app:/a/b@db/shop", "/a/b"},
+		{"postgres://app:12/a@b/c@db:5432/shop", "12/a@b/c"},
+		{"http://u:abc@host/to/a@b.org", "abc"},
+		{"http://[::1]/a@b http://h:$PORT/a@b http://h/a:b@c docker://h:5000/db@sha256:12ab", ""},
 		{"git clone https://01234567890123456789@host/x", "01234567890123456789"},
 		{"curl 'https://h/x?a=1&X-Amz-Signature=abc&b=2'", "abc"},
 		{"curl -H 'Authorization: Bearer abc'", "abc"},
