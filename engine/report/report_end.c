@@ -301,9 +301,8 @@ static bool write_page(struct reporter *r, const struct tally *tally, const char
 	alerts = captured(r, tally, print_alerts);
 	notes = captured(r, tally, print_notes);
 	buf_adds(&r->summary.alerts, alerts);
-	written =
-		summary_write_page(&(struct summary_page){&r->summary, tally, &r->coverage, &r->faults,
-							  r->hunt ? &r->reach : NULL, notes, &r->page, r->o->cfg.argv});
+	written = summary_write_page(&(struct summary_page){&r->summary, tally, &r->coverage, &r->faults,
+							    r->hunt ? &r->reach : NULL, notes, &r->page, &r->o->cfg});
 	r->page_lost = !written && r->o->html_path;
 	free(alerts);
 	free(notes);

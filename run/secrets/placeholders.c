@@ -12,6 +12,7 @@
 #include <wordexp.h>
 
 #define SHAPE_PLACEHOLDER "${SIMRUN_ENV_SHAPE:"
+#define STARS "********"
 
 /* ---- the strings of a document ---- */
 
@@ -22,6 +23,7 @@ struct walk {
 	char *const *values;
 	const char *name; /* of the variable or option whose value it is, or NULL */
 	bool in_environment, in_symptom, in_runner;
+	bool as_stars; /* in place of placeholders */
 	enum secret_syntax syntax;
 };
 
@@ -30,12 +32,13 @@ static bool is_one_of(const char *keys, const char *key)
 	return word_index(keys, key, strlen(key)) >= 0;
 }
 
-/* An argument such as those of env(1), and not a line for a shell. */
+/* An argument such as those of env(1) and of -env, and not a line for a shell. */
 static bool is_assignment(const struct walk *w, const char *text)
 {
 	const char *end = text + strspn(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_");
 
-	return w->syntax == SECRETS_IN_COMMAND && *end == '=' && end[1] != '$' && !strpbrk(end, " \t\n");
+	return w->syntax == SECRETS_IN_COMMAND && *end == '=' && end[1] != '$' &&
+	       (!strpbrk(end, " \t\n") || (w->name && is_one_of("-env|-vary", w->name)));
 }
 
 static json_t *walk_text(struct walk w, const char *text)
@@ -149,6 +152,10 @@ void secrets_collect(struct secrets *s, json_t *j, const char *directory)
 
 static void add_placeholder(const struct walk *w, const struct secret *x, struct buf *out)
 {
+	if (w->as_stars) {
+		buf_adds(out, STARS);
+		return;
+	}
 	secrets_named(w->secrets, x->name)->replaced = true;
 	buf_addf(out, "%s%s}", x->kind == SECRET_SHAPE ? SHAPE_PLACEHOLDER : SECRET_PLACEHOLDER, x->name);
 }
@@ -181,6 +188,27 @@ static void replace(const struct walk *w, const char *text, struct buf *out)
 json_t *secrets_replace(struct secrets *s, json_t *j)
 {
 	return walk((struct walk){.change = replace, .secrets = s, .syntax = SECRETS_IN_COMMAND}, j);
+}
+
+/* Nobody runs a command that is only shown, so all of NAME=VALUE may go, also if it has blanks. */
+static void star(const struct walk *w, const char *text, struct buf *out)
+{
+	char *copy = xstrdup(text), *value = copy;
+	bool is_secret = false;
+
+	for (const char *name; !is_secret && (name = strsep(&value, "=")) && value && !strpbrk(name, " \n/");)
+		is_secret = secret_variable(name, value);
+	if (is_secret && !whole_secret(w, text))
+		buf_addf(out, "%.*s" STARS, (int)(value - copy), text);
+	else
+		replace(w, text, out);
+	free(copy);
+}
+
+json_t *secrets_star_command(struct secrets *s, json_t *words)
+{
+	secrets_collect(s, words, ".");
+	return walk((struct walk){.change = star, .secrets = s, .syntax = SECRETS_IN_COMMAND, .as_stars = true}, words);
 }
 
 /* Overwrites `word`. A placeholder that the user wrote stays text. */

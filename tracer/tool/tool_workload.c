@@ -9,6 +9,7 @@
 #include "netsim/tcp/tcp.h"
 #include "run/exit_codes.h"
 #include "run/result/evidence.h"
+#include "run/secrets/of_run.h"
 #include "tracer/core/sim.h"
 #include "tracer/process/fail_stop.h"
 #include "tracer/process/node.h"
@@ -264,6 +265,7 @@ static void give_verdict(struct call *c, const struct workload_outcome *outcome)
 		cls = stage_nodes_provoked(c->sim) ? CLASS_INCONCLUSIVE : CLASS_SETUP;
 	sdk_begin_text(&from, &text);
 	buf_adds(&text, outcome->message);
+	secrets_mask_labelled_of_run(c->sim->cfg, &text); /* it can quote a client's command */
 	sdk_blame(&from, cls, outcome->group, &text);
 }
 

@@ -11,6 +11,8 @@
 #include "run/result/fault_sentence.h"
 #include "engine/report/page/recording.h"
 #include "run/result/message.h"
+#include "run/secrets/passed.h"
+#include "run/secrets/placeholders.h"
 #include "run/spool.h"
 #include "run/result/wording.h"
 
@@ -243,6 +245,21 @@ static void reword(json_t *string, enum wording kind)
 }
 
 /* Of run.json only the command line is shown: the environment may hold secrets. */
+static void add_command(struct buf *b, json_t *header)
+{
+	struct secrets secrets = {0};
+	json_t *words = json_object_get(header, "argv");
+
+	if (words) {
+		secrets_collect(&secrets, header, ".");
+		secrets_add_passed(&secrets, header, PASSED_ALL);
+		words = secrets_star_command(&secrets, words);
+	}
+	add_json(b, "argv", words);
+	json_decref(words);
+	secrets_clear(&secrets);
+}
+
 static void add_summary(struct buf *b, const struct recording *r, int dir, const char *path)
 {
 	static const char *const keys[] = {"verdict",  "class",     "message",       "details",          "hints",
@@ -271,7 +288,7 @@ static void add_summary(struct buf *b, const struct recording *r, int dir, const
 		json_object_del(json_array_get(r->causes, i), "places"); /* they can be values of -vary */
 	}
 	add_json(b, "causes", r->causes);
-	add_json(b, "argv", json_object_get(r->header, "argv"));
+	add_command(b, r->header);
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
 		add_json(b, keys[i], json_object_get(r->result, keys[i]));
 }

@@ -12,7 +12,9 @@
 #include "engine/report/summary/page_source.h"
 #include "engine/report/summary/text.h"
 #include "run/result.h"
-#include "protocol/secrets/rule.h"
+#include "run/config/json_text.h"
+#include "run/secrets/of_run.h"
+#include "run/secrets/placeholders.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -55,58 +57,53 @@ static void add_between(struct buf *b, const char *open, const char *text, const
 
 /* ---- the first screen ---- */
 
-/* The command line is the only place where a hunt's page could show the values of -env. */
-static void mask_word(const char *previous, char *word)
+/* Appends all words but the first, while the line is shorter than `most`. `pack -mask` would miss a part of a word. */
+static void add_arguments(const struct summary_page *p, char *const *argv, size_t most, struct buf *line)
 {
-	char *plain = xstrdup(word), *value = plain;
-	struct secret_scan scan = {.at = plain, .end = plain + strlen(plain), .syntax = SECRETS_IN_COMMAND};
+	json_t *words = json_array(), *shown;
+	struct secrets secrets = {0};
+	bool fits = true;
 
-	if (*previous == '-' && !strchr(previous, '=') && *word != '-' && secret_variable(previous, word))
-		memset(word, '*', strlen(word));
-	while (secret_scan_next(&scan))
-		memset(word + (scan.value - plain), '*', scan.length);
-	for (const char *name; (name = strsep(&value, "=")) && value && !strpbrk(name, " \n/");)
-		if (secret_variable(name, value))
-			memset(word + (value - plain), '*', strlen(value));
-	free(plain);
+	while (argv && *argv)
+		json_array_append_new(words, json_exact(*argv++));
+	secrets_add_run(&secrets, p->cfg);
+	shown = secrets_star_command(&secrets, words);
+	for (size_t i = 1; fits && i < json_array_size(shown); i++) {
+		char *word = json_exact_text(json_array_get(shown, i));
+
+		fits = line->len + strlen(word) < most;
+		buf_adds(line, fits ? " " : " …");
+		if (fits)
+			shell_quote(line, word);
+		free(word);
+	}
+	secrets_clear(&secrets);
+	json_decref(shown);
+	json_decref(words);
 }
 
-static void add_command_line(struct buf *b)
+static void add_command_line(const struct summary_page *p, struct buf *b)
 {
-	struct buf words = {0}, line = {0};
+	struct buf text = {0}, line = {0};
+	struct strvec words = {0};
 
-	whole_file_read(AT_FDCWD, "/proc/self/cmdline", &words, SIZE_MAX);
+	whole_file_read(AT_FDCWD, "/proc/self/cmdline", &text, SIZE_MAX);
+	for (size_t at = 0; at < text.len; at += strlen(text.data + at) + 1)
+		strvec_add(&words, text.data + at);
 	buf_adds(&line, "simrun");
-	for (char *previous = words.data, *word; (word = previous + strlen(previous) + 1) < words.data + words.len;
-	     previous = word) {
-		mask_word(previous, word);
-		buf_addc(&line, ' ');
-		shell_quote(&line, word);
-	}
+	add_arguments(p, words.v, SIZE_MAX, &line);
 	add_between(b, "<p class=\"command\"><code>", line.data, "</code></p>\n");
-	buf_clear(&words);
+	strvec_clear(&words);
+	buf_clear(&text);
 	buf_clear(&line);
 }
 
-/* It has only whole words, because `pack -mask` would miss a part of a secret. */
 static void add_title(const struct summary_page *p, struct buf *b)
 {
 	struct buf title = {0};
 
 	buf_adds(&title, p->summary->program);
-	for (char *const *arg = p->argv; arg[0] && arg[1]; arg++) {
-		char *word;
-
-		if (title.len + strlen(arg[1]) >= TITLE_BYTES) {
-			buf_adds(&title, " …");
-			break;
-		}
-		word = xstrdup(arg[1]);
-		mask_word(arg[0], word);
-		buf_addc(&title, ' ');
-		shell_quote(&title, word);
-		free(word);
-	}
+	add_arguments(p, p->cfg->argv, TITLE_BYTES, &title);
 	add_between(b, "", title.data, "");
 	buf_clear(&title);
 }
@@ -160,7 +157,7 @@ static void add_header(const struct summary_page *p, struct buf *b)
 	if (has_table(s))
 		buf_adds(b, " · <a href=\"#tests\">all tests</a>");
 	buf_adds(b, "</p>\n");
-	add_command_line(b);
+	add_command_line(p, b);
 	add_facts(s, b);
 	add_between(b, "<p class=\"panel alert\">", s->alerts.data, "</p>\n");
 	buf_adds(b, "</header>\n");

@@ -14,7 +14,7 @@ struct summary_page {
 	const struct reach *reach; /* NULL unless it is a hunt */
 	const char *log;           /* the closing text, without the finds */
 	struct page_files *files;  /* after page_files_begin() */
-	char *const *argv;         /* of the driver; may be empty */
+	const struct run_config *cfg;
 };
 
 /* Returns false, after a message, if the page could not be written. */

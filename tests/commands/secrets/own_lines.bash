@@ -16,6 +16,8 @@ test_targets() {
 	silent 'the log, JUnit and the job summary lack its password' madeup all
 	capture simrun pin seed-1 a.json
 	answers 1 'its pin needs only the variable' 'fails in the same way' env URL=$shop_url simrun retest -runs 1 a.json
+	answers 2 "a client's command" 'the command was: false -a \*+$' env DB_PASSWORD=madeup7Lp9Zr simrun -faults none \
+		simrun workload ids -setup 1s -generate 'false -a madeup7Lp9Zr'
 	answers 0 'a warning' 'app:\*+@db/shop/old was dropped' simrun -faults none -env URL=$shop_url sh t.sh t.sh
 }
 
@@ -46,11 +48,28 @@ pasted() { # NAME ARGS...
 test_reproduce() {
 	project reproduce
 	pasted 'a URL' false "$shop_url"
+	pasted 'a password with a slash' false redis://:k3/madeup+0=@db:7001
 	pasted 'an option' -seeds 1-2 false --password madeup1
 	pasted 'a variable' -env API_TOKEN=madeup2 sh -c '[ ${#API_TOKEN} != 7 ]'
 	echo 'SIMRUN_NODE=db sh -c "echo a >>log; sync log; sleep 99" & sleep 30; [ "$(cat log)" = a ]' >t.sh
 	pasted -explore -explore crashes -j 1 sh t.sh "$shop_url"
 	answers 1 'a command without a secret stays' "^reproduce: simrun -seed 1 .*-- false 'a b'$" simrun false 'a b'
+}
+
+test_pages() {
+	local program status=0
+
+	project pages
+	for program in true false; do
+		exits $((status++)) "a hunt of $program" env DB_PASSWORD=madeup7Lp9Zr GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary \
+			simrun hunt -j 1 -runs 1 -shrink 0 -html page -junit junit -env 'API_KEY=a madeup2' \
+			$program -a madeup7Lp9Zr -u app:madeup7Lp9Zr "$shop_url" 'a madeup2'
+		says 'its title has the other words' "<title>simrun: $program -a [^ ]*\*[^ ]* -u [^ ]*app:\*" page
+		cat "$out_file" page junit summary >>all
+	done
+	cat page.runs/*/report.html >>all
+	says "so has the find's page" '"argv":\["false","-a","\*+","-u","app:\*+"' all
+	silent 'no report has a secret of the command' madeup all
 }
 
 test_rarest() {

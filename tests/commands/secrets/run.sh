@@ -189,7 +189,7 @@ test_strings() {
 # shellcheck source=tests/commands/secrets/own_lines.bash
 . "$top/tests/commands/secrets/own_lines.bash"
 [ $# != 0 ] || set -- pin forms strings harmless mask nodes archive unused stand_in origins python passed identifiers next ignored mail \
-	targets values reproduce rarest
+	targets values reproduce pages rarest
 for part; do
 	if declare -F "test_$part" >/dev/null; then "test_$part"; else not_ok "$part" 'no such part'; fi
 done
