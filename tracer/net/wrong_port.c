@@ -61,15 +61,23 @@ void wrong_port_refused(const struct sock *client)
 	seen.has_gone_on = false;
 }
 
+static bool has_wrong_port(void)
+{
+	return seen.refused.port && !had_listener(seen.refused.port) && seen.nports;
+}
+
+bool wrong_port_was_last(const struct sim *s)
+{
+	return has_wrong_port() && !seen.has_gone_on && !strcmp(s->nodes[seen.refused.node]->name, s->res->node);
+}
+
 /* After set-up, only the last connection of the node that has failed counts: a test may expect a refusal. */
 void wrong_port_hint(struct sim *s)
 {
 	const char *client = s->nodes[seen.refused.node]->name;
 	struct buf ports = {0};
 
-	if (!seen.refused.port || had_listener(seen.refused.port) || !seen.nports)
-		return;
-	if (s->res->cls != CLASS_SETUP && (seen.has_gone_on || strcmp(client, s->res->node) != 0))
+	if (s->res->cls == CLASS_SETUP ? !has_wrong_port() : !wrong_port_was_last(s))
 		return;
 	for (unsigned i = 0; i < MIN(seen.nports, (unsigned)LISTENERS_SHOWN); i++)
 		buf_addf(&ports, "%s%s %son %u", i ? ", " : "", s->nodes[seen.listeners[i].node]->name,

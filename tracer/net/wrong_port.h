@@ -2,6 +2,8 @@
 #ifndef TRACER_NET_WRONG_PORT_H
 #define TRACER_NET_WRONG_PORT_H
 
+#include <stdbool.h>
+
 struct sim;
 struct sock;
 
@@ -9,7 +11,9 @@ struct sock;
 void wrong_port_listens(const struct sock *sock);
 void wrong_port_connects(const struct sock *client);
 void wrong_port_refused(const struct sock *client);
-/* For a run that has failed without faults. Adds a hint with the ports on which processes did listen. */
+/* Whether the last connection of the node that has failed went to such a port. */
+bool wrong_port_was_last(const struct sim *s);
+/* For a failure that no fault explains. Adds a hint with the ports on which processes did listen. */
 void wrong_port_hint(struct sim *s);
 
 #endif

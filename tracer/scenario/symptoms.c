@@ -69,7 +69,8 @@ static bool reports_outage(const struct choice *c, const struct symptom *symptom
 		return false;
 	if (symptom->source == SYMPTOM_LAST_WORDS || (symptom->source != SYMPTOM_CRASH && !*symptom->shown.message))
 		message = last->symptom.message;
-	return outage_is_error(message) || outage_is_wrapped(message, &c->output);
+	return outage_is_error(message) || outage_is_wrapped(message, &c->output) ||
+	       (symptom->source == SYMPTOM_LAST_LINE && outage_precedes_giving_up(last->symptom.lines));
 }
 
 static void add(struct choice *c, struct symptom *symptom)
@@ -481,8 +482,12 @@ void symptoms_result(struct sim *s)
 		note_missed_variables(s);
 	if (r->cls == CLASS_SETUP)
 		hint_at_last_words(s);
-	if ((r->cls == CLASS_SETUP || r->cls == CLASS_EXIT) && !stage_nodes_provoked(s))
+	if (r->out_of_patience && wrong_port_was_last(s)) { /* that error is not the fault's */
+		r->out_of_patience = false;
 		wrong_port_hint(s);
+	} else if ((r->cls == CLASS_SETUP || r->cls == CLASS_EXIT) && !stage_nodes_provoked(s)) {
+		wrong_port_hint(s);
+	}
 	if (r->workload.was_liveness && r->symptoms.len)
 		add_key_of_liveness(s);
 	if (verdict_status(r->cls) != STATUS_FAIL)

@@ -17,6 +17,7 @@ static const char *const errors[] = {
 	"broken ?pipe|no route to host|(host|network) (is )?unreachable|(remote|server) ?disconnected|has gone away",
 	"unexpected ?(eof|end of stream)|: eof$|eofexception|incomplete ?read|empty reply from server",
 	"socket hang up|other side closed|fetch failed|typeerror: terminated|nohttpresponse",
+	"awaiting response\\.\\.\\. no data received",
 	/* timeouts */
 	"(read|write|connect|connection|socket|request|operation|command|query|headers|http|i/o)[ .]?timed? ?out",
 	"deadline[ _]?exceeded|timeout (reading|writing|connecting|awaiting|of [0-9]+ ?ms exceeded)|due to timeout",
@@ -68,6 +69,19 @@ bool outage_is_wrapped(const char *message, const struct printed *output)
 			return true;
 	}
 	return false;
+}
+
+bool outage_precedes_giving_up(const char *lines)
+{
+	static const char *const only_gives_up[] = {"^giving up( after [0-9]+ (attempts|tries|retries))?[.!]?$"};
+	struct printed words;
+	bool precedes;
+
+	printed_split(&words, lines, strlen(lines));
+	precedes = words.n > 1 && has_any(printed_at(&words, words.n - 1), only_gives_up, ARRAY_LEN(only_gives_up)) &&
+		   outage_is_error(printed_at(&words, words.n - 2));
+	printed_clear(&words);
+	return precedes;
 }
 
 bool outage_only_causes_check(const char *lines)

@@ -112,6 +112,8 @@ giving_up() {
 	last_retry 1 'but not its assertion' 'add -faults lasts=once' 'raise error' '2>/dev/null || sh throw.sh java.lang.AssertionError'
 	last_retry 1 'nor is simrun fail' 'add -faults lasts=once' 'raise error' '|| simrun fail "an order is lost: connection reset"'
 	last_retry 1 'nor a silent check' 'add -faults lasts=once' 'raise error' '|| grep -q order /dev/null'
+	last_retry 1 'nor a fallback to a wrong port' 'add -faults lasts=once' 'import socket; socket.create_connection(("127.0.0.1", 7101))'
+	last_retry 0 "wget's last line is excused" '^gave up after its retries' 'print(error); print("Giving up."); raise SystemExit(4)'
 }
 
 unchecked() {

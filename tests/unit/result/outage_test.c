@@ -50,6 +50,15 @@ static void other_failures(void **state)
 			fail_msg("%s", messages[i]);
 }
 
+static void giving_up_after_an_error(void **state)
+{
+	assert_true(outage_precedes_giving_up("Read error (Connection reset by peer) in headers.\nGiving up.\n"));
+	assert_true(outage_precedes_giving_up("HTTP request sent, awaiting response... No data received.\nGiving up."));
+	assert_false(outage_precedes_giving_up("Giving up.\n"));
+	assert_false(outage_precedes_giving_up("Connection reset by peer\nthe order is lost\nGiving up.\n"));
+	assert_false(outage_precedes_giving_up("Connection reset by peer\nGiving up: the order is lost\n"));
+}
+
 static void an_excused_run_is_no_evidence(void **state)
 {
 	struct tally tally = {0};
@@ -67,6 +76,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(errors_of_clients),
 		cmocka_unit_test(other_failures),
+		cmocka_unit_test(giving_up_after_an_error),
 		cmocka_unit_test(an_excused_run_is_no_evidence),
 	};
 
