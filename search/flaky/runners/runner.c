@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/whole_file.h"
 #include "run/result/symptom/retries.h"
+#include "run/secrets/placeholders.h"
 #include "search/flaky/runners/wrappers.h"
 
 #include <fnmatch.h>
@@ -24,6 +25,7 @@ static int list_whole(struct listing *l, struct err *e)
 	struct test_unit *unit;
 
 	words_quote(&name, l->command);
+	secrets_replace_in_command(&name);
 	unit = listing_add_opaque(l, NULL, name.data)->unit;
 	words_add(&unit->argv, l->command);
 	strvec_add(&unit->env, RETRIES_FAIL);

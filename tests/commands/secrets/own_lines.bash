@@ -68,6 +68,8 @@ test_pages() {
 		cat "$out_file" page junit summary >>all
 	done
 	cat page.runs/*/report.html >>all
+	exits 0 'flaky names a test by its command' simrun flaky -j 1 -runs 2 -html page -junit junit true "$shop_url"
+	cat "$out_file" page junit >>all
 	says "so has the find's page" '"argv":\["false","-a","\*+","-u","app:\*+"' all
 	silent 'no report has a secret of the command' madeup all
 }
