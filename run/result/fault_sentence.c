@@ -229,6 +229,8 @@ static void add_duration(const struct sentence *s, const char *unused)
 		buf_adds(s->out, s->f->kind->flags & KIND_DOWN ? " for good" : "");
 		return;
 	}
+	if (s->f->kind->flags & KIND_GRACEFUL) /* see add_restart() */
+		return;
 	buf_adds(s->out, " for ");
 	add_time(s->out, ns);
 }
@@ -561,6 +563,16 @@ static void add_sigkill(const struct sentence *s)
 	buf_addc(s->out, ')');
 }
 
+/* The node takes its own time to end, so the fault lasts longer than its downtime. */
+static void add_restart(const struct sentence *s)
+{
+	if (!(s->f->kind->flags & KIND_GRACEFUL) || fault_spec_duration(s->f) == VCLOCK_NEVER)
+		return;
+	buf_adds(s->out, "; it restarts ");
+	add_time(s->out, fault_spec_duration(s->f));
+	buf_adds(s->out, " after it has ended");
+}
+
 void fault_sentence(const struct plan *plan, const struct plan_entry *entry, const json_t *events, struct buf *out)
 {
 	const struct sentence s = {plan, entry, &entry->spec, out, events};
@@ -577,4 +589,5 @@ void fault_sentence(const struct plan *plan, const struct plan_entry *entry, con
 	add_choice(out, "|, and so at every retry|, also beyond simrun quiet", fault_lasts(s.f));
 	add_outcome(&entry->outcome, out);
 	add_sigkill(&s);
+	add_restart(&s);
 }

@@ -44,6 +44,9 @@ static void test_triggers(void **state)
 	static const char *const rows[][2] = {
 		{"crash:node=backup,downtime=1ms,call=rename,path=.new,on=primary,when=1,after",
 		 "backup crashes for 1 ms, just after primary first renames .new"},
+		{"stop:node=a,at=2s,downtime=1ms",
+		 "a is stopped with SIGTERM, at 2 s; it restarts 1 ms after it has ended"},
+		{"stop:node=a,at=2s,downtime=forever", "a is stopped with SIGTERM for good, at 2 s"},
 		{"crash:node=a,at=4.237912s", "a crashes for 1 s, at 4.238 s"},
 		{"crash:node=a,at=0s,lag=20us,downtime=forever", "a crashes for good, at 20 us"},
 		{"crash:node=a,call=fsync,path=wal,when=12",
