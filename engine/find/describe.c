@@ -385,12 +385,8 @@ static void add_output(const struct find_record *f, struct output_excerpt excerp
 {
 	struct quotation q = {out, excerpt.node ?: "driver"};
 
+	excerpt.adds_driver = f->failure.cls == CLASS_TIMEOUT; /* its last lines say how far the test has got */
 	output_excerpt_of_dir(&excerpt, f->dir, quote_output, &q);
-	if (f->failure.cls == CLASS_TIMEOUT && (!excerpt.node || strcmp(excerpt.node, "driver") != 0)) {
-		excerpt.node = "driver"; /* its last lines say how far the test has got */
-		excerpt.adds_unusual = false;
-		output_excerpt_of_dir(&excerpt, f->dir, quote_output, &q);
-	}
 }
 
 /* What the run printed after a violation is about its shutdown. */

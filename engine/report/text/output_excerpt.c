@@ -62,6 +62,8 @@ static struct picker start(const struct output_excerpt *x, bool has_output)
 
 	if (!has_output || strcmp(json_text_at(x->symptom, "source"), "last_line") != 0)
 		p.nquoted = MIN(json_array_size(p.quoted), (size_t)SYMPTOM_LINES);
+	if (x->adds_driver)
+		add_other_node(&p, "driver");
 	for (size_t i = 0; x->fault_ns < 0 && i < json_array_size(x->conversation); i++) {
 		add_other_node(&p, json_text_at(json_array_get(x->conversation, i), "from"));
 		add_other_node(&p, json_text_at(json_array_get(x->conversation, i), "to"));
@@ -141,7 +143,8 @@ static int take_line(void *ctx, const struct spool_line *whole)
 		output_digest_add(&p->digest, line);
 	if (!line->len || (p->x->until_ns && line->time_ns < p->x->fault_ns))
 		return 0;
-	if (other && line->time_ns >= json_count_at(json_array_get(p->x->conversation, 0), "time_ns"))
+	if (other && ((p->x->adds_driver && !strcmp(line->node, "driver")) ||
+		      line->time_ns >= json_count_at(json_array_get(p->x->conversation, 0), "time_ns")))
 		keep(p, &other->last[other->lines++ % LAST_LINES], line);
 	if (!p->x->node || strcmp(line->node, p->x->node) != 0)
 		return 0;

@@ -17,6 +17,7 @@ struct output_excerpt {
 	bool adds_unusual;          /* see unusual_output.h */
 	const json_t *usual;        /* what a run without faults prints; may be NULL */
 	int64_t test_end_ns;        /* when the failed test was over; 0: not known */
+	bool adds_driver;           /* its last lines, whichever node has failed */
 };
 
 enum output_reason {

@@ -31,6 +31,9 @@ stuck() {
 		"${hunt[@]}" -runs 1 -timeout 2s sh -c "$sink ./daemon ask; :"
 	says 'it has the last message' 'driver -> sink #1 +\?price'
 	silent 'and does not blame the dependency' 'running sink|thread is sink|-gdb sink'
+	exits 124 'a node that spins after a fault' "${hunt[@]}" -runs 1 -timeout 2s -fault pause:node=db,at=0.5s,for=1ms sh -c \
+		'SIMRUN_NODE=db sh -c "sleep 2; echo looping; while :; do : </dev/null; done" & sleep 1; echo asking; wait'
+	equal 'has each line once, in order' "$(sed -n 's/^    [0-9.]*s [a-z]* | //p' "$out_file" | xargs)" 'asking looping'
 }
 
 logs() {
