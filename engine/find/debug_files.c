@@ -131,6 +131,17 @@ static bool has_offset_in(const char *file, const char *details, const struct fi
 	return has;
 }
 
+void debug_files_command(const char *verb, struct buf *out)
+{
+	shell_quote(out, program_invocation_name);
+	buf_addf(out, " %s ", verb);
+	for (size_t i = 0; i < debug_search.dirs.n; i++) {
+		buf_adds(out, "-debug-dir ");
+		shell_quote(out, debug_search.dirs.v[i]);
+		buf_addc(out, ' ');
+	}
+}
+
 void debug_files_hint(const struct find_record *f, const char *details, struct find_lines *lines)
 {
 	struct buf text = {0};
@@ -142,8 +153,7 @@ void debug_files_hint(const struct find_record *f, const char *details, struct f
 	if (!text.len)
 		return;
 	buf_adds(&text, ", install debug files, set DEBUGINFOD_URLS or add -debug-dir, and run: ");
-	shell_quote(&text, program_invocation_name);
-	buf_adds(&text, f->failure.cls == CLASS_TIMEOUT ? " replay " : " shrink ");
+	debug_files_command(f->failure.cls == CLASS_TIMEOUT ? "replay" : "shrink", &text);
 	shell_quote(&text, f->dir);
 	find_lines_add(lines, ROLE_HINT, RANK_CONTEXT, text.data);
 	buf_clear(&text);

@@ -10,5 +10,7 @@ struct reporter;
 bool debug_files_review(const struct run_result *res, struct reporter *r);
 /* Adds a hint if the lines, or the stacks in `details`, have an offset in a file that such a run has lacked. */
 void debug_files_hint(const struct find_record *f, const char *details, struct find_lines *lines);
+/* Appends "simrun VERB", with this command's -debug-dir options and a final blank. */
+void debug_files_command(const char *verb, struct buf *out);
 
 #endif

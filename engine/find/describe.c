@@ -336,8 +336,8 @@ static void add_next_steps(const char *dir, const char *node, struct find_lines 
 	buf_addf(&text, "%s/" RUN_PAGE_NAME, dir);
 	find_lines_add(out, ROLE_PAGE, RANK_ALWAYS, text.data);
 	buf_reset(&text);
-	shell_quote(&text, program_invocation_name);
-	buf_adds(&text, " replay -gdb ");
+	debug_files_command("replay", &text);
+	buf_adds(&text, "-gdb ");
 	shell_quote(&text, node);
 	buf_addc(&text, ' ');
 	shell_quote(&text, dir);

@@ -130,9 +130,9 @@ test_readers() {
 	says 'a line that ran' "^DA:$(line race | cut -d: -f2),1" "$work/lines"
 	says 'a line that did not' "^DA:${crash#*:},0" "$work/lines"
 	equal 'only its own source' "$(grep ^SF: "$work/lines")" "SF:$here/store.cc"
-	capture simrun ./store crash
-	GDB='gdb -nx -batch -ex bt' capture simrun replay -debug-dir 'my dir' -gdb driver seed-1
-	says 'gdb' "^#0 .*poke .*$crash"
+	capture simrun hunt -j 1 -runs 2 -debug-dir 'my dir' ./store crash
+	GDB='gdb -nx -batch -ex bt' capture sh -c "$(sed -n 's/^  debug: //p' "$out_file")"
+	says "gdb, by the find's command" "^#0 .*poke .*$crash"
 }
 
 test_debuginfod() {
