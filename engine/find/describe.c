@@ -402,7 +402,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	struct plan plan = {0};
 	struct excerpt messages;
 	json_t *run, *result, *events, *shown;
-	char *busiest;
+	char *busiest, *suspect;
 
 	if (*reason)
 		find_say(out, "first violation: %s", reason);
@@ -430,10 +430,10 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) /* no retry would remove a violation */
 		add_retry_hint(f->dir, out);
 	add_lines_hint(f, out);
-	add_next_steps(
-		f->dir,
-		find_suspect(f, &(struct evidence_of_find){run, result, &plan, events, messages.last_server, busiest}),
-		out);
+	suspect =
+		find_suspect(f, &(struct evidence_of_find){run, result, &plan, events, messages.last_server, busiest});
+	add_next_steps(f->dir, suspect, out);
+	free(suspect);
 	free(busiest);
 	free(messages.v);
 	json_decref(shown);

@@ -1,11 +1,14 @@
 #include "engine/find/suspect.h"
 
+#include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "run/result.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/conversation/exchanges.h"
 
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -122,7 +125,25 @@ static const char *under_test(const struct evidence_of_find *e, const char *node
 	return hit ?: last ?: first_node(e->run);
 }
 
-const char *find_suspect(const struct find_record *f, const struct evidence_of_find *e)
+/* The first wait of that node, or of any if it is NULL; or NULL. */
+static const json_t *first_wait(const json_t *events, const char *node, bool is_cut_off)
+{
+	const json_t *event;
+
+	for (size_t i = 0; (event = json_array_get(events, i)); i++)
+		if (!strcmp(json_text_at(event, "kind"), "wait") && (!is_cut_off || json_flag_at(event, "cut_off")) &&
+		    (!node || !strcmp(json_text_at(event, "node"), node)))
+			return event;
+	return NULL;
+}
+
+/* No server can end its wait, so it lacks a time limit. */
+static const char *node_cut_off(const json_t *events)
+{
+	return json_string_value(json_object_get(first_wait(events, NULL, true), "node"));
+}
+
+static const char *suspect_node(const struct find_record *f, const struct evidence_of_find *e)
 {
 	const json_t *symptom = f->failure.symptom;
 	const char *program = json_string_value(json_array_get(json_object_get(e->run, "argv"), 0));
@@ -137,6 +158,18 @@ const char *find_suspect(const struct find_record *f, const struct evidence_of_f
 			return *node ? node : node_of_race(&f->causes) ?: first_node(e->run);
 	}
 	node = node_of_race(&f->causes) ?: node_of_violation(symptom, e->events);
-	node = node ?: node_of_fault(e->plan);
+	node = node ?: node_cut_off(e->events) ?: node_of_fault(e->plan);
 	return under_test(e, node ?: e->last_server ?: first_node(e->run));
+}
+
+char *find_suspect(const struct find_record *f, const struct evidence_of_find *e)
+{
+	const char *node = suspect_node(f, e);
+	const json_t *wait = first_wait(e->events, node, true);
+
+	if (!wait && (verdict_is_stuck(f->failure.cls) || f->failure.cls == CLASS_TIMEOUT))
+		wait = first_wait(e->events, node, false);
+	if (!json_count_at(wait, "process"))
+		return xstrdup(node);
+	return xasprintf("%s:%" PRId64, node, json_count_at(wait, "process"));
 }

@@ -13,7 +13,7 @@ struct evidence_of_find {
 	const char *busiest;     /* the node of a timeout; or NULL */
 };
 
-/* The result points into one of the arguments, or is a constant. */
-const char *find_suspect(const struct find_record *f, const struct evidence_of_find *e);
+/* The argument of -gdb, NODE or NODE:PID. The caller frees it. */
+char *find_suspect(const struct find_record *f, const struct evidence_of_find *e);
 
 #endif

@@ -4,6 +4,7 @@
 #include "kernel/aio/aio.h"
 #include "kernel/epoll.h"
 #include "kernel/task.h"
+#include "netsim/sock.h"
 
 enum { NESTING_MAX = 4 };
 
@@ -84,4 +85,13 @@ bool awaited_by_thread(const struct awaited *awaited, const struct thread *th)
 		if (awaited->v[i].thread == th)
 			return true;
 	return false;
+}
+
+struct sock *awaited_client(const struct awaited_file *a)
+{
+	struct sock *sock = sock_of(a->file);
+
+	if (!sock || sock->type != K_SOCK_STREAM || sock_is_accepted(sock))
+		return NULL;
+	return sock->remote.port || sock->remote.pathlen ? sock : NULL;
 }

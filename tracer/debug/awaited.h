@@ -7,6 +7,7 @@
 
 struct file;
 struct proc;
+struct sock;
 struct thread;
 
 struct awaited_file {
@@ -24,5 +25,7 @@ struct awaited {
 struct awaited awaited_files(const struct proc *p);
 /* Whether the thread waits for any of the files. */
 bool awaited_by_thread(const struct awaited *awaited, const struct thread *th);
+/* The file's socket, if that is the client's end of a connection; or NULL. */
+struct sock *awaited_client(const struct awaited_file *a);
 
 #endif

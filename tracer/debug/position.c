@@ -80,6 +80,51 @@ static bool is_native_worker(const struct blocked_thread *b)
 	       b->thread->tid != b->thread->proc->pid;
 }
 
+/* A script stands at the command that it started last. */
+static const struct proc *last_command(const struct proc *p)
+{
+	const struct proc *last = NULL;
+
+	list_each(child, &p->children, struct proc, sibling)
+		if (!child->zombie && child->node == p->node && (!last || child->start_ns >= last->start_ns))
+			last = child;
+	return last;
+}
+
+static bool is_of_driver(const struct blocked_thread *b)
+{
+	return !b->thread->proc->node || !b->thread->proc->node->index;
+}
+
+/* Event loops and background threads also watch idle connections. */
+static bool is_waiting_client(const struct blocked_thread *b)
+{
+	const bool is_main = b->thread->tid == b->thread->proc->pid;
+	struct awaited files;
+	bool waits = false;
+
+	if (!is_of_driver(b) || b->off_thread)
+		return false;
+	files = awaited_files(b->thread->proc);
+	for (const struct awaited_file *a = files.v; a < files.v + files.n; a++) {
+		const struct sock *sock = a->thread == b->thread ? awaited_client(a) : NULL;
+
+		if (sock)
+			waits |= sock_expects(sock) == INPUT_REPLY ? is_main || !a->in_epoll : is_main && !a->in_epoll;
+	}
+	free(files.v);
+	return waits;
+}
+
+/* Whether it holds up the driver: as a client, or as a last command that waits without a time limit. */
+static bool is_stuck_command(const struct blocked_thread *b)
+{
+	const struct thread *th = b->thread;
+
+	return is_waiting_client(b) || (is_of_driver(b) && th->state == THREAD_BLOCKED && th->tid == th->proc->pid &&
+					!last_command(th->proc) && !thread_rests(th) && !timer_armed(&th->deadline));
+}
+
 static int64_t waited_ns(const struct sim *s, const struct thread *th)
 {
 	return th->state == THREAD_BLOCKED && thread_task(th) ? s->kern.clock.now_ns - thread_task(th)->waits_since_ns
@@ -95,7 +140,8 @@ static bool add_frames(const struct blocked_thread *b, const char *lead, unsigne
 	for (size_t i = 0; !has_own_frame(b) && i < b->stack.n && named.n < ARRAY_LEN(frames); i++)
 		if (b->stack.v[i].own && (!named.n || b->stack.v[i].function))
 			frames[named.n++] = b->stack.v[i];
-	if (!has_own_frame(b) && !is_under_test(b) && (named.n < 2 || blocked_awaits_child(b)))
+	if (!has_own_frame(b) && !is_under_test(b) && !(stack_first_own(&b->stack) && is_stuck_command(b)) &&
+	    (named.n < 2 || blocked_awaits_child(b)))
 		return false;
 	buf_adds(out, lead);
 	stack_short(named.n > 1 ? &named : &b->stack, max, out);
@@ -123,17 +169,6 @@ static const struct blocked_thread *main_thread(const struct blocked *all)
 		if (!b->is_idle && stack_first_own(&b->stack) && stack_first_own(&b->stack)->source)
 			return b;
 	return all->v;
-}
-
-/* A script stands at the command that it started last. */
-static const struct proc *last_command(const struct proc *p)
-{
-	const struct proc *last = NULL;
-
-	list_each(child, &p->children, struct proc, sibling)
-		if (!child->zombie && child->node == p->node && (!last || child->start_ns >= last->start_ns))
-			last = child;
-	return last;
 }
 
 /* Returns whether `busiest` was among the threads described. */
@@ -311,7 +346,7 @@ static bool says_little(const struct blocked_thread *b, bool has_failed)
 	if (node_is_dependency(b->thread->proc->node) ||
 	    (has_failed && (blocked_awaits_child(b) || (!b->off_thread && b->thread->state != THREAD_BLOCKED))))
 		return true;
-	if (has_own_line(b))
+	if (has_own_line(b) || is_waiting_client(b))
 		return false;
 	return blocked_awaits_child(b) || b->thread->state != THREAD_BLOCKED ||
 	       (b->thread->tid != b->thread->proc->pid && !is_native_worker(b));
@@ -319,7 +354,7 @@ static bool says_little(const struct blocked_thread *b, bool has_failed)
 
 /*
  * Idle workers wait since the start, and timers only for a moment. So the most likely to be stuck waits for a reply, or
- * else has begun a long wait last. Other threads keep their order, before these.
+ * else has begun a long wait last. Other threads keep their order, before these, and after the driver's stuck commands.
  */
 static int64_t suspicion_of(struct sim *s, const struct blocked_thread *b)
 {
@@ -327,7 +362,7 @@ static int64_t suspicion_of(struct sim *s, const struct blocked_thread *b)
 	bool awaits_reply = false;
 
 	if (!is_native_worker(b))
-		return INT64_MAX;
+		return INT64_MAX - !is_waiting_client(b) - (b->off_thread || !is_stuck_command(b));
 	files = awaited_files(b->thread->proc);
 	for (size_t i = 0; i < files.n; i++)
 		awaits_reply |= files.v[i].thread == b->thread && sock_of(files.v[i].file) &&
@@ -370,8 +405,7 @@ static unsigned brief_frames(const struct blocked_thread *b)
 	return frames;
 }
 
-void position_each_wait(struct sim *s, const char *late_node,
-			void (*visit)(struct sim *s, const char *node, const char *text, bool is_await))
+void position_each_wait(struct sim *s, const char *late_node, void (*visit)(struct sim *s, const struct brief_wait *w))
 {
 	struct strvec places = {0}, nodes = {0};
 	struct blocked all;
@@ -384,6 +418,8 @@ void position_each_wait(struct sim *s, const char *late_node,
 			const char *node = sim_node_of(s, b->thread->proc)->name;
 			const bool has_failed = wanted == IS_LATE && s->res->cls == CLASS_ASSERT;
 			const unsigned frames = brief_frames(b);
+			const bool is_command = is_of_driver(b) && b->thread->proc != s->driver &&
+						(has_own_line(b) || is_stuck_command(b));
 			struct buf text = {0};
 
 			if (verdict_is_blocked(s->res->cls) && !v8_is_node(s, thread_task(b->thread)))
@@ -396,7 +432,9 @@ void position_each_wait(struct sim *s, const char *late_node,
 				continue;
 			blocked_wait(b, &text);
 			add_frames(b, ", in ", frames, &text);
-			visit(s, node, text.data, b->is_await);
+			visit(s, &(struct brief_wait){node, text.data, b->thread->proc,
+						      is_command && !has_own_line(b) ? b->thread->comm : NULL,
+						      is_command, b->is_await});
 			strvec_add(&nodes, node);
 			buf_clear(&text);
 		}

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct proc;
 struct sim;
 struct task;
 
@@ -20,8 +21,17 @@ void position_describe(struct sim *s, struct buf *out);
 int64_t position_long_wait(struct sim *s, struct buf *out);
 /* Likewise. Lists the threads of the node that was late, then those that want a lock, then the others. */
 void position_describe_waits(struct sim *s, const char *late_node, struct buf *out);
-/* The same in brief: "waits for read, in main (db.c:7)". A node with threads in its own code has only those. */
-void position_each_wait(struct sim *s, const char *late_node,
-			void (*visit)(struct sim *s, const char *node, const char *text, bool is_await));
+
+struct brief_wait {
+	const char *node;
+	const char *text; /* "waits for read, in main (db.c:7)" */
+	const struct proc *proc;
+	const char *program; /* of a command that has no source lines; or NULL */
+	bool is_command;     /* a descendant of the driver, unless it only lets time pass */
+	bool is_await;
+};
+
+/* The same in brief. A node with threads in its own code has only those. */
+void position_each_wait(struct sim *s, const char *late_node, void (*visit)(struct sim *s, const struct brief_wait *w));
 
 #endif

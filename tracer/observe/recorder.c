@@ -12,6 +12,7 @@
 #include "tracer/observe/marks.h"
 #include "tracer/observe/sender.h"
 #include "tracer/observe/tls_text.h"
+#include "tracer/observe/waiters.h"
 #include "run/result/symptom/failure.h"
 
 #include <stdlib.h>
@@ -50,6 +51,7 @@ struct recorder {
 	struct map connections; /* by capture_traffic.key */
 	struct map datagrams;   /* the same, to an event's id on the heap */
 	struct map servers;     /* by port: the node that was last reached there */
+	struct map cut_off;     /* see waiters_mark() */
 	struct senders senders, binary_senders;
 	uint64_t last_id;
 	size_t faults; /* the spans that have an event */
@@ -478,9 +480,14 @@ void recorder_begin(struct sim *s)
 
 /* ---- the end ---- */
 
-static void add_wait(struct sim *s, const char *node, const char *text, bool is_await)
+static void add_wait(struct sim *s, const struct brief_wait *w)
 {
-	add_event(s->recorder, TALK_WAIT, sim_elapsed_ns(s), node, xstrdup(text))->is_await = is_await;
+	struct talk_event *e = add_event(s->recorder, TALK_WAIT, sim_elapsed_ns(s), w->node, xstrdup(w->text));
+
+	e->is_await = w->is_await;
+	e->is_cut_off = map_count(&s->recorder->cut_off, (uint64_t)w->proc->pid);
+	e->process = w->is_command ? w->proc->pid : 0;
+	e->program = w->program ? xstrdup(w->program) : NULL;
 }
 
 void recorder_stop(struct sim *s)
@@ -491,6 +498,7 @@ void recorder_stop(struct sim *s)
 	map_each(&s->recorder->connections, i)
 		add_unsent(s, s->recorder->connections.vals[i]);
 	add_new_faults(s);
+	waiters_mark(s, &s->recorder->talk, &s->recorder->cut_off);
 	if (s->res->cls == CLASS_ASSERT || verdict_is_stuck(s->res->cls) || s->cfg->stops_in_wait)
 		position_each_wait(s, s->cfg->stops_in_wait ? s->nodes[0]->name : s->res->node, add_wait);
 }

@@ -51,7 +51,8 @@ function stepOf(kind, time, ...content) {
 
 function eventStep(e, percentOf) {
   const failure = example ? run.example || example.reason : run.message;
-  const text = e.kind === "failure" && failure ? failure : e.kind === "wait" ? `${e.node} ${e.text}` : e.text;
+  const waiter = e.program ? `${e.node} (${e.program})` : e.node;
+  const text = e.kind === "failure" && failure ? failure : e.kind === "wait" ? `${waiter} ${e.text}` : e.text;
   const step = stepOf(e.kind, formatTime(e.time_ns), e.to ? arrowOf(e, percentOf) : element("div", "band", text));
   const fault = e.kind.startsWith("fault") && faults.find((f) => (e.kind === "fault" ? f.from : f.to) === e.time_ns);
   if (fault) step.style.setProperty("--stroke", `var(--${fault.color})`);

@@ -174,16 +174,18 @@ static void add_waits(const struct excerpt *x, struct find_lines *out)
 {
 	for (size_t i = 0, shown = 0; i < x->n; i++) {
 		const json_t *event = x->v[i].event;
-		char *text;
+		struct buf text = {0};
 
 		if (!is_wait(event))
 			continue;
 		if (!shown)
 			find_lines_add(out, ROLE_TITLE, RANK_NEVER, "threads at the end:");
-		text = xasprintf("%.*s %.*s", NAME_WIDTH, json_text_at(event, "node"), WHOLE_WIDTH,
-				 json_text_at(event, "text"));
-		find_lines_add(out, ROLE_WAIT, shown++ < 2 ? RANK_REACTION : RANK_CONTEXT, text);
-		free(text);
+		buf_addf(&text, "%.*s ", NAME_WIDTH, json_text_at(event, "node"));
+		if (*json_text_at(event, "program"))
+			buf_addf(&text, "(%.*s) ", NAME_WIDTH, json_text_at(event, "program"));
+		buf_addf(&text, "%.*s", WHOLE_WIDTH, json_text_at(event, "text"));
+		find_lines_add(out, ROLE_WAIT, shown++ < 2 ? RANK_REACTION : RANK_CONTEXT, text.data);
+		buf_clear(&text);
 	}
 }
 

@@ -113,6 +113,10 @@ void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf 
 		add_member(out, "triggers", e->triggers);
 		add_member(out, "hit_by", e->hit_by);
 		add_member(out, "test", e->test);
+		if (e->process)
+			buf_addf(out, ",\"process\":%d", e->process);
+		add_member(out, "program", e->program);
+		buf_adds(out, e->is_cut_off ? ",\"cut_off\":true" : "");
 		if (e->kind == TALK_DATA && !e->from_client)
 			buf_adds(out, ",\"reply\":true");
 		if (e->is_routine)

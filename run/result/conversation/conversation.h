@@ -36,6 +36,9 @@ enum talk_kind {
 	TALK_LEFT, /* a connection that a fault has left behind */
 };
 
+/* How a client waits for its connection when the run ends. An event loop may also watch one that nobody uses. */
+enum talk_watch { WATCH_NONE, WATCH_EVENT_LOOP, WATCH_THREAD };
+
 enum { TALK_NEVER = -1, TALK_LATE_NS = 10000000 };
 
 struct talk_event {
@@ -63,12 +66,16 @@ struct talk_event {
 	bool awaits_read; /* reads are observed only for TCP */
 	bool is_buffered; /* it was written, but TCP has never sent it */
 	bool is_await;    /* of a wait: it is a chain of async functions */
+	bool is_cut_off;  /* of a wait: its process awaits a connection that has lost a message, or its server */
 	bool in_excerpt;
 
 	uint64_t tcp_key, offset;      /* capture_traffic.key, or 0; and the position of its data in the stream */
 	int64_t closed_ns;             /* of a connect: when the client closed its socket; or 0 */
 	int64_t server_closed_ns;      /* the same of the server, which sends nothing if it loses power */
 	const char *triggers, *hit_by; /* the ids of faults; or NULL */
+	enum talk_watch watch;         /* of a connect */
+	int process;                   /* of a wait in a command of the driver; or 0 */
+	const char *program;           /* likewise, if it has no source lines; or NULL */
 	const char *test;              /* the test function that begins to send with it; or NULL */
 };
 

@@ -1,7 +1,8 @@
 /*
  * The connections that a fault has left behind. One is abandoned if a fault hit an exchange on it, and its client then
- * neither used nor closed it. Another stays in a transaction, and so keeps its locks. A close after the client's last
- * request to anyone is taken for its exit, and does not count if the client had gone on without the connection.
+ * neither used, awaited nor closed it. Another stays in a transaction, and so keeps its locks. A close after the
+ * client's last request to anyone is taken for its exit, and does not count if the client had gone on without the
+ * connection.
  */
 #include "run/result/conversation/conversation.h"
 
@@ -81,7 +82,7 @@ static int64_t open_for(const struct lives *all, const struct life *l, int64_t s
 
 static bool is_abandoned(const struct life *l)
 {
-	return l->hit && l->request->time_ns - l->hit->time_ns < TALK_LATE_NS &&
+	return l->hit && l->connect->watch != WATCH_THREAD && l->request->time_ns - l->hit->time_ns < TALK_LATE_NS &&
 	       (!l->reply || l->reply < l->request || l->reply->awaits_read || l->reply->cut_after);
 }
 
@@ -97,10 +98,13 @@ static char *describe(const struct lives *all, const struct life *l)
 		return xasprintf("connection #%" PRIu64
 				 " of %s to %s is still in a transaction, %.1f s after its last reply",
 				 c->connection, c->from, c->to, (double)ns / 1e9);
-	if (is_abandoned(l) && (ns = open_for(all, l, l->request->time_ns, c->closed_ns)) >= IDLE_NS)
-		return xasprintf("connection #%" PRIu64 " of %s to %s is still open, and unused for %.1f s",
+	if (!is_abandoned(l) || (ns = open_for(all, l, l->request->time_ns, c->closed_ns)) < IDLE_NS)
+		return NULL;
+	if (c->watch == WATCH_EVENT_LOOP)
+		return xasprintf("connection #%" PRIu64 " of %s to %s is still open, %.1f s after its last request",
 				 c->connection, c->from, c->to, (double)ns / 1e9);
-	return NULL;
+	return xasprintf("connection #%" PRIu64 " of %s to %s is still open, and unused for %.1f s", c->connection,
+			 c->from, c->to, (double)ns / 1e9);
 }
 
 static void forget(struct lives *all)

@@ -27,6 +27,15 @@ stuck() {
 	answers 1 'a daemon without messages has its worker too' '^    db waits .*, in await_work ' \
 		"${hunt[@]}" -runs 1 sh -c 'SIMRUN_NODE=db ./daemon stay & sleep 9; simrun fail "it stays"'
 
+	echo '{"duration": "5s", "liveness": {"within": "5s"}}' >late.json
+	local pid late=("${hunt[@]}" -c late.json) db='SIMRUN_NODE=db ./daemon serve & sleep 1; simrun setup-complete;'
+	answers 1 "a stuck command has its name and its stack" '^    driver \(bare\) waits for .*, in bare\+0x' \
+		"${late[@]}" -fault silence:data=fine,on=db,lasts=beyond-quiet sh -c "$db"' : "$(./bare binary | cat)"'
+	silent 'its connection is in use' 'left behind'
+	pid=$(sed -n 's/.*driver: process \([0-9]*\), .*(bare).*/\1/p' "$(sed -n 's/^reproduce: .* //p' "$out_file")/result.json")
+	says 'the debugger gets its process' "^  debug: simrun replay -gdb driver:$pid "
+	answers 1 'but a server that does not answer' '^  debug: simrun replay -gdb db ' "${late[@]}" sh -c "$db ./bare ask; :"
+
 	answers 124 "a timeout is named after the driver's wait" '^failure 1 .* while the driver \(daemon\) waits for .* since 1\.00' \
 		"${hunt[@]}" -runs 1 -timeout 2s sh -c "$sink ./daemon ask; :"
 	says 'it has the last message' 'driver -> sink #1 +\?price'

@@ -15,7 +15,8 @@ enum { STEP_NS = 400000000 };
 /*
  * One event in each step, after a connect. q is a request and r a reply; Q and R never arrive, and L is read late. t is
  * a reply in a transaction. c and s are closes by the client and the server. o is a request on another connection. ! is
- * a fault, $ the failure, ? omitted events, and . for none. w is a request that writes.
+ * a fault, $ the failure, ? omitted events, and . for none. w is a request that writes. At the end, a thread waits
+ * for the connection after T, and an event loop watches it after E.
  */
 static const struct row {
 	const char *events, *left;
@@ -23,6 +24,8 @@ static const struct row {
 	{"!Q...", "is still open, and unused for 1.6 s"},
 	{"qr!qR..", "is still open"},
 	{"!Q..oc", "is still open"}, /* it closes at its exit */
+	{"!Q...T", NULL},
+	{"!Q..E", "is still open, 1.6 s after its last request"},
 	{"!Q.", NULL},
 	{"!Q..Rc", NULL}, /* a reply does not show that the client goes on */
 	{"!Q.$...", NULL},
@@ -59,6 +62,8 @@ static void add(struct conversation *c, char what, int64_t ns)
 	e.arrived_ns = e.awaits_read ? TALK_NEVER : what == 'L' ? ns + STEP_NS : ns;
 	if (what == 'c')
 		c->v[0].closed_ns = ns;
+	else if (what == 'T' || what == 'E')
+		c->v[0].watch = what == 'T' ? WATCH_THREAD : WATCH_EVENT_LOOP;
 	else if (what != '.')
 		ARRAY_APPEND(c->v, c->n, e);
 }
