@@ -90,14 +90,12 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 			   struct hunt_scope *out)
 {
 	struct buf missed = {0}, futile = {0};
-	bool network = false, no_links = false, errors = false;
+	bool network = false, no_links = false;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		network |= fault_kinds[kind].group == FAULT_NETWORK && p->weight[kind] > 0;
 		no_links |= fault_kinds[kind].group == FAULT_NETWORK && kind_set_has(p->allowed, kind) &&
 			    fault_kinds[kind].need == NEED_OF_GROUP;
-		errors |= fault_kinds[kind].group == FAULT_DISKS && kind_set_has(p->allowed, kind) &&
-			  fault_kinds[kind].weight == 0;
 	}
 	no_links &= !network; /* only a kind that any link would serve shows that there is none */
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
@@ -115,10 +113,25 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 	if (no_links && !p->spares_clients)
 		strvec_add(&out->untested, "network faults (no target exchanges packets with another or with a client; "
 					   "Unix sockets have no faults)");
-	if (!errors)
-		strvec_add(&out->untested, "I/O errors and corruption (as with -faults +disk-error,+bit-rot)");
-	else if (!kind_set_has(p->allowed, kind_named("bit-rot")))
-		strvec_add(&out->untested, "corruption (as with -faults +bit-rot)");
+}
+
+static void describe_bad_disks(const struct fault_scope *s, const struct profile *p, struct hunt_scope *out)
+{
+	static const char *const kinds[][2] = {
+		{"disk-error", "I/O errors"}, {"fsync-error", "failed syncs"}, {"bit-rot", "corruption"}};
+	struct buf list = {0}, option = {0};
+
+	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
+		const unsigned kind = kind_named(kinds[i][0]);
+
+		if (kind_set_has(p->allowed, kind) || s->tally.kind[kind].effective)
+			continue;
+		add_item(&list, kinds[i][1]);
+		buf_addf(&option, "%s+%s", option.len ? "," : " (as with -faults ", kinds[i][0]);
+	}
+	buf_addc(&option, ')');
+	add_phrase(&out->untested, &list, option.data);
+	buf_clear(&option);
 }
 
 static void describe_full_disk(const struct fault_scope *s, const struct profile *p, struct hunt_scope *out)
@@ -240,6 +253,7 @@ void fault_scope_describe(const struct fault_scope *s, const struct profile *p, 
 		return;
 	}
 	describe_kinds(s, p, o, out);
+	describe_bad_disks(s, p, out);
 	describe_full_disk(s, p, out);
 	if (!by_preset)
 		describe_left_out(&o->faults, out);

@@ -31,7 +31,7 @@ exits 1 'unsynced data: found' simrun hunt -v -json a.json -junit a.xml -html a.
 says 'unsynced data: the cause' '^failure 1 of 1, .*: the driver exited with status 1: record [0-9-]+ is lost'
 says 'unsynced data: the fault' '^  power:.*node=n1'
 says 'the summary names what was tested' '^tested:'
-says 'and what was not' '^  I/O errors and corruption'
+says 'and what was not' '^  I/O errors, failed syncs, corruption'
 says 'JUnit has the command' "reproduce: simrun replay \.simrun/hunt-$seed-" a.xml
 equal 'the command is under the find, and the hash under the unshrunk run' \
 	"$(grep -m1 'not shrunk:' a.xml | grep -oE 'reproduce:|not shrunk:|determinism hash:' | uniq | xargs)" \
