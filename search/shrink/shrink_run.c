@@ -9,6 +9,7 @@
 #include "engine/threads/race.h"
 #include "run/result/conversation/compare.h"
 #include "run/result/symptom/symptom.h"
+#include "run/result/failed_calls.h"
 #include "engine/report/text/status_line.h"
 #include "search/replay/add_conversation.h"
 #include "search/replay/control.h"
@@ -48,7 +49,8 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	const struct shrinker *s = ((struct last_run *)ctx)->s;
 
-	t->cfg.conversation = is_explained(&s->causes) ? 0 : CONVERSATION_OF_FIND;
+	/* Only the conversation has the restarts that follow disk errors. */
+	t->cfg.conversation = is_explained(&s->causes) && !failed_calls_of(&s->causes) ? 0 : CONVERSATION_OF_FIND;
 	return SOURCE_TRIAL;
 }
 

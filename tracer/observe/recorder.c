@@ -14,6 +14,7 @@
 #include "tracer/observe/tls_text.h"
 #include "tracer/observe/waiters.h"
 #include "run/result/symptom/failure.h"
+#include "tracer/process/fail_stop.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -544,6 +545,14 @@ static void describe_faults(struct sim *s)
 	c->n = n;
 }
 
+static void add_restarts(const struct sim *s, const struct node *n)
+{
+	const struct fail_stop_restart *restart;
+
+	for (size_t i = 0; (restart = fail_stop_restart_at(n, i)); i++)
+		add_event(s->recorder, TALK_RESTART, restart->time_ns, n->name, xstrdup(restart->text));
+}
+
 static int by_time(const void *a, const void *b)
 {
 	const struct talk_event *x = a, *y = b;
@@ -557,7 +566,8 @@ static int by_time(const void *a, const void *b)
 static void put_faults_before_effects(struct conversation *c)
 {
 	for (struct talk_event *fault = c->v; fault < c->v + c->n; fault++)
-		for (struct talk_event *e = fault; e > c->v && e->kind == TALK_FAULT; e--) {
+		for (struct talk_event *e = fault; e > c->v && (e->kind == TALK_FAULT || e->kind == TALK_RESTART);
+		     e--) {
 			const struct talk_event before = e[-1];
 
 			if (before.time_ns != e->time_ns || (before.kind != TALK_CLOSE && before.kind != TALK_RESET))
@@ -580,6 +590,8 @@ void recorder_result(struct sim *s, const struct plan *applied)
 		describe_faults(s);
 		marks_of_faults(&r->talk, s, applied);
 	}
+	for (unsigned i = 1; i < s->nnodes; i++)
+		add_restarts(s, s->nodes[i]);
 	if (verdict_status(res->cls) == STATUS_FAIL || res->matched_output)
 		add_event(r, TALK_FAILURE, failure_time(res), res->node,
 			  xstrdup(res->cls == CLASS_PASS ? "the output matches" : "the run fails"));

@@ -1,6 +1,7 @@
 #include "tracer/process/fail_stop.h"
 
 #include "arch/syscall.h"
+#include "base/array.h"
 #include "base/mem.h"
 #include "run/config/scenario.h"
 #include "run/observed.h"
@@ -23,11 +24,14 @@ struct fail_stop {
 	struct timer restart;
 	int64_t checks_until_ns; /* the end of the last phase without faults */
 	bool is_unchecked;       /* it has stopped, and no such phase has followed */
+	struct fail_stop_restart *restarts;
+	size_t nrestarts;
 	struct erred_incarnation {
 		unsigned number;
 		bool is_barred;  /* an error without the rule has hit it */
 		bool has_defect; /* its output since the error reports one */
 		bool has_ended;  /* and that was excused */
+		bool is_killed;  /* by this rule */
 		bool restarts_at_reply;
 		int stopped_pid;                           /* of the last recorded stop, which a wrapper may pass on */
 		int64_t healthy_ns;                        /* when its disk works again */
@@ -195,6 +199,7 @@ static void on_restart(struct timer *t)
 	if (!state_of(n) || h->stopping || !can_restart(h->sim, h))
 		return;
 	sim_event(h->sim, NULL, "simrun restarts %s after its disk error", n->name);
+	h->fail_stop->erred.is_killed = true;
 	node_crash(h->sim, n);
 	node_restart_at(h->sim, n, h->sim->kern.clock.now_ns);
 }
@@ -276,6 +281,29 @@ void fail_stop_checks_begin(struct sim *s, int64_t for_ns, bool sees_errors)
 }
 
 /* ---- the result ---- */
+
+void fail_stop_note_restart(const struct sim *s, const struct node *n)
+{
+	struct fail_stop *st = node_host(n)->fail_stop;
+	char *text;
+
+	if (!st || st->erred.number != n->incarnation || !(st->erred.has_ended || st->erred.is_killed))
+		return;
+	text = xasprintf(st->erred.is_killed ? "simrun kills and restarts %s after its disk error"
+					     : "simrun restarts %s, which has stopped at its disk error",
+			 n->name);
+	ARRAY_APPEND(st->restarts, st->nrestarts, (struct fail_stop_restart){sim_elapsed_ns(s), text});
+	/* A conversation shows it instead, and a hunt would warn in most runs. */
+	if (!s->cfg->conversation && !s->cfg->observe && !strstr(s->res->warnings.data ?: "", text))
+		buf_addf(&s->res->warnings, "%s\n", text);
+}
+
+const struct fail_stop_restart *fail_stop_restart_at(const struct node *n, size_t index)
+{
+	const struct fail_stop *st = node_host(n)->fail_stop;
+
+	return st && index < st->nrestarts ? &st->restarts[index] : NULL;
+}
 
 void fail_stop_result(struct sim *s)
 {

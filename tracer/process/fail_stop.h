@@ -41,6 +41,16 @@ void fail_stop_note_failed_request(struct sim *s, int64_t took_ns);
 /* A phase without faults begins, for checks. `sees_errors`: its failed requests are reported, and are repeated. */
 void fail_stop_checks_begin(struct sim *s, int64_t for_ns, bool sees_errors);
 
+struct fail_stop_restart {
+	int64_t time_ns;
+	char *text; /* it lasts as long as the run */
+};
+
+/* The node is about to start again, for any reason. */
+void fail_stop_note_restart(const struct sim *s, const struct node *n);
+/* The node's restart by this rule with that index, or NULL. */
+const struct fail_stop_restart *fail_stop_restart_at(const struct node *n, size_t index);
+
 /* Takes back the pass of a run in which a node has not started again, or has stopped and was not checked afterwards. */
 void fail_stop_result(struct sim *s);
 

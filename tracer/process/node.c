@@ -582,6 +582,7 @@ int node_restart(struct sim *s, struct node *n)
 		return 0;
 	}
 	p = proc_new(&s->kern, s->next_pid, h->held ? h->held->parent : s->kern.reaper);
+	fail_stop_note_restart(s, n);
 	n->incarnation++;
 	n->up = true;
 	p->node = n;

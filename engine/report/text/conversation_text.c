@@ -213,10 +213,32 @@ static void add_effects(const json_t *events, const char *kind, const char *lead
 		find_say(out, "  and %zu more", n - SHOWN);
 }
 
+/* No fault of the plan stands for these. The last one before the failure matters most. */
+static void add_restart(const json_t *events, struct find_lines *out)
+{
+	const json_t *e, *last = NULL;
+	struct buf when = {0};
+	size_t n = 0;
+
+	for (size_t i = 0; (e = json_array_get(events, i)) && !has_kind(e, "failure"); i++)
+		if (has_kind(e, "restart")) {
+			last = e;
+			n++;
+		}
+	if (!last)
+		return;
+	add_time(last, &when);
+	if (n > 1)
+		buf_addf(&when, " (the last of %zu restarts after disk errors)", n);
+	find_say(out, "%.*s, at %s", WHOLE_WIDTH, json_text_at(last, "text"), when.data);
+	buf_clear(&when);
+}
+
 void conversation_effect_lines(const json_t *events, bool with_syscalls, struct find_lines *out)
 {
 	if (with_syscalls)
 		add_effects(events, "syscall", NULL, out);
+	add_restart(events, out);
 	add_effects(events, "left", "left behind", out);
 }
 

@@ -290,7 +290,8 @@ static unsigned choose_around_faults(struct conversation *c, size_t failure, boo
 
 		if (terse && later && (e->kind == TALK_FAULT_END || are_alike(e, later)))
 			continue;
-		e->in_excerpt |= e->kind == TALK_FAULT || e->kind == TALK_FAULT_END;
+		e->in_excerpt |=
+			e->kind == TALK_FAULT || e->kind == TALK_FAULT_END || (e->kind == TALK_RESTART && !later);
 		if (e->kind != TALK_FAULT)
 			continue;
 		later = e;

@@ -87,8 +87,8 @@ static void add_delivery(const struct talk_event *e, int64_t end_ns, struct buf 
 
 void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf *out)
 {
-	static const char *const kinds[] = {"connect",   "data",    "close",   "reset",   "refused", "fault",
-					    "fault_end", "failure", "omitted", "syscall", "wait",    "left"};
+	static const char *const kinds[] = {"connect", "data",    "close",   "reset", "refused", "fault",  "fault_end",
+					    "failure", "omitted", "syscall", "wait",  "left",    "restart"};
 
 	for (size_t i = 0, index = 0; i < c->n; i++) {
 		const struct talk_event *e = &c->v[i];

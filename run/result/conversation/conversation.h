@@ -33,7 +33,8 @@ enum talk_kind {
 	TALK_OMITTED,
 	TALK_SYSCALL, /* that a fault has made fail */
 	TALK_WAIT,
-	TALK_LEFT, /* a connection that a fault has left behind */
+	TALK_LEFT,    /* a connection that a fault has left behind */
+	TALK_RESTART, /* by the fail-stop rule */
 };
 
 /* How a client waits for its connection when the run ends. An event loop may also watch one that nobody uses. */

@@ -49,6 +49,7 @@ part_rule() {
 	answers 0 'the run replays' '^the same run as recorded' simrun replay seed-1
 	succeeds 'a node may answer with errors' "${run[@]}" -keep sh load.sh refuse
 	says 'it is restarted' 'simrun restarts db' .simrun/seed-1/trace.jsonl
+	says 'and the run says so' '^warning: simrun kills and restarts db'
 	answers 1 'one that no longer answers writes is not' 'no target accepted a write' "${run[@]}" sh load.sh stuck
 	answers 1 "also if the clients' own timeouts overlap" 'no target accepted a write' "${run[@]}" sh impatient.sh frozen
 	succeeds 'errors to those clients lead to a restart' "${run[@]}" sh impatient.sh refuse
@@ -60,6 +61,9 @@ part_rule() {
 		-fault crash:node=db,at=700ms,downtime=10ms sh load.sh ignore
 	local short=disk-full:node=db,call=write,path=log,when=3,free=5,then=restart
 	answers 1 'a failed start on a healthy disk' 'cannot parse the log' simrun -fault "$short" sh load.sh torn
+	answers 1 'its replay shows the restart' '^warning: simrun restarts db, which has stopped at its disk error$' simrun replay seed-1
+	answers 1 'a find shows that simrun has killed the node' '^  simrun kills and restarts db after its disk error, at ' \
+		simrun hunt -j 1 -runs 2 -shrink 2 -fault "$short" sh load.sh refuse-torn
 	answers 1 'also if the test does not notice' 'cannot parse the log' simrun -fault "$short" bash script.sh torn 'simrun quiet 1s'
 	answers 1 'also after errors in place of a stop' 'cannot parse the log' simrun -fault "$short" bash script.sh refuse-torn 'simrun quiet 1s; sleep 1'
 	answers 0 'a failed start on a failing disk' "${stopped}cannot read" \
@@ -118,6 +122,7 @@ has_errors() { # HUNT_ARGUMENT...
 part_defaults() {
 	answers 0 'a default hunt counts the stops' 'stops after a disk error, .*: [1-9]' simrun hunt -j 1 -seed 1 -runs 30 sh load.sh exit
 	says 'and lists their messages' '^  db \| (giving up|cannot )'
+	says_text 'it has not failed a sync' '  failed syncs, corruption (as with -faults +fsync-error,+bit-rot)'
 	says 'also on its page' 'Stops after a disk error' .simrun/passed.html
 	equal 'a quiet period is enough' "$(has_errors bash script.sh exit)" '0 1'
 	equal 'a test without one gets no errors' "$(has_errors bash script.sh exit :)" '0 0'
@@ -125,6 +130,7 @@ part_defaults() {
 	equal 'nor does -power' "$(has_errors -faults -power sh load.sh exit)" '0 0'
 	equal 'or -crash' "$(has_errors -faults -crash sh load.sh exit)" '0 0'
 	equal 'unless they are named' "$(has_errors -faults -crash,+disk-full sh load.sh exit)" '0 1'
+	says_text 'one kind does not stand for the others' '(as with -faults +disk-error,+fsync-error,+bit-rot)'
 	equal 'a dependency gets none' "$(has_errors -dependency db sh load.sh exit)" '0 0'
 }
 
