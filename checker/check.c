@@ -233,6 +233,32 @@ const char *verdict_word(const struct check *c)
 	return word_of_verdict(c, c->verdict);
 }
 
+/* An operation without an end counts from its call. */
+static int64_t completed_at(const struct part_result *p)
+{
+	int64_t at = p->ncore ? INT64_MIN : INT64_MAX;
+
+	for (uint32_t k = 0; k < p->ncore; k++) {
+		const struct op *o = op_of_lop(p->part, p->core[k]);
+
+		at = MAX(at, o->ret == NEVER ? o->call_time : o->ret_time);
+	}
+	return at;
+}
+
+const struct part_result *check_first_part(const struct check *c)
+{
+	const struct part_result *first = NULL;
+
+	for (uint32_t i = 0; i <= c->lin.n; i++) {
+		const struct part_result *p = i < c->lin.n ? &c->lin.part[i] : &c->lin.whole;
+
+		if (p->verdict == NOT_LINEARIZABLE && p->words.data && (!first || completed_at(p) < completed_at(first)))
+			first = p;
+	}
+	return first;
+}
+
 static void summarise(struct check *c)
 {
 	const char *what = c->model->flags & M_TXN ? "transaction" : "operation";
@@ -249,12 +275,8 @@ static void summarise(struct check *c)
 				buf_addf(&why, "%s%s", n++ ? ", " : "", c->an.finding[i].kind);
 		if (c->verdict == UNDECIDED && c->an.undecided.len)
 			buf_adds(&why, c->an.undecided.data);
-	} else if (c->lin.global && c->lin.whole.verdict == NOT_LINEARIZABLE) {
-		buf_adds(&why, c->lin.whole.words.data ? c->lin.whole.words.data : "");
-	} else {
-		for (uint32_t i = 0; i < c->lin.n && !why.len; i++)
-			if (c->lin.part[i].verdict == NOT_LINEARIZABLE && c->lin.part[i].words.data)
-				buf_adds(&why, c->lin.part[i].words.data);
+	} else if (check_first_part(c)) {
+		buf_adds(&why, check_first_part(c)->words.data);
 	}
 	snprintf(c->summary, sizeof c->summary, "history of %u %s%s is %s%s%s%s%s", c->h->n, what, c->h->n == 1 ? "" : "s", verdict_word(c),
 	         c->model->flags & M_TXN ? "" : " (model ", c->model->flags & M_TXN ? "" : c->model->name,

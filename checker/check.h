@@ -50,6 +50,11 @@ int check_prepare(struct check *c, struct history *h, const struct check_options
 /* Errors of list-append and the analyses are found here, like check_prepare's. */
 int check_run(struct check *c, struct err *e, uint32_t *line);
 void check_clear(struct check *c);
+/*
+ * Of the keys that are not linearizable, the one whose counterexample was complete first; or NULL. Every sentence that
+ * names a single violation is about this one.
+ */
+const struct part_result *check_first_part(const struct check *c);
 /* How many keys the operations, or after check_run() the transactions, are about. */
 uint32_t check_keys(const struct check *c);
 

@@ -112,6 +112,7 @@ void report_headline(const struct check *c, struct buf *b)
 {
 	bool or_stale;
 	const uint64_t lost = lost_writes(c, &or_stale);
+	const struct part_result *part = check_first_part(c);
 	size_t worst = ARRAY_LEN(meanings);
 
 	if (lost > 1) {
@@ -123,11 +124,7 @@ void report_headline(const struct check *c, struct buf *b)
 		consider(&worst, is_forbidden(c, &c->txn.anomaly[i]) ? c->txn.anomaly[i].name : NULL);
 	for (uint32_t i = 0; i < c->an.n; i++)
 		consider(&worst, c->an.finding[i].allowed ? NULL : c->an.finding[i].kind);
-	for (uint32_t i = 0; i <= c->lin.n; i++) {
-		const struct part_result *part = i < c->lin.n ? &c->lin.part[i] : &c->lin.whole;
-
-		consider(&worst, part->verdict == NOT_LINEARIZABLE ? part->words.data : NULL);
-	}
+	consider(&worst, part ? part->words.data : NULL);
 	buf_adds(b, sentence_at(worst));
 	if (lost && or_stale && !strcmp(meanings[worst].name, "lost"))
 		buf_adds(b, OR_STALE);

@@ -222,15 +222,18 @@ static void undecided(const struct part_result *r, struct buf *b)
 static void linear(const struct check *c, struct buf *b)
 {
 	const struct linear_result *l = &c->lin;
+	const struct part_result *first = check_first_part(c);
 	uint32_t ok = l->n - l->nbad - l->nundecided, shown = 0;
 
+	if (first)
+		violation(c, first, b);
 	for (uint32_t i = 0; i < l->n; i++)
-		if (l->part[i].verdict == NOT_LINEARIZABLE)
+		if (l->part[i].verdict == NOT_LINEARIZABLE && &l->part[i] != first)
 			violation(c, &l->part[i], b);
 	for (uint32_t i = 0; i < l->n; i++)
 		if (l->part[i].verdict == UNDECIDED)
 			undecided(&l->part[i], b);
-	if (l->global && l->whole.verdict == NOT_LINEARIZABLE)
+	if (l->global && l->whole.verdict == NOT_LINEARIZABLE && &l->whole != first)
 		violation(c, &l->whole, b);
 	if (l->global && l->whole.verdict == UNDECIDED)
 		undecided(&l->whole, b);

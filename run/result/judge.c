@@ -149,10 +149,10 @@ static void replace(json_t **old, json_t *new)
 /* The reported violation that was complete first. It has no operations if they are not known. */
 static struct history_violation first_violation(const struct check *c, json_t **example)
 {
+	const struct part_result *p = check_first_part(c);
 	struct history_violation first = {0};
 
-	for (uint32_t i = 0; i <= c->lin.n; i++) {
-		const struct part_result *p = i < c->lin.n ? &c->lin.part[i] : &c->lin.whole;
+	if (p) {
 		struct history_violation v = {0};
 		for (uint32_t k = 0; k < p->ncore; k++)
 			add_needed_op(&v, op_of_lop(p->part, p->core[k]));

@@ -64,6 +64,11 @@ part_headings() {
 	answers 1 'a delete leaves no newer value' 'deleted key: .* which removed the key$' simrun check acknowledged.jsonl
 	{ cat start && operation 0 write 2 ok 2 && operation 0 read null ok null; } >lost.jsonl
 	answers 1 'a write after the delete is lost' '^problem +a read returns a stale value' simrun check lost.jsonl
+	printf '{"process":0,"key":"%s","f":"%s",%s,"start":%s,"end":%s}\n' a write '"value":1' 1 2 a delete '"value":null' 3 4 \
+		b write '"value":2' 5 6 b read '"output":null' 7 8 a read '"output":1' 9 10 >two.jsonl
+	answers 1 'the earlier of two is the problem' '^problem +a read returns a stale value' simrun check -model register two.jsonl
+	says 'so is the verdict' '^FAIL .*: stale read: '
+	equal 'and the first evidence' "$(grep -o '^key "."' "$out_file" | xargs)" 'key b key a'
 }
 
 part_hunts() {
