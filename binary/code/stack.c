@@ -319,9 +319,19 @@ void stack_innermost(const struct stack *s, struct buf *out)
 			buf_adds(out, ", from ");
 			shown++;
 		}
-	/* More addresses of a program without symbols tell nothing more. */
-	if (s->n)
-		stack_short(s, stack_location(s)->function ? FRAMES : 1, out);
+	if (!s->n)
+		return;
+	f = stack_location(s);
+	stack_short(s, f->function ? FRAMES : 1, out);
+	if (f->function)
+		return;
+	/* More addresses tell nothing more, but a stripped library has names for the functions that it exports. */
+	while (f < s->v + s->n && !(f->own && f->function))
+		f++;
+	if (f < s->v + s->n) {
+		buf_adds(out, ", from ");
+		stack_short(&(struct stack){.v = s->v + (f - s->v), .n = s->n - (size_t)(f - s->v)}, FRAMES - 1, out);
+	}
 }
 
 static bool has_own_line(const struct stack_frame *f)
