@@ -419,6 +419,8 @@ static void say_proof(const struct explanation *x, struct cause *cause)
 			strvec_add(&cause->places, rule);
 		}
 	}
+	if (x->s->tear_needs_no_sync && x->has_budget && is_avoided(x->with_remedy))
+		buf_adds(&options, " (unlike a sync, that also prevents tearing)");
 	cause_say(cause, "%s%s",
 		  x->has_budget ? results[x->with_remedy] : "not proved: the shrink ended before a run with",
 		  options.data);

@@ -67,6 +67,7 @@ says 'a mapped file: the proof' "^  passes with -durable '?write:data/map'?$"
 explain torn posix lose=tail:wal
 says 'a torn write' '^  the write of 2000 bytes at offset 0 of data/wal was torn \(only its start survived\)$'
 says 'a torn write: no sync helps' '^  no sync helps: the power can fail before the sync'
+says 'a torn write: why -durable does' '^  passes with -durable write:data/wal \(unlike a sync, that also prevents tearing\)$'
 equal 'a torn write: cause.json' "$(cause '[.kind, .remedy]')" '["torn-operation",{"durable":["write:data/wal"]}]'
 
 explain empty ext4 policy=all-lost
