@@ -20,8 +20,13 @@ static void add_frames(const json_t *call, const char *before, struct buf *out)
 	stack_clear(&stack);
 }
 
-/* A new object with the first syscall of each site. A short write leaves another state than a failed one. */
-static json_t *by_site(const json_t *calls, bool by_stack)
+static bool is_short(const json_t *call)
+{
+	return json_number_at(call, "free") > 0;
+}
+
+/* A new object with the first syscall of each site. With `by_result`, a short write and a failed one are two sites. */
+static json_t *by_site(const json_t *calls, bool by_stack, bool by_result)
 {
 	json_t *sites = json_object(), *call;
 	struct buf site = {0};
@@ -29,7 +34,7 @@ static json_t *by_site(const json_t *calls, bool by_stack)
 	for (size_t i = 0; (call = json_array_get(calls, i)); i++) {
 		buf_reset(&site);
 		buf_addf(&site, "%s %s %d", json_text_at(call, "call"), json_text_at(call, "path"),
-			 json_number_at(call, "free") > 0);
+			 by_result && is_short(call));
 		if (by_stack)
 			add_frames(call, " ", &site);
 		if (!json_object_get(sites, site.data))
@@ -43,7 +48,7 @@ void failed_calls_add_cause(struct causes *causes, const json_t *calls)
 {
 	enum { SHOWN = 3 };
 	struct cause *cause = causes_add(causes, kind);
-	json_t *sites = by_site(calls, true), *firsts = json_array(), *call;
+	json_t *sites = by_site(calls, true, true), *firsts = json_array(), *call;
 	size_t shown = 0;
 
 	for (void *it = json_object_iter(sites); it; it = json_object_iter_next(sites, it))
@@ -75,14 +80,20 @@ const json_t *failed_calls_of(const struct causes *causes)
 	return NULL;
 }
 
+/* A short write leaves another state than a failed one. The failures that follow it at its site add nothing. */
 static bool is_among(const struct causes *a, const struct causes *b, bool by_stack)
 {
-	json_t *own = by_site(failed_calls_of(a), by_stack), *others = by_site(failed_calls_of(b), by_stack);
+	json_t *own = by_site(failed_calls_of(a), by_stack, false);
+	json_t *others = by_site(failed_calls_of(b), by_stack, false);
 	bool is = json_object_size(own);
 
-	for (void *it = json_object_iter(own); it; it = json_object_iter_next(own, it))
-		is &= json_object_get(others, json_object_iter_key(it)) &&
-		      (!by_stack || json_array_size(json_object_get(json_object_iter_value(it), "stack")));
+	for (void *it = json_object_iter(own); it; it = json_object_iter_next(own, it)) {
+		const json_t *call = json_object_iter_value(it),
+			     *other = json_object_get(others, json_object_iter_key(it));
+
+		is &= other && is_short(call) == is_short(other) &&
+		      (!by_stack || json_array_size(json_object_get(call, "stack")));
+	}
 	for (size_t i = 0; i < a->n; i++)
 		is &= !a->v[i].key;
 	json_decref(own);
