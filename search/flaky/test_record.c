@@ -210,8 +210,6 @@ struct likely_search test_record_likely_search(const struct test_record *test, b
 		const bool is_margin = find->stall_ns && !find->demands.stalls_reply && find_fails_command(find) &&
 				       rate_find(find, test->limits).likelihood == LIKELIHOOD_POSSIBLE;
 
-		if (find->record.shrunk)
-			search.shrunk_matches |= 1U << failure_report_match(search.report, &find->record.failure);
 		search.knows_margin |= is_margin && !reproduction_is_sought(test);
 		search.margin_is_shrunk |= is_margin && find->record.shrunk;
 	}

@@ -37,7 +37,6 @@ struct likely_search {
 	bool knows_margin; /* the test has a possible find with a stall, so most stalls are short */
 	bool margin_is_shrunk, suspects_wait; /* that find is shrunk; other tests have yet to get a hunt */
 	const struct failure_report *report;  /* of -failed; or NULL */
-	unsigned shrunk_matches;              /* a bit for each enum report_match of which the test has a shrunk find */
 };
 
 /* The longest delays with which a find is likely. */

@@ -115,6 +115,30 @@ static bool has_words_of(const char *words, const char *message)
 	return has;
 }
 
+/* Whether the line, after a prefix such as a type or a location, says nothing that the message does not. */
+static bool says_only(const char *message, const char *line)
+{
+	struct buf words = {0};
+	bool says = strstr(message, "...");
+
+	buf_addc(&words, ' ');
+	symptom_add_template(&words, message);
+	for (; !says && line && strchr(line, ' '); line = strstr(line, ": ") ? strstr(line, ": ") + 2 : NULL)
+		says = has_words_of(words.data, line);
+	buf_clear(&words);
+	return says;
+}
+
+static bool has_line_of(const char *message, const struct failure *f)
+{
+	const json_t *lines = json_object_get(f->symptom, "lines");
+	bool has = says_only(message, json_text_at(f->symptom, "message")) || says_only(message, f->text);
+
+	for (size_t i = 0; !has && i < json_array_size(lines); i++)
+		has = says_only(message, json_string_value(json_array_get(lines, i)));
+	return has;
+}
+
 static bool has_message(const struct failure_report *r, const struct failure *f)
 {
 	const json_t *lines = json_object_get(f->symptom, "lines");
@@ -128,7 +152,7 @@ static bool has_message(const struct failure_report *r, const struct failure *f)
 	for (size_t i = 0; i < json_array_size(lines); i++)
 		symptom_add_template(&words, json_string_value(json_array_get(lines, i)) ?: "");
 	for (size_t i = 0; !has && i < r->messages.n; i++)
-		has = has_words_of(words.data, r->messages.v[i]) ||
+		has = (has_words_of(words.data, r->messages.v[i]) && has_line_of(r->messages.v[i], f)) ||
 		      (never_ended && text_matches(r->messages.v[i], "[Tt]ime(d )?out", NULL));
 	buf_clear(&words);
 	return has;

@@ -7,8 +7,6 @@
 #include "search/hunt/recipe.h"
 #include "search/triage/runs.h"
 
-enum { OTHER_SHARE = 4 };
-
 static struct rating rating_of(const struct triage *tr, const struct find *find)
 {
 	return rate_find(find, tr->o->likely->limits);
@@ -62,30 +60,13 @@ void triage_rate(struct triage *tr, struct find *find)
 		try_short_delays(tr, find, rating);
 }
 
-/* The reported failure needs the time. Of the others, one is explained if that takes little of it. */
-static bool skips_other_failure(const struct triage *tr, const struct find *find)
-{
-	const struct likely_search *search = tr->o->likely;
-	const enum report_match match = failure_report_match(search->report, &find->record.failure);
-	unsigned shrunk = search->shrunk_matches;
-
-	if (match == REPORT_ABSENT || match == REPORT_SAME)
-		return false;
-	for (size_t i = 0; i < tr->finds.n; i++)
-		if (tr->finds.v[i]->record.shrunk && !tr->finds.v[i]->pin)
-			shrunk |= 1U << failure_report_match(search->report, &tr->finds.v[i]->record.failure);
-	return (shrunk >> match & 1) ||
-	       (match == REPORT_OTHER && !budget_may_resume(triage_left_ms(tr) / OTHER_SHARE, tr->usual_ms));
-}
-
 bool triage_skips_margin(struct triage *tr, struct find *find)
 {
 	const struct likely_search *search = tr->o->likely;
 
-	if (search && skips_other_failure(tr, find))
-		return true;
-	if (!search || search->report || !find->stall_ns || find->demands.stalls_reply ||
-	    find->stall_ns > tr->o->max_stall_ns)
+	if (search && search->report) /* the reported failure needs the time, and the search ends with it */
+		return !triage_is_reported(tr, find);
+	if (!search || !find->stall_ns || find->demands.stalls_reply || find->stall_ns > tr->o->max_stall_ns)
 		return false;
 	if (!search->margin_is_shrunk &&
 	    (!search->suspects_wait || budget_may_resume(triage_left_ms(tr), tr->usual_ms)))
