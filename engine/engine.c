@@ -569,6 +569,8 @@ static int refuse_instructions(const struct run_config *cfg, struct err *e)
 	}
 	if (json_is_true(json_object_get(cfg->thread_profile, "deep")))
 		what = "-thread-profile deep";
+	if (cfg->draws)
+		what = "a stored random choice of Go";
 	if (cfg->preempt != PREEMPT_OFF)
 		what = "-preempt";
 	if (cfg->gdb)

@@ -152,6 +152,7 @@ uint64_t family_key(const struct run_config *cfg, const char **why)
 	for (size_t i = 0; cfg->sites && i < cfg->sites->n; i++)
 		key = mix(key, &cfg->sites->v[i], offsetof(struct site, generated) + 1);
 	key = mix_row(mix_row(mix_row(key, cfg, "scenario"), cfg, "durable"), cfg, "no_switch");
+	key = mix_row(key, cfg, "draws");
 	memcpy(&fixed, cfg, sizeof fixed);
 	fixed.sched = sched_policy_for(cfg->sched, cfg->seed); /* as in run.json */
 	config_clear_branch_members(&fixed);
@@ -161,7 +162,7 @@ uint64_t family_key(const struct run_config *cfg, const char **why)
 	fixed.files = NULL;
 	fixed.sites = NULL;
 	fixed.scenario = NULL;
-	fixed.durable = fixed.no_switch = NULL;
+	fixed.durable = fixed.no_switch = fixed.draws = NULL;
 	fixed.debug = NULL;
 	fixed.trace_fd = fixed.output_fd = 0;
 	/* A branch gets the first two in struct branch_request, and keeps the others from the first run. */

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "run/behaviour.h"
+#include "run/config/draws.h"
 #include "run/config/fault_config.h"
 #include "run/config/scenario.h"
 #include "run/config/source_range.h"
@@ -85,6 +86,17 @@ static int read_no_switch(struct run_config *cfg, json_t *value, const struct co
 {
 	cfg->no_switch = value;
 	return value ? source_ranges_check(value, e) : 0;
+}
+
+static json_t *write_draws(const struct run_config *cfg)
+{
+	return json_array_size(cfg->draws) ? json_incref(cfg->draws) : NULL;
+}
+
+static int read_draws(struct run_config *cfg, json_t *value, const struct config_storage *to, struct err *e)
+{
+	cfg->draws = value;
+	return value ? draws_check(value, e) : 0;
 }
 
 static json_t *write_thread_profile(const struct run_config *cfg)
@@ -226,6 +238,7 @@ const struct config_row config_table[] = {
 	{"random_seed", 0,
 	 .option = {"random-seed", "N", FOR_NEW, "give guests other random numbers, and change nothing else;\ndefault 0",
 		    NUMBER_IN(CFG, random_seed, 0, INT32_MAX), .group = GROUP_THREADS}},
+	{"draws", 0, .option = {OTHER_IN(CFG, draws)}, .write = write_draws, .read = read_draws},
 	{"disk", ROW_REQUIRED,
 	 .option = {"disk", "ext4|xfs|btrfs|posix", FOR_NEW,
 		    "the nodes' file system, which determines what survives a\npower loss (-faults +power); default ext4",

@@ -77,6 +77,7 @@ struct run_config {
 	struct json_t *hook_code;   /* of a stored run: the code of those hooks, by runtime; NULL: this build's */
 	uint64_t sched_seed;        /* varies the scheduler's choices alone */
 	uint64_t random_seed;       /* varies the guests' random numbers alone */
+	struct json_t *draws;       /* the list of run/config/draws.h; NULL: none is forced */
 	struct json_t *thread_profile; /* the options of a thread profile (tracer/switches/profile.h); NULL: none is taken */
 	const struct sites *sites; /* where threads that wait are counted; NULL: nowhere */
 	enum disk_profile disk;     /* the file system that nodes keep their files on */
@@ -238,6 +239,7 @@ struct run_result {
 	int64_t polled_ns;       /* the part of virtual_ns that clock reads took */
 	bool busy_loop;          /* a loop has done the whole work after which it is preempted (tracer/preempt/busy.h) */
 	bool had_line_breakpoints; /* for line coverage */
+	bool ran_go;             /* a node under test has executed a Go program */
 	bool used_site;          /* one of run_config.sites was counted in a process */
 	uint64_t calls, hash;
 	uint64_t trace_hash;     /* of the trace's lines, but for calls and the verdict on the history; 0: no trace */

@@ -489,7 +489,7 @@ static void step(struct sim *s)
 		return;
 	if (requests_step(s))
 		return;
-	n = sched_pick(&s->kern.sched);
+	n = sync_pick(s);
 	if (!n) {
 		if (jump_to_stop(s))
 			return;

@@ -136,12 +136,16 @@ void find_say_causes(struct find_lines *out, const struct causes *causes)
 	buf_clear(&text);
 }
 
-void find_say_switches(struct find_lines *out, const json_t *threads)
+void find_say_switches(struct find_lines *out, const json_t *switches, const json_t *threads)
 {
 	const json_t *hold;
+	bool has_others = false;
 
 	for (size_t i = 0; (hold = json_array_get(json_object_get(threads, "switches"), i)); i++) {
-		const char *text = json_string_value(json_object_get(hold, "first"));
+		const json_t *spec = json_array_get(switches, i);
+		const bool has_place = json_object_get(spec, "function") || json_object_get(spec, "source") ||
+				       json_object_get(spec, "address") || json_object_get(spec, "data");
+		const char *text = has_place ? json_string_value(json_object_get(hold, "first")) : NULL;
 		const long long more = json_integer_value(json_object_get(hold, "holds")) - 1;
 
 		if (text && more > 0)
@@ -151,7 +155,10 @@ void find_say_switches(struct find_lines *out, const json_t *threads)
 			find_say(out, "%s", text);
 		if (text)
 			out->v[out->n - 1].is_kept = true;
+		has_others |= !has_place && more >= 0;
 	}
+	if (has_others)
+		find_say(out, "the run delays a thread at a location that is not known");
 }
 
 static int64_t first_fault_ns(const struct plan *plan)

@@ -36,7 +36,7 @@ void find_say_faults(struct find_lines *out, const struct plan *plan, enum fault
 void find_quote_faults(struct find_record *f);
 void find_say_specs(struct find_lines *out, const struct plan *plan);
 void find_say_causes(struct find_lines *out, const struct causes *causes);
-/* Adds a note for each switch that fired. `threads` is a threads_result(). */
-void find_say_switches(struct find_lines *out, const json_t *threads);
+/* Adds a note for each switch that fired in code. `threads` is the threads_result() of a run with `switches`. */
+void find_say_switches(struct find_lines *out, const json_t *switches, const json_t *threads);
 
 #endif

@@ -452,9 +452,11 @@ static void say_tick(struct cause *cause, const struct parked *p)
 	buf_clear(&text);
 }
 
-static void add_ticks(json_t *holds, struct causes *out)
+/* Returns whether it names a line. */
+static bool add_ticks(json_t *holds, struct causes *out)
 {
 	struct cause *cause = causes_add(out, "tick");
+	bool has_line = false;
 
 	cause->disturbs = true;
 	cause->details = json_pack("{s:O}", "holds", holds);
@@ -464,35 +466,54 @@ static void add_ticks(json_t *holds, struct causes *out)
 
 		read_parked(&p, race_shown_hold(json_array_get(holds, i)));
 		say_tick(cause, &p);
+		has_line |= p.hold.at != NULL;
 		clear_parked(&p);
 	}
+	return has_line;
 }
 
-void race_add_cause(const json_t *threads, struct causes *out)
+/* A thread's number and a runtime's frames would tell the reader nothing. */
+static bool is_in_program(const struct parked *p)
+{
+	const json_t *hold = p->hold.json;
+	struct stack creator = {0};
+	bool has_creator;
+
+	stack_from_json(&creator, json_object_get(hold, "creator"));
+	has_creator = stack_first_own(&creator);
+	stack_clear(&creator);
+	return p->hold.at || is_own_conflict(p, BEFORE) || is_own_conflict(p, AFTER) || has_creator ||
+	       has(hold, "at", "access") || has(hold, "stack_of", "next goroutine") ||
+	       (p->hold.stack.n && same_text(p->hold.stack.v->function, GOROUTINE_END));
+}
+
+bool race_add_cause(const json_t *threads, struct causes *out)
 {
 	json_t *holds = json_object_get(threads, "holds"), *ranges;
-	bool has_conflict = false, incomplete = false;
+	bool has_conflict = false, incomplete = false, has_others = false;
 	struct cause *cause;
 
 	if (json_array_size(json_object_get(threads, "preemptions")))
 		add_preemptions(json_object_get(threads, "preemptions"), out);
 	if (!json_array_size(holds))
-		return;
-	if (are_ticks(holds)) {
-		add_ticks(holds, out);
-		return;
-	}
+		return false;
+	if (are_ticks(holds))
+		return !add_ticks(holds, out);
 	cause = causes_add(out, CAUSE_RACE);
 	cause->details = json_pack("{s:O,s:[]}", "holds", holds, "variables");
 	ranges = json_array();
 	for (size_t i = 0; i < json_array_size(holds); i++) {
 		struct parked p;
-		bool conflicts;
+		bool conflicts = false;
 
 		read_parked(&p, race_shown_hold(json_array_get(holds, i)));
-		say_hold(cause, &p);
-		race_say_creator(cause, p.hold.json);
-		conflicts = say_others(cause, &p);
+		if (is_in_program(&p)) {
+			say_hold(cause, &p);
+			race_say_creator(cause, p.hold.json);
+			conflicts = say_others(cause, &p);
+		} else {
+			has_others = true;
+		}
 		clear_parked(&p);
 		read_parked(&p, json_array_get(holds, i));
 		if (!i || (conflicts && !has_conflict))
@@ -503,10 +524,13 @@ void race_add_cause(const json_t *threads, struct causes *out)
 		incomplete |= json_is_true(json_object_get(p.hold.json, "incomplete"));
 		clear_parked(&p);
 	}
-	if (!has_conflict && incomplete)
+	if (has_others)
+		cause_say(cause, "%sneeds a short delay outside the program's own code",
+			  cause->preemptions ? "also " : "");
+	if (cause->preemptions && !has_conflict && incomplete)
 		cause_say(cause,
 			  "no conflicting access or lock was seen meanwhile, but not all code could be observed");
-	else if (!has_conflict)
+	else if (cause->preemptions && !has_conflict)
 		cause_say(cause, "no conflicting access or lock was seen meanwhile; the race may be with a timer, in "
 				 "syscalls or in a system library");
 	if (json_array_size(ranges))
@@ -514,4 +538,5 @@ void race_add_cause(const json_t *threads, struct causes *out)
 	json_decref(ranges);
 	cause_place_race(cause);
 	cause->key = key_of(&cause->places);
+	return !cause->preemptions;
 }

@@ -11,9 +11,9 @@
 /*
  * Appends one cause for all holds of threads_result(), or none if no thread was parked. Its remedy adds to "no_switch"
  * the lines of both threads from their first conflicting access to their last. A profile of delays gives a cause
- * without a key or a remedy, which names the last preemptions.
+ * without a key or a remedy, which names the last preemptions. Returns whether the holds lack a line of the program.
  */
-void race_add_cause(const json_t *threads, struct causes *out);
+bool race_add_cause(const json_t *threads, struct causes *out);
 
 /* Says where the thread of a hold was started, if that is known and its own stack has none of the program's code. */
 void race_say_creator(struct cause *cause, const json_t *hold);

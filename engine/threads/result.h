@@ -11,10 +11,14 @@
  *              A stack without the program's own code is followed by that of the thread's "creator".
  *              A stall then also has the thread's "next_stack" with such code. If the profile's options include the
  *              member "after" of a stall's entry in "switches", its hold has the "syscall" and the "syscall_pass".
- *     delays   "waits": switches that repeat the longest delays by the scheduling policy. "preemptions": the last
- *              instructions at which -preempt parked a thread, each with a "stack" and, unless generated, a "place".
+ *     delays   "preemptions": the last instructions at which -preempt parked a thread, each with a "stack" and, unless
+ *              generated, a "place".
  *              A hold has a copy, "with_debug_files", if separate debug files say more about it.
  *              "delayed_call": the "thread" and "stack" of the first syscall that a slow disk delayed.
+ *     draws    "draws": the list "seen", and the "stack" of the first that the run forces. "partial": some are missing.
+ *              "uncontrolled": a Go program has a runtime whose draws cannot be trapped.
+ *     calm     the number of "decisions", and the "steps" from the decision "show" on. Each has an "actor", and its
+ *              "place" unless it is a request of a thread pool.
  */
 #ifndef RUN_THREADS_RESULT_H
 #define RUN_THREADS_RESULT_H

@@ -179,7 +179,7 @@ static bool add_location(const json_t *hold, struct buf *out)
 	has_own = stack_first_own(&stack);
 	for (size_t i = 0; !has_own && i < stack.n; i++)
 		stack.v[i].own = is_telling(&stack.v[i]);
-	is_named = !next.n && (stack_first_own(&stack) || (stack.n && stack.v->is_go));
+	is_named = !next.n && stack_first_own(&stack);
 	if (is_named) {
 		buf_adds(out, " in ");
 		stack_short(&stack, has_own ? FRAMES_SHOWN : LIBRARY_FRAMES_SHOWN, out);
@@ -250,7 +250,20 @@ static void say_late_reply(struct stall stall, struct cause *cause)
 	buf_clear(&text);
 }
 
-void stall_add_cause(struct stall stall, const json_t *threads, bool is_least, struct causes *out)
+static bool has_line(const json_t *hold)
+{
+	static const char *const names[] = {"stack", "next_stack", "creator"};
+	struct stack all = {0};
+	bool has;
+
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		stack_from_json(&all, json_object_get(hold, names[i]));
+	has = stack_first_own(&all);
+	stack_clear(&all);
+	return has;
+}
+
+bool stall_add_cause(struct stall stall, const json_t *threads, bool is_least, struct causes *out)
 {
 	const json_t *hold = hold_of(stall, threads);
 	struct cause *cause = causes_add(out, CAUSE_SLOW_MACHINE);
@@ -260,7 +273,7 @@ void stall_add_cause(struct stall stall, const json_t *threads, bool is_least, s
 
 	ENSURE(stall.ns > 0);
 	duration_print(stall.ns, duration, sizeof duration);
-	add_subject(stall.kind, hold, &text);
+	add_subject(stall.kind, has_line(hold) ? hold : NULL, &text);
 	buf_addf(&text, " is %s late", duration);
 	is_named = add_location(hold, &text);
 	if (stall.kind == STALL_REPLY)
@@ -276,6 +289,7 @@ void stall_add_cause(struct stall stall, const json_t *threads, bool is_least, s
 				   kinds[stall.kind].key, "thread", json_object_get(hold, "thread"), "stack",
 				   json_object_get(hold, "stack"), "pass", json_object_get(hold, "syscall_pass"));
 	buf_clear(&text);
+	return has_line(hold);
 }
 
 int64_t causes_stall_ns(const struct causes *causes)

@@ -42,9 +42,9 @@ const char *stall_subject(enum stall_kind kind);
 int64_t stall_round_up(int64_t ns);
 /*
  * Appends the cause for a stall. `threads` is threads_result() of its run with a profile that explains it, or for the
- * disk one of delays; or NULL. `is_least`: a slightly shorter stall does not fail.
+ * disk one of delays; or NULL. `is_least`: a slightly shorter stall does not fail. Returns whether it names a line.
  */
-void stall_add_cause(struct stall stall, const json_t *threads, bool is_least, struct causes *out);
+bool stall_add_cause(struct stall stall, const json_t *threads, bool is_least, struct causes *out);
 /* Makes the options of an explaining profile count the passes of the stall that an earlier run has reported. */
 void stall_ask_for_pass(struct stall stall, const json_t *threads, json_t *options);
 /* Whether `threads` names a goroutine only because it was the first to run after the stall. */

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "binary/demangle.h"
+#include "run/config/fault_value.h"
 #include "run/config/scenario.h"
 
 #include <ctype.h>
@@ -17,6 +18,8 @@
 #define HOLD_MAX_NS (INT64_C(86400) * 1000000000)
 
 static const char *const at_names[] = {"code", "start", "exit", "step", "access", "clock-read"};
+
+static const char purposes[] = "explain|delays|draws|calm"; /* from PROFILE_EXPLAIN on */
 
 #define SPEC(member) offsetof(struct switch_spec, member)
 static const struct member {
@@ -144,25 +147,27 @@ enum profile_purpose thread_profile_purpose(const json_t *options)
 {
 	const char *name = json_string_value(json_object_get(options, "purpose"));
 
-	return !name ? PROFILE_SEARCH : !strcmp(name, "explain") ? PROFILE_EXPLAIN : PROFILE_DELAYS;
+	return name ? (enum profile_purpose)(PROFILE_EXPLAIN + word_index(purposes, name, strlen(name)))
+		    : PROFILE_SEARCH;
 }
 
 int thread_profile_check(const json_t *options, struct err *e)
 {
 	const char *purpose = "explain";
-	json_int_t from_ns, thread, syscall, max_traps = 1;
+	json_int_t from_ns, thread, syscall, decision, max_traps = 1;
 	json_t *sources = NULL;
 	int deep, skips_node;
 
-	if (json_unpack((json_t *)options, "{s?I,s?I,s?b,s?s,s?I,s?I,s?o,s?b!}", "from_ns", &from_ns, "max_traps",
-			&max_traps, "deep", &deep, "purpose", &purpose, "thread", &thread, "syscall", &syscall,
-			"sources", &sources, "skips_node", &skips_node) ||
-	    (sources && !json_is_array(sources)) || max_traps < 1 ||
-	    (strcmp(purpose, "explain") != 0 && strcmp(purpose, "delays") != 0))
-		return err_set(e, 0,
-			       "expected an object with at most the integers 'from_ns', 'thread' and 'syscall', "
-			       "a positive 'max_traps', the list 'sources', "
-			       "the booleans 'deep' and 'skips_node', and the 'purpose' explain or delays");
+	if (json_unpack((json_t *)options, "{s?I,s?I,s?b,s?s,s?I,s?I,s?o,s?b,s?I,s?I!}", "from_ns", &from_ns,
+			"max_traps", &max_traps, "deep", &deep, "purpose", &purpose, "thread", &thread, "syscall",
+			&syscall, "sources", &sources, "skips_node", &skips_node, "calm", &decision, "show",
+			&decision) ||
+	    (sources && !json_is_array(sources)) || max_traps < 1 || word_index(purposes, purpose, strlen(purpose)) < 0)
+		return err_set(
+			e, 0,
+			"expected an object with at most the integers 'from_ns', 'thread', 'syscall', 'calm' and 'show', "
+			"a positive 'max_traps', the list 'sources', "
+			"the booleans 'deep' and 'skips_node', and the 'purpose' explain, delays, draws or calm");
 	return 0;
 }
 

@@ -61,7 +61,9 @@ struct switch_spec {
 enum profile_purpose {
 	PROFILE_SEARCH,  /* the sites and conflicts from which switches are chosen */
 	PROFILE_EXPLAIN, /* both sides of the race at each switch */
-	PROFILE_DELAYS,  /* where the scheduler and -preempt delayed threads; it patches no code */
+	PROFILE_DELAYS,  /* where -preempt and a slow disk delayed threads; it patches no code */
+	PROFILE_DRAWS,   /* the draws of Go programs (draws.h) */
+	PROFILE_CALM,    /* the scheduler's decisions; it may also change them (tracer/switches/calm.c) */
 };
 
 /* Adds an argument of -switch to *list, which may be NULL. "auto" makes it that string in place of a list. */

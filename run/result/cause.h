@@ -16,6 +16,8 @@
 #define CAUSE_FILE "cause.json"
 /* The kind of cause whose places are the values of -vary that a failure needs, each as NAME=VALUE. */
 #define CAUSE_VALUES "values"
+/* A failure that depends on random numbers. */
+#define CAUSE_RANDOM "random"
 
 struct run_config;
 

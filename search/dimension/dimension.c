@@ -130,7 +130,7 @@ static const struct row {
 	 reset_date, NULL, "its date or time"},
 	{"costs", "call_cost_ns|disk_cost_ns", "", "costs", vary_costs, NULL, NULL, NULL},
 	{"cpus", "cpus", "", "cpus", vary_cpus, NULL, NULL, NULL},
-	{"policy", "sched|sched_seed|random_seed", "", "random", vary_policy, NULL, NULL, "its random choices"},
+	{"policy", "sched|sched_seed|random_seed|draws", "", "random", vary_policy, NULL, NULL, "its random choices"},
 	{"order", "", "", "order|parallel", vary_order, reset_order, NULL, "other tests"},
 	{"workload", "", "scenario", "", vary_workload, reset_workload, describe_workload, NULL},
 };

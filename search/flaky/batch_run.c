@@ -89,8 +89,10 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 		pass->epoch_s = test_options_epoch(o, &t->cfg);
 	t->cfg.epoch_s = pass->epoch_s;
 	vary(o, pass, &t->cfg);
-	if (w->run->clock)
+	if (w->run->clock) {
 		dimensions_copy(DIMENSIONS_OF_CLOCK | DIMENSION_CPUS, &t->cfg, w->run->clock);
+		t->cfg.draws = w->run->clock->draws;
+	}
 	if (w->run->clock && json_is_array(w->run->clock->switches))
 		t->cfg.switches = w->run->clock->switches;
 	if (pass->pass_seed)

@@ -20,7 +20,6 @@
 #include "search/flaky/failed/sighting.h"
 #include "search/flaky/likely_reason.h"
 #include "search/flaky/runners/runner.h"
-#include "search/flaky/suite_report.h"
 #include "search/hunt/noise/noise.h"
 #include "search/shrink/subject.h"
 
@@ -44,9 +43,11 @@ struct isolation {
 	int64_t extra_ms;         /* once the test has passed alone and failed after others */
 	json_t *account;
 	uint64_t passed_alone;
-	bool is_confirmed;  /* the pass also fails with the usual clock */
-	bool needed_noise;  /* to pass alone */
-	bool needs_company; /* a cause names the other tests of the best run */
+	struct passing_run passing; /* alone */
+	bool is_confirmed;          /* the pass also fails with the usual clock */
+	bool ran_go, has_draw;      /* the find's run; a draw is its cause */
+	bool needs_company;         /* a cause names the other tests of the best run */
+	bool needs_order;           /* it is their order */
 	struct find *find;
 };
 
@@ -155,6 +156,7 @@ static void see(struct batch_run *run, struct trial *t)
 		return;
 	if (r->is_interim && !clock_is_ordinary(&t->cfg, &t->res.ticks))
 		return;
+	x->ran_go = t->res.ran_go;
 	t->cfg.test = x->test->listed->name;
 	t->cfg.causes = r->causes;
 	run->victim = outcome;
@@ -245,10 +247,11 @@ static bool passes_alone(struct isolation *x)
 	for (unsigned n = 0; answer == ANSWER_FAILS && (c.cfg.switches = noise_for_passing(x->s->o, n)); n++) {
 		c.cfg.seed++;
 		answer = subject_probe(&x->sh, &c);
-		json_decref(c.cfg.switches);
+		shrinker_hold(&x->sh, c.cfg.switches);
 		failed += answer == ANSWER_FAILS;
-		x->needed_noise = answer == ANSWER_PASSES;
 	}
+	if (answer == ANSWER_PASSES)
+		x->passing = (struct passing_run){true, c.cfg.seed, c.cfg.sched, c.cfg.switches};
 	account_set_number(x->account, ACCOUNT_FAILED_ALONE, failed);
 	x->passed_alone = answer == ANSWER_PASSES;
 	return x->passed_alone;
@@ -345,13 +348,17 @@ static bool try_parallel_tests(struct isolation *x)
 static void blame_others(struct isolation *x, enum company company)
 {
 	company_add_cause(company, x->test, &x->sh.best.order, x->passed_alone, &x->sh.causes);
+	x->needs_order = company == COMPANY_ORDER;
 	x->needs_company = x->sh.best.order.n > 1;
 }
 
 /* ---- the find ---- */
 
-/* Appends what the shrinker finds, which knows nothing of the other tests. */
-static void shrink_schedule(struct isolation *x, struct find_lines *notes, struct causes *causes)
+/*
+ * Appends what the shrinker finds, which knows nothing of the other tests. A draw of Go replaces the causes so far,
+ * because a tick or a parallel test changes the draws too.
+ */
+static void shrink_schedule(struct isolation *x, bool only_draws, struct find_lines *notes, struct causes *causes)
 {
 	const struct hunt_options *o = x->s->o;
 	const struct shrink_request request = {
@@ -359,13 +366,38 @@ static void shrink_schedule(struct isolation *x, struct find_lines *notes, struc
 		.symptom = failure_key(&x->find->record.failure),
 		.keep_inputs = o->run.keep_inputs,
 		.varied = ~dimensions_given(&o->run),
+		.passing = x->passing,
+		.only_draws = only_draws,
 		.max_runs = o->shrink_runs,
 		.max_ms = deadline_ms(x) ? MAX(deadline_ms(x) - sweep_now_ms(), (int64_t)1) : 0};
 
 	if (shrink_run(&request, &x->find->record, &(struct shrink_report){0}, &(struct err){0}) < 0)
 		return;
+	x->has_draw = x->find->record.causes.n && json_object_get(x->find->record.causes.v->details, "draws");
+	if (x->has_draw) {
+		find_lines_clear(notes);
+		causes_clear(causes);
+		account_set(x->account, ACCOUNT_UNISOLATED, json_false());
+	}
 	find_lines_copy(notes, &x->find->record.notes);
 	causes_read(causes, x->find->record.dir);
+}
+
+/* Other tests, too, may only have changed the draws. Returns whether the find is to be made again, without them. */
+static bool drop_company(struct isolation *x)
+{
+	struct candidate c = x->sh.best;
+
+	dimensions_reset(DIMENSION_ORDER, &c);
+	dimensions_copy(DIMENSIONS_OF_CLOCK, &c.cfg, &x->usual);
+	c.cfg.draws = shrinker_hold(&x->sh, json_incref(json_object_get(x->find->record.causes.v->details, "draws")));
+	if (x->sh.best.order.n == 1 || subject_try(&x->sh, &c) != ANSWER_FAILS)
+		return false;
+	find_free(x->find);
+	causes_clear(&x->sh.causes);
+	x->find = NULL;
+	x->has_draw = x->needs_company = false;
+	return true;
 }
 
 /* This run is made even after the deadline. Returns false if it was interrupted. */
@@ -382,17 +414,18 @@ static bool make_find(struct isolation *x, bool shrinks)
 		find_say_causes(&notes, causes);
 		causes_from_json(&all, r.causes);
 		x->find->record.shrunk = causes->n;
-		if (shrinks && x->s->o->shrink_runs && !shrinker_out_of_time(&x->sh) && !x->en.tally.signal &&
+		if ((shrinks || (x->ran_go && !x->needs_order)) && x->s->o->shrink_runs &&
+		    !shrinker_out_of_time(&x->sh) && !x->en.tally.signal &&
 		    verdict_status(x->find->record.failure.cls) == STATUS_FAIL)
-			shrink_schedule(x, &notes, &all);
-		if (x->needed_noise && !all.n)
-			find_say(&notes, NOISE_PASSES_TEXT);
+			shrink_schedule(x, !shrinks, &notes, &all);
 		find_lines_clear(&x->find->record.notes);
 		causes_clear(&x->find->record.causes);
 		x->find->record.notes = notes;
 		x->find->record.causes = all;
 	}
 	json_decref(r.causes);
+	if (x->has_draw && drop_company(x))
+		return make_find(x, true);
 	return x->find || (answer != ANSWER_CUT && !x->en.tally.signal);
 }
 
@@ -437,7 +470,7 @@ static bool explain_rest(struct isolation *x, enum answer alone)
 		if (!make_find(x, false))
 			return false;
 		if (x->find)
-			x->find->tolerated = need == CLOCK_LISTED;
+			x->find->tolerated = need == CLOCK_LISTED && !x->has_draw;
 		return true;
 	}
 	if (alone == ANSWER_FAILS)
@@ -457,6 +490,9 @@ static bool explain(struct isolation *x)
 	bool may_be_clock, has_clock, has_company;
 	enum answer alone;
 
+	if (x->test->suspicion == SUSPICION_FAILED && x->test->unisolated && reproduction_is_sought(x->test) &&
+	    !reproduction_is_shown_by(x->test, x->test->unisolated))
+		return true; /* the reported failure needs the time */
 	if (x->top->unit->flags & UNIT_OPAQUE)
 		return explain_rest(x, ANSWER_FAILS);
 	x->is_confirmed = fails_with_usual_clock(x);
@@ -505,6 +541,7 @@ static void open_shrinker(struct isolation *x, const struct task *task)
 	struct test_order order = {pass.tests.v, pass.tests.n, &x->top, pass.shuffle, pass.serial};
 
 	x->sh = (struct shrinker){.o = o, .started_ms = task->started_ms, .max_ms = task->for_s * 1000};
+	x->sh.held = json_array();
 	x->subject = (struct shrink_subject){
 		.ctx = x, .run = run_candidate, .answers = json_copy(x->test->answers) ?: json_object()};
 	subject_open(&x->sh, &x->subject, &failed, order);
@@ -538,105 +575,4 @@ json_t *isolation_run(const struct task *task, const struct suite *s)
 	shrinker_close(&x.sh);
 	json_decref(x.subject.answers);
 	return x.account;
-}
-
-/* ---- in the command's process ---- */
-
-/* One polluter often has many victims. */
-static void note_polluter(struct suite *s, const struct find *find)
-{
-	const json_t *names = find->record.causes.n ? json_object_get(find->record.causes.v[0].details, "tests") : NULL;
-
-	for (size_t i = 0; json_array_size(names) == 1 && i < s->n; i++)
-		s->tests[i]->pollutes |=
-			!strcmp(s->tests[i]->listed->name, json_string_value(json_array_get(names, 0)));
-}
-
-static void add_find(struct suite *s, struct test_record *test, struct find *find, bool is_isolated)
-{
-	const uint64_t earlier =
-		verdict_status(find->record.failure.cls) == STATUS_FAIL ? test_record_drop_unisolated(test) : 0;
-
-	find->count = MAX(earlier, (uint64_t)1);
-	if (test->suspicion == SUSPICION_ODD_CLOCK) { /* that run is decided now */
-		test->tally.count[OUTCOME_UNDECIDED]--;
-		test->tally.done--;
-	}
-	if (test->suspicion != SUSPICION_FAILED)
-		test_record_count(
-			test, verdict_status(find->record.failure.cls) == STATUS_FAIL ? OUTCOME_FAILED : OUTCOME_ERROR,
-			1);
-	suite_apply_known(s, test, find);
-	note_polluter(s, find);
-	if (is_isolated || find->pin || test->unisolated)
-		test_record_add_find(test, find);
-	else
-		test->unisolated = finds_append(&test->finds, find);
-}
-
-static void add_confirmed(struct suite *s, const struct pass *pass, const json_t *confirmed)
-{
-	for (size_t i = 0; i < json_array_size(confirmed); i++) {
-		const json_t *j = json_array_get(confirmed, i);
-		struct test_record *test = s->tests[account_number(j, ACCOUNT_POSITION)];
-		struct find *find = suite_read_find(s, pass->batch->unit->dir, account_get(j, ACCOUNT_FIND));
-
-		suite_apply_known(s, test, find);
-		if (test->suspicion != SUSPICION_ODD_CLOCK || find->pin ||
-		    verdict_status(find->record.failure.cls) != STATUS_FAIL) {
-			find_free(find);
-			continue;
-		}
-		add_find(s, test, find, false);
-		test_record_set_unconfirmed(test, NULL);
-		test->suspicion = SUSPICION_FAILED;
-		test->confirmed_in = pass;
-		suite_update(s, test);
-	}
-}
-
-bool isolation_resume(struct test_record *test)
-{
-	if (test->suspicion || !test->answers)
-		return false;
-	if (test->unconfirmed && test_record_wants_failure(test, test->unconfirmed, test->suspect_reordered))
-		test->suspicion = SUSPICION_ODD_CLOCK;
-	else if (test->unisolated && !test->unconfirmed)
-		test->suspicion = SUSPICION_FAILED;
-	return test->suspicion;
-}
-
-void isolation_add(struct suite *s, struct test_record *test, const json_t *account)
-{
-	struct find *find = suite_read_find(s, test->batch->unit->dir, account_get(account, ACCOUNT_FIND));
-	const bool passes = account_flag(account, ACCOUNT_PASSES);
-
-	add_confirmed(s, test->suspect_in, account_get(account, ACCOUNT_CONFIRMED));
-	test->isolations += !test->answers;
-	json_decref(test->answers);
-	test->answers = json_incref(account_get(account, ACCOUNT_ANSWERS));
-	test->isolation_cut = account_flag(account, ACCOUNT_CUT);
-	if (test->suspicion != SUSPICION_STUCK && (find || !test->isolation_cut))
-		test_record_set_unconfirmed(test, NULL);
-	test->batch->clock.dismissed += (unsigned)account_number(account, ACCOUNT_DISMISSED);
-	test->passed_alone += account_number(account, ACCOUNT_PASSED_ALONE);
-	test->failed_alone += account_number(account, ACCOUNT_FAILED_ALONE);
-	if (!test_record_has_passed(test)) {
-		test_record_count(test, OUTCOME_FAILED, account_number(account, ACCOUNT_FAILED_ALONE));
-		test_record_count(test, OUTCOME_PASSED, passes);
-	}
-	if (account_get(account, ACCOUNT_WARNINGS))
-		test_record_add_notes(test, account);
-	test->stuck_on_one_cpu &= !passes || test->suspicion != SUSPICION_STUCK;
-	if (find || passes)
-		test->abandoned_ms = 0;
-	else if (test->suspicion == SUSPICION_STUCK) /* no other run may make it a pass */
-		test->unhuntable = true;
-	if (find)
-		add_find(s, test, find, !account_flag(account, ACCOUNT_UNISOLATED));
-	if (!test->problem.len)
-		buf_adds(&test->problem, account_text(account, ACCOUNT_ERROR));
-	suite_update(s, test);
-	test->suspicion = SUSPICION_NONE;
-	suite_report_news(&s->en->reporter, test);
 }

@@ -184,8 +184,6 @@ static void see_end(void *ctx, const struct hunt_summary *s)
 	account_set(a->j, ACCOUNT_ERROR, json_bytes(s->error, strlen(s->error)));
 	if (s->walk)
 		account_set(a->j, ACCOUNT_WALK, json_string(s->walk));
-	for (size_t i = 0; s->needed_noise && i < s->finds->n; i++)
-		find_say(&s->finds->v[i]->record.notes, NOISE_PASSES_TEXT);
 	add_finds(a, s->finds);
 	json_dumpfd(a->j, a->hunt->account, JSON_COMPACT);
 }

@@ -284,9 +284,8 @@ static void try_other_timing(struct hunt *h)
 
 	for (unsigned n = 0; !h->flaky.len && may_go_on(h) && (request.switches = noise_for_passing(h->o, n)); n++) {
 		request.seed = h->seed + ++h->other_seeds;
-		h->needed_noise = triage_passes(&h->triage, request);
-		if (h->needed_noise)
-			buf_adds(&h->flaky, NOISE_PASSES_TEXT "\n");
+		if (triage_passes(&h->triage, request))
+			buf_adds(&h->flaky, "it passes with short delays\n");
 		json_decref(request.switches);
 	}
 }

@@ -22,7 +22,6 @@ struct hunt_summary {
 	uint64_t last_new_run;  /* the last run that showed a new behaviour */
 	uint64_t other_seeds;   /* that were tried because the first run failed; the tally does not count them */
 	bool other_seed_passed; /* the last of them */
-	bool needed_noise;      /* to pass */
 	const char *walk;       /* how far the walk has come, with that of earlier hunts; may be NULL */
 };
 

@@ -181,6 +181,5 @@ void hunt_conclude(struct hunt *h)
 	if (h->o->watcher)
 		h->o->watcher->end(h->o->watcher->ctx,
 				   &(struct hunt_summary){finds, tally, h->en.e.msg, tally->elapsed_ms - h->held_ms,
-							  h->last_new_run, h->other_seeds, h->flaky.len > 0,
-							  h->needed_noise, h->walk});
+							  h->last_new_run, h->other_seeds, h->flaky.len > 0, h->walk});
 }

@@ -28,7 +28,6 @@ struct hunt {
 	char *baseline;          /* the directory of a run without faults that has just failed; or NULL */
 	uint64_t other_seeds;    /* that were tried because the run without faults failed */
 	struct buf flaky;        /* the line on that, if one of them passed */
-	bool needed_noise;       /* the last of those seeds has passed, with other timing */
 	struct buf undecided;    /* the command that replays a run without faults that has no verdict */
 	struct journal *journal; /* of a shard; NULL */
 	json_t *controls;        /* see control_conversation() */

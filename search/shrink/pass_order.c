@@ -3,6 +3,7 @@
  * -preempt are replaced by the few switches that matter, on top of a schedule that passes without them.
  */
 #include "base/mem.h"
+#include "binary/lines.h"
 #include "search/shrink/shrinker.h"
 #include "engine/threads/pick.h"
 #include "engine/threads/result.h"
@@ -190,19 +191,6 @@ static json_t *with_long_hold(const json_t *delay, const json_t *timed)
 	return j;
 }
 
-/* The longest delays alone, and then all of them as they were. */
-static json_t *sets_for_waits(json_t *waits)
-{
-	json_t *sets = json_array();
-
-	for (size_t i = 0; i < MIN(json_array_size(waits), (size_t)SINGLES); i++)
-		json_array_append_new(
-			sets, json_pack("[o]", with_long_hold(json_array_get(waits, i), json_array_get(waits, i))));
-	if (json_array_size(waits) > 1)
-		json_array_append(sets, waits);
-	return sets;
-}
-
 /* -preempt does not count the passes of an instruction, so the first passes of each are held. */
 static json_t *sets_for_preemptions(const json_t *preemptions)
 {
@@ -225,7 +213,7 @@ static json_t *sets_for_preemptions(const json_t *preemptions)
 	return sets;
 }
 
-/* The last resort is what a hunt would do. */
+/* What a hunt would try. */
 static json_t *sets_by_picker(struct shrinker *s, const struct candidate *base, json_t *options)
 {
 	bool alike;
@@ -253,6 +241,7 @@ static bool try_picks(struct shrinker *s, const struct candidate *base)
 {
 	const json_int_t late_ns = s->virtual_ns - LAST_MOMENTS_NS;
 
+	lines_library(); /* the engine loads it only if the recorded run has switches, and a run cannot in time */
 	return (late_ns > 10 * LAST_MOMENTS_NS &&
 		try_sets(s, base, sets_by_picker(s, base, json_pack("{s:I}", "from_ns", late_ns)))) ||
 	       try_sets(s, base, sets_by_picker(s, base, json_object()));
@@ -261,19 +250,20 @@ static bool try_picks(struct shrinker *s, const struct candidate *base)
 /* Makes the best run one with the schedule of `base`, which does not fail as it is. */
 static bool move_to(struct shrinker *s, const struct candidate *base)
 {
-	bool alike, found;
-	const json_t *delays = shrinker_profile(s, &s->best, json_pack("{s:s}", "purpose", "delays"), &alike);
+	const unsigned left_over = runs_for_decision(s);
+	bool alike, found = false;
 
-	if (!alike)
-		return false;
-	found = try_sets(s, base,
-			 s->best.cfg.preempt != base->cfg.preempt
-				 ? sets_for_preemptions(json_object_get(delays, "preemptions"))
-				 : sets_for_waits(json_object_get(delays, "waits")));
-	if (!found && (shrinker_needs_fault(s) || !try_picks(s, base)))
-		return false;
-	pass_switches(s);
-	return true;
+	if (s->best.cfg.preempt != base->cfg.preempt) {
+		const json_t *delays = shrinker_profile(s, &s->best, json_pack("{s:s}", "purpose", "delays"), &alike);
+
+		found = alike && try_sets(s, base, sets_for_preemptions(json_object_get(delays, "preemptions")));
+	}
+	s->reserved += left_over;
+	found = found || (!shrinker_needs_fault(s) && try_picks(s, base));
+	s->reserved -= left_over;
+	if (found)
+		pass_switches(s);
+	return found;
 }
 
 static void replace_random_decisions(struct shrinker *s)

@@ -250,25 +250,19 @@ static const struct {
 	{pass_disk_without_losses, runs_after_losses, false},
 	{pass_race_cause, runs_for_race, false},
 	{pass_random_cause, NULL, false},
+	{pass_decision_cause, NULL, false},
 };
-
-/* A hunt has added that to a run that passed, so only its length is open. */
-static bool has_only_late_reply(const struct shrinker *s)
-{
-	return shrinker_stall(s).kind == STALL_REPLY && s->best.plan->n == 1 && !json_array_size(s->best.cfg.switches);
-}
 
 static void run_passes(struct shrinker *s)
 {
 	s->granted = s->charged + runs_for_values(s);
 	pass_values(s);
-	if (has_only_late_reply(s)) {
-		s->granted = s->charged + runs_for_stall(s);
-		s->fewest_faults = true;
-		pass_stall(s);
-		stall_add_cause(shrinker_stall(s), NULL, s->shortest_stall, &s->causes);
+	if (pass_draw_cause(s)) {
+		pass_machine(s);
 		return;
 	}
+	if (s->only_draws)
+		return;
 	pass_clock(s);
 	/* Other schedules move a tick to another event, so the failure would look like a race. */
 	if (s->causes.n && !s->best.plan->n && !json_array_size(s->best.cfg.switches))
@@ -328,13 +322,34 @@ static void describe_load(const struct shrinker *s, struct find_lines *out)
 	}
 }
 
+/* The cause of such a stall describes it. */
+static bool has_only_late_reply(const struct shrinker *s)
+{
+	return shrinker_stall(s).kind == STALL_REPLY && s->best.plan->n == 1;
+}
+
+/* Says what the runs have not shown. */
+static void describe_unknown(const struct shrinker *s, struct find_lines *out)
+{
+	const bool varies = !order_is_irrelevant(s) || s->passing.is_known;
+	const bool is_vague = s->order.lacks_line && !s->order.has_decision && !s->causes.v[s->causes.n - 1].disturbs;
+	const bool has_cause = s->causes.n > is_vague;
+
+	if (varies && !has_cause && !shrinker_needs_fault(s))
+		find_say(out, "the cause is unknown%s", s->passing.switches ? "; it passes with short delays" : "");
+	if (varies && s->draws >= DRAWS_UNCHECKED)
+		find_say(out, "simrun %s the random choices of Go's maps and selects here, and any delay changes them",
+			 s->draws == DRAWS_UNCONTROLLED ? "cannot control" : "has not checked all");
+}
+
 void shrinker_describe(const struct shrinker *s, const json_t *events, struct find_lines *out)
 {
 	if (shrinker_needs_fault(s) && !has_only_late_reply(s)) /* a reseed alone is no fault */
 		find_say_faults(out, s->best.plan, s->fewest_faults ? FAULTS_ALL_NEEDED : FAULTS_SUFFICE, events);
 	find_say_causes(out, &s->causes);
-	if (!s->order.explained)
-		find_say_switches(out, s->threads);
+	if (!s->order.explained && !s->order.has_decision && !shrinker_needs_stall(s))
+		find_say_switches(out, s->best.cfg.switches, s->threads);
+	describe_unknown(s, out);
 	describe_load(s, out);
 	if (s->best.clients)
 		find_say(out, "needs %" PRId64 " of %" PRId64 " clients", s->best.clients, s->workload.clients);
@@ -355,5 +370,6 @@ void shrinker_describe(const struct shrinker *s, const json_t *events, struct fi
 		find_say(out, "with these faults it also needs %s", options.len ? options.data : "");
 		buf_clear(&options);
 	}
-	order_describe(s, out);
+	if (!s->order.has_decision && (s->draws == DRAWS_IRRELEVANT || order_is_irrelevant(s)))
+		order_describe(s, out);
 }

@@ -82,7 +82,7 @@ void pass_race_cause(struct shrinker *s)
 
 	if (!has_slow_disk && first_ns < 0 && (s->best.cfg.preempt == PREEMPT_OFF || !s->order.plainer_tried))
 		return;
-	s->order.explained = blame_phase(s);
+	s->order.explained = (s->draws == DRAWS_UNCONTROLLED && !shrinker_needs_stall(s)) || blame_phase(s);
 	if (s->order.explained)
 		return;
 	options = has_slow_disk || first_ns < 0 ? json_pack("{s:s}", "purpose", "delays")
@@ -92,12 +92,20 @@ void pass_race_cause(struct shrinker *s)
 		json_object_set_new(options, "skips_node", json_true());
 	stall_ask_for_pass(shrinker_stall(s), s->threads, options);
 	threads = shrinker_profile(s, &s->best, options, &alike);
-	if (alike && shrinker_needs_stall(s))
-		stall_add_cause(shrinker_stall(s), shrinker_stall_victim(s, threads, options), s->shortest_stall,
-				&s->causes);
-	else if (alike)
-		race_add_cause(threads, &s->causes);
+	if (alike && shrinker_needs_stall(s)) {
+		s->order.lacks_line = !stall_add_cause(shrinker_stall(s), shrinker_stall_victim(s, threads, options),
+						       s->shortest_stall, &s->causes) &&
+				      shrinker_stall(s).kind == STALL_THREAD;
+	} else if (alike) {
+		s->order.lacks_line = race_add_cause(threads, &s->causes);
+	}
 	s->order.explained = s->causes.n > index;
+	if (s->order.explained && s->draws == DRAWS_UNCHECKED && !shrinker_needs_fault(s) && !shrinker_needs_stall(s) &&
+	    !race_has_conflict(&s->causes.v[s->causes.n - 1])) { /* the delay may only change a draw */
+		causes_clear(&s->causes);
+		s->order.lacks_line = false;
+		return;
+	}
 	/* The cause of the switches follows that of -preempt. */
 	if (s->order.explained && first_ns >= 0 && !shrinker_needs_stall(s) && shrinker_needs_fault(s) &&
 	    !race_has_conflict(&s->causes.v[s->causes.n - 1]))

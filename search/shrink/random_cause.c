@@ -2,7 +2,6 @@
 #include "base/mem.h"
 #include "run/host_files/epoch.h"
 #include "search/shrink/shrinker.h"
-#include "engine/threads/race.h"
 
 #include <inttypes.h>
 
@@ -83,52 +82,16 @@ static void try_start_times(struct shrinker *s)
 			return;
 }
 
-/*
- * Go has a random generator for each thread, so a schedule also selects the order of a map. Such a failure looks like a
- * race without a conflict. Other random numbers can disturb a real race too, so one passing run is not enough.
- */
-static void try_behind_schedule(struct shrinker *s)
-{
-	enum { SEEDS = 4, PASSES = 3 };
-	uint64_t passes = 0, passing_seed = 0;
-	struct cause *cause;
-
-	for (size_t i = 0; i < s->causes.n; i++)
-		if (race_has_conflict(&s->causes.v[i]))
-			return;
-	for (uint64_t seed = 1; passes < PASSES; seed++) {
-		if (seed - 1 - passes > SEEDS - PASSES || shrinker_spent(s))
-			return;
-		if (passes_with(s, seed)) {
-			passes++;
-			passing_seed = seed;
-		}
-	}
-	cause = causes_add(&s->causes, "random");
-	cause_say(
-		cause,
-		"may depend on random numbers instead, such as the order of a hash table: passes with -random-seed %" PRIu64,
-		passing_seed);
-	cause->details = json_pack("{s:I}", "passing_random_seed", (json_int_t)passing_seed);
-}
-
 void pass_random_cause(struct shrinker *s)
 {
-	if (shrinker_needs_fault(s) || shrinker_needs_stall(s))
+	if (shrinker_needs_fault(s) || shrinker_needs_stall(s) || !order_is_irrelevant(s) || s->passing.switches)
 		return;
-	if (!order_is_irrelevant(s)) {
-		const bool needs_policy = s->order.plainer_tried && s->best.cfg.sched != SCHED_POLICY_FIFO;
-
-		if ((s->causes.n || needs_policy) && s->best.cfg.preempt == PREEMPT_OFF)
-			try_behind_schedule(s);
-		return;
-	}
 	for (uint64_t seed = 1; seed <= OTHER_SEEDS && !shrinker_spent(s); seed++) {
 		struct cause *cause;
 
 		if (seed == s->best.cfg.random_seed || !passes_with(s, seed))
 			continue;
-		cause = causes_add(&s->causes, "random");
+		cause = causes_add(&s->causes, CAUSE_RANDOM);
 		cause_say(
 			cause,
 			"depends on random numbers, such as the order of a hash table: passes with -random-seed %" PRIu64,

@@ -123,6 +123,8 @@ static bool is_complete(const struct shrinker *s)
 {
 	uint64_t strikes = 0;
 
+	if (s->draws == DRAWS_DECIDE)
+		return true;
 	for (size_t i = 0; i < s->causes.n; i++)
 		if (s->causes.v[i].proved)
 			return s->fewest_faults;
@@ -191,6 +193,8 @@ int shrink_run(const struct shrink_request *request, struct find_record *f, stru
 			     .max_ms = request->max_ms,
 			     .clock = request->clock,
 			     .varied = request->varied,
+			     .passing = request->passing,
+			     .only_draws = request->only_draws,
 			     .polish_until = request->polish_until};
 	struct find_record made = {0};
 	bool differs = false;
@@ -200,7 +204,8 @@ int shrink_run(const struct shrink_request *request, struct find_record *f, stru
 	run_options_init(&o);
 	o.jobs = MAX(request->jobs, 1);
 	o.keep_inputs = request->keep_inputs;
-	if (shrinker_open(&s, f->dir, &rec, REPORT_NONE) == 0 && shrinker_search(&s, &rec) == 0) {
+	if (shrinker_open(&s, f->dir, &rec, REPORT_NONE) == 0 && shrinker_search(&s, &rec) == 0 &&
+	    (!s.only_draws || s.draws == DRAWS_DECIDE)) {
 		made.cut_short = shrinker_out_of_time(&s) && !is_complete(&s);
 		rc = store(&s, request->to, &made.failure, &differs);
 	}

@@ -16,6 +16,14 @@ struct shrink_clock {
 	unsigned (*jobs)(void *ctx);
 };
 
+/* How the caller has made the same test pass. */
+struct passing_run {
+	bool is_known;
+	uint64_t seed;
+	enum sched_policy sched;
+	json_t *switches; /* NULL: another seed was enough */
+};
+
 struct shrink_request {
 	const char *to;      /* a run directory; may be that of the find */
 	const char *symptom; /* the key of the symptom to keep; NULL: the run's first */
@@ -32,6 +40,8 @@ struct shrink_request {
 	const struct shrink_clock *clock; /* in place of max_ms; or NULL */
 	uint64_t polish_until;            /* after so many runs, times and counts are no longer bisected; 0: no limit */
 	unsigned varied; /* the dimensions whose values a search has chosen; the user's costs and CPUs stay */
+	struct passing_run passing;
+	bool only_draws; /* shrink_run() fails unless a draw of Go is the cause */
 };
 
 struct shrink_report {

@@ -12,6 +12,7 @@
 #include "search/shrink/scout.h"
 #include "engine/threads/result.h"
 #include "run/config/plan/fault_harm.h"
+#include "run/config/switch_spec.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -289,7 +290,8 @@ static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
 	t->scenario = b->s->o->scenario;
 	shrinker_configure(c, &t->cfg, &t->faults, &t->scenario);
 	/* A remedy is tried with several states of the disk. */
-	if (!b->v[n]->is_probe || (b->s->accepted && c->cfg.durable != b->s->best.cfg.durable))
+	if (!b->v[n]->is_probe || thread_profile_purpose(c->cfg.thread_profile) == PROFILE_CALM ||
+	    (b->s->accepted && c->cfg.durable != b->s->best.cfg.durable))
 		shrinker_snapshot_points(b->s, c, &t->points);
 	t->cfg.snapshot_points = c->cfg.disk_stacks ? NULL : &t->points; /* a snapshot has no stacks */
 	t->cfg.disk_stacks = c->cfg.disk_stacks;
@@ -578,6 +580,7 @@ int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 	}
 	if (!judge(s, &a))
 		rc = explain_no_failure(s, rec, &a);
+	s->ran_go = a.res.ran_go;
 	s->had_power_loss = a.res.disks.len;
 	s->ticks = a.res.ticks;
 	a.res.ticks = (struct buf){0};

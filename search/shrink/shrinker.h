@@ -15,6 +15,17 @@
 
 enum { FEW_FAULTS = 3 }; /* a reader can follow so many, so merging some of them only polishes */
 
+enum answer {
+	ANSWER_NONE, /* the run has no result, or none for the test */
+	ANSWER_PASSES,
+	ANSWER_FAILS,
+	ANSWER_OTHER, /* it has failed, but in a way that does not count */
+	ANSWER_CUT,   /* by the time limit, a signal or an error */
+};
+
+/* What is known of the draws of Go programs (run/config/draws.h). */
+enum draws_role { DRAWS_IRRELEVANT, DRAWS_DECIDE, DRAWS_UNCHECKED, DRAWS_UNCONTROLLED };
+
 /* What is known of the failure's dependence on thread order. */
 struct thread_order {
 	bool plainer_tried; /* -preempt off and -sched fifo; the best run has each of them with which it still failed */
@@ -23,9 +34,10 @@ struct thread_order {
 		bool found;
 		enum sched_policy sched;
 		uint64_t seed;
-	} other;        /* one that does not */
-	bool is_late;   /* those schedules began after start-up, and the first was fifo */
-	bool explained; /* a cause describes the switches */
+	} other;                       /* one that does not */
+	bool is_late;                  /* those schedules began after start-up, and the first was fifo */
+	bool explained;                /* a cause describes the switches */
+	bool lacks_line, has_decision; /* the last cause names no line of the program; pass_decision_cause() has one */
 };
 
 struct shrinker {
@@ -36,6 +48,8 @@ struct shrinker {
 	const struct shrink_clock *clock; /* in place of max_ms; or NULL */
 	uint64_t polish_until;            /* these two as in struct shrink_request */
 	unsigned varied;
+	struct passing_run passing; /* these two likewise */
+	bool only_draws;
 	const char *progress;       /* how the progress line starts; NULL: there is none */
 	const struct trial *origin; /* as in struct shrink_request */
 
@@ -66,6 +80,8 @@ struct shrinker {
 	struct strvec needed_variables;
 
 	struct thread_order order;
+	enum draws_role draws;
+	bool ran_go;
 	bool needs_posix, needs_throttle;
 	bool has_wait_storm;     /* the best run has a long loop of very short waits */
 	unsigned machine;        /* the dimensions that pass_machine() could not reset */
@@ -166,6 +182,8 @@ struct bisection {
 
 /* As shrink_number(), for the least number whose candidate fails in the same way. */
 bool shrinker_bisect(struct shrinker *s, const struct bisection *b, int64_t *most);
+/* Probes it, and stores threads_result() in *threads unless that is NULL. The shrinker holds the result. */
+enum answer shrinker_answer(struct shrinker *s, const struct candidate *c, const json_t **threads);
 /* Whether the plan of the best run has a fault. */
 bool shrinker_needs_fault(const struct shrinker *s);
 /* Whether the file system can matter to it. */
@@ -203,6 +221,8 @@ static inline bool shrinker_may_polish(const struct shrinker *s)
 /* ---- the passes, in the order of passes.c ---- */
 
 void pass_values(struct shrinker *s);
+/* Returns whether a draw is the whole cause. The best run then has nothing else. */
+bool pass_draw_cause(struct shrinker *s);
 void pass_clock(struct shrinker *s);
 void pass_late_faults(struct shrinker *s);
 void pass_schedule_before_switches(struct shrinker *s);
@@ -232,6 +252,7 @@ void pass_before_sync(struct shrinker *s);
 void pass_disk_without_losses(struct shrinker *s);
 void pass_race_cause(struct shrinker *s);
 void pass_random_cause(struct shrinker *s);
+void pass_decision_cause(struct shrinker *s);
 void pass_power_cause(struct shrinker *s);
 void pass_machine_cause(struct shrinker *s);
 void pass_failed_calls_cause(struct shrinker *s);
@@ -247,6 +268,8 @@ unsigned runs_for_stall(const struct shrinker *s);
 unsigned runs_for_machine(const struct shrinker *s);
 unsigned runs_for_order(const struct shrinker *s);
 unsigned runs_for_race(const struct shrinker *s);
+/* Those that the search for switches leaves to pass_decision_cause(), which obeys the time limit. */
+unsigned runs_for_decision(const struct shrinker *s);
 /* Whether runs have shown that the failure is independent of thread order. */
 bool order_is_irrelevant(const struct shrinker *s);
 /* Appends the line on thread order, if there is something to say. */

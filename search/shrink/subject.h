@@ -9,14 +9,6 @@
 
 #include "search/shrink/shrinker.h"
 
-enum answer {
-	ANSWER_NONE, /* the run has no result for the test */
-	ANSWER_PASSES,
-	ANSWER_FAILS,
-	ANSWER_OTHER, /* it has failed, but in a way that does not count */
-	ANSWER_CUT,   /* by the time limit, a signal or an error */
-};
-
 struct shrink_subject {
 	void *ctx;
 	/* Of *res, it fills in only `ticks` and `tick_location`. */

@@ -254,7 +254,7 @@ static void list_faults(struct find_lines *out, struct trial *t)
 	find_say_faults(out, trial_applied(t), FAULTS_UNSHRUNK, NULL);
 	if (t->cfg.disk == DISK_POSIX && t->res.disks.len)
 		find_say(out, "found with -disk posix");
-	find_say_switches(out, threads);
+	find_say_switches(out, t->cfg.switches, threads);
 	json_decref(threads);
 	if (t->res.cls == CLASS_TIMEOUT && t->res.details.len) /* it is never shrunk, so only this explains it */
 		find_say_each(out, t->res.details.data, 0);

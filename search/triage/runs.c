@@ -137,6 +137,10 @@ bool triage_passes(struct triage *tr, struct probe_request request)
 
 	triage_probe(tr, request, &res);
 	passed = outcome_of(&res) == OUTCOME_PASSED;
+	if (passed && request.has_seed) {
+		json_decref(tr->passing.switches);
+		tr->passing = (struct passing_run){true, request.seed, request.sched, json_incref(request.switches)};
+	}
 	run_result_clear(&res);
 	return passed;
 }
@@ -172,6 +176,7 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 					       .max_runs = tr->o->shrink_runs * (lengthens ? CHAIN_FACTOR : 1),
 					       .varied = ~dimensions_given(&tr->o->run),
 					       .polish_until = budget_polishing_runs(runs_left(tr), run_calls),
+					       .passing = tr->passing,
 					       .clock = &clock};
 	struct shrink_report report = {.signal = tr->en->tally.signal};
 	struct err e = {0};

@@ -442,7 +442,7 @@ static void examine(struct triage *tr, struct trial *t)
 	const size_t groups = tr->finds.groups.n;
 	struct exam x = {.tr = tr,
 			 .t = t,
-			 .may_shrink = !tr->search_ended && triage_may_shrink(tr, t),
+			 .may_shrink = (!tr->search_ended || tr->passing.is_known) && triage_may_shrink(tr, t),
 			 .dir_in_use = t->res.matched_output || triage_first_shows_reported(tr, t)};
 
 	for (size_t g = 0; g < groups; g++)
@@ -519,6 +519,7 @@ void triage_clear(struct triage *tr)
 	finds_clear(&tr->finds);
 	avoidance_clear(&tr->avoidance);
 	strvec_clear(&tr->stock);
+	json_decref(tr->passing.switches);
 	free(tr->samples);
 	free(tr->queue);
 }

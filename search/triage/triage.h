@@ -8,6 +8,7 @@
 #include "engine/engine.h"
 #include "search/triage/finds.h"
 #include "search/hunt/hunt.h"
+#include "search/shrink/shrink_run.h"
 
 struct triage {
 	/* Set by the caller. */
@@ -17,6 +18,8 @@ struct triage {
 	uint64_t started;  /* the runs of the hunt so far */
 	int64_t usual_ms;  /* what its first run took */
 	bool search_ended; /* there is no run without faults to go on from */
+
+	struct passing_run passing; /* the last probe with another seed that has passed; owns its switches */
 
 	bool declares_setup;    /* the run without faults has reported setup-complete */
 	bool has_other_clients; /* nodes send requests too, so the driver's may be mere checks */

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "binary/code/code_cache.h"
 #include "tracer/core/forced_signal.h"
+#include "tracer/core/nodehost.h"
 #include "tracer/core/vtime.h"
 #include "tracer/preempt/preempt.h"
 #include "tracer/core/ptrace.h"
@@ -118,6 +119,7 @@ void count_exec(struct sim *s, struct task *t)
 	t->preempt->jit = (struct jit_task){0};
 	points_exec(s, t);
 	probes_exec(s, t);
+	s->res->ran_go = s->res->ran_go || (!node_is_dependency(t->thread->proc->node) && sync_is_go(h->exe));
 	count_reset(s, t);
 	if (!l || !l->n || (fd = view_open(h->exe, O_RDONLY | O_CLOEXEC)) < 0)
 		return;

@@ -1,6 +1,6 @@
 /*
- * Records where the scheduling policy and -preempt delayed threads, in the form of switches. The shrinker tries those
- * in place of the random decisions. Nothing is patched, so the run keeps its hash.
+ * Records where -preempt and a slow disk delayed threads. The shrinker tries switches there in place of the random
+ * preemptions. Nothing is patched, so the run keeps its hash.
  */
 #include "base/mem.h"
 #include "binary/code/debug_frames.h"
@@ -11,14 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { WAITS_MAX = 64, PREEMPTIONS_MAX = 16 };
-
-/* A thread was runnable while others began time slices. */
-struct wait {
-	int thread;
-	int64_t slice, waited_ns;
-	unsigned overtakes;
-};
+enum { PREEMPTIONS_MAX = 16 };
 
 struct preemption {
 	struct raw_stack stack;
@@ -28,8 +21,6 @@ struct preemption {
 };
 
 struct delays {
-	struct wait waits[WAITS_MAX]; /* the longest first, and of equal ones the latest */
-	size_t nwaits;
 	struct preemption preemptions[PREEMPTIONS_MAX]; /* one for each instruction; the latest first */
 	size_t npreemptions;
 	struct raw_stack disk_stack; /* of the first syscall that a slow disk delayed, */
@@ -39,36 +30,6 @@ struct delays {
 struct delays *delays_new(void)
 {
 	return xnew(struct delays);
-}
-
-static void add_wait(struct delays *d, struct wait w)
-{
-	size_t at = 0;
-
-	while (at < d->nwaits && d->waits[at].overtakes > w.overtakes)
-		at++;
-	if (at == WAITS_MAX)
-		return;
-	d->nwaits = MIN(d->nwaits + 1, (size_t)WAITS_MAX);
-	memmove(d->waits + at + 1, d->waits + at, (d->nwaits - at - 1) * sizeof w);
-	d->waits[at] = w;
-}
-
-void delays_slice(struct sim *s, struct task *t)
-{
-	struct sync_task *own = &t->preempt->sync;
-	const int64_t now_ns = sim_elapsed_ns(s);
-
-	if (++own->delay.slices <= SWITCH_PASS_MAX && own->delay.overtakes)
-		add_wait(s->preempt->sync->delays, (struct wait){t->thread->tid, own->delay.slices,
-								 now_ns - own->delay.since_ns, own->delay.overtakes});
-	own->delay.overtakes = 0;
-	for (size_t i = 0; i < s->kern.sched.len; i++) {
-		struct sync_task *other =
-			&thread_task(container_of(s->kern.sched.queue[i], struct thread, run))->preempt->sync;
-		if (!other->delay.overtakes++)
-			other->delay.since_ns = now_ns;
-	}
 }
 
 void sync_preempted(struct sim *s, struct task *t, int64_t hold_ns)
@@ -120,12 +81,6 @@ static json_t *delayed_call_json(const struct delays *d)
 	return j;
 }
 
-static json_t *wait_json(const struct wait *w)
-{
-	return json_pack("{s:s,s:i,s:I,s:I}", "at", switch_at_name(w->slice == 1 ? SWITCH_AT_START : SWITCH_AT_STEP),
-			 "thread", w->thread, "pass", (json_int_t)w->slice, "hold_ns", (json_int_t)w->waited_ns + 1);
-}
-
 static json_t *preemption_json(const struct preemption *p)
 {
 	json_t *j = json_pack("{s:i,s:I,s:I}", "thread", p->thread, "hold_ns", (json_int_t)p->hold_ns, "count",
@@ -146,15 +101,12 @@ static json_t *preemption_json(const struct preemption *p)
 
 void delays_end(struct delays *d, json_t *result)
 {
-	json_t *waits = json_array(), *preemptions = json_array();
+	json_t *preemptions = json_array();
 
-	for (size_t i = 0; i < d->nwaits; i++)
-		json_array_append_new(waits, wait_json(&d->waits[i]));
 	for (size_t i = 0; i < d->npreemptions; i++) {
 		json_array_append_new(preemptions, preemption_json(&d->preemptions[i]));
 		raw_stack_clear(&d->preemptions[i].stack);
 	}
-	json_object_set_new(result, "waits", waits);
 	json_object_set_new(result, "preemptions", preemptions);
 	if (d->disk_thread)
 		json_object_set_new(result, "delayed_call", delayed_call_json(d));

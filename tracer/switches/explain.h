@@ -136,6 +136,8 @@ void stall_begins(const struct task *t, struct stall_passes *p, struct hold *h);
 
 /* ---- explain_result.c ---- */
 
+/* The code of Node.js itself is a runtime's, even if it is in the executable. */
+void stack_leave_out_node(struct stack *stack);
 bool hold_has_conflict(const struct hold *h);
 json_t *hold_json(const struct sync_state *y, const struct hold *h);
 

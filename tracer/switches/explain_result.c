@@ -4,6 +4,7 @@
 #include "binary/code/debug_frames.h"
 #include "binary/demangle.h"
 #include "run/config/json_text.h"
+#include "tracer/debug/v8/heap.h"
 #include "tracer/hooks/state.h"
 #include "tracer/switches/explain.h"
 
@@ -96,6 +97,19 @@ bool hold_has_conflict(const struct hold *h)
 }
 
 /* ---- describing ---- */
+
+void stack_leave_out_node(struct stack *stack)
+{
+	for (struct stack_frame *f = stack->v; f < stack->v + stack->n; f++)
+		f->own &= !f->map || !v8_file_is_node(f->map);
+}
+
+static void complete(struct stack *stack, bool debug_files)
+{
+	if (debug_files)
+		stack_use_debug_files(stack);
+	stack_leave_out_node(stack);
+}
 
 /* Without a stack, the instruction and the call that led there are known. */
 static void frames_of(const struct seen_access *a, struct stack *out)
@@ -193,8 +207,7 @@ static json_t *access_json(const struct seen_access *a, json_t *variable, bool d
 	json_t *j;
 
 	frames_of(a, &stack);
-	if (debug_files)
-		stack_use_debug_files(&stack);
+	complete(&stack, debug_files);
 	j = json_pack("{s:i,s:I,s:s,s:I,s:o}", "thread", a->thread, "goroutine", (json_int_t)a->goroutine, "verb",
 		      verb_of(a, &stack), "address", (json_int_t)a->operand.address, "stack", stack_to_json(&stack));
 	json_object_update(j, variable);
@@ -243,8 +256,7 @@ static void set_stack(json_t *j, const char *name, const struct raw_stack *raw, 
 	struct stack stack = {0};
 
 	raw_stack_symbolise(raw, &stack);
-	if (debug_files)
-		stack_use_debug_files(&stack);
+	complete(&stack, debug_files);
 	json_object_set_new(j, name, stack_to_json(&stack));
 	stack_clear(&stack);
 }
@@ -264,8 +276,7 @@ static json_t *describe_hold(const struct sync_state *y, const struct hold *h, b
 	json_t *j;
 
 	raw_stack_symbolise(&h->stack, &stack);
-	if (debug_files)
-		stack_use_debug_files(&stack);
+	complete(&stack, debug_files);
 	j = json_pack("{s:I,s:s,s:I,s:I,s:I,s:i,s:b,s:o}", "switch", (json_int_t)(h->by - y->switches), "at",
 		      switch_at_name(h->by->spec.at), "pass", (json_int_t)h->pass, "holds", (json_int_t)h->by->holds,
 		      "hold_ns", (json_int_t)h->by->spec.hold_ns, "thread", h->thread, "incomplete", h->incomplete,

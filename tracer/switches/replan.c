@@ -31,9 +31,10 @@ static bool same_plan(const struct run_config *a, const struct run_config *b)
 static bool has_profiled_nothing(const struct sim *s, const json_t *options)
 {
 	const struct sync_past *past = &s->preempt->past;
+	const enum profile_purpose purpose = thread_profile_purpose(options);
 
 	return !options ||
-	       (thread_profile_purpose(options) == PROFILE_SEARCH && patches_cooperate(s) &&
+	       ((purpose == PROFILE_SEARCH || purpose == PROFILE_CALM) && patches_cooperate(s) &&
 		json_integer_value(json_object_get(options, "from_ns")) >= MAX(past->slice_ns, past->race_ns));
 }
 
@@ -129,7 +130,7 @@ enum branch_answer sync_replan_check(struct sim *s, const struct run_config *cfg
 	/* A profile observes the switches' points, so it does not survive a change of them either. */
 	if (!has_profiled_nothing(s, cfg->thread_profile) || !has_profiled_nothing(s, s->cfg->thread_profile))
 		return BRANCH_TOO_LATE;
-	usable = threads_are_free(s) && !meters_need_switches(s);
+	usable = !cfg->draws && threads_are_free(s) && !meters_need_switches(s);
 	for (size_t i = 0; usable && i < json_array_size(present); i++)
 		usable = index_in(cfg->switches, json_array_get(present, i)) < n || can_remove(s, &y->switches[i]);
 	for (size_t i = 0; usable && i < n; i++) {

@@ -74,6 +74,8 @@ struct sync_state {
 	struct profile *profile; /* NULL: the run has none */
 	struct explain *explain; /* explain.h; NULL: the profile has another purpose */
 	struct delays *delays;   /* delays.c; likewise */
+	struct calm *calm;       /* calm.c; likewise */
+	struct draws *draws;     /* draws.c; NULL: the run neither records nor forces any */
 };
 
 /* ---- sync.c ---- */
@@ -99,10 +101,26 @@ bool exempt_hold(struct sim *s, struct task *t, struct switch_state *due, struct
 /* ---- delays.c ---- */
 
 struct delays *delays_new(void);
-/* The thread begins a time slice. */
-void delays_slice(struct sim *s, struct task *t);
-/* Adds the members "waits", "preemptions" and "delayed_call" to the result, and frees the state. */
+/* Adds the members "preemptions" and "delayed_call" to the result, and frees the state. */
 void delays_end(struct delays *d, json_t *result);
+
+/* ---- calm.c ---- */
+
+struct calm *calm_new(const json_t *options);
+struct sched_node *calm_pick(struct sim *s, struct calm *c);
+/* The thread has entered a syscall. */
+void calm_call(struct calm *c, struct task *t);
+/* Adds the members "decisions" and "steps" to the result, and frees the state. */
+void calm_end(struct calm *c, json_t *result);
+
+/* ---- draws.c ---- */
+
+struct draws *draws_new(const json_t *forced, bool records);
+void draws_mapped(struct draws *d, struct task *t, struct code_map *m, uint64_t off, uint64_t addr);
+/* For a breakpoint that belongs to no switch. True: the thread runs again. False: the breakpoint is to go. */
+bool draws_trap(struct sim *s, struct task *t, struct regs *r);
+/* Adds the member "draws" to the result, and frees the state. */
+void draws_end(struct draws *d, json_t *result);
 
 /* ---- switch.c ---- */
 

@@ -263,7 +263,7 @@ static void note_hold_before(struct sim *s, struct task *t, struct switch_state 
 static void park(struct sim *s, struct task *t, int64_t hold_ns)
 {
 	t->park = PARK_STOP;
-	t->steppable = true;
+	t->steppable = t->preempt->sync.is_held = true;
 	hash_event(s, t, HASH_EVENT, absorb_reads(s, t));
 	give_way(s, t, hold_ns, "the end of a switch's hold");
 }
@@ -293,6 +293,7 @@ static void begin_stall(struct sim *s, struct task *t, const struct switch_spec 
 static void park_in_call(struct sim *s, struct task *t, int64_t hold_ns)
 {
 	hash_event(s, t, HASH_EVENT, 0);
+	t->preempt->sync.is_held = true;
 	t->thread->wait_what = "the end of a switch's hold";
 	thread_wait_until(&s->kern, t->thread, vclock_add(s->kern.clock.now_ns, hold_ns));
 	thread_block(&s->kern, t->thread);
@@ -439,6 +440,8 @@ void switch_trap(struct sim *s, struct task *t, struct regs *r, const struct det
 
 	watchdog_begin(s); /* the traps are finite, and their time says nothing about a busy wait */
 	t->park = PARK_RUNNING;
+	if (!patch && !d && draws_trap(s, t, r))
+		return;
 	if (!patch) { /* another process in the same address space has mapped the file */
 		patch_clear_breakpoint(t, PATCH_SWITCH, r->pc);
 		r->pc = d ? d->moved : r->pc;

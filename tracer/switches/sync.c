@@ -5,15 +5,18 @@
 #include "binary/code/code_cache.h"
 #include "kernel/abi/syscalls.h"
 #include "tracer/hooks/state.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/switches/explain.h"
 #include "tracer/switches/profile.h"
 #include "tracer/switches/state.h"
 #include "tracer/vfs/vfs.h"
 
+#include <fcntl.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
+#include <unistd.h>
 
 /* ---- life cycle ---- */
 
@@ -24,6 +27,8 @@ static void start_profile(struct sync_state *y, const struct run_config *cfg)
 
 	if (purpose == PROFILE_DELAYS)
 		y->delays = delays_new();
+	if (purpose == PROFILE_CALM)
+		y->calm = calm_new(cfg->thread_profile);
 	if (purpose == PROFILE_EXPLAIN)
 		y->explain = explain_new(cfg->thread_profile);
 	/* A watchpoint or a stall needs no sites, and they would change where -preempt puts its points. */
@@ -36,6 +41,7 @@ static void start_profile(struct sync_state *y, const struct run_config *cfg)
 struct sync_state *sync_state_new(const struct sim *s)
 {
 	const size_t n = json_array_size(s->cfg->switches);
+	const bool records_draws = thread_profile_purpose(s->cfg->thread_profile) == PROFILE_DRAWS;
 	struct sync_state *y = xnew(struct sync_state);
 	struct err e = {0};
 
@@ -46,12 +52,14 @@ struct sync_state *sync_state_new(const struct sim *s)
 			BUG("switch %zu was not checked: %s", y->nswitches + 1, e.msg);
 	if (s->cfg->thread_profile)
 		start_profile(y, s->cfg);
+	if (s->cfg->draws || records_draws)
+		y->draws = draws_new(s->cfg->draws, records_draws);
 	return y;
 }
 
 void sync_init(struct sim *s)
 {
-	if (json_array_size(s->cfg->switches) || s->cfg->thread_profile)
+	if (json_array_size(s->cfg->switches) || s->cfg->thread_profile || s->cfg->draws)
 		s->preempt->sync = sync_state_new(s);
 }
 
@@ -76,6 +84,10 @@ void sync_end(struct sim *s)
 	result = json_pack("{s:o}", "switches", switch_result(s));
 	if (y->delays)
 		delays_end(y->delays, result);
+	if (y->calm)
+		calm_end(y->calm, result);
+	if (y->draws)
+		draws_end(y->draws, result);
 	if (y->explain)
 		json_object_set_new(result, "holds", explain_end(s));
 	else if (y->profile)
@@ -165,6 +177,18 @@ struct sync_file *sync_file_open(struct sim *s, const char *path)
 	return file;
 }
 
+bool sync_is_go(const char *path)
+{
+	const int fd = view_open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	struct elf_file file = {0};
+	const bool go = fd >= 0 && elf_file_open_fd(&file, fd) && elf_file_has_section(&file, ".go.buildinfo");
+
+	elf_file_close(&file);
+	if (fd >= 0)
+		close(fd);
+	return go;
+}
+
 /* The switches' files are known by name, so other files are not opened. */
 static bool is_wanted(const struct sync_state *y, const char *path)
 {
@@ -181,9 +205,11 @@ void sync_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint6
 	struct sync_file *file;
 	char path[PATH_MAX];
 
-	if (!y || !y->nswitches || vfs_fd_path(s, host_fd, path) <= 0 || *path != '/' || !is_wanted(y, path))
+	if (!y || !(y->nswitches || y->draws) || vfs_fd_path(s, host_fd, path) <= 0 || *path != '/')
 		return;
-	file = sync_file_open(s, path);
+	if (y->draws && sync_is_go(path) && (file = sync_file_open(s, path)))
+		draws_mapped(y->draws, t, file->map, off, addr);
+	file = is_wanted(y, path) ? sync_file_open(s, path) : NULL;
 	if (!file)
 		return;
 	if (!file->located)
@@ -192,6 +218,16 @@ void sync_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint6
 }
 
 /* ---- the running thread ---- */
+
+struct sched_node *sync_pick(struct sim *s)
+{
+	const struct sync_state *y = s->preempt->sync;
+	struct sched_node *n = y && y->calm ? calm_pick(s, y->calm) : sched_pick(&s->kern.sched);
+
+	if (y && n)
+		thread_task(container_of(n, struct thread, run))->preempt->sync.is_held = false;
+	return n;
+}
 
 static bool has_read_clock(const struct task *t)
 {
@@ -214,8 +250,6 @@ bool sync_holds_slice(struct sim *s, struct task *t)
 	if (switch_keep_stalled(s, t))
 		return true;
 	explain_slice(s, t);
-	if (s->preempt->sync->delays && !own->released)
-		delays_slice(s, t);
 	if (own->released)
 		own->released = false;
 	else
@@ -251,6 +285,8 @@ bool sync_holds_call(struct sim *s, struct task *t)
 		return true;
 	if (y && y->profile)
 		profile_syscall(s, t);
+	if (y && y->calm)
+		calm_call(y->calm, t);
 	if (y)
 		explain_call(s, t);
 	if (y && (t->call.nr == SYS_clone || t->call.nr == SYS_clone3))

@@ -12,6 +12,7 @@
 
 struct actor;
 struct detour;
+struct sched_node;
 struct sim;
 struct sync_proc;
 struct task;
@@ -25,11 +26,7 @@ struct sync_task {
 	int64_t stall_end_ns; /* of its last stall, since the start of the run */
 	int creator;          /* the id of the thread that has started it; 0: none */
 	struct actor *actor;  /* profile.h */
-	struct {
-		int64_t slices;     /* that it has begun */
-		unsigned overtakes; /* time slices of other threads since it became runnable */
-		int64_t since_ns;   /* of the first of them */
-	} delay;                    /* delays.c */
+	bool is_held;         /* a switch has parked it, and it has not been picked since */
 };
 
 /* What a switch could have counted so far. Each time is 1 + that of the last such event; 0: there was none. */
@@ -47,6 +44,8 @@ void sync_task_free(struct task *t);
 struct sync_proc *sync_proc_copy(const struct sync_proc *parent);
 void sync_proc_free(struct sync_proc *p);
 
+/* Whether the guests' file is a Go program, of any release. */
+bool sync_is_go(const char *path);
 /* Code of the file has been mapped at `addr`. The thread is in a ptrace stop. */
 void sync_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr);
 /* Whether a switch counts at this byte, also while its breakpoint is not set. Points and profiles avoid it. */
@@ -54,6 +53,8 @@ bool sync_covers(const struct task *t, uint64_t at);
 /* A meter needs bytes inside the jump at this address. The switch then counts with a breakpoint. */
 void switch_give_up_jump(const struct task *t, uint64_t at);
 
+/* In place of sched_pick(). */
+struct sched_node *sync_pick(struct sim *s);
 /* The scheduler has picked the thread. True: a switch has parked it instead. */
 bool sync_holds_slice(struct sim *s, struct task *t);
 /* The thread is about to run. */

@@ -6,7 +6,6 @@
 #include "tracer/watchpoints/stores.h"
 
 #include "base/mem.h"
-#include "binary/elf_file.h"
 #include "run/store_profile.h"
 #include "tracer/core/maps.h"
 #include "tracer/hooks/hooks.h"
@@ -60,19 +59,6 @@ struct stores *stores_new(void)
 
 /* ---- threads ---- */
 
-/* Go programs are large too, but their code is the program's own, which a thread profile covers. */
-static bool is_go(const char *path)
-{
-	const int fd = view_open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	struct elf_file file = {0};
-	const bool go = fd >= 0 && elf_file_open_fd(&file, fd) && elf_file_has_section(&file, ".go.buildinfo");
-
-	elf_file_close(&file);
-	if (fd >= 0)
-		close(fd);
-	return go;
-}
-
 static enum code_kind code_kind_of(struct sim *s, const struct task *t)
 {
 	enum code_kind kind = CODE_PLAIN;
@@ -84,7 +70,7 @@ static enum code_kind code_kind_of(struct sim *s, const struct task *t)
 			continue;
 		if (!it.m.path[0] || !strncmp(it.m.path, "[anon", 5))
 			kind = CODE_GENERATED;
-		else if (it.m.hi - it.m.lo >= INTERPRETER_BYTES && !is_go(it.m.path))
+		else if (it.m.hi - it.m.lo >= INTERPRETER_BYTES && !sync_is_go(it.m.path)) /* a profile covers Go */
 			kind = CODE_LARGE;
 	}
 	maps_close(&it);

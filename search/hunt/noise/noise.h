@@ -18,7 +18,4 @@ enum { SEEDS_BEFORE_NOISE = 9 }; /* under which a test must fail before it gets 
  */
 json_t *noise_for_passing(const struct hunt_options *o, unsigned n);
 
-/* What the find of such a test says. */
-#define NOISE_PASSES_TEXT "depends on timing: fails if computation takes no time, and passes with short delays"
-
 #endif

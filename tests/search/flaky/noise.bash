@@ -31,7 +31,7 @@ overtaken_read() {
 
 always_failing() {
 	answers 1 'a test that passes only with noise' '^1 test: 0 passed, 1 flaky' "${flaky[@]}" -runs 20 ctest -R takes_time
-	says 'its find says so' 'fails if computation takes no time'
+	says 'its find says so' '^  the cause is unknown; it passes with short delays$'
 	capture "${flaky[@]}" -runs 3 -ticks off ctest -R takes_time
 	equal 'without noise it never passes' "$(member takes_time .result)" always-fails
 	says 'the report admits that' 'of 9 runs; not tried with other timing$'

@@ -9,6 +9,7 @@
 #   run.sh failed    the search for a reported failure, and the walk that is late once at each place
 #   run.sh sharing   passes that share a loading, and the order of the hunts
 #   run.sh noise     timing noise, the random numbers of branches, and the first runs of a reported test
+#   run.sh causes    Go's random choices, bisected schedules, and unknown causes
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -264,6 +265,10 @@ adapter() { # NAME
 	noise)
 		# shellcheck source=tests/search/flaky/noise.bash
 		. "$here/noise.bash"
+		;;
+	causes)
+		# shellcheck source=tests/search/flaky/causes.bash
+		. "$here/causes.bash"
 		;;
 	likely)
 		# shellcheck source=tests/search/flaky/likely.bash

@@ -98,20 +98,13 @@ no_conflict() {
 	answers 1 'nor is it a conflict that a new thread reads what was written for it' '^  no conflicting access' \
 		simrun shrink seed-1
 
-	# The script fails only with the switch, and with the random number of this seed.
+	# The script needs one order of 24 lines, which no few switches give.
 	# shellcheck disable=SC2016
-	local script='./prepared && exit; n=$(od -An -N2 -tu2 /dev/urandom); echo number $n; [ $n != "$0" ]'
-	capture simrun "$@" sh -c "$script" none
-	capture simrun "$@" sh -c "$script" "$(sed -n 's/^number //p' "$out_file")"
-	answers 1 'random numbers behind a switch are named' '^  may depend on random numbers instead' simrun shrink seed-1
-
-	# This one needs one order of 24 lines, which no few switches give.
-	# shellcheck disable=SC2016
-	script='n=$({ for p in a b c; do for i in 1 2 3 4 5 6 7 8; do echo $p; done & done; wait; head -c2 /dev/urandom; } | cksum)
+	local script='n=$({ for p in a b c; do for i in 1 2 3 4 5 6 7 8; do echo $p; done & done; wait; head -c2 /dev/urandom; } | cksum)
 		[ "$n" != "$0" ] && echo number $n'
 	capture simrun -sched random sh -c "$script" none
 	capture simrun -sched random sh -c "$script" "$(sed -n 's/^number //p' "$out_file")"
-	answers 1 'so are those behind a random schedule' '^  may depend on random numbers instead' simrun shrink seed-1
+	answers 1 'a failure without a line admits that' '^  the cause is unknown$' simrun shrink seed-1
 	says 'which no switch replaces' 'does not fail with -sched fifo'
 }
 

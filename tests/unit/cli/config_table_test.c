@@ -233,7 +233,7 @@ static void test_branches(void **state)
 static void test_family_key_has_the_contents_of_lists(void **state)
 {
 	struct run_config cfg = config_default();
-	json_t **const lists[] = {&cfg.durable, &cfg.no_switch};
+	json_t **const lists[] = {&cfg.durable, &cfg.no_switch, &cfg.draws};
 
 	for (size_t i = 0; i < ARRAY_LEN(lists); i++) {
 		json_t *list = json_pack("[s]", "one"), *copy = json_deep_copy(list);

@@ -54,11 +54,12 @@ static void a_conflict_of_the_program_hides_that_of_the_runtime(void **state)
 	causes_clear(&causes);
 }
 
-static void a_conflict_of_the_runtime_alone_is_shown(void **state)
+static void a_conflict_of_the_runtime_alone_is_not_shown(void **state)
 {
 	struct causes causes = explain(json_pack("{s:o}", "before", conflict_json("THREADS", "runtime.c", false)));
 
-	assert_true(mentions(&causes, "meanwhile locks THREADS"));
+	assert_false(mentions(&causes, "THREADS"));
+	assert_true(mentions(&causes, "needs a short delay outside the program's own code"));
 	causes_clear(&causes);
 }
 
@@ -80,7 +81,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_conflict_of_the_program_hides_that_of_the_runtime),
-		cmocka_unit_test(a_conflict_of_the_runtime_alone_is_shown),
+		cmocka_unit_test(a_conflict_of_the_runtime_alone_is_not_shown),
 		cmocka_unit_test(a_system_library_has_no_address_beside_a_line),
 	};
 

@@ -1,0 +1,2 @@
+module shelf
+go 1.19
