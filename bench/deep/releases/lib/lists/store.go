@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"log"
+	"net"
 	"os"
 	"os/signal"
 	"simrun"
@@ -31,7 +32,7 @@ type Store interface {
 	Close() error
 }
 
-// Require panics after an error that no fault of a default hunt excuses.
+// Require panics after an error. A hunt excuses that only after a disk error.
 func Require(action string, err error) {
 	if err != nil {
 		panic(fmt.Sprintf("%s: %q", action, err.Error()))
@@ -93,10 +94,20 @@ func transact(txn Txn, steps []simrun.Step) {
 	}
 }
 
+// The aims of bugs.toml have the timing of this listener, not that of simrun.Listen.
+func listen(perform func(simrun.Request) (any, error)) {
+	for listener := Must(net.Listen("tcp", "127.0.0.1:7001")); ; {
+		go func(connection net.Conn) {
+			defer connection.Close()
+			simrun.ServeStream(connection, connection, perform)
+		}(Must(listener.Accept()))
+	}
+}
+
 // Serve answers the workload, compacts every COMPACT_MS, and closes the store after SIGTERM.
 func Serve(store Store) {
 	var inUse sync.RWMutex
-	go Listen("7001", func(request simrun.Request) (any, error) {
+	go listen(func(request simrun.Request) (any, error) {
 		inUse.RLock()
 		defer inUse.RUnlock()
 		return request.Txn, store.Update(func(txn Txn) error { transact(txn, request.Txn); return nil })
