@@ -2,12 +2,14 @@
 #include <db.h>
 #include <stdatomic.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "settings.h"
 #include "simrun.h"
 
 enum { MS = 1000, SITES = 3 };
 
+static char **arguments;
 static DB_ENV *env;
 static DB *db;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -24,6 +26,10 @@ static void must(int error)
 static void on_event(DB_ENV *source, u_int32_t event, void *details)
 {
 	(void)source, (void)details;
+	if (event == DB_EVENT_PANIC && is_master) { /* by design, if its leases end during a commit */
+		closefrom(STDERR_FILENO + 1);
+		execv(arguments[0], arguments);
+	}
 	if (event == DB_EVENT_PANIC)
 		_exit(1);
 	if (event == DB_EVENT_REP_MASTER || event == DB_EVENT_REP_CLIENT || event == DB_EVENT_REP_DUPMASTER) {
@@ -55,14 +61,14 @@ static int access_database(struct simrun_request *request)
 	static char buffer[1 << 16];
 	DBT key = {.data = &request->key, .size = sizeof request->key};
 	DBT value = {.data = buffer, .ulen = sizeof buffer, .flags = DB_DBT_USERMEM};
-	int error = 0;
 	if (strcmp(request->type, "write") == 0) {
 		value = (DBT){.data = (void *)request->text, .size = request->length};
 		return db->put(db, NULL, &key, &value, 0);
 	}
 	if (strcmp(request->type, "delete") == 0)
-		error = db->del(db, NULL, &key, 0);
-	else if ((error = db->get(db, NULL, &key, &value, 0)) == 0)
+		return db->del(db, NULL, &key, 0);
+	int error = db->get(db, NULL, &key, &value, 0);
+	if (!error)
 		simrun_reply_text(request, value.data, value.size);
 	return error == DB_NOTFOUND ? 0 : error;
 }
@@ -80,6 +86,8 @@ static int perform(struct simrun_request *request, void *unused)
 	if (db && error == DB_REP_HANDLE_DEAD)
 		close_database();
 	pthread_mutex_unlock(&lock);
+	if (error == DB_NOTFOUND) /* such a delete commits nothing, so no other site has confirmed it */
+		return simrun_reply_error(request, SIMRUN_REFUSED, "nothing to delete");
 	if (error || doubts != doubts_before)
 		return simrun_reply_error(request, SIMRUN_UNKNOWN, error ? db_strerror(error) : "no quorum");
 	return 0;
@@ -121,6 +129,7 @@ int main(int argc, char **argv)
 {
 	if (argc != 2)
 		errx(2, "usage: server SITE");
+	arguments = argv;
 	int local = (int)strtol(argv[1], NULL, 10);
 	char home[32];
 	snprintf(home, sizeof home, "data/%d", local);
