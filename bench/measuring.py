@@ -296,6 +296,7 @@ def search_once(
                 progress.look_for_find()
         finally:
             meter.interrupt()
+            has_reported = meter.has_ended()
             process.kill()
         errors.seek(0)
         cost.report = errors.read()
@@ -303,5 +304,7 @@ def search_once(
         shutil.rmtree(bug.directory / ".simrun", ignore_errors=True)
     if has_ended and process.returncode < 0:
         raise CannotMeasure(f"{bug.name}: simrun was killed by signal {-process.returncode}\n{cost.report}")
+    if not has_reported:  # its finds would be missing
+        raise CannotMeasure(f"{bug.name}: simrun did not end within {STOP_SECONDS} s of SIGINT\n{cost.report}")
     progress.check_report()
     return cost

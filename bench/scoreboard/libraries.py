@@ -11,6 +11,8 @@ from bench.building import read_tables
 from bench.measuring import Bug, CannotMeasure, Cause, Cost, Json, Meter, read_json, read_run, run_all
 
 REPRODUCE = re.compile(r"^ *reproduce: .* replay .*?(\.simrun/\S+)", re.MULTILINE)
+LABELS = ["bug", "unpromised", "false"]
+UNLABELLED, NOT_SHRUNK = "unlabelled", "not shrunk"
 Values = dict[str, int | str]
 
 
@@ -20,6 +22,7 @@ class KnownBug:
 
     cause: str
     failure: str
+    label: str = "bug"
     report: str = ""
     fixed: str = ""
     aim: str = ""
@@ -29,6 +32,10 @@ class KnownBug:
     only: list[str] = field(default_factory=list)
     without: list[str] = field(default_factory=list)
     explanation: str = ""
+
+    def __post_init__(self) -> None:
+        if self.label not in LABELS:
+            raise TypeError(f"invalid label '{self.label}'; expected one of {LABELS}")
 
     @property
     def expected(self) -> Cause:
@@ -49,6 +56,10 @@ class Library:
     @property
     def usual(self) -> Values:
         return {name: values[0] for name, values in self.vary.items()}
+
+    @property
+    def real_bugs(self) -> list[str]:
+        return [name for name, bug in self.bugs.items() if bug.label == "bug"]
 
     def options(self, version: str, values: Values | None) -> list[str]:
         """Without values, they are varied."""
@@ -79,6 +90,10 @@ class Library:
             if not bug.fixed or (repeated and not bug.expected.has_symptom(repeated)):
                 return name
         return None
+
+    def label(self, find: Json) -> str:
+        name = self.credit(find)
+        return self.bugs[name].label if name else UNLABELLED if find["shrunk"] else NOT_SHRUNK
 
     def cost_of(self, name: str, search: Cost) -> Cost:
         """What the search has spent up to one bug."""

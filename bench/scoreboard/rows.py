@@ -77,7 +77,7 @@ class Row:
 
     @property
     def bug_names(self) -> list[str]:
-        return list(self.library.bugs) if self.library else [self.name]
+        return self.library.real_bugs if self.library else [self.name]
 
     def bug(self, work: Path) -> Bug:
         assert callable(self.source)

@@ -25,7 +25,7 @@ from bench.measuring import SIMRUN, CannotMeasure, Cost, Json, failure_text, rea
 from bench.scoreboard import rows as board  # noqa: E402
 from bench.scoreboard import scores  # noqa: E402
 from bench.scoreboard.check import check  # noqa: E402
-from bench.scoreboard.libraries import Library, collect_finds  # noqa: E402
+from bench.scoreboard.libraries import LABELS, NOT_SHRUNK, UNLABELLED, Library, collect_finds  # noqa: E402
 from bench.scoreboard.parts import Parts, Share, read_parts  # noqa: E402
 from bench.scoreboard.rows import FAMILIES, MUTANTS, Row  # noqa: E402
 
@@ -44,7 +44,7 @@ class Contender:
     options: list[str]
     environment: list[str]
     column: scores.Column = field(default_factory=dict)
-    credits: dict[str, list[str | None]] = field(default_factory=dict)  # of each library's finds
+    labels: dict[tuple[str, int], list[str]] = field(default_factory=dict)  # of the finds, by library and seed
 
 
 def search_options(row: Row, search: str, seed: int) -> list[str]:
@@ -109,14 +109,24 @@ def stored_search(row: Row, who: Contender, seed: int, args: argparse.Namespace)
 
 
 def score_library(row: Row, library: Library, who: Contender, seed: int, cost: Cost, lists_finds: bool) -> None:
-    for name in library.bugs:
+    for name in library.real_bugs:
         who.column[name, seed] = scores.score_bug(library.cost_of(name, cost), row.cap)
-    for find in (find for find in cost.finds if find["failed"] <= row.cap):
-        who.credits.setdefault(row.name, []).append(credit := library.credit(find))
-        if lists_finds:
-            label = credit or ("no credit" if find["shrunk"] else "not shrunk")
-            print(f"{row.name} {seed}, {who.label}: {label}, {find['failed']:.1f} s, {find['directory']}")
-            print(f"    {[fault['kind'] for fault in find['faults']][:8]} {failure_text(find['result'])[:300]!r}")
+    finds = [find for find in cost.finds if find["failed"] <= row.cap]
+    who.labels[row.name, seed] = list(map(library.label, finds))
+    for find in finds if lists_finds else []:
+        label = library.credit(find) or library.label(find)
+        print(f"{row.name} {seed}, {who.label}: {label}, {find['failed']:.1f} s, {find['directory']}")
+        print(f"    {[fault['kind'] for fault in find['faults']][:8]} {failure_text(find['result'])[:300]!r}")
+
+
+def table_of_finds(rows: list[Row], contenders: list[Contender]) -> str:
+    """What a user would read after the searches of these libraries."""
+    kinds, lines = [*LABELS, UNLABELLED, NOT_SHRUNK], list[list[object]]()
+    for who in contenders:
+        for seed in sorted({seed for row in rows for name, seed in who.labels if name == row.name}):
+            labels = [label for row in rows for label in who.labels.get((row.name, seed), [])]
+            lines.append([f"{who.label}, seed {seed}", len(labels), *map(labels.count, kinds)])
+    return scores.markdown(["Search", "Finds", *(kind.capitalize() for kind in kinds)], lines)
 
 
 def score_row(row: Row, who: Contender, args: argparse.Namespace) -> bool:
@@ -159,19 +169,19 @@ def print_table(rows: list[Row], contenders: list[Contender], base: Contender, a
     if not args.markdown:
         print(scores.line("row and seed: runs, CPU time", [who.label[1 - scores.WIDTH :] for who in contenders]))
     for title, members, is_sum in sections(rows):
-        if not (names := [name for row in members for name in row.bug_names]):
+        if not members:
             continue
+        names = [name for row in members for name in row.bug_names]
         brief = is_sum or args.brief or any(row.library and row.reserved for row in members)
         if args.markdown:
             tables = scores.result_tables(names, {who.label: who.column for who in contenders}, base.column, brief)
             print(f"### {title}\n", *tables, sep="\n")
-            continue
-        searches = [] if brief else scores.row_lines(names, columns)
-        summary = scores.summary_lines(names, columns, base.column)
-        print(title, *searches, *summary, *scores.part_lines(names, columns), sep="\n")
+        else:
+            searches = [] if brief else scores.row_lines(names, columns)
+            summary = scores.summary_lines(names, columns, base.column)
+            print(title, *searches, *summary, *scores.part_lines(names, columns), sep="\n")
         if members[0].library:
-            finds = [[credit for row in members for credit in who.credits.get(row.name, [])] for who in contenders]
-            print(scores.line("  finds to read (without credit)", [f"{len(own)} ({own.count(None)})" for own in finds]))
+            print(table_of_finds(members, contenders))
 
 
 def parse_arguments() -> argparse.Namespace:

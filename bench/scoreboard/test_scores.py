@@ -113,6 +113,7 @@ def finds(work):
 def libraries():
     bugs = {
         "torn": KnownBug("", "lost", needs=["power"], without=["disk"], values={"SIZE": 1}),
+        "stops": KnownBug("", "exits", label="unpromised"),
         "mended": KnownBug("", "hangs", fixed="2"),
     }
     library = Library(Path("db"), "1", bugs, {"SIZE": [9, 1]})
@@ -125,13 +126,16 @@ def libraries():
     yield "a shrunk find has credit", library.credit(find("lost")), "torn"
     others = [find("lost", shrunk=False), find("lost", size="9"), find("lost", ["power", "disk-full"])]
     yield "not unshrunk, or with other values or faults", list(map(library.credit, others)), [None] * 3
+    labels = [library.label(own) for own in (find("lost"), find("exits"), *others[:2])]
+    yield "each find has a label", labels, ["bug", "unpromised", "not shrunk", "unlabelled"]
     hang = find("hangs")
     yield "a fix is tried first", (library.credit(hang), library.untried_fix(hang)), (None, "2")
     yield "no credit if it fails too", library.credit(hang | {"repeated": {"2": hang["result"]}}), None
     yield "credit if it passes", library.credit(hang | {"repeated": {"2": {"verdict": "pass"}}}), "mended"
     search = Cost(30, 45, finds=[find("lost", run=9, failed=40, explained=50)])
-    scores = {(name, 1): score_bug(library.cost_of(name, search), 45) for name in bugs}
-    totals, times = (table.splitlines()[2:] for table in result_tables([*bugs], {"new": scores}, scores, False))
+    scores = {(name, 1): score_bug(library.cost_of(name, search), 45) for name in library.real_bugs}
+    tables = result_tables(library.real_bugs, {"new": scores}, scores, False)
+    totals, times = (table.splitlines()[2:] for table in tables)
     yield "failing and explaining count apart", totals, ["| new, seed 1 | 2 | 1 | 0 |"]
     yield "so do their times", times, ["| `torn` | 40.0 | missed |", "| `mended` | missed | missed |"]
 
