@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from bench.building import read_tables
-from bench.measuring import Bug, CannotMeasure, Cause, Cost, Json, Meter, read_json, read_run, run_all
+from bench.measuring import FIND, Bug, CannotMeasure, Cause, Cost, Json, Meter, read_json, read_run, run_all
 
 REPRODUCE = re.compile(r"^ *reproduce: .* replay .*?(\.simrun/\S+)", re.MULTILINE)
 LABELS = ["bug", "unpromised", "false"]
@@ -114,10 +114,11 @@ class Library:
 
 
 def read_libraries(parent: Path) -> Iterator[Library]:
+    common = read_tables(parent / "common.toml")["bugs"] if (parent / "common.toml").exists() else {}
     for path in sorted(parent.glob("*/bugs.toml")):
         head = read_tables(path)
         try:
-            bugs = {name: KnownBug(**keys) for name, keys in head.pop("bugs", {}).items()}
+            bugs = {name: KnownBug(**keys) for name, keys in (common | head.pop("bugs", {})).items()}
             yield Library(path.parent, bugs=bugs, **head)
         except TypeError as error:
             raise SystemExit(f"{path}: {error}") from error
@@ -145,6 +146,11 @@ def first_of_each_symptom(work: Path, folders: list[str]) -> list[str]:
     return list(firsts.values())
 
 
+def cut_short(report: str) -> set[str]:
+    """A hunt can postpone the rest of a long shrink, after it has replaced the run's directory."""
+    return {find[1] for find in FIND.finditer(report) if "shrinking ran out of time" in find[0]}
+
+
 def collect_finds(search: Bug, cost: Cost, simrun: Path, is_hunt: bool, spare_seconds: float, keep: Path) -> None:
     """Stores what a user would read. The spare time is for the finds that the search has not shrunk."""
     work, spent = search.directory, 0.0
@@ -154,7 +160,8 @@ def collect_finds(search: Bug, cost: Cost, simrun: Path, is_hunt: bool, spare_se
     shutil.rmtree(keep, ignore_errors=True)
     for folder in dict.fromkeys(folders):
         failed = cost.stored_at.get(re.sub(r"\.\d$", "", folder), cost.seconds)
-        is_shrunk, explained = folder in cost.shrunk_at, cost.shrunk_at.get(folder)
+        explained = cost.shrunk_at.get(folder)
+        is_shrunk = explained is not None and folder not in cut_short(cost.report)
         number = int(re.findall(r"-(\d+)", folder)[-1])
         if read_json(work / folder / "result.json", {}).get("verdict") != "fail":
             continue

@@ -11,7 +11,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 sys.dont_write_bytecode = True
 from bench.measuring import Bug, Cause, Cost, Progress  # noqa: E402
-from bench.scoreboard.libraries import KnownBug, Library  # noqa: E402
+from bench.scoreboard.libraries import KnownBug, Library, cut_short  # noqa: E402
 from bench.scoreboard.parts import read_parts  # noqa: E402
 from bench.scoreboard.rows import FAMILIES, LIBRARIES, MUTANTS, read_rows  # noqa: E402
 from bench.scoreboard.run import sections  # noqa: E402
@@ -128,6 +128,9 @@ def libraries():
     yield "not unshrunk, or with other values or faults", list(map(library.credit, others)), [None] * 3
     labels = [library.label(own) for own in (find("lost"), find("exits"), *others[:2])]
     yield "each find has a label", labels, ["bug", "unpromised", "not shrunk", "unlabelled"]
+    notes = {"a": "needs 1 fault", "b": "shrinking ran out of time"}
+    report = "".join(f"failure 1 of 2, x\n  {note}\nreproduce: replay .simrun/{run}\n" for run, note in notes.items())
+    yield "a postponed shrink is unfinished", cut_short(report), {".simrun/b"}
     hang = find("hangs")
     yield "a fix is tried first", (library.credit(hang), library.untried_fix(hang)), (None, "2")
     yield "no credit if it fails too", library.credit(hang | {"repeated": {"2": hang["result"]}}), None
