@@ -1,11 +1,13 @@
 #include "engine/find/describe.h"
 
 #include "arch/arch.h"
+#include "base/duration.h"
 #include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
 #include "engine/find/debug_files.h"
+#include "run/config/switch_spec.h"
 #include "run/result/failed_calls.h"
 #include "run/result/fault_sentence.h"
 #include "run/result/symptom/example.h"
@@ -136,10 +138,22 @@ void find_say_causes(struct find_lines *out, const struct causes *causes)
 	buf_clear(&text);
 }
 
+static void say_switch_without_place(struct find_lines *out, const json_t *spec)
+{
+	const char *node = json_text_at(spec, "node");
+	struct switch_spec read;
+	char duration[32];
+
+	ENSURE(switch_spec_read(spec, &read, &(struct err){0}) == 0);
+	duration_print(read.hold_ns, duration, sizeof duration);
+	find_say(out, "%s%sa thread is preempted for %s at a location that is not known", node, *node ? ": " : "",
+		 duration);
+	out->v[out->n - 1].is_kept = true;
+}
+
 void find_say_switches(struct find_lines *out, const json_t *switches, const json_t *threads)
 {
-	const json_t *hold;
-	bool has_others = false;
+	const json_t *hold, *longest = NULL; /* of the switches without a place */
 
 	for (size_t i = 0; (hold = json_array_get(json_object_get(threads, "switches"), i)); i++) {
 		const json_t *spec = json_array_get(switches, i);
@@ -155,10 +169,12 @@ void find_say_switches(struct find_lines *out, const json_t *switches, const jso
 			find_say(out, "%s", text);
 		if (text)
 			out->v[out->n - 1].is_kept = true;
-		has_others |= !has_place && more >= 0;
+		if (!has_place && more >= 0 &&
+		    (!longest || json_number_at(spec, "hold_ns") > json_number_at(longest, "hold_ns")))
+			longest = spec;
 	}
-	if (has_others)
-		find_say(out, "the run delays a thread at a location that is not known");
+	if (longest)
+		say_switch_without_place(out, longest);
 }
 
 static int64_t first_fault_ns(const struct plan *plan)

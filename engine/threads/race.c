@@ -483,14 +483,26 @@ static bool is_in_program(const struct parked *p)
 	has_creator = stack_first_own(&creator);
 	stack_clear(&creator);
 	return p->hold.at || is_own_conflict(p, BEFORE) || is_own_conflict(p, AFTER) || has_creator ||
-	       has(hold, "at", "access") || has(hold, "stack_of", "next goroutine") ||
+	       has(hold, "at", "access") || has(hold, "at", "exit") || has(hold, "stack_of", "next goroutine") ||
 	       (p->hold.stack.n && same_text(p->hold.stack.v->function, GOROUTINE_END));
+}
+
+static void say_hold_outside(struct cause *cause, const json_t *hold)
+{
+	const char *node = json_text_at(hold, "node");
+	char duration[32];
+
+	duration_print(json_number_at(hold, "hold_ns"), duration, sizeof duration);
+	cause->preemptions |= cause->sentences.n < 32 ? 1U << cause->sentences.n : 0;
+	cause_say(cause, "%s%sa thread is preempted for %s outside the program's own code", node, *node ? ": " : "",
+		  duration);
 }
 
 bool race_add_cause(const json_t *threads, struct causes *out)
 {
 	json_t *holds = json_object_get(threads, "holds"), *ranges;
-	bool has_conflict = false, incomplete = false, has_others = false;
+	const json_t *outside = NULL; /* the longest hold without a line */
+	bool has_conflict = false, incomplete = false, has_line = false;
 	struct cause *cause;
 
 	if (json_array_size(json_object_get(threads, "preemptions")))
@@ -511,8 +523,9 @@ bool race_add_cause(const json_t *threads, struct causes *out)
 			say_hold(cause, &p);
 			race_say_creator(cause, p.hold.json);
 			conflicts = say_others(cause, &p);
-		} else {
-			has_others = true;
+			has_line = true;
+		} else if (!outside || json_number_at(p.hold.json, "hold_ns") > json_number_at(outside, "hold_ns")) {
+			outside = json_array_get(holds, i);
 		}
 		clear_parked(&p);
 		read_parked(&p, json_array_get(holds, i));
@@ -524,13 +537,12 @@ bool race_add_cause(const json_t *threads, struct causes *out)
 		incomplete |= json_is_true(json_object_get(p.hold.json, "incomplete"));
 		clear_parked(&p);
 	}
-	if (has_others)
-		cause_say(cause, "%sneeds a short delay outside the program's own code",
-			  cause->preemptions ? "also " : "");
-	if (cause->preemptions && !has_conflict && incomplete)
+	if (outside)
+		say_hold_outside(cause, outside);
+	if (has_line && !has_conflict && incomplete)
 		cause_say(cause,
 			  "no conflicting access or lock was seen meanwhile, but not all code could be observed");
-	else if (cause->preemptions && !has_conflict)
+	else if (has_line && !has_conflict)
 		cause_say(cause, "no conflicting access or lock was seen meanwhile; the race may be with a timer, in "
 				 "syscalls or in a system library");
 	if (json_array_size(ranges))
@@ -538,5 +550,5 @@ bool race_add_cause(const json_t *threads, struct causes *out)
 	json_decref(ranges);
 	cause_place_race(cause);
 	cause->key = key_of(&cause->places);
-	return !cause->preemptions;
+	return !has_line;
 }

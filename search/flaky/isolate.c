@@ -12,6 +12,7 @@
  */
 #include "search/flaky/isolate.h"
 
+#include "base/remove_tree.h"
 #include "run/result.h"
 #include "search/flaky/account.h"
 #include "search/flaky/batch_run.h"
@@ -23,6 +24,7 @@
 #include "search/hunt/noise/noise.h"
 #include "search/shrink/subject.h"
 
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -393,6 +395,8 @@ static bool drop_company(struct isolation *x)
 	c.cfg.draws = shrinker_hold(&x->sh, json_incref(json_object_get(x->find->record.causes.v->details, "draws")));
 	if (x->sh.best.order.n == 1 || subject_try(&x->sh, &c) != ANSWER_FAILS)
 		return false;
+	if (!x->s->o->run.keep)
+		remove_tree_at(AT_FDCWD, x->find->record.dir);
 	find_free(x->find);
 	causes_clear(&x->sh.causes);
 	x->find = NULL;

@@ -101,6 +101,7 @@ static bool add_sides(struct shrinker *s, const json_t *failing, const json_t *p
 		free(cause->kind);
 		cause->kind = xstrdup(CAUSE_RACE);
 		cause->disturbs = false;
+		cause->preemptions = 0;
 		strvec_clear(&cause->sentences);
 	}
 	cause_say(cause, "depends on what runs first at one point:");

@@ -59,7 +59,8 @@ static void a_conflict_of_the_runtime_alone_is_not_shown(void **state)
 	struct causes causes = explain(json_pack("{s:o}", "before", conflict_json("THREADS", "runtime.c", false)));
 
 	assert_false(mentions(&causes, "THREADS"));
-	assert_true(mentions(&causes, "needs a short delay outside the program's own code"));
+	assert_true(mentions(&causes, "a thread is preempted for "));
+	assert_true(mentions(&causes, " outside the program's own code"));
 	causes_clear(&causes);
 }
 
