@@ -90,8 +90,7 @@ void calm_call(struct calm *c, struct task *t)
 		json_object_del(c->files, thread);
 }
 
-/* A thread of a pool, such as Node's, has none of the program's frames. Its request stands for it. A main thread has
- * none. */
+/* A thread of a pool, such as Node's, lacks the program's frames, so its request stands for it. May be NULL. */
 static json_t *request_of(const struct calm *c, const struct task *t)
 {
 	const char *args = t->call.row ? t->call.row->args : "";
@@ -102,7 +101,7 @@ static json_t *request_of(const struct calm *c, const struct task *t)
 	snprintf(thread, sizeof thread, "%d", t->thread->tid);
 	name = stack_printable(
 		basename(first == ARG_PATH || first == ARG_DIRFD ? t->call.note : json_text_at(c->files, thread)));
-	step = name && t->thread->tid != t->thread->proc->pid
+	step = name && t->call.row && t->thread->tid != t->thread->proc->pid
 		       ? json_pack("{s:o}", "actor", json_sprintf("the %s of %s", t->call.row->name, name))
 		       : NULL;
 	free(name);

@@ -2,8 +2,8 @@
 #include "run/config_table.h"
 
 #include "base/mem.h"
-#include "run/config/draws.h"
 #include "cli/run_options.h"
+#include "run/config/draws.h"
 #include "run/config/fault_value.h"
 #include "run/result.h"
 #include "run/result_fields.h"
@@ -98,7 +98,7 @@ static void test_others_round_trip(void **state)
 	given.cfg.sites = &sites;
 	given.cfg.test = "test_a"; /* only simrun flaky sets it */
 	given.cfg.test_order = "{}";
-	given.cfg.hook_code = json_pack("{s:s}", "cpython", "c3"); /* only a stored run has it */
+	given.cfg.hook_code = json_pack("{s:s}", "cpython", "c3");                /* only a stored run has it */
 	given.cfg.draws = json_pack("[o]", draw_new(DRAW_RANGE, "main.f", 1, 3)); /* likewise */
 	first = config_json(&given.cfg);
 	json_decref(given.cfg.draws);
