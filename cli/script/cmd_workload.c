@@ -90,9 +90,8 @@ static void help(FILE *out, bool is_old, bool lacks_kv)
 	if (!is_old)
 		fprintf(out, "There are built-in clients for %sredis://, postgres://, etcd:// and http://.\n",
 			lacks_kv ? "" : "tcp://, ");
-	fputs("CLIENT reads one JSON request a line and answers each with one line:\n"
-	      "\n"
-	      "  {\"type\":\"write\",\"msg_id\":1,\"key\":0,\"value\":3}     {\"type\":\"write_ok\"}\n"
+	fprintf(out, "CLIENT reads one JSON request a line and answers each with one line:\n%s", lacks_kv ? "\n" : "");
+	fputs("  {\"type\":\"write\",\"msg_id\":1,\"key\":0,\"value\":3}     {\"type\":\"write_ok\"}\n"
 	      "\n"
 	      "A COMMAND is for the shell, and gets $TARGET. Its exit status 0 means ok, and any\n"
 	      "other unknown. Beware of clients that exit with 0 after an error.\n"
