@@ -18,12 +18,13 @@ mapfile -t sources < <(printf '%s\n' "${files[@]}" | grep -E '\.(c|h|S|def)$')
 [ ${#sources[@]} != 0 ] || { echo 'no source files found' && exit 1; }
 
 # The symbols of each source file's object. The vDSO and the runtimes' hooks are linked on their own and have none.
-# Nor have the files of other architectures.
+# Nor have the SDK's listener, which only guests link, and the files of other architectures.
 symbols() {
 	local file objects=() machine
 	machine=$(uname -m)
 	for file in "${sources[@]}"; do
 		[[ $file = *.[cS] && $file != tracer/guest/vdso/* && $file != tracer/guest/jvm/*.c ]] || continue
+		[ "$file" != sdk/c/simrun_listen.c ] || continue
 		[[ $file != tracer/guest/cpython/* || $file = */blob.S ]] || continue
 		[[ $file != arch/*/* || $file = "arch/$machine/"*.c ]] || continue
 		if [ -f "$build/${file%.?}.o" ]; then objects+=("${file%.?}.o"); else echo "error $file: no object in $build"; fi

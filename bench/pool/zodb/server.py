@@ -7,7 +7,7 @@ import threading
 import time
 from typing import Any
 
-import simrun  # type: ignore[import-not-found]
+import simrun
 from BTrees.IOBTree import IOBTree  # type: ignore[import-not-found]
 from ZODB import DB  # type: ignore[import-not-found]
 from ZODB.blob import Blob  # type: ignore[import-not-found]
