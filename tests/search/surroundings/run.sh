@@ -61,7 +61,7 @@ END
 	answers 0 'a client that resolves again' 'new-address [1-9]' "${hunt[@]}" -runs 40 sh address.sh db
 	for way in 10.0.0.2 file; do
 		answers 0 "no move if a client has the number: $way" 'new-address \(no target' \
-			"${hunt[@]}" -runs 2 sh address.sh "$way"
+			"${hunt[@]}" -v -runs 2 sh address.sh "$way"
 	done
 	capture "${hunt[@]}" -runs 2 -faults -crash sh address.sh caches
 	says 'nor without crashes' '^  crash, .*new-address \(left out by the options'
