@@ -242,6 +242,7 @@ build_example() { # FOLDER
 	local from=$top/examples/$1
 	case $1 in
 	compose) python3 "$top/tests/network/compose/example_images.py" images.tar uploads ;;
+	embedded) cp -r "$from"/{server.py,test.sh} "$top/sdk/python/src/simrun" . ;;
 	flaky) # one pass is over before a fault is due
 		printf '%s\n' '#!/bin/sh' 'for i in 1 2 3 4 5; do sleep 0.1; ./bank; done' >again.sh &&
 			chmod +x again.sh && gcc -O2 -pthread -o bank "$from/c/bank.c"
