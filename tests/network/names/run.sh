@@ -96,6 +96,7 @@ if [ "${1:-quick}" = long ]; then
 
 	cat >nginx.conf <<-'END'
 		pid nginx.pid;
+		error_log error.log crit; # nginx makes it its standard error, which is the output of the node
 		events {}
 		http {
 			access_log off;
