@@ -38,6 +38,7 @@ struct child_script {
 struct load_change {
 	int64_t times; /* multiplies the rate */
 	int64_t write_percent;
+	int64_t slower; /* divides the rate once the load is lengthened */
 };
 
 struct workload_host {

@@ -98,6 +98,7 @@ void change_load(struct workload *w)
 	const struct load_change change = w->host->other_load ? w->host->other_load(w->host) : (struct load_change){0};
 	int64_t planned, allowed;
 
+	w->slower = change.slower ?: w->slower;
 	if (change.write_percent && !(w->model->flags & MODEL_FINAL_READS))
 		w->generator.write_percent = change.write_percent;
 	if (change.times <= 1 || w->now_ns >= w->phase_end_ns)
@@ -115,6 +116,9 @@ bool lengthen_load(struct workload *w)
 
 	if (ns <= 0)
 		return false;
+	if (w->slower)
+		w->spec.rate = MAX(w->spec.rate / w->slower, (int64_t)1);
+	w->slower = 0;
 	w->phase_end_ns = w->now_ns + ns;
 	w->latest_load_end_ns = MAX(w->latest_load_end_ns, w->phase_end_ns);
 	if (!w->is_shortened)

@@ -65,6 +65,7 @@ struct workload {
 	int64_t phase_end_ns;
 	int64_t load_start_ns, ops_left, min_ops;
 	bool is_shortened;          /* by the run's budget, as in a shrunk run */
+	int64_t slower;             /* as in struct load_change, until the load is lengthened */
 	int64_t latest_load_end_ns; /* of a load that goes on because too few operations have succeeded */
 	size_t turn;                /* the client that tries next, where one target is enough */
 	int64_t pause_ns;           /* before that try, or before the next round of reads */

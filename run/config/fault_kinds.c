@@ -583,7 +583,9 @@ const struct fault_kind fault_kinds[] = {
 		.name = "longer-load", .group = FAULT_RUN, .level = LEVEL_NONE, .flags = KIND_NO_FAULT | KIND_FOR_RUN,
 		.help = "the load of simrun workload lasts longer, as far as the duration of the run allows",
 		.phrase = "the load lasts {by} longer",
-		.params = {TIME("by", 1, 86400 * SEC, 0, 0, 10 * SEC, "how much longer")},
+		.params = {TIME("by", 1, 86400 * SEC, 0, 0, 10 * SEC, "how much longer"),
+			   {.name = "slower", .type = FV_COUNT, .min = 0, .max = 1000,
+			    .help = "divides the rate during that time; 0: no change"}},
 		.effects = {EFFECT_LOADS_LENGTHENED, EFFECTS},
 	},
 	{

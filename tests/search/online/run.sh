@@ -79,6 +79,8 @@ load() { # OPTION...
 	grep -o '^[0-9]* operations' "$out_file" | cut -d' ' -f1
 }
 holds 'longer-load adds operations at the same rate' "$(load -fault longer-load:at=0s,by=3s) - $(load -faults none) >= 50"
+added=$(($(load -fault longer-load:at=0s,by=10s,slower=10) - $(load -faults none)))
+holds 'or at a lower one' "$added >= 10 && $added <= 25"
 
 # ---- a hunt ----
 hunt=(simrun hunt -c raft.json -j 1)
