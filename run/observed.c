@@ -31,6 +31,14 @@ void observed_view(const struct buf *in, struct observed *o)
 		*o = (struct observed){0};
 }
 
+int64_t observed_fault_end(const struct observed_summary *run, int64_t after_ns)
+{
+	for (unsigned i = 0; i < OBSERVED_FAULT_ENDS; i++)
+		if (run->fault_end_ns[i] > after_ns)
+			return run->fault_end_ns[i];
+	return INT64_MAX;
+}
+
 uint64_t mix_template(uint64_t hash, const char *text, unsigned words)
 {
 	while (words--)

@@ -19,6 +19,7 @@ enum {
 	OBSERVED_SAMPLES = 6,
 	OBSERVED_TIMEOUTS = 64, /* one for each half octave, from 1 ms up */
 	OBSERVED_WAIT_SAMPLES = 8,
+	OBSERVED_FAULT_ENDS = 8,
 	OBSERVED_ZONES = 4,
 	OBSERVED_ZONE_BYTES = 64,
 };
@@ -26,7 +27,7 @@ enum {
 struct observed_node {
 	char name[64];
 	uint64_t program; /* equal for nodes that run the same program */
-	uint64_t command; /* equal if their arguments also differ only in numbers; set with observed.messages */
+	uint64_t command; /* equal if their arguments also differ only in numbers */
 	kind_set kinds;   /* of which the node is a target */
 	uint64_t peers;   /* bit i: it sent to node i over the network */
 	uint64_t sends, wall_reads;
@@ -57,6 +58,9 @@ enum event_kind {
 	EVENT_LINE,     /* a line of output or of a log file */
 	EVENT_SIGNAL,   /* an event that a guest reported through an SDK */
 	EVENT_PROPERTY, /* a property is reached or true for the first time, or has a closer margin */
+	/* Only runs without faults have these two, and only as samples. They are no behaviours. */
+	EVENT_CHILD,       /* a syscall of a forked process before its exec */
+	EVENT_DRIVER_FILE, /* as EVENT_FILE, in a driver that has forked and is no target */
 };
 
 struct occurrence {
@@ -105,6 +109,8 @@ struct observed_summary {
 	int64_t sync_ns[OBSERVED_WAIT_SAMPLES], write_ns[OBSERVED_WAIT_SAMPLES];
 	uint64_t buggify_calls;
 	uint64_t fault_ends;                             /* occurrences of event=faults_end */
+	int64_t fault_end_ns[OBSERVED_FAULT_ENDS];       /* their times; the last element has the latest */
+	int64_t workload_within_ns;                      /* the -within of simrun workload, if that is given */
 	int64_t epoch_s;                                 /* the run's date */
 	char zones[OBSERVED_ZONES][OBSERVED_ZONE_BYTES]; /* the time zones that guests use, as values of TZ; or empty */
 	bool lacks_zones;                                /* there are more */
@@ -126,6 +132,8 @@ struct observed {
 void observed_pack(struct buf *out, const struct observed *o);
 /* Points *o into `in`. An incomplete message gives an empty observation. */
 void observed_view(const struct buf *in, struct observed *o);
+/* When the first quiet period or recovery after this time began, which has ended all faults; or INT64_MAX. */
+int64_t observed_fault_end(const struct observed_summary *run, int64_t after_ns);
 /* Like mix_text(), for the first words of a line's template that are not numbers. */
 uint64_t mix_template(uint64_t hash, const char *text, unsigned words);
 

@@ -24,6 +24,7 @@ static const struct {
 	[STALL_PROCESS] = {"process", "a process"},
 	[STALL_DISK] = {"disk", "the disk"},
 	[STALL_REPLY] = {"reply", "a reply"},
+	[STALL_SYSCALL] = {"syscall", "a syscall"},
 };
 
 const char *stall_subject(enum stall_kind kind)
@@ -44,9 +45,15 @@ static bool is_late_reply(const struct fault_spec *fault)
 	       fault->trigger.type == TRIGGER_DATA;
 }
 
+static bool is_late_syscall(const struct fault_spec *fault)
+{
+	return !strcmp(fault->id, STALL_SYSCALL_ID) && !strcmp(fault->kind->name, "delay") && fault->calls;
+}
+
 bool stall_is_fault(const struct fault_spec *fault)
 {
-	return is_late_reply(fault) || ((fault->kind->flags & KIND_STALL) && !strcmp(fault->id, fault_id));
+	return is_late_reply(fault) || is_late_syscall(fault) ||
+	       ((fault->kind->flags & KIND_STALL) && !strcmp(fault->id, fault_id));
 }
 
 /* A syscall that begins in the window ends after it, so no thread is delayed twice. */
@@ -87,9 +94,10 @@ struct stall stall_of(const json_t *switches, const struct plan *plan)
 		const struct fault_spec *fault = &plan->v[i].spec;
 		const bool is_reply = is_late_reply(fault);
 		const int64_t ns = stall_is_fault(fault) ? fault_spec_number(fault, is_reply ? "for" : "by") : 0;
+		const enum stall_kind kind = is_reply ? STALL_REPLY : is_late_syscall(fault) ? STALL_SYSCALL : STALL_DISK;
 
 		if (ns > longest.ns && ns != VCLOCK_NEVER)
-			longest = (struct stall){ns, is_reply ? STALL_REPLY : STALL_DISK, i, fault};
+			longest = (struct stall){ns, kind, i, fault};
 	}
 	return longest;
 }
@@ -250,6 +258,14 @@ static void say_late_reply(struct stall stall, struct cause *cause)
 	buf_clear(&text);
 }
 
+static void say_late_syscall(struct stall stall, struct cause *cause)
+{
+	const struct fault_spec *fault = stall.fault;
+
+	cause_say(cause, "fails if the syscall %s%s%s in %s is %g ms late", fault->calls, fault->path ? " of " : "",
+		  fault->path ?: "", fault_spec_text(fault, "node") ?: "a node", (double)stall.ns / NS_PER_MS);
+}
+
 static bool has_line(const json_t *hold)
 {
 	static const char *const names[] = {"stack", "next_stack", "creator"};
@@ -278,6 +294,8 @@ bool stall_add_cause(struct stall stall, const json_t *threads, bool is_least, s
 	is_named = add_location(hold, &text);
 	if (stall.kind == STALL_REPLY)
 		say_late_reply(stall, cause);
+	else if (stall.kind == STALL_SYSCALL)
+		say_late_syscall(stall, cause);
 	else
 		cause_say(cause, "needs a slow machine: fails if %s", text.data);
 	cause->disturbs = true;

@@ -1,7 +1,7 @@
 /*
- * A stall stands for a slow machine: a thread, a process, the disk or a reply is late once. The first two are switches
- * (run/config/switch_spec.h), and the others are faults (disk-slow, late-message). This file makes them alike to hunts
- * and shrinking, and describes them as a cause.
+ * A stall stands for a slow machine: a thread, a process, the disk, a reply or a syscall is late once. The first two
+ * are switches (run/config/switch_spec.h), and the others are faults (disk-slow, late-message, delay). This file makes
+ * them alike to hunts and shrinking, and describes them as a cause.
  */
 #ifndef SWEEP_THREADS_STALL_H
 #define SWEEP_THREADS_STALL_H
@@ -14,11 +14,13 @@
 #define CAUSE_SLOW_MACHINE "slow-machine"
 /* The id of a late-message fault that is a stall. */
 #define STALL_REPLY_ID "slow-server"
+/* The same for a delay. */
+#define STALL_SYSCALL_ID "slow-syscall"
 
 /* An ordinary preemption lasts this long, so a failure that needs no more is a race. */
 #define STALL_LEAST_NS INT64_C(9000000)
 
-enum stall_kind { STALL_THREAD, STALL_PROCESS, STALL_DISK, STALL_REPLY, STALL_KINDS };
+enum stall_kind { STALL_THREAD, STALL_PROCESS, STALL_DISK, STALL_REPLY, STALL_SYSCALL, STALL_KINDS };
 
 struct stall {
 	int64_t ns; /* 0: there is none */
@@ -26,6 +28,12 @@ struct stall {
 	size_t index;                   /* among the switches, or in the plan */
 	const struct fault_spec *fault; /* in that plan; NULL for a switch */
 };
+
+/* Its fault names the one event that is late, so no profile is needed to explain it. */
+static inline bool stall_names_event(struct stall stall)
+{
+	return stall.kind == STALL_REPLY || stall.kind == STALL_SYSCALL;
+}
 
 /* The longest stall of a run. Both arguments may be NULL. */
 struct stall stall_of(const json_t *switches, const struct plan *plan);
@@ -36,7 +44,7 @@ bool stall_is_fault(const struct fault_spec *fault);
 /* Appends a stall of the driver's disk to a plan. */
 void stall_add_fault(struct plan *plan, int64_t at_ns, int64_t ns);
 void stall_set_fault_length(struct fault_spec *fault, int64_t ns);
-/* "a thread", "a process", "the disk" or "a reply" */
+/* "a thread", "a process", "the disk", "a reply" or "a syscall" */
 const char *stall_subject(enum stall_kind kind);
 /* The next duration with at most two significant digits. */
 int64_t stall_round_up(int64_t ns);

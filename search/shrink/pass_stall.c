@@ -65,7 +65,7 @@ static int64_t between(int64_t passes_ns, int64_t fails_ns)
 }
 
 /* To a millisecond, or to an eighth. A browser's runs are expensive, and its frames are coarser than that. */
-static void shorten_reply(struct shrinker *s)
+static void shorten_event(struct shrinker *s)
 {
 	int64_t passes_ms = 0, fails_ms = shrinker_stall(s).ns / NS_PER_MS;
 
@@ -84,8 +84,8 @@ void pass_stall(struct shrinker *s)
 	const struct stall stall = shrinker_stall(s);
 	int64_t passes_ns = MIN(STALL_LEAST_NS, stall.ns), fails_ns = stall.ns, ns;
 
-	if (stall.kind == STALL_REPLY) {
-		shorten_reply(s);
+	if (stall_names_event(stall)) {
+		shorten_event(s);
 		return;
 	}
 	if (!stall.ns || (stall.kind != STALL_DISK && try_one_thread(s, passes_ns, false)))

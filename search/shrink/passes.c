@@ -323,9 +323,9 @@ static void describe_load(const struct shrinker *s, struct find_lines *out)
 }
 
 /* The cause of such a stall describes it. */
-static bool has_only_late_reply(const struct shrinker *s)
+static bool has_only_late_event(const struct shrinker *s)
 {
-	return shrinker_stall(s).kind == STALL_REPLY && s->best.plan->n == 1;
+	return stall_names_event(shrinker_stall(s)) && s->best.plan->n == 1;
 }
 
 /* Says what the runs have not shown. */
@@ -344,7 +344,7 @@ static void describe_unknown(const struct shrinker *s, struct find_lines *out)
 
 void shrinker_describe(const struct shrinker *s, const json_t *events, struct find_lines *out)
 {
-	if (shrinker_needs_fault(s) && !has_only_late_reply(s)) /* a reseed alone is no fault */
+	if (shrinker_needs_fault(s) && !has_only_late_event(s)) /* a reseed alone is no fault */
 		find_say_faults(out, s->best.plan, s->fewest_faults ? FAULTS_ALL_NEEDED : FAULTS_SUFFICE, events);
 	find_say_causes(out, &s->causes);
 	if (!s->order.explained && !s->order.has_decision && !shrinker_needs_stall(s))

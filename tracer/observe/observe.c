@@ -52,7 +52,7 @@ long observer_class(struct sim *s, const struct node *n, enum event_kind kind, c
 		    const char *name)
 {
 	struct observer *o = s->observer;
-	const uint64_t key = mix_text(mix_text(n->index * 8 + kind, call), text);
+	const uint64_t key = mix_text(mix_text(n->index * 16 + kind, call), text);
 	const long known = (long)(intptr_t)map_get(&o->class_of_key, key) - 1;
 	struct event_class cls = {.kind = kind, .node = n->index};
 
@@ -81,6 +81,18 @@ void observer_mark_synchronous(struct sim *s, long index)
 	class_at(s->observer, index)->is_synchronous = true;
 }
 
+/* Reservoir sampling. */
+static void add_sample(struct observer *o, long index, struct occurrence at)
+{
+	struct event_class *cls = class_at(o, index);
+	const uint64_t slot = cls->sampled < OBSERVED_SAMPLES ? cls->sampled : rng_below(&o->rng, cls->sampled + 1);
+
+	cls->sampled++;
+	if (slot < OBSERVED_SAMPLES)
+		cls->sample[slot] = at;
+	startup_event(&o->startup, (size_t)index, at);
+}
+
 void observer_count(struct sim *s, long index, bool notable)
 {
 	struct observer *o = s->observer;
@@ -95,15 +107,15 @@ void observer_count(struct sim *s, long index, bool notable)
 	if (!notable || dependency_is_starting(s->nodes[cls->node]))
 		return;
 	note_first(cls, at);
-	if (at.nth) { /* reservoir sampling */
-		const uint64_t slot =
-			cls->sampled < OBSERVED_SAMPLES ? cls->sampled : rng_below(&o->rng, cls->sampled + 1);
+	if (at.nth)
+		add_sample(o, index, at);
+}
 
-		cls->sampled++;
-		if (slot < OBSERVED_SAMPLES)
-			cls->sample[slot] = at;
-		startup_event(&o->startup, (size_t)index, at);
-	}
+void observer_sample(struct sim *s, long index)
+{
+	if (index != NO_CLASS)
+		add_sample(s->observer, index,
+			   (struct occurrence){sim_elapsed_ns(s), ++class_at(s->observer, index)->count});
 }
 
 void observe_line(struct sim *s, const struct node *n, const char *line)
@@ -211,10 +223,19 @@ size_t observe_startup_candidates(const struct sim *s)
 
 void observe_faults_end(struct sim *s)
 {
-	s->observer->run.fault_ends++;
+	struct observed_summary *run = &s->observer->run;
+
+	run->fault_end_ns[MIN(run->fault_ends, OBSERVED_FAULT_ENDS - 1UL)] = sim_elapsed_ns(s);
+	run->fault_end_ns[OBSERVED_FAULT_ENDS - 1] = sim_elapsed_ns(s);
+	run->fault_ends++;
 	for (unsigned i = 1; i < MIN(s->nnodes, (unsigned)OBSERVED_NODES_MAX); i++)
 		if (s->nodes[i]->up && fail_stop_suits(s->nodes[i]) && s->observer->node[i].changes_files)
 			s->observer->node[i].checked_ns = sim_elapsed_ns(s);
+}
+
+void observe_workload_deadline(struct sim *s, int64_t within_ns)
+{
+	s->observer->run.workload_within_ns = within_ns;
 }
 
 void observe_buggify(struct sim *s)
@@ -237,6 +258,7 @@ void observe_end(struct sim *s)
 
 		memcpy(o->node[i].name, n->name, sizeof n->name);
 		o->node[i].program = program_of(n);
+		o->node[i].command = i ? node_host(n)->command_id : 0;
 		o->node[i].is_dependency = node_is_dependency(n);
 		o->node[i].longest_outage_ns = node_host(n)->longest_outage_ns;
 		o->node[i].failed_ns = node_host(n)->failed_ns;

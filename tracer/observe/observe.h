@@ -38,6 +38,8 @@ void observe_listen(struct sim *s, const struct proc *p);
 size_t observe_startup_candidates(const struct sim *s);
 void observe_buggify(struct sim *s);
 void observe_faults_end(struct sim *s);
+/* The user has given simrun workload this time for its final phase. */
+void observe_workload_deadline(struct sim *s, int64_t within_ns);
 void observe_end(struct sim *s);
 
 #endif

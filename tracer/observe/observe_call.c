@@ -103,11 +103,17 @@ static long descriptor_class(struct call *c, const struct node *n, enum event_ki
 	return index;
 }
 
+static bool changes_file(const struct call *c)
+{
+	const bool opens = c->row->flags & (SYSF_OPEN_ARG1 | SYSF_OPEN_ARG2);
+
+	return !opens || c->arg[c->row->flags & SYSF_OPEN_ARG1 ? 1 : 2] & (O_CREAT | O_TRUNC);
+}
+
 static void observe_file(struct call *c, const struct node *n, const struct file *f)
 {
 	struct observer *o = c->sim->observer;
-	const bool syncs = callset_has(&o->syncs, c->nr), opens = c->row->flags & (SYSF_OPEN_ARG1 | SYSF_OPEN_ARG2);
-	const bool changes = !opens || c->arg[c->row->flags & SYSF_OPEN_ARG1 ? 1 : 2] & (O_CREAT | O_TRUNC);
+	const bool syncs = callset_has(&o->syncs, c->nr), changes = changes_file(c);
 	const enum event_kind kind = syncs ? EVENT_SYNC : EVENT_FILE;
 
 	o->node[n->index].syncs |= syncs;
@@ -141,6 +147,29 @@ static void observe_driver_file(struct call *c, struct file *written)
 		sample_time(c->sim, o->run.sync_ns, 0, o->driver_syncs++);
 	else if (rf && !rf->memfd)
 		sample_time(c->sim, o->run.write_ns, 0, o->driver_writes++);
+}
+
+/* ---- races between processes ---- */
+
+/* Hunts take these classes from their first run, so the runs with faults need not pay for them. */
+static bool samples_races(const struct sim *s)
+{
+	return observer_faults_allowed(s) && !s->cfg->faults->plan.n;
+}
+
+static void observe_child(struct call *c, const struct node *n)
+{
+	if (c->proc->exec_done || !c->proc->parent || c->nr == SYS_exit_group || !samples_races(c->sim))
+		return;
+	c->sim->observer->driver_has_forked |= !n->index;
+	observer_sample(c->sim, observer_class(c->sim, n, EVENT_CHILD, c->row->name, "", ""));
+}
+
+static void observe_driver_change(struct call *c, const struct node *n, const struct file *f)
+{
+	if (c->sim->observer->driver_has_forked && samples_races(c->sim) && changes_file(c))
+		observer_sample(c->sim, f ? descriptor_class(c, n, EVENT_DRIVER_FILE, f)
+					  : file_class(c, n, EVENT_DRIVER_FILE));
 }
 
 /* ---- sockets and pipes ---- */
@@ -211,6 +240,7 @@ void observe_call(struct call *c)
 	startup_call(&o->startup, c);
 	observer_note_zones(c);
 	observe_timer(c);
+	observe_child(c, n);
 	if (!o->node[n->index].maps_files)
 		o->node[n->index].maps_files = maps_file_for_stores(c);
 	if (!files && !writes)
@@ -225,5 +255,7 @@ void observe_call(struct call *c)
 	} else if (files && !node_is_dependency(n) &&
 		   (n->index || (c->sim->faults && c->sim->cfg->faults->plan.driver))) {
 		observe_file(c, n, f);
+	} else if (files && !n->index) {
+		observe_driver_change(c, n, f);
 	}
 }

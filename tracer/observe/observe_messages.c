@@ -16,8 +16,6 @@ void observer_take_messages(struct sim *s, struct buf *log)
 
 	if (!message_log_is_wanted(s))
 		return;
-	for (size_t i = 0; i < o->run.nnodes; i++)
-		o->node[i].command = i ? node_host(s->nodes[i])->command_id : 0;
 	for (const struct sent_message *m = NULL; (m = message_log_next(&s->faults->messages, m));) {
 		if (m->place.from >= o->run.nnodes || m->place.to >= o->run.nnodes || m->view.is_routine)
 			continue;

@@ -23,6 +23,7 @@ struct observer {
 	struct callset files, syncs, writes;
 	uint64_t waits[OBSERVED_TIMEOUTS];    /* so far, in each range */
 	uint64_t driver_syncs, driver_writes; /* so far */
+	bool driver_has_forked;
 	struct startup_watch startup;
 	struct expense_watch expenses;
 	struct map opened_zones; /* by thread: the name of the zone whose file it has just opened */
@@ -34,6 +35,8 @@ long observer_class(struct sim *s, const struct node *n, enum event_kind kind, c
 		    const char *name);
 /* Counts an event of the class. One that is not `notable` only advances the count, as it does for a fault's `when`. */
 void observer_count(struct sim *s, long index, bool notable);
+/* Only samples it, while faults are allowed. The class does not count as having occurred. */
+void observer_sample(struct sim *s, long index);
 void observer_mark_synchronous(struct sim *s, long index);
 /* At the end of the run: fills observed.messages. */
 void observer_take_messages(struct sim *s, struct buf *log);

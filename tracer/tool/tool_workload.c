@@ -11,6 +11,7 @@
 #include "run/result/evidence.h"
 #include "run/secrets/of_run.h"
 #include "tracer/core/sim.h"
+#include "tracer/observe/observe.h"
 #include "tracer/process/fail_stop.h"
 #include "tracer/process/node.h"
 #include "tracer/scenario/phase.h"
@@ -181,6 +182,8 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 		return false;
 	}
 	note_freedom(&spec, &s->res->workload);
+	if (has_deadline && s->observer)
+		observe_workload_deadline(s, spec.within_ns);
 	limit_size(&spec, sc, &s->res->workload);
 	g = s->sdk->workload = xnew(struct guest_workload);
 	g->pid = c->proc->pid;

@@ -131,7 +131,7 @@ static double class_weight(const struct draft *d, unsigned kind, const struct ev
 	const bool on_target = d->profile->targets[kind] >> cls->node & 1;
 	const bool named = cls->kind <= EVENT_SEND && *cls->text;
 
-	if (!cls->sampled || (!named && !d->exact))
+	if (!cls->sampled || cls->kind >= EVENT_CHILD || (!named && !d->exact))
 		return 0;
 	if (is_stall(kind))
 		return !on_target || !named                                    ? 0
