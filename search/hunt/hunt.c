@@ -223,7 +223,6 @@ static void result(void *ctx, struct trial *t)
 	else if (t->res.shutdown == SHUTDOWN_SKIPPED)
 		t->members = json_pack("{s:b}", "skipped_shutdown", true);
 	t->behaviours = turns_behaviours(h->turns);
-	plateau_add(&h->plateau, t->behaviours, h->triage.finds.groups.n);
 	if (t->run == 1)
 		h->source.usual_ms = h->triage.usual_ms = MAX(t->res.real_ms, 1);
 	if (!t->dir && (t->res.matched_output || h->o->run.keep || search_state(h->search) == SEARCH_BASELINE))

@@ -90,19 +90,13 @@ void hunt_show_progress(void *ctx)
 			 (tally->elapsed_ms - h->last_new_ms) / 1000);
 }
 
-static bool lacks_disk_errors(const struct fault_tally *faults)
-{
-	return faults->kind[kind_named("power")].effective && !faults->kind[kind_named("disk-error")].effective;
-}
-
 static void describe_search(struct hunt *h, struct reporter *r)
 {
 	struct buf *out = &r->hunt_scope;
 	const struct tally *tally = &h->en.tally;
 	const struct corpus *c = &h->corpus;
 	const bool verbose = h->o->run.cfg.verbose;
-	enum hunt_progress progress =
-		!tally_bad(tally) && h->last_new_run * 10 > tally->done * 9 ? HUNT_LEARNS : HUNT_SLOWS;
+	const bool learns = !tally_bad(tally) && h->last_new_run * 10 > tally->done * 9;
 	struct hunt_scope scope = {.requests = &r->reach.requests};
 
 	buf_add(out, h->flaky.data, h->flaky.len);
@@ -120,18 +114,14 @@ static void describe_search(struct hunt *h, struct reporter *r)
 			buf_addf(out, "not tested, among other things: %s\n", scope.opaque.v[i]);
 	strvec_clear(&scope.opaque);
 	r->lists_to = out->len;
-	/* Without fault targets a hunt varies schedules, whose novelty it cannot see. */
-	if (!h->o->watcher && h->o->feedback && search_has_targets(h->search) && !scope.has_untried_messages &&
-	    plateau_describe(&h->plateau, &h->o->run, lacks_disk_errors(&r->faults), out))
-		progress = HUNT_AT_PLATEAU;
 	if (!h->o->watcher) /* the command of a suite's test does not work alone */
-		next_hunt_command(h->o, &r->faults, progress, &r->next_command);
+		next_hunt_command(h->o, &r->faults, learns, &r->next_command);
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
 	pace_describe_expenses(&h->pace, out);
-	if (h->last_new_run && (verbose || progress == HUNT_LEARNS))
+	if (h->last_new_run && (verbose || learns))
 		buf_addf(out, "%" PRIu64 " behaviour%s seen, the last new one in run %" PRIu64 "%s\n",
 			 turns_behaviours(h->turns), turns_behaviours(h->turns) == 1 ? "" : "s", h->last_new_run,
-			 progress == HUNT_LEARNS ? "; a longer hunt would see more" : "");
+			 learns ? "; a longer hunt would see more" : "");
 	if (h->triage.runs && verbose)
 		buf_addf(out, "shrinking and remedies took %" PRIu64 " further run%s\n", h->triage.runs,
 			 h->triage.runs == 1 ? "" : "s");

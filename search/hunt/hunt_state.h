@@ -5,7 +5,6 @@
 #include "engine/engine.h"
 #include "engine/shard/journal.h"
 #include "search/hunt/advice/pace.h"
-#include "search/hunt/advice/plateau.h"
 #include "search/hunt/endings/costly.h"
 #include "search/hunt/search.h"
 #include "search/triage/triage.h"
@@ -17,7 +16,6 @@ struct hunt {
 	struct source source;
 	struct search *search; /* with the usual values */
 	struct turns *turns;
-	struct plateau plateau;
 	struct corpus corpus;
 	struct triage triage;
 	struct pace pace;

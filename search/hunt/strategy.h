@@ -16,7 +16,6 @@ struct hunt_scope {
 	struct strvec opaque;           /* those untested things that also keep a find from showing its messages */
 	const char *walk;               /* the one of `tested` that describes the walk; or NULL */
 	struct request_table *requests; /* to fill; or NULL */
-	bool has_untried_messages;      /* of an application; stores and clusters gain more from -vary */
 };
 
 /* Functions other than create() and destroy() may be NULL; choose() only if it gets no run. */

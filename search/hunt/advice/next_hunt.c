@@ -49,7 +49,7 @@ static void add_option(struct buf *out, const char *name, const char *value)
 	buf_addc(out, ' ');
 }
 
-void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, enum hunt_progress progress,
+void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool learns,
 		       struct buf *out)
 {
 	const struct run_options *o = &hunt->run;
@@ -57,10 +57,8 @@ void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally
 	struct run_options program = *o;
 	char stall[32];
 
-	if (progress != HUNT_LEARNS)
+	if (!learns)
 		further_faults(&o->faults, faults, &further);
-	if (progress == HUNT_AT_PLATEAU && !further.len)
-		return;
 	shell_quote(out, program_invocation_name);
 	buf_addf(out, " hunt %s", o->repro.len ? o->repro.data : "");
 	add_option(out, "known", hunt->known);

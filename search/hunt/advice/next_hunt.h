@@ -5,13 +5,11 @@
 #include "run/fault_tally.h"
 #include "search/hunt/hunt.h"
 
-enum hunt_progress { HUNT_LEARNS, HUNT_SLOWS, HUNT_AT_PLATEAU };
-
 /*
- * Appends the command: a longer hunt while this one still sees new behaviour, else one with a kind of fault that was
- * not tried. If no kind is left, it is a longer hunt again, or nothing at a plateau.
+ * Appends the command: a longer hunt if this one still `learns` new behaviour, else one with a kind of fault that was
+ * not tried. If no kind is left, it is a longer hunt again.
  */
-void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, enum hunt_progress progress,
+void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool learns,
 		       struct buf *out);
 
 #endif

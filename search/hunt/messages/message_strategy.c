@@ -265,7 +265,6 @@ static bool has_first_pass(const struct mover *mv, enum rank below)
 struct coverage {
 	size_t classes, hit_classes, pairs, hit_pairs, only_grouped_pairs, untried_pairs;
 	size_t missed_later_classes;
-	size_t untouched_pairs; /* neither tried alone nor hit in a group */
 };
 
 static struct coverage coverage_of(const struct mover *mv)
@@ -283,7 +282,6 @@ static struct coverage coverage_of(const struct mover *mv)
 			c.hit_pairs += (cls->hits | cls->group_hits) >> move & 1;
 			c.only_grouped_pairs += (cls->group_hits & ~cls->hits) >> move & 1;
 			c.untried_pairs += !cls->tries[move];
-			c.untouched_pairs += !cls->tries[move] && !((cls->hits | cls->group_hits) >> move & 1);
 		}
 		c.classes += c.pairs > earlier_pairs;
 		c.hit_classes += cls->hits || cls->group_hits;
@@ -574,7 +572,6 @@ static void describe(void *self, struct hunt_scope *scope)
 	struct buf criteria = {0};
 
 	moves_describe_unused(mv, scope);
-	scope->has_untried_messages = system_is_application(&mv->h->budget.traits) && c.untouched_pairs;
 	if (scope->requests)
 		requests_describe(mv, scope->requests);
 	if (!c.classes)

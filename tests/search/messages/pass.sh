@@ -104,13 +104,11 @@ screen() {
 	clean 'has the whole lists' "$(said '^not tested:' '^untested faults at writes:' 2>&1)"
 }
 
-plateau() {
+shares() {
 	local test=(bash -c "$start"'; for p in {a..z}; do ./till 9 "POST /path$p" >/dev/null 2>&1; done; :')
 
-	answers 0 'a hunt ends before it has tried each message' '^next: .* -for ' "${hunt[@]}" -runs 130 "${test[@]}"
+	answers 0 'a hunt ends before it has tried each message' '^next: .* -for ' "${hunt[@]}" -runs 30 "${test[@]}"
 	holds 'some pairs are left' "$(sed -nE 's/.* ([0-9]+) of ([0-9]+) pairs .*/\1 < \2/p' "$out_file")"
-	silent 'that is no plateau' 'stopped finding'
-	answers 0 'as many runs of one request are' 'stopped finding' "${hunt[@]}" -runs 130 sh -c "$start; ./till 9 >/dev/null 2>&1; :"
 }
 
 giving_up() {
@@ -127,6 +125,6 @@ requests
 outages
 exceptions
 screen
-plateau
+shares
 giving_up
 done_testing

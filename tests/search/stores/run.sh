@@ -82,13 +82,7 @@ equal 'without power, max_down nodes crash' \
 equal 'and without both, none does' "$(entries "$is_last" -faults pause sh late.sh -rate 20)" 0
 holds 'other values of -vary soon get a disk that is slow throughout' \
 	"$(entries '.kind == "disk-slow" and (.call | not)' -runs 12 -vary A=1,2 sh late.sh -rate 20) > 0"
-silent 'a short hunt gives no advice' 'stopped finding'
-answers 0 'a long one says that it finds nothing new' '^the hunt has stopped finding anything new' \
-	simrun hunt -runs 128 -faults pause sh -c 'SIMRUN_NODE=a sleep 1 & wait'
-says 'and what to do' '^  try -vary'
-says 'and that it had no logs to go by' 'a higher log level'
-says 'its next command has more kinds of fault' '^next: .* -faults default'
-answers 0 'another has had them all' '^the hunt has stopped finding' simrun hunt -j 1 -runs 128 sh -c 'SIMRUN_NODE=a sleep 1 & wait'
-silent 'and does not advise a longer hunt' '^next: |longer hunt'
+answers 0 'after one kind, a pass offers more' '^next: .* -faults default' simrun hunt -runs 12 -faults pause sh -c 'SIMRUN_NODE=a sleep 1 & wait'
+answers 0 'and after all, a longer hunt' '^next: .* -for 10m ' simrun hunt -j 1 -runs 12 sh -c 'SIMRUN_NODE=a sleep 1 & wait'
 
 done_testing
