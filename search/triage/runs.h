@@ -2,7 +2,7 @@
 #ifndef HUNT_TRIAGE_RUNS_H
 #define HUNT_TRIAGE_RUNS_H
 
-#include "search/hunt/budget.h"
+#include "search/triage/budget.h"
 #include "search/triage/triage.h"
 #include "search/shrink/shrink_run.h"
 

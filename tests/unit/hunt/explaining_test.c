@@ -1,6 +1,6 @@
 /* How finds share the time of a hunt, and the order in which they are listed. */
 #include "base/mem.h"
-#include "search/hunt/budget.h"
+#include "search/triage/budget.h"
 #include "search/triage/finds.h"
 #include "engine/report/summary/text.h"
 
