@@ -5,7 +5,7 @@
 #include "cli/help/help.h"
 #include "cli/help/slips.h"
 #include "cli/run_options.h"
-#include "search/hunt/strategy.h"
+#include "search/hunt/context.h"
 #include "run/exit_codes.h"
 #include "vclock/clock.h"
 

@@ -115,7 +115,6 @@ struct observed_summary {
 	char zones[OBSERVED_ZONES][OBSERVED_ZONE_BYTES]; /* the time zones that guests use, as values of TZ; or empty */
 	bool lacks_zones;                                /* there are more */
 	struct expenses expenses;
-	bool has_replicas;   /* servers with the same command exchange messages, which observed.messages omits */
 	bool lacks_requests; /* nodes listen, and no client has sent them anything */
 	bool lacks_messages; /* the log was full before the end */
 	size_t nnodes, nclasses, message_bytes;

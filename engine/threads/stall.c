@@ -20,10 +20,8 @@ static const char fault_id[] = "slow-machine";
 static const struct {
 	const char *key, *subject;
 } kinds[STALL_KINDS] = {
-	[STALL_THREAD] = {"thread", "a thread"},
-	[STALL_PROCESS] = {"process", "a process"},
-	[STALL_DISK] = {"disk", "the disk"},
-	[STALL_REPLY] = {"reply", "a reply"},
+	[STALL_THREAD] = {"thread", "a thread"},    [STALL_PROCESS] = {"process", "a process"},
+	[STALL_DISK] = {"disk", "the disk"},        [STALL_REPLY] = {"reply", "a reply"},
 	[STALL_SYSCALL] = {"syscall", "a syscall"},
 };
 
@@ -94,7 +92,9 @@ struct stall stall_of(const json_t *switches, const struct plan *plan)
 		const struct fault_spec *fault = &plan->v[i].spec;
 		const bool is_reply = is_late_reply(fault);
 		const int64_t ns = stall_is_fault(fault) ? fault_spec_number(fault, is_reply ? "for" : "by") : 0;
-		const enum stall_kind kind = is_reply ? STALL_REPLY : is_late_syscall(fault) ? STALL_SYSCALL : STALL_DISK;
+		const enum stall_kind kind = is_reply                 ? STALL_REPLY
+					     : is_late_syscall(fault) ? STALL_SYSCALL
+								      : STALL_DISK;
 
 		if (ns > longest.ns && ns != VCLOCK_NEVER)
 			longest = (struct stall){ns, kind, i, fault};

@@ -114,8 +114,7 @@ static bool see_run(void *ctx, const struct trial *t)
 	const bool no_test = first_passed && gaps_have(&t->res.gaps, GAP_NO_TEST);
 	const bool skipped = no_test || state == STATE_SKIPPED || (state == STATE_WAITING && test->passes) ||
 			     (first_passed && gaps_have(&t->res.gaps, GAP_ALL_SKIPPED));
-	const bool has_held =
-		((const struct recipe *)t->user)->chosen_by != &noise_strategy && threads_first_hold_ns(threads) >= 0;
+	const bool has_held = !recipe_has_noise(t->user) && threads_first_hold_ns(threads) >= 0;
 	struct buf why = {0};
 
 	if (t->run == 1) {

@@ -1,7 +1,10 @@
-/* What all strategies of a hunt share: its options, and what its run without faults has shown. */
+/* What all generators of a hunt share: its options, and what its run without faults has shown. */
 #ifndef HUNT_CONTEXT_H
 #define HUNT_CONTEXT_H
 
+#include "base/map.h"
+#include "search/hunt/budget.h"
+#include "search/hunt/faults/waste.h"
 #include "search/hunt/focus.h"
 #include "search/hunt/recipe.h"
 
@@ -30,15 +33,19 @@ struct hunt_context {
 	const struct walk_aim *aim;         /* may be NULL */
 	struct rng rng;
 	struct budget budget;
+	struct waste waste;
+	struct map tries; /* how often the generators of faults have had each of their choices */
 
 	/* Of the run without faults. */
 	bool has_profile;
 	struct profile profile;
 	struct profile after_startup; /* only with spares_startup */
-	struct system_traits traits;
 	uint64_t calls;
+	uint64_t usual_calls; /* the same without a long start-up */
 	int64_t virtual_ns;
 	bool has_targets;             /* it had a node that faults can affect */
+	bool has_history;             /* which a checker has checked */
+	bool has_generated_load;      /* simrun workload has made the operations */
 	bool has_disk_faults;         /* some of those need the disk model */
 	enum disk_profile usual_disk; /* of the runs that have its seed */
 	bool is_expensive;            /* it had EXPENSIVE_RUN_CALLS or more */
@@ -47,19 +54,32 @@ struct hunt_context {
 	bool has_hooks;       /* it had threads in a runtime that can report switch points (run_config.runtime_hooks) */
 	bool has_jit_threads; /* it had threads in a process that generates code */
 
-	bool shows_no_sharing; /* the thread profiles have found no location for a switch */
+	/* Of all runs so far. */
+	int64_t timeouts_ns[OBSERVED_TIMEOUTS]; /* as in struct observed_summary, of at most two minutes */
+	bool shows_no_sharing;                  /* the thread profiles have found no location for a switch */
 };
 
 /* The run without faults has passed with this seed. */
 void hunt_take_profile(struct hunt_context *h, uint64_t seed, const struct run_result *res);
 
-/* Nodes get the faults pause, pause-thread and slow instead of stalls, unless they only serve a test. */
-bool hunt_may_stall(const struct hunt_context *h);
+/* Sees each run that has passed. A node may wait, write files or read the wall clock only after a fault. */
+void hunt_learn_needs(struct hunt_context *h, const struct observed *run);
+
+/* Whether the options allow a fault of this kind as a delay of a healthy machine, which -faults none does too. */
+bool hunt_allows_delay(const struct hunt_context *h, const char *kind);
+/* Whether a retest's find has a fault of this kind. True in any other hunt. */
+bool hunt_may_use(const struct hunt_context *h, const char *kind);
 
 /* Whether the trial is one of the few that may have faults in a start-up that the hunt otherwise spares. */
 static inline bool hunt_exposes_startup(const struct hunt_context *h, const struct recipe *t)
 {
-	return h->spares_startup && t->chosen_by && !t->start.is_spared;
+	return h->spares_startup && t->start.is_own;
+}
+
+/* The profile of the period in which most runs have their faults. */
+static inline const struct profile *hunt_workload(const struct hunt_context *h)
+{
+	return h->spares_startup ? &h->after_startup : &h->profile;
 }
 
 #endif

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "engine/threads/stall.h"
 #include "search/triage/find_sites.h"
+#include "search/hunt/faults/fault_entry.h"
 #include "search/hunt/messages/classes.h"
 
 #include <stdlib.h>
@@ -100,19 +101,34 @@ void focus_faults(const struct hunt_focus *focus, struct fault_config *faults)
 static uint64_t with_replicas(const struct profile *p, const char *name)
 {
 	const int node = name ? profile_node(p, name) : -1;
-	uint64_t alike = 0;
 
-	if (node < 0)
-		return UINT64_MAX;
-	for (unsigned i = 0; i < p->seen.run.nnodes; i++)
-		alike |= (uint64_t)(p->seen.node[i].program == p->seen.node[node].program) << i;
-	return profile_has_replicas(p, alike) ? alike : 1ULL << node;
+	return node < 0 ? UINT64_MAX : profile_replicas(p, (unsigned)node);
+}
+
+/* The messages between replicas, and the links that only carry the test's requests, need a find that has them. */
+static void narrow_links(const struct hunt_focus *focus, struct profile *p)
+{
+	uint64_t clients = 0;
+
+	p->spares_replicas = true;
+	plan_each(entry, focus->find.plan) {
+		const struct fault_spec *fault = &entry->spec;
+		const int peer = fault->trigger.type == TRIGGER_DATA && fault->peer ? profile_node(p, fault->peer) : -1;
+
+		if (!is_needed(entry))
+			continue;
+		p->spares_replicas &= peer < 0 || !fault->on || !(with_replicas(p, fault->on) >> peer & 1);
+		for (unsigned i = 0; fault->kind->group == FAULT_NETWORK && i < p->seen.run.nnodes; i++)
+			clients |= (uint64_t)fault_names(fault, p->seen.node[i].name) << i;
+	}
+	p->other_clients &= clients;
 }
 
 void focus_targets(const struct hunt_focus *focus, const struct fault_config *options, struct profile *p)
 {
 	uint64_t wanted[FAULT_KINDS_MAX] = {0};
 
+	narrow_links(focus, p);
 	if (focus->at_sites)
 		return;
 	plan_each(entry, focus->find.plan) {

@@ -15,7 +15,7 @@
 struct message_classes;
 
 struct hunt_focus {
-	unsigned dimensions; /* only their strategies get runs */
+	unsigned dimensions; /* only their generators get runs */
 	struct candidate find;
 	bool at_sites; /* it is the second focus */
 };

@@ -9,7 +9,6 @@
 struct finds;
 struct hunt_focus;
 struct likely_search;
-struct strategy;
 struct tally;
 struct trial;
 struct walk_aim;
@@ -32,12 +31,6 @@ struct hunt_watcher {
 	void (*end)(void *ctx, const struct hunt_summary *summary);
 };
 
-/* What gets no run. Only simrun-debug sets this, to measure it. */
-struct hunt_mask {
-	uint32_t parts;                  /* a bit for each enum part */
-	const struct strategy *strategy; /* one of those that share a part; or NULL */
-};
-
 enum { HUNT_MAX_STALL_NS = 220000000 }; /* by default */
 
 struct hunt_options {
@@ -49,7 +42,7 @@ struct hunt_options {
 	bool skips_profiles;    /* a test's hunt has noise in their place */
 	int64_t series_s;       /* the time of a series of hunts of this program, which pays for profiles; or 0 */
 	unsigned feedback;
-	struct hunt_mask without;
+	uint32_t without;   /* a bit for each row of draw.c that gets no run; only measurements and tests set this */
 	const char *corpus; /* NULL: none */
 	const char *known;  /* a directory of pin files; NULL: none */
 

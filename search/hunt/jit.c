@@ -1,5 +1,5 @@
 /* The search for races in managed runtimes: it takes store profiles, and holds threads at the words that they share. */
-#include "search/hunt/strategy.h"
+#include "search/hunt/generator.h"
 
 #include "arch/arch.h"
 #include "base/mem.h"
@@ -17,9 +17,6 @@ enum {
 	FIRST_RUNS_PER_PROFILE = 6,
 	RUNS_PER_PROFILE_MAX = 48,
 	PAGES_PER_STOP = 64, /* comparing so many costs as much as a stop of a guest */
-	GENERATED_WEIGHT = 400,
-	INTERPRETED_WEIGHT = 150,
-	WEIGHT_AMONG_FAULTS = 32,
 };
 
 /* Longer than the 5 ms after which a CPython thread asks for the interpreter's lock, with a margin. */
@@ -63,7 +60,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 /* NULL if the run takes no profile. */
 static const struct store_profile_options *profile_of(const struct recipe *t)
 {
-	return t->chosen_by == &jit_strategy ? t->state : NULL;
+	return t->lead == &jit_generator ? t->state : NULL;
 }
 
 static void release(void *self, struct recipe *t)
@@ -71,24 +68,15 @@ static void release(void *self, struct recipe *t)
 	((struct jit_search *)self)->profiles_running -= profile_of(t) != NULL;
 }
 
-static void offer(void *self, enum work work[PARTS])
-{
-	const struct jit_search *js = self;
-
-	/* Among faults, it lives on the share that the strategy for threads asks for. */
-	if (js->first.nbirths && budget_may_test_threads(&js->h->budget, js->h->has_hooks))
-		work[PART_SCHEDULES] = WORK_STALE;
-}
-
 /* Each store profile in a row that shows no shared word halves it. */
-static unsigned weight(void *self)
+static double work(void *self, const struct recipe *t)
 {
 	const struct jit_search *js = self;
-	unsigned most = js->h->has_targets ? WEIGHT_AMONG_FAULTS : INTERPRETED_WEIGHT;
+	const double most = js->h->has_targets ? WORK_STALE : js->h->has_jit_threads ? WORK_PROMISING : WORK_NEW;
 
-	if (js->h->has_jit_threads && !js->h->has_targets)
-		most = GENERATED_WEIGHT;
-	return most >> MIN(js->empty_profiles, 5U);
+	if (!js->first.nbirths || !budget_affords_first_profile(&js->h->budget))
+		return 0;
+	return most / (1 << MIN(js->empty_profiles, 5U));
 }
 
 /* ---- profiles ---- */
@@ -134,7 +122,7 @@ static void choose_profile(struct jit_search *js, struct recipe *t)
 	if (last->profile.exhausted_ns > last->options.from_ns && percent_chance(&js->h->rng, 75)) {
 		*options = last->options;
 		options->from_ns = last->profile.exhausted_ns;
-		t->seed = last->seed;
+		recipe_repeat(t, last->seed, 0);
 		t->sched = last->sched;
 		last->profile.exhausted_ns = 0;
 	} else {
@@ -145,6 +133,7 @@ static void choose_profile(struct jit_search *js, struct recipe *t)
 	}
 	options->max_compared = t->granted * PAGES_PER_STOP;
 	js->profiles_running++;
+	t->is_complete = true;
 }
 
 /* ---- switches ---- */
@@ -197,24 +186,26 @@ static void choose_switches(struct jit_search *js, struct recipe *t)
 	struct rng *rng = &js->h->rng;
 	const unsigned n = percent_chance(rng, 20) ? 1 : WORDS_PER_RUN;
 	json_t *list = json_array();
+	int64_t first_ns = INT64_MAX;
 
 	for (unsigned i = 0; i < n; i++) {
 		const struct shared_word *w = &js->aim.profile.words[choose_word(js)];
 		const int64_t pass = 1 + (int64_t)rng_below(rng, 1ull << rng_below(rng, PASS_BITS));
 		const int64_t hold_ns = MIN(HOLD_MIN_NS + 2 * w->gap_ns, HOLD_MAX_NS) / 1000000 * 1000000;
 
+		first_ns = MIN(first_ns, w->first_ns);
 		add_switch(list, w, w->first, w->first_ns, pass, hold_ns);
 		if (w->second && n > 1)
 			add_switch(list, w, w->second, w->second_ns, pass, hold_ns);
 	}
 	json_object_set_new(t->options, "watches", list);
-	t->seed = js->aim.seed;
+	recipe_repeat(t, js->aim.seed, first_ns);
 	t->sched = js->aim.sched;
 	js->aim.runs_left -= js->aim.runs_left > 0;
 	js->runs++;
 }
 
-static void choose(void *self, struct recipe *t)
+static bool add(void *self, struct recipe *t)
 {
 	struct jit_search *js = self;
 
@@ -226,6 +217,7 @@ static void choose(void *self, struct recipe *t)
 		choose_switches(js, t);
 	else
 		js->empty_profiles++; /* the run only has another seed */
+	return true;
 }
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
@@ -269,13 +261,12 @@ static void describe(void *self, struct hunt_scope *scope)
 		strvec_add(&scope->untested, "shared words after the budget of a store profile ran out");
 }
 
-const struct strategy jit_strategy = {
+const struct hunt_generator jit_generator = {
 	.name = "jit",
 	.dimension = DIMENSION_SWITCHES,
 	.create = create,
-	.work = offer,
-	.weight = weight,
-	.choose = choose,
+	.work = work,
+	.add = add,
 	.configure = configure,
 	.learn = learn,
 	.release = release,

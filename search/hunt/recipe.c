@@ -1,6 +1,7 @@
 #include "search/hunt/recipe.h"
 
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "base/text.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
@@ -11,6 +12,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 enum { CPUS_MAX = 64 };
 
@@ -30,15 +32,33 @@ void recipe_set_plan(struct recipe *t, const struct plan *faults)
 		plan_append_copy(&t->plan, entry);
 }
 
+void recipe_repeat(struct recipe *t, uint64_t seed, int64_t until_ns)
+{
+	ENSURE(!t->generators);
+	t->seed = seed;
+	t->from_ns = until_ns;
+	t->repeats = true;
+	t->start.is_own = false;
+}
+
+bool recipe_is_mixed(const struct recipe *t)
+{
+	return t->generators & (t->generators - 1);
+}
+
 /* A fault's own random choices depend on its id, so no two trials share one. */
 const char *recipe_add_fault(struct recipe *t, struct fault_spec *spec, int64_t time_ns)
 {
 	char prefix[48];
 
-	snprintf(prefix, sizeof prefix, "%s-%" PRIu64, spec->kind->name, t->number);
-	plan_name(&t->plan, spec, prefix);
+	snprintf(prefix, sizeof prefix, "%.24s-%" PRIu64, *spec->id ? spec->id : spec->kind->name, t->number);
+	snprintf(spec->id, sizeof spec->id, "%s-%u", prefix, (unsigned)t->plan.n + 1);
+	if (plan_lookup(&t->plan, spec->id)) /* as in a plan from the corpus */
+		plan_name(&t->plan, spec, prefix);
 	if (!t->first_fault_ns || time_ns < t->first_fault_ns)
 		t->first_fault_ns = MAX(time_ns, (int64_t)1);
+	if (!t->recovery_ns && (fault_kind_has(spec->kind, "downtime") || fault_kind_has(spec->kind, "down")))
+		t->recovery_ns = MAX(time_ns, (int64_t)1) + MIN(fault_spec_duration(spec), 3600 * NS_PER_S);
 	return plan_insert(&t->plan, t->plan.n, spec)->spec.id;
 }
 
@@ -95,6 +115,36 @@ void recipe_add_switches(struct recipe *t, json_t *more, struct run_config *cfg)
 int64_t recipe_stall_ns(const struct recipe *t)
 {
 	return MAX(stall_ns_of(json_object_get(t->options, "stall")), stall_of(NULL, &t->plan).ns);
+}
+
+int64_t recipe_room_for_stall(const struct recipe *t, int64_t most_ns)
+{
+	static const char *const lists[] = {"switches", "watches", "noise"};
+	double left_ns = recipe_stall_ns(t) ? 0 : (double)most_ns;
+
+	plan_each(entry, &t->plan)
+		if (!strcmp(entry->spec.kind->name, "late-timer"))
+			return 0;
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++) {
+		const json_t *list = json_object_get(t->options, lists[i]);
+
+		for (size_t k = 0; k < json_array_size(list); k++) {
+			const json_t *spec = json_array_get(list, k);
+			const int64_t more = MAX(json_count_at(spec, "last_pass") - json_count_at(spec, "pass"), 0);
+
+			left_ns -= (double)json_count_at(spec, "hold_ns") * (double)(1 + more);
+		}
+	}
+	return left_ns < (double)most_ns && left_ns <= STALL_LEAST_NS ? 0 : (int64_t)left_ns;
+}
+
+bool recipe_enlarges_load(const struct recipe *t)
+{
+	plan_each(entry, &t->plan)
+		if (entry->spec.kind->effects[0] == EFFECT_LOADS_LENGTHENED ||
+		    (entry->spec.kind->effects[0] == EFFECT_LOADS_CHANGED && fault_spec_number(&entry->spec, "times")))
+			return true;
+	return false;
 }
 
 bool recipe_has_stalled(const struct recipe *t, const struct run_result *res)

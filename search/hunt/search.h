@@ -5,7 +5,7 @@
 #include "search/hunt/avoidance.h"
 #include "search/hunt/corpus.h"
 #include "search/hunt/hunt.h"
-#include "search/hunt/strategy.h"
+#include "search/hunt/generator.h"
 
 struct search;
 
@@ -24,7 +24,7 @@ void search_avoid(struct search *s, const struct avoidance *avoidance);
 void search_take_other_values(struct search *s);
 /* Before there is a profile: the run without faults is made again, with a seed under which it passes. */
 void search_retry(struct search *s, uint64_t seed);
-/* Whether a strategy has something to try. That is always so without a focus. */
+/* Whether a generator has something to try. */
 bool search_has_work(const struct search *s);
 /* Chooses the next run and changes *cfg to it. The trial must outlive the run, until search_release(). */
 struct recipe *search_next(struct search *s, struct run_config *cfg);

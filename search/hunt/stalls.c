@@ -1,12 +1,13 @@
 /*
- * The strategy for tests that fail on a slow machine. It repeats the first run, and stalls a thread, a process or the
- * disk for longer than a timed wait of that run.
+ * The generator for tests that fail on a slow machine. It repeats the first run, and stalls a thread, a process or the
+ * disk for longer than a timed wait of that run. Beside faults, it stalls a thread at such a wait or in a recovery.
  */
-#include "search/hunt/strategy.h"
+#include "search/hunt/generator.h"
 
 #include "base/duration.h"
 #include "base/mem.h"
 #include "run/config/fault_value.h"
+#include "run/config/switch_spec.h"
 #include "run/observed.h"
 #include "search/triage/likely/likelihood.h"
 #include "search/hunt/weighted.h"
@@ -19,6 +20,7 @@ enum {
 	TRIES = 12,         /* of each timeout, after which stalls are stale */
 	SHORT_PERCENT = 60, /* of the stalls of a test that is known to fail with a long one */
 	REACH_AT_LEAST_NS = 500000000,
+	BACK_MAX = 64,       /* syscalls before a wait */
 	LONGEST_FACTOR = 10, /* timeouts are tried up to this many times the reach */
 };
 
@@ -27,7 +29,7 @@ enum { DISK_TURN = 1, PROCESS_TURN = 2, REACH_TURN = 3, TURNS = 4 };
 
 struct stall_search {
 	const struct hunt_context *h;
-	struct rng rng; /* its own stream, so that the other strategies choose the same with and without stalls */
+	struct rng rng; /* its own stream, so that the other generators choose the same with and without stalls */
 	struct stall_places places; /* of the first run; the timeouts beyond -max-stall come last */
 	uint64_t chosen;            /* runs with a stall */
 	size_t short_left;          /* the timeouts, from the first on, that get a short stall before all others */
@@ -38,10 +40,16 @@ struct stall_search {
 	} held[STALL_KINDS]; /* the stalls that held a thread */
 };
 
+/* A longer stall is only listed. Among faults, pauses of nodes and threads have its place. */
+static bool skips_long(const struct hunt_context *h)
+{
+	return h->skips_long_stalls || h->has_targets;
+}
+
 /* How long a stall may be if no timeout suggests its length. A low -max-stall must not hide what is only listed. */
 static int64_t reach_ns(const struct hunt_context *h)
 {
-	return h->skips_long_stalls ? h->max_stall_ns : MAX(h->max_stall_ns, (int64_t)REACH_AT_LEAST_NS);
+	return skips_long(h) ? h->max_stall_ns : MAX(h->max_stall_ns, (int64_t)REACH_AT_LEAST_NS);
 }
 
 static int64_t short_ns(const struct hunt_context *h)
@@ -61,26 +69,33 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 		stall_places_add_timeouts(&ss->places, &seen->run, 0, DURATION_MAX);
 		return ss;
 	}
-	if (!hunt_may_stall(h))
+	if (!h->max_stall_ns)
 		return ss;
 	if (h->likely && h->likely->begins_short)
 		stall_places_add_timeouts(&ss->places, &seen->run, 0, short_ns(h));
 	ss->short_left = ss->nshort = ss->places.ntimeouts;
 	stall_places_add_timeouts(&ss->places, &seen->run, ss->short_left ? short_ns(h) : 0, h->max_stall_ns);
 	ss->nwithin = ss->places.ntimeouts;
-	if (!h->skips_long_stalls)
+	if (!skips_long(h))
 		stall_places_add_timeouts(&ss->places, &seen->run, h->max_stall_ns, LONGEST_FACTOR * reach_ns(h));
 	return ss;
 }
 
 /* ---- choosing ---- */
 
-static void offer(void *self, enum work work[PARTS])
+static double work(void *self, const struct recipe *t)
 {
 	const struct stall_search *ss = self;
 
-	if (ss->places.ntimeouts)
-		work[PART_STALLS] = ss->chosen < (uint64_t)TRIES * ss->places.ntimeouts ? WORK_NEW : WORK_STALE;
+	if (t->lead)
+		return (ss->places.ntimeouts || t->recovery_ns) && recipe_room_for_stall(t, ss->h->max_stall_ns)
+			       ? WORK_NEW
+			       : 0;
+	if (!ss->places.ntimeouts)
+		return 0;
+	if (ss->h->focus)
+		return ss->h->has_targets ? WORK_STALE : WORK_PROMISING;
+	return ss->chosen < (uint64_t)TRIES * ss->places.ntimeouts && !ss->h->has_history ? WORK_NEW : WORK_STALE;
 }
 
 /*
@@ -91,6 +106,7 @@ static int64_t choose_length(struct stall_search *ss, const struct stall_timeout
 {
 	const int64_t past_ns = stall_round_up(timeout->ns + timeout->ns / 10);
 	const int64_t long_ns = ss->chosen <= ss->places.ntimeouts ? ss->h->max_stall_ns : reach_ns(ss->h);
+	const int64_t most_ns = ss->h->has_targets ? ss->h->max_stall_ns : INT64_MAX;
 
 	/* A long stall can still show a crash. */
 	if (ss->short_left || (ss->h->likely && ss->h->likely->knows_margin && percent_chance(&ss->rng, SHORT_PERCENT)))
@@ -98,13 +114,16 @@ static int64_t choose_length(struct stall_search *ss, const struct stall_timeout
 	if (ss->h->focus) /* a longer one would count as a failure there */
 		return first_try || percent_chance(&ss->rng, 50) ? ss->h->max_stall_ns
 								 : MIN(past_ns, ss->h->max_stall_ns);
-	return first_try || percent_chance(&ss->rng, 50) ? MAX(past_ns, long_ns) : past_ns;
+	if (first_try || percent_chance(&ss->rng, 50))
+		return MIN(MAX(past_ns, long_ns), most_ns);
+	return MIN(past_ns, most_ns);
 }
 
 /* `turn` counts the earlier stalls for the timeout. */
 static enum stall_kind choose_kind(const struct stall_search *ss, uint64_t turn)
 {
-	if (turn % TURNS == DISK_TURN && (ss->places.syncs.n || ss->places.writes.n))
+	if (turn % TURNS == DISK_TURN && (ss->places.syncs.n || ss->places.writes.n) &&
+	    (!ss->h->has_targets || hunt_allows_delay(ss->h, "disk-slow")))
 		return STALL_DISK;
 	return turn % TURNS == PROCESS_TURN ? STALL_PROCESS : STALL_THREAD;
 }
@@ -113,15 +132,29 @@ static void stall_disk(struct stall_search *ss, const struct stall_timeout *time
 {
 	const int64_t at_ns = stall_place_on_disk(&ss->places, &ss->rng);
 
+	t->from_ns = at_ns;
 	stall_add_fault(&t->plan, at_ns, choose_length(ss, timeout, true));
+}
+
+/* The awaited thread may do its work just before the wait begins. So these turns go back from there, a few syscalls at
+ * a time. */
+static struct stall_slice slice_before(struct stall_search *ss, const struct stall_timeout *timeout, uint64_t turn)
+{
+	struct stall_slice slice = stall_place_near(&ss->places, &ss->rng, timeout, true);
+
+	slice.from_ns = MAX(slice.from_ns - (int64_t)(turn % BACK_MAX) * ss->places.syscall_ns, ss->places.startup_ns);
+	return slice;
 }
 
 static void stall_threads(struct stall_search *ss, const struct stall_timeout *timeout, uint64_t turn, struct recipe *t)
 {
 	const bool has_more_reach = reach_ns(ss->h) > ss->h->max_stall_ns;
 	const bool first_try = !turn || turn == PROCESS_TURN || (turn == REACH_TURN && has_more_reach);
-	const struct stall_slice slice = stall_place_near(&ss->places, &ss->rng, timeout, first_try);
+	const struct stall_slice slice = !first_try && turn % TURNS == REACH_TURN
+						 ? slice_before(ss, timeout, turn)
+						 : stall_place_near(&ss->places, &ss->rng, timeout, first_try);
 
+	t->from_ns = slice.from_ns;
 	json_object_set_new(t->options, "stall",
 			    stall_switch(slice, choose_kind(ss, turn), choose_length(ss, timeout, first_try)));
 }
@@ -134,12 +167,12 @@ static const struct stall_timeout *next_timeout(const struct stall_search *ss)
 	return &ss->places.timeouts[i < ss->nwithin ? (i + ss->nshort) % ss->nwithin : i];
 }
 
-static void choose(void *self, struct recipe *t)
+static void lead(struct stall_search *ss, struct recipe *t)
 {
-	struct stall_search *ss = self;
 	const struct stall_timeout *timeout = next_timeout(ss);
 	const uint64_t turn = ss->chosen / ss->places.ntimeouts;
 
+	recipe_repeat(t, ss->h->profile.seed, 0);
 	if (ss->short_left) {
 		stall_threads(ss, &ss->places.timeouts[ss->short_left - 1], 0, t);
 		ss->short_left--;
@@ -150,6 +183,27 @@ static void choose(void *self, struct recipe *t)
 		stall_disk(ss, timeout, t);
 	else
 		stall_threads(ss, timeout, turn, t);
+}
+
+/* A restarted node has most of the time slices until it has loaded and recovered. */
+static void join(struct stall_search *ss, struct recipe *t)
+{
+	const int64_t startup_calls =
+		(int64_t)MIN(ss->h->profile.seen.run.startup.calls, (uint64_t)SWITCH_PASS_MAX / 2);
+	struct stall_slice slice = {t->recovery_ns, rng_range(&ss->rng, 1, 2 * startup_calls + 1)};
+
+	if (ss->places.ntimeouts && (!t->recovery_ns || percent_chance(&ss->rng, 30)))
+		slice = stall_place_near(&ss->places, &ss->rng,
+					 &ss->places.timeouts[rng_below(&ss->rng, ss->places.ntimeouts)], false);
+	slice.from_ns = MAX(slice.from_ns, t->from_ns);
+	json_object_set_new(t->options, "stall",
+			    stall_switch(slice, STALL_THREAD, recipe_room_for_stall(t, ss->h->max_stall_ns)));
+}
+
+static bool add(void *self, struct recipe *t)
+{
+	(t->lead == &stall_generator ? lead : join)(self, t);
+	return true;
 }
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
@@ -169,7 +223,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	struct stall_search *ss = self;
 	const struct stall stall = stall_of(t->stall_switches, &t->plan);
 
-	if (stall.kind != STALL_REPLY && recipe_has_stalled(t, res)) {
+	if (!stall_names_event(stall) && recipe_has_stalled(t, res)) {
 		ss->held[stall.kind].runs++;
 		ss->held[stall.kind].longest_ns = MAX(ss->held[stall.kind].longest_ns, stall.ns);
 	}
@@ -194,13 +248,12 @@ static void describe(void *self, struct hunt_scope *scope)
 	}
 }
 
-const struct strategy stall_strategy = {
+const struct hunt_generator stall_generator = {
 	.name = "stalls",
 	.dimension = DIMENSION_STALLS,
-	.is_exact = true,
 	.create = create,
-	.work = offer,
-	.choose = choose,
+	.work = work,
+	.add = add,
 	.configure = configure,
 	.learn = learn,
 	.describe = describe,

@@ -18,6 +18,10 @@
 enum {
 	SANDBOX_COST = 400, /* of a run from the beginning, before its first syscall */
 	BRANCH_COST = 100,
+	BRANCHES_PER_STARTUP = 32, /* a branch also pays for copying processes and files, which grow with start-up */
+	PRICE_FACTOR = 4,          /* new start-ups get a fifth of the cost */
+	FREE_COST = 12000,         /* of the first start-ups, if they are cheap and their end is a guess */
+	CHEAP_COST = 4 * SNAPSHOT_GAIN,
 	LADDER_PARTS = 12, /* at most; snapshots divide the first run into so many */
 };
 
@@ -37,24 +41,24 @@ struct start {
 	unsigned job;
 	struct shape shape;
 	json_t *shared; /* {"seed", "end_ns"}, as in trial.options; NULL: none yet */
-	struct startup_account account;
 };
 
 struct starts {
-	const struct hunt_context *h;
-	struct budget *budget;
+	struct hunt_context *h;
 	const struct run_options *options;
 	bool pays, had_thread_profile;
 	struct startup_end first; /* of the run without faults */
-	struct startup_costs costs;
-	uint64_t exposed_runs; /* that could have faults in start-up, with hunt_context.spares_startup */
-	/* A test runner loads several tests, whose hunts can share its start-ups; see starts_renew(). */
+	int64_t startup_cost, rest_cost;
+	int64_t credit, price;   /* the account, and what a new start-up takes from it */
+	uint64_t paid, loadings; /* start-ups so far; the latter are those of only_loads */
+	uint64_t exposed_runs;   /* that could have faults in start-up, with hunt_context.spares_startup */
+	/* A test runner loads several tests, whose hunts can share its start-ups; see starts_choose(). */
 	bool may_share_loading, shares_loading;
 	unsigned job;
 	struct start of_first_run; /* every job begins with it */
 	struct start *start;
 	size_t n;
-	json_t *by_seed;                      /* the starts of trials whose seed a strategy may choose again */
+	json_t *by_seed;                      /* the starts of trials whose seed a generator may choose again */
 	uint64_t runs, shared_runs, own_runs; /* own: with a start-up that no earlier run had */
 };
 
@@ -63,7 +67,6 @@ struct starts *starts_new(struct hunt_context *h, bool shares_loading)
 	struct starts *st = xnew(struct starts);
 
 	st->h = h;
-	st->budget = &h->budget;
 	st->options = h->options;
 	st->may_share_loading = shares_loading;
 	st->by_seed = json_object();
@@ -142,7 +145,7 @@ static int64_t earliest_end_ns(const struct starts *st)
 	return MAX(st->first.time_ns / 10 * 9, (int64_t)1);
 }
 
-/* The strategies choose times in the run without faults, whose start-up ended at another time. */
+/* The generators choose times in the run without faults, whose start-up ended at another time. */
 static void move_faults(const struct starts *st, struct recipe *t, int64_t by_ns)
 {
 	for (size_t i = st->options->faults.plan.n; i < t->plan.n; i++)
@@ -194,7 +197,7 @@ static bool has_fault_in_startup(const struct starts *st, const struct recipe *t
 /* The first thread profile also counts the arrivals in the whole run. */
 static bool tests_startup(const struct starts *st, const struct recipe *t, const struct run_config *cfg)
 {
-	return has_fault_in_startup(st, t) || (cfg->thread_profile && !st->had_thread_profile);
+	return has_fault_in_startup(st, t) || (cfg->thread_profile && !st->had_thread_profile && !st->shares_loading);
 }
 
 /* The run keeps its seed, and later runs share its start-up. */
@@ -209,128 +212,54 @@ static void found(const struct starts *st, struct recipe *t, size_t index, struc
 	snapshot_after_startup(st, t, earliest_end_ns(st));
 }
 
+/*
+ * The hunts of a file's tests have one seed, and so the same series of start-ups. These get no switches, so one
+ * snapshot of each serves all tests. Only every fourth start-up is the test's own.
+ */
+void starts_choose(struct starts *st, struct recipe *t)
+{
+	t->seed = 1 + rng_below(&st->h->rng, SEED_LIMIT);
+	t->start.is_own = !st->pays || st->credit >= st->price;
+	t->start.number = st->pays ? st->paid + 1 : 0;
+	t->start.only_loads = t->start.is_own && st->shares_loading && t->start.number % 4;
+	if (t->start.only_loads)
+		t->seed = 1 + mix_word(st->h->profile.seed, ++st->loadings) % SEED_LIMIT;
+}
+
+/* A run may also need a start-up that the hunt cannot afford. Such debts do not add up. */
+static void pay(struct starts *st, const struct recipe *t)
+{
+	st->credit = MAX(st->credit, (int64_t)0) - st->price;
+	st->paid += t->start.is_own;
+	st->exposed_runs += hunt_exposes_startup(st->h, t);
+}
+
+/*
+ * Each shape needs a start-up before its runs can share one. A start-up that the hunt spares is never replaced, because
+ * a fault counts syscalls from the beginning of the run, and only the first run's counts are known. Others are, but
+ * every third run from the beginning has its switches in start-up too.
+ */
 static void place_new_trial(struct starts *st, struct recipe *t, struct run_config *cfg)
 {
-	const size_t index = start_of(st, cfg);
-	struct start *s = &st->start[index];
-	const bool preempts = s->shape.preempt != PREEMPT_OFF;
-	const bool in_startup = tests_startup(st, t, cfg), has_costs = json_object_get(t->options, "costs");
-
-	if (has_costs && (!s->shared || budget_take_other_costs(st->budget)))
-		return;
-	if ((!budget_earn_renewal(st->budget, &s->account, preempts) || has_costs) && s->shared && !in_startup) {
-		move_faults(st, t, json_integer_value(json_object_get(s->shared, "end_ns")) - st->first.time_ns);
-		share(st, t, s->shared, cfg);
-		return;
-	}
-	budget_charge_renewal(st->budget, &s->account, preempts);
-	/* Every third run from the beginning has its switches in start-up too. */
-	if (!in_startup && (!s->shared || ++s->account.renewals % 3))
-		found(st, t, index, cfg);
-}
-
-/* ---- the same in a hunt with fault targets ---- */
-
-/* Takes from the trial what would force a start-up of its own, as far as that leaves its other faults unchanged. */
-static size_t conform(struct starts *st, struct recipe *t, struct run_config *cfg)
-{
 	size_t index = start_of(st, cfg);
+	json_t *shared;
 
-	for (size_t i = t->plan.n; i-- > st->options->faults.plan.n;)
-		if ((t->plan.v[i].spec.kind->flags & KIND_AT_START) && t->plan.n > st->options->faults.plan.n + 1)
-			plan_remove(&t->plan, i);
-	if (!st->start[index].shared) {
+	if (!t->start.is_own && !st->start[index].shared && st->startup_cost > CHEAP_COST &&
+	    (st->h->has_targets || st->shares_loading)) {
 		t->cpus = cfg->cpus = st->options->cfg.cpus;
-		t->disk = cfg->disk = st->h->usual_disk;
 		index = start_of(st, cfg);
 	}
-	recipe_configure(t, cfg);
-	return index;
-}
-
-static void place_among_faults(struct starts *st, struct recipe *t, struct run_config *cfg)
-{
-	const bool is_special = tests_startup(st, t, cfg) || json_object_get(t->options, "costs");
-	const bool affords = budget_affords_startup(st->budget, is_special);
-	const size_t index = affords ? start_of(st, cfg) : conform(st, t, cfg);
-	json_t *shared = st->start[index].shared;
-
-	if (!affords && shared && !tests_startup(st, t, cfg)) {
+	shared = st->start[index].shared;
+	if (!t->start.is_own && shared && !tests_startup(st, t, cfg)) {
 		move_faults(st, t, json_integer_value(json_object_get(shared, "end_ns")) - st->first.time_ns);
 		share(st, t, shared, cfg);
 		return;
 	}
-	budget_charge_startup(st->budget);
-	if (!tests_startup(st, t, cfg) && !json_object_get(t->options, "costs"))
-		found(st, t, index, cfg);
-}
-
-/* ---- the same if faults could strike during start-up ---- */
-
-void starts_prepare(const struct starts *st, struct recipe *t)
-{
-	t->start.is_spared = st->h->spares_startup && !budget_affords_exposure(st->budget, t->number);
-}
-
-static void charge_exposed(struct starts *st, const struct recipe *t)
-{
-	st->exposed_runs++;
-	budget_charge_exposure(st->budget, t->number);
-}
-
-/*
- * A fault counts its syscalls and lines from the beginning of the run, and only the first run's counts are known. So
- * that start-up is never replaced, and the runs that are not spared supply the other seeds.
- */
-static void place_spared(struct starts *st, struct recipe *t, struct run_config *cfg)
-{
-	size_t index;
-
-	t->cpus = cfg->cpus = st->options->cfg.cpus;
-	t->disk = cfg->disk = st->h->usual_disk;
-	index = start_of(st, cfg);
-	if (!tests_startup(st, t, cfg) && !share(st, t, st->start[index].shared, cfg) &&
-	    !json_object_get(t->options, "costs"))
-		found(st, t, index, cfg);
-}
-
-/* ---- trials of a test that shares the loading of its runner ---- */
-
-/*
- * The hunts of a file's tests have one seed, and so the same series of start-ups. These get no switches, so one
- * snapshot of each serves all tests.
- */
-void starts_renew(const struct starts *st, struct recipe *t)
-{
-	t->seed = 1 + mix_word(st->h->profile.seed, st->h->budget.loadings) % SEED_LIMIT;
-	t->start.renews = true;
-}
-
-bool starts_share_loading(const struct starts *st)
-{
-	return st->shares_loading;
-}
-
-/* Any other start-up would serve only this test, so the trial must have earned it. */
-static void place_after_loading(struct starts *st, struct recipe *t, struct run_config *cfg)
-{
-	size_t index = start_of(st, cfg);
-
-	if (has_fault_in_startup(st, t) ||
-	    (json_object_get(t->options, "costs") && budget_take_other_costs(st->budget)))
+	pay(st, t);
+	if (tests_startup(st, t, cfg) || json_object_get(t->options, "costs") || hunt_exposes_startup(st->h, t))
 		return;
-	if (!budget_earn_shape(st->budget) && !st->start[index].shared) {
-		t->cpus = cfg->cpus = st->options->cfg.cpus;
-		index = start_of(st, cfg);
-	}
-	if (st->start[index].shared) {
-		move_faults(st, t,
-			    json_integer_value(json_object_get(st->start[index].shared, "end_ns")) - st->first.time_ns);
-		share(st, t, st->start[index].shared, cfg);
-	} else if (!json_object_get(t->options, "costs")) {
-		budget_charge_shape(st->budget);
+	if (!shared || (st->paid % 3 && !st->shares_loading))
 		found(st, t, index, cfg);
-	}
 }
 
 /* ---- a trial that repeats the beginning of another ---- */
@@ -342,7 +271,7 @@ static bool is_worth_a_snapshot(const struct starts *st, int64_t length_ns)
 
 static void snapshot_later_states(const struct starts *st, struct recipe *t)
 {
-	const int64_t parts = MIN(st->costs.rest / SNAPSHOT_GAIN, (int64_t)LADDER_PARTS);
+	const int64_t parts = MIN(st->rest_cost / SNAPSHOT_GAIN, (int64_t)LADDER_PARTS);
 
 	if (t->shared_ns) {
 		if (is_worth_a_snapshot(st, t->shared_ns - st->first.time_ns))
@@ -363,11 +292,11 @@ static void place_repeating_trial(struct starts *st, struct recipe *t, const cha
 	json_t *shared = json_object_get(t->options, "start");
 
 	if (!share(st, t, shared ? shared : json_object_get(st->by_seed, seed), cfg) &&
-	    (st->pays || st->costs.startup >= SNAPSHOT_GAIN)) {
+	    (st->pays || st->startup_cost >= SNAPSHOT_GAIN)) {
 		snapshot_after_startup(st, t, t->seed == st->h->profile.seed ? st->first.time_ns : earliest_end_ns(st));
-		if (t->seed == st->h->profile.seed && !tests_startup(st, t, cfg) && !hunt_exposes_startup(st->h, t))
+		if (t->seed == st->h->profile.seed && !tests_startup(st, t, cfg))
 			t->start.shared_calls = st->first.calls;
-		if (t->start.shared_calls && t->start.is_spared)
+		if (t->start.shared_calls && st->h->spares_startup)
 			spare_startup(st, t, st->first.time_ns, cfg);
 	}
 	snapshot_later_states(st, t);
@@ -378,20 +307,6 @@ static bool profiles_startup(const struct run_config *cfg)
 {
 	return (cfg->thread_profile && !json_integer_value(json_object_get(cfg->thread_profile, "from_ns"))) ||
 	       (cfg->store_profile && !cfg->store_profile->born_ns);
-}
-
-static void place_own_seed(struct starts *st, struct recipe *t, struct run_config *cfg)
-{
-	if (st->shares_loading)
-		place_after_loading(st, t, cfg);
-	else if (t->start.is_spared)
-		place_spared(st, t, cfg);
-	else if (budget_take_free_startup(st->budget))
-		return;
-	else if (st->h->has_targets)
-		place_among_faults(st, t, cfg);
-	else
-		place_new_trial(st, t, cfg);
 }
 
 /* Nothing is known about the program yet, so the run takes a snapshot wherever start-up may end. */
@@ -414,7 +329,7 @@ static void snapshot_first_run(const struct starts *st, struct snapshot_points *
 	}
 }
 
-void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct run_config *cfg)
+void starts_configure(struct starts *st, struct recipe *t, struct run_config *cfg)
 {
 	char seed[24];
 
@@ -423,23 +338,23 @@ void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct
 		return;
 	}
 	snprintf(seed, sizeof seed, "%" PRIu64, t->seed);
-	if (hunt_exposes_startup(st->h, t))
-		charge_exposed(st, t);
-	if (!st->h->has_profile || t->start.renews)
+	if (t->start.only_loads)
+		pay(st, t);
+	if (!st->h->has_profile || t->start.only_loads)
 		t->start.founds = start_of(st, cfg) + 1;
-	else if (!own_seed)
+	else if (t->repeats)
 		place_repeating_trial(st, t, seed, cfg);
-	else if (st->pays && !t->start.is_own && !hunt_exposes_startup(st->h, t))
-		place_own_seed(st, t, cfg);
-	t->start.points.after_loading |= t->start.renews;
+	else if (st->pays)
+		place_new_trial(st, t, cfg);
+	t->start.points.after_loading |= t->start.only_loads;
 	t->start.points.for_disk_faults = st->h->has_disk_faults;
 	if (!st->h->has_profile)
 		snapshot_first_run(st, &t->start.points, cfg);
-	if (!st->h->has_profile || (!profiles_startup(cfg) && (!own_seed || t->start.founds || cfg->seed != t->seed)))
+	if (!st->h->has_profile || (!profiles_startup(cfg) && (t->repeats || t->start.founds || cfg->seed != t->seed)))
 		cfg->snapshot_points = &t->start.points;
 	if (cfg->seed != t->seed && (cfg->thread_profile || cfg->store_profile))
 		json_object_set(st->by_seed, seed, json_object_get(t->options, "start"));
-	st->own_runs += cfg->seed == t->seed && (own_seed || !st->h->has_profile || t->start.renews);
+	st->own_runs += cfg->seed == t->seed && !t->repeats;
 	st->runs++;
 	st->had_thread_profile |= cfg->thread_profile != NULL;
 	cfg->observe |= st->pays; /* for the end of start-up; and all runs of a family must agree */
@@ -453,20 +368,19 @@ void starts_take_profile(struct starts *st)
 	const bool is_known = end.said || end.served;
 
 	st->start[st->n - 1].shape.disk = st->h->usual_disk; /* the run had no fault that could tell */
-	st->costs.startup = SANDBOX_COST + (int64_t)end.calls;
-	st->costs.rest = BRANCH_COST + (int64_t)(st->h->calls - MIN(end.calls, st->h->calls));
+	st->startup_cost = SANDBOX_COST + (int64_t)end.calls;
+	st->rest_cost = BRANCH_COST + (int64_t)(st->h->calls - MIN(end.calls, st->h->calls));
 	/* Syscalls do not show what a start-up computes, so one with a known end counts as half of the run. */
 	if (is_known && !st->h->has_long_startup)
-		st->costs.startup = st->costs.rest;
-	st->pays = is_known || st->costs.startup * 2 >= st->costs.rest;
+		st->startup_cost = st->rest_cost + RUN_START_CALLS;
+	st->pays = is_known || st->startup_cost * 2 >= st->rest_cost;
 	st->shares_loading = st->may_share_loading && end.loaded && st->pays;
-	st->costs.has_known_end = is_known;
-	st->costs.has_work = end.has_work;
-}
-
-struct startup_costs starts_costs(const struct starts *st)
-{
-	return st->costs;
+	/* A program without threads or timers differs only by its random numbers, most of which it takes as it loads.
+	 */
+	st->price = st->startup_cost * (end.has_work ? PRICE_FACTOR : 1);
+	st->credit = !end.has_work ? 2 * st->price : st->h->aim ? 0 : st->price / 4;
+	if (!is_known && !st->h->aim) /* noise gives the branches of a test their variety */
+		st->credit = MAX(st->credit, (FREE_COST / st->startup_cost - 2) * st->price);
 }
 
 void starts_learn(struct starts *st, const struct recipe *t, const struct run_result *res)
@@ -477,10 +391,12 @@ void starts_learn(struct starts *st, const struct recipe *t, const struct run_re
 
 	observed_view(&res->observed, &run);
 	end = run.run.startup;
-	budget_earn_startups(st->budget, t->start.is_spared, res->calls - MIN(st->first.calls, res->calls));
+	if (t->lead && st->credit < 2 * st->price)
+		st->credit += RUN_START_CALLS + st->startup_cost / BRANCHES_PER_STARTUP +
+			      MIN((int64_t)(res->calls - MIN(st->first.calls, res->calls)), st->price);
 	if (!t->start.founds || !end.time_ns || end.said != st->first.said || res->cls == CLASS_SETUP)
 		return;
-	if (end.loaded != st->first.loaded || (t->start.renews && res->cls != CLASS_PASS))
+	if (end.loaded != st->first.loaded || (t->start.only_loads && res->cls != CLASS_PASS))
 		return;
 	/* The run's own faults and switches may have delayed what looks like the end. */
 	if (!end.said && !end.loaded)

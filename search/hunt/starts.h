@@ -1,30 +1,25 @@
 /*
  * Lets the runs of a hunt share their start-up (docs/design/hunt.md).
  *
- * Strategies give a trial a seed. Where that pays, its run has the seed of an earlier run instead, and the trial's seed
- * takes over by a reseed entry at the end of start-up. The choice depends only on counts of syscalls, so a hunt makes
- * the same runs with and without snapshots.
+ * Each trial gets a seed. Where that pays, its run has the seed of an earlier run instead, and the trial's seed takes
+ * over by a reseed entry at the end of start-up. One account decides that: runs earn credit, and new start-ups spend
+ * it. It depends only on counts of syscalls, so a hunt makes the same runs with and without snapshots.
  */
 #ifndef HUNT_STARTS_H
 #define HUNT_STARTS_H
 
-#include "search/hunt/strategy.h"
+#include "search/hunt/generator.h"
 
 struct starts;
 
 /* `shares_loading` is that of hunt_options. It keeps the pointer. */
 struct starts *starts_new(struct hunt_context *h, bool shares_loading);
-/* Both after starts_take_profile(). */
-struct startup_costs starts_costs(const struct starts *st);
-bool starts_share_loading(const struct starts *st);
-/* Gives a trial that loads the test runner again its seed. */
-void starts_renew(const struct starts *st, struct recipe *t);
 /* See search_use_job(). */
 void starts_use_job(struct starts *st, unsigned job);
-/* Before the strategies choose the run: sets recipe_start.is_spared. */
-void starts_prepare(const struct starts *st, struct recipe *t);
-/* After the strategies have configured the run. `own_seed`: none of them has chosen the seed of an earlier trial. */
-void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct run_config *cfg);
+/* Before the generators add to the trial: gives it a seed, and decides whether it has a start-up of its own. */
+void starts_choose(struct starts *st, struct recipe *t);
+/* After they have configured the run. */
+void starts_configure(struct starts *st, struct recipe *t, struct run_config *cfg);
 /* After hunt_take_profile(). */
 void starts_take_profile(struct starts *st);
 /* Sees every result, from that of the run without faults on. */

@@ -1,5 +1,5 @@
-/* The strategy for thread bugs: it profiles some runs, and chooses switches and CPU counts for the others. */
-#include "search/hunt/strategy.h"
+/* The generator for thread bugs: it profiles some runs, and chooses switches and CPU counts for the others. */
+#include "search/hunt/generator.h"
 
 #include "arch/arch.h"
 #include "base/mem.h"
@@ -15,9 +15,8 @@
 #include <string.h>
 
 enum {
-	PROFILE_COST = 1000, /* of reading and patching the files for a profile, in stops */
-	AMENDED_PERCENT = 10,
-	SWITCHES_WEIGHT = 100, /* against preempt_weight(), and against the other strategies */
+	PROFILE_COST = 1000,   /* of reading and patching the files for a profile, in stops */
+	SWITCHES_WEIGHT = 100, /* against preempt_weight() */
 	EARLY_RUNS = 16,       /* they are promising, */
 	FRUITFUL_RUNS = 64,    /* and so many if one has failed */
 };
@@ -58,26 +57,6 @@ static void release(void *self, struct recipe *t)
 	((struct thread_search *)self)->profiles_running -= t->thread_profile != NULL;
 }
 
-/* At the usual share, a race that one of eight runs shows would often outlast a hunt of some hundred runs. */
-static void offer(void *self, enum work work[PARTS])
-{
-	const struct thread_search *ts = self;
-	const struct system_traits *traits = &ts->h->traits;
-
-	if (!budget_may_test_threads(&ts->h->budget, ts->h->has_hooks))
-		return;
-	if (ts->h->shows_no_sharing || (traits->has_dependency && !traits->has_sending_threads))
-		work[PART_SCHEDULES] = WORK_STALE;
-	else
-		work[PART_SCHEDULES] =
-			ts->runs < (ts->has_failed ? FRUITFUL_RUNS : EARLY_RUNS) ? WORK_PROMISING : WORK_NEW;
-}
-
-static unsigned weight(void *self)
-{
-	return SWITCHES_WEIGHT;
-}
-
 /* ---- switches and preemption ---- */
 
 static struct pick pick_for(struct thread_search *ts, struct recipe *t)
@@ -92,7 +71,7 @@ static struct pick pick_for(struct thread_search *ts, struct recipe *t)
 
 static bool may_vary_cpus(const struct thread_search *ts)
 {
-	return !(ts->h->given & DIMENSION_CPUS) && !ts->h->has_targets;
+	return !(ts->h->given & DIMENSION_CPUS);
 }
 
 static void add_switches(struct thread_search *ts, struct recipe *t)
@@ -101,7 +80,7 @@ static void add_switches(struct thread_search *ts, struct recipe *t)
 
 	pick_switches(&p);
 	if (p.aimed_at && percent_chance(p.rng, 50)) {
-		t->seed = p.aimed_at->seed;
+		recipe_repeat(t, p.aimed_at->seed, 0);
 		t->cpus = p.aimed_at->cpus;
 	}
 	/* Each number of CPUs needs a start-up of its own, so there are only two more. */
@@ -131,22 +110,27 @@ static void vary_cpus(struct thread_search *ts, struct recipe *t)
 {
 	struct candidate c = {.cfg.cpus = t->cpus};
 
-	if (may_vary_cpus(ts) && percent_chance(&ts->h->rng, ts->known.goroutines ? 90 : 10))
+	if (may_vary_cpus(ts) && percent_chance(&ts->h->rng, ts->known.goroutines && !ts->h->has_targets ? 90 : 10))
 		dimensions_vary(DIMENSION_CPUS, &(struct variation){.rng = &ts->h->rng}, &c);
 	t->cpus = c.cfg.cpus;
 }
 
 /*
  * Profiles get a fixed share of the hunt's cost, and less once they show nothing new. The hunt's first run takes none:
- * a profile patches code, so that would not be the plain run.
+ * a profile patches code, so that would not be the plain run. Every second one waits for a run with a restart, because
+ * no other reaches the code of a recovery.
  */
-static bool profile_is_due(const struct thread_search *ts)
+static bool profile_is_due(const struct thread_search *ts, const struct recipe *t)
 {
+	const struct hunt_context *h = ts->h;
 	const uint64_t stops = ts->profile_cost + ts->profiles_running * ts->last_profile_cost;
 
 	if (!ts->known.profiles)
-		return !ts->profiles_running;
-	return budget_affords_thread_profile(&ts->h->budget, stops, ts->stale_profiles < 3 ? WORK_NEW : WORK_STALE);
+		return !ts->profiles_running && t->lead == &thread_generator;
+	if ((t->repeats && t->lead != &thread_generator) ||
+	    (ts->known.profiles % 2 && !t->recovery_ns && h->profile.weight[kind_named("crash")] > 0))
+		return false;
+	return stops * (h->has_targets ? 50 : ts->stale_profiles < 3 ? 4 : 25) < h->budget.run_cost;
 }
 
 static void add_profile(struct thread_search *ts, struct recipe *t)
@@ -172,39 +156,77 @@ static void add_profile(struct thread_search *ts, struct recipe *t)
 							   MAX(ts->h->virtual_ns, ts->exhausted_ns))));
 }
 
-static void choose(void *self, struct recipe *t)
+static bool has_sending_threads(const struct observed *seen)
+{
+	for (size_t i = 0; i < seen->run.nnodes; i++)
+		if (seen->node[i].has_sending_threads && !seen->node[i].is_dependency)
+			return true;
+	return false;
+}
+
+/*
+ * A profile costs as much as 15 to 30 runs with faults, and only an application's threads are worth that at once. At
+ * the usual share, a race that one of eight runs shows would often outlast a hunt of some hundred runs.
+ */
+static double work(void *self, const struct recipe *t)
+{
+	const struct thread_search *ts = self;
+	const struct hunt_context *h = ts->h;
+	const bool is_client = !h->has_history && has_sending_threads(&h->profile.seen);
+
+	/* Hooks change a run from its start, and holds would add to a stall. */
+	if (t->lead && ((t->repeats && h->has_hooks) || recipe_stall_ns(t) || t->lead == &jit_generator))
+		return 0;
+	if (t->lead)
+		return ts->known.nsites || profile_is_due(ts, t) ? WORK_NEW : 0;
+	if (!budget_affords_first_profile(&h->budget))
+		return 0;
+	if (h->shows_no_sharing)
+		return WORK_STALE;
+	if (!h->has_targets || h->focus)
+		return WORK_NEW;
+	if (!is_client && (!ts->known.profiles || h->profile.dependencies))
+		return WORK_STALE;
+	return ts->runs < (ts->has_failed ? FRUITFUL_RUNS : EARLY_RUNS) ? WORK_PROMISING : WORK_NEW;
+}
+
+/* Beside faults it holds a thread or two, often from a restart on. That patches as many instructions. */
+static void add_few_switches(struct thread_search *ts, struct recipe *t)
+{
+	struct pick p = pick_for(ts, t);
+
+	for (int64_t n = rng_range(p.rng, 1, 2); n > 0; n--) {
+		const int64_t any_ns = percent_chance(p.rng, 70)
+					       ? rng_range(p.rng, t->from_ns, MAX(ts->h->virtual_ns, t->from_ns))
+					       : 0;
+		const int64_t from_ns = t->recovery_ns && percent_chance(p.rng, 60) ? t->recovery_ns : any_ns;
+
+		pick_one_switch(&p, MAX(from_ns, t->from_ns));
+	}
+}
+
+static bool add(void *self, struct recipe *t)
 {
 	struct thread_search *ts = self;
 	double total = 0;
 
+	if (t->lead != &thread_generator) {
+		if (profile_is_due(ts, t))
+			add_profile(ts, t);
+		add_few_switches(ts, t);
+		return t->thread_profile || ts->known.nsites;
+	}
 	ts->runs++;
 	vary_cpus(ts, t);
 	weighted_offer(&ts->h->rng, &total, SWITCHES_WEIGHT);
 	if (weighted_offer(&ts->h->rng, &total, preempt_weight(ts))) {
 		json_object_set_new(t->options, "preempt", json_string(preempt_name(PREEMPT_DEFAULT)));
-		return;
+		return true;
 	}
 	add_switches(ts, t);
-	if (profile_is_due(ts))
+	if (profile_is_due(ts, t))
 		add_profile(ts, t);
-}
-
-/* A run with faults gets a switch or two. That patches as many instructions, and takes no profile. */
-static void amend(void *self, struct recipe *t)
-{
-	struct thread_search *ts = self;
-	struct pick p;
-
-	if (t->start.is_spared && ts->h->has_hooks) /* hooks need a start-up of their own */
-		return;
-	if (t->ticket.part == PART_CHAINS) /* a chain of faults would seem to need every switch, and so to be a race */
-		return;
-	if (!ts->known.nsites || json_object_get(t->options, "switches") ||
-	    !percent_chance(&ts->h->rng, AMENDED_PERCENT))
-		return;
-	p = pick_for(ts, t);
-	for (int64_t n = rng_range(p.rng, 1, 3); n > 0; n--)
-		pick_one_switch(&p, percent_chance(p.rng, 70) ? rng_range(p.rng, 0, ts->h->virtual_ns) : 0);
+	return true;
 }
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
@@ -244,7 +266,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	json_t *result = t->thread_profile ? threads_result(res) : NULL;
 	size_t news;
 
-	ts->has_failed |= t->chosen_by == &thread_strategy && verdict_status(res->cls) == STATUS_FAIL;
+	ts->has_failed |= t->lead == &thread_generator && verdict_status(res->cls) == STATUS_FAIL;
 	ts->runs_with_switches += json_array_size(json_object_get(t->options, "switches")) > 0;
 	ts->runs_with_preempt += json_object_get(t->options, "preempt") != NULL;
 	ts->runs_with_other_cpus += t->cpus != ts->h->options->cfg.cpus;
@@ -304,14 +326,12 @@ static void describe(void *self, struct hunt_scope *scope)
 			   "switches in code that no thread profile reached: the program exceeds a profile's budget");
 }
 
-const struct strategy thread_strategy = {
+const struct hunt_generator thread_generator = {
 	.name = "threads",
 	.dimension = DIMENSION_SWITCHES,
 	.create = create,
-	.work = offer,
-	.weight = weight,
-	.choose = choose,
-	.amend = amend,
+	.work = work,
+	.add = add,
 	.configure = configure,
 	.learn = learn,
 	.release = release,

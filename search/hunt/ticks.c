@@ -1,5 +1,5 @@
-/* Repeats a hunt's first run with one tick (run/ticks.h) at a time, if the program reads a clock and has no nodes. */
-#include "search/hunt/strategy.h"
+/* Repeats a hunt's first run with one tick (run/ticks.h) at a time, if the program reads a clock. */
+#include "search/hunt/generator.h"
 
 #include "base/array.h"
 #include "base/mem.h"
@@ -11,7 +11,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum { TRIES = 12, DRAWS = 8, RUNS_BEFORE_LOADING = 32 };
+enum { TRIES = 12, DRAWS = 8 };
 
 struct tick_search {
 	const struct hunt_context *h;
@@ -27,19 +27,25 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	struct tick_search *ts = xnew(struct tick_search);
 
 	ts->h = h;
-	ts->wants_list = (first->polled_ns || h->focus) && !h->has_targets && !INPUT_GIVEN(h->options, ticks);
+	ts->wants_list = (first->polled_ns || h->focus) && !INPUT_GIVEN(h->options, ticks);
 	rng_init(&ts->rng, h->profile.seed, "hunt ticks");
 	return ts;
 }
 
-static void offer(void *self, enum work work[PARTS])
+/* No tick can share a start-up. In a test, noise tests all but the start of a second without one. */
+static double work(void *self, const struct recipe *t)
 {
 	const struct tick_search *ts = self;
-	/* Each tick needs a loading of the runner, and noise tests all but the start of a second without one. */
-	const bool loads = ts->h->budget.opening_runs && ts->h->profile.seen.run.startup.loaded;
+	const struct hunt_context *h = ts->h;
 
-	if ((ts->wants_list || ts->nuntried) && !(loads && ts->h->budget.runs < RUNS_BEFORE_LOADING))
-		work[PART_TICKS] = ts->runs < TRIES && !ts->h->has_long_startup && !loads ? WORK_NEW : WORK_STALE;
+	if (!ts->wants_list && !ts->nuntried)
+		return 0;
+	if (h->focus)
+		return WORK_URGENT;
+	return ts->runs < TRIES && !h->has_long_startup && !h->has_targets &&
+			       !(h->aim && h->profile.seen.run.startup.loaded)
+		       ? WORK_NEW
+		       : WORK_STALE;
 }
 
 static size_t nearest_untried(const struct tick_search *ts, int64_t id)
@@ -68,14 +74,17 @@ static struct tick take_untried(struct tick_search *ts)
 	return tick;
 }
 
-static void choose(void *self, struct recipe *t)
+static bool add(void *self, struct recipe *t)
 {
 	struct tick_search *ts = self;
 	const struct tick tick = ts->wants_list ? (struct tick){.id = TICK_NONE} : take_untried(ts);
 	const json_int_t fraction_ns = tick.kind == TICK_WALL ? clock_fraction_for(tick) : 0;
 
+	recipe_repeat(t, ts->h->profile.seed, 0);
+	t->is_complete = ts->wants_list;
 	ts->wants_list = false;
 	json_object_set_new(t->options, "tick", json_pack("[I,I]", (json_int_t)tick.id, fraction_ns));
+	return true;
 }
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
@@ -83,7 +92,7 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 	const struct run_options *o = ((const struct tick_search *)self)->h->options;
 	json_int_t id, fraction_ns;
 
-	if (t->chosen_by && t->chosen_by != &tick_strategy) /* it extends such a run */
+	if (t->lead && t->lead != &tick_generator) /* it extends such a run */
 		json_object_del(t->options, "tick");
 	/* A trial from a corpus may be damaged. */
 	if (INPUT_GIVEN(o, ticks) || json_unpack(t->options, "{s:[I,I]}", "tick", &id, &fraction_ns) || id <= 0 ||
@@ -99,11 +108,16 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct tick_search *ts = self;
 
-	if (t->chosen_by == &tick_strategy && !ts->listed) {
+	if (t->lead == &tick_generator && !ts->listed) {
 		for (; ts->listed < ticks_count(&res->ticks); ts->listed++)
 			ARRAY_APPEND(ts->untried, ts->nuntried, ticks_at(&res->ticks, ts->listed));
 	}
 	return 0;
+}
+
+static double cost(void *self, const struct recipe *t, const struct run_result *res)
+{
+	return (double)res->calls;
 }
 
 static void describe(void *self, struct hunt_scope *scope)
@@ -121,15 +135,15 @@ static void destroy(void *self)
 	free(self);
 }
 
-const struct strategy tick_strategy = {
+const struct hunt_generator tick_generator = {
 	.name = "ticks",
 	.dimension = DIMENSION_TICKS,
-	.is_exact = true,
 	.create = create,
-	.work = offer,
-	.choose = choose,
+	.work = work,
+	.add = add,
 	.configure = configure,
 	.learn = learn,
+	.cost = cost,
 	.describe = describe,
 	.destroy = destroy,
 };

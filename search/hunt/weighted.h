@@ -6,11 +6,17 @@
 
 #include <stdbool.h>
 
+/* A probability above 1 counts as 1. */
+static inline bool random_chance(struct rng *r, double probability)
+{
+	return (double)(rng_u64(r) >> 11) * 0x1p-53 < probability;
+}
+
 /* True if this alternative replaces the one chosen so far. *total starts at 0. */
 static inline bool weighted_offer(struct rng *r, double *total, double weight)
 {
 	*total += weight;
-	return weight > 0 && (double)(rng_u64(r) >> 11) * 0x1p-53 * *total < weight;
+	return weight > 0 && random_chance(r, weight / *total);
 }
 
 static inline bool percent_chance(struct rng *r, unsigned percent)

@@ -35,8 +35,8 @@ static unsigned dimensions_to_hunt(const struct neighbourhood *around)
 	const bool may_be_race = stall_of(around->stored.cfg.switches, NULL).ns ||
 				 !(around->needs & ~(DIMENSION_POLICY | DIMENSION_WORKLOAD));
 
-	if (around->needs & DIMENSION_FAULTS) /* a hunt's stalls come without faults, so neighbours move them */
-		return around->needs & ~DIMENSION_STALLS;
+	if (around->needs & DIMENSION_FAULTS)
+		return around->needs;
 	return around->needs | (may_be_race ? DIMENSION_SWITCHES : 0);
 }
 

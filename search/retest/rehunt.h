@@ -1,5 +1,5 @@
 /*
- * The hunt inside a retest: the strategies of search/hunt/, with today's behaviours, in the dimensions that the find
+ * The hunt inside a retest: the generators of search/hunt/, with today's behaviours, in the dimensions that the find
  * needs. It learns the results in the order of its runs, and a fixed number of runs late, so it does not depend on -j.
  */
 #ifndef SEARCH_RETEST_REHUNT_H
@@ -17,7 +17,7 @@ struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs);
  */
 struct rehunt *rehunt_at_sites(struct neighbourhood *around, uint64_t runs);
 /*
- * Changes a trial of the subject to the next run, and sets t->user. SOURCE_END: no strategy has anything to try for
+ * Changes a trial of the subject to the next run, and sets t->user. SOURCE_END: no generator has anything to try for
  * this turn.
  */
 enum source_answer rehunt_next(struct rehunt *h, struct trial *t);

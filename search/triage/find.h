@@ -31,7 +31,7 @@ struct find {
 	enum harm harm;   /* the least with which a run has shown it */
 	int64_t stall_ns; /* that it needs; 0: none */
 	bool tolerated;   /* that exceeds -max-stall, or something has expired; it does not fail the command */
-	bool gave_up;     /* it is tolerated because the driver has only given up under lasts=retries */
+	bool gave_up;     /* it is tolerated because the driver has only given up (lasting.h) */
 	bool is_diffuse;  /* it has no proved cause, and its faults strike too often for a reader to follow */
 
 	uint64_t count;             /* of the runs that showed it */

@@ -168,8 +168,8 @@ static void observe_child(struct call *c, const struct node *n)
 static void observe_driver_change(struct call *c, const struct node *n, const struct file *f)
 {
 	if (c->sim->observer->driver_has_forked && samples_races(c->sim) && changes_file(c))
-		observer_sample(c->sim, f ? descriptor_class(c, n, EVENT_DRIVER_FILE, f)
-					  : file_class(c, n, EVENT_DRIVER_FILE));
+		observer_sample(c->sim,
+				f ? descriptor_class(c, n, EVENT_DRIVER_FILE, f) : file_class(c, n, EVENT_DRIVER_FILE));
 }
 
 /* ---- sockets and pipes ---- */

@@ -49,8 +49,7 @@ static void add_option(struct buf *out, const char *name, const char *value)
 	buf_addc(out, ' ');
 }
 
-void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool learns,
-		       struct buf *out)
+void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool learns, struct buf *out)
 {
 	const struct run_options *o = &hunt->run;
 	struct buf further = {0};

@@ -3,8 +3,7 @@
 #include "base/duration.h"
 #include "base/mem.h"
 #include "base/printable.h"
-#include "search/hunt/faults/waste.h"
-#include "search/hunt/strategy.h"
+#include "search/hunt/context.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>

@@ -12,9 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* No such run can share a start-up, so each boundary gets only so many if that is long. */
-enum { EXPENSIVE_ROUNDS = 2 };
-
 struct date_search {
 	const struct hunt_context *h;
 	struct rng rng;
@@ -54,34 +51,35 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return ds;
 }
 
-static void offer(void *self, enum work work[PARTS])
+static double work(void *self, const struct recipe *t)
 {
 	const struct date_search *ds = self;
 
 	if (ds->runs < ds->calendar.n)
-		work[PART_DATES] = WORK_NEW;
-	else if (ds->calendar.n && (!ds->h->has_long_startup || ds->runs < EXPENSIVE_ROUNDS * ds->calendar.n))
-		work[PART_DATES] = WORK_STALE;
+		return ds->h->has_targets ? WORK_URGENT / 4 : WORK_NEW;
+	return ds->calendar.n ? WORK_STALE : 0;
 }
 
 /* The first round has each boundary in the middle third of the workload. */
-static void choose(void *self, struct recipe *t)
+static bool add(void *self, struct recipe *t)
 {
 	struct date_search *ds = self;
 	const int64_t margin_s = ds->runs < ds->calendar.n ? (ds->last_s - ds->first_s) / 3 : 1;
 	const int64_t after_s = rng_range(&ds->rng, ds->first_s + margin_s, ds->last_s - margin_s);
 	const struct boundary *b = &ds->calendar.v[ds->runs++ % ds->calendar.n];
 
+	recipe_repeat(t, ds->h->profile.seed, 0);
 	json_object_set_new(t->options, "date",
 			    json_pack("[I,o]", (json_int_t)(b->at_s - after_s),
 				      json_sprintf("%s after about %" PRId64 " s", b->text, after_s)));
+	return true;
 }
 
 /* A trial from a corpus may be damaged, or older than the program's files. */
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
 	const struct hunt_context *h = ((const struct date_search *)self)->h;
-	const bool extends = t->chosen_by && t->chosen_by != &date_strategy;
+	const bool extends = t->lead && t->lead != &date_generator;
 	json_int_t epoch_s;
 	const char *text;
 
@@ -157,13 +155,12 @@ static void destroy(void *self)
 	free(ds);
 }
 
-const struct strategy date_strategy = {
+const struct hunt_generator date_generator = {
 	.name = "dates",
 	.dimension = DIMENSION_DATES,
-	.is_exact = true,
 	.create = create,
-	.work = offer,
-	.choose = choose,
+	.work = work,
+	.add = add,
 	.configure = configure,
 	.learn = learn,
 	.describe = describe,

@@ -3,9 +3,7 @@
 #define HUNT_DATES_DATES_H
 
 #include "engine/find/lines.h"
-#include "search/hunt/strategy.h"
-
-extern const struct strategy date_strategy;
+#include "search/hunt/generator.h"
 
 /* Whether the hunt has given the run another date. */
 bool recipe_has_date(const struct recipe *t);

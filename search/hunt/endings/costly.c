@@ -3,7 +3,6 @@
 #include "base/mem.h"
 #include "engine/pack/folder.h"
 #include "engine/trial/tally.h"
-#include "search/hunt/faults/variety.h"
 #include "search/hunt/recipe.h"
 
 #include <inttypes.h>
@@ -15,12 +14,12 @@ void costly_limit(const struct costly *c, const struct run_options *o, struct tr
 	const struct recipe *recipe = t->user;
 	uint64_t startups = 1;
 
-	if (t->control || !c->runs || o->check || variety_is_fast(&recipe->plan))
+	if (t->control || !c->runs || o->check || recipe_enlarges_load(recipe))
 		return;
 	plan_each(entry, &recipe->plan) {
 		const struct fault_kind *kind = entry->spec.kind;
 
-		if ((kind->flags & KIND_GENERATOR) || kind->effects[0] == EFFECT_LOADS_LENGTHENED)
+		if (kind->flags & KIND_GENERATOR)
 			return; /* it is meant to be long */
 		if (fault_kind_has(kind, "downtime"))
 			startups += entry->spec.when.last > entry->spec.when.first ? USUAL_FACTOR : 1;

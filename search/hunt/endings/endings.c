@@ -20,8 +20,7 @@ static bool may_aim_at_shutdown(const struct run_config *cfg)
 
 void endings_configure(struct endings *en, const struct hunt_context *h, const struct recipe *t, struct run_config *cfg)
 {
-	if (t->chosen_by && t->start.shared_calls && !en->all_whole && !wants_whole_runs(h) &&
-	    !may_aim_at_shutdown(cfg))
+	if (t->lead && t->start.shared_calls && !en->all_whole && !wants_whole_runs(h) && !may_aim_at_shutdown(cfg))
 		cfg->ends_at_verdict = en->candidates++ % WHOLE_EVERY != 0;
 }
 

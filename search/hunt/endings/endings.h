@@ -5,7 +5,7 @@
 #ifndef HUNT_ENDINGS_H
 #define HUNT_ENDINGS_H
 
-#include "search/hunt/strategy.h"
+#include "search/hunt/generator.h"
 
 /* All zeros at first. */
 struct endings {

@@ -1,8 +1,8 @@
 /*
- * Failing and full disks. Errors at random times would nearly all hit the log's writes, so most are aimed at one class
- * of syscalls, and each class is as likely as the next.
+ * Runs of one kind: a kind that -faults names, or else a failing or full disk. Errors at random times would nearly all
+ * hit the log's writes, so most are aimed at one class of syscalls, and each class is as likely as the next.
  */
-#include "search/hunt/faults/draft_parts.h"
+#include "search/hunt/faults/draft.h"
 
 #include "base/mem.h"
 #include "search/hunt/weighted.h"
@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { AIMED_PERCENT = 70, REPEATS_MAX = 3, RECOVERY_NTH_MAX = 4 };
+enum { AIMED_PERCENT = 70, RECOVERY_ERROR_PERCENT = 35, NAMED_MAX = 4, REPEATS_MAX = 3, RECOVERY_NTH_MAX = 4 };
 
 /* The run without faults has no recovery, so the classes of one are not known. */
 static const char *const recovery_calls[] = {
@@ -63,7 +63,8 @@ struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsign
 	const struct observed *seen = &d->profile->seen;
 	const int64_t last_ns = profile_checks_node(d->profile, node) ? seen->node[node].checked_ns : seen->run.last_ns;
 	const bool aims = is_free_to_aim(d, kind) && percent_chance(d->rng, AIMED_PERCENT);
-	struct trigger t = {.node = -1, .time_ns = rng_range(d->rng, seen->run.first_ns, last_ns)};
+	struct trigger t = {.node = -1,
+			    .time_ns = rng_range(d->rng, seen->run.first_ns, MAX(last_ns, seen->run.first_ns))};
 	const struct event_class *chosen = NULL;
 	double total = 0;
 
@@ -89,7 +90,8 @@ struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsign
 	return t;
 }
 
-void draft_add_recovery_error(struct draft *d, unsigned kind, const struct chosen_fault *restart, const char *id)
+/* Adds such a fault to the recovery after the restart `id`. */
+static void add_recovery_error(struct draft *d, unsigned kind, const struct chosen_fault *restart, const char *id)
 {
 	const struct trigger at_file = draft_aim_disk_error(d, kind, restart->node);
 	struct chosen_fault f = {.kind = kind, .node = restart->node};
@@ -101,7 +103,7 @@ void draft_add_recovery_error(struct draft *d, unsigned kind, const struct chose
 	draft_add_fault(d, &f);
 	if (!fails_any_call(d, kind, f.node) || !is_free_to_aim(d, kind))
 		return;
-	spec = &d->trial->plan.v[d->trial->plan.n - 1].spec;
+	spec = draft_last_entry(d);
 	fault_spec_put_text(spec, "call", recovery_calls[rng_below(d->rng, ARRAY_LEN(recovery_calls))]);
 	if (*at_file.text && percent_chance(d->rng, 60)) {
 		const uint64_t nth = (uint64_t)draw_magnitude(d->rng, 1, RECOVERY_NTH_MAX);
@@ -113,3 +115,117 @@ void draft_add_recovery_error(struct draft *d, unsigned kind, const struct chose
 		fault_entry_obey(spec, d->options, d->rng);
 	}
 }
+
+/* Most damage to files shows only when their node reads them again. */
+static void add_later_restart(struct draft *d, const struct chosen_fault *damage)
+{
+	const int kind = draft_choose_kind(d, kinds_that(restarts_node));
+	const int64_t left_ns = MAX(d->profile->seen.run.last_ns - damage->when.time_ns, (int64_t)0);
+	struct chosen_fault f = {.kind = (unsigned)kind, .node = damage->node, .duration_ns = draft_brief_ns(d)};
+	const char *id;
+
+	f.when = (struct trigger){.node = -1, .time_ns = damage->when.time_ns + rng_range(d->rng, 0, left_ns / 2)};
+	if (kind < 0 || !(d->profile->targets[kind] >> f.node & 1))
+		return;
+	id = draft_add_fault(d, &f);
+	if (fault_kind_fails_disk(&fault_kinds[damage->kind]) && profile_checks_node(d->profile, f.node) &&
+	    percent_chance(d->rng, RECOVERY_ERROR_PERCENT))
+		add_recovery_error(d, damage->kind, &f, id);
+}
+
+/* ---- the generator ---- */
+
+/* A hunt's only kind is in every run anyway, and the messages of a dependency have a generator of their own. */
+static kind_set named_kinds(const struct hunt_context *h, bool *are_errors)
+{
+	const unsigned served = KIND_FOR_RUN | KIND_AT_START | (h->profile.dependencies ? KIND_MESSAGE : 0);
+	const kind_set usable = h->focus ? 0 : profile_usable(hunt_workload(h));
+	kind_set named = 0, errors = 0;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
+		if (h->options->faults.kind[kind].on && !(fault_kinds[kind].flags & served))
+			named |= kind_bit(kind) & usable;
+		if (fault_kinds[kind].store_weight > 0)
+			errors |= kind_bit(kind) & usable;
+	}
+	*are_errors = !named;
+	return kind_set_count(usable) < 2 ? 0 : named ?: errors;
+}
+
+static uint64_t runs_key(unsigned kind)
+{
+	return mix_word(mix_text(0, "runs with"), kind);
+}
+
+/* The kind that the fewest runs have had, and of those the mildest. -1 if the set is empty. */
+static int rarest(const struct hunt_context *h, kind_set kinds)
+{
+	uint64_t least = UINT64_MAX;
+	int chosen = -1;
+
+	for (; kinds; kinds &= kinds - 1) {
+		const unsigned kind = kind_set_nth(kinds, 0);
+		const uint64_t rank = map_count(&h->tries, runs_key(kind)) << 8 | harm_of_kind(&fault_kinds[kind]);
+
+		if (rank < least) {
+			least = rank;
+			chosen = (int)kind;
+		}
+	}
+	return chosen;
+}
+
+/* The user waits for a kind that no hunt has by default. Most bugs of clusters and applications need no disk error. */
+static double work(void *self, const struct recipe *t)
+{
+	const struct hunt_context *h = self;
+	bool are_errors;
+	const int kind = rarest(h, named_kinds(h, &are_errors));
+	const uint64_t runs = kind < 0 ? 0 : map_count(&h->tries, runs_key((unsigned)kind));
+
+	if (kind < 0)
+		return 0;
+	if (2 * runs >= h->budget.runs)
+		return WORK_STALE;
+	if (are_errors)
+		return h->profile.replicas || h->profile.dependencies ? WORK_NEW : WORK_PROMISING;
+	return !runs && fault_kinds[kind].weight == 0 ? WORK_URGENT : WORK_PROMISING;
+}
+
+static void draft_named(struct draft *d)
+{
+	const unsigned kind = (unsigned)rarest(d->h, named_kinds(d->h, &(bool){0}));
+	const int64_t n = restarts_node(kind) && d->few_restarts ? 1 : rng_range(d->rng, 1, NAMED_MAX);
+
+	map_increment(d->tries, runs_key(kind)); /* also if it has no effect, or the other kinds would get no run */
+	d->each_ns = d->profile->longest_ns / n;
+	for (int64_t i = 0; i < n && d->profile->weight[kind] > 0; i++) {
+		const struct chosen_fault f = draft_choose_fault(d, kind, NULL);
+
+		draft_add_fault(d, &f);
+		if (fault_kinds[kind].group == FAULT_DISKS && !is_outage(kind) && percent_chance(d->rng, 75))
+			add_later_restart(d, &f);
+	}
+}
+
+static bool add(void *self, struct recipe *t)
+{
+	if (t->lead == &named_generator)
+		recipe_repeat(t, ((const struct hunt_context *)self)->profile.seed, 0);
+	return draft_with(self, t, draft_named);
+}
+
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
+{
+	kind_set kinds = 0;
+
+	plan_each(entry, t->applied)
+		if (t->lead != &named_generator && plan_fired_at(entry) >= 0)
+			kinds |= kind_bit((unsigned)(entry->spec.kind - fault_kinds));
+	for (; kinds; kinds &= kinds - 1)
+		map_increment(&((struct hunt_context *)self)->tries, runs_key(kind_set_nth(kinds, 0)));
+	return 0;
+}
+
+const struct hunt_generator named_generator = {"named",    DIMENSION_FAULTS, .work = work,
+					       .add = add, .learn = learn,   .cost = draft_cost};

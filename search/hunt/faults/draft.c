@@ -1,29 +1,19 @@
 #include "search/hunt/faults/draft.h"
 
 #include "base/mem.h"
-#include "search/hunt/faults/draft_parts.h"
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 
-#include <string.h>
+#include <stdio.h>
+#include <stdlib.h>
 
-enum { OUTAGE_CANDIDATES = 6, EPISODES_MIN = 2, EPISODES_MAX = 14, NAMED_MAX = 4 };
-enum { SLOW_DISK_PERCENT = 25, LONG_LIFE_PERCENT = 15, RECOVERY_ERROR_PERCENT = 35 };
+enum { FEW_RESTARTS = 12, AT_CLIENTS_PERCENT = 20 };
+
+static const double empty_penalty = 2; /* further charges for a run that says nothing */
 
 static bool is_stall(unsigned kind)
 {
 	return fault_kinds[kind].flags & KIND_STALL;
-}
-
-static bool is_outage(unsigned kind)
-{
-	return (fault_kinds[kind].flags & KIND_DOWN) || is_stall(kind);
-}
-
-/* Kinds that last for the whole run, or concern its start, have no trigger to choose. */
-static bool is_background(unsigned kind)
-{
-	return (fault_kinds[kind].flags & KIND_FOR_RUN) || (fault_kinds[kind].flags & KIND_AT_START);
 }
 
 static bool may_restart_node(unsigned kind)
@@ -31,19 +21,47 @@ static bool may_restart_node(unsigned kind)
 	return restarts_node(kind) || fault_kind_fails_disk(&fault_kinds[kind]);
 }
 
-static double weight_of(const struct draft *d, unsigned kind)
+bool draft_with(struct hunt_context *h, struct recipe *t, void (*fill)(struct draft *d))
+{
+	const struct profile *whole = hunt_exposes_startup(h, t) ? &h->profile : hunt_workload(h);
+	const uint64_t restarts = budget_restarts(&h->budget, h->has_long_startup ? h->calls - h->usual_calls : 0);
+	struct profile later = profile_from(whole, t->from_ns, h->options);
+	const size_t before = t->plan.n;
+	struct draft d = {.h = h,
+			  .profile = &later,
+			  .options = &h->options->faults,
+			  .tries = &h->tries,
+			  .rng = &h->rng,
+			  .trial = t,
+			  .leads = !t->generators,
+			  .few_restarts = restarts < FEW_RESTARTS,
+			  .restarts_left = (int)MIN(restarts, (uint64_t)DRAFT_FAULTS_MAX),
+			  .each_ns = whole->longest_ns};
+
+	for (size_t i = h->options->faults.plan.n; i < t->plan.n; i++)
+		d.restarts_left -= d.few_restarts && may_restart_node((unsigned)(t->plan.v[i].spec.kind - fault_kinds));
+	fill(&d);
+	free(later.seen.cls);
+	/* A storm of retries can be most of a run, but a quarter of the runs keep it for the bugs that need one. */
+	if (d.leads && h->has_targets && !t->shared_ns && (h->is_expensive || h->waste.costly_runs) &&
+	    percent_chance(d.rng, 75))
+		json_object_set_new(t->options, "throttle_from_ns", json_integer(t->first_fault_ns));
+	return t->plan.n > before || (d.leads && t->shared_ns);
+}
+
+double draft_cost(void *context, const struct recipe *t, const struct run_result *res)
+{
+	struct hunt_context *h = context;
+	const double empty = recipe_enlarges_load(t) ? 0 : waste_add(&h->waste, res, t->applied);
+
+	return (double)recipe_own_calls(t, res) * (1 + empty * empty_penalty);
+}
+
+double draft_weight(const struct draft *d, unsigned kind)
 {
 	if (kind_set_has(d->barred, kind) || (d->restarts_left <= 0 && may_restart_node(kind)))
 		return 0;
-	return d->profile->weight[kind] * waste_factor(d->waste, kind);
-}
-
-bool draft_can_avoid_restarts(const struct profile *p)
-{
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if (p->weight[kind] > 0 && !may_restart_node(kind) && !is_background(kind))
-			return true;
-	return false;
+	return d->profile->weight[kind] * waste_factor(&d->h->waste, kind);
 }
 
 int draft_choose_kind(const struct draft *d, kind_set among)
@@ -53,39 +71,9 @@ int draft_choose_kind(const struct draft *d, kind_set among)
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		if (kind_set_has(among, kind) && !is_background(kind) &&
-		    weighted_offer(d->rng, &total, weight_of(d, kind)))
+		    weighted_offer(d->rng, &total, draft_weight(d, kind)))
 			chosen = (int)kind;
 	return chosen;
-}
-
-static bool bar(struct draft *d, kind_set kinds)
-{
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if (!kind_set_has(kinds, kind) && !is_background(kind) && weight_of(d, kind) > 0) {
-			d->barred |= kinds;
-			return true;
-		}
-	return false;
-}
-
-static bool spare_harsh_kinds(struct draft *d)
-{
-	kind_set kinds = 0;
-
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if (harm_of_kind(&fault_kinds[kind]) > HARM_MILD)
-			kinds |= kind_bit(kind);
-	return bar(d, kinds);
-}
-
-static bool is_of_disks(unsigned kind)
-{
-	return fault_kinds[kind].group == FAULT_DISKS;
-}
-
-bool draft_spare_disks(struct draft *d)
-{
-	return bar(d, kinds_that(is_of_disks));
 }
 
 /* ---- triggers ---- */
@@ -131,7 +119,7 @@ static double class_weight(const struct draft *d, unsigned kind, const struct ev
 	const bool on_target = d->profile->targets[kind] >> cls->node & 1;
 	const bool named = cls->kind <= EVENT_SEND && *cls->text;
 
-	if (!cls->sampled || cls->kind >= EVENT_CHILD || (!named && !d->exact))
+	if (!cls->sampled || cls->kind >= EVENT_CHILD || (!named && d->trial->seed != d->profile->seed))
 		return 0;
 	if (is_stall(kind))
 		return !on_target || !named                                    ? 0
@@ -218,6 +206,8 @@ struct chosen_fault draft_choose_fault(const struct draft *d, unsigned kind, con
 		f.node = (unsigned)f.when.node;
 	else if (acts_on_calls)
 		f.when.call[0] = 0;
+	f.at_clients = profile_other_clients(d->profile, kind, f.node) &&
+		       (!profile_peers(d->profile, kind, f.node) || percent_chance(d->rng, AT_CLIENTS_PERCENT));
 	if (!given && fault_kind_fails_disk(&fault_kinds[kind]))
 		f.when = draft_aim_disk_error(d, kind, f.node);
 	/* After a quick restart, the workload reads the node's state before other nodes or later writes replace it. */
@@ -231,14 +221,14 @@ const char *draft_add_fault(struct draft *d, const struct chosen_fault *f)
 {
 	struct fault_spec spec = fault_entry(d->profile, d->options, f, d->rng);
 
-	ENSURE(d->nadded < DRAFT_FAULTS_MAX && (d->profile->targets[f->kind] >> f->node & 1));
+	ENSURE(d->profile->targets[f->kind] >> f->node & 1);
+	snprintf(spec.id, sizeof spec.id, "%s", f->id ?: f->at_clients ? CLIENT_LINK_ID : "");
 	d->nadded++;
 	d->restarts_left -= may_restart_node(f->kind);
 	return recipe_add_fault(d->trial, &spec, f->when.time_ns);
 }
 
-/* Adds a random fault of one of the kinds, if any has a target and the plan has room. `given` may be NULL. */
-static void add_one_of(struct draft *d, kind_set kinds, const struct trigger *given)
+void draft_add_one_of(struct draft *d, kind_set kinds, const struct trigger *given)
 {
 	const int kind = draft_choose_kind(d, kinds);
 
@@ -249,186 +239,19 @@ static void add_one_of(struct draft *d, kind_set kinds, const struct trigger *gi
 	}
 }
 
-/* ---- episodes ---- */
-
-/* Swarm testing: half of the trials have only two or three kinds, and more faults of each. */
-static kind_set choose_kinds(const struct draft *d)
+void draft_add_for_load(struct draft *d, struct fault_spec *spec)
 {
-	kind_set kinds = percent_chance(d->rng, 50) ? ALL_KINDS : 0;
+	const int64_t at_ns = profile_load_start_ns(d->profile);
 
-	for (uint64_t n = 2 + rng_below(d->rng, 2); n; n--) {
-		const int kind = draft_choose_kind(d, ALL_KINDS);
-
-		kinds |= kind < 0 ? 0 : kind_bit((unsigned)kind);
-	}
-	return kinds;
+	fault_spec_put(spec, "at", at_ns);
+	recipe_add_fault(d->trial, spec, at_ns);
 }
 
-/* Kinds that leave every node up and reachable hardly hold up the workload, so one run has room for many of them. */
-static void add_minor_faults(struct draft *d)
+int64_t draft_length(const struct draft *d, unsigned kind, int64_t usual_ns)
 {
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if (!is_outage(kind) && !fault_kind_fails_disk(&fault_kinds[kind]) &&
-		    percent_chance(d->rng, (unsigned)MIN(weight_of(d, kind) * 40, 50.0)))
-			for (int64_t n = rng_range(d->rng, 1, 4); n; n--)
-				add_one_of(d, kind_bit(kind), NULL);
-}
+	struct fault_spec spec = fault_spec_of(fault_kinds[kind].name);
 
-static void add_background(struct draft *d)
-{
-	const bool is_all = draft_choose_kind(d, ALL_KINDS) < 0;
-
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
-		const unsigned percent = fault_kinds[kind].flags & KIND_FOR_RUN ? 50 : d->exact ? 0 : 25;
-		struct chosen_fault f = {.kind = kind};
-
-		if (!is_background(kind) || d->profile->weight[kind] == 0 ||
-		    !(is_all || percent_chance(d->rng, percent)))
-			continue;
-		f.node = random_member(d->rng, d->profile->targets[kind]);
-		f.duration_ns = draw_magnitude(d->rng, 100 * NS_PER_US, 300 * NS_PER_MS);
-		f.when = draft_random_time(d, 2, 2);
-		draft_add_fault(d, &f);
-	}
-}
-
-/* ---- outages ---- */
-
-/* Of the nodes with one program, the one that sends most is taken for the leader. */
-static bool leads(const struct observed *seen, unsigned node)
-{
-	for (unsigned i = 1; i < seen->run.nnodes; i++)
-		if (seen->node[i].program == seen->node[node].program && seen->node[i].sends > seen->node[node].sends)
-			return false;
-	return true;
-}
-
-/*
- * One long fault, of the least tried of a few kinds and roles. It lets every timeout expire, and the workload can end
- * while a node is still behind. No other fault comes before it, so the profile's roles still hold.
- */
-static bool add_outage(struct draft *d, const struct trigger *when)
-{
-	const struct observed *seen = &d->profile->seen;
-	struct chosen_fault best = {0};
-	uint64_t best_sort = 0;
-	double top = 0;
-
-	for (unsigned i = 0; i < OUTAGE_CANDIDATES; i++) {
-		const int kind = draft_choose_kind(d, kinds_that(is_outage));
-		struct chosen_fault f;
-		bool is_leader;
-		uint64_t sort;
-		double score;
-
-		if (kind < 0)
-			return false;
-		f = draft_choose_fault(d, (unsigned)kind, when);
-		is_leader = leads(seen, f.node);
-		/* To the other nodes, all kinds that restart a node look alike. */
-		sort = mix_text(mix_word(seen->node[f.node].program, is_leader),
-				restarts_node(f.kind) ? "down" : fault_kinds[kind].name);
-		score = MIN(weight_of(d, f.kind), 3.0) * (is_leader ? 1.5 : 1) /
-			(double)(1 + map_count(d->tries, sort));
-		if (score > top) {
-			top = score;
-			best = f;
-			best_sort = sort;
-		}
-	}
-	best.duration_ns = rng_range(d->rng, d->profile->longest_ns / 4 * 3, d->profile->longest_ns);
-	map_increment(d->tries, best_sort);
-	draft_add_fault(d, &best);
-	return true;
-}
-
-/* ---- whole runs ---- */
-
-/* Nodes that talk to each other without being replicas get both sorts. */
-static bool add_chain(struct draft *d)
-{
-	if (d->aims_at_startup)
-		return draft_add_series(d);
-	if ((d->is_cluster || percent_chance(d->rng, 50)) && draft_add_peers(d))
-		return true;
-	if (percent_chance(d->rng, TORN_PERCENT) && draft_add_torn_writes(d))
-		return true;
-	return (d->is_store && percent_chance(d->rng, 50) && draft_add_restarts(d)) || draft_add_series(d);
-}
-
-static bool add_condition(struct draft *d)
-{
-	if (!d->varies_conditions || d->aims_at_startup)
-		return false;
-	if (map_increment(d->tries, mix_text(0, "condition")) == 1) /* a combination of -vary gets few runs */
-		return draft_add_slow_disk(d, false);
-	return (percent_chance(d->rng, SLOW_DISK_PERCENT) && draft_add_slow_disk(d, percent_chance(d->rng, 60))) ||
-	       (percent_chance(d->rng, LONG_LIFE_PERCENT) && draft_add_long_life(d));
-}
-
-void draft_from_scratch(struct draft *d)
-{
-	const int64_t episodes = draw_magnitude(d->rng, EPISODES_MIN, EPISODES_MAX);
-	const struct trigger when = draft_random_time(d, 10, 90);
-	const kind_set kinds = choose_kinds(d);
-
-	/* The workload must get through between the faults. */
-	d->each_ns = d->profile->longest_ns * 3 / 2 / episodes;
-	if (d->part == PART_MILD && spare_harsh_kinds(d)) {
-		draft_add_mild(d);
-		return;
-	}
-	if (d->part == PART_TOUR && add_outage(d, &when))
-		return;
-	add_background(d);
-	if (add_condition(d) || draft_add_shutdowns(d) || (d->part == PART_CHAINS && add_chain(d)))
-		return;
-	for (int64_t i = 0; i < episodes; i++)
-		add_one_of(d, kinds, NULL);
-	if (percent_chance(d->rng, 60))
-		add_minor_faults(d);
-}
-
-/* Most damage to files shows only when their node reads them again. */
-static void add_later_restart(struct draft *d, const struct chosen_fault *damage)
-{
-	const int kind = draft_choose_kind(d, kinds_that(restarts_node));
-	const int64_t left_ns = MAX(d->profile->seen.run.last_ns - damage->when.time_ns, (int64_t)0);
-	struct chosen_fault f = {.kind = (unsigned)kind, .node = damage->node, .duration_ns = draft_brief_ns(d)};
-	const char *id;
-
-	f.when = (struct trigger){.node = -1, .time_ns = damage->when.time_ns + rng_range(d->rng, 0, left_ns / 2)};
-	if (kind < 0 || !(d->profile->targets[kind] >> f.node & 1))
-		return;
-	id = draft_add_fault(d, &f);
-	if (fault_kind_fails_disk(&fault_kinds[damage->kind]) && profile_checks_node(d->profile, f.node) &&
-	    percent_chance(d->rng, RECOVERY_ERROR_PERCENT))
-		draft_add_recovery_error(d, damage->kind, &f, id);
-}
-
-void draft_add_kind(struct draft *d, unsigned kind)
-{
-	const int64_t n = restarts_node(kind) && d->few_restarts ? 1 : rng_range(d->rng, 1, NAMED_MAX);
-
-	d->each_ns = d->profile->longest_ns / n;
-	for (int64_t i = 0; i < n; i++) {
-		const struct chosen_fault f = draft_choose_fault(d, kind, NULL);
-
-		draft_add_fault(d, &f);
-		if (is_of_disks(kind) && !is_outage(kind) && percent_chance(d->rng, 75))
-			add_later_restart(d, &f);
-	}
-}
-
-void draft_at_event(struct draft *d, int64_t time_ns, int node)
-{
-	struct trigger t = {.time_ns = time_ns, .node = node};
-
-	d->each_ns = d->profile->longest_ns / 2;
-	if (percent_chance(d->rng, 40))
-		t.time_ns +=
-			draw_magnitude(d->rng, 10 * NS_PER_US, profile_duration(d->profile, d->rng, d->each_ns / 4));
-	else
-		t.waits = percent_chance(d->rng, 70);
-	add_one_of(d, UINT64_MAX, &t);
+	fault_spec_put(&spec, fault_kind_duration(spec.kind), usual_ns);
+	fault_entry_obey(&spec, d->options, d->rng);
+	return MIN(fault_spec_duration(&spec), 3600 * NS_PER_S);
 }

@@ -4,6 +4,7 @@
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 #include "run/config/plan/fault_harm.h"
+#include "run/config/plan/fault_selector.h"
 
 #include <string.h>
 
@@ -106,6 +107,24 @@ void fault_entry_nodes(struct fault_spec *entry, const char *key, const struct p
 	buf_clear(&text);
 }
 
+static bool lists_node(const char *list, const char *node)
+{
+	struct selector one;
+
+	while (list && selector_next(&list, &one))
+		if (one.type == SELECT_NAME && one.len == strlen(node) && !strncmp(one.arg, node, one.len))
+			return true;
+	return false;
+}
+
+bool fault_names(const struct fault_spec *fault, const char *node)
+{
+	for (int i = 0; fault->kind->params[i].name; i++)
+		if (fault_value_is_nodes(fault->kind->params[i].type) && lists_node(fault->val[i].text, node))
+			return true;
+	return fault->trigger.type == TRIGGER_DATA && (lists_node(fault->on, node) || lists_node(fault->peer, node));
+}
+
 static uint64_t random_subset(struct rng *r, uint64_t set, unsigned size)
 {
 	uint64_t subset = 0;
@@ -115,11 +134,16 @@ static uint64_t random_subset(struct rng *r, uint64_t set, unsigned size)
 	return subset;
 }
 
+static uint64_t peers_of(const struct profile *p, const struct chosen_fault *f)
+{
+	return f->at_clients ? profile_other_clients(p, f->kind, f->node) : profile_peers(p, f->kind, f->node);
+}
+
 static void set_partition(struct fault_spec *entry, const struct profile *p, const struct chosen_fault *f,
 			  struct rng *r)
 {
-	const uint64_t node = 1ull << f->node, clients = profile_peers(p, f->kind, f->node) & p->clients;
-	const uint64_t all = clients ? node | profile_peers(p, f->kind, f->node) : p->targets[f->kind];
+	const uint64_t node = 1ull << f->node, clients = peers_of(p, f) & (p->clients | p->other_clients);
+	const uint64_t all = clients ? node | peers_of(p, f) : p->targets[f->kind];
 	const unsigned n = (unsigned)__builtin_popcountll(all);
 	const uint64_t way = rng_below(r, 10);
 	const uint64_t side = way < 3 && n > 3 ? node | random_subset(r, all & ~node, n / 2 - 1) : node;
@@ -132,16 +156,33 @@ static void set_partition(struct fault_spec *entry, const struct profile *p, con
 
 static void set_links(struct fault_spec *entry, const struct profile *p, const struct chosen_fault *f, struct rng *r)
 {
-	const uint64_t peers = profile_peers(p, f->kind, f->node), node = 1ull << f->node;
+	const uint64_t peers = peers_of(p, f), node = 1ull << f->node;
 	const bool outgoing = percent_chance(r, 50);
 
 	if (!peers || (!(entry->kind->flags & KIND_ONE_WAY) && percent_chance(r, 50))) {
-		fault_entry_nodes(entry, "nodes", p, node | (peers & p->clients), 0);
+		fault_entry_nodes(entry, "nodes", p, node | (peers & (p->clients | p->other_clients)), 0);
 		return;
 	}
 	fault_entry_nodes(entry, outgoing ? "from" : "to", p, node, 0);
 	fault_entry_nodes(entry, outgoing ? "to" : "from", p,
 			  percent_chance(r, 50) ? peers : random_subset(r, peers, 1), 0);
+}
+
+static void set_plain_targets(struct fault_spec *entry, const struct profile *p, const struct chosen_fault *f)
+{
+	const uint64_t node = 1ULL << f->node, others = p->targets[f->kind] & ~node;
+
+	if (fault_kind_has(entry->kind, "with")) {
+		fault_spec_drop(entry, "with|spec");
+		fault_entry_nodes(entry, "with", p, others, 0);
+	} else if (fault_kind_has(entry->kind, "groups") && (others | peers_of(p, f))) {
+		fault_spec_drop(entry, "spec|groups");
+		fault_entry_nodes(entry, "groups", p, node, others | peers_of(p, f));
+	} else if (fault_kind_has(entry->kind, "from")) {
+		fault_spec_drop(entry, "nodes|from|to");
+		fault_entry_nodes(entry, "from", p, node, 0);
+		fault_entry_nodes(entry, "to", p, peers_of(p, f), 0);
+	}
 }
 
 static void set_targets(struct fault_spec *entry, const struct profile *p, const struct chosen_fault *f, struct rng *r)
@@ -251,6 +292,8 @@ struct fault_spec fault_entry(const struct profile *p, const struct fault_config
 
 	set_targets(entry, p, f, r);
 	set_from_table(entry, k, r);
+	if (f->is_plain && profile_takes_any_setting(p, options, f->kind))
+		set_plain_targets(entry, p, f);
 	if (fault_kind_has(k, "downtime"))
 		fault_spec_put(entry, "downtime", rounded(f->duration_ns));
 	else if (length >= 0 && !(k->flags & KIND_FOR_RUN) && (k->params[length].to || k->group != FAULT_CLOCKS))

@@ -24,6 +24,9 @@ struct chosen_fault {
 	bool mild;        /* its settings stay within those of the preset mild */
 	bool with_others; /* a kind that can take several nodes down does so */
 	struct trigger when;
+	bool is_plain;   /* it hits all links of its node, or a power loss all nodes, and no random ones */
+	bool at_clients; /* a fault of links hits those to profile_other_clients() */
+	const char *id;  /* the beginning of its id; may be NULL */
 };
 
 /* The entry, with random values for the other settings. Ranges that -faults gives override every choice. */
@@ -34,6 +37,8 @@ void fault_entry_obey(struct fault_spec *entry, const struct fault_config *optio
 /* Sets a list of nodes, or two groups if `second` is not empty. Without nodes it does nothing. */
 void fault_entry_nodes(struct fault_spec *entry, const char *key, const struct profile *p, uint64_t first,
 		       uint64_t second);
+/* Whether a setting or the trigger of the fault has the name of this node. */
+bool fault_names(const struct fault_spec *fault, const char *node);
 /* A random one of the set bits; the set must not be empty. */
 unsigned random_member(struct rng *r, uint64_t set);
 unsigned random_kind(struct rng *r, kind_set set);

@@ -1,14 +1,30 @@
 #include "search/hunt/faults/fault_scope.h"
 
+#include "base/duration.h"
 #include "base/mem.h"
 #include "engine/trial/tally.h"
+#include "search/hunt/faults/fault_entry.h"
+#include "vclock/clock.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
-void fault_scope_add(struct fault_scope *s, const struct recipe *t, const struct run_result *res,
-		     const struct plan *applied)
+/* The end of the faults, or of the run, may have cut it short. */
+static int64_t outage_ns(const struct plan_entry *entry, const struct run_result *res, const struct observed *run)
 {
+	const int64_t from_ns = plan_fired_at(entry);
+
+	if ((entry->spec.kind->flags & (KIND_DOWN | KIND_MESSAGE)) != KIND_DOWN || from_ns < 0 ||
+	    !plan_had_effect(entry))
+		return 0;
+	return MIN(fault_spec_duration(&entry->spec),
+		   MIN(observed_fault_end(&run->run, from_ns), res->virtual_ns) - from_ns);
+}
+
+void fault_scope_add(struct fault_scope *s, const struct profile *p, const struct recipe *t,
+		     const struct run_result *res, const struct observed *run)
+{
+	const struct plan *applied = t->applied;
 	bool lossy = false, moves = false;
 
 	fault_tally_add(&s->tally, &res->faults);
@@ -16,8 +32,15 @@ void fault_scope_add(struct fault_scope *s, const struct recipe *t, const struct
 		moves |= entry->spec.trigger.since_ns && entry->spec.peer && fault_kind_has(entry->spec.kind, "for") &&
 			 plan_had_effect(entry);
 	s->moving_runs += moves;
-	if (outcome_of(res) == OUTCOME_PASSED)
+	plan_each(entry, applied)
+		for (uint64_t left = p->clients | p->other_clients; left; left &= left - 1)
+			s->has_hit_clients |= entry->spec.kind->group == FAULT_NETWORK && plan_had_effect(entry) &&
+					      fault_names(&entry->spec, p->seen.node[__builtin_ctzll(left)].name);
+	if (outcome_of(res) == OUTCOME_PASSED) {
 		s->stops += res->stops.len / sizeof(struct excused_stop);
+		plan_each(entry, applied)
+			s->outage_ns = MAX(s->outage_ns, outage_ns(entry, res, run));
+	}
 	if (!res->disks.len)
 		return;
 	s->disks |= 1u << t->disk;
@@ -74,6 +97,13 @@ static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
 		}
 	}
 	add_phrase(&out->tested, &list, "");
+	if (s->outage_ns >= NS_PER_MS) {
+		const int64_t unit_ns = s->outage_ns < USUAL_OUTAGE_NS ? NS_PER_MS : NS_PER_S;
+		char length[32];
+
+		duration_print(s->outage_ns / unit_ns * unit_ns, length, sizeof length);
+		strvec_addf(&out->tested, "the longest outage of a node or link: %s", length);
+	}
 	if (s->moving_runs)
 		buf_addf(&list, "runs in which an outage followed the messages between nodes: %" PRIu64,
 			 s->moving_runs);
@@ -160,25 +190,18 @@ static void describe_given(const struct fault_scope *s, const struct plan *given
 static void describe_clients(const struct fault_scope *s, const struct profile *p, struct hunt_scope *out)
 {
 	struct buf list = {0};
-	bool hit = false, are_all_servers = true;
+	const uint64_t clients = p->clients | p->other_clients;
 
-	for (size_t i = 0; i < p->seen.run.nnodes; i++)
-		are_all_servers &= p->servers >> i & 1;
-	if (p->clients)
-		buf_addf(&list, "the links between the %s and ", are_all_servers ? "nodes" : "dependencies");
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		hit |= fault_kinds[kind].group == FAULT_NETWORK && s->tally.kind[kind].effective;
-	for (uint64_t left = p->clients; left; left &= left - 1)
-		buf_addf(&list, "%s%s", left == p->clients ? "" : ", ", p->seen.node[__builtin_ctzll(left)].name);
-	if (hit)
+	if (clients)
+		buf_adds(&list, "the links between the nodes and ");
+	for (uint64_t left = clients; left; left &= left - 1)
+		buf_addf(&list, "%s%s", left == clients ? "" : ", ", p->seen.node[__builtin_ctzll(left)].name);
+	if (s->has_hit_clients)
 		add_phrase(&out->tested, &list, " (-faults exempt=NAME spares a client)");
 	else
 		add_phrase(&out->untested, &list, " (no network fault has had an effect)");
 	if (p->spares_clients)
-		strvec_addf(&out->untested,
-			    "the %slinks between the nodes and their clients (-faults driver; for a workload, "
-			    "\"faults\": true)",
-			    p->clients ? "other " : "");
+		strvec_add(&out->untested, "the links between the nodes and the clients that are exempt");
 }
 
 static void describe_dependencies(const struct profile *p, struct hunt_scope *out)

@@ -3,7 +3,7 @@
 #define HUNT_FAULTS_FAULT_SCOPE_H
 
 #include "search/hunt/faults/profile.h"
-#include "search/hunt/strategy.h"
+#include "search/hunt/generator.h"
 #include "run/fault_tally.h"
 
 struct fault_scope {
@@ -11,12 +11,14 @@ struct fault_scope {
 	uint64_t lossy_runs;  /* in which a power loss lost or tore an operation */
 	uint64_t moving_runs; /* in which a moving outage had an effect */
 	uint64_t stops;       /* after disk errors, in runs that passed */
+	int64_t outage_ns;    /* the longest in such a run */
 	unsigned disks;       /* a bit for each file system that had a power loss */
-	bool *given;          /* whether each fault of -fault or -plan has had an effect; NULL before their first run */
+	bool has_hit_clients;
+	bool *given; /* whether each fault of -fault or -plan has had an effect; NULL before their first run */
 };
 
-void fault_scope_add(struct fault_scope *s, const struct recipe *t, const struct run_result *res,
-		     const struct plan *applied);
+void fault_scope_add(struct fault_scope *s, const struct profile *p, const struct recipe *t,
+		     const struct run_result *res, const struct observed *run);
 /* Notes which of the user's faults had an effect in a run. */
 void fault_scope_add_given(struct fault_scope *s, const struct plan *given, const struct plan *applied);
 /* Lists the kinds of a default hunt that the options leave out. Those of -KIND count only with `also_excluded`. */

@@ -1,6 +1,8 @@
-/* Runs with only the faults of a healthy production system: deployments, late timers, jitter and short stalls. */
+/* The faults of a healthy production system: deployments, late timers, jitter and short stalls. */
+#include "search/hunt/faults/draft.h"
+
 #include "base/mem.h"
-#include "search/hunt/faults/draft_parts.h"
+#include "run/result.h"
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 
@@ -8,55 +10,77 @@
 
 enum { LATE_NODES_MAX = 4, STOPS_MAX = 12, JITTERS_MAX = 8 };
 
-static bool is_graceful(unsigned kind)
+/* Clients have timers too, so only exempt= spares the driver and the workloads. They must not add to another delay. */
+static uint64_t nodes_with_timers(const struct hunt_context *h, const struct recipe *t)
 {
-	return fault_kinds[kind].flags & KIND_GRACEFUL;
-}
-
-/* Clients have timers too, so only exempt= spares the driver and the workloads. */
-static uint64_t nodes_with_timers(const struct draft *d, const struct fault_kind *kind)
-{
-	const struct observed *seen = &d->profile->seen;
+	const unsigned kind = kind_named("late-timer");
+	const struct observed *seen = &h->profile.seen;
 	uint64_t nodes = 0;
 
+	if (!hunt_allows_delay(h, "late-timer") || h->options->faults.kind[kind].on ||
+	    recipe_room_for_stall(t, h->max_stall_ns) < h->max_stall_ns || seen->run.nnodes < 2 ||
+	    seen->run.last_ns == seen->run.first_ns || !h->profile.ntimeouts)
+		return 0;
 	for (unsigned i = 0; i < seen->run.nnodes; i++) {
-		const struct program *program = scenario_find(d->profile->scenario, seen->node[i].name);
+		const struct program *program = scenario_find(h->profile.scenario, seen->node[i].name);
 		const bool is_client = !i || (program && program->role == ROLE_WORKLOAD);
 
-		if (is_client ? !plan_exempts(&d->options->plan, seen->node[i].name)
-			      : kind_set_has(seen->node[i].kinds, (unsigned)(kind - fault_kinds)))
+		if (is_client ? !plan_exempts(&h->options->faults.plan, seen->node[i].name)
+			      : kind_set_has(seen->node[i].kinds, kind))
 			nodes |= 1ull << i;
 	}
 	return nodes;
 }
 
-void draft_add_late_timers(struct draft *d)
+static void draft_late_timers(struct draft *d)
 {
-	const struct observed *seen = &d->profile->seen;
-	const struct fault_spec late = fault_spec_of("late-timer");
-	const int64_t first_ns = MAX(seen->run.first_ns, seen->run.startup.time_ns);
-	const int64_t at_ns = first_ns + (seen->run.last_ns - first_ns) / 100;
-	uint64_t nodes = d->late_ns ? nodes_with_timers(d, late.kind) : 0;
+	const struct observed_summary *run = &d->profile->seen.run;
+	const int64_t first_ns = MAX(run->first_ns, run->startup.time_ns);
+	const int64_t at_ns = first_ns + MAX(run->last_ns - first_ns, (int64_t)0) / 100;
+	uint64_t nodes = nodes_with_timers(d->h, d->trial);
 
 	for (unsigned n = 1; nodes && n <= LATE_NODES_MAX; n++) {
 		const unsigned node = random_member(d->rng, nodes);
-		struct fault_spec spec = late;
+		struct fault_spec spec = fault_spec_of("late-timer");
 
 		nodes &= ~(1ull << node);
-		fault_spec_put_text(&spec, "node", seen->node[node].name);
-		fault_spec_put(&spec, "by", MIN(d->late_ns, late.kind->mild.to));
+		fault_spec_put_text(&spec, "node", d->profile->seen.node[node].name);
+		fault_spec_put(&spec, "by", MIN(d->h->max_stall_ns, spec.kind->mild.to));
 		fault_spec_put(&spec, "at", at_ns);
 		recipe_add_fault(d->trial, &spec, at_ns);
 	}
 }
 
+static double timer_work(void *self, const struct recipe *t)
+{
+	const struct hunt_context *h = self;
+
+	if (!nodes_with_timers(h, t))
+		return 0;
+	return h->has_targets ? WORK_STALE : WORK_NEW;
+}
+
+static bool add_timers(void *self, struct recipe *t)
+{
+	return draft_with(self, t, draft_late_timers);
+}
+
+const struct hunt_generator timer_generator = {"timers", DIMENSION_FAULTS, .work = timer_work, .add = add_timers};
+
+/* ---- jitter and stops ---- */
+
+static bool is_jitter(unsigned kind)
+{
+	return harm_of_kind(&fault_kinds[kind]) == HARM_JITTER;
+}
+
 /* `when` may be NULL. */
 static void add_jitter(struct draft *d, const struct trigger *when)
 {
-	const int kind = draft_choose_kind(d, ~kinds_that(is_graceful));
+	const int kind = draft_choose_kind(d, kinds_that(is_jitter));
 	struct chosen_fault f;
 
-	if (kind < 0 || draft_is_full(d))
+	if (kind < 0)
 		return;
 	f = draft_choose_fault(d, (unsigned)kind, when);
 	f.mild = true;
@@ -65,67 +89,70 @@ static void add_jitter(struct draft *d, const struct trigger *when)
 	draft_add_fault(d, &f);
 }
 
-/* A stall during the shutdown makes the end of a request, a timer and the peer's answer fall due together. */
-static void add_stop(struct draft *d, unsigned kind, const struct trigger *series)
+/*
+ * Clients back off after a stop, so stops at fixed times mostly meet an idle node. These follow its work instead. A
+ * stall during the shutdown makes the end of a request, a timer and the peer's answer fall due together.
+ */
+static void add_stops(struct draft *d, unsigned kind)
 {
-	struct chosen_fault f = draft_choose_fault(d, kind, series);
-	struct trigger during = {.node = (int)f.node, .time_ns = f.when.time_ns};
+	const struct event_class *cls = draft_choose_class(d, kind, true);
+	const uint64_t n = (uint64_t)MIN(d->restarts_left, (int)STOPS_MAX);
+	struct trigger series = cls ? trigger_of_event(cls, draft_choose_sample(d, cls)) : draft_random_time(d, 0, 100);
+	struct trigger during = {.time_ns = series.time_ns, .nth = 1, .step = 1, .last = n};
+	struct chosen_fault f;
 
-	if (series) {
-		during.nth = during.step = 1;
-		during.last = STOPS_MAX;
+	if (cls) {
+		series.step = (cls->count - MIN(series.nth, cls->count)) / n + (uint64_t)rng_range(d->rng, 2, 5);
+		series.last = series.nth + series.step * (n - 1);
 	}
-	if (series || percent_chance(d->rng, 80))
-		f.duration_ns = draft_brief_ns(d);
+	f = draft_choose_fault(d, kind, &series);
+	f.duration_ns = draft_brief_ns(d);
 	snprintf(during.other, sizeof during.other, "%s", draft_add_fault(d, &f));
+	during.node = (int)f.node;
 	during.lag_ns = draw_magnitude(d->rng, 10 * NS_PER_US, NS_PER_MS);
 	if (percent_chance(d->rng, 75))
 		add_jitter(d, &during);
 }
 
-/* Clients back off after a stop, so stops at fixed times mostly meet an idle node. These follow its work instead. */
-static bool add_series_of_stops(struct draft *d, unsigned kind)
-{
-	const struct event_class *cls = draft_choose_class(d, kind, true);
-	struct occurrence sample, other;
-	struct trigger series;
-
-	if (!cls || cls->count == 1 || draft_is_full(d))
-		return false;
-	sample = draft_choose_sample(d, cls);
-	other = draft_choose_sample(d, cls);
-	series = trigger_of_event(cls, sample.nth < other.nth ? sample : other);
-	series.step = (cls->count - MIN(series.nth, cls->count)) / STOPS_MAX + (uint64_t)rng_range(d->rng, 2, 5);
-	series.last = series.nth + series.step * (STOPS_MAX - 1);
-	add_stop(d, kind, &series);
-	return true;
-}
-
-static void add_stops(struct draft *d, unsigned kind)
-{
-	if (!d->few_restarts && percent_chance(d->rng, 65) && add_series_of_stops(d, kind))
-		return;
-	for (int64_t n = rng_range(d->rng, 1, d->few_restarts ? 2 : STOPS_MAX / 2);
-	     n && d->restarts_left > 0 && !draft_is_full(d); n--)
-		add_stop(d, kind, NULL);
-}
-
 /* The two sorts take turns, and jitter begins. */
-void draft_add_mild(struct draft *d)
+static void draft_mild(struct draft *d)
 {
-	const kind_set graceful = kinds_that(is_graceful);
-	const uint64_t jitter = mix_text(0, "jitter"), stops = mix_text(0, "stops");
-	const int stop = draft_choose_kind(d, graceful);
+	const int stop = draft_choose_kind(d, kind_bit(kind_named("stop")));
 
-	if (stop >= 0 &&
-	    (map_count(d->tries, stops) < map_count(d->tries, jitter) || draft_choose_kind(d, ~graceful) < 0)) {
-		map_increment(d->tries, stops);
+	if (stop >= 0 && (map_increment(d->tries, mix_text(0, "mild")) % 2 == 0 ||
+			  draft_choose_kind(d, kinds_that(is_jitter)) < 0)) {
 		add_stops(d, (unsigned)stop);
 		return;
 	}
-	/* Which timers are close depends on the workload's random numbers, which runtimes seed when they start. */
-	d->trial->start.is_own = map_increment(d->tries, jitter) > 1 && d->affords_startup && !d->exact;
-	draft_add_late_timers(d);
+	draft_late_timers(d);
 	for (int64_t n = rng_range(d->rng, 1, JITTERS_MAX); n; n--)
 		add_jitter(d, NULL);
 }
+
+/* A system whose history is checked is meant to survive much more. */
+static double mild_work(void *self, const struct recipe *t)
+{
+	const struct hunt_context *h = self;
+
+	if (!(profile_usable(hunt_workload(h)) & (kinds_that(is_jitter) | kind_bit(kind_named("stop")))))
+		return 0;
+	if (map_count(&h->tries, mix_text(0, "harsh failures")) || h->options->faults.preset == LEVEL_MILD)
+		return h->has_history ? WORK_STALE : WORK_PROMISING;
+	return h->has_history || h->profile.replicas ? WORK_STALE / 2 : h->profile.stores ? WORK_STALE : WORK_NEW;
+}
+
+static bool add_mild(void *self, struct recipe *t)
+{
+	return draft_with(self, t, draft_mild);
+}
+
+/* More harsh runs would mostly repeat such a failure. It is open whether mild faults cause it too. */
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
+{
+	if (verdict_status(res->cls) == STATUS_FAIL && harm_of_plan(t->applied) > HARM_MILD)
+		map_increment(&((struct hunt_context *)self)->tries, mix_text(0, "harsh failures"));
+	return 0;
+}
+
+const struct hunt_generator mild_generator = {"mild",          DIMENSION_FAULTS, .work = mild_work,
+					      .add = add_mild, .learn = learn,   .cost = draft_cost};

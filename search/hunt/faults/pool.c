@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "search/hunt/faults/draft.h"
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 
@@ -160,3 +161,119 @@ void pool_clear(struct pool *pool)
 	map_clear(&pool->seen);
 	map_clear(&pool->families);
 }
+
+/* ---- the generator ---- */
+
+struct kept_runs {
+	struct hunt_context *h;
+	struct pool pool;
+	bool has_corpus_runs;
+	json_t *unsaved; /* the record of the last run, if it was kept */
+};
+
+static void *create(struct hunt_context *h, const struct run_result *first)
+{
+	struct kept_runs *k = xnew(struct kept_runs);
+
+	k->pool.h = k->h = h;
+	return k;
+}
+
+/* New runs find shallow bugs sooner, and one with many faults tests more of a cluster. */
+static double work(void *self, const struct recipe *t)
+{
+	const struct kept_runs *k = self;
+
+	if (!k->pool.n || !k->h->has_targets)
+		return 0;
+	return k->has_corpus_runs ? WORK_PROMISING : k->h->profile.replicas ? WORK_STALE : WORK_NEW;
+}
+
+/* Adds one fault at or shortly after the event. */
+static void draft_at_event(struct draft *d)
+{
+	struct trigger when = {.time_ns = d->trial->shared_ns, .node = *(const int *)d->trial->state};
+
+	d->each_ns = d->profile->longest_ns / 2;
+	if (percent_chance(d->rng, 40))
+		when.time_ns +=
+			draw_magnitude(d->rng, 10 * NS_PER_US, profile_duration(d->profile, d->rng, d->each_ns / 4));
+	else
+		when.waits = percent_chance(d->rng, 70);
+	draft_add_one_of(d, ALL_KINDS, &when);
+}
+
+/* The run is that of its parent up to an event that was new there. */
+static bool add(void *self, struct recipe *t)
+{
+	struct kept_runs *k = self;
+	const struct observed_summary *run = &hunt_workload(k->h)->seen.run;
+	const struct kept_event *event = pool_take(&k->pool, &k->h->rng);
+	int *node = t->state = xnew(int);
+
+	*node = event->node;
+	ENSURE(recipe_from_json(t, event->trial));
+	t->shared_ns = event->time_ns ?: rng_range(&k->h->rng, run->first_ns, run->last_ns);
+	for (size_t i = t->plan.n; i--;)
+		if (plan_fired_at(&t->plan.v[i]) > t->shared_ns)
+			plan_remove(&t->plan, i);
+	/* A kind that chooses faults would repeat those that the kept run has from it, so it ends at the event. */
+	plan_each(given, &k->h->options->faults.plan)
+		if (!plan_lookup(&t->plan, given->spec.id) && !(given->spec.kind->flags & KIND_GENERATOR))
+			plan_append_copy(&t->plan, given);
+	recipe_repeat(t, t->seed, t->shared_ns);
+	return draft_with(k->h, t, draft_at_event);
+}
+
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
+{
+	struct kept_runs *k = self;
+	struct observed run;
+
+	observed_view(&res->observed, &run);
+	return res->cls == CLASS_PASS ? pool_learn(&k->pool, t, &run, &k->unsaved) : 0;
+}
+
+static double cost(void *self, const struct recipe *t, const struct run_result *res)
+{
+	return draft_cost(((struct kept_runs *)self)->h, t, res);
+}
+
+static json_t *save(void *self)
+{
+	struct kept_runs *k = self;
+	json_t *record = k->unsaved;
+
+	k->unsaved = NULL;
+	return record;
+}
+
+static size_t load(void *self, const json_t *record)
+{
+	struct kept_runs *k = self;
+
+	k->has_corpus_runs |= json_object_get(record, "trial") != NULL;
+	return pool_load(&k->pool, record);
+}
+
+static void destroy(void *self)
+{
+	struct kept_runs *k = self;
+
+	json_decref(k->unsaved);
+	pool_clear(&k->pool);
+	free(k);
+}
+
+const struct hunt_generator kept_generator = {
+	.name = "faults",
+	.dimension = DIMENSION_FAULTS,
+	.create = create,
+	.work = work,
+	.add = add,
+	.learn = learn,
+	.cost = cost,
+	.save = save,
+	.load = load,
+	.destroy = destroy,
+};

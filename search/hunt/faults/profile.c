@@ -8,20 +8,22 @@
 #include <string.h>
 
 static const double named_weight = 2;
-static const int64_t longest_at_least_ns = 10 * NS_PER_S;
 
 static bool exchange_packets(const struct profile *p, unsigned a, unsigned b)
 {
 	return a != b && ((p->seen.node[a].peers >> b | p->seen.node[b].peers >> a) & 1);
 }
 
+/* A fault reaches a node that is no target only by naming it. */
+static bool names_ends(unsigned kind)
+{
+	return fault_kind_has(&fault_kinds[kind], "from") || fault_kind_has(&fault_kinds[kind], "groups") ||
+	       (fault_kinds[kind].flags & KIND_MESSAGE);
+}
+
 uint64_t profile_peers(const struct profile *p, unsigned kind, unsigned node)
 {
-	/* A fault reaches a node that is no target only by naming it. */
-	const bool names_ends = fault_kind_has(&fault_kinds[kind], "from") ||
-				fault_kind_has(&fault_kinds[kind], "groups") ||
-				(fault_kinds[kind].flags & KIND_MESSAGE);
-	const uint64_t clients = names_ends && (p->servers >> node & 1) ? p->clients : 0;
+	const uint64_t clients = names_ends(kind) && (p->servers >> node & 1) ? p->clients : 0;
 	uint64_t peers = 0;
 
 	for (unsigned i = 0; i < p->seen.run.nnodes; i++)
@@ -30,29 +32,39 @@ uint64_t profile_peers(const struct profile *p, unsigned kind, unsigned node)
 	return peers;
 }
 
-/* Two nodes with one program may be a client and a server in one interpreter, so their commands must be alike too. */
-bool profile_has_replicas(const struct profile *p, uint64_t nodes)
+uint64_t profile_other_clients(const struct profile *p, unsigned kind, unsigned node)
 {
-	for (unsigned a = 1; a < p->seen.run.nnodes; a++) {
-		unsigned alike = 0;
+	uint64_t clients = 0;
 
-		for (unsigned b = 1; b < p->seen.run.nnodes; b++)
-			alike += (nodes >> a & nodes >> b & 1) && exchange_packets(p, a, b) &&
-				 !p->seen.node[a].is_dependency && p->seen.node[a].program == p->seen.node[b].program;
-		if (alike > (p->seen.run.has_replicas ? 0 : 1))
-			return true;
-	}
-	return false;
+	for (unsigned i = 0; p->other_clients && !(p->servers >> node & 1) && i < p->seen.run.nnodes; i++)
+		clients |= (uint64_t)exchange_packets(p, node, i) << i;
+	return clients && names_ends(kind) ? clients & p->other_clients : 0;
 }
 
-bool profile_has_tiers(const struct profile *p, uint64_t nodes)
+/*
+ * Replicas have one program, and exchange packets with another node that has it. Just two such nodes may be a client
+ * and a server in one interpreter, so their commands must also be equal but for numbers.
+ */
+uint64_t profile_replicas(const struct profile *p, unsigned node)
 {
-	for (unsigned a = 1; a < p->seen.run.nnodes; a++)
-		for (unsigned b = 1; b < a; b++)
-			if ((nodes >> a & nodes >> b & 1) && exchange_packets(p, a, b) &&
-			    p->seen.node[a].program != p->seen.node[b].program)
-				return true;
-	return false;
+	const struct observed_node *n = p->seen.node;
+	uint64_t all = 0;
+
+	for (unsigned a = 1; node && a < p->seen.run.nnodes; a++)
+		for (unsigned b = 1; n[a].program == n[node].program && b < a; b++)
+			if (n[b].program == n[node].program && exchange_packets(p, a, b))
+				all |= 1ULL << a | 1ULL << b;
+	if (__builtin_popcountll(all) == 2 && n[__builtin_ctzll(all)].command != n[63 - __builtin_clzll(all)].command)
+		all = 0;
+	return all >> node & 1 ? all : 1ULL << node;
+}
+
+bool profile_leads(const struct profile *p, unsigned node)
+{
+	for (uint64_t left = profile_replicas(p, node); left; left &= left - 1)
+		if (p->seen.node[__builtin_ctzll(left)].sends > p->seen.node[node].sends)
+			return false;
+	return true;
 }
 
 static bool is_link_target(const struct profile *p, unsigned node)
@@ -74,7 +86,8 @@ static bool is_client(const struct profile *p, unsigned node, const struct scena
 /*
  * If no two targets exchange packets, as with one server, the only links are those to the driver and the workloads. A
  * client that survives crashes and pauses of its server has the timeouts and retries that faults of its link need.
- * The links from clients to a dependency always count, because the client library is under test.
+ * The links from clients to a dependency are under test too, because the client library is. Any other link of a client
+ * only carries the test's requests. It gets faults of its own, so that a client still reaches an isolated node.
  */
 static void find_clients(struct profile *p, const struct run_options *o)
 {
@@ -97,10 +110,10 @@ static void find_clients(struct profile *p, const struct run_options *o)
 		for (unsigned i = 0; is_link_target(p, target) && i < p->seen.run.nnodes; i++) {
 			if (!(clients >> i & 1) || !exchange_packets(p, target, i))
 				continue;
-			if (serves && !plan_exempts(&o->faults.plan, p->seen.node[i].name))
-				p->clients |= 1ull << i;
-			else
+			if (plan_exempts(&o->faults.plan, p->seen.node[i].name))
 				p->spares_clients = true;
+			else
+				*(serves ? &p->clients : &p->other_clients) |= 1ull << i;
 		}
 	}
 }
@@ -126,7 +139,8 @@ static bool is_met(const struct profile *p, unsigned kind, unsigned node)
 	case NEED_OTHER_NODES:
 		return node && profile_peers(p, kind, node);
 	default:
-		return k->group != FAULT_NETWORK || (k->flags & KIND_CALL) || profile_peers(p, kind, node);
+		return k->group != FAULT_NETWORK || (k->flags & KIND_CALL) || profile_peers(p, kind, node) ||
+		       profile_other_clients(p, kind, node);
 	}
 }
 
@@ -209,20 +223,88 @@ static void consider_kind(struct profile *p, unsigned kind, const struct fault_c
 		p->weight[kind] = weight;
 }
 
+static void consider_nodes(struct profile *p, const struct run_options *o)
+{
+	for (unsigned i = 0; i < p->seen.run.nnodes; i++) {
+		const bool is_tested = i && !p->seen.node[i].is_dependency && p->seen.node[i].kinds;
+
+		p->dependencies |= (uint64_t)p->seen.node[i].is_dependency << i;
+		p->replicas |= (uint64_t)(is_tested && profile_replicas(p, i) != 1ULL << i) << i;
+		p->stores |= (uint64_t)(is_tested && syncs_files(&p->seen, i)) << i;
+	}
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		consider_kind(p, kind, &o->faults);
+}
+
 void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, const struct run_options *o)
 {
 	*p = (struct profile){.seed = seed, .scenario = &o->scenario};
 	buf_add(&p->bytes, observed->data, observed->len);
 	observed_view(&p->bytes, &p->seen);
-	p->longest_ns = MAX(p->seen.run.last_ns - p->seen.run.first_ns, longest_at_least_ns);
+	p->longest_ns = MAX(p->seen.run.last_ns - p->seen.run.first_ns, USUAL_OUTAGE_NS);
 	/* Recovery does not end a stall that has begun, so one must leave most of the liveness bound to the system. */
 	p->longest_stall_ns = o->scenario.within_ns ? MAX(o->scenario.within_ns / 10, 1) : p->longest_ns;
 	for (unsigned i = 0; i < OBSERVED_TIMEOUTS; i++)
 		if (p->seen.run.timeout_ns[i] && p->seen.run.timeout_ns[i] <= p->longest_ns)
 			p->timeouts[p->ntimeouts++] = p->seen.run.timeout_ns[i];
 	find_clients(p, o);
+	consider_nodes(p, o);
+}
+
+bool profile_learn_needs(struct profile *p, const struct observed *run, const struct run_options *o)
+{
+	bool is_new = false;
+
+	for (const struct observed_node *now = run->node; now < run->node + run->run.nnodes; now++) {
+		const int i = profile_node(p, now->name);
+		struct observed_node *n = &p->seen.node[MAX(i, 0)];
+
+		if (i <= 0 || (now->changes_files <= n->changes_files && (n->wall_reads || !now->wall_reads)))
+			continue;
+		n->changes_files |= now->changes_files;
+		n->wall_reads = n->wall_reads ?: now->wall_reads;
+		is_new = true;
+	}
+	if (is_new)
+		consider_nodes(p, o);
+	return is_new;
+}
+
+kind_set profile_usable(const struct profile *p)
+{
+	kind_set kinds = 0;
+
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		consider_kind(p, kind, &o->faults);
+		kinds |= p->weight[kind] > 0 ? kind_bit(kind) : 0;
+	return kinds;
+}
+
+bool profile_has_links(const struct profile *p)
+{
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (fault_kinds[kind].group == FAULT_NETWORK && p->weight[kind] > 0)
+			return true;
+	return false;
+}
+
+int64_t profile_count_events(const struct profile *p, unsigned kind, enum event_kind sort)
+{
+	int64_t count = 0;
+
+	for (const struct event_class *cls = p->seen.cls; cls < p->seen.cls + p->seen.run.nclasses; cls++) {
+		const int peer = sort == EVENT_SEND ? profile_node(p, cls->text) : (int)cls->node;
+
+		if (cls->kind == sort && peer > 0 && (p->targets[kind] >> cls->node & p->targets[kind] >> peer & 1))
+			count += (int64_t)cls->sampled;
+	}
+	return count;
+}
+
+int64_t profile_load_start_ns(const struct profile *p)
+{
+	const struct startup_end *end = &p->seen.run.startup;
+
+	return MAX(end->said || end->served ? end->time_ns : 0, p->seen.run.first_ns);
 }
 
 /* A fault that names the class also counts the files of other classes that its pattern matches. */
@@ -249,6 +331,15 @@ static void spare_unchecked(struct profile *p, unsigned kind)
 		p->weight[kind] = 0;
 }
 
+static void spare_earlier_kinds(struct profile *p, const struct run_options *o)
+{
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if ((fault_kinds[kind].flags & KIND_AT_START) || p->seen.run.last_ns <= p->seen.run.first_ns)
+			p->weight[kind] = 0;
+		else if (fault_kind_fails_disk(&fault_kinds[kind]) && !o->faults.kind[kind].on)
+			spare_unchecked(p, kind);
+}
+
 void profile_after_startup(struct profile *p, const struct profile *whole, const struct run_options *o)
 {
 	profile_init(p, &whole->bytes, whole->seed, o);
@@ -265,11 +356,42 @@ void profile_after_startup(struct profile *p, const struct profile *whole, const
 		cls->sampled = cls->after_startup.count;
 		memcpy(cls->sample, cls->after_startup.sample, sizeof cls->sample);
 	}
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if ((fault_kinds[kind].flags & KIND_AT_START) || p->seen.run.last_ns <= p->seen.run.first_ns)
-			p->weight[kind] = 0;
-		else if (fault_kind_fails_disk(&fault_kinds[kind]) && !o->faults.kind[kind].on)
-			spare_unchecked(p, kind);
+	spare_earlier_kinds(p, o);
+}
+
+/* The samples that are left stand for a like share of the events. */
+static void keep_samples_from(struct event_class *cls, int64_t from_ns)
+{
+	const uint64_t had = MIN(cls->sampled, (uint64_t)OBSERVED_SAMPLES);
+	uint64_t n = 0;
+
+	for (uint64_t i = 0; i < had; i++)
+		if (cls->sample[i].time_ns >= from_ns)
+			cls->sample[n++] = cls->sample[i];
+	cls->sampled = n ? cls->sampled * n / had : 0;
+	cls->after_startup.first = cls->sample[0];
+	for (uint64_t i = 1; n && i < OBSERVED_SAMPLES; i++) {
+		cls->sample[i] = cls->sample[i % n];
+		if (cls->sample[i].nth < cls->after_startup.first.nth)
+			cls->after_startup.first = cls->sample[i];
+	}
+}
+
+struct profile profile_from(const struct profile *whole, int64_t from_ns, const struct run_options *o)
+{
+	const size_t size = whole->seen.run.nclasses * sizeof *whole->seen.cls;
+	struct profile p = *whole;
+
+	p.seen.cls = memcpy(xmalloc(size + 1), whole->seen.cls, size);
+	if (from_ns <= p.seen.run.first_ns)
+		return p;
+	p.after_startup = true;
+	p.seen.run.first_ns = from_ns;
+	p.seen.run.last_ns = MAX(p.seen.run.last_ns, from_ns + NS_PER_MS);
+	for (size_t i = 0; i < p.seen.run.nclasses; i++)
+		keep_samples_from(&p.seen.cls[i], from_ns);
+	spare_earlier_kinds(&p, o);
+	return p;
 }
 
 void profile_clear(struct profile *p)

@@ -1,7 +1,7 @@
-#include "search/hunt/faults/tour.h"
+/* The tour: what a person would try first with a store or a cluster, one fault in each run. */
+#include "search/hunt/faults/draft.h"
 
 #include "base/mem.h"
-#include "search/hunt/faults/draft_parts.h"
 #include "vclock/clock.h"
 
 #include <stdlib.h>
@@ -44,9 +44,8 @@ static bool steps_clock(unsigned kind)
 	return k->group == FAULT_CLOCKS && by >= 0 && k->params[by].type == FV_TIME && k->params[by].min < 0;
 }
 
-enum { SINGLE = 1, REPLICATED = 2, BOTH = SINGLE | REPLICATED };
-enum { TOTAL_LOSS_STEP = 5 };
-enum rank { LEADER, FOLLOWER, DEPENDENCY, RANKS };
+enum { SINGLE = 1, REPLICATED = 2, BOTH = SINGLE | REPLICATED, UNSYNCED = 4 };
+enum rank { LEADER, FOLLOWER, RANKS };
 
 struct step {
 	bool (*fits)(unsigned kind);
@@ -61,8 +60,7 @@ struct step {
 
 /*
  * The first power loss takes only data, as ext4 can. A total loss often shows no more than an unsynced directory. A
- * follower's pause begins early, so that it misses much; a restart comes late, so that there is much to forget. A
- * dependency stays down for as long as a fault may last, so that its client runs out of retries.
+ * follower's pause begins early, so that it misses much; a restart comes late, so that there is much to forget.
  */
 static const struct step steps[] = {
 	{loses_power, LEADER, BOTH, 50, 90, "lose", .text = "write:*"},
@@ -70,7 +68,7 @@ static const struct step steps[] = {
 	{loses_power, LEADER, SINGLE, 30, 90, "lose", "head:*", .needs_posix = true},
 	{partitions, LEADER, REPLICATED, .from = 20, .to = 60},
 	{kills, LEADER, BOTH, .from = 50, .to = 90},
-	[TOTAL_LOSS_STEP] = {loses_power, LEADER, REPLICATED, 50, 90, "policy", .text = "all-lost"},
+	{loses_power, LEADER, REPLICATED | UNSYNCED, 50, 90, "policy", .text = "all-lost"},
 	{pauses, FOLLOWER, REPLICATED, .from = 5, .to = 25},
 	{slows_link, LEADER, REPLICATED, 10, 40, "delay", .ns = 700 * NS_PER_MS},
 	{slows_disk, LEADER, REPLICATED, .from = 20, .to = 60},
@@ -78,16 +76,14 @@ static const struct step steps[] = {
 	{steps_clock, FOLLOWER, 0, 20, 60, "by", .ns = 120 * NS_PER_S, .with_leader = true},
 	{pauses, LEADER, .from = 20, .to = 60},
 	{steps_clock, LEADER, 0, 20, 60, "by", .ns = -120 * NS_PER_S},
-	{kills, DEPENDENCY, .from = 10, .to = 40},
 };
-enum { DEPENDENCY_STEP = ARRAY_LEN(steps) - 1 };
 
 struct cast {
 	unsigned kind;
 	uint64_t nodes[RANKS]; /* by rank; empty if no kind fits */
 };
 
-/* The target that sends most is taken for the leader, and the others with its program for its followers. */
+/* The node under test that sends most is taken for the leader, and its replicas for its followers. */
 static struct cast cast_of(const struct profile *p, const struct step *step)
 {
 	const struct observed_node *node = p->seen.node;
@@ -98,67 +94,51 @@ static struct cast cast_of(const struct profile *p, const struct step *step)
 	while (!step->fits(c.kind) || p->weight[c.kind] == 0)
 		if (++c.kind == fault_nkinds())
 			return (struct cast){0};
-	servers = p->targets[c.kind] == 1 ? 1 : p->targets[c.kind] & ~1ULL;
+	servers = p->targets[c.kind] == 1 ? 1 : p->targets[c.kind] & ~1ULL & ~p->dependencies;
+	if (!servers)
+		return c;
 	leader = __builtin_ctzll(servers);
 	for (int i = 0; i < (int)p->seen.run.nnodes; i++)
 		if ((servers >> i & 1) && node[i].sends > node[leader].sends)
 			leader = i;
 	c.nodes[LEADER] = 1ULL << leader;
-	for (int i = 0; i < (int)p->seen.run.nnodes; i++)
-		if ((servers >> i & 1) && i != leader && node[i].program == node[leader].program)
-			c.nodes[FOLLOWER] |= 1ULL << i;
-	for (unsigned i = 0; i < p->seen.run.nnodes; i++)
-		c.nodes[DEPENDENCY] |= servers & (uint64_t)node[i].is_dependency << i;
+	c.nodes[FOLLOWER] = profile_replicas(p, (unsigned)leader) & servers & ~c.nodes[LEADER];
 	return c;
 }
 
-struct tour tour_of(const struct profile *p)
+/* A bit for each step that is still to come. */
+struct tour {
+	struct hunt_context *h;
+	unsigned first, later;
+};
+
+static void *create(struct hunt_context *h, const struct run_result *first)
 {
-	struct tour tour = {0};
+	const unsigned lone = h->has_history || h->profile.stores ? SINGLE : UNSYNCED;
+	struct tour *tour = xnew(struct tour);
 
-	for (unsigned i = 0; i < DEPENDENCY_STEP; i++) {
-		const struct cast c = cast_of(p, &steps[i]);
+	tour->h = h;
+	for (unsigned i = 0; !h->focus && h->options->faults.preset != LEVEL_MILD && i < ARRAY_LEN(steps); i++) {
+		const struct cast c = cast_of(hunt_workload(h), &steps[i]);
 
-		if (!c.nodes[steps[i].rank])
-			continue;
-		if (steps[i].first_for & (c.nodes[FOLLOWER] ? REPLICATED : SINGLE))
-			tour.first |= 1U << i;
-		else
-			tour.later |= 1U << i;
+		if (c.nodes[steps[i].rank])
+			*(steps[i].first_for & (c.nodes[FOLLOWER] ? REPLICATED : lone) ? &tour->first : &tour->later) |=
+				1U << i;
 	}
 	return tour;
 }
 
-static struct tour tour_of_step(const struct profile *p, unsigned i)
+/* One run with many faults tests more of a cluster. The later steps seldom find what the other generators miss. */
+static double work(void *self, const struct recipe *t)
 {
-	return (struct tour){.later = cast_of(p, &steps[i]).nodes[steps[i].rank] ? 1U << i : 0};
-}
+	const struct tour *tour = self;
+	const struct hunt_context *h = tour->h;
 
-struct tour tour_of_one_loss(const struct profile *p)
-{
-	return tour_of_step(p, TOTAL_LOSS_STEP);
-}
-
-struct tour tour_of_dependency(const struct profile *p)
-{
-	return tour_of_step(p, DEPENDENCY_STEP);
-}
-
-/* Replaces the random choice of further nodes. */
-static void aim(struct fault_spec *spec, const struct profile *p, const struct chosen_fault *f)
-{
-	const uint64_t node = 1ULL << f->node, others = p->targets[f->kind] & ~node;
-	const uint64_t peers = profile_peers(p, f->kind, f->node);
-
-	fault_spec_drop(spec, "with|spec|groups|nodes|from|to");
-	if (loses_power(f->kind)) {
-		fault_entry_nodes(spec, "with", p, others, 0);
-	} else if (partitions(f->kind)) {
-		fault_entry_nodes(spec, "groups", p, node, others | peers);
-	} else if (slows_link(f->kind)) {
-		fault_entry_nodes(spec, "from", p, node, 0);
-		fault_entry_nodes(spec, "to", p, peers, 0);
-	}
+	if (!tour->first || h->has_other_values)
+		return tour->first || tour->later ? WORK_STALE : 0;
+	if (h->profile.replicas)
+		return WORK_PROMISING;
+	return (h->has_history || h->profile.stores) && !h->profile.dependencies ? WORK_URGENT : WORK_NEW;
 }
 
 /* An idle node has often synced all. This is soon after the nearest known one of its most frequent file changes. */
@@ -183,31 +163,26 @@ static int64_t busy_time_ns(const struct draft *d, const struct chosen_fault *f)
 
 static void add_fault(struct draft *d, const struct step *step, const struct chosen_fault *f)
 {
-	struct fault_spec *spec;
-
 	draft_add_fault(d, f);
 	if (!profile_takes_any_setting(d->profile, d->options, f->kind))
 		return;
-	spec = &d->trial->plan.v[d->trial->plan.n - 1].spec;
-	aim(spec, d->profile, f);
 	if (step->ns)
-		fault_spec_put(spec, step->setting, step->ns);
+		fault_spec_put(draft_last_entry(d), step->setting, step->ns);
 	else if (step->text && (!step->needs_posix || d->trial->disk == DISK_POSIX))
-		fault_spec_put_text(spec, step->setting, step->text);
+		fault_spec_put_text(draft_last_entry(d), step->setting, step->text);
 }
 
-void tour_add_step(struct tour *tour, struct draft *d)
+static void draft_step(struct draft *d)
 {
-	unsigned *left = tour->first ? &tour->first : &tour->later;
-	const struct step *step = &steps[__builtin_ctz(*left)];
+	const struct step *step = d->trial->state;
 	const struct cast c = cast_of(d->profile, step);
-	struct chosen_fault f = {.kind = c.kind, .node = random_member(d->rng, c.nodes[step->rank])};
+	struct chosen_fault f = {.kind = c.kind, .node = random_member(d->rng, c.nodes[step->rank]), .is_plain = true};
 
-	*left &= *left - 1;
+	f.at_clients = !profile_peers(d->profile, f.kind, f.node) && profile_other_clients(d->profile, f.kind, f.node);
 	f.when = draft_random_time(d, step->from, step->to);
 	if (loses_power(f.kind))
 		f.when.time_ns = busy_time_ns(d, &f);
-	f.duration_ns = restarts_node(f.kind) && step->rank != DEPENDENCY ? draft_brief_ns(d) : d->profile->longest_ns;
+	f.duration_ns = restarts_node(f.kind) ? draft_brief_ns(d) : d->profile->longest_ns;
 	if (!step->with_leader) {
 		add_fault(d, step, &f);
 		return;
@@ -217,3 +192,20 @@ void tour_add_step(struct tour *tour, struct draft *d)
 		add_fault(d, step, &f);
 	}
 }
+
+/* Each step is alone in a run with the first one's seed, so the leader is known and little is left to shrink. */
+static bool add(void *self, struct recipe *t)
+{
+	struct tour *tour = self;
+	unsigned *left = tour->first ? &tour->first : &tour->later;
+	struct step *step = t->state = xnew(struct step);
+
+	*step = steps[__builtin_ctz(*left)];
+	*left &= *left - 1;
+	recipe_repeat(t, tour->h->profile.seed, 0);
+	t->is_complete = true;
+	return cast_of(hunt_workload(tour->h), step).nodes[step->rank] && draft_with(tour->h, t, draft_step);
+}
+
+const struct hunt_generator tour_generator = {"tour",       DIMENSION_FAULTS, .create = create,
+					      .work = work, .add = add,       .destroy = free};

@@ -1,8 +1,8 @@
 /*
- * The strategy for tests that do not wait for a server. It repeats the first run, and holds one reply while those of
+ * The generator for tests that do not wait for a server. It repeats the first run, and holds one reply while those of
  * other connections overtake it. That is a stall (engine/threads/stall.h): healthy servers are late too.
  */
-#include "search/hunt/strategy.h"
+#include "search/hunt/generator.h"
 
 #include "base/array.h"
 #include "base/duration.h"
@@ -129,7 +129,6 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 		find_replies(rs);
 	if (rs->n)
 		qsort(rs->v, rs->n, sizeof *rs->v, by_promise);
-	h->budget.traits.has_browser = rs->has_browser;
 	return rs;
 }
 
@@ -153,15 +152,17 @@ static struct delay next_untried(const struct reply_search *rs)
 	return (struct delay){0};
 }
 
-static void offer(void *self, enum work work[PARTS])
+/* A retest has little else to try, and a browser's threads are not under test. */
+static double work(void *self, const struct recipe *t)
 {
 	const struct reply_search *rs = self;
 
-	if (rs->n)
-		work[PART_REPLIES] = next_untried(rs).reply ? WORK_NEW : WORK_STALE;
+	if (!rs->n)
+		return 0;
+	return (next_untried(rs).reply ? WORK_NEW : WORK_STALE) * (rs->has_browser || rs->h->focus ? WORK_URGENT : 1);
 }
 
-static void choose(void *self, struct recipe *t)
+static bool add(void *self, struct recipe *t)
 {
 	struct reply_search *rs = self;
 	const struct observed *seen = &rs->h->profile.seen;
@@ -188,6 +189,8 @@ static void choose(void *self, struct recipe *t)
 	stall_set_fault_length(&fault, d->ns);
 	plan_insert(&t->plan, t->plan.n, &fault);
 	t->first_fault_ns = m->time_ns;
+	recipe_repeat(t, rs->h->profile.seed, m->time_ns);
+	return true;
 }
 
 /* ---- learning ---- */
@@ -197,7 +200,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	struct reply_search *rs = self;
 	const struct delay *d = t->state;
 
-	if (t->chosen_by != &reply_strategy || !plan_had_effect(plan_lookup(t->applied, STALL_REPLY_ID)))
+	if (t->lead != &reply_generator || !plan_had_effect(plan_lookup(t->applied, STALL_REPLY_ID)))
 		return 0;
 	d->reply->was_late = true;
 	rs->longest_ns = MAX(rs->longest_ns, d->ns);
@@ -233,8 +236,6 @@ static void describe(void *self, struct hunt_scope *scope)
 	duration_print(rs->longest_ns, longest, sizeof longest);
 	if (late)
 		strvec_addf(&scope->tested, "late replies: %zu of %zu, by up to %s", late, rs->n, longest);
-	else if (rs->n)
-		strvec_add(&scope->untested, "late replies");
 }
 
 static void destroy(void *self)
@@ -246,13 +247,12 @@ static void destroy(void *self)
 	free(rs);
 }
 
-const struct strategy reply_strategy = {
+const struct hunt_generator reply_generator = {
 	.name = "replies",
 	.dimension = DIMENSION_STALLS,
-	.is_exact = true,
 	.create = create,
-	.work = offer,
-	.choose = choose,
+	.work = work,
+	.add = add,
 	.learn = learn,
 	.save = save,
 	.load = load,

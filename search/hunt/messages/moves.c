@@ -99,10 +99,32 @@ static const struct sent_message *reply_to(const struct message_class *cls, cons
 
 /* ---- what the options allow ---- */
 
+static bool joins_replicas(const struct profile *p, const struct message_place *m)
+{
+	return p->seen.node[m->from].program == p->seen.node[m->to].program &&
+	       (profile_replicas(p, m->from) >> m->to & 1);
+}
+
+static bool serves_test(const struct profile *p, const struct message_place *m)
+{
+	return (p->other_clients >> m->from & ~p->servers >> m->to & 1) ||
+	       (p->other_clients >> m->to & ~p->servers >> m->from & 1);
+}
+
+bool is_side_link(const struct profile *p, const struct message_place *m)
+{
+	return serves_test(p, m) || joins_replicas(p, m);
+}
+
+static bool reaches_peer(const struct profile *p, unsigned kind, unsigned node, unsigned peer)
+{
+	return (p->targets[kind] >> node & 1) &&
+	       ((profile_peers(p, kind, node) | profile_other_clients(p, kind, node)) >> peer & 1);
+}
+
 static bool reaches_link(const struct profile *p, unsigned kind, const struct message_place *m)
 {
-	return (p->targets[kind] >> m->from & profile_peers(p, kind, m->from) >> m->to & 1) ||
-	       (p->targets[kind] >> m->to & profile_peers(p, kind, m->to) >> m->from & 1);
+	return reaches_peer(p, kind, m->from, m->to) || reaches_peer(p, kind, m->to, m->from);
 }
 
 static bool serves_as_dependency(const struct profile *p, const struct message_place *m)
@@ -175,7 +197,8 @@ static bool is_possible_once(const struct mover *mv, const struct message_class 
 {
 	const struct sent_message *m = cls->messages[0];
 
-	if (mv->h->focus && mv->h->focus->at_sites && !cls->pinned)
+	if (mv->h->focus && ((mv->h->focus->at_sites && !cls->pinned) ||
+			     (mv->h->profile.spares_replicas && joins_replicas(&mv->h->profile, &m->place))))
 		return false;
 	if (move_holds_reply(cls, move))
 		return allows_on_link(mv, MOVE_LATE_REPLY, &m->place);
@@ -222,6 +245,23 @@ static bool has_short_recovery(const struct mover *mv)
 	       !mv->h->options->faults.has_lasts;
 }
 
+/* Servers notice a silent peer only by their timeouts, so the test must wait for those after its faults have ended. */
+static bool waits_for_peers(const struct hunt_context *h)
+{
+	const struct observed_summary *run = &h->profile.seen.run;
+
+	if (h->focus || h->options->faults.has_lasts)
+		return true;
+	if (h->has_generated_load)
+		return !run->workload_within_ns || run->workload_within_ns >= SILENCE_RECOVERY_NS;
+	return run->fault_ends && h->virtual_ns - run->fault_end_ns[OBSERVED_FAULT_ENDS - 1] >= SILENCE_RECOVERY_NS;
+}
+
+static bool must_be_brief(const struct mover *mv, const struct message_class *cls)
+{
+	return !waits_for_peers(mv->h) && is_side_link(&mv->h->profile, &cls->messages[0]->place);
+}
+
 void moves_begin(struct mover *mv)
 {
 	for (enum move move = 0; move < MOVES; move++)
@@ -232,7 +272,7 @@ void moves_begin(struct mover *mv)
 bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move)
 {
 	return mv->has_form[move] && (move_lasts(move) != LASTS_RETRIES || cls->role == MESSAGE_REQUEST) &&
-	       is_possible_once(mv, cls, once_of(move));
+	       (move != MOVE_SILENCE_BEYOND || !must_be_brief(mv, cls)) && is_possible_once(mv, cls, once_of(move));
 }
 
 bool moves_go_together(enum move a, enum move b)
@@ -249,7 +289,7 @@ static void append(struct mover *mv, struct plan *plan, struct fault_spec *fault
 	if (options->preset == LEVEL_MILD && !options->kind[fault->kind - fault_kinds].on)
 		fault_make_mild(fault, NULL, NULL);
 	fault_entry_obey(fault, options, &mv->rng);
-	plan_name(plan, fault, fault->kind->name);
+	plan_name(plan, fault, *fault->id ? fault->id : fault->kind->name);
 	plan_insert(plan, plan->n, fault);
 }
 
@@ -281,7 +321,7 @@ static int64_t duration_of(struct mover *mv, const struct message_class *cls, en
 	const int64_t timeout_ns = timeout_of(mv, cls), longest_ns = mv->h->profile.longest_ns;
 
 	if (move == MOVE_SILENCE)
-		return mv->silence_ns;
+		return must_be_brief(mv, cls) && !mv->h->profile.seen.run.fault_ends ? longest_ns : mv->silence_ns;
 	if (move == MOVE_TIE)
 		return timeout_ns;
 	if (move == MOVE_LATE_REPLY || move == MOVE_OVERTAKE) {
@@ -356,6 +396,8 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 	if (varies && fault_spec_duration(&fault) <= mv->h->profile.longest_ns / REPEATS_MAX &&
 	    percent_chance(&mv->rng, 30))
 		repeat(mv, &fault);
+	if (serves_test(&mv->h->profile, &m->place) && moves[move].like)
+		memcpy(fault.id, CLIENT_LINK_ID, sizeof CLIENT_LINK_ID);
 	append(mv, plan, &fault);
 	if (move == MOVE_TIE) {
 		const int64_t timeout_ns = timeout_of(mv, cls), stall_ns = MIN(mv->h->max_stall_ns, timeout_ns);
@@ -417,10 +459,11 @@ static void describe_links(const struct mover *mv, struct hunt_scope *scope)
 
 static void describe_silence(const struct mover *mv, struct hunt_scope *scope)
 {
-	if (!has_short_recovery(mv) || !allows_form(mv, MOVE_SILENCE_BEYOND))
+	if (!allows_form(mv, MOVE_SILENCE_BEYOND))
 		return;
 	for (size_t i = 0; i < mv->classes.n; i++)
-		if (move_is_possible(mv, &mv->classes.v[i], MOVE_SILENCE)) {
+		if (move_is_possible(mv, &mv->classes.v[i], MOVE_SILENCE) &&
+		    !move_is_possible(mv, &mv->classes.v[i], MOVE_SILENCE_BEYOND)) {
 			strvec_add(&scope->untested,
 				   "connections that stay silent during the recovery (-faults lasts=beyond-quiet)");
 			return;
@@ -442,4 +485,13 @@ void moves_describe_unused(const struct mover *mv, struct hunt_scope *scope)
 			return;
 		}
 	}
+}
+
+enum move move_mildest(const struct mover *mv, const struct message_class *cls)
+{
+	enum move move = 0;
+
+	while (move < MOVES && !move_is_possible(mv, cls, move))
+		move++;
+	return move;
 }

@@ -3,15 +3,16 @@
 #define HUNT_MESSAGES_MOVES_H
 
 #include "search/hunt/messages/classes.h"
-#include "search/hunt/strategy.h"
+#include "search/hunt/generator.h"
 
 struct mover {
 	const struct hunt_context *h;
 	struct message_classes classes;
-	struct rng rng; /* its own stream, so that the other strategies choose what they would without messages */
+	struct rng rng; /* its own stream, so that the other generators choose what they would without messages */
 	uint64_t runs, results;
 	struct request_table requests;
 	int64_t silence_ns;
+	bool has_tiers;              /* different programs under test exchange messages */
 	bool has_form[MOVES];        /* the options allow a fault that lasts so long */
 	double spent, spent_lasting; /* by all its runs, and by those with a longer form of fault */
 	double usual_cost;           /* of a run after start-up, in syscalls */
@@ -20,8 +21,13 @@ struct mover {
 /* About as long as TCP retransmits. A test whose deadline is later does not fail, and no hang is left to guess at. */
 #define LONGEST_SILENCE_NS (900 * NS_PER_S)
 
+/* Whether the link is between replicas, or only carries the test's requests. Most bugs at messages are on the others.
+ */
+bool is_side_link(const struct profile *p, const struct message_place *m);
 void moves_begin(struct mover *mv);
 enum lasts move_lasts(enum move move);
+/* MOVES if none is possible. */
+enum move move_mildest(const struct mover *mv, const struct message_class *cls);
 bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move);
 /* Such a fault has its trigger at the request, because the words of a reply are mostly data. */
 bool move_holds_reply(const struct message_class *cls, enum move move);

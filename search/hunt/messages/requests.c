@@ -119,3 +119,20 @@ void requests_describe(const struct mover *mv, struct request_table *out)
 			row->cell[column_of(move)].is_possible |= move_is_possible(mv, cls, move);
 	}
 }
+
+void requests_add_criteria(const struct mover *mv, struct buf *out)
+{
+	struct map counts = {0};
+
+	for (const struct message_class *cls = mv->classes.v; cls < mv->classes.v + mv->classes.n; cls++)
+		if (move_mildest(mv, cls) < MOVES)
+			map_increment(&counts, mix_text(0, class_criterion(cls)));
+	for (size_t i = 0; counts.len; i++) {
+		const char *criterion = class_criterion(&mv->classes.v[i]);
+		const size_t count = (uintptr_t)map_del(&counts, mix_text(0, criterion));
+
+		if (count)
+			buf_addf(out, "%s (%zu)%s", criterion, count, counts.len ? ", " : "");
+	}
+	map_clear(&counts);
+}

@@ -8,5 +8,7 @@
 void requests_count(struct mover *mv, const struct message_class *cls, enum move move, bool passed);
 /* Fills an empty table with the counts, and with all that could be tried. */
 void requests_describe(const struct mover *mv, struct request_table *out);
+/* Appends what tells the classes apart, such as "SQL statement (12), first words (3)". */
+void requests_add_criteria(const struct mover *mv, struct buf *out);
 
 #endif

@@ -4,7 +4,7 @@
 #include "engine/threads/stall.h"
 #include "run/config/fault_value.h"
 #include "run/config/switch_spec.h"
-#include "search/hunt/strategy.h"
+#include "search/hunt/generator.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>
@@ -15,7 +15,6 @@ enum {
 	PHASE_STEP_US = 618, /* by the golden ratio, so that a few runs cover the millisecond evenly */
 	READS_MAX = 256,
 	SCATTERED_MAX = 12,
-	WEIGHT = 15,
 };
 
 struct noise {
@@ -78,28 +77,30 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	struct noise *n = xnew(struct noise);
 
 	n->h = h;
-	n->is_enabled = !h->has_targets && (h->aim ? is_allowed(h->options, h->max_stall_ns) : is_in_focus(h));
+	n->is_enabled = h->focus ? is_in_focus(h) : is_allowed(h->options, h->max_stall_ns);
 	n->phase_us = (int64_t)(h->profile.seed % US_PER_MS);
-	if (n->is_enabled && h->aim)
-		budget_open_with_noise(&h->budget, h->has_hooks         ? CODE_IS_HOOKED
-						   : h->has_jit_threads ? CODE_IS_GENERATED
-									: CODE_IS_NATIVE);
+	if (n->is_enabled && h->aim && !h->has_targets)
+		budget_open_with_noise(&h->budget,
+				       h->has_hooks         ? CODE_IS_HOOKED
+				       : h->has_jit_threads ? CODE_IS_GENERATED
+							    : CODE_IS_NATIVE,
+				       RUN_START_CALLS + h->calls,
+				       h->calls - MIN(h->profile.seen.run.startup.calls, h->calls));
 	return n;
 }
 
-static void offer(void *self, enum work work[PARTS])
+/* It changes a run from its start, and would add to a stall. It stands in for the switches that no profile aims. */
+static double work(void *self, const struct recipe *t)
 {
 	const struct noise *n = self;
+	const struct hunt_context *h = n->h;
 
-	if (n->is_enabled && budget_affords_noise(&n->h->budget))
-		work[PART_SCHEDULES] = WORK_STALE;
-}
-
-static unsigned weight(void *self)
-{
-	const struct hunt_context *h = ((const struct noise *)self)->h;
-
-	return h->focus || h->shows_no_sharing ? 20 * WEIGHT : WEIGHT;
+	if (!n->is_enabled || t->repeats || !recipe_room_for_stall(t, INT64_MAX / 2))
+		return 0;
+	if (!h->aim && !h->focus)
+		return WORK_STALE;
+	return h->focus || h->shows_no_sharing || !budget_affords_first_profile(&h->budget) ? 2 * WORK_PROMISING
+											    : WORK_NEW;
 }
 
 /* The code between some consecutive clock reads takes time. */
@@ -135,10 +136,10 @@ static void scatter(struct hunt_context *h, json_t *list, int64_t left_us)
  * The delays together are no longer than one preemption on a healthy machine. A run has only one of the two kinds: a
  * counted clock read also begins a time slice, so neither could be removed without moving the other.
  */
-static void choose(void *self, struct recipe *t)
+static bool add(void *self, struct recipe *t)
 {
 	struct noise *n = self;
-	const int64_t most_us = (n->h->aim ? MIN(n->h->max_stall_ns, STALL_LEAST_NS) : STALL_LEAST_NS) / NS_PER_US;
+	const int64_t most_us = (n->h->focus ? STALL_LEAST_NS : MIN(n->h->max_stall_ns, STALL_LEAST_NS)) / NS_PER_US;
 	json_t *list = json_array();
 
 	n->phase_us = (n->phase_us + PHASE_STEP_US) % (US_PER_MS - 1);
@@ -148,6 +149,12 @@ static void choose(void *self, struct recipe *t)
 	else
 		slow_down_reads(&n->h->rng, list, most_us - US_PER_MS);
 	json_object_set_new(t->options, "noise", list);
+	return true;
+}
+
+bool recipe_has_noise(const struct recipe *t)
+{
+	return json_object_get(t->options, "noise") != NULL;
 }
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
@@ -164,13 +171,12 @@ static void describe(void *self, struct hunt_scope *scope)
 		strvec_addf(&scope->tested, "timing noise in %" PRIu64 " run%s", n->runs, n->runs == 1 ? "" : "s");
 }
 
-const struct strategy noise_strategy = {
+const struct hunt_generator noise_generator = {
 	.name = "noise",
 	.dimension = DIMENSION_SWITCHES,
 	.create = create,
-	.work = offer,
-	.weight = weight,
-	.choose = choose,
+	.work = work,
+	.add = add,
 	.configure = configure,
 	.describe = describe,
 	.destroy = free,

@@ -1,14 +1,16 @@
 /*
- * Timing noise for hunts of tests. In a plain run the monotonic clock has one phase, and computation takes no time, so
- * the runs of all seeds are more alike than native ones. Noise consists of ordinary switches that need no profile. A
- * noisy run is therefore a cheap branch, and shrinking reduces it to the delays that the failure needs.
+ * Timing noise, above all for hunts of tests. In a plain run the monotonic clock has one phase, and computation takes
+ * no time, so the runs of all seeds are more alike than native ones. Noise consists of ordinary switches that need no
+ * profile. A noisy run is therefore a cheap branch, and shrinking reduces it to the delays that the failure needs.
  */
 #ifndef HUNT_NOISE_NOISE_H
 #define HUNT_NOISE_NOISE_H
 
 #include "search/hunt/hunt.h"
 
-extern const struct strategy noise_strategy;
+struct recipe;
+
+bool recipe_has_noise(const struct recipe *t);
 
 enum { SEEDS_BEFORE_NOISE = 9 }; /* under which a test must fail before it gets noise_for_passing() */
 

@@ -214,9 +214,12 @@ void turns_check_setup(struct turns *all, struct trial *t)
 static uint64_t count_classes(const struct run_result *res)
 {
 	struct observed seen;
+	uint64_t n = 0;
 
 	observed_view(&res->observed, &seen);
-	return seen.run.nclasses;
+	for (size_t i = 0; i < seen.run.nclasses; i++)
+		n += seen.cls[i].kind < EVENT_CHILD;
+	return n;
 }
 
 /* Values under which the system does more kinds of things, such as compactions, get more runs. */

@@ -1,10 +1,16 @@
-#include "search/hunt/walk/walk.h"
+/*
+ * The generator that is late once at each place of a finite list (walk_list.h). Like stalls, it repeats the first run,
+ * and it draws no random number. The corpus has the places that were tried, so the next hunt of a test goes on from
+ * there.
+ */
+#include "search/hunt/generator.h"
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall_place.h"
 #include "run/config/switch_spec.h"
+#include "search/hunt/walk/walk_list.h"
 #include "search/triage/likely/likelihood.h"
 
 #include <stdlib.h>
@@ -48,7 +54,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 
 	*w = (struct walk){.h = h,
 			   .places.longest_ns = h->max_stall_ns,
-			   .is_enabled = !h->focus && hunt_may_stall(h),
+			   .is_enabled = !h->focus && h->max_stall_ns,
 			   .may_switch = !(h->given & DIMENSION_SWITCHES),
 			   .unsaved = json_array()};
 	if (!w->is_enabled || !h->aim)
@@ -78,15 +84,16 @@ static bool needs_profile(const struct walk *w)
 	return w->places.has_native_code && w->profiled_sources < w->places.sources.n;
 }
 
-static void offer(void *self, enum work work[PARTS])
+static double work(void *self, const struct recipe *t)
 {
 	const struct walk *w = self;
 	const struct walk_place *next = walk_list_next(&w->places);
 
-	if (needs_profile(w) || (next && (!next->round || w->places.aim.source)))
-		work[PART_WALK] = WORK_NEW;
-	else if (next)
-		work[PART_WALK] = WORK_STALE;
+	if (!next && !needs_profile(w))
+		return 0;
+	if (w->places.aim.source)
+		return 2 * WORK_NEW;
+	return needs_profile(w) || !next->round ? WORK_NEW : WORK_STALE;
 }
 
 /* Once a long stall has shown a margin, only a short one can make the test likely. */
@@ -123,18 +130,20 @@ static void ask_for_lines(struct walk *w, struct recipe *t)
 	w->profiled_sources = w->places.sources.n;
 }
 
-static void choose(void *self, struct recipe *t)
+static bool add(void *self, struct recipe *t)
 {
 	struct walk *w = self;
 	const struct walk_place *place = walk_list_next(&w->places);
 	struct attempt *attempt;
 
+	recipe_repeat(t, w->h->profile.seed, place ? place->at_ns : 0);
+	t->is_complete = needs_profile(w);
 	if (w->places.has_goroutines && !(w->h->given & DIMENSION_CPUS) &&
 	    (needs_profile(w) || place->kind != PLACE_WRITE))
 		t->cpus = MAX(t->cpus, (unsigned)CPUS_FOR_GOROUTINES);
 	if (needs_profile(w)) {
 		ask_for_lines(w, t);
-		return;
+		return true;
 	}
 	if (place->kind == PLACE_WRITE)
 		stall_add_fault(&t->plan, place->at_ns, w->h->max_stall_ns);
@@ -145,9 +154,10 @@ static void choose(void *self, struct recipe *t)
 		json_array_append_new(w->unsaved, json_pack("{s:I}", "tried", (json_int_t)place->key));
 	attempt = t->state = xnew(struct attempt);
 	*attempt = (struct attempt){place->kind, place->key};
+	return true;
 }
 
-/* The strategies of stalls and threads apply the switches. */
+/* The generators of stalls and threads apply the switches. */
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
 	const struct hunt_context *h = ((struct walk *)self)->h;
@@ -165,7 +175,7 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 /* A run may end, or take another path, before it reaches its place. */
 static void learn_hold(struct walk *w, const struct recipe *t, const struct run_result *res)
 {
-	const struct attempt *attempt = t->chosen_by == &walk_strategy ? t->state : NULL;
+	const struct attempt *attempt = t->lead == &walk_generator ? t->state : NULL;
 	json_t *threads;
 	bool held;
 
@@ -228,13 +238,12 @@ static void describe(void *self, struct hunt_scope *scope)
 	buf_clear(&text);
 }
 
-const struct strategy walk_strategy = {
+const struct hunt_generator walk_generator = {
 	.name = "walk",
 	.dimension = DIMENSION_STALLS,
-	.is_exact = true,
 	.create = create,
-	.work = offer,
-	.choose = choose,
+	.work = work,
+	.add = add,
 	.configure = configure,
 	.learn = learn,
 	.save = save,

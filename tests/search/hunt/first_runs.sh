@@ -11,7 +11,7 @@ runs_with() { grep -c "\"$1\":{\"applied\":[1-9]" runs.json; }
 cat >store.sh <<'END'
 SIMRUN_NODE=db sh -c ': >>log; sleep 0.1; sync log .; while echo x >>log; do sleep 0.5; done' &
 simrun setup-complete
-sleep 1.9; before=$(wc -l <log); sleep 2
+sleep 1.4; before=$(wc -l <log); sleep 2.5
 [ "$(wc -l <log)" -ge $((before + 3)) ] || [ "$1" = anything ] || simrun fail 'lost lines'
 END
 for seed in 1 2 3; do

@@ -28,25 +28,13 @@ answers 1 'a mutation among queries to one path gets the first fault' 'sends ".*
 answers 0 'the summary says what tells them apart' 'GraphQL operation \(2\)' \
 	"${hunt[@]}" -runs 2 -dependency db -faults late-message bash -c "$api"
 
-# Only the driver's link to the dependency gets faults, since two nodes have a link.
-answers 0 'the summary names the tested links' '^  the links between the dependencies and driver' "${hunt[@]}" -runs 2 -dependency db \
+answers 0 'the summary names the tested links' '^  the links between the nodes and driver \(-faults exempt=' "${hunt[@]}" -runs 2 -dependency db \
 	bash -c "$start; SIMRUN_NODE=app sh -c './shop talk A; exec ./bank serve' & sleep 0.1
 	./shop talk B; ./bank talk 8080 'GET / HTTP/1.1||'"
-says 'and the others' '^  the other links between the nodes and their clients'
 
-# message_runs NAME COMMAND: the server's node runs the command first. Sets $n to the runs with a late message.
-message_runs() {
-	succeeds "$1" "${hunt[@]}" -runs 10 bash -c "SIMRUN_NODE=db sh -c '$2; exec ./shop' & sleep 1; simrun setup-complete; $reads"
-	n=$(grep -c '"late-message"' runs.json)
-}
-if have 'an application with SQLite' sqlite3; then
-	for mode in delete wal; do
-		sql="sqlite3 app.db \"pragma journal_mode=$mode; create table t(a); insert into t values(1)\""
-		message_runs "an application with SQLite in the mode $mode" "$sql"
-		holds 'mostly gets faults at messages' "$n >= 5"
-	done
-	message_runs 'one that also syncs a file of its own' "$sql; echo 1 >state; sync state"
-	holds 'is a store' "$(grep -c '"power"' runs.json) >= 3 && $n < 3"
-fi
+succeeds 'a server that syncs a file' "${hunt[@]}" -runs 30 \
+	bash -c "SIMRUN_NODE=db sh -c 'echo 1 >state; sync state; exec ./shop' & sleep 1; simrun setup-complete; $reads"
+holds 'gets both power losses and faults at messages' \
+	"$(grep -c '"power"' runs.json) >= 3 && $(grep -c '"late-message"' runs.json) >= 3"
 
 done_testing

@@ -91,7 +91,7 @@ says 'a hunt of a cluster moves outages' '^  runs in which an outage followed th
 equal 'and makes the same runs without snapshots' "$(jq -r .determinism_hash on.json)" "$(jq -r .determinism_hash off.json)"
 jq '.nodes[0].cmd |= ["timeout", "{n}.5s"] + . | .workload = {name: "wait", cmd: ["sleep", "3"]} | del(.faults_after_setup)' raft.json >ending.json
 succeeds 'a hunt of servers that end before the run' simrun hunt -c ending.json -j 1 -runs 12
-silent 'takes them for replicas, and not for clients' 'single messages'
+silent 'takes them for replicas, and not for clients' 'links between the nodes and raft'
 [ "${1-}" = soak ] || done_testing
 rm -rf .simrun
 exits 1 'a hunt finds a bug of leader changes' "${hunt[@]}" -env BUG=raft-unchecked-tail -seed 2 -runs 400 -until-fail

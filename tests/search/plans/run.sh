@@ -79,5 +79,5 @@ says 'one server: the fault names the driver' '^  (cut|partition):.*driver'
 exits 0 'a kind for UDP alone' simrun hunt -timeout 300 -runs 2 -faults reorder bash client.sh
 says 'a kind for UDP alone: the links are not denied' '^  reorder \(no target that they could affect'
 exits 0 'exempt=driver' "${hunt[@]}" -runs 3 -faults exempt=driver bash client.sh
-says 'exempt=driver: the summary says what is missing' '^  the links between the nodes and their clients \(-faults driver'
+says 'exempt=driver: the summary says what is missing' '^  the links between the nodes and the clients that are exempt$'
 done_testing

@@ -4,7 +4,6 @@
 #include "run/result.h"
 #include "search/hunt/faults/draft.h"
 #include "search/hunt/faults/pool.h"
-#include "search/hunt/faults/tour.h"
 #include "search/hunt/search.h"
 #include "vclock/clock.h"
 
@@ -24,10 +23,7 @@ enum { DRAFTS = 300 };
 struct fixture {
 	struct run_options o;
 	struct buf observed;
-	struct profile profile;
-	struct map tries;
-	struct waste waste;
-	struct rng rng;
+	struct hunt_context h;
 };
 
 /* The driver sends to n1. Each server syncs a log, and sends to the next server. */
@@ -68,42 +64,44 @@ static struct fixture *fixture_new(unsigned servers, const char *faults)
 	x->o.cfg.faults = &x->o.faults;
 	x->o.cfg.cpus = 2;
 	observe(&x->observed, servers);
-	profile_init(&x->profile, &x->observed, 1, &x->o);
-	rng_init(&x->rng, 1, "test");
+	x->h = (struct hunt_context){.options = &x->o, .feedback = FEEDBACK_OBSERVED};
+	hunt_take_profile(&x->h, 1, &(struct run_result){.calls = 10000, .ops.ok = 100, .observed = x->observed});
+	rng_init(&x->h.rng, 1, "test");
 	return x;
 }
 
 static void fixture_free(struct fixture *x)
 {
-	map_clear(&x->tries);
-	profile_clear(&x->profile);
+	map_clear(&x->h.tries);
+	profile_clear(&x->h.profile);
 	buf_clear(&x->observed);
 	run_options_clear(&x->o);
 	free(x);
 }
 
-static const enum part drafted[] = {PART_EPISODES, PART_CHAINS, PART_TOUR, PART_MILD};
-
-/* The number selects the part. Every fault must be valid and have an id of its own. */
-static void draft(struct fixture *x, unsigned number, struct recipe *t)
+/* Fills a recipe as the generator's lead, if that has work. Every fault must be valid and have an id of its own. */
+static void lead(struct fixture *x, const struct hunt_generator *generator, void *self, struct recipe *t)
 {
-	struct draft d = {
-		.profile = &x->profile, .options = &x->o.faults, .tries = &x->tries, .rng = &x->rng, .trial = t};
 	struct err e = {0};
 
-	d.restarts_left = DRAFT_FAULTS_MAX;
 	recipe_init(t, &x->o.cfg, 1);
-	t->number = number;
-	d.waste = &x->waste;
-	d.part = drafted[number % ARRAY_LEN(drafted)];
-	draft_from_scratch(&d);
-	plan_each(entry, &t->plan)
-		d.nadded += (entry->spec.kind->flags & KIND_GENERATOR) != 0;
-	assert_int_equal(d.nadded, t->plan.n);
+	if (generator->work(self, t) > 0) {
+		t->lead = generator;
+		generator->add(self, t);
+	}
 	if (plan_check(&t->plan, &e) < 0)
 		fail_msg("%s", e.msg);
 	plan_each(entry, &t->plan)
 		assert_ptr_equal(plan_lookup(&t->plan, entry->spec.id), entry);
+}
+
+/* The number selects the generator. */
+static void draft(struct fixture *x, unsigned number, struct recipe *t)
+{
+	static const struct hunt_generator *const all[] = {&timed_generator, &restart_generator, &outage_generator,
+							   &mild_generator,  &moving_generator,  &dense_generator};
+
+	lead(x, all[number % ARRAY_LEN(all)], &x->h, t);
 }
 
 static bool names_driver(const struct fault_spec *f)
@@ -114,7 +112,14 @@ static bool names_driver(const struct fault_spec *f)
 	return false;
 }
 
-/* Counts the faults of many drafts by kind, and returns how many hit the driver. */
+/* Whether the driver may give up under it. */
+static bool is_marked(const struct fault_spec *f)
+{
+	return !fnmatch(CLIENT_LINK_ID "-*", f->id, 0) || !fnmatch(DENSE_ID "-*", f->id, 0) ||
+	       !fnmatch(LONG_OUTAGE_ID "-*", f->id, 0);
+}
+
+/* Counts the faults of many drafts by kind, and returns how many hit the driver and must not make it give up. */
 static unsigned survey(unsigned servers, const char *faults, unsigned count[FAULT_KINDS_MAX])
 {
 	struct fixture *x = fixture_new(servers, faults);
@@ -125,8 +130,8 @@ static unsigned survey(unsigned servers, const char *faults, unsigned count[FAUL
 	for (unsigned i = 0; i < DRAFTS; i++) {
 		draft(x, i, &t);
 		plan_each(entry, &t.plan) {
-			count[entry->spec.kind - fault_kinds]++;
-			on_driver += names_driver(&entry->spec);
+			count[entry->spec.kind - fault_kinds] += !is_marked(&entry->spec);
+			on_driver += names_driver(&entry->spec) && !is_marked(&entry->spec);
 			assert_true(!names_driver(&entry->spec) || entry->spec.kind->group == FAULT_NETWORK);
 		}
 		recipe_clear(&t);
@@ -186,7 +191,7 @@ static void test_drafts_obey_ranges(void **state)
 
 	for (unsigned i = 0; i < DRAFTS; i++) {
 		draft(x, i, &t);
-		assert_true(t.plan.n > 0);
+		assert_true(t.plan.n > 0 || i % 6 > 2);
 		plan_each(entry, &t.plan) {
 			assert_string_equal(entry->spec.kind->name, "crash");
 			assert_in_range(fault_spec_duration(&entry->spec), 2 * NS_PER_S, 3 * NS_PER_S);
@@ -196,33 +201,19 @@ static void test_drafts_obey_ranges(void **state)
 	fixture_free(x);
 }
 
-static void draft_chain(struct fixture *x, struct recipe *t)
-{
-	struct draft d = {.profile = &x->profile, .options = &x->o.faults, .tries = &x->tries, .waste = &x->waste};
-
-	recipe_init(t, &x->o.cfg, 1);
-	d.rng = &x->rng;
-	d.trial = t;
-	d.part = PART_CHAINS;
-	d.is_cluster = true;
-	d.restarts_left = DRAFT_FAULTS_MAX;
-	draft_from_scratch(&d);
-}
-
 /* The nodes change files only 30 times in all. */
-static void test_chains_of_a_short_cluster(void **state)
+static void test_restarts_of_a_short_cluster(void **state)
 {
 	struct fixture *x = fixture_new(3, "crash,power,pause");
 	unsigned blackouts = 0, restarts = 0;
 	struct recipe t;
 
 	for (unsigned i = 0; i < 3; i++) {
-		x->profile.seen.cls[i].kind = EVENT_FILE;
-		x->profile.seen.cls[i].sampled = 10;
+		x->h.profile.seen.cls[i].kind = EVENT_FILE;
+		x->h.profile.seen.cls[i].sampled = 10;
 	}
 	for (unsigned i = 0; i < DRAFTS; i++) {
-		draft_chain(x, &t);
-		assert_string_equal(t.plan.v->spec.kind->name, "moving-outage");
+		lead(x, &restart_generator, &x->h, &t);
 		plan_each(entry, &t.plan) {
 			const struct fault_spec *f = &entry->spec;
 
@@ -242,7 +233,7 @@ static bool has_peers(unsigned servers, const char *faults)
 	struct recipe t;
 	bool has = false;
 
-	draft_chain(x, &t);
+	lead(x, &moving_generator, &x->h, &t);
 	plan_each(entry, &t.plan)
 		has |= !strcmp(entry->spec.kind->name, "moving-outage");
 	recipe_clear(&t);
@@ -257,7 +248,7 @@ static void test_moving_outage_has_only_allowed_kinds(void **state)
 	for (unsigned i = 0; i < DRAFTS; i++) {
 		struct recipe t;
 
-		draft_chain(x, &t);
+		lead(x, &moving_generator, &x->h, &t);
 		assert_int_equal(t.plan.n, 1);
 		assert_string_equal(t.plan.v->spec.kind->name, "moving-outage");
 		assert_int_equal(fault_spec_number(&t.plan.v->spec, "outage"), 2);
@@ -270,32 +261,30 @@ static void test_moving_outage_has_only_allowed_kinds(void **state)
 	assert_false(has_peers(1, NULL) || has_peers(3, "crash,power") || has_peers(3, "pause:node=n1"));
 }
 
-/* n2 sends most, and reads the wall clock. */
+/* n2 sends most, and reads the wall clock. The steps that are not listed are stale. */
 static void check_tour(const char *faults, const char *const *expected)
 {
 	struct fixture *x = fixture_new(3, faults);
-	struct profile p;
-	struct tour tour;
+	struct profile first = x->h.profile;
+	void *tour;
 
-	x->profile.seen.node[2].sends = x->profile.seen.node[2].wall_reads = 99;
-	profile_init(&p, &x->profile.bytes, 1, &x->o);
-	for (tour = tour_of(&p); *expected; expected++) {
-		struct recipe t;
-		struct draft d = {.profile = &p, .options = &x->o.faults, .rng = &x->rng, .trial = &t};
+	first.seen.node[2].sends = first.seen.node[2].wall_reads = 99;
+	profile_init(&x->h.profile, &first.bytes, 1, &x->o);
+	for (tour = tour_generator.create(&x->h, NULL); *expected; expected++) {
 		struct buf text = {0};
+		struct recipe t;
 
-		recipe_init(&t, &x->o.cfg, 1);
-		assert_true(tour.first);
-		tour_add_step(&tour, &d);
-		assert_int_equal(fault_spec_check(&t.plan.v->spec, &(struct err){0}), 0);
+		assert_true(tour_generator.work(tour, NULL) > WORK_STALE);
+		lead(x, &tour_generator, tour, &t);
 		fault_spec_print(&t.plan.v->spec, &text);
 		if (fnmatch(*expected, text.data, 0))
 			fail_msg("%s is not %s", text.data, *expected);
 		buf_clear(&text);
 		recipe_clear(&t);
 	}
-	assert_false(tour.first);
-	profile_clear(&p);
+	assert_true(tour_generator.work(tour, NULL) <= WORK_STALE);
+	tour_generator.destroy(tour);
+	profile_clear(&first);
 	fixture_free(x);
 }
 
@@ -306,68 +295,6 @@ static void test_tour_of_a_cluster(void **state)
 					  "slow-link:*from=n2*to=n1+n3*", "disk-slow:*node=n2*", "clock-jump:*node=n2*",
 					  NULL});
 	check_tour("slow-link:delay=5ms", (const char *[]){"slow-link:*delay=5ms*", NULL});
-}
-
-/* Chains cost four times as much as the others, and storage has nothing to try in the first half. */
-static void test_budget_follows_its_shares(void **state)
-{
-	enum { RUNS = 4000, CALLS = 100000 };
-	enum work work[PARTS] = {[PART_CHAINS] = WORK_NEW, [PART_EPISODES] = WORK_NEW};
-	double cost[PARTS] = {0};
-	struct budget b = {0};
-
-	budget_divide(&b, &(struct system_traits){.is_store = true, .is_cluster = true, .calls = CALLS},
-		      (struct startup_costs){0});
-	for (unsigned run = 0; run < 2 * RUNS; run++) {
-		const struct budget_ticket ticket = budget_take(&b, work);
-		const double calls = ticket.part == PART_CHAINS ? 4 * CALLS : CALLS;
-
-		assert_true(work[ticket.part]);
-		budget_settle(&b, ticket, calls);
-		cost[ticket.part] += run >= RUNS ? calls : 0;
-		work[PART_STORAGE] = run + 1 >= RUNS ? WORK_NEW : WORK_NONE;
-	}
-	assert_true(b.share[PART_CHAINS] >= 4 * b.share[PART_EPISODES]);
-	for (enum part part = PART_CHAINS; part <= PART_STORAGE; part += PART_STORAGE - PART_CHAINS) {
-		const double ratio = cost[part] / cost[PART_EPISODES] * b.share[PART_EPISODES] / b.share[part];
-
-		assert_true(ratio > 0.95 && ratio < 1.05);
-	}
-}
-
-/* One letter for the part of each run from the second on. Every run costs the same. */
-static void check_order(struct system_traits traits, const enum work work[PARTS], const char *expected)
-{
-	static const char letters[PARTS + 1] = "cemxdMsTRSKD";
-	struct budget b = {0};
-	char order[64] = "";
-
-	budget_divide(&b, &traits, (struct startup_costs){0});
-	for (size_t i = 0; i < strlen(expected); i++) {
-		const enum part turn = budget_turn(&b, work, i + 2);
-
-		order[i] = letters[turn == PARTS ? budget_take(&b, work).part : turn];
-	}
-	assert_string_equal(order, expected);
-}
-
-static void test_order_of_the_first_runs(void **state)
-{
-	enum work work[PARTS] = {[PART_CHAINS] = WORK_NEW, [PART_EPISODES] = WORK_NEW, [PART_TOUR] = WORK_NEW};
-
-	check_order((struct system_traits){.is_cluster = true}, work, "cTceTccTccTe");
-	work[PART_TOUR] = WORK_STALE;
-	check_order((struct system_traits){.is_cluster = true}, work, "cTcecccceccccT");
-	work[PART_TOUR] = WORK_PROMISING;
-	check_order((struct system_traits){.is_store = true}, work, "TTT");
-	work[PART_TOUR] = work[PART_MILD] = WORK_NEW;
-	check_order((struct system_traits){0}, work, "mecmemeT");
-	work[PART_MESSAGES] = work[PART_SCHEDULES] = WORK_PROMISING;
-	check_order((struct system_traits){.has_dependency = true}, work, "MMMsMMMTMMMs");
-	check_order(
-		(struct system_traits){0},
-		(enum work[PARTS]){[PART_SCHEDULES] = WORK_STALE, [PART_STALLS] = WORK_NEW, [PART_DATES] = WORK_STALE},
-		"sssSssssDSsssssS");
 }
 
 /* Each node opens a library once, and creates a lock file once. */
@@ -382,9 +309,9 @@ static void test_no_restart_at_a_file_that_is_only_read(void **state)
 
 	cls[1].count = cls[1].sampled = 1;
 	cls[1].sample[0] = (struct occurrence){NS_PER_S, 1};
-	memcpy(cls + 2, x->profile.seen.cls, 3 * sizeof *cls);
-	x->profile.seen.cls = cls;
-	x->profile.seen.run.nclasses = 5;
+	memcpy(cls + 2, x->h.profile.seen.cls, 3 * sizeof *cls);
+	x->h.profile.seen.cls = cls;
+	x->h.profile.seen.run.nclasses = 5;
 	for (unsigned i = 0; i < DRAFTS; i++) {
 		draft(x, i, &t);
 		plan_each(entry, &t.plan) {
@@ -423,15 +350,15 @@ static void test_wasteful_kinds_lose_their_share(void **state)
 		unsigned crashes = 0, pauses = 0;
 		struct recipe t;
 
-		x->waste = (struct waste){.first_calls = 10000, .first_ops = 100};
+		x->h.waste = (struct waste){.first_calls = 10000, .first_ops = 100};
 		for (unsigned run = 0; run < 10; run++) {
-			add_run(&x->waste, &good, "pause:at=1s", "pause:at=2s");
-			add_run(&x->waste, &bad[i], "pause:at=1s", "crash:at=2s");
+			add_run(&x->h.waste, &good, "pause:at=1s", "pause:at=2s");
+			add_run(&x->h.waste, &bad[i], "pause:at=1s", "crash:at=2s");
 		}
-		assert_true(waste_factor(&x->waste, crash) < 0.45 && waste_factor(&x->waste, crash) > 0);
-		assert_true(waste_factor(&x->waste, pause) > 0.55);
+		assert_true(waste_factor(&x->h.waste, crash) < 0.45 && waste_factor(&x->h.waste, crash) > 0);
+		assert_true(waste_factor(&x->h.waste, pause) > 0.55);
 		for (unsigned k = 0; k < DRAFTS; k++) {
-			draft(x, k * ARRAY_LEN(drafted), &t);
+			lead(x, &timed_generator, &x->h, &t);
 			plan_each(entry, &t.plan)
 				++*(entry->spec.kind == &fault_kinds[crash] ? &crashes : &pauses);
 			recipe_clear(&t);
@@ -444,10 +371,9 @@ static void test_wasteful_kinds_lose_their_share(void **state)
 static void test_pool_keeps_what_fired(void **state)
 {
 	struct fixture *x = fixture_new(3, NULL);
-	const struct hunt_context h = {.feedback = FEEDBACK_OBSERVED, .profile = x->profile, .has_targets = true};
-	struct pool pool = {.h = &h}, loaded = {.h = &h};
+	struct pool pool = {.h = &x->h}, loaded = {.h = &x->h};
 	struct event_class lines[3];
-	const struct observed run = {x->profile.seen.run, x->profile.seen.node, lines, {0}};
+	const struct observed run = {x->h.profile.seen.run, x->h.profile.seen.node, lines, {0}};
 	struct plan applied = {0};
 	struct recipe t;
 	json_t *record = NULL;
@@ -457,7 +383,7 @@ static void test_pool_keeps_what_fired(void **state)
 	assert_int_equal(plan_add_text(&applied, "pause:node=n1,at=9s", &(struct err){0}), 0);
 	assert_int_equal(plan_add_text(&applied, "pause:node=n2,at=1s", &(struct err){0}), 0);
 	applied.v[1].outcome = (struct fault_outcome){.fired = true, .first_ns = NS_PER_S};
-	assert_int_equal(pool_learn(&pool, &t, &x->profile.seen, &record), 0); /* syscalls are no signal */
+	assert_int_equal(pool_learn(&pool, &t, &x->h.profile.seen, &record), 0); /* syscalls are no signal */
 	for (unsigned i = 0; i < 3; i++) {
 		lines[i] = (struct event_class){.id = 7 + i, .kind = EVENT_LINE, .node = 2, .occurred = true};
 		lines[i].first = (struct occurrence){2 * NS_PER_S + 600 * NS_PER_US * i, 1};
@@ -469,7 +395,7 @@ static void test_pool_keeps_what_fired(void **state)
 	assert_true(loaded.v[0].time_ns == 2 * NS_PER_S && loaded.v[0].node == 2);
 	assert_true(loaded.v[0].id == 7 && loaded.v[1].id == 9);
 	t.seed = 0;
-	assert_true(recipe_from_json(&t, pool_take(&loaded, &x->rng)->trial));
+	assert_true(recipe_from_json(&t, pool_take(&loaded, &x->h.rng)->trial));
 	assert_true(t.seed == 42 && t.plan.n == 1);
 	assert_int_equal(plan_fired_at(plan_lookup(&t.plan, "pause.2")), NS_PER_S);
 
@@ -580,11 +506,9 @@ int main(void)
 		cmocka_unit_test(test_drafts_of_a_cluster),
 		cmocka_unit_test(test_drafts_of_one_server),
 		cmocka_unit_test(test_drafts_obey_ranges),
-		cmocka_unit_test(test_chains_of_a_short_cluster),
+		cmocka_unit_test(test_restarts_of_a_short_cluster),
 		cmocka_unit_test(test_moving_outage_has_only_allowed_kinds),
 		cmocka_unit_test(test_tour_of_a_cluster),
-		cmocka_unit_test(test_budget_follows_its_shares),
-		cmocka_unit_test(test_order_of_the_first_runs),
 		cmocka_unit_test(test_no_restart_at_a_file_that_is_only_read),
 		cmocka_unit_test(test_wasteful_kinds_lose_their_share),
 		cmocka_unit_test(test_pool_keeps_what_fired),

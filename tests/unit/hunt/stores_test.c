@@ -37,6 +37,9 @@ static struct run_result result_of(const struct system *s, unsigned classes)
 	}
 	for (unsigned i = 0; i < classes; i++)
 		cls[i] = (struct event_class){.id = 1 + i, .kind = EVENT_LINE, .node = s->servers};
+	cls[0] = (struct event_class){.kind = EVENT_FILE, .node = s->servers, .call = "write", .text = "log"};
+	cls[0].count = cls[0].sampled = 1;
+	cls[0].sample[0] = (struct occurrence){NS_PER_S, 1};
 	res.workload.clients = !s->has_own_load;
 	observed_pack(&res.observed, &(struct observed){run, node, cls, {0}});
 	return res;
@@ -136,19 +139,19 @@ static void all_clocks_step_together(void **state)
 	assert_int_equal(HUNT(4, "clock-jump", .pinned = {"clock-jump:at=1s,by=1s"}).stepped, 1);
 }
 
-static void only_one_store_under_a_generated_load_gets_conditions(void **state)
+static void a_disk_stays_slow_unless_the_options_or_a_retest_exclude_it(void **state)
 {
-	const struct tried store = HUNT(1, "stop,disk-slow");
-	const struct tried others[] = {
-		HUNT(4, "stop,disk-slow"),
-		HUNT(1, "stop,disk-slow", .has_own_load = true),
-		HUNT(1, "stop,disk-slow", .pinned = {"stop:at=1s", "disk-slow:at=1s"}),
-		HUNT(1, "crash,disk-slow:by=1ms"),
-	};
+	assert_true(HUNT(1, "stop,disk-slow").slow_disks && HUNT(4, "stop,disk-slow").slow_disks);
+	assert_true(HUNT(1, "stop,disk-slow", .has_own_load = true).slow_disks);
+	assert_false(HUNT(1, "stop,disk-slow", .pinned = {"stop:at=1s", "disk-slow:at=1s"}).slow_disks);
+	assert_false(HUNT(1, "crash,disk-slow:by=1ms").slow_disks);
+}
 
-	assert_true(store.slow_disks && store.long_lives);
-	for (size_t i = 0; i < ARRAY_LEN(others); i++)
-		assert_false(others[i].slow_disks || others[i].long_lives);
+static void only_a_generated_load_gets_longer(void **state)
+{
+	assert_true(HUNT(1, "stop,disk-slow").long_lives);
+	assert_false(HUNT(1, "stop,disk-slow", .has_own_load = true).long_lives);
+	assert_false(HUNT(1, "stop,disk-slow", .pinned = {"stop:at=1s", "disk-slow:at=1s"}).long_lives);
 }
 
 /* ---- values ---- */
@@ -236,7 +239,8 @@ int main(void)
 		cmocka_unit_test(all_nodes_crash_in_place_of_a_power_loss),
 		cmocka_unit_test(a_retest_has_that_only_if_its_find_has_several_crashes),
 		cmocka_unit_test(all_clocks_step_together),
-		cmocka_unit_test(only_one_store_under_a_generated_load_gets_conditions),
+		cmocka_unit_test(a_disk_stays_slow_unless_the_options_or_a_retest_exclude_it),
+		cmocka_unit_test(only_a_generated_load_gets_longer),
 		cmocka_unit_test(values_with_more_events_get_more_runs),
 		cmocka_unit_test(a_combination_returns_before_all_are_tried),
 	};

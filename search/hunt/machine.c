@@ -1,5 +1,5 @@
-/* Gives some runs of a hunt other values of -syscall-cost and -disk-cost. It chooses no runs of its own. */
-#include "search/hunt/strategy.h"
+/* What only a run with a start-up of its own can vary: -syscall-cost, -disk-cost and the file system. */
+#include "search/hunt/generator.h"
 
 #include "base/mem.h"
 #include "base/text.h"
@@ -8,10 +8,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum { VARIED_PERCENT = 12 };
-
 struct cost_search {
-	const struct hunt_context *h;
+	struct hunt_context *h;
 	uint64_t varied_runs;
 };
 
@@ -23,20 +21,27 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return cs;
 }
 
-/* The seed decides, so a run that extends an earlier one has that run's costs and repeats its beginning. */
-static void amend(void *self, struct recipe *t)
+/* The runs that repeat a profile's seed have the usual costs. Where start-ups are rare, more of them get others. */
+static double work(void *self, const struct recipe *t)
 {
-	const struct hunt_context *h = ((const struct cost_search *)self)->h;
-	struct candidate c = {0};
-	struct rng r;
+	if (!t->start.is_own || t->granted || (((const struct cost_search *)self)->h->given & DIMENSION_COSTS))
+		return 0;
+	return t->start.number ? WORK_PROMISING : WORK_NEW;
+}
 
-	rng_init(&r, t->seed, "costs");
-	if ((h->given & DIMENSION_COSTS) || t->seed == h->profile.seed || !percent_chance(&r, VARIED_PERCENT))
-		return;
-	dimensions_vary(DIMENSION_COSTS, &(struct variation){.rng = &r, .length_ns = h->virtual_ns, .calls = h->calls},
-			&c);
+/* The other runs with faults have posix, which allows every state that ext4 does. */
+static bool add(void *self, struct recipe *t)
+{
+	struct hunt_context *h = ((struct cost_search *)self)->h;
+	struct candidate c = {0};
+
+	dimensions_vary(DIMENSION_COSTS,
+			&(struct variation){.rng = &h->rng, .length_ns = h->virtual_ns, .calls = h->calls}, &c);
 	json_object_set_new(t->options, "costs",
 			    json_pack("[I,I]", (json_int_t)c.cfg.call_cost_ns, (json_int_t)c.cfg.disk_cost_ns));
+	if (percent_chance(&h->rng, 50))
+		t->disk = h->options->cfg.disk;
+	return true;
 }
 
 static bool costs_of(const struct recipe *t, json_int_t *syscall_ns, json_int_t *disk_ns)
@@ -77,11 +82,12 @@ static void describe(void *self, struct hunt_scope *scope)
 			    cs->varied_runs == 1 ? "" : "s");
 }
 
-const struct strategy cost_strategy = {
-	.name = "costs",
+const struct hunt_generator machine_generator = {
+	.name = "machine",
 	.dimension = DIMENSION_COSTS,
 	.create = create,
-	.amend = amend,
+	.work = work,
+	.add = add,
 	.configure = configure,
 	.learn = learn,
 	.describe = describe,

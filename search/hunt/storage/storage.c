@@ -1,5 +1,5 @@
-/* The strategy for the crash states of search/crash/: a run has one of them, or a second one in its recovery. */
-#include "search/hunt/strategy.h"
+/* The generator for the crash states of search/crash/: a run has one of them, or a second one in its recovery. */
+#include "search/hunt/generator.h"
 
 #include "base/mem.h"
 #include "engine/trial/tally.h"
@@ -84,14 +84,20 @@ static bool needs_points(const struct storage_search *ss)
 	return !ss->is_over && !ss->is_listing && !has_states(ss, DEPTH_FIRST);
 }
 
-/* An installed server without a checked history may be there only to serve the program under test. */
-static void offer(void *self, enum work work[PARTS])
+/* Replicas hide one node's loss, and an installed server without a checked history may only serve the test. */
+static double work(void *self, const struct recipe *t)
 {
 	const struct storage_search *ss = self;
-	const bool is_under_test = ss->h->traits.has_own_files || ss->h->focus;
+	const struct hunt_context *h = ss->h;
+	bool is_under_test = h->has_history || h->focus;
 
-	if (ss->restartable && (needs_points(ss) || has_states(ss, DEPTH_FIRST) || has_states(ss, DEPTH_RECOVERY)))
-		work[PART_STORAGE] = ss->listings > 1 || !is_under_test ? WORK_STALE : WORK_NEW;
+	if (!ss->restartable || !(needs_points(ss) || has_states(ss, DEPTH_FIRST) || has_states(ss, DEPTH_RECOVERY)))
+		return 0;
+	for (uint64_t left = ss->restartable; left; left &= left - 1)
+		is_under_test |= !h->profile.seen.node[__builtin_ctzll(left)].is_stock;
+	if (ss->listings > 1 || !is_under_test || (h->profile.replicas && !h->focus))
+		return is_at_sites(ss) ? 0 : WORK_STALE / 2;
+	return h->has_history || h->profile.stores || h->focus ? WORK_NEW : WORK_STALE;
 }
 
 /* ---- choosing ---- */
@@ -113,7 +119,8 @@ static void add_state(struct storage_search *ss, struct attempt *a, struct recip
 	const struct listed_point *p = a->state.point;
 	struct fault_spec spec = crash_state_fault(&ss->states, &a->state);
 
-	t->seed = p->seed;
+	recipe_repeat(t, p->seed, p->at->since_ns);
+	t->is_complete = a->state.is_leading;
 	t->shared_ns = p->at->since_ns;
 	if (p->earlier)
 		recipe_set_plan(t, p->earlier);
@@ -125,19 +132,19 @@ static void add_state(struct storage_search *ss, struct attempt *a, struct recip
 		!a->state.is_leading && !ss->h->options->keep && !percent_chance(&ss->states.rng, WHOLE_PERCENT);
 }
 
-static void choose(void *self, struct recipe *t)
+static bool add(void *self, struct recipe *t)
 {
 	struct storage_search *ss = self;
 	struct attempt *a = t->state = xnew(struct attempt);
 
 	if (needs_points(ss)) {
-		t->seed = ss->listings++ ? 1 + rng_below(&ss->states.rng, SEED_LIMIT) : ss->h->profile.seed;
-		ss->is_listing = true;
-		return;
+		recipe_repeat(t, ss->listings++ ? 1 + rng_below(&ss->states.rng, SEED_LIMIT) : ss->h->profile.seed, 0);
+		return ss->is_listing = t->is_complete = true;
 	}
 	ss->depth = choose_depth(ss);
 	ENSURE(crash_states_by_class(&ss->states, ss->depth, &a->state));
 	add_state(ss, a, t);
+	return true;
 }
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
@@ -145,7 +152,7 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 	const struct storage_search *ss = self;
 	const struct attempt *a = t->state;
 
-	if (t->chosen_by != &storage_strategy)
+	if (t->lead != &storage_generator)
 		return;
 	if (!a->state.point) {
 		cfg->survey = STATES_MAX;
@@ -165,7 +172,7 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 
 static void release(void *self, struct recipe *t)
 {
-	if (!((const struct attempt *)t->state)->state.point)
+	if (t->lead == &storage_generator && !((const struct attempt *)t->state)->state.point)
 		((struct storage_search *)self)->is_listing = false;
 }
 
@@ -214,6 +221,8 @@ static void learn_state(struct storage_search *ss, const struct recipe *t, const
 		crash_states_count(&ss->states, &a->state);
 		ss->ended_early += res->ended_early;
 	}
+	if (recipe_is_mixed(t)) /* its failure, or its recovery, may be those of the other generators */
+		return;
 	if (!was_reached || outcome_of(res) != OUTCOME_PASSED)
 		crash_state_postpone_class(&a->state, FAILED_TRIES);
 	else if (depth == DEPTH_FIRST)
@@ -223,7 +232,7 @@ static void learn_state(struct storage_search *ss, const struct recipe *t, const
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct storage_search *ss = self;
-	const struct attempt *a = t->chosen_by == &storage_strategy ? t->state : NULL;
+	const struct attempt *a = t->lead == &storage_generator ? t->state : NULL;
 
 	if (a && a->state.point) {
 		learn_state(ss, t, res);
@@ -251,15 +260,13 @@ static void describe(void *self, struct hunt_scope *scope)
 		strvec_add(
 			&scope->untested,
 			"crash states between stores to mapped files (simrun -explore crashes tries each syscall there)");
-	if (!has_tried && ss->restartable && !ss->is_over)
-		strvec_add(&scope->untested, "crash states by class (the hunt was too short)");
-	if (!has_tried)
+	if (!ss->states.level[DEPTH_FIRST].nclasses)
 		return;
 	buf_adds(&phrase, is_at_sites(ss) ? "at the pinned file: " : "");
 	crash_states_describe(&ss->states, &phrase);
 	if (ss->ended_early)
 		buf_addf(&phrase, "; %" PRIu64 " of these runs ended early, without a final check", ss->ended_early);
-	strvec_add(&scope->tested, phrase.data);
+	strvec_add(has_tried ? &scope->tested : &scope->untested, phrase.data);
 	buf_clear(&phrase);
 }
 
@@ -271,13 +278,12 @@ static void destroy(void *self)
 	free(ss);
 }
 
-const struct strategy storage_strategy = {
+const struct hunt_generator storage_generator = {
 	.name = "storage",
 	.dimension = DIMENSION_FAULTS,
-	.is_exact = true,
 	.create = create,
-	.work = offer,
-	.choose = choose,
+	.work = work,
+	.add = add,
 	.configure = configure,
 	.learn = learn,
 	.cost = cost,

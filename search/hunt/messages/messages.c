@@ -1,5 +1,5 @@
-/* Faults at single messages between clients and servers (docs/design/hunt.md). */
-#include "search/hunt/strategy.h"
+/* Faults at single messages between nodes (docs/design/hunt.md). */
+#include "search/hunt/generator.h"
 
 #include "base/mem.h"
 #include "engine/snapshots/pool.h"
@@ -24,7 +24,8 @@ enum {
 	GROUP_MAX = 6,
 	LATER_CLASS_PERIOD = 4, /* in runs: first faults for classes of RANK_LATER */
 	LASTING_PERIOD = 4,     /* in runs, and in shares of the cost: early tries of the longer forms */
-	STALL_PERCENT = 20,     /* of the other strategies' runs with faults */
+	SIDE_FACTOR = 4,        /* a move on a side link (moves.h) waits as if it cost this much more */
+	JOINED_MAX = 3,
 };
 
 static const int64_t least_timeout_ns = 20 * NS_PER_MS;
@@ -45,6 +46,11 @@ struct attempts {
 	bool is_first_pass; /* its classes have had no fault */
 };
 
+static bool is_of_client(const struct profile *p, const struct message_place *m)
+{
+	return !m->from || !m->to || (p->clients & (1ULL << m->from | 1ULL << m->to));
+}
+
 static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct mover *mv = xnew(struct mover);
@@ -61,6 +67,9 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 		(int64_t)MIN(MAX(affordable_ns, 4.0 * (double)h->profile.longest_ns), (double)LONGEST_SILENCE_NS));
 	/* A client's first request may be what ends start-up. */
 	classes_add(&mv->classes, seen, seen, &h->options->faults.plan, h->spares_startup ? startup->time_ns - 1 : 0);
+	for (const struct message_class *cls = mv->classes.v; cls < mv->classes.v + mv->classes.n; cls++)
+		mv->has_tiers |= !is_side_link(&h->profile, &cls->messages[0]->place) &&
+				 !is_of_client(&h->profile, &cls->messages[0]->place);
 	if (h->focus && h->focus->at_sites)
 		focus_pin_classes(h->focus, &h->profile, &mv->classes);
 	return mv;
@@ -93,6 +102,11 @@ static const struct sent_message *first_choice(const struct mover *mv, const str
 static bool needs_earlier_fault(const struct mover *mv, const struct message_class *cls)
 {
 	return cls->conversation->plan.n != mv->h->options->faults.plan.n;
+}
+
+static bool is_aside(const struct mover *mv, const struct message_class *cls)
+{
+	return is_side_link(&mv->h->profile, &cls->messages[0]->place) && !mv->h->focus;
 }
 
 static bool may_be_grouped(const struct mover *mv, const struct attempts *g, const struct message_class *cls,
@@ -141,25 +155,15 @@ enum rank { RANK_WRITE, RANK_OTHER, RANK_REPLY, RANK_LATER, RANKS };
 
 static enum rank rank_of(const struct mover *mv, const struct message_class *cls)
 {
-	if (needs_earlier_fault(mv, cls) || startup_cost(mv, first_choice(mv, cls)) > 0)
+	if (needs_earlier_fault(mv, cls) || startup_cost(mv, first_choice(mv, cls)) > 0 || is_aside(mv, cls))
 		return RANK_LATER;
 	return cls->operation.changes ? RANK_WRITE : cls->role == MESSAGE_REPLY ? RANK_REPLY : RANK_OTHER;
-}
-
-/* MOVES if there is none. */
-static enum move mildest_move(const struct mover *mv, const struct message_class *cls)
-{
-	enum move move = 0;
-
-	while (move < MOVES && !move_is_possible(mv, cls, move))
-		move++;
-	return move;
 }
 
 /* The same for the first pass. A restart for each class of replies would delay everything else. */
 static enum move first_move(const struct mover *mv, const struct message_class *cls)
 {
-	const enum move move = mildest_move(mv, cls);
+	const enum move move = move_mildest(mv, cls);
 
 	return cls->role == MESSAGE_REPLY && move != MOVE_HOLD ? MOVES : move;
 }
@@ -188,7 +192,8 @@ static bool pick_first(const struct mover *mv, const struct attempts *g, enum ra
 
 static double score_of(const struct mover *mv, const struct message_class *cls, enum move move)
 {
-	const double cost = mv->classes.routes[cls->route].spent[move] + startup_cost(mv, first_choice(mv, cls));
+	const double spent = mv->classes.routes[cls->route].spent[move] + startup_cost(mv, first_choice(mv, cls));
+	const double cost = is_aside(mv, cls) ? spent * SIDE_FACTOR + mv->usual_cost : spent;
 
 	if (cls->tries[move])
 		return cost * REPEAT_FACTOR + cls->tries[move];
@@ -245,7 +250,7 @@ static bool pick_lasting(const struct mover *mv, struct attempt *best)
 			const double score = mv->classes.routes[cls->route].spent[*move] +
 					     !mv->h->profile.seen.node[cls->messages[0]->place.to].is_dependency;
 
-			if (score >= least || cls->tries[*move] || needs_earlier_fault(mv, cls) ||
+			if (score >= least || cls->tries[*move] || needs_earlier_fault(mv, cls) || is_aside(mv, cls) ||
 			    !(*move == MOVE_SILENCE_BEYOND ? mv->h->options->faults.has_lasts
 							   : cls->operation.changes) ||
 			    !move_is_possible(mv, cls, *move))
@@ -291,15 +296,21 @@ static struct coverage coverage_of(const struct mover *mv)
 	return c;
 }
 
-static void offer(void *self, enum work work[PARTS])
+/* A declared dependency means that a client library is under test. Stores and clusters gain more from other faults. */
+static double work(void *self, const struct recipe *t)
 {
 	const struct mover *mv = self;
+	const struct hunt_context *h = mv->h;
 	const struct coverage c = coverage_of(mv);
+	const double rating = has_first_pass(mv, RANK_LATER) ? WORK_PROMISING : c.untried_pairs ? WORK_NEW : WORK_STALE;
 
-	if (has_first_pass(mv, RANK_LATER))
-		work[PART_MESSAGES] = WORK_PROMISING;
-	else
-		work[PART_MESSAGES] = c.untried_pairs ? WORK_NEW : c.pairs ? WORK_STALE : WORK_NONE;
+	if (!c.pairs || (!c.untried_pairs && h->focus && h->focus->at_sites))
+		return 0;
+	if (h->profile.dependencies || (h->focus && focus_is_on_messages(h->focus)))
+		return rating * WORK_PROMISING;
+	if (mv->has_tiers)
+		return rating;
+	return rating * (h->has_history ? WORK_STALE / 2 : h->profile.stores ? WORK_STALE : WORK_NEW);
 }
 
 /* Adds g->v[g->n] to the group and the plan. Returns the length of its fault. */
@@ -321,9 +332,9 @@ static int64_t add_attempt(struct mover *mv, struct attempts *g, const struct se
 	return fault_spec_duration(&t->plan.v[entry].spec);
 }
 
-static void choose(void *self, struct recipe *t)
+/* It is alone while each class gets its first fault, at a pair's first try, and where it measures a timeout. */
+static void lead(struct mover *mv, struct recipe *t)
 {
-	struct mover *mv = self;
 	struct attempts *g = t->state = xnew(struct attempts);
 	int64_t left_ns = mv->h->profile.longest_ns * 2; /* so that the delays do not add up to a test's deadline */
 	struct message_class *cls;
@@ -341,19 +352,41 @@ static void choose(void *self, struct recipe *t)
 		cls->tries[g->v->move] ? cls->messages[rng_below(&mv->rng, cls->nmessages)] : first_choice(mv, cls), t);
 	while (takes_more && left_ns > 0 && g->n < GROUP_MAX && pick(mv, g, &g->v[g->n]))
 		left_ns -= add_attempt(mv, g, place_in(mv, g, &mv->classes.v[g->v[g->n].cls], g->v[g->n].move), t);
+	t->is_complete = g->is_first_pass || (g->n == 1 && !cls->tries[g->v->move]) || g->v->move == MOVE_OVERDUE_REPLY;
 	cls->tries[g->v->move] += g->n == 1;
+	recipe_repeat(t, mv->h->profile.seed, t->first_fault_ns);
 }
 
-/* A run that extends another must keep its beginning. */
-static void amend(void *self, struct recipe *t)
+/* Another generator leads, so a trigger may hit another message, and nothing is learnt. The kinds can differ. */
+static bool join(struct mover *mv, struct recipe *t)
 {
-	struct mover *mv = self;
+	const size_t before = t->plan.n;
+	int64_t left = rng_range(&mv->rng, 1, JOINED_MAX);
 
-	if (!mv->classes.n || (mv->h->profile.seen.run.has_replicas && !mv->h->traits.has_dependency) || t->shared_ns ||
-	    t->plan.n <= mv->h->options->faults.plan.n || !(t->plan.v[t->plan.n - 1].spec.kind->flags & KIND_DOWN))
-		return;
-	if (percent_chance(&mv->rng, STALL_PERCENT))
+	if (before > mv->h->options->faults.plan.n && (t->plan.v[before - 1].spec.kind->flags & KIND_DOWN) &&
+	    percent_chance(&mv->rng, 50))
 		move_add_stall(mv, mv->classes.v[rng_below(&mv->rng, mv->classes.n)].messages[0], &t->plan);
+	for (unsigned draws = 0; left && draws < 8 * MOVES; draws++) {
+		const struct message_class *cls = &mv->classes.v[rng_below(&mv->rng, mv->classes.n)];
+		const struct sent_message *m = cls->messages[rng_below(&mv->rng, cls->nmessages)];
+		const enum move move = (enum move)rng_below(&mv->rng, MOVES);
+
+		if (m->time_ns < t->from_ns || may_need_startup(mv, cls, m) || !moves_go_together(move, move) ||
+		    !move_is_possible(mv, cls, move))
+			continue;
+		move_add(mv, cls, m, move, &t->plan);
+		t->first_fault_ns = MIN(t->first_fault_ns ?: INT64_MAX, m->time_ns);
+		left--;
+	}
+	return t->plan.n > before;
+}
+
+static bool add(void *self, struct recipe *t)
+{
+	if (t->lead != &message_generator)
+		return join(self, t);
+	lead(self, t);
+	return true;
 }
 
 /* Other snapshots are spaced by virtual time, of which a client that loads after the set-up takes almost none. */
@@ -370,9 +403,9 @@ static void snapshot_before_first_message(const struct mover *mv, struct recipe 
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
-	if (t->chosen_by == &message_strategy)
+	if (t->lead == &message_generator)
 		snapshot_before_first_message(self, t);
-	cfg->observe |= t->chosen_by == &message_strategy;
+	cfg->observe |= t->lead == &message_generator;
 }
 
 /* ---- learning ---- */
@@ -469,7 +502,7 @@ static void learn_classes(struct mover *mv, const struct recipe *t, const struct
 /* Returns whether the run has tested the pair. */
 static bool learn_attempt(struct mover *mv, const struct recipe *t, struct attempt a, const struct run_result *res)
 {
-	const bool is_alone = ((const struct attempts *)t->state)->n == 1;
+	const bool is_alone = ((const struct attempts *)t->state)->n == 1 && !recipe_is_mixed(t);
 	const struct plan_entry *fault = plan_lookup(t->applied, a.id);
 	struct message_class *cls = &mv->classes.v[a.cls];
 	struct observed run;
@@ -480,8 +513,8 @@ static bool learn_attempt(struct mover *mv, const struct recipe *t, struct attem
 	observed_view(&res->observed, &run);
 	if (!is_alone)
 		a.message = message_hit(cls, &a, plan_fired_at(fault), &run.messages);
-	if (!a.message)
-		return false;
+	if (!a.message || recipe_is_mixed(t))
+		return a.message;
 	if (cls->role == MESSAGE_REQUEST && (a.move == MOVE_OVERDUE_REPLY || a.move == MOVE_SILENCE)) {
 		learn_timeout(mv, &a, fault, &run.messages);
 		learn_retry(cls, a.message, &run.messages);
@@ -512,7 +545,7 @@ static void learn_attempts(void *self, struct recipe *t, const struct run_result
 		if (is_tested) {
 			if (!may_miss_retries(t, a))
 				requests_count(mv, cls, a->move, outcome_of(res) == OUTCOME_PASSED);
-			*(g->n == 1 ? &cls->hits : &cls->group_hits) |= bit;
+			*(g->n == 1 && !recipe_is_mixed(t) ? &cls->hits : &cls->group_hits) |= bit;
 			continue;
 		}
 		cls->grouped &= ~bit;
@@ -535,7 +568,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	const struct attempts *g = t->state;
 	double cost;
 
-	if (t->chosen_by != &message_strategy)
+	if (t->lead != &message_generator)
 		return 0;
 	/* A move's other classes are likely to show the same failure. */
 	cost = RUN_COST + cost_of_run(mv, t, res) + (res->cls == CLASS_PASS ? 0 : 3 * mv->usual_cost);
@@ -545,24 +578,6 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 		mv->classes.routes[mv->classes.v[a->cls].route].spent[a->move] += cost / g->n - mv->usual_cost;
 	learn_attempts(mv, t, res);
 	return 0;
-}
-
-/* Appends a list such as "SQL statement (12), first words (3)". */
-static void add_criteria(const struct mover *mv, struct buf *out)
-{
-	struct map counts = {0};
-
-	for (const struct message_class *cls = mv->classes.v; cls < mv->classes.v + mv->classes.n; cls++)
-		if (mildest_move(mv, cls) < MOVES)
-			map_increment(&counts, mix_text(0, class_criterion(cls)));
-	for (size_t i = 0; counts.len; i++) {
-		const char *criterion = class_criterion(&mv->classes.v[i]);
-		const size_t count = (uintptr_t)map_del(&counts, mix_text(0, criterion));
-
-		if (count)
-			buf_addf(out, "%s (%zu)%s", criterion, count, counts.len ? ", " : "");
-	}
-	map_clear(&counts);
 }
 
 static void describe(void *self, struct hunt_scope *scope)
@@ -580,7 +595,7 @@ static void describe(void *self, struct hunt_scope *scope)
 		strvec_addf(&scope->tested, "other faults at the pinned message: %zu of %zu", c.hit_pairs, c.pairs);
 		return;
 	}
-	add_criteria(mv, &criteria);
+	requests_add_criteria(mv, &criteria);
 	strvec_addf(
 		c.hit_classes ? &scope->tested : &scope->untested,
 		"single messages: %zu of %zu classes, and %zu of %zu pairs of a class and a fault; classes go by %s",
@@ -593,8 +608,6 @@ static void describe(void *self, struct hunt_scope *scope)
 		strvec_addf(&scope->untested,
 			    "%zu of the tested message faults alone (one fault of a run can hide another)",
 			    c.only_grouped_pairs);
-	if (mv->h->profile.seen.run.has_replicas)
-		strvec_add(&scope->untested, "single messages between servers that have the same command");
 	if (mv->h->profile.seen.run.lacks_messages || mv->classes.is_full)
 		strvec_add(&scope->untested, "further classes of messages (the runs have more than a hunt keeps)");
 }
@@ -608,14 +621,12 @@ static void destroy(void *self)
 	free(mv);
 }
 
-const struct strategy message_strategy = {
+const struct hunt_generator message_generator = {
 	.name = "messages",
 	.dimension = DIMENSION_FAULTS,
 	.create = create,
-	.is_exact = true,
-	.work = offer,
-	.choose = choose,
-	.amend = amend,
+	.work = work,
+	.add = add,
 	.configure = configure,
 	.learn = learn,
 	.learn_end = learn_attempts,

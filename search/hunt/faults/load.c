@@ -1,0 +1,202 @@
+/*
+ * Runs in which a store's background work meets its load: the load is longer, faster or of another mix, or a disk is
+ * slow throughout. Otherwise a compaction takes no virtual time, and a run ends before most files are compacted.
+ */
+#include "search/hunt/faults/draft.h"
+
+#include "base/mem.h"
+#include "search/hunt/weighted.h"
+#include "vclock/clock.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+enum { LONGER_FACTOR = 4, FAST_TIMES = 10, LONG_FAST_TIMES = 3 };
+/* A slower disk would let few requests through. */
+enum { DELAY_MIN_MS = 3, DELAY_MAX_MS = 30, CLASS_DELAY_FACTOR = 12 };
+
+struct loads {
+	struct hunt_context *h;
+	bool may_lengthen, may_hasten, may_mix;
+	uint64_t long_runs, fast_runs, mixed_runs;
+};
+
+static const struct fault_spec *entry_of_kind(const struct plan *plan, const char *kind)
+{
+	plan_each(entry, plan)
+		if (!strcmp(entry->spec.kind->name, kind))
+			return &entry->spec;
+	return NULL;
+}
+
+static bool changes_load(const struct plan *plan, const char *setting)
+{
+	const struct fault_spec *load = entry_of_kind(plan, "other-load");
+
+	return load && fault_spec_number(load, setting);
+}
+
+static bool is_free(const struct hunt_context *h, const char *kind)
+{
+	return h->has_generated_load && !entry_of_kind(&h->options->faults.plan, kind) &&
+	       !h->options->faults.kind[kind_named(kind)].off && hunt_may_use(h, kind);
+}
+
+void draft_lengthen_load(struct draft *d, int64_t by_ns, int64_t slower)
+{
+	const struct observed_summary *run = &hunt_workload(d->h)->seen.run;
+	struct fault_spec spec = fault_spec_of("longer-load");
+
+	if (!is_free(d->h, "longer-load"))
+		return;
+	by_ns = by_ns ?: (LONGER_FACTOR - 1) * MAX(run->last_ns - run->first_ns, NS_PER_MS);
+	fault_spec_put(&spec, "by", MIN(by_ns, 3600 * NS_PER_S));
+	if (slower)
+		fault_spec_put(&spec, "slower", slower);
+	draft_add_for_load(d, &spec);
+}
+
+/* A retest gets only what its find has had. */
+static void *create(struct hunt_context *h, const struct run_result *first)
+{
+	const struct plan *find = h->focus ? h->focus->find.plan : NULL;
+	struct loads *l = xnew(struct loads);
+
+	l->h = h;
+	l->may_lengthen = is_free(h, "longer-load");
+	l->may_hasten =
+		is_free(h, "other-load") && first->workload.has_free_rate && (!find || changes_load(find, "times"));
+	l->may_mix =
+		is_free(h, "other-load") && first->workload.has_free_mix && (!find || changes_load(find, "writes"));
+	return l;
+}
+
+/* Unusual values of -vary make background work frequent, and each combination gets only some dozens of runs. */
+static double load_work(void *self, const struct recipe *t)
+{
+	const struct loads *l = self;
+
+	if (!l->may_lengthen && !l->may_hasten && !l->may_mix)
+		return 0;
+	return l->h->has_other_values ? WORK_PROMISING : l->h->has_targets ? WORK_NEW : WORK_STALE;
+}
+
+static void draft_longer(struct draft *d)
+{
+	draft_lengthen_load(d, 0, 0);
+}
+
+/* The three are independent. The lead of a run that it joins would pay for it, so there they are rarer. */
+static bool add_load(void *self, struct recipe *t)
+{
+	const struct loads *l = self;
+	struct rng *rng = &l->h->rng;
+	const bool leads = t->lead == &load_generator;
+	struct fault_spec spec = fault_spec_of("other-load");
+	bool is_long, is_fast, is_mixed;
+
+	do {
+		is_long = l->may_lengthen && percent_chance(rng, leads ? 50 : 25);
+		is_fast = l->may_hasten && percent_chance(rng, !l->fast_runs ? 100 : leads ? 50 : 8);
+		is_mixed = l->may_mix && percent_chance(rng, 40);
+	} while (leads && !is_long && !is_fast && !is_mixed);
+	if (is_fast)
+		fault_spec_put(&spec, "times", is_long ? LONG_FAST_TIMES : FAST_TIMES);
+	if (is_mixed)
+		fault_spec_put(&spec, "writes", percent_chance(rng, 70) ? 90 : 15);
+	if (is_fast || is_mixed) {
+		const int64_t at_ns = MAX(profile_load_start_ns(hunt_workload(l->h)), t->from_ns);
+
+		fault_spec_put(&spec, "at", at_ns);
+		recipe_add_fault(t, &spec, at_ns);
+	}
+	return (is_long && draft_with(l->h, t, draft_longer)) || is_fast || is_mixed;
+}
+
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
+{
+	struct loads *l = self;
+
+	l->long_runs += entry_of_kind(&t->plan, "longer-load") != NULL;
+	l->fast_runs += changes_load(&t->plan, "times");
+	l->mixed_runs += changes_load(&t->plan, "writes");
+	return 0;
+}
+
+static void describe(void *self, struct hunt_scope *scope)
+{
+	const struct loads *l = self;
+
+	if (l->long_runs || l->fast_runs || l->mixed_runs)
+		strvec_addf(&scope->tested,
+			    "runs with a higher rate of operations: %" PRIu64 ", with another mix: %" PRIu64
+			    ", with a longer load: %" PRIu64,
+			    l->fast_runs, l->mixed_runs, l->long_runs);
+}
+
+const struct hunt_generator load_generator = {
+	.name = "load",
+	.dimension = DIMENSION_FAULTS,
+	.create = create,
+	.work = load_work,
+	.add = add_load,
+	.learn = learn,
+	.describe = describe,
+	.destroy = free,
+};
+
+/* ---- a slow disk ---- */
+
+/* disk-slow delays only syscalls on a descriptor. */
+static bool can_be_slow(const struct event_class *cls)
+{
+	return cls->kind <= EVENT_SYNC && *cls->text && cls->sampled &&
+	       (cls->kind == EVENT_SYNC || strstr(cls->call, "write") || !strcmp(cls->call, "ftruncate") ||
+		!strcmp(cls->call, "fallocate"));
+}
+
+/* If only one class of syscalls is slow, the thread that makes them falls behind the others. */
+static void draft_slow_disk(struct draft *d)
+{
+	const struct observed *seen = &d->profile->seen;
+	const unsigned node = random_member(d->rng, d->profile->targets[kind_named("disk-slow")]);
+	const bool has_class = map_increment(d->tries, mix_text(0, "slow disk")) > 1 && percent_chance(d->rng, 60);
+	struct fault_spec spec = fault_spec_of("disk-slow");
+	const struct event_class *chosen = NULL;
+	int64_t by_ns = draw_magnitude(d->rng, DELAY_MIN_MS, DELAY_MAX_MS) * NS_PER_MS;
+	double total = 0;
+
+	for (const struct event_class *cls = seen->cls; has_class && cls < seen->cls + seen->run.nclasses; cls++)
+		if (cls->node == node && can_be_slow(cls) && weighted_offer(d->rng, &total, 1))
+			chosen = cls;
+	if (chosen) {
+		fault_spec_put_text(&spec, "call", chosen->call);
+		fault_spec_put_text(&spec, "path", chosen->text);
+		by_ns *= CLASS_DELAY_FACTOR;
+	}
+	fault_entry_nodes(&spec, "node", d->profile, 1ULL << node, 0);
+	fault_spec_put(&spec, "by", MIN(by_ns, d->profile->longest_stall_ns));
+	fault_spec_put(&spec, "for", seen->run.last_ns - seen->run.first_ns);
+	fault_entry_obey(&spec, d->options, d->rng);
+	draft_add_for_load(d, &spec);
+}
+
+/* A retest's find has had single delays of the disk, or neighbours that vary this one. */
+static double slow_disk_work(void *self, const struct recipe *t)
+{
+	const struct hunt_context *h = self;
+
+	if (h->focus || !profile_takes_any_setting(hunt_workload(h), &h->options->faults, kind_named("disk-slow")))
+		return 0;
+	if (!h->has_history || h->profile.replicas)
+		return WORK_STALE;
+	return h->has_other_values ? WORK_PROMISING : WORK_NEW;
+}
+
+static bool add_slow_disk(void *self, struct recipe *t)
+{
+	return draft_with(self, t, draft_slow_disk);
+}
+
+const struct hunt_generator slow_disk_generator = {"slow-disk", DIMENSION_FAULTS, .work = slow_disk_work,
+						   .add = add_slow_disk, .cost = draft_cost};

@@ -1,0 +1,238 @@
+/* Outages of one node at a time: one that moves to the senders of messages (tracer/fault/online/), or a long one. */
+#include "search/hunt/faults/draft.h"
+
+#include "base/mem.h"
+#include "search/hunt/weighted.h"
+#include "vclock/clock.h"
+
+enum {
+	SENDS_MIN = 8,
+	SENDS_MAX = 50,
+	SENDS_PART = 8, /* with many messages, an outage can also stay for this part of them */
+};
+
+/* The first of each node under a workload. Most failovers need at most a minute. */
+#define FIRST_OUTAGE_NS (75 * NS_PER_S)
+
+/* The kinds of outage that can move, because two of their targets exchange packets. */
+static kind_set movable_kinds(const struct profile *p, const struct fault_config *options)
+{
+	static const char *const outages[] = {"partition", "clog", "pause"};
+	kind_set kinds = 0;
+
+	for (size_t i = 0; i < ARRAY_LEN(outages); i++) {
+		const unsigned kind = kind_named(outages[i]);
+		uint64_t nodes = profile_takes_any_setting(p, options, kind) ? p->targets[kind] & ~1ull : 0;
+
+		nodes &= ~p->dependencies;
+		for (uint64_t left = nodes; left; left &= left - 1)
+			if (profile_peers(p, kind, (unsigned)__builtin_ctzll(left)) & nodes)
+				kinds |= kind_bit(kind);
+	}
+	return kinds;
+}
+
+static bool has_own_length(const struct fault_config *options, unsigned kind)
+{
+	const char *name = fault_kind_duration(&fault_kinds[kind]);
+
+	return options->kind[kind].param[fault_param_index(&fault_kinds[kind], name, strlen(name))].set;
+}
+
+static void draft_moving(struct draft *d)
+{
+	const struct observed_summary *run = &d->profile->seen.run;
+	const unsigned kind = random_kind(d->rng, movable_kinds(d->profile, d->options)), reset = kind_named("reset");
+	const int64_t sends = profile_count_events(d->profile, kind, EVENT_SEND);
+	/* A short workload says nothing of the timeouts. */
+	const int64_t span_ns = percent_chance(d->rng, 50) ? run->last_ns - run->first_ns : d->profile->longest_ns;
+	struct fault_spec spec = fault_spec_of("moving-outage");
+	bool outlasts_load;
+
+	fault_spec_put_text(&spec, "outage", fault_kinds[kind].name);
+	fault_spec_put(&spec, "sends", draw_magnitude(d->rng, SENDS_MIN, MAX(sends / SENDS_PART, (int64_t)SENDS_MAX)));
+	fault_spec_put(&spec, "longest", draft_length(d, kind, MAX(span_ns / 5 * 3, NS_PER_MS)));
+	if (profile_takes_any_setting(d->profile, d->options, reset) && !has_own_length(d->options, reset) &&
+	    percent_chance(d->rng, 50))
+		fault_spec_put_text(&spec, "resets", "half");
+	outlasts_load = fault_spec_number(&spec, "sends") * fault_spec_number(&spec, "count") > sends / 2;
+	draft_add_for_load(d, &spec);
+	if (outlasts_load && d->leads && !d->few_restarts && percent_chance(d->rng, 50))
+		draft_lengthen_load(d, 0, 0);
+}
+
+static double moving_work(void *self, const struct recipe *t)
+{
+	const struct hunt_context *h = self;
+
+	if (h->options->faults.preset == LEVEL_MILD || !movable_kinds(hunt_workload(h), &h->options->faults))
+		return 0;
+	return h->profile.replicas ? WORK_NEW : WORK_STALE / 2;
+}
+
+static bool add_moving(void *self, struct recipe *t)
+{
+	return draft_with(self, t, draft_moving);
+}
+
+const struct hunt_generator moving_generator = {"moving", DIMENSION_FAULTS, .work = moving_work, .add = add_moving,
+						.cost = draft_cost};
+
+/* ---- one long outage ---- */
+
+static bool takes_node_out(unsigned kind)
+{
+	return is_outage(kind) && !(fault_kinds[kind].flags & KIND_MESSAGE);
+}
+
+static uint64_t node_key(unsigned node)
+{
+	return mix_word(mix_text(0, "long outage"), node);
+}
+
+/* The node with the fewest long outages, or -1. Among equals, a leader of replicas comes first, then a dependency. */
+static int least_tried_node(const struct hunt_context *h)
+{
+	const struct profile *p = hunt_workload(h);
+	uint64_t nodes = 0, least = UINT64_MAX;
+	int chosen = -1;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		nodes |= takes_node_out(kind) && p->weight[kind] > 0 ? p->targets[kind] : 0;
+	for (; nodes; nodes &= nodes - 1) {
+		const unsigned node = (unsigned)__builtin_ctzll(nodes);
+		const bool is_leader = (p->replicas >> node & 1) && profile_leads(p, node);
+		const uint64_t rank =
+			4 * map_count(&h->tries, node_key(node)) + 2UL * !is_leader + !(p->dependencies >> node & 1);
+
+		if (rank < least) {
+			least = rank;
+			chosen = (int)node;
+		}
+	}
+	return chosen;
+}
+
+/* A node's first is the plainest: a dependency is down, and another node is isolated, or else paused. */
+static int choose_outage(const struct draft *d, unsigned node, bool is_first)
+{
+	const char *const plainest[] = {d->profile->dependencies >> node & 1 ? "crash" : "partition", "pause"};
+	kind_set kinds = 0;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		kinds |= takes_node_out(kind) && (d->profile->targets[kind] >> node & 1) ? kind_bit(kind) : 0;
+	for (size_t i = 0; is_first && i < ARRAY_LEN(plainest); i++)
+		if (draft_choose_kind(d, kinds & kind_bit(kind_named(plainest[i]))) >= 0)
+			return (int)kind_named(plainest[i]);
+	return draft_choose_kind(d, kinds);
+}
+
+/* TCP and clients back off for up to as long as an outage has lasted, and `liveness` must allow that. */
+static int64_t longest_allowed_ns(const struct hunt_context *h)
+{
+	const int64_t within_ns = h->options->scenario.within_ns;
+	int64_t ns = 0;
+
+	if (!h->focus)
+		return within_ns ? MIN(within_ns / 2, LONGEST_OUTAGE_NS) : LONGEST_OUTAGE_NS;
+	plan_each(entry, h->focus->find.plan)
+		if (takes_node_out((unsigned)(entry->spec.kind - fault_kinds)))
+			ns = MAX(ns, MIN(fault_spec_duration(&entry->spec), LONGEST_OUTAGE_NS));
+	return ns;
+}
+
+/* A workload can wait for any timeout. Another test gets only those that runs have shown, the longest first. */
+static int64_t past_timeouts_ns(const struct draft *d, bool is_first)
+{
+	int64_t ns = 0;
+	double total = 0;
+
+	if (d->h->has_generated_load)
+		return is_first ? FIRST_OUTAGE_NS : draw_magnitude(d->rng, USUAL_OUTAGE_NS, LONGEST_OUTAGE_NS);
+	for (unsigned i = 0; i < OBSERVED_TIMEOUTS; i++) {
+		const int64_t timeout_ns = d->h->timeouts_ns[i], past_ns = timeout_ns + timeout_ns / 4;
+
+		if (past_ns > d->profile->longest_ns && (is_first || weighted_offer(d->rng, &total, 1)))
+			ns = past_ns;
+	}
+	return ns;
+}
+
+/*
+ * It lets every timeout expire. If it is only as long as the workload, that can end while the node is still behind. A
+ * longer one gets a slower load, which goes on afterwards for as long again, until every retry has been made.
+ */
+static void draft_outage(struct draft *d)
+{
+	const unsigned node = (unsigned)least_tried_node(d->h);
+	const bool is_first = map_increment(d->tries, node_key(node)) == 1;
+	const int kind = choose_outage(d, node, is_first);
+	const int64_t usual_ns = d->profile->longest_ns;
+	struct chosen_fault f = {(unsigned)kind, node, .when = draft_random_time(d, 10, is_first ? 40 : 90)};
+
+	if (kind < 0)
+		return;
+	f.is_plain = is_first;
+	f.at_clients = !profile_peers(d->profile, f.kind, node) && profile_other_clients(d->profile, f.kind, node);
+	if ((is_first || percent_chance(d->rng, 50)) && (fault_kinds[kind].flags & KIND_DOWN) &&
+	    !has_own_length(d->options, f.kind))
+		f.duration_ns = past_timeouts_ns(d, is_first);
+	f.duration_ns = MIN(f.duration_ns, longest_allowed_ns(d->h));
+	if (f.duration_ns > usual_ns)
+		f.id = LONG_OUTAGE_ID;
+	else
+		f.duration_ns = rng_range(d->rng, usual_ns / 4 * 3, usual_ns);
+	if (d->leads)
+		d->trial->from_ns = f.when.time_ns;
+	draft_add_fault(d, &f);
+	if (f.id)
+		draft_lengthen_load(d, 2 * f.duration_ns, 2 * f.duration_ns / usual_ns);
+}
+
+/* A lone server has no peer that could take over. */
+static double outage_work(void *self, const struct recipe *t)
+{
+	const struct hunt_context *h = self;
+	const int node = h->options->faults.preset == LEVEL_MILD ? -1 : least_tried_node(h);
+
+	if (node < 0)
+		return 0;
+	if (t->lead && !map_count(&h->tries, node_key((unsigned)node)))
+		return 0; /* a node's first is alone in its run, so that the roles are known */
+	if (h->focus || h->has_other_values)
+		return WORK_STALE;
+	if (map_count(&h->tries, node_key((unsigned)node)) ||
+	    (h->profile.seen.run.nnodes <= 2 && !h->profile.dependencies))
+		return WORK_NEW;
+	return h->profile.dependencies >> node & 1 ? WORK_URGENT / 2 : WORK_PROMISING;
+}
+
+static bool add_outage(void *self, struct recipe *t)
+{
+	const struct hunt_context *h = self;
+
+	if (t->lead == &outage_generator) {
+		recipe_repeat(t, h->profile.seed, 0);
+		t->is_complete = !map_count(&h->tries, node_key((unsigned)least_tried_node(h)));
+	}
+	return draft_with(self, t, draft_outage);
+}
+
+/* A node's first counts as a usual run, so that the other nodes soon get theirs. */
+static double outage_cost(void *self, const struct recipe *t, const struct run_result *res)
+{
+	const double calls = draft_cost(self, t, res);
+
+	return t->is_complete ? MIN(calls, (double)((const struct hunt_context *)self)->usual_calls) : calls;
+}
+
+static void describe_outages(void *self, struct hunt_scope *scope)
+{
+	const struct hunt_context *h = self;
+
+	if (!h->focus && least_tried_node(h) >= 0 && longest_allowed_ns(h) < LONGEST_OUTAGE_NS)
+		strvec_add(&scope->untested, "outages that outlast both the workload and half of the liveness limit");
+}
+
+const struct hunt_generator outage_generator = {"outage",          DIMENSION_FAULTS,    .work = outage_work,
+						.add = add_outage, .cost = outage_cost, .describe = describe_outages};

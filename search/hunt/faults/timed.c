@@ -1,0 +1,156 @@
+/* Faults at random times and events: a few with time to recover between them, or many that overlap. */
+#include "search/hunt/faults/draft.h"
+
+#include "base/mem.h"
+#include "search/hunt/weighted.h"
+#include "vclock/clock.h"
+
+enum { EPISODES_MIN = 2, EPISODES_MAX = 14, DENSE_FEW = 8, DENSE_MAX = 100 };
+
+/* Swarm testing: half of the trials have only two or three kinds, and more faults of each. */
+static kind_set choose_kinds(const struct draft *d)
+{
+	kind_set kinds = percent_chance(d->rng, 50) ? ALL_KINDS : 0;
+
+	for (uint64_t n = 2 + rng_below(d->rng, 2); n; n--) {
+		const int kind = draft_choose_kind(d, ALL_KINDS);
+
+		kinds |= kind < 0 ? 0 : kind_bit((unsigned)kind);
+	}
+	return kinds;
+}
+
+/* Kinds that leave every node up and reachable hardly hold up the workload, so one run has room for many of them. */
+static void add_minor_faults(struct draft *d)
+{
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (!is_outage(kind) && !fault_kind_fails_disk(&fault_kinds[kind]) &&
+		    random_chance(d->rng, MIN(draft_weight(d, kind) * 0.4, 0.5)))
+			for (int64_t n = rng_range(d->rng, 1, 4); n; n--)
+				draft_add_one_of(d, kind_bit(kind), NULL);
+}
+
+static void add_background(struct draft *d)
+{
+	const bool is_all = draft_choose_kind(d, ALL_KINDS) < 0;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
+		const bool may_add = (fault_kinds[kind].flags & KIND_FOR_RUN) || d->trial->start.is_own;
+		struct chosen_fault f = {.kind = kind};
+
+		if (!is_background(kind) || d->profile->weight[kind] == 0 ||
+		    !(is_all || (may_add && percent_chance(d->rng, 50))))
+			continue;
+		f.node = random_member(d->rng, d->profile->targets[kind]);
+		f.duration_ns = draw_magnitude(d->rng, 100 * NS_PER_US, 300 * NS_PER_MS);
+		f.when = draft_random_time(d, 2, 2);
+		draft_add_fault(d, &f);
+	}
+}
+
+static void draft_timed(struct draft *d)
+{
+	const int64_t episodes = draw_magnitude(d->rng, EPISODES_MIN, EPISODES_MAX);
+	const kind_set kinds = choose_kinds(d);
+
+	/* The workload must get through between the faults. */
+	d->each_ns = d->profile->longest_ns * 3 / 2 / episodes;
+	add_background(d);
+	for (int64_t i = 0; i < episodes; i++)
+		draft_add_one_of(d, kinds, NULL);
+	if (d->options->preset != LEVEL_MILD && percent_chance(d->rng, 60))
+		add_minor_faults(d);
+}
+
+static double timed_work(void *self, const struct recipe *t)
+{
+	return ((const struct hunt_context *)self)->has_targets ? WORK_NEW : 0;
+}
+
+/* Only the first run has snapshots all along, and the times of its lines are sure only under its seed. */
+static bool add_timed(void *self, struct recipe *t)
+{
+	struct hunt_context *h = self;
+
+	if (t->lead == &timed_generator && !(t->start.is_own && t->start.number) && percent_chance(&h->rng, 40))
+		recipe_repeat(t, h->profile.seed, 0);
+	return draft_with(h, t, draft_timed);
+}
+
+/* See draft_with(). */
+static void configure(void *self, struct recipe *t, struct run_config *cfg)
+{
+	const struct run_options *o = ((const struct hunt_context *)self)->options;
+	const int64_t throttle_from_ns = json_integer_value(json_object_get(t->options, "throttle_from_ns"));
+
+	if (throttle_from_ns > 0 && !INPUT_GIVEN(o, throttle) && !INPUT_GIVEN(o, throttle_from_ns)) {
+		cfg->throttle = true;
+		cfg->throttle_from_ns = throttle_from_ns;
+	}
+}
+
+const struct hunt_generator timed_generator = {"timed",          DIMENSION_FAULTS,       .work = timed_work,
+					       .add = add_timed, .configure = configure, .cost = draft_cost};
+
+/* ---- dense runs ---- */
+
+/* A daemon fails when a connection ends while something else is late. No restart may cure that. */
+static bool is_dense(unsigned kind)
+{
+	return word_index("clog|pause-thread|loss|reset", fault_kinds[kind].name, strlen(fault_kinds[kind].name)) >= 0;
+}
+
+/*
+ * Each kind has a count of its own, or is left out, and its faults together last almost as long as the workload. Only a
+ * few can be long enough for a queue to fill or a timeout to expire. A leak needs many broken connections, so some runs
+ * have only those.
+ */
+static void draft_dense(struct draft *d)
+{
+	const int64_t length_ns = MAX(d->profile->seen.run.last_ns - d->profile->seen.run.first_ns, 20 * NS_PER_MS);
+	const int64_t most = percent_chance(d->rng, 70) ? DENSE_FEW : DENSE_MAX;
+	const bool only_resets = d->leads && map_increment(d->tries, mix_text(0, "dense")) % 6 == 3 &&
+				 draft_weight(d, kind_named("reset")) > 0;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
+		const bool resets = kind == kind_named("reset");
+		int64_t n = 0;
+
+		if (only_resets)
+			n = resets ? DENSE_MAX : 0;
+		else if (is_dense(kind) && draft_weight(d, kind) > 0 && percent_chance(d->rng, 67))
+			n = draw_magnitude(d->rng, 2, most);
+		for (int64_t i = 0; i < n; i++) {
+			const struct trigger when = draft_random_time(d, 0, 100);
+			struct chosen_fault f = draft_choose_fault(d, kind, &when);
+
+			f.id = DENSE_ID;
+			f.duration_ns =
+				resets ? NS_PER_MS : draw_magnitude(d->rng, length_ns / n / 4, 2 * length_ns / n);
+			draft_add_fault(d, &f);
+			if (resets && profile_takes_any_setting(d->profile, d->options, kind))
+				fault_spec_drop(draft_last_entry(d), "bytes");
+		}
+	}
+}
+
+/* So many delays are not mild. A retest has them only if its find needs several faults. */
+static double dense_work(void *self, const struct recipe *t)
+{
+	const struct hunt_context *h = self;
+
+	if (!(profile_usable(hunt_workload(h)) & kinds_that(is_dense)) || h->options->faults.preset == LEVEL_MILD ||
+	    (h->focus && h->focus->find.plan->n < 2))
+		return 0;
+	if (h->has_history || !profile_has_links(&h->profile))
+		return WORK_STALE;
+	return h->profile.dependencies ? WORK_PROMISING : WORK_NEW;
+}
+
+static bool add_dense(void *self, struct recipe *t)
+{
+	return draft_with(self, t, draft_dense);
+}
+
+const struct hunt_generator dense_generator = {"dense", DIMENSION_FAULTS, .work = dense_work, .add = add_dense,
+					       .cost = draft_cost};
