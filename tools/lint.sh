@@ -76,12 +76,13 @@ clean 'form: no file of more than 650 lines' \
 clean 'form: no function of more than 80 lines' \
 	"$(awk 'FNR == 1 { start = 0 } /^\{/ { start = FNR } /^\}/ { if (start && FNR - start > 80) print FILENAME ":" start ": " FNR - start " lines"; start = 0 }' "${all_c[@]}")"
 clean 'form: no line wider than 140 columns' \
-	"$(for f in "${all_c[@]}" "${all_h[@]}"; do expand -t8 "$f" | awk -v f="$f" 'length($0) > 140 { print f ":" NR ": " length($0) " columns" }'; done)"
+	"$(awk '{ while ((i = index($0, "\t"))) $0 = substr($0, 1, i - 1) substr("        ", (i - 1) % 8 + 1) substr($0, i + 1) }
+		length($0) > 140 { print FILENAME ":" FNR ": " length($0) " columns" }' "${all_c[@]}" "${all_h[@]}")"
 clean 'form: a source file includes its own header first' \
 	"$(for c in "${host_c[@]}"; do
 		h=${c%.c}.h
 		[ -f "$h" ] || continue
-		first=$(grep -m1 -E '^#\s*include' "$c")
+		while IFS= read -r first && [[ $first != '#'*([[:space:]])include* ]]; do :; done <"$c"
 		# NAME_int.h is what the files of one module share; it includes NAME.h.
 		[ "$first" = "#include \"$h\"" ] || [ "$first" = "#include \"${c%.c}_int.h\"" ] || echo "$c: $first"
 	done)"
@@ -107,7 +108,8 @@ flags=(-std=gnu11 -I. -D_GNU_SOURCE '-DSIMRUN_VERSION="lint"' -Wall -Wextra -Wno
 	-fsyntax-only)
 bad=
 other_archs=" $(make_variable OTHER_ARCHS) "
-for h in "${all_h[@]}"; do
+mapfile -d '' changed_h < <(tools/changed_files.sh "${all_h[@]}")
+for h in "${changed_h[@]}"; do
 	[[ $other_archs != *" ${h%/*}/ "* ]] || continue
 	out=$(printf '#include "%s"\n#include "%s"\n' "$h" "$h" | $CC "${flags[@]}" -x c - 2>&1) || bad+="$h: $out"$'\n'
 done
@@ -180,7 +182,7 @@ mapfile -t scripts < <(find tests tools bench examples .ci -name build -prune -o
 if command -v shellcheck >/dev/null; then
 	# Those of tests/real/scripts and tests/real/stock are written as people write them. lint_new.sh checks the new ones.
 	mapfile -t ours < <(printf '%s\n' "${scripts[@]}" | awk '!/^tests\/real\/(scripts|stock)\// || /\/run\.sh$/' | grep -Fxf tools/lint-exempt.txt)
-	clean 'scripts: shellcheck has no complaint' "$(shellcheck -x -f gcc "${ours[@]}")"
+	clean 'scripts: shellcheck has no complaint' "$(tools/changed_files.sh "${ours[@]}" | xargs -0 -r shellcheck -x -f gcc)"
 else
 	skip 'scripts: shellcheck has no complaint' 'no shellcheck'
 fi

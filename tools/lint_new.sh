@@ -5,8 +5,8 @@
 #   tools/lint_new.sh FILE...         only these files
 #   tools/lint_new.sh -fix [FILE...]  reformat the files first
 #
-# Without FILE or LINT_ALL, clang-tidy and go vet skip the files that are as in the last release, also if a header has
-# changed. Together they would take eight CPU minutes.
+# Without FILE or LINT_ALL, the files that are as in the last release are skipped, also if a file that they include
+# has changed. They would take ten CPU minutes. Python is always checked.
 # TIDY_NODES limits the states that clang's analyzer explores in one function. The soak tier uses clang's own limit,
 # 225000, which takes much longer.
 # ruff and mypy are installed on first use, at the versions of tools/lint-requirements.txt, into $LINT_VENV.
@@ -52,18 +52,6 @@ clang_tidy() { # FILE...
 		-I. -Isdk/c -Itests/guest/programs -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DSIMRUN_VERSION="lint"' |
 		sed "s|^$root/||"
 	return "${PIPESTATUS[1]}"
-}
-
-# Prints the files that differ from the last release; all of them if the checks differ too, or git lacks that commit.
-changed_since_release() { # FILE...
-	local commit
-	commit=$(tail -n 1 tools/releases.tsv | cut -f 2)
-	if git diff --quiet "$commit" -- .clang-tidy 2>/dev/null; then
-		git diff -z --name-only "$commit" -- "$@"
-		git ls-files -z --others -- "$@"
-	else
-		printf '%s\0' "$@"
-	fi
 }
 
 shell_check() { # FILE...
@@ -135,6 +123,12 @@ for file in "${files[@]}"; do
 		;;
 	esac
 done
+if [ $# = 0 ]; then
+	mapfile -d '' c < <(tools/changed_files.sh "${c[@]}")
+	mapfile -d '' shell < <(tools/changed_files.sh "${shell[@]}")
+	mapfile -d '' go < <(tools/changed_files.sh "${go[@]}")
+	mapfile -d '' java < <(tools/changed_files.sh "${java[@]}")
+fi
 for file in "${python[@]}"; do
 	[[ /$file = */tests/* || /$file = */test_*.py ]] || typed+=("$file")
 done
@@ -142,7 +136,6 @@ done
 if [ ${#c[@]} != 0 ]; then
 	[ -z "$fix" ] || "$format" -i "${c[@]}"
 	lint "clang-format: ${#c[@]} files" "$format" --dry-run --Werror "${c[@]}"
-	[[ $# != 0 || -n ${LINT_ALL-} ]] || mapfile -d '' c < <(changed_since_release "${c[@]}")
 	# The files of other architectures need their system headers, and the pool's servers those of their libraries.
 	mapfile -t c < <(printf '%s\n' "${c[@]}" | grep -vP "^$|^arch/(?!$(uname -m)/).*/|^tests/host/arm/programs/|^bench/pool/.*/server")
 	[ ${#c[@]} = 0 ] || lint "clang-tidy: ${#c[@]} files" clang_tidy "${c[@]}"
@@ -162,8 +155,7 @@ done
 if [ ${#go[@]} != 0 ]; then
 	[ -z "$fix" ] || gofmt -w "${go[@]}"
 	lint "gofmt: ${#go[@]} files" go_format "${go[@]}"
-	[[ $# != 0 || -n ${LINT_ALL-} ]] || mapfile -d '' go < <(changed_since_release "${go[@]}")
-	[ ${#go[@]} = 0 ] || lint "go vet: ${#go[@]} files" go_vet "${go[@]}"
+	lint "go vet: ${#go[@]} files" go_vet "${go[@]}"
 fi
 [ ${#java[@]} = 0 ] || lint "javac -Xlint: ${#java[@]} files" java_lint "${java[@]}"
 done_testing
