@@ -1,4 +1,4 @@
-# simrun. Targets: all (default), check, check-long, check-san, soak, bench, lint, fuzz, clean.
+# simrun. Targets: all (default), check, check-changed, check-long, check-san, soak, bench, lint, fuzz, clean.
 # packaging/rules.mk: schemas, install, uninstall, deb, dist, bindist.
 # SAN=1: with ASan and UBSan. PARTS="NAME...": only these suites of tests/suites.tsv, or those of these folders.
 VERSION := 0.7.0
@@ -19,7 +19,9 @@ WERROR ?=
 WARN := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wno-unused-parameter $(WERROR)
 LIBS := -lseccomp -lunwind-generic -lunwind -lcap -ljansson -lxxhash -lZydis -lexpat -lm
 # A sanitizer's report needs only line numbers, and the rest of -g takes a quarter of the build time.
-CFLAGS ?= $(if $(SAN),-O0 -g1,-O2 -g)
+# CI does the same for the usual build, whose code does not depend on it.
+DEBUG_INFO ?= -g
+CFLAGS ?= $(if $(SAN),-O0 -g1,-O2 $(DEBUG_INFO))
 # With sanitizers, optimising repays its time only in the folders that compute.
 $(foreach d,base arch vclock netsim fsfaults checker binary tests/unit,build-san/$(d)/%): private CFLAGS += -O1
 comma := ,
@@ -52,7 +54,7 @@ say = @$(if $(V),:,echo '  $(1)')
 
 .DELETE_ON_ERROR:
 .SUFFIXES:
-.PHONY: all check check-long check-san soak bench lint fuzz clean units guests FORCE
+.PHONY: all check check-changed check-long check-san soak bench lint fuzz clean units guests FORCE
 all: $(if $(filter build,$(B)),simrun,$(B)/simrun)
 
 simrun: $(B)/simrun
@@ -150,6 +152,9 @@ guests: $(GUESTS)
 
 check: all units guests $(B)/simrun-debug $(B)/tests/commands/options/observers
 	tests/check.sh $(PARTS)
+
+check-changed:
+	parts=$$(tools/changed_suites.sh $(SINCE)) && $(MAKE) --no-print-directory check PARTS="$$parts"
 
 check-long soak: all guests $(B)/simrun-debug $(B)/tests/commands/options/observers
 	tests/check.sh -tier $@ $(PARTS)

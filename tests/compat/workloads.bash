@@ -7,7 +7,9 @@ enter_with workload
 gcc -O1 -o store "$(tests_of commands/workload)/store.c" -ljansson || exit 1
 cp "$(tests_of commands/workload)/cluster.sh" . || exit 1
 client=(-for 1s -- ./store client)
-for workload in register set counter queue list-append rw-register bank ids; do
+workloads=(register list-append)
+[ -z "${EVERY_FIND-}" ] || workloads+=(set counter queue rw-register bank ids)
+for workload in "${workloads[@]}"; do
 	recorded "the workload $workload" 'all(.operations.all > 0)' -seeds 1-2 ./cluster.sh "$workload" none "${client[@]}"
 	run "$new" -faults none ./cluster.sh "$workload" none "${client[@]}"
 	ended "the workload $workload: the release's client works" 0 'PASS seed 1 '

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Injected faults: what each kind does to small programs (tests/faults/kinds/probe.c), measured where it is done; that the same seed
 # gives the same run, and the plan of a run the same run again; how faults are written, and what is wrong with them.
+# "sample" ends after the first kinds.
 # shellcheck disable=SC2016 # what guests shall expand stands in single quotes
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -78,6 +79,7 @@ for kind in crash pause pause-thread; do
 	try "$kind: about one of the next writes" "a == 1 and all(f['first_ns'] > 499e6 and f['first_ns'] % 100e6 < 5e6 for f in p)" '^line 20$' \
 		-fault $kind:node=n1,at=450ms,moment=at-write
 done
+[ "${1-}" != sample ] || done_testing
 try 'crash before a call: it was not performed' "e['processes_killed'] == 1" '^line 20$' -fault crash:call=write,path=log,when=3
 equal 'crash before a call: two lines came before' "$(head -n 3 a.out | tr '\n' ' ')" 'line 1 line 2 line 1 '
 try 'crash after a call: it was performed' "e['processes_killed'] == 1" '^line 20$' -fault crash:node=n1,call=write,path=log,when=3,after

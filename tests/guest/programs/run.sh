@@ -3,6 +3,7 @@
 #
 #   tests/guest/programs/run.sh [NAME...]        environment: SIMRUN=./simrun
 #   SAMPLE=K/N tests/guest/programs/run.sh       every Nth program, starting with the Kth; SAMPLE=!K/N: all the others
+#   ONE_SEED=1 tests/guest/programs/run.sh       without seed 2
 #
 # Each program must pass natively and with seeds 1 and 2. Seed 1 runs again with everything changed at once that must not
 # matter: environment outside, CPU, working directory, load on every CPU, signals for simrun (alarms.c). Output and hash must
@@ -148,7 +149,8 @@ run_one() { # NAME
 		return 1
 	fi
 	run_natively || return 1
-	sim first 1 && sim seed2 2 || return 1
+	sim first 1 || return 1
+	[ -n "${ONE_SEED-}" ] || sim seed2 2 || return 1
 	# The second run with one seed, with all that must not matter changed at once; if it differs, one by one.
 	if sim changed 1 env cpu cwd load alarms && runs_agree first changed; then
 		rm -rf "$work"

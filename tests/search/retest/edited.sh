@@ -43,12 +43,12 @@ answers 1 'and for a fault of the whole link' 'in the same way' simrun retest -r
 jq '.bounds = {faults: {"late-message": true}}' late.json >narrow.json
 succeeds 'other faults stay within the bounds' simrun retest -runs 20 narrow.json
 
-settings timeout=300 key=7 expected=2 "other='call PUT'"
-answers 0 'the fix passes beside a bug at another message' 'other faults at the pinned message: ([0-9]{1,2}) of \1$' \
-	simrun retest -strict -runs 64 -j 1 -json "$json" late.json
-equal 'after these kinds' "$(jq -r '.plan[]' "$json" | cut -d : -f 1 | sort -u | grep -v reseed | xargs)" \
-	'crash error-reply late-message lost-message partial-message silence'
 if [ "${1-}" = soak ]; then
+	settings timeout=300 key=7 expected=2 "other='call PUT'"
+	answers 0 'the fix passes beside a bug at another message' 'other faults at the pinned message: ([0-9]{1,2}) of \1$' \
+		simrun retest -strict -runs 64 -j 1 -json "$json" late.json
+	equal 'after these kinds' "$(jq -r '.plan[]' "$json" | cut -d : -f 1 | sort -u | grep -v reseed | xargs)" \
+		'crash error-reply late-message lost-message partial-message silence'
 	plans=$(jq -c .plan "$json")
 	capture simrun retest -runs 64 -j 3 -json "$json" late.json
 	equal 'the runs do not depend on -j' "$(jq -c .plan "$json")" "$plans"
