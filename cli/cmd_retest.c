@@ -52,7 +52,7 @@ int cmd_retest(int argc, char **argv)
 		printf("usage: simrun retest [OPTIONS] seed-N|DIR|PIN...\n"
 		       "\n"
 		       "Tests changed code against stored failures. A change shifts the timing, so retest runs the stored plan\n"
-		       "and neighbours of it. Half of the runs hunt for the stored symptom again, with the kinds of fault that it\n"
+		       "and neighbours of it. Other runs hunt for the stored symptom again, with the kinds of fault that it\n"
 		       "needs. Other failures of that hunt are only listed.\n"
 		       "\n"
 		       "  simrun retest seed-17.shrunk\n"
