@@ -262,6 +262,7 @@ const struct part_result *check_first_part(const struct check *c)
 static void summarise(struct check *c)
 {
 	const char *what = c->model->flags & M_TXN ? "transaction" : "operation";
+	const struct part_result *first;
 	struct buf why = {0};
 	size_t n = 0;
 
@@ -275,8 +276,8 @@ static void summarise(struct check *c)
 				buf_addf(&why, "%s%s", n++ ? ", " : "", c->an.finding[i].kind);
 		if (c->verdict == UNDECIDED && c->an.undecided.len)
 			buf_adds(&why, c->an.undecided.data);
-	} else if (check_first_part(c)) {
-		buf_adds(&why, check_first_part(c)->words.data);
+	} else if ((first = check_first_part(c))) {
+		buf_adds(&why, first->words.data);
 	}
 	snprintf(c->summary, sizeof c->summary, "history of %u %s%s is %s%s%s%s%s", c->h->n, what, c->h->n == 1 ? "" : "s", verdict_word(c),
 	         c->model->flags & M_TXN ? "" : " (model ", c->model->flags & M_TXN ? "" : c->model->name,

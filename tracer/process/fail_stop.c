@@ -26,6 +26,7 @@ struct fail_stop {
 	bool is_unchecked;       /* it has stopped, and no such phase has followed */
 	struct fail_stop_restart *restarts;
 	size_t nrestarts;
+	bool has_warned[2]; /* of a restart, by erred.is_killed */
 	struct erred_incarnation {
 		unsigned number;
 		bool is_barred;  /* an error without the rule has hit it */
@@ -294,8 +295,10 @@ void fail_stop_note_restart(const struct sim *s, const struct node *n)
 			 n->name);
 	ARRAY_APPEND(st->restarts, st->nrestarts, (struct fail_stop_restart){sim_elapsed_ns(s), text});
 	/* A conversation shows it instead, and a hunt would warn in most runs. */
-	if (!s->cfg->conversation && !s->cfg->observe && !strstr(s->res->warnings.data ?: "", text))
+	if (!s->cfg->conversation && !s->cfg->observe && !st->has_warned[st->erred.is_killed]) {
+		st->has_warned[st->erred.is_killed] = true;
 		buf_addf(&s->res->warnings, "%s\n", text);
+	}
 }
 
 const struct fail_stop_restart *fail_stop_restart_at(const struct node *n, size_t index)
