@@ -1,9 +1,9 @@
 #include "search/triage/lasting.h"
 
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "run/observed.h"
 #include "run/result/symptom/formats.h"
-#include "run/result/symptom/outage.h"
 #include "search/hunt/faults/profile.h"
 #include "search/hunt/recipe.h"
 #include "search/triage/runs.h"
@@ -14,65 +14,78 @@
 /* A client fails this soon after the error that it got. */
 static const int64_t reaction_ns = 2 * NS_PER_S;
 
-/*
- * Whether the driver has failed by itself, in one way. The supervisor has seen only the end of the run, so it cannot
- * speak for an earlier test or for the history. `is_outage` gets whether its error is that of an outage.
- */
-static bool is_drivers_failure(const struct run_result *res, bool *is_outage)
+static bool is_workload(const struct trial *t, const char *node)
 {
+	const struct program *program = scenario_find(t->cfg.scenario, node);
+
+	return program && program->role == ROLE_WORKLOAD;
+}
+
+/* How the driver or a workload has failed, if it has failed by itself and in one way. */
+enum client_end { END_IS_NO_CLIENTS, END_AT_CHECK, END_AT_OUTAGE_ERROR };
+
+/* The supervisor has seen only the end of the run, so it cannot speak for an earlier test or for the history. */
+static enum client_end client_end_of(const struct trial *t, const struct run_result *res)
+{
+	enum client_end end = END_IS_NO_CLIENTS;
 	struct failures all;
-	bool has_one_symptom;
 
 	if ((res->cls != CLASS_EXIT && res->cls != CLASS_ASSERT) || *res->violation.summary)
-		return false;
+		return end;
 	all = failures_of(res);
-	has_one_symptom = all.n == 1 && !failure_is_of_system(all.v) && !formats_is_defect(all.v->symptom) &&
-			  !json_object_get(all.v->symptom, "ended_ns");
-	*is_outage = outage_is_error(all.v->text);
+	if (all.n == 1 && (!failure_is_of_system(all.v) || is_workload(t, all.v->node)) &&
+	    !formats_is_defect(all.v->symptom) && !json_object_get(all.v->symptom, "ended_ns"))
+		end = json_flag_at(all.v->symptom, "outage_error") ? END_AT_OUTAGE_ERROR : END_AT_CHECK;
 	failures_clear(&all);
-	return has_one_symptom;
+	return end;
 }
 
 static bool looks_like_giving_up(const struct trial *t)
 {
-	return t->res.out_of_patience && is_drivers_failure(&t->res, &(bool){0});
+	return t->res.out_of_patience && client_end_of(t, &t->res) == END_AT_OUTAGE_ERROR;
 }
 
 static bool has_id(const struct plan_entry *entry, const char *prefix)
 {
-	return !strncmp(entry->spec.id, prefix, strlen(prefix)) && entry->spec.id[strlen(prefix)] == '-' &&
-	       plan_had_effect(entry);
+	return !strncmp(entry->spec.id, prefix, strlen(prefix)) && entry->spec.id[strlen(prefix)] == '-';
 }
 
-/* TCP can take as long again as a fault has lasted to get through. */
-static bool ends_with_injected_error(const struct run_result *res, const struct plan *applied)
-{
-	const bool met_fault = res->gave_up == GAVE_UP_UNANSWERED || res->gave_up == GAVE_UP_AT_ERROR;
-	bool is_outage = false;
-
-	plan_each(entry, applied) {
-		const int64_t length_ns = MIN(fault_spec_duration(&entry->spec), LONGEST_OUTAGE_NS);
-
-		if ((has_id(entry, CLIENT_LINK_ID) || has_id(entry, DENSE_ID)) &&
-		    entry->spec.kind->group == FAULT_NETWORK && plan_fired_at(entry) >= 0 &&
-		    !fault_lasts(&entry->spec) && is_drivers_failure(res, &is_outage) &&
-		    (met_fault ||
-		     (is_outage && failure_time(res) <= plan_fired_at(entry) + 2 * length_ns + reaction_ns)))
-			return true;
-	}
-	return false;
-}
-
-/* The long outage that the driver has waited for, if no quiet period or recovery has ended it since; or NULL. */
-static const struct plan_entry *awaited_outage(const struct run_result *res, const struct plan *applied)
+/* Whether the fault had an effect before the failure, and no quiet period or recovery has begun since. */
+static bool precedes_failure(const struct plan_entry *entry, const struct run_result *res)
 {
 	struct observed seen;
 
 	observed_view(&res->observed, &seen);
+	return plan_fired_at(entry) >= 0 && plan_had_effect(entry) &&
+	       failure_time(res) < observed_fault_end(&seen.run, plan_fired_at(entry));
+}
+
+/* TCP can take as long again as a fault has lasted to get through. */
+static int64_t felt_until_ns(const struct plan_entry *entry)
+{
+	return plan_fired_at(entry) + 2 * MIN(fault_spec_duration(&entry->spec), LONGEST_OUTAGE_NS) + reaction_ns;
+}
+
+static bool ends_with_injected_error(const struct trial *t, const struct plan *applied)
+{
+	const bool met_fault = t->res.gave_up == GAVE_UP_UNANSWERED || t->res.gave_up == GAVE_UP_AT_ERROR;
+
+	if (client_end_of(t, &t->res) != END_AT_OUTAGE_ERROR)
+		return false;
 	plan_each(entry, applied)
-		if (has_id(entry, LONG_OUTAGE_ID) && plan_fired_at(entry) >= 0 && is_drivers_failure(res, &(bool){0}) &&
-		    failure_time(res) > plan_fired_at(entry) + USUAL_OUTAGE_NS &&
-		    failure_time(res) < observed_fault_end(&seen.run, plan_fired_at(entry)))
+		if ((has_id(entry, CLIENT_LINK_ID) || has_id(entry, DENSE_ID)) && !fault_lasts(&entry->spec) &&
+		    precedes_failure(entry, &t->res) && (met_fault || failure_time(&t->res) <= felt_until_ns(entry)))
+			return true;
+	return false;
+}
+
+/* The long outage that a client may have waited for; or NULL. */
+static const struct plan_entry *awaited_outage(const struct trial *t, const struct plan *applied)
+{
+	plan_each(entry, applied)
+		if (has_id(entry, LONG_OUTAGE_ID) && client_end_of(t, &t->res) && precedes_failure(entry, &t->res) &&
+		    failure_time(&t->res) > plan_fired_at(entry) + USUAL_OUTAGE_NS &&
+		    failure_time(&t->res) <= felt_until_ns(entry))
 			return entry;
 	return NULL;
 }
@@ -83,12 +96,13 @@ bool triage_may_have_given_up(const struct triage *tr, const struct trial *t)
 	struct plan applied;
 	bool may;
 
+	if (plan_lasting(given, LASTS_RETRIES) || !client_end_of(t, &t->res))
+		return false;
 	plan_each(entry, given) /* the user's own faults excuse nothing, also if they are from a hunt's plan */
 		if (has_id(entry, CLIENT_LINK_ID) || has_id(entry, DENSE_ID) || has_id(entry, LONG_OUTAGE_ID))
 			return false;
 	plan_from_result(&applied, &t->res.plan); /* the engine may yet replace the result, so no trial_applied() */
-	may = (!plan_lasting(given, LASTS_RETRIES) && looks_like_giving_up(t)) ||
-	      ends_with_injected_error(&t->res, &applied) || awaited_outage(&t->res, &applied);
+	may = looks_like_giving_up(t) || ends_with_injected_error(t, &applied) || awaited_outage(t, &applied);
 	plan_clear(&applied);
 	return may;
 }
@@ -96,32 +110,76 @@ bool triage_may_have_given_up(const struct triage *tr, const struct trial *t)
 bool triage_has_plainly_given_up(struct trial *t)
 {
 	const struct plan_entry *lasting = plan_lasting(trial_applied(t), LASTS_RETRIES);
-	const struct plan_entry *outage = awaited_outage(&t->res, trial_applied(t));
+	const struct plan_entry *outage = awaited_outage(t, trial_applied(t));
 
 	return (lasting && fault_spec_given(&lasting->spec, "which") <= 0 && looks_like_giving_up(t)) ||
-	       ends_with_injected_error(&t->res, trial_applied(t)) ||
-	       (outage && failure_time(&t->res) - plan_fired_at(outage) <= fault_spec_duration(&outage->spec));
+	       ends_with_injected_error(t, trial_applied(t)) ||
+	       (outage && client_end_of(t, &t->res) == END_AT_OUTAGE_ERROR &&
+		failure_time(&t->res) - plan_fired_at(outage) <= fault_spec_duration(&outage->spec));
 }
 
-/* The driver's deadline may have come just after the outage. Then it fails as well if the node has not come back yet.
- */
-static bool fails_without_return(struct triage *tr, struct trial *t, const struct failure *failure)
+/* Pauses every server, so that a client can only wait. False if one has exited, which no pause explains. */
+static bool pause_servers(const struct trial *t, int64_t from_ns, int64_t until_ns, struct plan *plan)
 {
-	const struct plan_entry *outage = awaited_outage(&t->res, trial_applied(t));
-	const int64_t until_ns = failure_time(&t->res) + USUAL_OUTAGE_NS;
-	struct fault_spec *fault;
+	struct observed seen;
+
+	observed_view(&t->res.observed, &seen);
+	plan->max_down = 0;
+	for (size_t i = 1; i < seen.run.nnodes; i++) {
+		struct fault_spec pause;
+
+		if (is_workload(t, seen.node[i].name))
+			continue;
+		if (seen.node[i].failed_ns > from_ns)
+			return false;
+		pause = fault_spec_of("pause");
+		fault_spec_put_text(&pause, "node", seen.node[i].name);
+		fault_spec_put(&pause, "at", from_ns);
+		fault_spec_put(&pause, "for", until_ns - from_ns);
+		plan_name(plan, &pause, "pause");
+		plan_insert(plan, plan->n, &pause);
+	}
+	return true;
+}
+
+/* Whether the failure occurs by that time if the outage has this length. */
+static bool fails_with_outage(struct triage *tr, struct trial *t, const struct failure *failure, struct plan *plan,
+			      int64_t length_ns, int64_t until_ns)
+{
+	struct fault_spec *fault = &plan_lookup(plan, awaited_outage(t, trial_applied(t))->spec.id)->spec;
 	struct run_result res;
-	struct plan plan;
 	bool fails;
 
-	plan_copy(&plan, trial_applied(t));
-	fault = &plan_lookup(&plan, outage->spec.id)->spec;
-	fault_spec_put(fault, fault_kind_duration(fault->kind), until_ns - plan_fired_at(outage));
-	triage_probe(tr, (struct probe_request){.dir = t->dir, .plan = &plan}, &res);
+	fault_spec_put(fault, fault_kind_duration(fault->kind), length_ns);
+	triage_probe(tr, (struct probe_request){.dir = t->dir, .plan = plan}, &res);
 	fails = outcome_of(&res) == OUTCOME_FAILED && failure_shown_by(failure, &res) && failure_time(&res) <= until_ns;
 	run_result_clear(&res);
-	plan_clear(&plan);
 	return fails;
+}
+
+/*
+ * A client that has only waited in vain fails as well if the node stays away. A failed check may instead have seen what
+ * the other nodes did once their timeouts had expired, such as a second leader. So it must also fail if they stop when
+ * a usual outage would end. And a failure that a usual outage gives too has another cause than the wait.
+ */
+static bool has_waited_in_vain(struct triage *tr, struct trial *t, const struct failure *failure)
+{
+	const struct plan_entry *outage = awaited_outage(t, trial_applied(t));
+	const int64_t from_ns = plan_fired_at(outage), until_ns = failure_time(&t->res) + USUAL_OUTAGE_NS;
+	struct plan away, usual;
+	bool has_waited;
+
+	if (!outage)
+		return false;
+	plan_copy(&away, trial_applied(t));
+	plan_copy(&usual, trial_applied(t));
+	has_waited = (client_end_of(t, &t->res) == END_AT_OUTAGE_ERROR ||
+		      pause_servers(t, from_ns + USUAL_OUTAGE_NS, until_ns, &away)) &&
+		     fails_with_outage(tr, t, failure, &away, until_ns - from_ns, until_ns) &&
+		     !fails_with_outage(tr, t, failure, &usual, USUAL_OUTAGE_NS, INT64_MAX);
+	plan_clear(&away);
+	plan_clear(&usual);
+	return has_waited && !tr->en->tally.signal;
 }
 
 /*
@@ -139,8 +197,7 @@ bool triage_has_given_up(struct triage *tr, struct trial *t, const struct failur
 
 	if (!t->dir || !triage_may_have_given_up(tr, t))
 		return false;
-	if (triage_has_plainly_given_up(t) ||
-	    (awaited_outage(&t->res, trial_applied(t)) && fails_without_return(tr, t, failure)))
+	if (triage_has_plainly_given_up(t) || has_waited_in_vain(tr, t, failure))
 		return true;
 	if (!lasting || !looks_like_giving_up(t))
 		return false;
@@ -177,6 +234,11 @@ void triage_note_options(const struct triage *tr, struct find *find)
 			 "a correct client may give up; to test what follows, catch the error and call simrun quiet");
 	else if (plan_lasting(plan, LASTS_RETRIES))
 		find_say(notes, "if the program need not survive that its retries run out, add -faults lasts=once");
+	plan_each(entry, plan)
+		if (has_id(entry, CLIENT_LINK_ID) && !find->gave_up && !failure_is_of_system(&find->record.failure)) {
+			find_say(notes, "if the test's own links need not survive faults, add -faults exempt=driver");
+			return;
+		}
 	if (!tr->has_other_clients || plan_count_faults(plan, INT64_MAX) != 1 ||
 	    !is_driver(*find->record.failure.node ? find->record.failure.node : "driver"))
 		return;

@@ -76,12 +76,16 @@ static bool reports_outage(const struct choice *c, const struct symptom *symptom
 static void add(struct choice *c, struct symptom *symptom)
 {
 	struct run_result *r = c->sim->res;
+	const bool is_outage = r->cls == CLASS_EXIT && c->blamed && !*c->sim->lost_node &&
+			       !wrong_port_was_last(c->sim) && reports_outage(c, symptom);
 	json_t *now, *former;
 
-	r->out_of_patience = r->out_of_patience && c->blamed && reports_outage(c, symptom);
+	r->out_of_patience &= is_outage;
 	if (!*symptom->node && c->blamed)
 		SYMPTOM_SET(symptom->node, c->blamed->name);
 	now = symptom_json(symptom, c->replicas);
+	if (is_outage)
+		json_object_set_new(now, "outage_error", json_true());
 	if (*c->former_key)
 		memcpy(symptom->key, c->former_key, sizeof symptom->key);
 	*c->former_key = 0;
@@ -482,12 +486,8 @@ void symptoms_result(struct sim *s)
 		note_missed_variables(s);
 	if (r->cls == CLASS_SETUP)
 		hint_at_last_words(s);
-	if (r->out_of_patience && wrong_port_was_last(s)) { /* that error is not the fault's */
-		r->out_of_patience = false;
+	if (r->out_of_patience || ((r->cls == CLASS_SETUP || r->cls == CLASS_EXIT) && !stage_nodes_provoked(s)))
 		wrong_port_hint(s);
-	} else if ((r->cls == CLASS_SETUP || r->cls == CLASS_EXIT) && !stage_nodes_provoked(s)) {
-		wrong_port_hint(s);
-	}
 	if (r->workload.was_liveness && r->symptoms.len)
 		add_key_of_liveness(s);
 	if (verdict_status(r->cls) != STATUS_FAIL)

@@ -116,6 +116,28 @@ giving_up() {
 	last_retry 0 "wget's last line is excused" '^gave up after its retries' 'print(error); print("Giving up."); raise SystemExit(4)'
 }
 
+refused() { # STATUS NAME REGEX COMMAND
+	answers "$1" "$2" "$3" "${hunt[@]}" -runs 30 -until-fail -shrink 0 -faults refuse bash link.sh "$4"
+}
+
+links() {
+	cp "$here"/{link.sh,throw.sh} . && gcc -o till "$top/tests/search/messages/till.c" || exit 1
+	refused 0 "the error of a client's link is excused" '^gave up' false
+	refused 1 'but no assertion that it causes' 'exempt=driver' 'sh throw.sh java.lang.AssertionError'
+	refused 1 'nor a check that quotes it' 'exempt=driver' 'simrun fail "an order is lost: connection refused"'
+	refused 1 'nor a silent check after it' 'exempt=driver' 'grep -q order /dev/null'
+	refused 1 'nor the error of a wrong port' 'exempt=driver' '(: <>/dev/tcp/127.0.0.1/7101)'
+}
+
+outages() {
+	local paused=("${hunt[@]}" -runs 12 -until-fail -shrink 0 -faults pause)
+
+	cp "$here/outage.sh" .
+	answers 0 'a wait in vain is excused' '^gave up' "${paused[@]}" sh outage.sh 14
+	answers 1 'a second worker during a long outage is a find' '^failure 1 .*two workers' "${paused[@]}" -env TAKES_OVER=1 sh outage.sh 30
+	answers 1 'so is a node that never recovers' '^failure 1 .*no answer' "${paused[@]}" -env WEDGES=1 sh outage.sh 50
+}
+
 unchecked() {
 	local lost='for i in 1 2 3 4; do ids+=($(simrun op invoke $i push-front d $i)); done; for i in ${ids[@]}; do simrun op ok $i; done
 		for i in 3 1 4; do simrun op ok $(simrun op invoke 1 pop-front d) $i; done
@@ -138,6 +160,6 @@ polling() {
 	exits 0 '-strict finishes them' simrun flaky -j 1 -seed 1 -runs 30 -strict ./poller patient
 }
 
-[ $# -gt 0 ] || set -- table sanitizers setups values giving_up
+[ $# -gt 0 ] || set -- table sanitizers setups values giving_up links outages
 for part; do "$part"; done
 done_testing
