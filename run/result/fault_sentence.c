@@ -379,6 +379,8 @@ static void add_call_trigger(const struct sentence *s)
 	add_source(s, nodes_of(s->entry, "node") ? "it" : unnamed);
 	if (verb && object) {
 		buf_addf(s->out, "%s %s", verb, object);
+	} else if (!object && !strcmp(f->calls, "%any")) {
+		buf_adds(s->out, "makes a syscall");
 	} else {
 		buf_adds(s->out, "calls ");
 		add_call_names(s);

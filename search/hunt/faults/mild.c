@@ -8,7 +8,7 @@
 
 #include <stdio.h>
 
-enum { LATE_NODES_MAX = 4, STOPS_MAX = 12, JITTERS_MAX = 8 };
+enum { LATE_NODES_MAX = 4, STOPS_MAX = 12, JITTERS_MAX = 8, RUNS_AFTER_HARSH = 3 };
 
 /* Clients have timers too, so only exempt= spares the driver and the workloads. They must not add to another delay. */
 static uint64_t nodes_with_timers(const struct hunt_context *h, const struct recipe *t)
@@ -129,6 +129,12 @@ static void draft_mild(struct draft *d)
 		add_jitter(d, NULL);
 }
 
+static bool is_owed_runs(const struct hunt_context *h)
+{
+	return map_count(&h->tries, mix_text(0, "mild after harsh")) <
+	       RUNS_AFTER_HARSH * map_count(&h->tries, mix_text(0, "harsh failures"));
+}
+
 /* A system whose history is checked is meant to survive much more. */
 static double mild_work(void *self, const struct recipe *t)
 {
@@ -136,7 +142,7 @@ static double mild_work(void *self, const struct recipe *t)
 
 	if (!(profile_usable(hunt_workload(h)) & (kinds_that(is_jitter) | kind_bit(kind_named("stop")))))
 		return 0;
-	if (map_count(&h->tries, mix_text(0, "harsh failures")) || h->options->faults.preset == LEVEL_MILD)
+	if (is_owed_runs(h) || h->options->faults.preset == LEVEL_MILD)
 		return h->has_history ? WORK_STALE : WORK_PROMISING;
 	return h->has_history || h->profile.replicas ? WORK_STALE / 2 : h->profile.stores ? WORK_STALE : WORK_NEW;
 }
@@ -149,8 +155,12 @@ static bool add_mild(void *self, struct recipe *t)
 /* More harsh runs would mostly repeat such a failure. It is open whether mild faults cause it too. */
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
+	struct hunt_context *h = self;
+
+	if (t->lead == &mild_generator && is_owed_runs(h))
+		map_increment(&h->tries, mix_text(0, "mild after harsh"));
 	if (verdict_status(res->cls) == STATUS_FAIL && harm_of_plan(t->applied) > HARM_MILD)
-		map_increment(&((struct hunt_context *)self)->tries, mix_text(0, "harsh failures"));
+		map_increment(&h->tries, mix_text(0, "harsh failures"));
 	return 0;
 }
 

@@ -331,12 +331,17 @@ const struct hunt_generator restart_generator = {"restarts", DIMENSION_FAULTS, .
 
 /* ---- the first start ---- */
 
-/* The few runs that pay for a start-up should test it. Every third is left to the other generators. */
+/*
+ * The few runs that pay for a start-up should test it, above all if it creates files. Every third is left to the other
+ * generators.
+ */
 static double startup_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
 
-	return hunt_exposes_startup(h, t) && t->start.number % 3 && has_crash_points(h, &h->profile) ? WORK_URGENT : 0;
+	if (!hunt_exposes_startup(h, t) || t->start.number % 3 == 0 || !has_crash_points(h, &h->profile))
+		return 0;
+	return h->has_history || h->profile.stores ? WORK_URGENT : WORK_NEW;
 }
 
 static void draft_startup(struct draft *d)

@@ -5,7 +5,7 @@
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 
-enum { EPISODES_MIN = 2, EPISODES_MAX = 14, DENSE_FEW = 8, DENSE_MAX = 100 };
+enum { EPISODES_MIN = 2, EPISODES_MAX = 14, DENSE_FEW = 8, DENSE_MAX = 100, BUSY_CALLS = 32 };
 
 /* Swarm testing: half of the trials have only two or three kinds, and more faults of each. */
 static kind_set choose_kinds(const struct draft *d)
@@ -101,6 +101,40 @@ static bool is_dense(unsigned kind)
 }
 
 /*
+ * Most threads of a daemon are idle, so the pause hits the one that makes one of the next syscalls. A late thread of a
+ * dependency is only one more delay.
+ */
+static void add_busy_thread_pause(struct draft *d, struct chosen_fault *f)
+{
+	const uint64_t tested = d->profile->targets[f->kind] & ~d->profile->dependencies;
+	struct fault_spec *entry;
+
+	f->node = tested ? random_member(d->rng, tested) : f->node;
+	draft_add_fault(d, f);
+	entry = draft_last_entry(d);
+	entry->at_ns = VCLOCK_NEVER;
+	fault_spec_put(entry, "since", f->when.time_ns);
+	fault_spec_put_text(entry, "call", "%any");
+	fault_spec_put(entry, "when", rng_range(d->rng, 1, BUSY_CALLS));
+}
+
+static void add_dense_fault(struct draft *d, unsigned kind, int64_t duration_ns)
+{
+	const struct trigger when = draft_random_time(d, 0, 100);
+	const bool is_free = profile_takes_any_setting(d->profile, d->options, kind);
+	struct chosen_fault f = draft_choose_fault(d, kind, &when);
+
+	f.id = DENSE_ID;
+	f.duration_ns = duration_ns;
+	if (is_free && kind == kind_named("pause-thread") && percent_chance(d->rng, 75))
+		add_busy_thread_pause(d, &f);
+	else
+		draft_add_fault(d, &f);
+	if (is_free && kind == kind_named("reset"))
+		fault_spec_drop(draft_last_entry(d), "bytes");
+}
+
+/*
  * Each kind has a count of its own, or is left out, and its faults together last almost as long as the workload. Only a
  * few can be long enough for a queue to fill or a timeout to expire. A leak needs many broken connections, so some runs
  * have only those.
@@ -120,17 +154,10 @@ static void draft_dense(struct draft *d)
 			n = resets ? DENSE_MAX : 0;
 		else if (is_dense(kind) && draft_weight(d, kind) > 0 && percent_chance(d->rng, 67))
 			n = draw_magnitude(d->rng, 2, most);
-		for (int64_t i = 0; i < n; i++) {
-			const struct trigger when = draft_random_time(d, 0, 100);
-			struct chosen_fault f = draft_choose_fault(d, kind, &when);
-
-			f.id = DENSE_ID;
-			f.duration_ns =
-				resets ? NS_PER_MS : draw_magnitude(d->rng, length_ns / n / 4, 2 * length_ns / n);
-			draft_add_fault(d, &f);
-			if (resets && profile_takes_any_setting(d->profile, d->options, kind))
-				fault_spec_drop(draft_last_entry(d), "bytes");
-		}
+		for (int64_t i = 0; i < n; i++)
+			add_dense_fault(d, kind,
+					resets ? NS_PER_MS
+					       : draw_magnitude(d->rng, length_ns / n / 4, 2 * length_ns / n));
 	}
 }
 
