@@ -10,6 +10,7 @@
 #include "run/config/switch_spec.h"
 #include "run/observed.h"
 #include "search/triage/likely/likelihood.h"
+#include "search/hunt/faults/fault_entry.h"
 #include "search/hunt/weighted.h"
 #include "engine/threads/stall_place.h"
 
@@ -83,10 +84,27 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 
 /* ---- choosing ---- */
 
+static uint64_t nodes_under_test(const struct hunt_context *h)
+{
+	return (UINT64_MAX >> (64 - MAX(h->profile.seen.run.nnodes, (size_t)1))) & ~h->profile.dependencies;
+}
+
+static uint64_t stallable_nodes(const struct hunt_context *h)
+{
+	uint64_t nodes = nodes_under_test(h);
+
+	for (unsigned i = 0; i < h->profile.seen.run.nnodes; i++)
+		if (plan_exempts(&h->options->faults.plan, h->profile.seen.node[i].name))
+			nodes &= ~(1ULL << i);
+	return nodes;
+}
+
 static double work(void *self, const struct recipe *t)
 {
 	const struct stall_search *ss = self;
 
+	if (!stallable_nodes(ss->h))
+		return 0;
 	if (t->lead)
 		return (ss->places.ntimeouts || t->recovery_ns) && recipe_room_for_stall(t, ss->h->max_stall_ns)
 			       ? WORK_NEW
@@ -146,6 +164,17 @@ static struct stall_slice slice_before(struct stall_search *ss, const struct sta
 	return slice;
 }
 
+/* A switch that names no node can hit any, so with exemptions it names one of the others. */
+static void add_switch(struct stall_search *ss, struct recipe *t, json_t *stall)
+{
+	const uint64_t nodes = stallable_nodes(ss->h);
+
+	if (nodes != nodes_under_test(ss->h))
+		json_object_set_new(stall, "node",
+				    json_string(ss->h->profile.seen.node[random_member(&ss->rng, nodes)].name));
+	json_object_set_new(t->options, "stall", stall);
+}
+
 static void stall_threads(struct stall_search *ss, const struct stall_timeout *timeout, uint64_t turn, struct recipe *t)
 {
 	const bool has_more_reach = reach_ns(ss->h) > ss->h->max_stall_ns;
@@ -155,8 +184,7 @@ static void stall_threads(struct stall_search *ss, const struct stall_timeout *t
 						 : stall_place_near(&ss->places, &ss->rng, timeout, first_try);
 
 	t->from_ns = slice.from_ns;
-	json_object_set_new(t->options, "stall",
-			    stall_switch(slice, choose_kind(ss, turn), choose_length(ss, timeout, first_try)));
+	add_switch(ss, t, stall_switch(slice, choose_kind(ss, turn), choose_length(ss, timeout, first_try)));
 }
 
 /* The short timeouts have already had a stall, so the others within -max-stall precede them. */
@@ -196,8 +224,7 @@ static void join(struct stall_search *ss, struct recipe *t)
 		slice = stall_place_near(&ss->places, &ss->rng,
 					 &ss->places.timeouts[rng_below(&ss->rng, ss->places.ntimeouts)], false);
 	slice.from_ns = MAX(slice.from_ns, t->from_ns);
-	json_object_set_new(t->options, "stall",
-			    stall_switch(slice, STALL_THREAD, recipe_room_for_stall(t, ss->h->max_stall_ns)));
+	add_switch(ss, t, stall_switch(slice, STALL_THREAD, recipe_room_for_stall(t, ss->h->max_stall_ns)));
 }
 
 static bool add(void *self, struct recipe *t)

@@ -34,8 +34,9 @@ void fault_scope_add(struct fault_scope *s, const struct profile *p, const struc
 	s->moving_runs += moves;
 	plan_each(entry, applied)
 		for (uint64_t left = p->clients | p->other_clients; left; left &= left - 1)
-			s->has_hit_clients |= entry->spec.kind->group == FAULT_NETWORK && plan_had_effect(entry) &&
-					      fault_names(&entry->spec, p->seen.node[__builtin_ctzll(left)].name);
+			if (entry->spec.kind->group == FAULT_NETWORK && plan_had_effect(entry) &&
+			    fault_names(&entry->spec, p->seen.node[__builtin_ctzll(left)].name))
+				s->hit_clients |= left & -left;
 	if (outcome_of(res) == OUTCOME_PASSED) {
 		s->stops += res->stops.len / sizeof(struct excused_stop);
 		plan_each(entry, applied)
@@ -186,20 +187,23 @@ static void describe_given(const struct fault_scope *s, const struct plan *given
 		   " of -fault or -plan (no effect in any run; check the trigger and the target)");
 }
 
-/* This comes first, because bugs of retries and timeouts show only on these links. */
-static void describe_clients(const struct fault_scope *s, const struct profile *p, struct hunt_scope *out)
+static void add_links(struct strvec *to, const struct profile *p, uint64_t clients, const char *ending)
 {
 	struct buf list = {0};
-	const uint64_t clients = p->clients | p->other_clients;
 
 	if (clients)
 		buf_adds(&list, "the links between the nodes and ");
 	for (uint64_t left = clients; left; left &= left - 1)
 		buf_addf(&list, "%s%s", left == clients ? "" : ", ", p->seen.node[__builtin_ctzll(left)].name);
-	if (s->has_hit_clients)
-		add_phrase(&out->tested, &list, " (-faults exempt=NAME spares a client)");
-	else
-		add_phrase(&out->untested, &list, " (no network fault has had an effect)");
+	add_phrase(to, &list, ending);
+}
+
+/* This comes first, because bugs of retries and timeouts show only on these links. */
+static void describe_clients(const struct fault_scope *s, const struct profile *p, struct hunt_scope *out)
+{
+	add_links(&out->tested, p, s->hit_clients, " (-faults exempt=NAME spares a client)");
+	add_links(&out->untested, p, (p->clients | p->other_clients) & ~s->hit_clients,
+		  " (no network fault has had an effect)");
 	if (p->spares_clients)
 		strvec_add(&out->untested, "the links between the nodes and the clients that are exempt");
 }

@@ -13,8 +13,8 @@ struct fault_scope {
 	uint64_t stops;       /* after disk errors, in runs that passed */
 	int64_t outage_ns;    /* the longest in such a run */
 	unsigned disks;       /* a bit for each file system that had a power loss */
-	bool has_hit_clients;
-	bool *given; /* whether each fault of -fault or -plan has had an effect; NULL before their first run */
+	uint64_t hit_clients; /* a bit for each node */
+	bool *given;          /* whether each fault of -fault or -plan has had an effect; NULL before their first run */
 };
 
 void fault_scope_add(struct fault_scope *s, const struct profile *p, const struct recipe *t,

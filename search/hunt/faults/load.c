@@ -190,7 +190,9 @@ static double slow_disk_work(void *self, const struct recipe *t)
 		return 0;
 	if (!h->has_history || h->profile.replicas)
 		return WORK_STALE;
-	return h->has_other_values ? WORK_PROMISING : WORK_NEW;
+	if (!h->has_other_values)
+		return WORK_NEW;
+	return map_count(&h->tries, mix_text(0, "slow disk")) ? WORK_PROMISING : WORK_URGENT;
 }
 
 static bool add_slow_disk(void *self, struct recipe *t)

@@ -130,15 +130,38 @@ static int choose_outage(const struct draft *d, unsigned node, bool is_first)
 /* TCP and clients back off for up to as long as an outage has lasted, and `liveness` must allow that. */
 static int64_t longest_allowed_ns(const struct hunt_context *h)
 {
-	const int64_t within_ns = h->options->scenario.within_ns;
+	const int64_t within_ns =
+		MIN(h->options->scenario.within_ns ?: INT64_MAX, h->profile.seen.run.workload_within_ns ?: INT64_MAX);
 	int64_t ns = 0;
 
 	if (!h->focus)
-		return within_ns ? MIN(within_ns / 2, LONGEST_OUTAGE_NS) : LONGEST_OUTAGE_NS;
+		return MIN(within_ns / 2, LONGEST_OUTAGE_NS);
 	plan_each(entry, h->focus->find.plan)
 		if (takes_node_out((unsigned)(entry->spec.kind - fault_kinds)))
 			ns = MAX(ns, MIN(fault_spec_duration(&entry->spec), LONGEST_OUTAGE_NS));
 	return ns;
+}
+
+static int64_t past_ns_of(int64_t timeout_ns)
+{
+	return timeout_ns + timeout_ns / 4;
+}
+
+static bool shows_long_timeout(const struct hunt_context *h)
+{
+	for (unsigned i = 0; i < OBSERVED_TIMEOUTS; i++)
+		if (past_ns_of(h->timeouts_ns[i]) > h->profile.longest_ns)
+			return true;
+	return false;
+}
+
+/* A node's opening outages are plain and alone. A client can survive a longer outage and yet fail after a shorter one.
+ */
+static uint64_t openings_left(const struct hunt_context *h, unsigned node)
+{
+	const uint64_t all = 1 + ((h->profile.dependencies >> node & 1) && shows_long_timeout(h));
+
+	return all - MIN(map_count(&h->tries, node_key(node)), all);
 }
 
 /* A workload can wait for any timeout. Another test gets only those that runs have shown, the longest first. */
@@ -150,7 +173,7 @@ static int64_t past_timeouts_ns(const struct draft *d, bool is_first)
 	if (d->h->has_generated_load)
 		return is_first ? FIRST_OUTAGE_NS : draw_magnitude(d->rng, USUAL_OUTAGE_NS, LONGEST_OUTAGE_NS);
 	for (unsigned i = 0; i < OBSERVED_TIMEOUTS; i++) {
-		const int64_t timeout_ns = d->h->timeouts_ns[i], past_ns = timeout_ns + timeout_ns / 4;
+		const int64_t past_ns = past_ns_of(d->h->timeouts_ns[i]);
 
 		if (past_ns > d->profile->longest_ns && (is_first || weighted_offer(d->rng, &total, 1)))
 			ns = past_ns;
@@ -165,16 +188,18 @@ static int64_t past_timeouts_ns(const struct draft *d, bool is_first)
 static void draft_outage(struct draft *d)
 {
 	const unsigned node = (unsigned)least_tried_node(d->h);
-	const bool is_first = map_increment(d->tries, node_key(node)) == 1;
+	const uint64_t openings = openings_left(d->h, node);
+	const bool is_first = openings > 0;
 	const int kind = choose_outage(d, node, is_first);
 	const int64_t usual_ns = d->profile->longest_ns;
 	struct chosen_fault f = {(unsigned)kind, node, .when = draft_random_time(d, 10, is_first ? 40 : 90)};
 
+	map_increment(d->tries, node_key(node));
 	if (kind < 0)
 		return;
 	f.is_plain = is_first;
 	f.at_clients = !profile_peers(d->profile, f.kind, node) && profile_other_clients(d->profile, f.kind, node);
-	if ((is_first || percent_chance(d->rng, 50)) && (fault_kinds[kind].flags & KIND_DOWN) &&
+	if ((is_first ? openings == 1 : percent_chance(d->rng, 50)) && (fault_kinds[kind].flags & KIND_DOWN) &&
 	    !has_own_length(d->options, f.kind))
 		f.duration_ns = past_timeouts_ns(d, is_first);
 	f.duration_ns = MIN(f.duration_ns, longest_allowed_ns(d->h));
@@ -197,12 +222,11 @@ static double outage_work(void *self, const struct recipe *t)
 
 	if (node < 0)
 		return 0;
-	if (t->lead && !map_count(&h->tries, node_key((unsigned)node)))
-		return 0; /* a node's first is alone in its run, so that the roles are known */
+	if (t->lead && openings_left(h, (unsigned)node))
+		return 0; /* it is alone in its run, so that the roles are known */
 	if (h->focus || h->has_other_values)
 		return WORK_STALE;
-	if (map_count(&h->tries, node_key((unsigned)node)) ||
-	    (h->profile.seen.run.nnodes <= 2 && !h->profile.dependencies))
+	if (!openings_left(h, (unsigned)node) || (h->profile.seen.run.nnodes <= 2 && !h->profile.dependencies))
 		return WORK_NEW;
 	return h->profile.dependencies >> node & 1 ? WORK_URGENT / 2 : WORK_PROMISING;
 }
@@ -213,12 +237,12 @@ static bool add_outage(void *self, struct recipe *t)
 
 	if (t->lead == &outage_generator) {
 		recipe_repeat(t, h->profile.seed, 0);
-		t->is_complete = !map_count(&h->tries, node_key((unsigned)least_tried_node(h)));
+		t->is_complete = openings_left(h, (unsigned)least_tried_node(h));
 	}
 	return draft_with(self, t, draft_outage);
 }
 
-/* A node's first counts as a usual run, so that the other nodes soon get theirs. */
+/* An opening outage counts as a usual run, so that the other nodes soon get theirs. */
 static double outage_cost(void *self, const struct recipe *t, const struct run_result *res)
 {
 	const double calls = draft_cost(self, t, res);
@@ -230,7 +254,11 @@ static void describe_outages(void *self, struct hunt_scope *scope)
 {
 	const struct hunt_context *h = self;
 
-	if (!h->focus && least_tried_node(h) >= 0 && longest_allowed_ns(h) < LONGEST_OUTAGE_NS)
+	if (h->focus || least_tried_node(h) < 0)
+		return;
+	if (!h->has_generated_load && !shows_long_timeout(h))
+		strvec_add(&scope->untested, "outages that outlast the test (no run has shown such a timeout)");
+	else if (longest_allowed_ns(h) < LONGEST_OUTAGE_NS)
 		strvec_add(&scope->untested, "outages that outlast both the workload and half of the liveness limit");
 }
 

@@ -2,6 +2,7 @@
 #include "search/hunt/faults/draft.h"
 
 #include "base/mem.h"
+#include "base/parse/prefix.h"
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 
@@ -161,13 +162,21 @@ static void draft_dense(struct draft *d)
 	}
 }
 
-/* So many delays are not mild. A retest has them only if its find needs several faults. */
+static bool has_dense_fault(const struct plan *plan)
+{
+	plan_each(entry, plan)
+		if (text_after(entry->spec.id, DENSE_ID "-"))
+			return true;
+	return false;
+}
+
+/* So many delays are not mild. A retest has them only if its find is from such a run. */
 static double dense_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
 
 	if (!(profile_usable(hunt_workload(h)) & kinds_that(is_dense)) || h->options->faults.preset == LEVEL_MILD ||
-	    (h->focus && h->focus->find.plan->n < 2))
+	    (h->focus && !has_dense_fault(h->focus->find.plan)))
 		return 0;
 	if (h->has_history || !profile_has_links(&h->profile))
 		return WORK_STALE;

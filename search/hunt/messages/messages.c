@@ -364,7 +364,7 @@ static bool join(struct mover *mv, struct recipe *t)
 	int64_t left = rng_range(&mv->rng, 1, JOINED_MAX);
 
 	if (before > mv->h->options->faults.plan.n && (t->plan.v[before - 1].spec.kind->flags & KIND_DOWN) &&
-	    percent_chance(&mv->rng, 50))
+	    recipe_room_for_stall(t, mv->h->max_stall_ns) == mv->h->max_stall_ns && percent_chance(&mv->rng, 50))
 		move_add_stall(mv, mv->classes.v[rng_below(&mv->rng, mv->classes.n)].messages[0], &t->plan);
 	for (unsigned draws = 0; left && draws < 8 * MOVES; draws++) {
 		const struct message_class *cls = &mv->classes.v[rng_below(&mv->rng, mv->classes.n)];

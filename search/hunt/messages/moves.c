@@ -245,21 +245,37 @@ static bool has_short_recovery(const struct mover *mv)
 	       !mv->h->options->faults.has_lasts;
 }
 
+static bool asks_for_lasting_silence(const struct hunt_context *h)
+{
+	return h->focus ? plan_lasting(h->focus->find.plan, LASTS_BEYOND_QUIET) != NULL
+			: h->options->faults.has_lasts && h->options->faults.lasts == LASTS_BEYOND_QUIET;
+}
+
+/* Whether a quiet period or a recovery follows all messages of the class. */
+static bool precedes_fault_end(const struct hunt_context *h, const struct message_class *cls)
+{
+	for (size_t i = 0; i < cls->nmessages; i++)
+		if (observed_fault_end(&h->profile.seen.run, cls->messages[i]->time_ns) == INT64_MAX)
+			return false;
+	return true;
+}
+
 /* Servers notice a silent peer only by their timeouts, so the test must wait for those after its faults have ended. */
-static bool waits_for_peers(const struct hunt_context *h)
+static bool waits_for_peers(const struct hunt_context *h, const struct message_class *cls)
 {
 	const struct observed_summary *run = &h->profile.seen.run;
 
-	if (h->focus || h->options->faults.has_lasts)
+	if (asks_for_lasting_silence(h))
 		return true;
 	if (h->has_generated_load)
 		return !run->workload_within_ns || run->workload_within_ns >= SILENCE_RECOVERY_NS;
-	return run->fault_ends && h->virtual_ns - run->fault_end_ns[OBSERVED_FAULT_ENDS - 1] >= SILENCE_RECOVERY_NS;
+	return precedes_fault_end(h, cls) &&
+	       h->virtual_ns - run->fault_end_ns[OBSERVED_FAULT_ENDS - 1] >= SILENCE_RECOVERY_NS;
 }
 
 static bool must_be_brief(const struct mover *mv, const struct message_class *cls)
 {
-	return !waits_for_peers(mv->h) && is_side_link(&mv->h->profile, &cls->messages[0]->place);
+	return is_side_link(&mv->h->profile, &cls->messages[0]->place) && !waits_for_peers(mv->h, cls);
 }
 
 void moves_begin(struct mover *mv)
@@ -321,7 +337,7 @@ static int64_t duration_of(struct mover *mv, const struct message_class *cls, en
 	const int64_t timeout_ns = timeout_of(mv, cls), longest_ns = mv->h->profile.longest_ns;
 
 	if (move == MOVE_SILENCE)
-		return must_be_brief(mv, cls) && !mv->h->profile.seen.run.fault_ends ? longest_ns : mv->silence_ns;
+		return must_be_brief(mv, cls) && !precedes_fault_end(mv->h, cls) ? longest_ns : mv->silence_ns;
 	if (move == MOVE_TIE)
 		return timeout_ns;
 	if (move == MOVE_LATE_REPLY || move == MOVE_OVERTAKE) {

@@ -23,7 +23,7 @@ ends() {
 	shares 'an unnamed server' 3000 3500 './server serve 7001 3000 & ./server ask 7001 10'
 	shares 'a Unix socket' 3000 3500 "$a socket 3000 & ./server ask socket 10"
 	shares 'servers in turn' 6000 6600 "$a 7001 3000 & ./server ask 7001 1; $b 7002 3000 & ./server ask 7002 2"
-	says 'start-up had few faults' '^  faults during start-up(, except in 1 run)?; it ends at'
+	says 'start-up had few faults' '^  faults during start-up; it ends at'
 	shares 'a migration' 3600 4400 "$a 7001 0 & $b 7002 3000 7001 & ./server ask 7002 5"
 	shares 'a server that joins late' 3000 3500 "$a 7001 3000 & ./server ask 7001 20; $b 7002 1000 & ./server ask 7002 2"
 	shares 'setup-complete' 3000 3500 "$a 7001 3000 & sleep 1; simrun setup-complete; ./server ask 7001 10"

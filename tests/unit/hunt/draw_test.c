@@ -291,7 +291,7 @@ static void only_the_listed_pairs_never_occur(void **state)
 struct census {
 	unsigned runs, mixed, leads[GENERATORS];
 	unsigned long_and_fast, dense_max, client_links;
-	int64_t first_outage_ns, longest_outage_ns;
+	int64_t first_outage_ns, longest_outage_ns, longest_peer_silence_ns;
 };
 
 static bool has_id(const struct plan_entry *entry, const char *id)
@@ -309,6 +309,8 @@ static void check_fault(struct census *c, const struct recipe *t, const struct p
 		c->first_outage_ns = c->first_outage_ns ?: fault_spec_duration(f);
 		c->longest_outage_ns = MAX(c->longest_outage_ns, fault_spec_duration(f));
 	}
+	if (!strcmp(f->kind->name, "silence") && f->on && f->peer && *f->on == 'n' && *f->peer == 'n')
+		c->longest_peer_silence_ns = MAX(c->longest_peer_silence_ns, fault_spec_duration(f));
 	/* An earlier fault would spoil the aim of the lead. */
 	if (t->lead == &storage_generator && f->at_ns != VCLOCK_NEVER && (f->kind->flags & KIND_DOWN) && f->at_ns > 0)
 		assert_true(f->at_ns >= t->from_ns / NS_PER_US * NS_PER_US);
@@ -380,6 +382,15 @@ static void the_options_exclude_what_they_do_not_allow(void **state)
 	assert_int_equal(census_of((struct system){.faults = "exempt=driver"}, 1000).client_links, 0);
 }
 
+static void a_silence_between_replicas_lasts_only_if_the_test_waits(void **state)
+{
+	struct system s = {.only = rows("messages"), .has_own_load = true, .faults = "silence,lasts=once"};
+
+	assert_int_equal(census_of(s, 60).longest_peer_silence_ns, USUAL_OUTAGE_NS);
+	s.faults = "silence,lasts=beyond-quiet";
+	assert_true(census_of(s, 60).longest_peer_silence_ns > LONGEST_OUTAGE_NS);
+}
+
 static void a_retest_is_no_harsher_than_its_find(void **state)
 {
 	struct census c =
@@ -388,6 +399,11 @@ static void a_retest_is_no_harsher_than_its_find(void **state)
 	assert_true(!c.longest_outage_ns && !c.dense_max);
 	c = census_of((struct system){.faults = "pause", .find = {"pause:node=n1,at=2s,for=40s"}}, 300);
 	assert_int_equal(c.longest_outage_ns, 40 * NS_PER_S);
+	c = census_of((struct system){.faults = "pause,reset", .find = {"pause:node=n1,at=2s,for=1s", "reset:at=3s"}},
+		      300);
+	assert_int_equal(c.dense_max, 0);
+	c = census_of((struct system){.faults = "reset", .find = {"reset:at=3s,id=dense-5-1"}}, 300);
+	assert_true(c.dense_max > 1);
 }
 
 /* One has twice the weight of the other, and its runs cost four times as much. */
@@ -408,6 +424,7 @@ int main(void)
 		cmocka_unit_test(the_leads_share_the_cost_by_their_weights),
 		cmocka_unit_test(a_long_outage_outlasts_the_timeouts_within_its_bounds),
 		cmocka_unit_test(the_options_exclude_what_they_do_not_allow),
+		cmocka_unit_test(a_silence_between_replicas_lasts_only_if_the_test_waits),
 		cmocka_unit_test(a_retest_is_no_harsher_than_its_find),
 	};
 
