@@ -494,7 +494,7 @@ static void step(struct sim *s)
 		if (jump_to_stop(s))
 			return;
 		server_wait_notice(s);
-		if (hang_is_final(s, fault_is_planned(s)))
+		if (!sync_has_late_thread(s) && hang_is_final(s, fault_is_planned(s)))
 			report_deadlock(s, true);
 		else if (only_waits(s) || (!jump_to_fault(s) && !vclock_jump(&s->kern.clock)))
 			report_deadlock(s, false);

@@ -1,6 +1,7 @@
 /*
  * Reads run_result.threads, a JSON object. "switches" has an entry for each switch of the run: {"passes", "holds"}, and
- * for its first hold the trace line "first" and the time "first_ns". A thread profile adds, by its purpose:
+ * for its first hold the trace line "first" and the time "first_ns". "held_ns" is the sum of its holds. A switch with
+ * one_in has its last "waits", each as a switch of its own. A thread profile adds, by its purpose:
  *
  *     search   "profile": see docs/reference/scheduling.md. "busy": a loop ran for seconds without a syscall
  *     explain  "holds": one for each switch that parked a thread, with its "stack". "before" and "after" are each an

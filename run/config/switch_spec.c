@@ -17,7 +17,7 @@
 #define USER_ADDRESS_MAX ((int64_t)ARCH_ADDRESS_END - 1)
 #define HOLD_MAX_NS (INT64_C(86400) * 1000000000)
 
-static const char *const at_names[] = {"code", "start", "exit", "step", "access", "clock-read"};
+static const char *const at_names[] = {"code", "start", "exit", "step", "access", "clock-read", "wake"};
 
 static const char purposes[] = "explain|delays|draws|calm"; /* from PROFILE_EXPLAIN on */
 
@@ -46,6 +46,7 @@ static const struct member {
 	{"pass", SPEC(pass), false, 1, SWITCH_PASS_MAX},
 	{"last_pass", SPEC(last_pass), false, 1, SWITCH_PASS_MAX},
 	{"hold_ns", SPEC(hold_ns), false, 1, HOLD_MAX_NS},
+	{"one_in", SPEC(one_in), false, 1, SWITCH_PASS_MAX},
 };
 
 const char *switch_at_name(enum switch_at at)
@@ -101,7 +102,7 @@ int switch_spec_read(const json_t *j, struct switch_spec *out, struct err *e)
 
 	*out = (struct switch_spec){.at = (enum switch_at)at, .pass = 1, .hold_ns = DEFAULT_HOLD_NS};
 	if (at == ARRAY_LEN(at_names))
-		return err_set(e, 0, "'at' must be code, start, exit, step, access or clock-read");
+		return err_set(e, 0, "'at' must be code, start, exit, step, access, clock-read or wake");
 	out->quiet = json_is_true(json_object_get(j, "quiet"));
 	out->stall = json_is_true(json_object_get(j, "stall"));
 	out->whole_process = out->stall && json_is_true(json_object_get(j, "whole_process"));
@@ -113,6 +114,8 @@ int switch_spec_read(const json_t *j, struct switch_spec *out, struct err *e)
 		return err_set(e, 0, "the last pass is before the first");
 	if ((out->at == SWITCH_AT_ACCESS) != (out->data != 0))
 		return err_set(e, 0, "at=access and data=ADDRESS must be given together");
+	if (out->one_in && (out->at != SWITCH_AT_WAKE || out->stall))
+		return err_set(e, 0, "one-in needs at=wake and hold=");
 	if (out->stall && (out->at == SWITCH_AT_EXIT || out->at == SWITCH_AT_ACCESS))
 		return err_set(e, 0, "a stall cannot be at=exit or at=access; use hold= there");
 	if (out->at == SWITCH_AT_CODE && !p->function && !(p->source && p->line) && !(p->file && p->address))
@@ -238,6 +241,8 @@ static int parse_setting(json_t *j, const char *name, char *value, struct err *e
 		return set_text(j, name, value, e);
 	if (!strcmp(name, "thread") || !strcmp(name, "data"))
 		return set_number(j, name, value, e);
+	if (!strcmp(name, "one-in"))
+		return set_number(j, "one_in", value, e);
 	if (!strcmp(name, "pass"))
 		return set_passes(j, value, e);
 	if (!strcmp(name, "stall-process"))
@@ -250,7 +255,7 @@ static int parse_setting(json_t *j, const char *name, char *value, struct err *e
 		return set_duration(j, "from_ns", value, e);
 	return err_set(
 		e, 0,
-		"unknown setting; expected at, data, file, node, thread, pass, hold, stall, stall-process or from");
+		"unknown setting; expected at, data, file, node, thread, pass, one-in, hold, stall, stall-process or from");
 }
 
 static int parse_settings(json_t *j, char *text, struct err *e)
@@ -268,7 +273,7 @@ static int parse_settings(json_t *j, char *text, struct err *e)
 	if (!json_object_get(j, "at"))
 		return err_set(
 			e, 0,
-			"'at' is missing; expected FUNCTION, SOURCE:LINE, 0xADDRESS, start, exit, step, access or clock-read");
+			"'at' is missing; expected FUNCTION, SOURCE:LINE, 0xADDRESS, start, exit, step, access, clock-read or wake");
 	return switch_spec_read(j, &spec, e);
 }
 

@@ -21,6 +21,7 @@ enum switch_at {
 	SWITCH_AT_STEP,       /* before any time slice */
 	SWITCH_AT_ACCESS,     /* after a read or write of the byte at `data` */
 	SWITCH_AT_CLOCK_READ, /* after a read of a clock */
+	SWITCH_AT_WAKE,       /* a thread that has just woken, or has woken another, waits for a CPU */
 };
 
 /*
@@ -52,7 +53,8 @@ struct switch_spec {
 	int64_t from_ns;         /* time slices that begin earlier do not count */
 	int64_t pass, last_pass; /* the arrivals that are held; the first is 1 */
 	int64_t hold_ns;
-	bool stall;         /* the hold stands for a slow machine, so no signal ends it */
+	int64_t one_in; /* at=wake: the seed chooses one of so many wake-ups, and a hold up to hold_ns; 0: all count */
+	bool stall;     /* the hold stands for a slow machine, so no signal ends it */
 	bool whole_process; /* the stall also holds the other threads of the process */
 	bool quiet;         /* a search chose it: no warning if it is never reached */
 };

@@ -154,9 +154,16 @@ unsigned runs_for_decision(const struct shrinker *s)
 	return !shrinker_needs_fault(s) && s->max_runs > 2 * USUAL ? USUAL : 0;
 }
 
+/* A wait for a CPU shows where its thread woke, but not what overtook it. */
+static bool lacks_side(const struct shrinker *s)
+{
+	return !s->causes.n || s->order.lacks_line ||
+	       (shrinker_has_waits(s) && !shrinker_needs_stall(s) && !race_has_conflict(&s->causes.v[s->causes.n - 1]));
+}
+
 void pass_decision_cause(struct shrinker *s)
 {
 	if (!shrinker_needs_fault(s) && s->best.cfg.preempt == PREEMPT_OFF && s->draws == DRAWS_IRRELEVANT &&
-	    (!s->causes.n || s->order.lacks_line))
+	    lacks_side(s))
 		s->order.has_decision = bisect_any(s);
 }

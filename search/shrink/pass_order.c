@@ -303,7 +303,7 @@ unsigned runs_for_order(const struct shrinker *s)
 				: json_array_size(s->best.cfg.switches) ? 0
 									: schedules_wanted(s);
 
-	if (shrinker_needs_stall(s) || is_polish(s))
+	if (shrinker_needs_stall(s) || shrinker_has_waits(s) || is_polish(s))
 		return 0;
 	return s->max_runs ? (unsigned)MIN((uint64_t)wanted, s->max_runs / (shrinker_needs_fault(s) ? 8 : 4)) : wanted;
 }
@@ -312,7 +312,8 @@ void pass_order(struct shrinker *s)
 {
 	struct candidate base;
 
-	if (shrinker_needs_stall(s)) /* another schedule would give the stall to another time slice */
+	/* Another schedule would give the delay to another time slice. */
+	if (shrinker_needs_stall(s) || shrinker_has_waits(s))
 		return;
 	if (is_polish(s) && !shrinker_may_polish(s))
 		return;

@@ -4,6 +4,7 @@
 #include "run/config/switch_spec.h"
 #include "engine/threads/result.h"
 #include "search/shrink/shrink.h"
+#include "base/parse/json_get.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -65,7 +66,7 @@ static void remove_switches(struct shrinker *s)
 	free(keep);
 }
 
-static bool try_passes(struct shrinker *s, size_t index, int64_t first, int64_t last)
+static struct candidate with_passes(struct shrinker *s, size_t index, int64_t first, int64_t last)
 {
 	struct candidate c = s->best;
 	json_t *changed = json_copy(json_array_get(c.cfg.switches, index));
@@ -77,8 +78,72 @@ static bool try_passes(struct shrinker *s, size_t index, int64_t first, int64_t 
 	else
 		json_object_del(changed, "last_pass");
 	json_array_set_new(c.cfg.switches, index, changed);
+	return c;
+}
+
+static bool try_passes(struct shrinker *s, size_t index, int64_t first, int64_t last)
+{
+	const struct candidate c = with_passes(s, index, first, last);
+
 	return !shrinker_spent(s) && shrinker_try(s, &c);
 }
+
+/* ---- waits for a CPU ---- */
+
+bool shrinker_has_waits(const struct shrinker *s)
+{
+	return !strcmp(json_text_at(json_array_get(s->best.cfg.switches, 0), "at"), switch_at_name(SWITCH_AT_WAKE));
+}
+
+bool shrinker_has_random_waits(const struct shrinker *s)
+{
+	return json_array_size(s->best.cfg.switches) == 1 &&
+	       json_object_get(json_array_get(s->best.cfg.switches, 0), "one_in");
+}
+
+static json_t *of_first_switch(const struct shrinker *s, const char *name)
+{
+	return json_object_get(json_array_get(json_object_get(s->threads, "switches"), 0), name);
+}
+
+static struct candidate with_waits_until(void *s, int64_t last)
+{
+	return with_passes(s, 0, 1, last);
+}
+
+/*
+ * Removing a wait changes all that follows, above all in Go. So bisection first finds the last wait that the failure
+ * needs, which keeps the run until then. The fewest waits that end with it then become switches of their own.
+ */
+static void name_waits(struct shrinker *s)
+{
+	int64_t last = json_integer_value(of_first_switch(s, "passes"));
+	json_t *waits;
+
+	shrinker_bisect(s, &(struct bisection){s, with_waits_until, false}, &last);
+	waits = shrinker_hold(s, json_deep_copy(of_first_switch(s, "waits")) ?: json_array());
+	for (size_t n = 1, all = json_array_size(waits); n < 2 * all && !shrinker_spent(s); n *= 2) {
+		struct candidate c = s->best;
+
+		c.cfg.switches = shrinker_hold(s, json_array());
+		for (size_t i = all - MIN(n, all); i < all; i++)
+			json_array_append(c.cfg.switches, json_array_get(waits, i));
+		if (shrinker_try(s, &c))
+			return;
+	}
+}
+
+/* One long wait is a stall, and the same run. pass_stall() shortens it. */
+static void mark_stall(struct shrinker *s, json_t *switches)
+{
+	json_t *only = json_array_size(switches) == 1 ? json_array_get(switches, 0) : NULL;
+
+	if (shrinker_has_waits(s) && json_integer_value(of_first_switch(s, "holds")) == 1 &&
+	    !shrinker_has_random_waits(s) && json_number_at(only, "hold_ns") > STALL_LEAST_NS)
+		json_object_set_new(only, "stall", json_true());
+}
+
+/* ---- all switches ---- */
 
 /* Halves the range of passes for as long as one half is enough. */
 static void narrow(struct shrinker *s, size_t index)
@@ -108,11 +173,16 @@ void pass_switches(struct shrinker *s)
 	if (!json_array_size(s->best.cfg.switches))
 		return;
 	remove_switches(s);
-	for (size_t i = 0; i < json_array_size(s->best.cfg.switches); i++)
+	if (shrinker_has_random_waits(s)) {
+		name_waits(s);
+		remove_switches(s);
+	}
+	for (size_t i = 0; !shrinker_has_random_waits(s) && i < json_array_size(s->best.cfg.switches); i++)
 		narrow(s, i);
 	/* From now on a switch that is never reached deserves a warning. That does not change the run. */
 	needed = shrinker_hold(s, json_deep_copy(s->best.cfg.switches));
 	for (size_t i = 0; !shrinker_spent(s) && i < json_array_size(needed); i++)
 		json_object_del(json_array_get(needed, i), "quiet");
+	mark_stall(s, needed);
 	s->best.cfg.switches = needed;
 }

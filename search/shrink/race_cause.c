@@ -97,7 +97,8 @@ void pass_race_cause(struct shrinker *s)
 						       s->shortest_stall, &s->causes) &&
 				      shrinker_stall(s).kind == STALL_THREAD;
 	} else if (alike) {
-		s->order.lacks_line = race_add_cause(threads, &s->causes);
+		s->order.lacks_line =
+			race_add_cause(threads, &s->causes) || (s->causes.n > index && shrinker_has_random_waits(s));
 	}
 	s->order.explained = s->causes.n > index;
 	if (s->order.explained && s->draws == DRAWS_UNCHECKED && !shrinker_needs_fault(s) && !shrinker_needs_stall(s) &&

@@ -188,6 +188,9 @@ enum answer shrinker_answer(struct shrinker *s, const struct candidate *c, const
 bool shrinker_needs_fault(const struct shrinker *s);
 /* Whether the file system can matter to it. */
 bool shrinker_needs_disk(const struct shrinker *s);
+/* Whether its switches are waits for a CPU (at=wake), and whether the seed still chooses those. */
+bool shrinker_has_waits(const struct shrinker *s);
+bool shrinker_has_random_waits(const struct shrinker *s);
 /* Its stall, whether it has one, and shrinker_copy() with another length of that. */
 struct stall shrinker_stall(const struct shrinker *s);
 bool shrinker_needs_stall(const struct shrinker *s);

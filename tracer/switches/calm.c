@@ -195,13 +195,14 @@ static bool find_holds(struct sim *s, struct calm *c, bool ends)
 
 			if (ends && proc_host(p))
 				t->preempt->sync.stall_end_ns = sync_proc_of(t)->stall_end_ns = 0;
-			if (!t->preempt->sync.is_held || th->state != THREAD_BLOCKED)
+			if (!timer_armed(&t->preempt->sync.late) &&
+			    (!t->preempt->sync.is_held || th->state != THREAD_BLOCKED))
 				continue;
 			found = true;
-			if (ends) {
+			if (ends && !wake_end_wait(t))
 				thread_wake(&s->kern, th);
+			if (ends)
 				c->thread = th->tid;
-			}
 		}
 	return found;
 }

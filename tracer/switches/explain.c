@@ -282,6 +282,8 @@ void explain_hold(struct sim *s, struct task *t, const struct switch_state *by, 
 
 	if (h && !point)
 		hold_find_goroutine(s, t, h);
+	if (h && by->spec.stall && by->spec.at == SWITCH_AT_WAKE) /* it precedes the time slice */
+		stall_count_pass(s, t, &s->preempt->sync->explain->passes);
 	if (h && by->spec.stall)
 		stall_begins(t, &s->preempt->sync->explain->passes, h);
 	if (h && point && point->site && !h->stack.managed.n)

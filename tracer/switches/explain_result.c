@@ -279,8 +279,8 @@ static json_t *describe_hold(const struct sync_state *y, const struct hold *h, b
 	complete(&stack, debug_files);
 	j = json_pack("{s:I,s:s,s:I,s:I,s:I,s:i,s:b,s:o}", "switch", (json_int_t)(h->by - y->switches), "at",
 		      switch_at_name(h->by->spec.at), "pass", (json_int_t)h->pass, "holds", (json_int_t)h->by->holds,
-		      "hold_ns", (json_int_t)h->by->spec.hold_ns, "thread", h->thread, "incomplete", h->incomplete,
-		      "stack", stack_to_json(&stack));
+		      "hold_ns", (json_int_t)(h->by->spec.one_in ? h->by->held_ns / h->by->holds : h->by->spec.hold_ns),
+		      "thread", h->thread, "incomplete", h->incomplete, "stack", stack_to_json(&stack));
 	json_object_set_new(j, "goroutine", json_integer((json_int_t)stack.goroutine));
 	json_object_set_new(j, "process", json_integer(h->process));
 	if (h->subject != HOLD_THREAD)

@@ -69,6 +69,8 @@ static bool has_counted_nothing(const struct sim *s, const struct switch_spec *s
 	case SWITCH_AT_STEP:
 	case SWITCH_AT_CLOCK_READ:
 		return spec->from_ns >= past->slice_ns;
+	case SWITCH_AT_WAKE:
+		return spec->from_ns >= past->wake_ns;
 	case SWITCH_AT_EXIT: /* it counts after the time slice, and the snapshot comes at least one step later */
 		return !past->race_ns || spec->from_ns >= past->slice_ns;
 	case SWITCH_AT_CODE:

@@ -34,7 +34,8 @@ struct switch_state {
 	uint64_t points; /* a bit for each; a source line may have several */
 	int64_t seen;    /* passes so far, up to the last that is held */
 	bool counting;   /* for the running thread */
-	int64_t holds;
+	int64_t holds, held_ns;
+	json_t *waits;      /* with one_in: its last holds, each as a switch */
 	char *first_hold;   /* its line in the trace */
 	int64_t first_ns;   /* when that was */
 	int first_thread;   /* that was held, */
@@ -122,8 +123,20 @@ bool draws_trap(struct sim *s, struct task *t, struct regs *r);
 /* Adds the member "draws" to the result, and frees the state. */
 void draws_end(struct draws *d, json_t *result);
 
+/* ---- wake.c ---- */
+
+/* Call it before each pick. */
+void wake_end_slice(struct sim *s);
+/* The scheduler has picked the thread. True: it waits for a CPU instead. */
+bool wake_is_late(struct sim *s, struct task *t);
+/* Ends that wait. False: it had none. */
+bool wake_end_wait(struct task *t);
+
 /* ---- switch.c ---- */
 
+bool switch_counts_for(struct sim *s, const struct switch_state *w, const struct task *t);
+/* Records the hold of a thread that is at no instruction. `location` completes "is preempted for 5ms before ". */
+void switch_begin_hold(struct sim *s, struct task *t, struct switch_state *due, int64_t ns, const char *location);
 /* Parks a thread that is in a ptrace stop after an access. `where` completes "is preempted for 5ms ". */
 void switch_hold_after(struct sim *s, struct task *t, struct switch_state *due, const char *where);
 void switch_patch(struct sim *s, struct task *t, struct sync_file *file, uint64_t off, uint64_t len, uint64_t addr);

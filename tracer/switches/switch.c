@@ -136,7 +136,7 @@ void switch_unpatch(struct task *t)
 
 /* ---- counting ---- */
 
-static bool counts_for(struct sim *s, const struct switch_state *w, const struct task *t)
+bool switch_counts_for(struct sim *s, const struct switch_state *w, const struct task *t)
 {
 	const struct switch_spec *spec = &w->spec;
 
@@ -192,7 +192,7 @@ static void load_counters(struct sim *s, const struct task *t)
 	for (struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++) {
 		/* Several points share the passes, so none of them can count on its own. */
 		const int64_t passes = w->points & (w->points - 1) ? 1 : MAX(first_trap(y, w) - w->seen, (int64_t)1);
-		w->counting = racing && w->points && counts_for(s, w, t);
+		w->counting = racing && w->points && switch_counts_for(s, w, t);
 		for (uint64_t left = w->counting ? w->points : 0; left; left &= left - 1)
 			count_down_from(&y->points[__builtin_ctzll(left)], passes);
 	}
@@ -216,7 +216,7 @@ bool sync_counts_clock_reads(struct sim *s, const struct task *t)
 	bool counts = false;
 
 	for (size_t i = 0; y && i < y->nswitches; i++)
-		if (y->switches[i].spec.at == SWITCH_AT_CLOCK_READ && counts_for(s, &y->switches[i], t))
+		if (y->switches[i].spec.at == SWITCH_AT_CLOCK_READ && switch_counts_for(s, &y->switches[i], t))
 			counts = y->switches[i].asked = true; /* a trap changes the run, so no branch may remove it */
 	return counts;
 }
@@ -234,14 +234,15 @@ int64_t sync_countdown(const struct sim *s)
 /* ---- holding ---- */
 
 /* `where` completes "is preempted for 5ms ". */
-static void note_hold(struct sim *s, struct task *t, struct switch_state *due, const char *where)
+static void note_hold(struct sim *s, struct task *t, struct switch_state *due, int64_t ns, const char *where)
 {
 	char duration[32];
 	char *text;
 
-	duration_print(due->spec.hold_ns, duration, sizeof duration);
+	duration_print(ns, duration, sizeof duration);
 	text = xasprintf(TRACED_THREAD " " TRACED_PREEMPTED " for %s %s", t->thread->tid, duration, where);
 	switch_note_text(s, t, text);
+	due->held_ns = vclock_add(due->held_ns, ns);
 	if (!due->holds++) {
 		due->first_hold =
 			t->thread->proc->node ? xasprintf("%s: %s", t->thread->proc->node->name, text) : xstrdup(text);
@@ -252,11 +253,11 @@ static void note_hold(struct sim *s, struct task *t, struct switch_state *due, c
 	free(text);
 }
 
-static void note_hold_before(struct sim *s, struct task *t, struct switch_state *due, const char *location)
+static void note_hold_before(struct sim *s, struct task *t, struct switch_state *due, int64_t ns, const char *location)
 {
 	char *where = xasprintf("before %s, pass %" PRId64, location, due->seen);
 
-	note_hold(s, t, due, where);
+	note_hold(s, t, due, ns, where);
 	free(where);
 }
 
@@ -271,7 +272,7 @@ static void park(struct sim *s, struct task *t, int64_t hold_ns)
 void switch_hold_after(struct sim *s, struct task *t, struct switch_state *due, const char *where)
 {
 	park(s, t, due->spec.hold_ns);
-	note_hold(s, t, due, where);
+	note_hold(s, t, due, due->spec.hold_ns, where);
 }
 
 /* Of two switches that are due at one pass, the longer hold wins. */
@@ -299,6 +300,13 @@ static void park_in_call(struct sim *s, struct task *t, int64_t hold_ns)
 	thread_block(&s->kern, t->thread);
 }
 
+void switch_begin_hold(struct sim *s, struct task *t, struct switch_state *due, int64_t ns, const char *location)
+{
+	begin_stall(s, t, &due->spec);
+	note_hold_before(s, t, due, ns, location);
+	explain_hold(s, t, due, NULL);
+}
+
 bool switch_arrive(struct sim *s, struct task *t, enum switch_at at)
 {
 	static const char *const texts[] = {[SWITCH_AT_START] = "its first instruction",
@@ -311,16 +319,14 @@ bool switch_arrive(struct sim *s, struct task *t, enum switch_at at)
 	if (y->profile && at <= SWITCH_AT_STEP && !node_is_dependency(t->thread->proc->node))
 		profile_arrive(s, at);
 	for (struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++)
-		if (w->spec.at == at && counts_for(s, w, t)) {
+		if (w->spec.at == at && switch_counts_for(s, w, t)) {
 			w->seen++;
 			due = longer_due(due, w);
 		}
 	if (!due || exempt_hold(s, t, due, NULL))
 		return false;
-	begin_stall(s, t, &due->spec);
 	park_in_call(s, t, due->spec.hold_ns);
-	note_hold_before(s, t, due, texts[at]);
-	explain_hold(s, t, due, NULL);
+	switch_begin_hold(s, t, due, due->spec.hold_ns, texts[at]);
 	return true;
 }
 
@@ -465,7 +471,7 @@ void switch_trap(struct sim *s, struct task *t, struct regs *r, const struct det
 	t->preempt->sync.repass = patch->point + 1;
 	begin_stall(s, t, &due->spec);
 	park(s, t, due->spec.hold_ns);
-	note_hold_before(s, t, due, y->points[patch->point].where);
+	note_hold_before(s, t, due, due->spec.hold_ns, y->points[patch->point].where);
 	explain_hold(s, t, due, &y->points[patch->point]);
 }
 
@@ -484,7 +490,7 @@ const struct switch_state *switch_hook_due(struct sim *s, struct task *t, unsign
 		return NULL;
 	t->preempt->sync.hook_hold_ns = due->spec.hold_ns;
 	begin_stall(s, t, &due->spec);
-	note_hold_before(s, t, due, y->points[point].where);
+	note_hold_before(s, t, due, due->spec.hold_ns, y->points[point].where);
 	explain_hold(s, t, due, &y->points[point]);
 	return due;
 }
@@ -565,7 +571,10 @@ json_t *switch_result(struct sim *s)
 		if (w->first_hold) {
 			json_object_set_new(j, "first", json_bytes(w->first_hold, strlen(w->first_hold)));
 			json_object_set_new(j, "first_ns", json_integer(w->first_ns));
+			json_object_set_new(j, "held_ns", json_integer(w->held_ns));
 		}
+		if (w->waits)
+			json_object_set_new(j, "waits", w->waits);
 		if (w->first_hold && w->spec.stall && w->spec.at != SWITCH_AT_CODE)
 			json_object_set_new(j, "after",
 					    json_pack("{s:i,s:I}", "thread", w->first_thread, "syscall",

@@ -126,6 +126,7 @@ void sync_task_free(struct task *t)
 {
 	struct hooks_state *hooks = t->sim->preempt->hooks;
 
+	timer_cancel(&t->sim->kern.clock, &t->preempt->sync.late);
 	if (hooks && hooks->logging == t)
 		hooks->logging = NULL;
 	if (t->preempt->sync.actor)
@@ -222,10 +223,17 @@ void sync_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint6
 struct sched_node *sync_pick(struct sim *s)
 {
 	const struct sync_state *y = s->preempt->sync;
-	struct sched_node *n = y && y->calm ? calm_pick(s, y->calm) : sched_pick(&s->kern.sched);
+	struct sched_node *n;
 
-	if (y && n)
-		thread_task(container_of(n, struct thread, run))->preempt->sync.is_held = false;
+	wake_end_slice(s);
+	while ((n = y && y->calm ? calm_pick(s, y->calm) : sched_pick(&s->kern.sched))) {
+		struct task *t = thread_task(container_of(n, struct thread, run));
+
+		t->preempt->sync.is_held = false;
+		if (!wake_is_late(s, t))
+			break;
+	}
+	s->preempt->past.runnable = s->kern.sched.len;
 	return n;
 }
 

@@ -6,6 +6,7 @@
 #define TRACER_SYNC_SYNC_H
 
 #include "run/branch.h"
+#include "vclock/clock.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -27,12 +28,21 @@ struct sync_task {
 	int creator;          /* the id of the thread that has started it; 0: none */
 	struct actor *actor;  /* profile.h */
 	bool is_held;         /* a switch has parked it, and it has not been picked since */
+
+	/* wake.c */
+	bool has_cpu;      /* it has neither blocked nor woken another thread since its last wake-up */
+	int64_t wakes;     /* its wake-ups so far */
+	struct timer late; /* ends its wait for a CPU */
+	struct task *task; /* for that timer */
 };
 
 /* What a switch could have counted so far. Each time is 1 + that of the last such event; 0: there was none. */
 struct sync_past {
 	int64_t slice_ns, start_ns, race_ns; /* of any time slice, of a thread's first, and of one that could race */
 	int64_t birth_ns;                    /* of a thread other than a process's first */
+	int64_t wake_ns;                     /* of a wake-up */
+	int64_t late_until_ns;               /* the end of all waits for a CPU so far */
+	size_t runnable;                     /* the threads that the last pick has left */
 };
 
 void sync_init(struct sim *s);
@@ -55,6 +65,8 @@ void switch_give_up_jump(const struct task *t, uint64_t at);
 
 /* In place of sched_pick(). */
 struct sched_node *sync_pick(struct sim *s);
+/* Whether a thread waits for a CPU. */
+bool sync_has_late_thread(const struct sim *s);
 /* The scheduler has picked the thread. True: a switch has parked it instead. */
 bool sync_holds_slice(struct sim *s, struct task *t);
 /* The thread is about to run. */

@@ -38,13 +38,9 @@ struct demands demands_of_run(struct trial *t)
 	struct demands d = {0};
 
 	take_plan(&d, trial_applied(t));
-	for (size_t i = 0; i < json_array_size(t->cfg.switches); i++) {
-		const json_t *spec = json_array_get(t->cfg.switches, i);
-
-		if (!stall_ns_of(spec))
-			d.holds_ns += json_count_at(spec, "hold_ns") *
-				      json_count_at(json_array_get(json_object_get(threads, "switches"), i), "holds");
-	}
+	for (size_t i = 0; i < json_array_size(t->cfg.switches); i++)
+		if (!stall_ns_of(json_array_get(t->cfg.switches, i)))
+			d.holds_ns += json_count_at(json_array_get(json_object_get(threads, "switches"), i), "held_ns");
 	json_decref(threads);
 	return d;
 }
