@@ -86,7 +86,10 @@ static void add_failure(struct failed_job *job, const struct listed_test *listed
 	failure_report_add(map_get(&job->failed, (uintptr_t)listed), test->message, test->details);
 }
 
-/* A log does not say which tests ran before a failed one, so those that the runner lists before it are taken. */
+/*
+ * A log does not say which tests ran before a failed one, so those that the runner lists before it are taken. Where
+ * tests run in parallel, later ones can have started too.
+ */
 static void add_listed_predecessors(struct failed_job *job, const struct listing *l, struct map *ran)
 {
 	for (size_t i = 0; i < l->nunits; i++) {
@@ -95,6 +98,8 @@ static void add_listed_predecessors(struct failed_job *job, const struct listing
 
 		while (end && !map_get(&job->failed, (uintptr_t)tests[end - 1]))
 			end--;
+		if (end && (l->units[i]->flags & UNIT_PARALLEL))
+			end = l->units[i]->n;
 		for (size_t k = 0; k < end; k++)
 			if (map_increment(ran, (uintptr_t)tests[k]) == 1)
 				test_list_add(&job->ran, tests[k]);
