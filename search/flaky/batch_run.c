@@ -39,9 +39,11 @@ static void vary(const struct run_options *o, const struct pass *pass, struct ru
 	struct rng rng;
 
 	rng_init(&rng, pass->number, "cpus");
-	dimensions_vary((DIMENSIONS_OF_CLOCK | cpus) & ~dimensions_given(o),
+	dimensions_vary(((pass->loop ? 0 : DIMENSIONS_OF_CLOCK) | cpus) & ~dimensions_given(o),
 			&(struct variation){.rng = &rng, .number = pass->number, .clock = &pass->clock}, &c);
 	dimensions_copy(DIMENSIONS_ALL, cfg, &c.cfg);
+	if (json_array_size(pass->loop) && pass->number % 2)
+		cfg->switches = json_array_get(pass->loop, pass->number / 2 % json_array_size(pass->loop));
 }
 
 struct run_config batch_run_config(const struct run_options *o, const struct pass *pass)
@@ -92,9 +94,8 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	if (w->run->clock) {
 		dimensions_copy(DIMENSIONS_OF_CLOCK | DIMENSION_CPUS, &t->cfg, w->run->clock);
 		t->cfg.draws = w->run->clock->draws;
+		t->cfg.switches = json_is_array(w->run->clock->switches) ? w->run->clock->switches : NULL;
 	}
-	if (w->run->clock && json_is_array(w->run->clock->switches))
-		t->cfg.switches = w->run->clock->switches;
 	if (pass->pass_seed)
 		begin_after_loading(w, t);
 	t->cfg.log_turns = w->run->logs_turns;

@@ -10,9 +10,8 @@
 #include <string.h>
 
 enum {
-	FIRST_RUNS = 5, /* the plain run, a thread profile, two runs that use it, and the first stall */
-	LATER_RUNS = 8, /* at least, because each hunt repeats the plain run and the profile */
-	SAMPLE_RUNS = 8,
+	FIRST_RUNS = 5,                /* the plain run, a thread profile, two runs that use it, and the first stall */
+	LATER_RUNS = 8,                /* at least, because each hunt repeats the plain run and the profile */
 	LONE_RUNS = 64,                /* of the first hunt of a test without a suite */
 	PASS_SHARE = 3,                /* of -runs */
 	REPORTED_SHARE = 3,            /* of -for or -runs, for the first hunts of the tests of -failed */
@@ -29,7 +28,7 @@ static bool has_only_passes(const struct suite *s, const struct batch *batch)
 }
 
 /* Passes inject no fault, and do not stop at a line of output. */
-uint64_t plan_passes_allowed(const struct suite *s, const struct batch *batch)
+static uint64_t varied_passes(const struct suite *s, const struct batch *batch)
 {
 	const struct run_options *run = &s->o->run;
 
@@ -42,6 +41,25 @@ uint64_t plan_passes_allowed(const struct suite *s, const struct batch *batch)
 	if (batch_is_lone(s, batch))
 		return run->max_runs > FIRST_RUNS + LATER_RUNS ? run->max_runs / PASS_SHARE : 0;
 	return run->max_runs < 2 + HURRIED_RUNS ? run->max_runs : MAX(run->max_runs / PASS_SHARE, (uint64_t)2);
+}
+
+/* Of a few runs, it leaves enough for a first hunt. A batch without threads or timers has nothing to be late. */
+static uint64_t loop_passes(const struct suite *s, const struct batch *batch)
+{
+	const uint64_t runs = s->o->run.max_runs, varied = varied_passes(s, batch), left = runs - MIN(varied, runs);
+	const uint64_t kept = FIRST_RUNS + (batch_is_lone(s, batch) ? LATER_RUNS : 0);
+
+	if (!varied || !batch->wants_hunts || batch->unit->runner->hunts_first)
+		return 0;
+	if (!runs)
+		return UINT64_MAX - 1;
+	return left <= HURRIED_RUNS ? left : MIN(left > kept ? left - kept : 1, runs / PASS_SHARE);
+}
+
+uint64_t plan_passes_allowed(const struct suite *s, const struct batch *batch)
+{
+	return batch && batch->loop ? MIN(varied_passes(s, batch), (uint64_t)1) + loop_passes(s, batch)
+				    : varied_passes(s, batch);
 }
 
 uint64_t plan_end_of_loading(const struct suite *s, const struct batch *batch)
@@ -104,11 +122,6 @@ static bool is_only_possible(const struct test_record *test)
 	return test->result == TEST_FLAKY && test->likelihood == LIKELIHOOD_POSSIBLE;
 }
 
-static uint64_t full_hunts(const struct test_record *test)
-{
-	return test->hunts - MIN(test->hunts, test->samples);
-}
-
 /* Its passes only vary the clock, and it takes no time from another test. With -runs, a shard must not change that. */
 static bool is_on_its_own(const struct suite *s, const struct test_record *test)
 {
@@ -117,7 +130,7 @@ static bool is_on_its_own(const struct suite *s, const struct test_record *test)
 
 static bool awaits_first_hunt(const struct suite *s, const struct test_record *test)
 {
-	return !full_hunts(test) && !test->abandoned_ms && may_hunt(s, test);
+	return !test->hunts && !test->abandoned_ms && may_hunt(s, test);
 }
 
 void plan_mark_unhunted(const struct suite *s)
@@ -186,25 +199,6 @@ static uint64_t first_runs(const struct suite *s, const struct test_record *test
 		return is_on_its_own(s, test) ? LONE_RUNS : FIRST_RUNS;
 	return s->o->run.for_s && !s->o->run.max_runs ? UNTIL_ITS_TIME_ENDS
 						      : MAX(s->o->run.max_runs / REPORTED_SHARE, (uint64_t)FIRST_RUNS);
-}
-
-void plan_samples(struct tasks *out, const struct suite *s, int64_t ms)
-{
-	for (size_t i = 0; i < s->n; i++) {
-		struct test_record *test = s->tests[i];
-
-		if (!ms && (!plan_passes_allowed(s, test->batch) || batch_is_lone(s, test->batch)))
-			continue;
-		if (!reproduction_is_sought(test) || !awaits_first_hunt(s, test) ||
-		    first_runs(s, test) / 2 <= SAMPLE_RUNS)
-			continue;
-		test->samples = test->hunts + 1;
-		add_hunt(out, s, test, ms ? first_runs(s, test) : SAMPLE_RUNS);
-	}
-	for (size_t i = 0; i < out->n; i++) {
-		out->v[i].skips_profiles = !ms;
-		out->v[i].search_ms = ms * (int64_t)MIN(s->o->run.jobs, (uint64_t)out->n) / (int64_t)out->n;
-	}
 }
 
 void plan_first_hunts(struct tasks *out, const struct suite *s, enum claim least)
@@ -276,7 +270,7 @@ void plan_later_hunts(struct tasks *out, const struct suite *s, int64_t round_ms
 	while (s->o->run.for_s && !out->n && share_time(out, s, round_us, left_ms * 1000))
 		;
 	for (size_t i = 0; !s->o->run.for_s && i < s->n; i++)
-		if (full_hunts(s->tests[i]) == 1 && weight(s, s->tests[i], INT64_MAX))
+		if (s->tests[i]->hunts == 1 && weight(s, s->tests[i], INT64_MAX))
 			add_hunt(out, s, s->tests[i], UINT64_MAX);
 }
 
@@ -357,8 +351,7 @@ bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 	h->ends_at_failure = !test->hunts && is_on_its_own(s, test);
 	h->likely.suspects_wait = suspects_wait(s, test);
 	/* A find beyond -max-stall is only listed. It must not delay the first round, and one is enough. */
-	h->skips_long_stalls =
-		(!full_hunts(test) && run->for_s && !may_be_only_hunt) || test_record_has_tolerated(test);
+	h->skips_long_stalls = (!test->hunts && run->for_s && !may_be_only_hunt) || test_record_has_tolerated(test);
 	if (!run->for_s)
 		return true;
 	/* Later runs may cost far more than the first ones, and must not take the time of the other tests. */
@@ -368,7 +361,9 @@ bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 	if (h->likely.report || h->ends_at_failure) { /* its explanation is what the command is for */
 		const int64_t own_ms = run->for_s * 1000 * MIN((int64_t)run->jobs, count_hunted(s)) / count_hunted(s);
 
-		h->search_ms = h->search_ms ?: full_hunts(test) ? ms : MIN(own_ms / REPORTED_SHARE, left_ms);
+		h->search_ms = test->hunts ? ms : MIN(own_ms / REPORTED_SHARE, left_ms);
+		if (h->likely.report && !test->hunts && !run->max_runs)
+			h->search_ms = MIN(h->search_ms, (int64_t)OPENING_MAX_MS);
 		ms = left_ms;
 	}
 	h->for_s = MAX((ms + 999) / 1000, (int64_t)1);

@@ -12,6 +12,10 @@ struct tasks {
 /* The fewest runs of a hunt. Tests get so few if the budget would not reach them all otherwise. */
 enum { HURRIED_RUNS = 2 };
 
+/* Under a long -for, neither the loop nor a reported test's first hunt keeps the rest of the search waiting for longer.
+ */
+enum { OPENING_MAX_MS = 10000 };
+
 /* Why a test gets a hunt. */
 enum claim {
 	CLAIM_NONE,
@@ -20,7 +24,7 @@ enum claim {
 	CLAIM_NEEDED, /* no pass will search it */
 };
 
-/* The most passes that the options allow the batch. */
+/* The most passes that the options allow the batch: in its loop while that lasts, and otherwise besides it. */
 uint64_t plan_passes_allowed(const struct suite *s, const struct batch *batch);
 /* The most that it may have had when its next pass and the followers of that have run. */
 uint64_t plan_end_of_loading(const struct suite *s, const struct batch *batch);
@@ -30,11 +34,6 @@ bool plan_is_suspect(const struct test_record *test);
 void plan_mark_unhunted(const struct suite *s);
 /* The first hunts of the tests with at least this claim, the most promising first. */
 void plan_first_hunts(struct tasks *out, const struct suite *s, enum claim least);
-/*
- * A short hunt of each reported test, which does not count as its first. Together they search for `ms`.
- * With 0, those that have a suite get a few cheap runs.
- */
-void plan_samples(struct tasks *out, const struct suite *s, int64_t ms);
 /* The same for the tests whose first run was abandoned. */
 void plan_retries(struct tasks *out, const struct suite *s, int64_t left_ms);
 /* Divides so much time of each job among the tests that have had a hunt. Without -for they get all their runs. */

@@ -9,6 +9,8 @@
  * failed, and asks whether it needs a tick or a date. If it needs neither, and the test both fails and passes alone,
  * its schedule is shrunk. A test that never fails alone is tried beside the parallel tests instead. If time runs out,
  * the account keeps each run's answer, and a later isolation continues from those.
+ *
+ * A failure that needs the late wake-ups of a loop's run goes to explain_late() instead.
  */
 #include "search/flaky/isolate.h"
 
@@ -23,6 +25,7 @@
 #include "search/flaky/runners/runner.h"
 #include "search/hunt/noise/noise.h"
 #include "search/shrink/subject.h"
+#include "search/triage/likely/triage_likely.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -392,6 +395,7 @@ static bool drop_company(struct isolation *x)
 
 	dimensions_reset(DIMENSION_ORDER, &c);
 	dimensions_copy(DIMENSIONS_OF_CLOCK, &c.cfg, &x->usual);
+	c.cfg.switches = x->usual.switches;
 	c.cfg.draws = shrinker_hold(&x->sh, json_incref(json_object_get(x->find->record.causes.v->details, "draws")));
 	if (x->sh.best.order.n == 1 || subject_try(&x->sh, &c) != ANSWER_FAILS)
 		return false;
@@ -402,6 +406,26 @@ static bool drop_company(struct isolation *x)
 	x->find = NULL;
 	x->has_draw = x->needs_company = false;
 	return true;
+}
+
+static bool is_late(const struct isolation *x, const struct candidate *c)
+{
+	return c->cfg.switches != x->usual.switches;
+}
+
+/* Only the waits that shrinking has left count. A probe with other tests would not show which one has failed. */
+static void rate_waits(struct isolation *x)
+{
+	struct hunt_options o = *x->s->o;
+	struct find *find = x->find;
+
+	demands_shrink(&find->demands, &find->record.plan, &find->record.causes);
+	find->stall_ns = causes_stall_ns(&find->record.causes);
+	o.likely = &(struct likely_search){.limits = x->test->limits};
+	if (x->sh.best.order.n > 1)
+		company_describe_suspects(&x->sh.best.order, &find->record.notes);
+	else if (find->record.shrunk && !find->record.cut_short)
+		triage_rate(&(struct triage){.o = &o, .en = &x->en}, find);
 }
 
 /* This run is made even after the deadline. Returns false if it was interrupted. */
@@ -426,6 +450,8 @@ static bool make_find(struct isolation *x, bool shrinks)
 		causes_clear(&x->find->record.causes);
 		x->find->record.notes = notes;
 		x->find->record.causes = all;
+		if (is_late(x, &x->sh.best))
+			rate_waits(x);
 	}
 	json_decref(r.causes);
 	if (x->has_draw && drop_company(x))
@@ -488,6 +514,40 @@ static bool explain_rest(struct isolation *x, enum answer alone)
 	return make_find(x, x->sh.causes.n);
 }
 
+/* Whether the pass has late wake-ups, and passes without them. Otherwise they are left out from now on. */
+static bool needs_waits(struct isolation *x)
+{
+	struct candidate c = x->failed;
+
+	c.cfg.switches = x->usual.switches;
+	if (!is_late(x, &x->failed))
+		return false;
+	if (subject_try(&x->sh, &c) != ANSWER_FAILS)
+		return true;
+	x->failed = x->control = c;
+	return false;
+}
+
+/*
+ * The test alone has fewer waits to shrink. It also has fewer wake-ups, so most tries make every second one late.
+ * A rare failure may only recur in the pass itself.
+ */
+static bool explain_late(struct isolation *x)
+{
+	struct run_config dense = x->failed.cfg;
+	enum answer alone = try_alone(x, &x->failed.cfg, 0, x->failed.order.n > 1 ? FIRST_SEEDS : 1);
+
+	dense.switches = shrinker_hold(&x->sh, json_deep_copy(dense.switches));
+	json_object_set_new(json_array_get(dense.switches, 0), "one_in", json_integer(2));
+	if (alone != ANSWER_FAILS)
+		alone = try_alone(x, &dense, FIRST_SEEDS, ALL_SEEDS);
+	if (alone != ANSWER_FAILS && !try_tests(x, x->failed, suspects_of(x, PREDECESSORS), 1) &&
+	    subject_try(&x->sh, &x->failed) != ANSWER_FAILS)
+		return !x->subject.is_cut;
+	x->needs_company = x->sh.best.order.n > 1;
+	return make_find(x, true);
+}
+
 /* Returns whether it has come to an end. The runs that suggest a cause come before those that rule out chance. */
 static bool explain(struct isolation *x)
 {
@@ -500,10 +560,12 @@ static bool explain(struct isolation *x)
 	if (x->top->unit->flags & UNIT_OPAQUE)
 		return explain_rest(x, ANSWER_FAILS);
 	x->is_confirmed = fails_with_usual_clock(x);
-	may_be_clock = !x->is_confirmed && x->test->suspect_in->number;
+	may_be_clock = !x->is_confirmed && x->test->suspect_in->number && !x->test->suspect_in->loop;
 	alone = try_alone(x, &x->usual, 0, FIRST_SEEDS);
 	if (alone != ANSWER_PASSES)
 		return explain_rest(x, alone);
+	if (needs_waits(x))
+		return explain_late(x);
 	has_clock = may_be_clock && try_alone(x, &x->failed.cfg, 0, 1) == ANSWER_FAILS;
 	has_company = !has_clock && (try_siblings(x) || try_order(x, &x->usual));
 

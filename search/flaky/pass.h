@@ -13,8 +13,8 @@ struct pass *pass_next(const struct suite *s, struct batch *batch, uint64_t most
 struct pass *pass_follower(const struct pass *first, uint64_t n);
 /* Only so many of the pass and its followers have run. The batch's next passes get the other numbers, if possible. */
 void pass_return_numbers(const struct pass *first, uint64_t used);
-/* If a time limit has ended the batch's first pass, the next one is a plain pass again. */
-void pass_forget_cut_first(struct batch *batch);
+/* Begins the loop, or ends it with NULL. If a time limit has ended the first pass, the next is a plain one again. */
+void pass_set_loop(struct batch *batch, const json_t *loop);
 /* A pass like this one, as yet without tests. */
 struct pass *pass_like(const struct pass *pass);
 /* In the task's process. Returns the account, with those of the followers that have run in "followers". */

@@ -25,14 +25,15 @@ static void choose_order(struct pass *pass)
 	struct candidate c = {.cfg.seed = pass->seed + pass->pass_seed,
 			      .order = {.tests = pass->tests.v, .n = pass->tests.n}};
 
-	dimensions_vary(DIMENSION_ORDER, &v, &c);
+	dimensions_vary(pass->loop ? 0 : DIMENSION_ORDER, &v, &c);
 	pass->shuffle = c.order.shuffle;
 }
 
-static bool may_learn(const struct test_record *test)
+/* A test that has always failed may yet pass in another order, but the loop has none. */
+static bool may_learn(const struct test_record *test, const struct pass *pass)
 {
 	return test_record_is_open(test) || test->nsubtests ||
-	       (test->suspicion && !test_record_has_passed(test) && !test->needs_host);
+	       (test->suspicion && !test_record_has_passed(test) && !test->needs_host && !pass->loop);
 }
 
 struct pass *pass_next(const struct suite *s, struct batch *batch, uint64_t most)
@@ -45,16 +46,19 @@ struct pass *pass_next(const struct suite *s, struct batch *batch, uint64_t most
 	*pass = (struct pass){.batch = batch,
 			      .is_planned = true,
 			      .number = batch->passes ? ordinal : 0,
+			      .loop = batch->passes ? batch->loop : NULL,
 			      .clock = batch->clock,
 			      .epoch_s = batch->epoch_s};
-	pass->seed = 1 + mix_text(mix_word(mix_text(s->seed, "pass"), ordinal), batch->unit->name) % SEED_LIMIT;
+	pass->seed =
+		1 + mix_text(mix_word(mix_text(s->seed, pass->loop ? "loop" : "pass"), ordinal), batch->unit->name) %
+			    SEED_LIMIT;
 	for (size_t i = 0; i < batch->tests.n; i++) {
 		const struct test_record *test = suite_record(s, batch->tests.v[i]);
 
 		if (test && (test->leaves_passes || test->abandoned_ms))
 			continue;
 		test_list_add(&pass->tests, batch->tests.v[i]);
-		is_useful |= test && may_learn(test);
+		is_useful |= test && may_learn(test, pass);
 	}
 	if (!is_useful) {
 		free(pass->tests.v);
@@ -102,10 +106,15 @@ void pass_return_numbers(const struct pass *first, uint64_t used)
 		batch->passes -= first->followers + 1 - used;
 }
 
-void pass_forget_cut_first(struct batch *batch)
+void pass_set_loop(struct batch *batch, const json_t *loop)
 {
+	const uint64_t passes = batch->passes;
+
+	batch->loop = loop;
+	batch->passes = MAX(batch->other_passes, MIN(passes, (uint64_t)1));
+	batch->other_passes = passes;
 	if (!batch->first_was_cut)
 		return;
-	batch->passes = 0;
+	batch->passes = batch->other_passes = 0;
 	batch->usual_ms = batch->clock.usual_ns = 0;
 }

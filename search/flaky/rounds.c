@@ -11,19 +11,19 @@
 #include "search/flaky/isolate.h"
 #include "search/flaky/pass.h"
 #include "search/flaky/suite_report.h"
+#include "search/hunt/noise/noise.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 enum {
 	OPENING_PASSES = 10,
-	SAMPLE_PASSES = 4,
-	FOLLOWERS_SHARE = 4,     /* a pass and its followers may take as long as so many plain runs */
-	GROWTH = 3,              /* a round gets this many times what all earlier ones took */
-	PASS_SHARE = 4,          /* of a round's time */
-	LONE_PASS_SHARE = 12,    /* the same if passes only vary the clock of single tests */
-	REPORTED_PASS_SHARE = 3, /* of the budget, for all passes with -failed */
-	PATIENCE_SHARE = 10,     /* of the budget, for one test in a pass */
+	LOOP_SHARE = 3,       /* of the budget */
+	FOLLOWERS_SHARE = 4,  /* a pass and its followers may take as long as so many plain runs */
+	GROWTH = 3,           /* a round gets this many times what all earlier ones took */
+	PASS_SHARE = 4,       /* of a round's time */
+	LONE_PASS_SHARE = 12, /* the same if passes only vary the clock of single tests */
+	PATIENCE_SHARE = 10,  /* of the budget, for one test in a pass */
 	PATIENCE_AT_LEAST_MS = 3000,
 	ISOLATION_SHARE = 3, /* of the budget, for one test */
 	ISOLATION_AT_LEAST_S = 10,
@@ -44,9 +44,10 @@ struct rounds {
 	bool estimates, hurried;
 	bool overtime; /* tasks may start after the budget */
 	int64_t started_ms, tasks_started_ms;
-	int64_t owed_ms;       /* to hunts */
-	int64_t passes_ms;     /* that passes have taken */
-	int64_t passes_max_ms; /* with -failed */
+	int64_t owed_ms;     /* to hunts */
+	int64_t loop_end_ms; /* 0: the loop is not under way, or has no time limit */
+	int64_t loop_left_ms;
+	json_t *loop; /* noise_for_loop() */
 	sigset_t awaited, old_mask;
 };
 
@@ -79,15 +80,6 @@ static bool has_suspects(const struct suite *s)
 static int64_t spare_ms(const struct rounds *r)
 {
 	return left_ms(r) - (has_suspects(r->s) ? MAX(r->owed_ms, (int64_t)0) : 0);
-}
-
-/* With -failed, the time that passes may still take. It has no limit if no hunt could use the rest. */
-static int64_t left_for_passes_ms(const struct rounds *r)
-{
-	for (size_t i = 0; r->run->for_s && r->s->limits.failed_natively && i < r->s->n; i++)
-		if (r->s->tests[i]->hunts && test_record_wants_hunt(r->s->tests[i]))
-			return r->passes_max_ms - r->passes_ms;
-	return NO_LIMIT;
 }
 
 static size_t count_failing(const struct suite *s)
@@ -134,9 +126,11 @@ static void start_next(struct rounds *r)
 		if (!plan_limit_hunt(task, r->s, left_ms(r)))
 			return;
 	} else if (budget_s && task->kind == TASK_PASS) {
-		const int64_t most_ms = MIN(left_for_passes_ms(r) - (elapsed_ms(r) - r->tasks_started_ms), left_ms(r));
-
-		task->for_s = MAX((most_ms + 999) / 1000, (int64_t)1);
+		if (!task->pass->number && batch_is_lone(r->s, task->pass->batch)) /* as the first run of a hunt */
+			task->for_s = 0;
+		else if (r->loop_end_ms &&
+			 r->s->limits.failed_natively) /* a long suite must not keep the hunts waiting */
+			task->for_s = MIN(task->for_s, MAX((r->loop_left_ms + 999) / 1000, (int64_t)1));
 		task->followers_ms = MAX(MIN(FOLLOWERS_SHARE * task->pass->batch->usual_ms, spare_ms(r)), (int64_t)1);
 		if (r->s->n > 1)
 			task->patience_ms = MAX(budget_s * 1000 / PATIENCE_SHARE, (int64_t)PATIENCE_AT_LEAST_MS);
@@ -261,8 +255,6 @@ static bool run_tasks(struct rounds *r, int64_t limit_ms)
 	}
 	if (planned && r->tasks.v[0].kind == TASK_HUNT)
 		r->owed_ms -= elapsed_ms(r) - r->tasks_started_ms;
-	if (planned && r->tasks.v[0].kind == TASK_PASS)
-		r->passes_ms += elapsed_ms(r) - r->tasks_started_ms;
 	for (size_t i = r->tasks.n; i-- > r->started;)
 		if (r->tasks.v[i].pass)
 			pass_return_numbers(r->tasks.v[i].pass, 0);
@@ -378,6 +370,8 @@ static bool plan_passes(struct rounds *r, uint64_t most, bool also_lone)
 		if (batch->passes >= MIN(most, plan_passes_allowed(r->s, batch)) ||
 		    (!also_lone && batch_is_lone(r->s, batch)) || (before && !batch->epoch_s))
 			continue;
+		if (r->loop_end_ms && elapsed_ms(r) + batch->usual_ms > r->loop_end_ms)
+			continue;
 		pass = pass_next(r->s, batch, plan_end_of_loading(r->s, batch));
 		if (pass && !pass->number)
 			add_first_pass(r, pass);
@@ -392,13 +386,12 @@ static bool plan_passes(struct rounds *r, uint64_t most, bool also_lone)
 /* Without -for, what a pass runs must not depend on -j, so a batch then has one at a time. */
 static void run_passes(struct rounds *r, uint64_t most, bool also_lone, int64_t limit_ms)
 {
-	while (may_go_on(r) && elapsed_ms(r) < limit_ms && left_for_passes_ms(r) > 0 &&
-	       plan_passes(r, most, also_lone)) {
+	while (may_go_on(r) && elapsed_ms(r) < limit_ms && plan_passes(r, most, also_lone)) {
 		const int64_t before_ms = elapsed_ms(r);
 
 		while (r->run->for_s && r->tasks.n < r->run->jobs && plan_passes(r, most, also_lone))
 			;
-		run_tasks(r, MIN(limit_ms, before_ms + MIN(left_for_passes_ms(r), NO_LIMIT - before_ms)));
+		run_tasks(r, limit_ms);
 		isolate_suspects(r, false, after_ms(r, MAX(elapsed_ms(r) - before_ms, left_ms(r) / 8)));
 	}
 }
@@ -417,42 +410,34 @@ static bool has_time_for_second_passes(const struct rounds *r)
 	return !r->run->for_s || MAX(sum_ms / (int64_t)r->run->jobs, longest_ms) < left_ms(r);
 }
 
-/*
- * A reported test may fail alone, or only as the job ran it. So hunts and passes take turns, the first at equal cost.
- * Later hunts get twice the time of the passes, because most failures need no other test. The turns grow fast, since
- * each hunt repeats its first run and profile.
- */
-static void seek_reported(struct rounds *r)
+/* As a shell loop on a busy machine: the user's order and the usual clock. In every second pass, threads wake late. */
+static void run_loop(struct rounds *r, int64_t ms)
 {
-	const int64_t share_ms = r->run->for_s * 1000 / REPORTED_PASS_SHARE;
-	int64_t turn_ms = 0, ms;
+	const int64_t before_ms = elapsed_ms(r);
 
-	do {
-		plan_samples(&r->tasks, r->s, turn_ms);
-		if (!run_tasks(r, NO_LIMIT))
-			break;
-		ms = (elapsed_ms(r) - r->tasks_started_ms) / (turn_ms ? 2 : 1);
-		r->passes_max_ms = MIN(r->passes_ms + ms, share_ms);
-		run_passes(r, turn_ms ? UINT64_MAX : SAMPLE_PASSES, false, after_ms(r, ms));
-		for (size_t i = 0; i < r->s->nbatches; i++)
-			pass_forget_cut_first(r->s->batches[i]);
-		turn_ms = GROWTH * elapsed_ms(r);
-	} while (may_go_on(r) && turn_ms < share_ms && !r->run->max_runs);
-	r->passes_max_ms = share_ms;
-	plan_first_hunts(&r->tasks, r->s, CLAIM_NEEDED);
-	run_tasks(r, NO_LIMIT);
+	if (r->run->for_s && (ms <= 0 || r->loop_left_ms <= 0))
+		return;
+	r->loop_end_ms = r->run->for_s ? before_ms + MIN(ms, r->loop_left_ms) : 0;
+	for (size_t i = 0; i < r->s->nbatches; i++)
+		pass_set_loop(r->s->batches[i], r->loop);
+	run_passes(r, UINT64_MAX, true, r->loop_end_ms ?: NO_LIMIT);
+	for (size_t i = 0; i < r->s->nbatches; i++)
+		pass_set_loop(r->s->batches[i], NULL);
+	r->loop_end_ms = 0;
+	r->loop_left_ms -= elapsed_ms(r) - before_ms;
 }
 
 static void first_round(struct rounds *r)
 {
-	if (r->s->limits.failed_natively)
-		seek_reported(r);
-	run_passes(r, 1, false, NO_LIMIT);
+	if (!r->s->limits.failed_natively)
+		run_passes(r, 1, false, NO_LIMIT);
+	r->loop_left_ms = r->run->for_s * 1000 / LOOP_SHARE - elapsed_ms(r);
+	run_loop(r, r->run->max_runs ? r->loop_left_ms : OPENING_MAX_MS);
 	plan_first_hunts(&r->tasks, r->s, CLAIM_NEEDED);
 	r->estimates = true;
 	run_tasks(r, NO_LIMIT);
 	r->estimates = false;
-	r->owed_ms = left_ms(r) / 2;
+	r->owed_ms = (left_ms(r) - MAX(r->loop_left_ms, (int64_t)0)) / 2;
 	if (!has_time_for_second_passes(r)) {
 		plan_first_hunts(&r->tasks, r->s, CLAIM_SUSPECT);
 		run_tasks(r, after_ms(r, r->owed_ms));
@@ -487,12 +472,13 @@ static int64_t retry(struct rounds *r)
 
 static void later_round(struct rounds *r)
 {
-	int64_t round_ms, end_ms, first_hunts_end_ms;
+	int64_t round_ms, end_ms, loop_ms, first_hunts_end_ms;
 
 	isolate_suspects(r, true, after_ms(r, MIN(MAX(spare_ms(r), left_ms(r) / 8), left_ms(r) / 2)));
 	try_in_suites(r);
 	round_ms = retry(r);
 	end_ms = elapsed_ms(r) + round_ms;
+	loop_ms = r->run->max_runs ? 0 : MAX(MIN(round_ms / LOOP_SHARE, r->loop_left_ms), (int64_t)0);
 	if (!r->run->for_s || spare_ms(r) > 0)
 		run_passes(r, UINT64_MAX, true, after_ms(r, MIN(spare_ms(r), round_ms / pass_share(r->s))));
 	for (size_t i = 0; i < r->s->nbatches; i++)
@@ -502,14 +488,17 @@ static void later_round(struct rounds *r)
 	run_tasks(r, first_hunts_end_ms);
 	plan_first_hunts(&r->tasks, r->s, CLAIM_POSSIBLE);
 	run_tasks(r, MIN(first_hunts_end_ms, has_suspects(r->s) ? after_ms(r, round_ms / 4) : NO_LIMIT));
-	plan_later_hunts(&r->tasks, r->s, MAX(end_ms - elapsed_ms(r), round_ms / 4), left_ms(r));
+	plan_later_hunts(&r->tasks, r->s, MAX(end_ms - loop_ms - elapsed_ms(r), round_ms / 4), left_ms(r));
 	run_tasks(r, NO_LIMIT);
+	if (loop_ms > 0)
+		run_loop(r, loop_ms);
 }
 
 void rounds_run(struct suite *s)
 {
 	struct rounds r = {.s = s, .run = &s->o->run, .started_ms = sweep_now_ms()};
 
+	r.loop = noise_for_loop(s->o);
 	sweep_hold_interrupts(&r.awaited, &r.old_mask);
 	sigaddset(&r.awaited, SIGCHLD);
 	sigprocmask(SIG_BLOCK, &r.awaited, NULL);
@@ -530,4 +519,5 @@ void rounds_run(struct suite *s)
 	sigprocmask(SIG_SETMASK, &r.old_mask, NULL);
 	s->en->tally.elapsed_ms = elapsed_ms(&r);
 	free(r.tasks.v);
+	json_decref(r.loop);
 }

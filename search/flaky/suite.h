@@ -17,9 +17,11 @@ struct batch {
 	struct test_record *together; /* a group for the hunts of `parallel`; may be NULL */
 	struct test_list grouped;     /* the tests of that group */
 	struct clock_search clock;
+	const json_t *loop;      /* noise_for_loop(), while its passes are those of the loop */
 	int64_t epoch_s;         /* of a plain run; 0 before the first */
 	int64_t usual_ms;        /* that it has taken */
 	uint64_t passes;         /* that were planned */
+	uint64_t other_passes;   /* those of the loop, or while that is under way all others; both count the first */
 	uint64_t earlier_passes; /* by the corpus */
 	uint64_t clean_runs;     /* without a failure outside the tests */
 	bool first_was_cut;      /* a time limit has ended its first pass */
@@ -31,7 +33,8 @@ struct batch {
 struct pass {
 	struct batch *batch;
 	struct test_list tests;
-	uint64_t number; /* selects the clock and the schedule; 0: a plain run */
+	uint64_t number;    /* selects the clock and the schedule; 0: a plain run */
+	const json_t *loop; /* as in the batch; the pass then has the usual clock and order */
 	uint64_t seed;
 	uint64_t pass_seed; /* as in run_config; 0: the runner gets its order at its start */
 	uint64_t followers; /* the next numbers are reserved for so many passes that share its loading */

@@ -214,7 +214,6 @@ int test_hunt(const struct task *h, const struct suite *s)
 	o->run.files.stored = 0;
 	o->watcher = &watcher;
 	o->skips_long_stalls = h->skips_long_stalls;
-	o->skips_profiles = h->skips_profiles;
 	o->likely = &h->likely;
 	o->aim = &h->aim;
 	o->series_s = h->series_s;

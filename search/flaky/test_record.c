@@ -178,6 +178,10 @@ bool test_record_wants_failure(const struct test_record *test, const struct find
 
 	if (find && reproduction_repeats_other(test, &find->record.failure))
 		return false;
+	/* So would a test that only fails with many waits for a CPU. */
+	if (find && finds_failures(&test->finds) && test->isolations >= ISOLATIONS_MAX / 2 &&
+	    !reproduction_is_sought(test) && rate_find(find, test->limits).obstacle == OBSTACLE_DELAY)
+		return false;
 	for (size_t i = 0; find && reordered && i < test->finds.n; i++) {
 		struct find *earlier = test->finds.v[i];
 

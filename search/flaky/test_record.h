@@ -115,7 +115,6 @@ struct test_record {
 	bool has_timers;
 	unsigned activities;                    /* of run_events.h, in its first pass */
 	uint64_t turns;                         /* of threads, in that pass */
-	uint64_t samples;                       /* its first hunts, which plan_samples() has planned */
 	bool was_hunted;                        /* beyond the plain run with which a hunt begins */
 	bool lacks_hunt;                        /* it is a suspect, and the search has ended */
 	bool may_lack_hunt;                     /* the same for another test with has_threads */

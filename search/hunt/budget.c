@@ -25,24 +25,6 @@ enum {
 	USING_RUNS = 3,      /* that must follow a profile */
 };
 
-/* A short hunt keeps most of its runs for aimed switches, unless a profile would see only the runtime's own code. */
-void budget_open_with_noise(struct budget *b, enum test_code code, uint64_t first_calls, uint64_t branch_calls)
-{
-	static const uint64_t profile_costs[] = {
-		[CODE_IS_HOOKED] = 3000, [CODE_IS_NATIVE] = 8000, [CODE_IS_GENERATED] = 80000};
-	const uint64_t each = RUN_START_CALLS + branch_calls;
-	uint64_t cost = profile_costs[code] / each * each;
-
-	if (b->limits.runs && code != CODE_IS_GENERATED)
-		cost = MIN(cost, (MIN(MAX(b->limits.runs / 4, (uint64_t)1), cost + 1) - 1) * each);
-	b->opening_cost = b->limits.skips_profiles ? UINT64_MAX : first_calls + cost;
-}
-
-bool budget_affords_first_profile(const struct budget *b)
-{
-	return b->run_cost >= b->opening_cost;
-}
-
 static double profile_allowance(const struct budget *b)
 {
 	const struct budget_limits *most = &b->limits;

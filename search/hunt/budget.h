@@ -15,16 +15,14 @@ enum {
 
 /* What the command asks for. */
 struct budget_limits {
-	uint64_t runs;       /* 0: no limit */
-	double job_s;        /* -for, times the jobs; 0: no limit */
-	int64_t series_s;    /* as in struct hunt_options */
-	bool skips_profiles; /* as in struct hunt_options */
+	uint64_t runs;    /* 0: no limit */
+	double job_s;     /* -for, times the jobs; 0: no limit */
+	int64_t series_s; /* as in struct hunt_options */
 };
 
 struct budget {
 	struct budget_limits limits;
 	uint64_t runs, run_cost; /* so far, with the first run and without the profiles */
-	uint64_t opening_cost;   /* of a test's runs before its first profile */
 	uint64_t profile_stops;  /* a profile that is under way counts with its whole grant */
 };
 
@@ -38,12 +36,6 @@ uint64_t budget_restarts(const struct budget *b, uint64_t startup_calls);
  * syscall and a trap are one each.
  */
 
-/* What a profile of a test has to observe, which decides its cost. */
-enum test_code { CODE_IS_HOOKED, CODE_IS_NATIVE, CODE_IS_GENERATED };
-
-/* Lets the first profile wait until cheaper runs have cost about as much. The first run has `first_calls`. */
-void budget_open_with_noise(struct budget *b, enum test_code code, uint64_t first_calls, uint64_t branch_calls);
-bool budget_affords_first_profile(const struct budget *b);
 /* The stops that a profile in this run may take, at most `wanted`; or 0. They count as spent. */
 uint64_t budget_grant_profile(struct budget *b, uint64_t run, uint64_t wanted);
 void budget_settle_profile(struct budget *b, uint64_t granted, uint64_t used);

@@ -39,7 +39,6 @@ struct hunt_options {
 	bool shrink_given;      /* otherwise a chain of faults gets more */
 	int64_t max_stall_ns;   /* a find that needs a longer stall does not fail the command; 0: no stalls */
 	bool skips_long_stalls; /* timeouts beyond that limit are not tried */
-	bool skips_profiles;    /* a test's hunt has noise in their place */
 	int64_t series_s;       /* the time of a series of hunts of this program, which pays for profiles; or 0 */
 	unsigned feedback;
 	uint32_t without;   /* a bit for each row of draw.c that gets no run; only measurements and tests set this */

@@ -74,7 +74,7 @@ static double work(void *self, const struct recipe *t)
 	const struct jit_search *js = self;
 	const double most = js->h->has_targets ? WORK_STALE : js->h->has_jit_threads ? WORK_PROMISING : WORK_NEW;
 
-	if (!js->first.nbirths || !budget_affords_first_profile(&js->h->budget))
+	if (!js->first.nbirths)
 		return 0;
 	return most / (1 << MIN(js->empty_profiles, 5U));
 }

@@ -24,7 +24,10 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 /* The runs that repeat a profile's seed have the usual costs. Where start-ups are rare, more of them get others. */
 static double work(void *self, const struct recipe *t)
 {
-	if (!t->start.is_own || t->granted || (((const struct cost_search *)self)->h->given & DIMENSION_COSTS))
+	const struct hunt_context *h = ((const struct cost_search *)self)->h;
+
+	/* A test has had the late wake-ups of its loop instead. */
+	if (!t->start.is_own || t->granted || (h->given & DIMENSION_COSTS) || h->aim)
 		return 0;
 	return t->start.number ? WORK_PROMISING : WORK_NEW;
 }

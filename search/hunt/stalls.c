@@ -113,6 +113,9 @@ static double work(void *self, const struct recipe *t)
 		return 0;
 	if (ss->h->focus)
 		return ss->h->has_targets ? WORK_STALE : WORK_PROMISING;
+	/* A test's first hunt has five runs, of which two may be profiles. */
+	if (ss->h->aim && ss->h->budget.runs > 1 && !ss->chosen && ss->short_left == ss->nshort)
+		return WORK_URGENT;
 	return ss->chosen < (uint64_t)TRIES * ss->places.ntimeouts && !ss->h->has_history ? WORK_NEW : WORK_STALE;
 }
 

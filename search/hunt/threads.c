@@ -179,8 +179,6 @@ static double work(void *self, const struct recipe *t)
 		return 0;
 	if (t->lead)
 		return ts->known.nsites || profile_is_due(ts, t) ? WORK_NEW : 0;
-	if (!budget_affords_first_profile(&h->budget))
-		return 0;
 	if (h->shows_no_sharing)
 		return WORK_STALE;
 	if (!h->has_targets || h->focus)

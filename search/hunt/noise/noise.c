@@ -5,6 +5,7 @@
 #include "run/config/fault_value.h"
 #include "run/config/switch_spec.h"
 #include "search/hunt/generator.h"
+#include "search/triage/likely/likelihood.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>
@@ -14,13 +15,14 @@ enum {
 	US_PER_MS = 1000,
 	PHASE_STEP_US = 618, /* by the golden ratio, so that a few runs cover the millisecond evenly */
 	READS_MAX = 256,
-	SCATTERED_MAX = 12,
+	WAITS_SKIPPED_MAX = 64,
 };
 
 struct noise {
 	struct hunt_context *h;
 	bool is_enabled;
 	int64_t phase_us;
+	int64_t wait_us; /* in a retest of waits for a CPU: the longest */
 	uint64_t runs;
 };
 
@@ -39,6 +41,24 @@ static json_t *add_holds(json_t *list, enum switch_at at, int64_t pass, int64_t 
 		json_object_set_new(spec, "last_pass", json_integer(pass + count - 1));
 	json_array_append_new(list, spec);
 	return spec;
+}
+
+/* All pairs of a chance and a length. At first the long waits are rare, since many of them make no likely find. */
+json_t *noise_for_loop(const struct hunt_options *o)
+{
+	static const int64_t one_in[] = {32, 8, 2}, most_ns[] = {LIKELY_DELAY_NS, 3000000, 300000};
+	const size_t n = ARRAY_LEN(most_ns);
+	json_t *all = json_array();
+
+	for (size_t k = 0; k < n * n && is_allowed(&o->run, o->max_stall_ns) && !json_is_array(o->run.cfg.switches);
+	     k++) {
+		json_t *list = json_array(), *spec = add_holds(list, SWITCH_AT_WAKE, 1, SWITCH_PASS_MAX,
+							       MIN(most_ns[k % n], o->max_stall_ns) / NS_PER_US);
+
+		json_object_set_new(spec, "one_in", json_integer(one_in[(k + k / n) % n]));
+		json_array_append_new(all, list);
+	}
+	return all;
 }
 
 json_t *noise_for_passing(const struct hunt_options *o, unsigned n)
@@ -63,13 +83,16 @@ json_t *noise_for_passing(const struct hunt_options *o, unsigned n)
 }
 
 /* Whether a retest looks for a failure that noise may have found. */
-static bool is_in_focus(const struct hunt_context *h)
+static bool is_in_focus(struct noise *n, const struct run_config *find)
 {
-	struct switch_spec first;
+	struct switch_spec spec = {0};
 
-	return h->focus && h->options->cfg.test && json_array_size(h->focus->find.cfg.switches) &&
-	       switch_spec_read(json_array_get(h->focus->find.cfg.switches, 0), &first, &(struct err){0}) == 0 &&
-	       !first.stall && (first.at == SWITCH_AT_STEP || first.at == SWITCH_AT_CLOCK_READ);
+	for (size_t i = json_array_size(find->switches); i--;)
+		if (!switch_spec_read(json_array_get(find->switches, i), &spec, &(struct err){0}) &&
+		    spec.at == SWITCH_AT_WAKE)
+			n->wait_us = MAX(n->wait_us, MIN(spec.hold_ns, (int64_t)LIKELY_DELAY_NS) / NS_PER_US);
+	return n->h->options->cfg.test && !spec.stall &&
+	       (spec.at == SWITCH_AT_STEP || spec.at == SWITCH_AT_CLOCK_READ || n->wait_us);
 }
 
 static void *create(struct hunt_context *h, const struct run_result *first)
@@ -77,15 +100,8 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	struct noise *n = xnew(struct noise);
 
 	n->h = h;
-	n->is_enabled = h->focus ? is_in_focus(h) : is_allowed(h->options, h->max_stall_ns);
+	n->is_enabled = h->focus ? is_in_focus(n, &h->focus->find.cfg) : is_allowed(h->options, h->max_stall_ns);
 	n->phase_us = (int64_t)(h->profile.seed % US_PER_MS);
-	if (n->is_enabled && h->aim && !h->has_targets)
-		budget_open_with_noise(&h->budget,
-				       h->has_hooks         ? CODE_IS_HOOKED
-				       : h->has_jit_threads ? CODE_IS_GENERATED
-							    : CODE_IS_NATIVE,
-				       RUN_START_CALLS + h->calls,
-				       h->calls - MIN(h->profile.seen.run.startup.calls, h->calls));
 	return n;
 }
 
@@ -99,8 +115,7 @@ static double work(void *self, const struct recipe *t)
 		return 0;
 	if (!h->aim && !h->focus)
 		return WORK_STALE;
-	return h->focus || h->shows_no_sharing || !budget_affords_first_profile(&h->budget) ? 2 * WORK_PROMISING
-											    : WORK_NEW;
+	return h->focus ? 2 * WORK_PROMISING : h->shows_no_sharing ? WORK_PROMISING : WORK_NEW;
 }
 
 /* The code between some consecutive clock reads takes time. */
@@ -113,29 +128,18 @@ static void slow_down_reads(struct rng *r, json_t *list, int64_t left_us)
 	add_holds(list, SWITCH_AT_CLOCK_READ, first, rng_below(r, 2) ? most : rng_range(r, 1, most), us);
 }
 
-/* Threads are preempted after random syscalls. The first slices after a random time are those of a wake-up. */
-static void scatter(struct hunt_context *h, json_t *list, int64_t left_us)
+/* Together they are no longer than the delay of a likely find. */
+static void add_waits(struct noise *n, json_t *list)
 {
-	const struct startup_end *end = &h->profile.seen.run.startup;
-	const int64_t slices = (int64_t)MIN(h->calls - MIN(end->calls, h->calls), (uint64_t)SWITCH_PASS_MAX - 2) + 2;
-	const int64_t count = draw_magnitude(&h->rng, 2, SCATTERED_MAX);
+	struct rng *r = &n->h->rng;
+	const int64_t us = MIN(2 * n->wait_us, LIKELY_DELAY_NS / NS_PER_US);
+	const int64_t first = rng_below(r, 2) ? 1 : draw_magnitude(r, 2, WAITS_SKIPPED_MAX);
+	json_t *spec = add_holds(list, SWITCH_AT_WAKE, first, LIKELY_DELAY_NS / NS_PER_US / us, us);
 
-	for (int64_t i = 0; i < count; i++) {
-		const bool wakes = h->virtual_ns > end->time_ns && !rng_below(&h->rng, 3);
-		const int64_t us = rng_range(&h->rng, 1, left_us / (count - i));
-		json_t *spec = add_holds(list, SWITCH_AT_STEP, rng_range(&h->rng, 1, wakes ? 3 : slices), 1, us);
-
-		if (wakes)
-			json_object_set_new(spec, "from_ns",
-					    json_integer(rng_range(&h->rng, end->time_ns, h->virtual_ns)));
-		left_us -= us;
-	}
+	json_object_set_new(spec, "one_in", json_integer(draw_magnitude(r, 2, 32)));
 }
 
-/*
- * The delays together are no longer than one preemption on a healthy machine. A run has only one of the two kinds: a
- * counted clock read also begins a time slice, so neither could be removed without moving the other.
- */
+/* The delays at clock reads together are no longer than one preemption on a healthy machine. */
 static bool add(void *self, struct recipe *t)
 {
 	struct noise *n = self;
@@ -143,11 +147,13 @@ static bool add(void *self, struct recipe *t)
 	json_t *list = json_array();
 
 	n->phase_us = (n->phase_us + PHASE_STEP_US) % (US_PER_MS - 1);
-	add_holds(list, SWITCH_AT_STEP, 1, 1, 1 + n->phase_us);
-	if (n->runs++ % 2)
-		scatter(n->h, list, most_us - US_PER_MS);
-	else
+	n->runs++;
+	if (n->wait_us) {
+		add_waits(n, list);
+	} else {
+		add_holds(list, SWITCH_AT_STEP, 1, 1, 1 + n->phase_us);
 		slow_down_reads(&n->h->rng, list, most_us - US_PER_MS);
+	}
 	json_object_set_new(t->options, "noise", list);
 	return true;
 }

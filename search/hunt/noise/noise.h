@@ -12,6 +12,9 @@ struct recipe;
 
 bool recipe_has_noise(const struct recipe *t);
 
+/* New lists of switches, which the late runs of a loop of `simrun flaky` take in turn. There may be none. */
+json_t *noise_for_loop(const struct hunt_options *o);
+
 enum { SEEDS_BEFORE_NOISE = 9 }; /* under which a test must fail before it gets noise_for_passing() */
 
 /*

@@ -27,7 +27,8 @@ rate=$(member flaky '"\(.failed_runs) \(.runs)"')
 mkdir pins
 answers 0 'pin' 'pins/flaky.json' simrun pin "$(member flaky '.finds[0].run_folder')" pins/flaky.json
 answers 1 'retest' '^FAIL pins/flaky.json' simrun retest -runs 2 pins/flaky.json
-answers 0 '-known' 'known by flaky.json' "${flaky[@]}" -runs 30 -known pins ./ctest flaky
+# Hunts get a third of the runs, and four of five avoid the pinned race.
+answers 0 '-known' 'known by flaky.json' "${flaky[@]}" -runs 90 -known pins ./ctest flaky
 exits 1 'a pin accepts only its own test' "${flaky[@]}" -runs 30 -known pins ./ctest flaky-too
 equal 'the other test' "$(results)" flaky-too:flaky
 

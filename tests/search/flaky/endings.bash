@@ -34,7 +34,7 @@ if [ "$(id -u)" = 0 ]; then
 	share_with_users
 	mkdir -m 777 user && cp ctest suite user && chmod 755 . && cd user || exit 1
 	answers 1 'an ordinary user' '^2 tests: 1 passed, 1 flaky' setpriv --reuid 65534 --regid 65534 --clear-groups \
-		"$simrun" flaky -env FROM_CTEST=1 -shrink 0 -runs 30 -until-fail ./ctest done-first flaky
+		"$simrun" flaky -env FROM_CTEST=1 -shrink 0 -runs 13 -until-fail ./ctest done-first flaky
 	cd ..
 fi
 
@@ -50,6 +50,6 @@ for night in 1 2; do
 done
 equal 'it begins with the test that was not reached' "$(results)" 'wrong-2:always-fails wrong-1:not-reached'
 
-answers 2 'the budget ends' '^tests that were not reached \(1\)' "${flaky[@]}" -j 1 -for 1s -timeout 2s ./ctest endless healthy
+answers 2 'the budget ends' '^tests that were not reached \(1\)' "${flaky[@]}" -j 1 -for 1s -runs 2 -timeout 2s ./ctest endless healthy
 says 'the advice' 'raise -for or -j'
 answers 2 'a very long test' 'endless: a run was abandoned after 2\.0s' "${flaky[@]}" -for 4s -runs 2 ./ctest endless healthy

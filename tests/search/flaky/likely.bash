@@ -30,7 +30,7 @@ stalls() {
 	equal 'the crash is first' "$(member hidden '[.finds[] | .message[:7], .likelihood] | join(" ")')" 'SIGSEGV likely Asserti possible'
 	answers 1 'nor a shorter stall at the same assertion' 'is 2[01]ms late in oversleep_ms' "${likely[@]}" -runs 150 ctest -R third
 	says 'the call is named' 'the delay begins after 3 clock_nanosleep syscalls at that location'
-	answers 1 'a short stall comes first' 'short: failed in 1 of 5 runs' "${likely[@]}" -runs 30 ctest -R short
+	answers 1 'a short stall comes first' 'short: failed in 1 of [2-5] runs' "${likely[@]}" -runs 13 ctest -R short
 	says 'likely tests alone are counted too' '^of the flaky tests: 1 likely, 0 undecided, 0 only possible$'
 
 	answers 0 'a shard accepts a possible find' '0 likely, 0 undecided, 1 only possible$' "${likely[@]}" -runs 5 -shard 1/1 ctest -R ample

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# Timing noise, the random numbers of branches, and the first runs of a reported test.
+# Timing noise, the loop's late wake-ups, the random numbers of branches, and the first runs of a reported test.
 flaky=(simrun flaky -j 1 -seed 1 -timeout 5m -json "$json")
 
 clock_reads() {
@@ -19,6 +19,24 @@ finds_of_noise() {
 	answers 1 'its retest' 'first_us < 50' simrun retest -runs 4 quick.json
 	exits 0 '-ticks off has no noise' "${flaky[@]}" -runs 12 -ticks off ctest -R quick
 	exits 0 'noise stays below 10 ms' "${flaky[@]}" -runs 40 ctest -R healthy
+}
+
+late_wakeups() {
+	local run test late=(-switch 'at=wake,pass=1..1000,one-in=2,hold=3ms')
+	capture cc -g -pthread wakes.c -o wakes
+	succeeds 'a punctual poll sees one descriptor' simrun -sched fifo ./wakes poll
+	answers 1 'a late one sees all that has arrived' 'ready == 1' simrun -switch at=wake,thread=3,pass=1..9,hold=5ms ./wakes poll
+	succeeds 'random waits repeat' simrun -check "${late[@]}" ./wakes sleep
+	answers 129 'one-in is only for them' 'one-in needs at=wake' simrun -switch at=step,one-in=2 true
+	for test in sleep sum; do echo "add_test(wakes_$test ./wakes $test)"; done >>CTestTestfile.cmake
+
+	answers 1 'the loop finds a short margin' 'fails if .* is 1[23]ms late in .*nap \(wakes.c:' "${flaky[@]}" -runs 30 -until-fail ctest -R wakes_sleep
+	run=$(member wakes_sleep '.finds[0].run_folder')
+	equal 'with one wait, so it is likely' "$(member wakes_sleep .likelihood) $(jq -c '[.config.switches[].at]' "$run/run.json")" 'likely ["wake"]'
+	answers 1 'its replay' '^the same run as recorded$' simrun replay "$run"
+	capture simrun pin "$run" sleep.json
+	answers 1 'its retest' 'nap\(\) < 22' simrun retest -runs 4 sleep.json
+	answers 0 'the needed waits add up' '^  only possible: it fails with a delay of' "${flaky[@]}" -runs 24 -fail-on likely ctest -R wakes_sum
 }
 
 overtaken_read() {
@@ -58,12 +76,13 @@ END
 }
 
 random_numbers() {
-	local name counts=
+	local name starts counts=
 	exits 0 'a test with generators' "${flaky[@]}" -runs 8 -v python3 -m unittest test_dice
 	for name in loading module unseeded seeded later copied; do
 		counts+=" $name=$(grep -oE " $name=[0-9a-f]+" "$out_file" | sort -u | wc -l)"
 	done
-	equal 'branches renew only the unseeded ones' "$counts" ' loading=3 module=8 unseeded=8 seeded=1 later=1 copied=1'
+	starts=$(sed -n 's/.* under new seeds in \([2-6]\) of 8 runs.*/\1/p' "$out_file")
+	equal 'branches renew only the unseeded ones' "$counts" " loading=$starts module=8 unseeded=8 seeded=1 later=1 copied=1"
 	silent "a test's hunt suggests no command of its own" '^next: '
 	capture "${flaky[@]}" -runs 2 -v python3 -S -m unittest test_dice
 	equal 'unittest imports nothing after the snapshot' "$(grep -o ' imported=.*' "$out_file" | sort -u)" ' imported=[]'
@@ -91,6 +110,7 @@ if have noise ctest; then
 	for test in rounds_down quick takes_time broken healthy; do echo "add_test($test ./clocks $test)"; done >CTestTestfile.cmake
 	clock_reads
 	finds_of_noise
+	late_wakeups
 	overtaken_read
 	always_failing
 fi

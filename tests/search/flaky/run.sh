@@ -8,7 +8,7 @@
 #   run.sh endings   signals, budgets and what else ends the command early
 #   run.sh failed    the search for a reported failure, and the walk that is late once at each place
 #   run.sh sharing   passes that share a loading, and the order of the hunts
-#   run.sh noise     timing noise, the random numbers of branches, and the first runs of a reported test
+#   run.sh noise     timing noise, late wake-ups, the random numbers of branches, and the first runs of a reported test
 #   run.sh causes    Go's random choices, bisected schedules, and unknown causes
 set -u
 # shellcheck source=tests/lib/command.sh

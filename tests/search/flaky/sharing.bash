@@ -100,7 +100,7 @@ END
 		"${flaky[@]}" -runs 2 -junit "$work/junit.xml" python3 -m unittest test_suspects
 	equal 'JUnit marks each of them' "$(grep -c '^    <system-out>not tested: .*no hunt' "$work/junit.xml")" 9
 	sed -i 's/^class T.*/&\n    def setUp(self): len(sys.argv) == 2 and "T." in sys.argv[1] and print("hunt of", self.id())/; 1s/$/, sys/' test_suspects.py
-	exits 0 'hunts of all tests' "${flaky[@]}" -runs 4 -v python3 -m unittest test_suspects
+	exits 0 'hunts of all tests' "${flaky[@]}" -runs 5 -v python3 -m unittest test_suspects
 	equal 'suspects come first' "$(sed -n 's/.*hunt of .*T.test_\(.\).*/\1/p' "$out_file" | uniq | xargs)" 'z y x w v s'
 }
 

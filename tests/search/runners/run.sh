@@ -53,7 +53,6 @@ END
 	finds "runs get a manager's variables" found.C.test:passed ./uv run --group test python3 -m unittest found
 }
 
-# Without noise, the profile comes early.
 part_node_profile() {
 	have 'a profile of Node.js' node || return
 	echo "require('node:test')('t', () => {})" >b.test.js

@@ -13,7 +13,8 @@
 
 enum { TESTS = 100, BUDGET_MS = 60000, RUN_MS = 200 };
 
-static int64_t now_ms, pass_ms, hunts_ms, first_pass_ms, first_full_hunt_ms, second_turn_ms;
+static int64_t now_ms, pass_ms, hunts_ms, first_hunt_ms;
+static unsigned loop_runs, late_runs;
 
 int64_t simulated_now_ms(void)
 {
@@ -27,15 +28,20 @@ int task_start(struct task *task, struct suite *s, const sigset_t *mask, struct 
 
 	if (task->pass) {
 		task->pass->batch->usual_ms = pass_ms;
-		first_pass_ms = MIN(first_pass_ms, now_ms);
-		if (now_ms > first_full_hunt_ms)
-			second_turn_ms = MIN(second_turn_ms, now_ms);
+		if (task->pass->loop) {
+			const struct run_config cfg = batch_run_config(&s->o->run, task->pass);
+
+			assert_false(cfg.ticks || cfg.usual_epoch_s || task->pass->shuffle);
+			for (size_t i = 0; i < s->n; i++)
+				assert_ptr_equal(task->pass->tests.v[i], s->tests[i]->listed);
+			loop_runs++;
+			late_runs += cfg.switches != NULL;
+		}
 	} else {
 		task->test->hunts++;
 		task->test->run_us = RUN_MS * INT64_C(1000);
 		hunts_ms += ms;
-		if (!task->skips_profiles)
-			first_full_hunt_ms = MIN(first_full_hunt_ms, now_ms);
+		first_hunt_ms = MIN(first_hunt_ms, now_ms);
 	}
 	task->started_ms = now_ms;
 	task->pid = getpid();
@@ -69,7 +75,7 @@ static struct suite open_suite(size_t n)
 	static char name[] = "test";
 	static struct listed_test listed[TESTS], *first = listed;
 	static struct test_unit unit = {
-		.name = name, .runner = &unittest_runner, .tests = &first, .flags = UNIT_PARALLEL};
+		.name = name, .runner = &unittest_runner, .tests = &first, .flags = UNIT_PARALLEL | UNIT_ORDERS};
 	static struct hunt_options o;
 	static struct engine en;
 	struct suite s = {.en = &en, .o = &o};
@@ -78,13 +84,14 @@ static struct suite open_suite(size_t n)
 	run_options_init(&o.run);
 	o.run.for_s = BUDGET_MS / 1000;
 	o.run.jobs = 1;
+	o.max_stall_ns = HUNT_MAX_STALL_NS;
 	for (size_t i = 0; i < n; i++) {
 		struct test_record *test;
 
 		listed[i] = (struct listed_test){.name = name, .unit = &unit};
 		test = suite_add(&s, &listed[i]);
 		suite_enlist(&s, &listed[i]);
-		test->has_timers = true;
+		test->has_timers = test->batch->wants_hunts = true;
 		test_record_count(test, OUTCOME_PASSED, 1);
 		test_record_settle(test);
 	}
@@ -111,11 +118,11 @@ static int64_t time_of_hunts(int64_t one_pass_ms)
 	return hunts_ms;
 }
 
-/* The last pass may end within their half. */
+/* Of the time after the loop. The last pass may end within their half. */
 static void hunts_get_half(void **state)
 {
 	for (int64_t ms = 1000; ms <= 8000; ms += 1000)
-		assert_in_range(time_of_hunts(ms), (BUDGET_MS - ms) / 2 - ms, BUDGET_MS);
+		assert_in_range(time_of_hunts(ms), BUDGET_MS / 3 - ms, BUDGET_MS);
 }
 
 static void hunts_precede_a_pass_that_cannot_end(void **state)
@@ -123,38 +130,22 @@ static void hunts_precede_a_pass_that_cannot_end(void **state)
 	assert_in_range(time_of_hunts(40000), 10000, 11000);
 }
 
-static void a_reported_test_soon_gets_its_suite(void **state)
+static void the_loop_comes_first_and_gets_a_third(void **state)
 {
 	for (pass_ms = 1000; pass_ms <= 64000; pass_ms *= 2) {
 		struct suite s = open_suite(2);
 
-		s.limits.failed_natively = true;
-		for (size_t i = 0; i < s.n; i++) {
-			s.tests[i]->failed_before = true;
-			s.tests[i]->reproduction.report = xnew(struct failure_report);
-		}
-		now_ms = hunts_ms = 0;
-		first_pass_ms = first_full_hunt_ms = BUDGET_MS;
+		s.limits.failed_natively = s.tests[0]->failed_before = true;
+		s.tests[0]->reproduction.report = xnew(struct failure_report);
+		now_ms = loop_runs = late_runs = 0;
+		first_hunt_ms = BUDGET_MS;
 		rounds_run(&s);
-		assert_in_range(first_pass_ms, RUN_MS, BUDGET_MS / 10);
-		assert_in_range(first_full_hunt_ms, first_pass_ms + 1000, 2 * first_pass_ms + 1000);
-		assert_in_range(now_ms - hunts_ms, 1, BUDGET_MS / 3);
+		assert_in_range(first_hunt_ms, OPENING_MAX_MS - MIN(pass_ms, (int64_t)OPENING_MAX_MS) + 1,
+				MIN(MAX(pass_ms, (int64_t)OPENING_MAX_MS), (int64_t)BUDGET_MS / 3));
+		assert_in_range(loop_runs * pass_ms, pass_ms <= 2000 ? BUDGET_MS / 5 : 0, BUDGET_MS / 3);
+		assert_int_equal(late_runs, (loop_runs + 1) / 2);
 		close_suite(&s);
 	}
-}
-
-static void a_reported_test_and_its_suite_take_turns(void **state)
-{
-	struct suite s = open_suite(2);
-
-	s.limits.failed_natively = s.tests[0]->failed_before = true;
-	s.tests[0]->reproduction.report = xnew(struct failure_report);
-	now_ms = 0;
-	pass_ms = RUN_MS;
-	first_full_hunt_ms = second_turn_ms = BUDGET_MS;
-	rounds_run(&s);
-	assert_in_range(second_turn_ms, 2 * first_full_hunt_ms, BUDGET_MS / 5);
-	close_suite(&s);
 }
 
 static void suspects_precede_a_possible_find(void **state)
@@ -210,8 +201,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(hunts_get_half),
 					   cmocka_unit_test(hunts_precede_a_pass_that_cannot_end),
-					   cmocka_unit_test(a_reported_test_soon_gets_its_suite),
-					   cmocka_unit_test(a_reported_test_and_its_suite_take_turns),
+					   cmocka_unit_test(the_loop_comes_first_and_gets_a_third),
 					   cmocka_unit_test(suspects_precede_a_possible_find),
 					   cmocka_unit_test(an_abandoned_pass_names_its_one_cpu)};
 

@@ -274,7 +274,7 @@ static void only_the_listed_pairs_never_occur(void **state)
 		hunt((struct system){.lead = generator_at(p.lead),
 				     .is_test = rows("walk|replies") >> p.lead & 1,
 				     .is_long = rows("dates") >> p.lead & 1},
-		     1500, has_all_partners, &p);
+		     4000, has_all_partners, &p);
 	}
 	for (unsigned a = 0; a < GENERATORS; a++)
 		for (unsigned b = a; b < GENERATORS; b++)
