@@ -116,12 +116,12 @@ static int least_tried_node(const struct hunt_context *h)
 /* A node's first is the plainest: a dependency is down, and another node is isolated, or else paused. */
 static int choose_outage(const struct draft *d, unsigned node, bool is_first)
 {
-	const char *const plainest[] = {d->profile->dependencies >> node & 1 ? "crash" : "partition", "pause"};
+	static const char *const plainest[] = {"crash", "partition", "pause"};
 	kind_set kinds = 0;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		kinds |= takes_node_out(kind) && (d->profile->targets[kind] >> node & 1) ? kind_bit(kind) : 0;
-	for (size_t i = 0; is_first && i < ARRAY_LEN(plainest); i++)
+	for (size_t i = !(d->profile->dependencies >> node & 1); is_first && i < ARRAY_LEN(plainest); i++)
 		if (draft_choose_kind(d, kinds & kind_bit(kind_named(plainest[i]))) >= 0)
 			return (int)kind_named(plainest[i]);
 	return draft_choose_kind(d, kinds);
@@ -189,20 +189,27 @@ static void draft_outage(struct draft *d)
 {
 	const unsigned node = (unsigned)least_tried_node(d->h);
 	const uint64_t openings = openings_left(d->h, node);
-	const bool is_first = openings > 0;
-	const int kind = choose_outage(d, node, is_first);
 	const int64_t usual_ns = d->profile->longest_ns;
-	struct chosen_fault f = {(unsigned)kind, node, .when = draft_random_time(d, 10, is_first ? 40 : 90)};
+	const bool may_be_long = openings ? openings == 1 : percent_chance(d->rng, 50);
+	int64_t long_ns = may_be_long ? MIN(past_timeouts_ns(d, openings), longest_allowed_ns(d->h)) : 0;
+	struct chosen_fault f = {.node = node, .when = draft_random_time(d, 10, openings ? 40 : 90)};
+	int kind;
 
 	map_increment(d->tries, node_key(node));
+	if (long_ns > usual_ns && !d->h->has_generated_load && d->profile->seen.run.fault_ends)
+		d->barred = kinds_that(restarts_node); /* a quiet period does not restart a node */
+	if ((kind = choose_outage(d, node, openings)) < 0 && d->barred) {
+		d->barred = 0;
+		long_ns = 0;
+		kind = choose_outage(d, node, openings);
+	}
 	if (kind < 0)
 		return;
-	f.is_plain = is_first;
+	f.kind = (unsigned)kind;
+	f.is_plain = openings;
 	f.at_clients = !profile_peers(d->profile, f.kind, node) && profile_other_clients(d->profile, f.kind, node);
-	if ((is_first ? openings == 1 : percent_chance(d->rng, 50)) && (fault_kinds[kind].flags & KIND_DOWN) &&
-	    !has_own_length(d->options, f.kind))
-		f.duration_ns = past_timeouts_ns(d, is_first);
-	f.duration_ns = MIN(f.duration_ns, longest_allowed_ns(d->h));
+	if ((fault_kinds[kind].flags & KIND_DOWN) && !has_own_length(d->options, f.kind))
+		f.duration_ns = long_ns;
 	if (f.duration_ns > usual_ns)
 		f.id = LONG_OUTAGE_ID;
 	else
