@@ -191,7 +191,8 @@ static void draft_outage(struct draft *d)
 	const uint64_t openings = openings_left(d->h, node);
 	const int64_t usual_ns = d->profile->longest_ns;
 	const bool may_be_long = openings ? openings == 1 : percent_chance(d->rng, 50);
-	int64_t long_ns = may_be_long ? MIN(past_timeouts_ns(d, openings), longest_allowed_ns(d->h)) : 0;
+	const int64_t wanted_ns = may_be_long ? past_timeouts_ns(d, openings) : 0;
+	int64_t long_ns = MIN(wanted_ns, longest_allowed_ns(d->h));
 	struct chosen_fault f = {.node = node, .when = draft_random_time(d, 10, openings ? 40 : 90)};
 	int kind;
 
