@@ -26,7 +26,7 @@ static const struct row {
 	unsigned joins;   /* in so many percent of the mixed runs. With 0 it only leads, as it needs a known run. */
 	const char *what; /* a pass lists this as not tested; NULL: the generator has its own words, or adds no test */
 } table[] = {
-	{&tour_generator,       30,  0, "textbook faults"},
+	{&tour_generator,       30,  0, "single faults of the usual kinds"},
 	{&kept_generator,       15,  0, NULL},
 	{&startup_generator,    50,  0, NULL},
 	{&storage_generator,    70,  0, "crash states"},
@@ -35,11 +35,11 @@ static const struct row {
 	{&timed_generator,      30, 25, "faults at random times"},
 	{&dense_generator,      45, 10, "dense faults"},
 	{&mild_generator,       50, 10, "mild faults"},
-	{&outage_generator,     12,  4, "long outages"},
+	{&outage_generator,     12,  4, NULL},
 	{&named_generator,      20, 10, NULL},
 	{&slow_disk_generator,  10, 15, "a disk that stays slow"},
 	{&message_generator,    70, 15, NULL},
-	{&timer_generator,       5, 10, "late timers"},
+	{&timer_generator,       5, 10, NULL},
 	{&ending_generator,      2, 80, "a restart before the final reads"},
 	{&load_generator,       12, 20, "other loads"},
 	{&jit_generator,        12,  0, "watchpoints"},

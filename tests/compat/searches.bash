@@ -11,11 +11,11 @@ enter_with hunt kvlog/.
 hunted 'a find with faults' '.[1].faults | length > 0' -model append -faults driver -env BUG=1 ./cluster.sh
 opens 'a find with faults'
 
-# The script has one bug, so every find is the same.
+# The script has one bug, so every find is the same. It needs an early power loss, and a hunt's first one is late.
 enter_with corpus
 cat >unsynced.sh <<'END'
 echo old >data && sync
-saved=$(SIMRUN_NODE=n sh -c 'echo new >>data && echo saved && sleep 3' | wc -l)
+saved=$(SIMRUN_NODE=n sh -c 'echo new >>data && echo saved && sleep 1 && sync && sleep 2' | wc -l)
 [ "$(grep -ac new data)" -ge "$saved" ]
 END
 unsynced=(-faults power sh unsynced.sh)

@@ -9,8 +9,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* The end of the faults, or of the run, may have cut it short. */
-static int64_t outage_ns(const struct plan_entry *entry, const struct run_result *res, const struct observed *run)
+int64_t fault_scope_outage_ns(const struct plan_entry *entry, const struct run_result *res, const struct observed *run)
 {
 	const int64_t from_ns = plan_fired_at(entry);
 
@@ -40,7 +39,7 @@ void fault_scope_add(struct fault_scope *s, const struct profile *p, const struc
 	if (outcome_of(res) == OUTCOME_PASSED) {
 		s->stops += res->stops.len / sizeof(struct excused_stop);
 		plan_each(entry, applied)
-			s->outage_ns = MAX(s->outage_ns, outage_ns(entry, res, run));
+			s->outage_ns = MAX(s->outage_ns, fault_scope_outage_ns(entry, res, run));
 	}
 	if (!res->disks.len)
 		return;

@@ -19,6 +19,8 @@ struct fault_scope {
 
 void fault_scope_add(struct fault_scope *s, const struct profile *p, const struct recipe *t,
 		     const struct run_result *res, const struct observed *run);
+/* How long the fault has kept a node or link down, or 0. The end of the faults, or of the run, may cut that short. */
+int64_t fault_scope_outage_ns(const struct plan_entry *entry, const struct run_result *res, const struct observed *run);
 /* Notes which of the user's faults had an effect in a run. */
 void fault_scope_add_given(struct fault_scope *s, const struct plan *given, const struct plan *applied);
 /* Lists the kinds of a default hunt that the options leave out. Those of -KIND count only with `also_excluded`. */

@@ -65,7 +65,25 @@ static bool add_timers(void *self, struct recipe *t)
 	return draft_with(self, t, draft_late_timers);
 }
 
-const struct hunt_generator timer_generator = {"timers", DIMENSION_FAULTS, .work = timer_work, .add = add_timers};
+/* Mild runs have them too. */
+static size_t learn_timers(void *self, struct recipe *t, const struct run_result *res)
+{
+	plan_each(entry, t->applied)
+		if (!strcmp(entry->spec.kind->name, "late-timer"))
+			map_increment(&((struct hunt_context *)self)->tries, mix_text(0, "late timers"));
+	return 0;
+}
+
+static void describe_timers(void *self, struct hunt_scope *scope)
+{
+	const struct hunt_context *h = self;
+
+	if (!h->focus && nodes_with_timers(h, &(struct recipe){0}) && !map_count(&h->tries, mix_text(0, "late timers")))
+		strvec_add(&scope->untested, "late timers (the hunt was too short)");
+}
+
+const struct hunt_generator timer_generator = {"timers",          DIMENSION_FAULTS,      .work = timer_work,
+					       .add = add_timers, .learn = learn_timers, .describe = describe_timers};
 
 /* ---- jitter and stops ---- */
 

@@ -2,6 +2,7 @@
 #include "search/hunt/faults/draft.h"
 
 #include "base/mem.h"
+#include "search/hunt/faults/fault_scope.h"
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 
@@ -258,17 +259,39 @@ static double outage_cost(void *self, const struct recipe *t, const struct run_r
 	return t->is_complete ? MIN(calls, (double)((const struct hunt_context *)self)->usual_calls) : calls;
 }
 
+static size_t learn_outages(void *self, struct recipe *t, const struct run_result *res)
+{
+	struct hunt_context *h = self;
+	struct observed run;
+
+	observed_view(&res->observed, &run);
+	plan_each(entry, t->applied)
+		if (fault_scope_outage_ns(entry, res, &run) > hunt_workload(h)->longest_ns)
+			map_increment(&h->tries, mix_text(0, "long outages"));
+	return 0;
+}
+
 static void describe_outages(void *self, struct hunt_scope *scope)
 {
 	const struct hunt_context *h = self;
 
 	if (h->focus || least_tried_node(h) < 0)
 		return;
-	if (!h->has_generated_load && !shows_long_timeout(h))
-		strvec_add(&scope->untested, "outages that outlast the test (no run has shown such a timeout)");
-	else if (longest_allowed_ns(h) < LONGEST_OUTAGE_NS)
+	if (longest_allowed_ns(h) < LONGEST_OUTAGE_NS)
 		strvec_add(&scope->untested, "outages that outlast both the workload and half of the liveness limit");
+	if (map_count(&h->tries, mix_text(0, "long outages")) || longest_allowed_ns(h) <= hunt_workload(h)->longest_ns)
+		return;
+	strvec_addf(&scope->untested, "long outages (%s)",
+		    h->options->faults.preset == LEVEL_MILD ? "left out by the options"
+		    : !h->has_generated_load && !shows_long_timeout(h)
+			    ? "no run has shown a timeout that outlasts the test"
+			    : "the hunt was too short, or the test ended them");
 }
 
-const struct hunt_generator outage_generator = {"outage",          DIMENSION_FAULTS,    .work = outage_work,
-						.add = add_outage, .cost = outage_cost, .describe = describe_outages};
+const struct hunt_generator outage_generator = {"outage",
+						DIMENSION_FAULTS,
+						.work = outage_work,
+						.add = add_outage,
+						.learn = learn_outages,
+						.cost = outage_cost,
+						.describe = describe_outages};

@@ -263,7 +263,11 @@ static void describe(void *self, struct hunt_scope *scope)
 	if (!ss->states.level[DEPTH_FIRST].nclasses)
 		return;
 	buf_adds(&phrase, is_at_sites(ss) ? "at the pinned file: " : "");
-	crash_states_describe(&ss->states, &phrase);
+	if (has_tried)
+		crash_states_describe(&ss->states, &phrase);
+	else
+		buf_addf(&phrase, "any of the %zu classes of crash state",
+			 (size_t)ss->states.level[DEPTH_FIRST].nclasses);
 	if (ss->ended_early)
 		buf_addf(&phrase, "; %" PRIu64 " of these runs ended early, without a final check", ss->ended_early);
 	strvec_add(has_tried ? &scope->tested : &scope->untested, phrase.data);

@@ -73,7 +73,7 @@ process_and_disk() {
 	local source=$top/tests/threads/stalls/machine.c dir
 	gcc -g -pthread -o machine "$source"
 	answers 1 'a hunt stalls a whole process' 'fails if process [0-9]+ is 250ms late in reply' \
-		"${hunt[@]}" -until-fail -runs 18 ./machine process 245
+		"${hunt[@]}" -until-fail -runs 18 -faults -delay ./machine process 245
 	dir=$(stored)
 	equal '... and cause.json says so' "$(cause "$dir" .details.late)" process
 	answers 1 '... and the find replays' 'no answer' simrun replay "$dir"
@@ -92,8 +92,8 @@ process_and_disk() {
 first_round() {
 	have 'simrun flaky' /usr/bin/python3 || return
 	cp "$top/tests/threads/stalls/late_test.py" .
-	answers 1 "simrun flaky passes on ulimit -n, and its first round has a stall" 'late_test.Late.test_worker: failed in 1 of 5 runs' \
-		bash -c 'ulimit -Sn 777 && exec "$@"' - simrun flaky -j 1 -timeout 2m -for 1h -until-fail -shrink 0 /usr/bin/python3 -m unittest late_test
+	answers 1 "simrun flaky passes on ulimit -n, and its first round has a stall" 'replay .simrun/hunt-late_test-Late-test_worker-.*-[2-5]$' \
+		bash -c 'ulimit -Sn 777 && exec "$@"' - simrun flaky -j 1 -timeout 2m -for 1h -runs 24 -until-fail -shrink 0 /usr/bin/python3 -m unittest late_test
 	silent '... and no frame of the adapter is named' '<string>|<frozen simrun>'
 	answers 1 '... and the run has recorded the limit' '\[\] is not true' simrun replay .simrun/hunt-late_test-*
 }
