@@ -7,6 +7,7 @@
 #include "vclock/clock.h"
 
 enum { EPISODES_MIN = 2, EPISODES_MAX = 14, DENSE_FEW = 8, DENSE_MAX = 100, BUSY_CALLS = 32 };
+enum { PAUSE_TURN = 0, RESETS_TURN = 3, TURNS = 6 }; /* of the dense runs that it leads */
 
 /* Swarm testing: half of the trials have only two or three kinds, and more faults of each. */
 static kind_set choose_kinds(const struct draft *d)
@@ -119,9 +120,9 @@ static void add_busy_thread_pause(struct draft *d, struct chosen_fault *f)
 	fault_spec_put(entry, "when", rng_range(d->rng, 1, BUSY_CALLS));
 }
 
-static void add_dense_fault(struct draft *d, unsigned kind, int64_t duration_ns)
+static void add_dense_fault(struct draft *d, unsigned kind, int64_t duration_ns, int64_t latest_percent)
 {
-	const struct trigger when = draft_random_time(d, 0, 100);
+	const struct trigger when = draft_random_time(d, 0, latest_percent);
 	const bool is_free = profile_takes_any_setting(d->profile, d->options, kind);
 	struct chosen_fault f = draft_choose_fault(d, kind, &when);
 
@@ -137,28 +138,33 @@ static void add_dense_fault(struct draft *d, unsigned kind, int64_t duration_ns)
 
 /*
  * Each kind has a count of its own, or is left out, and its faults together last almost as long as the workload. Only a
- * few can be long enough for a queue to fill or a timeout to expire. A leak needs many broken connections, so some runs
- * have only those.
+ * few can be long enough for a queue to fill or a timeout to expire. A leak needs many broken connections, and a reset
+ * cures what a full queue would show. So some runs have only resets, and some only one long pause.
  */
 static void draft_dense(struct draft *d)
 {
 	const int64_t length_ns = MAX(d->profile->seen.run.last_ns - d->profile->seen.run.first_ns, 20 * NS_PER_MS);
 	const int64_t most = percent_chance(d->rng, 70) ? DENSE_FEW : DENSE_MAX;
-	const bool only_resets = d->leads && map_increment(d->tries, mix_text(0, "dense")) % 6 == 3 &&
-				 draft_weight(d, kind_named("reset")) > 0;
+	const uint64_t turn = d->leads ? map_increment(d->tries, mix_text(0, "dense")) % TURNS : 1;
+	const unsigned reset = kind_named("reset"), pause = kind_named("pause-thread");
+	const bool only_resets = turn == RESETS_TURN && draft_weight(d, reset) > 0;
 
+	if (turn == PAUSE_TURN && draft_weight(d, pause) > 0) {
+		add_dense_fault(d, pause, rng_range(d->rng, length_ns / 2, length_ns), 50);
+		return;
+	}
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
-		const bool resets = kind == kind_named("reset");
 		int64_t n = 0;
 
 		if (only_resets)
-			n = resets ? DENSE_MAX : 0;
+			n = kind == reset ? DENSE_MAX : 0;
 		else if (is_dense(kind) && draft_weight(d, kind) > 0 && percent_chance(d->rng, 67))
 			n = draw_magnitude(d->rng, 2, most);
 		for (int64_t i = 0; i < n; i++)
 			add_dense_fault(d, kind,
-					resets ? NS_PER_MS
-					       : draw_magnitude(d->rng, length_ns / n / 4, 2 * length_ns / n));
+					kind == reset ? NS_PER_MS
+						      : draw_magnitude(d->rng, length_ns / n / 4, 2 * length_ns / n),
+					100);
 	}
 }
 
