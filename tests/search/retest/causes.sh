@@ -57,7 +57,8 @@ store 'echo new >>index; sync; echo new >>log' 'a record is lost'
 pin_find 'a missing sync' hunt -faults power sh test.sh
 store 'echo new >>index; sync; echo new >>log' 'the files differ'
 sed -i s/NODE=db/NODE=store/ test.sh
-answers 1 'it counts on another node, with another message' 'with the same cause' "${retest[@]}" pin.json
+# The stored fault hits nothing, so the hunt needs a run for each class of crash state.
+answers 1 'it counts on another node, with another message' 'with the same cause' "${retest[@]}" -runs 48 pin.json
 store 'echo new >>log; sync; echo new >>index' 'the files differ'
 answers 0 'the fix passes beside a missing sync of another file' 'only listed' "${retest[@]}" pin.json
 
