@@ -291,7 +291,7 @@ moved_stall() {
 	cc -pthread -o machine "$top/tests/threads/stalls/machine.c" || return
 	for test in 'late sleep' 'machine process' 'machine disk'; do
 		echo "exec ./$test 150" >slow.sh
-		answers 1 "$test: needs a slow machine" 'slow machine' simrun hunt -j 1 -runs 40 -until-fail sh slow.sh
+		answers 1 "$test: needs a slow machine" 'slow machine' simrun hunt -j 1 -runs 40 -until-fail -faults -delay sh slow.sh
 		pin_find slow.json
 		echo "sleep 20; exec ./$test 150" >slow.sh
 		answers 1 "$test: retest moves the stall" 'has only moved' simrun retest -j 1 -runs 30 -until-fail slow.json

@@ -72,11 +72,11 @@ def test_second():
     thread.start()
     thread.join()
 END
-	exits 0 'two tests of a file' simrun flaky -runs 5 -timeout 5m -keep -v -snapshots stats pytest -s test_two.py
+	exits 0 'two tests of a file' simrun flaky -runs 7 -timeout 5m -keep -v -snapshots stats pytest -s test_two.py
 	equal 'they share a snapshot' "$(grep -o '[0-9]* of [1-9] runs were branches' "$out_file" | paste -sd,)" \
-		'2 of 3 runs were branches,3 of 3 runs were branches'
+		'3 of 4 runs were branches,4 of 4 runs were branches'
 	equal 'each run has its own test, and no summary' \
-		"$(cat .simrun/hunt-*second*/output/* | grep -oE 'the [a-z]+ runs|passed' | uniq -c | xargs)" '3 the second runs'
+		"$(cat .simrun/hunt-*second*/output/* | grep -oE 'the [a-z]+ runs|passed' | uniq -c | xargs)" '4 the second runs'
 	answers 0 'such a run replays by itself' '^the same run as recorded$' simrun replay .simrun/hunt-*second*-2
 }
 
