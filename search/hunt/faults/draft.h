@@ -92,6 +92,11 @@ void draft_add_for_load(struct draft *d, struct fault_spec *spec);
 
 /* load.c: lengthens a generated load, by default to four times its length. `slower` divides its rate meanwhile. */
 void draft_lengthen_load(struct draft *d, int64_t by_ns, int64_t slower);
+/*
+ * outages.c: whether each node has had its first long outage. A cluster's remaining bugs mostly need many restarts
+ * under a moving outage, so those two then get most runs.
+ */
+bool outages_have_opened(const struct hunt_context *h);
 /* disk_errors.c: the trigger of a kind that fails the node's disk. */
 struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsigned node);
 

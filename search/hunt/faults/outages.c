@@ -68,7 +68,7 @@ static double moving_work(void *self, const struct recipe *t)
 
 	if (h->options->faults.preset == LEVEL_MILD || !movable_kinds(hunt_workload(h), &h->options->faults))
 		return 0;
-	return h->profile.replicas ? WORK_NEW : WORK_STALE / 2;
+	return !h->profile.replicas ? WORK_STALE / 2 : outages_have_opened(h) ? WORK_PROMISING : WORK_NEW;
 }
 
 static bool add_moving(void *self, struct recipe *t)
@@ -163,6 +163,13 @@ static uint64_t openings_left(const struct hunt_context *h, unsigned node)
 	const uint64_t all = 1 + ((h->profile.dependencies >> node & 1) && shows_long_timeout(h));
 
 	return all - MIN(map_count(&h->tries, node_key(node)), all);
+}
+
+bool outages_have_opened(const struct hunt_context *h)
+{
+	const int node = least_tried_node(h);
+
+	return !h->focus && (node < 0 || !openings_left(h, (unsigned)node));
 }
 
 /* A workload can wait for any timeout. Another test gets only those that runs have shown, the longest first. */

@@ -318,6 +318,8 @@ static double restart_work(void *self, const struct recipe *t)
 
 	if (!has_crash_points(h, hunt_workload(h)))
 		return 0;
+	if (h->profile.replicas && outages_have_opened(h))
+		return WORK_PROMISING;
 	return h->has_history || h->profile.stores || h->profile.replicas || h->focus ? WORK_NEW : WORK_STALE;
 }
 

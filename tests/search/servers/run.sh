@@ -34,7 +34,7 @@ answers 0 'data= ignores messages within a node' '^PASS' simrun -fault "$late" "
 answers 1 'except with local=yes' overtaken simrun -fault "$late,local=yes" "${python[@]}" sleeps
 answers 1 'a reply is overtaken within one process, which is likely' \
 	'fails if the reply to GET /v2/users/\*/token/\* is 6[0-9] ms late' \
-	simrun flaky -runs 20 -fail-on likely -json "$work/tests.json" "${python[@]}" sleeps
+	simrun flaky -runs 40 -fail-on likely -json "$work/tests.json" "${python[@]}" sleeps
 find=$(jq -r '.finds[0].run_folder' "$work/tests.json")
 answers 1 'the find replays' '^the same run as recorded$' simrun replay "$find"
 answers 1 'retest sees it' overtaken simrun retest -runs 6 "$find"
