@@ -99,6 +99,17 @@ static uint64_t stallable_nodes(const struct hunt_context *h)
 	return nodes;
 }
 
+/* Faults of such nodes can hardly reach the test. */
+static bool has_only_idle_nodes(const struct hunt_context *h)
+{
+	const struct observed *seen = &h->profile.seen;
+
+	for (size_t i = 1; i < seen->run.nnodes; i++)
+		if (seen->node[i].sends || seen->node[i].changes_files || seen->node[i].syncs)
+			return false;
+	return h->has_targets && !h->options->faults.plan.driver && !seen->node[0].peers;
+}
+
 static double work(void *self, const struct recipe *t)
 {
 	const struct stall_search *ss = self;
@@ -116,6 +127,8 @@ static double work(void *self, const struct recipe *t)
 	/* A test's first hunt has five runs, of which two may be profiles. */
 	if (ss->h->aim && ss->h->budget.runs > 1 && !ss->chosen && ss->short_left == ss->nshort)
 		return WORK_URGENT;
+	if (has_only_idle_nodes(ss->h))
+		return WORK_PROMISING;
 	return ss->chosen < (uint64_t)TRIES * ss->places.ntimeouts && !ss->h->has_history ? WORK_NEW : WORK_STALE;
 }
 
