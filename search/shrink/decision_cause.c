@@ -10,6 +10,7 @@
 #include "base/parse/json_get.h"
 #include "engine/threads/race.h"
 #include "engine/threads/result.h"
+#include "run/config/switch_spec.h"
 #include "search/shrink/shrink.h"
 #include "search/shrink/shrinker.h"
 
@@ -154,11 +155,21 @@ unsigned runs_for_decision(const struct shrinker *s)
 	return !shrinker_needs_fault(s) && s->max_runs > 2 * USUAL ? USUAL : 0;
 }
 
-/* A wait for a CPU shows where its thread woke, but not what overtook it. */
+static bool has_watchpoint(const struct shrinker *s)
+{
+	for (size_t i = 0; i < json_array_size(s->best.cfg.switches); i++)
+		if (!strcmp(json_text_at(json_array_get(s->best.cfg.switches, i), "at"),
+			    switch_at_name(SWITCH_AT_ACCESS)))
+			return true;
+	return false;
+}
+
+/* A wait for a CPU, or a watchpoint without a conflict, shows where its thread waited, but not what overtook it. */
 static bool lacks_side(const struct shrinker *s)
 {
 	return !s->causes.n || s->order.lacks_line ||
-	       (shrinker_has_waits(s) && !shrinker_needs_stall(s) && !race_has_conflict(&s->causes.v[s->causes.n - 1]));
+	       ((shrinker_has_waits(s) || has_watchpoint(s)) && !shrinker_needs_stall(s) &&
+		!race_has_conflict(&s->causes.v[s->causes.n - 1]));
 }
 
 void pass_decision_cause(struct shrinker *s)

@@ -134,14 +134,15 @@ static bool add(void *self, struct recipe *t)
 {
 	struct walk *w = self;
 	const struct walk_place *place = walk_list_next(&w->places);
+	const bool profiles = needs_profile(w);
 	struct attempt *attempt;
 
+	ENSURE(profiles || place);
 	recipe_repeat(t, w->h->profile.seed, place ? place->at_ns : 0);
-	t->is_complete = needs_profile(w);
-	if (w->places.has_goroutines && !(w->h->given & DIMENSION_CPUS) &&
-	    (needs_profile(w) || place->kind != PLACE_WRITE))
+	t->is_complete = profiles;
+	if (w->places.has_goroutines && !(w->h->given & DIMENSION_CPUS) && (profiles || place->kind != PLACE_WRITE))
 		t->cpus = MAX(t->cpus, (unsigned)CPUS_FOR_GOROUTINES);
-	if (needs_profile(w)) {
+	if (profiles) {
 		ask_for_lines(w, t);
 		return true;
 	}
