@@ -156,7 +156,7 @@ static int64_t choose_length(struct stall_search *ss, const struct stall_timeout
 /* `turn` counts the earlier stalls for the timeout. */
 static enum stall_kind choose_kind(const struct stall_search *ss, uint64_t turn)
 {
-	if (turn % TURNS == DISK_TURN && (ss->places.syncs.n || ss->places.writes.n) &&
+	if (turn % TURNS == DISK_TURN && (ss->places.syncs.n || ss->places.writes.n) && (stallable_nodes(ss->h) & 1) &&
 	    (!ss->h->has_targets || hunt_allows_delay(ss->h, "disk-slow")))
 		return STALL_DISK;
 	return turn % TURNS == PROCESS_TURN ? STALL_PROCESS : STALL_THREAD;
@@ -279,6 +279,8 @@ static void describe(void *self, struct hunt_scope *scope)
 
 	if (!ss->h->max_stall_ns)
 		strvec_add(&scope->untested, "a slow machine: -max-stall is 0");
+	else if (!stallable_nodes(ss->h))
+		strvec_add(&scope->untested, "a slow machine: every node under test is exempt");
 	for (enum stall_kind kind = 0; kind < STALL_KINDS; kind++) {
 		const uint64_t runs = ss->held[kind].runs;
 		char longest[32];

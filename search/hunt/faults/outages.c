@@ -278,6 +278,15 @@ static size_t learn_outages(void *self, struct recipe *t, const struct run_resul
 	return 0;
 }
 
+static bool has_free_length(const struct hunt_context *h)
+{
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (takes_node_out(kind) && (fault_kinds[kind].flags & KIND_DOWN) &&
+		    hunt_workload(h)->weight[kind] > 0 && !has_own_length(&h->options->faults, kind))
+			return true;
+	return false;
+}
+
 static void describe_outages(void *self, struct hunt_scope *scope)
 {
 	const struct hunt_context *h = self;
@@ -289,7 +298,7 @@ static void describe_outages(void *self, struct hunt_scope *scope)
 	if (map_count(&h->tries, mix_text(0, "long outages")) || longest_allowed_ns(h) <= hunt_workload(h)->longest_ns)
 		return;
 	strvec_addf(&scope->untested, "long outages (%s)",
-		    h->options->faults.preset == LEVEL_MILD ? "left out by the options"
+		    h->options->faults.preset == LEVEL_MILD || !has_free_length(h) ? "left out by the options"
 		    : !h->has_generated_load && !shows_long_timeout(h)
 			    ? "no run has shown a timeout that outlasts the test"
 			    : "the hunt was too short, or the test ended them");
