@@ -20,7 +20,7 @@ flaky_find() { # NAME COMMAND...
 	find=$(jq -r '.finds[0].run_folder' "$tests")
 	store_find
 	opens "$1"
-	accepted "$1" 'known by find.pin.json' flaky -shrink 4 "${budget[@]}" -runs 90 "${@:2}"
+	accepted "$1" 'known by find.pin.json' flaky -shrink 4 "${budget[@]}" -runs 200 "${@:2}" # most runs avoid the pinned race
 	continues "$1" "$work/flaky-corpus" flaky "${@:2}"
 	says "$1: its corpus is read" 'corpus .*: [1-9][0-9]* records? read'
 }
