@@ -62,6 +62,11 @@ const char *recipe_add_fault(struct recipe *t, struct fault_spec *spec, int64_t 
 	return plan_insert(&t->plan, t->plan.n, spec)->spec.id;
 }
 
+bool recipe_fault_has_id(const struct plan_entry *entry, const char *id)
+{
+	return !strncmp(entry->spec.id, id, strlen(id)) && entry->spec.id[strlen(id)] == '-';
+}
+
 void recipe_configure(struct recipe *t, struct run_config *cfg)
 {
 	for (size_t i = t->plan.n; i--;)

@@ -62,6 +62,8 @@ struct recipe {
 	struct fault_config faults; /* a view of the plan, by recipe_configure() */
 };
 
+/* Whether recipe_add_fault() has made the entry's id from this one. */
+bool recipe_fault_has_id(const struct plan_entry *entry, const char *id);
 /* A trial without faults, with the options of `base`. */
 void recipe_init(struct recipe *t, const struct run_config *base, uint64_t seed);
 /* Replaces its faults. */

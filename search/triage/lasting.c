@@ -45,11 +45,6 @@ static bool looks_like_giving_up(const struct trial *t)
 	return t->res.out_of_patience && client_end_of(t, &t->res) == END_AT_OUTAGE_ERROR;
 }
 
-static bool has_id(const struct plan_entry *entry, const char *prefix)
-{
-	return !strncmp(entry->spec.id, prefix, strlen(prefix)) && entry->spec.id[strlen(prefix)] == '-';
-}
-
 /* Whether the fault had an effect before the failure, and no quiet period or recovery has begun since. */
 static bool precedes_failure(const struct plan_entry *entry, const struct run_result *res)
 {
@@ -73,8 +68,9 @@ static bool ends_with_injected_error(const struct trial *t, const struct plan *a
 	if (client_end_of(t, &t->res) != END_AT_OUTAGE_ERROR)
 		return false;
 	plan_each(entry, applied)
-		if ((has_id(entry, CLIENT_LINK_ID) || has_id(entry, DENSE_ID)) && !fault_lasts(&entry->spec) &&
-		    precedes_failure(entry, &t->res) && (met_fault || failure_time(&t->res) <= felt_until_ns(entry)))
+		if ((recipe_fault_has_id(entry, CLIENT_LINK_ID) || recipe_fault_has_id(entry, DENSE_ID)) &&
+		    !fault_lasts(&entry->spec) && precedes_failure(entry, &t->res) &&
+		    (met_fault || failure_time(&t->res) <= felt_until_ns(entry)))
 			return true;
 	return false;
 }
@@ -83,7 +79,8 @@ static bool ends_with_injected_error(const struct trial *t, const struct plan *a
 static const struct plan_entry *awaited_outage(const struct trial *t, const struct plan *applied)
 {
 	plan_each(entry, applied)
-		if (has_id(entry, LONG_OUTAGE_ID) && client_end_of(t, &t->res) && precedes_failure(entry, &t->res) &&
+		if (recipe_fault_has_id(entry, LONG_OUTAGE_ID) && client_end_of(t, &t->res) &&
+		    precedes_failure(entry, &t->res) &&
 		    failure_time(&t->res) > plan_fired_at(entry) + USUAL_OUTAGE_NS &&
 		    failure_time(&t->res) <= felt_until_ns(entry))
 			return entry;
@@ -99,7 +96,8 @@ bool triage_may_have_given_up(const struct triage *tr, const struct trial *t)
 	if (plan_lasting(given, LASTS_RETRIES) || !client_end_of(t, &t->res))
 		return false;
 	plan_each(entry, given) /* the user's own faults excuse nothing, also if they are from a hunt's plan */
-		if (has_id(entry, CLIENT_LINK_ID) || has_id(entry, DENSE_ID) || has_id(entry, LONG_OUTAGE_ID))
+		if (recipe_fault_has_id(entry, CLIENT_LINK_ID) || recipe_fault_has_id(entry, DENSE_ID) ||
+		    recipe_fault_has_id(entry, LONG_OUTAGE_ID))
 			return false;
 	plan_from_result(&applied, &t->res.plan); /* the engine may yet replace the result, so no trial_applied() */
 	may = looks_like_giving_up(t) || ends_with_injected_error(t, &applied) || awaited_outage(t, &applied);
@@ -235,7 +233,8 @@ void triage_note_options(const struct triage *tr, struct find *find)
 	else if (plan_lasting(plan, LASTS_RETRIES))
 		find_say(notes, "if the program need not survive that its retries run out, add -faults lasts=once");
 	plan_each(entry, plan)
-		if (has_id(entry, CLIENT_LINK_ID) && !find->gave_up && !failure_is_of_system(&find->record.failure)) {
+		if (recipe_fault_has_id(entry, CLIENT_LINK_ID) && !find->gave_up &&
+		    !failure_is_of_system(&find->record.failure)) {
 			find_say(notes, "if the test's own links need not survive faults, add -faults exempt=driver");
 			return;
 		}

@@ -2,7 +2,6 @@
 #include "search/hunt/faults/draft.h"
 
 #include "base/mem.h"
-#include "base/parse/prefix.h"
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 
@@ -171,7 +170,7 @@ static void draft_dense(struct draft *d)
 static bool has_dense_fault(const struct plan *plan)
 {
 	plan_each(entry, plan)
-		if (text_after(entry->spec.id, DENSE_ID "-"))
+		if (recipe_fault_has_id(entry, DENSE_ID))
 			return true;
 	return false;
 }
