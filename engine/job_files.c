@@ -42,10 +42,14 @@ static int prepare_captures(struct run_options *o, struct err *e)
 int job_files_open(struct engine *en)
 {
 	struct run_options *o = en->o;
+	const struct report_file *reports[] = {&en->reporter.junit, &en->reporter.finds, &en->reporter.page.out};
 
 	if (open_trace(en) < 0)
 		return -1;
 	hide_written_files(&o->hidden);
+	for (size_t i = 0; i < ARRAY_LEN(reports); i++)
+		if (reports[i]->temporary && !hide_path(&o->hidden, reports[i]->temporary, &en->e))
+			return -1;
 	if (en->reporter.page.folder && !hide_path(&o->hidden, en->reporter.page.folder, &en->e))
 		return err_wrap(&en->e, "-html");
 	hide_state_of_others(&o->hidden);

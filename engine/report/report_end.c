@@ -1,4 +1,4 @@
-/* The end of a command: its closing text, its page and its job summary. */
+/* The end of a command: its closing text, its page and its job summary. A hunt also has drafts of its reports. */
 #include "engine/report/report_parts.h"
 
 #include "base/mem.h"
@@ -10,8 +10,10 @@
 #include "engine/report/text/status_line.h"
 #include "engine/report/text/terminal.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 enum { ROWS_AROUND_PASS = 3 }; /* the command, the path of the page, and the next prompt */
@@ -292,21 +294,61 @@ static void print_step(struct reporter *r, const struct tally *tally)
 /* Only the loss of a page that the user has asked for changes the exit status. */
 static bool write_page(struct reporter *r, const struct tally *tally, const char *dir)
 {
+	const bool has_place = page_files_begin(&r->page, dir) || (r->announces_page && is_passed_hunt(r, tally) && page_files_begin_pass(&r->page));
+	struct summary_page page = {&r->summary, tally, &r->coverage, &r->faults, r->hunt ? &r->reach : NULL, .files = &r->page, .cfg = &r->o->cfg};
 	char *alerts, *notes;
 	bool written;
 
-	if (!page_files_begin(&r->page, dir) &&
-	    !(r->announces_page && is_passed_hunt(r, tally) && page_files_begin_pass(&r->page)))
+	if (!has_place && !r->live_page.path)
 		return false;
 	alerts = captured(r, tally, print_alerts);
-	notes = captured(r, tally, print_notes);
+	page.log = notes = captured(r, tally, print_notes);
 	buf_adds(&r->summary.alerts, alerts);
-	written = summary_write_page(&(struct summary_page){&r->summary, tally, &r->coverage, &r->faults,
-							    r->hunt ? &r->reach : NULL, notes, &r->page, &r->o->cfg});
+	written = has_place && summary_write_page(&page);
+	page.files = &r->live_page;
+	if (r->live_page.path)
+		summary_write_page(&page);
 	r->page_lost = !written && r->o->html_path;
 	free(alerts);
 	free(notes);
 	return written;
+}
+
+static void warn_of_lost_draft(struct reporter *r, const char *path)
+{
+	if (!r->draft_lost)
+		reporter_message(r, "warning: cannot update '%s': %s", path, strerror(errno));
+	r->draft_lost = true;
+}
+
+#define UNFINISHED "the hunt is still running, or was killed"
+
+void reporter_draft(struct reporter *r, const struct tally *tally, const struct reach *reach, int64_t pause_ms)
+{
+	struct summary *s = &r->summary;
+	struct page_files *files = r->live_page.path ? &r->live_page : &r->page;
+	char *notes = captured(r, tally, print_warnings);
+	struct buf xml = {0};
+
+	s->elapsed_ms = tally->elapsed_ms;
+	add_counts(r, tally, &s->counts);
+	summary_add_test(s, "verdict", OUTCOME_ERROR, "unfinished", UNFINISHED);
+	/* A reader that does not know the key takes this for a new find. */
+	buf_adds(&r->finds_text, "{\"message\":\"" UNFINISHED "\",\"unfinished\":true,\"causes\":[],\"runs\":0,"
+		 "\"matched_output\":false,\"shrunk\":false,\"lacks_retry\":false,\"tolerated\":false}\n");
+	if (!report_file_draft(&r->finds, &r->finds_text))
+		warn_of_lost_draft(r, r->o->finds_path);
+	if (r->junit.real)
+		xml = summary_junit(s);
+	if (!report_file_draft(&r->junit, &xml))
+		warn_of_lost_draft(r, r->o->junit_path);
+	if (page_files_begin_draft(files) &&
+	    !summary_write_page(&(struct summary_page){s, tally, &r->coverage, &r->faults, reach, notes, files, &r->o->cfg, pause_ms}))
+		warn_of_lost_draft(r, files->path);
+	summary_rewind(s, s->ntests - 1);
+	buf_reset(&r->finds_text);
+	buf_clear(&xml);
+	free(notes);
 }
 
 void reporter_end(struct reporter *r, const struct tally *tally)

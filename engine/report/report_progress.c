@@ -6,14 +6,10 @@
 
 enum { WIDTH = 360, HEIGHT = 170, LEFT = 46, RIGHT = WIDTH - 16, TOP = 10, BOTTOM = HEIGHT - 22 };
 
-void progress_add(struct progress *p, int64_t ms, bool failed, uint64_t behaviours)
+static void note_change(struct progress *p)
 {
-	p->now.ms = ms;
-	p->now.total[SERIES_RUNS]++;
-	p->now.total[SERIES_FAILURES] += failed;
-	p->now.total[SERIES_BEHAVIOURS] = behaviours;
 	p->stride = MAX(p->stride, (uint64_t)1);
-	if (p->now.total[SERIES_RUNS] % p->stride)
+	if (++p->changes % p->stride)
 		return;
 	p->sample[p->n++] = p->now;
 	if (p->n < PROGRESS_SAMPLES)
@@ -22,6 +18,24 @@ void progress_add(struct progress *p, int64_t ms, bool failed, uint64_t behaviou
 	for (size_t i = 0; i < p->n; i++)
 		p->sample[i] = p->sample[2 * i + 1];
 	p->stride *= 2;
+}
+
+void progress_add(struct progress *p, int64_t ms, bool failed, uint64_t behaviours)
+{
+	p->now.ms = ms;
+	p->now.total[SERIES_RUNS]++;
+	p->now.total[SERIES_FAILURES] += failed;
+	p->now.total[SERIES_BEHAVIOURS] = MAX(p->now.total[SERIES_BEHAVIOURS], behaviours);
+	note_change(p);
+}
+
+void progress_raise(struct progress *p, int64_t ms, enum progress_series series, uint64_t total)
+{
+	p->now.ms = ms;
+	if (total <= p->now.total[series])
+		return;
+	p->now.total[series] = total;
+	note_change(p);
 }
 
 /* The least of 1, 2, 5, 10, 20, … that divides the range into at most four parts. */
@@ -62,7 +76,7 @@ static void add_time_axis(const struct progress *p, struct buf *out)
 
 static void add_plot(const struct progress *p, enum progress_series series, const char *name, struct buf *out)
 {
-	static const char *const classes[] = {"runs", "failures", "behaviours"};
+	static const char *const classes[] = {"runs", "failures", "finds", "behaviours", "lines", "classes"};
 	uint64_t last = p->now.total[series], step = tick_step(last), top = MAX((last + step - 1) / step * step, step);
 	struct buf path = {0};
 
@@ -90,12 +104,18 @@ static void add_plot(const struct progress *p, enum progress_series series, cons
 
 void progress_html(const struct progress *p, const char *unit, struct buf *out)
 {
+	static const char *const names[][2] = {
+		[SERIES_FAILURES] = {"failed", "failed"},
+		[SERIES_FINDS] = {"find", "finds"},
+		[SERIES_BEHAVIOURS] = {"behaviour seen", "behaviours seen"},
+		[SERIES_LINES] = {"source line reached", "source lines reached"},
+		[SERIES_CLASSES] = {"message or crash class tried", "message and crash classes tried"},
+	};
+
 	buf_adds(out, "<div class=\"plots\">\n");
 	add_plot(p, SERIES_RUNS, unit, out);
-	if (p->now.total[SERIES_FAILURES])
-		add_plot(p, SERIES_FAILURES, "failed", out);
-	if (p->now.total[SERIES_BEHAVIOURS])
-		add_plot(p, SERIES_BEHAVIOURS,
-			 p->now.total[SERIES_BEHAVIOURS] == 1 ? "behaviour seen" : "behaviours seen", out);
+	for (enum progress_series series = SERIES_FAILURES; series < PROGRESS_SERIES; series++)
+		if (p->now.total[series])
+			add_plot(p, series, names[series][p->now.total[series] > 1], out);
 	buf_adds(out, "</div>\n");
 }

@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum progress_series { SERIES_RUNS, SERIES_FAILURES, SERIES_BEHAVIOURS, PROGRESS_SERIES };
+enum progress_series { SERIES_RUNS, SERIES_FAILURES, SERIES_FINDS, SERIES_BEHAVIOURS, SERIES_LINES, SERIES_CLASSES, PROGRESS_SERIES };
 enum { PROGRESS_SAMPLES = 512 };
 
 struct progress_sample {
@@ -19,11 +19,14 @@ struct progress_sample {
 struct progress {
 	struct progress_sample now, sample[PROGRESS_SAMPLES];
 	size_t n;
-	uint64_t stride; /* runs between two samples; 0 means 1 */
+	uint64_t changes;
+	uint64_t stride; /* changes between two samples; 0 means 1 */
 };
 
 /* A run has ended. `behaviours` is the number seen so far, or 0. */
 void progress_add(struct progress *p, int64_t ms, bool failed, uint64_t behaviours);
+/* For a series that does not follow from the runs. */
+void progress_raise(struct progress *p, int64_t ms, enum progress_series series, uint64_t total);
 /* Appends one plot for each series. `unit` is "seeds" or "runs". */
 void progress_html(const struct progress *p, const char *unit, struct buf *out);
 

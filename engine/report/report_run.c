@@ -64,11 +64,8 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 		coverage_know(&r->coverage, &ps);
 		properties_clear(&ps);
 	}
-	if (o->junit_path && !(r->junit = fopen(o->junit_path, "we")))
-		return err_set(e, errno, "cannot write '%s'", o->junit_path);
-	if (o->finds_path && !(r->finds = fopen(o->finds_path, "we")))
-		return err_set(e, errno, "cannot write '%s'", o->finds_path);
-	if (page_files_open(&r->page, o->html_path, e) < 0)
+	if (report_file_open(&r->junit, o->junit_path, r->hunt, e) < 0 || report_file_open(&r->finds, o->finds_path, r->hunt, e) < 0 ||
+	    page_files_open(&r->page, o->html_path, r->hunt, e) < 0)
 		return -1;
 	if (reach_open(&r->reach, o->coverage_path, o->cfg.covers_lines && (o->coverage_path || r->hunt), e) < 0)
 		return -1;
@@ -479,9 +476,9 @@ static void note_for_others(struct reporter *r, const struct trial *o)
 	FILE *f;
 
 	add_command(r, o, &command);
-	if (r->junit && !r->own_cases)
+	if (r->junit.file && !r->own_cases)
 		summary_add_run_as_test(&r->summary, o, command.len ? command.data : "");
-	if (r->page.file || r->announces_page)
+	if (r->page.out.file || r->announces_page)
 		summary_add_run(&r->summary, &r->groups, o, command.data);
 	buf_clear(&command);
 	if (r->own_text || o->known || (r->many && !reporter_is_culprit(r, &o->res)))
@@ -555,7 +552,8 @@ void reporter_trial(struct reporter *r, const struct trial *o)
 
 bool reporter_clear(struct reporter *r)
 {
-	bool ok = true;
+	struct buf xml = r->junit.file ? summary_junit(&r->summary) : (struct buf){0};
+	bool ok = report_file_end(&r->junit, &xml) && !r->page_lost;
 
 	for (size_t i = 0; i < r->nwarnings; i++)
 		free(r->warnings[i].text);
@@ -576,13 +574,16 @@ bool reporter_clear(struct reporter *r)
 	buf_clear(&r->culprit_command);
 	buf_clear(&r->culprit_hints);
 	strvec_clear(&r->auto_nodes);
-	ok = (!r->junit || summary_write_junit(&r->summary, r->junit)) && !r->page_lost;
+	ok = report_file_end(&r->finds, &r->finds_text) && ok;
+	buf_clear(&xml);
+	buf_clear(&r->finds_text);
+	report_file_clear(&r->junit);
+	report_file_clear(&r->finds);
+	page_files_clear(&r->live_page);
 	summary_clear(&r->summary);
 	page_files_clear(&r->page);
 	if (r->json)
 		ok = ok && !ferror(r->json) && !(r->json == stdout ? fflush(r->json) : fclose(r->json));
-	if (r->finds)
-		ok = !(ferror(r->finds) | fclose(r->finds)) && ok;
 	ok = (!fclose(r->out) || closed_pipe_signal()) && ok;
 	ok = ((!fflush(r->raw) && !ferror(r->raw)) || closed_pipe_signal()) && ok;
 	*r = (struct reporter){0};

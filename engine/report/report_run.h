@@ -35,7 +35,7 @@ struct reporter {
 	const struct run_options *o;
 	FILE *raw;             /* standard output or error */
 	FILE *out;             /* the same, with guests' text escaped: see printable.h */
-	FILE *json, *finds;    /* NULL: none */
+	FILE *json;            /* NULL: none */
 	bool many;             /* more than one seed */
 	bool hunt;             /* the runs are those of a hunt, which supplies these parts of the summary: */
 	struct buf hunt_caveat, hunt_scope;
@@ -58,8 +58,11 @@ struct reporter {
 	struct buf next_command; /* that a hunt suggests if it passes */
 	struct op_counts ops; /* of all histories */
 	struct summary summary;
-	FILE *junit;           /* NULL: none */
+	struct report_file junit, finds;
+	struct buf finds_text; /* the lines of -finds */
 	struct page_files page;
+	struct page_files live_page; /* of a hunt without -html */
+	bool draft_lost;       /* one could not be written, which was reported */
 	bool announces_page;   /* a stored find gets the command a page without -html too, and its path is printed */
 	bool page_lost;        /* could not be written */
 	struct buf verdicts;   /* the lines of the first seeds that did not pass, for the summary of a step */
@@ -88,6 +91,11 @@ void reporter_say(struct reporter *r, const char *fmt, ...) __attribute__((forma
 void reporter_say_command(struct reporter *r, const char *command);
 /* The properties that fail a whole sweep or hunt, for tally.unreached. */
 size_t reporter_unreached(const struct reporter *r);
+/*
+ * Writes a running hunt's page, -junit and -finds, each marked as unfinished. It then removes the finds and the lists
+ * from the summary. The next draft is due in `pause_ms`.
+ */
+void reporter_draft(struct reporter *r, const struct tally *tally, const struct reach *reach, int64_t pause_ms);
 /* After the last trial: the summary, and the command that reproduces. */
 void reporter_end(struct reporter *r, const struct tally *tally);
 /* A message about simrun's own work, on stderr. */

@@ -256,12 +256,19 @@ void crash_state_snapshot(const struct crash_state *state, const struct run_conf
 
 /* ---- the whole ---- */
 
-static void add_classes(const struct crash_level *level, struct buf *out)
+size_t crash_classes_reached(const struct crash_level *level)
 {
 	size_t reached = 0;
 
 	for (size_t i = 0; i < level->nclasses; i++)
 		reached += level->classes[i]->was_reached;
+	return reached;
+}
+
+static void add_classes(const struct crash_level *level, struct buf *out)
+{
+	const size_t reached = crash_classes_reached(level);
+
 	if (reached == level->nclasses && reached > 1)
 		buf_addf(out, "all %zu classes", reached);
 	else

@@ -81,6 +81,7 @@ void crash_state_snapshot(const struct crash_state *state, const struct run_conf
 
 /* Appends "all 41 classes of crash state, and 697 of 697 states; in recovery, 12 of 30 classes". */
 void crash_states_describe(const struct crash_states *cs, struct buf *out);
+size_t crash_classes_reached(const struct crash_level *level);
 void crash_states_clear(struct crash_states *cs);
 
 #endif

@@ -15,6 +15,7 @@ struct hunt_scope {
 	struct strvec opaque;           /* those untested things that also keep a find from showing its messages */
 	const char *walk;               /* the one of `tested` that describes the walk; or NULL */
 	struct request_table *requests; /* to fill; or NULL */
+	size_t classes;                 /* of messages and crash states, that were tried */
 };
 
 /* Ratings of a generator's work, which multiply its weight. A guess about the system may only choose among these. */

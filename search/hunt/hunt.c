@@ -313,7 +313,6 @@ static void compare_conversations(struct hunt *h)
 	for (size_t i = 0; i < h->triage.finds.n; i++) {
 		struct find *find = h->triage.finds.v[i];
 
-		find->record.usual_output = json_incref(h->usual_output);
 		if (!find->record.dir || find_is_accepted(find) || !control_is_needed(find->record.dir))
 			continue;
 		if (!h->en.tally.signal)
@@ -329,16 +328,6 @@ static void compare_conversations(struct hunt *h)
 	h->held_ms += spent_ms;
 }
 
-/* Its report waits for the end of shrinking, but its directory is there already. */
-static void announce_unconfirmed(struct hunt *h)
-{
-	const struct trial *t = h->triage.nqueued ? h->triage.queue[0] : NULL;
-
-	if (t && t->is_unconfirmed && t->dir && h->o->run.cfg.verbose)
-		reporter_message(&h->en.reporter, "run %" PRIu64 " fails; shrinking %s (%s)", t->run, t->dir,
-				 h->triage.finds.groups.v[0].failure.text);
-}
-
 static bool explain_next(struct hunt *h)
 {
 	struct trial *t;
@@ -352,7 +341,6 @@ static bool explain_next(struct hunt *h)
 		return true;
 	}
 	h->triage.search_ended = search_state(h->search) == SEARCH_BASELINE;
-	announce_unconfirmed(h);
 	t = triage_examine(&h->triage);
 	if (t)
 		engine_settle(&h->en, t);
@@ -371,6 +359,7 @@ static bool explain(void *ctx)
 	const uint64_t started = h->triage.started;
 	bool worked;
 
+	hunt_watch(h);
 	h->explains = true;
 	worked = explain_next(h);
 	h->explains = false;
@@ -473,6 +462,7 @@ static int hunt(struct hunt *h)
 	h->turns = turns_new(h->o, h->seed, h->search, h->corpus.path ? &h->corpus : NULL, &h->triage.avoidance,
 			     &h->en.reporter.values);
 	hunt_announce_preset(h);
+	hunt_begin_watch(h);
 	engine_run(&h->en, &h->source);
 	compare_conversations(h);
 	hunt_conclude(h);

@@ -67,6 +67,7 @@ void hunt_show_progress(void *ctx)
 	const size_t finds = finds_failures(&h->triage.finds);
 	const int64_t left_ms = status_line_left(tally->elapsed_ms, h->source.for_ms, 0, 0);
 
+	hunt_watch(h);
 	if (h->baseline) {
 		status_line_show(left_ms, "the run without faults fails; trying seed %" PRIu64,
 				 h->seed + h->other_seeds);
@@ -143,6 +144,8 @@ void hunt_conclude(struct hunt *h)
 	const struct finds *finds = &h->triage.finds;
 	struct err e = {0};
 
+	hunt_measure(h);
+	map_clear(&h->watch.told);
 	if (search_state(h->search) != SEARCH_BASELINE) {
 		pace_describe_shortfall(&h->pace, &h->o->run, tally, search_has_targets(h->search), &r->hunt_caveat);
 		describe_search(h, r);
@@ -165,6 +168,7 @@ void hunt_conclude(struct hunt *h)
 	}
 	if (unnoticed_end(&r->reach.unnoticed, h->seed, &e) < 0 || unnoticed_end(&r->reach.stops, h->seed, &e) < 0)
 		reporter_message(r, "%s", e.msg);
+	finds_set_usual_output(finds, h->usual_output);
 	finds_report(finds, r);
 	for (size_t i = 0; h->journal && i < finds->n; i++)
 		journal_add_find(h->journal, find_json(finds->v[i]));

@@ -1,4 +1,4 @@
-/* One running hunt. Private to hunt.c, which makes its runs, and hunt_report.c. */
+/* One running hunt. Private to hunt.c, which makes its runs, hunt_watch.c and hunt_report.c. */
 #ifndef HUNT_HUNT_STATE_H
 #define HUNT_HUNT_STATE_H
 
@@ -10,6 +10,12 @@
 #include "search/triage/triage.h"
 #include "search/hunt/values/turns.h"
 
+struct watch {
+	struct map told;                               /* the failures and causes that were announced */
+	int64_t measure_ms, draft_ms, urgent_draft_ms; /* when each is due */
+	int64_t cost_ms;                               /* of the last drafts */
+};
+
 struct hunt {
 	struct hunt_options *o;
 	struct engine en;
@@ -19,6 +25,7 @@ struct hunt {
 	struct corpus corpus;
 	struct triage triage;
 	struct pace pace;
+	struct watch watch;
 	struct costly costly;
 	bool explains;           /* explain() is running */
 	int64_t held_ms;         /* for which that has held up the search */
@@ -41,6 +48,12 @@ struct hunt {
 
 /* Before the first run: names the kinds of a default hunt that a preset leaves out. */
 void hunt_announce_preset(struct hunt *h);
+/* Before the first run: writes the first drafts of the reports. */
+void hunt_begin_watch(struct hunt *h);
+/* Announces new failures and causes, and writes drafts if they are due. */
+void hunt_watch(struct hunt *h);
+/* Adds the present totals to the plots. */
+void hunt_measure(struct hunt *h);
 /* For source.progress(). */
 void hunt_show_progress(void *ctx);
 /* After the last run: hands the finds and what was tested to the reporter, the journal and the watcher. */

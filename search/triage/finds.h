@@ -35,6 +35,8 @@ void finds_clear(struct finds *f);
 /* As -finds and the -json of flaky have it. */
 json_t *find_public_json(const struct find *find);
 enum find_status find_status_of(const struct find *find);
+/* Gives the output of the run without faults, which may be NULL, to the finds that lack it. */
+void finds_set_usual_output(const struct finds *f, json_t *usual);
 /* Adds the finds to the reporter's summary, and to the file of -finds, in the order of their rank. */
 void finds_report(const struct finds *f, struct reporter *r);
 

@@ -63,15 +63,18 @@ json_t *find_public_json(const struct find *find)
 }
 
 /* A find of a merge has its faults only in its run directory. */
-static void write_find(const struct find *find, FILE *file)
+static void write_find(const struct find *find, struct buf *out)
 {
 	json_t *j = find_public_json(find);
 	struct plan plan = {0};
+	char *line;
 
 	if (find->record.dir && plan_from_dir(&plan, find->record.dir, &(struct err){0}) == 0)
 		json_object_set_new(j, "faults", plan_texts_json(&plan));
-	json_dumpf(j, file, JSON_COMPACT);
-	fputc('\n', file);
+	line = json_dumps(j, JSON_COMPACT);
+	ENSURE(line);
+	buf_addf(out, "%s\n", line);
+	free(line);
 	plan_clear(&plan);
 	json_decref(j);
 }
@@ -108,8 +111,8 @@ static void report_find(const struct find *find, struct reporter *r)
 	find_record_lines(&find->record, r->o->cfg.verbose, &entry->body);
 	if (entry->status == FIND_NEW && !entry->lacks_retry)
 		find_say_keep(&find->record, &entry->body);
-	if (r->finds)
-		write_find(find, r->finds);
+	if (r->finds.file)
+		write_find(find, &r->finds_text);
 }
 
 /* 0 for a find that is explained. */
@@ -151,6 +154,13 @@ static const struct find **ranked(const struct finds *f)
 		v[at] = f->v[i];
 	}
 	return v;
+}
+
+void finds_set_usual_output(const struct finds *f, json_t *usual)
+{
+	for (size_t i = 0; i < f->n; i++)
+		if (!f->v[i]->record.usual_output)
+			f->v[i]->record.usual_output = json_incref(usual);
 }
 
 void finds_report(const struct finds *f, struct reporter *r)

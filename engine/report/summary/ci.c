@@ -95,11 +95,10 @@ static void add_case(const struct summary *s, const struct summary_test *test, s
 }
 
 /* Untested things are output and not skipped test cases, because scripts compare the counts. */
-bool summary_write_junit(const struct summary *s, FILE *file)
+struct buf summary_junit(const struct summary *s)
 {
 	struct buf xml = {0}, untested = {0};
 	size_t counts[OUTCOMES] = {0};
-	bool ok;
 
 	for (size_t i = 0; i < s->ntests; i++)
 		counts[s->tests[i].outcome]++;
@@ -109,11 +108,8 @@ bool summary_write_junit(const struct summary *s, FILE *file)
 		 counts[OUTCOME_FAILED], counts[OUTCOME_ERROR], counts[OUTCOME_UNDECIDED]);
 	add_time(&xml, s->elapsed_ms);
 	buf_adds(&xml, ">\n");
-	for (size_t i = 0; i < s->ntests; i++) {
+	for (size_t i = 0; i < s->ntests; i++)
 		add_case(s, &s->tests[i], &xml);
-		fputs(xml.data, file);
-		buf_reset(&xml);
-	}
 	summary_text_untested(s, "", &untested);
 	if (untested.len) {
 		buf_adds(&xml, "  <system-out>");
@@ -121,11 +117,8 @@ bool summary_write_junit(const struct summary *s, FILE *file)
 		buf_adds(&xml, "</system-out>\n");
 	}
 	buf_adds(&xml, "</testsuite>\n");
-	fputs(xml.data, file);
-	buf_clear(&xml);
 	buf_clear(&untested);
-	ok = !ferror(file);
-	return !fclose(file) && ok;
+	return xml;
 }
 
 /* Longer than any run of tildes in the text, which could otherwise close it (CommonMark, "Fenced code blocks"). */

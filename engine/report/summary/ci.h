@@ -4,8 +4,8 @@
 
 #include "engine/report/summary/summary.h"
 
-/* Closes the file. Returns false if it could not be written. */
-bool summary_write_junit(const struct summary *s, FILE *file);
+/* The caller clears the result. */
+struct buf summary_junit(const struct summary *s);
 /* Appends a section with the closing text to the job summary, if there is one. */
 void summary_write_step(const struct summary *s, const struct tally *tally, const char *text);
 

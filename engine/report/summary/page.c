@@ -25,7 +25,7 @@
 enum { FINDS_UNFOLDED = 20, TITLE_BYTES = 60 };
 
 /* See page.embed.S. */
-extern const char summary_page_html[], summary_page_css[], summary_tests_html[], summary_tests_js[];
+extern const char summary_page_html[], summary_page_css[], summary_tests_html[], summary_tests_js[], summary_live_js[];
 
 static const char *unit(const struct summary_page *p)
 {
@@ -108,8 +108,9 @@ static void add_title(const struct summary_page *p, struct buf *b)
 	buf_clear(&title);
 }
 
-static void add_facts(const struct summary *s, struct buf *b)
+static void add_facts(const struct summary_page *p, struct buf *b)
 {
+	const struct summary *s = p->summary;
 	const int64_t step_ms = s->elapsed_ms < 1000 ? 1 : s->elapsed_ms < 60000 ? 100 : 1000;
 	const time_t now = epoch_now();
 	char took[32], date[32] = "";
@@ -117,15 +118,20 @@ static void add_facts(const struct summary *s, struct buf *b)
 
 	duration_print(s->elapsed_ms / step_ms * step_ms * 1000000, took, sizeof took);
 	if (gmtime_r(&now, &tm))
-		strftime(date, sizeof date, "%F %R UTC", &tm);
-	buf_addf(b, "<p class=\"facts dim\">%s wall-clock time · ended %s · simrun %s</p>\n", took, date,
-		 build_version());
+		strftime(date, sizeof date, p->next_draft_ms ? "%F %T UTC" : "%F %R UTC", &tm);
+	buf_addf(b, "<p class=\"facts dim\">%s wall-clock time · %s %s · simrun %s</p>\n", took, p->next_draft_ms ? "last written" : "ended", date, build_version());
+	if (p->next_draft_ms)
+		buf_addf(b, "<p class=\"panel alert\" id=\"unfinished\" data-due=\"%" PRId64 "\">"
+			 "The hunt had not ended when it wrote this page, so this is not a pass.</p>\n", now + p->next_draft_ms / 1000);
 }
 
-static const char *verdict(const struct tally *tally)
+static const char *verdict(const struct summary_page *p)
 {
+	const struct tally *tally = p->tally;
 	const enum exit_status status = tally_status(tally);
 
+	if (p->next_draft_ms)
+		return tally_bad(tally) ? "<span class=\"bad\">failed, unfinished</span>" : "<span>unfinished</span>";
 	if (status == STATUS_FAIL || (status != STATUS_PASS && tally_bad(tally)))
 		return "<span class=\"bad\">failed</span>";
 	if (tally->signal)
@@ -145,7 +151,7 @@ static void add_header(const struct summary_page *p, struct buf *b)
 
 	buf_adds(b, "<header>\n<h1>");
 	add_title(p, b);
-	buf_addf(b, " %s</h1>\n<p class=\"totals\"><b>", verdict(p->tally));
+	buf_addf(b, " %s</h1>\n<p class=\"totals\"><b>", verdict(p));
 	summary_text_find_counts(s, b);
 	buf_adds(b, "</b>");
 	add_between(b, " · ", s->counts.data, "");
@@ -158,7 +164,7 @@ static void add_header(const struct summary_page *p, struct buf *b)
 		buf_adds(b, " · <a href=\"#tests\">all tests</a>");
 	buf_adds(b, "</p>\n");
 	add_command_line(p, b);
-	add_facts(s, b);
+	add_facts(p, b);
 	add_between(b, "<p class=\"panel alert\">", s->alerts.data, "</p>\n");
 	buf_adds(b, "</header>\n");
 }
@@ -483,6 +489,8 @@ static void add_progress(const struct summary_page *p, struct buf *b)
 	buf_adds(b, "<h2>Progress</h2>\n");
 	snprintf(units, sizeof units, "%ss", unit(p));
 	progress_html(&s->progress, units, b);
+	if (p->next_draft_ms) /* the squares would be most of its bytes */
+		return;
 	buf_adds(b, "<div class=\"cells\">\n");
 	for (const struct summary_cell *cell = s->cells; cell < s->cells + s->ncells; cell++) {
 		buf_addf(b, "<a class=\"%s\"", colour(cell->outcome));
@@ -524,6 +532,8 @@ bool summary_write_page(const struct summary_page *p)
 	buf_adds(&b, summary_page_css);
 	template_copy_to(&b, &rest, "{{body}}");
 	add_header(p, &b);
+	if (p->next_draft_ms)
+		add_progress(p, &b);
 	add_finds(p, &b);
 	if (p->reach)
 		reach_html(p->reach, &b);
@@ -532,11 +542,14 @@ bool summary_write_page(const struct summary_page *p)
 		add_tests(p->summary, &b);
 	add_properties(p, &b, p->coverage);
 	add_others(p, &b);
-	add_progress(p, &b);
+	if (!p->next_draft_ms)
+		add_progress(p, &b);
 	add_faults(p, &b, p->faults);
 	add_between(&b, "<h2>Notes</h2>\n<pre class=\"panel notes\">", p->log, "</pre>\n");
+	if (p->files->out.real)
+		buf_addf(&b, "<script>\n%s</script>\n", summary_live_js);
 	buf_adds(&b, rest);
-	ok = page_files_end(p->files, &b);
+	ok = p->next_draft_ms ? report_file_draft(&p->files->out, &b) : page_files_end(p->files, &b);
 	buf_clear(&b);
 	return ok;
 }

@@ -1,6 +1,6 @@
 /* The source files of a command's page, as NUL-terminated strings. */
 	.section .rodata
-	.globl summary_page_html, summary_page_css, summary_tests_html, summary_tests_js
+	.globl summary_page_html, summary_page_css, summary_tests_html, summary_tests_js, summary_live_js
 summary_page_html:
 	.incbin "engine/report/summary/page.html"
 	.byte 0
@@ -13,5 +13,8 @@ summary_tests_html:
 	.byte 0
 summary_tests_js:
 	.incbin "engine/report/summary/tests.js"
+	.byte 0
+summary_live_js:
+	.incbin "engine/report/summary/live.js"
 	.byte 0
 	.section .note.GNU-stack,"",@progbits

@@ -1,4 +1,4 @@
-/* The summary as a page for a browser. It loads nothing, and only a suite's table needs a script. */
+/* The summary as a page for a browser. It loads nothing, and only a suite's table and a refresh need scripts. */
 #ifndef REPORT_SUMMARY_PAGE_H
 #define REPORT_SUMMARY_PAGE_H
 
@@ -15,9 +15,10 @@ struct summary_page {
 	const char *log;           /* the closing text, without the finds */
 	struct page_files *files;  /* after page_files_begin() */
 	const struct run_config *cfg;
+	int64_t next_draft_ms; /* from now; 0: the page is final */
 };
 
-/* Returns false, after a message, if the page could not be written. */
+/* Returns false if the page could not be written: after a message, or for a draft with errno. */
 bool summary_write_page(const struct summary_page *p);
 
 #endif

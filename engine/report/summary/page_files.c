@@ -20,7 +20,7 @@
 /* Not a hidden name, which uploads of artifacts leave out. */
 #define MARKER "made-by-simrun.txt"
 
-enum { COPIES_MAX_MIB = 256 };
+enum { COPIES_MAX_MIB = 256, LIVE_PAGES_MAX = 64 };
 
 static const char *const page_names[] = {RUN_PAGE_NAME, "timeline.html"};
 
@@ -62,7 +62,7 @@ static void stop_copying(struct page_files *f, const char *why)
 	f->stopped = true;
 }
 
-int page_files_open(struct page_files *f, const char *path, struct err *e)
+int page_files_open(struct page_files *f, const char *path, bool wants_drafts, struct err *e)
 {
 	struct stat st;
 	char *real;
@@ -71,11 +71,10 @@ int page_files_open(struct page_files *f, const char *path, struct err *e)
 	*f = (struct page_files){0};
 	if (!path)
 		return 0;
-	f->file = fopen(path, "we");
-	if (!f->file)
-		return err_set(e, errno, "cannot write '%s'", path);
+	if (report_file_open(&f->out, path, wants_drafts, e) < 0)
+		return -1;
 	f->path = xstrdup(path);
-	if (fstat(fileno(f->file), &st) < 0 || !S_ISREG(st.st_mode) || !(real = realpath(path, NULL)))
+	if (fstat(fileno(f->out.file), &st) < 0 || !S_ISREG(st.st_mode) || !(real = realpath(path, NULL)))
 		return 0;
 	f->folder = xasprintf("%s.runs", real);
 	free(real);
@@ -92,9 +91,37 @@ int page_files_open(struct page_files *f, const char *path, struct err *e)
 	return 0;
 }
 
+/* A lock on a byte of the directory needs no file, and ends with its process. A directory can only have read locks. */
+static bool claim_number(int dir, int number)
+{
+	struct flock own = {.l_type = F_RDLCK, .l_start = number, .l_len = 1}, other = own;
+
+	other.l_type = F_WRLCK;
+	if (fcntl(dir, F_OFD_SETLK, &own) < 0 || fcntl(dir, F_OFD_GETLK, &other) < 0 || other.l_type == F_UNLCK)
+		return true;
+	own.l_type = F_UNLCK;
+	fcntl(dir, F_OFD_SETLK, &own);
+	return false;
+}
+
+void page_files_open_live(struct page_files *f)
+{
+	int n = 1;
+
+	if (make_directories(RUNDIR_PARENT) || !(f->claim = fopen(RUNDIR_PARENT, "re")))
+		return;
+	while (n < LIVE_PAGES_MAX && !claim_number(fileno(f->claim), n))
+		n++;
+	/* A hidden name, because scripts take the other entries for run directories. */
+	f->path = n > 1 ? xasprintf(RUNDIR_PARENT "/.live-%d.html", n) : xstrdup(RUNDIR_PARENT "/.live.html");
+	/* The user has not named this path, so a link there must not be followed. */
+	if ((unlink(f->path) < 0 && errno != ENOENT) || report_file_open(&f->out, f->path, true, &(struct err){0}) < 0)
+		page_files_clear(f);
+}
+
 bool page_files_shared_with(const struct page_files *f, FILE *stream)
 {
-	return f->file && fds_share_file(fileno(f->file), fileno(stream));
+	return f->out.file && fds_share_file(fileno(f->out.file), fileno(stream));
 }
 
 /* Files that the user has added stay, and so do their directories. */
@@ -120,15 +147,27 @@ static void remove_copies(const char *folder)
 	closedir(d);
 }
 
-bool page_files_begin(struct page_files *f, const char *dir)
+bool page_files_begin_draft(struct page_files *f)
 {
-	if (f->folder) {
-		/* Of two commands with the same FILE, the later one replaces both the page and the copies. */
-		flock(fileno(f->file), LOCK_EX);
-		if (!ftruncate(fileno(f->file), 0))
+	if (f->out.real && !f->home) {
+		f->home = xstrndup(f->out.real, MAX((size_t)(strrchr(f->out.real, '/') - f->out.real), (size_t)1));
+		if (f->folder)
 			remove_copies(f->folder);
 	}
-	if (!f->file && dir && (f->home = realpath(dir, NULL)))
+	return f->out.real;
+}
+
+bool page_files_begin(struct page_files *f, const char *dir)
+{
+	free(f->home);
+	f->home = NULL;
+	if (f->folder) {
+		/* Of two commands with the same FILE, the later one replaces both the page and the copies. */
+		flock(fileno(f->out.file), LOCK_EX);
+		if (f->out.has_draft || !ftruncate(fileno(f->out.file), 0))
+			remove_copies(f->folder);
+	}
+	if (!f->out.file && dir && (f->home = realpath(dir, NULL)))
 		f->path = xasprintf("%s/" SUMMARY_PAGE_NAME, dir);
 	return f->path;
 }
@@ -205,7 +244,7 @@ bool page_files_link(struct page_files *f, const char *dir, struct buf *url)
 {
 	char *page = xasprintf("%s/" RUN_PAGE_NAME, dir), *path = NULL;
 	char *real = access(page, R_OK) ? NULL : realpath(dir, NULL);
-	const size_t number = real && f->folder ? copy_once(f, real) : 0;
+	const size_t number = real && f->folder && !f->home ? copy_once(f, real) : 0;
 
 	if (number)
 		path = xasprintf("%s/%zu", basename(f->folder), number);
@@ -225,15 +264,8 @@ bool page_files_link(struct page_files *f, const char *dir, struct buf *url)
 bool page_files_end(struct page_files *f, const struct buf *page)
 {
 	struct err e = {0};
-	bool ok;
+	const bool ok = f->out.file ? report_file_end(&f->out, page) : !whole_file_replace(AT_FDCWD, f->path, page->data, page->len);
 
-	if (f->file) {
-		ok = !write_fully(fileno(f->file), page->data, page->len);
-		ok = !fclose(f->file) && ok;
-		f->file = NULL;
-	} else {
-		ok = !whole_file_replace(AT_FDCWD, f->path, page->data, page->len);
-	}
 	if (!ok) {
 		err_set(&e, errno, "cannot write '%s'", f->path);
 		printable_error(e.msg);
@@ -243,8 +275,9 @@ bool page_files_end(struct page_files *f, const struct buf *page)
 
 void page_files_clear(struct page_files *f)
 {
-	if (f->file)
-		fclose(f->file);
+	report_file_clear(&f->out);
+	if (f->claim)
+		fclose(f->claim);
 	free(f->path);
 	free(f->folder);
 	free(f->home);

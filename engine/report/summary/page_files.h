@@ -3,7 +3,7 @@
  *
  * -html FILE gets copies of those pages in FILE.runs/N/. A marker file shows that the folder is simrun's.
  * Without -html the page goes into a run directory. There guests do not see it, no other command has the same path, no
- * pattern for run directories matches it, and it is removed with the run.
+ * pattern for run directories matches it, and it is removed with the run. A draft links to the run directories.
  */
 #ifndef REPORT_SUMMARY_PAGE_FILES_H
 #define REPORT_SUMMARY_PAGE_FILES_H
@@ -11,23 +11,29 @@
 #include "base/buf.h"
 #include "base/err.h"
 #include "base/strvec.h"
+#include "engine/report/summary/report_file.h"
 
 #include <stdio.h>
 
 struct page_files {
 	char *path;   /* of the page; NULL: there is none yet */
-	FILE *file;   /* of -html; or NULL */
+	struct report_file out; /* of -html, or of a live page */
 	char *folder; /* absolute; NULL if FILE is no regular file, or the folder is not simrun's */
-	char *home;   /* without -html, the absolute path of the run directory */
+	char *home;   /* the absolute path of the page's directory, while it links to run directories */
 
 	/* Private. */
 	struct strvec copied; /* run directories, in the order of their numbers */
+	FILE *claim; /* holds the lock of a live page */
 	size_t bytes;
 	bool stopped; /* nothing more is copied */
 };
 
 /* Opens the file of -html, unless `path` is NULL. Returns 0, or -1 with *e. */
-int page_files_open(struct page_files *f, const char *path, struct err *e);
+int page_files_open(struct page_files *f, const char *path, bool wants_drafts, struct err *e);
+/* Opens the page that a hunt has without -html: the first that no running hunt has. f->path stays NULL if it cannot. */
+void page_files_open_live(struct page_files *f);
+/* Returns whether the page gets drafts. */
+bool page_files_begin_draft(struct page_files *f);
 /* Whether the stream writes to the file of -html too, as with -html /dev/stdout. */
 bool page_files_shared_with(const struct page_files *f, FILE *stream);
 /* Returns whether there is a place for the page. `dir` is the run directory to use without -html, or NULL. */

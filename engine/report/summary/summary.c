@@ -263,6 +263,8 @@ void summary_add_verdict(struct summary *s, const struct tally *tally, const str
 	/* The test cases of undecided runs are skipped, so a file with nothing else needs no further one. */
 	if (tally_doubts(tally, &why) && tally->count[OUTCOME_PASSED])
 		summary_add_test(s, "verdict", OUTCOME_ERROR, "unknown", why.data);
+	else if (s->kind == SUMMARY_HUNT && (tally->signal || tally->worst == STATUS_HARNESS) && !tally_bad(tally))
+		summary_add_test(s, "verdict", OUTCOME_ERROR, "unfinished", "a signal or an error has ended the hunt");
 	tally_gaps(tally, &gaps);
 	summary_add_gaps(s, NULL, &gaps);
 	buf_clear(&why);
@@ -323,7 +325,7 @@ static void clear_runs(struct summary_runs *runs)
 	free(runs->v);
 }
 
-void summary_clear(struct summary *s)
+void summary_rewind(struct summary *s, size_t ntests)
 {
 	for (size_t i = 0; i < s->nfinds; i++) {
 		buf_clear(&s->finds[i].heading);
@@ -335,7 +337,7 @@ void summary_clear(struct summary *s)
 		free(s->finds[i].command);
 		clear_runs(&s->finds[i].samples);
 	}
-	for (size_t i = 0; i < s->ntests; i++) {
+	for (size_t i = ntests; i < s->ntests; i++) {
 		free(s->tests[i].name);
 		free(s->tests[i].group);
 		free(s->tests[i].message);
@@ -343,16 +345,23 @@ void summary_clear(struct summary *s)
 		free(s->tests[i].command);
 		free(s->tests[i].reason);
 	}
+	s->nfinds = 0;
+	s->ntests = ntests;
+	strvec_clear(&s->tested);
+	strvec_clear(&s->untested);
+	buf_clear(&s->counts);
+}
+
+void summary_clear(struct summary *s)
+{
+	summary_rewind(s, 0);
 	for (size_t i = 0; i < s->ncells; i++)
 		free(s->cells[i].verdict);
 	free(s->finds);
 	free(s->tests);
 	free(s->cells);
 	clear_runs(&s->others);
-	strvec_clear(&s->tested);
-	strvec_clear(&s->untested);
 	strvec_clear(&s->gaps);
-	buf_clear(&s->counts);
 	buf_clear(&s->alerts);
 	*s = (struct summary){0};
 }

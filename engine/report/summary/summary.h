@@ -127,6 +127,8 @@ size_t summary_count(const struct summary *s, enum find_status status);
 bool summary_folds(const struct summary *s, const struct summary_find *find);
 /* The run directory of the most important find that has one, or NULL. */
 const char *summary_first_dir(const struct summary *s);
+/* Removes what a draft has added: the finds, the lists, the counts, and all tests but the first `ntests`. */
+void summary_rewind(struct summary *s, size_t ntests);
 void summary_clear(struct summary *s);
 
 #endif

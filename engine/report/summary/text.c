@@ -128,27 +128,68 @@ static void add_folded(const struct summary *s, struct buf *out)
 	summary_text_command(first, out);
 }
 
+/* One row for each find, since all but the last have scrolled away. */
+static void add_index(const struct summary *s, FILE *terminal, bool folds, struct buf *out)
+{
+	enum { OTHER_ROWS = 4 }; /* its title, the count of the rest, the path of the page, and the prompt */
+	size_t columns, rows, n = 0, whole = 0;
+	struct buf row = {0};
+
+	if (!terminal || !terminal_size(terminal, &columns, &rows) || !summary_count(s, FIND_NEW))
+		return;
+	buf_addf(out, "\n%s\n", terminal_styled("all finds:", STYLE_LIST_HEADING));
+	for (enum find_status status = 0; status < FIND_STATUSES; status++)
+		for (const struct summary_find *find = s->finds; find < s->finds + s->nfinds; find++) {
+			const size_t start = out->len;
+
+			if (find->status != status || !find->count || ++n > rows - OTHER_ROWS)
+				continue;
+			whole += !folds || !summary_folds(s, find);
+			buf_reset(&row);
+			if (status == FIND_NEW)
+				buf_addf(&row, "%3zu  ", n);
+			else
+				buf_addf(&row, "  %s  ", find->label ?: find->pin ? "known" : "match");
+			buf_addf(&row, "%s  %s", basename(find->dir ?: ""), find->heading.data);
+			terminal_add_cut(row.data, columns, out);
+			terminal_keep_whole(out->data + start);
+			buf_addc(out, '\n');
+		}
+	if (n > rows - OTHER_ROWS)
+		buf_addf(out, "  and %zu more\n", n - (rows - OTHER_ROWS));
+	if (whole < 2)
+		buf_reset(out);
+	buf_clear(&row);
+}
+
 void summary_text_finds(const struct summary *s, bool verbose, FILE *terminal, struct buf *out)
 {
+	enum { SHORT_INDEX = 4 }; /* a longer one would leave the last find too few rows */
 	static const enum find_status order[] = {FIND_TOLERATED, FIND_NEW, FIND_MATCH};
 	FILE *screen = terminal && !verbose && isatty(fileno(terminal)) ? terminal : NULL;
-	struct buf folded = {0};
+	struct buf folded = {0}, index = {0};
+	char *after;
 
 	if (screen)
 		add_folded(s, &folded);
+	add_index(s, terminal, screen, &index);
+	after = xasprintf("%s%s", folded.len ? folded.data : "", index.len && s->nfinds <= SHORT_INDEX ? index.data : "");
 	for (size_t i = 0; i < s->nfinds; i++)
 		if (s->finds[i].status == FIND_KNOWN)
 			add_known(&s->finds[i], verbose, out);
 	for (size_t k = 0; k < ARRAY_LEN(order); k++) {
 		for (size_t i = 0, number = 0; i < s->nfinds; i++) {
 			const struct summary_find *find = &s->finds[i];
-			const bool shares_screen = folded.len && i + 1 < s->nfinds && summary_folds(s, find + 1);
+			const bool shares_screen = (i + 1 < s->nfinds && summary_folds(s, find + 1)) || (find->status == FIND_NEW && number + 1 == summary_count(s, FIND_NEW));
 
 			if (find->status == order[k] && !(screen && summary_folds(s, find)))
-				add_find(s, find, ++number, verbose, screen, shares_screen ? folded.data : "", out);
+				add_find(s, find, ++number, verbose, screen, shares_screen ? after : "", out);
 		}
 		buf_adds(out, order[k] == FIND_NEW && folded.len ? folded.data : "");
 	}
+	buf_adds(out, index.len ? index.data : "");
+	free(after);
+	buf_clear(&index);
 	buf_clear(&folded);
 }
 

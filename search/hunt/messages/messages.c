@@ -586,6 +586,7 @@ static void describe(void *self, struct hunt_scope *scope)
 	const struct coverage c = coverage_of(mv);
 	struct buf criteria = {0};
 
+	scope->classes += c.hit_classes;
 	moves_describe_unused(mv, scope);
 	if (scope->requests)
 		requests_describe(mv, scope->requests);

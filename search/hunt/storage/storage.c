@@ -256,6 +256,7 @@ static void describe(void *self, struct hunt_scope *scope)
 
 		has_stores |= n->maps_files && !n->is_dependency;
 	}
+	scope->classes += crash_classes_reached(&ss->states.level[DEPTH_FIRST]);
 	if (has_stores)
 		strvec_add(
 			&scope->untested,

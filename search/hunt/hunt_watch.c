@@ -1,0 +1,155 @@
+/* What a hunt shows before its end: each failure and cause on standard error, and the drafts of its reports. */
+#include "search/hunt/hunt_state.h"
+
+#include "base/mem.h"
+#include "engine/report/text/terminal.h"
+#include "run/line_store.h"
+#include "search/triage/runs.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* A pause lasts at least so many times as long as the work before it. That of drafts also grows with the hunt. */
+enum { COST_FACTOR = 100, NEWS_COST_FACTOR = 10 };
+enum { MEASURE_MS = 100, DRAFT_MIN_MS = 2000, DRAFT_MAX_MS = 30000, AGE_DIVISOR = 60 };
+
+/* The i-th of the nqueued + 1 runs in triage, if it has a new symptom; or NULL. */
+static struct trial *unexplained(const struct triage *tr, size_t i)
+{
+	struct trial *t = i ? tr->queue[i - 1] : tr->examined;
+
+	return t && t->dir && t->command.len && !t->known ? t : NULL;
+}
+
+/* Whether to print the event with this key. The first time, it also makes a draft urgent. */
+static bool is_news(struct hunt *h, uint64_t key)
+{
+	if (map_increment(&h->watch.told, key) > 1)
+		return false;
+	h->watch.draft_ms = h->watch.urgent_draft_ms;
+	return !h->o->run.quiet;
+}
+
+/* The line "FAIL run" of an unconfirmed failure waits for the end of shrinking. */
+static void announce_failure(struct hunt *h, const struct trial *t)
+{
+	struct buf heading = {0};
+
+	if (!t || !is_news(h, mix_word(t->is_unconfirmed, t->run)))
+		return;
+	find_heading_of_run(&t->res, &heading);
+	if (t->is_unconfirmed)
+		reporter_message(&h->en.reporter, "run %" PRIu64 " fails; shrinking %s (%s)", t->run, t->dir, heading.data);
+	reporter_message(&h->en.reporter, "to see run %" PRIu64 " now: %s", t->run, t->command.data);
+	buf_clear(&heading);
+}
+
+static void announce_cause(struct hunt *h, const struct find *find)
+{
+	const struct find_record *f = &find->record;
+	const bool report_follows = h->en.tally.signal || !(triage_search_goes_on(&h->triage) || h->triage.nqueued ||
+							    h->triage.examined || h->triage.started > h->en.tally.done);
+	uint64_t key = mix_text(0, f->dir ?: "");
+	struct buf text = {0};
+
+	for (size_t i = 0; i < f->notes.n; i++)
+		key = mix_text(key, f->notes.v[i].text);
+	if (!is_news(h, key) || !f->shrunk || find_is_accepted(find) || report_follows)
+		return;
+	find_record_heading(f, &text);
+	reporter_message(&h->en.reporter, "%sexplained %s: %s", f->cut_short ? "partly " : "", f->dir, text.data);
+	for (const struct find_line *line = f->notes.v; line < f->notes.v + f->notes.n; line++) {
+		buf_reset(&text);
+		terminal_add_unlabelled(line->text, &text);
+		reporter_message(&h->en.reporter, "%s%s", line->is_deep ? "    " : "  ", text.data);
+	}
+	buf_clear(&text);
+}
+
+/* Each symptom that has no find yet gets a provisional one. */
+static void add_unexplained(const struct finds *finds, struct trial *t, struct finds *out)
+{
+	for (size_t g = 0; t && g < finds->groups.n; g++) {
+		const struct failure *failure = &finds->groups.v[g].failure;
+		struct find *find;
+
+		if (!failure_shown_by(failure, &t->res) || finds_of_group(finds, g) || finds_of_group(out, g))
+			continue;
+		find = finds_append(out, find_new(failure, t, t->dir));
+		find_add_group(find, g);
+		find_count(find, t->run);
+		find_say(&find->record.notes, "not yet %sexplained", t->is_unconfirmed ? "confirmed or " : "");
+	}
+}
+
+static void write_drafts(struct hunt *h, int64_t pause_ms)
+{
+	struct reporter *r = &h->en.reporter;
+	struct reach reach = {.takes_lines = r->reach.takes_lines, .outages = r->reach.outages};
+	struct hunt_scope scope = {.requests = &reach.requests};
+	struct finds provisional = {0};
+
+	for (size_t i = 0; i <= h->triage.nqueued; i++)
+		add_unexplained(&h->triage.finds, unexplained(&h->triage, i), &provisional);
+	finds_set_usual_output(&h->triage.finds, h->usual_output);
+	finds_set_usual_output(&provisional, h->usual_output);
+	finds_report(&h->triage.finds, r);
+	finds_report(&provisional, r);
+	search_describe(h->search, &scope);
+	r->summary.tested = scope.tested;
+	r->summary.untested = scope.untested;
+	reach_end(&reach);
+	reporter_draft(r, &h->en.tally, &reach, pause_ms);
+	strvec_clear(&scope.opaque);
+	finds_clear(&provisional);
+	reach_clear(&reach);
+}
+
+void hunt_measure(struct hunt *h)
+{
+	struct summary *s = &h->en.reporter.summary;
+	const int64_t began_ms = sweep_now_ms(), ms = began_ms - s->start_ms;
+	struct hunt_scope scope = {0};
+
+	search_describe(h->search, &scope);
+	progress_raise(&s->progress, ms, SERIES_CLASSES, scope.classes);
+	progress_raise(&s->progress, ms, SERIES_LINES, line_store_count_reached());
+	progress_raise(&s->progress, ms, SERIES_FINDS, finds_failures(&h->triage.finds));
+	strvec_clear(&scope.tested);
+	strvec_clear(&scope.untested);
+	strvec_clear(&scope.opaque);
+	h->watch.measure_ms = began_ms + MAX((sweep_now_ms() - began_ms) * COST_FACTOR, (int64_t)MEASURE_MS);
+}
+
+void hunt_watch(struct hunt *h)
+{
+	const int64_t now_ms = sweep_now_ms();
+	const int64_t pause_ms = MIN(DRAFT_MIN_MS + h->en.tally.elapsed_ms / AGE_DIVISOR, (int64_t)DRAFT_MAX_MS);
+	struct watch *w = &h->watch;
+
+	if (h->o->watcher)
+		return;
+	for (size_t i = 0; i < h->triage.finds.n; i++)
+		announce_cause(h, h->triage.finds.v[i]);
+	for (size_t i = 0; i <= h->triage.nqueued; i++)
+		announce_failure(h, unexplained(&h->triage, i));
+	if (now_ms >= MIN(w->measure_ms, w->draft_ms))
+		hunt_measure(h);
+	if (now_ms < w->draft_ms)
+		return;
+	write_drafts(h, MAX(pause_ms, w->cost_ms * COST_FACTOR));
+	w->cost_ms = sweep_now_ms() - now_ms;
+	w->draft_ms = now_ms + MAX(pause_ms, w->cost_ms * COST_FACTOR);
+	w->urgent_draft_ms = now_ms + w->cost_ms * NEWS_COST_FACTOR;
+}
+
+void hunt_begin_watch(struct hunt *h)
+{
+	struct reporter *r = &h->en.reporter;
+
+	if (!h->o->watcher && !h->journal && !h->o->run.html_path)
+		page_files_open_live(&r->live_page);
+	hunt_watch(h);
+	if (r->live_page.path && !h->o->run.quiet)
+		reporter_message(r, "to watch the hunt, open %s", r->live_page.path);
+}
