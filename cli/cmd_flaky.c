@@ -29,7 +29,7 @@ static const struct option changed_options[] = {
 	{"for", .help = "the wall-clock time for all tests, after the build;\ndefault 1m, unless -runs is given"},
 	{"j",
 	 .help = "number of tests to hunt at once; default: one for each\navailable CPU, or 1 with -runs or -seed"},
-	{"seed", .help = "varies the runs of all tests; default 1"},
+	{"seed", .help = "varies the runs of all tests; default 1, or the next one\nof the corpus"},
 	{"epoch", .help = "the date at which runs start, or now; default: several dates,\nsuch as the end of a month"},
 	{"shard", .help = "hunt part K of N of the tests, for simrun merge"},
 	{"until-fail", .help = "start no hunt after the first failing test"},

@@ -41,7 +41,7 @@ static int set_feedback(void *to, const char *v, struct err *e)
 
 static const struct option own_options[] = {
 	{"runs", "N", 0, "stop after this many runs", NUMBER_IN(struct hunt_options, run.max_runs, 1, UINT64_MAX)},
-	{"corpus", "DIR", 0, "continue from what earlier hunts stored here, and add to it",
+	{"corpus", "DIR", 0, "continue from what earlier hunts stored here, and add to it;\ndefault .simrun/corpus, or none with -runs or -seed",
 	 NAME_IN(struct hunt_options, corpus, "a directory name")},
 	{"known", "DIR", 0, "accept the finds whose pin files are here: avoid them,\nand do not fail for them",
 	 NAME_IN(struct hunt_options, known, "a directory name")},
@@ -58,7 +58,7 @@ static const struct option own_options[] = {
 	 .set = set_feedback},
 
 	/* Options of run that mean something else here, or that a hunt refuses. */
-	{"seed", .help = "the seed of the hunt and of its first run; default 1"},
+	{"seed", .help = "the seed of the hunt and of its first run; default 1, or the\nnext one of the corpus"},
 	{"j", .help = "number of parallel runs; default: one for each available CPU,\nor 1 with -runs or -seed"},
 	{"for", .help = "start no run after this wall-clock time; default 1m,\nunless -runs is given"},
 	{"shard", .help = "be part K of N of a hunt, for simrun merge; the parts divide\n-runs, and share a corpus"},
@@ -87,7 +87,7 @@ static const struct option own_options[] = {
 	{"coverage", .help = "also write which source lines ran, as an LCOV tracefile;\noff takes no line coverage"},
 	{"fault-counts", .help = "print a table of the injected faults"},
 	{"seeds", .help = "a hunt has one seed; use -seed N and -runs N"},
-	{"R", .help = "use -corpus DIR, which also remembers failures"},
+	{"R", .help = "a hunt remembers its failures in its corpus; see -corpus"},
 	{"explore", .help = "it is a search of its own; use simrun -explore"},
 	{"copy-out", .help = "a find keeps its files; or use simrun replay -copy-out"},
 	{"copy-args", .help = "a find keeps its files; or use simrun replay -copy-args"},
@@ -109,7 +109,7 @@ static void print_help(const struct option *table)
 	       "shrunk and saved as a run directory, and most later runs avoid its cause.\n"
 	       "\n"
 	       "  simrun hunt ./cluster.sh\n"
-	       "  simrun hunt -for 1h -corpus .simrun/corpus -- ./test\n"
+	       "  simrun hunt -for 1h -- ./test\n"
 	       "\n");
 	/* Released versions of the GitHub Action look for -strict here. */
 	help_options(table, "hunt", "c until-fail for runs j strict faults dependency env vary");

@@ -257,7 +257,7 @@ static const struct param hunt_params[] = {
 	{"config", "a simrun.json, see simrun-config(5)", TEXT, "-c", false},
 	{"for", "the wall-clock budget, as in \"30s\"; default 1m, unless runs is given", TEXT, "-for", false},
 	{"runs", "stop after this many runs", NUMBER, "-runs", false},
-	{"seed", "the seed of the hunt; default 1", NUMBER, "-seed", false},
+	{"seed", "the seed of the hunt; default 1, or the next one of the corpus", NUMBER, "-seed", false},
 	{"faults", "narrows or widens the kinds of fault, as in \"crash,partition\" or \"+fsync-error\"", TEXT, "-faults", false},
 	{"model", "the model for checking the recorded history; default kv", TEXT, "-model", false},
 	{"corpus", "a directory that keeps what was learnt for the next hunt", TEXT, "-corpus", false},

@@ -21,7 +21,7 @@ enum {
 struct crash_class {
 	struct listed_point **points; /* those with states left */
 	size_t n;
-	unsigned tries;
+	unsigned tries, earlier_tries;
 	bool was_reached, has_lost_all;
 };
 
@@ -89,13 +89,16 @@ static struct crash_state take(struct crash_states *cs, struct listed_point *p, 
 
 /* ---- points and classes ---- */
 
-static struct crash_class *class_of(struct crash_level *level, uint64_t id)
+static struct crash_class *class_of(struct crash_states *cs, enum crash_depth depth, uint64_t id)
 {
+	struct crash_level *level = &cs->level[depth];
 	struct crash_class *cls = map_get(&level->by_id, id);
 
 	if (!cls) {
 		map_put(&level->by_id, id, cls = xnew(struct crash_class));
 		ARRAY_APPEND(level->classes, level->nclasses, cls);
+		cls->earlier_tries = cs->earlier_tries ? cs->earlier_tries(cs, depth, id) : 0;
+		cls->was_reached = cls->earlier_tries;
 	}
 	return cls;
 }
@@ -107,7 +110,7 @@ void crash_states_add(struct crash_states *cs, enum crash_depth depth, const str
 	struct plan *copy = NULL;
 
 	for (struct crash_point *at = NULL; (at = crash_points_next(survey, at));) {
-		struct crash_class *cls = class_of(level, at->cls);
+		struct crash_class *cls = class_of(cs, depth, at->cls);
 		struct listed_point *p;
 
 		if (depth == DEPTH_RECOVERY && cls->n >= RECOVERY_POINTS_MAX)
@@ -132,13 +135,18 @@ void crash_states_add(struct crash_states *cs, enum crash_depth depth, const str
 	}
 }
 
+static unsigned all_tries(const struct crash_class *cls)
+{
+	return cls->earlier_tries + cls->tries;
+}
+
 /* Among equals, a class with more states comes first, and then a rare one. */
 static bool precedes(const struct crash_class *a, const struct crash_class *b)
 {
 	const bool a_loses = a->points[0]->total > 1, b_loses = b->points[0]->total > 1;
 
-	if (a->tries != b->tries)
-		return a->tries < b->tries;
+	if (all_tries(a) != all_tries(b))
+		return all_tries(a) < all_tries(b);
 	return a_loses != b_loses ? a_loses : a->n < b->n;
 }
 
@@ -159,7 +167,7 @@ unsigned crash_states_least_tries(const struct crash_states *cs, enum crash_dept
 
 	if (level->batch_left && level->batch->left)
 		return 0;
-	return cls ? cls->tries : UINT_MAX;
+	return cls ? all_tries(cls) : UINT_MAX;
 }
 
 bool crash_states_by_class(struct crash_states *cs, enum crash_depth depth, struct crash_state *out)

@@ -41,6 +41,8 @@ struct crash_states {
 	bool numbered_only; /* the first depth has each point's numbered states, and no others */
 	bool without_power, without_crash;
 	struct rng rng;
+	/* The tries that earlier searches have given a class, if one has reached it. May be NULL. */
+	unsigned (*earlier_tries)(struct crash_states *cs, enum crash_depth depth, uint64_t cls);
 
 	struct crash_level {
 		struct listed_point **points; /* in the order in which they were listed */

@@ -11,6 +11,7 @@
 #include "search/flaky/history.h"
 #include "search/flaky/results/report_files.h"
 #include "search/flaky/test_options.h"
+#include "search/hunt/memory/memory.h"
 #include "binary/memo.h"
 #include "search/flaky/test_journal.h"
 #include "engine/shard/journal.h"
@@ -34,7 +35,8 @@ struct flaky {
 	struct suite suite;             /* of this shard */
 	const struct strvec *failed;    /* of -failed; or NULL */
 	struct reported_tests reported; /* by those files */
-	bool keeps_history;
+	bool has_named_corpus;
+	struct memory memory;
 	struct journal *journal; /* of a shard; or NULL */
 };
 
@@ -58,15 +60,17 @@ static int open_scratch(struct flaky *f, struct err *e)
 	return f->scratch && hide_path(&f->o->run.hidden, RUNDIR_PARENT, e) ? 0 : -1;
 }
 
-/* A later round continues from the corpus. */
+/* A later round continues from the corpus. Without -corpus, a later command gets only the seeds and the history. */
 static int open_corpus(struct flaky *f, struct err *e)
 {
+	if (memory_open(&f->memory, f->o, NULL, &f->suite.seed, e) < 0)
+		return -1;
 	if (!f->o->corpus)
 		f->corpus = xasprintf("%s/corpus", f->scratch);
-	else if (make_directories(f->o->corpus) < 0 || !(f->corpus = realpath(f->o->corpus, NULL)))
+	else if (!(f->corpus = realpath(f->o->corpus, NULL)))
 		return err_set(e, errno, "cannot use '%s' as a corpus directory", f->o->corpus);
 	f->o->corpus = f->corpus;
-	return !f->keeps_history || hide_path(&f->o->run.hidden, f->corpus, e) ? 0 : err_wrap(e, "-corpus");
+	return 0;
 }
 
 /* A damaged pin file is one error of the command, and not one of each test. */
@@ -210,13 +214,16 @@ static void hunt_tests(struct flaky *f)
 			     run->shard.count);
 	reporter_say(&f->en.reporter, "\n");
 	f->en.tally.needs_match = run->cfg.until_output;
-	seeds_next(&run->seeds, &f->suite.seed);
+	if (!f->memory.opening.len)
+		seeds_next(&run->seeds, &f->suite.seed);
+	else if (!run->quiet)
+		reporter_message(&f->en.reporter, "%s", f->memory.opening.data);
 	test_options_use_services(run, &f->en.reporter);
 	memo_open(); /* so that all tasks share it */
-	if (f->keeps_history)
-		history_load(&f->suite, f->corpus);
+	if (f->memory.corpus.path)
+		history_load(&f->suite, f->memory.root, f->has_named_corpus);
 	rounds_run(&f->suite);
-	if (f->keeps_history && history_save(&f->suite, f->corpus, &e) < 0)
+	if (f->memory.corpus.path && history_save(&f->suite, f->memory.root, &e) < 0)
 		reporter_message(&f->en.reporter, "warning: %s", e.msg);
 	suite_conclude(&f->suite);
 }
@@ -231,7 +238,7 @@ static void flaky(struct flaky *f, bool only_list)
 		err_wrap(e, "-failed");
 		return;
 	}
-	if (check_known(f, e) < 0 || open_scratch(f, e) < 0 || open_corpus(f, e) < 0 || list_tests(f, e) < 0)
+	if (check_known(f, e) < 0 || open_scratch(f, e) < 0 || (!only_list && open_corpus(f, e) < 0) || list_tests(f, e) < 0)
 		return;
 	select_tests(f);
 	for (size_t i = 0; i < f->suite.n; i++)
@@ -257,7 +264,7 @@ int flaky_run(struct flaky_options *o, const struct runner *runner)
 	struct flaky f = {.o = &o->hunt,
 			  .runner = runner,
 			  .failed = o->failed.n ? &o->failed : NULL,
-			  .keeps_history = o->hunt.corpus};
+			  .has_named_corpus = o->hunt.corpus};
 	int status;
 
 	f.suite =
@@ -266,6 +273,7 @@ int flaky_run(struct flaky_options *o, const struct runner *runner)
 		flaky(&f, o->list);
 	status = engine_close(&f.en);
 	journal_close(f.journal);
+	memory_close(&f.memory);
 	suite_clear(&f.suite);
 	listing_clear(&f.listing);
 	reported_tests_clear(&f.reported);

@@ -5,8 +5,11 @@
 #include "run/result/junit_report.h"
 #include "search/flaky/suite.h"
 
-/* Reads how often each test was tried from the directory of -corpus. A missing or damaged file counts as empty. */
-void history_load(struct suite *s, const char *corpus);
+/*
+ * Reads how often each test was tried from a corpus. A missing or damaged file counts as empty. Earlier passes count
+ * only with `continues`, because they may be of other programs. Otherwise a failed test gets its seed again.
+ */
+void history_load(struct suite *s, const char *corpus, bool continues);
 /* Adds this command's tries. Returns 0, or -1 with *e. */
 int history_save(const struct suite *s, const char *corpus, struct err *e);
 

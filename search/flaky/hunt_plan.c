@@ -348,6 +348,7 @@ bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 	h->likely = test_record_likely_search(
 		test, !test->hunts && runs_left(s, test) >= MIN(h->runs, (uint64_t)FIRST_RUNS) + FIRST_RUNS);
 	h->aim = aim_of(test);
+	h->seed = test_record_seed(test, s->seed);
 	h->ends_at_failure = !test->hunts && is_on_its_own(s, test);
 	h->likely.suspects_wait = suspects_wait(s, test);
 	/* A find beyond -max-stall is only listed. It must not delay the first round, and one is enough. */

@@ -47,11 +47,9 @@ struct pass *pass_next(const struct suite *s, struct batch *batch, uint64_t most
 			      .is_planned = true,
 			      .number = batch->passes ? ordinal : 0,
 			      .loop = batch->passes ? batch->loop : NULL,
+			      .command_seed = s->seed,
 			      .clock = batch->clock,
 			      .epoch_s = batch->epoch_s};
-	pass->seed =
-		1 + mix_text(mix_word(mix_text(s->seed, pass->loop ? "loop" : "pass"), ordinal), batch->unit->name) %
-			    SEED_LIMIT;
 	for (size_t i = 0; i < batch->tests.n; i++) {
 		const struct test_record *test = suite_record(s, batch->tests.v[i]);
 
@@ -59,7 +57,10 @@ struct pass *pass_next(const struct suite *s, struct batch *batch, uint64_t most
 			continue;
 		test_list_add(&pass->tests, batch->tests.v[i]);
 		is_useful |= test && may_learn(test, pass);
+		if (test)
+			pass->command_seed = test_record_seed(test, pass->command_seed);
 	}
+	pass->seed = 1 + mix_text(mix_word(mix_text(pass->command_seed, pass->loop ? "loop" : "pass"), ordinal), batch->unit->name) % SEED_LIMIT;
 	if (!is_useful) {
 		free(pass->tests.v);
 		free(pass);

@@ -203,6 +203,8 @@ static void finish(struct rounds *r, struct task *task, int status)
 			(task->kind == TASK_HUNT ? suite_add_hunt : isolation_add)(r->s, test, account);
 		else if (!interrupted)
 			test->abandoned_ms = task->patience_ms;
+		if (finds_failures(&test->finds))
+			test_record_note_seed(test, task->seed);
 		suite_update(r->s, test);
 		if (test->matched && !tally->found) {
 			tally->found = true;

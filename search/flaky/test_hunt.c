@@ -188,11 +188,11 @@ static void see_end(void *ctx, const struct hunt_summary *s)
 }
 
 /* The seed depends on the name of the test or of its file, so neither a filter nor a shard changes a test's runs. */
-static void set_budget(struct run_options *run, const struct task *h, uint64_t given_seed)
+static void set_budget(struct run_options *run, const struct task *h)
 {
 	const struct listed_test *test = h->test->listed;
 	const char *name = test->loads ? test->loads : test->name;
-	const uint64_t seed = 1 + mix_text(mix_text(given_seed, "") + h->test->hunts, name) % SEED_LIMIT;
+	const uint64_t seed = 1 + mix_text(mix_text(h->seed, "") + h->test->hunts, name) % SEED_LIMIT;
 
 	seeds_set(&run->seeds, seed, seed);
 	run->max_runs = h->runs;
@@ -208,7 +208,7 @@ int test_hunt(const struct task *h, const struct suite *s)
 	const struct hunt_watcher watcher = {&account, see_run, see_end};
 	int status;
 
-	set_budget(&o->run, h, s->seed);
+	set_budget(&o->run, h);
 	o->run.cfg.test = h->test->listed->name;
 	origin_set_hunt(&o->run, h->test);
 	o->run.files.stored = 0;

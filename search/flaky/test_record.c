@@ -82,9 +82,24 @@ void test_record_suspect(struct test_record *test, const struct pass *pass, cons
 		test->unisolated = NULL;
 	test->suspicion = suspicion;
 	test->suspect_in = pass;
+	test_record_note_seed(test, pass->command_seed);
 	test->suspect_reordered = reordered;
 	json_decref(test->answers); /* they hold only for the earlier pass */
 	test->answers = NULL;
+}
+
+void test_record_note_seed(struct test_record *test, uint64_t seed)
+{
+	struct test_record *top = test->parent ?: test;
+
+	top->failing_seed = top->failing_seed ?: seed;
+}
+
+uint64_t test_record_seed(const struct test_record *test, uint64_t seed)
+{
+	const struct test_record *top = test->parent ?: test;
+
+	return top->earlier_seed && !top->failing_seed ? top->earlier_seed : seed;
 }
 
 uint64_t test_record_drop_unisolated(struct test_record *test)

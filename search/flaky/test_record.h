@@ -122,6 +122,7 @@ struct test_record {
 	bool learns;                            /* the second half of its last hunt showed a new behaviour */
 	uint64_t passes;                        /* that have reported it */
 	uint64_t earlier_passes, earlier_hunts; /* by the corpus */
+	uint64_t earlier_seed, failing_seed; /* under which the last command, and this one, saw it fail; or 0 */
 	int64_t ms;                             /* that its runs have taken */
 	int64_t run_us;                         /* the wall-clock time of one run of a hunt, after the opening ones */
 	int64_t opening_us;                     /* and that of those together */
@@ -162,5 +163,9 @@ void test_record_add_hunt(struct test_record *test, const json_t *account);
 /* Sets the result and the reason. */
 void test_record_settle(struct test_record *test);
 void test_record_clear(struct test_record *test);
+/* The test has failed in a run that follows from this seed of a command. */
+void test_record_note_seed(struct test_record *test, uint64_t seed);
+/* Its earlier seed until it has failed again, so that a lucky one does not pass for a fix; otherwise `seed`. */
+uint64_t test_record_seed(const struct test_record *test, uint64_t seed);
 
 #endif

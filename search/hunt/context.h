@@ -4,6 +4,7 @@
 
 #include "base/map.h"
 #include "search/hunt/budget.h"
+#include "search/hunt/corpus.h"
 #include "search/hunt/faults/waste.h"
 #include "search/hunt/focus.h"
 #include "search/hunt/recipe.h"
@@ -24,6 +25,7 @@ enum { SEED_LIMIT = 1000000000 };
 struct hunt_context {
 	const struct run_options *options;
 	const struct hunt_focus *focus; /* may be NULL */
+	struct corpus *corpus; /* may be NULL */
 	unsigned given;                 /* dimensions_given() */
 	unsigned feedback;
 	int64_t max_stall_ns; /* -max-stall */

@@ -2,8 +2,11 @@
 
 #include "base/io.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "base/strvec.h"
 #include "run/observed.h"
 #include "run/config/paths.h"
+#include "run/secrets/placeholders.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -13,9 +16,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
-enum { RECORD_BYTES_MAX = 64 << 20, KIND_MAX = 31 };
+enum { RECORD_BYTES_MAX = 64 << 20, KIND_MAX = 31, DIGITS = 16, TRIED_MAX = 1 << 16, WRITE_MAX_S = 60 };
+
+static const char hex[] = "0123456789abcdef";
+static const char file_member[] = ".file"; /* of a record that was read */
 
 static bool open_directory(struct corpus *c)
 {
@@ -26,15 +33,14 @@ static bool open_directory(struct corpus *c)
 int corpus_open(struct corpus *c, const char *path, const char *command, struct err *e)
 {
 	*c = (struct corpus){.path = xasprintf("%s/%016" PRIx64, path, mix_text(0, command)), .dir = -1};
-	make_directories(path);
-	if (!open_directory(c))
+	if (make_directories(path) < 0 || !open_directory(c))
 		return err_set(e, errno, "cannot use '%s' as a corpus directory", path);
 	return 0;
 }
 
 bool corpus_open_beside(struct corpus *c, struct corpus *first, const char *name)
 {
-	*c = (struct corpus){.path = xasprintf("%s-%016" PRIx64, first->path, mix_text(0, name)), .dir = -1};
+	*c = (struct corpus){.path = xasprintf("%s-%016" PRIx64, first->path, mix_text(0, name)), .dir = -1, .id = mix_text(0, name), .secrets = first->secrets, .tried = first->tried};
 	if (open_directory(c))
 		return true;
 	first->error = first->error ?: errno;
@@ -55,6 +61,33 @@ static char *record_name(const char *kind, const char *text)
 	return xasprintf("%s-%016" PRIx64 ".json", kind, mix_text(0, text));
 }
 
+bool corpus_is_record(const char *name)
+{
+	const char *dash = strrchr(name, '-');
+
+	return dash && strspn(dash + 1, hex) == DIGITS && !strcmp(dash + 1 + DIGITS, ".json");
+}
+
+bool corpus_is_directory(const char *name)
+{
+	return strspn(name, hex) == DIGITS && (!name[DIGITS] || name[DIGITS] == '-');
+}
+
+/* Takes over the reference. */
+static json_t *with_secrets(const struct corpus *c, json_t *stored)
+{
+	struct strvec values = {0};
+	json_t *record;
+
+	for (size_t i = 0; c->secrets && i < c->secrets->n; i++)
+		if (secrets_named(c->secrets, c->secrets->v[i]->name) == c->secrets->v[i])
+			strvec_addf(&values, "%s=%s", c->secrets->v[i]->name, c->secrets->v[i]->value);
+	record = secrets_expand(stored, values.v);
+	strvec_clear(&values);
+	json_decref(stored);
+	return record;
+}
+
 /* The record, if the file has the name that its contents give it. */
 static json_t *read_record(const struct corpus *c, const char *name, const char *kind)
 {
@@ -68,12 +101,27 @@ static json_t *read_record(const struct corpus *c, const char *name, const char 
 		expected = read(fd, text, (size_t)st.st_size) == st.st_size ? record_name(kind, text) : NULL;
 		if (expected && !strcmp(expected, name))
 			record = json_loads(text, 0, NULL);
+		if (record && strstr(text, SECRET_PLACEHOLDER))
+			record = with_secrets(c, record);
 		free(expected);
 		free(text);
 	}
 	if (fd >= 0)
 		close(fd);
 	return record;
+}
+
+/* Another hunt may have removed the file, or may still be writing it. */
+static void note_unreadable(struct corpus *c, const char *name)
+{
+	struct stat st;
+
+	if (fstatat(c->dir, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
+		return;
+	c->damaged++;
+	if (c->tried && corpus_is_record(name) && st.st_mtime < time(NULL) - WRITE_MAX_S &&
+	    !faccessat(c->dir, name, R_OK, 0))
+		unlinkat(c->dir, name, 0);
 }
 
 static int by_name(const struct dirent **a, const struct dirent **b)
@@ -95,12 +143,14 @@ uint64_t corpus_load(struct corpus *c, corpus_record_fn *visit, void *ctx)
 		json_t *record = skipped ? NULL : read_record(c, name, kind);
 
 		if (record) {
+			json_object_set_new(record, file_member, json_string(name));
 			visit(ctx, kind, record);
 			digest = mix_text(digest, name);
 			map_put(&c->known, mix_text(0, name), c);
 			c->loaded++;
+		} else if (!skipped) {
+			note_unreadable(c, name);
 		}
-		c->damaged += !record && !skipped;
 		json_decref(record);
 		free(kind);
 		free(list[i]);
@@ -119,7 +169,7 @@ static int write_record(const struct corpus *c, const char *name, const char *te
 	const bool unnamed = fd >= 0;
 	char path[64];
 
-	if (!unnamed && (fd = openat(c->dir, name, O_CREAT | O_WRONLY | O_NOFOLLOW | O_CLOEXEC, 0666)) < 0)
+	if (!unnamed && (fd = openat(c->dir, name, O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0666)) < 0)
 		return errno;
 	snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
 	if (write_fully(fd, text, strlen(text)) < 0 ||
@@ -131,10 +181,16 @@ static int write_record(const struct corpus *c, const char *name, const char *te
 
 void corpus_add(struct corpus *c, const char *kind, json_t *record)
 {
-	char *text = json_dumps(record, JSON_COMPACT | JSON_PRESERVE_ORDER),
-	     *name = text ? record_name(kind, text) : NULL;
-	const int error = name ? write_record(c, name, text) : EINVAL;
+	json_t *stored = c->secrets ? secrets_replace(c->secrets, record) : json_copy(record), *existing = NULL;
+	char *text, *name;
+	int error;
 
+	json_object_del(stored, file_member);
+	text = json_dumps(stored, JSON_COMPACT | JSON_PRESERVE_ORDER);
+	name = text ? record_name(kind, text) : NULL;
+	error = name ? write_record(c, name, text) : EINVAL;
+	if (error == EEXIST && !(existing = read_record(c, name, kind)) && !unlinkat(c->dir, name, 0))
+		error = write_record(c, name, text);
 	if (name)
 		map_put(&c->known, mix_text(0, name), c);
 	c->added += !error;
@@ -142,7 +198,34 @@ void corpus_add(struct corpus *c, const char *kind, json_t *record)
 		c->error = error;
 	free(name);
 	free(text);
+	json_decref(existing);
+	json_decref(stored);
 	json_decref(record);
+}
+
+void corpus_remove(struct corpus *c, const json_t *record)
+{
+	ENSURE(c->tried);
+	unlinkat(c->dir, json_text_at(record, file_member), 0);
+}
+
+uint64_t corpus_recall(const struct corpus *c, uint64_t key)
+{
+	return c && c->tried ? map_count(&c->tried->earlier, mix_word(key, c->id)) : 0;
+}
+
+void tried_raise(struct tried *tried, uint64_t key, uint64_t value)
+{
+	const uint64_t before = map_count(&tried->all, key);
+
+	if (value > before && value <= INT64_MAX / 4 && (before || tried->all.len < TRIED_MAX))
+		map_put(&tried->all, key, (void *)(uintptr_t)value);
+}
+
+void corpus_note(struct corpus *c, uint64_t key, uint64_t value)
+{
+	if (c && c->tried)
+		tried_raise(c->tried, mix_word(key, c->id), value);
 }
 
 void corpus_close(struct corpus *c)

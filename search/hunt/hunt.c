@@ -4,7 +4,6 @@
 #include "base/printable.h"
 #include "engine/pack/folder.h"
 #include "engine/report/text/unusual_output.h"
-#include "run/config/hidden.h"
 #include "search/hunt/mentions.h"
 #include "search/hunt/noise/noise.h"
 #include "search/triage/runs.h"
@@ -14,7 +13,6 @@
 #include "run/result.h"
 #include "run/result/setup.h"
 #include "run/config/paths.h"
-#include "engine/trial/reproduce.h"
 #include "search/replay/add_conversation.h"
 #include "search/replay/control.h"
 
@@ -186,12 +184,18 @@ static bool may_depend_on_seed(const struct hunt *h, const struct run_result *re
 	       (h->o->watcher || !setup_cannot_work(res));
 }
 
+/* The next hunt's first run has another seed, and may pass by luck. Those of shards and suites keep theirs. */
+static void remember(struct hunt *h, const struct trial *t)
+{
+	if (search_profile(h->search) || (h->memory.corpus.tried && may_depend_on_seed(h, &t->res)))
+		retries_keep(search_retries(h->search), t);
+}
+
 static void result(void *ctx, struct trial *t)
 {
 	struct hunt *h = ctx;
 	char *dir = unused_path(h, t->run);
 	const struct recipe *recipe = t->user;
-	bool first = false;
 
 	turns_check_setup(h->turns, t);
 	if (t->cfg.records_control)
@@ -205,17 +209,20 @@ static void result(void *ctx, struct trial *t)
 		reach_add_run(&h->en.reporter.reach, t);
 	costly_learn(&h->costly, t, h->o->watcher ? NULL : dir); /* a watcher only counts unfinished runs */
 	triage_count_avoided(&h->triage, t);
-	if (outcome_is_bad(&t->res))
-		first = triage_add(&h->triage, t, dir);
+	if (outcome_is_bad(&t->res) && triage_add(&h->triage, t, dir))
+		remember(h, t);
+	if (t->res.cls == CLASS_PASS && !search_profile(h->search))
+		memory_begin(&h->memory, &h->o->run, t);
 	if (t->res.matched_output)
 		add_match(h, t, dir);
 	/* A recipe that has its faults already belongs to a branch or a costly run, which this one has repeated. */
 	if (recipe->applied) {
 		search_learn_end(turns_search_of(h->turns, t), t->user, &t->res, trial_applied(t));
-	} else if (turns_learn(h->turns, t, first)) {
+	} else if (turns_learn(h->turns, t)) {
 		h->last_new_run = t->run;
 		h->last_new_ms = h->en.tally.elapsed_ms;
 	}
+	memory_add_run(&h->memory, &t->res, h->en.tally.done);
 	if (t->control && t->res.cls == CLASS_PASS)
 		begin_search(h, t);
 	if (t->res.ended_early)
@@ -239,12 +246,19 @@ static void result(void *ctx, struct trial *t)
 /* The search must know the cost at once, or it would choose more such runs. */
 static void set_aside(void *ctx, struct trial *t)
 {
-	turns_learn(((struct hunt *)ctx)->turns, t, false);
+	turns_learn(((struct hunt *)ctx)->turns, t);
 }
 
 static void release(void *ctx, struct trial *t)
 {
-	search_release(turns_search_of(((struct hunt *)ctx)->turns, t), t->user);
+	struct hunt *h = ctx;
+	struct search *search = turns_search_of(h->turns, t);
+
+	for (size_t i = 0; t->kept && !t->known && i < h->triage.finds.n; i++)
+		if (h->triage.finds.v[i]->index == t->index) /* one symptom can have several causes */
+			remember(h, t);
+	retries_settle(search_retries(search), t);
+	search_release(search, t->user);
 }
 
 /* ---- explaining ---- */
@@ -401,32 +415,19 @@ static int open_shard(struct hunt *h, struct err *e)
 	return h->journal ? 0 : -1;
 }
 
-static int open_corpus(struct hunt *h, struct err *e)
+static int open_memory(struct hunt *h, struct err *e)
 {
-	struct buf command = {0};
-	char *path;
-	int rc;
+	char *shared = h->journal ? xasprintf("%s/corpus", journal_directory(h->journal)) : NULL;
+	const int rc = memory_open(&h->memory, h->o, shared, &h->seed, e);
 
-	if (!h->o->corpus && !h->journal)
-		return 0;
-	path = h->o->corpus ? xstrdup(h->o->corpus) : xasprintf("%s/corpus", journal_directory(h->journal));
-	repro_arguments(&command, &h->o->run);
-	if (h->o->run.cfg.test)
-		buf_addf(&command, " # %s", h->o->run.cfg.test);
-	make_directories(path);
-	/* Guests must not see it, because it grows while they run. */
-	if (h->o->corpus && !hide_path(&h->o->run.hidden, h->o->corpus, e))
-		rc = err_wrap(e, "-corpus");
-	else
-		rc = corpus_open(&h->corpus, path, command.data, e);
-	buf_clear(&command);
-	free(path);
+	free(shared);
 	return rc;
 }
 
 static int hunt(struct hunt *h)
 {
 	struct run_options *o = &h->o->run;
+	struct corpus *corpus = h->memory.corpus.path ? &h->memory.corpus : NULL;
 	sigset_t held, old_mask;
 	int status;
 
@@ -456,11 +457,13 @@ static int hunt(struct hunt *h)
 	h->en.tally.total = h->source.count;
 	h->en.tally.needs_match = o->cfg.until_output;
 	h->en.tally.wants_faults = options_ask_for_faults(o);
-	h->search = search_new(h->o, h->seed, h->corpus.path ? &h->corpus : NULL);
+	h->search = search_new(h->o, h->seed, corpus);
 	engine_keep_journal(&h->en, h->journal);
 	search_avoid(h->search, &h->triage.avoidance);
-	h->turns = turns_new(h->o, h->seed, h->search, h->corpus.path ? &h->corpus : NULL, &h->triage.avoidance,
+	h->turns = turns_new(h->o, h->seed, h->search, corpus, &h->triage.avoidance,
 			     &h->en.reporter.values);
+	if (h->memory.opening.len && !o->quiet)
+		reporter_message(&h->en.reporter, "%s", h->memory.opening.data);
 	hunt_announce_preset(h);
 	hunt_begin_watch(h);
 	engine_run(&h->en, &h->source);
@@ -485,7 +488,7 @@ int hunt_run(struct hunt_options *o)
 		  o->run.max_runs ? o->run.max_runs : UINT64_MAX); /* so that shards divide the runs */
 	bounds_record(&o->run, o->max_stall_ns);
 	h.triage = (struct triage){.o = o, .en = &h.en};
-	if (triage_open(&h.triage, &e) < 0 || open_shard(&h, &e) < 0 || open_corpus(&h, &e) < 0)
+	if (triage_open(&h.triage, &e) < 0 || open_shard(&h, &e) < 0 || open_memory(&h, &e) < 0)
 		printable_error(e.msg);
 	else
 		status = hunt(&h);
@@ -497,7 +500,7 @@ int hunt_run(struct hunt_options *o)
 	strvec_clear(&h.costly.listed);
 	buf_clear(&h.flaky);
 	buf_clear(&h.undecided);
-	corpus_close(&h.corpus);
+	memory_close(&h.memory);
 	journal_close(h.journal);
 	sweep_reraise(h.en.tally.signal);
 	return status;

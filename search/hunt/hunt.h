@@ -42,7 +42,7 @@ struct hunt_options {
 	int64_t series_s;       /* the time of a series of hunts of this program, which pays for profiles; or 0 */
 	unsigned feedback;
 	uint32_t without;   /* a bit for each row of draw.c that gets no run; only measurements and tests set this */
-	const char *corpus; /* NULL: none */
+	const char *corpus; /* of -corpus; or NULL */
 	const char *known;  /* a directory of pin files; NULL: none */
 
 	/*

@@ -95,7 +95,6 @@ static void describe_search(struct hunt *h, struct reporter *r)
 {
 	struct buf *out = &r->hunt_scope;
 	const struct tally *tally = &h->en.tally;
-	const struct corpus *c = &h->corpus;
 	const bool verbose = h->o->run.cfg.verbose;
 	const bool learns = !tally_bad(tally) && h->last_new_run * 10 > tally->done * 9;
 	struct hunt_scope scope = {.requests = &r->reach.requests};
@@ -126,7 +125,21 @@ static void describe_search(struct hunt *h, struct reporter *r)
 	if (h->triage.runs && verbose)
 		buf_addf(out, "shrinking and remedies took %" PRIu64 " further run%s\n", h->triage.runs,
 			 h->triage.runs == 1 ? "" : "s");
-	if (c->path)
+}
+
+static void conclude_memory(struct hunt *h, struct reporter *r)
+{
+	const struct corpus *c = &h->memory.corpus;
+	const size_t open = retries_open(search_retries(h->search));
+	struct tally *tally = &h->en.tally;
+	struct buf *out = &r->hunt_scope;
+
+	if (open && !tally_bad(tally) && !tally->found && !tally->signal) {
+		buf_addf(&r->hunt_caveat, "no pass: the hunt was too short to repeat %zu failed run%s of earlier hunts; raise -for or -runs\n", open, open == 1 ? "" : "s");
+		tally_worsen(tally, STATUS_UNKNOWN);
+	}
+	memory_conclude(&h->memory, tally->done, tally_bad(tally) ? NULL : out);
+	if (c->path && (h->o->corpus || h->journal || h->o->run.cfg.verbose))
 		buf_addf(out, "corpus %s: %" PRIu64 " record%s read, %" PRIu64 " added\n", c->path, c->loaded,
 			 c->loaded == 1 ? "" : "s", c->added);
 	if (c->damaged)
@@ -149,6 +162,7 @@ void hunt_conclude(struct hunt *h)
 	if (search_state(h->search) != SEARCH_BASELINE) {
 		pace_describe_shortfall(&h->pace, &h->o->run, tally, search_has_targets(h->search), &r->hunt_caveat);
 		describe_search(h, r);
+		conclude_memory(h, r);
 	} else if (tally->worst != STATUS_HARNESS) {
 		buf_addf(&r->hunt_scope, "the run without faults %s, so nothing else was tested\n",
 			 tally_bad(tally) || tally->known ? "does not pass" : "is inconclusive");

@@ -6,6 +6,7 @@
 #include "engine/shard/journal.h"
 #include "search/hunt/advice/pace.h"
 #include "search/hunt/endings/costly.h"
+#include "search/hunt/memory/memory.h"
 #include "search/hunt/search.h"
 #include "search/triage/triage.h"
 #include "search/hunt/values/turns.h"
@@ -22,7 +23,7 @@ struct hunt {
 	struct source source;
 	struct search *search; /* with the usual values */
 	struct turns *turns;
-	struct corpus corpus;
+	struct memory memory;
 	struct triage triage;
 	struct pace pace;
 	struct watch watch;

@@ -215,6 +215,7 @@ void recipe_clear(struct recipe *t)
 	json_decref(t->options);
 	json_decref(t->held);
 	free(t->state);
+	values_env_clear(&t->values);
 	plan_clear(&t->plan);
 	*t = (struct recipe){0};
 }

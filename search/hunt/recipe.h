@@ -7,6 +7,7 @@
 
 #include "run/config/fault_config.h"
 #include "run/run.h"
+#include "run/vary/values.h"
 
 #include <jansson.h>
 
@@ -47,6 +48,10 @@ struct recipe {
 	int64_t from_ns;                   /* the lead's trigger, before which no other generator adds anything */
 	bool is_complete;                  /* the lead can learn from it only if it is alone */
 	int64_t recovery_ns;               /* an estimate of when a node restarts; 0: none does */
+
+	json_t *record;           /* of the failure in the corpus that it repeats; or NULL */
+	bool is_nearby;           /* it has other random choices than that */
+	struct values_env values; /* of that failure, if they are not the usual ones of -vary */
 
 	bool avoids;            /* the causes that were known when it started */
 	bool is_futile;         /* that has left it none of its faults, or its lead had nothing to add */

@@ -5,7 +5,7 @@
 #include "search/hunt/avoidance.h"
 #include "search/hunt/corpus.h"
 #include "search/hunt/hunt.h"
-#include "search/hunt/generator.h"
+#include "search/hunt/memory/retries.h"
 
 struct search;
 
@@ -30,11 +30,11 @@ bool search_has_work(const struct search *s);
 struct recipe *search_next(struct search *s, struct run_config *cfg);
 /* The next trials are for this job of -j, from 0. Each job has its own snapshots, and so its own starts. */
 void search_use_job(struct search *s, unsigned job);
-/* Returns the number of new behaviours. `first_of_group`: a failure that a later hunt should try again. */
-size_t search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied,
-		    bool first_of_group);
+/* Returns the number of new behaviours. */
+size_t search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied);
 /* For a further result of a trial. It matters only if search_learn() saw a run that was stopped for its cost. */
 void search_learn_end(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied);
+struct retries *search_retries(struct search *s);
 /* Learns what other hunts have added to the corpus in the meantime. It leaves their failures to them. */
 void search_refresh(struct search *s);
 void search_release(struct search *s, struct recipe *t);

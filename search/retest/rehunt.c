@@ -138,7 +138,7 @@ static void learn_oldest(struct rehunt *h)
 
 	if (run->has_result) {
 		plan_from_result(&applied, &run->res.plan);
-		search_learn(h->search, run->recipe, &run->res, &applied, false);
+		search_learn(h->search, run->recipe, &run->res, &applied);
 		plan_clear(&applied);
 	}
 	if (!h->usual_ms && search_profile(h->search)) {

@@ -14,7 +14,7 @@ void costly_limit(const struct costly *c, const struct run_options *o, struct tr
 	const struct recipe *recipe = t->user;
 	uint64_t startups = 1;
 
-	if (t->control || !c->runs || o->check || recipe_enlarges_load(recipe))
+	if (t->control || recipe->record || !c->runs || o->check || recipe_enlarges_load(recipe))
 		return;
 	plan_each(entry, &recipe->plan) {
 		const struct fault_kind *kind = entry->spec.kind;

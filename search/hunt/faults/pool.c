@@ -252,7 +252,8 @@ static size_t load(void *self, const json_t *record)
 {
 	struct kept_runs *k = self;
 
-	k->has_corpus_runs |= json_object_get(record, "trial") != NULL;
+	/* A hunt that continues another divides its runs as that one would have. */
+	k->has_corpus_runs |= json_object_get(record, "trial") && !k->h->corpus->tried;
 	return pool_load(&k->pool, record);
 }
 

@@ -24,6 +24,15 @@ static uint64_t role_of(const struct observed_node *node)
 	return high ? mix_word(role, high) : role;
 }
 
+static uint64_t names_with_role(const struct observed *first, unsigned node)
+{
+	uint64_t sum = 0;
+
+	for (unsigned i = 0; i < first->run.nnodes; i++)
+		sum += role_of(&first->node[i]) == role_of(&first->node[node]) ? mix_text(0, first->node[i].name) : 0;
+	return sum;
+}
+
 static size_t route_of(struct message_classes *all, const struct observed *first, const struct message_place *m)
 {
 	const uint64_t key =
@@ -33,6 +42,8 @@ static size_t route_of(struct message_classes *all, const struct observed *first
 		if (all->routes[i].key == key)
 			return i;
 	ARRAY_APPEND(all->routes, all->nroutes, (struct route){.key = key});
+	all->routes[all->nroutes - 1].id =
+		mix_word(mix_word(mix_word(1, names_with_role(first, m->from)), names_with_role(first, m->to)), m->from_server);
 	return all->nroutes - 1;
 }
 
@@ -69,6 +80,7 @@ static size_t classify(struct message_classes *all, struct message_class *like, 
 		all->is_full = true;
 		return 0;
 	}
+	like->id = key_of(&(struct message_class){.route = all->routes[like->route].id, .role = like->role, .is_coarse = like->is_coarse}, m, &like->operation);
 	like->has_words = message_words(m).all;
 	ARRAY_APPEND(all->v, all->n, *like);
 	*count += may_be_data;

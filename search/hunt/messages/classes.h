@@ -55,6 +55,7 @@ struct conversation {
 /* The classes of one direction between two commands. */
 struct route {
 	uint64_t key;
+	uint64_t id; /* the same under other seeds, where a command may have another temporary name */
 	unsigned nclasses[2]; /* by request_operation.changes; without those of SQL and JSON */
 	int64_t timeout_ns;   /* the latest of its classes */
 	double spent[MOVES];
@@ -62,6 +63,7 @@ struct route {
 
 struct message_class {
 	size_t route;
+	uint64_t id; /* as that of its route */
 	enum message_role role;
 	struct request_operation operation; /* of its first message */
 	bool has_words;
@@ -79,6 +81,7 @@ struct message_class {
 	unsigned grouped;     /* it has been tried in a group, or that run is under way */
 	unsigned group_hits;  /* it has had an effect in a group that passed */
 	unsigned stays_alone; /* a group has shown nothing about it */
+	unsigned reveals;     /* it has shown further classes */
 };
 
 struct message_classes {

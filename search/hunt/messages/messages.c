@@ -7,6 +7,7 @@
 #include "engine/trial/tally.h"
 #include "run/result.h"
 #include "search/hunt/messages/moves.h"
+#include "search/hunt/messages/recall.h"
 #include "search/hunt/messages/requests.h"
 #include "search/hunt/weighted.h"
 
@@ -67,6 +68,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 		(int64_t)MIN(MAX(affordable_ns, 4.0 * (double)h->profile.longest_ns), (double)LONGEST_SILENCE_NS));
 	/* A client's first request may be what ends start-up. */
 	classes_add(&mv->classes, seen, seen, &h->options->faults.plan, h->spares_startup ? startup->time_ns - 1 : 0);
+	recall_classes(mv);
 	for (const struct message_class *cls = mv->classes.v; cls < mv->classes.v + mv->classes.n; cls++)
 		mv->has_tiers |= !is_side_link(&h->profile, &cls->messages[0]->place) &&
 				 !is_of_client(&h->profile, &cls->messages[0]->place);
@@ -522,6 +524,8 @@ static bool learn_attempt(struct mover *mv, const struct recipe *t, struct attem
 	if (res->cls == CLASS_PASS && a.move != MOVE_SILENCE && !move_lasts(a.move) && !a.has_stall &&
 	    !needs_earlier_fault(mv, cls) && next_fault_ns(t, -1) == plan_fired_at(fault))
 		learn_classes(mv, t, fault, run);
+	mv->classes.v[a.cls].reveals |= (unsigned)(mv->recalled < mv->classes.n) << a.move;
+	recall_classes(mv);
 	return true;
 }
 
@@ -552,6 +556,8 @@ static void learn_attempts(void *self, struct recipe *t, const struct run_result
 		if (a == g->v || res->cls != CLASS_PASS) /* or the same group would come again */
 			cls->stays_alone |= bit;
 	}
+	for (const struct attempt *a = g->v; a < g->v + g->n; a++)
+		recall_note(mv, &mv->classes.v[a->cls], a->move);
 }
 
 static double cost_of_run(void *self, const struct recipe *t, const struct run_result *res)

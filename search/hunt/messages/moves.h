@@ -10,6 +10,7 @@ struct mover {
 	struct message_classes classes;
 	struct rng rng; /* its own stream, so that the other generators choose what they would without messages */
 	uint64_t runs, results;
+	size_t recalled; /* classes that recall_classes() has seen */
 	struct request_table requests;
 	int64_t silence_ns;
 	bool has_tiers;              /* different programs under test exchange messages */

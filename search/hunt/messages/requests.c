@@ -64,6 +64,14 @@ static void add_name(const struct sent_message *m, const struct request_operatio
 			buf_addf(out, "%s%s", out->len ? " " : "", word);
 }
 
+static uint64_t key_of(const struct request_row *row, enum request_fault column, bool passed)
+{
+	const uint64_t key = mix_text(mix_text(mix_text(row->writes, row->client), row->server), row->name);
+
+	return mix_word(mix_word(key, column), passed);
+}
+
+/* A new row begins with the runs of earlier hunts. */
 static struct request_row *row_of(const struct mover *mv, const struct message_class *cls, struct request_table *t)
 {
 	const struct observed_node *nodes = mv->h->profile.seen.node;
@@ -84,6 +92,10 @@ static struct request_row *row_of(const struct mover *mv, const struct message_c
 	memcpy(row.client, nodes[is_push ? m->place.to : m->place.from].name, sizeof row.client);
 	memcpy(row.server, nodes[is_push ? m->place.from : m->place.to].name, sizeof row.server);
 	buf_clear(&name);
+	for (enum request_fault f = 0; f < REQUEST_FAULTS; f++) {
+		row.cell[f].passed = corpus_recall(mv->h->corpus, key_of(&row, f, true));
+		row.cell[f].failed = corpus_recall(mv->h->corpus, key_of(&row, f, false));
+	}
 	return requests_row(t, &row);
 }
 
@@ -95,8 +107,14 @@ static bool has_row(const struct message_class *cls)
 
 void requests_count(struct mover *mv, const struct message_class *cls, enum move move, bool passed)
 {
-	if (has_row(cls))
-		request_cell_count(&row_of(mv, cls, &mv->requests)->cell[column_of(move)], mv->results, passed);
+	struct request_row *row = has_row(cls) ? row_of(mv, cls, &mv->requests) : NULL;
+	struct request_cell *cell;
+
+	if (!row)
+		return;
+	cell = &row->cell[column_of(move)];
+	request_cell_count(cell, mv->results, passed);
+	corpus_note(mv->h->corpus, key_of(row, column_of(move), passed), passed ? cell->passed : cell->failed);
 }
 
 static bool is_unknown_request(const struct sent_message *m)

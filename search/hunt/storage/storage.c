@@ -55,6 +55,16 @@ static bool is_at_sites(const struct storage_search *ss)
 	return ss->h->focus && ss->h->focus->at_sites;
 }
 
+static uint64_t key_of(enum crash_depth depth, uint64_t cls)
+{
+	return mix_word(mix_text(cls, "crash states"), depth);
+}
+
+static unsigned earlier_tries(struct crash_states *cs, enum crash_depth depth, uint64_t cls)
+{
+	return corpus_recall(container_of(cs, struct storage_search, states)->h->corpus, key_of(depth, cls)) % INT_MAX;
+}
+
 static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct storage_search *ss = xnew(struct storage_search);
@@ -62,6 +72,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 
 	ss->h = h;
 	rng_init(&ss->states.rng, h->profile.seed, "hunt storage");
+	ss->states.earlier_tries = earlier_tries;
 	ss->states.without_power = !targets_of(ss, "power");
 	ss->states.without_crash = !targets_of(ss, "crash");
 	for (unsigned i = 0; i < seen->run.nnodes; i++)
@@ -218,6 +229,9 @@ static void learn_state(struct storage_search *ss, const struct recipe *t, const
 
 	ss->spent[depth] += cost(ss, t, res) + RUNG_CALLS;
 	if (was_reached && outcome_of(res) != OUTCOME_ERROR) {
+		const uint64_t key = key_of(depth, a->state.point->at->cls);
+
+		corpus_note(ss->h->corpus, key, corpus_recall(ss->h->corpus, key) + a->state.nth + 1);
 		crash_states_count(&ss->states, &a->state);
 		ss->ended_early += res->ended_early;
 	}

@@ -37,7 +37,7 @@ struct turns {
 	const struct hunt_options *o;
 	const struct avoidance *avoidance;
 	struct value_counts *counts;
-	struct corpus *corpus, failed; /* the latter has the combinations that have had finds */
+	struct corpus *corpus, failed; /* in the latter, release 0.6.0 lists the combinations with finds */
 	json_t *wanted;                /* its records that have not had their turn */
 	struct combinations combinations;
 	struct turn turn[COMBINATIONS_MAX];
@@ -164,6 +164,8 @@ static struct turn *choose(struct turns *all)
 	const struct standing s = standing_of(all);
 	struct turn *turn;
 
+	if (json_array_size(search_retries(all->turn[0].search)->waiting))
+		return all->turn;
 	if ((!all->novelty && !s.rested) || !affords_activation(all))
 		return s.next && all->others_cost < MIN(s.active, 2U) * all->turn[0].cost ? s.next : all->turn;
 	if (s.oldest && s.active >= ACTIVE_MAX)
@@ -207,7 +209,7 @@ struct search *turns_search_of(struct turns *all, const struct trial *t)
 
 void turns_check_setup(struct turns *all, struct trial *t)
 {
-	if (t->control && index_of(all, t))
+	if (t->control ? index_of(all, t) : ((const struct recipe *)t->user)->values.env.n)
 		combination_check_setup(&t->res, all->usual);
 }
 
@@ -290,12 +292,12 @@ static void note_lines(struct turns *all, const struct trial *t)
 	json_decref(values);
 }
 
-size_t turns_learn(struct turns *all, struct trial *t, bool first_of_group)
+size_t turns_learn(struct turns *all, struct trial *t)
 {
 	const unsigned index = index_of(all, t);
 	const uint64_t cost = RUN_COST + recipe_own_calls(t->user, &t->res);
 	struct turn *turn = &all->turn[index];
-	size_t found = search_learn(turn->search, t->user, &t->res, trial_applied(t), first_of_group), unseen;
+	size_t found = search_learn(turn->search, t->user, &t->res, trial_applied(t)), unseen;
 
 	if (!all->combinations.names)
 		return found;
@@ -311,8 +313,6 @@ size_t turns_learn(struct turns *all, struct trial *t, bool first_of_group)
 	} else if (t->res.cls == CLASS_PASS) {
 		begin(all, &t->res);
 	}
-	if (index && first_of_group && all->failed.path)
-		corpus_add(&all->failed, failed_record, values_of(&t->cfg));
 	note_lines(all, t);
 	unseen = t->res.cls == CLASS_SETUP ? 0 : note_behaviours(all, &all->combinations.taken[index], &t->res);
 	found = MIN(found, unseen);

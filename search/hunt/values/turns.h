@@ -24,7 +24,7 @@ struct search *turns_search_of(struct turns *all, const struct trial *t);
 /* Before triage: corrects the verdict of a combination whose set-up has failed. */
 void turns_check_setup(struct turns *all, struct trial *t);
 /* As search_learn(). A behaviour is new only if no other combination has shown it. */
-size_t turns_learn(struct turns *all, struct trial *t, bool first_of_group);
+size_t turns_learn(struct turns *all, struct trial *t);
 uint64_t turns_behaviours(const struct turns *all);
 /* After the last run: completes the counts and those of the corpus, and adds to the lists. */
 void turns_conclude(struct turns *all, struct hunt_scope *scope);

@@ -16,10 +16,8 @@
 /* The linker's --wrap puts these between the functions and their callers. */
 int real_hunt_run(struct hunt_options *o) __asm__("__real_hunt_run");
 int masked_hunt_run(struct hunt_options *o) __asm__("__wrap_hunt_run");
-size_t real_search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied,
-			 bool first_of_group) __asm__("__real_search_learn");
-size_t logged_search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied,
-			   bool first_of_group) __asm__("__wrap_search_learn");
+size_t real_search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied) __asm__("__real_search_learn");
+size_t logged_search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied) __asm__("__wrap_search_learn");
 
 static bool add_to_mask(uint32_t *mask, const char *word, size_t length)
 {
@@ -78,10 +76,9 @@ static void log_run(const char *path, const char *part, const struct recipe *t, 
 	json_decref(line);
 }
 
-size_t logged_search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied,
-			   bool first_of_group)
+size_t logged_search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied)
 {
 	if (getenv("SIMRUN_DEBUG_PARTS"))
 		log_run(getenv("SIMRUN_DEBUG_PARTS"), part_of(s, t), t, res, applied);
-	return real_search_learn(s, t, res, applied, first_of_group);
+	return real_search_learn(s, t, res, applied);
 }

@@ -209,7 +209,7 @@ static bool hunt(struct system s, unsigned runs, bool (*see)(const struct recipe
 		res.calls = s.costly && t->lead == s.costly ? 4 * CALLS : CALLS;
 		if (run == 1)
 			show_new_line(&res);
-		search_learn(search, t, &res, &(struct plan){0}, false);
+		search_learn(search, t, &res, &(struct plan){0});
 		search_release(search, t);
 	}
 	search_free(search);

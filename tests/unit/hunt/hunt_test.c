@@ -470,7 +470,7 @@ static uint64_t search_digest(uint64_t seed)
 		assert_true(run == 1 || plan_lookup(&cfg.faults->plan, "pause.1"));
 		plan_each(entry, &cfg.faults->plan)
 			digest = mix_word(mix_text(digest, entry->spec.id), (uint64_t)entry->spec.at_ns);
-		assert_int_equal(search_learn(search, t, &res, &(struct plan){0}, false), 0); /* it has no lines */
+		assert_int_equal(search_learn(search, t, &res, &(struct plan){0}), 0); /* it has no lines */
 		search_release(search, t);
 	}
 	search_free(search);
@@ -492,7 +492,7 @@ static void test_search_stops_at_a_failing_first_run(void **state)
 	struct run_config cfg = x->o.cfg;
 	struct recipe *t = search_next(search, &cfg);
 
-	search_learn(search, t, &(struct run_result){.cls = CLASS_EXIT}, &(struct plan){0}, true);
+	search_learn(search, t, &(struct run_result){.cls = CLASS_EXIT}, &(struct plan){0});
 	assert_int_equal(search_state(search), SEARCH_BASELINE);
 	search_release(search, t);
 	search_free(search);

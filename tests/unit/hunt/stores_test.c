@@ -105,7 +105,7 @@ static struct tried hunt(struct system s)
 		struct recipe *t = search_next(search, &cfg);
 
 		add_plan(&tried, &cfg.faults->plan);
-		search_learn(search, t, &res, &(struct plan){0}, false);
+		search_learn(search, t, &res, &(struct plan){0});
 		search_release(search, t);
 	}
 	search_free(search);
@@ -195,7 +195,7 @@ static void take_turns(const char *names, unsigned rich, unsigned order[RUNS])
 		t.user = search_next(search, &t.cfg);
 		t.control = search_state(search) == SEARCH_WAITS;
 		t.res = result_of(&(struct system){.servers = 1}, order[run] == rich ? RICH_CLASSES : 1);
-		turns_learn(turns, &t, false);
+		turns_learn(turns, &t);
 		search_release(search, t.user);
 		trial_clear(&t);
 	}

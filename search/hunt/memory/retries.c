@@ -1,0 +1,203 @@
+#include "search/hunt/memory/retries.h"
+
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "engine/trial/tally.h"
+#include "run/config/switch_spec.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+enum { PASSES_MAX = 3 /* hunts, after which a failure is forgotten */, NEARBY_RUNS = 4 };
+
+/* ---- the user's limits ---- */
+
+static json_int_t digest_of_faults(const struct hunt_context *h)
+{
+	json_t *faults = fault_config_json(&h->options->faults);
+	json_int_t digest;
+	char *text;
+
+	json_object_del(faults, "plan");
+	text = json_dumps(faults, JSON_COMPACT);
+	digest = (json_int_t)mix_text(0, text);
+	free(text);
+	json_decref(faults);
+	return digest;
+}
+
+void record_add_limits(json_t *record, const struct hunt_context *h)
+{
+	const struct observed *seen = &h->profile.seen;
+	json_t *kinds = json_object();
+
+	for (size_t i = 0; i < seen->run.nnodes; i++)
+		json_object_set_new(kinds, seen->node[i].name, json_integer(kind_set_count(seen->node[i].kinds)));
+	json_object_set_new(record, "limits", json_pack("{s:I, s:o}", "options", digest_of_faults(h), "kinds", kinds));
+}
+
+bool record_is_within_limits(const json_t *record, const struct hunt_context *h)
+{
+	const json_t *limits = json_object_get(record, "limits");
+	const struct observed *seen = &h->profile.seen;
+
+	for (size_t i = 0; i < seen->run.nnodes; i++)
+		if (kind_set_count(seen->node[i].kinds) <
+		    json_number_at(json_object_get(limits, "kinds"), seen->node[i].name))
+			return false;
+	return !limits || json_number_at(limits, "options") == digest_of_faults(h);
+}
+
+/* ---- the records ---- */
+
+void retries_init(struct retries *r, struct hunt_context *h)
+{
+	*r = (struct retries){.h = h, .waiting = json_array(), .nearby = json_array()};
+}
+
+/* The member "run" has what the first run of this hunt has decided, and that of the next would decide otherwise. */
+void retries_keep(struct retries *r, const struct trial *t)
+{
+	const struct recipe *recipe = t->user;
+	json_t *record;
+
+	if (!r->h->corpus || (recipe->record && !recipe->is_nearby))
+		return;
+	record = recipe_json(recipe);
+	json_object_set_new(record, "run",
+			    json_pack("{s:O*, s:b, s:b, s:I, s:o*}", "switches", t->cfg.switches, "runtime_hooks",
+				      t->cfg.runtime_hooks, "throttle", t->cfg.throttle, "throttle_from_ns",
+				      (json_int_t)t->cfg.throttle_from_ns, "vary", values_of(&t->cfg)));
+	if (r->h->corpus->tried)
+		json_object_set_new(record, "passes", json_integer(0));
+	if (!t->control)
+		record_add_limits(record, r->h);
+	corpus_add(r->h->corpus, FAILURE_RECORD, record);
+}
+
+static int64_t passes_of(const json_t *record)
+{
+	return MIN(json_count_at(record, "passes"), (int64_t)PASSES_MAX);
+}
+
+static void set_passes(struct retries *r, json_t *record, int64_t passes)
+{
+	struct corpus *corpus = r->h->corpus;
+
+	if (!corpus->tried || passes == passes_of(record))
+		return;
+	json_object_set_new(record, "passes", json_integer(passes));
+	if (passes < PASSES_MAX)
+		corpus_add(corpus, FAILURE_RECORD, json_copy(record));
+	if (!corpus->error)
+		corpus_remove(corpus, record);
+}
+
+/* Those that have failed last go first. */
+void retries_load(struct retries *r, json_t *record)
+{
+	size_t at = json_array_size(r->waiting);
+
+	if (!record_is_within_limits(record, r->h)) {
+		r->excluded++;
+		set_passes(r, record, passes_of(record) + 1);
+		return;
+	}
+	while (at && passes_of(json_array_get(r->waiting, at - 1)) > passes_of(record))
+		at--;
+	json_array_insert(r->waiting, at, record);
+}
+
+/* ---- the runs ---- */
+
+bool retries_take(struct retries *r, struct recipe *t)
+{
+	json_t *list = json_array_size(r->waiting) || t->number % 2 ? r->waiting : r->nearby;
+
+	for (; !t->record && json_array_size(list); json_array_remove(list, 0))
+		if (recipe_from_json(t, json_array_get(list, 0)))
+			t->record = recipe_hold(t, json_incref(json_array_get(list, 0)));
+	if (!t->record)
+		return false;
+	recipe_repeat(t, t->seed, 0);
+	t->is_nearby = list == r->nearby;
+	if (t->is_nearby) /* after the reseed of a shared start-up */
+		plan_insert_reseed(&t->plan, t->plan.n, "nearby", 1 + rng_below(&r->h->rng, SEED_LIMIT),
+				   1 + (json_count_at(json_object_get(t->options, "start"), "end_ns") % (INT64_MAX / 4)
+						?: r->h->profile.seen.run.startup.time_ns));
+	return true;
+}
+
+/* A value that -vary has lost becomes the usual one. */
+static void use_values(struct recipe *t, const json_t *stored, struct run_config *cfg)
+{
+	json_t *values = json_object(), *list;
+	const char *name;
+
+	json_object_foreach(cfg->scenario->vary, name, list)
+	{
+		for (size_t i = 1; i < json_array_size(list); i++)
+			if (json_equal(json_array_get(list, i), json_object_get(stored, name)))
+				json_object_set(values, name, json_array_get(list, i));
+	}
+	if (json_object_size(values)) {
+		t->values = values_env_make(cfg, values);
+		values_env_use(&t->values, cfg);
+	}
+	json_decref(values);
+}
+
+void retries_configure(struct recipe *t, struct run_config *cfg)
+{
+	json_t *run = json_object_get(t->record, "run"), *switches = json_object_get(run, "switches");
+
+	if (!run)
+		return;
+	if (json_is_array(switches) && switches_check(switches, &(struct err){0}) == 0)
+		cfg->switches = switches;
+	cfg->runtime_hooks |= json_flag_at(run, "runtime_hooks");
+	cfg->throttle = json_flag_at(run, "throttle");
+	cfg->throttle_from_ns = json_count_at(run, "throttle_from_ns");
+	use_values(t, json_object_get(run, "vary"), cfg);
+}
+
+void retries_settle(struct retries *r, const struct trial *t)
+{
+	const struct recipe *recipe = t->user;
+	const bool is_bad = outcome_is_bad(&t->res);
+
+	if (!recipe->record || recipe->is_nearby || !recipe->applied)
+		return;
+	r->passed += outcome_of(&t->res) == OUTCOME_PASSED;
+	for (int i = 0; !is_bad && r->h->corpus->tried && !passes_of(recipe->record) && i < NEARBY_RUNS; i++)
+		json_array_append(r->nearby, recipe->record);
+	set_passes(r, recipe->record, is_bad && !t->known ? 0 : passes_of(recipe->record) + 1);
+}
+
+size_t retries_open(const struct retries *r)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < json_array_size(r->waiting) && r->h->corpus->tried; i++)
+		n += json_object_get(json_array_get(r->waiting, i), "passes") && !passes_of(json_array_get(r->waiting, i));
+	return n;
+}
+
+static void add_count(struct strvec *list, uint64_t n, const char *rest)
+{
+	if (n)
+		strvec_addf(list, "%" PRIu64 " failed run%s of earlier hunts%s", n, n == 1 ? "" : "s", rest);
+}
+
+void retries_describe(const struct retries *r, struct hunt_scope *scope)
+{
+	add_count(&scope->tested, r->passed, ", again (simrun retest checks a fix more thoroughly)");
+	add_count(&scope->untested, json_array_size(r->waiting), " (the hunt was too short)");
+	add_count(&scope->untested, r->excluded, ", whose test allowed other faults");
+}
+
+void retries_clear(struct retries *r)
+{
+	json_decref(r->waiting);
+	json_decref(r->nearby);
+}

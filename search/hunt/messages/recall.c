@@ -1,0 +1,62 @@
+#include "search/hunt/messages/recall.h"
+
+#include "base/mem.h"
+
+#include <limits.h>
+
+enum fact { TRIES, HIT, GROUP_HIT, STAYS_ALONE, REVEALS, SPENT, TIMEOUT, RETRY };
+
+/* MOVES stands for the whole class. */
+static uint64_t key_of(uint64_t id, enum move move, enum fact fact)
+{
+	return mix_word(mix_word(id, move), fact);
+}
+
+/* A class that occurs only after a fault is known only once that fault is repeated, so such a move stays untried. */
+static void recall_move(const struct corpus *c, struct message_class *cls, enum move move)
+{
+	const unsigned bit = 1U << move;
+
+	cls->hits |= corpus_recall(c, key_of(cls->id, move, HIT)) ? bit : 0;
+	cls->group_hits |= corpus_recall(c, key_of(cls->id, move, GROUP_HIT)) ? bit : 0;
+	if (corpus_recall(c, key_of(cls->id, move, REVEALS))) {
+		cls->stays_alone |= bit;
+		return;
+	}
+	cls->tries[move] = corpus_recall(c, key_of(cls->id, move, TRIES)) % INT_MAX;
+	cls->stays_alone |= corpus_recall(c, key_of(cls->id, move, STAYS_ALONE)) ? bit : 0;
+	cls->grouped |= (cls->hits | cls->group_hits) & bit;
+}
+
+void recall_classes(struct mover *mv)
+{
+	const struct corpus *c = mv->h->corpus;
+
+	for (; mv->recalled < mv->classes.n; mv->recalled++) {
+		struct message_class *cls = &mv->classes.v[mv->recalled];
+		struct route *route = &mv->classes.routes[cls->route];
+
+		cls->timeout_ns = (int64_t)corpus_recall(c, key_of(cls->id, MOVES, TIMEOUT));
+		cls->retry_ns = (int64_t)corpus_recall(c, key_of(cls->id, MOVES, RETRY));
+		route->timeout_ns = route->timeout_ns ?: cls->timeout_ns;
+		for (enum move move = 0; move < MOVES; move++) {
+			recall_move(c, cls, move);
+			route->spent[move] = MAX(route->spent[move], (double)corpus_recall(c, key_of(route->id, move, SPENT)));
+		}
+	}
+}
+
+void recall_note(const struct mover *mv, const struct message_class *cls, enum move move)
+{
+	const struct route *route = &mv->classes.routes[cls->route];
+	struct corpus *c = mv->h->corpus;
+
+	corpus_note(c, key_of(cls->id, move, TRIES), cls->tries[move]);
+	corpus_note(c, key_of(cls->id, move, HIT), cls->hits >> move & 1);
+	corpus_note(c, key_of(cls->id, move, GROUP_HIT), cls->group_hits >> move & 1);
+	corpus_note(c, key_of(cls->id, move, STAYS_ALONE), cls->stays_alone >> move & 1);
+	corpus_note(c, key_of(cls->id, move, REVEALS), cls->reveals >> move & 1);
+	corpus_note(c, key_of(cls->id, MOVES, TIMEOUT), (uint64_t)cls->timeout_ns);
+	corpus_note(c, key_of(cls->id, MOVES, RETRY), (uint64_t)cls->retry_ns);
+	corpus_note(c, key_of(route->id, move, SPENT), (uint64_t)MAX(route->spent[move], 0.0));
+}
