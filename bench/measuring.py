@@ -51,6 +51,11 @@ def failure_text(result: Json) -> str:
     return "\n".join([verdict, *symptoms, *result.get("details", [])])
 
 
+def is_excused(result: Json) -> bool:
+    """A hunt lists such a failure, and passes."""
+    return any(key.startswith("tolerated_") for key in result)
+
+
 def is_among(fault: Json, words: list[str]) -> bool:
     """A word is a kind or a group of kinds. `stop` means a SIGTERM that the node has handled."""
     if fault["kind"] == "stop" and fault.get("effect", {}).keys() & {"sigkills", "signals_unhandled"}:
@@ -101,6 +106,10 @@ def read_json(path: Path, absent: Any) -> Any:
         return absent
 
 
+def run_number(folder: str) -> int:
+    return int(re.findall(r"-(\d+)", folder)[-1])
+
+
 def shrunk_directories(work: Path, run: Json) -> Iterator[Path]:
     """Shrinking ends by renaming its last run to the failed run's directory, or to NAME.2 for a further symptom.
 
@@ -113,6 +122,12 @@ def shrunk_directories(work: Path, run: Json) -> Iterator[Path]:
 
 
 # ---- CPU time ----
+
+
+def machine() -> str:
+    model = re.search(r"^model name\s*: (.*)", Path("/proc/cpuinfo").read_text(), re.MULTILINE)
+    release = os.uname().release.partition("-")[0]
+    return f"{model[1] if model else os.uname().machine}, {os.cpu_count()} CPUs, Linux {release}"
 
 
 def children(pid: int) -> list[int]:
@@ -191,6 +206,11 @@ class Cost:
     symptom_seconds: float = 0
     passes: int = 0
     other_failures: int = 0
+    excused: int = 0
+    supervisor_seconds: float = 0  # of the runs that count
+    syscalls: int = 0  # of those; only the debug build gives this and the next
+    generators: dict[str, list[str]] = field(default_factory=dict)  # by the number of a failed run; its lead first
+    later_seconds: float = 0  # for shrinking a library's finds after the search
     report: str = ""  # what simrun printed
     first_seconds: float = 0  # the CPU time of the first run
     stored_at: dict[str, float] = field(default_factory=dict)  # the CPU time at which each run directory appeared
@@ -225,6 +245,7 @@ class Progress:
         self.bug, self.explained = bug, explained
         self.cost = Cost()
         self.stored: list[Json] = []
+        self.reported: set[int] = set()
         self.find: Path | None = None
 
     def add(self, run: Json) -> None:
@@ -232,9 +253,14 @@ class Progress:
         if cost.found:
             return
         cost.runs += 1
-        if cost.runs == 1 and isinstance(run.get("cpu_us"), dict):
-            cost.first_seconds = sum(run["cpu_us"].values()) / 1e6
+        if isinstance(run.get("cpu_us"), dict):
+            cost.first_seconds = cost.first_seconds or sum(run["cpu_us"].values()) / 1e6
+            cost.supervisor_seconds += run["cpu_us"].get("supervisor", 0) / 1e6
         cost.passes += run["verdict"] == "pass"
+        self.reported.add(run.get("run", 0))
+        if is_excused(run):
+            cost.excused += 1
+            return
         if "run_folder" in run:
             self.stored.append(run)
         if not self.bug.cause.has_symptom(run):
@@ -243,6 +269,10 @@ class Progress:
             cost.symptom_runs = run.get("run", cost.runs)
             cost.symptom_seconds = cost.stored_at.get(run.get("run_folder", ""), cost.seconds)
             cost.found = not self.explained
+
+    def awaits_verdict(self) -> bool:
+        """Whether a hunt has stored a failed run, and not yet said whether it excuses it."""
+        return any(run_number(folder) not in self.reported for folder in self.cost.stored_at)
 
     def look_for_find(self) -> None:
         for run in self.stored if self.explained else []:
@@ -269,10 +299,12 @@ def search_once(
     *,
     explained: bool = False,
     keep: bool = False,
+    is_control: bool = False,
 ) -> Cost:
     """Ends the search at the first run with the symptom, or with `explained` at a shrunk run with the cause.
 
-    With `keep`, the run directories stay in the bug's directory.
+    With `keep`, the run directories stay in the bug's directory. The cap must not hide a failure of a control, so that
+    hunt goes on until it has judged its failed runs.
     """
     progress = Progress(bug, explained)
     cost, partial = progress.cost, b""
@@ -286,7 +318,9 @@ def search_once(
     ):
         meter, has_ended = Meter(process.pid), False
         try:
-            while not (has_ended or cost.found or cost.seconds >= cpu_cap):
+            while not (has_ended or cost.found):
+                if cost.seconds >= cpu_cap and not (is_control and progress.awaits_verdict()):
+                    break
                 meter.pause()
                 has_ended, cost.seconds = meter.has_ended(), meter.seconds()
                 cost.note_stored(bug.directory)

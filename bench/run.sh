@@ -228,7 +228,8 @@ whole() {
 		[ ${#strace[@]} = 0 ] || traced=$(least "$traced" "$(time_of "${strace[@]}" bench/workload.sh "$name")")
 	done
 	report "$name" "$(awk -v n="$mine" 'BEGIN { print n / 1e6 }')" "$(awk -v n="$native" 'BEGIN { print n / 1e6 }')" ms '' \
-		"$3, against native${traced:+ (strace -f: x$(awk -v a="$traced" -v b="$native" 'BEGIN { printf "%.2f", a / b }'))}"
+		"$3, against native"
+	[ -z "$traced" ] || report "$name.strace" $((traced / 1000)) $((native / 1000)) us '' 'the same under strace -f'
 }
 
 whole configure gcc '15 tests of a configure script'

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from bench.building import read_tables
-from bench.measuring import FIND, Bug, CannotMeasure, Cause, Cost, Json, Meter, read_json, read_run, run_all
+from bench.measuring import FIND, Bug, CannotMeasure, Cause, Cost, Json, Meter, read_json, read_run, run_all, run_number
 
 REPRODUCE = re.compile(r"^ *reproduce: .* replay .*?(\.simrun/\S+)", re.MULTILINE)
 LABELS = ["bug", "unpromised", "false"]
@@ -162,7 +162,7 @@ def collect_finds(search: Bug, cost: Cost, simrun: Path, is_hunt: bool, spare_se
         failed = cost.stored_at.get(re.sub(r"\.\d$", "", folder), cost.seconds)
         explained = cost.shrunk_at.get(folder)
         is_shrunk = explained is not None and folder not in cut_short(cost.report)
-        number = int(re.findall(r"-(\d+)", folder)[-1])
+        number = run_number(folder)
         if read_json(work / folder / "result.json", {}).get("verdict") != "fail":
             continue
         if not is_shrunk and spent < spare_seconds:
@@ -176,3 +176,4 @@ def collect_finds(search: Bug, cost: Cost, simrun: Path, is_hunt: bool, spare_se
             | {"run": number, "failed": failed, "explained": explained, "shrunk": is_shrunk, "directory": str(kept)}
             | {"pin": "" if pinned.returncode else (work / "pin.json").read_text(), "repeated": {}}
         )
+    cost.later_seconds = spent

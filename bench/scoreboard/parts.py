@@ -4,6 +4,8 @@ import json
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from bench.measuring import Cost
+
 
 class Share(NamedTuple):
     finds: int = 0
@@ -21,6 +23,12 @@ def add_up(many: Iterable[Parts]) -> Parts:
             old = total.get(part, Share())
             total[part] = Share(old.finds + share.finds, old.runs + share.runs, old.seconds + share.seconds)
     return total
+
+
+def note_runs(cost: Cost, log: str) -> None:
+    runs = [json.loads(line) for line in log.splitlines()]
+    cost.syscalls = sum(run["syscalls"] for run in runs if run["run"] <= cost.runs)
+    cost.generators = {str(run["run"]): [run["part"], *run.get("joined", [])] for run in runs if run["failed"]}
 
 
 def read_parts(log: str, last_run: int, found: bool) -> Parts:

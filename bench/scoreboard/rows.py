@@ -157,6 +157,27 @@ def target_rows() -> Iterator[Row]:
             yield Row(name, "shallow", Cause(symptom), partial(fill, example), options.split(), runs=5000)
 
 
+def workload_rows() -> Iterator[Row]:
+    """Stock stores with their safe settings, under `simrun workload`."""
+
+    def fill(name: str, program: str, work: Path) -> list[str]:
+        need(program)
+        for folder in ("workloads", "lib"):
+            copy(ROOT / "examples" / folder, work / folder)
+        if name == "postgres":  # spares the runs initdb
+            subprocess.check_call(["cp", "-a", applications.install_once(name, [name], []) / "pgdata", work])
+        return ["-env", "DATA=/app/pgdata", f"workloads/{name}.sh"]
+
+    def fill_embedded(work: Path) -> list[str]:
+        copy(ROOT / "examples/embedded", work)
+        copy(ROOT / "sdk/python/src/simrun", work / "simrun")
+        return ["./test.sh"]
+
+    for name, program in (("redis", "redis-server"), ("postgres", "psql"), ("etcd", "etcd")):
+        yield control(f"{name}-workload", partial(fill, name, program), ["-c", "workloads/simrun.json"])
+    yield control("sqlite-workload", fill_embedded, [])
+
+
 def application_rows() -> Iterator[Row]:
     def fill(bug: applications.Bug, version: str, work: Path) -> list[str]:
         if "redis" in bug.dependencies:
@@ -267,7 +288,7 @@ def plain_rows(usual: bool = False) -> Iterator[Row]:
     """All but the mutants, without the settings of board.toml."""
     for reader in (script_rows, stock_rows, target_rows, application_rows, deep_rows, sequence_rows, race_rows):
         yield from reader()
-    yield from (*flaky_rows(), *unmutated_rows(), *library_rows(usual))
+    yield from (*flaky_rows(), *unmutated_rows(), *workload_rows(), *library_rows(usual))
 
 
 def read_rows(everything: bool, usual: bool = False) -> list[Row]:

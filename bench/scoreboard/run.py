@@ -21,18 +21,19 @@ sys.dont_write_bytecode = True
 from bench.building import Skipped, digest  # noqa: E402
 from bench.flaky import table as flaky  # noqa: E402
 from bench.flaky.measure import natively, under_simrun  # noqa: E402
-from bench.measuring import SIMRUN, CannotMeasure, Cost, Json, failure_text, read_json, search_once  # noqa: E402
+from bench.measuring import SIMRUN, CannotMeasure, Cost, Json, failure_text, machine, read_json, search_once  # noqa: E402
 from bench.scoreboard import rows as board  # noqa: E402
 from bench.scoreboard import scores  # noqa: E402
 from bench.scoreboard.check import check  # noqa: E402
 from bench.scoreboard.libraries import LABELS, NOT_SHRUNK, UNLABELLED, Library, collect_finds  # noqa: E402
-from bench.scoreboard.parts import Parts, Share, read_parts  # noqa: E402
+from bench.scoreboard.parts import Parts, Share, note_runs, read_parts  # noqa: E402
 from bench.scoreboard.rows import FAMILIES, MUTANTS, Row  # noqa: E402
 
 SIMPLER = ["plain", "dense", "loops"]
 SUMS = {"shallow and applications": ["shallow", "applications"], "mutants": MUTANTS}
 DEBUG_PREFIX = "SIMRUN_DEBUG_"
 TARGET_SEEDS = 3
+SPARE_SECONDS_MAX = 60
 
 
 @dataclass
@@ -70,9 +71,12 @@ def measure(row: Row, who: Contender, seed: int, path: Path) -> tuple[Cost, Part
         log.touch()
         bug.environment = [*who.environment, f"{DEBUG_PREFIX}PARTS={log}"]
         options += [*board.SETTINGS, *who.options]
-        cost = search_once(bug, options, row.cap, str(simrun), explained=explained, keep=True)
+        is_control = row.family == "controls" and who.search not in SIMPLER
+        cost = search_once(bug, options, row.cap, str(simrun), explained=explained, keep=True, is_control=is_control)
+        note_runs(cost, log.read_text())
         if row.library:
-            collect_finds(bug, cost, simrun, who.search not in SIMPLER, row.cap / 2, path.with_suffix(".finds"))
+            spare = min(row.cap / 2, SPARE_SECONDS_MAX)
+            collect_finds(bug, cost, simrun, who.search not in SIMPLER, spare, path.with_suffix(".finds"))
         if who.search in SIMPLER:
             cost.first_seconds = 0  # that run has faults
         return cost, read_parts(log.read_text(), cost.runs, cost.found and cost.seconds <= row.cap)
@@ -85,9 +89,9 @@ def save(path: Path, stored: Json) -> None:
 
 
 def stored_search(row: Row, who: Contender, seed: int, args: argparse.Namespace) -> Json | None:
-    """A stored result holds unless a lower cap has cut its search short."""
+    """A stored result holds on its machine, unless a lower cap has cut its search short."""
     words = [*search_options(row, who.search, seed), *who.options, *who.environment]
-    settings = digest(repr([row.cause, row.options, row.revision, words]).encode())
+    settings = digest(repr([row.cause, row.options, row.revision, words, machine()]).encode())
     folder = board.CACHE / ("native" if who.search == "loops" else who.digest)
     path = folder / f"{row.name}-{who.search}-{seed}-{settings}.json"
     stored: Json | None = None if args.again else read_json(path, None)
@@ -98,7 +102,8 @@ def stored_search(row: Row, who: Contender, seed: int, args: argparse.Namespace)
         cost, parts = measure(row, who, seed, path)
         log = path.with_suffix(".log")
         log.write_text(cost.report)
-        save(path, stored := {"cap": row.cap, "cost": asdict(replace(cost, report="")), "parts": parts})
+        stored = {"cap": row.cap, "cost": asdict(replace(cost, report="")), "parts": parts, "load": os.getloadavg()[0]}
+        save(path, stored)
         print(f"{row.name} {seed}, {who.label}: {cost.runs} runs, {cost.seconds:.1f} s  {log}", file=sys.stderr)
     for find in stored["cost"]["finds"]:
         while row.library and (version := row.library.untried_fix(find)):
@@ -166,25 +171,20 @@ def sections(rows: list[Row]) -> Iterator[tuple[str, list[Row], bool]]:
 
 def print_table(rows: list[Row], contenders: list[Contender], base: Contender, args: argparse.Namespace) -> None:
     columns = [who.column for who in contenders]
-    if not args.markdown:
-        print(scores.line("row and seed: runs, CPU time", [who.label[1 - scores.WIDTH :] for who in contenders]))
+    print(scores.line("row and seed: runs, CPU time", [who.label[1 - scores.WIDTH :] for who in contenders]))
     for title, members, is_sum in sections(rows):
         if not members:
             continue
         names = [name for row in members for name in row.bug_names]
         brief = is_sum or args.brief or any(row.library and row.reserved for row in members)
-        if args.markdown:
-            tables = scores.result_tables(names, {who.label: who.column for who in contenders}, base.column, brief)
-            print(f"### {title}\n", *tables, sep="\n")
-        else:
-            searches = [] if brief else scores.row_lines(names, columns)
-            summary = scores.summary_lines(names, columns, base.column)
-            print(title, *searches, *summary, *scores.part_lines(names, columns), sep="\n")
+        searches = [] if brief else scores.row_lines(names, columns)
+        summary = scores.summary_lines(names, columns, base.column)
+        print(title, *searches, *summary, *scores.part_lines(names, columns), sep="\n")
         if members[0].library:
             print(table_of_finds(members, contenders))
 
 
-def parse_arguments() -> argparse.Namespace:
+def parse_arguments(words: list[str] | None = None) -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
     add("binaries", nargs="*", default=[SIMRUN], metavar="'[LABEL=]BINARY [OPTION...]'", help="default: build/simrun")
@@ -198,7 +198,6 @@ def parse_arguments() -> argparse.Namespace:
     add("--runs", type=int, metavar="N", help="runs of a search, in place of each row's own")
     add("--usual", action="store_true", help="give a library its usual values, and no -vary")
     add("--beside", action="append", choices=SIMPLER, default=[], help="add a column for a sweep or for native loops")
-    add("--markdown", action="store_true", help="print the tables as docs/results.md has them")
     add("--finds", action="store_true", help="list the finds in libraries, with their credit")
     add("--base", metavar="LABEL", help="ratios are to this column, not to the first")
     add("--brief", action="store_true", help="print no line for each search")
@@ -208,7 +207,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--list", action="store_true", help="only print the rows")
     add("--check", action="store_true", help="test the aims, as TAP; with --runs, also search the deep controls")
     add("--targets", action="store_true", help="one of three seeds must find each bug of targets.tsv; controls pass")
-    return parser.parse_intermixed_args()
+    return parser.parse_intermixed_args(words)
 
 
 def read_contender(word: str, search: str) -> Contender:
@@ -221,6 +220,12 @@ def read_contender(word: str, search: str) -> Contender:
     environment = [word for word in words if word.startswith(DEBUG_PREFIX)]
     options = [word for word in words if word not in environment]
     return Contender(label or word, binary, digest(binary), search, options, environment)
+
+
+def read_contenders(args: argparse.Namespace) -> list[Contender]:
+    search = "unexplained" if args.unexplained or args.targets else "hunt"
+    hunts = [read_contender(word, search) for word in args.binaries]
+    return hunts + [Contender(name, hunts[0].binary, hunts[0].digest, name, [], []) for name in args.beside]
 
 
 def select_rows(args: argparse.Namespace) -> list[Row]:
@@ -257,13 +262,11 @@ def main() -> int:
             print(f"{row.family:21} {row.name:32} {row.seeds} x {row.cap:g} s")
         print(f"at most {sum(row.seeds * row.cap for row in rows) / 60:.1f} CPU minutes for each binary")
         return 0
-    search = "unexplained" if args.unexplained or args.targets else "hunt"
-    contenders = [read_contender(word, search) for word in args.binaries]
+    contenders = read_contenders(args)
     if args.check:
         return check(rows, contenders[0].binary, args.runs)
     if inherited := [name for name in os.environ if name.startswith(DEBUG_PREFIX)]:
         raise SystemExit(f"{inherited[0]} would spoil the stored results; give it after a binary instead")
-    contenders += [Contender(name, contenders[0].binary, contenders[0].digest, name, [], []) for name in args.beside]
     base = next((who for who in contenders if args.base in (None, who.label)), None)
     if not base:
         raise SystemExit(f"--base: no column '{args.base}'; expected one of {[who.label for who in contenders]}")

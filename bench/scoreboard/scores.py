@@ -47,7 +47,8 @@ def score_bug(cost: Cost, cap: float) -> Score:
 
 
 def score_control(cost: Cost, runs: int) -> Score:
-    outcome = "FAILED" if cost.found or cost.other_failures else "passed" if cost.passes >= runs else "short"
+    is_complete = cost.passes + cost.excused >= runs
+    outcome = "FAILED" if cost.found or cost.other_failures else "passed" if is_complete else "short"
     return Score(outcome, cost.runs, cost.runs, max(cost.seconds, TICK_SECONDS))
 
 
@@ -142,34 +143,3 @@ def part_lines(names: list[str], columns: list[Column]) -> Iterator[str]:
 def markdown(heading: list[str], rows: list[list[object]]) -> str:
     lines = [f"| {' | '.join(map(str, cells))} |" for cells in [list[object](heading), *rows]]
     return "\n".join([lines[0], "|---" * len(heading) + "|", *lines[1:], ""])
-
-
-def result_tables(names: list[str], columns: dict[str, Column], base: Column, brief: bool) -> Iterator[str]:
-    """The tables of docs/results.md: the totals, the ratios, and the CPU seconds for each bug."""
-    searches = {
-        f"{label}, seed {seed}": {name: column[name, seed] for name in names if (name, seed) in column}
-        for label, column in columns.items()
-        for seed in sorted({seed for name, seed in column if name in names})
-    }
-    totals: list[list[object]] = []
-    for title, own in searches.items():
-        failed = sum(s.failed_seconds is not None or s.outcome == "FAILED" for s in own.values())
-        totals.append([title, len(own), failed, sum(s.is_good for s in own.values())])
-    is_control = any(s.outcome not in ("found", "MISS") for own in searches.values() for s in own.values())
-    yield markdown(["Search", "Rows", "A run fails", "Passed" if is_control else "Found"], totals)
-    ratios = {label: ratio(own, base, names, lambda s: s.seconds) for label, own in columns.items() if own is not base}
-    rows: list[list[object]] = [
-        [label, *(f"{value:.2f}" for value in (r.mean, *r.interval))] for label, r in ratios.items() if r and r.interval
-    ]
-    if rows:
-        yield markdown(["Search", "CPU time, as a ratio", "95 % interval, from", "to"], rows)
-
-    def times(score: Score | None) -> list[str]:
-        if not score:
-            return ["not measured", ""]
-        both = (score.failed_seconds, score.seconds if score.is_good else None)
-        return ["missed" if seconds is None else f"{seconds:.1f}" for seconds in both]
-
-    if not brief and not is_control:
-        rows = [[f"`{name}`", *(text for own in searches.values() for text in times(own.get(name)))] for name in names]
-        yield markdown(["Bug", *(text for title in searches for text in (f"{title}: fails", "found"))], rows)

@@ -10,12 +10,14 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 sys.dont_write_bytecode = True
-from bench.measuring import Bug, Cause, Cost, Progress  # noqa: E402
+from bench.measuring import Bug, CannotMeasure, Cause, Cost, Progress  # noqa: E402
+from bench.results import tables  # noqa: E402
+from bench.results.searches import SETS, Search, SearchSet  # noqa: E402
 from bench.scoreboard.libraries import KnownBug, Library, cut_short  # noqa: E402
-from bench.scoreboard.parts import read_parts  # noqa: E402
-from bench.scoreboard.rows import FAMILIES, LIBRARIES, MUTANTS, read_rows  # noqa: E402
+from bench.scoreboard.parts import Share, read_parts  # noqa: E402
+from bench.scoreboard.rows import FAMILIES, LIBRARIES, MUTANTS, Row, read_rows  # noqa: E402
 from bench.scoreboard.run import sections  # noqa: E402
-from bench.scoreboard.scores import Score, part_lines, ratio, result_tables, score_bug, score_control, summary_lines  # noqa: E402
+from bench.scoreboard.scores import Score, part_lines, ratio, score_bug, score_control, summary_lines  # noqa: E402
 
 
 def fault(kind, **members):
@@ -110,6 +112,34 @@ def finds(work):
     yield "runs count up to the failure", progress.cost.runs, 1
 
 
+def controls(work):
+    progress = Progress(Bug("control", Cause(""), work, []), explained=False)
+    failed = {"run": 2, "verdict": "fail", "class": "exit", "message": "refused"}
+    progress.add({"run": 1, "verdict": "pass", "class": "pass"})
+    progress.cost.stored_at[".simrun/hunt-1-2"] = 1
+    yield "a stored failure awaits its verdict", progress.awaits_verdict(), True
+    progress.add(failed | {"tolerated_giving_up": True})
+    yield "until the hunt prints it", progress.awaits_verdict(), False
+    yield "an excused run fails no control", score_control(progress.cost, 2).outcome, "passed"
+    progress.add(failed | {"run": 3})
+    yield "another failure does", score_control(progress.cost, 2).outcome, "FAILED"
+
+
+def page():
+    def filled(**new):
+        try:
+            return tables.fill("text\n<!-- table: a -->\nold\n<!-- end -->\n", new)
+        except CannotMeasure:
+            return None
+
+    yield "a table is replaced", filled(a="new\n"), "text\n<!-- table: a -->\n\nnew\n\n<!-- end -->\n"
+    yield "none stays, and none is left out", [filled(), filled(a="", b="")], [None, None]
+    sets = [SearchSet(name, __file__) for name in SETS]
+    seconds = sum(row.cap * row.seeds * len(own.contenders) for own in sets for row in own.rows)
+    yield "the caps of the results add up to less than three hours", seconds < 3 * 3600, True
+    yield "a binary without results lacks every row", sets[0].missing(), sets[0].rows
+
+
 def libraries():
     bugs = {
         "torn": KnownBug("", "lost", needs=["power"], without=["disk"], values={"SIZE": 1}),
@@ -135,12 +165,18 @@ def libraries():
     yield "a fix is tried first", (library.credit(hang), library.untried_fix(hang)), (None, "2")
     yield "no credit if it fails too", library.credit(hang | {"repeated": {"2": hang["result"]}}), None
     yield "credit if it passes", library.credit(hang | {"repeated": {"2": {"verdict": "pass"}}}), "mended"
-    search = Cost(30, 45, finds=[find("lost", run=9, failed=40, explained=50)])
-    scores = {(name, 1): score_bug(library.cost_of(name, search), 45) for name in library.real_bugs}
-    tables = result_tables(library.real_bugs, {"new": scores}, scores, False)
-    totals, times = (table.splitlines()[2:] for table in tables)
-    yield "failing and explaining count apart", totals, ["| new, seed 1 | 2 | 1 | 0 |"]
-    yield "so do their times", times, ["| `torn` | 40.0 | missed |", "| `mended` | missed | missed |"]
+    cost = Cost(30, 60, finds=[find("lost", run=9, failed=40, explained=50)], generators={"9": ["tour", "load"]})
+    row = Row("db", "pool", Cause(""), None, cap=60, library=library)
+    searches = [Search(row, 1, "hunt", cost, {"tour": Share(0, 30, 2)}, 0)]
+    totals = [tables.totals(tables.scores_of(searches, cap)) for cap in (30, 45, 60)]
+    yield "failing and explaining count apart", totals, [[2, 0, 0], [2, 1, 0], [2, 1, 1]]
+    lines = tables.libraries([("db", searches, 30)]).splitlines()[2:]
+    yield "an early reading lacks later finds", lines, ["| db | 30 | 1 | 2 |" + " 0 |" * 7]
+    yield "the misses are named", tables.misses(searches), "\nMissed: `mended`.\n"
+    lines = tables.generators({"Stores": searches}).splitlines()[2:]
+    yield "a find's generators get credit", lines, ["| `load` | 0 | 1 | 0 | 0.0 |", "| `tour` | 1 | 0 | 30 | 2.0 |"]
+    row.reserved = True
+    yield "but not for a reserved bug", tables.generators({"Stores": searches}).splitlines()[2:], []
 
 
 def board():
@@ -167,6 +203,7 @@ def board():
 
 with tempfile.TemporaryDirectory() as directory:
     tests = [*arithmetic(), *intervals(), *parts(), *causes(), *finds(Path(directory)), *libraries(), *board()]
+    tests += [*controls(Path(directory)), *page()]
 for number, (title, got, expected) in enumerate(tests, 1):
     print(f"ok {number} - {title}" if got == expected else f"not ok {number} - {title}\n# {got}, not {expected}")
 print(f"1..{len(tests)}")

@@ -1,0 +1,72 @@
+"""The searches of docs/results.md, as arguments of the scoreboard, and their stored results."""
+
+import re
+import shlex
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from bench.applications.bugs import read_bugs
+from bench.measuring import Cost
+from bench.scoreboard import run as scoreboard
+from bench.scoreboard.parts import Parts, Share
+from bench.scoreboard.rows import Row
+from bench.scoreboard.scores import Score, score_bug
+
+SHORT_SECONDS = 45
+FIXED = "|".join(f"{bug.name}-fixed" for bug in read_bugs())
+SAFE = "safe$|^(git|sqlite-wal|sqlite-delete|redis-aof|redis-acl|nats-sync|mosquitto)$"
+CONTROLS = "--family controls --seeds 1 --runs 200"
+
+# In the order of their measurement. A set whose name begins with "reserved" has only such rows.
+SETS = {
+    "tuning pool": f"--family pool --seeds 2 --cap {SHORT_SECONDS}",
+    "reserved pool": "--family pool --reserved --seeds 1 --cap 600",
+    "fixed versions": f"{CONTROLS} --cap 12 --rows '{FIXED}'",
+    "safe settings": f"{CONTROLS} --cap 10 --rows '{SAFE}'",
+    "libraries without a mutant": f"{CONTROLS} --cap 10 --rows unmutated$",
+    "stores": "--family stores --seeds 1 --cap 120",
+    "applications": f"--family applications --seeds 1 --runs 1000 --cap {SHORT_SECONDS}",
+    "reserved flaky": "--family flaky --reserved --seeds 1 --cap 30 --beside loops",
+    "mutants": "--family mutants --reserved --seeds 2 --unexplained --beside dense",
+    "races": "--family races --seeds 1 --cap 4 --unexplained",
+    "workloads": f"{CONTROLS} --cap 30 --rows workload$",
+}
+
+
+@dataclass
+class Search:
+    row: Row
+    seed: int
+    kind: str  # as Contender.search
+    cost: Cost
+    parts: Parts
+    load: float
+
+    def scores(self, cap: float = 0) -> dict[str, Score]:
+        """By bug. A lower cap gives what the search had shown by then."""
+        library, cap = self.row.library, cap or self.row.cap
+        costs = {name: library.cost_of(name, self.cost) if library else self.cost for name in self.row.bug_names}
+        return {name: score_bug(cost, cap) for name, cost in costs.items()}
+
+
+class SearchSet:
+    def __init__(self, name: str, binary: str) -> None:
+        self.name = name
+        self.words = [shlex.quote(binary), "--all", *shlex.split(SETS[name])]
+        self.args = scoreboard.parse_arguments([*self.words, "--table"])
+        self.contenders = scoreboard.read_contenders(self.args)
+        rows = scoreboard.select_rows(self.args)
+        self.rows = [row for row in rows if row.reserved or not name.startswith("reserved")]
+
+    def command(self, row: Row) -> list[str]:
+        return [scoreboard.__file__, *self.words, "--rows", f"^{re.escape(row.name)}$"]
+
+    def stored(self, row: Row) -> Iterator[Search]:
+        for who in self.contenders:
+            for seed in range(1, row.seeds + 1):
+                if stored := scoreboard.stored_search(row, who, seed, self.args):
+                    parts = {part: Share(*share) for part, share in stored["parts"].items()}
+                    yield Search(row, seed, who.search, Cost(**stored["cost"]), parts, stored["load"])
+
+    def missing(self) -> list[Row]:
+        return [row for row in self.rows if len(list(self.stored(row))) < row.seeds * len(self.contenders)]
