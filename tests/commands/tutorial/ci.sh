@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the jobs of docs/guides/ci.md from its text, each in a new checkout. Only their budgets are replaced.
+# Runs the jobs of docs/guides/ci.md from its text, each in a new checkout. Only their budgets and seeds are replaced.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -14,7 +14,7 @@ equal 'every block of the guide has a test' "$(sed 's/ (line .*//' "$steps"/*.na
 	'Install,On every change,At night,After a red job,What is safe to upload'
 begin=$steps/01.sh change=$steps/02.sh night=$steps/03.sh red=$steps/04.sh collect=$steps/05.sh
 sed -i 's/simrun retest/& -runs 4/' "$change"
-sed -i 's/-for 1h/-runs 12 -faults crash/' "$night"
+sed -i 's/-for 1h/-runs 12 -faults crash/; s/date +%s/echo 1/; s/nproc/echo 1/' "$night"
 sed -i 's/-for 5m/-runs 2/' "$red"
 
 # The node sends its mail again after any restart. The test prints a secret, which must not be uploaded.
