@@ -68,9 +68,10 @@ $(B)/simrun $(B)/relocatable/simrun: $(B)/cli/main.o $(B)/commit.o $(SAN_OBJS) $
 
 # simrun with the hooks of its tests, which the installed binary does not have.
 DEBUG_OBJS := $(B)/tests/search/snapshots/oracle.o $(B)/tests/commands/options/debug_runs.o $(B)/tests/search/hunt/debug_parts.o
+DEBUG_OBJS += $(B)/tests/search/shrink/debug_ends.o
 $(B)/simrun-debug: $(B)/cli/main.o $(B)/commit.o $(DEBUG_OBJS) $(SAN_OBJS) $(B)/libsimrun.a
 	$(call say,LD $@)
-	$(Q)$(CC) $(CFLAGS) $(SANFLAGS) -rdynamic -Wl,-z,now,--wrap=run_seed,--wrap=snapshots_start,--wrap=hunt_run,--wrap=search_learn $(LDFLAGS) -o $@ $^ $(LIBS)
+	$(Q)$(CC) $(CFLAGS) $(SANFLAGS) -rdynamic -Wl,-z,now,--wrap=run_seed,--wrap=snapshots_start,--wrap=hunt_run,--wrap=search_learn,--wrap=lanes_wait,--wrap=sweep_now_ms $(LDFLAGS) -o $@ $^ $(LIBS)
 
 $(B)/libsimrun.a: $(LIBOBJS) tools/file_calls.sh tools/file_calls.txt
 	@rm -f $@

@@ -24,7 +24,7 @@ int cmd_shrink(int argc, char **argv)
 			"Also finds the fewest operations, and reports whether thread order and -disk posix matter. The smallest\n"
 			"run is saved in its own run directory, seed-N.shrunk.\n"
 			"\n"
-			"  simrun shrink -j 2 seed-17\n"
+			"  simrun shrink -for 1m seed-17\n"
 			"  simrun replay seed-17.shrunk\n",
 	};
 

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "run/result.h"
+#include "run/result/conversation/conversation.h"
 #include "engine/rundir/rundir.h"
 
 #include <inttypes.h>
@@ -54,6 +55,8 @@ static void make_plain(struct job *job)
 	*job->suspect =
 		(struct job){.trial = {.cfg = t->cfg, .res = t->res}, .sites = job->sites, .own_trace = job->own_trace};
 	job->suspect->trial.cfg.sites = &job->suspect->sites;
+	if (t->records_find && !verdict_by_host(&t->res))
+		t->cfg.conversation = CONVERSATION_OF_FIND;
 	t->res = (struct run_result){0};
 	t->cfg.trace_fd = t->cfg.output_fd = job->own_trace = -1;
 	t->cfg.files = NULL;

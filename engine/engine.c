@@ -119,7 +119,7 @@ static void start(struct round *r, struct job *job)
 {
 	r->running++;
 	job->copies = 0;
-	if (!r->en->o->check && (job->trial.is_optional || !INPUT_GIVEN((lender ?: r)->en->o, timeout_s)))
+	if (!r->en->o->check && !INPUT_GIVEN((lender ?: r)->en->o, timeout_s))
 		patience_shorten(job, r->source->usual_ms ?: lender ? lender->source->usual_ms : 0);
 	lanes_start(r->lanes, &job->trial, r->en->o->check && !job->is_copy, &r->en->e);
 }
@@ -222,11 +222,6 @@ static bool is_paused(const struct round *r)
 	return r->ndeferred && r->ndeferred >= r->source->deferred_max;
 }
 
-bool engine_is_paused(const struct engine *en)
-{
-	return lender && lender->en == en && is_paused(lender);
-}
-
 /* A costly run may be a livelock, so the round does not end without it. */
 static void resume_costly(struct round *r)
 {
@@ -267,7 +262,7 @@ static void drop_trials(struct round *r, uint64_t from_index)
 	for (unsigned lane = 0; lane < r->nlanes; lane++) {
 		struct job *job = job_in(r, lane);
 
-		if (!job || job->round != r || job->trial.index < from_index)
+		if (!job || job->round != r || (job->trial.index < from_index && !patience_drops(r->en, job)))
 			continue;
 		lanes_drop(r->lanes, lane);
 		r->running--;
@@ -476,6 +471,7 @@ static void run_round(struct round *r)
 		if (t)
 			run_ended(container_of(t, struct job, trial));
 		explain(r);
+		drop_trials(r, r->drop_from); /* those past their deadline */
 		show_progress(r);
 	}
 	if (lender && en->tally.signal) {

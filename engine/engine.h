@@ -112,8 +112,6 @@ bool engine_run(struct engine *en, const struct source *source);
  * plain run instead, which source.result() gets as well.
  */
 void engine_settle(struct engine *en, struct trial *t);
-/* Whether its source starts no trial, because source.deferred_max are deferred. */
-bool engine_is_paused(const struct engine *en);
 /* Moves an error to *e, for a caller that reports it in its own way. Returns whether there was one. */
 bool engine_take_error(struct engine *en, struct err *e);
 /*

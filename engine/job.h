@@ -59,6 +59,8 @@ bool patience_throttles(struct job *job);
 void patience_resume(struct engine *en, struct job *job);
 /* Whether that also applies to the costly runs that end while another one is postponed. */
 bool patience_finishes_all(const struct engine *en);
+/* Whether the job is to be dropped now, because of trial.deadline_ms. The user is told if that loses a verdict. */
+bool patience_drops(struct engine *en, const struct job *job);
 /* The syscalls that other runs must still make before a postponed one is resumed, now that this attempt has ended. */
 int64_t patience_debt(int64_t before, const struct job *job);
 

@@ -10,6 +10,8 @@
 
 #include "base/mem.h"
 
+#include <inttypes.h>
+
 enum { SHORT_FACTOR = 10, SHORT_EXTRA_S = 3, STORM_SHARE = 10 };
 
 void patience_shorten(struct job *job, int64_t usual_ms)
@@ -42,7 +44,7 @@ bool patience_repeats(struct job *job)
 	struct patience *p = job->patience;
 	struct trial *t = &job->trial;
 
-	if (t->res.too_costly || t->is_optional)
+	if (t->res.too_costly)
 		return false;
 	if (job->was_cut && !t->timed_out) {
 		p->met_slow_run = true;
@@ -89,6 +91,20 @@ void patience_resume(struct engine *en, struct job *job)
 bool patience_finishes_all(const struct engine *en)
 {
 	return (en->o->strict || en->journal) && !en->tally.found;
+}
+
+/* A search's run may be a livelock, so no command passes without it. A confirmation stores a find. */
+bool patience_drops(struct engine *en, const struct job *job)
+{
+	if (!deadline_has_passed(job->trial.deadline_ms))
+		return false;
+	if (job->is_aside)
+		return true;
+	if (!tally_bad(&en->tally) || job->is_costly || job->suspect)
+		return false;
+	reporter_message(&en->reporter, "run %" PRIu64 " is dropped, because it has not ended long after -for",
+			 job->trial.run);
+	return true;
 }
 
 int64_t patience_debt(int64_t before, const struct job *job)

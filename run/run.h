@@ -140,6 +140,9 @@ struct run_config {
 	int64_t survey_from_ns;  /* since the start */
 	bool ends_after_recovery; /* with SURVEY_RECOVERY: the run stops once the restarted node has answered a few requests */
 	bool brief_stacks;       /* nobody reads the result's stacks, so they need no JavaScript */
+	bool omits_waits;        /* a liveness failure does not say where the threads wait */
+	int64_t check_ns;        /* the run ends there with run_result.failed_early if a node is dead; 0: no such check */
+	bool checks_history;     /* that check looks for a wrong history instead */
 	bool ends_at_verdict;    /* the run may leave out a SHUTDOWN_PLAIN */
 	struct json_t *disk_stacks; /* numbers of operations: run_result.disks has the stacks that made them; NULL: none */
 	unsigned conversation;   /* the most events of run_result.conversation; 0: none is recorded */
@@ -286,6 +289,7 @@ struct run_result {
 	enum setup_state setup;
 	bool stopped;            /* at until_ns or until_event, or by ends_after_recovery, before its end */
 	bool ended_early;        /* by the last of those; the engine sets it */
+	bool failed_early;       /* at run_config.check_ns; only its symptoms count, and it does not replay */
 	bool too_costly;         /* it has stopped at run_config.until_calls */
 	uint64_t storm_waits;    /* very short waits in long loops, as there would be without -throttle */
 	bool out_of_patience;    /* the driver has only given up under lasts=retries (tracer/fault/fault_lasting.c) */

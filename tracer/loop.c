@@ -47,6 +47,7 @@
 
 #include "base/mem.h"
 #include "tracer/vfs/epoch_follow.h"
+#include "tracer/scenario/early_check.h"
 
 #include <errno.h>
 #include <linux/audit.h>
@@ -540,11 +541,22 @@ static bool stop_reached(struct sim *s)
 	return true;
 }
 
+/* A branch has a time of its own, so *checked_ns is no mere flag. */
+static bool fails_early(struct sim *s, int64_t *checked_ns)
+{
+	if (s->cfg->check_ns <= *checked_ns || sim_elapsed_ns(s) < s->cfg->check_ns)
+		return false;
+	*checked_ns = s->cfg->check_ns;
+	return early_check_fails(s);
+}
+
 void sim_loop(struct sim *s)
 {
+	int64_t checked_ns = 0;
+
 	s->deadline_ms = s->cfg->timeout_s ? real_ms() + s->cfg->timeout_s * 1000 : INT64_MAX;
 	take_signals();
-	while (!s->finished && !stop_reached(s)) {
+	while (!s->finished && !fails_early(s, &checked_ns) && !stop_reached(s)) {
 		if (s->branching && !branch_step(s))
 			break;
 		step(s);

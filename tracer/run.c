@@ -543,7 +543,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 	}
 	if (!rc) {
 		limits_end(s);
-		if (res->cls == CLASS_LIVENESS && !s->gdb)
+		if (res->cls == CLASS_LIVENESS && !s->gdb && !s->cfg->omits_waits)
 			position_describe_waits(s, res->node, &res->details);
 		recorder_stop(s);
 		output_end(s);

@@ -1,5 +1,6 @@
 #include "engine/trial/trial.h"
 
+#include "engine/trial/worker.h"
 #include <stdlib.h>
 
 void trial_use_plan(struct trial *t)
@@ -33,6 +34,11 @@ void trial_set_switches(struct trial *t, json_t *switches)
 {
 	json_decref(t->switches);
 	t->cfg.switches = t->switches = switches;
+}
+
+bool deadline_has_passed(int64_t deadline_ms)
+{
+	return deadline_ms && sweep_now_ms() >= deadline_ms;
 }
 
 void trial_clear(struct trial *t)

@@ -14,8 +14,9 @@ struct trial {
 	bool control;             /* it has none of the faults under test, so its pass says nothing about them */
 	bool should_fail;         /* a failure is the wanted result, and does not fail the command */
 	bool confirm;             /* a failure that simrun's instruments may have caused is repeated without them */
+	bool records_find;        /* that repetition records the conversation, because no shrink will */
+	int64_t deadline_ms;      /* by sweep_now_ms(): it may then be dropped, without a result; 0: never */
 	bool may_be_cut;          /* it gets a short wall-clock limit first; see engine/patience.c */
-	bool is_optional;         /* it gets that limit despite -timeout, and no repetition after it */
 	bool expects_workload;    /* the command has faults_after_setup only if it runs `simrun workload` */
 	int64_t throttle_from_ns; /* from then on, -throttle may keep it below cfg.until_calls; 0: it may not */
 	void *user;               /* the source's */
@@ -58,6 +59,8 @@ int trial_add_fault(struct trial *t, const char *fault, struct err *e);
 const struct plan *trial_applied(struct trial *t);
 /* Takes over a reference to the list. */
 void trial_set_switches(struct trial *t, json_t *switches);
+/* For such a deadline_ms. */
+bool deadline_has_passed(int64_t deadline_ms);
 void trial_clear(struct trial *t);
 
 #endif

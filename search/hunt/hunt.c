@@ -86,6 +86,8 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 		t->cfg.stops_at_workload = !t->expects_workload;
 	}
 	t->confirm = t->may_be_cut = true;
+	t->records_find = t->control || !h->o->shrink_runs || t->cfg.until_output;
+	t->deadline_ms = h->triage.deadline_ms;
 	costly_limit(&h->costly, &h->o->run, t);
 	return SOURCE_TRIAL;
 }
@@ -270,7 +272,8 @@ static bool may_go_on(struct hunt *h)
 	if (tally->signal || *h->en.e.msg || tally->found || tally->enough || journal_failed(h->journal) ||
 	    h->triage.started >= tally->total)
 		return false;
-	tally->time_over |= h->o->run.for_s && tally->elapsed_ms >= h->source.for_ms;
+	tally->time_over |= h->o->run.for_s &&
+			    (tally->elapsed_ms >= h->source.for_ms || deadline_has_passed(h->triage.deadline_ms));
 	return !tally->time_over;
 }
 
@@ -280,8 +283,10 @@ static void try_other_seeds(struct hunt *h)
 	while (!h->flaky.len && h->other_seeds < OTHER_SEEDS && may_go_on(h)) {
 		const uint64_t seed = h->seed + ++h->other_seeds;
 
-		if (!triage_passes_with_seed(&h->triage, h->baseline, seed))
+		if (!triage_passes_with_seed(&h->triage, h->baseline, seed)) {
+			h->other_seeds -= deadline_has_passed(h->triage.deadline_ms); /* it may have been dropped */
 			continue;
+		}
 		buf_addf(&h->flaky,
 			 "run %" PRIu64 " fails without faults, but passes with seed %" PRIu64
 			 ": it depends on thread order, random numbers or its start time\n",
@@ -313,8 +318,9 @@ static void add_conversation(struct hunt *h, struct find *find)
 	if ((!repeats && !timed_out) || !find->record.dir || find->record.shrunk || find->pin || h->en.tally.signal)
 		return;
 	h->en.tally.signal =
-		timed_out ? replay_add_last_messages(find->record.dir)
-			  : replay_add_conversation(find->record.dir, verdict_is_stuck(find->record.failure.cls));
+		timed_out ? replay_add_last_messages(find->record.dir, h->triage.deadline_ms)
+			  : replay_add_conversation(find->record.dir, verdict_is_stuck(find->record.failure.cls),
+						    h->triage.deadline_ms);
 	find_quote_faults(&find->record);
 }
 
@@ -330,7 +336,8 @@ static void compare_conversations(struct hunt *h)
 		if (!find->record.dir || find_is_accepted(find) || !control_is_needed(find->record.dir))
 			continue;
 		if (!h->en.tally.signal)
-			h->en.tally.signal = control_compare_dir(find->record.dir, timeout_s, h->controls);
+			h->en.tally.signal =
+				control_compare_dir(find->record.dir, timeout_s, h->triage.deadline_ms, h->controls);
 		if (control_is_needed(find->record.dir))
 			buf_addf(
 				&h->en.reporter.hunt_scope,
@@ -460,8 +467,7 @@ static int hunt(struct hunt *h)
 	h->search = search_new(h->o, h->seed, corpus);
 	engine_keep_journal(&h->en, h->journal);
 	search_avoid(h->search, &h->triage.avoidance);
-	h->turns = turns_new(h->o, h->seed, h->search, corpus, &h->triage.avoidance,
-			     &h->en.reporter.values);
+	h->turns = turns_new(h->o, h->seed, h->search, corpus, &h->triage.avoidance, &h->en.reporter.values);
 	if (h->memory.opening.len && !o->quiet)
 		reporter_message(&h->en.reporter, "%s", h->memory.opening.data);
 	hunt_announce_preset(h);

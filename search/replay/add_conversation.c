@@ -16,6 +16,7 @@
 struct addition {
 	const char *dir;
 	int64_t until_ns; /* 0: the whole run */
+	int64_t deadline_ms;
 	struct run_options o;
 	struct rundir_record rec;
 };
@@ -24,6 +25,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	struct addition *a = ctx;
 
+	t->deadline_ms = a->deadline_ms;
 	t->cfg.conversation = CONVERSATION_OF_FIND;
 	t->cfg.until_ns = a->until_ns ?: t->cfg.until_ns;
 	t->cfg.stops_in_wait = a->until_ns;
@@ -59,14 +61,14 @@ bool replay_may_have_nodes(const char *dir)
 	return found;
 }
 
-static int add(const char *dir, int64_t until_ns)
+static int add(const char *dir, int64_t until_ns, int64_t deadline_ms)
 {
-	struct addition a = {.dir = dir, .until_ns = until_ns};
+	struct addition a = {.dir = dir, .until_ns = until_ns, .deadline_ms = deadline_ms};
 	struct engine en = {0};
 
 	run_options_init(&a.o);
 	a.o.jobs = 1;
-	if (rundir_load(dir, &a.o, &a.rec, &(struct err){0}) == 0) {
+	if (!deadline_has_passed(deadline_ms) && rundir_load(dir, &a.o, &a.rec, &(struct err){0}) == 0) {
 		if (engine_open(&en, &a.o, REPORT_NONE) == 0)
 			engine_run(&en, &(struct source){
 						.ctx = &a, .count = 1, .next = next, .result = result, .aside = true});
@@ -77,12 +79,17 @@ static int add(const char *dir, int64_t until_ns)
 	return en.tally.signal;
 }
 
-int replay_add_conversation(const char *dir, bool is_stuck)
+int replay_add_conversation(const char *dir, bool is_stuck, int64_t deadline_ms)
 {
-	return is_stuck || replay_may_have_nodes(dir) ? add(dir, 0) : 0; /* otherwise the excerpt would be empty */
+	char *path = xasprintf("%s/" CONVERSATION_FILE, dir);
+	const bool is_recorded = !access(path, F_OK); /* by the confirmation */
+
+	free(path);
+	/* With only a driver that does not wait, the excerpt would be empty. */
+	return !is_recorded && (is_stuck || replay_may_have_nodes(dir)) ? add(dir, 0, deadline_ms) : 0;
 }
 
-int replay_add_last_messages(const char *dir)
+int replay_add_last_messages(const char *dir, int64_t deadline_ms)
 {
 	enum { WAIT_S = 5 };
 	char *path = xasprintf("%s/result.json", dir);
@@ -91,5 +98,5 @@ int replay_add_last_messages(const char *dir)
 
 	json_decref(result);
 	free(path);
-	return since_ns ? add(dir, since_ns + WAIT_S * NS_PER_S) : 0;
+	return since_ns ? add(dir, since_ns + WAIT_S * NS_PER_S, deadline_ms) : 0;
 }

@@ -18,7 +18,7 @@ enum { MARGIN_NS = 2000000000 };
 
 struct control {
 	const struct plan *plan;
-	int64_t until_ns;
+	int64_t until_ns, deadline_ms;
 	json_t *known, *events;
 	char *key;
 };
@@ -48,7 +48,8 @@ void control_remember(json_t *known, struct trial *t)
 		json_decref(events);
 		free(key);
 	}
-	buf_clear(&t->res.conversation);
+	if (!t->cfg.conversation) /* otherwise it is that of a find */
+		buf_clear(&t->res.conversation);
 }
 
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
@@ -71,6 +72,9 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 		c->events = json_incref(json_object_get(made, "events"));
 		return SOURCE_END;
 	}
+	if (deadline_has_passed(c->deadline_ms))
+		return SOURCE_END;
+	t->deadline_ms = c->deadline_ms;
 	/* A fault can also make a program send a request earlier, which must not look new. */
 	t->cfg.until_ns = 2 * MIN(c->until_ns, DURATION_MAX / 4) + MARGIN_NS;
 	t->cfg.conversation = 2 * CONVERSATION_OF_FIND;
@@ -93,10 +97,8 @@ static void progress(void *ctx)
 	status_line_show(-1, "comparing a find with its run without faults");
 }
 
-json_t *control_conversation(struct engine *en, const struct plan *plan, int64_t until_ns, json_t *known)
+static json_t *run_control(struct engine *en, struct control c)
 {
-	struct control c = {.plan = plan, .until_ns = until_ns, .known = known};
-
 	engine_run(en, &(struct source){.ctx = &c,
 					.count = 1,
 					.next = next,
@@ -108,7 +110,12 @@ json_t *control_conversation(struct engine *en, const struct plan *plan, int64_t
 	return c.events;
 }
 
-static json_t *control_of_dir(const char *dir, int64_t until_ns, int64_t timeout_s, json_t *known, int *signal)
+json_t *control_conversation(struct engine *en, const struct plan *plan, int64_t until_ns)
+{
+	return run_control(en, (struct control){.plan = plan, .until_ns = until_ns});
+}
+
+static json_t *control_of_dir(const char *dir, struct control c, int64_t timeout_s, int *signal)
 {
 	struct rundir_record rec = {0};
 	struct run_options o;
@@ -123,7 +130,8 @@ static json_t *control_of_dir(const char *dir, int64_t until_ns, int64_t timeout
 		o.cfg.timeout_s = timeout_s;
 		if (engine_open(&en, &o, REPORT_NONE) == 0) {
 			en.more_tests = snapshots_remain(); /* flaky keeps a runner's loading for its next test */
-			events = control_conversation(&en, &plan, until_ns, known);
+			c.plan = &plan;
+			events = run_control(&en, c);
 		}
 		engine_close(&en);
 	}
@@ -146,15 +154,16 @@ bool control_is_needed(const char *dir)
 	return is_needed;
 }
 
-int control_compare_dir(const char *dir, int64_t timeout_s, json_t *known)
+int control_compare_dir(const char *dir, int64_t timeout_s, int64_t deadline_ms, json_t *known)
 {
 	json_t *events = conversation_load(AT_FDCWD, dir, "all"), *control = NULL;
 	const int64_t until_ns = conversation_compared_until(events);
+	const struct control c = {.until_ns = until_ns, .deadline_ms = deadline_ms, .known = known};
 	struct run_result res = {0};
 	struct err e = {0};
 	int signal = 0;
 
-	if (until_ns && (control = control_of_dir(dir, until_ns, timeout_s, known, &signal))) {
+	if (until_ns && (control = control_of_dir(dir, c, timeout_s, &signal))) {
 		conversation_compare(events, control);
 		conversation_replace(&res.conversation, events);
 		if (rundir_add_conversation(dir, dir, &res, &e) < 0)

@@ -54,7 +54,7 @@ static json_t *list_calls(struct shrinker *s, bool (*fits)(const struct plan_ent
 		return NULL;
 	c = shrinker_copy(s);
 	c.cfg.disk_stacks = shrinker_hold(s, json_array());
-	shrinker_recheck(s, &c, &res);
+	shrinker_probe(s, &c, &res);
 	calls = shrinker_hold(s, rounds_parse(&res.failed_calls));
 	for (size_t i = json_array_size(calls); i--;)
 		if (!fits(plan_lookup(s->best.plan, json_text_at(json_array_get(calls, i), "fault"))))

@@ -158,12 +158,14 @@ void pass_one_message(struct shrinker *s)
 void pass_chain(struct shrinker *s)
 {
 	struct beginning b = {s, s->best.plan, (int64_t)plan_count_faults(s->best.plan, INT64_MAX)};
-	int64_t needed = b.faults;
+	int64_t needed = b.faults - 1;
 	uint64_t accepted;
 
 	if (!plan_is_chain(s->best.plan))
 		return;
-	shrinker_bisect(s, &(struct bisection){&b, with_beginning, false}, &needed);
+	/* Mostly the last fault is needed, which a bisection would show only with its last run. */
+	if (try_without(s, fired_before(b.plan, INT64_MAX), INT64_MAX))
+		shrinker_bisect(s, &(struct bisection){&b, with_beginning, false}, &needed);
 	/* The system may have been in the same state without the early faults. */
 	for (int64_t last = 2; fired_with_later(s->best.plan, last) >= 0; last += last / 2)
 		if (try_without(s, 0, fired_with_later(s->best.plan, last)))

@@ -28,7 +28,7 @@ static bool needs_option(struct shrinker *s, enum dimension d, const struct conf
 	c = shrinker_copy(s);
 	config_copy(row, &c.cfg, &plain.cfg);
 	if (s->varied & d)
-		return !shrinker_try(s, &c) && !s->signal;
+		return !shrinker_try(s, &c) && !shrinker_is_stopped(s);
 	needs = shrinker_probe(s, &c, &res) && !shrinker_is_alike(s, &res);
 	run_result_clear(&res);
 	return needs;

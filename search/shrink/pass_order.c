@@ -53,7 +53,7 @@ static void try_plainer(struct shrinker *s)
 	c.cfg.sched = SCHED_POLICY_FIFO;
 	c.cfg.sched_seed = 0;
 	shrinker_try(s, &c);
-	s->order.plainer_tried = !s->signal;
+	s->order.plainer_tried = !shrinker_is_stopped(s);
 }
 
 /* A run with another policy loses the search's snapshots, and so would all that follow it. */
@@ -107,7 +107,7 @@ static bool probe_schedule(struct shrinker *s, enum sched_policy policy, uint64_
 {
 	const struct candidate c = with_schedule(s, policy, seed);
 	struct run_result res;
-	const bool ran = shrinker_recheck(s, &c, &res), alike = ran && shrinker_is_alike(s, &res);
+	const bool ran = shrinker_probe(s, &c, &res), alike = ran && shrinker_is_alike(s, &res);
 
 	run_result_clear(&res);
 	if (ran && !alike)

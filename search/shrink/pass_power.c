@@ -558,7 +558,7 @@ void pass_disk(struct shrinker *s)
 	plan_each(entry, c.plan)
 		if (is_plain_power_loss(&entry->spec))
 			set_policy(&entry->spec, json_array_size(s->losses) ? "all-lost" : "none-lost");
-	s->needs_posix = !shrinker_try(s, &c) && !s->signal;
+	s->needs_posix = !shrinker_try(s, &c) && !shrinker_is_stopped(s);
 }
 
 /* Once nothing needs to be lost, it says nothing that losing everything did not fail on ext4. */

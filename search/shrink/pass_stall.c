@@ -76,7 +76,7 @@ static void shorten_event(struct shrinker *s)
 			return;
 		*(try_length(s, ms * NS_PER_MS) ? &fails_ms : &passes_ms) = ms;
 	}
-	s->shortest_stall = !s->signal;
+	s->shortest_stall = !shrinker_is_stopped(s);
 }
 
 void pass_stall(struct shrinker *s)
@@ -100,7 +100,7 @@ void pass_stall(struct shrinker *s)
 		else
 			passes_ns = ns;
 	}
-	s->shortest_stall = !s->signal;
+	s->shortest_stall = !shrinker_is_stopped(s);
 }
 
 /*

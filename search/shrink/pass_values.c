@@ -26,7 +26,7 @@ static void try_usual(struct shrinker *s, const char *name)
 
 	ARRAY_APPEND(s->envs, s->nenvs, values_env_make(&c.cfg, usual));
 	values_env_use(&s->envs[s->nenvs - 1], &c.cfg);
-	if (!shrinker_try(s, &c) && !s->signal)
+	if (!shrinker_try(s, &c) && !shrinker_is_stopped(s))
 		strvec_add(&s->needed_variables, name);
 	json_decref(usual);
 }

@@ -3,7 +3,6 @@
 #include "search/shrink/shrinker.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
-#include "search/shrink/scout.h"
 #include "search/shrink/shrink.h"
 #include "run/config/plan/fault_harm.h"
 #include "run/result/fault_sentence.h"
@@ -160,7 +159,8 @@ static void pass_throttle(struct shrinker *s)
 	struct candidate c = s->best;
 
 	c.cfg.throttle = false;
-	s->needs_throttle = s->best.cfg.throttle && !s->has_wait_storm && !shrinker_try(s, &c) && !s->signal;
+	s->needs_throttle =
+		s->best.cfg.throttle && !s->has_wait_storm && !shrinker_try(s, &c) && !shrinker_is_stopped(s);
 }
 
 /* ---- a plainer file system ---- */
@@ -202,6 +202,11 @@ static unsigned runs_before_sync(const struct shrinker *s)
 
 /* ---- all of them ---- */
 
+static void postpone_chain(struct shrinker *s)
+{
+	s->is_postponed = s->clock && plan_is_chain(s->best.plan) && s->clock->postpones(s->clock->ctx);
+}
+
 /*
  * What helps most comes first, for small budgets. A pass that comes again costs nothing if nothing has changed, because
  * no candidate runs twice.
@@ -212,6 +217,7 @@ static const struct {
 	bool edits_faults; /* pass_stall() alone changes a fault that is a stall, or it would no longer be one */
 } passes[] = {
 	{pass_late_faults, runs_for_late_faults, false},
+	{postpone_chain, NULL, false},
 	{pass_schedule_before_switches, NULL, false},
 	{pass_switches, NULL, false},
 	{pass_harmful_faults, NULL, false},
@@ -288,24 +294,16 @@ static void run_passes(struct shrinker *s)
 
 int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
 {
-	struct run_options *o = s->o;
-
-	if (shrinker_baseline(s, rec) == 0) {
-		s->may_scout = true;
+	if (shrinker_baseline(s, rec) == 0)
 		run_passes(s);
-		scout_stop(s);
-		s->may_scout = false;
-	}
 	if (s->e.msg[0])
 		return -1;
 	pass_values_cause(s);
 	/* Only now, because the snapshots have the recorded file system. The last run checks it. */
 	if (s->best.cfg.disk == DISK_POSIX && !shrinker_needs_disk(s))
 		s->best.cfg.disk = DISK_EXT4;
-	fault_config_clear(&o->faults);
-	shrinker_configure(&s->best, &o->cfg, &o->faults, &o->scenario);
-	plan_copy(&o->faults.plan, s->best.plan); /* the options own their plan */
-	o->cfg.causes = shrinker_hold(s, causes_json(&s->causes));
+	shrinker_use_best(s);
+	s->o->cfg.causes = shrinker_hold(s, causes_json(&s->causes));
 	return 0;
 }
 

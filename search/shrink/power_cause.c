@@ -260,13 +260,13 @@ static enum probe_result on_file_system(struct shrinker *s, enum disk_profile pr
 
 /*
  * Whatever another file system can leave, posix can leave too. The run may have the remedies of earlier finds, whose
- * syncs would take the lost operation along on the others.
+ * syncs would take the lost operation along on the others. A failure on ext4 is real enough for a hunt.
  */
 static void try_file_systems(struct explanation *x)
 {
 	x->on[DISK_POSIX] = x->on[x->s->best.cfg.disk] = FAILS_ALIKE;
 	for (enum disk_profile profile = 0; profile < DISK_PROFILES; profile++)
-		if (x->on[profile] == NOT_RUN)
+		if (x->on[profile] == NOT_RUN && !(x->s->clock && x->on[DISK_EXT4] == FAILS_ALIKE))
 			x->on[profile] = on_file_system(x->s, profile, true, NULL);
 }
 
@@ -497,7 +497,8 @@ static void say_file_systems(const struct explanation *x, struct cause *cause)
 	else if (others.len)
 		cause_say(cause, "possible on %s; this power loss does not cause it on %s", failing.data, others.data);
 	else
-		cause_say(cause, "possible on %s", failing.data);
+		cause_say(cause, "possible on %s%s", failing.data,
+			  json_array_size(possible) < DISK_PROFILES ? "; simrun shrink tries the others" : "");
 	if (may_only_repeat_creation(x))
 		cause_say(
 			cause,

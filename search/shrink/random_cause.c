@@ -11,7 +11,7 @@ enum { OTHER_SEEDS = 8 };
 static bool probe_passes(struct shrinker *s, const struct candidate *c)
 {
 	struct run_result res;
-	const bool passed = shrinker_recheck(s, c, &res) && outcome_of(&res) == OUTCOME_PASSED;
+	const bool passed = shrinker_probe(s, c, &res) && outcome_of(&res) == OUTCOME_PASSED;
 
 	run_result_clear(&res);
 	return passed;

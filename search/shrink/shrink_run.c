@@ -27,8 +27,8 @@
 struct last_run {
 	struct shrinker *s;
 	const char *dir;
-	bool reported; /* then it is stored even if it does not fail in the same way */
-	bool differs, stored, printed;
+	struct source source; /* unless it is aside, the run is stored even if it does not fail in the same way */
+	bool has_ended, differs, stored;
 	struct failure *failure; /* gets the failure of the run; may be NULL */
 	json_t *control;         /* the events of the run without faults, or NULL */
 	struct buf title;
@@ -65,14 +65,23 @@ static void compare(struct buf *lines, const json_t *control)
 	json_decref(events);
 }
 
+/* Faults may fire after the early end of the best candidate. */
+static void take_outcomes(struct shrinker *s, struct trial *t)
+{
+	if (s->early.has_shown)
+		plan_take_outcomes(s->best.plan, trial_applied(t));
+}
+
 static void result(void *ctx, struct trial *t)
 {
 	struct last_run *last = ctx;
 
+	take_outcomes(last->s, t);
 	last->s->runs++;
+	last->has_ended = true;
 	last->differs = !failure_shown_by(&last->s->failure, &t->res);
 	symptoms_put_first(&t->res.symptoms, failure_key(&last->s->failure));
-	if (last->failure)
+	if (last->failure && !last->differs)
 		*last->failure = failure_of(&t->res, NULL);
 	if (last->control)
 		compare(&t->res.conversation, last->control);
@@ -82,7 +91,7 @@ static void result(void *ctx, struct trial *t)
 			t->res.message, sizeof t->res.message,
 			"the same run failed before; shrink with -snapshots off, or use -check to find the difference");
 	}
-	if (last->reported || !last->differs)
+	if (!last->source.aside || !last->differs)
 		t->dir = xasprintf("%s%s", strchr(last->dir, '/') ? "" : "./", last->dir);
 	folder_replay_command(&t->command, last->dir);
 }
@@ -92,15 +101,26 @@ static void release(void *ctx, struct trial *t)
 	((struct last_run *)ctx)->stored = t->dir;
 }
 
-static struct source last_source(struct last_run *last)
+/* The first signal must not discard what the search has found, so the run then begins again. */
+static void run_last(struct last_run *last, void (*on_result)(void *ctx, struct trial *t), bool aside)
 {
-	return (struct source){.ctx = last,
-			       .count = 1,
-			       .next = next,
-			       .result = result,
-			       .release = release,
-			       .aside = !last->reported,
-			       .stores = true};
+	struct shrinker *s = last->s;
+
+	last->has_ended = last->differs = false;
+	last->source = (struct source){.ctx = last,
+				       .count = 1,
+				       .next = next,
+				       .result = on_result,
+				       .release = release,
+				       .aside = aside,
+				       .stores = true};
+	shrinker_note_progress(s);
+	engine_run(&s->en, &last->source);
+	if (last->has_ended || s->signal || !s->en.tally.signal)
+		return;
+	s->signal = s->en.tally.signal;
+	s->en.tally.signal = 0;
+	engine_run(&s->en, &last->source);
 }
 
 /* ---- for other searches ---- */
@@ -108,9 +128,10 @@ static struct source last_source(struct last_run *last)
 static int store(struct shrinker *s, const char *dir, struct failure *failure, bool *differs)
 {
 	struct last_run last = {.s = s, .dir = dir, .failure = failure};
-	const struct source source = last_source(&last);
 
-	shrinker_run(s, &source);
+	run_last(&last, result, true);
+	engine_take_error(&s->en, &s->e);
+	s->signal = s->en.tally.signal ?: s->signal;
 	*differs = last.differs;
 	if (last.differs)
 		return err_set(&s->e, 0,
@@ -150,12 +171,16 @@ static void describe_cuts(const struct shrinker *s, struct find_lines *out)
 	if (s->cut)
 		find_say(out, "%" PRIu64 " smaller run%s had not ended after %s of virtual time, and might fail later",
 			 s->cut, s->cut == 1 ? "" : "s", time);
+	if (s->early.given_up && plan_count_faults(s->best.plan, INT64_MAX) > FEW_FAULTS)
+		find_say(out,
+			 "%" PRIu64 " smaller run%s had not failed by the time of this failure, and might fail later",
+			 s->early.given_up, s->early.given_up == 1 ? "" : "s");
 	if (s->timeouts)
 		find_say(out, "%" PRIu64 " smaller run%s reached the wall-clock limit, and might fail later",
 			 s->timeouts, s->timeouts == 1 ? "" : "s");
 }
 
-static void describe(const struct shrinker *s, const char *dir, bool out_of_time, struct find_lines *out)
+static void describe(const struct shrinker *s, const char *dir, bool cut_short, struct find_lines *out)
 {
 	json_t *events = conversation_load(AT_FDCWD, dir, "all");
 
@@ -167,8 +192,9 @@ static void describe(const struct shrinker *s, const char *dir, bool out_of_time
 		find_say(out, "needs %" PRId64 " of %" PRId64 " operations", s->best.ops, s->ops_asked);
 	if (plan_count_faults(s->best.plan, INT64_MAX) > 1) /* a run that was cut does not show that all are needed */
 		describe_cuts(s, out);
-	if (out_of_time)
-		find_say(out, "shrinking ran out of time, so the cause may be incomplete; run simrun shrink to go on");
+	if (cut_short)
+		find_say(out, "shrinking %s, so the cause may be incomplete; run simrun shrink to go on",
+			 s->signal ? "was interrupted" : "ran out of time");
 }
 
 static void complete_record(const struct shrinker *s, const char *to, struct find_record *made)
@@ -183,6 +209,21 @@ static void complete_record(const struct shrinker *s, const char *to, struct fin
 	made->cut_short |= s->signal != 0;
 }
 
+static int search_and_store(struct shrinker *s, const struct rundir_record *rec, const char *to,
+			    struct find_record *made, bool *differs)
+{
+	do {
+		s->e = (struct err){0};
+		*differs = false;
+		if (shrinker_search(s, rec) < 0 || (s->only_draws && s->draws != DRAWS_DECIDE))
+			return -1;
+		made->cut_short = (s->signal || shrinker_out_of_time(s)) && !is_complete(s);
+		if (store(s, to, &made->failure, differs) == 0)
+			return 0;
+	} while (*differs && shrinker_forget(s));
+	return -1;
+}
+
 int shrink_run(const struct shrink_request *request, struct find_record *f, struct shrink_report *report, struct err *e)
 {
 	struct run_options o;
@@ -192,6 +233,8 @@ int shrink_run(const struct shrink_request *request, struct find_record *f, stru
 			     .max_runs = request->max_runs,
 			     .max_ms = request->max_ms,
 			     .clock = request->clock,
+			     .deadline_ms = request->deadline_ms,
+			     .watched = request->progress,
 			     .varied = request->varied,
 			     .passing = request->passing,
 			     .only_draws = request->only_draws,
@@ -204,11 +247,8 @@ int shrink_run(const struct shrink_request *request, struct find_record *f, stru
 	run_options_init(&o);
 	o.jobs = MAX(request->jobs, 1);
 	o.keep_inputs = request->keep_inputs;
-	if (shrinker_open(&s, f->dir, &rec, REPORT_NONE) == 0 && shrinker_search(&s, &rec) == 0 &&
-	    (!s.only_draws || s.draws == DRAWS_DECIDE)) {
-		made.cut_short = shrinker_out_of_time(&s) && !is_complete(&s);
-		rc = store(&s, request->to, &made.failure, &differs);
-	}
+	if (shrinker_open(&s, f->dir, &rec, REPORT_NONE) == 0)
+		rc = search_and_store(&s, &rec, request->to, &made, &differs);
 	if (rc == 0)
 		complete_record(&s, request->to, &made);
 	else
@@ -253,7 +293,7 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 {
 	struct run_options o;
 	struct rundir_record rec;
-	struct shrinker s = {.o = &o, .origin = request->origin};
+	struct shrinker s = {.o = &o, .origin = request->origin, .deadline_ms = request->deadline_ms};
 
 	run_options_init(&o);
 	o.jobs = 1;
@@ -322,8 +362,6 @@ static void print_found(struct last_run *last, const struct buf *conversation)
 	describe_cuts(s, notes);
 	if (s->o->cfg.verbose)
 		find_say_specs(notes, s->best.plan);
-	if (s->o->cfg.verbose && s->runs_ahead)
-		find_say(notes, "idle jobs made %" PRIu64 " of these runs ahead", s->runs_ahead);
 	if (!s->signal && shrinker_spent(s))
 		find_say(notes, "stopped at the limit of -runs or -for; shrink the result to continue");
 	s->en.reporter.explanation_title = out->data;
@@ -339,8 +377,11 @@ static void print_with_result(void *ctx, struct trial *t)
 {
 	struct last_run *last = ctx;
 
-	print_found(last, &t->res.conversation);
-	last->printed = true;
+	/* The search is going to be repeated, so the engine must not report this run. */
+	last->source.aside = last->s->early.has_shown && !shrinker_is_alike(last->s, &t->res);
+	take_outcomes(last->s, t);
+	if (!last->source.aside)
+		print_found(last, &t->res.conversation);
 	result(last, t);
 }
 
@@ -366,12 +407,31 @@ static char *beside(const char *dir, const char *launch)
 	return to;
 }
 
+static void report_smallest(struct last_run *last, const char *from)
+{
+	struct shrinker *s = last->s;
+
+	if (!s->signal && shrinker_needs_fault(s) && !is_explained(&s->causes) && replay_may_have_nodes(from))
+		last->control = control_conversation(&s->en, s->best.plan, s->virtual_ns);
+	s->signal = s->en.tally.signal ?: s->signal;
+	s->en.tally.signal = 0; /* as during the search, the result is still stored */
+	s->en.tally.total = 1;
+	s->en.reporter.explanation = s->o->cfg.verbose ? NULL : &last->notes;
+	run_last(last, print_with_result, false);
+	s->en.reporter.explanation = NULL;
+	if (last->stored)
+		keep_other_tests(s->recorded, last->dir);
+	if (!last->has_ended)
+		print_found(last, &(struct buf){0});
+	json_decref(last->control);
+	last->control = NULL;
+}
+
 int shrink_command(const char *word, struct run_options *o)
 {
 	struct shrinker s = {.o = o, .max_runs = o->max_runs, .max_ms = o->for_s * 1000};
 	char *from = rundir_find(word), *to = NULL;
-	struct last_run last = {.s = &s, .reported = true};
-	struct source source = last_source(&last);
+	struct last_run last = {.s = &s};
 	struct rundir_record rec;
 	int refusal = 0, status;
 
@@ -380,26 +440,16 @@ int shrink_command(const char *word, struct run_options *o)
 		last.dir = to = beside(folder_origin(from), rec.directory);
 		refusal = folder_enter(from, o, &rec);
 	}
-	if (to && !refusal && shrinker_search(&s, &rec) == 0) {
-		source.result = print_with_result;
-		if (!s.signal && shrinker_needs_fault(&s) && !is_explained(&s.causes) && replay_may_have_nodes(from))
-			last.control = control_conversation(&s.en, s.best.plan, s.virtual_ns, NULL);
-		s.en.tally.signal = 0; /* as during the search, the result is still stored */
-		s.en.tally.total = 1;
-		s.en.reporter.explanation = o->cfg.verbose ? NULL : &last.notes;
-		engine_run(&s.en, &source);
-		s.en.reporter.explanation = NULL;
-		if (last.stored)
-			keep_other_tests(s.recorded, to);
-		if (!last.printed)
-			print_found(&last, &(struct buf){0});
+	while (to && !refusal && shrinker_search(&s, &rec) == 0) {
+		report_smallest(&last, from);
+		if (!last.differs || !shrinker_forget(&s))
+			break;
 	}
 	status = shrinker_close(&s);
 	sweep_reraise(s.en.tally.signal);
 	if (*s.e.msg)
 		printable_error(s.e.msg);
 	rundir_record_clear(&rec);
-	json_decref(last.control);
 	find_lines_clear(&last.notes);
 	buf_clear(&last.title);
 	free(to);

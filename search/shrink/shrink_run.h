@@ -8,12 +8,17 @@
 
 #include <stdint.h>
 
-/* For a caller whose time and jobs for the shrink change meanwhile. `runs` have been made. */
+/* For a caller whose time for the shrink changes meanwhile. `runs` have been made. */
 struct shrink_clock {
 	void *ctx;
 	bool (*may_go_on)(void *ctx, uint64_t runs);
 	bool (*may_polish)(void *ctx);
-	unsigned (*jobs)(void *ctx);
+	bool (*postpones)(void *ctx); /* asked once for a chain, which then gets no further candidate */
+};
+
+struct shrink_progress {
+	uint64_t runs;
+	size_t faults, recorded_faults;
 };
 
 /* How the caller has made the same test pass. */
@@ -31,13 +36,12 @@ struct shrink_request {
 	/* The search's trial that has just made the run. Further runs use its result and its snapshots. May be NULL. */
 	const struct trial *origin;
 	uint64_t keep_inputs; /* as in struct run_options */
-	/*
-	 * 0: no limit. Two runs always count: the recorded run, and the smallest once more for `to`.
-	 * With several jobs, runs that one job would not have made do not count.
-	 */
+	/* 0: no limit. Two runs always count: the recorded run, and the smallest once more for `to`. */
 	uint64_t max_runs;
 	int64_t max_ms;                   /* no further candidate starts after this wall-clock time; 0: no limit */
 	const struct shrink_clock *clock; /* in place of max_ms; or NULL */
+	int64_t deadline_ms;              /* as in struct trial, for all runs but the one for `to` */
+	struct shrink_progress *progress; /* is kept up to date; may be NULL */
 	uint64_t polish_until;            /* after so many runs, times and counts are no longer bisected; 0: no limit */
 	unsigned varied; /* the dimensions whose values a search has chosen; the user's costs and CPUs stay */
 	struct passing_run passing;
@@ -54,8 +58,8 @@ struct shrink_report {
 /*
  * The current directory must be the one in which the run was made. Without a time limit the result is deterministic,
  * and does not depend on `jobs`. Returns 0 if `to` holds the smallest run found and *f describes it, which is also so
- * after a signal during the search. Returns -1 with *e if the run does not fail again or a signal ends one of the two
- * runs above; `to` and *f are then unchanged.
+ * after one signal or the deadline. Returns -1 with *e if the run does not fail again, if either ends the recorded run,
+ * or after a second signal; `to` and *f are then unchanged.
  */
 int shrink_run(const struct shrink_request *request, struct find_record *f, struct shrink_report *report,
 	       struct err *e);
@@ -67,6 +71,7 @@ struct probe_request {
 	const struct buf *disks;    /* run_result.disks: each random power loss takes the same again; may be NULL */
 	const struct plan *plan;    /* in place of the recorded faults; may be NULL */
 	json_t *switches;           /* in place of the recorded ones; may be NULL */
+	int64_t deadline_ms;        /* as in struct trial */
 	bool on_ext4;
 	bool observe;       /* fills run_result.observed */
 	bool all_lost;      /* each power loss takes all that it can, in place of a random choice */

@@ -3,16 +3,18 @@
 #include "base/array.h"
 #include "base/duration.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "fsfaults/selector.h"
 #include "engine/report/recorded_failure.h"
 #include "engine/report/text/status_line.h"
 #include "run/result.h"
 #include "search/dimension/bounds.h"
+#include "search/shrink/attempt.h"
 #include "search/shrink/losses.h"
-#include "search/shrink/scout.h"
 #include "engine/threads/result.h"
 #include "run/config/plan/fault_harm.h"
 #include "run/config/switch_spec.h"
+#include "vclock/clock.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -21,29 +23,8 @@
 /* Of run_result.storm_waits. Without -throttle, a run with more would take seconds. */
 enum { STORM_WAITS_MAX = 100000 };
 
-/* Estimates of attempt.chance. */
-#define CHANCE_OF_TRY 0.4
-#define CHANCE_OF_PROBE 0.25
-#define CHANCE_OF_RECHECK 0.85
-
-/* The result of an attempt, for a pass that asks for the same run. */
-struct made_run {
-	uint64_t digest;
-	bool was_cut;
-	bool is_ahead, ends_at_verdict; /* these three as in struct attempt */
-	int64_t cut_ns;
-	struct buf packed;
-};
-
-enum { MADE_BYTES_MAX = 32 << 20 };
-
 /* A failure that came so much later than the recorded one would not be a simpler one. */
 enum { CUT_FACTOR = 10, CUT_EXTRA_S = 120 };
-
-struct batch {
-	struct shrinker *s;
-	struct attempt **v;
-};
 
 json_t *shrinker_hold(struct shrinker *s, json_t *j)
 {
@@ -94,8 +75,15 @@ bool shrinker_needs_disk(const struct shrinker *s)
 
 /* ---- the budget ---- */
 
+bool shrinker_is_stopped(const struct shrinker *s)
+{
+	return s->signal || deadline_has_passed(s->deadline_ms);
+}
+
 bool shrinker_out_of_time(const struct shrinker *s)
 {
+	if (s->is_postponed || deadline_has_passed(s->deadline_ms))
+		return true;
 	if (s->clock)
 		return !s->clock->may_go_on(s->clock->ctx, s->charged);
 	return s->max_ms && sweep_now_ms() - s->started_ms >= s->max_ms;
@@ -107,7 +95,7 @@ static uint64_t runs_left(const struct shrinker *s)
 	uint64_t taken = s->charged + s->reserved + 1;
 	uint64_t left = s->max_runs ? s->max_runs - MIN(taken, s->max_runs) : UINT64_MAX;
 
-	if (s->signal || s->e.msg[0])
+	if (shrinker_is_stopped(s) || s->is_postponed || s->e.msg[0])
 		return 0;
 	if (shrinker_out_of_time(s))
 		return MIN(left, s->granted - MIN(s->charged, s->granted));
@@ -117,75 +105,6 @@ static uint64_t runs_left(const struct shrinker *s)
 bool shrinker_spent(const struct shrinker *s)
 {
 	return !runs_left(s);
-}
-
-/* How many runs may be made ahead, beside one that a pass wants. */
-static size_t idle_jobs(const struct shrinker *s)
-{
-	const uint64_t jobs = s->clock ? MIN(s->o->jobs, (uint64_t)s->clock->jobs(s->clock->ctx)) : s->o->jobs;
-
-	return s->may_scout && jobs > 1 ? MIN(jobs - 1, (uint64_t)FORECASTS_MAX) : 0;
-}
-
-/* ---- results that are known ---- */
-
-static bool reaches_cut(const struct attempt *a, const struct run_result *res)
-{
-	return a->cut_ns && res->virtual_ns >= a->cut_ns;
-}
-
-/* The latest, since a whole run may have followed one that was cut. */
-static struct made_run *find_made(const struct shrinker *s, const struct attempt *a)
-{
-	struct made_run *ahead = NULL;
-
-	for (size_t i = s->nmade; i-- && !a->of->cfg.observe;) {
-		struct made_run *made = &s->made[i];
-
-		if (made->digest != a->digest)
-			continue;
-		if (!made->is_ahead && (a->cut_ns || !made->was_cut))
-			return made;
-		if (made->is_ahead && made->cut_ns == a->cut_ns && made->ends_at_verdict == a->ends_at_verdict)
-			ahead = made;
-	}
-	return ahead;
-}
-
-static void remember(struct shrinker *s, const struct attempt *a, struct run_result res)
-{
-	struct made_run made = {.digest = a->digest,
-				.was_cut = reaches_cut(a, &res),
-				.is_ahead = a->is_ahead,
-				.cut_ns = a->cut_ns,
-				.ends_at_verdict = a->ends_at_verdict};
-
-	if (a->of->cfg.observe || (a->is_ahead && verdict_by_host(&res)))
-		return;
-	res.observed = res.accesses = res.inputs = (struct buf){0};
-	result_pack(&made.packed, &res);
-	s->made_bytes += made.packed.len;
-	while (s->nmade && s->made_bytes > MADE_BYTES_MAX) {
-		s->made_bytes -= s->made[0].packed.len;
-		buf_clear(&s->made[0].packed);
-		memmove(s->made, s->made + 1, --s->nmade * sizeof *s->made);
-	}
-	ARRAY_APPEND(s->made, s->nmade, made);
-}
-
-static bool recall(struct shrinker *s, struct attempt *a)
-{
-	struct made_run *made = find_made(s, a);
-
-	if (!made)
-		return false;
-	s->runs += made->is_ahead;
-	s->runs_ahead += made->is_ahead;
-	made->is_ahead = false;
-	a->done = result_unpack(&made->packed, &a->res) == 0;
-	ENSURE(a->done);
-	plan_from_result(&a->applied, &a->res.plan);
-	return true;
 }
 
 /* ---- attempts ---- */
@@ -225,9 +144,29 @@ void shrinker_configure(const struct candidate *c, struct run_config *cfg, struc
 	}
 }
 
+void shrinker_use_best(struct shrinker *s)
+{
+	struct run_options *o = s->o;
+
+	fault_config_clear(&o->faults);
+	shrinker_configure(&s->best, &o->cfg, &o->faults, &o->scenario);
+	plan_copy(&o->faults.plan, s->best.plan); /* the options own their plan */
+}
+
 static bool has_observer(const struct candidate *c)
 {
 	return c->cfg.disk_stacks || c->cfg.observe || c->cfg.until_ns || c->cfg.thread_profile;
+}
+
+static bool is_given_up_early(const struct attempt *a)
+{
+	return a->cut_ns && a->cut_ns == a->check_ns;
+}
+
+/* One that was given up early may be tried again when few faults are left. */
+static uint64_t seen_key(const struct attempt *a)
+{
+	return is_given_up_early(a) ? mix_text(a->digest, "early") : a->digest;
 }
 
 /* Returns false if the candidate is no valid plan. */
@@ -239,6 +178,10 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 
 	*a = (struct attempt){
 		.of = c, .may_be_cut = s->accepted && may_cut(s, c), .cut_ns = may_cut(s, c) ? s->cut_ns : 0};
+	a->check_ns = s->early.misleads || has_observer(c) ? 0 : s->early.check_ns;
+	if (a->check_ns && a->may_be_cut && s->early.has_shown &&
+	    plan_count_faults(s->best.plan, INT64_MAX) > FEW_FAULTS)
+		a->cut_ns = a->check_ns;
 	if (plan_check(c->plan, &(struct err){0}) < 0)
 		return false;
 	shrinker_configure(c, &cfg, &faults, &scenario);
@@ -280,37 +223,36 @@ void shrinker_add_remedy(struct shrinker *s, const json_t *remedy, struct candid
 
 static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
 {
-	const struct batch *b = ctx;
-	const struct candidate *c = b->v[n]->of;
+	const struct attempt *a = ctx;
+	const struct shrinker *s = a->s;
+	const struct candidate *c = a->of;
 
-	t->user = b->v[n];
-	t->may_be_cut = b->v[n]->may_be_cut;
-	t->is_optional = b->v[n]->is_ahead;
-	shrinker_join_family(b->s, &t->cfg);
-	t->scenario = b->s->o->scenario;
+	t->may_be_cut = a->may_be_cut;
+	t->deadline_ms = s->deadline_ms;
+	shrinker_join_family(s, &t->cfg);
+	t->scenario = s->o->scenario;
 	shrinker_configure(c, &t->cfg, &t->faults, &t->scenario);
 	/* A remedy is tried with several states of the disk. */
-	if (!b->v[n]->is_probe || thread_profile_purpose(c->cfg.thread_profile) == PROFILE_CALM ||
-	    (b->s->accepted && c->cfg.durable != b->s->best.cfg.durable))
-		shrinker_snapshot_points(b->s, c, &t->points);
+	if (!a->is_probe || thread_profile_purpose(c->cfg.thread_profile) == PROFILE_CALM ||
+	    (s->accepted && c->cfg.durable != s->best.cfg.durable))
+		shrinker_snapshot_points(s, c, &t->points);
 	t->cfg.snapshot_points = c->cfg.disk_stacks ? NULL : &t->points; /* a snapshot has no stacks */
 	t->cfg.disk_stacks = c->cfg.disk_stacks;
 	t->cfg.observe |= c->cfg.observe;
-	t->cfg.until_ns = c->cfg.until_ns ?: b->v[n]->cut_ns;
-	t->cfg.ends_at_verdict = b->v[n]->ends_at_verdict;
+	t->cfg.until_ns = c->cfg.until_ns ?: a->cut_ns;
+	t->cfg.ends_at_verdict = a->ends_at_verdict;
+	t->cfg.check_ns = a->check_ns;
+	t->cfg.checks_history = !json_count_at(s->failure.symptom, "ended_ns");
+	t->cfg.omits_waits = true;
 	return SOURCE_TRIAL;
 }
 
 static void attempted(void *ctx, struct trial *t)
 {
-	struct attempt *a = t->user;
-	struct shrinker *s = ((struct batch *)ctx)->s;
+	struct attempt *a = ctx;
+	struct shrinker *s = a->s;
 
-	remember(s, a, t->res);
-	if (a->is_ahead) {
-		s->may_scout &= !t->timed_out; /* further guesses would hold up the passes again */
-		return;
-	}
+	attempt_remember(s, a, t->res);
 	s->runs++;
 	s->timeouts += t->timed_out && !a->is_probe;
 	a->done = true;
@@ -319,9 +261,16 @@ static void attempted(void *ctx, struct trial *t)
 	t->res = (struct run_result){0};
 }
 
-void shrinker_run(struct shrinker *s, const struct source *source)
+void shrinker_note_progress(const struct shrinker *s)
 {
-	ENSURE(!s->scout);
+	if (s->watched)
+		*s->watched = (struct shrink_progress){s->runs, s->best.plan->n, s->recorded_faults};
+}
+
+/* A signal or an error ends up in s->signal or s->e, so that the engine can still make the last run. */
+static void shrinker_run(struct shrinker *s, const struct source *source)
+{
+	shrinker_note_progress(s);
 	engine_run(&s->en, source);
 	engine_take_error(&s->en, &s->e);
 	if (s->en.tally.signal)
@@ -331,7 +280,7 @@ void shrinker_run(struct shrinker *s, const struct source *source)
 
 static void show_progress(void *ctx)
 {
-	const struct shrinker *s = ((struct batch *)ctx)->s;
+	const struct shrinker *s = ((struct attempt *)ctx)->s;
 	char ops[48] = "";
 
 	if (s->best.ops)
@@ -341,26 +290,13 @@ static void show_progress(void *ctx)
 			 s->best.plan ? s->best.plan->n : s->recorded_faults, s->recorded_faults, ops);
 }
 
-/* A scout takes a run to pass, or to be like the best one. */
-static void guess(struct shrinker *s, struct attempt *a)
+static void run_once(struct shrinker *s, struct attempt *a)
 {
-	if (scout_guess(s, a))
-		ENSURE(result_unpack(&s->best_result, &a->res) == 0);
-	else
-		a->res.cls = CLASS_PASS;
-	a->done = true;
-	plan_copy(&a->applied, a->of->plan);
-	remember(s, a, a->res);
-}
-
-static void run_together(struct shrinker *s, struct attempt *wanted, struct forecast *ahead, size_t nahead)
-{
-	struct attempt *all[1 + FORECASTS_MAX] = {wanted};
-
-	for (size_t i = 0; i < nahead; i++)
-		all[1 + i] = &ahead[i].attempt;
-	shrinker_run(s, &(struct source){.ctx = &(struct batch){s, all},
-					 .count = 1 + nahead,
+	if (attempt_recall(s, a))
+		return;
+	a->s = s;
+	shrinker_run(s, &(struct source){.ctx = a,
+					 .count = 1,
 					 .stores = s->origin != NULL, /* as the runs of its family */
 					 .next = next_attempt,
 					 .result = attempted,
@@ -372,21 +308,14 @@ static void run_together(struct shrinker *s, struct attempt *wanted, struct fore
 
 static void run(struct shrinker *s, struct attempt *a)
 {
-	const size_t room = idle_jobs(s);
-	struct forecast *ahead;
-	size_t nahead;
-
-	if (recall(s, a))
+	run_once(s, a);
+	if (!a->res.failed_early || shrinker_is_alike(s, &a->res) || is_given_up_early(a))
 		return;
-	ahead = xnewn(struct forecast, room + 1);
-	nahead = scouts_send(s, a, ahead, room);
-	if (s->scout)
-		guess(s, a);
-	else
-		run_together(s, a, ahead, nahead);
-	while (nahead)
-		forecast_clear(&ahead[--nahead]);
-	free(ahead);
+	/* The symptom may still come, and perhaps never shows so early. */
+	s->early.misleads |= !s->early.has_shown;
+	attempt_clear(a);
+	a->check_ns = 0;
+	run_once(s, a);
 }
 
 bool shrinker_is_alike(const struct shrinker *s, const struct run_result *res)
@@ -412,15 +341,30 @@ static bool obscures_harm(const struct plan *best, const struct plan *applied)
 	return harm_of_plan(best) <= HARM_MILD && harm_of_plan(applied) > HARM_MILD;
 }
 
+/* `res` is the new best run. */
+static void learn_times(struct shrinker *s, const struct run_result *res)
+{
+	struct failure f = failure_of(res, failure_key(&s->failure));
+	const int64_t soon_ns = vclock_add(f.at_ns, f.at_ns / 8 + NS_PER_S);
+
+	if (!res->failed_early)
+		s->virtual_ns = res->virtual_ns;
+	s->early.has_shown |= res->failed_early;
+	s->early.check_ns = soon_ns < s->virtual_ns ? soon_ns : 0;
+	failure_clear(&f);
+}
+
 /* Charges the attempt, and makes it the best if it fails in the same way. */
 static bool judge(struct shrinker *s, const struct attempt *a)
 {
+	const bool is_open = is_given_up_early(a) && (attempt_is_cut(a, &a->res) || a->res.failed_early) &&
+			     !shrinker_is_alike(s, &a->res);
+
 	s->charged++;
-	map_put(&s->seen, a->digest, s);
-	s->cut += reaches_cut(a, &a->res);
-	s->latest_ms = a->res.real_ms;
-	s->has_long_startup |= a->res.branch.from_syscall > a->res.calls / 3;
-	if (!a->done || reaches_cut(a, &a->res) || !shrinker_is_alike(s, &a->res))
+	map_put(&s->seen, is_open ? seen_key(a) : a->digest, s);
+	s->early.given_up += is_open;
+	s->cut += !is_given_up_early(a) && attempt_is_cut(a, &a->res);
+	if (!a->done || attempt_is_cut(a, &a->res) || !shrinker_is_alike(s, &a->res))
 		return false;
 	/* A fault that moves into setup would make a real failure look like a fragile script. */
 	if (s->setup == SETUP_CLEAN && a->res.setup != SETUP_CLEAN)
@@ -428,12 +372,10 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	if (s->accepted && obscures_harm(s->best.plan, &a->applied))
 		return false;
 	s->best = *a->of;
-	buf_reset(&s->best_result);
-	result_pack(&s->best_result, &a->res);
 	s->setup = a->res.setup;
 	s->accepted++;
 	s->loses_power = a->res.disks.len;
-	s->virtual_ns = a->res.virtual_ns;
+	learn_times(s, &a->res);
 	s->has_wait_storm = a->res.storm_waits > STORM_WAITS_MAX;
 	if (!is_held(s, s->best.plan))
 		ARRAY_APPEND(s->plans, s->nplans, s->best.plan);
@@ -454,9 +396,9 @@ int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)
 	for (size_t i = 0; found < 0 && i < n && runs_left(s); i++) {
 		struct attempt a;
 
-		if (!prepare(s, &c[i], &a) || map_get(&s->seen, a.digest) || moves_fault_into_setup(s, &c[i]))
+		if (!prepare(s, &c[i], &a) || map_get(&s->seen, a.digest) || map_get(&s->seen, seen_key(&a)) ||
+		    moves_fault_into_setup(s, &c[i]))
 			continue;
-		a.chance = 1 / (1 / CHANCE_OF_TRY + (double)(n - 1 - i)); /* less, while others remain */
 		run(s, &a);
 		if (judge(s, &a))
 			found = (int)i;
@@ -468,7 +410,7 @@ int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)
 	return found;
 }
 
-static bool probe(struct shrinker *s, const struct candidate *c, double chance, struct run_result *res)
+bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_result *res)
 {
 	struct attempt a = {0};
 
@@ -476,7 +418,6 @@ static bool probe(struct shrinker *s, const struct candidate *c, double chance, 
 		a.is_probe = true;
 		a.may_be_cut = s->accepted; /* other callers take a missing result for an answer */
 		a.cut_ns = 0;
-		a.chance = chance;
 		run(s, &a);
 		s->charged++;
 	}
@@ -484,16 +425,6 @@ static bool probe(struct shrinker *s, const struct candidate *c, double chance, 
 	plan_clear(&a.applied);
 	*res = a.res;
 	return a.done && (!verdict_by_host(res) || shrinker_is_alike(s, res));
-}
-
-bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_result *res)
-{
-	return probe(s, c, CHANCE_OF_PROBE, res);
-}
-
-bool shrinker_recheck(struct shrinker *s, const struct candidate *c, struct run_result *res)
-{
-	return probe(s, c, CHANCE_OF_RECHECK, res);
 }
 
 /* ---- the beginning and the end ---- */
@@ -546,7 +477,7 @@ static void learn_from_origin(struct shrinker *s, const struct rundir_record *re
 	observed_view(&t->res.observed, &seen);
 	s->startup = seen.run.startup;
 	if (t->cfg.faults && plan_same_faults(&t->cfg.faults->plan, a->of->plan))
-		remember(s, a, t->res);
+		attempt_remember(s, a, t->res);
 }
 
 /* A run that has a time to stop at waits for it, and reports no deadlock. So failures that consist in waiting get none.
@@ -567,6 +498,7 @@ int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 	struct attempt a;
 	int rc = 0;
 
+	s->first = whole;
 	ENSURE(prepare(s, &whole, &a));
 	learn_from_origin(s, rec, &a);
 	run(s, &a);
@@ -588,6 +520,28 @@ int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 	return rc;
 }
 
+bool shrinker_forget(struct shrinker *s)
+{
+	if (!s->early.has_shown)
+		return false;
+	s->early = (struct early_end){.misleads = true};
+	s->best = s->first;
+	shrinker_use_best(s);
+	s->o->cfg.causes = NULL;
+	s->order = (struct thread_order){0};
+	s->draws = DRAWS_IRRELEVANT;
+	s->setup = SETUP_OPEN;
+	s->needs_posix = s->needs_throttle = s->fewest_faults = s->fewest_losses = false;
+	s->inexact_losses = s->shortest_stall = s->tear_needs_no_sync = false;
+	s->accepted = s->charged = s->cut = s->timeouts = s->machine = 0;
+	strvec_clear(&s->needed_variables);
+	causes_clear(&s->causes);
+	failure_clear(&s->failure);
+	buf_clear(&s->ticks);
+	map_clear(&s->seen);
+	return true;
+}
+
 int shrinker_close(struct shrinker *s)
 {
 	for (size_t i = 0; i < s->nplans; i++)
@@ -600,18 +554,15 @@ int shrinker_close(struct shrinker *s)
 		values_env_clear(&s->envs[i]);
 	free(s->envs);
 	strvec_clear(&s->needed_variables);
-	for (size_t i = 0; i < s->nmade; i++)
-		buf_clear(&s->made[i].packed);
-	free(s->made);
 	json_decref(s->threads);
 	json_decref(s->losses);
 	json_decref(s->rounds);
 	json_decref(s->held);
+	attempts_forget(s);
 	causes_clear(&s->causes);
 	json_decref(s->recorded);
 	failure_clear(&s->failure);
 	buf_clear(&s->ticks);
-	buf_clear(&s->best_result);
 	map_clear(&s->seen);
 	return s->en.o ? engine_close(&s->en) : STATUS_HARNESS;
 }

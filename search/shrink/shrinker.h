@@ -40,6 +40,18 @@ struct thread_order {
 	bool lacks_line, has_decision; /* the last cause names no line of the program; pass_decision_cause() has one */
 };
 
+/*
+ * A run can go on long after a node has died or its history has become wrong. So a candidate is checked soon after the
+ * time of the best run's failure, and ends there if it has failed. While many faults are left, it is otherwise given up
+ * there. Only the stored run shows that the whole run fails in the same way; see shrinker_forget().
+ */
+struct early_end {
+	int64_t check_ns;  /* 0: the best run fails near its end */
+	bool has_shown;    /* a candidate was accepted that had ended there */
+	bool misleads;     /* all further runs are whole */
+	uint64_t given_up; /* candidates */
+};
+
 struct shrinker {
 	/* Set by the caller. */
 	struct run_options *o; /* loaded from the run directory */
@@ -51,7 +63,9 @@ struct shrinker {
 	struct passing_run passing; /* these two likewise */
 	bool only_draws;
 	const char *progress;       /* how the progress line starts; NULL: there is none */
-	const struct trial *origin; /* as in struct shrink_request */
+	const struct trial *origin; /* these three as in struct shrink_request */
+	int64_t deadline_ms;
+	struct shrink_progress *watched;
 
 	struct engine en;
 	size_t recorded_faults;
@@ -93,15 +107,11 @@ struct shrinker {
 	bool tear_needs_no_sync; /* the best run loses power during the operation that it tears */
 	struct causes causes;    /* of the best run; the last passes add them */
 
-	/* See scout.h. */
-	bool may_scout;         /* the passes are under way, and no guess has timed out */
-	struct scout *scout;    /* NULL unless this process is one */
-	struct buf best_result; /* packed */
-	bool has_long_startup;  /* a snapshot has saved much of a run */
-	int64_t latest_ms;      /* that a candidate took */
-	uint64_t runs_ahead;    /* of `runs`: those that were made before a pass asked */
+	struct early_end early;
+	bool is_postponed;      /* by shrink_clock.postpones() */
+	struct candidate first; /* the recorded run */
 
-	uint64_t runs;     /* that were made and used, which does not depend on -j */
+	uint64_t runs;     /* that were made */
 	uint64_t charged;  /* results that the passes have asked for, known ones included */
 	uint64_t cut;      /* of those, the candidates that were given up at cut_ns */
 	uint64_t timeouts; /* the candidates that reached the wall-clock limit */
@@ -130,14 +140,19 @@ int shrinker_open(struct shrinker *s, const char *dir, struct rundir_record *rec
  * also after a signal or at a limit, or -1 with s->e.
  */
 int shrinker_search(struct shrinker *s, const struct rundir_record *rec);
+/*
+ * For a smallest run that has not failed in the same way. If an early end may be the reason, returns true, and goes
+ * back to the recorded run. The next shrinker_search() makes whole runs.
+ */
+bool shrinker_forget(struct shrinker *s);
 /* Appends indented lines: the faults of the smallest run, and what else it depends on. */
 void shrinker_describe(const struct shrinker *s, const json_t *events, struct find_lines *out);
-/* Runs a source. A signal or an error ends up in s->signal or s->e, so that the engine can still make the last run. */
-void shrinker_run(struct shrinker *s, const struct source *source);
+/* Updates s->watched. */
+void shrinker_note_progress(const struct shrinker *s);
 /* Closes the engine, and returns its exit status. */
 int shrinker_close(struct shrinker *s);
 
-/* ---- for passes, which change nothing but memory, because scouts execute them too ---- */
+/* ---- for passes ---- */
 
 /* Runs the recorded plan, which defines the failure. Returns 0, or -1 with s->e. */
 int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec);
@@ -147,13 +162,15 @@ void shrinker_keep_own_syncs(struct shrinker *s, struct candidate *c);
 /* candidate_configure(), and the values of -vary. */
 void shrinker_configure(const struct candidate *c, struct run_config *cfg, struct fault_config *faults,
 			struct scenario *scenario);
+/* Changes s->o to the best run. */
+void shrinker_use_best(struct shrinker *s);
 /* Takes over a reference, and returns it. */
 json_t *shrinker_hold(struct shrinker *s, json_t *j);
 /* The best candidate with a plan of its own. It must be passed to shrinker_first(), which takes that over. */
 struct candidate shrinker_copy(struct shrinker *s);
 /*
  * Runs candidates until one fails in the same way, makes it the best, and returns its index; -1 if none does. Skips
- * those that are invalid or were tried before. The result does not depend on the number of jobs. Runs end at s->cut_ns,
+ * those that are invalid or were tried before. Runs end at s->cut_ns,
  * so only shrinker_probe() can show that a candidate does not fail.
  */
 int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n);
@@ -171,8 +188,6 @@ void shrinker_discard(const struct candidate *c);
  * clears *res.
  */
 bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_result *res);
-/* The same, for one that will probably fail in the same way. */
-bool shrinker_recheck(struct shrinker *s, const struct candidate *c, struct run_result *res);
 
 struct bisection {
 	void *ctx;
@@ -212,6 +227,8 @@ void shrinker_snapshot_points(const struct shrinker *s, const struct candidate *
 bool shrinker_shares_startup(const struct shrinker *s, const struct candidate *c);
 /* Whether the present pass may make no more runs. */
 bool shrinker_spent(const struct shrinker *s);
+/* Whether a signal or the deadline may have ended the last run, which then shows nothing. */
+bool shrinker_is_stopped(const struct shrinker *s);
 /* Whether max_ms has passed. */
 bool shrinker_out_of_time(const struct shrinker *s);
 /* Whether it may make runs that would only improve a number, and not change what the failure is seen to need. */
@@ -261,7 +278,7 @@ void pass_machine_cause(struct shrinker *s);
 void pass_failed_calls_cause(struct shrinker *s);
 void pass_values_cause(struct shrinker *s);
 
-/* The runs that earlier passes leave to the pass of that name. It makes them even after the time limit. */
+/* The runs that earlier passes leave to the pass of that name. It makes them until the deadline. */
 unsigned runs_for_values(const struct shrinker *s);
 unsigned runs_for_late_faults(const struct shrinker *s);
 unsigned runs_for_failed_calls(const struct shrinker *s);

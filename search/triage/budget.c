@@ -7,8 +7,14 @@ enum {
 	OVERRUN_MS = 5000,
 	POLISH_PARTS = 20,
 	REVISIT_PARTS = 3,
-	JOBS_PARTS = 4,
 };
+
+int64_t budget_deadline_ms(int64_t for_ms)
+{
+	enum { OVERTIME_PARTS = 4, OVERTIME_MIN_MS = 60000 };
+
+	return for_ms + MAX(for_ms / OVERTIME_PARTS, (int64_t)OVERTIME_MIN_MS);
+}
 
 /* The search has no share against a new failure, because a further find would stay unexplained too. */
 bool budget_may_explain(const struct explaining *x)
@@ -32,11 +38,11 @@ bool budget_postpones_explaining(const struct explaining *x)
 {
 	enum { COSTLY_CHAIN_CALLS = 25000 };
 
-	if (!x->holds_search || x->may_overrun || x->chain_calls < COSTLY_CHAIN_CALLS || x->runs < DROPPING_RUNS)
+	if (!x->holds_search || x->may_overrun || x->chain_calls < COSTLY_CHAIN_CALLS)
 		return false;
 	/* The ending must have the time to go on, even if a long run takes half of it. */
 	return !x->for_ms || (!budget_is_ending(x->for_ms, x->began_ms + x->spent_ms) &&
-			      budget_may_resume(x->for_ms / REVISIT_PARTS / 2, x->spent_ms / (int64_t)x->runs));
+			      budget_may_resume(x->for_ms / REVISIT_PARTS / 2, x->chain_ms));
 }
 
 bool budget_may_polish(const struct explaining *x)
@@ -47,12 +53,6 @@ bool budget_may_polish(const struct explaining *x)
 bool budget_may_resume(int64_t left_ms, int64_t run_ms)
 {
 	return left_ms > run_ms * 2 * DROPPING_RUNS;
-}
-
-/* Most candidates of a wide batch are wasted, while every run of the search counts. */
-unsigned budget_explaining_jobs(unsigned jobs, bool beside_search)
-{
-	return beside_search ? (jobs + JOBS_PARTS - 1) / JOBS_PARTS : jobs;
 }
 
 uint64_t budget_optional_runs(uint64_t planned, uint64_t made)

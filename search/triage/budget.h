@@ -12,6 +12,7 @@ struct explaining {
 	int64_t spent_ms; /* and what it has taken since */
 	uint64_t runs;
 	uint64_t chain_calls; /* the syscalls of the failed run, if that has a chain of faults */
+	int64_t chain_ms;     /* and its wall-clock time */
 	uint64_t waiting;     /* failures with other new symptoms */
 	bool is_first;        /* of its symptom */
 	bool needs_posix;     /* as far as is known */
@@ -19,7 +20,9 @@ struct explaining {
 	bool may_overrun;     /* it decides the exit status, or for_ms is only a slice of the command's time */
 };
 
-/* Whether shrinking may start a further run. Those that name the cause are made in any case. */
+/* When a hunt stops explaining, counted from its start. */
+int64_t budget_deadline_ms(int64_t for_ms);
+/* Whether shrinking may start a further run. Those that name the cause are made until the deadline. */
 bool budget_may_explain(const struct explaining *x);
 /* Whether it is to go on later instead, after SEARCH_RUNS_BETWEEN runs of the search or near the end. */
 bool budget_postpones_explaining(const struct explaining *x);
@@ -30,8 +33,6 @@ bool budget_is_ending(int64_t for_ms, int64_t elapsed_ms);
 bool budget_may_polish(const struct explaining *x);
 /* Whether the time is enough to take up a find again whose shrinking had to yield. */
 bool budget_may_resume(int64_t left_ms, int64_t run_ms);
-/* The jobs that one explanation may use at once. */
-unsigned budget_explaining_jobs(unsigned jobs, bool beside_search);
 /* The runs that are left for polish and for better counts, if the search makes `planned` and triage has made `made`. */
 uint64_t budget_optional_runs(uint64_t planned, uint64_t made);
 /* A shrink stops polishing after so many runs. Each executes about `run_calls` syscalls; 0: that does not matter. */

@@ -86,21 +86,19 @@ static bool may_go_on(void *ctx, uint64_t runs)
 	struct claim *c = ctx;
 
 	c->x.runs = runs;
-	c->is_postponed |= budget_postpones_explaining(update(c));
-	return !c->is_postponed && budget_may_explain(&c->x);
+	return budget_may_explain(update(c));
+}
+
+static bool postpones(void *ctx)
+{
+	struct claim *c = ctx;
+
+	return c->is_postponed = budget_postpones_explaining(update(c));
 }
 
 static bool may_polish(void *ctx)
 {
 	return budget_may_polish(update(ctx));
-}
-
-static unsigned jobs(void *ctx)
-{
-	const struct triage *tr = ((struct claim *)ctx)->tr;
-
-	return budget_explaining_jobs((unsigned)tr->o->run.jobs,
-				      triage_is_beside_search(tr) && !engine_is_paused(tr->en));
 }
 
 static struct claim claim_time(const struct triage *tr, struct explaining x)
@@ -112,7 +110,13 @@ static struct claim claim_time(const struct triage *tr, struct explaining x)
 	if (tr->examined && !tr->o->shrink_given && plan_is_chain(trial_applied(tr->examined)) &&
 	    !recipe_stall_ns(tr->examined->user)) /* a find with a stall is never resumed */
 		x.chain_calls = recipe_own_calls(tr->examined->user, &tr->examined->res);
+	x.chain_ms = x.chain_calls ? tr->examined->res.real_ms : 0;
 	return (struct claim){.tr = tr, .x = x};
+}
+
+static int64_t deadline_ms(const struct triage *tr)
+{
+	return tr->decides ? 0 : tr->deadline_ms;
 }
 
 /* ---- runs ---- */
@@ -122,7 +126,8 @@ void triage_probe(struct triage *tr, struct probe_request request, struct run_re
 	const int64_t start = sweep_now_ms();
 
 	*res = (struct run_result){.cls = CLASS_HARNESS};
-	if (tr->en->tally.signal)
+	request.deadline_ms = deadline_ms(tr);
+	if (tr->en->tally.signal || deadline_has_passed(request.deadline_ms))
 		return;
 	request.origin = tr->examined;
 	tr->en->tally.signal = shrink_probe(&request, res);
@@ -165,7 +170,7 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 {
 	const int64_t start = sweep_now_ms();
 	struct claim claim = claim_time(tr, x);
-	const struct shrink_clock clock = {&claim, may_go_on, may_polish, jobs};
+	const struct shrink_clock clock = {&claim, may_go_on, may_polish, postpones};
 	const uint64_t run_calls = tr->examined ? recipe_own_calls(tr->examined->user, &tr->examined->res) : 0;
 	const bool lengthens = !tr->o->shrink_given && plan_is_chain(&find->record.plan);
 	const struct shrink_request request = {.to = to,
@@ -177,16 +182,25 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 					       .varied = ~dimensions_given(&tr->o->run),
 					       .polish_until = budget_polishing_runs(runs_left(tr), run_calls),
 					       .passing = tr->passing,
+					       .deadline_ms = deadline_ms(tr),
+					       .progress = &tr->progress,
 					       .clock = &clock};
 	struct shrink_report report = {.signal = tr->en->tally.signal};
 	struct err e = {0};
-	const bool shrunk = !tr->en->tally.signal && shrink_run(&request, &find->record, &report, &e) == 0;
+	bool shrunk;
 
+	tr->shrinking = find;
+	tr->progress = (struct shrink_progress){0};
+	shrunk = !tr->en->tally.signal && !deadline_has_passed(request.deadline_ms) &&
+		 shrink_run(&request, &find->record, &report, &e) == 0;
+	tr->shrinking = NULL;
 	if (shrunk) {
 		find_explain(find);
 		find->is_postponed = claim.is_postponed;
 		find->record.lacks_retry &= find->harm > HARM_JITTER;
 		triage_note_setup(tr, find, report.setup);
+	} else if (deadline_has_passed(request.deadline_ms) && !report.differs && !find->record.shrunk) {
+		find_say(&find->record.notes, "no time was left for shrinking; run simrun shrink to find the cause");
 	} else if (!report.signal && !(tr->examined && tr->examined->is_unconfirmed)) {
 		reporter_message(&tr->en->reporter, "%s is not shrunk: %s", find->record.dir, e.msg);
 	}

@@ -14,7 +14,7 @@ bool triage_has_time(const struct triage *tr);
 bool triage_search_goes_on(const struct triage *tr);
 /* Whether the shrinking of a costly chain waits for the search. */
 bool triage_postpones_chains(const struct triage *tr);
-/* For a run that only improves the counts. Those that tell causes apart are made in any case. */
+/* For a run that only improves the counts. Those that tell causes apart are made until the deadline. */
 bool triage_affords_a_run(const struct triage *tr);
 /* The caller clears *res. Its class is CLASS_HARNESS if no run was made. */
 void triage_probe(struct triage *tr, struct probe_request request, struct run_result *res);

@@ -318,13 +318,20 @@ static bool seems_to_need_posix(const struct exam *x, size_t group)
 	       !fails_with_same_losses(x, group, true);
 }
 
+static bool may_be_accepted(const struct exam *x, size_t group)
+{
+	const struct find *earlier = finds_of_group(&x->tr->finds, group);
+
+	return (earlier && earlier->pin) || triage_may_tolerate(x->tr, x->t);
+}
+
 static struct explaining urgency(const struct exam *x, size_t group)
 {
 	const struct find *earlier = finds_of_group(&x->tr->finds, group);
 
 	return (struct explaining){.is_first = !earlier || find_is_accepted(earlier),
 				   .needs_posix = !earlier && seems_to_need_posix(x, group),
-				   .may_overrun = (earlier && earlier->pin) || triage_may_tolerate(x->tr, x->t)};
+				   .may_overrun = x->tr->decides};
 }
 
 /* The finds of one run each need a directory. The one that is examined last gets the run's own, if that is free. */
@@ -414,6 +421,7 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 	const struct failure failure = *failure_of_group(x->tr, group);
 	struct find *find = x->may_shrink && x->t->dir ? triage_longer_find(x->tr, x->t, group) : NULL;
 
+	x->tr->decides = may_be_accepted(x, group);
 	x->gave_up = triage_has_given_up(x->tr, x->t, &failure);
 	x->seeks_simpler = find != NULL;
 	if (find)
@@ -479,6 +487,7 @@ struct trial *triage_examine(struct triage *tr)
 	if (t)
 		examine(tr, t);
 	tr->examined = NULL;
+	tr->decides = false;
 	return t;
 }
 
@@ -486,6 +495,8 @@ struct trial *triage_examine(struct triage *tr)
 
 int triage_open(struct triage *tr, struct err *e)
 {
+	if (tr->o->run.for_s && !tr->o->watcher) /* a watcher's -for is only a slice of its time */
+		tr->deadline_ms = sweep_now_ms() + budget_deadline_ms(tr->o->run.for_s * 1000);
 	if (tr->o->known && finds_read_known(&tr->finds, tr->o->known, tr->o->run.cfg.test, e) < 0)
 		return err_wrap(e, "-known");
 	for (size_t i = 0; i < tr->finds.n; i++)

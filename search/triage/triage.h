@@ -35,6 +35,11 @@ struct triage {
 	size_t nqueued;
 	struct trial *examined;  /* the one that it has taken; or NULL */
 	size_t further_symptoms; /* of that run, after the present one */
+	bool decides;            /* further runs may show that it is known or tolerated, so they have no deadline */
+	int64_t deadline_ms;     /* as in struct trial, for all other runs */
+
+	const struct find *shrinking; /* the find that is being shrunk, or NULL */
+	struct shrink_progress progress;
 };
 
 /* Reads the pin files of -known. Returns 0, or -1 with *e. */

@@ -134,7 +134,7 @@ static enum branch_answer decide(struct sim *s, struct order *o)
 	answer = fault_replan_check(s, o->plan, from);
 	if (answer != BRANCH_STARTS)
 		return answer;
-	if (cfg.until_ns && cfg.until_ns <= sim_elapsed_ns(s))
+	if (MIN(cfg.until_ns ?: INT64_MAX, cfg.check_ns ?: INT64_MAX) <= sim_elapsed_ns(s))
 		return BRANCH_TOO_LATE;
 	if ((s->res->test_was_read && !same_test(&cfg, s->cfg)) || !jit_can_replan(s, &cfg))
 		return BRANCH_TOO_LATE;

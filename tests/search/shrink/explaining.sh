@@ -25,13 +25,14 @@ hunt() { # NAME OPTION...
 	exits 1 "$1" simrun hunt -c setup.json -j 1 -seed 1 -v -faults crash -snapshots stats "${@:2}" sh test.sh
 }
 
-# One run from nothing records the messages of a find. If that is shrunk, the same run confirms its failure.
+# One run from nothing records the messages of a find. The same run confirms its failure.
 hunt 'a find that is not shrunk' -runs 20 -until-fail -shrink 0
 unshrunk=$(whole_runs)
+says 'has its conversation' 'the run fails' "$(find_dir)/conversation.jsonl"
 hunt 'a find' -runs 20 -until-fail
 says 'has one fault' '^  needs 1 fault: server crashes'
 says 'the hunt says at once that it fails' '^simrun: run [0-9]+ fails; shrinking \.simrun/hunt-'
-equal 'shrinking repeats no start-up, and saves the confirmation' "$(whole_runs)" $((unshrunk - 1))
+equal 'shrinking repeats no start-up' "$(whole_runs)" "$unshrunk"
 holds 'it takes few runs' "$(further_runs) <= 10"
 hash=$(find_hash)
 equal 'it is stored with the usual file system' "$(jq -r .config.disk "$(find_dir)/run.json")" ext4

@@ -4,7 +4,7 @@
 #include "base/runhash.h"
 #include "engine/trial/divergence.h"
 #include "run/result.h"
-#include "engine/engine.h"
+#include "engine/job.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -134,6 +134,7 @@ struct how {
 };
 
 struct log {
+	unsigned deferred;
 	struct how how;
 	struct seeds seeds;
 	json_t *profile;
@@ -219,12 +220,12 @@ static bool on_explain(void *ctx)
 	o.jobs = 1;
 	l->explains = true;
 	assert_int_equal(engine_open(&en, &o, REPORT_NONE), 0);
-	for (unsigned n = 0, more = 0; more < 10 && n < 10000; n++, more += l->how.jobs == 1 || engine_is_paused(l->en))
+	for (unsigned n = 0, more = 0; more < 10 && n < 10000; n++, more += l->how.jobs == 1 || l->deferred >= 3)
 		assert_true(engine_run(&en, &(struct source){.count = 1, .next = next_probe, .result = probe_ended, .aside = true}));
 	engine_close(&en);
 	run_options_clear(&o);
 	l->explains = false;
-	l->was_paused = engine_is_paused(l->en);
+	l->was_paused = l->deferred >= 3;
 	l->begun_beside = l->begun;
 	l->results_beside = l->results;
 	return true;
@@ -232,7 +233,11 @@ static bool on_explain(void *ctx)
 
 static bool on_defers(void *ctx, const struct trial *t)
 {
-	return ((struct log *)ctx)->explains && t->cfg.seed >= 5;
+	struct log *l = ctx;
+	const bool defers = l->explains && t->cfg.seed >= 5;
+
+	l->deferred += defers;
+	return defers;
 }
 
 static struct tally sweep(struct log *l, run_fn *run, const char *seeds, struct how how)
@@ -712,6 +717,27 @@ static void test_time_limit(void **state)
 	assert_int_equal(engine_time_limit_s(&o, 1500), 600);
 }
 
+static void test_deadline(void **state)
+{
+	const struct trial late = {.deadline_ms = 1};
+	struct run_options o;
+	struct engine en = {.o = &o};
+
+	run_options_init(&o);
+	assert_int_equal(reporter_init(&en.reporter, &o, REPORT_NONE, &en.e), 0);
+	assert_true(patience_drops(&en, &(struct job){.trial = late, .is_aside = true}));
+	assert_false(patience_drops(&en, &(struct job){.trial.deadline_ms = INT64_MAX, .is_aside = true}));
+	assert_false(patience_drops(&en, &(struct job){.is_aside = true}));
+	assert_false(patience_drops(&en, &(struct job){.trial = late})); /* the verdict needs it */
+	tally_add(&en.tally, &(struct trial){.res.cls = CLASS_ASSERT});
+	assert_true(patience_drops(&en, &(struct job){.trial = late}));
+	assert_false(patience_drops(&en, &(struct job){.trial = late, .is_costly = true}));
+	assert_false(patience_drops(&en, &(struct job){.trial = late, .suspect = &(struct job){0}}));
+	tally_clear(&en.tally);
+	reporter_clear(&en.reporter);
+	run_options_clear(&o);
+}
+
 int main(void)
 {
 #define T(f) cmocka_unit_test_setup(f, shared_reset)
@@ -741,6 +767,7 @@ int main(void)
 		T(test_disturbance),
 		T(test_borderline_timeout),
 		T(test_short_limit),
+		T(test_deadline),
 		T(test_time_limit),
 	};
 

@@ -46,14 +46,19 @@ static void time_does_not_matter_without_a_limit(void **state)
 
 static void a_costly_chain_waits_for_the_search(void **state)
 {
-	assert_true(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 8));
-	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 7));
-	assert_false(WAITS(.holds_search = true, .chain_calls = 5000, .runs = 8));
-	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 8, .began_ms = 41000));
-	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 8, .may_overrun = true));
-	assert_true(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 8, .spent_ms = 4000));
-	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .runs = 8, .spent_ms = 12000));
-	assert_false(WAITS(.chain_calls = 50000, .runs = 8));
+	assert_true(WAITS(.holds_search = true, .chain_calls = 50000));
+	assert_false(WAITS(.holds_search = true, .chain_calls = 5000));
+	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .began_ms = 41000));
+	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .may_overrun = true));
+	assert_true(WAITS(.holds_search = true, .chain_calls = 50000, .chain_ms = 500));
+	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .chain_ms = 1500));
+	assert_false(WAITS(.chain_calls = 50000));
+}
+
+static void the_overtime_is_a_quarter_or_a_minute(void **state)
+{
+	assert_int_equal(budget_deadline_ms(1000), 61000);
+	assert_int_equal(budget_deadline_ms(480000), 600000);
 }
 
 static struct find *add(struct finds *f, const char *text, struct find like)
@@ -108,6 +113,7 @@ int main(void)
 		cmocka_unit_test(finds_share_the_time),
 		cmocka_unit_test(time_does_not_matter_without_a_limit),
 		cmocka_unit_test(a_costly_chain_waits_for_the_search),
+		cmocka_unit_test(the_overtime_is_a_quarter_or_a_minute),
 		cmocka_unit_test(explained_finds_come_first),
 	};
 
