@@ -294,8 +294,11 @@ static void print_step(struct reporter *r, const struct tally *tally)
 /* Only the loss of a page that the user has asked for changes the exit status. */
 static bool write_page(struct reporter *r, const struct tally *tally, const char *dir)
 {
-	const bool has_place = page_files_begin(&r->page, dir) || (r->announces_page && is_passed_hunt(r, tally) && page_files_begin_pass(&r->page));
-	struct summary_page page = {&r->summary, tally, &r->coverage, &r->faults, r->hunt ? &r->reach : NULL, .files = &r->page, .cfg = &r->o->cfg};
+	const bool has_place = page_files_begin(&r->page, dir) ||
+			       (r->announces_page && is_passed_hunt(r, tally) && page_files_begin_pass(&r->page));
+	struct summary_page page = {
+		&r->summary,      tally, &r->coverage, &r->faults, r->hunt ? &r->reach : NULL, .files = &r->page,
+		.cfg = &r->o->cfg};
 	char *alerts, *notes;
 	bool written;
 
@@ -334,7 +337,8 @@ void reporter_draft(struct reporter *r, const struct tally *tally, const struct 
 	add_counts(r, tally, &s->counts);
 	summary_add_test(s, "verdict", OUTCOME_ERROR, "unfinished", UNFINISHED);
 	/* A reader that does not know the key takes this for a new find. */
-	buf_adds(&r->finds_text, "{\"message\":\"" UNFINISHED "\",\"unfinished\":true,\"causes\":[],\"runs\":0,"
+	buf_adds(&r->finds_text,
+		 "{\"message\":\"" UNFINISHED "\",\"unfinished\":true,\"causes\":[],\"runs\":0,"
 		 "\"matched_output\":false,\"shrunk\":false,\"lacks_retry\":false,\"tolerated\":false}\n");
 	if (!report_file_draft(&r->finds, &r->finds_text))
 		warn_of_lost_draft(r, r->o->finds_path);
@@ -343,7 +347,8 @@ void reporter_draft(struct reporter *r, const struct tally *tally, const struct 
 	if (!report_file_draft(&r->junit, &xml))
 		warn_of_lost_draft(r, r->o->junit_path);
 	if (page_files_begin_draft(files) &&
-	    !summary_write_page(&(struct summary_page){s, tally, &r->coverage, &r->faults, reach, notes, files, &r->o->cfg, pause_ms}))
+	    !summary_write_page(&(struct summary_page){s, tally, &r->coverage, &r->faults, reach, notes, files,
+						       &r->o->cfg, pause_ms}))
 		warn_of_lost_draft(r, files->path);
 	summary_rewind(s, s->ntests - 1);
 	buf_reset(&r->finds_text);

@@ -7,7 +7,15 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum progress_series { SERIES_RUNS, SERIES_FAILURES, SERIES_FINDS, SERIES_BEHAVIOURS, SERIES_LINES, SERIES_CLASSES, PROGRESS_SERIES };
+enum progress_series {
+	SERIES_RUNS,
+	SERIES_FAILURES,
+	SERIES_FINDS,
+	SERIES_BEHAVIOURS,
+	SERIES_LINES,
+	SERIES_CLASSES,
+	PROGRESS_SERIES
+};
 enum { PROGRESS_SAMPLES = 512 };
 
 struct progress_sample {

@@ -135,7 +135,10 @@ static void conclude_memory(struct hunt *h, struct reporter *r)
 	struct buf *out = &r->hunt_scope;
 
 	if (open && !tally_bad(tally) && !tally->found && !tally->signal) {
-		buf_addf(&r->hunt_caveat, "no pass: the hunt was too short to repeat %zu failed run%s of earlier hunts; raise -for or -runs\n", open, open == 1 ? "" : "s");
+		buf_addf(
+			&r->hunt_caveat,
+			"no pass: the hunt was too short to repeat %zu failed run%s of earlier hunts; raise -for or -runs\n",
+			open, open == 1 ? "" : "s");
 		tally_worsen(tally, STATUS_UNKNOWN);
 	}
 	memory_conclude(&h->memory, tally->done, tally_bad(tally) ? NULL : out);

@@ -7,11 +7,17 @@
 #include "search/triage/runs.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
+#include <time.h>
 
 /* A pause lasts at least so many times as long as the work before it. That of drafts also grows with the hunt. */
 enum { COST_FACTOR = 100, NEWS_COST_FACTOR = 10 };
 enum { MEASURE_MS = 100, DRAFT_MIN_MS = 2000, DRAFT_MAX_MS = 30000, AGE_DIVISOR = 60 };
+
+/* Unlike wall-clock time, it does not grow while the hunt is suspended. */
+static int64_t cpu_ms(void)
+{
+	return clock() / (CLOCKS_PER_SEC / 1000);
+}
 
 /* The i-th of the nqueued + 1 runs in triage, if it has a new symptom; or NULL. */
 static struct trial *unexplained(const struct triage *tr, size_t i)
@@ -39,7 +45,8 @@ static void announce_failure(struct hunt *h, const struct trial *t)
 		return;
 	find_heading_of_run(&t->res, &heading);
 	if (t->is_unconfirmed)
-		reporter_message(&h->en.reporter, "run %" PRIu64 " fails; shrinking %s (%s)", t->run, t->dir, heading.data);
+		reporter_message(&h->en.reporter, "run %" PRIu64 " fails; shrinking %s (%s)", t->run, t->dir,
+				 heading.data);
 	reporter_message(&h->en.reporter, "to see run %" PRIu64 " now: %s", t->run, t->command.data);
 	buf_clear(&heading);
 }
@@ -108,7 +115,7 @@ static void write_drafts(struct hunt *h, int64_t pause_ms)
 void hunt_measure(struct hunt *h)
 {
 	struct summary *s = &h->en.reporter.summary;
-	const int64_t began_ms = sweep_now_ms(), ms = began_ms - s->start_ms;
+	const int64_t began_ms = cpu_ms(), ms = sweep_now_ms() - s->start_ms;
 	struct hunt_scope scope = {0};
 
 	search_describe(h->search, &scope);
@@ -118,7 +125,7 @@ void hunt_measure(struct hunt *h)
 	strvec_clear(&scope.tested);
 	strvec_clear(&scope.untested);
 	strvec_clear(&scope.opaque);
-	h->watch.measure_ms = began_ms + MAX((sweep_now_ms() - began_ms) * COST_FACTOR, (int64_t)MEASURE_MS);
+	h->watch.measure_ms = sweep_now_ms() + MAX((cpu_ms() - began_ms) * COST_FACTOR, (int64_t)MEASURE_MS);
 }
 
 void hunt_watch(struct hunt *h)
@@ -126,6 +133,7 @@ void hunt_watch(struct hunt *h)
 	const int64_t now_ms = sweep_now_ms();
 	const int64_t pause_ms = MIN(DRAFT_MIN_MS + h->en.tally.elapsed_ms / AGE_DIVISOR, (int64_t)DRAFT_MAX_MS);
 	struct watch *w = &h->watch;
+	int64_t began_ms;
 
 	if (h->o->watcher)
 		return;
@@ -137,10 +145,11 @@ void hunt_watch(struct hunt *h)
 		hunt_measure(h);
 	if (now_ms < w->draft_ms)
 		return;
+	began_ms = cpu_ms();
 	write_drafts(h, MAX(pause_ms, w->cost_ms * COST_FACTOR));
-	w->cost_ms = sweep_now_ms() - now_ms;
-	w->draft_ms = now_ms + MAX(pause_ms, w->cost_ms * COST_FACTOR);
-	w->urgent_draft_ms = now_ms + w->cost_ms * NEWS_COST_FACTOR;
+	w->cost_ms = cpu_ms() - began_ms;
+	w->draft_ms = sweep_now_ms() + MAX(pause_ms, w->cost_ms * COST_FACTOR);
+	w->urgent_draft_ms = sweep_now_ms() + w->cost_ms * NEWS_COST_FACTOR;
 }
 
 void hunt_begin_watch(struct hunt *h)

@@ -2,7 +2,7 @@
 {
   const RELOAD_MS = 3000;
   const GRACE_MS = 60000;
-  const banner = document.getElementById("unfinished");
+  const banner = document.getElementById("draft");
   const details = [...document.querySelectorAll("details")];
   // The rest of a summary has counts, which change.
   const nameOf = (element) => element.id || element.firstChild.firstChild.textContent;

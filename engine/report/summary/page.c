@@ -119,10 +119,13 @@ static void add_facts(const struct summary_page *p, struct buf *b)
 	duration_print(s->elapsed_ms / step_ms * step_ms * 1000000, took, sizeof took);
 	if (gmtime_r(&now, &tm))
 		strftime(date, sizeof date, p->next_draft_ms ? "%F %T UTC" : "%F %R UTC", &tm);
-	buf_addf(b, "<p class=\"facts dim\">%s wall-clock time · %s %s · simrun %s</p>\n", took, p->next_draft_ms ? "last written" : "ended", date, build_version());
+	buf_addf(b, "<p class=\"facts dim\">%s wall-clock time · %s %s · simrun %s</p>\n", took,
+		 p->next_draft_ms ? "last written" : "ended", date, build_version());
 	if (p->next_draft_ms)
-		buf_addf(b, "<p class=\"panel alert\" id=\"unfinished\" data-due=\"%" PRId64 "\">"
-			 "The hunt had not ended when it wrote this page, so this is not a pass.</p>\n", now + p->next_draft_ms / 1000);
+		buf_addf(b,
+			 "<p class=\"panel alert\" id=\"draft\" data-due=\"%" PRId64 "\">"
+			 "The hunt had not ended when it wrote this page, so this is not a pass.</p>\n",
+			 now + p->next_draft_ms / 1000);
 }
 
 static const char *verdict(const struct summary_page *p)

@@ -264,7 +264,8 @@ bool page_files_link(struct page_files *f, const char *dir, struct buf *url)
 bool page_files_end(struct page_files *f, const struct buf *page)
 {
 	struct err e = {0};
-	const bool ok = f->out.file ? report_file_end(&f->out, page) : !whole_file_replace(AT_FDCWD, f->path, page->data, page->len);
+	const bool ok = f->out.file ? report_file_end(&f->out, page)
+				    : !whole_file_replace(AT_FDCWD, f->path, page->data, page->len);
 
 	if (!ok) {
 		err_set(&e, errno, "cannot write '%s'", f->path);

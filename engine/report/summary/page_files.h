@@ -16,14 +16,14 @@
 #include <stdio.h>
 
 struct page_files {
-	char *path;   /* of the page; NULL: there is none yet */
+	char *path;             /* of the page; NULL: there is none yet */
 	struct report_file out; /* of -html, or of a live page */
-	char *folder; /* absolute; NULL if FILE is no regular file, or the folder is not simrun's */
-	char *home;   /* the absolute path of the page's directory, while it links to run directories */
+	char *folder;           /* absolute; NULL if FILE is no regular file, or the folder is not simrun's */
+	char *home;             /* the absolute path of the page's directory, while it links to run directories */
 
 	/* Private. */
 	struct strvec copied; /* run directories, in the order of their numbers */
-	FILE *claim; /* holds the lock of a live page */
+	FILE *claim;          /* holds the lock of a live page */
 	size_t bytes;
 	bool stopped; /* nothing more is copied */
 };

@@ -86,7 +86,8 @@ bool report_file_draft(struct report_file *f, const struct buf *text)
 	if (replace(f, text))
 		return true;
 	/* The directory is read-only, or the file is a mount point or another user's. A full disk keeps its draft. */
-	return errno != ENOSPC && errno != EDQUOT && !whole_file_write(AT_FDCWD, f->real, 0, 0, text->data, text->len) &&
+	return errno != ENOSPC && errno != EDQUOT &&
+	       !whole_file_write(AT_FDCWD, f->real, 0, 0, text->data, text->len) &&
 	       !truncate(f->real, (off_t)text->len);
 }
 

@@ -132,11 +132,13 @@ static void add_folded(const struct summary *s, struct buf *out)
 static void add_index(const struct summary *s, FILE *terminal, bool folds, struct buf *out)
 {
 	enum { OTHER_ROWS = 4 }; /* its title, the count of the rest, the path of the page, and the prompt */
-	size_t columns, rows, n = 0, whole = 0;
+	size_t columns, rows, n = 0, whole = 0, width = 0;
 	struct buf row = {0};
 
 	if (!terminal || !terminal_size(terminal, &columns, &rows) || !summary_count(s, FIND_NEW))
 		return;
+	for (size_t i = 0; i < s->nfinds; i++)
+		width = MAX(width, strlen(basename(s->finds[i].dir ?: "")));
 	buf_addf(out, "\n%s\n", terminal_styled("all finds:", STYLE_LIST_HEADING));
 	for (enum find_status status = 0; status < FIND_STATUSES; status++)
 		for (const struct summary_find *find = s->finds; find < s->finds + s->nfinds; find++) {
@@ -150,7 +152,7 @@ static void add_index(const struct summary *s, FILE *terminal, bool folds, struc
 				buf_addf(&row, "%3zu  ", n);
 			else
 				buf_addf(&row, "  %s  ", find->label ?: find->pin ? "known" : "match");
-			buf_addf(&row, "%s  %s", basename(find->dir ?: ""), find->heading.data);
+			buf_addf(&row, "%-*s  %s", (int)width, basename(find->dir ?: ""), find->heading.data);
 			terminal_add_cut(row.data, columns, out);
 			terminal_keep_whole(out->data + start);
 			buf_addc(out, '\n');
@@ -173,14 +175,17 @@ void summary_text_finds(const struct summary *s, bool verbose, FILE *terminal, s
 	if (screen)
 		add_folded(s, &folded);
 	add_index(s, terminal, screen, &index);
-	after = xasprintf("%s%s", folded.len ? folded.data : "", index.len && s->nfinds <= SHORT_INDEX ? index.data : "");
+	after = xasprintf("%s%s", folded.len ? folded.data : "",
+			  index.len && s->nfinds <= SHORT_INDEX ? index.data : "");
 	for (size_t i = 0; i < s->nfinds; i++)
 		if (s->finds[i].status == FIND_KNOWN)
 			add_known(&s->finds[i], verbose, out);
 	for (size_t k = 0; k < ARRAY_LEN(order); k++) {
 		for (size_t i = 0, number = 0; i < s->nfinds; i++) {
 			const struct summary_find *find = &s->finds[i];
-			const bool shares_screen = (i + 1 < s->nfinds && summary_folds(s, find + 1)) || (find->status == FIND_NEW && number + 1 == summary_count(s, FIND_NEW));
+			const bool shares_screen =
+				(i + 1 < s->nfinds && summary_folds(s, find + 1)) ||
+				(find->status == FIND_NEW && number + 1 == summary_count(s, FIND_NEW));
 
 			if (find->status == order[k] && !(screen && summary_folds(s, find)))
 				add_find(s, find, ++number, verbose, screen, shares_screen ? after : "", out);
