@@ -111,7 +111,7 @@ two_tests() {
 two_tests 'echo >>c; echo >>a; echo >>b; echo x >>a' 'grep -q x a' '[ -s b ] || [ ! -s c ]' policy=prefix,state=3
 equal 'a remedy that only changes what the policy takes: joins no finds' "$(finds)" 2
 two_tests ': >x; sync x; : >y' '[ -e x ]' '[ -e y ]' policy=all-lost
-equal 'a failure on ext4 does not join a find that needs posix' "$(finds) $(grep -c 'needs -disk posix' "$out_file")" '2 1'
+equal 'a failure on ext4 does not join a find that needs posix' "$(finds) $(grep -c '^  .*needs -disk posix' "$out_file")" '2 1'
 
 # ---- known finds ----
 
