@@ -41,7 +41,8 @@ static int set_feedback(void *to, const char *v, struct err *e)
 
 static const struct option own_options[] = {
 	{"runs", "N", 0, "stop after this many runs", NUMBER_IN(struct hunt_options, run.max_runs, 1, UINT64_MAX)},
-	{"corpus", "DIR", 0, "continue from what earlier hunts stored here, and add to it;\ndefault .simrun/corpus, or none with -runs or -seed",
+	{"corpus", "DIR", 0,
+	 "continue from what earlier hunts stored here, and add to it;\ndefault .simrun/corpus, or none with -runs or -seed",
 	 NAME_IN(struct hunt_options, corpus, "a directory name")},
 	{"known", "DIR", 0, "accept the finds whose pin files are here: avoid them,\nand do not fail for them",
 	 NAME_IN(struct hunt_options, known, "a directory name")},

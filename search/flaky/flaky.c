@@ -238,7 +238,8 @@ static void flaky(struct flaky *f, bool only_list)
 		err_wrap(e, "-failed");
 		return;
 	}
-	if (check_known(f, e) < 0 || open_scratch(f, e) < 0 || (!only_list && open_corpus(f, e) < 0) || list_tests(f, e) < 0)
+	if (check_known(f, e) < 0 || open_scratch(f, e) < 0 || (!only_list && open_corpus(f, e) < 0) ||
+	    list_tests(f, e) < 0)
 		return;
 	select_tests(f);
 	for (size_t i = 0; i < f->suite.n; i++)

@@ -73,7 +73,8 @@ int history_save(const struct suite *s, const char *corpus, struct err *e)
 		if (!test->parent && !test->is_group && (passes > test->earlier_passes || hunts > test->earlier_hunts))
 			json_object_set_new(all, key_of(test, key),
 					    json_pack("{s:I,s:I,s:b,s:I}", "passes", (json_int_t)passes, "hunts",
-						      (json_int_t)hunts, "flaky", test->result == TEST_FLAKY, "seed", (json_int_t)seed));
+						      (json_int_t)hunts, "flaky", test->result == TEST_FLAKY, "seed",
+						      (json_int_t)seed));
 	}
 	text = json_dumps(all, JSON_COMPACT);
 	if (whole_file_replace(AT_FDCWD, path, text, strlen(text)) < 0)

@@ -60,7 +60,9 @@ struct pass *pass_next(const struct suite *s, struct batch *batch, uint64_t most
 		if (test)
 			pass->command_seed = test_record_seed(test, pass->command_seed);
 	}
-	pass->seed = 1 + mix_text(mix_word(mix_text(pass->command_seed, pass->loop ? "loop" : "pass"), ordinal), batch->unit->name) % SEED_LIMIT;
+	pass->seed = 1 + mix_text(mix_word(mix_text(pass->command_seed, pass->loop ? "loop" : "pass"), ordinal),
+				  batch->unit->name) %
+				 SEED_LIMIT;
 	if (!is_useful) {
 		free(pass->tests.v);
 		free(pass);

@@ -33,11 +33,11 @@ struct batch {
 struct pass {
 	struct batch *batch;
 	struct test_list tests;
-	uint64_t number;    /* selects the clock and the schedule; 0: a plain run */
-	const json_t *loop; /* as in the batch; the pass then has the usual clock and order */
+	uint64_t number;             /* selects the clock and the schedule; 0: a plain run */
+	const json_t *loop;          /* as in the batch; the pass then has the usual clock and order */
 	uint64_t command_seed, seed; /* the second follows from the first */
-	uint64_t pass_seed; /* as in run_config; 0: the runner gets its order at its start */
-	uint64_t followers; /* the next numbers are reserved for so many passes that share its loading */
+	uint64_t pass_seed;          /* as in run_config; 0: the runner gets its order at its start */
+	uint64_t followers;          /* the next numbers are reserved for so many passes that share its loading */
 	uint32_t shuffle;
 	bool is_planned; /* by pass_next(), so its number is its own */
 	bool serial;

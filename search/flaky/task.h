@@ -32,9 +32,9 @@ struct task {
 	 * gives no verdict. 0: no limit.
 	 */
 	int64_t patience_ms;
-	int64_t followers_ms;   /* no follower of a pass starts after so much time; 0: no limit */
-	uint64_t runs, jobs, seed;    /* of a hunt */
-	bool skips_long_stalls; /* these two as in struct hunt_options */
+	int64_t followers_ms;      /* no follower of a pass starts after so much time; 0: no limit */
+	uint64_t runs, jobs, seed; /* of a hunt */
+	bool skips_long_stalls;    /* these two as in struct hunt_options */
 	int64_t series_s;
 	bool ends_at_failure; /* also at one that may be only possible */
 	struct likely_search likely;

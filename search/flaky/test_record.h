@@ -122,7 +122,7 @@ struct test_record {
 	bool learns;                            /* the second half of its last hunt showed a new behaviour */
 	uint64_t passes;                        /* that have reported it */
 	uint64_t earlier_passes, earlier_hunts; /* by the corpus */
-	uint64_t earlier_seed, failing_seed; /* under which the last command, and this one, saw it fail; or 0 */
+	uint64_t earlier_seed, failing_seed;    /* under which the last command, and this one, saw it fail; or 0 */
 	int64_t ms;                             /* that its runs have taken */
 	int64_t run_us;                         /* the wall-clock time of one run of a hunt, after the opening ones */
 	int64_t opening_us;                     /* and that of those together */

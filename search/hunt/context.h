@@ -25,7 +25,7 @@ enum { SEED_LIMIT = 1000000000 };
 struct hunt_context {
 	const struct run_options *options;
 	const struct hunt_focus *focus; /* may be NULL */
-	struct corpus *corpus; /* may be NULL */
+	struct corpus *corpus;          /* may be NULL */
 	unsigned given;                 /* dimensions_given() */
 	unsigned feedback;
 	int64_t max_stall_ns; /* -max-stall */

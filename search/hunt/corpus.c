@@ -40,7 +40,11 @@ int corpus_open(struct corpus *c, const char *path, const char *command, struct 
 
 bool corpus_open_beside(struct corpus *c, struct corpus *first, const char *name)
 {
-	*c = (struct corpus){.path = xasprintf("%s-%016" PRIx64, first->path, mix_text(0, name)), .dir = -1, .id = mix_text(0, name), .secrets = first->secrets, .tried = first->tried};
+	*c = (struct corpus){.path = xasprintf("%s-%016" PRIx64, first->path, mix_text(0, name)),
+			     .dir = -1,
+			     .id = mix_text(0, name),
+			     .secrets = first->secrets,
+			     .tried = first->tried};
 	if (open_directory(c))
 		return true;
 	first->error = first->error ?: errno;

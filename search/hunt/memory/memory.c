@@ -122,7 +122,8 @@ static void save(struct memory *m, uint64_t done)
 	map_clear(&m->ledger.known);
 	corpus_load(&m->ledger, collect, records = json_array());
 	for (size_t i = 0; i < json_array_size(records); i++)
-		if (programs_match(&m->programs, json_object_get(json_array_get(records, i), "programs"), !m->saved.hunts))
+		if (programs_match(&m->programs, json_object_get(json_array_get(records, i), "programs"),
+				   !m->saved.hunts))
 			merge(m, json_array_get(records, i));
 	ENSURE(done >= m->saved.runs);
 	m->total = (struct totals){m->total.runs + done - m->saved.runs, m->total.hunts + 1 - m->saved.hunts};

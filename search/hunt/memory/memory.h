@@ -14,7 +14,7 @@ struct totals {
 /* All zero is closed. */
 struct memory {
 	struct corpus corpus; /* without a path, there is none */
-	char *root; /* the directory of all commands */
+	char *root;           /* the directory of all commands */
 	struct buf opening;   /* a message with the seed that it has chosen; or empty */
 
 	/* Private. */

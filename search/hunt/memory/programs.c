@@ -54,7 +54,8 @@ static struct program_file *file_at(struct programs *p, const char *path, const 
 
 static uint64_t digest_of_options(const struct run_options *o)
 {
-	json_t *all = json_pack("[s, o?, o]", SIMRUN_VERSION, scenario_json(&o->scenario), fault_config_json(&o->faults));
+	json_t *all =
+		json_pack("[s, o?, o]", SIMRUN_VERSION, scenario_json(&o->scenario), fault_config_json(&o->faults));
 	char *json = json_dumps(all, JSON_COMPACT);
 	struct buf text = {0};
 	uint64_t digest;

@@ -179,7 +179,8 @@ size_t retries_open(const struct retries *r)
 	size_t n = 0;
 
 	for (size_t i = 0; i < json_array_size(r->waiting) && r->h->corpus->tried; i++)
-		n += json_object_get(json_array_get(r->waiting, i), "passes") && !passes_of(json_array_get(r->waiting, i));
+		n += json_object_get(json_array_get(r->waiting, i), "passes") &&
+		     !passes_of(json_array_get(r->waiting, i));
 	return n;
 }
 

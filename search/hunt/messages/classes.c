@@ -42,8 +42,8 @@ static size_t route_of(struct message_classes *all, const struct observed *first
 		if (all->routes[i].key == key)
 			return i;
 	ARRAY_APPEND(all->routes, all->nroutes, (struct route){.key = key});
-	all->routes[all->nroutes - 1].id =
-		mix_word(mix_word(mix_word(1, names_with_role(first, m->from)), names_with_role(first, m->to)), m->from_server);
+	all->routes[all->nroutes - 1].id = mix_word(
+		mix_word(mix_word(1, names_with_role(first, m->from)), names_with_role(first, m->to)), m->from_server);
 	return all->nroutes - 1;
 }
 
@@ -80,7 +80,10 @@ static size_t classify(struct message_classes *all, struct message_class *like, 
 		all->is_full = true;
 		return 0;
 	}
-	like->id = key_of(&(struct message_class){.route = all->routes[like->route].id, .role = like->role, .is_coarse = like->is_coarse}, m, &like->operation);
+	like->id = key_of(&(struct message_class){.route = all->routes[like->route].id,
+						  .role = like->role,
+						  .is_coarse = like->is_coarse},
+			  m, &like->operation);
 	like->has_words = message_words(m).all;
 	ARRAY_APPEND(all->v, all->n, *like);
 	*count += may_be_data;

@@ -55,7 +55,7 @@ struct conversation {
 /* The classes of one direction between two commands. */
 struct route {
 	uint64_t key;
-	uint64_t id; /* the same under other seeds, where a command may have another temporary name */
+	uint64_t id;          /* the same under other seeds, where a command may have another temporary name */
 	unsigned nclasses[2]; /* by request_operation.changes; without those of SQL and JSON */
 	int64_t timeout_ns;   /* the latest of its classes */
 	double spent[MOVES];

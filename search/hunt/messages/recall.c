@@ -41,7 +41,8 @@ void recall_classes(struct mover *mv)
 		route->timeout_ns = route->timeout_ns ?: cls->timeout_ns;
 		for (enum move move = 0; move < MOVES; move++) {
 			recall_move(c, cls, move);
-			route->spent[move] = MAX(route->spent[move], (double)corpus_recall(c, key_of(route->id, move, SPENT)));
+			route->spent[move] =
+				MAX(route->spent[move], (double)corpus_recall(c, key_of(route->id, move, SPENT)));
 		}
 	}
 }

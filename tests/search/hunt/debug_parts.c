@@ -16,8 +16,10 @@
 /* The linker's --wrap puts these between the functions and their callers. */
 int real_hunt_run(struct hunt_options *o) __asm__("__real_hunt_run");
 int masked_hunt_run(struct hunt_options *o) __asm__("__wrap_hunt_run");
-size_t real_search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied) __asm__("__real_search_learn");
-size_t logged_search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied) __asm__("__wrap_search_learn");
+size_t real_search_learn(struct search *s, struct recipe *t, const struct run_result *res,
+			 const struct plan *applied) __asm__("__real_search_learn");
+size_t logged_search_learn(struct search *s, struct recipe *t, const struct run_result *res,
+			   const struct plan *applied) __asm__("__wrap_search_learn");
 
 static bool add_to_mask(uint32_t *mask, const char *word, size_t length)
 {
