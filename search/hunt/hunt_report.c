@@ -59,6 +59,21 @@ static void warn_of_long_last_run(struct hunt *h)
 			 engine_time_limit_s(&h->o->run, h->source.usual_ms));
 }
 
+/* The symptom comes last, because a terminal cuts the line. */
+static void describe_explaining(const struct triage *tr, struct buf *out)
+{
+	if (!tr->shrinking) {
+		buf_addf(out, "run %" PRIu64 ": ", tr->examined->run);
+		find_heading_of_run(&tr->examined->res, out);
+		return;
+	}
+	buf_addf(out, "(try %" PRIu64, tr->progress.runs + 1);
+	if (tr->progress.recorded_faults)
+		buf_addf(out, ", %zu/%zu faults", tr->progress.faults, tr->progress.recorded_faults);
+	buf_adds(out, ") ");
+	find_heading(&tr->shrinking->record.failure, false, out);
+}
+
 /* Only -for gives a countdown: an estimate from -runs would go up with every find. */
 void hunt_show_progress(void *ctx)
 {
@@ -73,10 +88,13 @@ void hunt_show_progress(void *ctx)
 				 h->seed + h->other_seeds);
 		return;
 	}
-	if (h->triage.examined) {
-		status_line_show(left_ms, "%" PRIu64 " run%s  %zu find%s  explaining the failure of run %" PRIu64,
-				 tally->done, tally->done == 1 ? "" : "s", finds, finds == 1 ? "" : "s",
-				 h->triage.examined->run);
+	if (h->triage.examined || h->triage.shrinking) {
+		struct buf what = {0};
+
+		describe_explaining(&h->triage, &what);
+		status_line_show(left_ms, "%" PRIu64 " run%s  %zu find%s  explaining %s", tally->done,
+				 tally->done == 1 ? "" : "s", finds, finds == 1 ? "" : "s", what.data);
+		buf_clear(&what);
 		return;
 	}
 	if (!tally->done) {

@@ -42,8 +42,11 @@ static void add_time(struct buf *out, int64_t seconds)
 static void redraw(const struct buf *line)
 {
 	const size_t width = terminal_width(stderr);
+	struct buf cut = {0};
 
-	fprintf(stderr, ERASE_LINE "%.*s", (int)(width ? MIN(line->len, width - 1) : line->len), line->data);
+	terminal_add_cut(line->data, width ? MAX(width, sizeof "...") - 1 : SIZE_MAX, &cut);
+	fprintf(stderr, ERASE_LINE "%s", cut.data);
+	buf_clear(&cut);
 	status.shown = true;
 }
 

@@ -9,6 +9,7 @@ endless=("${hunt[@]}" -seed 1 -runs 100000000 -for 5m)
 reports=(-html r.html -junit r.xml -finds r.json)
 
 end_with() { kill "-$1" "${2:-$!}" && wait "${2:-$!}" 2>/dev/null; }
+# shellcheck disable=SC2317 # await calls it
 has_runs() { grep -qs 'id="draft"' "$1" && grep -q ' [1-9][0-9]* passed' "$1"; }
 junit_errors() { python3 -c 'import sys, xml.etree.ElementTree as x; print([e.get("type") for e in x.parse(sys.argv[1]).iter("error")])' "$1"; }
 
@@ -44,6 +45,22 @@ with_finds() {
 	equal 'each line is there once' "$(grep -cE 'reproduce:|failure 1 of|FAIL run|simrun: explained' "$out_file")" 4
 	says 'the final page links to a copy, behind the symbolic link' 'href="page.html.runs/1/report.html"' real/page.html
 	equal 'a hard link gets the final report too' "$(jq -sc 'map(.shrunk)' r.json other.json)" '[true,true]'
+}
+
+# A run with only some of the faults does not end, so the shrink lasts.
+while_explaining() {
+	cat >slow.sh <<'END'
+sh shop.sh 0
+case $(cat ./*.starts | wc -l) in 3) ;; 6) simrun fail lost ;; *) while :; do : <shop.sh; done ;; esac
+END
+	TERM=xterm python3 -u "$top/tests/commands/pages/on_terminal.py" 100 sh -c 'echo $$ >"$0"; exec "$@" 2>&1' "$work/pid" \
+		"${hunt[@]}" -html slow.html sh slow.sh >"$out_file" &
+	await $! grep -qE 'explaining \(try [0-9]+, 3/3 faults\) driver: lost' "$out_file"
+	equal 'the progress line has the symptom and the state of the shrink' $? 0
+	await $! grep -q 'not yet .*explained' slow.html
+	kill -KILL "$(cat "$work/pid")" && wait $!
+	says 'a failure is on the page before it is explained' '<h3>driver: lost' slow.html
+	answers 1 'and its command works after a kill' '^FAIL .*lost' sh -c "$(sed -n 's/.*to see run 2 now: //p' "$out_file")"
 }
 
 written_once() {
@@ -99,6 +116,7 @@ read_only_directory() {
 requires 'watching a hunt' python3 jq
 killed_without_find
 with_finds
+while_explaining
 written_once
 two_hunts
 index
