@@ -278,6 +278,31 @@ static bool try_plain_states(struct shrinker *s, size_t fault)
 	return shrinker_first(s, c, PLAIN_STATES) >= 0;
 }
 
+/*
+ * lose= takes a write that lacks a middle page for one that lacks its last, which an overwrite may not have changed.
+ * Its first page more likely has, with a checksum or a version. So each of the newest torn writes loses only that.
+ */
+static bool try_lost_heads(struct shrinker *s, size_t fault)
+{
+	enum { TRIED_MAX = 4 };
+	struct candidate c[TRIED_MAX];
+	size_t n = 0;
+
+	for (size_t i = json_array_size(s->losses); i-- > 0 && n < TRIED_MAX;) {
+		const json_t *op = json_array_get(s->losses, i);
+		struct reduction r = {.s = s, .fault = fault};
+
+		if (strcmp(json_text_at(op, "fault"), s->best.plan->v[fault].spec.id) != 0 ||
+		    !*json_text_at(op, "class") || strncmp(json_text_at(op, "selector"), "tail", 4) != 0)
+			continue;
+		add_operation(&r, op);
+		r.v->word = "head";
+		c[n++] = losing(&r, NULL);
+		free(r.v);
+	}
+	return n && shrinker_first(s, c, n) >= 0;
+}
+
 /* ---- one power loss in place of several ---- */
 
 static unsigned count_power_losses(const struct plan *plan)
@@ -584,7 +609,7 @@ void pass_lost_operations(struct shrinker *s)
 		done[fault] = true;
 		if (!reduce(s, fault)) {
 			s->inexact_losses |= !shrinker_spent(s);
-			if (try_plain_states(s, fault))
+			if (try_plain_states(s, fault) || try_lost_heads(s, fault))
 				reduce(s, fault);
 		}
 		i = 0;

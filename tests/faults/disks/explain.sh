@@ -300,6 +300,20 @@ END
 capture simrun -q -seed 19 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh segments.sh
 answers 1 'garbage and a loss of the same class: likewise' 'a sync of another lost one may help' simrun shrink -q -j 1 -runs 24 seed-19
 
+# Two overwrites are torn. The one that matters lacks a middle page, and has not changed its last.
+printf '%4096s' 1 1 '' '' | tee spare live >old-block
+printf '%4096s' 2 2 '' '' >new-block
+cat >blocks.sh <<'END'
+SIMRUN_NODE=db sh -c 'cmp -s old-block spare || exit 0
+	for file in spare live; do dd if=new-block of=$file bs=16k conv=notrunc status=none; done; sync live'
+cmp -s old-block live || cmp -s new-block live
+END
+for seed in 6 12; do
+	capture simrun -q -seed $seed -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh blocks.sh
+	answers 1 "torn overwrites, seed $seed: no sync helps" '^  no sync helps: the power can fail before' simrun shrink -q -j 1 -runs 30 seed-$seed
+	silent "torn overwrites, seed $seed: neither a sync nor the harmless write is named" ': fsync |of spare'
+done
+
 # Every restart fails: in one way if the name was lost, and otherwise in another.
 cat >both.sh <<'END'
 SIMRUN_NODE=db sh -c '[ -e started ] || { echo x >name; sync name; echo start; sleep 2; exit; }; echo start' |
