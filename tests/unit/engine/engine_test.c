@@ -732,7 +732,7 @@ static void test_deadline(void **state)
 	tally_add(&en.tally, &(struct trial){.res.cls = CLASS_ASSERT});
 	assert_true(patience_drops(&en, &(struct job){.trial = late}));
 	assert_false(patience_drops(&en, &(struct job){.trial = late, .is_costly = true}));
-	assert_false(patience_drops(&en, &(struct job){.trial = late, .suspect = &(struct job){0}}));
+	assert_false(patience_drops(&en, &(struct job){.trial = late, .suspect = &(struct job){.trial = late}}));
 	tally_clear(&en.tally);
 	reporter_clear(&en.reporter);
 	run_options_clear(&o);
