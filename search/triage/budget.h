@@ -12,7 +12,7 @@ struct explaining {
 	int64_t spent_ms; /* and what it has taken since */
 	uint64_t runs;
 	uint64_t chain_calls; /* the syscalls of the failed run, if that has a chain of faults */
-	int64_t chain_ms;     /* and its wall-clock time */
+	int64_t chain_ms;     /* the wall-clock time of that run */
 	uint64_t waiting;     /* failures with other new symptoms */
 	bool is_first;        /* of its symptom */
 	bool needs_posix;     /* as far as is known */

@@ -110,7 +110,7 @@ static struct claim claim_time(const struct triage *tr, struct explaining x)
 	if (tr->examined && !tr->o->shrink_given && plan_is_chain(trial_applied(tr->examined)) &&
 	    !recipe_stall_ns(tr->examined->user)) /* a find with a stall is never resumed */
 		x.chain_calls = recipe_own_calls(tr->examined->user, &tr->examined->res);
-	x.chain_ms = x.chain_calls ? tr->examined->res.real_ms : 0;
+	x.chain_ms = tr->examined ? tr->examined->res.real_ms : 0;
 	return (struct claim){.tr = tr, .x = x};
 }
 
