@@ -98,7 +98,7 @@ static bool end_if_never_worked(struct workload *w, const struct client *client)
 	for (void *at = json_object_iter(w->working); at; at = json_object_iter_next(w->working, at))
 		if (json_is_false(json_object_iter_value(at)))
 			return false;
-	workload_end(w, WORKLOAD_TOO_FEW, "too few operations",
+	workload_end(w, WORKLOAD_TOO_FEW, WORKLOAD_TOO_FEW_GROUP,
 		     "too few operations: no %s succeeded, although no fault occurred; %s",
 		     !strcmp(w->awaited, "txn")       ? "write"
 		     : !strcmp(w->awaited, "dequeue") ? "dequeue of an element"
@@ -124,7 +124,7 @@ static void begin_final_phase(struct workload *w)
 
 static void finish(struct workload *w)
 {
-	static const char group[] = "too few operations";
+	static const char group[] = WORKLOAD_TOO_FEW_GROUP;
 	const char *type = failing_type(w), *last = w->last_trouble.len ? w->last_trouble.data : "";
 
 	if (w->invented.len)

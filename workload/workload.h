@@ -20,6 +20,8 @@ enum workload_end {
 	WORKLOAD_BAD_CLIENT,
 };
 
+#define WORKLOAD_TOO_FEW_GROUP "too few operations"
+
 struct workload_outcome {
 	enum workload_end end;
 	const char *group; /* what such ends have in common; a constant */

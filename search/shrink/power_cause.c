@@ -6,13 +6,15 @@
 #include "run/result.h"
 #include "search/shrink/losses.h"
 #include "search/shrink/shrinker.h"
+#include "workload/workload.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 enum { CLASSES_SHOWN = 4 };
 
-enum probe_result { NOT_RUN, FAILS_ALIKE, PASSES, FAILS_OTHERWISE };
+/* RECOVERS: the final phase has succeeded, but shrinking has left too few operations for a pass. */
+enum probe_result { NOT_RUN, FAILS_ALIKE, PASSES, RECOVERS, FAILS_OTHERWISE };
 
 struct explanation {
 	struct shrinker *s;
@@ -30,10 +32,13 @@ struct explanation {
 static enum probe_result probe(struct shrinker *s, const struct candidate *c, json_t **losses)
 {
 	struct run_result res;
+	const bool is_shortened = c->ops, has_run = shrinker_probe(s, c, &res);
 	enum probe_result outcome = NOT_RUN;
 
-	if (shrinker_probe(s, c, &res) && outcome_of(&res) != OUTCOME_UNDECIDED)
+	if (has_run && outcome_of(&res) != OUTCOME_UNDECIDED)
 		outcome = res.cls == CLASS_PASS ? PASSES : shrinker_is_alike(s, &res) ? FAILS_ALIKE : FAILS_OTHERWISE;
+	else if (has_run && is_shortened && !strcmp(res.group, WORKLOAD_TOO_FEW_GROUP))
+		outcome = RECOVERS;
 	if (losses)
 		*losses = losses_parse(&res.disks);
 	run_result_clear(&res);
@@ -115,7 +120,7 @@ static enum probe_result with_remedy(const struct explanation *x, bool all_lost,
 
 static bool is_avoided(enum probe_result outcome)
 {
-	return outcome == PASSES || outcome == FAILS_OTHERWISE;
+	return outcome == PASSES || outcome == RECOVERS || outcome == FAILS_OTHERWISE;
 }
 
 /*
@@ -402,6 +407,7 @@ static void say_proof(const struct explanation *x, struct cause *cause)
 		[NOT_RUN] = "not proved: no run got a verdict with",
 		[FAILS_ALIKE] = "no sync is known to help: it also fails with",
 		[PASSES] = "passes with",
+		[RECOVERS] = "has too few operations for a pass, but does not fail with",
 		[FAILS_OTHERWISE] = "fails in another way with",
 	};
 	json_t *remedy = remedy_for(x->needed);

@@ -314,6 +314,18 @@ for seed in 6 12; do
 	silent "torn overwrites, seed $seed: neither a sync nor the harmless write is named" ': fsync |of spare'
 done
 
+# A node that does not restart needs no load, and the run with the remedy then has too few operations for a pass.
+cat >idle.sh <<'END'
+SIMRUN_NODE=db sh -c '[ ! -e running ] || [ -e manifest ] || : >broken; : >manifest; exec sleep 100' &
+sleep 0.01; : >running
+simrun workload register -model register -clients 1 -keys 1 -rate 10 -for 1s -min-ops 5 -within 1s \
+	-read '[ ! -e broken ] && touch v$KEY && cat v$KEY' -write '[ ! -e broken ] && echo $VALUE >v$KEY'
+END
+capture simrun -q -sched fifo -disk posix -fault power:node=db,at=20ms,downtime=1ms,policy=all-lost sh idle.sh
+answers 1 'a shrunk load: the sync is named' 'the name manifest was never made durable: fsync' simrun shrink -q -j 1 -runs 40 seed-1
+says 'a shrunk load: no pass is claimed' '^  has too few operations for a pass, but does not fail with -durable'
+equal 'a shrunk load: a hunt can avoid the find' "$(cause '[(.remedy.durable | length), .proved]')" '[1,false]'
+
 # Every restart fails: in one way if the name was lost, and otherwise in another.
 cat >both.sh <<'END'
 SIMRUN_NODE=db sh -c '[ -e started ] || { echo x >name; sync name; echo start; sleep 2; exit; }; echo start' |
