@@ -110,15 +110,15 @@ def run_number(folder: str) -> int:
     return int(re.findall(r"-(\d+)", folder)[-1])
 
 
-def shrunk_directories(work: Path, run: Json) -> Iterator[Path]:
+def shrunk_directories(work: Path, run: Json) -> Iterator[tuple[Path, Json]]:
     """Shrinking ends by renaming its last run to the failed run's directory, or to NAME.2 for a further symptom.
 
-    That run can have the same plan and hash, but not the same microseconds of CPU time.
+    That run can have the same plan and hash, but not the same microseconds of CPU time. Yields those too.
     """
     first = work / run["run_folder"]
     for directory in (first, *first.parent.glob(f"{first.name}.[0-9]")):
-        if read_json(directory / "result.json", run)["cpu_us"] != run["cpu_us"]:
-            yield directory
+        if (times := read_json(directory / "result.json", run)["cpu_us"]) != run["cpu_us"]:
+            yield directory, times
 
 
 # ---- CPU time ----
@@ -215,6 +215,7 @@ class Cost:
     first_seconds: float = 0  # the CPU time of the first run
     stored_at: dict[str, float] = field(default_factory=dict)  # the CPU time at which each run directory appeared
     shrunk_at: dict[str, float] = field(default_factory=dict)
+    find: str = ""  # the directory of the shrunk run that ended the search
     finds: list[Json] = field(default_factory=list)  # of a library
     tags: list[str] = field(default_factory=list)  # facts that the table counts
 
@@ -246,7 +247,7 @@ class Progress:
         self.cost = Cost()
         self.stored: list[Json] = []
         self.reported: set[int] = set()
-        self.find: Path | None = None
+        self.versions: dict[str, Json] = {}
 
     def add(self, run: Json) -> None:
         cost = self.cost
@@ -272,14 +273,17 @@ class Progress:
 
     def awaits_verdict(self) -> bool:
         """Whether a hunt has stored a failed run, and not yet said whether it excuses it."""
-        return any(run_number(folder) not in self.reported for folder in self.cost.stored_at)
+        folders = [folder for folder in self.cost.stored_at if re.fullmatch(r"\.simrun/hunt-\d+-\d+", folder)]
+        return not self.reported.issuperset(map(run_number, folders))
 
     def look_for_find(self) -> None:
         for run in self.stored if self.explained else []:
-            for directory in shrunk_directories(self.bug.directory, run):
-                self.cost.shrunk_at.setdefault(f".simrun/{directory.name}", self.cost.seconds)
+            for directory, times in shrunk_directories(self.bug.directory, run):
+                folder = f".simrun/{directory.name}"
+                if self.versions.get(folder) != times:  # a postponed shrink replaces it twice
+                    self.versions[folder], self.cost.shrunk_at[folder] = times, self.cost.seconds
                 if self.bug.cause.is_shown_by(read_run(directory)):
-                    self.find, self.cost.found, self.cost.runs = directory, True, run["run"]
+                    self.cost.find, self.cost.found, self.cost.runs = folder, True, run["run"]
                     return
 
     def check_report(self) -> None:
@@ -287,7 +291,7 @@ class Progress:
         if not self.cost.runs:
             raise CannotMeasure(f"{self.bug.name}: simrun made no run\n{self.cost.report}")
         for find in FIND.finditer(self.cost.report):
-            if self.bug.directory / find[1] == self.find and re.search(r"^  had \d+ fault", find[0], re.MULTILINE):
+            if find[1] == self.cost.find and re.search(r"^  had \d+ fault", find[0], re.MULTILINE):
                 raise CannotMeasure(f"{self.bug.name}: the find's run was replaced, but is not shrunk\n{find[0]}")
 
 

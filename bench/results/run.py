@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures docs/results.md with one binary on this machine, and writes its tables.
 
-The scoreboard stores each search, so a later call makes only the missing ones. The page changes only if none is missing.
+The scoreboard stores each search, so a later call makes only the missing ones. The page needs them all.
 """
 
 import argparse

@@ -90,8 +90,10 @@ def controls(sets: Sets) -> str:
         if searches[0].row.family == "controls":
             failed = [s.row.name for s in searches if score_control(s.cost, s.row.runs).outcome == "FAILED"]
             runs = map(sum, zip(*((s.cost.runs, s.cost.passes, s.cost.excused) for s in searches), strict=True))
-            lines.append([title, len(searches), f"{searches[0].row.cap:g}", *runs, listed(failed)])
-    return markdown(["Systems", "Hunts", "CPU seconds each", "Runs", "Passed", "Excused", "Hunts that failed"], lines)
+            fewest = min(search.cost.runs for search in searches)
+            lines.append([title, len(searches), f"{searches[0].row.cap:g}", fewest, *runs, listed(failed)])
+    heading = ["Systems", "Hunts", "CPU seconds each", "Fewest runs", "All runs", "Passed", "Excused"]
+    return markdown([*heading, "Hunts that failed"], lines)
 
 
 def mutants(searches: list[Search]) -> str:

@@ -147,8 +147,16 @@ def first_of_each_symptom(work: Path, folders: list[str]) -> list[str]:
 
 
 def cut_short(report: str) -> set[str]:
-    """A hunt can postpone the rest of a long shrink, after it has replaced the run's directory."""
-    return {find[1] for find in FIND.finditer(report) if "shrinking ran out of time" in find[0]}
+    """A shrink that is postponed or interrupted also replaces the run's directory."""
+    return {find[1] for find in FIND.finditer(report) if "the cause may be incomplete" in find[0]}
+
+
+def finish_find(bug: Bug, cost: Cost, simrun: Path, cap: float) -> None:
+    """The search of a single bug has ended at its first shrunk run. If that is unfinished, the rest counts too."""
+    if cost.find in cut_short(cost.report):
+        is_shrunk, seconds = shrink(simrun, bug.directory, cost.find, cap - cost.seconds)
+        cost.seconds += seconds
+        cost.found = is_shrunk and bug.cause.is_shown_by(read_run(bug.directory / f"{cost.find}.shrunk"))
 
 
 def collect_finds(search: Bug, cost: Cost, simrun: Path, is_hunt: bool, spare_seconds: float, keep: Path) -> None:

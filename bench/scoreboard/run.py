@@ -25,7 +25,7 @@ from bench.measuring import SIMRUN, CannotMeasure, Cost, Json, failure_text, mac
 from bench.scoreboard import rows as board  # noqa: E402
 from bench.scoreboard import scores  # noqa: E402
 from bench.scoreboard.check import check  # noqa: E402
-from bench.scoreboard.libraries import LABELS, NOT_SHRUNK, UNLABELLED, Library, collect_finds  # noqa: E402
+from bench.scoreboard.libraries import LABELS, NOT_SHRUNK, UNLABELLED, Library, collect_finds, finish_find  # noqa: E402
 from bench.scoreboard.parts import Parts, Share, note_runs, read_parts  # noqa: E402
 from bench.scoreboard.rows import FAMILIES, MUTANTS, Row  # noqa: E402
 
@@ -73,6 +73,7 @@ def measure(row: Row, who: Contender, seed: int, path: Path) -> tuple[Cost, Part
         options += [*board.SETTINGS, *who.options]
         is_control = row.family == "controls" and who.search not in SIMPLER
         cost = search_once(bug, options, row.cap, str(simrun), explained=explained, keep=True, is_control=is_control)
+        finish_find(bug, cost, simrun, row.cap)
         note_runs(cost, log.read_text())
         if row.library:
             spare = min(row.cap / 2, SPARE_SECONDS_MAX)

@@ -110,6 +110,9 @@ def finds(work):
     yield "a shrunk run with another symptom", store("r", "power", cpu_us=2, message="hangs"), False
     yield "a shrunk run with the cause", store("r.2", "power", cpu_us=2), True
     yield "runs count up to the failure", progress.cost.runs, 1
+    progress.cost.seconds = 9
+    store("r", "crash", cpu_us=3)
+    yield "a resumed shrink counts at its end", progress.cost.shrunk_at, {".simrun/r": 9, ".simrun/r.2": 0}
 
 
 def controls(work):
@@ -158,9 +161,10 @@ def libraries():
     yield "not unshrunk, or with other values or faults", list(map(library.credit, others)), [None] * 3
     labels = [library.label(own) for own in (find("lost"), find("exits"), *others[:2])]
     yield "each find has a label", labels, ["bug", "unpromised", "not shrunk", "unlabelled"]
-    notes = {"a": "needs 1 fault", "b": "shrinking ran out of time"}
+    notes = {"a": "needs 1 fault", "b": "shrinking ran out of time, so the cause may be incomplete"}
+    notes["c"] = "shrinking was interrupted, so the cause may be incomplete"
     report = "".join(f"failure 1 of 2, x\n  {note}\nreproduce: replay .simrun/{run}\n" for run, note in notes.items())
-    yield "a postponed shrink is unfinished", cut_short(report), {".simrun/b"}
+    yield "a postponed or interrupted shrink is unfinished", cut_short(report), {".simrun/b", ".simrun/c"}
     hang = find("hangs")
     yield "a fix is tried first", (library.credit(hang), library.untried_fix(hang)), (None, "2")
     yield "no credit if it fails too", library.credit(hang | {"repeated": {"2": hang["result"]}}), None
