@@ -324,7 +324,15 @@ static void warn_of_lost_draft(struct reporter *r, const char *path)
 	r->draft_lost = true;
 }
 
-#define UNFINISHED "the hunt is still running, or was killed"
+/* A reader of -finds that does not know the key takes the line for a new find. */
+static void mark_unfinished(struct reporter *r, const char *why)
+{
+	summary_add_test(&r->summary, "verdict", OUTCOME_ERROR, "unfinished", why);
+	buf_addf(&r->finds_text,
+		 "{\"message\":\"%s\",\"unfinished\":true,\"causes\":[],\"runs\":0,"
+		 "\"matched_output\":false,\"shrunk\":false,\"lacks_retry\":false,\"tolerated\":false}\n",
+		 why);
+}
 
 void reporter_draft(struct reporter *r, const struct tally *tally, const struct reach *reach, int64_t pause_ms)
 {
@@ -335,11 +343,7 @@ void reporter_draft(struct reporter *r, const struct tally *tally, const struct 
 
 	s->elapsed_ms = tally->elapsed_ms;
 	add_counts(r, tally, &s->counts);
-	summary_add_test(s, "verdict", OUTCOME_ERROR, "unfinished", UNFINISHED);
-	/* A reader that does not know the key takes this for a new find. */
-	buf_adds(&r->finds_text,
-		 "{\"message\":\"" UNFINISHED "\",\"unfinished\":true,\"causes\":[],\"runs\":0,"
-		 "\"matched_output\":false,\"shrunk\":false,\"lacks_retry\":false,\"tolerated\":false}\n");
+	mark_unfinished(r, "the hunt is still running, or was killed");
 	if (!report_file_draft(&r->finds, &r->finds_text))
 		warn_of_lost_draft(r, r->o->finds_path);
 	if (r->junit.real)
@@ -374,6 +378,8 @@ void reporter_end(struct reporter *r, const struct tally *tally)
 	if (r->many && !r->hunt && !r->own_text)
 		summary_add_sweep_limits(s, r->o, &r->faults, tally);
 	summary_add_verdict(s, tally, &r->coverage);
+	if (r->hunt && (tally->signal || tally->worst == STATUS_HARNESS) && !tally_bad(tally))
+		mark_unfinished(r, "a signal or an error has ended the hunt");
 	print_closing(r, tally, !text_first && write_page(r, tally, dir) && names_page ? r->page.path : NULL);
 	fflush(r->out);
 	if (text_first) {

@@ -2,7 +2,6 @@
 #include "search/hunt/hunt_state.h"
 
 #include "base/mem.h"
-#include "engine/report/text/terminal.h"
 #include "run/line_store.h"
 #include "search/triage/runs.h"
 
@@ -65,11 +64,14 @@ static void announce_cause(struct hunt *h, const struct find *find)
 		return;
 	find_record_heading(f, &text);
 	reporter_message(&h->en.reporter, "%sexplained %s: %s", f->cut_short ? "partly " : "", f->dir, text.data);
-	for (const struct find_line *line = f->notes.v; line < f->notes.v + f->notes.n; line++) {
-		buf_reset(&text);
-		terminal_add_unlabelled(line->text, &text);
-		reporter_message(&h->en.reporter, "%s%s", line->is_deep ? "    " : "  ", text.data);
-	}
+	/* Only the final report may have the lines that scripts read. */
+	for (const struct find_line *line = f->notes.v; line < f->notes.v + f->notes.n; line++)
+		reporter_message(&h->en.reporter, "%s%s", line->is_deep ? "    " : "  ",
+				 line->is_kept ? "needs the preemption of a thread; the page has the details"
+					       : line->text);
+	for (size_t i = 0; i < f->causes.n; i++)
+		for (size_t k = 0; f->causes.v[i].preemptions && k < f->causes.v[i].places.n; k++)
+			reporter_message(&h->en.reporter, "  the race involves %s", f->causes.v[i].places.v[k]);
 	buf_clear(&text);
 }
 

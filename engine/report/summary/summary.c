@@ -263,8 +263,6 @@ void summary_add_verdict(struct summary *s, const struct tally *tally, const str
 	/* The test cases of undecided runs are skipped, so a file with nothing else needs no further one. */
 	if (tally_doubts(tally, &why) && tally->count[OUTCOME_PASSED])
 		summary_add_test(s, "verdict", OUTCOME_ERROR, "unknown", why.data);
-	else if (s->kind == SUMMARY_HUNT && (tally->signal || tally->worst == STATUS_HARNESS) && !tally_bad(tally))
-		summary_add_test(s, "verdict", OUTCOME_ERROR, "unfinished", "a signal or an error has ended the hunt");
 	tally_gaps(tally, &gaps);
 	summary_add_gaps(s, NULL, &gaps);
 	buf_clear(&why);

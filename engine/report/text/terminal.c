@@ -104,15 +104,6 @@ void terminal_add_cut(const char *text, size_t columns, struct buf *out)
 	buf_addf(out, "%.*s%s", (int)within(text, columns - strlen(mark)), text, mark);
 }
 
-void terminal_add_unlabelled(const char *line, struct buf *out)
-{
-	static const char label[] = "is preempted";
-
-	for (const char *at; (at = strstr(line, label)); line = at + strlen(label))
-		buf_addf(out, "%.*sgets preempted", (int)(at - line), line);
-	buf_addf(out, "%s", line);
-}
-
 /* A mark within a line would also reach the pages and files that share its text, so writers list their lines here. */
 static struct line_style *styled;
 static size_t nstyled;

@@ -32,8 +32,6 @@ void terminal_keep_whole(const char *line);
 size_t terminal_rows(const char *lines, size_t columns);
 /* Appends the first line of escaped text without its newline. If that is wider than `columns`, it ends with "...". */
 void terminal_add_cut(const char *text, size_t columns, struct buf *out);
-/* Appends a line of a cause without the words that scripts look for, which only the final report may have. */
-void terminal_add_unlabelled(const char *line, struct buf *out);
 /* A printable_stream() that also colours and wraps the lines of a report if `out` is a terminal. */
 FILE *terminal_stream(FILE *out);
 

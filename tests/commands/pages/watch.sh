@@ -74,7 +74,7 @@ written_once() {
 two_hunts() {
 	local first
 	rm -r .simrun
-	"${endless[@]}" -junit r.xml sh shop.sh 0 >"$work/first" 2>&1 &
+	"${endless[@]}" -junit r.xml -finds r.json sh shop.sh 0 >"$work/first" 2>&1 &
 	first=$!
 	await $first has_runs .simrun/.live.html
 	answers 1 'a second hunt has its own page' 'open .simrun/.live-2.html$' "${hunt[@]}" sh shop.sh 1
@@ -82,6 +82,24 @@ two_hunts() {
 	end_with TERM $first
 	says 'the first was interrupted' '>interrupted</span></h1>' .simrun/.live.html
 	equal 'which is no pass in JUnit either' "$(junit_errors r.xml)" "['unfinished']"
+	equal 'nor in -finds' "$(jq .unfinished r.json)" true
+}
+
+race() {
+	cat >race.c <<'END'
+#include <pthread.h>
+static int total;
+static void *add(void *arg) { int seen = total;
+	total = seen + 1; return arg; }
+int main(void) { pthread_t a, b; pthread_create(&a, 0, add, 0); pthread_create(&b, 0, add, 0);
+	pthread_join(a, 0); pthread_join(b, 0); return total != 2; }
+END
+	${CC:-gcc} -g -pthread -o race race.c
+	simrun hunt -j 1 -seed 1 -for 5m ./race >"$out_file" 2>&1 &
+	await $! grep -q '^simrun: explained' "$out_file"
+	end_with TERM
+	says 'a race is announced with its location' '^simrun:   the race involves .*race.c:'
+	equal 'only the report has its line for scripts' "$(grep 'is preempted' "$out_file" | cut -c 1-8 | uniq)" '  thread'
 }
 
 index() {
@@ -119,6 +137,7 @@ with_finds
 while_explaining
 written_once
 two_hunts
+if [ "$(uname -m)" = x86_64 ]; then race; fi
 index
 if have 'an open page' chromium; then in_browser; fi
 read_only_directory
