@@ -45,7 +45,8 @@ void history_load(struct suite *s, const char *corpus, bool continues)
 		if (continues)
 			test->earlier_passes = (uint64_t)json_count_at(tried, "passes") % TRIES_MAX;
 		else
-			test->earlier_seed = (uint64_t)json_count_at(tried, "seed");
+			test->earlier_failure = (struct failing_seed){(uint64_t)json_count_at(tried, "seed"),
+								      (uint64_t)json_count_at(tried, "runs")};
 		test->earlier_hunts = (uint64_t)json_count_at(tried, "hunts") % TRIES_MAX;
 		test->failed_before |= json_flag_at(tried, "flaky");
 		if (test->batch)
@@ -67,14 +68,14 @@ int history_save(const struct suite *s, const char *corpus, struct err *e)
 		const uint64_t passes =
 			test->earlier_passes + (test->leaves_passes ? test->batch->passes : test->passes);
 		const uint64_t hunts = test->earlier_hunts + test->hunts + (test->abandoned_ms > 0);
-		const bool is_cut = s->en->tally.signal || s->en->tally.found;
-		const uint64_t seed = test->failing_seed ?: is_cut ? test->earlier_seed : 0;
+		const bool is_too_short = !test->first_failure.seed && test->tally.done < test->earlier_failure.runs;
+		const struct failing_seed failure = is_too_short ? test->earlier_failure : test->first_failure;
 
 		if (!test->parent && !test->is_group && (passes > test->earlier_passes || hunts > test->earlier_hunts))
 			json_object_set_new(all, key_of(test, key),
-					    json_pack("{s:I,s:I,s:b,s:I}", "passes", (json_int_t)passes, "hunts",
+					    json_pack("{s:I,s:I,s:b,s:I,s:I}", "passes", (json_int_t)passes, "hunts",
 						      (json_int_t)hunts, "flaky", test->result == TEST_FLAKY, "seed",
-						      (json_int_t)seed));
+						      (json_int_t)failure.seed, "runs", (json_int_t)failure.runs));
 	}
 	text = json_dumps(all, JSON_COMPACT);
 	if (whole_file_replace(AT_FDCWD, path, text, strlen(text)) < 0)

@@ -92,14 +92,15 @@ void test_record_note_seed(struct test_record *test, uint64_t seed)
 {
 	struct test_record *top = test->parent ?: test;
 
-	top->failing_seed = top->failing_seed ?: seed;
+	if (!top->first_failure.seed)
+		top->first_failure = (struct failing_seed){seed, top->tally.done};
 }
 
 uint64_t test_record_seed(const struct test_record *test, uint64_t seed)
 {
 	const struct test_record *top = test->parent ?: test;
 
-	return top->earlier_seed && !top->failing_seed ? top->earlier_seed : seed;
+	return top->earlier_failure.seed && !top->first_failure.seed ? top->earlier_failure.seed : seed;
 }
 
 uint64_t test_record_drop_unisolated(struct test_record *test)

@@ -122,11 +122,13 @@ struct test_record {
 	bool learns;                            /* the second half of its last hunt showed a new behaviour */
 	uint64_t passes;                        /* that have reported it */
 	uint64_t earlier_passes, earlier_hunts; /* by the corpus */
-	uint64_t earlier_seed, failing_seed;    /* under which the last command, and this one, saw it fail; or 0 */
-	int64_t ms;                             /* that its runs have taken */
-	int64_t run_us;                         /* the wall-clock time of one run of a hunt, after the opening ones */
-	int64_t opening_us;                     /* and that of those together */
-	int64_t credit_us;                      /* what rounds have given it, and no hunt has used */
+	struct failing_seed {
+		uint64_t seed, runs;      /* of the command, or 0; and the test's runs before the failure */
+	} earlier_failure, first_failure; /* in an earlier command, and in this one */
+	int64_t ms;                       /* that its runs have taken */
+	int64_t run_us;                   /* the wall-clock time of one run of a hunt, after the opening ones */
+	int64_t opening_us;               /* and that of those together */
+	int64_t credit_us;                /* what rounds have given it, and no hunt has used */
 };
 
 /* Whether the find fails a hunt, and so this command. */

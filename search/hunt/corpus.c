@@ -30,9 +30,23 @@ static bool open_directory(struct corpus *c)
 	       (c->dir = open(c->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)) >= 0;
 }
 
+static char *directory_of(const char *path, const char *command)
+{
+	return xasprintf("%s/%016" PRIx64, path, mix_text(0, command));
+}
+
+bool corpus_exists(const char *path, const char *command)
+{
+	char *dir = directory_of(path, command);
+	const bool exists = !access(dir, F_OK);
+
+	free(dir);
+	return exists;
+}
+
 int corpus_open(struct corpus *c, const char *path, const char *command, struct err *e)
 {
-	*c = (struct corpus){.path = xasprintf("%s/%016" PRIx64, path, mix_text(0, command)), .dir = -1};
+	*c = (struct corpus){.path = directory_of(path, command), .dir = -1};
 	if (make_directories(path) < 0 || !open_directory(c))
 		return err_set(e, errno, "cannot use '%s' as a corpus directory", path);
 	return 0;

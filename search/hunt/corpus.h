@@ -37,6 +37,7 @@ struct corpus {
 
 typedef void corpus_record_fn(void *ctx, const char *kind, json_t *record);
 
+bool corpus_exists(const char *path, const char *command);
 /* Creates the directories. `command` identifies the program and the options that change its runs. */
 int corpus_open(struct corpus *c, const char *path, const char *command, struct err *e);
 /* Opens a further subdirectory for the command of `first`. After an error it sets first->error and returns false. */

@@ -186,13 +186,6 @@ static bool may_depend_on_seed(const struct hunt *h, const struct run_result *re
 	       (h->o->watcher || !setup_cannot_work(res));
 }
 
-/* The next hunt's first run has another seed, and may pass by luck. Those of shards and suites keep theirs. */
-static void remember(struct hunt *h, const struct trial *t)
-{
-	if (search_profile(h->search) || (h->memory.corpus.tried && may_depend_on_seed(h, &t->res)))
-		retries_keep(search_retries(h->search), t);
-}
-
 static void result(void *ctx, struct trial *t)
 {
 	struct hunt *h = ctx;
@@ -211,8 +204,8 @@ static void result(void *ctx, struct trial *t)
 		reach_add_run(&h->en.reporter.reach, t);
 	costly_learn(&h->costly, t, h->o->watcher ? NULL : dir); /* a watcher only counts unfinished runs */
 	triage_count_avoided(&h->triage, t);
-	if (outcome_is_bad(&t->res) && triage_add(&h->triage, t, dir))
-		remember(h, t);
+	if (outcome_is_bad(&t->res) && triage_add(&h->triage, t, dir) && search_profile(h->search))
+		retries_keep(search_retries(h->search), t);
 	if (t->res.cls == CLASS_PASS && !search_profile(h->search))
 		memory_begin(&h->memory, &h->o->run, t);
 	if (t->res.matched_output)
@@ -251,14 +244,21 @@ static void set_aside(void *ctx, struct trial *t)
 	turns_learn(((struct hunt *)ctx)->turns, t);
 }
 
+/* The next hunt's first run has another seed, and may pass by luck. Those of shards and suites keep theirs. */
+static bool may_escape_next_hunt(const struct hunt *h, const struct trial *t)
+{
+	return search_profile(h->search) || (h->memory.corpus.tried && may_depend_on_seed(h, &t->res) &&
+					     (h->flaky.len || h->other_seeds < OTHER_SEEDS));
+}
+
 static void release(void *ctx, struct trial *t)
 {
 	struct hunt *h = ctx;
 	struct search *search = turns_search_of(h->turns, t);
 
 	for (size_t i = 0; t->kept && !t->known && i < h->triage.finds.n; i++)
-		if (h->triage.finds.v[i]->index == t->index) /* one symptom can have several causes */
-			remember(h, t);
+		if (h->triage.finds.v[i]->index == t->index && may_escape_next_hunt(h, t))
+			retries_keep(search_retries(h->search), t); /* one symptom can have several causes */
 	retries_settle(search_retries(search), t);
 	search_release(search, t->user);
 }

@@ -7,6 +7,7 @@
 #include "run/config/hidden.h"
 #include "run/config/paths.h"
 #include "run/secrets/of_run.h"
+#include "run/secrets/placeholders.h"
 #include "search/hunt/context.h"
 #include "search/hunt/memory/upkeep.h"
 
@@ -37,6 +38,19 @@ static void choose_seed(struct memory *m, int error, uint64_t *seed)
 		buf_addf(&m->opening, ", and continues those in %s", m->root);
 }
 
+/* A secret may differ in each job, and the directory's name must not reveal it. Releases up to 0.6.0 kept it. */
+static void add_command(const struct run_options *o, bool has_secrets, struct buf *out)
+{
+	buf_reset(out);
+	repro_arguments(out, o);
+	if (!has_secrets)
+		secrets_replace_in_command(out);
+	if (o->cfg.test)
+		buf_addf(out, " # %s", o->cfg.test);
+	else if (o->shard.of == SHARD_OF_TESTS) /* a suite has its own seeds */
+		buf_adds(out, " #");
+}
+
 int memory_open(struct memory *m, struct hunt_options *o, const char *shared, uint64_t *seed, struct err *e)
 {
 	const bool is_whole = !o->watcher && !o->run.shard.count;
@@ -53,11 +67,9 @@ int memory_open(struct memory *m, struct hunt_options *o, const char *shared, ui
 	/* Guests must not see it, because it grows while they run. */
 	if (o->corpus && !hide_path(&o->run.hidden, o->corpus, e))
 		return err_wrap(e, "-corpus");
-	repro_arguments(&command, &o->run);
-	if (o->run.cfg.test)
-		buf_addf(&command, " # %s", o->run.cfg.test);
-	else if (o->run.shard.of != SHARD_OF_HUNT) /* a suite has its own seeds */
-		buf_adds(&command, " #");
+	add_command(&o->run, true, &command);
+	if (!corpus_exists(m->root, command.data))
+		add_command(&o->run, false, &command);
 	rc = corpus_open(&m->corpus, m->root, command.data, named ? e : &why);
 	buf_clear(&command);
 	if (rc < 0 && named)

@@ -11,6 +11,7 @@
 #include "run/secrets/of_run.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -64,6 +65,9 @@ static uint64_t digest_of_options(const struct run_options *o)
 	buf_adds(&text, json);
 	for (const char *const *variable = o->cfg.env; *variable; variable++)
 		buf_addf(&text, "\n%s", *variable);
+	for (const struct config_row *row = config_table; row->key; row++)
+		if (member_is_integer(&row->option.value) && o->given[row->option.value.offset])
+			buf_addf(&text, "\n%s %" PRId64, row->key, member_get(&row->option.value, &o->cfg));
 	secrets_mask_labelled_of_run(&o->cfg, &text);
 	digest = mix_text(0, text.data);
 	buf_clear(&text);
@@ -104,6 +108,7 @@ void programs_add_run(struct programs *p, const struct run_result *res)
 		if ((a.kind != ACCESS_READ && a.kind != ACCESS_EXECUTE) ||
 		    map_increment(&p->accessed, mix_text(0, a.path)) > 1 || !stamp_of(a.path))
 			continue;
+		file_at(p, a.path, NULL)->is_used = true; /* a link may get another target */
 		path = realpath(a.path, NULL);
 		if (path)
 			file_at(p, path, NULL)->is_used = true;

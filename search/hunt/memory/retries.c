@@ -12,13 +12,29 @@ enum { PASSES_MAX = 3 /* hunts, after which a failure is forgotten */, NEARBY_RU
 
 /* ---- the user's limits ---- */
 
-static json_int_t digest_of_faults(const struct hunt_context *h)
+static bool may_inject(const json_t *record, const struct fault_kind *kind)
+{
+	struct recipe run = {0};
+	bool may = false;
+
+	recipe_from_json(&run, json_object_get(record, "trial") ?: record);
+	plan_each(entry, &run.plan)
+		may |= entry->spec.kind == kind || (entry->spec.kind->flags & KIND_GENERATOR);
+	recipe_clear(&run);
+	return may;
+}
+
+/* It makes no difference which further kinds are on. */
+static json_int_t digest_of_faults(const json_t *record, const struct hunt_context *h)
 {
 	json_t *faults = fault_config_json(&h->options->faults);
 	json_int_t digest;
 	char *text;
 
 	json_object_del(faults, "plan");
+	for (unsigned i = 0; i < fault_nkinds(); i++)
+		if (h->options->faults.kind[i].on && !may_inject(record, &fault_kinds[i]))
+			json_object_del(faults, fault_kinds[i].name);
 	text = json_dumps(faults, JSON_COMPACT);
 	digest = (json_int_t)mix_text(0, text);
 	free(text);
@@ -33,7 +49,8 @@ void record_add_limits(json_t *record, const struct hunt_context *h)
 
 	for (size_t i = 0; i < seen->run.nnodes; i++)
 		json_object_set_new(kinds, seen->node[i].name, json_integer(kind_set_count(seen->node[i].kinds)));
-	json_object_set_new(record, "limits", json_pack("{s:I, s:o}", "options", digest_of_faults(h), "kinds", kinds));
+	json_object_set_new(record, "limits",
+			    json_pack("{s:I, s:o}", "options", digest_of_faults(record, h), "kinds", kinds));
 }
 
 bool record_is_within_limits(const json_t *record, const struct hunt_context *h)
@@ -45,7 +62,7 @@ bool record_is_within_limits(const json_t *record, const struct hunt_context *h)
 		if (kind_set_count(seen->node[i].kinds) <
 		    json_number_at(json_object_get(limits, "kinds"), seen->node[i].name))
 			return false;
-	return !limits || json_number_at(limits, "options") == digest_of_faults(h);
+	return !limits || json_number_at(limits, "options") == digest_of_faults(record, h);
 }
 
 /* ---- the records ---- */
@@ -100,7 +117,6 @@ void retries_load(struct retries *r, json_t *record)
 
 	if (!record_is_within_limits(record, r->h)) {
 		r->excluded++;
-		set_passes(r, record, passes_of(record) + 1);
 		return;
 	}
 	while (at && passes_of(json_array_get(r->waiting, at - 1)) > passes_of(record))
@@ -171,7 +187,10 @@ void retries_settle(struct retries *r, const struct trial *t)
 	r->passed += outcome_of(&t->res) == OUTCOME_PASSED;
 	for (int i = 0; !is_bad && r->h->corpus->tried && !passes_of(recipe->record) && i < NEARBY_RUNS; i++)
 		json_array_append(r->nearby, recipe->record);
-	set_passes(r, recipe->record, is_bad && !t->known ? 0 : passes_of(recipe->record) + 1);
+	if (outcome_of(&t->res) == OUTCOME_UNDECIDED)
+		r->undecided++;
+	else
+		set_passes(r, recipe->record, is_bad && !t->known ? 0 : passes_of(recipe->record) + 1);
 }
 
 size_t retries_open(const struct retries *r)
@@ -194,6 +213,7 @@ void retries_describe(const struct retries *r, struct hunt_scope *scope)
 {
 	add_count(&scope->tested, r->passed, ", again (simrun retest checks a fix more thoroughly)");
 	add_count(&scope->untested, json_array_size(r->waiting), " (the hunt was too short)");
+	add_count(&scope->untested, r->undecided, ", now without a verdict");
 	add_count(&scope->untested, r->excluded, ", whose test allowed other faults");
 }
 

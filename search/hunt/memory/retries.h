@@ -11,7 +11,7 @@
 struct retries {
 	struct hunt_context *h;
 	json_t *waiting, *nearby; /* records */
-	uint64_t passed, excluded;
+	uint64_t passed, undecided, excluded;
 };
 
 void retries_init(struct retries *r, struct hunt_context *h);

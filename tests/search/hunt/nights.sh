@@ -49,12 +49,27 @@ seeds_and_failures() {
 	capture "${night[@]}" -runs 2 "${mail[@]}"
 	says 'a fault that the script now excludes is not repeated' '^  1 failed run .*allowed other faults'
 	echo : | tee settings.sh >recover.sh
-	for n in 1 2; do capture "${night[@]}" -runs 2 "${mail[@]}"; done
+	for n in 1 2 3; do capture "${night[@]}" -runs 2 "${mail[@]}"; done
 	equal 'a failure that keeps passing is forgotten' "$(failures)" 0
+}
+
+scenario() {
+	local again=("${night[@]}" -c s.json -runs 2 sh test.sh)
+	project scenario
+	echo '[ "$(nproc)" = 1 ] || echo mail' >recover.sh
+	echo '{"faults": {"crash": {}}}' >s.json
+	exits 1 'a failure under a scenario' "${night[@]}" -c s.json -runs 20 -until-fail sh test.sh
+	echo '{"faults": {"crash": {}, "pause": {}}}' >s.json
+	answers 2 'a further kind does not drop it' '^no pass' "${night[@]}" -c s.json -runs 1 sh test.sh
+	echo '{"faults": {"crash": {}, "pause": {}}, "cpus": 1}' >s.json
+	answers 0 'it is repeated with the options of today' '^  1 failed run of earlier hunts, again' "${again[@]}"
+	equal 'which end the total' "$(total)" '2 runs in 1 hunt'
 }
 
 first_run() {
 	project first
+	for n in 1 2; do exits 1 'a broken test' "${night[@]}" -runs 20 -env "API_TOKEN=Zq81secretValue$n" false; done
+	equal 'it leaves nothing to repeat, and a new secret is no new command' "$(failures) $(seed "$out_file")" '0 2'
 	echo '[ "$(od -An -N8 -tx8 /dev/urandom)" != "$(cat unlucky)" ]' >test.sh
 	simrun -seed 1 -faults none od -An -N8 -tx8 /dev/urandom 2>&1 | grep -E '^ [0-9a-f]{16}$' >unlucky
 	exits 1 'the first run fails only with seed 1' "${hunt[@]}" -for 1h -until-fail sh test.sh
@@ -160,6 +175,7 @@ suite() {
 }
 
 seeds_and_failures
+scenario
 first_run
 values_and_secrets
 totals
