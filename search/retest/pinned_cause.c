@@ -92,7 +92,6 @@ static void examine(struct retest *r, size_t group, int64_t max_ms)
 	char *to = xasprintf("%s.cause", f->dir);
 	const struct shrink_request request = {.to = to,
 					       .symptom = failure_key(&r->groups.v[group].failure),
-					       .jobs = (unsigned)r->options->jobs,
 					       .max_runs = SHRINK_RUNS,
 					       .max_ms = max_ms};
 	struct find_record found = {.dir = xstrdup(f->dir)};

@@ -245,7 +245,7 @@ int shrink_run(const struct shrink_request *request, struct find_record *f, stru
 
 	s.symptom = request->symptom;
 	run_options_init(&o);
-	o.jobs = MAX(request->jobs, 1);
+	o.jobs = 1;
 	o.keep_inputs = request->keep_inputs;
 	if (shrinker_open(&s, f->dir, &rec, REPORT_NONE) == 0)
 		rc = search_and_store(&s, &rec, request->to, &made, &differs);

@@ -32,7 +32,6 @@ struct passing_run {
 struct shrink_request {
 	const char *to;      /* a run directory; may be that of the find */
 	const char *symptom; /* the key of the symptom to keep; NULL: the run's first */
-	unsigned jobs;
 	/* The search's trial that has just made the run. Further runs use its result and its snapshots. May be NULL. */
 	const struct trial *origin;
 	uint64_t keep_inputs; /* as in struct run_options */
@@ -56,8 +55,8 @@ struct shrink_report {
 };
 
 /*
- * The current directory must be the one in which the run was made. Without a time limit the result is deterministic,
- * and does not depend on `jobs`. Returns 0 if `to` holds the smallest run found and *f describes it, which is also so
+ * The current directory must be the one in which the run was made. Without a time limit the result is deterministic.
+ * Returns 0 if `to` holds the smallest run found and *f describes it, which is also so
  * after one signal or the deadline. Returns -1 with *e if the run does not fail again, if either ends the recorded run,
  * or after a second signal; `to` and *f are then unchanged.
  */

@@ -418,6 +418,8 @@ bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_re
 		a.is_probe = true;
 		a.may_be_cut = s->accepted; /* other callers take a missing result for an answer */
 		a.cut_ns = 0;
+		if (json_array_size(c->cfg.durable) > json_array_size(s->best.cfg.durable))
+			a.check_ns = 0; /* a remedy may leave a dead node that the test tolerates */
 		run(s, &a);
 		s->charged++;
 	}

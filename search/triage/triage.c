@@ -318,11 +318,13 @@ static bool seems_to_need_posix(const struct exam *x, size_t group)
 	       !fails_with_same_losses(x, group, true);
 }
 
+/* Whether a pin, a long stall or a date may excuse the failure. */
 static bool may_be_accepted(const struct exam *x, size_t group)
 {
 	const struct find *earlier = finds_of_group(&x->tr->finds, group);
 
-	return (earlier && earlier->pin) || triage_may_tolerate(x->tr, x->t);
+	return (earlier && earlier->pin) || recipe_stall_ns(x->t->user) > x->tr->o->max_stall_ns ||
+	       recipe_has_date(x->t->user);
 }
 
 static struct explaining urgency(const struct exam *x, size_t group)
@@ -331,7 +333,7 @@ static struct explaining urgency(const struct exam *x, size_t group)
 
 	return (struct explaining){.is_first = !earlier || find_is_accepted(earlier),
 				   .needs_posix = !earlier && seems_to_need_posix(x, group),
-				   .may_overrun = x->tr->decides};
+				   .may_overrun = x->tr->decides || triage_may_tolerate(x->tr, x->t)};
 }
 
 /* The finds of one run each need a directory. The one that is examined last gets the run's own, if that is free. */
@@ -421,8 +423,9 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 	const struct failure failure = *failure_of_group(x->tr, group);
 	struct find *find = x->may_shrink && x->t->dir ? triage_longer_find(x->tr, x->t, group) : NULL;
 
-	x->tr->decides = may_be_accepted(x, group);
+	x->tr->decides = true;
 	x->gave_up = triage_has_given_up(x->tr, x->t, &failure);
+	x->tr->decides = may_be_accepted(x, group);
 	x->seeks_simpler = find != NULL;
 	if (find)
 		find->simpler_tries++;
