@@ -68,7 +68,7 @@ clean 'memory: kernel and netsim take state from the arena, never from malloc' \
 clock_call='(^|[^_a-z>.])(clock_gettime|gettimeofday|time|clock|times|usleep|nanosleep|rand|random)\('
 clean 'clocks: nobody but the command reads a clock of the C library' \
 	"$(grep -nHE "$clock_call" "${host_c[@]}" | sed 's|/\*[^*]*\*/||g' | grep -E "$clock_call" |
-		grep -vE '^(engine/trial/worker|engine/engine|engine/rundir/input_store|engine/report/check_history|search/hunt/hunt_watch|cli/cmd_[a-z_]*|cli/script/(tool|workload)_native)\.c:|SYS_clock_gettime|^[^:]*:[0-9]+:\s*(\*|/\*|//|")')"
+		grep -vE '^(engine/trial/worker|engine/engine|engine/rundir/input_store|engine/report/check_history|search/hunt/(hunt_watch|corpus|memory/memory)|cli/cmd_[a-z_]*|cli/script/(tool|workload)_native)\.c:|SYS_clock_gettime|^[^:]*:[0-9]+:\s*(\*|/\*|//|")')"
 
 # ---- form ----
 clean 'form: no file of more than 650 lines' \

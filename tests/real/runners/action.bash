@@ -24,7 +24,7 @@ action_jobs() {
 		cat 'generated data' local.conf >/dev/null
 		case $(simrun random) in *[05]) echo '::error::from a guest' && exit 1 ;; esac
 	EOF
-	local inputs=("command=sh test.sh 'two \$words'" 'working-directory=sub dir' 'options=-j 1 -runs 40 -until-fail -env DB_PASS=madeup1')
+	local inputs=("command=sh test.sh 'two \$words'" 'working-directory=sub dir' 'options=-seed 1 -j 1 -runs 40 -until-fail -env DB_PASS=madeup1')
 
 	job 1 "${inputs[@]}"
 	equal 'action: a passing hunt saves its corpus and uploads nothing' "$status $(cd "$store" && echo */*)" '0 cache/simrun:hunt:1:1'
