@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "base/printable.h"
 #include "engine/engine.h"
 #include "engine/trial/reproduce.h"
 #include "run/config/hidden.h"
@@ -125,10 +126,10 @@ static void save(struct memory *m, uint64_t done)
 	const uint64_t added = m->ledger.added;
 	json_t *records;
 
-	if (programs_have_changed(&m->programs)) {
-		m->count = COUNT_MIXED;
+	m->changed = programs_changed_file(&m->programs);
+	m->counts = !m->changed;
+	if (m->changed)
 		return;
-	}
 	for (int i = 0; i < LOCK_TRIES && flock(m->ledger.dir, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK; i++)
 		usleep(LOCK_WAIT_US);
 	map_clear(&m->ledger.known);
@@ -151,11 +152,10 @@ static void save(struct memory *m, uint64_t done)
 
 void memory_begin(struct memory *m, const struct run_options *o, struct trial *first)
 {
-	ENSURE(m->count == COUNT_NOTHING);
+	ENSURE(!m->ledger.path);
 	if (!m->corpus.tried || !corpus_open_beside(&m->ledger, &m->corpus, ledger_record) ||
 	    !programs_open(&m->programs, o, first))
 		return;
-	m->count = COUNT_RUNS;
 	save(m, 0);
 	m->tried.earlier_runs = m->total.runs;
 	map_each(&m->tried.all, i)
@@ -164,9 +164,9 @@ void memory_begin(struct memory *m, const struct run_options *o, struct trial *f
 
 void memory_add_run(struct memory *m, const struct run_result *res, uint64_t done)
 {
-	if (m->count == COUNT_RUNS)
+	if (m->counts)
 		programs_add_run(&m->programs, res);
-	if (m->count == COUNT_RUNS && sweep_now_ms() >= m->save_ms)
+	if (m->counts && sweep_now_ms() >= m->save_ms)
 		save(m, done);
 	if (m->corpus.tried && done % TRIM_EVERY_RUNS == TRIM_EVERY_RUNS - 1)
 		upkeep_trim(m->root, CORPUS_BYTES_MAX);
@@ -174,11 +174,14 @@ void memory_add_run(struct memory *m, const struct run_result *res, uint64_t don
 
 void memory_conclude(struct memory *m, uint64_t done, struct buf *out)
 {
-	if (m->count == COUNT_RUNS)
+	if (m->counts)
 		save(m, done);
-	if (out && m->count == COUNT_MIXED)
-		buf_adds(out, "warning: the programs changed during the hunt, so some of its runs tested older ones\n");
-	else if (out && m->count == COUNT_RUNS)
+	if (out && m->changed) {
+		buf_adds(out, "warning: ");
+		printable_add(out, m->changed, strlen(m->changed));
+		buf_adds(out, " changed during the hunt, so some runs tested an older version\n");
+	}
+	if (out && m->counts)
 		buf_addf(out, "total since the programs last changed: %" PRIu64 " run%s in %" PRIu64 " hunt%s\n",
 			 m->total.runs, m->total.runs == 1 ? "" : "s", m->total.hunts, m->total.hunts == 1 ? "" : "s");
 }

@@ -23,7 +23,8 @@ struct memory {
 	struct programs programs;
 	struct tried tried;
 	struct totals total, saved; /* the latter is this hunt's part of it */
-	enum { COUNT_NOTHING, COUNT_RUNS, COUNT_MIXED /* the programs have changed meanwhile */ } count;
+	bool counts;
+	const char *changed; /* the file of the programs whose change has ended that; or NULL */
 	int64_t save_ms;
 };
 

@@ -141,15 +141,15 @@ bool programs_match(struct programs *p, const json_t *record, bool needs_all)
 	return matches;
 }
 
-bool programs_have_changed(const struct programs *p)
+const char *programs_changed_file(const struct programs *p)
 {
 	map_each(&p->files, i) {
 		const struct program_file *f = p->files.vals[i];
 
 		if (f->is_used && f->digest && f->stamp != stamp_of(f->path))
-			return true;
+			return f->path;
 	}
-	return false;
+	return NULL;
 }
 
 json_t *programs_json(const struct programs *p)

@@ -23,8 +23,8 @@ bool programs_open(struct programs *p, const struct run_options *o, struct trial
 void programs_add_run(struct programs *p, const struct run_result *res);
 /* Whether the record's files are unchanged; they then join *p. With `needs_all`, it must have those of *p too. */
 bool programs_match(struct programs *p, const json_t *record, bool needs_all);
-/* Whether the host has changed a file since the hunt met it. */
-bool programs_have_changed(const struct programs *p);
+/* A file that the host has changed since the hunt met it, or NULL. */
+const char *programs_changed_file(const struct programs *p);
 json_t *programs_json(const struct programs *p);
 void programs_clear(struct programs *p);
 

@@ -109,6 +109,14 @@ totals() {
 	find .simrun/corpus -type f -exec truncate -s 9 {} +
 	succeeds 'a damaged corpus' "${night[@]}" "${safe[@]}"
 	equal 'it is no evidence, and the seed is still new' "$(seed "$out_file") $(total)" '9 4 runs in 1 hunt'
+	rm "$runs"
+	"${hunt[@]}" -for 1h "${safe[@]:2}" >"$out_file" 2>&1 &
+	await $! test -s "$runs"
+	echo : >>settings.sh
+	kill $!
+	wait $!
+	says 'an edit during a hunt is named' '^warning: settings.sh changed during the hunt'
+	empty 'and there is no total' "$(total)"
 }
 
 # The counts of one hunt, which must grow with each night. An edit then resets them.
