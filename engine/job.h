@@ -53,6 +53,8 @@ void patience_shorten(struct job *job, int64_t usual_ms);
 void patience_restore(struct job *job);
 /* Whether the attempt was cut, and must be repeated with the whole limit. If so, the job's options are ready. */
 bool patience_repeats(struct job *job);
+/* Whether it has reached the whole limit on an overloaded host. If so, the job now has a longer one. */
+bool patience_extends(const struct engine *en, const struct source *source, struct job *job);
 /* Whether the attempt was too costly, and -throttle would make it cheaper. If so, the job now has that. */
 bool patience_throttles(struct job *job);
 /* Prepares a job that was too costly for a run to its end. */

@@ -143,7 +143,8 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 	} else if (res->again) {
 		learn_site(en, job, resampled, !source->aside);
 	} else if (raise_shared_limit(en, &job->trial) || patience_throttles(job) ||
-		   (!run_wants_restart(res) && (patience_repeats(job) || got_debug_files(en, job)))) {
+		   (!run_wants_restart(res) &&
+		    (patience_extends(en, source, job) || patience_repeats(job) || got_debug_files(en, job)))) {
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else if (res->needs_copies) { /* it writes a hard link that a reader has mapped */
 		cfg->maps_linked_files = false;

@@ -677,6 +677,8 @@ static int run_long(const struct run_config *cfg, struct run_result *res, struct
 	res->cls = (int64_t)cfg->seed > cfg->timeout_s ? CLASS_TIMEOUT : CLASS_PASS;
 	res->real_ms = 1000 * MIN((int64_t)cfg->seed, cfg->timeout_s);
 	shared->seconds += res->real_ms / 1000;
+	if (cfg->seed % 100 >= 60) /* it gets a twentieth of a CPU, or half of one */
+		res->guests_us = res->real_ms * (cfg->seed % 100 == 60 ? 50 : 500);
 	if (cfg->seed == 7) /* it is idle, which needs no waiting */
 		res->cls = CLASS_TIMEOUT;
 	return 0;
@@ -693,6 +695,10 @@ static void test_short_limit(void **state)
 		{"900,901,902", "900:124 901:124 902:124 ", true, 13 + 50 + 13 + 13},
 		{"7,900", "7:124 900:124 ", true, 7 + 13 + 50},
 		{"1,20,30,900", "1:0 20:0 30:0 900:124 ", false, 1 + 13 + 20 + 30 + 50},
+		{"60,160", "60:0 160:0 ", false, 13 + 50 + 60 + 50 + 160},
+		{"960,1060", "960:124 1060:124 ", false, 13 + 50 + 250 + 13},
+		{"60", "60:124 ", true, 13 + 50},
+		{"61", "61:124 ", false, 13 + 50},
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
