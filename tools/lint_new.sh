@@ -136,8 +136,8 @@ done
 if [ ${#c[@]} != 0 ]; then
 	[ -z "$fix" ] || "$format" -i "${c[@]}"
 	lint "clang-format: ${#c[@]} files" "$format" --dry-run --Werror "${c[@]}"
-	# The files of other architectures need their system headers, and the pool's servers those of their libraries.
-	mapfile -t c < <(printf '%s\n' "${c[@]}" | grep -vP "^$|^arch/(?!$(uname -m)/).*/|^tests/host/arm/programs/|^bench/pool/.*/server")
+	# The files of other architectures need their system headers, and the servers of stores those of their libraries.
+	mapfile -t c < <(printf '%s\n' "${c[@]}" | grep -vP "^$|^arch/(?!$(uname -m)/).*/|^tests/host/arm/programs/|^(bench/pool|examples/systems)/.*/server")
 	[ ${#c[@]} = 0 ] || lint "clang-tidy: ${#c[@]} files" clang_tidy "${c[@]}"
 fi
 if [ ${#python[@]} != 0 ]; then

@@ -1,0 +1,5 @@
+# shellcheck shell=bash
+# shellcheck source=examples/systems/lib/clients/install.bash
+. ../lib/clients/install.bash
+python_packages lmdb==3.0.0
+python_sdk
