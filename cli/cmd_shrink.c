@@ -10,7 +10,7 @@ int cmd_shrink(int argc, char **argv)
 	static const struct option own[] = {
 		{"runs", "N", 0, "make at most about this many runs",
 		 NUMBER_IN(struct run_options, max_runs, 1, UINT64_MAX)},
-		{"for", .help = "try nothing more after this wall-clock time"},
+		{"for", .help = "after this wall-clock time, make only the runs that\nname the cause"},
 		OPTIONS_END,
 	};
 	static const struct folder_command cmd = {

@@ -460,7 +460,8 @@ static void run_round(struct round *r)
 			serve_lender();
 		else
 			warm_lanes(r);
-		if (!en->tally.signal && !r->source->aside && r->source->count > 1) /* other runs complete a report */
+		/* Other runs complete a report, which needs at least one. */
+		if (!en->tally.signal && !r->source->aside && r->source->count > 1 && en->tally.done)
 			en->tally.signal = closed_pipe_signal();
 		if (!may_go_on(en))
 			break;

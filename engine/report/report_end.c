@@ -334,13 +334,29 @@ static void mark_unfinished(struct reporter *r, const char *why)
 		 why);
 }
 
+/* A run gets its test case only once it is confirmed, which may wait for its shrinking. */
+static void add_pending_failures(struct summary *s)
+{
+	for (const struct summary_find *find = s->finds; find < s->finds + s->nfinds; find++) {
+		bool is_pending = find->status == FIND_NEW;
+
+		for (size_t i = 0; is_pending && i < s->ntests; i++)
+			is_pending = s->tests[i].run != find->run;
+		if (is_pending)
+			summary_add_test(s, "unexplained", OUTCOME_FAILED, "unfinished", find->heading.data)->run =
+				find->run;
+	}
+}
+
 void reporter_draft(struct reporter *r, const struct tally *tally, const struct reach *reach, int64_t pause_ms)
 {
 	struct summary *s = &r->summary;
 	struct page_files *files = r->live_page.path ? &r->live_page : &r->page;
 	char *notes = captured(r, tally, print_warnings);
+	const size_t ntests = s->ntests;
 	struct buf xml = {0};
 
+	add_pending_failures(s);
 	s->elapsed_ms = tally->elapsed_ms;
 	add_counts(r, tally, &s->counts);
 	mark_unfinished(r, "the hunt is still running, or was killed");
@@ -354,7 +370,7 @@ void reporter_draft(struct reporter *r, const struct tally *tally, const struct 
 	    !summary_write_page(&(struct summary_page){s, tally, &r->coverage, &r->faults, reach, notes, files,
 						       &r->o->cfg, pause_ms}))
 		warn_of_lost_draft(r, files->path);
-	summary_rewind(s, s->ntests - 1);
+	summary_rewind(s, ntests);
 	buf_reset(&r->finds_text);
 	buf_clear(&xml);
 	free(notes);

@@ -225,6 +225,7 @@ static void hunt_tests(struct flaky *f)
 	rounds_run(&f->suite);
 	if (f->memory.corpus.path && history_save(&f->suite, f->memory.root, &e) < 0)
 		reporter_message(&f->en.reporter, "warning: %s", e.msg);
+	history_warn(&f->suite);
 	suite_conclude(&f->suite);
 }
 

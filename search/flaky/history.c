@@ -86,6 +86,21 @@ int history_save(const struct suite *s, const char *corpus, struct err *e)
 	return rc;
 }
 
+void history_warn(const struct suite *s)
+{
+	for (size_t i = 0; i < s->n; i++) {
+		const struct test_record *test = s->tests[i];
+
+		if (test->earlier_failure.seed && !test->first_failure.seed && !s->en->tally.signal)
+			reporter_message(&s->en->reporter,
+					 "warning: %s failed in an earlier search; %scheck a fix with simrun retest",
+					 test->listed->name,
+					 test->tally.done < test->earlier_failure.runs
+						 ? "this one gave it fewer runs, so "
+						 : "");
+	}
+}
+
 static void add_failure(struct failed_job *job, const struct listed_test *listed, const struct reported_test *test)
 {
 	if (!map_get(&job->failed, (uintptr_t)listed))

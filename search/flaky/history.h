@@ -12,6 +12,8 @@
 void history_load(struct suite *s, const char *corpus, bool continues);
 /* Adds this command's tries. Returns 0, or -1 with *e. */
 int history_save(const struct suite *s, const char *corpus, struct err *e);
+/* Names the tests that have failed in an earlier command, and not in this one. */
+void history_warn(const struct suite *s);
 
 struct failed_job {
 	struct test_list ran; /* in that order, up to the last failure of each unit */

@@ -153,6 +153,36 @@ void draw_run(struct draw *d, struct recipe *t)
 	}
 }
 
+/*
+ * Without their credits, the generators with small shares would lead no run in a series of short hunts. The corpus
+ * keeps the greatest of its numbers, so the high bits count the runs, and the low ones have the credit in fixed point.
+ */
+enum { CREDIT_BITS = 20, CREDIT_ZERO = 1 << (CREDIT_BITS - 1), CREDIT_ONE = 1 << 10 };
+
+static uint64_t credit_key(unsigned row)
+{
+	return mix_text(mix_text(0, "credit"), generator_at(row)->name);
+}
+
+void draw_recall(struct draw *d)
+{
+	for (unsigned row = 0; row < GENERATORS; row++) {
+		const uint64_t noted = corpus_recall(d->h->corpus, credit_key(row));
+
+		d->credit[row] = noted ? ((double)(noted % (1 << CREDIT_BITS)) - CREDIT_ZERO) / CREDIT_ONE : 0;
+	}
+}
+
+static void note_credits(const struct draw *d)
+{
+	for (unsigned row = 0; row < GENERATORS; row++) {
+		const uint64_t runs = (corpus_recall(d->h->corpus, credit_key(row)) >> CREDIT_BITS) + d->h->budget.runs;
+		const double low = fmin(fmax(d->credit[row] * CREDIT_ONE + CREDIT_ZERO, 1), (1 << CREDIT_BITS) - 1);
+
+		corpus_note(d->h->corpus, credit_key(row), runs << CREDIT_BITS | (uint64_t)low);
+	}
+}
+
 void draw_learn(struct draw *d, const struct recipe *t, const struct run_result *res)
 {
 	d->has_run |= t->generators;
@@ -166,6 +196,7 @@ void draw_learn(struct draw *d, const struct recipe *t, const struct run_result 
 		d->credit[row] -= excess;
 		earn(d, excess);
 	}
+	note_credits(d);
 }
 
 void draw_describe(const struct draw *d, struct hunt_scope *scope)

@@ -24,6 +24,8 @@ bool draw_admits(const struct draw *d, unsigned row);
 bool draw_has_work(const struct draw *d);
 /* Fills a recipe that has only the command's options and faults. */
 void draw_run(struct draw *d, struct recipe *t);
+/* Gives the generators the credits with which the last hunt of the same programs has ended. */
+void draw_recall(struct draw *d);
 /* Sees each result, after the generators have. */
 void draw_learn(struct draw *d, const struct recipe *t, const struct run_result *res);
 /* Names the generators that have work, and have been in no run. */

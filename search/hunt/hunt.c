@@ -468,8 +468,6 @@ static int hunt(struct hunt *h)
 	engine_keep_journal(&h->en, h->journal);
 	search_avoid(h->search, &h->triage.avoidance);
 	h->turns = turns_new(h->o, h->seed, h->search, corpus, &h->triage.avoidance, &h->en.reporter.values);
-	if (h->memory.opening.len && !o->quiet)
-		reporter_message(&h->en.reporter, "%s", h->memory.opening.data);
 	hunt_announce_preset(h);
 	hunt_begin_watch(h);
 	engine_run(&h->en, &h->source);

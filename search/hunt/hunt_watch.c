@@ -161,6 +161,8 @@ void hunt_begin_watch(struct hunt *h)
 	if (!h->o->watcher && !h->journal && !h->o->run.html_path)
 		page_files_open_live(&r->live_page);
 	hunt_watch(h);
+	if (h->memory.opening.len && !h->o->run.quiet)
+		reporter_message(r, "%s", h->memory.opening.data);
 	if (r->live_page.path && !h->o->run.quiet)
 		reporter_message(r, "to watch the hunt, open %s", r->live_page.path);
 }

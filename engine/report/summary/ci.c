@@ -41,7 +41,7 @@ static bool add_finds_of_run(const struct summary *s, const struct summary_test 
 		replaced |= same_command;
 		buf_addc(text, '\n');
 	}
-	if (text->len)
+	if (text->len && (test->text || test->command))
 		buf_adds(text, "this run, which is not shrunk:\n");
 	return replaced;
 }

@@ -60,6 +60,11 @@ static uint64_t key_of(enum crash_depth depth, uint64_t cls)
 	return mix_word(mix_text(cls, "crash states"), depth);
 }
 
+static uint64_t listing_key(void)
+{
+	return mix_text(0, "crash points");
+}
+
 static unsigned earlier_tries(struct crash_states *cs, enum crash_depth depth, uint64_t cls)
 {
 	return corpus_recall(container_of(cs, struct storage_search, states)->h->corpus, key_of(depth, cls)) % INT_MAX;
@@ -218,6 +223,8 @@ static double cost(void *self, const struct recipe *t, const struct run_result *
 	const struct listed_point *p = ((const struct attempt *)t->state)->state.point;
 	const uint64_t skipped = p ? p->at->calls - MIN(p->at->calls, ss->h->calls / RUNGS / 2) : t->start.shared_calls;
 
+	if (!p && ss->listings == 1 && corpus_recall(ss->h->corpus, listing_key())) /* an earlier hunt has paid */
+		return -RUN_START_CALLS;
 	return (double)(res->calls - MIN(skipped, res->calls));
 }
 
@@ -253,6 +260,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	} else if (a) {
 		if (outcome_of(res) == OUTCOME_PASSED)
 			add_points(ss, DEPTH_FIRST, t, res);
+		corpus_note(ss->h->corpus, listing_key(), 1);
 		ss->is_over = !has_states(ss, DEPTH_FIRST) || is_at_sites(ss);
 	}
 	return 0;

@@ -32,7 +32,7 @@ varied() { # OPTION...: two symptoms
 varied -vary TEXT=lost,damaged sh -c 'exec sh test.sh drops $TEXT'
 equal 'one syscall with two symptoms is one find' "$(grep -c '^failure [0-9]' out)" 1
 says 'which has both' 'the same error also causes: .*(lost|damaged)'
-equal 'and names the syscall once' "$(grep -c 'put_row (' out)" 1
+equal 'and names the syscall once' "$(grep -v '^simrun: ' out | grep -c 'put_row (')" 1
 varied -vary MODE=drops,index sh -c 'exec sh test.sh $MODE $MODE'
 equal 'another caller with another symptom is another find' "$(grep -c '^failure [0-9]' out)" 2
 

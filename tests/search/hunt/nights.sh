@@ -150,6 +150,15 @@ crash_states() {
 	classes 'crash states' 's/^  \([0-9]*\) of .* classes of crash state.*/\1/p' -runs 16 -faults power
 }
 
+short_nights() {
+	project short
+	echo "SIMRUN_NODE=db bash -c 'echo 1 >a; sync a; sleep 1'; true" >test.sh
+	for n in {1..10}; do "${night[@]}" -runs 5 -faults power bash test.sh >"$work/short-$n" 2>&1; done
+	silent 'a short hunt tries no crash state' 'of crash state, and' "$work/short-1"
+	cat "$work"/short-* >"$out_file"
+	says 'a series of them does' 'of crash state, and'
+}
+
 size() {
 	local old=.simrun/corpus/0123456789abcdef
 	project size
@@ -180,6 +189,9 @@ suite() {
 	rm .simrun/corpus/tests.json
 	answers 1 'another test' 'number [g-p]' simrun flaky -j 1 -for 1h -until-fail sh test.sh
 	silent_text 'gets the new one' "${values[0]}"
+	echo true >test.sh
+	capture simrun flaky -j 1 -for 1s sh test.sh
+	says 'a test that now passes is named' 'warning: .* failed in an earlier search'
 }
 
 seeds_and_failures
@@ -189,6 +201,7 @@ values_and_secrets
 totals
 messages
 crash_states
+short_nights
 size
 suite
 done_testing

@@ -89,6 +89,9 @@ answers 1 'the deadline ends a shrink' 'shrinking ran out of time' ./watched LAT
 equal 'only the stored run follows' "$(runs)" 4
 answers 1 'simrun shrink continues from the best plan' 'fails with 1 of its 3 faults' simrun shrink -runs 8 "$(find_dir)"
 
+SIMRUN_DEBUG_KILL=4 capture ./watched LATE=2,100 "${hunt[@]}" -snapshots on -junit killed.xml "${faults[@]}" sh restart.sh
+says 'after kill -9 in a shrink, JUnit has the failure' '<failure.*the server has restarted' killed.xml
+
 answers 130 'Ctrl-C ends a shrink' 'shrinking was interrupted' ./watched INTERRUPT=3 "${hunt[@]}" "${faults[@]}" sh restart.sh
 dir=$(find_dir)
 equal 'which keeps its best plan' "$(stored_faults "$dir")" 3

@@ -4,6 +4,7 @@
  * SIMRUN_DEBUG_ENDS=FILE       each run appends a line of JSON with its cost
  * SIMRUN_DEBUG_LATE=N,SECONDS  after N runs, the command's wall clock jumps ahead
  * SIMRUN_DEBUG_INTERRUPT=N     Ctrl-C arrives during the run that follows N others
+ * SIMRUN_DEBUG_KILL=N          the same for kill -9
  */
 #include "engine/trial/lanes.h"
 
@@ -45,8 +46,11 @@ struct trial *watched_lanes_wait(struct lanes *l, int *sig)
 {
 	static bool was_interrupted;
 	const char *interrupt = getenv("SIMRUN_DEBUG_INTERRUPT"), *path = getenv("SIMRUN_DEBUG_ENDS");
+	const char *killed = getenv("SIMRUN_DEBUG_KILL");
 	struct trial *t;
 
+	if (killed && ended == strtol(killed, NULL, 10))
+		raise(SIGKILL);
 	if (interrupt && !was_interrupted && ended == strtol(interrupt, NULL, 10)) {
 		was_interrupted = true;
 		*sig = SIGINT;
