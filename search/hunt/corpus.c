@@ -232,7 +232,7 @@ uint64_t corpus_recall(const struct corpus *c, uint64_t key)
 	return c && c->tried ? map_count(&c->tried->earlier, mix_word(key, c->id)) : 0;
 }
 
-void tried_raise(struct tried *tried, uint64_t key, uint64_t value)
+void tried_raise(struct tried_counts *tried, uint64_t key, uint64_t value)
 {
 	const uint64_t before = map_count(&tried->all, key);
 

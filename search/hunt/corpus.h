@@ -17,7 +17,7 @@
 struct secrets;
 
 /* Numbers that only grow, about what hunts have done to the same programs. Their users choose the keys. */
-struct tried {
+struct tried_counts {
 	struct map earlier, all; /* without this hunt, and with it */
 	uint64_t earlier_runs;
 };
@@ -31,8 +31,8 @@ struct corpus {
 	uint64_t id;      /* among the subdirectories of its command */
 
 	/* Set by the caller after corpus_open(). Each may be NULL. */
-	struct secrets *secrets; /* records have placeholders for these, as pins do */
-	struct tried *tried;     /* NULL in a shard or a suite's test, which never remove a record */
+	struct secrets *secrets;    /* records have placeholders for these, as pins do */
+	struct tried_counts *tried; /* NULL in a shard or a suite's test, which never remove a record */
 };
 
 typedef void corpus_record_fn(void *ctx, const char *kind, json_t *record);
@@ -58,6 +58,6 @@ bool corpus_is_directory(const char *name);
 /* The number that earlier hunts have noted for the key, or 0. `c` may be NULL in both. */
 uint64_t corpus_recall(const struct corpus *c, uint64_t key);
 void corpus_note(struct corpus *c, uint64_t key, uint64_t value);
-void tried_raise(struct tried *tried, uint64_t key, uint64_t value);
+void tried_raise(struct tried_counts *tried, uint64_t key, uint64_t value);
 
 #endif

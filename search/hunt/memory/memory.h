@@ -21,7 +21,7 @@ struct memory {
 	struct secrets secrets;
 	struct corpus ledger; /* has one record, with the members below */
 	struct programs programs;
-	struct tried tried;
+	struct tried_counts tried;
 	struct totals total, saved; /* the latter is this hunt's part of it */
 	bool counts;
 	const char *changed; /* the file of the programs whose change has ended that; or NULL */
