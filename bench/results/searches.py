@@ -24,12 +24,12 @@ SETS = {
     "fixed versions": f"{CONTROLS} --cap 12 --rows '{FIXED}'",
     "safe settings": f"{CONTROLS} --cap 10 --rows '{SAFE}'",
     "libraries without a mutant": f"{CONTROLS} --cap 10 --rows unmutated$",
-    "stores": "--family stores --seeds 1 --cap 120",
-    "applications": f"--family applications --seeds 1 --runs 1000 --cap {SHORT_SECONDS}",
-    "reserved flaky": "--family flaky --reserved --seeds 1 --cap 30 --beside loops",
-    "mutants": "--family mutants --reserved --seeds 2 --unexplained --beside dense",
-    "races": "--family races --seeds 1 --cap 4 --unexplained",
-    "workloads": f"{CONTROLS} --cap 30 --rows workload$",
+    "stores": f"--family stores --seeds 1 --cap {SHORT_SECONDS}",
+    "applications": "--family applications --seeds 1 --runs 1000 --cap 20",
+    "reserved flaky": "--family flaky --reserved --seeds 1 --cap 15 --beside loops",
+    "mutants": "--family mutants --reserved --seeds 1 --unexplained --beside dense",
+    "races": "--family races --seeds 1 --cap 2 --unexplained",
+    "workloads": f"{CONTROLS} --cap 20 --rows workload$",
 }
 
 

@@ -68,7 +68,7 @@ def misses(searches: list[Search]) -> str:
 
 def applications(searches: list[Search]) -> str:
     scores = scores_of(searches)
-    caps = (5, 15, searches[0].row.cap)
+    caps = (5, 10, searches[0].row.cap)
     lines: Lines = [[f"{cap:g}", len(scores), totals(scores_of(searches, cap))[2]] for cap in caps]
     missed = [name for name, score in scores.items() if not score.is_good]
     return markdown(["CPU seconds each", "Bugs", "Explained"], lines) + f"\nMissed: {listed(missed)}.\n"
