@@ -56,6 +56,16 @@ void history_load(struct suite *s, const char *corpus, bool continues)
 	free(path);
 }
 
+/* A suspicion alone, as under an odd clock, is not reported. */
+static bool has_failed(const struct test_record *test)
+{
+	bool has = finds_failures(&test->finds);
+
+	for (size_t i = 0; i < test->nsubtests; i++)
+		has |= finds_failures(&test->subtests[i]->finds) > 0;
+	return has;
+}
+
 /* The file is read again, because other shards may have written it since. */
 int history_save(const struct suite *s, const char *corpus, struct err *e)
 {
@@ -69,12 +79,15 @@ int history_save(const struct suite *s, const char *corpus, struct err *e)
 			test->earlier_passes + (test->leaves_passes ? test->batch->passes : test->passes);
 		const uint64_t hunts = test->earlier_hunts + test->hunts + (test->abandoned_ms > 0);
 		const bool is_too_short = !test->first_failure.seed && test->tally.done < test->earlier_failure.runs;
-		const struct failing_seed failure = is_too_short ? test->earlier_failure : test->first_failure;
+		const struct failing_seed failure = is_too_short       ? test->earlier_failure
+						    : has_failed(test) ? test->first_failure
+								       : (struct failing_seed){0};
 
 		if (!test->parent && !test->is_group && (passes > test->earlier_passes || hunts > test->earlier_hunts))
 			json_object_set_new(all, key_of(test, key),
 					    json_pack("{s:I,s:I,s:b,s:I,s:I}", "passes", (json_int_t)passes, "hunts",
-						      (json_int_t)hunts, "flaky", test->result == TEST_FLAKY, "seed",
+						      (json_int_t)hunts, "flaky",
+						      test->result == TEST_FLAKY || is_too_short, "seed",
 						      (json_int_t)failure.seed, "runs", (json_int_t)failure.runs));
 	}
 	text = json_dumps(all, JSON_COMPACT);

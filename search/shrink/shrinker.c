@@ -134,8 +134,9 @@ static bool may_cut(const struct shrinker *s, const struct candidate *c)
 	return c->cfg.env == s->best.cfg.env;
 }
 
-void shrinker_configure(const struct candidate *c, struct run_config *cfg, struct fault_config *faults,
-			struct scenario *scenario)
+/* candidate_configure(), and the values of -vary. */
+static void shrinker_configure(const struct candidate *c, struct run_config *cfg, struct fault_config *faults,
+			       struct scenario *scenario)
 {
 	candidate_configure(c, cfg, faults, scenario);
 	if (scenario->vary) {

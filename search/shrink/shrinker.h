@@ -159,9 +159,6 @@ int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec);
 /* For a probe: adds a remedy (run/result/cause.h), which may be NULL; or leaves out the syncs that -durable adds. */
 void shrinker_add_remedy(struct shrinker *s, const json_t *remedy, struct candidate *c);
 void shrinker_keep_own_syncs(struct shrinker *s, struct candidate *c);
-/* candidate_configure(), and the values of -vary. */
-void shrinker_configure(const struct candidate *c, struct run_config *cfg, struct fault_config *faults,
-			struct scenario *scenario);
 /* Changes s->o to the best run. */
 void shrinker_use_best(struct shrinker *s);
 /* Takes over a reference, and returns it. */

@@ -12,20 +12,8 @@ enum { PASSES_MAX = 3 /* hunts, after which a failure is forgotten */, NEARBY_RU
 
 /* ---- the user's limits ---- */
 
-static bool may_inject(const json_t *record, const struct fault_kind *kind)
-{
-	struct recipe run = {0};
-	bool may = false;
-
-	recipe_from_json(&run, json_object_get(record, "trial") ?: record);
-	plan_each(entry, &run.plan)
-		may |= entry->spec.kind == kind || (entry->spec.kind->flags & KIND_GENERATOR);
-	recipe_clear(&run);
-	return may;
-}
-
-/* It makes no difference which further kinds are on. */
-static json_int_t digest_of_faults(const json_t *record, const struct hunt_context *h)
+/* Only the kinds that are keys of `used` count. */
+static json_int_t digest_of_faults(const json_t *used, const struct hunt_context *h)
 {
 	json_t *faults = fault_config_json(&h->options->faults);
 	json_int_t digest;
@@ -33,7 +21,7 @@ static json_int_t digest_of_faults(const json_t *record, const struct hunt_conte
 
 	json_object_del(faults, "plan");
 	for (unsigned i = 0; i < fault_nkinds(); i++)
-		if (h->options->faults.kind[i].on && !may_inject(record, &fault_kinds[i]))
+		if (!json_object_get(used, fault_kinds[i].name))
 			json_object_del(faults, fault_kinds[i].name);
 	text = json_dumps(faults, JSON_COMPACT);
 	digest = (json_int_t)mix_text(0, text);
@@ -42,15 +30,18 @@ static json_int_t digest_of_faults(const json_t *record, const struct hunt_conte
 	return digest;
 }
 
-void record_add_limits(json_t *record, const struct hunt_context *h)
+void record_add_limits(json_t *record, const struct plan *applied, const struct hunt_context *h)
 {
 	const struct observed *seen = &h->profile.seen;
-	json_t *kinds = json_object();
+	json_t *kinds = json_object(), *used = json_object();
 
+	plan_each(entry, applied)
+		json_object_set_new(used, entry->spec.kind->name, json_true());
 	for (size_t i = 0; i < seen->run.nnodes; i++)
 		json_object_set_new(kinds, seen->node[i].name, json_integer(kind_set_count(seen->node[i].kinds)));
-	json_object_set_new(record, "limits",
-			    json_pack("{s:I, s:o}", "options", digest_of_faults(record, h), "kinds", kinds));
+	json_object_set_new(
+		record, "limits",
+		json_pack("{s:I, s:o, s:o}", "options", digest_of_faults(used, h), "used", used, "kinds", kinds));
 }
 
 bool record_is_within_limits(const json_t *record, const struct hunt_context *h)
@@ -62,7 +53,7 @@ bool record_is_within_limits(const json_t *record, const struct hunt_context *h)
 		if (kind_set_count(seen->node[i].kinds) <
 		    json_number_at(json_object_get(limits, "kinds"), seen->node[i].name))
 			return false;
-	return !limits || json_number_at(limits, "options") == digest_of_faults(record, h);
+	return !limits || json_number_at(limits, "options") == digest_of_faults(json_object_get(limits, "used"), h);
 }
 
 /* ---- the records ---- */
@@ -73,7 +64,7 @@ void retries_init(struct retries *r, struct hunt_context *h)
 }
 
 /* The member "run" has what the first run of this hunt has decided, and that of the next would decide otherwise. */
-void retries_keep(struct retries *r, const struct trial *t)
+void retries_keep(struct retries *r, struct trial *t)
 {
 	const struct recipe *recipe = t->user;
 	json_t *record;
@@ -88,7 +79,7 @@ void retries_keep(struct retries *r, const struct trial *t)
 	if (r->h->corpus->tried)
 		json_object_set_new(record, "passes", json_integer(0));
 	if (!t->control)
-		record_add_limits(record, r->h);
+		record_add_limits(record, trial_applied(t), r->h);
 	corpus_add(r->h->corpus, FAILURE_RECORD, record);
 }
 
@@ -214,7 +205,7 @@ void retries_describe(const struct retries *r, struct hunt_scope *scope)
 	add_count(&scope->tested, r->passed, ", again (simrun retest checks a fix more thoroughly)");
 	add_count(&scope->untested, json_array_size(r->waiting), " (the hunt was too short)");
 	add_count(&scope->untested, r->undecided, ", now without a verdict");
-	add_count(&scope->untested, r->excluded, ", whose test allowed other faults");
+	add_count(&scope->untested, r->excluded, ", whose test allowed other faults (a new corpus forgets that)");
 }
 
 void retries_clear(struct retries *r)

@@ -59,8 +59,8 @@ scenario() {
 	echo '[ "$(nproc)" = 1 ] || echo mail' >recover.sh
 	echo '{"faults": {"crash": {}}}' >s.json
 	exits 1 'a failure under a scenario' "${night[@]}" -c s.json -runs 20 -until-fail sh test.sh
-	echo '{"faults": {"crash": {}, "pause": {}}}' >s.json
-	answers 2 'a further kind does not drop it' '^no pass' "${night[@]}" -c s.json -runs 1 sh test.sh
+	echo '{"faults": {"crash": {}, "pause": {}, "leap": false}}' >s.json
+	answers 2 'other kinds do not drop it' '^no pass' "${night[@]}" -c s.json -runs 1 sh test.sh
 	echo '{"faults": {"crash": {}, "pause": {}}, "cpus": 1}' >s.json
 	answers 0 'it is repeated with the options of today' '^  1 failed run of earlier hunts, again' "${again[@]}"
 	equal 'which end the total' "$(total)" '2 runs in 1 hunt'
