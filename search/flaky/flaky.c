@@ -239,13 +239,12 @@ static void flaky(struct flaky *f, bool only_list)
 		err_wrap(e, "-failed");
 		return;
 	}
-	if (check_known(f, e) < 0 || open_scratch(f, e) < 0 || (!only_list && open_corpus(f, e) < 0) ||
-	    list_tests(f, e) < 0)
+	if (check_known(f, e) < 0 || open_scratch(f, e) < 0 || list_tests(f, e) < 0)
 		return;
 	select_tests(f);
 	for (size_t i = 0; i < f->suite.n; i++)
 		reproduction_warn_if_vague(&f->en.reporter, f->suite.tests[i]);
-	if (!only_list && open_journal(f, e) < 0)
+	if (!only_list && ((f->suite.n && open_corpus(f, e) < 0) || open_journal(f, e) < 0))
 		return;
 	if (!f->suite.n) {
 		reporter_say(&f->en.reporter, f->listing.n && f->o->run.shard.count

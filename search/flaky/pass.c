@@ -51,6 +51,7 @@ static bool is_better_evidence(const struct test_record *test, const struct pass
 	if (test->suspicion == suspicion)
 		return pass->number < test->suspect_in->number;
 	return suspicion > test->suspicion && test_record_wants_failure(test, find, is_reordered(pass, test));
+	test_record_note_seed(test, pass->command_seed);
 }
 
 /* Whether it is known to fail from some date on. */

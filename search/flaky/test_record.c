@@ -82,7 +82,6 @@ void test_record_suspect(struct test_record *test, const struct pass *pass, cons
 		test->unisolated = NULL;
 	test->suspicion = suspicion;
 	test->suspect_in = pass;
-	test_record_note_seed(test, pass->command_seed);
 	test->suspect_reordered = reordered;
 	json_decref(test->answers); /* they hold only for the earlier pass */
 	test->answers = NULL;
