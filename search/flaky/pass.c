@@ -51,7 +51,6 @@ static bool is_better_evidence(const struct test_record *test, const struct pass
 	if (test->suspicion == suspicion)
 		return pass->number < test->suspect_in->number;
 	return suspicion > test->suspicion && test_record_wants_failure(test, find, is_reordered(pass, test));
-	test_record_note_seed(test, pass->command_seed);
 }
 
 /* Whether it is known to fail from some date on. */
@@ -374,6 +373,7 @@ json_t *pass_run(const struct task *task, const struct suite *s)
 static void suspect(struct test_record *test, struct pass *pass, const struct find *find, enum suspicion suspicion)
 {
 	test_record_suspect(test, pass, find, suspicion, is_reordered(pass, test));
+	test_record_note_seed(test, pass->command_seed);
 	pass->is_evidence = true;
 }
 
