@@ -219,6 +219,11 @@ class Cost:
     finds: list[Json] = field(default_factory=list)  # of a library
     tags: list[str] = field(default_factory=list)  # facts that the table counts
 
+    def timeouts(self) -> list[float]:
+        """The CPU times of the report's finds that only exceed a wall-clock limit. A hunt does not shrink those."""
+        finds = [find for find in FIND.finditer(self.report) if re.match(r"[^:]*: timeout: ", find[0])]
+        return [self.stored_at.get(find[1], self.seconds) for find in finds]
+
     def note_stored(self, work: Path) -> None:
         """A search stores a failed run at once, but may print its result only after shrinking it."""
         for path in sorted(work.glob(".simrun/*-[0-9]*")):

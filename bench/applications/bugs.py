@@ -29,12 +29,13 @@ class Bug:
     fixed: str = ""
     packages: str = ""
     dependencies: list[str] = field(default_factory=list)
+    needs: list[str] = field(default_factory=list)
     only: list[str] = field(default_factory=list)
     reserved: bool = False
 
     @property
     def expected(self) -> Cause:
-        return Cause(re.escape(self.symptom), only=self.only)
+        return Cause(re.escape(self.symptom), self.needs, self.only)
 
     def sources(self) -> list[Path]:
         own = sorted(path for path in (HERE / "tests" / self.name).iterdir() if path.is_file())

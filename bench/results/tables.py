@@ -7,7 +7,7 @@ from statistics import median
 from bench.measuring import CannotMeasure, Json, machine
 from bench.results.searches import SHORT_SECONDS, Search
 from bench.results.speed import LOOPS, PROGRAMS
-from bench.scoreboard.libraries import LABELS, NOT_SHRUNK, UNLABELLED
+from bench.scoreboard.libraries import ALL_LABELS
 from bench.scoreboard.parts import Share, add_up
 from bench.scoreboard.scores import Score, markdown, ratio, score_control
 
@@ -44,13 +44,12 @@ def measurement(version: str, sets: Sets, speed: Json) -> str:
 
 def libraries(readings: list[tuple[str, list[Search], float]]) -> str:
     """A reading is a title, its searches, and the CPU time at which they are read; 0 is their end."""
-    kinds = [*LABELS[1:], UNLABELLED, NOT_SHRUNK]
+    kinds = ALL_LABELS[1:]
     lines: Lines = []
     for title, searches, seconds in readings:
         for seed in sorted({search.seed for search in searches}):
             own, cap = [search for search in searches if search.seed == seed], seconds or searches[0].row.cap
-            finds = [(search.row.library, find) for search in own for find in search.cost.finds]
-            labels = [library.label(find) for library, find in finds if library and find["failed"] <= cap]
+            labels = [label for s in own if s.row.library for label in s.row.library.labels(s.cost, cap)]
             lines.append([title, f"{cap:g}", seed, *totals(scores_of(own, cap)), len(labels)])
             lines[-1] += map(labels.count, kinds)
     heading = ["Stores", "CPU seconds each", "Seed", "Bugs", "Shown", "Explained", "Finds"]

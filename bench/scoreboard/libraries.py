@@ -12,7 +12,8 @@ from bench.measuring import FIND, Bug, CannotMeasure, Cause, Cost, Json, Meter, 
 
 REPRODUCE = re.compile(r"^ *reproduce: .* replay .*?(\.simrun/\S+)", re.MULTILINE)
 LABELS = ["bug", "unpromised", "false"]
-UNLABELLED, NOT_SHRUNK = "unlabelled", "not shrunk"
+UNLABELLED, NOT_SHRUNK, TIMEOUT = "unlabelled", "not shrunk", "timeout"
+ALL_LABELS = [*LABELS, UNLABELLED, NOT_SHRUNK, TIMEOUT]
 Values = dict[str, int | str]
 
 
@@ -94,6 +95,11 @@ class Library:
     def label(self, find: Json) -> str:
         name = self.credit(find)
         return self.bugs[name].label if name else UNLABELLED if find["shrunk"] else NOT_SHRUNK
+
+    def labels(self, search: Cost, cap: float) -> list[str]:
+        """Of every find up to the cap."""
+        labels = [self.label(find) for find in search.finds if find["failed"] <= cap]
+        return labels + [TIMEOUT for seconds in search.timeouts() if seconds <= cap]
 
     def cost_of(self, name: str, search: Cost) -> Cost:
         """What the search has spent up to one bug."""

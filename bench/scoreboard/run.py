@@ -25,7 +25,7 @@ from bench.measuring import SIMRUN, CannotMeasure, Cost, Json, failure_text, mac
 from bench.scoreboard import rows as board  # noqa: E402
 from bench.scoreboard import scores  # noqa: E402
 from bench.scoreboard.check import check  # noqa: E402
-from bench.scoreboard.libraries import LABELS, NOT_SHRUNK, UNLABELLED, Library, collect_finds, finish_find  # noqa: E402
+from bench.scoreboard.libraries import ALL_LABELS, Library, collect_finds, finish_find  # noqa: E402
 from bench.scoreboard.parts import Parts, Share, note_runs, read_parts  # noqa: E402
 from bench.scoreboard.rows import FAMILIES, MUTANTS, Row  # noqa: E402
 
@@ -111,6 +111,7 @@ def stored_search(row: Row, who: Contender, seed: int, args: argparse.Namespace)
             with row.workspace(who.binary) as (simrun, bug):
                 row.library.repeat(find, version, simrun, bug.directory)
             save(path, stored)
+    stored["cost"]["report"] = path.with_suffix(".log").read_text()
     return stored
 
 
@@ -118,7 +119,7 @@ def score_library(row: Row, library: Library, who: Contender, seed: int, cost: C
     for name in library.real_bugs:
         who.column[name, seed] = scores.score_bug(library.cost_of(name, cost), row.cap)
     finds = [find for find in cost.finds if find["failed"] <= row.cap]
-    who.labels[row.name, seed] = list(map(library.label, finds))
+    who.labels[row.name, seed] = library.labels(cost, row.cap)
     for find in finds if lists_finds else []:
         label = library.credit(find) or library.label(find)
         print(f"{row.name} {seed}, {who.label}: {label}, {find['failed']:.1f} s, {find['directory']}")
@@ -127,7 +128,7 @@ def score_library(row: Row, library: Library, who: Contender, seed: int, cost: C
 
 def table_of_finds(rows: list[Row], contenders: list[Contender]) -> str:
     """What a user would read after the searches of these libraries."""
-    kinds, lines = [*LABELS, UNLABELLED, NOT_SHRUNK], list[list[object]]()
+    kinds, lines = ALL_LABELS, list[list[object]]()
     for who in contenders:
         for seed in sorted({seed for row in rows for name, seed in who.labels if name == row.name}):
             labels = [label for row in rows for label in who.labels.get((row.name, seed), [])]

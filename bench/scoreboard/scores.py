@@ -48,7 +48,8 @@ def score_bug(cost: Cost, cap: float) -> Score:
 
 def score_control(cost: Cost, runs: int) -> Score:
     is_complete = cost.passes + cost.excused >= runs
-    outcome = "FAILED" if cost.found or cost.other_failures else "passed" if is_complete else "short"
+    has_failed = cost.found or cost.other_failures or cost.timeouts()
+    outcome = "FAILED" if has_failed else "passed" if is_complete else "short"
     return Score(outcome, cost.runs, cost.runs, max(cost.seconds, TICK_SECONDS))
 
 

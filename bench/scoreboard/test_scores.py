@@ -165,6 +165,10 @@ def libraries():
     notes["c"] = "shrinking was interrupted, so the cause may be incomplete"
     report = "".join(f"failure 1 of 2, x\n  {note}\nreproduce: replay .simrun/{run}\n" for run, note in notes.items())
     yield "a postponed or interrupted shrink is unfinished", cut_short(report), {".simrun/b", ".simrun/c"}
+    report = "failure 1 of 1, in 1 run: timeout: the limit expired\nreproduce: replay .simrun/a\n"
+    stuck = Cost(9, 9, passes=8, report=report, stored_at={".simrun/a": 5})
+    yield "a timeout is a find", [library.labels(stuck, cap) for cap in (4, 5)], [[], ["timeout"]]
+    yield "and fails a control", score_control(stuck, 8).outcome, "FAILED"
     hang = find("hangs")
     yield "a fix is tried first", (library.credit(hang), library.untried_fix(hang)), (None, "2")
     yield "no credit if it fails too", library.credit(hang | {"repeated": {"2": hang["result"]}}), None
@@ -175,7 +179,7 @@ def libraries():
     totals = [tables.totals(tables.scores_of(searches, cap)) for cap in (30, 45, 60)]
     yield "failing and explaining count apart", totals, [[2, 0, 0], [2, 1, 0], [2, 1, 1]]
     lines = tables.libraries([("db", searches, 30)]).splitlines()[2:]
-    yield "an early reading lacks later finds", lines, ["| db | 30 | 1 | 2 |" + " 0 |" * 7]
+    yield "an early reading lacks later finds", lines, ["| db | 30 | 1 | 2 |" + " 0 |" * 8]
     yield "the misses are named", tables.misses(searches), "\nMissed: `mended`.\n"
     lines = tables.generators({"Stores": searches}).splitlines()[2:]
     yield "a find's generators get credit", lines, ["| `load` | 0 | 1 | 0 | 0.0 |", "| `tour` | 1 | 0 | 30 | 2.0 |"]
