@@ -17,7 +17,7 @@ from typing import Any
 
 ROOT = Path(__file__).resolve().parent.parent
 SIMRUN = str(Path(os.environ.get("SIMRUN", ROOT / "build/simrun")).resolve())
-STOP_SECONDS = 120  # for simrun's report, after SIGINT
+STOP_SECONDS = 600  # after SIGINT, simrun makes one more run to store its best plan, and reports
 FIND = re.compile(r"^failure \d+ of \d+,.*?^reproduce: [^\n]*?(\.simrun/\S+)", re.MULTILINE | re.DOTALL)
 KIND_GROUPS = {
     # These end no process and no connection, and separate no nodes.

@@ -28,6 +28,8 @@ SETS = {
     "applications": "--family applications --seeds 1 --runs 1000 --cap 20",
     "reserved flaky": "--family flaky --reserved --seeds 1 --cap 15 --beside loops",
     "mutants": "--family mutants --reserved --seeds 1 --unexplained --beside dense",
+    # For the generators. Under -vary, their log numbers the runs of each combination of values apart.
+    "usual values": "--family pool --usual --seeds 1 --cap 20 --rows 'kyotocabinet|nebari|unqlite'",
     "races": "--family races --seeds 1 --cap 2 --unexplained",
     "workloads": f"{CONTROLS} --cap 20 --rows workload$",
 }

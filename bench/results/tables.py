@@ -78,7 +78,7 @@ def flaky(searches: list[Search]) -> str:
     lines: Lines = []
     for name, hunt in sorted(hunts.items()):
         times = hunt.failed_seconds, hunt.seconds if hunt.is_good else None, loops[name].failed_seconds
-        lines.append([f"`{name}`", *("missed" if seconds is None else f"{seconds:.1f}" for seconds in times)])
+        lines.append([f"`{name}`", *("missed" if seconds is None else f"{seconds:.2f}" for seconds in times)])
     lines.append([f"**Tests, of {len(hunts)}**", *totals(hunts)[1:], totals(loops)[1]])
     return markdown(["Test", "simrun: fails", "simrun: explained", "Loops: fail"], lines)
 
@@ -135,7 +135,8 @@ def hunts(searches: list[Search]) -> str:
     for search in (search for search in searches if search.row.name in HUNTS):
         cost = search.cost
         times = sum(share.seconds for share in search.parts.values()), cost.supervisor_seconds
-        rates = 60 * cost.runs / cost.seconds, *(1e6 * seconds / cost.syscalls for seconds in times)
+        searched = cost.symptom_seconds or cost.seconds  # without the explanation of a find
+        rates = 60 * cost.runs / searched, *(1e6 * seconds / cost.syscalls for seconds in times)
         lines.append([HUNTS[search.row.name], cost.runs, *map(round, rates)])
     return markdown(["Hunt", "Runs", "Runs a CPU minute", "µs a syscall", "Of those, in the supervisor"], lines)
 
@@ -160,7 +161,8 @@ def speed_tables(speed: Json) -> dict[str, str]:
 
 def all_tables(version: str, sets: Sets, speed: Json) -> dict[str, str]:
     reserved, tuning, stores = sets["reserved pool"], sets["tuning pool"], sets["stores"]
-    families = {"Stores": tuning + stores} | {name.title(): sets[name] for name in ("applications", "mutants", "races")}
+    families = {"Stores": sets["usual values"]}
+    families |= {name.title(): sets[name] for name in ("applications", "mutants", "races")}
     return speed_tables(speed) | {
         "measurement": measurement(version, sets, speed),
         "pool": libraries([("reserved", reserved, SHORT_SECONDS), ("reserved", reserved, 0), ("tuning", tuning, 0)]),
