@@ -151,6 +151,7 @@ void disks_removed(struct sim *s, int parent, const char *name, struct dnode *wa
 	if (!was)
 		return;
 	was->removed = S_ISDIR(was->mode);
+	was->lost_name = true;
 	change(&m, parent, name, was, NULL);
 	named(&m);
 	disks_put(s, was);
@@ -163,8 +164,10 @@ void disks_moved(struct sim *s, int from, const char *from_name, int to, const c
 	struct naming m = {.d = s->disks, .moved = !exchange};
 
 	if (moved && moved != replaced) {
-		if (replaced && !exchange)
+		if (replaced && !exchange) {
 			replaced->removed = S_ISDIR(replaced->mode);
+			replaced->lost_name = true;
+		}
 		m.d->renames++;
 		m.whole = S_ISDIR(moved->mode);
 		change(&m, from, from_name, moved, exchange ? replaced : NULL);

@@ -2,6 +2,7 @@
 #include "tracer/disk/disk_int.h"
 
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "tracer/disk/busy_text.h"
 #include "tracer/core/sim.h"
 #include "tracer/roots/volume.h"
@@ -26,39 +27,59 @@ struct dnode *dnode_ref(struct dnode *n)
 	return n;
 }
 
-struct dnode *dnode_get(struct disks *d, int fd)
+static int open_path(struct disks *d, int fd, const struct stat *st)
 {
-	struct stat st;
-	struct dnode *n;
-	uint64_t key;
-	int own;
+	int own = volume_reopen(fd, st);
 
-	if (view_fstat(fd, &st) < 0)
-		return NULL;
-	key = inodes_key(st.st_dev, st.st_ino);
-	n = map_get(&d->by_key, key);
-	if (n)
-		return dnode_ref(n);
-	own = volume_reopen(fd, &st);
 	if (own >= 0)
 		fd = own;
 	else
 		own = vfs_reopen(d->s, fd, O_PATH);
 	/* A symbolic link cannot be opened through its descriptor; the descriptor itself is one of O_PATH then. */
-	if (own < 0 || (own != fd && S_ISLNK(st.st_mode))) {
+	if (own < 0 || (own != fd && S_ISLNK(st->st_mode))) {
 		if (own >= 0)
 			close(own);
 		own = fcntl(fd, F_DUPFD_CLOEXEC, 0);
 	}
 	if (own < 0)
 		BUG("cannot hold a file: %s", strerror(errno));
+	return own;
+}
+
+/* The path of a descriptor follows a rename, but it never moves to another hard link. */
+void dnode_take_name(struct disks *d, struct dnode *n, int fd)
+{
+	struct stat st;
+
+	if (!n->lost_name || S_ISDIR(n->mode) || !run_has(d->s->cfg, BEHAVIOUR_REMAINING_NAMES) || view_fstat(fd, &st) < 0)
+		return;
+	close(n->path_fd);
+	n->path_fd = open_path(d, fd, &st);
+	n->path = NULL;
+	n->lost_name = !st.st_nlink;
+}
+
+struct dnode *dnode_get(struct disks *d, int fd)
+{
+	struct stat st;
+	struct dnode *n;
+	uint64_t key;
+
+	if (view_fstat(fd, &st) < 0)
+		return NULL;
+	key = inodes_key(st.st_dev, st.st_ino);
+	n = map_get(&d->by_key, key);
+	if (n) {
+		dnode_take_name(d, n, fd);
+		return dnode_ref(n);
+	}
 	n = xnew(struct dnode);
 	n->id = ++d->next_id;
 	n->key = key;
 	n->dev = st.st_dev;
 	n->ino = st.st_ino;
 	n->mode = st.st_mode;
-	n->path_fd = own;
+	n->path_fd = open_path(d, fd, &st);
 	n->rw_fd = -1;
 	n->refs = 1;
 	list_add_tail(&d->nodes, &n->link);
@@ -134,7 +155,7 @@ void dnode_become(struct disks *d, struct dnode *n, int path_fd)
 		close(n->rw_fd);
 	n->path_fd = path_fd;
 	n->rw_fd = -1;
-	n->unreadable = n->released = n->removed = false;
+	n->unreadable = n->released = n->removed = n->lost_name = false;
 	n->dev = st.st_dev;
 	n->ino = st.st_ino;
 	n->key = inodes_key(st.st_dev, st.st_ino);

@@ -61,6 +61,7 @@ static void put_aside(struct restoring *r, const struct disk_entry *e)
 	a->node = n;
 	a->dir = dir;
 	n->spot = dir;
+	n->lost_name = true;
 	memcpy(n->spot_name, a->name, sizeof n->spot_name);
 	r->naside++;
 }
@@ -229,10 +230,13 @@ static void place(struct restoring *r, size_t i)
 	r->placed[i] = true;
 	if (!n || !dir || !directory_is_there(r, dir) || view_has_entry(dir->path_fd, e->name))
 		return;
-	if (from_aside(r->d->s, n, dir, e->name))
+	if (from_aside(r->d->s, n, dir, e->name) || (!S_ISDIR(n->mode) && !view_link(n->path_fd, dir->path_fd, e->name))) {
+		fd = view_openat(dir->path_fd, e->name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
+		if (fd >= 0)
+			dnode_take_name(r->d, n, fd);
+		close_keeping_errno(fd);
 		return;
-	if (!S_ISDIR(n->mode) && !view_link(n->path_fd, dir->path_fd, e->name))
-		return;
+	}
 	if (S_ISDIR(n->mode) && !n->removed)
 		return; /* it stands elsewhere; a directory has one name */
 	fd = make_anew(r, n, dir->path_fd, e->name);

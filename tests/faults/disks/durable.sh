@@ -50,6 +50,23 @@ losing 'joins selectors' posix 'write:*.log@1+create:3' 'a/1.log:1 a/2.log:0'
 losing "takes the rest of ext4's journal along" ext4 'create:a/*@1' 'a/1.log:1'
 losing 'takes nothing if nothing matches' posix 'remove:*' 'a/1.log:1 a/2.log:1 b/3:1'
 
+cat >twice.sh <<'END'
+mkdir d && : >d/old && sync
+SIMRUN_NODE=db sh -c '[ -e second ] && exit; if [ -e first ]; then echo 2 >>d/old; else '"$1"'; fi; sleep 9' &
+sleep 0.5 && touch first && sleep 1 && touch second && sleep 2
+echo "files:" $(grep -Hc 2 d/*)
+END
+twice() { # NAME LINES_LEFT SECOND_LOSS OPTION...
+	answers 0 "$1 knows the name that is left after '$change'" "^files: d/old:$2\$" \
+		simrun -disk posix -fault power:node=db,at=1s,downtime=10ms,policy=all-lost \
+		-fault "power:node=db,at=2s,downtime=10ms,$3" "${@:4}" sh twice.sh "$change"
+}
+for change in 'echo >d/old; mv d/old d/new' 'ln d/old d/new; echo >d/new' ': >d/new; rm d/old; ln d/new d/old; rm d/new; sync' \
+	'ln d/old d/new; echo >d/new; : >d/other; mv d/other d/new; sync; rm d/new; sync'; do
+	twice lose= 0 lose=write:d/old
+	twice -durable 1 policy=all-lost -durable write:d/old
+done
+
 relative=(-disk posix -durable 'write:a/1.*' -fault 'power:node=db,at=1s,lose=write:a/*' sh driver.sh)
 left='^files: a/1.log:1 a/2.log:0 b/3:1$'
 answers 0 'patterns are relative to the directory of -at' "$left" simrun -at /srv/test "${relative[@]}"
