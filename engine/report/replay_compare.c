@@ -283,6 +283,12 @@ static bool hashes_differ(const struct rundir_record *rec, struct trial *out, st
 	return false;
 }
 
+/* The host's speed decides where the wall-clock limit ends a run, but the same run cannot end before that point. */
+static bool outlasts_timeout(const struct rundir_record *rec, const struct run_result *res)
+{
+	return !strcmp(rec->cls, verdict_class_name(CLASS_TIMEOUT)) && res->calls >= rec->calls;
+}
+
 /* Another commit of one version may have a corrected result, which matters only if the replay differs. */
 static void note_version(struct replay_comparison *c, const struct rundir_record *rec)
 {
@@ -316,6 +322,11 @@ void replay_compare(struct replay_comparison *c, const char *dir, const struct r
 	for (size_t i = 0; i < changes.paths.n; i++)
 		json_array_append_new(paths, json_bytes(changes.paths.v[i], strlen(changes.paths.v[i])));
 	c->inputs_changed = changes.paths.n > 0;
+	if (c->differs && !c->inputs_changed && outlasts_timeout(rec, &out->res)) {
+		buf_adds(&c->notes,
+			 "the recorded run timed out and this one went further, so their hashes are not compared\n");
+		c->differs = false;
+	}
 	if (c->differs && inputs->restorable)
 		buf_adds(&c->notes, "add -inputs recorded to replay the recorded files\n");
 	if (c->differs && !c->inputs_changed && inputs->machine.len) {

@@ -49,6 +49,17 @@ says 'processes: the replay ends at the same syscall' '^the same run as recorded
 exits 0 'processes: a replay with a higher limit goes further' simrun replay -q -max-processes 500 seed-1
 says 'processes: it says why the hashes differ' '^a limit ended one of the two runs'
 
+# The result is edited, because a real timeout would depend on the host's speed.
+timed_out_after() { # SYSCALLS
+	simrun -keep sleep 1 >/dev/null &&
+		jq ".class = \"timeout\" | .hash = \"0123456789abcdef\" | .host_calls = $1" .simrun/seed-1/result.json >edited &&
+		mv edited .simrun/seed-1/result.json
+}
+timed_out_after 5
+answers 0 'a replay may outlast a timeout' '^the recorded run timed out and this one went further' simrun replay seed-1
+timed_out_after 99999
+answers 3 'but not end before it' ' nondeterminism: ' simrun replay seed-1
+
 exceeds 'output, in lines' output 16M 'yes | head -c 20M'
 clean 'output: the run directory keeps only its end' "$(find .simrun/seed-1 -type f -size +5M)"
 exits 0 'output: what is kept of the trace is whole lines' python3 -c 'import json
