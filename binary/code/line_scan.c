@@ -12,6 +12,7 @@
 #include "binary/code/code_scan.h"
 #include "binary/code/package.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <xxhash.h>
@@ -49,12 +50,19 @@ static uint64_t folder_key(const char *path)
 
 /* ---- which files count ---- */
 
+/* Programs compile their own copy of the C SDK. */
+static bool is_of_sdk(const char *path)
+{
+	return !fnmatch("simrun?(_call|_json|_listen|_wire).[ch]", basename(path), FNM_EXTMATCH);
+}
+
 static bool is_own(const struct scan *s, const struct line_row *row, const char *path)
 {
 	const char *function = row->at.function;
 
 	if (!function)
-		return code_own_in_native(NULL, path) && !package_in_native(s->m->debug ?: s->m, row->address, path);
+		return code_own_in_native(NULL, path) && !is_of_sdk(path) &&
+		       !package_in_native(s->m->debug ?: s->m, row->address, path);
 	return !map_get(&s->foreign_folders, folder_key(path)) && code_own_in_go(function, path) &&
 	       !package_in_go(s->m, function, path);
 }

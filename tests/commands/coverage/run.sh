@@ -44,6 +44,13 @@ killed_node() {
 		"$(count_of store.c 'of a killed node') $(count_of store.c 'the next one')" '1 0'
 }
 
+with_sdk() {
+	printf '#include "simrun.h"\nint main(void) { simrun_setup_complete(); }\n' >user.c
+	cp "$here"/../../../sdk/c/* . && gcc -g -pthread -o user user.c simrun*.c || exit 1
+	unchanged 'with the C SDK' ./user
+	equal "the SDK's files do not count" "$(grep '^SF:' "$lines")" "SF:$PWD/user.c"
+}
+
 namesakes() {
 	local name
 	for name in node java python3 sh; do
@@ -224,6 +231,7 @@ if [ "${1-}" = long ]; then
 	rare_output
 	without_lines
 	namesakes
+	with_sdk
 	large_program
 	have 'searches' genhtml && searches
 	have 'Go' go && agrees_with_go
