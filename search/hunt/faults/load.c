@@ -127,8 +127,9 @@ static void describe(void *self, struct hunt_scope *scope)
 {
 	const struct loads *l = self;
 
-	if (l->h->has_generated_load && l->h->profile.replicas)
-		strvec_add(&scope->untested, "availability during faults (the cluster must answer only after them)");
+	if (l->h->has_generated_load)
+		strvec_add(&scope->untested,
+			   "availability during faults (the workload requires answers only after them)");
 	if (l->long_runs || l->fast_runs || l->mixed_runs)
 		strvec_addf(&scope->tested,
 			    "runs with a higher rate of operations: %" PRIu64 ", with another mix: %" PRIu64

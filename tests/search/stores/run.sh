@@ -73,9 +73,10 @@ entries() { # JQ_CONDITION OPTION...: the entries of a hunt's plans
 	jq -s "[.[].faults[] | select($1)] | length" plans
 }
 is_last='.event == "faults_end"'
-holds 'hunts restart all nodes before the final reads' "$(entries "$is_last and .with" sh late.sh) > 0"
+holds 'hunts restart all nodes before the final reads' "$(entries "$is_last and .with" -runs 60 sh late.sh) > 0"
 says 'and vary the load' 'runs with a higher rate of operations: [1-9]'
-equal 'but not what the script has fixed' \
+says 'their pass does not cover availability' '^  availability during faults'
+equal 'they do not vary what the script has fixed' \
 	"$(entries '.kind == "other-load"' -faults crash,max_down=1 sh late.sh -rate 20 -write-percent 50)" 0
 equal 'without power, max_down nodes crash' \
 	"$(jq -cs "map([.faults[] | select($is_last).kind]) | unique" plans)" '[[],["crash"]]'
