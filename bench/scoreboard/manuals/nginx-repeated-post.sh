@@ -18,6 +18,9 @@ start() { # NODE DIRECTIVES
 	SIMRUN_NODE=$1 nginx -p "$PWD" -e stderr -c "$1.conf" &
 }
 
+# The client reads these logs, and nginx does not sync their directory entries.
+touch app1.log app2.log
+sync app1.log app2.log .
 start app1 'server { listen 127.0.0.1:7001; return 200 done; }'
 start app2 'server { listen 127.0.0.1:7002; return 200 done; }'
 start proxy "upstream apps { server 127.0.0.1:7001; server 127.0.0.1:7002; }

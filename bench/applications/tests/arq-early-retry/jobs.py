@@ -6,7 +6,7 @@ import time
 
 from arq import Retry, Worker, create_pool
 from arq.connections import RedisSettings
-from control import fail, simrun
+from control import fail, retry_setup, simrun
 from redis import RedisError
 
 SETTINGS = RedisSettings(host="127.0.0.1")
@@ -21,7 +21,7 @@ async def deliver(context):
 
 
 async def enqueue():
-    queue = await create_pool(SETTINGS)
+    queue = await retry_setup(lambda: create_pool(SETTINGS), OSError, RedisError)
     simrun("setup-complete")
     for _ in range(6):
         try:

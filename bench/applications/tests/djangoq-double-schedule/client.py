@@ -1,5 +1,6 @@
 """A schedule of the type ONCE creates one task, however many clusters share the database."""
 
+import itertools
 import time
 from datetime import datetime, timedelta
 
@@ -7,13 +8,25 @@ import django
 from control import fail, simrun
 
 
-def main():
-    from django_q.models import Task  # these need django.setup()
-    from django_q.tasks import schedule
+def add_reminder(number):
+    """Returns its name. Each attempt has its own, because a failed one may have been stored."""
+    from django_q.tasks import schedule  # needs django.setup()
 
-    names = [f"reminder{i}" for i in range(3)]
-    for i, name in enumerate(names):
-        schedule("time.sleep", 0.1, name=name, next_run=datetime.now() + timedelta(seconds=20 * i))
+    for attempt in itertools.count():
+        name = f"reminder{number}.{attempt}"
+        try:
+            schedule("time.sleep", 0.1, name=name, next_run=datetime.now() + timedelta(seconds=20 * number))
+            return name
+        except django.db.Error as error:
+            print(error, flush=True)
+            django.db.connection.close()
+            time.sleep(1)
+
+
+def main():
+    from django_q.models import Task  # needs django.setup()
+
+    names = [add_reminder(number) for number in range(3)]
     django.db.connection.close()
     simrun("setup-complete")
     time.sleep(70)

@@ -1,4 +1,4 @@
-// A client that polls a price. Any request may fail, but not all of them while the server is reachable.
+// A client that polls a price. Any request may fail, but not all of them while a new client gets the price.
 package main
 
 import (
@@ -21,8 +21,8 @@ func newClient() *http.Client {
 	return &http.Client{Transport: transport, Timeout: time.Second}
 }
 
-func get(client *http.Client, path string) bool {
-	reply, err := client.Get("https://127.0.0.1:8443" + path)
+func get(client *http.Client) bool {
+	reply, err := client.Get("https://127.0.0.1:8443/price")
 	if err != nil {
 		fmt.Println(err)
 		return false
@@ -39,7 +39,7 @@ func main() {
 	}
 	client, stuck := newClient(), 0
 	for i := 0; i < 10 || stuck > 0; i++ {
-		if get(client, "/price") || !get(newClient(), "/health") {
+		if get(client) || !get(newClient()) {
 			stuck = 0
 		} else if stuck++; stuck == 10 {
 			fail("requests time out although the server is reachable")

@@ -7,7 +7,7 @@ const log = (error) => console.log(error.message);
 
 async function main() {
   const redis = new Redis({ host: '127.0.0.1' }).on('error', log);
-  await redis.ping();
+  while (!(await redis.ping().catch(log))) await sleep(1000);
   simrun('setup-complete');
   const pending = new Set();
   for (let user = 0; user < 20; user++) {

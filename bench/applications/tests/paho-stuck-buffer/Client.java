@@ -13,7 +13,14 @@ public class Client {
         client.setBufferOpts(buffer);
         var options = new MqttConnectOptions();
         options.setAutomaticReconnect(true);
-        client.connect(options).waitForCompletion();
+        while (!client.isConnected()) { // the client does not repeat its first connect
+            try {
+                client.connect(options).waitForCompletion();
+            } catch (MqttException e) {
+                System.out.println(e);
+                Thread.sleep(1000);
+            }
+        }
         Control.setupComplete();
         for (int i = 0; i < 40; i++) {
             try {

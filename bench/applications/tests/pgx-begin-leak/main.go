@@ -23,9 +23,20 @@ func request(pool *pgxpool.Pool) error {
 	return tx.Commit(ctx)
 }
 
+// Faults can hit the set-up too.
+func connect() *pgxpool.Pool {
+	for {
+		pool, err := pgxpool.Connect(context.Background(), "sslmode=disable")
+		if err == nil {
+			return pool
+		}
+		fmt.Println(err)
+		time.Sleep(time.Second)
+	}
+}
+
 func main() {
-	pool, err := pgxpool.Connect(context.Background(), "sslmode=disable")
-	must(err)
+	pool := connect()
 	simrun("setup-complete")
 	for i := 0; i < 10; i++ {
 		if err := request(pool); err != nil {

@@ -3,7 +3,7 @@
 import asyncio
 
 import psycopg
-from control import fail, simrun
+from control import fail, retry_setup, simrun
 from psycopg_pool import AsyncConnectionPool
 
 
@@ -18,9 +18,14 @@ async def request(pool):
     return connection is not None
 
 
+async def full_pool():
+    pool = AsyncConnectionPool("connect_timeout=5", min_size=3)
+    await pool.wait()  # closes the pool after a timeout
+    return pool
+
+
 async def main():
-    async with AsyncConnectionPool("connect_timeout=5", min_size=3) as pool:
-        await pool.wait()
+    async with await retry_setup(full_pool, psycopg.Error) as pool:
         simrun("setup-complete")
         served = []
         for page in range(10):

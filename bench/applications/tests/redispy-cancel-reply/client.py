@@ -2,7 +2,7 @@
 
 import asyncio
 
-from control import fail, simrun
+from control import fail, retry_setup, simrun
 from redis.asyncio import Redis, RedisError
 
 USERS = ["ann", "bob", "eve"]
@@ -10,7 +10,7 @@ USERS = ["ann", "bob", "eve"]
 
 async def main():
     cache = Redis(host="127.0.0.1", port=6380, ssl=True, ssl_ca_certs="cert.pem", decode_responses=True)
-    await cache.mset({f"profile:{user}": user for user in USERS})
+    await retry_setup(lambda: cache.mset({f"profile:{user}": user for user in USERS}), OSError, RedisError)
     simrun("setup-complete")
     for user in USERS * 7:
         try:
