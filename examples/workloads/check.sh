@@ -25,7 +25,14 @@ example() { # NAME UNSAFE_SETTING FAULT FAILURE [OPTION...]
 }
 
 if have redis redis-server; then
-	example redis READS=replica cut:from=primary,to=replica,event=setup_complete,for=2s 'linearizability: .*stale read'
+	example redis READS=replica cut:from=primary,to=replica,event=setup_complete,for=2s 'linearizability: .*stale read' \
+		-env SYNC_LOG=1
+	at_sync='node=primary,call=fdatasync,path=*.incr.aof,downtime=1ms'
+	undo=(-c simrun.json -seeds 1-20 -until-fail -faults none
+		-fault "crash:$at_sync,when=2" -fault "power:$at_sync,when=3,policy=all-lost")
+	answers 1 'redis: a crash and a power loss undo a read' '^FAIL .*stale read' simrun "${undo[@]}" "$here/redis.sh"
+	succeeds 'redis: SYNC_LOG=1 prevents that' simrun "${undo[@]}" -env SYNC_LOG=1 "$here/redis.sh"
+	if have 'redis: natively' strace; then exits 0 'redis: a read is undone natively' "$here/native-read-undone.sh"; fi
 fi
 if have etcd etcd etcdctl; then
 	example etcd READS=serializable 'partition:groups=etcd1|etcd2+etcd3,event=setup_complete,for=3s' 'linearizability: .*stale read'

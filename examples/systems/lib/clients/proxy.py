@@ -3,10 +3,12 @@
     proxy.py PORT SERVER_PORT REQUEST [REPLY]
 
 It loses the first request that matches the expression REQUEST. With REPLY, it forwards such requests, and loses the
-first reply to one that matches REPLY.
+first reply to one that matches REPLY. With SILENT=1, that connection stays open, and forwards nothing more in that
+direction.
 """
 
 import asyncio
+import os
 import re
 import sys
 from contextlib import suppress
@@ -34,6 +36,8 @@ async def serve(from_client: asyncio.StreamReader, to_client: asyncio.StreamWrit
                 if chosen and not lost and matches(request_pattern, request):
                     lost = True
                     print("the proxy loses", message[:60], flush=True)
+                    while os.environ.get("SILENT") == "1" and await reader.read(1 << 16):
+                        pass
                     break
                 writer.write(message)
         to_client.close()

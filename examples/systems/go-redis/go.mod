@@ -1,0 +1,11 @@
+// These versions are for go vet with Go 1.19. install.bash names the version that is tested.
+module systems/go-redis
+
+go 1.19
+
+require github.com/redis/go-redis/v9 v9.0.3
+
+require (
+	github.com/cespare/xxhash/v2 v2.2.0 // indirect
+	github.com/dgryski/go-rendezvous v0.0.0-20200823014737-9f7001d12a5f // indirect
+)
