@@ -35,7 +35,7 @@ struct dnode {
 	bool unreadable;     /* rw_fd could not be had: what is written to it counts as durable */
 	bool released;       /* rw_fd is read-only for now: busy_text.h */
 	bool removed;        /* a directory without a name */
-	bool lost_name;      /* path_fd may have a removed name; the next dnode_get() replaces it */
+	bool lost_name;      /* path_fd may have a removed name: see dnode_take_name() */
 	unsigned maker;      /* whose disk it is on: the first node that has made it or written to it in this run; 0: none has */
 	bool shared;         /* others have written to it since */
 	struct inode_times *times; /* held once its names change, so that they outlast its removal; or NULL */
@@ -101,7 +101,7 @@ struct disk_who disks_who(const struct sim *s);
 
 /* The inode behind a descriptor of ours, with one more reference; made if need be. */
 struct dnode *dnode_get(struct disks *d, int fd);
-/* If the file has lost a name, it now goes by that of `fd`. */
+/* If the name of path_fd was removed, the file now goes by that of `fd`. dnode_get() does this too. */
 void dnode_take_name(struct disks *d, struct dnode *n, int fd);
 struct dnode *dnode_ref(struct dnode *n);
 struct dnode *dnode_of(const struct disks *d, uint64_t id); /* NULL: none */

@@ -51,12 +51,14 @@ void dnode_take_name(struct disks *d, struct dnode *n, int fd)
 {
 	struct stat st;
 
-	if (!n->lost_name || S_ISDIR(n->mode) || !run_has(d->s->cfg, BEHAVIOUR_REMAINING_NAMES) || view_fstat(fd, &st) < 0)
+	if (!n->lost_name || S_ISDIR(n->mode) || !run_has(d->s->cfg, BEHAVIOUR_REMAINING_NAMES))
+		return;
+	if (!vfs_fd_is_unlinked(d->s, n->path_fd) || vfs_fd_is_unlinked(d->s, fd) || view_fstat(fd, &st) < 0)
 		return;
 	close(n->path_fd);
 	n->path_fd = open_path(d, fd, &st);
 	n->path = NULL;
-	n->lost_name = !st.st_nlink;
+	n->lost_name = false;
 }
 
 struct dnode *dnode_get(struct disks *d, int fd)

@@ -230,13 +230,10 @@ static void place(struct restoring *r, size_t i)
 	r->placed[i] = true;
 	if (!n || !dir || !directory_is_there(r, dir) || view_has_entry(dir->path_fd, e->name))
 		return;
-	if (from_aside(r->d->s, n, dir, e->name) || (!S_ISDIR(n->mode) && !view_link(n->path_fd, dir->path_fd, e->name))) {
-		fd = view_openat(dir->path_fd, e->name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
-		if (fd >= 0)
-			dnode_take_name(r->d, n, fd);
-		close_keeping_errno(fd);
+	if (from_aside(r->d->s, n, dir, e->name))
 		return;
-	}
+	if (!S_ISDIR(n->mode) && !view_link(n->path_fd, dir->path_fd, e->name))
+		return;
 	if (S_ISDIR(n->mode) && !n->removed)
 		return; /* it stands elsewhere; a directory has one name */
 	fd = make_anew(r, n, dir->path_fd, e->name);
@@ -289,6 +286,19 @@ static void remove_asides(struct restoring *r)
 	}
 }
 
+static void take_restored_name(struct disks *d, const struct disk_entry *e)
+{
+	struct dnode *n = dnode_of(d, e->then), *dir = dnode_of(d, e->dir);
+	int fd;
+
+	if (!n || !dir || !n->lost_name || !stands_at(n, dir, e->name))
+		return;
+	fd = view_openat(dir->path_fd, e->name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
+	if (fd >= 0)
+		dnode_take_name(d, n, fd);
+	close_keeping_errno(fd);
+}
+
 void disk_restore_names(struct disks *d, struct disk_crash *c)
 {
 	struct restoring r = {.d = d, .c = c};
@@ -305,6 +315,8 @@ void disk_restore_names(struct disks *d, struct disk_crash *c)
 		if (c->entry[i].now != c->entry[i].then && !r.placed[i])
 			place(&r, i);
 	remove_asides(&r);
+	for (size_t i = 0; i < c->nentries; i++)
+		take_restored_name(d, &c->entry[i]);
 	elevation_end(&el);
 	free(r.placed);
 	free(r.aside);

@@ -266,6 +266,13 @@ int vfs_fd_name(struct sim *s, int fd, char out[PATH_MAX])
 	return n;
 }
 
+bool vfs_fd_is_unlinked(struct sim *s, int fd)
+{
+	char path[PATH_MAX];
+
+	return deleted_note(path, vfs_fd_path(s, fd, path));
+}
+
 int fs_getcwd(struct sim *s, const struct fs *fs, char out[PATH_MAX])
 {
 	int n;

@@ -107,6 +107,8 @@ int vfs_host_fd(const struct file *f);
 int vfs_fd_path(struct sim *s, int fd, char out[PATH_MAX]);
 /* The same, without the note that a removed file's name has. */
 int vfs_fd_name(struct sim *s, int fd, char out[PATH_MAX]);
+/* Whether that name was removed. The file may have other hard links. */
+bool vfs_fd_is_unlinked(struct sim *s, int fd);
 /* A new open file description of what fd refers to. A descriptor or -errno. */
 int vfs_reopen(struct sim *s, int fd, int flags);
 /* The simulated device behind a real inode; NULL: none. */

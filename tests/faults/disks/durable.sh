@@ -62,7 +62,8 @@ twice() { # NAME LINES_LEFT SECOND_LOSS OPTION...
 		-fault "power:node=db,at=2s,downtime=10ms,$3" "${@:4}" sh twice.sh "$change"
 }
 for change in 'echo >d/old; mv d/old d/new' 'ln d/old d/new; echo >d/new' ': >d/new; rm d/old; ln d/new d/old; rm d/new; sync' \
-	'ln d/old d/new; echo >d/new; : >d/other; mv d/other d/new; sync; rm d/new; sync'; do
+	'ln d/old d/new; echo >d/new; : >d/other; mv d/other d/new; sync; rm d/new; sync' \
+	'echo >d/old; ln d/old copy; rm copy; ln d/old copy; sync' 'echo >d/old; ln d/old copy; exec 3>copy; rm copy; echo >&3; sync'; do
 	twice lose= 0 lose=write:d/old
 	twice -durable 1 policy=all-lost -durable write:d/old
 done
