@@ -30,13 +30,16 @@ static json_int_t digest_of_faults(const json_t *used, const struct hunt_context
 	return digest;
 }
 
+/* `used` says whether the hunt allowed each kind, because the setting of one kind can exclude another. */
 void record_add_limits(json_t *record, const struct plan *applied, const struct hunt_context *h)
 {
 	const struct observed *seen = &h->profile.seen;
 	json_t *kinds = json_object(), *used = json_object();
 
 	plan_each(entry, applied)
-		json_object_set_new(used, entry->spec.kind->name, json_true());
+		json_object_set_new(
+			used, entry->spec.kind->name,
+			json_boolean(kind_set_has(h->profile.allowed, (unsigned)(entry->spec.kind - fault_kinds))));
 	for (size_t i = 0; i < seen->run.nnodes; i++)
 		json_object_set_new(kinds, seen->node[i].name, json_integer(kind_set_count(seen->node[i].kinds)));
 	json_object_set_new(
@@ -46,14 +49,17 @@ void record_add_limits(json_t *record, const struct plan *applied, const struct 
 
 bool record_is_within_limits(const json_t *record, const struct hunt_context *h)
 {
-	const json_t *limits = json_object_get(record, "limits");
+	const json_t *limits = json_object_get(record, "limits"), *used = json_object_get(limits, "used");
 	const struct observed *seen = &h->profile.seen;
 
 	for (size_t i = 0; i < seen->run.nnodes; i++)
 		if (kind_set_count(seen->node[i].kinds) <
 		    json_number_at(json_object_get(limits, "kinds"), seen->node[i].name))
 			return false;
-	return !limits || json_number_at(limits, "options") == digest_of_faults(json_object_get(limits, "used"), h);
+	for (unsigned i = 0; i < fault_nkinds(); i++)
+		if (json_flag_at(used, fault_kinds[i].name) && !kind_set_has(h->profile.allowed, i))
+			return false;
+	return !limits || json_number_at(limits, "options") == digest_of_faults(used, h);
 }
 
 /* ---- the records ---- */

@@ -59,11 +59,23 @@ scenario() {
 	echo '[ "$(nproc)" = 1 ] || echo mail' >recover.sh
 	echo '{"faults": {"crash": {}}}' >s.json
 	exits 1 'a failure under a scenario' "${night[@]}" -c s.json -runs 20 -until-fail sh test.sh
-	echo '{"faults": {"crash": {}, "pause": {}, "leap": false}}' >s.json
+	echo '{"faults": {"crash": {}, "pause": {}, "leap": false, "power": false}}' >s.json
 	answers 2 'other kinds do not drop it' '^no pass' "${night[@]}" -c s.json -runs 1 sh test.sh
 	echo '{"faults": {"crash": {}, "pause": {}}, "cpus": 1}' >s.json
 	answers 0 'it is repeated with the options of today' '^  1 failed run of earlier hunts, again' "${again[@]}"
 	equal 'which end the total' "$(total)" '2 runs in 1 hunt'
+}
+
+implied_kinds() {
+	project implied
+	cat >test.sh <<-'END'
+		SIMRUN_NODE=db sh -c 'while sleep 0.3; do echo >>log && sync log || simrun fail "a disk error"; done' &
+		sleep 3; simrun quiet 1h; sleep 1
+	END
+	echo '{}' >s.json
+	answers 1 'a default hunt has disk errors' 'a disk error' "${night[@]}" -c s.json -runs 40 -until-fail sh test.sh
+	echo '{"faults": {"crash": false}}' >s.json
+	answers 0 'excluding crashes excludes that failure too' 'whose test allowed other faults' "${night[@]}" -c s.json -runs 3 sh test.sh
 }
 
 first_run() {
@@ -196,6 +208,7 @@ suite() {
 
 seeds_and_failures
 scenario
+implied_kinds
 first_run
 values_and_secrets
 totals
