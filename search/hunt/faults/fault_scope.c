@@ -145,13 +145,17 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 					   "Unix sockets have no faults)");
 }
 
-static void describe_bad_disks(const struct fault_scope *s, const struct profile *p, struct hunt_scope *out)
+/* Kinds that a hunt may lack by default, and their words. */
+static const char *const bad_disks[][2] = {
+	{"disk-error", "I/O errors"}, {"fsync-error", "failed syncs"}, {"bit-rot", "corruption"}, {NULL}};
+static const char *const shortages[][2] = {{"emfile", "too many open files"}, {"enomem", "failed allocations"}, {NULL}};
+
+static void describe_optional(const struct fault_scope *s, const struct profile *p, const char *const kinds[][2],
+			      struct hunt_scope *out)
 {
-	static const char *const kinds[][2] = {
-		{"disk-error", "I/O errors"}, {"fsync-error", "failed syncs"}, {"bit-rot", "corruption"}};
 	struct buf list = {0}, option = {0};
 
-	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
+	for (size_t i = 0; kinds[i][0]; i++) {
 		const unsigned kind = kind_named(kinds[i][0]);
 
 		if (kind_set_has(p->allowed, kind) || s->tally.kind[kind].effective)
@@ -279,8 +283,9 @@ void fault_scope_describe(const struct fault_scope *s, const struct profile *p, 
 		return;
 	}
 	describe_kinds(s, p, o, out);
-	describe_bad_disks(s, p, out);
+	describe_optional(s, p, bad_disks, out);
 	describe_full_disk(s, p, out);
+	describe_optional(s, p, shortages, out);
 	if (!by_preset)
 		describe_left_out(&o->faults, out);
 	if (!o->faults.plan.driver)

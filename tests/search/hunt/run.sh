@@ -32,6 +32,7 @@ says 'unsynced data: the cause' '^failure 1 of 1, .*: the driver exited with sta
 says 'unsynced data: the fault' '^  power:.*node=n1'
 says 'the summary names what was tested' '^tested:'
 says 'and what was not' '^  I/O errors, failed syncs, corruption'
+says_text 'nor were shortages' '  too many open files, failed allocations (as with -faults +emfile,+enomem)'
 says 'JUnit has the command' "reproduce: simrun replay \.simrun/hunt-$seed-" a.xml
 equal 'the command is under the find, and the hash under the unshrunk run' \
 	"$(grep -m1 'not shrunk:' a.xml | grep -oE 'reproduce:|not shrunk:|determinism hash:' | uniq | xargs)" \
