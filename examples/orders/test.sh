@@ -17,9 +17,10 @@ fi
 $as initdb -D "$tmp/pg" -U postgres -A trust >/dev/null
 SIMRUN_NODE=db $as postgres -D "$tmp/pg" -p 5433 -k "$tmp" & pids=$!
 until pg_isready -q -d "$DATABASE_URL"; do sleep 0.2; done
-for _ in $(seq 200); do # longer than any outage
+for try in $(seq 200); do # longer than any outage
 	psql -q "$DATABASE_URL" -c 'select from products' >/dev/null 2>&1 && break
 	psql -q "$DATABASE_URL" -v ON_ERROR_STOP=1 --single-transaction -f schema.sql || sleep 1
+	[ "$try" != 200 ]
 done
 
 SIMRUN_NODE=provider python provider.py "$tmp/ledger" & pids="$pids $!"
