@@ -15,7 +15,7 @@ from bench.scoreboard.scores import Score, score_bug
 SHORT_SECONDS = 45
 FIXED = "|".join(f"{bug.name}-fixed" for bug in read_bugs())
 SAFE = "safe$|^(git|sqlite-wal|sqlite-delete|redis-aof|redis-acl|nats-sync|mosquitto)$"
-CONTROLS = "--family controls --seeds 1 --runs 200"
+CONTROLS = "--family controls --seeds 2 --runs 200"
 
 # In the order of their measurement. A set whose name begins with "reserved" has only such rows.
 SETS = {

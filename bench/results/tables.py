@@ -87,10 +87,11 @@ def controls(sets: Sets) -> str:
     lines: Lines = []
     for title, searches in sets.items():
         if searches[0].row.family == "controls":
-            failed = [s.row.name for s in searches if score_control(s.cost, s.row.runs).outcome == "FAILED"]
+            failed = [s for s in searches if score_control(s.cost, s.row.runs).outcome == "FAILED"]
+            names = ", ".join(f"`{s.row.name}` (seed {s.seed})" for s in failed) or "none"
             runs = map(sum, zip(*((s.cost.runs, s.cost.passes, s.cost.excused) for s in searches), strict=True))
             fewest = min(search.cost.runs for search in searches)
-            lines.append([title, len(searches), f"{searches[0].row.cap:g}", fewest, *runs, listed(failed)])
+            lines.append([title, len(searches), f"{searches[0].row.cap:g}", fewest, *runs, names])
     heading = ["Systems", "Hunts", "CPU seconds each", "Fewest runs", "All runs", "Passed", "Excused"]
     return markdown([*heading, "Hunts that failed"], lines)
 
@@ -137,8 +138,8 @@ def hunts(searches: list[Search]) -> str:
         times = sum(share.seconds for share in search.parts.values()), cost.supervisor_seconds
         searched = cost.symptom_seconds or cost.seconds  # without the explanation of a find
         rates = 60 * cost.runs / searched, *(1e6 * seconds / cost.syscalls for seconds in times)
-        lines.append([HUNTS[search.row.name], cost.runs, *map(round, rates)])
-    return markdown(["Hunt", "Runs", "Runs a CPU minute", "µs a syscall", "Of those, in the supervisor"], lines)
+        lines.append([HUNTS[search.row.name], search.seed, cost.runs, *map(round, rates)])
+    return markdown(["Hunt", "Seed", "Runs", "Runs a CPU minute", "µs a syscall", "Of those, in the supervisor"], lines)
 
 
 def speed_tables(speed: Json) -> dict[str, str]:
