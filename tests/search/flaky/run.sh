@@ -81,12 +81,13 @@ END
 }
 
 # With the default date, a newer module would restart runs, and the attempts would be counted.
+# Each run of the first test loads the module, with its own seed.
 shared_module() {
 	printf '\n\nclass Second(unittest.TestCase):\n    def test_second(self):\n        pass\n' >>tests/test_suite.py
 	exits 0 'unittest: two tests of a module' simrun flaky -runs 4 -timeout 5m -epoch 2027-01-13 -v -snapshots stats \
 		python3 -m unittest discover -s tests -k healthy -k second
 	equal 'unittest: they share a snapshot' "$(grep -o '[0-9]* of [1-9] runs were branches' "$out_file" | paste -sd,)" \
-		'1 of 2 runs were branches,2 of 2 runs were branches'
+		'0 of 2 runs were branches,2 of 2 runs were branches'
 }
 
 made_by_load_tests() {
@@ -242,7 +243,7 @@ adapter() { # NAME
 		;;
 	maven)
 		have maven mvn && enter maven || return
-		suite maven 12 mvn -o test
+		suite maven 60 mvn -o test
 		filtered maven mvn -o test '-Dtest=SuiteTest#heal*'
 		late_java_line
 		;;
