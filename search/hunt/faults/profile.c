@@ -182,13 +182,22 @@ static bool syncs_files(const struct observed *seen, unsigned node)
 
 /* A disk error leads to a restart with half-written files, which -crash and -power say that a system need not survive.
  */
-static void consider_for_stores(struct profile *p, unsigned kind, const struct fault_config *options)
+static bool allows_for_stores(const struct fault_config *options, unsigned kind)
+{
+	return fault_kinds[kind].store_weight > 0 && options->by_default && options->preset != LEVEL_MILD &&
+	       !options->kind[kind].off && !options->kind[kind_named("crash")].off &&
+	       !options->kind[kind_named("power")].off;
+}
+
+bool profile_options_allow(const struct fault_config *options, unsigned kind)
+{
+	return profile_kind_weight(options, kind) > 0 || allows_for_stores(options, kind);
+}
+
+static void consider_for_stores(struct profile *p, unsigned kind)
 {
 	const kind_set needed = kind_bit(kind) | kind_bit(kind_named("crash")) | kind_bit(kind_named("power"));
 
-	if (!options->by_default || options->preset == LEVEL_MILD || options->kind[kind].off ||
-	    options->kind[kind_named("crash")].off || options->kind[kind_named("power")].off)
-		return;
 	for (unsigned i = 1; i < p->seen.run.nnodes; i++)
 		if ((p->seen.node[i].kinds & needed) == needed && profile_checks_node(p, i) &&
 		    syncs_files(&p->seen, i)) {
@@ -204,8 +213,8 @@ static void consider_kind(struct profile *p, unsigned kind, const struct fault_c
 	const int pinned = fault_param_index(&fault_kinds[kind], "node", 4);
 	const double weight = profile_kind_weight(options, kind);
 
-	if (weight == 0 && fault_kinds[kind].store_weight > 0)
-		consider_for_stores(p, kind, options);
+	if (weight == 0 && allows_for_stores(options, kind))
+		consider_for_stores(p, kind);
 	if (weight == 0 || ((fault_kinds[kind].flags & KIND_AT_START) && p->scenario->faults_after_setup && !set->on))
 		return;
 	p->allowed |= kind_bit(kind);

@@ -57,6 +57,8 @@ int64_t profile_count_events(const struct profile *p, unsigned kind, enum event_
 int64_t profile_load_start_ns(const struct profile *p);
 /* How often to choose the kind if it has a target; 0: the options do not allow it. */
 double profile_kind_weight(const struct fault_config *options, unsigned kind);
+/* Whether a hunt of some system could have the kind. */
+bool profile_options_allow(const struct fault_config *options, unsigned kind);
 /* Whether the kind has a target, and -faults gives it no setting but its length. */
 bool profile_takes_any_setting(const struct profile *p, const struct fault_config *options, unsigned kind);
 void profile_clear(struct profile *p);

@@ -30,16 +30,16 @@ static json_int_t digest_of_faults(const json_t *used, const struct hunt_context
 	return digest;
 }
 
-/* `used` says whether the hunt allowed each kind, because the setting of one kind can exclude another. */
+/* `used` says whether the options allowed each kind, because the setting of one kind can exclude another. */
 void record_add_limits(json_t *record, const struct plan *applied, const struct hunt_context *h)
 {
 	const struct observed *seen = &h->profile.seen;
 	json_t *kinds = json_object(), *used = json_object();
 
 	plan_each(entry, applied)
-		json_object_set_new(
-			used, entry->spec.kind->name,
-			json_boolean(kind_set_has(h->profile.allowed, (unsigned)(entry->spec.kind - fault_kinds))));
+		json_object_set_new(used, entry->spec.kind->name,
+				    json_boolean(profile_options_allow(&h->options->faults,
+								       (unsigned)(entry->spec.kind - fault_kinds))));
 	for (size_t i = 0; i < seen->run.nnodes; i++)
 		json_object_set_new(kinds, seen->node[i].name, json_integer(kind_set_count(seen->node[i].kinds)));
 	json_object_set_new(
@@ -57,7 +57,7 @@ bool record_is_within_limits(const json_t *record, const struct hunt_context *h)
 		    json_number_at(json_object_get(limits, "kinds"), seen->node[i].name))
 			return false;
 	for (unsigned i = 0; i < fault_nkinds(); i++)
-		if (json_flag_at(used, fault_kinds[i].name) && !kind_set_has(h->profile.allowed, i))
+		if (json_flag_at(used, fault_kinds[i].name) && !profile_options_allow(&h->options->faults, i))
 			return false;
 	return !limits || json_number_at(limits, "options") == digest_of_faults(used, h);
 }

@@ -74,6 +74,8 @@ implied_kinds() {
 	END
 	echo '{}' >s.json
 	answers 1 'a default hunt has disk errors' 'a disk error' "${night[@]}" -c s.json -runs 40 -until-fail sh test.sh
+	sed -i 's/ && sync log//' test.sh
+	answers 2 'a first run without syncs does not drop it' '^no pass' "${night[@]}" -c s.json -runs 1 sh test.sh
 	echo '{"faults": {"crash": false}}' >s.json
 	answers 0 'excluding crashes excludes that failure too' 'whose test allowed other faults' "${night[@]}" -c s.json -runs 3 sh test.sh
 }
