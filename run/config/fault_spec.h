@@ -83,6 +83,8 @@ void fault_spec_drop(struct fault_spec *f, const char *names);
 int64_t fault_spec_duration(const struct fault_spec *f);
 /* Whether its trigger or target depends on the fault `id`. */
 bool fault_spec_refers_to(const struct fault_spec *f, const char *id);
+/* Whether it is a fault of the kind, or a generator that can add one. */
+bool fault_spec_may_inject(const struct fault_spec *f, const struct fault_kind *k);
 bool fault_spec_equal(const struct fault_spec *a, const struct fault_spec *b);
 /* False for entries that only steer the run, such as reseed. */
 static inline bool fault_spec_is_fault(const struct fault_spec *f)

@@ -42,6 +42,19 @@ struct fault_spec fault_spec_of(const char *kind)
 	return f;
 }
 
+bool fault_spec_may_inject(const struct fault_spec *f, const struct fault_kind *k)
+{
+	const int outage = index_of(f->kind, "outage");
+
+	if (!(f->kind->flags & KIND_GENERATOR))
+		return f->kind == k;
+	if (outage < 0)
+		return !strcmp(k->name, f->kind->flags & KIND_DISK ? "power" : "crash");
+	if (!strcmp(k->name, "reset"))
+		return fault_spec_number(f, "resets");
+	return word_index(f->kind->params[outage].words, k->name, strlen(k->name)) == fault_spec_number(f, "outage");
+}
+
 int64_t fault_spec_given(const struct fault_spec *f, const char *name)
 {
 	const int i = index_of(f->kind, name);

@@ -31,15 +31,19 @@ static json_int_t digest_of_faults(const json_t *used, const struct hunt_context
 }
 
 /* `used` says whether the options allowed each kind, because the setting of one kind can exclude another. */
-void record_add_limits(json_t *record, const struct plan *applied, const struct hunt_context *h)
+void record_add_limits(json_t *record, const struct hunt_context *h)
 {
 	const struct observed *seen = &h->profile.seen;
 	json_t *kinds = json_object(), *used = json_object();
+	struct recipe run = {0};
 
-	plan_each(entry, applied)
-		json_object_set_new(used, entry->spec.kind->name,
-				    json_boolean(profile_options_allow(&h->options->faults,
-								       (unsigned)(entry->spec.kind - fault_kinds))));
+	recipe_from_json(&run, json_object_get(record, "trial") ?: record);
+	plan_each(entry, &run.plan)
+		for (unsigned i = 0; i < fault_nkinds(); i++)
+			if (fault_spec_may_inject(&entry->spec, &fault_kinds[i]))
+				json_object_set_new(used, fault_kinds[i].name,
+						    json_boolean(profile_options_allow(&h->options->faults, i)));
+	recipe_clear(&run);
 	for (size_t i = 0; i < seen->run.nnodes; i++)
 		json_object_set_new(kinds, seen->node[i].name, json_integer(kind_set_count(seen->node[i].kinds)));
 	json_object_set_new(
@@ -70,7 +74,7 @@ void retries_init(struct retries *r, struct hunt_context *h)
 }
 
 /* The member "run" has what the first run of this hunt has decided, and that of the next would decide otherwise. */
-void retries_keep(struct retries *r, struct trial *t)
+void retries_keep(struct retries *r, const struct trial *t)
 {
 	const struct recipe *recipe = t->user;
 	json_t *record;
@@ -85,7 +89,7 @@ void retries_keep(struct retries *r, struct trial *t)
 	if (r->h->corpus->tried)
 		json_object_set_new(record, "passes", json_integer(0));
 	if (!t->control)
-		record_add_limits(record, trial_applied(t), r->h);
+		record_add_limits(record, r->h);
 	corpus_add(r->h->corpus, FAILURE_RECORD, record);
 }
 

@@ -16,7 +16,7 @@ struct retries {
 
 void retries_init(struct retries *r, struct hunt_context *h);
 /* Adds a failed run to the corpus, if there is one. */
-void retries_keep(struct retries *r, struct trial *t);
+void retries_keep(struct retries *r, const struct trial *t);
 void retries_load(struct retries *r, json_t *record);
 /* Whether it has made *t such a run. */
 bool retries_take(struct retries *r, struct recipe *t);
@@ -30,7 +30,7 @@ void retries_describe(const struct retries *r, struct hunt_scope *scope);
 void retries_clear(struct retries *r);
 
 /* A scenario or a script can narrow the faults under the same command line. Stored runs must not bring them back. */
-void record_add_limits(json_t *record, const struct plan *applied, const struct hunt_context *h);
+void record_add_limits(json_t *record, const struct hunt_context *h);
 bool record_is_within_limits(const json_t *record, const struct hunt_context *h);
 
 #endif

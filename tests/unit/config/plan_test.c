@@ -204,6 +204,31 @@ static void test_plainer_kinds_exist(void **state)
 			assert_non_null(fault_kind_find(k->plainer, strlen(k->plainer)));
 }
 
+static void test_kinds_that_an_entry_may_inject(void **state)
+{
+	static const char *const cases[][2] = {
+		{"pause:at=1s", "pause"},
+		{"crash-at-change:at=1s", "crash"},
+		{"power-at-change:at=1s", "power"},
+		{"moving-outage:at=1s", "partition"},
+		{"moving-outage:at=1s,outage=pause", "pause"},
+		{"moving-outage:at=1s,outage=clog,resets=half", "clog|reset"},
+	};
+	size_t generators = 0;
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct plan plan = plan_of(cases[i][0]);
+
+		for (const struct fault_kind *k = fault_kinds; k < fault_kinds + fault_nkinds(); k++)
+			assert_int_equal(fault_spec_may_inject(&plan.v[0].spec, k),
+					 word_index(cases[i][1], k->name, strlen(k->name)) >= 0);
+		plan_clear(&plan);
+	}
+	for (const struct fault_kind *k = fault_kinds; k < fault_kinds + fault_nkinds(); k++)
+		generators += (k->flags & KIND_GENERATOR) != 0;
+	assert_int_equal(generators, 3); /* a new one needs a case */
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -217,6 +242,7 @@ int main(void)
 		cmocka_unit_test(test_removal_frees_dependants),
 		cmocka_unit_test(test_fixed_fault_hits_its_caller),
 		cmocka_unit_test(test_plainer_kinds_exist),
+		cmocka_unit_test(test_kinds_that_an_entry_may_inject),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
