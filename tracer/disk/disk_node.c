@@ -82,6 +82,7 @@ struct dnode *dnode_get(struct disks *d, int fd)
 	n->ino = st.st_ino;
 	n->mode = st.st_mode;
 	n->path_fd = open_path(d, fd, &st);
+	n->lost_name = vfs_fd_is_unlinked(d->s, n->path_fd); /* as with O_TMPFILE */
 	n->rw_fd = -1;
 	n->refs = 1;
 	list_add_tail(&d->nodes, &n->link);

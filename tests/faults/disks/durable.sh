@@ -56,6 +56,12 @@ SIMRUN_NODE=db sh -c '[ -e second ] && exit; if [ -e first ]; then echo 2 >>d/ol
 sleep 0.5 && touch first && sleep 1 && touch second && sleep 2
 echo "files:" $(grep -Hc 2 d/*)
 END
+cat >unnamed.py <<'END'
+import os
+fd = os.open("d", os.O_TMPFILE | os.O_WRONLY)
+os.write(fd, b"1")
+os.link(f"/proc/self/fd/{fd}", "d/old", src_dir_fd=fd, follow_symlinks=True)
+END
 twice() { # NAME LINES_LEFT SECOND_LOSS OPTION...
 	answers 0 "$1 knows the name that is left after '$change'" "^files: d/old:$2\$" \
 		simrun -disk posix -fault power:node=db,at=1s,downtime=10ms,policy=all-lost \
@@ -63,7 +69,8 @@ twice() { # NAME LINES_LEFT SECOND_LOSS OPTION...
 }
 for change in 'echo >d/old; mv d/old d/new' 'ln d/old d/new; echo >d/new' ': >d/new; rm d/old; ln d/new d/old; rm d/new; sync' \
 	'ln d/old d/new; echo >d/new; : >d/other; mv d/other d/new; sync; rm d/new; sync' \
-	'echo >d/old; ln d/old copy; rm copy; ln d/old copy; sync' 'echo >d/old; ln d/old copy; exec 3>copy; rm copy; echo >&3; sync'; do
+	'echo >d/old; ln d/old copy; rm copy; ln d/old copy; sync' 'echo >d/old; ln d/old copy; exec 3>copy; rm copy; echo >&3; sync' \
+	'ln d/old copy; exec 3>>copy; rm copy; sync; echo >&3; sync' 'rm d/old; /usr/bin/python3 unnamed.py; sync'; do
 	twice lose= 0 lose=write:d/old
 	twice -durable 1 policy=all-lost -durable write:d/old
 done
