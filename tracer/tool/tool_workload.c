@@ -11,6 +11,7 @@
 #include "run/result/evidence.h"
 #include "run/secrets/of_run.h"
 #include "tracer/core/sim.h"
+#include "tracer/fault/fault_journal.h"
 #include "tracer/observe/observe.h"
 #include "tracer/process/fail_stop.h"
 #include "tracer/process/node.h"
@@ -221,7 +222,7 @@ void tool_workload_reseed(struct sim *s)
 
 /* ---- targets ---- */
 
-/* A server is a port, and the process that has opened it. */
+/* A server is a port, and the process that has opened it. After a fault, a client may fall back on another. */
 void tool_workload_connected(const struct sock *client)
 {
 	struct sim *s = client->net->k->host;
@@ -230,7 +231,7 @@ void tool_workload_connected(const struct sock *client)
 	struct proc *p = g && peer && client->file ? proc_find(&s->kern, client->cred.pid) : NULL;
 	int64_t server;
 
-	if (!p)
+	if (!p || fault_any_fired(s))
 		return;
 	server = (int64_t)peer->sock.cred.pid << 16 | peer->sock.local.port;
 	for (int fd = 0; p->pid == g->pid && fd < (int)p->fds->cap; fd++)

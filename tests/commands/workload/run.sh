@@ -109,6 +109,9 @@ part_targets() {
 	succeeds 'a repeated target is tested' "${strict[@]}" -targets 7001,7001 -clients 1 "${client[@]}"
 	answers 2 'two names for one server' 'not tested .*the target 07001 reached the same server as 7001' \
 		"${strict[@]}" -targets 7001,07001 -- sh -c './store client; exit'
+	succeeds 'a client that falls back on another server after a fault' \
+		"${calm[@]}" -strict -fault crash:node=s7002,at=50ms,downtime=1h ./cluster.sh set none,none \
+		-- sh -c 'sleep 0.1; nc -z 127.0.0.1 "$SIMRUN_TARGET" || export SIMRUN_TARGET=7001; exec ./store client'
 	for name in set counter; do
 		answers 1 "$name-final: a lost write is a violation" '^FAIL .* linearizability: history of .* is not valid' \
 			simrun -fault crash:node=s7001,at=1s,downtime=10ms ./cluster.sh "$name" forget -model "$name-final" -within 3s "${client[@]}"
