@@ -269,6 +269,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 static void describe(void *self, struct hunt_scope *scope)
 {
 	const struct storage_search *ss = self;
+	const struct crash_level *recovery = &ss->states.level[DEPTH_RECOVERY];
 	const bool has_tried = ss->states.level[DEPTH_FIRST].tried;
 	struct buf phrase = {0};
 	bool has_stores = false;
@@ -295,6 +296,9 @@ static void describe(void *self, struct hunt_scope *scope)
 		buf_addf(&phrase, "; %" PRIu64 " of these runs ended early, without a final check", ss->ended_early);
 	strvec_add(has_tried ? &scope->tested : &scope->untested, phrase.data);
 	buf_clear(&phrase);
+	if (recovery->nclasses && !crash_classes_reached(recovery))
+		strvec_add(&scope->untested,
+			   "a second crash or power loss aimed at a node that has restarted (the hunt was too short)");
 }
 
 static void destroy(void *self)
