@@ -56,16 +56,6 @@ void history_load(struct suite *s, const char *corpus, bool continues)
 	free(path);
 }
 
-/* A suspicion alone, as under an odd clock, is not reported. */
-static bool has_failed(const struct test_record *test)
-{
-	bool has = finds_failures(&test->finds);
-
-	for (size_t i = 0; i < test->nsubtests; i++)
-		has |= finds_failures(&test->subtests[i]->finds) > 0;
-	return has && test->first_failure.seed;
-}
-
 /* The file is read again, because other shards may have written it since. */
 int history_save(const struct suite *s, const char *corpus, struct err *e)
 {
@@ -78,10 +68,11 @@ int history_save(const struct suite *s, const char *corpus, struct err *e)
 		const uint64_t passes =
 			test->earlier_passes + (test->leaves_passes ? test->batch->passes : test->passes);
 		const uint64_t hunts = test->earlier_hunts + test->hunts + (test->abandoned_ms > 0);
-		const bool is_too_short = !has_failed(test) && test->tally.done < test->earlier_failure.runs;
-		const struct failing_seed failure = is_too_short       ? test->earlier_failure
-						    : has_failed(test) ? test->first_failure
-								       : (struct failing_seed){0};
+		const bool is_too_short =
+			!test_record_has_failed(test) && test->tally.done < test->earlier_failure.runs;
+		const struct failing_seed failure = is_too_short                   ? test->earlier_failure
+						    : test_record_has_failed(test) ? test->first_failure
+										   : (struct failing_seed){0};
 
 		if (!test->parent && !test->is_group && (passes > test->earlier_passes || hunts > test->earlier_hunts))
 			json_object_set_new(all, key_of(test, key),
@@ -104,7 +95,7 @@ void history_warn(const struct suite *s)
 	for (size_t i = 0; i < s->n; i++) {
 		const struct test_record *test = s->tests[i];
 
-		if (test->earlier_failure.seed && !has_failed(test) && !s->en->tally.signal)
+		if (test->earlier_failure.seed && !test_record_has_failed(test) && !s->en->tally.signal)
 			reporter_message(&s->en->reporter,
 					 "warning: %s failed in an earlier search; %scheck a fix with simrun retest",
 					 test->listed->name,

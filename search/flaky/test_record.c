@@ -95,11 +95,20 @@ void test_record_note_seed(struct test_record *test, uint64_t seed)
 		top->first_failure = (struct failing_seed){seed, top->tally.done};
 }
 
+bool test_record_has_failed(const struct test_record *test)
+{
+	bool has = finds_failures(&test->finds);
+
+	for (size_t i = 0; i < test->nsubtests; i++)
+		has |= finds_failures(&test->subtests[i]->finds) > 0;
+	return has && test->first_failure.seed;
+}
+
 uint64_t test_record_seed(const struct test_record *test, uint64_t seed)
 {
 	const struct test_record *top = test->parent ?: test;
 
-	return top->earlier_failure.seed && !top->first_failure.seed ? top->earlier_failure.seed : seed;
+	return top->earlier_failure.seed && !test_record_has_failed(top) ? top->earlier_failure.seed : seed;
 }
 
 uint64_t test_record_drop_unisolated(struct test_record *test)

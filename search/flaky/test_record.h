@@ -167,6 +167,8 @@ void test_record_settle(struct test_record *test);
 void test_record_clear(struct test_record *test);
 /* The test has failed in a run that follows from this seed of a command. */
 void test_record_note_seed(struct test_record *test, uint64_t seed);
+/* In this search, itself or in a subtest. A mere suspicion, as under an odd clock, does not count. */
+bool test_record_has_failed(const struct test_record *test);
 /* Its earlier seed until it has failed again, so that a lucky one does not pass for a fix; otherwise `seed`. */
 uint64_t test_record_seed(const struct test_record *test, uint64_t seed);
 
