@@ -66,6 +66,17 @@ scenario() {
 	equal 'which end the total' "$(total)" '2 runs in 1 hunt'
 }
 
+# A repetition has the generator too, and may get further than the failed run.
+idle_generator() {
+	local idle=(-c s.json -fault 'moving-outage:outage=clog,at=1h' -fault 'crash:node=mailer,at=1s' sh test.sh)
+	project generator
+	echo '{"faults": {"crash": {}, "clog": {}}}' >s.json
+	exits 1 'a failure before a generator has added a fault' "${night[@]}" -runs 20 -until-fail "${idle[@]}"
+	echo '{"faults": {"crash": {}, "clog": false}}' >s.json
+	capture "${night[@]}" -runs 1 "${idle[@]}"
+	says "excluding the generator's kind excludes it" '^  1 failed run .*allowed other faults'
+}
+
 implied_kinds() {
 	project implied
 	cat >test.sh <<-'END'
@@ -210,6 +221,7 @@ suite() {
 
 seeds_and_failures
 scenario
+idle_generator
 implied_kinds
 first_run
 values_and_secrets
