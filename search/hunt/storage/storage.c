@@ -297,8 +297,7 @@ static void describe(void *self, struct hunt_scope *scope)
 	strvec_add(has_tried ? &scope->tested : &scope->untested, phrase.data);
 	buf_clear(&phrase);
 	if (recovery->nclasses && !crash_classes_reached(recovery))
-		strvec_add(&scope->untested,
-			   "a second crash or power loss aimed at a node that has restarted (the hunt was too short)");
+		strvec_add(&scope->untested, "an aimed second crash or power loss of a node (the hunt was too short)");
 }
 
 static void destroy(void *self)
