@@ -1,8 +1,8 @@
 #!/bin/sh
 # Exits with the status $1 if a node loses the data that it has synced.
-mkdir /tmp/d && : >/tmp/d/f && sync
-SIMRUN_NODE=n sh -c '[ -e /tmp/d/f ] && [ ! -e /tmp/ack ] && echo a >/tmp/d/f && sync /tmp/d/f; sleep 100' &
+mkdir store.d && : >store.d/f && sync
+SIMRUN_NODE=n sh -c '[ -e store.d/f ] && [ ! -e store.ack ] && echo a >store.d/f && sync store.d/f; sleep 100' &
 sleep 1
-touch /tmp/ack
+touch store.ack
 sleep 5
-[ -s /tmp/d/f ] || exit "$1"
+[ -s store.d/f ] || exit "$1"
