@@ -27,7 +27,8 @@ enum release {
 	RELEASE_0_5_0 = 6,
 	RELEASE_0_6_0 = 7,
 	RELEASE_0_7_0 = 8,
-	RELEASE_NEWEST = RELEASE_0_7_0,
+	RELEASE_0_8_0 = 9,
+	RELEASE_NEWEST = RELEASE_0_8_0,
 };
 
 enum behaviour {
