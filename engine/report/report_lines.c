@@ -20,6 +20,33 @@ void reporter_message(struct reporter *r, const char *fmt, ...)
 	buf_clear(&message);
 }
 
+void reporter_print(struct reporter *r, struct console_text *text)
+{
+	status_line_hide();
+	fflush(r->out);
+	console_flush(text, r->raw);
+}
+
+void reporter_line(struct reporter *r, struct console_form form, const char *fmt, ...)
+{
+	struct console_text line = {0};
+	struct buf text = {0};
+	va_list ap;
+
+	va_start(ap, fmt);
+	buf_vaddf(&text, fmt, ap);
+	va_end(ap);
+	console_add(&line, form, "%s", text.len ? text.data : "");
+	reporter_print(r, &line);
+	buf_clear(&text);
+}
+
+void reporter_say_text(struct reporter *r, struct console_text *text)
+{
+	console_plain(text, &r->said);
+	reporter_print(r, text);
+}
+
 void reporter_say(struct reporter *r, const char *fmt, ...)
 {
 	const size_t from = r->said.len;
@@ -34,11 +61,10 @@ void reporter_say(struct reporter *r, const char *fmt, ...)
 	fflush(r->raw);
 }
 
-/* The user's own words, which a shell must get back unchanged. */
 void reporter_say_command(struct reporter *r, const char *command)
 {
-	buf_addf(&r->said, "reproduce: %s\n", command);
-	fflush(r->out);
-	fprintf(r->raw, "reproduce: %s\n", command);
-	fflush(r->raw);
+	struct console_text line = {0};
+
+	console_add(&line, FORM_REPRODUCE, "%s", command);
+	reporter_say_text(r, &line);
 }

@@ -563,6 +563,7 @@ bool reporter_clear(struct reporter *r)
 	reach_clear(&r->reach);
 	value_counts_clear(&r->values);
 	buf_clear(&r->next_command);
+	strvec_clear(&r->pass_notes);
 	groups_clear(&r->groups);
 	groups_clear(&r->gave_up);
 	buf_clear(&r->hunt_caveat);

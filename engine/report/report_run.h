@@ -10,6 +10,7 @@
 #include "engine/report/groups.h"
 #include "engine/report/summary/page_files.h"
 #include "engine/report/summary/summary.h"
+#include "engine/report/text/console.h"
 #include "engine/report/value_counts.h"
 #include "engine/trial/settings.h"
 #include "engine/trial/tally.h"
@@ -56,6 +57,7 @@ struct reporter {
 	struct reach reach;
 	struct value_counts values;
 	struct buf next_command; /* that a hunt suggests if it passes */
+	struct strvec pass_notes; /* sentences that even the short form of a passing hunt shows */
 	struct op_counts ops; /* of all histories */
 	struct summary summary;
 	struct report_file junit, finds;
@@ -85,6 +87,12 @@ bool reporter_is_culprit(const struct reporter *r, const struct run_result *res)
 void reporter_trial(struct reporter *r, const struct trial *t);
 /* Writes one line to the file of -json, if there is one. */
 void reporter_json(struct reporter *r, const json_t *object);
+/* Prints the lines after all that r->out has got, and clears `text`. */
+void reporter_print(struct reporter *r, struct console_text *text);
+/* Prints one line in the same way. */
+void reporter_line(struct reporter *r, struct console_form form, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+/* Like reporter_print(), and keeps the lines for the page. */
+void reporter_say_text(struct reporter *r, struct console_text *text);
 /* Prints a search's own text, and keeps it for the page. */
 void reporter_say(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* The same for the line "reproduce: COMMAND". */

@@ -162,8 +162,7 @@ static bool must_stay_whole(const char *line)
 	return map_count(&whole_lines, key_of(line)) > 0;
 }
 
-/* The length of the longest run of whole words that fits, or of the first word. */
-static size_t fitting(const char *text, size_t columns)
+size_t terminal_words_within(const char *text, size_t columns)
 {
 	size_t at = strspn(text, " "), end = 0;
 
@@ -181,17 +180,17 @@ static size_t fitting(const char *text, size_t columns)
 static void add_wrapped(struct buf *out, const char *line, size_t width)
 {
 	const size_t indent = MIN(strspn(line, " ") + HANGING_INDENT, width / 2);
-	size_t n = fitting(line, width);
+	size_t n = terminal_words_within(line, width);
 
 	buf_add(out, line, n);
 	for (line += n; *(line += strspn(line, " ")); line += n) {
-		n = fitting(line, width - indent);
+		n = terminal_words_within(line, width - indent);
 		buf_addf(out, "\n%*s", (int)indent, "");
 		printable_add(out, line, n);
 	}
 }
 
-static size_t rows_unwrapped(const char *text, size_t columns)
+size_t terminal_rows_unwrapped(const char *text, size_t columns)
 {
 	size_t rows = 0;
 
@@ -215,7 +214,7 @@ size_t terminal_rows(const char *lines, size_t columns)
 
 		if (*line == ' ' && !must_stay_whole(line))
 			add_wrapped(&wrapped, line, columns);
-		rows += MAX(rows_unwrapped(line, columns), rows_unwrapped(wrapped.len ? wrapped.data : "", columns));
+		rows += MAX(terminal_rows_unwrapped(line, columns), terminal_rows_unwrapped(wrapped.len ? wrapped.data : "", columns));
 		buf_clear(&wrapped);
 		free(line);
 		lines += n + (lines[n] != 0);

@@ -30,6 +30,10 @@ bool terminal_size(FILE *stream, size_t *columns, size_t *rows);
 void terminal_keep_whole(const char *line);
 /* The most rows that escaped lines take, whether simrun or the terminal wraps them. */
 size_t terminal_rows(const char *lines, size_t columns);
+/* Returns the length of the longest run of whole words that fits, or else of the first word. */
+size_t terminal_words_within(const char *text, size_t columns);
+/* Returns the most rows that the terminal itself makes of these lines. */
+size_t terminal_rows_unwrapped(const char *text, size_t columns);
 /* Appends the first line of escaped text without its newline. If that is wider than `columns`, it ends with "...". */
 void terminal_add_cut(const char *text, size_t columns, struct buf *out);
 /* A printable_stream() that also colours and wraps the lines of a report if `out` is a terminal. */

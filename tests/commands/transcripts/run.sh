@@ -1,0 +1,74 @@
+#!/usr/bin/env bash
+# run.sh [-update] [NAME...]: compares the whole output of commands with stored transcripts.
+#
+# cases/NAME.sh runs in an empty directory, and cases/NAME.txt is what it prints, after the masks below. With -update,
+# the suite rewrites the .txt files; review them with git diff. A transcript must not depend on the host or on a hunt's
+# choices, so a case gives its faults with -fault or -plan, and masks what still varies.
+set -u
+cases=$(realpath "$(dirname "$0")/cases")
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+
+masks=(
+	'/^progress: /d'
+	'/^simrun: a run without faults takes /d'
+	"s|$work|WORK|g"
+	's/hash [0-9a-f]{16} over [0-9]+ host/hash HASH over N host/'
+	's/[0-9.]+s virtual, [0-9.hms]+ real/TIME virtual, TIME real/'
+	's/ in ([0-9]+\.[0-9]s|[0-9]+m[0-9]{2}s)/ in TIME/'
+	's/\([0-9.]+ (run|seed)s\/s\)/(RATE)/'
+)
+
+# Adds expressions of sed -E for the rest of the case.
+mask() { # EXPRESSION...
+	masks+=("$@")
+}
+
+# Prints the command, its masked output and its exit status. RUNNER is a command that executes it.
+record() { # RUNNER... -- COMMAND...
+	local runner=() word line=\$ status
+	while [ "$1" != -- ]; do runner+=("$1") && shift; done
+	shift
+	for word; do
+		[[ $word =~ ^[-+./:=,@[:alnum:]_]+$ ]] || word=${word@Q}
+		line+=" $word"
+	done
+	out_file=$work/output capture "${runner[@]}" "$@"
+	status=$?
+	printf '%s\n' "$line"
+	sed -E "${masks[@]/#/-e}" "$work/output"
+	printf '[exit status %d]\n\n' "$status"
+}
+
+piped() { # COMMAND...
+	record env -- "$@"
+}
+
+# Standard output is a terminal of 100 columns and 30 rows, without colours. Standard error is left out.
+on_screen() { # COMMAND...
+	err_file=$work/errors record env NO_COLOR=1 TERM=xterm python3 "$top/tests/commands/pages/on_terminal.py" 100x30 -- "$@"
+}
+
+# Writes standard input, as a shell script, to an executable file.
+script() { # FILE
+	{ echo '#!/bin/sh' && cat; } >"$1" && chmod +x "$1"
+}
+
+updates=
+[ "${1-}" != -update ] || { updates=1 && shift; }
+names=("$@")
+[ $# != 0 ] || mapfile -t names < <(basename -s .sh "$cases"/*.sh)
+for name in "${names[@]}"; do
+	mkdir "$name"
+	# shellcheck source=/dev/null
+	(cd "$name" && . "$cases/$name.sh") >"$work/transcript" 2>&1
+	[ -z "$updates" ] || cp "$work/transcript" "$cases/$name.txt"
+	if ! grep -q '^\$ ' "$work/transcript"; then
+		not_ok "$name" "the case has recorded no command: $(show "$work/transcript")"
+	elif difference=$(diff -u "$cases/$name.txt" "$work/transcript" 2>&1); then
+		ok "$name"
+	else
+		not_ok "$name" "$difference"$'\n'"if the change is intended: tests/commands/transcripts/run.sh -update $name"
+	fi
+done
+done_testing
