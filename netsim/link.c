@@ -135,6 +135,17 @@ enum link_fate link_arrives(struct net *n, const struct node *from, const struct
 	return n->shaped && path_loses(n, from, to) ? LINK_LOST : LINK_PASSES;
 }
 
+bool link_is_blocked(const struct net *n, const struct node *from, const struct node *to)
+{
+	list_each(lf, &n->link_faults, struct link_fault, in_net) {
+		const bool loses_all = lf->does == LINK_LOSES && !lf->datagrams_only && lf->chance >= 1000000;
+
+		if ((lf->does == LINK_CUTS || lf->does == LINK_CLOGS || loses_all) && covers(lf, from, to))
+			return true;
+	}
+	return false;
+}
+
 static int64_t delay_of(struct link_fault *lf, int64_t now, size_t bytes)
 {
 	int64_t d = lf->delay_ns;

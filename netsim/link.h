@@ -79,6 +79,8 @@ enum link_packet { PACKET_SYN, PACKET_TCP, PACKET_DATAGRAM };
 /* A packet arrives: does it? HELD: `w` waits, and go() is called when it is worth another look. */
 enum link_fate link_arrives(struct net *n, const struct node *from, const struct node *to, enum link_packet kind,
 			    struct link_waiter *w);
+/* Returns whether a fault now stops every TCP packet in this direction. It counts nothing and uses no random number. */
+bool link_is_blocked(const struct net *n, const struct node *from, const struct node *to);
 /* How much later something of so many bytes, sent now, arrives. */
 int64_t link_delay(struct net *n, const struct node *from, const struct node *to, size_t bytes);
 /* A datagram is sent: what happens to it on its way besides. */

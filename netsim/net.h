@@ -39,6 +39,7 @@ struct net {
 	const struct path_rule *rules; /* how links are */
 	size_t nrules;
 	bool shaped;          /* some of them lose packets or have a bandwidth */
+	bool senders_await_ack; /* see tcp_is_stalled(); false in the runs of older releases */
 	unsigned dark;        /* machines without power */
 	size_t nkeep;         /* timers of keepalive */
 	struct map ports;     /* see port.c */

@@ -25,6 +25,7 @@
 #include "tracer/files/test_reports.h"
 #include "tracer/files/exec_command.h"
 #include "tracer/filter/filter.h"
+#include "run/behaviour.h"
 #include "run/after_loading.h"
 #include "run/result/judge.h"
 #include "workload/wire/password.h"
@@ -311,6 +312,7 @@ static void init_kernel(struct sim *s)
 	runhash_init(&s->hash, s->cfg->seed);
 	s->net = xnew(struct net);
 	net_init(s->net, &s->kern, s->cfg->seed);
+	s->net->senders_await_ack = run_has(s->cfg, BEHAVIOUR_SENDER_AWAITS_ACK);
 	s->net->connection = note_connection;
 	s->net->refusal_delay = throttle_refusal;
 	node_new(s, "driver");

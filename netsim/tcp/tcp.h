@@ -65,6 +65,8 @@ struct flow {
 	struct link_waiter held;    /* while a clogged link holds what is on its way */
 	unsigned lost;              /* times in a row that the first segment was lost */
 	int64_t lost_since_ns;      /* when it was lost first */
+	int64_t unacked_since_ns;   /* when the sender's retransmission timer last started */
+	bool is_stalled;            /* see tcp_is_stalled() */
 	uint32_t messages;          /* see tcp_message.h */
 	uint64_t *late, late_from;  /* a fault holds the data from this byte on, and counts there; NULL: none does */
 	uint64_t cut_at;            /* a fault ends the connection when this many bytes have arrived; 0: none does */

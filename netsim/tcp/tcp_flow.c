@@ -251,8 +251,10 @@ static void send_upto(struct tcp *t, uint64_t upto)
 	const uint64_t mss = conn_mss(f->conn), packet = MIN(mss, (uint64_t)TCP_MSS_ETHERNET);
 	bool fin = f->fin_queued && !f->fin_sent && upto == f->written;
 
-	if (upto <= f->sent && !fin)
+	if ((upto <= f->sent && !fin) || tcp_is_stalled(t))
 		return;
+	if (f->acked == f->sent)
+		f->unacked_since_ns = f->conn->net->k->clock.now_ns;
 	upto = MAX(upto, f->sent);
 	if ((upto - f->sent) % mss)
 		t->small_end = upto;
@@ -523,7 +525,11 @@ static void on_ack(struct tcp *t, const struct segment *g)
 	struct flow *out = tcp_out(t);
 	bool fin_acked = g->ack_fin && !out->fin_acked;
 
-	out->acked = MAX(out->acked, g->ack);
+	if (g->ack > out->acked) {
+		out->acked = g->ack;
+		out->unacked_since_ns = t->conn->net->k->clock.now_ns;
+		out->is_stalled = false;
+	}
 	out->edge = MAX(out->edge, g->edge);
 	out->fin_acked |= g->ack_fin;
 	tcp_push(t, false);

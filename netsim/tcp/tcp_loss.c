@@ -129,6 +129,18 @@ static int64_t one_way_ns(const struct flow *f)
 	return net_link(c->net, conn_node(c, from), conn_node(c, !from))->latency_ns;
 }
 
+/* Data that is lost holds up what follows it anyway, so only data that has arrived without an acknowledgement counts here. */
+bool tcp_is_stalled(struct tcp *t)
+{
+	struct flow *out = tcp_out(t);
+	const struct conn *c = t->conn;
+
+	if (!out->is_stalled && c->net->senders_await_ack && out->acked < out->arrived &&
+	    c->net->k->clock.now_ns - out->unacked_since_ns >= TCP_RTO_MIN_NS + 2 * one_way_ns(out))
+		out->is_stalled = link_is_blocked(c->net, conn_node(c, !t->side), conn_node(c, t->side));
+	return out->is_stalled;
+}
+
 /* Three segments behind it say that it is missing, and it is sent again after a round trip (RFC 5681, fast retransmit). */
 static int64_t fast_retransmit_ns(const struct flow *f, const struct segment *g)
 {

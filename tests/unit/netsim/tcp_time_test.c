@@ -107,6 +107,47 @@ static void test_a_short_silence_does_no_harm(void **state)
 	s_close(x, c[1]);
 }
 
+static bool to_first_node(const struct link_fault *lf, const struct node *from, const struct node *to)
+{
+	return node_index(to) == 0;
+}
+
+/* Sends a byte every 90 ms while the fault stops the acknowledgements, and returns how many have arrived by its end. */
+static int heard_of_deaf_sender(struct netfix *x, enum link_does does)
+{
+	enum { MESSAGES = 50 };
+	struct link_fault deaf = {.does = does, .covers = to_first_node, .count = &lost};
+	struct file *c[2];
+	int heard;
+
+	connection(x, 0, 1, c);
+	set(c[0], OPT_TCP_NODELAY, 1);
+	link_fault_add(&x->n, &deaf);
+	for (int i = 0; i < MESSAGES; i++) {
+		assert_int_equal(s_send(x, c[0], "x", 1), 1);
+		pass(x, 90 * NS_PER_MS);
+	}
+	heard = (int)sock_of(c[1])->ops->inq(sock_of(c[1]));
+	/* The rest and the end of the stream follow the first acknowledgement. */
+	s_close(x, c[0]);
+	link_fault_remove(&x->n, &deaf);
+	pass(x, 10 * NS_PER_S);
+	assert_int_equal(s_recv(x, c[1], back, MESSAGES + 1), MESSAGES);
+	assert_int_equal(s_recv(x, c[1], back, 1), 0);
+	s_close(x, c[1]);
+	return heard;
+}
+
+static void test_a_deaf_sender_falls_silent(void **state)
+{
+	struct netfix *x = *state;
+
+	assert_int_equal(heard_of_deaf_sender(x, LINK_CUTS), 3);
+	assert_int_equal(heard_of_deaf_sender(x, LINK_CLOGS), 3);
+	x->n.senders_await_ack = false;
+	assert_int_equal(heard_of_deaf_sender(x, LINK_CUTS), 50);
+}
+
 static void test_a_peer_that_knows_nothing(void **state)
 {
 	struct netfix *x = *state;
@@ -281,7 +322,7 @@ int main(void)
 		NETUNIT(test_a_short_silence_does_no_harm), NETUNIT(test_a_peer_that_knows_nothing),
 		NETUNIT(test_other_timeouts), NETUNIT(test_inherited), NETUNIT(test_lingering), NETUNIT(test_nagle),
 		NETUNIT(test_user_timeout_with_data), NETUNIT(test_inherited), NETUNIT(test_lingering), NETUNIT(test_nagle),
-		NETUNIT(test_cork),
+		NETUNIT(test_cork), NETUNIT(test_a_deaf_sender_falls_silent),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
