@@ -105,6 +105,7 @@ static bool take_next(struct round *r)
 	}
 	en->started++;
 	r->taken++;
+	patience_allow_growth(en, r->source, job);
 	if (json_is_string(t->cfg.switches))
 		trial_set_switches(t, switch_auto_choose(en, t->cfg.seed, t->cfg.cpus));
 	sandbox_adapt(&t->cfg);

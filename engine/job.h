@@ -47,6 +47,8 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 
 /* ---- patience.c ---- */
 
+/* Lengthens the wall-clock limit of a new job by its trial's growth. */
+void patience_allow_growth(const struct engine *en, const struct source *source, struct job *job);
 /* Gives the next attempt the short limit, if it may have it. `usual_ms` is as in struct source. */
 void patience_shorten(struct job *job, int64_t usual_ms);
 /* Takes that back, when the attempt has ended. */

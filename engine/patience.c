@@ -14,10 +14,22 @@
 
 enum { SHORT_FACTOR = 10, SHORT_EXTRA_S = 3, STORM_SHARE = 10 };
 
+/* Returns the wall-clock time that the job should take, if a usual run takes `usual_ms`. */
+static int64_t expected_ms(const struct job *job, int64_t usual_ms)
+{
+	return usual_ms * MAX(job->trial.growth, 1u);
+}
+
+void patience_allow_growth(const struct engine *en, const struct source *source, struct job *job)
+{
+	if (job->trial.growth > 1)
+		job->trial.cfg.timeout_s = engine_time_limit_s(en->o, expected_ms(job, source->usual_ms));
+}
+
 void patience_shorten(struct job *job, int64_t usual_ms)
 {
 	struct run_config *cfg = &job->trial.cfg;
-	const int64_t short_s = SHORT_EXTRA_S + SHORT_FACTOR * usual_ms / 1000;
+	const int64_t short_s = SHORT_EXTRA_S + SHORT_FACTOR * expected_ms(job, usual_ms) / 1000;
 
 	ENSURE(!job->whole_limit_s);
 	if (!job->trial.may_be_cut || !usual_ms || short_s >= cfg->timeout_s || job->patience->met_slow_run)
@@ -69,7 +81,7 @@ bool patience_extends(const struct engine *en, const struct source *source, stru
 	const int64_t limit_s = t->cfg.timeout_s, cpu_ms = (t->res.supervisor_us + t->res.guests_us) / 1000;
 
 	if (!t->timed_out || job->reached_short_limit || job->is_aside || limit_s >= en->o->cfg.timeout_s ||
-	    limit_s != engine_time_limit_s(en->o, source->usual_ms))
+	    limit_s != engine_time_limit_s(en->o, expected_ms(job, source->usual_ms)))
 		return false;
 	if (cpu_ms * STARVED_SHARE > t->res.real_ms || cpu_ms * BLOCKED_SHARE <= t->res.real_ms)
 		return false;

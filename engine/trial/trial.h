@@ -16,6 +16,7 @@ struct trial {
 	bool confirm;             /* a failure that simrun's instruments may have caused is repeated without them */
 	bool records_find;        /* that repetition records the conversation, because no shrink will */
 	int64_t deadline_ms;      /* by sweep_now_ms(): it may then be dropped, without a result; 0: never */
+	unsigned growth;          /* it is planned to be so many times as long as a usual run; 0: as long */
 	bool may_be_cut;          /* it gets a short wall-clock limit first; see engine/patience.c */
 	bool expects_workload;    /* the command has faults_after_setup only if it runs `simrun workload` */
 	int64_t throttle_from_ns; /* from then on, -throttle may keep it below cfg.until_calls; 0: it may not */

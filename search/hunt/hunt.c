@@ -86,6 +86,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 		t->cfg.stops_at_workload = !t->expects_workload;
 	}
 	t->confirm = t->may_be_cut = true;
+	t->growth = ((const struct recipe *)t->user)->growth;
 	t->records_find = t->control || !h->o->shrink_runs || t->cfg.until_output;
 	t->deadline_ms = h->triage.deadline_ms;
 	costly_limit(&h->costly, &h->o->run, t);

@@ -154,6 +154,22 @@ bool recipe_enlarges_load(const struct recipe *t)
 	return false;
 }
 
+unsigned recipe_growth(const struct recipe *t, int64_t load_ns)
+{
+	enum { GROWTH_MAX = 100000 };
+	int64_t added_ns = 0, times = 1;
+
+	plan_each(entry, &t->plan) {
+		if (entry->spec.kind->effects[0] == EFFECT_LOADS_LENGTHENED)
+			added_ns = MAX(added_ns, fault_spec_number(&entry->spec, "by"));
+		else if (entry->spec.kind->effects[0] == EFFECT_LOADS_CHANGED)
+			times = MAX(times, fault_spec_number(&entry->spec, "times"));
+		else if (recipe_fault_has_id(entry, LONG_OUTAGE_ID))
+			added_ns = MAX(added_ns, fault_spec_duration(&entry->spec));
+	}
+	return (unsigned)MIN((double)times * (1 + (double)added_ns / (double)MAX(load_ns, NS_PER_MS)), (double)GROWTH_MAX);
+}
+
 bool recipe_has_stalled(const struct recipe *t, const struct run_result *res)
 {
 	const struct stall stall = stall_of(t->stall_switches, &t->plan);

@@ -62,6 +62,7 @@ struct recipe {
 	uint64_t granted, used; /* stops of a profile; see budget.h */
 	int64_t shared_ns;      /* until then it repeats a run that others may extend too; 0: no */
 	int64_t first_fault_ns; /* an estimate, for the faults that the hunt has added; 0: none */
+	unsigned growth;        /* by recipe_growth() */
 	struct recipe_start start;
 	const struct plan *applied; /* for learn(): the faults of its run, with their outcomes */
 	struct fault_config faults; /* a view of the plan, by recipe_configure() */
@@ -98,6 +99,8 @@ int64_t recipe_stall_ns(const struct recipe *t);
 int64_t recipe_room_for_stall(const struct recipe *t, int64_t most_ns);
 /* Whether it makes the load many times longer or faster. */
 bool recipe_enlarges_load(const struct recipe *t);
+/* Returns how many times as much a run does under its longer or faster load or long outage, if the load takes `load_ns`. */
+unsigned recipe_growth(const struct recipe *t, int64_t load_ns);
 /* For learn(): whether the run had such a stall, and has reached it. */
 bool recipe_has_stalled(const struct recipe *t, const struct run_result *res);
 /* The syscalls of its run, without a start-up that it shares. */

@@ -174,8 +174,8 @@ enum source_answer rehunt_next(struct rehunt *h, struct trial *t)
 	ENSURE(!run->recipe);
 	dimensions_copy(DIMENSIONS_ALL, &t->cfg, &h->o.run.cfg);
 	config_renew_behaviours(&t->cfg);
-	t->cfg.timeout_s = engine_time_limit_s(&h->o.run, h->usual_ms);
 	run->recipe = search_next(h->search, &t->cfg);
+	t->cfg.timeout_s = engine_time_limit_s(&h->o.run, h->usual_ms * MAX(run->recipe->growth, 1u));
 	t->control = search_state(h->search) == SEARCH_WAITS;
 	return SOURCE_TRIAL;
 }
