@@ -1,25 +1,24 @@
 /* simrun init [FILE]: writes a test and a configuration to begin with, or the equivalent of a Compose file. */
 #include "cli/cmd.h"
 #include "adapters/compose/compose.h"
-#include "base/io.h"
+#include "cli/starter/starter.h"
 #include "run/exit_codes.h"
 #include "run/config/scenario.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
-
-extern const char starter_cluster[], starter_client[]; /* starter/files.embed.S */
 
 struct init_command {
 	bool manual;
+	enum starter template; /* STARTERS: none was named */
 	const char *file;
 	struct compose_request compose;
 };
 
 static const struct option table[] = {
+	{"template", "NAME", 0, "write the test of this template, and no configuration",
+	 CHOICE_IN(struct init_command, template, "template", STARTER_NAMES)},
 	{"manual", NULL, 0, "print simrun-config(5)", FLAG_IN(struct init_command, manual)},
 	{"compose", "FILE", 0, "write the equivalent of this Compose file; may be repeated",
 	 LIST_IN(struct init_command, compose.files)},
@@ -82,56 +81,47 @@ static int write_configuration(const struct init_command *cmd, const char *path)
 	return status;
 }
 
-/* A file of that name stays as it is. Returns false after an error. */
-static bool write_script(const char *path, const char *text, const char *purpose)
-{
-	const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0777);
-	bool written;
-
-	if (fd < 0 && errno == EEXIST) {
-		printf("kept %s, which exists\n", path);
-		return true;
-	}
-	written = fd >= 0 && !write_fully(fd, text, strlen(text));
-	written = fd >= 0 && !close(fd) && written;
-	if (written)
-		printf("wrote %s, %s\n", path, purpose);
-	else
-		fprintf(stderr, "simrun: cannot write '%s': %s\n", path, strerror(errno));
-	if (!written && fd >= 0)
-		unlink(path);
-	return written;
-}
-
-/* The scripts do not use the configuration, so they are written even if that exists. */
+/*
+ * Writes the configuration, and a test for the Compose project in this directory or else for a replicated store.
+ * The test does not use the configuration, so it is written even if that exists.
+ */
 static int write_starter(void)
 {
-	const int status = write_to("simrun.json", NULL, true);
+	const int of_configuration = write_to("simrun.json", NULL, true);
+	struct strvec compose_files = {0};
+	int of_test;
 
-	if (!write_script("cluster.sh", starter_cluster, "a test of a cluster that needs no configuration") ||
-	    !write_script("http_client.py", starter_client, "a client to edit if no built-in one fits"))
-		return status ?: STATUS_HARNESS;
-	puts("next: put your servers into cluster.sh, then run: simrun hunt ./cluster.sh");
-	return status;
+	starter_find_compose_files(&compose_files);
+	of_test = compose_files.n ? starter_write_for_compose(&compose_files) : starter_write(STARTER_REPLICATED);
+	if (!of_test) {
+		puts("\nTo start from another kind of test:");
+		starter_list(stdout);
+	}
+	strvec_clear(&compose_files);
+	return of_configuration ?: of_test;
 }
 
 static void print_help(void)
 {
-	printf("usage: simrun init [-compose FILE [-images FILE]] [FILE | -manual]\n"
-	       "\n"
-	       "Writes a starter configuration to FILE (default simrun.json; - is standard output).\n"
-	       "Without arguments it also writes the test cluster.sh and a client http_client.py,\n"
-	       "unless they exist. Their comments say what to edit. To read the full reference:\n"
-	       "\n"
-	       "  simrun init -manual | man -l -\n"
-	       "\n"
-	       "options:\n");
+	puts("usage: simrun init [-template NAME]\n"
+	     "       simrun init [-compose FILE [-images FILE]] [FILE | -manual]\n"
+	     "\n"
+	     "Writes a test that passes as it is. Its comments say where your programs go.\n"
+	     "Files that exist are kept.\n");
+	starter_list(stdout);
+	puts("\n"
+	     "Without arguments, it writes a test for the Compose file in this directory, or\n"
+	     "else the first template. It also writes simrun.json, an optional configuration.\n"
+	     "With FILE, it writes only a configuration; - is standard output. To read the\n"
+	     "reference of that file: simrun init -manual | man -l -\n"
+	     "\n"
+	     "options:");
 	options_help(table, stdout);
 }
 
 int cmd_init(int argc, char **argv)
 {
-	struct init_command cmd = {0};
+	struct init_command cmd = {.template = STARTERS};
 	struct err e = {0};
 	int n = options_parse(table, &cmd, argc - 1, argv + 1, NULL, &e), status = STATUS_PASS;
 
@@ -143,12 +133,16 @@ int cmd_init(int argc, char **argv)
 		n = err_set(&e, 0, "-manual writes to standard output; remove '%s'", cmd.file ? cmd.file : "-compose");
 	if (n >= 0 && cmd.compose.images && !cmd.compose.files.n)
 		n = err_set(&e, 0, "option '-images' needs -compose");
+	if (n >= 0 && cmd.template != STARTERS && (cmd.manual || cmd.file || cmd.compose.files.n))
+		n = err_set(&e, 0, "-template writes files with fixed names; remove the other arguments");
 	if (n == OPTIONS_HELP)
 		print_help();
 	else if (n < 0)
 		status = usage_error(&e);
 	else if (cmd.manual)
 		scenario_manual(stdout);
+	else if (cmd.template != STARTERS)
+		status = starter_write(cmd.template);
 	else if (!cmd.file && !cmd.compose.files.n)
 		status = write_starter();
 	else

@@ -11,13 +11,14 @@ int cmd_shrink(int argc, char **argv)
 		{"runs", "N", 0, "make at most about this many runs",
 		 NUMBER_IN(struct run_options, max_runs, 1, UINT64_MAX)},
 		{"for", .help = "after this wall-clock time, make only the runs that\nname the cause"},
+		{"j", .help = "has no effect, because a shrink makes one run at a time"},
 		OPTIONS_END,
 	};
 	static const struct folder_command cmd = {
 		.flag = FOR_SHRINK,
 		.own = own,
 		.run = shrink_command,
-		.main_options = "runs j for",
+		.main_options = "runs for",
 		.help = "usage: simrun shrink [OPTIONS] [RUN]\n"
 			"\n"
 			"Removes, merges, shortens and moves the faults of a recorded run for as long as it fails in the same way.\n"

@@ -9,8 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { CONTAINERS_MAX = 1000 };
-
 /* What the images of all nodes have. */
 struct summary {
 	struct buf template_nodes; /* their names, with commas */

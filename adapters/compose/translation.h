@@ -10,6 +10,8 @@
 #include <stdint.h>
 
 /* Members of simrun.json. Those of a node are in its "services", because Compose prints no extension of a service. */
+enum { CONTAINERS_MAX = 1000 };
+
 #define EXTENSION "x-simrun"
 
 struct translation {

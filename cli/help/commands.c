@@ -30,7 +30,7 @@ const struct cli_command commands[] = {
 	{"merge", "make one report of the shards of a sweep or hunt", cmd_merge},
 	{"slurm", "run a sweep or hunt as a Slurm job array", cmd_slurm},
 	{"kubernetes", "print a Kubernetes Job for a sweep or hunt", cmd_kubernetes},
-	{"init", "write a starter test and configuration", cmd_init},
+	{"init", "write a test script to edit", cmd_init},
 	{"start", "run a program as a node of the simulation", cmd_tool},
 	{"workload", "generate client operations, and check their history", cmd_tool},
 	{"exec", "run a command in a node that is up", cmd_tool},

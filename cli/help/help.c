@@ -10,8 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { WIDTH = 80 };
-
 static bool full;
 
 /* Each group of run's options is a topic. Those of faults belong to the command of that name. */
@@ -25,14 +23,6 @@ static const struct {
 	[GROUP_MACHINE] = {"machine", "the simulated machine"},
 	[GROUP_LIMITS] = {"limits", "limits and speed"},
 	[GROUP_OUTPUT] = {"output", "output"},
-};
-
-static const struct {
-	const char *title, *names;
-} main_commands[] = {
-	{"find a failure", "hunt flaky run workload check"},
-	{"understand it", "replay shrink why"},
-	{"keep it", "pin retest pack"},
 };
 
 static bool is_listed(const char *list, const char *name)
@@ -81,14 +71,7 @@ static void print_usage(void)
 	puts("usage: simrun [run] [OPTIONS] [--] PROGRAM [ARGS]\n"
 	     "       simrun COMMAND [ARGS]\n"
 	     "\n"
-	     "Runs unmodified programs, and clusters of them, in a deterministic simulation:\n"
-	     "the same seed gives the same run.\n"
-	     "\n"
-	     "  simrun hunt ./cluster.sh               look for bugs for a minute\n"
-	     "  simrun hunt -compose compose.yaml      the same in the services of a Compose file\n"
-	     "  simrun -seed 7 ./cluster.sh            one run, with random faults\n"
-	     "  simrun replay seed-7                   replay a failure\n"
-	     "  simrun check history.jsonl             check a history for linearizability");
+	     "simrun finds crash, power-loss, network and race bugs in unmodified programs.");
 }
 
 static void print_command(const struct cli_command *c)
@@ -96,46 +79,41 @@ static void print_command(const struct cli_command *c)
 	printf("  %-14s %s\n", c->name, c->help);
 }
 
-static bool is_main(const struct cli_command *c)
-{
-	for (size_t i = 0; i < ARRAY_LEN(main_commands); i++)
-		if (is_listed(main_commands[i].names, c->name))
-			return true;
-	return false;
-}
-
-static void print_other_names(const char *title, bool in_runs)
-{
-	int column = 0;
-
-	printf("%s:\n ", title);
-	for (const struct cli_command *c = commands; c->name; c++) {
-		if (is_main(c) || (c->main == cmd_tool) != in_runs)
-			continue;
-		if (column + (int)strlen(c->name) + 2 > WIDTH)
-			column = printf("\n ") - 2;
-		column += printf(" %s", c->name);
-	}
-	putchar('\n');
-}
-
+/* Prints the commands in the order in which a new user needs them. "simrun help all" lists every command. */
 static void print_overview(void)
 {
 	print_usage();
-	putchar('\n');
-	for (size_t i = 0; i < ARRAY_LEN(main_commands); i++) {
-		printf("%s:\n", main_commands[i].title);
-		for (const struct cli_command *c = commands; c->name; c++)
-			if (is_listed(main_commands[i].names, c->name))
-				print_command(c);
-	}
-	print_other_names("for scripts inside a run", true);
-	print_other_names("other commands", false);
-	printf("\nsimrun COMMAND -h shows a command's main options, and simrun help COMMAND all.\n"
-	       "simrun help TOPIC: all, status");
+	puts("\n"
+	     "Get started:\n"
+	     "  simrun doctor                   check that this machine can run simulations\n"
+	     "  simrun init                     write a test script to edit\n"
+	     "  simrun -faults none ./test.sh   check that the test passes without faults\n"
+	     "  simrun hunt ./test.sh           look for bugs for a minute (longer: -for 10m)\n"
+	     "\n"
+	     "When a hunt finds a bug, it prints a directory RUN, such as .simrun/hunt-1-38:\n"
+	     "  simrun replay RUN               repeat the run exactly (debug it: -gdb NODE)\n"
+	     "  simrun retest RUN               check your fix\n"
+	     "  simrun pin RUN bug.pin.json     keep it as a regression test\n"
+	     "  simrun pack RUN                 pack it with its files, for a colleague\n"
+	     "\n"
+	     "In your test script:\n"
+	     "  SIMRUN_NODE=db ./server &       make a process a node, which faults can hit\n"
+	     "  simrun start db -restart always ./server &     also restart it when it exits\n"
+	     "  simrun workload register ...    send requests, and check the answers\n"
+	     "  simrun quiet 1h                 stop the faults before the final check\n"
+	     "  simrun fail MESSAGE             report a bug\n"
+	     "\n"
+	     "Other uses:\n"
+	     "  simrun hunt -compose compose.yaml ./test.sh    test a Compose project\n"
+	     "  simrun flaky go test ./...      find out why a test is flaky\n"
+	     "  simrun check history.jsonl      check a history, such as one of Jepsen\n"
+	     "\n"
+	     "simrun help all lists every command. simrun COMMAND -h shows its main options,\n"
+	     "and simrun help COMMAND all of them. simrun help TOPIC explains one of these:");
+	printf("  status");
 	for (enum option_group g = GROUP_OWN + 1; g < OPTION_GROUPS; g++)
 		printf(", %s", groups[g].topic);
-	puts(".");
+	putchar('\n');
 }
 
 static void print_statuses(void)

@@ -24,6 +24,8 @@ web="SIMRUN_NODE=web $server &"
 starter() {
 	answers 0 'init suggests a hunt' 'simrun hunt \./cluster\.sh$' simrun init
 	equal 'and no other step' "$(grep -c 'then run:' "$out_file")" 1
+	says 'it offers the other templates' '^  simrun init -template embedded '
+	sed -i 's|python3 -BS example_server.py|./server|' cluster.sh
 	answers 2 'a hunt whose servers are missing stops after one run' '^1 run: 0 passed, 0 failed, 1 invalid' \
 		simrun hunt -j 1 sh -c "$(sed 's/-for 5s/-setup 1s/' cluster.sh)"
 	says 'it names them' '^warning: node n1 was never started'

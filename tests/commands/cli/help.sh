@@ -14,7 +14,10 @@ answers 0 'help all lists the commands' '^  setup-complete ' simrun help all
 mapfile -t names < <(sed -n '/^commands/,/^$/s/^  \([a-z][a-z-]*\) .*/\1/p' out)
 clean 'each -h fits on a screen' "$(too_long -h && for name in "${names[@]}"; do too_long "$name" -h; done)"
 exits 0 '-h' simrun -h
-clean '-h names every command' "$(for name in hunt "${names[@]}"; do grep -qw -- "$name" out || echo "$name"; done)"
+equal "-h follows a new user's path" "$(sed -n 's/^  simrun \([a-z-]*\).*/\1/p' out | head -n 7 | xargs)" \
+	'doctor init -faults hunt replay retest pin'
+says 'and says where the other commands are' '^simrun help all lists every command'
+answers 0 'a shrink promises no parallel runs' '^  -j N +has no effect' simrun help shrink
 answers 0 'hunt -h says where the rest is' '^simrun help hunt lists [0-9]+ more options' simrun hunt -h
 for option in dependency runs j vary; do says "hunt -h has -$option" "^  -$option "; done
 says 'and -strict, for which the Action looks' '^  -strict '

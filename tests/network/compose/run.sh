@@ -266,6 +266,26 @@ test_published_port() {
 	)"
 }
 
+# A file with JSON needs no Compose, whatever its name is.
+test_starter() {
+	project "$examples/uploads"
+	mv compose.json compose.yaml && rm test.sh
+	clean 'init writes a test for the Compose file beside it, which passes' "$(
+		ends 0 'simrun hunt -compose compose.yaml \./test\.sh$' init
+		ends 0 '^PASS' -compose compose.yaml "${images[@]}" -fault crash:node=db,at=3s ./test.sh
+	)"
+	clean 'that test fails if a service stays down' "$(
+		ends 1 'db is not healthy' -compose compose.yaml "${images[@]}" -faults none \
+			-fault crash:node=db,at=3s,downtime=1h ./test.sh
+	)"
+	jq '.services[] |= del(.healthcheck, .depends_on)' compose.yaml >changed && mv changed compose.yaml && rm test.sh simrun.json
+	clean 'without health checks, it connects to the ports' "$(
+		ends 0 '^wrote test.sh' init
+		grep -q 'db does not accept connections on port 6379' test.sh || cat test.sh
+		ends 0 '^PASS' -compose compose.yaml "${images[@]}" -faults none ./test.sh
+	)"
+}
+
 # Makes `docker compose` the real program. Debian 12's is version 1, which cannot print JSON.
 use_real_compose() {
 	local real=${COMPOSE:-$(command -v docker-compose)}
@@ -295,6 +315,7 @@ quick)
 	test_templates
 	test_programs
 	test_published_port
+	test_starter
 	;;
 services)
 	build_images small

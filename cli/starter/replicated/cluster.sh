@@ -1,5 +1,5 @@
 #!/bin/sh
-# A test of a cluster. Edit the two steps below, and then:
+# A test of a replicated store. It passes as it is. Put your own servers into the two steps below, and then run:
 #
 #   simrun -faults none -v ./cluster.sh    one run without faults, with every node's output
 #   simrun hunt ./cluster.sh               look for bugs for a minute
@@ -10,7 +10,7 @@
 # the node's command again, with the files that it left. Keep each server in the foreground, and do not wait for it.
 peers=127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
 for i in 1 2 3; do
-	SIMRUN_NODE=n$i ./server -port "700$i" -dir "data$i" -peers "$peers" &
+	SIMRUN_NODE=n$i python3 -BS example_server.py -port "700$i" -dir "data$i" -peers "$peers" &
 done
 
 # 2. Give them work. The workload waits until every target answers, reads and writes keys for 5 s of virtual time,

@@ -1,0 +1,118 @@
+/* Builds the text of a first test for a Compose project, from the health checks and ports of its services. */
+#include "cli/starter/starter.h"
+
+#include "adapters/compose/project.h"
+#include "adapters/compose/translation.h"
+#include "base/mem.h"
+#include "base/text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+extern const char starter_compose_test[]; /* files.embed.S */
+
+/* The line of compose.sh that the checks replace. */
+#define PLACEHOLDER "\t: CHECKS\n"
+
+/* Appends the beginning of a call of the script's function `await`, with the message of its failure. */
+static void add_await(struct buf *out, const char *node, const char *problem)
+{
+	char *message = xasprintf("%s %s", node, problem);
+
+	buf_adds(out, "\tawait ");
+	shell_quote(out, message);
+	free(message);
+}
+
+/* Appends a line that executes the service's health check in one of its nodes, if the file gives a check. */
+static void add_health_check(struct buf *out, const char *node, const json_t *service)
+{
+	const json_t *check = json_object_get(service, "healthcheck"), *test = json_object_get(check, "test");
+	const char *kind = json_string_value(json_array_get(test, 0));
+
+	if (!kind || !strcmp(kind, "NONE") || json_is_true(json_object_get(check, "disable")))
+		return;
+	add_await(out, node, "is not healthy");
+	buf_adds(out, " simrun exec ");
+	shell_quote(out, node);
+	buf_adds(out, !strcmp(kind, "CMD-SHELL") ? " -- /bin/sh -c" : " --");
+	for (size_t i = 1; i < json_array_size(test); i++) {
+		buf_adds(out, " ");
+		shell_quote(out, json_string_value(json_array_get(test, i)) ?: "");
+	}
+	buf_adds(out, "\n");
+}
+
+/* Appends a line for each TCP port of the service, which connects to that port of one of its nodes. */
+static void add_port_checks(struct buf *out, const char *node, const json_t *service)
+{
+	const json_t *port;
+	size_t i;
+
+	json_array_foreach(json_object_get(service, "ports"), i, port)
+	{
+		const json_int_t number = json_integer_value(json_object_get(port, "target"));
+		char problem[64];
+
+		if (!number || strcmp(text_at(port, "protocol") ?: "tcp", "tcp") != 0)
+			continue;
+		snprintf(problem, sizeof problem, "does not accept connections on port %lld", number);
+		add_await(out, node, problem);
+		buf_adds(out, " bash -c \"$connect\" ");
+		shell_quote(out, node);
+		buf_addf(out, " %lld\n", number);
+	}
+}
+
+/* Appends the checks of all servers. A service with a role is a part of the test, and ends by itself. */
+static void add_checks(struct buf *out, const json_t *project)
+{
+	const json_t *settings = json_object_get(json_object_get(project, EXTENSION), "services");
+	const char *name;
+	json_t *service;
+
+	json_object_foreach(json_object_get(project, "services"), name, service)
+	{
+		if (text_at(json_object_get(settings, name), "role"))
+			continue;
+		for (unsigned number = 1; number <= MIN(service_replicas(service), CONTAINERS_MAX); number++) {
+			json_t *node = service_node_name(name, service, number);
+			const size_t before = out->len;
+
+			/* A healthy service can leave a port unused, so ports count only without a health check. */
+			add_health_check(out, json_string_value(node), service);
+			if (out->len == before)
+				add_port_checks(out, json_string_value(node), service);
+			json_decref(node);
+		}
+	}
+}
+
+int compose_test_text(const struct strvec *files, const char *options, struct buf *out, struct err *e)
+{
+	const char *placeholder = strstr(starter_compose_test, PLACEHOLDER);
+	struct buf warnings = {0}, checks = {0};
+	json_t *project = compose_project_load(files, &warnings, e);
+
+	ENSURE(placeholder);
+	buf_clear(&warnings); /* every run prints them */
+	if (!project)
+		return -1;
+	add_checks(&checks, project);
+	buf_addf(out,
+		 "#!/bin/bash\n"
+		 "# A test of your Compose project. Put your own requests into step 2, and then run:\n"
+		 "#\n"
+		 "#   simrun -faults none -v %s./test.sh\n"
+		 "#   simrun hunt %s./test.sh\n",
+		 options, options);
+	buf_add(out, strchr(starter_compose_test, '\n') + 1, placeholder - strchr(starter_compose_test, '\n') - 1);
+	buf_adds(out,
+		 checks.len
+			 ? checks.data
+			 : "\tsimrun inconclusive 'no service has a health check or a port; add a check to test.sh'\n");
+	buf_adds(out, placeholder + strlen(PLACEHOLDER));
+	buf_clear(&checks);
+	json_decref(project);
+	return 0;
+}

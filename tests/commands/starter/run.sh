@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# The templates of simrun init pass as they are written, and their checks can fail. Usage: run.sh [soak]
+# tests/network/compose has the test for a Compose project.
+set -u
+# shellcheck source=tests/commands/pack/lib.sh
+. "$(dirname "$0")/../pack/lib.sh"
+time_limit='' # the function "as" has its own
+users=("$me")
+((me)) || users+=(65534)
+declare -A needs=([replicated]=python3 [embedded]=python3 [redis]=redis-server [postgres]=psql)
+
+# Writes a template as this user into a new directory, enters that, and sets $test to the script that init names.
+write_template() { # USER TEMPLATE
+	cd "$(mktemp -d "$work/template-XXXXXX")" && chmod 755 . && chown "$1" . || exit 1
+	exits 0 "$2, user $1: init" as "$1" simrun init -template "$2"
+	test=$(sed -n 's/.*then run: simrun hunt //p' "$out_file")
+}
+
+# Plants the bug that the template's comments suggest, or one like it.
+plant_bug() { # TEMPLATE
+	case $1 in
+	replicated) sed -i '/os.fsync(file.fileno())/d' example_server.py ;;
+	embedded) sed -i 's/= EXTRA/= OFF/' server.py ;;
+	redis) sed -i "s/redis eval .*/redis sadd done \$job; redis incr total/" worker.sh ;;
+	postgres) sed -i "s/WITH taken AS (UPDATE.*/INSERT INTO counted SELECT id FROM jobs WHERE NOT done' -c '/
+		s/INSERT INTO counted SELECT id FROM taken/UPDATE jobs SET done = true/" worker.sh ;;
+	esac
+}
+
+for template in replicated embedded redis postgres; do
+	have "$template" "${needs[$template]}" || continue
+	if [ "${1-}" = soak ]; then
+		write_template "${users[-1]}" "$template"
+		succeeds "$template: a hunt passes" as "${users[-1]}" simrun hunt -seed 1 -runs 60 "$test"
+		plant_bug "$template"
+		answers 1 "$template: a hunt finds a planted bug" '^failure 1 of 1' \
+			as "${users[-1]}" simrun hunt -seed 1 -runs 150 -until-fail -shrink 0 "$test"
+		continue
+	fi
+	for user in "${users[@]}"; do
+		write_template "$user" "$template"
+		succeeds "$template, user $user: it passes without faults" as "$user" simrun -faults none "$test"
+	done
+	succeeds "$template: it passes with the default faults" as "$user" simrun -seed 2 "$test"
+done
+
+cd "$work/cwd" || exit 1
+answers 129 'a mistyped template' 'embedded' simrun init -template embeded
+answers 129 'a template has no other file name' 'fixed names' simrun init -template redis my.json
+echo mine >test.sh
+answers 0 'an existing test is kept' '^kept test\.sh' simrun init -template redis
+equal 'it is unchanged' "$(cat test.sh)" mine
+done_testing
