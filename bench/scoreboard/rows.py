@@ -22,7 +22,7 @@ HERE = Path(__file__).resolve().parent
 CACHE = Path(os.environ.get("SCOREBOARD_DIR", ROOT / "build/cache/scoreboard")).resolve()
 LIBRARIES = {"pool": ROOT / "bench/pool", "stores": ROOT / "bench/deep/releases"}
 MUTANTS = [f"mutants of {name}" for name in mutants.FAMILIES]
-FAMILIES = [*LIBRARIES, "shallow", "applications", "deep", "races", "flaky", *MUTANTS, "controls"]
+FAMILIES = [*LIBRARIES, "shallow", "applications", "deep", "races", "flaky", "last", *MUTANTS, "controls"]
 SYSTEM_PATH = "/usr/bin:/bin:/usr/sbin:/sbin"
 # Runs must not depend on the path of the workspace, or on the caller's PATH.
 SETTINGS = ["-j", "1", "-at", "/app", "-env", f"PATH=/app/.bin:{SYSTEM_PATH}"]
@@ -74,6 +74,11 @@ class Row:
     @property
     def is_mutant(self) -> bool:
         return self.family in MUTANTS
+
+    @property
+    def has_one_bug(self) -> bool:
+        """Whether the system has no other bug, so that its hunt needs no shrinking to tell which one it has found."""
+        return self.is_mutant or self.family == "last"
 
     @property
     def bug_names(self) -> list[str]:
@@ -217,6 +222,22 @@ def deep_rows() -> Iterator[Row]:
                 yield replace(row, sweeps=row.sweeps | sweeps, hunt=hunt, revision=revision, reserved=name in held_out)
 
 
+def last_rows() -> Iterator[Row]:
+    """The stores of bench/last, each with one bug left, and a control for each store with planted bugs."""
+
+    def fill(folder: Path, work: Path) -> list[str]:
+        return [*copy_build(folder, work), "./cluster.sh"]
+
+    for path in sorted(ROOT.glob("bench/last/*/bugs.toml")):
+        source, bugs = partial(fill, path.parent), read_tables(path)
+        for name, keys in bugs.items():
+            cause, options = Cause(keys.get("failure", "")), shlex.split(keys.get("options", ""))
+            row = Row(name, "last", cause, source, options, keys.get("aim", ""), seeds=3, runs=10**4)
+            yield replace(row, cap=keys.get("cap", 60), reserved=keys.get("reserved", False))
+        if all("options" in keys for keys in bugs.values()):
+            yield control(f"{next(iter(bugs)).partition('-')[0]}-correct", source, [])
+
+
 def library_rows(usual: bool) -> Iterator[Row]:
     """A row for the search of each library, and two for each aim. A fixed version can have other bugs."""
     for family, parent in LIBRARIES.items():
@@ -288,7 +309,7 @@ def plain_rows(usual: bool = False) -> Iterator[Row]:
     """All but the mutants, without the settings of board.toml."""
     for reader in (script_rows, stock_rows, target_rows, application_rows, deep_rows, sequence_rows, race_rows):
         yield from reader()
-    yield from (*flaky_rows(), *unmutated_rows(), *workload_rows(), *library_rows(usual))
+    yield from (*flaky_rows(), *last_rows(), *unmutated_rows(), *workload_rows(), *library_rows(usual))
 
 
 def read_rows(everything: bool, usual: bool = False) -> list[Row]:

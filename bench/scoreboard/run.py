@@ -30,7 +30,7 @@ from bench.scoreboard.parts import Parts, Share, note_runs, read_parts  # noqa: 
 from bench.scoreboard.rows import FAMILIES, MUTANTS, Row  # noqa: E402
 
 SIMPLER = ["plain", "dense", "loops"]
-SUMS = {"shallow and applications": ["shallow", "applications"], "mutants": MUTANTS}
+SUMS = {"shallow and applications": ["shallow", "applications"], "mutants": MUTANTS, "last bugs": ["last", *MUTANTS]}
 DEBUG_PREFIX = "SIMRUN_DEBUG_"
 TARGET_SEEDS = 3
 SPARE_SECONDS_MAX = 60
@@ -140,7 +140,7 @@ def score_row(row: Row, who: Contender, args: argparse.Namespace) -> bool:
     """Returns whether the row meets its demand: a control passes, and with --targets some seed finds a bug."""
     if who.search in SIMPLER and who.search not in row.sweeps:
         return True
-    if who.search == "hunt" and row.is_mutant:
+    if who.search == "hunt" and row.has_one_bug:
         who = replace(who, search="unexplained")  # as a sweep is
     is_control, has_failed = row.family == "controls", False
     is_target = args.targets and not is_control
@@ -167,7 +167,8 @@ def sections(rows: list[Row]) -> Iterator[tuple[str, list[Row], bool]]:
             yield family + suffix, [row for row in own if row.family == family], False
         for title, families in SUMS.items():
             members = [row for row in own if row.family in families]
-            if len({row.family for row in members}) > 1:
+            present = {row.family for row in members}
+            if len(present) > 1 and (title != "last bugs" or "last" in present):
                 yield title + suffix, members, True
 
 
@@ -227,7 +228,8 @@ def read_contender(word: str, search: str) -> Contender:
 def read_contenders(args: argparse.Namespace) -> list[Contender]:
     search = "unexplained" if args.unexplained or args.targets else "hunt"
     hunts = [read_contender(word, search) for word in args.binaries]
-    return hunts + [Contender(name, hunts[0].binary, hunts[0].digest, name, [], []) for name in args.beside]
+    beside = args.beside or (["plain", "dense"] if args.family == ["last"] else [])
+    return hunts + [Contender(name, hunts[0].binary, hunts[0].digest, name, [], []) for name in beside]
 
 
 def select_rows(args: argparse.Namespace) -> list[Row]:
@@ -236,7 +238,7 @@ def select_rows(args: argparse.Namespace) -> list[Row]:
     except re.error as error:
         raise SystemExit(f"--rows: {error}") from error
     families = set(args.family or FAMILIES)
-    if "mutants" in families:
+    if families & {"mutants", "last"}:
         families.update(MUTANTS)
     if args.check:
         source = [row for row in board.plain_rows() if row.aim]
@@ -244,7 +246,8 @@ def select_rows(args: argparse.Namespace) -> list[Row]:
         source = list(board.target_rows())
     else:
         source = board.read_rows(args.all, args.usual)
-        if args.family and not args.all:  # the sample has no library
+        if args.family and not args.all:  # the sample has no library, and of the last bugs only the mutants
+            source += [row for row in board.last_rows() if row.has_one_bug]
             source += [row for row in board.library_rows(args.usual) if not row.only_aimed]
     rows = [
         replace(row, cap=args.cap or row.cap, seeds=args.seeds or row.seeds, runs=args.runs or row.runs)

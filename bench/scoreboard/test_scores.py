@@ -189,7 +189,9 @@ def libraries():
 
 def board():
     rows = read_rows(everything=False)
-    yield "each family has rows", {row.family for row in rows}, set(FAMILIES) - set(LIBRARIES)
+    yield "each family has rows", {row.family for row in rows}, set(FAMILIES) - {*LIBRARIES, "last"}
+    last = [row.reserved for row in read_rows(everything=True) if row.family == "last"]
+    yield "seven of the last bugs are for tuning, and six reserved", sorted(last), [False] * 7 + [True] * 6
     seconds = [sum(row.seeds * row.cap for row in rows if row.is_mutant == wanted) for wanted in (True, False)]
     yield (
         "the caps add up to 10 minutes for the mutants, and 30 more",
