@@ -295,8 +295,9 @@ static void count(struct round *r, const struct trial *t)
 	}
 }
 
-static void report(const struct round *r, const struct trial *t)
+static void report(const struct round *r, struct trial *t)
 {
+	reporter_note_excused(&r->en->reporter, t, r->en->journal != NULL);
 	if (r->en->journal)
 		journal_add(r->en->journal, t, &r->en->tally);
 	reporter_trial(&r->en->reporter, t);

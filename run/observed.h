@@ -44,12 +44,6 @@ struct observed_node {
 	bool is_movable;          /* its clients find it by name */
 };
 
-/* A process has ended on purpose after a disk error (tracer/process/fail_stop.h). */
-struct excused_stop {
-	int64_t time_ns;
-	char node[64], text[400];
-};
-
 enum event_kind {
 	EVENT_FILE,     /* a syscall that changes a file or a directory */
 	EVENT_SYNC,     /* one that makes it durable */

@@ -59,7 +59,7 @@ const struct result_field result_fields[] = {
 	{BUFFER(ticks)},
 	{BUFFER(tick_location)},
 	{BUFFER(missing_debug_files)},
-	{BUFFER(stops)},
+	{REPORTED(excused)},
 	{BUFFER(turns)},
 	{BUFFER(hook_code)},
 	{0},

@@ -100,6 +100,8 @@ struct run_config {
 	enum auto_nodes auto_nodes;
 	enum { PANICS_WARN, PANICS_FAIL } panics; /* what a node's uncaught panic or exception causes */
 	bool fail_stop;          /* every disk error has then=restart */
+	enum { DISK_PANICS_NAMED, DISK_PANICS_ANY } disk_error_panics; /* which panics count as a stop after such an error */
+	int64_t disk_error_restart_ns; /* a node that runs on is restarted when its disk has worked so long; 0: no such restart */
 	bool ends_hangs;         /* a run ends when only periodic timers of runtimes fire; false: at the wall-clock limit */
 	bool idle_verdict;       /* a run that cannot end can have the class `idle` or `hang`; false: `deadlock` */
 	bool checks_horizon;     /* a run is checked for deadlocks when its duration is over */
@@ -268,7 +270,7 @@ struct run_result {
 	struct buf ticks;        /* see run/ticks.h; owned */
 	struct buf tick_location; /* the innermost frames at a tick that is both first_tick and last_tick; owned */
 	struct buf missing_debug_files; /* see debug_frames_report(); owned */
-	struct buf stops;        /* of struct excused_stop (run/observed.h); owned */
+	struct buf excused;      /* see run/result/excused.h; owned */
 	struct buf turns;        /* see run/result/turns.h; owned */
 	bool test_was_read;      /* a guest has read run_config.test or .test_order */
 	struct buf stores;       /* a struct store_profile, or empty; owned */

@@ -51,11 +51,13 @@ static void add_phrases(struct listing *list, const struct strvec *phrases)
 	}
 }
 
-static void add_errors(struct listing *list, const struct unnoticed *errors)
+static void add_errors(struct listing *list, const struct unnoticed *errors, enum excuse excuse)
 {
 	for (size_t i = 0; i < errors->n; i++) {
 		struct buf text = {0};
 
+		if (errors->v[i].excuse != excuse)
+			continue;
 		unnoticed_text(&errors->v[i], &text);
 		terminal_keep_whole(text.data);
 		strvec_add(&list->items, text.data);
@@ -70,8 +72,7 @@ static void fill_lists(const struct reach *reach, size_t columns, struct listing
 	struct strvec writes = {0};
 	struct buf text = {0};
 
-	add_errors(&lists[EXCEPTIONS], &reach->unnoticed);
-	add_errors(&lists[STOPS], &reach->stops);
+	add_errors(&lists[EXCEPTIONS], &reach->unnoticed, EXCUSE_NONE);
 	requests_untested_writes(&reach->requests, &writes);
 	add_phrases(&lists[WRITES], &writes);
 	strvec_clear(&writes);
@@ -154,6 +155,7 @@ static void add_pass(const struct reporter *r, bool on_screen, size_t columns, s
 		buf_adds(&next, "next: ");
 		printable_add(&next, r->next_command.data, r->next_command.len);
 	}
+	add_errors(&lists[STOPS], &r->summary.excused, EXCUSE_STOP);
 	fill_lists(&r->reach, columns, lists);
 	if (on_screen)
 		add_phrases(&lists[UNTESTED], &r->summary.untested);

@@ -491,6 +491,23 @@ static void note_for_others(struct reporter *r, const struct trial *o)
 	free(text);
 }
 
+void reporter_note_excused(struct reporter *r, struct trial *t, bool is_shard)
+{
+	const bool is_shown = is_shard || r->hunt || r->page.out.file || r->announces_page;
+	const bool follows_from_seed = !t->run && !r->own_text;
+	struct buf command = {0};
+	struct err e = {0};
+
+	if (r->silent || !is_shown || !unnoticed_add_excused(&r->summary.excused, t))
+		return;
+	if (!t->command.len && !follows_from_seed && t->cfg.argv && unnoticed_store_excused(t, &t->command, &e) < 0)
+		reporter_message(r, "%s", e.msg);
+	if (t->command.len || follows_from_seed)
+		add_command(r, t, &command);
+	unnoticed_set_command(&r->summary.excused, t, command.len ? command.data : "");
+	buf_clear(&command);
+}
+
 bool reporter_is_culprit(const struct reporter *r, const struct run_result *res)
 {
 	return res->matched_output || (verdict_status(res->cls) != STATUS_PASS && !(r->many && res->cls == CLASS_INCONCLUSIVE));

@@ -84,6 +84,11 @@ struct reporter {
 int reporter_init(struct reporter *r, const struct run_options *o, enum report_style style, struct err *e);
 /* Whether a run is reported at length, and keeps its run directory. */
 bool reporter_is_culprit(const struct reporter *r, const struct run_result *res);
+/*
+ * Lists the run's excused failures in the summary. If one is new and the run has no command, this stores the run and
+ * sets t->command. `is_shard` says that a merge may show it, even if this command writes no page.
+ */
+void reporter_note_excused(struct reporter *r, struct trial *t, bool is_shard);
 void reporter_trial(struct reporter *r, const struct trial *t);
 /* Writes one line to the file of -json, if there is one. */
 void reporter_json(struct reporter *r, const json_t *object);

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "engine/find/describe.h"
+#include "engine/trial/tally.h"
 #include "run/result.h"
 #include "run/result_fields.h"
 #include "run/spool.h"
@@ -99,6 +100,8 @@ void record_store(json_t *record, const struct trial *o, bool with_edges)
 	json_object_update(json_object_get(record, "result"), o->members);
 	fields_store(record, outcome_fields, &kept);
 	fields_store(record, result_fields, &kept.res);
+	if (o->command.len && !outcome_is_bad(&o->res)) /* a failed run gets the command of its find */
+		json_object_set_new(record, "replay", json_exact(o->command.data));
 	if (o->res.history.len)
 		json_object_set_new(record, "history", json_true());
 	if (o->res.timeline.len)
@@ -139,7 +142,7 @@ static bool load_limit(json_t *j, struct trial *o)
 bool record_load(const json_t *record, struct trial *o)
 {
 	const json_t *result = json_object_get(record, "result");
-	char *properties;
+	char *properties, *replay;
 
 	*o = (struct trial){.cfg.output_fd = -1, .res.budget_asked = -1};
 	if (!result_verdict_from_json(result, &o->res) || !load_seed(json_object_get(result, "seed"), &o->cfg.seed))
@@ -151,6 +154,10 @@ bool record_load(const json_t *record, struct trial *o)
 	if (properties)
 		buf_adds(&o->res.properties, properties);
 	free(properties);
+	replay = json_exact_text(json_object_get(record, "replay"));
+	if (replay)
+		buf_adds(&o->command, replay);
+	free(replay);
 	/* Reports only ask whether the run directory has these files. */
 	if (json_object_get(record, "history"))
 		buf_addc(&o->res.history, '\n');

@@ -42,6 +42,17 @@ void outcome_describe(const struct run_result *res, struct buf *out)
 	}
 }
 
+enum excuse excuse_of(const struct trial *trial)
+{
+	if (trial->known)
+		return trial->out_of_retries ? EXCUSE_GAVE_UP : EXCUSE_ACCEPTED;
+	if (trial->res.cls == CLASS_SETUP)
+		return EXCUSE_SETUP;
+	if (!trial->res.excused.len || outcome_is_bad(&trial->res))
+		return EXCUSE_NONE;
+	return excused_count(&trial->res, EXCUSE_STOP) ? EXCUSE_STOP : EXCUSE_WARNING;
+}
+
 static bool has_line(const struct buf *lines, const char *line, size_t n)
 {
 	for (size_t at = 0; at + n <= lines->len; at += strcspn(lines->data + at, "\n") + 1)
@@ -140,6 +151,8 @@ void tally_add(struct tally *t, const struct trial *trial)
 	ENSURE(!trial->known || status == STATUS_FAIL);
 	t->done++;
 	t->count[outcome]++;
+	t->stopped += excuse_of(trial) == EXCUSE_STOP;
+	t->warned += excuse_of(trial) == EXCUSE_WARNING;
 	if (res->ended_early) { /* its end was not checked, so it is no evidence */
 		t->ended_early++;
 		return;
@@ -177,6 +190,11 @@ void tally_worsen(struct tally *t, enum exit_status status)
 uint64_t tally_bad(const struct tally *t)
 {
 	return t->count[OUTCOME_FAILED] - t->known + t->count[OUTCOME_ERROR];
+}
+
+uint64_t tally_excused(const struct tally *t)
+{
+	return t->known + t->invalid + t->stopped + t->warned;
 }
 
 bool tally_misses_properties(const struct tally *t)

@@ -3,6 +3,7 @@
 #define SWEEP_TALLY_H
 
 #include "run/result/evidence.h"
+#include "run/result/excused.h"
 #include "run/exit_codes.h"
 #include "engine/trial/trial.h"
 
@@ -21,6 +22,8 @@ bool outcome_is_bad(const struct run_result *res);
 bool outcome_is_thin(const struct run_result *res, uint64_t control_ops);
 /* Appends one printable line, without its end, on a run that did not pass: "exit: the driver exited with 1". */
 void outcome_describe(const struct run_result *res, struct buf *out);
+/* Returns the rule by which a failure in the run does not fail the command, or EXCUSE_NONE. */
+enum excuse excuse_of(const struct trial *trial);
 
 struct tally {
 	/* The command's rules. */
@@ -33,6 +36,7 @@ struct tally {
 	uint64_t done, count[OUTCOMES];
 	uint64_t known;                              /* of the failed runs, those that were accepted */
 	uint64_t out_of_retries;                     /* of those; reports count them apart */
+	uint64_t stopped, warned;                    /* runs with EXCUSE_STOP, and with EXCUSE_WARNING */
 	uint64_t invalid, gave_up, unchecked, empty; /* the undecided runs, in the order of the reasons above */
 	char why_empty[sizeof((struct run_result *)0)->no_evidence]; /* of one that has no evidence */
 	uint64_t ended_early; /* passes that run_config.ends_after_recovery has stopped */
@@ -66,6 +70,8 @@ void tally_add(struct tally *t, const struct trial *trial);
 void tally_worsen(struct tally *t, enum exit_status status);
 /* The number that reports give as "failed". It leaves out the known failures. */
 uint64_t tally_bad(const struct tally *t);
+/* Returns the number of runs in which something failed, but which do not fail the command. */
+uint64_t tally_excused(const struct tally *t);
 /* Whether the unreached properties fail the command. Only a whole sweep can show that something never happens. */
 bool tally_misses_properties(const struct tally *t);
 /* Whether this warning of a run is about an unfinished workload that has finished in another run. */

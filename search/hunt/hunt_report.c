@@ -197,11 +197,9 @@ void hunt_conclude(struct hunt *h)
 			tally_worsen(tally, STATUS_UNKNOWN);
 		tally->enough = true;
 	}
-	if (tally_bad(tally)) {
+	if (tally_bad(tally))
 		unnoticed_clear(&r->reach.unnoticed);
-		unnoticed_clear(&r->reach.stops);
-	}
-	if (unnoticed_end(&r->reach.unnoticed, h->seed, &e) < 0 || unnoticed_end(&r->reach.stops, h->seed, &e) < 0)
+	if (unnoticed_end(&r->reach.unnoticed, h->seed, &e) < 0)
 		reporter_message(r, "%s", e.msg);
 	finds_set_usual_output(finds, h->usual_output);
 	finds_report(finds, r);

@@ -157,6 +157,7 @@ static void report_run(struct merge *m, const struct journal_run *run, const jso
 		add_finds(m, run->attempt, line, o, recorded);
 	if (verdict_status(o->res.cls) == STATUS_FAIL && !ftruncate(m->spool, 0) && !lseek(m->spool, 0, SEEK_SET))
 		record_load_output(line, o, o->cfg.output_fd = m->spool);
+	reporter_note_excused(r, o, false);
 	reporter_trial(r, o);
 	free(recorded);
 }

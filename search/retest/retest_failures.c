@@ -108,6 +108,7 @@ void retest_count_listed(struct retest *r, size_t group)
 					    json_false());
 			r->en.tally.known--;
 		}
+	unnoticed_remove_accepted(&r->en.reporter.summary.excused, &r->groups.v[group].failure);
 	tally_worsen(&r->en.tally, STATUS_FAIL);
 	json_object_set(kept, "run_folder", json_object_get(kept, "listed_folder"));
 	json_object_del(kept, "listed_folder");

@@ -4,7 +4,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "run/config/scenario.h"
-#include "run/observed.h"
+#include "run/result/excused.h"
 #include "run/result/symptom/formats.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/trace.h"
@@ -134,20 +134,19 @@ static bool is_deliberate(const struct proc *p, const struct process_failure *fa
 
 static void record_stop(struct sim *s, const struct proc *p, const struct process_failure *failure)
 {
-	struct excused_stop stop = {.time_ns = sim_elapsed_ns(s)};
+	char shown[sizeof failure->symptom.message];
 	struct buf text = {0};
 
 	if (failure && *failure->symptom.message)
 		symptom_text(&failure->symptom, &text);
 	else
 		buf_addf(&text, "it %s", ending_of(p->exit_status).text);
-	SYMPTOM_SET(stop.node, p->node->name);
-	SYMPTOM_SET(stop.text, text.data);
+	SYMPTOM_SET(shown, text.data);
 	buf_clear(&text);
-	buf_add(&s->res->stops, &stop, sizeof stop);
-	sim_event(s, p, "a stop of %s after a disk error is excused", stop.node);
+	excused_add(s->res, EXCUSE_STOP, p->node->name, shown, sim_elapsed_ns(s));
+	sim_event(s, p, "a stop of %s after a disk error is excused", p->node->name);
 	if (!s->cfg->observe) /* a hunt has a list of them */
-		buf_addf(&s->res->warnings, "node %s stopped after a disk error: %s\n", stop.node, stop.text);
+		buf_addf(&s->res->warnings, "node %s stopped after a disk error: %s\n", p->node->name, shown);
 }
 
 bool fail_stop_excuses(struct sim *s, const struct proc *p)

@@ -1,6 +1,7 @@
 #include "tracer/scenario/stage.h"
 
 #include "base/mem.h"
+#include "run/result/excused.h"
 #include "run/result/catalog/catalog.h"
 #include "run/result/evidence.h"
 #include "run/exit_codes.h"
@@ -423,6 +424,7 @@ static void warn_of_crash(struct sim *s, const struct node *n, const char *text)
 
 	if (!warnings->len || !memmem(warnings->data, warnings->len, line, strlen(line)))
 		buf_adds(warnings, line);
+	excused_add(s->res, EXCUSE_WARNING, n->name, text, sim_elapsed_ns(s));
 	free(line);
 }
 

@@ -3,6 +3,7 @@
 #include "base/line_template.h"
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "run/result/excused.h"
 #include "run/result/evidence.h"
 #include "run/result/symptom/env_hint.h"
 #include "run/result/symptom/formats.h"
@@ -433,6 +434,9 @@ static bool judge_reports(struct sim *s)
 		r->out_of_patience = false;
 	else if (verdict_status(r->cls) != STATUS_FAIL || strcmp(r->node, report.node) != 0)
 		buf_addf(&r->warnings, "a sanitizer reported in %s; -panics fail makes this a failure\n", text.data);
+	if (s->cfg->panics == PANICS_WARN)
+		excused_add(r, EXCUSE_WARNING, report.node, text.data + strlen(report.node) + strlen(": "),
+			    sim_elapsed_ns(s));
 	if (fails) {
 		r->cls = CLASS_CRASH;
 		r->inconclusive = r->judged = r->horizon = false;

@@ -33,7 +33,6 @@ void reach_add_run(struct reach *r, const struct trial *t)
 	if (outcome_of(&t->res) == OUTCOME_PASSED)
 		outages_add(&r->outages, &seen);
 	unnoticed_add(&r->unnoticed, t, &r->outages, &r->output);
-	unnoticed_add_stops(&r->stops, t);
 }
 
 void reach_end(struct reach *r)
@@ -80,7 +79,6 @@ void reach_clear(struct reach *r)
 	rare_output_clear(&r->output);
 	free(r->requests.v);
 	unnoticed_clear(&r->unnoticed);
-	unnoticed_clear(&r->stops);
 	*r = (struct reach){0};
 }
 

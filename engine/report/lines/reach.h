@@ -17,7 +17,7 @@ struct reach {
 	struct rare_output output;
 	struct request_table requests;
 	struct outages outages;
-	struct unnoticed unnoticed, stops;
+	struct unnoticed unnoticed;
 	bool ended;
 };
 

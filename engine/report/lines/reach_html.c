@@ -121,7 +121,6 @@ void reach_html(const struct reach *r, struct buf *out)
 {
 	requests_html(&r->requests, &r->outages, out);
 	unnoticed_html(&r->unnoticed, "unnoticed", "Exceptions that the test did not notice", out);
-	unnoticed_html(&r->stops, "stops", "Stops after a disk error", out);
 	add_lines(r, out);
 	add_output(&r->output, out);
 }

@@ -3,6 +3,7 @@
 #include "base/array.h"
 #include "base/line_template.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "base/printable.h"
 #include "base/text.h"
 #include "engine/report/markup.h"
@@ -20,7 +21,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { ERRORS_MAX = 100, OLDER_RUNS_KEPT = 100, PRINTING_MS = 50 };
+enum { ERRORS_MAX = 100, OLDER_RUNS_KEPT = 100, PRINTING_MS = 50, TEMPLATE_BYTES = 400 };
 
 static void set_text(struct unnoticed_error *error, const char *node, const char *message)
 {
@@ -28,15 +29,18 @@ static void set_text(struct unnoticed_error *error, const char *node, const char
 	struct buf text = {0};
 
 	buf_addf(&text, "%s | %s", node, message);
-	secrets_collect(&secrets, error->header, ".");
-	secrets_add_passed(&secrets, error->header, PASSED_ALL);
+	if (error->header) {
+		secrets_collect(&secrets, error->header, ".");
+		secrets_add_passed(&secrets, error->header, PASSED_ALL);
+	}
 	secrets_mask(&secrets, &text);
 	printable_add(&error->text, text.data, text.len);
 	secrets_clear(&secrets);
 	buf_clear(&text);
 }
 
-static void count(struct unnoticed *u, const struct trial *t, const struct digest_entry *entry)
+/* Counts the run for the error, and adds the error to the list if it is new. */
+static void count(struct unnoticed *u, const struct trial *t, const struct digest_entry *entry, enum excuse excuse)
 {
 	size_t i = 0;
 
@@ -50,12 +54,13 @@ static void count(struct unnoticed *u, const struct trial *t, const struct diges
 		struct unnoticed_error error = {.key = entry->shape, .run = t->run, .time_ns = entry->time_ns};
 
 		error.without_faults = t->control;
-		error.header = rundir_header(&t->cfg);
+		error.excuse = excuse;
+		error.header = t->cfg.argv ? rundir_header(&t->cfg) : NULL; /* a merge has no configurations */
 		set_text(&error, entry->node, entry->text);
 		ARRAY_APPEND(u->v, u->n, error);
 	}
-	u->v[i].runs += u->v[i].last_run != t->run;
-	u->v[i].last_run = t->run;
+	u->v[i].runs += u->v[i].last_run != t->index + 1;
+	u->v[i].last_run = t->index + 1;
 }
 
 static void count_exits(struct unnoticed *u, const struct trial *t)
@@ -71,23 +76,131 @@ static void count_exits(struct unnoticed *u, const struct trial *t)
 			continue;
 		entry.text = xasprintf("the node exited with status %d", node->failed_status);
 		entry.shape = mix_text((uint64_t)node->failed_status, node->name);
-		count(u, t, &entry);
+		count(u, t, &entry, EXCUSE_NONE);
 		free(entry.text);
 	}
 }
 
-void unnoticed_add_stops(struct unnoticed *u, const struct trial *t)
+/* Returns a key that is the same for texts that differ only in numbers and the like. */
+static uint64_t key_of_text(enum excuse excuse, const char *text)
 {
-	struct excused_stop *stop = (void *)t->res.stops.data;
+	char shape[TEMPLATE_BYTES];
 
-	for (size_t i = 0; outcome_of(&t->res) == OUTCOME_PASSED && i < t->res.stops.len / sizeof *stop; i++) {
-		struct digest_entry entry = {.node = stop[i].node, .time_ns = stop[i].time_ns, .text = stop[i].text};
-		char shape[sizeof stop->text];
+	line_template(shape, sizeof shape, text);
+	return mix_text(excuse, shape);
+}
 
-		line_template(shape, sizeof shape, entry.text);
-		entry.shape = mix_text(0, shape);
-		count(u, t, &entry);
+static uint64_t key_of_failure(enum excuse excuse, const struct failure *failure)
+{
+	return *failure_key(failure) ? mix_text(excuse, failure_key(failure))
+				     : key_of_text(excuse, failure->text ?: "");
+}
+
+/* Counts each failure with which the run has ended. */
+static void count_failures(struct unnoticed *u, const struct trial *t, enum excuse excuse)
+{
+	struct failures all = failures_of(&t->res);
+
+	for (const struct failure *f = all.v; f < all.v + all.n; f++) {
+		const struct digest_entry entry = {.node = f->node && *f->node ? f->node : "driver",
+						   .text = f->text ?: "",
+						   .shape = key_of_failure(excuse, f)};
+
+		count(u, t, &entry, excuse);
 	}
+	failures_clear(&all);
+}
+
+/* Counts each failure after which the run has gone on. */
+static void count_records(struct unnoticed *u, const struct trial *t)
+{
+	json_t *records = excused_list(&t->res);
+
+	for (size_t i = 0; i < json_array_size(records); i++) {
+		const json_t *record = json_array_get(records, i);
+		struct digest_entry entry = {.node = json_text_at(record, "node"),
+					     .text = xstrdup(json_text_at(record, "text"))};
+
+		entry.shape = key_of_text(excused_rule(record), entry.text);
+		count(u, t, &entry, excused_rule(record));
+		free(entry.text);
+	}
+	json_decref(records);
+}
+
+static bool awaits_command(const struct unnoticed_error *error, const struct trial *t)
+{
+	return error->last_run == t->index + 1 && !error->command.len;
+}
+
+bool unnoticed_add_excused(struct unnoticed *u, const struct trial *t)
+{
+	const enum excuse excuse = excuse_of(t);
+	bool lacks_command = false;
+
+	if (excuse == EXCUSE_NONE)
+		return false;
+	if (excuse == EXCUSE_STOP || excuse == EXCUSE_WARNING)
+		count_records(u, t);
+	else
+		count_failures(u, t, excuse);
+	for (size_t i = 0; i < u->n; i++)
+		lacks_command |= awaits_command(&u->v[i], t);
+	return lacks_command;
+}
+
+void unnoticed_set_command(struct unnoticed *u, const struct trial *t, const char *command)
+{
+	for (size_t i = 0; i < u->n; i++)
+		if (awaits_command(&u->v[i], t))
+			buf_adds(&u->v[i].command, command);
+}
+
+/* Writes run.json into the directory, and appends a command that replays the run until just after `time_ns`. */
+static int store(const char *dir, json_t *header, int64_t time_ns, struct buf *command, struct err *e)
+{
+	make_directories(UNNOTICED_DIR);
+	if (rundir_begin(dir, header, e) < 0)
+		return -1;
+	shell_quote(command, program_invocation_name);
+	buf_addf(command, " replay -v -until %" PRId64 "ms %s", time_ns / 1000000 + PRINTING_MS, dir);
+	return 0;
+}
+
+int unnoticed_store_excused(const struct trial *t, struct buf *command, struct err *e)
+{
+	json_t *records = excused_list(&t->res), *header = rundir_header(&t->cfg);
+	const json_t *last = json_array_get(records, json_array_size(records) - 1);
+	const bool went_on = excuse_of(t) == EXCUSE_STOP || excuse_of(t) == EXCUSE_WARNING;
+	char *dir = xasprintf(UNNOTICED_DIR "/excused-%016" PRIx64, t->res.hash);
+	int rc;
+
+	run_list_trim_unnoticed(OLDER_RUNS_KEPT + ERRORS_MAX); /* the newest are those of this command */
+	rc = store(dir, header, went_on ? json_integer_value(json_object_get(last, "time_ns")) : t->res.virtual_ns,
+		   command, e);
+	free(dir);
+	json_decref(header);
+	json_decref(records);
+	return rc;
+}
+
+static void clear_error(struct unnoticed_error *error)
+{
+	json_decref(error->header);
+	buf_clear(&error->text);
+	buf_clear(&error->command);
+}
+
+void unnoticed_remove_accepted(struct unnoticed *u, const struct failure *failure)
+{
+	const uint64_t key = key_of_failure(EXCUSE_ACCEPTED, failure);
+
+	for (size_t i = 0; i < u->n; i++)
+		if (u->v[i].key == key) {
+			clear_error(&u->v[i]);
+			memmove(&u->v[i], &u->v[i + 1], (--u->n - i) * sizeof *u->v);
+			return;
+		}
 }
 
 static void hide_line(void *rare, const char *line)
@@ -97,12 +210,17 @@ static void hide_line(void *rare, const char *line)
 
 static bool is_stop(const struct trial *t, const struct digest_entry *exception)
 {
-	const struct excused_stop *stop = (const void *)t->res.stops.data;
+	json_t *records = excused_list(&t->res);
+	bool found = false;
 
-	for (size_t i = 0; i < t->res.stops.len / sizeof *stop; i++)
-		if (!strcmp(stop[i].node, exception->node) && !strcmp(stop[i].text, exception->text))
-			return true;
-	return false;
+	for (size_t i = 0; i < json_array_size(records); i++) {
+		const json_t *record = json_array_get(records, i);
+
+		found |= excused_rule(record) == EXCUSE_STOP && !strcmp(json_text_at(record, "node"), exception->node) &&
+			 !strcmp(json_text_at(record, "text"), exception->text);
+	}
+	json_decref(records);
+	return found;
 }
 
 void unnoticed_add(struct unnoticed *u, const struct trial *t, const struct outages *dependencies,
@@ -114,7 +232,7 @@ void unnoticed_add(struct unnoticed *u, const struct trial *t, const struct outa
 	if (outcome_of(&t->res) == OUTCOME_PASSED) {
 		for (size_t i = 0; i < d.n; i++)
 			if (!outages_has_dependency(dependencies, d.v[i]->node) && !is_stop(t, d.v[i]))
-				count(u, t, d.v[i]);
+				count(u, t, d.v[i], EXCUSE_NONE);
 		count_exits(u, t);
 	}
 	output_digest_clear(&d);
@@ -135,16 +253,12 @@ int unnoticed_end(struct unnoticed *u, uint64_t hunt_seed, struct err *e)
 		return 0;
 	qsort(u->v, u->n, sizeof *u->v, by_rarity);
 	run_list_trim_unnoticed(OLDER_RUNS_KEPT);
-	make_directories(UNNOTICED_DIR);
 	for (struct unnoticed_error *error = u->v; error < u->v + u->n; error++) {
 		char dir[sizeof UNNOTICED_DIR + 48];
 
 		snprintf(dir, sizeof dir, UNNOTICED_DIR "/%" PRIu64 "-%" PRIu64, hunt_seed, error->run);
-		if (rundir_begin(dir, error->header, e) < 0)
+		if (store(dir, error->header, error->time_ns, &error->command, e) < 0)
 			return -1;
-		shell_quote(&error->command, program_invocation_name);
-		buf_addf(&error->command, " replay -v -until %" PRId64 "ms %s", error->time_ns / 1000000 + PRINTING_MS,
-			 dir);
 	}
 	return 0;
 }
@@ -171,6 +285,8 @@ void unnoticed_html(const struct unnoticed *u, const char *id, const char *title
 		buf_adds(out, "<li><p>");
 		page_add_marking_locations(out, error->text.data);
 		buf_adds(out, "</p><p class=\"dim\">");
+		if (error->excuse != EXCUSE_NONE)
+			buf_addf(out, "%s, ", excuse_name(error->excuse));
 		add_runs(error, out);
 		if (error->command.len) {
 			buf_adds(out, ": <code>");
@@ -180,17 +296,14 @@ void unnoticed_html(const struct unnoticed *u, const char *id, const char *title
 		buf_adds(out, "</p>\n");
 	}
 	if (u->has_more)
-		buf_addf(out, "<li>There are more; a hunt keeps the first %d.\n", ERRORS_MAX);
+		buf_addf(out, "<li>There are more; simrun keeps the first %d.\n", ERRORS_MAX);
 	buf_adds(out, "</ul></div></section>\n");
 }
 
 void unnoticed_clear(struct unnoticed *u)
 {
-	for (size_t i = 0; i < u->n; i++) {
-		json_decref(u->v[i].header);
-		buf_clear(&u->v[i].text);
-		buf_clear(&u->v[i].command);
-	}
+	for (size_t i = 0; i < u->n; i++)
+		clear_error(&u->v[i]);
 	free(u->v);
 	*u = (struct unnoticed){0};
 }

@@ -1,16 +1,20 @@
 /*
- * The exceptions and the failed nodes of runs that have passed. For the first run of each, only run.json is kept: such
- * a run may have skipped its shutdown, so no replay would have its hash, and a whole directory would slow the hunt.
+ * Lists of the errors that have not failed a command: the exceptions and failed nodes of a hunt's passing runs, and the
+ * excused failures of any command. For the first run of each, only run.json is kept: such a run may have skipped its
+ * shutdown, so no replay would have its hash, and a whole directory would slow the hunt.
  */
 #ifndef REPORT_PASS_UNNOTICED_H
 #define REPORT_PASS_UNNOTICED_H
 
 #include "engine/report/lines/rare_output.h"
 #include "engine/report/pass/requests.h"
-#include "engine/trial/trial.h"
+#include "engine/trial/tally.h"
+#include "run/result/symptom/failure.h"
 
 struct unnoticed_error {
-	uint64_t key, runs, last_run;
+	uint64_t key, runs;
+	uint64_t last_run; /* 1 + the index of the last trial that had it */
+	enum excuse excuse; /* EXCUSE_NONE in the list of exceptions */
 	/* Of its first run: */
 	uint64_t run;
 	bool without_faults;
@@ -30,8 +34,14 @@ struct unnoticed {
 /* Takes any run of a hunt, and hides the lines of its stack traces in `rare`. Dependencies are not under test. */
 void unnoticed_add(struct unnoticed *u, const struct trial *t, const struct outages *dependencies,
 		   struct rare_output *rare);
-/* The same for a list of the stops after disk errors. */
-void unnoticed_add_stops(struct unnoticed *u, const struct trial *t);
+/* Counts the run's excused failures in a list of those. Returns whether one of them still lacks a command. */
+bool unnoticed_add_excused(struct unnoticed *u, const struct trial *t);
+/* Gives the command to the failures of the last such call that lack one. */
+void unnoticed_set_command(struct unnoticed *u, const struct trial *t, const char *command);
+/* Stores the run.json of a run with an excused failure, and appends its replay command. Returns 0, or -1 with *e. */
+int unnoticed_store_excused(const struct trial *t, struct buf *command, struct err *e);
+/* Removes an accepted failure from that list, because it has turned out to fail the command. */
+void unnoticed_remove_accepted(struct unnoticed *u, const struct failure *failure);
 /* Puts the rarest first, and stores their runs. Returns 0, or -1 with *e. */
 int unnoticed_end(struct unnoticed *u, uint64_t hunt_seed, struct err *e);
 /* Appends its indented lines. */

@@ -161,6 +161,8 @@ static void add_header(const struct summary_page *p, struct buf *b)
 	if (p->reach && p->reach->unnoticed.n)
 		buf_addf(b, " · <a href=\"#unnoticed\">%zu unnoticed exception%s</a>", p->reach->unnoticed.n,
 			 p->reach->unnoticed.n == 1 ? "" : "s");
+	if (s->excused.n)
+		buf_adds(b, " · <a href=\"#excused\">what was excused</a>");
 	if (untested)
 		buf_adds(b, " · <a href=\"#coverage\">what was not tested</a>");
 	if (has_table(s))
@@ -538,6 +540,7 @@ bool summary_write_page(const struct summary_page *p)
 	if (p->next_draft_ms)
 		add_progress(p, &b);
 	add_finds(p, &b);
+	unnoticed_html(&p->summary->excused, "excused", "Excused failures", &b);
 	if (p->reach)
 		reach_html(p->reach, &b);
 	add_coverage(p->summary, &b);

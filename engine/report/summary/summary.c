@@ -361,5 +361,6 @@ void summary_clear(struct summary *s)
 	clear_runs(&s->others);
 	strvec_clear(&s->gaps);
 	buf_clear(&s->alerts);
+	unnoticed_clear(&s->excused);
 	*s = (struct summary){0};
 }

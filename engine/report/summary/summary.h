@@ -8,6 +8,7 @@
 #include "engine/find/describe.h"
 #include "engine/report/coverage.h"
 #include "engine/report/groups.h"
+#include "engine/report/pass/unnoticed.h"
 #include "engine/report/report_progress.h"
 #include "engine/trial/settings.h"
 #include "engine/trial/tally.h"
@@ -79,6 +80,7 @@ struct summary {
 	struct strvec gaps;             /* further untested things, which the closing text has as warnings or counts */
 	struct buf counts;              /* "5 runs: 4 passed, 1 failed" */
 	struct buf alerts;              /* lines that qualify the verdict */
+	struct unnoticed excused;       /* the distinct failures that tally_excused() counts */
 	int64_t elapsed_ms;
 
 	/* summary_add_run() fills these. */

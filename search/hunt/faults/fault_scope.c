@@ -1,5 +1,6 @@
 #include "search/hunt/faults/fault_scope.h"
 
+#include "run/result/excused.h"
 #include "base/duration.h"
 #include "base/mem.h"
 #include "engine/trial/tally.h"
@@ -37,7 +38,7 @@ void fault_scope_add(struct fault_scope *s, const struct profile *p, const struc
 			    fault_names(&entry->spec, p->seen.node[__builtin_ctzll(left)].name))
 				s->hit_clients |= left & -left;
 	if (outcome_of(res) == OUTCOME_PASSED) {
-		s->stops += res->stops.len / sizeof(struct excused_stop);
+		s->stops += excused_count(res, EXCUSE_STOP);
 		plan_each(entry, applied)
 			s->outage_ns = MAX(s->outage_ns, fault_scope_outage_ns(entry, res, run));
 	}

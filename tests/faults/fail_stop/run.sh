@@ -123,7 +123,7 @@ part_defaults() {
 	answers 0 'a default hunt counts the stops' 'stops after a disk error, .*: [1-9]' simrun hunt -j 1 -seed 1 -runs 30 sh load.sh exit
 	says 'and lists their messages' '^  db \| (giving up|cannot )'
 	says_text 'it has not failed a sync' '  failed syncs, corruption (as with -faults +fsync-error,+bit-rot)'
-	says 'also on its page' 'Stops after a disk error' .simrun/passed.html
+	says 'also on its page' 'stop after a disk error, in [0-9]+ runs?: <code>' .simrun/passed.html
 	equal 'a quiet period is enough' "$(has_errors bash script.sh exit)" '0 1'
 	equal 'a test without one gets no errors' "$(has_errors bash script.sh exit :)" '0 0'
 	says_text 'its pass offers them' '+disk-error'

@@ -1,0 +1,71 @@
+#include "run/result/excused.h"
+
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "run/config/json_text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { RECORDS_BYTES_MAX = 64 << 10 }; /* a node can crash in a loop */
+
+static const char stop_key[] = "disk-error-stop", warning_key[] = "panics-warn";
+
+const char *excuse_name(enum excuse excuse)
+{
+	static const char *const names[] = {
+		[EXCUSE_STOP] = "stop after a disk error",
+		[EXCUSE_WARNING] = "only a warning without -panics fail",
+		[EXCUSE_SETUP] = "failed set-up",
+		[EXCUSE_GAVE_UP] = "gave up after its retries",
+		[EXCUSE_ACCEPTED] = "known or tolerated",
+	};
+
+	ENSURE(excuse != EXCUSE_NONE);
+	return names[excuse];
+}
+
+void excused_add(struct run_result *res, enum excuse excuse, const char *node, const char *text, int64_t time_ns)
+{
+	json_t *record;
+	char *line;
+
+	ENSURE(excuse == EXCUSE_STOP || excuse == EXCUSE_WARNING);
+	if (res->excused.len > RECORDS_BYTES_MAX)
+		return;
+	record = json_pack("{s:s, s:o, s:o, s:I}", "rule", excuse == EXCUSE_STOP ? stop_key : warning_key, "node",
+			   json_bytes(node, strlen(node)), "text", json_bytes(text, strlen(text)), "time_ns",
+			   (json_int_t)time_ns);
+	line = json_dumps(record, JSON_COMPACT | JSON_PRESERVE_ORDER);
+	ENSURE(line);
+	buf_addf(&res->excused, "%s\n", line);
+	free(line);
+	json_decref(record);
+}
+
+json_t *excused_list(const struct run_result *res)
+{
+	json_t *list = json_array();
+
+	for (size_t at = 0, n; at < res->excused.len; at += n + 1) {
+		n = strcspn(res->excused.data + at, "\n");
+		json_array_append_new(list, json_loadb(res->excused.data + at, n, 0, NULL));
+	}
+	return list;
+}
+
+enum excuse excused_rule(const json_t *record)
+{
+	return strcmp(json_text_at(record, "rule"), stop_key) ? EXCUSE_WARNING : EXCUSE_STOP;
+}
+
+size_t excused_count(const struct run_result *res, enum excuse excuse)
+{
+	json_t *list = excused_list(res);
+	size_t count = 0;
+
+	for (size_t i = 0; i < json_array_size(list); i++)
+		count += excused_rule(json_array_get(list, i)) == excuse;
+	json_decref(list);
+	return count;
+}
