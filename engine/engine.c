@@ -609,6 +609,7 @@ bool engine_take_error(struct engine *en, struct err *e)
 int engine_close(struct engine *en)
 {
 	struct tally *tally = &en->tally;
+	struct last_line last = {0};
 	int status;
 
 	if (!lender && en->more_tests && may_go_on(en))
@@ -627,12 +628,15 @@ int engine_close(struct engine *en)
 	if (value_counts_doubt(&en->reporter.values))
 		tally_worsen(tally, STATUS_UNKNOWN);
 	tally->unreached = reporter_unreached(&en->reporter);
-	if (en->started || !*en->e.msg)
+	if (en->started || !*en->e.msg) {
 		reporter_end(&en->reporter, tally);
+		last = en->reporter.last_line;
+	}
 	status = en->o->files.exec.command && tally->done ? en->exec_status : (int)tally_status(tally);
 	status = reporter_write_coverage(&en->reporter, status);
 	if (!reporter_clear(&en->reporter) || en->copy_failed || journal_failed(en->journal))
 		status = STATUS_HARNESS;
+	last_line_print(&last, status);
 	if (en->trace_file >= 0)
 		close(en->trace_file);
 	tally_clear(tally);

@@ -95,7 +95,7 @@ bool cause_tally_is_empty(const struct fault_tally *tally)
 void cause_print_tally(const struct fault_tally *tally, bool table, FILE *out)
 {
 	uint64_t applied = 0, effective = 0;
-	const char *separator = "; never with effect: ";
+	const char *separator = "; none of these kinds had one: ";
 
 	if (table) {
 		fault_tally_print(tally, out);
@@ -105,7 +105,7 @@ void cause_print_tally(const struct fault_tally *tally, bool table, FILE *out)
 		applied += tally->kind[i].applied;
 		effective += tally->kind[i].effective;
 	}
-	fprintf(out, "faults: %" PRIu64 " applied, %" PRIu64 " with effect", applied, effective);
+	fprintf(out, "faults: %" PRIu64 " injected, of which %" PRIu64 " had an effect", applied, effective);
 	for (unsigned i = 0; i < fault_nkinds(); i++)
 		if (tally->kind[i].applied && !tally->kind[i].effective) {
 			fprintf(out, "%s%s", separator, fault_kinds[i].name);

@@ -1,6 +1,7 @@
 /* The end of a command: its closing text, its page and its job summary. A hunt also has drafts of its reports. */
 #include "engine/report/report_parts.h"
 
+#include "base/io.h"
 #include "base/mem.h"
 #include "engine/report/report_cause.h"
 #include "engine/report/report_disk.h"
@@ -8,22 +9,13 @@
 #include "engine/report/summary/page.h"
 #include "engine/report/summary/text.h"
 #include "engine/report/text/status_line.h"
-#include "engine/report/text/terminal.h"
+#include "run/result/wording.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-enum { ROWS_AROUND_PASS = 3 }; /* the command, the path of the page, and the next prompt */
-
-static void print_rate(const struct reporter *r, FILE *out, const struct tally *tally)
-{
-	double rate = (double)tally->done * 1000 / (double)MAX(tally->elapsed_ms, 1);
-
-	fprintf(out, "%.*f %ss/s", rate >= 0.1 || !tally->done ? 1 : rate >= 0.01 ? 3 : 5, rate, reporter_unit(r));
-}
 
 static void add_counts(const struct reporter *r, const struct tally *tally, struct buf *out)
 {
@@ -53,19 +45,27 @@ static void add_counts(const struct reporter *r, const struct tally *tally, stru
 
 static void print_warnings(struct reporter *r, const struct tally *tally)
 {
-	for (size_t i = 0; i < r->nwarnings; i++)
-		if (!tally_refutes(tally, r->warnings[i].text))
-			fprintf(r->out, "warning: %s (in %" PRIu64 " %s%s)\n", r->warnings[i].text,
-				r->warnings[i].seeds, reporter_unit(r), r->warnings[i].seeds == 1 ? "" : "s");
+	for (const struct warning *w = r->warnings; w < r->warnings + r->nwarnings; w++) {
+		char *text = wording_of(WORDING_WARNING, w->text);
+
+		if (!w->seeds)
+			reporter_line(r, FORM_WARNING, "%s", text);
+		else if (!tally_refutes(tally, w->text))
+			reporter_line(r, FORM_WARNING, "%s (in %" PRIu64 " %s%s)", text, w->seeds, reporter_unit(r),
+				      w->seeds == 1 ? "" : "s");
+		free(text);
+	}
 }
 
 static void print_counts(struct reporter *r, const struct tally *tally)
 {
-	fprintf(r->out, "%s in ", r->summary.counts.data);
-	reporter_print_duration(r->out, tally->elapsed_ms);
-	fputs(" (", r->out);
-	print_rate(r, r->out, tally);
-	fputs(")\n", r->out);
+	const double rate = (double)tally->done * 1000 / (double)MAX(tally->elapsed_ms, 1);
+	const int decimals = rate >= 0.1 || !tally->done ? 1 : rate >= 0.01 ? 3 : 5;
+	struct buf time = {0};
+
+	elapsed_add(&time, tally->elapsed_ms);
+	fprintf(r->out, "%s in %s (%.*f %ss/s)\n", r->summary.counts.data, time.data, decimals, rate, reporter_unit(r));
+	buf_clear(&time);
 }
 
 static void print_summary(struct reporter *r, const struct tally *tally)
@@ -96,17 +96,23 @@ size_t reporter_unreached(const struct reporter *r)
 	return r->many && !r->own_text && !r->silent ? coverage_missing(&r->coverage) : 0;
 }
 
+/* The page leaves out what it shows elsewhere. */
+enum audience { TO_READER, TO_PAGE };
+
 /*
- * Says why the command does not pass although no run failed. For a single run that goes to standard error, once, since
- * its report ends with the hash. The line of an undecided run needs no addition.
+ * Says why the command does not pass although no run failed, unless its last line will. For a single run that goes to
+ * standard error, once, since its report ends with the hash. The line of an undecided run needs no addition.
  */
-static void print_doubt(struct reporter *r, const struct tally *tally)
+static void print_doubt(struct reporter *r, const struct tally *tally, enum audience audience)
 {
 	struct buf why = {0};
 
 	if (tally_misses_properties(tally))
-		fprintf(r->out, "FAIL %zu propert%s never reached or never true in %" PRIu64 " %ss\n", tally->unreached,
-			tally->unreached == 1 ? "y was" : "ies were", r->coverage.seeds, reporter_unit(r));
+		reporter_line(r, FORM("FAIL", .colour = CONSOLE_RED),
+			      "%zu propert%s never reached or never true in %" PRIu64 " %ss", tally->unreached,
+			      tally->unreached == 1 ? "y was" : "ies were", r->coverage.seeds, reporter_unit(r));
+	if (r->last_line.out && audience == TO_READER && !tally->signal)
+		return;
 	if (tally_doubts(tally, &why) && r->many)
 		fprintf(r->out, "%s\n", why.data);
 	else if (why.len && r->out != r->raw && (tally->empty || tally->count[OUTCOME_PASSED]))
@@ -123,9 +129,6 @@ static void print_faults(struct reporter *r, const struct tally *tally)
 	else if (cause_tally_is_empty(&r->faults) && options_ask_for_faults(r->o) && tally->done && !r->hunt)
 		fprintf(r->out, "no fault was injected in any seed%s\n", WHY_NO_FAULT);
 }
-
-/* The page leaves out what it shows elsewhere. */
-enum audience { TO_READER, TO_PAGE };
 
 static void print_text(struct reporter *r, const struct buf *text)
 {
@@ -162,7 +165,7 @@ static void print_totals(struct reporter *r, const struct tally *tally, enum aud
 		if (!r->hunt && audience == TO_READER)
 			groups_print(&r->groups, r->out);
 		print_with_lists(r, &r->hunt_scope, audience);
-		value_counts_print(&r->values, r->out);
+		value_counts_print(&r->values, true, r->out);
 	}
 	if (r->many || tally->signal)
 		print_summary(r, tally);
@@ -191,86 +194,102 @@ static char *captured(struct reporter *r, const struct tally *tally,
 	return text;
 }
 
-static void print_verdict_of_pass(struct reporter *r, const struct tally *tally)
+/* Prints the finds of a hunt. Returns whether there are any. */
+static bool print_finds(struct reporter *r)
 {
-	fputs("PASS ", r->out);
-	print_counts(r, tally);
+	struct buf text = {0};
+
+	summary_text_finds(&r->summary, r->o->cfg.verbose, r->raw, &text);
+	print_text(r, &text);
+	buf_clear(&text);
+	return r->summary.nfinds > 0;
+}
+
+/* Prints a passing hunt in twelve lines, after its warnings and its known or tolerated finds. The page has the rest. */
+static void print_short_pass(struct reporter *r, const struct tally *tally)
+{
+	struct console_text text = {0};
+
+	if (print_finds(r))
+		fputc('\n', r->out);
 	print_text(r, &r->hunt_caveat);
 	print_warnings(r, tally);
 	report_durable(r->out, r->o->cfg.durable);
-	print_with_lists(r, &r->hunt_scope, TO_PAGE);
-	value_counts_print(&r->values, r->out);
+	value_counts_print(&r->values, false, r->out);
+	if (!isatty(fileno(r->raw))) /* the last line has the same counts, but scripts read this one */
+		print_counts(r, tally);
+	reporter_pass_brief(r, &text);
+	reporter_print(r, &text);
 }
 
-/*
- * A terminal's last screen has the verdict first, and only what fits. Known and tolerated finds precede it, and the
- * page has the rest. Returns false if it prints nothing.
- */
-static bool print_short_pass(struct reporter *r, const struct tally *tally, const char *page)
+/* Prints the long closing text. Returns whether it ends with a find. */
+static bool print_long_closing(struct reporter *r, const struct tally *tally)
 {
-	struct buf text = {0};
-	size_t columns, rows;
-	char *verdict;
+	struct console_text text = {0};
+	struct buf limits = {0};
 
-	if (!page || !is_passed_hunt(r, tally) || r->o->cfg.verbose || r->o->fault_counts ||
-	    !terminal_size(r->raw, &columns, &rows))
-		return false;
-	summary_text_finds(&r->summary, false, r->raw, &text);
-	if (text.len)
-		fprintf(r->out, "%s\n", text.data);
-	buf_reset(&text);
-	verdict = captured(r, tally, print_verdict_of_pass);
-	rows -= MIN(terminal_rows(verdict, columns) + ROWS_AROUND_PASS, rows);
-	reporter_pass_screen(r, columns, rows, &text);
-	fprintf(r->out, "%s%sreport: %s\n", verdict, text.len ? text.data : "", page);
-	buf_clear(&text);
-	free(verdict);
-	return true;
-}
-
-/* Scripts read the last lines, so the path of the page precedes them. On a terminal it would scroll away. */
-static void print_closing(struct reporter *r, const struct tally *tally, const char *page)
-{
-	const bool page_is_last = page && isatty(fileno(r->raw));
-	struct buf text = {0};
-
-	if (print_short_pass(r, tally, page))
-		return;
-	if (page && !page_is_last && r->own_text)
-		fprintf(r->out, "\nreport: %s\n", page);
 	print_text(r, &r->totals);
 	print_text(r, &r->hunt_caveat);
-	if (is_passed_hunt(r, tally)) {
-		reporter_pass_text(r, &text);
-		if (page && !page_is_last && !r->summary.nfinds)
-			buf_addf(&text, "report: %s\n", page);
-		print_text(r, &text);
-		buf_reset(&text);
-	}
+	if (is_passed_hunt(r, tally))
+		reporter_pass_lists(r, &text);
+	reporter_print(r, &text);
 	print_totals(r, tally, TO_READER);
 	print_text(r, &r->incomplete);
-	print_doubt(r, tally);
+	print_doubt(r, tally, TO_READER);
+	if (is_passed_hunt(r, tally))
+		reporter_pass_advice(r, &text);
+	reporter_print(r, &text);
 	if (r->hunt) {
 		reporter_print_hints(r);
-		if (page && !page_is_last && r->summary.nfinds)
-			fprintf(r->out, "report: %s\n", page);
-		summary_text_finds(&r->summary, r->o->cfg.verbose, r->raw, &text);
-	} else if (r->many && !r->own_text && r->has_culprit) {
-		reporter_print_repro(r);
-	} else if (tally_status(tally) == STATUS_PASS && !tally->signal) {
-		summary_text_sweep_limits(&r->summary, &text);
+		return print_finds(r);
 	}
-	print_text(r, &text);
-	if (page_is_last)
+	if (r->many && !r->own_text && r->has_culprit)
+		reporter_print_repro(r);
+	else if (tally_status(tally) == STATUS_PASS && !tally->signal)
+		summary_text_sweep_limits(&r->summary, &limits);
+	print_text(r, &limits);
+	buf_clear(&limits);
+	return false;
+}
+
+/* Prints all but the last line. `page` is NULL if there is none to name, and a pass then keeps its long form. */
+static void print_closing(struct reporter *r, const struct tally *tally, const char *page)
+{
+	if (page && is_passed_hunt(r, tally) && !r->lists_all)
+		print_short_pass(r, tally);
+	else if (print_long_closing(r, tally))
+		fputc('\n', r->out);
+	if (page)
 		fprintf(r->out, "report: %s\n", page);
-	buf_clear(&text);
+}
+
+static void fill_last_line(struct reporter *r, const struct tally *tally)
+{
+	const struct summary *s = &r->summary;
+	struct last_line *l = &r->last_line;
+	struct buf why = {0};
+
+	last_line_count(l, tally);
+	l->ms = tally->elapsed_ms;
+	l->finds = s->kind == SUMMARY_SWEEP ? r->groups.n : summary_count(s, FIND_NEW);
+	l->known_finds = summary_count(s, FIND_KNOWN);
+	l->lacks_effect = s->kind != SUMMARY_SUITE;
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		l->lacks_effect &= !r->faults.kind[kind].effective || (fault_kinds[kind].flags & KIND_NO_FAULT);
+	if (tally_doubts(tally, &why))
+		snprintf(l->doubt, sizeof l->doubt, "%s", why.data);
+	else if (tally_misses_properties(tally))
+		snprintf(l->doubt, sizeof l->doubt, "a property was never reached or never true");
+	else if (r->incomplete.len)
+		snprintf(l->doubt, sizeof l->doubt, "not every shard has finished");
+	buf_clear(&why);
 }
 
 static void print_alerts(struct reporter *r, const struct tally *tally)
 {
 	print_text(r, &r->hunt_caveat);
 	print_text(r, &r->incomplete);
-	print_doubt(r, tally);
+	print_doubt(r, tally, TO_PAGE);
 }
 
 static void print_notes(struct reporter *r, const struct tally *tally)
@@ -283,12 +302,17 @@ static void print_notes(struct reporter *r, const struct tally *tally)
 
 static void print_step(struct reporter *r, const struct tally *tally)
 {
+	struct console_text last = {0};
+
 	if (!r->hunt) /* its finds stand for these runs */
 		print_text(r, &r->verdicts);
 	if (!r->hunt && r->nverdicts > VERDICT_LINES)
 		fprintf(r->out, "… and %" PRIu64 " more\n", r->nverdicts - VERDICT_LINES);
 	print_text(r, &r->said);
 	print_closing(r, tally, NULL);
+	if (r->last_line.out)
+		last_line_add(&r->last_line, (int)tally_status(tally), &last);
+	reporter_print(r, &last);
 }
 
 /* Only the loss of a page that the user has asked for changes the exit status. */
@@ -376,12 +400,18 @@ void reporter_draft(struct reporter *r, const struct tally *tally, const struct 
 	free(notes);
 }
 
+/* Returns whether the report goes to the same file as the text. A later line of text could then overwrite it. */
+static bool shares_output(const struct reporter *r, const struct report_file *f)
+{
+	return f->file && fds_share_file(fileno(f->file), fileno(r->raw));
+}
+
 void reporter_end(struct reporter *r, const struct tally *tally)
 {
 	struct summary *s = &r->summary;
 	const char *dir = r->announces_page ? summary_first_dir(s) : NULL;
 	const bool names_page = dir || (r->announces_page && (s->kind == SUMMARY_SUITE || is_passed_hunt(r, tally)));
-	const bool text_first = page_files_shared_with(&r->page, r->raw); /* or it would overwrite the page */
+	const bool text_first = shares_output(r, &r->page.out);
 
 	if (r->silent)
 		return;
@@ -396,17 +426,20 @@ void reporter_end(struct reporter *r, const struct tally *tally)
 	summary_add_verdict(s, tally, &r->coverage);
 	if (r->hunt && (tally->signal || tally->worst == STATUS_HARNESS) && !tally_bad(tally))
 		mark_unfinished(r, "a signal or an error has ended the hunt");
+	fill_last_line(r, tally);
 	print_closing(r, tally, !text_first && write_page(r, tally, dir) && names_page ? r->page.path : NULL);
 	fflush(r->out);
-	if (text_first) {
-		fflush(r->raw);
-		write_page(r, tally, dir);
-	}
 	if (getenv("GITHUB_STEP_SUMMARY") && (tally->done || r->o->html_path)) {
 		char *text = captured(r, tally, print_step);
 
 		summary_write_step(s, tally, text);
 		free(text);
+	}
+	if (text_first || shares_output(r, &r->junit) || shares_output(r, &r->finds))
+		last_line_print(&r->last_line, (int)tally_status(tally));
+	if (text_first) {
+		fflush(r->raw);
+		write_page(r, tally, dir);
 	}
 }
 

@@ -1,9 +1,12 @@
 /* The reporter's lines that are not about a run: messages, and a search's own text. */
 #include "engine/report/report_run.h"
 
+#include "base/array.h"
 #include "base/printable.h"
+#include "engine/find/describe.h"
 #include "engine/report/text/status_line.h"
 
+#include <inttypes.h>
 #include <stdarg.h>
 
 void reporter_message(struct reporter *r, const char *fmt, ...)
@@ -18,6 +21,28 @@ void reporter_message(struct reporter *r, const char *fmt, ...)
 	va_end(ap);
 	printable_error(message.data);
 	buf_clear(&message);
+}
+
+void reporter_warn(struct reporter *r, const char *fmt, ...)
+{
+	struct buf text = {0};
+	va_list ap;
+
+	va_start(ap, fmt);
+	buf_vaddf(&text, fmt, ap);
+	va_end(ap);
+	ARRAY_APPEND(r->warnings, r->nwarnings, (struct warning){text.data, 0});
+}
+
+void reporter_announce(struct reporter *r, const struct trial *t)
+{
+	struct buf heading = {0};
+
+	if (map_increment(&r->announced, t->run) > 1 || r->o->quiet)
+		return;
+	find_heading_of_run(&t->res, &heading);
+	reporter_message(r, "run %" PRIu64 " failed (%s); to see it now: %s", t->run, heading.data, t->command.data);
+	buf_clear(&heading);
 }
 
 void reporter_print(struct reporter *r, struct console_text *text)

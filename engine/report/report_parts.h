@@ -10,15 +10,15 @@ enum { VERDICT_LINES = 20 }; /* in a job summary */
 
 /* "run" or "seed". */
 const char *reporter_unit(const struct reporter *r);
-void reporter_print_duration(FILE *out, int64_t ms);
 void reporter_print_operations(struct reporter *r, const struct op_counts *ops);
 void reporter_print_auto_nodes(struct reporter *r);
 /* The hints of the first run that did not pass. */
 void reporter_print_hints(struct reporter *r);
 /* Those hints, and the command that reproduces that run. */
 void reporter_print_repro(struct reporter *r);
-/* Both append the lines of a hunt that has passed. The second also sums up what it has not tested. */
-void reporter_pass_text(const struct reporter *r, struct buf *out);
-void reporter_pass_screen(const struct reporter *r, size_t columns, size_t rows, struct buf *out);
+/* These append the parts of a passing hunt's text: its short form, the lists of its long form, and the next step of both. */
+void reporter_pass_brief(const struct reporter *r, struct console_text *out);
+void reporter_pass_lists(const struct reporter *r, struct console_text *out);
+void reporter_pass_advice(const struct reporter *r, struct console_text *out);
 
 #endif

@@ -1,187 +1,191 @@
-/* What a hunt that has passed says about the user's program. */
+/* What a hunt that has passed says about the user's program: a short form, and the lists of -v. */
 #include "engine/report/report_parts.h"
 
 #include "base/mem.h"
-#include "base/printable.h"
 #include "engine/report/text/terminal.h"
 
-#include <stdint.h>
+#include <inttypes.h>
 #include <string.h>
 
-enum { BRANCHES_MAX = 4, OUTPUT_MAX = 3, PIPE_ITEMS = 10, PIPE_COLUMNS = 200 };
+enum { BRANCHES_MAX = 4, OUTPUT_MAX = 3, QUOTATION_COLUMNS = 200 };
+/* Of the twelve lines of a pass, the others have the count of runs, the path of the page and the verdict. */
+enum { BRIEF_LINES = 9, EXPLORED_LEAST = 3 };
 
-/* In the order of their importance. The last gets only the rows that the others leave. */
-enum { UNTESTED, EXCEPTIONS, STOPS, WRITES, BRANCHES, OUTPUT, LISTS };
+#define ROW(label) FORM(label, .column = sizeof "survived:", .fit = CONSOLE_WRAP)
+#define ITEM FORM(.indent = 2, .fit = CONSOLE_WRAP)
 
-struct listing {
-	const char *title;
-	bool is_essential;   /* it shows at least one item, and says how many more there are */
-	struct strvec items; /* whole lines, which are printable */
-	enum terminal_style style;
-	size_t shown;
-};
+/* ---- the short form ---- */
 
-/* Takes the text, if there is any, and appends it as a line. */
-static void add_line(struct buf *out, struct buf *text)
+enum fault_sort { CRASHES, POWER_LOSSES, DISK_FAULTS, NETWORK_FAULTS, OTHER_FAULTS, FAULT_SORTS };
+
+static enum fault_sort sort_of(unsigned kind)
+{
+	if (!strcmp(fault_kinds[kind].name, "crash"))
+		return CRASHES;
+	if (!strcmp(fault_kinds[kind].name, "power"))
+		return POWER_LOSSES;
+	if (fault_kinds[kind].group == FAULT_DISKS)
+		return DISK_FAULTS;
+	return fault_kinds[kind].group == FAULT_NETWORK ? NETWORK_FAULTS : OTHER_FAULTS;
+}
+
+/* Adds the faults that had an effect in passing runs, and the longest outages of dependencies. */
+static void add_survived(const struct reporter *r, struct console_text *out)
+{
+	static const char *const nouns[FAULT_SORTS][2] = {{"crash", "crashes"},
+							  {"power loss", "power losses"},
+							  {"disk fault", "disk faults"},
+							  {"network fault", "network faults"},
+							  {"other fault", "other faults"}};
+	uint64_t count[FAULT_SORTS] = {0};
+	struct buf text = {0};
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (!(fault_kinds[kind].flags & KIND_NO_FAULT))
+			count[sort_of(kind)] += r->survived.kind[kind].effective;
+	for (enum fault_sort sort = 0; sort < FAULT_SORTS; sort++)
+		if (count[sort])
+			buf_addf(&text, "%s%" PRIu64 " %s", text.len ? ", " : "", count[sort],
+				 nouns[sort][count[sort] > 1]);
+	if (r->summary.switch_runs)
+		buf_addf(&text, "%s%" PRIu64 " run%s with forced thread switches", text.len ? ", " : "",
+			 r->summary.switch_runs, r->summary.switch_runs == 1 ? "" : "s");
+	outages_text(&r->reach.outages, text.len ? "; " : "", &text);
+	if (text.len)
+		console_add(out, ROW("survived:"), "%s", text.data);
+	buf_clear(&text);
+}
+
+/* Names the first failure after which a run went on and passed. Known and tolerated finds have their own text. */
+static void add_excused(const struct unnoticed *excused, struct console_text *out)
+{
+	for (const struct unnoticed_error *e = excused->v; e < excused->v + excused->n; e++)
+		if (e->excuse == EXCUSE_STOP || e->excuse == EXCUSE_WARNING) {
+			console_add(out, ROW("excused:"), "%s: %s%s", excuse_name(e->excuse), e->text.data,
+				    excused->n > 1 ? " (the report has the others)" : "");
+			return;
+		}
+}
+
+static void add_untested(const struct reporter *r, struct console_text *out)
+{
+	struct buf blocked = {0};
+
+	for (size_t i = 0; i < r->blocked.n; i++)
+		buf_addf(&blocked, "%s%s", i ? "; " : "", r->blocked.v[i]);
+	if (blocked.len)
+		console_add(out, ROW("untested:"), "%s; the report lists the rest", blocked.data);
+	else if (r->summary.untested.n)
+		console_add(out, ROW("untested:"), "the report lists what this hunt did not try (-v prints it too)");
+	buf_clear(&blocked);
+}
+
+void reporter_pass_brief(const struct reporter *r, struct console_text *out)
+{
+	const struct unnoticed *errors = &r->reach.unnoticed;
+	const struct explored explored = reach_explored(&r->reach, &r->summary.explored);
+	struct console_text head = {0}, tail = {0};
+	size_t used;
+
+	if (errors->n)
+		console_add(out, FORM_WARNING, "the test did not notice %zu exception%s (see the report)%s %s",
+			    errors->n, errors->n == 1 ? "" : "s", errors->n == 1 ? ":" : ", such as",
+			    errors->v->text.data);
+	add_excused(&r->summary.excused, out);
+	console_add_each(&head, FORM(NULL), r->totals.len ? r->totals.data : NULL);
+	add_survived(r, &head);
+	add_untested(r, &tail);
+	reporter_pass_advice(r, &tail);
+	used = MIN(head.n + tail.n, (size_t)(BRIEF_LINES - EXPLORED_LEAST));
+	explored_text(&explored, BRIEF_LINES - used, &head);
+	console_append(out, &head);
+	console_append(out, &tail);
+	console_clear(&head);
+	console_clear(&tail);
+}
+
+void reporter_pass_advice(const struct reporter *r, struct console_text *out)
+{
+	for (size_t i = 0; i < r->pass_notes.n; i++)
+		console_add(out, FORM("note:", .fit = CONSOLE_WRAP), "%s", r->pass_notes.v[i]);
+	if (!r->next_command.len)
+		return;
+	console_add(out, FORM("next:", .colour = CONSOLE_BOLD), "%s", r->next_command.data);
+	console_add(out, FORM(.column = sizeof "next:", .fit = CONSOLE_WRAP), "because %s", r->next_reason);
+}
+
+/* ---- the lists ---- */
+
+static void add_title(struct console_text *out, size_t items, const char *title)
+{
+	if (items)
+		console_add(out, FORM(.colour = CONSOLE_BOLD), "%s:", title);
+}
+
+/* Appends the text as a line if there is any, and clears it. */
+static void add_line(struct console_text *out, struct buf *text)
 {
 	if (text->len)
-		buf_addf(out, "%s\n", text->data);
+		console_add(out, FORM(.fit = CONSOLE_WRAP), "%s", text->data);
 	buf_clear(text);
 }
 
-/* Takes the text. Only quotations of source and output are cut, and never advice. */
-static void add_quotation(struct listing *list, struct buf *text, size_t columns)
+/* Appends a line of source or output, cut if it is long, and clears the text. */
+static void add_quotation(struct console_text *out, struct buf *text)
 {
 	struct buf row = {0};
 
-	terminal_add_cut(text->data, columns - 2, &row);
-	strvec_addf(&list->items, "  %s\n", row.data);
+	terminal_add_cut(text->data, QUOTATION_COLUMNS - 2, &row);
+	console_add(out, FORM(.indent = 2, .fit = CONSOLE_CUT), "%s", row.data);
 	buf_clear(&row);
 	buf_clear(text);
 }
 
-static void add_phrases(struct listing *list, const struct strvec *phrases)
+static void add_errors(struct console_text *out, const struct unnoticed *errors, enum excuse excuse, const char *title)
 {
-	for (size_t i = 0; i < phrases->n; i++) {
-		struct buf text = {0};
+	struct buf text = {0};
 
-		printable_add(&text, phrases->v[i], strlen(phrases->v[i]));
-		strvec_addf(&list->items, "  %s\n", text.data);
-		buf_clear(&text);
-	}
+	for (size_t i = 0; i < errors->n; i++)
+		if (errors->v[i].excuse == excuse)
+			unnoticed_text(&errors->v[i], &text);
+	add_title(out, text.len, title);
+	console_add_each(out, FORM(NULL), text.len ? text.data : NULL);
+	buf_clear(&text);
 }
 
-static void add_errors(struct listing *list, const struct unnoticed *errors, enum excuse excuse)
+void reporter_pass_lists(const struct reporter *r, struct console_text *out)
 {
-	for (size_t i = 0; i < errors->n; i++) {
-		struct buf text = {0};
-
-		if (errors->v[i].excuse != excuse)
-			continue;
-		unnoticed_text(&errors->v[i], &text);
-		terminal_keep_whole(text.data);
-		strvec_add(&list->items, text.data);
-		buf_clear(&text);
-	}
-}
-
-static void fill_lists(const struct reach *reach, size_t columns, struct listing lists[LISTS])
-{
+	const struct reach *reach = &r->reach;
 	const struct branch *best[BRANCHES_MAX];
 	const size_t nbranches = branches_best(&reach->branches, best, BRANCHES_MAX);
 	struct strvec writes = {0};
 	struct buf text = {0};
 
-	add_errors(&lists[EXCEPTIONS], &reach->unnoticed, EXCUSE_NONE);
+	reach_text_counts(reach, true, &text);
+	add_line(out, &text);
+	outages_text(&reach->outages, "", &text);
+	add_line(out, &text);
+	add_errors(out, &reach->unnoticed, EXCUSE_NONE, "exceptions that the test did not notice");
+	add_errors(out, &r->summary.excused, EXCUSE_STOP, "nodes that exited after a disk error");
 	requests_untested_writes(&reach->requests, &writes);
-	add_phrases(&lists[WRITES], &writes);
+	add_title(out, writes.n, "write requests that were not yet tested with these faults");
+	for (size_t i = 0; i < writes.n; i++)
+		console_add(out, ITEM, "%s", writes.v[i]);
 	strvec_clear(&writes);
+	add_title(out, nbranches, "uncovered lines in functions that ran");
 	for (size_t i = 0; i < nbranches; i++) {
 		reach_text_branch(best[i], &text);
-		add_quotation(&lists[BRANCHES], &text, columns);
+		add_quotation(out, &text);
 	}
+	add_title(out, reach->output.n, "rarest output");
 	for (size_t i = 0; i < MIN(reach->output.n, (size_t)OUTPUT_MAX); i++) {
 		reach_text_output(&reach->output.v[i], &text);
-		add_quotation(&lists[OUTPUT], &text, columns);
+		add_quotation(out, &text);
 	}
-}
-
-/* Takes the items. */
-static void add_list(struct listing *list, struct buf *out)
-{
-	terminal_styled(list->title, list->style);
-	if (list->is_essential && list->shown < list->items.n)
-		buf_addf(out, "%s (%zu more on the page):\n", list->title, list->items.n - list->shown);
-	else if (list->shown)
-		buf_addf(out, "%s:\n", list->title);
-	for (size_t i = 0; i < list->shown; i++)
-		buf_adds(out, list->items.v[i]);
-	strvec_clear(&list->items);
-}
-
-/* The lists take turns at the rows. Each needs one more for its title. Returns the rows that are left. */
-static size_t share_rows(struct listing *lists, size_t n, size_t turns, size_t columns, size_t rows)
-{
-	for (size_t i = 0; i < turns; i++)
-		for (struct listing *list = lists; list < lists + n; list++) {
-			size_t needed;
-
-			if (list->shown < i || i == list->items.n)
-				continue;
-			needed = !i + terminal_rows(list->items.v[i], columns);
-			if (needed <= rows || (!i && list->is_essential)) {
-				rows -= MIN(needed, rows);
-				list->shown++;
-			}
-		}
-	return rows;
-}
-
-/* Every script runs a shell and stock tools, which have no line coverage. */
-static bool has_curable_gap(const struct line_table *table)
-{
-	for (size_t i = 0; i < table->ngaps; i++)
-		if (table->gaps[i].why != LINES_INTERPRETED && table->gaps[i].why != LINES_STRIPPED)
-			return true;
-	return false;
-}
-
-static void add_pass(const struct reporter *r, bool on_screen, size_t columns, size_t rows, struct buf *out)
-{
-	struct listing lists[LISTS] = {
-		[UNTESTED] = {.title = "not tested", .is_essential = true},
-		[EXCEPTIONS] = {.title = "exceptions that the test did not notice",
-				.style = STYLE_WARNING_TITLE,
-				.is_essential = true},
-		[STOPS] = {.title = "stops after a disk error", .style = STYLE_LIST_HEADING, .is_essential = true},
-		[WRITES] = {.title = "untested faults at writes", .style = STYLE_LIST_HEADING, .is_essential = true},
-		[BRANCHES] = {.title = "never ran, in functions that did"},
-		[OUTPUT] = {.title = "rarest output"},
-	};
-	struct buf text = {0}, head = {0}, gaps = {0}, next = {0};
-
-	reach_text_counts(&r->reach, true, &text);
-	add_line(&head, &text);
-	outages_text(&r->reach.outages, &text);
-	add_line(&head, &text);
-	requests_text_unknown_writes(&r->reach.requests, &text);
-	add_line(&gaps, &text);
-	reach_text_missing(&r->reach, &text);
-	add_line(&gaps, &text);
-	if (r->o->cfg.verbose || has_curable_gap(&r->reach.table))
-		reach_text_gaps(&r->reach, &text);
-	add_line(&gaps, &text);
-	if (r->next_command.len) {
-		buf_adds(&next, "next: ");
-		printable_add(&next, r->next_command.data, r->next_command.len);
-	}
-	add_errors(&lists[STOPS], &r->summary.excused, EXCUSE_STOP);
-	fill_lists(&r->reach, columns, lists);
-	if (on_screen)
-		add_phrases(&lists[UNTESTED], &r->summary.untested);
-
-	buf_addf(&text, "%s%s%s\n", head.data ?: "", gaps.data ?: "", next.data ?: "");
-	rows -= MIN(rows, terminal_rows(text.data, columns));
-	rows = share_rows(lists, OUTPUT, on_screen ? rows + 1 : PIPE_ITEMS, columns, rows);
-	share_rows(&lists[OUTPUT], 1, OUTPUT_MAX, columns, rows);
-
-	buf_add(out, head.data, head.len);
-	for (size_t i = EXCEPTIONS; i < LISTS; i++)
-		add_list(&lists[i], out);
-	buf_add(out, gaps.data, gaps.len);
-	add_list(&lists[UNTESTED], out);
-	add_line(out, &next);
-	buf_clear(&text);
-	buf_clear(&head);
-	buf_clear(&gaps);
-}
-
-void reporter_pass_text(const struct reporter *r, struct buf *out)
-{
-	add_pass(r, false, PIPE_COLUMNS, SIZE_MAX, out);
-}
-
-void reporter_pass_screen(const struct reporter *r, size_t columns, size_t rows, struct buf *out)
-{
-	add_pass(r, true, columns, rows, out);
+	requests_text_unknown_writes(&reach->requests, &text);
+	add_line(out, &text);
+	reach_text_missing(reach, &text);
+	add_line(out, &text);
+	reach_text_gaps(reach, &text);
+	add_line(out, &text);
 }

@@ -52,6 +52,8 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 	r->hunt = style == REPORT_HUNT;
 	r->silent = style == REPORT_NONE;
 	r->own_text = style == REPORT_SEARCH;
+	r->lists_all = o->cfg.verbose || o->fault_counts;
+	r->last_line.out = r->hunt || style == REPORT_SWEEP ? r->raw : NULL;
 	r->summary.kind = r->hunt ? SUMMARY_HUNT : SUMMARY_SWEEP;
 	r->summary.program = what_runs(o);
 	r->summary.start_ms = sweep_now_ms();
@@ -73,18 +75,6 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 		return 0;
 	r->json = json_stdout ? stdout : fopen(o->json_path, "we");
 	return r->json ? 0 : err_set(e, errno, "cannot write '%s'", o->json_path);
-}
-
-void reporter_print_duration(FILE *out, int64_t ms)
-{
-	int64_t s = ms / 1000;
-
-	if (s < 60)
-		fprintf(out, "%" PRId64 ".%01" PRId64 "s", s, ms % 1000 / 100);
-	else if (s < 3600)
-		fprintf(out, "%" PRId64 "m%02" PRId64 "s", s / 60, s % 60);
-	else
-		fprintf(out, "%" PRId64 "h%02" PRId64 "m", s / 3600, s / 60 % 60);
 }
 
 const char *reporter_unit(const struct reporter *r)
@@ -129,7 +119,11 @@ static void each_line(struct reporter *r, const struct buf *text, line_fn *fn)
 
 static void print_warning(struct reporter *r, const char *line, size_t n)
 {
-	fprintf(r->out, "warning: %.*s\n", (int)n, line);
+	char *stored = xstrndup(line, n), *shown = wording_of(WORDING_WARNING, stored);
+
+	fprintf(r->out, "warning: %s\n", shown);
+	free(shown);
+	free(stored);
 }
 
 static void print_detail(struct reporter *r, const char *line, size_t n)
@@ -189,11 +183,13 @@ static const char *verdict_word(const struct run_result *res)
 static void print_word_and_times(const struct trial *o, FILE *out)
 {
 	const struct run_result *res = &o->res;
+	struct buf real = {0};
 
 	fprintf(out, "%s %s %" PRIu64 "  %" PRId64 ".%06" PRId64 "s virtual, ", verdict_word(res), o->run ? "run" : "seed",
 		o->run ? o->run : o->cfg.seed, res->virtual_ns / 1000000000, res->virtual_ns / 1000 % 1000000);
-	reporter_print_duration(out, res->real_ms);
-	fputs(" real", out);
+	elapsed_add(&real, res->real_ms);
+	fprintf(out, "%s real", real.data);
+	buf_clear(&real);
 }
 
 /* Scripts read this line, so only a terminal gets plainer words than those of the releases. */
@@ -413,12 +409,18 @@ static void report_among_many(struct reporter *r, const struct trial *o, const c
 
 	each_line(r, &o->res.warnings, note_warning);
 	fault_tally_add(&r->faults, &o->res.faults);
+	if (outcome_of(&o->res) == OUTCOME_PASSED)
+		fault_tally_add(&r->survived, &o->res.faults);
 	if (r->o->cfg.verbose)
 		report_all_output(stderr, o->cfg.output_fd);
 	if (r->own_text)
 		return;
 	if ((!culprit || (r->hunt && alike > 1)) && !r->o->cfg.verbose)
 		return;
+	if (r->hunt && dir && o->command.len && outcome_is_bad(&o->res) && !r->o->cfg.verbose && isatty(fileno(r->raw))) {
+		reporter_announce(r, o); /* only scripts need the lines below */
+		return;
+	}
 	fflush(stderr);
 	print_verdict(r, o, r->out);
 	if (r->o->cfg.verbose)
@@ -429,9 +431,11 @@ static void report_among_many(struct reporter *r, const struct trial *o, const c
 	if (culprit && !r->hunt && !r->o->cfg.verbose) /* a hunt shows the output with its finds */
 		report_failure_output(r->out, &o->res, o->cfg.output_fd);
 	if (dir)
-		fprintf(r->out, "  run folder: %s\n  page: %s/" RUN_PAGE_NAME "\n", dir, dir);
-	if (r->hunt) /* shrinking will change the hash */
+		fprintf(r->out, "  run folder: %s\n", dir);
+	if (r->hunt) /* its find has the page, and shrinking will change the hash */
 		return;
+	if (dir)
+		fprintf(r->out, "  page: %s/" RUN_PAGE_NAME "\n", dir);
 	fputs("  ", r->out);
 	print_hash(r, &o->res);
 }
@@ -581,6 +585,8 @@ bool reporter_clear(struct reporter *r)
 	value_counts_clear(&r->values);
 	buf_clear(&r->next_command);
 	strvec_clear(&r->pass_notes);
+	strvec_clear(&r->blocked);
+	map_clear(&r->announced);
 	groups_clear(&r->groups);
 	groups_clear(&r->gave_up);
 	buf_clear(&r->hunt_caveat);

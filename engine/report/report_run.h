@@ -3,11 +3,13 @@
 #define TRACER_REPORT_RUN_H
 
 #include "base/buf.h"
+#include "base/map.h"
 #include "engine/report/coverage.h"
 #include "engine/report/lines/reach.h"
 #include "run/edges_seen.h"
 #include "run/fault_tally.h"
 #include "engine/report/groups.h"
+#include "engine/report/summary/last_line.h"
 #include "engine/report/summary/page_files.h"
 #include "engine/report/summary/summary.h"
 #include "engine/report/text/console.h"
@@ -18,7 +20,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/* A warning, and in how many seeds it came up. */
+/* A warning, and in how many seeds it came up; 0 for one about the whole command. */
 struct warning {
 	char *text;
 	uint64_t seeds;
@@ -44,7 +46,7 @@ struct reporter {
 	bool silent;           /* REPORT_NONE */
 	bool own_text;         /* REPORT_SEARCH; then: */
 	struct buf said;       /* what it has printed, for the page */
-	struct buf totals;     /* its last lines, which follow the path of the page */
+	struct buf totals;     /* its counts; also the line on the corpus of a hunt */
 	const struct find_lines *explanation; /* of a shrunk run, which is then shown like a find; or NULL */
 	const char *explanation_title;        /* the line before it */
 	bool own_cases;        /* the command writes its JUnit test cases itself, in place of one for each run */
@@ -53,10 +55,16 @@ struct reporter {
 	struct groups groups;  /* of failures */
 	struct groups gave_up; /* of runs of the class inconclusive */
 	struct fault_tally faults;
+	struct fault_tally survived; /* the faults of the runs that passed */
 	struct edges_seen edges; /* of instrumented programs, in all seeds */
 	struct reach reach;
 	struct value_counts values;
 	struct buf next_command; /* that a hunt suggests if it passes */
+	const char *next_reason; /* static; it follows the word "because" */
+	struct strvec blocked;   /* the untested things that only a change of the test can reach */
+	bool lists_all;          /* a passing hunt gets its long form */
+	struct map announced;    /* the runs that reporter_announce() has named */
+	struct last_line last_line; /* the caller prints it after reporter_clear() */
 	struct strvec pass_notes; /* sentences that even the short form of a passing hunt shows */
 	struct op_counts ops; /* of all histories */
 	struct summary summary;
@@ -113,6 +121,10 @@ void reporter_draft(struct reporter *r, const struct tally *tally, const struct 
 void reporter_end(struct reporter *r, const struct tally *tally);
 /* A message about simrun's own work, on stderr. */
 void reporter_message(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* Adds a warning about the whole command to its closing text and its page. */
+void reporter_warn(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* Names a failed run of a hunt, which has a run directory, in one line on stderr. Does nothing the second time. */
+void reporter_announce(struct reporter *r, const struct trial *t);
 /* Says where an interrupted run stood. It prints nothing for an empty text. */
 void reporter_position(struct reporter *r, const struct buf *position);
 /* Writes the file of -coverage. Returns `status`, or that of an error if a command that has passed gets no lines. */

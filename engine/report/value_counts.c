@@ -189,7 +189,7 @@ static void print_value(const char *value, const json_t *counts, bool has_gains,
 	fputc('\n', out);
 }
 
-void value_counts_print(const struct value_counts *c, FILE *out)
+void value_counts_print(const struct value_counts *c, bool with_table, FILE *out)
 {
 	struct buf untested = {0};
 	size_t tested = 0, invalid = 0;
@@ -205,6 +205,8 @@ void value_counts_print(const struct value_counts *c, FILE *out)
 			buf_addf(&untested, " %s", shown(c, key));
 			continue;
 		}
+		if (!with_table)
+			continue;
 		fputs(tested++ ? "" : "values:\n", out);
 		print_value(shown(c, key), item, c->has_gains && !is_usual, out);
 	}

@@ -28,7 +28,8 @@ bool value_counts_lists(const struct value_counts *c, const struct trial *t);
 void value_counts_gaps(const struct value_counts *c, struct buf *gaps);
 /* The options that repeat a failed set-up whose values work in other seeds, or NULL. */
 const char *value_counts_doubt(const struct value_counts *c);
-void value_counts_print(const struct value_counts *c, FILE *out);
+/* Prints the values that are invalid or untested, and with `with_table` also the counts of the others. */
+void value_counts_print(const struct value_counts *c, bool with_table, FILE *out);
 void value_counts_clear(struct value_counts *c);
 
 /* The values of a run, also of one from a journal: a new reference, or NULL. */

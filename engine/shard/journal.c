@@ -210,6 +210,7 @@ static const char *end_reason(const struct tally *tally, const char *error)
 void journal_end(struct journal *j, struct reporter *r, const struct tally *tally, const char *error)
 {
 	json_t *line = new_line(j, tally);
+	struct buf scope = {0};
 
 	json_object_set_new(line, "end", json_string(end_reason(tally, error)));
 	json_object_set_new(line, "error", json_bytes(error, strlen(error)));
@@ -218,8 +219,13 @@ void journal_end(struct journal *j, struct reporter *r, const struct tally *tall
 		json_object_set_new(line, "gaps", json_exact(tally->gaps.data));
 	if (tally->can_finish)
 		json_object_set_new(line, "can_finish", json_true());
-	if (r->hunt_scope.len)
-		json_object_set_new(line, "scope", json_exact(r->hunt_scope.data));
+	buf_add(&scope, r->hunt_scope.data, r->hunt_scope.len);
+	for (size_t i = 0; i < r->nwarnings; i++)
+		if (!r->warnings[i].seeds) /* a merge gets the other warnings from the runs */
+			buf_addf(&scope, "warning: %s\n", r->warnings[i].text);
+	if (scope.len)
+		json_object_set_new(line, "scope", json_exact(scope.data));
+	buf_clear(&scope);
 	reach_end(&r->reach);
 	if (r->reach.takes_lines)
 		json_object_set_new(line, "lines", line_table_json(&r->reach.table));

@@ -10,6 +10,10 @@
 #include <string.h>
 
 #define FORBIDDEN "$1 printed a forbidden line (it matches \"$2\"): $3"
+#define REFUSED_MPTCP "refused socket family %d type %d protocol 262"
+#define NO_MPTCP "simrun has no Multipath TCP; Go programs ask for it, and then use plain TCP"
+#define REFUSED_AUDIT "refused socket family 16 type %d protocol 9"
+#define NO_AUDIT "simrun has no kernel audit log; su, sudo and PAM ask for it, and then work without it"
 
 /* The first rule that matches applies. $1 is its first field. */
 static const struct rule {
@@ -22,6 +26,10 @@ static const struct rule {
 	{WORDING_CAUSE, 1, STORED_STALL, "  the delay begins after the first $2 syscall at that location"},
 	{WORDING_CAUSE, 0, STORED_STALL, "  the delay begins after $1 $2 syscalls at that location"},
 	{WORDING_CAUSE, 0, STORED_ONE_RUN, "it passed once, and was not tried with another schedule or clock"},
+	{WORDING_WARNING, 0, REFUSED_MPTCP, NO_MPTCP},
+	{WORDING_WARNING, 0, REFUSED_MPTCP " (%s", NO_MPTCP},
+	{WORDING_WARNING, 0, REFUSED_AUDIT, NO_AUDIT},
+	{WORDING_WARNING, 0, REFUSED_AUDIT " (%s", NO_AUDIT},
 	{WORDING_NOTE, 0, "%s" STORED_REPEATS "%s", "$1same request as on connection #$2$3"},
 	{WORDING_DIFFERENCE, 0, "new", "sent only with faults"},
 	{WORDING_DIFFERENCE, 0, "new error", "this error occurs only with faults"},

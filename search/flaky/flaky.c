@@ -235,6 +235,7 @@ static void flaky(struct flaky *f, bool only_list)
 
 	f->en.reporter.summary.kind = SUMMARY_SUITE;
 	f->en.reporter.announces_page = true;
+	f->en.reporter.last_line.out = only_list ? NULL : f->en.reporter.raw;
 	if (f->failed && report_files_read(&f->reported, f->failed, f->runner, e) < 0) {
 		err_wrap(e, "-failed");
 		return;

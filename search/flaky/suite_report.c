@@ -3,7 +3,6 @@
 #include "arch/arch.h"
 #include "base/mem.h"
 #include "base/printable.h"
-#include "engine/report/text/terminal.h"
 #include "run/config/json_text.h"
 #include "run/result/wording.h"
 #include "engine/report/summary/text.h"
@@ -295,12 +294,8 @@ static void print_test(struct reporter *r, const struct test_record *test, const
 	struct buf out = {0};
 
 	buf_adds(&out, test->finds.n ? "\n" : "  ");
-	if (rank) {
-		const size_t start = out.len;
-
+	if (rank)
 		buf_addf(&out, "%zu. ", rank);
-		terminal_styled(out.data + start, STYLE_HEADING);
-	}
 	add_headline(test, &out);
 	if (test->result != TEST_FLAKY && test->finds.n)
 		buf_add(&out, test->notes.data, test->notes.len);
@@ -501,4 +496,7 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 	add_totals(r, tally, counts, n, unhunted, other_unhunted);
 	if (counts[TEST_SKIPPED] == n)
 		tally_worsen(tally, STATUS_UNKNOWN);
+	r->last_line.tests = n;
+	if (r->summary.gaps.n)
+		snprintf(r->last_line.doubt, sizeof r->last_line.doubt, "not tested: %s", r->summary.gaps.v[0]);
 }

@@ -6,6 +6,7 @@
 #define HUNT_GENERATOR_H
 
 #include "base/strvec.h"
+#include "engine/report/pass/explored.h"
 #include "engine/report/pass/requests.h"
 #include "search/hunt/context.h"
 
@@ -16,6 +17,9 @@ struct hunt_scope {
 	const char *walk;               /* the one of `tested` that describes the walk; or NULL */
 	struct request_table *requests; /* to fill; or NULL */
 	size_t classes;                 /* of messages and crash states, that were tried */
+	const char *blocked;            /* the one of `untested` that shows a flaw of the test itself; or NULL */
+	struct explored explored;
+	uint64_t switch_runs;
 };
 
 /* Ratings of a generator's work, which multiply its weight. A guess about the system may only choose among these. */

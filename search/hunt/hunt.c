@@ -462,6 +462,8 @@ static int hunt(struct hunt *h)
 				    .until_fail = o->until_fail};
 	h->en.more_tests = h->o->shares_loading;
 	h->en.reporter.announces_page = !h->o->watcher;
+	if (h->o->watcher) /* the suite has the verdict */
+		h->en.reporter.last_line.out = NULL;
 	h->en.tally.total = h->source.count;
 	h->en.tally.needs_match = o->cfg.until_output;
 	h->en.tally.wants_faults = options_ask_for_faults(o);

@@ -74,39 +74,50 @@ static void describe_explaining(const struct triage *tr, struct buf *out)
 	find_heading(&tr->shrinking->record.failure, false, out);
 }
 
+/* Appends the counts of the progress line. They include the failed runs that wait to be confirmed or explained. */
+static void add_counts(const struct hunt *h, struct buf *out)
+{
+	const struct triage *tr = &h->triage;
+	const size_t finds = finds_failures(&tr->finds);
+	uint64_t waiting = tr->examined && tr->examined->postponed, runs, failed;
+
+	for (size_t i = 0; i < tr->nqueued; i++)
+		waiting += tr->queue[i]->postponed;
+	runs = h->en.tally.done + waiting;
+	failed = tally_bad(&h->en.tally) + waiting;
+	buf_addf(out, "%" PRIu64 " run%s", runs, runs == 1 ? "" : "s");
+	if (failed)
+		buf_addf(out, "  %" PRIu64 " failed", failed);
+	if (finds || !failed)
+		buf_addf(out, "  %zu find%s", finds, finds == 1 ? "" : "s");
+}
+
 /* Only -for gives a countdown: an estimate from -runs would go up with every find. */
 void hunt_show_progress(void *ctx)
 {
 	struct hunt *h = ctx;
 	const struct tally *tally = &h->en.tally;
-	const size_t finds = finds_failures(&h->triage.finds);
 	const int64_t left_ms = status_line_left(tally->elapsed_ms, h->source.for_ms, 0, 0);
+	struct buf text = {0};
 
 	hunt_watch(h);
 	if (h->baseline) {
-		status_line_show(left_ms, "the run without faults fails; trying seed %" PRIu64,
-				 h->seed + h->other_seeds);
-		return;
-	}
-	if (h->triage.examined || h->triage.shrinking) {
-		struct buf what = {0};
-
-		describe_explaining(&h->triage, &what);
-		status_line_show(left_ms, "%" PRIu64 " run%s  %zu find%s  explaining %s", tally->done,
-				 tally->done == 1 ? "" : "s", finds, finds == 1 ? "" : "s", what.data);
-		buf_clear(&what);
-		return;
-	}
-	if (!tally->done) {
+		buf_addf(&text, "the run without faults fails; trying seed %" PRIu64, h->seed + h->other_seeds);
+	} else if (h->triage.examined || h->triage.shrinking) {
+		add_counts(h, &text);
+		buf_adds(&text, "  explaining ");
+		describe_explaining(&h->triage, &text);
+	} else if (!tally->done) {
 		warn_of_long_first_run(h);
-		status_line_show(left_ms, "profiling a run without faults");
-		return;
+		buf_adds(&text, "profiling a run without faults");
+	} else {
+		if (!h->explains)
+			warn_of_long_last_run(h);
+		add_counts(h, &text);
+		buf_addf(&text, "  last saw something new %" PRId64 " s ago", (tally->elapsed_ms - h->last_new_ms) / 1000);
 	}
-	if (!h->explains)
-		warn_of_long_last_run(h);
-	status_line_show(left_ms, "%" PRIu64 " run%s  %zu find%s  last new behaviour %" PRId64 " s ago", tally->done,
-			 tally->done == 1 ? "" : "s", finds, finds == 1 ? "" : "s",
-			 (tally->elapsed_ms - h->last_new_ms) / 1000);
+	status_line_show(left_ms, "%s", text.data);
+	buf_clear(&text);
 }
 
 static void describe_search(struct hunt *h, struct reporter *r)
@@ -124,16 +135,20 @@ static void describe_search(struct hunt *h, struct reporter *r)
 	h->walk = scope.walk;
 	r->summary.tested = scope.tested;
 	r->summary.untested = scope.untested;
+	r->summary.explored = scope.explored;
+	r->summary.switch_runs = scope.switch_runs;
 	r->lists_from = out->len;
 	if (verbose || !tally_bad(tally))
 		summary_text_scope(&r->summary, out);
 	else
 		for (size_t i = 0; i < scope.opaque.n; i++)
 			buf_addf(out, "not tested, among other things: %s\n", scope.opaque.v[i]);
-	strvec_clear(&scope.opaque);
+	r->blocked = scope.opaque;
+	if (scope.blocked)
+		strvec_add(&r->blocked, scope.blocked);
 	r->lists_to = out->len;
 	if (!h->o->watcher) /* the command of a suite's test does not work alone */
-		next_hunt_command(h->o, &r->faults, learns, &r->next_command);
+		r->next_reason = next_hunt_command(h->o, &r->faults, learns, &r->next_command);
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
 	pace_describe_expenses(&h->pace, out);
 	if (h->last_new_run && (verbose || learns))
@@ -160,15 +175,16 @@ static void conclude_memory(struct hunt *h, struct reporter *r)
 		tally_worsen(tally, STATUS_UNKNOWN);
 	}
 	memory_conclude(&h->memory, tally->done, tally_bad(tally) ? NULL : out);
+	if (h->memory.changed && !tally_bad(tally))
+		reporter_warn(r, "%s changed during the hunt, so some runs tested an older version", h->memory.changed);
 	if (c->path && (h->o->corpus || h->journal || h->o->run.cfg.verbose))
-		buf_addf(out, "corpus %s: %" PRIu64 " record%s read, %" PRIu64 " added\n", c->path, c->loaded,
-			 c->loaded == 1 ? "" : "s", c->added);
+		buf_addf(&r->totals, "corpus %s: %" PRIu64 " record%s read, %" PRIu64 " added\n", c->path,
+			 c->loaded, c->loaded == 1 ? "" : "s", c->added);
 	if (c->damaged)
-		buf_addf(out,
-			 "warning: %" PRIu64 " files of the corpus are damaged or not simrun's, and were ignored\n",
-			 c->damaged);
+		reporter_warn(r, "%" PRIu64 " files of the corpus are damaged or not simrun's, and were ignored",
+			      c->damaged);
 	if (c->error)
-		buf_addf(out, "warning: cannot write to the corpus: %s\n", strerror(c->error));
+		reporter_warn(r, "cannot write to the corpus: %s", strerror(c->error));
 }
 
 void hunt_conclude(struct hunt *h)

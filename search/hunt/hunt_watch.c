@@ -1,4 +1,4 @@
-/* What a hunt shows before its end: each failure and cause on standard error, and the drafts of its reports. */
+/* What a hunt shows before its end: each new failure on standard error, and the drafts of its reports. */
 #include "search/hunt/hunt_state.h"
 
 #include "base/mem.h"
@@ -26,53 +26,30 @@ static struct trial *unexplained(const struct triage *tr, size_t i)
 	return t && t->dir && t->command.len && !t->known ? t : NULL;
 }
 
-/* Whether to print the event with this key. The first time, it also makes a draft urgent. */
-static bool is_news(struct hunt *h, uint64_t key)
+/* Makes the next draft urgent the first time that it gets this key. */
+static void note_event(struct hunt *h, uint64_t key)
 {
-	if (map_increment(&h->watch.told, key) > 1)
-		return false;
-	h->watch.draft_ms = h->watch.urgent_draft_ms;
-	return !h->o->run.quiet;
+	if (map_increment(&h->watch.told, key) == 1)
+		h->watch.draft_ms = h->watch.urgent_draft_ms;
 }
 
-/* The line "FAIL run" of an unconfirmed failure waits for the end of shrinking. */
-static void announce_failure(struct hunt *h, const struct trial *t)
+/* Announces an unconfirmed failure, because the reporter sees that run only after its shrinking. */
+static void note_failure(struct hunt *h, const struct trial *t)
 {
-	struct buf heading = {0};
-
-	if (!t || !is_news(h, mix_word(t->is_unconfirmed, t->run)))
+	if (!t)
 		return;
-	find_heading_of_run(&t->res, &heading);
+	note_event(h, mix_word(t->is_unconfirmed, t->run));
 	if (t->is_unconfirmed)
-		reporter_message(&h->en.reporter, "run %" PRIu64 " fails; shrinking %s (%s)", t->run, t->dir,
-				 heading.data);
-	reporter_message(&h->en.reporter, "to see run %" PRIu64 " now: %s", t->run, t->command.data);
-	buf_clear(&heading);
+		reporter_announce(&h->en.reporter, t);
 }
 
-static void announce_cause(struct hunt *h, const struct find *find)
+static void note_cause(struct hunt *h, const struct find_record *f)
 {
-	const struct find_record *f = &find->record;
-	const bool report_follows = h->en.tally.signal || !(triage_search_goes_on(&h->triage) || h->triage.nqueued ||
-							    h->triage.examined || h->triage.started > h->en.tally.done);
 	uint64_t key = mix_text(0, f->dir ?: "");
-	struct buf text = {0};
 
 	for (size_t i = 0; i < f->notes.n; i++)
 		key = mix_text(key, f->notes.v[i].text);
-	if (!is_news(h, key) || !f->shrunk || find_is_accepted(find) || report_follows)
-		return;
-	find_record_heading(f, &text);
-	reporter_message(&h->en.reporter, "%sexplained %s: %s", f->cut_short ? "partly " : "", f->dir, text.data);
-	/* Only the final report may have the lines that scripts read. */
-	for (const struct find_line *line = f->notes.v; line < f->notes.v + f->notes.n; line++)
-		reporter_message(&h->en.reporter, "%s%s", line->is_deep ? "    " : "  ",
-				 line->is_kept ? "needs the preemption of a thread; the page has the details"
-					       : line->text);
-	for (size_t i = 0; i < f->causes.n; i++)
-		for (size_t k = 0; f->causes.v[i].preemptions && k < f->causes.v[i].places.n; k++)
-			reporter_message(&h->en.reporter, "  the race involves %s", f->causes.v[i].places.v[k]);
-	buf_clear(&text);
+	note_event(h, key);
 }
 
 /* Each symptom that has no find yet gets a provisional one. */
@@ -107,6 +84,7 @@ static void write_drafts(struct hunt *h, int64_t pause_ms)
 	search_describe(h->search, &scope);
 	r->summary.tested = scope.tested;
 	r->summary.untested = scope.untested;
+	r->summary.explored = scope.explored;
 	reach_end(&reach);
 	reporter_draft(r, &h->en.tally, &reach, pause_ms);
 	strvec_clear(&scope.opaque);
@@ -140,9 +118,9 @@ void hunt_watch(struct hunt *h)
 	if (h->o->watcher)
 		return;
 	for (size_t i = 0; i < h->triage.finds.n; i++)
-		announce_cause(h, h->triage.finds.v[i]);
+		note_cause(h, &h->triage.finds.v[i]->record);
 	for (size_t i = 0; i <= h->triage.nqueued; i++)
-		announce_failure(h, unexplained(&h->triage, i));
+		note_failure(h, unexplained(&h->triage, i));
 	if (now_ms >= MIN(w->measure_ms, w->draft_ms))
 		hunt_measure(h);
 	if (now_ms < w->draft_ms)

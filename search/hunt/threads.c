@@ -289,6 +289,8 @@ static void describe(void *self, struct hunt_scope *scope)
 		shared += conflicts;
 		tried += conflicts && ts->known.sites[i]->used;
 	}
+	scope->explored.row[EXPLORED_SWITCHES] = (struct explored_count){tried, shared};
+	scope->switch_runs = ts->runs_with_switches;
 	if (!ARCH_X86_CODE)
 		strvec_add(&scope->untested,
 			   "switches in native code, -preempt and watchpoints: not supported on " ARCH_NAME);

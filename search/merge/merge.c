@@ -396,6 +396,7 @@ static int report(const struct selection *s, struct report_options *options, str
 {
 	const enum report_style style = s->suite ? REPORT_SEARCH : s->hunt ? REPORT_HUNT : REPORT_SWEEP;
 	struct merge m = {.selection = s, .spool = unnamed_file(e)};
+	struct last_line last = {0};
 	int status = STATUS_HARNESS;
 
 	if (m.spool < 0)
@@ -407,13 +408,16 @@ static int report(const struct selection *s, struct report_options *options, str
 		coverage_know(&m.reporter.coverage, &options->catalog);
 		if (!s->suite)
 			report_runs(&m);
+		m.reporter.last_line.out = m.reporter.raw;
 		conclude(&m, open);
+		last = m.reporter.last_line;
 		status = reporter_write_coverage(&m.reporter, tally_status(&m.tally));
 	}
 	if (!reporter_clear(&m.reporter) && !*e->msg) {
 		err_set(e, 0, "cannot write the whole report");
 		status = STATUS_HARNESS;
 	}
+	last_line_print(&last, status);
 	finds_clear(&m.finds);
 	tally_clear(&m.tally);
 	close(m.spool);

@@ -73,6 +73,17 @@ static void add_test(struct summary *summary, const struct retest *r)
 	buf_clear(&shown.command);
 }
 
+/* Adds one retest to the counts of the command's last line. */
+static void count(struct last_line *last, const struct retest *r)
+{
+	last_line_count(last, &r->en.tally);
+	last->tests++;
+	last->ms += r->elapsed_ms;
+	last->lacks_effect &= !r->en.tally.hit.runs;
+	for (size_t i = 0; i < r->groups.n; i++)
+		last->finds += r->failures[i].counts;
+}
+
 static void report(struct reporter *reporter, const struct retest *r)
 {
 	if (*r->e.msg)
@@ -90,6 +101,7 @@ int retest_command(struct run_options *o, const struct strvec *runs)
 {
 	const int start = open(".", O_PATH | O_DIRECTORY | O_CLOEXEC);
 	int status = STATUS_PASS, sig = 0;
+	struct last_line last = {.lacks_effect = true};
 	struct reporter reporter;
 	struct err e = {0};
 	uint64_t seed = 1;
@@ -101,6 +113,7 @@ int retest_command(struct run_options *o, const struct strvec *runs)
 
 		retest_run(&r);
 		report(&reporter, &r);
+		count(&last, &r);
 		sig = r.en.tally.signal;
 		/* status_combine() does not rank the statuses of a program that cannot be started. */
 		status = runs->n == 1 ? r.status : status_combine(status, MIN(r.status, STATUS_HARNESS));
@@ -108,12 +121,16 @@ int retest_command(struct run_options *o, const struct strvec *runs)
 		if (fchdir(start) < 0)
 			err_set(&e, errno, "cannot return to the current directory");
 	}
+	last.out = last.runs ? reporter.raw : NULL; /* an error before the first run has its one line */
 	status = reporter_write_coverage(&reporter, status);
 	if (!reporter_clear(&reporter))
 		err_set(&e, 0, "cannot write the report");
 	close(start);
-	sweep_reraise(sig);
-	if (*e.msg)
+	if (*e.msg) {
 		printable_error(e.msg);
-	return *e.msg ? STATUS_HARNESS : status;
+		status = STATUS_HARNESS;
+	}
+	last_line_print(&last, status);
+	sweep_reraise(sig);
+	return status;
 }

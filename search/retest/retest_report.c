@@ -3,29 +3,34 @@
 
 #include "arch/arch.h"
 #include "base/mem.h"
+#include "base/mem.h"
 #include "base/printable.h"
 #include "engine/pack/folder.h"
 #include "run/result/symptom/symptom.h"
 #include "engine/report/recorded_failure.h"
-#include "engine/report/text/terminal.h"
 #include "run/result.h"
 #include "run/result/wording.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
-static void print_counts(const struct retest *r, FILE *out)
+static void add_counts(const struct retest *r, struct console_text *out)
 {
 	const struct tally *tally = &r->en.tally;
+	const enum console_colour colour = r->status == STATUS_PASS   ? CONSOLE_GREEN
+					   : r->status == STATUS_FAIL ? CONSOLE_RED
+								      : CONSOLE_YELLOW;
+	struct buf text = {0};
 
-	fprintf(out, "%s ", status_word(r->status));
-	printable_put(out, r->name);
-	fprintf(out, "  %s%" PRIu64 " run%s: %" PRIu64 " passed, %" PRIu64 " failed",
-		tally->signal ? "interrupted: " : "", tally->done, tally->done == 1 ? "" : "s",
-		tally->count[OUTCOME_PASSED], tally_bad(tally));
+	buf_addf(&text, "%s%" PRIu64 " run%s: %" PRIu64 " passed, %" PRIu64 " failed",
+		 tally->signal ? "interrupted: " : "", tally->done, tally->done == 1 ? "" : "s",
+		 tally->count[OUTCOME_PASSED], tally_bad(tally));
 	if (tally->count[OUTCOME_UNDECIDED])
-		fprintf(out, ", %" PRIu64 " inconclusive", tally->count[OUTCOME_UNDECIDED]);
-	fprintf(out, " in %" PRId64 ".%" PRId64 "s\n", r->elapsed_ms / 1000, r->elapsed_ms % 1000 / 100);
+		buf_addf(&text, ", %" PRIu64 " inconclusive", tally->count[OUTCOME_UNDECIDED]);
+	console_add(out, FORM(status_word(r->status), .colour = colour), "%s  %s in %" PRId64 ".%" PRId64 "s",
+		      r->name, text.data, r->elapsed_ms / 1000, r->elapsed_ms % 1000 / 100);
+	buf_clear(&text);
 }
 
 /* The faults, output and next steps of the run, one level deeper than in a hunt. */
@@ -100,13 +105,19 @@ static void print_tried(const struct retest *r, FILE *out)
 	const uint64_t hunted = r->runs[SORT_HUNTED].done, neighbours = r->en.tally.done - hunted - 1;
 	struct buf needs = {0};
 
-	fprintf(out, "  tried the stored plan, %" PRIu64 " neighbour%s and %" PRIu64 " run%s of a hunt", neighbours,
-		neighbours == 1 ? "" : "s", hunted, hunted == 1 ? "" : "s");
+	fprintf(out, "  tried the stored run, %" PRIu64 " variation%s of it and %" PRIu64 " run%s of a new hunt",
+		neighbours, neighbours == 1 ? "" : "s", hunted, hunted == 1 ? "" : "s");
 	if (r->en.tally.known)
 		fprintf(out, ", of which %" PRIu64 " had other failures", r->en.tally.known);
 	dimensions_describe(r->around.needs, &r->around.stored, &needs);
-	fprintf(out, "%s%s\n", needs.len ? "; the find needs " : "", needs.len ? needs.data : "");
+	fprintf(out, "%s%s\n", needs.len ? "; the original failure needed: " : "", needs.len ? needs.data : "");
 	buf_clear(&needs);
+	for (size_t i = 0; i < r->subject.plan.n; i++)
+		if (r->hits[i] && fault_spec_is_fault(&r->subject.plan.v[i].spec))
+			fprintf(out, "  the stored %s fault `%s` had an effect in %" PRIu64 " of %" PRIu64 " run%s\n",
+				r->subject.plan.v[i].spec.kind->name, r->subject.plan.v[i].spec.id, r->hits[i],
+				r->runs[SORT_CLOSE].done, r->runs[SORT_CLOSE].done == 1 ? "" : "s");
+	fputs(r->tested.n ? "  the hunt tested:\n" : "", out);
 	for (size_t i = 0; i < r->tested.n; i++) {
 		fputs("    ", out);
 		printable_put(out, r->tested.v[i]);
@@ -117,27 +128,36 @@ static void print_tried(const struct retest *r, FILE *out)
 }
 
 /* A pass says little if the faults that caused the failure hit nothing. */
-static void print_warnings(const struct retest *r, FILE *out)
+static void add_warnings(const struct retest *r, struct console_text *out)
 {
 	for (size_t i = 0; i < r->subject.plan.n; i++) {
-		const struct plan_entry *fault = &r->subject.plan.v[i];
+		const char *id = r->subject.plan.v[i].spec.id;
 
-		if (!retest_misses(r, i))
-			continue;
-		fprintf(out, "warning: fault %s had an effect in the recorded run, but now in ", fault->spec.id);
-		if (r->hits[i])
-			fprintf(out, "only %" PRIu64 " of %" PRIu64 " runs\n", r->hits[i], r->runs[SORT_CLOSE].done);
-		else
-			fputs("no run; search again with simrun hunt, or correct its node or trigger in the pin\n",
-			      out);
+		if (retest_misses(r, i) && r->hits[i])
+			console_add(out, FORM_WARNING,
+				    "fault %s had an effect in the recorded run, but now in only %" PRIu64 " of %" PRIu64
+				    " runs",
+				    id, r->hits[i], r->runs[SORT_CLOSE].done);
+		else if (retest_misses(r, i))
+			console_add(out, FORM_WARNING,
+				    "fault %s had an effect in the recorded run, but now in no run; search again with "
+				    "simrun hunt, or correct its node or trigger in the pin",
+				    id);
 	}
 	if (r->lacks_cause)
-		fputs("warning: a listed failure may have the stored cause; raise -for to check that\n", out);
+		console_add(out, FORM_WARNING, "a listed failure may have the stored cause; raise -for to check that");
 	if (r->lacks_profile && !retest_first_failure(r))
-		fputs("warning: nothing was hunted, because no run without faults passes\n", out);
-	for (const char *line = r->stored.warnings.data, *end = line ? line + r->stored.warnings.len : NULL, *nl;
-	     line && (nl = memchr(line, '\n', (size_t)(end - line))); line = nl + 1)
-		fprintf(out, "warning: %.*s\n", (int)(nl - line), line);
+		console_add(out, FORM_WARNING, "nothing was hunted, because no run without faults passes");
+	for (size_t at = 0, n; at < r->stored.warnings.len; at += n + 1) {
+		char *stored, *shown;
+
+		n = strcspn(r->stored.warnings.data + at, "\n");
+		stored = xstrndup(r->stored.warnings.data + at, n);
+		shown = wording_of(WORDING_WARNING, stored);
+		console_add(out, FORM_WARNING, "%s", shown);
+		free(shown);
+		free(stored);
+	}
 }
 
 static void print_doubt(const struct retest *r, FILE *out)
@@ -156,22 +176,24 @@ static void print_doubt(const struct retest *r, FILE *out)
 void retest_print(const struct retest *r, FILE *raw)
 {
 	const struct retest_failure *first = retest_first_failure(r);
-	FILE *out = terminal_stream(raw);
+	FILE *out = printable_stream(raw);
+	struct console_text text = {0};
 	struct buf command = {0};
 
-	print_counts(r, out);
+	add_counts(r, &text);
+	console_flush(&text, raw);
 	if (!first && r->doubt.len)
 		print_doubt(r, out);
 	if (r->status == STATUS_PASS)
 		print_tried(r, out);
 	print_failures(r, out);
 	pinned_test_print(&r->test, out);
-	print_warnings(r, out);
 	fclose(out);
+	add_warnings(r, &text);
 	if (first && first->dir) {
 		folder_replay_command(&command, first->dir);
-		fprintf(raw, "reproduce: %s\n", command.data);
+		console_add(&text, FORM_REPRODUCE, "%s", command.data);
 		buf_clear(&command);
 	}
-	fflush(raw);
+	console_flush(&text, raw);
 }

@@ -67,10 +67,10 @@ other_keys() { # BINARY
 }
 superset 'JSON keys of check, syscalls and catalog' other_keys
 
-# Numbers become N. A FAIL line is cut after its class.
+# Numbers become N. A FAIL line is cut after its class. The verdict of a whole sweep, which older releases lack, is left out.
 line_forms() {
 	echo "status $status"
-	grep -E '^ *(PASS|FAIL|determinism hash|reproduce:|run folder:|[0-9]+ seeds:)' "$out" |
+	grep -E '^ *((PASS|FAIL) [^ ]|determinism hash|reproduce:|run folder:|[0-9]+ seeds:)' "$out" |
 		sed -E 's/hash [0-9a-f]{16} /hash H /; s/^(FAIL seed .* real  [a-z]+:).*/\1/; s|[^ ]*/simrun |simrun |
 			/^reproduce/!s/[0-9][0-9.]*/N/g; s/ -epoch [^ ]+//'
 }

@@ -3,7 +3,6 @@
 #include "arch/arch.h"
 #include "base/mem.h"
 #include "base/printable.h"
-#include "engine/report/text/terminal.h"
 #include "engine/trial/tally.h"
 
 #include <errno.h>
@@ -82,6 +81,15 @@ void reach_clear(struct reach *r)
 	*r = (struct reach){0};
 }
 
+struct explored reach_explored(const struct reach *r, const struct explored *of_search)
+{
+	const uint64_t *count = r->table.count, ran = count[LINE_AFTER_FAULT] + count[LINE_WITHOUT_FAULT];
+	struct explored all = *of_search;
+
+	all.row[EXPLORED_LINES] = (struct explored_count){ran, ran + count[LINE_NOT_RUN]};
+	return all;
+}
+
 /* ---- text ---- */
 
 static void add_printable(struct buf *out, const char *text)
@@ -118,10 +126,10 @@ void reach_text_gaps(const struct reach *r, struct buf *out)
 						       [LINES_NOT_BY_DEFAULT] = "large, so only with -coverage FILE"};
 	static const enum line_gap order[] = {LINES_TOO_MANY, LINES_NOT_BY_DEFAULT, LINES_NO_SOURCES, LINES_INTERPRETED,
 					      LINES_STRIPPED};
-	const char *separator = terminal_styled("no line coverage of ", STYLE_PROSE);
+	const char *separator = "no line coverage of ";
 
 	if (r->takes_lines && !ARCH_X86_CODE)
-		buf_adds(out, terminal_styled("no line coverage on " ARCH_NAME, STYLE_PROSE));
+		buf_adds(out, "no line coverage on " ARCH_NAME);
 	for (size_t k = 0; k < ARRAY_LEN(order); k++) {
 		size_t n = 0;
 

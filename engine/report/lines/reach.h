@@ -5,6 +5,7 @@
 #include "base/err.h"
 #include "engine/report/lines/branches.h"
 #include "engine/report/lines/rare_output.h"
+#include "engine/report/pass/explored.h"
 #include "engine/report/pass/unnoticed.h"
 
 /* All zero is a command that has reached nothing. */
@@ -30,6 +31,8 @@ void reach_end(struct reach *r);
 /* Writes and closes the file of -coverage, if there is one. Returns 0, or -1 with *e. */
 int reach_write(struct reach *r, struct err *e);
 void reach_clear(struct reach *r);
+/* Returns the search's rows, together with that of the source lines. */
+struct explored reach_explored(const struct reach *r, const struct explored *of_search);
 
 /* These append one line without its newline, or nothing. The text is printable. */
 void reach_text_counts(const struct reach *r, bool by_faults, struct buf *out);

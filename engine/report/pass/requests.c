@@ -155,16 +155,16 @@ static int64_t two_digits(int64_t n)
 	return n / unit * unit;
 }
 
-void outages_text(const struct outages *all, struct buf *out)
+void outages_text(const struct outages *all, const char *before, struct buf *out)
 {
 	for (size_t i = 0; i < all->n; i++) {
-		char length[32] = "none";
+		char length[32] = "";
 
 		if (all->v[i].ns)
 			duration_print(two_digits(all->v[i].ns), length, sizeof length);
-		buf_adds(out, i ? ", " : "longest outage survived: ");
+		buf_addf(out, "%s`", i ? ", " : before);
 		printable_add(out, all->v[i].node, strlen(all->v[i].node));
-		buf_addf(out, " %s", length);
+		buf_addf(out, "` was %s%s", all->v[i].ns ? "down for up to " : "never down", length);
 	}
 }
 
@@ -235,7 +235,7 @@ void requests_html(const struct request_table *t, const struct outages *outages,
 	if (!shown && !outages->n)
 		return;
 	buf_adds(out, "<section id=\"requests\"><h2>Requests and faults</h2>\n<div class=\"panel\">\n");
-	outages_text(outages, &line);
+	outages_text(outages, "", &line);
 	add_paragraph(&line, out);
 	requests_text_unknown_writes(t, &line);
 	add_paragraph(&line, out);

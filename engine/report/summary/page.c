@@ -134,7 +134,7 @@ static const char *verdict(const struct summary_page *p)
 	const enum exit_status status = tally_status(tally);
 
 	if (p->next_draft_ms)
-		return tally_bad(tally) ? "<span class=\"bad\">failed, unfinished</span>" : "<span>unfinished</span>";
+		return tally_bad(tally) ? "<span class=\"bad\">failed, running</span>" : "<span>running</span>";
 	if (status == STATUS_FAIL || (status != STATUS_PASS && tally_bad(tally)))
 		return "<span class=\"bad\">failed</span>";
 	if (tally->signal)
@@ -537,9 +537,14 @@ bool summary_write_page(const struct summary_page *p)
 	buf_adds(&b, summary_page_css);
 	template_copy_to(&b, &rest, "{{body}}");
 	add_header(p, &b);
+	if (p->reach && (p->next_draft_ms || !summary_count(p->summary, FIND_NEW))) {
+		const struct explored explored = reach_explored(p->reach, &p->summary->explored);
+
+		explored_html(&explored, &b);
+	}
+	add_finds(p, &b);
 	if (p->next_draft_ms)
 		add_progress(p, &b);
-	add_finds(p, &b);
 	unnoticed_html(&p->summary->excused, "excused", "Excused failures", &b);
 	if (p->reach)
 		reach_html(p->reach, &b);

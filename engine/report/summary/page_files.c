@@ -119,11 +119,6 @@ void page_files_open_live(struct page_files *f)
 		page_files_clear(f);
 }
 
-bool page_files_shared_with(const struct page_files *f, FILE *stream)
-{
-	return f->out.file && fds_share_file(fileno(f->out.file), fileno(stream));
-}
-
 /* Files that the user has added stay, and so do their directories. */
 static void remove_copies(const char *folder)
 {

@@ -34,8 +34,6 @@ int page_files_open(struct page_files *f, const char *path, bool wants_drafts, s
 void page_files_open_live(struct page_files *f);
 /* Returns whether the page gets drafts. */
 bool page_files_begin_draft(struct page_files *f);
-/* Whether the stream writes to the file of -html too, as with -html /dev/stdout. */
-bool page_files_shared_with(const struct page_files *f, FILE *stream);
 /* Returns whether there is a place for the page. `dir` is the run directory to use without -html, or NULL. */
 bool page_files_begin(struct page_files *f, const char *dir);
 /* The same for a hunt that has passed, which has no run directory. Its page replaces that of the last one. */

@@ -8,6 +8,7 @@
 #include "engine/find/describe.h"
 #include "engine/report/coverage.h"
 #include "engine/report/groups.h"
+#include "engine/report/pass/explored.h"
 #include "engine/report/pass/unnoticed.h"
 #include "engine/report/report_progress.h"
 #include "engine/trial/settings.h"
@@ -78,6 +79,8 @@ struct summary {
 	size_t nfinds, ntests;
 	struct strvec tested, untested; /* phrases */
 	struct strvec gaps;             /* further untested things, which the closing text has as warnings or counts */
+	struct explored explored;       /* by a hunt; struct reach has the row of the source lines */
+	uint64_t switch_runs;           /* of a hunt, that had thread switches */
 	struct buf counts;              /* "5 runs: 4 passed, 1 failed" */
 	struct buf alerts;              /* lines that qualify the verdict */
 	struct unnoticed excused;       /* the distinct failures that tally_excused() counts */

@@ -9,6 +9,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <string.h>
 
 enum { LONGER = 10, LONGER_MIN_MINUTES = 10 };
 
@@ -21,13 +22,14 @@ static void offer_kind(const struct fault_config *given, const char *name, struc
 		buf_addf(out, "%s+%s", out->len ? "," : "", name);
 }
 
-/* The value of -faults to add, if any. A power loss has an effect only on nodes that write files. */
+/*
+ * Appends the kinds to add to -faults, if any. It offers none if the user has listed the kinds. A power loss has an
+ * effect only on nodes that write files.
+ */
 static void further_faults(const struct fault_config *given, const struct fault_tally *faults, struct buf *out)
 {
-	if (given->is_plan || given->none_said || given->preset == LEVEL_MILD)
+	if (given->is_plan || given->preset == LEVEL_NONE || given->preset == LEVEL_MILD)
 		return;
-	if (given->preset == LEVEL_NONE)
-		buf_adds(out, "default");
 	offer_kind(given, "power", out);
 	offer_kind(given, "disk-slow", out);
 	if (out->len || !faults->kind[kind_named("power")].effective)
@@ -49,17 +51,52 @@ static void add_option(struct buf *out, const char *name, const char *value)
 	buf_addc(out, ' ');
 }
 
-void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool learns, struct buf *out)
+/* Returns the offset of the last value of -faults in options that shell_quote() has quoted, or 0 if there is none. */
+static size_t value_of_faults(const char *options)
+{
+	static const char name[] = "-faults ";
+	bool is_quoted = false;
+	size_t value = 0;
+
+	for (size_t at = 0; options[at]; at++) {
+		if (!is_quoted && (!at || options[at - 1] == ' ') && !strncmp(options + at, name, strlen(name)))
+			value = at + strlen(name);
+		if (!is_quoted && options[at] == '\\' && options[at + 1])
+			at++;
+		else if (options[at] == '\'')
+			is_quoted = !is_quoted;
+	}
+	return value;
+}
+
+/* Appends the options with these further kinds. They go first, since settings take the commas that follow them. */
+static void add_options(const char *options, const struct buf *kinds, struct buf *out)
+{
+	const size_t at = value_of_faults(options);
+
+	if (!kinds->len)
+		buf_adds(out, options);
+	else if (at)
+		buf_addf(out, "%.*s%s,%s", (int)at, options, kinds->data, options + at);
+	else
+		buf_addf(out, "%s-faults %s ", options, kinds->data);
+}
+
+const char *next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool learns,
+			      struct buf *out)
 {
 	const struct run_options *o = &hunt->run;
 	struct buf further = {0};
 	struct run_options program = *o;
+	const char *reason = learns ? "the search is incomplete: its last runs still showed something new"
+				    : "a hunt is only a sample, and a longer one tries more timings and combinations";
 	char stall[32];
 
 	if (!learns)
 		further_faults(&o->faults, faults, &further);
 	shell_quote(out, program_invocation_name);
-	buf_addf(out, " hunt %s", o->repro.len ? o->repro.data : "");
+	buf_adds(out, " hunt ");
+	add_options(o->repro.len ? o->repro.data : "", &further, out);
 	add_option(out, "known", hunt->known);
 	add_option(out, "corpus", hunt->corpus);
 	if (hunt->max_stall_ns != HUNT_MAX_STALL_NS) {
@@ -69,11 +106,12 @@ void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally
 	if (o->jobs_given)
 		buf_addf(out, "-j %" PRIu64 " ", o->jobs);
 	if (further.len)
-		buf_addf(out, "-faults %s ", further.data);
+		reason = "the last runs showed nothing new, and this hunt left out these kinds of fault";
 	else
 		buf_addf(out, "-for %" PRId64 "m ", MAX(o->for_s * LONGER / 60, (int64_t)LONGER_MIN_MINUTES));
 	buf_clear(&further);
 	program.repro = (struct buf){0};
 	repro_arguments(out, &program);
 	secrets_replace_in_command(out);
+	return reason;
 }

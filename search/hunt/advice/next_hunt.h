@@ -7,8 +7,9 @@
 
 /*
  * Appends the command: a longer hunt if this one still `learns` new behaviour, else one with a kind of fault that was
- * not tried. If no kind is left, it is a longer hunt again.
+ * not tried. If no kind is left, it is a longer hunt again. Returns the reason for the choice, as a static clause.
  */
-void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool learns, struct buf *out);
+const char *next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool learns,
+			      struct buf *out);
 
 #endif

@@ -80,6 +80,13 @@ static void add_phrase(struct strvec *to, struct buf *list, const char *ending)
 	buf_clear(list);
 }
 
+/* Adds an untested thing that only a change of the test can reach. Even a short report names the first of these. */
+static void add_blocked(struct hunt_scope *out, const char *phrase)
+{
+	strvec_add(&out->untested, phrase);
+	out->blocked = out->blocked ?: out->untested.v[out->untested.n - 1];
+}
+
 static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
 {
 	struct buf list = {0};
@@ -187,8 +194,11 @@ static void describe_given(const struct fault_scope *s, const struct plan *given
 	for (size_t i = 0; s->given && i < given->n; i++)
 		if (!s->given[i] && fault_spec_is_fault(&given->v[i].spec))
 			add_item(&list, given->v[i].spec.id);
-	add_phrase(&out->untested, &list,
-		   " of -fault or -plan (no effect in any run; check the trigger and the target)");
+	if (list.len) {
+		buf_adds(&list, " of -fault or -plan (no effect in any run; check the trigger and the target)");
+		add_blocked(out, list.data);
+	}
+	buf_clear(&list);
 }
 
 static void add_links(struct strvec *to, const struct profile *p, uint64_t clients, const char *ending)
@@ -207,7 +217,7 @@ static void describe_clients(const struct fault_scope *s, const struct profile *
 {
 	add_links(&out->tested, p, s->hit_clients, " (-faults exempt=NAME spares a client)");
 	add_links(&out->untested, p, (p->clients | p->other_clients) & ~s->hit_clients,
-		  " (no network fault has had an effect)");
+		  " (no fault on these links has had an effect)");
 	if (p->spares_clients)
 		strvec_add(&out->untested, "the links between the nodes and the clients that are exempt");
 }
@@ -233,7 +243,7 @@ static void describe_requests(const struct profile *p, struct hunt_scope *out)
 	for (size_t i = 1; i < p->seen.run.nnodes; i++)
 		is_idle &= !p->seen.node[i].sends;
 	if (is_idle)
-		strvec_add(&out->untested, "requests (no client has sent one to a server; add a workload)");
+		add_blocked(out, "requests (no client has sent one to a server; add a workload)");
 }
 
 void fault_scope_left_out(const struct fault_config *options, bool also_excluded, struct buf *list)
@@ -265,7 +275,7 @@ static void describe_left_out(const struct fault_config *options, struct hunt_sc
 void fault_scope_describe(const struct fault_scope *s, const struct profile *p, const struct run_options *o,
 			  struct hunt_scope *out)
 {
-	/* A terminal may show only the first untested thing, and a preset does not say what it lacks. */
+	/* A preset does not say what it lacks, so those kinds come first. */
 	const bool by_preset = o->faults.preset != LEVEL_NONE && !o->faults.by_default && p->seen.run.nnodes > 1;
 
 	describe_tested(s, out);
@@ -276,11 +286,11 @@ void fault_scope_describe(const struct fault_scope *s, const struct profile *p, 
 	describe_dependencies(p, out);
 	describe_given(s, &o->faults.plan, out);
 	if (p->seen.run.nnodes <= 1 && !o->faults.plan.driver) {
-		strvec_add(&out->untested, "faults (no process became a node; name servers with SIMRUN_NODE=NAME)");
+		add_blocked(out, "faults (no process became a node; name servers with SIMRUN_NODE=NAME)");
 		return;
 	}
 	if (p->seen.run.last_ns == p->seen.run.first_ns) {
-		strvec_add(&out->untested, "faults (no program reported setup-complete)");
+		add_blocked(out, "faults (no program reported setup-complete)");
 		return;
 	}
 	describe_kinds(s, p, o, out);

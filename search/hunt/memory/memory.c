@@ -176,11 +176,6 @@ void memory_conclude(struct memory *m, uint64_t done, struct buf *out)
 {
 	if (m->counts)
 		save(m, done);
-	if (out && m->changed) {
-		buf_adds(out, "warning: ");
-		printable_add(out, m->changed, strlen(m->changed));
-		buf_adds(out, " changed during the hunt, so some runs tested an older version\n");
-	}
 	if (out && m->counts)
 		buf_addf(out, "total since the programs last changed: %" PRIu64 " run%s in %" PRIu64 " hunt%s\n",
 			 m->total.runs, m->total.runs == 1 ? "" : "s", m->total.hunts, m->total.hunts == 1 ? "" : "s");

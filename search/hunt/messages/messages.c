@@ -593,6 +593,7 @@ static void describe(void *self, struct hunt_scope *scope)
 	struct buf criteria = {0};
 
 	scope->classes += c.hit_classes;
+	scope->explored.row[EXPLORED_REQUESTS] = (struct explored_count){c.hit_pairs, c.pairs};
 	moves_describe_unused(mv, scope);
 	if (scope->requests)
 		requests_describe(mv, scope->requests);
@@ -613,7 +614,7 @@ static void describe(void *self, struct hunt_scope *scope)
 			    c.missed_later_classes);
 	if (c.only_grouped_pairs)
 		strvec_addf(&scope->untested,
-			    "%zu of the tested message faults alone (one fault of a run can hide another)",
+			    "%zu message faults on their own (they ran only with others, and one fault can hide another)",
 			    c.only_grouped_pairs);
 	if (mv->h->profile.seen.run.lacks_messages || mv->classes.is_full)
 		strvec_add(&scope->untested, "further classes of messages (the runs have more than a hunt keeps)");

@@ -280,6 +280,10 @@ static void describe(void *self, struct hunt_scope *scope)
 		has_stores |= n->maps_files && !n->is_dependency;
 	}
 	scope->classes += crash_classes_reached(&ss->states.level[DEPTH_FIRST]);
+	for (enum crash_depth depth = DEPTH_FIRST; depth <= DEPTH_RECOVERY; depth++)
+		scope->explored.row[depth == DEPTH_FIRST ? EXPLORED_CRASHES : EXPLORED_RECOVERY] =
+			(struct explored_count){crash_classes_reached(&ss->states.level[depth]),
+						ss->states.level[depth].nclasses};
 	if (has_stores)
 		strvec_add(
 			&scope->untested,

@@ -69,8 +69,8 @@ mistakes() {
 		"${terminal[@]}" sh -c 'exec "$@" 2>&1' - simrun -faults none -timeout 5s sh -c "$web wait"
 	says 'the time limit has the same hint' "^hint: $waits"
 
-	answers 0 'a hunt without a client' '^  requests \(no client' simrun hunt -j 1 -runs 2 sh -c "$web sleep 1"
-	succeeds 'a hunt with one' simrun hunt -j 1 -runs 1 bash -c "$web sleep 1; echo >/dev/tcp/127.0.0.1/7011"
+	answers 0 'a hunt without a client' '^untested: requests \(no client' simrun hunt -j 1 -runs 2 sh -c "$web sleep 1"
+	succeeds 'a hunt with one' simrun hunt -fault-counts -j 1 -runs 1 bash -c "$web sleep 1; echo >/dev/tcp/127.0.0.1/7011"
 	silent 'it has tested requests' '^  requests '
 }
 

@@ -13,7 +13,7 @@ random_fail='test "$(od -An -N1 -tu1 /dev/urandom)" -lt 200 || { echo unlucky; e
 run 1 'a sweep' -seeds 1-40 sh -c "$random_fail"
 says 'a sweep: FAIL lines' '^FAIL seed [0-9]+ '
 says 'a sweep: summary' '^40 seeds: [0-9]+ passed, [0-9]+ failed in '
-equal 'a sweep: the last line repeats the first failure' "$(tail -n 1 out | grep -o 'simrun -seed [0-9]*')" \
+equal 'a sweep: its command repeats the first failure' "$(grep '^reproduce: ' out | grep -o 'simrun -seed [0-9]*')" \
 	"simrun -seed $(grep -m1 -oE '^FAIL seed [0-9]+' out | grep -oE '[0-9]+')"
 equal 'a sweep: folders of the failed seeds alone' "$(find .simrun -mindepth 1 -maxdepth 1 ! -name .gitignore ! -name '.inputs-*' | wc -l)" "$(grep -c '^FAIL seed' out | grep -vx 0)"
 silent_or_empty 'a sweep: no progress line without a terminal' 'done' err
@@ -25,7 +25,7 @@ equal '-j 2: the same seeds fail' "$(grep -oE '^FAIL seed [0-9]+' out | sort | c
 first=$(sort -t' ' -k3n alone | head -n 1 | grep -oE '[0-9]+')
 for j in 1 2; do
 	run 1 "-until-fail -j $j" -until-fail -j $j sh -c "$random_fail"
-	equal "-until-fail -j $j: the first seed" "$(tail -n 1 out | grep -oE 'seed [0-9]+')" "seed $first"
+	equal "-until-fail -j $j: the first seed" "$(grep '^reproduce: ' out | grep -oE 'seed [0-9]+')" "seed $first"
 done
 run 1 'a sweep of many alike' -seeds 1-9 false
 equal 'a sweep of many alike: all are named, three with their folder' "$(grep -c '^FAIL seed' out) $(grep -c '^  run folder' out)" '9 3'
@@ -36,7 +36,7 @@ says 'faults that could not come, one seed: said too' '^faults: none was injecte
 run 0 '-until-output' -until-output 'n.*47' -seeds 1-60 sh -c 'echo number $(($(od -An -N1 -tu1 /dev/urandom) % 50))'
 says '-until-output: names the seed' '^PASS seed [0-9]+ .* output matched'
 run 2 '-until-output without a match' -until-output 'n.*47' -seeds 1-2 sh -c 'echo other'
-says '-until-output without a match: says so' '^no seed printed'
+says '-until-output without a match: says so' '^INCONCLUSIVE .*; no seed printed'
 rm -rf .simrun
 run 1 '-max-failures' -max-failures 3 sh -c "$random_fail"
 equal '-max-failures: so many' "$(grep -c '^FAIL seed' out)" 3

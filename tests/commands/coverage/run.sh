@@ -63,14 +63,14 @@ passing_hunt() {
 	local hunt=(hunt -runs 12 -faults crash ./test.sh)
 	capture simrun hunt -v -runs 1 ./test.sh
 	says '-v names the programs without coverage' '^no line coverage of dash \(interpreted\); sleep \(no line table\)$'
-	exits 0 'a hunt passes' simrun "${hunt[@]}"
+	exits 0 'a hunt passes' simrun hunt -fault-counts "${hunt[@]:1}"
 	says 'it counts the lines' '^[0-9]+ of [0-9]+ source lines ran, 1 of them only under faults$'
 	says 'it names a branch that never ran' '^  store.c:24  puts\("the log is'
 	silent 'but no function that never ran, and no abort' 'no function that ran|nor this one|cannot seek'
-	silent 'it leaves out what no user can change' 'no line coverage|no target that|start-up \(the first'
-	says 'it suggests a command' '^next: simrun hunt -faults crash -(faults default,\+power,\+disk-slow|for 10m) ./test.sh$'
-	says 'a pipe gets the lists too' '^not tested:$'
-	equal 'and its last line has the counts' "$(tail -n 1 "$out_file" | cut -d , -f 1)" '12 runs: 12 passed'
+	silent 'it leaves out what no user can change' 'no target that|start-up \(the first'
+	says 'it suggests a command' '^next: simrun hunt -faults crash -for 10m ./test.sh$'
+	says 'it lists what it did not test' '^not tested:$'
+	says 'it has the counts' '^12 runs: 12 passed'
 	says 'it names its page' '^report: .simrun/passed.html$'
 	says_text 'the source is text there' 'the log is &lt;b&gt;too' .simrun/passed.html
 	mkdir reports && cp .simrun/passed.html reports/page
@@ -78,15 +78,12 @@ passing_hunt() {
 	silent 'it removes the source' 'the log is' reports/page
 	says 'it keeps the counts of each file' 'store.c</code>.* lines ran' reports/page
 	exits 0 'on a terminal' env NO_COLOR=1 "$top/tests/commands/pages/on_terminal.py" 80 simrun "${hunt[@]}"
-	equal 'the verdict comes first' "$(grep -Ev '^(simrun|progress): ' "$out_file" | head -n 1 | cut -d , -f 1)" \
-		'PASS 12 runs: 12 passed'
-	says 'the branch is there' 'store.c:24'
-	says 'and so is what was not tested, whole' '^not tested:'
-	holds 'it fits the screen' "$(grep -Ev '^(simrun|progress): ' "$out_file" | fold -w 80 | wc -l) <= 22"
-	holds 'and 15 rows with one entry of that list' "$(grep -Ev '^(simrun|progress): ' "$out_file" |
-		awk '/^[^ ]/ {list = /^not tested/} list && /^  [^ ]/ {n++} !list || n < 2' | fold -w 80 | wc -l) <= 15"
+	equal 'the verdict comes last' "$(tail -n 1 "$out_file" | cut -d '(' -f 1)" 'PASS  0 finds in 12 runs '
+	says 'the lines are counted' '^explored: source lines run +[1-9][0-9]* of [1-9][0-9]* +#+\.+$'
+	silent 'programs without lines are not named' 'no line coverage'
+	holds 'it has twelve rows at most' "$(grep -Ev '^(simrun|progress): ' "$out_file" | fold -w 80 | wc -l) <= 12"
 	mkdir 'my pins'
-	exits 0 'a hunt without coverage' simrun hunt -runs 2 -coverage off -known 'my pins' -max-stall 5ms -j 1 ./test.sh
+	exits 0 'a hunt without coverage' simrun hunt -fault-counts -runs 2 -coverage off -known 'my pins' -max-stall 5ms -j 1 ./test.sh
 	says 'the next command keeps the known finds and the limits' "^next: simrun hunt -known 'my pins' -max-stall 5ms -j 1 -"
 	silent 'it has no lines' 'source lines|line coverage'
 	silent 'its page replaces the last one' store.c .simrun/passed.html
@@ -94,7 +91,7 @@ passing_hunt() {
 
 rare_output() {
 	# shellcheck disable=SC2016 # the guest's shell expands it
-	exits 0 'a hunt of a script' simrun hunt -runs 9 -fault crash:node=db,at=1h -faults none sh -c \
+	exits 0 'a hunt of a script' simrun hunt -fault-counts -runs 9 -fault crash:node=db,at=1h -faults none sh -c \
 		'echo "always here $$"; [ $(($(od -An -N1 -tu1 /dev/urandom) % 4)) != 0 ] || echo "seldom here $$ password hunter2"; sleep 1'
 	says 'a rare line has its runs, and no secret' '^  (only run [0-9]+|run [0-9]+ and [1-3] more): driver \| seldom here N password \*+$'
 	silent 'a line of every run is not listed' 'always here N'
@@ -107,7 +104,7 @@ without_lines() {
 	strip -o stripped store && gcc -g -fdebug-prefix-map="$PWD=/nonexistent" -o moved paths.c || exit 1
 	answers 0 'a stripped program and missing sources get one line' \
 		'^no line coverage of moved \(sources not found\); dash \(interpreted\); .*stripped.* \(no line table\)$' \
-		simrun hunt -runs 1 sh -c './moved; ./stripped & sleep 1'
+		simrun hunt -v -runs 1 sh -c './moved; ./stripped & sleep 1'
 	succeeds 'a tracefile needs no sources' simrun -coverage "$lines" ./moved
 	says 'it has the path of the build' '^SF:/nonexistent/paths.c$' "$lines"
 	answers 125 'but it needs a line table' "lines.info' is empty: no line coverage of true .*\(-g\)$" \
@@ -127,9 +124,9 @@ large_program() {
 		} | gcc -x assembler -g -o lines$n - || exit 1
 	done
 	answers 0 'a hunt leaves out a large program' '^no line coverage of lines40001 \(large, so only with -coverage FILE\)' \
-		simrun hunt -runs 1 sh -c './lines40000; ./lines40001'
+		simrun hunt -fault-counts -runs 1 sh -c './lines40000; ./lines40001'
 	says 'but not one at the limit' '^40000 of 40000 source lines ran'
-	answers 0 '-coverage FILE takes it' '^40001 of 40001 source lines ran' simrun hunt -runs 1 -coverage "$lines" ./lines40001
+	answers 0 '-coverage FILE takes it' '^40001 of 40001 source lines ran' simrun hunt -fault-counts -runs 1 -coverage "$lines" ./lines40001
 }
 
 transparency() {
@@ -190,7 +187,7 @@ agrees_with_go() {
 	holds 'Go has lines that ran, and others' "$(grep -c ' 1$' expected) > 15 && $(grep -c ' 0$' expected) > 3"
 	clean 'the lines agree with go test -cover' "$(grep -Fxvf <(counts paths.go) expected)"
 	equal 'the standard library does not count' "$(grep -c '^SF:' "$lines")" 1
-	answers 0 'a hunt names its branches' '^  paths.go:[0-9]+  fmt.Println\("far too large' simrun hunt -runs 1 ./paths
+	answers 0 'a hunt names its branches' '^  paths.go:[0-9]+  fmt.Println\("far too large' simrun hunt -fault-counts -runs 1 ./paths
 	silent 'but no panic, and no inlined function that never ran' 'no numbers|n\*n'
 	cd .. || exit 1
 }

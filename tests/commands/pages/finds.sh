@@ -61,7 +61,7 @@ says '-v has the specification' '^  crash:id=crash.1,node=db,'
 says 'and what was not tested' '^not tested:'
 exits 1 'three faults' simrun "${crash[@]}" -fault crash:node=db,at=2s -fault pause:node=db,at=3s,for=1s sh restart.sh 1
 answers 1 'a shrink that is cut short claims less' '^  needs at most [23] faults:$' simrun shrink -q -runs 2 seed-1
-exits 0 'a hunt that passes' simrun "${hunt[@]}" sh restart.sh 0
+exits 0 'a hunt that passes' simrun "${hunt[@]}" -v sh restart.sh 0
 says 'it says what was not tested' '^not tested:'
 
 exits 1 'a find of several runs' simrun "${hunt[@]}" -runs 4 -shrink 0 -junit junit.xml sh restart.sh 1

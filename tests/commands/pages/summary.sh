@@ -25,7 +25,7 @@ GITHUB_STEP_SUMMARY=$work/step exits 1 'a hunt with two finds' "${hunt[@]}" -jun
 	-env API_KEY=madeup1 -env=DB=pg://u:madeup2@h sh shop.sh 2 --password madeup3
 first=$(printed_page)
 equal 'its page is in the directory of the first' "$first" "$(sed -n 's/^reproduce: .* //p' "$out_file" | head -n 1)/summary.html"
-equal 'its last line is still a command' "$(tail -n 1 "$out_file" | cut -d: -f1):" 'reproduce:'
+equal 'its last line is the verdict' "$(tail -n 1 "$out_file" | cut -d '(' -f 1)" 'FAIL  2 finds in 2 runs '
 equal 'the page links to both' "$(links "$first")" '2 2'
 says 'it has the command' 'simrun hunt .*API_KEY=\*+.* shop.sh 2' "$first"
 silent 'without its secrets' madeup "$first"
@@ -52,7 +52,7 @@ wait $! 2>/dev/null
 says 'an interrupted hunt has a page' '1 new find.*interrupted: ' "$(printed_page)"
 
 exits 1 'a suite' simrun flaky -j 1 -runs 3 sh -c 'exit 1'
-equal 'its last line is still the count' "$(tail -n 1 "$out_file" | cut -d: -f1):" '1 test:'
+equal 'it has the count, its page and the verdict' "$(tail -n 3 "$out_file" | cut -d ' ' -f 1 | xargs)" '1 report: FAIL'
 equal 'its page links to its find' "$(links "$(printed_page)")" '1 1'
 silent 'and has no plot of 0 runs' '<b>0</b> runs' "$(printed_page)"
 

@@ -24,7 +24,7 @@ says 'it names them too' "^FAIL seed 2 .* $named"
 silent 'it does not count its faults' '^faults?[ :]'
 exits 0 'a sweep that passes' simrun "${faults[@]}" -seeds 1-2 sh nodes.sh 0
 silent 'it prints no table of faults' '^fault +seeds'
-says 'one line sums them up' '^faults: 8 applied, 6 with effect; never with effect: leap '
+says 'one line sums them up' '^faults: 8 injected, of which 6 had an effect; none of these kinds had one: leap '
 exits 0 '-fault-counts' simrun "${faults[@]}" -seeds 1-2 -fault-counts sh nodes.sh 0
 says '-fault-counts prints the table' '^  crash +2 +2 +2$'
 exits 0 'a run with faults passes' simrun "${faults[@]}" sh nodes.sh 0

@@ -21,7 +21,7 @@ killed_without_find() {
 	"${endless[@]}" "${reports[@]}" sh -c 'sh shop.sh 0 && ! ls -A | grep -E "^\.?r\."' >"$out_file" 2>&1 &
 	await $! has_runs r.html
 	end_with KILL
-	says 'the page of a killed hunt is no pass' '<span>unfinished</span></h1>' r.html
+	says 'the page of a killed hunt is no pass' '<span>running</span></h1>' r.html
 	says 'it has its time' 'last written [0-9-]+ [0-9:]+ UTC' r.html
 	says 'guests have seen no report and no temporary file' ' [1-9][0-9]* passed, 0 failed' r.html
 	equal 'JUnit has an error' "$(junit_errors r.xml)" "['unfinished']"
@@ -33,16 +33,15 @@ with_finds() {
 	mkdir real && ln -sf real/page.html r.html && ln r.json other.json
 	"${endless[@]}" "${reports[@]}" -env API_KEY=madeup1 sh shop.sh 1 >"$out_file" 2>&1 &
 	await $! grep -qs 'needs 1 fault' r.html
-	says 'the command is printed before the end' '^simrun: to see run 2 now: simrun replay .simrun/hunt-1-2$'
-	says 'and the cause' '^simrun:   needs 1 fault: db crashes'
-	silent 'without the labels of the report' 'reproduce:|failure 1 of'
+	says 'the run is named before the end' '(run folder:|to see it now: simrun replay) .simrun/hunt-1-2$'
+	silent 'but its find is not printed yet' 'reproduce:|failure 1 of|db crashes'
 	says 'JUnit has the cause' 'needs 1 fault' r.xml
 	equal 'and so has -finds' "$(jq -sc 'map([.shrunk, .unfinished])' r.json)" '[[true,null],[false,true]]'
 	says 'a draft links to the run directory' 'href="../.simrun/hunt-1-2/report.html"' r.html
 	says 'it plots the finds' '<b>1</b> find<' r.html
 	silent 'and masks the command' madeup r.html
 	end_with TERM
-	equal 'each line is there once' "$(grep -cE 'reproduce:|failure 1 of|FAIL run|simrun: explained' "$out_file")" 4
+	equal 'each line is there once' "$(grep -cE 'reproduce:|failure 1 of|FAIL run' "$out_file")" 3
 	says 'the final page links to a copy, behind the symbolic link' 'href="page.html.runs/1/report.html"' real/page.html
 	equal 'a hard link gets the final report too' "$(jq -sc 'map(.shrunk)' r.json other.json)" '[true,true]'
 }
@@ -60,7 +59,7 @@ END
 	await $! grep -q 'not yet .*explained' slow.html
 	kill -KILL "$(cat "$work/pid")" && wait $!
 	says 'a failure is on the page before it is explained' '<h3>driver: lost' slow.html
-	answers 1 'and its command works after a kill' '^FAIL .*lost' sh -c "$(sed -n 's/.*to see run 2 now: //p' "$out_file")"
+	answers 1 'and its command works after a kill' '^FAIL .*lost' sh -c "$(sed -n 's/.*to see it now: //p' "$out_file" | tr -d '\r')"
 }
 
 written_once() {
@@ -95,11 +94,11 @@ int main(void) { pthread_t a, b; pthread_create(&a, 0, add, 0); pthread_create(&
 	pthread_join(a, 0); pthread_join(b, 0); return total != 2; }
 END
 	${CC:-gcc} -g -pthread -o race race.c
-	simrun hunt -j 1 -seed 1 -for 5m ./race >"$out_file" 2>&1 &
-	await $! grep -q '^simrun: explained' "$out_file"
+	simrun hunt -j 1 -seed 1 -for 5m -finds race.json ./race >"$out_file" 2>&1 &
+	await $! grep -qs '"shrunk":true' race.json
 	end_with TERM
-	says 'a race is announced with its location' '^simrun:   the race involves .*race.c:'
-	equal 'only the report has its line for scripts' "$(grep 'is preempted' "$out_file" | cut -c 1-8 | uniq)" '  thread'
+	equal 'only the report of a race has its line for scripts' "$(sed -n '/^failure 1 of/,$p' "$out_file" | grep -c 'is preempted' | grep -vx 0)" \
+		"$(grep -c 'is preempted' "$out_file")"
 }
 
 index() {

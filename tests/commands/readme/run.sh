@@ -36,7 +36,7 @@ first_screen() {
 		"$(grep -qxF -- "${cause:-?}" "$out_file" || show "$out_file"; cmp commit.sh "$top/examples/first/commit.sh")"
 	sed -i "s/\"insert/\"$remedy insert/" commit.sh
 	succeeds 'README: it passes with the remedy' bash -c "${command/hunt/hunt -runs 30}"
-	says 'README: that hunt had power losses' 'power loss discarded file operations: [1-9]'
+	says 'README: that hunt had power losses' 'power loss discarded file operations: [1-9]' .simrun/passed.html
 }
 
 # Times and the numbers of connections depend on the host's programs.

@@ -78,7 +78,7 @@ test_rarest() {
 	project rarest
 	echo '[ "$MODE" != d ] || echo "now falling back to $BILLING and $OTHER"' >t.sh
 	answers 0 'rarest output' 'now falling back to \*' env BILLING=madeup-horse-battery OTHER=madeup-staple-42 \
-		simrun hunt -j 1 -runs 8 -env BILLING -env OTHER -vary MODE=a,b,c,d -html page sh t.sh
+		simrun hunt -fault-counts -j 1 -runs 8 -env BILLING -env OTHER -vary MODE=a,b,c,d -html page sh t.sh
 	cat "$out_file" page >all
 	silent 'it has no passed secret' madeup all
 }

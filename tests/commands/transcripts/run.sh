@@ -12,10 +12,13 @@ cases=$(realpath "$(dirname "$0")/cases")
 masks=(
 	'/^progress: /d'
 	'/^simrun: a run without faults takes /d'
+	'/^simrun: to watch the hunt, /d'
 	"s|$work|WORK|g"
+	's/-epoch [-0-9T:Z]+/-epoch DATE/'
 	's/hash [0-9a-f]{16} over [0-9]+ host/hash HASH over N host/'
 	's/[0-9.]+s virtual, [0-9.hms]+ real/TIME virtual, TIME real/'
 	's/ in ([0-9]+\.[0-9]s|[0-9]+m[0-9]{2}s)/ in TIME/'
+	's/ \(([0-9]+\.[0-9]s|[0-9]+m[0-9]{2}s)\)/ (TIME)/'
 	's/\([0-9.]+ (run|seed)s\/s\)/(RATE)/'
 )
 

@@ -31,7 +31,7 @@ evidence() {
 	exits 2 'its replay has the same status' simrun replay seed-1
 	sed -i '/"no_evidence"/d' .simrun/seed-1/result.json
 	answers 0 'a run of an earlier release keeps its status' '^PASS seed 1' simrun replay seed-1
-	answers 2 'a hunt' '^no run has evidence' simrun hunt -runs 2 -c simrun.json
+	answers 2 'a hunt' '^INCONCLUSIVE .*; no run has evidence' simrun hunt -runs 2 -c simrun.json
 	for k in 1 2; do capture simrun -faults none -seeds 1-2 -shard "$k/2" -shard-dir shards -c simrun.json; done
 	answers 2 'a merge' '^2 seeds: 0 passed.* 2 without evidence' simrun merge shards
 	sed -i -E 's/,"no_evidence":"[^"]*"//' shards/*.jsonl
@@ -190,7 +190,7 @@ for k in 1 2 3 4 5 6; do
 done
 END
 	answers 0 'a hunt counts thin runs' "^[1-3] of the passes (is|are) thin.* 6 ok operations" \
-		simrun hunt -runs 4 -faults none "${crash[@]}" sh thin.sh
+		simrun hunt -fault-counts -runs 4 -faults none "${crash[@]}" sh thin.sh
 }
 
 mutate() {

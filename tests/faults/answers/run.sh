@@ -64,7 +64,7 @@ server=("${hunt[@]}" -runs 20 -faults repeated-request)
 answers 1 'a hunt finds a race with a copy' 'request arrives twice($|, at)' "${server[@]}" -env BUG=race "${pay[@]}"
 answers 1 'and a server that forgets its keys' 'request arrives twice, .* apart' "${server[@]}" -env BUG=forgets "${pay[@]}"
 answers 0 'the correct server passes' 'repeated-request [1-9]' "${server[@]}" "${pay[@]}"
-answers 0 'other hunts name the kind' '\+repeated-request' "${hunt[@]}" -runs 3 -faults mild,-stop -env BUG=race "${pay[@]}"
+answers 0 'other hunts name the kind' '\+repeated-request' "${hunt[@]}" -fault-counts -runs 3 -faults mild,-stop -env BUG=race "${pay[@]}"
 
 requires 'errors of Redis' redis-server redis-cli
 # resp NAME EXPECTED FAULT PARTS...: the last reply is that of a further INCR.
@@ -90,7 +90,7 @@ store=(-dependency redis -faults '-crash,-stop' sh -c "$redis"'
 	[ "$(redis-cli get k)" = v ] || simrun fail "a write is lost"')
 answers 1 'a hunt finds an ignored error of Redis' 'is refused with (LOADING|READONLY)' "${hunt[@]}" "${store[@]}"
 if [ "${1:-}" = soak ]; then
-	answers 0 'a client that checks passes' 'error-reply [1-9]' "${hunt[@]}" -env STRICT=-e "${store[@]}"
+	answers 0 'a client that checks passes' 'error-reply [1-9]' "${hunt[@]}" -fault-counts -env STRICT=-e "${store[@]}"
 	often_finds 'half a reply, with other seeds' -runs 60 -dependency bank -faults -crash,-stop -env BUG=partial "${pay[@]}"
 fi
 

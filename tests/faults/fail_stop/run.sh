@@ -115,12 +115,12 @@ END
 }
 
 has_errors() { # HUNT_ARGUMENT...
-	capture simrun hunt -j 1 -seed 1 -runs 10 -shrink 0 -json runs.json "$@"
+	capture simrun hunt -fault-counts -j 1 -seed 1 -runs 10 -shrink 0 -json runs.json "$@"
 	echo "$? $(grep -cE -m 1 '"disk-(error|full)"' runs.json)"
 }
 
 part_defaults() {
-	answers 0 'a default hunt counts the stops' 'stops after a disk error, .*: [1-9]' simrun hunt -j 1 -seed 1 -runs 30 sh load.sh exit
+	answers 0 'a default hunt counts the stops' 'stops after a disk error, .*: [1-9]' simrun hunt -fault-counts -j 1 -seed 1 -runs 30 sh load.sh exit
 	says 'and lists their messages' '^  db \| (giving up|cannot )'
 	says_text 'it has not failed a sync' '  failed syncs, corruption (as with -faults +fsync-error,+bit-rot)'
 	says 'also on its page' 'stop after a disk error, in [0-9]+ runs?: <code>' .simrun/passed.html
@@ -141,8 +141,8 @@ part_aims() {
 	succeeds 'but not without the rule' "${hunt[@]}" -faults disk-error:then=continue "${test[@]}" 'sh renames.sh'
 	have 'an exception as a stop' python3 || return
 	printf 'import time\ntime.sleep(0.5)\nopen("log", "wb", 0).write(b"x")\ntime.sleep(9)\n' >writes.py
-	answers 0 'an exception is listed as a stop' '^stops after a disk error' \
-		"${hunt[@]}" -runs 2 -fault disk-error:call=write,path=log,when=1,then=restart "${test[@]}" 'python3 -S writes.py'
+	answers 0 'an exception is listed as a stop' '^nodes that exited after a disk error' \
+		"${hunt[@]}" -fault-counts -runs 2 -fault disk-error:call=write,path=log,when=1,then=restart "${test[@]}" 'python3 -S writes.py'
 	equal 'and only there' "$(grep -c '^  db | OSError' "$out_file")" 1
 }
 

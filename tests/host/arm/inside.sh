@@ -40,7 +40,7 @@ part_refusals() {
 	refuses -gdb replay -gdb driver .simrun/*/
 	answers 125 'a switch at a native function is refused' '-switch in native code is not supported' simrun -switch at=main true
 	answers 0 'coverage edges get a warning' 'coverage edges are not counted' simrun ./guards
-	answers 0 'a hunt says what it left out' 'switches in native code.*not supported' simrun hunt -j 1 -runs 6 ./thread_create_join
+	answers 0 'a hunt says what it left out' 'switches in native code.*not supported' simrun hunt -fault-counts -j 1 -runs 6 ./thread_create_join
 }
 
 part_pins() {

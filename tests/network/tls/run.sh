@@ -107,7 +107,7 @@ hunts() {
 	answers 1 "a hunt of the README's shop over TLS" 'sends "RPUSH.*tickets.*order[^"]*" to api' \
 		"${shop[@]}" sh -c "$(between "$redis" 'simrun setup-complete; python3 -IS shop.py')"
 	says 'shows its commands' 'RPUSH tickets order-[0-9].*sent 2 times'
-	capture simrun hunt -j 1 -runs 1 -dependency api,old sh -c "SIMRUN_NODE=old $python serve chacha &
+	capture simrun hunt -fault-counts -j 1 -runs 1 -dependency api,old sh -c "SIMRUN_NODE=old $python serve chacha &
 		$(between "$redis" "$curl $url; redis-cli --tls --insecure GET k")"
 	says 'a hunt lists what TLS prevents' "Redis's error replies on the link from driver to api"
 	says 'another cipher is listed' 'opaque TLS link from driver to old \(its cipher is not AES-GCM\)'

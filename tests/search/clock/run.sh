@@ -37,7 +37,7 @@ ticks() {
 
 hunts() {
 	answers 1 'a hunt finds a second' 'a new second begins' simrun hunt -q -j 1 -runs 50 -until-fail ./stamps second
-	answers 0 'and spares a healthy test' 'a tick before [0-9]+ of' simrun hunt -q -j 1 -runs 50 ./stamps logs
+	answers 0 'and spares a healthy test' 'a tick before [0-9]+ of' simrun hunt -fault-counts -q -j 1 -runs 50 ./stamps logs
 }
 
 suites() {

@@ -27,12 +27,12 @@ hunts() {
 	# Which series of faults the hunt meets first depends on the host's libc. The plan of -explore below has exactly two.
 	says 'and needs several faults for it' '^  needs [2-9] faults:$'
 	answers 1 'and reaches the end of a long one' 'SIGABRT|header is gone' simrun hunt -c late.json -runs 300 -until-fail -j 1 -shrink 0
-	succeeds 'the correct store passes' simrun hunt -c none.json -runs 80 -j 1
+	succeeds 'the correct store passes' simrun hunt -fault-counts -c none.json -runs 80 -j 1
 	says 'and the hunt says what it covered' \
 		'^  all [0-9]+ classes of crash state, and [1-9][0-9]* of (more than )?[0-9]+ states; in recovery, (all|[1-9][0-9]* of) [0-9]+ classes$'
 	silent 'so a second crash is not untested' 'second crash or power loss'
-	answers 0 'in a short hunt it is' '^  an aimed second crash or power loss' simrun hunt -c none.json -runs 16 -j 1 -faults crash,power
-	capture simrun hunt -c none.json -runs 30 -j 1 -faults crash
+	answers 0 'in a short hunt it is' '^  an aimed second crash or power loss' simrun hunt -fault-counts -c none.json -runs 16 -j 1 -faults crash,power
+	capture simrun hunt -fault-counts -c none.json -runs 30 -j 1 -faults crash
 	says 'with -faults crash there are crash states' 'classes of crash state'
 	silent 'but no power losses' '^  crash .*power'
 }
@@ -61,11 +61,11 @@ variations() {
 	: >log
 	answers 1 '-explore finds its points after a store to a mapping' '^FAIL db loses power before fsync' \
 		simrun -explore crashes -j 1 sh -c "$acks"
-	answers 0 'a hunt names the stores as not tested' '^  crash states between stores to mapped files' simrun hunt -runs 2 sh -c "$acks"
-	capture simrun hunt -runs 2 sh -c 'SIMRUN_NODE=db sh -c "echo a >f; sleep 1"; true'
+	answers 0 'a hunt names the stores as not tested' '^  crash states between stores to mapped files' simrun hunt -fault-counts -runs 2 sh -c "$acks"
+	capture simrun hunt -fault-counts -runs 2 sh -c 'SIMRUN_NODE=db sh -c "echo a >f; sleep 1"; true'
 	silent 'but not the mappings of libraries' 'mapped files'
 	for dir in /dev/shm /tmp/hsperfdata_test; do
-		succeeds "a mapping in $dir" simrun hunt -runs 2 sh -c "mkdir -p $dir && cp -r . $dir && cd $dir || exit; $acks"
+		succeeds "a mapping in $dir" simrun hunt -fault-counts -runs 2 sh -c "mkdir -p $dir && cp -r . $dir && cd $dir || exit; $acks"
 		silent 'it is no stored data' 'mapped files'
 	done
 	succeeds '-explore knows its fault among others' simrun -explore crashes:1 -j 1 -faults pause:rate=2/s \
@@ -84,7 +84,7 @@ build_server() {
 
 early_ends() {
 	for snapshots in off on; do
-		capture simrun hunt -c lsm.json -runs 80 -j 1 -snapshots $snapshots -json $snapshots.json
+		capture simrun hunt -fault-counts -c lsm.json -runs 80 -j 1 -snapshots $snapshots -json $snapshots.json
 	done
 	equal 'a hunt makes the same runs without snapshots' "$(jq -r .determinism_hash on.json)" "$(jq -r .determinism_hash off.json)"
 	early=$(jq -s 'map(select(.ended_early)) | length' on.json)
@@ -94,10 +94,10 @@ early_ends() {
 }
 
 server_hunts() {
-	capture simrun hunt -c lsm.json -runs 40 -j 1 -shard 1/1
+	capture simrun hunt -fault-counts -c lsm.json -runs 40 -j 1 -shard 1/1
 	early=$(sed -n 's/ of the passes ended as soon as.*//p' "$out_file")
 	answers 0 'so does a merge' "^${early:?} of the passes ended as soon as" simrun merge
-	capture simrun hunt -c lsm.json -runs 40 -j 1 -keep
+	capture simrun hunt -fault-counts -c lsm.json -runs 40 -j 1 -keep
 	silent 'a run that is kept goes to its end' 'ended early'
 	exits 1 'a bug of two crashes is found' simrun hunt -c lsm.json -env BUG=lsm-interrupted-recovery -runs 400 -until-fail -j 1 -shrink 0
 	find=$(sed -n 's/^reproduce: simrun replay //p' "$out_file" | head -n 1)

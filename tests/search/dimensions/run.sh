@@ -64,7 +64,7 @@ walk() { # SOURCE CAUSE NEED SEARCH...
 	answers 1 "$row: fails after an edit" 'in the same way' simrun retest -until-fail pin.json
 	says "$row: that run is kept" '^reproduce: '
 	"$source" FIXED
-	answers 0 "$row: passes after the fix, and says what it tried" "^  tried .*; the find needs .*$need" \
+	answers 0 "$row: passes after the fix, and says what it tried" "^  tried .*; the original failure needed: .*$need" \
 		simrun retest -runs 12 pin.json
 }
 

@@ -22,7 +22,7 @@ silent 'and does not need posix' 'disk posix'
 sed 's/sync log \.;//' store.sh >unsynced.sh
 exits 0 'a program that never syncs' "${hunt[@]}" -runs 10 -keep sh unsynced.sh anything
 holds 'soon loses all that it wrote' "$(grep -l all-lost .simrun/hunt-1-*/plan.json | wc -l) >= 1"
-exits 0 'a hunt with a named kind' "${hunt[@]}" -runs 30 -faults default,bit-rot sh store.sh anything
+exits 0 'a hunt with a named kind' "${hunt[@]}" -fault-counts -runs 30 -faults default,bit-rot sh store.sh anything
 holds 'has it in several runs' "$(runs_with bit-rot) >= 4"
 sed -i 3q runs.json
 holds 'and in one of the first' "$(runs_with bit-rot) == 1"
@@ -30,7 +30,7 @@ says 'it first says what its preset lacks' 'the preset default leaves out power,
 says 'and again in its pass' '^  power, disk-slow.*left out by the options'
 answers 1 'an added kind keeps power losses' 'db loses power' "${hunt[@]}" -runs 2 -shrink 0 -faults +fsync-error sh store.sh checked
 silent 'and leaves out nothing' 'leaves out'
-answers 0 'a pass names an excluded kind' '^  stop \(left out by the options' "${hunt[@]}" -runs 12 -faults +bit-rot,-stop sh store.sh anything
+answers 0 'a pass names an excluded kind' '^  stop \(left out by the options' "${hunt[@]}" -fault-counts -runs 12 -faults +bit-rot,-stop sh store.sh anything
 holds 'the added kind is injected' "$(runs_with bit-rot) >= 1"
 answers 0 'after power losses, a pass offers failing disks' '^next: .* -faults \+disk-full,\+disk-error ' "${hunt[@]}" -runs 30 sh store.sh anything
 sweep_hash() { capture simrun -seed 3 "$@" sh store.sh anything && last_hash; }

@@ -6,7 +6,7 @@ set -u
 . "$(dirname "$0")/../../lib/command.sh"
 out_file=$work/out
 runs=$work/runs.json
-hunt=(simrun hunt -j 1 -shrink 0 -max-stall 0 -json "$runs")
+hunt=(simrun hunt -fault-counts -j 1 -shrink 0 -max-stall 0 -json "$runs")
 night=("${hunt[@]}" -corpus .simrun/corpus)
 
 # The node sends its mail again after a restart, which alone reads recover.sh.

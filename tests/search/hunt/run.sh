@@ -66,11 +66,11 @@ says 'one run is singular' ' in 1 run([,;]|$)'
 
 exits 1 'unsynced directory: found' simrun hunt -until-fail -runs 300 -env SYNC=file sh store.sh
 says 'it needs posix' 'needs -disk posix'
-exits 0 'and passes on ext4' simrun hunt -runs 20 -disk ext4 -env SYNC=file sh store.sh
+exits 0 'and passes on ext4' simrun hunt -fault-counts -runs 20 -disk ext4 -env SYNC=file sh store.sh
 says 'which is named as tested' 'power [0-9]+ on ext4(,|$)'
 
 safe=(-env SYNC=directory sh store.sh)
-exits 0 'a correct program passes' simrun hunt -seed 5 -runs 14 -json a.json "${safe[@]}"
+exits 0 'a correct program passes' simrun hunt -fault-counts -seed 5 -runs 14 -json a.json "${safe[@]}"
 says 'kinds without a target are named' 'network faults.*no target'
 exits 0 'a second hunt, with every run checked against an unobserved one' simrun hunt -seed 5 -runs 14 -check -json b.json "${safe[@]}"
 equal 'has the same runs' "$(hashes b.json)" "$(hashes a.json)"
@@ -85,9 +85,9 @@ says 'after one run' '^1 run: 0 passed, 1 failed'
 exits 2 'a program that is always inconclusive' simrun hunt -runs 50 -inconclusive-exit 3 sh -c 'exit 3'
 exits 2 'a program that is inconclusive under every fault' simrun hunt -runs 4 -inconclusive-exit 3 -fault pause:node=n1,at=10ms,for=9s \
 	bash -c 'SIMRUN_NODE=n1 sleep 1; [ $SECONDS -lt 5 ] || exit 3'
-says 'is not reported as tested' '^every run after the first is inconclusive'
+says 'is not reported as tested' '^INCONCLUSIVE .*; every run after the first is inconclusive'
 says 'its runs are named by their numbers' 'inconclusive .*\(runs 2, 3, 4\)'
-exits 0 'a hunt with two faults of the user' simrun hunt -runs 3 -feedback all -fault 'crash:node=n1,output=no such line' \
+exits 0 'a hunt with two faults of the user' simrun hunt -fault-counts -runs 3 -feedback all -fault 'crash:node=n1,output=no such line' \
 	-fault pause:node=n1,at=10ms,for=2s sh -c 'SIMRUN_NODE=n1 sleep 1'
 says 'names only the one that never fired' '^  crash\.1 of -fault or -plan \(no effect in any run'
 mv .simrun stored && touch .simrun
@@ -157,13 +157,13 @@ wait $!
 equal 'under nohup, SIGTERM ends it, and not the SIGHUP before' $? 143
 mkfifo lines
 env --default-signal simrun hunt -v -for 5m -env SYNC=nothing sh store.sh >lines 2>&1 &
-{ sed -u '/fails; shrinking\|run folder/q' && kill -INT $! && cat; } <lines >out
+{ sed -u '/failed (.*to see it now\|run folder/q' && kill -INT $! && cat; } <lines >out
 wait $!
 equal 'Ctrl-C between a find and its shrinking' $? 130
 says 'prints the find' '^reproduce: simrun replay'
 
 exits 0 'on a terminal' env TERM=xterm script -qec "simrun hunt -for 2s ${safe[*]}" /dev/null
-says 'a line shows the progress' ' left  (profiling a run without faults|[0-9]+ runs  0 finds  last new behaviour [0-9]+ s ago)'
+says 'a line shows the progress' ' left  (profiling a run without faults|[0-9]+ runs  0 finds  last saw something new [0-9]+ s ago)'
 
 answers 0 'a list of former signals keeps the feedback' '^[1-9][0-9]+ behaviours seen' \
 	simrun hunt -v -runs 1 -feedback syscalls,code,threads bash -c 'printf "at %s\n" step{a..t}{a,b}'
@@ -175,6 +175,6 @@ for bad in '-runs 0' '-seeds 1-5' '-feedback lines,nothing' '-explore crashes' '
 done
 
 exits 0 'a sweep that passes' simrun -seeds 1-3 -faults none true
-equal 'ends with what it did not test' "$(tail -n 1 out)" \
+equal 'says what it did not test' "$(grep '^not tested' out)" \
 	'not tested: power loss, thread switches between syscalls, any fault; simrun hunt searches further'
 done_testing

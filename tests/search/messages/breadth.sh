@@ -13,7 +13,7 @@ race="$start; $reads; ./shop work & sleep 0.5; ./shop work; wait \$!
 	./shop talk SELECT | grep -q ^2 || simrun fail 'lost update'"
 answers 1 'a write after twenty reads is held first' 'lost update' "${hunt[@]}" -runs 3 -dependency db bash -c "$race"
 answers 0 'forty classes have a fault within twelve runs' 'messages: 40 of 40 classes.* go by first words \(40\)' \
-	"${hunt[@]}" -runs 12 -dependency db bash -c "$start; $reads"
+	"${hunt[@]}" -fault-counts -runs 12 -dependency db bash -c "$start; $reads"
 
 # The server echoes lines, so the client only needs the first one back.
 cat >post <<'END'
@@ -26,9 +26,9 @@ api="$start; for i in 1 2 3; do ./post '{ products }'; done; ./post 'mutation { 
 answers 1 'a mutation among queries to one path gets the first fault' 'sends ".*mutation.*charge' \
 	"${hunt[@]}" -runs 2 -dependency db -faults lost-message bash -c "$api"
 answers 0 'the summary says what tells them apart' 'GraphQL operation \(2\)' \
-	"${hunt[@]}" -runs 2 -dependency db -faults late-message bash -c "$api"
+	"${hunt[@]}" -fault-counts -runs 2 -dependency db -faults late-message bash -c "$api"
 
-answers 0 'the summary names the tested links' '^  the links between the nodes and driver \(-faults exempt=' "${hunt[@]}" -runs 2 -dependency db \
+answers 0 'the summary names the tested links' '^  the links between the nodes and driver \(-faults exempt=' "${hunt[@]}" -fault-counts -runs 2 -dependency db \
 	bash -c "$start; SIMRUN_NODE=app sh -c './shop talk A; exec ./bank serve' & sleep 0.1
 	./shop talk B; ./bank talk 8080 'GET / HTTP/1.1||'"
 

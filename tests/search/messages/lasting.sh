@@ -129,14 +129,14 @@ silences() {
 	succeeds 'a client with a timeout passes' ./hunt "$test" -env SERVER=shop -env FIXED=1 -runs 40
 	echo '{"duration": "1h", "liveness": {"within": "20s"}}' >short.json
 	sed s/20s/3m/ short.json >long.json
-	answers 0 'a short limit for the recovery leaves it untested' 'stay silent during the recovery' env CONFIG=short.json ./hunt "$test" -env SERVER=shop -runs 40
+	answers 0 'a short limit for the recovery leaves it untested' 'stay silent during the recovery' env CONFIG=short.json ./hunt "$test" -env SERVER=shop -runs 40 -fault-counts
 	answers 1 'a long one does not' 'no timeout ended' env CONFIG=long.json ./hunt "$test" -env SERVER=shop -runs 40 -shrink 0
 }
 
 slow='./till 1 || { ./naps poll 0 800' options=(-faults lost-message -shrink 0 -runs 3)
 
 costly_passes() {
-	answers 0 'a pass lists a costly run' 'the end of run 3, which cost many times the usual \(simrun replay ' ./hunt "$slow; }" "${options[@]}"
+	answers 0 'a pass lists a costly run' 'the end of run 3, which cost many times the usual \(simrun replay ' ./hunt "$slow; }" "${options[@]}" -fault-counts
 	equal 'and has finished another one last' "$(jq -sc 'map(select(.run) | [.run, has("no_evidence")])' runs.json)" '[[1,false],[3,true],[2,false]]'
 	says 'which counts in the table' '<td class="pass">1<' .simrun/passed.html
 	answers 0 'the command makes the whole run' '^rounds ' simrun replay .simrun/hunt-1-3

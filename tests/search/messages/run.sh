@@ -67,7 +67,7 @@ answers 1 'a hunt finds a late reply in a handshake' 'the reply to another reque
 says 'and names the message' 'when driver first sends "CLIENT.*name.*shop.*" to db, the (message|reply) is held back for '
 answers 1 'the find replays' 'the reply to another request' simrun replay "$(dirname "$(find .simrun -name run.json | head -n 1)")"
 answers 1 'without words it goes by position' "connection's 2nd message to db.* held back" ./hunt './shop handshake' -env OPAQUE=1
-answers 0 'the fixed client passes, with all classes tried' 'single messages: ([0-9]+) of \1 classes' ./hunt './shop handshake' -env FIXED=1 -runs 90
+answers 0 'the fixed client passes, with all classes tried' 'single messages: ([0-9]+) of \1 classes' ./hunt './shop handshake' -env FIXED=1 -runs 90 -fault-counts
 grep -o '"determinism_hash":"[^"]*"' runs.json >branched
 capture ./hunt './shop handshake' -env FIXED=1 -runs 90 -snapshots off
 equal 'branches equal runs from the beginning' "$(grep -o '"determinism_hash":"[^"]*"' runs.json)" "$(cat branched)"
@@ -83,13 +83,13 @@ says 'and the find has the write that it undoes' 'driver -> db .*UPDATE n=2'
 answers 1 'a timer and a reply fall due in a stall of the driver' 'driver is paused' ./hunt './shop loop'
 answers 1 'a client without a timeout misses its deadline' 'connection goes silent' ./hunt './shop persist 600'
 exits 0 'one with a timeout does not' ./hunt './shop persist 600' -env FIXED=1
-answers 0 'without a deadline, a silence is no hang' 'silence [0-9]' ./hunt './shop persist 0'
-answers 0 'a short hunt says which faults were never alone' 'faults alone' ./hunt './shop persist 0' -faults late-message -runs 2
+answers 0 'without a deadline, a silence is no hang' 'silence [0-9]' ./hunt './shop persist 0' -fault-counts
+answers 0 'a short hunt says which faults were never alone' 'faults on their own' ./hunt './shop persist 0' -faults late-message -runs 2 -fault-counts
 says 'because they share a run' '"late-message":\{"applied":[2-6]' runs.json
-answers 0 'a longer one tries all pairs' '([0-9]+) of \1 pairs' ./hunt './shop persist 0' -faults late-message -runs 24
-silent 'and each alone' 'faults alone'
+answers 0 'a longer one tries all pairs' '([0-9]+) of \1 pairs' ./hunt './shop persist 0' -faults late-message -runs 24 -fault-counts
+silent 'and each alone' 'faults on their own'
 for faults in -silence -cut crash,cut exempt=driver; do
-	answers 0 "with -faults $faults, messages are tried" 'single messages: [1-9]' ./hunt './shop persist 600' -faults $faults -runs 24
+	answers 0 "with -faults $faults, messages are tried" 'single messages: [1-9]' ./hunt './shop persist 600' -faults $faults -runs 24 -fault-counts
 	silent 'but no silence' '"silence"' runs.json
 done
 

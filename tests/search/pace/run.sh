@@ -10,16 +10,16 @@ cat >clients.sh <<'END'
 for i in $(seq 20); do python3 -S -c pass; done
 END
 answers 0 'a program that starts for each operation is named' \
-	'^slow: [0-9]+% .* python3, which starts up to 20 times in a run' simrun hunt -runs 1 sh clients.sh
+	'^slow: [0-9]+% .* python3, which starts up to 20 times in a run' simrun hunt -fault-counts -runs 1 sh clients.sh
 silent "without a history, the starter's client is not advised" 'simrun init'
 answers 0 'it is for a command that starts for each operation' '^slow: .* python3, .* -targets redis://, .* or http://$' \
-	simrun hunt -runs 2 simrun workload ids -for 1s -generate 'python3 -S -c "import os; print(os.getpid())"'
+	simrun hunt -fault-counts -runs 2 simrun workload ids -for 1s -generate 'python3 -S -c "import os; print(os.getpid())"'
 
 mkdir package
 seq 20000 | sed 's/.*/def f&(x): return [y + & for y in x if y]/' >package/large.py
-answers 0 'a cold cache is named' "^slow: .*compileall .* $PWD/package\$" simrun hunt -runs 1 python3 -S -c 'import package.large'
+answers 0 'a cold cache is named' "^slow: .*compileall .* $PWD/package\$" simrun hunt -fault-counts -runs 1 python3 -S -c 'import package.large'
 python3 -m compileall -q package
-succeeds 'the hunt passes after that advice' simrun hunt -runs 1 python3 -S -c 'import package.large'
+succeeds 'the hunt passes after that advice' simrun hunt -fault-counts -runs 1 python3 -S -c 'import package.large'
 silent 'and nothing is slow' '^slow:'
 
 simrun hunt -j 1 -for 1s sh -c 'until false; do sleep 0.01; done' >endless 2>&1 &

@@ -42,7 +42,7 @@ simrun quiet 1h; rm -f heard; sleep "$1"
 [ -e heard ] || simrun fail 'the follower hears nothing'
 END
 	finds 'a connection between replicas goes silent' 'hears nothing' 400 -faults -power sh peers.sh 200
-	answers 0 'but not for longer than the test waits' 'single messages: [1-9]' "${hunt[@]}" -runs 60 -faults -power sh peers.sh 60
+	answers 0 'but not for longer than the test waits' 'single messages: [1-9]' "${hunt[@]}" -fault-counts -runs 60 -faults -power sh peers.sh 60
 }
 
 outages() {
@@ -55,7 +55,7 @@ for _ in $(seq 20); do sleep 6; [ -e done ] && break; done
 END
 	finds 'a pause outlasts a timeout of 30 s' 'two workers' 100 sh lock.sh
 	answers 0 'but not the range of -faults' '^  the longest outage of a node or link: ([1-4][0-9]{0,3}ms|[1-5]s)$' \
-		"${hunt[@]}" -runs 20 -faults pause:for=1s..5s sh lock.sh
+		"${hunt[@]}" -fault-counts -runs 20 -faults pause:for=1s..5s sh lock.sh
 	cat >waits.sh <<'END'
 SIMRUN_NODE=db sh -c 'sleep 60 & while sleep 0.5; do : >beat; done' &
 for _ in 1 2 3; do
@@ -91,7 +91,7 @@ END
 
 passes() {
 	answers 0 'a short hunt says what it has left out' '^  .*series of restarts.* \(the hunt was too short\)$' \
-		"${hunt[@]}" -runs 2 sh -c 'SIMRUN_NODE=db sh -c "while sleep 0.5; do echo >>log; sync log; done" & sleep 3'
+		"${hunt[@]}" -fault-counts -runs 2 sh -c 'SIMRUN_NODE=db sh -c "while sleep 0.5; do echo >>log; sync log; done" & sleep 3'
 }
 
 [ $# -gt 0 ] || set -- stalls processes streams replicas outages recoveries clients passes

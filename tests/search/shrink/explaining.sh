@@ -31,7 +31,7 @@ unshrunk=$(whole_runs)
 says 'has its conversation' 'the run fails' "$(find_dir)/conversation.jsonl"
 hunt 'a find' -runs 20 -until-fail
 says 'has one fault' '^  needs 1 fault: server crashes'
-says 'the hunt says at once that it fails' '^simrun: run [0-9]+ fails; shrinking \.simrun/hunt-'
+says 'the hunt says at once that it fails' '^simrun: run [0-9]+ failed .*; to see it now: simrun replay \.simrun/hunt-'
 equal 'shrinking repeats no start-up' "$(whole_runs)" "$unshrunk"
 holds 'it takes few runs' "$(further_runs) <= 10"
 hash=$(find_hash)

@@ -22,7 +22,7 @@ hunt=(simrun hunt -j 1 -runs 10 -shrink 0 -faults crash:downtime=1ms -json "$jso
 skipped() { jq -s 'map(select(.skipped_shutdown)) | length' "$json"; }
 hashes() { jq -r .determinism_hash "$json"; }
 
-succeeds 'a hunt' "${hunt[@]}" -check -c simrun.json sh test.sh : :
+succeeds 'a hunt' "${hunt[@]}" -fault-counts -check -c simrun.json sh test.sh : :
 holds 'some runs skip the shutdown, and some with faults do not' "$(skipped) >= 3 && $(skipped) <= 7"
 says 'the summary counts them' "^  the nodes' shutdown in $(skipped) of 10 runs"
 with_snapshots=$(hashes)

@@ -12,7 +12,7 @@ echo "simrun workload $arguments" >scripts/load.sh
 first_run() { # NAME PREPARATIONS FAULTS_AFTER_SETUP LAST_LINE
 	printf '%s\n' "$prepare" 'SIMRUN_NODE=server sleep 99 &' "$4" >scripts/test.sh
 	rm -rf .simrun
-	capture simrun hunt -j 1 -seed 1 -runs 1 -keep -snapshots stats sh scripts/test.sh
+	capture simrun hunt -fault-counts -j 1 -seed 1 -runs 1 -keep -snapshots stats sh scripts/test.sh
 	says "$1" '1 passed'
 	equal "$1: preparations" "$(($(sed -n 's/.*syscalls executed: //p' "$out_file") / 10000))" "$2"
 	equal "$1: whether faults wait" "$(jq '.config.scenario.faults_after_setup == true' .simrun/hunt-1-1/run.json)" "$3"

@@ -62,9 +62,9 @@ all_faults() {
 	local script='SIMRUN_NODE=a ./server serve 7001 2100 & ./server ask 7001 10'
 	succeeds 'default faults' simrun hunt -j 1 -runs 12 -check -snapshots stats sh -c "$script"
 	holds 'default faults: branch' "$(branches) >= 9"
-	succeeds 'only restarts' simrun hunt -j 1 -runs 6 -faults crash sh -c "$script"
+	succeeds 'only restarts' simrun hunt -fault-counts -j 1 -runs 6 -faults crash sh -c "$script"
 	says 'only restarts: are named as the cost' '^[0-9]+% of the syscalls repeated start-up, mostly because faults restart'
-	succeeds 'no snapshots' simrun hunt -j 1 -runs 5 -faults pause -snapshots off sh -c "$script"
+	succeeds 'no snapshots' simrun hunt -fault-counts -j 1 -runs 5 -faults pause -snapshots off sh -c "$script"
 	says 'no snapshots: are named as the cost' 'repeated start-up, mostly because runs did not continue from a snapshot'
 }
 

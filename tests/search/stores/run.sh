@@ -68,7 +68,7 @@ simrun workload register -model register -clients 1 -for 1s -keys 1 "$@" -- ./re
 END
 entries() { # JQ_CONDITION OPTION...: the entries of a hunt's plans
 	rm -rf .simrun
-	capture simrun hunt -c simrun.json -runs 24 -keep -keep-inputs off "${@:2}"
+	capture simrun hunt -fault-counts -c simrun.json -runs 24 -keep -keep-inputs off "${@:2}"
 	cat .simrun/hunt-*/plan.json >plans
 	jq -s "[.[].faults[] | select($1)] | length" plans
 }
@@ -83,7 +83,7 @@ equal 'without power, max_down nodes crash' \
 equal 'and without both, none does' "$(entries "$is_last" -faults pause sh late.sh -rate 20)" 0
 holds 'other values of -vary soon get a disk that is slow throughout' \
 	"$(entries '.kind == "disk-slow" and (.call | not)' -runs 12 -vary A=1,2 sh late.sh -rate 20) > 0"
-answers 0 'after one kind, a pass offers more' '^next: .* -faults default' simrun hunt -runs 12 -faults pause sh -c 'SIMRUN_NODE=a sleep 1 & wait'
+answers 0 "a pass keeps the user's list of kinds" '^next: simrun hunt -faults pause -for ' simrun hunt -runs 12 -faults pause sh -c 'SIMRUN_NODE=a sleep 1 & wait'
 answers 0 'and after all, a longer hunt' '^next: .* -for 10m ' simrun hunt -j 1 -runs 12 sh -c 'SIMRUN_NODE=a sleep 1 & wait'
 
 done_testing

@@ -18,7 +18,7 @@ printf '{"vary": {\n"A": [1, null]}}' >bad.json
 answers 129 'a file names the line' 'bad.json:2: vary.A: expected each value' simrun -c bad.json true
 
 # ---- a pass ----
-succeeds 'the usual values hide the bug' "${hunt[@]}" -runs 24 -vary ENGINE=log,tree,none -vary COLOUR=red,blue,green ./store.sh
+succeeds 'the usual values hide the bug' "${hunt[@]}" -fault-counts -runs 24 -vary ENGINE=log,tree,none -vary COLOUR=red,blue,green ./store.sh
 says 'it says what a value added' '^  ENGINE=tree: [0-9]+ runs; alone in showing 1 behaviour$'
 says 'and which added nothing' '^  COLOUR=green: [0-9]+ runs; added nothing$'
 says 'a failing set-up is named' '^invalid, because its set-up fails: ENGINE=none COLOUR=.*no such engine'

@@ -58,12 +58,12 @@ END
 		"${hunt[@]}" -runs 100 -until-fail sh address.sh caches
 	exits 0 'is pinned' simrun pin "$(sed -n 's/^reproduce: .* //p' "$out_file" | tail -n 1)" moved.json
 	answers 1 'and fails its retest' 'no answer' simrun retest -j 1 -runs 4 moved.json
-	answers 0 'a client that resolves again' 'new-address [1-9]' "${hunt[@]}" -runs 40 sh address.sh db
+	answers 0 'a client that resolves again' 'new-address [1-9]' "${hunt[@]}" -fault-counts -runs 40 sh address.sh db
 	for way in 10.0.0.2 file; do
 		answers 0 "no move if a client has the number: $way" 'new-address \(no target' \
 			"${hunt[@]}" -v -runs 2 sh address.sh "$way"
 	done
-	capture "${hunt[@]}" -runs 2 -faults -crash sh address.sh caches
+	capture "${hunt[@]}" -fault-counts -runs 2 -faults -crash sh address.sh caches
 	says 'nor without crashes' '^  crash, .*new-address \(left out by the options'
 	silent 'so none is injected' 'new-address [0-9]'
 	says 'no run had a fault during start-up' 'faults during start-up; it ends'
@@ -93,7 +93,7 @@ END
 	answers 0 'seconds since 1970' 'the calendar: .*the end of summer time' "${until[@]}" "${berlin[@]}" bash log.sh %s
 	equal 'have crossed every boundary' "$(grep -c 'the calendar:' "$out_file")" 1
 	answers 0 'a zone whose file is read' 'summer time in America/New_York' \
-		"${hunt[@]}" -runs 2 sh -c 'date -d "TZ=\"America/New_York\" 12:00"; sleep 200'
+		"${hunt[@]}" -fault-counts -runs 2 sh -c 'date -d "TZ=\"America/New_York\" 12:00"; sleep 200'
 	succeeds '-epoch turns it off' "${hunt[@]}" -runs 12 -epoch 2027-05-05 bash log.sh %T
 	succeeds 'so does a short test' "${hunt[@]}" -runs 12 -env PAUSE=2 bash log.sh %T
 
@@ -113,7 +113,7 @@ part_expiry() {
 	echo 'sleep 200; [ "$(date +%s | tee /dev/stderr)" -lt "$1" ] || simrun fail "the licence has expired"' >licence.sh
 	now=$(simrun sh licence.sh 9999999999 2>&1 | grep -m 1 -xE '[0-9]+')
 	answers 0 'what expires does not fail the hunt' '^only at a later date.*expired' \
-		"${hunt[@]}" -runs 17 sh licence.sh "$((now + 1000))"
+		"${hunt[@]}" -fault-counts -runs 17 sh licence.sh "$((now + 1000))"
 	equal 'and no boundary counts as tested' "$(grep -oE '^(not )?tested|the calendar' "$out_file" | xargs)" \
 		'tested not tested the calendar'
 	answers 1 'a bug on other days of the month is no expiry' 'depends on the date' "${hunt[@]}" -runs 17 -until-fail \

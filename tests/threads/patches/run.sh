@@ -75,7 +75,7 @@ hashes() { # OPTION...
 profiles() {
 	equal 'a profile does not change what -preempt does' "$(hashes -thread-profile own)" "$(hashes)"
 	gcc -O2 -static -s -pthread -Wl,--no-eh-frame-hdr -o stripped "$top/tests/threads/races/counter.c" || exit 1
-	capture "$simrun" hunt -runs 10 -shrink 0 ./stripped
+	capture "$simrun" hunt -fault-counts -runs 10 -shrink 0 ./stripped
 	says 'a hunt names a program in which it finds no function' 'races in .*stripped are not searched for'
 }
 

@@ -96,7 +96,7 @@ hunts() {
 	says 'one in archive' '^failure .*deadlock in archive \(stuck\.py:17\)'
 	silent 'it uses no watchpoints' watchpoints
 	answers 0 'a branch of a snapshot equals a whole run' '^simrun: snapshots: [1-9]' \
-		simrun hunt -q -j 1 -runs 10 -sched random -cpus 2 -check -snapshots stats "$python" stuck.py busy
+		simrun hunt -fault-counts -q -j 1 -runs 10 -sched random -cpus 2 -check -snapshots stats "$python" stuck.py busy
 	says 'a hunt says what hooks do not see' 'aimed switches in the native libraries of Python'
 	answers 1 '-switch auto has the same sites' "$lost" simrun -seeds 1-40 -until-fail -switch auto "$python" account.py
 	answers 1 'a shrink names both sides' 'meanwhile writes self\.balance in Account\.deposit \(account\.py:15\)' \

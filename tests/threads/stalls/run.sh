@@ -39,7 +39,7 @@ within_the_limit() {
 	answers 1 'a timeout that is the sum of short sleeps' 'fails if thread [0-9]+ is 3[01]0ms late' \
 		"${hunt[@]}" -until-fail -runs 40 ./late poll 300
 	answers 0 'a correct test passes' 'a slow machine: a thread was late by up to' \
-		simrun hunt -j 1 -timeout 2m -runs 24 ./late join 245
+		simrun hunt -fault-counts -j 1 -timeout 2m -runs 24 ./late join 245
 	says '... in every run' '24 passed'
 	answers 0 '-max-stall 0 tries none' '12 passed' "${hunt[@]}" -max-stall 0 -runs 12 ./late sleep 245
 }

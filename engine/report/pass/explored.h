@@ -1,0 +1,30 @@
+/* How far a hunt has got, as rows of "N of M". */
+#ifndef REPORT_PASS_EXPLORED_H
+#define REPORT_PASS_EXPLORED_H
+
+#include "engine/report/text/console.h"
+
+#include <stdint.h>
+
+enum explored_row {
+	EXPLORED_LINES,
+	EXPLORED_REQUESTS, /* pairs of a class of messages and a fault */
+	EXPLORED_CRASHES,  /* classes of crash points */
+	EXPLORED_RECOVERY, /* the same, while a node recovers from a crash */
+	EXPLORED_SWITCHES, /* instructions with conflicting accesses of threads */
+	EXPLORED_ROWS,
+};
+
+/* A row with a total of 0 is not shown. */
+struct explored {
+	struct explored_count {
+		uint64_t done, total;
+	} row[EXPLORED_ROWS];
+};
+
+/* Appends the first `most` rows, each with a bar. */
+void explored_text(const struct explored *e, size_t most, struct console_text *out);
+/* Appends all rows as a table of a page, or nothing. */
+void explored_html(const struct explored *e, struct buf *out);
+
+#endif

@@ -1,0 +1,78 @@
+#include "engine/report/summary/last_line.h"
+
+#include <inttypes.h>
+
+void elapsed_add(struct buf *out, int64_t ms)
+{
+	const int64_t s = ms / 1000;
+
+	if (s < 60)
+		buf_addf(out, "%" PRId64 ".%01" PRId64 "s", s, ms % 1000 / 100);
+	else if (s < 3600)
+		buf_addf(out, "%" PRId64 "m%02" PRId64 "s", s / 60, s % 60);
+	else
+		buf_addf(out, "%" PRId64 "h%02" PRId64 "m", s / 3600, s / 60 % 60);
+}
+
+void last_line_count(struct last_line *l, const struct tally *tally)
+{
+	l->runs += tally->done;
+	l->failed += tally_bad(tally);
+	l->undecided += tally->count[OUTCOME_UNDECIDED] - tally->invalid; /* those are excused */
+	l->excused += tally_excused(tally);
+	l->interrupted |= tally->signal != 0;
+}
+
+/* Appends "BEFORE3 NOUNs", unless the count is 0. */
+static void add_count(struct buf *out, const char *before, uint64_t n, const char *noun)
+{
+	if (n)
+		buf_addf(out, "%s%" PRIu64 " %s%s", before, n, noun, n == 1 ? "" : "s");
+}
+
+/* Returns why a command with this status neither passes nor fails, or "" if only earlier lines say that. */
+static const char *doubt_of(const struct last_line *l, int status)
+{
+	if (status == STATUS_TIMEOUT)
+		return "a run reached the wall-clock limit of -timeout";
+	if (status > STATUS_TIMEOUT)
+		return "an error kept simrun from finishing its work";
+	return l->interrupted ? "" : l->doubt;
+}
+
+void last_line_add(const struct last_line *l, int status, struct console_text *out)
+{
+	const bool fails = status == STATUS_FAIL || status == STATUS_UNREPEATABLE;
+	const bool passes = status == STATUS_PASS && !l->interrupted;
+	const char *doubt = passes || (fails && l->failed) ? "" : doubt_of(l, status);
+	const struct console_form form = fails    ? FORM("FAIL", .colour = CONSOLE_RED)
+					 : passes ? FORM("PASS", .colour = CONSOLE_GREEN)
+						  : FORM("INCONCLUSIVE", .colour = CONSOLE_YELLOW);
+	struct buf text = {0};
+
+	buf_addf(&text, "%s%" PRIu64 " %sfind%s in %" PRIu64 " run%s", l->interrupted ? "interrupted after " : "",
+		 l->finds, l->known_finds ? "new " : "", l->finds == 1 ? "" : "s", l->runs, l->runs == 1 ? "" : "s");
+	add_count(&text, " of ", l->tests, "test");
+	buf_adds(&text, " (");
+	elapsed_add(&text, l->ms);
+	buf_addc(&text, ')');
+	add_count(&text, "; ", l->failed, "failed run");
+	add_count(&text, "; ", l->undecided, "inconclusive run");
+	add_count(&text, "; ", l->known_finds, "known find");
+	add_count(&text, "; ", l->excused, "excused failure");
+	/* Two blanks follow the word, so that no script takes the line for "FAIL run" or "PASS seed". */
+	console_add(out, form, " %s%s%s%s", text.data, l->lacks_effect ? "; no fault had an effect" : "",
+		    *doubt ? "; " : "", doubt);
+	buf_clear(&text);
+}
+
+void last_line_print(struct last_line *l, int status)
+{
+	struct console_text text = {0};
+
+	if (!l->out)
+		return;
+	last_line_add(l, status, &text);
+	console_flush(&text, l->out);
+	l->out = NULL;
+}

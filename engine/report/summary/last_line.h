@@ -1,0 +1,30 @@
+/* The last line of a hunt, a suite, a retest or a sweep, which begins with PASS, FAIL or INCONCLUSIVE. */
+#ifndef REPORT_SUMMARY_LAST_LINE_H
+#define REPORT_SUMMARY_LAST_LINE_H
+
+#include "engine/report/text/console.h"
+#include "engine/trial/tally.h"
+
+/* It owns no memory, so it outlives the reporter, whose closing may still change the exit status. */
+struct last_line {
+	FILE *out; /* NULL: the command has no such line */
+	uint64_t finds, known_finds;
+	uint64_t runs, failed, undecided, excused;
+	uint64_t tests; /* of a suite or a retest; otherwise 0 */
+	int64_t ms;
+	bool lacks_effect; /* no fault had an effect */
+	bool interrupted;
+	char doubt[768]; /* why the command does not pass although no run failed; may be empty */
+};
+
+/* Adds the counts of the tally, and notes whether a signal ended it. */
+void last_line_count(struct last_line *l, const struct tally *tally);
+/* Appends the line for a command that ends with this exit status. */
+void last_line_add(const struct last_line *l, int status, struct console_text *out);
+/* Prints the line to l->out, if there is one, and only once. */
+void last_line_print(struct last_line *l, int status);
+
+/* Appends a wall-clock time, such as "10.2s" or "2m30s". */
+void elapsed_add(struct buf *out, int64_t ms);
+
+#endif
