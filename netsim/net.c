@@ -39,6 +39,7 @@ void net_clear(struct net *n)
 	ENSURE(n->ports.len == 0 && n->names.len == 0);
 	map_clear(&n->links);
 	map_clear(&n->counts);
+	map_clear(&n->replies);
 	map_clear(&n->ports);
 	map_clear(&n->names);
 }

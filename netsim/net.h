@@ -42,6 +42,7 @@ struct net {
 	bool senders_await_ack; /* see tcp_is_stalled(); false in the runs of older releases */
 	unsigned dark;        /* machines without power */
 	size_t nkeep;         /* timers of keepalive */
+	struct map replies;   /* server << 32 | client -> the time of the last TCP reply; see tcp/tcp_message.h */
 	struct map ports;     /* see port.c */
 	struct map names;     /* unix sockets by bound name, see unix_name.c */
 	struct map counts;    /* 1 + node's index -> uint64_t[NET_COUNTS] */

@@ -494,10 +494,10 @@ static void judge(struct sim *s)
 	if (s->cfg->unjudged || s->res->stopped || run_wants_restart(s->res))
 		return;
 	if (verdict_status(s->res->cls) == STATUS_FAIL && s->res->cls != CLASS_LIMIT)
-		judge_failed_run(s->cfg->scenario, s->res);
+		judge_failed_run(s->cfg->scenario, &s->sdk->ops, s->res);
 	if (!nothing_failed(s->res))
 		return;
-	judge_history(s->cfg->scenario, s->res, &note);
+	judge_history(s->cfg->scenario, &s->sdk->ops, s->res, &note);
 	tool_workload_result(s);
 	if (s->res->judged)
 		*s->res->node = 0; /* of a workload that gave up */

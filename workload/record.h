@@ -9,7 +9,7 @@
 
 /* How the history is to be checked. An empty string stands for the checker's default. */
 struct workload_checker {
-	char model[24], consistency[48], order[16], initial[24];
+	char model[24], consistency[48], order[16], initial[24], undone_reads[8];
 };
 
 /* What `simrun workload` has chosen in a run. All is zero if it did not run. */

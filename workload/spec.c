@@ -75,6 +75,8 @@ static int check_checker(const struct workload_spec *spec, const struct workload
 		return err_set(e, 0, "unknown consistency level '%s'; simrun check -h lists them", spec->consistency);
 	if (spec->order && strcmp(spec->order, "realtime") != 0 && strcmp(spec->order, "process") != 0)
 		return err_set(e, 0, "invalid order '%s'; expected realtime or process", spec->order);
+	if (spec->undone_reads && strcmp(spec->undone_reads, "fail") != 0 && strcmp(spec->undone_reads, "accept") != 0)
+		return err_set(e, 0, "invalid -undone-reads '%s'; expected fail or accept", spec->undone_reads);
 	if (spec->order && !(workload_model_find(kind, spec->model)->flags & MODEL_LINEARIZABLE))
 		return err_set(e, 0, "an order applies only to a model that demands linearizability; leave it out");
 	return 0;

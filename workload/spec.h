@@ -33,6 +33,7 @@ struct workload_spec {
 	int64_t clients, keys, rate, write_percent, min_ops;
 	int64_t for_ns, timeout_ns, setup_ns, within_ns;
 	const char *model, *consistency, *order;
+	const char *undone_reads; /* "fail" or "accept" */
 	bool has_other_checker; /* the run has its own order or a custom model, which may allow stale reads */
 	const char *command[SHELL_OPS];
 	char *const *client; /* the arguments of the client program; NULL: shell commands, or a built-in client */

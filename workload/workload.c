@@ -617,6 +617,7 @@ struct workload_checker workload_checker(const struct workload *w)
 		 w->model->checked_as ? w->model->checked_as : w->model->name);
 	snprintf(checker.consistency, sizeof checker.consistency, "%s", w->spec.consistency ? w->spec.consistency : "");
 	snprintf(checker.order, sizeof checker.order, "%s", w->spec.order ? w->spec.order : "");
+	snprintf(checker.undone_reads, sizeof checker.undone_reads, "%s", w->spec.undone_reads ?: "");
 	if (w->kind->balance)
 		snprintf(checker.initial, sizeof checker.initial, "%" PRId64, w->kind->balance * w->spec.keys);
 	return checker;

@@ -41,6 +41,8 @@ static const struct option table[] = {
 	{"consistency", "LEVEL", 0, "of transactions (default: strict-serializable, or what -isolation promises)",
 	 TEXT_IN(SPEC, consistency)},
 	{"order", "ORDER", 0, "realtime (default), or process for sequential consistency", TEXT_IN(SPEC, order)},
+	{"undone-reads", "WHAT", 0, "fail (default), or accept that a power loss undoes a read of an unacknowledged write",
+	 TEXT_IN(SPEC, undone_reads)},
 	{"isolation", "LEVEL", 0, "postgres://: serializable (default), repeatable-read or read-committed",
 	 TEXT_IN(SPEC, isolation)},
 	{"etcd-reads", "KIND", 0, "etcd://: linearizable (default) or serializable", TEXT_IN(SPEC, etcd_reads)},
@@ -78,8 +80,8 @@ static void old_options(FILE *out, const char *targets, unsigned more)
 		targets, more);
 }
 
-/* Stored runs depend on the texts of 0.5.0, which has both flags, and of 0.6.0, which only lacks kv. */
-static void help(FILE *out, bool is_old, bool lacks_kv)
+/* Stored runs depend on the texts of 0.5.0, which has all flags, of 0.6.0, which lacks kv, and of 0.7.0. */
+static void help(FILE *out, bool is_old, bool lacks_kv, bool lacks_undone_reads)
 {
 	fputs(is_old ? "usage: " : "usage: simrun workload NAME [OPTIONS] -targets URL,...\n       ", out);
 	fputs("simrun workload NAME [OPTIONS] -- CLIENT [ARGS]\n"
@@ -110,6 +112,8 @@ static void help(FILE *out, bool is_old, bool lacks_kv)
 		old_options(out, "what the clients connect to; each gets one", 16);
 	else if (lacks_kv)
 		old_options(out, "URLs, or any names that your clients get", 22);
+	else if (lacks_undone_reads)
+		old_options(out, "URLs, or any names that your clients get", 24);
 	else
 		help_options_to(out, table, "workload", "targets for read write");
 }
@@ -123,7 +127,7 @@ int workload_command_step(struct tool *t, int argc, char **argv, struct err *e)
 	*spec = (struct workload_spec){.name = first == 2 ? argv[1] : NULL};
 	n = options_parse(table, spec, argc - first, argv + first, NULL, e);
 	if (n == OPTIONS_HELP) {
-		help(t->out, t->has_old_help, t->has_help_without_kv);
+		help(t->out, t->has_old_help, t->has_help_without_kv, t->has_help_without_undone_reads);
 		return 0;
 	}
 	if (n < 0)

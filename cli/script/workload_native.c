@@ -132,7 +132,7 @@ static int conclude(const struct workload *w, const struct native_host *native)
 
 	buf_add(&result.history, native->history.text.data ? native->history.text.data : "", native->history.text.len);
 	if (outcome->end < WORKLOAD_NOT_LIVE)
-		judge_history(NULL, &result, &note);
+		judge_history(NULL, NULL, &result, &note);
 	if (verdict_status(result.cls) == STATUS_FAIL) {
 		fprintf(stderr, "simrun: %s\n", result.message);
 		status = STATUS_FAIL;

@@ -30,8 +30,11 @@ if have redis redis-server; then
 	at_sync='node=primary,call=fdatasync,path=*.incr.aof,downtime=1ms'
 	undo=(-c simrun.json -seeds 1-20 -until-fail -faults none
 		-fault "crash:$at_sync,when=2" -fault "power:$at_sync,when=3,policy=all-lost")
-	answers 1 'redis: a crash and a power loss undo a read' '^FAIL .*stale read' simrun "${undo[@]}" "$here/redis.sh"
-	succeeds 'redis: SYNC_LOG=1 prevents that' simrun "${undo[@]}" -env SYNC_LOG=1 "$here/redis.sh"
+	answers 1 'redis: a crash and a power loss undo a read' 'symptom: a read was undone' \
+		simrun "${undo[@]}" -env UNDONE_READS=fail "$here/redis.sh"
+	seed=$(sed -nE 's/^FAIL seed ([0-9]+).*/\1/p' "$out_file")
+	succeeds 'redis: the script accepts that by default' simrun "${undo[@]:0:2}" -seed "$seed" "${undo[@]:5}" "$here/redis.sh"
+	succeeds 'redis: SYNC_LOG=1 prevents that' simrun "${undo[@]}" -env UNDONE_READS=fail -env SYNC_LOG=1 "$here/redis.sh"
 	if have 'redis: natively' strace; then exits 0 'redis: a read is undone natively' "$here/native-read-undone.sh"; fi
 fi
 if have etcd etcd etcdctl; then

@@ -1,5 +1,6 @@
 #!/bin/bash
 # A Redis primary that syncs every write, and a replica. READS=replica also reads from the replica, which may lag.
+# UNDONE_READS=fail also demands that no power loss undoes a read of an unacknowledged write.
 set -u
 dir=$(mktemp -d)
 trap 'kill -9 $(jobs -p) 2>/dev/null; wait 2>/dev/null; rm -rf "$dir"' EXIT # a replica can refuse SIGTERM
@@ -14,4 +15,4 @@ start replica 7002 --replicaof 127.0.0.1 7001
 
 targets=redis://127.0.0.1:7001
 [ "${READS:-}" != replica ] || targets+=,redis://127.0.0.1:7002
-simrun workload register -targets $targets -keys 1 -for 1s -rate 10
+simrun workload register -targets $targets -keys 1 -for 1s -rate 10 -undone-reads "${UNDONE_READS:-accept}"

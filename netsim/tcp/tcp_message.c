@@ -4,6 +4,11 @@
 #include "netsim/gateway/gateway.h"
 #include "netsim/tcp/tcp.h"
 
+int64_t tcp_last_reply_ns(const struct net *n, uint32_t server, uint32_t client)
+{
+	return (int64_t)(intptr_t)map_get(&n->replies, (uint64_t)server << 32 | client);
+}
+
 void tcp_note_message(struct tcp *t, const void *data, size_t size)
 {
 	struct conn *c = t->conn;
@@ -19,6 +24,8 @@ void tcp_note_message(struct tcp *t, const void *data, size_t size)
 				   .to = node_index(conn_node(c, !t->side)),
 				   .position = ++tcp_out(t)->messages,
 				   .from_server = t->side};
+	if (size && m.from_server && c->net->k->clock.now_ns)
+		map_put(&c->net->replies, (uint64_t)m.from << 32 | m.to, (void *)(intptr_t)c->net->k->clock.now_ns);
 	/* It reads a repeated request too, or the conversation would get the reading of an earlier write. */
 	has_plaintext = size && c->net->plaintext && c->net->plaintext->read(c->net, &m, data, size, &plain);
 	if (!c->net->message || c->is_repeat)

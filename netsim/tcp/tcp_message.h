@@ -40,6 +40,9 @@ struct plaintext_ops {
 /* Reports a write to net.message before it enters the stream, or with size 0 a close. */
 void tcp_note_message(struct tcp *t, const void *data, size_t size);
 
+/* Returns when the node `server` last wrote to a connection that it had accepted from the node `client`; 0: never. */
+int64_t tcp_last_reply_ns(const struct net *n, uint32_t server, uint32_t client);
+
 bool connection_is_open(struct net *n, const struct message_place *m);
 /* The connection, if all of the message is still on its way to an open socket. Otherwise NULL. */
 struct conn *connection_of_unarrived(struct net *n, const struct message_place *m);

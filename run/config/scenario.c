@@ -55,6 +55,7 @@ void scenario_clear(struct scenario *sc)
 	free(sc->judging.order);
 	free(sc->judging.consistency);
 	free(sc->judging.keys);
+	free(sc->judging.undone_reads);
 	strvec_clear(&sc->forbid_output);
 	strvec_clear(&sc->catalog);
 	strvec_clear(&sc->dependencies);
@@ -260,6 +261,7 @@ json_t *scenario_json(const struct scenario *sc)
 	set_text(checker, "order", sc->judging.order);
 	set_text(checker, "consistency", sc->judging.consistency);
 	set_text(checker, "keys", sc->judging.keys);
+	set_text(checker, "undone_reads", sc->judging.undone_reads);
 	if (sc->judging.budget)
 		json_object_set_new(checker, "budget", json_integer((json_int_t)sc->judging.budget));
 	if (json_object_size(checker))

@@ -42,6 +42,7 @@ struct judging {
 	char *model;         /* NULL: kv */
 	char *initial;       /* JSON; NULL: the model's own */
 	char *order, *consistency, *keys; /* NULL: the default */
+	char *undone_reads;  /* "fail" or "accept"; NULL: as the workload says, and otherwise "fail" */
 	uint64_t budget;     /* configurations; 0: the default */
 };
 

@@ -217,6 +217,15 @@ static int checker_keys(struct parser *p, const json_t *j, void *to)
 	return json_take_text(p, j, &p->sc->judging.keys);
 }
 
+static int checker_undone_reads(struct parser *p, const json_t *j, void *to)
+{
+	const char *word = json_string_value(j) ?: "";
+
+	if (strcmp(word, "fail") != 0 && strcmp(word, "accept") != 0)
+		return json_fail(p, "expected \"fail\" or \"accept\"");
+	return json_take_text(p, j, &p->sc->judging.undone_reads);
+}
+
 static int checker_budget(struct parser *p, const json_t *j, void *to)
 {
 	int64_t n = 0;
@@ -236,6 +245,7 @@ static const struct field checker_fields[] = {
 	 .help = "the isolation level of transactions; default `serializable`"},
 	{"keys", checker_keys, "\"linearizable\"", .help = "for the model `rw-register`: the consistency of each single key; default "
 							   "`any`"},
+	{"undone_reads", checker_undone_reads, "\"accept\"", .help = "as in `simrun workload`, for any history; default `fail`"},
 	{"budget", checker_budget, "1000000", .help = "how many configurations a search may visit before it is inconclusive"},
 	{0},
 };

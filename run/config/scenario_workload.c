@@ -135,6 +135,11 @@ static int take_order(struct parser *p, const json_t *j, void *to)
 	return take_text(p, j, to, &spec_of(to)->order);
 }
 
+static int take_undone_reads(struct parser *p, const json_t *j, void *to)
+{
+	return take_text(p, j, to, &spec_of(to)->undone_reads);
+}
+
 static int take_isolation(struct parser *p, const json_t *j, void *to)
 {
 	return take_text(p, j, to, &spec_of(to)->isolation);
@@ -192,6 +197,8 @@ static const struct field generate_fields[] = {
 	{"consistency", take_consistency, "\"serializable\"",
 	 .help = "the level of transactions; default `strict-serializable`, or what `isolation` promises"},
 	{"order", take_order, "\"process\"", .help = "`realtime`, or `process` for sequential consistency"},
+	{"undone_reads", take_undone_reads, "\"accept\"",
+	 .help = "`fail` (default), or `accept` that a power loss undoes a read of an unacknowledged write"},
 	{"isolation", take_isolation, "\"repeatable-read\"",
 	 .help = "for postgres://, serializable (default), repeatable-read or read-committed"},
 	{"etcd_reads", take_etcd_reads, "\"serializable\"",

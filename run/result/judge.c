@@ -6,7 +6,9 @@
 #include "checker/model/user.h"
 #include "run/config/scenario.h"
 #include "run/result/symptom/example.h"
+#include "run/result/symptom/failure.h"
 #include "run/result/symptom/symptom.h"
+#include "run/result/undone.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -256,19 +258,96 @@ static void judge(const struct judging *j, struct history *h, struct run_result 
 		check_clear(&c);
 }
 
-static void parse_and_judge(const struct judging *j, struct run_result *res, struct buf *note)
+static void parse_and_judge(const struct judging *j, const struct buf *history, struct run_result *res, struct buf *note)
 {
 	struct history h = {0};
 	struct err e = {0};
 
-	if (!res->history.len)
+	if (!history->len)
 		return;
-	if (hist_parse(&h, "history", xmemdup(res->history.data, res->history.len), res->history.len, FMT_JSON, &e) < 0)
+	if (hist_parse(&h, "history", xmemdup(history->data, history->len), history->len, FMT_JSON, &e) < 0)
 		set_verdict(res, CLASS_ASSERT, e.msg, e.msg);
 	else
 		judge(j, &h, res, note);
 	hist_clear(&h);
 }
+
+/* ---- undone reads ---- */
+
+/* Returns the verdict on a history, without explaining it. A history that the model refuses is UNDECIDED. */
+static enum verdict verdict_on(const struct judging *j, const struct buf *history)
+{
+	enum verdict verdict = UNDECIDED;
+	struct history h = {0};
+	struct check_options opt;
+	struct check c = {0};
+	struct err e = {0};
+	uint32_t line = 0;
+
+	if (hist_parse(&h, "history", xmemdup(history->data, history->len), history->len, FMT_JSON, &e) == 0 &&
+	    set_options(j, &opt, &e) == 0) {
+		opt.limits.explain = false;
+		if (check_prepare(&c, &h, &opt, &e, &line) == 0 && check_run(&c, &e, &line) == 0)
+			verdict = c.verdict;
+		if (c.h)
+			check_clear(&c);
+	}
+	hist_clear(&h);
+	return verdict;
+}
+
+static bool is_valid(void *j, const struct buf *history)
+{
+	return verdict_on(j, history) == LINEARIZABLE;
+}
+
+/* Replaces the checker's symptom. Its key becomes the former one, so that the pins of earlier releases match. */
+static void set_undone_symptom(const struct undone_reads *undone, struct run_result *res)
+{
+	struct symptom symptom = {.source = SYMPTOM_CHECKER, .key = UNDONE_READ_KEY};
+	json_t *usual = symptoms_parse(&res->symptoms), *j;
+
+	snprintf(symptom.message, sizeof symptom.message,
+		 "a read was undone: %s, which a crash had left unsynced; no acknowledged write was lost", undone->description.data);
+	SYMPTOM_SET(symptom.shown.message, symptom.message);
+	symptom_quote(&symptom, res->violation.summary);
+	j = symptom_json(&symptom, NULL);
+	json_object_set(j, "former_key", json_object_get(json_array_get(usual, 0), "key"));
+	symptoms_store(&res->symptoms, json_pack("[o]", j));
+	buf_adds(&res->hints, UNDONE_READ_HINT "\n");
+	json_decref(usual);
+}
+
+/*
+ * Checks res->history. If it has undone reads and a violation without them, that violation is reported, because it is
+ * the worse one. If the checker cannot decide the history without them, they stay in it.
+ */
+static void judge_reads(struct judging *j, const struct oplog *ops, struct run_result *res, struct buf *note)
+{
+	const struct undone_search search = {&res->history, &res->disks, ops, is_valid, j};
+	struct undone_reads undone = {0};
+	const bool may_have_undone = ops && undone_reads_possible(&search);
+	enum verdict rest = UNDECIDED;
+
+	if (may_have_undone) {
+		const enum verdict whole = verdict_on(j, &res->history);
+
+		if (whole == LINEARIZABLE)
+			return;
+		if (whole == NOT_LINEARIZABLE && undone_reads_find(&search, &undone))
+			rest = verdict_on(j, &undone.rest);
+	}
+	if (rest == LINEARIZABLE && j->undone_reads && !strcmp(j->undone_reads, "accept")) {
+		buf_adds(&res->warnings, "a power loss undid a read of an unacknowledged write, which -undone-reads accepts\n");
+	} else {
+		parse_and_judge(j, rest == NOT_LINEARIZABLE ? &undone.rest : &res->history, res, note);
+		if (rest == LINEARIZABLE && *res->violation.summary)
+			set_undone_symptom(&undone, res);
+	}
+	undone_reads_clear(&undone);
+}
+
+/* ---- runs ---- */
 
 static char *first_given(char *configured, char *of_workload)
 {
@@ -285,25 +364,26 @@ static struct judging judging_of(const struct scenario *sc, struct run_result *r
 	j.initial = first_given(j.initial, chosen->initial);
 	j.order = first_given(j.order, chosen->order);
 	j.consistency = first_given(j.consistency, chosen->consistency);
+	j.undone_reads = first_given(j.undone_reads, chosen->undone_reads);
 	return j;
 }
 
-void judge_history(const struct scenario *sc, struct run_result *res, struct buf *note)
+void judge_history(const struct scenario *sc, const struct oplog *ops, struct run_result *res, struct buf *note)
 {
-	const struct judging j = judging_of(sc, res);
+	struct judging j = judging_of(sc, res);
 
-	parse_and_judge(&j, res, note);
+	judge_reads(&j, ops, res, note);
 }
 
-void judge_failed_run(const struct scenario *sc, struct run_result *res)
+void judge_failed_run(const struct scenario *sc, const struct oplog *ops, struct run_result *res)
 {
 	enum { CONFIGS = 5000000 }; /* the run has its verdict, and a long check must not turn that into a timeout */
 	struct judging j = judging_of(sc, res);
-	struct run_result own = {.history = res->history};
+	struct run_result own = {.history = res->history, .disks = res->disks};
 	struct buf note = {0};
 
 	j.budget = j.budget ? j.budget : CONFIGS;
-	parse_and_judge(&j, &own, &note);
+	judge_reads(&j, ops, &own, &note);
 	if (*own.violation.summary) {
 		res->violation = own.violation;
 		res->timeline = own.timeline;
@@ -313,6 +393,8 @@ void judge_failed_run(const struct scenario *sc, struct run_result *res)
 		buf_adds(&res->details, "the history check exceeded its budget\n");
 	}
 	buf_clear(&own.details);
+	buf_clear(&own.hints);
+	buf_clear(&own.warnings);
 	buf_clear(&note);
 }
 

@@ -176,7 +176,7 @@ static int64_t invoke(struct oplog *l, uint64_t stream, const struct message *m,
 	ARRAY_RESERVE(l->op, l->cap, l->n + 1);
 	o = &l->op[l->n++];
 	*o = (struct logged_op){dup_value(process), dup_value(f), member_is(key, "null") || !key ? NULL : dup_value(key),
-				dup_value(message_get(m, "value")), false};
+				dup_value(message_get(m, "value")), .call_ns = time_ns};
 	l->counts.all++;
 	line(l, "invoke", o, o->input, edges, time_ns, id);
 	free(edges);

@@ -12,6 +12,10 @@
 struct logged_op {
 	char *process, *f, *key, *input; /* JSON; key NULL when the operation has none */
 	bool done;
+	int64_t call_ns;
+	/* The caller may set these: the node that has answered it, if that had crashed before, and when it last had. */
+	const char *server;
+	int64_t server_crashed_ns;
 };
 
 struct op_counts {

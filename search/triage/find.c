@@ -147,6 +147,8 @@ void find_explain(struct find *find)
 	demands_shrink(&find->demands, &find->record.plan, &find->record.causes);
 	find->stall_ns = causes_stall_ns(&find->record.causes);
 	find->ingredients |= find->stall_ns ? INGREDIENT_STALL : 0;
+	if (find_is_undone_read(find)) /* its remedy would also hide the loss of acknowledged writes to that file */
+		return;
 	avoidance_learn(&find->avoidance, &find->record.causes, &find->record.plan);
 	describe_avoidance(find);
 }
@@ -161,7 +163,7 @@ void find_learn(struct find *find, const struct plan *applied)
 		avoidance_learn_outage(&find->avoidance, applied);
 		describe_avoidance(find);
 	}
-	if (!(find->record.shrunk || find->pin) || find->avoidance.remedy ||
+	if (!(find->record.shrunk || find->pin) || find->avoidance.remedy || find_is_undone_read(find) ||
 	    !(find->ingredients & INGREDIENT_RESTART) || plan_is_chain(&find->record.plan))
 		return;
 	avoidance_learn_only_point(&find->avoidance, applied);
@@ -456,9 +458,11 @@ static bool mishandle_same_error(const struct find *a, const struct find *b)
 	       failed_calls_alike(&a->record.causes, &b->record.causes, !find_shares_symptom(a, b));
 }
 
-/* A pin file accepts only its own symptom. */
+/* A pin file accepts only its own symptom. One option accepts all undone reads, so they are one find, and join no other. */
 bool find_same_cause(const struct find *earlier, const struct find *later)
 {
+	if (find_is_undone_read(earlier) || (find_is_undone_read(later) && !earlier->pin))
+		return find_is_undone_read(earlier) && find_is_undone_read(later);
 	return (find_shares_symptom(earlier, later) && !has_other_cause(earlier, later)) ||
 	       (!earlier->pin && any_pair(earlier, later, proved_alike)) || mishandle_same_error(earlier, later);
 }

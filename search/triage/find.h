@@ -70,6 +70,12 @@ static inline bool find_is_accepted(const struct find *find)
 	return find->pin || find->tolerated;
 }
 
+/* Returns whether its symptom is an undone read. The pins of earlier releases do not say so. */
+static inline bool find_is_undone_read(const struct find *find)
+{
+	return failure_is_undone_read(find->pin ? &find->pinned : &find->record.failure);
+}
+
 static inline bool find_is_beyond_quiet(const struct find *find)
 {
 	return plan_lasting(&find->record.plan, LASTS_BEYOND_QUIET);

@@ -124,10 +124,12 @@ static unsigned obscurity(const struct find *find)
 /*
  * Explained finds come first, and among them the mildest cause. The finds that need -disk posix follow the others,
  * because the common file systems do not show them. Those that need a slow machine follow, the shortest stall first.
- * Those that only show a script without retries come last.
+ * Those that only show a script without retries come next, and an undone read comes last.
  */
 static bool goes_before(const struct find *a, const struct find *b)
 {
+	if (find_is_undone_read(a) != find_is_undone_read(b))
+		return find_is_undone_read(b);
 	if (lacks_retry(a) != lacks_retry(b))
 		return lacks_retry(b);
 	if (find_is_beyond_quiet(a) != find_is_beyond_quiet(b))

@@ -126,6 +126,8 @@ struct find *triage_obvious_find(const struct triage *tr, struct trial *t, size_
 	for (size_t i = 0; i < tr->finds.n; i++) {
 		struct find *find = tr->finds.v[i];
 
+		if (find_has_group(find, group) && find_is_undone_read(find)) /* that symptom says what the cause is */
+			return find;
 		if (!find_has_group(find, group) || !triage_fits(t, find))
 			continue;
 		if (needs_proof(t, find))

@@ -216,9 +216,10 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
  * A remedy changes the timing of a run and its random choices, so a run can pass with it by luck. That is likely for a
  * failure that needs a switch. Such a run is shrunk before its symptom joins another find.
  */
-static bool may_join_unshrunk(const struct exam *x, const struct find *find)
+static bool may_join_unshrunk(const struct exam *x, const struct find *find, size_t group)
 {
 	return x->may_shrink && !find->pin && find_proved_cause(find) &&
+	       !failure_is_undone_read(failure_of_group(x->tr, group)) &&
 	       !((find->ingredients | ingredients_of_run(x->t)) & INGREDIENT_SWITCH);
 }
 
@@ -257,7 +258,7 @@ static struct find *find_by_remedy(const struct exam *x, size_t group)
 			if (find_has_group(find, group) != same_symptom || !find->avoidance.remedy ||
 			    !triage_fits(x->t, find))
 				continue;
-			if (!same_symptom && !may_join_unshrunk(x, find))
+			if (!same_symptom && !may_join_unshrunk(x, find, group))
 				continue;
 			if (!has_cause_of(x, find, group))
 				continue;

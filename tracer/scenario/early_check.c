@@ -15,12 +15,12 @@ static bool has_dead_node(const struct sim *s)
 
 static bool has_wrong_history(const struct sim *s)
 {
-	struct run_result so_far = {.history = s->sdk->ops.text, .workload = s->res->workload};
+	struct run_result so_far = {.history = s->sdk->ops.text, .disks = s->res->disks, .workload = s->res->workload};
 	bool is_wrong;
 
-	judge_failed_run(s->cfg->scenario, &so_far);
+	judge_failed_run(s->cfg->scenario, &s->sdk->ops, &so_far);
 	is_wrong = *so_far.violation.summary;
-	so_far.history = (struct buf){0};
+	so_far.history = so_far.disks = (struct buf){0};
 	run_result_clear(&so_far);
 	return is_wrong;
 }

@@ -8,6 +8,7 @@
 #include "tracer/observe/observe.h"
 #include "run/result/message.h"
 #include "tracer/process/node.h"
+#include "tracer/scenario/op_server.h"
 #include "tracer/scenario/phase.h"
 #include "tracer/scenario/stage.h"
 #include "run/config/scenario.h"
@@ -407,6 +408,8 @@ static int64_t take_operation(struct sender *from, const struct message *m, stru
 	struct buf note = {0};
 	int64_t id = oplog_take(&from->s->sdk->ops, from->stream, m, sim_elapsed_ns(from->s), &note, e);
 
+	if (id >= 0 && from->s->sdk->ops.op[id].done)
+		op_server_note(from->s, sim_node_of(from->s, from->p), &from->s->sdk->ops.op[id]);
 	if (id >= 0)
 		sdk_trace(from, "op", &note);
 	buf_clear(&note);

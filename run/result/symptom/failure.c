@@ -173,6 +173,11 @@ const char *failure_key(const struct failure *f)
 	return json_text_at(f->symptom, "key");
 }
 
+bool failure_is_undone_read(const struct failure *f)
+{
+	return !strcmp(failure_key(f), "checker: " UNDONE_READ_KEY);
+}
+
 /* ---- sameness ---- */
 
 /* Scripts report many causes with one exit status, so their last line tells failures apart. */

@@ -43,6 +43,9 @@ void failure_clear(struct failure *f);
 
 /* The key of its symptom; "" if it has none. */
 const char *failure_key(const struct failure *f);
+/* Returns whether it is a history whose only violations are undone reads (run/result/undone.h). */
+bool failure_is_undone_read(const struct failure *f);
+#define UNDONE_READ_KEY "a read was undone"
 /* Whether its symptom says more than the verdict's message and the last line do. */
 bool failure_says_more(const struct failure *f);
 

@@ -259,14 +259,14 @@ static void a_spent_budget_is_no_verdict(void **state)
 	for (unsigned i = 0; i < 12; i++)
 		buf_addf(&r.history, "{\"index\":%u,\"type\":\"ok\",\"process\":%u,\"f\":\"%s\",\"key\":\"k\",\"value\":%s,\"time\":1,\"id\":%u}\n", 12 + i, i,
 			 i % 2 ? "get" : "put", i % 2 ? i % 4 == 1 ? "\"a\"" : "\"b\"" : "null", i);
-	judge_history(&sc, &r, &note);
+	judge_history(&sc, NULL, &r, &note);
 	assert_true(r.inconclusive);
 	assert_int_equal(r.cls, CLASS_PASS);
 	assert_string_equal(note.data, "gave up checking 12 operations for linearizability");
 	buf_clear(&note);
 	r.inconclusive = false;
 	sc.judging.budget = 0;
-	judge_history(&sc, &r, &note);
+	judge_history(&sc, NULL, &r, &note);
 	assert_false(r.inconclusive);
 	assert_int_equal(r.cls, CLASS_PASS);
 	assert_int_equal(note.len, 0);
@@ -279,7 +279,7 @@ static void a_bad_history_is_a_verdict(void **state)
 	struct run_result r = hard_history(2);
 	struct buf note = {0};
 
-	judge_history(&sc, &r, &note);
+	judge_history(&sc, NULL, &r, &note);
 	assert_int_equal(r.cls, CLASS_LINEARIZABILITY);
 	assert_true(r.judged);
 	assert_string_equal(r.group, "model append");
@@ -294,7 +294,7 @@ static void no_history_no_verdict(void **state)
 	struct run_result r = {0};
 	struct buf note = {0};
 
-	judge_history(NULL, &r, &note);
+	judge_history(NULL, NULL, &r, &note);
 	assert_int_equal(r.cls, CLASS_PASS);
 	assert_int_equal(note.len, 0);
 }

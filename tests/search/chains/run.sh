@@ -1,0 +1,33 @@
+#!/usr/bin/env bash
+# Failures that need a crash and then a power loss: undone reads, their finds, and the cost of explaining a chain.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+# shellcheck source=tests/lib/ordered_hunt.bash
+. "$top/tests/lib/ordered_hunt.bash"
+${CC:-gcc} -g -I"$top/sdk/c" -o store "$top/tests/search/chains/store.c" "$top"/sdk/c/*.c -pthread || exit 1
+cat >test.sh <<'SCRIPT'
+#!/bin/sh
+SIMRUN_NODE=db ./store &
+simrun workload kv -targets tcp://db:7001 -clients 1 -keys 1 -write-percent 20 -timeout 50ms -for 3s "$@"
+SCRIPT
+chmod +x test.sh
+
+undoing=(-fault 'crash:node=db,call=fdatasync,when=4,downtime=1ms'
+	-fault 'power:node=db,call=fdatasync,when=5,downtime=1ms,policy=all-lost')
+losing=(-env BUGS=no-sync -fault 'power:node=db,at=2s,downtime=1ms,policy=all-lost')
+sweep=(simrun -j 1 -seeds 1-12 -until-fail)
+
+answers 1 'an undone read has its own symptom' 'a read was undone: key .*no acknowledged write was lost' \
+	"${sweep[@]}" "${undoing[@]}" ./test.sh
+says 'the report names the option' 'add -undone-reads accept'
+succeeds 'the option accepts it' "${sweep[@]}" "${undoing[@]}" ./test.sh -undone-reads accept
+says 'with a warning' 'a power loss undid a read'
+echo '{"checker": {"undone_reads": "accept"}}' >accept.json
+succeeds 'so does simrun.json' "${sweep[@]}" -c accept.json "${undoing[@]}" ./test.sh
+answers 1 'the option accepts no lost write' '^FAIL .*linearizability' \
+	"${sweep[@]}" "${losing[@]}" ./test.sh -undone-reads accept
+silent 'which has another symptom' 'a read was undone'
+answers 129 'an invalid value is refused' 'expected fail or accept' \
+	simrun workload kv -targets tcp://db:7001 -undone-reads yes
+done_testing
