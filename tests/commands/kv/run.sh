@@ -108,6 +108,11 @@ part_python() {
 	script "${store[*]} listen" "$follower_first"
 	answers 0 'Python: errors, and a follower' ' 1 unknown, 1 refused' "${run[@]}" ./test.sh kv
 	succeeds 'a client program' "${run[@]}" simrun workload kv -clients 1 -for 2s -- "${store[@]}" serve
+	script "${store[*]} listen assert"
+	answers 1 "the store's assertion fails the run" '^FAIL .*AssertionError: the index is wrong' "${run[@]}" ./test.sh kv
+	says 'with its traceback' 'store.py", line [0-9]+, in perform'
+	script "${store[*]} listen defect"
+	answers 1 'so does an error of the language' '^FAIL .*AttributeError' "${run[@]}" ./test.sh kv
 	script "${store[*]} zeros"
 	answers 125 'a line with zero bytes is shown whole' 'malformed answer.*"a  z"}' "${run[@]}" ./test.sh kv
 	script "${store[*]} http" http://db:7001

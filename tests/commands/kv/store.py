@@ -1,6 +1,7 @@
 """store.py listen|serve|http|zeros: the workload kv in a dictionary.
 
 With listen, the third write fails after its effect, the fourth is refused, and port 7002 is a follower.
+The further argument assert or defect gives every write a bug.
 """
 
 import itertools
@@ -22,6 +23,9 @@ def perform(request: dict[str, Any]) -> bytes | None:
         if number == 4:
             raise simrun.Refused
         values[request["key"]] = request["value"].encode()
+        assert "assert" not in sys.argv, "the index is wrong"
+        if "defect" in sys.argv:
+            request["value"].missing()
         if number == 3:
             raise OSError("late")
     return values.get(request["key"])

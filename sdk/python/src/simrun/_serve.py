@@ -7,6 +7,7 @@ import time
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, NoReturn
 
+from . import _wire
 from ._control import active
 
 if TYPE_CHECKING:
@@ -23,6 +24,9 @@ RENEW_STATUS = 113
 ACCEPT_PAUSE = 0.01
 
 RESULT_MEMBERS = {"read": "value", "dequeue": "value", "txn": "txn", "generate": "id"}
+
+# A store's own checks and the language's raise these. They show a bug, and not a failed operation.
+DEFECTS = (AssertionError, TypeError, AttributeError, NameError, IndexError, ZeroDivisionError, RecursionError)
 
 
 class Refused(Exception):
@@ -115,11 +119,33 @@ def serve(perform: Callable[[str, dict[str, Any]], object], *, fork: bool = Fals
                 os._exit(RENEW_STATUS)
 
 
+def _report_defect(defect: Exception) -> None:
+    """Prints the traceback, and ends a simulated run as failed at the line that raised the exception."""
+    trace = defect.__traceback__
+    assert trace
+    while trace.tb_next:
+        trace = trace.tb_next
+    code = trace.tb_frame.f_code
+    sys.__excepthook__(type(defect), defect, defect.__traceback__)  # it needs no import, which a fault could fail
+    if active():
+        message = f"{type(defect).__name__}: {defect}".removesuffix(": ")
+        location = _wire.location(code.co_filename, trace.tb_lineno)
+        _wire.send({"simrun": "fail", "message": message, "location": location, "function": code.co_qualname})
+
+
 def _serve_connection(connection: "socket.socket", perform: Callable[[dict[str, Any]], object]) -> None:
+    def checked(_: str, request: dict[str, Any]) -> object:
+        try:
+            return perform(request)
+        except DEFECTS as defect:
+            if not isinstance(defect, Refused):
+                _report_defect(defect)
+            raise
+
     try:
         with connection, connection.makefile("rb") as requests:
             while (line := requests.readline()).endswith(b"\n"):  # a fault may have cut the last one
-                answer = _answer(lambda _, request: perform(request), "", json.loads(line))
+                answer = _answer(checked, "", json.loads(line))
                 connection.sendall(json.dumps(answer, default=_plain).encode() + b"\n")
     except (OSError, ValueError):
         pass  # the client reconnects
@@ -129,7 +155,8 @@ def listen(port: int, perform: Callable[[dict[str, Any]], object]) -> NoReturn:
     """Answers `simrun workload -targets tcp://HOST:PORT`, on every IPv4 address in a simulation and else on 127.0.0.1.
 
     `perform(request)` returns and raises the same as for serve(). Each connection calls it in a thread of its own, and
-    the process outlives an exception.
+    the process outlives an exception. But a failed assertion, or an error of the language such as a TypeError, fails
+    the run with its traceback.
     """
     # Most guests never listen, and every run would pay for these imports.
     import socket
