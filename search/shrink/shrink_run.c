@@ -289,6 +289,17 @@ static void scale_holds(struct shrinker *s, struct candidate *c, double factor)
 	}
 }
 
+/* Applies the request's options of the fail-stop rule. No candidate varies them, and no snapshot can change them. */
+static void set_disk_error_options(const struct probe_request *request, struct shrinker *s)
+{
+	if (request->accepts_any_panic)
+		s->o->cfg.disk_error_panics = DISK_PANICS_ANY;
+	if (request->restart_ns)
+		s->o->cfg.disk_error_restart_ns = request->restart_ns;
+	if (request->accepts_any_panic || request->restart_ns)
+		s->origin = NULL;
+}
+
 int shrink_probe(const struct probe_request *request, struct run_result *res)
 {
 	struct run_options o;
@@ -318,6 +329,7 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 		shrinker_add_remedy(&s, request->remedy, &c);
 		set_power_losses(request, &c);
 		c.cfg.observe = request->observe;
+		set_disk_error_options(request, &s);
 		if (request->has_seed) {
 			c.cfg.seed = request->seed;
 			c.cfg.sched = request->sched;

@@ -72,10 +72,12 @@ struct probe_request {
 	json_t *switches;           /* in place of the recorded ones; may be NULL */
 	int64_t deadline_ms;        /* as in struct trial */
 	bool on_ext4;
-	bool observe;       /* fills run_result.observed */
-	bool all_lost;      /* each power loss takes all that it can, in place of a random choice */
-	int64_t stall_ns;   /* the length of its stall; 0: as recorded */
-	double hold_factor; /* for the holds of its other switches; 0: as recorded */
+	bool observe;           /* fills run_result.observed */
+	bool all_lost;          /* each power loss takes all that it can, in place of a random choice */
+	int64_t stall_ns;       /* the length of its stall; 0: as recorded */
+	double hold_factor;     /* for the holds of its other switches; 0: as recorded */
+	bool accepts_any_panic; /* as with -disk-error-panics any */
+	int64_t restart_ns;     /* as with -disk-error-restart; 0: as recorded */
 	bool has_seed;
 	uint64_t seed;           /* in place of the recorded one; */
 	enum sched_policy sched; /* and its policy, because a run directory has the one that its seed chose */

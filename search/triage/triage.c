@@ -25,6 +25,7 @@
 #include "search/hunt/dates/dates.h"
 #include "search/triage/likely/triage_likely.h"
 #include "search/hunt/recipe.h"
+#include "search/triage/disk_options.h"
 #include "search/triage/fit.h"
 #include "search/triage/known.h"
 #include "search/triage/lasting.h"
@@ -368,6 +369,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	find_suggest_dependency(fresh, &tr->stock);
 	fresh->tolerated = fresh->gave_up || tolerate(x, fresh);
 	triage_note_options(tr, fresh);
+	triage_note_disk_options(tr, fresh);
 	if (!fresh->tolerated && (!fresh->record.shrunk || clock_blames_date(&fresh->record.causes)))
 		recipe_describe_date(x->t->user, &fresh->record.notes);
 	triage_rate(tr, fresh);

@@ -9,6 +9,7 @@
 #include "kernel/abi/syscalls.h"
 #include "run/result/symptom/printed.h"
 #include "tracer/process/fail_stop.h"
+#include "tracer/process/unanswered.h"
 #include "tracer/process/visit.h"
 #include "tracer/vfs/realfile.h"
 
@@ -99,6 +100,7 @@ void fault_note_disk_error(struct call *c)
 
 	if (fault_kind_fails_disk(f->spec.kind))
 		fail_stop_note_error(sim_node_of(c->sim, c->proc), has_rule(f),
+				     (int)fault_spec_number(&f->spec, "errno"),
 				     f->pick.last == UINT64_MAX ? f->ends_ns : fault_now(f->fs));
 }
 
@@ -111,10 +113,15 @@ static bool may_hold_requests(const struct faults *fs)
 	return false;
 }
 
-void fault_note_exchange(const struct faults *fs, const struct message_place *m)
+void fault_note_exchange(const struct faults *fs, const struct message_place *m, const void *data, size_t size)
 {
-	if (m->from_server)
-		fail_stop_note_reply(fs->s, fs->s->nodes[m->from]);
-	else if (fail_stop_applies(fs->s->nodes[m->to]) && !may_hold_requests(fs))
-		fail_stop_note_request(fs->s, fs->s->nodes[m->to]);
+	const struct node *server = fs->s->nodes[m->from_server ? m->from : m->to];
+
+	if (fail_stop_applies(server))
+		fail_stop_note_exchange(fs->s, server,
+					&(struct exchange_event){.place = m,
+								 .data = data,
+								 .size = size,
+								 .is_from_peer = fail_stop_suits(fs->s->nodes[m->from]),
+								 .may_be_held = may_hold_requests(fs)});
 }

@@ -265,7 +265,7 @@ void fault_note_data(struct call *c);
 bool fault_spares_call(const struct fault *f, struct call *c);
 /* These two inform tracer/process/fail_stop.h: a fault has acted on the syscall; a message is sent. */
 void fault_note_disk_error(struct call *c);
-void fault_note_exchange(const struct faults *fs, const struct message_place *m);
+void fault_note_exchange(const struct faults *fs, const struct message_place *m, const void *data, size_t size);
 
 /* ---- fault_call.c ---- */
 

@@ -145,8 +145,7 @@ void fault_message(struct net *n, const struct message_place *place, const void 
 
 	if (size && (!place->from || !place->to))
 		fs->driver_awaits_reply = place->to;
-	if (size)
-		fault_note_exchange(fs, place);
+	fault_note_exchange(fs, place, data, size);
 	if (size && fs->awaits_message)
 		offer_to_armed(fs, place, &view);
 	if (!keeps && list_empty(&fs->cued))

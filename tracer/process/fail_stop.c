@@ -3,27 +3,34 @@
 #include "arch/syscall.h"
 #include "base/array.h"
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "run/config/scenario.h"
 #include "run/result/excused.h"
 #include "run/result/symptom/formats.h"
+#include "run/result/symptom/named_error.h"
+#include "tracer/core/call.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/trace.h"
+#include "tracer/process/error_log.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/last_words.h"
 #include "tracer/process/node.h"
+#include "tracer/process/unanswered.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
 
-static const int64_t patience_ns = NS_PER_S;       /* for a node to recover by itself, while faults go on */
-static const int64_t silence_ns = 200 * NS_PER_MS; /* without a reply, after which a node may be stuck */
+static const int64_t patience_ns = NS_PER_S; /* for a node to recover by itself, while faults go on */
+static const int64_t silence_ns = UNANSWERED_SILENCE_NS;
 
 struct fail_stop {
 	struct node *node;
 	struct timer restart;
-	int64_t checks_until_ns; /* the end of the last phase without faults */
-	bool is_unchecked;       /* it has stopped, and no such phase has followed */
+	struct timer late_restart; /* of -disk-error-restart */
+	bool has_refused_panic;    /* only because it did not name the error */
+	int64_t checks_until_ns;   /* the end of the last phase without faults */
+	bool is_unchecked;         /* it has stopped, and no such phase has followed */
 	struct fail_stop_restart *restarts;
 	size_t nrestarts;
 	bool has_warned[2]; /* of a restart, by erred.is_killed */
@@ -34,7 +41,12 @@ struct fail_stop {
 		bool has_ended;  /* and that was excused */
 		bool is_killed;  /* by this rule */
 		bool restarts_at_reply;
-		int stopped_pid;                           /* of the last recorded stop, which a wrapper may pass on */
+		int stopped_pid;  /* of the last recorded stop, which a wrapper may pass on */
+		int unnamed_pid;  /* of the last panic that named no injected error */
+		bool is_overdue;  /* an unanswered request has prevented its restart */
+		bool has_replied; /* since its disk works again */
+		struct error_log log;
+		struct unanswered unanswered;
 		int64_t healthy_ns;                        /* when its disk works again */
 		int64_t first_request_ns, last_request_ns; /* since its last reply; 0: none */
 	} erred;
@@ -47,16 +59,26 @@ bool fail_stop_suits(const struct node *n)
 	return n->index && !node_host(n)->runs_workload && (!p || p->role == ROLE_NODE);
 }
 
-void fail_stop_note_error(struct node *n, bool has_rule, int64_t until_ns)
+static void on_late_restart(struct timer *t);
+
+void fail_stop_note_error(struct node *n, bool has_rule, int error, int64_t until_ns)
 {
 	struct nodehost *h = node_host(n);
 	struct fail_stop *st = h->fail_stop = h->fail_stop ?: xnew(struct fail_stop);
 
 	st->node = n;
-	if (st->erred.number != n->incarnation)
+	if (st->erred.number != n->incarnation) {
+		error_log_clear(&st->erred.log);
+		unanswered_clear(&st->erred.unanswered);
 		st->erred = (struct erred_incarnation){.number = n->incarnation};
+	}
 	st->erred.is_barred |= !has_rule || !fail_stop_suits(n);
 	st->erred.healthy_ns = MAX(st->erred.healthy_ns, until_ns);
+	error_log_add_errno(&st->erred.log, error);
+	timer_cancel(&h->sim->kern.clock, &st->late_restart);
+	if (h->sim->cfg->disk_error_restart_ns && st->erred.healthy_ns != VCLOCK_NEVER)
+		timer_arm(&h->sim->kern.clock, &st->late_restart,
+			  vclock_add(st->erred.healthy_ns, h->sim->cfg->disk_error_restart_ns), on_late_restart);
 }
 
 /* NULL unless the rule applies to the present incarnation. */
@@ -116,6 +138,32 @@ void fail_stop_note_output(const struct node *n, const char *data, size_t size)
 	buf_clear(&text);
 }
 
+void fail_stop_note_log(const struct call *c, const char *data, size_t size)
+{
+	struct fail_stop *st = state_of(sim_node_of(c->sim, c->proc));
+
+	if (st)
+		error_log_write(&st->erred.log, (uint64_t)c->task->thread->tid << 32 | (uint32_t)c->arg[0], data, size);
+}
+
+void fail_stop_note_report(const struct node *n)
+{
+	struct fail_stop *st = state_of(n);
+
+	if (st && run_has(node_host(n)->sim->cfg, BEHAVIOUR_MEMORY_REPORTS))
+		st->erred.has_defect = true;
+}
+
+void fail_stop_note_failure(struct sim *s, const struct proc *p, const struct symptom *symptom)
+{
+	struct fail_stop *st = state_of(sim_node_of(s, p));
+
+	if (st && run_has(s->cfg, BEHAVIOUR_PANIC_NAMES_ERROR) && s->cfg->disk_error_panics == DISK_PANICS_NAMED &&
+	    format_is_panic(symptom->format) &&
+	    !error_log_explains(&st->erred.log, symptom, &proc_host(p)->stderr_text))
+		st->erred.unnamed_pid = p->pid;
+}
+
 /* No restart follows the end that the script or the shutdown has asked for, and so no check. */
 static bool can_restart(const struct sim *s, const struct nodehost *h)
 {
@@ -159,11 +207,16 @@ bool fail_stop_excuses(struct sim *s, const struct proc *p)
 	if (!st || !can_restart(s, node_host(n)) || node_killed_by_others(n, p->exit_status) || st->erred.has_defect ||
 	    (failure && !is_deliberate(p, failure)))
 		return false;
+	if (st->erred.unnamed_pid == pid) {
+		st->has_refused_panic = true;
+		return false;
+	}
 	if (st->erred.stopped_pid != pid)
 		record_stop(s, p, failure);
 	st->erred.stopped_pid = pid;
 	st->erred.has_ended |= p == node_host(n)->root;
 	st->erred.first_request_ns = st->erred.last_request_ns = 0;
+	unanswered_clear(&st->erred.unanswered);
 	st->is_unchecked = s->kern.clock.now_ns >= st->checks_until_ns;
 	last_words_forget_death(n);
 	return true;
@@ -191,6 +244,14 @@ int64_t fail_stop_restart_ns(const struct sim *s, const struct node *n)
 
 /* ---- nodes that run on ---- */
 
+/* Returns whether the node has left a request unanswered. A restart would hide the deadlock that may be the reason. */
+static bool owes_reply(const struct sim *s, const struct fail_stop *st)
+{
+	return run_has(s->cfg, BEHAVIOUR_REQUESTS_BY_CONNECTION) &&
+	       unanswered_has_overdue(&st->erred.unanswered, s->net, s->kern.clock.now_ns);
+}
+
+/* Kills and restarts the node. If it owes a reply, its next reply leads to another attempt. */
 static void on_restart(struct timer *t)
 {
 	struct node *n = container_of(t, struct fail_stop, restart)->node;
@@ -198,6 +259,10 @@ static void on_restart(struct timer *t)
 
 	if (!state_of(n) || h->stopping || !can_restart(h->sim, h))
 		return;
+	if (owes_reply(h->sim, h->fail_stop)) {
+		h->fail_stop->erred.is_overdue = h->fail_stop->erred.restarts_at_reply = true;
+		return;
+	}
 	sim_event(h->sim, NULL, "simrun restarts %s after its disk error", n->name);
 	h->fail_stop->erred.is_killed = true;
 	node_crash(h->sim, n);
@@ -211,25 +276,30 @@ static void restart_soon(struct sim *s, struct fail_stop *st)
 		timer_arm(&s->kern.clock, &st->restart, s->kern.clock.now_ns, on_restart);
 }
 
-void fail_stop_note_request(const struct sim *s, const struct node *n)
+static void on_late_restart(struct timer *t)
 {
-	struct fail_stop *st = state_of(n);
+	struct fail_stop *st = container_of(t, struct fail_stop, late_restart);
 
-	if (!st)
-		return;
-	st->erred.last_request_ns = s->kern.clock.now_ns;
-	st->erred.first_request_ns = st->erred.first_request_ns ?: s->kern.clock.now_ns;
+	restart_soon(node_host(st->node)->sim, st);
 }
 
-void fail_stop_note_reply(struct sim *s, const struct node *n)
+void fail_stop_note_exchange(struct sim *s, const struct node *n, const struct exchange_event *event)
 {
 	struct fail_stop *st = state_of(n);
+	const int64_t now = s->kern.clock.now_ns;
 
 	if (!st)
 		return;
-	st->erred.first_request_ns = st->erred.last_request_ns = 0;
-	if (st->erred.restarts_at_reply)
-		restart_soon(s, st);
+	unanswered_note(&st->erred.unanswered, event, now);
+	if (event->size && event->place->from_server) {
+		st->erred.first_request_ns = st->erred.last_request_ns = 0;
+		st->erred.has_replied |= now >= st->erred.healthy_ns;
+		if (st->erred.restarts_at_reply)
+			restart_soon(s, st);
+	} else if (event->size && !event->may_be_held) {
+		st->erred.last_request_ns = now;
+		st->erred.first_request_ns = st->erred.first_request_ns ?: now;
+	}
 }
 
 /*
@@ -307,10 +377,39 @@ const struct fail_stop_restart *fail_stop_restart_at(const struct node *n, size_
 	return st && index < st->nrestarts ? &st->restarts[index] : NULL;
 }
 
+/* Explains why the rule has not restarted the node, and names the option that would. */
+static void add_hints(struct sim *s, const struct fail_stop *st)
+{
+	const struct erred_incarnation *erred = &st->erred;
+	const char *name = st->node->name;
+	struct run_result *r = s->res;
+
+	if (st->has_refused_panic)
+		buf_addf(s->cfg->panics == PANICS_FAIL ? &r->hints : &r->warnings,
+			 "the panic of %s does not name its disk error; if it is a deliberate stop, "
+			 "add -disk-error-panics any\n",
+			 name);
+	if (erred->number != st->node->incarnation || erred->is_barred || erred->has_ended || erred->is_killed ||
+	    st->has_refused_panic || r->cls == CLASS_CRASH)
+		return;
+	if (erred->is_overdue)
+		buf_addf(&r->hints,
+			 "simrun did not restart %s after its disk error, because it left a request unanswered\n",
+			 name);
+	else if (erred->has_replied && !s->cfg->disk_error_restart_ns && !st->checks_until_ns)
+		buf_addf(&r->hints,
+			 "%s was not restarted after its disk error; if it may refuse writes until then, "
+			 "add -disk-error-restart 10s\n",
+			 name);
+}
+
 void fail_stop_result(struct sim *s)
 {
 	struct run_result *r = s->res;
 
+	for (unsigned i = 1; i < s->nnodes && !s->cfg->observe; i++) /* a hunt tries the options on its finds */
+		if (node_host(s->nodes[i])->fail_stop)
+			add_hints(s, node_host(s->nodes[i])->fail_stop);
 	for (unsigned i = 1; i < s->nnodes && r->cls == CLASS_PASS && !r->stopped && !r->matched_output; i++) {
 		const struct node *n = s->nodes[i];
 		const struct fail_stop *st = node_host(n)->fail_stop;

@@ -10,6 +10,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+struct call;
+struct exchange_event;
 struct node;
 struct proc;
 struct sim;
@@ -17,8 +19,11 @@ struct symptom;
 
 /* False for the driver, a workload and a final check, whose exit is the test's verdict. */
 bool fail_stop_suits(const struct node *n);
-/* A syscall of the node has met a disk that fails until this time. Without the rule, the incarnation may not stop. */
-void fail_stop_note_error(struct node *n, bool has_rule, int64_t until_ns);
+/*
+ * Notes that a syscall of the node has met a disk that fails with this errno until this time. Without the rule, the
+ * incarnation may not stop.
+ */
+void fail_stop_note_error(struct node *n, bool has_rule, int error, int64_t until_ns);
 /* Whether its present incarnation has had such an error with the rule. It may have stopped already. */
 bool fail_stop_applies(const struct node *n);
 /* Whether the driver is waiting for its exit, as for that of `pg_ctl start`. It may not stop then. */
@@ -26,6 +31,12 @@ bool fail_stop_is_awaited(const struct node *n);
 
 /* One of its processes writes this text to its standard output or error. */
 void fail_stop_note_output(const struct node *n, const char *data, size_t size);
+/* Notes that the syscall has written this text to a standard stream or a regular file, which may be a log. */
+void fail_stop_note_log(const struct call *c, const char *data, size_t size);
+/* Notes that a sanitizer has reported in the node. The node may not stop after that. */
+void fail_stop_note_report(const struct node *n);
+/* Notes that the process has failed with this symptom. Its wrapper may end much later, when its output is gone. */
+void fail_stop_note_failure(struct sim *s, const struct proc *p, const struct symptom *symptom);
 /* Whether the process may end as it does, after last_words.h has seen that. If so, the stop is recorded. */
 bool fail_stop_excuses(struct sim *s, const struct proc *p);
 /* The same for any process that has ended. Returns the result of last_words_exit(), or NULL if that is excused. */
@@ -33,9 +44,8 @@ const struct symptom *fail_stop_filter_exit(struct sim *s, const struct proc *p,
 /* If the end of the node's root was excused: when to restart it, which may be VCLOCK_NEVER. Otherwise 0. */
 int64_t fail_stop_restart_ns(const struct sim *s, const struct node *n);
 
-/* The node is sent a request, or sends a reply. */
-void fail_stop_note_request(const struct sim *s, const struct node *n);
-void fail_stop_note_reply(struct sim *s, const struct node *n);
+/* Notes a write or a close on a connection that the node has accepted. */
+void fail_stop_note_exchange(struct sim *s, const struct node *n, const struct exchange_event *event);
 /* A request of a generated workload has failed before its timeout. */
 void fail_stop_note_failed_request(struct sim *s, int64_t took_ns);
 /* A phase without faults begins, for checks. `sees_errors`: its failed requests are reported, and are repeated. */
@@ -51,7 +61,10 @@ void fail_stop_note_restart(const struct sim *s, const struct node *n);
 /* The node's restart by this rule with that index, or NULL. */
 const struct fail_stop_restart *fail_stop_restart_at(const struct node *n, size_t index);
 
-/* Takes back the pass of a run in which a node has not started again, or has stopped and was not checked afterwards. */
+/*
+ * Takes back the pass of a run in which a node has not started again, or has stopped and was not checked afterwards.
+ * Gives a failed run the hints that name the options of this rule.
+ */
 void fail_stop_result(struct sim *s);
 
 #endif

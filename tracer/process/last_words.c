@@ -138,12 +138,17 @@ void last_words_write(struct call *c, const struct file *f, const char *data, si
 {
 	struct hostproc *h = proc_host(c->proc);
 	const bool is_stderr = f == fdtab_get(c->proc->fds, 2); /* also through another descriptor, as after >&2 */
+	const bool is_standard = is_stderr || c->arg[0] == 1;
 	struct buf *text = &h->stderr_text;
 	bool marked;
 
 	sanitizers_write(c, is_stderr, data, n);
-	if ((!is_stderr && c->arg[0] != 1) || !n ||
+	if (!n || (!is_standard && !(realfile_of(f) && fail_stop_applies(sim_node_of(c->sim, c->proc)))) ||
 	    memchr(data, 0, MIN(n, (size_t)RECENT_BYTES))) /* binary data has no words */
+		return;
+	if (!is_visitor(c->proc))
+		fail_stop_note_log(c, data, n);
+	if (!is_standard)
 		return;
 	add_recent(&h->recent_text, data, n);
 	if (!is_visitor(c->proc))
@@ -198,6 +203,7 @@ static void note_failure(struct sim *s, struct proc *p, int status, const struct
 	w->last = (struct process_failure){*symptom, status, s->kern.clock.now_ns, p->pid, s->next_pid, false};
 	SYMPTOM_SET(w->last.symptom.node, n->name);
 	w->has_last = true;
+	fail_stop_note_failure(s, p, symptom);
 }
 
 static void quote_recent(const struct proc *p, struct symptom *symptom)

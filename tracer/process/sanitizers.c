@@ -7,6 +7,7 @@
 #include "tracer/core/call.h"
 #include "tracer/core/launch.h"
 #include "tracer/core/sim.h"
+#include "tracer/process/fail_stop.h"
 
 #include <string.h>
 
@@ -34,10 +35,29 @@ static const char *read_report(const char *data, size_t n, struct symptom *out)
 	return variable;
 }
 
+static const char *options_of(const struct call *c, const char *variable)
+{
+	const struct launch *l = proc_host(c->proc)->launch;
+
+	return (l ? env_get(l->envp, variable) : NULL) ?: "";
+}
+
+/* Returns whether any sanitizer's variable has a log_path. Sanitizers that are linked together share that option. */
+static bool has_any_log_path(const struct call *c)
+{
+	static const char *const variables[] = {"ASAN_OPTIONS", "LSAN_OPTIONS", "MSAN_OPTIONS", "TSAN_OPTIONS",
+						"UBSAN_OPTIONS"};
+
+	for (size_t i = 0; i < ARRAY_LEN(variables); i++)
+		if (strstr(options_of(c, variables[i]), "log_path="))
+			return true;
+	return false;
+}
+
 /* With exitcode=0 the user has said that a report is no failure. The last value of an option counts. */
 static bool begins_report(const struct call *c, bool is_stderr, const char *data, size_t n)
 {
-	const struct launch *l = proc_host(c->proc)->launch;
+	const bool follows_memory = run_has(c->sim->cfg, BEHAVIOUR_MEMORY_REPORTS);
 	const char *variable, *options;
 	struct symptom symptom;
 	struct captures code;
@@ -45,12 +65,12 @@ static bool begins_report(const struct call *c, bool is_stderr, const char *data
 	if (!formats_may_open_survived(data, n))
 		return false;
 	variable = read_report(data, n, &symptom);
-	if (!variable)
+	if (!variable || (!follows_memory && text_matches(variable, "^[AM]SAN_", NULL)))
 		return false;
-	options = (l ? env_get(l->envp, variable) : NULL) ?: "";
+	options = options_of(c, variable);
 	if (text_matches(options, ".*exitcode=([0-9]+)", &code) && !strcmp(code.group[1], "0"))
 		return false;
-	return is_stderr || strstr(options, "log_path=");
+	return is_stderr || strstr(options, "log_path=") || (follows_memory && has_any_log_path(c));
 }
 
 void sanitizers_write(const struct call *c, bool is_stderr, const char *data, size_t n)
@@ -62,6 +82,8 @@ void sanitizers_write(const struct call *c, bool is_stderr, const char *data, si
 
 	if (!all && !begins)
 		return;
+	if (begins)
+		fail_stop_note_report(sim_node_of(c->sim, c->proc));
 	if (!all)
 		all = c->sim->sanitizers = xnew(struct sanitizers);
 	for (size_t i = 0; begins && i < all->n; i++)

@@ -1,7 +1,7 @@
 /*
- * The reports of ThreadSanitizer, UBSan and Go's race detector. A program goes on after them, and a server that is
- * killed has no exit status that shows them. They are only collected, so the run and the user's options stay as they
- * are.
+ * Collects the reports of ThreadSanitizer, AddressSanitizer, MemorySanitizer, UBSan and Go's race detector. An exit
+ * status is not enough to notice them: a program may go on after a report, be killed later, or be a child whose status
+ * nobody checks. The run and the user's options stay as they are.
  */
 #ifndef TRACER_PROCESS_SANITIZERS_H
 #define TRACER_PROCESS_SANITIZERS_H

@@ -432,7 +432,8 @@ static bool judge_reports(struct sim *s)
 	symptom_text(&report, &text);
 	if (s->cfg->panics == PANICS_FAIL)
 		r->out_of_patience = false;
-	else if (verdict_status(r->cls) != STATUS_FAIL || strcmp(r->node, report.node) != 0)
+	else if ((verdict_status(r->cls) != STATUS_FAIL || strcmp(r->node, report.node) != 0) &&
+		 !(r->warnings.len && strstr(r->warnings.data, text.data + strlen(report.node)))) /* as a crash */
 		buf_addf(&r->warnings, "a sanitizer reported in %s; -panics fail makes this a failure\n", text.data);
 	if (s->cfg->panics == PANICS_WARN)
 		excused_add(r, EXCUSE_WARNING, report.node, text.data + strlen(report.node) + strlen(": "),
@@ -460,13 +461,21 @@ static bool last_is_repeated(const json_t *list)
 	return false;
 }
 
+static bool has_crash_or_test(const json_t *symptoms)
+{
+	for (size_t i = 0; i < json_array_size(symptoms); i++)
+		if (text_matches(json_text_at(json_array_get(symptoms, i), "source"), "^(crash|test)$", NULL))
+			return true;
+	return false;
+}
+
 /*
- * Each is a symptom, so that an accepted failure hides none. A node that has failed by itself keeps its own symptoms,
- * which are mostly the same reports or the tests that had them.
+ * Adds each report as a symptom, so that an accepted failure hides none. A node that has crashed or failed tests keeps
+ * only those symptoms, which are mostly the same reports or the tests that had them.
  */
 static void add_reports(struct choice *c)
 {
-	const char *explained = json_array_size(c->list) ? c->sim->res->node : "";
+	const char *explained = has_crash_or_test(c->list) ? c->sim->res->node : "";
 	struct symptom report;
 
 	for (size_t at = 0; json_array_size(c->list) < SYMPTOMS_MAX && sanitizers_next(c->sim, &at, &report);) {

@@ -56,13 +56,20 @@ static const struct format {
 	{"RSpec", 0, IS_TEST | WAS_LAST_LINE, ") ", "^  [0-9]+\\) (.+)", read_rspec},
 };
 
-/* By default a program goes on after these. No exit status confirms them, so a time of day must not pass for a file. */
+/*
+ * The reports that count whatever becomes of their process. No exit status confirms them, so UBSan's pattern must not
+ * take a time of day for a file.
+ */
 static const struct {
 	const char *options;
 	struct format format;
 } survived[] = {
 	{"GORACE", {"Go race detector", 0, 0, "WARNING: DATA RACE", "^WARNING: DATA RACE$", read_go_race}},
 	{"TSAN_OPTIONS", {"sanitizer", 0, 0, "ThreadSanitizer: ", "^(WARNING): (ThreadSanitizer: .*)", read_sanitizer}},
+	{"ASAN_OPTIONS",
+	 {"sanitizer", 0, 0, "AddressSanitizer: ", "==(ERROR): (AddressSanitizer: .*)", read_sanitizer}},
+	{"MSAN_OPTIONS",
+	 {"sanitizer", 0, 0, "MemorySanitizer: ", "==(ERROR|WARNING): (MemorySanitizer: .*)", read_sanitizer}},
 	{"UBSAN_OPTIONS",
 	 {"UBSan", 0, 0, " runtime error: ", "^([^:]*[^:0-9]):([0-9]+):[0-9]+: runtime error: (.*)",
 	  read_undefined_behaviour}},

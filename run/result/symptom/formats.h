@@ -20,7 +20,7 @@ bool formats_final_trace(const struct printed *p, struct symptom *out);
 bool formats_report_at(const struct printed *p, size_t from, struct symptom *out);
 /* Whether the bytes of a write may begin a report for formats_survived(). It is fast. */
 bool formats_may_open_survived(const char *data, size_t n);
-/* Reads the first report that a program survives. Returns the variable with its sanitizer's options, or NULL. */
+/* Reads the first report of a sanitizer. Returns the variable with its sanitizer's options, or NULL. */
 const char *formats_survived(const struct printed *p, struct symptom *out);
 /* The failing test that line `at` names. */
 bool formats_failing_test_at(const struct printed *p, size_t at, struct symptom *out);

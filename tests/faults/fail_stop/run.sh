@@ -10,6 +10,7 @@ ${CC:-gcc} -g -w -o store "$here/store.c" || exit 1
 plain=disk-error:node=db,call=write,path=log,when=3
 error=$plain,then=restart
 stopped='node db stopped after a disk error: '
+python=$(python3 -c 'import sys; print(sys.executable)' 2>/dev/null)
 
 cat >load.sh <<'END'
 SIMRUN_NODE=db ./store $1 &
@@ -146,6 +147,101 @@ part_aims() {
 	equal 'and only there' "$(grep -c '^  db | OSError' "$out_file")" 1
 }
 
+panics_of() { # LANGUAGE COMMAND...
+	local mode run=(simrun -panics fail -fault 'disk-error:node=db,call=write,path=log,for=1s,then=restart')
+	local test=(sh -c 'SIMRUN_NODE=db "$@" & sleep 2; simrun quiet 1s' sh "${@:2}")
+
+	for mode in message cause logged; do
+		answers 0 "$1: a panic that names the error is a stop: $mode" "$stopped" "${run[@]}" "${test[@]}" "$mode"
+	done
+	for mode in silent after-log handling other-error; do
+		answers 1 "$1: any other panic fails: $mode" 'add -disk-error-panics any' "${run[@]}" "${test[@]}" "$mode"
+	done
+	answers 0 "$1: unless the option accepts it" "$stopped" "${run[@]}" -disk-error-panics any "${test[@]}" silent
+}
+
+part_python() {
+	have "Python's exceptions" python3 || return
+	cp "$here/panics/store.py" .
+	panics_of Python "$python" -S store.py
+	answers 1 'a find names the option' 'add -disk-error-panics any' simrun hunt -j 1 -seed 1 -runs 2 -shrink 2 \
+		-fault disk-error:node=db,call=write,path=log,for=1s,then=restart \
+		sh -c "SIMRUN_NODE=db $python -S store.py silent & sleep 2; simrun quiet 1s"
+}
+
+part_go() {
+	have "Go's panics" go || return
+	CGO_ENABLED=0 go build -o store-go "$here/panics/store.go" || exit 1
+	panics_of Go ./store-go
+}
+
+part_rust() {
+	have "Rust's panics" rustc || return
+	rustc -o store-rust "$here/panics/store.rs" || exit 1
+	panics_of Rust ./store-rust
+}
+
+part_java() {
+	have "Java's exceptions" javac || return
+	javac -d . "$here/panics/Store.java" || exit 1
+	panics_of Java java -Xint -XX:+UseSerialGC -XX:-UsePerfData Store
+}
+
+# etcd logs the error, and then panics with the log line's message alone.
+part_etcd() {
+	have "etcd's panic" etcd || return
+	answers 0 "etcd's panic is a stop" "${stopped}panic: failed to save snapshot" simrun -panics fail \
+		-fault 'disk-error:node=db,call=write,path=*.snap,when=1,then=restart' \
+		sh -c 'SIMRUN_NODE=db etcd --logger zap --log-level error --snapshot-count 10 & simrun workload kv -targets etcd://db -for 2s'
+}
+
+part_locks() {
+	local test=(-fault "$error" sh -c 'SIMRUN_NODE=db $0 -S locks.py server $1 & $0 -S locks.py driver $1' "$python")
+
+	have 'a leaked lock' python3 || return
+	cp "$here/locks.py" .
+	succeeds 'a read-only store is restarted for the checks' simrun "${test[@]}" read-only
+	answers 1 'a leaked lock is not cured, although reads answer' 'left a request unanswered' simrun "${test[@]}" leak
+	exits 1 'nor does -disk-error-restart cure it' simrun -disk-error-restart 2s "${test[@]}" leak
+	answers 1 'a script that retries gets a hint' 'add -disk-error-restart 10s' simrun "${test[@]}" retry
+	answers 1 'so does its find' 'a restart of the node cures this' simrun hunt -j 1 -seed 1 -runs 2 -shrink 2 "${test[@]}" retry
+	succeeds 'with that option it passes' simrun -disk-error-restart 10s "${test[@]}" retry
+}
+
+memory_error() { # NAME REGEX VARIABLE=VALUE COMMAND
+	answers 1 "$1" "^FAIL .*$2" simrun -panics fail -env "$3" -fault "$error" sh -c "SIMRUN_NODE=db $4 & sleep 1; simrun quiet 1s"
+}
+
+part_asan() {
+	gcc -g -w -fsanitize=address -fsanitize-recover=address -o asan "$here/memory.c" || exit 1
+	memory_error "AddressSanitizer's exit is no stop" use-after-free ASAN_OPTIONS=log_path=report ./asan
+	memory_error 'its report counts in a child' use-after-free ASAN_OPTIONS= './asan child'
+	memory_error 'and if the program goes on' use-after-free ASAN_OPTIONS=halt_on_error=0 ./asan
+	succeeds 'exitcode=0 accepts it' simrun -panics fail -env ASAN_OPTIONS=halt_on_error=0:exitcode=0 -fault "$error" \
+		sh -c 'SIMRUN_NODE=db ./asan & sleep 1; simrun quiet 1s'
+}
+
+part_msan() {
+	have MemorySanitizer clang || return
+	clang -g -w -fsanitize=memory -o msan "$here/memory.c" || exit 1
+	memory_error "MemorySanitizer's exit is no stop" uninitialized MSAN_OPTIONS=log_path=report './msan unset'
+}
+
+part_counts() {
+	local other='simrun quiet 1s; sleep 1; [ "$BUG" != 1 ] || simrun fail "another bug"' command
+	local excused='stop after a disk error, in [0-9]+ runs?: <code>'
+
+	answers 0 'a sweep counts its excused runs' '; 2 excused failures' \
+		simrun -j 1 -seeds 1-2 -html sweep.html -fault "$error" bash script.sh exit "$other"
+	says 'its page has a command for the stop' "$excused" sweep.html
+	answers 1 'so does a hunt that fails for another reason' '; [0-9]+ excused failure' \
+		simrun hunt -j 1 -seed 1 -runs 4 -shrink 0 -html hunt.html -vary BUG=0,1 -fault "$error" bash script.sh exit "$other"
+	says 'and its page' "$excused" hunt.html
+	command=$(sed -nE "s/.*$excused([^<]*)<.*/\1/p" hunt.html)
+	capture sh -c "$command"
+	says 'the command shows the stop' 'giving up'
+}
+
 part_hunts() {
 	local mode
 	for mode in rename read stuck ignore; do
@@ -157,8 +253,8 @@ part_hunts() {
 }
 
 case ${1:-} in
-'') set -- rule scripts option scope defaults aims ;;
-soak) set -- hunts ;;
+'') set -- rule scripts option scope defaults aims python go rust locks asan counts ;;
+soak) set -- hunts java etcd msan ;;
 esac
 for part; do "part_$part"; done
 done_testing

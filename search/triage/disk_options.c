@@ -1,0 +1,52 @@
+#include "search/triage/disk_options.h"
+
+#include "base/parse/json_get.h"
+#include "run/result/symptom/formats.h"
+#include "run/result/symptom/named_error.h"
+#include "search/triage/runs.h"
+
+static const int64_t restart_ns = 10 * NS_PER_S;
+
+static bool has_fail_stop_error(const struct run_config *cfg, const struct plan *plan)
+{
+	plan_each(entry, plan)
+		if (fault_kind_fails_disk(entry->spec.kind) &&
+		    (cfg->fail_stop || fault_spec_number(&entry->spec, "then")))
+			return true;
+	return false;
+}
+
+/* Returns whether the find's panic counts as a stop under -disk-error-panics any. */
+static bool any_panic_helps(struct triage *tr, const struct find *find)
+{
+	struct run_result res;
+	bool helps;
+
+	triage_probe(tr, (struct probe_request){.dir = find->record.dir, .accepts_any_panic = true}, &res);
+	helps = excused_count(&res, EXCUSE_STOP) && !failure_shown_by(&find->record.failure, &res);
+	run_result_clear(&res);
+	return helps;
+}
+
+void triage_note_disk_options(struct triage *tr, struct find *find)
+{
+	const struct run_config *cfg = &tr->o->run.cfg;
+	const struct failure *failure = &find->record.failure;
+	const struct plan *plan = find->record.shrunk ? &find->record.plan : trial_applied(tr->examined);
+
+	if (find->tolerated || !find->record.dir || !has_fail_stop_error(cfg, plan) ||
+	    formats_is_defect(failure->symptom))
+		return;
+	if (failure->cls == CLASS_CRASH) {
+		if (cfg->disk_error_panics == DISK_PANICS_NAMED &&
+		    format_is_panic(json_text_at(failure->symptom, "format")) && any_panic_helps(tr, find))
+			find_say(&find->record.notes,
+				 "the panic does not name the disk error; if it is a deliberate stop, "
+				 "add -disk-error-panics any");
+	} else if (!cfg->disk_error_restart_ns && failure->cls != CLASS_LINEARIZABILITY &&
+		   failure->cls != CLASS_ISOLATION &&
+		   triage_passes(tr, (struct probe_request){.dir = find->record.dir, .restart_ns = restart_ns})) {
+		find_say(&find->record.notes, "a restart of the node cures this; if it may refuse writes until then, "
+					      "add -disk-error-restart 10s");
+	}
+}

@@ -1,0 +1,69 @@
+#include "tracer/process/error_log.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "run/result/symptom/named_error.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { KEPT_BYTES = 32 << 10 };
+
+void error_log_add_errno(struct error_log *log, int error)
+{
+	for (size_t i = 0; i < log->nerrors; i++)
+		if (log->errors[i] == error)
+			return;
+	ARRAY_APPEND(log->errors, log->nerrors, error);
+}
+
+/* Keeps the unfinished line if it names an errno, and begins a new one. */
+static void end_line(struct error_log *log)
+{
+	bool names_error = false;
+
+	for (size_t i = 0; log->unfinished.len && i < log->nerrors; i++)
+		names_error |= line_names_error(log->unfinished.data, log->errors[i]);
+	if (names_error && log->lines.len > (size_t)2 * KEPT_BYTES)
+		buf_drop(&log->lines, log->lines.len - KEPT_BYTES);
+	if (names_error)
+		buf_addf(&log->lines, "%s\n", log->unfinished.data);
+	buf_reset(&log->unfinished);
+}
+
+void error_log_write(struct error_log *log, uint64_t writer, const char *data, size_t size)
+{
+	if (writer != log->writer)
+		end_line(log);
+	log->writer = writer;
+	for (size_t at = 0, n; at < size; at += n + 1) {
+		const char *newline = memchr(data + at, '\n', size - at);
+
+		n = newline ? (size_t)(newline - data) - at : size - at;
+		buf_add(&log->unfinished, data + at, MIN(n, PRINTED_LINE_MAX - log->unfinished.len));
+		if (newline)
+			end_line(log);
+	}
+}
+
+bool error_log_explains(const struct error_log *log, const struct symptom *panic, const struct buf *stderr_text)
+{
+	struct printed report, lines;
+	bool explains = false;
+
+	printed_split(&report, stderr_text->data, stderr_text->len);
+	printed_split(&lines, log->lines.data, log->lines.len);
+	for (size_t i = 0; i < log->nerrors; i++)
+		explains |= panic_names_error(panic, &report, &lines, log->errors[i]);
+	printed_clear(&report);
+	printed_clear(&lines);
+	return explains;
+}
+
+void error_log_clear(struct error_log *log)
+{
+	free(log->errors);
+	buf_clear(&log->lines);
+	buf_clear(&log->unfinished);
+	*log = (struct error_log){0};
+}

@@ -1,0 +1,24 @@
+/* The errnos that disk errors have given to one incarnation of a node, and the lines in which it has named them. */
+#ifndef TRACER_PROCESS_ERROR_LOG_H
+#define TRACER_PROCESS_ERROR_LOG_H
+
+#include "base/buf.h"
+#include "run/result/symptom/symptom.h"
+
+/* All zero is empty. */
+struct error_log {
+	int *errors;
+	size_t nerrors;
+	struct buf lines;      /* the most recent of those lines */
+	struct buf unfinished; /* the last line so far; Rust, for example, writes a line in pieces */
+	uint64_t writer;       /* of that line */
+};
+
+void error_log_add_errno(struct error_log *log, int error);
+/* Reads what the node has written to a log. `writer` identifies the thread and the descriptor. */
+void error_log_write(struct error_log *log, uint64_t writer, const char *data, size_t size);
+/* Returns whether the panic names one of the errnos, as panic_names_error() defines that. */
+bool error_log_explains(const struct error_log *log, const struct symptom *panic, const struct buf *stderr_text);
+void error_log_clear(struct error_log *log);
+
+#endif
