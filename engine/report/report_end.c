@@ -216,6 +216,8 @@ static void print_short_pass(struct reporter *r, const struct tally *tally)
 	print_warnings(r, tally);
 	report_durable(r->out, r->o->cfg.durable);
 	value_counts_print(&r->values, false, r->out);
+	reporter_pass_warnings(r, &text);
+	reporter_print(r, &text);
 	if (!isatty(fileno(r->raw))) /* the last line has the same counts, but scripts read this one */
 		print_counts(r, tally);
 	reporter_pass_brief(r, &text);

@@ -16,7 +16,11 @@ void reporter_print_auto_nodes(struct reporter *r);
 void reporter_print_hints(struct reporter *r);
 /* Those hints, and the command that reproduces that run. */
 void reporter_print_repro(struct reporter *r);
-/* These append the parts of a passing hunt's text: its short form, the lists of its long form, and the next step of both. */
+/*
+ * These append the parts of a passing hunt's text: the warnings and the lines of its short form, the lists of its long
+ * form, and the next step of both.
+ */
+void reporter_pass_warnings(const struct reporter *r, struct console_text *out);
 void reporter_pass_brief(const struct reporter *r, struct console_text *out);
 void reporter_pass_lists(const struct reporter *r, struct console_text *out);
 void reporter_pass_advice(const struct reporter *r, struct console_text *out);

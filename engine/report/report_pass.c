@@ -80,18 +80,23 @@ static void add_untested(const struct reporter *r, struct console_text *out)
 	buf_clear(&blocked);
 }
 
-void reporter_pass_brief(const struct reporter *r, struct console_text *out)
+void reporter_pass_warnings(const struct reporter *r, struct console_text *out)
 {
 	const struct unnoticed *errors = &r->reach.unnoticed;
+
+	if (errors->n)
+		console_add(out, FORM_WARNING, "the test passed despite %zu exception%s or error exit%s%s %s",
+			    errors->n, errors->n == 1 ? "" : "s", errors->n == 1 ? "" : "s",
+			    errors->n == 1 ? ":" : "; the report lists them, and the rarest is:", errors->v->text.data);
+	add_excused(&r->summary.excused, out);
+}
+
+void reporter_pass_brief(const struct reporter *r, struct console_text *out)
+{
 	const struct explored explored = reach_explored(&r->reach, &r->summary.explored);
 	struct console_text head = {0}, tail = {0};
 	size_t used;
 
-	if (errors->n)
-		console_add(out, FORM_WARNING, "the test did not notice %zu exception%s (see the report)%s %s",
-			    errors->n, errors->n == 1 ? "" : "s", errors->n == 1 ? ":" : ", such as",
-			    errors->v->text.data);
-	add_excused(&r->summary.excused, out);
 	console_add_each(&head, FORM(NULL), r->totals.len ? r->totals.data : NULL);
 	add_survived(r, &head);
 	add_untested(r, &tail);

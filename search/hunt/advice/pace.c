@@ -72,7 +72,7 @@ void pace_begin(struct pace *p, const struct run_options *o, const struct run_re
 	buf_adds(out, "a run without faults takes ");
 	add_time(out, (double)p->first_ms);
 	if (shares_startup)
-		buf_addf(out, ", and later runs share its start-up (%.0f%% of its syscalls)", floor(shared * 100));
+		buf_addf(out, ", and later runs skip its start-up (%.0f%% of its syscalls)", floor(shared * 100));
 	if (o->for_s && (!o->max_runs || runs < (double)o->max_runs)) {
 		buf_addf(out, "; -for %" PRId64 "s allows about %.0f such run%s", o->for_s, rough(runs),
 			 runs == 1 ? "" : "s");

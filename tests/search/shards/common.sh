@@ -16,7 +16,7 @@ esac
 EOF
 
 # These print a report without wall-clock times, and a page also without its command and its own name.
-text() { sed -E '/^(simrun: |progress: |job [0-9])/d; s/[0-9.ms]+ real//; s/ in [0-9.ms]+ \(.*seeds.s\)//' "$1"; }
+text() { sed -E '/^(simrun: |progress: |job [0-9])/d; s/[0-9.ms]+ real//; s/ in [0-9.ms]+ \(.*seeds.s\)//; s/ \([0-9.ms]+\)//' "$1"; }
 json() { jq -cS 'del(.real_ms, .cpu_us)' "$1"; }
 junit() { sed -E 's/ time="[0-9.]+"//' "$1"; }
 page() { text "$1" | sed -E '/<div class="plots">/,/^<\/div>/d; s/[0-9]+ ms wall-clock//; /^<p class="(command|facts)/d; s/"[a-z]+.html.runs//'; }

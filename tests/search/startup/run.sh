@@ -18,7 +18,7 @@ shares() { # NAME FROM TO SCRIPT: start-up has between FROM and TO syscalls
 ends() {
 	local a='SIMRUN_NODE=a ./server serve' b='SIMRUN_NODE=b ./server serve'
 	shares 'a late listen' 3000 3500 "$a 7001 3000 & ./server ask 7001 10"
-	says 'the cost of a run' '^simrun: a run without faults takes .* share its start-up \(9[0-9]% .*-runs 8 needs about'
+	says 'the cost of a run' '^simrun: a run without faults takes .* skip its start-up \(9[0-9]% .*-runs 8 needs about'
 	silent 'start-up was not repeated' 'repeated start-up|little was tested'
 	shares 'an unnamed server' 3000 3500 './server serve 7001 3000 & ./server ask 7001 10'
 	shares 'a Unix socket' 3000 3500 "$a socket 3000 & ./server ask socket 10"
