@@ -194,18 +194,30 @@ void debug_file_close(struct debug_file *d)
 	free(d->path);
 }
 
-/* See debuginfod-client-config(7). */
+/* Returns the variable's directory as an absolute path, followed by `rest`; or NULL if it is not set. */
+static char *path_from_variable(const char *name, const char *rest)
+{
+	const char *dir = getenv(name) ?: "";
+	char *cwd = *dir && *dir != '/' ? getcwd(NULL, 0) : NULL;
+	char *path = cwd ? xasprintf("%s/%s%s", cwd, dir, rest) : *dir == '/' ? xasprintf("%s%s", dir, rest) : NULL;
+
+	free(cwd);
+	return path;
+}
+
+/* The order is that of libdebuginfod, which prefers the cache of its old releases if that exists. */
 char *debug_file_cache(void)
 {
-	static const char *const places[][2] = {{"DEBUGINFOD_CACHE_PATH", ""},
-						{"XDG_CACHE_HOME", "/debuginfod_client"},
-						{"HOME", "/.cache/debuginfod_client"}};
+	char *path;
 
-	for (size_t i = 0; *(getenv("DEBUGINFOD_URLS") ?: "") && i < ARRAY_LEN(places); i++) {
-		const char *dir = getenv(places[i][0]);
-
-		if (dir && *dir == '/')
-			return xasprintf("%s%s", dir, places[i][1]);
-	}
-	return NULL;
+	if (!*(getenv("DEBUGINFOD_URLS") ?: ""))
+		return NULL;
+	if ((path = path_from_variable("DEBUGINFOD_CACHE_PATH", "")))
+		return path;
+	path = path_from_variable("HOME", "/.debuginfod_client_cache");
+	if (path && !access(path, F_OK))
+		return path;
+	free(path);
+	return path_from_variable("XDG_CACHE_HOME", "/debuginfod_client")
+		       ?: path_from_variable("HOME", "/.cache/debuginfod_client");
 }

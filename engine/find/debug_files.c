@@ -80,13 +80,15 @@ static void fetch(const char *id, const char *file, struct reporter *r)
 	if (!code) {
 		strvec_add(&seen.fetched, id);
 	} else if (code != ENOENT) {
-		seen.fetch_ms += (int64_t)FETCH_LIMIT_S * 1000; /* the next request would fail too */
+		if (code != EFBIG) /* DEBUGINFOD_MAXSIZE concerns one file; after other errors, the next would fail too */
+			seen.fetch_ms += (int64_t)FETCH_LIMIT_S * 1000;
 		reporter_message(
 			r,
 			"cannot fetch the debug file of %s from DEBUGINFOD_URLS: %s; try debuginfod-find debuginfo %s",
 			file,
 			code == ELIBACC ? "libdebuginfod is not installed"
 			: code == ETIME ? "it takes too long"
+			: code == EFBIG ? "it exceeds DEBUGINFOD_MAXSIZE"
 					: strerror(code),
 			id);
 	}

@@ -136,7 +136,7 @@ test_readers() {
 }
 
 test_debuginfod() {
-	local serve=(python3 "$here/server.py")
+	local file serve=(python3 "$here/server.py")
 	have 'debuginfod' dwz || return
 	build_with_dwz
 	succeeds 'a pass' "${serve[@]}" simrun ./one race
@@ -156,6 +156,19 @@ test_debuginfod() {
 	is_bare 'not without DEBUGINFOD_URLS' simrun ./one crash
 	rm -r "$XDG_CACHE_HOME"
 	answers 1 'for a find' "SIGSEGV in store::poke \($crash\)" "${serve[@]}" simrun hunt -j 1 -runs 2 ./one crash
+	DEBUGINFOD_CACHE_PATH=relative has_lines 'a relative cache' "${serve[@]}" simrun ./one crash
+	mkdir -p old-home/.debuginfod_client_cache
+	HOME=$PWD/old-home XDG_CACHE_HOME=$PWD/unused has_lines 'the cache of old clients' "${serve[@]}" simrun ./one crash
+
+	echo 'void crash(int *p) { *p = 1; }' >large.c
+	echo 'void crash(int *); int main(void) { crash(0); return 0; }' >small.c
+	gcc -g -shared -fPIC -Wl,--build-id large.c -o large.so && gcc -g -Wl,--build-id small.c "$PWD/large.so" -o small || exit 1
+	for file in small large.so; do
+		separate "$file" && install -D "$work/$file.debug" "served/buildid/$(build_id "$file")/debuginfo" && rm "$work/$file.debug"
+	done
+	truncate -s 1M "served/buildid/$(build_id large.so)/debuginfo"
+	DEBUGINFOD_MAXSIZE=100000 answers 1 'a large file does not stop the others' 'small\.c:' "${serve[@]}" simrun ./small
+	says 'and is reported' 'exceeds DEBUGINFOD_MAXSIZE'
 }
 
 test_damaged() { # [COUNT]
