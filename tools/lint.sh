@@ -70,6 +70,13 @@ clean 'clocks: nobody but the command reads a clock of the C library' \
 	"$(grep -nHE "$clock_call" "${host_c[@]}" | sed 's|/\*[^*]*\*/||g' | grep -E "$clock_call" |
 		grep -vE '^(engine/trial/worker|engine/engine|engine/rundir/input_store|engine/report/check_history|search/hunt/(hunt_watch|corpus|memory/memory)|cli/cmd_[a-z_]*|cli/script/(tool|workload)_native)\.c:|SYS_clock_gettime|^[^:]*:[0-9]+:\s*(\*|/\*|//|")')"
 
+clean 'random draws: their order does not depend on the compiler' \
+	"$(grep -lE 'rng|draw_magnitude|one_in' "${all_c[@]}" "${all_h[@]}" | grep -vxFf tools/lint-exempt.txt | xargs tools/draw_order.py)"
+clean 'random draws: that rule reports each kind of expression' \
+	"$(for line in 'v[rng_below(r, 2)] ^= rng_u64(r);' 'f(rng_u64(r), g(rng));' 'x = (struct s){rng_u64(r), rng_u64(r)};' 'x = MIN(rng_u64(r), 1);'; do
+		[ -n "$(tools/draw_order.py /dev/stdin <<<"$line")" ] || echo "$line"
+	done)"
+
 # ---- form ----
 clean 'form: no file of more than 650 lines' \
 	"$(wc -l "${all_c[@]}" "${all_h[@]}" sdk/c/simrun.c | awk '$1 > 650 && $2 != "total" { print $2 ": " $1 " lines" }')"

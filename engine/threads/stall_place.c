@@ -50,6 +50,7 @@ struct stall_slice stall_place_near(const struct stall_places *p, struct rng *rn
 	const int64_t begin_ns = choose_moment(rng, &timeout->waits);
 	const int64_t end_ns = MAX(MIN(begin_ns + timeout->ns, p->virtual_ns), begin_ns);
 	const uint64_t way = rng_below(rng, 10);
+	int64_t anywhere_ns;
 
 	if (first_try)
 		return (struct stall_slice){begin_ns, 1};
@@ -61,7 +62,8 @@ struct stall_slice stall_place_near(const struct stall_places *p, struct rng *rn
 
 		return (struct stall_slice){MAX(begin_ns - lead_ns, p->startup_ns), 1};
 	}
-	return (struct stall_slice){rng_range(rng, begin_ns, end_ns), draw_magnitude(rng, 1, 4)};
+	anywhere_ns = rng_range(rng, begin_ns, end_ns);
+	return (struct stall_slice){anywhere_ns, draw_magnitude(rng, 1, 4)};
 }
 
 int64_t stall_place_on_disk(const struct stall_places *p, struct rng *rng)

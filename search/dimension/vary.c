@@ -59,6 +59,14 @@ static void scale_time(const struct variation *v, struct fault_spec *fault, cons
 		fault_spec_put(fault, key, MAX(ns / 100, 1) * rng_range(v->rng, 75, 200));
 }
 
+/* Returns 1.1 to 3 times one of the program's timeouts. */
+static int64_t beyond_timeout_ns(const struct variation *v)
+{
+	const int64_t timeout_ns = v->timeouts[rng_below(v->rng, v->ntimeouts)];
+
+	return timeout_ns / 10 * rng_range(v->rng, 11, 30);
+}
+
 /* Shrinking leaves a window that barely covers one moment. Elsewhere in the run, only a much longer one hits anything.
  */
 static void change_duration(const struct variation *v, struct fault_spec *fault)
@@ -69,8 +77,7 @@ static void change_duration(const struct variation *v, struct fault_spec *fault)
 	if (!key || one_in(v, 4))
 		return;
 	if (v->ntimeouts && one_in(v, 2))
-		fault_spec_put(fault, key,
-			       v->timeouts[rng_below(v->rng, v->ntimeouts)] / 10 * rng_range(v->rng, 11, 30));
+		fault_spec_put(fault, key, beyond_timeout_ns(v));
 	else if (ns >= most / 2 || one_in(v, 3))
 		scale_time(v, fault, key, ns);
 	else

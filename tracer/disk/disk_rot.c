@@ -222,7 +222,9 @@ bool disks_spoil_read(struct call *c, struct rng *r, struct realfile *rf, void *
 	bool changed;
 
 	if (c->fault.bad_read == BAD_READ_FLIPPED) {
-		((unsigned char *)buf)[rng_below(r, len)] ^= (unsigned char)(1 << rng_below(r, 8));
+		const unsigned char bit = (unsigned char)(1 << rng_below(r, 8));
+
+		((unsigned char *)buf)[rng_below(r, len)] ^= bit;
 	} else if (c->fault.bad_read == BAD_READ_GARBAGE) {
 		rng_bytes(r, buf, len);
 	} else {

@@ -41,6 +41,7 @@ bool wake_end_wait(struct task *t)
 static int64_t wait_ns(const struct sim *s, const struct task *t, const struct switch_spec *spec)
 {
 	const uint64_t seed = mix_word(seed_after_loading(s->cfg, s->cfg->seed), (uint64_t)t->thread->tid);
+	const int64_t most_us = MAX(spec->hold_ns / NS_PER_US, 1);
 	struct rng rng;
 
 	if (!spec->one_in)
@@ -48,7 +49,10 @@ static int64_t wait_ns(const struct sim *s, const struct task *t, const struct s
 	rng_init(&rng, mix_word(seed, (uint64_t)t->preempt->sync.wakes), "late wake-ups");
 	if (rng_below(&rng, (uint64_t)spec->one_in))
 		return 0;
-	return MIN(rng_range(&rng, 1, MAX(spec->hold_ns / NS_PER_US, 1)) * NS_PER_US, spec->hold_ns);
+	/* Stored runs depend on there being two draws. */
+	if (rng_range(&rng, 1, most_us) * NS_PER_US >= spec->hold_ns)
+		return spec->hold_ns;
+	return rng_range(&rng, 1, most_us) * NS_PER_US;
 }
 
 static void list_wait(struct switch_state *w, const struct task *t, int64_t ns)
