@@ -14,9 +14,11 @@ static struct cursor skip_blanks(struct cursor c)
 /* Blank lines before an answer are a part of it. */
 static enum reply_state frame(struct reply_reader *r, const struct buf *input, bool at_eof)
 {
-	const size_t from = MAX(r->length, input->len - skip_blanks((struct cursor){input->data, input->len}).n);
-	const char *end = memchr(input->data + from, '\n', input->len - from);
+	const struct cursor unseen = {input->data + r->length, input->len - r->length};
+	const struct cursor rest = r->has_begun ? unseen : skip_blanks(unseen);
+	const char *end = rest.n ? memchr(rest.p, '\n', rest.n) : NULL;
 
+	r->has_begun |= rest.n > 0;
 	r->length = end ? (size_t)(end - input->data) + 1 : input->len;
 	return end ? REPLY_COMPLETE : REPLY_PARTIAL;
 }

@@ -61,7 +61,8 @@ struct attempt {
 /* All zero is the start of a reply. */
 struct reply_reader {
 	struct framing framing;
-	size_t length; /* of what has been examined */
+	size_t length;  /* of what has been examined */
+	bool has_begun; /* that is more than the blanks before a line */
 };
 
 enum reply_state { REPLY_PARTIAL, REPLY_COMPLETE, REPLY_INVALID };
