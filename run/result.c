@@ -313,6 +313,8 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 	if (*r->group)
 		json_object_set_new(j, "group", json_bytes(r->group, strlen(r->group)));
 	set_json(j, "symptoms", &r->symptoms);
+	if (r->cls == CLASS_TIMEOUT)
+		json_object_set_new(j, "wall_clock_limit", json_boolean(!r->timed_out_idle));
 	json_object_set_new(j, "time_horizon", json_boolean(r->horizon));
 	json_object_set_new(j, "inconclusive", json_boolean(r->inconclusive || r->cls == CLASS_INCONCLUSIVE));
 	if (r->cls == CLASS_PASS && *r->no_evidence)

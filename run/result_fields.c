@@ -22,6 +22,7 @@ const struct result_field result_fields[] = {
 	{REPORTED(ops.ok)},
 	{REPORTED(ops.failed)},
 	{REPORTED(horizon)},
+	{REPORTED(timed_out_idle)},
 	{REPORTED(judged)},
 	{REPORTED(inconclusive)},
 	{REPORTED(gaps)},

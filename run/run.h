@@ -298,6 +298,7 @@ struct run_result {
 	enum shutdown_state shutdown;
 	bool exec_ran;           /* the command of -exec was started; then: */
 	int exec_status;         /* its exit status, as a shell gives it */
+	bool timed_out_idle;     /* with CLASS_TIMEOUT: it was found idle in virtual time, before the wall-clock limit */
 	bool horizon;            /* it ended because its duration was over */
 	bool judged;             /* cls was "pass" or "inconclusive" before the history was checked */
 	char no_evidence[128];   /* with class pass: why that shows nothing (run/result/evidence.h); empty: it does */

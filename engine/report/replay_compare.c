@@ -272,7 +272,8 @@ static bool hashes_differ(const struct rundir_record *rec, struct trial *out, st
 {
 	const struct run_result *res = &out->res;
 
-	if (!rec->has_result || res->stopped || res->cls == CLASS_HARNESS || res->cls == CLASS_TIMEOUT)
+	if (!rec->has_result || res->stopped || res->cls == CLASS_HARNESS ||
+	    (res->cls == CLASS_TIMEOUT && !res->timed_out_idle))
 		return false;
 	out->as_recorded = rec->hash == res->hash && rec->calls == res->calls;
 	if (out->as_recorded)
@@ -286,7 +287,7 @@ static bool hashes_differ(const struct rundir_record *rec, struct trial *out, st
 /* The host's speed decides where the wall-clock limit ends a run, but the same run cannot end before that point. */
 static bool outlasts_timeout(const struct rundir_record *rec, const struct run_result *res)
 {
-	return !strcmp(rec->cls, verdict_class_name(CLASS_TIMEOUT)) && res->calls >= rec->calls;
+	return rec->at_wall_limit && res->calls >= rec->calls;
 }
 
 /* Another commit of one version may have a corrected result, which matters only if the replay differs. */

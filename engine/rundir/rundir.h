@@ -46,6 +46,7 @@ struct rundir_record {
 	bool has_result;   /* result.json was there; then: */
 	uint64_t hash, calls;
 	char *cls;         /* the name of its class, "" when it passed */
+	bool at_wall_limit; /* the wall-clock limit has ended it */
 	bool no_evidence;  /* it says that the run has none */
 	int64_t early_failure_ns; /* the time of a failure that was noticed only later; otherwise 0 */
 	struct strvec binaries; /* "path digest" */

@@ -7,6 +7,8 @@
 #include "run/config/json_text.h"
 #include "engine/rundir/inputs.h"
 #include "run/host_files/format.h"
+#include "run/result.h"
+#include "run/result/older.h"
 #include "run/result/symptom/failure.h"
 
 #include <ctype.h>
@@ -153,6 +155,10 @@ static int read_result(const json_t *j, struct rundir_record *rec, struct err *e
 	rec->hash = strtoull(hash, NULL, 16);
 	rec->calls = (uint64_t)json_integer_value(json_object_get(j, "host_calls"));
 	rec->cls = xstrdup(class);
+	if (json_object_get(j, "wall_clock_limit"))
+		rec->at_wall_limit = json_is_true(json_object_get(j, "wall_clock_limit"));
+	else
+		rec->at_wall_limit = !strcmp(class, verdict_class_name(CLASS_TIMEOUT)) && older_reached_wall_limit(j);
 	if (json_object_get(j, "history_fails_ns") ||
 	    failure_time_in_json(j) < json_integer_value(json_object_get(j, "virtual_ns")))
 		rec->early_failure_ns = failure_time_in_json(j);

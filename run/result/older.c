@@ -161,6 +161,11 @@ char *older_busiest_node(const json_t *result)
 	return end ? xstrndup(name, (size_t)(end - name)) : NULL;
 }
 
+bool older_reached_wall_limit(const json_t *result)
+{
+	return !strstr(json_text_at(result, "message"), "the run cannot end: ");
+}
+
 bool older_names_preemption(const char *line)
 {
 	return strstr(line, "is preempted");

@@ -142,7 +142,7 @@ static bool has_all_sites(const struct rundir_record *rec, const struct inputs_s
 	for (size_t i = 0; inputs->machine.len && i < rec->sites.n; i++)
 		if (rec->sites.v[i].generated)
 			return false;
-	return inputs->as_recorded && rec->has_result && strcmp(rec->cls, verdict_class_name(CLASS_TIMEOUT)) != 0 &&
+	return inputs->as_recorded && rec->has_result && !rec->at_wall_limit &&
 	       strcmp(rec->cls, verdict_class_name(CLASS_LIMIT)) != 0;
 }
 

@@ -128,6 +128,7 @@ void report_deadlock(struct sim *s, bool timers_fire)
 	idle = idleness_of(s, &all);
 	if (idle == MERELY_IDLE && (timers_fire || s->cfg->idle_verdict)) {
 		sim_hint(s, "start servers with &, and do not wait for them; if this one should have ended, check its stacks");
+		s->res->timed_out_idle = timers_fire;
 		/* Scripts rely on both exit statuses: a runtime's timers would fire until the wall-clock limit. */
 		sim_verdict(s, timers_fire ? CLASS_TIMEOUT : CLASS_IDLE,
 			    "the run cannot end: a server is idle, and nothing is left that could connect to it");
