@@ -374,10 +374,33 @@ static uint64_t fill_holes(struct call *c, const struct file *f, uint64_t n, uin
 	return holes_fit(&t->holes, (uint64_t)pos, n, room);
 }
 
+/* Returns the end of the file, or of the space that is reserved beyond it. Sets *size, and *holes, which may be NULL. */
+static uint64_t allocated_end(struct call *c, const struct file *f, uint64_t *size, const struct holes **holes)
+{
+	const struct realfile *rf = realfile_io(f);
+	const struct inode_times *t = inodes_find_times(&c->sim->vfs->inodes, rf->dev, rf->ino);
+	struct stat st;
+
+	*holes = t ? &t->holes : NULL;
+	*size = view_fstat(rf->fd, &st) < 0 ? 0 : (uint64_t)st.st_size;
+	return MAX(*size, t ? t->holes.fallocated_end * HOLES_BLOCK : 0);
+}
+
+/* Takes room for the holes under `n` bytes at `pos`, as fill_holes() does. Sets *more to the bytes beyond the allocated ones. */
+static uint64_t fit_range(struct call *c, const struct file *f, int64_t pos, uint64_t n, uint64_t *room, uint64_t *more)
+{
+	const struct holes *holes;
+	uint64_t size, end = allocated_end(c, f, &size, &holes), from = pos < 0 ? size : (uint64_t)pos;
+	const uint64_t fits = holes ? holes_fit(holes, from, n, room) : n;
+
+	*more = fits == n ? n - MIN(n, end - MIN(from, end)) : 0;
+	return fits;
+}
+
 void fault_disk_full_act(struct faults *fs, struct fault *f, struct call *c)
 {
 	uint64_t room = (uint64_t)fault_spec_number(&f->spec, "free"), left, n, more, fits;
-	const bool reserves = !strcmp(c->row->name, "fallocate");
+	const bool reserves = !strcmp(c->row->name, "fallocate"), is_exact = run_has(fs->s->cfg, BEHAVIOUR_RESERVED_SPACE);
 	struct file *file;
 
 	if (makes_file(c)) {
@@ -389,10 +412,15 @@ void fault_disk_full_act(struct faults *fs, struct fault *f, struct call *c)
 		return;
 	file = call_file(c, c->arg[target_arg(c)]);
 	left = room -= MIN(room, f->used);
-	if (reserves) {
-		fits = n = more = c->arg[1] & 2 /* FALLOC_FL_PUNCH_HOLE */ ? 0 : c->arg[3];
-	} else {
+	if (reserves) /* a range that it inserts is a hole */
+		n = c->arg[1] & (FALLOC_FL_PUNCH_HOLE | (is_exact ? FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE : 0)) ? 0 : c->arg[3];
+	else
 		n = moves(c) ? moved_most(c) : fault_asked_for(c);
+	if (is_exact) {
+		fits = fit_range(c, file, reserves ? (int64_t)c->arg[2] : write_offset(c, file), n, &left, &more);
+	} else if (reserves) {
+		fits = more = n;
+	} else {
 		fits = fill_holes(c, file, n, &left);
 		more = fits == n ? added_bytes(c, file, n) : 0;
 	}

@@ -75,7 +75,7 @@ static void fill(struct holes *h, uint64_t first, uint64_t end)
 void holes_clear(struct holes *h)
 {
 	free(h->v);
-	*h = (struct holes){.untracked = h->untracked};
+	*h = (struct holes){.untracked = h->untracked, .fallocated_end = h->untracked ? h->fallocated_end : 0};
 }
 
 void holes_allocate(struct holes *h, uint64_t size, uint64_t off, uint64_t end)
@@ -83,6 +83,12 @@ void holes_allocate(struct holes *h, uint64_t size, uint64_t off, uint64_t end)
 	add(h, top(h, size), off / HOLES_BLOCK);
 	fill(h, off / HOLES_BLOCK, blocks_for(end));
 	h->reserved_end = MAX(h->reserved_end, blocks_for(end));
+}
+
+void holes_reserve(struct holes *h, uint64_t size, uint64_t off, uint64_t end)
+{
+	holes_allocate(h, size, off, end);
+	h->fallocated_end = MAX(h->fallocated_end, blocks_for(end));
 }
 
 void holes_resize(struct holes *h, uint64_t size, uint64_t new_size)
@@ -93,7 +99,7 @@ void holes_resize(struct holes *h, uint64_t size, uint64_t new_size)
 	}
 	/* ext4_setattr() frees what is reserved beyond the end even if the size stays the same. */
 	fill(h, blocks_for(new_size), UINT64_MAX);
-	h->reserved_end = 0;
+	h->reserved_end = h->fallocated_end = 0;
 }
 
 void holes_punch(struct holes *h, uint64_t size, uint64_t off, uint64_t end)
@@ -102,6 +108,12 @@ void holes_punch(struct holes *h, uint64_t size, uint64_t off, uint64_t end)
 	uint64_t last = end > size ? MAX(blocks_for(size), end / HOLES_BLOCK) : end / HOLES_BLOCK;
 
 	add(h, blocks_for(off), MIN(last, top(h, size)));
+}
+
+/* Returns where the end of a range is once `n` blocks are inserted or removed at `first`. */
+static uint64_t shifted(uint64_t end, uint64_t first, uint64_t n, bool insert)
+{
+	return end <= first ? end : insert ? end + n : end - MIN(n, end - first);
 }
 
 void holes_shift(struct holes *h, uint64_t off, uint64_t len, bool insert)
@@ -115,8 +127,8 @@ void holes_shift(struct holes *h, uint64_t off, uint64_t len, bool insert)
 		h->v[i].first = insert ? h->v[i].first + n : h->v[i].first - n;
 		h->v[i].end = insert ? h->v[i].end + n : h->v[i].end - n;
 	}
-	if (h->reserved_end > first)
-		h->reserved_end = insert ? h->reserved_end + n : h->reserved_end - MIN(n, h->reserved_end - first);
+	h->reserved_end = shifted(h->reserved_end, first, n, insert);
+	h->fallocated_end = shifted(h->fallocated_end, first, n, insert);
 	if (insert)
 		add(h, first, first + n);
 	else if (moved < h->n)

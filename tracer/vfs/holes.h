@@ -24,13 +24,16 @@ struct holes {
 	struct hole *v; /* sorted; no two touch */
 	size_t n, cap;
 	uint64_t reserved_end; /* in blocks: FALLOC_FL_KEEP_SIZE allocates beyond the end of the file */
+	uint64_t fallocated_end; /* the same without what writes have allocated */
 	bool untracked;        /* the file can change without a syscall, so it has no holes */
 };
 
-/* Forgets all holes and frees the memory. `h` stays usable. */
+/* Forgets all holes and frees the memory. `h` stays usable, and an untracked file keeps what fallocate(2) has reserved. */
 void holes_clear(struct holes *h);
 /* The file of `size` bytes is written or allocated in [off, end). */
 void holes_allocate(struct holes *h, uint64_t size, uint64_t off, uint64_t end);
+/* The same by fallocate(2). */
+void holes_reserve(struct holes *h, uint64_t size, uint64_t off, uint64_t end);
 void holes_resize(struct holes *h, uint64_t size, uint64_t new_size);
 void holes_punch(struct holes *h, uint64_t size, uint64_t off, uint64_t end);
 /* FALLOC_FL_INSERT_RANGE and FALLOC_FL_COLLAPSE_RANGE; `off` and `len` are multiples of HOLES_BLOCK. */

@@ -15,6 +15,14 @@ writes 'it takes whole blocks' 3996 8000 'truncate -s 1M f' seek=100
 writes 'three blocks are enough' 10000 12288 'truncate -s 1M f'
 writes 'a written block needs none' 4096 0 'echo >f; truncate -s 1M f'
 writes 'nor does a reserved one' 10000 0 'fallocate -l 1M f'
+writes 'nor one that is reserved beyond the end' 8192 0 ': >f; fallocate -n -l 8192 f'
+writes 'truncation frees that' 0 0 ': >f; fallocate -n -l 8192 f; : >f'
+reserves() { # NAME STATUS FREE LENGTH: fallocate on a file of which 8192 bytes are allocated
+	exits "$2" "$1" simrun -check -fault "disk-full:at=1s,free=$3" sh -c "SIMRUN_NODE=db sh -c 'fallocate -l 8192 f; sleep 2; fallocate -l $4 f'"
+}
+reserves 'a repeated reservation needs no space' 0 0 8192
+reserves 'a longer one needs the difference' 0 4096 12288
+reserves 'and no less' 1 4095 12288
 writes 'a punched hole does' 8192 0 'fallocate -l 1M f; fallocate -p -o 8192 -l 4096 f'
 writes 'a hole and growth share the space' 5000 5000 'truncate -s 4096 f'
 

@@ -46,7 +46,7 @@ static int reserve(struct call *c, const struct range *r, unsigned mode)
 	if (!rc && grows)
 		rc = file_resize(c, r->rf->fd, r->end);
 	if (!rc && r->holes)
-		holes_allocate(r->holes, (uint64_t)r->size, (uint64_t)r->off, (uint64_t)r->end);
+		holes_reserve(r->holes, (uint64_t)r->size, (uint64_t)r->off, (uint64_t)r->end);
 	return rc;
 }
 
