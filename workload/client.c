@@ -302,6 +302,7 @@ static bool find_reply(struct workload *w, struct client *client, struct answer 
 		json_incref(answer->result);
 	}
 	answer->outcome = result->outcome;
+	answer->is_not_leader = result->is_replicas_refusal;
 	if (result->outcome == OUTCOME_OK && !result->answer)
 		*answer = answer_of_value(w->kind, client->request, result->value);
 	note_answer(w, client, answer, result->text.data, result->text.len);

@@ -4,6 +4,9 @@
 #include "base/mem.h"
 #include "vclock/clock.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+
 static const int64_t longest_overtime_ns = 30 * NS_PER_S;
 
 enum { USUAL_MIN_OPS = 10 };
@@ -70,8 +73,34 @@ const char *failing_type(const struct workload *w)
 	return NULL;
 }
 
-void after_load_request(struct workload *w, struct client *client, const json_t *request, enum op_outcome outcome)
+/* A healthy store refuses a cas, aborts transactions, and accepts no write at a replica. */
+static void count_write(struct workload *w, const struct client *client, const json_t *request,
+			const struct answer *answer)
 {
+	if (request_only_reads(request) || request_is(request, "cas") || answer->is_not_leader ||
+	    (answer->outcome == OUTCOME_FAILED && (request_is(request, "txn") || request_is(request, "transfer"))))
+		return;
+	w->writes++;
+	if (answer->outcome == OUTCOME_OK)
+		return;
+	w->bad_writes++;
+	buf_reset(&w->write_trouble);
+	buf_adds(&w->write_trouble, client_trouble(client));
+}
+
+void note_failed_writes(struct workload *w)
+{
+	if (w->writes >= 10 && w->bad_writes * 10 >= w->writes * 9 && !w->host->had_faults(w->host))
+		snprintf(w->outcome.failed_writes, sizeof w->outcome.failed_writes,
+			 "%" PRId64 " of %" PRId64 " writes failed without any fault, so the load tested little; for the last, %s",
+			 w->bad_writes, w->writes, w->write_trouble.data);
+}
+
+void after_load_request(struct workload *w, struct client *client, const json_t *request, const struct answer *answer)
+{
+	const enum op_outcome outcome = answer->outcome;
+
+	count_write(w, client, request, answer);
 	if (w->host->checks_all)
 		note_trouble(w, client, request, outcome);
 	if (outcome == OUTCOME_OK) {

@@ -16,7 +16,7 @@ struct client {
 	unsigned denials;        /* of its last requests in set-up */
 	const char *target;
 	char *shown;     /* the target in reports, without secrets */
-	int64_t server;  /* positive if all its connections in set-up have reached this one */
+	int64_t server;  /* positive if all its connections before any fault have reached this one */
 	bool had_load;   /* it has made a generated request */
 	int64_t process; /* its number in the history */
 	int64_t msg_id;
@@ -77,6 +77,8 @@ struct workload {
 	bool saw_value;   /* a result has had more than an empty store would give */
 	int64_t count[3]; /* recorded operations, by enum op_outcome */
 	int64_t load_sent, load_ok, load_ok_writes, load_ok_reads;
+	int64_t writes, bad_writes; /* of the load, without those that a healthy store may refuse; and those not ok */
+	struct buf write_trouble;   /* why the last of those was not ok */
 	json_t *troubles; /* for each type of request in the load: null if one was ok, or else why the last was not */
 	json_t *outage;   /* the same for types that were tried only after a fault, with no ok request since */
 	json_t *working;  /* for each type that has worked in any phase: whether its last request did */

@@ -44,14 +44,21 @@ char *target_shown(const char *target)
 	return masked(*target ? target : "the target");
 }
 
-/* Only set-up counts: every target answers in it, and a restart would make one server look like two. */
+/*
+ * Every target answers in set-up, so that decides which server a client has. A client that fell back on another server
+ * then may reach its own later. That counts only until a fault or a restart, which makes one server look like two.
+ */
 void workload_connected(struct workload *w, int pid, int fd, int64_t server)
 {
-	for (size_t i = 0; i < w->targets.n && w->phase < PHASE_LOAD; i++) {
+	for (size_t i = 0; i < w->targets.n; i++) {
 		struct client *client = &w->client[i];
 
-		if (client->session ? session_own_fd(client->session) == fd : client->child->pid == pid)
+		if (client->session ? session_own_fd(client->session) != fd : client->child->pid != pid)
+			continue;
+		if (w->phase < PHASE_LOAD)
 			client->server = !client->server || client->server == server ? server : SEVERAL_SERVERS;
+		else if (client->server > 0 && client->server != server && !w->host->had_faults(w->host))
+			client->server = SEVERAL_SERVERS;
 	}
 }
 

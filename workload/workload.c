@@ -109,6 +109,7 @@ static bool end_if_never_worked(struct workload *w, const struct client *client)
 
 static void begin_final_phase(struct workload *w)
 {
+	note_failed_writes(w);
 	w->host->end_faults(w->host);
 	if (w->host->least_final_ns) {
 		const int64_t least_ns = w->host->least_final_ns(w->host);
@@ -369,7 +370,7 @@ static void after_answer(struct workload *w, struct client *client, const json_t
 	    !request_is(request, "cas"))
 		w->host->request_failed(w->host, w->now_ns - client->sent_ns);
 	if (client->in_load)
-		after_load_request(w, client, request, answer->outcome);
+		after_load_request(w, client, request, answer);
 	else if (needs_one_target(w))
 		after_try(w, answer->outcome);
 	else if (w->phase == PHASE_PROBE)
@@ -597,6 +598,7 @@ void workload_free(struct workload *w)
 	generator_clear(&w->generator);
 	buf_clear(&w->difference);
 	buf_clear(&w->last_trouble);
+	buf_clear(&w->write_trouble);
 	buf_clear(&w->invented);
 	json_decref(w->troubles);
 	json_decref(w->outage);

@@ -112,13 +112,15 @@ static void run(struct workload *w, const struct native_host *native)
 	}
 }
 
-static void warn_of_targets(const struct workload *w)
+static void warn_of_untested(const struct workload *w)
 {
 	struct strvec phrases = {0};
 
 	workload_untested(w, false, &phrases);
 	for (size_t i = 0; i < phrases.n; i++)
 		fprintf(stderr, "simrun: warning: the target %s\n", phrases.v[i]);
+	if (*workload_outcome(w)->failed_writes && workload_outcome(w)->end == WORKLOAD_DONE)
+		fprintf(stderr, "simrun: warning: %s\n", workload_outcome(w)->failed_writes);
 	strvec_clear(&phrases);
 }
 
@@ -178,7 +180,7 @@ int workload_run_natively(const struct tool *t)
 					     .had_faults = had_no_faults};
 	w = workload_new(&t->workload, &native.host);
 	run(w, &native);
-	warn_of_targets(w);
+	warn_of_untested(w);
 	status = conclude(w, &native);
 	workload_free(w);
 	oplog_clear(&native.history);

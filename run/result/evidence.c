@@ -36,6 +36,7 @@ static const struct {
 	[GAP_UNFINISHED_WORK] = {"", " had neither finished nor checked anything at the virtual time limit"},
 	[GAP_UNFINISHED_CHECK] = {"the final check of ", " did not finish"},
 	[GAP_UNTESTED_TARGET] = {"the target ", ""},
+	[GAP_FAILED_WRITES] = {"nine of ten writes or more failed without any fault", ""},
 	[GAP_DISTURBED] = {"simrun disturbed the program, and went on without ", ""},
 	[GAP_UNTESTED_VALUE] = {"no run with ", " reached a verdict"},
 };

@@ -37,6 +37,7 @@ enum gap {
 	GAP_UNFINISHED_WORK,  /* a workload, or the driver */
 	GAP_UNFINISHED_CHECK, /* a program of "finally" */
 	GAP_UNTESTED_TARGET,  /* a phrase of workload_untested() */
+	GAP_FAILED_WRITES,    /* none; it also counts if only a control has it */
 	GAP_DISTURBED,        /* what the search went on without */
 	GAP_UNTESTED_VALUE,   /* NAME=VALUE of -vary */
 	GAP_UNCOMPARED_CAUSE, /* none */

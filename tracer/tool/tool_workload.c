@@ -36,6 +36,7 @@ struct guest_workload {
 	struct workload_host host;
 	struct workload *workload;
 	int pid;
+	struct sim *sim;
 	struct call *call; /* the syscall that is being handled */
 };
 
@@ -116,7 +117,7 @@ static int64_t least_final_ns(struct workload_host *host)
 
 static bool had_faults(struct workload_host *host)
 {
-	return stage_nodes_provoked(call_of(host)->sim);
+	return stage_nodes_provoked(container_of(host, struct guest_workload, host)->sim);
 }
 
 /* ---- the start ---- */
@@ -208,6 +209,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 					 .request_failed = request_failed,
 					 .least_final_ns = has_deadline ? NULL : least_final_ns,
 					 .had_faults = had_faults};
+	g->sim = s;
 	g->workload = workload_new(&spec, &g->host);
 	s->res->workload.checker = workload_checker(g->workload);
 	node_host(sim_node_of(s, c->proc))->runs_workload = true;
@@ -257,6 +259,17 @@ static void warn_of_targets(struct sim *s, const struct workload *w)
 
 /* ---- the end ---- */
 
+static void warn_of_failed_writes(struct sim *s, const char *warning)
+{
+	struct buf text = {0};
+
+	buf_adds(&text, warning);
+	secrets_mask_labelled_of_run(s->cfg, &text); /* it can quote a client's command */
+	buf_addf(&s->res->warnings, "%s\n", text.data);
+	gap_add(&s->res->gaps, GAP_FAILED_WRITES, "");
+	buf_clear(&text);
+}
+
 static void give_verdict(struct call *c, const struct workload_outcome *outcome)
 {
 	struct sender from = {.s = c->sim, .p = c->proc};
@@ -293,6 +306,8 @@ void tool_workload_result(struct sim *s)
 	if (!g)
 		return;
 	warn_of_targets(s, g->workload);
+	if (*outcome->failed_writes && outcome->end == WORKLOAD_DONE)
+		warn_of_failed_writes(s, outcome->failed_writes);
 	r->workload.was_liveness = outcome->fails_final_model;
 	if (r->matched_output || (r->cls != CLASS_PASS && !(r->cls == CLASS_INCONCLUSIVE && r->judged)))
 		return;

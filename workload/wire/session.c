@@ -219,7 +219,8 @@ static void end_try(struct session *s, enum wire_step step, bool has_time)
 	const bool may_repeat = !is_unknown && !s->attempt.answer.malformed; /* the next answer would hide this one */
 	const bool suspects_target = needs_primary(s) && step != WIRE_DONE && step != WIRE_FAILED;
 
-	s->is_excused |= step == WIRE_REDIRECTED || (step == WIRE_REFUSED && s->attempt.is_read_only);
+	s->result.is_replicas_refusal = step == WIRE_REDIRECTED || (step == WIRE_REFUSED && s->attempt.is_read_only);
+	s->is_excused |= s->result.is_replicas_refusal;
 	s->result.outcome = step == WIRE_DONE ? OUTCOME_OK : is_unknown ? OUTCOME_UNKNOWN : OUTCOME_FAILED;
 	s->result.value = s->attempt.value;
 	s->result.answer = s->attempt.has_answer ? &s->attempt.answer : NULL;

@@ -41,6 +41,7 @@ struct session_result {
 	const struct answer *answer; /* if the protocol has checked the reply itself; otherwise NULL */
 	struct buf text;             /* names the last server, and has its error or its reply; without the password */
 	bool is_denied;
+	bool is_replicas_refusal; /* the last server was read-only or not the leader */
 };
 
 /* The spec must want a built-in client. Replaces each target by its name, which has no password. */

@@ -98,6 +98,36 @@ part_unknown() {
 		-- sh -c 'sleep 0.1; ./store client || echo oops'
 }
 
+part_failed_writes() {
+	local failed='^warning: [0-9]+ of [0-9]+ writes failed without any fault'
+	cat >late.sh <<'END'
+SIMRUN_NODE=db sh -c "sleep $1; : >writable; sleep 99" &
+simrun workload register -for 2s -keys 1 -rate 10 -read '! [ -e k$KEY ] || cat k$KEY' \
+	-write '[ -e writable ] && echo $VALUE >t$VALUE && mv t$VALUE k$KEY'
+END
+	answers 0 'a warning if nine of ten writes fail' "$failed" "${calm[@]}" sh late.sh 15
+	answers 2 'it means not tested' 'not tested .*writes or more failed' "${calm[@]}" -strict sh late.sh 15
+	answers 2 'also in a hunt' 'writes or more failed' simrun hunt -j 1 -runs 2 -strict -faults pause sh late.sh 15
+	succeeds 'a few may fail' "${calm[@]}" -strict sh late.sh 0.3
+	succeeds 'after a fault all may' "${calm[@]}" -strict -fault pause:node=db,at=50ms,for=15s sh late.sh 0.3
+}
+
+part_fallback() {
+	cat >fallback.sh <<'END'
+sleep 0.1
+target=7001
+while read -r _; do
+	[ ! -e late ] || target=$SIMRUN_TARGET
+	: <>"/dev/tcp/127.0.0.1/$target"
+	echo "{\"type\":\"generate_ok\",\"id\":\"$$-$((++n))\"}"
+done
+END
+	succeeds 'a client that falls back on another server only at first' "${calm[@]}" -strict \
+		sh -c '(sleep 0.7; : >late) & exec ./cluster.sh ids none,none -for 1s -rate 20 -clients 2 -- bash fallback.sh'
+	answers 2 'one that always does' 'reached the same server' "${calm[@]}" -strict \
+		./cluster.sh ids none,none -for 1s -rate 20 -clients 2 -- bash fallback.sh
+}
+
 part_targets() {
 	local name strict=("${calm[@]}" -strict ./cluster.sh set none)
 	local ids=(simrun workload ids -for 500ms -generate 'echo $$')
@@ -318,7 +348,7 @@ part_hunts() {
 runs=4
 case ${1:-} in
 '') set -- workloads unknown final usage config replay shrink ;;
-long) set -- targets models commands python loading hunts never_worked old_checks correct_stores ;;
+long) set -- targets fallback failed_writes models commands python loading hunts never_worked old_checks correct_stores ;;
 soak) runs=200 && set -- hunts ;;
 esac
 for part; do "part_$part"; done
