@@ -166,6 +166,7 @@ static void send_again(struct flow *f, struct segment *g)
 	if (f->lost == 1 && fast_retransmit_ns(f, g))
 		rto = fast_retransmit_ns(f, g);
 	g->at_ns = MIN(vclock_add(clock->now_ns, MIN(rto << MIN(f->lost - 1, 20u), TCP_RTO_MAX_NS)), deadline_ns(f));
+	f->conn->net->retransmit_ns = MAX(f->conn->net->retransmit_ns, g->at_ns);
 	if (f->conn->net->capture)
 		capture_tcp_again(f, g, g->at_ns - one_way_ns(f));
 	flow_schedule(f);
@@ -268,6 +269,8 @@ bool flow_first_arrives(struct flow *f, struct segment *g)
 	case LINK_LOST:
 		break;
 	}
+	if (g->kind == SEG_SYN && c->end[0] && timer_armed(&c->end[0]->timer))
+		c->net->retransmit_ns = MAX(c->net->retransmit_ns, c->end[0]->timer.at_ns);
 	if (lost_for_good(f, g)) {
 		drop_first(f);
 		flow_schedule(f);

@@ -29,6 +29,33 @@ static int set_text(char **to, const char *name, const char *value, struct err *
 	return 0;
 }
 
+const char *exhaustion_name(enum exhaustion exhaustion)
+{
+	static const char *const names[] = {"", "client-link", "dense", "long-outage"};
+
+	return names[exhaustion];
+}
+
+static int set_exhaustion(struct fault_spec *f, const char *value, struct err *e)
+{
+	for (f->may_exhaust_client = EXHAUSTS_BY_LENGTH; f->may_exhaust_client; f->may_exhaust_client--)
+		if (!strcmp(value, exhaustion_name(f->may_exhaust_client)))
+			return 0;
+	return err_set(e, 0, "invalid may_exhaust_client '%s'; expected client-link, dense or long-outage", value);
+}
+
+/* Plans of 0.7.0, and faults in the text of -fault, have that member only as the beginning of the id. */
+static enum exhaustion exhaustion_in_id(const char *id)
+{
+	for (enum exhaustion x = EXHAUSTS_AT_LINK; x <= EXHAUSTS_BY_LENGTH; x++) {
+		const size_t length = strlen(exhaustion_name(x));
+
+		if (!strncmp(id, exhaustion_name(x), length) && id[length] == '-')
+			return x;
+	}
+	return EXHAUSTS_NO_CLIENT;
+}
+
 static int set_id(struct fault_spec *f, const char *value, struct err *e)
 {
 	for (const char *s = value; *s; s++)
@@ -37,6 +64,7 @@ static int set_id(struct fault_spec *f, const char *value, struct err *e)
 	if (!*value || strlen(value) >= sizeof f->id)
 		return err_set(e, 0, "the id '%s' is empty or too long", value);
 	strcpy(f->id, value);
+	f->may_exhaust_client = f->may_exhaust_client ?: exhaustion_in_id(value);
 	return 0;
 }
 
@@ -392,6 +420,7 @@ int fault_spec_check(struct fault_spec *f, struct err *e)
 {
 	struct recheck r = {.spec = {.kind = f->kind, .at_ns = VCLOCK_NEVER}, .e = e};
 
+	r.spec.may_exhaust_client = f->may_exhaust_client;
 	if (f->id[0])
 		recheck_field(&r, "id", f->id);
 	each_field(f, recheck_field, &r);
@@ -451,6 +480,8 @@ json_t *fault_spec_json(const struct fault_spec *f)
 	json_object_set_new(j, "id", json_string(f->id));
 	json_object_set_new(j, "kind", json_string(f->kind->name));
 	each_field(f, add_member, j);
+	if (f->may_exhaust_client)
+		add_member(j, "may_exhaust_client", exhaustion_name(f->may_exhaust_client));
 	if (f->after)
 		json_object_set_new(j, "order", json_string("after"));
 	return j;
@@ -478,6 +509,8 @@ static int set_member(struct fault_spec *f, const char *name, const json_t *v, s
 	}
 	if (!json_is_string(v))
 		return err_set(e, 0, "%s: '%s' must be a string or a number", f->kind->name, name);
+	if (!strcmp(name, "may_exhaust_client"))
+		return set_exhaustion(f, json_string_value(v), e);
 	if (strcmp(name, "order"))
 		return set_field(f, name, json_string_value(v), e);
 	return fault_text_check(json_string_value(v), e) < 0 ? -1 : set_order(f, json_string_value(v), e);

@@ -18,8 +18,20 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* Why a correct client may give up under a fault that a hunt has chosen (search/triage/lasting.h). */
+enum exhaustion {
+	EXHAUSTS_NO_CLIENT,
+	EXHAUSTS_AT_LINK,   /* the fault hits a link that carries only the test's own requests */
+	EXHAUSTS_BY_NUMBER, /* it is one of the many faults of a dense run */
+	EXHAUSTS_BY_LENGTH, /* it is an outage that outlasts the program's timeouts */
+};
+
+/* Returns the word for it in a plan, which also begins the fault's id; or "" for EXHAUSTS_NO_CLIENT. */
+const char *exhaustion_name(enum exhaustion exhaustion);
+
 struct fault_spec {
 	char id[64];
+	enum exhaustion may_exhaust_client;
 	const struct fault_kind *kind;
 	struct fault_value val[FAULT_PARAMS_MAX];
 	int64_t at_ns;          /* since the run's start; VCLOCK_NEVER: another trigger */

@@ -62,11 +62,6 @@ const char *recipe_add_fault(struct recipe *t, struct fault_spec *spec, int64_t 
 	return plan_insert(&t->plan, t->plan.n, spec)->spec.id;
 }
 
-bool recipe_fault_has_id(const struct plan_entry *entry, const char *id)
-{
-	return !strncmp(entry->spec.id, id, strlen(id)) && entry->spec.id[strlen(id)] == '-';
-}
-
 void recipe_configure(struct recipe *t, struct run_config *cfg)
 {
 	for (size_t i = t->plan.n; i--;)
@@ -164,7 +159,7 @@ unsigned recipe_growth(const struct recipe *t, int64_t load_ns)
 			added_ns = MAX(added_ns, fault_spec_number(&entry->spec, "by"));
 		else if (entry->spec.kind->effects[0] == EFFECT_LOADS_CHANGED)
 			times = MAX(times, fault_spec_number(&entry->spec, "times"));
-		else if (recipe_fault_has_id(entry, LONG_OUTAGE_ID))
+		else if (entry->spec.may_exhaust_client == EXHAUSTS_BY_LENGTH)
 			added_ns = MAX(added_ns, fault_spec_duration(&entry->spec));
 	}
 	return (unsigned)MIN((double)times * (1 + (double)added_ns / (double)MAX(load_ns, NS_PER_MS)), (double)GROWTH_MAX);

@@ -13,14 +13,6 @@
 
 struct hunt_generator;
 
-/*
- * The ids of the faults that a correct driver may give up under begin with these (search/triage/lasting.h): those on
- * links that only carry the test's own requests, those of dense runs, and outages that outlast the program's timeouts.
- */
-#define CLIENT_LINK_ID "client-link"
-#define DENSE_ID "dense"
-#define LONG_OUTAGE_ID "long-outage"
-
 /* Set by search/hunt/starts.c. The run's configuration points into it. */
 struct recipe_start {
 	bool is_own;           /* it starts under its own seed, so generators may change its start-up */
@@ -68,8 +60,6 @@ struct recipe {
 	struct fault_config faults; /* a view of the plan, by recipe_configure() */
 };
 
-/* Whether recipe_add_fault() has made the entry's id from this one. */
-bool recipe_fault_has_id(const struct plan_entry *entry, const char *id);
 /* A trial without faults, with the options of `base`. */
 void recipe_init(struct recipe *t, const struct run_config *base, uint64_t seed);
 /* Replaces its faults. */

@@ -5,7 +5,6 @@
 #include "run/observed.h"
 #include "run/result/symptom/formats.h"
 #include "search/hunt/faults/profile.h"
-#include "search/hunt/recipe.h"
 #include "search/triage/runs.h"
 #include "vclock/clock.h"
 
@@ -13,6 +12,8 @@
 
 /* A client fails this soon after the error that it got. */
 static const int64_t reaction_ns = 2 * NS_PER_S;
+/* After an outage, a correct server serves again within this time. */
+static const int64_t recovery_ns = 10 * NS_PER_S;
 
 static bool is_workload(const struct trial *t, const char *node)
 {
@@ -68,21 +69,48 @@ static bool ends_with_injected_error(const struct trial *t, const struct plan *a
 	if (client_end_of(t, &t->res) != END_AT_OUTAGE_ERROR)
 		return false;
 	plan_each(entry, applied)
-		if ((recipe_fault_has_id(entry, CLIENT_LINK_ID) || recipe_fault_has_id(entry, DENSE_ID)) &&
+		if (entry->spec.may_exhaust_client && entry->spec.may_exhaust_client != EXHAUSTS_BY_LENGTH &&
 		    !fault_lasts(&entry->spec) && precedes_failure(entry, &t->res) &&
 		    (met_fault || failure_time(&t->res) <= felt_until_ns(entry)))
 			return true;
 	return false;
 }
 
+/* Returns the time from which the servers must serve again. Lost packets first have to be retransmitted. */
+static int64_t recovered_ns(const struct plan_entry *outage, const struct observed_summary *run)
+{
+	const int64_t end_ns = vclock_add(plan_fired_at(outage), fault_spec_duration(&outage->spec));
+	const bool loses_packets = !(outage->spec.kind->flags & KIND_WHOLE_NODE);
+
+	return vclock_add(MAX(end_ns, loses_packets ? run->retransmit_ns : 0), recovery_ns);
+}
+
+/*
+ * Returns whether the test has failed after the servers have had time to recover from the outage. A client does not
+ * count if its last TCP request fell into the outage or that time, because it has only waited or slept since.
+ */
+static bool fails_after_recovery(const struct trial *t, const struct plan_entry *outage)
+{
+	int64_t request_ns = 0, due_ns;
+	struct observed seen;
+
+	observed_view(&t->res.observed, &seen);
+	due_ns = recovered_ns(outage, &seen.run);
+	for (size_t i = 0; i < seen.run.nnodes; i++)
+		if (!i || is_workload(t, seen.node[i].name))
+			request_ns = MAX(request_ns, seen.node[i].last_request_ns);
+	return failure_time(&t->res) > due_ns &&
+	       (!request_ns || request_ns > due_ns || request_ns < plan_fired_at(outage) - USUAL_OUTAGE_NS);
+}
+
 /* The long outage that a client may have waited for; or NULL. */
 static const struct plan_entry *awaited_outage(const struct trial *t, const struct plan *applied)
 {
 	plan_each(entry, applied)
-		if (recipe_fault_has_id(entry, LONG_OUTAGE_ID) && client_end_of(t, &t->res) &&
+		if (entry->spec.may_exhaust_client == EXHAUSTS_BY_LENGTH && client_end_of(t, &t->res) &&
 		    precedes_failure(entry, &t->res) &&
 		    failure_time(&t->res) > plan_fired_at(entry) + USUAL_OUTAGE_NS &&
-		    failure_time(&t->res) <= felt_until_ns(entry))
+		    failure_time(&t->res) <= felt_until_ns(entry) && !fails_after_recovery(t, entry))
 			return entry;
 	return NULL;
 }
@@ -96,8 +124,7 @@ bool triage_may_have_given_up(const struct triage *tr, const struct trial *t)
 	if (plan_lasting(given, LASTS_RETRIES) || !client_end_of(t, &t->res))
 		return false;
 	plan_each(entry, given) /* the user's own faults excuse nothing, also if they are from a hunt's plan */
-		if (recipe_fault_has_id(entry, CLIENT_LINK_ID) || recipe_fault_has_id(entry, DENSE_ID) ||
-		    recipe_fault_has_id(entry, LONG_OUTAGE_ID))
+		if (entry->spec.may_exhaust_client)
 			return false;
 	plan_from_result(&applied, &t->res.plan); /* the engine may yet replace the result, so no trial_applied() */
 	may = looks_like_giving_up(t) || ends_with_injected_error(t, &applied) || awaited_outage(t, &applied);
@@ -216,13 +243,30 @@ static bool is_driver(const char *node)
 	return node && !strcmp(node, "driver");
 }
 
-void triage_note_options(const struct triage *tr, struct find *find)
+/* A slow back-off looks like a server that never recovers, so the find names the range that leaves such outages out. */
+static void note_slow_recovery(struct trial *t, struct find *find)
+{
+	plan_each(entry, trial_applied(t)) {
+		const struct plan_entry *shrunk = plan_lookup(&find->record.plan, entry->spec.id);
+
+		if (shrunk && fault_spec_duration(&shrunk->spec) > USUAL_OUTAGE_NS &&
+		    entry->spec.may_exhaust_client == EXHAUSTS_BY_LENGTH && client_end_of(t, &t->res) &&
+		    precedes_failure(entry, &t->res) && fails_after_recovery(t, entry))
+			find_say(&find->record.notes,
+				 "the test still failed over 10 s after a long outage; "
+				 "if a back-off may take that long, add -faults +%s:%s=1s..10s",
+				 entry->spec.kind->name, fault_kind_duration(entry->spec.kind));
+	}
+}
+
+void triage_note_options(const struct triage *tr, struct trial *t, struct find *find)
 {
 	const struct plan *plan = &find->record.plan;
 	struct find_lines *notes = &find->record.notes;
 
 	if (tr->o->run.faults.plan.n)
 		return;
+	note_slow_recovery(t, find);
 	if (plan_lasting(plan, LASTS_BEYOND_QUIET))
 		find_say(
 			notes,
@@ -233,7 +277,7 @@ void triage_note_options(const struct triage *tr, struct find *find)
 	else if (plan_lasting(plan, LASTS_RETRIES))
 		find_say(notes, "if the program need not survive that its retries run out, add -faults lasts=once");
 	plan_each(entry, plan)
-		if (recipe_fault_has_id(entry, CLIENT_LINK_ID) && !find->gave_up &&
+		if (entry->spec.may_exhaust_client == EXHAUSTS_AT_LINK && !find->gave_up &&
 		    !failure_is_of_system(&find->record.failure)) {
 			find_say(notes, "if the test's own links need not survive faults, add -faults exempt=driver");
 			return;

@@ -14,6 +14,6 @@ bool triage_has_given_up(struct triage *tr, struct trial *t, const struct failur
 /* Whether that needs no run. */
 bool triage_has_plainly_given_up(struct trial *t);
 /* Adds the options that leave out the find's faults, where the user may not have meant the test to survive those. */
-void triage_note_options(const struct triage *tr, struct find *find);
+void triage_note_options(const struct triage *tr, struct trial *t, struct find *find);
 
 #endif

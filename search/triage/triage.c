@@ -368,7 +368,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
 	find_suggest_dependency(fresh, &tr->stock);
 	fresh->tolerated = fresh->gave_up || tolerate(x, fresh);
-	triage_note_options(tr, fresh);
+	triage_note_options(tr, x->t, fresh);
 	triage_note_disk_options(tr, fresh);
 	if (!fresh->tolerated && (!fresh->record.shrunk || clock_blames_date(&fresh->record.causes)))
 		recipe_describe_date(x->t->user, &fresh->record.notes);

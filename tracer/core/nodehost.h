@@ -49,6 +49,10 @@ struct nodehost {
 	int64_t away_since_ns; /* a fault keeps it down or paused; 0: none does */
 	int64_t longest_outage_ns, failed_ns; /* these three are as in struct observed_node */
 	int failed_status;
+	int64_t last_request_ns; /* and so is this */
+	bool was_reached;    /* a TCP client has connected to it */
+	unsigned polls;      /* waits that the test has begun since the node's death, */
+	int64_t poll_ns;     /* and when the last one began: tracer/scenario/failed_start.c */
 	bool terminated;     /* node_terminate() has asked the present incarnation to end */
 	int stop_signal;     /* with which it asks */
 	struct restart_policy restart;

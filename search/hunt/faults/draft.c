@@ -222,7 +222,8 @@ const char *draft_add_fault(struct draft *d, const struct chosen_fault *f)
 	struct fault_spec spec = fault_entry(d->profile, d->options, f, d->rng);
 
 	ENSURE(d->profile->targets[f->kind] >> f->node & 1);
-	snprintf(spec.id, sizeof spec.id, "%s", f->id ?: f->at_clients ? CLIENT_LINK_ID : "");
+	spec.may_exhaust_client = f->may_exhaust_client ?: f->at_clients ? EXHAUSTS_AT_LINK : EXHAUSTS_NO_CLIENT;
+	snprintf(spec.id, sizeof spec.id, "%s", exhaustion_name(spec.may_exhaust_client));
 	d->nadded++;
 	d->restarts_left -= may_restart_node(f->kind);
 	return recipe_add_fault(d->trial, &spec, f->when.time_ns);

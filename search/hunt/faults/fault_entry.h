@@ -26,7 +26,7 @@ struct chosen_fault {
 	struct trigger when;
 	bool is_plain;   /* it hits all links of its node, or a power loss all nodes, and no random ones */
 	bool at_clients; /* a fault of links hits those to profile_other_clients() */
-	const char *id;  /* the beginning of its id; may be NULL */
+	enum exhaustion may_exhaust_client;
 };
 
 /* The entry, with random values for the other settings. Ranges that -faults gives override every choice. */

@@ -220,13 +220,13 @@ static void draft_outage(struct draft *d)
 	if ((fault_kinds[kind].flags & KIND_DOWN) && !has_own_length(d->options, f.kind))
 		f.duration_ns = long_ns;
 	if (f.duration_ns > usual_ns)
-		f.id = LONG_OUTAGE_ID;
+		f.may_exhaust_client = EXHAUSTS_BY_LENGTH;
 	else
 		f.duration_ns = rng_range(d->rng, usual_ns / 4 * 3, usual_ns);
 	if (d->leads)
 		d->trial->from_ns = f.when.time_ns;
 	draft_add_fault(d, &f);
-	if (f.id)
+	if (f.may_exhaust_client)
 		draft_lengthen_load(d, 2 * f.duration_ns, 2 * f.duration_ns / usual_ns);
 }
 

@@ -125,7 +125,7 @@ static void add_dense_fault(struct draft *d, unsigned kind, int64_t duration_ns,
 	const bool is_free = profile_takes_any_setting(d->profile, d->options, kind);
 	struct chosen_fault f = draft_choose_fault(d, kind, &when);
 
-	f.id = DENSE_ID;
+	f.may_exhaust_client = EXHAUSTS_BY_NUMBER;
 	f.duration_ns = duration_ns;
 	if (is_free && kind == kind_named("pause-thread") && percent_chance(d->rng, 75))
 		add_busy_thread_pause(d, &f);
@@ -170,7 +170,7 @@ static void draft_dense(struct draft *d)
 static bool has_dense_fault(const struct plan *plan)
 {
 	plan_each(entry, plan)
-		if (recipe_fault_has_id(entry, DENSE_ID))
+		if (entry->spec.may_exhaust_client == EXHAUSTS_BY_NUMBER)
 			return true;
 	return false;
 }

@@ -8,6 +8,7 @@
 #include "search/hunt/faults/fault_entry.h"
 #include "search/hunt/weighted.h"
 
+#include <stdio.h>
 #include <string.h>
 
 static const int64_t usual_hold_ns = 1100 * NS_PER_MS, usual_downtime_ns = NS_PER_S;
@@ -412,8 +413,10 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 	if (varies && fault_spec_duration(&fault) <= mv->h->profile.longest_ns / REPEATS_MAX &&
 	    percent_chance(&mv->rng, 30))
 		repeat(mv, &fault);
-	if (serves_test(&mv->h->profile, &m->place) && moves[move].like)
-		memcpy(fault.id, CLIENT_LINK_ID, sizeof CLIENT_LINK_ID);
+	if (serves_test(&mv->h->profile, &m->place) && moves[move].like) {
+		fault.may_exhaust_client = EXHAUSTS_AT_LINK;
+		snprintf(fault.id, sizeof fault.id, "%s", exhaustion_name(EXHAUSTS_AT_LINK));
+	}
 	append(mv, plan, &fault);
 	if (move == MOVE_TIE) {
 		const int64_t timeout_ns = timeout_of(mv, cls), stall_ns = MIN(mv->h->max_stall_ns, timeout_ns);

@@ -304,8 +304,8 @@ static void check_fault(struct census *c, const struct recipe *t, const struct p
 	const struct fault_spec *f = &entry->spec;
 
 	assert_ptr_equal(plan_lookup(&t->plan, f->id), entry);
-	c->client_links += has_id(entry, CLIENT_LINK_ID);
-	if (has_id(entry, LONG_OUTAGE_ID)) {
+	c->client_links += entry->spec.may_exhaust_client == EXHAUSTS_AT_LINK;
+	if (entry->spec.may_exhaust_client == EXHAUSTS_BY_LENGTH) {
 		c->first_outage_ns = c->first_outage_ns ?: fault_spec_duration(f);
 		c->longest_outage_ns = MAX(c->longest_outage_ns, fault_spec_duration(f));
 	}
@@ -328,7 +328,7 @@ static bool count_run(const struct recipe *t, void *census)
 		c->leads[row] += generator_at(row) == t->lead;
 	plan_each(entry, &t->plan) {
 		check_fault(c, t, entry);
-		dense += has_id(entry, DENSE_ID);
+		dense += entry->spec.may_exhaust_client == EXHAUSTS_BY_NUMBER;
 		stalls += has_id(entry, STALL_SYSCALL_ID) || has_id(entry, STALL_REPLY_ID);
 		is_long |= !strcmp(entry->spec.kind->name, "longer-load");
 		is_fast |= !strcmp(entry->spec.kind->name, "other-load") && fault_spec_number(&entry->spec, "times");

@@ -115,8 +115,7 @@ static bool names_driver(const struct fault_spec *f)
 /* Whether the driver may give up under it. */
 static bool is_marked(const struct fault_spec *f)
 {
-	return !fnmatch(CLIENT_LINK_ID "-*", f->id, 0) || !fnmatch(DENSE_ID "-*", f->id, 0) ||
-	       !fnmatch(LONG_OUTAGE_ID "-*", f->id, 0);
+	return f->may_exhaust_client != EXHAUSTS_NO_CLIENT;
 }
 
 /* Counts the faults of many drafts by kind, and returns how many hit the driver and must not make it give up. */
