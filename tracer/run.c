@@ -7,6 +7,8 @@
 #include "binary/code/code_cache.h"
 #include "binary/code/debug_frames.h"
 #include "binary/debug_file.h"
+#include "netsim/link.h"
+#include "netsim/sock.h"
 #include "netsim/net.h"
 #include "tracer/core/vtime.h"
 #include "tracer/core/layout.h"
@@ -285,8 +287,13 @@ static void note_connection(struct sock *sock, const char *what)
 {
 	if (!strcmp(what, "refused"))
 		wrong_port_refused(sock);
-	if (!strcmp(what, "connected"))
+	if (!strcmp(what, "connected")) {
+		const struct node *server = net_peer_node(sock, NULL);
+
+		if (server && server != sock->node)
+			node_host(server)->was_reached = true;
 		tool_workload_connected(sock);
+	}
 	trace_connection(sock, what);
 }
 

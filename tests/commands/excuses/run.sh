@@ -138,6 +138,28 @@ outages() {
 	answers 1 'so is a node that never recovers' '^failure 1 .*no answer' "${paused[@]}" -env WEDGES=1 sh outage.sh 50
 }
 
+recoveries() {
+	local crashed=("${hunt[@]}" -runs 20 -until-fail -shrink 0 -dependency db)
+
+	cp "$here/reconnect.sh" . && gcc -o till "$top/tests/search/messages/till.c" || exit 1
+	answers 1 'a server that stops reconnecting is a find' '^failure 1 ' "${crashed[@]}" -faults crash bash reconnect.sh 15
+	says 'the find names the range that leaves the outage out' 'add -faults \+crash:downtime=1s\.\.10s'
+	exits 0 'with that range it passes' "${crashed[@]}" -faults crash -faults +crash:downtime=1s..10s bash reconnect.sh 15
+	exits 0 'so does one that goes on trying' "${crashed[@]}" -faults crash bash reconnect.sh 999
+}
+
+failed_starts() {
+	local crash=(simrun -fault 'crash:node=db,at=50ms,downtime=10ms')
+	local start='SIMRUN_NODE=db sh -c "mkdir lock && sleep 0.1 && : >ready && sleep 999" &'
+
+	answers 1 'polling for a dead server is its failed start' '^FAIL .* exit: db ' "${crash[@]}" \
+		sh -c "$start until [ -e ready ]; do sleep 0.5; done"
+	says 'the hint names the remedy' 'stayed down after a fault during set-up'
+	succeeds 'a script may start it again' "${crash[@]}" sh -c "$start sleep 5; rmdir lock; $start until [ -e ready ]; do sleep 0.5; done; sleep 20"
+	succeeds 'or let time pass' "${crash[@]}" sh -c "$start sleep 300"
+	succeeds 'or poll after its set-up' "${crash[@]}" sh -c "$start simrun setup-complete; for _ in \$(seq 20); do sleep 1; done"
+}
+
 unchecked() {
 	local lost='for i in 1 2 3 4; do ids+=($(simrun op invoke $i push-front d $i)); done; for i in ${ids[@]}; do simrun op ok $i; done
 		for i in 3 1 4; do simrun op ok $(simrun op invoke 1 pop-front d) $i; done
@@ -161,6 +183,6 @@ polling() {
 	exits 0 '-strict finishes them' simrun flaky -j 1 -seed 1 -runs 30 -strict ./poller patient
 }
 
-[ $# -gt 0 ] || set -- table sanitizers setups values giving_up links outages
+[ $# -gt 0 ] || set -- table sanitizers setups values giving_up links outages recoveries failed_starts
 for part; do "$part"; done
 done_testing
