@@ -91,6 +91,7 @@ if [[ ${1-} = format* ]]; then
 	((format < 6)) || parts+=(transports)
 	((format != 6)) || parts+=(misread)
 	((format != 7)) || parts+=(0.6.0)
+	((format != 8)) || parts+=(0.7.0)
 	parts+=(schemas)
 fi
 if ! read -r _ RELEASE release_name < <(grep "^$format"$'\t' "$top/tools/releases.tsv"); then
