@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the cmocka programs of tests/unit and prints one TAP result for each of their tests.
-# BUILD names the build directory (default: build), and WITHOUT the programs that are left out.
+# BUILD names the build directory (default: build).
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 # shellcheck source=tests/lib/tap.sh
@@ -8,7 +8,6 @@ cd "$(dirname "$0")/../.." || exit 1
 
 for source in tests/unit/*/*_test.c; do
 	name=$(basename "$source" .c)
-	[[ " ${WITHOUT-} " != *" $name "* ]] || continue
 	if reason=$(grep -soP "^unit\t$name\t\K.*" "tests/skip-$(uname -m).tsv"); then
 		skip "$name" "$reason"
 		continue
