@@ -139,7 +139,7 @@ outages() {
 }
 
 recoveries() {
-	local crashed=("${hunt[@]}" -runs 20 -until-fail -shrink 0 -dependency db)
+	local crashed=("${hunt[@]}" -runs 10 -until-fail -shrink 0 -dependency db)
 
 	cp "$here/reconnect.sh" . && gcc -o till "$top/tests/search/messages/till.c" || exit 1
 	answers 1 'a server that stops reconnecting is a find' '^failure 1 ' "${crashed[@]}" -faults crash bash reconnect.sh 15

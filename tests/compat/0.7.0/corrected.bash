@@ -18,11 +18,14 @@ changed 'reserved space' 1 0 -fault disk-full:at=1s,free=0 \
 changed 'a dead server in set-up' 0 1 -fault crash:node=db,at=100ms,downtime=10ms \
 	sh -c 'SIMRUN_NODE=db sh -c "mkdir lock && sleep 99" & for _ in $(seq 15); do sleep 1; done'
 
-have 'a deaf sender' nc || return 0
+have 'a deaf sender' nc /usr/bin/python3 || return 0
 cat >deaf.sh <<'END'
 SIMRUN_NODE=a sh -c 'nc -l 7001 >heard' &
 sleep 0.1
-SIMRUN_NODE=b sh -c 'sleep 0.1; (sleep 1; for _ in $(seq 20); do echo; sleep 0.1; done; sleep 9) | nc 127.0.0.1 7001' &
+SIMRUN_NODE=b /usr/bin/python3 -IS -c 'import _socket, time
+s = _socket.socket(); s.connect(("127.0.0.1", 7001)); s.setsockopt(6, _socket.TCP_NODELAY, 1); time.sleep(1)
+for _ in range(20): s.send(b"\n"); time.sleep(0.1)
+time.sleep(9)' &
 sleep 4
 [ "$(wc -l <heard)" -lt 10 ]
 END

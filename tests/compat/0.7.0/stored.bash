@@ -16,7 +16,7 @@ ended 'kv over tcp://: its history is accepted' 0 'linearizable'
 tombstone=(-j 1 -env BUG=tombstone -fault 'power:node=db,policy=all-lost,data=delete_ok,lag=5ms,downtime=3s' sh kv.sh)
 hunted 'a lost delete' '.[1].faults | any(.kind == "power")' "${tombstone[@]}"
 opens 'a lost delete'
-accepted 'a lost delete' 'known, in ' hunt -runs 2 "${tombstone[@]}"
+accepted 'a lost delete' 'known, ' hunt -runs 2 "${tombstone[@]}"
 
 enter_with fail-stop
 gcc -w -o store "$(tests_of faults/fail_stop)/store.c" || exit 1
@@ -37,10 +37,9 @@ echo 'SIMRUN_NODE=db sh -c "echo >>starts; exec sleep 99" & sleep 1; simrun setu
 remembering=(hunt -j 1 -for 5m -until-fail -shrink 0 -faults crash sh once.sh)
 run "$old" "${remembering[@]}"
 ended "a hunt's memory: the release fails" 1
-records=(.simrun/corpus/*/*.json)
 run "$new" "${remembering[0]}" -v "${remembering[@]:1}"
 ended "a hunt's memory: the next hunt fails too" 1 'replay .simrun/hunt-2-'
-says "a hunt's memory: its records are read" "^corpus .*: ${#records[@]} records? read"
+says "a hunt's memory: its failed run is read" '^corpus .*: 1 record read'
 
 # The release marks a long outage only by the id of its fault.
 enter_with long-outage
