@@ -14,10 +14,8 @@ static const char stop_key[] = "disk-error-stop", warning_key[] = "panics-warn";
 const char *excuse_name(enum excuse excuse)
 {
 	static const char *const names[] = {
-		[EXCUSE_STOP] = "stop after a disk error",
-		[EXCUSE_WARNING] = "only a warning without -panics fail",
-		[EXCUSE_SETUP] = "failed set-up",
-		[EXCUSE_GAVE_UP] = "gave up after its retries",
+		[EXCUSE_STOP] = "stop after a disk error", [EXCUSE_WARNING] = "only a warning without -panics fail",
+		[EXCUSE_SETUP] = "failed set-up",          [EXCUSE_GAVE_UP] = "gave up after its retries",
 		[EXCUSE_ACCEPTED] = "known or tolerated",
 	};
 
@@ -41,6 +39,16 @@ void excused_add(struct run_result *res, enum excuse excuse, const char *node, c
 	buf_addf(&res->excused, "%s\n", line);
 	free(line);
 	json_decref(record);
+}
+
+void excused_warn_of_crash(struct run_result *res, const char *node, const char *text, int64_t time_ns)
+{
+	char *line = xasprintf("node %s crashed: %s; -panics fail makes this a failure\n", node, text);
+
+	if (!res->warnings.len || !memmem(res->warnings.data, res->warnings.len, line, strlen(line)))
+		buf_adds(&res->warnings, line);
+	excused_add(res, EXCUSE_WARNING, node, text, time_ns);
+	free(line);
 }
 
 json_t *excused_list(const struct run_result *res)

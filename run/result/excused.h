@@ -22,6 +22,8 @@ const char *excuse_name(enum excuse excuse);
 
 /* Records a failure of a node in the result. `excuse` is EXCUSE_STOP or EXCUSE_WARNING. */
 void excused_add(struct run_result *res, enum excuse excuse, const char *node, const char *text, int64_t time_ns);
+/* Records a crash under -panics warn, and warns of it once. It adds no event, so stored runs keep their traces. */
+void excused_warn_of_crash(struct run_result *res, const char *node, const char *text, int64_t time_ns);
 /* Returns those records as an array of objects with "rule", "node", "text" and "time_ns". The caller releases it. */
 json_t *excused_list(const struct run_result *res);
 /* Returns the rule of an element of that array. */

@@ -416,18 +416,6 @@ static void lost(struct sim *s, const struct node *n, const char *how)
 		 us % 1000000, how);
 }
 
-/* The warning is no event, so that the traces of stored runs stay as they are. */
-static void warn_of_crash(struct sim *s, const struct node *n, const char *text)
-{
-	char *line = xasprintf("node %s crashed: %s; -panics fail makes this a failure\n", n->name, text);
-	struct buf *warnings = &s->res->warnings;
-
-	if (!warnings->len || !memmem(warnings->data, warnings->len, line, strlen(line)))
-		buf_adds(warnings, line);
-	excused_add(s->res, EXCUSE_WARNING, n->name, text, sim_elapsed_ns(s));
-	free(line);
-}
-
 /* It leaves out a shell's statuses for a child that was stopped, and those that node.c counts as never started. */
 static bool is_error_exit(const struct node *n, int status)
 {
@@ -462,7 +450,7 @@ void stage_proc_ended(struct sim *s, struct proc *p)
 		sim_blame(s, n, "");
 		sim_verdict(s, CLASS_CRASH, "%s: %s", n->name, text.data);
 	} else {
-		warn_of_crash(s, n, text.data);
+		excused_warn_of_crash(s->res, n->name, text.data, sim_elapsed_ns(s));
 	}
 	buf_clear(&text);
 }

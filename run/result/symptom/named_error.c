@@ -77,10 +77,11 @@ static bool go_names_error(const struct symptom *panic, const struct printed *p,
  */
 static bool rust_names_error(const struct symptom *panic, const struct printed *p, int error)
 {
+	static const char message_on_same_line[] = "panicked at '"; /* before Rust 1.73 */
 	const char *message = own_message(panic->message);
 
 	for (size_t at = find_last(p, p->n, RUST_PANIC); at < p->n; at = find_last(p, at, RUST_PANIC)) {
-		const size_t first = strstr(printed_at(p, at), "panicked at '") ? at : at + 1;
+		const size_t first = text_matches(printed_at(p, at), message_on_same_line, NULL) ? at : at + 1;
 
 		if (has_words(printed_at(p, first), message))
 			return block_names_error(p, first, "^$|^Caused by:|^ ", error);
