@@ -150,8 +150,7 @@ void debug_files_hint(const struct find_record *f, const char *details, struct f
 
 	for (size_t i = 0; i < seen.without_lines.n; i++)
 		if (has_offset_in(seen.without_lines.v[i], details, lines))
-			buf_addf(&text, "%s%s", text.len ? " and " : "hint: for source lines in ",
-				 seen.without_lines.v[i]);
+			buf_addf(&text, "%s%s", text.len ? " and " : "for source lines in ", seen.without_lines.v[i]);
 	if (!text.len)
 		return;
 	buf_adds(&text, ", install debug files, set DEBUGINFOD_URLS or add -debug-dir, and run: ");

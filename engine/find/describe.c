@@ -12,7 +12,9 @@
 #include "run/result/fault_sentence.h"
 #include "run/result/symptom/example.h"
 #include "run/result/symptom/symptom.h"
+#include "engine/find/source_lines.h"
 #include "engine/find/suspect.h"
+#include "engine/find/timeline.h"
 #include "engine/report/page/run_page.h"
 #include "engine/report/text/conversation_text.h"
 #include "run/result.h"
@@ -31,68 +33,70 @@ enum { FAULTS_SHOWN = 6 }; /* of a run that is not shrunk, or of a chain */
 
 /* ---- notes ---- */
 
-static void say_fault(struct find_lines *out, const char *lead, const struct plan *plan, const struct plan_entry *entry,
-		      const json_t *events)
+static void say_fault(struct find_lines *out, enum line_role role, const char *lead, const struct plan *plan,
+		      const struct plan_entry *entry, const json_t *events)
 {
 	struct buf sentence = {0};
 
 	fault_sentence(plan, entry, events, &sentence);
-	find_say(out, "%s%s", lead, sentence.data);
+	find_say_as(out, role, "%s%s", lead, sentence.data);
 	buf_clear(&sentence);
 }
 
-static int by_time(const void *a, const void *b)
+static bool is_active_at(const struct plan_entry *entry, int64_t ns)
 {
-	const struct plan_entry *x = *(const struct plan_entry *const *)a, *y = *(const struct plan_entry *const *)b;
-	const int64_t apart = plan_fired_at(x) - plan_fired_at(y);
-
-	return apart ? (apart > 0) - (apart < 0) : (x > y) - (x < y);
+	return entry->outcome.applied == 1 && fault_spec_duration(&entry->spec) > ns - plan_fired_at(entry);
 }
 
-/* The last faults of a chain cause the failure. The earlier ones mostly decide which node has which role by then. */
-static void say_chain(struct find_lines *out, const struct plan *plan, const json_t *events)
+void find_say_injected(struct find_lines *out, const struct plan *plan, int64_t failure_ns, const json_t *events)
 {
-	const struct plan_entry **faults = xnewn(const struct plan_entry *, plan->n);
-	size_t n = 0, skipped;
+	size_t n, shown = 0;
+	const struct plan_entry **faults = timeline_faults(plan, failure_ns, &n);
+	bool *is_shown = xnewn(bool, n + 1);
 
-	plan_each(entry, plan)
-		if (fault_spec_is_fault(&entry->spec))
-			faults[n++] = entry;
-	qsort(faults, n, sizeof(const struct plan_entry *), by_time);
-	skipped = n > FAULTS_SHOWN ? n - FAULTS_SHOWN + 1 : 0;
-	if (skipped)
-		find_say(out, "  %zu earlier ones (plan.json lists them), and then:", skipped);
-	for (size_t i = skipped; i < n; i++)
-		say_fault(out, "  ", plan, faults[i], events);
+	/* The active faults get their lines first, and then the latest of the others. */
+	for (int wants_active = failure_ns < INT64_MAX; wants_active >= 0; wants_active--)
+		for (size_t i = n; i-- && shown < FAULTS_SHOWN;)
+			if (!is_shown[i] && (!wants_active || is_active_at(faults[i], failure_ns))) {
+				is_shown[i] = true;
+				shown++;
+			}
+	if (n > shown)
+		find_say_as(out, ROLE_FAULTS, "%zu had an effect, among them:", n);
+	else if (n > 1)
+		find_say_as(out, ROLE_FAULTS, "%zu had an effect:", n);
+	for (size_t i = 0; i < n; i++) {
+		const bool is_active = failure_ns < INT64_MAX && is_active_at(faults[i], failure_ns);
+		char *lead = xasprintf("%s%s", n > 1 ? "  " : "1 had an effect: ", is_active ? "(still active) " : "");
+
+		if (is_shown[i])
+			say_fault(out, ROLE_FAULTS, lead, plan, faults[i], events);
+		free(lead);
+	}
+	free(is_shown);
 	free(faults);
 }
 
-void find_say_faults(struct find_lines *out, const struct plan *plan, enum fault_claim claim, const json_t *events)
+void find_say_needed(struct find_lines *out, const struct plan *plan, bool are_fewest, const json_t *events)
 {
-	const bool needed = claim != FAULTS_UNSHRUNK;
-	size_t total = 0, shown = 0;
+	size_t total = 0, n = 0;
+	const struct plan_entry **chain = plan_is_chain(plan) ? timeline_faults(plan, INT64_MAX, &n) : NULL;
+	const size_t skipped = n > FAULTS_SHOWN ? n - FAULTS_SHOWN + 1 : 0;
 
 	plan_each(entry, plan)
-		total += fault_spec_is_fault(&entry->spec) && (needed || plan_had_effect(entry));
+		total += fault_spec_is_fault(&entry->spec);
 	if (total > 1)
-		find_say(out, "%s %zu faults:",
-			 !needed                   ? "had"
-			 : claim == FAULTS_SUFFICE ? "needs at most"
-						   : "needs",
-			 total);
-	if (needed && total > 1 && plan_is_chain(plan)) {
-		say_chain(out, plan, events);
-		return;
-	}
-	plan_each(entry, plan) {
-		if (!fault_spec_is_fault(&entry->spec) ||
-		    (!needed && (!plan_had_effect(entry) || shown == FAULTS_SHOWN)))
-			continue;
-		say_fault(out, total > 1 ? "  " : needed ? "needs 1 fault: " : "had 1 fault: ", plan, entry, events);
-		shown++;
-	}
-	if (shown < total)
-		find_say(out, "  and %zu more; simrun shrink finds those that matter", total - shown);
+		find_say_as(out, ROLE_NEEDED, "needs %s%zu faults:", are_fewest ? "" : "at most ", total);
+	/* The last faults of a chain cause the failure. The earlier ones mostly decide which node has which role. */
+	if (skipped)
+		find_say_as(out, ROLE_NEEDED,
+			    "  %zu earlier ones (plan.json lists them), and then:", total - n + skipped);
+	for (size_t i = skipped; i < n; i++)
+		say_fault(out, ROLE_NEEDED, "  ", plan, chain[i], events);
+	plan_each(entry, plan)
+		if (!n && fault_spec_is_fault(&entry->spec))
+			say_fault(out, ROLE_NEEDED, total > 1 ? "  " : "", plan, entry, events);
+	free(chain);
 }
 
 void find_quote_faults(struct find_record *f)
@@ -100,7 +104,7 @@ void find_quote_faults(struct find_record *f)
 	json_t *events = conversation_load(AT_FDCWD, f->dir, "all");
 	struct find_lines notes = {0};
 
-	find_say_faults(&notes, &f->plan, FAULTS_UNSHRUNK, events);
+	find_say_injected(&notes, &f->plan, INT64_MAX, events);
 	ENSURE(!f->shrunk && notes.n <= f->notes.n);
 	if (notes.n < f->notes.n)
 		find_lines_copy(&notes, &(struct find_lines){f->notes.v + notes.n, f->notes.n - notes.n});
@@ -118,25 +122,52 @@ void find_say_specs(struct find_lines *out, const struct plan *plan)
 			continue;
 		buf_reset(&spec);
 		fault_spec_print(&entry->spec, &spec);
-		find_say(out, "%s", spec.data);
+		find_say_as(out, ROLE_NOTE, "%s", spec.data);
 	}
 	buf_clear(&spec);
 }
 
+/* Says that a race is verified if the run passed with its remedy, which names the lines that must not be interrupted.
+ */
+static void say_fix_of_race(struct find_lines *out, const struct cause *cause)
+{
+	const json_t *ranges = json_object_get(cause->remedy, "no_switch");
+	struct buf list = {0};
+
+	for (size_t i = 0; cause->proved && i < json_array_size(ranges); i++)
+		buf_addf(&list, "%s%s", i ? " and " : "", json_string_value(json_array_get(ranges, i)) ?: "");
+	if (!list.len)
+		return;
+	find_say_as(out, ROLE_FIX, "make it safe for other threads to run during %s, as with a lock", list.data);
+	find_say_as(out, ROLE_FIX, "verified: the run passes when simrun preempts no thread there");
+	buf_clear(&list);
+}
+
 void find_say_causes(struct find_lines *out, const struct causes *causes)
 {
-	struct buf text = {0};
+	for (const struct cause *cause = causes->v; cause < causes->v + causes->n; cause++) {
+		const json_t *line;
 
-	for (size_t i = 0, at = out->n; i < causes->n; i++) {
-		struct cause *cause = &causes->v[i];
+		for (size_t k = 0; (line = json_array_get(cause->shown, k)); k++)
+			find_say_as(out, line_role_named(json_text_at(line, "part")), "%s", json_text_at(line, "text"));
+		for (size_t k = 0; !json_array_size(cause->shown) && k < cause->sentences.n; k++) {
+			char *text = wording_of(WORDING_CAUSE, cause->sentences.v[k]);
 
-		buf_reset(&text);
-		causes_print(&(struct causes){cause, 1}, "", &text);
-		find_say_each(out, text.len ? text.data : NULL, 0);
-		for (size_t k = 0; at < out->n; at++, k++)
-			out->v[at].is_kept = k < 32 && cause->preemptions >> k & 1;
+			find_say(out, "%s", text);
+			out->v[out->n - 1].is_kept = k < 32 && cause->preemptions >> k & 1;
+			free(text);
+		}
+		say_fix_of_race(out, cause);
 	}
-	buf_clear(&text);
+}
+
+void find_causes_text(const struct causes *causes, struct buf *out)
+{
+	struct find_lines lines = {0};
+
+	find_say_causes(&lines, causes);
+	find_lines_text(&lines, out);
+	find_lines_clear(&lines);
 }
 
 static void say_switch_without_place(struct find_lines *out, const json_t *spec)
@@ -322,15 +353,12 @@ static const char *retry_hint(const char *dir)
 static void add_retry_hint(const char *dir, struct find_lines *out)
 {
 	const char *hint = retry_hint(dir);
-	char *line;
 
 	if (!hint)
 		return;
-	line = xasprintf("hint: %s", hint);
-	find_lines_add(out, ROLE_HINT, RANK_ALWAYS, line);
-	find_lines_add(out, ROLE_HINT, RANK_ALWAYS,
-		       "if a library sent the request and your code cannot catch the error, the bug is the library's");
-	free(line);
+	find_say_as(out, ROLE_HINT, "%s", hint);
+	find_say_as(out, ROLE_HINT,
+		    "if a library sent the request and your code cannot catch the error, the bug is the library's");
 }
 
 /* The heading of a crash or deadlock has no frame at all if its stacks have no names. */
@@ -372,16 +400,16 @@ static void add_next_steps(const char *dir, const char *node, struct find_lines 
 
 void find_say_keep(const struct find_record *f, struct find_lines *out)
 {
-	struct buf text = {0};
+	struct buf program = {0}, dir = {0};
 
 	if (!f->dir || access(f->dir, F_OK) || verdict_status(f->failure.cls) != STATUS_FAIL)
 		return;
-	shell_quote(&text, program_invocation_name);
-	buf_adds(&text, " pin ");
-	shell_quote(&text, f->dir);
-	buf_adds(&text, " bug.pin.json  # a test for simrun retest");
-	find_lines_add(out, ROLE_KEEP, RANK_ALWAYS, text.data);
-	buf_clear(&text);
+	shell_quote(&program, program_invocation_name);
+	shell_quote(&dir, f->dir);
+	find_say_as(out, ROLE_RETEST, "%s retest %s  # checks your fix", program.data, dir.data);
+	find_say_as(out, ROLE_KEEP, "%s pin %s bug.pin.json  # makes it a regression test", program.data, dir.data);
+	buf_clear(&program);
+	buf_clear(&dir);
 }
 
 struct quotation {
@@ -400,8 +428,9 @@ static void quote_output(void *ctx, const struct spool_line *line, enum output_r
 
 	if (reason == OUTPUT_LAST && !strcmp(line->node, q->node))
 		rank = RANK_SYMPTOM;
-	output_excerpt_format(line, &text);
-	find_lines_add(q->out, ROLE_OUTPUT, rank, text.data);
+	output_excerpt_format(
+		&(struct spool_line){.time_ns = -1, .node = line->node, .text = line->text, .len = line->len}, &text);
+	find_lines_add_at(q->out, ROLE_OUTPUT, rank, line->time_ns, text.data);
 	buf_clear(&text);
 }
 
@@ -419,6 +448,49 @@ static int64_t end_of_violation(const json_t *symptom, const json_t *result)
 	return json_object_get(symptom, "example") ? json_count_at(json_object_get(result, "violation"), "at_ns") : 0;
 }
 
+bool find_say_counterexample(struct find_lines *out, const struct failure *f)
+{
+	const json_t *example = json_object_get(f->symptom, "example");
+	const json_t *ops = json_object_get(example, "counterexample"), *op;
+
+	if (json_array_size(ops))
+		find_say_as(out, ROLE_HISTORY,
+			    "%scounterexample:", json_flag_at(example, "is_minimal") ? "minimal " : "");
+	for (size_t i = 0; (op = json_array_get(ops, i)); i++) {
+		const int64_t call_ns = json_count_at(op, "call_ns"), return_ns = json_count_at(op, "return_ns");
+		struct buf end = {0};
+
+		if (return_ns)
+			buf_addf(&end, "to %.4fs", (double)return_ns / 1e9);
+		find_say_as(out, ROLE_HISTORY, "  %8.4fs %-10s  process %s%s", (double)call_ns / 1e9,
+			    return_ns ? end.data : "onwards", json_text_at(op, "text"),
+			    json_flag_at(op, "is_context") ? "  (context)" : "");
+		buf_clear(&end);
+	}
+	return json_array_size(ops);
+}
+
+/* With -v, a find has the options with which simrun verified its fix. */
+static void say_remedies(const struct causes *causes, struct find_lines *out)
+{
+	for (size_t i = 0; i < causes->n; i++) {
+		struct buf options = {0};
+
+		remedy_options_text(causes->v[i].remedy, &options);
+		if (options.len)
+			find_say_as(out, ROLE_NOTE, "the run with the fix had %s", options.data);
+		buf_clear(&options);
+	}
+}
+
+static bool has_fault_line(const struct excerpt *messages)
+{
+	for (size_t i = 0; i < messages->n; i++)
+		if (!strcmp(json_text_at(messages->v[i].event, "kind"), "fault"))
+			return true;
+	return false;
+}
+
 void find_record_lines(const struct find_record *f, bool verbose, struct find_lines *out)
 {
 	const json_t *symptom = f->failure.symptom;
@@ -426,10 +498,14 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	struct plan plan = {0};
 	struct excerpt messages;
 	json_t *run, *result, *events, *shown;
-	char *busiest, *suspect;
+	char *busiest, *suspect, *worded = wording_of(WORDING_CHECKER, reason);
+	int64_t failure_ns;
 
 	if (*reason)
-		find_say(out, "first violation: %s", reason);
+		find_say_as(out, ROLE_REASON, "%s", worded);
+	free(worded);
+	find_say_counterexample(out, &f->failure);
+	find_quote_sources(f, out);
 	if (!f->dir || access(f->dir, F_OK))
 		return;
 	run = load(f->dir, "run.json");
@@ -441,8 +517,15 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 		json_array_append(shown, messages.v[i].event);
 	busiest = busiest_node(f, result);
 	plan_from_dir(&plan, f->dir, &(struct err){0}); /* a run without faults has no plan */
-	if (verbose)
+	failure_ns = failure_time_in_json(result);
+	if (verbose) {
 		find_say_specs(out, &plan);
+		say_remedies(&f->causes, out);
+	}
+	if (!has_fault_line(&messages))
+		timeline_add_faults(&plan, failure_ns, out);
+	timeline_add_steps(result, failure_ns, out);
+	timeline_add_exits(f, failure_ns, out);
 	conversation_effect_lines(events, !failed_calls_of(&f->causes), out);
 	add_output(f,
 		   (struct output_excerpt){busiest ?: failed_node(&f->failure), symptom, first_fault_ns(&plan),

@@ -5,21 +5,87 @@
 #include "base/printable.h"
 #include "engine/report/text/terminal.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
+enum { LABEL_INDENT = 2, TEXT_COLUMN = 10, BLOCK_INDENT = 4, DEEPER = 2 };
+
+enum layout {
+	LAYOUT_PROSE, /* the label and wrapped sentences */
+	LAYOUT_WHOLE, /* the label and lines that users copy */
+	LAYOUT_BLOCK, /* the label has its own row, above lines that keep their columns */
+	LAYOUT_BARE,  /* no label */
+};
+
+static const struct {
+	const char *name, *label;
+	enum layout layout;
+	enum console_colour colour;
+} roles[ROLES] = {
+	[ROLE_REASON] = {"reason", "reason:", LAYOUT_PROSE, CONSOLE_BOLD},
+	[ROLE_CAUSE] = {"cause", "cause:", LAYOUT_PROSE, CONSOLE_RED},
+	[ROLE_SOURCE] = {"source", "source:", LAYOUT_WHOLE, CONSOLE_BOLD},
+	[ROLE_NEEDED] = {"needed", "fault:", LAYOUT_PROSE, CONSOLE_BOLD},
+	[ROLE_FAULTS] = {"faults", "faults:", LAYOUT_PROSE, CONSOLE_BOLD},
+	[ROLE_FIX] = {"fix", "fix:", LAYOUT_PROSE, CONSOLE_GREEN},
+	[ROLE_SCOPE] = {"scope", "scope:", LAYOUT_PROSE, CONSOLE_BOLD},
+	[ROLE_ALSO] = {"also", "also:", LAYOUT_PROSE, CONSOLE_BOLD},
+	[ROLE_DISK] = {"disk", "disk:", LAYOUT_PROSE, CONSOLE_BOLD},
+	[ROLE_HISTORY] = {"history", NULL, LAYOUT_BARE},
+	[ROLE_STACKS] = {"stacks", NULL, LAYOUT_BARE},
+	[ROLE_OUTPUT] = {"output", "timeline:", LAYOUT_BLOCK, CONSOLE_BOLD},
+	[ROLE_MESSAGE] = {"message", NULL, LAYOUT_BLOCK},
+	[ROLE_EVENT] = {"event", NULL, LAYOUT_BLOCK},
+	[ROLE_FAULT_START] = {"fault-start", NULL, LAYOUT_BLOCK},
+	[ROLE_TRAFFIC] = {"traffic", "messages:", LAYOUT_BLOCK, CONSOLE_BOLD},
+	[ROLE_MISSING] = {"missing", "sent only without faults:", LAYOUT_BLOCK, CONSOLE_BOLD},
+	[ROLE_WAIT] = {"wait", "threads at the end:", LAYOUT_BLOCK, CONSOLE_BOLD},
+	[ROLE_NOTE] = {"note", "note:", LAYOUT_PROSE, CONSOLE_BOLD},
+	[ROLE_HINT] = {"hint", "hint:", LAYOUT_PROSE, CONSOLE_YELLOW},
+	[ROLE_PAGE] = {"page", "page:", LAYOUT_WHOLE, CONSOLE_BOLD},
+	[ROLE_DEBUG] = {"debug", "debug:", LAYOUT_WHOLE, CONSOLE_BOLD},
+	[ROLE_RETEST] = {"retest", "retest:", LAYOUT_WHOLE, CONSOLE_BOLD},
+	[ROLE_KEEP] = {"keep", "keep:", LAYOUT_WHOLE, CONSOLE_BOLD},
+};
+
+const char *line_role_name(enum line_role role)
+{
+	return roles[role].name;
+}
+
+enum line_role line_role_named(const char *name)
+{
+	for (enum line_role role = 0; role < ROLES; role++)
+		if (!strcmp(roles[role].name, name))
+			return role;
+	return ROLE_CAUSE;
+}
+
 struct find_line *find_lines_add(struct find_lines *l, enum line_role role, enum line_rank rank, const char *text)
 {
-	const bool is_deep = role == ROLE_OUTPUT || (role > ROLE_TITLE && role <= ROLE_WAIT);
 	struct buf escaped = {0};
 
 	printable_add(&escaped, text, strlen(text));
 	buf_addc(&escaped, 0);
-	ARRAY_APPEND(l->v, l->n, (struct find_line){role, rank, is_deep, .text = escaped.data});
+	ARRAY_APPEND(l->v, l->n,
+		     (struct find_line){role, rank, roles[role].layout == LAYOUT_BLOCK, .text = escaped.data});
 	return &l->v[l->n - 1];
 }
 
-void find_say(struct find_lines *l, const char *fmt, ...)
+struct find_line *find_lines_add_at(struct find_lines *l, enum line_role role, enum line_rank rank, int64_t time_ns,
+				    const char *text)
+{
+	char *timed =
+		xasprintf("%3" PRId64 ".%03" PRId64 "s  %s", time_ns / 1000000000, time_ns / 1000000 % 1000, text);
+	struct find_line *line = find_lines_add(l, role, rank, time_ns < 0 ? text : timed);
+
+	line->time_ns = time_ns < 0 ? INT64_MAX : time_ns;
+	free(timed);
+	return line;
+}
+
+void find_say_as(struct find_lines *l, enum line_role role, const char *fmt, ...)
 {
 	struct buf text = {0};
 	bool is_deep;
@@ -28,17 +94,18 @@ void find_say(struct find_lines *l, const char *fmt, ...)
 	va_start(ap, fmt);
 	buf_vaddf(&text, fmt, ap);
 	va_end(ap);
-	is_deep = strspn(text.data, " ") >= 2;
-	find_lines_add(l, ROLE_CAUSE, RANK_CAUSE, text.data + (is_deep ? 2 : 0))->is_deep = is_deep;
+	is_deep = strspn(text.data, " ") >= DEEPER;
+	find_lines_add(l, role, role == ROLE_HINT ? RANK_ALWAYS : RANK_CAUSE, text.data + (is_deep ? DEEPER : 0))
+		->is_deep = is_deep;
 	buf_clear(&text);
 }
 
-void find_say_each(struct find_lines *l, const char *text, size_t indent)
+void find_say_each(struct find_lines *l, enum line_role role, const char *text, size_t indent)
 {
 	for (size_t n; text && *text; text += n + (text[n] == '\n')) {
 		text += MIN(strspn(text, " "), indent);
 		n = strcspn(text, "\n");
-		find_say(l, "%.*s", (int)n, text);
+		find_say_as(l, role, "%.*s", (int)n, text);
 	}
 }
 
@@ -58,144 +125,214 @@ void find_lines_clear(struct find_lines *l)
 	*l = (struct find_lines){0};
 }
 
-static void add_whole(const struct find_line *line, struct buf *out)
-{
-	static const char *const leads[] = {[ROLE_PAGE] = "page:  ", [ROLE_DEBUG] = "debug: ", [ROLE_KEEP] = "keep:  "};
-	const size_t start = out->len;
+/* ---- parts ---- */
 
-	buf_addf(out, "%s%s%s\n", line->is_deep ? "    " : "  ", leads[line->role] ?: "", line->text);
-	if (line->is_kept || line->role == ROLE_OUTPUT || leads[line->role])
-		terminal_keep_whole(out->data + start);
+/* Returns the role whose label stands above or before the lines of this role. */
+static enum line_role part_of(enum line_role role)
+{
+	return role > ROLE_OUTPUT && role <= ROLE_FAULT_START ? ROLE_OUTPUT : role;
+}
+
+static int by_place(const void *a, const void *b)
+{
+	const struct find_line *x = *(const struct find_line *const *)a, *y = *(const struct find_line *const *)b;
+
+	if (part_of(x->role) != part_of(y->role))
+		return x->role < y->role ? -1 : 1;
+	if (part_of(x->role) == ROLE_OUTPUT && x->time_ns != y->time_ns)
+		return x->time_ns < y->time_ns ? -1 : 1;
+	return (x > y) - (x < y);
+}
+
+void find_lines_each(const struct find_lines *l, find_line_visitor *visit, void *ctx)
+{
+	const struct find_line **sorted = xnewn(const struct find_line *, l->n + 1);
+	bool has[ROLES] = {0};
+	enum line_role previous = ROLES;
+
+	for (size_t i = 0; i < l->n; i++) {
+		sorted[i] = &l->v[i];
+		has[l->v[i].role] = true;
+	}
+	qsort(sorted, l->n, sizeof(const struct find_line *), by_place);
+	for (size_t i = 0; i < l->n; i++) {
+		const enum line_role role = sorted[i]->role;
+		const enum line_role part = role == ROLE_NEEDED && !has[ROLE_CAUSE] ? ROLE_CAUSE : part_of(role);
+		const char *label = roles[part].label;
+
+		if (role == ROLE_FAULT_START && !has[ROLE_OUTPUT] && !has[ROLE_MESSAGE] && !has[ROLE_EVENT])
+			continue;
+		if (part == ROLE_OUTPUT && has[ROLE_MESSAGE])
+			label = "timeline (#N is a connection):";
+		visit(ctx, sorted[i], part == previous ? NULL : label);
+		previous = part;
+	}
+	free(sorted);
+}
+
+static void show_line(void *out, const struct find_line *line, const char *label)
+{
+	const enum layout layout = roles[line->role].layout;
+	const unsigned deeper = line->is_deep ? DEEPER : 0;
+	struct console_form form = {.label = label, .indent = LABEL_INDENT, .column = TEXT_COLUMN + deeper};
+
+	if (label)
+		form.colour = roles[label == roles[ROLE_CAUSE].label ? ROLE_CAUSE : part_of(line->role)].colour;
+	if (layout == LAYOUT_BLOCK && label)
+		console_add(out, form, "%s", "");
+	if (layout == LAYOUT_BLOCK)
+		form = FORM(.indent = BLOCK_INDENT, .colour = line->role == ROLE_FAULT_START ? CONSOLE_YELLOW : 0);
+	else if (layout == LAYOUT_BARE)
+		form = FORM(.indent = LABEL_INDENT + deeper);
+	if (layout != LAYOUT_WHOLE && line->role != ROLE_OUTPUT && !line->is_kept)
+		form.fit = CONSOLE_WRAP;
+	console_add_each(out, form, *line->text ? line->text : "\n");
+}
+
+void find_lines_show(const struct find_lines *l, struct console_text *out)
+{
+	find_lines_each(l, show_line, out);
+}
+
+static void show_unless_source(void *out, const struct find_line *line, const char *label)
+{
+	if (line->role != ROLE_SOURCE)
+		show_line(out, line, label);
 }
 
 void find_lines_text(const struct find_lines *l, struct buf *out)
 {
-	for (size_t i = 0; i < l->n; i++)
-		add_whole(&l->v[i], out);
-}
+	struct console_text text = {0};
 
-void find_lines_print(const struct find_lines *l, FILE *out)
-{
-	struct buf text = {0};
-
-	find_lines_text(l, &text);
-	fputs(text.len ? text.data : "", out);
-	buf_clear(&text);
+	find_lines_each(l, show_unless_source, &text);
+	console_plain(&text, out);
+	console_clear(&text);
 }
 
 /* ---- on one screen ---- */
 
-static const char shortened[] = "  shortened to fit the screen; the page has the rest\n";
-
-/* A line in its short form. */
-struct offer {
-	struct buf text;
-	size_t rows;
-	enum line_rank rank;
-	struct offer *needs; /* its request, or else its title; or NULL */
-	bool chosen;
-};
-
-/* Guests' text gets one row, or two for the symptom or an exception. Notes that do not fit there follow, if they
- * matter. */
-static void add_briefly(const struct find_line *line, size_t columns, struct buf *out)
+/*
+ * Returns a new short form of a line. Guests' text gets one row, or two for the symptom or an exception. Notes that do
+ * not fit there get their own row, if they matter.
+ */
+static char *brief_text(const struct find_line *line, size_t columns)
 {
 	const char *notes = line->notes_at ? line->text + line->notes_at : "";
-	char *text = xasprintf("    %.*s", (int)(strlen(line->text) - strlen(notes)), line->text);
+	const size_t rows = line->role == ROLE_OUTPUT && line->rank <= RANK_SYMPTOM ? 2 : 1;
+	struct buf brief = {0};
+	char *text;
 
-	terminal_add_cut(text, (line->role == ROLE_OUTPUT && line->rank <= RANK_SYMPTOM ? 2 : 1) * columns, out);
-	if (out->len + strlen(notes) <= columns)
-		buf_adds(out, notes);
+	if (roles[line->role].layout != LAYOUT_BLOCK || line->role == ROLE_WAIT)
+		return xstrdup(line->text);
+	text = xstrndup(line->text, strlen(line->text) - strlen(notes));
+	terminal_add_cut(text, rows * columns - BLOCK_INDENT, &brief);
+	if (BLOCK_INDENT + brief.len + strlen(notes) <= columns)
+		buf_addf(&brief, "%s", notes);
 	else if (*notes && line->notes_matter)
-		buf_addf(out, "\n    %s", notes);
-	buf_addc(out, '\n');
-	if (line->role == ROLE_OUTPUT)
-		terminal_keep_whole(out->data);
+		buf_addf(&brief, "\n%s", notes);
+	buf_addc(&brief, 0);
 	free(text);
+	return brief.data;
 }
 
-static struct offer *offers_of(const struct find_lines *l, size_t columns)
+static size_t rows_of(const struct find_lines *l, size_t columns)
 {
-	struct offer *offers = xnewn(struct offer, l->n), *title = NULL;
+	struct console_text text = {0};
+	size_t rows;
 
-	for (size_t i = 0; i < l->n; i++) {
-		const struct find_line *line = &l->v[i];
-		struct offer *o = &offers[i];
+	find_lines_show(l, &text);
+	rows = console_rows(&text, columns);
+	console_clear(&text);
+	return rows;
+}
 
-		buf_adds(&o->text, line->role == ROLE_PAGE ? shortened : "");
-		if (line->role == ROLE_OUTPUT || line->role == ROLE_MESSAGE || line->role == ROLE_MISSING)
-			add_briefly(line, columns, &o->text);
-		else
-			add_whole(line, &o->text);
-		o->rows = terminal_rows(o->text.data, columns);
-		o->rank = line->rank;
-		title = line->role == ROLE_TITLE ? o : line->is_deep ? title : NULL;
-		o->needs = line->follows ? o - line->follows : line->is_deep ? title : NULL;
+/* A screen that is being filled with some of the lines of `all`. */
+struct screen {
+	struct find_lines all;
+	bool *is_chosen;
+	size_t columns;
+};
+
+/* Returns the chosen lines. The caller frees only the array, because the texts belong to the screen. */
+static struct find_lines chosen_lines(const struct screen *s)
+{
+	struct find_lines chosen = {0};
+
+	for (size_t i = 0; i < s->all.n; i++)
+		if (s->is_chosen[i])
+			ARRAY_APPEND(chosen.v, chosen.n, s->all.v[i]);
+	return chosen;
+}
+
+/* Chooses a line and those that it follows, if the screen then has at most `rows` rows. Returns whether it has. */
+static bool choose_within(struct screen *s, size_t i, size_t rows)
+{
+	bool *before = xmemdup(s->is_chosen, s->all.n), fits;
+	struct find_lines chosen;
+
+	for (s->is_chosen[i] = true; s->all.v[i].follows; s->is_chosen[i] = true)
+		i -= s->all.v[i].follows;
+	chosen = chosen_lines(s);
+	fits = rows == SIZE_MAX || rows_of(&chosen, s->columns) <= rows;
+	if (!fits)
+		memcpy(s->is_chosen, before, s->all.n);
+	free(chosen.v);
+	free(before);
+	return fits;
+}
+
+/*
+ * Sentences are read from their start, so a part must have no holes. They leave a third of the rows to the deciding
+ * messages at first. Of the other lines, those nearest to the failure say most.
+ */
+static void fill(struct screen *s, size_t rows)
+{
+	bool has_line[ROLES] = {0};
+
+	for (size_t i = 0; i < s->all.n; i++) {
+		const struct find_line *line = &s->all.v[i];
+
+		if (line->rank == RANK_ALWAYS || line->is_kept || (line->rank == RANK_CAUSE && !has_line[line->role]))
+			choose_within(s, i, SIZE_MAX);
+		has_line[line->role] = true;
 	}
-	return offers;
-}
+	for (enum line_rank rank = RANK_CAUSE; rank < RANK_NEVER; rank++) {
+		const bool is_prose = rank == RANK_CAUSE || rank == RANK_MORE_CAUSE;
+		bool is_cut[ROLES] = {0};
 
-/* A long cause leaves half of the rows to the deciding messages. Its first line stays, and what scripts read. */
-static void rank_cause(const struct find_lines *l, struct offer *offers, size_t rows)
-{
-	const size_t n = l->n;
-	size_t used = 0;
+		for (size_t k = 0; k < s->all.n; k++) {
+			const size_t i = is_prose ? k : s->all.n - 1 - k;
+			const struct find_line *line = &s->all.v[i];
 
-	for (struct offer *o = offers; o < offers + n; o++)
-		rows -= o->rank == RANK_ALWAYS ? MIN(o->rows, rows) : 0;
-	for (struct offer *o = offers; o < offers + n; o++) {
-		if (o->rank != RANK_CAUSE)
-			continue;
-		if (!used || l->v[o - offers].is_kept)
-			o->rank = RANK_ALWAYS;
-		else if (used >= rows / 2)
-			o->rank = RANK_MORE_CAUSE;
-		used += o->rows;
-	}
-}
-
-/* A cause is read from its start, and must have no holes. Of other lines, those nearest to the failure say most. */
-static void choose(struct offer *offers, size_t n, size_t rows)
-{
-	bool cause_is_cut = false;
-
-	for (enum line_rank rank = 0; rank < RANK_NEVER; rank++)
-		for (size_t i = 0; i < n; i++) {
-			const bool is_cause = rank == RANK_CAUSE || rank == RANK_MORE_CAUSE;
-			struct offer *o = &offers[is_cause ? i : n - 1 - i];
-			size_t needed = 0;
-
-			if (o->rank != rank || (is_cause && cause_is_cut))
-				continue;
-			for (const struct offer *part = o; part; part = part->needs)
-				needed += part->chosen ? 0 : part->rows;
-			if (needed <= rows || rank == RANK_ALWAYS) {
-				rows -= MIN(needed, rows);
-				for (struct offer *part = o; part; part = part->needs)
-					part->chosen = true;
-			}
-			cause_is_cut |= is_cause && !o->chosen;
+			if (line->rank == (is_prose ? RANK_CAUSE : rank) && !s->is_chosen[i] && !is_cut[line->role])
+				is_cut[line->role] =
+					!choose_within(s, i, rank == RANK_CAUSE ? rows * 2 / 3 : rows) && is_prose;
 		}
+	}
 }
 
-void find_lines_fit(const struct find_lines *l, size_t columns, size_t rows, struct buf *out)
+void find_lines_fit(const struct find_lines *l, size_t columns, size_t rows, struct console_text *out)
 {
-	const size_t start = out->len;
+	struct screen s = {.columns = columns};
+	struct find_lines chosen;
 	bool has_page = false;
-	struct offer *offers;
 
-	find_lines_text(l, out);
 	for (size_t i = 0; i < l->n; i++)
 		has_page |= l->v[i].role == ROLE_PAGE;
-	if (!has_page || terminal_rows(out->data + start, columns) <= rows)
+	if (!has_page || rows_of(l, columns) <= rows) {
+		find_lines_show(l, out);
 		return;
-	out->len = start;
-	offers = offers_of(l, columns);
-	rank_cause(l, offers, rows);
-	choose(offers, l->n, rows);
-	for (size_t i = 0; i < l->n; i++) {
-		buf_adds(out, offers[i].chosen ? offers[i].text.data : "");
-		buf_clear(&offers[i].text);
 	}
-	free(offers);
+	for (size_t i = 0; i < l->n; i++) {
+		ARRAY_APPEND(s.all.v, s.all.n, l->v[i]);
+		s.all.v[i].text = brief_text(&l->v[i], columns);
+	}
+	find_lines_add(&s.all, ROLE_NOTE, RANK_ALWAYS, "shortened to fit the screen; the page has the rest");
+	s.is_chosen = xnewn(bool, s.all.n);
+	fill(&s, rows);
+	chosen = chosen_lines(&s);
+	find_lines_show(&chosen, out);
+	free(chosen.v);
+	free(s.is_chosen);
+	find_lines_clear(&s.all);
 }

@@ -1,23 +1,44 @@
-/* The lines that explain a find. Each has a role, so that no renderer reads its words. */
+/*
+ * The lines that explain a find. Each has a role, which decides its label, its place and its form, so that no renderer
+ * reads its words. Writers may add lines in any order.
+ */
 #ifndef ENGINE_FIND_LINES_H
 #define ENGINE_FIND_LINES_H
 
 #include "base/buf.h"
+#include "engine/report/text/console.h"
 
 #include <stdbool.h>
-#include <stdio.h>
+#include <stdint.h>
 
+/* In the order in which a find shows them. A new role needs a row in lines.c. */
 enum line_role {
-	ROLE_CAUSE,   /* its faults, its causes, and what else it depends on */
-	ROLE_OUTPUT,  /* of a guest */
-	ROLE_TITLE,   /* of the lines of the next three roles */
-	ROLE_MESSAGE, /* between nodes */
-	ROLE_MISSING, /* a message of the run without faults */
-	ROLE_WAIT,    /* a thread at the end of the run */
-	ROLE_HINT,
-	ROLE_PAGE,  /* the text is a path */
-	ROLE_DEBUG, /* the text is a command */
-	ROLE_KEEP,  /* likewise */
+	ROLE_REASON,  /* why a history is invalid */
+	ROLE_CAUSE,   /* what went wrong */
+	ROLE_SOURCE,  /* a line of a source file; only the console shows it */
+	ROLE_NEEDED,  /* a fault that the failure needs; it is labelled as the cause if there is no other */
+	ROLE_FAULTS,  /* the faults of a run that is not shrunk */
+	ROLE_FIX,     /* what to change, and whether simrun has verified that */
+	ROLE_SCOPE,   /* the file systems, schedules and settings under which it fails */
+	ROLE_ALSO,    /* other failures of the same run or cause */
+	ROLE_DISK,    /* what power losses did to files */
+	ROLE_HISTORY, /* the operations of a counterexample */
+	ROLE_STACKS,  /* the supervisor's report of a crash or a hang, which has its own titles */
+	/* The timeline has the next four roles, in the order of time. */
+	ROLE_OUTPUT,      /* of a guest */
+	ROLE_MESSAGE,     /* between nodes */
+	ROLE_EVENT,       /* a step of the test, or a node's exit */
+	ROLE_FAULT_START, /* these alone make no timeline */
+	ROLE_TRAFFIC,     /* a message in the list of -messages */
+	ROLE_MISSING,     /* a message of the run without faults */
+	ROLE_WAIT,        /* a thread at the end of the run */
+	ROLE_NOTE,        /* what the search did, or left undone */
+	ROLE_HINT,        /* what the user may do */
+	ROLE_PAGE,        /* the text is a path */
+	ROLE_DEBUG,       /* the text is a command */
+	ROLE_RETEST,      /* likewise */
+	ROLE_KEEP,        /* likewise */
+	ROLES
 };
 
 /* In the order in which lines get room on a screen. */
@@ -41,10 +62,12 @@ struct find_line {
 	enum line_rank rank;
 	bool is_deep;      /* it belongs to the line before it, or keeps its columns */
 	bool is_kept;      /* scripts read it, so a screen has it even without room */
+	bool is_quotation; /* a sentence that quotes a guest, whose text may name any source file */
 	bool notes_matter; /* so they take a row of their own where the line is cut */
-	char *text;        /* escaped for a terminal, without indentation */
-	size_t follows;    /* it is not shown without the line that is so many before it; 0: there is none */
+	char *text;        /* escaped for a terminal, without indentation or label */
+	size_t follows;    /* it is not shown without the line that was added so many before it; 0: there is none */
 	size_t notes_at;   /* where the notes of a message begin in the text; 0: it has none */
+	int64_t time_ns;   /* of a line of the timeline */
 };
 
 struct find_lines {
@@ -52,19 +75,32 @@ struct find_lines {
 	size_t n;
 };
 
-/* Escapes the text. The result is valid until the next line is added. */
+/* Adds a line, and escapes its text. The result is valid until the next line is added. */
 struct find_line *find_lines_add(struct find_lines *l, enum line_role role, enum line_rank rank, const char *text);
-/* Adds a line of ROLE_CAUSE. As in a cause's sentences, two blanks at its start make it deep. */
-void find_say(struct find_lines *l, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-/* The same for each line of the text, which may be NULL, after `indent` blanks. */
-void find_say_each(struct find_lines *l, const char *text, size_t indent);
+/* Adds a line of the timeline, whose text then begins with the time. A negative time is unknown, and is left out. */
+struct find_line *find_lines_add_at(struct find_lines *l, enum line_role role, enum line_rank rank, int64_t time_ns,
+				    const char *text);
+/* Adds a sentence. As in a cause's sentences, two blanks at its start make it deep. */
+void find_say_as(struct find_lines *l, enum line_role role, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+#define find_say(l, ...) find_say_as(l, ROLE_CAUSE, __VA_ARGS__)
+/* Adds each line of the text, which may be NULL, as a sentence, without up to `indent` blanks at its start. */
+void find_say_each(struct find_lines *l, enum line_role role, const char *text, size_t indent);
 void find_lines_copy(struct find_lines *to, const struct find_lines *from);
 void find_lines_clear(struct find_lines *l);
 
-/* Appends all lines, indented. */
+/* Returns the name under which journals store a role. */
+const char *line_role_name(enum line_role role);
+/* Returns the role with this name, or ROLE_CAUSE if there is none. */
+enum line_role line_role_named(const char *name);
+
+typedef void find_line_visitor(void *ctx, const struct find_line *line, const char *label);
+/* Visits the lines in the order in which a find shows them. Only the first line of each part has a label. */
+void find_lines_each(const struct find_lines *l, find_line_visitor *visit, void *ctx);
+/* Appends the labelled lines as plain text for a file. It leaves out source code, because such files get published. */
 void find_lines_text(const struct find_lines *l, struct buf *out);
-void find_lines_print(const struct find_lines *l, FILE *out);
-/* The same, but of a find with a page only what fits a screen. The lines keep their order. */
-void find_lines_fit(const struct find_lines *l, size_t columns, size_t rows, struct buf *out);
+/* Appends all labelled lines. */
+void find_lines_show(const struct find_lines *l, struct console_text *out);
+/* Appends the most important lines that fit a screen. A find without a page gets all its lines. */
+void find_lines_fit(const struct find_lines *l, size_t columns, size_t rows, struct console_text *out);
 
 #endif

@@ -9,9 +9,14 @@
 json_t *find_record_json(const struct find_record *f)
 {
 	struct buf notes = {0};
-	json_t *kept = json_array(), *j;
+	json_t *kept = json_array(), *roles = json_array(), *j;
+	bool has_roles = false;
 
-	find_lines_text(&f->notes, &notes);
+	for (const struct find_line *line = f->notes.v; line < f->notes.v + f->notes.n; line++) {
+		buf_addf(&notes, "%s%s\n", line->is_deep ? "    " : "  ", line->text);
+		json_array_append_new(roles, json_string(line_role_name(line->role)));
+		has_roles |= line->role != ROLE_CAUSE;
+	}
 	j = json_pack("{s:s, s:o, s:o, s:O*, s:o, s:o*, s:b, s:b, s:b, s:o*}", "class",
 		      verdict_class_name(f->failure.cls), "node", json_exact(f->failure.node), "text",
 		      json_exact(f->failure.text), "symptom", f->failure.symptom, "causes", causes_json(&f->causes),
@@ -24,6 +29,9 @@ json_t *find_record_json(const struct find_record *f)
 			json_array_append_new(kept, json_integer((json_int_t)i));
 	if (json_array_size(kept))
 		json_object_set(j, "kept_needs", kept);
+	if (has_roles)
+		json_object_set(j, "roles_of_needs", roles);
+	json_decref(roles);
 	json_decref(kept);
 	buf_clear(&notes);
 	return j;
@@ -48,7 +56,10 @@ bool find_record_from_json(struct find_record *f, const json_t *j)
 				      .text = json_exact_text(json_object_get(j, "text")),
 				      .symptom = json_incref(json_object_get(j, "symptom"))};
 	causes_from_json(&f->causes, json_object_get(j, "causes"));
-	find_say_each(&f->notes, notes, 2);
+	find_say_each(&f->notes, ROLE_CAUSE, notes, 2);
+	for (size_t i = 0; i < f->notes.n; i++)
+		f->notes.v[i].role = line_role_named(
+			json_string_value(json_array_get(json_object_get(j, "roles_of_needs"), i)) ?: "");
 	mark_kept(&f->notes, json_object_get(j, "kept_needs"));
 	f->shrunk = json_is_true(json_object_get(j, "shrunk"));
 	f->cut_short = json_is_true(json_object_get(j, "cut_short"));

@@ -2,8 +2,8 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "engine/report/text/terminal.h"
 #include "engine/trial/tally.h"
+#include "run/result/wording.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -38,7 +38,7 @@ void cause_print(const struct run_result *res, FILE *out)
 	buf_clear(&faults);
 	if (cause_history(res)) {
 		fputs("\n  also: ", out);
-		printable_put(out, cause_history(res));
+		wording_put(WORDING_CHECKER, cause_history(res), out);
 	}
 }
 
@@ -57,8 +57,7 @@ static void print_by_group(const struct fault_tally *tally, bool passed, FILE *o
 	if (!total)
 		fputs("faults: none had an effect", out);
 	else if (passed)
-		fprintf(out, "%s%" PRIu64 " fault%s", terminal_styled("survived ", STYLE_PROSE), total,
-			total == 1 ? "" : "s");
+		fprintf(out, "survived %" PRIu64 " fault%s", total, total == 1 ? "" : "s");
 	else
 		fprintf(out, "faults: %" PRIu64 " had an effect", total);
 	for (size_t g = 0; g < ARRAY_LEN(where); g++)

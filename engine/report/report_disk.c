@@ -2,7 +2,6 @@
 
 #include "base/printable.h"
 #include "fsfaults/selector.h"
-#include "run/result/cause.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -55,90 +54,86 @@ static const char *piece_name(const char *what)
 	return !strcmp(what, "punch") ? "hole " : !strcmp(what, "collapse") ? "taken out " : !strcmp(what, "insert") ? "put in " : "";
 }
 
-static void print_row(FILE *out, const json_t *list, size_t i, size_t n)
+static void add_row(struct buf *out, const json_t *list, size_t i, size_t n)
 {
 	const json_t *a = json_array_get(list, i), *z = json_array_get(list, i + n - 1);
 	const char *what = text_of(a, "what");
 	int64_t at = number_of(a, "at_ns");
 
-	fprintf(out, "  %-9s %" PRId64 ".%06" PRId64 "s %s ", text_of(a, "fate"), at / 1000000000, at / 1000 % 1000000, text_of(a, "call"));
+	buf_addf(out, "  %-9s %" PRId64 ".%03" PRId64 "s %s ", text_of(a, "fate"), at / 1000000000, at / 1000000 % 1000, text_of(a, "call"));
 	if (n > 1)
-		fprintf(out, "x%zu ", n);
-	printable_put(out, text_of(a, "path"));
+		buf_addf(out, "x%zu ", n);
+	buf_adds(out, text_of(a, "path"));
 	if (!strcmp(what, "resize"))
-		fprintf(out, " size %" PRId64 " -> %" PRId64, number_of(a, "from"), number_of(a, "to"));
+		buf_addf(out, " size %" PRId64 " -> %" PRId64, number_of(a, "from"), number_of(a, "to"));
 	else if (strcmp(what, "names"))
-		fprintf(out, " %s%" PRId64 "+%" PRId64, piece_name(what), number_of(a, "offset"),
+		buf_addf(out, " %s%" PRId64 "+%" PRId64, piece_name(what), number_of(a, "offset"),
 			number_of(z, "offset") + number_of(z, "length") - number_of(a, "offset"));
 	if (json_object_get(a, "kept"))
-		fprintf(out, ", %" PRId64 " bytes of it are there", number_of(a, "kept"));
+		buf_addf(out, ", %" PRId64 " bytes of it are there", number_of(a, "kept"));
 	if (json_object_get(a, "there"))
-		fputs(strcmp(text_of(a, "there"), "removal") ? ", both names are there" : ", neither name is there", out);
+		buf_adds(out, strcmp(text_of(a, "there"), "removal") ? ", both names are there" : ", neither name is there");
 	if (json_object_get(a, "size_kept"))
-		fputs(", but the size it gave is there", out);
+		buf_adds(out, ", but the size it gave is there");
 	if (json_object_get(a, "size_lost"))
-		fputs(", and the size it gave", out);
+		buf_adds(out, ", and the size it gave");
 	if (json_object_get(a, "fsync_failed"))
-		fputs(", after a failed fsync", out);
-	fputc('\n', out);
+		buf_adds(out, ", after a failed fsync");
 }
 
-static void print_head(FILE *out, const json_t *j)
+static void say_head(const json_t *j, struct find_lines *out)
 {
-	int64_t at = number_of(j, "at_ns"), back = number_of(j, "set_back_ns");
+	const double at = (double)number_of(j, "at_ns") / 1e9, back = (double)number_of(j, "set_back_ns") / 1e9;
 
-	if (back) {
-		fprintf(out, "power loss of %s at %" PRId64 ".%06" PRId64 "s (%s), its disk is as it was %" PRId64 ".%03" PRId64
-			     "s before: of %" PRId64 " operations %" PRId64 " are gone\n",
-			text_of(j, "node"), at / 1000000000, at / 1000 % 1000000, text_of(j, "fault"), back / 1000000000,
-			back / 1000000 % 1000, number_of(j, "pending"), number_of(j, "lost"));
-		return;
-	}
-	fprintf(out, "power loss of %s at %" PRId64 ".%06" PRId64 "s (%s, file system %s, policy %s): of %" PRId64
-		     " operations that were not durable %" PRId64 " are lost, %" PRId64 " torn\n",
-		text_of(j, "node"), at / 1000000000, at / 1000 % 1000000, text_of(j, "fault"), text_of(j, "profile"),
-		text_of(j, "policy"), number_of(j, "pending"), number_of(j, "lost"), number_of(j, "torn"));
+	if (number_of(j, "set_back_ns"))
+		find_say_as(out, ROLE_DISK,
+			    "power loss of %s at %.3fs (%s), its disk is as it was %.3fs before: %" PRId64 " of %" PRId64
+			    " operations are gone",
+			    text_of(j, "node"), at, text_of(j, "fault"), back, number_of(j, "lost"), number_of(j, "pending"));
+	else
+		find_say_as(out, ROLE_DISK,
+			    "power loss of %s at %.3fs (%s, file system %s, policy %s): %" PRId64 " of %" PRId64
+			    " unsynced operations are lost, %" PRId64 " torn",
+			    text_of(j, "node"), at, text_of(j, "fault"), text_of(j, "profile"), text_of(j, "policy"),
+			    number_of(j, "lost"), number_of(j, "pending"), number_of(j, "torn"));
 }
 
-static void print_loss(FILE *out, const json_t *j, const char *folder)
+static void say_loss(const json_t *j, const char *folder, struct find_lines *out)
 {
 	const json_t *ops = json_object_get(j, "operations");
 	int64_t more = number_of(j, "more");
 	unsigned lines = 0;
 	size_t i = 0;
 
-	print_head(out, j);
+	say_head(j, out);
 	for (; folder && i < json_array_size(ops) && lines < LINES_MAX; lines++) {
+		struct buf row = {0};
 		size_t n = row_from(ops, i);
-		print_row(out, ops, i, n);
+
+		add_row(&row, ops, i, n);
+		find_say_as(out, ROLE_DISK, "%s", row.data);
+		buf_clear(&row);
 		i += n;
 	}
 	if (folder && (i < json_array_size(ops) || more))
-		fprintf(out, "  … and %" PRId64 " more: %s in %s\n", (int64_t)(json_array_size(ops) - i) + more,
-			more ? "all are in power_losses.jsonl" : "\"power_losses\" of result.json", folder);
+		find_say_as(out, ROLE_DISK, "  … and %" PRId64 " more: %s in %s", (int64_t)(json_array_size(ops) - i) + more,
+			    more ? "all are in power_losses.jsonl" : "\"power_losses\" of result.json", folder);
 }
 
-void report_disks(FILE *out, const struct buf *disks, const char *folder)
+void report_disks(const struct buf *disks, const char *folder, size_t most, struct find_lines *out)
 {
+	size_t left = 0;
+
+	for (size_t i = 0; i < disks->len; i++)
+		left += disks->data[i] == '\n';
+	if (left > most)
+		find_say_as(out, ROLE_DISK, "%zu earlier power losses (-v lists them), and then:", left - most);
 	for (const char *s = disks->data, *nl; s && (nl = strchr(s, '\n')); s = nl + 1) {
-		json_t *j = json_loadb(s, (size_t)(nl - s), 0, NULL);
+		json_t *j = left-- > most ? NULL : json_loadb(s, (size_t)(nl - s), 0, NULL);
 		if (j)
-			print_loss(out, j, folder);
+			say_loss(j, folder, out);
 		json_decref(j);
 	}
-}
-
-void report_causes(FILE *out, const json_t *causes)
-{
-	struct causes list = {0};
-	struct buf text = {0};
-
-	causes_from_json(&list, causes);
-	causes_print(&list, "  ", &text);
-	if (text.len)
-		fprintf(out, "cause:\n%s", text.data);
-	buf_clear(&text);
-	causes_clear(&list);
 }
 
 void report_durable(FILE *out, const json_t *rules)

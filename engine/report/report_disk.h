@@ -2,22 +2,16 @@
 #ifndef TRACER_REPORT_DISK_H
 #define TRACER_REPORT_DISK_H
 
-#include "base/buf.h"
-
-#include <stdbool.h>
-#include <stdio.h>
+#include "engine/find/lines.h"
 
 struct json_t;
 
 /*
- * `disks` is run_result.disks. One line for each loss, and what was lost, torn or reordered. `folder` says in words where the rest of
- * a long list is; NULL: no lists.
+ * Adds a line for each of the last `most` power losses in `disks`, which is run_result.disks. Unless `folder` is NULL,
+ * it also lists what was lost, torn or reordered; `folder` says in words where the rest of a long list is.
  */
-void report_disks(FILE *out, const struct buf *disks, const char *folder);
-
-/* The sentences of run_config.causes, which may be NULL. */
-void report_causes(FILE *out, const struct json_t *causes);
-/* One line that names the rules of -durable, if there are any. */
+void report_disks(const struct buf *disks, const char *folder, size_t most, struct find_lines *out);
+/* Prints a line that names the rules of -durable, if there are any. */
 void report_durable(FILE *out, const struct json_t *rules);
 
 #endif

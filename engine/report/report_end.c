@@ -197,11 +197,10 @@ static char *captured(struct reporter *r, const struct tally *tally,
 /* Prints the finds of a hunt. Returns whether there are any. */
 static bool print_finds(struct reporter *r)
 {
-	struct buf text = {0};
+	struct console_text text = {0};
 
 	summary_text_finds(&r->summary, r->o->cfg.verbose, r->raw, &text);
-	print_text(r, &text);
-	buf_clear(&text);
+	reporter_print(r, &text);
 	return r->summary.nfinds > 0;
 }
 

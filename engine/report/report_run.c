@@ -267,7 +267,7 @@ void reporter_print_repro(struct reporter *r)
 	if (r->culprit_shrinks) {
 		shell_quote(&b, program_invocation_name);
 		fprintf(r->out, "to see which faults it needs: %s shrink seed-%" PRIu64 "%s\n", b.data, r->culprit,
-			r->o->faults_by_default ? "; -faults none injects none" : "");
+			r->o->faults_by_default ? "  # to run without faults, add -faults none" : "");
 		buf_clear(&b);
 	}
 	/* The user's own words, which a shell must get back unchanged. */
@@ -314,8 +314,9 @@ static void report_hidden_output(struct reporter *r, const struct trial *o)
 		fputs("what a server prints after it has become a node is hidden; -v shows it\n", r->out);
 }
 
-static void print_screen_head(struct reporter *r, const struct trial *o, bool for_scripts)
+static void print_screen_head(struct reporter *r, const struct trial *o)
 {
+	const bool for_scripts = !isatty(fileno(r->raw));
 	struct buf heading = {0};
 
 	find_heading_of_run(&o->res, &heading);
@@ -323,67 +324,102 @@ static void print_screen_head(struct reporter *r, const struct trial *o, bool fo
 		print_verdict(r, o, r->out);
 	else
 		print_word_and_times(o, r->out);
-	if (!for_scripts || !strstr(heading.data, o->res.message))
+	if (for_scripts && !r->explanation && !o->res.judged)
+		groups_print_symptoms(&o->res, NULL, "", r->out);
+	else if (!for_scripts || !strstr(heading.data, o->res.message))
 		fprintf(r->out, "  %s%s\n", for_scripts ? "symptom: " : "", heading.data);
+	if (!for_scripts)
+		print_values(o, r->out);
 	fputs(r->explanation ? r->explanation_title : "", r->out);
 	buf_clear(&heading);
 }
 
 static void print_screen_tail(struct reporter *r, const struct trial *o)
 {
-	if (r->explanation) {
-		fprintf(r->out, "run folder: %s\n", o->dir);
-	} else {
+	if (!r->explanation) {
+		report_durable(r->out, o->cfg.durable);
+		report_links(r->out, &o->res.links);
 		reporter_print_auto_nodes(r);
 		report_hidden_output(r, o);
 	}
 	each_line(r, &o->res.warnings, print_warning);
 	if (o->res.idle_faults.len && r->o->faults.plan.n && !r->o->faults.is_plan) /* an aimed fault has missed */
 		cause_print_run(r->o, &o->res, r->out);
+	fprintf(r->out, "run folder: %s\n", o->dir);
 	reporter_print_repro(r);
 	print_hash(r, &o->res);
 }
 
-/* The first and the last lines are printed into memory first, since the find gets the rows that they leave. */
-static void report_on_screen(struct reporter *r, const struct trial *o)
+/* Returns the lines that `print` would print, so that their rows can be counted. */
+static struct console_text rehearse(struct reporter *r, const struct trial *o, void (*print)(struct reporter *, const struct trial *))
 {
 	FILE *out = r->out, *raw = r->raw;
-	struct buf body = {0};
-	char *others = NULL;
+	struct console_text lines = {0};
+	char *text = NULL;
 	size_t n = 0;
 
-	r->raw = r->out = open_memstream(&others, &n);
+	r->out = open_memstream(&text, &n);
 	ENSURE(r->out);
-	print_screen_head(r, o, false);
-	print_screen_tail(r, o);
+	r->raw = print == print_screen_head ? raw : r->out; /* the head only asks whether that is a terminal */
+	print(r, o);
 	fclose(r->out);
 	r->out = out;
 	r->raw = raw;
-	report_screen_body(r, o, others, &body);
-	print_screen_head(r, o, !isatty(fileno(raw)));
-	fputs(body.len ? body.data : "", r->out);
+	console_add_each(&lines, FORM(.fit = CONSOLE_WHOLE), text);
+	free(text);
+	return lines;
+}
+
+static void report_on_screen(struct reporter *r, const struct trial *o)
+{
+	struct console_text head = rehearse(r, o, print_screen_head), tail = rehearse(r, o, print_screen_tail), body = {0};
+
+	head.v[0].form = FORM(.colour = CONSOLE_RED, .fit = CONSOLE_WRAP);
+	report_screen_body(r, o, &head, &tail, &body);
+	reporter_print(r, &head);
+	reporter_print(r, &body);
 	print_screen_tail(r, o);
-	buf_clear(&body);
-	free(others);
+	console_clear(&tail);
+}
+
+/* Prints the parts that the long form of a run shares with a find. */
+static void print_parts(struct reporter *r, const struct trial *o, bool culprit)
+{
+	enum { POWER_LOSSES_OF_A_PASS = 5 };
+	const bool is_whole = culprit || o->res.stopped;
+	struct failure failure = failure_of(&o->res, NULL);
+	struct find_lines lines = {0};
+	struct console_text text = {0};
+	struct causes causes = {0};
+	char *details = wording_of(WORDING_CHECKER, o->res.details.len ? o->res.details.data : "");
+
+	if (r->explanation)
+		find_lines_copy(&lines, r->explanation);
+	if (r->o->cfg.verbose || !o->res.judged || !find_say_counterexample(&lines, &failure))
+		find_say_each(&lines, ROLE_STACKS, details, 0);
+	report_disks(&o->res.disks, is_whole ? "the run directory" : NULL, is_whole || r->o->cfg.verbose ? SIZE_MAX : POWER_LOSSES_OF_A_PASS, &lines);
+	causes_from_json(&causes, o->as_recorded ? o->cfg.causes : NULL);
+	find_say_causes(&lines, &causes);
+	conversation_lines_of_run(&o->res, r->o->messages, &lines);
+	find_lines_show(&lines, &text);
+	reporter_print(r, &text);
+	free(details);
+	causes_clear(&causes);
+	find_lines_clear(&lines);
+	failure_clear(&failure);
 }
 
 /* What ran alone has shown its output already; of several, -v shows each when it is done. */
 static void report_alone(struct reporter *r, const struct trial *o, const char *dir, bool culprit)
 {
-	if (r->explanation) {
-		fputs(r->explanation_title, r->out);
-		find_lines_print(r->explanation, r->out);
-	}
+	fputs(r->explanation ? r->explanation_title : "", r->out);
 	print_verdict(r, o, r->out);
-	if (!o->res.judged) /* the checker's report begins with it */
+	if (!o->res.judged) /* the verdict line has it */
 		groups_print_symptoms(&o->res, NULL, "", r->out);
-	each_line(r, &o->res.details, print_detail);
+	print_parts(r, o, culprit);
 	report_history(r, &o->res);
-	report_disks(r->out, &o->res.disks, culprit || o->res.stopped ? "the run directory" : NULL);
-	report_causes(r->out, o->as_recorded ? o->cfg.causes : NULL);
 	report_durable(r->out, o->cfg.durable);
 	report_links(r->out, &o->res.links);
-	conversation_print(&o->res, r->o->messages, r->out);
 	reporter_print_auto_nodes(r);
 	each_line(r, &o->res.warnings, print_warning);
 	report_hidden_output(r, o);

@@ -1,7 +1,9 @@
 #include "engine/report/report_screen.h"
 
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "engine/find/describe.h"
+#include "engine/report/report_cause.h"
 #include "engine/report/report_disk.h"
 #include "engine/report/text/terminal.h"
 #include "run/result.h"
@@ -13,13 +15,12 @@
 bool report_screen_suits(const struct reporter *r, const struct trial *t)
 {
 	const struct run_result *res = &t->res;
-	size_t columns, rows;
 
 	if (r->explanation)
 		return t->dir && !access(t->dir, F_OK) && res->cls != CLASS_NONDETERMINISM;
 	return t->dir && !access(t->dir, F_OK) && !t->as_recorded && !t->command.len && !res->stopped &&
 	       verdict_status(res->cls) == STATUS_FAIL && res->cls != CLASS_NONDETERMINISM && !r->o->cfg.verbose &&
-	       !r->o->fault_counts && !r->o->messages && terminal_size(r->raw, &columns, &rows);
+	       !r->o->fault_counts && !r->o->messages && !r->o->trace_path;
 }
 
 static void say_other_failures(const struct run_result *res, struct find_lines *out)
@@ -30,72 +31,82 @@ static void say_other_failures(const struct run_result *res, struct find_lines *
 	for (size_t i = 1; i < all.n; i++) {
 		buf_reset(&heading);
 		find_heading(&all.v[i], false, &heading);
-		find_say(out, "also: %s", heading.data);
+		find_say_as(out, ROLE_ALSO, "%s", heading.data);
 	}
 	buf_clear(&heading);
 	failures_clear(&all);
 }
 
-static void say_disks(const struct run_result *res, struct find_lines *out)
+/* Returns whether the reader of a single run already sees this line elsewhere. */
+static bool is_repetition(const struct reporter *r, const struct trial *t, const struct failure *failure,
+			  const struct find_line *line)
 {
-	char *text = NULL;
+	const bool is_of_driver = !*failure->node || !strcmp(failure->node, "driver");
+	const char *reason = json_text_at(json_object_get(failure->symptom, "example"), "reason");
+
+	if (line->role == ROLE_REASON) /* in a pipe, the verdict line has the whole message */
+		return !isatty(fileno(r->raw)) && strstr(cause_history(&t->res) ?: t->res.message, reason);
+	if (r->explanation)
+		return false;
+	if (line->role == ROLE_OUTPUT) /* the driver's output is printed as the run goes */
+		return is_of_driver && !r->o->quiet && (line->rank == RANK_SYMPTOM || line->rank == RANK_REACTION);
+	return line->role == ROLE_HINT && line->rank == RANK_ALWAYS && t->res.gave_up; /* the closing lines have it */
+}
+
+static void add_record_lines(const struct reporter *r, const struct trial *t, struct find_record *f)
+{
+	struct find_lines lines = {0};
+
+	find_record_lines(f, false, &lines);
+	for (size_t i = 0; i < lines.n; i++)
+		if (!is_repetition(r, t, &f->failure, &lines.v[i]))
+			find_lines_copy(&f->notes, &(struct find_lines){&lines.v[i], 1});
+	find_lines_clear(&lines);
+}
+
+/* A log can scroll, so it gets all stacks, beyond its rows. Returns the number of their lines. */
+static size_t keep_stacks(struct find_lines *lines)
+{
 	size_t n = 0;
-	FILE *f = open_memstream(&text, &n);
 
-	ENSURE(f);
-	report_disks(f, &res->disks, "the run directory");
-	fclose(f);
-	find_say_each(out, text, 0);
-	free(text);
+	for (struct find_line *line = lines->v; line < lines->v + lines->n; line++)
+		if (line->role == ROLE_STACKS) {
+			line->rank = RANK_ALWAYS;
+			n++;
+		}
+	return n;
 }
 
-/* A single run has the driver's output on the screen already, and its hints follow. */
-static void add_new_lines(const struct find_record *f, bool shows_driver, bool has_hints, struct find_lines *out)
+void report_screen_body(const struct reporter *r, const struct trial *t, const struct console_text *head,
+			const struct console_text *tail, struct console_text *out)
 {
-	const bool is_of_driver = !*f->failure.node || !strcmp(f->failure.node, "driver");
-	size_t kept = out->n;
-
-	find_record_lines(f, false, out);
-	for (size_t i = kept; i < out->n; i++) {
-		const struct find_line *line = &out->v[i];
-		const bool is_of_failed_node =
-			line->role == ROLE_OUTPUT && (line->rank == RANK_SYMPTOM || line->rank == RANK_REACTION);
-
-		if ((line->role == ROLE_HINT && !has_hints) || (is_of_failed_node && is_of_driver && shows_driver))
-			free(line->text);
-		else
-			out->v[kept++] = *line;
-	}
-	out->n = kept;
-}
-
-void report_screen_body(const struct reporter *r, const struct trial *t, const char *others, struct buf *out)
-{
-	enum { PROMPT_ROWS = 1 };
+	enum { LOG_COLUMNS = 100, LOG_ROWS = 30, SPARE_ROWS = 1 /* for the prompt, or a line of the driver */ };
 	const struct run_result *res = &t->res;
 	struct find_record f = {.failure = failure_of(res, NULL), .dir = xstrdup(t->dir)};
-	size_t columns, rows;
+	size_t columns = LOG_COLUMNS, rows = LOG_ROWS;
+	const bool is_log = !terminal_size(r->raw, &columns, &rows);
 
 	if (r->explanation) {
 		causes_read(&f.causes, f.dir);
 		find_lines_copy(&f.notes, r->explanation);
-		say_other_failures(res, &f.notes);
 		if (res->cls == CLASS_CRASH && !*failure_location(&f.failure)) /* only its stack says where */
-			find_say_each(&f.notes, res->details.data, 0);
+			find_say_each(&f.notes, ROLE_STACKS, res->details.data, 0);
+		find_say_keep(&f, &f.notes);
 	} else {
 		plan_from_result(&f.plan, &res->plan);
-		find_say_faults(&f.notes, &f.plan, FAULTS_UNSHRUNK, NULL);
-		say_other_failures(res, &f.notes);
-		say_disks(res, &f.notes);
-		if (!res->judged && res->details.len) /* the stacks; the page has the checker's report */
-			find_say_each(&f.notes, res->details.data, 0);
+		find_say_injected(&f.notes, &f.plan, failure_time(res), NULL);
+		report_disks(&res->disks, "the run directory", SIZE_MAX, &f.notes);
+		if (!res->judged && res->details.len) /* the page has the checker's report */
+			find_say_each(&f.notes, ROLE_STACKS, res->details.data, 0);
 	}
-	add_new_lines(&f, !r->o->quiet && !r->explanation, r->explanation, &f.notes);
-	if (r->explanation)
-		find_say_keep(&f, &f.notes);
-	if (terminal_size(r->raw, &columns, &rows))
-		find_lines_fit(&f.notes, columns, rows - MIN(terminal_rows(others, columns) + PROMPT_ROWS, rows), out);
+	if (r->explanation || !is_log) /* otherwise each has a line "symptom:" */
+		say_other_failures(res, &f.notes);
+	add_record_lines(r, t, &f);
+	rows += is_log ? keep_stacks(&f.notes) : 0;
+	rows -= MIN(console_rows(head, columns) + console_rows(tail, columns) + SPARE_ROWS, rows);
+	if (is_log && r->explanation) /* like a hunt's find */
+		find_lines_show(&f.notes, out);
 	else
-		find_lines_text(&f.notes, out);
+		find_lines_fit(&f.notes, columns, rows, out);
 	find_record_clear(&f);
 }

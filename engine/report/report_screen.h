@@ -1,12 +1,13 @@
-/* A single run that has failed, for a terminal: the sentences of a hunt's find, on one screen. */
+/* A single run that has failed, shown like a find: on one screen, or in 30 rows of a log. */
 #ifndef REPORT_REPORT_SCREEN_H
 #define REPORT_REPORT_SCREEN_H
 
 #include "engine/report/report_run.h"
 
-/* Whether the run gets this form. -v and a replay get the long one, and so does a pipe unless the run is shrunk. */
+/* Whether the run gets this form. -v and a replay get the long one. */
 bool report_screen_suits(const struct reporter *r, const struct trial *t);
-/* Appends what stands between the run's verdict and its closing lines. `others` has all of these other lines. */
-void report_screen_body(const struct reporter *r, const struct trial *t, const char *others, struct buf *out);
+/* Appends what stands between the run's verdict, `head`, and its closing lines, `tail`. */
+void report_screen_body(const struct reporter *r, const struct trial *t, const struct console_text *head,
+			const struct console_text *tail, struct console_text *out);
 
 #endif

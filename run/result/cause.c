@@ -2,10 +2,10 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "run/config/json_text.h"
 #include "run/config_table.h"
 #include "run/result/older.h"
-#include "run/result/wording.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +15,20 @@ struct cause *causes_add(struct causes *list, const char *kind)
 	list->v = array_grow(list->v, list->n + 1, sizeof *list->v);
 	list->v[list->n] = (struct cause){.kind = xstrdup(kind)};
 	return &list->v[list->n++];
+}
+
+void cause_show(struct cause *cause, const char *part, const char *fmt, ...)
+{
+	struct buf text = {0};
+	va_list ap;
+
+	va_start(ap, fmt);
+	buf_vaddf(&text, fmt, ap);
+	va_end(ap);
+	cause->shown = cause->shown ?: json_array();
+	json_array_append_new(cause->shown,
+			      json_pack("{s:s, s:o}", "part", part, "text", json_bytes(text.data, text.len)));
+	buf_clear(&text);
 }
 
 static bool add_side(struct cause *cause, const char *name)
@@ -52,18 +66,6 @@ bool causes_need_posix(const struct causes *list)
 	return false;
 }
 
-void causes_print(const struct causes *list, const char *indent, struct buf *out)
-{
-	for (size_t i = 0; i < list->n; i++)
-		for (size_t k = 0; k < list->v[i].sentences.n; k++) {
-			const char *sentence = list->v[i].sentences.v[k];
-
-			buf_adds(out, indent);
-			wording_add(WORDING_CAUSE, sentence, out);
-			buf_addc(out, '\n');
-		}
-}
-
 void causes_clear(struct causes *list)
 {
 	for (size_t i = 0; i < list->n; i++) {
@@ -71,6 +73,7 @@ void causes_clear(struct causes *list)
 		free(list->v[i].key);
 		strvec_clear(&list->v[i].places);
 		strvec_clear(&list->v[i].sentences);
+		json_decref(list->v[i].shown);
 		json_decref(list->v[i].remedy);
 		json_decref(list->v[i].details);
 	}
@@ -98,11 +101,12 @@ static json_t *preemptions_json(const struct cause *cause)
 
 static json_t *cause_json(const struct cause *cause)
 {
-	return json_pack("{s:s, s:o*, s:o*, s:o, s:O*, s:b, s:b, s:O*, s:o*}", "kind", cause->kind, "key",
+	return json_pack("{s:s, s:o*, s:o*, s:o, s:O*, s:b, s:b, s:O*, s:o*, s:O*}", "kind", cause->kind, "key",
 			 cause->key ? json_bytes(cause->key, strlen(cause->key)) : NULL, "places",
 			 cause->places.n ? texts_json(&cause->places) : NULL, "sentences",
 			 texts_json(&cause->sentences), "remedy", cause->remedy, "proved", cause->proved, "needs_posix",
-			 cause->needs_posix, "details", cause->details, "preemptions", preemptions_json(cause));
+			 cause->needs_posix, "details", cause->details, "preemptions", preemptions_json(cause), "shown",
+			 cause->shown);
 }
 
 json_t *causes_json(const struct causes *list)
@@ -176,6 +180,7 @@ void causes_from_json(struct causes *list, const json_t *array)
 		read_texts(&cause->places, json_object_get(object, "places"));
 		read_texts(&cause->sentences, json_object_get(object, "sentences"));
 		read_preemptions(cause, json_object_get(object, "preemptions"));
+		cause->shown = json_incref(json_object_get(object, "shown"));
 		cause->remedy = object_member(object, "remedy");
 		cause->details = object_member(object, "details");
 		cause->proved = json_is_true(json_object_get(object, "proved"));
@@ -193,6 +198,23 @@ void causes_read(struct causes *list, const char *dir)
 	causes_from_json(list, array);
 	json_decref(array);
 	free(path);
+}
+
+void remedy_options_text(const json_t *remedy, struct buf *out)
+{
+	const char *key;
+	json_t *values;
+
+	json_object_foreach((json_t *)(uintptr_t)remedy, key, values)
+	{
+		for (size_t i = 0; i < json_array_size(values); i++) {
+			buf_adds(out, out->len ? " -" : "-");
+			for (const char *c = key; *c; c++) /* an option is spelt as its key, with hyphens */
+				buf_addc(out, *c == '_' ? '-' : *c);
+			buf_addc(out, ' ');
+			shell_quote(out, json_string_value(json_array_get(values, i)) ?: "");
+		}
+	}
 }
 
 static bool has_element(const json_t *array, const json_t *element)

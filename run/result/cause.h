@@ -34,6 +34,11 @@ struct cause {
 	 * unescaped.
 	 */
 	struct strvec sentences;
+	/*
+	 * What a find shows in place of the sentences, whose words are stored and cannot change: an array of objects
+	 * with a "part" and a "text". NULL: it shows the sentences.
+	 */
+	json_t *shown;
 	uint32_t preemptions; /* a bit for each of the first sentences that names a preempted thread */
 	/*
 	 * An object. Each member is named as a list option in run.json, and has the elements to add to that list:
@@ -55,13 +60,20 @@ struct causes {
 /* Appends an empty cause. The pointer is valid until the next call. */
 struct cause *causes_add(struct causes *list, const char *kind);
 #define cause_say(cause, ...) strvec_addf(&(cause)->sentences, __VA_ARGS__)
+/* The labelled parts of a find to which a cause can add. */
+#define PART_CAUSE "cause"
+#define PART_FIX "fix"
+#define PART_SCOPE "scope"
+#define PART_NOTE "note"
+/* Adds a line to cause.shown. The find then shows none of this cause's sentences. */
+void cause_show(struct cause *cause, const char *part, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+/* Adds a sentence, and shows it with the same words. */
+#define cause_say_as(cause, part, ...) (cause_say(cause, __VA_ARGS__), cause_show(cause, part, __VA_ARGS__))
 /* Sets the places of a race from "parked" and "other" in its details. It has none unless the first is known. */
 void cause_place_race(struct cause *cause);
 /* Whether they have a place in common. One race shows as many pairs of source locations. */
 bool cause_shares_place(const struct cause *a, const struct cause *b);
 bool causes_need_posix(const struct causes *list);
-/* Appends each sentence as a line after `indent`, escaped for a terminal. */
-void causes_print(const struct causes *list, const char *indent, struct buf *out);
 void causes_clear(struct causes *list);
 
 /* A new array with one object for each cause. */
@@ -71,6 +83,8 @@ void causes_from_json(struct causes *list, const json_t *array);
 /* Appends the causes of a run directory, if it has any. */
 void causes_read(struct causes *list, const char *dir);
 
+/* Appends a remedy, which may be NULL, as options of a command line: "-durable 'write:data/log'". */
+void remedy_options_text(const json_t *remedy, struct buf *out);
 /* Adds to the object `into` the elements of `remedy` that it lacks. `remedy` may be NULL. */
 void remedy_merge(json_t *into, const json_t *remedy);
 

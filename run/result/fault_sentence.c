@@ -37,8 +37,8 @@ struct sentence {
 
 /* ---- values ---- */
 
-/* Four digits are enough to find a moment in a trace. */
-static void add_time(struct buf *out, int64_t ns)
+/* Rounds to so many significant digits. The plan has the exact value. */
+static void add_rounded_time(struct buf *out, int64_t ns, int digits)
 {
 	static const char *const units[] = {"ns", "us", "ms", "s"};
 	double value = (double)ns;
@@ -46,10 +46,20 @@ static void add_time(struct buf *out, int64_t ns)
 
 	for (; unit + 1 < ARRAY_LEN(units) && (value >= 1000 || value <= -1000); unit++)
 		value /= 1000;
-	if (value >= 1000 || value <= -1000)
+	if (value >= 999.5 || value <= -999.5)
 		buf_addf(out, "%.0f %s", value, units[unit]);
 	else
-		buf_addf(out, "%.4g %s", value, units[unit]);
+		buf_addf(out, "%.*g %s", digits, value, units[unit]);
+}
+
+void sentence_add_time(struct buf *out, int64_t ns)
+{
+	add_rounded_time(out, ns, 4);
+}
+
+static void add_span(struct buf *out, int64_t ns)
+{
+	add_rounded_time(out, ns, 3);
 }
 
 void sentence_add_ordinal(struct buf *out, uint64_t n)
@@ -102,7 +112,9 @@ static void add_value(const struct sentence *s, const char *setting)
 	else if (param->type == FV_TEXT)
 		buf_adds(s->out, fault_spec_text(s->f, setting));
 	else if (param->type == FV_TIME)
-		add_time(s->out, n);
+		add_span(s->out, n);
+	else if (param->type == FV_CHANCE && n < 995000) /* a higher one would be rounded to 100% */
+		buf_addf(s->out, "%.2g%%", (double)n / 10000);
 	else
 		fault_value_print(param, &(struct fault_value){.set = true, .n = n}, s->out);
 	if (param->type == FV_BYTES)
@@ -177,7 +189,7 @@ static void add_calls(const struct sentence *s, const char *noun)
 	else
 		buf_adds(s->out, noun);
 	if (f->path)
-		buf_addf(s->out, " of %s", f->path);
+		buf_addf(s->out, " of `%s`", f->path);
 	if (f->peer && f->trigger.type != TRIGGER_DATA)
 		buf_addf(s->out, " with peer %s", f->peer);
 	add_nodes(s->out, " in ", node);
@@ -232,7 +244,7 @@ static void add_duration(const struct sentence *s, const char *unused)
 	if (s->f->kind->flags & KIND_GRACEFUL) /* see add_restart() */
 		return;
 	buf_adds(s->out, " for ");
-	add_time(s->out, ns);
+	add_span(s->out, ns);
 }
 
 static void add_stall(const struct sentence *s, const char *unused)
@@ -241,7 +253,7 @@ static void add_stall(const struct sentence *s, const char *unused)
 
 	buf_adds(s->out, ns == VCLOCK_NEVER ? " forever" : " by ");
 	if (ns != VCLOCK_NEVER)
-		add_time(s->out, ns);
+		add_span(s->out, ns);
 }
 
 static void add_chance(const struct sentence *s, const char *unused)
@@ -341,7 +353,7 @@ static bool is_write(const char *call)
 static void add_lag(const struct sentence *s, const char *at_once)
 {
 	if (s->f->trigger.lag_ns)
-		add_time(s->out, s->f->trigger.lag_ns);
+		add_span(s->out, s->f->trigger.lag_ns);
 	buf_adds(s->out, s->f->trigger.lag_ns ? " after " : at_once);
 }
 
@@ -358,11 +370,11 @@ static void add_since(const struct sentence *s)
 
 	if (f->when.last == 1 && s->entry->outcome.fired) {
 		buf_adds(s->out, " at ");
-		add_time(s->out, s->entry->outcome.first_ns - f->trigger.lag_ns);
+		sentence_add_time(s->out, s->entry->outcome.first_ns - f->trigger.lag_ns);
 		return;
 	}
 	buf_adds(s->out, f->when.last == 1 ? " for the first time after " : " after ");
-	add_time(s->out, f->trigger.since_ns);
+	sentence_add_time(s->out, f->trigger.since_ns);
 }
 
 static void add_call_trigger(const struct sentence *s)
@@ -378,14 +390,14 @@ static void add_call_trigger(const struct sentence *s)
 	add_lag(s, f->after ? "just after " : is_inside ? "while " : "just before ");
 	add_source(s, nodes_of(s->entry, "node") ? "it" : unnamed);
 	if (verb && object) {
-		buf_addf(s->out, "%s %s", verb, object);
+		buf_addf(s->out, f->path ? "%s `%s`" : "%s %s", verb, object);
 	} else if (!object && !strcmp(f->calls, "%any")) {
 		buf_adds(s->out, "makes a syscall");
 	} else {
 		buf_adds(s->out, "calls ");
 		add_call_names(s);
 		if (object)
-			buf_addf(s->out, " %s %s", f->path ? "on" : "with peer", object);
+			buf_addf(s->out, f->path ? " on `%s`" : " with peer %s", object);
 	}
 	add_occurrences(s->out, f->when, 1);
 	if (f->trigger.since_ns)
@@ -435,7 +447,7 @@ static bool add_quoted_data(const struct sentence *s)
 		add_occurrences(s->out, s->f->when, 1);
 	} else if (s->f->when.first > 1) {
 		buf_adds(s->out, " at ");
-		add_time(s->out, json_count_at(message, "time_ns"));
+		sentence_add_time(s->out, json_count_at(message, "time_ns"));
 	}
 	buf_clear(&text);
 	return true;
@@ -484,7 +496,7 @@ static void add_cue(const struct sentence *s)
 		return;
 	case TRIGGER_EVENT:
 		add_source(s, "a program");
-		buf_addf(s->out, "reports the event %s", t->text);
+		buf_addf(s->out, "reports the event `%s`", t->text);
 		break;
 	case TRIGGER_DATA:
 		if (add_quoted_data(s))
@@ -495,7 +507,7 @@ static void add_cue(const struct sentence *s)
 		add_source(s, "a program");
 		buf_addf(s->out, "%s \"%s\"", t->log ? "logs" : "prints", t->text);
 		if (t->log)
-			buf_addf(s->out, " to %s", t->log);
+			buf_addf(s->out, " to `%s`", t->log);
 		break;
 	default:
 		add_other_fault(s);
@@ -518,7 +530,7 @@ static void add_moment(const struct sentence *s)
 			   : "|around one of its next writes",
 		   moment);
 	if (s->f->path)
-		buf_addf(s->out, " of %s", s->f->path);
+		buf_addf(s->out, " of `%s`", s->f->path);
 }
 
 static void add_trigger(const struct sentence *s)
@@ -537,7 +549,7 @@ static void add_trigger(const struct sentence *s)
 		add_cue(s);
 	} else {
 		buf_adds(s->out, "at ");
-		add_time(s->out, vclock_add(f->at_ns, f->trigger.lag_ns));
+		sentence_add_time(s->out, vclock_add(f->at_ns, f->trigger.lag_ns));
 	}
 }
 
@@ -571,8 +583,13 @@ static void add_restart(const struct sentence *s)
 	if (!(s->f->kind->flags & KIND_GRACEFUL) || fault_spec_duration(s->f) == VCLOCK_NEVER)
 		return;
 	buf_adds(s->out, "; it restarts ");
-	add_time(s->out, fault_spec_duration(s->f));
+	add_span(s->out, fault_spec_duration(s->f));
 	buf_adds(s->out, " after it has ended");
+}
+
+void fault_phrase(const struct plan *plan, const struct plan_entry *entry, struct buf *out)
+{
+	add_phrase(&(struct sentence){plan, entry, &entry->spec, out, NULL});
 }
 
 void fault_sentence(const struct plan *plan, const struct plan_entry *entry, const json_t *events, struct buf *out)

@@ -13,5 +13,9 @@
 void fault_sentence(const struct plan *plan, const struct plan_entry *entry, const json_t *events, struct buf *out);
 /* As in "3rd". */
 void sentence_add_ordinal(struct buf *out, uint64_t n);
+/* Appends a point in time with four digits, which are enough to find it in a trace: "2.015 s". */
+void sentence_add_time(struct buf *out, int64_t ns);
+/* Appends only what the fault does, without its trigger and outcome. */
+void fault_phrase(const struct plan *plan, const struct plan_entry *entry, struct buf *out);
 
 #endif

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define STORED_OPERATION "%u's %s (line %u)" /* as checker/linear/words.c names one */
 #define FORBIDDEN "$1 printed a forbidden line (it matches \"$2\"): $3"
 #define REFUSED_MPTCP "refused socket family %d type %d protocol 262"
 #define NO_MPTCP "simrun has no Multipath TCP; Go programs ask for it, and then use plain TCP"
@@ -62,11 +63,29 @@ static char *filled(const char *shown, const struct text_field *fields)
 	return text.data;
 }
 
+/* Returns a copy in which each operation whose process is a number has its noun: "process 24's read (line 3)". */
+static char *with_process_nouns(const char *stored)
+{
+	struct buf text = {0};
+
+	for (const char *at = stored; *at; at++) {
+		struct text_field fields[UNFORMAT_FIELDS] = {0};
+
+		if ((at == stored || strchr(" (", at[-1])) && *at >= '0' && *at <= '9' &&
+		    unformat(at, STORED_OPERATION, fields) && !text_field_has_blank(fields[1]))
+			buf_adds(&text, "process ");
+		buf_addc(&text, *at);
+	}
+	buf_addc(&text, 0);
+	return text.data;
+}
+
 char *wording_of(enum wording kind, const char *stored)
 {
-	char *text = kind == WORDING_NOTE         ? older_note(stored)
-		     : kind == WORDING_DIFFERENCE ? older_difference(stored)
-						  : xstrdup(stored);
+	char *text = kind == WORDING_NOTE                                 ? older_note(stored)
+		     : kind == WORDING_DIFFERENCE                         ? older_difference(stored)
+		     : kind == WORDING_CHECKER || kind == WORDING_FAILURE ? with_process_nouns(stored)
+									  : xstrdup(stored);
 
 	for (const struct rule *r = rules; r < rules + ARRAY_LEN(rules); r++) {
 		struct text_field fields[UNFORMAT_FIELDS] = {0};

@@ -159,6 +159,8 @@ static void print_point(struct explorer *x, const struct trial *t, const char *c
 {
 	const struct listed_point *point = ((const struct attempt *)t->user)->state.point;
 	const struct crash_point *p = point->at;
+	struct find_lines disks = {0};
+	struct console_text text = {0};
 	struct buf why = {0};
 
 	outcome_describe(&t->res, &why);
@@ -175,8 +177,11 @@ static void print_point(struct explorer *x, const struct trial *t, const char *c
 	find_output_of_run(&t->res, t->cfg.output_fd, &why);
 	if (why.len)
 		reporter_say(&x->en.reporter, "%s", why.data);
-	report_disks(x->en.reporter.out, &t->res.disks,
-		     t->dir ? "the run directory" : "the run directory that the command below creates");
+	report_disks(&t->res.disks, t->dir ? "the run directory" : "the run directory that the command below creates",
+		     SIZE_MAX, &disks);
+	find_lines_show(&disks, &text);
+	reporter_print(&x->en.reporter, &text);
+	find_lines_clear(&disks);
 	reporter_say_command(&x->en.reporter, t->command.data);
 	buf_clear(&why);
 }

@@ -67,6 +67,6 @@ void company_describe_suspects(const struct test_order *order, struct find_lines
 	struct buf names = {0};
 
 	name_others(order, &names);
-	find_say(out, "its smallest failing run so far also has %s", names.len ? names.data : "");
+	find_say_as(out, ROLE_NOTE, "its smallest failing run so far also has %s", names.len ? names.data : "");
 	buf_clear(&names);
 }

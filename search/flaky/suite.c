@@ -253,7 +253,7 @@ static void add_hunts_find(struct suite *s, struct test_record *hunted, const js
 		return;
 	}
 	if (hunted->is_group)
-		find_say(&find->record.notes, "found while it ran in parallel with other tests");
+		find_say_as(&find->record.notes, ROLE_SCOPE, "found while it ran in parallel with other tests");
 	/* Each further hunt would shrink that failure again. */
 	hunted->unhuntable |= find_fails_command(find) && !reproduction_report(hunted) &&
 			      rate_find(find, owner->limits).likelihood != LIKELIHOOD_POSSIBLE;
@@ -354,8 +354,9 @@ void suite_conclude(struct suite *s)
 		if (test->is_group && !says_more(s, test))
 			continue;
 		if (test->unisolated && (test->suspicion || test->isolation_cut))
-			find_say(&test->unisolated->record.notes, "%s ended before this test was isolated",
-				 s->o->run.for_s ? "its share of -for" : "the search");
+			find_say_as(&test->unisolated->record.notes, ROLE_NOTE,
+				    "%s ended before this test was isolated",
+				    s->o->run.for_s ? "its share of -for" : "the search");
 		fold(test);
 		test_journal_add(s->en, test);
 		shown[n++] = *test;

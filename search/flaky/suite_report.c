@@ -200,7 +200,7 @@ static void add_find(struct reporter *r, const struct test_record *test, struct 
 	entry->pin = find->pin ? xstrdup(basename(find->pin)) : NULL;
 	entry->label = find->tolerated && find->stall_ns ? "beyond -max-stall" : NULL;
 	if (find->reported == REPORT_OTHER || find->reported == REPORT_MOVED)
-		find_lines_add(&entry->body, ROLE_CAUSE, RANK_ALWAYS,
+		find_lines_add(&entry->body, ROLE_NOTE, RANK_ALWAYS,
 			       find->reported == REPORT_OTHER ? "not the reported failure"
 							      : "has the reported message, but another line");
 	if (likelihood_of(test, find) != LIKELIHOODS)
@@ -269,7 +269,7 @@ static void add_test(struct reporter *r, const struct test_record *test, const s
 	for (size_t i = 0; i < test->finds.n; i++)
 		add_find(r, test, test->finds.v[i]);
 	if (test->finds.n && test->result != TEST_FLAKY)
-		find_say_each(&s->finds[entry->first_find].remark, test->notes.data, 2);
+		find_say_each(&s->finds[entry->first_find].remark, ROLE_NOTE, test->notes.data, 2);
 	if (test->reason.len)
 		wording_add(WORDING_CAUSE, test->reason.data, &reason);
 	entry->reason = reason.data;
@@ -299,14 +299,14 @@ static void print_test(struct reporter *r, const struct test_record *test, const
 	add_headline(test, &out);
 	if (test->result != TEST_FLAKY && test->finds.n)
 		buf_add(&out, test->notes.data, test->notes.len);
-	if (!test->finds.n)
-		reporter_say(r, "%s", out.data);
+	reporter_say(r, "%s", out.data);
 	for (size_t i = 0; i < test->finds.n; i++) {
 		const struct summary_find *find = &r->summary.finds[entry->first_find + i];
+		struct console_text text = {0};
 
-		summary_text_find_of_test(find, r->o->cfg.verbose ? NULL : r->raw, &out);
-		reporter_say(r, "%s", out.data);
-		buf_reset(&out);
+		summary_text_find_of_test(find, &r->said);
+		summary_show_find_of_test(find, r->o->cfg.verbose ? NULL : r->raw, &text);
+		reporter_print(r, &text);
 		if (find->dir)
 			reporter_say_command(r, find->command);
 	}

@@ -172,27 +172,11 @@ void avoidance_prune(const struct avoidance *a, struct plan *plan, const struct 
 	free(keep);
 }
 
-/* An option is spelt as its key in run.json, with hyphens. */
-static void add_options(const char *key, const json_t *values, struct buf *text)
-{
-	for (size_t i = 0; i < json_array_size(values); i++) {
-		const char *value = json_string_value(json_array_get(values, i));
-
-		buf_adds(text, text->len ? " -" : "-");
-		for (const char *c = key; *c; c++)
-			buf_addc(text, *c == '_' ? '-' : *c);
-		buf_addc(text, ' ');
-		shell_quote(text, value ? value : "");
-	}
-}
-
 void avoidance_describe(const struct avoidance *a, struct buf *out)
 {
 	struct buf text = {0};
-	const char *key;
-	json_t *values;
 
-	json_object_foreach(a->remedy, key, values) add_options(key, values, &text);
+	remedy_options_text(a->remedy, &text);
 	plan_each(entry, &a->crash_points) {
 		const struct fault_spec *f = &entry->spec;
 

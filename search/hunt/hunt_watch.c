@@ -64,7 +64,8 @@ static void add_unexplained(const struct finds *finds, struct trial *t, struct f
 		find = finds_append(out, find_new(failure, t, t->dir));
 		find_add_group(find, g);
 		find_count(find, t->run);
-		find_say(&find->record.notes, "not yet %sexplained", t->is_unconfirmed ? "confirmed or " : "");
+		find_say_as(&find->record.notes, ROLE_NOTE, "not yet %sexplained",
+			    t->is_unconfirmed ? "confirmed or " : "");
 	}
 }
 

@@ -107,7 +107,7 @@ static void add_by_symptom(struct merge *m, const struct attempt *a, struct tria
 	if (!find || find->pin) {
 		find = finds_append(&m->finds, find_new(&m->finds.groups.v[group].failure, o, o->dir ? o->dir : ""));
 		find_add_group(find, group);
-		find_say_each(&find->record.notes, needs, 2);
+		find_say_each(&find->record.notes, ROLE_CAUSE, needs, 2);
 	}
 	find_count(find, o->run);
 	free(needs);

@@ -3,6 +3,7 @@
 #include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
+#include "engine/find/describe.h"
 #include "engine/engine.h"
 #include "engine/pack/folder.h"
 #include "run/result.h"
@@ -112,9 +113,9 @@ static void print_causes(const struct replay *rp)
 {
 	struct buf text = {0};
 
-	causes_print(&rp->rec.causes, "  ", &text);
+	find_causes_text(&rp->rec.causes, &text);
 	if (text.len)
-		fprintf(stderr, "recorded cause:\n%s", text.data);
+		fprintf(stderr, "recorded when the run was shrunk:\n%s", text.data);
 	buf_clear(&text);
 }
 

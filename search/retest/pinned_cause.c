@@ -2,6 +2,7 @@
  * An edit can change both the timing of a bug and its symptom. So before a retest passes, it shrinks the failures that
  * it would only list, and compares their causes with the stored one.
  */
+#include "engine/find/describe.h"
 #include "search/retest/retest.h"
 
 #include "base/mem.h"
@@ -104,7 +105,7 @@ static void examine(struct retest *r, size_t group, int64_t max_ms)
 	r->lacks_cause |= found.cut_short && !report.signal;
 	for (size_t i = 0; i < found.causes.n && !f->counts; i++)
 		if (is_stored_cause(r, &found.causes.v[i])) {
-			causes_print(&(struct causes){&found.causes.v[i], 1}, "    ", &f->cause);
+			find_causes_text(&(struct causes){&found.causes.v[i], 1}, &f->cause);
 			retest_count_listed(r, group);
 		}
 	remove_tree_at(AT_FDCWD, to);

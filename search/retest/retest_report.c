@@ -28,8 +28,8 @@ static void add_counts(const struct retest *r, struct console_text *out)
 		 tally->count[OUTCOME_PASSED], tally_bad(tally));
 	if (tally->count[OUTCOME_UNDECIDED])
 		buf_addf(&text, ", %" PRIu64 " inconclusive", tally->count[OUTCOME_UNDECIDED]);
-	console_add(out, FORM(status_word(r->status), .colour = colour), "%s  %s in %" PRId64 ".%" PRId64 "s",
-		      r->name, text.data, r->elapsed_ms / 1000, r->elapsed_ms % 1000 / 100);
+	console_add(out, FORM(status_word(r->status), .colour = colour), "%s  %s in %" PRId64 ".%" PRId64 "s", r->name,
+		    text.data, r->elapsed_ms / 1000, r->elapsed_ms % 1000 / 100);
 	buf_clear(&text);
 }
 
@@ -41,7 +41,7 @@ static void print_body(const struct failure_group *group, const struct retest_fa
 	struct plan plan;
 
 	plan_from_result(&plan, &f->res.plan);
-	find_say_faults(&lines, &plan, FAULTS_UNSHRUNK, NULL);
+	find_say_injected(&lines, &plan, failure_time(&f->res), NULL);
 	plan_clear(&plan);
 	find_record_lines(&(struct find_record){.failure = group->failure, .dir = f->dir}, false, &lines);
 	find_lines_text(&lines, &text);
@@ -135,8 +135,8 @@ static void add_warnings(const struct retest *r, struct console_text *out)
 
 		if (retest_misses(r, i) && r->hits[i])
 			console_add(out, FORM_WARNING,
-				    "fault %s had an effect in the recorded run, but now in only %" PRIu64 " of %" PRIu64
-				    " runs",
+				    "fault %s had an effect in the recorded run, but now in only %" PRIu64
+				    " of %" PRIu64 " runs",
 				    id, r->hits[i], r->runs[SORT_CLOSE].done);
 		else if (retest_misses(r, i))
 			console_add(out, FORM_WARNING,

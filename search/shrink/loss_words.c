@@ -17,33 +17,34 @@ static bool is_store(const json_t *op)
 	return !strcmp(json_text_at(op, "call"), "store");
 }
 
-static void add_write(const json_t *op, struct buf *out)
+static void add_write(const json_t *op, const char *q, struct buf *out)
 {
 	const char *what = !strcmp(json_text_at(op, "what"), "punch") ? "hole" : is_store(op) ? "change" : "write";
 	const int64_t length = json_number_at(op, "length");
 
-	buf_addf(out, "the %s of %" PRId64 " byte%s at offset %" PRId64 " of %s%s", what, length,
-		 length == 1 ? "" : "s", json_number_at(op, "offset"), is_store(op) ? "the mapped file " : "",
-		 json_text_at(op, "name"));
+	buf_addf(out, "the %s of %" PRId64 " byte%s at offset %" PRId64 " of %s%s%s%s", what, length,
+		 length == 1 ? "" : "s", json_number_at(op, "offset"), is_store(op) ? "the mapped file " : "", q,
+		 json_text_at(op, "name"), q);
 }
 
-static void add_subject(const json_t *op, struct buf *out)
+/* `q` is the quotation mark of paths. It is empty in a stored sentence. */
+static void add_subject(const json_t *op, const char *q, struct buf *out)
 {
-	const char *name = json_text_at(op, "name");
+	const char *name = json_text_at(op, "name"), *entry = *q ? "directory entry of" : "name";
 
 	if (is_of(op, "create"))
-		buf_addf(out, "the %s %s", json_object_get(op, "directory") ? "new directory" : "name", name);
+		buf_addf(out, "the %s %s%s%s", json_object_get(op, "directory") ? "new directory" : entry, q, name, q);
 	else if (is_of(op, "rename"))
-		buf_addf(out, "the rename of %s to %s", json_text_at(op, "old_name"), name);
+		buf_addf(out, "the rename of %s%s%s to %s%s%s", q, json_text_at(op, "old_name"), q, q, name, q);
 	else if (is_of(op, "remove"))
-		buf_addf(out, "the removal of %s", name);
+		buf_addf(out, "the removal of %s%s%s", q, name, q);
 	else if (json_object_get(op, "to"))
-		buf_addf(out, "the new size of %s (%" PRId64 " bytes, from %" PRId64 ")", name,
+		buf_addf(out, "the new size of %s%s%s (%" PRId64 " bytes, from %" PRId64 ")", q, name, q,
 			 json_number_at(op, "to"), json_number_at(op, "from"));
 	else if (is_of(op, "resize"))
-		buf_addf(out, "the new size of %s", name);
+		buf_addf(out, "the new size of %s%s%s", q, name, q);
 	else
-		add_write(op, out);
+		add_write(op, q, out);
 }
 
 static const char *remains_of(const json_t *op)
@@ -68,9 +69,11 @@ static bool has_sync(const json_t *op, const char *which)
 	return !strcmp(json_text_at(op, "sync"), which);
 }
 
-void loss_add_event(const json_t *op, size_t count, struct buf *out)
+static void add_event(const json_t *op, const char *q, struct buf *out)
 {
-	add_subject(op, out);
+	const size_t count = (size_t)json_number_at(op, "count");
+
+	add_subject(op, q, out);
 	if (count > 1)
 		buf_addf(out, " and %zu more like it", count - 1);
 	buf_adds(out, count > 1 ? " were" : " was");
@@ -94,12 +97,11 @@ static size_t directory_length(const char *path)
 	return slash ? (size_t)(slash - path) + 1 : 0;
 }
 
-static void add_directory(const char *path, struct buf *out)
+static void add_directory(const char *path, const char *q, struct buf *out)
 {
-	if (directory_length(path))
-		buf_add(out, path, directory_length(path));
-	else
-		buf_adds(out, "./");
+	const size_t n = directory_length(path);
+
+	buf_addf(out, "%s%s%.*s%s", *q ? "the directory " : "", q, n ? (int)n : 2, n ? path : "./", q);
 }
 
 /* "name" is the path at the time of the operation, and "path" that at the time of the power loss. */
@@ -111,7 +113,7 @@ static bool was_renamed(const json_t *op)
 	       strcmp(then + directory_length(then), now + directory_length(now)) != 0;
 }
 
-void loss_add_sync(const json_t *op, struct buf *out)
+static void add_sync(const json_t *op, const char *q, struct buf *out)
 {
 	const char *name = json_text_at(op, "name"), *old = json_text_at(op, "old_name");
 	const bool in_recovery = json_flag_at(op, "before_crash");
@@ -127,14 +129,14 @@ void loss_add_sync(const json_t *op, struct buf *out)
 	buf_adds(out, in_recovery ? "after the restart, " : "");
 	buf_adds(out, is_store(op) ? "msync " : "fsync ");
 	if (strcmp(json_text_at(op, "what"), "names") != 0) {
-		buf_addf(out, "%s%s", name, was_renamed(op) ? " before the rename" : "");
+		buf_addf(out, "%s%s%s%s", q, name, q, was_renamed(op) ? " before the rename" : "");
 		return;
 	}
-	add_directory(name, out);
+	add_directory(name, q, out);
 	if (*old &&
 	    (directory_length(old) != directory_length(name) || strncmp(old, name, directory_length(old)) != 0)) {
 		buf_adds(out, " and then ");
-		add_directory(old, out);
+		add_directory(old, q, out);
 	}
 }
 
@@ -149,7 +151,7 @@ static const char *verb_of(const json_t *op)
 	return is_store(op) ? "mapped" : "written";
 }
 
-void loss_say_stack(const json_t *op, struct cause *cause)
+static void say_stack(const json_t *op, struct cause *cause)
 {
 	struct stack stack = {0};
 	struct buf frames = {0};
@@ -157,7 +159,43 @@ void loss_say_stack(const json_t *op, struct cause *cause)
 	stack_from_json(&stack, json_object_get(op, "stack"));
 	stack_innermost(&stack, &frames);
 	if (frames.len)
-		cause_say(cause, "  %s at %s", verb_of(op), frames.data);
+		cause_say_as(cause, PART_CAUSE, "  %s at %s", verb_of(op), frames.data);
 	buf_clear(&frames);
 	stack_clear(&stack);
+}
+
+/* Shows the sync as a fix, unless another operation already has the same one. */
+static void show_sync(const json_t *op, struct cause *cause)
+{
+	struct buf text = {0};
+	bool is_new = true;
+
+	add_sync(op, "`", &text);
+	for (size_t i = 0; i < json_array_size(cause->shown); i++)
+		is_new &= strcmp(json_text_at(json_array_get(cause->shown, i), "text"), text.data) != 0;
+	if (is_new)
+		cause_show(cause, PART_FIX, "%s", text.data);
+	buf_clear(&text);
+}
+
+void loss_say(struct cause *cause, const char *prefix, const json_t *op, bool with_sync)
+{
+	struct buf stored = {0}, shown = {0};
+
+	add_event(op, "", &stored);
+	add_event(op, "`", &shown);
+	if (with_sync) {
+		buf_adds(&stored, ": ");
+		add_sync(op, "", &stored);
+		show_sync(op, cause);
+	}
+	cause_say(cause, "%s%s", prefix, stored.data);
+	cause_show(cause, PART_CAUSE, "%s%s", prefix, shown.data);
+	say_stack(op, cause);
+	if (with_sync && json_flag_at(op, "before_crash"))
+		cause_say_as(cause, PART_CAUSE,
+			     "  %s crashed before it had synced that, so its recovery must sync what it finds",
+			     json_text_at(op, "node"));
+	buf_clear(&stored);
+	buf_clear(&shown);
 }

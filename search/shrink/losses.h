@@ -39,11 +39,8 @@ void lose_of_writes(struct fault_spec *fault, const json_t *losses, const char *
 
 /* ---- sentences: loss_words.c ---- */
 
-/* Appends what happened to `op`, one of `count` operations of one class. */
-void loss_add_event(const json_t *op, size_t count, struct buf *out);
-/* Appends "fsync data/". */
-void loss_add_sync(const json_t *op, struct buf *out);
-/* Adds "created at ..." to the cause, if the operation has a stack. */
-void loss_say_stack(const json_t *op, struct cause *cause);
+/* Says what happened to `op` and where, and with `with_sync` which sync prevents that. Its "count" has those like it.
+ */
+void loss_say(struct cause *cause, const char *prefix, const json_t *op, bool with_sync);
 
 #endif

@@ -350,30 +350,35 @@ void order_describe(const struct shrinker *s, struct find_lines *out)
 
 	if (json_array_size(s->best.cfg.switches) || shrinker_needs_stall(s)) {
 		if (s->best.cfg.preempt != PREEMPT_OFF && order->plainer_tried)
-			find_say(out, "also needs the random preemptions of -preempt");
+			find_say_as(out, ROLE_SCOPE, "also needs the random preemptions of -preempt");
 	} else if (order->is_late && order->alike == schedules_wanted(s)) {
-		find_say(
-			out,
+		find_say_as(
+			out, ROLE_SCOPE,
 			"independent of thread order: also fails with -sched fifo and %u random schedules after start-up",
 			order->alike);
 	} else if (is_fragile(s) && (order->other.found || !is_plain(&s->best))) {
-		find_say(out,
-			 "sensitive to timing: a fault or a lost write may matter only because it moves later events");
+		find_say_as(
+			out, ROLE_SCOPE,
+			"sensitive to timing: a fault or a lost write may matter only because it moves later events");
 	} else if (order->is_late) {
 		if (order->other.found)
-			find_say(out, "depends on thread order: does not fail with a %s schedule after start-up",
-				 sched_policy_name(order->other.sched));
+			find_say_as(out, ROLE_SCOPE,
+				    "depends on thread order: does not fail with a %s schedule after start-up",
+				    sched_policy_name(order->other.sched));
 	} else if (!is_plain(&s->best)) {
 		if (order->plainer_tried)
-			find_say(out, "depends on thread order: does not fail with %s", plainer);
+			find_say_as(out, ROLE_SCOPE, "depends on thread order: does not fail with %s", plainer);
 	} else if (order->other.found) {
-		find_say(out,
-			 "depends on thread order: fails with -sched fifo, but not with -sched %s -sched-seed %" PRIu64,
-			 sched_policy_name(order->other.sched), order->other.seed);
+		find_say_as(
+			out, ROLE_SCOPE,
+			"depends on thread order: fails with -sched fifo, but not with -sched %s -sched-seed %" PRIu64,
+			sched_policy_name(order->other.sched), order->other.seed);
 	} else if (order_is_irrelevant(s)) {
-		find_say(out, "independent of thread order: also fails with -sched fifo and %u random schedules",
-			 order->alike);
+		find_say_as(out, ROLE_SCOPE,
+			    "independent of thread order: also fails with -sched fifo and %u random schedules",
+			    order->alike);
 	} else if (order->plainer_tried || !is_polish(s)) {
-		find_say(out, "also fails with -sched fifo; too few random schedules were tried to say more");
+		find_say_as(out, ROLE_SCOPE,
+			    "also fails with -sched fifo; too few random schedules were tried to say more");
 	}
 }

@@ -59,9 +59,11 @@ void pass_values_cause(struct shrinker *s)
 
 		if (strvec_has(&s->needed_variables, name)) {
 			cause_say(cause, "needs %s: this run does not fail in the same way with %s", own, usual);
+			cause_show(cause, PART_SCOPE, "fails with %s, but not in the same way with the usual %s", own,
+				   usual);
 			strvec_addf(&cause->places, "%s=%s", name, json_string_value(value));
 		} else {
-			cause_say(cause, "found with %s", own);
+			cause_say_as(cause, PART_SCOPE, "found with %s", own);
 		}
 		free(own);
 		free(usual);

@@ -336,36 +336,41 @@ static void describe_unknown(const struct shrinker *s, struct find_lines *out)
 	if (varies && !has_cause && !shrinker_needs_fault(s))
 		find_say(out, "the cause is unknown%s", s->passing.switches ? "; it passes with short delays" : "");
 	if (varies && s->draws >= DRAWS_UNCHECKED)
-		find_say(out, "simrun %s the random choices of Go's maps and selects here, and any delay changes them",
-			 s->draws == DRAWS_UNCONTROLLED ? "cannot control" : "has not checked all");
+		find_say_as(out, ROLE_NOTE,
+			    "simrun %s the random choices of Go's maps and selects here, and any delay changes them",
+			    s->draws == DRAWS_UNCONTROLLED ? "cannot control" : "has not checked all");
 }
 
 void shrinker_describe(const struct shrinker *s, const json_t *events, struct find_lines *out)
 {
 	if (shrinker_needs_fault(s) && !has_only_late_event(s)) /* a reseed alone is no fault */
-		find_say_faults(out, s->best.plan, s->fewest_faults ? FAULTS_ALL_NEEDED : FAULTS_SUFFICE, events);
+		find_say_needed(out, s->best.plan, s->fewest_faults, events);
 	find_say_causes(out, &s->causes);
 	if (!s->order.explained && !s->order.has_decision && !shrinker_needs_stall(s))
 		find_say_switches(out, s->best.cfg.switches, s->threads);
 	describe_unknown(s, out);
 	describe_load(s, out);
 	if (s->best.clients)
-		find_say(out, "needs %" PRId64 " of %" PRId64 " clients", s->best.clients, s->workload.clients);
+		find_say_as(out, ROLE_SCOPE, "needs %" PRId64 " of %" PRId64 " clients", s->best.clients,
+			    s->workload.clients);
 	if (s->best.keys)
-		find_say(out, "needs %" PRId64 " of %" PRId64 " keys", s->best.keys, s->workload.keys);
+		find_say_as(out, ROLE_SCOPE, "needs %" PRId64 " of %" PRId64 " keys", s->best.keys, s->workload.keys);
 	if (s->needs_posix)
-		find_say(out, "needs -disk posix: does not fail with -disk ext4");
+		find_say_as(
+			out, ROLE_SCOPE,
+			"only on a file system that guarantees no more than POSIX, not on ext4; to ignore such finds, add -disk ext4");
 	if (s->best.cfg.throttle && s->has_wait_storm)
-		find_say(out,
-			 "has -throttle on, which lengthens the very short sleeps of a loop; not tried without it");
+		find_say_as(out, ROLE_SCOPE,
+			    "has -throttle on, which lengthens the very short sleeps of a loop; not tried without it");
 	if (s->needs_throttle)
-		find_say(out,
-			 "needs -throttle on: does not fail in the same way if connections are refused without delay");
+		find_say_as(
+			out, ROLE_SCOPE,
+			"needs -throttle on: does not fail in the same way if connections are refused without delay");
 	if (s->machine && shrinker_needs_fault(s)) {
 		struct buf options = {0};
 
 		dimensions_describe(s->machine, &s->best, &options);
-		find_say(out, "with these faults it also needs %s", options.len ? options.data : "");
+		find_say_as(out, ROLE_SCOPE, "with these faults it also needs %s", options.len ? options.data : "");
 		buf_clear(&options);
 	}
 	if (!s->order.has_decision && (s->draws == DRAWS_IRRELEVANT || order_is_irrelevant(s)))

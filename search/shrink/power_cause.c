@@ -336,23 +336,6 @@ static bool needs_posix(const json_t *op)
 	return json_object_get(op, "needs_posix");
 }
 
-static void say_operation(struct cause *cause, const char *prefix, const json_t *op, bool with_sync)
-{
-	struct buf text = {0};
-
-	loss_add_event(op, (size_t)json_number_at(op, "count"), &text);
-	if (with_sync) {
-		buf_adds(&text, ": ");
-		loss_add_sync(op, &text);
-	}
-	cause_say(cause, "%s%s", prefix, text.data);
-	loss_say_stack(op, cause);
-	if (with_sync && json_flag_at(op, "before_crash"))
-		cause_say(cause, "  %s crashed before it had synced that, so its recovery must sync what it finds",
-			  json_text_at(op, "node"));
-	buf_clear(&text);
-}
-
 static bool has_several_culprits(const struct shrinker *s)
 {
 	size_t next = 0;
@@ -369,36 +352,66 @@ static void say_operations(const struct explanation *x, struct cause *cause, boo
 
 	/* The first few of many are mostly harmless, and a reader would take them for the cause. */
 	if (json_object_size(x->culprits) > CLASSES_SHOWN && (x->is_random || !x->s->fewest_losses)) {
-		cause_say(cause,
-			  "%zu kinds of operation were lost, which " CAUSE_FILE " lists; which matter is not known%s",
-			  json_object_size(x->culprits),
-			  x->s->fewest_losses ? "" : "; shrink the run again to find out");
+		cause_say_as(
+			cause, PART_CAUSE,
+			"%zu kinds of operation were lost, which " CAUSE_FILE " lists; which matter is not known%s",
+			json_object_size(x->culprits), x->s->fewest_losses ? "" : "; shrink the run again to find out");
 		return;
 	}
 	json_object_foreach(x->culprits, class, op) if (shown++ < CLASSES_SHOWN)
-		say_operation(cause, shown > 1 ? "and " : "", op, sync_helps && json_object_get(x->needed, class));
+		loss_say(cause, shown > 1 ? "and " : "", op, sync_helps && json_object_get(x->needed, class));
 	json_object_foreach(x->needed, class, op)
 	{
 		if (json_object_get(op, "untested"))
 			untested++;
 		else if (!json_object_get(x->culprits, class) && shown++ < CLASSES_SHOWN)
-			say_operation(cause,
-				      needs_posix(op) ? "on posix it can also fail because "
-						      : "it can also fail because ",
-				      op, true);
+			loss_say(cause,
+				 needs_posix(op) ? "on posix it can also fail because " : "it can also fail because ",
+				 op, true);
 	}
 	if (shown > CLASSES_SHOWN)
-		cause_say(cause, "and %zu more kinds of operation, which " CAUSE_FILE " lists", shown - CLASSES_SHOWN);
-	if (untested)
+		cause_say_as(cause, PART_CAUSE, "and %zu more kinds of operation, which " CAUSE_FILE " lists",
+			     shown - CLASSES_SHOWN);
+	if (untested) {
 		cause_say(cause, "%zu of the rules below may not be needed; shrink the run again to find out",
 			  untested);
+		cause_show(
+			cause, PART_NOTE,
+			"simrun also synced %zu other kind%s of operation; shrink the run again to see if that matters",
+			untested, untested == 1 ? "" : "s");
+	}
 	if (!has_several_culprits(x->s))
 		return;
 	if (!x->s->fewest_losses)
-		cause_say(cause, "not all of these operations may matter; shrink the run again to find the fewest");
+		cause_say_as(cause, PART_NOTE,
+			     "not all of these operations may matter; shrink the run again to find the fewest");
 	else if (x->is_random)
-		cause_say(cause,
-			  "not all of these operations may matter: lose= cannot describe this state of the disk");
+		cause_say_as(cause, PART_NOTE,
+			     "not all of these operations may matter: lose= cannot describe this state of the disk");
+}
+
+/* Shows whether a run with the remedy has verified the fix. */
+static void show_proof(const struct explanation *x, struct cause *cause)
+{
+	static const char *const results[][2] = {
+		[NOT_RUN] = {"not verified: no run got a verdict", "; shrink the run again"},
+		[FAILS_ALIKE] = {"no sync is known to help: the run also fails", ""},
+		[PASSES] = {"verified: the run passes", ""},
+		[RECOVERS] = {"partly verified: the run does not fail", ", but has too few operations to pass"},
+		[FAILS_OTHERWISE] = {"partly verified: this failure disappears", ", but the run fails in another way"},
+	};
+	const char *syncs = !is_avoided(x->with_remedy)       ? "a sync"
+			    : json_object_size(x->needed) > 1 ? "these syncs"
+							      : "this sync";
+
+	if (!x->has_budget)
+		cause_show(cause, PART_FIX,
+			   "not verified: shrinking ended before it could try a sync; shrink the run again");
+	else if (!x->s->tear_needs_no_sync)
+		cause_show(cause, PART_FIX, "%s when simrun adds %s%s", results[x->with_remedy][0], syncs,
+			   results[x->with_remedy][1]);
+	else if (x->with_remedy == PASSES)
+		cause_show(cause, PART_FIX, "the run passes when simrun prevents the tearing, which a sync cannot do");
 }
 
 static void say_proof(const struct explanation *x, struct cause *cause)
@@ -430,6 +443,7 @@ static void say_proof(const struct explanation *x, struct cause *cause)
 	cause_say(cause, "%s%s",
 		  x->has_budget ? results[x->with_remedy] : "not proved: the shrink ended before a run with",
 		  options.data);
+	show_proof(x, cause);
 	cause->proved = x->with_remedy == PASSES;
 	if (is_avoided(x->with_remedy)) {
 		cause->remedy = json_incref(remedy);
@@ -498,16 +512,28 @@ static void say_file_systems(const struct explanation *x, struct cause *cause)
 
 	cause->needs_posix =
 		json_array_size(possible) == 1 && is_avoided(x->on[DISK_EXT4]) && !may_only_repeat_creation(x);
-	if (cause->needs_posix)
+	if (cause->needs_posix) {
 		cause_say(cause, "needs -disk posix: this power loss does not cause it on %s", others.data);
-	else if (others.len)
+		cause_show(
+			cause, PART_SCOPE,
+			"only on a file system that guarantees no more than POSIX, not on %s; to ignore such finds, add -disk ext4",
+			others.data);
+	} else if (others.len) {
 		cause_say(cause, "possible on %s; this power loss does not cause it on %s", failing.data, others.data);
-	else
+		cause_show(cause, PART_SCOPE,
+			   "possible on the file systems %s; this power loss does not cause it on %s", failing.data,
+			   others.data);
+	} else {
+		const bool has_untried = json_array_size(possible) < DISK_PROFILES;
+
 		cause_say(cause, "possible on %s%s", failing.data,
-			  json_array_size(possible) < DISK_PROFILES ? "; simrun shrink tries the others" : "");
+			  has_untried ? "; simrun shrink tries the others" : "");
+		cause_show(cause, PART_SCOPE, "possible on the file systems %s%s", failing.data,
+			   has_untried ? "; run `simrun shrink` to test the other file systems" : "");
+	}
 	if (may_only_repeat_creation(x))
-		cause_say(
-			cause,
+		cause_say_as(
+			cause, PART_SCOPE,
 			"a restart follows this loss, so a crash during the first creation may be enough, on any file system");
 	json_object_set_new(cause->details, "possible_on", possible);
 	json_object_set_new(cause->details, "not_seen_on", not_seen);
@@ -554,9 +580,10 @@ static void explain_broken_sync(struct explanation *x)
 	take_stacks(x);
 	cause = add_cause(x, "broken-sync");
 	say_operations(x, cause, false);
-	cause_say(cause, has_fault(x->s, "fsync-lie")
-				 ? "no sync helps while fsync-lie makes syncs do nothing"
-				 : "another sync does not help: after a failed fsync, the data must be written again");
+	cause_say_as(cause, PART_FIX,
+		     has_fault(x->s, "fsync-lie")
+			     ? "no sync helps while fsync-lie makes syncs do nothing"
+			     : "another sync does not help: after a failed fsync, the data must be written again");
 }
 
 static void explain_missing_sync(struct explanation *x)
@@ -578,10 +605,11 @@ static void explain_missing_sync(struct explanation *x)
 	cause = add_cause(x, torn ? "torn-operation" : is_avoided(x->with_remedy) ? "missing-sync" : "lost-operation");
 	say_operations(x, cause, !torn && is_avoided(x->with_remedy));
 	if (torn)
-		cause_say(cause,
-			  "no sync helps: the power can fail before the sync, so recovery must expect this state");
+		cause_say_as(cause, PART_FIX,
+			     "no sync helps: the power can fail before the sync, so recovery must expect this state");
 	if (torn && x->is_random && has_several_culprits(x->s))
-		cause_say(cause, "that is shown only for the torn operation; a sync of another lost one may help");
+		cause_say_as(cause, PART_FIX,
+			     "that is shown only for the torn operation; a sync of another lost one may help");
 	say_proof(x, cause);
 	say_file_systems(x, cause);
 }
@@ -589,6 +617,7 @@ static void explain_missing_sync(struct explanation *x)
 static void explain_crash(struct shrinker *s)
 {
 	unsigned faults = 0;
+	struct cause *cause;
 
 	plan_each(entry, s->best.plan) {
 		if (!strcmp(entry->spec.kind->name, "power") && !is_plain_power_loss(&entry->spec))
@@ -596,9 +625,12 @@ static void explain_crash(struct shrinker *s)
 		if (plan_mattered(entry))
 			faults += MAX(entry->outcome.applied, 1U);
 	}
-	if (has_fault(s, "crash") || has_fault(s, "power"))
-		cause_say(causes_add(&s->causes, "crash"), "needs %sno lost operation, so no sync helps",
-			  faults == 1 ? "only the crash and " : "");
+	if (!has_fault(s, "crash") && !has_fault(s, "power"))
+		return;
+	cause = causes_add(&s->causes, "crash");
+	cause_say(cause, "needs %sno lost operation, so no sync helps", faults == 1 ? "only the crash and " : "");
+	cause_show(cause, PART_FIX, "adding an fsync would not fix this, because %s",
+		   faults == 1 ? "the crash alone causes it" : "it also fails if no file operation is lost");
 }
 
 /*

@@ -5,7 +5,6 @@
 #include "base/printable.h"
 #include "engine/pack/folder.h"
 #include "engine/report/recorded_failure.h"
-#include "engine/report/text/terminal.h"
 #include "engine/threads/race.h"
 #include "run/result/conversation/compare.h"
 #include "run/result/symptom/symptom.h"
@@ -169,15 +168,18 @@ static void describe_cuts(const struct shrinker *s, struct find_lines *out)
 
 	duration_print(s->cut_ns / NS_PER_S * NS_PER_S, time, sizeof time);
 	if (s->cut)
-		find_say(out, "%" PRIu64 " smaller run%s had not ended after %s of virtual time, and might fail later",
-			 s->cut, s->cut == 1 ? "" : "s", time);
+		find_say_as(out, ROLE_NOTE,
+			    "%" PRIu64 " smaller run%s had not ended after %s of virtual time, and might fail later",
+			    s->cut, s->cut == 1 ? "" : "s", time);
 	if (s->early.given_up && plan_count_faults(s->best.plan, INT64_MAX) > FEW_FAULTS)
-		find_say(out,
-			 "%" PRIu64 " smaller run%s had not failed by the time of this failure, and might fail later",
-			 s->early.given_up, s->early.given_up == 1 ? "" : "s");
+		find_say_as(out, ROLE_NOTE,
+			    "%" PRIu64
+			    " smaller run%s had not failed by the time of this failure, and might fail later",
+			    s->early.given_up, s->early.given_up == 1 ? "" : "s");
 	if (s->timeouts)
-		find_say(out, "%" PRIu64 " smaller run%s reached the wall-clock limit, and might fail later",
-			 s->timeouts, s->timeouts == 1 ? "" : "s");
+		find_say_as(out, ROLE_NOTE,
+			    "%" PRIu64 " smaller run%s reached the wall-clock limit, and might fail later", s->timeouts,
+			    s->timeouts == 1 ? "" : "s");
 }
 
 static void describe(const struct shrinker *s, const char *dir, bool cut_short, struct find_lines *out)
@@ -185,16 +187,16 @@ static void describe(const struct shrinker *s, const char *dir, bool cut_short, 
 	json_t *events = conversation_load(AT_FDCWD, dir, "all");
 
 	if (!needs_disturbance(s))
-		find_say(out, "needs no fault");
+		find_say_as(out, ROLE_SCOPE, "needs no fault");
 	shrinker_describe(s, events, out);
 	json_decref(events);
 	if (s->best.ops)
-		find_say(out, "needs %" PRId64 " of %" PRId64 " operations", s->best.ops, s->ops_asked);
+		find_say_as(out, ROLE_SCOPE, "needs %" PRId64 " of %" PRId64 " operations", s->best.ops, s->ops_asked);
 	if (plan_count_faults(s->best.plan, INT64_MAX) > 1) /* a run that was cut does not show that all are needed */
 		describe_cuts(s, out);
 	if (cut_short)
-		find_say(out, "shrinking %s, so the cause may be incomplete; run simrun shrink to go on",
-			 s->signal ? "was interrupted" : "ran out of time");
+		find_say_as(out, ROLE_NOTE, "shrinking %s, so the cause may be incomplete; run simrun shrink to go on",
+			    s->signal ? "was interrupted" : "ran out of time");
 }
 
 static void complete_record(const struct shrinker *s, const char *to, struct find_record *made)
@@ -354,11 +356,10 @@ static void print_found(struct last_run *last, const struct buf *conversation)
 	struct find_lines *notes = &last->notes;
 	struct buf *out = &last->title;
 	json_t *events = conversation_parse(conversation, "all");
-	char *start = xasprintf("seed %" PRIu64 " fails with ", s->best.cfg.seed);
+	struct console_text text = {0};
 
 	status_line_hide();
-	buf_addf(out, "%s%s", s->signal ? "interrupted: so far, " : "", terminal_styled(start, STYLE_HEADING));
-	free(start);
+	buf_addf(out, "%sseed %" PRIu64 " fails with ", s->signal ? "interrupted: so far, " : "", s->best.cfg.seed);
 	if (s->recorded_faults && s->best.plan->n > s->recorded_faults)
 		buf_addf(out, "%zu faults in place of its %zu", s->best.plan->n, s->recorded_faults);
 	else if (s->recorded_faults || s->best.plan->n)
@@ -375,13 +376,13 @@ static void print_found(struct last_run *last, const struct buf *conversation)
 	if (s->o->cfg.verbose)
 		find_say_specs(notes, s->best.plan);
 	if (!s->signal && shrinker_spent(s))
-		find_say(notes, "stopped at the limit of -runs or -for; shrink the result to continue");
+		find_say_as(notes, ROLE_NOTE, "stopped at the limit of -runs or -for; shrink the result to continue");
 	s->en.reporter.explanation_title = out->data;
 	if (s->en.reporter.explanation)
 		return;
 	fputs(out->data, s->en.reporter.out);
-	find_lines_print(notes, s->en.reporter.out);
-	fflush(s->en.reporter.out);
+	find_lines_show(notes, &text);
+	reporter_print(&s->en.reporter, &text);
 }
 
 /* Only the last run has the messages that the faults' sentences quote. */

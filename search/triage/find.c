@@ -178,7 +178,7 @@ static void list_values(struct find_lines *out, const struct trial *t)
 	char *text = values_text(unusual);
 
 	if (unusual)
-		find_say(out, "found with %s", text);
+		find_say_as(out, ROLE_SCOPE, "found with %s", text);
 	free(text);
 	json_decref(unusual);
 }
@@ -253,13 +253,13 @@ static void list_faults(struct find_lines *out, struct trial *t)
 {
 	json_t *threads = threads_result(&t->res);
 
-	find_say_faults(out, trial_applied(t), FAULTS_UNSHRUNK, NULL);
+	find_say_injected(out, trial_applied(t), INT64_MAX, NULL);
 	if (t->cfg.disk == DISK_POSIX && t->res.disks.len)
-		find_say(out, "found with -disk posix");
+		find_say_as(out, ROLE_SCOPE, "found with -disk posix");
 	find_say_switches(out, t->cfg.switches, threads);
 	json_decref(threads);
 	if (t->res.cls == CLASS_TIMEOUT && t->res.details.len) /* it is never shrunk, so only this explains it */
-		find_say_each(out, t->res.details.data, 0);
+		find_say_each(out, ROLE_STACKS, t->res.details.data, 0);
 }
 
 struct find *find_new(const struct failure *failure, struct trial *t, const char *dir)
@@ -304,8 +304,8 @@ void find_suggest_dependency(struct find *find, const struct strvec *stock)
 			continue;
 		if (harm == HARM_DISK ||
 		    (fault_kind_has(entry->spec.kind, "downtime") && !strcmp(node, find->record.failure.node))) {
-			find_say(&find->record.notes,
-				 "if the recovery of this stock server is not under test, add -dependency %s", node);
+			find_say_as(&find->record.notes, ROLE_HINT,
+				    "if the recovery of this stock server is not under test, add -dependency %s", node);
 			return;
 		}
 	}
@@ -458,7 +458,8 @@ static bool mishandle_same_error(const struct find *a, const struct find *b)
 	       failed_calls_alike(&a->record.causes, &b->record.causes, !find_shares_symptom(a, b));
 }
 
-/* A pin file accepts only its own symptom. One option accepts all undone reads, so they are one find, and join no other. */
+/* A pin file accepts only its own symptom. One option accepts all undone reads, so they are one find, and join no
+ * other. */
 bool find_same_cause(const struct find *earlier, const struct find *later)
 {
 	if (find_is_undone_read(earlier) || (find_is_undone_read(later) && !earlier->pin))

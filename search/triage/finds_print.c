@@ -3,7 +3,6 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
-#include "engine/report/text/terminal.h"
 #include "run/config/json_text.h"
 #include "run/result/failed_calls.h"
 #include "run/result/wording.h"
@@ -12,13 +11,39 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void add_avoidance(const struct find *find, struct find_lines *out)
+static void add_avoidance(const struct find *find, bool verbose, struct find_lines *out)
 {
-	if (!find->avoided_runs)
-		return;
-	find_say(out, "avoided in %" PRIu64 " run%s: %s", find->avoided_runs, find->avoided_runs == 1 ? "" : "s",
-		 find->avoided_by.len ? find->avoided_by.data : "");
-	terminal_keep_whole(out->v[out->n - 1].text);
+	const struct avoidance *a = &find->avoidance;
+	const bool is_remedy = a->remedy && !a->crash_points.n && !a->outages.n && !verbose;
+
+	if (find->avoided_runs)
+		find_say_as(out, ROLE_NOTE, "%" PRIu64 " later run%s avoided this bug, to look for others%s%s",
+			    find->avoided_runs, find->avoided_runs == 1 ? "" : "s",
+			    is_remedy || !find->avoided_by.len ? "" : ": ",
+			    is_remedy || !find->avoided_by.len ? "" : find->avoided_by.data);
+}
+
+/* Names the option that leaves out the power losses and disk faults which the hunt chose and the find needs. */
+static void offer_exclusion(const struct find *find, const struct plan *given, struct find_lines *out)
+{
+	struct strvec kinds = {0};
+	struct buf option = {0};
+
+	plan_each(entry, &find->record.plan) {
+		const char *kind = entry->spec.kind->name;
+
+		if (MIN(harm_of_fault(entry), find->harm) != HARM_DISK || plan_lookup(given, entry->spec.id) ||
+		    strvec_has(&kinds, kind))
+			continue;
+		buf_addf(&option, "%s-%s", kinds.n ? "," : "", kind);
+		strvec_add(&kinds, kind);
+	}
+	if (find->record.shrunk && kinds.n)
+		find_say_as(out, ROLE_HINT, "if this system does not promise to survive %s, add -faults %s",
+			    kinds.n == 1 && strvec_has(&kinds, "power") ? "a power loss" : "such faults of its disk",
+			    option.data);
+	strvec_clear(&kinds);
+	buf_clear(&option);
 }
 
 enum find_status find_status_of(const struct find *find)
@@ -89,24 +114,25 @@ static void report_find(const struct find *find, struct reporter *r)
 	find_lines_copy(&entry->body, &find->record.notes);
 	if (entry->status == FIND_KNOWN) {
 		entry->pin = xstrdup(find->pin);
-		add_avoidance(find, &entry->remark);
+		add_avoidance(find, r->o->cfg.verbose, &entry->remark);
 	} else if (entry->status == FIND_TOLERATED) {
 		entry->label = find->gave_up    ? "gave up after its retries"
 			       : find->stall_ns ? "beyond -max-stall"
 						: "only at a later date";
 	} else {
 		for (size_t i = 0; i < find->other_tests.n; i++)
-			find_say(&entry->body, "also fails: %s", find->other_tests.v[i]);
+			find_say_as(&entry->body, ROLE_ALSO, "another test fails: %s", find->other_tests.v[i]);
 		for (size_t i = 0; i < find->also.n; i++) {
 			char *text = wording_of(WORDING_FAILURE, find->also.v[i]);
 
 			if (failed_calls_of(&find->record.causes) && !find_proved_cause(find))
-				find_say(&entry->body, "the same error also causes: %s", text);
+				find_say_as(&entry->body, ROLE_ALSO, "the same error causes: %s", text);
 			else
-				find_say(&entry->body, "the same remedy removes: %s", text);
+				find_say_as(&entry->body, ROLE_ALSO, "the same fix removes: %s", text);
 			free(text);
 		}
-		add_avoidance(find, &entry->body);
+		add_avoidance(find, r->o->cfg.verbose, &entry->body);
+		offer_exclusion(find, &r->o->faults.plan, &entry->body);
 	}
 	find_record_lines(&find->record, r->o->cfg.verbose, &entry->body);
 	if (entry->status == FIND_NEW && !entry->lacks_retry)

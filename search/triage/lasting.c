@@ -268,18 +268,21 @@ void triage_note_options(const struct triage *tr, struct trial *t, struct find *
 		return;
 	note_slow_recovery(t, find);
 	if (plan_lasting(plan, LASTS_BEYOND_QUIET))
-		find_say(
-			notes,
+		find_say_as(
+			notes, ROLE_HINT,
 			"no timeout ended the wait on the silent connection in time; -faults lasts=retries leaves this fault out");
 	else if (find->gave_up)
-		find_say(notes,
-			 "a correct client may give up; to test what follows, catch the error and call simrun quiet");
+		find_say_as(
+			notes, ROLE_HINT,
+			"a correct client may give up; to test what follows, catch the error and call simrun quiet");
 	else if (plan_lasting(plan, LASTS_RETRIES))
-		find_say(notes, "if the program need not survive that its retries run out, add -faults lasts=once");
+		find_say_as(notes, ROLE_HINT,
+			    "if the program need not survive that its retries run out, add -faults lasts=once");
 	plan_each(entry, plan)
 		if (entry->spec.may_exhaust_client == EXHAUSTS_AT_LINK && !find->gave_up &&
 		    !failure_is_of_system(&find->record.failure)) {
-			find_say(notes, "if the test's own links need not survive faults, add -faults exempt=driver");
+			find_say_as(notes, ROLE_HINT,
+				    "if the test's own links need not survive faults, add -faults exempt=driver");
 			return;
 		}
 	if (!tr->has_other_clients || plan_count_faults(plan, INT64_MAX) != 1 ||
@@ -288,7 +291,7 @@ void triage_note_options(const struct triage *tr, struct trial *t, struct find *
 	plan_each(entry, plan)
 		if ((entry->spec.kind->flags & KIND_MESSAGE) && plan_had_effect(entry) &&
 		    (is_driver(entry->spec.on) || is_driver(entry->spec.peer)))
-			find_say(
-				notes,
+			find_say_as(
+				notes, ROLE_HINT,
 				"the fault hit the test's own request; if that is only a check, add -faults exempt=driver");
 }

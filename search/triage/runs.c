@@ -161,9 +161,10 @@ void triage_note_setup(const struct triage *tr, struct find *find, enum setup_st
 	if (tr->o->run.scenario.faults_after_setup)
 		return;
 	if (tr->declares_setup && setup != SETUP_CLEAN && find_needed_faults(find))
-		find_say(&find->record.notes,
-			 "%s a fault before setup-complete; \"faults_after_setup\": true in simrun.json excludes those",
-			 find->record.shrunk ? "needs" : "has");
+		find_say_as(
+			&find->record.notes, ROLE_SCOPE,
+			"%s a fault before setup-complete; \"faults_after_setup\": true in simrun.json excludes those",
+			find->record.shrunk ? "needs" : "has");
 }
 
 bool triage_shrink(struct triage *tr, struct find *find, size_t group, const char *to, struct explaining x)
@@ -199,7 +200,8 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 		find->record.lacks_retry &= find->harm > HARM_JITTER;
 		triage_note_setup(tr, find, report.setup);
 	} else if (deadline_has_passed(request.deadline_ms) && !report.differs && !find->record.shrunk) {
-		find_say(&find->record.notes, "no time was left for shrinking; run simrun shrink to find the cause");
+		find_say_as(&find->record.notes, ROLE_NOTE,
+			    "no time was left for shrinking; run simrun shrink to find the cause");
 	} else if (!report.signal && !(tr->examined && tr->examined->is_unconfirmed)) {
 		reporter_message(&tr->en->reporter, "%s is not shrunk: %s", find->record.dir, e.msg);
 	}

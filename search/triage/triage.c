@@ -305,7 +305,7 @@ static bool tolerate(const struct exam *x, struct find *find)
 	run_result_clear(&res);
 	if (fails) {
 		find->stall_ns = limit_ns;
-		find_say(&find->record.notes, "also fails with a stall as short as -max-stall");
+		find_say_as(&find->record.notes, ROLE_SCOPE, "also fails with a stall as short as -max-stall");
 	}
 	return !fails && !(x->tr->en->tally.signal && triage_is_reported(x->tr, find)); /* that run was not made */
 }

@@ -30,5 +30,5 @@ hash=$(sed -n 's/^ *determinism hash \([0-9a-f]*\) .*/\1/p' log)
 clean "without: seed $seed of $budget fails, and again" \
 	"$(diff <(echo "$? $(grep -oE '"determinism_hash":"[0-9a-f]+"' json | cut -d'"' -f4)") <(echo "1 $hash"))"
 says_text "$text" "$text" log
-says 'the operations are listed' '^  (lost|torn|reordered) ' log
+says 'the operations are listed' '^ +(lost|torn|reordered) ' log
 done_testing

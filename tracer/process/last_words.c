@@ -304,15 +304,20 @@ void last_words_signal(struct sim *s, struct proc *p, int sig, struct stack *sta
 	note_failure(s, p, sig, &symptom);
 }
 
-/* An unfinished line without a word, such as the start of a date, is no reason. The key keeps it, for older pins. */
+/*
+ * Shows the line before the last one if that gives no reason: it has only punctuation, or it is unfinished and has no
+ * word, as the start of a date. The key keeps the last line, for older pins.
+ */
 static void show_line_before_fragment(const struct proc *p, struct symptom *symptom)
 {
 	const struct buf *text = &proc_host(p)->recent_text;
 	struct printed recent;
 
 	printed_split(&recent, text->data, text->len);
-	if (recent.n > 1 && text->data[text->len - 1] != '\n' &&
-	    !text_matches(symptom->message, "[^[:digit:][:punct:][:space:]]{2}", NULL))
+	if (recent.n > 1 && !text_matches(symptom->message,
+					  text->data[text->len - 1] == '\n' ? "[^[:punct:][:space:]]"
+									    : "[^[:digit:][:punct:][:space:]]{2}",
+					  NULL))
 		SYMPTOM_SET(symptom->shown.message, line_message(printed_at(&recent, recent.n - 2)));
 	printed_clear(&recent);
 }

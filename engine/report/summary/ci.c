@@ -56,7 +56,7 @@ static void add_result(const struct summary *s, const struct summary_test *test,
 	const bool replaced = add_finds_of_run(s, test, &text);
 
 	for (size_t i = test->first_find; i < test->first_find + test->nfinds; i++) {
-		summary_text_find_of_test(&s->finds[i], NULL, &text);
+		summary_text_find_of_test(&s->finds[i], &text);
 		if (s->finds[i].dir)
 			summary_text_command(&s->finds[i], &text);
 	}

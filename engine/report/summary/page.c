@@ -178,31 +178,46 @@ static void add_header(const struct summary_page *p, struct buf *b)
 
 static const char *const status_names[FIND_STATUSES] = {"new", "match", "tolerated", "known"};
 
-/* Sentences become paragraphs, and deep lines keep their columns. */
+struct body_writer {
+	struct buf *b;
+	bool in_block;
+};
+
+/* Sentences become paragraphs, and deep lines keep their columns. The page has its own excerpts of sources. */
+static void add_body_line(void *ctx, const struct find_line *line, const char *label)
+{
+	struct body_writer *w = ctx;
+
+	if (line->role == ROLE_SOURCE || line->role >= ROLE_PAGE || !(line->is_deep || *line->text))
+		return;
+	if (w->in_block && (label || !line->is_deep))
+		buf_adds(w->b, "</pre>\n");
+	w->in_block &= !label && line->is_deep;
+	if (line->is_deep && label)
+		buf_addf(w->b, "<p><b>%s</b></p>\n", label);
+	buf_adds(w->b, !line->is_deep ? "<p>" : w->in_block ? "\n" : "<pre>");
+	if (!line->is_deep && label)
+		buf_addf(w->b, "<b>%s</b> ", label);
+	page_add_marking_locations(w->b, line->text);
+	buf_adds(w->b, line->is_deep ? "" : "</p>\n");
+	w->in_block = line->is_deep;
+}
+
 static void add_body(struct buf *b, const struct find_lines *body)
 {
-	bool in_block = false;
+	struct body_writer w = {b, false};
 
-	for (const struct find_line *line = body->v; line < body->v + body->n; line++) {
-		buf_adds(b, line->is_deep ? (in_block ? "\n" : "<pre>") : in_block ? "</pre>\n" : "");
-		in_block = line->is_deep;
-		if (line->is_deep) {
-			page_add_marking_locations(b, line->text);
-		} else if (*line->text && line->role < ROLE_PAGE) {
-			buf_adds(b, "<p>");
-			page_add_marking_locations(b, line->text);
-			buf_adds(b, "</p>\n");
-		}
-	}
-	buf_adds(b, in_block ? "</pre>\n" : "");
+	find_lines_each(body, add_body_line, &w);
+	buf_adds(b, w.in_block ? "</pre>\n" : "");
 }
 
 static void add_commands(struct buf *b, const struct find_lines *body)
 {
 	for (const struct find_line *line = body->v; line < body->v + body->n; line++)
-		if (line->role == ROLE_DEBUG || line->role == ROLE_KEEP)
-			add_between(b, line->role == ROLE_DEBUG ? "<dt>debug<dd><code>" : "<dt>keep<dd><code>",
-				    line->text, "</code>\n");
+		if (line->role > ROLE_PAGE) {
+			buf_addf(b, "<dt>%s<dd>", line_role_name(line->role));
+			add_between(b, "<code>", line->text, "</code>\n");
+		}
 }
 
 static void add_links(const struct summary_page *p, struct buf *b, const char *dir)

@@ -202,7 +202,7 @@ static void add_seeds(const struct failure_group *group, struct find_lines *out)
 		buf_addf(&seeds, "%s %" PRIu64, k ? "," : "", group->seed[k]);
 	if (group->count > ARRAY_LEN(group->seed))
 		buf_addf(&seeds, " and %" PRIu64 " more", group->count - ARRAY_LEN(group->seed));
-	find_say(out, "seen with seeds%s", seeds.data);
+	find_say_as(out, ROLE_NOTE, "seen with seeds%s", seeds.data);
 	buf_clear(&seeds);
 }
 

@@ -23,72 +23,78 @@ static void add_runs(const struct summary_find *find, bool verbose, struct buf *
 		buf_addf(out, ", first in run %" PRIu64, find->run);
 }
 
-/* On a terminal it leaves room for the heading, which follows the last empty line of `out`, and for the last lines. */
-static void add_body(const struct summary_find *find, FILE *terminal, const char *after, struct buf *out)
+/* On a terminal it leaves room for the lines in `others`, and for those that end the command. */
+static void add_body(const struct summary_find *find, FILE *stream, const struct console_text *others,
+		     struct console_text *out)
 {
-	enum { REPORT_AND_PROMPT = 2 };
-	const char *before = out->data;
+	enum { LAST_ROWS = 4 }; /* the path of the page, an empty line, the verdict and the prompt */
 	size_t columns, rows;
-	char *others;
 
-	if (!terminal || !terminal_size(terminal, &columns, &rows)) {
-		find_lines_text(&find->body, out);
-		return;
-	}
-	for (const char *gap; (gap = strstr(before, "\n\n"));)
-		before = gap + 1;
-	others = xasprintf("%sreproduce: %s\n%s", before + (*before == '\n'), find->command ?: "", after);
-	find_lines_fit(&find->body, columns, rows - MIN(terminal_rows(others, columns) + REPORT_AND_PROMPT, rows), out);
-	free(others);
+	if (stream && terminal_size(stream, &columns, &rows))
+		find_lines_fit(&find->body, columns, rows - MIN(console_rows(others, columns) + LAST_ROWS, rows), out);
+	else
+		find_lines_show(&find->body, out);
+}
+
+static void add_command(const struct summary_find *find, struct console_text *out)
+{
+	if (find->status == FIND_TOLERATED)
+		console_add(out, FORM("replay:", 2, .colour = CONSOLE_BOLD), "%s", find->command ?: "");
+	else if (find->dir && !access(find->dir, F_OK))
+		console_add(out, FORM_REPRODUCE, "%s", find->command);
+	else
+		console_add(out, FORM(.fit = CONSOLE_WHOLE), "%s could not be written, so this run cannot be replayed",
+			    find->dir ?: "its run directory");
 }
 
 void summary_text_command(const struct summary_find *find, struct buf *out)
 {
-	if (find->dir && !access(find->dir, F_OK))
-		buf_addf(out, "reproduce: %s\n", find->command);
-	else
-		buf_addf(out, "%s could not be written, so this run cannot be replayed\n",
-			 find->dir ?: "its run directory");
+	struct console_text line = {0};
+
+	add_command(&(struct summary_find){.dir = find->dir, .command = find->command}, &line);
+	console_plain(&line, out);
+	console_clear(&line);
 }
 
-static void add_known(const struct summary_find *find, bool verbose, struct buf *out)
+static void add_known(const struct summary_find *find, bool verbose, struct console_text *out)
 {
-	buf_addf(out, "\n%s", terminal_styled("known, ", STYLE_FIND_HEADING));
+	struct buf runs = {0};
+
 	if (find->count)
-		add_runs(find, verbose, out);
-	else
-		buf_adds(out, "not seen");
-	add_line(out, ": ", find->pin);
-	add_line(out, "  ", find->heading.data);
-	find_lines_text(&find->remark, out);
-	if (find->count && find->dir) {
-		const size_t start = out->len;
-
-		add_line(out, "  run folder: ", find->dir);
-		terminal_keep_whole(out->data + start);
-	}
+		add_runs(find, verbose, &runs);
+	console_add_gap(out);
+	console_add(out, FORM(.colour = CONSOLE_BOLD), "known, %s: %s", runs.len ? runs.data : "not seen", find->pin);
+	console_add(out, FORM(.indent = 2, .fit = CONSOLE_WRAP), "%s", find->heading.data);
+	find_lines_show(&find->remark, out);
+	if (find->count && find->dir)
+		console_add(out, FORM(.indent = 2), "run folder: %s", find->dir);
+	buf_clear(&runs);
 }
 
+/* `after` has the lines that share the find's screen. */
 static void add_find(const struct summary *s, const struct summary_find *find, size_t number, bool verbose,
-		     FILE *terminal, const char *after, struct buf *out)
+		     FILE *stream, const struct console_text *after, struct console_text *out)
 {
-	if (find->status == FIND_MATCH) {
-		buf_addf(out, "\n%s in run %" PRIu64 "\n", terminal_styled(find->heading.data, STYLE_FIND_HEADING),
-			 find->run);
-	} else {
-		if (find->status == FIND_NEW)
-			buf_addf(out, "\n%s%zu of %zu, ", terminal_styled("failure ", STYLE_FAILURE_HEADING), number,
-				 summary_count(s, FIND_NEW));
-		else
-			buf_addf(out, "\n%s, ", terminal_styled(find->label, STYLE_HEADING));
-		add_runs(find, verbose, out);
-		add_line(out, ": ", find->heading.data);
-	}
-	add_body(find, terminal, after, out);
-	if (find->status == FIND_TOLERATED)
-		add_line(out, "  replay: ", find->command ?: "");
+	const struct console_form form = {.colour = find->status == FIND_NEW ? CONSOLE_RED : CONSOLE_BOLD};
+	struct console_text others = {0};
+	struct buf runs = {0};
+
+	add_runs(find, verbose, &runs);
+	if (find->status == FIND_MATCH)
+		console_add(&others, form, "%s in run %" PRIu64, find->heading.data, find->run);
+	else if (find->status == FIND_NEW)
+		console_add(&others, form, "failure %zu of %zu, %s: %s", number, summary_count(s, FIND_NEW), runs.data,
+			    find->heading.data);
 	else
-		summary_text_command(find, out);
+		console_add(&others, form, "%s, %s: %s", find->label, runs.data, find->heading.data);
+	console_add_gap(out);
+	console_append(out, &others);
+	add_command(find, &others);
+	console_append(&others, after);
+	add_body(find, stream, &others, out);
+	add_command(find, out);
+	console_clear(&others);
+	buf_clear(&runs);
 }
 
 const struct summary_find *summary_text_folded(const struct summary *s, struct buf *out)
@@ -107,76 +113,70 @@ const struct summary_find *summary_text_folded(const struct summary *s, struct b
 	if (n > 1)
 		buf_addf(out, "failures %zu to %zu", total - n + 1, total);
 	else if (n)
-		buf_addf(out, "%s%zu", terminal_styled("failure ", STYLE_FAILURE_HEADING), total);
+		buf_addf(out, "failure %zu", total);
 	if (n)
 		buf_addf(out, " of %zu, in %" PRIu64 " run%s: the script gave up at one failed request", total, runs,
 			 runs == 1 ? "" : "s");
 	return first;
 }
 
-static void add_folded(const struct summary *s, struct buf *out)
+static void add_folded(const struct summary *s, struct console_text *out)
 {
-	const struct summary_find *first;
+	struct buf heading = {0};
+	const struct summary_find *first = summary_text_folded(s, &heading);
 
-	buf_addc(out, '\n');
-	first = summary_text_folded(s, out);
-	if (!first) {
-		buf_reset(out);
+	if (!first)
 		return;
-	}
-	buf_adds(out, "\n  retry each request, or use simrun workload; the report lists these finds\n");
-	summary_text_command(first, out);
+	console_add_gap(out);
+	console_add(out, FORM(.colour = CONSOLE_RED), "%s", heading.data);
+	console_add(out, FORM(.indent = 2, .fit = CONSOLE_WRAP),
+		    "retry each request, or use simrun workload; the report lists these finds");
+	add_command(first, out);
+	buf_clear(&heading);
 }
 
 /* One row for each find, since all but the last have scrolled away. */
-static void add_index(const struct summary *s, FILE *terminal, bool folds, struct buf *out)
+static void add_index(const struct summary *s, FILE *stream, bool folds, struct console_text *out)
 {
-	enum { OTHER_ROWS = 4 }; /* its title, the count of the rest, the path of the page, and the prompt */
+	enum { OTHER_ROWS = 6 }; /* its title, the count of the rest, and the rows that end the command */
 	size_t columns, rows, n = 0, whole = 0, width = 0;
-	struct buf row = {0};
 
-	if (!terminal || !terminal_size(terminal, &columns, &rows) || !summary_count(s, FIND_NEW))
+	if (!stream || !terminal_size(stream, &columns, &rows) || !summary_count(s, FIND_NEW))
 		return;
 	for (size_t i = 0; i < s->nfinds; i++)
 		width = MAX(width, strlen(basename(s->finds[i].dir ?: "")));
-	buf_addf(out, "\n%s\n", terminal_styled("all finds:", STYLE_LIST_HEADING));
+	console_add_gap(out);
+	console_add(out, FORM(.colour = CONSOLE_BOLD), "all finds:");
 	for (enum find_status status = 0; status < FIND_STATUSES; status++)
 		for (const struct summary_find *find = s->finds; find < s->finds + s->nfinds; find++) {
-			const size_t start = out->len;
+			char number[24];
 
 			if (find->status != status || !find->count || ++n > rows - OTHER_ROWS)
 				continue;
 			whole += !folds || !summary_folds(s, find);
-			buf_reset(&row);
-			if (status == FIND_NEW)
-				buf_addf(&row, "%3zu  ", n);
-			else
-				buf_addf(&row, "  %s  ", find->label ?: find->pin ? "known" : "match");
-			buf_addf(&row, "%-*s  %s", (int)width, basename(find->dir ?: ""), find->heading.data);
-			terminal_add_cut(row.data, columns, out);
-			terminal_keep_whole(out->data + start);
-			buf_addc(out, '\n');
+			snprintf(number, sizeof number, "%zu", n);
+			console_add(out, FORM(.indent = status == FIND_NEW ? 0 : 2, .fit = CONSOLE_CUT), "%3s  %-*s  %s",
+				    status == FIND_NEW ? number : find->label ?: find->pin ? "known" : "match", (int)width,
+				    basename(find->dir ?: ""), find->heading.data);
 		}
 	if (n > rows - OTHER_ROWS)
-		buf_addf(out, "  and %zu more\n", n - (rows - OTHER_ROWS));
+		console_add(out, FORM(.indent = 2), "and %zu more", n - (rows - OTHER_ROWS));
 	if (whole < 2)
-		buf_reset(out);
-	buf_clear(&row);
+		console_clear(out);
 }
 
-void summary_text_finds(const struct summary *s, bool verbose, FILE *terminal, struct buf *out)
+void summary_text_finds(const struct summary *s, bool verbose, FILE *stream, struct console_text *out)
 {
 	enum { SHORT_INDEX = 4 }; /* a longer one would leave the last find too few rows */
 	static const enum find_status order[] = {FIND_TOLERATED, FIND_NEW, FIND_MATCH};
-	FILE *screen = terminal && !verbose && isatty(fileno(terminal)) ? terminal : NULL;
-	struct buf folded = {0}, index = {0};
-	char *after;
+	FILE *screen = stream && !verbose && isatty(fileno(stream)) ? stream : NULL;
+	struct console_text folded = {0}, index = {0}, after = {0}, nothing = {0};
 
 	if (screen)
 		add_folded(s, &folded);
-	add_index(s, terminal, screen, &index);
-	after = xasprintf("%s%s", folded.len ? folded.data : "",
-			  index.len && s->nfinds <= SHORT_INDEX ? index.data : "");
+	add_index(s, stream, screen, &index);
+	console_append(&after, &folded);
+	console_append(&after, s->nfinds <= SHORT_INDEX ? &index : &nothing);
 	for (size_t i = 0; i < s->nfinds; i++)
 		if (s->finds[i].status == FIND_KNOWN)
 			add_known(&s->finds[i], verbose, out);
@@ -188,29 +188,44 @@ void summary_text_finds(const struct summary *s, bool verbose, FILE *terminal, s
 				(find->status == FIND_NEW && number + 1 == summary_count(s, FIND_NEW));
 
 			if (find->status == order[k] && !(screen && summary_folds(s, find)))
-				add_find(s, find, ++number, verbose, screen, shares_screen ? after : "", out);
+				add_find(s, find, ++number, verbose, screen, shares_screen ? &after : &nothing, out);
 		}
-		buf_adds(out, order[k] == FIND_NEW && folded.len ? folded.data : "");
+		console_append(out, order[k] == FIND_NEW ? &folded : &nothing);
 	}
-	buf_adds(out, index.len ? index.data : "");
-	free(after);
-	buf_clear(&index);
-	buf_clear(&folded);
+	console_append(out, &index);
+	console_clear(&after);
+	console_clear(&index);
+	console_clear(&folded);
 }
 
-void summary_text_find_of_test(const struct summary_find *find, FILE *terminal, struct buf *out)
+static void add_heading_of_test(const struct summary_find *find, struct console_text *out)
 {
-	buf_adds(out, "  ");
-	if (find->pin) {
-		buf_adds(out, "known by ");
-		printable_add(out, find->pin, strlen(find->pin));
-		buf_adds(out, ": ");
-	}
-	if (find->label)
-		buf_addf(out, "%s: ", find->label);
-	add_line(out, "", find->heading.data);
+	console_add(out, FORM(.indent = 2, .fit = CONSOLE_WRAP), "%s%s%s%s%s%s", find->pin ? "known by " : "",
+		    find->pin ?: "", find->pin ? ": " : "", find->label ?: "", find->label ? ": " : "",
+		    find->heading.data);
+}
+
+void summary_show_find_of_test(const struct summary_find *find, FILE *stream, struct console_text *out)
+{
+	struct console_text others = {0};
+
+	add_heading_of_test(find, &others);
+	console_append(out, &others);
+	add_command(find, &others);
 	if (!find->pin)
-		add_body(find, terminal, "", out);
+		add_body(find, stream, &others, out);
+	console_clear(&others);
+}
+
+void summary_text_find_of_test(const struct summary_find *find, struct buf *out)
+{
+	struct console_text heading = {0};
+
+	add_heading_of_test(find, &heading);
+	console_plain(&heading, out);
+	console_clear(&heading);
+	if (!find->pin)
+		find_lines_text(&find->body, out);
 }
 
 void summary_text_find_counts(const struct summary *s, struct buf *out)

@@ -1,15 +1,21 @@
-/* The summary as text. Each function appends. If `terminal` is one, each find fits its screen; it may be NULL. */
+/* The summary as text. Each function appends. */
 #ifndef REPORT_SUMMARY_TEXT_H
 #define REPORT_SUMMARY_TEXT_H
 
 #include "engine/report/summary/summary.h"
 
-/* The finds of a hunt. The accepted ones come first, so that the last line reproduces a failure. */
-void summary_text_finds(const struct summary *s, bool verbose, FILE *terminal, struct buf *out);
+/*
+ * The finds of a hunt. The accepted ones come first. If `out` is for a terminal and `verbose` is false, each find fits
+ * its screen. `stream` may be NULL.
+ */
+void summary_text_finds(const struct summary *s, bool verbose, FILE *stream, struct console_text *out);
 /* "failures 2 to 6 of 6, in 13 runs: ...", for the finds that summary_folds(). Returns the first of them, or NULL. */
 const struct summary_find *summary_text_folded(const struct summary *s, struct buf *out);
-/* One find of a suite's test, without its command. */
-void summary_text_find_of_test(const struct summary_find *find, FILE *terminal, struct buf *out);
+/* One find of a suite's test, without its command. It fits the screen if `stream` is a terminal; that may be NULL. */
+void summary_show_find_of_test(const struct summary_find *find, FILE *stream, struct console_text *out);
+/* The same as plain text for a file. */
+void summary_text_find_of_test(const struct summary_find *find, struct buf *out);
+/* The line "reproduce:" of a find, or why it has none, as plain text. */
 void summary_text_command(const struct summary_find *find, struct buf *out);
 /* "2 new finds, 1 known" */
 void summary_text_find_counts(const struct summary *s, struct buf *out);

@@ -120,7 +120,8 @@ static void add_notes(const struct excerpt_line *l, bool is_excerpt, struct buf 
 
 static void add_columns(const json_t *event, int times, int routes, struct buf *line)
 {
-	add_cell(event, add_time, times, line);
+	if (times)
+		add_cell(event, add_time, times, line);
 	if (*json_text_at(event, "to"))
 		add_cell(event, add_route, -routes - 1, line);
 	else
@@ -142,29 +143,30 @@ static enum line_rank rank_of(const struct excerpt_line *l)
 
 static void add_messages(const struct excerpt *x, bool is_excerpt, struct find_lines *out)
 {
-	const int times = width_of(x, add_time), routes = width_of(x, add_route);
-	const json_t *previous = NULL;
+	const int times = is_excerpt ? 0 : width_of(x, add_time), routes = width_of(x, add_route);
 
-	for (const struct excerpt_line *l = x->v; l < x->v + x->n; previous = l++->event) {
-		struct buf text = {0}, escaped = {0};
+	for (const struct excerpt_line *l = x->v; l < x->v + x->n; l++) {
+		const enum line_role role = is_missing(l->event) ? ROLE_MISSING
+					    : is_excerpt         ? ROLE_MESSAGE
+								 : ROLE_TRAFFIC;
+		struct buf text = {0}, notes = {0}, escaped = {0};
 		struct find_line *line;
 
 		if (is_wait(l->event))
 			continue;
-		if (is_missing(l->event) && !is_missing(previous))
-			find_lines_add(out, ROLE_TITLE, RANK_NEVER, "sent only without faults:");
-		else if (!previous)
-			find_lines_add(out, ROLE_TITLE, RANK_NEVER, is_excerpt ? "selected messages:" : "messages:");
 		add_columns(l->event, times, routes, &text);
 		add_content(l->event, is_excerpt, is_excerpt && !l->is_named ? EXCERPT_WIDTH : WHOLE_WIDTH, &text);
-		printable_add(&escaped, text.data, text.len);
-		add_notes(l, is_excerpt, &text);
-		line = find_lines_add(out, is_missing(l->event) ? ROLE_MISSING : ROLE_MESSAGE, rank_of(l), text.data);
+		add_notes(l, is_excerpt, &notes);
+		buf_addf(&text, "%s", notes.len ? notes.data : "");
+		printable_add(&escaped, notes.data, notes.len);
+		line = find_lines_add_at(out, role, rank_of(l), is_excerpt ? json_count_at(l->event, "time_ns") : -1,
+					 text.data);
 		line->follows = l->follows < out->n ? l->follows : 0;
-		line->notes_at = MIN(escaped.len, strlen(line->text));
+		line->notes_at = strlen(line->text) - MIN(escaped.len, strlen(line->text));
 		line->notes_matter =
 			*json_text_at(l->event, "note") || *json_text_at(l->event, "difference") || l->request;
 		buf_clear(&text);
+		buf_clear(&notes);
 		buf_clear(&escaped);
 	}
 }
@@ -178,8 +180,6 @@ static void add_waits(const struct excerpt *x, struct find_lines *out)
 
 		if (!is_wait(event))
 			continue;
-		if (!shown)
-			find_lines_add(out, ROLE_TITLE, RANK_NEVER, "threads at the end:");
 		buf_addf(&text, "%.*s ", NAME_WIDTH, json_text_at(event, "node"));
 		if (*json_text_at(event, "program"))
 			buf_addf(&text, "(%.*s) ", NAME_WIDTH, json_text_at(event, "program"));
@@ -267,8 +267,7 @@ static void add_absence(const struct buf *lines, const char *nodes, struct find_
 		buf_addf(&line, "%s%s", senders.n ? ", " : "; these nodes sent some: ", from);
 		strvec_add(&senders, from);
 	}
-	find_lines_add(out, ROLE_TITLE, RANK_NEVER, "messages:");
-	find_lines_add(out, ROLE_MESSAGE, RANK_ALWAYS, line.data);
+	find_lines_add(out, ROLE_TRAFFIC, RANK_ALWAYS, line.data);
 	buf_clear(&line);
 	strvec_clear(&senders);
 	json_decref(all);
@@ -284,24 +283,21 @@ json_t *conversation_of_run(const struct run_result *res, const char *nodes)
 	return events;
 }
 
-void conversation_print(const struct run_result *res, const char *nodes, FILE *out)
+void conversation_lines_of_run(const struct run_result *res, const char *nodes, struct find_lines *out)
 {
 	json_t *events = conversation_parse(&res->conversation, nodes ?: "all");
 	struct failure failure = failure_of(res, NULL);
 	struct excerpt x = nodes ? (struct excerpt){0} : excerpt_choose(events, failure.symptom);
-	struct find_lines shown = {0};
 
 	for (size_t i = 0; nodes && i < json_array_size(events); i++)
 		ARRAY_APPEND(x.v, x.n, (struct excerpt_line){.event = json_array_get(events, i)});
 	if (!nodes)
-		conversation_effect_lines(events, true, &shown);
+		conversation_effect_lines(events, true, out);
 	if (nodes && !has_traffic(events))
-		add_absence(&res->conversation, nodes, &shown);
+		add_absence(&res->conversation, nodes, out);
 	else
-		add_messages(&x, !nodes, &shown);
-	add_waits(&x, &shown);
-	find_lines_print(&shown, out);
-	find_lines_clear(&shown);
+		add_messages(&x, !nodes, out);
+	add_waits(&x, out);
 	free(x.v);
 	failure_clear(&failure);
 	json_decref(events);

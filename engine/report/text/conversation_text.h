@@ -6,8 +6,6 @@
 #include "engine/find/lines.h"
 #include "run/result/conversation/excerpt.h"
 
-#include <stdio.h>
-
 struct run_result;
 
 /* Adds the messages and the waiting threads, under their titles. */
@@ -17,7 +15,7 @@ void conversation_effect_lines(const json_t *events, bool with_syscalls, struct 
 /* A new array with the events of a run that concern `nodes`, as for conversation_parse(); if that is NULL, its excerpt.
  */
 json_t *conversation_of_run(const struct run_result *res, const char *nodes);
-/* Prints them. */
-void conversation_print(const struct run_result *res, const char *nodes, FILE *out);
+/* Adds their lines. */
+void conversation_lines_of_run(const struct run_result *res, const char *nodes, struct find_lines *out);
 
 #endif

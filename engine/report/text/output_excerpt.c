@@ -253,15 +253,15 @@ void output_excerpt_format(const struct spool_line *line, struct buf *out)
 {
 	struct spool_line cut = *line;
 
+	cut.len = MIN(cut.len, (size_t)LINE_BYTES);
 	if (line->time_ns < 0) {
 		printable_add(out, line->node, strlen(line->node));
 		buf_adds(out, " | ");
-		printable_add(out, line->text, line->len);
-		return;
+		printable_add(out, cut.text, cut.len);
+	} else {
+		spool_format(out, &cut);
+		out->data[--out->len] = 0;
 	}
-	cut.len = MIN(cut.len, (size_t)LINE_BYTES);
-	spool_format(out, &cut);
-	out->data[--out->len] = 0;
 	buf_adds(out, cut.len < line->len ? "..." : "");
 }
 

@@ -63,6 +63,47 @@ static struct pair contradiction(const struct part_result *p)
 	return (struct pair){ops[n - MIN(n, 2U)], ops[n - 1]};
 }
 
+static void insert_by_call(json_t *list, const struct part *p, uint32_t index, bool is_context)
+{
+	const struct op *o = op_of_lop(p, index);
+	struct buf text = {0};
+	size_t at = 0;
+	json_t *j;
+
+	hist_describe(p->h, o, &text);
+	j = json_pack("{s:o, s:I, s:b}", "text", json_bytes(text.data, text.len), "call_ns", (json_int_t)o->call_time,
+		      "is_context", is_context);
+	if (o->status == OP_OK)
+		json_object_set_new(j, "return_ns", json_integer(o->ret_time));
+	while (at < json_array_size(list) && json_count_at(json_array_get(list, at), "call_ns") <= o->call_time)
+		at++;
+	json_array_insert_new(list, at, j);
+	buf_clear(&text);
+}
+
+/* Adds the counterexample unless it is long, with the other operations that the reason names as its context. */
+static void set_counterexample(json_t *example, const struct part_result *p)
+{
+	enum { OPERATIONS_MAX = 8 };
+	json_t *list;
+
+	if (p->ncore > OPERATIONS_MAX)
+		return;
+	list = json_array();
+	for (uint32_t i = 0; i < p->ncore; i++)
+		insert_by_call(list, p->part, p->core[i], false);
+	for (uint32_t i = 0; p->why.why != WHY_SEARCH && i < p->why.nop; i++) {
+		bool is_in_core = false;
+
+		for (uint32_t k = 0; k < p->ncore; k++)
+			is_in_core |= p->core[k] == p->why.op[i];
+		if (!is_in_core)
+			insert_by_call(list, p->part, p->why.op[i], true);
+	}
+	json_object_set_new(example, "counterexample", list);
+	json_object_set_new(example, "is_minimal", json_boolean(!p->core_unsure));
+}
+
 /* The operations are in the order of their calls. */
 json_t *example_of_part(const struct part_result *p)
 {
@@ -76,6 +117,7 @@ json_t *example_of_part(const struct part_result *p)
 		json_array_insert_new(list, last->call > first->call, operation_json(p->part->h, last));
 	json_object_set_new(example, "meaning", json_string(report_meaning(p->words.data)));
 	json_object_set_new(example, "operations", list);
+	set_counterexample(example, p);
 	return example;
 }
 
@@ -86,9 +128,9 @@ static void add_operation(const struct exchanges *x, const json_t *op, bool with
 
 	buf_adds(out, *json_text_at(op, "name") ? json_text_at(op, "name") : "a transaction");
 	if (*input)
-		buf_addf(out, " %s", input);
+		buf_addf(out, *json_text_at(op, "name") ? " of %s" : " %s", input);
 	if (with_key && *json_text_at(op, "key"))
-		buf_addf(out, " of key %s", json_text_at(op, "key"));
+		buf_addf(out, " on key %s", json_text_at(op, "key"));
 	if (request)
 		buf_addf(out, " at %s", request->to);
 	if (json_object_get(op, "output"))

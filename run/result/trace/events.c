@@ -46,6 +46,21 @@ static const struct rule {
 	{TRACED_SIGNAL("URG"), .kind = LINE_PROCESS}, /* Go's runtime preempts with it */
 };
 
+/* Returns how a node has ended, or NULL after an ordinary exit and after the signals with which scripts stop it. */
+static const char *error_of_ending(const char *rest)
+{
+	static const char *const ordinary[] = {TRACED_EXITED " with status 0",   TRACED_EXITED " with status 130",
+					       TRACED_EXITED " with status 137", TRACED_EXITED " with status 143",
+					       TRACED_KILLED "SIGINT",           TRACED_KILLED "SIGKILL",
+					       TRACED_KILLED "SIGTERM"};
+	const char *how = text_after(rest, ": it ");
+
+	for (size_t i = 0; how && i < ARRAY_LEN(ordinary); i++)
+		if (!strcmp(how, ordinary[i]))
+			return NULL;
+	return how;
+}
+
 static void read_event(struct traced_line *line)
 {
 	for (const struct rule *r = rules; r < rules + ARRAY_LEN(rules); r++) {
@@ -57,6 +72,7 @@ static void read_event(struct traced_line *line)
 		line->kind = r->kind;
 		line->event =
 			(struct traced_event){r->what, fields[0], .spec = r->what == HAPPENED_FAULT_START ? rest : ""};
+		line->event.error = r->what == HAPPENED_NODE_END ? error_of_ending(rest) : NULL;
 		return;
 	}
 }

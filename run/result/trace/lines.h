@@ -44,6 +44,7 @@ struct traced_event {
 	enum happening what;
 	struct text_field subject; /* a fault's id, or a node's name */
 	const char *spec;          /* of a fault that starts */
+	const char *error;         /* of a node that has ended with one, as in "exited with status 1"; or NULL */
 	int64_t number;            /* an operation's id, or the refused port */
 };
 

@@ -114,7 +114,7 @@ void recipe_describe_date(const struct recipe *t, struct find_lines *out)
 	const char *text = json_string_value(json_array_get(json_object_get(t->options, "date"), 1));
 
 	if (text)
-		find_say(out, "its date reaches %s", text);
+		find_say_as(out, ROLE_SCOPE, "its date reaches %s", text);
 }
 
 static void list_boundaries(const struct calendar *c, uint64_t which, struct strvec *phrases)

@@ -101,7 +101,7 @@ void rating_describe(struct rating rating, struct find_lines *out)
 		buf_adds(&text, ", but may not need that");
 	else if (rating.limit_ns)
 		buf_addf(&text, ", and not with %s, the limit for a likely find", limit);
-	find_lines_add(out, ROLE_CAUSE, RANK_ALWAYS, text.data);
+	find_lines_add(out, ROLE_SCOPE, RANK_ALWAYS, text.data);
 	buf_clear(&text);
 }
 

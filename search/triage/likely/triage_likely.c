@@ -24,9 +24,9 @@ static void lower_demands(struct find *find, struct likely_delays most, struct r
 	d->outage = false;
 	duration_print(before.limit_ns, limit, sizeof limit);
 	if (before.limit_ns)
-		find_say(&find->record.notes, "also fails with a delay as short as %s", limit);
+		find_say_as(&find->record.notes, ROLE_SCOPE, "also fails with a delay as short as %s", limit);
 	else
-		find_say(&find->record.notes, "also fails without an outage");
+		find_say_as(&find->record.notes, ROLE_SCOPE, "also fails without an outage");
 }
 
 static void try_short_delays(struct triage *tr, struct find *find, struct rating rating)

@@ -54,7 +54,7 @@ run 129 'doctor with an argument' doctor now
 
 # ---- help ----
 run 0 '-h' -h
-says '-h: commands' '^  replay '
+says '-h: commands' '^  simrun replay '
 run 0 'help all' help all
 says 'help all: options of run' '^  -until-output REGEX'
 says 'help all: exit statuses' '^  129 '

@@ -79,7 +79,7 @@ screen() {
 
 	answers 1 'a failing run on a terminal' '^FAIL seed 3 .* exited with status 1: no luck$' "${terminal[@]}" "${fails[@]}"
 	clean 'it has the sentences of a find' \
-		"$(said '^  had 1 fault: web .* 500 ms' '^  page: ' '^reproduce: ' '^determinism hash ' 2>&1)"
+		"$(said '^  faults: 1 had an effect: web .* 500 ms' '^  page: ' '^reproduce: ' '^determinism hash ' 2>&1)"
 	equal 'the reason follows the output once' "$(grep -v '^reproduce: ' "$out_file" | grep -c 'no luck')" 2
 	answers 1 'a pipe keeps its lines' '^FAIL seed 3 .*  exit: the driver exited with status 1  \[faults: ' "${fails[@]}"
 	says 'also the run directory' '^run folder: '

@@ -72,8 +72,8 @@ shrink() { # STATUS WHAT ARGS...
 }
 shrink 1 'shrink' -v -j 2 seed-9
 says 'shrink: what it needs' '^seed 9 fails with 1 of its 5 faults and 7 of 50 operations \([0-9]+ runs\)$'
-says 'shrink: the fault' '^  crash:id=[^ ]*node=n2,[^ ]*at=[0-9]ms$'
-says 'shrink: the order of threads does not matter' '^  independent of thread order: also fails with -sched fifo and [48] random schedules$'
+says 'shrink: the fault' '^  ([a-z]+:)? +crash:id=[^ ]*node=n2,[^ ]*at=[0-9]ms$'
+says 'shrink: the order of threads does not matter' '^  ([a-z]+:)? +independent of thread order: also fails with -sched fifo and [48] random schedules$'
 says 'shrink: how to repeat it' '^reproduce: .*simrun replay \.simrun/seed-9\.shrunk$'
 cp .simrun/seed-9.shrunk/run.json one
 shrink 1 'shrink of what is as small as can be' seed-9.shrunk

@@ -102,9 +102,9 @@ screens() {
 	silent 'and is whole' 'shortened'
 	exits 1 'a find on a usual terminal' "${terminal[@]}" 80x24 simrun hunt "${search[@]}"
 	holds "leaves rows for the report's path and the prompt" "$(rows_of '^failure 1') <= 22"
-	clean 'keeps what decides, and says where the rest is' "$(said '^  had 1 fault' '== fault: clog' 'arrives at 4\.' \
+	clean 'keeps what decides, and says where the rest is' "$(said '^  faults: 1 had an effect' '== fault: clog' 'arrives at 4\.' \
 		'same request as on' "driver \| $wide" 'the page has the rest' '^  page: ' '^reproduce: ' 2>&1)"
-	says 'JUnit has the whole find' ';  selected messages:' "$work/junit.xml"
+	says 'JUnit has the whole find' ';  timeline ' "$work/junit.xml"
 	for rows in {24..29}; do
 		"${terminal[@]}" "80x$rows" simrun hunt -j 1 -runs 2 -shrink 0 -faults none "${late[@]}" \
 			sh -c "$server echo 1 $long; echo 2 $long; echo 3 $long; $shop pay" 2>&1 | sed -nE 's/.* driver \| ([0-9]) .*/\1/p' | xargs

@@ -131,7 +131,7 @@ test_readers() {
 	says 'a line that did not' "^DA:${crash#*:},0" "$work/lines"
 	equal 'only its own source' "$(grep ^SF: "$work/lines")" "SF:$here/store.cc"
 	capture simrun hunt -j 1 -runs 2 -debug-dir 'my dir' ./store crash
-	GDB='gdb -nx -batch -ex bt' capture sh -c "$(sed -n 's/^  debug: //p' "$out_file")"
+	GDB='gdb -nx -batch -ex bt' capture sh -c "$(sed -n 's/^  debug: *//p' "$out_file")"
 	says "gdb, by the find's command" "^#0 .*poke .*$crash"
 }
 

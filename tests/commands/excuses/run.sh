@@ -79,7 +79,7 @@ values() {
 	local lose=("${hunt[@]}" -runs 12 -until-fail -fault 'power:node=db,at=500ms,policy=all-lost') options
 
 	cp "$here/store.sh" .
-	answers 1 'a find needs a value' 'needs SYNC=off' "${lose[@]}" -vary SYNC=on,off sh store.sh
+	answers 1 'a find needs a value' 'fails with SYNC=off, but not' "${lose[@]}" -vary SYNC=on,off sh store.sh
 	pin_find unsynced
 	answers 1 'its pin opens' 'a write is lost' simrun retest -runs 2 unsynced/pin.json
 	answers 0 'and accepts that value' '^known, in ' "${lose[@]}" -known unsynced -env SYNC=off sh store.sh

@@ -191,7 +191,7 @@ def hunts(b):
     check("each find has its source line", sorted(texts(b, "h3 mark")), lines)
     check("the page begins with a list of them", texts(b, "nav a"), texts(b, ".find h3"))
     check("and shows each once more", [text(b, "body").count(heading) for heading in texts(b, ".find h3")], [2, 2, 2])
-    crashed = sorted(re.findall(r"needs 1 fault: (\w+) crashes", find) for find in texts(b, ".find.new"))
+    crashed = sorted(re.findall(r"(?:cause|fault):\s+(\w+) crashes", find) for find in texts(b, ".find.new"))
     check("with its cause", crashed, [["db"], ["names"], ["stock"]])
     check("and its commands", texts(b, "#find-3 dt"), ["reproduce", "debug", "keep", "open"])
     check("the terminal's path of the page is left out", "report.html" in text(b, "#find-3"), False)

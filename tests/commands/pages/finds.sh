@@ -41,31 +41,31 @@ exits 1 'a hunt' simrun "${hunt[@]}" -junit junit.xml -html hunt.html sh restart
 dir=.simrun/hunt-1-2
 says 'the heading is the symptom' '^failure 1 of 1, in 1 run: the driver exited with status 1: the .*store was restarted$'
 equal 'an empty line precedes it' "$(grep -B1 '^failure 1' "$out_file" | grep -c '^$')" 1
-says 'the fault is a sentence' '^  needs 1 fault: db crashes for 1 ms'
-says 'the first line after the fault is shown' '^    1\.[0-9]+s db \| db recovers$'
-says 'and the last lines of the driver' '^    5\.[0-9]+s driver \| checking$'
-says 'the page is named' "^  page:  $dir/report.html$"
-says 'and the debugger, on the node and not on the shell' "^  debug: simrun replay -gdb db $dir$"
+says 'the fault is a sentence' '^  (cause|fault):  db crashes for 1 ms'
+says 'the first line after the fault is shown' '^ +1\.[0-9]+s  db \| db recovers$'
+says 'and the last lines of the driver' '^ +5\.[0-9]+s  driver \| checking$'
+says 'the page is named' "^  page:   $dir/report.html$"
+says 'and the debugger, on the node and not on the shell' "^  debug:  simrun replay -gdb db $dir$"
 silent 'there is no bookkeeping' ':id=|tested:|behaviours? seen|^faults:|first in run'
 silent 'a pipe gets no escape sequence' "$escape"
-says 'JUnit has the fault' 'needs 1 fault: db crashes' junit.xml
-says 'the page of the hunt has it' 'needs 1 fault: db crashes' hunt.html
+says 'JUnit has the fault' '(cause|fault):  db crashes' junit.xml
+says 'the page of the hunt has it' '<b>cause:</b> db crashes' hunt.html
 says 'and the page of the run' '"sentences":\[\["crash.1","db crashes for 1 ms' $dir/report.html
 exits 1 'a retest' simrun retest -timeout 5m -runs 1 $dir
-says 'it has the fault' '^    had 1 fault: db crashes for 1 ms'
-says 'and the output' '^      5\.[0-9]+s driver \| checking$'
+says 'it has the fault' '^    faults: 1 had an effect: db crashes for 1 ms'
+says 'and the output' '^ +5\.[0-9]+s  driver \| checking$'
 
 exits 1 'a hunt with -v' simrun "${hunt[@]}" -v -shrink 0 sh restart.sh 1
-says 'a find that is not shrunk claims no need' '^  had 1 fault: db crashes'
-says '-v has the specification' '^  crash:id=crash.1,node=db,'
+says 'a find that is not shrunk claims no need' '^  faults: 1 had an effect: db crashes'
+says '-v has the specification' '^  ([a-z]+:)? +crash:id=crash.1,node=db,'
 says 'and what was not tested' '^not tested:'
 exits 1 'three faults' simrun "${crash[@]}" -fault crash:node=db,at=2s -fault pause:node=db,at=3s,for=1s sh restart.sh 1
-answers 1 'a shrink that is cut short claims less' '^  needs at most [23] faults:$' simrun shrink -q -runs 2 seed-1
+answers 1 'a shrink that is cut short claims less' '^  ([a-z]+:)? +needs at most [23] faults:$' simrun shrink -q -runs 2 seed-1
 exits 0 'a hunt that passes' simrun "${hunt[@]}" -v sh restart.sh 0
 says 'it says what was not tested' '^not tested:'
 
 exits 1 'a find of several runs' simrun "${hunt[@]}" -runs 4 -shrink 0 -junit junit.xml sh restart.sh 1
-equal 'JUnit has it in each of them' "$(grep -o 'had 1 fault: db crashes' junit.xml | wc -l)" 3
+equal 'JUnit has it in each of them' "$(grep -o '1 had an effect: db crashes' junit.xml | wc -l)" 3
 
 exits 1 'a hunt without a trace' simrun "${hunt[@]}" -shrink 0 -trace off sh restart.sh 1
 says 'it still quotes the output' '^    driver \| the .*store was restarted$'
@@ -87,8 +87,8 @@ if have 'on a terminal' python3; then
 		exits 1 "$setting" env TERM=xterm "$setting" "${terminal[@]}"
 		silent "$setting: no colour" "$escape"
 	done
-	equal 'prose fits the width' "$(sed -n '/^  needs/,/ | /p' "$out_file" | sed '$d' | awk '{ n++; long += length > 40 } END { print (n > 1), long }')" '1 0'
-	says 'a command is whole' '^  debug: simrun replay -gdb db \.simrun/hunt-[0-9-]+$'
+	equal 'prose fits the width' "$(sed -n '/^  cause:/,/ | /p' "$out_file" | sed '$d' | awk '{ n++; long += length > 40 } END { print (n > 1), long }')" '1 0'
+	says 'a command is whole' '^  debug:  simrun replay -gdb db \.simrun/hunt-[0-9-]+$'
 	says 'and so is output' 'driver \| the .*store was restarted$'
 fi
 

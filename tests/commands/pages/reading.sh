@@ -20,7 +20,7 @@ END
 	local dir=.simrun/hunt-1-2 stale='a read returns a stale value: key 0: .* at db .*, then read at db returned nil'
 	answers 1 'the heading of a violation has the key, the server and the values' "^failure 1 of 1, in 1 run: $stale$" \
 		"${hunt[@]}" -finds finds.json -fault=crash:node=db,at={3,5,7,9}00ms,downtime=1ms ./load.sh
-	says 'the debugger gets the server' "^  debug: simrun replay -gdb db $dir$"
+	says 'the debugger gets the server' "^  debug:  simrun replay -gdb db $dir$"
 	holds 'few of the messages are shown' "$(grep -c ' -> ' "$out_file") <= 14"
 	says "the run's page has the same heading" "\"example\":\"$stale\"" $dir/report.html
 	equal 'it marks those operations, and the run fails at their end' \

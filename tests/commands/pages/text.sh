@@ -42,14 +42,14 @@ for i in $(seq 60); do op put other "v$i"; done
 exit "$1"
 END
 faults=(-fault 'crash:node=a,at=1s,downtime=1s' -fault 'crash:node=a,at=4s,downtime=1s')
-exits 1 'a stale read' simrun "${faults[@]}" sh stale.sh 0
+exits 1 'a stale read' simrun -fault-counts "${faults[@]}" sh stale.sh 0
 says 'the faults are those before the violation' '^FAIL .* linearizability: .*\[faults: crash.1 on a ended 1.0s before\]$'
 says 'the trace marks the read' '^> +3\.0[0-9]*s  driver +ok 2: process 1 "get" "bad" "old"$'
 says 'the trace marks the write that it missed' '^> .* ok 1: process 1 "put" "bad"'
 says 'the trace has the fault between them' 'fault crash.1 starts'
 silent 'the trace omits the rest of the run' '"v[0-9]+"'
 silent 'the verdict is not repeated' '^  also: '
-exits 1 'a stale read, and the driver fails' simrun "${faults[@]}" -json result sh stale.sh 3
+exits 1 'a stale read, and the driver fails' simrun -fault-counts "${faults[@]}" -json result sh stale.sh 3
 says 'the class is that of the driver' '^FAIL seed 1 .* exit: the driver exited with status 3  \[faults: crash.1 '
 says "the checker's verdict follows" '^  also: history of 63 operations is not linearizable .*stale read'
 says 'and its counterexample' '^ +1: get\("bad"\) = "old"'
@@ -74,7 +74,7 @@ static void leave(int sig) { _exit(1); }
 int main(void) { signal(SIGSEGV, leave); return *(volatile int *)0; }
 END
 "${CC:-cc}" -o handled handled.c
-exits 1 'a program that handles SIGSEGV' simrun -faults none ./handled
+exits 1 'a program that handles SIGSEGV' simrun -v -faults none ./handled
 says 'the trace names the signal' 'SIGSEGV in thread [0-9]+, handled by the program$'
 silent 'and calls it no fault' ' fault [0-9]'
 done_testing

@@ -32,10 +32,10 @@ killed_without_find() {
 with_finds() {
 	mkdir real && ln -sf real/page.html r.html && ln r.json other.json
 	"${endless[@]}" "${reports[@]}" -env API_KEY=madeup1 sh shop.sh 1 >"$out_file" 2>&1 &
-	await $! grep -qs 'needs 1 fault' r.html
+	await $! grep -qs '<b>cause:</b> db crashes' r.html
 	says 'the run is named before the end' '(run folder:|to see it now: simrun replay) .simrun/hunt-1-2$'
 	silent 'but its find is not printed yet' 'reproduce:|failure 1 of|db crashes'
-	says 'JUnit has the cause' 'needs 1 fault' r.xml
+	says 'JUnit has the cause' 'cause:  db crashes' r.xml
 	equal 'and so has -finds' "$(jq -sc 'map([.shrunk, .unfinished])' r.json)" '[[true,null],[false,true]]'
 	says 'a draft links to the run directory' 'href="../.simrun/hunt-1-2/report.html"' r.html
 	says 'it plots the finds' '<b>1</b> find<' r.html
@@ -110,7 +110,7 @@ index() {
 in_browser() {
 	echo 'int main(void) { return 0; }' >lines.c && ${CC:-gcc} -g -o lines lines.c
 	"${endless[@]}" -html b.html sh -c './lines; sh shop.sh 1' >"$work/first" 2>&1 &
-	await $! grep -qs 'needs 1 fault' b.html
+	await $! grep -qs '<b>cause:</b> db crashes' b.html
 	mkdir -p "$top/build/pages"
 	answers 0 'an open page follows the hunt to its end' '^done$' \
 		env PYTHONPATH="$top/tests/lib" python3 -B "$top/tests/commands/pages/watch_test.py" b.html $! "$top/build/pages"

@@ -30,7 +30,7 @@ first_screen() {
 	answers 1 'README: the hunt fails' '^failure 1 of 1, .*a committed row is lost' \
 		bash -c "${command/hunt/hunt -runs 200}"
 	# The first find differs between hosts, and one that needs several power losses has another sentence.
-	answers 1 'README: so does a hunt with one power loss after the last commit' '^  needs 1 fault: db loses power' \
+	answers 1 'README: so does a hunt with one power loss after the last commit' '^  (cause|fault):  db loses power' \
 		bash -c "${command/hunt/hunt -runs 2 -fault power:node=db,at=2303ms,downtime=1ms,policy=all-lost}"
 	clean 'README: it names the cause that the README shows, and the demo has this script' \
 		"$(grep -qxF -- "${cause:-?}" "$out_file" || show "$out_file"; cmp commit.sh "$top/examples/first/commit.sh")"

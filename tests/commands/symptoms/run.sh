@@ -147,7 +147,7 @@ printf 'not ok 1 - apples\nnot ok 2 - pears\n'
 exit 1
 END
 	exits 1 'a hunt in which two tests fail together' simrun hunt -runs 6 -shrink 4 -faults crash -timeout 5m sh two.sh
-	equal 'they are one find' "$(grep -c '^failure 1 of 1, .*: apples fails$\|^  also fails: pears fails$' out)" 2
+	equal 'they are one find' "$(grep -c '^failure 1 of 1, .*: apples fails$\|^  also:   another test fails: pears fails$' out)" 2
 	local dir
 	dir=$(sed -n 's/^reproduce: simrun replay //p' out | tail -n 1)
 	exits 1 'retest' simrun retest -runs 3 "$dir"
@@ -239,9 +239,9 @@ heading() { # MODEL REGEX OPERATION...: each is NAME:INPUT:OUTPUT
 }
 
 part_headings() {
-	heading set 'add 1 was acknowledged, then read returned \["2"\]' add:1 add:2 'read::["2"]'
-	heading queue 'enqueue 1 was acknowledged, then dequeue returned 2' enqueue:1 enqueue:2 'dequeue::"2"'
-	heading stack 'push 2 was acknowledged, then pop returned 1' push:1 push:2 'pop::"1"' 'pop::"2"'
+	heading set 'add of 1 was acknowledged, then read returned \["2"\]' add:1 add:2 'read::["2"]'
+	heading queue 'enqueue of 1 was acknowledged, then dequeue returned 2' enqueue:1 enqueue:2 'dequeue::"2"'
+	heading stack 'push of 2 was acknowledged, then pop returned 1' push:1 push:2 'pop::"1"' 'pop::"2"'
 }
 
 part_hints() {

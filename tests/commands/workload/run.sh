@@ -294,7 +294,7 @@ part_shrink() {
 	answers 1 'shrink: a failure' '^FAIL ' "${calm[@]}" ./cluster.sh register sticky -for 1s "${client[@]}"
 	capture simrun shrink seed-1
 	clean 'shrink: fewer operations, keys and clients' \
-		"$(said ' and [1-5] of 20 operations' '^  needs 1 of 4 clients' '^  needs 1 of 3 keys')"
+		"$(said ' and [1-5] of 20 operations' '^  ([a-z]+:)? +needs 1 of 4 clients' '^  ([a-z]+:)? +needs 1 of 3 keys')"
 	answers 1 'shrink: the result replays' '^FAIL .*history of [0-9] operations' simrun replay seed-1.shrunk
 }
 

@@ -60,7 +60,7 @@ cat >check.sh <<'END'
 case $(sh node.sh "$1") in *a=4096*'file: -'*) exit 1 ;; esac
 END
 exits 1 'a write without a sync is lost' simrun "${power[@]}" sh check.sh 'write wait'
-answers 1 'shrink names the write' 'of data was never made durable' simrun shrink -q seed-1
+answers 1 'shrink names the write' 'of .data. was never made durable' simrun shrink -q seed-1
 says 'and the stack of its io_submit' 'submit_at .*from submit '
 exits 1 'so is one whose sync is too early' simrun "${power[@]}" sh check.sh 'write sync wait'
 answers 1 'shrink says so' 'sync that was issued before the write completed' simrun shrink -q seed-1

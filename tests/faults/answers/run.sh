@@ -53,10 +53,10 @@ pay=(sh -c "$bank; ./bank pay || simrun fail 'wrong total'")
 # The bank keeps its books in memory, so it must not restart.
 client=("${hunt[@]}" -dependency bank -faults '-crash,-stop')
 for status in 503 429 504; do
-	answers 1 "a hunt finds a client that mishandles $status" "needs 1 fault: when .* sends .*, the request .* HTTP $status" \
+	answers 1 "a hunt finds a client that mishandles $status" "(cause|fault):  when .* sends .*, the request .* HTTP $status" \
 		"${client[@]}" -env BUG=$status "${pay[@]}"
 done
-answers 1 'and one that accepts half a reply' 'needs 1 fault: when .* sends .*, the connection ends inside the reply' \
+answers 1 'and one that accepts half a reply' '(cause|fault):  when .* sends .*, the connection ends inside the reply' \
 	"${client[@]}" -env BUG=partial "${pay[@]}"
 answers 0 'the correct client passes' 'error-reply [1-9]' "${client[@]}" "${pay[@]}"
 says 'also with cut replies' 'partial-message [1-9]'

@@ -38,16 +38,16 @@ power=power:node=db,downtime=1ms
 
 # With this id, the three power losses leave random states that fail only together.
 explain 'rename' "posix -fault $power,id=a,call=rename,when=1..5+2" rename - corrupt directory
-says 'rename: the sync' '^  the write .* was never made durable: fsync data/state.tmp before the rename$'
+cause_says 'rename: the sync' '^the write .* was never made durable: fsync data/state.tmp before the rename$'
 equal 'rename: the remedy' "$(cause .remedy.durable)" '["write:data/state.tmp"]'
 mended_by f
 
 explain 'rename of a synced file' "ext4 -fault $power,at=1500ms,policy=all-lost" rename f lost directory
-says 'rename of a synced file: the sync' '^  the rename of data/state.tmp to data/state was never made durable: fsync data/$'
+cause_says 'rename of a synced file: the sync' '^the rename of data/state.tmp to data/state was never made durable: fsync data/$'
 mended_by fd
 
 explain 'rewrite, empty' "posix -fault $power,at=500ms,lose=write:state" rewrite - corrupt file
-says 'rewrite, empty: no sync helps' '^  needs only the crash and no lost operation, so no sync helps$'
+cause_says 'rewrite, empty: no sync helps' '^needs only the crash and no lost operation, so no sync helps$'
 
 explain 'rewrite, old' "posix -fault $power,at=500ms,policy=all-lost" rewrite - lost file
 silent 'rewrite, old: the truncation is not blamed' 'the new size'
@@ -60,19 +60,19 @@ mended_by f
 
 explain 'new directory' "posix -fault $power,at=500ms,policy=all-lost" append - lost nothing
 equal 'new directory: all three syncs' "$(cause .remedy.durable)" '["create:./*","create:data/*","write:data/state"]'
-says 'new directory: ext4 needs only one' '^  on posix it can also fail because the new directory data .*: fsync \./$'
+cause_says 'new directory: ext4 needs only one' '^on posix it can also fail because the new directory data .*: fsync \./$'
 equal 'new directory: the key is that of ext4' "$(cause .key)" '"durable write:data/state"'
 mended_by fdp
 
 capture simrun -q -disk posix -fault "$power,at=500ms,policy=all-lost" sh driver.sh append - lost file
-answers 1 'a spent budget is the reason for no proof' '^  not proved: the shrink ended before a run with -durable ' \
+answers 1 'a spent budget is the reason for no proof' 'not verified: shrinking ended before' \
 	simrun shrink -q -runs 3 seed-1
 
 cat >both.sh <<'END'
 for node in a b; do SIMRUN_NODE=$node sh -c 'echo start; sleep 2' & done | grep -c start | grep -qv 4
 END
 capture simrun -q -fault power:node=a,at=1s,downtime=1ms -fault crash:node=b,at=1s,downtime=1ms sh both.sh
-answers 1 'two faults' '^  needs no lost operation, so no sync helps$' simrun shrink -q -runs 12 seed-1
+answers 1 'two faults' 'if no file operation is lost$' simrun shrink -q -runs 12 seed-1
 
 answers 2 'mutate without a power loss' '^UNKNOWN .* without a power loss' \
 	simrun mutate -j 1 -seeds 1-2 -faults power:rate=1/h sh driver.sh append f lost file

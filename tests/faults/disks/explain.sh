@@ -23,55 +23,55 @@ cause() { jq -c ".[0] | $1" $shrunk/cause.json; }
 explain name posix policy=all-lost
 says 'a name: only it is lost' 'lose=create:data/\*@2,' $shrunk/trace.jsonl
 silent 'a name: it is the smallest loss' 'not all of these'
-says 'a name: the sync' '^  the name data/00002.mem was never made durable: fsync data/$'
-says 'a name: the stack' '^    created at open_file \(store.c:[0-9]+\), from new_name \(store.c:[0-9]+\), from main '
-says 'a name: the proof' "^  passes with -durable 'create:data/\*'$"
-says 'a name: the file systems' '^  needs -disk posix: .* ext4, xfs or btrfs$'
+cause_says 'a name: the sync' '^the name data/00002.mem was never made durable: fsync data/$'
+says 'a name: the stack' '^ +created at open_file \(store.c:[0-9]+\), from new_name \(store.c:[0-9]+\), from main '
+cause_says 'a name: the proof' "^passes with -durable 'create:data/\*'$"
+cause_says 'a name: the file systems' '^needs -disk posix: .* ext4, xfs or btrfs$'
 equal 'a name: cause.json' "$(cause '[.kind, .key, .remedy, .proved, .needs_posix]')" \
 	'["missing-sync","durable create:data/*",{"durable":["create:data/*"]},true,true]'
 equal 'a name: the stored run has no remedy' "$(jq -c '.config | [has("disk"), has("durable")]' $shrunk/run.json)" '[true,false]'
-answers 1 'a name: replay shows the cause' 'data/00002.mem was never made durable' simrun replay $shrunk
+answers 1 'a name: replay shows the cause' 'data/00002.mem. was never made durable' simrun replay $shrunk
 says_text 'a name: so does the page' 'was never made durable: fsync data/' $shrunk/report.html
 exits 0 'a name: pin' simrun pin $shrunk name.json
 equal 'a name: the pin has the cause' "$(jq -r '.causes[0].key' name.json)" 'durable create:data/*'
-answers 1 'a name: shrinking again finds the same' 'the name data/00002.mem was never' simrun shrink -q $shrunk
+answers 1 'a name: shrinking again finds the same' 'entry of .data/00002.mem. was never' simrun shrink -q $shrunk
 
 explain mkdir posix policy=all-lost
-says 'mkdir' '^  the new directory data/7 was never made durable: fsync data/$'
-says 'mkdir: on all file systems' '^  possible on ext4, xfs, btrfs and posix$'
+cause_says 'mkdir' '^the new directory data/7 was never made durable: fsync data/$'
+cause_says 'mkdir: on all file systems' '^possible on ext4, xfs, btrfs and posix$'
 equal 'mkdir: is stored with ext4' "$(jq -r .config.disk $shrunk/run.json) $(cause .needs_posix)" 'ext4 false'
 
 explain append ext4 policy=all-lost
-says 'appends: the one that matters' \
-	'^  the write of 2000 bytes at offset 6000 of data/000001.vlog was never made durable: fsync data/000001.vlog$'
-says 'appends: the class has no file number' "^  passes with -durable 'write:data/\*.vlog'$"
+cause_says 'appends: the one that matters' \
+	'^the write of 2000 bytes at offset 6000 of data/000001.vlog was never made durable: fsync data/000001.vlog$'
+cause_says 'appends: the class has no file number' "^passes with -durable 'write:data/\*.vlog'$"
 
 explain no-sync ext4 policy=all-lost
 equal 'no sync at all: ext4 needs only that of the file' "$(cause .remedy)" '{"durable":["write:data/log"]}'
 
 explain size xfs policy=all-lost
-says 'a size' '^  the new size of data/table \(2000 bytes, from 0\) was never made durable: fsync data/table$'
+cause_says 'a size' '^the new size of data/table \(2000 bytes, from 0\) was never made durable: fsync data/table$'
 
 explain rename btrfs policy=all-lost
-says 'a rename' '^  the rename of data/state.new to data/state was never made durable: fsync data/$'
-says 'a rename: the proof' "^  passes with -durable 'rename:data/\*'$"
+cause_says 'a rename' '^the rename of data/state.new to data/state was never made durable: fsync data/$'
+cause_says 'a rename: the proof' "^passes with -durable 'rename:data/\*'$"
 
 explain unlink ext4 policy=all-lost
-says 'an unlink' '^  the removal of data/lock was never made durable: fsync data/$'
+cause_says 'an unlink' '^the removal of data/lock was never made durable: fsync data/$'
 
 explain mapped ext4 policy=all-lost
-says 'a mapped file' 'of the mapped file data/map was never made durable: msync data/map$'
-says 'a mapped file: the stack of mmap' '^    mapped at mapped \(store.c:[0-9]+\)'
-says 'a mapped file: the proof' "^  passes with -durable '?write:data/map'?$"
+cause_says 'a mapped file' 'of the mapped file data/map was never made durable: msync data/map$'
+says 'a mapped file: the stack of mmap' '^ +mapped at mapped \(store.c:[0-9]+\)'
+cause_says 'a mapped file: the proof' "^passes with -durable '?write:data/map'?$"
 
 explain torn posix lose=tail:wal
-says 'a torn write' '^  the write of 2000 bytes at offset 0 of data/wal was torn \(only its start survived\)$'
-says 'a torn write: no sync helps' '^  no sync helps: the power can fail before the sync'
-says 'a torn write: why -durable does' '^  passes with -durable write:data/wal \(unlike a sync, that also prevents tearing\)$'
+cause_says 'a torn write' '^the write of 2000 bytes at offset 0 of data/wal was torn \(only its start survived\)$'
+cause_says 'a torn write: no sync helps' '^no sync helps: the power can fail before the sync'
+cause_says 'a torn write: why -durable does' '^passes with -durable write:data/wal \(unlike a sync, that also prevents tearing\)$'
 equal 'a torn write: cause.json' "$(cause '[.kind, .remedy]')" '["torn-operation",{"durable":["write:data/wal"]}]'
 
 explain empty ext4 policy=all-lost
-says 'a state that a crash leaves too' '^  needs only the crash and no lost operation, so no sync helps$'
+cause_says 'a state that a crash leaves too' '^needs only the crash and no lost operation, so no sync helps$'
 silent 'a state that a crash leaves too: recommends no sync' 'never made durable'
 equal 'a state that a crash leaves too: has no remedy' "$(cause '[.kind, .remedy]')" '["crash",null]'
 
@@ -85,11 +85,11 @@ wait
 END
 capture simrun -q -disk posix -fault power:node=db,at=1s,lose=write:other sh kept.sh
 exits 1 'a loss that does not matter: shrink' simrun shrink -q seed-1
-says 'a loss that does not matter: needs only the crash' '^  needs only the crash'
-silent 'a loss that does not matter: does not need posix' 'needs -disk posix'
+cause_says 'a loss that does not matter: needs only the crash' '^needs only the crash'
+silent 'a loss that does not matter: does not need posix' 'no more than POSIX'
 
 explain name ext4 policy=all-lost -fault fsync-lie:node=db
-says 'a lying disk: no sync helps' '^  no sync helps while fsync-lie'
+cause_says 'a lying disk: no sync helps' '^no sync helps while fsync-lie'
 
 # Replicas in a temporary directory. An acknowledged file is lost only if both lose it.
 cat >replicas.sh <<'END'
@@ -161,7 +161,7 @@ wait
 END
 exits 1 'garbage' simrun -q -seed 19 -disk posix -fault power:node=db,at=1s,policy=posix-random sh garbage.sh
 exits 1 'garbage: shrink' simrun shrink -q seed-19
-says 'garbage: the remedy has the file that matters' '^  passes with .*-durable write:./table'
+cause_says 'garbage: the remedy has the file that matters' '^passes with .*-durable write:./table'
 says 'garbage: the operations are not called the fewest' '^  not all of these operations may matter: lose='
 
 capture simrun -q -disk posix -fault power:node=db,at=1ms,policy=all-lost sh driver.sh name
@@ -188,7 +188,7 @@ SIMRUN_NODE=db sh -c 'echo >>starts; sync starts; n=$(wc -l <starts); seq $n $((
 END
 shrink_of 'a series' -fault $at_nice,when=1..2,policy=all-lost sh rounds.sh
 says 'a series: only one round loses a write' 'lose=write:./log@1#2' $shrunk/trace.jsonl
-says 'a series: that write is named' '^  the write of 6 bytes at offset 2 of log was never made durable'
+cause_says 'a series: that write is named' '^the write of 6 bytes at offset 2 of log was never made durable'
 
 cat >nodes.sh <<'END'
 mkdir n1 n2
@@ -202,17 +202,17 @@ wait
 [ ! -e n1/restarted ] || [ -s n2/log ]
 END
 shrink_of 'two nodes' -fault power:node=n1,with=n2,at=1s,downtime=1ms,policy=all-lost sh nodes.sh
-says 'two nodes: the one that matters is named' '^  the write of 2 bytes at offset 0 of n2/log was never made durable'
+cause_says 'two nodes: the one that matters is named' '^the write of 2 bytes at offset 0 of n2/log was never made durable'
 
 sed '$s/.*|| //' nodes.sh >second.sh
 shrink_of 'only the second node matters' -fault power:node=n1,with=n2,at=1s,downtime=1ms,policy=all-lost sh second.sh
-says 'only the second node matters: it alone loses power' '^  needs .*: n2 loses power for'
+says 'only the second node matters: it alone loses power' '^  (cause|fault):  n2 loses power for'
 
 # On ext4, the sync of an earlier find's remedy would make the name durable too.
 echo 'SIMRUN_NODE=db sh -c "[ -e done ] || { echo x >file; echo; sleep 2; }" | { read -r line && : >done; cat; }
 [ ! -e done ] || [ -e file ]' >remedied.sh
 shrink_of 'a run with a remedy' -durable write:./file -fault power:node=db,at=1s,downtime=1ms,policy=all-lost sh remedied.sh
-says 'a run with a remedy: the file systems are compared without it' '^  possible on ext4, xfs, btrfs and posix'
+cause_says 'a run with a remedy: the file systems are compared without it' '^possible on ext4, xfs, btrfs and posix'
 
 # Without the remedy, the earlier find ends the run. Ten runs are too few to try each file system with it too.
 cat >earlier.sh <<'END'
@@ -223,7 +223,7 @@ SIMRUN_NODE=db sh -c '[ -e done ] || { echo x >>log1; echo x >>log2; echo; sleep
 [ -s log1 ]
 END
 capture simrun -q -sched fifo -disk posix -durable write:./log2 -fault power:node=db,at=1s,downtime=1ms,policy=all-lost sh earlier.sh
-answers 1 'a small budget: the tried file systems are named' '^  possible on ext4' simrun shrink -q -j 1 -runs 10 seed-1
+answers 1 'a small budget: the tried file systems are named' 'possible on the file systems ext4' simrun shrink -q -j 1 -runs 10 seed-1
 silent 'a small budget: nothing is claimed of the others' 'does not cause it'
 
 cat >other.sh <<'END'
@@ -234,7 +234,7 @@ wait
 END
 shrink_of 'another node crashes at a syscall' -fault power:node=db,at=1s,downtime=1ms,policy=all-lost \
 	-fault crash:call=getpriority,when=1,downtime=1ms sh other.sh
-says 'another node crashes at a syscall: that is no restart after the loss' '^  needs -disk posix'
+cause_says 'another node crashes at a syscall: that is no restart after the loss' '^needs -disk posix'
 
 # shellcheck disable=SC2016 # the guest expands it
 sed -i 's/: >$0\/restarted/[ $0 = n1 ] || [ -s n2\/log ] || kill -ABRT $$/' nodes.sh
@@ -247,8 +247,8 @@ SIMRUN_NODE=db sh -c 'if [ -e file ]; then [ -s file ] || echo empty; else : >fi
 	{ ! grep empty; }
 END
 shrink_of 'a repeated creation' -fault power:node=db,at=1s,downtime=1ms,policy=all-lost -fault $at_nice,when=2,policy=none-lost sh again.sh
-says 'a repeated creation: needs only a crash' '^  needs only the crash'
-silent 'a repeated creation: needs neither a sync nor posix' 'never made durable|needs -disk posix'
+cause_says 'a repeated creation: needs only a crash' '^needs only the crash'
+silent 'a repeated creation: needs neither a sync nor posix' 'never made durable|no more than POSIX'
 
 # Here the crash must come after a further operation, where the shrink does not try one.
 sed -i 's/: >file;/echo >file;/; s/\[ -s file \]/[ ! -s file ] || grep -q x file/' again.sh
@@ -263,7 +263,7 @@ SIMRUN_NODE=db sh -c 'echo >>starts; sync starts; [ -e file ] || { : >file; sync
 	nice; [ "$(wc -l <starts)" -lt 3 ] || [ -s file ] || echo empty' | { ! grep empty; }
 END
 shrink_of 'further restarts' -fault $at_nice,when=1..2,policy=all-lost sh third.sh
-says 'further restarts: no sync helps' '^  needs no lost operation'
+cause_says 'further restarts: no sync helps' '^needs no lost operation'
 
 # The failure needs the very points at which a first run was interrupted. Another policy would move the second.
 cat >points.sh <<'END'
@@ -275,7 +275,7 @@ END
 series=(-fault 'power:node=db,downtime=1ms,moment=at-change,output=start,when=1..2' sh points.sh)
 capture simrun -v -sched fifo -disk posix "${series[@]}" none
 capture simrun -q -sched fifo -disk posix "${series[@]}" "$(sed -n 's/.*| points //p' "$out_file" | head -n 1)"
-answers 1 'random points: no sync helps' '^  needs no lost operation' simrun shrink -q -j 1 -runs 40 seed-1
+answers 1 'random points: no sync helps' 'if no file operation is lost' simrun shrink -q -j 1 -runs 40 seed-1
 silent 'random points: they become times' 'at its next change'
 
 # Garbage, which lose= cannot describe, just before the program's own sync.
@@ -286,8 +286,8 @@ SIMRUN_NODE=db sh -c '[ ! -s table ] || exit 0; rm -f other; echo xxxxxxxx >>tab
 [ -z "$(tr -d 'x\n\0' <table)" ]
 END
 capture simrun -q -seed 14 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh synced.sh
-answers 1 'garbage before a sync: no sync helps' '^  no sync helps: the power can fail before' simrun shrink -q -j 1 -runs 24 seed-14
-silent 'garbage before a sync: none is recommended' ': fsync |may help'
+answers 1 'garbage before a sync: no sync helps' '^  ([a-z]+:)? +no sync helps: the power can fail before' simrun shrink -q -j 1 -runs 24 seed-14
+silent 'garbage before a sync: none is recommended' '  fsync |may help'
 sed -i '$s/$/ || [ ! -e other ]/' synced.sh
 capture simrun -q -seed 19 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh synced.sh
 answers 1 'garbage and another loss: a sync of that may help' 'a sync of another lost one may help' simrun shrink -q -j 1 -runs 24 seed-19
@@ -310,8 +310,8 @@ cmp -s old-block live || cmp -s new-block live
 END
 for seed in 6 12; do
 	capture simrun -q -seed $seed -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh blocks.sh
-	answers 1 "torn overwrites, seed $seed: no sync helps" '^  no sync helps: the power can fail before' simrun shrink -q -j 1 -runs 30 seed-$seed
-	silent "torn overwrites, seed $seed: neither a sync nor the harmless write is named" ': fsync |of spare'
+	answers 1 "torn overwrites, seed $seed: no sync helps" '^  ([a-z]+:)? +no sync helps: the power can fail before' simrun shrink -q -j 1 -runs 30 seed-$seed
+	silent "torn overwrites, seed $seed: neither a sync nor the harmless write is named" '  fsync |of .spare'
 done
 
 # A node that does not restart needs no load, and the run with the remedy then has too few operations for a pass.
@@ -322,7 +322,7 @@ simrun workload register -model register -clients 1 -keys 1 -rate 10 -for 1s -mi
 	-read '[ ! -e broken ] && touch v$KEY && cat v$KEY' -write '[ ! -e broken ] && echo $VALUE >v$KEY'
 END
 capture simrun -q -sched fifo -disk posix -fault power:node=db,at=20ms,downtime=1ms,policy=all-lost sh idle.sh
-answers 1 'a shrunk load: the sync is named' 'the name manifest was never made durable: fsync' simrun shrink -q -j 1 -runs 40 seed-1
+answers 1 'a shrunk load: the sync is named' '^  fix: +fsync the directory' simrun shrink -q -j 1 -runs 40 seed-1
 says 'a shrunk load: no pass is claimed' '^  has too few operations for a pass, but does not fail with -durable'
 equal 'a shrunk load: a hunt can avoid the find' "$(cause '[(.remedy.durable | length), .proved]')" '[1,false]'
 
@@ -337,6 +337,6 @@ power='kind: "power", node: "db", at: "1s", downtime: "1ms"'
 ordered_hunt 'two finds' "{$power, policy: \"all-lost\"}" "{$power, policy: \"none-lost\"}" -disk posix sh both.sh
 first_runs=$(sed -n 's/^failure . of 2, .* first in run \([0-9]*\).*/\1/p' "$out_file" | paste -sd '>')
 holds 'two finds: the earlier one is listed last' "${first_runs:-0}"
-equal 'two finds: it needs posix' "$(sed -n '/^failure 2 of 2/,$p' "$out_file" | grep -c 'needs -disk posix')" 1
+equal 'two finds: it needs posix' "$(sed -n '/^failure 2 of 2/,$p' "$out_file" | grep -c 'no more than POSIX')" 1
 
 done_testing

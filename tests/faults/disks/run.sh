@@ -154,7 +154,7 @@ try() {
 script 'log 6'
 try 'power: the report names policy and file system, and lists what was lost' operations_lost \
 	'file: 16 rec-000/rec-001/' -fault power:node=n1,call=fsync,when=3,policy=all-lost
-says 'power: its report' '^power loss of n1 at 0.2[0-9]*s \(power.1, file system ext4, policy all-lost\): of 1 operations that were not durable 1 are lost, 0 torn$' a.out
+says 'power: its report' '^  disk: +power loss of n1 at 0.2[0-9]*s \(power.1, file system ext4, policy all-lost\): 1 of 1 unsynced operations are lost, 0 torn$' a.out
 clean 'power: its list in the results' "$(python3 -c 'import json
 p = json.load(open("a.json"))["power_losses"][0]
 o = p["operations"][0]
@@ -269,7 +269,7 @@ assert len(v) > 8 and all(j["verdict"] == "pass" and j["fault"].startswith("powe
 (cd run && "$simrun" -seed 3 -disk posix -j 2 -env DIRSYNC=: -explore crashes bash ./s.sh) >out 2>&1 </dev/null
 status=$?
 clean 'explore: what a missing fsync of the directory loses is found' "$([ $status = 1 ] && grep -q '^FAIL n1 loses power before .*other' out &&
-	grep -qE '^  lost .* openat .*/run/log$' out || show out)"
+	grep -qE '^ +lost .* openat .*/run/log$' out || show out)"
 again=$(sed -n 's/^reproduce: //p' out | head -n 1)
 (cd run && eval "$again") >again.out 2>&1 </dev/null
 clean 'explore: and again by its command' "$(grep -q '^FAIL seed 3' again.out || { echo "$again"; cat again.out; })"
@@ -282,7 +282,7 @@ for order in '' safe; do
 		says 'explore: stores in an order that is made durable' '^PASS .* 0 failed'
 	else
 		clean 'explore: stores between two calls are points and operations of their own' "$(grep -q '^FAIL n1 loses power before clock_nanosleep' out &&
-			grep -qE '^  lost .* store .*/run/db 0\+4096$' out || show out)"
+			grep -qE '^ +lost .* store .*/run/db 0\+4096$' out || show out)"
 		again=$(sed -n 's/^reproduce: //p' out | head -n 1)
 		(cd run && eval "$again") >again.out 2>&1 </dev/null
 		clean 'explore: a state of them again by its command' "$(grep -q '^FAIL seed 1' again.out || { echo "$again"; cat again.out; })"
@@ -305,7 +305,7 @@ os.fsync(f)
 raise SystemExit(was[0] < was[-1])'
 END
 (cd run && "$simrun" -seed 1 -j 2 -explore crashes bash ./tail.sh) >out 2>&1 </dev/null
-clean 'explore: the later page of one write alone' "$(grep -q '^FAIL n1 loses power before fsync' out && grep -qE '^  torn .* pwrite64 .*/run/db 0\+8192, 4096 bytes of it are there$' out &&
+clean 'explore: the later page of one write alone' "$(grep -q '^FAIL n1 loses power before fsync' out && grep -qE '^ +torn .* pwrite64 .*/run/db 0\+8192, 4096 bytes of it are there$' out &&
 	grep -q ' [1-9][0-9]* passed, 1 failed' out || show out)"
 cat >run/once.sh <<'END'
 said=$(SIMRUN_NODE=n1 sh -c 'echo begun; for i in 1 2 3 4 5 6 7 8 9; do : >$i; done')

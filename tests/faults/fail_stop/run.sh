@@ -63,7 +63,7 @@ part_rule() {
 	local short=disk-full:node=db,call=write,path=log,when=3,free=5,then=restart
 	answers 1 'a failed start on a healthy disk' 'cannot parse the log' simrun -fault "$short" sh load.sh torn
 	answers 1 'its replay shows the restart' '^warning: simrun restarts db, which has stopped at its disk error$' simrun replay seed-1
-	answers 1 'a find shows that simrun has killed the node' '^  simrun kills and restarts db after its disk error, at ' \
+	answers 1 'a find shows that simrun has killed the node' '^  ([a-z]+:)? +simrun kills and restarts db after its disk error, at ' \
 		simrun hunt -j 1 -runs 2 -shrink 2 -fault "$short" sh load.sh refuse-torn
 	answers 1 'also if the test does not notice' 'cannot parse the log' simrun -fault "$short" bash script.sh torn 'simrun quiet 1s'
 	answers 1 'also after errors in place of a stop' 'cannot parse the log' simrun -fault "$short" bash script.sh refuse-torn 'simrun quiet 1s; sleep 1'

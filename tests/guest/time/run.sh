@@ -109,7 +109,7 @@ more() {
 	local storm='for _ in {1..400}; do : </dev/tcp/127.0.0.1/9; done 2>/dev/null; [ $SECONDS = "$0" ]'
 	exits 1 '-throttle breaks a deadline' "$simrun" -seed 2 -faults none -throttle on bash -c "$storm" 0
 	capture "$simrun" shrink seed-2
-	says 'shrink names it as needed' '^  needs -throttle on'
+	says 'shrink names it as needed' '^  ([a-z]+:)? +needs -throttle on'
 	exits 1 'a failure beside a storm' "$simrun" -seed 3 -faults none -throttle on bash -c "$storm" 99
 	capture "$simrun" shrink seed-3
 	says 'that failure is shrunk' 'seed-3\.shrunk'

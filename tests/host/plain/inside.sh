@@ -45,7 +45,7 @@ part_operations() {
 				awk '$1 == "differs" { print } { n += $3 } END { if (!n) print "no branch" }' "$work/oracle$seed" 2>&1)"
 			capture env -C "$work/cwd" simrun -fault power:node=db,at=1s \
 				sh -c 'SIMRUN_NODE=db sh -c "\"\$@\"; sleep 2" sh "$@"' sh "${guest[@]:2}"
-			says "seed $seed: the power fails before the operations are durable" '^power loss of db .* of [1-9][0-9]* operations'
+			says "seed $seed: the power fails before the operations are durable" 'power loss of db .* of [1-9][0-9]* unsynced operations'
 		fi
 		capture env -C "$work/cwd" simrun "${guest[@]}"
 		clean "seed $seed: the host's tree is unchanged" "$(said ^PASS && "${operations[@]}" describe | diff "$work/before" -)"

@@ -25,7 +25,7 @@ growth() { # SEED...
 hunts() {
 	exits 1 'a hunt interrupts a recovery' simrun hunt -c repair.json -runs 150 -until-fail -j 1
 	# Which series of faults the hunt meets first depends on the host's libc. The plan of -explore below has exactly two.
-	says 'and needs several faults for it' '^  needs [2-9] faults:$'
+	says 'and needs several faults for it' '^  ([a-z]+:)? +needs [2-9] faults:$'
 	answers 1 'and reaches the end of a long one' 'SIGABRT|header is gone' simrun hunt -c late.json -runs 300 -until-fail -j 1 -shrink 0
 	succeeds 'the correct store passes' simrun hunt -fault-counts -c none.json -runs 80 -j 1
 	says 'and the hunt says what it covered' \
@@ -42,7 +42,7 @@ explore_recovery() {
 	again=$(sed -n 's/^reproduce: //p' "$out_file" | head -n 1)
 	says 'and counts those runs' '^[1-9][0-9]* further runs were aimed at a recovery$'
 	answers 1 'and its command has both faults' 'the header is gone' sh -c "$again"
-	answers 1 'which are both needed' '^  needs 2 faults:$' simrun shrink -j 1 seed-1
+	answers 1 'which are both needed' '^  ([a-z]+:)? +needs 2 faults:$' simrun shrink -j 1 seed-1
 }
 
 explore_all() {

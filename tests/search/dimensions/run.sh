@@ -56,7 +56,7 @@ walk() { # SOURCE CAUSE NEED SEARCH...
 	[ "$1" != run ] || { capture simrun shrink seed-1; run='seed-1.shrunk'; }
 	says "$row: its cause is named" "$cause"
 	case $row in
-	switches) says "$row: needs no fault" '^  needs no fault$' ;;
+	switches) says "$row: needs no fault" '^  ([a-z]+:)? +needs no fault$' ;;
 	faults | stalls | ticks) silent "$row: counts as a fault" 'needs no fault' ;;
 	esac
 	answers 0 "$row: is pinned" '^wrote pin.json' simrun pin "$run" pin.json

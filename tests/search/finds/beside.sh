@@ -28,7 +28,7 @@ for count in 1 20; do
 	says "after failure $count: one find has every failed run" "^failure 1 of 1, in $(failures) runs?: .*started twice"
 	equal "after failure $count: one run is stored" "$(find .simrun -maxdepth 1 -name 'hunt-*' | wc -l)" 1
 done
-says 'the find is explained' '^  needs 1 fault: a crashes'
+says 'the find is explained' '^  (cause|fault):  a crashes'
 
 start 1
 kill -KILL $!
@@ -39,6 +39,6 @@ echo '{"faults_after_setup": true}' >setup.json
 late=(-j 1 -runs 2 -shrink 0 -fault 'start-delay:node=a,for=2s' sh -c
 	'SIMRUN_NODE=a sh -c ": >up; exec sleep 99" & sleep 1; simrun setup-complete; test -e up')
 answers 1 'a fault during set-up gets advice' 'faults_after_setup' simrun hunt "${late[@]}"
-answers 1 'a late start also fails with faults_after_setup' '^  had 1 fault' simrun hunt -c setup.json "${late[@]}"
+answers 1 'a late start also fails with faults_after_setup' '^  faults: 1 had an effect' simrun hunt -c setup.json "${late[@]}"
 silent 'which is not advised again' 'faults_after_setup'
 done_testing

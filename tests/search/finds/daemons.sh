@@ -17,7 +17,7 @@ stuck() {
 	answers 1 'a find shows the stuck worker' '^    sender waits .*, in daemon\+0x[0-9a-f]+, from say_goodbye ' \
 		"${hunt[@]}" "${leave[@]}" ./daemon
 	silent 'and neither an idle one nor the dependency' 'await_work|sink waits'
-	says 'the debugger gets its node' '^  debug: simrun replay -gdb sender '
+	says 'the debugger gets its node' '^  debug:  simrun replay -gdb sender '
 	capture "${run[@]}" "${leave[@]}" ./bare
 	answers 1 'without any symbol it has offsets' '^    sender waits .*, in bare\+0x[0-9a-f]+, from bare\+' simrun shrink -j 1 -runs 3 seed-1
 	clean 'shrink has the form of a find, and the lines for scripts' \
@@ -33,8 +33,8 @@ stuck() {
 		"${late[@]}" -fault silence:data=fine,on=db,lasts=beyond-quiet sh -c "$db"' : "$(./bare binary | cat)"'
 	silent 'its connection is in use' 'left behind'
 	pid=$(sed -n 's/.*driver: process \([0-9]*\), .*(bare).*/\1/p' "$(sed -n 's/^reproduce: .* //p' "$out_file")/result.json")
-	says 'the debugger gets its process' "^  debug: simrun replay -gdb driver:$pid "
-	answers 1 'but a server that does not answer' '^  debug: simrun replay -gdb db ' "${late[@]}" sh -c "$db ./bare ask; :"
+	says 'the debugger gets its process' "^  debug:  simrun replay -gdb driver:$pid "
+	answers 1 'but a server that does not answer' '^  debug:  simrun replay -gdb db ' "${late[@]}" sh -c "$db ./bare ask; :"
 
 	answers 124 "a timeout is named after the driver's wait" '^failure 1 .* while the driver \(daemon\) waits for .* since 1\.00' \
 		"${hunt[@]}" -runs 1 -timeout 2s sh -c "$sink ./daemon ask; :"
@@ -42,7 +42,7 @@ stuck() {
 	silent 'and does not blame the dependency' 'running sink|thread is sink|-gdb sink'
 	exits 124 'a node that spins after a fault' "${hunt[@]}" -runs 1 -timeout 2s -fault pause:node=db,at=0.5s,for=1ms sh -c \
 		'SIMRUN_NODE=db sh -c "sleep 2; echo looping; while :; do : </dev/null; done" & sleep 1; echo asking; wait'
-	equal 'has each line once, in order' "$(sed -n 's/^    [0-9.]*s [a-z]* | //p' "$out_file" | xargs)" 'asking looping'
+	equal 'has each line once, in order' "$(sed -n 's/^ *[0-9.]*s  [a-z]* | //p' "$out_file" | xargs)" 'asking looping'
 }
 
 logs() {
@@ -77,7 +77,7 @@ messages() {
 	answers 1 'a binary message has its size and its senders, without the wrapper' 'driver -> sink #2 +12 bytes, sync_backup < main$' \
 		"${hunt[@]}" -runs 1 sh -c "$sink ./daemon binary"
 	silent_text 'but not its bytes' '\x00'
-	says_text 'which are on the page' '\\x00\\x02' "$(sed -n 's/^  page:  //p' "$out_file")"
+	says_text 'which are on the page' '\\x00\\x02' "$(sed -n 's/^  page:   //p' "$out_file")"
 	succeeds 'a hunt of such messages' simrun hunt -j 1 -seed 1 -runs 1 -html page.html sh -c "$sink ./daemon binary; :"
 	says 'says that it does not know them' 'cannot recognise them' page.html
 	silent 'and has no table of them' 'other requests' page.html

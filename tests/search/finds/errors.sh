@@ -18,8 +18,8 @@ shrinks() { # NAME PLAN FAULT SCRIPT MODE
 
 random=disk-error:node=db,at=550ms,p=40%
 shrinks 'random errors become one' 'disk-error write [0-9]*.table 1' $random test.sh drops
-says 'the find names its file' '^  db: the 1st write to 000004.table fails with EIO$'
-says 'and its frames' '^    called at put_row \(errors.c:[0-9]+\), from main '
+says 'the find names its file' '^  ([a-z]+:)? +db: the 1st write to 000004.table fails with EIO$'
+says 'and its frames' '^ +called at put_row \(errors.c:[0-9]+\), from main '
 jobs=2 shrinks 'with two jobs, and after a quiet period' 'disk-error write [0-9]*.table 1' $random quiet.sh drops
 shrinks 'retries need several' 'disk-error write [0-9]*.table 1..3' disk-error:node=db,at=550ms,for=300ms test.sh retries
 shrinks 'a torn row needs a short write and an error' 'disk-full write [0-9]*.table 1..2' disk-full:node=db,at=550ms,free=43 test.sh tears
@@ -31,7 +31,7 @@ varied() { # OPTION...: two symptoms
 }
 varied -vary TEXT=lost,damaged sh -c 'exec sh test.sh drops $TEXT'
 equal 'one syscall with two symptoms is one find' "$(grep -c '^failure [0-9]' out)" 1
-says 'which has both' 'the same error also causes: .*(lost|damaged)'
+says 'which has both' 'the same error causes: .*(lost|damaged)'
 equal 'and names the syscall once' "$(grep -v '^simrun: ' out | grep -c 'put_row (')" 1
 varied -vary MODE=drops,index sh -c 'exec sh test.sh $MODE $MODE'
 equal 'another caller with another symptom is another find' "$(grep -c '^failure [0-9]' out)" 2
@@ -52,7 +52,7 @@ answers 1 'frames beyond a function without a name' 'at libown.so\+0x[0-9a-f]+, 
 touch wal request
 power=power:node=db,downtime=1ms,policy=all-lost
 capture simrun -fault crash:node=db,call=fdatasync,when=1,downtime=1ms -fault $power,at=1s sh -c '[ "$(SIMRUN_NODE=db ./store recovers)" != 10 ]'
-answers 1 'a crash before the sync' 'never made durable: after the restart, fsync wal$' simrun shrink -j 1 -runs 30 seed-1
+answers 1 'a crash before the sync' '^  fix: +after the restart, fsync .wal.$' simrun shrink -j 1 -runs 30 seed-1
 says 'recovery lacks it' 'db crashed before it had synced that'
 echo 'trap "echo x >wal; exit 0" TERM; [ -e began ] && [ ! -s wal ] && simrun fail lost; : >began; sync; sleep 9 & wait' >closes.sh
 capture simrun -fault stop:id=stop,node=db,at=1s -fault $power,end-of=stop sh -c 'SIMRUN_NODE=db sh closes.sh & sleep 4'

@@ -40,7 +40,7 @@ five_bugs() {
 		says 'the report names the clock' 'clock' finds.txt
 		# Only a find that began as a power loss speaks of syncs.
 		sed -n '/^failure .*the checkpoint is empty/,/^reproduce/p' finds.txt >recovery.txt
-		says 'recovery needs only a crash' 'needs 1 fault: db crashes|no sync helps' recovery.txt
+		says 'recovery needs only a crash' '(cause|fault):  db crashes|fsync would not fix' recovery.txt
 		silent 'and the report recommends no sync for it' 'never made durable' recovery.txt
 	done
 }
@@ -65,7 +65,7 @@ exits 1 'two symptoms of one missing sync' "${hunt[@]}" -json one.json -env EITH
 equal '... are both seen' "$(jq -r 'select(.class == "exit") | .symptoms[0].key' one.json | sort -u | wc -l)" 2
 equal '... and are one find' "$(finds)" 1
 says '... which names the other symptom' 'same remedy.*(corrupt|lost a record)'
-says '... and what was avoided' 'avoided in [0-9]+ runs: -durable write:data/a$'
+says '... and what was avoided' '[0-9]+ later runs avoided this bug'
 equal '... which later fails only in every fifth run' \
 	"$(jq -r 'select(.class == "exit") | .run % 5' one.json | tail -n +2 | sort -u)" 0
 
@@ -111,7 +111,7 @@ two_tests() {
 two_tests 'echo >>c; echo >>a; echo >>b; echo x >>a' 'grep -q x a' '[ -s b ] || [ ! -s c ]' policy=prefix,state=3
 equal 'a remedy that only changes what the policy takes: joins no finds' "$(finds)" 2
 two_tests ': >x; sync x; : >y' '[ -e x ]' '[ -e y ]' policy=all-lost
-equal 'a failure on ext4 does not join a find that needs posix' "$(finds) $(grep -c '^  .*needs -disk posix' "$out_file")" '2 1'
+equal 'a failure on ext4 does not join a find that needs posix' "$(finds) $(grep -c 'no more than POSIX' "$out_file")" '2 1'
 
 # ---- known finds ----
 
@@ -168,9 +168,9 @@ answers 1 "the first line after the fault is a node's" ' db \| recovering$' \
 	"${hunt[@]}" -runs 2 -shrink 2 -fault crash:node=db,at=1s,downtime=1s -c quoted.json
 answers 124 'a timeout says where the run stood' '^  the busiest thread is db: ' simrun hunt -runs 1 -timeout 1s \
 	sh -c 'echo starting; SIMRUN_NODE=db sh -c "echo looping; while :; do : </dev/null; done"'
-says '... debugs the busy node' '^  debug: simrun replay -gdb db '
-says '... shows its last output' '^    [0-9.]+s db \| looping$'
-says "... and the driver's" '^    [0-9.]+s driver \| starting$'
+says '... debugs the busy node' '^  debug:  simrun replay -gdb db '
+says '... shows its last output' '^ +[0-9.]+s  db \| looping$'
+says "... and the driver's" '^ +[0-9.]+s  driver \| starting$'
 
 # ---- -until-output ----
 

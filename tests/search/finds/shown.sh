@@ -20,8 +20,8 @@ tests_of_one_run() {
 	mkdir one all
 	answers 1 'two tests fail in one find' '^failure 1 of 1, .*test_a' \
 		"${crash[@]}" -junit "$work/junit" -finds "$work/finds" sh -c "$server $app suite"
-	says 'which names the other' '^  also fails: .*test_b'
-	says 'also in JUnit' 'also fails: .*test_b' "$work/junit"
+	says 'which names the other' '^  also: +another test fails: .*test_b'
+	says 'also in JUnit' 'another test fails: .*test_b' "$work/junit"
 	says 'and in JSON' '"other_tests":\["[^"]*test_b' "$work/finds"
 	equal "it has the server's exception once" "$(grep -c "db | KeyError: 'no such order' in handle (shown.py:16)" "$out_file")" 1
 	silent 'and no usual line or fragment' 'db \| (handles|Traceback| )'
@@ -43,7 +43,7 @@ connections() {
 	local kind
 
 	for kind in late-message:for=2s,which=reply lost-message:which=reply; do
-		answers 1 "${kind%:*}: a leak" '^  left behind: connection #3 of driver to db is still open, .* at shown.py:' \
+		answers 1 "${kind%:*}: a leak" '^  ([a-z]+:)? +left behind: connection #3 of driver to db is still open, .* at shown.py:' \
 			"${hunt[@]}" -shrink 0 -fault "$kind,data=price.*of,when=3" sh -c "$server $app pool leak"
 		says 'the sentence quotes the request, masked' 'fault: when driver sends "price of 2 password=\*\*\*.." to db at 3\.'
 		exits 1 'a client that closes' simrun -fault "$kind,data=price.*of,when=3" sh -c "$server $app pool"
@@ -66,7 +66,7 @@ connections() {
 transactions() {
 	local script="SIMRUN_NODE=db SIMRUN_IP=10.0.0.9 $app database & sleep 0.5; $app transaction"
 
-	answers 1 'a silence leaves a transaction' '^  left behind: .* is still in a transaction' \
+	answers 1 'a silence leaves a transaction' '^  ([a-z]+:)? +left behind: .* is still in a transaction' \
 		"${hunt[@]}" -shrink 0 -fault silence:data=SELECT sh -c "$script"
 	answers 1 'a power loss of the server' 'driver -> db .*SELECT 1' \
 		"${hunt[@]}" -shrink 0 -fault power:node=db,at=3s,downtime=20s sh -c "$script"
@@ -74,7 +74,7 @@ transactions() {
 }
 
 disk() {
-	answers 1 'a failed write has its line' '^  db: write fails with ENOSPC  at shown.py:[0-9]+, from' \
+	answers 1 'a failed write has its line' '^  ([a-z]+:)? +db: write fails with ENOSPC  at shown.py:[0-9]+, from' \
 		"${hunt[@]}" -shrink 2 -fault errno:call=write,path=saved,errno=ENOSPC sh -c "SIMRUN_NODE=db $app save; test -s saved"
 }
 

@@ -63,7 +63,7 @@ one_decision() {
 
 only_the_reported() {
 	printf -- '--- FAIL: TestSlow (0.00s)\n    shelf_test.go:1: timed out\nFAIL\n' >job.log
-	answers 1 'another failure is listed' '^  not the reported failure$' "${flaky[@]}" -runs 42 -failed job.log "${go_test[@]}"
+	answers 1 'another failure is listed' '^  ([a-z]+:)? +not the reported failure$' "${flaky[@]}" -runs 42 -failed job.log "${go_test[@]}"
 	silent 'but it is not explained' 'needs a slow machine'
 }
 

@@ -20,12 +20,12 @@ reported() {
 	says 'its line is named' "is 1[01]0ms late in advance \(late.c:$(line_of 'between the stages')\)"
 	equal 'it is first, and another failure has not ended the search' \
 		"$(member stages '"\(.reproduced) \([.finds[].reported])"')" 'true [true,false]'
-	says 'that one is marked' '^  not the reported failure$'
+	says 'that one is marked' '^  ([a-z]+:)? +not the reported failure$'
 	says 'it is printed before it is explained' '^reproduced, and not yet explained: stages$'
 	answers 1 'with a command that replays' '^the same run as recorded$' sh -c "$(first_command)"
 
 	fails_at 'seen != 1' 3
-	answers 1 'an assertion that has moved' '^  has the reported message, but another line$' \
+	answers 1 'an assertion that has moved' '^  ([a-z]+:)? +has the reported message, but another line$' \
 		"${flaky[@]}" -runs 60 -shrink 0 -failed job.log ctest
 
 	fails_at 'now_ms() - start_ms < 200'

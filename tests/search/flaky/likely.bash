@@ -9,7 +9,7 @@ ratings() {
 stalls() {
 	capture cc -g margins.c -o margins
 	for test in ample crash hidden short third tight; do echo "add_test($test ./margins $test)"; done >CTestTestfile.cmake
-	answers 1 'a possible find fails by default' '^  only possible: .* 100ms, and not with 30ms, the limit for a likely find$' \
+	answers 1 'a possible find fails by default' '^  ([a-z]+:)? +only possible: .* 100ms, and not with 30ms, the limit for a likely find$' \
 		"${flaky[@]}" -runs 30 ctest -R ample
 	silent 'it is short' 'page:|debug:'
 	says 'it keeps the line for scripts' '^reproduce: simrun replay '
@@ -46,7 +46,7 @@ stalls() {
 outages() {
 	set -- -runs 6 -fault errno:errno=EIO,call=write,node=driver,when=1 sh -c 'echo a >file'
 	answers 0 'an outage is only possible' 'only possible: it fails with an injected outage' "${likely[@]}" "$@"
-	answers 2 'unless it is not shrunk' '^  undecided: ' "${likely[@]}" -shrink 0 "$@"
+	answers 2 'unless it is not shrunk' '^  ([a-z]+:)? +undecided: ' "${likely[@]}" -shrink 0 "$@"
 	says 'that is an error in JUnit' '<error type="undecided"' "$work/junit.xml"
 }
 

@@ -36,7 +36,7 @@ late_wakeups() {
 	answers 1 'its replay' '^the same run as recorded$' simrun replay "$run"
 	capture simrun pin "$run" sleep.json
 	answers 1 'its retest' 'nap\(\) < 22' simrun retest -runs 4 sleep.json
-	answers 0 'the needed waits add up' '^  only possible: it fails with a delay of' "${flaky[@]}" -runs 24 -fail-on likely ctest -R wakes_sum
+	answers 0 'the needed waits add up' '^  ([a-z]+:)? +only possible: it fails with a delay of' "${flaky[@]}" -runs 24 -fail-on likely ctest -R wakes_sum
 }
 
 overtaken_read() {
@@ -49,7 +49,7 @@ overtaken_read() {
 
 always_failing() {
 	answers 1 'a test that passes only with noise' '^1 test: 0 passed, 1 flaky' "${flaky[@]}" -runs 20 ctest -R takes_time
-	says 'its find says so' '^  the cause is unknown; it passes with short delays$'
+	says 'its find says so' '^  ([a-z]+:)? +the cause is unknown; it passes with short delays$'
 	capture "${flaky[@]}" -runs 3 -ticks off ctest -R takes_time
 	equal 'without noise it never passes' "$(member takes_time .result)" always-fails
 	says 'the report admits that' 'of 9 runs; not tried with other timing$'

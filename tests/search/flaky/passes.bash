@@ -12,7 +12,7 @@ go_tests() { # STATUS PATTERN OPTION...
 other_tests() {
 	go_tests 1 Order -runs 18
 	equal 'only the victim is flaky' "$(results)" 'OrderBystander:passed OrderPolluter:passed OrderVictim:flaky'
-	says 'the polluter is named' '^  fails after test TestOrderPolluter,'
+	says 'the polluter is named' '^  ([a-z]+:)? +fails after test TestOrderPolluter,'
 	answers 1 'the native command' 'prices are in USD' sh -c "$(member victim '.finds[0].causes[0].details.native_command')"
 	answers 1 'the replay' '^the same run as recorded$' sh -c "$(member victim '.finds[0].reproduce')"
 	equal 'only that run is kept' "$(find .simrun -maxdepth 1 -name 'hunt-*' | wc -l)" 1
@@ -21,7 +21,7 @@ other_tests() {
 	says 'its pin accepts it' 'known by order.json'
 
 	go_tests 1 Parallel -runs 3 -shrink 12
-	says 'the rival is named' '^  fails in parallel with test TestParallel(Left|Right),'
+	says 'the rival is named' '^  ([a-z]+:)? +fails in parallel with test TestParallel(Left|Right),'
 
 	go_tests 1 Memory -runs 45 -shrink 10 -until-fail
 	says 'parallel tests are hunted together' 'found while it ran in parallel'
@@ -97,7 +97,7 @@ no_failure_is_lost() {
 	equal 'a broken test hides no crash' "$(member outside '.finds[0].message' | grep -c 'ended while parallel tests')" 1
 
 	go_tests 1 Siblings -runs 6
-	says 'a subtest after its sibling' '^  fails with the other subtests of TestSiblings,'
+	says 'a subtest after its sibling' '^  ([a-z]+:)? +fails with the other subtests of TestSiblings,'
 	answers 1 'its native command' 'not empty' sh -c "$(member count '.finds[0].causes[0].details.native_command')"
 }
 
@@ -109,7 +109,7 @@ dates() {
 
 which_dimension() {
 	exits 1 'victims in a pass with an unusual clock' "${flaky[@]}" -j 1 -runs 2 -until-fail python3 -m unittest -k Burst
-	says 'the first has its polluter' '^  fails after test .*test_c_polluter, and passed 4 runs'
+	says 'the first has its polluter' '^  ([a-z]+:)? +fails after test .*test_c_polluter, and passed 4 runs'
 	equal 'the same runs confirm the second' "$(member b_victim '"\(.result) \(.failed_runs) \(.runs)"')" 'flaky 1 2'
 	answers 1 'which replays without an isolation' '^the same run as recorded$' sh -c "$(member b_victim '.finds[0].reproduce')"
 	equal 'the command never has that order' "$(member a_victim .likelihood)" possible

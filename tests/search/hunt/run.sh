@@ -29,7 +29,7 @@ unsynced=(-seed "$seed" -until-fail -runs 20 -env SYNC=nothing -fault 'pause:nod
 	-fault 'power:node=n1,at=1200ms,policy=all-lost' sh store.sh)
 exits 1 'unsynced data: found' simrun hunt -v -json a.json -junit a.xml -html a.html "${unsynced[@]}"
 says 'unsynced data: the cause' '^failure 1 of 1, .*: the driver exited with status 1: record [0-9-]+ is lost'
-says 'unsynced data: the fault' '^  power:.*node=n1'
+says 'unsynced data: the fault' '^  ([a-z]+:)? +power:.*node=n1'
 says 'the summary names what was tested' '^tested:'
 says 'and what was not' '^  I/O errors, failed syncs, corruption'
 says_text 'nor were shortages' '  too many open files, failed allocations (as with -faults +emfile,+enomem)'
@@ -56,7 +56,7 @@ says 'corpus: records are read' '^corpus .*: [1-9][0-9]* records? read'
 [ "${1-}" != sample ] || done_testing
 
 for delay in pause:for=2s crash:downtime=2s; do
-	answers 1 "$delay only delays the node until the power loss, and is removed" '^  needs 1 fault: n1 loses power' \
+	answers 1 "$delay only delays the node until the power loss, and is removed" '^  (cause|fault):  n1 loses power' \
 		simrun hunt -until-fail -runs 20 -env SYNC=nothing -fault "$delay,node=n1,call=openat,path=*-1,when=1" \
 		-fault power:node=n1,at=4.2s sh store.sh
 done
@@ -65,7 +65,7 @@ exits 0 'a short hunt' simrun hunt -j 1 -runs 5 sh -c 'sleep 1 & wait'
 says 'one run is singular' ' in 1 run([,;]|$)'
 
 exits 1 'unsynced directory: found' simrun hunt -until-fail -runs 300 -env SYNC=file sh store.sh
-says 'it needs posix' 'needs -disk posix'
+says 'it needs posix' 'no more than POSIX'
 exits 0 'and passes on ext4' simrun hunt -fault-counts -runs 20 -disk ext4 -env SYNC=file sh store.sh
 says 'which is named as tested' 'power [0-9]+ on ext4(,|$)'
 

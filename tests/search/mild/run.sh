@@ -27,7 +27,7 @@ for grace in '-faults stop:grace=20ms' '-faults stop -grace 20ms'; do
 done
 
 # ---- late timers ----
-answers 1 'two timers meet without faults' 'needs 1 fault: timers of driver fire up to [0-9]+ ms late' \
+answers 1 'two timers meet without faults' '(cause|fault):  timers of driver fire up to [0-9]+ ms late' \
 	"${hunt[@]}" -runs 30 -until-fail -faults none sh test.sh drains reuse
 for option in '-faults -late-timer' '-max-stall 100ms' '-faults exempt=driver'; do
 	# shellcheck disable=SC2086
@@ -42,12 +42,12 @@ shrinks() { # NAME REGEX ARGUMENTS...
 	says "$1" "$2"
 }
 crash=(-fault 'crash:node=web,at=300ms')
-shrinks 'a stop replaces a crash' 'needs 1 fault: web is stopped with SIGTERM' "${crash[@]}" sh test.sh drops once
+shrinks 'a stop replaces a crash' '(cause|fault):  web is stopped with SIGTERM' "${crash[@]}" sh test.sh drops once
 for server in drains dies; do
-	shrinks "but not if the server $server" 'needs 1 fault: web crashes' "${crash[@]}" sh test.sh "$server" once
+	shrinks "but not if the server $server" '(cause|fault):  web crashes' "${crash[@]}" sh test.sh "$server" once
 done
-shrinks 'nor if SIGKILL follows' 'needs 1 fault: web crashes' -grace 1ms "${crash[@]}" sh test.sh ignores once
-shrinks 'of two causes, the milder stays' 'needs 1 fault: the clock of web jumps' \
+shrinks 'nor if SIGKILL follows' '(cause|fault):  web crashes' -grace 1ms "${crash[@]}" sh test.sh ignores once
+shrinks 'of two causes, the milder stays' '(cause|fault):  the clock of web jumps' \
 	"${crash[@]}" -fault clock-jump:node=web,call=sendto,when=5,by=1h sh test.sh drains clock
 
 # ---- finds ----
@@ -64,9 +64,9 @@ idle_crash='{kind: "crash", node: "web", at: "50ms", downtime: "1ms"}'
 milder_after_crash() { # NAME FAULTS [OPTION...]
 	ordered_hunt "$1" '{kind: "crash", node: "web", at: "300ms"}' "$2" "${@:3}" sh test.sh drains clock
 	the_find 1
-	says "$1: the milder find is listed first" 'needs 1 fault: the clock of web jumps' find.txt
+	says "$1: the milder find is listed first" '(cause|fault):  the clock of web jumps' find.txt
 	the_find 2
-	says "$1: the crash with its symptom follows" 'needs 1 fault: web crashes' find.txt
+	says "$1: the crash with its symptom follows" '(cause|fault):  web crashes' find.txt
 	says "$1: the crash was found first" '^failure 2 of 2, .*first in run 2:' find.txt
 }
 milder_after_crash 'a jump' "$jump"
@@ -76,6 +76,6 @@ milder_after_crash 'a jump with a harmless crash' "$idle_crash, $jump" -runs 40
 exits 0 'the first runs' "${hunt[@]}" -runs 12 sh test.sh drains anything
 grep -m1 '"faults":{"' runs.json >first.json
 silent 'the first runs: begin with mild faults' "$harsh" first.json
-answers 1 'a reseed is no fault' 'had 1 fault: web crashes' \
+answers 1 'a reseed is no fault' '1 had an effect: web crashes' \
 	"${hunt[@]}" -runs 2 -shrink 0 -fault reseed:seed=5,at=1ms "${crash[@]}" sh test.sh drains once
 done_testing

@@ -70,7 +70,7 @@ for second in {5..12}; do later+=(-fault "pause:on=n2,for=1ms,call=write,since=$
 exits 1 'a chain goes on after a node has died' simrun -seed 7 -fault crash:on=n1,downtime=1ms,call=write,since=2s "${later[@]}" sh dies.sh
 equal 'the symptom has the time of its end' "$(jq '.symptoms[0].ended_ns / 1e9 | floor' .simrun/seed-7/result.json)" 2
 capture simrun shrink -runs 5 seed-7
-says 'the shortest shrink drops the later faults' 'needs 1 fault: n1 crashes'
+says 'the shortest shrink drops the later faults' '(cause|fault):  n1 crashes'
 
 # ---- longer-load ----
 load() { # OPTION...
@@ -96,7 +96,7 @@ silent 'takes them for replicas, and not for clients' 'links between the nodes a
 rm -rf .simrun
 exits 1 'a hunt finds a bug of leader changes' "${hunt[@]}" -env BUG=raft-unchecked-tail -seed 2 -runs 400 -until-fail
 says 'its faults are aimed at messages' 'just before (it|raft.) sends to raft. at [0-9.]+ s$'
-holds 'and take few lines' "$(sed -n '/^  needs .* faults:/,/^  [^ ]/p' "$out_file" | grep -c '^    ') <= 6"
+holds 'and take few lines' "$(sed -n '/: *needs .* faults:/,/^  [^ ]/p' "$out_file" | grep -c '^    ') <= 6"
 find=$(sed -n 's/^reproduce: simrun replay //p' "$out_file" | head -n 1)
 answers 1 'the find replays' 'committed entry|not linearizable' simrun replay "$find"
 exits 0 'it can be pinned' simrun pin "$find" tail.pin.json

@@ -14,7 +14,7 @@ END
 chain=(-fault 'clock-jump:node=n,at=1s,by=1s' -fault 'pause:node=n,at=2s,for=1s' -fault 'crash:node=n,end-of=pause.1')
 exits 1 'default ids: a run' simrun "${chain[@]}" sh twice.sh
 exits 1 'default ids: a hunt' simrun hunt -v -timeout 300 -runs 3 -shrink 0 -faults none "${chain[@]}" sh twice.sh
-says 'default ids: count the faults of one kind' '^  crash:id=crash\.1,node=n,end-of=pause\.1$'
+says 'default ids: count the faults of one kind' '^  ([a-z]+:)? +crash:id=crash\.1,node=n,end-of=pause\.1$'
 
 # The node syncs 30 times. A restart is fatal only while the file "fragile" exists: during the syncs FROM to TO.
 cat >fragile.sh <<'END'
@@ -31,7 +31,7 @@ END
 series=(-fault 'crash:node=n,downtime=3ms,call=fsync,on=n,when=2..29+3')
 exits 1 'a series' simrun -env FROM=14 -env TO=15 "${series[@]}" sh fragile.sh
 exits 1 'a series: shrink' simrun shrink -v -timeout 300 seed-1
-says 'a series: becomes the one occurrence that matters' '^  crash:id=crash\.1,node=n,downtime=1ms,call=fsync,when=14$'
+says 'a series: becomes the one occurrence that matters' '^  ([a-z]+:)? +crash:id=crash\.1,node=n,downtime=1ms,call=fsync,when=14$'
 
 # Fails if the node was started three times.
 cat >thrice.sh <<'END'
@@ -40,12 +40,12 @@ SIMRUN_NODE=n bash -c 'echo up >>starts; for i in 1 2 3 4 5 6; do echo tick; sle
 END
 exits 1 'two restarts' simrun -fault 'stop:node=n,grace=5ms,output=tick,lag=3ms,when=2..12+2' sh thrice.sh
 exits 1 'two restarts: shrink' simrun shrink -v -timeout 300 seed-1
-says 'two restarts: keep two occurrences, and no lag' '^  stop:id=stop\.1,node=n,grace=5ms,downtime=1ms,output=tick,when=2\.\.4\+2$'
+says 'two restarts: keep two occurrences, and no lag' '^  ([a-z]+:)? +stop:id=stop\.1,node=n,grace=5ms,downtime=1ms,output=tick,when=2\.\.4\+2$'
 
 exits 1 'a failing syscall' simrun -fault 'errno:node=n,errno=EIO,p=90%,call=fsync' \
 	sh -c 'SIMRUN_NODE=n sh -c "for i in 1 2 3 4; do sync . || : >failed; done" 2>/dev/null; [ ! -e failed ]'
 exits 1 'a failing syscall: shrink' simrun shrink -v -timeout 300 seed-1
-says 'a failing syscall: needs one occurrence, and no probability' '^  errno:id=errno\.1,node=n,errno=EIO,call=fsync,when=1$'
+says 'a failing syscall: needs one occurrence, and no probability' '^  ([a-z]+:)? +errno:id=errno\.1,node=n,errno=EIO,call=fsync,when=1$'
 
 # The client repeats a request that got no answer, and the server counts it twice.
 requires 'the link to a client' python3
@@ -75,7 +75,7 @@ done
 END
 hunt=(simrun hunt -timeout 300 -shrink 0 -faults 'cut,partition')
 exits 1 'one server: a hunt cuts the link to the driver' "${hunt[@]}" -v -until-fail -runs 60 bash client.sh
-says 'one server: the fault names the driver' '^  (cut|partition):.*driver'
+says 'one server: the fault names the driver' '^  ([a-z]+:)? +(cut|partition):.*driver'
 exits 0 'a kind for UDP alone' simrun hunt -fault-counts -timeout 300 -runs 2 -faults reorder bash client.sh
 says 'a kind for UDP alone: the links are not denied' '^  reorder \(no target that they could affect'
 exits 0 'exempt=driver' "${hunt[@]}" -fault-counts -runs 3 -max-stall 0 -faults exempt=driver bash client.sh

@@ -40,7 +40,7 @@ finds() {
 	local store=(-runs 6 -fault 'power:node=n1,at=700ms,policy=all-lost,downtime=1ms' -disk ext4
 		sh -c 'SIMRUN_NODE=n1 ./store write | ./store check')
 	gcc -g -o store "$top/tests/search/finds/store.c" && mkdir data known && touch data/{a,b} || exit 1
-	answers 1 'a find has its remedy' 'passes with -durable write:data/a' simrun hunt "${store[@]}"
+	answers 1 'a find has its remedy' 'verified: the run passes when simrun adds this sync' simrun hunt "${store[@]}"
 	replays
 	capture simrun pin "$find" known/sync.json
 	answers 0 '-known accepts it' '^known, in ' simrun hunt -known known "${store[@]}"

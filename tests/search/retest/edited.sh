@@ -34,7 +34,7 @@ settings
 pin_find 'a double charge' late.json -dependency bank bash test.sh
 says 'needs a late message' '"late-message:' late.json
 settings timeout=300
-answers 1 'a longer timeout leaves it to a lost reply' 'had 1 fault: .*the reply is lost' \
+answers 1 'a longer timeout leaves it to a lost reply' '1 had an effect: .*the reply is lost' \
 	simrun retest -strict -runs 20 -until-fail late.json
 jq 'del(.bounds)' late.json >unbounded.json
 answers 1 'also for a pin without bounds' 'the reply is lost' simrun retest -runs 20 -until-fail unbounded.json
@@ -77,7 +77,7 @@ equal 'the bounds of a default hunt' "$(jq .bounds.all_kinds hunted.json)" true
 jq '.faults = ["crash:node=app,call=write,path=settings,before"] | del(.causes)' hunted.json >crash.json
 answers 1 'a crash shows it' 'the stored plan' simrun retest -runs 1 crash.json
 echo 'echo new >settings.tmp; mv settings.tmp settings' >save.sh
-answers 1 'a rename leaves it to a power loss' 'had 1 fault: .*loses power' simrun retest -runs 40 -until-fail crash.json
+answers 1 'a rename leaves it to a power loss' '1 had an effect: .*loses power' simrun retest -runs 40 -until-fail crash.json
 jq '.bounds.all_kinds = false' crash.json >narrow.json
 succeeds 'unless the bounds have none' simrun retest -runs 24 narrow.json
 echo 'echo new >settings.tmp; sync; mv settings.tmp settings; sync; echo new >cache.tmp; mv cache.tmp cache' >save.sh

@@ -94,7 +94,7 @@ exits 1 'a second one' simrun hunt -shard 2/2 "${hunt[@]}"
 says 'reads the corpus of the first' '^corpus h/corpus/[0-9a-f]+: [1-9][0-9]* records? read'
 exits 1 'the merged hunt' simrun merge h -json h.json
 says 'has one find of both' '^failure 1 of 1, in 2 runs'
-says 'with its faults' '^ +(needs 1 fault: )?n1 loses power'
+says 'with its faults' '^ +((cause|fault): +)?n1 loses power'
 equal 'the runs are numbered throughout' "$(jq -s 'length > 0 and [.[].run] == [range(1; length + 1)]' h.json)" true
 equal 'each shard has its own seed' "$(jq -s 'group_by(.shard) | map(.[0].seed) | unique | length' h.json)" 2
 exits 1 'the find replays' simrun replay "$(sed -n 's/^reproduce: simrun replay //p' out)"

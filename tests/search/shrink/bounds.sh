@@ -32,11 +32,11 @@ for i in 1 2 3; do sleep 20; done
 END
 power=(-fault 'power:at=500ms,node=db,downtime=100ms,policy=all-lost')
 exits 1 'a node dies early' simrun -q -seed 1 "${power[@]}" sh dead.sh
-answers 1 'its shrink proves the remedy' 'passes with -durable' ./watched shrink seed-1
-says 'and tries all file systems' 'possible on ext4, xfs, btrfs and posix$'
+answers 1 'its shrink proves the remedy' '  verified: the run passes' ./watched shrink seed-1
+says 'and tries all file systems' 'possible on the file systems ext4, xfs, btrfs and posix$'
 equal 'only the first and the stored run go on after the failure' "$(long_failures)" 2
 answers 1 'the result replays' "determinism hash $(last_hash)" simrun replay .simrun/seed-1.shrunk
-answers 1 'a hunt stops at ext4' 'possible on ext4 and posix; simrun shrink' simrun hunt -runs 2 "${power[@]}" sh dead.sh
+answers 1 'a hunt stops at ext4' 'possible on the file systems ext4 and posix; run .simrun shrink' simrun hunt -runs 2 "${power[@]}" sh dead.sh
 
 cat >history.sh <<'END'
 SIMRUN_NODE=db sh -c '[ ! -e up ] || : >broken; : >up; exec sleep 99' &
@@ -47,7 +47,7 @@ for i in 1 2 3 4 5 6; do sleep 10; done
 END
 crashes db
 exits 1 'a history is wrong early' simrun -q -seed 2 "${faults[@]}" sh history.sh
-answers 1 'its shrink' 'needs 1 fault: db ' ./watched shrink -runs 10 seed-2
+answers 1 'its shrink' '(cause|fault):  db ' ./watched shrink -runs 10 seed-2
 equal 'has two whole failing runs' "$(long_failures)" 2
 holds 'and some short ones' "$(runs '.passed | not') > 2"
 
@@ -78,7 +78,7 @@ crashes other db other other other other
 hunt=(hunt -j 1 -runs 2 -for 1h -max-stall 0 -snapshots off)
 answers 1 'a failure at the deadline' 'no time was left for shrinking' ./watched LATE=2,4500 "${hunt[@]}" "${faults[@]}" sh restart.sh
 equal 'gets no further run' "$(runs '.run == 0')" 0
-answers 1 'one after -for is still shrunk' 'needs 1 fault' ./watched LATE=2,3600 "${hunt[@]}" "${faults[@]}" sh restart.sh
+answers 1 'one after -for is still shrunk' '^  (cause|fault):  [a-z0-9]+ crashes' ./watched LATE=2,3600 "${hunt[@]}" "${faults[@]}" sh restart.sh
 mkdir known
 exits 0 'and pinned' simrun pin "$(find_dir)" known/restart.json
 capture ./watched LATE=2,4500 "${hunt[@]}" -known known "${faults[@]}" sh restart.sh

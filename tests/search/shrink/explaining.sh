@@ -30,7 +30,7 @@ hunt 'a find that is not shrunk' -runs 20 -until-fail -shrink 0
 unshrunk=$(whole_runs)
 says 'has its conversation' 'the run fails' "$(find_dir)/conversation.jsonl"
 hunt 'a find' -runs 20 -until-fail
-says 'has one fault' '^  needs 1 fault: server crashes'
+says 'has one fault' '^  (cause|fault):  server crashes'
 says 'the hunt says at once that it fails' '^simrun: run [0-9]+ failed .*; to see it now: simrun replay \.simrun/hunt-'
 equal 'shrinking repeats no start-up' "$(whole_runs)" "$unshrunk"
 holds 'it takes few runs' "$(further_runs) <= 10"
@@ -63,7 +63,7 @@ slow_exit 2000
 equal 'only the first run has that shutdown' "$((($(executed) - short + 1000) / 2000))" 1
 
 hunt 'a hunt that can afford polish' -runs 60
-says 'tries schedules from the snapshot' '^  independent of thread order: .* 4 random schedules after start-up$'
+says 'tries schedules from the snapshot' '^  ([a-z]+:)? +independent of thread order: .* 4 random schedules after start-up$'
 
 sed -i '1c SIMRUN_NODE=other sleep 99 \&' test.sh
 for culprit in 1 4 6; do
@@ -109,14 +109,14 @@ if have 'a retry' python3; then
 		simrun setup-complete
 		python3 -S retry.py
 	END
-	answers 1 'a find with messages' 'selected messages' simrun hunt -c setup.json -j 1 -runs 20 -until-fail \
+	answers 1 'a find with messages' '^  timeline .#N' simrun hunt -c setup.json -j 1 -runs 20 -until-fail \
 		-dependency db -faults lost-message -snapshots stats sh once.sh
 	silent 'they are compared' 'not compared'
 	equal 'with those of the first run, so only the stored run follows' "$(whole_runs)" 2
 	lose=lost-message:on=driver,data=put
 	exits 1 'a harmless fault shifts the count of another' simrun -q -seed 2 -sched fifo -fault $lose,when=1 -fault $lose,when=3 \
 		sh -c 'SIMRUN_NODE=db python3 -S retry.py server & python3 -S retry.py'
-	answers 1 'and is removed' 'needs 1 fault: ' simrun shrink -v -j 1 -runs 8 seed-2
+	answers 1 'and is removed' 'fails with 1 of its' simrun shrink -v -j 1 -runs 8 seed-2
 	says 'the other has the new count' 'starts: lost-message:.*,when=2$'
 fi
 done_testing

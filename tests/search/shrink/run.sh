@@ -17,14 +17,14 @@ for i in 0 1 2 3 4 5 6 7; do pauses+=(-fault "pause:node=n1,at=$((900 + 160 * i)
 exits 1 'eight short pauses' simrun "${pauses[@]}" sh late.sh
 exits 1 'eight short pauses: shrink' simrun shrink -v seed-1
 says 'eight short pauses: become one' '^seed 1 fails with 1 of its 8 faults'
-says 'eight short pauses: with round numbers' '^  pause:id=[^,]*,node=n1,for=[0-9.]{1,4}s,at=[0-9]{1,3}ms$'
+says 'eight short pauses: with round numbers' '^  ([a-z]+:)? +pause:id=[^,]*,node=n1,for=[0-9.]{1,4}s,at=[0-9]{1,3}ms$'
 cp .simrun/seed-1.shrunk/run.json "$work/one-job"
 exits 1 'eight short pauses: replay' simrun replay seed-1.shrunk
 exits 1 'two jobs' simrun shrink -q -j 2 seed-1
 clean 'two jobs: the same result' "$(diff "$work/one-job" .simrun/seed-1.shrunk/run.json)"
 exits 1 '-runs' simrun shrink -q -runs 4 seed-1
 says '-runs: leaves one for the run directory' '\(3 runs\)$'
-says '-runs: says that it stopped' '^  stopped at the limit'
+says '-runs: says that it stopped' '^  ([a-z]+:)? +stopped at the limit'
 silent '-runs: claims nothing that it did not try' 'depends on thread order'
 
 # Fails if the node was started twice.
@@ -35,8 +35,8 @@ SIMRUN_NODE=n1 sh -c 'echo start >>starts; sleep 3; :'
 END
 exits 1 'a power loss' simrun -disk posix -fault power:node=n1,at=2.345678s,downtime=765ms,policy=none-lost sh twice.sh
 exits 1 'a power loss: shrink' simrun shrink -v seed-1
-says 'a power loss: becomes an early, short crash' '^  crash:id=crash-1,node=n1,downtime=1ms,at=300ms$'
-silent 'a power loss: does not need posix' 'needs -disk posix'
+says 'a power loss: becomes an early, short crash' '^  ([a-z]+:)? +crash:id=crash-1,node=n1,downtime=1ms,at=300ms$'
+silent 'a power loss: does not need posix' 'no more than POSIX'
 equal 'a power loss: is stored with ext4' "$(jq -r .config.disk .simrun/seed-1.shrunk/run.json)" ext4
 
 # On ext4, syncing a new file also makes its directory entry durable.
@@ -49,14 +49,14 @@ wait
 END
 exits 1 'a lost directory entry' simrun -disk posix -fault power:node=n1,at=1.5s,policy=all-lost sh entry.sh
 exits 1 'a lost directory entry: shrink' simrun shrink -q -runs 8 seed-1
-says 'a lost directory entry: needs posix, also on a small budget' '^  needs -disk posix'
+says 'a lost directory entry: needs posix, also on a small budget' 'no more than POSIX'
 
 # The crash depends on the pause for its trigger and its target.
 exits 1 'a chain' simrun -fault pause:id=first,node=n1,at=1s,for=10ms \
 	-fault 'crash:id=second,node=target(first),end-of=first,lag=5ms' sh twice.sh
 exits 1 'a chain: shrink' simrun shrink -v seed-1
 says 'a chain: loses its first fault' '^seed 1 fails with 1 of its 2 faults'
-says 'a chain: the second gets a node and a time' '^  crash:id=second,node=n1,downtime=1ms,at=300ms$'
+says 'a chain: the second gets a node and a time' '^  ([a-z]+:)? +crash:id=second,node=n1,downtime=1ms,at=300ms$'
 
 # With one restart, the test takes so many seconds more, and then fails in the same way.
 cat >waits.sh <<'END'
@@ -82,8 +82,8 @@ silent 'a candidate that fails later: is not cut' 'had not ended'
 echo '{"nodes": [{"name": "n1", "faults": {"pause": false}}]}' >exempt.json
 exits 1 'an exempt node' simrun -c exempt.json -fault suspend:node=n1,at=0.5s,for=2s sh late.sh
 exits 1 'an exempt node: shrink' simrun shrink -v seed-1
-says 'an exempt node: is not paused' '^  suspend:'
+says 'an exempt node: is not paused' '^  ([a-z]+:)? +suspend:'
 exits 1 'another node' simrun -fault suspend:node=n1,at=0.5s,for=2s sh late.sh
 exits 1 'another node: shrink' simrun shrink -v seed-1
-says 'another node: is paused' '^  pause:'
+says 'another node: is paused' '^  ([a-z]+:)? +pause:'
 done_testing

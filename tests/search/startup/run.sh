@@ -97,7 +97,7 @@ killed_process() {
 early_faults() {
 	local node="SIMRUN_NODE=a sh -c 'echo >>starts; exec sleep 99' &" check="test \$(wc -l <starts) = 1 || exit 1"
 	local hunt=(simrun hunt -j 1 -runs 40 -faults crash:downtime=1ms -json "$work/early.json")
-	answers 1 'a fragile setup' '^  needs a fault before setup-complete' \
+	answers 1 'a fragile setup' '^  ([a-z]+:)? +needs a fault before setup-complete' \
 		"${hunt[@]}" sh -c "$node sleep 5; $check; simrun setup-complete; sleep 1"
 	holds 'a fragile setup: most runs spare it' "$(jq -s 'map(select(.verdict == "pass")) | length' "$work/early.json") >= 32"
 	often_finds 'work before the only request gets faults' -runs 40 -faults crash:downtime=1ms \

@@ -28,7 +28,7 @@ answers 2 '-strict objects to that value' 'no run with ENGINE=none reached a ver
 
 # ---- a find ----
 varied=(-vary 'SNAPSHOT_EVERY=100,5' -vary 'COLOUR=red,blue')
-answers 1 'a find says what it needs' '^  needs SNAPSHOT_EVERY=5: ' "${hunt[@]}" -runs 30 -until-fail "${varied[@]}" ./store.sh
+answers 1 'a find says what it needs' 'fails with SNAPSHOT_EVERY=5, but not' "${hunt[@]}" -runs 30 -until-fail "${varied[@]}" ./store.sh
 silent 'and not what it merely had' 'needs COLOUR'
 dir=$(found)
 answers 1 'it replays' '^  values: SNAPSHOT_EVERY=5 COLOUR=red$' simrun replay "$dir"
@@ -40,8 +40,8 @@ exits 1 'but not if the usual value fails too' \
 	"${hunt[@]}" -runs 16 -until-fail -known known -vary SNAPSHOT_EVERY=4,100 ./store.sh
 
 pair=(-vary 'A=1,2,3' -vary 'B=1,2,3' -vary 'C=1,2,3' sh -c '[ $A$B != 23 ]')
-answers 1 'a pair that fails without faults is a find' '^  needs A=2: ' simrun hunt -runs 90 -corpus corpus "${pair[@]}"
-says 'with both values' '^  needs B=3: '
+answers 1 'a pair that fails without faults is a find' 'fails with A=2, but not' simrun hunt -runs 90 -corpus corpus "${pair[@]}"
+says 'with both values' 'fails with B=3, but not'
 says 'and the hunt goes on' '^90 runs: '
 says 'it is one find' '^failure 1 of 1'
 exits 1 'a corpus tries that combination first' simrun hunt -seed 5 -runs 2 -corpus corpus "${pair[@]}"
@@ -81,7 +81,7 @@ for shard in 1 2; do
 	capture simrun hunt -shard $shard/2 -shard-dir hunt -runs 8 -vary A=1,2 sh -c '[ $A = 1 ]'
 done
 answers 0 'a merge counts the values of all shards' '^  A=3: 2 runs$' simrun merge sweep
-answers 1 'and keeps what a find needs' '^  needs A=2: ' simrun merge hunt
+answers 1 'and keeps what a find needs' 'fails with A=2, but not' simrun merge hunt
 answers 2 'and doubts such a set-up too' 'its values work in other seeds' simrun merge racy
 
 # ---- secrets ----

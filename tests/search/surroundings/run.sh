@@ -54,7 +54,7 @@ await "$host"
 END
 	echo 10.0.0.2 >address.txt
 	echo 'simrun start db -ip 10.0.0.2 -dependency ./server 8000 & sleep 1; bash client.sh "$1"' >address.sh
-	answers 1 'a client that keeps an address' 'needs 1 fault: db crashes.* comes back at another address' \
+	answers 1 'a client that keeps an address' '(cause|fault):  db crashes.* comes back at another address' \
 		"${hunt[@]}" -runs 100 -until-fail sh address.sh caches
 	exits 0 'is pinned' simrun pin "$(sed -n 's/^reproduce: .* //p' "$out_file" | tail -n 1)" moved.json
 	answers 1 'and fails its retest' 'no answer' simrun retest -j 1 -runs 4 moved.json
@@ -178,8 +178,8 @@ END
 		succeeds "the guide's retries" simrun "${web[@]}" -fault error-reply:on=driver,data=GET,when=1 sh -c "$script" sh \
 			--max-time 10 --retry 60 --retry-delay 5 --retry-all-errors
 	fi
-	answers 1 'a hunt searches elsewhere' 'avoided in .*no outages like' "${hunt[@]}" -runs 30 -faults crash,pause bash once.sh once
-	says 'and still finds the milder cause' 'needs 1 fault: web is paused'
+	answers 1 'a hunt searches elsewhere' 'avoided this bug, .*no outages like' "${hunt[@]}" -runs 30 -faults crash,pause bash once.sh once
+	says 'and still finds the milder cause' '(cause|fault):  web is paused'
 
 	cat >two.sh <<'END'
 . ./lib.sh

@@ -14,7 +14,7 @@ lost_update() {
 	gcc -O2 -g -pthread -o counter "$top/tests/threads/races/counter.c"
 	answers 1 'a find names the parked thread' 'is preempted .* in add \(counter.c:[0-9]+\).*reads plain.*writes plain' \
 		simrun hunt -q -j 1 -until-fail -runs 100 ./counter
-	says 'and the other side' '^  thread [0-9]+ meanwhile writes plain in add \(counter.c:[0-9]+\)'
+	says 'and the other side' '^  ([a-z]+:)? +thread [0-9]+ meanwhile writes plain in add \(counter.c:[0-9]+\)'
 	dir=$(stored)
 	equal 'the cause marks that sentence' "$(cause "$dir" '.sentences[.preemptions[0]] | test("is preempted")')" true
 	answers 1 'a narrow terminal does not wrap it' 'is preempted .* in add .*writes plain' \
@@ -77,7 +77,7 @@ thread_order() {
 	silent 'it is not independent of thread order' 'independent of thread order'
 
 	capture simrun false
-	answers 1 'a failure of every schedule is' '^  independent of thread order: .* 8 random schedules$' simrun shrink seed-1
+	answers 1 'a failure of every schedule is' '^  ([a-z]+:)? +independent of thread order: .* 8 random schedules$' simrun shrink seed-1
 	answers 1 'a small budget claims less' 'too few random schedules' simrun shrink -runs 7 seed-1
 
 	# shellcheck disable=SC2016
@@ -89,13 +89,13 @@ thread_order() {
 no_conflict() {
 	gcc -g -pthread -o descriptor "$programs/descriptor.c"
 	capture simrun -sched fifo -switch "at=descriptor.c:$(line_of descriptor.c write)" ./descriptor
-	answers 1 'a race in syscalls has no conflict' '^  no conflicting access or lock was seen' simrun shrink seed-1
+	answers 1 'a race in syscalls has no conflict' '^  ([a-z]+:)? +no conflicting access or lock was seen' simrun shrink seed-1
 	silent '... and does not depend on random numbers' 'random numbers'
 
 	gcc -g -pthread -o prepared "$programs/prepared.c"
 	set -- -sched fifo -switch "at=prepared.c:$(line_of prepared.c claim)"
 	capture simrun "$@" ./prepared
-	answers 1 'nor is it a conflict that a new thread reads what was written for it' '^  no conflicting access' \
+	answers 1 'nor is it a conflict that a new thread reads what was written for it' '^  ([a-z]+:)? +no conflicting access' \
 		simrun shrink seed-1
 
 	# The script needs one order of 24 lines, which no few switches give.
@@ -104,7 +104,7 @@ no_conflict() {
 		[ "$n" != "$0" ] && echo number $n'
 	capture simrun -sched random sh -c "$script" none
 	capture simrun -sched random sh -c "$script" "$(sed -n 's/^number //p' "$out_file")"
-	answers 1 'a failure without a line admits that' '^  the cause is unknown$' simrun shrink seed-1
+	answers 1 'a failure without a line admits that' '^  ([a-z]+:)? +the cause is unknown$' simrun shrink seed-1
 	says 'which no switch replaces' 'does not fail with -sched fifo'
 }
 

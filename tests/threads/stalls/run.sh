@@ -21,14 +21,14 @@ switches() {
 	answers 1 '... is shrunk to a race' 'is preempted for 9ms as it starts' simrun shrink seed-1
 	capture simrun -sched fifo -switch at=start,stall=1s ./late sleep 245
 	answers 1 'a thread without a frame of the program is named by its creator' \
-		'^    thread 4 was started in main \(late.c:[0-9]+\)' simrun shrink -runs 8 seed-1
+		'^ +thread 4 was started in main \(late.c:[0-9]+\)' simrun shrink -runs 8 seed-1
 	capture simrun -sched fifo -switch at=start,stall=244500us ./late sleep 245
 	answers 1 '... and by the next line that it reaches' 'late on its way to work \(late.c:[0-9]+\)$' simrun shrink -runs 8 seed-1
 }
 
 within_the_limit() {
 	local dir
-	answers 1 'a hunt names the least stall' '^  needs a slow machine: fails if thread [0-9]+ is 250ms late' \
+	answers 1 'a hunt names the least stall' '^  ([a-z]+:)? +needs a slow machine: fails if thread [0-9]+ is 250ms late' \
 		"${hunt[@]}" -until-fail -runs 40 ./late sleep 245
 	dir=$(stored)
 	equal 'cause.json has it' "$(cause "$dir" '"\(.kind) \(.details.stall_ns)"')" 'slow-machine 250000000'
@@ -101,7 +101,7 @@ first_round() {
 random_numbers() {
 	# shellcheck disable=SC2016
 	local coin='[ $(($(od -An -N1 -tu1 /dev/urandom) % 3)) != 0 ]' dir seed
-	answers 1 'a hunt names random numbers as the cause' '^  depends on random numbers.*passes with -random-seed [1-8]$' \
+	answers 1 'a hunt names random numbers as the cause' '^  ([a-z]+:)? +depends on random numbers.*passes with -random-seed [1-8]$' \
 		"${hunt[@]}" -runs 12 sh -c "$coin"
 	dir=$(stored)
 	equal 'cause.json has it' "$(cause "$dir" .kind)" random
@@ -119,12 +119,12 @@ random_numbers() {
 start_time() {
 	local fraction='date +%N | grep -qv ^5' day='date +%m%d | grep -qv 0229' option
 	capture simrun sh -c "$fraction"
-	answers 1 'a failure in one part of a second' '^  depends on the fraction of the second at which it starts' simrun shrink seed-1
+	answers 1 'a failure in one part of a second' '^  ([a-z]+:)? +depends on the fraction of the second at which it starts' simrun shrink seed-1
 	equal '... has a kind in cause.json' "$(cause .simrun/seed-1.shrunk .kind)" start-time
 	read -ra option < <(sed -n 's/.*at which it starts: passes with //p' "$out_file")
 	succeeds '... and passes with the printed option' simrun "${option[@]}" sh -c "$fraction"
 	capture simrun -epoch 2096-02-29 sh -c "$day"
-	answers 1 'a failure on one day' '^  depends on the date or time at which it starts: passes with -epoch 2096-04-14' \
+	answers 1 'a failure on one day' '^  ([a-z]+:)? +depends on the date or time at which it starts: passes with -epoch 2096-04-14' \
 		simrun shrink seed-1
 	answers 1 '... keeps its own date' '^FAIL seed' simrun replay seed-1.shrunk
 }

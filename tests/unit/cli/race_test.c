@@ -34,13 +34,11 @@ static struct causes explain(json_t *hold)
 
 static bool mentions(const struct causes *causes, const char *text)
 {
-	struct buf out = {0};
-	bool found;
-
-	causes_print(causes, "", &out);
-	found = strstr(out.data, text);
-	buf_clear(&out);
-	return found;
+	for (size_t i = 0; i < causes->n; i++)
+		for (size_t k = 0; k < causes->v[i].sentences.n; k++)
+			if (strstr(causes->v[i].sentences.v[k], text))
+				return true;
+	return false;
 }
 
 static void a_conflict_of_the_program_hides_that_of_the_runtime(void **state)

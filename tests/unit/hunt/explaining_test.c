@@ -87,6 +87,7 @@ static void explained_finds_come_first(void **state)
 	struct reporter r = {.o = &o};
 	struct finds f = {0};
 	struct find *posix = add(&f, "posix", (struct find){.record.shrunk = true});
+	struct console_text lines = {0};
 	struct buf text = {0};
 	const char *at;
 
@@ -97,7 +98,9 @@ static void explained_finds_come_first(void **state)
 	add_series(&f);
 	add(&f, "explained", (struct find){.record.shrunk = true, .harm = HARM_DISK});
 	finds_report(&f, &r);
-	summary_text_finds(&r.summary, false, NULL, &text);
+	summary_text_finds(&r.summary, false, NULL, &lines);
+	console_plain(&lines, &text);
+	console_clear(&lines);
 	at = text.data;
 	for (size_t i = 0; at && i < ARRAY_LEN(order); i++)
 		at = strstr(at, order[i]);

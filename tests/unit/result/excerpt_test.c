@@ -155,10 +155,10 @@ static void servers_are_named_only_if_certain(void **state)
 {
 	expect_heading("driver>b 1 SET k 3|driver>c 2 SET k 4|b<driver 1 OK|c<driver 2 OK|"
 		       "driver>c 3 GET k|driver>b 4 GET k|c<driver 3 2|b<driver 4 4",
-		       "stale: key k: write 3 at b was acknowledged, then read at c returned 2");
+		       "stale: key k: write of 3 at b was acknowledged, then read at c returned 2");
 	expect_heading("driver>b 1 SET k 3|b<driver 1 -MOVED 1 c|driver>c 2 SET k 3|c<driver 2 OK|"
 		       "driver>c 3 GET k|driver>b 4 GET k|c<driver 3 2|b<driver 4 2",
-		       "stale: key k: write 3 at c was acknowledged, then read returned 2");
+		       "stale: key k: write of 3 at c was acknowledged, then read returned 2");
 }
 
 int main(void)
