@@ -40,13 +40,14 @@ void triage_note_disk_options(struct triage *tr, struct find *find)
 	if (failure->cls == CLASS_CRASH) {
 		if (cfg->disk_error_panics == DISK_PANICS_NAMED &&
 		    format_is_panic(json_text_at(failure->symptom, "format")) && any_panic_helps(tr, find))
-			find_say(&find->record.notes,
-				 "the panic does not name the disk error; if it is a deliberate stop, "
-				 "add -disk-error-panics any");
+			find_say_as(&find->record.notes, ROLE_HINT,
+				    "the panic does not name the disk error; if it is a deliberate stop, "
+				    "add -disk-error-panics any");
 	} else if (!cfg->disk_error_restart_ns && failure->cls != CLASS_LINEARIZABILITY &&
 		   failure->cls != CLASS_ISOLATION &&
 		   triage_passes(tr, (struct probe_request){.dir = find->record.dir, .restart_ns = restart_ns})) {
-		find_say(&find->record.notes, "a restart of the node cures this; if it may refuse writes until then, "
-					      "add -disk-error-restart 10s");
+		find_say_as(&find->record.notes, ROLE_HINT,
+			    "a restart of the node cures this; if it may refuse writes until then, "
+			    "add -disk-error-restart 10s");
 	}
 }

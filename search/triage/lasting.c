@@ -252,10 +252,10 @@ static void note_slow_recovery(struct trial *t, struct find *find)
 		if (shrunk && fault_spec_duration(&shrunk->spec) > USUAL_OUTAGE_NS &&
 		    entry->spec.may_exhaust_client == EXHAUSTS_BY_LENGTH && client_end_of(t, &t->res) &&
 		    precedes_failure(entry, &t->res) && fails_after_recovery(t, entry))
-			find_say(&find->record.notes,
-				 "the test still failed over 10 s after a long outage; "
-				 "if a back-off may take that long, add -faults +%s:%s=1s..10s",
-				 entry->spec.kind->name, fault_kind_duration(entry->spec.kind));
+			find_say_as(&find->record.notes, ROLE_HINT,
+				    "the test still failed over 10 s after a long outage; "
+				    "if a back-off may take that long, add -faults +%s:%s=1s..10s",
+				    entry->spec.kind->name, fault_kind_duration(entry->spec.kind));
 	}
 }
 
