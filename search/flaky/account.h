@@ -15,6 +15,7 @@ struct account_key {
 /* Of any task. */
 #define ACCOUNT_ERROR ACCOUNT_KEY("error")
 #define ACCOUNT_DOUBT ACCOUNT_KEY("doubt")
+#define ACCOUNT_EXCUSED_RUNS ACCOUNT_KEY("excused_runs")
 
 /* Of one test's run; see likely_reason.h. */
 #define ACCOUNT_WARNINGS ACCOUNT_KEY("warnings")

@@ -4,6 +4,7 @@
 #include "run/host_files/epoch.h"
 #include "run/result.h"
 #include "search/flaky/account.h"
+#include "search/flaky/excused_runs.h"
 #include "search/flaky/batch_run.h"
 #include "search/flaky/failed/reproduction.h"
 #include "search/flaky/failed/sighting.h"
@@ -254,6 +255,7 @@ static void see(struct batch_run *run, struct trial *t)
 	r->events = run_events_read(t->cfg.trace_fd);
 	r->usual_turns = count_usual_turns(&run->results, &t->res.turns);
 	judge_sharing(r, run, t);
+	excused_runs_note(r->s->en, t, r->account);
 	for (size_t i = 0; i < run->results.n; i++) {
 		const struct test_outcome *outcome = &run->results.v[i];
 

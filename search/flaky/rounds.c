@@ -6,6 +6,7 @@
 #include "engine/report/text/status_line.h"
 #include "engine/trial/closed_pipe.h"
 #include "search/flaky/account.h"
+#include "search/flaky/excused_runs.h"
 #include "search/flaky/failed/reproduction.h"
 #include "search/flaky/hunt_plan.h"
 #include "search/flaky/isolate.h"
@@ -178,6 +179,7 @@ static void finish_pass(struct rounds *r, struct pass *first, const json_t *acco
 		struct pass *pass = n ? pass_follower(first, n) : first;
 
 		pass->ms = (int64_t)account_number(own, ACCOUNT_MS);
+		excused_runs_count(r->s->en, own);
 		add_pass(r, pass_add(r->s, pass, own));
 		if (n)
 			suite_release_pass(r->s, pass);
@@ -199,6 +201,7 @@ static void finish(struct rounds *r, struct task *task, int status)
 			finish_pass(r, task->pass, account);
 	} else {
 		test->ms += ms;
+		excused_runs_count(r->s->en, account);
 		if (account)
 			(task->kind == TASK_HUNT ? suite_add_hunt : isolation_add)(r->s, test, account);
 		else if (!interrupted)

@@ -4,6 +4,7 @@
 #include "engine/threads/stall.h"
 #include "run/observed.h"
 #include "search/flaky/account.h"
+#include "search/flaky/excused_runs.h"
 #include "search/flaky/failed/sighting.h"
 #include "search/flaky/hunt_plan.h"
 #include "search/flaky/likely_reason.h"
@@ -19,6 +20,7 @@ enum { SEED_LIMIT = 1000000, SLEEP_NS = 1000000 };
 
 struct account {
 	const struct task *hunt;
+	struct engine *command;
 	json_t *j;
 	unsigned usual_cpus, profiles;
 	timer_t patience; /* sends SIGTERM, which ends a hunt in good order */
@@ -139,6 +141,7 @@ static bool see_run(void *ctx, const struct trial *t)
 	account_set_if(j, ACCOUNT_SKIPPED, skipped);
 	account_set_if(j, ACCOUNT_UNREPORTED, state == STATE_WAITING && !test->passes);
 	account_set_if(j, ACCOUNT_NO_TEST, no_test);
+	excused_runs_note(((struct account *)ctx)->command, t, j);
 	count_run(j, ACCOUNT_COSTLY_RUNS, t->res.too_costly);
 	count_run(j, ACCOUNT_STALLED_RUNS, recipe_stall_ns(t->user) > 0);
 	count_run(j, ACCOUNT_SWITCHED_RUNS, !recipe_stall_ns(t->user) && has_held);
@@ -203,7 +206,8 @@ static void set_budget(struct run_options *run, const struct task *h)
 int test_hunt(const struct task *h, const struct suite *s)
 {
 	struct hunt_options *o = s->o;
-	struct account account = {.hunt = h, .j = json_object(), .usual_cpus = o->run.cfg.cpus, .has_pins = o->known};
+	struct account account = {
+		.hunt = h, .command = s->en, .j = json_object(), .usual_cpus = o->run.cfg.cpus, .has_pins = o->known};
 	struct sigevent end = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGTERM};
 	const struct hunt_watcher watcher = {&account, see_run, see_end};
 	int status;

@@ -11,6 +11,7 @@
 #include "engine/rundir/run_list.h"
 #include "engine/rundir/rundir.h"
 #include "engine/trial/tally.h"
+#include "run/config/json_text.h"
 #include "run/config/paths.h"
 #include "run/result/symptom/digest.h"
 #include "run/secrets/passed.h"
@@ -20,6 +21,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { ERRORS_MAX = 100, OLDER_RUNS_KEPT = 100, PRINTING_MS = 50, TEMPLATE_BYTES = 400 };
 
@@ -163,16 +165,18 @@ static int store(const char *dir, json_t *header, int64_t time_ns, struct buf *c
 	if (rundir_begin(dir, header, e) < 0)
 		return -1;
 	shell_quote(command, program_invocation_name);
-	buf_addf(command, " replay -v -until %" PRId64 "ms %s", time_ns / 1000000 + PRINTING_MS, dir);
+	buf_addf(command, " replay -v -until %" PRId64 "ms ", time_ns / 1000000 + PRINTING_MS);
+	shell_quote(command, dir);
 	return 0;
 }
 
-int unnoticed_store_excused(const struct trial *t, struct buf *command, struct err *e)
+/* The command names the run directory with `prefix`, which is empty or the working directory with a slash. */
+static int store_excused(const struct trial *t, const char *prefix, struct buf *command, struct err *e)
 {
 	json_t *records = excused_list(&t->res), *header = rundir_header(&t->cfg);
 	const json_t *last = json_array_get(records, json_array_size(records) - 1);
 	const bool went_on = excuse_of(t) == EXCUSE_STOP || excuse_of(t) == EXCUSE_WARNING;
-	char *dir = xasprintf(UNNOTICED_DIR "/excused-%016" PRIx64, t->res.hash);
+	char *dir = xasprintf("%s" UNNOTICED_DIR "/excused-%016" PRIx64, prefix, t->res.hash);
 	int rc;
 
 	run_list_trim_unnoticed(OLDER_RUNS_KEPT + ERRORS_MAX); /* the newest are those of this command */
@@ -182,6 +186,60 @@ int unnoticed_store_excused(const struct trial *t, struct buf *command, struct e
 	json_decref(header);
 	json_decref(records);
 	return rc;
+}
+
+int unnoticed_store_excused(const struct trial *t, struct buf *command, struct err *e)
+{
+	return store_excused(t, "", command, e);
+}
+
+json_t *unnoticed_export_excused(struct unnoticed *u, const struct trial *t)
+{
+	json_t *failures = json_array();
+
+	if (unnoticed_add_excused(u, t)) {
+		char *cwd = getcwd(NULL, 0), *prefix = xasprintf("%s/", cwd ?: ".");
+		struct buf command = {0};
+
+		if (store_excused(t, prefix, &command, &(struct err){0}) == 0)
+			unnoticed_set_command(u, t, command.data);
+		buf_clear(&command);
+		free(prefix);
+		free(cwd);
+	}
+	for (struct unnoticed_error *error = u->v; error < u->v + u->n; error++) {
+		if (error->last_run != t->index + 1)
+			continue;
+		json_array_append_new(failures,
+				      json_pack("{s:I, s:i, s:o, s:o}", "key", (json_int_t)error->key, "excuse",
+						error->excuse, "text", json_bytes(error->text.data, error->text.len),
+						"command", json_bytes(error->command.data ?: "", error->command.len)));
+		error->last_run = 0; /* another engine of this process counts its trials from 0 again */
+	}
+	return failures;
+}
+
+void unnoticed_import_excused(struct unnoticed *u, const json_t *failures)
+{
+	for (size_t k = 0; k < json_array_size(failures); k++) {
+		const json_t *failure = json_array_get(failures, k);
+		struct unnoticed_error error = {.key = (uint64_t)json_integer_value(json_object_get(failure, "key")),
+						.excuse = (enum excuse)json_count_at(failure, "excuse"),
+						.runs = 1};
+		size_t i = 0;
+
+		while (i < u->n && u->v[i].key != error.key)
+			i++;
+		if (i < u->n) {
+			u->v[i].runs++;
+		} else if (u->n == ERRORS_MAX) {
+			u->has_more = true;
+		} else {
+			buf_adds(&error.text, json_text_at(failure, "text"));
+			buf_adds(&error.command, json_text_at(failure, "command"));
+			ARRAY_APPEND(u->v, u->n, error);
+		}
+	}
 }
 
 static void clear_error(struct unnoticed_error *error)
@@ -216,7 +274,8 @@ static bool is_stop(const struct trial *t, const struct digest_entry *exception)
 	for (size_t i = 0; i < json_array_size(records); i++) {
 		const json_t *record = json_array_get(records, i);
 
-		found |= excused_rule(record) == EXCUSE_STOP && !strcmp(json_text_at(record, "node"), exception->node) &&
+		found |= excused_rule(record) == EXCUSE_STOP &&
+			 !strcmp(json_text_at(record, "node"), exception->node) &&
 			 !strcmp(json_text_at(record, "text"), exception->text);
 	}
 	json_decref(records);

@@ -13,7 +13,7 @@
 
 struct unnoticed_error {
 	uint64_t key, runs;
-	uint64_t last_run; /* 1 + the index of the last trial that had it */
+	uint64_t last_run;  /* 1 + the index of the last trial that had it */
 	enum excuse excuse; /* EXCUSE_NONE in the list of exceptions */
 	/* Of its first run: */
 	uint64_t run;
@@ -40,6 +40,13 @@ bool unnoticed_add_excused(struct unnoticed *u, const struct trial *t);
 void unnoticed_set_command(struct unnoticed *u, const struct trial *t, const char *command);
 /* Stores the run.json of a run with an excused failure, and appends its replay command. Returns 0, or -1 with *e. */
 int unnoticed_store_excused(const struct trial *t, struct buf *command, struct err *e);
+/*
+ * Returns the run's excused failures as an array for unnoticed_import_excused() in another process. It stores the run
+ * only if `u` lacks one of them. The caller releases the array.
+ */
+json_t *unnoticed_export_excused(struct unnoticed *u, const struct trial *t);
+/* Counts one run for each failure of that array. */
+void unnoticed_import_excused(struct unnoticed *u, const json_t *failures);
 /* Removes an accepted failure from that list, because it has turned out to fail the command. */
 void unnoticed_remove_accepted(struct unnoticed *u, const struct failure *failure);
 /* Puts the rarest first, and stores their runs. Returns 0, or -1 with *e. */

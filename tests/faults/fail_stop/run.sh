@@ -240,6 +240,10 @@ part_counts() {
 	command=$(sed -nE "s/.*$excused([^<]*)<.*/\1/p" hunt.html)
 	capture sh -c "$command"
 	says 'the command shows the stop' 'giving up'
+	answers 0 'flaky counts them too' '; [0-9]+ excused failure' \
+		simrun flaky -j 1 -seed 1 -runs 6 -html flaky.html -fault "$error" bash script.sh exit
+	capture sh -c "$(sed -nE "s/.*$excused([^<]*)<.*/\1/p" flaky.html)"
+	says 'and its page has a command for the stop' 'giving up'
 }
 
 part_hunts() {
