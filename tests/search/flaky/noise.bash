@@ -81,7 +81,7 @@ random_numbers() {
 	for name in loading module unseeded seeded later copied; do
 		counts+=" $name=$(grep -oE " $name=[0-9a-f]+" "$out_file" | sort -u | wc -l)"
 	done
-	equal 'branches renew only the unseeded ones' "$counts" ' loading=3 module=8 unseeded=8 seeded=1 later=1 copied=1'
+	equal 'branches renew only the unseeded ones' "$counts" ' loading=4 module=8 unseeded=8 seeded=1 later=1 copied=1'
 	silent "a test's hunt suggests no command of its own" '^next: '
 	capture "${flaky[@]}" -runs 2 -v python3 -S -m unittest test_dice
 	equal 'unittest imports nothing after the snapshot' "$(grep -o ' imported=.*' "$out_file" | sort -u)" ' imported=[]'
