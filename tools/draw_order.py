@@ -11,7 +11,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 
-TOKEN = re.compile(r"""/\*.*?\*/|//[^\n]*|^#(?:\\\n|[^\n])*|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\w+|&&|\|\||\S""", re.S | re.M)
+TOKEN = re.compile(
+    r"""/\*.*?\*/|//[^\n]*|^#(?:\\\n|[^\n])*|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\w+|&&|\|\||\S""", re.S | re.M
+)
 DRAW = re.compile(r"rng_(?!init)\w+|draw_magnitude|(percent|random)_chance|random_(member|kind)|weighted_offer|one_in")
 SEQUENCE_POINTS = {";", "&&", "||", "?", ":"}
 STATEMENTS = {"if", "for", "while", "switch"}

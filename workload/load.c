@@ -92,7 +92,8 @@ void note_failed_writes(struct workload *w)
 {
 	if (w->writes >= 10 && w->bad_writes * 10 >= w->writes * 9 && !w->host->had_faults(w->host))
 		snprintf(w->outcome.failed_writes, sizeof w->outcome.failed_writes,
-			 "%" PRId64 " of %" PRId64 " writes failed without any fault, so the load tested little; for the last, %s",
+			 "%" PRId64 " of %" PRId64
+			 " writes failed without any fault, so the load tested little; for the last, %s",
 			 w->bad_writes, w->writes, w->write_trouble.data);
 }
 

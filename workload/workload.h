@@ -27,7 +27,7 @@ struct workload_outcome {
 	const char *group; /* what such ends have in common; a constant */
 	char message[448];
 	char failed_writes[448]; /* a warning that nearly all writes have failed without a fault; or empty */
-	bool fails_final_model; /* a write is lost, under a model that demands only the final state */
+	bool fails_final_model;  /* a write is lost, under a model that demands only the final state */
 };
 
 struct workload;

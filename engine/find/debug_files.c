@@ -80,7 +80,8 @@ static void fetch(const char *id, const char *file, struct reporter *r)
 	if (!code) {
 		strvec_add(&seen.fetched, id);
 	} else if (code != ENOENT) {
-		if (code != EFBIG) /* DEBUGINFOD_MAXSIZE concerns one file; after other errors, the next would fail too */
+		if (code !=
+		    EFBIG) /* DEBUGINFOD_MAXSIZE concerns one file; after other errors, the next would fail too */
 			seen.fetch_ms += (int64_t)FETCH_LIMIT_S * 1000;
 		reporter_message(
 			r,

@@ -100,7 +100,7 @@ static void narrow_gaps(struct tally *t, const struct buf *gaps)
 static void add_pass(struct tally *t, const struct trial *trial)
 {
 	keep_gaps(t, &trial->res.gaps, GAP_FAILED_NODE); /* in other runs, an early fault may hide it */
-	if (trial->control) /* runs with faults cannot show it */
+	if (trial->control)                              /* runs with faults cannot show it */
 		keep_gaps(t, &trial->res.gaps, GAP_FAILED_WRITES);
 	if (!trial->control) {
 		t->thin += outcome_is_thin(&trial->res, t->control_ops);

@@ -22,7 +22,7 @@ char *older_difference(const char *difference);
 
 /* Likewise of a result, which may be NULL. */
 enum gave_up older_gave_up(const json_t *result);
-char *older_busiest_node(const json_t *result); /* the caller frees it; or NULL */
+char *older_busiest_node(const json_t *result);      /* the caller frees it; or NULL */
 bool older_reached_wall_limit(const json_t *result); /* of the class timeout */
 /* A new object with the "message" and "location" in the text of a test's symptom. */
 json_t *older_assertion(const char *text, const char *test);

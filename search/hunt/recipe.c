@@ -162,7 +162,8 @@ unsigned recipe_growth(const struct recipe *t, int64_t load_ns)
 		else if (entry->spec.may_exhaust_client == EXHAUSTS_BY_LENGTH)
 			added_ns = MAX(added_ns, fault_spec_duration(&entry->spec));
 	}
-	return (unsigned)MIN((double)times * (1 + (double)added_ns / (double)MAX(load_ns, NS_PER_MS)), (double)GROWTH_MAX);
+	return (unsigned)MIN((double)times * (1 + (double)added_ns / (double)MAX(load_ns, NS_PER_MS)),
+			     (double)GROWTH_MAX);
 }
 
 bool recipe_has_stalled(const struct recipe *t, const struct run_result *res)

@@ -89,7 +89,8 @@ int64_t recipe_stall_ns(const struct recipe *t);
 int64_t recipe_room_for_stall(const struct recipe *t, int64_t most_ns);
 /* Whether it makes the load many times longer or faster. */
 bool recipe_enlarges_load(const struct recipe *t);
-/* Returns how many times as much a run does under its longer or faster load or long outage, if the load takes `load_ns`. */
+/* Returns how many times as much a run does under its longer or faster load or long outage, if the load takes
+ * `load_ns`. */
 unsigned recipe_growth(const struct recipe *t, int64_t load_ns);
 /* For learn(): whether the run had such a stall, and has reached it. */
 bool recipe_has_stalled(const struct recipe *t, const struct run_result *res);

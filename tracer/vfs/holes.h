@@ -23,12 +23,13 @@ struct hole {
 struct holes {
 	struct hole *v; /* sorted; no two touch */
 	size_t n, cap;
-	uint64_t reserved_end; /* in blocks: FALLOC_FL_KEEP_SIZE allocates beyond the end of the file */
+	uint64_t reserved_end;   /* in blocks: FALLOC_FL_KEEP_SIZE allocates beyond the end of the file */
 	uint64_t fallocated_end; /* the same without what writes have allocated */
-	bool untracked;        /* the file can change without a syscall, so it has no holes */
+	bool untracked;          /* the file can change without a syscall, so it has no holes */
 };
 
-/* Forgets all holes and frees the memory. `h` stays usable, and an untracked file keeps what fallocate(2) has reserved. */
+/* Forgets all holes and frees the memory. `h` stays usable, and an untracked file keeps what fallocate(2) has reserved.
+ */
 void holes_clear(struct holes *h);
 /* The file of `size` bytes is written or allocated in [off, end). */
 void holes_allocate(struct holes *h, uint64_t size, uint64_t off, uint64_t end);
