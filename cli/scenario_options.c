@@ -110,7 +110,7 @@ void find_compose_options(struct run_options *o, const struct option *table, int
 int set_compose(void *to, const char *v, struct err *e)
 {
 	struct run_options *o = to;
-	struct buf text = {0};
+	const struct compose_origin origin = {o->compose_files, o->images_path, getenv(PROFILES_VARIABLE)};
 	int rc;
 
 	ENSURE(o->compose_files.n);
@@ -118,10 +118,9 @@ int set_compose(void *to, const char *v, struct err *e)
 		return 0;
 	rc = check_position(o, e);
 	if (!rc)
-		rc = compose_translate(&(struct compose_request){o->compose_files, o->images_path}, &text, e);
+		rc = compose_translate_origin(&origin, &o->scenario, e);
 	if (!rc)
-		rc = scenario_parse(&o->scenario, COMPOSE_TRANSLATION, text.data, text.len, e);
-	buf_clear(&text);
+		o->compose_origin = compose_origin_json(&origin, &o->scenario);
 	o->scenario_path = o->compose_files.v[0];
 	return rc < 0 ? -1 : apply_file(o, COMPOSE_TRANSLATION, e);
 }

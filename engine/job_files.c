@@ -168,6 +168,8 @@ void job_files_store(struct engine *en, struct job *job)
 
 	if (en->o->test_origin)
 		json_object_set(header, "runner", en->o->test_origin);
+	if (en->o->compose_origin)
+		json_object_set(header, "compose", en->o->compose_origin);
 	if (en->o->bounds)
 		json_object_set(header, "bounds", en->o->bounds);
 	judge_page(t->cfg.scenario, &t->res);

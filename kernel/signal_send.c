@@ -87,12 +87,24 @@ void proc_continue(struct kern *k, struct proc *p)
 
 /* ---- default actions ---- */
 
+/* Returns whether every queued instance of `sig` is exempt from the default action. */
+static bool all_need_handler(const struct sigpending *q, int sig)
+{
+	list_each(it, &q->queue, struct sigitem, link)
+		if (it->sig == sig && !it->needs_handler)
+			return false;
+	return true;
+}
+
 /* True when the process was ended or stopped: nothing else of it needs a look. */
 static bool act_now(struct kern *k, struct proc *p, struct sigpending *q, int sig)
 {
+	enum effect effect = effect_of(p, sig);
 	struct sigitem it;
 
-	switch (effect_of(p, sig)) {
+	if (effect != EFFECT_HANDLER && all_need_handler(q, sig))
+		effect = EFFECT_IGNORE;
+	switch (effect) {
 	case EFFECT_HANDLER:
 		return false;
 	case EFFECT_IGNORE:
@@ -207,6 +219,13 @@ static bool ignored(const struct proc *p, const struct thread *t, int sig)
 	return effect_of(p, sig) == EFFECT_IGNORE;
 }
 
+bool sig_lacks_handler(const struct proc *p, const struct thread *target, int sig)
+{
+	const struct thread *t = target ? target : proc_main_thread(p);
+
+	return effect_of(p, sig) != EFFECT_HANDLER && !(t && (t->sigmask & K_SIGBIT(sig)));
+}
+
 bool sig_is_futile(const struct proc *p, const struct thread *target, int sig)
 {
 	if (target)
@@ -249,7 +268,7 @@ static int queue_alive(struct kern *k, struct proc *p, struct thread *t, const s
 	struct sigitem *it;
 
 	prepare(k, p, sig);
-	if (p->doomed || ignored(p, t ? t : proc_main_thread(p), sig))
+	if (p->doomed || ignored(p, t ? t : proc_main_thread(p), sig) || (info->needs_handler && sig_lacks_handler(p, t, sig)))
 		return 0;
 	if (sig == SIGKILL) {
 		proc_doom(k, p, SIGKILL);

@@ -23,6 +23,7 @@ struct sigitem {
 	int pid;       /* si_pid */
 	uint32_t uid;  /* si_uid */
 	int status;    /* si_status of SIGCHLD */
+	bool needs_handler; /* the default action does not apply, as for a signal to pid 1: pid_namespaces(7) */
 	int64_t value; /* si_value, si_timerid's overrun in the high half for timers */
 };
 
@@ -209,6 +210,8 @@ bool sig_take_from_set(struct kern *k, struct thread *t, uint64_t set, struct si
 uint64_t sig_pending_set(const struct thread *t);
 /* Sending it to the target, or to the process if that is NULL, would wake no thread: it is ignored, or blocked and pending. */
 bool sig_is_futile(const struct proc *p, const struct thread *target, int sig);
+/* Returns whether p neither handles nor blocks `sig`. `target` may be NULL. */
+bool sig_lacks_handler(const struct proc *p, const struct thread *target, int sig);
 /* The mask changed: signals may have become deliverable. */
 void sig_set_mask(struct kern *k, struct thread *t, uint64_t mask);
 /* After exec: handlers become default, as execve(2) says. */

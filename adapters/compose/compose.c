@@ -184,9 +184,12 @@ static int check_extension(struct translation *t)
 	if (services && !json_is_object(services))
 		return keys_refuse(t, NULL, EXTENSION, "\"services\" must have an object for each service");
 	json_object_foreach(services, name, j)
-		if (!json_is_object(j) || !json_object_get(t->services, name))
+		if (!json_is_object(j))
+			return keys_refuse(t, NULL, EXTENSION, "services: expected an object for '%.100s'", name);
+		else if (!json_object_get(t->services, name))
 			return keys_refuse(t, NULL, EXTENSION,
-					   "services: '%.100s' is no service with an object; correct it", name);
+					   "services: '%.100s' is no service of the project; correct the name, or enable "
+					   "the service's profile with COMPOSE_PROFILES", name);
 	json_object_foreach(t->services, name, j)
 		if (json_object_get(j, EXTENSION))
 			return keys_refuse(t, name, EXTENSION, "move it to the top level, as " EXTENSION ".services.%s",
@@ -326,5 +329,31 @@ int compose_translate(const struct compose_request *request, struct buf *out, st
 	for (size_t i = 0; i < ARRAY_LEN(owned); i++)
 		json_decref(owned[i]);
 	buf_clear(&of_compose);
+	return rc;
+}
+
+/* A NULL value removes the variable. */
+static void set_profiles(const char *value)
+{
+	if (value)
+		setenv(PROFILES_VARIABLE, value, 1);
+	else
+		unsetenv(PROFILES_VARIABLE);
+}
+
+int compose_translate_origin(const struct compose_origin *origin, struct scenario *out, struct err *e)
+{
+	const char *of_caller = getenv(PROFILES_VARIABLE);
+	char *saved = of_caller ? xstrdup(of_caller) : NULL;
+	struct buf text = {0};
+	int rc;
+
+	set_profiles(origin->profiles);
+	rc = compose_translate(&(struct compose_request){origin->files, origin->images}, &text, e);
+	set_profiles(saved);
+	if (!rc)
+		rc = scenario_parse(out, COMPOSE_TRANSLATION, text.data, text.len, e);
+	buf_clear(&text);
+	free(saved);
 	return rc;
 }

@@ -5,6 +5,7 @@
 #include "base/buf.h"
 #include "base/err.h"
 #include "base/strvec.h"
+#include "run/config/compose_origin.h"
 
 /* How long a run lasts if no script, workload or template ends it. */
 #define COMPOSE_DURATION "60s"
@@ -22,5 +23,7 @@ struct compose_request {
  * unpacks the images, to find their health checks and test templates.
  */
 int compose_translate(const struct compose_request *request, struct buf *out, struct err *e);
+/* Translates the project with the recorded profiles, and parses the result into *out, which must be empty. */
+int compose_translate_origin(const struct compose_origin *origin, struct scenario *out, struct err *e);
 
 #endif

@@ -16,15 +16,16 @@ static const struct {
 	{JSON_STRING, "image|platform|user|working_dir|hostname|container_name|restart|stop_signal|stop_grace_period|"
 		      "network_mode|ipc"},
 	{JSON_ARRAY, "command|entrypoint|ports|links|extra_hosts|volumes|tmpfs|configs|secrets|profiles|expose|"
-		     "group_add|post_start"},
+		     "group_add|post_start|cap_add"},
 	{JSON_OBJECT, "build|environment|healthcheck|depends_on|networks|deploy"},
 	{JSON_INTEGER, "scale"},
+	{JSON_TRUE, "init"},
 };
 
 /* They limit or describe a container, or grant it rights whose use would fail visibly. */
 static const char ignored_keys[] =
-	"annotations|attach|blkio_config|cap_add|cap_drop|cgroup|cgroup_parent|cpu_count|cpu_percent|cpu_period|"
-	"cpu_quota|cpu_rt_period|cpu_rt_runtime|cpu_shares|cpus|cpuset|develop|dns_opt|dns_search|domainname|init|"
+	"annotations|attach|blkio_config|cap_drop|cgroup|cgroup_parent|cpu_count|cpu_percent|cpu_period|"
+	"cpu_quota|cpu_rt_period|cpu_rt_runtime|cpu_shares|cpus|cpuset|develop|dns_opt|dns_search|domainname|"
 	"isolation|label_file|labels|logging|mac_address|mem_limit|mem_reservation|mem_swappiness|memswap_limit|"
 	"oom_kill_disable|oom_score_adj|pids_limit|privileged|pull_policy|pull_refresh_after|read_only|runtime|"
 	"security_opt|shm_size|stdin_open|storage_opt|sysctls|tty|ulimits|userns_mode";
@@ -161,7 +162,8 @@ int keys_check_service(struct translation *t, const char *name, json_t *service)
 			row++;
 		if (row == ARRAY_LEN(translated) && check_key(t, name, key, value, &others) < 0)
 			return -1;
-		if (row < ARRAY_LEN(translated) && !json_is_null(value) && json_typeof(value) != translated[row].type)
+		if (row < ARRAY_LEN(translated) && !json_is_null(value) &&
+		    (json_is_boolean(value) ? JSON_TRUE : json_typeof(value)) != translated[row].type)
 			return keys_malformed(t, name, key);
 	}
 	return 0;

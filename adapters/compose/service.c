@@ -105,6 +105,20 @@ static void translate_groups(struct container *c)
 						  : json_incref(group));
 }
 
+static void translate_capabilities(struct container *c)
+{
+	json_t *name;
+	size_t i;
+
+	if (json_is_true(json_object_get(c->service, "privileged")))
+		add_unique(c->node, "cap_add", json_string("ALL"));
+	json_array_foreach(json_object_get(c->service, "cap_add"), i, name)
+		if (json_is_string(name) && added_capability(json_string_value(name)))
+			add_unique(c->node, "cap_add", json_incref(name));
+		else
+			keys_ignore(c->t, c->name, "cap_add");
+}
+
 static int translate_hooks(struct container *c)
 {
 	static const struct key_policy policy = {"post_start.", "command|user|working_dir|environment", "privileged"};
@@ -253,6 +267,8 @@ static int translate_stop(struct container *c)
 	struct err why = {0};
 	int64_t ns;
 
+	json_object_set_new(c->node, "pid1",
+			    json_string(json_is_true(json_object_get(c->service, "init")) ? "init" : "program"));
 	json_object_set_new(c->node, "stop_signal", json_string(STOP_SIGNAL_OF_IMAGE));
 	copy_member(c->node, "stop_signal", c->service, "stop_signal");
 	if (duration_parse_or_zero(period ? period : DEFAULT_STOP_GRACE, &ns, &why) < 0)
@@ -275,6 +291,7 @@ int service_translate(struct container *c)
 	translate_command(c);
 	translate_environment(c->node, c->service);
 	translate_groups(c);
+	translate_capabilities(c);
 	copy_member(c->node, "user", c->service, "user");
 	copy_member(c->node, "cwd", c->service, "working_dir");
 	if (translate_health_check(c) < 0 || translate_dependencies(c) < 0 || translate_restart(c) < 0 ||

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "engine/pack/mounts.h"
 #include "engine/rundir/inputs.h"
+#include "run/host_files/roots.h"
 #include "run/sandbox.h"
 
 #include <errno.h>
@@ -223,7 +224,10 @@ static int check_model(const struct inputs *in, const struct run_options *o, str
 		       model);
 }
 
-/* A rebuilt program may need today's libraries, so guests get all recorded files or none. */
+/*
+ * Returns whether only system files and images with a recorded id have changed. A rebuilt program may need today's
+ * libraries, so guests get all recorded files or none.
+ */
 static bool only_system_has_changed(const struct stored_run *r)
 {
 	const struct input_changes *changes = &r->inputs.changes;
@@ -231,7 +235,9 @@ static bool only_system_has_changed(const struct stored_run *r)
 	bool any = false;
 
 	for (size_t i = 0; i < changes->n; i++) {
-		if (inputs_is_system_path(&r->inputs, changes->v[i].path))
+		const struct input_root *root = stored_run_image_of(r, changes->v[i].path);
+
+		if (inputs_is_system_path(&r->inputs, changes->v[i].path) || (root && root->id))
 			any = true;
 		else if (i < missing)
 			return false;

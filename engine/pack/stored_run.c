@@ -202,21 +202,49 @@ static int take_content(struct stored_run *r, struct input *f, int fd, struct er
 	return f->stored ? 0 : -1;
 }
 
-static bool is_image(const struct inputs *in, const char *path)
+const struct input_root *stored_run_image_of(const struct stored_run *r, const char *path)
 {
-	const struct input_root *root = in->roots;
+	const struct input_root *root = r->inputs.roots;
 
 	while (root && strcmp(root->source, path) != 0)
 		root = root->next;
-	return root != NULL;
+	return root ? root : input_root_at(&r->inputs, path);
+}
+
+static bool has_recorded_image(const struct input_root *root)
+{
+	struct image image;
+	const bool found = input_root_find_recorded(root, &image);
+
+	image_clear(&image);
+	return found;
+}
+
+/* Replaces today's images with the recorded ones, where those still exist. */
+static void restore_images(struct inputs *in)
+{
+	for (struct input_root *root = in->roots; root; root = root->next) {
+		struct image recorded;
+
+		if (!input_root_find_recorded(root, &recorded))
+			continue;
+		image_clear(&root->image);
+		root->image = recorded;
+		root->searched = true;
+		root->error = (struct err){0};
+	}
 }
 
 /* The target of a link is in the record itself. */
 static bool can_restore(const struct stored_run *r, const char *path)
 {
-	const struct input *f = is_image(&r->inputs, path) ? NULL : inputs_find(&r->inputs, path);
-	const int fd = f && wants_copy(f) ? input_store_open(r->dir, &r->inputs, f) : -1;
+	const struct input_root *root = stored_run_image_of(r, path);
+	const struct input *f = root && !strcmp(root->source, path) ? NULL : inputs_find(&r->inputs, path);
+	int fd;
 
+	if (root && has_recorded_image(root))
+		return true;
+	fd = f && wants_copy(f) ? input_store_open(r->dir, &r->inputs, f) : -1;
 	return fd >= 0 ? !close(fd) : f && S_ISLNK(f->mode);
 }
 
@@ -234,22 +262,35 @@ int stored_run_restore(struct stored_run *r, struct err *e)
 {
 	const struct input_change *lost = stored_run_first_lost(r);
 	const size_t missing = stored_run_missing(r);
+	const struct input_root *root;
 	struct buf change = {0};
 
 	for (size_t i = 0; !lost && i < missing; i++) {
-		struct input *f = inputs_find(&r->inputs, r->inputs.changes.v[i].path);
-		const int fd = wants_copy(f) ? input_store_open(r->dir, &r->inputs, f) : -1;
+		const char *path = r->inputs.changes.v[i].path;
+		struct input *f = inputs_find(&r->inputs, path);
+		int fd;
 
+		if (stored_run_image_of(r, path))
+			continue;
+		fd = wants_copy(f) ? input_store_open(r->dir, &r->inputs, f) : -1;
 		if (fd >= 0 && take_content(r, f, fd, e) < 0)
 			return -1;
 		if (wants_copy(f)) /* another command has just removed the copy */
 			lost = &r->inputs.changes.v[i];
 	}
 	r->restored = !lost;
-	if (!lost)
+	if (!lost) {
+		restore_images(&r->inputs);
 		return 0;
+	}
 	input_change_describe(&change, lost);
-	if (input_store_is_foreign(r->dir, &r->inputs))
+	root = stored_run_image_of(r, lost->path);
+	if (root && root->id)
+		err_set(e, 0,
+			"%.300s, and neither the image cache nor a container engine has the recorded image %.19s; "
+			"restore it, or repeat the search",
+			change.data, root->id);
+	else if (input_store_is_foreign(r->dir, &r->inputs))
 		err_set(e, 0,
 			"%.300s, and the run's input store is private to another user; ask its owner to replay or pack the run",
 			change.data);

@@ -31,6 +31,8 @@ void stored_run_compare(struct stored_run *r);
 size_t stored_run_missing(const struct stored_run *r);
 /* The first of those that the input store cannot undo, or NULL. */
 const struct input_change *stored_run_first_lost(const struct stored_run *r);
+/* Returns the root whose image has the name `path`, or that holds this file. NULL if there is none. */
+const struct input_root *stored_run_image_of(const struct stored_run *r, const char *path);
 /* Copies the changed contents from the input store into inputs.store. Afterwards nothing is missing. */
 int stored_run_restore(struct stored_run *r, struct err *e);
 /* Copies the unchanged contents from the host into inputs.store. */

@@ -234,6 +234,7 @@ int rundir_load_header(json_t *j, struct run_options *o, struct rundir_record *r
 		{"directory", JSON_STRING, true},
 		{"config", JSON_OBJECT, true},
 		{"runner", JSON_OBJECT, false},
+		{"compose", JSON_OBJECT, false},
 		{"env_all", JSON_TRUE, false},
 		{"hidden_given", JSON_INTEGER, false},
 		{"binaries", JSON_ARRAY, false},
@@ -260,6 +261,8 @@ int rundir_load_header(json_t *j, struct run_options *o, struct rundir_record *r
 	get_binaries(j, &rec->binaries);
 	json_decref(o->test_origin);
 	o->test_origin = json_deep_copy(json_object_get(j, "runner"));
+	json_decref(o->compose_origin);
+	o->compose_origin = json_deep_copy(json_object_get(j, "compose"));
 	json_decref(o->bounds);
 	o->bounds = json_incref(json_object_get(j, "bounds"));
 	o->cfg.env_all = json_is_true(json_object_get(j, "env_all"));

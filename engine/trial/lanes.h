@@ -8,6 +8,9 @@
 #include "engine/trial/trial.h"
 #include "engine/trial/worker.h"
 
+struct compose_origin;
+struct scenario;
+
 /* Functions other than run() may be NULL. */
 struct simulator {
 	run_fn *run;
@@ -17,6 +20,8 @@ struct simulator {
 	int (*preflight)(struct err *e);
 	/* Appends the likely cause to the message of a run that could not be made. */
 	void (*explain)(char *message, size_t size);
+	/* Translates a Compose project into *out, which must be empty. Returns 0, or -1 with *e. */
+	int (*translate_compose)(const struct compose_origin *origin, struct scenario *out, struct err *e);
 };
 
 extern const struct simulator *engine_simulator; /* set by engine_use() */

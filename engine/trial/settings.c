@@ -17,6 +17,7 @@ void run_options_clear(struct run_options *o)
 	strvec_clear(&o->env_added);
 	strvec_clear(&o->env_options);
 	json_decref(o->test_origin);
+	json_decref(o->compose_origin);
 	json_decref(o->bounds);
 	strvec_clear(&o->hidden);
 	strvec_clear(&o->compose_files);

@@ -3,6 +3,7 @@
 #include "kernel/abi/node_roots.h"
 #include "base/mem.h"
 #include "run/config/json_text.h"
+#include "run/image/digest.h"
 #include "run/image/name.h"
 
 #include <stdlib.h>
@@ -16,6 +17,13 @@ struct input_root *input_root_add(struct inputs *in, const char *path, const cha
 	*end = xnew(struct input_root);
 	**end = (struct input_root){.path = xstrdup(path), .source = xstrdup(source), .config = json_incref(config)};
 	return *end;
+}
+
+void input_root_set_ids(struct input_root *r, const char *id, const char *engine_id)
+{
+	ENSURE(!r->id && !r->engine_id);
+	r->id = id && blob_digest_is_valid(id) ? xstrdup(id) : NULL;
+	r->engine_id = engine_id && blob_digest_is_valid(engine_id) ? xstrdup(engine_id) : NULL;
 }
 
 struct input_root *input_root_at(const struct inputs *in, const char *path)
@@ -35,6 +43,8 @@ void input_roots_clear(struct inputs *in)
 		in->roots = r->next;
 		free(r->path);
 		free(r->source);
+		free(r->id);
+		free(r->engine_id);
 		json_decref(r->config);
 		image_clear(&r->image);
 		free(r);
@@ -46,8 +56,9 @@ json_t *input_roots_json(const struct inputs *in)
 	json_t *all = json_array();
 
 	for (const struct input_root *r = in->roots; r; r = r->next)
-		json_array_append_new(all, json_pack("{s:o, s:o, s:O}", "path", json_exact(r->path), "source",
-						     json_exact(r->source), "config", r->config));
+		json_array_append_new(all, json_pack("{s:o, s:o, s:O, s:s*, s:s*}", "path", json_exact(r->path), "source",
+						     json_exact(r->source), "config", r->config, "id", r->id,
+						     "engine_id", r->engine_id));
 	return all;
 }
 
@@ -60,7 +71,8 @@ static int add_from_json(struct inputs *in, const json_t *j, struct err *e)
 			   !path[node_root_length(path)];
 
 	if (valid)
-		input_root_add(in, path, source, config);
+		input_root_set_ids(input_root_add(in, path, source, config), json_string_value(json_object_get(j, "id")),
+				   json_string_value(json_object_get(j, "engine_id")));
 	json_decref(config);
 	free(path);
 	free(source);

@@ -9,6 +9,7 @@ struct input_root {
 	char *path;     /* in the sandbox */
 	char *source;   /* the image, as guests named it */
 	json_t *config; /* as in struct image */
+	char *id, *engine_id; /* as in struct image; NULL also if the record has none */
 	struct input_root *next;
 
 	/* Not in the file: the image on this machine. See input_root_find(). */
@@ -19,6 +20,8 @@ struct input_root {
 
 /* Takes a reference to `config`, which may be NULL. */
 struct input_root *input_root_add(struct inputs *in, const char *path, const char *source, json_t *config);
+/* Copies the ids, which may be NULL. */
+void input_root_set_ids(struct input_root *r, const char *id, const char *engine_id);
 /* The root that holds this path of the sandbox, or NULL. */
 struct input_root *input_root_at(const struct inputs *in, const char *path);
 void input_roots_clear(struct inputs *in);

@@ -87,6 +87,24 @@ int input_root_find(const struct inputs *in, struct input_root *r)
 	return r->image.dir ? 0 : -1;
 }
 
+static bool get_by_id(struct image *out, const char *scheme, const char *id, const char *expected)
+{
+	char *source = xasprintf("%s%s", scheme, id);
+	const bool found = !image_store_get(out, source, &(struct err){0}) && out->id && !strcmp(out->id, expected);
+
+	if (!found)
+		image_clear(out);
+	free(source);
+	return found;
+}
+
+bool input_root_find_recorded(const struct input_root *r, struct image *out)
+{
+	*out = (struct image){0};
+	return r->id && (get_by_id(out, IMAGE_OF_CACHE, r->id, r->id) ||
+			 (r->engine_id && get_by_id(out, IMAGE_OF_ENGINE, r->engine_id, r->id)));
+}
+
 /* Adds the host paths that may hold what guests see at `path`, the likeliest first. */
 static void input_sources(const struct inputs *in, const char *path, struct strvec *out)
 {

@@ -23,6 +23,7 @@
 #define IMAGE "image-"
 #define ALIAS "alias-"
 #define WORK "work-"
+#define PROJECT "project-"
 #define DEFAULT_LIMIT (UINT64_C(10) << 30)
 
 /* FORMAT changes with what an unpacked image contains. */
@@ -113,10 +114,10 @@ static bool is_entry(const char *name, const char *prefix)
 	       name + n + strspn(name + n, "0123456789-") > last;
 }
 
-static struct strvec entries(const struct image_cache *c, const char *prefix)
+static struct strvec entries(const char *path, const char *prefix)
 {
 	struct strvec names = {0};
-	DIR *dir = opendir(c->path);
+	DIR *dir = opendir(path);
 
 	for (const struct dirent *entry; dir && (entry = readdir(dir));)
 		if (is_entry(entry->d_name, prefix))
@@ -294,6 +295,38 @@ char *image_cache_add(const struct image_cache *c, const char *digest, const cha
 	return path;
 }
 
+/* ---- projects ---- */
+
+void image_cache_note_project(const char *dir)
+{
+	char *cwd = getcwd(NULL, 0), *link;
+
+	if (!cwd)
+		return;
+	link = xasprintf("%s/" PROJECT "%016" PRIx64, dir, (uint64_t)XXH3_64bits(cwd, strlen(cwd)));
+	(void)!symlink(cwd, link); /* it usually exists */
+	free(link);
+	free(cwd);
+}
+
+struct strvec image_cache_projects(const struct image_cache *c, const struct cached_image *image)
+{
+	char *dir = xasprintf("%s/%s", c->path, image->entry);
+	struct strvec links = entries(dir, PROJECT), projects = {0};
+
+	for (size_t i = 0; i < links.n; i++) {
+		char *link = xasprintf("%s/%s", dir, links.v[i]), *project = realpath(link, NULL);
+
+		if (project)
+			strvec_add(&projects, project);
+		free(project);
+		free(link);
+	}
+	strvec_clear(&links);
+	free(dir);
+	return projects;
+}
+
 /* ---- aliases ---- */
 
 static char *alias_of(const char *key)
@@ -332,7 +365,7 @@ void image_cache_set_alias(const struct image_cache *c, const char *key, const c
 
 static void remove_dead_aliases(const struct image_cache *c)
 {
-	struct strvec names = entries(c, ALIAS);
+	struct strvec names = entries(c->path, ALIAS);
 
 	for (size_t i = 0; i < names.n; i++) {
 		char *digest = read_alias(c, names.v[i]), *entry = digest ? entry_of(digest) : NULL;
@@ -356,7 +389,7 @@ static int by_use(const void *a, const void *b)
 
 size_t image_cache_list(const struct image_cache *c, struct cached_image **out)
 {
-	struct strvec names = entries(c, IMAGE);
+	struct strvec names = entries(c->path, IMAGE);
 	const size_t n = names.n;
 
 	*out = xnewn(struct cached_image, n + 1);
@@ -387,33 +420,40 @@ void cached_images_free(struct cached_image *list, size_t n)
 	free(list);
 }
 
-/* 1: it was removed. 0: it is in use. The descriptor is a new one, so that the caller's own locks count too. */
-static int remove_unless_used(const struct image_cache *c, const char *entry, struct err *e)
+/*
+ * 1: it was removed. 0: it is in use. `image` is NULL for another kind of entry. The descriptor is a new one, so that the
+ * caller's own locks count too.
+ */
+static int remove_unless_used(const struct image_cache *c, const char *entry, const struct cached_image *image,
+			      struct err *e)
 {
 	const int locks = open_locks(c);
 	int rc = 0;
 
-	if (!lock(locks, F_OFD_SETLK, F_WRLCK, entry))
+	if (!lock(locks, F_OFD_SETLK, F_WRLCK, entry)) {
+		if (image && c->before_removal)
+			c->before_removal(c, image);
 		rc = remove_entry(c, locks, entry) < 0 ? err_set(e, errno, "cannot remove %s/%s", c->path, entry) : 1;
+	}
 	close_keeping_errno(locks);
 	return rc;
 }
 
 int image_cache_trim(const struct image_cache *c, uint64_t bytes, struct err *e)
 {
-	struct strvec leftovers = entries(c, WORK);
+	struct strvec leftovers = entries(c->path, WORK);
 	struct cached_image *list;
 	const size_t n = image_cache_list(c, &list);
 	uint64_t total = 0;
 	bool failed = false;
 
 	for (size_t i = 0; i < leftovers.n; i++)
-		failed |= remove_unless_used(c, leftovers.v[i], e) < 0;
+		failed |= remove_unless_used(c, leftovers.v[i], NULL, e) < 0;
 	for (size_t i = 0; i < n; i++)
 		total += list[i].bytes;
 	for (size_t i = 0; i < n; i++) {
 		const bool wanted = list[i].used_ns && bytes && total <= bytes;
-		const int removed = wanted ? 0 : remove_unless_used(c, list[i].entry, e);
+		const int removed = wanted ? 0 : remove_unless_used(c, list[i].entry, &list[i], e);
 
 		failed |= removed < 0;
 		total -= removed > 0 ? list[i].bytes : 0;

@@ -1,7 +1,8 @@
 /*
  * The user's cache of unpacked images. Its directory has:
  *
- *   image-…    one image: root/, owners, and image.json, whose modification time is that of the last use
+ *   image-…    one image: root/, owners, and image.json, whose modification time is that of the last use;
+ *              also a symbolic link project-… to each directory in which a command has used the image
  *   alias-…    a symbolic link to the digest of the image that an archive or an engine's id stands for
  *   work-…     the unfinished work of one command
  *   lock       each entry has one byte of this file; a process that uses the entry holds a shared lock on it
@@ -14,6 +15,7 @@
 #define IMAGE_CACHE_H
 
 #include "base/err.h"
+#include "base/strvec.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -21,10 +23,13 @@
 
 #define IMAGE_CACHE_NAME "simrun-image-cache"
 
+struct cached_image;
+
 struct image_cache {
 	char *path; /* absolute, without links; NULL: it is not open */
 	int dir;
 	int locks; /* forks share its locks, which last until the last of them has closed it */
+	void (*before_removal)(const struct image_cache *c, const struct cached_image *image); /* may be NULL */
 };
 
 struct cached_image {
@@ -56,6 +61,11 @@ int image_cache_claim(const struct image_cache *c, const char *key);
 char *image_cache_find(const struct image_cache *c, const char *digest, json_t **config);
 char *image_cache_add(const struct image_cache *c, const char *digest, const char *work, const char *name,
 		      json_t *config, struct err *e);
+
+/* Records that a command in the current directory uses the image in `dir`, so that its stored runs can be found. */
+void image_cache_note_project(const char *dir);
+/* Returns the directories that were recorded for the image. */
+struct strvec image_cache_projects(const struct image_cache *c, const struct cached_image *image);
 
 /* The digest that was stored for `key`. Heap, or NULL. */
 char *image_cache_alias(const struct image_cache *c, const char *key);

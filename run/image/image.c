@@ -79,7 +79,10 @@ static int use_unpacked(struct job *j, const char *dir, const json_t *config)
 	image_clear(j->out);
 	j->out->dir = xasprintf("%s/root", dir);
 	j->out->owners = xasprintf("%s/owners", dir);
+	j->out->id = xstrdup(j->digest);
 	j->out->config = image_config_take(config, j->e);
+	if (j->space->cache)
+		image_cache_note_project(dir);
 	return j->out->config ? 1 : -1;
 }
 
@@ -317,8 +320,15 @@ static int take_from_engine(struct job *j, const char *name)
 		return -1;
 	key = xasprintf("engine %s", image.id);
 	rc = unpack_unless_known(j, key, save_and_unpack, &image);
+	j->out->engine_id = xasprintf("%s%s", strchr(image.id, ':') ? "" : "sha256:", image.id);
 	free(key);
 	return rc;
+}
+
+static int take_from_cache(struct job *j, const char *id)
+{
+	j->digest = xstrdup(id);
+	return use_cached(j) ?: err_set(j->e, 0, "it is not in the image cache");
 }
 
 /* ---- directories ---- */
@@ -424,17 +434,20 @@ static int take_path(struct job *j, const char *path, const struct stat *st)
 int image_unpack(struct image *out, const char *source, const struct image_workspace *space, struct err *e)
 {
 	const char *name = image_name_in_engine(source);
+	const char *id = strncmp(source, IMAGE_OF_CACHE, strlen(IMAGE_OF_CACHE)) ? NULL : source + strlen(IMAGE_OF_CACHE);
 	char *path = xstrdup(source);
-	struct job j = {out, source, name ? NULL : split_tag(path), space->work, space, NULL, e};
+	struct job j = {out, source, name || id ? NULL : split_tag(path), space->work, space, NULL, e};
 	struct stat st;
 	int rc;
 
 	*out = (struct image){0};
-	if (!name && stat(path, &st) < 0) {
+	if (!name && !id && stat(path, &st) < 0) {
+		err_set(e, errno, "cannot find it%s",
+			strstr(path, ".tar") ? "" : " (for an image of Docker or Podman, write " IMAGE_OF_ENGINE "NAME)");
 		free(path);
-		return err_set(e, errno, "cannot find it");
+		return -1;
 	}
-	rc = name ? take_from_engine(&j, name) : take_path(&j, path, &st);
+	rc = id ? take_from_cache(&j, id) : name ? take_from_engine(&j, name) : take_path(&j, path, &st);
 	free(j.digest);
 	free(path);
 	if (rc >= 0)
@@ -450,6 +463,8 @@ void image_clear(struct image *image)
 {
 	free(image->dir);
 	free(image->owners);
+	free(image->id);
+	free(image->engine_id);
 	json_decref(image->config);
 	*image = (struct image){0};
 }

@@ -6,6 +6,8 @@
 
 /* The source of an image that the local container engine has is this prefix and the image's name. */
 #define IMAGE_OF_ENGINE "engine://"
+/* This prefix and an image's id name it in the cache. Only simrun itself uses that form. */
+#define IMAGE_OF_CACHE "cache://"
 
 /* "redis" is "docker.io/library/redis:latest". A digest replaces the tag. Heap. */
 char *image_name_full(const char *name);

@@ -69,8 +69,9 @@ struct helper {
 static char *format_answer(const struct image *image, const struct err *e)
 {
 	json_t *j = !image ? json_pack("{s:o, s:i}", "error", json_exact(e->msg), "code", e->code)
-			   : json_pack("{s:o, s:o?, s:O}", "dir", json_exact(image->dir), "owners",
-				       image->owners ? json_exact(image->owners) : NULL, "config", image->config);
+			   : json_pack("{s:o, s:o?, s:O, s:s*, s:s*}", "dir", json_exact(image->dir), "owners",
+				       image->owners ? json_exact(image->owners) : NULL, "config", image->config,
+				       "id", image->id, "engine_id", image->engine_id);
 	char *text = json_dumps(j, JSON_COMPACT);
 
 	ENSURE(text);
@@ -311,6 +312,8 @@ int image_store_get(struct image *out, const char *source, struct err *e)
 
 	*out = (struct image){.dir = json_exact_text(json_object_get(j, "dir")),
 			      .owners = json_exact_text(json_object_get(j, "owners")),
+			      .id = json_exact_text(json_object_get(j, "id")),
+			      .engine_id = json_exact_text(json_object_get(j, "engine_id")),
 			      .config = json_incref(json_object_get(j, "config"))};
 	if (message) {
 		err_set(e, 0, "%s", message);

@@ -24,6 +24,7 @@ static const struct {
 	[GAP_IDLE_PIN] = {"the stored fault ", " hits little or nothing"},
 	[GAP_NO_HUNT] = {"retest could not hunt, because no run without faults passes", ""},
 	[GAP_UNCOMPARED_CAUSE] = {"-for left no time to check whether a listed failure has the stored cause", ""},
+	[GAP_COMPOSE_OPTION] = {"x-simrun has changed its ", ", but retest uses the recorded value; pin a new run"},
 	[GAP_IDLE_SWITCH] = {"the switch at ", " had no effect"},
 	[GAP_NO_FAULT] = {"no fault was injected", ""},
 	[GAP_ALL_SKIPPED] = {"every test was skipped", ""},

@@ -41,6 +41,7 @@ enum gap {
 	GAP_DISTURBED,        /* what the search went on without */
 	GAP_UNTESTED_VALUE,   /* NAME=VALUE of -vary */
 	GAP_UNCOMPARED_CAUSE, /* none */
+	GAP_COMPOSE_OPTION,   /* a member of x-simrun */
 };
 
 /* Appends a line that describes the gap. */

@@ -42,7 +42,13 @@ void test_options_use_services(struct run_options *run, struct reporter *r)
 				r, "warning: tests may start before %s is ready, and seem flaky; give it a healthcheck",
 				p->name);
 	sc->setup_when_healthy = sc->faults_after_setup = true;
-	for (size_t i = 0; !options_ask_for_faults(run) && i < sc->n; i++) {
+	if (!options_ask_for_faults(run))
+		test_options_exempt_services(sc);
+}
+
+void test_options_exempt_services(struct scenario *sc)
+{
+	for (size_t i = 0; i < sc->n; i++) {
 		sc->program[i].service.settings.dependency |= sc->program[i].role == ROLE_NODE;
 		sc->program[i].faults = false;
 		strvec_clear(&sc->program[i].unlike);
@@ -68,8 +74,7 @@ static void make_absolute(char **path, const char *start)
 	free(given);
 }
 
-/* Services start where the command did, whichever directory a test has. */
-static void anchor_services(struct scenario *sc)
+void test_options_anchor_services(struct scenario *sc)
 {
 	char *start = getcwd(NULL, 0);
 
@@ -90,7 +95,7 @@ int test_options_enter(struct run_options *run, const char *dir, struct err *e)
 	run->json_path = run->junit_path = run->html_path = NULL;
 	if (!*dir)
 		return 0;
-	anchor_services(&run->scenario);
+	test_options_anchor_services(&run->scenario);
 	return chdir(dir) < 0 ? err_set(e, errno, "cannot enter %s", dir) : 0;
 }
 

@@ -7,6 +7,10 @@
 
 /* The nodes of -c or -compose become services, for which tests wait. No server gets faults unless the user asks. */
 void test_options_use_services(struct run_options *run, struct reporter *r);
+/* Makes every node a dependency, and exempts all programs from faults. */
+void test_options_exempt_services(struct scenario *sc);
+/* Makes the services' paths absolute, so that they start in the current directory whichever directory a test has. */
+void test_options_anchor_services(struct scenario *sc);
 /* Changes to the tests' directory, and drops what concerns the whole command. Returns 0, or -1 with *e. */
 int test_options_enter(struct run_options *run, const char *dir, struct err *e);
 /* The environment for a runner's arguments of -env. *options gets all such arguments. The caller clears both. */

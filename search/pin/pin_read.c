@@ -144,6 +144,7 @@ static const struct {
 	{"directory", true, is_text, "a path, relative to the pin file"},
 	{"argv", true, NULL, NULL},
 	{"runner", false, is_object, "an object"},
+	{"compose", false, is_object, "an object"},
 	{"env", false, all_strings, "a list of strings, each NAME=VALUE or NAME"},
 	{"secrets", false, all_strings, "a list of the names of variables"},
 	{"env_all", false, is_boolean, "true or false"},
@@ -276,6 +277,7 @@ static int read_options(struct subject *s, const json_t *pin, const char *direct
 	json_object_set(header, "env_all", json_object_get(pin, "env_all"));
 	json_object_set(header, "env_options", json_object_get(pin, "env"));
 	json_object_set(header, "runner", json_object_get(pin, "runner"));
+	json_object_set(header, "compose", json_object_get(pin, "compose"));
 	json_object_set(header, "hidden", json_object_get(pin, "hide"));
 	json_object_set_new(header, "hidden_given",
 			    json_integer((json_int_t)json_array_size(json_object_get(pin, "hide"))));
@@ -316,6 +318,7 @@ static int read_members(struct subject *s, json_t *written, const char *path, en
 		pin = pin_map_strings(written, expand, &places);
 		pin_drop_empty_scenario(json_object_get(pin, "config"));
 		s->failure = json_incref(json_object_get(pin, "failure"));
+		s->secret_names = json_incref(json_object_get(pin, "secrets"));
 		if (read_options(s, pin, places.directory, e) < 0 || pin_read_variables(&s->o, pin, purpose, e) < 0 ||
 		    read_plan(s, pin, e) < 0)
 			rc = -1;

@@ -271,6 +271,7 @@ int pin_write(const struct subject *s, const struct pin_request *request, struct
 	json_object_set_new(pin, "directory", json_bytes(request->directory, strlen(request->directory)));
 	json_object_set(pin, "argv", json_object_get(s->rec.header, "argv"));
 	test_origin_add_to_pin(pin, s->o.test_origin);
+	json_object_set(pin, "compose", s->o.compose_origin);
 	pin_add_variables(pin, &s->o, request->variables, notes);
 	json_object_set_new(pin, "seed", json_seed(s->seed));
 	add_faults(pin, &s->plan);

@@ -80,6 +80,7 @@ void subject_clear(struct subject *s)
 {
 	plan_clear(&s->plan);
 	json_decref(s->failure);
+	json_decref(s->secret_names);
 	rundir_record_clear(&s->rec);
 	run_options_clear(&s->o);
 }

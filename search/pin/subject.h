@@ -10,6 +10,7 @@ struct subject {
 	uint64_t seed;
 	struct plan plan;
 	json_t *failure; /* see recorded_failure.h; NULL: it passed */
+	json_t *secret_names; /* "secrets" of a pin file; may be NULL */
 };
 
 /*

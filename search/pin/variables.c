@@ -1,6 +1,7 @@
 #include "search/pin/variables.h"
 
 #include "base/mem.h"
+#include "run/config/compose_origin.h"
 #include "run/result.h"
 #include "run/secrets/passed.h"
 #include "run/secrets/placeholders.h"
@@ -9,7 +10,10 @@
 #include <string.h>
 #include <unistd.h>
 
-/* False if only the description of the failure has the secret. It may be a token that the run itself made. */
+/*
+ * False if only the description of the failure has the secret. It may be a token that the run itself made. Secrets of Compose
+ * services are not needed either, because a retest takes the services from their file.
+ */
 static bool is_needed(const json_t *pin, const char *name)
 {
 	json_t *copy = json_deep_copy(pin), *failure = json_object_get(copy, "failure");
@@ -18,6 +22,8 @@ static bool is_needed(const json_t *pin, const char *name)
 
 	if (json_object_get(failure, "symptom"))
 		json_object_set(copy, "failure", json_object_get(failure, "symptom"));
+	if (json_object_get(copy, "compose"))
+		scenario_json_drop_programs(json_object_get(json_object_get(copy, "config"), "scenario"));
 	text = json_dumps(copy, 0);
 	needed = !text || strstr(text, placeholder_end);
 	free(text);

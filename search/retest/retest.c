@@ -261,6 +261,8 @@ static void conclude(struct retest *r)
 			gap_add(&tally->gaps, GAP_IDLE_PIN, r->subject.plan.v[i].spec.id);
 	if (r->lacks_profile)
 		gap_add(&tally->gaps, GAP_NO_HUNT, "");
+	if (r->changed_options.len)
+		gap_add(&tally->gaps, GAP_COMPOSE_OPTION, r->changed_options.data);
 	if (r->lacks_cause)
 		gap_add(&tally->gaps, GAP_UNCOMPARED_CAUSE, "");
 	tally_gaps(tally, &r->gaps);
@@ -308,6 +310,8 @@ void retest_run(struct retest *r)
 
 	r->status = subject_enter(&r->subject, r->name, &r->e);
 	if (r->status == STATUS_PASS)
+		r->status = retest_update_services(r);
+	if (r->status == STATUS_PASS)
 		r->status = pinned_test_prepare(&r->test, &r->subject, r->name, &r->e);
 	if (r->status == STATUS_PASS) {
 		if (configure(r) == 0 && pinned_test_verify(&r->test, &r->en, &r->e))
@@ -327,6 +331,7 @@ void retest_clear(struct retest *r)
 	buf_clear(&r->doubt);
 	buf_clear(&r->gaps);
 	buf_clear(&r->sorts);
+	buf_clear(&r->changed_options);
 	strvec_clear(&r->tested);
 	tally_clear(&r->close);
 	run_result_clear(&r->stored);

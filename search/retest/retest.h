@@ -47,6 +47,7 @@ struct retest {
 	struct rehunt *at_sites; /* may be NULL */
 	uint64_t runs_for_sites; /* the -runs that its runs so far need */
 	struct engine en;        /* its tally has the counts */
+	struct buf changed_options; /* the members of x-simrun that have changed but keep their stored values */
 	struct tally close;      /* of the stored plan and its close neighbours */
 	struct {
 		uint64_t started, done, same;
@@ -93,6 +94,14 @@ size_t retest_rank(const struct retest *r, const struct retest_failure *f);
 /* The failure that is reported first; NULL if none counts. */
 const struct retest_failure *retest_first_failure(const struct retest *r);
 void retest_clear_failures(struct retest *r);
+
+/* ---- services.c ---- */
+
+/*
+ * Replaces the stored services with a new translation of their Compose files, and prints what has changed. If the stored run
+ * has images but names no such files, it prints which services are tested. Returns an exit status, and sets r->e.
+ */
+int retest_update_services(struct retest *r);
 
 /* ---- pinned_cause.c ---- */
 

@@ -2,6 +2,7 @@
 #ifndef TRACER_CORE_NODEHOST_H
 #define TRACER_CORE_NODEHOST_H
 
+#include "run/config/node/settings.h"
 #include "run/config/restart_policy.h"
 #include "kernel/node.h"
 #include "tracer/core/launch.h"
@@ -55,6 +56,7 @@ struct nodehost {
 	int64_t poll_ns;     /* and when the last one began: tracer/scenario/failed_start.c */
 	bool terminated;     /* node_terminate() has asked the present incarnation to end */
 	int stop_signal;     /* with which it asks */
+	enum pid1_role pid1;
 	struct restart_policy restart;
 	uint64_t restarts;   /* by that policy */
 	struct timer restart_timer;

@@ -234,7 +234,7 @@ static int mount_roots(struct inventory *v, struct err *e)
 		if (a.kind == ACCESS_ROOT && !config)
 			return err_wrap(e, "%.300s", a.target);
 		if (config)
-			input_root_add(&v->in, a.path, a.target, config);
+			mirror_or_host_identify(v->s, input_root_add(&v->in, a.path, a.target, config));
 		json_decref(config);
 	}
 	return 0;

@@ -9,6 +9,8 @@
 #include "tracer/host_files/access_log.h"
 #include "tracer/sandbox/shared_dir.h"
 
+struct input_root;
+
 /* Enters the sandbox that s->cfg describes, and starts the access log if the run needs one. */
 int mirror_or_host_enter(struct sim *s, struct shared_dirs *shared, struct err *e);
 /*
@@ -16,6 +18,9 @@ int mirror_or_host_enter(struct sim *s, struct shared_dirs *shared, struct err *
  * Returns a reference to the image's configuration (struct image), or NULL with *e.
  */
 struct json_t *mirror_or_host_root(struct sim *s, const char *path, const char *source, struct err *e);
+
+/* Sets the ids in the record of a root that the function above has mounted. */
+void mirror_or_host_identify(struct sim *s, struct input_root *record);
 
 /* These do nothing without a mirror. */
 /* Takes from the host what an access needs and the record lacks. A replay of the recorded run lacks nothing. */

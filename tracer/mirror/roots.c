@@ -26,10 +26,17 @@ void mirror_note_launch_dir(char *host)
 	sandbox_cwd = view_getcwd(NULL, 0);
 }
 
-static json_t *host_root(const char *path, const char *source, struct err *e)
+/* Returns the host's name for an image that guests call `source`, on the heap. */
+static char *source_on_host(const char *source)
 {
 	const char *rest = host_cwd && sandbox_cwd ? input_path_below(source, sandbox_cwd) : NULL;
-	char *on_host = rest ? input_path_join(host_cwd, rest) : xstrdup(source);
+
+	return rest ? input_path_join(host_cwd, rest) : xstrdup(source);
+}
+
+static json_t *host_root(const char *path, const char *source, struct err *e)
+{
+	char *on_host = source_on_host(source);
 	json_t *config = NULL;
 	struct image image;
 
@@ -111,4 +118,20 @@ json_t *mirror_or_host_root(struct sim *s, const char *path, const char *source,
 		return NULL;
 	}
 	return s->mirror ? recorded_root(s->mirror, path, source, e) : host_root(path, source, e);
+}
+
+void mirror_or_host_identify(struct sim *s, struct input_root *record)
+{
+	const struct input_root *mirrored = s->mirror ? input_root_at(s->mirror->in, record->path) : NULL;
+	char *on_host = source_on_host(record->source);
+	struct image image = {0};
+
+	if (mirrored && mirrored->image.dir)
+		input_root_set_ids(record, mirrored->image.id, mirrored->image.engine_id ?: mirrored->engine_id);
+	else if (mirrored)
+		input_root_set_ids(record, mirrored->id, mirrored->engine_id);
+	else if (!image_store_get(&image, on_host, &(struct err){0}))
+		input_root_set_ids(record, image.id, image.engine_id);
+	image_clear(&image);
+	free(on_host);
 }

@@ -308,11 +308,24 @@ static struct proc **members(struct sim *s, const struct node *nd, size_t *n)
 	return v;
 }
 
+/* Marks the node's remaining processes to be killed. */
+static void doom_members(struct sim *s, const struct node *n)
+{
+	size_t count;
+	struct proc **v = members(s, n, &count);
+
+	for (size_t i = 0; i < count; i++)
+		proc_doom(&s->kern, v[i], SIGKILL);
+	free(v);
+}
+
 static void end_for_good(struct sim *s, struct node *n, int status)
 {
 	struct nodehost *h = node_host(n);
 
 	n->up = false;
+	if (h->pid1) /* a container ends with its first process */
+		doom_members(s, n);
 	h->root = NULL;
 	h->held = NULL;
 	h->over = true;
@@ -335,7 +348,7 @@ static struct proc *next_root(struct sim *s, const struct node *n, const struct 
 	size_t count;
 	struct proc **v = members(s, n, &count), *next = NULL;
 
-	for (size_t i = 0; i < count && !next; i++)
+	for (size_t i = 0; i < count && !next && !node_host(n)->pid1; i++)
 		if (v[i] != gone && !v[i]->doomed && !is_visitor(v[i]))
 			next = v[i];
 	free(v);
@@ -364,14 +377,39 @@ static bool is_server(const struct proc *p)
 	return !p->doomed && !is_visitor(p) && handles_stop(p);
 }
 
+/*
+ * Sends the stop signal to the first process alone, as a container engine does. A pid 1 without a handler ignores it. At the
+ * end of the run, the signal kills that process instead, because it would only wait for SIGKILL.
+ */
+static void stop_container(struct sim *s, struct nodehost *h, bool handled)
+{
+	const struct sigitem stop = {
+		.sig = h->stop_signal,
+		.code = SI_USER,
+		.needs_handler = h->pid1 == PID1_PROGRAM && h->stopping && h->stop_signal != SIGKILL,
+	};
+
+	if (stop.needs_handler && !handled)
+		sim_warn(s,
+			 "node %s ignores its stop signal, because its first process (%s) has the role of pid 1 and no handler; "
+			 "add a handler, exec the server, or set init: true",
+			 h->node->name, launch_program(proc_host(h->root)->launch));
+	sig_send(&s->kern, h->root, NULL, &stop);
+}
+
 bool node_terminate(struct sim *s, struct node *n)
 {
 	struct nodehost *h = node_host(n);
 	size_t count = 0;
 	const bool handled = handles_stop(h->root);
-	struct proc **v = handled ? NULL : members(s, n, &count);
+	struct proc **v;
 
 	h->terminated = true;
+	if (h->pid1) {
+		stop_container(s, h, handled);
+		return handled;
+	}
+	v = handled ? NULL : members(s, n, &count);
 	h->closing = array_grow(h->closing, count + 1, sizeof *h->closing);
 	h->nclosing = 0;
 	for (size_t i = 0; i < count; i++)
@@ -441,17 +479,13 @@ static bool restarts_by_policy(struct sim *s, const struct node *n, const struct
 static void schedule_restart(struct sim *s, struct node *n, struct proc *root, int64_t at_ns)
 {
 	struct nodehost *h = node_host(n);
-	size_t count;
-	struct proc **v = members(s, n, &count);
 
 	node_keep_files(s, n);
 	h->root = NULL;
 	h->held = root;
 	root->held = true;
 	n->up = false;
-	for (size_t i = 0; i < count; i++)
-		proc_doom(&s->kern, v[i], SIGKILL);
-	free(v);
+	doom_members(s, n);
 	node_restart_at(s, n, at_ns);
 }
 
@@ -594,6 +628,7 @@ int node_restart(struct sim *s, struct node *n)
 	if (rc)
 		return rc;
 	h->root = p;
+	p->child_subreaper = h->pid1 == PID1_PROGRAM;
 	h->sent = 0;
 	h->terminated = false;
 	h->up_since_ns = s->kern.clock.now_ns;

@@ -57,6 +57,10 @@ void node_setup(struct sim *s, struct node *n, const struct node_settings *setti
 	struct machine *m = machine_of(s->net, n);
 
 	node_host(n)->is_dependency |= settings->dependency;
+	if (settings->pid1) {
+		node_host(n)->pid1 = settings->pid1;
+		node_host(n)->root->child_subreaper = settings->pid1 == PID1_PROGRAM;
+	}
 	if (settings->stop_signal)
 		set_stop_signal(s, n, settings->stop_signal);
 	if (settings->hostname) {

@@ -209,6 +209,30 @@ static int service_stop_signal(struct parser *p, const json_t *j, void *to)
 	return json_take_text(p, j, &service_of(to)->settings.stop_signal);
 }
 
+static const char *const pid1_names[] = {[PID1_NONE] = "none", [PID1_PROGRAM] = "program", [PID1_INIT] = "init"};
+
+static int service_pid1(struct parser *p, const json_t *j, void *to)
+{
+	for (enum pid1_role role = 0; json_is_string(j) && role < ARRAY_LEN(pid1_names); role++)
+		if (!strcmp(json_string_value(j), pid1_names[role])) {
+			service_of(to)->settings.pid1 = role;
+			return 0;
+		}
+	return json_fail(p, "expected \"program\", \"init\" or \"none\"");
+}
+
+static int service_capabilities(struct parser *p, const json_t *j, void *to)
+{
+	struct strvec *names = &service_of(to)->capabilities;
+
+	if (json_take_strings(p, j, names) < 0)
+		return -1;
+	for (size_t i = 0; i < names->n; i++)
+		if (!added_capability(names->v[i]))
+			return json_fail(p, "cannot add '%.100s'; simrun-config(5) lists the capabilities", names->v[i]);
+	return 0;
+}
+
 static int service_dependency(struct parser *p, const json_t *j, void *to)
 {
 	return json_take_bool(p, j, &service_of(to)->settings.dependency);
@@ -239,6 +263,14 @@ static const struct field service_fields[] = {
 		 "the sandbox. Any other source names a volume, which all programs with that name share."},
 	{"stop_signal", service_stop_signal, "\"SIGINT\"", .help = "the signal that asks it to end; default SIGTERM",
 	 .more = "The fault `stop` and the end of the run send it. `image` selects the image's `StopSignal`."},
+	{"pid1", service_pid1, "\"program\"", .help = "what has the role of pid 1 in the node: `program`, `init` or `none`",
+	 .more = "With `program` and `init`, only the first process gets the stop signal and the signals for pid 1, and the "
+		 "node ends when it exits. With `program`, it ignores other processes' signals unless it has a handler. The "
+		 "default is `none`."},
+	{"cap_add", service_capabilities, "[\"IPC_LOCK\"]",
+	 .help = "in an image: capabilities that root has beside Docker's default set",
+	 .more = "The names are `IPC_LOCK`, `IPC_OWNER`, `LINUX_IMMUTABLE`, `SYS_NICE`, `SYS_RESOURCE` and `WAKE_ALARM`, or "
+		 "`ALL` for these six."},
 	{"dependency", service_dependency, "true", .help = "the node is not under test",
 	 .more = "Once it is up, it gets outages, restarts, delays and resets. It gets no faults of disks, clocks, syscalls "
 		 "or threads."},
@@ -397,7 +429,7 @@ void service_copy(struct service *to, const struct service *from, char *(*number
 		  unsigned number)
 {
 	struct strvec *lists[] = {&to->settings.aliases, &to->settings.ports, &to->settings.volumes, &to->health.test,
-				  &to->groups};
+				  &to->groups, &to->capabilities};
 	const struct node_settings *settings = &from->settings;
 
 	*to = *from;
@@ -468,6 +500,9 @@ void service_to_json(const struct service *s, json_t *program)
 	if (s->network_of)
 		json_object_set_new(program, "network_of", json_string(s->network_of));
 	set_strings(program, "group_add", &s->groups);
+	set_strings(program, "cap_add", &s->capabilities);
+	if (s->settings.pid1)
+		json_object_set_new(program, "pid1", json_string(pid1_names[s->settings.pid1]));
 	if (s->health.wanted)
 		json_object_set_new(program, "healthcheck", health_to_json(&s->health));
 	if (s->ndependencies)
@@ -501,6 +536,7 @@ void service_clear(struct service *s)
 	}
 	free(s->post_start);
 	strvec_clear(&s->groups);
+	strvec_clear(&s->capabilities);
 	free(s->network_of);
 	*s = (struct service){0};
 }

@@ -4,6 +4,7 @@
 #include "base/env.h"
 #include "base/mem.h"
 
+#include <linux/capability.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -84,6 +85,24 @@ static int signal_named(const char *text)
 	name += strlen(realtime);
 	n = take_number(&name, LAST_SIGNAL - FIRST_REALTIME_SIGNAL);
 	return *name || !n ? 0 : FIRST_REALTIME_SIGNAL + (int)n;
+}
+
+uint64_t added_capability(const char *name)
+{
+	/* Root has these outside images, but not in Docker. The simulated kernel grants nothing for the others. */
+	static const struct {
+		const char *name;
+		int number;
+	} known[] = {{"LINUX_IMMUTABLE", CAP_LINUX_IMMUTABLE}, {"IPC_LOCK", CAP_IPC_LOCK},
+		     {"IPC_OWNER", CAP_IPC_OWNER},             {"SYS_NICE", CAP_SYS_NICE},
+		     {"SYS_RESOURCE", CAP_SYS_RESOURCE},       {"WAKE_ALARM", CAP_WAKE_ALARM}};
+	uint64_t bits = 0;
+
+	name += strncasecmp(name, "CAP_", strlen("CAP_")) ? 0 : strlen("CAP_");
+	for (size_t i = 0; i < ARRAY_LEN(known); i++)
+		if (!strcasecmp(name, known[i].name) || !strcasecmp(name, "ALL"))
+			bits |= UINT64_C(1) << known[i].number;
+	return bits;
 }
 
 int stop_signal_parse(const char *text, int *out, struct err *e)

@@ -10,10 +10,18 @@
 
 #define STOP_SIGNAL_OF_IMAGE "image"
 
+/* What has the role of pid 1 in a node. The process ids do not change. */
+enum pid1_role {
+	PID1_NONE,
+	PID1_PROGRAM, /* its first process, as in a container */
+	PID1_INIT,    /* an init that forwards signals to that process, as with `docker run --init` */
+};
+
 struct node_settings {
 	char *hostname;    /* NULL: the node's name */
 	char *stop_signal; /* NULL: SIGTERM */
 	bool dependency;   /* it is not under test */
+	enum pid1_role pid1;
 	struct strvec aliases, ports, volumes;
 };
 
@@ -35,6 +43,11 @@ int published_port_parse(const char *text, struct published_port *out, struct er
 int volume_spec_parse(const char *text, struct volume_spec *out, struct err *e);
 /* A name with or without "SIG", or a number. STOP_SIGNAL_OF_IMAGE gives 0. */
 int stop_signal_parse(const char *text, int *out, struct err *e);
+/*
+ * Returns the bits of a capability that can be added to root in an image, with or without "CAP_" in its name. "ALL" gives
+ * all of them, and any other name 0.
+ */
+uint64_t added_capability(const char *name);
 /* Checks every setting. After a failure, *member is the name of the wrong one in simrun.json. */
 int node_settings_check(const struct node_settings *n, const char **member, struct err *e);
 

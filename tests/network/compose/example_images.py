@@ -1,6 +1,6 @@
 """Builds images of examples/compose from the installed Debian packages, into one archive as `docker save` writes it.
 
-Usage: example_images.py ARCHIVE SET...    A set is etcd, postgres, uploads, plain or small.
+Usage: example_images.py ARCHIVE SET...    A set is etcd, postgres, uploads, plain, small or version-N.
 """
 
 import glob
@@ -74,6 +74,12 @@ def plain():
     return {"plain:latest": ([BASE], {"Cmd": ["sleep", "infinity"]})}
 
 
+def version(number):
+    """An image whose program prints the number and fails."""
+    layer = tar(entry("server", f"echo version {number}; exit 1\n".encode()))
+    return {"app:latest": ([BASE, layer], {"Cmd": ["sh", "/server"]})}
+
+
 def small():
     """Images for the tests of the translation. Two have parts of one test template."""
 
@@ -98,4 +104,5 @@ def small():
 
 
 SETS = {"etcd": etcd, "postgres": postgres, "uploads": uploads, "plain": plain, "small": small}
+SETS.update({"version-1": lambda: version(1), "version-22": lambda: version(22)})
 docker_save_all(sys.argv[1], {tag: image for name in sys.argv[2:] for tag, image in SETS[name]().items()})

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compose files (docs/guides/compose.md). Usage: run.sh [quick|services|long|soak]
+# Compose files (docs/guides/compose.md). Usage: run.sh [quick|services|docker|long|soak]
 #
 # Each compose.json is the output of the real Compose for the compose.yaml beside it, which soak verifies. The programs
 # docker and podman are tests/network/images/engine.sh, so no engine is contacted.
@@ -45,7 +45,7 @@ test_keys() {
 	ln -s ../images.tar .
 	clean 'init translates every key, and names those that it ignores' "$(
 		ends 0 '^wrote' init -compose compose.json -images images.tar written.json && diff simrun.json written.json
-		said 'ignored: init \(db, web\), cap_add \(web\), ports without.*, ports other than TCP \(web\), deploy.resources' \
+		said 'ignored: cap_add \(web\), ports without.*, ports other than TCP \(web\), deploy.resources' \
 			'networks are joined' './missing does not exist' 'tmpfs /scratch'
 	)"
 	clean 'the services get their settings' "$(
@@ -125,6 +125,11 @@ test_programs() {
 	)"
 	printf '#!/bin/sh\n[ "$1" = version ] || { echo "line 3: bad" >&2; exit 1; }\n' >"$engine/compose"
 	clean "Compose's error is shown" "$(ends 129 'docker failed: line 3: bad$' -compose compose.yaml)"
+	mkdir old && printf '#!/bin/sh\necho docker-compose version 1.29.2, build unknown\n' >old/docker-compose && chmod +x old/*
+	clean 'Compose 1 is named' "$(
+		as "$user" env PATH="$PWD/old" "$simrun" -compose compose.yaml >"$out_file" 2>&1
+		said 'needs Compose 2 or later'
+	)"
 	clean 'without Compose' "$(
 		as "$user" env PATH=/nonexistent "$simrun" -compose compose.yaml >"$out_file" 2>&1
 		said 'YAML needs docker compose or docker-compose'
@@ -227,6 +232,103 @@ test_resolution() {
 	)"
 }
 
+# ---- as in Docker ----
+
+test_pid1() {
+	local stop=(-fault 'stop:node=a,at=1s,grace=2s,downtime=1s' sleep 5)
+	local server='trap \"echo saved; exit\" TERM; sleep 99 & wait'
+	project "$here/keys"
+	services '{a: (sh("sh -c \"$$S\"; echo ended") + {environment: {S: "'"$server"'"}})}'
+	clean 'a server behind a shell gets no stop signal' "$(
+		gives 0 'a ignores its stop signal.*\(sh\)' "${stop[@]}" && ends 0 ^PASS replay seed-1
+		grep -E 'a . (saved|ended)' "$out_file"
+		jq -e '.faults[0].effect.sigkills == 1' .simrun/seed-1/plan.json >/dev/null || cat .simrun/seed-1/plan.json
+	)"
+	services '{a: sh("'"$server"'")}'
+	clean 'a handler gets it' "$(gives 0 'a . saved$' "${stop[@]}" && grep 'ignores its stop' "$out_file")"
+	services '{a: sh("echo up; sleep 2; echo late; sleep 99")}'
+	clean 'without a handler, the service runs until SIGKILL' "$(gives 0 'a . late$' -fault 'stop:node=a,at=1s,grace=2s,downtime=1m' sleep 5)"
+	services '{a: (sh("echo up; sleep 2; echo late; sleep 99") + {init: true})}'
+	clean 'with init, it ends at once' "$(
+		gives 0 'a . up$' -fault 'stop:node=a,at=1s,grace=2s,downtime=1m' sleep 5 && grep 'a . late' "$out_file"
+	)"
+	services '{a: sh("trap \"echo reloaded\" HUP; (kill -HUP 1; for s in TERM KILL STOP; do kill -$$s 1 $$$$; done); kill 1; echo alive")}'
+	clean 'signals to pid 1 reach only its handlers' "$(gives 0 'a . reloaded$' sleep 1 && said 'a . alive$')"
+	services '{a: (sh("(kill -KILL 1); echo alive; (kill 1); sleep 1; echo survived") + {init: true})}'
+	clean 'init forwards them' "$(gives 0 'a . alive$' sleep 2 && grep 'a . survived' "$out_file")"
+	services '{a: sh("sleep 99 & (kill -9 -1); wait $$!; echo child $$?"), b: sh("sleep 1; echo other")}'
+	clean 'kill -1 stays in the service' "$(gives 0 'a . child 137$' sleep 2 && said 'b . other$')"
+	services '{a: sh("(sleep 1; echo orphan) & echo first")}'
+	clean 'the service ends with its first process' "$(gives 0 'a . first$' sleep 2 && grep orphan$ "$out_file")"
+	services '{a: sh("kill -ABRT $$$$")}'
+	clean 'its own abort still ends it' "$(gives 1 SIGABRT sleep 1)"
+}
+
+test_capabilities() {
+	local show='sh("while read -r k v; do [ $$k != CapEff: ] || echo $$v; done </proc/self/status")'
+	project "$here/keys"
+	services "{a: $show, b: ($show + {cap_add: [\"CAP_IPC_LOCK\"]}), c: ($show + {user: \"7\"})}"
+	clean "root has Docker's capabilities, and those of cap_add" "$(
+		gives 0 'a . 00000000a80425fb$' sleep 1 && said 'b . 00000000a80465fb$' 'c . 0{16}$'
+	)"
+}
+
+test_pins() {
+	local retest=(retest -strict -runs 2 -j 1 bug.pin.json)
+	variant() { # SAVE [JQ_PROGRAM]
+		services '{a: (sh("[ -e /v/up ] && [ $$SAVE = no ] && : >/v/lost; : >/v/up; sleep 99") +
+			{environment: {SAVE: "'"$1"'", DB_PASSWORD: "k3Jd8sLq0Zx7"}})}'
+		jq "${2:-.}" one.json >changed && mv changed one.json
+	}
+	project "$here/keys"
+	variant no
+	clean 'a pin fails until its Compose file has the fix' "$(
+		gives 1 ^FAIL -fault crash:node=a,at=1s,downtime=1s sh -c 'sleep 4; [ ! -e /simrun-volumes/v/lost ] || simrun fail lost'
+		ends 0 bug.pin.json pin seed-1 bug.pin.json && grep -H k3Jd8sLq0Zx7 bug.pin.json
+		ends 1 lost "${retest[@]}" && grep differs "$out_file"
+		variant yes && ends 0 "today's one.json, which differs from the stored run in: a.env.SAVE$" "${retest[@]}"
+		ends 0 a.env.SAVE retest -runs 2 -j 1 seed-1
+	)"
+	clean "it follows x-simrun's settings, and names a changed option" "$(
+		variant yes '."x-simrun".forbid_output = ["^bad$"] | .services.b = {image: "plain", command: ["sh", "-c", "echo bad; sleep 99"]}'
+		ends 1 'bad' "${retest[@]}"
+		variant yes '."x-simrun".cpus = 3' && ends 2 'x-simrun has changed its cpus' "${retest[@]}"
+	)"
+	clean 'it translates with the recorded profiles' "$(
+		printf '#!/bin/sh\n[ "$1" = version ] || cat "$COMPOSE_PROFILES.json"\n' >"$engine/compose" && chmod 755 "$engine/compose"
+		variant no && mv one.json test.json
+		as "$user" env COMPOSE_PROFILES=test simrun -keep -compose compose.yaml "${images[@]}" -faults none false >"$out_file" 2>&1
+		ends 0 profile.pin.json pin seed-1 profile.pin.json && ends 1 'status 1' retest -runs 1 profile.pin.json
+	)"
+	clean 'a missing Compose file is an error' "$(ends 125 "cannot translate one.json again: cannot read" "${retest[@]}")"
+	jq 'del(.compose, .secrets)' bug.pin.json >old.pin.json
+	clean 'a pin without its files names the stored services' "$(ends 1 'testing the stored services.*: a \(' retest -runs 1 old.pin.json)"
+}
+
+# The stand-in's image "app" is replaced, as by `docker compose build`.
+test_rebuilt_image() {
+	rebuild() { python3 "$here/example_images.py" "$engine/docker/app.tar" "version-$1"; }
+	project "$here/keys"
+	one_service '.services.a.image = "app"'
+	rebuild 1
+	clean 'a find replays and packs after its image was rebuilt' "$(
+		ends 1 'a . version 1$' -v -compose one.json -faults none && hash_line >old.hash
+		cp "$engine/docker/app.tar" old.tar && rebuild 22
+		ends 1 "^$(cat old.hash)" replay seed-1 && said 'guests get the recorded files'
+		ends 0 find.tar.zst pack seed-1 -o find.tar.zst && ends 1 "^$(cat old.hash)" replay find.tar.zst
+		as "$user" simrun replay -v -inputs current seed-1 >"$out_file" 2>&1
+		said 'a . version 22$'
+	)"
+	clean 'images says which run needs the image, also in another directory' "$(
+		cd / && ends 0 "needed by $OLDPWD/.simrun/seed-1$" images
+		ends 0 "removing image [0-9a-f]{12}, which $OLDPWD/.simrun/seed-1 needs" images -clear
+	)"
+	clean 'the image then comes from the engine, by its id' "$(
+		ends 125 'neither the image cache nor a container engine has the recorded image' pack seed-1 -o again.tar.zst
+		mv old.tar "$engine/docker/untagged.tar" && ends 1 "^$(cat old.hash)" replay seed-1
+	)"
+}
+
 # ---- the examples ----
 
 passes() { # EXAMPLE FILE
@@ -323,6 +425,13 @@ services)
 	test_exits
 	test_common_keys
 	test_resolution
+	;;
+docker)
+	build_images plain
+	test_pid1
+	test_capabilities
+	test_pins
+	test_rebuilt_image
 	;;
 long)
 	requires examples etcd etcdctl psql

@@ -8,6 +8,9 @@ id_of() { sha256sum <"$1" | cut -c1-64; }
 
 case $1 in
 image)
+	for archive in "$state/$program"/*.tar; do # an id names its image too
+		[ "$5" = "${5#sha256:}" ] || [ "sha256:$(id_of "$archive")" != "$5" ] || { echo "$5" && exit; }
+	done
 	[ -f "$state/$program/$5.tar" ] || { echo "Error: No such image: $5" >&2 && exit 1; }
 	[ "$program" = podman ] || printf sha256:
 	id_of "$state/$program/$5.tar"

@@ -2,6 +2,7 @@
 #include "tracer/process/node.h"
 #include "tracer/procfs/procfs.h"
 #include "kernel/abi/siginfo.h"
+#include "tracer/core/nodehost.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/table.h"
 
@@ -31,15 +32,47 @@ static struct sigitem from_me(const struct call *c, int sig, int code)
 	return (struct sigitem){.sig = sig, .code = code, .pid = c->proc->pid, .uid = c->proc->uid};
 }
 
-/* Signal 0 only asks. 0 or -errno. May free p, when it is held for a restart. */
-static int send(struct call *c, struct proc *p, struct thread *t, const struct sigitem *it)
+static const struct nodehost *node_of(const struct call *c, const struct proc *p)
 {
-	int rc = may_signal(c, p, it->sig);
+	return node_host(sim_node_of(c->sim, p));
+}
 
-	if (rc || !it->sig || p == c->k->init)
+/* Returns whether p is a node's first process and has the role of pid 1 itself. */
+static bool is_pid1(const struct call *c, const struct proc *p)
+{
+	return node_of(c, p)->pid1 == PID1_PROGRAM && node_of(c, p)->root == p;
+}
+
+/*
+ * Returns whether a signal for p has an effect only through a handler (pid_namespaces(7)). `to_init`: the caller has named
+ * pid 1. Unlike on Linux, a process's signals to its own pid keep their default actions, so that abort() ends it with SIGABRT.
+ */
+static bool needs_handler(const struct call *c, const struct proc *p, int sig, bool to_init)
+{
+	if (sig == SIGKILL || sig == SIGSTOP) /* these work only from outside the container */
+		return to_init || (is_pid1(c, p) && p != c->proc && p->node == c->proc->node);
+	return is_pid1(c, p) && (to_init || p != c->proc);
+}
+
+/* Signal 0 only asks. 0 or -errno. May free p, when it is held for a restart. */
+static int send(struct call *c, struct proc *p, struct thread *t, const struct sigitem *info)
+{
+	const struct nodehost *own = node_of(c, c->proc);
+	const bool to_init = p == c->k->init && own->pid1 && own->root;
+	struct sigitem it = *info;
+	int rc;
+
+	if (to_init) {
+		p = own->root;
+		t = t ? proc_main_thread(p) : NULL;
+	}
+	rc = may_signal(c, p, it.sig);
+	if (rc || !it.sig || p == c->k->init)
 		return rc;
-	node_signalled(c->sim, c->proc, p, it->sig);
-	return sig_queue(c->k, p, t, it);
+	it.needs_handler = needs_handler(c, p, it.sig, to_init);
+	if (!it.needs_handler || !sig_lacks_handler(p, t, it.sig))
+		node_signalled(c->sim, c->proc, p, it.sig);
+	return sig_queue(c->k, p, t, &it);
 }
 
 /* ---- kill ---- */
@@ -58,14 +91,15 @@ static int send_group(struct call *c, int pgid, const struct sigitem *it)
 	return any ? 0 : rc;
 }
 
-/* kill(-1): everybody but init and the caller; what must not be signalled is passed over. */
+/* kill(-1): everybody but init and the caller; what must not be signalled is passed over. It stays within a container. */
 static int send_all(struct call *c, const struct sigitem *it)
 {
+	const bool in_container = node_of(c, c->proc)->pid1 != PID1_NONE;
 	int rc = 0;
 	bool any = false;
 
 	list_each_safe(p, tmp, &c->k->proc_list, struct proc, in_kern)
-		if (p != c->proc) {
+		if (p != c->proc && (!in_container || (p->node == c->proc->node && !is_pid1(c, p)))) {
 			int r = send(c, p, NULL, it);
 			any = true;
 			if (r != -EPERM)
