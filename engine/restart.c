@@ -103,23 +103,16 @@ static bool is_cut_short(const struct trial *t)
 	return (t->cfg.ends_after_recovery && t->res.stopped) || t->res.shutdown == SHUTDOWN_SKIPPED;
 }
 
-/* A run that the host has ended may have been on its way there, and would only take as long again. */
-static bool lacks_workload(const struct trial *t)
-{
-	return t->expects_workload && !t->res.workload.clients && !run_wants_restart(&t->res) &&
-	       !verdict_by_host(&t->res);
-}
-
 /* `simrun workload` always declares the end of set-up, so faults can wait for that. */
 static void learn_of_workload(struct engine *en, struct trial *t)
 {
 	enum { LONG_PREPARATION_CALLS = 10000 };
 
-	if (t->res.met_workload && t->res.calls >= LONG_PREPARATION_CALLS && !en->o->quiet)
+	if (t->res.calls >= LONG_PREPARATION_CALLS && !en->o->quiet)
 		reporter_message(&en->reporter, "the run begins again at simrun workload; "
 						"\"faults_after_setup\": true in simrun.json saves that time");
-	en->o->scenario.faults_after_setup = t->res.met_workload;
-	t->expects_workload = t->cfg.stops_at_workload = t->cfg.shows_early_deaths = false;
+	en->o->scenario.faults_after_setup = true;
+	t->cfg.stops_at_workload = t->cfg.shows_early_deaths = false;
 }
 
 /* A debug file may name a second one, of dwz. What the user has waited for or worked in is not repeated. */
@@ -149,7 +142,7 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 	} else if (res->needs_copies) { /* it writes a hard link that a reader has mapped */
 		cfg->maps_linked_files = false;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
-	} else if (res->met_workload || lacks_workload(&job->trial)) {
+	} else if (res->met_workload) {
 		learn_of_workload(en, &job->trial);
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else if (res->too_costly && (res->cls != CLASS_PASS || res->matched_output)) {

@@ -12,6 +12,7 @@
 #include "tracer/core/vtime.h"
 #include "tracer/disk/latency.h"
 #include "tracer/fault/fault.h"
+#include "tracer/fault/fault_doze.h"
 #include "tracer/filter/outer_filter.h"
 #include "tracer/limits/enforce.h"
 #include "tracer/observe/observe.h"
@@ -234,6 +235,7 @@ static void run_handler(struct sim *s, struct task *t)
 	if (t->thread->state == THREAD_RUNNING)
 		thread_block(&s->kern, t->thread);
 	t->thread->sleeps = true;
+	fault_doze_interrupt(s, t->thread);
 	waiting_hold(s, t);
 }
 

@@ -18,7 +18,6 @@ struct trial {
 	int64_t deadline_ms;      /* by sweep_now_ms(): it may then be dropped, without a result; 0: never */
 	unsigned growth;          /* it is planned to be so many times as long as a usual run; 0: as long */
 	bool may_be_cut;          /* it gets a short wall-clock limit first; see engine/patience.c */
-	bool expects_workload;    /* the command has faults_after_setup only if it runs `simrun workload` */
 	int64_t throttle_from_ns; /* from then on, -throttle may keep it below cfg.until_calls; 0: it may not */
 	void *user;               /* the source's */
 

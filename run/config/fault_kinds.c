@@ -585,7 +585,9 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "the load lasts {by} longer",
 		.params = {TIME("by", 1, 86400 * SEC, 0, 0, 10 * SEC, "how much longer"),
 			   {.name = "slower", .type = FV_COUNT, .min = 0, .max = 1000,
-			    .help = "divides the rate during that time; 0: no change"}},
+			    .help = "divides the rate during that time; 0: no change"},
+			   TIME("doze", 0, 86400 * SEC, 0, 0, 0,
+				"Go's idle monitor threads oversleep during an outage that has lasted this long; 0s: never")},
 		.effects = {EFFECT_LOADS_LENGTHENED, EFFECTS},
 	},
 	{
@@ -630,6 +632,21 @@ const struct fault_kind fault_kinds[] = {
 		.params = {{.name = "times", .type = FV_COUNT, .min = 0, .max = 1000, .help = "multiplies the rate; 0: no change"},
 			   {.name = "writes", .type = FV_COUNT, .min = 0, .max = 100, .help = "writes in percent; 0: no change"}},
 		.effects = {EFFECT_LOADS_CHANGED, EFFECTS},
+	},
+	{
+		.name = "power-at-sync", .group = FAULT_RUN, .level = LEVEL_NAMED, .flags = GENERATOR | KIND_DISK,
+		.help = "power losses just before syncs, some after a crash that has left unsynced data in the page cache",
+		.phrase = "nodes crash or lose power before one sync in {syncs}",
+		.params = {{.name = "syncs", .type = FV_COUNT, .min = 1, .max = 1 << 30, .def = 20,
+			    .help = "mean number of syncs between two faults"},
+			   {.name = "crashes", .type = FV_CHANCE, .min = 0, .max = ALL_OF_IT, .def = 50 * PERCENT,
+			    .help = "the probability that the node only crashes, and loses power after it has acted on cached data"},
+			   TIME("down", 0, 3600 * SEC, 0, 0, 16 * MS, "time from each power loss until the restart"),
+			   TIME("isolation", 0, 3600 * SEC, 0, 0, 0,
+				"a minority of the members is isolated for up to this time, or until a power loss; 0s: no handover"),
+			   {.name = "members", .type = FV_NODES, .help = "the cluster for the handover; default: all targets"},
+			   MOST_FAULTS},
+		.effects = {EFFECT_FAULTS_CHOSEN, EFFECTS},
 	},
 };
 

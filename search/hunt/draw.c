@@ -5,8 +5,12 @@
  * 2. One generator is the *lead*. Each run credits all generators with their shares of its cost, and its lead pays for
  *    it, so the lead is the one with the most credit. A share is the row's weight times the generator's own rating of
  *    its work. The lead adds its least tried choice. To aim, it may repeat a known run up to its trigger.
- * 3. In half of the runs, that is all, because one fault can cure or hide what another shows. In the others, each
+ * 3. In half of the small runs, that is all, because one fault can cure or hide what another shows. In the others, each
  *    further generator joins by chance. It begins at the lead's trigger, so that the aim holds.
+ *
+ * Runs have a *size*, which grows with the cost of the runs since the last new find. Small runs are best while shallow
+ * bugs remain, because they are cheap to explain. Large ones have more faults and longer loads, and are more often
+ * mixed. The generators that put many faults into one run then also rate their work higher.
  *
  * Only the user's options, or having nothing to hit, give a generator the rating 0. A guess about the system changes
  * only the order. tests/unit/hunt/draw_test.c lists the pairs that no run has, each with its reason.
@@ -37,7 +41,6 @@ static const struct row {
 	{&mild_generator,       50, 10, "mild faults"},
 	{&outage_generator,     12,  4, NULL},
 	{&named_generator,      20, 10, NULL},
-	{&slow_disk_generator,  10, 15, "a disk that stays slow"},
 	{&message_generator,    70, 15, NULL},
 	{&timer_generator,       5, 10, NULL},
 	{&ending_generator,      2, 80, "a restart before the final reads"},
@@ -59,6 +62,8 @@ _Static_assert(ARRAY_LEN(table) == GENERATORS && GENERATORS <= 32, "each row has
 
 /* In runs without faults. One that hangs until the time limit must not be its lead's last. */
 static const double cost_max = 8;
+/* Runs reach their full size after this cost. They grow slowly at first, so that each generator has its first tries. */
+static const double growth_cost = 40;
 
 const struct hunt_generator *generator_at(unsigned row)
 {
@@ -126,27 +131,44 @@ static bool add(struct draw *d, unsigned row, struct recipe *t)
 	return has_added;
 }
 
+void draw_reset_size(struct draw *d)
+{
+	d->cost_since_find = 0;
+}
+
+/*
+ * Returns the probability that a generator joins the run. A lead that is to be alone gets here only if it is `load`.
+ * Another load tests little without a fault, so that run still gets restarts.
+ */
+static double chance_to_join(unsigned row, bool is_alone, double density)
+{
+	if (!is_alone)
+		return density * table[row].joins / 100;
+	return generator_at(row) == &ending_generator ? 1 : generator_at(row) == &restart_generator ? 0.5 : 0;
+}
+
 void draw_run(struct draw *d, struct recipe *t)
 {
 	struct rng *rng = &d->h->rng;
 	double density;
-	bool is_first;
+	bool is_alone;
 	int lead;
 
+	t->size = pow(d->cost_since_find / growth_cost, 2);
 	starts_choose(d->starts, t);
 	if (t->start.only_loads || (lead = take_lead(d, t)) < 0)
 		return;
 
 	t->lead = generator_at((unsigned)lead);
 	t->is_futile = !add(d, (unsigned)lead, t);
-	is_first = !(d->has_led >> lead & 1);
+	is_alone = !(d->has_led >> lead & 1) || random_chance(rng, recipe_by_size(t, 0.5, 0.3));
 	d->has_led |= 1U << lead;
-	if (t->is_futile || t->is_complete || is_first || is_at_sites(d) || percent_chance(rng, 50))
+	if (t->is_futile || t->is_complete || is_at_sites(d) || (is_alone && t->lead != &load_generator))
 		return;
 
 	density = (double)rng_range(rng, 50, 150) / 100;
 	for (unsigned row = 0; row < GENERATORS; row++) {
-		if (row == (unsigned)lead || !random_chance(rng, density * table[row].joins / 100))
+		if (row == (unsigned)lead || !random_chance(rng, chance_to_join(row, is_alone, density)))
 			continue;
 		if (random_chance(rng, work_of(d, row, t)))
 			add(d, row, t);
@@ -154,49 +176,58 @@ void draw_run(struct draw *d, struct recipe *t)
 }
 
 /*
- * Without their credits, the generators with small shares would lead no run in a series of short hunts. The corpus
- * keeps the greatest of its numbers, so the high bits count the runs, and the low ones have the credit in fixed point.
+ * The corpus keeps the credits and the size. Otherwise the generators with small shares would lead no run in a series
+ * of short hunts, and the runs would never grow. It keeps the greatest of its numbers, so the high bits count the runs,
+ * and the low ones have the cost in fixed point.
  */
 enum { CREDIT_BITS = 20, CREDIT_ZERO = 1 << (CREDIT_BITS - 1), CREDIT_ONE = 1 << 10 };
 
-static uint64_t credit_key(unsigned row)
+static double recall_cost(const struct draw *d, const char *name)
 {
-	return mix_text(mix_text(0, "credit"), generator_at(row)->name);
+	const uint64_t noted = corpus_recall(d->h->corpus, mix_text(mix_text(0, "credit"), name));
+
+	return noted ? ((double)(noted % (1 << CREDIT_BITS)) - CREDIT_ZERO) / CREDIT_ONE : 0;
+}
+
+static void note_cost(const struct draw *d, const char *name, double cost)
+{
+	const uint64_t key = mix_text(mix_text(0, "credit"), name);
+	const uint64_t runs = (corpus_recall(d->h->corpus, key) >> CREDIT_BITS) + d->h->budget.runs;
+	const double low = fmin(fmax(cost * CREDIT_ONE + CREDIT_ZERO, 1), (1 << CREDIT_BITS) - 1);
+
+	corpus_note(d->h->corpus, key, runs << CREDIT_BITS | (uint64_t)low);
 }
 
 void draw_recall(struct draw *d)
 {
-	for (unsigned row = 0; row < GENERATORS; row++) {
-		const uint64_t noted = corpus_recall(d->h->corpus, credit_key(row));
-
-		d->credit[row] = noted ? ((double)(noted % (1 << CREDIT_BITS)) - CREDIT_ZERO) / CREDIT_ONE : 0;
-	}
+	for (unsigned row = 0; row < GENERATORS; row++)
+		d->credit[row] = recall_cost(d, generator_at(row)->name);
+	d->cost_since_find = fmin(fmax(recall_cost(d, "size"), 0), growth_cost);
 }
 
-static void note_credits(const struct draw *d)
+static double cost_of(const struct draw *d, double calls)
 {
-	for (unsigned row = 0; row < GENERATORS; row++) {
-		const uint64_t runs = (corpus_recall(d->h->corpus, credit_key(row)) >> CREDIT_BITS) + d->h->budget.runs;
-		const double low = fmin(fmax(d->credit[row] * CREDIT_ONE + CREDIT_ZERO, 1), (1 << CREDIT_BITS) - 1);
-
-		corpus_note(d->h->corpus, credit_key(row), runs << CREDIT_BITS | (uint64_t)low);
-	}
+	return fmin((calls + RUN_START_CALLS) / (double)(d->h->usual_calls + RUN_START_CALLS), cost_max);
 }
 
 void draw_learn(struct draw *d, const struct recipe *t, const struct run_result *res)
 {
+	const double calls = (double)recipe_own_calls(t, res);
+
 	d->has_run |= t->generators;
 	for (unsigned row = 0; row < GENERATORS; row++) {
-		double calls, excess;
+		double excess;
 
 		if (generator_at(row) != t->lead)
 			continue;
-		calls = t->lead->cost ? t->lead->cost(d->self[row], t, res) : (double)recipe_own_calls(t, res);
-		excess = fmin((calls + RUN_START_CALLS) / (double)(d->h->usual_calls + RUN_START_CALLS), cost_max) - 1;
+		excess = cost_of(d, t->lead->cost ? t->lead->cost(d->self[row], t, res) : calls) - 1;
 		d->credit[row] -= excess;
 		earn(d, excess);
+		d->cost_since_find = fmin(d->cost_since_find + cost_of(d, calls), growth_cost);
 	}
-	note_credits(d);
+	for (unsigned row = 0; row < GENERATORS; row++)
+		note_cost(d, generator_at(row)->name, d->credit[row]);
+	note_cost(d, "size", d->cost_since_find);
 }
 
 void draw_describe(const struct draw *d, struct hunt_scope *scope)

@@ -4,7 +4,7 @@
 
 #include "search/hunt/starts.h"
 
-enum { GENERATORS = 26 };
+enum { GENERATORS = 25 };
 
 /* All zero but for the first three members at first. The arrays have the order of the table. */
 struct draw {
@@ -14,6 +14,7 @@ struct draw {
 	void *self[GENERATORS];    /* what create() has returned */
 	double share[GENERATORS];  /* of the cost, at the latest draw */
 	double credit[GENERATORS]; /* its shares so far, less the runs that it has led; in runs without faults */
+	double cost_since_find;    /* of the runs since the last new find, in the same unit */
 	uint32_t has_led, has_run; /* a bit for each */
 };
 
@@ -24,7 +25,9 @@ bool draw_admits(const struct draw *d, unsigned row);
 bool draw_has_work(const struct draw *d);
 /* Fills a recipe that has only the command's options and faults. */
 void draw_run(struct draw *d, struct recipe *t);
-/* Gives the generators the credits with which the last hunt of the same programs has ended. */
+/* The hunt has a new find, so its runs begin small again. */
+void draw_reset_size(struct draw *d);
+/* Restores the credits and the size with which the last hunt of the same programs has ended. */
 void draw_recall(struct draw *d);
 /* Sees each result, after the generators have. */
 void draw_learn(struct draw *d, const struct recipe *t, const struct run_result *res);

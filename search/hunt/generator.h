@@ -14,6 +14,7 @@
 struct hunt_scope {
 	struct strvec tested, untested;
 	struct strvec opaque;           /* those untested things that also keep a find from showing its messages */
+	const char *note;               /* an untested thing that even a short summary must show; or NULL */
 	const char *walk;               /* the one of `tested` that describes the walk; or NULL */
 	struct request_table *requests; /* to fill; or NULL */
 	size_t classes;                 /* of messages and crash states, that were tried */
@@ -62,7 +63,7 @@ struct hunt_generator {
 
 extern const struct hunt_generator tour_generator, kept_generator, timed_generator, dense_generator, mild_generator,
 	timer_generator, moving_generator, outage_generator, restart_generator, startup_generator, ending_generator,
-	named_generator, storage_generator, message_generator, load_generator, slow_disk_generator, jit_generator,
+	named_generator, storage_generator, message_generator, load_generator, jit_generator,
 	thread_generator, noise_generator, stall_generator, syscall_generator, walk_generator, reply_generator,
 	tick_generator, date_generator, machine_generator;
 

@@ -4,7 +4,6 @@
 #include "base/printable.h"
 #include "engine/pack/folder.h"
 #include "engine/report/text/unusual_output.h"
-#include "search/hunt/mentions.h"
 #include "search/hunt/noise/noise.h"
 #include "search/triage/runs.h"
 #include "search/dimension/bounds.h"
@@ -61,6 +60,15 @@ static bool has_dependency(const struct scenario *sc)
 	return sc->dependencies.n > 0;
 }
 
+static size_t count_unaccepted_finds(const struct hunt *h)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < h->triage.finds.n; i++)
+		count += !find_is_accepted(h->triage.finds.v[i]);
+	return count;
+}
+
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	struct hunt *h = ctx;
@@ -74,17 +82,15 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 		return search_state(h->search) == SEARCH_WAITS ? SOURCE_WAIT : SOURCE_END;
 	search = turns_next(h->turns, &t->cfg);
 	refresh(h, search);
+	search_count_finds(search, count_unaccepted_finds(h));
 	search_use_job(search, h->en.lane);
 	t->user = search_next(search, &t->cfg);
 	t->run = ++h->triage.started;
 	t->control = search_state(search) == SEARCH_WAITS;
 	t->cfg.shows_early_deaths = t->run == 1 && !h->o->watcher && !h->o->run.quiet;
 	t->cfg.records_control = t->control && !h->o->watcher && has_dependency(&h->o->run.scenario);
-	if (t->control && search == h->search && may_wait_for_setup(&h->o->run)) {
-		t->expects_workload = t->run == 1 && !h->o->run.cfg.test && mentions_workload(&t->cfg);
-		h->en.o->scenario.faults_after_setup = t->expects_workload;
-		t->cfg.stops_at_workload = !t->expects_workload;
-	}
+	if (t->control && search == h->search && may_wait_for_setup(&h->o->run))
+		t->cfg.stops_at_workload = true;
 	t->confirm = t->may_be_cut = true;
 	t->growth = ((const struct recipe *)t->user)->growth;
 	t->records_find = t->control || !h->o->shrink_runs || t->cfg.until_output;

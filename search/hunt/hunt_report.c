@@ -133,6 +133,8 @@ static void describe_search(struct hunt *h, struct reporter *r)
 	search_describe(h->search, &scope);
 	turns_conclude(h->turns, &scope);
 	h->walk = scope.walk;
+	if (scope.note)
+		strvec_addf(&r->pass_notes, "not tested: %s", scope.note);
 	r->summary.tested = scope.tested;
 	r->summary.untested = scope.untested;
 	r->summary.explored = scope.explored;

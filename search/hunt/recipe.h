@@ -33,6 +33,7 @@ struct recipe {
 	struct plan plan;
 	json_t *options; /* an object: what other generators add. Each applies its own members in configure(). */
 
+	double size;                       /* from 0 to 1; see draw.c */
 	const struct hunt_generator *lead; /* NULL: a plain run, or one from the corpus */
 	uint32_t generators;               /* a bit for each row of draw.c that has added to it */
 	void *state;                       /* of the lead; it is freed with the recipe */
@@ -59,6 +60,12 @@ struct recipe {
 	const struct plan *applied; /* for learn(): the faults of its run, with their outcomes */
 	struct fault_config faults; /* a view of the plan, by recipe_configure() */
 };
+
+/* Returns a value between those for the smallest and the largest runs. */
+static inline double recipe_by_size(const struct recipe *t, double smallest, double largest)
+{
+	return smallest + t->size * (largest - smallest);
+}
 
 /* A trial without faults, with the options of `base`. */
 void recipe_init(struct recipe *t, const struct run_config *base, uint64_t seed);

@@ -24,6 +24,8 @@ void search_avoid(struct search *s, const struct avoidance *avoidance);
 void search_take_other_values(struct search *s);
 /* Before there is a profile: the run without faults is made again, with a seed under which it passes. */
 void search_retry(struct search *s, uint64_t seed);
+/* Gives it the number of the hunt's finds. A new one makes its runs small again (draw.c). */
+void search_count_finds(struct search *s, size_t finds);
 /* Whether a generator has something to try. */
 bool search_has_work(const struct search *s);
 /* Chooses the next run and changes *cfg to it. The trial must outlive the run, until search_release(). */

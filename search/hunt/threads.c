@@ -185,6 +185,9 @@ static double work(void *self, const struct recipe *t)
 		return WORK_NEW;
 	if (!is_client && (!ts->known.profiles || h->profile.dependencies))
 		return WORK_STALE;
+	/* The messages of a dependency would otherwise take nearly all early runs. */
+	if (h->profile.dependencies && ts->runs < EARLY_RUNS / 2)
+		return WORK_URGENT;
 	return ts->runs < (ts->has_failed ? FRUITFUL_RUNS : EARLY_RUNS) ? WORK_PROMISING : WORK_NEW;
 }
 

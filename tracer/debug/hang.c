@@ -63,7 +63,7 @@ bool hang_is_service_thread(struct sim *s, const struct thread *th)
 	return found;
 }
 
-static bool is_go_monitor(struct sim *s, struct task *t)
+bool hang_is_go_monitor(struct sim *s, struct task *t)
 {
 	uint64_t address = 0;
 	const struct code_map *m = place_file(s, t, t->ip, &address);
@@ -106,7 +106,7 @@ static bool wakes_periodically(struct sim *s, const struct thread *th)
 {
 	/* Before JDK 24, one of the threads that wait for a monitor looks at it every second. */
 	return hang_is_jvm(th->proc) ? hang_is_service_thread(s, th) || hotspot_wants_monitor(s, thread_task(th))
-				     : is_go_monitor(s, thread_task(th));
+				     : hang_is_go_monitor(s, thread_task(th));
 }
 
 /* Whether the thread's time limit is its runtime's, so that the program does not go on when it expires. */

@@ -14,6 +14,7 @@
 
 struct proc;
 struct sim;
+struct task;
 struct thread;
 
 /*
@@ -24,6 +25,8 @@ bool hang_is_final(struct sim *s, bool fault_planned);
 /* Whether the program's threads have all waited for a while, without time limits. If so, *timers grows by its
  * runtime's. */
 bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers);
+/* Whether the task, which must be in a syscall, is the thread `sysmon` of a Go runtime. */
+bool hang_is_go_monitor(struct sim *s, struct task *t);
 bool hang_is_jvm(const struct proc *p);
 /* Whether the thread is one of a JVM's own, and does not run the program's code. */
 bool hang_is_service_thread(struct sim *s, const struct thread *th);

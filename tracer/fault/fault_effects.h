@@ -94,6 +94,7 @@ FAULT_START(fault_reseed_start);
 /* online/ */
 FAULT_START(fault_moving_outage_start);
 FAULT_START(fault_at_change_start);
+FAULT_START(fault_at_sync_start);
 
 /* fault_load.c */
 FAULT_START(fault_longer_load_start);

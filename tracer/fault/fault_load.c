@@ -7,6 +7,7 @@ bool fault_longer_load_start(struct faults *fs, struct fault *f)
 {
 	fs->longer_load_ns = vclock_add(fs->longer_load_ns, fault_spec_number(&f->spec, "by"));
 	fs->other_load.slower = fault_spec_number(&f->spec, "slower") ?: fs->other_load.slower;
+	fs->doze_after_ns = fault_spec_number(&f->spec, "doze") ?: fs->doze_after_ns;
 	fault_did(f, EFFECT_LOADS_LENGTHENED, 1);
 	return true;
 }

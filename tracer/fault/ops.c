@@ -88,6 +88,7 @@ static const struct fault_ops ops[] = {
 	{.name = "new-address", .choose = fault_choose_node, .start = fault_new_address_start,
 	 .stop = fault_new_address_stop},
 	{.name = "other-load", .start = fault_other_load_start},
+	{.name = "power-at-sync", .start = fault_at_sync_start},
 };
 
 const struct fault_ops *fault_ops_of(const struct fault_kind *k)

@@ -74,20 +74,15 @@ static struct surveyed_node *surveyed(struct sim *s, const struct node *n)
 
 /* ---- classes ---- */
 
-struct pending {
-	uint64_t set; /* of the sorts of operation, each with the pattern of its file */
-	unsigned actions, count;
-	char newest[NAME_PATTERN_MAX];
-};
-
 /* A set in one word: two members share a bit only by chance. */
 static uint64_t member(uint64_t hash)
 {
 	return 1ull << hash % 64 | 1ull << hash / 64 % 64;
 }
 
-static struct pending pending_of(const struct disks *d, const struct node *n)
+struct pending survey_pending(const struct sim *s, const struct node *n)
 {
+	const struct disks *d = s->disks;
 	struct pending p = {0};
 
 	for (const struct list *at = d->disk.ops.prev; at != &d->disk.ops && p.count <= NEWEST_OPS; at = at->prev) {
@@ -100,6 +95,7 @@ static struct pending pending_of(const struct disks *d, const struct node *n)
 		name_pattern(pattern, op->path ? op->path : "");
 		p.set |= member(mix_text(mix_word(disk_action_of(op), (uint64_t)growth), pattern));
 		p.actions |= 1U << disk_action_of(op);
+		p.predates_crash |= op->at_ns <= node_host(n)->crashed_ns || p.count == NEWEST_OPS;
 		if (!p.count++)
 			memcpy(p.newest, pattern, strlen(pattern));
 	}
@@ -148,7 +144,7 @@ static void count_states(struct sim *s, const struct node *n, struct pending pen
 static void add_point(struct sim *s, const struct node *n, struct surveyed_node *sn, bool by_any, const char *path)
 {
 	struct crash_point *p = &sn->last;
-	const struct pending pending = pending_of(s->disks, n);
+	const struct pending pending = survey_pending(s, n);
 	const bool syncs = strstr(p->call, "sync");
 	size_t offset;
 
@@ -202,7 +198,7 @@ static bool is_point(struct sim *s, const struct node *n, const struct surveyed_
 		return true;
 	if (syncs && s->cfg->survey_scope != SURVEY_ALL && disks_has_mappings(s, n))
 		return true;
-	return sn->told && !sn->told_listed && pending_of(s->disks, n).count;
+	return sn->told && !sn->told_listed && survey_pending(s, n).count;
 }
 
 static void begin_point(struct call *c, struct surveyed_node *sn)
@@ -275,7 +271,7 @@ void survey_end(struct sim *s)
 	for (unsigned i = 1; y && i < y->nnodes && !s->res->stopped; i++) {
 		struct surveyed_node *sn = &y->node[i];
 
-		if (!sn->calls || !pending_of(s->disks, s->nodes[i]).count ||
+		if (!sn->calls || !survey_pending(s, s->nodes[i]).count ||
 		    s->disks->disk.changes[i % DISK_CHANGES] == sn->listed)
 			continue;
 		sn->last.after = sn->last_of_disk;

@@ -8,10 +8,21 @@
 #define TRACER_SURVEY_H
 
 #include "tracer/core/call.h"
+#include "tracer/fault/call_place.h"
 
 struct node;
 struct run_config;
 
+/* A summary of the newest operations of a node that are not durable. */
+struct pending {
+	uint64_t set; /* of the sorts of operation, each with the pattern of its file */
+	unsigned actions, count;
+	char newest[NAME_PATTERN_MAX];
+	bool predates_crash; /* one is older than the node's last crash, or there are too many to tell */
+};
+
+/* The run must have the disk model. */
+struct pending survey_pending(const struct sim *s, const struct node *n);
 /* A target makes a syscall while faults can start. `stores`: it has mapped a file so that stores change it. */
 void survey_call(struct call *c, bool stores);
 void survey_line(struct sim *s, const struct node *n, const char *line);

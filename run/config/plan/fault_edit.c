@@ -48,6 +48,10 @@ bool fault_spec_may_inject(const struct fault_spec *f, const struct fault_kind *
 
 	if (!(f->kind->flags & KIND_GENERATOR))
 		return f->kind == k;
+	if (fault_kind_has(f->kind, "syncs") && !strcmp(k->name, "crash"))
+		return fault_spec_number(f, "crashes");
+	if (fault_kind_has(f->kind, "syncs") && !strcmp(k->name, "partition"))
+		return fault_spec_number(f, "isolation");
 	if (outage < 0)
 		return !strcmp(k->name, f->kind->flags & KIND_DISK ? "power" : "crash");
 	if (!strcmp(k->name, "reset"))

@@ -52,7 +52,7 @@ bool draft_with(struct hunt_context *h, struct recipe *t, void (*fill)(struct dr
 double draft_cost(void *context, const struct recipe *t, const struct run_result *res)
 {
 	struct hunt_context *h = context;
-	const double empty = recipe_enlarges_load(t) ? 0 : waste_add(&h->waste, res, t->applied);
+	const double empty = recipe_enlarges_load(t) ? 0 : waste_add(&h->waste, res);
 
 	return (double)recipe_own_calls(t, res) * (1 + empty * empty_penalty);
 }
@@ -61,7 +61,7 @@ double draft_weight(const struct draft *d, unsigned kind)
 {
 	if (kind_set_has(d->barred, kind) || (d->restarts_left <= 0 && may_restart_node(kind)))
 		return 0;
-	return d->profile->weight[kind] * waste_factor(&d->h->waste, kind);
+	return d->profile->weight[kind];
 }
 
 int draft_choose_kind(const struct draft *d, kind_set among)

@@ -29,7 +29,7 @@ struct draft {
 
 /* For hunt_generator.add(): calls `fill`, and returns whether that has added to the plan. */
 bool draft_with(struct hunt_context *h, struct recipe *t, void (*fill)(struct draft *d));
-/* For hunt_generator.cost(). A run that says nothing costs more, and its kinds become rarer (waste.h). */
+/* For hunt_generator.cost(). A run that says nothing costs more. */
 double draft_cost(void *context, const struct recipe *t, const struct run_result *res);
 
 static inline bool restarts_node(unsigned kind)
@@ -90,13 +90,19 @@ void draft_add_one_of(struct draft *d, kind_set kinds, const struct trigger *giv
 /* Takes over an entry, which starts with the load. */
 void draft_add_for_load(struct draft *d, struct fault_spec *spec);
 
-/* load.c: lengthens a generated load, by default to four times its length. `slower` divides its rate meanwhile. */
-void draft_lengthen_load(struct draft *d, int64_t by_ns, int64_t slower);
 /*
- * outages.c: whether each node has had its first long outage. A cluster's remaining bugs mostly need many restarts
- * under a moving outage, so those two then get most runs.
+ * load.c: lengthens a generated load, by default to four times its length, and returns whether it could. `slower`
+ * divides its rate meanwhile.
  */
-bool outages_have_opened(const struct hunt_context *h);
+bool draft_lengthen_load(struct draft *d, int64_t by_ns, int64_t slower);
+/* Does so in some runs that the draft leads, and more often in large ones. Returns whether it has. */
+bool draft_grow_load(struct draft *d);
+/* Whether -faults gives the kind a range of lengths. */
+bool has_own_length(const struct fault_config *options, unsigned kind);
+/* outages.c: chooses the longest duration of an outage that the run moves from node to node. */
+int64_t draft_moving_length(const struct draft *d, unsigned kind);
+/* restarts.c: whether the plan has the partitions of a handover. */
+bool has_handover(const struct plan *plan);
 /* disk_errors.c: the trigger of a kind that fails the node's disk. */
 struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsigned node);
 

@@ -1,6 +1,6 @@
 /*
- * Runs in which a store's background work meets its load: the load is longer, faster or of another mix, or a disk is
- * slow throughout. Otherwise a compaction takes no virtual time, and a run ends before most files are compacted.
+ * Runs in which a store's background work meets its load: the load is longer, faster or of another mix. Otherwise a run
+ * ends before most files are compacted.
  */
 #include "search/hunt/faults/draft.h"
 
@@ -12,8 +12,6 @@
 #include <stdlib.h>
 
 enum { LONGER_FACTOR = 4, FAST_TIMES = 10, LONG_FAST_TIMES = 3 };
-/* A slower disk would let few requests through. */
-enum { DELAY_MIN_MS = 3, DELAY_MAX_MS = 30, CLASS_DELAY_FACTOR = 12 };
 
 struct loads {
 	struct hunt_context *h;
@@ -42,18 +40,25 @@ static bool is_free(const struct hunt_context *h, const char *kind)
 	       !h->options->faults.kind[kind_named(kind)].off && hunt_may_use(h, kind);
 }
 
-void draft_lengthen_load(struct draft *d, int64_t by_ns, int64_t slower)
+bool draft_lengthen_load(struct draft *d, int64_t by_ns, int64_t slower)
 {
 	const struct observed_summary *run = &hunt_workload(d->h)->seen.run;
 	struct fault_spec spec = fault_spec_of("longer-load");
 
 	if (!is_free(d->h, "longer-load"))
-		return;
+		return false;
 	by_ns = by_ns ?: (LONGER_FACTOR - 1) * MAX(run->last_ns - run->first_ns, NS_PER_MS);
 	fault_spec_put(&spec, "by", MIN(by_ns, 3600 * NS_PER_S));
 	if (slower)
 		fault_spec_put(&spec, "slower", slower);
 	draft_add_for_load(d, &spec);
+	return true;
+}
+
+bool draft_grow_load(struct draft *d)
+{
+	return d->leads && !d->few_restarts && random_chance(d->rng, recipe_by_size(d->trial, 0.1, 0.5)) &&
+	       draft_lengthen_load(d, 0, 0);
 }
 
 /* A retest gets only what its find has had. */
@@ -147,61 +152,3 @@ const struct hunt_generator load_generator = {
 	.describe = describe,
 	.destroy = free,
 };
-
-/* ---- a slow disk ---- */
-
-/* disk-slow delays only syscalls on a descriptor. */
-static bool can_be_slow(const struct event_class *cls)
-{
-	return cls->kind <= EVENT_SYNC && *cls->text && cls->sampled &&
-	       (cls->kind == EVENT_SYNC || strstr(cls->call, "write") || !strcmp(cls->call, "ftruncate") ||
-		!strcmp(cls->call, "fallocate"));
-}
-
-/* If only one class of syscalls is slow, the thread that makes them falls behind the others. */
-static void draft_slow_disk(struct draft *d)
-{
-	const struct observed *seen = &d->profile->seen;
-	const unsigned node = random_member(d->rng, d->profile->targets[kind_named("disk-slow")]);
-	const bool has_class = map_increment(d->tries, mix_text(0, "slow disk")) > 1 && percent_chance(d->rng, 60);
-	struct fault_spec spec = fault_spec_of("disk-slow");
-	const struct event_class *chosen = NULL;
-	int64_t by_ns = draw_magnitude(d->rng, DELAY_MIN_MS, DELAY_MAX_MS) * NS_PER_MS;
-	double total = 0;
-
-	for (const struct event_class *cls = seen->cls; has_class && cls < seen->cls + seen->run.nclasses; cls++)
-		if (cls->node == node && can_be_slow(cls) && weighted_offer(d->rng, &total, 1))
-			chosen = cls;
-	if (chosen) {
-		fault_spec_put_text(&spec, "call", chosen->call);
-		fault_spec_put_text(&spec, "path", chosen->text);
-		by_ns *= CLASS_DELAY_FACTOR;
-	}
-	fault_entry_nodes(&spec, "node", d->profile, 1ULL << node, 0);
-	fault_spec_put(&spec, "by", MIN(by_ns, d->profile->longest_stall_ns));
-	fault_spec_put(&spec, "for", seen->run.last_ns - seen->run.first_ns);
-	fault_entry_obey(&spec, d->options, d->rng);
-	draft_add_for_load(d, &spec);
-}
-
-/* A retest's find has had single delays of the disk, or neighbours that vary this one. */
-static double slow_disk_work(void *self, const struct recipe *t)
-{
-	const struct hunt_context *h = self;
-
-	if (h->focus || !profile_takes_any_setting(hunt_workload(h), &h->options->faults, kind_named("disk-slow")))
-		return 0;
-	if (!h->has_history || h->profile.replicas)
-		return WORK_STALE;
-	if (!h->has_other_values)
-		return WORK_NEW;
-	return map_count(&h->tries, mix_text(0, "slow disk")) ? WORK_PROMISING : WORK_URGENT;
-}
-
-static bool add_slow_disk(void *self, struct recipe *t)
-{
-	return draft_with(self, t, draft_slow_disk);
-}
-
-const struct hunt_generator slow_disk_generator = {"slow-disk", DIMENSION_FAULTS, .work = slow_disk_work,
-						   .add = add_slow_disk, .cost = draft_cost};

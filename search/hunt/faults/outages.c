@@ -10,10 +10,13 @@ enum {
 	SENDS_MIN = 8,
 	SENDS_MAX = 50,
 	SENDS_PART = 8, /* with many messages, an outage can also stay for this part of them */
+	LONG_TAIL_PERCENT = 25,
 };
 
 /* The first of each node under a workload. Most failovers need at most a minute. */
 #define FIRST_OUTAGE_NS (75 * NS_PER_S)
+/* TCP_RTO_MIN of Linux. Each further retransmission waits twice as long. */
+#define TCP_FIRST_RETRY_NS (200 * NS_PER_MS)
 
 /* The kinds of outage that can move, because two of their targets exchange packets. */
 static kind_set movable_kinds(const struct profile *p, const struct fault_config *options)
@@ -33,42 +36,46 @@ static kind_set movable_kinds(const struct profile *p, const struct fault_config
 	return kinds;
 }
 
-static bool has_own_length(const struct fault_config *options, unsigned kind)
+bool has_own_length(const struct fault_config *options, unsigned kind)
 {
 	const char *name = fault_kind_duration(&fault_kinds[kind]);
 
 	return options->kind[kind].param[fault_param_index(&fault_kinds[kind], name, strlen(name))].set;
 }
 
-static void draft_moving(struct draft *d)
+int64_t draft_moving_length(const struct draft *d, unsigned kind)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
-	const unsigned kind = random_kind(d->rng, movable_kinds(d->profile, d->options)), reset = kind_named("reset");
-	const int64_t sends = profile_count_events(d->profile, kind, EVENT_SEND);
 	/* A short workload says nothing of the timeouts. */
 	const int64_t span_ns = percent_chance(d->rng, 50) ? run->last_ns - run->first_ns : d->profile->longest_ns;
+
+	return draft_length(d, kind, MAX(span_ns / 5 * 3, NS_PER_MS));
+}
+
+static void draft_moving(struct draft *d)
+{
+	const unsigned kind = random_kind(d->rng, movable_kinds(d->profile, d->options)), reset = kind_named("reset");
+	const int64_t sends = profile_count_events(d->profile, kind, EVENT_SEND);
 	struct fault_spec spec = fault_spec_of("moving-outage");
-	bool outlasts_load;
 
 	fault_spec_put_text(&spec, "outage", fault_kinds[kind].name);
 	fault_spec_put(&spec, "sends", draw_magnitude(d->rng, SENDS_MIN, MAX(sends / SENDS_PART, (int64_t)SENDS_MAX)));
-	fault_spec_put(&spec, "longest", draft_length(d, kind, MAX(span_ns / 5 * 3, NS_PER_MS)));
+	fault_spec_put(&spec, "longest", draft_moving_length(d, kind));
 	if (profile_takes_any_setting(d->profile, d->options, reset) && !has_own_length(d->options, reset) &&
 	    percent_chance(d->rng, 50))
 		fault_spec_put_text(&spec, "resets", "half");
-	outlasts_load = fault_spec_number(&spec, "sends") * fault_spec_number(&spec, "count") > sends / 2;
 	draft_add_for_load(d, &spec);
-	if (outlasts_load && d->leads && !d->few_restarts && percent_chance(d->rng, 50))
-		draft_lengthen_load(d, 0, 0);
+	draft_grow_load(d);
 }
 
 static double moving_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
 
-	if (h->options->faults.preset == LEVEL_MILD || !movable_kinds(hunt_workload(h), &h->options->faults))
+	if (h->options->faults.preset == LEVEL_MILD || !movable_kinds(hunt_workload(h), &h->options->faults) ||
+	    has_handover(&t->plan))
 		return 0;
-	return !h->profile.replicas ? WORK_STALE / 2 : outages_have_opened(h) ? WORK_PROMISING : WORK_NEW;
+	return h->profile.replicas ? recipe_by_size(t, WORK_NEW, 5 * WORK_NEW) : WORK_STALE / 2;
 }
 
 static bool add_moving(void *self, struct recipe *t)
@@ -165,13 +172,6 @@ static uint64_t openings_left(const struct hunt_context *h, unsigned node)
 	return all - MIN(map_count(&h->tries, node_key(node)), all);
 }
 
-bool outages_have_opened(const struct hunt_context *h)
-{
-	const int node = least_tried_node(h);
-
-	return !h->focus && (node < 0 || !openings_left(h, (unsigned)node));
-}
-
 /* A workload can wait for any timeout. Another test gets only those that runs have shown, the longest first. */
 static int64_t past_timeouts_ns(const struct draft *d, bool is_first)
 {
@@ -190,9 +190,24 @@ static int64_t past_timeouts_ns(const struct draft *d, bool is_first)
 }
 
 /*
- * It lets every timeout expire. If it is only as long as the workload, that can end while the node is still behind. A
- * longer one gets a slower load, which goes on afterwards for as long again, until every retry has been made.
+ * Lets a slower load go on during a long outage and somewhat beyond it. After a fault of a link, that includes the wait
+ * for TCP's next retransmission. Some later outages keep the load for as long again, for clients that back off too.
  */
+static void add_slow_load(struct draft *d, const struct chosen_fault *f)
+{
+	const int64_t usual_ns = d->profile->longest_ns;
+	int64_t end_ns = 0;
+
+	for (int64_t wait_ns = TCP_FIRST_RETRY_NS; end_ns < f->duration_ns; wait_ns *= 2)
+		end_ns += wait_ns;
+	end_ns = usual_ns + (fault_kinds[f->kind].group == FAULT_NETWORK ? end_ns : f->duration_ns);
+	if (!f->is_plain && percent_chance(d->rng, LONG_TAIL_PERCENT))
+		end_ns = MAX(end_ns, 2 * f->duration_ns);
+	if (draft_lengthen_load(d, end_ns, 2 * f->duration_ns / usual_ns))
+		fault_spec_put(draft_last_entry(d), "doze", usual_ns / 2);
+}
+
+/* It lets every timeout expire. If it is only as long as the workload, that can end while the node is still behind. */
 static void draft_outage(struct draft *d)
 {
 	const unsigned node = (unsigned)least_tried_node(d->h);
@@ -227,7 +242,7 @@ static void draft_outage(struct draft *d)
 		d->trial->from_ns = f.when.time_ns;
 	draft_add_fault(d, &f);
 	if (f.may_exhaust_client)
-		draft_lengthen_load(d, 2 * f.duration_ns, 2 * f.duration_ns / usual_ns);
+		add_slow_load(d, &f);
 }
 
 /* A lone server has no peer that could take over. */

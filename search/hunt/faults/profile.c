@@ -302,8 +302,9 @@ int64_t profile_count_events(const struct profile *p, unsigned kind, enum event_
 
 	for (const struct event_class *cls = p->seen.cls; cls < p->seen.cls + p->seen.run.nclasses; cls++) {
 		const int peer = sort == EVENT_SEND ? profile_node(p, cls->text) : (int)cls->node;
+		const bool has_sort = cls->kind == sort || (sort == EVENT_SYNC && cls->is_synchronous);
 
-		if (cls->kind == sort && peer > 0 && (p->targets[kind] >> cls->node & p->targets[kind] >> peer & 1))
+		if (has_sort && peer > 0 && (p->targets[kind] >> cls->node & p->targets[kind] >> peer & 1))
 			count += (int64_t)cls->sampled;
 	}
 	return count;

@@ -52,7 +52,8 @@ bool profile_learn_needs(struct profile *p, const struct observed *run, const st
 kind_set profile_usable(const struct profile *p);
 /* Whether one of them is a network fault. */
 bool profile_has_links(const struct profile *p);
-/* The events of a sort that targets have in the run without faults; of sends, those to other targets. */
+/* The events of a sort that targets have in the run without faults; of sends, those to other targets.
+ * Synchronous writes count as syncs too. */
 int64_t profile_count_events(const struct profile *p, unsigned kind, enum event_kind sort);
 int64_t profile_load_start_ns(const struct profile *p);
 /* How often to choose the kind if it has a target; 0: the options do not allow it. */

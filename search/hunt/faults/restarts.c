@@ -14,8 +14,8 @@
 #include <stdio.h>
 
 enum { SERIES_CANDIDATES = 4, SERIES_FAULTS = 16, REPEATS_MAX = 8, FEW_REPEATS = 2 };
-enum { CHANGES_MIN = 8, TORN_PERCENT = 15, SHUTDOWNS = 6, SHUTDOWNS_EVERY = 5 };
-enum { RESTARTS_MIN = 3, RESTARTS_MAX = 12 }; /* at file changes, without the second ones */
+enum { CHANGES_MIN = 8, SYNCS_MIN = 4, TORN_PERCENT = 15, SHUTDOWNS = 6, SHUTDOWNS_EVERY = 5 };
+enum { RESTARTS_MIN = 3, RESTARTS_MAX = 12, LARGE_RESTARTS_MAX = 36 }; /* that a run chooses, without the second ones */
 
 /* Whether the kind restarts a node at once, and a trigger can aim it. */
 static bool is_instant(const struct fault_config *options, unsigned kind)
@@ -68,33 +68,6 @@ static const struct event_class *choose_class(struct draft *d, struct chosen_fau
 	return chosen;
 }
 
-/*
- * Restarts the node again after each of its restarts by the fault `id`: during the recovery, or soon after it. Many
- * bugs of recovery leave a state that only the next recovery rejects, or trust data that only a power loss takes.
- */
-static void add_second_restart(struct draft *d, const struct chosen_fault *first, const char *id)
-{
-	const struct observed_summary *run = &d->profile->seen.run;
-	const int kind = draft_choose_kind(d, instant_restarts(d));
-	struct chosen_fault f = {.kind = (unsigned)kind, .node = first->node};
-	struct trigger *t = &f.when;
-
-	if (kind < 0 || !(d->profile->targets[kind] >> first->node & 1) || draft_is_full(d))
-		return;
-	f.duration_ns = draft_brief_ns(d);
-	*t = (struct trigger){
-		.time_ns = first->when.time_ns, .node = -1, .at_end = true, .nth = 1, .step = 1, .last = REPEATS_MAX};
-	snprintf(t->other, sizeof t->other, "%s", id);
-	if (percent_chance(d->rng, 40)) {
-		t->waits = true;
-	} else {
-		const int64_t most_ns = MAX((run->last_ns - run->first_ns) / 6, 20 * NS_PER_MS);
-
-		t->lag_ns = draw_magnitude(d->rng, most_ns / 20, most_ns);
-	}
-	draft_add_fault(d, &f);
-}
-
 /* The first occurrence that the run may use. */
 static struct occurrence first_usable(const struct draft *d, const struct event_class *cls)
 {
@@ -110,13 +83,11 @@ static bool add_series(struct draft *d)
 	struct chosen_fault f;
 	const struct event_class *chosen = choose_class(d, &f);
 	const bool everywhere = percent_chance(d->rng, 75);
-	const bool restarts_twice = percent_chance(d->rng, 40) && !d->few_restarts;
 	const uint64_t repeats = d->few_restarts ? FEW_REPEATS : REPEATS_MAX;
 
 	for (const struct event_class *cls = seen->cls; chosen && cls < seen->cls + seen->run.nclasses; cls++) {
 		const bool after = f.when.after;
 		struct trigger *t = &f.when;
-		const char *id;
 
 		if (cls != chosen && (!everywhere || cls->id != chosen->id || d->nadded >= SERIES_FAULTS ||
 				      !(d->profile->targets[f.kind] >> cls->node & 1)))
@@ -129,9 +100,7 @@ static bool add_series(struct draft *d)
 		t->last = t->nth + t->step * (repeats - 1);
 		f.node = cls->node;
 		f.duration_ns = draft_brief_ns(d);
-		id = draft_add_fault(d, &f);
-		if (restarts_twice)
-			add_second_restart(d, &f, id);
+		draft_add_fault(d, &f);
 	}
 	return chosen != NULL;
 }
@@ -223,7 +192,77 @@ static bool add_torn_writes(struct draft *d)
 	return chosen != NULL;
 }
 
-/* The run chooses these itself (tracer/fault/online/). False if no target changes a file. */
+/*
+ * Adds an entry with which the run chooses its restarts itself (tracer/fault/online/). Their rate follows from the
+ * number of `events` in the first run, so that a short workload gets as many as a long one.
+ */
+static void add_chosen_restarts(struct draft *d, struct fault_spec *spec, const char *rate, int64_t events, int64_t least)
+{
+	const int64_t most = MIN((int64_t)recipe_by_size(d->trial, RESTARTS_MAX, LARGE_RESTARTS_MAX), d->restarts_left);
+	const int64_t faults_each = fault_spec_may_inject(spec, fault_spec_of("partition").kind) ? 3 : 2;
+
+	events *= draft_grow_load(d) ? 2 : 1; /* or the count would be used up early in a longer load */
+	events /= d->few_restarts ? RESTARTS_MIN : draw_magnitude(d->rng, most / 4, most);
+	fault_spec_put(spec, rate, MAX(events, least));
+	fault_spec_put(spec, "count", faults_each * (d->few_restarts ? 1 : most));
+	draft_add_for_load(d, spec);
+}
+
+/* Returns the replicas of the node if they can have a handover, apart from max_down, and otherwise 0. */
+static uint64_t handover_members(const struct profile *p, const struct fault_config *options, unsigned node)
+{
+	const unsigned partition = kind_named("partition");
+	const uint64_t members = profile_replicas(p, node) & p->targets[partition] & p->stores;
+
+	return __builtin_popcountll(members) >= 3 && profile_takes_any_setting(p, options, partition) ? members : 0;
+}
+
+/* Returns whether max_down rules out a handover, which takes out a minority and briefly one more member. */
+static bool exceeds_max_down(const struct fault_config *options, uint64_t members)
+{
+	return options->plan.max_down && (int)options->plan.max_down <= (__builtin_popcountll(members) - 1) / 2;
+}
+
+/* Returns the plan's entry of the kind power-at-sync, or NULL. */
+static const struct fault_spec *sequence_entry(const struct plan *plan)
+{
+	plan_each(entry, plan)
+		if (entry->spec.kind == &fault_kinds[kind_named("power-at-sync")])
+			return &entry->spec;
+	return NULL;
+}
+
+bool has_handover(const struct plan *plan)
+{
+	const struct fault_spec *spec = sequence_entry(plan);
+
+	return spec && fault_spec_number(spec, "isolation");
+}
+
+/* Adds power losses before syncs, some after a crash. Returns false if no target syncs, or the options exclude them. */
+static bool add_sequences(struct draft *d)
+{
+	const struct profile *p = d->profile;
+	const unsigned crash = kind_named("crash"), power = kind_named("power");
+	const int64_t syncs = profile_count_events(p, power, EVENT_SYNC);
+	const uint64_t replicas = p->replicas & p->stores & p->targets[power];
+	const uint64_t members = replicas ? handover_members(p, d->options, random_member(d->rng, replicas)) : 0;
+	struct fault_spec spec = fault_spec_of("power-at-sync");
+
+	if (!syncs || !profile_takes_any_setting(p, d->options, power) || draft_weight(d, power) == 0)
+		return false;
+	if (!profile_takes_any_setting(p, d->options, crash) || has_own_length(d->options, crash))
+		fault_spec_put(&spec, "crashes", 0);
+	fault_spec_put(&spec, "down", draft_length(d, power, fault_spec_number(&spec, "down")));
+	if (members && !exceeds_max_down(d->options, members)) {
+		fault_entry_nodes(&spec, "members", p, members, 0);
+		fault_spec_put(&spec, "isolation", draft_moving_length(d, kind_named("partition")));
+	}
+	add_chosen_restarts(d, &spec, "syncs", syncs, SYNCS_MIN);
+	return true;
+}
+
+/* Returns false if no target changes a file. */
 static bool add_restarts_at_changes(struct draft *d)
 {
 	const unsigned crash = kind_named("crash"), power = kind_named("power");
@@ -239,11 +278,8 @@ static bool add_restarts_at_changes(struct draft *d)
 	if (kind < 0 || !(changes = profile_count_events(d->profile, (unsigned)kind, EVENT_FILE)))
 		return false;
 	spec = fault_spec_of((unsigned)kind == power ? "power-at-change" : "crash-at-change");
-	changes /= d->few_restarts ? RESTARTS_MIN : draw_magnitude(d->rng, RESTARTS_MIN, RESTARTS_MAX);
-	fault_spec_put(&spec, "changes", MAX(changes, (int64_t)CHANGES_MIN));
 	fault_spec_put(&spec, "down", draft_length(d, (unsigned)kind, rng_range(d->rng, 1, 30) * NS_PER_MS));
-	fault_spec_put(&spec, "count", d->few_restarts ? 2 : 2 * RESTARTS_MAX);
-	draft_add_for_load(d, &spec);
+	add_chosen_restarts(d, &spec, "changes", changes, CHANGES_MIN);
 	return true;
 }
 
@@ -278,12 +314,19 @@ static bool add_shutdowns(struct draft *d)
 	return true;
 }
 
-/* Replicas hide what one node has lost, so they get fewer shutdowns, and a blackout in half of the runs. */
+/*
+ * Replicas hide what one node has lost, so they get fewer shutdowns, and a blackout in half of the runs without a
+ * sequence. A handover needs the only outage of its run, so a cluster gets no sequence under another lead.
+ */
 static void draft_restarts(struct draft *d)
 {
 	const bool has_replicas = d->profile->replicas;
-	const uint64_t turn = map_increment(d->tries, mix_text(0, "restarts"));
+	const double sequence_chance = recipe_by_size(d->trial, 0.33, has_replicas ? 0.67 : 0.5);
+	uint64_t turn;
 
+	if ((d->leads || !has_replicas) && random_chance(d->rng, sequence_chance) && add_sequences(d))
+		return;
+	turn = map_increment(d->tries, mix_text(0, "restarts"));
 	if (turn % (has_replicas ? 4 * SHUTDOWNS_EVERY : SHUTDOWNS_EVERY) == (has_replicas ? 0 : 2) && add_shutdowns(d))
 		return;
 	if (percent_chance(d->rng, TORN_PERCENT) && add_torn_writes(d))
@@ -318,9 +361,10 @@ static double restart_work(void *self, const struct recipe *t)
 
 	if (!has_crash_points(h, hunt_workload(h)))
 		return 0;
-	if (h->profile.replicas && outages_have_opened(h))
-		return WORK_PROMISING;
-	return h->has_history || h->profile.stores || h->profile.replicas || h->focus ? WORK_NEW : WORK_STALE;
+	if (!h->has_history && !h->profile.stores && !h->profile.replicas)
+		return h->focus ? WORK_NEW : WORK_STALE;
+	/* Without a checked history, a store may only serve the test. */
+	return recipe_by_size(t, WORK_NEW, (h->profile.replicas ? 12 : h->has_history ? 8 : 4) * WORK_NEW);
 }
 
 static bool add_restarts(void *self, struct recipe *t)
@@ -328,8 +372,45 @@ static bool add_restarts(void *self, struct recipe *t)
 	return draft_with(self, t, draft_restarts);
 }
 
-const struct hunt_generator restart_generator = {"restarts", DIMENSION_FAULTS, .work = restart_work,
-						 .add = add_restarts, .cost = draft_cost};
+/* Counts the power losses that power-at-sync has chosen, and its handovers, which are its partitions with a lag. */
+static size_t learn_restarts(void *self, struct recipe *t, const struct run_result *res)
+{
+	struct hunt_context *h = self;
+	const struct fault_spec *generator = sequence_entry(&t->plan);
+	const char *id = generator ? generator->id : NULL; /* begins the id of each fault that it has chosen */
+
+	plan_each(entry, t->applied) {
+		if (!id || strncmp(entry->spec.id, id, strlen(id)) != 0 || !plan_had_effect(entry))
+			continue;
+		if (entry->spec.trigger.has_lag)
+			map_increment(&h->tries, mix_text(0, "handovers"));
+		else if (entry->spec.kind->flags & KIND_DISK)
+			map_increment(&h->tries, mix_text(0, "losses at syncs"));
+	}
+	return 0;
+}
+
+static void describe_restarts(void *self, struct hunt_scope *scope)
+{
+	const struct hunt_context *h = self;
+	const struct profile *p = hunt_workload(h);
+	const uint64_t handovers = map_count(&h->tries, mix_text(0, "handovers"));
+	const uint64_t losses = map_count(&h->tries, mix_text(0, "losses at syncs"));
+	const uint64_t replicas = p->weight[kind_named("power")] > 0 ? p->replicas & p->stores : 0;
+
+	if (losses)
+		strvec_addf(&scope->tested, "power losses before a sync or after a crash: %" PRIu64, losses);
+	if (handovers)
+		strvec_addf(&scope->tested, "power losses with a handover: %" PRIu64, handovers);
+	for (uint64_t left = replicas; left && !scope->note; left &= left - 1)
+		if (exceeds_max_down(&h->options->faults, handover_members(p, &h->options->faults, __builtin_ctzll(left))))
+			scope->note = "the loss of a write that one member has not synced (max_down rules out the handover)";
+	if (scope->note)
+		strvec_add(&scope->untested, scope->note);
+}
+
+const struct hunt_generator restart_generator = {"restarts", DIMENSION_FAULTS, .work = restart_work, .add = add_restarts,
+						 .learn = learn_restarts, .cost = draft_cost, .describe = describe_restarts};
 
 /* ---- the first start ---- */
 

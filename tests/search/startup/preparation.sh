@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A hunt's first run executes what precedes `simrun workload` once.
+# A hunt's first run begins again at `simrun workload`, unless simrun.json has faults_after_setup.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -18,17 +18,16 @@ first_run() { # NAME PREPARATIONS FAULTS_AFTER_SETUP LAST_LINE
 	equal "$1: whether faults wait" "$(jq '.config.scenario.faults_after_setup == true' .simrun/hunt-1-1/run.json)" "$3"
 }
 
-first_run 'a workload' 1 true "simrun workload $arguments"
+first_run 'a workload' 2 true "simrun workload $arguments"
+says 'the hunt says how to save that' 'begins again at simrun workload; "faults_after_setup"'
 echo '{"faults_after_setup": true}' >setup.json
 answers 0 'it is the run with faults_after_setup' "hash $(jq -r .determinism_hash .simrun/hunt-1-1/result.json)" \
 	simrun -c setup.json -seed 1 -faults none sh scripts/test.sh
-first_run 'through a variable' 1 true "SIMRUN=simrun; \"\$SIMRUN\" workload $arguments"
-first_run 'in a second script' 1 true "simrun setup-complete; sh \"\${0%/*}/load.sh\""
-first_run 'under a computed name' 2 true "verb=work; simrun \${verb}load $arguments"
-says 'the hunt says how to save that' 'begins again at simrun workload; "faults_after_setup"'
-mkfifo pipe
-first_run 'a comment, a pipe and the script itself' 1 false ': pipe scripts/test.sh # simrun workload'
-first_run 'a workload that is not reached' 2 false 'true || simrun workload'
+cp setup.json simrun.json
+first_run 'with faults_after_setup' 1 true "simrun workload $arguments"
+rm simrun.json
+first_run 'in a second script' 2 true "simrun setup-complete; sh \"\${0%/*}/load.sh\""
+first_run 'a workload that is not reached' 1 false 'true || simrun workload'
 silent 'leaves no warning' 'no program reported'
 capture simrun hunt -j 1 -runs 1 -json runs.json sh -c 'exit 3; simrun workload'
 equal 'a failure before it keeps its class' "$(jq -r '.class // empty' runs.json | head -n 1)" exit

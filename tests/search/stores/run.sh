@@ -81,8 +81,6 @@ equal 'they do not vary what the script has fixed' \
 equal 'without power, max_down nodes crash' \
 	"$(jq -cs "map([.faults[] | select($is_last).kind]) | unique" plans)" '[[],["crash"]]'
 equal 'and without both, none does' "$(entries "$is_last" -faults pause sh late.sh -rate 20)" 0
-holds 'other values of -vary soon get a disk that is slow throughout' \
-	"$(entries '.kind == "disk-slow" and (.call | not)' -runs 12 -vary A=1,2 sh late.sh -rate 20) > 0"
 answers 0 "a pass keeps the user's list of kinds" '^next: simrun hunt -faults pause -for ' simrun hunt -runs 12 -faults pause sh -c 'SIMRUN_NODE=a sleep 1 & wait'
 answers 0 'and after all, a longer hunt' '^next: .* -for 10m ' simrun hunt -j 1 -runs 12 sh -c 'SIMRUN_NODE=a sleep 1 & wait'
 

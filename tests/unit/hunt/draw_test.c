@@ -1,14 +1,18 @@
 /* Which generators a hunt puts into one run. Each run passes at once, with a made-up result that gives all work. */
 #include "base/mem.h"
+#include "base/remove_tree.h"
 #include "engine/threads/stall.h"
 #include "run/config/plan/message_log.h"
 #include "run/store_profile.h"
 #include "run/ticks.h"
 #include "search/hunt/draw.h"
+#include "search/hunt/avoidance.h"
+#include "search/hunt/faults/draft.h"
 #include "search/hunt/search.h"
 #include "search/hunt/walk/walk_list.h"
 #include "vclock/clock.h"
 
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -44,6 +48,8 @@ struct system {
 	uint32_t only;       /* a bit for each row that may run; 0: all */
 	bool is_test;        /* of `simrun flaky` */
 	bool has_own_load, is_long;
+	bool keeps_finding; /* each run brings a new find, so the runs stay small */
+	struct corpus *corpus;
 	int64_t within_ns;
 	const struct hunt_generator *costly;
 	const struct hunt_generator *lead; /* whenever it has work, after an opening in which all take turns */
@@ -196,7 +202,7 @@ static bool hunt(struct system s, unsigned runs, bool (*see)(const struct recipe
 	o.run.scenario.within_ns = s.within_ns;
 	for (size_t i = 0; i < ARRAY_LEN(s.find) && s.find[i]; i++)
 		assert_int_equal(plan_add_text(&find, s.find[i], &(struct err){0}), 0);
-	search = search_new(&o, 1, NULL);
+	search = search_new(&o, 1, s.corpus);
 	for (unsigned run = 0; run <= runs && !has_seen; run++) {
 		struct run_config cfg = o.run.cfg;
 		struct recipe *t;
@@ -204,6 +210,7 @@ static bool hunt(struct system s, unsigned runs, bool (*see)(const struct recipe
 		for (unsigned row = 0; s.lead && row < GENERATORS; row++)
 			search_draw(search)->credit[row] =
 				run < OPENING_RUNS ? row == run % GENERATORS : generator_at(row) == s.lead;
+		search_count_finds(search, s.keeps_finding ? run : 0);
 		t = search_next(search, &cfg);
 		has_seen = run && see(t, ctx);
 		res.calls = s.costly && t->lead == s.costly ? 4 * CALLS : CALLS;
@@ -290,7 +297,8 @@ static void only_the_listed_pairs_never_occur(void **state)
 
 struct census {
 	unsigned runs, mixed, leads[GENERATORS];
-	unsigned long_and_fast, dense_max, client_links;
+	unsigned long_and_fast, dense_max, client_links, sequences, handovers;
+	double first_size, last_size;
 	int64_t first_outage_ns, longest_outage_ns, longest_peer_silence_ns;
 };
 
@@ -304,6 +312,7 @@ static void check_fault(struct census *c, const struct recipe *t, const struct p
 	const struct fault_spec *f = &entry->spec;
 
 	assert_ptr_equal(plan_lookup(&t->plan, f->id), entry);
+	c->sequences += !strcmp(f->kind->name, "power-at-sync");
 	c->client_links += entry->spec.may_exhaust_client == EXHAUSTS_AT_LINK;
 	if (entry->spec.may_exhaust_client == EXHAUSTS_BY_LENGTH) {
 		c->first_outage_ns = c->first_outage_ns ?: fault_spec_duration(f);
@@ -322,7 +331,11 @@ static bool count_run(const struct recipe *t, void *census)
 	unsigned dense = 0, stalls = json_object_get(t->options, "stall") != NULL;
 	bool is_long = false, is_fast = false, has_late_timers = false;
 
-	c->runs++;
+	if (!c->runs++)
+		c->first_size = t->size;
+	c->last_size = t->size;
+	c->handovers += has_handover(&t->plan);
+	assert_false(has_handover(&t->plan) && (t->generators & rows("moving")));
 	c->mixed += recipe_is_mixed(t);
 	for (unsigned row = 0; row < GENERATORS; row++)
 		c->leads[row] += generator_at(row) == t->lead;
@@ -349,15 +362,75 @@ static struct census census_of(struct system s, unsigned runs)
 	return c;
 }
 
-static void about_half_of_the_runs_are_mixed(void **state)
+static void about_half_of_the_small_runs_are_mixed(void **state)
 {
-	const struct census c = census_of((struct system){0}, 2000);
+	const struct census c = census_of((struct system){.keeps_finding = true}, 2000);
 
 	assert_in_range(c.mixed, c.runs * 40 / 100, c.runs * 50 / 100);
 	assert_true(c.long_and_fast && c.client_links && c.dense_max > 100);
 	for (unsigned row = 0; row < GENERATORS; row++)
 		if (!c.leads[row] && !(rows("walk|replies|dates") >> row & 1))
 			fail_msg("%s leads no run", generator_at(row)->name);
+}
+
+static void runs_grow_until_a_new_find(void **state)
+{
+	const struct census small = census_of((struct system){.keeps_finding = true}, 1000);
+	const struct census large = census_of((struct system){0}, 1000);
+
+	assert_true(small.last_size == 0 && large.first_size == 0 && large.last_size == 1);
+	assert_true(small.handovers && large.handovers > 3 * small.handovers);
+	for (unsigned row = 0; row < GENERATORS; row++)
+		if (small.leads[row] > 10 && !large.leads[row])
+			fail_msg("%s leads no large run", generator_at(row)->name);
+}
+
+static void the_corpus_keeps_the_size(void **state)
+{
+	struct tried_counts tried = {0};
+	char dir[] = "/tmp/simrun-corpus-XXXXXX";
+	struct corpus corpus;
+
+	assert_non_null(mkdtemp(dir));
+	assert_int_equal(corpus_open(&corpus, dir, "a", &(struct err){0}), 0);
+	corpus.tried = &tried;
+	assert_true(census_of((struct system){.corpus = &corpus}, 60).first_size == 0);
+	tried.earlier = tried.all;
+	tried.all = (struct map){0};
+	assert_true(census_of((struct system){.corpus = &corpus}, 1).first_size == 1);
+	map_clear(&tried.earlier);
+	map_clear(&tried.all);
+	corpus_close(&corpus);
+	remove_tree_at(AT_FDCWD, dir);
+}
+
+static void the_options_rule_out_handovers(void **state)
+{
+	static const char *const without_handover[] = {"max_down=1", "-partition"};
+
+	for (size_t i = 0; i < ARRAY_LEN(without_handover); i++) {
+		const struct census c = census_of((struct system){.faults = without_handover[i]}, 200);
+
+		assert_true(c.sequences && !c.handovers);
+	}
+	assert_true(census_of((struct system){.faults = "max_down=2"}, 200).handovers);
+	assert_int_equal(census_of((struct system){.faults = "-power"}, 200).sequences, 0);
+}
+
+static void avoiding_a_crash_point_keeps_the_sequences(void **state)
+{
+	static const char *const known = "crash:call=fdatasync,path=log";
+	struct avoidance avoidance = {0};
+	struct plan plan = {0};
+
+	assert_int_equal(plan_add_text(&avoidance.crash_points, known, &(struct err){0}), 0);
+	assert_int_equal(plan_add_text(&plan, known, &(struct err){0}), 0);
+	assert_int_equal(plan_add_text(&plan, "power-at-sync:at=1s", &(struct err){0}), 0);
+	avoidance_prune(&avoidance, &plan, &(struct plan){0});
+	assert_int_equal(plan.n, 1);
+	assert_string_equal(plan.v[0].spec.kind->name, "power-at-sync");
+	plan_clear(&plan);
+	avoidance_clear(&avoidance);
 }
 
 static void a_long_outage_outlasts_the_timeouts_within_its_bounds(void **state)
@@ -412,7 +485,7 @@ static void a_retest_is_no_harsher_than_its_find(void **state)
 static void the_leads_share_the_cost_by_their_weights(void **state)
 {
 	const struct census c =
-		census_of((struct system){.only = rows("moving|restarts"), .costly = &moving_generator}, 900);
+		census_of((struct system){.only = rows("moving|restarts"), .costly = &moving_generator, .keeps_finding = true}, 900);
 	const double ratio = (double)c.leads[__builtin_ctz(rows("restarts"))] / c.leads[__builtin_ctz(rows("moving"))];
 
 	assert_in_range((unsigned)(100 * ratio), 190, 210);
@@ -422,7 +495,11 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_the_listed_pairs_never_occur),
-		cmocka_unit_test(about_half_of_the_runs_are_mixed),
+		cmocka_unit_test(about_half_of_the_small_runs_are_mixed),
+		cmocka_unit_test(runs_grow_until_a_new_find),
+		cmocka_unit_test(the_corpus_keeps_the_size),
+		cmocka_unit_test(the_options_rule_out_handovers),
+		cmocka_unit_test(avoiding_a_crash_point_keeps_the_sequences),
 		cmocka_unit_test(the_leads_share_the_cost_by_their_weights),
 		cmocka_unit_test(a_long_outage_outlasts_the_timeouts_within_its_bounds),
 		cmocka_unit_test(the_options_exclude_what_they_do_not_allow),

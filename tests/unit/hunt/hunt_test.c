@@ -323,48 +323,16 @@ static void test_no_restart_at_a_file_that_is_only_read(void **state)
 	fixture_free(x);
 }
 
-static void add_run(struct waste *w, const struct run_result *res, const char *first, const char *second)
+static void test_runs_that_say_nothing_are_waste(void **state)
 {
-	struct plan applied = {0};
+	struct waste w = {.first_calls = 10000, .first_ops = 100};
 
-	assert_int_equal(plan_add_text(&applied, first, &(struct err){0}), 0);
-	assert_int_equal(plan_add_text(&applied, second, &(struct err){0}), 0);
-	applied.v[0].outcome = applied.v[1].outcome = (struct fault_outcome){.fired = true, .applied = 1};
-	waste_add(w, res, &applied);
-	plan_clear(&applied);
-}
-
-/* Pauses are in every run, and crashes only in the bad ones. */
-static void test_wasteful_kinds_lose_their_share(void **state)
-{
-	static const struct run_result good = {.cls = CLASS_PASS, .calls = 10000, .ops.ok = 90};
-	static const struct run_result bad[] = {{.cls = CLASS_INCONCLUSIVE, .calls = 10000},
-						{.cls = CLASS_PASS, .calls = 10000, .ops.ok = 3},
-						{.cls = CLASS_PASS, .calls = 150000, .ops.ok = 90}};
-	const unsigned crash = (unsigned)(fault_kind_find("crash", 5) - fault_kinds);
-	const unsigned pause = (unsigned)(fault_kind_find("pause", 5) - fault_kinds);
-
-	for (size_t i = 0; i < ARRAY_LEN(bad); i++) {
-		struct fixture *x = fixture_new(3, "crash,pause");
-		unsigned crashes = 0, pauses = 0;
-		struct recipe t;
-
-		x->h.waste = (struct waste){.first_calls = 10000, .first_ops = 100};
-		for (unsigned run = 0; run < 10; run++) {
-			add_run(&x->h.waste, &good, "pause:at=1s", "pause:at=2s");
-			add_run(&x->h.waste, &bad[i], "pause:at=1s", "crash:at=2s");
-		}
-		assert_true(waste_factor(&x->h.waste, crash) < 0.45 && waste_factor(&x->h.waste, crash) > 0);
-		assert_true(waste_factor(&x->h.waste, pause) > 0.55);
-		for (unsigned k = 0; k < DRAFTS; k++) {
-			lead(x, &timed_generator, &x->h, &t);
-			plan_each(entry, &t.plan)
-				++*(entry->spec.kind == &fault_kinds[crash] ? &crashes : &pauses);
-			recipe_clear(&t);
-		}
-		assert_true(crashes > 0 && crashes < pauses);
-		fixture_free(x);
-	}
+	assert_true(waste_add(&w, &(struct run_result){.cls = CLASS_PASS, .calls = 10000, .ops.ok = 90}) == 0);
+	assert_true(waste_add(&w, &(struct run_result){.cls = CLASS_INCONCLUSIVE, .calls = 10000}) == 1);
+	assert_true(waste_add(&w, &(struct run_result){.cls = CLASS_PASS, .calls = 10000, .ops.ok = 3}) > 0);
+	assert_int_equal(w.costly_runs, 0);
+	waste_add(&w, &(struct run_result){.cls = CLASS_PASS, .calls = 150000, .ops.ok = 90});
+	assert_int_equal(w.costly_runs, 1);
 }
 
 static void test_pool_keeps_what_fired(void **state)
@@ -509,7 +477,7 @@ int main(void)
 		cmocka_unit_test(test_moving_outage_has_only_allowed_kinds),
 		cmocka_unit_test(test_tour_of_a_cluster),
 		cmocka_unit_test(test_no_restart_at_a_file_that_is_only_read),
-		cmocka_unit_test(test_wasteful_kinds_lose_their_share),
+		cmocka_unit_test(test_runs_that_say_nothing_are_waste),
 		cmocka_unit_test(test_pool_keeps_what_fired),
 		cmocka_unit_test(test_corpus_gives_each_record_once),
 		cmocka_unit_test(test_search_follows_its_seed),

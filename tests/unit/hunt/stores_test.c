@@ -50,7 +50,7 @@ static struct run_result result_of(const struct system *s, unsigned classes)
 /* The most nodes that one run has with such a fault at one time, and the numbers of runs. */
 struct tried {
 	unsigned crashed, stepped;
-	unsigned slow_disks, long_lives;
+	unsigned long_lives;
 };
 
 static bool has_kind(const struct plan_entry *entry, const char *kind)
@@ -78,10 +78,8 @@ static void add_plan(struct tried *tried, const struct plan *plan)
 {
 	tried->crashed = MAX(tried->crashed, most_at_once(plan, "crash"));
 	tried->stepped = MAX(tried->stepped, most_at_once(plan, "clock-jump"));
-	plan_each(entry, plan) {
-		tried->slow_disks += has_kind(entry, "disk-slow") && !entry->spec.calls;
+	plan_each(entry, plan)
 		tried->long_lives += has_kind(entry, "longer-load") && most_at_once(plan, "stop");
-	}
 }
 
 static struct tried hunt(struct system s)
@@ -137,14 +135,6 @@ static void all_clocks_step_together(void **state)
 	assert_int_equal(HUNT(4, "clock-jump").stepped, 4);
 	assert_int_equal(HUNT(4, "clock-jump", .exempts_n1 = true).stepped, 3);
 	assert_int_equal(HUNT(4, "clock-jump", .pinned = {"clock-jump:at=1s,by=1s"}).stepped, 1);
-}
-
-static void a_disk_stays_slow_unless_the_options_or_a_retest_exclude_it(void **state)
-{
-	assert_true(HUNT(1, "stop,disk-slow").slow_disks && HUNT(4, "stop,disk-slow").slow_disks);
-	assert_true(HUNT(1, "stop,disk-slow", .has_own_load = true).slow_disks);
-	assert_false(HUNT(1, "stop,disk-slow", .pinned = {"stop:at=1s", "disk-slow:at=1s"}).slow_disks);
-	assert_false(HUNT(1, "crash,disk-slow:by=1ms").slow_disks);
 }
 
 static void only_a_generated_load_gets_longer(void **state)
@@ -239,7 +229,6 @@ int main(void)
 		cmocka_unit_test(all_nodes_crash_in_place_of_a_power_loss),
 		cmocka_unit_test(a_retest_has_that_only_if_its_find_has_several_crashes),
 		cmocka_unit_test(all_clocks_step_together),
-		cmocka_unit_test(a_disk_stays_slow_unless_the_options_or_a_retest_exclude_it),
 		cmocka_unit_test(only_a_generated_load_gets_longer),
 		cmocka_unit_test(values_with_more_events_get_more_runs),
 		cmocka_unit_test(a_combination_returns_before_all_are_tried),

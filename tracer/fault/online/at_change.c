@@ -1,7 +1,13 @@
 /*
- * Brief restarts just after changes of files, equally many for each class of change. The one rename that installs a
- * snapshot is then as likely as all appends to the log. Most restarts are followed by a second one, because many bugs
- * of recovery leave a state that only the next recovery rejects.
+ * Brief restarts at changes and syncs of files, equally many for each class of them. The one rename that installs a
+ * snapshot is then as likely as all appends to the log.
+ *
+ * crash-at-change and power-at-change act just after a change. Most of their restarts are followed by a second one,
+ * because many bugs of recovery leave a state that only the next recovery rejects.
+ *
+ * power-at-sync acts just before a sync, when the node has done the most with its unsynced state. It cuts the power
+ * there, or it makes a sequence: the node crashes, recovers from what only the page cache has, acts on that, and then
+ * loses power. In a cluster, a handover (handover.h) keeps the other members from hiding the loss.
  */
 #include "tracer/fault/online/online.h"
 
@@ -11,28 +17,55 @@
 #include "kernel/abi/syscalls.h"
 #include "run/behaviour.h"
 #include "run/observed.h"
+#include "tracer/disk/disks.h"
 #include "tracer/disk/latency.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
+#include "tracer/fault/online/handover.h"
+#include "tracer/fault/survey.h"
+#include "tracer/vfs/realfile.h"
 
+#include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 enum {
-	NODES_MAX = 64,
 	LEAST_ODDS = 4, /* no change is chosen more often than one time in so many */
 	AGAIN_MIN = 8,  /* writes, sends and syncs of the node until its second restart */
 	AGAIN_MAX = 128,
 };
 
+/* How often each class of syscalls has occurred. */
+struct classes {
+	struct map counts;
+	uint64_t total;
+};
+
+/* Counts a syscall, and returns whether it gets a fault. One in `mean` does, and each class gets the same share. */
+static bool choose_by_class(struct classes *all, uint64_t cls, int64_t mean, struct rng *r)
+{
+	const uint64_t count = map_increment(&all->counts, cls);
+	const uint64_t odds = (uint64_t)mean * all->counts.len * count / ++all->total;
+
+	return !rng_below(r, MAX(odds, (uint64_t)LEAST_ODDS));
+}
+
+/* Returns true with the probability that the named setting gives in millionths. */
+static bool choose_by_setting(struct online *o, const char *chance)
+{
+	return (int64_t)rng_below(&o->entry->rng, 1000000) < online_setting(o, chance);
+}
+
+/* ---- after changes ---- */
+
 struct at_change {
 	struct online online;
 	struct callset files;
-	struct map counts; /* by class */
-	uint64_t changes;
+	struct classes changes;
 	struct restarted {
 		uint64_t line; /* its template: the same change means something else after another line */
 		int64_t line_ns, again;
-	} node[NODES_MAX];
+	} node[ONLINE_NODES_MAX];
 };
 
 static void on_line(struct online *o, const struct node *n, const char *line)
@@ -40,7 +73,7 @@ static void on_line(struct online *o, const struct node *n, const char *line)
 	struct at_change *a = container_of(o, struct at_change, online);
 	char text[48];
 
-	if (n->index >= NODES_MAX || !line_template(text, sizeof text, line_message(line)))
+	if (n->index >= ONLINE_NODES_MAX || !line_template(text, sizeof text, line_message(line)))
 		return;
 	a->node[n->index].line = mix_text(1, text);
 	a->node[n->index].line_ns = fault_now(o->entry->fs);
@@ -51,11 +84,8 @@ static bool is_chosen(struct at_change *a, const struct restarted *node, struct 
 	struct fault *entry = a->online.entry;
 	const uint64_t line = fault_now(entry->fs) - node->line_ns < NS_PER_MS ? node->line : 0;
 	const uint64_t cls = mix_text(mix_word(line, (uint64_t)c->nr), pattern);
-	const uint64_t count = map_increment(&a->counts, cls);
-	uint64_t odds;
 
-	odds = (uint64_t)fault_spec_number(&entry->spec, "changes") * a->counts.len * count / ++a->changes;
-	return !rng_below(&entry->rng, MAX(odds, (uint64_t)LEAST_ODDS));
+	return choose_by_class(&a->changes, cls, online_setting(&a->online, "changes"), &entry->rng);
 }
 
 static void on_call(struct online *o, struct call *c, const struct call_place *place)
@@ -64,17 +94,17 @@ static void on_call(struct online *o, struct call *c, const struct call_place *p
 	const struct fault_spec *own = &o->entry->spec;
 	const struct node *n = sim_node_of(c->sim, c->proc);
 	struct fault_spec spec = fault_spec_of(own->kind->flags & KIND_DISK ? "power" : "crash");
-	struct restarted *node = &a->node[n->index % NODES_MAX];
+	struct restarted *node = &a->node[n->index % ONLINE_NODES_MAX];
 	const bool changes = callset_has(&a->files, c->nr) && *place->pattern && call_changes_files(c);
 	const bool syncs = strstr(c->row->name, "sync");
 
-	if (n->index >= NODES_MAX || node_is_dependency(n) || !online_may_hit(o, n, spec.kind) ||
+	if (n->index >= ONLINE_NODES_MAX || node_is_dependency(n) || !online_may_hit(o, n, spec.kind) ||
 	    !(changes || place->peer))
 		return;
 	if (!node->again || --node->again) {
 		if (!changes || syncs || !is_chosen(a, node, c, place->pattern))
 			return;
-		if ((int64_t)rng_below(&o->entry->rng, 1000000) < fault_spec_number(own, "again"))
+		if (choose_by_setting(o, "again"))
 			node->again = draw_magnitude(&o->entry->rng, AGAIN_MIN, AGAIN_MAX);
 	}
 	fault_spec_put_text(&spec, "node", n->name);
@@ -95,5 +125,126 @@ bool fault_at_change_start(struct faults *fs, struct fault *f)
 	a->online.call = on_call;
 	a->online.line = on_line;
 	online_begin(&a->online, f, "%disk+%write");
+	return true;
+}
+
+/* ---- before syncs ---- */
+
+/* Each event has a probability of one in this number. */
+enum {
+	NEXT_SYNC_ODDS = 2, /* a node that has acted on cached data loses power before a sync */
+	REPLY_ODDS = 8,     /* or after a message to a client, because it may never sync again */
+	ONE_FILE_ODDS = 3,  /* the power loss takes only the writes whose sync the crash has prevented */
+};
+
+static const int64_t crash_downtime_ns = NS_PER_MS;
+
+struct at_sync {
+	struct online online;
+	struct callset syncs, changes; /* the latter lacks open() and mkdir(), which mostly change nothing in a recovery */
+	struct classes classes;
+	struct handover handover;
+	struct sequence {
+		bool has_crashed;            /* and has not lost power since */
+		bool has_acted;              /* it has changed a file or sent something since then */
+		char file[NAME_PATTERN_MAX]; /* whose sync the crash has prevented; empty if that was no regular file */
+	} node[ONLINE_NODES_MAX];
+};
+
+/* Begins a sequence: crashes the node just before the present sync. */
+static void crash(struct at_sync *a, const struct node *n, struct call *c, const struct call_place *place)
+{
+	struct sequence *seq = &a->node[n->index];
+	struct file *file = *place->pattern ? call_file(c, c->arg[0]) : NULL;
+	const struct realfile *real = file ? realfile_of(file) : NULL;
+	struct fault_spec spec = fault_spec_of("crash");
+
+	fault_spec_put_text(&spec, "node", n->name);
+	fault_spec_put(&spec, "downtime", crash_downtime_ns);
+	*seq = (struct sequence){.has_crashed = online_add(&a->online, &spec, c, place) != NULL};
+	if (real && S_ISREG(real->type) && !writes_synchronously(c))
+		memcpy(seq->file, place->pattern, sizeof seq->file);
+}
+
+/* Cuts the power before the present sync or after the present send, and moves the isolation of a handover. */
+static void cut_power(struct at_sync *a, const struct node *n, struct call *c, const struct call_place *place)
+{
+	struct online *o = &a->online;
+	struct sequence *seq = &a->node[n->index];
+	struct fault_spec spec = fault_spec_of("power");
+	char lose[sizeof "write:" + NAME_PATTERN_MAX];
+
+	fault_spec_put_text(&spec, "node", n->name);
+	fault_spec_put(&spec, "downtime", online_setting(o, "down"));
+	snprintf(lose, sizeof lose, "write:%s", seq->file);
+	if (*seq->file && !rng_below(&o->entry->rng, ONE_FILE_ODDS))
+		fault_spec_put_text(&spec, "lose", lose);
+	else
+		fault_spec_put_text(&spec, "policy", "all-lost");
+	spec.after = place->peer != NULL;
+	if (!online_add(o, &spec, c, place))
+		return;
+	*seq = (struct sequence){0};
+	handover_move(&a->handover, o, c, place);
+}
+
+/*
+ * Decides whether a sync gets a fault. The class of a sync includes the sorts of operation that are unsynced. A sync of the log is then rare, and so more
+ * likely to be chosen, while the rename of another file is unsynced too.
+ */
+static void on_sync(struct at_sync *a, const struct node *n, struct call *c, const struct call_place *place)
+{
+	struct online *o = &a->online;
+	struct sequence *seq = &a->node[n->index];
+	const struct pending pending = survey_pending(c->sim, n);
+	const bool may_lose = pending.count || writes_synchronously(c) || disks_has_mappings(c->sim, n);
+	const uint64_t cls = mix_text(mix_word(pending.set, pending.predates_crash), place->pattern);
+
+	if (!pending.predates_crash)
+		*seq = (struct sequence){0};
+	if (!may_lose || handover_skips_sync(&a->handover))
+		return;
+	if (seq->has_crashed) {
+		if (seq->has_acted && !rng_below(&o->entry->rng, NEXT_SYNC_ODDS))
+			cut_power(a, n, c, place);
+	} else if (choose_by_class(&a->classes, cls, online_setting(o, "syncs"), &o->entry->rng)) {
+		if (choose_by_setting(o, "crashes"))
+			crash(a, n, c, place);
+		else
+			cut_power(a, n, c, place);
+	}
+}
+
+static void on_sync_or_write(struct online *o, struct call *c, const struct call_place *place)
+{
+	struct at_sync *a = container_of(o, struct at_sync, online);
+	const struct node *n = sim_node_of(c->sim, c->proc);
+	const struct node *peer = place->peer ? fault_find_node(o->entry->fs, place->peer) : NULL;
+	const bool acts = peer || (callset_has(&a->changes, c->nr) && *place->pattern && call_changes_files(c));
+	struct sequence *seq = &a->node[n->index % ONLINE_NODES_MAX];
+	bool is_for_client, had_crashed;
+
+	if (n->index >= ONLINE_NODES_MAX || node_is_dependency(n) || !online_may_hit(o, n, fault_spec_of("power").kind))
+		return;
+	is_for_client = peer && peer != n && !handover_see_send(&a->handover, o, peer, c, place);
+	had_crashed = seq->has_crashed;
+	if (!handover_skips_node(&a->handover, o, n)) {
+		if (callset_has(&a->syncs, c->nr) || writes_synchronously(c))
+			on_sync(a, n, c, place);
+		else if (is_for_client && had_crashed && !rng_below(&o->entry->rng, REPLY_ODDS) &&
+			 survey_pending(c->sim, n).predates_crash)
+			cut_power(a, n, c, place);
+	}
+	seq->has_acted |= had_crashed && seq->has_crashed && acts;
+}
+
+bool fault_at_sync_start(struct faults *fs, struct fault *f)
+{
+	struct at_sync *a = xnew(struct at_sync);
+
+	ENSURE(callset_parse("%sync", &a->syncs, &(struct err){0}) == 0);
+	ENSURE(callset_parse("%write+ftruncate+rename+renameat+renameat2+unlink+unlinkat", &a->changes, &(struct err){0}) == 0);
+	a->online.call = on_sync_or_write;
+	online_begin(&a->online, f, "%disk+%sync+%write");
 	return true;
 }

@@ -24,37 +24,19 @@ struct moving_outage {
 	const struct node *heir; /* gets the outage at its next message, because max_down forbade the overlap */
 };
 
-static int64_t setting(const struct moving_outage *m, const char *name)
-{
-	return fault_spec_number(&m->online.entry->spec, name);
-}
-
 static bool is_active(const struct moving_outage *m)
 {
 	return m->outage && m->outage->state == FAULT_ACTIVE;
 }
 
-/* The entry gets the duration that it really has. */
-static void end_outage(struct moving_outage *m)
-{
-	struct faults *fs = m->online.entry->fs;
-	struct fault *f = m->outage;
-
-	if (!is_active(m) || f->ends_ns - fault_now(fs) <= overlap_ns)
-		return;
-	fault_spec_put(&f->spec, "for", fault_now(fs) + overlap_ns - f->first_ns);
-	timer_cancel(&fs->s->kern.clock, &f->timer);
-	fault_ends_in(fs, f, overlap_ns);
-}
-
 static void move_to_sender(struct moving_outage *m, struct call *c, const struct call_place *place)
 {
 	const struct node *sender = sim_node_of(c->sim, c->proc);
-	const int64_t longest_ns = setting(m, "longest"), sort = setting(m, "outage");
+	const int64_t longest_ns = online_setting(&m->online, "longest"), sort = online_setting(&m->online, "outage");
 	struct fault_spec spec = fault_spec_of(outages[sort].kind);
 	struct fault *added;
 
-	end_outage(m);
+	online_end_within(m->outage, overlap_ns);
 	fault_spec_put_text(&spec, outages[sort].whom, sender->name);
 	if (fault_kind_has(spec.kind, "spec"))
 		fault_spec_put_text(&spec, "spec", "isolate");
@@ -79,7 +61,7 @@ static void reset_sender(struct moving_outage *m, struct call *c, const struct c
 static void on_send(struct online *o, struct call *c, const struct call_place *place)
 {
 	struct moving_outage *m = container_of(o, struct moving_outage, online);
-	const struct fault_kind *kind = fault_spec_of(outages[setting(m, "outage")].kind).kind;
+	const struct fault_kind *kind = fault_spec_of(outages[online_setting(&m->online, "outage")].kind).kind;
 	const struct node *sender = sim_node_of(c->sim, c->proc);
 	const struct node *receiver = place->peer ? fault_find_node(o->entry->fs, place->peer) : NULL;
 	struct rng *r = &o->entry->rng;
@@ -91,9 +73,9 @@ static void on_send(struct online *o, struct call *c, const struct call_place *p
 		move_to_sender(m, c, place);
 		return;
 	}
-	if (rng_below(r, (uint64_t)setting(m, "sends")))
+	if (rng_below(r, (uint64_t)online_setting(&m->online, "sends")))
 		return;
-	if (setting(m, "resets") && rng_below(r, 2) && online_may_hit(o, sender, fault_spec_of("reset").kind))
+	if (online_setting(&m->online, "resets") && rng_below(r, 2) && online_may_hit(o, sender, fault_spec_of("reset").kind))
 		reset_sender(m, c, place);
 	else
 		move_to_sender(m, c, place);

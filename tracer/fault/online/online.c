@@ -19,9 +19,14 @@ void online_begin(struct online *o, struct fault *entry, const char *calls)
 	*last = o;
 }
 
+int64_t online_setting(const struct online *o, const char *name)
+{
+	return fault_spec_number(&o->entry->spec, name);
+}
+
 static bool is_spent(const struct online *o)
 {
-	return o->made >= fault_spec_number(&o->entry->spec, "count");
+	return o->made >= online_setting(o, "count");
 }
 
 void online_call(struct faults *fs, struct call *c)
@@ -62,7 +67,7 @@ struct fault *online_add(struct online *o, struct fault_spec *spec, struct call 
 	struct node *n = sim_node_of(fs->s, c->proc);
 	struct fault *f = NULL;
 
-	if (!exceeds_max_down(fs, n, spec->kind)) {
+	if (!is_spent(o) && !exceeds_max_down(fs, n, spec->kind)) {
 		snprintf(spec->id, sizeof spec->id, "%.50s.%u", o->entry->spec.id, ++o->made);
 		fault_spec_put_text(spec, "call", c->row->name);
 		if (*place->pattern)
@@ -79,4 +84,13 @@ struct fault *online_add(struct online *o, struct fault_spec *spec, struct call 
 	}
 	fault_spec_clear(spec);
 	return f;
+}
+
+void online_end_within(struct fault *f, int64_t ns)
+{
+	if (!f || f->state != FAULT_ACTIVE || f->ends_ns - fault_now(f->fs) <= ns)
+		return;
+	fault_spec_put(&f->spec, "for", fault_now(f->fs) + ns - f->first_ns);
+	timer_cancel(&f->fs->s->kern.clock, &f->timer);
+	fault_ends_in(f->fs, f, ns);
 }

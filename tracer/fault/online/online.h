@@ -16,6 +16,9 @@ struct fault;
 struct faults;
 struct node;
 
+/* Generators leave the nodes from this index on alone. */
+enum { ONLINE_NODES_MAX = 64 };
+
 /* The first member of a generator's state. */
 struct online {
 	struct online *next;
@@ -36,12 +39,15 @@ void online_line(struct faults *fs, const struct node *n, const char *line);
 /* ---- for generators ---- */
 
 void online_begin(struct online *o, struct fault *entry, const char *calls);
+int64_t online_setting(const struct online *o, const char *name);
 /* Whether a fault of this kind may hit the node now. */
 bool online_may_hit(const struct online *o, const struct node *n, const struct fault_kind *k);
 /*
  * Gives the fault the present syscall as its trigger, adds it to the run, and clears *spec. Returns NULL instead if it
- * would exceed max_down.
+ * would exceed max_down or the setting `count`.
  */
 struct fault *online_add(struct online *o, struct fault_spec *spec, struct call *c, const struct call_place *place);
+/* Shortens an active fault that online_add() has returned, and corrects its entry. `f` may be NULL. */
+void online_end_within(struct fault *f, int64_t ns);
 
 #endif

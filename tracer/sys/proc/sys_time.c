@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "kernel/wall.h"
 #include "tracer/core/sim.h"
+#include "tracer/fault/fault_doze.h"
 #include "tracer/sys/table.h"
 #include "tracer/core/vtime.h"
 
@@ -249,7 +250,7 @@ static struct verdict sleep_on(struct call *c, int64_t off, uint64_t rem)
 	int64_t at = (int64_t)c->s[SLEEP_AT], now = c->k->clock.now_ns + off;
 
 	if (at != VCLOCK_NEVER)
-		at = slack_deadline(c, at - off) + off;
+		at = fault_doze_until(c, slack_deadline(c, at - off)) + off;
 	if (now >= at)
 		return REPLY(0);
 	c->thread->wait_what = "sleep";

@@ -1,0 +1,33 @@
+/*
+ * The handover: partitions that let a cluster show what one member has lost in a power loss.
+ *
+ * A cluster loses a write that one member forgot only if a majority can form without any member that still has it. So
+ * the largest minority is isolated at most times, and misses the writes. When one of the other members loses power, the
+ * isolation moves to the rest of them. The member that forgot and those that never knew are then the majority.
+ */
+#ifndef TRACER_FAULT_ONLINE_HANDOVER_H
+#define TRACER_FAULT_ONLINE_HANDOVER_H
+
+#include "tracer/fault/online/online.h"
+
+/* All zero at first. Sets of nodes have a bit for each index. */
+struct handover {
+	uint64_t members, isolated;
+	unsigned nnodes;                            /* of the run when `members` was computed */
+	struct fault *partition;                    /* the latest; or NULL */
+	int64_t starts_ns;                          /* of that partition, on the run's clock */
+	unsigned skipped_syncs_left; /* that must still pass before the next fault */
+	unsigned char last_receiver[ONLINE_NODES_MAX]; /* the index of the member to which each has last sent; or 0 */
+};
+
+/* Sees a syscall that sends to `peer`, and may begin a partition. Returns whether both nodes are members. */
+bool handover_see_send(struct handover *h, struct online *o, const struct node *peer, struct call *c,
+		       const struct call_place *place);
+/* Returns whether the node should get no fault now, because it is isolated or a handover is under way. */
+bool handover_skips_node(const struct handover *h, const struct online *o, const struct node *n);
+/* Counts a sync, and returns whether it should get no fault, because the new majority has only begun its work. */
+bool handover_skips_sync(struct handover *h);
+/* Moves the isolation, after the generator has added a power loss of the calling node at this syscall. */
+void handover_move(struct handover *h, struct online *o, struct call *c, const struct call_place *place);
+
+#endif
