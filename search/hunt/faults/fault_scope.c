@@ -117,7 +117,7 @@ static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
 			 s->moving_runs);
 	add_phrase(&out->tested, &list, "");
 	if (s->stops)
-		strvec_addf(&out->tested, "stops after a disk error, each followed by a restart and a check: %" PRIu64,
+		strvec_addf(&out->tested, "exits after a disk error, each followed by a restart and a check: %" PRIu64,
 			    s->stops);
 	if (s->disks)
 		buf_addf(&list, "runs in which a power loss discarded file operations: %" PRIu64, s->lossy_runs);

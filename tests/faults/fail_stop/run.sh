@@ -121,7 +121,7 @@ has_errors() { # HUNT_ARGUMENT...
 }
 
 part_defaults() {
-	answers 0 'a default hunt counts the stops' 'stops after a disk error, .*: [1-9]' simrun hunt -fault-counts -j 1 -seed 1 -runs 30 sh load.sh exit
+	answers 0 'a default hunt counts the stops' 'exits after a disk error, .*: [1-9]' simrun hunt -fault-counts -j 1 -seed 1 -runs 30 sh load.sh exit
 	says 'and lists their messages' '^  db \| (giving up|cannot )'
 	says_text 'it has not failed a sync' '  failed syncs, corruption (as with -faults +fsync-error,+bit-rot)'
 	says 'also on its page' 'stop after a disk error, in [0-9]+ runs?: <code>' .simrun/passed.html
