@@ -108,7 +108,7 @@ static void print_doubt(struct reporter *r, const struct tally *tally, enum audi
 	struct buf why = {0};
 
 	if (tally_misses_properties(tally))
-		reporter_line(r, FORM("FAIL", .colour = CONSOLE_RED),
+		reporter_line(r, verdict_form("FAIL", STATUS_FAIL),
 			      "%zu propert%s never reached or never true in %" PRIu64 " %ss", tally->unreached,
 			      tally->unreached == 1 ? "y was" : "ies were", r->coverage.seeds, reporter_unit(r));
 	if (r->last_line.out && audience == TO_READER && !tally->signal)
@@ -217,7 +217,7 @@ static void print_short_pass(struct reporter *r, const struct tally *tally)
 	value_counts_print(&r->values, false, r->out);
 	reporter_pass_warnings(r, &text);
 	reporter_print(r, &text);
-	if (!isatty(fileno(r->raw))) /* the last line has the same counts, but scripts read this one */
+	if (!r->on_terminal) /* the last line has the same counts, but scripts read this one */
 		print_counts(r, tally);
 	reporter_pass_brief(r, &text);
 	reporter_print(r, &text);

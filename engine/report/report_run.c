@@ -15,7 +15,6 @@
 #include "engine/report/summary/ci.h"
 #include "engine/report/text/conversation_text.h"
 #include "engine/report/text/status_line.h"
-#include "engine/report/text/terminal.h"
 #include "engine/report/slow_run.h"
 #include "engine/trial/reproduce.h"
 #include "run/result.h"
@@ -57,7 +56,8 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 	r->summary.kind = r->hunt ? SUMMARY_HUNT : SUMMARY_SWEEP;
 	r->summary.program = what_runs(o);
 	r->summary.start_ms = sweep_now_ms();
-	r->out = terminal_stream(r->raw);
+	r->out = printable_stream(r->raw);
+	r->on_terminal = isatty(fileno(r->raw));
 	status_line_start();
 	for (size_t i = 0; i < o->scenario.catalog.n; i++) {
 		struct properties ps = {0};
@@ -121,7 +121,7 @@ static void print_warning(struct reporter *r, const char *line, size_t n)
 {
 	char *stored = xstrndup(line, n), *shown = wording_of(WORDING_WARNING, stored);
 
-	fprintf(r->out, "warning: %s\n", shown);
+	reporter_line(r, FORM_WARNING, "%s", shown);
 	free(shown);
 	free(stored);
 }
@@ -144,7 +144,7 @@ void reporter_position(struct reporter *r, const struct buf *position)
 
 static void print_hint(struct reporter *r, const char *line, size_t n)
 {
-	fprintf(r->out, "hint: %.*s\n", (int)n, line);
+	reporter_line(r, FORM_HINT, "%.*s", (int)n, line);
 }
 
 static void note_auto_node(struct reporter *r, const char *line, size_t n)
@@ -169,6 +169,11 @@ void reporter_print_auto_nodes(struct reporter *r)
 
 /* ---- one seed ---- */
 
+static enum exit_status shown_status(const struct run_result *res)
+{
+	return outcome_of(res) == OUTCOME_UNDECIDED ? STATUS_UNKNOWN : verdict_status(res->cls);
+}
+
 static const char *verdict_word(const struct run_result *res)
 {
 	if (res->cls == CLASS_SETUP)
@@ -177,7 +182,7 @@ static const char *verdict_word(const struct run_result *res)
 		return "INCONCLUSIVE";
 	if (res->stopped)
 		return "STOPPED";
-	return status_word(outcome_of(res) == OUTCOME_UNDECIDED ? STATUS_UNKNOWN : verdict_status(res->cls));
+	return status_word(shown_status(res));
 }
 
 static void print_word_and_times(const struct trial *o, FILE *out)
@@ -204,9 +209,10 @@ static void print_values(const struct trial *o, FILE *out)
 	json_decref(values);
 }
 
-static void print_verdict(const struct reporter *r, const struct trial *o, FILE *out)
+static void print_verdict(struct reporter *r, const struct trial *o)
 {
-	const bool plainer = isatty(fileno(r->raw));
+	FILE *out = r->out;
+	const bool plainer = r->on_terminal;
 	const struct run_result *res = &o->res;
 	const char *class = verdict_class_name(res->cls);
 
@@ -270,9 +276,7 @@ void reporter_print_repro(struct reporter *r)
 			r->o->faults_by_default ? "  # to run without faults, add -faults none" : "");
 		buf_clear(&b);
 	}
-	/* The user's own words, which a shell must get back unchanged. */
-	fflush(r->out);
-	fprintf(r->raw, "reproduce: %s\n", r->culprit_command.data);
+	reporter_line(r, FORM_REPRODUCE, "%s", r->culprit_command.data);
 }
 
 /* A hunt has a command only for its finds. */
@@ -316,12 +320,12 @@ static void report_hidden_output(struct reporter *r, const struct trial *o)
 
 static void print_screen_head(struct reporter *r, const struct trial *o)
 {
-	const bool for_scripts = !isatty(fileno(r->raw));
+	const bool for_scripts = !r->on_terminal;
 	struct buf heading = {0};
 
 	find_heading_of_run(&o->res, &heading);
 	if (for_scripts)
-		print_verdict(r, o, r->out);
+		print_verdict(r, o);
 	else
 		print_word_and_times(o, r->out);
 	if (for_scripts && !r->explanation && !o->res.judged)
@@ -358,9 +362,8 @@ static struct console_text rehearse(struct reporter *r, const struct trial *o, v
 	char *text = NULL;
 	size_t n = 0;
 
-	r->out = open_memstream(&text, &n);
+	r->raw = r->out = open_memstream(&text, &n);
 	ENSURE(r->out);
-	r->raw = print == print_screen_head ? raw : r->out; /* the head only asks whether that is a terminal */
 	print(r, o);
 	fclose(r->out);
 	r->out = out;
@@ -368,6 +371,15 @@ static struct console_text rehearse(struct reporter *r, const struct trial *o, v
 	console_add_each(&lines, FORM(.fit = CONSOLE_WHOLE), text);
 	free(text);
 	return lines;
+}
+
+/* Prints the verdict of a run, with its first line in the colour of the outcome. */
+static void show_verdict(struct reporter *r, const struct trial *o)
+{
+	struct console_text lines = rehearse(r, o, print_verdict);
+
+	lines.v[0].form = verdict_form(NULL, shown_status(&o->res));
+	reporter_print(r, &lines);
 }
 
 static void report_on_screen(struct reporter *r, const struct trial *o)
@@ -413,7 +425,7 @@ static void print_parts(struct reporter *r, const struct trial *o, bool culprit)
 static void report_alone(struct reporter *r, const struct trial *o, const char *dir, bool culprit)
 {
 	fputs(r->explanation ? r->explanation_title : "", r->out);
-	print_verdict(r, o, r->out);
+	show_verdict(r, o);
 	if (!o->res.judged) /* the verdict line has it */
 		groups_print_symptoms(&o->res, NULL, "", r->out);
 	print_parts(r, o, culprit);
@@ -453,12 +465,12 @@ static void report_among_many(struct reporter *r, const struct trial *o, const c
 		return;
 	if ((!culprit || (r->hunt && alike > 1)) && !r->o->cfg.verbose)
 		return;
-	if (r->hunt && dir && o->command.len && outcome_is_bad(&o->res) && !r->o->cfg.verbose && isatty(fileno(r->raw))) {
+	if (r->hunt && dir && o->command.len && outcome_is_bad(&o->res) && !r->o->cfg.verbose && r->on_terminal) {
 		reporter_announce(r, o); /* only scripts need the lines below */
 		return;
 	}
 	fflush(stderr);
-	print_verdict(r, o, r->out);
+	show_verdict(r, o);
 	if (r->o->cfg.verbose)
 		each_line(r, &o->res.details, print_detail);
 	if (alike > SHOWN_OF_A_GROUP && !r->o->cfg.verbose)
@@ -511,9 +523,6 @@ static void add_files(json_t *j, const char *dir, const struct run_result *res)
 static void note_for_others(struct reporter *r, const struct trial *o)
 {
 	struct buf command = {0};
-	char *text = NULL;
-	size_t n = 0;
-	FILE *f;
 
 	add_command(r, o, &command);
 	if (r->junit.file && !r->own_cases)
@@ -523,12 +532,12 @@ static void note_for_others(struct reporter *r, const struct trial *o)
 	buf_clear(&command);
 	if (r->own_text || o->known || (r->many && !reporter_is_culprit(r, &o->res)))
 		return;
-	if (r->nverdicts++ >= VERDICT_LINES || !(f = open_memstream(&text, &n)))
-		return;
-	print_verdict(r, o, f);
-	fclose(f);
-	buf_add(&r->verdicts, text, n);
-	free(text);
+	if (r->nverdicts++ < VERDICT_LINES) {
+		struct console_text lines = rehearse(r, o, print_verdict);
+
+		console_plain(&lines, &r->verdicts);
+		console_clear(&lines);
+	}
 }
 
 void reporter_note_excused(struct reporter *r, struct trial *t, bool is_shard)

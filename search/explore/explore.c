@@ -291,7 +291,8 @@ static void print_end(struct explorer *x)
 	const uint64_t other = tally->count[OUTCOME_UNDECIDED] + tally->count[OUTCOME_ERROR];
 	struct reporter *r = &x->en.reporter;
 	const struct crash_level *first = &x->states.level[DEPTH_FIRST];
-	struct buf covered = {0};
+	struct buf covered = {0}, counts = {0};
+	struct console_text line = {0};
 	uint64_t more = 0;
 
 	for (size_t i = 0; i < first->npoints; i++)
@@ -312,19 +313,21 @@ static void print_end(struct explorer *x)
 	if (tally_status(tally) == STATUS_PASS)
 		reporter_say(r, "tested: %s\n", covered.data);
 	buf_clear(&covered);
-	reporter_say(r,
-		     "%s seed %" PRIu64 "  %" PRIu64 " of %zu points of power loss, %" PRIu64 " of %" PRIu64
-		     " states of the disk (%s)",
-		     status_word(tally_status(tally)), x->seed, (uint64_t)x->tried.len, first->npoints, first->tried,
-		     first->states, disk_profile_name(x->en.o->cfg.disk));
-	reporter_say(r, ": %" PRIu64 " passed, %" PRIu64 " failed", tally->count[OUTCOME_PASSED],
-		     tally->count[OUTCOME_FAILED]);
+	buf_addf(&counts,
+		 "%" PRIu64 " of %zu points of power loss, %" PRIu64 " of %" PRIu64 " states of the disk (%s): %" PRIu64
+		 " passed, %" PRIu64 " failed",
+		 (uint64_t)x->tried.len, first->npoints, first->tried, first->states,
+		 disk_profile_name(x->en.o->cfg.disk), tally->count[OUTCOME_PASSED], tally->count[OUTCOME_FAILED]);
 	if (other)
-		reporter_say(r, ", %" PRIu64 " without a verdict", other);
+		buf_addf(&counts, ", %" PRIu64 " without a verdict", other);
 	if (more)
-		reporter_say(r, "; %" PRIu64 " points have more than %" PRIu64 " states", more,
-			     x->en.o->explore_states);
-	reporter_say(r, " in %" PRId64 ".%01" PRId64 "s\n", tally->elapsed_ms / 1000, tally->elapsed_ms % 1000 / 100);
+		buf_addf(&counts, "; %" PRIu64 " points have more than %" PRIu64 " states", more,
+			 x->en.o->explore_states);
+	console_add(&line, verdict_form(status_word(tally_status(tally)), tally_status(tally)),
+		    "seed %" PRIu64 "  %s in %" PRId64 ".%01" PRId64 "s", x->seed, counts.data, tally->elapsed_ms / 1000,
+		    tally->elapsed_ms % 1000 / 100);
+	reporter_say_text(r, &line);
+	buf_clear(&counts);
 }
 
 static void explore(struct explorer *x)

@@ -191,24 +191,29 @@ static enum finding report_round(const struct round *r)
 
 static void conclude(struct engine *en, const unsigned found[FINDINGS])
 {
-	struct reporter *reporter = &en->reporter;
+	const struct console_form unknown = verdict_form("UNKNOWN ", STATUS_UNKNOWN);
+	struct console_text line = {0};
 
 	if (found[NOT_NOTICED]) {
-		reporter_say(reporter, "FAIL  %u way%s of losing data that this workload would not notice\n",
-			     found[NOT_NOTICED], found[NOT_NOTICED] == 1 ? "" : "s");
+		console_add(&line, verdict_form("FAIL ", STATUS_FAIL),
+			    "%u way%s of losing data that this workload would not notice", found[NOT_NOTICED],
+			    found[NOT_NOTICED] == 1 ? "" : "s");
 		tally_worsen(&en->tally, STATUS_FAIL);
 	} else if (found[NO_POWER_LOSS]) {
-		reporter_say(reporter, "UNKNOWN  a disabled sync has no effect without a power loss; "
-				       "raise the rate of power losses, or run more seeds\n");
+		console_add(&line, unknown,
+			    "a disabled sync has no effect without a power loss; "
+			    "raise the rate of power losses, or run more seeds");
 		tally_worsen(&en->tally, STATUS_UNKNOWN);
 	} else if (found[UNDECIDED] || !found[NOTICED]) {
-		reporter_say(reporter, "UNKNOWN  %s\n",
-			     found[UNDECIDED] ? "the runs with a mutation reached no verdict"
-					      : "nothing was mutated: no node makes a sync operation");
+		console_add(&line, unknown, "%s",
+			    found[UNDECIDED] ? "the runs with a mutation reached no verdict"
+					     : "nothing was mutated: no node makes a sync operation");
 		tally_worsen(&en->tally, STATUS_UNKNOWN);
 	} else if (tally_status(&en->tally) == STATUS_PASS) {
-		reporter_say(reporter, "PASS  the workload notices each sync operation that is disabled\n");
+		console_add(&line, verdict_form("PASS ", STATUS_PASS),
+			    "the workload notices each sync operation that is disabled");
 	}
+	reporter_say_text(&en->reporter, &line);
 }
 
 static void mutate(struct engine *en)

@@ -18,9 +18,6 @@
 static void add_counts(const struct retest *r, struct console_text *out)
 {
 	const struct tally *tally = &r->en.tally;
-	const enum console_colour colour = r->status == STATUS_PASS   ? CONSOLE_GREEN
-					   : r->status == STATUS_FAIL ? CONSOLE_RED
-								      : CONSOLE_YELLOW;
 	struct buf text = {0};
 
 	buf_addf(&text, "%s%" PRIu64 " run%s: %" PRIu64 " passed, %" PRIu64 " failed",
@@ -28,7 +25,7 @@ static void add_counts(const struct retest *r, struct console_text *out)
 		 tally->count[OUTCOME_PASSED], tally_bad(tally));
 	if (tally->count[OUTCOME_UNDECIDED])
 		buf_addf(&text, ", %" PRIu64 " inconclusive", tally->count[OUTCOME_UNDECIDED]);
-	console_add(out, FORM(status_word(r->status), .colour = colour), "%s  %s in %" PRId64 ".%" PRId64 "s", r->name,
+	console_add(out, verdict_form(status_word(r->status), r->status), "%s  %s in %" PRId64 ".%" PRId64 "s", r->name,
 		    text.data, r->elapsed_ms / 1000, r->elapsed_ms % 1000 / 100);
 	buf_clear(&text);
 }

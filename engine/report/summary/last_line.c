@@ -14,6 +14,16 @@ void elapsed_add(struct buf *out, int64_t ms)
 		buf_addf(out, "%" PRId64 "h%02" PRId64 "m", s / 3600, s / 60 % 60);
 }
 
+static bool is_failure(int status)
+{
+	return status == STATUS_FAIL || status == STATUS_UNREPEATABLE;
+}
+
+struct console_form verdict_form(const char *word, enum exit_status status)
+{
+	return FORM(word, .colour = is_failure(status) ? CONSOLE_RED : status == STATUS_PASS ? CONSOLE_GREEN : CONSOLE_YELLOW);
+}
+
 void last_line_count(struct last_line *l, const struct tally *tally)
 {
 	l->runs += tally->done;
@@ -42,12 +52,12 @@ static const char *doubt_of(const struct last_line *l, int status)
 
 void last_line_add(const struct last_line *l, int status, struct console_text *out)
 {
-	const bool fails = status == STATUS_FAIL || status == STATUS_UNREPEATABLE;
+	const bool fails = is_failure(status);
 	const bool passes = status == STATUS_PASS && !l->interrupted;
 	const char *doubt = passes || (fails && l->failed) ? "" : doubt_of(l, status);
-	const struct console_form form = fails    ? FORM("FAIL", .colour = CONSOLE_RED)
-					 : passes ? FORM("PASS", .colour = CONSOLE_GREEN)
-						  : FORM("INCONCLUSIVE", .colour = CONSOLE_YELLOW);
+	const struct console_form form = fails    ? verdict_form("FAIL", STATUS_FAIL)
+					 : passes ? verdict_form("PASS", STATUS_PASS)
+						  : verdict_form("INCONCLUSIVE", STATUS_UNKNOWN);
 	struct buf text = {0};
 
 	buf_addf(&text, "%s%" PRIu64 " %sfind%s in %" PRIu64 " run%s", l->interrupted ? "interrupted after " : "",

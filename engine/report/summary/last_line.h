@@ -24,6 +24,8 @@ void last_line_add(const struct last_line *l, int status, struct console_text *o
 /* Prints the line to l->out, if there is one, and only once. */
 void last_line_print(struct last_line *l, int status);
 
+/* Returns the form of a line that begins with this verdict, in the colour of the status. `word` is static. */
+struct console_form verdict_form(const char *word, enum exit_status status);
 /* Appends a wall-clock time, such as "10.2s" or "2m30s". */
 void elapsed_add(struct buf *out, int64_t ms);
 
