@@ -1,0 +1,15 @@
+# shellcheck shell=bash
+# A pass names the failure that it has excused, and its last line counts it.
+script db.sh <<'END'
+sleep 1
+echo record >>log || exit 1
+sleep 9
+END
+script test.sh <<'END'
+SIMRUN_NODE=db ./db.sh &
+sleep 3
+simrun quiet 1h
+sleep 20
+END
+mask 's/restart: db \| .*/restart: db | LAST LINE/' 's/^(explored:.* tried +)[0-9]+ of .*/\1N of M/'
+piped simrun hunt -runs 2 -faults none -fault disk-error:node=db,call=write,path=log,when=1,then=restart ./test.sh
