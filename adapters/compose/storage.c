@@ -1,10 +1,12 @@
 /* A container's volumes, host paths, configs and secrets. */
 #include "adapters/compose/translation.h"
 
+#include "base/buf.h"
 #include "base/mem.h"
 #include "run/host_files/record.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -34,14 +36,44 @@ static int add_private_volume(struct container *c, const char *target, bool read
 	return rc;
 }
 
-/* Every node has its own /dev/shm already. */
-static int add_tmpfs(struct container *c, const char *target)
+/*
+ * Adds a tmpfs. `options` are those of mount(8), with commas between them; the ones that simrun does not simulate, such
+ * as size and noexec, are left out. Every node has its own /dev/shm already.
+ */
+static int add_tmpfs(struct container *c, const char *target, const char *options)
 {
+	struct buf text = {0};
+	json_t *name;
+
 	if (!strcmp(target, "/dev/shm"))
 		return 0;
-	translation_note(c->t, "service %s: the tmpfs %s becomes a volume, so its files outlive a restart", c->name,
-			 target);
-	return add_private_volume(c, target, false);
+	name = new_volume_name(c->t);
+	buf_addf(&text, "%s:%s:tmpfs", json_string_value(name), target);
+	while (*(options += strspn(options, ","))) {
+		const int length = (int)strcspn(options, ",");
+
+		if ((length == 2 && !strncmp(options, "ro", 2)) || !strncmp(options, "mode=", 5) ||
+		    !strncmp(options, "uid=", 4) || !strncmp(options, "gid=", 4))
+			buf_addf(&text, ",%.*s", length, options);
+		options += length;
+	}
+	add_unique(c->node, "volumes", json_string(text.data));
+	buf_clear(&text);
+	json_decref(name);
+	return 0;
+}
+
+/* Adds a tmpfs that is given under "volumes". Its mode is a number, and 0 means the default. */
+static int add_tmpfs_mount(struct container *c, const json_t *mount, const char *target, bool read_only)
+{
+	const json_t *mode = json_object_get(json_object_get(mount, "tmpfs"), "mode");
+	char options[32];
+
+	if (mode && !json_is_integer(mode))
+		return keys_malformed(c->t, c->name, "volumes");
+	snprintf(options, sizeof options, json_integer_value(mode) ? "%s,mode=%o" : "%s", read_only ? "ro" : "",
+		 (unsigned)json_integer_value(mode) & ALLPERMS);
+	return add_tmpfs(c, target, options);
 }
 
 /*
@@ -129,7 +161,7 @@ static int translate_mount(struct container *c, json_t *mount)
 	if (!type || !target || (!strcmp(type, "bind") && !source))
 		return keys_malformed(c->t, c->name, "volumes");
 	if (!strcmp(type, "tmpfs"))
-		return add_tmpfs(c, target);
+		return add_tmpfs_mount(c, mount, target, read_only);
 	if (!strcmp(type, "bind"))
 		return add_bind(c, mount, source, target, read_only);
 	if (strcmp(type, "volume") != 0)
@@ -177,7 +209,8 @@ int storage_translate(struct container *c)
 	json_array_foreach(json_object_get(c->service, "tmpfs"), i, entry) {
 		const char *text = json_string_value(entry);
 		char *target = text ? xstrndup(text, strcspn(text, ":")) : NULL;
-		const int rc = target ? add_tmpfs(c, target) : keys_malformed(c->t, c->name, "tmpfs");
+		const char *options = text && strchr(text, ':') ? strchr(text, ':') + 1 : "";
+		const int rc = target ? add_tmpfs(c, target, options) : keys_malformed(c->t, c->name, "tmpfs");
 
 		free(target);
 		if (rc < 0)

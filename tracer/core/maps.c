@@ -8,10 +8,10 @@
 #include <string.h>
 #include <unistd.h>
 
-static void (*show_file)(struct mapping *m);
+static void (*show_file)(struct mapping *m, pid_t pid);
 static uint64_t filler_size;
 
-void maps_show_files_with(void (*show)(struct mapping *m))
+void maps_show_files_with(void (*show)(struct mapping *m, pid_t pid))
 {
 	show_file = show;
 }
@@ -21,10 +21,10 @@ void maps_hide_filler(uint64_t size)
 	filler_size = size;
 }
 
-bool maps_present(struct mapping *m)
+bool maps_present(struct mapping *m, pid_t pid)
 {
 	if (show_file && m->ino)
-		show_file(m);
+		show_file(m, pid);
 	m->path_len = (int)strlen(m->path);
 	return m->hi - m->lo != filler_size || strcmp(m->perm, "---p") != 0;
 }
@@ -36,6 +36,7 @@ void maps_open(struct maps *it, int proc, pid_t pid)
 	if (pid)
 		snprintf(path, sizeof path, "%d/maps", pid);
 	it->fd = proc_file_open(proc, pid ? path : "/proc/self/maps", O_RDONLY | O_CLOEXEC);
+	it->pid = pid;
 	it->at = it->len = 0;
 }
 
@@ -113,7 +114,7 @@ static bool parse(char *at, struct mapping *m)
 	m->path = at + strspn(at, " ");
 	if (!strcmp(m->path, "/memfd:" ANONYMOUS_MEMFD " (deleted)"))
 		m->path = "/dev/zero (deleted)";
-	return maps_present(m);
+	return true;
 }
 
 bool maps_next(struct maps *it)
@@ -121,7 +122,7 @@ bool maps_next(struct maps *it)
 	char *line;
 
 	while ((line = next_line(it)))
-		if (parse(line, &it->m))
+		if (parse(line, &it->m) && maps_present(&it->m, it->pid))
 			return true;
 	return false;
 }
@@ -146,6 +147,7 @@ int smaps_open(struct smaps *it, int proc, pid_t pid)
 
 	snprintf(path, sizeof path, "%d/smaps", pid);
 	it->lines.fd = proc_file_open(proc, path, O_RDONLY | O_CLOEXEC);
+	it->lines.pid = pid;
 	it->lines.at = it->lines.len = 0;
 	return it->lines.fd < 0 ? -1 : 0;
 }

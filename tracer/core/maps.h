@@ -28,6 +28,7 @@ struct mapping {
 struct maps {
 	struct mapping m; /* the line where maps_next() stands */
 	int fd;
+	pid_t pid;
 	size_t at, len;
 	char text[MAPS_CHUNK + 1];
 };
@@ -52,11 +53,11 @@ bool smaps_next(struct smaps *it);
 void smaps_close(struct smaps *it);
 
 /* From now on, `show` gives each mapping of a file the path and identity that guests know. */
-void maps_show_files_with(void (*show)(struct mapping *m));
+void maps_show_files_with(void (*show)(struct mapping *m, pid_t pid));
 /* From now on, the filler of layout.h is left out. */
 void maps_hide_filler(uint64_t size);
 /* Applies both to a mapping as the kernel has described it. False: it is left out. */
-bool maps_present(struct mapping *m);
+bool maps_present(struct mapping *m, pid_t pid);
 
 /* How long the vDSO is, and the pages of data right below it; 0 when they do not lie like that. */
 bool maps_vdso(uint64_t *vvar_len, uint64_t *vdso_len);

@@ -57,7 +57,7 @@ static int ask_kernel(struct maps_index *x, const struct task *t, uint64_t addr,
 	m->perm[2] = q.perm & QUERY_EXEC ? 'x' : '-';
 	m->perm[3] = q.perm & QUERY_SHARED ? 's' : 'p';
 	m->path = x->path;
-	return rc || maps_present(m) ? rc : ask_kernel(x, t, q.hi, m);
+	return rc || maps_present(m, t->tid) ? rc : ask_kernel(x, t, q.hi, m);
 }
 
 static void read_all(struct maps_index *x, const struct task *t)

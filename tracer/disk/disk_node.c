@@ -39,7 +39,7 @@ static int open_path(struct disks *d, int fd, const struct stat *st)
 	if (own < 0 || (own != fd && S_ISLNK(st->st_mode))) {
 		if (own >= 0)
 			close(own);
-		own = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+		own = view_dup(fd);
 	}
 	if (own < 0)
 		BUG("cannot hold a file: %s", strerror(errno));

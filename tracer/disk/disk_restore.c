@@ -111,7 +111,7 @@ static void copy_xattrs(int from, int to)
 static int copy_file_anew(struct sim *s, const struct dnode *n, int dir, const char *name)
 {
 	int fd = view_openat(dir, name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
-	int from = n->rw_fd >= 0 ? dup(n->rw_fd) : vfs_reopen(s, n->path_fd, O_RDONLY);
+	int from = n->rw_fd >= 0 ? view_dup(n->rw_fd) : vfs_reopen(s, n->path_fd, O_RDONLY);
 	int rc = fd < 0 || from < 0 ? -1 : 0;
 
 	if (!rc) {

@@ -90,7 +90,7 @@ static void check_sandbox(struct finding *f)
 	if (sandbox_in_use() != SANDBOX_PLAIN)
 		snprintf(f->text, sizeof f->text, "namespaces");
 	else
-		snprintf(f->text, sizeof f->text, "plain: no images, no archives with another libc%s%s%s",
+		snprintf(f->text, sizeof f->text, "plain%s%s%s",
 			 sandbox_layout_for(LAYOUT_KERNEL) == LAYOUT_LOWEST ? ", no ThreadSanitizer for C or C++" : "",
 			 probe_in_child(probe_memory_copies, &step) ? "" : ", slower without process_vm_readv",
 			 sandbox_is_fallback() ? "; doctor -sandbox namespaces says what the host refuses" : "");

@@ -345,14 +345,13 @@ static void visit_mount(struct walk *w, const struct mount_entry *m)
 }
 
 /* The plain sandbox's store is the upper directory of all its mounts. */
-static void visit_plain_mount(struct walk *w, const char *path)
+static void visit_plain_mount(struct walk *w, const char *path, const char *source)
 {
-	char *host = host_path(w, path), *upper = xasprintf("%s%s", plain_store_path(), path);
-	struct place p = {
-		.path = path,
-		.view = view_open(path, O_PATH | O_NOFOLLOW),
-		.upper = open_below(sandbox.real_root, upper),
-		.host = path_within(path, "/dev") ? -1 : open_below(sandbox.host, w->s->cfg->mirror ? path : host)};
+	char *upper = xasprintf("%s%s", plain_store_path(), path);
+	struct place p = {.path = path,
+			  .view = view_open(path, O_PATH | O_NOFOLLOW),
+			  .upper = open_below(sandbox.real_root, upper),
+			  .host = *source ? open_below(sandbox.real_root, source) : -1};
 
 	if (p.view >= 0 && p.upper >= 0 && !view_fstat(p.view, &p.st)) {
 		w->mount_id = view_mount_id(p.view, "");
@@ -360,7 +359,6 @@ static void visit_plain_mount(struct walk *w, const char *path)
 	}
 	close_place(&p);
 	free(upper);
-	free(host);
 }
 
 int changes_find(struct changes *out, struct sim *s, const char *cwd, struct err *e)
@@ -370,12 +368,13 @@ int changes_find(struct changes *out, struct sim *s, const char *cwd, struct err
 	int rc;
 
 	if (sandbox.plain) {
-		struct strvec paths = {0};
+		struct strvec paths = {0}, sources = {0};
 
-		plain_list_mounts(&paths);
+		plain_list_mounts(&paths, &sources);
 		for (size_t i = 0; i < paths.n; i++)
-			visit_plain_mount(&w, strcmp(paths.v[i], "/dev") != 0 ? paths.v[i] : "/dev/shm");
+			visit_plain_mount(&w, strcmp(paths.v[i], "/dev") != 0 ? paths.v[i] : "/dev/shm", sources.v[i]);
 		strvec_clear(&paths);
+		strvec_clear(&sources);
 		return 0;
 	}
 	rc = mount_table_read(&mounts, sandbox.proc, e);

@@ -34,14 +34,14 @@ static char *source_on_host(const char *source)
 	return rest ? input_path_join(host_cwd, rest) : xstrdup(source);
 }
 
-static json_t *host_root(const char *path, const char *source, struct err *e)
+static json_t *host_root(struct sim *s, const char *path, const char *source, struct err *e)
 {
 	char *on_host = source_on_host(source);
 	json_t *config = NULL;
 	struct image image;
 
 	if (!image_store_get(&image, on_host, e) &&
-	    (node_root_at(path) || node_root_mount(path, source, image.dir, image.owners, e)))
+	    (node_root_at(path) || node_root_mount(s, path, source, image.dir, image.owners, e)))
 		config = json_incref(image.config);
 	image_clear(&image);
 	free(on_host);
@@ -79,7 +79,7 @@ static int mount_recorded(struct mirror *mirror, const struct input_root *r, str
 	    elevation_begin(&el) < 0) {
 		err_set(e, errno, "cannot add %s to the sandbox", r->path);
 	} else {
-		if (node_root_mount(r->path, r->source, lower, NULL, e))
+		if (node_root_mount(mirror->sim, r->path, r->source, lower, NULL, e))
 			rc = mirror_disguise(mirror, r->path, e);
 		elevation_end(&el);
 	}
@@ -111,13 +111,7 @@ static json_t *recorded_root(struct mirror *mirror, const char *path, const char
 
 json_t *mirror_or_host_root(struct sim *s, const char *path, const char *source, struct err *e)
 {
-	if (view_is_plain()) {
-		err_set(e, 0,
-			"images need mounts, which the plain sandbox lacks; run simrun doctor -sandbox namespaces");
-		sim_verdict(s, CLASS_HARNESS, "%s", e->msg);
-		return NULL;
-	}
-	return s->mirror ? recorded_root(s->mirror, path, source, e) : host_root(path, source, e);
+	return s->mirror ? recorded_root(s->mirror, path, source, e) : host_root(s, path, source, e);
 }
 
 void mirror_or_host_identify(struct sim *s, struct input_root *record)

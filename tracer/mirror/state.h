@@ -4,9 +4,6 @@
 
 #include "tracer/mirror/walk.h"
 
-/* The lower layer has NODE_ROOTS below this directory, which /dev covers. A root appears when its node starts. */
-#define MIRROR_ROOTS "dev"
-
 struct builder;
 
 struct mirror {

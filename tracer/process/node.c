@@ -623,7 +623,7 @@ int node_restart(struct sim *s, struct node *n)
 	p->uid = p->euid = p->suid = h->launch->uid;
 	p->gid = p->egid = p->sgid = h->launch->gid;
 	give_files(s, p, h);
-	container_restart(h->launch);
+	container_restart(s, h->launch);
 	rc = spawn_process(s, p, h->launch);
 	if (rc)
 		return rc;

@@ -1,20 +1,33 @@
 #include "tracer/roots/container.h"
 
+#include "base/io.h"
 #include "base/mem.h"
-#include "base/remove_tree.h"
+#include "run/host_files/record.h"
 #include "tracer/core/sim.h"
 #include "tracer/roots/volume.h"
 #include "tracer/sandbox/builder.h"
 #include "tracer/sandbox/remount.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 static int make_empty_shm(const struct node_root *r)
 {
-	if (remove_tree_at(AT_FDCWD, r->shm) < 0 || mkdir(r->shm, 0700) < 0 || chmod(r->shm, 01777) < 0)
-		return -1;
-	return stamp_as_new(AT_FDCWD, r->shm);
+	int dir, rc;
+
+	view_unlinkat(AT_FDCWD, r->shm, 0); /* a guest may have put a file there */
+	dir = view_open(r->shm, O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+	if (dir >= 0) {
+		view_empty_dir(dir);
+		close(dir);
+		view_unlinkat(AT_FDCWD, r->shm, AT_REMOVEDIR);
+	}
+	dir = view_mkdirat(AT_FDCWD, r->shm, 0700) < 0 ? -1 : view_open(r->shm, O_PATH | O_CLOEXEC);
+	rc = dir < 0 ? -1 : view_chmod(dir, 01777);
+	close_keeping_errno(dir);
+	return rc < 0 ? -1 : stamp_as_new(AT_FDCWD, r->shm);
 }
 
 int container_furnish(struct sim *s, struct node_root *r, const char *hostname, struct err *e)
@@ -36,13 +49,17 @@ int container_furnish(struct sim *s, struct node_root *r, const char *hostname, 
 	return rc;
 }
 
-void container_restart(const struct launch *l)
+void container_restart(struct sim *s, const struct launch *l)
 {
 	const struct node_root *r = l->root ? node_root_at(l->root) : NULL;
 	struct elevation el;
 
-	if (!r || !r->shm || elevation_begin(&el) < 0)
+	if (!r || elevation_begin(&el) < 0)
 		return;
-	make_empty_shm(r); /* after a failure the node finds no /dev/shm, and says so */
+	/* After a failure, the node finds no /dev/shm or no working directory, and says so. */
+	if (r->shm)
+		make_empty_shm(r);
+	if (volumes_empty_tmpfs(r) && !input_path_is_simulated(l->cwd))
+		inside_make_dirs(s, r, l->cwd, &(struct err){0});
 	elevation_end(&el);
 }

@@ -7,7 +7,7 @@
 
 /* Writes /etc/hostname, and gives the root an empty /dev/shm. The caller has raised its capabilities. */
 int container_furnish(struct sim *s, struct node_root *r, const char *hostname, struct err *e);
-/* Empties the /dev/shm of a node that is about to restart with `l`. */
-void container_restart(const struct launch *l);
+/* Empties the /dev/shm and each tmpfs of a node that is about to restart with `l`. */
+void container_restart(struct sim *s, const struct launch *l);
 
 #endif

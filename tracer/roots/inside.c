@@ -13,7 +13,7 @@
 
 int inside_find(struct sim *s, const struct node_root *r, const char *path, struct stat *st)
 {
-	const int root = open(r->path, O_PATH | O_DIRECTORY | O_CLOEXEC);
+	const int root = view_open(r->path, O_PATH | O_DIRECTORY | O_CLOEXEC);
 	char *full = xasprintf("%s%s", r->path, path);
 	int fd;
 
@@ -21,7 +21,7 @@ int inside_find(struct sim *s, const struct node_root *r, const char *path, stru
 	free(full);
 	fd = open_in_root(root, path);
 	close_keeping_errno(root);
-	if (fd < 0 || !fstat(fd, st))
+	if (fd < 0 || !view_fstat(fd, st))
 		return fd;
 	close_keeping_errno(fd);
 	return -1;
@@ -35,7 +35,7 @@ FILE *inside_read(struct sim *s, const struct node_root *r, const char *path)
 
 	if (found >= 0 && S_ISREG(st.st_mode)) {
 		access_note(s, ACCESS_READ, found, "");
-		fd = reopen_fd(found, O_RDONLY);
+		fd = view_reopen(found, O_RDONLY);
 	}
 	close_keeping_errno(found);
 	return fd < 0 ? NULL : fdopen(fd, "r");
@@ -63,7 +63,7 @@ static int make(struct sim *s, const struct node_root *r, const char *path, bool
 		fd = inside_find(s, r, parent, &st);
 		rc = fd < 0 ? -1
 			    : WITH_COPY_UP(s, fd,
-					   directory ? mkdirat(fd, name, 0755) : put_file(fd, name, "", 0, 0644));
+					   directory ? view_mkdirat(fd, name, 0755) : put_file(fd, name, "", 0, 0644));
 	}
 	close_keeping_errno(fd);
 	free(parent);
@@ -93,7 +93,7 @@ int inside_replace(struct sim *s, const struct node_root *r, const char *dir, co
 {
 	struct stat st;
 	const int fd = inside_find(s, r, dir, &st);
-	long rc = fd < 0 ? -1 : WITH_COPY_UP(s, fd, unlinkat(fd, name, 0));
+	long rc = fd < 0 ? -1 : WITH_COPY_UP(s, fd, view_unlinkat(fd, name, 0));
 
 	if (fd >= 0 && (!rc || errno == ENOENT))
 		rc = WITH_COPY_UP(s, fd, put_file(fd, name, text, strlen(text), 0644));

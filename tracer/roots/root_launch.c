@@ -16,6 +16,7 @@
 #include "tracer/roots/container.h"
 #include "tracer/roots/user.h"
 #include "tracer/roots/volume.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/remount.h"
 #include "tracer/vfs/vfs.h"
 
@@ -244,7 +245,7 @@ static int mount_root(struct start *st, const char *path, const char *source)
 	if (earlier && strcmp(earlier->source, source) != 0)
 		return err_set(st->e, 0, "the node already has the root %.300s; use another name", earlier->source);
 	st->config = mirror_or_host_root(st->s, path, source, st->e);
-	if (!st->config && st->e->code == ENOENT && !stat(source, &made))
+	if (!st->config && st->e->code == ENOENT && !view_stat(source, &made))
 		return err_set(st->e, 0, "the run itself made it; make it before simrun starts");
 	if (!st->config)
 		return -1;

@@ -13,8 +13,9 @@ struct part;
 struct bind_mount {
 	char *path, *source; /* in the sandbox, without links */
 	uint64_t mount_id;
-	bool read_only, of_host;
-	const struct part *overlay; /* for VOLUMES/NAME: the root that holds `source`; otherwise NULL */
+	bool read_only, of_host, tmpfs;
+	bool for_script;            /* `path` is VOLUMES/NAME */
+	const struct part *overlay; /* for VOLUMES/NAME with namespaces: the root that holds `source`; else NULL */
 	struct bind_mount *next;
 };
 
@@ -26,6 +27,9 @@ struct bind_mount {
 int volumes_offer(struct sim *s, const struct node_root *r, char *const *volumes, const char *cwd, struct err *e);
 /* Mounts them all, unless the root has them already. */
 int volumes_mount(struct sim *s, const struct node_root *r, char *const *volumes, const char *cwd, struct err *e);
+
+/* Removes the files of each tmpfs in this root, and returns whether it has one. This needs an elevation too. */
+bool volumes_empty_tmpfs(const struct node_root *r);
 
 /* True if a volume is mounted at exactly this path of the node. */
 bool volume_covers(const struct node_root *r, const char *target);

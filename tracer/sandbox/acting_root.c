@@ -18,7 +18,7 @@ int sandbox_chown(int fd, dev_t dev, uid_t uid, gid_t gid)
 	if (!sandbox.acts_as_root && !alias_shows_owners(dev))
 		return view_chown(fd, uid, gid);
 	/* This has the side effects of a chown: the copy-up, and the loss of set-id bits. */
-	if (view_chown(fd, geteuid(), getegid()) < 0 || view_fstat(fd, &real) < 0)
+	if (view_chown(fd, sandbox.uid, sandbox.gid) < 0 || view_fstat(fd, &real) < 0)
 		return -1;
 	shown = real;
 	alias_show(&shown);

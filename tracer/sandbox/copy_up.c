@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/remount.h"
 #include "tracer/sandbox/restriction.h"
 #include "tracer/sandbox/substitute.h"
@@ -234,7 +235,7 @@ bool copy_up_after_open(struct sim *s, int fd, int flags)
 	const int error = errno, mode = (flags & O_ACCMODE) == O_WRONLY ? W_OK : R_OK | W_OK;
 
 	/* With O_TRUNC, EROFS comes before the permission check, and the contents must not be dropped before it. */
-	if (error == EROFS && syscall(SYS_faccessat2, fd, "", mode, AT_EMPTY_PATH | AT_EACCESS) < 0 && errno == EACCES)
+	if (error == EROFS && view_access(fd, mode) < 0 && errno == EACCES)
 		return false;
 	errno = error;
 	return repair(s, fd, !(flags & O_TRUNC));

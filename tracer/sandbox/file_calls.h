@@ -7,6 +7,7 @@
 struct file_calls {
 	int (*open)(int dir, const char *path, const struct open_how *how);
 	int (*reopen)(int fd, int flags);
+	int (*dup)(int fd);
 	int (*stat)(int dir, const char *path, struct stat *st, int flags);
 	int (*fstat)(int fd, struct stat *st);
 	int (*access)(int fd, int mode);
@@ -23,6 +24,7 @@ struct file_calls {
 	int (*link)(int fd, int dir, const char *path);
 	int (*unlink)(int dir, const char *path, int flags);
 	int (*rename)(int from_dir, const char *from, int to_dir, const char *to, unsigned flags);
+	int (*bind_mount)(int source, const char *path, bool read_only);
 	int (*chmod)(int fd, mode_t mode);
 	int (*chown)(int fd, uid_t uid, gid_t gid);
 	int (*set_times)(int fd, const struct timespec times[2]);

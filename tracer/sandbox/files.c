@@ -38,6 +38,11 @@ int view_reopen(int fd, int flags)
 	return calls->reopen(fd, flags);
 }
 
+int view_dup(int fd)
+{
+	return calls->dup(fd);
+}
+
 int view_read(const char *path, struct buf *out)
 {
 	return whole_file_read(AT_FDCWD, seen_path(path), out, SIZE_MAX);
@@ -151,6 +156,34 @@ int view_unlinkat(int dir, const char *path, int flags)
 int view_renameat(int from_dir, const char *from, int to_dir, const char *to, unsigned flags)
 {
 	return calls->rename(from_dir, from, to_dir, to, flags);
+}
+
+void view_empty_dir(int dir)
+{
+	const int listed = view_reopen(dir, O_RDONLY | O_DIRECTORY);
+	struct vdir names = {0};
+
+	if (listed >= 0)
+		view_list(&names, listed);
+	close_keeping_errno(listed);
+	for (size_t i = 0; i < names.n; i++) {
+		const char *name = vdir_name(&names, i);
+		int below;
+
+		if (vdir_is_dots(name) || view_mount_id(dir, name) != view_mount_id(dir, ""))
+			continue;
+		below = view_openat(dir, name, O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC, 0);
+		if (below >= 0)
+			view_empty_dir(below);
+		close_keeping_errno(below);
+		view_unlinkat(dir, name, below >= 0 ? AT_REMOVEDIR : 0);
+	}
+	vdir_clear(&names);
+}
+
+int view_bind_mount(int source, const char *path, bool read_only)
+{
+	return calls->bind_mount(source, path, read_only);
 }
 
 int view_chmod(int fd, mode_t mode)

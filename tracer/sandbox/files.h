@@ -24,6 +24,8 @@ int view_openat(int dir, const char *path, int flags, mode_t mode);
 int view_openat2(int dir, const char *path, const struct open_how *how);
 /* Opens the file behind a descriptor again. */
 int view_reopen(int fd, int flags);
+/* Duplicates a descriptor. Do not use dup(2) for this: the plain sandbox must know how each one was opened. */
+int view_dup(int fd);
 /* As whole_file_read(). */
 int view_read(const char *path, struct buf *out);
 
@@ -61,6 +63,10 @@ int view_symlinkat(const char *target, int dir, const char *path);
 int view_link(int fd, int dir, const char *path);
 int view_unlinkat(int dir, const char *path, int flags);
 int view_renameat(int from_dir, const char *from, int to_dir, const char *to, unsigned flags);
+/* Removes what it can from a directory, but nothing of other mounts. `dir` may have O_PATH. */
+void view_empty_dir(int dir);
+/* Shows the file or directory `source` at `path` too, without the mounts below it. */
+int view_bind_mount(int source, const char *path, bool read_only);
 
 int view_chmod(int fd, mode_t mode);
 int view_chown(int fd, uid_t uid, gid_t gid);

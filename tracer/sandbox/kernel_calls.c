@@ -1,6 +1,7 @@
 /* files.h in the sandbox with namespaces. The supervisor stands in the guests' mounts, so the kernel does the work. */
 #include "tracer/sandbox/file_calls.h"
 
+#include "base/io.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/sandbox/substitute.h"
 
@@ -11,6 +12,7 @@
 #include <linux/openat2.h>
 #include <stdio.h>
 #include <sys/ioctl.h>
+#include <sys/mount.h>
 #include <sys/syscall.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -21,6 +23,11 @@ static int open_path(int dir, const char *path, const struct open_how *how)
 	if (!how->resolve)
 		return openat(dir, path, (int)how->flags, (mode_t)how->mode);
 	return (int)syscall(SYS_openat2, dir, path, how, sizeof *how);
+}
+
+static int duplicate(int fd)
+{
+	return fcntl(fd, F_DUPFD_CLOEXEC, 3);
 }
 
 static int check_access(int fd, int mode)
@@ -57,6 +64,17 @@ static int make(int dir, const char *path, mode_t mode, const char *target)
 static int link_file(int fd, int dir, const char *path)
 {
 	return linkat(sandbox.proc, proc_path(fd, "").text, dir, path, AT_SYMLINK_FOLLOW);
+}
+
+static int bind_mount(int source, const char *path, bool read_only)
+{
+	struct mount_attr attr = {.attr_set = read_only ? MOUNT_ATTR_RDONLY : 0};
+	const int tree = open_tree(source, "", OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_EMPTY_PATH);
+	const bool mounted = tree >= 0 && !mount_setattr(tree, "", AT_EMPTY_PATH, &attr, sizeof attr) &&
+			     !move_mount(tree, "", AT_FDCWD, path, MOVE_MOUNT_F_EMPTY_PATH);
+
+	close_keeping_errno(tree);
+	return mounted ? 0 : -1;
 }
 
 static int set_mode(int fd, mode_t mode)
@@ -114,6 +132,7 @@ static ssize_t xattr(int fd, const struct xattr_call *x)
 const struct file_calls kernel_calls = {
 	.open = open_path,
 	.reopen = reopen_fd,
+	.dup = duplicate,
 	.stat = fstatat,
 	.fstat = fstat,
 	.access = check_access,
@@ -129,6 +148,7 @@ const struct file_calls kernel_calls = {
 	.link = link_file,
 	.unlink = unlinkat,
 	.rename = renameat2,
+	.bind_mount = bind_mount,
 	.chmod = set_mode,
 	.chown = set_owner,
 	.set_times = set_times,

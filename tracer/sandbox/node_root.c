@@ -6,6 +6,7 @@
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/builder.h"
 #include "tracer/sandbox/files.h"
+#include "tracer/sandbox/plain/plain.h"
 #include "tracer/sandbox/remount.h"
 
 #include <errno.h>
@@ -21,18 +22,23 @@ static struct node_root *roots;
 
 /* ---- mounting ---- */
 
-/* One record of image_tree_owners(). */
+/*
+ * Applies one record of image_tree_owners(). An ordinary user only sees these owners, in both sandboxes. Root in the
+ * plain sandbox has such records if it lacks CAP_CHOWN, and they then also govern permissions.
+ */
 static void show_owner(int root, char *record)
 {
-	const uid_t uid = (uid_t)strtoul(record, &record, 10);
-	const gid_t gid = (gid_t)strtoul(record, &record, 10);
-	const mode_t mode = (mode_t)strtoul(record, &record, 8);
-	struct stat real;
+	struct stat real, shown = {0};
 
-	if (!fstatat(root, record + 1, &real, AT_SYMLINK_NOFOLLOW))
-		alias_attributes(&real,
-				 &(struct stat){.st_dev = real.st_dev, .st_uid = uid, .st_gid = gid, .st_mode = mode},
-				 false);
+	shown.st_uid = (uid_t)strtoul(record, &record, 10);
+	shown.st_gid = (gid_t)strtoul(record, &record, 10);
+	shown.st_mode = (mode_t)strtoul(record, &record, 8);
+	if (sandbox.plain && !sandbox.uid) {
+		plain_set_attributes(root, record + 1, &shown);
+	} else if (!view_fstatat(root, record + 1, &real, AT_SYMLINK_NOFOLLOW)) {
+		shown.st_dev = real.st_dev;
+		alias_attributes(&real, &shown, false);
+	}
 }
 
 static int show_owners(int root, const char *owners)
@@ -67,23 +73,31 @@ static int make_upper(const struct part *part)
 	return rc;
 }
 
-static int mount_at(struct node_root *r, const char *lower, const char *owners)
+static int mount_overlay(const char *lower, int parent, const char *name)
 {
 	struct part part = {.kind = PART_OVERLAY, .mount_point = true, .number = sandbox.names++};
+
+	part.lower = (char *)lower;
+	if (make_upper(&part) < 0 || overlay_mount(&part, parent, name) < 0 || !part_register(&part, parent, name))
+		return -1;
+	return own_device_at(parent, name);
+}
+
+static int mount_at(struct sim *s, struct node_root *r, const char *lower, const char *owners)
+{
 	const char *name = r->path + sizeof NODE_ROOTS;
 	int parent, root = -1, rc = -1;
 	struct stat st;
 
-	part.lower = (char *)lower;
-	if (mkdir(NODE_ROOTS, 0755) < 0 && errno != EEXIST)
+	if (view_mkdirat(AT_FDCWD, NODE_ROOTS, 0755) < 0 && errno != EEXIST)
 		return -1;
-	parent = open(NODE_ROOTS, O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-	if (parent >= 0 && !mkdirat(parent, name, 0755) && !make_upper(&part) && !overlay_mount(&part, parent, name) &&
-	    part_register(&part, parent, name) && !own_device_at(parent, name))
-		root = open_below(parent, name);
-	if (root >= 0 && !fstat(root, &st)) {
+	parent = view_open(NODE_ROOTS, O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+	if (parent >= 0 && !view_mkdirat(parent, name, 0755) &&
+	    !(sandbox.plain ? plain_attach_image(s, lower, r->path) : mount_overlay(lower, parent, name)))
+		root = view_openat(parent, name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
+	if (root >= 0 && !view_fstat(root, &st)) {
 		r->key = inodes_key(st.st_dev, st.st_ino);
-		if (geteuid())
+		if (sandbox.uid)
 			alias_show_root_as_owner(st.st_dev);
 		rc = owners ? show_owners(root, owners) : 0;
 	}
@@ -92,8 +106,8 @@ static int mount_at(struct node_root *r, const char *lower, const char *owners)
 	return rc;
 }
 
-struct node_root *node_root_mount(const char *path, const char *source, const char *lower, const char *owners,
-				  struct err *e)
+struct node_root *node_root_mount(struct sim *s, const char *path, const char *source, const char *lower,
+				  const char *owners, struct err *e)
 {
 	struct node_root r = {.path = (char *)path, .unpacked = owners != NULL, .next = roots};
 	const mode_t mask = umask(0);
@@ -101,10 +115,15 @@ struct node_root *node_root_mount(const char *path, const char *source, const ch
 	int rc = elevation_begin(&el);
 
 	if (!rc) {
-		rc = mount_at(&r, lower, owners);
+		rc = mount_at(s, &r, lower, owners);
 		elevation_end(&el);
 	}
 	umask(mask);
+	if (rc < 0 && errno == ENOEXEC) {
+		err_set(e, 0, "the plain sandbox cannot run programs from %.300s, which is on a noexec mount; move %s",
+			lower, owners ? "the cache with XDG_CACHE_HOME" : "it");
+		return NULL;
+	}
 	if (rc < 0) {
 		err_set(e, errno, "cannot mount it at %s%s", path,
 			errno == EINVAL ? " (overlayfs refuses its file system, or a mount below it)" : "");
@@ -132,7 +151,7 @@ struct node_root *node_root_of_fd(int fd)
 	struct node_root *r = roots;
 	struct stat st;
 
-	if (!r || fd < 0 || fstat(fd, &st) < 0)
+	if (!r || fd < 0 || view_fstat(fd, &st) < 0)
 		return NULL;
 	while (r && r->key != inodes_key(st.st_dev, st.st_ino))
 		r = r->next;
@@ -150,7 +169,8 @@ static bool is_sandbox_directory(const char *path, int dir)
 {
 	struct stat wanted, st;
 
-	return !stat(path, &wanted) && !fstat(dir, &st) && st.st_dev == wanted.st_dev && st.st_ino == wanted.st_ino;
+	return !view_stat(path, &wanted) && !view_fstat(dir, &st) && st.st_dev == wanted.st_dev &&
+	       st.st_ino == wanted.st_ino;
 }
 
 static bool at_own_shm(int root, int dir)
@@ -183,7 +203,7 @@ int node_root_read(int root, const char *path)
 	struct stat st;
 	int fd = -1;
 
-	if (found >= 0 && !fstat(found, &st)) {
+	if (found >= 0 && !view_fstat(found, &st)) {
 		errno = EACCES;
 		fd = S_ISREG(st.st_mode) ? view_reopen(found, O_RDONLY) : -1;
 	}
@@ -197,7 +217,7 @@ static bool is_directory(int root, const char *path, int dir)
 	struct stat wanted, st;
 	bool same;
 
-	same = fd >= 0 && !fstat(fd, &wanted) && !fstat(dir, &st) && st.st_dev == wanted.st_dev &&
+	same = fd >= 0 && !view_fstat(fd, &wanted) && !view_fstat(dir, &st) && st.st_dev == wanted.st_dev &&
 	       st.st_ino == wanted.st_ino;
 	close_keeping_errno(fd);
 	return same;

@@ -1,5 +1,5 @@
 /*
- * The root directories of nodes. Each is one overlay at NODE_ROOTS/NAME, whose lower layer is an image. Nothing is
+ * The root directories of nodes. Each is a copy-on-write view of an image at NODE_ROOTS/NAME. Only volumes are
  * mounted inside it: the supervisor's path lookup leads to the sandbox's /dev, /proc and /sys (node_root_shared()).
  */
 #ifndef TRACER_SANDBOX_NODE_ROOT_H
@@ -14,6 +14,8 @@
 
 /* This and a node's name is the directory of the sandbox that the node sees as /dev/shm. */
 #define NODE_SHM_PREFIX "/dev/shm/.simrun-"
+
+struct sim;
 
 struct node_root {
 	char *path;   /* in the sandbox */
@@ -31,8 +33,8 @@ struct node_root {
  * Mounts the root at `path`. `lower` and `owners` are the `dir` and `owners` of a struct image, below sandbox.host.
  * NULL with *e.
  */
-struct node_root *node_root_mount(const char *path, const char *source, const char *lower, const char *owners,
-				  struct err *e);
+struct node_root *node_root_mount(struct sim *s, const char *path, const char *source, const char *lower,
+				  const char *owners, struct err *e);
 
 /* These return NULL if there is no such root. */
 struct node_root *node_root_at(const char *path); /* the one that holds this path of the sandbox */

@@ -22,6 +22,9 @@ bool view_is_plain(void);
  */
 int view_enter(const char *at, const char *const *hidden, struct shared_dirs *shared, struct err *e);
 
+/* A mirror's lower layer has NODE_ROOTS below this directory, which /dev covers. A root appears when its node starts. */
+#define MIRROR_ROOTS "dev"
+
 struct builder;
 struct inputs;
 

@@ -137,7 +137,7 @@ int mounts_restore(struct sim *s, struct tree_walk *w)
 	const bool changed = !sandbox.plain && has_changed(w->tree);
 
 	if ((changed && follow_mounts(s, w->tree, w->e) < 0) || tree_restore(w) < 0 ||
-	    (changed && bind_own_files(w->tree, w->e) < 0) || volumes_verify(w->e) < 0)
+	    (changed && bind_own_files(w->tree, w->e) < 0) || (!sandbox.plain && volumes_verify(w->e) < 0))
 		return -1;
 	if (changed)
 		has_changed(w->tree); /* by this function */

@@ -169,7 +169,7 @@ static int walk_to_view(struct walk *w)
 static int walk_to_root(struct walk *w)
 {
 	const int root = call_fs(w->c)->root;
-	int fd = root < 0 ? -1 : fcntl(root, F_DUPFD_CLOEXEC, 3);
+	int fd = root < 0 ? -1 : view_dup(root);
 
 	if (root < 0)
 		return walk_to_view(w);
@@ -283,7 +283,7 @@ static int walk_file(struct walk *w, struct file *f, bool last)
 	}
 	if (!last && !S_ISDIR(rf->type))
 		return -ENOTDIR;
-	fd = fcntl(rf->fd, F_DUPFD_CLOEXEC, 3);
+	fd = view_dup(rf->fd);
 	if (fd < 0 || view_fstat(fd, &st) < 0)
 		return -errno;
 	if (last)
@@ -338,7 +338,7 @@ static int step_synth(struct walk *w, const char *name, bool last, bool slash)
 	if (s.kind == SYNTH_FD)
 		return walk_file(w, s.file, last && !slash);
 	if (s.kind == SYNTH_CWD && proc_host(s.proc) && proc_host(s.proc)->fs->cwd >= 0) {
-		int fd = fcntl(proc_host(s.proc)->fs->cwd, F_DUPFD_CLOEXEC, 3);
+		int fd = view_dup(proc_host(s.proc)->fs->cwd);
 		if (fd < 0)
 			return -errno;
 		walk_to_real(w, fd);
@@ -563,7 +563,7 @@ static int resolve_self(struct call *c, int dirfd, struct vpath *out)
 		out->file = f;
 		return 0;
 	}
-	fd = fcntl(rf ? rf->fd : fs->cwd, F_DUPFD_CLOEXEC, 3);
+	fd = view_dup(rf ? rf->fd : fs->cwd);
 	if (fd < 0 || view_fstat(fd, &out->st) < 0)
 		return -errno;
 	out->kind = VPATH_REAL;

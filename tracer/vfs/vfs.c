@@ -183,8 +183,8 @@ struct fs *fs_copy(struct sim *s, const struct fs *fs)
 	n->place = fs->place;
 	n->umask = fs->umask;
 	n->followed = fs->followed;
-	n->cwd = fs->cwd < 0 ? -1 : fcntl(fs->cwd, F_DUPFD_CLOEXEC, 3);
-	n->root = fs->root < 0 ? -1 : fcntl(fs->root, F_DUPFD_CLOEXEC, 3);
+	n->cwd = fs->cwd < 0 ? -1 : view_dup(fs->cwd);
+	n->root = fs->root < 0 ? -1 : view_dup(fs->root);
 	if ((fs->cwd >= 0 && n->cwd < 0) || (fs->root >= 0 && n->root < 0))
 		BUG("out of descriptors: %s", strerror(errno));
 	n->cwd_synth = fs->cwd_synth ? xstrdup(fs->cwd_synth) : NULL;
@@ -318,6 +318,11 @@ static void put_on(struct vfs *v, uint32_t uid, uint32_t gid, const struct cred 
 
 	if (sandbox.plain) {
 		sandbox.caller = (struct file_caller){uid, gid, cr->groups, cr->ngroups, caps};
+		if (view_uid()) { /* as with namespaces below, so that a run replays in both sandboxes */
+			sandbox.caller.uid = view_uid();
+			sandbox.caller.gid = view_gid();
+			sandbox.caller.caps &= CRED_CAPBIT(CAP_DAC_OVERRIDE);
+		}
 		return;
 	}
 	/* An ordinary user's guest is root only in a node's root directory, whose files the user owns. */

@@ -260,7 +260,8 @@ static const struct field service_fields[] = {
 	{"volumes", service_volumes, "[\"data:/data\", \"./conf:/etc/app:ro\"]",
 	 .help = "with `root`: named volumes and host paths, each as `SOURCE:TARGET` or `SOURCE:TARGET:ro`",
 	 .more = "A source that begins with a slash or a dot is a file or directory of the host, and changes to it stay in "
-		 "the sandbox. Any other source names a volume, which all programs with that name share."},
+		 "the sandbox. Any other source names a volume, which all programs with that name share. "
+		 "`NAME:TARGET:tmpfs` is a volume that is empty at each start; see docs/reference/services.md."},
 	{"stop_signal", service_stop_signal, "\"SIGINT\"", .help = "the signal that asks it to end; default SIGTERM",
 	 .more = "The fault `stop` and the end of the run send it. `image` selects the image's `StopSignal`."},
 	{"pid1", service_pid1, "\"program\"", .help = "what has the role of pid 1 in the node: `program`, `init` or `none`",

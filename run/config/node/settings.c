@@ -50,17 +50,52 @@ int published_port_parse(const char *text, struct published_port *out, struct er
 	return 0;
 }
 
+/* Returns whether `option` is `prefix` and a number of at most `most`, which is then stored in *out. */
+static bool is_number_option(const char *option, const char *prefix, int base, uint32_t most, uint32_t *out)
+{
+	const size_t length = strlen(prefix);
+	unsigned long n;
+	char *end;
+
+	if (strncmp(option, prefix, length) != 0 || option[length] < '0' || option[length] > '9')
+		return false;
+	n = strtoul(option + length, &end, base);
+	*out = (uint32_t)n;
+	return !*end && n <= most;
+}
+
+/* Parses the options after "tmpfs", and returns whether all are valid. `options` may be NULL. */
+static bool parse_tmpfs_options(char *options, struct volume_spec *out)
+{
+	for (const char *option; (option = strsep(&options, ","));) {
+		if (!strcmp(option, "ro"))
+			out->read_only = true;
+		else if (is_number_option(option, "mode=", 8, 07777, &out->mode))
+			out->has_mode = true;
+		else if (!is_number_option(option, "uid=", 10, UINT32_MAX - 1, &out->uid) &&
+			 !is_number_option(option, "gid=", 10, UINT32_MAX - 1, &out->gid))
+			return false;
+	}
+	return true;
+}
+
 int volume_spec_parse(const char *text, struct volume_spec *out, struct err *e)
 {
-	char *mode = xstrdup(text);
+	char *rest = xstrdup(text);
+	const char *mode;
 	int rc = 0;
 
-	out->source = strsep(&mode, ":");
-	out->target = strsep(&mode, ":");
-	out->of_host = *text == '/' || *text == '.';
-	out->read_only = mode && !strcmp(mode, "ro");
-	if (!out->target || *out->target != '/' || (mode && !out->read_only && strcmp(mode, "rw") != 0))
+	*out = (struct volume_spec){.source = strsep(&rest, ":"), .of_host = *text == '/' || *text == '.'};
+	out->target = strsep(&rest, ":");
+	mode = rest ? strsep(&rest, ",") : "rw";
+	out->read_only = !strcmp(mode, "ro");
+	out->tmpfs = !strcmp(mode, "tmpfs");
+	if (!out->target || *out->target != '/' ||
+	    (!out->tmpfs && (rest || (!out->read_only && strcmp(mode, "rw") != 0))))
 		rc = err_set(e, 0, "invalid volume '%s'; expected NAME:/TARGET or ./PATH:/TARGET, and optionally :ro",
+			     text);
+	else if (out->tmpfs && (out->of_host || !parse_tmpfs_options(rest, out)))
+		rc = err_set(e, 0, "invalid tmpfs '%s'; expected NAME:/TARGET:tmpfs[,ro][,mode=OCTAL][,uid=N][,gid=N]",
 			     text);
 	else if (!out->of_host && plain_name_check(out->source, "volume name", e) < 0)
 		rc = err_set(e, 0, "invalid volume '%s'; a host path begins with / or ., and a name is one word", text);

@@ -31,7 +31,10 @@ struct published_port {
 
 struct volume_spec {
 	char *source, *target; /* `source` owns the memory of both */
-	bool of_host, read_only;
+	bool of_host, read_only, tmpfs;
+	/* For a tmpfs: */
+	bool has_mode;
+	uint32_t mode, uid, gid;
 };
 
 /* These return 0, or -1 with *e. */
@@ -39,7 +42,10 @@ struct volume_spec {
 int plain_name_check(const char *name, const char *what, struct err *e);
 /* PORT or OUTER:INNER, with an optional "/tcp". */
 int published_port_parse(const char *text, struct published_port *out, struct err *e);
-/* SOURCE:TARGET, with an optional ":ro" or ":rw". The caller frees out->source after a success. */
+/*
+ * Parses SOURCE:TARGET, with an optional ":ro", ":rw" or ":tmpfs[,ro][,mode=OCTAL][,uid=N][,gid=N]". The caller frees
+ * out->source after a success.
+ */
 int volume_spec_parse(const char *text, struct volume_spec *out, struct err *e);
 /* A name with or without "SIG", or a number. STOP_SIGNAL_OF_IMAGE gives 0. */
 int stop_signal_parse(const char *text, int *out, struct err *e);

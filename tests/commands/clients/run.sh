@@ -143,7 +143,6 @@ part_hosts() {
 	sed -i '$s/.*/& \&\& &/' test.sh
 	answers 0 'natively, and again with the same server' '^[1-9][0-9]* acknowledged, 0 unknown' \
 		"$private_net" ./test.sh counter -for 200ms -rate 200 -timeout 60s -min-ops 2
-	have_namespaces 'a client in an image' 'images need mounts' || return
 	mkdir empty
 	cat >image.json <<-X
 		{"nodes": [{"name": "db", "ip": "10.0.0.2", "cmd": "exec $redis"}],

@@ -51,7 +51,6 @@ test_places() {
 
 test_image() {
 	local file
-	have_namespaces 'in an image' 'images need mounts' || return
 	for file in $(ldd store | grep -o '/[^ ]*'); do install -D "$file" "root$file"; done
 	install -D store root/bin/store && install -D "$debug" "root/usr/lib/debug/$(by_id store)"
 	has_lines 'in an image' simrun sh -c 'simrun start app -root root /bin/store crash; true'

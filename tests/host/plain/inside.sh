@@ -16,12 +16,11 @@ part_choice() {
 	equal 'it names the sandbox once' "$(grep -c 'using the plain sandbox' "$out_file")" 1
 	equal 'run.json records it' "$(jq -r .config.sandbox .simrun/seed-1/run.json)" plain
 	equal 'the file is kept, and not made' "$(find . -name made -path './.simrun/*' -exec cat {} + -o -name made -print)" new
-	answers 0 'doctor names it' '^OK +sandbox +plain: no images' simrun doctor
+	answers 0 'doctor names it' '^OK +sandbox +plain' simrun doctor
 	answers 125 'namespaces can be forced' 'to do: ' simrun -sandbox namespaces true
 	answers 125 'a wrong default is refused' 'SIMRUN_SANDBOX must be' env SIMRUN_SANDBOX=none simrun true
-	answers 125 'an image is refused' 'images need mounts' simrun simrun start -root /usr n true
-	answers 125 'another dynamic linker is refused' 'no other dynamic linker' simrun sh -ec 'mkdir /new64
-		cp /lib64/ld-linux-x86-64.so.2 /new64; sed s,/lib64/ld,/new64/ld, /bin/true >t; chmod +x t; ./t'
+	answers 0 'a program gets a dynamic linker that the host lacks' ' /new64/ld-linux' simrun -check sh -ec 'mkdir /new64
+		cp /lib64/ld-linux-x86-64.so.2 /new64; sed s,/lib64/ld,/new64/ld, /bin/cat >t; chmod +x t; ./t /proc/self/maps'
 	mkdir -p unsearchable/entry && chmod 444 unsearchable
 	answers 0 'a directory that can only be read has its names' '^entry$' simrun ls unsearchable
 	chmod 755 unsearchable
@@ -166,6 +165,30 @@ for _ in range(150): os.mkdir("d" * 50); os.chdir("d" * 50)'
 	capture simrun true
 	equal 'the next command removes only what was abandoned' "$(cd "$TMPDIR" && echo .simrun-* "$OLDPWD"/precious/f*)" \
 		".simrun-scratch-link .simrun-scratch-unmarked $PWD/precious/file"
+}
+
+describe_host() { find "$@" -printf '%p %y %m %U %G %s %T@ %C@\n' -type f -exec cksum {} + | sort; }
+
+# run.sh has built the images in $IMAGES, and has turned Landlock off, so only simrun's own checks protect the host.
+part_volumes() {
+	local script=$top/tests/host/plain/volumes.sh watched pid
+	export XDG_CACHE_HOME=$work/cache
+	mkdir conf && echo host | tee conf/a >one.conf && cp "$IMAGES"/*.tar . || exit 1
+	succeeds 'the images are unpacked' simrun -faults none sh -ec 'for i in app plain; do simrun start $i -root $i.tar sh -c :; done'
+	mapfile -t watched < <(find "$XDG_CACHE_HOME" -type d -name usr -printf '%h\n')
+	equal 'the cache has both' "${#watched[@]}" 2
+	watched+=(conf one.conf)
+	describe_host "${watched[@]}" >"$work/before"
+	answers 0 'nodes change their images and volumes, but not read-only ones' '^all attempts made' \
+		simrun -check -fault power:node=db,at=2s sh "$script" 0
+	clean 'the host and the cache are unchanged' "$(said ^PASS && describe_host "${watched[@]}" | diff "$work/before" -)"
+	simrun -faults none dash "$script" never >"$out_file" 2>&1 &
+	pid=$!
+	disown
+	await "$pid" has_written && kill -9 "$pid"
+	clean 'after kill -9 too, and nothing is left' "$(said '^all attempts made'
+		await $$ is_clean || { ours; ls -A "$TMPDIR"; }
+		describe_host "${watched[@]}" | diff "$work/before" -)"
 }
 
 # run.sh has prepared /small.

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # The plain sandbox, in throwaway containers (container.sh).
 #
-#   tests/host/plain/run.sh [PART...]     default: guard root user pod memory replays directories
+#   tests/host/plain/run.sh [PART...]     default: guard root user pod memory replays directories images
 #
 # For soak: "operations" tries many more seeds, "guests" runs all guest programs, "sanitizers" programs with
-# sanitizers, and "readme" the README's two commands.
+# sanitizers, "suites" the suites of images and Compose, and "readme" the README's two commands.
 # shellcheck disable=SC2016,SC2317 # inner shells expand their scripts; the parts are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -121,6 +121,45 @@ part_directories() {
 	says 'and the sandbox' 'the run was made with namespaces; this is the plain sandbox'
 }
 
+# Builds app.tar and plain.tar in $work/images.
+build_images() {
+	mkdir "$work/images" && env -C "$work/images" PYTHONDONTWRITEBYTECODE=1 PYTHONPATH="$top/tests/network/images" \
+		python3 "$top/tests/network/services/image.py" || exit 1
+}
+
+part_images() {
+	local hosts=({root,'a user'}' '{'in a container','with namespaces'}) from to n=0
+	local other_libc='linker=$(realpath /lib*/ld-linux*.so.? | head -n 1); cp $linker /new; echo >>/new; cp -p /new $linker.new; mv $linker.new $linker'
+	build_images
+	relay root -no-landlock env IMAGES="$work/images" "${inside[@]}" volumes
+	relay user -user -no-landlock env IMAGES="$work/images" "${inside[@]}" volumes
+	for from in "${hosts[@]}"; do
+		mkdir -m 777 "$work/volumes$((++n))" && cd "$work/volumes$n" || exit 1
+		on "$from" env XDG_CACHE_HOME="$PWD/.simrun/cache" sh -c 'exec 3>&1 >&2; mkdir conf; echo host | tee conf/a >one.conf; cp "$0"/*.tar .
+			simrun -fault power:node=db,at=2s sh "$1" 1; simrun pack -o find.tar .simrun/seed-1 && cat find.tar >&3' \
+			"$work/images" "$work/tests/host/plain/volumes.sh" 2>"$work/made" | cat >"$work/find.tar"
+		cd "$work/cwd" || exit 1
+		for to in "${hosts[@]}"; do
+			[[ $from$to = *container* && $from != "$to" ]] || continue
+			on "$to" simrun replay "$work/find.tar" >"$out_file" 2>&1
+			equal "images and volumes: a find of $from replays for $to" "$? $(last_hash)" \
+				"1 $(grep -q '^all attempts made' "$work/made" && last_hash "$work/made" || show "$work/made")"
+		done
+	done
+	"$container" -setup "$other_libc" sh -c 'exec 3>&1 >&2; simrun sh -c "ls /; exit 1"
+		simrun pack -o find.tar .simrun/seed-1 && cat find.tar >&3' 2>"$work/made" | cat >"$work/find.tar"
+	answers 1 'a container replays an archive with another dynamic linker' "$(last_hash "$work/made" | grep . || echo 'no hash')" \
+		"$container" -user simrun replay "$work/find.tar"
+}
+
+part_suites() {
+	local suite
+	for suite in images/run.sh{,' long'} images/store.sh services/run.sh{,' long'} compose/run.sh{,' services',' long'}; do
+		# shellcheck disable=SC2086 # the second word is the suite's argument
+		relay "$suite" env SIMRUN_SANDBOX=plain "$top"/tests/network/$suite
+	done
+}
+
 part_operations() {
 	relay root -no-landlock env SEEDS=25 "${inside[@]}" operations
 	relay user -user env SEEDS=25 "${inside[@]}" operations
@@ -137,7 +176,7 @@ part_readme() {
 		PATH="${PATH#"$work/bin:"}" bash -c "$(tools/readme_command.sh 1) && $(tools/readme_command.sh 2)"
 }
 
-[ $# != 0 ] || set -- guard root user pod memory replays directories
+[ $# != 0 ] || set -- guard root user pod memory replays directories images
 for part; do
 	"part_$part"
 done

@@ -7,7 +7,6 @@
 set -u
 # shellcheck source=tests/commands/pack/lib.sh
 . "$(dirname "$0")/../../commands/pack/lib.sh"
-have_namespaces 'nodes in images' 'images need mounts' || done_testing
 examples=$top/examples/compose
 user=$((me ? me : 65534))
 engine=$work/engine
@@ -46,7 +45,7 @@ test_keys() {
 	clean 'init translates every key, and names those that it ignores' "$(
 		ends 0 '^wrote' init -compose compose.json -images images.tar written.json && diff simrun.json written.json
 		said 'ignored: cap_add \(web\), ports without.*, ports other than TCP \(web\), deploy.resources' \
-			'networks are joined' './missing does not exist' 'tmpfs /scratch'
+			'networks are joined' './missing does not exist'
 	)"
 	clean 'the services get their settings' "$(
 		ends 0 'check . 5\$ 1 \[\] /work 0 www$' -v -compose compose.json -images images.tar && said 'check . a secret$'
@@ -97,6 +96,16 @@ test_defaults() {
 	)"
 	one_service '.services.a.image = "checked:1" | ."x-simrun".durable = null'
 	clean 'x-simrun turns that off' "$(ends 1 'ready.: No such file' -compose one.json "${images[@]}" "${power[@]}")"
+}
+
+test_tmpfs() {
+	project "$here/keys"
+	one_service '.services.a += {tmpfs: ["/new", "/own:size=1m,mode=700,uid=5,gid=6"],
+		volumes: [{type: "tmpfs", target: "/long", tmpfs: {mode: 488}}]}'
+	clean 'a tmpfs has its mode and owner' "$(
+		ends 0 '^1777 0 0 700 5 6 750 0 0$' -compose one.json "${images[@]}" -faults none \
+			sh -c 'cd /simrun-roots/a && echo $(stat -c "%a %u %g" new own long)'
+	)"
 }
 
 test_templates() {
@@ -414,6 +423,7 @@ quick)
 	test_keys
 	test_refusals
 	test_defaults
+	test_tmpfs
 	test_templates
 	test_programs
 	test_published_port

@@ -3,7 +3,6 @@
 set -u
 # shellcheck source=tests/commands/pack/lib.sh
 . "$(dirname "$0")/../../commands/pack/lib.sh"
-have_namespaces 'nodes in images' 'images need mounts' || done_testing
 mkdir "$work/images" "$work/outside"
 other=65534
 images=$work/images

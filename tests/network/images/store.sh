@@ -5,7 +5,6 @@
 set -u
 # shellcheck source=tests/commands/pack/lib.sh
 . "$(dirname "$0")/../../commands/pack/lib.sh"
-have_namespaces 'nodes in images' 'images need mounts' || done_testing
 export PYTHONDONTWRITEBYTECODE=1
 engine=$work/engine
 cache=$work/home-$me/.cache/simrun-image-cache

@@ -47,7 +47,7 @@ prints 'after a power loss with an open connection' $'10.0.0.2\n10.0.0.2' -fault
 
 mkdir root
 cc -static -o root/query "$here/query.c" -lresolv || exit 1
-have_namespaces "in a node's own root" 'images need mounts' && prints "in a node's own root" 10.0.0.2 -- -root root /query
+prints "in a node's own root" 10.0.0.2 -- -root root /query
 
 if [ "${1:-quick}" = long ]; then
 	prints 'Node.js (c-ares)' '10.0.0.2 fd00::2 db ENOTFOUND ENODATA' -- node -e '

@@ -217,6 +217,36 @@ END
 	)"
 }
 
+part_tmpfs() {
+	project tmpfs
+	cat >simrun.json <<'END'
+{"nodes": [{"name": "db", "root": "app.tar", "cwd": "/scratch/sub", "cmd": "ls -A /scratch/sub /data >>/tmp/log; echo >x; sleep 99",
+  "volumes": ["a:/scratch:tmpfs,uid=999", "b:/data:tmpfs", "c:/own:tmpfs,mode=750,uid=999,gid=77", "./conf:/own/conf", "d:/none:tmpfs,ro"],
+  "user": "0"}]}
+END
+	prints "a tmpfs has Docker's modes, hides the image's files, and is empty after a crash and a power loss" "$(
+		printf '%s
+' '1777 999 0' '755 0 0' '750 999 77' 'sh: 1: cannot create /none/x: Read-only file system' \
+			conf 'host a' conf 'host a' '3 0'
+	)" -c simrun.json -fault crash:node=db,at=2s,downtime=1s -fault power:node=db,at=5s,policy=all-lost,downtime=1s <<'END'
+sleep 1
+simrun exec db stat -c '%a %u %g' /scratch /data /own
+simrun exec db sh -c 'echo >/none/x'
+for _ in 1 2; do
+	simrun exec db sh -c 'mkdir /own/d; echo >/own/d/f; echo >/data/synced; sync; echo >>/data/synced; mv /own/d /own/e'
+	sleep 3
+	simrun exec db sh -c 'ls /own; cat /own/conf/a'
+done
+log=/simrun-roots/db/tmp/log
+echo $(grep -c ^/data $log) $(grep -c '^[a-z]' $log)
+END
+	rm simrun.json
+	prints "a volume is visible inside a read-only one" 'host file' <<'END'
+simrun start db -root plain.tar -volume ./conf:/c:ro -volume ./one.conf:/c/a sh -c 'cat /c/a >/out'
+cat /simrun-roots/db/out
+END
+}
+
 # For an ordinary user, a later mount or change must not leave an earlier mount on an old instance of the overlay.
 part_paths() {
 	project paths
@@ -285,6 +315,7 @@ part_stored() {
 }
 
 part_foreign() {
+	have_namespaces 'a file of another group in a host path' 'the plain sandbox has no such limit' || return
 	if [ "$me" != 0 ] || [ "$user" = 0 ]; then
 		skip "a file of another group in a host path" "needs root"
 		return
@@ -331,6 +362,8 @@ part_mistakes() {
 		config_gives 129 'a2 already publishes' "$a"'"count": 2, "ip": "10.0.0.1", "ports": ["80"]}]}'
 		config_gives 129 '"volumes" needs "root"' "$a"'"volumes": ["v:/x"]}]}'
 		config_gives 129 "invalid volume 'conf/x:/x'" "$a"'"volumes": ["conf/x:/x"]}]}'
+		config_gives 129 "invalid tmpfs 'v:/x:tmpfs,mode=8'" "$a"'"volumes": ["v:/x:tmpfs,mode=8"]}]}'
+		config_gives 129 "invalid tmpfs './v:/x:tmpfs'" "$a"'"volumes": ["./v:/x:tmpfs"]}]}'
 		config_gives 129 "invalid alias 'a b'" "$a"'"aliases": ["a b"]}]}'
 		config_gives 129 "invalid signal 'SIGNONE'" "$a"'"stop_signal": "SIGNONE"}]}'
 	)"
@@ -340,15 +373,14 @@ part_mistakes() {
 
 user=${SERVICES_USER:-$me}
 case ${1:-quick} in
-quick) set -- exec conditions names volumes paths stored signals mistakes ;;
+quick) set -- exec conditions names volumes tmpfs paths stored signals mistakes ;;
 long)
 	part_snapshots
-	set -- exec conditions names volumes paths stored snapshots foreign
+	set -- exec conditions names volumes tmpfs paths stored snapshots foreign
 	[ "$me" != 0 ] || user=65534
 	;;
 esac
 for part; do
-	[[ $part = names || $part = mistakes ]] || have_namespaces "$part" 'its nodes are in images, which need mounts' || continue
 	"part_$part"
 done
 done_testing

@@ -80,27 +80,25 @@ clean 'commands on a node' "$(ends 0 'ran on n1' -v -templates n1:ready \
 	"${script[@]}" ': >/tmp/ready; simrun start n1 sleep 100 &')"
 clean 'a node that does not exist' "$(ends 2 'node n9 was not up' -templates n9:ready)"
 
-if have_namespaces 'templates in images' 'images need mounts'; then
-	mkdir -p image/opt/antithesis/test/v1/main
-	cp nap image/
-	echo 'int pause(void); int main(void) { return pause(); }' | cc -static -xc -o image/idle -
-	echo 'int main(void) { return 4; }' | cc -static -xc -o image/opt/antithesis/test/v1/main/finally_bad -
-	ln -s /nap image/opt/antithesis/test/v1/main/singleton_driver_a
-	echo '{"nodes": [{"name": "c", "root": "image", "cmd": ["/idle"]}], "workload": {"name": "w", "cmd": ["./nap"]},
-		"templates": {"node": "c"}, "faults": "none"}' >image.json
-	clean 'a crash of its node kills a command without failing it, and finally_ is left out' \
-		"$(ends 0 'no finally_ command ran' -c image.json -fault crash:node=c,at=1s)"
-	clean 'with -strict that is no pass' "$(ends 2 'not tested.*final check' -strict -c image.json -fault crash:node=c,at=1s)"
-	cp -a image second && rm second/opt/antithesis/test/v1/main/* && cp nap second/opt/antithesis/test/v1/main/first_b
-	jq '.nodes += [{name: "d", root: "second", cmd: ["/idle"]}] | .templates.node = "d,c"' image.json >joined.json
-	clean 'the templates of two nodes are joined' "$(ends 1 'finally_bad exited with status 4' -c joined.json
-		jq -r 'select(.text | strings | test("^test command .* starts")) | .node + " " + .text' .simrun/seed-1/trace.jsonl |
-			cut -d' ' -f1,4 | diff - <(printf '%s\n' 'd first_b' 'c singleton_driver_a' 'c finally_bad'))"
-	clean "templates in a node's image, and their archive" "$(ends 1 'finally_bad exited with status 4' -c image.json
-		ends 0 '' pack .simrun/seed-1 -o ../image.tar.zst
-		rm -r image
-		ends 1 'finally_bad exited with status 4' replay ../image.tar.zst; grep -i differ ../out)"
-fi
+mkdir -p image/opt/antithesis/test/v1/main
+cp nap image/
+echo 'int pause(void); int main(void) { return pause(); }' | cc -static -xc -o image/idle -
+echo 'int main(void) { return 4; }' | cc -static -xc -o image/opt/antithesis/test/v1/main/finally_bad -
+ln -s /nap image/opt/antithesis/test/v1/main/singleton_driver_a
+echo '{"nodes": [{"name": "c", "root": "image", "cmd": ["/idle"]}], "workload": {"name": "w", "cmd": ["./nap"]},
+	"templates": {"node": "c"}, "faults": "none"}' >image.json
+clean 'a crash of its node kills a command without failing it, and finally_ is left out' \
+	"$(ends 0 'no finally_ command ran' -c image.json -fault crash:node=c,at=1s)"
+clean 'with -strict that is no pass' "$(ends 2 'not tested.*final check' -strict -c image.json -fault crash:node=c,at=1s)"
+cp -a image second && rm second/opt/antithesis/test/v1/main/* && cp nap second/opt/antithesis/test/v1/main/first_b
+jq '.nodes += [{name: "d", root: "second", cmd: ["/idle"]}] | .templates.node = "d,c"' image.json >joined.json
+clean 'the templates of two nodes are joined' "$(ends 1 'finally_bad exited with status 4' -c joined.json
+	jq -r 'select(.text | strings | test("^test command .* starts")) | .node + " " + .text' .simrun/seed-1/trace.jsonl |
+		cut -d' ' -f1,4 | diff - <(printf '%s\n' 'd first_b' 'c singleton_driver_a' 'c finally_bad'))"
+clean "templates in a node's image, and their archive" "$(ends 1 'finally_bad exited with status 4' -c image.json
+	ends 0 '' pack .simrun/seed-1 -o ../image.tar.zst
+	rm -r image
+	ends 1 'finally_bad exited with status 4' replay ../image.tar.zst; grep -i differ ../out)"
 
 command_file race/parallel_driver_a 'mkdir /tmp/lock || exit 1; rmdir /tmp/lock'
 clean 'hunt finds a race between parallel drivers' \

@@ -4,6 +4,8 @@
  */
 #include "tracer/sandbox/plain/calls.h"
 
+#include "tracer/sandbox/plain/binds.h"
+#include "tracer/sandbox/plain/descriptors.h"
 #include "tracer/sandbox/plain/rights.h"
 #include "tracer/sandbox/plain/store.h"
 #include "base/mem.h"
@@ -28,6 +30,8 @@ int plain_chmod(int fd, mode_t mode)
 
 	if (!n)
 		return store_chmod(fd, mode);
+	if (bind_may_write(descriptor_bind(fd)) < 0)
+		return -1;
 	if (!caller_owns(n))
 		return fail_with(EPERM);
 	if (store_claim(n, true) < 0)
@@ -54,6 +58,8 @@ int plain_chown(int fd, uid_t uid, gid_t gid)
 
 	if (!n)
 		return 0;
+	if (bind_may_write(descriptor_bind(fd)) < 0)
+		return -1;
 	if (!S_ISDIR(n->mode))
 		lost = n->mode & (S_ISUID | ((n->mode & S_IXGRP) || !keeps_set_group_id(n) ? S_ISGID : 0));
 	if (!may_chown(n, uid, gid) || (lost && !caller_owns(n)))
@@ -71,6 +77,8 @@ int plain_set_times(int fd, const struct timespec times[2])
 	const bool to_now = times[0].tv_nsec == UTIME_NOW && times[1].tv_nsec == UTIME_NOW;
 	struct inode *n = inode_of_fd(fd);
 
+	if (bind_may_write(descriptor_bind(fd)) < 0)
+		return -1;
 	if (n && !caller_owns(n) && (to_now ? may_access(n, W_OK) : fail_with(EPERM)) < 0)
 		return -1;
 	return n && store_claim(n, true) < 0 ? -1 : store_set_times(fd, times);
@@ -184,6 +192,8 @@ ssize_t plain_xattr(int fd, const struct xattr_call *x)
 
 	if (x->op == XATTR_LIST)
 		return list_xattrs(fd, x);
+	if (x->op != XATTR_GET && bind_may_write(descriptor_bind(fd)) < 0)
+		return -1;
 	if (n && may_use_xattr(n, x) < 0)
 		return -1;
 	if (x->op == XATTR_GET && n && S_ISLNK(n->mode) && is_acl(x->name))

@@ -10,6 +10,12 @@ struct mapping;
 int plain_open(int dir, const char *path, const struct open_how *how);
 int plain_reopen(int fd, int flags);
 
+/* descriptors.c */
+int plain_dup(int fd);
+
+/* binds.c */
+int plain_bind_mount(int source, const char *path, bool read_only);
+
 /* entries.c */
 int plain_make(int dir, const char *path, mode_t mode, const char *target);
 int plain_link(int fd, int dir, const char *path);
@@ -36,7 +42,7 @@ bool plain_is_on_host(int fd);
 int plain_path_of(int fd, char out[PATH_MAX]);
 char *plain_getcwd(char *out, size_t size);
 const char *plain_shown_path(const char *real);
-const char *plain_real_path(const char *path); /* for seen_path() */
-void plain_show_mapping(struct mapping *m);    /* for maps_next() */
+const char *plain_real_path(const char *path);         /* for seen_path() */
+void plain_show_mapping(struct mapping *m, pid_t pid); /* for maps_next() */
 
 #endif

@@ -1,6 +1,8 @@
 /* Answers questions about files. */
 #include "tracer/sandbox/plain/calls.h"
 
+#include "tracer/sandbox/plain/binds.h"
+#include "tracer/sandbox/plain/descriptors.h"
 #include "tracer/sandbox/plain/lookup.h"
 #include "tracer/sandbox/plain/rights.h"
 #include "tracer/sandbox/plain/store.h"
@@ -11,10 +13,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-void plain_show(struct stat *real)
+static void show_as(const struct inode *n, struct stat *real)
 {
-	const struct inode *n = plain_inode_of(real);
-
 	if (n) {
 		inode_show(n, real);
 	} else if (plain.root && real->st_dev == plain.memfd_dev) {
@@ -23,11 +23,16 @@ void plain_show(struct stat *real)
 	}
 }
 
+void plain_show(struct stat *real)
+{
+	show_as(plain_inode_of(real), real);
+}
+
 int plain_fstat(int fd, struct stat *st)
 {
 	if (kernel_calls.fstat(fd, st) < 0)
 		return -1;
-	plain_show(st);
+	show_as(inode_of_real_fd(fd, st), st);
 	return 0;
 }
 
@@ -38,7 +43,11 @@ int plain_stat(int dir, const char *path, struct stat *st, int flags)
 	if (!*path && (flags & AT_EMPTY_PATH))
 		return plain_fstat(dir, st);
 	if (lookup_place(&p, dir, path, flags & AT_SYMLINK_NOFOLLOW ? LINK_NOFOLLOW : LINK_FOLLOW, 0) < 0 ||
-	    place_must_exist(&p) < 0 || (p.inode->stored ? store_stat(&p, st) : source_stat(p.inode->source, st)) < 0)
+	    place_must_exist(&p) < 0)
+		return -1;
+	if (is_bound_file(&p))
+		return plain_fstat(p.bind->fd, st);
+	if ((p.inode->stored ? store_stat(&p, st) : source_stat(p.inode->source, st)) < 0)
 		return -1;
 	inode_show(p.inode, st);
 	return 0;
@@ -48,7 +57,11 @@ int plain_access(int fd, int mode)
 {
 	const struct inode *n = inode_of_fd(fd);
 
-	return n ? may_access(n, mode) : kernel_calls.access(fd, mode);
+	if (!n)
+		return kernel_calls.access(fd, mode);
+	if (may_access(n, mode) < 0)
+		return -1;
+	return (mode & W_OK) && !S_ISFIFO(n->mode) && !S_ISSOCK(n->mode) ? bind_may_write(descriptor_bind(fd)) : 0;
 }
 
 unsigned plain_rights(int fd)
@@ -58,7 +71,7 @@ unsigned plain_rights(int fd)
 
 	sandbox.caller = (struct file_caller){.uid = sandbox.uid, .gid = sandbox.gid};
 	for (int right = X_OK; right <= R_OK; right <<= 1)
-		rights |= plain_access(fd, right) ? 0 : right;
+		rights |= plain_access(fd, right) && errno != EROFS ? 0 : right;
 	sandbox.caller = caller;
 	return rights;
 }
@@ -89,9 +102,11 @@ int plain_list(struct vdir *out, int fd)
 
 uint64_t plain_mount_id(int dir, const char *name)
 {
-	struct stat st;
+	struct place p = {.inode = inode_of_fd(dir), .bind = descriptor_bind(dir)};
 
-	return plain_stat(dir, name, &st, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW) < 0 ? 0 : st.st_dev;
+	if ((*name && lookup_place(&p, dir, name, LINK_NOFOLLOW, 0) < 0) || !p.inode)
+		return 0;
+	return p.inode->dev ^ (uintptr_t)p.bind;
 }
 
 bool plain_is_on_host(int fd)

@@ -1,9 +1,11 @@
 #include "tracer/sandbox/plain/descriptors.h"
 
+#include "base/array.h"
 #include "base/err.h"
 #include "base/io.h"
 #include "base/mem.h"
 #include "tracer/sandbox/parts.h"
+#include "tracer/sandbox/plain/calls.h"
 #include "tracer/sandbox/vdir.h"
 
 #include <fcntl.h>
@@ -11,6 +13,60 @@
 #include <unistd.h>
 
 static struct map inherited;
+
+/* A label outlives its descriptor, so it counts only if the descriptor's real file agrees with it. */
+static struct label {
+	struct inode *inode; /* may have been freed, unless `original` is set */
+	const struct bind *bind;
+	uint64_t original; /* real_key() of the inode's source, if that is what was opened; otherwise 0 */
+} * labels;
+static size_t nlabels;
+
+static struct label label_of(int fd)
+{
+	return fd >= 0 && (size_t)fd < nlabels ? labels[fd] : (struct label){0};
+}
+
+int descriptor_label(int fd, struct inode *n, const struct bind *b)
+{
+	if (fd < 0)
+		return fd;
+	while (nlabels <= (size_t)fd)
+		ARRAY_APPEND(labels, nlabels, (struct label){0});
+	labels[fd] = (struct label){n, b, n && !n->stored ? n->real : 0};
+	return fd;
+}
+
+struct inode *inode_of_real_fd(int fd, const struct stat *real)
+{
+	const struct label label = label_of(fd);
+
+	return label.original == real_key(real) && !label.inode->stored ? label.inode : plain_inode_of(real);
+}
+
+struct inode *inode_of_fd(int fd)
+{
+	struct stat st;
+
+	return fstat(fd, &st) < 0 ? NULL : inode_of_real_fd(fd, &st);
+}
+
+const struct bind *descriptor_bind(int fd)
+{
+	const struct label label = label_of(fd);
+
+	return label.bind && label.inode == inode_of_fd(fd) ? label.bind : NULL;
+}
+
+int plain_dup(int fd)
+{
+	const struct label label = label_of(fd);
+	const int copy = descriptor_label(kernel_calls.dup(fd), NULL, NULL);
+
+	if (copy >= 0)
+		labels[copy] = label;
+	return copy;
+}
 
 static struct {
 	int fd[4]; /* as many as store_copy() has open at once */
@@ -84,24 +140,23 @@ void descriptors_begin(void)
 static bool next_of(struct scan *s, const struct inode *n)
 {
 	while (n->real && scan_next(s))
-		if (plain_inode_of(&s->st) == n && !(fcntl(s->fd, F_GETFL) & O_ACCMODE))
+		if (inode_of_real_fd(s->fd, &s->st) == n && !(fcntl(s->fd, F_GETFL) & O_ACCMODE))
 			return true;
 	return false;
 }
 
-static int any_of(const struct inode *n, int except)
+static int any_of(const struct inode *n)
 {
 	int found = -1;
 
 	for (struct scan s = {0}; next_of(&s, n);)
-		if (s.fd != except)
-			found = s.fd;
+		found = s.fd;
 	return found;
 }
 
-bool descriptors_exist(const struct inode *n, int except)
+bool descriptors_exist(const struct inode *n)
 {
-	return any_of(n, except) >= 0;
+	return any_of(n) >= 0;
 }
 
 void descriptors_move(const struct inode *n, int dir, const char *path)
@@ -117,7 +172,7 @@ void descriptors_move(const struct inode *n, int dir, const char *path)
 
 int descriptors_reopen(const struct inode *n, int flags)
 {
-	const int fd = any_of(n, -1);
+	const int fd = any_of(n);
 
 	return fd < 0 ? fail_with(ENOENT) : reopen_fd(fd, flags & O_PATH);
 }

@@ -20,11 +20,13 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 static const struct file_calls plain_calls = {
 	.open = plain_open,
 	.reopen = plain_reopen,
+	.dup = plain_dup,
 	.stat = plain_stat,
 	.fstat = plain_fstat,
 	.access = plain_access,
@@ -40,6 +42,7 @@ static const struct file_calls plain_calls = {
 	.link = plain_link,
 	.unlink = plain_unlink,
 	.rename = plain_rename,
+	.bind_mount = plain_bind_mount,
 	.chmod = plain_chmod,
 	.chown = plain_chown,
 	.set_times = plain_set_times,
@@ -168,6 +171,36 @@ static struct inode *stored_dir(const char *path)
 		return NULL;
 	p.slash = true;
 	return place_must_exist(&p) < 0 || store_copy(p.inode, false) < 0 ? NULL : p.inode;
+}
+
+int plain_attach_image(struct sim *s, const char *lower, const char *path)
+{
+	const int dir = open_below(sandbox.host, lower);
+	char source[PATH_MAX];
+	struct statvfs fs;
+	int rc = dir < 0 || path_of_fd(dir, source) < 0 || fstatvfs(dir, &fs) < 0 ? -1 : 0;
+	struct inode *root;
+
+	close_keeping_errno(dir);
+	if (!rc && (fs.f_flag & ST_NOEXEC))
+		rc = fail_with(ENOEXEC);
+	root = rc < 0 || plain_bind(source, path) < 0 ? NULL : stored_dir(path);
+	if (!root)
+		return -1;
+	root->of_image = true;
+	plain.sim = s;
+	return 0;
+}
+
+void plain_set_attributes(int dir, const char *path, const struct stat *shown)
+{
+	struct place p;
+
+	if (lookup_place(&p, dir, path, LINK_NOFOLLOW, 0) < 0 || !p.inode)
+		return;
+	p.inode->uid = shown->st_uid;
+	p.inode->gid = shown->st_gid;
+	p.inode->mode = (p.inode->mode & S_IFMT) | (shown->st_mode & ALLPERMS);
 }
 
 /* The real listing of a stored directory has only what the run has put there. */

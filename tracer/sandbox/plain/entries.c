@@ -1,6 +1,8 @@
 /* Makes, removes and renames entries. The checks are in the order of fs/namei.c. */
 #include "tracer/sandbox/plain/calls.h"
 
+#include "tracer/sandbox/plain/binds.h"
+#include "tracer/sandbox/plain/descriptors.h"
 #include "tracer/sandbox/plain/lookup.h"
 #include "tracer/sandbox/plain/rights.h"
 #include "tracer/sandbox/plain/store.h"
@@ -18,7 +20,7 @@ static int find_free_place(struct place *p, int dir, const char *path, bool for_
 		return -1;
 	if (p->inode)
 		return fail_with(EEXIST);
-	return (p->slash && !for_dir) || p->dir->removed ? fail_with(ENOENT) : 0;
+	return (p->slash && !for_dir) || p->dir->removed ? fail_with(ENOENT) : bind_may_write(p->bind);
 }
 
 int plain_make(int dir, const char *path, mode_t mode, const char *target)
@@ -48,7 +50,7 @@ int plain_link(int fd, int dir, const char *path)
 
 	if (find_free_place(&p, dir, path, false) < 0)
 		return -1;
-	if (!n || n->dev != p.dir->dev)
+	if (!n || n->dev != p.dir->dev || descriptor_bind(fd) != p.bind)
 		return fail_with(EXDEV);
 	if (!may_link(n))
 		return fail_with(EPERM);
@@ -64,7 +66,7 @@ static int may_remove_as(const struct place *p, bool as_dir)
 		return -1;
 	if (as_dir != S_ISDIR(p->inode->mode))
 		return fail_with(as_dir ? ENOTDIR : EISDIR);
-	return p->inode->dev == p->dir->dev ? 0 : fail_with(EBUSY);
+	return p->inode->dev == p->dir->dev && !p->inode->covered ? 0 : fail_with(EBUSY);
 }
 
 static int must_be_empty(struct inode *n)
@@ -86,6 +88,8 @@ int plain_unlink(int dir, const char *path, int flags)
 		return -1;
 	if (vdir_is_dots(p.name))
 		return fail_with(!as_dir ? EISDIR : p.name[1] ? ENOTEMPTY : EINVAL);
+	if (bind_may_write(p.bind) < 0)
+		return -1;
 	if (!p.inode)
 		return fail_with(ENOENT);
 	if (p.slash && !as_dir)
@@ -98,10 +102,12 @@ static int error_of_names(const struct place *from, const struct place *to, unsi
 {
 	const bool exchange = flags & RENAME_EXCHANGE;
 
-	if (from->dir->dev != to->dir->dev)
+	if (from->dir->dev != to->dir->dev || from->bind != to->bind)
 		return EXDEV;
 	if (vdir_is_dots(from->name) || vdir_is_dots(to->name))
 		return EBUSY;
+	if (bind_may_write(from->bind) < 0)
+		return EROFS;
 	if (!from->inode || (exchange && !to->inode) || to->dir->removed)
 		return ENOENT;
 	if (to->inode && (flags & RENAME_NOREPLACE))

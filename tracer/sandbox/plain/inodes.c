@@ -3,11 +3,13 @@
 #include "base/err.h"
 #include "base/io.h"
 #include "base/mem.h"
+#include "kernel/abi/node_roots.h"
 #include "run/host_files/record.h"
 #include "run/sandbox.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/sandbox/plain/source.h"
 #include "tracer/sandbox/vdir.h"
+#include "tracer/sandbox/view.h"
 
 #include <fcntl.h>
 #include <dirent.h>
@@ -48,8 +50,11 @@ static void apply_record(struct inode *n)
 {
 	const char *top = plain.root ? plain.root->source : n->source;
 	const char *path = input_path_below(n->source, top) ? n->source + strlen(top) : NULL;
-	const struct input *f = path ? inputs_find(plain.recorded, *path ? path : "/") : NULL;
+	const struct input *f;
 
+	if (path && input_path_below(path, "/" MIRROR_ROOTS NODE_ROOTS))
+		path += strlen("/" MIRROR_ROOTS);
+	f = path ? inputs_find(plain.recorded, *path ? path : "/") : NULL;
 	if (!f)
 		return;
 	n->mode = (n->mode & S_IFMT) | (f->mode & ALLPERMS);
@@ -120,11 +125,22 @@ bool plain_shares_identity(const struct inode *n)
 	return n->linked;
 }
 
-struct inode *inode_of_fd(int fd)
+/* Several nodes can have the same image, and the script can read an image that is a directory. */
+void source_opened(struct inode *n)
 {
-	struct stat st;
+	const uint64_t key = text_key(n->source);
 
-	return fstat(fd, &st) < 0 ? NULL : plain_inode_of(&st);
+	if (n->of_image)
+		map_put(&plain.by_source, key ^ n->dev, n);
+	if (!n->of_image || !map_get(&plain.by_source, key))
+		map_put(&plain.by_source, key, n);
+}
+
+struct inode *source_opener(const char *source, dev_t dev)
+{
+	struct inode *n = map_get(&plain.by_source, text_key(source) ^ dev);
+
+	return n ? n : map_get(&plain.by_source, text_key(source));
 }
 
 void inode_show(const struct inode *n, struct stat *st)
@@ -182,8 +198,10 @@ struct inode *entry_find(struct inode *dir, const char *name)
 	source = input_path_join(dir->source, name);
 	if (!map_get(&plain.hidden, text_key(source)))
 		n = inode_of_source(source, dir->dev);
-	if (n)
+	if (n) {
+		n->of_image = dir->of_image;
 		entry_set(dir, name, n);
+	}
 	free(source);
 	return n;
 }

@@ -16,6 +16,7 @@
 #include <errno.h>
 #include <limits.h>
 
+struct bind;
 struct inputs;
 struct vdir;
 
@@ -43,6 +44,8 @@ struct inode {
 	bool stands_in; /* plain.by_source has it under the path of another file */
 	bool unnamed;   /* made with O_TMPFILE */
 	bool simulated; /* /proc or /sys, whose entries are not files */
+	bool covered;   /* it is the mount point of a bind */
+	bool of_image;  /* its source is in the image of a node */
 };
 
 struct entry {
@@ -54,6 +57,7 @@ struct entry {
 struct place {
 	struct inode *dir;
 	struct inode *inode;     /* NULL: there is no such entry */
+	const struct bind *bind; /* through which `inode` was reached; without an inode, `dir` */
 	char name[NAME_MAX + 1]; /* "." for the root */
 	bool slash;              /* the path ends with one */
 };
@@ -63,7 +67,8 @@ struct plain {
 	const struct inputs *recorded; /* of a mirror; else NULL */
 	struct map hidden;             /* the set of text_key() of sources */
 	struct map by_real;            /* real_key() -> struct inode */
-	struct map by_source;          /* text_key() -> the struct inode that opened it last */
+	struct map by_source;          /* text_key() -> the struct inode that opened it last; see source_opened() */
+	struct sim *sim;               /* NULL until a node has a root */
 	dev_t memfd_dev;
 	const char *warning; /* for plain_take_warning() */
 };
@@ -93,8 +98,10 @@ struct inode *inode_of_source(const char *source, dev_t dev);
 void inode_free(struct inode *n);
 /* From now on `real` stands for `n`. */
 void inode_bind(struct inode *n, const struct stat *real);
-/* NULL for a descriptor that is not of the tree, such as a memfd. */
-struct inode *inode_of_fd(int fd);
+/* Records that `n` has opened its source, so that mappings of that file can be attributed to it. */
+void source_opened(struct inode *n);
+/* Returns the inode that has opened this source, or NULL. One on the device `dev` is preferred. */
+struct inode *source_opener(const char *source, dev_t dev);
 /* Replaces what memory knows better in the stat of n's real file. */
 void inode_show(const struct inode *n, struct stat *st);
 /* Appends its path, which is empty for the root. */

@@ -35,9 +35,7 @@ bool linker_is_loadable(const char *path, int fd)
 	if (ours.st_dev == theirs.st_dev && ours.st_ino == theirs.st_ino)
 		return true;
 	host = open(path, O_RDONLY | O_CLOEXEC);
-	same = host >= 0 && same_contents(fd, host) && !path_of_fd(host, source);
-	if (same)
-		plain_maps_in_place_of(source, fd);
+	same = host >= 0 && same_contents(fd, host) && !path_of_fd(host, source) && plain_maps_in_place_of(source, fd);
 	close_keeping_errno(host);
 	return same;
 }

@@ -1,5 +1,7 @@
 #include "tracer/sandbox/plain/lookup.h"
 
+#include "tracer/sandbox/plain/binds.h"
+#include "tracer/sandbox/plain/descriptors.h"
 #include "tracer/sandbox/plain/rights.h"
 
 #include <fcntl.h>
@@ -12,22 +14,25 @@ enum { LINKS_MAX = 40 }; /* MAXSYMLINKS */
 struct walk {
 	struct place *at;
 	struct inode *root;
+	const struct bind *root_bind;
 	uint64_t resolve;
 	unsigned links;
 };
 
-static int move_to(const struct walk *w, struct inode *n)
+/* Fails if RESOLVE_NO_XDEV forbids the step that has led from this directory to the present place. */
+static int check_crossing(const struct walk *w, const struct inode *from, const struct bind *from_bind)
 {
-	if (n && (w->resolve & RESOLVE_NO_XDEV) && n->dev != w->at->inode->dev)
-		return fail_with(EXDEV);
-	w->at->dir = w->at->inode;
-	w->at->inode = n;
-	return 0;
+	const bool crossed = w->at->inode && (w->at->inode->dev != from->dev || w->at->bind != from_bind);
+
+	return crossed && (w->resolve & RESOLVE_NO_XDEV) ? fail_with(EXDEV) : 0;
 }
 
-static int step(const struct walk *w, const char *name, size_t length)
+/* Without `enter_binds`, the step ends at a mount point and not at what covers it. */
+static int step(const struct walk *w, const char *name, size_t length, bool enter_binds)
 {
-	struct inode *dir = w->at->inode, *n;
+	struct place *at = w->at;
+	struct inode *dir = at->inode;
+	const struct bind *bind = at->bind;
 
 	if (!dir || !S_ISDIR(dir->mode))
 		return fail_with(dir ? ENOTDIR : ENOENT);
@@ -35,16 +40,21 @@ static int step(const struct walk *w, const char *name, size_t length)
 		return -1;
 	if (dir->simulated || length > NAME_MAX)
 		return fail_with(dir->simulated ? ELOOP : ENAMETOOLONG);
-	*(char *)mempcpy(w->at->name, name, length) = 0;
-	if (!strcmp(w->at->name, "."))
-		return move_to(w, dir);
-	if (!strcmp(w->at->name, "..")) {
-		if (dir != w->root)
-			return move_to(w, dir->parent);
-		return w->resolve & RESOLVE_BENEATH ? fail_with(EXDEV) : move_to(w, dir);
+	*(char *)mempcpy(at->name, name, length) = 0;
+	at->dir = dir;
+	if (!strcmp(at->name, "."))
+		return 0;
+	if (!strcmp(at->name, "..")) {
+		if (dir == w->root && bind == w->root_bind)
+			return w->resolve & RESOLVE_BENEATH ? fail_with(EXDEV) : 0;
+		return bind_go_up(at) < 0 ? -1 : check_crossing(w, dir, bind);
 	}
-	n = entry_find(dir, w->at->name);
-	return n || errno == ENOENT ? move_to(w, n) : -1;
+	at->inode = entry_find(dir, at->name);
+	if (!at->inode && errno != ENOENT)
+		return -1;
+	if (enter_binds)
+		bind_enter(at);
+	return check_crossing(w, dir, bind);
 }
 
 static int walk(struct walk *w, const char *path, enum last_link last);
@@ -64,17 +74,22 @@ static int walk(struct walk *w, const char *path, enum last_link last)
 	struct place *at = w->at;
 
 	if (*path == '/') {
-		if ((w->resolve & RESOLVE_BENEATH) || move_to(w, w->root) < 0)
+		const struct inode *from = at->inode;
+		const struct bind *from_bind = at->bind;
+
+		*at = (struct place){.dir = w->root, .inode = w->root, .bind = w->root_bind, .name = "."};
+		if ((w->resolve & RESOLVE_BENEATH) || check_crossing(w, from, from_bind) < 0)
 			return fail_with(EXDEV);
-		*at = (struct place){.dir = w->root, .inode = w->root, .name = "."};
 	}
 	while (*(path += strspn(path, "/"))) {
 		const size_t length = strcspn(path, "/");
 		const char *rest = path + length;
-		const bool follow = rest[strspn(rest, "/")] || last == LINK_FOLLOW || (last == LINK_NOFOLLOW && *rest);
+		const bool more = rest[strspn(rest, "/")];
+		const bool follow = more || last == LINK_FOLLOW || (last == LINK_NOFOLLOW && *rest);
 
 		at->slash = false;
-		if (step(w, path, length) < 0 || (follow && at->inode && at->inode->target && follow_link(w) < 0))
+		if (step(w, path, length, more || last != LINK_AS_ENTRY) < 0 ||
+		    (follow && at->inode && at->inode->target && follow_link(w) < 0))
 			return -1;
 		at->slash |= *rest == '/';
 		path = rest;
@@ -85,13 +100,16 @@ static int walk(struct walk *w, const char *path, enum last_link last)
 int lookup_place(struct place *out, int dir, const char *path, enum last_link last, uint64_t resolve)
 {
 	const bool scoped = resolve & (RESOLVE_BENEATH | RESOLVE_IN_ROOT);
-	struct inode *start = *path == '/' && !scoped ? plain.root : dir == AT_FDCWD ? plain.cwd : inode_of_fd(dir);
-	struct walk w = {.at = out, .root = scoped ? start : plain.root, .resolve = resolve};
+	const bool absolute = *path == '/' && !scoped;
+	struct inode *start = absolute ? plain.root : dir == AT_FDCWD ? plain.cwd : inode_of_fd(dir);
+	const struct bind *bind = absolute ? NULL : descriptor_bind(dir);
+	struct walk w = {
+		.at = out, .root = scoped ? start : plain.root, .root_bind = scoped ? bind : NULL, .resolve = resolve};
 	const int error = errno;
 
 	if (!*path || !start)
 		return fail_with(*path ? EBADF : ENOENT);
-	*out = (struct place){.dir = start, .inode = start};
+	*out = (struct place){.dir = start, .inode = start, .bind = bind};
 	if (walk(&w, path, last) < 0)
 		return -1;
 	errno = error;

@@ -11,7 +11,7 @@
 enum last_link {
 	LINK_FOLLOW,
 	LINK_NOFOLLOW, /* unless a slash follows it */
-	LINK_AS_ENTRY  /* for calls that change the entry itself */
+	LINK_AS_ENTRY  /* for calls that change the entry itself; nor is a bind at the end entered */
 };
 
 /* The last component need not exist. `resolve`: as for openat2(2). 0, or -1 with errno. */

@@ -1,6 +1,7 @@
 /* Opens files. The checks are in the order of do_open() and may_open() in fs/namei.c. */
 #include "tracer/sandbox/plain/calls.h"
 
+#include "tracer/sandbox/plain/binds.h"
 #include "tracer/sandbox/plain/lookup.h"
 #include "tracer/sandbox/plain/rights.h"
 #include "tracer/sandbox/plain/store.h"
@@ -37,42 +38,52 @@ static int may_open(const struct inode *n, int flags)
 	return S_ISREG(n->mode) || S_ISDIR(n->mode) ? 0 : fail_with(ENXIO);
 }
 
-static int prepare(struct inode *n, int flags)
+/* A read-only mount refuses a truncation before the permission check, and other writes after it. */
+static int prepare(struct inode *n, const struct bind *bind, int flags)
 {
-	return may_open(n, flags) < 0 ? -1 : changes(flags) ? store_claim(n, !(flags & O_TRUNC)) : 0;
+	if (S_ISREG(n->mode) && (flags & O_TRUNC) && !(flags & O_DIRECTORY) && bind_may_write(bind) < 0)
+		return -1;
+	if (may_open(n, flags) < 0)
+		return -1;
+	return !changes(flags) ? 0 : bind_may_write(bind) < 0 ? -1 : store_claim(n, !(flags & O_TRUNC));
 }
 
-/*
- * A descriptor leads to its inode through the real file's identity. So a host's file can be open under only one name at
- * a time. A second name, by a hard link or by -at, gets a copy.
- */
-static int open_original(const struct place *p, int flags)
+static int open_original(struct inode *n, int flags)
 {
-	struct inode *n = p->inode;
 	const int fd = source_open(n->source, flags & (O_PATH | O_DIRECTORY));
-	const struct inode *other;
 	struct stat st;
 
 	if (fd < 0 || kernel_calls.fstat(fd, &st) < 0) {
 		close_keeping_errno(fd);
 		return -1;
 	}
-	other = plain_inode_of(&st);
-	if (other && other != n && !other->stored && descriptors_exist(other, fd)) {
-		close(fd);
-		return store_copy(n, true) < 0 ? -1 : store_open(p, flags);
-	}
 	inode_bind(n, &st);
-	map_put(&plain.by_source, text_key(n->source), n);
+	source_opened(n);
 	return fd;
 }
 
 static int create(const struct place *p, const struct inode *dir, int flags, mode_t mode)
 {
+	struct inode *n;
+	int fd;
+
 	if (!S_ISDIR(dir->mode))
 		return fail_with(ENOTDIR);
-	return may_create_in(dir) < 0 ? -1
-				      : store_create_open(p, inode_of_caller(dir, S_IFREG | (mode & ALLPERMS)), flags);
+	if (bind_may_write(p->bind) < 0 || may_create_in(dir) < 0)
+		return -1;
+	n = inode_of_caller(dir, S_IFREG | (mode & ALLPERMS));
+	fd = store_create_open(p, n, flags);
+	return fd < 0 ? -1 : descriptor_label(fd, n, p->bind);
+}
+
+/* Opens the file of `fd` again, as if it had been reached through `bind`. */
+static int reopen_through(int fd, const struct bind *bind, int flags)
+{
+	struct inode *n = inode_of_fd(fd);
+
+	if (n && prepare(n, bind, flags) < 0)
+		return -1;
+	return descriptor_label(changes(flags) ? store_reopen(fd, flags) : kernel_calls.reopen(fd, flags), n, bind);
 }
 
 static int applicable(int flags)
@@ -99,19 +110,18 @@ int plain_open(int dir, const char *path, const struct open_how *how)
 		return -1;
 	if ((flags & O_TMPFILE) == O_TMPFILE)
 		return create(&p, p.inode, flags, (mode_t)how->mode);
-	if (prepare(p.inode, flags) < 0)
+	if (is_bound_file(&p))
+		return reopen_through(p.bind->fd, p.bind, flags & ~(O_CREAT | O_NOFOLLOW));
+	if (prepare(p.inode, p.bind, flags) < 0)
 		return -1;
-	return p.inode->stored ? store_open(&p, flags) : open_original(&p, flags);
+	return descriptor_label(p.inode->stored ? store_open(&p, flags) : open_original(p.inode, flags), p.inode,
+				p.bind);
 }
 
 int plain_reopen(int fd, int flags)
 {
-	struct inode *n = inode_of_fd(fd);
-
 	flags = applicable(flags);
 	if ((flags & O_TMPFILE) == O_TMPFILE)
 		return plain_open(fd, ".", &(struct open_how){.flags = (unsigned)flags, .mode = S_IRUSR | S_IWUSR});
-	if (n && prepare(n, flags) < 0)
-		return -1;
-	return changes(flags) ? store_reopen(fd, flags) : kernel_calls.reopen(fd, flags);
+	return reopen_through(fd, descriptor_bind(fd), flags);
 }

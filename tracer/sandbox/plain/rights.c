@@ -42,7 +42,9 @@ static bool permits(const struct inode *n, int mode)
 
 int may_access(const struct inode *n, int mode)
 {
-	const bool can_override = !(mode & X_OK) || S_ISDIR(n->mode) || (n->mode & 0111);
+	/* In an ordinary user's namespace, a capability applies only to that user's files. The same holds here. */
+	const bool can_override =
+		(!(mode & X_OK) || S_ISDIR(n->mode) || (n->mode & 0111)) && (!sandbox.uid || caller_owns(n));
 
 	return (can_override && caller_has(CAP_DAC_OVERRIDE)) || permits(n, mode) ? 0 : fail_with(EACCES);
 }

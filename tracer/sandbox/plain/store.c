@@ -117,7 +117,8 @@ static int adopt(struct inode *n, int dir, const char *path)
 	if (S_ISREG(st.st_mode))
 		store.dev = st.st_dev;
 	/* The disk has reused its number, so it has neither a name nor a descriptor. */
-	if (earlier && earlier->removed && !earlier->source && !earlier->stands_in && !S_ISDIR(earlier->mode))
+	if (earlier && earlier->removed && !earlier->source && !earlier->stands_in && !earlier->covered &&
+	    !S_ISDIR(earlier->mode))
 		inode_free(earlier);
 	return 0;
 }
@@ -272,7 +273,7 @@ static int prepare_removal(const struct place *p)
 {
 	struct inode *n = p->inode;
 
-	if (!n || n->stored || !descriptors_exist(n, -1))
+	if (!n || n->stored || !descriptors_exist(n))
 		return store_copy(p->dir, false);
 	return !store_copy(n, true) ? 0 : errno == EACCES ? store_copy(n, false) : -1;
 }

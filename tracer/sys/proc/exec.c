@@ -335,11 +335,13 @@ static void set_comm(struct thread *t, const char *path)
 	t->run.urgent = false; /* it is no compiler any more */
 }
 
-static char *real_exe(struct sim *s, struct task *t)
+static char *real_exe(struct sim *s, struct task *t, const struct exec_program *program)
 {
 	char link[32], path[PATH_MAX];
 	ssize_t n;
 
+	if (*program->path)
+		return xstrdup(program->path);
 	snprintf(link, sizeof link, "%d/exe", t->tid);
 	n = proc_file_readlink(s->host_proc, link, path, sizeof path - 1);
 	path[MAX(n, 0)] = 0;
@@ -366,7 +368,7 @@ static void replaced(struct call *c, struct launch *l, const char *simrun, const
 	h->installed = NULL;
 	h->ninstalled = 0;
 	free(h->exe);
-	h->exe = real_exe(s, t);
+	h->exe = real_exe(s, t, program);
 	if (!simrun && digest_note(&s->executed, h->exe))
 		catalog_elf(&s->sdk->props, h->exe);
 	l->driver = p == s->driver;
@@ -565,7 +567,7 @@ static struct verdict exec(struct call *c, int argi, int dirfd, int flags)
 	if (x.fd >= 0)
 		close(x.fd);
 	launch_unref(c->sim, x.launch);
-	buf_clear(&x.program.strings);
+	exec_program_clear(&x.program);
 	free(x.abs);
 	return v;
 }

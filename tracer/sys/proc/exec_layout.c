@@ -73,7 +73,8 @@ static void read_mappings(struct arrangement *a)
 	const uint64_t bias = hostproc_aux(a->host, AT_ENTRY) - a->program->entry;
 	struct maps it;
 
-	a->from[PROGRAM] = (struct span){a->program->lo + bias, a->program->hi + bias};
+	if (!a->program->by_linker)
+		a->from[PROGRAM] = (struct span){a->program->lo + bias, a->program->hi + bias};
 	maps_open(&it, a->remote.sim->host_proc, a->remote.tid);
 	while (maps_next(&it) && it.m.lo < LAYOUT_END) {
 		const enum piece piece = !strcmp(it.m.path, "[stack]")  ? STACK
@@ -149,7 +150,7 @@ static void choose_addresses(struct arrangement *a, uint64_t top)
 
 	if (among_mappings)
 		top = a->to[PROGRAM] = (top - size_of(a->from[PROGRAM])) & -p->align;
-	else if (p->relocatable)
+	else if (p->relocatable && !p->by_linker)
 		a->to[PROGRAM] = PROGRAM_BASE & -p->align;
 	a->to[LINKER] = top - size_of(a->from[LINKER]);
 	a->to[VDSO] = a->to[LINKER] - size_of(a->from[VDSO]);
@@ -180,6 +181,68 @@ static void move_all(struct arrangement *a, uint64_t filler)
 	move_piece(a, LINKER, a->from[LINKER].lo, a->to[LINKER]);
 	move_piece(a, VDSO, a->from[VDSO].lo, a->to[VDSO]);
 	perform(a, SYS_mmap, (uint64_t[6]){top, filler, PROT_NONE, ANONYMOUS | MAP_NORESERVE, (uint64_t)-1});
+}
+
+/* ---- loading a program whose linker was executed in its place ---- */
+
+/* elf_load() in fs/binfmt_elf.c. The program is at SPARE_FD. */
+static void load_segment(struct arrangement *a, const Elf64_Phdr *segment, uint64_t bias)
+{
+	static const char zeros[ARCH_PAGE_MIN];
+	const uint64_t start = segment->p_vaddr + bias, lo = start & -PAGE, end = start + segment->p_filesz;
+	const uint64_t file_hi = segment->p_filesz ? arch_page_up(end) : lo,
+		       hi = arch_page_up(start + segment->p_memsz);
+	const uint64_t executable = segment->p_flags & PF_X ? PROT_EXEC : 0;
+	const uint64_t prot =
+		(segment->p_flags & PF_R ? PROT_READ : 0) | (segment->p_flags & PF_W ? PROT_WRITE : 0) | executable;
+	const bool has_bss = segment->p_memsz > segment->p_filesz;
+
+	if (segment->p_filesz)
+		perform(a, SYS_mmap,
+			(uint64_t[6]){lo, file_hi - lo, prot, MAP_PRIVATE | MAP_FIXED, SPARE_FD,
+				      segment->p_offset - (start - lo)});
+	for (uint64_t at = end; !a->error && has_bss && (prot & PROT_WRITE) && at < file_hi; at += sizeof zeros)
+		a->error = gm_write(a->remote.tid, at, zeros, MIN(sizeof zeros, file_hi - at));
+	if (hi > file_hi)
+		perform(a, SYS_mmap,
+			(uint64_t[6]){file_hi, hi - file_hi, PROT_READ | PROT_WRITE | executable,
+				      MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, (uint64_t)-1});
+	if (executable) {
+		a->bounds.start_code = MIN(a->bounds.start_code, start);
+		a->bounds.end_code = MAX(a->bounds.end_code, end);
+	}
+	a->bounds.start_data = MAX(a->bounds.start_data, start);
+	a->bounds.end_data = MAX(a->bounds.end_data, end);
+}
+
+static void set_aux(const struct arrangement *a, uint64_t type, uint64_t value)
+{
+	for (Elf64_auxv_t *e = (Elf64_auxv_t *)a->host->auxv; e->a_type != AT_NULL; e++)
+		if (e->a_type == type)
+			e->a_un.a_val = value;
+}
+
+/* Maps the program, and describes it to the linker as load_elf_binary() does. update_auxv() moves AT_BASE later. */
+static void load_program(struct arrangement *a)
+{
+	const struct exec_program *p = a->program;
+	const uint64_t bias = p->relocatable ? (PROGRAM_BASE & -p->align) - p->lo : 0;
+
+	a->bounds = (struct prctl_mm_map){.start_code = UINT64_MAX, .start_brk = p->hi + bias, .exe_fd = (uint32_t)-1};
+	a->executable_stack = false;
+	if (!a->error)
+		a->error = MIN(0, remote_install_fd(&a->remote, p->fd));
+	for (const Elf64_Phdr *segment = p->segments; segment < p->segments + p->nsegments; segment++) {
+		a->executable_stack |= segment->p_type == PT_GNU_STACK && (segment->p_flags & PF_X);
+		if (segment->p_type != PT_LOAD)
+			continue;
+		load_segment(a, segment, bias);
+		if (p->header_offset - segment->p_offset < segment->p_filesz)
+			set_aux(a, AT_PHDR, bias + segment->p_vaddr + p->header_offset - segment->p_offset);
+	}
+	set_aux(a, AT_PHNUM, p->nsegments);
+	set_aux(a, AT_ENTRY, bias + p->entry);
+	set_aux(a, AT_BASE, a->from[LINKER].lo);
 }
 
 /* ---- the stack: create_elf_tables() ---- */
@@ -274,6 +337,8 @@ int exec_lay_out(struct sim *s, struct task *t, const struct exec_program *p)
 	else if (a.from[STACK].hi !=
 		 LAYOUT_END) /* the kernel has turned randomization on again, as for file capabilities */
 		a.error = -EADDRNOTAVAIL;
+	if (p->by_linker)
+		load_program(&a);
 	build_stack(&a);
 	tell_kernel(&a);
 	regs.sp = a.bounds.start_stack;

@@ -93,53 +93,76 @@ static int follow_scripts(struct call *c, int *fd, struct strvec *words)
 
 /* ---- ELF files ---- */
 
-static int check_linker(struct call *c, int program, const Elf64_Phdr *segment)
-{
-	char path[PATH_MAX] = "";
-	bool usable;
-	int fd;
-
-	if (pread(program, path, MIN(segment->p_filesz, PATH_MAX - 1), (off_t)segment->p_offset) < 2)
-		return -ENOEXEC;
-	fd = open_program(c, path);
-	if (fd < 0)
-		return fd;
-	usable = linker_is_loadable(path, fd);
-	close(fd);
-	if (!usable)
-		sim_verdict(c->sim, CLASS_HARNESS,
-			    "the run's %.200s is not this machine's, and the plain sandbox can load no other dynamic "
-			    "linker; use a machine with the same libc, or -sandbox namespaces",
-			    path);
-	return usable ? 0 : -ELIBBAD;
-}
-
-/* Other formats would go to the host's binfmt_misc, which opens them by their paths. */
-static int read_headers(struct exec_program *p, struct call *c, int fd)
+/* Returns 0 or -ENOEXEC. Other formats would go to the host's binfmt_misc, which opens them by their paths. */
+static int read_headers(struct exec_program *p, int fd)
 {
 	Elf64_Ehdr header;
-	int rc = 0;
+	size_t size;
 
 	if (pread(fd, &header, sizeof header, 0) != sizeof header || memcmp(header.e_ident, ELFMAG, SELFMAG) != 0)
 		return -ENOEXEC;
 	if (header.e_machine != ARCH_ELF_MACHINE)
 		return header.e_machine == ARCH_ELF_MACHINE_32 ? 0 : -ENOEXEC; /* exec.c reports a 32-bit program */
-	*p = (struct exec_program){
-		.relocatable = header.e_type == ET_DYN, .entry = header.e_entry, .lo = UINT64_MAX, .align = ARCH_PAGE};
-	for (unsigned i = 0; !rc && i < header.e_phnum; i++) {
-		Elf64_Phdr segment;
+	size = header.e_phnum * sizeof *p->segments;
+	if ((header.e_type != ET_EXEC && header.e_type != ET_DYN) || header.e_phentsize != sizeof *p->segments || !size)
+		return -ENOEXEC;
+	*p = (struct exec_program){.relocatable = header.e_type == ET_DYN,
+				   .entry = header.e_entry,
+				   .lo = UINT64_MAX,
+				   .align = ARCH_PAGE,
+				   .header_offset = header.e_phoff,
+				   .segments = xmalloc(size),
+				   .nsegments = header.e_phnum};
+	if (pread(fd, p->segments, size, (off_t)header.e_phoff) != (ssize_t)size)
+		return -ENOEXEC;
+	for (const Elf64_Phdr *segment = p->segments; segment < p->segments + p->nsegments; segment++) {
+		p->has_linker |= segment->p_type == PT_INTERP;
+		if (segment->p_type != PT_LOAD)
+			continue;
+		p->lo = MIN(p->lo, segment->p_vaddr / ARCH_PAGE * ARCH_PAGE);
+		p->hi = MAX(p->hi, arch_page_up(segment->p_vaddr + segment->p_memsz));
+		if (!(segment->p_align & (segment->p_align - 1)))
+			p->align = MAX(p->align, segment->p_align);
+	}
+	return 0;
+}
 
-		if (pread(fd, &segment, sizeof segment, (off_t)(header.e_phoff + i * sizeof segment)) != sizeof segment)
-			return -ENOEXEC;
-		if (segment.p_type == PT_INTERP && !p->has_linker) {
-			p->has_linker = true;
-			rc = check_linker(c, fd, &segment);
-		} else if (segment.p_type == PT_LOAD) {
-			p->lo = MIN(p->lo, segment.p_vaddr / ARCH_PAGE * ARCH_PAGE);
-			p->hi = MAX(p->hi, arch_page_up(segment.p_vaddr + segment.p_memsz));
-			if (!(segment.p_align & (segment.p_align - 1)))
-				p->align = MAX(p->align, segment.p_align);
-		}
+/* Returns whether the file can be executed as a dynamic linker. One that has a linker itself would get the host's. */
+static bool is_linker(int fd)
+{
+	struct exec_program linker = {0};
+	const bool valid = !read_headers(&linker, fd) && linker.relocatable && !linker.has_linker;
+
+	exec_program_clear(&linker);
+	return valid;
+}
+
+/* Replaces the program *fd with its dynamic linker, unless the kernel would find the right one by itself. */
+static int choose_linker(struct exec_program *p, struct call *c, int *fd)
+{
+	const Elf64_Phdr *segment = p->segments;
+	char path[PATH_MAX] = "";
+	int linker, rc = 0;
+
+	while (segment->p_type != PT_INTERP)
+		segment++;
+	if (pread(*fd, path, MIN(segment->p_filesz, PATH_MAX - 1), (off_t)segment->p_offset) < 2)
+		return -ENOEXEC;
+	linker = open_program(c, path);
+	if (linker < 0)
+		return linker;
+	if (!linker_is_loadable(path, linker)) {
+		rc = is_open_for_writing(c, *fd) ? -ETXTBSY
+		     : p->lo >= p->hi            ? -ENOEXEC
+		     : is_linker(linker)         ? 0
+						 : -ELIBBAD;
+		p->by_linker = !rc;
+	}
+	if (p->by_linker) {
+		p->fd = *fd;
+		*fd = linker;
+	} else {
+		close(linker);
 	}
 	return rc;
 }
@@ -160,7 +183,11 @@ int exec_program_find(struct exec_program *p, struct call *c, const struct launc
 	if (!rc && (fcntl(*fd, F_GETFL) & O_PATH))
 		rc = (int)call_refuse(c, EACCES, "execve of a program that simrun's user may not read").value;
 	if (!rc)
-		rc = read_headers(p, c, *fd);
+		rc = read_headers(p, *fd);
+	if (!rc && view_path_of(*fd, p->path) < 0)
+		*p->path = 0;
+	if (!rc && p->has_linker)
+		rc = choose_linker(p, c, fd);
 	for (size_t i = words.n; i--;)
 		p->argc += add_string(p, words.v[i]);
 	p->argc += add_string(p, words.n ? l->path : l->argv[0] ? l->argv[0] : "");
@@ -171,4 +198,12 @@ int exec_program_find(struct exec_program *p, struct call *c, const struct launc
 	add_string(p, name);
 	strvec_clear(&words);
 	return rc;
+}
+
+void exec_program_clear(struct exec_program *p)
+{
+	if (p->by_linker)
+		close(p->fd);
+	buf_clear(&p->strings);
+	free(p->segments);
 }
