@@ -113,9 +113,9 @@ test_hint() {
 	answers 1 'a lost write with an offset' 'written at store\+0x' simrun hunt -j 1 -runs 2 -until-fail \
 		-fault power:node=db,at=1s,policy=all-lost \
 		sh -c 'n=$(SIMRUN_NODE=db ./store save | wc -l); [ $(wc -l <log) -ge $n ] || simrun fail lost'
-	equal 'one hint' "$(grep -c 'hint: for source lines in .*store' "$out_file")" 1
-	command=$(sed -n 's/.*hint: for source lines.* run: //p' "$out_file")
-	answers 1 'a crash without a frame has it too' 'hint: for source lines in store' simrun hunt -j 1 -runs 2 ./store crash
+	equal 'one hint' "$(grep -c 'for source lines in .*store' "$out_file")" 1
+	command=$(sed -n 's/.*for source lines.* run: //p' "$out_file")
+	answers 1 'a crash without a frame has it too' 'for source lines in store' simrun hunt -j 1 -runs 2 ./store crash
 	cp "$debug" .
 	answers 1 'its command prints the line' "written at store::save \($(line save)\)" sh -c "$command"
 }

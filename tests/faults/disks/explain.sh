@@ -122,7 +122,7 @@ wait
 END
 capture simrun -q -disk btrfs -fault power:node=db,at=1s,policy=all-lost sh two.sh
 exits 1 'two syncs: shrink' simrun shrink -q seed-1
-says 'two syncs: the second is named too' '^  it can also fail because the write .* fsync (index|table)$'
+cause_says 'two syncs: the second is named too' '^it can also fail because the write .* fsync (index|table)$'
 equal 'two syncs: the remedy has both' "$(cause .remedy.durable)" '["write:./index","write:./table"]'
 
 # No budget may make the report blame a file whose loss is harmless.
@@ -141,11 +141,11 @@ wait
 [ -d store.d ]
 END
 capture simrun -q -disk posix -fault power:node=db,at=1s,policy=all-lost sh beside.sh
-answers 1 'a directory stands for its class' '^  the new directory store.d and 1 more like it' simrun shrink -q -runs 2 seed-1
+answers 1 'a directory stands for its class' 'the new directory .store.d. and 1 more like it' simrun shrink -q -runs 2 seed-1
 
 sed -i 's/: >probe;/echo x | tee one two three four;/' beside.sh
 capture simrun -q -disk posix -fault power:node=db,at=1s,policy=all-lost sh beside.sh
-answers 1 'many classes and no budget' '^  5 kinds of operation were lost' simrun shrink -q -runs 2 seed-1
+answers 1 'many classes and no budget' '^  cause: +5 kinds of operation were lost' simrun shrink -q -runs 2 seed-1
 says 'many classes and no budget: the advice' 'is not known; shrink the run again'
 silent 'many classes and no budget: none is blamed' 'never made durable'
 
@@ -161,13 +161,13 @@ wait
 END
 exits 1 'garbage' simrun -q -seed 19 -disk posix -fault power:node=db,at=1s,policy=posix-random sh garbage.sh
 exits 1 'garbage: shrink' simrun shrink -q seed-19
-cause_says 'garbage: the remedy has the file that matters' '^passes with .*-durable write:./table'
-says 'garbage: the operations are not called the fewest' '^  not all of these operations may matter: lose='
+cause_says 'garbage: the remedy has the file that matters' '^passes with .*-durable write:./table' .simrun/seed-19.shrunk
+says 'garbage: the operations are not called the fewest' '^  note: +not all of these operations may matter: lose='
 
 capture simrun -q -disk posix -fault power:node=db,at=1ms,policy=all-lost sh driver.sh name
 exits 1 'a small budget: shrink' simrun shrink -q -runs 2 seed-1
-says 'a small budget: says that the loss is not the smallest' '^  not all of these operations may matter'
-says 'a small budget: claims no proof' '^  not proved: '
+says 'a small budget: says that the loss is not the smallest' '^  note: +not all of these operations may matter'
+says 'a small budget: claims no proof' '^  fix: +not verified: '
 equal 'a small budget: nor does cause.json' "$(cause '[.proved, .remedy]')" '[false,null]'
 
 # ---- several power losses ----
@@ -239,7 +239,7 @@ cause_says 'another node crashes at a syscall: that is no restart after the loss
 # shellcheck disable=SC2016 # the guest expands it
 sed -i 's/: >$0\/restarted/[ $0 = n1 ] || [ -s n2\/log ] || kill -ABRT $$/' nodes.sh
 capture simrun -q -sched fifo -fault power:node=n1,with=n2,at=1s,downtime=1ms,policy=all-lost sh nodes.sh
-answers 1 'two nodes and no budget: the one that failed is named' ' of n2/log and 1 more like it' simrun shrink -q -runs 2 seed-1
+answers 1 'two nodes and no budget: the one that failed is named' ' of .n2/log. and 1 more like it' simrun shrink -q -runs 2 seed-1
 
 # The first power loss only makes the node create its file again, and the second interrupts that.
 cat >again.sh <<'END'
@@ -253,7 +253,7 @@ silent 'a repeated creation: needs neither a sync nor posix' 'never made durable
 # Here the crash must come after a further operation, where the shrink does not try one.
 sed -i 's/: >file;/echo >file;/; s/\[ -s file \]/[ ! -s file ] || grep -q x file/' again.sh
 shrink_of 'a longer creation' -fault power:node=db,at=1s,downtime=1ms,policy=all-lost -fault $at_nice,when=2,policy=none-lost sh again.sh
-says 'a longer creation: a crash may be enough' '^  a restart follows this loss, so a crash'
+says 'a longer creation: a crash may be enough' '  a restart follows this loss, so a crash'
 equal 'a longer creation: is not said to need posix' "$(cause .needs_posix)" false
 
 # A crash can leave the file empty too, but only the third start notices that.
@@ -323,7 +323,7 @@ simrun workload register -model register -clients 1 -keys 1 -rate 10 -for 1s -mi
 END
 capture simrun -q -sched fifo -disk posix -fault power:node=db,at=20ms,downtime=1ms,policy=all-lost sh idle.sh
 answers 1 'a shrunk load: the sync is named' '^  fix: +fsync the directory' simrun shrink -q -j 1 -runs 40 seed-1
-says 'a shrunk load: no pass is claimed' '^  has too few operations for a pass, but does not fail with -durable'
+says 'a shrunk load: no pass is claimed' 'partly verified: the run does not fail .*, but has too few operations to pass'
 equal 'a shrunk load: a hunt can avoid the find' "$(cause '[(.remedy.durable | length), .proved]')" '[1,false]'
 
 # Every restart fails: in one way if the name was lost, and otherwise in another.

@@ -56,7 +56,7 @@ connections() {
 	exits 1 'eight faults' "${hunt[@]}" -shrink 0 "${faults[@]}" sh -c "$server $app pool"
 	equal 'each has its message' "$(grep -c 'driver -> db .*price of [0-7] .*never arrives' "$out_file")" 8
 
-	answers 1 'writes to a dead connection' ' 55\.[0-9]+s driver -> db #1 +reading 11' \
+	answers 1 'writes to a dead connection' ' 55\.[0-9]+s  driver -> db #1 +reading 11' \
 		"${hunt[@]}" -shrink 0 -fault silence:data=reading.5 sh -c "$server $app stream"
 	silent 'count as written, and as a use' 'never sent again|not sent in this run|left behind'
 	exits 1 'a run that ends while they wait' simrun -fault silence:data=reading.5 sh -c "$server $app stream & sleep 58; simrun fail late"

@@ -72,7 +72,7 @@ crashes=(-sched fifo -fault 'crash:node=a,at=1s,downtime=1s' -fault 'crash:node=
 exits 1 'candidates that wait for ever' simrun "${crashes[@]}" sh waits.sh 50 true
 exits 1 'candidates that wait for ever: shrink' simrun shrink -j 1 -runs 8 seed-1
 says 'candidates that wait for ever: are not taken' '^seed 1 fails with 2 of its 2 faults'
-says 'candidates that wait for ever: are cut and counted' '^  [2-6] smaller runs had not ended after (220s|3m40s) '
+says 'candidates that wait for ever: are cut and counted' '^  note: +[2-6] smaller runs had not ended after (220s|3m40s) '
 exits 1 'a candidate that fails later' simrun "${crashes[@]}" sh waits.sh 200 false
 exits 1 'a candidate that fails later: shrink' simrun shrink -j 1 -runs 8 seed-1
 says 'a candidate that fails later: is taken' '^seed 1 fails with 1 of its 2 faults'
