@@ -408,6 +408,7 @@ void find_say_keep(const struct find_record *f, struct find_lines *out)
 	shell_quote(&dir, f->dir);
 	find_say_as(out, ROLE_RETEST, "%s retest %s  # checks your fix", program.data, dir.data);
 	find_say_as(out, ROLE_KEEP, "%s pin %s bug.pin.json  # makes it a regression test", program.data, dir.data);
+	out->v[out->n - 1].rank = RANK_CONTEXT; /* a full screen needs its row for the timeline, and the page has it */
 	buf_clear(&program);
 	buf_clear(&dir);
 }

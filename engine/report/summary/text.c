@@ -205,13 +205,15 @@ static void add_heading_of_test(const struct summary_find *find, struct console_
 		    find->heading.data);
 }
 
-void summary_show_find_of_test(const struct summary_find *find, FILE *stream, struct console_text *out)
+void summary_show_find_of_test(const struct summary_find *find, const char *before, FILE *stream,
+			       struct console_text *out)
 {
 	struct console_text others = {0};
 
 	add_heading_of_test(find, &others);
 	console_append(out, &others);
 	add_command(find, &others);
+	console_add_each(&others, FORM(.fit = CONSOLE_WRAP), before);
 	if (!find->pin)
 		add_body(find, stream, &others, out);
 	console_clear(&others);

@@ -11,8 +11,12 @@
 void summary_text_finds(const struct summary *s, bool verbose, FILE *stream, struct console_text *out);
 /* "failures 2 to 6 of 6, in 13 runs: ...", for the finds that summary_folds(). Returns the first of them, or NULL. */
 const struct summary_find *summary_text_folded(const struct summary *s, struct buf *out);
-/* One find of a suite's test, without its command. It fits the screen if `stream` is a terminal; that may be NULL. */
-void summary_show_find_of_test(const struct summary_find *find, FILE *stream, struct console_text *out);
+/*
+ * One find of a suite's test, without its command. If `stream` is a terminal, it fits the screen together with the
+ * lines in `before`. Both may be NULL.
+ */
+void summary_show_find_of_test(const struct summary_find *find, const char *before, FILE *stream,
+			       struct console_text *out);
 /* The same as plain text for a file. */
 void summary_text_find_of_test(const struct summary_find *find, struct buf *out);
 /* The line "reproduce:" of a find, or why it has none, as plain text. */

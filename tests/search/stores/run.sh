@@ -34,7 +34,7 @@ answers 1 'before-sync tears a synchronous write' 'record is torn' simrun -disk 
 answers 1 'also the one that call= names' 'record is torn' \
 	simrun -disk posix -fault "$tear,call=write,path=record,moment=before-sync" ./torn.sh
 capture simrun shrink seed-1
-says 'the report says when' 'while it (first )?writes to record'
+says 'the report says when' 'while it (first )?writes to .record.'
 says 'and asks for no sync' 'fsync would not fix'
 answers 0 'after-sync comes when it is durable' 'power' simrun -strict -disk posix -fault "$tear,at=1s,moment=after-sync" ./torn.sh
 equal 'a write that outlives the trigger is made once, and is durable' "$(

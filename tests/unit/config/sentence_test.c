@@ -43,37 +43,37 @@ static void test_triggers(void **state)
 {
 	static const char *const rows[][2] = {
 		{"crash:node=backup,downtime=1ms,call=rename,path=.new,on=primary,when=1,after",
-		 "backup crashes for 1 ms, just after primary first renames .new"},
+		 "backup crashes for 1 ms, just after primary first renames `.new`"},
 		{"stop:node=a,at=2s,downtime=1ms",
 		 "a is stopped with SIGTERM, at 2 s; it restarts 1 ms after it has ended"},
 		{"stop:node=a,at=2s,downtime=forever", "a is stopped with SIGTERM for good, at 2 s"},
 		{"crash:node=a,at=4.237912s", "a crashes for 1 s, at 4.238 s"},
 		{"crash:node=a,at=0s,lag=20us,downtime=forever", "a crashes for good, at 20 us"},
 		{"crash:node=a,call=fsync,path=wal,when=12",
-		 "a crashes for 1 s, just before it syncs wal for the 12th time"},
+		 "a crashes for 1 s, just before it syncs `wal` for the 12th time"},
 		{"crash:call=fsync+fdatasync,when=2+",
 		 "a node crashes for 1 s, just before a node calls fsync or fdatasync every time from the 2nd on"},
 		{"power:node=a,call=write,path=log,when=491..736+49,after",
-		 "a loses power for 1 s, just after it writes to log every 49th time from the 491st to the 736th"},
+		 "a loses power for 1 s, just after it writes to `log` every 49th time from the 491st to the 736th"},
 		{"crash:node=a,call=sendto,peer=b,lag=5ms", "a crashes for 1 s, 5 ms after it first sends to b"},
 		{"crash:node=a,call=fallocate,path=x,when=23",
-		 "a crashes for 1 s, just before it calls fallocate on x for the 23rd time"},
+		 "a crashes for 1 s, just before it calls fallocate on `x` for the 23rd time"},
 		{"crash:node=a,syscall=700", "a crashes for 1 s, when the run has made 700 syscalls"},
-		{"crash:node=a,event=elected,on=b", "a crashes for 1 s, when b first reports the event elected"},
+		{"crash:node=a,event=elected,on=b", "a crashes for 1 s, when b first reports the event `elected`"},
 		{"crash:node=a,output=lead.*,when=2",
 		 "a crashes for 1 s, when a program prints \"lead.*\" for the 2nd time"},
 		{"crash:node=a,output=up,log=*.log,lag=1s",
-		 "a crashes for 1 s, 1 s after a program first logs \"up\" to *.log"},
+		 "a crashes for 1 s, 1 s after a program first logs \"up\" to `*.log`"},
 		{"crash:node=a,start-of=first", "a crashes for 1 s, when the pause fault of n9 starts"},
 		{"pause:node=n9,end-of=first,lag=2ms", "n9 is paused for 1 s, 2 ms after fault first ends"},
 		{"crash:node=a,end-of=absent", "a crashes for 1 s, when fault absent ends"},
 		{"crash:node=a,at=2s,moment=at-write",
 		 "a crashes for 1 s, around one of its next writes, starting at 2 s"},
 		{"power:node=a,at=2s,moment=before-sync,path=wal",
-		 "a loses power for 1 s, just before its next sync of wal, starting at 2 s"},
+		 "a loses power for 1 s, just before its next sync of `wal`, starting at 2 s"},
 		{"start-delay:node=a,for=30ms", "the first start of a is delayed for 30 ms"},
 		{"errno:call=write,path=wal,node=a,errno=EIO,when=3",
-		 "write of wal in a fails with EIO for the 3rd time"},
+		 "write of `wal` in a fails with EIO for the 3rd time"},
 		{"fsync-error:at=1s,for=2s,p=25%",
 		 "a sync fails with EIO with a probability of 25% for 2 s, starting at 1 s"},
 		{"emfile:output=up,nth=2", "descriptor allocation fails with EMFILE for the 2nd time, starting when a "
@@ -176,7 +176,7 @@ static bool check_kind(const struct fault_kind *kind, const char *trigger, const
 static void test_every_kind_with_every_trigger(void **state)
 {
 	static const char *const triggers[][2] = {
-		{"at=3s", "at 3 s"},     {"syscall=9", "9 syscalls"}, {"event=go", "event go"},
+		{"at=3s", "at 3 s"},     {"syscall=9", "9 syscalls"}, {"event=go", "event `go`"},
 		{"output=up", "\"up\""}, {"start-of=x", "x starts"},  {"end-of=x,lag=1ms", "1 ms after fault x ends"}};
 
 	for (const struct fault_kind *kind = fault_kinds; kind < fault_kinds + fault_nkinds(); kind++)
