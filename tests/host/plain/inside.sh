@@ -21,6 +21,11 @@ part_choice() {
 	answers 125 'a wrong default is refused' 'SIMRUN_SANDBOX must be' env SIMRUN_SANDBOX=none simrun true
 	answers 0 'a program gets a dynamic linker that the host lacks' ' /new64/ld-linux' simrun -check sh -ec 'mkdir /new64
 		cp /lib64/ld-linux-x86-64.so.2 /new64; sed s,/lib64/ld,/new64/ld, /bin/cat >t; chmod +x t; ./t /proc/self/maps'
+	echo 'int main(void) { return 7; }' | cc -no-pie -Wl,-dynamic-linker=/new.so -xc -o fixed -
+	answers 0 'so does one with fixed addresses, unless that linker is damaged' '^7 126$' simrun -check sh -c '
+		cp /lib64/ld-linux-x86-64.so.2 /new.so; ./fixed; first=$?; echo junk >/new.so; ./fixed; echo $first $?'
+	mkdir /dev/shm/image
+	answers 125 'an image on a noexec mount is refused' 'on a noexec mount; move it' simrun simrun start n -root /dev/shm/image /x
 	mkdir -p unsearchable/entry && chmod 444 unsearchable
 	answers 0 'a directory that can only be read has its names' '^entry$' simrun ls unsearchable
 	chmod 755 unsearchable

@@ -143,7 +143,7 @@ part_images() {
 			[[ $from$to = *container* && $from != "$to" ]] || continue
 			on "$to" simrun replay "$work/find.tar" >"$out_file" 2>&1
 			equal "images and volumes: a find of $from replays for $to" "$? $(last_hash)" \
-				"1 $(grep -q '^all attempts made' "$work/made" && last_hash "$work/made" || show "$work/made")"
+				"1 $(grep -q '^all attempts made' "$work/made" || show "$work/made"; last_hash "$work/made")"
 		done
 	done
 	"$container" -setup "$other_libc" sh -c 'exec 3>&1 >&2; simrun sh -c "ls /; exit 1"

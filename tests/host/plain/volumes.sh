@@ -21,8 +21,10 @@ simrun exec db sh -ec 'exec 4</etc/passwd
 	for f in /data/seed /conf/a /one /proc/self/fd/4 /run/new; do echo changed >>$f; done
 	chown 5:6 /data/seed /etc/group; sync; mv /data/seed /data/moved; mv /conf/a /conf/b; mkdir /conf/d; rm /usr/bin/id
 	ls -ain /data /conf /conf/.. /one /run'
-[ "$(simrun exec reader cat /seen/moved /conf/b /one | grep -c changed)" = 3 ]
-[ "$(simrun exec reader cat /etc/passwd /data/seed /usr/bin/id | grep -ac '^changed')" = 0 ]
+# A container cannot repeat the addresses of a run from outside. GNU grep reads them too, so this script uses sed.
+[ ! -e /.confine ] || simrun exec db cat /proc/self/maps >/dev/null
+[ "$(simrun exec reader cat /seen/moved /conf/b /one | sed -n /^changed/p | wc -l)" = 3 ]
+[ "$(simrun exec reader sh -c 'cat /etc/passwd /data/seed && id' | sed -n '/^changed/p; /^uid=/p' | cut -c -4)" = uid= ]
 sleep 30
 simrun exec reader ls -in /seen /conf
 echo 'all attempts made'

@@ -41,7 +41,9 @@ struct inode *inode_of_real_fd(int fd, const struct stat *real)
 {
 	const struct label label = label_of(fd);
 
-	return label.original == real_key(real) && !label.inode->stored ? label.inode : plain_inode_of(real);
+	if (label.inode && label.original == real_key(real) && !label.inode->stored)
+		return label.inode;
+	return plain_inode_of(real);
 }
 
 struct inode *inode_of_fd(int fd)
