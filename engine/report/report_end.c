@@ -229,8 +229,8 @@ static bool print_long_closing(struct reporter *r, const struct tally *tally)
 	struct console_text text = {0};
 	struct buf limits = {0};
 
-	print_text(r, &r->totals);
 	print_text(r, &r->hunt_caveat);
+	print_text(r, &r->totals);
 	if (is_passed_hunt(r, tally))
 		reporter_pass_lists(r, &text);
 	reporter_print(r, &text);

@@ -78,7 +78,7 @@ simrun setup-complete
 sleep 6
 END
 	rm -rf .simrun
-	succeeds 'similar events' simrun hunt -j 1 -runs 15 -faults pause,crash -keep -keep-inputs off sh similar.sh
+	succeeds 'similar events' simrun hunt -fault-counts -j 1 -runs 15 -faults pause,crash -keep -keep-inputs off sh similar.sh
 	local exposed
 	exposed=$(sed -n 's/^  faults during start-up, except in \([0-9]*\) run.*/\1/p' "$out_file")
 	holds 'similar events: a few runs test start-up' "${exposed:-0} >= 1 && ${exposed:-0} <= 3"
@@ -119,7 +119,7 @@ host_files() { # WHO [PREFIX...]
 
 profiles() { # RUNS: prints the limit of each thread profile
 	rm -rf .simrun
-	capture simrun hunt -j 1 -runs "$1" -keep -faults none sh -c './server serve 7001 0 & ./server ask 7001 1' &&
+	capture simrun hunt -fault-counts -j 1 -runs "$1" -keep -faults none sh -c './server serve 7001 0 & ./server ask 7001 1' &&
 		grep -q "^$1 runs: $1 passed" "$out_file" &&
 		jq -s -c 'map(.config.thread_profile // empty | .max_traps)' .simrun/hunt-*/run.json
 }
