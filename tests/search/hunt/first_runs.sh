@@ -17,7 +17,7 @@ END
 for seed in 1 2 3; do
 	answers 1 "seed $seed: a store loses power at once" 'db loses power' "${hunt[@]}" -seed $seed -runs 2 -shrink 0 sh store.sh checked
 done
-answers 1 'the find names the file' 'durable .?write:(\./)?log' "${hunt[@]}" -runs 2 sh store.sh checked
+answers 1 'the find names the file' '^  fix: +fsync .log.$' "${hunt[@]}" -runs 2 sh store.sh checked
 silent 'and does not need posix' 'disk posix'
 sed 's/sync log \.;//' store.sh >unsynced.sh
 exits 0 'a program that never syncs' "${hunt[@]}" -runs 10 -keep sh unsynced.sh anything
@@ -59,10 +59,10 @@ sleep 2
 grep -q one log || { [ "$1" = torn ] && [ ! -s log ]; }
 END
 capture simrun -seed 2 -disk ext4 -fault 'power:node=db,at=1s,downtime=1ms,lose=write:*' sh record.sh lost
-answers 1 'a short shrink of lose=write:* names the write' 'write of 3003 bytes .* of log' simrun shrink -j 1 -runs 3 seed-2
+answers 1 'a short shrink of lose=write:* names the write' 'write of 3003 bytes .* of .log.' simrun shrink -j 1 -runs 3 seed-2
 capture simrun -seed 3 -disk posix -fault 'power:node=db,at=1s,downtime=1ms,lose=head:*' sh record.sh torn
-answers 1 'a shrink of lose=head:* says what is left' 'of log was torn \(only its end survived\)$' simrun shrink -j 1 seed-3
-says 'and recommends no sync' 'fsync would not fix'
+answers 1 'a shrink of lose=head:* says what is left' 'of .log. was torn \(only its end survived\)$' simrun shrink -j 1 seed-3
+says 'and recommends no sync' 'no sync helps'
 
 # Set-up takes 1 to 8 s, and little of the cost, so most runs have their own.
 cat >election.sh <<'END'
