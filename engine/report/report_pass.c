@@ -61,11 +61,12 @@ static void add_excused(const struct unnoticed *excused, struct console_text *ou
 {
 	for (const struct unnoticed_error *e = excused->v; e < excused->v + excused->n; e++)
 		if (e->excuse == EXCUSE_STOP || e->excuse == EXCUSE_WARNING) {
-			console_add(out, ROW("excused:"), "%s: %s%s",
-				    e->excuse == EXCUSE_STOP
-					    ? "a node exited on an injected disk error, and the run passed after its restart"
-					    : "a panic or a sanitizer's report, which fails a run only with -panics fail",
-				    e->text.data, excused->n > 1 ? " (the report has the others)" : "");
+			console_add(
+				out, ROW("excused:"), "%s: %s%s",
+				e->excuse == EXCUSE_STOP
+					? "a node exited on an injected disk error, and the run passed after its restart"
+					: "a panic or a sanitizer's report, which fails a run only with -panics fail",
+				e->text.data, excused->n > 1 ? " (the report has the others)" : "");
 			return;
 		}
 }

@@ -324,8 +324,8 @@ static void print_end(struct explorer *x)
 		buf_addf(&counts, "; %" PRIu64 " points have more than %" PRIu64 " states", more,
 			 x->en.o->explore_states);
 	console_add(&line, verdict_form(status_word(tally_status(tally)), tally_status(tally)),
-		    "seed %" PRIu64 "  %s in %" PRId64 ".%01" PRId64 "s", x->seed, counts.data, tally->elapsed_ms / 1000,
-		    tally->elapsed_ms % 1000 / 100);
+		    "seed %" PRIu64 "  %s in %" PRId64 ".%01" PRId64 "s", x->seed, counts.data,
+		    tally->elapsed_ms / 1000, tally->elapsed_ms % 1000 / 100);
 	reporter_say_text(r, &line);
 	buf_clear(&counts);
 }

@@ -114,7 +114,8 @@ void hunt_show_progress(void *ctx)
 		if (!h->explains)
 			warn_of_long_last_run(h);
 		add_counts(h, &text);
-		buf_addf(&text, "  last saw something new %" PRId64 " s ago", (tally->elapsed_ms - h->last_new_ms) / 1000);
+		buf_addf(&text, "  last saw something new %" PRId64 " s ago",
+			 (tally->elapsed_ms - h->last_new_ms) / 1000);
 	}
 	status_line_show(left_ms, "%s", text.data);
 	buf_clear(&text);
@@ -180,8 +181,8 @@ static void conclude_memory(struct hunt *h, struct reporter *r)
 	if (h->memory.changed && !tally_bad(tally))
 		reporter_warn(r, "%s changed during the hunt, so some runs tested an older version", h->memory.changed);
 	if (c->path && (h->o->corpus || h->journal || h->o->run.cfg.verbose))
-		buf_addf(&r->totals, "corpus %s: %" PRIu64 " record%s read, %" PRIu64 " added\n", c->path,
-			 c->loaded, c->loaded == 1 ? "" : "s", c->added);
+		buf_addf(&r->totals, "corpus %s: %" PRIu64 " record%s read, %" PRIu64 " added\n", c->path, c->loaded,
+			 c->loaded == 1 ? "" : "s", c->added);
 	if (c->damaged)
 		reporter_warn(r, "%" PRIu64 " files of the corpus are damaged or not simrun's, and were ignored",
 			      c->damaged);

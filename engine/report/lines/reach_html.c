@@ -84,8 +84,7 @@ static void add_lines(const struct reach *r, struct buf *out)
 	reach_text_missing(r, &gaps);
 	add_paragraph(out, &gaps);
 	if (nbest)
-		buf_addf(out, "<h3>Uncovered branches in functions that ran (%zu of %zu)</h3>\n", nbest,
-			 r->branches.n);
+		buf_addf(out, "<h3>Uncovered branches in functions that ran (%zu of %zu)</h3>\n", nbest, r->branches.n);
 	for (size_t i = 0; i < nbest; i++)
 		add_branch(out, best[i], true);
 	if (r->table.nfiles)

@@ -60,7 +60,8 @@ void requests_html(const struct request_table *t, const struct outages *outages,
 /* Takes the dependencies of a run that has passed. */
 void outages_add(struct outages *all, const struct observed *run);
 bool outages_has_dependency(const struct outages *all, const char *node);
-/* Appends `before` and the longest outage of each dependency as printable text, or nothing if there is no dependency. */
+/* Appends `before` and the longest outage of each dependency as printable text, or nothing if there is no dependency.
+ */
 void outages_text(const struct outages *all, const char *before, struct buf *out);
 
 #endif

@@ -21,7 +21,9 @@ static bool is_failure(int status)
 
 struct console_form verdict_form(const char *word, enum exit_status status)
 {
-	return FORM(word, .colour = is_failure(status) ? CONSOLE_RED : status == STATUS_PASS ? CONSOLE_GREEN : CONSOLE_YELLOW);
+	return FORM(word, .colour = is_failure(status)      ? CONSOLE_RED
+				    : status == STATUS_PASS ? CONSOLE_GREEN
+							    : CONSOLE_YELLOW);
 }
 
 void last_line_count(struct last_line *l, const struct tally *tally)

@@ -613,9 +613,10 @@ static void describe(void *self, struct hunt_scope *scope)
 		strvec_addf(&scope->untested, "%zu of the classes of messages that occur only after a fault",
 			    c.missed_later_classes);
 	if (c.only_grouped_pairs)
-		strvec_addf(&scope->untested,
-			    "%zu message faults on their own (they ran only with others, and one fault can hide another)",
-			    c.only_grouped_pairs);
+		strvec_addf(
+			&scope->untested,
+			"%zu message faults on their own (they ran only with others, and one fault can hide another)",
+			c.only_grouped_pairs);
 	if (mv->h->profile.seen.run.lacks_messages || mv->classes.is_full)
 		strvec_add(&scope->untested, "further classes of messages (the runs have more than a hunt keeps)");
 }
