@@ -266,7 +266,7 @@ config <<'JSON'
  "workload": {"name": "client", "cmd": ["sleep", "100"]},
  "duration": "5s", "liveness": {"within": "10s"}}
 JSON
-sim 1 'liveness: it does not finish' -c simrun.json
+sim 1 'liveness: it does not finish' -fault-counts -c simrun.json
 says_text 'liveness: verdict' 'FAIL seed 1  15.000000s virtual'
 says_text 'liveness: message' 'liveness: client did not finish within 10s of the recovery phase starting at 5.000s'
 says_text 'liveness: the recovery phase' 'recovery: the fault period ended; faults stop, partitions, clogs, slowdowns and pauses end, 0 crashed nodes restart now, everything must finish by 15.000s'
@@ -528,7 +528,7 @@ sim 1 'lines of sdk.jsonl' -seed 1 sh -c '
 	echo "{\"antithesis_assert\":{\"hit\":true,\"must_hit\":true,\"assert_type\":\"always\",\"display_type\":\"Always\",\"message\":\"never bad\",\"condition\":false,\"id\":\"never bad\",\"details\":{\"n\":1}}}" >>"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"'
 says_text 'an assertion of Antithesis: verdict' 'property: driver: always "never bad" is false: {"n":1}'
 says_text 'a catalogued assertion of Antithesis' 'often  <- never reached (b/c.py:7)'
-says_text 'an event of Antithesis' 'event my event from driver: {"x":1}'
+says_text 'an event of Antithesis' 'event my event from driver: {\"x\":1}' .simrun/seed-1/trace.jsonl
 sim 0 'ANTITHESIS_STOP_FAULTS' -seed 1 -keep sh -c '"$ANTITHESIS_STOP_FAULTS" 2.5 && ! "$ANTITHESIS_STOP_FAULTS" x'
 cp .simrun/seed-1/trace.jsonl out
 says_text 'ANTITHESIS_STOP_FAULTS: a line of the trace' 'quiet for 2.5s, asked by driver'

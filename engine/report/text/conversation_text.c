@@ -198,6 +198,7 @@ void conversation_lines(const struct excerpt *excerpt, struct find_lines *out)
 static void add_effects(const json_t *events, const char *kind, const char *lead, struct find_lines *out)
 {
 	enum { SHOWN = 3 };
+	const enum line_role role = lead ? ROLE_NOTE : ROLE_CAUSE; /* a leaked connection need not be the cause */
 	const json_t *e;
 	size_t n = 0;
 
@@ -206,11 +207,11 @@ static void add_effects(const json_t *events, const char *kind, const char *lead
 			strcmp(json_text_at(e, "source"), TALK_SOURCE_OMITTED) ? json_text_at(e, "source") : "";
 
 		if (has_kind(e, kind) && n++ < SHOWN)
-			find_say(out, "%.*s: %.*s%s%.*s", NAME_WIDTH, lead ?: json_text_at(e, "node"), WHOLE_WIDTH,
-				 json_text_at(e, "text"), *source ? "  at " : "", WHOLE_WIDTH, source);
+			find_say_as(out, role, "%.*s: %.*s%s%.*s", NAME_WIDTH, lead ?: json_text_at(e, "node"),
+				    WHOLE_WIDTH, json_text_at(e, "text"), *source ? "  at " : "", WHOLE_WIDTH, source);
 	}
 	if (n > SHOWN)
-		find_say(out, "  and %zu more", n - SHOWN);
+		find_say_as(out, role, "  and %zu more", n - SHOWN);
 }
 
 /* No fault of the plan stands for these. The last one before the failure matters most. */
