@@ -2,8 +2,8 @@
  * The setting `doze` of longer-load: Go's monitor thread (sysmon) oversleeps during a long outage.
  *
  * After any activity the monitor polls every 20 us, which is a large part of the syscalls of a nearly idle cluster. Its
- * work is to take a processor from a thread that is blocked in a syscall, or that has computed for long. So it sleeps on
- * until either can be the case. That hides hand-offs during quick syscalls, which is why other runs do not have it.
+ * work is to take a processor from a thread that is blocked in a syscall, or that has computed for long. So it sleeps
+ * on until either can be the case. That hides hand-offs during quick syscalls, which is why other runs do not have it.
  */
 #include "tracer/fault/fault_doze.h"
 
@@ -42,7 +42,8 @@ static bool keeps_processor(const struct thread *th)
 {
 	const struct task *t = thread_task(th);
 	const long nr = t->call.nr;
-	const bool is_idle = t->in_call && t->call.tries && (nr == SYS_futex || nr == SYS_epoll_pwait || nr == SYS_nanosleep);
+	const bool is_idle =
+		t->in_call && t->call.tries && (nr == SYS_futex || nr == SYS_epoll_pwait || nr == SYS_nanosleep);
 
 	return !thread_may_run(th) || (th->state == THREAD_BLOCKED && !is_idle);
 }

@@ -196,7 +196,8 @@ static bool add_torn_writes(struct draft *d)
  * Adds an entry with which the run chooses its restarts itself (tracer/fault/online/). Their rate follows from the
  * number of `events` in the first run, so that a short workload gets as many as a long one.
  */
-static void add_chosen_restarts(struct draft *d, struct fault_spec *spec, const char *rate, int64_t events, int64_t least)
+static void add_chosen_restarts(struct draft *d, struct fault_spec *spec, const char *rate, int64_t events,
+				int64_t least)
 {
 	const int64_t most = MIN((int64_t)recipe_by_size(d->trial, RESTARTS_MAX, LARGE_RESTARTS_MAX), d->restarts_left);
 	const int64_t faults_each = fault_spec_may_inject(spec, fault_spec_of("partition").kind) ? 3 : 2;
@@ -403,14 +404,21 @@ static void describe_restarts(void *self, struct hunt_scope *scope)
 	if (handovers)
 		strvec_addf(&scope->tested, "power losses with a handover: %" PRIu64, handovers);
 	for (uint64_t left = replicas; left && !scope->note; left &= left - 1)
-		if (exceeds_max_down(&h->options->faults, handover_members(p, &h->options->faults, __builtin_ctzll(left))))
-			scope->note = "the loss of a write that one member has not synced (max_down rules out the handover)";
+		if (exceeds_max_down(&h->options->faults,
+				     handover_members(p, &h->options->faults, __builtin_ctzll(left))))
+			scope->note =
+				"the loss of a write that one member has not synced (max_down rules out the handover)";
 	if (scope->note)
 		strvec_add(&scope->untested, scope->note);
 }
 
-const struct hunt_generator restart_generator = {"restarts", DIMENSION_FAULTS, .work = restart_work, .add = add_restarts,
-						 .learn = learn_restarts, .cost = draft_cost, .describe = describe_restarts};
+const struct hunt_generator restart_generator = {"restarts",
+						 DIMENSION_FAULTS,
+						 .work = restart_work,
+						 .add = add_restarts,
+						 .learn = learn_restarts,
+						 .cost = draft_cost,
+						 .describe = describe_restarts};
 
 /* ---- the first start ---- */
 

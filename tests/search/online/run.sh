@@ -81,6 +81,17 @@ load() { # OPTION...
 holds 'longer-load adds operations at the same rate' "$(load -fault longer-load:at=0s,by=3s) - $(load -faults none) >= 50"
 added=$(($(load -fault longer-load:at=0s,by=10s,slower=10) - $(load -faults none)))
 holds 'or at a lower one' "$added >= 10 && $added <= 25"
+idle_syscalls() { # DOZE OPTION...
+	capture simrun -v -fault "longer-load:at=0s,by=1s,doze=$1" "${@:2}" sh -c 'SIMRUN_NODE=b sleep 30 & SIMRUN_NODE=a ./idle; exit'
+	sed -n 's/.*determinism hash .* over \([0-9]*\) host calls.*/\1/p' "$out_file"
+}
+if have 'doze=' go; then
+	CGO_ENABLED=0 go build -o idle "$top/tests/search/online/idle.go" || exit 1
+	outage=(-fault 'pause:node=b,at=1ms,for=20s')
+	equal 'doze= changes nothing without an outage' "$(idle_syscalls 1s)" "$(idle_syscalls 0s)"
+	holds "during one, Go's monitor makes fewer syscalls" "$(idle_syscalls 0s "${outage[@]}") > $(idle_syscalls 1s "${outage[@]}")"
+	says 'and still takes the processor of a blocked thread' 'longest wait [0-9]{1,2}$'
+fi
 
 # ---- a hunt ----
 hunt=(simrun hunt -c raft.json -j 1)

@@ -484,8 +484,9 @@ static void a_retest_is_no_harsher_than_its_find(void **state)
 /* One has twice the weight of the other, and its runs cost four times as much. */
 static void the_leads_share_the_cost_by_their_weights(void **state)
 {
-	const struct census c =
-		census_of((struct system){.only = rows("moving|restarts"), .costly = &moving_generator, .keeps_finding = true}, 900);
+	const struct census c = census_of(
+		(struct system){.only = rows("moving|restarts"), .costly = &moving_generator, .keeps_finding = true},
+		900);
 	const double ratio = (double)c.leads[__builtin_ctz(rows("restarts"))] / c.leads[__builtin_ctz(rows("moving"))];
 
 	assert_in_range((unsigned)(100 * ratio), 190, 210);

@@ -141,7 +141,8 @@ static const int64_t crash_downtime_ns = NS_PER_MS;
 
 struct at_sync {
 	struct online online;
-	struct callset syncs, changes; /* the latter lacks open() and mkdir(), which mostly change nothing in a recovery */
+	struct callset syncs,
+		changes; /* the latter lacks open() and mkdir(), which mostly change nothing in a recovery */
 	struct classes classes;
 	struct handover handover;
 	struct sequence {
@@ -189,8 +190,8 @@ static void cut_power(struct at_sync *a, const struct node *n, struct call *c, c
 }
 
 /*
- * Decides whether a sync gets a fault. The class of a sync includes the sorts of operation that are unsynced. A sync of the log is then rare, and so more
- * likely to be chosen, while the rename of another file is unsynced too.
+ * Decides whether a sync gets a fault. The class of a sync includes the sorts of operation that are unsynced. A sync of
+ * the log is then rare, and so more likely to be chosen, while the rename of another file is unsynced too.
  */
 static void on_sync(struct at_sync *a, const struct node *n, struct call *c, const struct call_place *place)
 {
@@ -243,7 +244,8 @@ bool fault_at_sync_start(struct faults *fs, struct fault *f)
 	struct at_sync *a = xnew(struct at_sync);
 
 	ENSURE(callset_parse("%sync", &a->syncs, &(struct err){0}) == 0);
-	ENSURE(callset_parse("%write+ftruncate+rename+renameat+renameat2+unlink+unlinkat", &a->changes, &(struct err){0}) == 0);
+	ENSURE(callset_parse("%write+ftruncate+rename+renameat+renameat2+unlink+unlinkat", &a->changes,
+			     &(struct err){0}) == 0);
 	a->online.call = on_sync_or_write;
 	online_begin(&a->online, f, "%disk+%sync+%write");
 	return true;

@@ -13,10 +13,10 @@
 /* All zero at first. Sets of nodes have a bit for each index. */
 struct handover {
 	uint64_t members, isolated;
-	unsigned nnodes;                            /* of the run when `members` was computed */
-	struct fault *partition;                    /* the latest; or NULL */
-	int64_t starts_ns;                          /* of that partition, on the run's clock */
-	unsigned skipped_syncs_left; /* that must still pass before the next fault */
+	unsigned nnodes;                               /* of the run when `members` was computed */
+	struct fault *partition;                       /* the latest; or NULL */
+	int64_t starts_ns;                             /* of that partition, on the run's clock */
+	unsigned skipped_syncs_left;                   /* that must still pass before the next fault */
 	unsigned char last_receiver[ONLINE_NODES_MAX]; /* the index of the member to which each has last sent; or 0 */
 };
 

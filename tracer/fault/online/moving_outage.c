@@ -75,7 +75,8 @@ static void on_send(struct online *o, struct call *c, const struct call_place *p
 	}
 	if (rng_below(r, (uint64_t)online_setting(&m->online, "sends")))
 		return;
-	if (online_setting(&m->online, "resets") && rng_below(r, 2) && online_may_hit(o, sender, fault_spec_of("reset").kind))
+	if (online_setting(&m->online, "resets") && rng_below(r, 2) &&
+	    online_may_hit(o, sender, fault_spec_of("reset").kind))
 		reset_sender(m, c, place);
 	else
 		move_to_sender(m, c, place);
