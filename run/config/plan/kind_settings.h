@@ -64,5 +64,21 @@
 	 TIME("down", 0, 3600 * SEC, 1 * MS, 30 * MS, 10 * MS, "time until each restart"), \
 	 {.name = "again", .type = FV_CHANCE, .min = 0, .max = ALL_OF_IT, .def = 70 * PERCENT, \
 	  .help = "the probability that the node goes down again soon after its restart"}, MOST_FAULTS}
+#define AT_SYNC_PARAMS \
+	{{.name = "syncs", .type = FV_COUNT, .min = 1, .max = 1 << 30, .def = 20, \
+	  .help = "mean number of syncs between two faults"}, \
+	 {.name = "crashes", .type = FV_CHANCE, .min = 0, .max = ALL_OF_IT, .def = 50 * PERCENT, \
+	  .help = "the probability that the node only crashes, and loses power after it has acted on cached data"}, \
+	 TIME("down", 0, 3600 * SEC, 0, 0, 16 * MS, "time from each power loss until the restart"), \
+	 TIME("isolation", 0, 3600 * SEC, 0, 0, 0, \
+	      "a minority of the members is isolated for up to this time, or until a power loss; 0s: no handover"), \
+	 {.name = "members", .type = FV_NODES, .help = "the cluster for the handover; default: all targets"}, \
+	 MOST_FAULTS}
+#define LONGER_LOAD_PARAMS \
+	{TIME("by", 1, 86400 * SEC, 0, 0, 10 * SEC, "how much longer"), \
+	 {.name = "slower", .type = FV_COUNT, .min = 0, .max = 1000, \
+	  .help = "divides the rate during that time; 0: no change"}, \
+	 TIME("doze", 0, 86400 * SEC, 0, 0, 0, \
+	      "Go's idle monitor threads oversleep during an outage that has lasted this long; 0s: never")}
 
 #endif

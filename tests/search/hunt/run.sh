@@ -61,7 +61,7 @@ for delay in pause:for=2s crash:downtime=2s; do
 		-fault power:node=n1,at=4.2s sh store.sh
 done
 
-exits 0 'a short hunt' simrun hunt -j 1 -runs 5 sh -c 'sleep 1 & wait'
+exits 0 'a short hunt' simrun hunt -j 1 -fault-counts -runs 5 sh -c 'sleep 1 & wait'
 says 'one run is singular' ' in 1 run([,;]|$)'
 
 exits 1 'unsynced directory: found' simrun hunt -until-fail -runs 300 -env SYNC=file sh store.sh
