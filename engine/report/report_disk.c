@@ -60,7 +60,8 @@ static void add_row(struct buf *out, const json_t *list, size_t i, size_t n)
 	const char *what = text_of(a, "what");
 	int64_t at = number_of(a, "at_ns");
 
-	buf_addf(out, "  %-9s %" PRId64 ".%03" PRId64 "s %s ", text_of(a, "fate"), at / 1000000000, at / 1000000 % 1000, text_of(a, "call"));
+	buf_addf(out, "  %-9s %" PRId64 ".%03" PRId64 "s %s ", text_of(a, "fate"), at / 1000000000, at / 1000000 % 1000,
+		 text_of(a, "call"));
 	if (n > 1)
 		buf_addf(out, "x%zu ", n);
 	buf_adds(out, text_of(a, "path"));

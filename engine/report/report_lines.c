@@ -4,6 +4,7 @@
 #include "base/array.h"
 #include "base/printable.h"
 #include "engine/find/describe.h"
+#include "engine/report/report_parts.h"
 #include "engine/report/text/status_line.h"
 
 #include <inttypes.h>
@@ -92,4 +93,17 @@ void reporter_say_command(struct reporter *r, const char *command)
 
 	console_add(&line, FORM_REPRODUCE, "%s", command);
 	reporter_say_text(r, &line);
+}
+
+const char *reporter_unit(const struct reporter *r)
+{
+	return summary_unit(&r->summary);
+}
+
+void reporter_print_auto_nodes(struct reporter *r)
+{
+	for (size_t i = 0; i < r->auto_nodes.n; i++)
+		fprintf(r->out, "listening process became node %s\n", r->auto_nodes.v[i]);
+	if (r->more_auto_nodes)
+		fputs("more listening processes became nodes; -json lists them all\n", r->out);
 }

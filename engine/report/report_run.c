@@ -77,11 +77,6 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 	return r->json ? 0 : err_set(e, errno, "cannot write '%s'", o->json_path);
 }
 
-const char *reporter_unit(const struct reporter *r)
-{
-	return summary_unit(&r->summary);
-}
-
 /* ---- warnings ---- */
 
 /* "refused ioctl 0x5413 on tcp (12 times)" without the count, which differs from seed to seed. */
@@ -157,14 +152,6 @@ static void note_auto_node(struct reporter *r, const char *line, size_t n)
 	else if (!known)
 		r->more_auto_nodes = true;
 	free(text);
-}
-
-void reporter_print_auto_nodes(struct reporter *r)
-{
-	for (size_t i = 0; i < r->auto_nodes.n; i++)
-		fprintf(r->out, "listening process became node %s\n", r->auto_nodes.v[i]);
-	if (r->more_auto_nodes)
-		fputs("more listening processes became nodes; -json lists them all\n", r->out);
 }
 
 /* ---- one seed ---- */
@@ -409,7 +396,8 @@ static void print_parts(struct reporter *r, const struct trial *o, bool culprit)
 		find_lines_copy(&lines, r->explanation);
 	if (r->o->cfg.verbose || !o->res.judged || !find_say_counterexample(&lines, &failure))
 		find_say_each(&lines, ROLE_STACKS, details, 0);
-	report_disks(&o->res.disks, is_whole ? "the run directory" : NULL, is_whole || r->o->cfg.verbose ? SIZE_MAX : POWER_LOSSES_OF_A_PASS, &lines);
+	report_disks(&o->res.disks, is_whole ? "the run directory" : NULL,
+		     is_whole || r->o->cfg.verbose ? SIZE_MAX : POWER_LOSSES_OF_A_PASS, &lines);
 	causes_from_json(&causes, o->as_recorded ? o->cfg.causes : NULL);
 	find_say_causes(&lines, &causes);
 	conversation_lines_of_run(&o->res, r->o->messages, &lines);

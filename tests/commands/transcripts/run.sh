@@ -4,6 +4,7 @@
 # cases/NAME.sh runs in an empty directory, and cases/NAME.txt is what it prints, after the masks below. With -update,
 # the suite rewrites the .txt files; review them with git diff. A transcript must not depend on the host or on a hunt's
 # choices, so a case gives its faults with -fault or -plan, and masks what still varies.
+# shellcheck disable=SC2317 # the cases call the functions
 set -u
 cases=$(realpath "$(dirname "$0")/cases")
 # shellcheck source=tests/lib/command.sh

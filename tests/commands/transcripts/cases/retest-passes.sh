@@ -10,6 +10,7 @@ END
 write_test 1
 capture simrun -faults none -fault crash:node=db,at=2s ./test.sh
 capture simrun pin seed-1 bug.pin.json
+# shellcheck disable=SC2016 # the inner shell reads it
 piped sh -c 'simrun retest -runs 1 bug.pin.json | sed -n "1p; \$p"'
 write_test 100
 piped simrun retest -runs 1 bug.pin.json
