@@ -12,7 +12,7 @@
 #include "tracer/core/vtime.h"
 #include "tracer/disk/latency.h"
 #include "tracer/fault/fault.h"
-#include "tracer/fault/fault_doze.h"
+#include "tracer/fault/load/doze.h"
 #include "tracer/filter/outer_filter.h"
 #include "tracer/limits/enforce.h"
 #include "tracer/observe/observe.h"

@@ -96,7 +96,7 @@ FAULT_START(fault_moving_outage_start);
 FAULT_START(fault_at_change_start);
 FAULT_START(fault_at_sync_start);
 
-/* fault_load.c */
+/* load/ */
 FAULT_START(fault_longer_load_start);
 FAULT_START(fault_other_load_start);
 

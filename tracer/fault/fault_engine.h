@@ -97,7 +97,7 @@ struct faults {
 	struct survey *survey; /* survey.c; NULL until it has seen a syscall */
 	struct online *online; /* the first of those that choose faults at syscalls (online/online.h); or NULL */
 	int64_t longer_load_ns;
-	int64_t doze_after_ns; /* the setting `doze` of longer-load; see fault_doze.c */
+	int64_t doze_after_ns; /* the setting `doze` of longer-load; see load/doze.c */
 	struct map go_roles;   /* by thread id: whether the thread is the monitor of a Go runtime */
 	struct load_change other_load;
 	bool by_call;        /* some fault is so */

@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "kernel/wall.h"
 #include "tracer/core/sim.h"
-#include "tracer/fault/fault_doze.h"
+#include "tracer/fault/load/doze.h"
 #include "tracer/sys/table.h"
 #include "tracer/core/vtime.h"
 

@@ -5,7 +5,7 @@
  * work is to take a processor from a thread that is blocked in a syscall, or that has computed for long. So it sleeps
  * on until either can be the case. That hides hand-offs during quick syscalls, which is why other runs do not have it.
  */
-#include "tracer/fault/fault_doze.h"
+#include "tracer/fault/load/doze.h"
 
 #include "tracer/debug/hang.h"
 #include "tracer/fault/fault_engine.h"

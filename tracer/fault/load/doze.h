@@ -1,6 +1,6 @@
-/* Lets the monitor threads of Go oversleep during a long outage. fault_doze.c has the reasons. */
-#ifndef TRACER_FAULT_FAULT_DOZE_H
-#define TRACER_FAULT_FAULT_DOZE_H
+/* Lets the monitor threads of Go oversleep during a long outage. doze.c has the reasons. */
+#ifndef TRACER_FAULT_LOAD_DOZE_H
+#define TRACER_FAULT_LOAD_DOZE_H
 
 #include <stdint.h>
 
