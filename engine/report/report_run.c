@@ -396,8 +396,7 @@ static void print_parts(struct reporter *r, const struct trial *o, bool culprit)
 		find_lines_copy(&lines, r->explanation);
 	if (r->o->cfg.verbose || !o->res.judged || !find_say_counterexample(&lines, &failure))
 		find_say_each(&lines, ROLE_STACKS, details, 0);
-	report_disks(&o->res.disks, is_whole ? "the run directory" : NULL,
-		     is_whole || r->o->cfg.verbose ? SIZE_MAX : POWER_LOSSES_OF_A_PASS, &lines);
+	report_disks(&o->res.disks, is_whole ? "the run directory" : NULL, is_whole || r->o->cfg.verbose ? SIZE_MAX : POWER_LOSSES_OF_A_PASS, &lines);
 	causes_from_json(&causes, o->as_recorded ? o->cfg.causes : NULL);
 	find_say_causes(&lines, &causes);
 	conversation_lines_of_run(&o->res, r->o->messages, &lines);
