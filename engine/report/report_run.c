@@ -381,33 +381,6 @@ static void report_on_screen(struct reporter *r, const struct trial *o)
 	console_clear(&tail);
 }
 
-/* Prints the parts that the long form of a run shares with a find. */
-static void print_parts(struct reporter *r, const struct trial *o, bool culprit)
-{
-	enum { POWER_LOSSES_OF_A_PASS = 5 };
-	const bool is_whole = culprit || o->res.stopped;
-	struct failure failure = failure_of(&o->res, NULL);
-	struct find_lines lines = {0};
-	struct console_text text = {0};
-	struct causes causes = {0};
-	char *details = wording_of(WORDING_CHECKER, o->res.details.len ? o->res.details.data : "");
-
-	if (r->explanation)
-		find_lines_copy(&lines, r->explanation);
-	if (r->o->cfg.verbose || !o->res.judged || !find_say_counterexample(&lines, &failure))
-		find_say_each(&lines, ROLE_STACKS, details, 0);
-	report_disks(&o->res.disks, is_whole ? "the run directory" : NULL, is_whole || r->o->cfg.verbose ? SIZE_MAX : POWER_LOSSES_OF_A_PASS, &lines);
-	causes_from_json(&causes, o->as_recorded ? o->cfg.causes : NULL);
-	find_say_causes(&lines, &causes);
-	conversation_lines_of_run(&o->res, r->o->messages, &lines);
-	find_lines_show(&lines, &text);
-	reporter_print(r, &text);
-	free(details);
-	causes_clear(&causes);
-	find_lines_clear(&lines);
-	failure_clear(&failure);
-}
-
 /* What ran alone has shown its output already; of several, -v shows each when it is done. */
 static void report_alone(struct reporter *r, const struct trial *o, const char *dir, bool culprit)
 {
@@ -415,7 +388,7 @@ static void report_alone(struct reporter *r, const struct trial *o, const char *
 	show_verdict(r, o);
 	if (!o->res.judged) /* the verdict line has it */
 		groups_print_symptoms(&o->res, NULL, "", r->out);
-	print_parts(r, o, culprit);
+	report_long_parts(r, o, culprit);
 	report_history(r, &o->res);
 	report_durable(r->out, o->cfg.durable);
 	report_links(r->out, &o->res.links);

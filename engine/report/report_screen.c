@@ -5,8 +5,10 @@
 #include "engine/find/describe.h"
 #include "engine/report/report_cause.h"
 #include "engine/report/report_disk.h"
+#include "engine/report/text/conversation_text.h"
 #include "engine/report/text/terminal.h"
 #include "run/result.h"
+#include "run/result/wording.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -109,4 +111,31 @@ void report_screen_body(const struct reporter *r, const struct trial *t, const s
 	else
 		find_lines_fit(&f.notes, columns, rows, out);
 	find_record_clear(&f);
+}
+
+void report_long_parts(struct reporter *r, const struct trial *o, bool culprit)
+{
+	enum { POWER_LOSSES_OF_A_PASS = 5 };
+	const bool is_whole = culprit || o->res.stopped;
+	struct failure failure = failure_of(&o->res, NULL);
+	struct find_lines lines = {0};
+	struct console_text text = {0};
+	struct causes causes = {0};
+	char *details = wording_of(WORDING_CHECKER, o->res.details.len ? o->res.details.data : "");
+
+	if (r->explanation)
+		find_lines_copy(&lines, r->explanation);
+	if (r->o->cfg.verbose || !o->res.judged || !find_say_counterexample(&lines, &failure))
+		find_say_each(&lines, ROLE_STACKS, details, 0);
+	report_disks(&o->res.disks, is_whole ? "the run directory" : NULL,
+		     is_whole || r->o->cfg.verbose ? SIZE_MAX : POWER_LOSSES_OF_A_PASS, &lines);
+	causes_from_json(&causes, o->as_recorded ? o->cfg.causes : NULL);
+	find_say_causes(&lines, &causes);
+	conversation_lines_of_run(&o->res, r->o->messages, &lines);
+	find_lines_show(&lines, &text);
+	reporter_print(r, &text);
+	free(details);
+	causes_clear(&causes);
+	find_lines_clear(&lines);
+	failure_clear(&failure);
 }

@@ -9,5 +9,7 @@ bool report_screen_suits(const struct reporter *r, const struct trial *t);
 /* Appends what stands between the run's verdict, `head`, and its closing lines, `tail`. */
 void report_screen_body(const struct reporter *r, const struct trial *t, const struct console_text *head,
 			const struct console_text *tail, struct console_text *out);
+/* Prints the parts that the long form of a run shares with a find. `culprit`: the run has not passed. */
+void report_long_parts(struct reporter *r, const struct trial *o, bool culprit);
 
 #endif

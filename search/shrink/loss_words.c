@@ -199,3 +199,43 @@ void loss_say(struct cause *cause, const char *prefix, const json_t *op, bool wi
 	buf_clear(&stored);
 	buf_clear(&shown);
 }
+
+void loss_show_proof(struct cause *cause, enum probe_result with_remedy, const char *syncs, bool has_budget,
+		     bool is_torn)
+{
+	static const char *const results[][2] = {
+		[NOT_RUN] = {"not verified: no run got a verdict", "; shrink the run again"},
+		[FAILS_ALIKE] = {"no sync is known to help: the run also fails", ""},
+		[PASSES] = {"verified: the run passes", ""},
+		[RECOVERS] = {"partly verified: the run does not fail", ", but has too few operations to pass"},
+		[FAILS_OTHERWISE] = {"partly verified: this failure disappears", ", but the run fails in another way"},
+	};
+
+	if (!has_budget)
+		cause_show(cause, PART_FIX,
+			   "not verified: shrinking ended before it could try a sync; shrink the run again");
+	else if (!is_torn)
+		cause_show(cause, PART_FIX, "%s when simrun adds %s%s", results[with_remedy][0], syncs,
+			   results[with_remedy][1]);
+	else if (with_remedy == PASSES)
+		cause_show(cause, PART_FIX, "the run passes when simrun prevents the tearing, which a sync cannot do");
+}
+
+void loss_say_scope(struct cause *cause, const char *failing, const char *others, bool has_untried)
+{
+	if (cause->needs_posix) {
+		cause_say(cause, "needs -disk posix: this power loss does not cause it on %s", others);
+		cause_show(
+			cause, PART_SCOPE,
+			"only on a file system that guarantees no more than POSIX, not on %s; to ignore such finds, add -disk ext4",
+			others);
+	} else if (others) {
+		cause_say(cause, "possible on %s; this power loss does not cause it on %s", failing, others);
+		cause_show(cause, PART_SCOPE,
+			   "possible on the file systems %s; this power loss does not cause it on %s", failing, others);
+	} else {
+		cause_say(cause, "possible on %s%s", failing, has_untried ? "; simrun shrink tries the others" : "");
+		cause_show(cause, PART_SCOPE, "possible on the file systems %s%s", failing,
+			   has_untried ? "; run `simrun shrink` to test the other file systems" : "");
+	}
+}

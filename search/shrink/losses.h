@@ -43,4 +43,13 @@ void lose_of_writes(struct fault_spec *fault, const json_t *losses, const char *
  */
 void loss_say(struct cause *cause, const char *prefix, const json_t *op, bool with_sync);
 
+/* RECOVERS: the final phase has succeeded, but shrinking has left too few operations for a pass. */
+enum probe_result { NOT_RUN, FAILS_ALIKE, PASSES, RECOVERS, FAILS_OTHERWISE };
+
+/* Shows whether a run with the remedy has verified the fix. `syncs` names what that run added, as in "this sync". */
+void loss_show_proof(struct cause *cause, enum probe_result with_remedy, const char *syncs, bool has_budget,
+		     bool is_torn);
+/* Says on which file systems the loss causes the failure. `others` lists those on which it does not, or is NULL. */
+void loss_say_scope(struct cause *cause, const char *failing, const char *others, bool has_untried);
+
 #endif

@@ -13,9 +13,6 @@
 
 enum { CLASSES_SHOWN = 4 };
 
-/* RECOVERS: the final phase has succeeded, but shrinking has left too few operations for a pass. */
-enum probe_result { NOT_RUN, FAILS_ALIKE, PASSES, RECOVERS, FAILS_OTHERWISE };
-
 struct explanation {
 	struct shrinker *s;
 	/* By class: one of its operations that matter, with the number of those as "count". */
@@ -390,32 +387,11 @@ static void say_operations(const struct explanation *x, struct cause *cause, boo
 			     "not all of these operations may matter: lose= cannot describe this state of the disk");
 }
 
-/* Shows whether a run with the remedy has verified the fix. */
-static void show_proof(const struct explanation *x, struct cause *cause)
+static void say_proof(const struct explanation *x, struct cause *cause)
 {
-	static const char *const results[][2] = {
-		[NOT_RUN] = {"not verified: no run got a verdict", "; shrink the run again"},
-		[FAILS_ALIKE] = {"no sync is known to help: the run also fails", ""},
-		[PASSES] = {"verified: the run passes", ""},
-		[RECOVERS] = {"partly verified: the run does not fail", ", but has too few operations to pass"},
-		[FAILS_OTHERWISE] = {"partly verified: this failure disappears", ", but the run fails in another way"},
-	};
 	const char *syncs = !is_avoided(x->with_remedy)       ? "a sync"
 			    : json_object_size(x->needed) > 1 ? "these syncs"
 							      : "this sync";
-
-	if (!x->has_budget)
-		cause_show(cause, PART_FIX,
-			   "not verified: shrinking ended before it could try a sync; shrink the run again");
-	else if (!x->s->tear_needs_no_sync)
-		cause_show(cause, PART_FIX, "%s when simrun adds %s%s", results[x->with_remedy][0], syncs,
-			   results[x->with_remedy][1]);
-	else if (x->with_remedy == PASSES)
-		cause_show(cause, PART_FIX, "the run passes when simrun prevents the tearing, which a sync cannot do");
-}
-
-static void say_proof(const struct explanation *x, struct cause *cause)
-{
 	static const char *const results[] = {
 		[NOT_RUN] = "not proved: no run got a verdict with",
 		[FAILS_ALIKE] = "no sync is known to help: it also fails with",
@@ -443,7 +419,7 @@ static void say_proof(const struct explanation *x, struct cause *cause)
 	cause_say(cause, "%s%s",
 		  x->has_budget ? results[x->with_remedy] : "not proved: the shrink ended before a run with",
 		  options.data);
-	show_proof(x, cause);
+	loss_show_proof(cause, x->with_remedy, syncs, x->has_budget, x->s->tear_needs_no_sync);
 	cause->proved = x->with_remedy == PASSES;
 	if (is_avoided(x->with_remedy)) {
 		cause->remedy = json_incref(remedy);
@@ -512,25 +488,7 @@ static void say_file_systems(const struct explanation *x, struct cause *cause)
 
 	cause->needs_posix =
 		json_array_size(possible) == 1 && is_avoided(x->on[DISK_EXT4]) && !may_only_repeat_creation(x);
-	if (cause->needs_posix) {
-		cause_say(cause, "needs -disk posix: this power loss does not cause it on %s", others.data);
-		cause_show(
-			cause, PART_SCOPE,
-			"only on a file system that guarantees no more than POSIX, not on %s; to ignore such finds, add -disk ext4",
-			others.data);
-	} else if (others.len) {
-		cause_say(cause, "possible on %s; this power loss does not cause it on %s", failing.data, others.data);
-		cause_show(cause, PART_SCOPE,
-			   "possible on the file systems %s; this power loss does not cause it on %s", failing.data,
-			   others.data);
-	} else {
-		const bool has_untried = json_array_size(possible) < DISK_PROFILES;
-
-		cause_say(cause, "possible on %s%s", failing.data,
-			  has_untried ? "; simrun shrink tries the others" : "");
-		cause_show(cause, PART_SCOPE, "possible on the file systems %s%s", failing.data,
-			   has_untried ? "; run `simrun shrink` to test the other file systems" : "");
-	}
+	loss_say_scope(cause, failing.data, others.len ? others.data : NULL, json_array_size(possible) < DISK_PROFILES);
 	if (may_only_repeat_creation(x))
 		cause_say_as(
 			cause, PART_SCOPE,

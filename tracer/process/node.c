@@ -338,7 +338,7 @@ static void end_for_good(struct sim *s, struct node *n, int status)
 	launch_unref(s, h->launch);
 	h->launch = NULL;
 	s->hooks->node_over(s, n);
-	sim_event(s, NULL, TRACED_NODE_ENDED ": it %s", n->name, ending_of(status).text);
+	sim_event(s, NULL, TRACED_NODE_ENDED TRACED_NODE_ENDING "%s", n->name, ending_of(status).text);
 	s->hooks->node_ended(s, n, status);
 }
 

@@ -53,7 +53,7 @@ static const char *error_of_ending(const char *rest)
 					       TRACED_EXITED " with status 137", TRACED_EXITED " with status 143",
 					       TRACED_KILLED "SIGINT",           TRACED_KILLED "SIGKILL",
 					       TRACED_KILLED "SIGTERM"};
-	const char *how = text_after(rest, ": it ");
+	const char *how = text_after(rest, TRACED_NODE_ENDING);
 
 	for (size_t i = 0; how && i < ARRAY_LEN(ordinary); i++)
 		if (!strcmp(how, ordinary[i]))

@@ -16,6 +16,7 @@
 #define TRACED_NODE "node %s"
 #define TRACED_NODE_UP TRACED_NODE " is up"
 #define TRACED_NODE_ENDED TRACED_NODE " has ended"
+#define TRACED_NODE_ENDING ": it " /* follows TRACED_NODE_ENDED, and precedes how the node has ended */
 
 #define TRACED_PHASE "phase "
 #define TRACED_QUIET "quiet period"
