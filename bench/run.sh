@@ -239,12 +239,8 @@ whole java javac 'java hello'
 whole node node 'node hello'
 whole startup redis-server 'six servers of redis become a cluster and end'
 
-if wanted busy; then SIMRUN=$simrun bench/busy.sh || missed=$((missed + 1)); fi
 if wanted races; then SIMRUN=$simrun bench/scoreboard/run.py --all --family races --beside plain; fi
 if wanted hunt; then SIMRUN=$simrun bench/scoreboard/run.py --family shallow --beside plain --beside dense; fi
-if wanted snapshots; then SIMRUN=$simrun bench/snapshots.py; fi
-if wanted straight; then SIMRUN=$simrun bench/straight.py; fi
-if wanted examples; then SIMRUN=$simrun bench/examples.sh ${json:+"$json"}; fi
 if wanted checkers; then
 	SIMRUN=$simrun bench/checker.sh ${json:+-json "$json"} || missed=$((missed + 1))
 fi

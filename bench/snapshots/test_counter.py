@@ -1,4 +1,4 @@
-"""The test of counter.c for pytest."""
+"""A tiny correct test: two threads add to a counter under a lock."""
 
 import threading
 

@@ -1,6 +1,5 @@
 /*
  * busy MODE MILLISECONDS: is busy in one way until the deadline, and prints how many rounds that took.
- * bench/busy.sh uses it too.
  */
 #define _GNU_SOURCE
 #include <linux/membarrier.h>
