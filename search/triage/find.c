@@ -96,6 +96,12 @@ unsigned find_foreign_faults(const struct find *find, unsigned ingredients)
 	return ingredients & ~(find->ingredients | implied | INGREDIENTS_OF_TIMING);
 }
 
+bool find_needs_absent_disk_error(const struct find *find, unsigned ingredients)
+{
+	return find->record.shrunk && !find->record.cut_short && !plan_is_chain(&find->record.plan) &&
+	       (find->ingredients & ~ingredients & INGREDIENT_DISK_ERROR);
+}
+
 /* A find that is not shrunk may not need its worst fault, so there only mild faults make a difference. */
 bool find_is_harsher(const struct find *find, enum harm harm)
 {
@@ -435,6 +441,8 @@ static bool has_other_cause(const struct find *earlier, const struct find *later
 		return !later->stall_ns;
 	if (later->stall_ns && !(earlier->ingredients & ~INGREDIENT_SWITCH))
 		return false;
+	if (find_needs_absent_disk_error(earlier, later->ingredients))
+		return true;
 	if (any_pair(earlier, later, both_have_keys))
 		return !any_pair(earlier, later, cause_shares_place);
 	if (find_is_harsher(earlier, later->harm) || (proved && !is_race(proved)) ||

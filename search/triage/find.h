@@ -51,17 +51,19 @@ struct find {
 	uint64_t avoided_runs;
 
 	/* Private to the hunt. */
-	uint64_t avoided_after;  /* the last run that started before its cause was known */
-	unsigned milder_probes;  /* runs that were repeated without their most harmful faults */
-	unsigned simpler_tries;  /* later runs that were shrunk because they had fewer faults */
-	uint64_t last_run;       /* that was counted */
-	uint64_t examined_run;   /* the same among the runs that waited for triage */
-	bool is_postponed;       /* its shrinking has yielded to the search, and is still due */
-	bool resumed;            /* it was shrunk again after it was cut short */
-	uint64_t refused;        /* of a known find: trial.index + 1 of the last run with another message or file */
-	uint64_t lacked_values;  /* likewise, for find_needs_other_values() */
-	bool site_seen;          /* a run has had the message or file of its fault */
-	size_t *groups, ngroups; /* its symptoms, as indexes into finds.groups */
+	uint64_t avoided_after;   /* the last run that started before its cause was known */
+	unsigned milder_probes;   /* runs that were repeated without their most harmful faults */
+	unsigned simpler_tries;   /* later runs that were shrunk because they had fewer faults */
+	unsigned cause_probes;    /* later runs that were repeated to check that they have its cause */
+	uint64_t next_probed_run; /* the earliest run that is checked next */
+	uint64_t last_run;        /* that was counted */
+	uint64_t examined_run;    /* the same among the runs that waited for triage */
+	bool is_postponed;        /* its shrinking has yielded to the search, and is still due */
+	bool resumed;             /* it was shrunk again after it was cut short */
+	uint64_t refused;         /* of a known find: trial.index + 1 of the last run with another message or file */
+	uint64_t lacked_values;   /* likewise, for find_needs_other_values() */
+	bool site_seen;           /* a run has had the message or file of its fault */
+	size_t *groups, ngroups;  /* its symptoms, as indexes into finds.groups */
 };
 
 /* Whether its failures leave the exit status alone. */
@@ -89,6 +91,9 @@ void ingredients_remove(struct plan *plan, unsigned ingredients);
 unsigned find_needed_faults(const struct find *find);
 /* Those of these families that point to another cause than the find's. One that only sets the timing does not. */
 unsigned find_foreign_faults(const struct find *find, unsigned ingredients);
+
+/* Returns whether shrinking has shown that the find needs a disk error, and these families include none. */
+bool find_needs_absent_disk_error(const struct find *find, unsigned ingredients);
 
 /* Whether a failure with this harm shows that the find's symptom has a milder cause too. */
 bool find_is_harsher(const struct find *find, enum harm harm);

@@ -22,6 +22,37 @@ static bool has_ingredients(struct trial *t, const struct find *find)
 	return !find->ingredients || (find->ingredients & ingredients_of_run(t));
 }
 
+static bool has_proved_sync(const struct find *find)
+{
+	const struct cause *cause = find_proved_cause(find);
+
+	return cause && json_object_get(cause->remedy, "durable");
+}
+
+static bool rules_out(struct trial *t, const struct find *find)
+{
+	return find_needs_absent_disk_error(find, ingredients_of_run(t)) ||
+	       (has_proved_sync(find) && triage_has_avoided(t, find));
+}
+
+bool triage_has_new_cause(const struct triage *tr, struct trial *t, size_t group)
+{
+	for (size_t i = 0; i < tr->finds.n; i++)
+		if (find_has_group(tr->finds.v[i], group) && !rules_out(t, tr->finds.v[i]))
+			return false;
+	return finds_of_group(&tr->finds, group) != NULL;
+}
+
+/* A power loss can show another bug with the same symptom, unless the find's sync or the mere restart explains it. */
+bool triage_checks_cause(const struct triage *tr, struct trial *t, const struct find *find)
+{
+	const bool needs_only_restart = find->ingredients & INGREDIENT_RESTART &&
+					!(find->ingredients & INGREDIENT_LOST_OPERATION) && !find->avoidance.remedy;
+
+	return find->record.shrunk && !find_is_accepted(find) && t->res.disks.len && t->run >= find->next_probed_run &&
+	       (has_proved_sync(find) || needs_only_restart) && triage_may_shrink(tr, t) && triage_affords_a_run(tr);
+}
+
 bool triage_may_tolerate(const struct triage *tr, const struct trial *t)
 {
 	return (recipe_stall_ns(t->user) > tr->o->max_stall_ns || recipe_has_date(t->user) ||
@@ -53,7 +84,7 @@ bool triage_fits(struct trial *t, const struct find *find)
 	    clock_precedes_expiry(&find->record.causes, t->cfg.epoch_s) ||
 	    (find->record.lacks_retry && t->res.gave_up == GAVE_UP_NOT))
 		return false;
-	if (find_is_harsher(find, harm_of_plan(trial_applied(t))))
+	if (find_is_harsher(find, harm_of_plan(trial_applied(t))) || rules_out(t, find))
 		return false;
 	return has_ingredients(t, find) && !(find->avoidance.remedy && triage_has_avoided(t, find));
 }
@@ -111,15 +142,17 @@ struct find *triage_longer_find(const struct triage *tr, struct trial *t, size_t
 	return NULL;
 }
 
-bool triage_wants_sample(const struct triage *tr, size_t group)
+bool triage_wants_sample(const struct triage *tr, struct trial *t, size_t group)
 {
+	if (triage_has_new_cause(tr, t, group))
+		return tr->samples[group] < 2 * SAMPLES_MAX;
 	return tr->samples[group] < SAMPLES_MAX && triage_left_ms(tr) > 0;
 }
 
 /* A run that does not fit a known find is examined however many were before it, or it would be accepted unseen. */
 struct find *triage_obvious_find(const struct triage *tr, struct trial *t, size_t group)
 {
-	const bool may_sample = triage_may_shrink(tr, t) && triage_wants_sample(tr, group);
+	const bool may_sample = triage_may_shrink(tr, t) && triage_wants_sample(tr, t, group);
 	struct find *fitting = NULL, *first = finds_of_group(&tr->finds, group);
 	unsigned remedies = 0;
 
@@ -137,7 +170,7 @@ struct find *triage_obvious_find(const struct triage *tr, struct trial *t, size_
 		    triage_find_is_likelier(tr, find, fitting))
 			fitting = find;
 	}
-	if (remedies && triage_affords_a_run(tr))
+	if ((remedies && triage_affords_a_run(tr)) || (fitting && triage_checks_cause(tr, t, fitting)))
 		return NULL;
 	if (fitting)
 		return fitting;

@@ -6,9 +6,10 @@
  * 1. Shrink the run if it could improve on the finds of its symptom. It could if it fails with milder faults, if it is
  *    likely while they are not, or if a find still has a long chain of faults and the run's chain is no longer.
  * 2. Give it to a pin of -known that accepts the faults that it needs.
- * 3. Give it to a find whose shrunk run fails this test too, or whose remedy removes the failure.
- * 4. If enough runs of the symptom have been shrunk, or time is up, give it to one of that symptom's finds
- *    unshrunk. This step never chooses a known or tolerated find.
+ * 3. Give it to a find whose shrunk run fails this test too, or whose remedy removes the failure, or that needs only a
+ *    restart if the run also fails without lost operations.
+ * 4. If enough runs of the symptom have been shrunk in vain, give it to one of that symptom's finds unshrunk. Do so too
+ *    if time is up, unless the run cannot have their causes. This step never chooses a known or tolerated find.
  * 5. Shrink it. It then joins a find with the same cause, or becomes a new one.
  */
 #include "search/triage/triage.h"
@@ -271,6 +272,34 @@ static struct find *find_by_remedy(const struct exam *x, size_t group)
 	return NULL;
 }
 
+/* Checks of a frequent find become rarer, so that they leave time for the search. */
+static void count_cause_probe(const struct exam *x, struct find *find)
+{
+	enum { FREE_PROBES = 3, RUNS_PER_PROBE = 4 };
+
+	if (++find->cause_probes > FREE_PROBES)
+		find->next_probed_run = x->t->run + (uint64_t)RUNS_PER_PROBE * find->cause_probes;
+}
+
+/* Returns a find that needs only a restart, if the run still fails when its power losses take nothing. */
+static struct find *find_by_restart(const struct exam *x, size_t group)
+{
+	const struct failure failure = *failure_of_group(x->tr, group);
+	const struct suspect suspect = {x->tr, x->t, &failure};
+	const struct finds *f = &x->tr->finds;
+
+	for (size_t i = 0; x->t->dir && i < f->n; i++) {
+		struct find *find = f->v[i];
+
+		if (find_has_group(find, group) && !find->avoidance.remedy && triage_fits(x->t, find) &&
+		    triage_checks_cause(x->tr, x->t, find))
+			return triage_repeat_without(&suspect, INGREDIENT_LOST_OPERATION, HARM_NONE) == SYMPTOM_STAYS
+				       ? find
+				       : NULL;
+	}
+	return NULL;
+}
+
 static struct find *find_by_needs(const struct exam *x, size_t group)
 {
 	const struct failure failure = *failure_of_group(x->tr, group);
@@ -345,6 +374,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	/* A group has the words of its first run, in which another assertion of the test may have failed. */
 	struct failure own = failure_of(&x->t->res, failure_key(failure_of_group(tr, group)));
 	struct find *fresh = find_new(&own, x->t, x->t->dir ? x->t->dir : "the run directory");
+	const bool has_new_cause = triage_has_new_cause(tr, x->t, group);
 	struct find *alike;
 
 	failure_clear(&own);
@@ -357,7 +387,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 		char *to =
 			position || x->dir_in_use ? xasprintf("%s.%zu", x->t->dir, position + 1) : xstrdup(x->t->dir);
 
-		tr->samples[group] += !x->seeks_simpler;
+		tr->samples[group] += !x->seeks_simpler && !has_new_cause;
 		triage_shrink(tr, fresh, group, to, urgency(x, group));
 		free(to);
 	}
@@ -380,6 +410,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	alike = finds_alike(&tr->finds, fresh);
 	if (!alike || triage_find_is_likelier(tr, fresh, alike))
 		return finds_append(&tr->finds, fresh);
+	tr->samples[group] += has_new_cause; /* such a shrink counts only if it was in vain */
 	if (avoidance_is_empty(&alike->avoidance))
 		alike->avoided_after = tr->started;
 	if (fresh->record.shrunk &&
@@ -396,7 +427,7 @@ static struct find *find_by_default(const struct exam *x, size_t group)
 	const struct finds *f = &x->tr->finds;
 	struct find *chosen = NULL;
 
-	if (x->may_shrink && triage_wants_sample(x->tr, group))
+	if (x->may_shrink && triage_wants_sample(x->tr, x->t, group))
 		return NULL;
 	for (size_t i = 0; i < f->n; i++) {
 		struct find *find = f->v[i];
@@ -442,11 +473,15 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 	if (!find)
 		find = find_by_remedy(x, group);
 	if (!find)
+		find = find_by_restart(x, group);
+	if (!find)
 		find = find_by_default(x, group);
 	if (!find)
 		find = find_by_shrinking(x, group, position);
 	if (!find)
 		return;
+	if (find->count && triage_checks_cause(x->tr, x->t, find))
+		count_cause_probe(x, find);
 	attribute(x->tr, x->t, find, group);
 	x->dir_in_use |= x->t->dir && find->record.dir && !strcmp(find->record.dir, x->t->dir);
 }
