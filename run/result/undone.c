@@ -153,7 +153,8 @@ static const json_t *showing_step(const struct operation *read, const struct ope
 {
 	for (size_t i = 0; i < json_array_size(output_of(read)); i++)
 		for (size_t k = 0; k < json_array_size(input_of(change)); k++) {
-			const json_t *got = json_array_get(output_of(read), i), *put = json_array_get(input_of(change), k);
+			const json_t *got = json_array_get(output_of(read), i),
+				     *put = json_array_get(input_of(change), k);
 			const json_t *result = json_array_get(got, 2), *value = json_array_get(put, 2);
 
 			if (!is_reading_step(put) && json_equal(json_array_get(got, 1), json_array_get(put, 1)) &&
@@ -208,8 +209,8 @@ static bool took_operation(const json_t *loss, int64_t from_ns, int64_t to_ns)
  * Returns the change that the read shows and the power loss may have undone, or NULL. The node's last crash before its
  * answer was at `crashed_ns`.
  */
-static const struct operation *undone_change(const struct recorded *h, const struct operation *read,
-					     const json_t *loss, int64_t crashed_ns)
+static const struct operation *undone_change(const struct recorded *h, const struct operation *read, const json_t *loss,
+					     int64_t crashed_ns)
 {
 	const struct operation *undone = NULL;
 

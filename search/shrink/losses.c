@@ -5,6 +5,7 @@
 #include "fsfaults/crash.h"
 #include "fsfaults/selector.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -86,6 +87,21 @@ bool loss_is_chosen(const json_t *op, const struct fault_spec *fault)
 	disk_selectors_clear(&chosen);
 	disk_selectors_clear(&own);
 	return found;
+}
+
+bool loss_follows_crash_at_sync(const json_t *op, const struct plan *plan)
+{
+	const char *slash = strrchr(json_text_at(op, "path"), '/');
+
+	plan_each(entry, plan) {
+		const struct fault_spec *f = &entry->spec;
+
+		if (!strcmp(f->kind->name, "crash") && f->calls && strstr(f->calls, "sync") && f->path && slash &&
+		    fnmatch(f->path, slash + 1, 0) == 0 && plan_fired_at(entry) >= json_number_at(op, "at_ns") &&
+		    !strcmp(plan_target(entry) ?: "", json_text_at(op, "node")))
+			return true;
+	}
+	return false;
 }
 
 bool is_plain_power_loss(const struct fault_spec *fault)

@@ -3,7 +3,7 @@
 #define SEARCH_SHRINK_LOSSES_H
 
 #include "base/buf.h"
-#include "run/config/fault_spec.h"
+#include "run/config/plan/plan.h"
 #include "run/result/cause.h"
 
 #include <jansson.h>
@@ -22,6 +22,8 @@ json_t *losses_parse(const struct buf *disks);
 bool loss_is_partial(const json_t *op);
 /* Whether the fault's lose= names the operation. Others are lost only because they need one that it names. */
 bool loss_is_chosen(const json_t *op, const struct fault_spec *fault);
+/* Returns whether the operation's node crashed at a later sync of its file. The program then has that sync already. */
+bool loss_follows_crash_at_sync(const json_t *op, const struct plan *plan);
 /* Whether the fault is a power loss that only discards what is not durable. */
 bool is_plain_power_loss(const struct fault_spec *fault);
 /* Whether a policy chooses what the power loss takes. */

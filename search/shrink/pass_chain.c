@@ -70,6 +70,39 @@ void pass_late_faults(struct shrinker *s)
 		try_without(s, s->failure.at_ns + 1, INT64_MAX);
 }
 
+bool shrinker_has_chain_of_losses(const struct shrinker *s)
+{
+	return plan_is_chain(s->best.plan) && json_array_size(s->losses) && !s->fewest_faults;
+}
+
+/* Tries the best run without its last `count` restarts and all faults after them. At least one restart stays. */
+static bool try_without_restarts(struct shrinker *s, unsigned count)
+{
+	int64_t from_ns = INT64_MAX, before_ns = INT64_MAX;
+
+	for (unsigned i = 0; i <= count; i++) {
+		from_ns = before_ns;
+		before_ns = -1;
+		plan_each(entry, s->best.plan)
+			if (fault_kind_has(entry->spec.kind, "downtime") && plan_fired_at(entry) < from_ns)
+				before_ns = MAX(before_ns, plan_fired_at(entry));
+	}
+	return before_ns >= 0 && try_without(s, from_ns, INT64_MAX);
+}
+
+/* Ends the chain with the last restart that the failure needs. That one is mostly near the end, so the steps grow. */
+void pass_last_restart(struct shrinker *s)
+{
+	unsigned count = 1;
+
+	if (!shrinker_has_chain_of_losses(s))
+		return;
+	while (try_without_restarts(s, count))
+		count *= 2;
+	while (count /= 2)
+		try_without_restarts(s, count);
+}
+
 struct beginning {
 	struct shrinker *s;
 	const struct plan *plan; /* at the start of the pass */

@@ -135,6 +135,14 @@ void lose_of_writes(struct fault_spec *fault, const json_t *losses, const char *
 	free(r.v);
 }
 
+/* Returns whether the operation's power loss is to be shrunk and explained; see shrinker_has_chain_of_losses(). */
+static bool is_explained(const struct shrinker *s, const json_t *op)
+{
+	const json_t *last = json_array_get(s->losses, json_array_size(s->losses) - 1);
+
+	return !shrinker_has_chain_of_losses(s) || !strcmp(json_text_at(op, "fault"), json_text_at(last, "fault"));
+}
+
 /* ---- fewer stretches ---- */
 
 static bool test_groups(void *ctx, bool *const *keep, size_t count, bool *happens)
@@ -447,7 +455,7 @@ const json_t *power_culprit(const struct shrinker *s, size_t *next)
 		const json_t *op = json_array_get(s->losses, (*next)++);
 		const struct plan_entry *entry = plan_lookup(s->best.plan, json_text_at(op, "fault"));
 
-		if (entry && is_plain_power_loss(&entry->spec) && *json_text_at(op, "class") &&
+		if (entry && is_plain_power_loss(&entry->spec) && *json_text_at(op, "class") && is_explained(s, op) &&
 		    (!fault_spec_text(&entry->spec, "lose") || loss_is_chosen(op, &entry->spec)))
 			return op;
 	}
@@ -602,9 +610,9 @@ void pass_lost_operations(struct shrinker *s)
 		const struct plan_entry *entry =
 			plan_lookup(s->best.plan, json_text_at(json_array_get(s->losses, i), "fault"));
 		const size_t fault = entry ? (size_t)(entry - s->best.plan->v) : 0;
+		const bool is_due = is_explained(s, json_array_get(s->losses, i++));
 
-		i++;
-		if (!entry || done[fault] || !is_plain_power_loss(&entry->spec))
+		if (!entry || !is_due || done[fault] || !is_plain_power_loss(&entry->spec))
 			continue;
 		done[fault] = true;
 		if (!reduce(s, fault)) {

@@ -202,9 +202,26 @@ static unsigned runs_before_sync(const struct shrinker *s)
 
 /* ---- all of them ---- */
 
+/* May take half the budget, because the later passes need fewer runs for a short plan than they reserve for a chain. */
+static void shorten_chain(struct shrinker *s)
+{
+	pass_last_restart(s);
+	pass_short_plan(s);
+}
+
+/* Leaves a costly chain for later. Its missing sync takes only a few runs to name, so that does not wait. */
 static void postpone_chain(struct shrinker *s)
 {
-	s->is_postponed = s->clock && plan_is_chain(s->best.plan) && s->clock->postpones(s->clock->ctx);
+	if (!s->clock || !plan_is_chain(s->best.plan) || !s->clock->postpones(s->clock->ctx))
+		return;
+	if (shrinker_has_chain_of_losses(s)) {
+		s->reserved = 0;
+		s->granted = s->charged + runs_for_losses(s) + runs_before_sync(s) + runs_for_power(s);
+		pass_lost_operations(s);
+		pass_before_sync(s);
+		pass_power_cause(s);
+	}
+	s->is_postponed = true;
 }
 
 /*
@@ -217,6 +234,7 @@ static const struct {
 	bool edits_faults; /* pass_stall() alone changes a fault that is a stall, or it would no longer be one */
 } passes[] = {
 	{pass_late_faults, runs_for_late_faults, false},
+	{shorten_chain, NULL, false},
 	{postpone_chain, NULL, false},
 	{pass_schedule_before_switches, NULL, false},
 	{pass_switches, NULL, false},
@@ -278,13 +296,16 @@ static void run_passes(struct shrinker *s)
 		s->reserved = runs_for_power(s) + runs_for_failed_calls_cause(s);
 		for (size_t later = i + 1; later < ARRAY_LEN(passes); later++)
 			s->reserved += passes[later].reserve ? passes[later].reserve(s) : 0;
+		if (passes[i].run == shorten_chain)
+			s->reserved = MIN(s->reserved, s->max_runs / 2);
 		if (!shrinker_spent(s) && !(passes[i].edits_faults && shrinker_stall(s).fault))
 			passes[i].run(s);
 	}
 	/* It also speaks without a budget, and then says what it could not prove. */
 	s->granted = s->charged + runs_for_power(s);
 	s->reserved = 0;
-	pass_power_cause(s);
+	if (!s->is_postponed)
+		pass_power_cause(s);
 	if (shrinker_needs_stall(s) && !s->order.explained)
 		stall_add_cause(shrinker_stall(s), NULL, s->shortest_stall, &s->causes);
 	pass_machine_cause(s);

@@ -65,7 +65,7 @@ static void add_to_class(const struct shrinker *s, json_t *classes, const json_t
 
 	if (!shown || is_likelier(s, op, shown)) {
 		shown = json_deep_copy(op);
-		if (!s->fewest_faults) /* the crash may not matter */
+		if (!s->fewest_faults && !loss_follows_crash_at_sync(op, s->best.plan)) /* the crash may not matter */
 			json_object_del(shown, "before_crash");
 		json_object_set_new(classes, json_text_at(op, "class"), shown);
 	}

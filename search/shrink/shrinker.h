@@ -242,6 +242,8 @@ void pass_values(struct shrinker *s);
 bool pass_draw_cause(struct shrinker *s);
 void pass_clock(struct shrinker *s);
 void pass_late_faults(struct shrinker *s);
+void pass_last_restart(struct shrinker *s);
+void pass_short_plan(struct shrinker *s);
 void pass_schedule_before_switches(struct shrinker *s);
 void pass_switches(struct shrinker *s);
 void pass_one_fault(struct shrinker *s);
@@ -294,6 +296,11 @@ void order_describe(const struct shrinker *s, struct find_lines *out);
 
 /* Whether it is a disk error that selects its syscalls by their numbers alone. */
 bool names_failed_calls(const struct fault_spec *f);
+/*
+ * Returns whether the best run is a chain that has lost disk operations and may have needless faults. Only its last
+ * power loss that takes something is then explained; the earlier ones only lead to the state in which it strikes.
+ */
+bool shrinker_has_chain_of_losses(const struct shrinker *s);
 /* How often the faults of the best run took nodes down. */
 unsigned count_restarts(const struct shrinker *s);
 /* The next operation of s->losses, from *next on, whose loss the best run needs; NULL if there is none. */

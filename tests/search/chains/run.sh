@@ -30,4 +30,26 @@ answers 1 'the option accepts no lost write' '^FAIL .*linearizability' \
 silent 'which has another symptom' 'a read was undone'
 answers 129 'an invalid value is refused' 'expected fail or accept' \
 	simrun workload kv -targets tcp://db:7001 -undone-reads yes
+
+wide=(./test.sh -keys 8 -write-percent 40 -undone-reads accept)
+rm -rf .simrun
+answers 1 'a chain loses acknowledged writes' '^FAIL .*linearizability' "${sweep[@]}" -env BUGS=manifest \
+	-fault power-at-sync:event=setup_complete,syncs=4,count=4,crashes=0% \
+	-fault power-at-sync:at=1s,syncs=12,crashes=100% "${wide[@]}" -rate 100
+seed=$(sed -nE 's/^FAIL seed ([0-9]+).*/\1/p' "$out_file")
+holds 'it has many faults' "$(jq '.faults | length' ".simrun/seed-$seed/plan.json") > 4"
+capture simrun shrink -j 1 -runs 20 "seed-$seed"
+equal '20 runs leave the crash and the power loss' \
+	"$(jq -r '[.faults[].kind] | join(" ")' ".simrun/seed-$seed.shrunk/plan.json")" 'crash power'
+says 'they name the recovery' 'fix: +after the restart, fsync .MANIFEST'
+says 'and prove the missing sync' 'verified: the run passes'
+
+ordered_hunt 'a failed write, and then a sequence' \
+	'{kind: "disk-error", node: "db", call: "write", path: "log-*", at: "1s", for: "1s"},
+	 {kind: "crash", node: "db", at: "2s", downtime: "1ms"}' \
+	'{kind: "crash", id: "c", node: "db", call: "fdatasync", path: "MANIFEST", when: "2", downtime: "1ms"},
+	 {kind: "power", node: "db", "end-of": "c", lag: "20ms", downtime: "1ms", policy: "all-lost"}' \
+	-seed 1 -env BUGS=manifest,sync-error "${wide[@]}"
+says 'the sequence does not join the find of the disk error' 'fix: .*fsync .MANIFEST'
+says 'which stays a find' '^FAIL +2 finds'
 done_testing

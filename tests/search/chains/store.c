@@ -106,7 +106,7 @@ static void change(int key, const char *bytes, int length)
 	require(is_stored || has_bug("sync-error"));
 	values[key].length = length;
 	memcpy(values[key].bytes, bytes, (size_t)length);
-	if (has_bug("manifest") && ++changes % CHANGES_IN_LOG == 0)
+	if (has_bug("manifest") && is_stored && ++changes % CHANGES_IN_LOG == 0)
 		write_table();
 }
 
