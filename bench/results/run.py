@@ -22,6 +22,7 @@ from bench.scoreboard.rows import CACHE  # noqa: E402
 from bench.scoreboard.run import save  # noqa: E402
 
 PAGE = ROOT / "docs/results.md"
+GENERATORS_PAGE = ROOT / "docs/design/hunt.md"
 
 
 def run_commands(commands: list[list[str]], jobs: int) -> None:
@@ -76,8 +77,11 @@ def main() -> None:
     if not args.only:
         version = subprocess.check_output([binary, "-version"], text=True).split()[1]
         searches = {own.name: [search for row in own.rows for search in own.stored(row)] for own in sets}
-        PAGE.write_text(fill(PAGE.read_text(), all_tables(version, searches, speed)))
-        print(f"wrote {PAGE}; compare its text and the README with the new tables")
+        tables = all_tables(version, searches, speed)
+        generators = fill(GENERATORS_PAGE.read_text(), {"generators": tables.pop("generators")})
+        PAGE.write_text(fill(PAGE.read_text(), tables))
+        GENERATORS_PAGE.write_text(generators)
+        print(f"wrote {PAGE} and {GENERATORS_PAGE}; compare their text and the README with the new tables")
 
 
 if __name__ == "__main__":
