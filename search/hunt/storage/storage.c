@@ -301,7 +301,8 @@ static void describe(void *self, struct hunt_scope *scope)
 	strvec_add(has_tried ? &scope->tested : &scope->untested, phrase.data);
 	buf_clear(&phrase);
 	if (recovery->nclasses && !crash_classes_reached(recovery))
-		strvec_add(&scope->untested, "an aimed second crash or power loss of a node (the hunt was too short)");
+		strvec_add(&scope->untested,
+			   "a second crash of a node, during or after its recovery (the hunt was too short)");
 }
 
 static void destroy(void *self)
