@@ -78,10 +78,14 @@ clean 'random draws: that rule reports each kind of expression' \
 	done)"
 
 # ---- form ----
-clean 'form: no file of more than 650 lines' \
-	"$(wc -l "${all_c[@]}" "${all_h[@]}" sdk/c/simrun.c | awk '$1 > 650 && $2 != "total" { print $2 ": " $1 " lines" }')"
-clean 'form: no function of more than 80 lines' \
-	"$(awk 'FNR == 1 { start = 0 } /^\{/ { start = FNR } /^\}/ { if (start && FNR - start > 80) print FILENAME ":" start ": " FNR - start " lines"; start = 0 }' "${all_c[@]}")"
+# The limits do not count lines that hold only a comment, so that no explanation has to be compressed.
+skip_comments='in_comment || /^[ \t]*\/\*/ { in_comment = !/\*\//; if (in_comment || /\*\/[ \t]*$/) next }'
+clean 'form: no file of more than 650 lines of code' \
+	"$(awk "$skip_comments"' { lines[FILENAME]++ } END { for (f in lines) if (lines[f] > 650) print f ": " lines[f] " lines" }' \
+		"${all_c[@]}" "${all_h[@]}" sdk/c/simrun.c)"
+clean 'form: no function of more than 80 lines of code' \
+	"$(awk 'FNR == 1 { start = 0 } '"$skip_comments"' { lines++ } /^\{/ { start = FNR; lines = 0 }
+		/^\}/ { if (start && lines > 80) print FILENAME ":" start ": " lines " lines"; start = 0 }' "${all_c[@]}")"
 clean 'form: no line wider than 140 columns' \
 	"$(awk '{ while ((i = index($0, "\t"))) $0 = substr($0, 1, i - 1) substr("        ", (i - 1) % 8 + 1) substr($0, i + 1) }
 		length($0) > 140 { print FILENAME ":" FNR ": " length($0) " columns" }' "${all_c[@]}" "${all_h[@]}")"
