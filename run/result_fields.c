@@ -62,6 +62,8 @@ const struct result_field result_fields[] = {
 	{BUFFER(missing_debug_files)},
 	{REPORTED(excused)},
 	{BUFFER(turns)},
+	{BUFFER(double_closes)},
+	{BUFFER(postmortem)},
 	{BUFFER(hook_code)},
 	{0},
 };

@@ -272,6 +272,8 @@ struct run_result {
 	struct buf missing_debug_files; /* see debug_frames_report(); owned */
 	struct buf excused;      /* see run/result/excused.h; owned */
 	struct buf turns;        /* see run/result/turns.h; owned */
+	struct buf double_closes; /* see tracer/debug/double_close.h: one JSON object a line; owned */
+	struct buf postmortem;   /* of a failed run: the JSON object of tracer/debug/postmortem.h, or empty; owned */
 	bool test_was_read;      /* a guest has read run_config.test or .test_order */
 	struct buf stores;       /* a struct store_profile, or empty; owned */
 	struct buf survey;       /* see run/crash_points.h; owned */

@@ -2,6 +2,7 @@
  * The life of one call: clock, handler, waiting and interruption, hash, trace, reply. What holds for every call is here
  * and nowhere else.
  */
+#include "tracer/debug/double_close.h"
 #include "tracer/dispatch.h"
 
 #include "tracer/snapshot/branch.h"
@@ -88,6 +89,7 @@ static void complete(struct sim *s, struct task *t, struct verdict v)
 	if (v.kind == V_CONTINUE && outer_filter_refuses(t->call.nr)) /* the kernel would perform the carrier */
 		t->reply = FAIL(ENOSYS);
 	compilers_call_done(t);
+	double_close_after_call(&t->call, v.value);
 	record_result(s, &t->call, v.value);
 	t->thread->wait_what = NULL;
 	t->thread->timed_out = false;

@@ -12,6 +12,7 @@
 #include "netsim/net.h"
 #include "tracer/core/vtime.h"
 #include "tracer/core/layout.h"
+#include "tracer/debug/double_close.h"
 #include "tracer/filter/outer_filter.h"
 #include "tracer/process/fail_stop.h"
 #include "tracer/snapshot/branch.h"
@@ -458,6 +459,7 @@ static void fill_result(struct sim *s)
 		if (!s->refusals[i].probe || s->cfg->verbose)
 			buf_addf(&r->warnings, "%s (%" PRIu64 " time%s)\n", s->refusals[i].text, s->refusals[i].count,
 				 s->refusals[i].count == 1 ? "" : "s");
+	double_close_result(s);
 	for (unsigned i = 0; i < s->nnodes; i++)
 		if (node_is_dependency(s->nodes[i]))
 			buf_addf(&r->dependencies, "%s\n", s->nodes[i]->name);

@@ -334,6 +334,33 @@ void stack_innermost(const struct stack *s, struct buf *out)
 	}
 }
 
+static bool is_in_libc(const struct stack_frame *f)
+{
+	return f->file && (!strncmp(f->file, "libc.", 5) || !strncmp(f->file, "libpthread", 10) ||
+			   !strncmp(f->file, "ld-musl", 7));
+}
+
+void stack_callers(const struct stack *s, struct buf *out)
+{
+	enum { FRAMES = 3 };
+	bool has_own = false;
+	unsigned seen = 0;
+
+	for (size_t i = 0; i < s->n; i++) {
+		const bool is_own = s->v[i].own && s->v[i].function;
+
+		if (is_in_libc(&s->v[i]) || (++seen > FRAMES && (has_own || !is_own)))
+			continue;
+		buf_adds(out, seen == 1 ? "" : seen <= FRAMES + 1 ? ", from " : ", ..., from ");
+		stack_frame_short(&s->v[i], out);
+		has_own |= is_own;
+		if (is_own && !strcmp(s->v[i].function, "main"))
+			return;
+	}
+	if (!seen)
+		stack_short(s, 1, out);
+}
+
 static bool has_own_line(const struct stack_frame *f)
 {
 	return f->own && f->source && f->line;

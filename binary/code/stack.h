@@ -74,6 +74,11 @@ void stack_short(const struct stack *s, unsigned max, struct buf *out);
 /* stack_short() with enough frames to get past a library's wrappers of a syscall. */
 void stack_innermost(const struct stack *s, struct buf *out);
 /*
+ * Appends the three innermost frames outside the C library, with or without symbols, and then the innermost named frame
+ * of the program's own code if it is not among them.
+ */
+void stack_callers(const struct stack *s, struct buf *out);
+/*
  * Appends the two innermost lines outside installed packages: "shop.py:13, from shop.py:20". If there are none, appends
  * the innermost line of each package.
  */

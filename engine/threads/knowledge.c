@@ -56,9 +56,9 @@ static void read_threads(struct known_site *site, const json_t *pairs)
 	}
 }
 
-static struct known_site *add_site(struct thread_knowledge *k, const json_t *j, int64_t from_ns)
+/* Adds or updates the site at `place`, with the counts of the profile's site `j`. */
+static struct known_site *add_place(struct thread_knowledge *k, const json_t *j, const json_t *place, int64_t from_ns)
 {
-	const json_t *place = json_object_get(j, "place");
 	const char *kind = json_text_at(place, "kind");
 	const uint64_t key = place_key(place);
 	const unsigned passes = (unsigned)MAX(json_number_at(j, "passes"), (int64_t)1);
@@ -82,6 +82,19 @@ static struct known_site *add_site(struct thread_knowledge *k, const json_t *j, 
 		site->passes = passes;
 		read_threads(site, json_object_get(j, "threads"));
 	}
+	return site;
+}
+
+/*
+ * A profile sees only the atomic instructions of a library, and not the plain accesses that follow them. So the
+ * instruction after an atomic one becomes a site too, which lets a thread be preempted between the two.
+ */
+static struct known_site *add_site(struct thread_knowledge *k, const json_t *j, int64_t from_ns)
+{
+	struct known_site *site = add_place(k, j, json_object_get(j, "place"), from_ns);
+
+	if (json_object_get(j, "after"))
+		add_place(k, j, json_object_get(j, "after"), from_ns);
 	return site;
 }
 

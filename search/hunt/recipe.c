@@ -122,10 +122,11 @@ int64_t recipe_room_for_stall(const struct recipe *t, int64_t most_ns)
 	static const char *const lists[] = {"switches", "watches", "noise"};
 	double left_ns = recipe_stall_ns(t) ? 0 : (double)most_ns;
 
-	/* The pause that follows another fault is the stall of move_add_stall(). */
+	/* A pause or slowness that follows another fault is the stall of move_add_stall(). */
 	plan_each(entry, &t->plan)
 		if (!strcmp(entry->spec.kind->name, "late-timer") ||
-		    (!strcmp(entry->spec.kind->name, "pause") && entry->spec.trigger.type == TRIGGER_START_OF))
+		    ((!strcmp(entry->spec.kind->name, "pause") || !strcmp(entry->spec.kind->name, "slow")) &&
+		     entry->spec.trigger.type == TRIGGER_START_OF))
 			return 0;
 	for (size_t i = 0; i < ARRAY_LEN(lists); i++) {
 		const json_t *list = json_object_get(t->options, lists[i]);

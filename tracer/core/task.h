@@ -117,6 +117,7 @@ struct hostproc {
 	struct preempt_proc *preempt; /* private to tracer/preempt */
 	struct buf stderr_text, recent_text; /* private to tracer/process/last_words.c */
 	struct writers *writers;             /* tracer/process/writers.h; may be NULL */
+	struct closed_fds *closed;           /* tracer/debug/double_close.h; may be NULL */
 	struct visitor {
 		int pid;             /* of the command that it is or descends from; 0: it belongs to the node itself */
 		struct node *caller; /* which gets its output */

@@ -23,7 +23,7 @@
 #include <string.h>
 #include <sys/syscall.h>
 
-enum { MEMORY_BYTES = 2048, NAMING_FRAMES = 6 };
+enum { MEMORY_BYTES = 2048, SAVED_BYTES = 8192, NAMING_FRAMES = 6 };
 _Static_assert(UNW_REG_SP < ARCH_DWARF_REGISTERS && UNW_REG_IP <= ARCH_DWARF_REGISTERS, "see read_register()");
 enum { DEPTH = 64, BLOCK_BYTES = 512, BLOCKS = 64 };
 
@@ -31,6 +31,12 @@ struct raw_frame {
 	uint64_t ip, sp;
 	bool returns; /* `ip` is a return address: the frame is neither the innermost nor interrupted by a signal */
 	struct frame_values values;
+};
+
+struct saved_stack {
+	struct regs regs;
+	size_t size;
+	unsigned char bytes[SAVED_BYTES]; /* from the stack pointer on */
 };
 
 /*
@@ -41,6 +47,7 @@ struct guest {
 	struct sim *sim;
 	const struct task *task;
 	const struct regs *regs;
+	const struct saved_stack *saved; /* it replaces the present contents of the stack; may be NULL */
 	struct {
 		uint64_t at;
 		unsigned char bytes[BLOCK_BYTES];
@@ -84,6 +91,10 @@ static int read_word(unw_addr_space_t space, unw_word_t at, unw_word_t *value, i
 
 	if (writes || !start)
 		return -UNW_EINVAL;
+	if (g->saved && at >= g->regs->sp && at - g->regs->sp + sizeof *value <= g->saved->size) {
+		memcpy(value, g->saved->bytes + (at - g->regs->sp), sizeof *value);
+		return 0;
+	}
 	if (offset > BLOCK_BYTES - sizeof *value)
 		return gm_read(g->task->tid, value, at, sizeof *value) ? -UNW_EINVAL : 0;
 	if (g->cache[slot].at != start && gm_read(g->task->tid, g->cache[slot].bytes, start, BLOCK_BYTES))
@@ -143,7 +154,8 @@ static unsigned follow_frame_pointers(const struct task *t, struct raw_frame *f,
 	return i;
 }
 
-static unsigned unwind(struct sim *s, const struct task *t, const struct regs *r, struct raw_frame *f)
+static unsigned unwind(struct sim *s, const struct task *t, const struct regs *r, const struct saved_stack *saved,
+		       struct raw_frame *f)
 {
 	unw_accessors_t accessors = {.find_proc_info = find_function,
 				     .put_unwind_info = release_function,
@@ -158,6 +170,7 @@ static unsigned unwind(struct sim *s, const struct task *t, const struct regs *r
 	g->sim = s;
 	g->task = t;
 	g->regs = r;
+	g->saved = saved;
 	if (space && unw_init_remote(&cursor, space, g) == 0) {
 		bool interrupted = true;
 		do {
@@ -321,8 +334,9 @@ static bool add_python_frames(struct sim *s, const struct task *t, uint64_t pthr
 	return true;
 }
 
-static void add_frames(struct sim *s, const struct task *t, struct raw_stack *out)
+static void add_frames(struct sim *s, const struct task *t, void *raw_stack)
 {
+	struct raw_stack *out = raw_stack;
 	struct raw_frame f[DEPTH];
 	struct regs r;
 	unsigned n;
@@ -336,7 +350,7 @@ static void add_frames(struct sim *s, const struct task *t, struct raw_stack *ou
 		return;
 	}
 	skip_frameless(s, t, &r, out);
-	n = unwind(s, t, &r, f);
+	n = unwind(s, t, &r, NULL, f);
 	f[0].returns = out->n > 0;
 	for (unsigned i = 0; i < n && (!i || f[i].ip) && !add_go_frames(s, t, f[i], out); i++) {
 		struct code_address at = {.pc = f[i].ip, .returns = f[i].returns, .values = f[i].values};
@@ -349,22 +363,24 @@ static void add_frames(struct sim *s, const struct task *t, struct raw_stack *ou
 }
 
 /* V8's generated code has frame pointers and no unwind rules. In libraries it can be the reverse. */
-static void add_javascript_frames(struct sim *s, const struct task *t, struct raw_stack *out)
+static void add_javascript_frames(struct sim *s, const struct task *t, void *raw_stack)
 {
+	struct raw_stack *out = raw_stack;
 	struct raw_frame f[DEPTH];
 	struct regs r;
 	unsigned n, i = 0;
 
 	if (!arch_get_regs(t->tid, &r))
 		return;
-	n = unwind(s, t, &r, f);
+	n = unwind(s, t, &r, NULL, f);
 	while (i < n && has_unwind_rules(s, t, f[i].ip - f[i].returns))
 		i++;
 	if (i < n)
 		v8_stack(s, t, f[i].values.reg[ARCH_DWARF_FP], f[i].ip + !f[i].returns, &out->managed);
 }
 
-static void with_stopped(struct sim *s, struct task *t, __typeof__(add_frames) *add, struct raw_stack *out)
+/* Calls `add` while the thread is in a ptrace stop, unless the thread is gone. */
+static void with_stopped(struct sim *s, struct task *t, __typeof__(add_frames) *add, void *out)
 {
 	const bool in_notification = t->park == PARK_NOTIFY;
 	const uint64_t waits_since = t->waits_since;
@@ -383,6 +399,42 @@ void raw_stack_take(struct sim *s, struct task *t, struct raw_stack *out)
 {
 	*out = (struct raw_stack){0};
 	with_stopped(s, t, add_frames, out);
+}
+
+static void save_stack(struct sim *s, const struct task *t, void *saved_stack)
+{
+	struct saved_stack *saved = saved_stack;
+	const long copied = arch_get_regs(t->tid, &saved->regs)
+				    ? gm_read_some(t->tid, saved->bytes, saved->regs.sp, sizeof saved->bytes)
+				    : 0;
+
+	saved->size = copied > 0 ? (size_t)copied : 0;
+}
+
+struct saved_stack *saved_stack_take(struct sim *s, struct task *t)
+{
+	struct saved_stack *saved = xnew(struct saved_stack);
+
+	with_stopped(s, t, save_stack, saved);
+	if (saved->size)
+		return saved;
+	free(saved);
+	return NULL;
+}
+
+void saved_stack_frames(struct sim *s, const struct task *t, const struct saved_stack *saved, struct stack *out)
+{
+	struct raw_frame f[DEPTH];
+	const unsigned n = unwind(s, t, &saved->regs, saved, f);
+
+	/* The frames beyond the copy come from memory that has changed since. */
+	for (unsigned i = 0; i < n && f[i].ip && f[i].sp - saved->regs.sp <= saved->size; i++) {
+		uint64_t address = 0;
+		struct code_map *file = place_file(s, t, f[i].ip, &address);
+
+		stack_add(out, file, address, f[i].ip, f[i].returns);
+	}
+	stack_use_debug_files(out);
 }
 
 void raw_stack_symbolise(const struct raw_stack *raw, struct stack *out)

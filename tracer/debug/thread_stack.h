@@ -6,6 +6,7 @@
 #include "binary/members.h"
 
 struct goroutine;
+struct saved_stack;
 struct sim;
 struct task;
 
@@ -53,5 +54,13 @@ void raw_stack_symbolise(const struct raw_stack *raw, struct stack *out);
 /* As member_name(), with the variables of the innermost frames. */
 bool raw_stack_name_member(const struct raw_stack *raw, uint64_t address, bool debug_files, struct buf *out);
 void raw_stack_clear(struct raw_stack *raw);
+
+/*
+ * Copies the registers and the top of a thread's stack without unwinding it, which is much cheaper. The caller frees
+ * the result. Returns NULL if the thread is gone.
+ */
+struct saved_stack *saved_stack_take(struct sim *s, struct task *t);
+/* Appends the native frames that the copy holds. `t` is any thread of the same process. */
+void saved_stack_frames(struct sim *s, const struct task *t, const struct saved_stack *saved, struct stack *out);
 
 #endif

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "tracer/core/launch.h"
 #include "tracer/core/sim.h"
+#include "tracer/debug/double_close.h"
 #include "tracer/patch/patch.h"
 #include "tracer/preempt/life.h"
 #include "tracer/process/writers.h"
@@ -168,6 +169,7 @@ void hostproc_free(struct sim *s, struct hostproc *h)
 	patch_proc_free(h->patch);
 	preempt_proc_free(h->preempt);
 	free(h->installed);
+	closed_fds_free(h->closed);
 	free(h->auxv);
 	free(h->exe);
 	buf_clear(&h->stderr_text);

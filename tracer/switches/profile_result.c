@@ -45,6 +45,7 @@ static json_t *site_json(const struct profile_site *site, struct code_body *b)
 {
 	static const char *const sharing[] = {"none", "ordered", "conflict"};
 	json_t *place = site->hooked ? site_place_json(site->hooked) : locate_json(site->file, site->insn.address, b);
+	const struct code_insn *next = site->hooked ? NULL : code_body_find(b, site->insn.address + site->insn.length);
 	json_t *threads = json_array(), *j;
 
 	for (const struct site_count *c = site->counts; c < site->counts + site->ncounts; c++)
@@ -56,6 +57,8 @@ static json_t *site_json(const struct profile_site *site, struct code_body *b)
 				     : "other",
 		      "sharing", sharing[site->sharing], "passes", (int)site->passes, "capped", site->capped, "actors",
 		      (int)site->ncounts, "threads", threads);
+	if (next && next->steppable && site->insn.kind == CODE_ATOMIC && !site->own)
+		json_object_set_new(j, "after", locate_json(site->file, next->address, b));
 	if (site->hooked)
 		json_object_set_new(j, "path", json_string(site->hooked->path));
 	if (site->interprocess)

@@ -16,6 +16,14 @@ static const int64_t longest_gap_ns = 3600 * NS_PER_S;
 
 enum { REPEATS_MAX = 8 };
 
+enum {
+	SLOW_PERCENT = 50,            /* of a client's stalls; the others are pauses */
+	SLOW_AT_TIMEOUT_PERCENT = 75, /* of the repeated moves that outlast its timeout */
+	/* The delay of each of its syscalls. A busy event loop takes some milliseconds for a turn. */
+	SLOW_LEAST_US = 500,
+	SLOW_MOST_US = 3999,
+};
+
 static const struct {
 	const char *kind;
 	const char *like; /* the fault of a whole link with which the kind is in a hunt */
@@ -182,16 +190,16 @@ static bool allows_on_node(const struct mover *mv, const char *name, unsigned no
 }
 
 /* The client library may live in the driver, which is stalled if its links get faults. */
-static bool allows_stall(const struct mover *mv, unsigned node)
+static bool allows_stall(const struct mover *mv, const char *kind, unsigned node)
 {
 	const struct fault_config *options = &mv->h->options->faults;
-	const unsigned pause = kind_named("pause");
 
 	if (mv->h->max_stall_ns < NS_PER_MS)
 		return false;
 	if (node)
-		return allows_on_node(mv, "pause", node);
-	return kind_set_has(mv->h->profile.allowed, pause) && ((mv->h->profile.clients & 1) || options->plan.driver);
+		return allows_on_node(mv, kind, node);
+	return kind_set_has(mv->h->profile.allowed, kind_named(kind)) &&
+	       ((mv->h->profile.clients & 1) || options->plan.driver);
 }
 
 static bool is_possible_once(const struct mover *mv, const struct message_class *cls, enum move move)
@@ -211,7 +219,8 @@ static bool is_possible_once(const struct mover *mv, const struct message_class 
 		return false;
 	if ((move == MOVE_LATE_REPLY || move == MOVE_TIE) && !timeout_of(mv, cls))
 		return false;
-	if ((move == MOVE_TIE && !allows_stall(mv, client_of(m))) || (move == MOVE_OVERTAKE && !cls->retry_ns))
+	if ((move == MOVE_TIE && !allows_stall(mv, "pause", client_of(m))) ||
+	    (move == MOVE_OVERTAKE && !cls->retry_ns))
 		return false;
 	return moves[move].like ? allows_on_link(mv, move, &m->place)
 				: allows_on_node(mv, moves[move].kind, node_of(move, m));
@@ -310,25 +319,53 @@ static void append(struct mover *mv, struct plan *plan, struct fault_spec *fault
 	plan_insert(plan, plan->n, fault);
 }
 
-static void add_pause(struct mover *mv, unsigned node, int64_t lag_ns, int64_t for_ns, struct plan *plan)
+/* Appends a stall of the node, which begins `lag_ns` after the plan's last fault. Its kind is pause or slow. */
+static void add_stall(struct mover *mv, const char *kind, unsigned node, int64_t lag_ns, int64_t for_ns,
+		      struct plan *plan)
 {
-	struct fault_spec pause = fault_spec_of("pause");
+	struct fault_spec stall = fault_spec_of(kind);
 
-	pause.trigger = (struct fault_trigger){.type = TRIGGER_START_OF, .text = xstrdup(plan->v[plan->n - 1].spec.id)};
+	stall.trigger = (struct fault_trigger){.type = TRIGGER_START_OF, .text = xstrdup(plan->v[plan->n - 1].spec.id)};
 	if (lag_ns > 0)
-		fault_spec_put(&pause, "lag", lag_ns);
-	fault_spec_put_text(&pause, "node", mv->h->profile.seen.node[node].name);
-	fault_spec_put(&pause, "for", for_ns);
-	append(mv, plan, &pause);
+		fault_spec_put(&stall, "lag", lag_ns);
+	fault_spec_put_text(&stall, "node", mv->h->profile.seen.node[node].name);
+	if (fault_kind_has(stall.kind, "each")) {
+		const int64_t each_ns = draw_magnitude(&mv->rng, SLOW_LEAST_US, SLOW_MOST_US) * NS_PER_US;
+
+		/* The last syscall ends after the fault, and that delay must fit into the stall too. */
+		fault_spec_put(&stall, "each", MIN(each_ns, for_ns / 2));
+		for_ns -= fault_spec_number(&stall, "each");
+	}
+	fault_spec_put(&stall, "for", for_ns);
+	append(mv, plan, &stall);
+}
+
+/*
+ * Appends a stall around the time at which the client's timeout for the message expires. After a pause, all timers of
+ * that period fall due in one turn of an event loop. In a slow client they fall due in successive turns.
+ */
+static void add_stall_at_timeout(struct mover *mv, const char *kind, const struct sent_message *m, int64_t timeout_ns,
+				 struct plan *plan)
+{
+	const int64_t stall_ns = MIN(mv->h->max_stall_ns, timeout_ns);
+
+	add_stall(mv, kind, client_of(m), timeout_ns - stall_ns / 2, stall_ns, plan);
+}
+
+/* Returns "slow" or "pause", at random if the options allow both. */
+static const char *choose_stall(struct mover *mv, const struct sent_message *m)
+{
+	return allows_stall(mv, "slow", client_of(m)) && percent_chance(&mv->rng, SLOW_PERCENT) ? "slow" : "pause";
 }
 
 /* The client learns of a fault when it starts or ends. Its timers of the next moments then fall due with that I/O. */
 void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan *plan)
 {
 	const int64_t fault_ns = fault_spec_duration(&plan->v[plan->n - 1].spec), stall_ns = mv->h->max_stall_ns;
+	const char *kind = choose_stall(mv, m);
 
-	if (allows_stall(mv, client_of(m)))
-		add_pause(mv, client_of(m),
+	if (allows_stall(mv, kind, client_of(m)))
+		add_stall(mv, kind, client_of(m),
 			  fault_ns != VCLOCK_NEVER && percent_chance(&mv->rng, 50) ? fault_ns - stall_ns / 2 : 0,
 			  stall_ns, plan);
 }
@@ -390,6 +427,7 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 	struct fault_spec fault = fault_spec_of(moves[move].kind);
 	const char *duration = fault_kind_duration(fault.kind);
 	const bool varies = form == move && cls->tries[move] && move != MOVE_SILENCE && move != MOVE_TIE;
+	bool is_past_timeout;
 
 	if (move_lasts(form) == LASTS_RETRIES && !(fault.kind->flags & KIND_REQUEST))
 		m = class_named_write(cls, m); /* a retry may have another position in its connection */
@@ -417,14 +455,15 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 		fault.may_exhaust_client = EXHAUSTS_AT_LINK;
 		snprintf(fault.id, sizeof fault.id, "%s", exhaustion_name(EXHAUSTS_AT_LINK));
 	}
+	is_past_timeout = timeout_of(mv, cls) && fault_spec_duration(&fault) > timeout_of(mv, cls);
 	append(mv, plan, &fault);
-	if (move == MOVE_TIE) {
-		const int64_t timeout_ns = timeout_of(mv, cls), stall_ns = MIN(mv->h->max_stall_ns, timeout_ns);
-
-		add_pause(mv, client_of(m), timeout_ns - stall_ns / 2, stall_ns, plan);
-	} else if (varies && percent_chance(&mv->rng, 50)) {
+	if (move == MOVE_TIE)
+		add_stall_at_timeout(mv, cls->tries[move] ? choose_stall(mv, m) : "pause", m, timeout_of(mv, cls), plan);
+	else if (is_past_timeout && cls->tries[move] && allows_stall(mv, "slow", client_of(m)) &&
+		 percent_chance(&mv->rng, SLOW_AT_TIMEOUT_PERCENT))
+		add_stall_at_timeout(mv, "slow", m, timeout_of(mv, cls), plan);
+	else if (varies && percent_chance(&mv->rng, 50))
 		move_add_stall(mv, m, plan);
-	}
 }
 
 /* What a link's protocol keeps from the hunt, or NULL. */

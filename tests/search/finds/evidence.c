@@ -1,0 +1,101 @@
+/* A program with one bug for each argument. evidence.sh checks what the warnings and finds show of them. */
+#include <fcntl.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+static pthread_mutex_t journal = PTHREAD_MUTEX_INITIALIZER;
+static int shared_fd;
+
+static void *flush_journal(void *unused)
+{
+	pthread_mutex_lock(&journal);
+	return unused;
+}
+
+static void start_stuck_thread(void)
+{
+	pthread_t thread;
+
+	pthread_mutex_lock(&journal);
+	pthread_create(&thread, NULL, flush_journal, NULL);
+}
+
+static void release_reader(int fd)
+{
+	close(fd);
+}
+
+static void release_writer(int fd)
+{
+	close(fd);
+}
+
+static void close_twice(void)
+{
+	const int fd = open("/dev/null", O_RDONLY);
+
+	release_writer(fd);
+	release_reader(fd);
+}
+
+static void close_range_by_hand(void)
+{
+	close(open("/dev/null", O_RDONLY));
+	for (int fd = 3; fd < 20; fd++)
+		close(fd);
+}
+
+static void *read_settings(void *unused)
+{
+	char byte;
+
+	shared_fd = open("/dev/null", O_RDONLY);
+	sleep(2);
+	if (read(shared_fd, &byte, 1) < 0)
+		exit(1);
+	return unused;
+}
+
+/* The second close succeeds, because another thread has got the number in between. */
+static void close_other_file(void)
+{
+	const int fd = open("/dev/null", O_RDONLY);
+	pthread_t thread;
+
+	release_writer(fd);
+	pthread_create(&thread, NULL, read_settings, NULL);
+	sleep(1);
+	release_reader(fd);
+	pthread_join(thread, NULL);
+}
+
+static void remove_entry(void)
+{
+	raise(SIGSEGV);
+}
+
+static void watch(void)
+{
+	sleep(30);
+	dprintf(2, "WATCHDOG\n");
+}
+
+int main(int argc, char **argv)
+{
+	static const struct {
+		const char *name;
+		void (*run)(void);
+	} steps[] = {{"thread", start_stuck_thread}, {"twice", close_twice}, {"range", close_range_by_hand},
+		     {"other", close_other_file},    {"crash", remove_entry}, {"watch", watch},
+		     {"abort", abort}};
+
+	for (int i = 1; i < argc; i++)
+		for (size_t k = 0; k < sizeof steps / sizeof *steps; k++)
+			if (!strcmp(argv[i], steps[k].name))
+				steps[k].run();
+	return 0;
+}
