@@ -323,6 +323,7 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 		json_object_set_new(j, "not_tested", json_lines(&r->gaps));
 	if (r->ops.all)
 		json_object_set_new(j, "operations", json_ops(&r->ops));
+	set_json(j, "availability", &r->availability);
 	if (r->history_fails_ns)
 		json_object_set_new(j, "history_fails_ns", json_integer(r->history_fails_ns));
 	if (*r->violation.summary)

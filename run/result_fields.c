@@ -61,6 +61,7 @@ const struct result_field result_fields[] = {
 	{BUFFER(tick_location)},
 	{BUFFER(missing_debug_files)},
 	{REPORTED(excused)},
+	{REPORTED(availability)},
 	{BUFFER(turns)},
 	{BUFFER(double_closes)},
 	{BUFFER(postmortem)},

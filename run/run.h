@@ -328,6 +328,7 @@ struct run_result {
 	struct branch_report branch;
 	enum limit_kind limit;   /* with CLASS_LIMIT: the one that was exceeded */
 	struct workload_record workload;
+	struct buf availability; /* JSON: the writes under one fault (tracer/tool/tool_availability.h), or empty; owned */
 	int64_t budget_asked;    /* the greatest number given to simrun_budget; -1: it was never called */
 };
 

@@ -41,6 +41,14 @@ struct load_change {
 	int64_t slower; /* divides the rate once the load is lengthened */
 };
 
+/* A write of the load that has succeeded, has been refused or has timed out. */
+struct ended_write {
+	size_t target;     /* its index */
+	const char *shown; /* its name in reports */
+	int64_t took_ns;
+	const char *trouble; /* why the write was not ok; NULL: it was */
+};
+
 struct workload_host {
 	char *const *env;
 	const char *client_path; /* where the client program was found */
@@ -78,6 +86,8 @@ struct workload_host {
 	int64_t (*least_final_ns)(struct workload_host *host);
 	/* A request other than a cas has failed before its timeout. May be NULL. */
 	void (*request_failed)(struct workload_host *host, int64_t took_ns);
+	/* Sees each write of the load that shows whether the store is available. May be NULL. */
+	void (*write_ended)(struct workload_host *host, const struct ended_write *write);
 	bool (*had_faults)(struct workload_host *host);
 	/* Appends the name's addresses as lines of hosts(5). NULL: /etc/hosts has all names. */
 	void (*resolve)(const char *name, struct buf *lines);

@@ -88,6 +88,21 @@ static void count_write(struct workload *w, const struct client *client, const j
 	buf_adds(&w->write_trouble, client_trouble(client));
 }
 
+/* Reports a write to the host. A store may refuse a cas, or find a queue empty, whether or not it can write. */
+static void report_write(struct workload *w, const struct client *client, const json_t *request,
+			 const struct answer *answer)
+{
+	const bool ok = answer->outcome == OUTCOME_OK;
+
+	if (!w->host->write_ended || w->phase != PHASE_LOAD || request_only_reads(request) ||
+	    (request_is(request, "cas") && answer->outcome == OUTCOME_FAILED) ||
+	    (request_is(request, "dequeue") && ok && json_is_null(answer->result)))
+		return;
+	w->host->write_ended(w->host,
+			     &(struct ended_write){(size_t)(client - w->client) % w->targets.n, client->shown,
+						   w->now_ns - client->sent_ns, ok ? NULL : client_trouble(client)});
+}
+
 void note_failed_writes(struct workload *w)
 {
 	if (w->writes >= 10 && w->bad_writes * 10 >= w->writes * 9 && !w->host->had_faults(w->host))
@@ -102,6 +117,7 @@ void after_load_request(struct workload *w, struct client *client, const json_t 
 	const enum op_outcome outcome = answer->outcome;
 
 	count_write(w, client, request, answer);
+	report_write(w, client, request, answer);
 	if (w->host->checks_all)
 		note_trouble(w, client, request, outcome);
 	if (outcome == OUTCOME_OK) {

@@ -6,6 +6,9 @@
 #include <stdint.h>
 
 #define WORKLOAD_LOST_WRITE_GROUP "an acknowledged write never appears"
+#define WORKLOAD_UNAVAILABLE_GROUP "writes stop under one fault"
+/* Without -available, measurements and hunts assume this bound. */
+#define USUAL_AVAILABLE_NS INT64_C(30000000000)
 
 /* How the history is to be checked. An empty string stands for the checker's default. */
 struct workload_checker {
@@ -17,6 +20,7 @@ struct workload_record {
 	struct workload_checker checker;
 	int64_t clients, keys; /* that it was asked for, before the limits of the scenario */
 	int64_t fewest_keys;
+	int64_t available_ns, timeout_ns, writes_per_s;
 	bool has_free_rate, has_free_mix; /* a hunt may change them */
 	bool was_liveness;                /* up to 0.6.0, its lost write had that class */
 };

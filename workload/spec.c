@@ -22,6 +22,8 @@ enum shell_op shell_op_find(const char *type)
 	BUG("no shell command can perform '%s'", type);
 }
 
+static const int64_t usual_timeout_ns = 2 * NS_PER_S;
+
 static unsigned count_targets(const struct workload_spec *spec)
 {
 	unsigned n = 1;
@@ -122,6 +124,9 @@ int workload_spec_check(const struct workload_spec *spec, struct err *e)
 		return err_set(e, 0, "the workload %s has no keys; leave out their number", kind->name);
 	if (spec->keys && spec->keys < kind->fewest_keys)
 		return err_set(e, 0, "the workload %s needs at least %u keys", kind->name, kind->fewest_keys);
+	if (spec->available_ns && spec->available_ns <= 2 * (spec->timeout_ns ?: usual_timeout_ns))
+		return err_set(e, 0,
+			       "-available must be more than twice -timeout (default: 2s); raise it, or lower that");
 	if (check_checker(spec, kind, e) < 0 || wire_check(spec, e) < 0)
 		return -1;
 	return wire_is_wanted(spec) ? 0 : check_commands(spec, kind, e);
@@ -143,7 +148,7 @@ void workload_spec_complete(struct workload_spec *spec)
 	default_to(&spec->rate, 20);
 	default_to(&spec->write_percent, 50);
 	default_to(&spec->for_ns, 10 * NS_PER_S);
-	default_to(&spec->timeout_ns, 2 * NS_PER_S);
+	default_to(&spec->timeout_ns, usual_timeout_ns);
 	default_to(&spec->setup_ns, 60 * NS_PER_S);
 	/* A connection that a fault has stalled may need twice the fault's length to send again. */
 	default_to(&spec->within_ns, MAX(60 * NS_PER_S, 3 * MIN(spec->for_ns, WORKLOAD_TIME_MAX)));

@@ -32,6 +32,7 @@ struct workload_spec {
 	size_t nreplaced;
 	int64_t clients, keys, rate, write_percent, min_ops;
 	int64_t for_ns, timeout_ns, setup_ns, within_ns;
+	int64_t available_ns; /* the promise of -available; 0: none */
 	const char *model, *consistency, *order;
 	const char *undone_reads; /* "fail" or "accept" */
 	bool has_other_checker; /* the run has its own order or a custom model, which may allow stale reads */

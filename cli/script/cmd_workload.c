@@ -35,6 +35,8 @@ static const struct option table[] = {
 	{"timeout", "DURATION", 0, "after this time an operation is unknown (default: 2s)", DURATION_IN(timeout_ns)},
 	{"setup", "DURATION", 0, "time limit until every target answers (default: 60s)", DURATION_IN(setup_ns)},
 	{"within", "DURATION", 0, "time limit of the final phase (default: 60s or more)", DURATION_IN(within_ns)},
+	{"available", "DURATION", 0, "under one fault, writes must succeed again within this time",
+	 DURATION_IN(available_ns)},
 	{"min-ops", "N", 0, "a run with fewer ok operations is inconclusive (default: 10)",
 	 NUMBER_IN(SPEC, min_ops, 1, INT64_MAX)},
 	{"model", "NAME", 0, "a weaker model than the workload's first", TEXT_IN(SPEC, model)},

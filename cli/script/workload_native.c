@@ -181,6 +181,9 @@ int workload_run_natively(const struct tool *t)
 	w = workload_new(&t->workload, &native.host);
 	run(w, &native);
 	warn_of_untested(w);
+	if (t->workload.available_ns)
+		fputs("simrun: warning: -available was not tested: only a simulation knows which nodes are faulty\n",
+		      stderr);
 	status = conclude(w, &native);
 	workload_free(w);
 	oplog_clear(&native.history);

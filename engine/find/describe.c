@@ -15,6 +15,7 @@
 #include "engine/find/source_lines.h"
 #include "engine/find/suspect.h"
 #include "engine/find/timeline.h"
+#include "engine/report/availability.h"
 #include "engine/report/page/run_page.h"
 #include "engine/report/text/conversation_text.h"
 #include "run/result.h"
@@ -523,6 +524,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 		find_say_specs(out, &plan);
 		say_remedies(&f->causes, out);
 	}
+	availability_say_failure(result, out);
 	if (!has_fault_line(&messages))
 		timeline_add_faults(&plan, failure_ns, out);
 	timeline_add_steps(result, failure_ns, out);

@@ -76,6 +76,8 @@ static void print_summary(struct reporter *r, const struct tally *tally)
 		reporter_print_operations(r, &r->ops);
 		fputc('\n', r->out);
 	}
+	if (!tally_bad(tally))
+		reporter_print_availability(r);
 	if (tally->unchecked)
 		fprintf(r->out, "%" PRIu64 " inconclusive: the history check exceeded its budget\n", tally->unchecked);
 	if (r->hunt && tally->thin)

@@ -13,6 +13,7 @@ const char *reporter_unit(const struct reporter *r);
 void reporter_print_operations(struct reporter *r, const struct op_counts *ops);
 void reporter_print_auto_nodes(struct reporter *r);
 /* The hints of the first run that did not pass. */
+void reporter_print_availability(struct reporter *r);
 void reporter_print_hints(struct reporter *r);
 /* Those hints, and the command that reproduces that run. */
 void reporter_print_repro(struct reporter *r);

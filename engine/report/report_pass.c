@@ -103,6 +103,7 @@ void reporter_pass_brief(const struct reporter *r, struct console_text *out)
 
 	console_add_each(&head, FORM(NULL), r->totals.len ? r->totals.data : NULL);
 	add_survived(r, &head);
+	availability_text(&r->availability, &head);
 	add_untested(r, &tail);
 	reporter_pass_advice(r, &tail);
 	used = MIN(head.n + tail.n, (size_t)(BRIEF_LINES - EXPLORED_LEAST));

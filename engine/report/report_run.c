@@ -237,6 +237,14 @@ void reporter_print_operations(struct reporter *r, const struct op_counts *ops)
 		ops->all - ops->ok - ops->failed);
 }
 
+void reporter_print_availability(struct reporter *r)
+{
+	struct console_text text = {0};
+
+	availability_text(&r->availability, &text);
+	reporter_print(r, &text);
+}
+
 /* Of one run: that its history was judged, which a run that passes would not show otherwise. */
 static void report_history(struct reporter *r, const struct run_result *res)
 {
@@ -390,6 +398,7 @@ static void report_alone(struct reporter *r, const struct trial *o, const char *
 		groups_print_symptoms(&o->res, NULL, "", r->out);
 	report_long_parts(r, o, culprit);
 	report_history(r, &o->res);
+	reporter_print_availability(r);
 	report_durable(r->out, o->cfg.durable);
 	report_links(r->out, &o->res.links);
 	reporter_print_auto_nodes(r);
@@ -453,6 +462,8 @@ static uint64_t note_coverage(struct reporter *r, uint64_t seed, const struct ru
 	r->ops.all += res->ops.all;
 	r->ops.ok += res->ops.ok;
 	r->ops.failed += res->ops.failed;
+	if (outcome_of(res) == OUTCOME_PASSED)
+		availability_add_pass(&r->availability, &res->availability);
 	edges_seen_add(&r->edges, &res->edges);
 	if (res->cls != CLASS_HARNESS && res->cls != CLASS_SETUP)
 		coverage_add(&r->coverage, &res->properties);
@@ -589,6 +600,7 @@ bool reporter_clear(struct reporter *r)
 	reach_clear(&r->reach);
 	value_counts_clear(&r->values);
 	buf_clear(&r->next_command);
+	availability_clear(&r->availability);
 	strvec_clear(&r->pass_notes);
 	strvec_clear(&r->blocked);
 	map_clear(&r->announced);

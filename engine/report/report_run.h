@@ -4,6 +4,7 @@
 
 #include "base/buf.h"
 #include "base/map.h"
+#include "engine/report/availability.h"
 #include "engine/report/coverage.h"
 #include "engine/report/lines/reach.h"
 #include "run/edges_seen.h"
@@ -67,6 +68,7 @@ struct reporter {
 	struct map announced;    /* the runs that reporter_announce() has named */
 	struct last_line last_line; /* the caller prints it after reporter_clear() */
 	struct strvec pass_notes; /* sentences that even the short form of a passing hunt shows */
+	struct availability_totals availability;
 	struct op_counts ops; /* of all histories */
 	struct summary summary;
 	struct report_file junit, finds;

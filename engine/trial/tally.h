@@ -74,7 +74,7 @@ uint64_t tally_bad(const struct tally *t);
 uint64_t tally_excused(const struct tally *t);
 /* Whether the unreached properties fail the command. Only a whole sweep can show that something never happens. */
 bool tally_misses_properties(const struct tally *t);
-/* Whether this warning of a run is about an unfinished workload that has finished in another run. */
+/* Whether this warning of a run is about a workload or a promise that another run has finished or tested. */
 bool tally_refutes(const struct tally *t, const char *warning);
 /* Whether the command passes unless a run without faults can finish: every run had a fault, and none finished. */
 bool tally_needs_control(const struct tally *t);

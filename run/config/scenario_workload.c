@@ -72,6 +72,16 @@ static struct workload_spec *spec_of(void *to)
 	return &((struct generate *)to)->spec;
 }
 
+static int take_timeout(struct parser *p, const json_t *j, void *to)
+{
+	return take_duration(p, j, to) < 0 ? -1 : json_take_duration(p, j, &spec_of(to)->timeout_ns);
+}
+
+static int take_available(struct parser *p, const json_t *j, void *to)
+{
+	return take_duration(p, j, to) < 0 ? -1 : json_take_duration(p, j, &spec_of(to)->available_ns);
+}
+
 static int take_name(struct parser *p, const json_t *j, void *to)
 {
 	return take_string(p, j, &spec_of(to)->name);
@@ -189,9 +199,11 @@ static const struct field generate_fields[] = {
 	{"rate", take_rate, "50", .help = "operations a second, of all clients; default 20"},
 	{"write_percent", take_write_percent, "90", .help = "the share of writes among the operations; default 50"},
 	{"keys", take_keys, "2", .help = "the number of keys or accounts"},
-	{"timeout", take_duration, "\"1s\"", .help = "the time after which an operation is unknown; default 2s"},
+	{"timeout", take_timeout, "\"1s\"", .help = "the time after which an operation is unknown; default 2s"},
 	{"setup", take_duration, "\"2m\"", .help = "the time limit until every target answers; default 60s"},
 	{"within", take_duration, "\"30s\"", .help = "the time limit of the final phase; default: that of `liveness`"},
+	{"available", take_available, "\"30s\"",
+	 .help = "while only one node or link is faulty, writes must succeed again within this time"},
 	{"min_ops", take_min_ops, "50", .help = "a run with fewer ok operations is inconclusive; default 10"},
 	{"model", take_model, "\"set-full\"", .help = "a weaker model than the workload's first"},
 	{"consistency", take_consistency, "\"serializable\"",

@@ -40,6 +40,7 @@ static const struct {
 	[GAP_FAILED_WRITES] = {"nine of ten writes or more failed without any fault", ""},
 	[GAP_DISTURBED] = {"simrun disturbed the program, and went on without ", ""},
 	[GAP_UNTESTED_VALUE] = {"no run with ", " reached a verdict"},
+	[GAP_AVAILABILITY] = {"-available was not tested: ", ""},
 };
 
 void gap_add(struct buf *lines, enum gap gap, const char *subject)

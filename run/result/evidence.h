@@ -42,6 +42,7 @@ enum gap {
 	GAP_UNTESTED_VALUE,   /* NAME=VALUE of -vary */
 	GAP_UNCOMPARED_CAUSE, /* none */
 	GAP_COMPOSE_OPTION,   /* a member of x-simrun */
+	GAP_AVAILABILITY,     /* the reason */
 };
 
 /* Appends a line that describes the gap. */

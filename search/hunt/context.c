@@ -44,6 +44,7 @@ void hunt_take_profile(struct hunt_context *h, uint64_t seed, const struct run_r
 	note_targets(h);
 	h->has_history = res->ops.ok;
 	h->has_generated_load = res->workload.clients;
+	h->load = res->workload;
 	h->waste = (struct waste){.first_calls = res->calls, .first_ops = res->ops.ok};
 	h->usual_disk = h->has_targets && !INPUT_GIVEN(h->options, disk) ? DISK_POSIX : h->options->cfg.disk;
 	h->calls = res->calls;

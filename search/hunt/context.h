@@ -48,6 +48,7 @@ struct hunt_context {
 	bool has_targets;             /* it had a node that faults can affect */
 	bool has_history;             /* which a checker has checked */
 	bool has_generated_load;      /* simrun workload has made the operations */
+	struct workload_record load;  /* with these settings */
 	bool has_disk_faults;         /* some of those need the disk model */
 	enum disk_profile usual_disk; /* of the runs that have its seed */
 	bool is_expensive;            /* it had EXPENSIVE_RUN_CALLS or more */

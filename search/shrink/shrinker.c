@@ -198,6 +198,24 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 	return true;
 }
 
+/* Returns whether the candidate shortens a fault or the load. After a fix, such a run could not test -available. */
+static bool shortens_test_of_promise(const struct shrinker *s, const struct candidate *c)
+{
+	if (!s->breaks_promise)
+		return false;
+	plan_each(entry, s->best.plan) {
+		const struct plan_entry *kept = plan_lookup(c->plan, entry->spec.id);
+
+		if (strcmp(entry->spec.kind->name, "longer-load") != 0) {
+			if (kept && fault_spec_duration(&kept->spec) < fault_spec_duration(&entry->spec))
+				return true;
+		} else if (!kept || fault_spec_number(&kept->spec, "by") < fault_spec_number(&entry->spec, "by")) {
+			return true;
+		}
+	}
+	return c->ops != s->best.ops;
+}
+
 uint64_t shrinker_digest(const struct shrinker *s, const struct candidate *c)
 {
 	struct attempt a;
@@ -397,8 +415,8 @@ int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)
 	for (size_t i = 0; found < 0 && i < n && runs_left(s); i++) {
 		struct attempt a;
 
-		if (!prepare(s, &c[i], &a) || map_get(&s->seen, a.digest) || map_get(&s->seen, seen_key(&a)) ||
-		    moves_fault_into_setup(s, &c[i]))
+		if (shortens_test_of_promise(s, &c[i]) || !prepare(s, &c[i], &a) || map_get(&s->seen, a.digest) ||
+		    map_get(&s->seen, seen_key(&a)) || moves_fault_into_setup(s, &c[i]))
 			continue;
 		run(s, &a);
 		if (judge(s, &a))
@@ -510,6 +528,7 @@ int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 		s->cut_ns = cut_time(&a.res);
 		s->ops_asked = a.res.budget_asked;
 		s->workload = a.res.workload;
+		s->breaks_promise = !strcmp(a.res.group, WORKLOAD_UNAVAILABLE_GROUP);
 		s->skips_shutdown = s->origin && a.res.shutdown == SHUTDOWN_NONE && !strcmp(a.res.node, "driver");
 		s->real_ms = a.res.branch.is_branch ? 0 : MAX(a.res.real_ms, 1); /* 0: the recorded limit stays */
 	}

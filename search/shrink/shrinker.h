@@ -73,6 +73,7 @@ struct shrinker {
 	const char *symptom;    /* the key of the one to keep, if the run has several; NULL: the recorded first one */
 	struct failure failure; /* of the recorded run: the one to keep */
 	int64_t ops_asked, real_ms;
+	bool breaks_promise; /* the failure is one of -available */
 	struct workload_record workload;
 	struct buf ticks;           /* of the recorded run */
 	struct startup_end startup; /* likewise; zero unless a search has observed it */

@@ -3,6 +3,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "binary/code/debug_frames.h"
+#include "kernel/abi/syscalls.h"
 #include "run/result/symptom/printed.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/coroutines.h"
@@ -349,6 +350,8 @@ void blocked_wait(const struct blocked_thread *b, struct buf *out)
 		buf_adds(out, "runs");
 	} else {
 		buf_addf(out, "waits for %s", what ? what : "nothing known");
+		if (t && t->in_call && call_is_delayed(&t->call))
+			buf_addf(out, " of %s", t->call.row->name);
 		if (t && t->in_call && t->call.note[0])
 			buf_addf(out, " (%s)", t->call.note);
 	}

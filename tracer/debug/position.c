@@ -281,8 +281,12 @@ enum interest { LATE_FOR_LOCK, WANTS_LOCK, IS_LATE, IN_OWN_CODE, IN_OTHER_CODE, 
 static enum interest interest_of(struct sim *s, const struct blocked_thread *b, const char *late_node)
 {
 	const bool is_late = !strcmp(sim_node_of(s, b->thread->proc)->name, late_node);
+	const struct task *t = thread_task(b->thread);
 
-	if (b->is_idle)
+	if (is_late && b->thread->state == THREAD_BLOCKED && t && t->in_call && call_is_delayed(&t->call))
+		return LATE_FOR_LOCK; /* the others may well wait for this thread */
+	/* The healthy nodes of an unavailable cluster only wait for the faulty one. */
+	if (b->is_idle || (!is_late && !strcmp(s->res->group, WORKLOAD_UNAVAILABLE_GROUP)))
 		return NO_INTEREST;
 	if (deadlock_wants_lock(s, b))
 		return is_late ? LATE_FOR_LOCK : WANTS_LOCK;

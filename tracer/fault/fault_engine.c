@@ -424,6 +424,7 @@ void fault_start(struct faults *fs, struct fault *f)
 	}
 	f->state = FAULT_ACTIVE;
 	f->applied++;
+	f->started_ns = fault_now(fs);
 	if (f->first_ns < 0)
 		f->first_ns = fault_now(fs);
 	tell(fs, f, true);

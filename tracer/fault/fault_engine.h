@@ -54,6 +54,7 @@ struct fault {
 	uint64_t seen;       /* calls that matched */
 	unsigned applied;    /* times it started, or, of a call kind, acted */
 	int64_t first_ns;    /* when it started first; -1: never */
+	int64_t started_ns;  /* of the last fault_start(); 0: none */
 	int64_t ends_ns;     /* VCLOCK_NEVER: no end of its own */
 	int64_t ended_ns;    /* of the last fault_end(); 0: none */
 	uint64_t effect[EFFECTS];

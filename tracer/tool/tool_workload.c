@@ -18,6 +18,7 @@
 #include "tracer/scenario/phase.h"
 #include "tracer/scenario/sdk.h"
 #include "tracer/scenario/stage.h"
+#include "tracer/tool/tool_availability.h"
 #include "workload/kind.h"
 #include "workload/wire/wire.h"
 #include "workload/workload.h"
@@ -35,6 +36,7 @@ _Static_assert(MEMORY_AT + WORKLOAD_MEMORY <= TOOL_DATA + TOOL_DATA_SIZE, "the t
 struct guest_workload {
 	struct workload_host host;
 	struct workload *workload;
+	struct availability *availability;
 	int pid;
 	struct sim *sim;
 	struct call *call; /* the syscall that is being handled */
@@ -104,6 +106,11 @@ static void request_failed(struct workload_host *host, int64_t took_ns)
 	fail_stop_note_failed_request(call_of(host)->sim, took_ns);
 }
 
+static void write_ended(struct workload_host *host, const struct ended_write *write)
+{
+	availability_add_write(container_of(host, struct guest_workload, host)->availability, write);
+}
+
 static int64_t least_final_ns(struct workload_host *host)
 {
 	struct plan applied;
@@ -156,6 +163,9 @@ static void limit_size(struct workload_spec *spec, const struct scenario *sc, st
 	workload_spec_complete(spec);
 	record->clients = spec->clients;
 	record->keys = spec->keys;
+	record->available_ns = spec->available_ns;
+	record->timeout_ns = spec->timeout_ns;
+	record->writes_per_s = spec->rate * spec->write_percent / 100;
 	record->fewest_keys = workload_kind_find(spec->name)->fewest_keys;
 	if (sc->max_clients)
 		spec->clients = MIN(spec->clients, sc->max_clients);
@@ -207,9 +217,11 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 					 .other_load = other_load,
 					 .end_faults = end_faults,
 					 .request_failed = request_failed,
+					 .write_ended = write_ended,
 					 .least_final_ns = has_deadline ? NULL : least_final_ns,
 					 .had_faults = had_faults};
 	g->sim = s;
+	g->availability = availability_new(s, &spec);
 	g->workload = workload_new(&spec, &g->host);
 	s->res->workload.checker = workload_checker(g->workload);
 	node_host(sim_node_of(s, c->proc))->runs_workload = true;
@@ -306,6 +318,7 @@ void tool_workload_result(struct sim *s)
 	if (!g)
 		return;
 	warn_of_targets(s, g->workload);
+	availability_result(g->availability);
 	if (*outcome->failed_writes && outcome->end == WORKLOAD_DONE)
 		warn_of_failed_writes(s, outcome->failed_writes);
 	r->workload.was_liveness = outcome->fails_final_model;

@@ -1,4 +1,4 @@
-// The plot: rows for faults, nodes, context switches, clients and latencies, on one canvas with one time axis.
+// The plot: rows for faults, nodes, context switches, clients, latencies and throughput, on one canvas with one time axis.
 
 const canvas = $("plot");
 const pen = canvas.getContext("2d");
@@ -256,6 +256,32 @@ function latencyItemAt(row, x, y) {
   return nearest(near, (op) => Math.hypot(xOf(op.from) - x, latencyY(row, decadeOf(op)) - y), 7);
 }
 
+// ---- throughput ----
+
+const THROUGHPUT_STEPS = 100;
+const successes = (completedByOutcome.get("ok") ?? []).map((op) => ({ from: op.to })).sort((a, b) => a.from - b.from);
+
+// Returns the successful operations per second, in equal steps of the visible time.
+function throughput() {
+  const step = (view.to - view.from) / THROUGHPUT_STEPS;
+  const before = (i) => firstAt(successes, view.from + i * step);
+  return Array.from({ length: THROUGHPUT_STEPS }, (_, i) => ((before(i + 1) - before(i)) * 1e9) / step);
+}
+
+function drawThroughput(row) {
+  const rates = throughput();
+  const [most, width] = [Math.max(...rates), plotWidth() / THROUGHPUT_STEPS];
+  for (const [i, rate] of rates.entries()) {
+    const height = rate ? Math.max((rate / most) * (row.height - 7), 1) : 0;
+    fill("ok", GUTTER + i * width, row.top + row.height - height, width - 1, height);
+  }
+}
+
+function throughputScale(row) {
+  const most = Number(Math.max(...throughput()).toPrecision(2));
+  return [[`${most}/s`, row.top + 7], ["0", row.top + row.height - 4]];
+}
+
 // ---- layout ----
 
 function addSection(heading, rows, rowHeight, room = 300) {
@@ -299,6 +325,8 @@ function layOut() {
   addSection("CONTEXT SWITCHES", switchRows, 16);
   addSection("OPERATIONS", clientRows(), 18, 220);
   if (completed.length) addSection("LATENCY", [{ label: "", latency: true, draw: drawLatencies, itemAt: latencyItemAt }], 124);
+  const throughputRow = { label: "", draw: drawThroughput, itemAt: () => null, scale: throughputScale };
+  if (successes.length) addSection("SUCCESSFUL OPERATIONS", [throughputRow], 50);
   plot.height += 4;
 }
 

@@ -37,7 +37,8 @@ static bool changes_load(const struct plan *plan, const char *setting)
 static bool is_free(const struct hunt_context *h, const char *kind)
 {
 	return h->has_generated_load && !entry_of_kind(&h->options->faults.plan, kind) &&
-	       !h->options->faults.kind[kind_named(kind)].off && hunt_may_use(h, kind);
+	       !h->options->faults.kind[kind_named(kind)].off &&
+	       (hunt_may_use(h, kind) || (h->load.available_ns && !strcmp(kind, "longer-load")));
 }
 
 bool draft_lengthen_load(struct draft *d, int64_t by_ns, int64_t slower)
@@ -132,9 +133,8 @@ static void describe(void *self, struct hunt_scope *scope)
 {
 	const struct loads *l = self;
 
-	if (l->h->has_generated_load)
-		strvec_add(&scope->untested,
-			   "availability during faults (the workload requires answers only after them)");
+	if (l->h->has_generated_load && !l->h->load.available_ns)
+		strvec_add(&scope->untested, "availability during faults (simrun workload has no -available)");
 	if (l->long_runs || l->fast_runs || l->mixed_runs)
 		strvec_addf(&scope->tested,
 			    "runs with a higher rate of operations: %" PRIu64 ", with another mix: %" PRIu64

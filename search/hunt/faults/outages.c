@@ -1,10 +1,15 @@
-/* Outages of one node at a time: one that moves to the senders of messages (tracer/fault/online/), or a long one. */
+/*
+ * Outages of one node at a time: one that moves to the senders of messages (tracer/fault/online/), a long one, or one
+ * that tests whether the other nodes go on.
+ */
 #include "search/hunt/faults/draft.h"
 
 #include "base/mem.h"
 #include "search/hunt/faults/fault_scope.h"
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
+
+#include <stdio.h>
 
 enum {
 	SENDS_MIN = 8,
@@ -189,6 +194,16 @@ static int64_t past_timeouts_ns(const struct draft *d, bool is_first)
 	return ns;
 }
 
+/* Returns the length of a fault; for one of a link, with the wait for TCP's next retransmission. */
+static int64_t effective_length_ns(unsigned kind, int64_t duration_ns)
+{
+	int64_t end_ns = 0;
+
+	for (int64_t wait_ns = TCP_FIRST_RETRY_NS; end_ns < duration_ns; wait_ns *= 2)
+		end_ns += wait_ns;
+	return fault_kinds[kind].group == FAULT_NETWORK ? end_ns : duration_ns;
+}
+
 /*
  * Lets a slower load go on during a long outage and somewhat beyond it. After a fault of a link, that includes the wait
  * for TCP's next retransmission. Some later outages keep the load for as long again, for clients that back off too.
@@ -196,11 +211,8 @@ static int64_t past_timeouts_ns(const struct draft *d, bool is_first)
 static void add_slow_load(struct draft *d, const struct chosen_fault *f)
 {
 	const int64_t usual_ns = d->profile->longest_ns;
-	int64_t end_ns = 0;
+	int64_t end_ns = usual_ns + effective_length_ns(f->kind, f->duration_ns);
 
-	for (int64_t wait_ns = TCP_FIRST_RETRY_NS; end_ns < f->duration_ns; wait_ns *= 2)
-		end_ns += wait_ns;
-	end_ns = usual_ns + (fault_kinds[f->kind].group == FAULT_NETWORK ? end_ns : f->duration_ns);
 	if (!f->is_plain && percent_chance(d->rng, LONG_TAIL_PERCENT))
 		end_ns = MAX(end_ns, 2 * f->duration_ns);
 	if (draft_lengthen_load(d, end_ns, 2 * f->duration_ns / usual_ns))
@@ -245,12 +257,139 @@ static void draft_outage(struct draft *d)
 		add_slow_load(d, &f);
 }
 
+/* ---- outages that test availability ---- */
+
+enum probe { PROBE_PAUSE, PROBE_STUCK_DISK, PROBE_SLOW_SYNCS, PROBE_LINK, PROBE_DEAF, PROBE_MUTE };
+
+/* Each node gets these runs in this order. What a faulty link causes depends much on the timing. */
+static const enum probe probes[] = {PROBE_PAUSE, PROBE_STUCK_DISK, PROBE_SLOW_SYNCS, PROBE_LINK,
+				    PROBE_LINK,  PROBE_LINK,       PROBE_DEAF,       PROBE_MUTE};
+
+enum {
+	URGENT_PROBES = 4,           /* with -available, the leader's first ones precede nearly all other runs */
+	PROBES_AFTER_COST = 3000000, /* without it, they begin after so many syscalls, or one to two CPU minutes */
+	PROBE_WRITES_PER_S = 3,      /* a lengthened load needs no more to show the gaps */
+};
+
+static unsigned kind_of_probe(enum probe probe)
+{
+	return kind_named(probe == PROBE_PAUSE ? "pause" : probe <= PROBE_SLOW_SYNCS ? "disk-slow" : "cut");
+}
+
+/* Returns a length that lets the check see writes after twice the bound. */
+static int64_t probe_length_ns(const struct hunt_context *h)
+{
+	return 2 * (h->load.available_ns ?: USUAL_AVAILABLE_NS) + 4 * h->load.timeout_ns + 2 * NS_PER_S;
+}
+
+/* Returns the nodes under test that a probe of a link could cut the node off from. */
+static uint64_t probe_peers(const struct profile *p, unsigned node)
+{
+	return profile_peers(p, kind_of_probe(PROBE_LINK), node) & ~(p->clients | p->dependencies | 1);
+}
+
+static uint64_t probe_key(unsigned node, size_t index)
+{
+	return mix_word(mix_word(mix_text(0, "availability"), node), index);
+}
+
+struct probe_choice {
+	unsigned node;
+	size_t index; /* in probes[] */
+	uint64_t
+		rank; /* the probes before it in the order, also those that cannot be made; UINT64_MAX: there is none */
+};
+
+/* Returns the least tried probe. A leader's come first, but the others get theirs too, as the roles are a guess. */
+static struct probe_choice next_probe(const struct hunt_context *h)
+{
+	const struct profile *p = hunt_workload(h);
+	struct probe_choice best = {.rank = UINT64_MAX};
+
+	if (!h->has_generated_load || h->options->faults.preset == LEVEL_MILD ||
+	    (!h->load.available_ns &&
+	     (h->focus || h->budget.run_cost < PROBES_AFTER_COST || longest_allowed_ns(h) < probe_length_ns(h))))
+		return best;
+	for (size_t i = 0; i < ARRAY_LEN(probes); i++) {
+		const unsigned kind = kind_of_probe(probes[i]);
+		uint64_t nodes = p->weight[kind] > 0 ? p->targets[kind] & ~1ULL : 0;
+
+		for (nodes &= h->load.available_ns ? nodes : p->replicas; nodes; nodes &= nodes - 1) {
+			const unsigned node = (unsigned)__builtin_ctzll(nodes);
+			const uint64_t round = 2 * map_count(&h->tries, probe_key(node, i)) + !profile_leads(p, node);
+			const uint64_t rank = round * ARRAY_LEN(probes) + i;
+
+			if (rank < best.rank && (probes[i] < PROBE_LINK || probe_peers(p, node)))
+				best = (struct probe_choice){node, i, rank};
+		}
+	}
+	return best;
+}
+
+/* Returns whether the next run that the generator leads is a probe. Only a promise gives the followers any. */
+static bool is_probe_due(const struct hunt_context *h, struct probe_choice next)
+{
+	const uint64_t turn = map_count(&h->tries, mix_text(0, "outages led"));
+
+	return next.rank < URGENT_PROBES || (h->load.available_ns && next.rank != UINT64_MAX && turn % 3);
+}
+
+static struct fault_spec probe_entry(const struct draft *d, enum probe probe, unsigned node)
+{
+	const struct profile *p = d->profile;
+	const uint64_t self = 1ULL << node, peers = probe_peers(p, node);
+	struct fault_spec spec = fault_spec_of(fault_kinds[kind_of_probe(probe)].name);
+
+	if (probe < PROBE_LINK) {
+		fault_entry_nodes(&spec, "node", p, self, 0);
+	} else if (probe == PROBE_LINK) {
+		fault_entry_nodes(&spec, "nodes", p, self | 1ULL << random_member(d->rng, peers), 0);
+	} else {
+		fault_entry_nodes(&spec, probe == PROBE_MUTE ? "from" : "to", p, self, 0);
+		fault_entry_nodes(&spec, probe == PROBE_MUTE ? "to" : "from", p, peers, 0);
+	}
+	if (probe == PROBE_STUCK_DISK || probe == PROBE_SLOW_SYNCS)
+		fault_spec_put(&spec, "by", probe == PROBE_STUCK_DISK ? VCLOCK_NEVER : d->h->load.timeout_ns / 2 * 3);
+	if (probe == PROBE_SLOW_SYNCS && p->seen.node[node].syncs)
+		fault_spec_put_text(&spec, "call", "fsync+fdatasync+msync");
+	fault_spec_put(&spec, "for", probe_length_ns(d->h));
+	fault_entry_obey(&spec, d->options, d->rng);
+	return spec;
+}
+
+/* Adds one lasting fault early in the load, and lets the load go on until that is over. */
+static void draft_probe(struct draft *d)
+{
+	const struct probe_choice next = next_probe(d->h);
+	const int64_t at_ns = draft_random_time(d, 5, 15).time_ns;
+	struct fault_spec spec = probe_entry(d, probes[next.index], next.node);
+	const int64_t length_ns = effective_length_ns(kind_of_probe(probes[next.index]), probe_length_ns(d->h));
+	const int64_t lacking_ns = at_ns + length_ns + 2 * d->h->load.timeout_ns - d->profile->seen.run.last_ns;
+
+	map_increment(d->tries, probe_key(next.node, next.index));
+	fault_spec_put(&spec, "at", at_ns);
+	spec.may_exhaust_client = EXHAUSTS_BY_LENGTH;
+	snprintf(spec.id, sizeof spec.id, "%s", exhaustion_name(spec.may_exhaust_client));
+	d->trial->from_ns = at_ns;
+	recipe_add_fault(d->trial, &spec, at_ns);
+	if (lacking_ns > 0 &&
+	    draft_lengthen_load(d, lacking_ns, MIN(d->h->load.writes_per_s / PROBE_WRITES_PER_S, (int64_t)1000)))
+		fault_spec_put(draft_last_entry(d), "doze", d->profile->longest_ns / 2);
+}
+
+/* ---- the generator of both ---- */
+
 /* A lone server has no peer that could take over. */
 static double outage_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
 	const int node = h->options->faults.preset == LEVEL_MILD ? -1 : least_tried_node(h);
+	const struct probe_choice probe = next_probe(h);
 
+	if (!t->lead && probe.rank < URGENT_PROBES)
+		return h->load.available_ns ? 4 * WORK_URGENT : WORK_PROMISING;
+	if (!t->lead && h->load.available_ns && probe.rank != UINT64_MAX)
+		return probe.rank < 2 * ARRAY_LEN(probes) ? WORK_URGENT : WORK_PROMISING;
 	if (node < 0)
 		return 0;
 	if (t->lead && openings_left(h, (unsigned)node))
@@ -264,13 +403,16 @@ static double outage_work(void *self, const struct recipe *t)
 
 static bool add_outage(void *self, struct recipe *t)
 {
-	const struct hunt_context *h = self;
+	struct hunt_context *h = self;
+	const bool leads = t->lead == &outage_generator;
+	const bool is_probe = leads && (least_tried_node(h) < 0 || is_probe_due(h, next_probe(h)));
 
-	if (t->lead == &outage_generator) {
+	if (leads) {
+		map_increment(&h->tries, mix_text(0, "outages led"));
 		recipe_repeat(t, h->profile.seed, 0);
-		t->is_complete = openings_left(h, (unsigned)least_tried_node(h));
+		t->is_complete = is_probe || openings_left(h, (unsigned)least_tried_node(h));
 	}
-	return draft_with(self, t, draft_outage);
+	return draft_with(self, t, is_probe ? draft_probe : draft_outage);
 }
 
 /* An opening outage counts as a usual run, so that the other nodes soon get theirs. */

@@ -1,0 +1,89 @@
+#!/usr/bin/env bash
+# simrun workload -available: the rule, what passes and finds say, and the runs of a hunt.
+# usage: run.sh [rule] [passes] [usage] [hunt]
+set -u
+server=$(realpath "$(dirname "$0")/server.py")
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+
+cp "$server" server.py
+cat >cluster.sh <<'EOF'
+mode=$1 && shift
+for n in 1 2 3; do SIMRUN_NODE=n$n /usr/bin/python3 -IS server.py $n $mode & done
+simrun workload register -targets http://n1:7001,http://n2:7002,http://n3:7003 \
+	-clients 3 -rate 9 -keys 20 -write-percent 80 -timeout 500ms -for 14s "$@"
+EOF
+early=event=setup_complete,lag=1s
+stuck=disk-slow:node=n1,by=forever,for=1h,$early
+paused=pause:node=n1,for=1h,$early
+
+cat >under <<'EOF'
+#!/bin/sh
+# usage: under FAULT MODE [WORKLOAD_OPTION...]
+fault=$1 && shift
+exec simrun -seed 1 -grace 0 -fault "$fault" sh cluster.sh "$@"
+EOF
+chmod +x under
+
+rule() {
+	answers 1 'a leader with a stuck disk breaks the promise' \
+		'liveness: no write succeeded for 5\.[0-9]s, although only n1 was faulty \(-available 5s\)' \
+		./under "$stuck" stubborn -available 5s
+	says 'the find names the healthy nodes' 'healthy: n2 and n3$'
+	says 'it plots the writes' '^ +[#+]+\.{4,}$'
+	says 'it has the replies' 'the client of http://n[123]:700.: .*503'
+	says 'and where the faulty node waits' 'n1: .*waits for an injected delay of fdatasync'
+	answers 1 'the run replays' 'the same run as recorded' simrun replay seed-1
+	answers 0 'a leader that steps down keeps it' '^writes: +-available 5s held in 1 run; .* was [23]\.[0-9]s \(disk-slow of n1\)' \
+		./under "$stuck" correct -available 5s
+	answers 1 'repeated gaps below the bound fail' 'writes stopped again, for [2-5]s of the last 5s' \
+		./under "pause:node=n3,for=1h,$early" restless -available 5s -rate 30 -timeout 100ms
+	answers 0 'a faulty link is one fault' '-available 5s held in 1 run' \
+		./under "cut:nodes=n1+n3,for=1h,$early" correct -available 5s
+	answers 0 'a client of a faulty replica may never succeed' '^writes: +-available 5s held in 1 run$' \
+		./under "pause:node=n2,for=1h,$early" primary -available 5s
+	answers 0 'two faulty nodes void the promise' '^warning: -available was not tested: no single fault' \
+		simrun -grace 0 -fault "$paused" -fault "pause:node=n2,for=1h,$early" sh cluster.sh primary -available 5s
+	answers 0 'a node is faulty while it recovers' '-available was not tested' simrun -grace 0 -fault "$paused" \
+		-fault crash:node=n2,downtime=1s,event=setup_complete,lag=4s -fault crash:node=n3,downtime=1s,event=setup_complete,lag=9s \
+		sh cluster.sh primary -available 5s
+	answers 0 "a fault of a client's link voids it" '-available was not tested' \
+		./under "cut:nodes=driver+n1,for=1h,$early" primary -available 5s
+}
+
+passes() {
+	answers 0 'without the option, a pass gives the longest gap' '^writes: +the longest gap under one fault was [1-4][0-9]\.[0-9]s \(pause of n1\)' \
+		./under "$paused" primary
+	silent 'and no advice for a cluster without failover' '-available'
+	answers 2 '-strict objects to an untested promise' '-available was not tested' \
+		simrun -strict -grace 0 -seeds 1-2 -faults none sh cluster.sh correct -available 5s -for 2s
+	answers 0 'each target needs a client' 'some targets have no client' ./under "$paused" primary -available 5s -clients 2
+}
+
+usage() {
+	answers 129 'the bound must exceed two timeouts' '-available must be more than twice -timeout' \
+		simrun workload register -targets http://n1:7001 -available 4s
+	jq -n '{nodes: [range(1; 4) | {name: "n\(.)", cmd: "/usr/bin/python3 -IS server.py \(.) stubborn"}],
+		workload: {name: "client", generate: {name: "register", targets: [range(1; 4) | "http://n\(.):700\(.)"],
+			timeout: "500ms", available: "3s"}}}' >config.json
+	answers 1 'simrun.json can state the promise' 'no write succeeded .*-available 3s' \
+		simrun -c config.json -grace 0 -fault "$stuck"
+}
+
+hunt() {
+	local faults=(-j 1 -seed 1 -grace 0 -faults 'pause,disk-slow,cut')
+
+	answers 1 'a hunt lengthens the load, and finds the stuck disk in its first runs' 'no write succeeded' \
+		simrun hunt "${faults[@]}" -runs 5 -until-fail sh cluster.sh stubborn -available 5s -for 3s
+	exits 0 'the find can be pinned' simrun pin "$(sed -n 's/^  retest: *simrun retest \([^ ]*\).*/\1/p' "$out_file")" bug.pin.json
+	says 'shrinking has kept the length of the fault' 'for=14s' bug.pin.json
+	answers 1 'retest finds it again' 'no write succeeded' simrun retest -j 1 -runs 4 bug.pin.json
+	sed -i 's/MODE == "stubborn" or //' server.py
+	answers 0 'and tests the promise after the fix' '^PASS' simrun retest -strict -j 1 -runs 4 bug.pin.json
+	silent 'so it has no warning' 'was not tested'
+	cp "$server" server.py
+}
+
+[ $# -gt 0 ] || set -- rule passes usage
+for part; do "$part"; done
+done_testing

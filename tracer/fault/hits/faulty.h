@@ -1,0 +1,28 @@
+/* Whether all that is wrong with a cluster concerns one node or one link, as `simrun workload -available` assumes. */
+#ifndef TRACER_FAULT_HITS_FAULTY_H
+#define TRACER_FAULT_HITS_FAULTY_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct sim;
+struct fault_kind;
+
+/* Sets of nodes have one bit for each index. Times are those of the run's clock. */
+struct faulty {
+	bool any; /* a node or a link is faulty, or is still recovering */
+	/* Each of these nodes is involved in every fault: one node, or the ends of one link. 0: there is no such node.
+	 */
+	uint64_t nodes;
+	bool is_active;                /* not all of the faults have ended */
+	int64_t changed_ns;            /* when the last one began or ended */
+	const struct fault_kind *kind; /* of that one; NULL: a node is down, and no injected fault explains that */
+};
+
+/*
+ * Returns what was faulty at any time since `since_ns`. A node counts as faulty for `recovery_ns` after its fault. The
+ * result has no nodes if a fault hits the workload's clients or their links.
+ */
+struct faulty fault_find_faulty(const struct sim *s, int64_t since_ns, int64_t recovery_ns);
+
+#endif
