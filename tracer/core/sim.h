@@ -127,7 +127,7 @@ struct sim {
 	struct refusal *refusals;
 	size_t nrefusals;
 	struct json_t *double_closes; /* private to tracer/debug/double_close.c; may be NULL */
-	struct json_t *postmortem;   /* private to tracer/debug/postmortem.c; may be NULL */
+	struct postmortem *postmortem; /* private to tracer/debug/postmortem.c; may be NULL */
 	struct buf scratch;          /* call_scratch() */
 	struct seccomp_notif *notif;
 	struct observer *observer;   /* NULL: none. See observe.h */
