@@ -64,14 +64,14 @@ aimed=(-fault 'power:node=n1,at=700ms,policy=all-lost,downtime=1ms' -disk ext4 s
 exits 1 'two symptoms of one missing sync' "${hunt[@]}" -json one.json -env EITHER=1 -runs 30 "${aimed[@]}"
 equal '... are both seen' "$(jq -r 'select(.class == "exit") | .symptoms[0].key' one.json | sort -u | wc -l)" 2
 equal '... and are one find' "$(finds)" 1
-says '... which names the other symptom' 'same remedy.*(corrupt|lost a record)'
+says '... which names the other symptom' 'same fix.*(corrupt|lost a record)'
 says '... and what was avoided' '[0-9]+ later runs avoided this bug'
 equal '... which later fails only in every fifth run' \
 	"$(jq -r 'select(.class == "exit") | .run % 5' one.json | tail -n +2 | sort -u)" 0
 
 exits 1 'one symptom of two missing syncs' "${hunt[@]}" -json first.json -env SAME=1 "${store[@]}"
 equal '... is two finds' "$(finds)" 2
-a=$(find_dir 'fsync data/a') b=$(find_dir 'fsync data/b')
+a=$(find_dir 'fsync .data/a') b=$(find_dir 'fsync .data/b')
 holds '... one for each file' "${#a} && ${#b}"
 later=$(grep -l '"durable"' "$a/run.json" "$b/run.json")
 answers 1 'the find that was made with avoidance replays' 'the same run as recorded' simrun replay "${later%/*}"
@@ -131,7 +131,7 @@ says '... to the last run' '^20 runs'
 cp both/a.pin.json pins
 exits 1 '-known: another cause with the same symptom fails' "${hunt[@]}" -known pins -env SAME=1 "${store[@]}"
 equal '... as one find' "$(finds)" 1
-says '... which is the other file' 'fsync data/b'
+says '... which is the other file' 'fsync .data/b'
 exits 1 '-known: another symptom with the same cause fails' "${hunt[@]}" -known pins -runs 5 "${aimed[@]}"
 says '... and the pin is not seen' '^known, not seen: pins/a.pin.json'
 

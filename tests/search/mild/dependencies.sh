@@ -50,7 +50,7 @@ answers 0 'a node that is never up' 'db never waited for input' simrun -dependen
 answers 129 'an empty name' "invalid node name ''" simrun -dependency db, true
 answers 129 'the driver' 'the driver cannot be a dependency' simrun -dependency driver true
 
-exits 0 'a hunt' simrun hunt -j 1 -runs 120 -json runs.json -dependency db,bd "${named[@]}"
+exits 0 'a hunt' simrun hunt -j 1 -runs 120 -fault-counts -json runs.json -dependency db,bd "${named[@]}"
 says 'a hunt: reports the wrong name' "no node 'bd'"
 silent 'a hunt: spares its disk, clock and threads' "$inner" runs.json
 for kind in crash stop pause partition reset; do
