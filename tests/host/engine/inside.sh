@@ -141,8 +141,9 @@ test_rebuild() {
 prepare_shop() {
 	local archive
 	archive=$(ldconfig -p | awk '/libarchive.so.13 .*(x86-64|AArch64)/ { print $NF; exit }')
-	load_images postgres uploads && docker build -q --network host -t example/worker . &&
-		docker save -o images.tar example/postgres example/redis example/worker &&
+	load_images postgres uploads && docker build -q --network host -f db.Dockerfile -t example/db . &&
+		docker build -q --network host -f worker.Dockerfile -t example/worker . &&
+		docker save -o images.tar example/db example/redis example/worker &&
 		import_programs runner "$simrun" "$archive" "$ENGINE_FILES/bin/docker-compose" /bin/{sh,sleep,cat,sed} &&
 		chown -R 1000:1000 .
 }
@@ -156,8 +157,8 @@ test_container() {
 	prepare_shop >"$out_file" 2>&1 || { not_ok 'the images are built' "$(show "$out_file")" && return; }
 	answers 125 'a default container refuses namespaces' seccomp "${inside[@]}" simrun -sandbox namespaces sleep 0
 	answers 1 'a hunt in it finds that the worker loses an order' 'an order is lost' \
-		"${inside[@]}" simrun hunt -j 1 -runs 40 -until-fail -shrink 0 -compose compose.yaml -images images.tar ./test.sh
-	sed 's/^/# /' "$out_file" | tail -n 40
+		"${inside[@]}" simrun hunt -j 1 -runs 40 -until-fail -shrink 0 -faults crash -compose compose.yaml -images images.tar ./test.sh
+	grep -E "^(FAIL|find) " "$out_file" | sed "s/^/# /"
 	find=$(sed -n 's/^ *reproduce: simrun replay //p' "$out_file" | head -n 1)
 	says 'it had the plain sandbox' '"sandbox": *"plain"' "$find/run.json"
 	exits 0 'the find is packed' "${inside[@]}" simrun pack "$find" -o find.tar.zst

@@ -3,7 +3,7 @@ name: shop
 
 services:
   db:
-    image: example/postgres
+    image: example/db
     command: postgres -c shared_buffers=4MB -c max_connections=10
     healthcheck: {test: pg_isready -h db -U postgres, interval: 1s, retries: 60}
     volumes: ["db:/var/lib/postgresql/data"]

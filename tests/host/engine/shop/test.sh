@@ -3,8 +3,8 @@
 simrun exec queue redis-cli rpush orders 1 2 3 >/dev/null
 sleep 10
 simrun quiet 1h
-for _ in 1 2 3 4 5 6; do
+for _ in 1 2 3; do
 	[ "$(simrun exec db psql -U postgres -At -c 'select count(distinct n) from numbers')" != 3 ] || exit 0
-	sleep 30
+	sleep 15
 done
 simrun fail 'an order is lost'
