@@ -293,8 +293,7 @@ static int by_pid(const void *a, const void *b)
 	return x->pid < y->pid ? -1 : x->pid > y->pid;
 }
 
-/* The living processes of a node in the order of their pids; *n of them, the array on the heap. */
-static struct proc **members(struct sim *s, const struct node *nd, size_t *n)
+struct proc **node_members(struct sim *s, const struct node *nd, size_t *n)
 {
 	struct proc **v = xcalloc(s->kern.procs.len + 1, sizeof *v);
 
@@ -312,7 +311,7 @@ static struct proc **members(struct sim *s, const struct node *nd, size_t *n)
 static void doom_members(struct sim *s, const struct node *n)
 {
 	size_t count;
-	struct proc **v = members(s, n, &count);
+	struct proc **v = node_members(s, n, &count);
 
 	for (size_t i = 0; i < count; i++)
 		proc_doom(&s->kern, v[i], SIGKILL);
@@ -346,93 +345,13 @@ static void end_for_good(struct sim *s, struct node *n, int status)
 static struct proc *next_root(struct sim *s, const struct node *n, const struct proc *gone)
 {
 	size_t count;
-	struct proc **v = members(s, n, &count), *next = NULL;
+	struct proc **v = node_members(s, n, &count), *next = NULL;
 
 	for (size_t i = 0; i < count && !next && !node_host(n)->pid1; i++)
 		if (v[i] != gone && !v[i]->doomed && !is_visitor(v[i]))
 			next = v[i];
 	free(v);
 	return next;
-}
-
-/* It has a handler, or blocks the signal to read it (sigwait(3), signalfd(2)). */
-static bool handles_stop(const struct proc *p)
-{
-	const int sig = node_host(p->node)->stop_signal;
-
-	if (p->sighand->act[sig].handler > 1)
-		return true;
-	list_each(t, &p->threads, struct thread, in_proc)
-		if (t->sigmask & K_SIGBIT(sig))
-			return true;
-	return false;
-}
-
-/* The topmost of its node that handles the stop signal: those below it are its own affair. */
-static bool is_server(const struct proc *p)
-{
-	for (const struct proc *q = p->parent; q && q->node == p->node; q = q->parent)
-		if (handles_stop(q))
-			return false;
-	return !p->doomed && !is_visitor(p) && handles_stop(p);
-}
-
-/*
- * Sends the stop signal to the first process alone, as a container engine does. A pid 1 without a handler ignores it. At the
- * end of the run, the signal kills that process instead, because it would only wait for SIGKILL.
- */
-static void stop_container(struct sim *s, struct nodehost *h, bool handled)
-{
-	const struct sigitem stop = {
-		.sig = h->stop_signal,
-		.code = SI_USER,
-		.needs_handler = h->pid1 == PID1_PROGRAM && h->stopping && h->stop_signal != SIGKILL,
-	};
-
-	if (stop.needs_handler && !handled)
-		sim_warn(s,
-			 "node %s ignores its stop signal, because its first process (%s) has the role of pid 1 and no handler; "
-			 "add a handler, exec the server, or set init: true",
-			 h->node->name, launch_program(proc_host(h->root)->launch));
-	sig_send(&s->kern, h->root, NULL, &stop);
-}
-
-bool node_terminate(struct sim *s, struct node *n)
-{
-	struct nodehost *h = node_host(n);
-	size_t count = 0;
-	const bool handled = handles_stop(h->root);
-	struct proc **v;
-
-	h->terminated = true;
-	if (h->pid1) {
-		stop_container(s, h, handled);
-		return handled;
-	}
-	v = handled ? NULL : members(s, n, &count);
-	h->closing = array_grow(h->closing, count + 1, sizeof *h->closing);
-	h->nclosing = 0;
-	for (size_t i = 0; i < count; i++)
-		if (is_server(v[i])) {
-			h->closing[h->nclosing++] = v[i]->pid;
-			sig_send_simple(&s->kern, v[i], NULL, h->stop_signal, SI_USER, 0);
-		}
-	free(v);
-	if (!h->nclosing)
-		sig_send_simple(&s->kern, h->root, NULL, h->stop_signal, SI_USER, 0);
-	return handled || h->nclosing;
-}
-
-/* If p was the last of the servers that node_terminate() asked, it is the root's turn. */
-static void note_closed(struct sim *s, struct nodehost *h, const struct proc *p)
-{
-	for (size_t i = 0; i < h->nclosing; i++)
-		if (h->closing[i] == p->pid) {
-			h->closing[i] = h->closing[--h->nclosing];
-			if (!h->nclosing && !h->root->doomed)
-				sig_send_simple(&s->kern, h->root, NULL, h->stop_signal, SI_USER, 0);
-			return;
-		}
 }
 
 bool node_killed_by_others(const struct node *n, int status)
@@ -501,7 +420,7 @@ void node_proc_ended(struct sim *s, struct proc *p)
 	struct nodehost *h = node_host(n);
 
 	if (!n->index || h->root != p) {
-		note_closed(s, h, p);
+		node_note_closed(s, h, p);
 		return;
 	}
 	h->nclosing = 0;
@@ -552,7 +471,7 @@ void node_keep_files(struct sim *s, struct node *n)
 
 	if (h->kept || !h->launch)
 		return;
-	v = members(s, n, &count);
+	v = node_members(s, n, &count);
 	h->kept = fdtab_new(&s->kern);
 	for (size_t i = 0; i < h->launch->nfiles; i++) {
 		const struct saved_file *sf = &h->launch->files[i];
@@ -569,7 +488,7 @@ unsigned node_crash(struct sim *s, struct node *n)
 {
 	struct nodehost *h = node_host(n);
 	size_t count;
-	struct proc **v = members(s, n, &count);
+	struct proc **v = node_members(s, n, &count);
 
 	node_keep_files(s, n);
 	h->crashing = true;
@@ -662,20 +581,4 @@ void node_killed_down(struct kern *k, struct proc *held, int status)
 		if (node_host(s->nodes[i])->held == held)
 			end_for_good(s, s->nodes[i], status);
 	proc_end_held(k, held, status);
-}
-
-/*
- * A script that asks its server to end and waits for it does not want it back: were it started again, since its power went
- * while it was closing its files, nobody would ever ask it again.
- */
-void node_signalled(struct sim *s, struct proc *sender, struct proc *p, int sig)
-{
-	struct node *n = sim_node_of(s, p);
-
-	if (sim_node_of(s, sender) == n || (node_host(n)->root != p && node_host(n)->held != p))
-		return;
-	node_host(n)->sent |= K_SIGBIT(sig);
-	if ((sig == SIGTERM || sig == SIGINT || sig == node_host(n)->stop_signal) && node_host(n)->root == p &&
-	    p->sighand->act[sig].handler != 1)
-		node_host(n)->asked = sig;
 }

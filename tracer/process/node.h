@@ -29,6 +29,10 @@ unsigned node_crash(struct sim *s, struct node *n);
  * unasked: the topmost processes that handle the signal get it first.
  */
 bool node_terminate(struct sim *s, struct node *n); /* false: no process handles the signal */
+/* Sends the stop signal to the root if p, which has ended, was the last of the servers that node_terminate() signalled. */
+void node_note_closed(struct sim *s, struct nodehost *h, const struct proc *p);
+/* Returns the node's living processes in the order of their pids, as an array of *n on the heap. */
+struct proc **node_members(struct sim *s, const struct node *nd, size_t *n);
 /* The wait status of its root is that of a signal which the script, or another node, has sent. */
 bool node_killed_by_others(const struct node *n, int status);
 /* Before it goes down: keeps what it is to be started with open. node_crash() does so itself. */

@@ -1,0 +1,105 @@
+/* Asks a node to end, and notes the signals with which the script does so. node.h has the declarations. */
+#include "tracer/process/node.h"
+
+#include "base/array.h"
+#include "tracer/core/nodehost.h"
+#include "tracer/core/sim.h"
+#include "tracer/process/visit.h"
+
+#include <signal.h>
+#include <stdlib.h>
+
+/* It has a handler, or blocks the signal to read it (sigwait(3), signalfd(2)). */
+static bool handles_stop(const struct proc *p)
+{
+	const int sig = node_host(p->node)->stop_signal;
+
+	if (p->sighand->act[sig].handler > 1)
+		return true;
+	list_each(t, &p->threads, struct thread, in_proc)
+		if (t->sigmask & K_SIGBIT(sig))
+			return true;
+	return false;
+}
+
+/* The topmost of its node that handles the stop signal: those below it are its own affair. */
+static bool is_server(const struct proc *p)
+{
+	for (const struct proc *q = p->parent; q && q->node == p->node; q = q->parent)
+		if (handles_stop(q))
+			return false;
+	return !p->doomed && !is_visitor(p) && handles_stop(p);
+}
+
+/*
+ * Sends the stop signal to the first process alone, as a container engine does. A pid 1 without a handler ignores it. At the
+ * end of the run, the signal kills that process instead, because it would only wait for SIGKILL.
+ */
+static void stop_container(struct sim *s, struct nodehost *h, bool handled)
+{
+	const struct sigitem stop = {
+		.sig = h->stop_signal,
+		.code = SI_USER,
+		.needs_handler = h->pid1 == PID1_PROGRAM && h->stopping && h->stop_signal != SIGKILL,
+	};
+
+	if (stop.needs_handler && !handled)
+		sim_warn(s,
+			 "node %s ignores its stop signal, because its first process (%s) has the role of pid 1 and no handler; "
+			 "add a handler, exec the server, or set init: true",
+			 h->node->name, launch_program(proc_host(h->root)->launch));
+	sig_send(&s->kern, h->root, NULL, &stop);
+}
+
+bool node_terminate(struct sim *s, struct node *n)
+{
+	struct nodehost *h = node_host(n);
+	size_t count = 0;
+	const bool handled = handles_stop(h->root);
+	struct proc **v;
+
+	h->terminated = true;
+	if (h->pid1) {
+		stop_container(s, h, handled);
+		return handled;
+	}
+	v = handled ? NULL : node_members(s, n, &count);
+	h->closing = array_grow(h->closing, count + 1, sizeof *h->closing);
+	h->nclosing = 0;
+	for (size_t i = 0; i < count; i++)
+		if (is_server(v[i])) {
+			h->closing[h->nclosing++] = v[i]->pid;
+			sig_send_simple(&s->kern, v[i], NULL, h->stop_signal, SI_USER, 0);
+		}
+	free(v);
+	if (!h->nclosing)
+		sig_send_simple(&s->kern, h->root, NULL, h->stop_signal, SI_USER, 0);
+	return handled || h->nclosing;
+}
+
+void node_note_closed(struct sim *s, struct nodehost *h, const struct proc *p)
+{
+	for (size_t i = 0; i < h->nclosing; i++)
+		if (h->closing[i] == p->pid) {
+			h->closing[i] = h->closing[--h->nclosing];
+			if (!h->nclosing && !h->root->doomed)
+				sig_send_simple(&s->kern, h->root, NULL, h->stop_signal, SI_USER, 0);
+			return;
+		}
+}
+
+/*
+ * A script that asks its server to end and waits for it does not want it back: were it started again, since its power went
+ * while it was closing its files, nobody would ever ask it again.
+ */
+void node_signalled(struct sim *s, struct proc *sender, struct proc *p, int sig)
+{
+	struct node *n = sim_node_of(s, p);
+
+	if (sim_node_of(s, sender) == n || (node_host(n)->root != p && node_host(n)->held != p))
+		return;
+	node_host(n)->sent |= K_SIGBIT(sig);
+	if ((sig == SIGTERM || sig == SIGINT || sig == node_host(n)->stop_signal) && node_host(n)->root == p &&
+	    p->sighand->act[sig].handler != 1)
+		node_host(n)->asked = sig;
+}
