@@ -96,9 +96,10 @@ static void warn_if_needed(const struct image_cache *cache, const struct cached_
 
 	if (!run)
 		return;
-	line = xasprintf("removing image %.12s, which %s needs; that run now replays only while %s or a container engine "
-			 "has this image",
-			 image->id, run, image->name);
+	line = xasprintf(
+		"removing image %.12s, which %s needs; that run now replays only if its archive or engine still "
+		"has the image",
+		image->id, run);
 	printable_error(line);
 	free(line);
 	free(run);

@@ -187,9 +187,11 @@ static int check_extension(struct translation *t)
 		if (!json_is_object(j))
 			return keys_refuse(t, NULL, EXTENSION, "services: expected an object for '%.100s'", name);
 		else if (!json_object_get(t->services, name))
-			return keys_refuse(t, NULL, EXTENSION,
-					   "services: '%.100s' is no service of the project; correct the name, or enable "
-					   "the service's profile with COMPOSE_PROFILES", name);
+			return keys_refuse(
+				t, NULL, EXTENSION,
+				"services: '%.100s' is no service of the project; correct the name, or enable "
+				"the service's profile with COMPOSE_PROFILES",
+				name);
 	json_object_foreach(t->services, name, j)
 		if (json_object_get(j, EXTENSION))
 			return keys_refuse(t, name, EXTENSION, "move it to the top level, as " EXTENSION ".services.%s",

@@ -5,7 +5,7 @@
 #include "base/buf.h"
 #include "base/err.h"
 #include "base/strvec.h"
-#include "run/config/compose_origin.h"
+#include "run/config/node/compose_origin.h"
 
 /* How long a run lasts if no script, workload or template ends it. */
 #define COMPOSE_DURATION "60s"

@@ -37,7 +37,8 @@ static void unescape_dollars(json_t *j)
 /* Compose is a plug-in of docker, or a program of its own. Neither needs an engine for these commands. */
 static int find_compose(struct strvec *command, const char *what, struct err *e)
 {
-	static const char *const probes[][4] = {{"docker", "compose", "version"}, {"docker-compose", "version"}};
+	static const char *const probes[][5] = {{"docker", "compose", "version", "--short"},
+						{"docker-compose", "version", "--short"}};
 	struct buf version = {0};
 	bool is_too_old = false;
 
@@ -45,16 +46,17 @@ static int find_compose(struct strvec *command, const char *what, struct err *e)
 		buf_reset(&version);
 		if (host_program_output(probes[i], &version, NULL, &(struct err){0}) < 0)
 			continue;
-		is_too_old = version.len && strstr(version.data, "compose version 1."); /* it cannot print JSON */
-		for (const char *const *word = probes[i]; word[1]; word++)
+		is_too_old = version.len && !strncmp(version.data, "1.", 2); /* it cannot print JSON */
+		for (const char *const *word = probes[i]; word[2]; word++)
 			strvec_add(command, *word);
 	}
 	buf_clear(&version);
 	if (is_too_old)
-		return err_set(e, 0,
-			       "%s needs Compose 2 or later, and the installed docker-compose is version 1; install a newer "
-			       "one, or give the output of: docker compose config --format json",
-			       what);
+		return err_set(
+			e, 0,
+			"%s needs Compose 2 or later, and the installed docker-compose is version 1; install a newer "
+			"one, or give the output of: docker compose config --format json",
+			what);
 	if (command->n)
 		return 0;
 	return err_set(e, 0,

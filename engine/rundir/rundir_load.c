@@ -230,16 +230,11 @@ static struct timespec written_at(const char *dir)
 int rundir_load_header(json_t *j, struct run_options *o, struct rundir_record *rec, struct err *e)
 {
 	static const struct member_type types[] = {
-		{"version", JSON_STRING, true},
-		{"directory", JSON_STRING, true},
-		{"config", JSON_OBJECT, true},
-		{"runner", JSON_OBJECT, false},
-		{"compose", JSON_OBJECT, false},
-		{"env_all", JSON_TRUE, false},
-		{"hidden_given", JSON_INTEGER, false},
-		{"binaries", JSON_ARRAY, false},
-		{"architecture", JSON_STRING, false},
-		{0},
+		{"version", JSON_STRING, true},        {"directory", JSON_STRING, true},
+		{"config", JSON_OBJECT, true},         {"runner", JSON_OBJECT, false},
+		{"compose", JSON_OBJECT, false},       {"env_all", JSON_TRUE, false},
+		{"hidden_given", JSON_INTEGER, false}, {"binaries", JSON_ARRAY, false},
+		{"architecture", JSON_STRING, false},  {0},
 	};
 	const struct config_storage storage = {&o->faults, &o->scenario, &rec->sites};
 	uint64_t seed = 0;

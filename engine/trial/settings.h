@@ -64,7 +64,7 @@ struct run_options {
 	struct fault_config faults; /* cfg.faults, when there is something */
 	json_t *switches, *no_switch, *thread_profile, *durable; /* what cfg points to; owned */
 	json_t *test_origin;   /* "runner" of run.json, which simrun flaky writes for retest; owned; NULL: none */
-	json_t *compose_origin; /* the same for "compose": see run/config/compose_origin.h */
+	json_t *compose_origin; /* the same for "compose": see run/config/node/compose_origin.h */
 	json_t *bounds;        /* the same for "bounds", which searches write */
 	bool faults_said;      /* by -faults or -fault, not only by the file of -c */
 	config_given given;    /* see INPUT_GIVEN() */

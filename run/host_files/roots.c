@@ -56,8 +56,8 @@ json_t *input_roots_json(const struct inputs *in)
 	json_t *all = json_array();
 
 	for (const struct input_root *r = in->roots; r; r = r->next)
-		json_array_append_new(all, json_pack("{s:o, s:o, s:O, s:s*, s:s*}", "path", json_exact(r->path), "source",
-						     json_exact(r->source), "config", r->config, "id", r->id,
+		json_array_append_new(all, json_pack("{s:o, s:o, s:O, s:s*, s:s*}", "path", json_exact(r->path),
+						     "source", json_exact(r->source), "config", r->config, "id", r->id,
 						     "engine_id", r->engine_id));
 	return all;
 }
@@ -71,7 +71,8 @@ static int add_from_json(struct inputs *in, const json_t *j, struct err *e)
 			   !path[node_root_length(path)];
 
 	if (valid)
-		input_root_set_ids(input_root_add(in, path, source, config), json_string_value(json_object_get(j, "id")),
+		input_root_set_ids(input_root_add(in, path, source, config),
+				   json_string_value(json_object_get(j, "id")),
 				   json_string_value(json_object_get(j, "engine_id")));
 	json_decref(config);
 	free(path);

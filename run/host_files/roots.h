@@ -6,9 +6,9 @@
 #include "run/host_files/record.h"
 
 struct input_root {
-	char *path;     /* in the sandbox */
-	char *source;   /* the image, as guests named it */
-	json_t *config; /* as in struct image */
+	char *path;           /* in the sandbox */
+	char *source;         /* the image, as guests named it */
+	json_t *config;       /* as in struct image */
 	char *id, *engine_id; /* as in struct image; NULL also if the record has none */
 	struct input_root *next;
 

@@ -15,8 +15,8 @@ int input_open_unchanged(const struct inputs *in, const struct input *f);
 /* Fills r->image with this machine's image, which is unpacked at the first call. -1 with r->error. */
 int input_root_find(const struct inputs *in, struct input_root *r);
 /*
- * Finds the image with the root's recorded id, in the cache or else in the container engine, whatever its name stands for
- * today. Returns whether it exists. The caller clears *out in both cases.
+ * Finds the image with the root's recorded id, in the cache or else in the container engine, whatever its name stands
+ * for today. Returns whether it exists. The caller clears *out in both cases.
  */
 bool input_root_find_recorded(const struct input_root *r, struct image *out);
 /* The target of a link that was opened with O_PATH. Heap; NULL with errno. */

@@ -421,8 +421,8 @@ void cached_images_free(struct cached_image *list, size_t n)
 }
 
 /*
- * 1: it was removed. 0: it is in use. `image` is NULL for another kind of entry. The descriptor is a new one, so that the
- * caller's own locks count too.
+ * 1: it was removed. 0: it is in use. `image` is NULL for another kind of entry. The descriptor is a new one, so that
+ * the caller's own locks count too.
  */
 static int remove_unless_used(const struct image_cache *c, const char *entry, const struct cached_image *image,
 			      struct err *e)

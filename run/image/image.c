@@ -434,7 +434,8 @@ static int take_path(struct job *j, const char *path, const struct stat *st)
 int image_unpack(struct image *out, const char *source, const struct image_workspace *space, struct err *e)
 {
 	const char *name = image_name_in_engine(source);
-	const char *id = strncmp(source, IMAGE_OF_CACHE, strlen(IMAGE_OF_CACHE)) ? NULL : source + strlen(IMAGE_OF_CACHE);
+	const char *id =
+		strncmp(source, IMAGE_OF_CACHE, strlen(IMAGE_OF_CACHE)) ? NULL : source + strlen(IMAGE_OF_CACHE);
 	char *path = xstrdup(source);
 	struct job j = {out, source, name || id ? NULL : split_tag(path), space->work, space, NULL, e};
 	struct stat st;
@@ -443,7 +444,8 @@ int image_unpack(struct image *out, const char *source, const struct image_works
 	*out = (struct image){0};
 	if (!name && !id && stat(path, &st) < 0) {
 		err_set(e, errno, "cannot find it%s",
-			strstr(path, ".tar") ? "" : " (for an image of Docker or Podman, write " IMAGE_OF_ENGINE "NAME)");
+			strstr(path, ".tar") ? ""
+					     : " (for an image of Docker or Podman, write " IMAGE_OF_ENGINE "NAME)");
 		free(path);
 		return -1;
 	}

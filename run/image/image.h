@@ -11,7 +11,7 @@ struct image_cache;
 struct image {
 	char *dir;    /* the root file system on the host: an absolute path without links */
 	char *owners; /* a file with the text of image_tree_owners(); NULL: `dir` is the user's, and was not unpacked */
-	char *id;        /* its digest; NULL for a plain directory */
+	char *id;     /* its digest; NULL for a plain directory */
 	char *engine_id; /* what its container engine calls it, which may be another digest; NULL: it is not from one */
 	/* The members of an OCI configuration that image_config_take() keeps. */
 	json_t *config;

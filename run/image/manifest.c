@@ -276,10 +276,11 @@ static int check_choice(const struct search *s)
 	const char *tags = s->tags.len ? s->tags.data : "none";
 
 	if (s->tag && !s->tag_exists && !s->tags.len) /* the classic store of Docker saves NAME@DIGEST so */
-		return err_set(s->e, 0,
-			       "its images have no names, so simrun cannot find '%.200s'; save the image by a tag, or take it "
-			       "from the engine (with -compose, leave out -images)",
-			       s->tag);
+		return err_set(
+			s->e, 0,
+			"its images have no names, so simrun cannot find '%.200s'; save the image by a tag, or take it "
+			"from the engine (with -compose, leave out -images)",
+			s->tag);
 	if (s->tag && !s->tag_exists && strchr(s->tag, '@'))
 		return err_set(s->e, 0, "it records no image as '%.200s'; name the image by one of its tags: %s",
 			       s->tag, tags);

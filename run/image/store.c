@@ -70,8 +70,8 @@ static char *format_answer(const struct image *image, const struct err *e)
 {
 	json_t *j = !image ? json_pack("{s:o, s:i}", "error", json_exact(e->msg), "code", e->code)
 			   : json_pack("{s:o, s:o?, s:O, s:s*, s:s*}", "dir", json_exact(image->dir), "owners",
-				       image->owners ? json_exact(image->owners) : NULL, "config", image->config,
-				       "id", image->id, "engine_id", image->engine_id);
+				       image->owners ? json_exact(image->owners) : NULL, "config", image->config, "id",
+				       image->id, "engine_id", image->engine_id);
 	char *text = json_dumps(j, JSON_COMPACT);
 
 	ENSURE(text);

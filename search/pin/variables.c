@@ -1,7 +1,7 @@
 #include "search/pin/variables.h"
 
 #include "base/mem.h"
-#include "run/config/compose_origin.h"
+#include "run/config/node/compose_origin.h"
 #include "run/result.h"
 #include "run/secrets/passed.h"
 #include "run/secrets/placeholders.h"
@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 /*
- * False if only the description of the failure has the secret. It may be a token that the run itself made. Secrets of Compose
- * services are not needed either, because a retest takes the services from their file.
+ * False if only the description of the failure has the secret. It may be a token that the run itself made. Secrets of
+ * Compose services are not needed either, because a retest takes the services from their file.
  */
 static bool is_needed(const json_t *pin, const char *name)
 {

@@ -43,12 +43,12 @@ struct retest {
 	struct subject subject;
 	struct pinned_test test;
 	struct neighbourhood around;
-	struct rehunt *hunt;     /* NULL if the stored run has no symptom */
-	struct rehunt *at_sites; /* may be NULL */
-	uint64_t runs_for_sites; /* the -runs that its runs so far need */
-	struct engine en;        /* its tally has the counts */
+	struct rehunt *hunt;        /* NULL if the stored run has no symptom */
+	struct rehunt *at_sites;    /* may be NULL */
+	uint64_t runs_for_sites;    /* the -runs that its runs so far need */
+	struct engine en;           /* its tally has the counts */
 	struct buf changed_options; /* the members of x-simrun that have changed but keep their stored values */
-	struct tally close;      /* of the stored plan and its close neighbours */
+	struct tally close;         /* of the stored plan and its close neighbours */
 	struct {
 		uint64_t started, done, same;
 		uint64_t first_same; /* the lowest number among those */
@@ -98,8 +98,9 @@ void retest_clear_failures(struct retest *r);
 /* ---- services.c ---- */
 
 /*
- * Replaces the stored services with a new translation of their Compose files, and prints what has changed. If the stored run
- * has images but names no such files, it prints which services are tested. Returns an exit status, and sets r->e.
+ * Replaces the stored services with a new translation of their Compose files, and prints what has changed. If the
+ * stored run has images but names no such files, it prints which services are tested. Returns an exit status, and sets
+ * r->e.
  */
 int retest_update_services(struct retest *r);
 

@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/trial/lanes.h"
-#include "run/config/compose_origin.h"
+#include "run/config/node/compose_origin.h"
 #include "run/host_files/record.h"
 #include "search/flaky/test_options.h"
 
@@ -63,7 +63,8 @@ static void add_differences(struct buf *out, const struct subject *s, const char
 	json_t *keys = keys_of_both(stored, today), *unused;
 	const char *key;
 
-	json_object_foreach(keys, key, unused) {
+	json_object_foreach(keys, key, unused)
+	{
 		json_t *before = json_object_get(stored, key), *after = json_object_get(today, key);
 		char *path = xasprintf("%s%s%s", prefix, *prefix ? "." : "", key);
 
@@ -102,7 +103,8 @@ static void print_stored_services(const struct retest *r)
 		if (p->root)
 			buf_addf(&services, "%s%s (%s)", services.len ? ", " : "", p->name, p->root);
 	if (services.len) {
-		buf_addf(&line, "%s: testing the stored services, not those of today's Compose file or simrun.json: %.1000s",
+		buf_addf(&line,
+			 "%s: testing the stored services, not those of today's Compose file or simrun.json: %.1000s",
 			 r->name, services.data);
 		printable_error(line.data);
 	}
@@ -118,7 +120,8 @@ static void merge_settings(json_t *scenario, json_t *before, json_t *after)
 	json_t *keys = keys_of_both(before, after), *unused;
 	const char *key;
 
-	json_object_foreach(keys, key, unused) {
+	json_object_foreach(keys, key, unused)
+	{
 		if (!is_same(json_object_get(scenario, key), json_object_get(before, key)))
 			continue;
 		if (json_object_get(after, key))
@@ -137,7 +140,8 @@ static bool has_fault_target(const struct scenario *sc)
 	return false;
 }
 
-/* Translates the project of a find of `simrun flaky` in the directory of that command, and adapts it as that command did. */
+/* Translates the project of a find of `simrun flaky` in the directory of that command, and adapts it as that command
+ * did. */
 static int translate_for_tests(struct retest *r, const struct compose_origin *origin, struct scenario *out)
 {
 	const char *directory = json_string_value(json_object_get(r->subject.o.test_origin, "directory"));

@@ -388,9 +388,10 @@ json_t *root_launch_config(const struct launch *l)
 /* Returns Docker's default capabilities (oci/caps/defaults.go of Moby), and those that the node's settings add. */
 static uint64_t capabilities_of(const struct sim *s, const struct node_root *r)
 {
-	static const int defaults[] = {CAP_CHOWN,      CAP_DAC_OVERRIDE, CAP_FOWNER,      CAP_FSETID,  CAP_KILL,
-				       CAP_SETGID,     CAP_SETUID,       CAP_SETPCAP,     CAP_NET_RAW, CAP_NET_BIND_SERVICE,
-				       CAP_SYS_CHROOT, CAP_MKNOD,        CAP_AUDIT_WRITE, CAP_SETFCAP};
+	static const int defaults[] = {CAP_CHOWN,       CAP_DAC_OVERRIDE,     CAP_FOWNER,     CAP_FSETID,
+				       CAP_KILL,        CAP_SETGID,           CAP_SETUID,     CAP_SETPCAP,
+				       CAP_NET_RAW,     CAP_NET_BIND_SERVICE, CAP_SYS_CHROOT, CAP_MKNOD,
+				       CAP_AUDIT_WRITE, CAP_SETFCAP};
 	const struct program *p = scenario_find(s->cfg->scenario, r->path + sizeof NODE_ROOTS);
 	uint64_t bits = 0;
 

@@ -229,7 +229,8 @@ static int service_capabilities(struct parser *p, const json_t *j, void *to)
 		return -1;
 	for (size_t i = 0; i < names->n; i++)
 		if (!added_capability(names->v[i]))
-			return json_fail(p, "cannot add '%.100s'; simrun-config(5) lists the capabilities", names->v[i]);
+			return json_fail(p, "cannot add '%.100s'; simrun-config(5) lists the capabilities",
+					 names->v[i]);
 	return 0;
 }
 
@@ -264,7 +265,8 @@ static const struct field service_fields[] = {
 		 "`NAME:TARGET:tmpfs` is a volume that is empty at each start; see docs/reference/services.md."},
 	{"stop_signal", service_stop_signal, "\"SIGINT\"", .help = "the signal that asks it to end; default SIGTERM",
 	 .more = "The fault `stop` and the end of the run send it. `image` selects the image's `StopSignal`."},
-	{"pid1", service_pid1, "\"program\"", .help = "what has the role of pid 1 in the node: `program`, `init` or `none`",
+	{"pid1", service_pid1, "\"program\"",
+	 .help = "what has the role of pid 1 in the node: `program`, `init` or `none`",
 	 .more = "With `program` and `init`, only the first process gets the stop signal and the signals for pid 1, and the "
 		 "node ends when it exits. With `program`, it ignores other processes' signals unless it has a handler. The "
 		 "default is `none`."},
@@ -429,8 +431,8 @@ static void own_list(struct strvec *list, char *(*numbered)(const char *text, un
 void service_copy(struct service *to, const struct service *from, char *(*numbered)(const char *text, unsigned number),
 		  unsigned number)
 {
-	struct strvec *lists[] = {&to->settings.aliases, &to->settings.ports, &to->settings.volumes, &to->health.test,
-				  &to->groups, &to->capabilities};
+	struct strvec *lists[] = {&to->settings.aliases, &to->settings.ports, &to->settings.volumes,
+				  &to->health.test,      &to->groups,         &to->capabilities};
 	const struct node_settings *settings = &from->settings;
 
 	*to = *from;

@@ -33,10 +33,10 @@ struct service {
 	size_t ndependencies;
 	struct start_hook *post_start;
 	size_t nhooks;
-	struct strvec groups; /* beside those of its user */
+	struct strvec groups;       /* beside those of its user */
 	struct strvec capabilities; /* beside Docker's default set */
-	char *network_of;     /* the program whose machine it shares; NULL: none */
-	unsigned line;        /* of "depends_on" in the file */
+	char *network_of;           /* the program whose machine it shares; NULL: none */
+	unsigned line;              /* of "depends_on" in the file */
 };
 
 struct parser;

@@ -128,9 +128,12 @@ uint64_t added_capability(const char *name)
 	static const struct {
 		const char *name;
 		int number;
-	} known[] = {{"LINUX_IMMUTABLE", CAP_LINUX_IMMUTABLE}, {"IPC_LOCK", CAP_IPC_LOCK},
-		     {"IPC_OWNER", CAP_IPC_OWNER},             {"SYS_NICE", CAP_SYS_NICE},
-		     {"SYS_RESOURCE", CAP_SYS_RESOURCE},       {"WAKE_ALARM", CAP_WAKE_ALARM}};
+	} known[] = {{"LINUX_IMMUTABLE", CAP_LINUX_IMMUTABLE},
+		     {"IPC_LOCK", CAP_IPC_LOCK},
+		     {"IPC_OWNER", CAP_IPC_OWNER},
+		     {"SYS_NICE", CAP_SYS_NICE},
+		     {"SYS_RESOURCE", CAP_SYS_RESOURCE},
+		     {"WAKE_ALARM", CAP_WAKE_ALARM}};
 	uint64_t bits = 0;
 
 	name += strncasecmp(name, "CAP_", strlen("CAP_")) ? 0 : strlen("CAP_");

@@ -50,8 +50,8 @@ int volume_spec_parse(const char *text, struct volume_spec *out, struct err *e);
 /* A name with or without "SIG", or a number. STOP_SIGNAL_OF_IMAGE gives 0. */
 int stop_signal_parse(const char *text, int *out, struct err *e);
 /*
- * Returns the bits of a capability that can be added to root in an image, with or without "CAP_" in its name. "ALL" gives
- * all of them, and any other name 0.
+ * Returns the bits of a capability that can be added to root in an image, with or without "CAP_" in its name. "ALL"
+ * gives all of them, and any other name 0.
  */
 uint64_t added_capability(const char *name);
 /* Checks every setting. After a failure, *member is the name of the wrong one in simrun.json. */

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # The tests of run.sh. This script is pid 1 of the namespaces, so its end kills the engine and all containers.
+# shellcheck disable=SC2317 # the parts are called by name
 set -u
 if [ $$ != 1 ] || [ -z "${ENGINE_FILES-}" ]; then
 	echo "$0 starts Docker and changes mounts; use tests/host/engine/run.sh" >&2
@@ -44,10 +45,10 @@ start_engine() {
 		dockerd --host "$DOCKER_HOST" --data-root "$state/data" --storage-driver overlay2 --exec-opt native.cgroupdriver=cgroupfs \
 		--bridge=none --iptables=false --ip6tables=false --ip-forward=false --init-path "$packages/usr/bin/tini-static" \
 		>"$work/dockerd.log" 2>&1 &
-	await $! grep -q 'API listen on' "$work/dockerd.log" || return
+	await $! grep -qs 'API listen on' "$work/dockerd.log" || return
 	echo "{version: 0.1, storage: {filesystem: {rootdirectory: $state/registry}}, http: {addr: '$registry'}}" >"$state/registry.yml"
 	docker-registry serve "$state/registry.yml" >"$work/registry.log" 2>&1 &
-	await $! grep -q 'listening on' "$work/registry.log"
+	await $! grep -qs 'listening on' "$work/registry.log"
 }
 
 enter_copy_of() { # DIRECTORY
@@ -80,8 +81,8 @@ build_musl_probe() {
 publish_probes() {
 	load_images plain && build_musl_probe || return
 	for image in shell musl; do
-		docker build -q --network host -f $image.Dockerfile -t $registry/$image . && docker push -q $registry/$image &&
-			docker rmi $registry/$image || return
+		docker build -q --network host -f "$image.Dockerfile" -t "$registry/$image" . && docker push -q "$registry/$image" &&
+			docker rmi "$registry/$image" || return
 	done
 	docker-compose pull -q
 }

@@ -134,7 +134,7 @@ test_programs() {
 	)"
 	printf '#!/bin/sh\n[ "$1" = version ] || { echo "line 3: bad" >&2; exit 1; }\n' >"$engine/compose"
 	clean "Compose's error is shown" "$(ends 129 'docker failed: line 3: bad$' -compose compose.yaml)"
-	mkdir old && printf '#!/bin/sh\necho docker-compose version 1.29.2, build unknown\n' >old/docker-compose && chmod +x old/*
+	mkdir old && printf '#!/bin/sh\necho 1.29.2\n' >old/docker-compose && chmod +x old/*
 	clean 'Compose 1 is named' "$(
 		as "$user" env PATH="$PWD/old" "$simrun" -compose compose.yaml >"$out_file" 2>&1
 		said 'needs Compose 2 or later'

@@ -3,6 +3,7 @@
 echo "id=$(id)"
 echo "directory=$PWD"
 echo "umask=$(umask)"
+# shellcheck disable=SC3028 # the engine sets HOSTNAME
 echo "variables=$HOME $HOSTNAME $PATH ${FROM_IMAGE-} ${FROM_FILE-}"
 echo "etc-hostname=$(cat /etc/hostname)"
 while read -r name value; do

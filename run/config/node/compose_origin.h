@@ -1,9 +1,9 @@
 /*
- * The Compose project from which a run's services came, so that `simrun retest` can translate it again. It is the member
- * "compose" of run.json and of pin files (docs/guides/retest.md).
+ * The Compose project from which a run's services came, so that `simrun retest` can translate it again. It is the
+ * member "compose" of run.json and of pin files (docs/guides/retest.md).
  */
-#ifndef RUN_CONFIG_COMPOSE_ORIGIN_H
-#define RUN_CONFIG_COMPOSE_ORIGIN_H
+#ifndef CONFIG_NODE_COMPOSE_ORIGIN_H
+#define CONFIG_NODE_COMPOSE_ORIGIN_H
 
 #include "run/config/scenario.h"
 

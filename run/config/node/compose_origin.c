@@ -1,4 +1,4 @@
-#include "run/config/compose_origin.h"
+#include "run/config/node/compose_origin.h"
 
 #include "run/config/json_text.h"
 
