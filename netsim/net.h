@@ -49,7 +49,7 @@ struct net {
 	struct list socks;    /* every socket in order of creation, also those without a descriptor */
 	struct list dgrams;   /* on their way */
 	int64_t missed_dgram_ns; /* the last net_note_missed_dgram(); 0: never */
-	int64_t retransmit_ns;   /* the latest time for which TCP has planned to send something again; 0: it never has */
+	int64_t retransmit_ns;   /* the latest time at which TCP will resend something that a link has lost; 0: none */
 	uint64_t next_id;
 	uint64_t next_conn, next_dgram; /* numbers of TCP connections and datagrams */
 	struct capture *capture; /* somebody looks on; NULL: nobody. See capture.h */

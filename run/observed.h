@@ -102,7 +102,7 @@ struct observed_summary {
 	int64_t wait_ns[OBSERVED_TIMEOUTS][OBSERVED_WAIT_SAMPLES]; /* when some of those waits began, or 0 */
 	/* When the driver made some of its syncs, and some of its writes to files; or 0. */
 	int64_t sync_ns[OBSERVED_WAIT_SAMPLES], write_ns[OBSERVED_WAIT_SAMPLES];
-	int64_t retransmit_ns; /* the latest time for which TCP has planned to send something again, or 0 */
+	int64_t retransmit_ns; /* the latest time at which TCP was to resend something that a link had lost, or 0 */
 	uint64_t buggify_calls;
 	uint64_t fault_ends;                             /* occurrences of event=faults_end */
 	int64_t fault_end_ns[OBSERVED_FAULT_ENDS];       /* their times; the last element has the latest */

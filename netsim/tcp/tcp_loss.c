@@ -154,7 +154,7 @@ static int64_t fast_retransmit_ns(const struct flow *f, const struct segment *g)
 }
 
 /* The segment did not arrive; it is sent again after the retransmission timeout, and nothing behind it is of use before. */
-static void send_again(struct flow *f, struct segment *g)
+static void send_again(struct flow *f, struct segment *g, enum link_fate fate)
 {
 	struct vclock *clock = &f->conn->net->k->clock;
 	int64_t rto = g->kind == SEG_SYN_ACK || g->kind == SEG_HANDSHAKE_ACK ? TCP_SYN_RTO_NS : TCP_RTO_MIN_NS;
@@ -166,7 +166,8 @@ static void send_again(struct flow *f, struct segment *g)
 	if (f->lost == 1 && fast_retransmit_ns(f, g))
 		rto = fast_retransmit_ns(f, g);
 	g->at_ns = MIN(vclock_add(clock->now_ns, MIN(rto << MIN(f->lost - 1, 20u), TCP_RTO_MAX_NS)), deadline_ns(f));
-	f->conn->net->retransmit_ns = MAX(f->conn->net->retransmit_ns, g->at_ns);
+	if (fate == LINK_LOST) /* otherwise the receiver has dropped it, as a hung server with a full backlog does */
+		f->conn->net->retransmit_ns = MAX(f->conn->net->retransmit_ns, g->at_ns);
 	if (f->conn->net->capture)
 		capture_tcp_again(f, g, g->at_ns - one_way_ns(f));
 	flow_schedule(f);
@@ -253,12 +254,14 @@ bool flow_first_arrives(struct flow *f, struct segment *g)
 {
 	struct conn *c = f->conn;
 	bool drop = dropped(f, g);
+	enum link_fate fate;
 
 	if (net_plain(c->net) && !f->lost && !drop && !f->late && !c->silenced)
 		return true;
 	if (f->lost && c->net->k->clock.now_ns >= deadline_ns(f) && time_out(f))
 		return false;
-	switch (fate_of(f, g)) {
+	fate = fate_of(f, g);
+	switch (fate) {
 	case LINK_PASSES:
 		if (drop)
 			break;
@@ -269,13 +272,13 @@ bool flow_first_arrives(struct flow *f, struct segment *g)
 	case LINK_LOST:
 		break;
 	}
-	if (g->kind == SEG_SYN && c->end[0] && timer_armed(&c->end[0]->timer))
+	if (fate == LINK_LOST && g->kind == SEG_SYN && c->end[0] && timer_armed(&c->end[0]->timer))
 		c->net->retransmit_ns = MAX(c->net->retransmit_ns, c->end[0]->timer.at_ns);
 	if (lost_for_good(f, g)) {
 		drop_first(f);
 		flow_schedule(f);
 	} else {
-		send_again(f, g);
+		send_again(f, g, fate);
 	}
 	return false;
 }

@@ -243,7 +243,10 @@ static bool is_driver(const char *node)
 	return node && !strcmp(node, "driver");
 }
 
-/* A slow back-off looks like a server that never recovers, so the find names the range that leaves such outages out. */
+/*
+ * If the test has failed after the recovery from a long outage, adds a hint with the -faults range that leaves such
+ * outages out. simrun cannot tell a slow back-off from a server that never recovers.
+ */
 static void note_slow_recovery(struct trial *t, struct find *find)
 {
 	plan_each(entry, trial_applied(t)) {

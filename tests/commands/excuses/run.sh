@@ -148,6 +148,19 @@ recoveries() {
 	exits 0 'so does one that goes on trying' "${crashed[@]}" -faults crash bash reconnect.sh 999
 }
 
+# The sleep of 30 s makes the long outage last 37.5 s. TCP retransmits 25 s and 51 s after it has begun.
+retransmissions() {
+	local cut=("${hunt[@]}" -runs 8 -until-fail -shrink 0 -faults partition)
+	local script='SIMRUN_NODE=db python3 -S backoff.py db & sleep 1
+		SIMRUN_NODE=app sh -c "sleep 30 & python3 -S backoff.py app" & sleep 1
+		simrun setup-complete; python3 -S backoff.py "$0"'
+
+	cp "$here/backoff.py" . || exit 1
+	answers 0 'the 10 s of recovery begin with the last retransmission' '^gave up' "${cut[@]}" sh -c "$script" 48
+	answers 1 'a full backlog does not put them off' '^failure 1 ' "${cut[@]}" -env WEDGES=1 sh -c "$script" 63
+	says 'that find is about the recovery' 'over 10 s after a long outage'
+}
+
 failed_starts() {
 	local crash=(simrun -fault 'crash:node=db,at=50ms,downtime=10ms')
 	local start='SIMRUN_NODE=db sh -c "mkdir lock && sleep 0.1 && : >ready && sleep 999" &'
@@ -183,6 +196,6 @@ polling() {
 	exits 0 '-strict finishes them' simrun flaky -j 1 -seed 1 -runs 30 -strict ./poller patient
 }
 
-[ $# -gt 0 ] || set -- table sanitizers setups values giving_up links outages recoveries failed_starts
+[ $# -gt 0 ] || set -- table sanitizers setups values giving_up links outages recoveries retransmissions failed_starts
 for part; do "$part"; done
 done_testing
