@@ -219,6 +219,11 @@ void journal_end(struct journal *j, struct reporter *r, const struct tally *tall
 		json_object_set_new(line, "gaps", json_exact(tally->gaps.data));
 	if (tally->can_finish)
 		json_object_set_new(line, "can_finish", json_true());
+	if (j->o->shard.of == SHARD_OF_TESTS && r->summary.excused.n) /* other journals have them in their runs */
+		json_object_set_new(line, "excused",
+				    json_pack("{s:I, s:I, s:o}", "stopped", (json_int_t)tally->stopped, "warned",
+					      (json_int_t)tally->warned, "failures",
+					      unnoticed_excused_json(&r->summary.excused)));
 	buf_add(&scope, r->hunt_scope.data, r->hunt_scope.len);
 	for (size_t i = 0; i < r->nwarnings; i++)
 		if (!r->warnings[i].seeds) /* a merge gets the other warnings from the runs */

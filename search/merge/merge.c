@@ -1,6 +1,7 @@
 #include "search/merge/merge.h"
 
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "base/printable.h"
 #include "engine/pack/folder.h"
 #include "engine/report/report_run.h"
@@ -358,6 +359,16 @@ static void add_gaps(struct tally *tally, const struct attempt *a)
 	free(gaps);
 }
 
+/* Adds the excused runs of a shard of `simrun flaky`, whose journal lists tests and not runs. */
+static void add_excused(struct merge *m, const struct attempt *a)
+{
+	const json_t *excused = json_object_get(a->end, "excused");
+
+	m->tally.stopped += (uint64_t)json_count_at(excused, "stopped");
+	m->tally.warned += (uint64_t)json_count_at(excused, "warned");
+	unnoticed_import_excused(&m->reporter.summary.excused, json_object_get(excused, "failures"));
+}
+
 static void conclude(struct merge *m, struct buf *open)
 {
 	const struct selection *s = m->selection;
@@ -366,6 +377,7 @@ static void conclude(struct merge *m, struct buf *open)
 	for (uint64_t k = 0; k < s->shards; k++)
 		if (s->counted[k]) {
 			add_gaps(tally, s->counted[k]);
+			add_excused(m, s->counted[k]);
 			line_table_add_json(&m->reporter.reach.table, json_object_get(s->counted[k]->end, "lines"));
 			tally->can_finish |= json_is_true(json_object_get(s->counted[k]->end, "can_finish"));
 			tally->enough |= attempt_ended_by(s->counted[k], "failures");

@@ -193,6 +193,23 @@ int unnoticed_store_excused(const struct trial *t, struct buf *command, struct e
 	return store_excused(t, "", command, e);
 }
 
+static json_t *excused_json(const struct unnoticed_error *error, uint64_t runs)
+{
+	return json_pack("{s:I, s:b, s:I, s:o, s:o}", "key", (json_int_t)error->key, "stopped",
+			 error->excuse == EXCUSE_STOP, "runs", (json_int_t)runs, "text",
+			 json_bytes(error->text.data, error->text.len), "command",
+			 json_bytes(error->command.data ?: "", error->command.len));
+}
+
+json_t *unnoticed_excused_json(const struct unnoticed *u)
+{
+	json_t *failures = json_array();
+
+	for (size_t i = 0; i < u->n; i++)
+		json_array_append_new(failures, excused_json(&u->v[i], u->v[i].runs));
+	return failures;
+}
+
 json_t *unnoticed_export_excused(struct unnoticed *u, const struct trial *t)
 {
 	json_t *failures = json_array();
@@ -210,10 +227,7 @@ json_t *unnoticed_export_excused(struct unnoticed *u, const struct trial *t)
 	for (struct unnoticed_error *error = u->v; error < u->v + u->n; error++) {
 		if (error->last_run != t->index + 1)
 			continue;
-		json_array_append_new(failures,
-				      json_pack("{s:I, s:i, s:o, s:o}", "key", (json_int_t)error->key, "excuse",
-						error->excuse, "text", json_bytes(error->text.data, error->text.len),
-						"command", json_bytes(error->command.data ?: "", error->command.len)));
+		json_array_append_new(failures, excused_json(error, 1));
 		error->last_run = 0; /* another engine of this process counts its trials from 0 again */
 	}
 	return failures;
@@ -224,19 +238,20 @@ void unnoticed_import_excused(struct unnoticed *u, const json_t *failures)
 	for (size_t k = 0; k < json_array_size(failures); k++) {
 		const json_t *failure = json_array_get(failures, k);
 		struct unnoticed_error error = {.key = (uint64_t)json_integer_value(json_object_get(failure, "key")),
-						.excuse = (enum excuse)json_count_at(failure, "excuse"),
-						.runs = 1};
+						.excuse = json_flag_at(failure, "stopped") ? EXCUSE_STOP : EXCUSE_WARNING,
+						.runs = (uint64_t)json_count_at(failure, "runs")};
+		const char *text = json_text_at(failure, "text"), *command = json_text_at(failure, "command");
 		size_t i = 0;
 
 		while (i < u->n && u->v[i].key != error.key)
 			i++;
 		if (i < u->n) {
-			u->v[i].runs++;
+			u->v[i].runs += error.runs;
 		} else if (u->n == ERRORS_MAX) {
 			u->has_more = true;
 		} else {
-			buf_adds(&error.text, json_text_at(failure, "text"));
-			buf_adds(&error.command, json_text_at(failure, "command"));
+			printable_add(&error.text, text, strlen(text));
+			printable_add(&error.command, command, strlen(command));
 			ARRAY_APPEND(u->v, u->n, error);
 		}
 	}

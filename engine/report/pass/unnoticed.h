@@ -45,7 +45,9 @@ int unnoticed_store_excused(const struct trial *t, struct buf *command, struct e
  * only if `u` lacks one of them. The caller releases the array.
  */
 json_t *unnoticed_export_excused(struct unnoticed *u, const struct trial *t);
-/* Counts one run for each failure of that array. */
+/* Returns the whole list as such an array. It must have only stops and warnings, as that of `simrun flaky` has. */
+json_t *unnoticed_excused_json(const struct unnoticed *u);
+/* Adds the failures of such an array, with their counts of runs, to the list. */
 void unnoticed_import_excused(struct unnoticed *u, const json_t *failures);
 /* Removes an accepted failure from that list, because it has turned out to fail the command. */
 void unnoticed_remove_accepted(struct unnoticed *u, const struct failure *failure);

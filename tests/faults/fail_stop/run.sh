@@ -228,7 +228,7 @@ part_msan() {
 }
 
 part_counts() {
-	local other='simrun quiet 1s; sleep 1; [ "$BUG" != 1 ] || simrun fail "another bug"' command
+	local other='simrun quiet 1s; sleep 1; [ "$BUG" != 1 ] || simrun fail "another bug"' command count
 	local excused='stop after a disk error, in [0-9]+ runs?: <code>'
 
 	answers 0 'a sweep counts its excused runs' '; 2 excused failures' \
@@ -244,6 +244,11 @@ part_counts() {
 		simrun flaky -j 1 -seed 1 -runs 6 -html flaky.html -fault "$error" bash script.sh exit
 	capture sh -c "$(sed -nE "s/.*$excused([^<]*)<.*/\1/p" flaky.html)"
 	says 'and its page has a command for the stop' 'giving up'
+	capture simrun flaky -j 1 -seed 1 -runs 4 -shard 1/1 -shard-dir "$work/shards" -fault "$error" bash script.sh exit
+	count=$(grep -oE '; [0-9]+ excused failure' "$out_file")
+	answers 0 'a merge of its shards has the same count' "${count:-a count}" simrun merge -html merged.html "$work/shards"
+	capture sh -c "$(sed -nE "s/.*$excused([^<]*)<.*/\1/p" merged.html)"
+	says 'and the command' 'giving up'
 }
 
 part_hunts() {
