@@ -127,7 +127,8 @@ static struct strvec candidates(const struct link *l)
 /* Returns the path of *out, which the caller frees; or NULL. */
 static char *follow(struct debug_file *d, const struct link *l, struct symbols *out)
 {
-	char *cache = *l->id ? debug_file_cache() : NULL, *found = NULL;
+	const char *cache = *l->id ? debug_file_cache() : NULL;
+	char *found = NULL;
 	struct strvec paths = candidates(l);
 	bool last_exists = false;
 
@@ -148,7 +149,6 @@ static char *follow(struct debug_file *d, const struct link *l, struct symbols *
 	if (cache && !last_exists)
 		d->wanted = xstrdup(l->id);
 	strvec_clear(&paths);
-	free(cache);
 	return found;
 }
 
@@ -205,8 +205,8 @@ static char *path_from_variable(const char *name, const char *rest)
 	return path;
 }
 
-/* The order is that of libdebuginfod, which prefers the cache of its old releases if that exists. */
-char *debug_file_cache(void)
+/* Returns the cache that libdebuginfod would choose. It prefers the cache of its old releases if that exists. */
+static char *find_cache(void)
 {
 	char *path;
 
@@ -220,4 +220,11 @@ char *debug_file_cache(void)
 	free(path);
 	return path_from_variable("XDG_CACHE_HOME", "/debuginfod_client")
 		       ?: path_from_variable("HOME", "/.cache/debuginfod_client");
+}
+
+const char *debug_file_cache(void)
+{
+	static const char *cache;
+
+	return cache = cache ?: find_cache();
 }

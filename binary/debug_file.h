@@ -30,7 +30,10 @@ struct debug_file {
 /* `program` is the absolute path of `elf`. It finds nothing before lines_library(). */
 void debug_file_find(struct debug_file *d, const char *program, const struct elf_file *elf);
 void debug_file_close(struct debug_file *d);
-/* The directory of debuginfod's clients, which the caller frees. NULL without DEBUGINFOD_URLS. */
-char *debug_file_cache(void);
+/*
+ * Returns the absolute path of the cache of debuginfod's clients, or NULL without DEBUGINFOD_URLS. The first call
+ * decides, so make it before a sandbox changes the working directory and hides the host's files.
+ */
+const char *debug_file_cache(void);
 
 #endif

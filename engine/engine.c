@@ -5,6 +5,7 @@
 #include "run/config/switch_spec.h"
 #include "base/array.h"
 #include "base/mem.h"
+#include "binary/debug_file.h"
 #include "binary/lines.h"
 #include "binary/memo.h"
 #include "run/result/symptom/env_hint.h"
@@ -582,6 +583,7 @@ int engine_open(struct engine *en, struct run_options *o, enum report_style styl
 {
 	ENSURE(engine_simulator);
 	*en = (struct engine){.o = o, .tally.strict = o->strict, .trace_file = -1};
+	debug_file_cache(); /* it must be known before any sandbox exists */
 	if (reporter_init(&en->reporter, o, style, &en->e) < 0 || files_options_prepare(o, &en->e) < 0)
 		return -1;
 	if (!ARCH_X86_CODE && refuse_instructions(&o->cfg, &en->e) < 0)

@@ -40,7 +40,7 @@ static int download(const char *id, int limit_s)
 	void *library = dlopen("libdebuginfod.so.1", RTLD_NOW);
 	void *(*begin)(void) = library ? dlsym(library, "debuginfod_begin") : NULL;
 	int (*find)(void *, const char *, int, char **) = begin ? dlsym(library, "debuginfod_find_debuginfo") : NULL;
-	char *cache = debug_file_cache();
+	char *cache = xstrdup(debug_file_cache());
 	sigset_t none;
 	int fd;
 

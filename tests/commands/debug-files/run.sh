@@ -156,6 +156,7 @@ test_debuginfod() {
 	rm -r "$XDG_CACHE_HOME"
 	answers 1 'for a find' "SIGSEGV in store::poke \($crash\)" "${serve[@]}" simrun hunt -j 1 -runs 2 ./one crash
 	DEBUGINFOD_CACHE_PATH=relative has_lines 'a relative cache' "${serve[@]}" simrun ./one crash
+	DEBUGINFOD_CACHE_PATH=other has_lines 'also in the plain sandbox' "${serve[@]}" simrun -sandbox plain ./one crash
 	mkdir -p old-home/.debuginfod_client_cache
 	HOME=$PWD/old-home XDG_CACHE_HOME=$PWD/unused has_lines 'the cache of old clients' "${serve[@]}" simrun ./one crash
 
