@@ -73,11 +73,15 @@ const char *failing_type(const struct workload *w)
 	return NULL;
 }
 
-/* A healthy store refuses a cas, aborts transactions, and accepts no write at a replica. */
+/*
+ * Counts the request if it is a write that should succeed. A healthy store refuses a cas, aborts transactions, and
+ * accepts no write at a replica. A dequeue from an empty queue writes nothing.
+ */
 static void count_write(struct workload *w, const struct client *client, const json_t *request,
 			const struct answer *answer)
 {
 	if (request_only_reads(request) || request_is(request, "cas") || answer->is_not_leader ||
+	    (request_is(request, "dequeue") && answer->outcome == OUTCOME_OK && json_is_null(answer->result)) ||
 	    (answer->outcome == OUTCOME_FAILED && (request_is(request, "txn") || request_is(request, "transfer"))))
 		return;
 	w->writes++;
