@@ -16,7 +16,10 @@ enum { LEAST_POLLS = 10 };
 
 /* The script gets this long to start the node again, if no other node runs and no client has ever reached this one. */
 static const int64_t short_wait_ns = 5 * NS_PER_S;
-/* If only one of the two holds, the test may be past a set-up whose end it does not report, and may need no restart. */
+/*
+ * It gets this long if another node runs or a client has reached this one. The test may then be past a set-up whose
+ * end it does not report, and may need no restart.
+ */
 static const int64_t long_wait_ns = 180 * NS_PER_S;
 
 /* Returns when a thread of the driver or of a scenario's workload last began to wait. */
@@ -62,7 +65,7 @@ static bool is_polled_in_vain(struct sim *s, const struct node *n, const struct 
 	       s->kern.clock.now_ns - death->at_ns >= (has_others || h->was_reached ? long_wait_ns : short_wait_ns);
 }
 
-/* `simrun workload` and a scenario's duration limit the set-up themselves. */
+/* Returns whether the run is in a set-up without a time limit. `simrun workload` and a scenario's duration set one. */
 static bool is_in_unlimited_setup(const struct sim *s)
 {
 	return s->res->setup == SETUP_OPEN && !s->sdk->workload && !stage_parting(s) &&

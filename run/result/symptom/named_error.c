@@ -73,7 +73,9 @@ static bool go_names_error(const struct symptom *panic, const struct printed *p,
 	return block_names_error(p, find_last(p, p->n, "^panic: "), ".", error);
 }
 
-/* The symptom may be the panic of an earlier thread. An error of the crate anyhow lists its causes after the message.
+/*
+ * Finds the panic with this message, which may be that of an earlier thread, and reads the lines after it. An error of
+ * the crate `anyhow` lists its causes there.
  */
 static bool rust_names_error(const struct symptom *panic, const struct printed *p, int error)
 {
