@@ -108,8 +108,8 @@ END
 	answers 0 'a warning if nine of ten writes fail' "$failed" "${calm[@]}" sh late.sh 15
 	answers 2 'it means not tested' 'not tested .*writes or more failed' "${calm[@]}" -strict sh late.sh 15
 	answers 2 'also in a hunt' 'writes or more failed' simrun hunt -j 1 -runs 2 -strict -faults pause sh late.sh 15
-	answers 0 'a dequeue from an empty queue is no write' "$failed" "${calm[@]}" sh -c 'SIMRUN_NODE=db sh -c "sleep 15; : >open; sleep 99" &
-		simrun workload queue -for 4s -clients 1 -rate 10 -enqueue "[ -e open ] && echo \$VALUE >>queue" \
+	answers 0 'a dequeue from an empty queue is no write' "$failed" "${calm[@]}" sh -c 'SIMRUN_NODE=db sh -c "sleep 20; : >open; sleep 99" &
+		simrun workload queue -for 4s -clients 1 -rate 4 -enqueue "[ ! -e queue -o -e open ] && echo \$VALUE >>queue" \
 			-dequeue "! [ -s queue ] || { head -n 1 queue; sed -i 1d queue; }"'
 	succeeds 'a few may fail' "${calm[@]}" -strict sh late.sh 0.3
 	succeeds 'after a fault all may' "${calm[@]}" -strict -fault pause:node=db,at=50ms,for=15s sh late.sh 0.3
