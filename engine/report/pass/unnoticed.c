@@ -238,7 +238,8 @@ void unnoticed_import_excused(struct unnoticed *u, const json_t *failures)
 	for (size_t k = 0; k < json_array_size(failures); k++) {
 		const json_t *failure = json_array_get(failures, k);
 		struct unnoticed_error error = {.key = (uint64_t)json_integer_value(json_object_get(failure, "key")),
-						.excuse = json_flag_at(failure, "stopped") ? EXCUSE_STOP : EXCUSE_WARNING,
+						.excuse =
+							json_flag_at(failure, "stopped") ? EXCUSE_STOP : EXCUSE_WARNING,
 						.runs = (uint64_t)json_count_at(failure, "runs")};
 		const char *text = json_text_at(failure, "text"), *command = json_text_at(failure, "command");
 		size_t i = 0;
