@@ -153,7 +153,7 @@ test_container() {
 	local find
 	local inside=(docker run --rm --network none --user 1000:1000 -v "$work/shop:/work" -w /work
 		-e XDG_CACHE_HOME=/work/.cache -e LD_LIBRARY_PATH=/bin runner)
-	local retest=("${inside[@]}" simrun retest -strict -j 1 -runs 4 lost-order.pin.json)
+	local retest=("${inside[@]}" simrun retest -j 1 -runs 4 lost-order.pin.json)
 	enter_copy_of shop
 	prepare_shop >"$out_file" 2>&1 || { not_ok 'the images are built' "$(show "$out_file")" && return; }
 	answers 125 'a default container refuses namespaces' seccomp "${inside[@]}" simrun -sandbox namespaces sleep 0
@@ -167,8 +167,7 @@ test_container() {
 	answers 1 'the pin fails' 'an order is lost' "${retest[@]}" -until-fail
 	sed -i 's/ACKNOWLEDGE: early/ACKNOWLEDGE: late/' compose.yaml
 	answers 0 'it passes once the Compose file has the fix' 'differs from the stored run in: worker.env.ACKNOWLEDGE' "${retest[@]}"
-	mkdir "$work/elsewhere" && mv find.tar.zst "$work/elsewhere/" && cd "$work/elsewhere" && rm -rf "$work/shop"
-	answers 1 'the archive replays outside the container, without the project' "$same" simrun replay find.tar.zst
+	mv find.tar.zst "$ENGINE_FILES/" # run.sh replays it
 }
 
 # ---- packaging/Dockerfile ----

@@ -111,5 +111,9 @@ trap 'remove_cgroup; cd /; rm -rf --one-file-system "$work"' EXIT
 tap_n=$(grep -cE '^(not )?ok ' inside.tap)
 tap_failed=$(grep -c '^not ok ' inside.tap)
 says 'the tests in the namespaces have reached their end' '^1\.\.[1-9]' inside.tap
+if [[ " $* " = *' container '* ]]; then
+	answers 1 "the container's find replays on the host, without its project or images" '^the same run as recorded' \
+		env XDG_CACHE_HOME="$work/cache" simrun replay "$work/find.tar.zst"
+fi
 clean "the host's network, mounts, settings and cgroups are as they were" "$(remove_cgroup && describe_host | diff host.before -)"
 done_testing
