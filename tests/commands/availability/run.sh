@@ -55,6 +55,9 @@ passes() {
 	answers 0 'without the option, a pass gives the longest gap' '^writes: +the longest gap under one fault was [1-4][0-9]\.[0-9]s \(pause of n1\)' \
 		./under "$paused" primary
 	silent 'and no advice for a cluster without failover' '-available'
+	answers 0 'a cluster that survives a pause but not a stuck disk gets that advice' '^note: .*n1.* disk-slow; .*-available 30s' \
+		simrun -grace 0 -fault "pause:node=n1,for=33s,$early" -fault disk-slow:node=n1,by=forever,for=1h,event=setup_complete,lag=36s \
+		sh cluster.sh stubborn -for 70s -rate 3
 	answers 2 '-strict objects to an untested promise' '-available was not tested' \
 		simrun -strict -grace 0 -seeds 1-2 -faults none sh cluster.sh correct -available 5s -for 2s
 	answers 0 'each target needs a client' 'some targets have no client' ./under "$paused" primary -available 5s -clients 2
