@@ -35,7 +35,7 @@ struct workload_spec {
 	int64_t available_ns; /* the promise of -available; 0: none */
 	const char *model, *consistency, *order;
 	const char *undone_reads; /* "fail" or "accept" */
-	bool has_other_checker; /* the run has its own order or a custom model, which may allow stale reads */
+	bool has_other_checker;   /* the run has its own order or a custom model, which may allow stale reads */
 	const char *command[SHELL_OPS];
 	char *const *client; /* the arguments of the client program; NULL: shell commands, or a built-in client */
 	const char *isolation, *etcd_reads, *http_read, *http_write, *http_delete, *http_value,

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # simrun workload -available: the rule, what passes and finds say, and the runs of a hunt.
 # usage: run.sh [rule] [passes] [usage] [hunt]
+# shellcheck disable=SC2317 # the parts are called by name
 set -u
 server=$(realpath "$(dirname "$0")/server.py")
 # shellcheck source=tests/lib/command.sh
