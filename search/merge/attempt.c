@@ -55,7 +55,7 @@ static int read_header(struct attempt *a, size_t length, struct err *e)
 		return err_set(e, 0, "'%s' is from a later version of simrun; merge it with that version", a->path);
 	if (has_valid_shard(a) && json_is_object(json_object_get(a->header, "report")))
 		return 0;
-	/* The file's name says which shard it is; attempts_restore_headers() supplies the rest. */
+	/* The header is damaged. Take the shard from the file's name; attempts_restore_headers() supplies the rest. */
 	json_decref(a->header);
 	a->header = a->identity = NULL;
 	note_damage(a, 1);
@@ -104,8 +104,9 @@ static bool add_run(struct attempt *a, const json_t *line, size_t offset, size_t
 }
 
 /*
- * Each line counts the runs so far, which reveals lines that are missing or repeated. A damaged line loses only itself.
- * A last line without a newline is still being written, or its writer was killed.
+ * Indexes the journal's lines from `offset` on, and records the first damaged one. Each line has the number of runs so
+ * far, which reveals missing or repeated lines. Reading continues after a damaged line. A last line without a newline
+ * is ignored: it is still being written, or its writer was killed.
  */
 static void read_runs(struct attempt *a, size_t offset)
 {
@@ -175,7 +176,10 @@ static bool is_listed(const struct attempts *list, const struct attempt *a)
 	return false;
 }
 
-/* A journal without a whole header is ignored, so its shard counts as missing. */
+/*
+ * Reads one journal and appends it to the list, unless it is already there. Returns 0, or -1 with *e. A journal without
+ * a complete first line is ignored, so its shard counts as missing.
+ */
 static int add_file(struct attempts *list, const char *path, struct err *e)
 {
 	struct attempt *a = xnew(struct attempt);
@@ -195,7 +199,7 @@ static int add_file(struct attempts *list, const char *path, struct err *e)
 	return 0;
 }
 
-/* Its files are a guest's. */
+/* Returns whether `path` is a run directory. Those are not searched for journals, because guests write files there. */
 static bool is_run_directory(const char *path)
 {
 	char *header = xasprintf("%s/run.json", path), *result = xasprintf("%s/result.json", path);
@@ -212,7 +216,7 @@ static int add_directory(struct attempts *list, const char *dir, struct err *e)
 	const int n = scandir(dir, &entries, NULL, versionsort);
 	int rc = 0;
 
-	if (n < 0) /* lost+found, or what a running shard has just renamed */
+	if (n < 0) /* ignore lost+found, and a directory that a running shard has just renamed */
 		return errno == EACCES || errno == ENOENT ? 0 : err_set(e, errno, "cannot read '%s'", dir);
 	for (int i = 0; i < n; i++) {
 		const char *name = entries[i]->d_name;
@@ -276,7 +280,10 @@ static int by_shard_and_time(const void *x, const void *y)
 
 	if (a->shard != b->shard)
 		return a->shard < b->shard ? -1 : 1;
-	/* Within a directory, the numbers are exact. Clocks of different machines are not. */
+	/*
+	 * Attempt numbers give the exact order within a directory. Start times may come from different machines'
+	 * clocks.
+	 */
 	if (a->started_s != b->started_s && !same_directory(a->path, b->path))
 		return a->started_s < b->started_s ? -1 : 1;
 	if (a->number != b->number)

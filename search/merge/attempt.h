@@ -1,4 +1,4 @@
-/* Finds and reads journals. Each is one attempt at a shard. */
+/* Finds and reads the journals of shards. Each journal records one attempt to run a shard. */
 #ifndef CLI_SHARD_ATTEMPT_H
 #define CLI_SHARD_ATTEMPT_H
 
@@ -11,13 +11,13 @@
 
 struct attempt;
 
-/* Where the line of a run, or of a test's state, is. Only this stays in memory. */
+/* Locates the journal line of one run, or of one test's state. The line itself is parsed again when needed. */
 struct journal_run {
 	const struct attempt *attempt;
 	size_t offset, length;
-	uint64_t index; /* in the order of the whole sweep; of a test: the hash of its name */
+	uint64_t index; /* the run's position in the whole sweep; for a test, the hash of its name */
 	int64_t ms;     /* from the start of the attempt to the end of the run */
-	bool failed;    /* for a reason that is not the host's; of a test: it is flaky */
+	bool failed;    /* the run failed, and not because of the host; for a test, it is flaky */
 };
 
 struct attempt {
@@ -33,7 +33,7 @@ struct attempt {
 	json_t *programs; /* the digest of each executed file */
 	struct journal_run *runs;
 	size_t nruns;
-	size_t damaged_line; /* the number of the first line that is damaged, or follows a gap; 0: none */
+	size_t damaged_line; /* the number of the first line that is damaged or follows a missing line; 0 if none */
 };
 
 struct attempts {
@@ -41,18 +41,21 @@ struct attempts {
 	size_t n;
 };
 
-/* Adds a journal, or all journals below a directory. 0, or -1 with *e. */
+/* Adds the journal at `path`, or all journals below that directory, to the list. Returns 0, or -1 with *e. */
 int attempts_add(struct attempts *list, const char *path, struct err *e);
-/* Gives each journal whose first line is damaged that of another shard. 0, or -1 with *e if there is none. */
+/*
+ * Gives each journal whose first line is damaged the header of another journal with the same number of shards. Returns
+ * 0, or -1 with *e if there is no such journal.
+ */
 int attempts_restore_headers(struct attempts *list, struct err *e);
-/* By shard, and then from the earliest to the latest. */
+/* Sorts the attempts by shard, and then from the earliest to the latest. */
 void attempts_sort(struct attempts *list);
 void attempts_clear(struct attempts *list);
 
 bool attempt_ended_by(const struct attempt *a, const char *reason);
-/* Whether it has done all that its options ask for. */
+/* Returns whether the journal is undamaged and its shard has done all that its options ask for. */
 bool attempt_finished(const struct attempt *a);
-/* The caller releases the line. */
+/* Parses the run's journal line. Returns a new reference, or NULL if the line is not valid JSON. */
 json_t *attempt_line(const struct journal_run *run);
 
 #endif

@@ -43,8 +43,9 @@ static bool same_file(const char *a, const char *b)
 }
 
 /*
- * A shard's .simrun may have been copied or mounted under any name, with the journal two levels below it. The caller
- * frees the result.
+ * Returns the path of a run directory on this machine, which the caller frees. A shard's .simrun may have been copied
+ * or mounted under any name, so the directory is first looked for two levels above the journal. If it is not there, the
+ * result is the path that the journal has `recorded`.
  */
 static char *locate_run_directory(const char *journal, const char *recorded)
 {
@@ -60,7 +61,10 @@ static char *locate_run_directory(const char *journal, const char *recorded)
 	return xstrdup(recorded);
 }
 
-/* The finds that the shard has made of this run. Shrinking may have put them into other directories. */
+/*
+ * Merges the finds that the shard's end line lists for the run of `line`. Each find has its own path, because shrinking
+ * may have moved it to another directory.
+ */
 static void add_listed_finds(struct merge *m, const struct attempt *a, const json_t *line, const struct trial *o)
 {
 	const json_t *list = json_object_get(a->end, "find_list");
@@ -81,6 +85,7 @@ static void add_listed_finds(struct merge *m, const struct attempt *a, const jso
 	}
 }
 
+/* Merges the shard's pinned finds that none of its runs reproduced. */
 static void add_unseen_finds(struct merge *m, const struct attempt *a)
 {
 	const json_t *list = json_object_get(a->end, "find_list");
@@ -96,8 +101,9 @@ static void add_unseen_finds(struct merge *m, const struct attempt *a)
 }
 
 /*
- * A shard that was killed lists no finds. One of an earlier release has only the lines on each run directory. The
- * first run of a group then describes the find.
+ * Counts a run towards the find of its symptom group, and creates that find from the group's first run. This is for
+ * journals without a list of finds: a killed shard writes none, and an earlier release wrote only some text for each
+ * run directory.
  */
 static void add_by_symptom(struct merge *m, const struct attempt *a, struct trial *o, const char *recorded,
 			   size_t group)
@@ -232,12 +238,13 @@ static bool is_missing(const struct attempt *a)
 	return !a;
 }
 
+/* Returns whether a shard must run again, because its attempt is missing or unfinished. */
 static bool is_open(const struct attempt *a)
 {
 	return !a || !attempt_finished(a);
 }
 
-/* Appends the matching shards, as in "2,5-7", and returns their number. */
+/* Appends the numbers of the shards for which `matches` is true, as in "2,5-7". Returns how many there are. */
 static uint64_t list_shards(const struct selection *s, bool (*matches)(const struct attempt *a), struct buf *out)
 {
 	uint64_t count = 0;
@@ -278,7 +285,7 @@ static void describe_unfinished(const struct selection *s, const struct attempt 
 		buf_adds(out, "it was killed, or is still running");
 }
 
-/* Names the shards that are missing or unfinished, in the text, on the page and in JUnit. */
+/* Reports the missing and unfinished shards in the text, the HTML page and JUnit, and lists them in *open. */
 static void report_open_shards(struct merge *m, struct buf *open)
 {
 	const struct selection *s = m->selection;
@@ -322,7 +329,10 @@ static void load_phrases(struct strvec *to, const json_t *list)
 	}
 }
 
-/* Each shard has its own account of what it tested. They differ little, so the report has that of the longest. */
+/*
+ * Reports a hunt's finds and what it tested. Each shard has its own summary of what it tested. These differ little, so
+ * the report uses that of the shard with the most runs.
+ */
 static void describe_hunt(struct merge *m)
 {
 	const struct selection *s = m->selection;
@@ -369,6 +379,7 @@ static void add_excused(struct merge *m, const struct attempt *a)
 	unnoticed_import_excused(&m->reporter.summary.excused, json_object_get(excused, "failures"));
 }
 
+/* Combines the end lines of the shards into the tally, and prints the end of the report. */
 static void conclude(struct merge *m, struct buf *open)
 {
 	const struct selection *s = m->selection;

@@ -1,4 +1,4 @@
-/* Makes one report from the journals of shards. It passes their runs through the reporter of a local sweep. */
+/* Makes one report from the journals of shards, by passing their runs through the reporter of a local sweep. */
 #ifndef CLI_SHARD_MERGE_H
 #define CLI_SHARD_MERGE_H
 
@@ -13,7 +13,10 @@ struct merge_request {
 	bool fault_counts, strict;
 };
 
-/* Prints the report or an error, and returns the exit status. Appends shards to run again to *open, as in "2,5-7". */
+/*
+ * Merges the journals, prints the report or an error, and returns the exit status. Appends the numbers of the shards
+ * that must run again to *open, as in "2,5-7".
+ */
 int merge_shards(const struct merge_request *request, struct buf *open);
 
 #endif

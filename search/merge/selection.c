@@ -32,7 +32,11 @@ static int check_identity(const struct attempt *first, const struct attempt *oth
 	return -1;
 }
 
-/* `seen` has the first digest and journal of each program, or null once a difference has been noted. */
+/*
+ * Checks that the attempt executed the same builds as the attempts before it. Returns -1 with *e if a program with a
+ * relative path differs, and otherwise 0. A difference at an absolute path only adds a warning. `seen` maps each
+ * program to its first digest and shard, or to null once a difference has been noted.
+ */
 static int check_programs(struct selection *s, json_t *seen, const struct attempt *a, unsigned *notes, struct err *e)
 {
 	const char *program;
@@ -59,7 +63,7 @@ static int check_programs(struct selection *s, json_t *seen, const struct attemp
 	return 0;
 }
 
-/* The latest that has finished, or else the one that came furthest. */
+/* Returns the index of the latest finished attempt, or, if none has finished, of the one with the most runs. */
 static size_t best_attempt(struct attempt *const *v, size_t n)
 {
 	size_t best = 0;
@@ -82,8 +86,8 @@ static bool is_new_failure(struct groups *groups, const struct journal_run *run)
 }
 
 /*
- * Takes the runs of v[best], and the failures of the others. In a sweep, order_runs() then keeps one run of each seed.
- * A hunt does not repeat its runs, so it takes one run of each group that the counted attempt lacks.
+ * Selects all runs of v[best], and the failed runs of the other attempts. In a sweep, order_runs() then keeps one run
+ * of each seed. A hunt does not repeat its runs, so only one run is added for each symptom group that v[best] lacks.
  */
 static void take_runs(struct selection *s, struct attempt *const *v, size_t n, size_t best)
 {
@@ -101,7 +105,10 @@ static void take_runs(struct selection *s, struct attempt *const *v, size_t n, s
 	groups_clear(&groups);
 }
 
-/* v[0..n) are the attempts at one shard. Returns the index of the first that a later one has not superseded. */
+/*
+ * Chooses the attempt that counts among v[0..n), the attempts at one shard, and selects the shard's runs. Returns the
+ * index of the first attempt that a later one has not superseded.
+ */
 static size_t select_shard(struct selection *s, struct attempt *const *v, size_t n)
 {
 	const size_t best = best_attempt(v, n);
@@ -126,7 +133,7 @@ static size_t position(const struct attempts *list, const struct attempt *a)
 	return i;
 }
 
-/* Of the runs of one seed, the latest attempt's comes first. So does the latest state of a test. */
+/* Orders runs by seed, and tests by the hash of their name. Among equals, the one recorded last comes first. */
 static int by_seed(const void *x, const void *y, void *list)
 {
 	const struct journal_run *a = *(const struct journal_run *const *)x, *b = *(const struct journal_run *const *)y;
@@ -161,6 +168,7 @@ static void note_changed_verdict(struct selection *s, const struct journal_run *
 	json_decref(line);
 }
 
+/* Sorts the selected runs for the report. Except in a hunt, keeps only one run of each seed or test. */
 static void order_runs(struct selection *s, struct attempts *list)
 {
 	size_t kept = 0;

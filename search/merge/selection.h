@@ -7,17 +7,21 @@
 
 struct selection {
 	bool hunt;
-	bool suite; /* of `simrun flaky`; then `runs` has the last state of each test */
+	bool suite; /* the shards ran `simrun flaky`; `runs` then has the last state of each test */
 	bool fails_on_likely;
-	bool needs_match; /* that command had -until-output */
+	bool needs_match; /* `simrun flaky` was given -until-output */
 	uint64_t shards;
-	const struct attempt **counted;  /* of each shard, from index 0; NULL: it is missing */
+	/* the attempt that counts for each shard, from index 0; NULL if it is missing */
+	const struct attempt **counted;
 	const struct journal_run **runs; /* in the order of the report */
 	size_t nruns;
-	struct strvec notes; /* on retries and differing machines */
+	struct strvec notes; /* messages about retried shards and about differences between machines */
 };
 
-/* The list must not be empty, and must outlive *s. 0, or -1 with *e. Clear *s in either case. */
+/*
+ * Fills *s with the attempts and runs of `list` that the report counts. The list must not be empty, and must outlive
+ * *s. Returns 0, or -1 with *e. The caller clears *s in either case.
+ */
 int selection_make(struct selection *s, struct attempts *list, struct err *e);
 void selection_clear(struct selection *s);
 
