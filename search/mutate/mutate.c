@@ -11,7 +11,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* The first is the control. */
+/* The sync operations that are disabled in turn. The first entry is the control, which disables nothing. */
 static const struct mutation {
 	const char *key, *what, *fault;
 } mutations[] = {
@@ -30,9 +30,9 @@ struct round {
 	struct seeds seeds; /* shares its ranges with the command's */
 	uint64_t runs, count[OUTCOMES];
 	uint64_t used, used_passed; /* runs that made the disabled syscall, and those of them that passed */
-	uint64_t tested;            /* of the latter, those with a power loss */
-	uint64_t seed;              /* the lowest that failed, or else any that did not pass; */
-	struct buf why;             /* and what became of it */
+	uint64_t tested;            /* the runs in `used_passed` that had a power loss */
+	uint64_t seed;              /* the lowest seed that failed, or else any that did not pass */
+	struct buf why;             /* the description of that seed's outcome */
 };
 
 enum finding { NOTICED, NOT_NOTICED, UNDECIDED, NO_POWER_LOSS, NEVER_CALLED, FINDINGS };
@@ -49,7 +49,10 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	return SOURCE_TRIAL;
 }
 
-/* A workload need not use every sync operation, so an idle mutation is no gap. */
+/*
+ * Removes the coverage gap that says that the mutation's fault never fired. A workload need not use every sync
+ * operation.
+ */
 static void forgive_idle_mutation(struct buf *gaps)
 {
 	struct buf line = {0};
@@ -113,7 +116,10 @@ static void progress(void *ctx)
 			 "%s: %" PRIu64 " seeds", r->mutation->what, r->runs);
 }
 
-/* Runs until a seed fails. The caller clears r->why. */
+/*
+ * Runs up to `seeds` seeds with the round's mutation, and stops at the first failure. Returns false if a signal or an
+ * error of simrun ended the runs. The caller clears r->why.
+ */
 static bool run_round(struct round *r, uint64_t seeds, int64_t for_ms)
 {
 	r->seeds = r->en->o->seeds;
@@ -127,11 +133,16 @@ static bool run_round(struct round *r, uint64_t seeds, int64_t for_ms)
 						  .for_ms = for_ms});
 }
 
-/* Returns the number of seeds for each mutation; 0 if they would show nothing. */
+/*
+ * Runs the workload without a mutation. Returns the number of seeds to run for each mutation, or 0 if these control
+ * runs were interrupted or did not pass, because mutations would then show nothing.
+ */
 static uint64_t run_control(struct engine *en)
 {
 	struct round r = {.en = en, .mutation = mutations};
-	/* The mutations take the same seeds, and so about as long. */
+	/*
+	 * The control gets an equal share of -for, because each mutation runs the same seeds and takes about as long.
+	 */
 	const int64_t for_ms = en->o->for_s * 1000 / (int64_t)ARRAY_LEN(mutations);
 	const bool whole = run_round(&r, seeds_count(&en->o->seeds), for_ms);
 	const bool usable = r.count[OUTCOME_PASSED] && !r.count[OUTCOME_FAILED] && !r.count[OUTCOME_ERROR];
@@ -152,6 +163,7 @@ static uint64_t run_control(struct engine *en)
 	return whole && usable ? r.runs : 0;
 }
 
+/* Classifies the results of a round, and appends the text for its line of the report. */
 static enum finding describe(const struct round *r, struct buf *out)
 {
 	if (r->count[OUTCOME_FAILED]) {

@@ -4,9 +4,9 @@
 
 #include "engine/trial/settings.h"
 
-/* Returns 0, or -1 with *e if the options cannot test any mutation. */
+/* Checks that the options can test a mutation: they need power losses and an end. Returns 0, or -1 with *e. */
 int mutate_check(const struct run_options *o, struct err *e);
-/* Returns the command's exit status. Does not return if a signal ended the runs. */
+/* Runs `simrun mutate` and returns its exit status. Does not return if a signal ended the runs. */
 int mutate_run(struct run_options *o);
 
 #endif
