@@ -6,7 +6,11 @@
 #include <math.h>
 #include <stdlib.h>
 
-enum { FEW_SYSCALLS = 4 }; /* an interval with no more is narrow enough */
+enum { FEW_SYSCALLS = 4 }; /* an interval with at most this many syscalls is not split further */
+
+/* curve_other_rise() needs a rise of more than this many standard errors, and of at least this share of the samples. */
+#define OTHER_RISE_MIN_SCORE 3
+#define OTHER_RISE_MIN_SHARE 0.25
 
 static const double z95 = 1.96;
 
@@ -48,7 +52,7 @@ size_t curve_inevitable(const struct curve *c)
 	return i;
 }
 
-/* The test of two proportions: the rise in standard errors. */
+/* Returns by how many standard errors share_b exceeds share_a (the two-proportion z-test), or 0 if it does not. */
 static double rise_score(double share_a, double n_a, double share_b, double n_b)
 {
 	const double pooled = (share_a * n_a + share_b * n_b) / (n_a + n_b);
@@ -58,7 +62,10 @@ static double rise_score(double share_a, double n_a, double share_b, double n_b)
 	return (share_b - share_a) / sqrt(pooled * (1 - pooled) * (1 / n_a + 1 / n_b));
 }
 
-/* The end counts as a moment at which every sample fails. */
+/*
+ * Returns whether the failure rate rises significantly at moment `index`. The end of the run counts as a moment at
+ * which every sample fails.
+ */
 bool curve_rises(const struct curve *c, size_t index)
 {
 	const struct moment *a = &c->moment[index - 1], *b = &c->moment[index];
@@ -81,11 +88,14 @@ static struct moment sum_of(const struct curve *c, size_t from, size_t to)
 	return sum;
 }
 
-/* Compares all moments before with all after, since two neighbours often differ by chance. */
+/*
+ * Finds the clearest rise of the failure rate before the failure is inevitable. Compares all moments before each
+ * candidate with all after it, because two neighbours often differ by chance.
+ */
 size_t curve_other_rise(const struct curve *c)
 {
 	const size_t inevitable = curve_inevitable(c);
-	double best = 3;
+	double best = OTHER_RISE_MIN_SCORE;
 	size_t found = 0;
 
 	for (size_t i = 1; i < inevitable; i++) {
@@ -93,7 +103,7 @@ size_t curve_other_rise(const struct curve *c)
 		const double score =
 			rise_score(moment_share(&a), moment_decided(&a), moment_share(&b), moment_decided(&b));
 
-		if (score > best && moment_share(&b) - moment_share(&a) >= 0.25) {
+		if (score > best && moment_share(&b) - moment_share(&a) >= OTHER_RISE_MIN_SHARE) {
 			best = score;
 			found = i;
 		}
@@ -101,7 +111,7 @@ size_t curve_other_rise(const struct curve *c)
 	return found;
 }
 
-/* The times from `from` up to, but without, `to`. */
+/* Returns how many of the times lie in [from, to), and sets *first to the first of them, or to NULL. */
 static size_t times_between(const struct times *all, int64_t from, int64_t to, const int64_t **first)
 {
 	const int64_t *time = all->ns;
@@ -115,7 +125,10 @@ static size_t times_between(const struct times *all, int64_t from, int64_t to, c
 	return end - begin;
 }
 
-/* Just before the median of those times, or else just after it; -1 if neither lies inside. */
+/*
+ * Returns a time that splits [from, to) at the median of the times in it, or just after `from` if that is the median.
+ * Returns -1 if the interval has at most `few` times or is too short to split.
+ */
 static int64_t split_at_median(const struct times *all, int64_t from, int64_t to, size_t few)
 {
 	const int64_t *time;
@@ -128,7 +141,10 @@ static int64_t split_at_median(const struct times *all, int64_t from, int64_t to
 	return from + 1 < to ? from + 1 : -1;
 }
 
-/* Halving the events finds a cause in fewer steps than halving the time, most of which is idle. */
+/*
+ * Returns the time at which to split the interval that ends at moment `index`, or -1 if it is narrow enough. Halving
+ * its events finds a cause in fewer steps than halving its time, most of which is idle.
+ */
 static int64_t split(const struct curve *c, size_t index)
 {
 	const int64_t from = c->moment[index - 1].time_ns, to = c->moment[index].time_ns;

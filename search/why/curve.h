@@ -7,13 +7,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The runs that are the stored one before `time_ns`, and random from then on. */
+/* The outcomes of the samples that repeat the stored run until `time_ns`, and are random from then on. */
 struct moment {
 	int64_t time_ns;
-	unsigned same, other; /* failures */
+	unsigned same, other; /* samples that failed like the stored run, and samples that failed in another way */
 	unsigned passed;
-	unsigned undecided; /* without a verdict; they count neither way */
-	bool is_end;        /* the end of the stored run, where the failure is a fact; it has no samples */
+	unsigned undecided; /* samples without a verdict, which do not affect the probability */
+	bool is_end;        /* this is the end of the stored run, which has no samples because the failure is certain */
 };
 
 struct times {
@@ -22,26 +22,34 @@ struct times {
 };
 
 struct curve {
-	struct moment *moment; /* by time; the last is the end */
+	struct moment *moment; /* sorted by time; the last is the end of the stored run */
 	size_t n;
-	struct times events, syscalls; /* of the stored run's trace lines, sorted */
+	struct times events, syscalls; /* the sorted times of the stored run's trace lines */
 };
 
+/* Returns the number of the moment's samples that have a verdict. */
 unsigned moment_decided(const struct moment *m);
+/* Returns the fraction of the samples with a verdict that failed like the stored run. */
 double moment_share(const struct moment *m);
-/* The 95 % confidence interval of the share (Wilson). */
+/* Sets *low and *high to the 95 % confidence interval (Wilson) of moment_share(). */
 void moment_bounds(const struct moment *m, double *low, double *high);
 
 void curve_add(struct curve *c, struct moment m);
-/* The first moment from which every sample fails in the same way. */
+/* Returns the index of the first moment from which every sample fails like the stored run. */
 size_t curve_inevitable(const struct curve *c);
-/* Whether the share rises from the moment before `index` by more than chance explains. */
+/* Returns whether the failure rate rises from moment `index` - 1 to `index` by more than chance explains. */
 bool curve_rises(const struct curve *c, size_t index);
-/* The moment before curve_inevitable() at which the share rises most clearly; 0 if there is none. */
+/*
+ * Returns the index of the moment before curve_inevitable() at which the failure rate rises most clearly, or 0 if there
+ * is no clear rise.
+ */
 size_t curve_other_rise(const struct curve *c);
-/* The moment that would narrow one of those two intervals; -1 if none would. */
+/*
+ * Returns the time to sample next, which narrows the interval that ends at curve_inevitable() or at curve_other_rise().
+ * Returns -1 if neither interval can be narrowed.
+ */
 int64_t curve_next_moment(const struct curve *c);
-/* The time of the first syscall at or after `time_ns`; -1 if there is none. */
+/* Returns the time of the first syscall at or after `time_ns`, or -1 if there is none. */
 int64_t curve_next_syscall(const struct curve *c, int64_t time_ns);
 void curve_clear(struct curve *c);
 

@@ -20,7 +20,7 @@
 
 enum { TRACED_SYSCALLS_MAX = 500000, SEED_LIMIT = 1000000000 };
 
-/* A switch with this from_ns still patches its code, so the run's addresses stay the same. */
+/* A from_ns that disables a context switch. The switch still patches its code, so the run's addresses stay the same. */
 #define NEVER_NS (1000000 * NS_PER_S)
 
 /* ---- the stored run ---- */
@@ -143,14 +143,14 @@ static bool run_baseline(struct why *w, const struct rundir_record *rec)
 struct sampling {
 	struct why *w;
 	struct moment moment;
-	struct plan faults; /* those that stay */
+	struct plan faults; /* the stored faults that the samples keep */
 	struct rng rng;
 	bool varies_policy;
 };
 
-static bool stays(const struct why *w, const struct plan_entry *entry, int64_t moment_ns)
+static bool sample_keeps_fault(const struct why *w, const struct plan_entry *entry, int64_t moment_ns)
 {
-	/* A fault that did not fire was suppressed, or never due. */
+	/* A fault that did not fire was suppressed or never due, so its planned time decides. */
 	const int64_t at_ns = entry->outcome.fired ? entry->outcome.first_ns : entry->spec.at_ns;
 
 	return at_ns < moment_ns || (w->o->keep_later && fault_spec_is_fault(&entry->spec));
@@ -161,7 +161,7 @@ static void faults_until(const struct why *w, int64_t moment_ns, struct plan *ou
 	bool *keep = xnewn(bool, w->plan.n + 1);
 
 	for (size_t i = 0; i < w->plan.n; i++)
-		keep[i] = stays(w, &w->plan.v[i], moment_ns);
+		keep[i] = sample_keeps_fault(w, &w->plan.v[i], moment_ns);
 	plan_copy(out, &w->plan);
 	plan_keep(out, keep);
 	free(keep);
@@ -223,7 +223,10 @@ static void show_progress(void *ctx)
 			 "%" PRIu64 " runs  moment %zu of at most %" PRIu64, w->runs, w->curve.n, w->o->max_moments);
 }
 
-/* A moment whose samples are incomplete is left out. */
+/*
+ * Runs the samples of one moment and adds it to the curve, or stores it in w->schedules with `varies_policy`. A moment
+ * whose samples were interrupted is left out.
+ */
 static void sample(struct why *w, int64_t moment_ns, bool varies_policy)
 {
 	struct sampling s = {.w = w, .moment.time_ns = moment_ns, .varies_policy = varies_policy};
@@ -237,7 +240,7 @@ static void sample(struct why *w, int64_t moment_ns, bool varies_policy)
 				      .usual_ms = w->real_ms};
 	char stream[32];
 
-	/* Each moment has samples of its own, so that its count does not depend on the other moments. */
+	/* Each moment has its own random stream, so that its result does not depend on the other moments. */
 	snprintf(stream, sizeof stream, "why %" PRId64, moment_ns);
 	rng_init(&s.rng, w->o->seed, stream);
 	faults_until(w, moment_ns, &s.faults);
@@ -260,18 +263,22 @@ static bool may_go_on(const struct why *w)
 static void sample_all(struct why *w)
 {
 	const int64_t first = (int64_t)MIN(w->o->max_moments, (uint64_t)WHY_FIRST_MOMENTS);
-	/* A failure can happen long before the run ends. Its time then is a moment too. */
+	/* A failure can happen long before the run ends. The time of the failure is then sampled too. */
 	const int64_t parts = w->failure.at_ns < w->end_ns && first > 1 ? first - 1 : first, from = w->o->from_ns;
 	const int64_t step = (w->failure.at_ns - from) / parts + 1;
 	int64_t next;
 
 	if (from > w->failure.at_ns)
 		err_set(&w->en.e, 0, "-from is after the failure, which is at %.6fs", (double)w->failure.at_ns / 1e9);
+	/* Sample evenly spaced moments, and then narrow the intervals in which the failure rate rises. */
 	for (int64_t i = 0; i < first && from + i * step <= w->end_ns && may_go_on(w); i++)
 		sample(w, from + i * step, false);
 	while (may_go_on(w) && (next = curve_next_moment(&w->curve)) >= 0)
 		sample(w, next, false);
-	/* A reseed keeps the policy, and under one policy a race may always end in the same way. */
+	/*
+	 * If every sample failed, try other scheduling policies. A reseed keeps the policy, and under one policy a race
+	 * may always end in the same way.
+	 */
 	if (!w->en.tally.signal && !w->en.e.msg[0] && !from && w->curve.n > 1 && !curve_inevitable(&w->curve))
 		sample(w, 0, true);
 }

@@ -8,7 +8,7 @@
 
 #include <stdio.h>
 
-enum { WHY_FIRST_MOMENTS = 8 }; /* evenly spaced; the others narrow an interval */
+enum { WHY_FIRST_MOMENTS = 8 }; /* this many moments are evenly spaced; later ones narrow an interval */
 
 struct why_options {
 	struct run_options *run; /* loaded from the run directory */
@@ -16,42 +16,49 @@ struct why_options {
 	uint64_t max_moments;
 	int64_t from_ns; /* the first moment */
 	uint64_t seed;   /* chooses the samples */
-	bool keep_later; /* faults and switches after the moment stay */
+	bool keep_later; /* samples keep the faults and context switches that come after the moment */
 };
 
 struct why {
 	/* Set by the caller. */
 	struct why_options *o;
-	struct plan plan; /* as recorded; later with the outcomes of the repeated run */
+	struct plan plan; /* the recorded faults; run_baseline() adds their outcomes */
 	json_t *recorded; /* recorded_failure_read(); owned */
 	struct engine en;
 
-	/* Of the stored run, made once more: */
+	/* The results of repeating the stored run: */
 	uint64_t seed, hash;
 	int64_t end_ns, real_ms;
 	struct failure failure;
-	int64_t *switch_ns; /* when each switch first held a thread; -1: never */
+	int64_t *switch_ns; /* the time at which each planned context switch first suspended a thread; -1 if never */
 	int trace_fd;
 
 	struct curve curve;
-	struct moment schedules; /* samples from the start with other policies, if all with the stored one failed */
+	/* samples from time 0 under other scheduling policies; taken only if all others failed */
+	struct moment schedules;
 	uint64_t runs;
 };
 
-/* Samples in the current directory. Returns 0, also after a signal once there is a moment; or -1 with w->en.e. */
+/*
+ * Repeats the stored run in the current directory, and then samples its moments into w->curve. Returns 0, or -1 with
+ * w->en.e. After a signal it returns 0 if at least one moment is complete.
+ */
 int why_run(struct why *w, const struct rundir_record *rec);
 void why_clear(struct why *w);
 
 /* ---- why_command.c ---- */
 
-/* `word` is seed-N or a path. Returns the exit status, and sets *sig if a signal ended the sampling. */
+/*
+ * Runs `simrun why` on the stored run `word`, which is seed-N or a path. Returns the exit status, and sets *sig if a
+ * signal ended the sampling.
+ */
 int why_command(const char *word, struct why_options *o, int *sig);
 
 /* ---- why_report.c ---- */
 
-/* The contents of why.json. */
+/* Returns a new reference to the contents of why.json. */
 json_t *why_json(const struct why *w);
-/* `result` is what why_json() has returned. */
+/* Prints the report as text. `result` is the value that why_json() returned. */
 void why_print(const struct why *w, const json_t *result, FILE *out);
 
 #endif

@@ -14,7 +14,10 @@
 #include <string.h>
 #include <unistd.h>
 
-/* By a rename, so that the old file stays whole until then and a link is not followed. */
+/*
+ * Replaces the file `name` in `dir`. Returns 0, or -1 with *e. A rename keeps the old file intact until the new one is
+ * complete, and does not follow a symbolic link.
+ */
 static int replace_at(int dir, const char *name, const char *data, size_t size, struct err *e)
 {
 	return whole_file_replace(dir, name, data, size) ? err_set(e, errno, "cannot write %s", name) : 0;
@@ -32,7 +35,7 @@ static int update_directory(int dir, const char *path, const json_t *result, str
 	return rc < 0 ? err_wrap(e, "%s", path) : 0;
 }
 
-/* `dir` is -1 for an archive, which stays as it is. */
+/* Prints the result, and stores it in the run directory `dir`. For an archive `dir` is -1, and nothing is stored. */
 static void report(struct why *w, int dir, const char *path)
 {
 	FILE *out = w->en.reporter.raw;

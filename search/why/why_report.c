@@ -19,7 +19,7 @@ enum { LINES_MAX = 24, TEXT_MAX = 400, BAR = 20 };
 
 struct listing {
 	int64_t from_ns, to_ns;
-	json_t *all, *events; /* each with its first LINES_MAX lines */
+	json_t *all, *events; /* the first LINES_MAX trace lines, with and without syscalls */
 	json_int_t nall, nevents;
 };
 
@@ -41,16 +41,22 @@ static void list_line(void *ctx, const struct traced_line *line)
 	json_decref(j);
 }
 
-/* A reseed waits for the end of the scheduling step under way, and the trace has that step's syscall at its end. */
+/*
+ * Returns the time just after the scheduling step that is under way at `time_ns`, or `time_ns` if the run is idle. A
+ * reseed waits for the end of that step, and the trace shows the step's syscall at its end.
+ */
 static int64_t end_of_step(const struct why *w, int64_t time_ns)
 {
-	enum { STEP_COSTS = 10 }; /* a longer gap is idle time */
+	enum { STEP_COSTS = 10 }; /* a gap of more syscall costs than this is idle time */
 	const int64_t next = curve_next_syscall(&w->curve, time_ns);
 
 	return next >= 0 && next - time_ns < STEP_COSTS * w->o->run->cfg.call_cost_ns ? next + 1 : time_ns;
 }
 
-/* The interval that ends at the moment `index`. Its syscalls are listed only if there is room for them. */
+/*
+ * Returns the interval that ends at moment `index` as JSON, with its trace lines. Syscalls are listed only if all lines
+ * fit or there is no other event.
+ */
 static json_t *interval_json(const struct why *w, size_t index)
 {
 	const struct moment *to = &w->curve.moment[index];
