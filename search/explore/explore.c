@@ -17,38 +17,39 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* It never fires, but makes the run keep track of what is durable. */
+/* A power loss that never fires. Its presence makes the run track which data is durable. */
 #define NEVER_FIRES "power:id=explore,call=%any,when=4000000000000,stores=by-call"
 
 enum {
 	POINTS_SHOWN = 10,
-	FIRST_TRIES = 4,    /* of each class, before the other states follow in the order of the run */
-	LISTING_TRIES = 32, /* of each class, whose runs list the points of their recovery */
-	RECOVERY_TRIES = 8, /* of each class of those points */
+	FIRST_TRIES = 4, /* states tried in each class, before the remaining states follow in the order of the run */
+	/* the runs of this many states in each class also list the crash points of their recovery */
+	LISTING_TRIES = 32,
+	RECOVERY_TRIES = 8, /* states tried in each class of crash points during recovery */
 };
 
-/* trial.user */
+/* One crash state that is being tried. It is stored in trial.user. */
 struct attempt {
 	struct crash_state state;
-	struct strvec faults; /* the last is that of the state */
+	struct strvec faults; /* the last fault produces the state; an earlier one starts the recovery */
 	uint64_t index;
-	struct buf recovery; /* its crash points */
+	struct buf recovery; /* the crash points that the run has listed during its recovery */
 };
 
 struct explorer {
 	struct engine en;
 	uint64_t seed;
 	struct crash_states states;
-	struct attempt **listings; /* that passed, and have listed their recovery */
+	struct attempt **listings; /* the attempts that passed and listed the crash points of their recovery */
 	size_t nlistings;
-	struct map tried, shown; /* points; the tried ones are of the first depth */
-	uint64_t unreached;      /* states of that depth whose run passed without its power loss */
+	struct map tried, shown; /* the crash points tried (DEPTH_FIRST only), and those with a run that did not pass */
+	uint64_t unreached;      /* DEPTH_FIRST states whose run passed although its power loss never fired */
 	uint64_t recovery_runs;
 	int64_t survey_ms;
-	struct err obstacle; /* why the workload cannot be explored; this is no failure of simrun */
+	struct err obstacle; /* why the workload cannot be explored; this is not an error of simrun */
 };
 
-/* ---- the run that lists the points ---- */
+/* ---- the run that lists the crash points ---- */
 
 static enum source_answer next_survey(void *ctx, uint64_t n, struct trial *t)
 {
@@ -63,7 +64,7 @@ static void surveyed(void *ctx, struct trial *t)
 {
 	struct explorer *x = ctx;
 
-	x->en.o->cfg.epoch_s = t->cfg.epoch_s; /* the points are those of a run with this date */
+	x->en.o->cfg.epoch_s = t->cfg.epoch_s; /* the crash points are valid only for a run with this date */
 	x->en.o->cfg.epoch_follows = false;
 	x->survey_ms = MAX(t->res.real_ms, 1);
 	crash_states_add(&x->states, DEPTH_FIRST, &t->res.survey, x->seed, NULL);
@@ -75,7 +76,7 @@ static void surveyed(void *ctx, struct trial *t)
 		err_set(&x->obstacle, 0, "no node changes a file in this run, so power loss has no effect");
 }
 
-/* ---- the states of each point ---- */
+/* ---- the states of each crash point ---- */
 
 static void add_text(struct strvec *faults, const struct fault_spec *spec)
 {
@@ -147,7 +148,7 @@ static enum source_answer next_in_recovery(void *ctx, uint64_t n, struct trial *
 	return begin_attempt(x, state, t);
 }
 
-/* "fsync(/data/log)" */
+/* Returns the syscall of a crash point as text, such as "fsync(/data/log)". The caller frees it. */
 static char *call_of(const struct crash_point *at)
 {
 	return at->is_last ? xasprintf("%s (its last)", at->call)
@@ -198,7 +199,10 @@ static json_t *members_of(const struct attempt *a, const char *call)
 			 (json_int_t)p->at_ns);
 }
 
-/* The applied plan also has the faults of generators, after the trial's own. */
+/*
+ * Returns whether the trial's last fault, its power loss, has fired. The fault is looked up by id, because the applied
+ * plan also has generated faults after the trial's own.
+ */
 static bool has_lost_power(struct trial *t)
 {
 	const struct plan *given = &t->cfg.faults->plan;
@@ -206,7 +210,7 @@ static bool has_lost_power(struct trial *t)
 	return plan_fired_at(plan_lookup(trial_applied(t), given->v[given->n - 1].spec.id)) >= 0;
 }
 
-static void tried(void *ctx, struct trial *t)
+static void record_attempt(void *ctx, struct trial *t)
 {
 	struct explorer *x = ctx;
 	struct attempt *a = t->user;
@@ -259,7 +263,10 @@ static int by_index(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-/* In the order in which their runs started, so that the choice among them does not depend on -j. */
+/*
+ * Adds the crash points that the runs have listed during recovery. They are added in the order in which the runs
+ * started, so that the choice among them does not depend on -j.
+ */
 static void add_recovery_points(struct explorer *x)
 {
 	if (x->nlistings)
@@ -283,7 +290,7 @@ static void progress(void *ctx)
 			 tally->count[OUTCOME_FAILED]);
 }
 
-/* ---- the whole ---- */
+/* ---- the command ---- */
 
 static void print_end(struct explorer *x)
 {
@@ -335,7 +342,7 @@ static void explore(struct explorer *x)
 	const struct run_options *o = x->en.o;
 	struct source source = {.ctx = x,
 				.next = next_state,
-				.result = tried,
+				.result = record_attempt,
 				.release = release,
 				.progress = progress,
 				.stores = o->keep || repro_needs_directory(o),
@@ -343,6 +350,7 @@ static void explore(struct explorer *x)
 				.for_ms = o->for_s * 1000};
 
 	rng_init(&x->states.rng, x->seed, "crash states");
+	/* List the crash points in a run without power loss. */
 	if (!engine_run(&x->en, &(struct source){.ctx = x,
 						 .count = 1,
 						 .next = next_survey,
@@ -355,6 +363,7 @@ static void explore(struct explorer *x)
 		tally_worsen(&x->en.tally, STATUS_UNKNOWN);
 		return;
 	}
+	/* Try every state of those points. If all pass, add a second power loss during recovery. */
 	x->en.tally.total = source.count = x->states.level[DEPTH_FIRST].states;
 	x->en.tally.needs_all = x->en.tally.forgives_errors = true;
 	source.usual_ms = x->survey_ms;
