@@ -15,11 +15,14 @@
 struct sweep {
 	struct engine en; /* the context of its sources */
 	struct combinations combinations;
-	struct values_env env[COMBINATIONS_MAX]; /* of those taken, but for the usual one */
+	struct values_env env[COMBINATIONS_MAX]; /* the environment of each combination taken; index 0 is unused */
 	enum headway usual;
 };
 
-/* Seeds take the combinations in turn, so a seed has the same values in every sweep and shard. */
+/*
+ * Returns the index of the combination of -vary values that a seed runs with. Seeds take the combinations in turn, so a
+ * seed has the same values in every sweep and shard.
+ */
 static uint64_t combination_of_seed(const struct sweep *sw, uint64_t seed)
 {
 	return (seed - 1) % sw->combinations.total;
@@ -106,8 +109,9 @@ static void control_result(void *ctx, struct trial *t)
 }
 
 /*
- * Only a run without faults tells a workload that hangs from one that is endless. That would double the cost of a
- * single run, whose report says that it reached the time limit.
+ * Makes one run without faults if the tally needs it to tell a workload that hangs from one that never ends. A single
+ * run gets none without -strict, because that would double its cost, and its report already says that it reached the
+ * time limit.
  */
 static void run_control(struct engine *en)
 {
@@ -123,7 +127,10 @@ static void usual_result(void *ctx, struct trial *t)
 	container_of(ctx, struct sweep, en)->usual = headway_of(&t->res);
 }
 
-/* Only a run with the usual values shows whether the script reports the end of its set-up. */
+/*
+ * Prepares a sweep with -vary by making one run with the default values and no faults. Only that run shows whether the
+ * script reports the end of its set-up.
+ */
 static void prepare_values(struct engine *en)
 {
 	const struct source source = {
