@@ -15,7 +15,7 @@
 
 struct addition {
 	const char *dir;
-	int64_t until_ns; /* 0: the whole run */
+	int64_t until_ns; /* the virtual time at which the replay stops; 0 replays the whole run */
 	int64_t deadline_ms;
 	struct run_options o;
 	struct rundir_record rec;
@@ -61,7 +61,7 @@ bool replay_may_have_nodes(const char *dir)
 	return found;
 }
 
-static int add(const char *dir, int64_t until_ns, int64_t deadline_ms)
+static int replay_and_store(const char *dir, int64_t until_ns, int64_t deadline_ms)
 {
 	struct addition a = {.dir = dir, .until_ns = until_ns, .deadline_ms = deadline_ms};
 	struct engine en = {0};
@@ -82,11 +82,11 @@ static int add(const char *dir, int64_t until_ns, int64_t deadline_ms)
 int replay_add_conversation(const char *dir, bool is_stuck, int64_t deadline_ms)
 {
 	char *path = xasprintf("%s/" CONVERSATION_FILE, dir);
-	const bool is_recorded = !access(path, F_OK); /* by the confirmation */
+	const bool is_recorded = !access(path, F_OK); /* the run that confirmed the find has stored it */
 
 	free(path);
-	/* With only a driver that does not wait, the excerpt would be empty. */
-	return !is_recorded && (is_stuck || replay_may_have_nodes(dir)) ? add(dir, 0, deadline_ms) : 0;
+	/* A run with no nodes and a driver that is not stuck has no messages to show. */
+	return !is_recorded && (is_stuck || replay_may_have_nodes(dir)) ? replay_and_store(dir, 0, deadline_ms) : 0;
 }
 
 int replay_add_last_messages(const char *dir, int64_t deadline_ms)
@@ -98,5 +98,5 @@ int replay_add_last_messages(const char *dir, int64_t deadline_ms)
 
 	json_decref(result);
 	free(path);
-	return since_ns ? add(dir, since_ns + WAIT_S * NS_PER_S, deadline_ms) : 0;
+	return since_ns ? replay_and_store(dir, since_ns + WAIT_S * NS_PER_S, deadline_ms) : 0;
 }

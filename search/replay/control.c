@@ -23,7 +23,10 @@ struct control {
 	char *key;
 };
 
-/* Of a configuration without faults. Its file system and its time limit do not change its messages. */
+/*
+ * Returns the cache key of a configuration without faults, which the caller frees. The key ignores the file system and
+ * the wall-clock limit, because they do not change the messages.
+ */
 static char *key_of(const struct run_config *cfg)
 {
 	struct run_config plain = *cfg;
@@ -48,7 +51,7 @@ void control_remember(json_t *known, struct trial *t)
 		json_decref(events);
 		free(key);
 	}
-	if (!t->cfg.conversation) /* otherwise it is that of a find */
+	if (!t->cfg.conversation) /* otherwise the conversation was recorded for a find, and is still needed */
 		buf_clear(&t->res.conversation);
 }
 
@@ -58,6 +61,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	bool *keep = xnewn(bool, c->plan->n + 1);
 	const json_t *made;
 
+	/* Remove the faults from the plan. */
 	for (size_t i = 0; i < c->plan->n; i++)
 		keep[i] = !fault_spec_is_fault(&c->plan->v[i].spec);
 	plan_copy(&t->plan, c->plan);
@@ -66,6 +70,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	if (plan_check(&t->plan, &(struct err){0}) < 0)
 		return SOURCE_END;
 	trial_use_plan(t);
+	/* Use a cached control run if it is long enough. */
 	c->key = key_of(&t->cfg);
 	made = json_object_get(c->known, c->key);
 	if (made && json_count_at(made, "until_ns") >= c->until_ns) {
@@ -75,7 +80,10 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	if (deadline_has_passed(c->deadline_ms))
 		return SOURCE_END;
 	t->deadline_ms = c->deadline_ms;
-	/* A fault can also make a program send a request earlier, which must not look new. */
+	/*
+	 * Run for longer than the find. A fault can make a program send a request earlier, and that request must not
+	 * look new.
+	 */
 	t->cfg.until_ns = 2 * MIN(c->until_ns, DURATION_MAX / 4) + MARGIN_NS;
 	t->cfg.conversation = 2 * CONVERSATION_OF_FIND;
 	t->cfg.ends_at_verdict = t->cfg.unjudged = true;
@@ -88,7 +96,7 @@ static void result(void *ctx, struct trial *t)
 
 	if (!verdict_by_host(&t->res) && t->res.conversation.len)
 		c->events = conversation_parse(&t->res.conversation, "all");
-	if (c->known) /* also if the host has ended the run, which would take as long again */
+	if (c->known) /* A run that the host has ended is cached too, because repeating it would take as long again. */
 		remember(c->known, c->key, c->events, t->res.stopped ? t->cfg.until_ns - MARGIN_NS : INT64_MAX);
 }
 
@@ -129,7 +137,7 @@ static json_t *control_of_dir(const char *dir, struct control c, int64_t timeout
 		seeds_next(&o.seeds, &o.cfg.seed);
 		o.cfg.timeout_s = timeout_s;
 		if (engine_open(&en, &o, REPORT_NONE) == 0) {
-			en.more_tests = snapshots_remain(); /* flaky keeps a runner's loading for its next test */
+			en.more_tests = snapshots_remain(); /* `simrun flaky` keeps its snapshots for the next test */
 			c.plan = &plan;
 			events = run_control(&en, c);
 		}

@@ -1,19 +1,27 @@
-/* Makes the run without faults with which a find's messages are compared (run/result/conversation/compare.h). */
+/*
+ * Makes a control run, which has no faults, and compares a find's messages with it (run/result/conversation/compare.h).
+ */
 #ifndef REPLAY_CONTROL_H
 #define REPLAY_CONTROL_H
 
 #include "engine/engine.h"
 
 /*
- * Returns a new reference to the events of the engine's configuration without its faults, at least up to `until_ns`;
- * NULL if the run broke off.
+ * Runs the engine's configuration without the faults of `plan`, at least up to `until_ns`. Returns a new reference to
+ * the events of its conversation, or NULL if the run was cut short or recorded none.
  */
 json_t *control_conversation(struct engine *en, const struct plan *plan, int64_t until_ns);
-/* Moves the conversation of a run with run_config.records_control into `known`, which finds share. */
+/*
+ * Moves the conversation of a passing run with run_config.records_control into `known`, the cache of control runs that
+ * all finds share.
+ */
 void control_remember(json_t *known, struct trial *t);
-/* Whether the run directory has faults, and shows messages that are not compared. */
+/* Returns whether the run in `dir` needs a control run: it has faults, and messages that are not yet compared. */
 bool control_is_needed(const char *dir);
-/* Compares the conversation of such a directory. As replay_add_conversation() otherwise. */
+/*
+ * Compares the conversation in `dir` with that of a control run, and stores the result there. `known` caches control
+ * runs. The current directory, `deadline_ms` and the return value are as for replay_add_conversation().
+ */
 int control_compare_dir(const char *dir, int64_t timeout_s, int64_t deadline_ms, json_t *known);
 
 #endif

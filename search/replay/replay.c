@@ -19,22 +19,25 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* In the run directory: the files of a replay that is not the recorded run, which must not replace the evidence. */
+/*
+ * The subdirectory of a run directory for the files of a replay that differs from the recorded run. They must not
+ * replace the recorded files.
+ */
 #define REPLAY_DIR "replay"
 
 struct replay {
 	struct rundir_record rec;
-	char *dir;   /* the run folder, absolute */
-	char *aside; /* REPLAY_DIR in it */
+	char *dir;   /* the absolute path of the run directory */
+	char *aside; /* the path of REPLAY_DIR in the run directory */
 	struct replay_comparison compared;
 	bool own_trace;   /* the trace goes to REPLAY_DIR */
-	bool ended;       /* by itself, before a place of -until */
-	bool as_recorded; /* then the report has shown its cause */
-	const char *name; /* of the run directory, as the user gave it */
+	bool ended;       /* the run ended by itself, and was not stopped by -until */
+	bool as_recorded; /* the replay matched the recorded run, so the report has already shown its cause */
+	const char *name; /* the run directory as the user named it */
 	struct engine en;
 };
 
-/* Removes what an earlier replay left in REPLAY_DIR, but for the trace, which may be open. */
+/* Removes the files that an earlier replay left in REPLAY_DIR, except for the trace, which may be open. */
 static void clear_replay_dir(const char *path)
 {
 	int dir = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
@@ -46,6 +49,7 @@ static void clear_replay_dir(const char *path)
 	close(dir);
 }
 
+/* Copies the stored comparison with a control run into the replay's conversation, `lines`. */
 static void keep_comparison(const char *dir, struct buf *lines)
 {
 	json_t *earlier = conversation_load(AT_FDCWD, dir, NULL);
@@ -57,12 +61,16 @@ static void keep_comparison(const char *dir, struct buf *lines)
 	json_decref(earlier);
 }
 
+/*
+ * Stores the replay's trace, history and conversation. If the replay differs from the recorded run, the trace and the
+ * history go to REPLAY_DIR, and the conversation is not stored.
+ */
 static void store(struct replay *rp, struct trial *o)
 {
 	const char *aside = rp->aside;
 	struct buf *notes = rp->compared.differs ? &o->res.details : &rp->compared.notes;
 	char *from = xasprintf("%s/trace.jsonl", aside), *to = xasprintf("%s/trace.jsonl", rp->dir);
-	/* What replay -tls-text shows must not reach a later archive. */
+	/* The plain text that replay -tls-text shows is not stored, so that it cannot reach a later archive. */
 	const bool may_store = o->as_recorded && !rp->en.o->given[offsetof(struct run_config, tls_text)];
 	bool in_place = o->as_recorded || !rp->rec.has_result;
 	struct err e = {0};
@@ -97,9 +105,10 @@ static void result(void *ctx, struct trial *t)
 {
 	struct replay *rp = ctx;
 
-	if (!rp->rec.no_evidence) /* a run of an earlier release needed none, and keeps its status */
+	/* earlier releases did not require evidence for a pass, and their runs keep their status */
+	if (!rp->rec.no_evidence)
 		*t->res.no_evidence = 0;
-	rp->ended = !t->res.stopped && !t->cfg.gdb; /* gdb may run on from there */
+	rp->ended = !t->res.stopped && !t->cfg.gdb; /* under gdb, the run may have continued past the stop */
 	judge_page(t->cfg.scenario, &t->res);
 	replay_compare(&rp->compared, rp->dir, &rp->rec, folder_inputs(), t);
 	rp->as_recorded = t->as_recorded;
@@ -108,7 +117,7 @@ static void result(void *ctx, struct trial *t)
 	store(rp, t);
 }
 
-/* They were found when the run was shrunk, and hold only for that run. */
+/* Prints the causes that were recorded when the run was shrunk. They hold only for the recorded run. */
 static void print_causes(const struct replay *rp)
 {
 	struct buf text = {0};
@@ -137,7 +146,11 @@ static void print_notes(const struct replay *rp, const struct run_config *cfg)
 		fprintf(stderr, "simrun: %s has no recorded result to compare with\n", rp->name);
 }
 
-/* A run that was cut short may have been about to find a site. Another machine may generate code at other addresses. */
+/*
+ * Returns whether the recorded list of busy-wait sites is complete for this replay. It may not be if the inputs have
+ * changed, if the run was cut short just before it found a site, or if this is another machine, which may generate code
+ * at other addresses.
+ */
 static bool has_all_sites(const struct rundir_record *rec, const struct inputs_state *inputs)
 {
 	for (size_t i = 0; inputs->machine.len && i < rec->sites.n; i++)
@@ -172,7 +185,10 @@ static int replay(struct replay *rp, struct run_options *o)
 	return refusal ? refusal : status;
 }
 
-/* A session of such a node starts in the thread that ended it, which is more exact than a stop at that time. */
+/*
+ * Returns whether the node named by -gdb is the one whose death is the run's first symptom. A gdb session then starts
+ * in the thread that ended the node, which is more exact than stopping at that time.
+ */
 static bool debugs_dead_node(const struct replay *rp, const char *gdb)
 {
 	char *path = xasprintf("%s/result.json", rp->dir), *node = xstrndup(gdb, strcspn(gdb, ":"));
@@ -194,7 +210,7 @@ int replay_run(const char *word, struct run_options *o)
 	struct err e = {0};
 	int status = STATUS_HARNESS;
 
-	if (o->cfg.trace == TRACE_OFF) /* the last lines are shown all the same */
+	if (o->cfg.trace == TRACE_OFF) /* the report needs a trace for its last lines, even if none is stored */
 		o->trace_path = "/dev/null";
 	rp.own_trace = !o->trace_path;
 	if (rundir_load(name, o, &rp.rec, &e) < 0) {
@@ -210,7 +226,7 @@ int replay_run(const char *word, struct run_options *o)
 		o->cfg.conversation = o->messages ? CONVERSATION_WHOLE : 0;
 		if (o->cfg.gdb && !o->cfg.until_ns && !o->cfg.until_event && !debugs_dead_node(&rp, o->cfg.gdb))
 			o->cfg.until_ns = rp.rec.early_failure_ns;
-		if (o->cfg.gdb) /* a session may take any time */
+		if (o->cfg.gdb) /* a gdb session may take any amount of time */
 			o->cfg.timeout_s = (int64_t)100 * 366 * 86400;
 		status = replay(&rp, o);
 	}

@@ -1,10 +1,13 @@
-/* `simrun replay`: a source of one trial, which repeats a stored run and is compared with it. */
+/* `simrun replay`: repeats a stored run, and compares the result with the recorded one. */
 #ifndef SEARCH_REPLAY_REPLAY_H
 #define SEARCH_REPLAY_REPLAY_H
 
 #include "engine/trial/settings.h"
 
-/* `word` is seed-N or a path. Returns the command's exit status. Does not return if a signal ended the run. */
+/*
+ * Replays the stored run `word`, which is seed-N or a path, and returns the command's exit status. Does not return if a
+ * signal ended the run.
+ */
 int replay_run(const char *word, struct run_options *o);
 
 #endif
