@@ -10,7 +10,7 @@
 
 enum { CANDIDATES = 64, VALUE_WORTH = VARIED_NAMES_MAX * VARIED_NAMES_MAX };
 
-/* A value is the pair of a variable with itself. */
+/* Returns the map key for the values of variables i and k in *c. With i == k, the key stands for a single value. */
 static uint64_t pair_key(const struct combination *c, unsigned i, unsigned k)
 {
 	return i << 24 | (unsigned)c->pick[i] << 16 | k << 8 | c->pick[k];
@@ -28,8 +28,11 @@ static bool is_suspect(const struct combinations *all, uint64_t key)
 	return map_count(&all->suspect, key) && !map_count(&all->covered, key);
 }
 
-/* Negative if it has a value that has never worked. A pair that has never worked gets a second chance. */
-static int worth(const struct combinations *all, const struct combination *c)
+/*
+ * Scores a combination by the untested values and pairs that it covers. Returns -1 if it has a value that has occurred
+ * only in rejected combinations. A pair that was rejected once still counts as untested.
+ */
+static int coverage_score(const struct combinations *all, const struct combination *c)
 {
 	int sum = 0;
 
@@ -71,6 +74,9 @@ void combinations_reject(struct combinations *all, unsigned index)
 			cover(all, &all->taken[i], &all->covered);
 }
 
+/*
+ * Sets *next to an untried combination whose only non-default value is a suspect one. Returns false if there is none.
+ */
 static bool isolate_suspect(const struct combinations *all, struct combination *next)
 {
 	for (unsigned i = 0; i < all->names; i++)
@@ -80,7 +86,7 @@ static bool isolate_suspect(const struct combinations *all, struct combination *
 	return false;
 }
 
-/* Each variable gets a value that no combination has had, if there is one. */
+/* Returns a random combination that has not been taken. Each variable gets an untried value, if it has one. */
 static struct combination random_candidate(struct combinations *all)
 {
 	struct combination c = {0};
@@ -97,8 +103,11 @@ static struct combination random_candidate(struct combinations *all)
 	return c;
 }
 
-/* Unusual values make rare work frequent, so more of them go first, but not in pairs that have never worked. */
-static int appeal(const struct combinations *all, const struct combination *c)
+/*
+ * Breaks ties between combinations that cover nothing new. Returns the number of non-default values, because those make
+ * rare code paths frequent, or 0 if a value or pair has occurred only in rejected combinations.
+ */
+static int tie_break_score(const struct combinations *all, const struct combination *c)
 {
 	int unusual = 0;
 
@@ -121,9 +130,9 @@ enum novelty combinations_propose(struct combinations *all, struct combination *
 		return NOVELTY_VALUE;
 	for (unsigned i = 0; i < CANDIDATES; i++) {
 		const struct combination c = random_candidate(all);
-		const int own = worth(all, &c);
+		const int own = coverage_score(all, &c);
 
-		if (!i || own > best || (!own && !best && appeal(all, &c) > appeal(all, next))) {
+		if (!i || own > best || (!own && !best && tie_break_score(all, &c) > tie_break_score(all, next))) {
 			best = own;
 			*next = c;
 		}
@@ -207,7 +216,7 @@ bool combination_check_setup(struct run_result *res, enum headway usual)
 {
 	const bool is_too_large = res->cls == CLASS_TIMEOUT || res->cls == CLASS_LIMIT;
 
-	/* A supervisor that was killed has reported no syscalls, and neither its set-up nor its faults. */
+	/* Without syscalls, the supervisor was killed, and has reported neither the set-up nor the faults. */
 	if (!(setup_may_excuse(res->cls) || is_too_large) || !res->calls || res->faults.len || shows_defect(res))
 		return false;
 	if (headway_of(res) >= usual && !(res->setup == SETUP_OPEN && setup_cannot_work(res)))

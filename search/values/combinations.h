@@ -1,6 +1,7 @@
 /*
- * The order in which a search tries combinations of the values of -vary: the usual values, then every value, then every
- * pair of values, then the rest. Each step takes, of some random candidates, the one that covers most that is new.
+ * Orders the combinations of -vary values that a search tries: first the default ("usual") values, then every value,
+ * then every pair of values, then the rest. Each step picks, from some random candidates, the one that covers the most
+ * new values and pairs.
  */
 #ifndef SEARCH_VALUES_COMBINATIONS_H
 #define SEARCH_VALUES_COMBINATIONS_H
@@ -10,9 +11,9 @@
 #include "run/config/vary/varied.h"
 #include "run/run.h"
 
-enum { COMBINATIONS_MAX = 256 }; /* that one command tries */
+enum { COMBINATIONS_MAX = 256 }; /* the most combinations that one command tries */
 
-/* For each variable, the index of its value. All zero is the usual one. */
+/* For each variable, the index of its value. The combination of the default values is all zeros. */
 struct combination {
 	uint8_t pick[VARIED_NAMES_MAX];
 };
@@ -27,30 +28,41 @@ struct combinations {
 	struct combination taken[COMBINATIONS_MAX];
 	bool is_broken[COMBINATIONS_MAX];
 	unsigned n;
-	struct map covered, suspect; /* values and pairs: those of sound combinations, and those of broken ones */
+	/* how often each value and pair occurs in working combinations, and in rejected ones */
+	struct map covered, suspect;
 };
 
-/* The usual combination is taken from the start. `vary` may be NULL. */
+/* Initializes *all, with the combination of the default values already taken. `vary` may be NULL. */
 void combinations_init(struct combinations *all, json_t *vary, uint64_t seed);
-/* Sets *next, unless it returns NOVELTY_NONE. */
+/*
+ * Sets *next to the best combination to try next, and returns what is new about it. Returns NOVELTY_NONE, and leaves
+ * *next alone, if no more combinations can be taken.
+ */
 enum novelty combinations_propose(struct combinations *all, struct combination *next);
 bool combinations_may_take(const struct combinations *all, const struct combination *c);
 void combinations_take(struct combinations *all, const struct combination *c);
-/* No run can get far with taken[index]. Its values are then tried apart, so that a bad one hides no other. */
+/*
+ * Marks taken[index] as a combination with which the set-up fails. Its values are then tried separately, so that one
+ * bad value does not keep the others from being tested.
+ */
 void combinations_reject(struct combinations *all, unsigned index);
 void combinations_clear(struct combinations *all);
 
-/* As in run/vary/values.h. An index that is out of range leaves its variable out. */
+/*
+ * Returns a new JSON object that maps each variable to its value in *c, as in run/vary/values.h. A variable whose index
+ * is out of range is left out.
+ */
 json_t *combination_values(const struct combinations *all, const struct combination *c);
-/* The reverse. An unknown value becomes the usual one. */
+/* Returns the combination for a JSON object of values. A missing or unknown value becomes the default. */
 struct combination combination_of(const struct combinations *all, const json_t *values);
 
-/* How far a run has come. */
+/* How far a run got: nowhere, to the first request that a node served, or to the end of its set-up. */
 enum headway { HEADWAY_NONE, HEADWAY_SERVED, HEADWAY_SET_UP };
 enum headway headway_of(const struct run_result *res);
 /*
- * Makes a run with other values invalid if it has failed, without a fault, before it came as far as the usual ones.
- * A crash or a failed check stays a failure. Returns whether it did.
+ * Reclassifies a run with non-default values as CLASS_SETUP if it failed, without a fault, before it got as far as a
+ * run with the default values (`usual`). A crash or a failed check stays a failure. Returns whether the run was
+ * reclassified.
  */
 bool combination_check_setup(struct run_result *res, enum headway usual);
 
