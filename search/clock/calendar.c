@@ -11,7 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
-/* Every zone's offset is a multiple of the step. */
+/* The calendar is scanned in steps of STEP_S, which divides the offset of every time zone. */
 enum { STEP_S = 900, YEAR_S = 372 * 86400 };
 
 enum sort { DAY, MONTH, YEAR, FORWARD, BACK, SORTS };
@@ -19,6 +19,7 @@ enum sort { DAY, MONTH, YEAR, FORWARD, BACK, SORTS };
 static const char *const names[SORTS] = {"midnight", "the end of a month", "the end of a year",
 					 "the start of summer time", "the end of summer time"};
 
+/* Returns the kind of boundary that lies between two local times, or SORTS if there is none. */
 static enum sort sort_between(const struct tm *before, const struct tm *after)
 {
 	if (before->tm_gmtoff != after->tm_gmtoff)
@@ -42,7 +43,10 @@ static void insert(struct calendar *c, int64_t at_s, enum sort sort, const char 
 	snprintf(c->v[i].text, sizeof c->v[i].text, "%s in %s", names[sort], zone);
 }
 
-/* The name comes from a guest, so it must not lead libc to other files. libc takes an unknown one for UTC. */
+/*
+ * Returns whether `zone` is an installed time zone or a POSIX TZ rule. The name comes from a guest, so it must not make
+ * libc open other files. libc would silently treat an unknown name as UTC.
+ */
 static bool is_known(const char *zone)
 {
 	char *path = xasprintf("/usr/share/zoneinfo/%s", zone);

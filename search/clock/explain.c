@@ -13,8 +13,8 @@ enum {
 	DAY = 86400,
 	WEEKS_OF_YEAR = 52 * 7 * DAY,
 	NEARBY_S = 600,
-	FEW_TICKS = 7,          /* they delay a thread by less than an ordinary preemption */
-	BURST_NS = 50 * 1000000 /* a healthy machine has one such preemption in this time */
+	FEW_TICKS = 7,          /* this many ticks delay a thread by less than an ordinary preemption */
+	BURST_NS = 50 * 1000000 /* a healthy machine has at most one such preemption in this time */
 };
 
 enum kind { TICK, CALENDAR, MIDNIGHT, EXPIRY, UNREAL, KINDS };
@@ -32,11 +32,11 @@ static const struct {
 
 struct explanation {
 	const struct clock_prober *prober;
-	struct run_config *best;    /* the plainest that has failed; of its run: */
-	struct buf ticks, location; /* as in struct run_result */
-	struct run_result last;     /* of any run */
-	bool spent;                 /* so a run that has not failed proves nothing */
-	int64_t length_s;           /* of the run with the usual clock */
+	struct run_config *best;    /* the simplest configuration that has failed */
+	struct buf ticks, location; /* the ticks and tick_location of the run of `best` */
+	struct run_result last;     /* the result of the latest run */
+	bool spent;                 /* the budget is used up, so a probe that did not fail proves nothing */
+	int64_t length_s;           /* the virtual duration of the run with the default clock */
 	struct causes *out;
 };
 
@@ -58,8 +58,8 @@ static void copy_buf(struct buf *to, const struct buf *from)
 		buf_add(to, from->data, from->len);
 }
 
-/* Makes the clock the best one if the run fails with it. */
-static bool adopt(struct explanation *x, struct run_config cfg)
+/* Makes a run with `cfg`. If the test fails, stores `cfg` as x->best and returns true. */
+static bool adopt_if_fails(struct explanation *x, struct run_config cfg)
 {
 	if (!fails(x, &cfg))
 		return false;
@@ -79,7 +79,7 @@ static struct run_config with_ticks(struct run_config cfg, enum tick_mode mode, 
 	return cfg;
 }
 
-/* Whether the ticks up to this one have taken longer than a healthy machine loses in so short a time. */
+/* Returns whether the ticks in the BURST_NS up to tick `last` add up to more delay than a healthy machine has. */
 static bool ends_burst(const struct buf *ticks, size_t last)
 {
 	const int64_t since_ns = ticks_at(ticks, last).at_ns - BURST_NS;
@@ -97,7 +97,10 @@ static int by_id(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-/* Removing later ticks leaves the beginning of a run unchanged. Returns how many the failure needs. */
+/*
+ * Bisects for the shortest prefix of the ticks with which the test fails, and returns its length. Bisection works
+ * because removing later ticks leaves the beginning of a run unchanged.
+ */
 static size_t drop_later_ticks(struct explanation *x, const struct buf *sorted)
 {
 	size_t least = 0, enough = ticks_count(sorted);
@@ -105,8 +108,9 @@ static size_t drop_later_ticks(struct explanation *x, const struct buf *sorted)
 	while (least < enough && !x->spent) {
 		const size_t n = (least + enough) / 2;
 
-		if (adopt(x, n ? with_ticks(*x->best, x->best->ticks, x->best->first_tick, ticks_at(sorted, n - 1).id)
-			       : with_ticks(*x->best, TICKS_ON, TICK_NONE, 0)))
+		if (adopt_if_fails(
+			    x, n ? with_ticks(*x->best, x->best->ticks, x->best->first_tick, ticks_at(sorted, n - 1).id)
+				 : with_ticks(*x->best, TICKS_ON, TICK_NONE, 0)))
 			enough = n;
 		else
 			least = n + 1;
@@ -114,35 +118,40 @@ static size_t drop_later_ticks(struct explanation *x, const struct buf *sorted)
 	return enough;
 }
 
+/* Returns whether the test still fails with only the last few of the first `count` ticks. */
 static bool drop_earlier_ticks(struct explanation *x, const struct buf *sorted, size_t count)
 {
 	const int64_t last = ticks_at(sorted, count - 1).id;
 
 	for (size_t n = 1; n <= FEW_TICKS && n / 2 < count; n = 2 * n + 1)
-		if (adopt(x, with_ticks(*x->best, TICKS_ON, ticks_at(sorted, count - MIN(n, count)).id, last)))
+		if (adopt_if_fails(x, with_ticks(*x->best, TICKS_ON, ticks_at(sorted, count - MIN(n, count)).id, last)))
 			return true;
 	return false;
 }
 
-/* Replaces a step of the wall clock by a tick, in a run that starts so that a second ends there. */
+/*
+ * Returns whether the test still fails when the wall clock's step `id` is replaced by an ordinary tick. If necessary,
+ * shifts the start of the run so that a new second begins at that tick.
+ */
 static bool replace_step(struct explanation *x, int64_t id)
 {
 	struct run_config cfg = with_ticks(*x->best, TICKS_ON, id, id);
 
-	if (adopt(x, cfg))
+	if (adopt_if_fails(x, cfg))
 		return true;
 	if (!ticks_count(&x->last.ticks))
 		return false;
 	cfg.epoch_fraction_ns = clock_fraction_for(ticks_at(&x->last.ticks, 0));
-	return adopt(x, cfg);
+	return adopt_if_fails(x, cfg);
 }
 
+/* Returns whether the failure disappears when the start of the run is shifted by half a second. */
 static bool needs_second(struct explanation *x)
 {
 	struct run_config cfg = *x->best;
 
 	cfg.epoch_fraction_ns = (cfg.epoch_fraction_ns + NS_PER_S / 2) % NS_PER_S;
-	return x->best->epoch_fraction_ns && !adopt(x, cfg);
+	return x->best->epoch_fraction_ns && !adopt_if_fails(x, cfg);
 }
 
 static void say_tick(struct explanation *x, struct tick tick)
@@ -219,7 +228,7 @@ static bool is_near_midnight(int64_t epoch_s)
 	return (epoch_s % DAY + NEARBY_S / 2) % DAY < NEARBY_S;
 }
 
-/* The first time after `after_s` that has the month, day and time of `epoch_s`. */
+/* Returns `epoch_s`, advanced by whole years until it is later than `after_s`. */
 static int64_t anniversary(time_t epoch_s, int64_t after_s)
 {
 	struct tm tm = {0};
@@ -229,12 +238,16 @@ static int64_t anniversary(time_t epoch_s, int64_t after_s)
 	return epoch_s;
 }
 
-/* Returns the kind of cause, and the beginning of its sentence. */
+/*
+ * Reruns the test on other dates to find what about its date matters. Returns the kind of cause, and sets *words to the
+ * beginning of the cause's sentence.
+ */
 static enum kind classify_date(struct explanation *x, const char **words)
 {
 	const int64_t usual_s = x->best->usual_epoch_s;
 	int64_t at_s = x->best->epoch_s, control_s;
 
+	/* Check whether the test fails only around midnight. */
 	if (is_near_midnight(at_s)) {
 		*words = "needs the instant of midnight";
 		if (fails_at(x, at_s - NEARBY_S))
@@ -244,13 +257,17 @@ static enum kind classify_date(struct explanation *x, const char **words)
 		else
 			return MIDNIGHT;
 	}
-	/* One control has the usual weekday, and the other the usual month and day. Both have the usual time. */
+	/*
+	 * Check for an expiry with two control runs on later dates. One has the default weekday, and the other the
+	 * default month and day. Both have the default time of day.
+	 */
 	control_s = usual_s + ((at_s - usual_s) / WEEKS_OF_YEAR + 1) * WEEKS_OF_YEAR;
 	*words = "needs a later date, as if a certificate or a fixed date has expired";
 	/* A long run may cross the same boundary in the controls, but not if it starts after that boundary. */
 	if (fails_at(x, control_s) && fails_at(x, anniversary(usual_s, control_s)) &&
 	    (x->length_s < CLOCK_LONG_RUN_S || fails_at(x, at_s + x->length_s)))
 		return EXPIRY;
+	/* Try the failing date with the default time of day, and then the reverse. */
 	if (fails_at(x, at_s - at_s % DAY + usual_s % DAY))
 		*words = "depends on the date";
 	else if (fails_at(x, usual_s - usual_s % DAY + DAY + at_s % DAY))
@@ -279,7 +296,7 @@ static void explain_date(struct explanation *x)
 	buf_clear(&option);
 }
 
-/* ---- both ---- */
+/* ---- ticks and date together ---- */
 
 static bool has_kind(const struct causes *causes, enum kind kind)
 {
@@ -296,7 +313,7 @@ bool clock_blames_expiry(const struct causes *causes)
 
 bool clock_precedes_expiry(const struct causes *causes, int64_t epoch_s)
 {
-	/* The runs across one boundary start at different times of its eve. */
+	/* Allow a day's margin, because runs that cross one boundary start at different times on the day before it. */
 	for (size_t i = 0; i < causes->n; i++)
 		if (!strcmp(causes->v[i].kind, kinds[EXPIRY].name))
 			return epoch_s + DAY < json_integer_value(json_object_get(causes->v[i].details, "epoch_s"));
@@ -322,11 +339,13 @@ static void explain(struct explanation *x)
 {
 	struct run_config *best = x->best;
 
-	if (adopt(x, with_ticks(clock_with_usual_date(*best), TICKS_OFF, 0, 0)))
+	/* The clock is not the cause if the test also fails with the default clock. */
+	if (adopt_if_fails(x, with_ticks(clock_with_usual_date(*best), TICKS_OFF, 0, 0)))
 		return;
 	x->length_s = x->last.virtual_ns / NS_PER_S;
-	if (best->ticks && best->usual_epoch_s && !adopt(x, clock_with_usual_date(*best)))
-		adopt(x, with_ticks(*best, TICKS_OFF, 0, 0));
+	/* If both the ticks and the date were varied, try to do without one of them. */
+	if (best->ticks && best->usual_epoch_s && !adopt_if_fails(x, clock_with_usual_date(*best)))
+		adopt_if_fails(x, with_ticks(*best, TICKS_OFF, 0, 0));
 	if (x->spent && clock_is_ordinary(best, &x->ticks))
 		return;
 	if (best->ticks)

@@ -1,4 +1,4 @@
-/* The clocks of a suite's runs. The most productive come first, and ten runs have every kind. */
+/* Chooses the clock for each run of a suite. The most productive clocks come first, and ten runs cover every kind. */
 #include "base/mem.h"
 #include "base/rng.h"
 #include "run/host_files/epoch.h"
@@ -6,14 +6,17 @@
 #include "vclock/clock.h"
 
 enum { MINUTE = 60, HOUR = 3600, DAY = 86400, SUNDAY = 1, SATURDAY = 7 };
-/* A suite that measures durations with the wall clock fails under -ticks seconds, and each dismissal takes runs. */
+/*
+ * Limits for -ticks seconds. A suite that measures durations with the wall clock fails in that mode, and dismissing
+ * each such failure takes runs.
+ */
 enum { DISMISSALS_MAX = 2, SUSPECTS_MAX = 8, WAIT_NS = 10000000 };
 
-/* A month, day or weekday of 0 matches any. */
+/* The clocks that successive runs use. A month, day or weekday of 0 matches any. */
 static const struct clock_choice {
 	enum tick_mode ticks;
 	int month, day, weekday;
-	int second; /* of the day; 0: the usual date */
+	int second; /* the start time, in seconds after midnight; 0 keeps the default date */
 } choices[] = {
 	{.ticks = TICKS_OFF},
 	{TICKS_ON, .month = 3, .day = 31, .second = 23 * HOUR + 40 * MINUTE}, /* between two shorter months */
@@ -29,7 +32,7 @@ static const struct clock_choice {
 	{.ticks = TICKS_SECONDS},
 };
 
-/* The beginning of the first matching day after that of `after_s`. */
+/* Returns the start of the first day that matches *v and follows the day of `after_s`. */
 static int64_t next_day(int64_t after_s, const struct clock_choice *v)
 {
 	for (time_t day = (after_s / DAY + 1) * DAY;; day += DAY) {
