@@ -12,14 +12,14 @@
 #include <string.h>
 
 enum {
-	BATCH = 4,                 /* states of one point in a row: all but the first continue from its snapshot */
-	RECOVERY_POINTS_MAX = 256, /* untried ones of a class; every run of a first state offers more */
+	BATCH = 4, /* consecutive states taken from one point; all but the first continue from its snapshot */
+	RECOVERY_POINTS_MAX = 256, /* the most unfinished recovery points in a class; later runs keep listing more */
 	ALL_LOST = 1,              /* the numbered state in which everything is lost */
 	ALL_KEPT = 2,              /* the numbered state in which nothing is lost */
 };
 
 struct crash_class {
-	struct listed_point **points; /* those with states left */
+	struct listed_point **points; /* the points that have untried states */
 	size_t n;
 	unsigned tries, earlier_tries;
 	bool was_reached, has_lost_all;
@@ -35,8 +35,8 @@ static void add_state(int *states, unsigned *n, int state)
 }
 
 /*
- * Fills `states`, unless it is NULL, with the most telling first, and returns their number. One sort of operation that
- * is lost alone shows a missing barrier, which few random states do.
+ * Returns the number of a point's states, and stores them in `states` unless that is NULL. The states that lose only
+ * one kind of operation come first, because they reveal a missing barrier, which few random states do.
  */
 static unsigned list_states(const struct crash_states *cs, const struct listed_point *p, int *states)
 {
@@ -68,7 +68,7 @@ static void retire(struct listed_point *p)
 	p->untried = NULL;
 }
 
-/* `skip` counts the states that are left. */
+/* Removes and returns one of the point's untried states. `skip` is its index among the untried ones. */
 static struct crash_state take(struct crash_states *cs, struct listed_point *p, unsigned skip)
 {
 	struct crash_state taken = {.point = p, .nth = p->cls->tries++};
@@ -140,7 +140,10 @@ static unsigned all_tries(const struct crash_class *cls)
 	return cls->earlier_tries + cls->tries;
 }
 
-/* Among equals, a class with more states comes first, and then a rare one. */
+/*
+ * Returns whether class `a` is tried before class `b`. The class with fewer tries comes first, then one whose points
+ * have several states, and then the one with fewer points left.
+ */
 static bool precedes(const struct crash_class *a, const struct crash_class *b)
 {
 	const bool a_loses = a->points[0]->total > 1, b_loses = b->points[0]->total > 1;
@@ -185,7 +188,7 @@ bool crash_states_by_class(struct crash_states *cs, enum crash_depth depth, stru
 	}
 	level->batch_left--;
 	*out = take(cs, p, p->cls->tries < BATCH ? 0 : (unsigned)rng_below(&cs->rng, p->left));
-	/* A lone state has no batch to share its snapshot, and counts as one. */
+	/* A point with a single state cannot share its snapshot, so it is charged as a whole batch. */
 	p->cls->tries += p->total == 1 && p->cls->tries > 1 ? BATCH - 1 : 0;
 	return true;
 }
@@ -242,7 +245,7 @@ struct fault_spec crash_state_fault(const struct crash_states *cs, const struct 
 	return f;
 }
 
-/* The earliest time at which a run can differ because of a fault at the point. */
+/* Returns the earliest time at which a run can differ because of a fault at the point. */
 static int64_t trigger_ns(const struct crash_point *at)
 {
 	return *at->where ? at->at_ns : at->since_ns;
@@ -255,14 +258,17 @@ void crash_state_list_recovery(const struct crash_state *state, unsigned states,
 	cfg->survey_from_ns = trigger_ns(state->point->at);
 }
 
-/* A point is reached in the step that makes its syscall, so the snapshot comes a syscall earlier. */
+/*
+ * Requests a snapshot shortly before the crash point. A point is reached in the step that makes its syscall, so the
+ * snapshot must come one syscall earlier.
+ */
 void crash_state_snapshot(const struct crash_state *state, const struct run_config *cfg, struct snapshot_points *points)
 {
 	points->min_syscalls = SNAPSHOT_GAIN_MIN;
 	snapshot_points_add(points, trigger_ns(state->point->at) - 2 * cfg->call_cost_ns);
 }
 
-/* ---- the whole ---- */
+/* ---- summary and clean-up ---- */
 
 size_t crash_classes_reached(const struct crash_level *level)
 {
