@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-/* A fault of -fault may last up to twice as long. */
+/* Widens the allowed durations of a fault's kind, so that a fault given by -fault may last up to twice as long. */
 static void allow_length(struct fault_config *allowed, const struct fault_spec *fault)
 {
 	const char *key = fault_kind_duration(fault->kind);
@@ -36,7 +36,8 @@ void bounds_record(struct run_options *o, int64_t max_stall_ns)
 	o->bounds = json_pack("{s:o, s:I}", "faults", fault_config_json(&allowed), "ops", (json_int_t)o->scenario.ops);
 	if (max_stall_ns != BOUND_UNKNOWN)
 		json_object_set_new(o->bounds, "max_stall_ns", json_integer(max_stall_ns));
-	if (max_stall_ns != BOUND_UNKNOWN && o->faults.by_default) /* only a hunt then goes beyond the preset */
+	/* only a hunt with the default faults uses kinds beyond the preset */
+	if (max_stall_ns != BOUND_UNKNOWN && o->faults.by_default)
 		json_object_set_new(o->bounds, "all_kinds", json_true());
 }
 
@@ -68,6 +69,9 @@ int bounds_parse(struct bounds *b, json_t *j, struct err *e)
 	return 0;
 }
 
+/*
+ * Returns the largest value that `faults` allows for the duration `key` of kind `k`, or INT64_MAX if it has no limit.
+ */
 static int64_t longest_ns(const struct fault_config *faults, const struct fault_kind *k, const char *key)
 {
 	const struct fault_setting *set = &faults->kind[k - fault_kinds];

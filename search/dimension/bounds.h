@@ -1,6 +1,6 @@
 /*
- * What the user has allowed a search: the ranges of -faults, -max-stall and -ops. A find keeps only the values that it
- * needs, so run.json and pins have these as the member "bounds", and a retest stays within them.
+ * The limits that the user gave a search: the ranges of -faults, -max-stall and -ops. A find keeps only the values that
+ * it needs, so run.json and pins store the limits in the member "bounds", and a retest stays within them.
  */
 #ifndef SEARCH_DIMENSION_BOUNDS_H
 #define SEARCH_DIMENSION_BOUNDS_H
@@ -15,13 +15,19 @@ struct bounds {
 	int64_t max_stall_ns, ops;
 };
 
-/* Sets o->bounds from the options of a command. */
+/* Records the limits in a command's options as JSON in o->bounds. */
 void bounds_record(struct run_options *o, int64_t max_stall_ns);
-/* The same for a stored run that has none, unless a search has replaced the user's faults by a plan. */
+/* Sets o->bounds for a stored run that has none, unless a search has replaced the user's faults by a plan. */
 void bounds_derive(struct run_options *o);
-/* `j` may be NULL. Returns 0, or -1 with *e. The caller clears b->faults in both cases. */
+/*
+ * Reads the "bounds" member `j`, which may be NULL, into *b. Returns 0, or -1 with *e. The caller clears b->faults in
+ * both cases.
+ */
 int bounds_parse(struct bounds *b, json_t *j, struct err *e);
-/* Lowers the lengths and operations of a variation of `stored` that exceed both the bounds and the stored ones. */
+/*
+ * Caps the durations and the number of operations of *c, which is a variation of `stored`. Each is limited to its bound
+ * or to its value in `stored`, whichever is larger.
+ */
 void bounds_apply(const struct bounds *b, const struct candidate *stored, struct candidate *c);
 
 #endif

@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* ---- the values that are no plain options ---- */
+/* ---- the values that are not simple options ---- */
 
 static void add_item(struct buf *out, const char *item)
 {
@@ -111,14 +111,14 @@ static void reset_workload(struct candidate *c)
 
 static const struct row {
 	const char *name;
-	const char *options; /* keys of run/config_table.c, which a reset gives their defaults */
-	const char *others;  /* further keys that a search changes with it */
-	const char *causes;  /* the kinds of cause that show that a failure needs it */
+	const char *options; /* keys of run/config_table.c; a reset sets them to their defaults */
+	const char *others;  /* further keys that a search changes in this dimension */
+	const char *causes;  /* the kinds of cause which show that a failure needs this dimension */
 	void (*vary)(const struct variation *v, struct candidate *c);
-	void (*reset)(struct candidate *c); /* the rest of a reset; may be NULL */
-	/* Appends nothing for the plain value. A failure needs any other value that shrinking has left. */
+	void (*reset)(struct candidate *c); /* resets what `options` does not cover; may be NULL */
+	/* Appends the value as text, or nothing for the default. Any value that survives shrinking counts as needed. */
 	void (*describe)(const struct candidate *c, struct buf *out);
-	const char *phrase; /* in its place; with neither, the options describe it */
+	const char *phrase; /* fixed text used if `describe` is NULL; with neither, the options are printed */
 } table[] = {
 	{"faults", "throttle|throttle_from_ns", "faults|disk|durable", "", vary_faults, reset_faults, describe_faults,
 	 NULL},

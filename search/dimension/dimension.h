@@ -1,9 +1,9 @@
 /*
- * The dimensions of a search: all the ways in which its runs differ, besides their seeds. Hunts and the passes of a
- * suite vary them, shrinking resets them, and a retest searches those that its find needs.
+ * The dimensions of a search: all the ways in which its runs differ, besides their seeds. Hunts and suite runs vary
+ * them, shrinking resets them, and a retest searches those that its find needs.
  *
- * dimensions_cover() keeps a search from changing an option that is in no row. tests/search/dimensions/ fails until a
- * new row has a bug that is found, explained, pinned and retested.
+ * dimensions_cover() keeps a search from changing an option that belongs to no dimension. tests/search/dimensions/
+ * fails until a new dimension has a bug that is found, explained, pinned and retested.
  */
 #ifndef SEARCH_DIMENSION_DIMENSION_H
 #define SEARCH_DIMENSION_DIMENSION_H
@@ -13,7 +13,7 @@
 #include "run/result/cause.h"
 #include "search/clock/clock.h"
 
-/* Sets of dimensions are sums of these. */
+/* A set of dimensions is a bitwise OR of these. */
 enum dimension {
 	DIMENSION_FAULTS = 1 << 0,
 	DIMENSION_SWITCHES = 1 << 1,
@@ -29,67 +29,72 @@ enum dimension {
 	DIMENSIONS_OF_CLOCK = DIMENSION_TICKS | DIMENSION_DATES,
 };
 
-/* The costs of a healthy machine, with which a correct system has to cope. */
+/* The range of syscall and disk latencies of a healthy machine, with which a correct system has to cope. */
 enum { HEALTHY_SYSCALL_MIN_NS = 250, HEALTHY_SYSCALL_MAX_NS = 5000, HEALTHY_DISK_MAX_NS = 1000000 };
 
-/* The tests of a run. Only `simrun flaky` knows what a test is; other searches leave this zero. */
+/* The tests of a run, in their order. Only `simrun flaky` has tests; other searches leave this zero. */
 struct test_order {
 	const struct listed_test **tests;
 	size_t n;
-	const struct listed_test **victim; /* a list of one: the test that a reset leaves; may be NULL */
-	uint32_t shuffle;                  /* the seed with which the runner reorders them; 0: it does not */
-	bool serial;                       /* no two run at once */
+	/* points to the one test that remains when the order is reset; may be NULL */
+	const struct listed_test **victim;
+	uint32_t shuffle; /* the seed with which the runner shuffles the tests; 0: no shuffle */
+	bool serial;      /* no two tests run at once */
 };
 
-/* A run with a value in each dimension. It owns nothing. */
+/* The description of a run, with a value in each dimension. It owns no memory. */
 struct candidate {
-	struct run_config cfg; /* the members below replace its faults, and the bounds of its scenario */
+	struct run_config cfg; /* the members below override its faults and the limits of its scenario */
 	struct plan *plan;
 	int64_t ops;           /* 0: as many as the workload asks for */
-	int64_t clients, keys; /* of `simrun workload`; 0: the same */
+	int64_t clients, keys; /* limits for `simrun workload`; 0: as many as the workload asks for */
 	struct test_order order;
 };
 
-/* *plan stands for cfg->faults. */
+/* Returns the candidate that describes *cfg, with `plan` in place of cfg->faults. */
 struct candidate candidate_of(const struct run_config *cfg, struct plan *plan);
-/* Gives *cfg the seed and all dimensions. It then points to *faults, which is overwritten, and to *scenario. */
+/*
+ * Copies the candidate's seed and all its dimensions into *cfg. Afterwards *cfg points to *faults, which is
+ * overwritten, and to *scenario, which gets the candidate's workload limits.
+ */
 void candidate_configure(const struct candidate *c, struct run_config *cfg, struct fault_config *faults,
 			 struct scenario *scenario);
 
-/* What a search knows when it chooses other values. */
+/* The inputs from which dimensions_vary() chooses new values. */
 struct variation {
 	struct rng *rng;
-	bool is_near;                     /* the values are to stay close to the present ones */
-	uint64_t number;                  /* otherwise this selects the ticks and the date, with: */
-	const struct clock_search *clock; /* what earlier runs have shown of the clock */
-	bool can_order, can_shuffle;      /* the runner takes a list of tests in any order, or a seed */
+	bool is_near;                     /* new values must stay close to the current ones */
+	uint64_t number;                  /* without is_near, selects the ticks, date and test order */
+	const struct clock_search *clock; /* what earlier runs have shown about the clock */
+	bool can_order, can_shuffle;      /* the runner accepts an explicit order, or a shuffle seed */
 
-	/* Of a run without faults. Each may be zero. */
+	/* Measurements of a run without faults. Each may be zero. */
 	int64_t length_ns;
 	uint64_t calls;
 	const struct plan *occurrences; /* how often each trigger occurs */
-	const int64_t *timeouts;        /* that faults may outlast */
+	const int64_t *timeouts;        /* the program's timeouts, which faults may be made to outlast */
 	unsigned ntimeouts;
 };
 
-/* These two change the candidate's plan, switches and list of tests in place, if the set has their dimensions. */
+/* Chooses new values for the dimensions in `set`. Changes the candidate's plan, switches and tests in place. */
 void dimensions_vary(unsigned set, const struct variation *v, struct candidate *c);
+/* Resets the dimensions in `set` to their defaults. Changes the candidate's plan and switches in place. */
 void dimensions_reset(unsigned set, struct candidate *c);
-/* Appends the values as a list: "crash, a tick, -cpus 8". */
+/* Appends the candidate's values in the dimensions of `set` as a list, such as "crash, a tick, -cpus 8". */
 void dimensions_describe(unsigned set, const struct candidate *c, struct buf *out);
-/* The dimensions without which the failure of this run may not occur. */
+/* Returns the set of dimensions that a shrunk failure may need, judged by its remaining values and its causes. */
 unsigned dimensions_needed(const struct candidate *c, const struct causes *causes);
-/* Those with an option that the command line has set. A search leaves them alone. */
+/* Returns the set of dimensions for which the command line has set an option. A search does not vary them. */
 unsigned dimensions_given(const struct run_options *o);
-/* Marks their options as set by the command line. */
+/* Marks the options of the dimensions in `set` as given on the command line, so that a search does not vary them. */
 void dimensions_fix(unsigned set, struct run_options *o);
-/* Copies their options. */
+/* Copies the options that belong to the dimensions in `set` from one configuration to another. */
 void dimensions_copy(unsigned set, struct run_config *to, const struct run_config *from);
-/* Whether all recorded options in which the two differ belong to a dimension. */
+/* Returns whether every recorded option in which `a` and `b` differ belongs to a dimension. */
 bool dimensions_cover(const struct run_config *a, const struct run_config *b);
-/* The options of one dimension, in turn: the row after `row`, the first for NULL, and NULL after the last. */
+/* Iterates over the options of a dimension. Returns the one after `row`, the first for NULL, or NULL at the end. */
 const struct config_row *dimension_next_option(enum dimension d, const struct config_row *row);
-/* "faults", "cpus". It is also the kind of a cause that only this dimension explains. */
+/* Returns a dimension's name, such as "cpus". A cause that only this dimension explains has that name as its kind. */
 const char *dimension_name(enum dimension d);
 
 #endif

@@ -6,12 +6,34 @@
 #include "run/config/switch_spec.h"
 #include "vclock/clock.h"
 
+/* The probabilities of the random changes below, each as "one in N". */
+enum {
+	MOVE_ANYWHERE_ONE_IN = 2,    /* the faults move to anywhere in the run, and not just a little */
+	MOVE_APART_ONE_IN = 3,       /* the faults also move relative to each other */
+	KEEP_DURATION_ONE_IN = 4,    /* a fault keeps its duration */
+	OUTLAST_TIMEOUT_ONE_IN = 2,  /* a changed duration exceeds one of the program's timeouts */
+	SCALE_DURATION_ONE_IN = 3,   /* otherwise, a short duration is only scaled */
+	UNIFORM_DURATION_ONE_IN = 2, /* otherwise, it is uniformly distributed, and not by order of magnitude */
+	KEEP_COUNT_ONE_IN = 3,       /* a fault or a switch keeps the occurrence that triggers it */
+	NEAR_COUNT_ONE_IN = 2,       /* a changed occurrence stays close to the stored one */
+	SCALE_LAG_ONE_IN = 2,        /* a fault's lag after its trigger is scaled */
+	DROP_STATE_ONE_IN = 2,       /* a fault loses its stored disk state */
+	LONGER_HOLD_ONE_IN = 2,      /* a switch suspends its thread for longer */
+	MOVE_SWITCH_ONE_IN = 2,      /* a switch that has a start time gets another */
+	AUTO_POLICY_ONE_IN = 2,      /* the seed chooses the scheduling policy */
+	MORE_OPS_ONE_IN = 2,         /* the workload gets more operations */
+	ALL_CLIENTS_ONE_IN = 2,      /* it then also gets all its clients and keys back */
+};
+
 static bool one_in(const struct variation *v, uint64_t n)
 {
 	return !rng_below(v->rng, n);
 }
 
-/* Up to `most` in either direction, as likely small as large. */
+/*
+ * Returns a random time offset of up to `most`, or 1 ms if that is more, in either direction. Every order of magnitude
+ * is equally likely.
+ */
 static int64_t offset(const struct variation *v, int64_t most)
 {
 	int64_t by = draw_magnitude(v->rng, 10 * NS_PER_US, MAX(most, NS_PER_MS));
@@ -19,13 +41,13 @@ static int64_t offset(const struct variation *v, int64_t most)
 	return one_in(v, 2) ? by : -by;
 }
 
-/* The time of a fault that may be moved; -1 if it has none. */
+/* Returns the time of a fault, or -1 if the fault has no time that may be moved. */
 static int64_t movable_time(const struct fault_spec *f)
 {
 	return f->kind->flags & (KIND_AT_START | KIND_FOR_RUN) ? -1 : fault_given_time(f);
 }
 
-/* The time of the first fault that has one; -1 if none has. */
+/* Returns the earliest time of a movable fault in the plan, or -1 if there is none. */
 static int64_t first_time(const struct plan *plan)
 {
 	int64_t first = -1;
@@ -39,20 +61,23 @@ static int64_t first_time(const struct plan *plan)
 	return first;
 }
 
-/* All faults move together, which keeps a sequence intact: by a little, or to anywhere in the run. */
+/*
+ * Returns a random offset by which all faults move together, which keeps their sequence intact. It moves them either a
+ * little or to anywhere in the run.
+ */
 static int64_t common_shift(const struct variation *v, const struct plan *plan)
 {
 	int64_t first = first_time(plan), length = v->length_ns, by;
 
 	if (first < 0)
 		return 0;
-	if (one_in(v, 2))
+	if (one_in(v, MOVE_ANYWHERE_ONE_IN))
 		return rng_range(v->rng, 0, length) - first;
 	by = offset(v, length);
 	return first + by < 0 ? -by : by;
 }
 
-/* From 0.75 to 2 times the stored time. */
+/* Sets the fault's parameter `key` to a random 0.75 to 2 times `ns`, unless `ns` is zero or infinite. */
 static void scale_time(const struct variation *v, struct fault_spec *fault, const char *key, int64_t ns)
 {
 	if (ns > 0 && ns < VCLOCK_NEVER / 2)
@@ -67,35 +92,46 @@ static int64_t beyond_timeout_ns(const struct variation *v)
 	return timeout_ns / 10 * rng_range(v->rng, 11, 30);
 }
 
-/* Shrinking leaves a window that barely covers one moment. Elsewhere in the run, only a much longer one hits anything.
+/*
+ * Randomly changes how long a fault lasts, mostly making it longer. Shrinking leaves a duration that barely covers one
+ * event, so elsewhere in the run only a much longer fault has an effect.
  */
 static void change_duration(const struct variation *v, struct fault_spec *fault)
 {
 	const char *key = fault_kind_duration(fault->kind);
 	int64_t ns = fault_spec_duration(fault), most = v->length_ns / 4;
 
-	if (!key || one_in(v, 4))
+	if (!key || one_in(v, KEEP_DURATION_ONE_IN))
 		return;
-	if (v->ntimeouts && one_in(v, 2))
+	if (v->ntimeouts && one_in(v, OUTLAST_TIMEOUT_ONE_IN))
 		fault_spec_put(fault, key, beyond_timeout_ns(v));
-	else if (ns >= most / 2 || one_in(v, 3))
+	else if (ns >= most / 2 || one_in(v, SCALE_DURATION_ONE_IN))
 		scale_time(v, fault, key, ns);
 	else
 		fault_spec_put(fault, key,
-			       one_in(v, 2) ? rng_range(v->rng, ns, most) : draw_magnitude(v->rng, MAX(ns, 1), most));
+			       one_in(v, UNIFORM_DURATION_ONE_IN) ? rng_range(v->rng, ns, most)
+								  : draw_magnitude(v->rng, MAX(ns, 1), most));
 }
 
-/* A number close to the stored one, or any occurrence that today's code has. */
+/*
+ * Sets the fault's count `key` to a random number, either close to its stored value or from a wider range that covers
+ * the `seen` occurrences in the current code.
+ */
 static void change_count(const struct variation *v, struct fault_spec *fault, const char *key, int64_t seen)
 {
 	int64_t n = fault_spec_given(fault, key);
 
 	if (n < 1 || n > INT64_MAX / 4)
 		return;
-	n = one_in(v, 2) ? rng_range(v->rng, MAX(n - 3, 1), n + 3) : rng_range(v->rng, 1, MAX(seen, 2 * n));
+	n = one_in(v, NEAR_COUNT_ONE_IN) ? rng_range(v->rng, MAX(n - 3, 1), n + 3)
+					 : rng_range(v->rng, 1, MAX(seen, 2 * n));
 	fault_spec_put(fault, key, n);
 }
 
+/*
+ * Randomly changes a fault's time, trigger, duration and disk state. The time moves by `shift`, and with `apart` by a
+ * further offset of its own.
+ */
 static void change_fault(const struct variation *v, struct fault_spec *fault, int64_t shift, bool apart)
 {
 	const struct plan_entry *profiled = plan_lookup(v->occurrences, fault->id);
@@ -109,27 +145,30 @@ static void change_fault(const struct variation *v, struct fault_spec *fault, in
 	/* Without when=, a trigger fires at its first occurrence. */
 	if (profiled && profiled->outcome.has_seen && !fault->has_when && !(fault->kind->flags & KIND_CALL))
 		fault_spec_put(fault, "when", 1);
-	if (!one_in(v, 3))
+	if (!one_in(v, KEEP_COUNT_ONE_IN))
 		change_count(v, fault, "when", profiled ? (int64_t)profiled->outcome.seen : 0);
 	change_count(v, fault, "syscall", 0);
 	change_duration(v, fault);
-	if (one_in(v, 2) && !lag_is_time)
+	if (one_in(v, SCALE_LAG_ONE_IN) && !lag_is_time)
 		scale_time(v, fault, "lag", fault_spec_given(fault, "lag"));
-	if (fault_kind_has(fault->kind, "state") && one_in(v, 2))
-		fault_spec_drop(fault, "state|lose"); /* another state of the disk */
+	if (fault_kind_has(fault->kind, "state") && one_in(v, DROP_STATE_ONE_IN))
+		fault_spec_drop(fault, "state|lose"); /* the run then chooses another state of the disk */
 }
 
 static void change_faults(const struct variation *v, struct plan *plan, bool stalls)
 {
 	int64_t shift = common_shift(v, plan);
-	bool apart = one_in(v, 3);
+	bool apart = one_in(v, MOVE_APART_ONE_IN);
 
 	plan_each(entry, plan)
 		if (stall_is_fault(&entry->spec) == stalls)
 			change_fault(v, &entry->spec, shift, apart);
 }
 
-/* A thread switch is made at another pass of its location, and may hold the thread for longer. */
+/*
+ * Randomly changes a context switch: the arrival at its location that triggers it, how long it suspends the thread, and
+ * the time from which it applies.
+ */
 static void change_switch(const struct variation *v, json_t *one)
 {
 	struct switch_spec spec;
@@ -137,15 +176,15 @@ static void change_switch(const struct variation *v, json_t *one)
 
 	if (switch_spec_read(one, &spec, &(struct err){0}) < 0)
 		return;
-	pass = one_in(v, 2) ? rng_range(v->rng, MAX(spec.pass - 3, 1), spec.pass + 3)
-			    : rng_range(v->rng, 1, 2 * spec.pass);
-	if (!one_in(v, 3) && pass - spec.pass + spec.last_pass <= SWITCH_PASS_MAX) {
+	pass = one_in(v, NEAR_COUNT_ONE_IN) ? rng_range(v->rng, MAX(spec.pass - 3, 1), spec.pass + 3)
+					    : rng_range(v->rng, 1, 2 * spec.pass);
+	if (!one_in(v, KEEP_COUNT_ONE_IN) && pass - spec.pass + spec.last_pass <= SWITCH_PASS_MAX) {
 		json_object_set_new(one, "pass", json_integer(pass));
 		json_object_set_new(one, "last_pass", json_integer(pass - spec.pass + spec.last_pass));
 	}
-	if (one_in(v, 2) && spec.hold_ns < 3600 * NS_PER_S)
+	if (one_in(v, LONGER_HOLD_ONE_IN) && spec.hold_ns < 3600 * NS_PER_S)
 		json_object_set_new(one, "hold_ns", json_integer(spec.hold_ns * rng_range(v->rng, 2, 4)));
-	if (spec.from_ns && one_in(v, 2))
+	if (spec.from_ns && one_in(v, MOVE_SWITCH_ONE_IN))
 		json_object_set_new(one, "from_ns", json_integer(rng_range(v->rng, 0, v->length_ns)));
 }
 
@@ -173,7 +212,10 @@ void vary_stalls(const struct variation *v, struct candidate *c)
 	change_switches(v, c->cfg.switches, true);
 }
 
-/* Without bounds, the seed chooses among all events that can have a tick. */
+/*
+ * Varies the ticks. A near variation only removes their bounds, so that the seed chooses among all events that can have
+ * a tick.
+ */
 void vary_ticks(const struct variation *v, struct candidate *c)
 {
 	if (v->is_near)
@@ -190,7 +232,10 @@ void vary_date(const struct variation *v, struct candidate *c)
 		clock_vary_date(v->clock, v->number, &c->cfg);
 }
 
-/* The costs add little to the run's duration, on which a test's own deadlines may rely. */
+/*
+ * Chooses random syscall and disk latencies. They are limited so that they add little to the run's duration, on which a
+ * test's own deadlines may rely.
+ */
 void vary_costs(const struct variation *v, struct candidate *c)
 {
 	enum { DISK_MIN_NS = 20000, ADDED_SHARE = 8, ADDED_MIN_NS = 20000000 };
@@ -212,16 +257,19 @@ void vary_cpus(const struct variation *v, struct candidate *c)
 	c->cfg.cpus = counts[rng_below(v->rng, ARRAY_LEN(counts))];
 }
 
-/* Shrinking prefers fifo, under which another seed would not change the order of threads. */
+/*
+ * Randomly lets the seed choose the scheduling policy. Shrinking prefers fifo, under which another seed would not
+ * change the order of threads.
+ */
 void vary_policy(const struct variation *v, struct candidate *c)
 {
-	if (one_in(v, 2))
+	if (one_in(v, AUTO_POLICY_ONE_IN))
 		c->cfg.sched = SCHED_POLICY_AUTO;
 }
 
 /*
- * The second run is the first in reverse, so each test has then run after each other one. A find names its tests and
- * their order, so no other order is near.
+ * Reverses or shuffles the tests. The second run is the first in reverse, so that each test has then run after every
+ * other. A near variation changes nothing, because a find names its tests and their order.
  */
 void vary_order(const struct variation *v, struct candidate *c)
 {
@@ -242,12 +290,12 @@ void vary_order(const struct variation *v, struct candidate *c)
 	}
 }
 
-/* A bug that has moved may need more of the workload than shrinking has left. */
+/* Randomly enlarges the workload, because a bug that has moved may need more of it than shrinking has left. */
 void vary_workload(const struct variation *v, struct candidate *c)
 {
-	if (!one_in(v, 2))
+	if (!one_in(v, MORE_OPS_ONE_IN))
 		return;
 	c->ops = c->ops > INT64_MAX / 4 ? 0 : c->ops * rng_range(v->rng, 2, 4);
-	if (one_in(v, 2))
+	if (one_in(v, ALL_CLIENTS_ONE_IN))
 		c->clients = c->keys = 0;
 }
