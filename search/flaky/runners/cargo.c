@@ -1,4 +1,4 @@
-/* cargo test, with the standard test harness. Its programs stay in the target directory. */
+/* The adapter for cargo test with the standard test harness. The test programs stay in the target directory. */
 #include "arch/arch.h"
 #include "base/env.h"
 #include "base/mem.h"
@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Only a toolchain, as in +nightly, may precede the subcommand. */
+/* Returns the index of cargo's subcommand. Only a toolchain, such as +nightly, may precede it. */
 static size_t subcommand_position(char *const *command)
 {
 	return command[1] && command[1][0] == '+' ? 2 : 1;
@@ -24,7 +24,10 @@ static bool recognizes(char *const *command)
 	return program_is(command[0], "cargo") && subcommand && !strcmp(subcommand, "test");
 }
 
-/* What Cargo has added to the caller's variables, as from [env] or a build script. The caller may be Cargo too. */
+/*
+ * Appends the variables that Cargo has set for a test program, as from [env] or a build script. Cargo's own are kept
+ * even if the caller has them, because the caller may be Cargo too.
+ */
 static void add_variables(struct strvec *env, const struct test_program *program)
 {
 	for (size_t i = 0; i < program->env.n; i++) {
@@ -41,7 +44,10 @@ static void add_variables(struct strvec *env, const struct test_program *program
 	}
 }
 
-/* A command for the user leaves out the many variables that describe the package and the toolchain. */
+/*
+ * Appends the unit's variables for a command that is shown to the user, without most of those that describe the package
+ * and the toolchain.
+ */
 static void add_native_variables(struct strvec *env, const struct test_unit *unit)
 {
 	for (size_t i = 0; i < unit->env.n; i++)
@@ -51,7 +57,7 @@ static void add_native_variables(struct strvec *env, const struct test_unit *uni
 			strvec_add(env, unit->env.v[i]);
 }
 
-/* The user's filters have done their work in the listing. */
+/* Appends the test program and its options for ignored tests. The user's filters were applied by the listing. */
 static void add_command(struct strvec *argv, const struct test_program *program)
 {
 	strvec_add(argv, program->argv.v[0]);
@@ -60,7 +66,7 @@ static void add_command(struct strvec *argv, const struct test_program *program)
 			strvec_add(argv, program->argv.v[i]);
 }
 
-/* The package's directory, and the name of the target without its hash. */
+/* Returns the package's directory and the target's name without its hash, as one path. The caller frees it. */
 static char *target_name(const struct test_program *program)
 {
 	const char *path = program->argv.v[0], *dir = listing_relative(program->dir);
@@ -69,7 +75,7 @@ static char *target_name(const struct test_program *program)
 	return xasprintf("%s%s%.*s", dir, *dir ? "/" : "", (int)(hash ? (size_t)(hash - file) : strlen(file)), file);
 }
 
-/* Tests for which the user asks for one thread are not meant to run at the same time. */
+/* Adds the unit for a test program. Its tests may run in parallel unless the user has asked for one thread. */
 static void add_unit(struct listing *l, const struct test_program *program, const char *target)
 {
 	const char *threads = env_get(program->env.v, "RUST_TEST_THREADS");
@@ -89,7 +95,7 @@ static void add_unit(struct listing *l, const struct test_program *program, cons
 	add_variables(&unit->env, program);
 }
 
-/* Returns whether the program has answered as a harness does. */
+/* Adds the unit and tests that a program prints with --list. Returns whether it answered as libtest's harness does. */
 static bool list_harness(struct listing *l, const struct test_program *program, const char *target)
 {
 	struct strvec argv = {0};
@@ -123,7 +129,10 @@ static bool list_harness(struct listing *l, const struct test_program *program, 
 	return answered;
 }
 
-/* With harness = false, the program is one test, which --list would run. The symbol is for a shared libtest. */
+/*
+ * Adds the tests of one program. A program with harness = false is added as one test, because --list would run it. The
+ * symbol test_main_static identifies a harness that links libtest dynamically.
+ */
 static void list_target(struct listing *l, const struct test_program *program)
 {
 	char *target = target_name(program);
@@ -162,7 +171,7 @@ static int list(struct listing *l, struct err *e)
 	if (!script)
 		return -1;
 	words = json_pack("[s, o]", "/bin/sh", json_bytes(script, strlen(script)));
-	runner = json_dumps(words, 0); /* which is TOML too */
+	runner = json_dumps(words, 0); /* this JSON array is valid TOML too */
 	for (size_t i = 0; i <= subcommand; i++)
 		strvec_add(&argv, l->command[i]);
 	strvec_add(&argv, "--config");

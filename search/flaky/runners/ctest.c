@@ -1,4 +1,4 @@
-/* CTest. It builds nothing, and lists each test with its command and its properties. */
+/* The adapter for CTest, which builds nothing, and lists each test with its command and its properties. */
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "search/flaky/runners/runner.h"
@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* A script, or a command after a build, would run natively in spite of --show-only. */
+/* Returns whether the command is ctest, without a script or a build. Those would run natively despite --show-only. */
 static bool recognizes(char *const *command)
 {
 	for (char *const *word = command; *word; word++)
@@ -30,7 +30,7 @@ static json_t *property(const json_t *test, const char *name)
 	return NULL;
 }
 
-/* With these properties, the test's own command and exit status are not all that counts. */
+/* Returns whether the test must run through CTest, because a property makes more than its command and status count. */
 static bool needs_ctest(const json_t *test)
 {
 	static const char *const names[] = {"WILL_FAIL",        "PASS_REGULAR_EXPRESSION", "FAIL_REGULAR_EXPRESSION",
@@ -50,7 +50,7 @@ static void add_strings(struct strvec *to, const json_t *array)
 			strvec_add(to, json_string_value(json_array_get(array, i)));
 }
 
-/* A retry would hide a failure. */
+/* Appends the command without a --repeat option that retries failed tests, because a retry would hide a failure. */
 static void add_without_retries(struct strvec *to, char *const *command)
 {
 	while (*command) {
@@ -63,7 +63,10 @@ static void add_without_retries(struct strvec *to, char *const *command)
 	}
 }
 
-/* The pattern for a test and all that it DEPENDS on. CTest orders those, but selects only fixtures by itself. */
+/*
+ * Returns the -R pattern for a test and all tests that it DEPENDS on, which the caller frees. CTest orders those tests,
+ * but selects only fixtures by itself.
+ */
 static char *pattern_of(const json_t *tests, const char *name)
 {
 	struct strvec names = {0};
@@ -88,12 +91,15 @@ static char *pattern_of(const json_t *tests, const char *name)
 	return pattern.data;
 }
 
-/* CTest's status includes the predecessors. So the test $0 also passes if it has run, and only others have failed. */
+/*
+ * A script that runs CTest and gives the status of the test $0 alone. CTest's own status includes the tests that $0
+ * depends on, so the script also passes if $0 has run and only others have failed.
+ */
 static char own_status[] =
 	"log=$(mktemp) || exit; trap 'rm \"$log\"' EXIT; \"$@\" -O \"$log\" && exit; status=$?; "
 	"grep -q 'tests FAILED:' \"$log\" && grep -qF \": $0 \" \"$log\" && ! grep -qF \" - $0 (\" \"$log\" || exit $status";
 
-/* Each test is a process, and so a unit. */
+/* Adds a test as an opaque unit of its own, because each test of CTest is a separate process. */
 static void add_test(struct listing *l, const json_t *tests, const json_t *j, const char *name)
 {
 	const bool direct = !needs_ctest(j);

@@ -1,4 +1,4 @@
-/* go test. It builds one program for each package, and translates its own flags to those of that program. */
+/* The adapter for go test, which builds one program for each package and translates its flags for that program. */
 #include "base/mem.h"
 #include "search/flaky/runners/intercept.h"
 #include "search/flaky/runners/runner.h"
@@ -12,7 +12,10 @@ static bool recognizes(char *const *command)
 	return program_is(command[0], "go") && command[1] && !strcmp(command[1], "test");
 }
 
-/* The adapter sets the first two itself. The others name files in a directory that go has deleted. */
+/*
+ * Returns whether a flag of the test program is left out of runs. The adapter sets -test.run and -test.v itself, and
+ * the others name files in a directory that go has deleted.
+ */
 static bool is_dropped(const char *flag)
 {
 	static const char *const dropped[] = {
@@ -24,7 +27,10 @@ static bool is_dropped(const char *flag)
 	return false;
 }
 
-/* Without -test.v, a test that skips looks like one that passes. */
+/*
+ * Appends the test program's command with `flag`=`value`. It adds -test.v, without which a skipped test looks like one
+ * that passes.
+ */
 static void add_command(struct strvec *argv, const struct test_program *program, const char *flag, const char *value)
 {
 	strvec_add(argv, program->argv.v[0]);
@@ -35,7 +41,10 @@ static void add_command(struct strvec *argv, const struct test_program *program,
 			strvec_add(argv, program->argv.v[i]);
 }
 
-/* The length of a -run pattern up to a separator outside brackets: '|' for an alternative, '/' for subtests. */
+/*
+ * Returns the length of a -run pattern up to the first `separator` outside brackets. That is '|' for an alternative, or
+ * '/' for subtests.
+ */
 static size_t length_before(const char *pattern, char separator)
 {
 	size_t n = 0;
@@ -55,7 +64,7 @@ static bool is_test_name(const char *line)
 	       !strpbrk(line, " \t:=");
 }
 
-/* The value of the last flag that begins with `prefix`, or "". */
+/* Returns the value of the program's last flag that begins with `prefix`, or "" if there is none. */
 static const char *flag_value(const struct test_program *program, const char *prefix)
 {
 	const char *value = "";
@@ -93,7 +102,9 @@ static void list_matches(struct listing *l, const struct test_program *program, 
 	strvec_clear(&argv);
 }
 
-/* A native command builds the package again, so that it also checks a fix. */
+/*
+ * Adds the unit for a package. Its native command uses go test, so that it builds the package again and checks a fix.
+ */
 static void add_unit(struct listing *l, const struct test_program *program)
 {
 	struct test_unit *unit =
@@ -118,7 +129,10 @@ static void add_unit(struct listing *l, const struct test_program *program)
 		words_addf(&unit->all, "-test.run=%s", flag_value(program, "-test.run="));
 }
 
-/* Each alternative of -run selects its own subtests. A test that two of them select is listed twice. */
+/*
+ * Adds a package's unit and tests. If -run selects subtests, each alternative is listed separately, because it has its
+ * own filter. A test that two alternatives select is then listed twice.
+ */
 static void list_package(struct listing *l, const struct test_program *program)
 {
 	const char *pattern = flag_value(program, "-test.run=");
@@ -162,7 +176,7 @@ static int list(struct listing *l, struct err *e)
 	return 0;
 }
 
-/* An alternative of -run has one expression for each level of subtests. */
+/* Appends an alternative of -run that selects the test. It has one anchored expression for each level of subtests. */
 static void add_alternative(struct buf *pattern, const struct listed_test *test)
 {
 	char *quoted = regex_around("|^", test->id, "$");
@@ -173,7 +187,10 @@ static void add_alternative(struct buf *pattern, const struct listed_test *test)
 	free(quoted);
 }
 
-/* Whole tests share one alternative, because Go compiles every alternative again for each test. */
+/*
+ * Appends the -test.run flag that selects the chosen tests. Tests without a subtest filter share one alternative,
+ * because Go compiles every alternative again for each test.
+ */
 static void add_pattern(const struct choice *c, struct strvec *argv)
 {
 	struct buf whole = {0}, pattern = {0};
@@ -191,7 +208,10 @@ static void add_pattern(const struct choice *c, struct strvec *argv)
 	buf_clear(&pattern);
 }
 
-/* The flags go before the user's, because the program reads none after an argument of -args. */
+/*
+ * Adds the flags for the choice of tests, their order and their parallelism. They go before the user's arguments,
+ * because the program reads no flag after an argument of -args.
+ */
 static void select_tests(const struct choice *c, struct unit_command *command)
 {
 	const size_t head = c->native ? command->argv.n : 1;

@@ -1,4 +1,4 @@
-/* A program that is linked with GoogleTest. */
+/* The adapter for a program that is linked with GoogleTest. */
 #include "base/mem.h"
 #include "run/host_files/program_search.h"
 #include "search/flaky/runners/runner.h"
@@ -8,7 +8,10 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Any other program would run natively if it were asked for its tests. The symbol is for a shared GoogleTest. */
+/*
+ * Returns whether the program contains GoogleTest's help text or, for a shared library, its symbol. Any other program
+ * would run natively if it were asked for its tests.
+ */
 static bool recognizes(char *const *command)
 {
 	char *path = find_program(command[0], environ);
@@ -29,7 +32,10 @@ static void add_test(struct listing *l, const char *suite, const char *name)
 	free(full);
 }
 
-/* A line "Suite." is followed by its indented tests. Each may end with a comment on its parameter. */
+/*
+ * Lists the tests with --gtest_list_tests, and returns 0. In that output a line "Suite." is followed by its indented
+ * tests, and each line may end with a comment on its parameter.
+ */
 static int list(struct listing *l, struct err *e)
 {
 	struct strvec argv = {0};

@@ -12,7 +12,10 @@ static int is_record(const struct dirent *entry)
 	return starts_with(entry->d_name, "start-");
 }
 
-/* The result points into the record. */
+/*
+ * Parses a record of intercept.sh: the directory, argc, the arguments and the environment, separated by NULs. The
+ * result's `dir` points into the record.
+ */
 static struct test_program parse(const struct buf *record)
 {
 	struct test_program program = {.dir = record->data};

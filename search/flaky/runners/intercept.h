@@ -9,7 +9,7 @@ struct test_program {
 	struct strvec argv, env;
 };
 
-/* Runs the runner's command, which names the script, and then visits each program that it has started. */
+/* Runs the runner's command, which must name the script, and then calls `visit` for each program that it started. */
 void intercept_programs(struct listing *l, struct native_command command,
 			void (*visit)(struct listing *l, const struct test_program *program));
 

@@ -1,7 +1,7 @@
 /*
- * node --test, Jest, Vitest, Mocha and Playwright. Each gets a script that lists its tests, and reports their results
- * in a run. To list, Mocha's script exits before the first test, and Playwright has an option. The other runners get a
- * pattern that matches no test.
+ * The adapters for node --test, Jest, Vitest, Mocha and Playwright. Each runner gets a script that lists its tests, and
+ * reports their results in a run. For the listing, Mocha's script exits before the first test, and Playwright has an
+ * option. The other runners get a pattern that matches no test.
  */
 #include "base/mem.h"
 #include "run/observed.h"
@@ -14,13 +14,13 @@
 
 #define VARIABLES "NODE_PATH NODE_OPTIONS NODE_ENV"
 
-/* The lists of options have spaces between their words. */
+/* How to rewrite a framework's command line. Each list of options is separated by spaces. */
 struct framework {
 	const char *script, *script_option;
-	const char *patterns;        /* options that select by name; the script applies them */
-	const char *flags, *options; /* without and with a value; they are dropped */
+	const char *patterns;        /* options that select tests by name; the script applies them */
+	const char *flags, *options; /* options to drop, without and with a value */
 	char *added[8];
-	bool options_first; /* they cannot follow the files */
+	bool options_first; /* added options must precede the files */
 };
 
 static bool is_node(const char *program)
@@ -28,8 +28,11 @@ static bool is_node(const char *program)
 	return program_is(program, "node") || program_is(program, "nodejs");
 }
 
-/* Also as in: node --experimental-vm-modules node_modules/jest/bin/jest.js */
-static bool starts(char *const *command, const char *names)
+/*
+ * Returns whether the command starts one of the programs in `names`, directly or as in "node --experimental-vm-modules
+ * node_modules/jest/bin/jest.js".
+ */
+static bool starts_program(char *const *command, const char *names)
 {
 	if (!is_node(*command))
 		return word_in(basename(*command), names);
@@ -38,7 +41,11 @@ static bool starts(char *const *command, const char *names)
 	return *command && strstr(*command, "node_modules/") && word_in(basename(*command), names);
 }
 
-/* Linters and formatters skip node_modules. The name has a hash, so another version leaves stored runs their script. */
+/*
+ * Writes the framework's scripts, and appends the option that loads them. Returns false with *e. They go into
+ * node_modules if possible, which linters and formatters skip. Their directory is named by a hash, so that another
+ * version of simrun does not overwrite the scripts of stored runs.
+ */
 static bool keep_scripts(const struct framework *f, struct strvec *words, struct err *e)
 {
 	const char *parent = access("node_modules", W_OK) ? KEPT_DIR : "node_modules/.cache/simrun";
@@ -85,7 +92,10 @@ static int list(struct listing *l, const struct framework *f, struct err *e)
 	return 0;
 }
 
-/* The script needs the list too, because runners report the tests that a pattern leaves out as skipped. */
+/*
+ * Adds `option` with a pattern for the chosen tests, unless the command already selects them. The script gets the list
+ * too, because runners report the tests that a pattern leaves out as skipped.
+ */
 static void select_by_pattern(const struct choice *c, struct unit_command *command, const char *option)
 {
 	struct buf pattern = {0};
@@ -111,7 +121,7 @@ static void select_by_pattern(const struct choice *c, struct unit_command *comma
 
 /* ---- node --test ---- */
 
-/* After a script, --test would be an argument of that script. */
+/* Returns whether the command is node --test. After the name of a script, --test would be that script's argument. */
 static bool is_node_test(char *const *command)
 {
 	const size_t at = word_position(command, "--test");
@@ -140,7 +150,7 @@ static void select_node(const struct choice *c, struct unit_command *command)
 
 static bool is_jest(char *const *command)
 {
-	return starts(command, "jest jest.js");
+	return starts_program(command, "jest jest.js");
 }
 
 static int list_jest(struct listing *l, struct err *e)
@@ -169,7 +179,7 @@ static void select_jest(const struct choice *c, struct unit_command *command)
 
 static bool is_vitest(char *const *command)
 {
-	return starts(command, "vitest vitest.mjs") && !word_in(command[1], "bench list init related");
+	return starts_program(command, "vitest vitest.mjs") && !word_in(command[1], "bench list init related");
 }
 
 static int list_vitest(struct listing *l, struct err *e)
@@ -198,7 +208,7 @@ static void select_vitest(const struct choice *c, struct unit_command *command)
 
 static bool is_mocha(char *const *command)
 {
-	return starts(command, "mocha _mocha mocha.js");
+	return starts_program(command, "mocha _mocha mocha.js");
 }
 
 static int list_mocha(struct listing *l, struct err *e)
@@ -213,7 +223,7 @@ static int list_mocha(struct listing *l, struct err *e)
 	return list(l, &mocha, e);
 }
 
-/* Mocha has no option for the order, so a native command uses the script too. */
+/* Passes the chosen tests to the script. Mocha has no option for the order, so a native command uses the script too. */
 static void select_mocha(const struct choice *c, struct unit_command *command)
 {
 	if (!c->all || c->unfiltered)
@@ -226,7 +236,7 @@ static bool is_playwright(char *const *command)
 {
 	const size_t at = word_position(command, "test");
 
-	return at && starts(command, "playwright cli.js") && strstr(command[at - 1], "playwright");
+	return at && starts_program(command, "playwright cli.js") && strstr(command[at - 1], "playwright");
 }
 
 static int list_playwright(struct listing *l, struct err *e)
@@ -241,7 +251,10 @@ static int list_playwright(struct listing *l, struct err *e)
 	return list(l, &playwright, e);
 }
 
-/* --grep sees the titles with spaces between them, each followed by its tags. A title may have a " > " of its own. */
+/*
+ * Adds a --grep pattern for the chosen tests. Playwright matches it against the titles joined by spaces, each followed
+ * by its tags. A title may itself contain " > ".
+ */
 static void select_playwright(const struct choice *c, struct unit_command *command)
 {
 	struct strvec ids = {0};

@@ -198,7 +198,7 @@ static void unit_free(struct test_unit *unit)
 	free(unit);
 }
 
-/* Appends the number to a name that equals `first`. Returns whether it did. */
+/* Appends " #number" to *name if it equals `first`. Returns whether it did. */
 static bool number_repeated(char **name, const char *first, size_t number)
 {
 	if (strcmp(*name, first) != 0)
@@ -208,7 +208,7 @@ static bool number_repeated(char **name, const char *first, size_t number)
 	return true;
 }
 
-/* Runners list in parallel, and all shards must agree on the order. */
+/* Sorts the listing, because runners list their tests in parallel, and all shards must agree on the order. */
 void listing_finish(struct listing *l)
 {
 	size_t kept = 0;
@@ -268,7 +268,10 @@ bool listing_put(const struct listing *l, const char *name, const char *text, st
 	return written;
 }
 
-/* Shards may write it at the same time. Their bytes are equal, so it is not truncated first. */
+/*
+ * Writes the file unless it is up to date. It is truncated only if it is too long, because shards may write the same
+ * bytes at the same time.
+ */
 bool keep_file(const char *dir, const char *name, const char *text, struct err *e)
 {
 	char *path = xasprintf("%s/%s", dir, name);
@@ -308,7 +311,7 @@ static void append_file(struct buf *to, int fd)
 		whole_file_read_fd(fd, to, SIZE_MAX);
 }
 
-/* The output goes to files, because a build may leave a daemon behind that would keep a pipe open. */
+/* Runs a native command. Its output goes to files, because a build may leave a daemon that would keep a pipe open. */
 bool listing_run(struct listing *l, struct native_command command)
 {
 	const int out = memfd_create("stdout", MFD_CLOEXEC), err = memfd_create("stderr", MFD_CLOEXEC);

@@ -8,7 +8,10 @@
 
 #include <stdbool.h>
 
-/* Beside the tests, for what a replay needs and the runner would delete. Guests cannot see RUNDIR_PARENT. */
+/*
+ * A directory beside the tests, for files that a replay needs and the runner would delete. They cannot go into
+ * RUNDIR_PARENT, which guests do not see.
+ */
 #define KEPT_DIR ".simrun-tests"
 
 enum unit_flags {
@@ -20,41 +23,41 @@ enum unit_flags {
 };
 
 /*
- * The tests that one process of the runner would run: a Go package, a session of pytest, a Maven module, a file of
- * Jest. unit.h has its commands.
+ * A unit is the tests that one process of the runner would run: a Go package, a session of pytest, a Maven module or a
+ * file of Jest. unit.h builds its commands.
  */
 struct test_unit {
 	char *name; /* unique in the listing */
-	char *dir;  /* as that of a test */
+	char *dir;  /* the working directory, as in struct listed_test */
 	unsigned flags;
 	struct listed_test **tests; /* in the runner's order; at least one, and none with a problem */
 	size_t n;
 
-	/* For its adapter. */
+	/* These members are for the unit's adapter. */
 	const struct runner *runner;
-	struct strvec argv, env; /* from which the commands of runs are made */
-	struct strvec native;    /* the same for a native command; empty: that is the command of a run */
-	struct strvec all; /* arguments that select all tests; with UNIT_OPAQUE, a command that runs it among others */
+	struct strvec argv, env; /* the base from which the commands of runs are made */
+	struct strvec native;    /* the base of a native command; if empty, `argv` is used */
+	struct strvec all; /* arguments that select all tests; with UNIT_OPAQUE, a command that also runs the others */
 	bool is_filtered;  /* `argv` would run more tests than the user has selected */
 	struct strvec inherited; /* arguments of -env, for the caller's and the wrappers' variables */
-	struct strvec assigned;  /* those of them that the user's command spells out */
+	struct strvec assigned;  /* the inherited variables that the user's command assigns explicitly */
 	struct listed_test **subtests;
 	size_t nsubtests;
 };
 
 struct listed_test {
-	struct test_unit *unit;           /* NULL only with a problem */
-	const struct listed_test *parent; /* of a subtest; else NULL */
+	struct test_unit *unit;           /* NULL only if `problem` is set */
+	const struct listed_test *parent; /* NULL unless this is a subtest */
 	char *id;                         /* the runner's name for it, within the unit */
 	struct strvec groups;             /* its file, class and so on, which a shuffle keeps together */
 	struct strvec spellings;          /* what the runner's pattern must match to select it; empty: its id */
 	char *subtest_filter;             /* the user's pattern for its subtests; may be NULL */
 	char *name;                       /* unique in the listing */
-	char *dir;            /* its working directory, relative to the command's if it is below; "" for that one */
+	char *dir;            /* its working directory, relative if below the command's; "" for the command's own */
 	struct strvec argv;   /* runs this test alone */
 	struct strvec env;    /* arguments of -env */
 	bool may_be_left_out; /* the runner may skip it by running no test at all */
-	char *loads;   /* `argv` loads all tests of this file, and then asks which to run; NULL: it names the test */
+	char *loads;   /* the file that `argv` loads before it asks which test to run; NULL if `argv` names the test */
 	char *problem; /* why it cannot be run; NULL: it can */
 };
 
@@ -74,32 +77,32 @@ struct listing {
 	size_t n;
 	struct test_unit **units; /* sorted by name */
 	size_t nunits;
-	struct buf output;      /* of the native commands that failed */
+	struct buf output;      /* the output of the native commands that failed */
 	struct strvec left_out; /* what the command would run, but simrun does not */
 };
 
-/* Begins a unit. `dir` is absolute, or NULL for the working directory. */
+/* Appends a unit, to which later tests belong, and returns it. `dir` is absolute, or NULL for the working directory. */
 struct test_unit *listing_add_unit(struct listing *l, const char *dir, const char *name, unsigned flags);
-/* Appends a test to the last unit. Its name is its id, after `prefix` unless that is NULL. */
+/* Appends a test to the last unit, and returns it. Its name is `id`, preceded by `prefix` unless that is NULL. */
 struct listed_test *listing_add(struct listing *l, const char *prefix, const char *id);
-/* Appends an opaque unit with its one test. The caller gives the unit its command. */
+/* Appends an opaque unit with its one test, and returns the test. The caller gives the unit its command. */
 struct listed_test *listing_add_opaque(struct listing *l, const char *dir, const char *name);
-/* Appends a test without a unit, for a report. */
+/* Appends a test that has only a name and no unit, for use in a report, and returns it. */
 struct listed_test *listing_add_name(struct listing *l, const char *name);
 /* Appends an entry for tests that could not be built or listed. */
 void listing_add_problem(struct listing *l, const char *name, const char *problem);
-/* Sorts the tests by name, and numbers repeated names. */
+/* Drops empty units, sorts the tests and units by name, and numbers repeated names. */
 void listing_finish(struct listing *l);
 void listing_clear(struct listing *l);
 
-/* `dir` without the working directory at its start. It points into `dir`. */
+/* Returns `dir` relative to the working directory, or unchanged if it is outside. The result points into `dir`. */
 const char *listing_relative(const char *dir);
 /* Writes an executable file into the scratch directory. Returns its path on the heap, or NULL with *e. */
 char *listing_write(const struct listing *l, const char *name, const char *text, struct err *e);
 
-/* The same, for a caller that needs no path. */
+/* Like listing_write(), but only returns whether it succeeded. */
 bool listing_put(const struct listing *l, const char *name, const char *text, struct err *e);
-/* Writes a file that runs need, unless it has this text already. Returns false with *e. */
+/* Writes a file that runs need into `dir`, unless it already has this text. Returns true, or false with *e. */
 bool keep_file(const char *dir, const char *name, const char *text, struct err *e);
 
 struct native_command {
@@ -125,12 +128,18 @@ void words_add(struct strvec *to, char *const *words);
 void words_addf(struct strvec *to, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* Appends the words as a shell command. */
 void words_quote(struct buf *out, char *const *words);
-/* Whether a list with spaces between its words has this one, which may be NULL. */
+/* Returns whether `word`, which may be NULL, is in the space-separated `list`. */
 bool word_in(const char *word, const char *list);
-/* If the words begin with an option of such a list and its value: 1 for NAME=VALUE, or 2. Else 0. */
+/*
+ * Returns how many words an option of the space-separated `list` takes at the start of `words`: 1 for NAME=VALUE, 2 for
+ * NAME VALUE, or 0 if there is no such option with a value.
+ */
 size_t option_length(char *const *words, const char *list);
 bool starts_with(const char *text, const char *prefix);
-/* An extended regular expression: `before`, then `text` with its special characters quoted, then `after`. Heap. */
+/*
+ * Returns a regular expression made of `before`, `text` with special characters quoted, and `after`. The caller frees
+ * it.
+ */
 char *regex_around(const char *before, const char *text, const char *after);
 
 #endif

@@ -1,6 +1,7 @@
 /*
- * mvn test, with JUnit 4 or 5. Surefire starts a script in place of its JVM, and so reveals each module's class path
- * and test classes. Runs then start SimrunLauncher.java directly, because Maven would take most of their time.
+ * The adapter for mvn test, with JUnit 4 or 5. Surefire starts a script in place of its JVM, and so reveals each
+ * module's class path and test classes. Runs then start SimrunLauncher.java directly, because Maven would take most of
+ * their time.
  */
 #include "base/mem.h"
 #include "base/whole_file.h"
@@ -14,7 +15,10 @@
 #define QUICK_JVM "-XX:TieredStopAtLevel=1"
 #define FAILED_GOAL "[ERROR] Failed to execute goal"
 
-/* Surefire insists on the name bin/java. It takes the script's end for a crash, which --fail-never forgives. */
+/*
+ * The script that replaces Surefire's JVM, and lists the tests. It must be named bin/java. Surefire reports its exit as
+ * a crash, which --fail-never ignores.
+ */
 static const char jvm_script[] =
 	"#!/bin/sh\n"
 	"set -e\n"
@@ -28,11 +32,13 @@ static const char jvm_script[] =
 	"for class in \"$SIMRUN_LISTING\"/Simrun[LJ]*.class; do\n"
 	"\tcmp -s \"$class\" \"$SIMRUN_CLASSES/${class##*/}\" || cp \"$class\" \"$SIMRUN_CLASSES\"\n"
 	"done\n"
-	/* for the pin files of other versions, in a new checkout */
+	/* This copy serves the pin files of other versions of simrun, in a new checkout. */
 	"[ -e " KEPT_DIR "/SimrunLauncher.class ] || cp \"$SIMRUN_CLASSES\"/* " KEPT_DIR "\n";
 
-/* Its argument is Maven's program. The extension needs the libraries of that very Maven. Without stringConcat, each run
- * would link every concatenation of the launcher. */
+/*
+ * The script that compiles the extension and the launcher. Its argument is Maven's program, because the extension needs
+ * that Maven's libraries. Without stringConcat=inline, each run would link every string concatenation of the launcher.
+ */
 static const char compile_script[] = "set -e\n"
 				     "home=$(\"$1\" --batch-mode --version | sed -n 's/^Maven home: //p')\n"
 				     "cd \"$SIMRUN_LISTING\"\n"
@@ -50,7 +56,9 @@ static bool recognizes(char *const *command)
 	return (program_is(command[0], "mvn") || program_is(command[0], "mvnw")) && word_position(command, "test");
 }
 
-/* Whether a failed goal is Surefire's complaint about the script, or loses no test. `rest` is the log after the line.
+/*
+ * Returns whether a failed goal is harmless: Surefire's complaint about the script, or about a module without tests.
+ * `rest` is the log after `line`.
  */
 static bool is_expected(const char *line, const char *rest)
 {
@@ -63,7 +71,7 @@ static bool is_expected(const char *line, const char *rest)
 	return expected;
 }
 
-/* --fail-never also hides a failed build from the exit status. */
+/* Copies the real errors from Maven's log and the script to l->output. --fail-never hides them from the exit status. */
 static void keep_errors(struct listing *l, struct buf *log)
 {
 	char *errors = xasprintf("%s/errors", l->scratch), *rest = NULL;
@@ -76,7 +84,10 @@ static void keep_errors(struct listing *l, struct buf *log)
 	free(errors);
 }
 
-/* Only the extension knows the phase simrun-list, so Maven stops if it has not loaded that. */
+/*
+ * Appends the Maven command that lists the tests. Only the extension defines the phase simrun-list, so Maven stops if
+ * it has not loaded the extension.
+ */
 static void add_command(const struct listing *l, struct strvec *argv)
 {
 	words_add(argv, l->command);
@@ -116,7 +127,10 @@ static int list(struct listing *l, struct err *e)
 	return 0;
 }
 
-/* Surefire has no option for the order of methods, so a native command uses the launcher too. */
+/*
+ * Passes the chosen tests to the launcher. Surefire has no option for the order of methods, so a native command uses
+ * the launcher too.
+ */
 static void select_tests(const struct choice *c, struct unit_command *command)
 {
 	strvec_add(&command->argv, c->unfiltered ? "--classes" : "--tests");

@@ -1,4 +1,6 @@
-/* pytest, python -m unittest and Django. list_tests.py asks each for its tests, and many_tests.py runs a unit. */
+/*
+ * The adapters for pytest, python -m unittest and Django. list_tests.py lists the tests, and many_tests.py runs a unit.
+ */
 #include "base/mem.h"
 #include "search/flaky/runners/runner.h"
 
@@ -9,7 +11,7 @@
 	"PYTHONPATH PYTHONHOME PYTHONWARNINGS VIRTUAL_ENV PYTEST_ADDOPTS PYTEST_PLUGINS LD_LIBRARY_PATH "              \
 	"DJANGO_SETTINGS_MODULE"
 
-/* The index of the script or of -m, after the interpreter and its options. */
+/* Returns the index of the script or of -m, after Python and its options, or 0 if the command is not Python. */
 static size_t program_position(char *const *command)
 {
 	size_t at = 1;
@@ -38,7 +40,10 @@ static bool is_unittest(char *const *command)
 	return runs_module(command, "unittest");
 }
 
-/* A script is executed natively up to Django's runner, so it must show no other way to run tests. */
+/*
+ * Returns whether the command runs Django's tests. The listing executes a script natively up to Django's runner, so a
+ * script that may run tests in another way is rejected.
+ */
 static bool is_django(char *const *command)
 {
 	char *const *program = command + program_position(command);
@@ -54,7 +59,10 @@ static bool is_django(char *const *command)
 	return file_mentions(*program, "django.test") && file_mentions(*program, ".run_tests(");
 }
 
-/* The script is a plug-in of pytest. For the others it is a module, whose arguments are the user's program. */
+/*
+ * Lists the tests with list_tests.py. Returns 0, or -1 with *e. For pytest that script is a plug-in. For the other
+ * runners it is a module that gets the user's program as its arguments.
+ */
 static int list(struct listing *l, struct err *e)
 {
 	const char *path = getenv("PYTHONPATH");
@@ -95,7 +103,7 @@ static void select_unittest(const struct choice *c, struct unit_command *command
 		choice_add_list(c, &command->env);
 }
 
-/* pytest collects only the files of the chosen tests. */
+/* Selects the chosen tests for pytest, and names their files so that pytest collects no others. */
 static void select_pytest(const struct choice *c, struct unit_command *command)
 {
 	struct strvec files = {0};

@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* The last two are recognized by the program's content. */
+/* The adapters, in the order in which they are tried. The last two are recognized by the program's content. */
 static const struct runner *const runners[] = {&go_runner,        &cargo_runner,      &pytest_runner, &unittest_runner,
 					       &maven_runner,     &node_runner,       &jest_runner,   &vitest_runner,
 					       &mocha_runner,     &playwright_runner, &ctest_runner,  &django_runner,
@@ -48,7 +48,7 @@ const struct runner *runner_for(char *const *command)
 	return i < ARRAY_LEN(runners) ? runners[i] : &any_runner;
 }
 
-/* The adapter, and what it starts, see the wrappers' variables. */
+/* Calls the adapter's list() with the command inside the wrappers, and with their variables in the environment. */
 static int list_unwrapped(struct listing *l, const struct unwrapped *u, struct err *e)
 {
 	char *const *const command = l->command;
@@ -68,7 +68,10 @@ static int list_unwrapped(struct listing *l, const struct unwrapped *u, struct e
 	return rc;
 }
 
-/* Adapters drop or override these options and variables. Workers of pytest-xdist each get other tests every time. */
+/*
+ * Returns whether one of the arguments or variables makes the runner vary the order of tests. Adapters drop or override
+ * these. pytest-xdist counts too, because its workers get different tests every time.
+ */
 static bool varies_order(char *const *words)
 {
 	static const char *const patterns[] = {

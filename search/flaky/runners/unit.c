@@ -11,7 +11,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* execve(2) takes 128 KiB in one string, and usually 2 MiB in all. Quoting may double a name. */
+/*
+ * Limits on the tests' names in a command. execve(2) takes 128 KiB in one string, and usually 2 MiB in all. Quoting may
+ * double a name.
+ */
 enum { WORD_BYTES = 60000, LIST_BYTES = 900000 };
 
 /* ---- the order ---- */
@@ -21,7 +24,10 @@ struct ranked {
 	const struct listed_test *test;
 };
 
-/* A hash for each group around the test, and one for itself. No key depends on the other tests. */
+/*
+ * Returns the key by which a shuffle sorts the test, which the caller frees. It has a hash for each group around the
+ * test, and one for the test itself. No key depends on the other tests.
+ */
 static char *shuffle_key(const struct listed_test *test, uint32_t seed)
 {
 	struct buf key = {0};
@@ -95,7 +101,7 @@ static int by_id(const void *a, const void *b)
 	return strcmp((*(const struct listed_test *const *)a)->id, (*(const struct listed_test *const *)b)->id);
 }
 
-/* Moves the order from the choice to command->order. */
+/* Moves the order of the tests from the choice to command->order, so that the command is the same for all orders. */
 static void postpone_order(struct choice *c, struct unit_command *command)
 {
 	if (c->unit->flags & UNIT_ORDERS) {

@@ -25,7 +25,7 @@ static char **past(char **words, const char *skipped)
 	return words;
 }
 
-/* The words may be those of the present command. */
+/* Replaces u->command by `words`, which may point into it. Returns false if they are empty or begin with an option. */
 static bool continue_with(struct unwrapped *u, char *const *words)
 {
 	struct strvec inner = {0};
@@ -71,7 +71,7 @@ static void add_package_programs(struct unwrapped *u)
 	free(dir);
 }
 
-/* npx would download a program that is not installed. */
+/* Unwraps the arguments of npx. Returns false if the program is not installed, because npx would download it. */
 static bool unwrap_npx(struct unwrapped *u, char **words)
 {
 	char *program;
@@ -94,7 +94,10 @@ static void note_hook(struct unwrapped *u, const json_t *scripts, const char *wh
 	free(hook);
 }
 
-/* wordexp(3) refuses all but one simple command. It would not know the wrappers' variables. */
+/*
+ * Replaces the command by the script `name` of package.json. Returns false unless that is one simple command. Scripts
+ * with variables are rejected too, because wordexp(3) would not know the wrappers' variables.
+ */
 static bool unwrap_script(struct unwrapped *u, const json_t *scripts, const char *name, char **arguments)
 {
 	const char *script = json_string_value(json_object_get(scripts, name));
@@ -149,7 +152,10 @@ static bool unwrap_package_manager(struct unwrapped *u)
 
 /* ---- Python ---- */
 
-/* With other options, such as --with, the environment is temporary or the directory changes. */
+/*
+ * Unwraps "uv run" or "poetry run", and returns whether it did. It accepts only known options, because others, such as
+ * --with, make the environment temporary or change the directory.
+ */
 static bool unwrap_manager(struct unwrapped *u)
 {
 	static const char flags[] = "-- -q --quiet --frozen --locked --offline --no-sync --active --dev --no-dev "
