@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { FEW_RUNS = 100 }; /* hunts with fewer have seldom tried each place */
+enum { FEW_RUNS = 100 }; /* hunts with fewer runs have seldom tried every location */
 
 const struct failure_report *reproduction_report(const struct test_record *test)
 {
@@ -29,7 +29,10 @@ bool reproduction_is_shown_by(const struct test_record *test, const struct find 
 	return find && match_of(test, find) == REPORT_SAME;
 }
 
-/* The find of the test or of its subtests that is most like the report. One within -max-stall is preferred. */
+/*
+ * Returns the find of the test or its subtests that matches the report best, or NULL. Among equals it prefers one
+ * within -max-stall.
+ */
 static const struct find *closest_find(const struct test_record *test)
 {
 	const struct test_record *top = test->parent ?: test;
@@ -86,7 +89,7 @@ static void add_printable(struct buf *out, const char *text)
 	printable_add(out, text, strlen(text));
 }
 
-/* The failure's own words, without the name of the test. That of a subtest stays. */
+/* Appends the failure's text without the name of the test at its start. The name of a subtest stays. */
 static void add_failure(struct buf *out, const struct test_record *test, const struct failure *f)
 {
 	const char *heading = json_text_at(f->symptom, "heading"), *text = *heading ? heading : f->text;
@@ -220,7 +223,9 @@ static void describe_miss(const struct test_record *test, const struct find *bes
 
 /* ---- the conclusion ---- */
 
-/* The reported failure, if a run with an unusual clock has shown it, and no isolation has decided it; or NULL. */
+/*
+ * Returns the find with the reported failure, if it occurred under an unusual clock and is still unconfirmed; or NULL.
+ */
 static const struct find *undecided_find(const struct test_record *test)
 {
 	for (size_t i = 0; i <= test->nsubtests; i++) {

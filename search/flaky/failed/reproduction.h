@@ -1,29 +1,36 @@
-/* Whether the search has reproduced the failure that -failed reports of a test. A test and its subtests count as one.
- */
+/* Tracks whether the search has reproduced the failure that -failed reports. A test and its subtests count as one. */
 #ifndef FLAKY_FAILED_REPRODUCTION_H
 #define FLAKY_FAILED_REPRODUCTION_H
 
 #include "engine/report/report_run.h"
 #include "search/flaky/test_record.h"
 
-/* NULL if -failed does not name the test. */
+/* Returns the failure that -failed reports for the test, or NULL if it does not name the test. */
 const struct failure_report *reproduction_report(const struct test_record *test);
-/* Whether the find, which may be NULL, is the reported failure. */
+/* Returns whether the find, which may be NULL, is the failure that -failed reports for the test. */
 bool reproduction_is_shown_by(const struct test_record *test, const struct find *find);
-/* Whether the test has a report, and no find within -max-stall is that failure. */
+/* Returns whether -failed reports a failure of the test that no find within -max-stall has reproduced yet. */
 bool reproduction_is_sought(const struct test_record *test);
-/* Whether the test has a report, this is another failure, and the test has a find with its assertion. */
+/* Returns whether `failure` differs from the test's reported failure, and repeats the assertion of an earlier find. */
 bool reproduction_repeats_other(const struct test_record *test, const struct failure *failure);
-/* Adds what a hunt has tried. */
+/* Adds the runs in a hunt's account to the counts of what was tried to reproduce the failure. */
 void reproduction_add_hunt(struct test_record *test, const json_t *account);
-/* Before the search: says so if any failure of the test will count. */
+/* Warns if the test's report has no readable assertion, because any failure of the test will then count. */
 void reproduction_warn_if_vague(struct reporter *r, const struct test_record *test);
-/* Prints and copies a find with the reported failure, unless the test has had as good a sighting. */
+/*
+ * Prints that the reported failure was reproduced, and keeps a copy of the find. Does nothing if the test already has
+ * evidence that is as good.
+ */
 void reproduction_announce(struct reporter *r, struct test_record *test, const struct find *find,
 			   enum sighting_kind kind);
-/* The same if one of the test's finds is that failure, and no command for it was printed. */
+/*
+ * Calls reproduction_announce() if one of the test's finds is the reported failure, and no replay command was printed.
+ */
 void reproduction_announce_find(struct reporter *r, struct test_record *test);
-/* After the search: sets find.reported, and reproduction.match and .summary. A sighting may become a find. */
+/*
+ * Sets find.reported, reproduction.match and reproduction.summary after the search. A run that was only announced may
+ * become a find.
+ */
 void reproduction_conclude(struct test_record *test);
 void reproduction_clear(struct reproduction *r);
 

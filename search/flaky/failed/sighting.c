@@ -85,7 +85,10 @@ static void receive(const struct task *task, struct suite *s, const char *cwd, c
 	find_free(find);
 }
 
-/* The two processes share the file's offset. A line that is half written is read again next time. */
+/*
+ * Reads the whole news file with pread(), because the two processes share its offset. A half-written line is ignored,
+ * and is read again next time.
+ */
 void sightings_receive(const struct task *task, struct suite *s, const char *cwd)
 {
 	struct stat st;

@@ -1,7 +1,7 @@
 /*
- * The formats of symptoms read most runners. Under simrun the others report through a script, so their own output has
- * readers only here. Runners indent their own lines, so the text alone does not show a log's margin: each is tried, and
- * the first reading that says the most about a failure counts.
+ * The parsers of symptoms understand the output of most runners. Under simrun the other runners report through a
+ * script, so only this file parses their own output. A log may have an added margin, which cannot be told from the
+ * runner's own indentation. So each margin is tried, and the first result that says the most about a failure counts.
  */
 #include "search/flaky/results/job_log.h"
 
@@ -24,7 +24,7 @@ struct log {
 	struct reported_tests *out;
 	const struct runner *runner;
 	bool has_late_error;
-	bool has_summary; /* a format of symptoms has read the runner's list of failures */
+	bool has_summary; /* a parser of symptoms has read the runner's list of failures */
 };
 
 static void add_failure(struct log *l, const char *file, const char *name, const char *message, const char *details)
@@ -39,7 +39,7 @@ static bool is_read(const struct log *l, const struct runner *runner)
 	return l->runner == runner || l->runner == &any_runner;
 }
 
-/* The log of a job may have the failures of other tools too. */
+/* The formats of symptoms that count for each runner. A job's log may also have the failures of other tools. */
 static const struct {
 	const char *format;
 	const struct runner *runner;
@@ -63,7 +63,10 @@ static bool reads_format(const struct log *l, const char *format)
 	return l->runner == &any_runner;
 }
 
-/* PATH:LINE, on the heap. A symptom lacks the directories, so they come from the nearest line that has them. */
+/*
+ * Returns the symptom's location as PATH:LINE, or "" if it has none. The caller frees it. A symptom has only the file's
+ * name, so the directories come from the nearest line of the log that has them.
+ */
 static char *location_of(const struct log *l, size_t at, const struct symptom *s)
 {
 	char *plain = xasprintf("%s:%u", s->file, s->line), *python = xasprintf("%s\", line %u", s->file, s->line);
@@ -85,7 +88,10 @@ static char *location_of(const struct log *l, size_t at, const struct symptom *s
 	return location;
 }
 
-/* Tests of two Go packages may have one name. The package's result follows its tests. */
+/*
+ * Adds the failed test that a known format describes at line `at`, if any. For Go it also records the package, whose
+ * result follows its tests, because tests of two packages may have the same name.
+ */
 static void read_symptom(struct log *l, size_t at)
 {
 	struct captures package;
@@ -95,7 +101,7 @@ static void read_symptom(struct log *l, size_t at)
 
 	if (!formats_failing_test_at(&l->p, at, &s) || !reads_format(l, s.format))
 		return;
-	if (word_in(s.format, "TAP") && *s.shown.message) /* a file, whose late error has named its test */
+	if (word_in(s.format, "TAP") && *s.shown.message) /* this is a file; its late error names the test */
 		return;
 	l->has_late_error |= !strcmp(s.format, FORMAT_LATE_ERROR);
 	l->has_summary |= strcmp(s.format, FORMAT_LATE_ERROR) != 0;
@@ -111,7 +117,7 @@ static void read_symptom(struct log *l, size_t at)
 
 #define GO_PACKAGE_END "^(ok|FAIL)[ \t]+[^ \t]"
 
-/* Whether the last word about the test before this line is that it runs. */
+/* Returns whether the last line about a Go test before line `at` says that it runs. */
 static bool is_running(const struct log *l, const char *test, size_t at)
 {
 	struct captures c;
@@ -124,7 +130,7 @@ static bool is_running(const struct log *l, const char *test, size_t at)
 	return false;
 }
 
-/* The test in the stack of the goroutine that has panicked, or else those that were running. */
+/* Appends the tests to blame for the panic at line `at`: the one in the goroutine's stack, or else all running ones. */
 static void find_panicked_tests(const struct log *l, size_t at, struct strvec *tests)
 {
 	const size_t stack = printed_find(&l->p, at, at + SECTION_LINES, "^goroutine [0-9]+ ", NULL);
@@ -143,7 +149,10 @@ static void find_panicked_tests(const struct log *l, size_t at, struct strvec *t
 			strvec_add(tests, c.group[1]);
 }
 
-/* A panic outside the test's own goroutine ends the program, and no test gets a result. */
+/*
+ * Adds the tests that failed by a Go panic at line `at`, if there is one. A panic outside the test's own goroutine ends
+ * the program, so no test gets a result line.
+ */
 static void read_panic(struct log *l, size_t at)
 {
 	const char *line = printed_at(&l->p, at);
@@ -173,19 +182,19 @@ static void read_panic(struct log *l, size_t at)
 #define ERROR_LINE "^[ \t]*(Uncaught )?([A-Za-z_.]*(Error|Exception)[ :].*)"
 #define ANY_LINE "^[ \t]*()([^ \t].*)"
 
-/* A heading, and the lines about one failed test below it. A pattern that is NULL is not needed. */
+/* The patterns of a section, which is a heading and the lines below it about one failed test. Some may be NULL. */
 static const struct section {
 	const struct runner *runner;
 	const char *after; /* headings count only after such a line */
 	const char *heading;
-	unsigned file, name; /* its groups; 0: none */
+	unsigned file, name; /* the heading's regex groups with the file and the test's name; 0: none */
 	const char *not_heading;
 	const char *file_line; /* the last such line before the heading has the file, in group 2 */
-	const char *end;       /* it also ends at the next heading */
-	const char *stack;     /* the end comes after the first such line, since a message may look like it */
-	const char *message;   /* in group 2 */
-	unsigned number;       /* the heading's group with which earlier lines of the test begin, before ": " */
-	bool has_long_title;   /* the name goes on in further lines, up to a colon */
+	const char *end;       /* the line that ends the section; the next heading does too */
+	const char *stack;     /* `end` counts only after the first such line, since a message may match it */
+	const char *message;   /* the line that has the failure's message, in group 2 */
+	unsigned number;       /* the heading's group whose text, with ": ", starts the test's earlier lines */
+	bool has_long_title;   /* the name continues on further lines, up to a colon */
 } sections[] = {
 	{&jest_runner, NULL, "^  \u25cf (.+)", 0, 1, "^  \u25cf (Console$|Test suite failed to run)",
 	 "^ ?FAIL +([^ ]+ +)?([^ ]+\\.[cm]?[jt]sx?)( \\(.*)?$", "^( ?(PASS|FAIL) |Test Suites: )", .message = ANY_LINE},
@@ -200,7 +209,7 @@ static const struct section {
 	 "^ *[0-9]+/[0-9]+ Test +#([0-9]+): (.*[^ .]) \\.* *(\\*\\*\\*(Failed|Exception|Timeout)|[A-Za-z]+ aborted)", 0,
 	 2, .number = 1, .end = "^( +Start +[0-9]+: | *[0-9]+/[0-9]+ Test |[0-9]+% tests passed)",
 	 .message = "()(Assertion .*)"},
-	/* Without its short summary. */
+	/* pytest, if its short summary is missing. */
 	{&pytest_runner, "^=+ FAILURES =+$", "^_+ ([^_ ].*) _+$", 0, 1, .end = "^(=+ .* =+|-+ Captured .*)$",
 	 .message = "^(E +)(.*)"},
 	/* gotestsum; and go test, whose -timeout gives the test no result. */
@@ -218,7 +227,10 @@ static size_t end_of_section(const struct log *l, const struct section *s, size_
 	return MIN(printed_find(&l->p, stack < limit ? stack : from, limit, s->end, NULL), limit);
 }
 
-/* ctest -V prints a test's lines as they come, and the result after them. */
+/*
+ * Appends the lines before the heading that start with the test's number. ctest -V prints a test's output as it comes,
+ * and the result after it.
+ */
 static void add_numbered_lines(const struct log *l, size_t heading, const char *number, struct buf *out)
 {
 	char *prefix = xasprintf("%s: ", number);
@@ -229,7 +241,7 @@ static void add_numbered_lines(const struct log *l, size_t heading, const char *
 	free(prefix);
 }
 
-/* Returns the last line of the title. */
+/* Appends the continuation lines of the title at line `at` to *name. Returns the index of the title's last line. */
 static size_t read_title(const struct log *l, size_t at, struct buf *name)
 {
 	for (size_t n = 0; n < TITLE_LINES && name->data[name->len - 1] != ':' && *printed_at(&l->p, at + 1); n++)
@@ -237,7 +249,10 @@ static size_t read_title(const struct log *l, size_t at, struct buf *name)
 	return at;
 }
 
-/* Names are compared by their words, to which other characters than ASCII would belong. */
+/*
+ * Replaces a runner's non-ASCII separators in a name by spaces, and trims its end. Names are compared word by word, and
+ * non-ASCII characters would count as letters.
+ */
 static void remove_decoration(char *name)
 {
 	static const char *const marks[] = {"\u203a", "\u2500"};
@@ -311,7 +326,7 @@ static enum detail detail_of(const struct reported_tests *tests)
 	return most;
 }
 
-/* Replaces *best if these lines say more. */
+/* Parses the failures in `lines`, and replaces *best by them if they have more detail. */
 static void read_lines(struct reported_tests *best, const struct runner *runner, const struct printed *lines)
 {
 	struct reported_tests tests = {0};
@@ -334,7 +349,7 @@ static void read_lines(struct reported_tests *best, const struct runner *runner,
 
 size_t job_log_parse(struct reported_tests *out, const struct runner *runner, const char *text, size_t len)
 {
-	/* Some formats allow a prefix in only a part of their lines, so the log as it is comes last. */
+	/* Some formats allow a prefix on only some of their lines, so the unchanged log is tried last. */
 	enum { OF_SERVICES, UNINDENTED, AS_IT_IS, FORMS };
 	struct printed forms[FORMS] = {0}, part;
 	struct reported_tests best = {0};

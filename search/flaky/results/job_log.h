@@ -5,7 +5,10 @@
 #include "run/result/junit_report.h"
 #include "search/flaky/runners/runner.h"
 
-/* Appends the failures that this runner has printed, and returns their number. A log names no test that passed. */
+/*
+ * Appends the failed tests that this runner has printed in the log, and returns their number. Tests that passed are not
+ * read from a log.
+ */
 size_t job_log_parse(struct reported_tests *out, const struct runner *runner, const char *text, size_t len);
 
 #endif

@@ -15,7 +15,10 @@ static bool is_letter(char c)
 	return isalnum((unsigned char)c) || c == '_' || c & 0x80;
 }
 
-/* Steps back over the word before *end, and returns its length. Python's modules are files without ".py". */
+/*
+ * Moves *end back to the start of the previous word, and returns that word's length, or 0 if there is none. It skips
+ * ".py", because Python's module names lack that suffix.
+ */
 static size_t previous_word(const char *text, size_t *end)
 {
 	size_t n;
@@ -29,7 +32,7 @@ static size_t previous_word(const char *text, size_t *end)
 	return n;
 }
 
-/* Counts the last words that the texts have in common, and shortens both by them. */
+/* Returns how many final words the two texts have in common, and shortens both lengths by those words. */
 static int common_words(const char *a, size_t *a_len, const char *b, size_t *b_len)
 {
 	for (int count = 0;; count++) {
@@ -43,15 +46,16 @@ static int common_words(const char *a, size_t *a_len, const char *b, size_t *b_l
 	}
 }
 
-/* JavaScript's reporters may leave out the file. */
+/* Returns whether the reported test may lack the name of its file, as those of JavaScript's reporters may. */
 static bool may_lack_file(const struct reported_test *reported)
 {
 	return !strchr(reported->classname, '.') || strchr(reported->classname, ' ');
 }
 
 /*
- * Reporters punctuate names in their own ways, so words are compared. The listed name must end with `len` bytes of the
- * reported one. What precedes that must end as the class or the file does. Returns 0 if the names do not fit.
+ * Scores how well a listed test matches the first `len` bytes of a reported name. Returns 0 if it does not match. The
+ * listed name must end with those words, and the words before them must end like the class or the file. Words are
+ * compared because reporters punctuate names in their own ways.
  */
 static int fit(const struct listed_test *test, const struct reported_test *reported, size_t len)
 {
@@ -76,14 +80,17 @@ struct match {
 	int fit;
 };
 
-/* An ending is the last words of a listed name. Its key is their hash, from the last word backwards. */
+/*
+ * An index of the listed tests by their endings. An ending is the last words of a name, and its key is their hash, from
+ * the last word backwards.
+ */
 struct index {
-	struct map endings; /* to the test_list of the names that have it */
-	struct map matches; /* so that a name that fits many tests is compared with them once */
+	struct map endings; /* maps an ending's key to the test_list of the tests that have it */
+	struct map matches; /* a cache, so that a name that fits many tests is compared with them once */
 	size_t comparisons;
 };
 
-/* Extends an ending by the word before *end. False if there is no such word. */
+/* Adds the word before *end to the ending's *key, and moves *end back over it. Returns false if there is no word. */
 static bool extend(uint64_t *key, const char *text, size_t *end)
 {
 	const size_t n = previous_word(text, end);
@@ -104,7 +111,7 @@ static void index_add(struct index *x, const struct listed_test *test)
 	}
 }
 
-/* As extend(), but *key changes only if a listed name has the longer ending. */
+/* Like extend(), but returns false and leaves *key unchanged unless a listed name has the longer ending. */
 static bool descend(const struct index *x, uint64_t *key, const char *text, size_t *end)
 {
 	uint64_t longer = *key;
@@ -120,7 +127,9 @@ struct endings {
 	size_t n;
 };
 
-/* The longest endings that put words of the class, and then of the file, before `key`. Only their tests can fit best.
+/*
+ * Returns the longest listed endings that extend `key` with words of the reported class, and then of its file. Only the
+ * tests with those endings can match best.
  */
 static struct endings longest_endings(const struct index *x, const struct reported_test *reported, uint64_t key)
 {
@@ -131,7 +140,7 @@ static struct endings longest_endings(const struct index *x, const struct report
 	for (size_t of_class = 0; has_more; of_class++) {
 		size_t in_file = strlen(reported->file), words = of_class;
 		uint64_t ending = key;
-		bool is_of_class = false; /* fit() gives the class a word that both have */
+		bool is_of_class = false; /* fit() assigns a word that both have to the class */
 
 		has_more = descend(x, &key, reported->classname, &in_class);
 		for (; descend(x, &ending, reported->file, &in_file); words++)
@@ -190,7 +199,10 @@ static struct match match_prefix(struct index *x, const struct reported_test *re
 	return *known;
 }
 
-/* A subtest's name is that of its test, and then a path or parameters. */
+/*
+ * Returns the listed test that is or contains the reported one, or NULL. A subtest's name is that of its test followed
+ * by a path or parameters, so shorter prefixes are tried too.
+ */
 static const struct listed_test *match(struct index *x, const struct reported_test *reported)
 {
 	struct match best = {0};

@@ -15,7 +15,7 @@
 #define CLOCK_TIME "[0-9]{2}:[0-9]{2}:[0-9]{2}([.,][0-9]+)?"
 #define DATE_TIME "[0-9]{4}-[0-9]{2}-[0-9]{2}[T ]" CLOCK_TIME "(Z|[+-][0-9:]+)?"
 
-/* Each is removed once, in this order. */
+/* The prefixes that CI systems add to lines. Each is removed at most once, in this order. */
 static const char *const prefixes[] = {
 	"^(\xef\xbb\xbf)",
 	"^([^\t]+\t[^\t]+\t(\xef\xbb\xbf)?)[0-9]{4}-[0-9]{2}-",     /* the job and step of gh run view --log */
@@ -28,7 +28,7 @@ static const char *const prefixes[] = {
 	"^(Error: ) +[^ :]+\\.go:[0-9]+:", /* the same, as GitHub's page shows it */
 };
 
-/* gh writes the escape character of a colour as ^[. */
+/* Appends a line, and restores the escape characters of its colour codes, which gh writes as ^[. */
 static void add_plain(struct buf *out, const char *line)
 {
 	for (const char *colour; (colour = strstr(line, "^[[")); line = colour + strlen("^[["))
@@ -36,7 +36,10 @@ static void add_plain(struct buf *out, const char *line)
 	buf_addf(out, "%s\n", line);
 }
 
-/* A terminal's copy pads lines, and an editor trims them. Go's own blank before an empty message is restored. */
+/*
+ * Copies a line to *out without trailing blanks, because terminals pad lines and editors trim them. Restores the one
+ * blank that Go prints before an empty message.
+ */
 static void trim_line(struct buf *out, const char *line)
 {
 	size_t n = strlen(line);
@@ -49,7 +52,10 @@ static void trim_line(struct buf *out, const char *line)
 		buf_adds(out, " ");
 }
 
-/* go test -json leaves out the lines that say which of several parallel tests has logged. `last` is that test. */
+/*
+ * Appends the output in an event of go test -json. Restores the "=== NAME" lines that say which parallel test has
+ * logged, which that format omits. `last` is the test of the previous output.
+ */
 static void add_go_event(struct buf *out, const json_t *event, struct buf *last)
 {
 	const char *test = json_text_at(event, "Test"), *output = json_text_at(event, "Output");
@@ -80,7 +86,7 @@ static void add_line(struct buf *out, const char *line, struct buf *go_test)
 
 	if (json_object_get(event, "Action")) {
 		add_go_event(out, event, go_test);
-	} else if (starts_with(line, "Error:  ")) { /* GitHub's page shows Maven's lines so */
+	} else if (starts_with(line, "Error:  ")) { /* GitHub's page shows Maven's [ERROR] lines like this */
 		buf_addf(out, "[ERROR] %s\n", line + strlen("Error:  "));
 	} else {
 		add_plain(out, line);
@@ -88,7 +94,10 @@ static void add_line(struct buf *out, const char *line, struct buf *go_test)
 	json_decref(event);
 }
 
-/* Windows PowerShell redirects output so. Returns false for another encoding. */
+/*
+ * Appends UTF-16 text, which Windows PowerShell's redirections write, as UTF-8. Returns false if the text has no UTF-16
+ * byte order mark.
+ */
 static bool decode_utf16(struct buf *out, const unsigned char *text, size_t len)
 {
 	enum { HIGH = 0xd800, LOW = 0xdc00, BITS = 10 };
@@ -108,7 +117,10 @@ static bool decode_utf16(struct buf *out, const unsigned char *text, size_t len)
 	return true;
 }
 
-/* A copy from a web page has no-break spaces. A carriage return ends lines only in a text without line feeds. */
+/*
+ * Splits text into lines, and replaces the no-break spaces that a copy from a web page has. A carriage return ends a
+ * line only in a text without line feeds.
+ */
 static void split_raw(struct printed *out, const char *text, size_t len)
 {
 	const bool has_newline = len && memchr(text, '\n', len);
@@ -177,7 +189,10 @@ void log_lines_of_services(struct printed *out, const struct printed *log)
 	free(services);
 }
 
-/* Indented results of Go would be read as those of subtests, so their margin counts even among other text. */
+/*
+ * Returns the log's margin. If the log has failures of Go tests, their least indentation is the margin even if other
+ * text has less, because indented results would be read as those of subtests.
+ */
 size_t log_lines_margin(const struct printed *log)
 {
 	size_t least = PRINTED_LINE_MAX, of_go = PRINTED_LINE_MAX;
@@ -209,7 +224,10 @@ bool log_lines_may_have_margin(const struct printed *log, size_t width)
 	return false;
 }
 
-/* A pasted log often lacks the margin in its first line, so the line before an indented one stays. */
+/*
+ * Removes a margin from the lines, and drops those without it. The line just before an indented one is kept, because a
+ * pasted log often lacks the margin in its first line.
+ */
 void log_lines_unindent(struct printed *out, const struct printed *log, size_t width)
 {
 	struct buf text = {0};

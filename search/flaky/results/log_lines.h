@@ -4,15 +4,18 @@
 
 #include "run/result/symptom/printed.h"
 
-/* Removes timestamps, colours and the JSON of go test. The text is UTF-8, or UTF-16 with a byte order mark. */
+/*
+ * Splits a log into lines, and removes timestamps, colours and the JSON of go test. The text is UTF-8, or UTF-16 with a
+ * byte order mark.
+ */
 void log_lines_split(struct printed *out, const char *text, size_t len);
-/* The lines that have the prefix of a Compose service, without it, one service after the other. */
+/* Fills *out with the lines that have the prefix of a Compose service, without that prefix and grouped by service. */
 void log_lines_of_services(struct printed *out, const struct printed *log);
-/* The indentation or quotation that all lines with text have in common. */
+/* Returns the width of the indentation or quotation marks that all non-blank lines have in common. */
 size_t log_lines_margin(const struct printed *log);
-/* A cheap test: whether a line about a failure begins at about that column. */
+/* Returns whether a line that looks like a failure begins at about column `width`. This is only a cheap filter. */
 bool log_lines_may_have_margin(const struct printed *log, size_t width);
-/* The lines that have so many characters of indentation or quotation, without those. */
+/* Fills *out with the lines that begin with `width` characters of indentation or quotation marks, without those. */
 void log_lines_unindent(struct printed *out, const struct printed *log, size_t width);
 
 #endif

@@ -10,12 +10,15 @@
 
 enum { NO_ADAPTER = -1 };
 
-/* A test's output may lack its last newline, so not every pattern is anchored. The first that matches counts. */
+/*
+ * The lines that report a test's progress. The first pattern that matches counts. Not every pattern is anchored,
+ * because a test's output may lack its last newline.
+ */
 static const struct pattern {
 	int format;
-	const char *clue; /* text in every such line, which is faster to look for */
+	const char *clue; /* text that every such line contains, checked before the slower regex */
 	const char *regex;
-	int id, word; /* groups; without an id, the line is about the test that started last */
+	int id, word; /* the regex groups of the test and its state; id 0 means the test that started last */
 } patterns[] = {
 	{PROGRESS_GO, "=== ", "=== (RUN|PAUSE|CONT) +([^ ]+)$", 2, 1},
 	{PROGRESS_GO, "--- ", "--- (PASS|FAIL|SKIP): ([^ ]+) \\(", 2, 1},
@@ -76,7 +79,10 @@ static bool read_event(const char *line, struct progress *out)
 	return out->id;
 }
 
-/* Go indents a result by four spaces for each level of subtests. A test's log is indented further. */
+/*
+ * Returns whether a line that looks like a Go result is really a test's log output. Go indents a result by four spaces
+ * for each level of subtests, and a log further.
+ */
 static bool is_logged_by_go(const char *line, const char *id)
 {
 	size_t levels = 0;

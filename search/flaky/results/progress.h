@@ -14,15 +14,18 @@ struct progress {
 	enum test_state state;
 	char *id;                /* NULL: the test that started last */
 	char *parent;            /* the id of the listed test, for a subtest; else NULL */
-	bool resumes;            /* it counts only for a test that has paused */
-	bool follows_siblings;   /* those that did not pause have ended, though their results come later */
+	bool resumes;            /* the line counts only for a test that has paused */
+	bool follows_siblings;   /* sibling subtests that did not pause have ended, though their results come later */
 	struct symptom *symptom; /* may be NULL */
 };
 
-/* `raw` is the line as it was printed, and `plain` is that of printed_split(). False if it reports nothing. */
+/*
+ * Parses a line of output into *out, and returns false if it reports no start or end of a test. `raw` is the line as it
+ * was printed, and `plain` is the same line from printed_split().
+ */
 bool progress_read(const struct test_unit *unit, const char *raw, const char *plain, struct progress *out);
 void progress_clear(struct progress *p);
-/* Whether the unit's output may have any format, and names its subtests. */
+/* Returns whether the unit's output may have any format. The tests that it names then count as subtests. */
 bool progress_is_unknown(const struct test_unit *unit);
 
 #endif

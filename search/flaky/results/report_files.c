@@ -24,14 +24,14 @@ struct reader {
 	struct reported_tests *out;
 	const struct runner *runner;
 	struct err *e;
-	struct map reports; /* that were read, by device and inode */
-	bool found;         /* for the current name */
-	bool wants_logs;    /* it has no JUnit report */
+	struct map reports; /* the reports already read, keyed by device and inode */
+	bool found;         /* the current name has given a report or a failure */
+	bool wants_logs;    /* the current name has no JUnit report, so logs are read */
 };
 
 static int read_pattern(struct reader *r, const char *pattern);
 
-/* Whether a file of a directory, a pattern or an archive is read. */
+/* Returns whether a file has the suffix of a JUnit report, or with `wants_logs` that of a log. */
 static bool is_wanted(const char *path, bool wants_logs)
 {
 	return word_in(strrchr(path, '.'), wants_logs ? ".txt .log" : ".xml");
@@ -61,7 +61,10 @@ static int unpack_member(struct archive *a, struct buf *text, size_t *total, str
 	return n < 0 ? libarchive_error(a, e) : 0;
 }
 
-/* Returns the number of reports, or of logs with a failure; or -1 with *e. */
+/*
+ * Reads the JUnit reports in a zip archive, or with `wants_logs` its logs. Returns the number of reports or of logs
+ * with a failure, or -1 with *e.
+ */
 static int read_members(struct reader *r, const struct buf *zip, bool wants_logs, struct err *e)
 {
 	struct archive *a = libarchive.read_new();
@@ -75,7 +78,9 @@ static int read_members(struct reader *r, const struct buf *zip, bool wants_logs
 	status = libarchive.read_open_memory(a, zip->data, zip->len);
 	while (found >= 0 && status >= ARCHIVE_WARN &&
 	       (status = libarchive.read_next_header(a, &entry)) != ARCHIVE_EOF) {
-		/* Without a locale, libarchive gives no name that has other characters than ASCII. Steps often do. */
+		/*
+		 * Without a locale, libarchive returns NULL for a non-ASCII name. The logs of CI steps often have one.
+		 */
 		const char *name = status < ARCHIVE_WARN ? "" : libarchive.entry_pathname(entry) ?: ".txt";
 		struct err why = {0};
 
@@ -108,7 +113,10 @@ static int read_zip(struct reader *r, const char *path, const struct buf *zip, s
 
 /* ---- files ---- */
 
-/* It is read once, as it may be a pipe. */
+/*
+ * Reads a file that the user has named, as a zip archive, a JUnit report or a log. Returns 0, or -1 with *e. The file
+ * is read only once, because it may be a pipe.
+ */
 static int read_named(struct reader *r, const char *path, struct err *e)
 {
 	struct buf text = {0};
@@ -141,7 +149,10 @@ static int read_file(struct reader *r, const char *path, const struct stat *st, 
 	return 0;
 }
 
-/* Most logs of a workflow have no failure. */
+/*
+ * Reads a log that a directory or a pattern contains. Returns 0, or -1 with r->e if it is unreadable. A log without a
+ * failure is not an error, because most logs of a workflow have none.
+ */
 static int read_log(struct reader *r, const char *path)
 {
 	struct buf text = {0};
@@ -164,7 +175,10 @@ static int is_visible(const struct dirent *entry)
 	return *entry->d_name != '.';
 }
 
-/* Applies a pattern in a directory, and in each below it. It follows no link, which could lead in a circle. */
+/*
+ * Reads the files that match `pattern` in `dir` and in each directory below it. Returns 0, or -1 with r->e. It does not
+ * follow links to directories, which could form a cycle.
+ */
 static int read_tree(struct reader *r, const char *dir, const char *pattern)
 {
 	struct dirent **names = NULL;
@@ -193,7 +207,7 @@ static int read_tree(struct reader *r, const char *dir, const char *pattern)
 	return rc;
 }
 
-/* The first component that is **, unless that is the last; or NULL. */
+/* Returns the pattern's first ** component, or NULL if there is none before the last component. */
 static const char *find_globstar(const char *pattern)
 {
 	const char *inner = strstr(pattern, "/**/");
@@ -238,7 +252,10 @@ static int read_matches(struct reader *r, const char *name, bool wants_logs)
 	return strpbrk(name, "*?[{") ? read_pattern(r, name) : err_set(r->e, errno, "cannot read '%s'", name);
 }
 
-/* Logs count only without a report, since Surefire writes both. */
+/*
+ * Reads the JUnit reports that one argument names, or its logs if it has no report, since Surefire writes both. Returns
+ * 0, or -1 with r->e.
+ */
 static int read_name(struct reader *r, const char *name)
 {
 	r->found = false;

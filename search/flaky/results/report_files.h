@@ -1,4 +1,4 @@
-/* The JUnit reports and logs that the user names by files, directories and patterns. */
+/* Reads the JUnit reports and logs that the user names by files, directories and patterns. */
 #ifndef FLAKY_RESULTS_REPORT_FILES_H
 #define FLAKY_RESULTS_REPORT_FILES_H
 

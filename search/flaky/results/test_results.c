@@ -25,22 +25,22 @@
 
 struct entry {
 	struct test_outcome o;
-	struct entry *parent; /* the listed test around a subtest */
+	struct entry *parent; /* the listed test that contains this subtest */
 	bool implied;         /* only its subtests are reported */
 	bool paused, has_passed, subtest_failed, retried;
 };
 
 struct reader {
 	const struct test_unit *unit;
-	struct buf text; /* of all nodes, since a test that listens may become one */
+	struct buf text; /* the output of all nodes, since a test that listens may become a node */
 	int64_t *line_ns, now_ns;
 	size_t nlines;
 	struct printed printed;
 	struct entry **v, **running;
 	size_t n, nrunning;
 	struct map by_id;
-	bool has_retries;         /* the command has passed, and only they have failed the run */
-	struct symptom described; /* the last failure in a known format, since a test has started or passed */
+	bool has_retries;         /* the command itself passed, and the run failed only because of retried tests */
+	struct symptom described; /* the last failure in a known format since a test started or passed */
 };
 
 /* ---- states ---- */
@@ -98,7 +98,7 @@ static void start(struct reader *r, struct entry *t, const struct progress *p)
 	set_state(r, t, STATE_RUNNING);
 }
 
-/* The first description with a message stays. */
+/* Marks a test as failed. Stores `symptom`, which may be NULL, unless the test already has one with a message. */
 static void fail(struct reader *r, struct entry *t, const struct symptom *symptom)
 {
 	set_state(r, t, STATE_FAILED);
@@ -136,7 +136,10 @@ static void apply(struct reader *r, const struct progress *p)
 						     : p->state);
 }
 
-/* A test fails with its subtests. If no test was running at the end, one that waited for subtests was. */
+/*
+ * Propagates failures and overlaps from subtests to their parents. If no test was running when the run ended, one that
+ * was waiting for its subtests counts as running.
+ */
 static void settle_parents(struct reader *r)
 {
 	for (size_t i = 0; i < r->n; i++) {
@@ -157,7 +160,9 @@ static void settle_parents(struct reader *r)
 	}
 }
 
-/* A program that passes has no failed test. Such a line is from a child that a test has started, and expects to fail.
+/*
+ * Turns all failures into passes, for a program that has passed. A failure in its output then comes from a child
+ * process that a test has started and expects to fail.
  */
 static void dismiss_failures(struct reader *r)
 {
@@ -182,7 +187,7 @@ static int take_line(void *ctx, const struct spool_line *line)
 	return 0;
 }
 
-/* Node.js names a subtest without the tests around it. */
+/* Fails the test that a late error of Node.js names. Node.js names a subtest without the tests that contain it. */
 static void fail_late(struct reader *r, const struct symptom *s)
 {
 	struct entry *t = find(r, s->test);
@@ -236,7 +241,7 @@ static void add_reported(struct reader *r, const struct reported_test *test)
 	free(id);
 }
 
-/* An XML file that is no JUnit report has no tests. */
+/* Adds the tests of the JUnit reports that the run has written. XML files of other kinds add nothing. */
 static void read_reports(struct reader *r, int archive)
 {
 	struct file_reader files = {.archive = archive};
@@ -290,7 +295,7 @@ static void add_outcome(struct test_results *out, struct test_outcome o, const s
 	ARRAY_APPEND(out->v, out->n, o);
 }
 
-/* Listed tests with one id share its result. */
+/* Appends the outcomes, each linked to its listed test. Listed tests with the same id share one result. */
 static void add_listed(struct test_results *out, const struct reader *r)
 {
 	struct map listed = {0};
@@ -323,7 +328,10 @@ static struct symptom symptom_of_run(const struct run_result *res)
 	return s;
 }
 
-/* The command's status decides. One that passes may have printed the failures that it expects. */
+/*
+ * Appends the outcomes of an opaque unit and its subtests. The command's exit status decides: if it has passed, printed
+ * failures are dropped, because it may have expected them.
+ */
 static void add_opaque(struct test_results *out, const struct reader *r, const struct run_result *res)
 {
 	const struct listed_test *test = r->unit->tests[0];
@@ -410,7 +418,7 @@ enum test_state test_state_alone(const struct listed_test *test, const struct ru
 	unit = *test->unit;
 	if (unit.runner == &node_runner && strlen(test->id) < PRINTED_LINE_MAX / 2 &&
 	    !text_matches(test->id, "[#\\[:cntrl:]]|^ | $", NULL))
-		unit.flags |= UNIT_OPAQUE; /* it prints only TAP, which changes such names */
+		unit.flags |= UNIT_OPAQUE; /* node prints only TAP, which would alter the names excluded above */
 	else if (unit.runner->progress != PROGRESS_GO && unit.runner->progress != PROGRESS_LIBTEST)
 		return STATE_PASSED;
 	test_results_read(&results, &unit, cfg, res);
@@ -421,7 +429,10 @@ enum test_state test_state_alone(const struct listed_test *test, const struct ru
 	return state;
 }
 
-/* Go starts a parallel test, and runs it after the others. Other runners report a failure again at their end. */
+/*
+ * Compares Go tests by their end, because Go starts a parallel test early and runs it after the others. Other runners'
+ * tests are compared by their start, because those runners report a failure again at their end.
+ */
 bool test_ran_before(const struct test_outcome *a, const struct test_outcome *b)
 {
 	if (a->listed->unit->runner->progress == PROGRESS_GO && a->ended_ns != b->ended_ns)
