@@ -1,29 +1,32 @@
-/* The JSON objects in which a task (task.h) reports to the command. An absent member is 0, false, "" or NULL. */
+/*
+ * An account is the JSON object in which a task (task.h) reports its results to the command. These are its keys and
+ * accessors. An absent member reads as 0, false, "" or NULL.
+ */
 #ifndef FLAKY_ACCOUNT_H
 #define FLAKY_ACCOUNT_H
 
 #include "base/parse/json_get.h"
 #include "search/flaky/stored.h"
 
-/* A type of its own, so that a misspelt key does not compile. */
+/* Keys have their own type, so that a misspelt key does not compile. */
 struct account_key {
 	const char *name;
 };
 
 #define ACCOUNT_KEY(name) ((struct account_key){name})
 
-/* Of any task. */
+/* Keys in the account of any task. */
 #define ACCOUNT_ERROR ACCOUNT_KEY("error")
 #define ACCOUNT_DOUBT ACCOUNT_KEY("doubt")
 #define ACCOUNT_EXCUSED_RUNS ACCOUNT_KEY("excused_runs")
 
-/* Of one test's run; see likely_reason.h. */
+/* Keys that describe one run of a test; see likely_reason.h. */
 #define ACCOUNT_WARNINGS ACCOUNT_KEY("warnings")
 #define ACCOUNT_HINTS ACCOUNT_KEY("hints")
 #define ACCOUNT_LIKELY ACCOUNT_KEY("likely")
 #define ACCOUNT_NEEDS_HOST ACCOUNT_KEY("needs_host")
 
-/* Of a pass. */
+/* Keys in the account of a suite run. */
 #define ACCOUNT_TESTS ACCOUNT_KEY("tests")
 #define ACCOUNT_OUTSIDE ACCOUNT_KEY("outside")
 #define ACCOUNT_END ACCOUNT_KEY("end")
@@ -41,7 +44,7 @@ struct account_key {
 #define ACCOUNT_ENDS_SHARING ACCOUNT_KEY("ends_sharing")
 #define ACCOUNT_NEVER_ASKED ACCOUNT_KEY("never_asked")
 
-/* Of one test, as in the list of a pass. */
+/* Keys of one test in a suite run's ACCOUNT_TESTS. */
 #define ACCOUNT_POSITION ACCOUNT_KEY("position")
 #define ACCOUNT_SUBTEST ACCOUNT_KEY("subtest")
 #define ACCOUNT_STATE ACCOUNT_KEY("state")
@@ -53,7 +56,7 @@ struct account_key {
 #define ACCOUNT_ACTIVITIES ACCOUNT_KEY("activities")
 #define ACCOUNT_TURNS ACCOUNT_KEY("turns")
 
-/* Of an isolation. */
+/* Keys in the account of an isolation. */
 #define ACCOUNT_CONFIRMED ACCOUNT_KEY("confirmed")
 #define ACCOUNT_PASSES ACCOUNT_KEY("passes")
 #define ACCOUNT_PASSED_ALONE ACCOUNT_KEY("passed_alone")
@@ -63,7 +66,7 @@ struct account_key {
 #define ACCOUNT_CUT ACCOUNT_KEY("cut")
 #define ACCOUNT_ANSWERS ACCOUNT_KEY("answers")
 
-/* Of a hunt. */
+/* Keys in the account of a hunt. */
 #define ACCOUNT_COSTLY_RUNS ACCOUNT_KEY("costly_runs")
 #define ACCOUNT_FAILED ACCOUNT_KEY("failed")
 #define ACCOUNT_FINDS ACCOUNT_KEY("finds")
@@ -85,7 +88,7 @@ struct account_key {
 #define ACCOUNT_UNREPORTED ACCOUNT_KEY("unreported")
 #define ACCOUNT_WALK ACCOUNT_KEY("walk")
 
-/* Of a line of news (failed/sighting.h), which also has a position and a find. */
+/* The key of a line in a task's news file (failed/sighting.h). The line also has a position and a find. */
 #define ACCOUNT_SIGHTING ACCOUNT_KEY("sighting")
 
 static inline json_t *account_get(const json_t *j, struct account_key key)
@@ -108,7 +111,7 @@ static inline const char *account_text(const json_t *j, struct account_key key)
 	return json_text_at(j, key.name);
 }
 
-/* Takes over the value. */
+/* Sets a member of the account, and takes over the reference to `value`. */
 static inline void account_set(json_t *j, struct account_key key, json_t *value)
 {
 	json_object_set_new(j, key.name, value);

@@ -16,7 +16,7 @@
 
 enum {
 	CHECK_MS = 1000,
-	LOADING_TIMEOUTS = 4, /* a runner may load for so long before its first test, or report only at its end */
+	LOADING_TIMEOUTS = 4, /* a runner may take this many times -timeout to load, or to report at all */
 	TIMEOUT_MAX_S = 86400,
 };
 
@@ -25,14 +25,17 @@ struct watch {
 	struct batch_run *run;
 	struct unit_command command;
 	struct strvec env, env_options;
-	const struct trial *trial; /* NULL once it has ended */
+	const struct trial *trial; /* the running trial; NULL once it has ended */
 	size_t events;             /* the starts and ends of tests so far */
 	int64_t changed_ms, checked_ms;
 	bool stopped;
 };
 
-/* The seed chooses the scheduling policy. The number of CPUs also decides how many tests run at once. */
-static void vary(const struct run_options *o, const struct pass *pass, struct run_config *cfg)
+/*
+ * Sets the clock, number of CPUs and late wake-ups of *cfg for this suite run. The number of CPUs also decides how many
+ * tests run at once. The scheduling policy is left to the seed.
+ */
+static void vary_config(const struct run_options *o, const struct pass *pass, struct run_config *cfg)
 {
 	const unsigned cpus = pass->number > 2 && (pass->batch->unit->flags & UNIT_PARALLEL) ? DIMENSION_CPUS : 0;
 	struct candidate c = {.cfg = *cfg};
@@ -52,7 +55,7 @@ struct run_config batch_run_config(const struct run_options *o, const struct pas
 
 	cfg.seed = pass->seed;
 	cfg.epoch_s = pass->epoch_s;
-	vary(o, pass, &cfg);
+	vary_config(o, pass, &cfg);
 	return cfg;
 }
 
@@ -90,7 +93,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	if (!pass->epoch_s)
 		pass->epoch_s = test_options_epoch(o, &t->cfg);
 	t->cfg.epoch_s = pass->epoch_s;
-	vary(o, pass, &t->cfg);
+	vary_config(o, pass, &t->cfg);
 	if (w->run->clock) {
 		dimensions_copy(DIMENSIONS_OF_CLOCK | DIMENSION_CPUS, &t->cfg, w->run->clock);
 		t->cfg.draws = w->run->clock->draws;
@@ -111,7 +114,7 @@ static void read_results(const struct watch *w, bool ended, struct test_results 
 	test_results_read(out, w->run->pass->batch->unit, &w->trial->cfg, ended ? &w->trial->res : &unfinished);
 }
 
-static void show(struct watch *w, struct trial *t)
+static void deliver_results(struct watch *w, struct trial *t)
 {
 	read_results(w, w->run->end == BATCH_ENDED, &w->run->results);
 	w->run->see(w->run, t);
@@ -126,15 +129,16 @@ static void result(void *ctx, struct trial *t)
 	struct watch *w = ctx;
 
 	w->run->end = BATCH_ENDED;
-	show(w, t);
+	deliver_results(w, t);
 }
 
 static void release(void *ctx, struct trial *t)
 {
 	if (((struct watch *)ctx)->trial)
-		show(ctx, t);
+		deliver_results(ctx, t);
 }
 
+/* Returns whether no test has started or ended for longer than the time limit. Checks at most every CHECK_MS. */
 static bool is_stuck(struct watch *w, int64_t now_ms)
 {
 	const int64_t timeout_ms = w->en->o->cfg.timeout_s * 1000;
@@ -150,7 +154,7 @@ static bool is_stuck(struct watch *w, int64_t now_ms)
 		running += results.v[i].state == STATE_RUNNING;
 	}
 	test_results_clear(&results);
-	w->checked_ms = now_ms + 20 * (sweep_now_ms() - now_ms); /* the output may be long */
+	w->checked_ms = now_ms + 20 * (sweep_now_ms() - now_ms); /* check less often if reading the output is slow */
 	if (events != w->events)
 		w->changed_ms = now_ms;
 	w->events = events;
@@ -197,7 +201,7 @@ void batch_run(struct engine *en, struct batch_run *run)
 	en->o->files.test_reports = run->pass->batch->unit->runner == &any_runner;
 	w.env = test_options_env(en->o, &w.command.env, &w.env_options);
 	w.changed_ms = w.checked_ms = sweep_now_ms();
-	if (json_is_string(en->o->cfg.switches)) /* "auto" would profile the user's command; hunts choose switches */
+	if (json_is_string(en->o->cfg.switches)) /* ignore "auto", which would profile the user's command */
 		en->o->cfg.switches = NULL;
 	engine_run(en, &(struct source){.ctx = &w,
 					.count = 1,
@@ -246,7 +250,11 @@ void batch_run_store(struct trial *t, const char *name)
 		t->dir = hunt_unused_path(name, (uint32_t)command | 1, t->cfg.seed, t->index + 1);
 }
 
-/* Shrinking and pin files know only the run's own symptoms, whose names of tests may lack the file or the class. */
+/*
+ * Returns the run's failure that belongs to this test, or NULL if none does. Without a test's symptom, returns the
+ * run's last failure. Shrinking and pin files know only the run's own symptoms, in which a test's name may lack its
+ * file or class.
+ */
 static const struct failure *failure_of_test(const struct failures *all, const struct test_outcome *outcome)
 {
 	const struct failure *partial = NULL;

@@ -53,7 +53,8 @@ void company_add_cause(enum company company, const struct test_record *test, con
 	}
 	unit_native_command(test->batch->unit, &selection, &native);
 	cause_say(cause, "fails %s, and passed %" PRIu64 " runs alone", how.data, passed_alone);
-	if (native.len && order->n - 1 <= NAMES_SHOWN && causes->n == 1) /* the command has no date */
+	/* the native command would lack a further cause, such as a date */
+	if (native.len && order->n - 1 <= NAMES_SHOWN && causes->n == 1)
 		cause_say(cause, "natively: %s", native.data);
 	cause->details = json_pack("{s:o, s:o*, s:o}", "tests", others, "victim",
 				   order->n > 1 ? text_json(test->listed->name) : NULL, "native_command",

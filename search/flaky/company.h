@@ -1,4 +1,4 @@
-/* The cause of a failure that needs other tests. */
+/* Describes the cause of a failure that needs other tests to run before it or in parallel with it. */
 #ifndef FLAKY_COMPANY_H
 #define FLAKY_COMPANY_H
 
@@ -7,10 +7,13 @@
 
 enum company { COMPANY_ORDER, COMPANY_PARALLEL };
 
-/* The test fails in a run of `order`. If that has no other test, it is a subtest that needs its siblings. */
+/*
+ * Adds the cause that `test` fails when it runs with the other tests of `order`. If `order` has no other test, `test`
+ * is a subtest that needs its siblings.
+ */
 void company_add_cause(enum company company, const struct test_record *test, const struct test_order *order,
 		       uint64_t passed_alone, struct causes *causes);
-/* Appends an indented line on the other tests of an unfinished isolation. */
+/* Appends a note that names the other tests in the smallest failing run of an unfinished isolation. */
 void company_describe_suspects(const struct test_order *order, struct find_lines *out);
 
 #endif

@@ -29,15 +29,15 @@ enum { RUN_TIMEOUT_AT_LEAST_S = 30, BUDGET_PER_RUN_TIMEOUT = 4 };
 struct flaky {
 	struct hunt_options *o;
 	const struct runner *runner;
-	struct engine en; /* makes no run; it has the reports and the tally */
+	struct engine en; /* only holds the reports and the tally; tasks make the runs */
 	struct listing listing;
-	char *scratch, *corpus, *known; /* absolute, because each hunt has its test's working directory */
-	struct suite suite;             /* of this shard */
-	const struct strvec *failed;    /* of -failed; or NULL */
-	struct reported_tests reported; /* by those files */
+	char *scratch, *corpus, *known; /* absolute paths, because each hunt runs in its test's directory */
+	struct suite suite;             /* the tests of this shard */
+	const struct strvec *failed;    /* the arguments of -failed, or NULL */
+	struct reported_tests reported; /* the tests that those files report */
 	bool has_named_corpus;
 	struct memory memory;
-	struct journal *journal; /* of a shard; or NULL */
+	struct journal *journal; /* NULL unless the command is a shard */
 };
 
 /* ---- preparation ---- */
@@ -56,11 +56,14 @@ char *flaky_make_scratch(struct err *e)
 static int open_scratch(struct flaky *f, struct err *e)
 {
 	f->scratch = flaky_make_scratch(e);
-	/* Guests do not see the one in their own directory in any case. */
+	/* Hide RUNDIR_PARENT also from tests in other directories. Guests never see the one in their own. */
 	return f->scratch && hide_path(&f->o->run.hidden, RUNDIR_PARENT, e) ? 0 : -1;
 }
 
-/* A later round continues from the corpus. Without -corpus, a later command gets only the seeds and the history. */
+/*
+ * Opens the search's memory and the corpus from which later rounds continue. Returns 0, or -1 with *e. Without -corpus
+ * that corpus is temporary, and a later command inherits only the seeds and the history.
+ */
 static int open_corpus(struct flaky *f, struct err *e)
 {
 	if (memory_open(&f->memory, f->o, NULL, &f->suite.seed, e) < 0)
@@ -73,7 +76,10 @@ static int open_corpus(struct flaky *f, struct err *e)
 	return 0;
 }
 
-/* A damaged pin file is one error of the command, and not one of each test. */
+/*
+ * Checks the pin files of -known, and makes that path absolute. Returns 0, or -1 with *e. Checking here reports a
+ * damaged file once, and not for each test.
+ */
 static int check_known(struct flaky *f, struct err *e)
 {
 	struct finds pins = {0};
@@ -89,7 +95,10 @@ static int check_known(struct flaky *f, struct err *e)
 
 /* ---- the tests ---- */
 
-/* The tests that were listed in spite of an error are still hunted. */
+/*
+ * Builds and lists the tests natively into f->listing. Returns 0, or -1 with *e for an unusable command. A failed build
+ * is only recorded as a problem, so that the tests that were listed are still searched.
+ */
 static int list_tests(struct flaky *f, struct err *e)
 {
 	struct listing *l = &f->listing;
@@ -116,7 +125,10 @@ static int list_tests(struct flaky *f, struct err *e)
 	return 0;
 }
 
-/* Neighbours in the listing tend to cost the same, so shards take the tests in turn. Each reports a failed listing. */
+/*
+ * Adds this shard's tests to the suite; if `only` is not NULL, only those in it. Shards take the tests in turn, because
+ * neighbours in the listing tend to cost the same. Every shard gets the entries that could not be listed.
+ */
 static void take_shard(struct flaky *f, struct map *only)
 {
 	const struct shard_options *shard = &f->o->run.shard;
@@ -153,7 +165,10 @@ static void select_tests(struct flaky *f)
 	failed_job_clear(&job);
 }
 
-/* The journal begins with every test of the shard, so a merge names those that a killed shard has not reached. */
+/*
+ * Opens the journal if the command is a shard. Returns 0, or -1 with *e. The journal begins with every test of the
+ * shard, so that a merge can name those that a killed shard did not reach.
+ */
 static int open_journal(struct flaky *f, struct err *e)
 {
 	struct run_options *run = &f->o->run;

@@ -16,7 +16,7 @@
 
 enum { KEY_BYTES = 17, TRIES_MAX = 1 << 30 };
 
-/* A name need not be UTF-8. */
+/* Writes the test's key in the history file into `key`, and returns it. It is a hash, as names need not be UTF-8. */
 static const char *key_of(const struct test_record *test, char key[KEY_BYTES])
 {
 	snprintf(key, KEY_BYTES, "%016" PRIx64, mix_text(0, test->listed->name));
@@ -56,7 +56,7 @@ void history_load(struct suite *s, const char *corpus, bool continues)
 	free(path);
 }
 
-/* The file is read again, because other shards may have written it since. */
+/* Merges this command's counts into the history file. Reads it again first, since other shards may have changed it. */
 int history_save(const struct suite *s, const char *corpus, struct err *e)
 {
 	char *path = xasprintf("%s/" TRIED_FILE, corpus), key[KEY_BYTES], *text;
@@ -113,8 +113,8 @@ static void add_failure(struct failed_job *job, const struct listed_test *listed
 }
 
 /*
- * A log does not say which tests ran before a failed one, so those that the runner lists before it are taken. Where
- * tests run in parallel, later ones can have started too.
+ * Adds the tests that the runner lists up to each unit's last failure to job->ran, because a log does not say which
+ * tests ran. In a unit with parallel tests it adds all, because later ones may have started too.
  */
 static void add_listed_predecessors(struct failed_job *job, const struct listing *l, struct map *ran)
 {
@@ -132,7 +132,7 @@ static void add_listed_predecessors(struct failed_job *job, const struct listing
 	}
 }
 
-/* `names` has those that were added. */
+/* Adds a failed test that the listing lacks, as an entry with a problem. `names` is the set of those already added. */
 static void add_unlisted(struct failed_job *job, struct listing *l, const struct reported_test *test, struct map *names)
 {
 	char *name = xasprintf("%s%s%s", test->classname, *test->classname ? " " : "", test->name);

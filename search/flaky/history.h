@@ -1,4 +1,4 @@
-/* What earlier commands and CI jobs have tried, and what failed there. It decides which tests run first. */
+/* Records what earlier commands and CI jobs have tried, and what failed there. This decides which tests run first. */
 #ifndef FLAKY_HISTORY_H
 #define FLAKY_HISTORY_H
 
@@ -6,23 +6,26 @@
 #include "search/flaky/suite.h"
 
 /*
- * Reads how often each test was tried from a corpus. A missing or damaged file counts as empty. Earlier passes count
- * only with `continues`, because they may be of other programs. Otherwise a failed test gets its seed again.
+ * Reads from a corpus how often each test was tried. A missing or damaged file counts as empty. With `continues`, the
+ * search goes on after the earlier suite runs. Otherwise those are ignored, because they may have tested other
+ * programs, and a test that failed gets its failing seed again.
  */
 void history_load(struct suite *s, const char *corpus, bool continues);
-/* Adds this command's tries. Returns 0, or -1 with *e. */
+/* Adds this command's suite runs, hunts and failures to the history in the corpus. Returns 0, or -1 with *e. */
 int history_save(const struct suite *s, const char *corpus, struct err *e);
-/* Names the tests that have failed in an earlier command, and not in this one. */
+/* Warns about each test that failed in an earlier command, but not in this one. */
 void history_warn(const struct suite *s);
 
 struct failed_job {
-	struct test_list ran; /* in that order, up to the last failure of each unit */
-	/* From their addresses to their failure_report, with a test that has a problem for each that the listing lacks.
+	struct test_list ran; /* the tests that the job ran, in order, up to the last failure of each unit */
+	/*
+	 * Maps each failed listed_test to its failure_report. A failed test that the listing lacks is represented by a
+	 * new entry with a `problem`.
 	 */
 	struct map failed;
 };
 
-/* Finds the tests of the reports of -failed in the listing. */
+/* Matches the tests in the reports of -failed with the listing. Returns which of them ran, and which failed. */
 struct failed_job history_match_job(struct listing *l, const struct reported_tests *reported);
 void failed_job_clear(struct failed_job *job);
 

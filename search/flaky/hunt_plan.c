@@ -11,23 +11,26 @@
 
 enum {
 	FIRST_RUNS = 5,                /* the plain run, a thread profile, two runs that use it, and the first stall */
-	LATER_RUNS = 8,                /* at least, because each hunt repeats the plain run and the profile */
-	LONE_RUNS = 64,                /* of the first hunt of a test without a suite */
-	PASS_SHARE = 3,                /* of -runs */
-	REPORTED_SHARE = 3,            /* of -for or -runs, for the first hunts of the tests of -failed */
-	UNTIL_ITS_TIME_ENDS = 1000000, /* runs */
-	PASSES_PER_HASH_SEED = 5,      /* if no hunt tries other ones */
+	LATER_RUNS = 8,                /* the minimum, because each hunt repeats the plain run and the profile */
+	LONE_RUNS = 64,                /* the first hunt of a test that is alone in its batch */
+	PASS_SHARE = 3,                /* suite runs get 1/N of -runs */
+	REPORTED_SHARE = 3,            /* the first hunt of a test named by -failed gets 1/N of -for or -runs */
+	UNTIL_ITS_TIME_ENDS = 1000000, /* a number of runs so large that only the time limit ends the hunt */
+	PASSES_PER_HASH_SEED = 5,      /* suite runs that share one loading, if no hunt tries other hash seeds */
 	PATIENCE_AT_LEAST_MS = 2000,
 	PATIENCE_RUNS = 10, /* a run may take this many times as long as usual */
 };
 
-/* Whether its passes get all of -runs. With -for, its tests would have no hunts either. */
+/* Returns whether the batch spends all of -runs on suite runs. With -for, its tests would get no hunts either. */
 static bool has_only_passes(const struct suite *s, const struct batch *batch)
 {
 	return s->o->run.max_runs && batch->shares_loading && !batch->wants_hunts && !batch_is_lone(s, batch);
 }
 
-/* Passes inject no fault, and do not stop at a line of output. */
+/*
+ * Returns how many suite runs with a varied order and clock the batch may have. It gets none with faults or
+ * -until-output, because suite runs inject no faults and do not stop at a line of output.
+ */
 static uint64_t varied_passes(const struct suite *s, const struct batch *batch)
 {
 	const struct run_options *run = &s->o->run;
@@ -43,7 +46,10 @@ static uint64_t varied_passes(const struct suite *s, const struct batch *batch)
 	return run->max_runs < 2 + HURRIED_RUNS ? run->max_runs : MAX(run->max_runs / PASS_SHARE, (uint64_t)2);
 }
 
-/* Of a few runs, it leaves enough for a first hunt. A batch without threads or timers has nothing to be late. */
+/*
+ * Returns how many suite runs the batch may have in the loop. With a small -runs, enough are left for a first hunt. A
+ * batch without threads or timers gets none, because nothing in it can wake late.
+ */
 static uint64_t loop_passes(const struct suite *s, const struct batch *batch)
 {
 	const uint64_t runs = s->o->run.max_runs, varied = varied_passes(s, batch), left = runs - MIN(varied, runs);
@@ -68,6 +74,7 @@ uint64_t plan_end_of_loading(const struct suite *s, const struct batch *batch)
 		   has_only_passes(s, batch) ? batch->passes + PASSES_PER_HASH_SEED : UINT64_MAX);
 }
 
+/* Returns how many runs of -runs remain for the test's hunts, after reserving its future suite runs. */
 static uint64_t runs_left(const struct suite *s, const struct test_record *test)
 {
 	const uint64_t most = s->o->run.max_runs, passes = plan_passes_allowed(s, test->batch);
@@ -89,7 +96,10 @@ static bool is_huntable_whole(const struct test_record *test)
 	return !test->unhuntable;
 }
 
-/* One hunt covers all subtests of a test, until one of them fails. */
+/*
+ * Returns whether the test needs a hunt of its own. One hunt covers all subtests of a test until one of them fails;
+ * then the subtests are hunted separately.
+ */
 static bool is_hunted_itself(const struct test_record *test)
 {
 	return test_record_wants_hunt(test) && is_huntable_whole(test) &&
@@ -122,7 +132,10 @@ static bool is_only_possible(const struct test_record *test)
 	return test->result == TEST_FLAKY && test->likelihood == LIKELIHOOD_POSSIBLE;
 }
 
-/* Its passes only vary the clock, and it takes no time from another test. With -runs, a shard must not change that. */
+/*
+ * Returns whether the test is alone in its batch, so that suite runs only vary its clock, and takes no time from other
+ * tests. Without -for, the other tests are ignored, so that sharding does not change the answer.
+ */
 static bool is_on_its_own(const struct suite *s, const struct test_record *test)
 {
 	return (s->n == 1 || !s->o->run.for_s) && test->batch && batch_is_lone(s, test->batch);
@@ -146,7 +159,10 @@ void plan_mark_unhunted(const struct suite *s)
 	}
 }
 
-/* Passes vary the random numbers and the clock of the other tests at less cost. */
+/*
+ * Returns how much the test needs a hunt. With -for, a test without threads or other activity has no claim, because
+ * suite runs vary its random numbers and clock more cheaply.
+ */
 static enum claim claim_of(const struct suite *s, const struct test_record *test)
 {
 	if (needs_hunt(s, test))
@@ -156,7 +172,10 @@ static enum claim claim_of(const struct suite *s, const struct test_record *test
 	return test->has_threads || !s->o->run.for_s ? CLAIM_POSSIBLE : CLAIM_NONE;
 }
 
-/* Whether the budget could end before the first hunt of a suspect other than `except`, which may be NULL. */
+/*
+ * Returns whether, with -for, a test with at least CLAIM_SUSPECT still awaits its first hunt. The test `except`, which
+ * may be NULL, is ignored.
+ */
 static bool suspects_wait(const struct suite *s, const struct test_record *except)
 {
 	for (size_t i = 0; s->o->run.for_s && i < s->n; i++)
@@ -192,7 +211,10 @@ static int by_promise(const void *a, const void *b)
 	return strcmp(x->listed->name, y->listed->name);
 }
 
-/* A reported failure is known to exist, and a further hunt would repeat the opening runs. */
+/*
+ * Returns the number of runs of the test's first hunt. A test named by -failed gets many, because its failure is known
+ * to exist, and each further hunt would repeat the opening runs.
+ */
 static uint64_t first_runs(const struct suite *s, const struct test_record *test)
 {
 	if (!reproduction_is_sought(test))
@@ -227,8 +249,11 @@ static int64_t cost_us(const struct test_record *test, uint64_t runs)
 	return opening_us + MAX((int64_t)runs - TEST_OPENING_RUNS, (int64_t)0) * test->run_us;
 }
 
-/* Its share of a round's time, so a cheap test gets more runs than an expensive one. 0: it gets no further hunt. */
-static int64_t weight(const struct suite *s, const struct test_record *test, int64_t left_us)
+/*
+ * Returns the test's weight in the division of a round's time, or 0 if it gets no further hunt. Dividing time gives a
+ * cheap test more runs than an expensive one.
+ */
+static int64_t hunt_weight(const struct suite *s, const struct test_record *test, int64_t left_us)
 {
 	if (!test->run_us || test->abandoned_ms || !may_hunt(s, test) || cost_us(test, HURRIED_RUNS + 1) > left_us)
 		return 0;
@@ -239,16 +264,19 @@ static int64_t weight(const struct suite *s, const struct test_record *test, int
 	       (test->learns ? 2 : 1);
 }
 
-/* Returns false if no test can use more time. An expensive test saves its shares until they pay for a hunt. */
+/*
+ * Credits each test with its share of `round_us`, and appends a hunt for those whose credit pays for one. An expensive
+ * test keeps its credit until it is enough. Returns false if no test can use more time.
+ */
 static bool share_time(struct tasks *out, const struct suite *s, int64_t round_us, int64_t left_us)
 {
 	int64_t total = 0;
 
 	for (size_t i = 0; i < s->n; i++)
-		total += weight(s, s->tests[i], left_us);
+		total += hunt_weight(s, s->tests[i], left_us);
 	for (size_t i = 0; total && i < s->n; i++) {
 		struct test_record *test = s->tests[i];
-		const int64_t share = weight(s, test, left_us);
+		const int64_t share = hunt_weight(s, test, left_us);
 
 		if (!share)
 			continue;
@@ -262,7 +290,7 @@ static bool share_time(struct tasks *out, const struct suite *s, int64_t round_u
 	return total > 0;
 }
 
-/* Without -for, the runs must not depend on the time that earlier ones took. */
+/* Plans the hunts after the first. Without -for, their runs must not depend on how long earlier runs took. */
 void plan_later_hunts(struct tasks *out, const struct suite *s, int64_t round_ms, int64_t left_ms)
 {
 	const int64_t round_us = MAX(MIN(left_ms, round_ms), (int64_t)1) * 1000 * (int64_t)s->o->run.jobs;
@@ -270,11 +298,14 @@ void plan_later_hunts(struct tasks *out, const struct suite *s, int64_t round_ms
 	while (s->o->run.for_s && !out->n && share_time(out, s, round_us, left_ms * 1000))
 		;
 	for (size_t i = 0; !s->o->run.for_s && i < s->n; i++)
-		if (s->tests[i]->hunts == 1 && weight(s, s->tests[i], INT64_MAX))
+		if (s->tests[i]->hunts == 1 && hunt_weight(s, s->tests[i], INT64_MAX))
 			add_hunt(out, s, s->tests[i], UINT64_MAX);
 }
 
-/* The longest abandoned run in the test's file, while none of its tests has a result: loading it may take that long. */
+/*
+ * Returns the duration of the longest abandoned run among the tests in the same file as `of`, because loading that file
+ * may take so long. Returns 0 once one of those tests has finished a hunt.
+ */
 static int64_t abandoned_loading_ms(const struct suite *s, const struct listed_test *of)
 {
 	int64_t ms = 0;
@@ -292,9 +323,10 @@ static int64_t abandoned_loading_ms(const struct suite *s, const struct listed_t
 }
 
 /*
- * A test with very long runs must not keep the others waiting. It gets its share of the budget, or a multiple of what
- * runs usually take. That doubles each time, until -timeout gives a verdict. While no test has had a run, they may all
- * be that slow.
+ * Returns after how long the test's first run is abandoned, or 0 if only -timeout limits it. A test with very long runs
+ * must not keep the others waiting, so it gets its share of the budget, or a multiple of the usual duration of a run.
+ * The limit doubles with each retry, until -timeout gives a verdict. While no test has finished a hunt, it doubles for
+ * all tests, because all may be that slow.
  */
 static int64_t patience_ms(const struct suite *s, const struct test_record *of, int64_t left_ms)
 {
@@ -324,7 +356,10 @@ static int64_t count_hunted(const struct suite *s)
 	return MAX(n, (int64_t)1);
 }
 
-/* A corpus lets the walks of nightly searches go on. That of a reported failure begins again with each command. */
+/*
+ * Returns the target of the hunt's walk, which delays the test at each of its lines. With a corpus, successive commands
+ * normally continue one walk. For a reported failure, each command begins a new one.
+ */
 static struct walk_aim aim_of(const struct test_record *test)
 {
 	const struct test_record *top = test->parent ?: test;
@@ -344,14 +379,14 @@ bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 	const bool may_be_only_hunt = run->max_runs && is_on_its_own(s, test);
 	int64_t ms;
 
-	/* A first hunt has few stalls, so it leaves the long ones to the next, if -runs allows one. */
+	/* A first hunt has few stalls, so it leaves the long ones to the next hunt, if -runs allows one. */
 	h->likely = test_record_likely_search(
 		test, !test->hunts && runs_left(s, test) >= MIN(h->runs, (uint64_t)FIRST_RUNS) + FIRST_RUNS);
 	h->aim = aim_of(test);
 	h->seed = test_record_seed(test, s->seed);
 	h->ends_at_failure = !test->hunts && is_on_its_own(s, test);
 	h->likely.suspects_wait = suspects_wait(s, test);
-	/* A find beyond -max-stall is only listed. It must not delay the first round, and one is enough. */
+	/* Skip stalls beyond -max-stall in the first round, or once one has been found. Such a find is only listed. */
 	h->skips_long_stalls = (!test->hunts && run->for_s && !may_be_only_hunt) || test_record_has_tolerated(test);
 	if (!run->for_s)
 		return true;
@@ -359,7 +394,7 @@ bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 	ms = test->hunts ? MIN(left_ms, MAX(2 * cost_us(test, h->runs) / 1000, left_ms / 4)) : left_ms;
 	if (!test->hunts && test->searched)
 		ms = MIN(ms, run->for_s * 1000 / 8);
-	if (h->likely.report || h->ends_at_failure) { /* its explanation is what the command is for */
+	if (h->likely.report || h->ends_at_failure) { /* explaining this failure is the command's purpose */
 		const int64_t own_ms = run->for_s * 1000 * MIN((int64_t)run->jobs, count_hunted(s)) / count_hunted(s);
 
 		h->search_ms = test->hunts ? ms : MIN(own_ms / REPORTED_SHARE, left_ms);

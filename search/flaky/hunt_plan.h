@@ -1,4 +1,4 @@
-/* Which tests are hunted by themselves, and for how long. Functions with `left_ms` ignore it without -for. */
+/* Decides which tests get a hunt of their own, and for how long. Without -for, `left_ms` is ignored. */
 #ifndef FLAKY_HUNT_PLAN_H
 #define FLAKY_HUNT_PLAN_H
 
@@ -9,36 +9,46 @@ struct tasks {
 	size_t n;
 };
 
-/* The fewest runs of a hunt. Tests get so few if the budget would not reach them all otherwise. */
+/* The fewest runs of a hunt. First hunts get only this many if the budget would otherwise not reach all tests. */
 enum { HURRIED_RUNS = 2 };
 
-/* Under a long -for, neither the loop nor a reported test's first hunt keeps the rest of the search waiting for longer.
+/*
+ * Under a long -for, this limits the first period of the loop and the first hunt of a test named by -failed, so that
+ * the rest of the search does not wait for them.
  */
 enum { OPENING_MAX_MS = 10000 };
 
-/* Why a test gets a hunt. */
+/* How much a test needs a hunt, from least to most. */
 enum claim {
 	CLAIM_NONE,
-	CLAIM_POSSIBLE, /* its process has threads, and a pass does not see all that they do */
+	CLAIM_POSSIBLE, /* its process has threads, and suite runs do not see all that they do */
 	CLAIM_SUSPECT,
-	CLAIM_NEEDED, /* no pass will search it */
+	CLAIM_NEEDED, /* suite runs do not search it well enough, or it has failed before */
 };
 
-/* The most passes that the options allow the batch: in its loop while that lasts, and otherwise besides it. */
+/*
+ * Returns the most suite runs that the options allow the batch. While the batch is in its loop (see rounds.h), that is
+ * the limit for the loop, and otherwise for all other suite runs.
+ */
 uint64_t plan_passes_allowed(const struct suite *s, const struct batch *batch);
-/* The most that it may have had when its next pass and the followers of that have run. */
+/* Returns the most suite runs that the batch may have had after its next one and that one's followers (pass.h). */
 uint64_t plan_end_of_loading(const struct suite *s, const struct batch *batch);
-/* Whether the test has used threads, timers, sockets or processes itself, and a hunt could change its result. */
+/*
+ * Returns whether the test itself has used threads, timers, sockets or processes, and a hunt could change its result.
+ */
 bool plan_is_suspect(const struct test_record *test);
-/* After the search: sets lacks_hunt and may_lack_hunt. */
+/* Marks the tests that should have had a hunt but got none (lacks_hunt, may_lack_hunt). Call it after the search. */
 void plan_mark_unhunted(const struct suite *s);
-/* The first hunts of the tests with at least this claim, the most promising first. */
+/* Appends a first hunt for each test whose claim is at least `least`, with the most promising tests first. */
 void plan_first_hunts(struct tasks *out, const struct suite *s, enum claim least);
-/* The same for the tests whose first run was abandoned. */
+/* Appends a hunt for each test whose run was abandoned, if more time is left than that run took. */
 void plan_retries(struct tasks *out, const struct suite *s, int64_t left_ms);
-/* Divides so much time of each job among the tests that have had a hunt. Without -for they get all their runs. */
+/*
+ * Appends further hunts for the tests that have had one, dividing `round_ms` of each job's time among them. Without
+ * -for, each test gets all its remaining runs.
+ */
 void plan_later_hunts(struct tasks *out, const struct suite *s, int64_t round_ms, int64_t left_ms);
-/* Sets the limits of a hunt that is about to start. False: it is no longer wanted. */
+/* Sets the seed and limits of a hunt that is about to start. Returns false if too little time is left for it. */
 bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms);
 
 #endif

@@ -1,16 +1,15 @@
 /*
- * A suite run (struct pass) varies the order of tests, the seed and the clock at once. explain() finds out which of
- * them a failure needs. It runs the failed test alone, with the usual clock and two seeds. If the test passes there,
- * explain() tries it with the suite run's clock, with its sibling subtests, and after the other tests, until one of
- * these fails. The order is blamed only if the test passes alone under four seeds, and fails in that order under four.
- * The shrinker reduces the other tests to the fewest.
+ * explain() first runs the failed test alone, with the default clock and two seeds. If the test passes there, explain()
+ * tries it with the suite run's clock, with its sibling subtests, and after the other tests, until one of these fails.
+ * The order is blamed only if the test passes alone under four seeds, and fails in that order under four. The shrinker
+ * reduces the other tests to the fewest.
  *
- * Without that proof, the test runs alone under up to nine seeds. explain_rest() then takes the smallest run that has
- * failed, and asks whether it needs a tick or a date. If it needs neither, and the test both fails and passes alone,
- * its schedule is shrunk. A test that never fails alone is tried beside the parallel tests instead. If time runs out,
- * the account keeps each run's answer, and a later isolation continues from those.
+ * Without that proof, the test runs alone under up to nine seeds. explain_without_order() then takes the smallest run
+ * that has failed, and asks whether it needs a tick or a date. If it needs neither, and the test both fails and passes
+ * alone, its schedule is shrunk. A test that never fails alone is tried beside the parallel tests instead. If time runs
+ * out, the account keeps each run's answer, and a later isolation continues from those.
  *
- * A failure that needs the late wake-ups of a loop's run goes to explain_late() instead.
+ * A failure that needs the late wake-ups of the loop (rounds.h) goes to explain_late() instead.
  */
 #include "search/flaky/isolate.h"
 
@@ -31,38 +30,41 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A test that fails under half of all seeds is taken for a victim of order, or for broken, in 1 of 256 cases. */
+/*
+ * How many seeds are tried. A test that fails under half of all seeds is then misjudged as depending on order, or as
+ * always failing, in 1 of 256 cases.
+ */
 enum { FIRST_SEEDS = 2, FEW_SEEDS = 4, ALL_SEEDS = 9 };
 
 struct isolation {
 	const struct task *task;
 	const struct suite *s;
 	const struct test_record *test;
-	const struct listed_test *top; /* the test, or the one of which it is a subtest */
+	const struct listed_test *top; /* the test, or its parent if it is a subtest */
 	struct engine en;
 	struct shrinker sh;
 	struct shrink_subject subject;
-	struct candidate failed;  /* the pass */
-	struct candidate control; /* the same with the usual clock */
+	struct candidate failed;  /* the suite run in which the test failed */
+	struct candidate control; /* that suite run with the default clock */
 	struct run_config usual;  /* its options with the clock and the CPUs of a plain run */
-	int64_t extra_ms;         /* once the test has passed alone and failed after others */
+	int64_t extra_ms;         /* time added to the budget once the test has failed after other tests */
 	json_t *account;
 	uint64_t passed_alone;
-	struct passing_run passing; /* alone */
-	bool is_confirmed;          /* the pass also fails with the usual clock */
-	bool ran_go, has_draw;      /* the find's run; a draw is its cause */
+	struct passing_run passing; /* a run in which the test passed alone */
+	bool is_confirmed;          /* the suite run also fails with the default clock */
+	bool ran_go, has_draw;      /* the find's run executed Go; a random choice of Go's runtime is its cause */
 	bool needs_company;         /* a cause names the other tests of the best run */
-	bool needs_order;           /* it is their order */
+	bool needs_order;           /* that cause is the order of the tests */
 	struct find *find;
 };
 
-/* One run, while it is being read. */
+/* The state of one run while its results are read. */
 struct reading {
 	struct isolation *x;
-	struct run_result *res; /* for the shrinker; NULL: a failure becomes the find */
+	struct run_result *res; /* gets the ticks for the shrinker; if NULL, a failure becomes the find */
 	json_t *causes;
-	bool is_interim; /* the find is not explained yet, so it counts only under an ordinary clock */
-	bool is_control; /* it is the pass with the usual clock */
+	bool is_interim; /* the find is unexplained, so it counts only with a healthy machine's clock */
+	bool is_control; /* this is the suite run with the default clock */
 	enum answer answer;
 };
 
@@ -73,7 +75,10 @@ static int64_t deadline_ms(const struct isolation *x)
 	return x->sh.max_ms ? x->sh.started_ms + x->sh.max_ms : 0;
 }
 
-/* Some runners name a subtest only when it fails. */
+/*
+ * Returns the test's outcome among the results, or NULL. A subtest that is not named gets the outcome of its parent if
+ * that has passed, because some runners name a subtest only when it fails.
+ */
 static const struct test_outcome *outcome_of_test(const struct test_record *test, const struct test_results *results)
 {
 	const struct test_outcome *whole = NULL;
@@ -91,8 +96,11 @@ static const struct test_outcome *outcome_of_test(const struct test_record *test
 	return whole;
 }
 
-/* A known failure must not take the place of a new one, nor another failure that of the reported one. */
-static bool is_other(const struct isolation *x, struct trial *t, const struct test_outcome *outcome)
+/*
+ * Returns whether this failure is not the one being isolated. A known failure must not take the place of a new one, nor
+ * another failure that of the one that -failed reports.
+ */
+static bool is_other_failure(const struct isolation *x, struct trial *t, const struct test_outcome *outcome)
 {
 	const struct find *suspected = x->test->unisolated ?: x->test->unconfirmed;
 	struct find *find = batch_run_find(t, outcome);
@@ -105,7 +113,10 @@ static bool is_other(const struct isolation *x, struct trial *t, const struct te
 	return other;
 }
 
-/* One run with the usual clock shows for all suspects of the pass whether their failures count. */
+/*
+ * Adds to the account each test that failed in the suite run under an unusual clock, and fails again in this run with
+ * the default clock. One run thus confirms them all.
+ */
 static void confirm_suspects(const struct isolation *x, const struct batch_run *run, struct trial *t)
 {
 	json_t *confirmed = json_array();
@@ -119,7 +130,10 @@ static void confirm_suspects(const struct isolation *x, const struct batch_run *
 
 		if (!outcome || !batch_run_blames(run, t, outcome))
 			continue;
-		/* Its isolation may never end, or start. Others may be storing the same run now, under their names. */
+		/*
+		 * Store the run now, because the test's isolation may never start or end. Other tasks may be storing
+		 * the same run, so the directory is named after this task's test.
+		 */
 		if (x->sh.max_ms || test != x->test)
 			batch_run_store(t, x->test->listed->name);
 		find = batch_run_find(t, outcome);
@@ -132,7 +146,8 @@ static void confirm_suspects(const struct isolation *x, const struct batch_run *
 	account_set(x->account, ACCOUNT_CONFIRMED, confirmed);
 }
 
-static void see(struct batch_run *run, struct trial *t)
+/* Reads a run of the isolation. Sets the reading's answer, and makes x->find if the run is meant to be stored. */
+static void read_run(struct batch_run *run, struct trial *t)
 {
 	struct reading *r = run->ctx;
 	struct isolation *x = r->x;
@@ -152,7 +167,7 @@ static void see(struct batch_run *run, struct trial *t)
 		return;
 	if (has_ended && r->res)
 		sighting_send_of_batch(x->task, x->s, run, t, outcome);
-	r->answer = has_ended && is_other(x, t, outcome) ? ANSWER_OTHER : ANSWER_FAILS;
+	r->answer = has_ended && is_other_failure(x, t, outcome) ? ANSWER_OTHER : ANSWER_FAILS;
 	if (r->answer == ANSWER_OTHER)
 		return;
 	if (run->pass->tests.n == 1 && !account_get(x->account, ACCOUNT_WARNINGS))
@@ -171,7 +186,7 @@ static void see(struct batch_run *run, struct trial *t)
 	symptoms_put_first(&t->res.symptoms, failure_key(&x->find->record.failure));
 }
 
-/* `run` has the time limits. */
+/* Runs the candidate with the time limits in `run`, and returns whether the test fails. */
 static enum answer make_run(struct reading r, const struct candidate *c, struct batch_run run)
 {
 	struct pass pass = *r.x->test->suspect_in;
@@ -185,7 +200,7 @@ static enum answer make_run(struct reading r, const struct candidate *c, struct 
 	run.pass = &pass;
 	run.clock = &c->cfg;
 	run.ctx = &r;
-	run.see = see;
+	run.see = read_run;
 	batch_run(&r.x->en, &run);
 	/* Only a run that has ended reports its ticks. */
 	return run.end == BATCH_CUT && (r.answer == ANSWER_NONE || (r.res && c->cfg.ticks)) ? ANSWER_CUT : r.answer;
@@ -201,7 +216,10 @@ static enum answer run_candidate(void *ctx, const struct candidate *c, struct ru
 
 /* ---- which dimension matters ---- */
 
-/* If time is short, the cheaper runs of the test alone come first. */
+/*
+ * Returns whether the suite run also fails with the default clock. Returns false without a run if time is short, so
+ * that the cheaper runs of the test alone come first.
+ */
 static bool fails_with_usual_clock(struct isolation *x)
 {
 	const struct pass *pass = x->test->suspect_in;
@@ -212,7 +230,10 @@ static bool fails_with_usual_clock(struct isolation *x)
 	       subject_probe(&x->sh, &x->control) == ANSWER_FAILS;
 }
 
-/* Tries the seeds of *cfg plus `first` to `end`. ANSWER_PASSES: no run has shown the failure, and each had a result. */
+/*
+ * Runs the test alone with the seeds cfg->seed + [first, end). Stops at the first run that fails or has no result, and
+ * returns its answer. Otherwise returns ANSWER_PASSES.
+ */
 static enum answer try_alone(struct isolation *x, const struct run_config *cfg, unsigned first, unsigned end)
 {
 	const struct listed_test *listed = x->test->listed;
@@ -231,7 +252,10 @@ static enum answer try_alone(struct isolation *x, const struct run_config *cfg, 
 	return ANSWER_PASSES;
 }
 
-/* Returns whether the test, which fails alone, also passes alone. Passes in which it has failed count as tries. */
+/*
+ * Returns whether the test, which has failed alone, also passes alone under another seed or other timing. Suite runs in
+ * which it has failed count towards the number of tries.
+ */
 static bool passes_alone(struct isolation *x)
 {
 	const uint64_t earlier = test_record_has_passed(x->test) ? 0 : x->test->tally.count[OUTCOME_FAILED];
@@ -262,6 +286,7 @@ static bool passes_alone(struct isolation *x)
 	return x->passed_alone;
 }
 
+/* Returns whether the smallest failing run passes under none of a few other seeds, and time has not run out. */
 static bool fails_under_other_seeds(struct isolation *x)
 {
 	struct candidate c = x->sh.best;
@@ -276,7 +301,10 @@ static bool fails_under_other_seeds(struct isolation *x)
 
 /* ---- other tests ---- */
 
-/* Runs of other tests beside it would include its siblings, and blame any of those tests. */
+/*
+ * Returns whether a subtest fails when it runs with only its sibling subtests. This is tried first, because runs with
+ * other tests would include the siblings too, and could blame any of those tests.
+ */
 static bool try_siblings(struct isolation *x)
 {
 	struct candidate c = x->failed;
@@ -286,7 +314,7 @@ static bool try_siblings(struct isolation *x)
 	return x->test->parent && x->top->unit->runner->selects_subtests && subject_try_seeds(&x->sh, c, FEW_SEEDS);
 }
 
-/* Frees the list. */
+/* Returns whether the test fails when `c` runs `tests`, under up to `seeds` seeds. Frees the list. */
 static bool try_tests(struct isolation *x, struct candidate c, struct test_list tests, unsigned seeds)
 {
 	bool fails;
@@ -298,7 +326,8 @@ static bool try_tests(struct isolation *x, struct candidate c, struct test_list 
 	return fails;
 }
 
-enum suspects { KNOWN_POLLUTERS, PREDECESSORS, ALL_TESTS }; /* a later test can pollute as its file is loaded */
+/* Which tests of the suite run are tried as polluters. Even a later test can pollute, when its file is loaded. */
+enum suspects { KNOWN_POLLUTERS, PREDECESSORS, ALL_TESTS };
 
 static struct test_list suspects_of(const struct isolation *x, enum suspects suspects)
 {
@@ -316,7 +345,10 @@ static struct test_list suspects_of(const struct isolation *x, enum suspects sus
 	return tests;
 }
 
-/* These runs keep only the order of the pass: they have the clock of *cfg, another seed, and one test at a time. */
+/*
+ * Returns whether the test fails after the tests of its suite run, and if so shrinks their list. These runs keep only
+ * the order: they have the clock of *cfg, another seed, and one test at a time.
+ */
 static bool try_order(struct isolation *x, const struct run_config *cfg)
 {
 	struct candidate c = x->failed;
@@ -336,6 +368,7 @@ static bool try_order(struct isolation *x, const struct run_config *cfg)
 	return false;
 }
 
+/* Returns whether the test fails among only the parallel tests of its run, and if so shrinks their list. */
 static bool try_parallel_tests(struct isolation *x)
 {
 	const struct test_order *order = &x->sh.best.order;
@@ -360,8 +393,8 @@ static void blame_others(struct isolation *x, enum company company)
 /* ---- the find ---- */
 
 /*
- * Appends what the shrinker finds, which knows nothing of the other tests. A draw of Go replaces the causes so far,
- * because a tick or a parallel test changes the draws too.
+ * Shrinks the schedule of the find's run, and appends the causes. A random choice of Go's runtime replaces the causes
+ * so far, because a tick or a parallel test may only have changed that choice.
  */
 static void shrink_schedule(struct isolation *x, bool only_draws, struct find_lines *notes, struct causes *causes)
 {
@@ -388,7 +421,10 @@ static void shrink_schedule(struct isolation *x, bool only_draws, struct find_li
 	causes_read(causes, x->find->record.dir);
 }
 
-/* Other tests, too, may only have changed the draws. Returns whether the find is to be made again, without them. */
+/*
+ * Runs the test alone with the random choices of Go's runtime that were blamed, because other tests may only have
+ * changed those. If it fails, discards the find and returns true, so that the caller makes it again.
+ */
 static bool drop_company(struct isolation *x)
 {
 	struct candidate c = x->sh.best;
@@ -408,12 +444,15 @@ static bool drop_company(struct isolation *x)
 	return true;
 }
 
-static bool is_late(const struct isolation *x, const struct candidate *c)
+static bool has_late_wakeups(const struct isolation *x, const struct candidate *c)
 {
 	return c->cfg.switches != x->usual.switches;
 }
 
-/* Only the waits that shrinking has left count. A probe with other tests would not show which one has failed. */
+/*
+ * Rates how likely the late wake-ups are that remain after shrinking. A find with other tests gets no rating runs,
+ * because those would not show which test has failed.
+ */
 static void rate_waits(struct isolation *x)
 {
 	struct hunt_options o = *x->s->o;
@@ -428,7 +467,10 @@ static void rate_waits(struct isolation *x)
 		triage_rate(&(struct triage){.o = &o, .en = &x->en}, find);
 }
 
-/* This run is made even after the deadline. Returns false if it was interrupted. */
+/*
+ * Repeats the smallest failing run to make x->find, and with `shrinks` also shrinks its schedule. The run is made even
+ * after the deadline. Returns false if it was interrupted.
+ */
 static bool make_find(struct isolation *x, bool shrinks)
 {
 	const struct causes *causes = &x->sh.causes;
@@ -450,7 +492,7 @@ static bool make_find(struct isolation *x, bool shrinks)
 		causes_clear(&x->find->record.causes);
 		x->find->record.notes = notes;
 		x->find->record.causes = all;
-		if (is_late(x, &x->sh.best))
+		if (has_late_wakeups(x, &x->sh.best))
 			rate_waits(x);
 	}
 	json_decref(r.causes);
@@ -459,7 +501,7 @@ static bool make_find(struct isolation *x, bool shrinks)
 	return x->find || (answer != ANSWER_CUT && !x->en.tally.signal);
 }
 
-/* Stores what an isolation has so far, if that says more than the pass does. */
+/* Makes a find from an unfinished isolation's smallest failing run, if that says more than the suite run does. */
 static void make_interim_find(struct isolation *x)
 {
 	const struct test_order *order = &x->sh.best.order;
@@ -473,8 +515,11 @@ static void make_interim_find(struct isolation *x)
 		company_describe_suspects(order, &x->find->record.notes);
 }
 
-/* For a failure that order alone does not explain. `alone` is the answer for the test by itself. */
-static bool explain_rest(struct isolation *x, enum answer alone)
+/*
+ * Explains a failure that the order alone does not explain, and returns whether it finished. `alone` is the answer for
+ * the test by itself.
+ */
+static bool explain_without_order(struct isolation *x, enum answer alone)
 {
 	const struct clock_search *before = &x->test->suspect_in->clock;
 	const struct candidate *best = &x->sh.best;
@@ -484,14 +529,16 @@ static bool explain_rest(struct isolation *x, enum answer alone)
 	if (x->subject.is_cut || (!x->sh.accepted && subject_try(&x->sh, &x->failed) != ANSWER_FAILS))
 		return !x->subject.is_cut;
 	need = subject_explain_clock(&x->sh, &search);
-	/* Further runs would only leave fewer ticks, but they decide whether a date counts. */
+	/*
+	 * If time has run out, a needed tick still counts: more runs would only remove ticks. A date needs those runs.
+	 */
 	if (x->subject.is_cut && (need != CLOCK_NEEDED || best->cfg.usual_epoch_s))
 		return false;
 	account_set_number(x->account, ACCOUNT_DISMISSED, search.dismissed - before->dismissed);
 	if (need == CLOCK_DISMISSED)
 		return true;
 	if (need != CLOCK_NOT_NEEDED) {
-		/* Without another test, a tick or midnight would only come elsewhere. */
+		/* Only a date is tried with fewer tests. A tick or midnight would just move elsewhere. */
 		if (need == CLOCK_NEEDED && alone == ANSWER_PASSES && !best->cfg.ticks && best->order.n > 1) {
 			if (try_order(x, &best->cfg) && fails_under_other_seeds(x))
 				blame_others(x, COMPANY_ORDER);
@@ -514,13 +561,13 @@ static bool explain_rest(struct isolation *x, enum answer alone)
 	return make_find(x, x->sh.causes.n);
 }
 
-/* Whether the pass has late wake-ups, and passes without them. Otherwise they are left out from now on. */
+/* Returns whether the suite run has late wake-ups and needs them to fail. If it does not, later runs omit them. */
 static bool needs_waits(struct isolation *x)
 {
 	struct candidate c = x->failed;
 
 	c.cfg.switches = x->usual.switches;
-	if (!is_late(x, &x->failed))
+	if (!has_late_wakeups(x, &x->failed))
 		return false;
 	if (subject_try(&x->sh, &c) != ANSWER_FAILS)
 		return true;
@@ -529,8 +576,9 @@ static bool needs_waits(struct isolation *x)
 }
 
 /*
- * The test alone has fewer waits to shrink. It also has fewer wake-ups, so most tries make every second one late.
- * A rare failure may only recur in the pass itself.
+ * Explains a failure that needs late wake-ups, and returns whether it finished. The test is first tried alone, which
+ * leaves fewer to shrink; as it then has few wake-ups, most tries delay every second one. A rare failure may recur only
+ * in the suite run itself.
  */
 static bool explain_late(struct isolation *x)
 {
@@ -548,7 +596,9 @@ static bool explain_late(struct isolation *x)
 	return make_find(x, true);
 }
 
-/* Returns whether it has come to an end. The runs that suggest a cause come before those that rule out chance. */
+/*
+ * Isolates the failure, and returns whether it finished. Runs that suggest a cause precede those that rule out chance.
+ */
 static bool explain(struct isolation *x)
 {
 	bool may_be_clock, has_clock, has_company;
@@ -556,14 +606,16 @@ static bool explain(struct isolation *x)
 
 	if (x->test->suspicion == SUSPICION_FAILED && x->test->unisolated && reproduction_is_sought(x->test) &&
 	    !reproduction_is_shown_by(x->test, x->test->unisolated))
-		return true; /* the reported failure needs the time */
+		return true; /* leave the time to the failure that -failed reports */
 	if (x->top->unit->flags & UNIT_OPAQUE)
-		return explain_rest(x, ANSWER_FAILS);
+		return explain_without_order(x, ANSWER_FAILS);
+	/* Try the default clock, and the test alone. */
 	x->is_confirmed = fails_with_usual_clock(x);
 	may_be_clock = !x->is_confirmed && x->test->suspect_in->number && !x->test->suspect_in->loop;
 	alone = try_alone(x, &x->usual, 0, FIRST_SEEDS);
 	if (alone != ANSWER_PASSES)
-		return explain_rest(x, alone);
+		return explain_without_order(x, alone);
+	/* The test passes alone, so look for what else it needs. */
 	if (needs_waits(x))
 		return explain_late(x);
 	has_clock = may_be_clock && try_alone(x, &x->failed.cfg, 0, 1) == ANSWER_FAILS;
@@ -571,7 +623,8 @@ static bool explain(struct isolation *x)
 
 	alone = try_alone(x, &x->usual, FIRST_SEEDS, FEW_SEEDS);
 	if (has_clock || alone != ANSWER_PASSES)
-		return explain_rest(x, has_clock ? ANSWER_FAILS : alone);
+		return explain_without_order(x, has_clock ? ANSWER_FAILS : alone);
+	/* Rule out chance before blaming other tests. */
 	if (has_company && fails_under_other_seeds(x)) {
 		blame_others(x, COMPANY_ORDER);
 		return make_find(x, false);
@@ -584,10 +637,10 @@ static bool explain(struct isolation *x)
 				     : &x->control.cfg,
 		      FEW_SEEDS, ALL_SEEDS) == ANSWER_FAILS)
 		alone = ANSWER_FAILS;
-	return explain_rest(x, alone);
+	return explain_without_order(x, alone);
 }
 
-/* Only the same run can show whether the test was slow or would never have ended. */
+/* Repeats an abandoned suite run with more time, to tell a slow test from a hang. Returns whether it finished. */
 static bool repeat_abandoned(struct isolation *x)
 {
 	const int64_t before_s = (x->test->suspect_in->ms - x->test->abandoned_ms) / 1000;

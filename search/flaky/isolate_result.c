@@ -7,7 +7,10 @@
 
 #include <string.h>
 
-/* One polluter often has many victims. */
+/*
+ * Marks the one other test that the find's cause names as a polluter. It is tried first for other failures, because one
+ * polluter often has many victims.
+ */
 static void note_polluter(struct suite *s, const struct find *find)
 {
 	const json_t *names = find->record.causes.n ? json_object_get(find->record.causes.v[0].details, "tests") : NULL;
@@ -23,7 +26,8 @@ static void add_find(struct suite *s, struct test_record *test, struct find *fin
 		verdict_status(find->record.failure.cls) == STATUS_FAIL ? test_record_drop_unisolated(test) : 0;
 
 	find->count = MAX(earlier, (uint64_t)1);
-	if (test->suspicion == SUSPICION_ODD_CLOCK) { /* that run is decided now */
+	/* the run that was counted as undecided is now counted again below */
+	if (test->suspicion == SUSPICION_ODD_CLOCK) {
 		test->tally.count[OUTCOME_UNDECIDED]--;
 		test->tally.done--;
 	}
@@ -39,6 +43,7 @@ static void add_find(struct suite *s, struct test_record *test, struct find *fin
 		test->unisolated = finds_append(&test->finds, find);
 }
 
+/* Records the failures under an unusual clock that an isolation has repeated with the default clock. */
 static void add_confirmed(struct suite *s, const struct pass *pass, const json_t *confirmed)
 {
 	for (size_t i = 0; i < json_array_size(confirmed); i++) {
@@ -95,7 +100,7 @@ void isolation_add(struct suite *s, struct test_record *test, const json_t *acco
 	test->stuck_on_one_cpu &= !passes || test->suspicion != SUSPICION_STUCK;
 	if (find || passes)
 		test->abandoned_ms = 0;
-	else if (test->suspicion == SUSPICION_STUCK) /* no other run may make it a pass */
+	else if (test->suspicion == SUSPICION_STUCK) /* no other run may turn the hang into a pass */
 		test->unhuntable = true;
 	if (find)
 		add_find(s, test, find, !account_flag(account, ACCOUNT_UNISOLATED));

@@ -11,7 +11,10 @@
 
 enum { OUTPUT_BYTES = 1 << 16, VARIABLE_AT_LEAST = 4 };
 
-/* A listener has no peer, and the state 0A (proc_net(5)). No connection is made. */
+/*
+ * Returns whether a TCP socket of the host listens on the port, without connecting to it. In /proc/net/tcp, a listener
+ * has no peer and the state 0A (proc_net(5)).
+ */
 static bool host_listens(unsigned port)
 {
 	static struct buf sockets; /* each task reads them once */
@@ -40,7 +43,10 @@ static bool mentions(const char *text, const char *name)
 	return false;
 }
 
-/* A short or lower-case name would match ordinary words. */
+/*
+ * Appends a reason to *out, if that is empty and `text` mentions a variable of the user that guests do not get. Short
+ * and lower-case names are ignored, because they would match ordinary words.
+ */
 static void name_variable(struct buf *out, const struct trial *t, const char *text)
 {
 	for (char **variable = environ; *variable && !out->len; variable++) {

@@ -47,7 +47,7 @@ void origin_set_variables(struct run_options *run, const struct strvec *of_runne
 	}
 }
 
-/* Replaces the origin by one that has no tests yet, and returns that. */
+/* Replaces the origin by one that names the unit but no tests yet, and returns it. */
 static json_t *set_unit(struct run_options *run, const struct test_unit *unit, const struct strvec *of_runner)
 {
 	json_t *old = run->test_origin, *command = json_object_get(old, "command");
@@ -60,7 +60,7 @@ static json_t *set_unit(struct run_options *run, const struct test_unit *unit, c
 	return run->test_origin;
 }
 
-/* Without a known runner, the one listed test is the command itself. */
+/* Records the test and its subtest, if any. Without a known runner the test is the command itself, and is not named. */
 static void set_test(json_t *j, const struct listed_test *test, const char *subtest)
 {
 	if (test->unit->runner != &any_runner)
@@ -101,7 +101,10 @@ static int by_order(const void *a, const void *b)
 	return test_ran_before(*y, *x) - test_ran_before(*x, *y);
 }
 
-/* The schedule decides the order of tests that overlap, so that order is not recorded. `victim` may be NULL. */
+/*
+ * Records the run's tests other than `victim`, which may be NULL: in "after" those that ran before it, in order, and
+ * the rest in "with". Tests that overlap go in "with", because the schedule decides their order.
+ */
 static void add_other_tests(json_t *j, const struct batch_run *batch, const struct listed_test *victim)
 {
 	const struct pass *pass = batch->pass;

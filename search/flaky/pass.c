@@ -15,14 +15,21 @@
 #include <string.h>
 
 enum {
-	SHARED_CALLS_MIN = 2000, /* a shorter run gains little by a snapshot */
+	SHARED_CALLS_MIN = 2000, /* a run with fewer syscalls gains little from a snapshot */
+	/*
+	 * At the deadline, a run counts as stuck if it was silent for this many times its usual duration, plus
+	 * STUCK_AT_LEAST_MS.
+	 */
 	SLOWER_AT_MOST = 5,
 	STUCK_AT_LEAST_MS = 3000,
-	ODD_CLOCK_ISOLATIONS = 3, /* for each test */
-	TIMER_NS = 10000000,      /* few tests have so many syscalls that they take this long without waiting */
+	ODD_CLOCK_ISOLATIONS = 3, /* the most isolations of one test for an unusual clock */
+	TIMER_NS = 10000000,      /* a test that takes this much virtual time has probably waited for a timer */
 };
 
-/* Whether the project's command cannot run the test as the pass does. Parallel tests have no fixed order. */
+/*
+ * Returns whether the suite run has an order in which the project's own command would never run the test. That is never
+ * so for parallel tests, which have no fixed order.
+ */
 static bool is_reordered(const struct pass *pass, const struct test_record *test)
 {
 	const struct batch *batch = pass->batch;
@@ -36,7 +43,10 @@ static bool is_reordered(const struct pass *pass, const struct test_record *test
 	return pass->shuffle || in_order < pass->tests.n;
 }
 
-/* Passes may end in any order, and the one that is isolated must not depend on that. */
+/*
+ * Returns whether this failure should be isolated instead of the one that the test has, if any. Ties go to the lower
+ * run number, so that the choice does not depend on the order in which suite runs end.
+ */
 static bool is_better_evidence(const struct test_record *test, const struct pass *pass, const struct find *find,
 			       enum suspicion suspicion)
 {
@@ -54,7 +64,7 @@ static bool is_better_evidence(const struct test_record *test, const struct pass
 	return suspicion > test->suspicion && test_record_wants_failure(test, find, is_reordered(pass, test));
 }
 
-/* Whether it is known to fail from some date on. */
+/* Returns whether the test has a find which says that it fails from some date on. */
 static bool has_expired(const struct test_record *test)
 {
 	for (size_t i = 0; i < test->finds.n; i++)
@@ -74,12 +84,12 @@ struct reading {
 	struct run_events events;
 	bool is_ordinary;
 	size_t new_failures;
-	size_t usual_turns; /* of threads during a test that does nothing with them */
+	size_t usual_turns; /* thread switches during a test that does not use threads itself */
 	bool has_news;      /* the records will change, so the task's copy of them is out of date */
-	bool never_asked;   /* the runner has run its tests without the order and seed of the pass */
+	bool never_asked;   /* the runner never asked for the suite run's order and seed */
 };
 
-/* A run is stored only for a failure that is new. */
+/* Returns the find for a failure as JSON. The run is stored only if the failure is new. */
 static json_t *failure_json(struct reading *r, const struct batch_run *run, struct trial *t,
 			    const struct test_outcome *outcome, const struct test_record *test)
 {
@@ -125,7 +135,7 @@ static json_t *outcome_json(struct reading *r, const struct batch_run *run, stru
 	if (run->logs_turns) {
 		const size_t turns = run_turns_between(&t->res.turns, outcome->started_ns, outcome->ended_ns);
 
-		/* A runtime's threads have timeouts in any test. */
+		/* Short timeouts count only if no other thread ran, as a runtime's threads have them in any test. */
 		if (!turns && run_leads_between(&t->res.turns, outcome->started_ns, outcome->ended_ns))
 			account_set_if(j, ACCOUNT_HAS_TIMERS, true);
 		account_set_number(j, ACCOUNT_TURNS, turns);
@@ -166,7 +176,7 @@ static size_t count_new_failures(const struct suite *s, const struct test_result
 	return n;
 }
 
-/* Whether the test accounts for the bad end of the run. A failure before a crash of parallel tests does not. */
+/* Returns whether the test accounts for the run's bad end. One that failed before parallel tests crashed does not. */
 static bool explains_end(const struct batch_run *run, const struct trial *t, const struct test_outcome *outcome)
 {
 	if (!outcome->listed || !batch_run_blames(run, t, outcome))
@@ -179,7 +189,10 @@ static bool explains_end(const struct batch_run *run, const struct trial *t, con
 	return verdict_status(t->res.cls) == STATUS_FAIL;
 }
 
-/* If a test has failed, the run's symptoms do not describe a later crash. */
+/*
+ * Returns the find for a failure outside any test as JSON. If a test has failed too, the run's symptoms describe that
+ * test and not the later crash, so the find gets a generic message.
+ */
 static json_t *outside_json(struct reading *r, const struct batch_run *run, struct trial *t)
 {
 	struct symptom symptom = {.source = SYMPTOM_VERDICT};
@@ -193,7 +206,10 @@ static json_t *outside_json(struct reading *r, const struct batch_run *run, stru
 	return failure_json(r, run, t, has_failure ? &crash : NULL, run->pass->batch->outside);
 }
 
-/* Whether earlier passes have reported all its tests, so that a run without any has failed in their common setup. */
+/*
+ * Returns whether earlier suite runs have reported all of this one's tests. If so, a run that reports none has failed
+ * in their common setup.
+ */
 static bool has_started_before(const struct suite *s, const struct pass *pass)
 {
 	for (size_t i = 0; i < pass->tests.n; i++) {
@@ -210,7 +226,10 @@ static int by_size(const void *a, const void *b)
 	return (*(const size_t *)a > *(const size_t *)b) - (*(const size_t *)a < *(const size_t *)b);
 }
 
-/* The runner's own threads take turns in every test. The lower quartile shows how often. */
+/*
+ * Returns the lower quartile of the thread switches per test. That estimates the switches of the runner's own threads,
+ * which occur in every test.
+ */
 static size_t count_usual_turns(const struct test_results *results, const struct buf *turns)
 {
 	size_t *counts = xnewn(size_t, results->n + 1), n = 0, usual;
@@ -224,7 +243,10 @@ static size_t count_usual_turns(const struct test_results *results, const struct
 	return usual;
 }
 
-/* It counts syscalls, so that -runs makes the same passes on every machine. */
+/*
+ * Records in the account whether the batch's suite runs should start or stop sharing a snapshot after loading. The
+ * decision counts syscalls and not time, so that -runs makes the same runs on every machine.
+ */
 static void judge_sharing(struct reading *r, const struct batch_run *run, const struct trial *t)
 {
 	const struct test_unit *unit = run->pass->batch->unit;
@@ -240,14 +262,15 @@ static void judge_sharing(struct reading *r, const struct batch_run *run, const 
 		       t->res.branch.is_branch && !t->cfg.ticks && t->res.branch.from_syscall < t->res.calls / 3);
 }
 
-static void see(struct batch_run *run, struct trial *t)
+/* Fills the account from the results of a suite run. */
+static void read_run(struct batch_run *run, struct trial *t)
 {
 	struct reading *r = run->ctx;
 	json_t *tests = json_array();
 	const bool is_bad = run->end == BATCH_ENDED && outcome_is_bad(&t->res);
 	bool is_explained = false, is_in_test = false, is_in_setup;
 
-	if (!run->pass->number) /* the run may have met a newer file */
+	if (!run->pass->number) /* a newer file may have advanced the run's date */
 		run->pass->epoch_s = t->cfg.epoch_s;
 	/* Only a run that has ended reports its ticks. */
 	r->is_ordinary = clock_is_ordinary(&t->cfg, &t->res.ticks) && (run->end == BATCH_ENDED || !t->cfg.ticks);
@@ -286,7 +309,7 @@ static void see(struct batch_run *run, struct trial *t)
 	free(r->events.v);
 }
 
-/* Replaces r->account. */
+/* Makes one run, and replaces r->account by its account. */
 static void make_run(struct engine *en, struct reading *r, struct batch_run run)
 {
 	const int64_t usual_ms = run.pass->number ? run.pass->batch->usual_ms : 0, started_ms = sweep_now_ms();
@@ -307,9 +330,10 @@ static void make_run(struct engine *en, struct reading *r, struct batch_run run)
 }
 
 /*
- * A correct test may fail because the date has changed since its import. So a pass with a new failure is repeated from
- * nothing, with one date, and only that run counts. If a failure on the usual date then disappears, further branches
- * could lose failures too, so the batch gets no more. Returns whether a follower can come next.
+ * Makes one suite run, and returns whether a follower can come next. A run from the snapshot changes the date after
+ * loading, which can fail a correct test. So a run with a new failure is repeated from the start, with one date, and
+ * only that run counts. If a failure on the default date then disappears, snapshots could hide failures too, so the
+ * batch stops using them.
  */
 static bool make_pass(struct engine *en, struct reading *r, const struct task *task, struct pass *pass)
 {
@@ -320,10 +344,10 @@ static bool make_pass(struct engine *en, struct reading *r, const struct task *t
 				.keeps_snapshots = task->pass->followers > 0,
 				.logs_turns = !pass->number,
 				.ctx = r,
-				.see = see};
+				.see = read_run};
 
 	make_run(en, r, run);
-	/* Without any test, it has failed as it was loading. */
+	/* If no test ran, the runner failed while loading, and so had no chance to ask. */
 	if (r->never_asked && json_array_size(account_get(r->account, ACCOUNT_TESTS)))
 		pass->pass_seed = 0;
 	if (run.shares_loading && (r->has_news || !pass->pass_seed)) {
@@ -372,7 +396,8 @@ json_t *pass_run(const struct task *task, const struct suite *s)
 
 /* ---- in the command's process ---- */
 
-static void suspect(struct test_record *test, struct pass *pass, const struct find *find, enum suspicion suspicion)
+static void mark_for_isolation(struct test_record *test, struct pass *pass, const struct find *find,
+			       enum suspicion suspicion)
 {
 	test_record_suspect(test, pass, find, suspicion, is_reordered(pass, test));
 	test_record_note_seed(test, pass->command_seed);
@@ -392,7 +417,7 @@ static void add_failure(struct suite *s, struct pass *pass, struct test_record *
 												  : OUTCOME_FAILED,
 			  1);
 	if (is_better && (!find->pin || (!odd_clock && !test_record_has_passed(test) && !test->isolations)))
-		suspect(test, pass, find, suspicion);
+		mark_for_isolation(test, pass, find, suspicion);
 	if (!find->pin && odd_clock && is_better) {
 		test_record_set_unconfirmed(test, find);
 	} else if (!find->pin && !is_better) {
@@ -415,7 +440,7 @@ static void add_success(const struct pass *pass, struct test_record *test, bool 
 	test->passed_in_order |= !pass->number && pass->tests.n > 1;
 }
 
-/* Returns whether the test needs no further run in this pass. */
+/* Adds one test's result to its record. Returns whether the listed test needs no further run in this suite run. */
 static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *test, const json_t *j,
 			const json_t *account)
 {
@@ -436,7 +461,7 @@ static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *
 		test_record_count(test, OUTCOME_UNDECIDED, !test->skips++);
 	} else if (state == STATE_RUNNING && account_number(account, ACCOUNT_END) == BATCH_STUCK) {
 		if (is_better_evidence(test, pass, NULL, SUSPICION_STUCK)) {
-			suspect(test, pass, NULL, SUSPICION_STUCK);
+			mark_for_isolation(test, pass, NULL, SUSPICION_STUCK);
 			test->stuck_on_one_cpu = batch_run_config(&s->o->run, pass).cpus == 1 && s->o->run.cfg.cpus > 1;
 			test->abandoned_ms = (int64_t)account_number(account, ACCOUNT_WAITED_MS);
 		}
@@ -459,7 +484,9 @@ static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *
 	return !test->parent || state == STATE_RUNNING;
 }
 
-/* As the runner loads or exits, or in a test whose start it does not report. */
+/*
+ * Returns whether the run hung outside any test: as the runner loaded or exited, or in a test that it did not announce.
+ */
 static bool is_stuck_outside(const json_t *account)
 {
 	return account_number(account, ACCOUNT_END) == BATCH_STUCK && !account_flag(account, ACCOUNT_IN_TEST);
@@ -503,14 +530,20 @@ static void add_unfiltered(struct suite *s, const struct pass *pass, const json_
 	}
 }
 
-/* Whether the run has passed, and would have named any test that ran. A GoogleTest program may have its own printer. */
+/*
+ * Returns whether the run has passed and would have named any test that ran. That excludes GoogleTest, because a
+ * program may replace its printer.
+ */
 static bool names_every_test(const struct test_unit *unit, const json_t *account)
 {
 	return account_flag(account, ACCOUNT_CLEAN) && !account_flag(account, ACCOUNT_IN_TEST) &&
 	       !(unit->flags & UNIT_OPAQUE) && unit->runner->progress != PROGRESS_GOOGLETEST;
 }
 
-/* If no test gets a result in a run, the tests are left to their hunts, which show why. */
+/*
+ * Returns a new suite run for the tests that are not in `done`, or NULL if none is needed. If no test got a result, it
+ * also returns NULL, and leaves the tests to their hunts, which show why.
+ */
 static struct pass *rest_of(struct suite *s, const struct pass *pass, const struct map *done, const json_t *account)
 {
 	struct pass *rest = pass_like(pass);

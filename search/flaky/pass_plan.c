@@ -1,4 +1,4 @@
-/* Chooses the tests, seed and order of each pass, and which passes share a loading. */
+/* Chooses the tests, seed and order of each suite run, and which suite runs share a snapshot after loading. */
 #include "search/flaky/pass.h"
 
 #include "base/mem.h"
@@ -9,8 +9,9 @@
 enum {
 	SEED_LIMIT = 1000000,
 	/*
-	 * Only a fresh pass has its date, and its order of files, while it loads. The period is a prime, so these
-	 * passes get every clock in turn.
+	 * A fresh suite run uses no snapshot, and only it has its own date and order of files while it loads. The first
+	 * FRESH_AT_FIRST are fresh, and then one in every FRESH_EVERY. That period is a prime, so these runs get every
+	 * clock in turn.
 	 */
 	FRESH_AT_FIRST = 2,
 	FRESH_AGAIN_AT = 17,
@@ -29,7 +30,10 @@ static void choose_order(struct pass *pass)
 	pass->shuffle = c.order.shuffle;
 }
 
-/* A test that has always failed may yet pass in another order, but the loop has none. */
+/*
+ * Returns whether the suite run could change the test's result. A test that has always failed may yet pass in another
+ * order, but the loop does not vary the order.
+ */
 static bool may_learn(const struct test_record *test, const struct pass *pass)
 {
 	return test_record_is_open(test) || test->nsubtests ||

@@ -19,14 +19,14 @@
 
 enum {
 	OPENING_PASSES = 10,
-	LOOP_SHARE = 3,       /* of the budget */
-	FOLLOWERS_SHARE = 4,  /* a pass and its followers may take as long as so many plain runs */
+	LOOP_SHARE = 3,       /* the loop gets 1/N of the budget */
+	FOLLOWERS_SHARE = 4,  /* a suite run and its followers may take as long as this many plain runs */
 	GROWTH = 3,           /* a round gets this many times what all earlier ones took */
-	PASS_SHARE = 4,       /* of a round's time */
-	LONE_PASS_SHARE = 12, /* the same if passes only vary the clock of single tests */
-	PATIENCE_SHARE = 10,  /* of the budget, for one test in a pass */
+	PASS_SHARE = 4,       /* suite runs get 1/N of a round's time */
+	LONE_PASS_SHARE = 12, /* replaces PASS_SHARE if every batch has only one test */
+	PATIENCE_SHARE = 10,  /* one test in a suite run may take 1/N of the budget */
 	PATIENCE_AT_LEAST_MS = 3000,
-	ISOLATION_SHARE = 3, /* of the budget, for one test */
+	ISOLATION_SHARE = 3, /* one isolation may take 1/N of the budget */
 	ISOLATION_AT_LEAST_S = 10,
 	OVERTIME_SHARE = 10,
 	ESTIMATE_AFTER_TESTS = 3,
@@ -45,10 +45,10 @@ struct rounds {
 	bool estimates, hurried;
 	bool overtime; /* tasks may start after the budget */
 	int64_t started_ms, tasks_started_ms;
-	int64_t owed_ms;     /* to hunts */
-	int64_t loop_end_ms; /* 0: the loop is not under way, or has no time limit */
+	int64_t owed_ms;     /* the time that is still reserved for hunts */
+	int64_t loop_end_ms; /* when the loop stops; 0 if it is not running or has no time limit */
 	int64_t loop_left_ms;
-	json_t *loop; /* noise_for_loop() */
+	json_t *loop; /* the switches that make threads wake late, from noise_for_loop() */
 	sigset_t awaited, old_mask;
 };
 
@@ -57,13 +57,13 @@ static int64_t elapsed_ms(const struct rounds *r)
 	return sweep_now_ms() - r->started_ms;
 }
 
-/* Only with -for. */
+/* Returns the time that is left of the budget. The result is meaningful only with -for. */
 static int64_t left_ms(const struct rounds *r)
 {
 	return r->run->for_s * 1000 - elapsed_ms(r);
 }
 
-/* The value of elapsed_ms() after so much more time. */
+/* Returns the value of elapsed_ms() after `ms` more, but at least 100 ms. Returns NO_LIMIT without -for. */
 static int64_t after_ms(const struct rounds *r, int64_t ms)
 {
 	return r->run->for_s ? elapsed_ms(r) + MAX(ms, (int64_t)100) : NO_LIMIT;
@@ -77,7 +77,7 @@ static bool has_suspects(const struct suite *s)
 	return false;
 }
 
-/* The time that is left for other tasks than hunts. */
+/* Returns the time that is left for suite runs and isolations, after subtracting what is reserved for hunts. */
 static int64_t spare_ms(const struct rounds *r)
 {
 	return left_ms(r) - (has_suspects(r->s) ? MAX(r->owed_ms, (int64_t)0) : 0);
@@ -127,7 +127,8 @@ static void start_next(struct rounds *r)
 		if (!plan_limit_hunt(task, r->s, left_ms(r)))
 			return;
 	} else if (budget_s && task->kind == TASK_PASS) {
-		if (!task->pass->number && batch_is_lone(r->s, task->pass->batch)) /* as the first run of a hunt */
+		/* unlimited, like a hunt's first run */
+		if (!task->pass->number && batch_is_lone(r->s, task->pass->batch))
 			task->for_s = 0;
 		else if (r->loop_end_ms &&
 			 r->s->limits.failed_natively) /* a long suite must not keep the hunts waiting */
@@ -136,7 +137,7 @@ static void start_next(struct rounds *r)
 		if (r->s->n > 1)
 			task->patience_ms = MAX(budget_s * 1000 / PATIENCE_SHARE, (int64_t)PATIENCE_AT_LEAST_MS);
 	} else if (budget_s && task->test->suspicion != SUSPICION_STUCK) {
-		/* One that is resumed does not exceed the budget. */
+		/* A resumed isolation does not exceed the budget. */
 		const int64_t least_s =
 			MIN(task->test->answers ? task->for_s : NO_LIMIT, (int64_t)ISOLATION_AT_LEAST_S);
 
@@ -146,6 +147,7 @@ static void start_next(struct rounds *r)
 	r->running += task_start(task, r->s, &r->old_mask, &r->s->en->e) == 0;
 }
 
+/* Prints, once, how long the first hunts will take. If that exceeds the budget, the remaining ones get fewer runs. */
 static void estimate(struct rounds *r)
 {
 	const size_t done = r->started - r->running;
@@ -187,7 +189,7 @@ static void finish_pass(struct rounds *r, struct pass *first, const json_t *acco
 	pass_return_numbers(first, 1 + json_array_size(followers));
 }
 
-/* It may add a task, and so move this one. */
+/* Adds the results of a task that has ended to the records. It may append a task, which invalidates `task`. */
 static void finish(struct rounds *r, struct task *task, int status)
 {
 	struct tally *tally = &r->s->en->tally;
@@ -217,6 +219,7 @@ static void finish(struct rounds *r, struct task *task, int status)
 	json_decref(account);
 }
 
+/* Waits briefly for a signal, collects the tasks that have ended, and updates the status line. */
 static void await_news(struct rounds *r)
 {
 	static const char *const names[] = {
@@ -245,7 +248,10 @@ static void await_news(struct rounds *r)
 			 r->tasks.n, names[r->tasks.v[0].kind], count_failing(r->s));
 }
 
-/* No task starts after elapsed_ms() has reached the limit. Returns whether any was planned. */
+/*
+ * Runs the planned tasks, -j at a time, and clears the list. No task starts after elapsed_ms() has reached `limit_ms`.
+ * Returns whether any task was planned.
+ */
 static bool run_tasks(struct rounds *r, int64_t limit_ms)
 {
 	const bool planned = r->tasks.n > 0;
@@ -280,7 +286,10 @@ static void plan_isolations(struct rounds *r, enum suspicion suspicion, bool has
 				     (struct task){.kind = TASK_ISOLATION, .test = r->s->tests[i]});
 }
 
-/* A test that always fails may need another that the user's filter, or the shard, leaves out. */
+/*
+ * Runs each unit unfiltered if one of its tests always fails. That test may need another that the user's filter or the
+ * shard leaves out.
+ */
 static void try_in_suites(struct rounds *r)
 {
 	for (size_t i = 0; i < r->s->nbatches; i++) {
@@ -299,7 +308,10 @@ static void try_in_suites(struct rounds *r)
 	run_tasks(r, NO_LIMIT);
 }
 
-/* Tests that have both passed and failed go first. Further passes may yet show more of the others. */
+/*
+ * Runs isolations until `limit_ms`, first for tests that have both passed and failed. Without `all`, tests that have
+ * never passed usually wait, because further suite runs may show more about them.
+ */
 static void isolate_suspects(struct rounds *r, bool all, int64_t limit_ms)
 {
 	plan_isolations(r, SUSPICION_FAILED, true);
@@ -318,7 +330,7 @@ static void isolate_suspects(struct rounds *r, bool all, int64_t limit_ms)
 	run_tasks(r, limit_ms);
 }
 
-/* ---- passes ---- */
+/* ---- suite runs ---- */
 
 static uint64_t earlier_passes(const struct suite *s, const struct listed_test *listed)
 {
@@ -341,12 +353,15 @@ static int by_tries(const void *a, const void *b, void *s)
 	const struct pass *x = ((const struct task *)a)->pass, *y = ((const struct task *)b)->pass;
 	const uint64_t of_x = least_tried(s, x), of_y = least_tried(s, y);
 
-	if (x->number != y->number) /* a limit may have ended the last passes */
+	if (x->number != y->number) /* a limit may have left some batches behind */
 		return x->number < y->number ? -1 : 1;
 	return of_x != of_y ? (of_x > of_y) - (of_x < of_y) : strcmp(x->batch->unit->name, y->batch->unit->name);
 }
 
-/* If the last command ended within a pass, the tests that it left out get a run of their own. */
+/*
+ * Plans a batch's first suite run. If the previous command ended during a suite run, the tests that it did not reach go
+ * first, in a run of their own.
+ */
 static void add_first_pass(struct rounds *r, struct pass *pass)
 {
 	const uint64_t least = least_tried(r->s, pass);
@@ -363,7 +378,10 @@ static void add_first_pass(struct rounds *r, struct pass *pass)
 	suite_release_pass(r->s, pass);
 }
 
-/* Plans a pass of each batch that has had fewer than `most`. Later ones need the date and duration of the first. */
+/*
+ * Plans one suite run for each batch that has had fewer than `most`, and returns whether it planned any. Batches with
+ * one test need `also_lone`. A batch's later runs wait for the date and duration of its first.
+ */
 static bool plan_passes(struct rounds *r, uint64_t most, bool also_lone)
 {
 	const size_t before = r->tasks.n;
@@ -388,7 +406,10 @@ static bool plan_passes(struct rounds *r, uint64_t most, bool also_lone)
 	return r->tasks.n > before;
 }
 
-/* Without -for, what a pass runs must not depend on -j, so a batch then has one at a time. */
+/*
+ * Makes suite runs until each batch has had `most` or `limit_ms` is reached, and isolates failures in between. Without
+ * -for a batch has one run at a time, so that what it runs does not depend on -j.
+ */
 static void run_passes(struct rounds *r, uint64_t most, bool also_lone, int64_t limit_ms)
 {
 	while (may_go_on(r) && elapsed_ms(r) < limit_ms && plan_passes(r, most, also_lone)) {
@@ -403,7 +424,10 @@ static void run_passes(struct rounds *r, uint64_t most, bool also_lone, int64_t 
 
 /* ---- the rounds ---- */
 
-/* Whether a second pass of all batches would end within the budget. A test needs it, or a hunt, to pass. */
+/*
+ * Returns whether a second suite run of all batches would end within the budget. A test counts as passed only after a
+ * second suite run or a hunt.
+ */
 static bool has_time_for_second_passes(const struct rounds *r)
 {
 	int64_t sum_ms = 0, longest_ms = 0;
@@ -415,7 +439,10 @@ static bool has_time_for_second_passes(const struct rounds *r)
 	return !r->run->for_s || MAX(sum_ms / (int64_t)r->run->jobs, longest_ms) < left_ms(r);
 }
 
-/* As a shell loop on a busy machine: the user's order and the usual clock. In every second pass, threads wake late. */
+/*
+ * Makes suite runs for up to `ms` as a shell loop on a busy machine would, in the user's order and with the default
+ * clock. In every second one, threads wake late.
+ */
 static void run_loop(struct rounds *r, int64_t ms)
 {
 	const int64_t before_ms = elapsed_ms(r);
@@ -434,14 +461,17 @@ static void run_loop(struct rounds *r, int64_t ms)
 
 static void first_round(struct rounds *r)
 {
+	/* Make a plain run of each batch, and begin the loop. */
 	if (!r->s->limits.failed_natively)
 		run_passes(r, 1, false, NO_LIMIT);
 	r->loop_left_ms = r->run->for_s * 1000 / LOOP_SHARE - elapsed_ms(r);
 	run_loop(r, r->run->max_runs ? r->loop_left_ms : OPENING_MAX_MS);
+	/* Hunt the tests that suite runs do not search well enough. */
 	plan_first_hunts(&r->tasks, r->s, CLAIM_NEEDED);
 	r->estimates = true;
 	run_tasks(r, NO_LIMIT);
 	r->estimates = false;
+	/* Reserve half of the remaining time for hunts, and then make the opening suite runs. */
 	r->owed_ms = (left_ms(r) - MAX(r->loop_left_ms, (int64_t)0)) / 2;
 	if (!has_time_for_second_passes(r)) {
 		plan_first_hunts(&r->tasks, r->s, CLAIM_SUSPECT);
@@ -460,7 +490,9 @@ static int64_t pass_share(const struct suite *s)
 	return LONE_PASS_SHARE;
 }
 
-/* Returns the time for the rest of the round. A test that awaits another retry may never end, and must leave as much.
+/*
+ * Retries the hunts whose first run was abandoned, and returns the time for the rest of the round. If a test awaits
+ * another retry, it may never end, so the rest of the round gets as much time as the retries took.
  */
 static int64_t retry(struct rounds *r)
 {
@@ -479,13 +511,16 @@ static void later_round(struct rounds *r)
 {
 	int64_t round_ms, end_ms, loop_ms, first_hunts_end_ms;
 
+	/* Resolve the failures and abandoned runs so far. */
 	isolate_suspects(r, true, after_ms(r, MIN(MAX(spare_ms(r), left_ms(r) / 8), left_ms(r) / 2)));
 	try_in_suites(r);
 	round_ms = retry(r);
 	end_ms = elapsed_ms(r) + round_ms;
 	loop_ms = r->run->max_runs ? 0 : MAX(MIN(round_ms / LOOP_SHARE, r->loop_left_ms), (int64_t)0);
+	/* Make further suite runs. */
 	if (!r->run->for_s || spare_ms(r) > 0)
 		run_passes(r, UINT64_MAX, true, after_ms(r, MIN(spare_ms(r), round_ms / pass_share(r->s))));
+	/* Hunt the tests that have had no hunt, and then share the rest of the round among the others. */
 	for (size_t i = 0; i < r->s->nbatches; i++)
 		suite_group_parallel(r->s, r->s->batches[i]);
 	first_hunts_end_ms = after_ms(r, round_ms / 2);
@@ -516,7 +551,10 @@ void rounds_run(struct suite *s)
 			later_round(&r);
 		}
 	}
-	/* A failure in the last pass would have no cause, and no run directory if that pass was cut short. */
+	/*
+	 * Allow overtime for isolations. Otherwise a failure in the last suite run would have no cause, and no run
+	 * directory if that run was cut short.
+	 */
 	r.overtime = true;
 	isolate_suspects(&r, false, after_ms(&r, r.run->for_s * 1000 / OVERTIME_SHARE));
 	tasks_end();

@@ -1,17 +1,20 @@
 /*
- * Divides the budget among passes, isolations and hunts, in rounds, and keeps -j of them running.
+ * Divides the budget among suite runs, isolations and hunts, in rounds, and keeps -j of them running.
  *
- * About ten passes come first. Half of the time after the first one is kept for hunts, if a test is a suspect. Each
- * later round takes three times as long as all before it, and gives a quarter of that to passes. A pass abandons a test
- * after a tenth of the budget, and at least 3 s. That run is repeated later with the full time limit, and the test is
- * not-reached until then.
+ * About ten suite runs come first. Half of the time after the first one is reserved for hunts, if a test uses threads
+ * or timers. Each later round takes three times as long as all before it, and gives a quarter of that to suite runs. A
+ * suite run abandons a test after a tenth of the budget, and at least 3 s. That run is repeated later with the full
+ * time limit, and the test is not-reached until then.
+ *
+ * Up to a third of the budget goes to "the loop": suite runs in the user's order and with the default clock, as a shell
+ * loop on a busy machine would make them. In every second one, threads wake late.
  */
 #ifndef FLAKY_ROUNDS_H
 #define FLAKY_ROUNDS_H
 
 #include "search/flaky/suite.h"
 
-/* Notes in the engine's tally and error why the rounds have ended. */
+/* Searches the suite until the budget or the work ends. Records the reason in the engine's tally and error. */
 void rounds_run(struct suite *s);
 
 #endif

@@ -1,4 +1,4 @@
-/* Sets members of stored JSON objects, whose names are part of a format. */
+/* Setters for members of JSON objects that are stored, whose names are therefore part of a file format. */
 #ifndef FLAKY_STORED_H
 #define FLAKY_STORED_H
 

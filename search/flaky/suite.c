@@ -85,7 +85,7 @@ static char *group_name(const struct batch *batch, const char *what)
 	return xasprintf("%s%s%s", batch->unit->name, *batch->unit->name ? " " : "", what);
 }
 
-/* Takes over the command. */
+/* Adds and returns a record that stands for several tests of the batch. Takes over the command `c`. */
 static struct test_record *add_group(struct suite *s, struct batch *batch, const char *what, struct unit_command c)
 {
 	char *name = group_name(batch, what);
@@ -179,7 +179,10 @@ static void apply_pins_of(const struct suite *s, const char *name, struct find *
 	finds_clear(&pins);
 }
 
-/* A pin file has the name of what was hunted, which may contain the test. */
+/*
+ * Sets find->pin if -known accepts the failure. A pin file is named after what was hunted, so the pins of the test's
+ * parent and of its group of parallel tests are tried too.
+ */
 void suite_apply_known(const struct suite *s, const struct test_record *test, struct find *find)
 {
 	char *together;
@@ -212,7 +215,10 @@ struct find *suite_read_find(struct suite *s, const char *cwd, const json_t *j)
 	return find;
 }
 
-/* The test or that subtest of it which a symptom calls `name`; or NULL. */
+/*
+ * Returns the record that a symptom calls `name`, if that is `test` or one of its subtests, and otherwise NULL. Creates
+ * the record of a new subtest.
+ */
 static struct test_record *named_within(struct suite *s, struct test_record *test, const char *name)
 {
 	const char *id = test ? test->listed->id : NULL;
@@ -254,7 +260,7 @@ static void add_hunts_find(struct suite *s, struct test_record *hunted, const js
 	}
 	if (hunted->is_group)
 		find_say_as(&find->record.notes, ROLE_SCOPE, "found while it ran in parallel with other tests");
-	/* Each further hunt would shrink that failure again. */
+	/* Stop hunting the parent or group, because each further hunt would shrink that failure again. */
 	hunted->unhuntable |= find_fails_command(find) && !reproduction_report(hunted) &&
 			      rate_find(find, owner->limits).likelihood != LIKELIHOOD_POSSIBLE;
 	test_record_count(owner, OUTCOME_FAILED, find->count);
@@ -270,7 +276,7 @@ void suite_add_hunt(struct suite *s, struct test_record *test, const json_t *acc
 	const json_t *finds = account_get(account, ACCOUNT_FINDS);
 
 	for (size_t i = 0; i < json_array_size(finds); i++)
-		owner_of(s, test, json_array_get(finds, i)); /* so that a new subtest gets the runs that passed */
+		owner_of(s, test, json_array_get(finds, i)); /* creates new subtests before runs are counted */
 	test_record_add_hunt(test, account);
 	for (size_t i = 0; i < json_array_size(finds); i++)
 		add_hunts_find(s, test, json_array_get(finds, i));
@@ -293,7 +299,8 @@ void suite_release_pass(struct suite *s, struct pass *pass)
 		free_pass(pass);
 }
 
-static void fold(struct test_record *test)
+/* Gives a test that passed the result of its worst subtest, and copies of its subtests' finds. */
+static void fold_subtests(struct test_record *test)
 {
 	if (!test->nsubtests || test->finds.n || test->result != TEST_PASSED)
 		return;
@@ -317,8 +324,11 @@ static void fold(struct test_record *test)
 	}
 }
 
-/* A crash among parallel tests may have been traced to one of them since. */
-static bool says_more(const struct suite *s, const struct test_record *group)
+/*
+ * Returns whether a group's record has a failure that none of its tests has. A crash among parallel tests may since
+ * have been traced to one of them.
+ */
+static bool has_own_failure(const struct suite *s, const struct test_record *group)
 {
 	for (size_t i = 0; i < s->n; i++)
 		if (!s->tests[i]->is_group && s->tests[i]->batch == group->batch &&
@@ -351,13 +361,13 @@ void suite_conclude(struct suite *s)
 	for (size_t i = 0; i < s->n; i++) {
 		struct test_record *test = s->tests[i];
 
-		if (test->is_group && !says_more(s, test))
+		if (test->is_group && !has_own_failure(s, test))
 			continue;
 		if (test->unisolated && (test->suspicion || test->isolation_cut))
 			find_say_as(&test->unisolated->record.notes, ROLE_NOTE,
 				    "%s ended before this test was isolated",
 				    s->o->run.for_s ? "its share of -for" : "the search");
-		fold(test);
+		fold_subtests(test);
 		test_journal_add(s->en, test);
 		shown[n++] = *test;
 	}

@@ -8,53 +8,56 @@
 #include "search/flaky/test_record.h"
 #include "search/hunt/hunt.h"
 
-/* The tests of one unit that the command runs. With -failed, some are only predecessors, and have no record. */
+/*
+ * The tests of one unit that the command runs together. With -failed, some run only because they preceded a failed
+ * test, and have no record.
+ */
 struct batch {
 	const struct test_unit *unit;
 	struct test_list tests;       /* in the order of a plain run */
-	struct test_list parallel;    /* those that have run at the same time as another */
-	struct test_record *outside;  /* a group for the failures outside any test; may be NULL */
-	struct test_record *together; /* a group for the hunts of `parallel`; may be NULL */
-	struct test_list grouped;     /* the tests of that group */
+	struct test_list parallel;    /* the tests that have run at the same time as another */
+	struct test_record *outside;  /* the record for failures outside any test; may be NULL */
+	struct test_record *together; /* the record for hunts of the parallel tests; may be NULL */
+	struct test_list grouped;     /* the tests that `together` stands for */
 	struct clock_search clock;
-	const json_t *loop;      /* noise_for_loop(), while its passes are those of the loop */
-	int64_t epoch_s;         /* of a plain run; 0 before the first */
-	int64_t usual_ms;        /* that it has taken */
-	uint64_t passes;         /* that were planned */
-	uint64_t other_passes;   /* those of the loop, or while that is under way all others; both count the first */
-	uint64_t earlier_passes; /* by the corpus */
-	uint64_t clean_runs;     /* without a failure outside the tests */
-	bool first_was_cut;      /* a time limit has ended its first pass */
-	bool shares_loading;     /* its passes gain by a snapshot after loading */
+	const json_t *loop;      /* noise_for_loop() while the batch is in the loop, or NULL */
+	int64_t epoch_s;         /* the date of a plain run; 0 before the first */
+	int64_t usual_ms;        /* the wall-clock time of the plain run */
+	uint64_t passes;         /* suite runs planned in the current mode: the loop, or outside it */
+	uint64_t other_passes;   /* the count of the other mode; both include the first suite run */
+	uint64_t earlier_passes; /* suite runs of earlier commands, from the corpus */
+	uint64_t clean_runs;     /* suite runs that ended without any failure */
+	bool first_was_cut;      /* a time limit ended the first suite run */
+	bool shares_loading;     /* suite runs gain from a snapshot after loading */
 	bool wants_hunts;        /* a test has failed, or has had threads, timers or sockets */
 };
 
-/* One run of a batch. */
+/* A suite run: one run of the tests of a batch. */
 struct pass {
 	struct batch *batch;
 	struct test_list tests;
 	uint64_t number;             /* selects the clock and the schedule; 0: a plain run */
-	const json_t *loop;          /* as in the batch; the pass then has the usual clock and order */
-	uint64_t command_seed, seed; /* the second follows from the first */
+	const json_t *loop;          /* as in the batch; if set, the clock and order are not varied */
+	uint64_t command_seed, seed; /* the command's seed, and the run's seed derived from it */
 	uint64_t pass_seed;          /* as in run_config; 0: the runner gets its order at its start */
-	uint64_t followers;          /* the next numbers are reserved for so many passes that share its loading */
+	uint64_t followers;          /* this many next numbers are reserved for followers (pass.h) */
 	uint32_t shuffle;
-	bool is_planned; /* by pass_next(), so its number is its own */
+	bool is_planned; /* pass_next() created it, and reserved its number */
 	bool serial;
-	bool unfiltered; /* it only shows whether the tests, which fail alone, pass among all those of their unit */
-	struct clock_search clock; /* these two as in the batch, when the pass was planned */
+	bool unfiltered;           /* run the whole unit, only to see whether tests that fail alone pass there */
+	struct clock_search clock; /* `clock` and `epoch_s` are copied from the batch by pass_next() */
 	int64_t epoch_s;
 
 	/* After the run. */
-	struct test_list started; /* in that order */
+	struct test_list started; /* the tests that started, in that order */
 	int64_t ms;
-	bool is_evidence; /* a test is suspect because of it */
+	bool is_evidence; /* a test's record refers to this run for its isolation */
 };
 
 struct suite {
-	struct engine *en;           /* makes no run; it has the reports and the tally */
+	struct engine *en;           /* only holds the reports and the tally; tasks make the runs */
 	struct hunt_options *o;      /* with absolute paths */
-	struct likely_limits limits; /* of all tests */
+	struct likely_limits limits; /* the limits for rating finds, which all tests share */
 	enum fail_on fail_on;
 	uint64_t seed;
 	struct test_record **tests; /* grows as runs reveal subtests */
@@ -63,37 +66,37 @@ struct suite {
 	size_t nbatches;
 
 	/* Private. */
-	struct map records, batch_of; /* by the address of a listed test, and of a unit */
+	struct map records, batch_of; /* keyed by the address of a listed test, and of a unit */
 	struct listing groups;
 	struct pass **evidence;
 	size_t nevidence;
-	struct strvec dirs; /* that finds have had */
+	struct strvec dirs; /* the run directories of all finds so far, for the clean-up */
 };
 
-/* Adds a record, unless the test has one. Returns the record. */
+/* Returns the test's record, and creates it first if there is none. */
 struct test_record *suite_add(struct suite *s, const struct listed_test *listed);
 /* Appends the test to the batch of its unit. */
 void suite_enlist(struct suite *s, const struct listed_test *listed);
-/* NULL if the command does not report the test. */
+/* Returns the test's record, or NULL if the command does not report this test. */
 struct test_record *suite_record(const struct suite *s, const struct listed_test *listed);
-/* Adds the record if it is new. */
+/* Returns the record of the parent's subtest `id`, and creates it first if there is none. */
 struct test_record *suite_subtest(struct suite *s, struct test_record *parent, const char *id);
-/* The same for batch->outside. */
+/* Returns batch->outside, the record for failures outside any test, and creates it first if there is none. */
 struct test_record *suite_outside(struct suite *s, struct batch *batch);
-/* Adds batch->together, if at least two of its parallel tests are healthy. */
+/* Creates batch->together, the record for hunting parallel tests together, if at least two of those have passed. */
 void suite_group_parallel(struct suite *s, struct batch *batch);
-/* Whether a run of the batch shows nothing about more than one test. */
+/* Returns whether the batch has only one test, of a known runner and without subtests. */
 bool batch_is_lone(const struct suite *s, const struct batch *batch);
 
-/* Reads a find from the account of a task that ran in `cwd`. NULL if `j` is no find. */
+/* Returns a new find from the account of a task that ran in `cwd`, or NULL if `j` is not a find. */
 struct find *suite_read_find(struct suite *s, const char *cwd, const json_t *j);
 /* Sets find->pin if a pin file of -known accepts this failure of the test. */
 void suite_apply_known(const struct suite *s, const struct test_record *test, struct find *find);
-/* Adds the account of a hunt. A find goes to the test or subtest that its symptom names. */
+/* Adds the results in a hunt's account to the records. Each find goes to the test or subtest that its symptom names. */
 void suite_add_hunt(struct suite *s, struct test_record *test, const json_t *account);
-/* Settles the test after new evidence, and reports a change. */
+/* Recomputes the test's result after new evidence. If it has changed, updates the journal and prints the news. */
 void suite_update(struct suite *s, struct test_record *test);
-/* Frees a finished pass, now or with the suite. */
+/* Frees a finished suite run, or keeps it until suite_clear() if a test's record refers to it. */
 void suite_release_pass(struct suite *s, struct pass *pass);
 
 /* Reports all tests, and removes the run directories that no find has any more. */

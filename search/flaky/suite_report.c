@@ -17,7 +17,7 @@ enum { NAMES_SHOWN = 20 };
 static const struct result_row {
 	const char *key;     /* for -json and -junit */
 	const char *words;   /* for the reader */
-	const char *heading; /* of the list of such tests; NULL: they are only counted */
+	const char *heading; /* the heading of the list of such tests; NULL if they are only counted */
 	enum outcome outcome;
 	enum exit_status status;
 } results[TEST_RESULTS] = {
@@ -31,7 +31,7 @@ static const struct result_row {
 			     STATUS_UNKNOWN},
 	[TEST_NOT_REACHED] = {"not-reached", "not reached", "tests that were not reached", OUTCOME_ERROR,
 			      STATUS_UNKNOWN},
-	/* Release 0.3.0 gave these tests that key too. */
+	/* Release 0.3.0 reported these tests as "not-reached" too, so the key stays. */
 	[TEST_UNDECIDED] = {"not-reached", "undecided", "tests that failed, and were not decided in time",
 			    OUTCOME_ERROR, STATUS_UNKNOWN},
 	[TEST_SLOW] = {"beyond-max-stall", "beyond -max-stall", "tests that fail only with stalls beyond -max-stall",
@@ -44,7 +44,7 @@ static const struct result_row {
 	[TEST_PASSED] = {"passed", "passed", NULL, OUTCOME_PASSED, STATUS_PASS},
 };
 
-/* Flaky tests without a likely find. Their outcome and status are those of -fail-on likely. */
+/* The rows for flaky tests without a likely find. Their outcome and status apply with -fail-on likely. */
 static const struct result_row unlikely[LIKELIHOODS] = {
 	[LIKELIHOOD_UNDECIDED] = {"undecided", "flaky, and perhaps likely",
 				  "undecided; raise -for or -shrink to tell whether they are likely", OUTCOME_ERROR,
@@ -98,7 +98,7 @@ void suite_report_news(struct reporter *r, struct test_record *test)
 
 /* ---- the rank ---- */
 
-/* What the hunt says of a find's cause, the most useful first. */
+/* How well a find's cause is known, with the most useful first. */
 enum find_rank { HAS_PROVED_CAUSE, HAS_CAUSE, HAS_NO_CAUSE, HAS_SLOW_MACHINE, HAS_NO_FAILURE };
 
 static enum find_rank rank_of_find(struct find *find)
@@ -110,7 +110,7 @@ static enum find_rank rank_of_find(struct find *find)
 	return find_proved_cause(find) ? HAS_PROVED_CAUSE : find->record.causes.n ? HAS_CAUSE : HAS_NO_CAUSE;
 }
 
-/* Of two finds that need a slow machine, the one with the shorter stall goes first. */
+/* Orders finds by enum find_rank. Of two that need a slow machine, the one with the shorter stall comes first. */
 static int compare_ranks(struct find *x, struct find *y)
 {
 	if (rank_of_find(x) != rank_of_find(y))
@@ -118,7 +118,7 @@ static int compare_ranks(struct find *x, struct find *y)
 	return (x->stall_ns > y->stall_ns) - (x->stall_ns < y->stall_ns);
 }
 
-/* LIKELIHOODS if the find is not rated. */
+/* Returns the likelihood of a find, or LIKELIHOODS unless the test is flaky and the find fails the command. */
 static enum likelihood likelihood_of(const struct test_record *test, struct find *find)
 {
 	return test->result == TEST_FLAKY && find_fails_command(find) ? rate_find(find, test->limits).likelihood
@@ -139,7 +139,10 @@ static int compare_finds(const void *a, const void *b, void *test)
 				    : strcmp(x->record.failure.text, y->record.failure.text);
 }
 
-/* A test has the rank of its first find. Of two with one rank, the one that fails more often goes first. */
+/*
+ * Orders tests for the report: by result, then by likelihood, then by the rank of their first find, and then with those
+ * that fail more often first.
+ */
 static int compare_tests(const void *a, const void *b)
 {
 	const struct test_record *x = a, *y = b;
@@ -187,7 +190,7 @@ static void add_headline(const struct test_record *test, struct buf *out)
 	buf_addc(out, '\n');
 }
 
-/* It belongs to the last test of the summary. */
+/* Adds a find to the summary, as a find of the test that was added last. */
 static void add_find(struct reporter *r, const struct test_record *test, struct find *find)
 {
 	const struct find_record *record = &find->record;
@@ -287,7 +290,7 @@ static void add_test(struct reporter *r, const struct test_record *test, const s
 	entry->hunts = entry->untested ? 0 : test->hunts; /* the record also counts a hunt of one plain run */
 }
 
-/* `rank` is 0 in a list without ranks. */
+/* Prints a test and its finds. `rank` is its number in the list, or 0 if the list is not numbered. */
 static void print_test(struct reporter *r, const struct test_record *test, const struct summary_test *entry,
 		       size_t rank)
 {
@@ -315,7 +318,10 @@ static void print_test(struct reporter *r, const struct test_record *test, const
 
 /* ---- all tests ---- */
 
-/* The tests have one result. Those with only a name, or with the reason of the one before, are cut short. */
+/*
+ * Prints the list of `n` tests that share one result. Of those that have only a name, or repeat the previous test's
+ * reason, it prints at most NAMES_SHOWN.
+ */
 static void print_list(struct reporter *r, const struct test_record *tests, const struct summary_test *entries,
 		       size_t n)
 {
@@ -344,7 +350,7 @@ static void print_list(struct reporter *r, const struct test_record *tests, cons
 		reporter_say(r, "  and %zu more; -json lists them all\n", plain - NAMES_SHOWN);
 }
 
-static void count(struct tally *tally, const struct test_record *test, const struct result_row *row)
+static void add_to_tally(struct tally *tally, const struct test_record *test, const struct result_row *row)
 {
 	const bool stopped_early = test->result == TEST_NOT_REACHED && tally->found;
 
@@ -423,7 +429,7 @@ static void add_totals(struct reporter *r, const struct tally *tally, const size
 		buf_addf(out, "every test was skipped; guests get none of your variables without -env or -env-all\n");
 }
 
-/* The flaky tests come first. */
+/* Prints how many flaky tests are likely, undecided and only possible. They are the first `flaky` of `tests`. */
 static void print_likelihoods(struct reporter *r, enum fail_on fail_on, const struct test_record *tests, size_t flaky)
 {
 	size_t counts[LIKELIHOODS] = {0};
@@ -437,7 +443,7 @@ static void print_likelihoods(struct reporter *r, enum fail_on fail_on, const st
 		     fail_on == FAIL_ON_ANY && counts[LIKELIHOOD_POSSIBLE] ? ", which -fail-on likely accepts" : "");
 }
 
-/* Also of the tests for which their subtests stand. */
+/* Prints whether each failure named by -failed was reproduced, also for tests that are folded into their subtests. */
 static void print_reproductions(struct reporter *r, struct tally *tally, const struct test_record *tests, size_t n)
 {
 	size_t missed = 0;
@@ -452,7 +458,10 @@ static void print_reproductions(struct reporter *r, struct tally *tally, const s
 		tally_worsen(tally, STATUS_UNKNOWN);
 }
 
-/* A folded test's subtests have its runs only from the time when they were known. The total must not be less. */
+/*
+ * Raises the tally's total to at least the runs of the tests named by -failed. A folded test is counted through its
+ * subtests, which lack the runs from before they were known.
+ */
 static void count_reported_runs(struct tally *tally, const struct test_record *tests, size_t n)
 {
 	uint64_t runs = 0;
@@ -482,7 +491,7 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 		counts[tests[i].result]++;
 		unhunted += test_record_is_open(&tests[i]) && tests[i].lacks_hunt;
 		other_unhunted += test_record_is_open(&tests[i]) && tests[i].may_lack_hunt;
-		count(tally, &tests[i], row_of(&tests[i], fail_on));
+		add_to_tally(tally, &tests[i], row_of(&tests[i], fail_on));
 		add_test(r, &tests[i], row_of(&tests[i], fail_on));
 	}
 	count_reported_runs(tally, tests, with_folded);

@@ -1,14 +1,14 @@
-/* The ranked list of `simrun flaky`, as text and for -json, -junit and -html. */
+/* Writes the ranked list of tests of `simrun flaky`, as text and for -json, -junit and -html. */
 #ifndef FLAKY_SUITE_REPORT_H
 #define FLAKY_SUITE_REPORT_H
 
 #include "engine/report/report_run.h"
 #include "search/flaky/test_record.h"
 
-/* As in -json. */
+/* Returns the name that -json uses for a result, such as "always-fails". */
 const char *test_result_key(enum test_result result);
 bool test_fails_command(const struct test_record *test, enum fail_on fail_on);
-/* Prints a line for a test that has just turned out not to pass. */
+/* Prints a line for a test that has just turned out not to pass, once for each result. */
 void suite_report_news(struct reporter *r, struct test_record *test);
 /* Sorts the tests by their rank, reports them, and adds them to the tally. */
 void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on, struct test_record *tests, size_t n);

@@ -21,7 +21,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* A further hunt for a process. That has an old copy of the command's memory, in which only the listing is current. */
+/*
+ * The message that gives a waiting process its next hunt. That process has an old copy of the command's memory, in
+ * which only the listing is still current.
+ */
 struct order {
 	struct task hunt;
 	const struct listed_test *listed;
@@ -35,7 +38,7 @@ static bool shares_loading(const struct task *task)
 
 /* ---- in the task's process ---- */
 
-/* Reports the status of the last hunt. Returns false if no further one comes. */
+/* Sends the status of the last hunt to the command, and waits for the next hunt. Returns false if none comes. */
 static bool await_order(int socket, int status, struct order *order)
 {
 	fflush(NULL);
@@ -53,7 +56,9 @@ static int make_hunts(const struct task *task, struct suite *s)
 
 	test_options_set_program(run, &task->test->listed->argv, &task->test->listed->env);
 	s->o->shares_loading = shares_loading(task);
-	/* They cost nothing until a thread starts, and runs with and without them could share no snapshot. */
+	/*
+	 * Runtime hooks cost nothing until a thread starts, and runs with and without them could not share a snapshot.
+	 */
 	if (shares_loading(task) && !INPUT_GIVEN(run, runtime_hooks))
 		run->cfg.runtime_hooks = true;
 	status = test_hunt(task, s);
@@ -101,7 +106,7 @@ _Noreturn static void work(const struct task *task, struct suite *s)
 
 /* ---- in the command's process ---- */
 
-/* The last hunts of the processes that wait for another. There are at most as many as jobs. */
+/* The last task of each process that is waiting for another hunt. There are at most -j of them. */
 static struct {
 	struct task *v;
 	size_t n;
@@ -115,7 +120,7 @@ static void close_files(const struct task *task)
 	close(task->orders);
 }
 
-/* Later processes have copies of the socket, so closing it would not end this one. */
+/* Ends a waiting process. It uses shutdown(), because later processes have inherited the socket and keep it open. */
 static void end_process(const struct task *task)
 {
 	shutdown(task->orders, SHUT_RDWR);
@@ -141,7 +146,10 @@ static bool can_take(const struct task *last, const struct task *task)
 	return shares_loading(task) && !strcmp(last->test->listed->loads, task->test->listed->loads);
 }
 
-/* Gives the hunt to a process that has loaded its file. If there is none, another one makes room for a new process. */
+/*
+ * Gives the hunt to a waiting process that has loaded its test's file, and returns true. If there is none, ends another
+ * waiting process to make room for a new one, and returns false.
+ */
 static bool hand_over(struct task *task)
 {
 	struct order order = {.listed = task->test->listed, .earlier_hunts = task->test->hunts};
@@ -197,7 +205,7 @@ int task_start(struct task *task, struct suite *s, const sigset_t *mask, struct 
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (getppid() != parent)
 		_exit(STATUS_HARNESS);
-	setsid(); /* the command passes Ctrl-C on, and a second one would end the hunt before its account */
+	setsid(); /* the command forwards Ctrl-C; a second signal would end the hunt before it writes its account */
 	sigprocmask(SIG_SETMASK, mask, NULL);
 	work(task, s);
 }
@@ -219,7 +227,7 @@ void task_show_news(const struct task *task, struct suite *s)
 	sightings_receive(task, s, directory_of(task));
 }
 
-/* For a task that ended before its account: its last message, or else how it ended. */
+/* Returns an account for a task that ended without one. Its error is the task's last message, or else how it ended. */
 static json_t *account_of_error(const struct task *task, int status)
 {
 	static const char prefix[] = "simrun: ";

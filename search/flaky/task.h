@@ -1,6 +1,6 @@
 /*
- * A piece of the search, in a process of its own: it has the tests' working directory, and several run at once. The
- * process has a copy of the command's memory, and reports in an account (account.h).
+ * A task is a hunt, a suite run or an isolation in its own process, so that it can have the tests' working directory
+ * and several can run at once. The process has a copy of the command's memory, and reports in an account (account.h).
  *
  * If a hunted test's program loads a whole file of tests (listed_test.loads), the process then waits with its
  * snapshots, and makes the next hunt of that file too.
@@ -23,41 +23,50 @@ enum task_kind {
 struct task {
 	/* Set by the caller. */
 	enum task_kind kind;
-	struct test_record *test; /* NULL for a pass */
+	struct test_record *test; /* NULL for a suite run */
 	struct pass *pass;
-	int64_t for_s;   /* 0: no limit */
-	int64_t extra_s; /* that an isolation may add to for_s to find a polluter */
+	int64_t for_s;   /* the task's budget; 0: no limit */
+	int64_t extra_s; /* the time that an isolation may add to for_s to find a polluter */
 	/*
-	 * The task is abandoned if one test of a pass, or the first run of a hunt, takes longer. Unlike -timeout, this
-	 * gives no verdict. 0: no limit.
+	 * The task is abandoned if one test of a suite run, or the first run of a hunt, takes longer than this. Unlike
+	 * -timeout, this gives no verdict. 0: no limit.
 	 */
 	int64_t patience_ms;
-	int64_t followers_ms;      /* no follower of a pass starts after so much time; 0: no limit */
-	uint64_t runs, jobs, seed; /* of a hunt */
-	bool skips_long_stalls;    /* these two as in struct hunt_options */
+	int64_t followers_ms;      /* no follower of a suite run starts after this time; 0: no limit */
+	uint64_t runs, jobs, seed; /* the options of a hunt */
+	bool skips_long_stalls;    /* this and series_s are as in struct hunt_options */
 	int64_t series_s;
-	bool ends_at_failure; /* also at one that may be only possible */
+	bool ends_at_failure; /* the hunt ends at its first failure, even an unlikely one */
 	struct likely_search likely;
 	struct walk_aim aim;
-	int64_t search_ms; /* a hunt then stops searching, and has the rest of for_s to explain; 0: no such limit */
+	int64_t search_ms; /* a hunt stops searching after this time, and explains until for_s; 0: no limit */
 
 	pid_t pid; /* 0: not running */
 	int account, messages;
-	int news;   /* a file; see failed/sighting.h */
-	int orders; /* a socket: the process gets its next hunt there, and says when it has ended one */
+	int news;   /* a file for early reports of a failure; see failed/sighting.h */
+	int orders; /* a socket on which the process receives its next hunt, and reports the end of each */
 	bool waits; /* the hunt has ended, but the process has not */
 	int64_t started_ms;
 };
 
-/* `mask` is the signal mask for the process. Returns 0, or -1 with *e. */
+/*
+ * Starts the task in a new process with the signal mask `mask`, or gives a hunt to a waiting process. Returns 0, or -1
+ * with *e.
+ */
 int task_start(struct task *task, struct suite *s, const sigset_t *mask, struct err *e);
-/* It never waits. The command gets SIGCHLD when this becomes true. *status is as from wait(2). */
+/*
+ * Returns whether the task has ended, without blocking, and sets *status as wait(2) does. The command gets SIGCHLD when
+ * a task ends.
+ */
 bool task_has_ended(struct task *task, int *status);
-/* Prints the news of a task that is running or has just ended, if it has any. */
+/* Prints the reported failures that a running or just ended task has reproduced (failed/sighting.h), if any. */
 void task_show_news(const struct task *task, struct suite *s);
-/* The task has ended with this status. Returns its account, or NULL if it was ended before it had a result. */
+/*
+ * Cleans up a task that has ended with `status`. Returns a new reference to its account, or NULL if it was stopped
+ * before it had a result.
+ */
 json_t *task_finish(struct task *task, int status, bool interrupted);
-/* After the last task: ends the processes that wait for another. */
+/* Ends the processes that are waiting for another hunt. Call this after the last task. */
 void tasks_end(void);
 
 #endif

@@ -23,9 +23,9 @@ struct account {
 	struct engine *command;
 	json_t *j;
 	unsigned usual_cpus, profiles;
-	timer_t patience; /* sends SIGTERM, which ends a hunt in good order */
+	timer_t patience; /* sends SIGTERM, which ends a hunt cleanly */
 	bool has_timer, has_failed;
-	bool has_pins; /* without them, trial.known only means that the symptom has a find */
+	bool has_pins; /* without pin files, trial.known only means that the symptom has a find */
 	enum sighting_kind sighting;
 };
 
@@ -36,8 +36,9 @@ static void set_patience(const struct account *a, int64_t ms)
 }
 
 /*
- * Returns whether the hunt is to go on; the first one only samples a test. A run after the first is never abandoned,
- * because it may be the rare hang.
+ * Cancels the timer that abandons a run, and returns whether the hunt may continue. A test's first hunt only samples
+ * it, so that hunt stops after patience_ms unless a run has failed. A run after the first is never abandoned, because
+ * it may be the rare hang.
  */
 static bool has_patience(struct account *a, const struct trial *t)
 {
@@ -50,9 +51,9 @@ static bool has_patience(struct account *a, const struct trial *t)
 }
 
 /*
- * After a new failure, the rest of a later round's time is worth more to the other tests. The failure is still shrunk.
- * A first run that fails is not enough, because its hunt has yet to try other seeds. Nor is a failure that may
- * turn out to need a long stall or a fault.
+ * Returns whether this run's new failure ends the hunt's search. The failure is still shrunk, but the rest of a later
+ * round's time is worth more to the other tests. A failing first run does not end it, because other seeds have yet to
+ * be tried. Nor does a failure that may need a long stall or a fault.
  */
 static bool settles_test(const struct task *h, const struct trial *t)
 {
@@ -64,7 +65,10 @@ static bool settles_test(const struct task *h, const struct trial *t)
 	       !plan_has_fault(&((const struct recipe *)t->user)->plan);
 }
 
-/* Returns whether the run has the reported failure, with no more than -max-stall. */
+/*
+ * Returns whether the run shows the failure that -failed reports, without a stall beyond -max-stall. Also sends the run
+ * to the command if it is the best such evidence so far.
+ */
 static bool reproduces(struct account *a, const struct trial *t)
 {
 	const enum sighting_kind kind = recipe_stall_ns(t->user) > a->hunt->likely.limits.max_stall_ns
@@ -81,7 +85,10 @@ static bool reproduces(struct account *a, const struct trial *t)
 	return kind == SIGHTING_ORDINARY;
 }
 
-/* Further runs would only delay the same reply for longer, and a browser's are expensive. */
+/*
+ * Returns whether the run has a new failure with a reply that is late by only a plausible delay. The search can then
+ * stop: further runs would only delay that reply for longer, and runs of a browser are expensive.
+ */
 static bool needs_likely_reply(const struct trial *t)
 {
 	const struct stall stall = stall_of(NULL, &((const struct recipe *)t->user)->plan);
@@ -106,6 +113,7 @@ static void count_run(json_t *j, struct account_key key, bool holds)
 	account_set_number(j, key, account_number(j, key) + holds);
 }
 
+/* Adds a run of the hunt to the account. Returns whether the hunt should continue. */
 static bool see_run(void *ctx, const struct trial *t)
 {
 	json_t *j = ((struct account *)ctx)->j, *threads = threads_result(&t->res);
@@ -190,7 +198,10 @@ static void see_end(void *ctx, const struct hunt_summary *s)
 	json_dumpfd(a->j, a->hunt->account, JSON_COMPACT);
 }
 
-/* The seed depends on the name of the test or of its file, so neither a filter nor a shard changes a test's runs. */
+/*
+ * Sets the hunt's seed, runs, time and jobs. The seed depends on the name of the test or of its file, so neither a
+ * filter nor a shard changes a test's runs.
+ */
 static void set_budget(struct run_options *run, const struct task *h)
 {
 	const struct listed_test *test = h->test->listed;

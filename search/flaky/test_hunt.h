@@ -1,10 +1,13 @@
-/* One hunt of one test, in the process of a task. suite_add_hunt() reads its account. */
+/* Hunts one test, in the process of a task. suite_add_hunt() reads the account. */
 #ifndef FLAKY_TEST_HUNT_H
 #define FLAKY_TEST_HUNT_H
 
 #include "search/flaky/task.h"
 
-/* s->o has the test's program. Writes the account, and returns the hunt's status unless a signal has ended it. */
+/*
+ * Hunts h->test, whose program s->o must already have, and writes the account. Returns the hunt's exit status, or does
+ * not return if a signal ended it.
+ */
 int test_hunt(const struct task *h, const struct suite *s);
 
 #endif

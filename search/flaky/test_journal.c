@@ -74,7 +74,7 @@ static void load_text(struct buf *to, const json_t *value)
 	free(text);
 }
 
-/* Returns whether all of them are valid. */
+/* Appends the finds of a JSON list to *finds. Returns false at the first invalid one. */
 static bool load_finds(struct finds *finds, const json_t *list)
 {
 	for (size_t i = 0; i < json_array_size(list); i++) {
@@ -89,7 +89,7 @@ static bool load_finds(struct finds *finds, const json_t *list)
 	return true;
 }
 
-/* TEST_RESULTS if there is none with this key. */
+/* Returns the first result whose -json name is `key`, or TEST_RESULTS if there is none. */
 static enum test_result result_named(const char *key)
 {
 	enum test_result result = 0;
@@ -102,7 +102,8 @@ static enum test_result result_named(const char *key)
 bool test_journal_load(struct test_record *test, struct listing *l, const json_t *j)
 {
 	const enum test_result result = result_named(json_string_value(json_object_get(j, "result")));
-	const bool is_ranked = result == TEST_FLAKY || result == TEST_SLOW; /* by its first find */
+	/* such a test is ranked by its first find */
+	const bool is_ranked = result == TEST_FLAKY || result == TEST_SLOW;
 	char *name = json_exact_text(json_object_get(j, "name"));
 
 	*test = (struct test_record){.hunts = (uint64_t)json_count_at(j, "hunts"),

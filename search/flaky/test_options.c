@@ -19,7 +19,10 @@ static bool is_awaited(const struct scenario *sc, const struct program *node)
 	return node->service.health.wanted;
 }
 
-/* A server that a test starts becomes a node too. Only the faults that a program offers by itself remain. */
+/*
+ * Turns off the default faults, except those that a program offers itself (buggify). They would otherwise hit a server
+ * that a test starts, which becomes a node too.
+ */
 static void drop_default_faults(struct fault_config *faults)
 {
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
@@ -55,7 +58,10 @@ void test_options_exempt_services(struct scenario *sc)
 	}
 }
 
-/* A test may rely on the limit of the user's shell. Some programs close every descriptor up to it, so it has a cap. */
+/*
+ * Returns the user's limit on open files, on which a test may rely, or 0 if it is unknown. The result is capped,
+ * because some programs close every descriptor up to the limit.
+ */
 static unsigned users_open_files(void)
 {
 	enum { CAP = 16384 };
@@ -99,7 +105,7 @@ int test_options_enter(struct run_options *run, const char *dir, struct err *e)
 	return chdir(dir) < 0 ? err_set(e, errno, "cannot enter %s", dir) : 0;
 }
 
-/* The user's -env goes before what the runner would have set. */
+/* Builds the guests' environment. The user's -env takes precedence over the runner's variables. */
 struct strvec test_options_env(const struct run_options *run, const struct strvec *of_runner, struct strvec *options)
 {
 	struct strvec added = {0}, env;

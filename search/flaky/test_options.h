@@ -5,21 +5,30 @@
 #include "engine/report/report_run.h"
 #include "engine/trial/settings.h"
 
-/* The nodes of -c or -compose become services, for which tests wait. No server gets faults unless the user asks. */
+/*
+ * Turns the nodes of -c or -compose into services, for which tests wait, and warns about those without a health check.
+ * No server gets faults unless the user asks for them.
+ */
 void test_options_use_services(struct run_options *run, struct reporter *r);
 /* Makes every node a dependency, and exempts all programs from faults. */
 void test_options_exempt_services(struct scenario *sc);
 /* Makes the services' paths absolute, so that they start in the current directory whichever directory a test has. */
 void test_options_anchor_services(struct scenario *sc);
-/* Changes to the tests' directory, and drops what concerns the whole command. Returns 0, or -1 with *e. */
+/*
+ * Changes to the tests' directory, and adapts the options to a task, which has no reports, shard or limit on failures.
+ * Returns 0, or -1 with *e.
+ */
 int test_options_enter(struct run_options *run, const char *dir, struct err *e);
-/* The environment for a runner's arguments of -env. *options gets all such arguments. The caller clears both. */
+/*
+ * Returns the guests' environment, made from the user's -env and the runner's arguments of -env (`of_runner`). Appends
+ * all those arguments to *options. The caller clears both.
+ */
 struct strvec test_options_env(const struct run_options *run, const struct strvec *of_runner, struct strvec *options);
-/* The date of a plain run of cfg->argv. */
+/* Returns the start date of a plain run of cfg->argv. */
 int64_t test_options_epoch(const struct run_options *run, const struct run_config *cfg);
-/* `argv` must outlive the runs. */
+/* Sets the command and the environment of the following runs. `argv` must outlive them. */
 void test_options_set_command(struct run_options *run, const struct strvec *argv, const struct strvec *env);
-/* The same, and sets the date. */
+/* Like test_options_set_command(), and also sets the start date for that command. */
 void test_options_set_program(struct run_options *run, const struct strvec *argv, const struct strvec *env);
 
 #endif

@@ -36,7 +36,7 @@ static bool is_likely(const struct test_record *test, struct find *find)
 	return find_fails_command(find) && rate_find(find, test->limits).likelihood == LIKELIHOOD_LIKELY;
 }
 
-/* Whether the project's command runs the named tests in this order, and then the test. */
+/* Returns whether the project's command runs the named tests in this order, and before the test. */
 static bool comes_after(const struct test_record *test, const json_t *names)
 {
 	const struct test_list *tests = &test->batch->tests;
@@ -48,7 +48,11 @@ static bool comes_after(const struct test_record *test, const json_t *names)
 	return seen == json_array_size(names);
 }
 
-/* The plain pass has tried the project's order, but not together with a further cause, such as a date. */
+/*
+ * Returns whether the find needs an order of tests that the project's command does not have. If the order is the only
+ * cause, that is so, because the plain run has tried the project's order. With a further cause, such as a date, the
+ * orders are compared.
+ */
 static bool needs_other_order(const struct test_record *test, const struct find *find)
 {
 	for (size_t i = 0; i < find->record.causes.n; i++) {
@@ -60,7 +64,7 @@ static bool needs_other_order(const struct test_record *test, const struct find 
 	return false;
 }
 
-/* Whether the two are not likely, for the same reason. */
+/* Returns whether the two finds are the same failure, and are both rated less than likely for the same reason. */
 static bool unlikely_alike(const struct test_record *test, struct find *a, struct find *b)
 {
 	const struct rating x = rate_find(a, test->limits), y = rate_find(b, test->limits);
@@ -74,7 +78,9 @@ static bool unlikely_alike(const struct test_record *test, struct find *a, struc
 void test_record_suspect(struct test_record *test, const struct pass *pass, const struct find *find,
 			 enum suspicion suspicion, bool reordered)
 {
-	/* An isolation's find replaces test->unisolated, and may be accepted. So an earlier, other failure stays apart.
+	/*
+	 * An isolation's find replaces test->unisolated, and may be accepted. So an earlier, different failure is kept
+	 * as a separate find.
 	 */
 	if (test->unisolated && !test->suspicion &&
 	    (suspicion != SUSPICION_FAILED ||
@@ -83,7 +89,7 @@ void test_record_suspect(struct test_record *test, const struct pass *pass, cons
 	test->suspicion = suspicion;
 	test->suspect_in = pass;
 	test->suspect_reordered = reordered;
-	json_decref(test->answers); /* they hold only for the earlier pass */
+	json_decref(test->answers); /* the answers hold only for the earlier suite run */
 	test->answers = NULL;
 }
 
@@ -133,7 +139,7 @@ void test_record_set_unconfirmed(struct test_record *test, struct find *find)
 	test->unconfirmed = find;
 }
 
-/* Whether test->unisolated is more like the reported failure than the find is. */
+/* Returns whether test->unisolated matches the failure that -failed reports better than `find` does. */
 static bool hides_reported(const struct test_record *test, const struct find *find)
 {
 	const struct failure_report *report = reproduction_report(test);
@@ -142,7 +148,10 @@ static bool hides_reported(const struct test_record *test, const struct find *fi
 					   failure_report_match(report, &find->record.failure);
 }
 
-/* The search for the reported failure goes on after another, and meets that again. */
+/*
+ * Returns whether `find` only repeats `earlier`, a failure other than the reported one. The search for the reported
+ * failure continues after such a failure, and so meets it again.
+ */
 static bool repeats_other(const struct test_record *test, struct find *earlier, struct find *find)
 {
 	return reproduction_repeats_other(test, &find->record.failure) && earlier != test->unisolated &&
@@ -151,7 +160,10 @@ static bool repeats_other(const struct test_record *test, struct find *earlier, 
 	       failure_same_assertion(&earlier->record.failure, &find->record.failure);
 }
 
-/* Each round finds an accepted, unlikely or unexplained failure again. A shrunk run of the last may have its cause. */
+/*
+ * Adds a find, or merges it with an earlier one, because each round finds an accepted, unlikely or unexplained failure
+ * again. The new find replaces the earlier one only if it is shrunk and may say more.
+ */
 void test_record_add_find(struct test_record *test, struct find *find)
 {
 	test->matched |= find->matched;
@@ -195,14 +207,17 @@ enum likelihood test_record_likeliest(const struct test_record *test)
 	return best;
 }
 
-/* A victim of order would be isolated again after each shuffle. Its message may be another each time. */
+/*
+ * Returns whether to isolate a further failure. A test that is known to depend on order would otherwise be isolated
+ * again after each shuffle. Its message may differ each time, so the number of isolations is limited too.
+ */
 bool test_record_wants_failure(const struct test_record *test, const struct find *find, bool reordered)
 {
 	enum { ISOLATIONS_MAX = 4 };
 
 	if (find && reproduction_repeats_other(test, &find->record.failure))
 		return false;
-	/* So would a test that only fails with many waits for a CPU. */
+	/* Also stop isolating a test that fails only with many waits for a CPU. */
 	if (find && finds_failures(&test->finds) && test->isolations >= ISOLATIONS_MAX / 2 &&
 	    !reproduction_is_sought(test) && rate_find(find, test->limits).obstacle == OBSTACLE_DELAY)
 		return false;
@@ -281,7 +296,7 @@ void test_record_add_notes(struct test_record *test, const json_t *account)
 
 static void take_costs(struct test_record *test, const json_t *account, int64_t runs)
 {
-	enum { CHEAPER_AT_MOST = 10 }; /* several jobs overlap the opening runs with the others */
+	enum { CHEAPER_AT_MOST = 10 }; /* with several jobs, the opening runs overlap the others */
 	const int64_t all_us = (int64_t)account_number(account, ACCOUNT_SEARCH_MS) * 1000,
 		      later = runs - TEST_OPENING_RUNS;
 
@@ -316,7 +331,10 @@ static void count_hunt(struct test_record *test, const json_t *account)
 			test_record_count(test->subtests[i], OUTCOME_PASSED, passed);
 }
 
-/* A test that cannot be selected, or that skips itself when it is alone, may still have results from its batch. */
+/*
+ * Records a hunt in which the test did not run, and stops further hunts. The test counts as skipped only if it has no
+ * result, since one that cannot run alone may still have results from suite runs.
+ */
 static void count_skip(struct test_record *test, const json_t *account)
 {
 	test->unhuntable = true;
@@ -358,13 +376,16 @@ void test_record_add_hunt(struct test_record *test, const json_t *account)
 
 /* ---- the verdict ---- */
 
-/* Some runners name a subtest only when it fails. */
+/* Returns whether the test has ever passed. A subtest has if its parent has, as some runners name only failed ones. */
 bool test_record_has_passed(const struct test_record *test)
 {
 	return test->tally.count[OUTCOME_PASSED] || test->passed_alone || (test->parent && test->parent->passed_whole);
 }
 
-/* Isolation can replace or accept a find, so the status is computed from those that the test has now. */
+/*
+ * Returns the exit status that the test alone would give. It is computed from the test's current finds, because an
+ * isolation can replace or accept a find.
+ */
 static enum exit_status status_of(const struct test_record *test)
 {
 	const bool searched = test->searched || test->matched || (test->parent && test->parent->searched);
@@ -384,7 +405,7 @@ static enum exit_status status_of(const struct test_record *test)
 	return tally_status(&tally);
 }
 
-static enum test_result name_failure(struct test_record *test)
+static enum test_result classify_failure(struct test_record *test)
 {
 	if (test->passed_in_order && test->failed_alone > 1 && !test->passed_alone)
 		return TEST_DEPENDS;
@@ -396,7 +417,7 @@ static enum test_result name_failure(struct test_record *test)
 	return test->needs_host ? TEST_CANNOT_RUN : TEST_ALWAYS_FAILS;
 }
 
-static enum test_result name_doubt(struct test_record *test)
+static enum test_result classify_doubt(struct test_record *test)
 {
 	static const char one_cpu[] = "it had one CPU, on which a busy loop can be very slow; -cpus 2 avoids such runs";
 
@@ -420,7 +441,7 @@ static enum test_result name_doubt(struct test_record *test)
 	return test->unconfirmed || test->tally.count[OUTCOME_FAILED] ? TEST_UNDECIDED : TEST_NOT_REACHED;
 }
 
-static enum test_result name_pass(struct test_record *test)
+static enum test_result classify_pass(struct test_record *test)
 {
 	enum test_result result = TEST_PASSED;
 
@@ -449,9 +470,9 @@ void test_record_settle(struct test_record *test)
 		test->likelihood = MIN(test->likelihood, LIKELIHOOD_UNDECIDED);
 	buf_reset(&test->reason);
 	if (status == STATUS_FAIL)
-		test->result = name_failure(test);
+		test->result = classify_failure(test);
 	else
-		test->result = status == STATUS_PASS ? name_pass(test) : name_doubt(test);
+		test->result = status == STATUS_PASS ? classify_pass(test) : classify_doubt(test);
 }
 
 bool test_record_is_open(const struct test_record *test)
@@ -463,14 +484,17 @@ bool test_record_is_open(const struct test_record *test)
 	return test->result >= TEST_NOT_REACHED && test->result != TEST_SKIPPED;
 }
 
-/* A tick also delays its thread. */
+/* Returns whether a find that is blamed on a tick may really be a race, because a tick also delays its thread. */
 static bool may_be_race(const struct test_record *test, const struct find *find)
 {
 	return test->has_threads && !test->failed_alone && find->record.causes.n == 1 &&
 	       !strcmp(find->record.causes.v[0].kind, "tick");
 }
 
-/* Shrinking may fail to replace a random schedule by switches. Another failing run is another chance. */
+/*
+ * Returns whether a flaky test should be hunted again because no likely find has a clear cause. Shrinking may fail to
+ * replace a random schedule by switches, and another failing run is another chance.
+ */
 static bool needs_cause(const struct test_record *test)
 {
 	enum { HUNTS_MAX = 3 };

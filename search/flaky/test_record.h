@@ -7,7 +7,7 @@
 #include "search/triage/finds.h"
 #include "search/triage/likely/likelihood.h"
 
-/* In the order of the report. */
+/* The result of a test. The report lists them in this order. */
 enum test_result {
 	TEST_FLAKY,
 	TEST_ALWAYS_FAILS,
@@ -26,150 +26,160 @@ enum test_result {
 /* -fail-on: which flaky tests fail the command. */
 enum fail_on { FAIL_ON_ANY, FAIL_ON_LIKELY };
 
-/* Each hunt repeats the plain run and a thread profile, which can cost as much as dozens of other runs. */
+/* Each hunt opens with a plain run and a thread profile, which can cost as much as dozens of other runs. */
 enum { TEST_OPENING_RUNS = 2 };
 
-/* Why a test is to be isolated. A later one replaces an earlier one. */
+/* Why a test needs an isolation. A higher value replaces a lower one. */
 enum suspicion {
 	SUSPICION_NONE,
 	SUSPICION_ODD_CLOCK, /* it has failed under a clock that a healthy machine may never have */
-	SUSPICION_STUCK,     /* a run was abandoned in it */
+	SUSPICION_STUCK,     /* a suite run was abandoned during this test */
 	SUSPICION_FAILED,
 };
 
-/* The run that has shown the reported failure. A later value is better evidence. */
+/* The kind of run that has shown the failure that -failed reports. A higher value is better evidence. */
 enum sighting_kind {
 	SIGHTING_NONE,
-	SIGHTING_LONG_STALL, /* beyond -max-stall */
-	SIGHTING_ODD_CLOCK,  /* or another date */
+	SIGHTING_LONG_STALL, /* it had a stall beyond -max-stall */
+	SIGHTING_ODD_CLOCK,  /* it had an unusual clock or another date */
 	SIGHTING_ORDINARY,
 };
 
-/* Of a test that -failed names; see failed/reproduction.h. A subtest uses that of its test. */
+/* The progress in reproducing a failure that -failed reports (failed/reproduction.h). A subtest uses its parent's. */
 struct reproduction {
-	struct failure_report *report; /* NULL: there is none */
+	struct failure_report *report; /* NULL if -failed does not name the test */
 	uint64_t hunted_runs, switched_runs, stalled_runs;
-	struct buf walk;             /* printable; as in struct hunt_summary */
+	struct buf walk;             /* printable text, as in struct hunt_summary */
 	enum sighting_kind sighting; /* the best so far */
-	struct find *seen;           /* its failure and run directory; NULL with SIGHTING_NONE */
+	struct find *seen;           /* that sighting's failure and run directory; NULL with SIGHTING_NONE */
 	struct strvec announced_dirs;
 
 	/* After the search. */
-	enum report_match match; /* of its closest find */
+	enum report_match match; /* how well the closest find matches the report */
 	struct buf summary;      /* printable lines */
 };
 
 struct test_record {
 	const struct listed_test *listed;
-	struct batch *batch; /* NULL: it is only hunted */
+	struct batch *batch; /* NULL if the test is in no suite run */
 	struct test_record *parent, **subtests;
 	size_t nsubtests;
 	struct likely_limits limits;
 	struct reproduction reproduction;
 	unsigned announced; /* a bit for each result that suite_report_news() has printed */
-	bool is_group;      /* it stands for several tests, and is reported only for a failure that none of them has */
-	bool folded;        /* it has the result of its worst subtest, and only -json lists it */
+	bool is_group;      /* the record stands for several tests, and is shown only for a failure that none has */
+	bool folded;        /* the test has the result of its worst subtest, and only -json lists it */
 
 	/* test_record_settle() derives these from the evidence. */
 	enum test_result result;
-	enum likelihood likelihood; /* of a flaky test: that of its likeliest find, or of a failure without a find */
+	enum likelihood likelihood; /* for a flaky test, that of its likeliest find or of a failure without a find */
 	struct buf reason;          /* one line: why it cannot run or always fails, or what -strict objects to */
 
 	/* The evidence. */
 	struct tally tally;       /* only its counts are kept up to date */
-	struct finds finds;       /* their directories are valid where the command started */
-	struct find *unisolated;  /* the one of them that has other tests in its run, and no cause; or NULL */
-	struct find *unconfirmed; /* a failure under an unusual clock, until an isolation decides it; not in `finds` */
-	struct buf problem;       /* why it cannot run */
-	struct buf likely;        /* the likely reason of its failure; see likely_reason.h */
+	struct finds finds;       /* their paths are valid in the directory where the command started */
+	struct find *unisolated;  /* the find that still has other tests in its run and no cause, or NULL */
+	struct find *unconfirmed; /* a failure under an unusual clock that awaits isolation; not in `finds` */
+	struct buf problem;       /* why the test cannot run */
+	struct buf likely;        /* the likely reason for its failure; see likely_reason.h */
 	struct buf doubt;         /* what -strict objects to */
 	struct buf notes;         /* printable, indented lines: the warnings and hints of its first run */
 	uint64_t hunts, skips;
-	uint64_t costly_runs; /* run_result.too_costly */
+	uint64_t costly_runs; /* runs that were stopped with run_result.too_costly */
 	uint64_t passed_alone, failed_alone;
-	bool passed_in_order;  /* among the other tests, in the runner's order */
-	bool passed_whole;     /* with all its subtests */
+	bool passed_in_order;  /* it has passed among the other tests, in the runner's order */
+	bool passed_whole;     /* it has passed with all its subtests */
 	bool searched;         /* it has had a run other than the plain one */
 	bool needs_host;       /* `likely` names a server of the host */
 	bool matched;          /* a run printed what -until-output looks for */
-	bool unreported;       /* a run that selected it has passed without a word about it */
-	bool has_suite;        /* it can be run among other tests, */
-	bool suite_tried;      /* and has been */
+	bool unreported;       /* a run that selected it has passed without mentioning it */
+	bool has_suite;        /* it can be run among all tests of its unit */
+	bool suite_tried;      /* it has been run among them */
 	bool pollutes;         /* another test fails after it */
 	bool stuck_on_one_cpu; /* a run to which the search gave one CPU has timed out, or was abandoned */
-	int64_t abandoned_ms;  /* how long a run had lasted that is yet to be repeated; 0: there is none */
+	int64_t abandoned_ms;  /* the duration of an abandoned run that awaits repetition, or 0 */
 
 	enum suspicion suspicion;
 	const struct pass *suspect_in;
-	bool suspect_reordered; /* the project's command does not produce the order of that pass */
+	bool suspect_reordered; /* the project's command never has the order of `suspect_in` */
 	unsigned isolations;
-	bool isolation_cut;              /* the last one ran out of time */
-	json_t *answers;                 /* with which that one can go on (search/shrink/subject.h); or NULL */
-	const struct pass *confirmed_in; /* it also fails in this pass with the usual clock; or NULL */
+	bool isolation_cut;              /* the last isolation ran out of time */
+	json_t *answers;                 /* lets that isolation resume (search/shrink/subject.h), or NULL */
+	const struct pass *confirmed_in; /* a suite run in which it also fails with the default clock, or NULL */
 
-	/* What decides its share of the budget. */
-	bool unhuntable;    /* no run of its last hunt has passed */
-	bool leaves_passes; /* it ends or delays the runs of its batch, or they do not report it */
-	bool failed_before; /* by -failed or the corpus */
-	bool has_threads;   /* its process has, if only those of a runtime */
+	/* These members decide the test's share of the budget. */
+	bool unhuntable;    /* further hunts are useless, as when no run of the last one passed */
+	bool leaves_passes; /* suite runs omit it, because it ends or delays them, or they do not report it */
+	bool failed_before; /* -failed or the corpus says that it has failed */
+	bool has_threads;   /* its process has threads, if only those of a runtime */
 	bool has_timers;
-	unsigned activities;                    /* of run_events.h, in its first pass */
-	uint64_t turns;                         /* of threads, in that pass */
-	bool was_hunted;                        /* beyond the plain run with which a hunt begins */
-	bool lacks_hunt;                        /* it is a suspect, and the search has ended */
-	bool may_lack_hunt;                     /* the same for another test with has_threads */
-	bool has_conflicts;                     /* between accesses of its own code */
+	unsigned activities;                    /* its enum activity flags in its first suite run */
+	uint64_t turns;                         /* its thread switches in that run */
+	bool was_hunted;                        /* a hunt has made more than its first, plain run */
+	bool lacks_hunt;                        /* the search ended without the hunt that its activities call for */
+	bool may_lack_hunt;                     /* the search ended without a hunt, and only has_threads is set */
+	bool has_conflicts;                     /* its own code makes conflicting memory accesses */
 	bool learns;                            /* the second half of its last hunt showed a new behaviour */
-	uint64_t passes;                        /* that have reported it */
-	uint64_t earlier_passes, earlier_hunts; /* by the corpus */
+	uint64_t passes;                        /* the suite runs that have reported it */
+	uint64_t earlier_passes, earlier_hunts; /* the suite runs and hunts of earlier commands, from the corpus */
 	struct failing_seed {
-		uint64_t seed, runs;      /* of the command, or 0; and the test's runs before the failure */
+		uint64_t seed, runs;      /* the command's seed, or 0; the test's runs before the failure */
 	} earlier_failure, first_failure; /* in an earlier command, and in this one */
-	int64_t ms;                       /* that its runs have taken */
-	int64_t run_us;                   /* the wall-clock time of one run of a hunt, after the opening ones */
-	int64_t opening_us;               /* and that of those together */
-	int64_t credit_us;                /* what rounds have given it, and no hunt has used */
+	int64_t ms;                       /* the wall-clock time of all its runs */
+	int64_t run_us;                   /* the wall-clock time of one run of a hunt, after the opening runs */
+	int64_t opening_us;               /* the wall-clock time of the opening runs together */
+	int64_t credit_us;                /* the time that rounds have given it, and no hunt has used yet */
 };
 
-/* Whether the find fails a hunt, and so this command. */
+/* Returns whether the find counts as a failure, which it does not if it is known or tolerated. */
 bool find_fails_command(struct find *find);
-/* Whether it has a find that needs a stall beyond -max-stall. */
+/* Returns whether the test has a find that is tolerated because it needs a stall beyond -max-stall. */
 bool test_record_has_tolerated(const struct test_record *test);
 bool test_record_has_passed(const struct test_record *test);
-/* That of its likeliest find that fails a hunt; LIKELIHOODS if it has none. */
+/* Returns the likelihood of the test's likeliest find that counts as a failure, or LIKELIHOODS if it has none. */
 enum likelihood test_record_likeliest(const struct test_record *test);
-/* Whether a failure in a pass could give it a likelier find than it has. `find` is NULL for a hang. */
+/*
+ * Returns whether a failure in a suite run is worth isolating, because it could give the test a likelier find than it
+ * has. `find` is NULL for a hang.
+ */
 bool test_record_wants_failure(const struct test_record *test, const struct find *find, bool reordered);
-/* Whether the only find of the group is also one of the test, and the test is not less likely to fail. */
+/* Returns whether the test also has the group's only find, and is not rated less likely to fail than the group. */
 bool test_record_covers(const struct test_record *test, const struct test_record *group);
+/* Returns the settings with which the test's next hunt looks for a likely failure. */
 struct likely_search test_record_likely_search(const struct test_record *test, bool may_begin_short);
-/* Whether further runs could change its result, or make it likely. */
+/* Returns whether further runs could change the test's result, or show that its failure is likely. */
 bool test_record_is_open(const struct test_record *test);
-/* Whether a further hunt could change its result, or explain its failure. */
+/* Returns whether a further hunt could change the test's result, or explain its failure. */
 bool test_record_wants_hunt(const struct test_record *test);
 
 void test_record_count(struct test_record *test, enum outcome outcome, uint64_t runs);
-/* Takes over the find. It may become one with an earlier find, and replaces test->unisolated if it is likely. */
+/*
+ * Adds a find to the test, and takes it over. It may be merged with an earlier find. A likely find replaces
+ * test->unisolated.
+ */
 void test_record_add_find(struct test_record *test, struct find *find);
-/* Makes the failure in this pass the one to isolate. `find` is NULL for a hang. */
+/* Makes the failure in this suite run the one to isolate. `find` is NULL for a hang. */
 void test_record_suspect(struct test_record *test, const struct pass *pass, const struct find *find,
 			 enum suspicion suspicion, bool reordered);
-/* Frees test->unisolated. Returns the number of its runs. */
+/* Removes and frees test->unisolated. Returns the number of runs that it counted, or 0 if there is none. */
 uint64_t test_record_drop_unisolated(struct test_record *test);
-/* Takes over the find, which may be NULL, and frees the earlier one. */
+/* Replaces test->unconfirmed by `find`, which may be NULL. Takes over the find, and frees the earlier one. */
 void test_record_set_unconfirmed(struct test_record *test, struct find *find);
-/* Takes the warnings, the hints and the likely reason from the account of a plain run. */
+/* Copies the warnings, the hints and the likely reason from the account of a plain run into the record. */
 void test_record_add_notes(struct test_record *test, const json_t *account);
-/* Adds the account of a hunt (test_hunt.h), without its finds. */
+/* Adds the counts and costs in a hunt's account (test_hunt.h) to the record, but not its finds. */
 void test_record_add_hunt(struct test_record *test, const json_t *account);
-/* Sets the result and the reason. */
+/* Derives the test's result, likelihood and reason from its evidence. */
 void test_record_settle(struct test_record *test);
 void test_record_clear(struct test_record *test);
-/* The test has failed in a run that follows from this seed of a command. */
+/* Records the command's seed that led to the test's first failure. Later calls change nothing. */
 void test_record_note_seed(struct test_record *test, uint64_t seed);
-/* In this search, itself or in a subtest. A mere suspicion, as under an odd clock, does not count. */
+/* Returns whether the test or a subtest has failed in this search. An unconfirmed failure does not count. */
 bool test_record_has_failed(const struct test_record *test);
-/* Its earlier seed until it has failed again, so that a lucky one does not pass for a fix; otherwise `seed`. */
+/*
+ * Returns the seed for the test's runs. That is the seed with which it failed in an earlier command, until it has
+ * failed again, so that a lucky seed is not mistaken for a fix. Otherwise it is `seed`.
+ */
 uint64_t test_record_seed(const struct test_record *test, uint64_t seed);
 
 #endif
