@@ -154,7 +154,8 @@ void debug_files_hint(const struct find_record *f, const char *details, struct f
 			buf_addf(&text, "%s%s", text.len ? " and " : "for source lines in ", seen.without_lines.v[i]);
 	if (!text.len)
 		return;
-	buf_adds(&text, ", install debug files, set DEBUGINFOD_URLS or add -debug-dir, and run: ");
+	buf_adds(&text, ", install its debug symbols (or point -debug-dir or DEBUGINFOD_URLS to them); "
+			"then, to redo this analysis, run: ");
 	debug_files_command(f->failure.cls == CLASS_TIMEOUT ? "replay" : "shrink", &text);
 	shell_quote(&text, f->dir);
 	find_lines_add(lines, ROLE_HINT, RANK_CONTEXT, text.data);

@@ -65,7 +65,7 @@ void find_say_injected(struct find_lines *out, const struct plan *plan, int64_t 
 	if (n > shown)
 		find_say_as(out, ROLE_FAULTS, "%zu had an effect, among them:", n);
 	else if (n > 1)
-		find_say_as(out, ROLE_FAULTS, "%zu had an effect:", n);
+		find_say_as(out, ROLE_FAULTS, "%zu had an effect on the run, but the failure may not need them all:", n);
 	for (size_t i = 0; i < n; i++) {
 		const bool is_active = failure_ns < INT64_MAX && is_active_at(faults[i], failure_ns);
 		char *lead = xasprintf("%s%s", n > 1 ? "  " : "1 had an effect: ", is_active ? "(still active) " : "");
@@ -416,7 +416,8 @@ void find_say_keep(const struct find_record *f, struct find_lines *out)
 
 struct quotation {
 	struct find_lines *out;
-	const char *node; /* that failed */
+	const char *node;        /* that failed */
+	bool has_counterexample; /* which says more than the checker's message in the output */
 };
 
 static void quote_output(void *ctx, const struct spool_line *line, enum output_reason reason)
@@ -428,6 +429,8 @@ static void quote_output(void *ctx, const struct spool_line *line, enum output_r
 							 : RANK_CONTEXT;
 	struct buf text = {0};
 
+	if (q->has_counterexample && line->time_ns < 0)
+		return;
 	if (reason == OUTPUT_LAST && !strcmp(line->node, q->node))
 		rank = RANK_SYMPTOM;
 	output_excerpt_format(
@@ -436,9 +439,14 @@ static void quote_output(void *ctx, const struct spool_line *line, enum output_r
 	buf_clear(&text);
 }
 
+static bool has_counterexample(const struct failure *f)
+{
+	return json_array_size(json_object_get(json_object_get(f->symptom, "example"), "counterexample"));
+}
+
 static void add_output(const struct find_record *f, struct output_excerpt excerpt, struct find_lines *out)
 {
-	struct quotation q = {out, excerpt.node ?: "driver"};
+	struct quotation q = {out, excerpt.node ?: "driver", has_counterexample(&f->failure)};
 
 	excerpt.adds_driver = f->failure.cls == CLASS_TIMEOUT; /* its last lines say how far the test has got */
 	output_excerpt_of_dir(&excerpt, f->dir, quote_output, &q);
@@ -466,7 +474,7 @@ bool find_say_counterexample(struct find_lines *out, const struct failure *f)
 			buf_addf(&end, "to %.4fs", (double)return_ns / 1e9);
 		find_say_as(out, ROLE_HISTORY, "  %8.4fs %-10s  process %s%s", (double)call_ns / 1e9,
 			    return_ns ? end.data : "onwards", json_text_at(op, "text"),
-			    json_flag_at(op, "is_context") ? "  (context)" : "");
+			    json_flag_at(op, "is_context") ? "  (further evidence; the other lines suffice)" : "");
 		buf_clear(&end);
 	}
 	return json_array_size(ops);
@@ -493,6 +501,33 @@ static bool has_fault_line(const struct excerpt *messages)
 	return false;
 }
 
+/*
+ * Returns whether the find shows messages. A counterexample already lists the operations that matter, so the messages
+ * around it would only distract, unless a fault has hit a single message.
+ */
+static bool shows_messages(const struct find_record *f, const struct plan *plan)
+{
+	plan_each(entry, plan)
+		if (entry->spec.kind->flags & KIND_MESSAGE)
+			return true;
+	return !has_counterexample(&f->failure);
+}
+
+/* Says if the failure precedes the end of a fault, since the fault's sentence gives its planned length. */
+static void say_early_failure(const struct plan *plan, int64_t failure_ns, struct find_lines *out)
+{
+	struct buf time = {0};
+
+	plan_each(entry, plan)
+		if (!time.len && failure_ns < INT64_MAX && fault_spec_is_fault(&entry->spec) &&
+		    plan_fired_at(entry) <= failure_ns && is_active_at(entry, failure_ns))
+			sentence_add_time(&time, failure_ns);
+	if (time.len)
+		find_say_as(out, ROLE_NEEDED, "the failure occurs at %s, before %s has ended", time.data,
+			    plan->n > 1 ? "every fault" : "this fault");
+	buf_clear(&time);
+}
+
 void find_record_lines(const struct find_record *f, bool verbose, struct find_lines *out)
 {
 	const json_t *symptom = f->failure.symptom;
@@ -514,12 +549,16 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	result = load(f->dir, "result.json");
 	events = conversation_load(AT_FDCWD, f->dir, "all");
 	messages = excerpt_choose(events, symptom);
+	plan_from_dir(&plan, f->dir, &(struct err){0}); /* a run without faults has no plan */
+	if (!verbose && !shows_messages(f, &plan))
+		messages.n = 0;
 	shown = json_array();
 	for (size_t i = 0; i < messages.n; i++)
 		json_array_append(shown, messages.v[i].event);
 	busiest = busiest_node(f, result);
-	plan_from_dir(&plan, f->dir, &(struct err){0}); /* a run without faults has no plan */
 	failure_ns = failure_time_in_json(result);
+	if (f->shrunk && has_counterexample(&f->failure))
+		say_early_failure(&plan, failure_ns, out);
 	if (verbose) {
 		find_say_specs(out, &plan);
 		say_remedies(&f->causes, out);
@@ -529,7 +568,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 		timeline_add_faults(&plan, failure_ns, out);
 	timeline_add_steps(result, failure_ns, out);
 	timeline_add_exits(f, failure_ns, out);
-	conversation_effect_lines(events, !failed_calls_of(&f->causes), out);
+	conversation_effect_lines(events, !failed_calls_of(&f->causes), !has_counterexample(&f->failure), out);
 	add_output(f,
 		   (struct output_excerpt){busiest ?: failed_node(&f->failure), symptom, first_fault_ns(&plan),
 					   end_of_violation(symptom, result), programs_of(run, "workload"), shown,

@@ -40,7 +40,7 @@ static const struct {
 	[ROLE_EVENT] = {"event", NULL, LAYOUT_BLOCK},
 	[ROLE_FAULT_START] = {"fault-start", NULL, LAYOUT_BLOCK},
 	[ROLE_TRAFFIC] = {"traffic", "messages:", LAYOUT_BLOCK, CONSOLE_BOLD},
-	[ROLE_MISSING] = {"missing", "sent only without faults:", LAYOUT_BLOCK, CONSOLE_BOLD},
+	[ROLE_MISSING] = {"missing", "requests that only the run without faults sends:", LAYOUT_BLOCK, CONSOLE_BOLD},
 	[ROLE_WAIT] = {"wait", "threads at the end:", LAYOUT_BLOCK, CONSOLE_BOLD},
 	[ROLE_NOTE] = {"note", "note:", LAYOUT_PROSE, CONSOLE_BOLD},
 	[ROLE_HINT] = {"hint", "hint:", LAYOUT_PROSE, CONSOLE_YELLOW},
@@ -187,7 +187,10 @@ static void show_line(void *out, const struct find_line *line, const char *label
 		form = FORM(.indent = LABEL_INDENT + deeper);
 	if (layout != LAYOUT_WHOLE && line->role != ROLE_OUTPUT && !line->is_kept)
 		form.fit = CONSOLE_WRAP;
-	console_add_each(out, form, *line->text ? line->text : "\n");
+	if (line->role == ROLE_PAGE)
+		console_add(out, form, "%s  # shows this one run in a browser", line->text);
+	else
+		console_add_each(out, form, *line->text ? line->text : "\n");
 }
 
 void find_lines_show(const struct find_lines *l, struct console_text *out)

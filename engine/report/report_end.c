@@ -72,7 +72,7 @@ static void print_summary(struct reporter *r, const struct tally *tally)
 {
 	print_warnings(r, tally);
 	print_counts(r, tally);
-	if (r->ops.all) {
+	if (r->ops.all && (!r->hunt || r->lists_all || !tally_bad(tally))) {
 		reporter_print_operations(r, &r->ops);
 		fputc('\n', r->out);
 	}

@@ -16,34 +16,36 @@ enum { BRIEF_LINES = 9, EXPLORED_LEAST = 3 };
 
 /* ---- the short form ---- */
 
-enum fault_sort { CRASHES, POWER_LOSSES, DISK_FAULTS, NETWORK_FAULTS, OTHER_FAULTS, FAULT_SORTS };
+/* Crashes and power losses are counted apart from the other faults of their groups. */
+enum { CRASHES, POWER_LOSSES, GROUPS };
 
-static enum fault_sort sort_of(unsigned kind)
+static unsigned sort_of(unsigned kind)
 {
 	if (!strcmp(fault_kinds[kind].name, "crash"))
 		return CRASHES;
-	if (!strcmp(fault_kinds[kind].name, "power"))
-		return POWER_LOSSES;
-	if (fault_kinds[kind].group == FAULT_DISKS)
-		return DISK_FAULTS;
-	return fault_kinds[kind].group == FAULT_NETWORK ? NETWORK_FAULTS : OTHER_FAULTS;
+	return !strcmp(fault_kinds[kind].name, "power") ? POWER_LOSSES : GROUPS + fault_kinds[kind].group;
 }
 
 /* Adds the faults that had an effect in passing runs, and the longest outages of dependencies. */
 static void add_survived(const struct reporter *r, struct console_text *out)
 {
-	static const char *const nouns[FAULT_SORTS][2] = {{"crash", "crashes"},
-							  {"power loss", "power losses"},
-							  {"disk fault", "disk faults"},
-							  {"network fault", "network faults"},
-							  {"other fault", "other faults"}};
-	uint64_t count[FAULT_SORTS] = {0};
+	static const char *const nouns[][2] = {
+		[CRASHES] = {"crash", "crashes"},
+		[POWER_LOSSES] = {"power loss", "power losses"},
+		[GROUPS + FAULT_NODES] = {"process delay or restart", "process delays or restarts"},
+		[GROUPS + FAULT_NETWORK] = {"network fault", "network faults"},
+		[GROUPS + FAULT_CALLS] = {"syscall fault", "syscall faults"},
+		[GROUPS + FAULT_DISKS] = {"disk fault", "disk faults"},
+		[GROUPS + FAULT_CLOCKS] = {"clock fault", "clock faults"},
+		[GROUPS + FAULT_RUN] = {"late start", "late starts"},
+	};
+	uint64_t count[ARRAY_LEN(nouns)] = {0};
 	struct buf text = {0};
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		if (!(fault_kinds[kind].flags & KIND_NO_FAULT))
 			count[sort_of(kind)] += r->survived.kind[kind].effective;
-	for (enum fault_sort sort = 0; sort < FAULT_SORTS; sort++)
+	for (size_t sort = 0; sort < ARRAY_LEN(nouns); sort++)
 		if (count[sort])
 			buf_addf(&text, "%s%" PRIu64 " %s", text.len ? ", " : "", count[sort],
 				 nouns[sort][count[sort] > 1]);
@@ -64,7 +66,7 @@ static void add_excused(const struct unnoticed *excused, struct console_text *ou
 			console_add(
 				out, ROW("excused:"), "%s: %s%s",
 				e->excuse == EXCUSE_STOP
-					? "a node exited on an injected disk error, and the run passed after its restart"
+					? "a node exited on an injected disk error; simrun allows that, since the test passed after the node's restart"
 					: "a panic or a sanitizer's report, which fails a run only with -panics fail",
 				e->text.data, excused->n > 1 ? " (the report has the others)" : "");
 			return;
@@ -79,8 +81,6 @@ static void add_untested(const struct reporter *r, struct console_text *out)
 		buf_addf(&blocked, "%s%s", i ? "; " : "", r->blocked.v[i]);
 	if (blocked.len)
 		console_add(out, ROW("untested:"), "%s; the report lists the rest", blocked.data);
-	else if (r->summary.untested.n)
-		console_add(out, ROW("untested:"), "the report lists what this hunt did not try (-v prints it too)");
 	buf_clear(&blocked);
 }
 

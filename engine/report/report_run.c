@@ -35,6 +35,9 @@
 
 enum { AUTO_NODE_LINES = 10 };
 
+/* Explains the words of a verdict line, which scripts read and which therefore cannot change. */
+#define LEGEND "virtual time is simulated time; the driver is the test command"
+
 static const char *what_runs(const struct run_options *o)
 {
 	if (!o->cfg.argv) /* its stored runs each have a program of their own */
@@ -184,7 +187,6 @@ static void print_word_and_times(const struct trial *o, FILE *out)
 	buf_clear(&real);
 }
 
-/* Scripts read this line, so only a terminal gets plainer words than those of the releases. */
 static void print_values(const struct trial *o, FILE *out)
 {
 	json_t *values = trial_values(o);
@@ -196,7 +198,8 @@ static void print_values(const struct trial *o, FILE *out)
 	json_decref(values);
 }
 
-static void print_verdict(struct reporter *r, const struct trial *o)
+/* Prints the line that scripts read. `is_brief` leaves the faults and a stale read's details to a later report. */
+static void print_verdict_as(struct reporter *r, const struct trial *o, bool is_brief)
 {
 	FILE *out = r->out;
 	const bool plainer = r->on_terminal;
@@ -212,7 +215,9 @@ static void print_verdict(struct reporter *r, const struct trial *o)
 		fprintf(out, "  %s: ", class);
 	if (res->cls == CLASS_NONDETERMINISM) /* its message has several lines */
 		fputs(res->message, out);
-	else if (*class && plainer)
+	else if (*class && is_brief && res->judged)
+		wording_put(WORDING_VERDICT, res->message, out);
+	else if (*class && (plainer || (is_brief && r->hunt)))
 		wording_put(WORDING_FAILURE, res->message, out);
 	else if (*class)
 		printable_put(out, res->message);
@@ -220,10 +225,15 @@ static void print_verdict(struct reporter *r, const struct trial *o)
 		fputs("  output matched", out);
 	else if (o->checked)
 		fputs("  two runs, no difference", out);
-	if (!(plainer && r->hunt) || r->o->cfg.verbose) /* a find has sentences in place of the ids of faults */
+	if (!is_brief && (!(plainer && r->hunt) || r->o->cfg.verbose))
 		cause_print(res, out);
 	fputc('\n', out);
 	print_values(o, out);
+}
+
+static void print_verdict(struct reporter *r, const struct trial *o)
+{
+	print_verdict_as(r, o, false);
 }
 
 static void print_hash(struct reporter *r, const struct run_result *res)
@@ -320,7 +330,7 @@ static void print_screen_head(struct reporter *r, const struct trial *o)
 
 	find_heading_of_run(&o->res, &heading);
 	if (for_scripts)
-		print_verdict(r, o);
+		print_verdict_as(r, o, true);
 	else
 		print_word_and_times(o, r->out);
 	if (for_scripts && !r->explanation && !o->res.judged)
@@ -329,6 +339,8 @@ static void print_screen_head(struct reporter *r, const struct trial *o)
 		fprintf(r->out, "  %s%s\n", for_scripts ? "symptom: " : "", heading.data);
 	if (!for_scripts)
 		print_values(o, r->out);
+	else if (!r->explanation)
+		fputs("  (" LEGEND "; the seed decides all random choices)\n", r->out);
 	fputs(r->explanation ? r->explanation_title : "", r->out);
 	buf_clear(&heading);
 }
@@ -346,6 +358,8 @@ static void print_screen_tail(struct reporter *r, const struct trial *o)
 		cause_print_run(r->o, &o->res, r->out);
 	fprintf(r->out, "run folder: %s\n", o->dir);
 	reporter_print_repro(r);
+	if (!r->on_terminal)
+		fputs("an exact repeat of this run has the same checksum of its syscalls (\"host calls\"):\n", r->out);
 	print_hash(r, &o->res);
 }
 
@@ -419,6 +433,19 @@ static void report_alone(struct reporter *r, const struct trial *o, const char *
 	print_hash(r, &o->res);
 }
 
+/* Prints the lines that scripts read for a hunt's failed run. Its find explains it at the end. */
+static void report_run_of_find(struct reporter *r, const struct trial *o)
+{
+	print_verdict_as(r, o, true);
+	if (!o->res.judged)
+		groups_print_symptoms(&o->res, NULL, "  ", r->out);
+	if (r->groups.n == 1)
+		fputs("  (" LEGEND ")\n"
+		      "  (the report below shows the simplest run with this failure, so its times and values may differ)\n",
+		      r->out);
+	fprintf(r->out, "  run folder: %s\n", o->dir);
+}
+
 /* alike: how many have failed like this one. */
 static void report_among_many(struct reporter *r, const struct trial *o, const char *dir, bool culprit, uint64_t alike)
 {
@@ -434,11 +461,14 @@ static void report_among_many(struct reporter *r, const struct trial *o, const c
 		return;
 	if ((!culprit || (r->hunt && alike > 1)) && !r->o->cfg.verbose)
 		return;
-	if (r->hunt && dir && o->command.len && outcome_is_bad(&o->res) && !r->o->cfg.verbose && r->on_terminal) {
-		reporter_announce(r, o); /* only scripts need the lines below */
+	fflush(stderr);
+	if (r->hunt && dir && o->command.len && outcome_is_bad(&o->res) && !r->o->cfg.verbose) {
+		if (r->on_terminal)
+			reporter_announce(r, o);
+		else
+			report_run_of_find(r, o);
 		return;
 	}
-	fflush(stderr);
 	show_verdict(r, o);
 	if (r->o->cfg.verbose)
 		each_line(r, &o->res.details, print_detail);

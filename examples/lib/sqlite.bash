@@ -26,6 +26,6 @@ rows() {
 	sleep 0.1 # until what it has said is read
 	[ "$(sqlite3 "$db" 'pragma integrity_check')" = ok ] || { echo "the database is corrupt"; exit 1; }
 	lost=$(comm -23 <(said) <(sqlite3 "$db" 'select n from t' | sort) | tr '\n' ' ')
-	[ -z "$lost" ] || { echo "acknowledged and lost: $lost"; exit 1; }
+	[ -z "$lost" ] || { echo "acknowledged and lost: the rows with the values $lost"; exit 1; }
 	echo "$(said | wc -l) acknowledged rows are there"
 }

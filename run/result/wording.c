@@ -24,6 +24,8 @@ static const struct rule {
 } rules[] = {
 	{WORDING_FAILURE, 0, STORED_FORBIDDEN, FORBIDDEN},
 	{WORDING_FAILURE, 0, "output: " STORED_FORBIDDEN, "output: " FORBIDDEN},
+	{WORDING_VERDICT, 0, "history of %u operations is not linearizable (model %s): stale read: %s",
+	 "history of $1 operations is not linearizable: stale read (details below)"},
 	{WORDING_CAUSE, 1, STORED_STALL, "  the delay begins after the first $2 syscall at that location"},
 	{WORDING_CAUSE, 0, STORED_STALL, "  the delay begins after $1 $2 syscalls at that location"},
 	{WORDING_CAUSE, 0, STORED_ONE_RUN, "it passed once, and was not tried with another schedule or clock"},
@@ -32,7 +34,7 @@ static const struct rule {
 	{WORDING_WARNING, 0, REFUSED_AUDIT, NO_AUDIT},
 	{WORDING_WARNING, 0, REFUSED_AUDIT " (%s", NO_AUDIT},
 	{WORDING_NOTE, 0, "%s" STORED_REPEATS "%s", "$1same request as on connection #$2$3"},
-	{WORDING_DIFFERENCE, 0, "new", "sent only with faults"},
+	{WORDING_DIFFERENCE, 0, "new", "the run without faults does not send this"},
 	{WORDING_DIFFERENCE, 0, "new error", "this error occurs only with faults"},
 	{WORDING_DIFFERENCE, 0, "missing", "not sent in this run"},
 	{WORDING_DIFFERENCE, 2, STORED_SENT, "sent $1 times; without faults, once"},
@@ -82,10 +84,11 @@ static char *with_process_nouns(const char *stored)
 
 char *wording_of(enum wording kind, const char *stored)
 {
-	char *text = kind == WORDING_NOTE                                 ? older_note(stored)
-		     : kind == WORDING_DIFFERENCE                         ? older_difference(stored)
-		     : kind == WORDING_CHECKER || kind == WORDING_FAILURE ? with_process_nouns(stored)
-									  : xstrdup(stored);
+	const bool names_operations = kind == WORDING_CHECKER || kind == WORDING_FAILURE || kind == WORDING_VERDICT;
+	char *text = kind == WORDING_NOTE         ? older_note(stored)
+		     : kind == WORDING_DIFFERENCE ? older_difference(stored)
+		     : names_operations           ? with_process_nouns(stored)
+						  : xstrdup(stored);
 
 	for (const struct rule *r = rules; r < rules + ARRAY_LEN(rules); r++) {
 		struct text_field fields[UNFORMAT_FIELDS] = {0};

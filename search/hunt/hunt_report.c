@@ -9,8 +9,9 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <unistd.h>
 
-enum { LONG_FIRST_RUN_MS = 3000, LONG_LAST_RUN_MS = 10000 };
+enum { LONG_FIRST_RUN_MS = 3000, LONG_LAST_RUN_MS = 10000, FEW_RUNS = 20 };
 
 void hunt_announce_preset(struct hunt *h)
 {
@@ -59,9 +60,13 @@ static void warn_of_long_last_run(struct hunt *h)
 			 engine_time_limit_s(&h->o->run, h->source.usual_ms));
 }
 
-/* The symptom comes last, because a terminal cuts the line. */
+/* The symptom comes last, because a terminal cuts the line. A log gets it only once, in the final report. */
 static void describe_explaining(const struct triage *tr, struct buf *out)
 {
+	if (!isatty(STDERR_FILENO)) {
+		buf_adds(out, "a failure, by repeating its run with simpler faults");
+		return;
+	}
 	if (!tr->shrinking) {
 		buf_addf(out, "run %" PRIu64 ": ", tr->examined->run);
 		find_heading_of_run(&tr->examined->res, out);
@@ -86,10 +91,9 @@ static void add_counts(const struct hunt *h, struct buf *out)
 	runs = h->en.tally.done + waiting;
 	failed = tally_bad(&h->en.tally) + waiting;
 	buf_addf(out, "%" PRIu64 " run%s", runs, runs == 1 ? "" : "s");
-	if (failed)
-		buf_addf(out, "  %" PRIu64 " failed", failed);
-	if (finds || !failed)
-		buf_addf(out, "  %zu find%s", finds, finds == 1 ? "" : "s");
+	buf_addf(out, "  %" PRIu64 " failed", failed);
+	if (finds > 1)
+		buf_addf(out, "  %zu distinct failures", finds);
 }
 
 /* Only -for gives a countdown: an estimate from -runs would go up with every find. */
@@ -114,7 +118,7 @@ void hunt_show_progress(void *ctx)
 		if (!h->explains)
 			warn_of_long_last_run(h);
 		add_counts(h, &text);
-		buf_addf(&text, "  last saw something new %" PRId64 " s ago",
+		buf_addf(&text, "  last saw new behaviour %" PRId64 " s ago",
 			 (tally->elapsed_ms - h->last_new_ms) / 1000);
 	}
 	status_line_show(left_ms, "%s", text.data);
@@ -151,9 +155,12 @@ static void describe_search(struct hunt *h, struct reporter *r)
 		strvec_add(&r->blocked, scope.blocked);
 	r->lists_to = out->len;
 	if (!h->o->watcher) /* the command of a suite's test does not work alone */
-		r->next_reason = next_hunt_command(h->o, &r->faults, learns, &r->next_command);
+		r->next_reason = next_hunt_command(h->o, &r->faults,
+						   learns || tally->done < FEW_RUNS || explored_is_thin(&scope.explored),
+						   &r->next_command);
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
-	pace_describe_expenses(&h->pace, out);
+	if (verbose || !tally_bad(tally))
+		pace_describe_expenses(&h->pace, out);
 	if (h->last_new_run && (verbose || learns))
 		buf_addf(out, "%" PRIu64 " behaviour%s seen, the last new one in run %" PRIu64 "%s\n",
 			 turns_behaviours(h->turns), turns_behaviours(h->turns) == 1 ? "" : "s", h->last_new_run,

@@ -7,6 +7,7 @@
 
 #include <inttypes.h>
 #include <time.h>
+#include <unistd.h>
 
 /* A pause lasts at least so many times as long as the work before it. That of drafts also grows with the hunt. */
 enum { COST_FACTOR = 100, NEWS_COST_FACTOR = 10 };
@@ -142,6 +143,6 @@ void hunt_begin_watch(struct hunt *h)
 	hunt_watch(h);
 	if (h->memory.opening.len && !h->o->run.quiet)
 		reporter_message(r, "%s", h->memory.opening.data);
-	if (r->live_page.path && !h->o->run.quiet)
+	if (r->live_page.path && !h->o->run.quiet && isatty(STDERR_FILENO))
 		reporter_message(r, "to watch the hunt, open %s", r->live_page.path);
 }

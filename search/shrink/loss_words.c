@@ -223,19 +223,10 @@ void loss_show_proof(struct cause *cause, enum probe_result with_remedy, const c
 
 void loss_say_scope(struct cause *cause, const char *failing, const char *others, bool has_untried)
 {
-	if (cause->needs_posix) {
+	if (cause->needs_posix)
 		cause_say(cause, "needs -disk posix: this power loss does not cause it on %s", others);
-		cause_show(
-			cause, PART_SCOPE,
-			"only on a file system that guarantees no more than POSIX, not on %s; to ignore such finds, add -disk ext4",
-			others);
-	} else if (others) {
+	else if (others)
 		cause_say(cause, "possible on %s; this power loss does not cause it on %s", failing, others);
-		cause_show(cause, PART_SCOPE,
-			   "possible on the file systems %s; this power loss does not cause it on %s", failing, others);
-	} else {
+	else
 		cause_say(cause, "possible on %s%s", failing, has_untried ? "; simrun shrink tries the others" : "");
-		cause_show(cause, PART_SCOPE, "possible on the file systems %s%s", failing,
-			   has_untried ? "; run `simrun shrink` to test the other file systems" : "");
-	}
 }

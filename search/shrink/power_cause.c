@@ -480,6 +480,28 @@ static bool may_only_repeat_creation(const struct explanation *x)
 	       !strcmp(json_text_at(op, "selector"), "create") && has_restart_after(x->s, op);
 }
 
+/* Says which of the real file systems show the failure. The strict model of POSIX is named only if none does. */
+static void show_file_systems(const struct explanation *x, struct cause *cause)
+{
+	struct buf failing = {0}, avoiding = {0}, untried = {0};
+
+	for (enum disk_profile profile = 0; profile < DISK_POSIX; profile++) {
+		struct buf *list = x->on[profile] == FAILS_ALIKE ? &failing
+				   : is_avoided(x->on[profile])  ? &avoiding
+								 : &untried;
+
+		buf_addf(list, "%s%s", list->len ? ", " : "", disk_profile_name(profile));
+	}
+	cause_show(cause, PART_SCOPE, "possible on %s%s%s%s%s%s",
+		   failing.len ? failing.data : "a file system that guarantees no more than POSIX",
+		   avoiding.len ? "; this power loss does not cause it on " : "", avoiding.len ? avoiding.data : "",
+		   untried.len ? "; not tested on " : "", untried.len ? untried.data : "",
+		   cause->needs_posix ? "; to ignore such failures, add -disk ext4" : "");
+	buf_clear(&failing);
+	buf_clear(&avoiding);
+	buf_clear(&untried);
+}
+
 static void say_file_systems(const struct explanation *x, struct cause *cause)
 {
 	struct buf failing = {0}, others = {0};
@@ -489,6 +511,7 @@ static void say_file_systems(const struct explanation *x, struct cause *cause)
 	cause->needs_posix =
 		json_array_size(possible) == 1 && is_avoided(x->on[DISK_EXT4]) && !may_only_repeat_creation(x);
 	loss_say_scope(cause, failing.data, others.len ? others.data : NULL, json_array_size(possible) < DISK_PROFILES);
+	show_file_systems(x, cause);
 	if (may_only_repeat_creation(x))
 		cause_say_as(
 			cause, PART_SCOPE,
@@ -587,8 +610,7 @@ static void explain_crash(struct shrinker *s)
 		return;
 	cause = causes_add(&s->causes, "crash");
 	cause_say(cause, "needs %sno lost operation, so no sync helps", faults == 1 ? "only the crash and " : "");
-	cause_show(cause, PART_FIX, "adding an fsync would not fix this, because %s",
-		   faults == 1 ? "the crash alone causes it" : "it also fails if no file operation is lost");
+	cause_show(cause, PART_SCOPE, "it fails even if everything written to files survives, so an fsync would not fix it");
 }
 
 /*

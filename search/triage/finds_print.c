@@ -39,7 +39,7 @@ static void offer_exclusion(const struct find *find, const struct plan *given, s
 		strvec_add(&kinds, kind);
 	}
 	if (find->record.shrunk && kinds.n)
-		find_say_as(out, ROLE_HINT, "if this system does not promise to survive %s, add -faults %s",
+		find_say_as(out, ROLE_HINT, "if this system need not survive %s, turn that off with `-faults %s` (the minus means \"without\")",
 			    kinds.n == 1 && strvec_has(&kinds, "power") ? "a power loss" : "such faults of its disk",
 			    option.data);
 	strvec_clear(&kinds);

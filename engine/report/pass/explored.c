@@ -4,29 +4,33 @@
 
 #include <inttypes.h>
 
+/* The text that follows "N of M". */
 static const char *const names[EXPLORED_ROWS] = {
-	[EXPLORED_LINES] = "source lines run",
-	[EXPLORED_REQUESTS] = "request faults tried",
-	[EXPLORED_CRASHES] = "crash points tried",
-	[EXPLORED_RECOVERY] = "crash points in recovery",
-	[EXPLORED_SWITCHES] = "thread switch points tried",
+	[EXPLORED_LINES] = "source lines ran",
+	[EXPLORED_REQUESTS] = "request faults (each one loses, delays or fails one type of request)",
+	[EXPLORED_CRASHES] = "crash points (places between file operations at which to aim a crash)",
+	[EXPLORED_RECOVERY] = "crash points in recovery (a second crash, aimed at a restarting node)",
+	[EXPLORED_SWITCHES] = "thread switch points (places where threads access the same memory)",
 };
+
+bool explored_is_thin(const struct explored *e)
+{
+	for (enum explored_row i = EXPLORED_REQUESTS; i < EXPLORED_ROWS; i++)
+		if (2 * e->row[i].done < e->row[i].total)
+			return true;
+	return false;
+}
 
 void explored_text(const struct explored *e, size_t most, struct console_text *out)
 {
-	enum { BAR = 10 };
-
 	for (size_t i = 0, shown = 0; i < EXPLORED_ROWS && shown < most; i++) {
 		const struct explored_count *c = &e->row[i];
-		int full;
 
 		if (!c->total)
 			continue;
 		ENSURE(c->done <= c->total);
-		full = (int)(c->done * BAR / c->total);
 		console_add(out, FORM(shown++ ? NULL : "explored:", .column = sizeof "explored:"),
-			    "%-26s %5" PRIu64 " of %-5" PRIu64 " %.*s%.*s", names[i], c->done, c->total, full,
-			    "##########", BAR - full, "..........");
+			    "%" PRIu64 " of %" PRIu64 " %s", c->done, c->total, names[i]);
 	}
 }
 
@@ -39,10 +43,10 @@ void explored_html(const struct explored *e, struct buf *out)
 
 		if (c->total)
 			buf_addf(out,
-				 "%s<tr><td>%s<td class=\"n\">%" PRIu64 " of %" PRIu64 "<td><progress value=\"%" PRIu64
+				 "%s<tr><td class=\"n\">%" PRIu64 " of %" PRIu64 "<td>%s<td><progress value=\"%" PRIu64
 				 "\" max=\"%" PRIu64 "\"></progress></tr>\n",
-				 shown++ ? "" : "<div class=\"panel narrow\" id=\"explored\"><table>\n", names[i],
-				 c->done, c->total, c->done, c->total);
+				 shown++ ? "" : "<div class=\"panel\" id=\"explored\"><table>\n", c->done,
+				 c->total, names[i], c->done, c->total);
 	}
 	buf_adds(out, shown ? "</table></div>\n" : "");
 }

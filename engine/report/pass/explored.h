@@ -4,6 +4,7 @@
 
 #include "engine/report/text/console.h"
 
+#include <stdbool.h>
 #include <stdint.h>
 
 enum explored_row {
@@ -22,7 +23,9 @@ struct explored {
 	} row[EXPLORED_ROWS];
 };
 
-/* Appends the first `most` rows, each with a bar. */
+/* Returns whether the hunt has tried less than half of some kind of fault or switch. */
+bool explored_is_thin(const struct explored *e);
+/* Appends the first `most` rows. */
 void explored_text(const struct explored *e, size_t most, struct console_text *out);
 /* Appends all rows as a table of a page, or nothing. */
 void explored_html(const struct explored *e, struct buf *out);

@@ -62,16 +62,18 @@ void last_line_add(const struct last_line *l, int status, struct console_text *o
 						  : verdict_form("INCONCLUSIVE", STATUS_UNKNOWN);
 	struct buf text = {0};
 
-	buf_addf(&text, "%s%" PRIu64 " %sfind%s in %" PRIu64 " run%s", l->interrupted ? "interrupted after " : "",
-		 l->finds, l->known_finds ? "new " : "", l->finds == 1 ? "" : "s", l->runs, l->runs == 1 ? "" : "s");
+	buf_addf(&text, "%s%" PRIu64 " %s%sfailure%s in %" PRIu64 " run%s", l->interrupted ? "interrupted after " : "",
+		 l->finds, l->finds > 1 ? "distinct " : "", l->known_finds ? "new " : "", l->finds == 1 ? "" : "s",
+		 l->runs, l->runs == 1 ? "" : "s");
 	add_count(&text, " of ", l->tests, "test");
 	buf_adds(&text, " (");
 	elapsed_add(&text, l->ms);
 	buf_addc(&text, ')');
-	add_count(&text, "; ", l->failed, "failed run");
+	add_count(&text, "; ", l->failed == l->finds ? 0 : l->failed, "failed run");
 	add_count(&text, "; ", l->undecided, "inconclusive run");
-	add_count(&text, "; ", l->known_finds, "known find");
+	add_count(&text, "; ", l->known_finds, "known failure");
 	add_count(&text, "; ", l->excused, "excused failure");
+	buf_adds(&text, !l->excused ? "" : l->excused == 1 ? " is not counted" : " are not counted");
 	/* Two blanks follow the word, so that no script takes the line for "FAIL run" or "PASS seed". */
 	console_add(out, form, " %s%s%s%s", text.data, l->lacks_effect ? "; no fault had an effect" : "",
 		    *doubt ? "; " : "", doubt);

@@ -130,7 +130,7 @@ static void add_folded(const struct summary *s, struct console_text *out)
 	console_add_gap(out);
 	console_add(out, FORM(.colour = CONSOLE_RED), "%s", heading.data);
 	console_add(out, FORM(.indent = 2, .fit = CONSOLE_WRAP),
-		    "retry each request, or use simrun workload; the report lists these finds");
+		    "retry each request, or use simrun workload; the report lists these failures");
 	add_command(first, out);
 	buf_clear(&heading);
 }
@@ -146,7 +146,7 @@ static void add_index(const struct summary *s, FILE *stream, bool folds, struct 
 	for (size_t i = 0; i < s->nfinds; i++)
 		width = MAX(width, strlen(basename(s->finds[i].dir ?: "")));
 	console_add_gap(out);
-	console_add(out, FORM(.colour = CONSOLE_BOLD), "all finds:");
+	console_add(out, FORM(.colour = CONSOLE_BOLD), "all failures:");
 	for (enum find_status status = 0; status < FIND_STATUSES; status++)
 		for (const struct summary_find *find = s->finds; find < s->finds + s->nfinds; find++) {
 			char number[24];

@@ -235,12 +235,13 @@ static void add_restart(const json_t *events, struct find_lines *out)
 	buf_clear(&when);
 }
 
-void conversation_effect_lines(const json_t *events, bool with_syscalls, struct find_lines *out)
+void conversation_effect_lines(const json_t *events, bool with_syscalls, bool with_leaks, struct find_lines *out)
 {
 	if (with_syscalls)
 		add_effects(events, "syscall", NULL, out);
 	add_restart(events, out);
-	add_effects(events, "left", "left behind", out);
+	if (with_leaks)
+		add_effects(events, "left", "left behind", out);
 }
 
 /* ---- of a replay ---- */
@@ -293,7 +294,7 @@ void conversation_lines_of_run(const struct run_result *res, const char *nodes, 
 	for (size_t i = 0; nodes && i < json_array_size(events); i++)
 		ARRAY_APPEND(x.v, x.n, (struct excerpt_line){.event = json_array_get(events, i)});
 	if (!nodes)
-		conversation_effect_lines(events, true, out);
+		conversation_effect_lines(events, true, true, out);
 	if (nodes && !has_traffic(events))
 		add_absence(&res->conversation, nodes, out);
 	else

@@ -10,8 +10,8 @@ struct run_result;
 
 /* Adds the messages and the waiting threads, under their titles. */
 void conversation_lines(const struct excerpt *excerpt, struct find_lines *out);
-/* Adds notes on the syscalls that faults made fail, and on the connections that they left behind. */
-void conversation_effect_lines(const json_t *events, bool with_syscalls, struct find_lines *out);
+/* Adds notes on the syscalls that faults made fail, on restarts, and on the connections that faults left behind. */
+void conversation_effect_lines(const json_t *events, bool with_syscalls, bool with_leaks, struct find_lines *out);
 /* A new array with the events of a run that concern `nodes`, as for conversation_parse(); if that is NULL, its excerpt.
  */
 json_t *conversation_of_run(const struct run_result *res, const char *nodes);

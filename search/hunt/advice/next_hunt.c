@@ -82,17 +82,17 @@ static void add_options(const char *options, const struct buf *kinds, struct buf
 		buf_addf(out, "%s-faults %s ", options, kinds->data);
 }
 
-const char *next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool learns,
+const char *next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool is_incomplete,
 			      struct buf *out)
 {
 	const struct run_options *o = &hunt->run;
 	struct buf further = {0};
 	struct run_options program = *o;
-	const char *reason = learns ? "the search is incomplete: its last runs still showed something new"
-				    : "a hunt is only a sample, and a longer one tries more timings and combinations";
+	const char *reason = is_incomplete ? "the search is incomplete; the report lists what it has not tested yet"
+					   : "a hunt is only a sample, and a longer one tries more timings and combinations";
 	char stall[32];
 
-	if (!learns)
+	if (!is_incomplete)
 		further_faults(&o->faults, faults, &further);
 	shell_quote(out, program_invocation_name);
 	buf_adds(out, " hunt ");
@@ -106,7 +106,7 @@ const char *next_hunt_command(const struct hunt_options *hunt, const struct faul
 	if (o->jobs_given)
 		buf_addf(out, "-j %" PRIu64 " ", o->jobs);
 	if (further.len)
-		reason = "the last runs showed nothing new, and this hunt left out these kinds of fault";
+		reason = "this hunt left out the kinds of fault that this command adds";
 	else
 		buf_addf(out, "-for %" PRId64 "m ", MAX(o->for_s * LONGER / 60, (int64_t)LONGER_MIN_MINUTES));
 	buf_clear(&further);

@@ -71,7 +71,7 @@ void pace_begin(struct pace *p, const struct run_options *o, const struct run_re
 	runs = 1 + ceil(fmax((double)o->for_s * 1000 - (double)p->first_ms, 0) / run_ms);
 	buf_adds(out, "a run without faults takes ");
 	add_time(out, (double)p->first_ms);
-	if (shares_startup)
+	if (shares_startup && (o->cfg.verbose || o->fault_counts))
 		buf_addf(out, ", and later runs skip its start-up (%.0f%% of its syscalls)", floor(shared * 100));
 	if (o->for_s && (!o->max_runs || runs < (double)o->max_runs)) {
 		buf_addf(out, "; -for %" PRId64 "s allows about %.0f such run%s", o->for_s, rough(runs),

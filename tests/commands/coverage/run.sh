@@ -78,8 +78,8 @@ passing_hunt() {
 	silent 'it removes the source' 'the log is' reports/page
 	says 'it keeps the counts of each file' 'store.c</code>.* lines ran' reports/page
 	exits 0 'on a terminal' env NO_COLOR=1 "$top/tests/commands/pages/on_terminal.py" 80 simrun "${hunt[@]}"
-	equal 'the verdict comes last' "$(tail -n 1 "$out_file" | cut -d '(' -f 1)" 'PASS  0 finds in 12 runs '
-	says 'the lines are counted' '^explored: source lines run +[1-9][0-9]* of [1-9][0-9]* +#+\.+$'
+	equal 'the verdict comes last' "$(tail -n 1 "$out_file" | cut -d '(' -f 1)" 'PASS  0 failures in 12 runs '
+	says 'the lines are counted' '^explored: [1-9][0-9]* of [1-9][0-9]* source lines ran$'
 	silent 'programs without lines are not named' 'no line coverage'
 	holds 'it has twelve rows at most' "$(grep -Ev '^(simrun|progress): ' "$out_file" | fold -w 80 | wc -l) <= 12"
 	mkdir 'my pins'

@@ -25,7 +25,7 @@ GITHUB_STEP_SUMMARY=$work/step exits 1 'a hunt with two finds' "${hunt[@]}" -jun
 	-env API_KEY=madeup1 -env=DB=pg://u:madeup2@h sh shop.sh 2 --password madeup3
 first=$(printed_page)
 equal 'its page is in the directory of the first' "$first" "$(sed -n 's/^reproduce: .* //p' "$out_file" | head -n 1)/summary.html"
-equal 'its last line is the verdict' "$(tail -n 1 "$out_file" | cut -d '(' -f 1)" 'FAIL  2 finds in 2 runs '
+equal 'its last line is the verdict' "$(tail -n 1 "$out_file" | cut -d '(' -f 1)" 'FAIL  2 distinct failures in 2 runs '
 equal 'the page links to both' "$(links "$first")" '2 2'
 says 'it has the command' 'simrun hunt .*API_KEY=\*+.* shop.sh 2' "$first"
 silent 'without its secrets' madeup "$first"

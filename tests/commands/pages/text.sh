@@ -13,7 +13,7 @@ END
 faults=(-fault 'crash:node=a,at=1s,downtime=1s' -fault 'pause:node=b,at=5.5s,for=5s' -fault 'leap:node=a,at=6s'
 	-fault 'errno:node=a,call=write,errno=EIO,when=3')
 named='exit: the driver exited with status 1  \[faults: pause.1 on b active, errno.1 on a 3.5s before, crash.1 on a ended 4.5s before\]$'
-exits 1 'a run with faults fails' simrun "${faults[@]}" -json result -junit junit.xml sh nodes.sh 1
+exits 1 'a run with faults fails' simrun -fault-counts "${faults[@]}" -json result -junit junit.xml sh nodes.sh 1
 says 'its FAIL line names the active fault, then the recent ones, and none without effect' "^FAIL seed 1 .* $named"
 silent 'its trace has no fork, exec or exit' 'exec /|process [0-9]+($| exited| was killed by SIGKILL)'
 says 'trace.jsonl has them' '"text":"exec /' .simrun/seed-1/trace.jsonl

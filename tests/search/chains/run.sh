@@ -51,5 +51,5 @@ ordered_hunt 'a failed write, and then a sequence' \
 	 {kind: "power", node: "db", "end-of": "c", lag: "20ms", downtime: "1ms", policy: "all-lost"}' \
 	-seed 1 -env BUGS=manifest,sync-error "${wide[@]}"
 says 'the sequence does not join the find of the disk error' 'fix: .*fsync .MANIFEST'
-says 'which stays a find' '^FAIL +2 finds'
+says 'which stays a find' '^FAIL +2 distinct failures'
 done_testing

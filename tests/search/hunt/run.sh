@@ -163,7 +163,7 @@ equal 'Ctrl-C between a find and its shrinking' $? 130
 says 'prints the find' '^reproduce: simrun replay'
 
 exits 0 'on a terminal' env TERM=xterm script -qec "simrun hunt -for 2s ${safe[*]}" /dev/null
-says 'a line shows the progress' ' left  (profiling a run without faults|[0-9]+ runs  0 finds  last saw something new [0-9]+ s ago)'
+says 'a line shows the progress' ' left  (profiling a run without faults|[0-9]+ runs  0 failed  last saw new behaviour [0-9]+ s ago)'
 
 answers 0 'a list of former signals keeps the feedback' '^[1-9][0-9]+ behaviours seen' \
 	simrun hunt -v -runs 1 -feedback syscalls,code,threads bash -c 'printf "at %s\n" step{a..t}{a,b}'

@@ -93,7 +93,7 @@ screen() {
 	says_text 'a node that writes files has not met a full disk' '-faults +disk-full)' $page
 	local many=(-runs 1 bash -c "$start"'; for p in {a..z}; do ./till 9 "POST /path$p"; done')
 	err_file=$work/errors exits 0 'many writes' "${hunt[@]}" "${many[@]}"
-	says 'are counted' '^explored: request faults tried +0 of [1-9][0-9]+ '
+	says 'are counted' '^explored: 0 of [1-9][0-9]+ request faults '
 	holds 'in twelve lines' "$(wc -l <"$out_file") <= 12"
 	says 'the page has that row' 'id="explored"' $page
 	says 'and what a dependency is spared' '<li>power losses, .* of dependencies: db' $page
