@@ -163,19 +163,21 @@ void suite_update(struct suite *s, struct test_record *test)
 
 /* ---- finds ---- */
 
+static bool pin_accepts(const struct find *pin, const struct find *find, const struct run_config *cfg)
+{
+	return pin->pinned.symptom && failure_same_symptom(&pin->pinned, &find->record.failure) &&
+	       failure_same_assertion(&pin->pinned, &find->record.failure) && !find_needed_faults(pin) &&
+	       !find_needs_other_values(pin, cfg);
+}
+
 static void apply_pins_of(const struct suite *s, const char *name, struct find *find)
 {
 	struct finds pins = {0};
 
 	finds_read_known(&pins, s->o->known, name, &(struct err){0}); /* the command has checked them */
-	for (size_t i = 0; !find->pin && i < pins.n; i++) {
-		const struct find *pin = pins.v[i];
-
-		if (pin->pinned.symptom && failure_same_symptom(&pin->pinned, &find->record.failure) &&
-		    failure_same_assertion(&pin->pinned, &find->record.failure) && !find_needed_faults(pin) &&
-		    !find_needs_other_values(pin, &s->o->run.cfg))
-			find->pin = xstrdup(pin->pin);
-	}
+	for (size_t i = 0; !find->pin && i < pins.n; i++)
+		if (pin_accepts(pins.v[i], find, &s->o->run.cfg))
+			find->pin = xstrdup(pins.v[i]->pin);
 	finds_clear(&pins);
 }
 
