@@ -11,6 +11,7 @@
 #include "search/flaky/runners/unit.h"
 #include "search/flaky/suite_report.h"
 #include "search/flaky/test_journal.h"
+#include "search/triage/identity.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -163,20 +164,15 @@ void suite_update(struct suite *s, struct test_record *test)
 
 /* ---- finds ---- */
 
-static bool pin_accepts(const struct find *pin, const struct find *find, const struct run_config *cfg)
-{
-	return pin->pinned.symptom && failure_same_symptom(&pin->pinned, &find->record.failure) &&
-	       failure_same_assertion(&pin->pinned, &find->record.failure) && !find_needed_faults(pin) &&
-	       !find_needs_other_values(pin, cfg);
-}
-
 static void apply_pins_of(const struct suite *s, const char *name, struct find *find)
 {
+	struct identity later = identity_of(find);
 	struct finds pins = {0};
 
+	later.cfg = &s->o->run.cfg;
 	finds_read_known(&pins, s->o->known, name, &(struct err){0}); /* the command has checked them */
 	for (size_t i = 0; !find->pin && i < pins.n; i++)
-		if (pin_accepts(pins.v[i], find, &s->o->run.cfg))
+		if (identity_compare(IDENTITY_FLAKY_KNOWN, identity_of(pins.v[i]), later) == SAMENESS_SAME)
 			find->pin = xstrdup(pins.v[i]->pin);
 	finds_clear(&pins);
 }

@@ -6,25 +6,13 @@
 #include "search/flaky/account.h"
 #include "search/flaky/failed/reproduction.h"
 #include "search/flaky/suite.h"
+#include "search/triage/identity.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* ---- finds ---- */
-
-bool find_fails_command(struct find *find)
-{
-	return finds_failures(&(struct finds){.v = &find, .n = 1}) > 0;
-}
-
-static bool accepted_alike(const struct find *a, const struct find *b)
-{
-	if (a->pin || b->pin)
-		return a->pin && b->pin && !strcmp(a->pin, b->pin);
-	return a->tolerated && b->tolerated && !a->stall_ns == !b->stall_ns && a->stall_ns <= b->stall_ns &&
-	       (!a->stall_ns || !strcmp(a->record.failure.text, b->record.failure.text));
-}
 
 static bool lacks_cause(const struct find *find)
 {
@@ -62,17 +50,6 @@ static bool needs_other_order(const struct test_record *test, const struct find 
 			return find->record.causes.n == 1 || !comes_after(test, names);
 	}
 	return false;
-}
-
-/* Returns whether the two finds are the same failure, and are both rated less than likely for the same reason. */
-static bool unlikely_alike(const struct test_record *test, struct find *a, struct find *b)
-{
-	const struct rating x = rate_find(a, test->limits), y = rate_find(b, test->limits);
-
-	return find_fails_command(a) && find_fails_command(b) && a != test->unisolated &&
-	       x.likelihood != LIKELIHOOD_LIKELY && x.likelihood == y.likelihood && x.obstacle == y.obstacle &&
-	       failure_same_symptom(&a->record.failure, &b->record.failure) &&
-	       failure_same_assertion(&a->record.failure, &b->record.failure);
 }
 
 void test_record_suspect(struct test_record *test, const struct pass *pass, const struct find *find,
@@ -148,16 +125,16 @@ static bool hides_reported(const struct test_record *test, const struct find *fi
 					   failure_report_match(report, &find->record.failure);
 }
 
-/*
- * Returns whether `find` only repeats `earlier`, a failure other than the reported one. The search for the reported
- * failure continues after such a failure, and so meets it again.
- */
-static bool repeats_other(const struct test_record *test, struct find *earlier, struct find *find)
+/* Returns the find's identity, with the members that only simrun flaky knows. */
+static struct identity identity_in_test(const struct test_record *test, const struct find *find)
 {
-	return reproduction_repeats_other(test, &find->record.failure) && earlier != test->unisolated &&
-	       find_fails_command(earlier) && find_fails_command(find) &&
-	       (!is_likely(test, find) || is_likely(test, earlier)) &&
-	       failure_same_assertion(&earlier->record.failure, &find->record.failure);
+	struct identity id = identity_of(find);
+
+	id.flaky.rating = rate_find(find, test->limits);
+	id.flaky.is_reported = reproduction_is_shown_by(test, find);
+	id.flaky.repeats_unreported = reproduction_repeats_other(test, &find->record.failure);
+	id.flaky.is_unisolated = find == test->unisolated;
+	return id;
 }
 
 /*
@@ -172,17 +149,16 @@ void test_record_add_find(struct test_record *test, struct find *find)
 		find->count += test_record_drop_unisolated(test);
 	for (size_t i = 0; i < test->finds.n; i++) {
 		struct find *earlier = test->finds.v[i];
-		const bool retried = lacks_cause(earlier) && is_likely(test, earlier) && is_likely(test, find) &&
-				     failure_same_symptom(&earlier->record.failure, &find->record.failure);
-		const bool repeated = unlikely_alike(test, earlier, find) || repeats_other(test, earlier, find);
-		const bool says_more = !earlier->record.shrunk || rate_find(find, test->limits).delay_ns <
-									  rate_find(earlier, test->limits).delay_ns;
+		const struct identity then = identity_in_test(test, earlier), now = identity_in_test(test, find);
+		const enum sameness sameness = identity_compare(IDENTITY_FLAKY, then, now);
+		const bool says_more =
+			!find_is_accepted(earlier) &&
+			(!earlier->record.shrunk || now.flaky.rating.delay_ns < then.flaky.rating.delay_ns);
 
-		if ((!retried && !repeated && !accepted_alike(earlier, find)) ||
-		    reproduction_is_shown_by(test, earlier) != reproduction_is_shown_by(test, find))
+		if (sameness == SAMENESS_DIFFERENT)
 			continue;
 		earlier->count = find->count += earlier->count;
-		test->finds.v[i] = (retried || (repeated && says_more)) && find->record.shrunk ? find : earlier;
+		test->finds.v[i] = (sameness == SAMENESS_REPLACES || says_more) && find->record.shrunk ? find : earlier;
 		find_free(test->finds.v[i] == find ? earlier : find);
 		return;
 	}

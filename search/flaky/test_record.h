@@ -131,8 +131,6 @@ struct test_record {
 	int64_t credit_us;                /* the time that rounds have given it, and no hunt has used yet */
 };
 
-/* Returns whether the find counts as a failure, which it does not if it is known or tolerated. */
-bool find_fails_command(struct find *find);
 /* Returns whether the test has a find that is tolerated because it needs a stall beyond -max-stall. */
 bool test_record_has_tolerated(const struct test_record *test);
 bool test_record_has_passed(const struct test_record *test);

@@ -83,6 +83,8 @@ void retest_clear(struct retest *r);
 
 /* What -until-output looked for is the failure of such a run. */
 void retest_treat_match_as_failure(struct run_result *res);
+/* Returns whether `failure` has the stored symptom, or `cause` is the stored cause. Either may be NULL. */
+bool retest_matches_stored(const struct retest *r, const struct failure *failure, struct cause *cause);
 bool retest_has_stored_symptom(const struct retest *r, const struct run_result *res);
 void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sort sort, bool counts);
 /* Makes the runs of a group fail the retest after all. No other group may count. */

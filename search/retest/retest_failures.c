@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "engine/report/recorded_failure.h"
 #include "run/result.h"
+#include "search/triage/identity.h"
 
 #include <inttypes.h>
 #include <libgen.h>
@@ -40,14 +41,17 @@ static bool precedes(const struct retest_failure *a, const struct retest_failure
 	return a->same != b->same ? a->same : a->number < b->number;
 }
 
-static bool is_stored_symptom(const struct retest *r, const struct failure *f)
+bool retest_matches_stored(const struct retest *r, const struct failure *failure, struct cause *cause)
 {
-	struct failure stored = recorded_failure_load(r->subject.failure);
-	const bool same = failure_same_symptom(&stored, f) || failure_has_last_line_of(&stored, f) ||
-			  failure_is_regrouped(&stored, f) ||
-			  recorded_tests_have(json_object_get(r->subject.failure, RECORDED_OTHER_TESTS), f);
+	struct failure stored_failure = recorded_failure_load(r->subject.failure);
+	const struct identity stored = {.failure = &stored_failure,
+					.other_tests = json_object_get(r->subject.failure, RECORDED_OTHER_TESTS),
+					.causes = &r->subject.rec.causes,
+					.switches = r->around.stored.cfg.switches};
+	const struct identity now = {.failure = failure, .causes = &(struct causes){cause, cause ? 1 : 0}};
+	const bool same = identity_compare(IDENTITY_RETEST, stored, now) == SAMENESS_SAME;
 
-	failure_clear(&stored);
+	failure_clear(&stored_failure);
 	return same;
 }
 
@@ -57,7 +61,7 @@ bool retest_has_stored_symptom(const struct retest *r, const struct run_result *
 	bool has = false;
 
 	for (size_t i = 0; outcome_is_bad(res) && i < all.n; i++)
-		has |= is_stored_symptom(r, &all.v[i]);
+		has |= retest_matches_stored(r, &all.v[i], NULL);
 	failures_clear(&all);
 	return has;
 }
@@ -66,7 +70,7 @@ static void offer(struct retest *r, size_t group, struct retest_failure f, const
 {
 	struct failure own = failure_of(&t->res, failure_key(&r->groups.v[group].failure));
 
-	f.same = is_stored_symptom(r, &own);
+	f.same = retest_matches_stored(r, &own, NULL);
 	failure_clear(&own);
 	if (!precedes(&f, &r->failures[group]))
 		return;

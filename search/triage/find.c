@@ -7,14 +7,10 @@
 #include "engine/pack/folder.h"
 #include "engine/find/describe.h"
 #include "run/result.h"
-#include "run/result/failed_calls.h"
-#include "engine/report/recorded_failure.h"
 #include "engine/threads/race.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
 #include "run/vary/values.h"
-#include "search/clock/clock.h"
-#include "search/triage/find_sites.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -351,11 +347,6 @@ void find_add_test(struct find *find, const char *text)
 		strvec_add(&find->other_tests, text);
 }
 
-bool find_pins(const struct find *find, const struct failure *failure)
-{
-	return failure_same_symptom(&find->pinned, failure) || recorded_tests_have(find->pinned_tests, failure);
-}
-
 const struct cause *find_proved_cause(const struct find *find)
 {
 	for (size_t i = 0; i < find->record.causes.n; i++)
@@ -380,100 +371,12 @@ void find_free(struct find *find)
 
 /* ---- two finds ---- */
 
-static bool any_pair(const struct find *a, const struct find *b,
-		     bool (*holds)(const struct cause *x, const struct cause *y))
-{
-	for (size_t i = 0; i < a->record.causes.n; i++)
-		for (size_t k = 0; k < b->record.causes.n; k++)
-			if (a->record.causes.v[i].key && b->record.causes.v[k].key &&
-			    holds(&a->record.causes.v[i], &b->record.causes.v[k]))
-				return true;
-	return false;
-}
-
-/* The key is not enough: a shrunk run may keep a switch that only sets the timing, and names the lines of another bug.
- * A failure on a real file system must not hide under an earlier one that needs posix.
- */
-static bool proved_alike(const struct cause *x, const struct cause *y)
-{
-	return x->proved && y->proved && json_equal(x->remedy, y->remedy) && (!x->needs_posix || y->needs_posix);
-}
-
-static bool both_have_keys(const struct cause *x, const struct cause *y)
-{
-	return true;
-}
-
-/* The ingredients of a find that is not shrunk are those that it had, so they cannot show that it needs the pin's. */
-static bool needs_other_faults(const struct find *pinned, const struct find *later)
-{
-	const unsigned needed = find_needed_faults(pinned);
-
-	return find_foreign_faults(pinned, later->ingredients) ||
-	       (needed && !(later->record.shrunk && (later->ingredients & needed)));
-}
-
-/*
- * The caller has tried the remedy of the earlier one in vain. That refutes a missing sync. It does not refute a race,
- * which the scheduler can also show without a switch.
- */
-static bool has_other_cause(const struct find *earlier, const struct find *later)
-{
-	const struct cause *proved = find_proved_cause(earlier);
-
-	if (earlier->pin ? earlier->lacked_values == later->index + 1 : find_needs_more_values(earlier, later))
-		return true;
-	if (earlier->pinned.stored && !failure_same_assertion(&earlier->pinned, &later->record.failure))
-		return true;
-	if (earlier->pin && !earlier->avoidance.remedy &&
-	    (earlier->refused == later->index + 1 || sites_differ(&earlier->record.plan, &later->record.plan)))
-		return true;
-	if ((earlier->record.lacks_retry && !later->record.lacks_retry && later->record.shrunk) ||
-	    (clock_blames_date(&earlier->record.causes) && find_needed_faults(later) &&
-	     !clock_blames_date(&later->record.causes)) ||
-	    (clock_blames_date(&later->record.causes) && find_needed_faults(earlier) &&
-	     !clock_blames_date(&earlier->record.causes)) ||
-	    (earlier->tolerated && !later->tolerated) || earlier->gave_up != later->gave_up ||
-	    find_is_beyond_quiet(earlier) != find_is_beyond_quiet(later))
-		return true;
-	/* A stall also shows what a shorter preemption does, but a failure without one must not hide behind it. */
-	if (earlier->stall_ns)
-		return !later->stall_ns;
-	if (later->stall_ns && !(earlier->ingredients & ~INGREDIENT_SWITCH))
-		return false;
-	if (find_needs_absent_disk_error(earlier, later->ingredients))
-		return true;
-	if (any_pair(earlier, later, both_have_keys))
-		return !any_pair(earlier, later, cause_shares_place);
-	if (find_is_harsher(earlier, later->harm) || (proved && !is_race(proved)) ||
-	    (earlier->pin && needs_other_faults(earlier, later)))
-		return true;
-	return earlier->ingredients && later->ingredients && !(earlier->ingredients & later->ingredients);
-}
-
 bool find_shares_symptom(const struct find *a, const struct find *b)
 {
 	for (size_t i = 0; i < b->ngroups; i++)
 		if (find_has_group(a, b->groups[i]))
 			return true;
 	return false;
-}
-
-/* One mishandled error shows in many ways, and values of -vary only decide whether a run reaches its syscall. */
-static bool mishandle_same_error(const struct find *a, const struct find *b)
-{
-	return !find_is_accepted(a) && !find_is_accepted(b) &&
-	       failed_calls_alike(&a->record.causes, &b->record.causes, !find_shares_symptom(a, b));
-}
-
-/* A pin file accepts only its own symptom. One option accepts all undone reads, so they are one find, and join no
- * other. */
-bool find_same_cause(const struct find *earlier, const struct find *later)
-{
-	if (find_is_undone_read(earlier) || (find_is_undone_read(later) && !earlier->pin))
-		return find_is_undone_read(earlier) && find_is_undone_read(later);
-	return (find_shares_symptom(earlier, later) && !has_other_cause(earlier, later)) ||
-	       (!earlier->pin && any_pair(earlier, later, proved_alike)) || mishandle_same_error(earlier, later);
 }
 
 bool find_take_if_simpler(struct find *find, struct find *other)

@@ -61,7 +61,6 @@ struct find {
 	bool is_postponed;        /* its shrinking has yielded to the search, and is still due */
 	bool resumed;             /* it was shrunk again after it was cut short */
 	uint64_t refused;         /* of a known find: trial.index + 1 of the last run with another message or file */
-	uint64_t lacked_values;   /* likewise, for find_needs_other_values() */
 	bool site_seen;           /* a run has had the message or file of its fault */
 	size_t *groups, ngroups;  /* its symptoms, as indexes into finds.groups */
 };
@@ -70,6 +69,12 @@ struct find {
 static inline bool find_is_accepted(const struct find *find)
 {
 	return find->pin || find->tolerated;
+}
+
+/* Returns whether the find makes the command fail: it is neither accepted nor a match of -until-output. */
+static inline bool find_fails_command(const struct find *find)
+{
+	return !find_is_accepted(find) && !find->matched;
 }
 
 /* Returns whether its symptom is an undone read. The pins of earlier releases do not say so. */
@@ -116,14 +121,10 @@ void find_add_group(struct find *find, size_t group);
 /* Notes that the find has another symptom too. */
 void find_add_also(struct find *find, const char *text);
 void find_add_test(struct find *find, const char *text);
-/* Whether the pin file of a known find has this symptom. */
-bool find_pins(const struct find *find, const struct failure *failure);
 /* Its cause with a remedy that made the shrunk run pass, or NULL. */
 const struct cause *find_proved_cause(const struct find *find);
 
 bool find_shares_symptom(const struct find *a, const struct find *b);
-/* Whether they share a remedy or their failed syscalls, or have one symptom and shrinking has shown no difference. */
-bool find_same_cause(const struct find *earlier, const struct find *later);
 /* If `other` needs fewer faults and does no more harm, exchanges the runs that the two describe. Returns whether it
  * did. */
 bool find_take_if_simpler(struct find *find, struct find *other);

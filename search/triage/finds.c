@@ -6,6 +6,7 @@
 #include "run/result.h"
 #include "search/hunt/hunt.h"
 #include "search/pin/pin.h"
+#include "search/triage/identity.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -23,7 +24,7 @@ size_t finds_failures(const struct finds *f)
 	size_t n = 0;
 
 	for (size_t i = 0; i < f->n; i++)
-		n += !find_is_accepted(f->v[i]) && !f->v[i]->matched;
+		n += find_fails_command(f->v[i]);
 	return n;
 }
 
@@ -38,12 +39,19 @@ struct find *finds_of_group(const struct finds *f, size_t group)
 	return first;
 }
 
-struct find *finds_alike(const struct finds *f, const struct find *other)
+struct find *finds_alike(const struct finds *f, const struct find *other, const struct run_config *cfg)
 {
+	struct identity later = identity_of(other);
+
+	later.cfg = cfg;
 	for (int same_symptom = 1; same_symptom >= 0; same_symptom--)
-		for (size_t i = 0; i < f->n; i++)
-			if (find_shares_symptom(f->v[i], other) == same_symptom && find_same_cause(f->v[i], other))
+		for (size_t i = 0; i < f->n; i++) {
+			const enum identity_column column = f->v[i]->pin ? IDENTITY_KNOWN : IDENTITY_HUNT;
+
+			if (find_shares_symptom(f->v[i], other) == same_symptom &&
+			    identity_compare(column, identity_of(f->v[i]), later) == SAMENESS_SAME)
 				return f->v[i];
+		}
 	return NULL;
 }
 
@@ -60,20 +68,12 @@ static void add_own_group(const struct finds *f, struct find *find, const struct
 	}
 }
 
-/* Only the shard has run the remedies, so its verdict on what is known stands. */
-static bool is_same(const struct find *earlier, const struct find *find)
-{
-	if (earlier->pin || find->pin)
-		return earlier->pin && find->pin && !strcmp(earlier->pin, find->pin);
-	return find_same_cause(earlier, find);
-}
-
 void finds_merge(struct finds *f, struct find *find, const struct run_result *res)
 {
 	if (res)
 		add_own_group(f, find, res);
 	for (size_t i = 0; i < f->n; i++) {
-		if (!is_same(f->v[i], find))
+		if (identity_compare(IDENTITY_MERGE, identity_of(f->v[i]), identity_of(find)) != SAMENESS_SAME)
 			continue;
 		if (!f->v[i]->avoided_by.len)
 			buf_add(&f->v[i]->avoided_by, find->avoided_by.data, find->avoided_by.len);

@@ -18,8 +18,11 @@ struct find *finds_append(struct finds *f, struct find *find);
 size_t finds_failures(const struct finds *f);
 /* The first find with this symptom, or NULL. One that is not known goes first. */
 struct find *finds_of_group(const struct finds *f, size_t group);
-/* The find that has the same cause as `other`, by what their shrinking has shown; or NULL. */
-struct find *finds_alike(const struct finds *f, const struct find *other);
+/*
+ * Returns the first find or pin that is the same failure as `other` (identity.h), or NULL. It prefers those that share
+ * a symptom with it. `cfg` has the options of the run that `other` came from.
+ */
+struct find *finds_alike(const struct finds *f, const struct find *other, const struct run_config *cfg);
 /*
  * Takes over the find of a shard, and makes it one with an earlier find of the same cause. `res` is the result of its
  * run, which f->groups has counted; NULL for a known find that the shard has not seen.

@@ -28,6 +28,7 @@
 #include "search/hunt/recipe.h"
 #include "search/triage/disk_options.h"
 #include "search/triage/fit.h"
+#include "search/triage/identity.h"
 #include "search/triage/known.h"
 #include "search/triage/lasting.h"
 #include "search/triage/runs.h"
@@ -97,9 +98,12 @@ static void match_pins(struct triage *tr, const struct trial *t, size_t group)
 {
 	struct failure own = failure_of(&t->res, failure_key(failure_of_group(tr, group)));
 
-	for (size_t i = 0; i < tr->finds.n && tr->finds.v[i]->pin; i++)
-		if (verdict_status(t->res.cls) == STATUS_FAIL && find_pins(tr->finds.v[i], &own))
+	for (size_t i = 0; i < tr->finds.n && tr->finds.v[i]->pin; i++) {
+		const struct identity pin = identity_of(tr->finds.v[i]);
+
+		if (verdict_status(t->res.cls) == STATUS_FAIL && identity_has_symptom(&pin, &own))
 			find_add_group(tr->finds.v[i], group);
+	}
 	failure_clear(&own);
 }
 
@@ -404,10 +408,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 		recipe_describe_date(x->t->user, &fresh->record.notes);
 	triage_rate(tr, fresh);
 	fresh->avoided_after = tr->started;
-	for (size_t i = 0; i < tr->finds.n; i++)
-		if (find_needs_other_values(tr->finds.v[i], &x->t->cfg))
-			tr->finds.v[i]->lacked_values = x->t->index + 1;
-	alike = finds_alike(&tr->finds, fresh);
+	alike = finds_alike(&tr->finds, fresh, &x->t->cfg);
 	if (!alike || triage_find_is_likelier(tr, fresh, alike))
 		return finds_append(&tr->finds, fresh);
 	tr->samples[group] += has_new_cause; /* such a shrink counts only if it was in vain */

@@ -1,7 +1,7 @@
 /*
  * One failure of a run: what failed, when, and whether another failure is the same (docs/reference/verdicts.md).
  * Two failures can have the same symptom, the same assertion, or the same cause. Only further runs show a cause, so
- * find_same_cause() in search/triage/find.h compares those.
+ * identity_compare() in search/triage/identity.h compares those.
  */
 #ifndef RESULT_SYMPTOM_FAILURE_H
 #define RESULT_SYMPTOM_FAILURE_H

@@ -1,19 +1,19 @@
 /* Tests what each command answers to "is this the same failure?", for pairs of finds and pins. */
-#include "search/flaky/suite.c"
-#include "search/retest/pinned_cause.c"
-#include "search/retest/retest_failures.c"
+#include "search/triage/identity.h"
 
 #include "base/mem.h"
 #include "engine/report/recorded_failure.h"
 #include "engine/threads/race.h"
 #include "engine/threads/stall.h"
 #include "search/flaky/test_record.h"
+#include "search/retest/retest.h"
 #include "search/triage/finds.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -87,13 +87,11 @@ struct side {
 	bool refuses_later;          /* further runs have shown that the later failure needs another message or file */
 };
 
-enum command { HUNT, KNOWN, RETEST, FLAKY, FLAKY_KNOWN, MERGE, COMMANDS };
-
 static const struct row {
 	const char *name;
 	struct side earlier, later;
 	/*
-	 * A character for each command: hunt, -known, retest, flaky, flaky -known and merge. It is '=' if the two are
+	 * A character for each column: hunt, -known, retest, flaky, flaky -known and merge. It is '=' if the two are
 	 * the same, and '.' if not. -known and retest get the pin of the earlier one. For flaky, '>' means that they
 	 * are the same, and that the later one replaces the earlier.
 	 */
@@ -457,8 +455,9 @@ static struct find *pin_of(const struct side *side)
 /* Puts the finds into one group or into two, as a hunt does by their symptoms. */
 static void add_groups(struct find *earlier, struct find *later)
 {
+	const struct identity pin = identity_of(earlier);
 	const bool shared = earlier->pinned.stored
-				    ? find_pins(earlier, &later->record.failure)
+				    ? identity_has_symptom(&pin, &later->record.failure)
 				    : failure_same_symptom(&earlier->record.failure, &later->record.failure);
 
 	find_add_group(earlier, 0);
@@ -477,9 +476,8 @@ static char ask_hunt(const struct row *row, struct find *earlier, struct find *l
 	bool same;
 
 	add_groups(earlier, later);
-	earlier->lacked_values = find_needs_other_values(earlier, &cfg);
 	finds_append(&finds, earlier);
-	same = finds_alike(&finds, later);
+	same = finds_alike(&finds, later, &cfg);
 	finds_clear(&finds);
 	find_free(later);
 	return same ? '=' : '.';
@@ -492,10 +490,10 @@ static char ask_retest(const struct row *row, struct find *earlier, struct find 
 	struct retest r = {
 		.subject = {.failure = recorded_failure_of(&row->earlier), .rec.causes = earlier->record.causes},
 		.around.stored.cfg.switches = switches};
-	bool same = is_stored_symptom(&r, &later->record.failure);
+	bool same = retest_matches_stored(&r, &later->record.failure, NULL);
 
 	for (size_t i = 0; i < later->record.causes.n; i++)
-		same |= is_stored_cause(&r, &later->record.causes.v[i]);
+		same |= retest_matches_stored(&r, NULL, &later->record.causes.v[i]);
 	json_decref(r.subject.failure);
 	json_decref(switches);
 	find_free(earlier);
@@ -535,8 +533,11 @@ static char ask_flaky_known(const struct row *row, struct find *earlier, struct 
 {
 	const char *env[] = {row->later.env, NULL};
 	const struct run_config cfg = {.env = (void *)env, .env_options = (void *)env};
-	const bool same = pin_accepts(earlier, later, &cfg);
+	struct identity failure = identity_of(later);
+	bool same;
 
+	failure.cfg = &cfg;
+	same = identity_compare(IDENTITY_FLAKY_KNOWN, identity_of(earlier), failure) == SAMENESS_SAME;
 	find_free(earlier);
 	find_free(later);
 	return same ? '=' : '.';
@@ -558,15 +559,15 @@ static char ask_merge(const struct row *row, struct find *earlier, struct find *
 	return same ? '=' : '.';
 }
 
-static void ask_all(const struct row *row, char answers[COMMANDS + 1])
+static void ask_all(const struct row *row, char answers[IDENTITY_COLUMNS + 1])
 {
-	answers[HUNT] = ask_hunt(row, find_of(&row->earlier), find_of(&row->later));
-	answers[KNOWN] = ask_hunt(row, pin_of(&row->earlier), find_of(&row->later));
-	answers[RETEST] = ask_retest(row, pin_of(&row->earlier), find_of(&row->later));
-	answers[FLAKY] = ask_flaky(row, find_of(&row->earlier), find_of(&row->later));
-	answers[FLAKY_KNOWN] = ask_flaky_known(row, pin_of(&row->earlier), find_of(&row->later));
-	answers[MERGE] = ask_merge(row, find_of(&row->earlier), find_of(&row->later));
-	answers[COMMANDS] = 0;
+	answers[IDENTITY_HUNT] = ask_hunt(row, find_of(&row->earlier), find_of(&row->later));
+	answers[IDENTITY_KNOWN] = ask_hunt(row, pin_of(&row->earlier), find_of(&row->later));
+	answers[IDENTITY_RETEST] = ask_retest(row, pin_of(&row->earlier), find_of(&row->later));
+	answers[IDENTITY_FLAKY] = ask_flaky(row, find_of(&row->earlier), find_of(&row->later));
+	answers[IDENTITY_FLAKY_KNOWN] = ask_flaky_known(row, pin_of(&row->earlier), find_of(&row->later));
+	answers[IDENTITY_MERGE] = ask_merge(row, find_of(&row->earlier), find_of(&row->later));
+	answers[IDENTITY_COLUMNS] = 0;
 }
 
 /* ---- tests ---- */
@@ -576,7 +577,7 @@ static void finds_are_compared(void **state)
 	size_t wrong = 0;
 
 	for (const struct row *row = rows; row < rows + ARRAY_LEN(rows); row++) {
-		char answers[COMMANDS + 1];
+		char answers[IDENTITY_COLUMNS + 1];
 
 		ask_all(row, answers);
 		if (strcmp(answers, row->expected) != 0) {
@@ -585,6 +586,36 @@ static void finds_are_compared(void **state)
 		}
 	}
 	assert_int_equal(wrong, 0);
+}
+
+/* Compares the answers in each row of the reference's table with those of the same row in the code. */
+static void the_reference_shows_the_table(void **state)
+{
+	static const char *const cells[] = {[SAMENESS_SKIP] = " |",
+					    [SAMENESS_DIFFERENT] = " differ |",
+					    [SAMENESS_SAME] = " same |",
+					    [SAMENESS_REPLACES] = " replaces |"};
+	FILE *page = fopen("docs/reference/same-failure.md", "r");
+	char line[512];
+
+	assert_non_null(page);
+	do
+		assert_non_null(fgets(line, sizeof line, page));
+	while (strcmp(line, "|---|---|---|---|---|---|---|\n") != 0);
+	for (size_t i = 0; i < identity_rule_count; i++) {
+		struct buf expected = {0};
+
+		buf_adds(&expected, "|");
+		for (size_t column = 0; column < IDENTITY_COLUMNS; column++)
+			buf_adds(&expected, cells[identity_rules[i].answers[column]]);
+		buf_adds(&expected, "\n");
+		assert_non_null(fgets(line, sizeof line, page));
+		assert_string_equal(strchr(line + 1, '|') ?: line, expected.data);
+		buf_clear(&expected);
+	}
+	assert_non_null(fgets(line, sizeof line, page));
+	assert_string_equal(line, "\n");
+	fclose(page);
 }
 
 static void places_are_stored(void **state)
@@ -606,6 +637,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(finds_are_compared),
+		cmocka_unit_test(the_reference_shows_the_table),
 		cmocka_unit_test(places_are_stored),
 	};
 
