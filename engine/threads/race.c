@@ -4,6 +4,7 @@
 #include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "binary/code/stack.h"
+#include "run/result/race_access.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -26,6 +27,11 @@ struct parked {
 static bool has(const json_t *j, const char *key, const char *text)
 {
 	return !strcmp(json_text_at(j, key), text);
+}
+
+static enum race_access kind_of(const json_t *access)
+{
+	return race_access_named(json_text_at(access, "verb"));
 }
 
 static bool same_text(const char *a, const char *b)
@@ -96,12 +102,11 @@ static void add_actor(const json_t *event, struct buf *out)
 
 static void add_object(const json_t *access, struct buf *out)
 {
-	const char *variable = json_text_at(access, "variable"), *verb = json_text_at(access, "verb");
+	const char *variable = json_text_at(access, "variable");
 	const char *slash = strrchr(variable, '/'); /* Go's import path */
 
 	if (!*variable)
-		buf_addf(out, "the %s at 0x%llx",
-			 strstr(verb, "lock") || !strcmp(verb, "waits for") ? "lock" : "memory",
+		buf_addf(out, "the %s at 0x%llx", race_access_is_to_lock(kind_of(access)) ? "lock" : "memory",
 			 (unsigned long long)json_number_at(access, "address"));
 	else
 		buf_adds(out, slash ? slash + 1 : variable);
@@ -112,7 +117,7 @@ static void add_object(const json_t *access, struct buf *out)
 /* Adds only as much of the access's location as differs from the hold's. */
 static void add_own_access(const struct parked *p, const struct event *own, struct buf *out)
 {
-	buf_addf(out, " it %s ", has(own->json, "verb", "waits for") ? "locks" : json_text_at(own->json, "verb"));
+	buf_addf(out, " it %s ", kind_of(own->json) == RACE_WAITS ? "locks" : json_text_at(own->json, "verb"));
 	add_object(own->json, out);
 	if (same_function(own->at, p->hold.at)) {
 		if (own->at->line != p->hold.at->line)
@@ -213,8 +218,7 @@ static void add_library_call(const struct event *e, struct buf *out)
 {
 	const struct stack_frame *called = e->at && e->at > e->stack.v ? e->at - 1 : NULL;
 
-	if (!called || !called->function || strstr(json_text_at(e->json, "verb"), "lock") ||
-	    has(e->json, "verb", "waits for"))
+	if (!called || !called->function || race_access_is_to_lock(kind_of(e->json)))
 		return;
 	if (called->inlined && strstr(called->function, "atomic"))
 		return;
@@ -239,7 +243,7 @@ static void say_other(struct cause *cause, const struct parked *p, const struct 
 /* The side whose conflict names the race: the one that the other thread reached, and did not just wait for. */
 static int main_side(const struct parked *p)
 {
-	return !p->other[BEFORE].json || (p->other[AFTER].json && has(p->other[BEFORE].json, "verb", "waits for"))
+	return !p->other[BEFORE].json || (p->other[AFTER].json && kind_of(p->other[BEFORE].json) == RACE_WAITS)
 		       ? AFTER
 		       : BEFORE;
 }

@@ -4,6 +4,7 @@
 #include "binary/code/debug_frames.h"
 #include "binary/demangle.h"
 #include "run/config/json_text.h"
+#include "run/result/race_access.h"
 #include "tracer/debug/v8/heap.h"
 #include "tracer/hooks/state.h"
 #include "tracer/switches/explain.h"
@@ -152,15 +153,15 @@ static bool in_library_function(const struct stack *stack, const char *part)
 	return found;
 }
 
-static const char *verb_of(const struct seen_access *a, const struct stack *stack)
+static enum race_access kind_of_access(const struct seen_access *a, const struct stack *stack)
 {
 	if (a->kind != CODE_ATOMIC)
-		return a->kind == CODE_READ ? "reads" : "writes";
+		return a->kind == CODE_READ ? RACE_READS : RACE_WRITES;
 	if (a->hooked ? a->operand.locking == LOCKING_RELEASES : in_library_function(stack, "unlock"))
-		return "unlocks";
+		return RACE_UNLOCKS;
 	if (a->hooked ? a->operand.locking == LOCKING_NONE : !in_library_function(stack, "lock"))
-		return "updates";
-	return a->operand.locking == LOCKING_CONTENDED ? "waits for" : "locks";
+		return RACE_UPDATES;
+	return a->operand.locking == LOCKING_CONTENDED ? RACE_WAITS : RACE_LOCKS;
 }
 
 static void set_text(json_t *j, const char *name, const char *text)
@@ -209,7 +210,8 @@ static json_t *access_json(const struct seen_access *a, json_t *variable, bool d
 	frames_of(a, &stack);
 	complete(&stack, debug_files);
 	j = json_pack("{s:i,s:I,s:s,s:I,s:o}", "thread", a->thread, "goroutine", (json_int_t)a->goroutine, "verb",
-		      verb_of(a, &stack), "address", (json_int_t)a->operand.address, "stack", stack_to_json(&stack));
+		      race_access_name(kind_of_access(a, &stack)), "address", (json_int_t)a->operand.address, "stack",
+		      stack_to_json(&stack));
 	json_object_update(j, variable);
 	stack_clear(&stack);
 	return j;
@@ -241,7 +243,7 @@ static void set_conflicts(json_t *j, const struct hold *h, bool debug_files)
 static void set_watched(json_t *j, const struct hold *h)
 {
 	json_t *other = json_pack("{s:i,s:s}", "thread", h->watched.other_thread, "verb",
-				  h->watched.written ? "writes" : "accesses");
+				  race_access_name(h->watched.written ? RACE_WRITES : RACE_UNKNOWN));
 
 	set_text(j, "code", h->watched.code);
 	json_object_set_new(j, "address", json_integer(h->by->spec.data));
