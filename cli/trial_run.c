@@ -13,19 +13,30 @@
 /* Needs exec, fork, a file and a signal handler, and no program but the shell. */
 #define SCRIPT "trap 'exit 0' USR1; (echo ok >/dev/shm/f) && read -r word </dev/shm/f && kill -USR1 $$; exit 1"
 
-static void set_failure(struct finding *f, const char *message)
-{
-	const char *advice = strstr(message, DOCTOR_ADVICE);
-	int length = (int)(advice ? (size_t)(advice - message) : strlen(message));
+/* The remedy that the checks of the host have named for the present simulation, or "". */
+static char host_advice[sizeof((struct finding *)NULL)->advice];
 
-	if (advice)
-		advice += strlen(DOCTOR_ADVICE);
-	else
-		advice =
-			"try in another directory; if that fails too, report it with this output and /proc/self/mountinfo";
+static int preflight(struct err *e)
+{
+	return doctor_preflight_apart(host_advice, sizeof host_advice, e);
+}
+
+/* Stores the remedy in host_advice and leaves the message unchanged, because doctor prints the two apart. */
+static void keep_advice(char *message, size_t size)
+{
+	if (!*host_advice)
+		snprintf(host_advice, sizeof host_advice, "%s", doctor_advice_for(message) ?: "");
+}
+
+/* Marks the finding as failed. If `advice` is "", the finding gets a general one. */
+static void set_failure(struct finding *f, const char *message, const char *advice)
+{
+	static const char general[] =
+		"try in another directory; if that fails too, report it with this output and /proc/self/mountinfo";
+
 	f->ok = false;
-	snprintf(f->text, sizeof f->text, "a simulation: %.*s", length, message);
-	snprintf(f->advice, sizeof f->advice, "%s", advice);
+	snprintf(f->text, sizeof f->text, "a simulation: %.*s", (int)strlen(message), message);
+	snprintf(f->advice, sizeof f->advice, "%s", *advice ? advice : general);
 }
 
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
@@ -47,7 +58,7 @@ static void result(void *ctx, struct trial *t)
 	a->finding->ok = true;
 	memcpy(a->last_line, t->res.last_line, sizeof a->last_line);
 	if (t->res.cls != a->expected)
-		set_failure(a->finding, t->res.message);
+		set_failure(a->finding, t->res.message, host_advice);
 }
 
 static void simulate(char *script, struct attempt *a)
@@ -56,23 +67,29 @@ static void simulate(char *script, struct attempt *a)
 	char timeout[] = "-timeout", seconds[] = "60", shell[] = "/bin/sh", c[] = "-c";
 	char *argv[] = {timeout, seconds, shell, c, script, NULL};
 	const struct source source = {.ctx = a, .count = 1, .next = next, .result = result, .aside = true};
+	struct simulator simulator = real_simulator;
 	struct engine en;
 	struct run_options o;
 	struct err e = {0};
 
 	*f = (struct finding){.name = "run", .text = "a simulation"};
 	if (access(shell, X_OK) < 0) {
-		set_failure(f, "/bin/sh is missing" DOCTOR_ADVICE "install a shell; doctor needs one for its run");
+		set_failure(f, "/bin/sh is missing", "install a shell; doctor needs one for its run");
 		return;
 	}
 	run_options_init(&o);
 	if (run_options_parse(&o, FOR_RUN, (int)ARRAY_LEN(argv) - 1, argv, &e) < 0)
 		BUG("the options of doctor's run: %s", e.msg);
+	simulator.preflight = preflight;
+	simulator.explain = keep_advice;
+	*host_advice = 0;
+	engine_use(&simulator);
 	if (engine_open(&en, &o, REPORT_NONE) == 0)
 		engine_run(&en, &source);
 	if (engine_take_error(&en, &e))
-		set_failure(f, e.msg);
+		set_failure(f, e.msg, host_advice);
 	engine_close(&en);
+	engine_use(&real_simulator);
 	run_options_clear(&o);
 	sweep_reraise(en.tally.signal);
 }
@@ -106,7 +123,7 @@ void doctor_try_sources(struct finding *f)
 	if (run.ok)
 		simulate(script.data, &second);
 	if (run.ok && *words != '=')
-		set_failure(&run, words);
+		set_failure(&run, words, "");
 	for (unsigned i = 0; i < SOURCES_MAX; i++) {
 		const char *word = strsep(&words, " "), *again = strsep(&words_again, " ");
 

@@ -51,7 +51,11 @@ const struct finding *doctor_check(enum host_check check);
  * results, or the command would hang. It also prepares the plain sandbox. 0, or -1 with *e.
  */
 int doctor_preflight(struct err *e);
+/* Does the same, but writes the remedy to `advice` instead of appending it to the error. It is "" if there is none. */
+int doctor_preflight_apart(char *advice, size_t size, struct err *e);
 
+/* Returns the likely cause and the remedy for the message of a run that simrun could not make, or NULL. */
+const char *doctor_advice_for(const char *message);
 /* Appends the cause and the remedy to the one-line message of a run that simrun could not make, if a check fails. */
 void doctor_explain(char *message, size_t size);
 

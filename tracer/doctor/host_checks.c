@@ -170,16 +170,35 @@ static int prepare_plain_sandbox(struct err *e)
 	return host_filters_syscalls() && outer_filter_probe(e) < 0 ? -1 : scratch_begin(e);
 }
 
-int doctor_preflight(struct err *e)
+int doctor_preflight_apart(char *advice, size_t size, struct err *e)
 {
 	struct probe_step step = {0};
-	char advice[sizeof((struct finding *)NULL)->advice];
 
+	*advice = 0;
 	/* A filter may kill the caller. */
 	if (host_filters_syscalls() ? probe_in_child(probe_preflight, &step) : probe_preflight(&step))
 		return sandbox_in_use() == SANDBOX_PLAIN ? prepare_plain_sandbox(e) : 0;
-	diagnose_step(&step, advice, sizeof advice);
-	return err_set(e, 0, "cannot start a run: %s: %s" DOCTOR_ADVICE "%s", step.name, step_failure(&step), advice);
+	diagnose_step(&step, advice, size);
+	return err_set(e, 0, "cannot start a run: %s: %s", step.name, step_failure(&step));
+}
+
+/* Appends the advice to the message, and shortens the message if both do not fit. */
+static void append_advice(char *message, size_t size, const char *advice)
+{
+	const size_t needed = sizeof DOCTOR_ADVICE + strlen(advice);
+	const size_t at = MIN(strlen(message), size > needed ? size - needed : 0);
+
+	snprintf(message + at, size - at, DOCTOR_ADVICE "%s", advice);
+}
+
+int doctor_preflight(struct err *e)
+{
+	char advice[sizeof((struct finding *)NULL)->advice];
+	const int rc = doctor_preflight_apart(advice, sizeof advice, e);
+
+	if (*advice)
+		append_advice(e->msg, sizeof e->msg, advice);
+	return rc;
 }
 
 /* The advice of the first check that fails, or NULL. */
@@ -210,19 +229,15 @@ static const char *advice_by_error(const char *message)
 	return "simrun runs under a seccomp filter: try without it (Docker: --security-opt seccomp=unconfined)";
 }
 
+const char *doctor_advice_for(const char *message)
+{
+	return first_advice() ?: advice_by_error(message);
+}
+
 void doctor_explain(char *message, size_t size)
 {
-	const char *advice;
-	size_t needed, at;
+	const char *advice = strstr(message, DOCTOR_ADVICE) ? NULL : doctor_advice_for(message);
 
-	if (strstr(message, DOCTOR_ADVICE))
-		return;
-	advice = first_advice();
-	if (!advice)
-		advice = advice_by_error(message);
-	if (!advice)
-		return;
-	needed = sizeof DOCTOR_ADVICE + strlen(advice);
-	at = MIN(strlen(message), size > needed ? size - needed : 0);
-	snprintf(message + at, size - at, DOCTOR_ADVICE "%s", advice);
+	if (advice)
+		append_advice(message, size, advice);
 }
