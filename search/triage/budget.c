@@ -3,9 +3,12 @@
 #include "base/mem.h"
 
 enum {
-	DROPPING_RUNS = 8, /* usually enough to drop the faults that a failure does not need */
+	DROPPING_RUNS = 8, /* these runs usually suffice to drop the faults that a failure does not need */
+	/* An explanation with explaining.may_overrun always gets this much time. */
 	OVERRUN_MS = 5000,
+	/* Polishing one find may take 1/20 of -for. */
 	POLISH_PARTS = 20,
+	/* Triage revisits old symptoms until it has used 1/3 of -for. The last third is also the hunt's ending. */
 	REVISIT_PARTS = 3,
 };
 
@@ -16,7 +19,10 @@ int64_t budget_deadline_ms(int64_t for_ms)
 	return for_ms + MAX(for_ms / OVERTIME_PARTS, (int64_t)OVERTIME_MIN_MS);
 }
 
-/* The search has no share against a new failure, because a further find would stay unexplained too. */
+/*
+ * Returns whether shrinking may start another run. The remaining time is divided equally among this failure and those
+ * that wait. The search gets no share against a new failure, because any further find would stay unexplained too.
+ */
 bool budget_may_explain(const struct explaining *x)
 {
 	const bool is_minor = x->needs_posix || !x->is_first;
@@ -33,14 +39,17 @@ bool budget_is_ending(int64_t for_ms, int64_t elapsed_ms)
 	return for_ms && for_ms - elapsed_ms < for_ms / REVISIT_PARTS;
 }
 
-/* A costly chain takes minutes to shrink, in which the search can find other bugs, or this one with a few faults. */
+/*
+ * Returns whether to postpone the shrinking of a chain whose runs are expensive. That shrinking takes minutes, in which
+ * the search can find other bugs, or this one with few faults.
+ */
 bool budget_postpones_explaining(const struct explaining *x)
 {
 	enum { COSTLY_CHAIN_CALLS = 25000 };
 
 	if (!x->holds_search || x->may_overrun || x->chain_calls < COSTLY_CHAIN_CALLS)
 		return false;
-	/* The ending must have the time to go on, even if a long run takes half of it. */
+	/* Postpone only if the hunt's last third has time to resume, even if one long run takes half of that third. */
 	return !x->for_ms || (!budget_is_ending(x->for_ms, x->began_ms + x->spent_ms) &&
 			      budget_may_resume(x->for_ms / REVISIT_PARTS / 2, x->chain_ms));
 }
@@ -60,7 +69,10 @@ uint64_t budget_optional_runs(uint64_t planned, uint64_t made)
 	return planned / 2 > made ? planned / 2 - made : 0;
 }
 
-/* Polish delays a find and does not change its cause. So it gets many runs only while they are cheap. */
+/*
+ * Returns the number of runs after which a shrink stops polishing. Polishing delays a find and does not change its
+ * cause, so it gets many runs only if they are cheap.
+ */
 uint64_t budget_polishing_runs(uint64_t optional, uint64_t run_calls)
 {
 	enum { CHEAP_CALLS = 30000, EXPENSIVE_PARTS = 16 };

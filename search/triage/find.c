@@ -98,11 +98,14 @@ bool find_needs_absent_disk_error(const struct find *find, unsigned ingredients)
 	       (find->ingredients & ~ingredients & INGREDIENT_DISK_ERROR);
 }
 
-/* A find that is not shrunk may not need its worst fault, so there only mild faults make a difference. */
+/*
+ * Returns whether the find needs more harm than `harm`. An unshrunk find may not need its worst fault, so it counts as
+ * harsher only than mild faults.
+ */
 bool find_is_harsher(const struct find *find, enum harm harm)
 {
 	if (find->pin && harm == HARM_ABRUPT_STOP && find->harm == HARM_CRASH)
-		return false; /* to the program, that is the accepted crash */
+		return false; /* to the program, an unhandled SIGTERM is the same as the pinned crash */
 	return find->record.shrunk || find->pin ? harm < find->harm : harm <= HARM_MILD && find->harm > HARM_MILD;
 }
 
@@ -128,9 +131,10 @@ static bool strikes_often(const struct plan *plan)
 	return strikes > FEW_STRIKES;
 }
 
-/* A power loss is both a restart and a loss. The cause says which of the two matters. */
+/* Derives the find's families, harm, stall and avoidance from its plan and causes. */
 void find_explain(struct find *find)
 {
+	/* A power loss is both a restart and a loss of operations. The cause says which of the two matters. */
 	find->ingredients = ingredients_of_plan(&find->record.plan);
 	for (size_t i = 0; i < find->record.causes.n; i++) {
 		const struct cause *cause = &find->record.causes.v[i];
@@ -193,6 +197,7 @@ static struct strvec needed_values(const struct find *find)
 	return (struct strvec){0};
 }
 
+/* Returns whether a run with `cfg` has exactly the values of -vary that the pinned find needs. */
 static bool has_needed_values(const struct find *find, const struct run_config *cfg)
 {
 	const struct strvec needed = needed_values(find);
@@ -214,7 +219,10 @@ static bool has_needed_values(const struct find *find, const struct run_config *
 	return has;
 }
 
-/* Another unusual value of the variable, such as a still smaller buffer, most likely shows the same bug. */
+/*
+ * Returns whether the run has the usual value for a variable of which the find needs an unusual one. Any other unusual
+ * value, such as a still smaller buffer, most likely shows the same bug.
+ */
 static bool has_usual_value_instead(const struct find *find, const struct run_config *cfg)
 {
 	json_t *all = values_of(cfg), *unusual = values_unusual(cfg), *value;
@@ -315,7 +323,7 @@ void find_suggest_dependency(struct find *find, const struct strvec *stock)
 
 void find_count(struct find *find, uint64_t run)
 {
-	if (find->last_run == run) /* it may have several symptoms of one run */
+	if (find->last_run == run) /* several symptoms of one run count once */
 		return;
 	find->last_run = run;
 	find->run = find->count++ ? MIN(find->run, run) : run;

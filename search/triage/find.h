@@ -1,4 +1,7 @@
-/* One find of a hunt: a cause, the run that shows it, and how often it was seen. finds_print.c has its text. */
+/*
+ * A find of a hunt is one cause of failure, with the run that shows it and a count of such runs. finds_print.c prints
+ * it.
+ */
 #ifndef HUNT_FIND_H
 #define HUNT_FIND_H
 
@@ -25,47 +28,53 @@ enum ingredient {
 };
 
 struct find {
-	struct find_record record; /* it lacks a directory only for a known find that no run has shown */
+	struct find_record record; /* record.dir is NULL only for a pin that no run has matched */
 	struct demands demands;
+	/* The families of faults (enum ingredient) that the find needs, or that its run had if it is not shrunk. */
 	unsigned ingredients;
-	enum harm harm;   /* the least with which a run has shown it */
-	int64_t stall_ns; /* that it needs; 0: none */
-	bool tolerated;   /* that exceeds -max-stall, or something has expired; it does not fail the command */
-	bool gave_up;     /* it is tolerated because the driver has only given up (lasting.h) */
-	bool is_diffuse;  /* it has no proved cause, and its faults strike too often for a reader to follow */
+	enum harm harm;   /* the least harm with which a run has shown the find */
+	int64_t stall_ns; /* the length of the stall that the find needs, or 0 */
+	/*
+	 * The find does not fail the command, because its stall exceeds -max-stall, something has expired, or the
+	 * driver gave up.
+	 */
+	bool tolerated;
+	bool gave_up;    /* the find is tolerated because the driver only ran out of retries (lasting.h) */
+	bool is_diffuse; /* the find has no proved cause, and its faults fire too often for a reader to follow */
 
-	uint64_t count;             /* of the runs that showed it */
-	uint64_t run;               /* the first of them */
+	uint64_t count;             /* the number of runs that showed the find */
+	uint64_t run;               /* the number of the first such run */
 	uint64_t index;             /* trial.index of the run that its record comes from */
 	struct strvec also;         /* the texts of other symptoms that its remedy removes too */
 	struct strvec other_tests;  /* the texts of the other tests that fail in its run */
-	bool matched;               /* it is no failure, but the run that -until-output looks for */
-	enum report_match reported; /* at the end of simrun flaky -failed */
+	bool matched;               /* the find is no failure, but the run that -until-output looks for */
+	enum report_match reported; /* how well the find matches the report of simrun flaky -failed; set at the end */
 
-	char *pin;             /* the pin file that makes it known; NULL: it fails the command */
+	char *pin;             /* the path of the pin file that accepts the find, or NULL */
 	struct failure pinned; /* the failure in that file */
-	json_t *pinned_tests;  /* the keys of its other tests; or NULL */
+	json_t *pinned_tests;  /* the keys of the other tests that fail in the pinned run, or NULL */
 
 	struct avoidance avoidance;
-	struct buf avoided_by; /* printable, as "-durable write:log"; empty if it cannot be avoided */
+	/* The options that avoid the find, as in "-durable write:log"; empty if there are none. */
+	struct buf avoided_by;
 	uint64_t avoided_runs;
 
 	/* Private to the hunt. */
-	uint64_t avoided_after;   /* the last run that started before its cause was known */
+	uint64_t avoided_after;   /* the last run that started before the hunt knew how to avoid the find */
 	unsigned milder_probes;   /* runs that were repeated without their most harmful faults */
 	unsigned simpler_tries;   /* later runs that were shrunk because they had fewer faults */
 	unsigned cause_probes;    /* later runs that were repeated to check that they have its cause */
-	uint64_t next_probed_run; /* the earliest run that is checked next */
-	uint64_t last_run;        /* that was counted */
-	uint64_t examined_run;    /* the same among the runs that waited for triage */
-	bool is_postponed;        /* its shrinking has yielded to the search, and is still due */
-	bool resumed;             /* it was shrunk again after it was cut short */
-	uint64_t refused;         /* of a known find: trial.index + 1 of the last run with another message or file */
-	bool site_seen;           /* a run has had the message or file of its fault */
-	size_t *groups, ngroups;  /* its symptoms, as indexes into finds.groups */
+	uint64_t next_probed_run; /* runs with lower numbers get no check of their cause */
+	uint64_t last_run;        /* the last run that find_count() has counted */
+	uint64_t examined_run;    /* the last counted run that had waited in the queue of triage */
+	bool is_postponed;        /* shrinking was stopped in favour of the search, and must still be resumed */
+	bool resumed;             /* shrinking was resumed after it had been cut short */
+	uint64_t refused;         /* for a pin: trial.index + 1 of the last run that needed another message or file */
+	bool site_seen;           /* for a pin: some run has contained the message or file of the pinned fault */
+	size_t *groups, ngroups;  /* the find's symptoms, as indexes into finds.groups */
 };
 
-/* Whether its failures leave the exit status alone. */
+/* Returns whether the find is known from a pin or is tolerated, so that it does not affect the exit status. */
 static inline bool find_is_accepted(const struct find *find)
 {
 	return find->pin || find->tolerated;
@@ -77,7 +86,10 @@ static inline bool find_fails_command(const struct find *find)
 	return !find_is_accepted(find) && !find->matched;
 }
 
-/* Returns whether its symptom is an undone read. The pins of earlier releases do not say so. */
+/*
+ * Returns whether the find's symptom is an undone read. It is false for the pins of releases up to 0.7.0, which have
+ * another symptom.
+ */
 static inline bool find_is_undone_read(const struct find *find)
 {
 	return failure_is_undone_read(find->pin ? &find->pinned : &find->record.failure);
@@ -88,60 +100,81 @@ static inline bool find_is_beyond_quiet(const struct find *find)
 	return plan_lasting(&find->record.plan, LASTS_BEYOND_QUIET);
 }
 
-/* The families of the faults that had an effect in the run, and of its switches. */
+/* Returns the families (enum ingredient) of the run's switches and stalls, and of the faults that had an effect. */
 unsigned ingredients_of_run(struct trial *t);
-/* Removes the faults of these families. Without lost operations, a power loss remains as a restart. */
+/*
+ * Removes the faults of these families from the plan. If only lost operations are to go, a power loss stays as a plain
+ * restart.
+ */
 void ingredients_remove(struct plan *plan, unsigned ingredients);
-/* The families of faults that the find needs, without switches and stalls. */
+/* Returns the families of faults that the find needs, without switches and stalls. */
 unsigned find_needed_faults(const struct find *find);
-/* Those of these families that point to another cause than the find's. One that only sets the timing does not. */
+/*
+ * Returns those families of `ingredients` that the find does not need, and that therefore suggest another cause.
+ * Delays, switches and stalls are left out, because they may only set the timing.
+ */
 unsigned find_foreign_faults(const struct find *find, unsigned ingredients);
 
 /* Returns whether shrinking has shown that the find needs a disk error, and these families include none. */
 bool find_needs_absent_disk_error(const struct find *find, unsigned ingredients);
 
-/* Whether a failure with this harm shows that the find's symptom has a milder cause too. */
+/*
+ * Returns whether the find needs more harm than `harm`. A failure with `harm` then shows that the symptom also has a
+ * milder cause.
+ */
 bool find_is_harsher(const struct find *find, enum harm harm);
 
-/* A find that needs all that the run had. It has no run counted. */
+/*
+ * Returns a new, unshrunk find for a failure of the trial. It is assumed to need all faults of the run, and its count
+ * is 0.
+ */
 struct find *find_new(const struct failure *failure, struct trial *t, const char *dir);
 void find_set_dir(struct find *find, const char *dir);
-/* Derives the ingredients and the avoidance from the plan and the causes of a shrunk run or a pin file. */
+/* Derives the find's families, harm, stall and avoidance from the plan and the causes of its shrunk run or pin file. */
 void find_explain(struct find *find);
-/* A find that needs a restart and has no remedy learns further crash points from the runs that show it. One that lacks
- * a retry learns outages. */
+/*
+ * Extends the find's avoidance with the faults of another run that has shown it. A find that needs a restart and has no
+ * remedy gains that run's crash point. A frequent find that is a missing retry gains its outages.
+ */
 void find_learn(struct find *find, const struct plan *applied);
-/* A node that has died, a violation and a sanitizer's report are bugs, even if the script then gave up. */
+/*
+ * Returns whether the failure comes from a node other than the driver, a checker or a sanitizer. Such a failure is a
+ * bug even if the driver then gave up.
+ */
 bool failure_is_of_system(const struct failure *f);
-/* Adds a note if it seems to lie in the recovery of one of these nodes. */
+/* Adds a hint to use -dependency if the failure seems to lie in the recovery of one of the `stock` servers. */
 void find_suggest_dependency(struct find *find, const struct strvec *stock);
 void find_count(struct find *find, uint64_t run);
 bool find_has_group(const struct find *find, size_t group);
 void find_add_group(struct find *find, size_t group);
-/* Notes that the find has another symptom too. */
+/* Records the text of a further symptom of the find, unless the find already has it. */
 void find_add_also(struct find *find, const char *text);
 void find_add_test(struct find *find, const char *text);
-/* Its cause with a remedy that made the shrunk run pass, or NULL. */
+/* Returns the find's cause whose remedy has made the shrunk run pass, or NULL. */
 const struct cause *find_proved_cause(const struct find *find);
 
 bool find_shares_symptom(const struct find *a, const struct find *b);
-/* If `other` needs fewer faults and does no more harm, exchanges the runs that the two describe. Returns whether it
- * did. */
+/*
+ * Exchanges the stored runs of the two finds if `other` does no more harm, and needs fewer faults or fewer values of
+ * -vary. Returns whether it did.
+ */
 bool find_take_if_simpler(struct find *find, struct find *other);
 /* Moves the runs, symptoms and avoidance of `other` to `into`, and frees it. */
 void find_absorb(struct find *into, struct find *other);
 
 json_t *find_other_tests_json(const struct find *find);
-/* For the journal of a shard. The result of find_from_json() has no plan, and is NULL if the object is no find. */
+/* Returns the find as a new object for the journal of a shard. The object has no plan. */
 json_t *find_json(const struct find *find);
+/* Returns a new find from such an object, with an empty plan, or NULL if the object is invalid. */
 struct find *find_from_json(const json_t *j);
 void find_free(struct find *find);
 
 /*
- * Whether it needs a value of -vary for a variable that has its usual value in the run, or in `b`. A pin needs exactly
- * its values, whatever the run varies.
+ * Returns whether a run with `cfg` lacks a value of -vary that the find needs. A pin needs exactly its own values. For
+ * any other find, every unusual value of the variable counts.
  */
 bool find_needs_other_values(const struct find *find, const struct run_config *cfg);
+/* Returns whether `b` is shrunk, and `a` needs an unusual value of a variable of -vary that `b` does not need. */
 bool find_needs_more_values(const struct find *a, const struct find *b);
 
 #endif

@@ -17,12 +17,15 @@ enum site_type { SITE_MESSAGE, SITE_FILE, SITE_LOST_FILE, SITE_TYPES };
 struct fault_site {
 	enum site_type type;
 	const char *text; /* a regular expression, a glob or a path; NULL: there is no site */
-	const char *node; /* that sends or writes; may be NULL */
+	const char *node; /* the node that sends the message or writes the file; may be NULL */
 };
 
 /* ---- words ---- */
 
-/* An expression with alternatives has no word that all its messages share. */
+/*
+ * Returns the words that identify a site, without directories, words with digits and the node's name. An expression
+ * with alternatives gives no words, because its messages need not share any.
+ */
 static struct strvec words_of(struct fault_site site)
 {
 	const char *slash = site.type == SITE_MESSAGE ? NULL : strrchr(site.text, '/');
@@ -54,15 +57,18 @@ static bool has_all(const struct strvec *words, const struct strvec *wanted)
 	return true;
 }
 
-/* A wildcard may stand for a part of a word, as in tmp*. */
+/*
+ * Returns whether the glob matches the file's name, ignoring directories. Words alone would miss that, because a
+ * wildcard may stand for a part of a word, as in tmp*.
+ */
 static bool covers_file(struct fault_site glob, struct fault_site file)
 {
 	return glob.type != SITE_MESSAGE && !fnmatch(basename(glob.text), basename(file.text), 0);
 }
 
 /*
- * Appends the words of an HTTP request's method and path, in their order. False if the expression does not show where
- * the path ends, as those of messages/words.h do.
+ * Appends the words of an HTTP request's method and path, in their order. Returns false unless the site's expression
+ * shows where the path ends, as the expressions of messages/words.h do.
  */
 static bool add_route(struct fault_site site, struct buf *out)
 {
@@ -117,6 +123,7 @@ bool sites_is_file_of(const struct plan_entry *entry, const char *path, const ch
 	return entry->spec.path && is_same_site(site_of(entry), (struct fault_site){SITE_FILE, path, node});
 }
 
+/* Returns whether the fault affects its message or file, and does not merely use it as a trigger. */
 static bool acts_on_site(const struct plan_entry *entry)
 {
 	const struct fault_site site = site_of(entry);
@@ -138,7 +145,7 @@ static struct disk_selectors lost_by(const struct plan_entry *entry)
 	return lost;
 }
 
-/* Whether the plan acts on sites of this type, but not on this one. */
+/* Returns whether the pinned plan acts on sites of this type, but not on this site. */
 static bool is_other(const struct plan *pinned, struct fault_site site)
 {
 	size_t sites = 0, same = 0;
@@ -196,7 +203,10 @@ bool sites_remove_others(const struct plan *pinned, struct plan *plan)
 	return plan->n < before;
 }
 
-/* The last message until that time which fits the data= of a fault that acts on it; or NULL. */
+/*
+ * Returns the last message up to `until_ns` that matches the fault's data=. Returns NULL if there is none, or if the
+ * fault does not act on messages.
+ */
 static const struct sent_message *last_message(const struct plan_entry *entry, const struct buf *log, int64_t until_ns)
 {
 	const struct sent_message *last = NULL;
@@ -212,7 +222,10 @@ static const struct sent_message *last_message(const struct plan_entry *entry, c
 	return last;
 }
 
-/* Whether the message that `b` hit fits `a` too. The wildcards of a route also fit the routes below it. */
+/*
+ * Returns whether the message that fault `b` hit also matches fault `a`. Different HTTP routes do not count, because
+ * the wildcards of a route also match the routes below it.
+ */
 static bool share_message(const struct plan_entry *a, const struct plan_entry *b, const struct buf *log)
 {
 	const struct sent_message *hit = last_message(b, log, b->outcome.first_ns);
@@ -230,7 +243,10 @@ void sites_add_same_messages(struct plan *pinned, const struct plan *plan, const
 				plan_append_copy(pinned, entry);
 }
 
-/* An operation has the path that its file had then, and the one at the power loss. */
+/*
+ * Returns whether the lost operation is on a file that the pinned plan does not lose. It checks both the file's path at
+ * the time of the operation and its path at the power loss.
+ */
 static bool is_of_other_file(const struct plan *pinned, const json_t *op)
 {
 	static const char *const members[] = {"name", "path"};
@@ -261,7 +277,10 @@ bool sites_spare_other_files(const struct plan *pinned, struct plan *plan, const
 	return spared;
 }
 
-/* NULL if it has none or several. */
+/*
+ * Returns the plan's only fault that had an effect, or NULL if there are none or several. With `of_restarts`, only
+ * restarts count.
+ */
 static const struct plan_entry *only_fault(const struct plan *plan, bool of_restarts)
 {
 	const struct plan_entry *only = NULL;

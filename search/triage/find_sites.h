@@ -11,19 +11,34 @@
 
 #include "run/config/plan/plan.h"
 
-/* Whether the fault's path= is the same site as this file of the node. */
+/* Returns whether the fault's path= is the same site as the file `path` on `node`. */
 bool sites_is_file_of(const struct plan_entry *entry, const char *path, const char *node);
-/* Whether faults of both plans act on messages, on files or by losing files, and none on a site of `pinned`. */
+/*
+ * Returns whether, for one type of site (messages, files or lost files), both plans act on such sites, and `plan` acts
+ * on none of those of `pinned`.
+ */
 bool sites_differ(const struct plan *pinned, const struct plan *plan);
-/* Removes the faults that act on other sites than those of `pinned`. Returns whether there were any. */
+/* Removes from `plan` the faults that act on other sites than those of `pinned`. Returns whether there were any. */
 bool sites_remove_others(const struct plan *pinned, struct plan *plan);
-/* Appends to `pinned` the faults of `plan` whose message, in the `log` of their run, fits a data= of `pinned` too. */
+/*
+ * Appends to `pinned` each fault of `plan` that hit a message which also matches a data= of `pinned`. `log` has the
+ * messages of the run of `plan`.
+ */
 void sites_add_same_messages(struct plan *pinned, const struct plan *plan, const struct buf *log);
-/* Makes the power losses, which took run_result.disks, spare other files than those. Returns whether they took any. */
+/*
+ * Changes the power losses of `plan` to lose only those operations of `disks` (run_result.disks) whose files `pinned`
+ * loses too. Returns whether that left out any operation.
+ */
 bool sites_spare_other_files(const struct plan *pinned, struct plan *plan, const struct buf *disks);
-/* The only fault of `pinned`, if it has data= or path=, and no fault of `plan` has that site; otherwise NULL. */
+/*
+ * Returns the only fault of `pinned` if it has data= or path=, and no fault of `plan` has that site. Otherwise returns
+ * NULL.
+ */
 const struct plan_entry *sites_missed(const struct plan *pinned, const struct plan *plan);
-/* The plan's only restart, if both it and `pinned` come before, or both after, syscalls on different files; or NULL. */
+/*
+ * Returns the plan's only restart if it and `pinned` fire at syscalls on different files, either both before or both
+ * after their syscalls. Otherwise returns NULL.
+ */
 const struct plan_entry *sites_other_crash_point(const struct plan_entry *pinned, const struct plan *plan);
 
 #endif

@@ -98,7 +98,10 @@ static int check_remedies(const struct causes *causes, const struct run_config *
 	return 0;
 }
 
-/* Until a run shows it, the find has the words of the pin file. */
+/*
+ * Returns a new known find for the pin file, and moves the subject's plan and causes into it. Until a run matches it,
+ * the find shows the failure's text from the file.
+ */
 static struct find *take_pin(struct subject *s, const char *path)
 {
 	struct find *find = xnew(struct find);
@@ -151,7 +154,10 @@ static int is_pin_name(const struct dirent *entry)
 	       strcmp(entry->d_name, "simrun.json") != 0;
 }
 
-/* Not by the locale, because the order decides which of two equal pin files a run counts for. */
+/*
+ * Orders directory entries by the bytes of their names. The locale must not matter, because the order decides which of
+ * two equal pins a run counts for.
+ */
 static int by_name(const struct dirent **a, const struct dirent **b)
 {
 	return strcmp((*a)->d_name, (*b)->d_name);

@@ -5,18 +5,20 @@
 #include "search/triage/find.h"
 #include "engine/report/report_run.h"
 
-/* A group can have several finds, and a find several groups. */
+/*
+ * A list of finds, and the groups of failed runs by symptom. A group can have several finds, and a find several groups.
+ */
 struct finds {
 	struct groups groups;
-	struct find **v; /* in a hunt the known ones first, and the others as they came up */
+	struct find **v; /* in a hunt, the pins come first, and then the other finds in the order of discovery */
 	size_t n;
 };
 
-/* Takes over the find, and returns it. */
+/* Appends the find to the list, which takes ownership of it, and returns it. */
 struct find *finds_append(struct finds *f, struct find *find);
-/* The finds that fail the command. */
+/* Returns the number of finds that fail the command. */
 size_t finds_failures(const struct finds *f);
-/* The first find with this symptom, or NULL. One that is not known goes first. */
+/* Returns the first find with this group's symptom, or NULL. It prefers a find that is neither known nor tolerated. */
 struct find *finds_of_group(const struct finds *f, size_t group);
 /*
  * Returns the first find or pin that is the same failure as `other` (identity.h), or NULL. It prefers those that share
@@ -24,8 +26,8 @@ struct find *finds_of_group(const struct finds *f, size_t group);
  */
 struct find *finds_alike(const struct finds *f, const struct find *other, const struct run_config *cfg);
 /*
- * Takes over the find of a shard, and makes it one with an earlier find of the same cause. `res` is the result of its
- * run, which f->groups has counted; NULL for a known find that the shard has not seen.
+ * Takes ownership of a shard's find, and either joins it to an earlier find with the same cause or appends it. `res` is
+ * the result of its run, which f->groups has already counted. It is NULL for a pin that the shard has not matched.
  */
 void finds_merge(struct finds *f, struct find *find, const struct run_result *res);
 /*
@@ -35,10 +37,10 @@ void finds_merge(struct finds *f, struct find *find, const struct run_result *re
 int finds_read_known(struct finds *f, const char *dir, const char *test, struct err *e);
 void finds_clear(struct finds *f);
 
-/* As -finds and the -json of flaky have it. */
+/* Returns the find as a new object, in the form that -finds and the -json of simrun flaky write. */
 json_t *find_public_json(const struct find *find);
 enum find_status find_status_of(const struct find *find);
-/* Gives the output of the run without faults, which may be NULL, to the finds that lack it. */
+/* Stores the output of the run without faults, which may be NULL, in each find that lacks it. */
 void finds_set_usual_output(const struct finds *f, json_t *usual);
 /* Adds the finds to the reporter's summary, and to the file of -finds, in the order of their rank. */
 void finds_report(const struct finds *f, struct reporter *r);

@@ -23,7 +23,10 @@ static void add_avoidance(const struct find *find, bool verbose, struct find_lin
 			    is_remedy || !find->avoided_by.len ? "" : find->avoided_by.data);
 }
 
-/* Names the option that leaves out the power losses and disk faults which the hunt chose and the find needs. */
+/*
+ * Adds a hint with the -faults option that turns off the power losses and disk faults which the find needs. Faults that
+ * the user has `given` are left out.
+ */
 static void offer_exclusion(const struct find *find, const struct plan *given, struct find_lines *out)
 {
 	struct strvec kinds = {0};
@@ -39,9 +42,11 @@ static void offer_exclusion(const struct find *find, const struct plan *given, s
 		strvec_add(&kinds, kind);
 	}
 	if (find->record.shrunk && kinds.n)
-		find_say_as(out, ROLE_HINT, "if this system need not survive %s, turn that off with `-faults %s` (the minus means \"without\")",
-			    kinds.n == 1 && strvec_has(&kinds, "power") ? "a power loss" : "such faults of its disk",
-			    option.data);
+		find_say_as(
+			out, ROLE_HINT,
+			"if this system need not survive %s, turn that off with `-faults %s` (the minus means \"without\")",
+			kinds.n == 1 && strvec_has(&kinds, "power") ? "a power loss" : "such faults of its disk",
+			option.data);
 	strvec_clear(&kinds);
 	buf_clear(&option);
 }
@@ -51,7 +56,10 @@ enum find_status find_status_of(const struct find *find)
 	return find->pin ? FIND_KNOWN : find->tolerated ? FIND_TOLERATED : find->matched ? FIND_MATCH : FIND_NEW;
 }
 
-/* Unlike triage, a report also trusts the hint of a run that is not shrunk. */
+/*
+ * Returns whether the report should say that the find is only a missing retry in the driver. Unlike triage, it also
+ * trusts the evidence of an unshrunk run.
+ */
 static bool lacks_retry(const struct find *find)
 {
 	const struct find_record *f = &find->record;
@@ -87,7 +95,10 @@ json_t *find_public_json(const struct find *find)
 	return j;
 }
 
-/* A find of a merge has its faults only in its run directory. */
+/*
+ * Appends the find as one line of JSON for -finds. It reads the faults from the run directory, because a merged find
+ * has no plan.
+ */
 static void write_find(const struct find *find, struct buf *out)
 {
 	json_t *j = find_public_json(find);
@@ -141,16 +152,19 @@ static void report_find(const struct find *find, struct reporter *r)
 		write_find(find, &r->finds_text);
 }
 
-/* 0 for a find that is explained. */
+/*
+ * Returns how poorly the find is explained: 2 if it is not shrunk, 1 if its shrinking was cut short or left many
+ * faults, and otherwise 0.
+ */
 static unsigned obscurity(const struct find *find)
 {
 	return !find->record.shrunk ? 2 : find->record.cut_short || find->is_diffuse;
 }
 
 /*
- * Explained finds come first, and among them the mildest cause. The finds that need -disk posix follow the others,
- * because the common file systems do not show them. Those that need a slow machine follow, the shortest stall first.
- * Those that only show a script without retries come next, and an undone read comes last.
+ * Returns whether the report lists `a` before `b`. Well-explained finds come first, and among them the mildest. Then
+ * come the finds that need -disk posix, which common file systems do not show; those that need a stall, the shortest
+ * first; those with lasts=beyond-quiet; those that are only a missing retry; and last an undone read.
  */
 static bool goes_before(const struct find *a, const struct find *b)
 {
@@ -169,7 +183,10 @@ static bool goes_before(const struct find *a, const struct find *b)
 	return a->harm < b->harm;
 }
 
-/* Equal finds keep their order. The caller frees the result. */
+/*
+ * Returns a new array of the finds in the order of the report. Finds of equal rank keep their order. The caller frees
+ * the array.
+ */
 static const struct find **ranked(const struct finds *f)
 {
 	const struct find **v = xnewn(const struct find *, f->n + 1);

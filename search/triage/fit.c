@@ -8,6 +8,10 @@
 #include "search/triage/lasting.h"
 #include "search/triage/runs.h"
 
+/*
+ * These limit the shrinks for one symptom, the runs with only milder faults for one find, and the shrinks that try to
+ * replace one find's chain.
+ */
 enum { SAMPLES_MAX = 3, MILDER_PROBES_MAX = 6, SIMPLER_TRIES = 4 };
 
 bool triage_has_avoided(const struct trial *t, const struct find *find)
@@ -43,7 +47,10 @@ bool triage_has_new_cause(const struct triage *tr, struct trial *t, size_t group
 	return finds_of_group(&tr->finds, group) != NULL;
 }
 
-/* A power loss can show another bug with the same symptom, unless the find's sync or the mere restart explains it. */
+/*
+ * Returns whether to check the cause of a run with a power loss before it joins the find. A power loss can trigger
+ * another bug with the same symptom, so the find's sync, or the restart alone, must be shown to explain the run.
+ */
 bool triage_checks_cause(const struct triage *tr, struct trial *t, const struct find *find)
 {
 	const bool needs_only_restart = find->ingredients & INGREDIENT_RESTART &&
@@ -94,7 +101,7 @@ bool triage_may_shrink(const struct triage *tr, const struct trial *t)
 	return tr->o->shrink_runs && verdict_status(t->res.cls) == STATUS_FAIL && !verdict_by_host(&t->res);
 }
 
-/* Whether only further runs can show that a pin file accepts a run that fits it. */
+/* Returns whether the find is a pin, and only further runs can show that it accepts this run. */
 static bool needs_proof(struct trial *t, const struct find *find)
 {
 	return find->pin &&
@@ -149,7 +156,10 @@ bool triage_wants_sample(const struct triage *tr, struct trial *t, size_t group)
 	return tr->samples[group] < SAMPLES_MAX && triage_left_ms(tr) > 0;
 }
 
-/* A run that does not fit a known find is examined however many were before it, or it would be accepted unseen. */
+/*
+ * Returns the find that the run's symptom belongs to, or NULL if further runs must decide. A run that does not fit an
+ * accepted find never joins it here, however many were examined before, or a new bug would be accepted unseen.
+ */
 struct find *triage_obvious_find(const struct triage *tr, struct trial *t, size_t group)
 {
 	const bool may_sample = triage_may_shrink(tr, t) && triage_wants_sample(tr, t, group);

@@ -5,7 +5,7 @@
 #include "search/triage/find_sites.h"
 #include "search/triage/runs.h"
 
-/* `disks` is as in struct probe_request. */
+/* Repeats the run with another plan, and returns whether the symptom stays. `disks` is as in struct probe_request. */
 static enum recurrence repeat_with(const struct suspect *s, const struct plan *plan, const struct buf *disks)
 {
 	enum recurrence recurrence = SYMPTOM_GOES;
@@ -34,7 +34,10 @@ enum recurrence triage_repeat_without(const struct suspect *s, unsigned ingredie
 	return recurrence;
 }
 
-/* Where lose= cannot describe what a power loss took, a pass with fewer losses shows nothing. */
+/*
+ * Returns whether the symptom disappears without the faults and lost operations on messages or files that the pin does
+ * not name. If lose= cannot reproduce the original failure, a pass with fewer losses proves nothing, and is ignored.
+ */
 static bool needs_other_site(const struct suspect *s, const struct plan *pinned)
 {
 	const struct buf *disks = &s->t->res.disks;
@@ -50,7 +53,10 @@ static bool needs_other_site(const struct suspect *s, const struct plan *pinned)
 	return needs;
 }
 
-/* A hunt names a message by its first words, but a user's data= may name any part of it. */
+/*
+ * Returns whether the run needs only faults at messages that also match the pin's data=. It reads the messages in a
+ * further run, because a hunt names a message by its first words, while a user's data= may name any part of it.
+ */
 static bool has_pinned_message(const struct suspect *s, const struct find *known)
 {
 	const struct plan *applied = trial_applied(s->t);
@@ -73,7 +79,10 @@ static bool has_pinned_message(const struct suspect *s, const struct find *known
 	return has;
 }
 
-/* Whether the program still has the message or file of the pinned fault: on its node, or else on any replica. */
+/*
+ * Returns whether the program still sends the message or uses the file of the pinned fault. It tries the pinned node
+ * and then any node, and remembers a success in known->site_seen.
+ */
 static bool site_occurs(const struct suspect *s, struct find *known, const struct plan_entry *pinned)
 {
 	static const char *const dropped[] = {"when|since", "on|peer|node"};
@@ -97,7 +106,10 @@ static bool site_occurs(const struct suspect *s, struct find *known, const struc
 	return known->site_seen;
 }
 
-/* Whether the symptom goes if the crash comes on the other side of its syscall. */
+/*
+ * Returns whether the symptom disappears if the crash moves from before its syscall to after it, or the reverse. The
+ * crash is then at an edge of the bug's window.
+ */
 static bool is_at_edge(const struct suspect *s, const struct plan *of, const struct plan_entry *crash)
 {
 	struct fault_spec *moved;
@@ -114,8 +126,9 @@ static bool is_at_edge(const struct suspect *s, const struct plan *of, const str
 }
 
 /*
- * A crash shows a bug anywhere within a window, which may span several files. But only one syscall opens that window
- * and one closes it, so two that open one, or two that close one, belong to different bugs.
+ * Returns whether the failure is another bug than the pinned one, because the pin's message or file no longer occurs,
+ * or because both crashes are at the same edge of their windows but on different files. A crash shows a bug anywhere
+ * within a window, which may span several files. But only one syscall opens that window, and only one closes it.
  */
 static bool is_elsewhere(const struct suspect *s, struct find *known)
 {

@@ -4,7 +4,7 @@
 
 #include "search/triage/triage.h"
 
-/* A stored run, and the one of its symptoms that is in question. */
+/* A stored failed run, and the symptom of it that triage is examining. */
 struct suspect {
 	struct triage *tr;
 	struct trial *t;
@@ -13,11 +13,15 @@ struct suspect {
 
 enum recurrence { SYMPTOM_STAYS, SYMPTOM_GOES, SYMPTOM_UNCLEAR };
 
-/* Repeats the run without these families. Unless `from` is HARM_NONE, it also lacks the faults that do so much harm. */
+/*
+ * Repeats the run without the faults of these families, and returns whether the symptom stays. Unless `from` is
+ * HARM_NONE, it also removes the faults that do that much harm or more.
+ */
 enum recurrence triage_repeat_without(const struct suspect *s, unsigned ingredients, enum harm from);
 /*
- * Whether the run needs a fault of the known find's families, no foreign one, and none at another message or file.
- * If not, shrinking may still show the same cause, unless this has set known->refused.
+ * Makes runs to decide whether the pin accepts the failure. It does if the run needs a fault of the pin's families, no
+ * foreign fault, and none at another message or file. If it returns false, shrinking may still show the same cause,
+ * unless it has set known->refused.
  */
 bool triage_accepts(const struct suspect *s, struct find *known);
 

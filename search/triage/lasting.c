@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-/* A client fails this soon after the error that it got. */
+/* A client is assumed to fail within this time after it gets an error. */
 static const int64_t reaction_ns = 2 * NS_PER_S;
 /* After an outage, a correct server serves again within this time. */
 static const int64_t recovery_ns = 10 * NS_PER_S;
@@ -22,10 +22,16 @@ static bool is_workload(const struct trial *t, const char *node)
 	return program && program->role == ROLE_WORKLOAD;
 }
 
-/* How the driver or a workload has failed, if it has failed by itself and in one way. */
+/*
+ * How a run has failed: not through a client alone, at a check of the driver or a workload, or at an error that an
+ * outage causes.
+ */
 enum client_end { END_IS_NO_CLIENTS, END_AT_CHECK, END_AT_OUTAGE_ERROR };
 
-/* The supervisor has seen only the end of the run, so it cannot speak for an earlier test or for the history. */
+/*
+ * Returns how the driver or a workload has failed, if that is the run's only failure. A violation in the history or the
+ * failure of an earlier test gives END_IS_NO_CLIENTS, because the supervisor's evidence covers only the end of the run.
+ */
 static enum client_end client_end_of(const struct trial *t, const struct run_result *res)
 {
 	enum client_end end = END_IS_NO_CLIENTS;
@@ -46,7 +52,7 @@ static bool looks_like_giving_up(const struct trial *t)
 	return t->res.out_of_patience && client_end_of(t, &t->res) == END_AT_OUTAGE_ERROR;
 }
 
-/* Whether the fault had an effect before the failure, and no quiet period or recovery has begun since. */
+/* Returns whether the fault had an effect, and the run failed before the next quiet period or recovery. */
 static bool precedes_failure(const struct plan_entry *entry, const struct run_result *res)
 {
 	struct observed seen;
@@ -56,12 +62,16 @@ static bool precedes_failure(const struct plan_entry *entry, const struct run_re
 	       failure_time(res) < observed_fault_end(&seen.run, plan_fired_at(entry));
 }
 
-/* TCP can take as long again as a fault has lasted to get through. */
+/*
+ * Returns the latest time at which a client can still fail because of the fault. After the fault has ended, TCP's
+ * back-off can take as long again as the fault lasted.
+ */
 static int64_t felt_until_ns(const struct plan_entry *entry)
 {
 	return plan_fired_at(entry) + 2 * MIN(fault_spec_duration(&entry->spec), LONGEST_OUTAGE_NS) + reaction_ns;
 }
 
+/* Returns whether a client failed with an outage error that a dense run or a fault of its own link explains. */
 static bool ends_with_injected_error(const struct trial *t, const struct plan *applied)
 {
 	const bool met_fault = t->res.gave_up == GAVE_UP_UNANSWERED || t->res.gave_up == GAVE_UP_AT_ERROR;
@@ -103,7 +113,7 @@ static bool fails_after_recovery(const struct trial *t, const struct plan_entry 
 	       (!request_ns || request_ns > due_ns || request_ns < plan_fired_at(outage) - USUAL_OUTAGE_NS);
 }
 
-/* The long outage that a client may have waited for; or NULL. */
+/* Returns the long outage during which, or soon after which, a client has failed, or NULL. */
 static const struct plan_entry *awaited_outage(const struct trial *t, const struct plan *applied)
 {
 	plan_each(entry, applied)
@@ -143,7 +153,10 @@ bool triage_has_plainly_given_up(struct trial *t)
 		failure_time(&t->res) - plan_fired_at(outage) <= fault_spec_duration(&outage->spec));
 }
 
-/* Pauses every server, so that a client can only wait. False if one has exited, which no pause explains. */
+/*
+ * Adds to the plan a pause of every server for this period, so that clients can only wait. Returns false if a server of
+ * the original run failed after `from_ns`, which a pause cannot reproduce.
+ */
 static bool pause_servers(const struct trial *t, int64_t from_ns, int64_t until_ns, struct plan *plan)
 {
 	struct observed seen;
@@ -167,7 +180,10 @@ static bool pause_servers(const struct trial *t, int64_t from_ns, int64_t until_
 	return true;
 }
 
-/* Whether the failure occurs by that time if the outage has this length. */
+/*
+ * Sets the length of the long outage in `plan`, runs that plan, and returns whether the same failure occurs by
+ * `until_ns`.
+ */
 static bool fails_with_outage(struct triage *tr, struct trial *t, const struct failure *failure, struct plan *plan,
 			      int64_t length_ns, int64_t until_ns)
 {
@@ -183,9 +199,11 @@ static bool fails_with_outage(struct triage *tr, struct trial *t, const struct f
 }
 
 /*
- * A client that has only waited in vain fails as well if the node stays away. A failed check may instead have seen what
- * the other nodes did once their timeouts had expired, such as a second leader. So it must also fail if they stop when
- * a usual outage would end. And a failure that a usual outage gives too has another cause than the wait.
+ * Returns whether the client failed only because it timed out during a long outage. It makes two runs.
+ *
+ * In the first, the outage lasts beyond the failure, and the failure must recur. A failed check may have seen what the
+ * other nodes did after their timeouts, such as a second leader, so in that case they are paused too. In the second,
+ * the outage has the usual length, and the failure must disappear.
  */
 static bool has_waited_in_vain(struct triage *tr, struct trial *t, const struct failure *failure)
 {
@@ -208,9 +226,12 @@ static bool has_waited_in_vain(struct triage *tr, struct trial *t, const struct 
 }
 
 /*
- * The driver can also learn of a wrong state without a message, as from a file. To a client, a request that never
- * arrives looks like one whose reply does not. So a failure that goes away when the requests have no effect is about
- * that effect. The error may change, as when a server closes a connection on which no request arrives.
+ * Returns whether the failure only means that a client gave up.
+ *
+ * If a fault has hit every retry, it repeats the run with requests that never arrive. To a client that looks the same
+ * as lost replies. But the driver can also see a wrong state without a message, as in a file, so a failure that now
+ * disappears was about the effect of those requests. The error may change, as when a server closes a connection on
+ * which no request arrives.
  */
 bool triage_has_given_up(struct triage *tr, struct trial *t, const struct failure *failure)
 {

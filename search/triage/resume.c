@@ -1,4 +1,4 @@
-/* Goes on with a find whose shrinking had to yield to another, or to the search. */
+/* Resumes the shrinking of finds that was cut short in favour of another find or of the search. */
 #include "search/triage/runs.h"
 
 #include "base/mem.h"
@@ -6,7 +6,10 @@
 
 #include <stdlib.h>
 
-/* A find with a stall stays as it is, because its length has decided the verdicts of runs. */
+/*
+ * Returns whether the find's shrinking was cut short and may be resumed now. A find with a stall is never resumed,
+ * because the length of its stall has already decided the verdicts of runs.
+ */
 static bool may_resume(const struct triage *tr, const struct find *find)
 {
 	if (!find->record.cut_short || find->stall_ns || tr->en->tally.signal ||

@@ -5,6 +5,7 @@
 #include "search/dimension/dimension.h"
 #include "search/hunt/recipe.h"
 
+/* Unless the user has set a limit, a chain of faults gets this many times the usual runs for shrinking. */
 enum { CHAIN_FACTOR = 3 };
 
 /* ---- the budget ---- */
@@ -14,7 +15,10 @@ int64_t triage_left_ms(const struct triage *tr)
 	return tr->o->run.for_s ? tr->o->run.for_s * 1000 - tr->en->tally.elapsed_ms : INT64_MAX;
 }
 
-/* An unconfirmed failure is not yet in the tally. */
+/*
+ * Returns whether the hunt has found all the failures that it was asked for. That includes the unconfirmed failure
+ * under examination, which is not yet in the tally.
+ */
 static bool has_enough(const struct triage *tr)
 {
 	return tr->en->tally.found || tr->en->tally.enough ||
@@ -26,7 +30,10 @@ bool triage_search_goes_on(const struct triage *tr)
 	return !tr->search_ended && !has_enough(tr) && tr->started < tr->en->tally.total && triage_left_ms(tr) > 0;
 }
 
-/* A limited number of runs or failures must not be spent on a cause that is about to be avoided. */
+/*
+ * Returns whether the search continues while triage shrinks. It does not under -runs or -max-failures, because those
+ * would be spent on a cause that is about to be avoided.
+ */
 bool triage_is_beside_search(const struct triage *tr)
 {
 	const struct run_options *o = &tr->o->run;
@@ -34,7 +41,7 @@ bool triage_is_beside_search(const struct triage *tr)
 	return o->jobs > 1 && !o->max_runs && !o->max_failures && triage_search_goes_on(tr);
 }
 
-/* Without -for this must not depend on the time. */
+/* Returns how many optional runs triage may still make. Without -for, the result must not depend on the time. */
 static uint64_t runs_left(const struct triage *tr)
 {
 	const struct tally *tally = &tr->en->tally;
@@ -64,7 +71,7 @@ bool triage_affords_a_run(const struct triage *tr)
 	return runs_left(tr) && triage_has_time(tr);
 }
 
-/* One shrink's claim to the hunt's time. */
+/* The budget of one shrink. It is the context of the callbacks of struct shrink_clock. */
 struct claim {
 	const struct triage *tr;
 	struct explaining x;

@@ -10,13 +10,19 @@ static bool is_of_test(const struct failure *f)
 	return *json_text_at(f->symptom, "test");
 }
 
-/* Another run may still replace one that was cut short or has a chain, and may not fail the other tests. */
+/*
+ * Returns whether the find's stored run will stay. A run that was cut short or has a chain may still be replaced by one
+ * that does not fail the other tests.
+ */
 static bool has_final_run(const struct find *find)
 {
 	return find->record.shrunk && !find->record.cut_short && !plan_is_chain(&find->record.plan);
 }
 
-/* A failure on a real file system must not hide in a find that needs posix. */
+/*
+ * Adds the group's failing test to a find whose shrunk run fails it too. It skips finds that need -disk posix, which
+ * must not hide a failure on a real file system.
+ */
 struct find *triage_join_same_run(struct triage *tr, const struct trial *t, size_t group)
 {
 	const struct failure *failure = &tr->finds.groups.v[group].failure;

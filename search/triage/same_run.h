@@ -4,7 +4,10 @@
 
 #include "search/triage/triage.h"
 
-/* Gives the group's test to a new find that was shrunk from this run and still fails it. Returns that, or NULL. */
+/*
+ * Adds the group's failing test to a find that was shrunk from this same run, if the shrunk run fails that test too.
+ * Returns that find, or NULL.
+ */
 struct find *triage_join_same_run(struct triage *tr, const struct trial *t, size_t group);
 
 #endif

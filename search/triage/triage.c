@@ -43,12 +43,15 @@ struct exam {
 	struct triage *tr;
 	struct trial *t;
 	bool may_shrink;
-	bool seeks_simpler; /* than a find that it fits */
+	bool seeks_simpler; /* the run is shrunk in the hope of replacing a find's long chain */
 	bool gave_up;       /* triage_has_given_up() */
-	bool dir_in_use;    /* a find has the run's directory, so it must stay as it is */
+	bool dir_in_use;    /* a find refers to the run's directory, so that must not be changed or removed */
 };
 
-/* The groups may move during any run, but not what their failures point to. */
+/*
+ * Returns the failure that defines a group. Any further run may move the groups and invalidate the pointer, but a copy
+ * of the struct stays valid.
+ */
 static const struct failure *failure_of_group(const struct triage *tr, size_t group)
 {
 	return &tr->finds.groups.v[group].failure;
@@ -57,8 +60,9 @@ static const struct failure *failure_of_group(const struct triage *tr, size_t gr
 /* ---- runs ---- */
 
 /*
- * Whether the run still has the symptom if lose= replaces the random choices of its power losses. On ext4 it has no
- * remedies, so any failure counts: an earlier find may hide the symptom.
+ * Repeats the run with lose= in place of the random choices of its power losses, and returns whether it still has the
+ * symptom. With `on_ext4`, the run has no remedies, so any failure counts, because an earlier find may hide the
+ * symptom.
  */
 static bool fails_with_same_losses(const struct exam *x, size_t group, bool on_ext4)
 {
@@ -74,8 +78,8 @@ static bool fails_with_same_losses(const struct exam *x, size_t group, bool on_e
 }
 
 /*
- * For a find that has this symptom already, it is enough that the run goes on to another failure. `disks` is as in
- * struct probe_request.
+ * Repeats the run with the find's remedy, and returns whether it passes. If the find already has this symptom, it is
+ * enough that the run fails in another way. `disks` is as in struct probe_request.
  */
 static bool remedy_helps(const struct exam *x, const struct find *find, size_t group, const struct buf *disks)
 {
@@ -93,7 +97,7 @@ static bool remedy_helps(const struct exam *x, const struct find *find, size_t g
 
 /* ---- the outcome ---- */
 
-/* Gives the group to the known finds that have its symptom. */
+/* Adds the group to each pin that has its symptom. */
 static void match_pins(struct triage *tr, const struct trial *t, size_t group)
 {
 	struct failure own = failure_of(&t->res, failure_key(failure_of_group(tr, group)));
@@ -118,7 +122,10 @@ static json_t *acceptance_json(const struct find *find)
 	return json_pack("{s:I}", "tolerated_stall_ns", (json_int_t)find->stall_ns);
 }
 
-/* A trial is known only if all its symptoms are. Its command is that of a find that fails the hunt, if it has one. */
+/*
+ * Counts the run for the find, and updates the avoidance and the trial's verdict. A trial is known only if all its
+ * symptoms are accepted. Its reproduce command is that of a find that fails the hunt, if it has one.
+ */
 static void attribute(struct triage *tr, struct trial *t, struct find *find, size_t group)
 {
 	if (!find->count && find->pin) {
@@ -168,7 +175,10 @@ bool triage_defers(const struct triage *tr, const struct trial *t)
 	return false;
 }
 
-/* Only the first failure is sure to be shrunk, because it can join no find. */
+/*
+ * Returns whether triage is certain to shrink the run. That holds only for the hunt's first failure, because it can
+ * join no find.
+ */
 bool triage_would_shrink(const struct triage *tr, const struct trial *t)
 {
 	struct failures all = failures_of(&t->res);
@@ -185,6 +195,7 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 	const size_t before = groups->n;
 	bool has_new_find = false, needs_dir = false;
 
+	/* Group the run by its symptoms, and see whether each of those has an obvious find. */
 	groups_add(groups, t->run, &t->res);
 	tr->samples = xrealloc(tr->samples, groups->n * sizeof *tr->samples);
 	memset(tr->samples + before, 0, (groups->n - before) * sizeof *tr->samples);
@@ -208,6 +219,7 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 	t->known = !has_new_find;
 	if (has_new_find)
 		folder_replay_command(&t->command, dir);
+	/* Assign the run now, or queue it for triage_examine(). */
 	for (size_t g = 0; !t->kept && g < groups->n; g++)
 		if (is_in(tr, t, g))
 			attribute(tr, t, triage_obvious_find(tr, t, g), g);
@@ -216,11 +228,12 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 	return groups->n > before;
 }
 
-/* ---- what takes runs ---- */
+/* ---- decisions that need further runs ---- */
 
 /*
- * A remedy changes the timing of a run and its random choices, so a run can pass with it by luck. That is likely for a
- * failure that needs a switch. Such a run is shrunk before its symptom joins another find.
+ * Returns whether a run may join a find with another symptom just because the find's remedy makes it pass. A remedy
+ * changes the timing and the random choices, so a run can pass by luck. That is likely if a switch is involved, so such
+ * a run must be shrunk first.
  */
 static bool may_join_unshrunk(const struct exam *x, const struct find *find, size_t group)
 {
@@ -230,8 +243,9 @@ static bool may_join_unshrunk(const struct exam *x, const struct find *find, siz
 }
 
 /*
- * A sync changes the choices of a random power loss, so the remedy is tried against the losses that the run had. Where
- * lose= cannot describe them, a pass is weak evidence, which suffices only for a symptom that the find has.
+ * Makes runs with the find's remedy, and returns whether they show that the failure has the find's cause. A sync
+ * changes the choices of a random power loss, so the remedy is tried against the losses that the run had. If lose=
+ * cannot describe those, a pass is weak evidence, and suffices only for a symptom that the find already has.
  */
 static bool has_cause_of(const struct exam *x, const struct find *find, size_t group)
 {
@@ -245,14 +259,19 @@ static bool has_cause_of(const struct exam *x, const struct find *find, size_t g
 		return same_symptom && remedy_helps(x, find, group, NULL);
 	if (same_symptom)
 		return true;
-	/* One rule can remove several bugs, and readers skip a find that needs posix. */
+	/*
+	 * One rule can remove several bugs. A failure on ext4 must not join a find that needs posix, which users skip.
+	 */
 	if (causes_need_posix(&find->record.causes) && fails_with_same_losses(x, group, true))
 		return false;
 	return triage_passes(
 		x->tr, (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .all_lost = true});
 }
 
-/* A few runs for each remedy are cheaper than shrinking. Those of the finds with the same symptom go first. */
+/*
+ * Returns a find whose remedy removes the failure, and adds the group to it, or returns NULL. It tries the finds with
+ * the same symptom first. A few runs for each remedy are cheaper than shrinking.
+ */
 static struct find *find_by_remedy(const struct exam *x, size_t group)
 {
 	const struct finds *f = &x->tr->finds;
@@ -276,7 +295,10 @@ static struct find *find_by_remedy(const struct exam *x, size_t group)
 	return NULL;
 }
 
-/* Checks of a frequent find become rarer, so that they leave time for the search. */
+/*
+ * Counts a check of the find's cause, and sets the earliest run for the next one. Checks of a frequent find become
+ * rarer, to leave time for the search.
+ */
 static void count_cause_probe(const struct exam *x, struct find *find)
 {
 	enum { FREE_PROBES = 3, RUNS_PER_PROBE = 4 };
@@ -304,6 +326,7 @@ static struct find *find_by_restart(const struct exam *x, size_t group)
 	return NULL;
 }
 
+/* Returns the first pin without a remedy that triage_accepts() confirms for this failure, or NULL. */
 static struct find *find_by_needs(const struct exam *x, size_t group)
 {
 	const struct failure failure = *failure_of_group(x->tr, group);
@@ -320,7 +343,11 @@ static struct find *find_by_needs(const struct exam *x, size_t group)
 	return NULL;
 }
 
-/* Shrinking may have ended before it tried a stall as short as -max-stall, so one run does. */
+/*
+ * Returns whether the find is to be tolerated, because it needs an expiry or a stall beyond -max-stall. Shrinking may
+ * have ended before it tried a stall as short as -max-stall, so one more run tries that, and lowers the find's stall if
+ * it fails.
+ */
 static bool tolerate(const struct exam *x, struct find *find)
 {
 	const int64_t limit_ns = x->tr->o->max_stall_ns;
@@ -340,10 +367,14 @@ static bool tolerate(const struct exam *x, struct find *find)
 		find->stall_ns = limit_ns;
 		find_say_as(&find->record.notes, ROLE_SCOPE, "also fails with a stall as short as -max-stall");
 	}
-	return !fails && !(x->tr->en->tally.signal && triage_is_reported(x->tr, find)); /* that run was not made */
+	/* a signal prevented that run */
+	return !fails && !(x->tr->en->tally.signal && triage_is_reported(x->tr, find));
 }
 
-/* It takes a run to tell, which is made only if shrinking could take much of the time that other finds need. */
+/*
+ * Returns whether the failure disappears on ext4. That takes a run, so it is tested only if shrinking could use much of
+ * the time that other finds need. Otherwise the result is false.
+ */
 static bool seems_to_need_posix(const struct exam *x, size_t group)
 {
 	const struct triage *tr = x->tr;
@@ -353,7 +384,7 @@ static bool seems_to_need_posix(const struct exam *x, size_t group)
 	       !fails_with_same_losses(x, group, true);
 }
 
-/* Whether a pin, a long stall or a date may excuse the failure. */
+/* Returns whether a pin, a long stall or a date might excuse the failure. */
 static bool may_be_accepted(const struct exam *x, size_t group)
 {
 	const struct find *earlier = finds_of_group(&x->tr->finds, group);
@@ -371,17 +402,22 @@ static struct explaining urgency(const struct exam *x, size_t group)
 				   .may_overrun = x->tr->decides || triage_may_tolerate(x->tr, x->t)};
 }
 
-/* The finds of one run each need a directory. The one that is examined last gets the run's own, if that is free. */
+/*
+ * Shrinks the run for one symptom, and returns the earlier find that it joins, or else a new find. Returns NULL if the
+ * failure could not be confirmed. `position` is the number of symptoms that are still to be examined. Each find needs a
+ * directory, and the last one gets the run's own if that is free.
+ */
 static struct find *find_by_shrinking(struct exam *x, size_t group, size_t position)
 {
 	struct triage *tr = x->tr;
-	/* A group has the words of its first run, in which another assertion of the test may have failed. */
+	/* The group's failure comes from its first run, in which another assertion of the test may have failed. */
 	struct failure own = failure_of(&x->t->res, failure_key(failure_of_group(tr, group)));
 	struct find *fresh = find_new(&own, x->t, x->t->dir ? x->t->dir : "the run directory");
 	const bool has_new_cause = triage_has_new_cause(tr, x->t, group);
 	struct find *alike;
 
 	failure_clear(&own);
+	/* Shrink the run, unless that is not allowed or not needed. */
 	find_add_group(fresh, group);
 	triage_note_setup(tr, fresh, x->t->res.setup);
 	fresh->stall_ns = recipe_stall_ns(x->t->user);
@@ -399,6 +435,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 		find_free(fresh);
 		return NULL;
 	}
+	/* Decide whether the new find is tolerated, and add its hints and its rating. */
 	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
 	find_suggest_dependency(fresh, &tr->stock);
 	fresh->tolerated = fresh->gave_up || tolerate(x, fresh);
@@ -408,6 +445,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 		recipe_describe_date(x->t->user, &fresh->record.notes);
 	triage_rate(tr, fresh);
 	fresh->avoided_after = tr->started;
+	/* Append the new find, or merge it into an earlier one with the same cause. */
 	alike = finds_alike(&tr->finds, fresh, &x->t->cfg);
 	if (!alike || triage_find_is_likelier(tr, fresh, alike))
 		return finds_append(&tr->finds, fresh);
@@ -422,7 +460,10 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	return alike;
 }
 
-/* Where no remedy helps and no more runs may be shrunk, the run goes to a find that has its symptom. */
+/*
+ * Returns an unaccepted find with the run's symptom, preferably one that the run fits. This is the fallback when no
+ * remedy helps. Returns NULL if there is none, or if the run should be shrunk instead.
+ */
 static struct find *find_by_default(const struct exam *x, size_t group)
 {
 	const struct finds *f = &x->tr->finds;
@@ -440,7 +481,10 @@ static struct find *find_by_default(const struct exam *x, size_t group)
 	return chosen;
 }
 
-/* Whether the run has a milder cause than every find of its symptom. */
+/*
+ * Returns whether the symptom occurs with milder faults than any of its finds needs. It may repeat the run without its
+ * harmful faults.
+ */
 static bool has_milder_cause(const struct exam *x, size_t group)
 {
 	const struct failure failure = *failure_of_group(x->tr, group);
@@ -453,14 +497,17 @@ static bool has_milder_cause(const struct exam *x, size_t group)
 	return triage_repeat_without(&suspect, 0, find->harm) == SYMPTOM_STAYS;
 }
 
+/* Assigns one symptom of the run to a find, by the steps that the top of this file lists. */
 static void examine_symptom(struct exam *x, size_t group, size_t position)
 {
 	const struct failure failure = *failure_of_group(x->tr, group);
 	struct find *find = x->may_shrink && x->t->dir ? triage_longer_find(x->tr, x->t, group) : NULL;
 
+	/* Find out whether the failure might be accepted, because the runs that decide that have no deadline. */
 	x->tr->decides = true;
 	x->gave_up = triage_has_given_up(x->tr, x->t, &failure);
 	x->tr->decides = may_be_accepted(x, group);
+	/* Step 1: shrink the run if it could improve on the existing finds. */
 	x->seeks_simpler = find != NULL;
 	if (find)
 		find->simpler_tries++;
@@ -468,14 +515,17 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 		       ? find_by_shrinking(x, group, position)
 		       : triage_obvious_find(x->tr, x->t, group);
 	if (!find)
+		/* Step 2: a pin accepts it. */
 		find = find_by_needs(x, group);
 	if (!find)
+		/* Step 3: it has the shrunk run, the remedy or the restart of a find. */
 		find = triage_join_same_run(x->tr, x->t, group);
 	if (!find)
 		find = find_by_remedy(x, group);
 	if (!find)
 		find = find_by_restart(x, group);
 	if (!find)
+		/* Steps 4 and 5: it joins a find unshrunk, or is shrunk. */
 		find = find_by_default(x, group);
 	if (!find)
 		find = find_by_shrinking(x, group, position);
@@ -507,7 +557,7 @@ static void examine(struct triage *tr, struct trial *t)
 	}
 }
 
-/* The first run with a new symptom, or else the first. */
+/* Removes and returns the first queued run that has a new symptom or is unconfirmed, or else the first in the queue. */
 static struct trial *dequeue(struct triage *tr)
 {
 	size_t at = 0;
@@ -542,12 +592,16 @@ int triage_open(struct triage *tr, struct err *e)
 	if (tr->o->known && finds_read_known(&tr->finds, tr->o->known, tr->o->run.cfg.test, e) < 0)
 		return err_wrap(e, "-known");
 	for (size_t i = 0; i < tr->finds.n; i++)
-		if (!find_needs_other_values(tr->finds.v[i], &tr->o->run.cfg)) /* otherwise not before it is seen */
+		/* other pins are avoided once a run matches them */
+		if (!find_needs_other_values(tr->finds.v[i], &tr->o->run.cfg))
 			avoidance_merge(&tr->avoidance, &tr->finds.v[i]->avoidance);
 	return 0;
 }
 
-/* A server whose history is checked is under test, wherever it is installed. */
+/*
+ * Records what triage needs from the run without faults. If the run's history is checked, no server counts as a stock
+ * dependency, wherever it is installed.
+ */
 void triage_take_profile(struct triage *tr, const struct run_result *res)
 {
 	struct observed seen;

@@ -8,7 +8,9 @@
 
 #include <stdlib.h>
 
-/* The setting with the length of the fault's delay; NULL if it does more than delay. */
+/*
+ * Returns the name of the setting that holds the length of this kind's delay, or NULL if the kind does more than delay.
+ */
 static const char *delay_setting(const struct fault_kind *kind)
 {
 	if (harm_of_kind(kind) == HARM_JITTER)

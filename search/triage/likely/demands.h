@@ -1,4 +1,7 @@
-/* What the run of a find has, besides a stall, that a test's native runs may lack. likelihood.h rates it. */
+/*
+ * The demands of a find are the disturbances of its run, apart from a stall, that a test's native runs may lack.
+ * likelihood.h rates them.
+ */
 #ifndef HUNT_LIKELY_DEMANDS_H
 #define HUNT_LIKELY_DEMANDS_H
 
@@ -6,23 +9,23 @@
 #include "run/result/cause.h"
 
 struct demands {
-	int64_t holds_ns;   /* the sum of its switches' holds */
+	int64_t holds_ns;   /* the total time for which the run's switches preempt threads */
 	int64_t message_ns; /* the longest delay of one message */
 	int64_t fault_ns;   /* the longest delay by another fault */
-	bool stalls_reply;  /* its stall is that of a reply */
-	bool outage;        /* a fault that is no delay */
-	bool reordered;     /* an order of tests that the project's command does not produce */
-	bool are_needed;    /* the run has passed without outages, and with the delays of a likely find */
+	bool stalls_reply;  /* the find's stall delays a reply, and not a thread or the disk */
+	bool outage;        /* the run has a fault that does more than delay */
+	bool reordered;     /* the run has an order of tests that the project's command does not produce */
+	bool are_needed; /* the run has passed when its outages were removed and its delays cut to the likely limits */
 };
 
 struct demands demands_of_run(struct trial *t);
-/* The run has been shrunk to this plan, and has these causes. */
+/* Updates the demands after their run has been shrunk to this plan and these causes. */
 void demands_shrink(struct demands *d, const struct plan *plan, const struct causes *causes);
 /* Removes the plan's outages, and shortens its delays to the limits. */
 void demands_limit_plan(struct plan *plan, int64_t delay_ns, int64_t message_ns);
 
 json_t *demands_json(const struct demands *d);
-/* `j` may be NULL. */
+/* Returns the demands that demands_json() has written. All are zero if `j` is NULL. */
 struct demands demands_from_json(const json_t *j);
 
 #endif

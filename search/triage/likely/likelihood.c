@@ -8,7 +8,10 @@
 
 #include <string.h>
 
-/* A test runner may report a crash as the failure of a test. SIGABRT is absent, because assertions end with it. */
+/*
+ * Returns whether the text mentions a crash, which a test runner may report as an ordinary failure of a test. SIGABRT
+ * does not count, because assertions end with it.
+ */
 static bool names_crash(const char *text)
 {
 	static const char *const words[] = {"SIGSEGV",         "SIGBUS",        "SIGILL",      "SIGFPE",

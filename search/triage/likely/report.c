@@ -15,7 +15,7 @@ enum { LINES_READ = 2000 };
 
 #define SOURCE_FILE "[^][ \t\"'(),:=<>]+\\.(go|rs|py|java|kt|scala|groovy|[cm]?[jt]sx?|[ch]|cc|[ch]pp|cxx|rb)"
 #define LOCATION "(" SOURCE_FILE ")(:|\", line )([0-9]+)"
-/* One word, as in "KeyError: 3", identifies nothing without its type. */
+/* Splits an exception's type from a message of several words. One word, as in "KeyError: 3", needs its type. */
 #define TYPE_AND_MESSAGE "^[A-Za-z0-9_.$]*(Error|Exception)( \\[[A-Za-z_]+\\])?: ([^ ]+ +[^ ].*)"
 #define LIBRARY                                                                                                           \
 	"node_modules/|node:|(site|dist)-packages/|/lib(64)?/python|/rustc/|/\\.cargo/registry/|/pkg/mod/|/usr/include/|" \
@@ -36,7 +36,7 @@ static bool is_frame_of_library(const char *line)
 	return !code_own_in_java(c.group[2], strlen(c.group[2]));
 }
 
-/* Windows has the other separator. */
+/* Returns the file name at the end of a path, which may have the backslashes of Windows. */
 static const char *file_of(const char *path)
 {
 	const char *name = basename(path);
@@ -44,7 +44,10 @@ static const char *file_of(const char *path)
 	return strrchr(name, '\\') ? strrchr(name, '\\') + 1 : name;
 }
 
-/* Python prints the innermost frame last, and Go logs the fatal line last. The others begin with it. */
+/*
+ * Returns whether the failing line of such a source file is the last one that a report mentions. Python prints the
+ * innermost frame last, and Go logs the fatal line last. Other languages begin with it.
+ */
 static bool comes_last(const char *file)
 {
 	return text_matches(file, "(\\.py|_test\\.go)$", NULL);
@@ -99,7 +102,10 @@ bool failure_report_is_empty(const struct failure_report *r)
 
 /* ---- matching ---- */
 
-/* Runs change the numbers in a message. Reporters add words around it, such as an exception's type, or cut its end. */
+/*
+ * Returns whether `words` contains every word of the message. It ignores numbers, which differ between runs, a leading
+ * exception type, and words that a reporter has cut with "...".
+ */
 static bool has_words_of(const char *words, const char *message)
 {
 	struct buf wanted = {0};
@@ -115,7 +121,9 @@ static bool has_words_of(const char *words, const char *message)
 	return has;
 }
 
-/* Whether the line, after a prefix such as a type or a location, says nothing that the message does not. */
+/*
+ * Returns whether the message contains all words of the line, after a prefix such as a type or a location is skipped.
+ */
 static bool says_only(const char *message, const char *line)
 {
 	struct buf words = {0};
@@ -158,7 +166,10 @@ static bool has_message(const struct failure_report *r, const struct failure *f)
 	return has;
 }
 
-/* A project's own macro for checks has no reader, but may print its line as the last words of the test. */
+/*
+ * Returns whether the failure has no parsed location, but its text names one of the report's. simrun cannot parse a
+ * project's own macro for checks, but such a macro may print its line as the test's last output.
+ */
 static bool ends_with_location(const struct failure_report *r, const struct failure *f)
 {
 	struct failure_report own = {0};
@@ -171,7 +182,10 @@ static bool ends_with_location(const struct failure_report *r, const struct fail
 	return has;
 }
 
-/* Many assertions of a test have the same message, so only the line identifies one. */
+/*
+ * Returns how well the failure matches the report. Many assertions of a test have the same message, so if both have a
+ * line, only an equal line gives REPORT_SAME.
+ */
 enum report_match failure_report_match(const struct failure_report *r, const struct failure *f)
 {
 	const char *location = failure_location(f);

@@ -4,23 +4,33 @@
 
 #include "search/triage/triage.h"
 
-/* Decides an undecided find in one run, which has no outage and only the delays of a likely find. */
+/*
+ * If the find's likelihood is undecided, decides it in one run, which has no outage and only the delays of a likely
+ * find.
+ */
 void triage_rate(struct triage *tr, struct find *find);
 /*
- * Whether the find stays unshrunk: it needs a long stall, and its test has such a find, or shrinking would take the
- * time of other tests. It may take a run.
+ * Returns whether to leave the find unshrunk. That is so if -failed looks for another failure. It is also so if the
+ * find needs a long stall, and either its test already has such a find, or shrinking would take the time of other
+ * tests. It may make a run.
  */
 bool triage_skips_margin(struct triage *tr, struct find *find);
-/* Whether it is the failure that likely_search.report describes. */
+/* Returns whether the find is the failure that likely_search.report describes. */
 bool triage_is_reported(const struct triage *tr, const struct find *find);
-/* Whether the run is the first with that failure, or the first within -max-stall. Its command is printed at once. */
+/*
+ * Returns whether the run is the first with the reported failure, or the first that has it within -max-stall. The
+ * command that reproduces such a run is printed at once.
+ */
 bool triage_first_shows_reported(const struct triage *tr, const struct trial *t);
 /*
- * Whether the symptom has finds that would hide the failed run: it is likely as it is, and none of them is likely or
- * known; or only the run has the reported failure.
+ * Returns whether the run must not join the existing finds of its symptom. That is so if the run is likely as it is and
+ * none of them is likely or known, or if only the run has the reported failure.
  */
 bool triage_run_is_likelier(const struct triage *tr, struct trial *t, size_t group);
-/* Whether `find` would be hidden as a part of the earlier one. */
+/*
+ * Returns whether `find` must stay apart from `earlier`, because only `find` is likely, or only `find` is the reported
+ * failure.
+ */
 bool triage_find_is_likelier(const struct triage *tr, const struct find *find, const struct find *earlier);
 
 #endif
