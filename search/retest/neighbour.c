@@ -11,7 +11,11 @@
 
 enum { SEED_MAX = 999999999 };
 
-/* What the close and the distant neighbours change, in turn. */
+/*
+ * The changes that neighbours make. SEED picks another seed, MOVE varies the faults and switches, RESEED changes the
+ * seed during the run, NAMES ignores file names, and SYNC makes timed power losses wait for a sync. The close
+ * neighbours cycle through the first row of `turns`, and the distant ones through the second.
+ */
 enum { SEED = 1, MOVE = 2, RESEED = 4, NAMES = 8, SYNC = 16, TURNS = 8 };
 static const unsigned turns[2][TURNS] = {
 	{MOVE, SEED | MOVE, SEED, MOVE, SEED | MOVE, RESEED, SEED | MOVE, MOVE | RESEED},
@@ -37,7 +41,7 @@ bool neighbours_wait_for_sync(const struct neighbourhood *around)
 	return false;
 }
 
-/* Replaces the pattern of each ACTION:PATTERN@N of lose=. */
+/* Sets the fault's lose= to `losses`, with the pattern of each ACTION:PATTERN@N replaced by "*". */
 static void lose_in_any_file(struct fault_spec *fault, const char *losses)
 {
 	struct buf any = {0};
@@ -50,8 +54,9 @@ static void lose_in_any_file(struct fault_spec *fault, const char *losses)
 }
 
 /*
- * A file may have been renamed. And an operation is pending only until its sync, which a fixed time misses after the
- * smallest edit. The path of a fault that acts on syscalls is its target, and stays.
+ * Applies the changes NAMES and SYNC of `what` to a fault, so that it still hits after an edit. NAMES drops file names,
+ * because a file may have been renamed; but a fault that fails syscalls keeps its path, which is its target. SYNC makes
+ * a timed power loss fire before a sync, because an operation is pending only briefly.
  */
 static void loosen(const struct neighbourhood *around, unsigned what, struct fault_spec *fault)
 {
@@ -71,8 +76,8 @@ static void loosen(const struct neighbourhood *around, unsigned what, struct fau
 }
 
 /*
- * The last timed loss that has ended when `later` is due, and the time between the two; or NULL. since= says only when
- * a fault may fire, so its syscall may have come just after the last loss.
+ * Returns the last timed power loss that has ended when `later` is due, or NULL, and stores the time between the two in
+ * *gap_ns. If `later` has since=, any timed loss qualifies, because its syscall may have come just after the last one.
  */
 static const struct fault_spec *loss_before(const struct plan *stored, const struct fault_spec *later, int64_t *gap_ns)
 {
@@ -94,7 +99,9 @@ static const struct fault_spec *loss_before(const struct plan *stored, const str
 }
 
 /*
- * A power loss that waits for a sync ends at another time, and a fault that interrupted its recovery must still do so.
+ * Makes a fault that came after a timed power loss start relative to that loss's end. The loss now waits for a sync and
+ * ends at another time, and a fault that interrupted its recovery must still do so.
+ *
  * A fault has only one trigger, so one of the node's next writes replaces a named syscall. Half of the runs keep the
  * syscall, which the bug may need. The recovery may be shorter than the stored one, so the wait for a write begins
  * earlier.
@@ -118,7 +125,10 @@ static void follow_loss(const struct plan *stored, struct rng *rng, struct fault
 	fault_spec_put(fault, "lag", fault_spec_given(fault, "moment") > 0 ? rng_range(rng, 0, gap_ns) : gap_ns);
 }
 
-/* A turn that chooses nothing at random would give the same run in every round. */
+/*
+ * Returns the set of changes that the neighbour with this number makes. After the first round, a set without a random
+ * change also gets SEED, or it would give the same run again.
+ */
 static unsigned changes_of(uint64_t number, bool is_distant)
 {
 	const uint64_t nth = number - NEIGHBOUR_VARIED;
@@ -127,6 +137,7 @@ static unsigned changes_of(uint64_t number, bool is_distant)
 	return nth < TURNS || (what & (MOVE | RESEED)) ? what : what | SEED;
 }
 
+/* Changes the candidate, a copy of the stored run, into the neighbour with this number. */
 static void vary(const struct neighbourhood *around, uint64_t number, bool is_distant, struct candidate *c)
 {
 	const unsigned what = changes_of(number, is_distant);
@@ -149,6 +160,7 @@ static void vary(const struct neighbourhood *around, uint64_t number, bool is_di
 		v.timeouts = around->today->timeouts;
 		v.ntimeouts = around->today->ntimeouts;
 	}
+	/* Move the faults and switches, vary the workload, and keep both within the user's bounds. */
 	if (what & MOVE)
 		dimensions_vary(moved, &v, c);
 	dimensions_vary(DIMENSION_WORKLOAD, &v, c);
@@ -162,6 +174,7 @@ static void vary(const struct neighbourhood *around, uint64_t number, bool is_di
 		plan_clear(c->plan);
 		plan_copy(c->plan, around->stored.plan);
 	}
+	/* Change the random choices. A run whose plan is unchanged always gets another seed. */
 	if (what & RESEED) /* the run is the stored one up to some time, and random from there */
 		plan_insert_reseed(c->plan, c->plan->n, "retest", seed, rng_range(&rng, 0, around->length_ns));
 	if (what & SEED || (plan_same_faults(around->stored.plan, c->plan) && !c->cfg.switches)) {
@@ -170,7 +183,10 @@ static void vary(const struct neighbourhood *around, uint64_t number, bool is_di
 	}
 }
 
-/* Keeps only the faults that count occurrences, and lets them count for ever. */
+/*
+ * Turns the candidate into the profile run. It keeps only the faults whose triggers count occurrences, and gives them a
+ * count that is never reached.
+ */
 static void disarm(struct candidate *c)
 {
 	if (!c->plan->n)
@@ -185,7 +201,10 @@ static void disarm(struct candidate *c)
 	}
 }
 
-/* Snapshots are spread evenly over the part of the run that other neighbours have too. */
+/*
+ * Sets the times at which the neighbour takes snapshots. They are spread evenly over the part of the run that it shares
+ * with the stored run, and so with other neighbours.
+ */
 static void choose_snapshots(const struct neighbourhood *around, struct trial *n)
 {
 	enum { PARTS = 8 };

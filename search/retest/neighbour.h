@@ -12,9 +12,10 @@
 #include "search/pin/subject.h"
 
 enum {
-	NEIGHBOUR_STORED,  /* the stored run itself */
-	NEIGHBOUR_PROFILE, /* no fault fires: shows how long today's code runs, and how often each trigger occurs */
-	NEIGHBOUR_VARIED,  /* the first of those that are derived from these two */
+	NEIGHBOUR_STORED, /* the stored run itself */
+	/* a run in which no fault fires; it measures today's length and each trigger's occurrences */
+	NEIGHBOUR_PROFILE,
+	NEIGHBOUR_VARIED, /* the first number of the neighbours that are derived from those two runs */
 };
 
 /* What the neighbours are derived from. */
@@ -22,17 +23,23 @@ struct neighbourhood {
 	const struct subject *subject;
 	struct candidate stored;
 	struct bounds bounds;
-	unsigned needs;              /* dimensions_needed() */
+	unsigned needs;              /* the dimensions that the stored failure needs; see dimensions_needed() */
 	uint64_t seed;               /* chooses the neighbours */
-	struct plan profile;         /* as NEIGHBOUR_PROFILE applied it */
-	int64_t length_ns;           /* the greater of the first two runs */
-	uint64_t calls;              /* likewise */
-	const struct profile *today; /* of the hunt's run without faults; may be NULL */
+	struct plan profile;         /* the plan of NEIGHBOUR_PROFILE, with how often each trigger occurred */
+	int64_t length_ns;           /* the virtual time of the longer of the first two runs */
+	uint64_t calls;              /* the greater number of syscalls of those two runs */
+	const struct profile *today; /* the profile of the hunt's run without faults; may be NULL */
 };
 
-/* Whether a stored power loss has a fixed time, which most close neighbours miss. Distant ones wait for a sync. */
+/*
+ * Returns whether the stored plan has a power loss with lose= at a fixed time. Most close neighbours then miss the
+ * pending operation, so distant ones wait for a sync instead.
+ */
 bool neighbours_wait_for_sync(const struct neighbourhood *around);
-/* Changes a trial of the subject to the neighbour. The same arguments give the same neighbour. */
+/*
+ * Turns *out, a trial with the subject's options, into the close or distant neighbour with this number. The same
+ * arguments give the same neighbour.
+ */
 void neighbour_make(const struct neighbourhood *around, uint64_t number, bool is_distant, struct trial *out);
 
 #endif

@@ -10,9 +10,10 @@
 #include <math.h>
 
 /*
- * Five expected failures leave a chance under 1 % of none. The observed count is lowered by its standard deviation, and
- * a hunt needs some runs to learn before it fails at that rate. The other faults at the pinned message or file must fit
- * too.
+ * Returns the -runs with which a retest should show the failure, which `same` of the check's runs have shown, first in
+ * run `first_same`. It aims at five expected failures, which leaves a chance under 1 % of none, after lowering `same`
+ * by its standard deviation. It also leaves room for the hunt to learn, and for the other faults at the pinned message
+ * or file.
  */
 static uint64_t runs_enough(const struct retest *r, uint64_t same, uint64_t first_same)
 {
@@ -35,7 +36,10 @@ static void print_advice(const struct retest *r, uint64_t runs, FILE *out)
 	buf_clear(&command);
 }
 
-/* The hunt's rate decides if it has one, because only the hunt is independent of the stored triggers. */
+/*
+ * Prints the result of pin -check and the recommended -runs, and returns the exit status. The advice uses the hunt's
+ * failure rate if there is one, because only the hunt is independent of the stored triggers.
+ */
 static int print_check(const struct retest *r, FILE *out)
 {
 	const uint64_t done = r->en.tally.done, hunted = r->runs[SORT_HUNTED].same;

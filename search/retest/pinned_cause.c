@@ -16,6 +16,9 @@
 
 enum { SHRINK_RUNS = 40 };
 
+/*
+ * Returns whether a cause is a race or names places, such as the rules of a missing sync. Only those can be compared.
+ */
 static bool has_placed_cause(const struct causes *causes)
 {
 	for (size_t i = 0; i < causes->n; i++)
@@ -24,6 +27,7 @@ static bool has_placed_cause(const struct causes *causes)
 	return false;
 }
 
+/* Shrinks the kept run of a listed failure, and makes its group fail the retest if it has the stored cause. */
 static void examine(struct retest *r, size_t group, int64_t max_ms)
 {
 	struct retest_failure *f = &r->failures[group];

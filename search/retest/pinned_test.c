@@ -23,15 +23,18 @@
 #define IF_RENAMED "if it was renamed, replace its name everywhere in the pin"
 
 enum {
-	SEEDS = 3,        /* a test may skip itself at random */
-	SHUFFLES = 64,    /* they miss one order of three tests in 1 of 100,000 cases */
+	SEEDS = 3,        /* tried before a test counts as absent, because it may skip itself at random */
+	SHUFFLES = 64,    /* this many shuffles miss one order of three tests in 1 of 100,000 cases */
 	FEW_SHUFFLES = 4, /* for a find that was not isolated, whose runs may be long */
 	NAMES_SHOWN = 3,
 };
 
 /* ---- finds of earlier releases ---- */
 
-/* Only the command shows what such a find needs. */
+/*
+ * Prepares a stored run that has no "runner", from what its command shows. Returns -1 with *e if a file that simrun
+ * flaky had kept for it is missing.
+ */
 static int prepare_without_origin(struct pinned_test *p, struct err *e)
 {
 	const struct subject *s = p->subject;
@@ -122,7 +125,11 @@ static size_t length_without_number(const char *name)
 	return number ? (size_t)(number - name) : strlen(name);
 }
 
-/* The listing numbers equal names in no fixed order. A name outside the command's directory is an absolute path. */
+/*
+ * Returns whether today's unit is the one with the pinned name. It ignores a " #N" suffix, because the listing numbers
+ * equal names in no fixed order. An absolute name, which a unit outside the command's directory has, matches the unit
+ * in `run_directory`.
+ */
 static bool is_pinned_unit(const struct test_unit *unit, const char *name, const char *run_directory)
 {
 	const size_t n = length_without_number(name);
@@ -217,7 +224,10 @@ static bool print_listing_errors(const struct listing *l)
 	return any;
 }
 
-/* After a failed build, even a test that is listed may use old code. */
+/*
+ * Builds and lists today's tests, selects the pinned ones, and changes to their directory. Returns 0, or -1 with *e. A
+ * failed build is an error even if the tests are listed, because they may use old code.
+ */
 static int find_tests(struct pinned_test *p, const char *run_directory, struct err *e)
 {
 	const struct listing *l = &p->listing;
@@ -238,7 +248,10 @@ static int find_tests(struct pinned_test *p, const char *run_directory, struct e
 
 /* ---- commands ---- */
 
-/* With unchanged tests it is the command of the find, so that the stored seed gives the same schedule. */
+/*
+ * Returns the command that runs the selected tests with this shuffle seed. If the tests are unchanged, it equals the
+ * find's command, so that the stored seed gives the same schedule.
+ */
 static struct unit_command command_of_unit(const struct pinned_test *p, uint32_t shuffle)
 {
 	const struct test_unit *unit = p->unit;
@@ -303,28 +316,29 @@ int pinned_test_prepare(struct pinned_test *p, struct subject *s, const char *na
 
 /* ---- evidence ---- */
 
-/* From the worst to the best. */
+/* How much of the pinned selection and order a sample run has shown, from the worst to the best. */
 enum showing {
 	SHOWS_ABSENCE,     /* a test did not run */
 	SHOWS_WRONG_ORDER, /* the victim ran before a polluter */
-	SHOWS_OTHER_ORDER, /* of the polluters among themselves */
+	SHOWS_OTHER_ORDER, /* the polluters ran in another order among themselves */
 	SHOWS_ALL,
 };
 
-/* One run with the stored clock, and without faults or switches. */
+/* One run that checks which tests execute, and its result. It has the stored clock, and no faults or switches. */
 struct sample {
 	const struct pinned_test *p;
 	uint64_t seed;
 	uint32_t shuffle;
 
 	enum showing shows;
-	const char *absent; /* with SHOWS_ABSENCE */
-	bool skipped;       /* that test says so */
+	const char *absent; /* with SHOWS_ABSENCE, the id of the test that did not run */
+	bool skipped;       /* that test was reported as skipped */
 	bool unnamed;       /* the output names no tests */
-	bool lacks_others;  /* which the failure may not need */
+	bool lacks_others;  /* other tests, which the failure may not need, did not run */
 	bool passed;
 };
 
+/* Returns whether the test has run and was not skipped. It also notes the test in the sample, for the message. */
 static bool require(struct sample *s, const char *id, const struct test_outcome *outcome)
 {
 	s->absent = id;
@@ -332,7 +346,10 @@ static bool require(struct sample *s, const char *id, const struct test_outcome 
 	return outcome && !s->skipped;
 }
 
-/* An unknown runner may name only the tests that fail, or give those a longer or shorter name. */
+/*
+ * Returns whether the pinned subtest has run. With an unknown runner it also accepts a longer or shorter name, or an
+ * output that names no passing test, because such a runner may name only the tests that fail.
+ */
 static bool has_subtest(struct sample *s, const struct test_results *results)
 {
 	const bool is_opaque = s->p->unit->flags & UNIT_OPAQUE;
@@ -418,7 +435,10 @@ static void read_sample(void *ctx, struct trial *t)
 	test_results_clear(&results);
 }
 
-/* A runner that takes no order gets the stored shuffle, then none, and then others. False: the engine has stopped. */
+/*
+ * Makes sample runs until one shows all pinned tests in their order, and stores the best in *best. A runner that cannot
+ * be given an order gets the stored shuffle, then none, and then others. Returns false if the engine has stopped.
+ */
 static bool find_best_sample(struct pinned_test *p, struct engine *en, struct sample *best)
 {
 	const bool shuffles = p->after.n && (p->unit->flags & (UNIT_SHUFFLES | UNIT_ORDERS)) == UNIT_SHUFFLES;
@@ -549,7 +569,7 @@ void pinned_test_print(const struct pinned_test *p, FILE *out)
 		n = strcspn(p->gaps.data + at, "\n");
 		fprintf(out, "warning: %.*s\n", (int)n, p->gaps.data + at);
 	}
-	/* It is no gap, because scripts for earlier releases build first, and then use -strict. */
+	/* This is only a note, and no gap, because scripts for earlier releases build first, and then use -strict. */
 	if (p->is_prebuilt)
 		fputs("note: retest builds nothing for a pin without \"runner\"; run simrun flaky -list first\n", out);
 	if (runner == &ctest_runner || runner == &googletest_runner)

@@ -17,35 +17,39 @@
 
 #include <stdio.h>
 
-/* Private. All zero at first. */
+/* The tests that one retest runs, and the evidence that they ran. The members are private, and all zero at first. */
 struct pinned_test {
 	struct subject *subject;
 	const char *name;
-	bool of_flaky;    /* also if an earlier release has stored it, without an origin */
-	bool is_prebuilt; /* it is compiled, and has no origin to build it from */
+	bool of_flaky;    /* simrun flaky made the stored run, perhaps in a release that stored no origin */
+	bool is_prebuilt; /* the test is compiled, and has no origin to build it from */
 	struct test_origin origin;
 	struct strvec command, users_env_options;
 	struct buf order; /* for run_config.test_order */
 	struct listing listing;
 	const struct test_unit *unit;     /* NULL: the stored command runs */
-	const struct listed_test *victim; /* may be NULL */
+	const struct listed_test *victim; /* the test that failed in the stored run; may be NULL */
 	struct test_list selected, after;
-	struct strvec argv;  /* of the runs */
-	struct buf unproven; /* why no run counts as a pass; empty: they do */
+	struct strvec argv;  /* the command that the runs execute */
+	struct buf unproven; /* the reason why no run counts as a pass; empty if passes count */
 	struct buf gaps;
 };
 
 /*
- * Before engine_open(): builds natively, gives s->o today's command and environment, and changes to the test's
- * directory. `name` is that of the subject. Returns 0, or an exit status with *e.
+ * Builds and lists today's tests natively, gives s->o their command and environment, and changes to the test's
+ * directory. Call it before engine_open(). `name` is the subject's path. Returns 0, or an exit status with *e.
  */
 int pinned_test_prepare(struct pinned_test *p, struct subject *s, const char *name, struct err *e);
 /*
- * Before the first run, with the engine of s->o. It may change s->o's command once more, and adds gaps to the tally.
- * Returns false if no run is to be made; the tally then has the status, and *e or the engine has the reason.
+ * Makes uncounted runs to verify that the pinned tests execute in the pinned order. Call it before the first run, with
+ * the engine of s->o. It may change s->o's command again, and adds gaps to the tally. Returns false if the retest must
+ * stop; the tally then has the status, and *e or the engine has the reason.
  */
 bool pinned_test_verify(struct pinned_test *p, struct engine *en, struct err *e);
-/* For each result, before it is counted: a run that has not executed the test is no pass. */
+/*
+ * Marks a passing result as lacking evidence if the run has not executed the pinned test. Call it for each result
+ * before that is counted.
+ */
 void pinned_test_check(const struct pinned_test *p, struct run_result *res);
 /* Prints lines on which tests ran, and on what was not built or not verified. */
 void pinned_test_print(const struct pinned_test *p, FILE *out);

@@ -10,9 +10,10 @@
 
 /* A run is chosen without the results of the last eighth of the runs before it, so that several jobs have work. */
 enum { UNLEARNT_SHARE = 8, UNLEARNT_MAX = 32 };
-/* Seeds for the run without faults, which another bug may fail. */
+/* The number of seeds that are tried for the run without faults, which another bug may fail. */
 enum { FIRST_SEEDS = 4 };
 
+/* A run that has started, and whose result the search has not yet learnt. */
 struct unlearnt {
 	struct recipe *recipe;
 	bool has_result;
@@ -22,14 +23,17 @@ struct unlearnt {
 struct rehunt {
 	struct neighbourhood *around;
 	struct hunt_focus focus;
-	struct hunt_options o; /* shares the memory of the subject's options, but for the faults */
+	struct hunt_options o; /* shares the memory of the subject's options, except for the faults */
 	struct search *search;
 	struct unlearnt ring[UNLEARNT_MAX + 1];
 	uint64_t started, learnt;
 	int64_t usual_ms;
 };
 
-/* A stall of a thread may have shown a race. So may a run that has only its seed. */
+/*
+ * Returns the dimensions that the hunt varies: those that the stored run needs. Without faults, it adds switches if the
+ * run has a stall or needs only its seed, because either may have triggered a race.
+ */
 static unsigned dimensions_to_hunt(const struct neighbourhood *around)
 {
 	const bool may_be_race = stall_of(around->stored.cfg.switches, NULL).ns ||
@@ -40,7 +44,10 @@ static unsigned dimensions_to_hunt(const struct neighbourhood *around)
 	return around->needs | (may_be_race ? DIMENSION_SWITCHES : 0);
 }
 
-/* Shrinking has left the least stall that fails, which may be more than the user has allowed. */
+/*
+ * Returns the hunt's -max-stall. That is the user's stored bound if it covers the stored stall, and otherwise at least
+ * 1.5 times that stall. Shrinking has left the shortest stall that fails, so the hunt needs a margin.
+ */
 static int64_t longest_stall_ns(const struct candidate *stored, int64_t bound_ns)
 {
 	const int64_t ns = MIN(stall_of(stored->cfg.switches, stored->plan).ns, 3600 * NS_PER_S);
@@ -50,7 +57,10 @@ static int64_t longest_stall_ns(const struct candidate *stored, int64_t bound_ns
 	return ns <= bound_ns ? bound_ns : ns + ns / 2;
 }
 
-/* The date, the costs, the CPUs, the file system and -throttle stay, because they may be the user's. */
+/*
+ * Sets *run to the stored run without its faults, switches and other varied dimensions. The date, the costs, the CPUs,
+ * the file system and -throttle stay, because the user may have chosen them.
+ */
 static void set_plain_run(const struct candidate *stored, int64_t ops, struct run_options *run)
 {
 	const unsigned kept = DIMENSION_DATES | DIMENSION_COSTS | DIMENSION_CPUS;
@@ -73,7 +83,10 @@ static void set_plain_run(const struct candidate *stored, int64_t ops, struct ru
 	INPUT_GIVEN(run, throttle) = run->cfg.throttle = stored->cfg.throttle;
 }
 
-/* Without bounds, a find shows only that the program is meant to survive as much harm as its own faults do. */
+/*
+ * Enables the kinds of fault for a stored run that has no bounds: outages, and all kinds that do no more harm than the
+ * stored faults. The find does not show that the program is meant to survive more.
+ */
 static void assume_faults(const struct candidate *stored, struct fault_config *faults)
 {
 	const enum harm most = MAX(harm_of_plan(stored->plan), HARM_OUTAGE);
@@ -83,7 +96,10 @@ static void assume_faults(const struct candidate *stored, struct fault_config *f
 		faults->kind[kind].off = harm_of_kind(&fault_kinds[kind]) > most;
 }
 
-/* It has the faults of the bounds, and no search yet. */
+/*
+ * Returns a new hunt with its options and the faults of the stored bounds. The caller narrows those faults and creates
+ * the search.
+ */
 static struct rehunt *prepare(struct neighbourhood *around, uint64_t runs, bool at_sites)
 {
 	struct rehunt *h = xnew(struct rehunt);

@@ -11,20 +11,25 @@
 
 struct rehunt;
 
-/* It keeps the pointer, and gives *around the timeouts of today's code. */
+/*
+ * Returns a new hunt of about `runs` runs. The hunt keeps the pointer `around`, and later stores the profile of today's
+ * code in around->today.
+ */
 struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs);
-/* The second hunt, with other kinds of fault at the find's message or file (search/hunt/focus.h). NULL if it has none.
+/*
+ * Returns the second hunt, which tries other kinds of fault at the find's message or file (search/hunt/focus.h).
+ * Returns NULL if there are no such faults.
  */
 struct rehunt *rehunt_at_sites(struct neighbourhood *around, uint64_t runs);
 /*
- * Changes a trial of the subject to the next run, and sets t->user. SOURCE_END: no generator has anything to try for
- * this turn.
+ * Turns *t, a trial with the subject's options, into the hunt's next run, and sets t->user. Returns SOURCE_WAIT if it
+ * needs an earlier result first, and SOURCE_END if no generator has anything to try now.
  */
 enum source_answer rehunt_next(struct rehunt *h, struct trial *t);
 void rehunt_result(struct trial *t);
-/* Whether it gave up because no run without faults passes. */
+/* Returns whether the hunt gave up because no run without faults passes. */
 bool rehunt_lacks_profile(const struct rehunt *h);
-/* Appends what it has tested, as phrases, and frees it. */
+/* Appends phrases to `tested` that say what the hunt has tested, and frees the hunt. */
 void rehunt_end(struct rehunt *h, struct strvec *tested);
 
 #endif

@@ -23,7 +23,10 @@ static bool has_effective_kind(const struct plan *applied, const struct fault_ki
 	return false;
 }
 
-/* A run in which the recorded run's faults all miss is a control, like the one that was made so. */
+/*
+ * Counts which stored faults had an effect in this run. If none of those that mattered did, it marks the run as a
+ * control, which is no evidence for a pass.
+ */
 static void note_hits(struct retest *r, struct trial *t, enum retest_sort sort)
 {
 	bool any_mattered = false, any_hit = false;
@@ -68,14 +71,20 @@ static void note_first_runs(struct retest *r, struct trial *t)
 	r->around.calls = MAX(r->around.calls, t->res.calls);
 }
 
-/* As in a hunt, a burst of ticks that no healthy machine has shows nothing. */
+/*
+ * Returns whether the run shows the stored symptom. Outside the close neighbours, a run does not count if it has a
+ * burst of ticks that no healthy machine has, as in a hunt.
+ */
 static bool has_stored_symptom(const struct retest *r, const struct trial *t, enum retest_sort sort)
 {
 	return retest_has_stored_symptom(r, &t->res) &&
 	       (sort == SORT_CLOSE || clock_has_healthy_ticks(&t->cfg, &t->res.ticks));
 }
 
-/* A neighbour whose power loss takes other operations than the stored ones reaches other bugs, as a hunt does. */
+/*
+ * Returns whether the neighbour has dropped the lose= of a stored power loss. It then loses other operations, and can
+ * reach other bugs, as a hunt does.
+ */
 static bool has_other_losses(const struct retest *r, const struct trial *t)
 {
 	plan_each(stored, &r->subject.plan) {
@@ -88,7 +97,9 @@ static bool has_other_losses(const struct retest *r, const struct trial *t)
 	return false;
 }
 
-/* Nondeterminism and errors of simrun always count. */
+/*
+ * Returns whether the result is a bad one that may be merely listed. Nondeterminism and errors of simrun always count.
+ */
 static bool is_only_listed(const struct run_result *res)
 {
 	return outcome_is_bad(res) && res->cls != CLASS_HARNESS && verdict_status(res->cls) != STATUS_UNREPEATABLE;
@@ -105,9 +116,11 @@ static void result(void *ctx, struct trial *t)
 		rehunt_result(t);
 	retest_treat_match_as_failure(&t->res);
 	pinned_test_check(&r->test, &t->res);
+	/* Decide whether the run has the stored failure, or another one that is only listed. */
 	same = has_stored_symptom(r, t, sort);
 	listed = (sort != SORT_CLOSE || has_other_losses(r, t)) && !same && !t->res.matched_output &&
 		 is_only_listed(&t->res);
+	/* Update the counts and the records. */
 	note_hits(r, t, sort);
 	if (number < NEIGHBOUR_VARIED)
 		note_first_runs(r, t);
@@ -127,7 +140,10 @@ static void result(void *ctx, struct trial *t)
 
 /* ---- runs ---- */
 
-/* The sorts take turns, so that -for and -until-fail cut none of them off. From 4 runs on, the hunt has half. */
+/*
+ * Returns the sort of the run with this number. The sorts alternate, so that -for and -until-fail cut none of them off.
+ * From 4 runs on, the hunt has half.
+ */
 static enum retest_sort sort_in_turn(const struct retest *r, uint64_t number)
 {
 	const unsigned distant_period = neighbours_wait_for_sync(&r->around) ? 4 : 8;
@@ -139,7 +155,10 @@ static enum retest_sort sort_in_turn(const struct retest *r, uint64_t number)
 	return number % distant_period == 1 ? SORT_DISTANT : SORT_CLOSE;
 }
 
-/* Until it is done, the second hunt takes the turns of the close neighbours, except one in each period. */
+/*
+ * Gives the turn of a close neighbour to the second hunt, and sets up *t as its next run. Returns SOURCE_END if the
+ * neighbour keeps the turn, which it does once in each period, and whenever that hunt has no work.
+ */
 static enum source_answer next_at_sites(struct retest *r, uint64_t number, struct trial *t)
 {
 	enum { FIRST = 5, PERIOD = 8, LEFT_TO_NEIGHBOURS = 3 };
@@ -198,7 +217,10 @@ static void progress(void *ctx)
 		tally_bad(tally));
 }
 
-/* Programs are then looked for in one more directory, and their stacks begin elsewhere. */
+/*
+ * Changes the subject's seed and lengthens its PATH, to imitate an edit for pin -check. Programs are then looked for in
+ * one more directory, and their stacks begin elsewhere.
+ */
 static void lose_stored_timing(struct subject *s)
 {
 	const char *path = env_get(s->o.env.v, "PATH");
@@ -239,7 +261,7 @@ static int configure(struct retest *r)
 	if (o->cfg.epoch_follows)
 		around->stored.cfg.epoch_s = o->cfg.epoch_s = epoch_estimate(&o->cfg, o->cfg.hidden, NULL);
 	o->cfg.mirror = NULL;                           /* today's files are under test */
-	if (o->cfg.builtin_tool == TOOL_CHECKS_ALL - 1) /* it differs only in the wrong passes of its workloads */
+	if (o->cfg.builtin_tool == TOOL_CHECKS_ALL - 1) /* the older one differs only in wrong passes */
 		o->cfg.builtin_tool = TOOL_CHECKS_ALL;
 	return 0;
 }
@@ -251,7 +273,10 @@ bool retest_misses(const struct retest *r, size_t i)
 	return plan_mattered(&r->subject.plan.v[i]) && r->hits[i] * RARE < r->runs[SORT_CLOSE].done;
 }
 
-/* The hunt's passes do not make up for stored faults that leave every run without a verdict. */
+/*
+ * Collects the gaps, and makes a pass inconclusive if it lacks evidence. The close neighbours need evidence of their
+ * own, because the hunt's passes do not make up for stored faults that leave every run without a verdict.
+ */
 static void conclude(struct retest *r)
 {
 	struct tally *tally = &r->en.tally;

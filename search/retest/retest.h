@@ -14,16 +14,17 @@
 
 enum { RETEST_RUNS_DEFAULT = 100, RETEST_RUNS_MAX = 1000000 };
 
+/* Where a run of a retest comes from: a close neighbour, a distant neighbour, or one of the hunts. */
 enum retest_sort { SORT_CLOSE, SORT_DISTANT, SORT_HUNTED, SORTS };
 
-/* The runs that did not pass, of one group. */
+/* The runs with one symptom that did not pass, represented by the first of them. */
 struct retest_failure {
-	bool counts;      /* otherwise it is only listed */
-	uint64_t number;  /* the lowest run, of those that count if any does; the members below describe it */
-	bool same;        /* as the recorded failure */
-	struct buf cause; /* printable lines, if it counts only because this is the stored cause */
+	bool counts;      /* the failure fails the retest; otherwise it is only listed */
+	uint64_t number;  /* the number of the run that the members below describe; runs that count are preferred */
+	bool same;        /* the run has the stored symptom */
+	struct buf cause; /* printable lines on its cause, if it counts only because it has the stored cause */
 	enum retest_sort sort;
-	struct candidate run; /* it owns the plan, the switches and the thread profile */
+	struct candidate run; /* owns its plan, its switches and its thread profile */
 	struct run_result res;
 	char *dir; /* its run directory, as the user can name it; NULL: none was kept */
 };
@@ -44,22 +45,22 @@ struct retest {
 	struct pinned_test test;
 	struct neighbourhood around;
 	struct rehunt *hunt;        /* NULL if the stored run has no symptom */
-	struct rehunt *at_sites;    /* may be NULL */
-	uint64_t runs_for_sites;    /* the -runs that its runs so far need */
+	struct rehunt *at_sites;    /* the hunt at the pinned message or file; may be NULL */
+	uint64_t runs_for_sites;    /* the least -runs that includes all runs of `at_sites` so far */
 	struct engine en;           /* its tally has the counts */
 	struct buf changed_options; /* the members of x-simrun that have changed but keep their stored values */
-	struct tally close;         /* of the stored plan and its close neighbours */
+	struct tally close;         /* the counts of the stored plan and its close neighbours */
 	struct {
 		uint64_t started, done, same;
-		uint64_t first_same; /* the lowest number among those */
+		uint64_t first_same; /* the lowest number of a run with the stored symptom */
 	} runs[SORTS];
-	struct buf sorts;     /* a byte for each run that has started */
-	struct strvec tested; /* by the hunt */
+	struct buf sorts;     /* the enum retest_sort of each run that has started, one byte each */
+	struct strvec tested; /* phrases that say what the hunts have tested */
 	bool lacks_profile;   /* see rehunt_lacks_profile() */
 	enum exit_status status;
-	struct buf doubt;         /* why it is no pass although no run failed */
-	struct buf gaps;          /* a line for each thing that it has not tested */
-	struct run_result stored; /* of the stored plan */
+	struct buf doubt;         /* why the retest is no pass although no run failed */
+	struct buf gaps;          /* a line for each thing that the retest has not tested */
+	struct run_result stored; /* the result of the stored plan with today's code */
 	struct groups groups;
 	struct retest_failure *failures; /* one for each group */
 	struct retest_listed *listed;    /* the failures of the runs that the tally has as known */
@@ -67,33 +68,48 @@ struct retest {
 	uint64_t *hits;      /* for each stored fault, the close runs in which it had an effect */
 	json_t *objects;     /* for -json, by the number of the run */
 	int64_t deadline_ms; /* of -for, as sweep_now_ms() counts; 0: none */
-	bool lacks_cause;    /* it came before the cause of a listed failure was known */
+	bool lacks_cause;    /* the deadline came before the cause of a listed failure was known */
 	int64_t elapsed_ms;
-	struct err e; /* why it could not be done */
+	struct err e; /* the error that prevented the retest */
 };
 
-/* Changes the current directory. The answer is in r->status, also if there is an error. */
+/*
+ * Runs the whole retest, and stores its exit status in r->status, also after an error. It changes the current
+ * directory.
+ */
 void retest_run(struct retest *r);
-/* Whether stored fault `i` had an effect in the recorded run, and now has one in few runs or none. */
+/*
+ * Returns whether stored fault `i` had an effect in the recorded run, but now has one in under a tenth of the close
+ * runs.
+ */
 bool retest_misses(const struct retest *r, size_t i);
 void retest_print(const struct retest *r, FILE *out);
 void retest_clear(struct retest *r);
 
 /* ---- retest_failures.c ---- */
 
-/* What -until-output looked for is the failure of such a run. */
+/*
+ * Changes a passing result to CLASS_OUTPUT if the run printed what -until-output looks for, because that output is the
+ * failure under test.
+ */
 void retest_treat_match_as_failure(struct run_result *res);
 /* Returns whether `failure` has the stored symptom, or `cause` is the stored cause. Either may be NULL. */
 bool retest_matches_stored(const struct retest *r, const struct failure *failure, struct cause *cause);
 bool retest_has_stored_symptom(const struct retest *r, const struct run_result *res);
 void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sort sort, bool counts);
-/* Makes the runs of a group fail the retest after all. No other group may count. */
+/* Makes a group that was only listed fail the retest after all. It requires that no other group counts yet. */
 void retest_count_listed(struct retest *r, size_t group);
-/* Repeats the first runs of the groups, for their directories. `from` is the directory in which the user is. */
+/*
+ * Repeats the first run of each of the most important groups, to store its run directory. `from` is the user's current
+ * directory.
+ */
 void retest_keep_failures(struct retest *r, const char *from);
-/* Its place in reports, from 0: the stored symptom first, and those that are only listed last. */
+/*
+ * Returns the failure's position in reports, from 0. The stored symptom comes first, and failures that are only listed
+ * come last.
+ */
 size_t retest_rank(const struct retest *r, const struct retest_failure *f);
-/* The failure that is reported first; NULL if none counts. */
+/* Returns the failure that is reported first, or NULL if no failure counts. */
 const struct retest_failure *retest_first_failure(const struct retest *r);
 void retest_clear_failures(struct retest *r);
 
@@ -108,16 +124,19 @@ int retest_update_services(struct retest *r);
 
 /* ---- pinned_cause.c ---- */
 
-/* Whether the search must end, to leave the rest of -for to retest_compare_causes(). */
+/* Returns whether the retest must stop starting runs, to leave the last third of -for to retest_compare_causes(). */
 bool retest_needs_time_for_causes(const struct retest *r);
-/* Unless a failure counts already, counts the first kept one that has the stored race or missing sync. */
+/*
+ * Unless a failure counts already, shrinks the listed failures, and counts the first one that has the stored race or
+ * missing sync.
+ */
 void retest_compare_causes(struct retest *r);
 
 /* ---- commands; they return the exit status, and do not return after a signal ---- */
 
 /* `simrun retest`: tests each stored run in turn. */
 int retest_command(struct run_options *o, const struct strvec *runs);
-/* `simrun pin -check`: how often a retest shows the failure once the stored timing is lost. */
+/* `simrun pin -check`: measures and prints how often a retest shows the failure once the stored timing is lost. */
 int retest_check_pin(const struct run_options *o, const char *pin);
 
 #endif

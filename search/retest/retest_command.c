@@ -14,7 +14,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* The result that stands for the whole retest. It shares its memory with *r. */
+/* Returns the result that represents the whole retest in reports. It shares its memory with *r. */
 static struct run_result shown_result(const struct retest *r)
 {
 	const struct retest_failure *failure = retest_first_failure(r);
@@ -34,7 +34,10 @@ static struct run_result shown_result(const struct retest *r)
 	return res;
 }
 
-/* Such runs may have ended before the stored failure could show. */
+/*
+ * Adds a gap to the summary for each failure that is only listed. Such runs may have ended before the stored failure
+ * could show.
+ */
 static void add_other_failures(struct summary *summary, const struct retest *r)
 {
 	struct buf lines = {0};
@@ -54,7 +57,7 @@ static void add_other_failures(struct summary *summary, const struct retest *r)
 	buf_clear(&lines);
 }
 
-/* One test case, whose name stays the same whichever neighbour fails. */
+/* Adds the retest to the summary as one test case, whose name stays the same whichever neighbour fails. */
 static void add_test(struct summary *summary, const struct retest *r)
 {
 	const struct retest_failure *failure = retest_first_failure(r);

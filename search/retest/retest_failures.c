@@ -33,7 +33,10 @@ static void clear_failure(struct retest_failure *f)
 	free(f->dir);
 }
 
-/* This order does not depend on -j. */
+/*
+ * Returns whether `a` is reported before `b`: failures that count come first, then the stored symptom, then the earlier
+ * run. This order does not depend on -j.
+ */
 static bool precedes(const struct retest_failure *a, const struct retest_failure *b)
 {
 	if (a->counts != b->counts)
@@ -66,6 +69,7 @@ bool retest_has_stored_symptom(const struct retest *r, const struct run_result *
 	return has;
 }
 
+/* Makes the trial the representative run of the group if it precedes the present one. */
 static void offer(struct retest *r, size_t group, struct retest_failure f, const struct trial *t)
 {
 	struct failure own = failure_of(&t->res, failure_key(&r->groups.v[group].failure));
@@ -179,7 +183,10 @@ static void name_kept(void *ctx, struct trial *t)
 	free(name);
 }
 
-/* Readers of the JSON take an object with "run_folder" for a failure of the command. */
+/*
+ * Records the path of a kept run directory in its failure and in its JSON object. A failure that is only listed gets
+ * "listed_folder", because readers take "run_folder" for a failure of the command.
+ */
 static void note_kept(void *ctx, struct trial *t)
 {
 	const struct keeping *k = ctx;

@@ -30,7 +30,7 @@ static void add_counts(const struct retest *r, struct console_text *out)
 	buf_clear(&text);
 }
 
-/* The faults, output and next steps of the run, one level deeper than in a hunt. */
+/* Prints the faults, the output and the next steps of a failed run, indented one level deeper than in a hunt. */
 static void print_body(const struct failure_group *group, const struct retest_failure *f, FILE *out)
 {
 	struct find_lines lines = {0};
@@ -124,7 +124,9 @@ static void print_tried(const struct retest *r, FILE *out)
 		fputs("  not tested: " UNTESTED_SWITCHES "\n", out);
 }
 
-/* A pass says little if the faults that caused the failure hit nothing. */
+/*
+ * Adds the warnings that weaken a pass, such as stored faults that now hit nothing, and those of the stored plan's run.
+ */
 static void add_warnings(const struct retest *r, struct console_text *out)
 {
 	for (size_t i = 0; i < r->subject.plan.n; i++) {

@@ -15,7 +15,7 @@
 
 static const char *const program_lists[] = {"nodes", "workload", "finally"};
 
-/* Either value may be NULL. */
+/* Returns whether two JSON values are equal. Either may be NULL. */
 static bool is_same(const json_t *a, const json_t *b)
 {
 	return a == b || json_equal(a, b);
@@ -114,7 +114,10 @@ static void print_stored_services(const struct retest *r)
 
 /* ---- the new scenario ---- */
 
-/* Takes over the settings that the files have changed, unless an option of the stored run overrode them. */
+/*
+ * Copies into the scenario the settings that today's Compose files have changed from `before` to `after`, unless an
+ * option of the stored run overrode them.
+ */
 static void merge_settings(json_t *scenario, json_t *before, json_t *after)
 {
 	json_t *keys = keys_of_both(before, after), *unused;
