@@ -10,29 +10,32 @@ enum { PIN_FORMAT = 1 };
 #define PIN_DIR "${SIMRUN_DIR}"
 #define PIN_HOME "${SIMRUN_HOME}"
 
-/* Only a pin that is to run needs its variables. */
+/* Why a pin is read. Only a pin that is going to run needs its variables and secrets to be set. */
 enum pin_purpose { PIN_TO_RUN, PIN_TO_COMPARE };
 
 struct pin_request {
 	const char *directory;          /* the run's working directory, relative to the pin file */
-	const struct strvec *variables; /* those whose recorded values are to be stored in any case */
-	struct strvec *withheld;        /* gets NAME=VALUE for what the pin needs but only names */
+	const struct strvec *variables; /* the variables of pin -env, whose values are stored even if they are secret */
+	struct strvec *withheld;        /* receives NAME=VALUE for each variable that the pin needs but only names */
 };
 
 /*
- * Appends the pin file of the run, in whose working directory this process is. Appends lines to `notes` for what the
- * file does not hold, or holds of this machine. Returns 0, or -1 with *e.
+ * Appends the text of the run's pin file to `out`. The current directory must be the run's. Appends a line to `notes`
+ * for each thing that the file leaves out, or that ties it to this machine. Returns 0, or -1 with *e.
  */
 int pin_write(const struct subject *s, const struct pin_request *request, struct buf *out, struct buf *notes,
 	      struct err *e);
-/* Fills in *s, whose options must be initialised. Returns 0, or -1 with *e. */
+/* Reads a pin file into *s, whose options must be initialised. Returns 0, or -1 with *e. */
 int pin_read(struct subject *s, const char *path, enum pin_purpose purpose, struct err *e);
-/* Whether pin_read() would accept this text, for a run in the current directory. Returns 0, or -1 with *e. */
+/* Checks that pin_read() would accept this text, for a run in the current directory. Returns 0, or -1 with *e. */
 int pin_check_text(const struct buf *text, struct err *e);
 
-/* A scenario that had only "vary" is empty in a pin. Release 0.6.0 kept it. */
+/*
+ * Removes an empty "scenario" from a pin's config. A scenario that had only "vary" is empty in a pin, and release 0.6.0
+ * kept it.
+ */
 void pin_drop_empty_scenario(json_t *config);
-/* A copy of `j` in which each string is replaced by what `change` appends. */
+/* Returns a deep copy of `j` in which each string is replaced by what `change` appends for it. */
 json_t *pin_map_strings(const json_t *j, void (*change)(void *ctx, const char *text, struct buf *out), void *ctx);
 
 #endif

@@ -15,7 +15,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* The file's absolute path, since the working directory is about to change. Heap; NULL with *e. */
+/*
+ * Returns the file's absolute path, or NULL with *e. The caller frees it. A relative path would not do, because the
+ * current directory is about to change.
+ */
 static char *target_path(const char *file, struct err *e)
 {
 	char *dir = xstrdup(file), *name = xstrdup(file), *real = realpath(dirname(dir), NULL), *path = NULL;

@@ -13,11 +13,11 @@ struct pinning {
 	bool replace;
 };
 
-/* The file that pin_run() writes. The caller frees it. */
+/* Returns the name of the file that pin_run() writes. The caller frees it. */
 char *pin_file_name(const struct pinning *p);
 /*
- * Changes the current directory, and sets the variables that the pin needs and this process lacks to their recorded
- * values. Returns the exit status, with *e unless it is 0.
+ * Writes the pin file, and returns the exit status, with *e unless it is 0. It changes the current directory. It also
+ * exports the recorded value of each variable that the pin needs and this process lacks.
  */
 int pin_run(const struct pinning *p, struct err *e);
 

@@ -44,7 +44,7 @@ void pin_drop_empty_scenario(json_t *config)
 
 /* ---- the file ---- */
 
-/* The magic numbers of zstd and gzip. */
+/* Returns whether the text begins with the magic number of zstd or gzip. */
 static bool is_compressed(const char *text)
 {
 	return !strncmp(text, "\x28\xb5\x2f\xfd", 4) || !strncmp(text, "\x1f\x8b", 2);
@@ -206,7 +206,10 @@ static void expand(void *ctx, const char *text, struct buf *out)
 	}
 }
 
-/* The run's working directory; absolute if it exists. Heap. */
+/*
+ * Returns the run's working directory, which is `relative` to the pin file at `path`. The result is absolute if the
+ * directory exists, and the caller frees it.
+ */
 static char *working_directory(const char *path, const char *relative)
 {
 	char *real = realpath(path, NULL), *joined, *whole;
@@ -220,7 +223,10 @@ static char *working_directory(const char *path, const char *relative)
 	return whole;
 }
 
-/* A fault's own random choices depend on its id, so pin files keep their rule for a fault that has none. */
+/*
+ * Parses a fault and adds it to the plan. A fault without an id is named "pinned-N". That rule cannot change, because a
+ * fault's random choices depend on its id.
+ */
 static int add_fault(struct plan *plan, const char *text, struct err *e)
 {
 	struct fault_spec spec;
@@ -248,7 +254,9 @@ static int read_plan(struct subject *s, const json_t *pin, struct err *e)
 	return plan_members_from_json(&s->plan, json_object_get(pin, "plan"), e);
 }
 
-/* The loader of run.json ignores what it does not know. An option that it does not write back would be lost silently.
+/*
+ * Returns -1 with *e if the pin's config has an option that loading has dropped, and otherwise 0. The loader of
+ * run.json silently ignores what it does not know, so this writes the options back and compares the keys.
  */
 static int check_options(const struct run_config *cfg, json_t *config, struct err *e)
 {
@@ -263,7 +271,7 @@ static int check_options(const struct run_config *cfg, json_t *config, struct er
 	return rc;
 }
 
-/* Makes up the run.json that the pin stands for, and loads that. */
+/* Loads the pin's options into *s, by building the run.json that the pin stands for. Returns 0, or -1 with *e. */
 static int read_options(struct subject *s, const json_t *pin, const char *directory, struct err *e)
 {
 	static const char prefix[] = "run.json: ";
@@ -295,11 +303,13 @@ static int read_options(struct subject *s, const json_t *pin, const char *direct
 		return err_set(e, 0, "config: \"epoch_s\" is too large; expected seconds since 1970");
 	if (!json_object_get(config, "limits"))
 		limits_default(&s->o.cfg.limits, host_capacity(), 1);
-	s->o.cfg.sites = NULL; /* those of this checkout */
+	s->o.cfg.sites = NULL; /* use the sites.json of this checkout */
 	return check_options(&s->o.cfg, config, e);
 }
 
-/* It releases `written`. */
+/*
+ * Checks a parsed pin, expands its secrets and paths, and fills in *s. It releases `written`. Returns 0, or -1 with *e.
+ */
 static int read_members(struct subject *s, json_t *written, const char *path, enum pin_purpose purpose, struct err *e)
 {
 	json_t *pin = NULL;

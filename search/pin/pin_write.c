@@ -31,7 +31,10 @@ static void add_faults(json_t *pin, const struct plan *plan)
 	json_decref(idle);
 }
 
-/* The other hidden paths are what simrun itself wrote to, or found, on this machine. */
+/*
+ * Adds the paths that the user has hidden to the pin, as "hide". The run's other hidden paths are what simrun itself
+ * wrote or found on this machine.
+ */
 static void add_hidden(json_t *pin, const struct run_options *o)
 {
 	json_t *list = json_array();
@@ -43,7 +46,10 @@ static void add_hidden(json_t *pin, const struct run_options *o)
 	json_decref(list);
 }
 
-/* The details have this machine's paths and addresses. Only those stay by which retest knows a race. */
+/*
+ * Adds the causes to the pin. Their details have this machine's paths and addresses, so only those stay by which retest
+ * recognises a race.
+ */
 static void add_causes(json_t *pin, const struct causes *causes)
 {
 	json_t *list = causes_json(causes);
@@ -62,7 +68,10 @@ static void add_causes(json_t *pin, const struct causes *causes)
 	json_decref(list);
 }
 
-/* Every option of run.json, known to this version or not, except the local ones. A failure may need its limits. */
+/*
+ * Returns a copy of the config of run.json, with unknown options but without those that are local to this machine. The
+ * limits stay if the run failed at a limit.
+ */
 static json_t *portable_config(const struct subject *s)
 {
 	json_t *config = json_deep_copy(json_object_get(s->rec.header, "config"));
@@ -79,6 +88,7 @@ static json_t *portable_config(const struct subject *s)
 
 /* ---- paths ---- */
 
+/* The rules that replace this machine's directories by placeholders, and the absolute paths that no rule covers. */
 struct paths {
 	struct {
 		char *from, *to;
@@ -96,7 +106,7 @@ static void add_rule(struct paths *p, const char *from, size_t len, const char *
 	p->rule[p->n++].to = xstrdup(to);
 }
 
-/* The root of the checkout, if the run was made in a directory below it. */
+/* Adds a rule for the root of the Git checkout, if the run was made in a directory below it. */
 static void add_checkout_rule(struct paths *p, const char *recorded)
 {
 	struct buf up = {0};
@@ -122,7 +132,10 @@ static bool in_name(char c)
 	return isalnum((unsigned char)c) || (c && strchr("._-+~", c)) || (unsigned char)c > 0x7f;
 }
 
-/* Notes an absolute path that exists here and is not one that every machine has. */
+/*
+ * Adds the absolute path that begins at `at` to p->foreign, if it exists here and is not in a directory that every
+ * machine has.
+ */
 static void note_foreign(struct paths *p, const char *at)
 {
 	static const char common[] = "usr|bin|sbin|lib|lib64|etc|dev|proc|sys";
@@ -166,7 +179,10 @@ static void make_portable(void *ctx, const char *text, struct buf *out)
 	}
 }
 
-/* A directory goes without saying if a file in it is named, as with an interpreter and the start of its search path. */
+/*
+ * Returns whether another foreign path lies below `dir`. The directory then needs no note of its own, as with an
+ * interpreter and the start of its search path.
+ */
 static bool has_foreign_below(const struct paths *p, const char *dir)
 {
 	const size_t len = strlen(dir);
@@ -177,7 +193,10 @@ static bool has_foreign_below(const struct paths *p, const char *dir)
 	return false;
 }
 
-/* Temporary files do not move with such a home, which containers often have. */
+/*
+ * Returns whether a directory for temporary files is `home` or lies below it, as it often does in containers. Such a
+ * home gets no placeholder, because temporary files do not move with it.
+ */
 static bool holds_temporary_files(const char *home, const char *tmpdir)
 {
 	const char *const dirs[] = {"/tmp", "/var/tmp", tmpdir};
@@ -191,7 +210,10 @@ static bool holds_temporary_files(const char *home, const char *tmpdir)
 	return false;
 }
 
-/* Returns a copy with placeholders, or NULL with *e. */
+/*
+ * Returns a copy of the pin in which placeholders replace the working directory, the checkout and the home directory,
+ * or NULL with *e. Appends a note for each other path that the run needs.
+ */
 static json_t *replace_paths(const json_t *pin, const struct subject *s, struct buf *notes, struct err *e)
 {
 	const char *home = env_get(s->o.env.v, "HOME");
@@ -226,7 +248,10 @@ static json_t *replace_paths(const json_t *pin, const struct subject *s, struct 
 
 /* ---- the text ---- */
 
-/* What fits on a line stays on one line, so that a pin is short and its changes are easy to review. */
+/*
+ * Appends a value as indented JSON. What fits on a line stays on one line, so that a pin is short and its changes are
+ * easy to review.
+ */
 static void print_value(struct buf *out, const json_t *j, int depth)
 {
 	enum { LINE_MAX_BYTES = 90 };

@@ -12,7 +12,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Its tests will be built and listed here, so it needs neither the recorded program nor the recorded path. */
+/*
+ * Changes to the directory of a run that has a test origin, without checking its program, and returns an exit status.
+ * Its tests will be built and listed here, so it needs neither the recorded program nor the recorded path.
+ */
 static int enter_with_origin(struct subject *s, const char *dir)
 {
 	static char *no_program[] = {NULL};

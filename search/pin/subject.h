@@ -9,7 +9,7 @@ struct subject {
 	struct rundir_record rec;
 	uint64_t seed;
 	struct plan plan;
-	json_t *failure;      /* see recorded_failure.h; NULL: it passed */
+	json_t *failure;      /* see recorded_failure.h; NULL if the stored run passed */
 	json_t *secret_names; /* "secrets" of a pin file; may be NULL */
 };
 

@@ -72,7 +72,10 @@ static void keep_users_variables(struct run_options *o, const json_t *of_adapter
 	o->cfg.env_options = (const char *const *)options.v;
 }
 
-/* A hunt knows only what it runs. The symptom says which part of that has failed. */
+/*
+ * Sets "test" and "subtest" in the origin `j` from the symptom in the run directory. A hunt records only which tests it
+ * runs, and not which of them has failed.
+ */
 static void name_failed_part(json_t *j, const struct test_origin *origin, const char *dir)
 {
 	char *path = xasprintf("%s/result.json", dir);

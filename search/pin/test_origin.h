@@ -13,31 +13,34 @@
 
 #include "engine/trial/settings.h"
 
-/* It points into the JSON object. Lists are arrays of strings. Only `directory` is never NULL. */
+/*
+ * A parsed origin, which points into its JSON object. Lists are arrays of strings. Every pointer but `directory` may be
+ * NULL.
+ */
 struct test_origin {
 	json_t *command, *variables;
-	const char *directory;           /* of the command, relative to that of the run */
+	const char *directory;           /* the command's directory, relative to that of the run */
 	const char *unit;                /* NULL: the command has no known runner */
-	const char *test, *subtest;      /* that failed */
+	const char *test, *subtest;      /* the test that failed, and its subtest */
 	json_t *after;                   /* the tests that ran before it, in that order */
 	json_t *with;                    /* the other tests of the run */
 	json_t *not_run;                 /* those of both lists that were skipped or not reached */
 	int isolated;                    /* the failure needs each of those tests */
 	int hunted;                      /* the run has the command of a hunt, and not that of a pass */
-	int only_subtest;                /* it selects the subtest, and not the whole test */
+	int only_subtest;                /* the run selects only the subtest, and not the whole test */
 	int shuffle, serial, unfiltered; /* as in struct selection */
 };
 
-/* Returns 0, or -1 with *e. */
+/* Parses and checks the object of an origin into *out. Returns 0, or -1 with *e. */
 int test_origin_parse(struct test_origin *out, json_t *j, struct err *e);
 /*
  * Completes the options that were loaded from a run directory with an origin. Afterwards o->env_added and
  * o->env_options have only the user's variables, as with a pin file. Returns 0, or -1 with *e.
  */
 int test_origin_load(struct run_options *o, const char *dir, struct err *e);
-/* Sets "runner" and "argv", unless `origin` is NULL. */
+/* Stores the origin in the pin as "runner", and its command as "argv". It does nothing if `origin` is NULL. */
 void test_origin_add_to_pin(json_t *pin, json_t *origin);
-/* Whether the list, which may be NULL, has this string. */
+/* Returns whether the JSON array, which may be NULL, contains this string. */
 bool test_origin_lists(const json_t *list, const char *text);
 
 #endif

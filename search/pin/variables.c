@@ -11,8 +11,9 @@
 #include <unistd.h>
 
 /*
- * False if only the description of the failure has the secret. It may be a token that the run itself made. Secrets of
- * Compose services are not needed either, because a retest takes the services from their file.
+ * Returns whether a retest of the pin needs the value of this secret. It does not if only the failure's description has
+ * it, which may be a token that the run itself made. The secrets of Compose services are not needed either, because a
+ * retest takes the services from their file.
  */
 static bool is_needed(const json_t *pin, const char *name)
 {
@@ -34,7 +35,9 @@ static bool is_needed(const json_t *pin, const char *name)
 
 /* ---- writing ---- */
 
-/* The arguments of -env. A run directory that does not record them gives the names that guests do not get by default.
+/*
+ * Returns a new list of the run's -env arguments. For a run directory that does not record them, it has the names of
+ * the variables that guests do not get by default.
  */
 static struct strvec env_options(const struct run_options *o)
 {
@@ -93,7 +96,10 @@ static int keep_wanted(struct secrets *secrets, const struct run_options *o, con
 	return 0;
 }
 
-/* Cuts NAME=VALUE to NAME where the value is or has a secret. Adds all bare names to `taken`. */
+/*
+ * Cuts each NAME=VALUE of the list to NAME if the value is or contains a secret. Adds all bare names to `taken`, the
+ * variables that a retest takes from its environment.
+ */
 static void name_variables(json_t *list, struct secrets *secrets, const struct run_options *o, struct strvec *taken)
 {
 	for (size_t i = 0; i < json_array_size(list); i++) {
