@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The result of an attempt, for a pass that asks for the same run. */
+/* The cached result of an attempt, for a pass that asks for the same run again. */
 struct made_run {
 	uint64_t digest;
 	int64_t cut_ns; /* where it was given up, or 0 */
@@ -30,7 +30,10 @@ bool attempt_is_cut(const struct attempt *a, const struct run_result *res)
 	return a->cut_ns && res->virtual_ns >= a->cut_ns && !res->failed_early;
 }
 
-/* The latest, since a whole run may have followed one that was cut. */
+/*
+ * Returns the latest cached run that can stand for the attempt, or NULL. It takes the latest because a whole run may
+ * have followed one that was abandoned.
+ */
 static struct made_run *find_made(const struct shrinker *s, const struct attempt *a)
 {
 	for (size_t i = s->nmade; i-- && !a->of->cfg.observe;) {

@@ -8,10 +8,10 @@ struct attempt {
 	struct shrinker *s;
 	const struct candidate *of;
 	uint64_t digest;
-	bool is_probe;        /* no later run starts like it */
+	bool is_probe;        /* the candidate never becomes the best, so later runs seldom need its snapshots */
 	int64_t cut_ns;       /* the run is given up there; 0: never */
-	bool may_be_cut;      /* by the wall clock, since no pass concludes anything from that */
-	bool ends_at_verdict; /* these two as in struct run_config */
+	bool may_be_cut;      /* the wall clock may end the run, because no pass concludes anything from that */
+	bool ends_at_verdict; /* this member and the next are as in struct run_config */
 	int64_t check_ns;
 	bool done;
 	struct run_result res;
@@ -19,11 +19,13 @@ struct attempt {
 };
 
 void attempt_clear(struct attempt *a);
-/* Whether a run with this result has reached a->cut_ns without a verdict. */
+/* Returns whether a run with this result was abandoned at a->cut_ns without a verdict. */
 bool attempt_is_cut(const struct attempt *a, const struct run_result *res);
+/* Caches the attempt's result for attempt_recall(). The oldest results are dropped when the cache is full. */
 void attempt_remember(struct shrinker *s, const struct attempt *a, struct run_result res);
-/* Fills in the result of an earlier run that got far enough, if there is one. */
+/* Fills in the attempt from a cached run of the same candidate that got far enough. Returns whether there was one. */
 bool attempt_recall(struct shrinker *s, struct attempt *a);
+/* Frees all cached results. */
 void attempts_forget(struct shrinker *s);
 
 #endif

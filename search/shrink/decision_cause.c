@@ -1,5 +1,6 @@
 /*
- * Explains a failure that has no line so far, by one decision of the scheduler (tracer/switches/calm.c).
+ * Explains a failure whose cause names no source line so far, by one decision of the scheduler. It uses the calm
+ * schedule of tracer/switches/calm.c, which can take over at any numbered decision.
  *
  * It takes a run whose result changes if its schedule is calm from the start: the failing one, or else one that passes.
  * Bisection finds the last decision from which the calm schedule still changes the result. The runs that turn calm at
@@ -21,7 +22,7 @@ struct search {
 	struct shrinker *s;
 	struct run_config cfg;
 	int64_t from_ns;
-	enum answer own; /* of the run as it is */
+	enum answer own; /* the run's answer without a calm schedule */
 };
 
 static enum answer probe(const struct search *x, int64_t calm, int64_t show, const json_t **threads)
@@ -61,7 +62,7 @@ static void say_side(struct cause *cause, const char *run, const json_t *steps, 
 	json_object_set(cause->details, run, json_array_get(steps, first));
 }
 
-/* Whether the step is among the first `n`. */
+/* Returns whether the step equals one of the first `n` steps. */
 static bool is_among(const json_t *step, const json_t *steps, size_t n)
 {
 	while (n && !json_equal(step, json_array_get(steps, n - 1)))
@@ -69,7 +70,11 @@ static bool is_among(const json_t *step, const json_t *steps, size_t n)
 	return n;
 }
 
-/* The earliest steps of two actors, each of which precedes the other in its own run. An empty list gives none. */
+/*
+ * Looks for the earliest steps of two different actors, of which one comes first in the failing run, and the other in
+ * the passing run. Stores their indexes in *f and *p, and returns whether it found them. An empty list counts as one
+ * step without an actor.
+ */
 static bool find_reversal(const json_t *failing, const json_t *passing, size_t *f, size_t *p)
 {
 	const size_t nfailing = MAX(json_array_size(failing), (size_t)1),
@@ -164,7 +169,10 @@ static bool has_watchpoint(const struct shrinker *s)
 	return false;
 }
 
-/* A wait for a CPU, or a watchpoint without a conflict, shows where its thread waited, but not what overtook it. */
+/*
+ * Returns whether the causes so far fail to name both sides of a race. A wait for a CPU, or a watchpoint without a
+ * conflict, shows where its thread waited, but not what overtook it.
+ */
 static bool lacks_side(const struct shrinker *s)
 {
 	return !s->causes.n || s->order.lacks_line ||

@@ -1,6 +1,7 @@
 /*
- * Finds the draw of a Go program that decides a failure (run/config/draws.h). Go has a generator for each thread, so
- * any delay, tick or fault changes the draws, and would get the blame.
+ * Finds the draw that decides the failure of a Go program. A draw is a random choice of Go's runtime, such as the order
+ * of a map (run/config/draws.h). Go has a random generator for each thread, so any delay, tick or fault changes the
+ * draws, and would get the blame.
  *
  * One run records the draws. They are the cause only if a run that is forced to repeat them fails without any
  * disturbance, and one with other values passes. Bisection then finds the last draw that must keep its value. Further
@@ -27,7 +28,10 @@ struct search {
 	json_t *failing; /* the draws that suffice; the deciding one is first */
 };
 
-/* Takes over `draws`. Schedule 0 is fifo. */
+/*
+ * Returns a copy of the best run without faults, switches, stalls or an unusual clock, and with these forced draws,
+ * which it takes over. `schedule` numbers its schedule; 0 is fifo.
+ */
 static struct candidate undisturbed(struct shrinker *s, json_t *draws, unsigned schedule)
 {
 	struct candidate c = shrinker_copy(s);
@@ -40,14 +44,18 @@ static struct candidate undisturbed(struct shrinker *s, json_t *draws, unsigned 
 	return c;
 }
 
-/* Whether the runs with the schedules from `first` to `end` all have this answer. Takes over `draws`. */
+/*
+ * Returns whether the undisturbed runs with these draws have this answer, for each schedule from `first` to before
+ * `end`. It takes over `draws`.
+ */
 static bool all_give(struct shrinker *s, json_t *draws, unsigned first, unsigned end, enum answer answer)
 {
 	for (shrinker_hold(s, draws); first < end; first++) {
 		const struct candidate c = undisturbed(s, json_incref(draws), first);
 		const enum answer given = shrinker_answer(s, &c, NULL);
 
-		if ((given == ANSWER_OTHER && s->best.cfg.test ? ANSWER_PASSES : given) != answer) /* of other tests */
+		/* Another failure in a test's run is that of another test. */
+		if ((given == ANSWER_OTHER && s->best.cfg.test ? ANSWER_PASSES : given) != answer)
 			return false;
 	}
 	return true;
@@ -55,10 +63,14 @@ static bool all_give(struct shrinker *s, json_t *draws, unsigned first, unsigned
 
 static bool may_change(const json_t *draw)
 {
-	return strcmp(json_text_at(draw, "kind"), DRAW_SEED) != 0; /* or a map's make would get the blame */
+	/* otherwise the creation of a map would get the blame */
+	return strcmp(json_text_at(draw, "kind"), DRAW_SEED) != 0;
 }
 
-/* The draws, of which only the first `kept` have their values. A map with 0 has the order of its insertions. */
+/*
+ * Returns a new list of the recorded draws, in which those from index `kept` on have other values. The value 0 gives a
+ * map the order of its insertions.
+ */
 static json_t *changed_from(const struct search *x, size_t kept)
 {
 	json_t *list = json_array();
@@ -100,7 +112,10 @@ static bool test_subset(void *ctx, bool *const *keep, size_t count, bool *happen
 	return !shrinker_spent(x->s);
 }
 
-/* The order of a large map also needs its seed, and a test may compare two orders. NULL: not even all suffice. */
+/*
+ * Returns a new list of the fewest draws that make the run fail, with the deciding one first, or NULL if not even all
+ * of them do. One may not suffice: the order of a large map also needs its seed, and a test may compare two orders.
+ */
 static json_t *needed_draws(struct search *x, size_t deciding)
 {
 	const size_t n = json_array_size(x->seen);
@@ -158,6 +173,7 @@ static bool find_draw(struct search *x)
 	json_t *needed;
 	bool is_best;
 
+	/* The recorded draws alone must make the run fail, and other values must make it pass. */
 	while (kept && !may_change(json_array_get(x->seen, (size_t)kept - 1)))
 		kept--;
 	if (!kept || !all_give(s, changed_from(x, SIZE_MAX), 0, 1, ANSWER_FAILS))
@@ -165,6 +181,7 @@ static bool find_draw(struct search *x)
 	while (!all_give(s, changed_from(x, 0), 0, 1, ANSWER_PASSES))
 		if (++x->variant == VARIANTS)
 			return false;
+	/* Find the last draw that must keep its value, and check it under further schedules. */
 	if (!shrink_number(&kept, test_prefix, x) ||
 	    !all_give(s, changed_from(x, (size_t)kept - 1), 1, SCHEDULES, ANSWER_PASSES))
 		return false;
@@ -184,7 +201,7 @@ bool pass_draw_cause(struct shrinker *s)
 	const json_t *draws;
 	struct search x = {.s = s};
 
-	/* The faults of other searches are seldom so innocent, and their runs are long. */
+	/* Outside the hunt of a test, faults seldom matter only through the draws, and the runs are long. */
 	if (!s->ran_go || (!s->best.cfg.test && s->best.plan->n > shrinker_needs_stall(s)))
 		return false;
 	s->granted = s->charged + (s->best.cfg.test ? GRANTED_RUNS : 0);

@@ -27,7 +27,10 @@ static void add_write(const json_t *op, const char *q, struct buf *out)
 		 json_text_at(op, "name"), q);
 }
 
-/* `q` is the quotation mark of paths. It is empty in a stored sentence. */
+/*
+ * Appends a phrase that names the operation, such as "the removal of log". `q` is the quotation mark for paths, which
+ * is empty in a stored sentence.
+ */
 static void add_subject(const json_t *op, const char *q, struct buf *out)
 {
 	const char *name = json_text_at(op, "name"), *entry = *q ? "directory entry of" : "name";
@@ -89,7 +92,7 @@ static void add_event(const json_t *op, const char *q, struct buf *out)
 		buf_adds(out, " never made durable");
 }
 
-/* With its slash. */
+/* Returns the length of the path's directory, including the last slash. */
 static size_t directory_length(const char *path)
 {
 	const char *slash = strrchr(path, '/');
@@ -104,7 +107,7 @@ static void add_directory(const char *path, const char *q, struct buf *out)
 	buf_addf(out, "%s%s%.*s%s", *q ? "the directory " : "", q, n ? (int)n : 2, n ? path : "./", q);
 }
 
-/* "name" is the path at the time of the operation, and "path" that at the time of the power loss. */
+/* Returns whether the file got another name between the operation ("name") and the power loss ("path"). */
 static bool was_renamed(const json_t *op)
 {
 	const char *then = json_text_at(op, "name"), *now = json_text_at(op, "path");
@@ -164,7 +167,7 @@ static void say_stack(const json_t *op, struct cause *cause)
 	stack_clear(&stack);
 }
 
-/* Shows the sync as a fix, unless another operation already has the same one. */
+/* Adds the sync that would save the operation to the cause as a fix, unless the cause already shows the same one. */
 static void show_sync(const json_t *op, struct cause *cause)
 {
 	struct buf text = {0};

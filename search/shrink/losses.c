@@ -55,7 +55,10 @@ bool loss_is_partial(const json_t *op)
 	return strncmp(class, word, strlen(word)) != 0;
 }
 
-/* An operation's number counts within its class, so only a selector without a range can have another pattern. */
+/*
+ * Returns whether a selector of lose= covers the operation. An operation's number counts within its class, so a
+ * selector with another pattern than the class's matches only if it has no range.
+ */
 static bool selects(const struct disk_selector *selector, const json_t *op, const char *class_pattern)
 {
 	const uint64_t nth = (uint64_t)json_number_at(op, "nth");

@@ -16,7 +16,7 @@
 struct failed {
 	struct shrinker *s;
 	const struct plan *plan; /* at the start of the pass */
-	json_t *calls;           /* that its vague faults have hit */
+	json_t *calls;           /* the syscalls that the vague faults of that plan have hit */
 };
 
 bool names_failed_calls(const struct fault_spec *f)
@@ -30,6 +30,7 @@ static bool is_disk_error(const struct plan_entry *entry)
 	return plan_mattered(entry) && fault_kind_gives_disk_errors(entry->spec.kind);
 }
 
+/* Returns whether the entry is a disk error that had an effect, and does not yet name its syscalls by number. */
 static bool is_vague(const struct plan_entry *entry)
 {
 	return is_disk_error(entry) && !names_failed_calls(&entry->spec);
@@ -43,7 +44,10 @@ static bool has_entry(const struct shrinker *s, bool (*fits)(const struct plan_e
 	return false;
 }
 
-/* The syscalls that such faults hit in the best run. */
+/*
+ * Repeats the best run, and returns the syscalls that the faults selected by `fits` have hit. The shrinker owns the
+ * array. Returns NULL if there is no such fault.
+ */
 static json_t *list_calls(struct shrinker *s, bool (*fits)(const struct plan_entry *entry))
 {
 	struct candidate c;
@@ -81,7 +85,10 @@ static void add_call(struct plan *plan, const struct fault_spec *original, const
 	plan_insert(plan, plan->n, &spec);
 }
 
-/* Consecutive syscalls of one sort share an entry. */
+/*
+ * Returns whether `call` directly follows `previous`, with the same fault, node, syscall and path, so that one plan
+ * entry can cover both.
+ */
 static bool continues(const json_t *call, const json_t *previous)
 {
 	static const char *const members[] = {"fault", "node", "call", "path"};
@@ -92,6 +99,9 @@ static bool continues(const json_t *call, const json_t *previous)
 	return json_number_at(call, "when") == json_number_at(previous, "when") + 1 && !json_number_at(call, "free");
 }
 
+/*
+ * Returns a candidate in which entries for the listed syscalls from index `from` up to `to` replace the vague faults.
+ */
 static struct candidate with_calls(const struct failed *x, size_t from, size_t to)
 {
 	struct candidate c = x->s->best;
@@ -126,7 +136,10 @@ static struct candidate with_first_calls(void *ctx, int64_t n)
 	return with_calls(ctx, 0, (size_t)n);
 }
 
-/* The passes that explain a power loss claim so much that nothing would be left for the removal of faults. */
+/*
+ * Returns the runs to reserve for pass_failed_calls(). It reserves none if the run has lost operations, because the
+ * passes for power losses reserve so many that none would be left for removing faults.
+ */
 unsigned runs_for_failed_calls(const struct shrinker *s)
 {
 	enum { USUAL = 10 };
@@ -157,7 +170,10 @@ unsigned runs_for_failed_calls_cause(const struct shrinker *s)
 	return has_entry(s, is_disk_error);
 }
 
-/* Until the errors are known to be needed, a find shows them only as effects of its faults. */
+/*
+ * Adds the failed syscalls as a cause, once shrinking has shown that they are needed. Until then, a find shows them
+ * only as effects of its faults.
+ */
 void pass_failed_calls_cause(struct shrinker *s)
 {
 	const json_t *calls = s->fewest_faults && !has_entry(s, is_vague) ? list_calls(s, is_disk_error) : NULL;

@@ -9,12 +9,13 @@
 
 #include <stdlib.h>
 
+/* Returns whether the entry is a fault that has fired, and so is a link of the chain. */
 static bool is_link(const struct plan_entry *entry)
 {
 	return fault_spec_is_fault(&entry->spec) && entry->outcome.fired;
 }
 
-/* The best run without the faults that fired in this period, both ends included. */
+/* Returns a copy of the best run without the faults that fired in this period, both ends included. */
 static struct candidate without(struct shrinker *s, int64_t from_ns, int64_t to_ns)
 {
 	const struct candidate c = shrinker_copy(s);
@@ -37,7 +38,7 @@ static bool try_without(struct shrinker *s, int64_t from_ns, int64_t to_ns)
 	return shrinker_try(s, &c);
 }
 
-/* When the last fault before this time fired; -1 if none did. */
+/* Returns when the last fault before `time_ns` fired, or -1 if none did. */
 static int64_t fired_before(const struct plan *plan, int64_t time_ns)
 {
 	int64_t last_ns = -1;
@@ -48,7 +49,7 @@ static int64_t fired_before(const struct plan *plan, int64_t time_ns)
 	return last_ns;
 }
 
-/* When the fault fired that has so many later ones; -1 if there is none. */
+/* Returns the firing time of the fault that has `later` further faults after it, or -1 if there is none. */
 static int64_t fired_with_later(const struct plan *plan, int64_t later)
 {
 	int64_t time_ns = fired_before(plan, INT64_MAX);
@@ -63,7 +64,10 @@ unsigned runs_for_late_faults(const struct shrinker *s)
 	return plan_is_chain(s->best.plan) && fired_before(s->best.plan, INT64_MAX) > s->failure.at_ns;
 }
 
-/* A report shows only the last faults of a chain, so those must not be the ones that came after the failure. */
+/*
+ * Tries to remove the faults of a chain that fired after the failure. A report shows only the last faults of a chain,
+ * so those must not be irrelevant.
+ */
 void pass_late_faults(struct shrinker *s)
 {
 	if (runs_for_late_faults(s))
@@ -90,7 +94,10 @@ static bool try_without_restarts(struct shrinker *s, unsigned count)
 	return before_ns >= 0 && try_without(s, from_ns, INT64_MAX);
 }
 
-/* Ends the chain with the last restart that the failure needs. That one is mostly near the end, so the steps grow. */
+/*
+ * Cuts the chain after the last restart that the failure needs. That restart is usually near the end, so it removes 1,
+ * 2, 4 and more restarts, and then bisects.
+ */
 void pass_last_restart(struct shrinker *s)
 {
 	unsigned count = 1;
@@ -116,7 +123,10 @@ static struct candidate with_beginning(void *ctx, int64_t n)
 	return without(b->s, fired_with_later(b->plan, b->faults - n) + 1, INT64_MAX);
 }
 
-/* The faults that fired in this period. Those that never fired go too, because they might once others are gone. */
+/*
+ * Returns a copy of the best run with only the faults that fired in this period. Faults that never fired are removed
+ * too, because they might fire once others are gone.
+ */
 static struct candidate with_only(struct shrinker *s, int64_t from_ns, int64_t to_ns)
 {
 	const struct candidate c = shrinker_copy(s);
@@ -140,7 +150,10 @@ static struct candidate with_only_beginning(void *ctx, int64_t n)
 	return with_only(b->s, 0, fired_with_later(b->plan, b->faults - n));
 }
 
-/* The shortest beginning that fails ends with a fault that is needed. Mostly that fault is enough. */
+/*
+ * Tries to reduce several faults to one. It bisects for the shortest prefix of the faults that still fails. The last
+ * fault of that prefix is needed and is usually enough, so it is then tried alone.
+ */
 void pass_one_fault(struct shrinker *s)
 {
 	struct beginning b = {s, s->best.plan, 0};
@@ -159,7 +172,10 @@ void pass_one_fault(struct shrinker *s)
 	shrinker_try(s, &alone);
 }
 
-/* A harmless fault can cause a retry, and then seems needed only because the last fault counts that message too. */
+/*
+ * Tries the last fault alone, with its message's occurrence number lowered. A harmless earlier fault can cause a retry,
+ * and then seems needed only because the last fault counts that message too.
+ */
 void pass_one_message(struct shrinker *s)
 {
 	const int64_t ns = fired_before(s->best.plan, INT64_MAX);
@@ -188,6 +204,7 @@ void pass_one_message(struct shrinker *s)
 	shrinker_first(s, c, n);
 }
 
+/* Removes faults from a chain: first its end, then its beginning, and then single faults until none can go. */
 void pass_chain(struct shrinker *s)
 {
 	struct beginning b = {s, s->best.plan, (int64_t)plan_count_faults(s->best.plan, INT64_MAX)};

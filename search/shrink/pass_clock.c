@@ -13,7 +13,10 @@ static enum clock_answer probe(void *ctx, const struct run_config *cfg, struct r
 	return shrinker_is_alike(s, res) ? CLOCK_FAILS : CLOCK_PASSES;
 }
 
-/* Whether a failure counts at all depends on these runs, so the time limit does not apply to them. */
+/*
+ * Finds out which ticks and which date the failure needs. It ignores the time limit, because these runs decide whether
+ * the failure counts at all.
+ */
 void pass_clock(struct shrinker *s)
 {
 	enum { RUNS = 24 };

@@ -4,7 +4,10 @@
 
 static const enum dimension machine[] = {DIMENSION_COSTS, DIMENSION_CPUS};
 
-/* One for each of their options. Faults are a cause already, and get these runs only if the budget has room. */
+/*
+ * Returns one run for each option of costs or CPUs that differs from its default. It returns 0 if the run has faults or
+ * switches, which already explain the failure.
+ */
 unsigned runs_for_machine(const struct shrinker *s)
 {
 	const struct run_config usual = config_default();
@@ -34,7 +37,10 @@ static bool needs_option(struct shrinker *s, enum dimension d, const struct conf
 	return needs;
 }
 
-/* Any change of the machine makes a switch or a stall miss, which would say nothing. */
+/*
+ * Tries each option of costs or CPUs with its default, and records in s->machine what the failure needs. It skips runs
+ * with a switch or a stall, because any such change makes those miss.
+ */
 void pass_machine(struct shrinker *s)
 {
 	if (dimensions_needed(&s->best, &s->causes) & (DIMENSION_SWITCHES | DIMENSION_STALLS))
@@ -44,7 +50,10 @@ void pass_machine(struct shrinker *s)
 			s->machine |= needs_option(s, machine[i], row) ? machine[i] : 0;
 }
 
-/* Another machine also has another schedule and other random numbers, so it is the cause only if nothing else is. */
+/*
+ * Adds the needed costs or CPUs as the cause, if there is no other. They are the last resort, because changing them
+ * also changes the schedule and the random numbers.
+ */
 void pass_machine_cause(struct shrinker *s)
 {
 	if (s->causes.n || (dimensions_needed(&s->best, &s->causes) & ~DIMENSION_WORKLOAD))

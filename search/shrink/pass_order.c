@@ -12,16 +12,17 @@
 #include <stdlib.h>
 
 enum {
+	/* The number of random schedules that must fail too, before a failure counts as independent of thread order. */
 	SCHEDULES = 8,
-	SCHEDULES_WITH_FAULTS = 4, /* those runs are dearer, and the faults need the budget */
-	REDUCING_RUNS = 12,        /* that earlier passes leave to this one */
-	PLAINER_RUNS = 2,          /* of pass_schedule() */
-	SINGLES = 5,               /* delays that are tried alone */
+	SCHEDULES_WITH_FAULTS = 4, /* fewer, because such runs cost more, and the faults need the budget */
+	REDUCING_RUNS = 12,        /* reserved for replacing random decisions by switches */
+	PLAINER_RUNS = 2,          /* reserved for try_plainer() */
+	SINGLES = 5,               /* the most preemptions that are each tried alone */
 	PICKS = 16,
-	PASSES = 256, /* of an instruction, among which the preempted one is sought */
+	PASSES = 256, /* how many executions of a preempted instruction are held */
 };
 
-/* Computation takes no virtual time, so this lets the other threads run until they block. */
+/* A hold that lets the other threads run until they block, because computation takes no virtual time. */
 #define LONG_HOLD_NS INT64_C(1000000)
 #define LAST_MOMENTS_NS INT64_C(10000000)
 
@@ -32,13 +33,17 @@ static bool is_plain(const struct candidate *c)
 
 /* ---- a plainer schedule ---- */
 
-/* Whether the faults are the cause of a search's find, so that other schedules only add to its description. */
+/*
+ * Returns whether trying other schedules would only polish the description, because this is a search's find whose
+ * faults alone are the cause.
+ */
 static bool is_polish(const struct shrinker *s)
 {
 	return s->polish_until && shrinker_needs_fault(s) && !shrinker_needs_stall(s) &&
 	       !json_array_size(s->best.cfg.switches) && s->best.cfg.preempt == PREEMPT_OFF;
 }
 
+/* Tries the best run with -preempt off, and then with -sched fifo. */
 static void try_plainer(struct shrinker *s)
 {
 	struct candidate c = s->best;
@@ -56,7 +61,10 @@ static void try_plainer(struct shrinker *s)
 	s->order.plainer_tried = !shrinker_is_stopped(s);
 }
 
-/* A run with another policy loses the search's snapshots, and so would all that follow it. */
+/*
+ * Tries a plainer schedule, unless that would only polish. A run with another policy cannot use the search's snapshots,
+ * and neither could any run after it.
+ */
 void pass_schedule(struct shrinker *s)
 {
 	if (!is_polish(s))
@@ -64,8 +72,9 @@ void pass_schedule(struct shrinker *s)
 }
 
 /*
- * Under a random schedule, the switch that shows a race can look needless, because luck does its work. Many short holds
- * must then replace that luck. So the schedule goes first, while the run still has all its switches.
+ * Tries -sched fifo and -preempt off while the run still has all its switches. Under a random schedule, the switch that
+ * triggers a race can look needless, because luck does its work, and many short holds would later have to replace that
+ * luck.
  */
 void pass_schedule_before_switches(struct shrinker *s)
 {
@@ -115,7 +124,10 @@ static bool probe_schedule(struct shrinker *s, enum sched_policy policy, uint64_
 	return alike;
 }
 
-/* Stops at the first random schedule that does not show the failure. */
+/*
+ * Probes random schedules, and counts those that fail in s->order.alike. It stops at the first that does not show the
+ * failure.
+ */
 static void try_other_schedules(struct shrinker *s)
 {
 	for (unsigned *alike = &s->order.alike; *alike < schedules_wanted(s); ++*alike)
@@ -123,7 +135,10 @@ static void try_other_schedules(struct shrinker *s)
 			return;
 }
 
-/* Whether the schedules may begin where start-up ends, so that they continue from its snapshot. */
+/*
+ * Returns whether other schedules may begin where start-up ends, and so continue from its snapshot. That requires that
+ * no fault fires earlier.
+ */
 static bool may_skip_startup(const struct shrinker *s)
 {
 	plan_each(entry, s->best.plan)
@@ -132,7 +147,7 @@ static bool may_skip_startup(const struct shrinker *s)
 	return s->startup.time_ns > 0;
 }
 
-/* Returns false if one of them does not show the failure. */
+/* Probes other schedules that begin after start-up. Returns false if one of them does not show the failure. */
 static bool try_late_schedules(struct shrinker *s)
 {
 	s->order.is_late = true;
@@ -159,7 +174,10 @@ json_t *shrinker_profile(struct shrinker *s, const struct candidate *schedule, j
 	return threads ? shrinker_hold(s, threads) : NULL;
 }
 
-/* Each element of `sets` is a list of switches. Returns whether `base` fails with one of them. */
+/*
+ * Tries `base` with each element of `sets`, which is a list of further switches, and returns whether one fails. It
+ * releases `sets`.
+ */
 static bool try_sets(struct shrinker *s, const struct candidate *base, json_t *sets)
 {
 	const size_t n = json_array_size(sets);
@@ -191,7 +209,10 @@ static json_t *with_long_hold(const json_t *delay, const json_t *timed)
 	return j;
 }
 
-/* -preempt does not count the passes of an instruction, so the first passes of each are held. */
+/*
+ * Returns sets of switches that imitate the random preemptions: the first few alone, and then all together. -preempt
+ * does not count the executions of an instruction, so each switch holds the first PASSES of them.
+ */
 static json_t *sets_for_preemptions(const json_t *preemptions)
 {
 	json_t *sets = json_array(), *all = json_array();
@@ -213,7 +234,7 @@ static json_t *sets_for_preemptions(const json_t *preemptions)
 	return sets;
 }
 
-/* What a hunt would try. */
+/* Profiles `base`, and returns PICKS sets of switches, chosen as a hunt would choose them. */
 static json_t *sets_by_picker(struct shrinker *s, const struct candidate *base, json_t *options)
 {
 	bool alike;
@@ -236,7 +257,11 @@ static json_t *sets_by_picker(struct shrinker *s, const struct candidate *base, 
 	return sets;
 }
 
-/* After a long sleep or timeout, the threads that woke last are the likeliest to have raced. */
+/*
+ * Tries `base` with switches that a hunt would choose, and returns whether one set fails. In a long run it tries the
+ * last moments first, because after a long sleep or timeout, the threads that woke last are the likeliest to have
+ * raced.
+ */
 static bool try_picks(struct shrinker *s, const struct candidate *base)
 {
 	const json_int_t late_ns = s->virtual_ns - LAST_MOMENTS_NS;
@@ -247,7 +272,10 @@ static bool try_picks(struct shrinker *s, const struct candidate *base)
 	       try_sets(s, base, sets_by_picker(s, base, json_object()));
 }
 
-/* Makes the best run one with the schedule of `base`, which does not fail as it is. */
+/*
+ * Looks for switches with which the schedule of `base`, which passes as it is, fails too. Returns whether it found
+ * some; that run is then the best.
+ */
 static bool move_to(struct shrinker *s, const struct candidate *base)
 {
 	const unsigned left_over = runs_for_decision(s);
@@ -281,7 +309,10 @@ static void replace_random_decisions(struct shrinker *s)
 		move_to(s, &base);
 }
 
-/* Whether the run has several faults that are aimed at single messages by their time. Any delay makes those miss. */
+/*
+ * Returns whether the run has several faults, and one is aimed at a single message by its time. Any delay makes such a
+ * fault miss.
+ */
 static bool is_fragile(const struct shrinker *s)
 {
 	plan_each(entry, s->best.plan)
@@ -290,7 +321,10 @@ static bool is_fragile(const struct shrinker *s)
 	return false;
 }
 
-/* Before a power loss, a switch mostly changes what is pending, and would be blamed for a missing sync. */
+/*
+ * Returns whether to replace the best run's random schedule by switches. That is not tried for a fragile run, or with
+ * lost operations: a switch there mostly changes what is pending, and would be blamed for a missing sync.
+ */
 static bool seeks_switches(const struct shrinker *s)
 {
 	return !is_plain(&s->best) && !json_array_size(s->losses) && !is_fragile(s);
@@ -315,6 +349,7 @@ void pass_order(struct shrinker *s)
 	/* Another schedule would give the delay to another time slice. */
 	if (shrinker_needs_stall(s) || shrinker_has_waits(s))
 		return;
+	/* If the faults are the cause, first try cheap schedules, which begin after start-up. */
 	if (is_polish(s) && !shrinker_may_polish(s))
 		return;
 	if (is_polish(s) && may_skip_startup(s)) {
@@ -325,6 +360,7 @@ void pass_order(struct shrinker *s)
 	try_plainer(s);
 	if (seeks_switches(s))
 		replace_random_decisions(s);
+	/* If the run fails with the plainest schedule, look for one that passes, and for switches that break it. */
 	if (!is_plain(&s->best) || json_array_size(s->best.cfg.switches))
 		return;
 	try_other_schedules(s);

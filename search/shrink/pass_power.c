@@ -10,18 +10,18 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Operations of one class that are pending in a row and lose the same portion: one selector of lose=. */
+/* A run of consecutive pending operations of one class that lose the same portion. It becomes one selector of lose=. */
 struct stretch {
 	const char *class, *word;
 	int64_t first, last; /* counted from the newest */
-	size_t group;        /* what is removed together at the present level */
-	bool kept;           /* it is still in the setting */
+	size_t group;        /* stretches of one group are removed together */
+	bool kept;           /* the stretch is still in lose= */
 	int64_t round;       /* as in struct disk_selector */
 };
 
 struct reduction {
 	struct shrinker *s;
-	size_t fault; /* its index in the plan */
+	size_t fault; /* the index of the power loss in the plan */
 	struct stretch *v;
 	size_t n;
 	struct stretch *narrowed; /* the one that test_newest() or test_oldest() changes */
@@ -60,7 +60,10 @@ static struct candidate losing(const struct reduction *r, const bool *groups)
 	return c;
 }
 
-/* As shrinker_try(), but also true for the faults of the best run. */
+/*
+ * Tries the candidate, and returns whether it fails. Unlike shrinker_try(), it returns true without a run if the
+ * candidate has the faults of the best run.
+ */
 static bool fails_with(struct shrinker *s, const struct candidate *c)
 {
 	if (!plan_same_faults(c->plan, s->best.plan))
@@ -69,7 +72,7 @@ static bool fails_with(struct shrinker *s, const struct candidate *c)
 	return true;
 }
 
-/* Whether the stretches as they are now make the run fail. It is then the best run. */
+/* Returns whether the run fails when the power loss takes the kept stretches. That run is then the best. */
 static bool still_fails(const struct reduction *r)
 {
 	const struct candidate c = losing(r, NULL);
@@ -97,7 +100,10 @@ static void add_operation(struct reduction *r, const json_t *op)
 	ARRAY_APPEND(r->v, r->n, one);
 }
 
-/* Names come first, so they are removed first: a failure that lost data can cause is possible on more file systems. */
+/*
+ * Adds the operations that this fault took to the stretches. Directory entries come first, so that they are removed
+ * first: a failure that lost data can cause is possible on more file systems.
+ */
 static void collect(struct reduction *r, const char *fault, const json_t *losses)
 {
 	for (int names = 1; names >= 0; names--)
@@ -214,7 +220,10 @@ static bool test_oldest(void *ctx, int64_t n, bool *happens)
 	return !shrinker_spent(r->s);
 }
 
-/* Losing an append also loses the later ones, so the search is for the newest operation that is enough. */
+/*
+ * Shortens a stretch to the fewest operations with which the run fails. It first looks for the newest operation that is
+ * enough, because losing an append also loses the later ones.
+ */
 static void narrow(struct reduction *r, struct stretch *x)
 {
 	int64_t n = x->last - x->first + 1;
@@ -227,7 +236,10 @@ static void narrow(struct reduction *r, struct stretch *x)
 		shrink_number(&n, test_oldest, r);
 }
 
-/* A tear remains only if it matters that a part of the operation survives. */
+/*
+ * Tries to lose a torn write or rename completely. A tear thus remains only if it matters that a part of the operation
+ * survives.
+ */
 static void lose_wholly(struct reduction *r, struct stretch *x)
 {
 	const char *word = !strncmp(x->class, "write:", 6)    ? "write"
@@ -238,7 +250,10 @@ static void lose_wholly(struct reduction *r, struct stretch *x)
 		try_stretch(r, x, (struct stretch){x->class, word, x->first, x->last, x->group, true, x->round});
 }
 
-/* Then the stretches describe the state exactly, and no run needs to check that. */
+/*
+ * Returns whether every stretch loses whole operations. The stretches then describe the disk's state exactly, and no
+ * run needs to check that.
+ */
 static bool are_whole(const struct reduction *r)
 {
 	for (const struct stretch *x = r->v; x < r->v + r->n; x++)
@@ -247,7 +262,10 @@ static bool are_whole(const struct reduction *r)
 	return true;
 }
 
-/* Returns false if lose= cannot describe a state that fails. */
+/*
+ * Replaces what one power loss takes by the smallest lose= with which the run fails. Returns false if lose= cannot
+ * describe a state that fails.
+ */
 static bool reduce(struct shrinker *s, size_t fault)
 {
 	struct reduction r = {.s = s, .fault = fault};
@@ -287,8 +305,9 @@ static bool try_plain_states(struct shrinker *s, size_t fault)
 }
 
 /*
- * lose= takes a write that lacks a middle page for one that lacks its last, which an overwrite may not have changed.
- * Its first page more likely has, with a checksum or a version. So each of the newest torn writes loses only that.
+ * Tries, for each of the newest torn writes, a power loss that takes only its first page, and returns whether one
+ * fails. lose= describes a write that lacks a middle page as one that lacks its last page, which an overwrite may not
+ * have changed. The first page, with a checksum or a version, more likely has changed.
  */
 static bool try_lost_heads(struct shrinker *s, size_t fault)
 {
@@ -322,7 +341,10 @@ static unsigned count_power_losses(const struct plan *plan)
 	return n;
 }
 
-/* The best run with only the power loss that took `op`, at the time that it had. */
+/*
+ * Returns a copy of the best run whose only power loss is the one that took `op`. It fires at its recorded time, and
+ * leaves `state`.
+ */
 static struct candidate alone(struct shrinker *s, const json_t *op, enum plain_state state)
 {
 	const struct candidate c = shrinker_copy(s);
@@ -340,8 +362,9 @@ static struct candidate alone(struct shrinker *s, const json_t *op, enum plain_s
 }
 
 /*
- * An earlier power loss often seems to be needed only because it changes the random state that a later one leaves. Its
- * lost operations would then be blamed. So the last few are each tried alone, with states that are not random.
+ * Tries each of the last few power losses alone, with disk states that are not random. An earlier power loss often
+ * seems needed only because it changes the random state that a later one leaves, and its lost operations would then be
+ * blamed.
  */
 void pass_one_power_loss(struct shrinker *s)
 {
@@ -373,7 +396,10 @@ static void move_to(struct plan_entry *entry, int64_t at_ns)
 	fault_spec_drop(&entry->spec, "lag");
 }
 
-/* Appends a copy of the best run's "fault" that `of` names, for its "node" alone. */
+/*
+ * Appends a power loss at `at_ns` to the plan, and returns it. It is a copy of the fault that the record `of` names,
+ * restricted to that record's node.
+ */
 static struct fault_spec *add_power_loss(const struct shrinker *s, struct plan *plan, const json_t *of, int64_t at_ns)
 {
 	struct plan_entry *added;
@@ -388,7 +414,10 @@ static struct fault_spec *add_power_loss(const struct shrinker *s, struct plan *
 	return &added->spec;
 }
 
-/* The policy and moment=at-change share the fault's random numbers, so another state would move the later rounds. */
+/*
+ * Returns whether the entry is a random power loss that fired a few times with moment=at-change. Its policy and its
+ * moment share random numbers, so changing what one round loses would move the later rounds.
+ */
 static bool has_shifting_rounds(const struct plan_entry *entry)
 {
 	enum { AT_CHANGE = 3, SERIES_MAX = 8 };
@@ -398,7 +427,10 @@ static bool has_shifting_rounds(const struct plan_entry *entry)
 	       entry->outcome.applied <= SERIES_MAX;
 }
 
-/* `last_time` is the member of the last round that gives its time. */
+/*
+ * Returns a copy of the best run in which each round of such a power loss is a fault of its own, at a fixed time.
+ * `last_time` names the member of the last round's record that gives its time.
+ */
 static struct candidate with_fixed_rounds(struct shrinker *s, bool with_losses, const char *last_time)
 {
 	const struct candidate c = shrinker_copy(s);
@@ -434,7 +466,11 @@ unsigned runs_for_fixed_rounds(const struct shrinker *s)
 	return 0;
 }
 
-/* A fault with at= lets the syscall of that time finish. The time of the last change stands for one that did not. */
+/*
+ * Tries to replace a repeated random power loss by power losses at fixed times, with and without their lost operations.
+ * A fault with at= lets the syscall of that time finish, so the last round is also tried at the time of the node's last
+ * change.
+ */
 void pass_fixed_rounds(struct shrinker *s)
 {
 	struct candidate c[FIXED_VARIANTS];
@@ -479,7 +515,10 @@ static void set_tear(struct fault_spec *fault, const json_t *torn, int64_t round
 	set_stretches(fault, &(struct reduction){.v = &x, .n = torn != NULL}, NULL);
 }
 
-/* Moves the power loss that took `op`. */
+/*
+ * Tries the power loss that took `op` at `at_ns`, where it either tears the newest operation or loses nothing. Returns
+ * whether that fails.
+ */
 static bool try_moved(struct shrinker *s, const json_t *op, int64_t at_ns, bool torn)
 {
 	const struct candidate c = shrinker_copy(s);
@@ -490,8 +529,10 @@ static bool try_moved(struct shrinker *s, const json_t *op, int64_t at_ns, bool 
 	return fails_with(s, &c);
 }
 
-/* Adds a power loss of the node of `op`. All others stay, because the failure may need their restarts, but lose
- * nothing. */
+/*
+ * Tries an additional power loss of the node of `op` at `at_ns`, and returns whether that fails. The other power losses
+ * stay, because the failure may need their restarts, but they lose nothing.
+ */
 static bool try_added(struct shrinker *s, const json_t *op, int64_t at_ns, bool torn)
 {
 	const struct candidate c = shrinker_copy(s);
@@ -507,15 +548,19 @@ static bool try_added(struct shrinker *s, const json_t *op, int64_t at_ns, bool 
 	return true;
 }
 
-/* The time of a store is not known, and a failed fsync has its own explanation. */
+/*
+ * Returns whether a power loss can be placed between the operation and its sync. That is not so for a store to a mapped
+ * file, whose time is unknown, or after a failed fsync, which has its own explanation.
+ */
 static bool has_known_gap(const json_t *op)
 {
 	return op && strcmp(json_text_at(op, "call"), "store") != 0 && !json_object_get(op, "fsync_failed");
 }
 
 /*
- * lose= describes whole operations exactly. So if it could not describe a random state with one torn operation, that
- * tear matters. If the node made no later operation, the policy makes the same choices right after this one.
+ * Returns whether a random disk state with exactly one torn operation also fails if the power loss comes right after
+ * that operation. lose= describes whole operations exactly, so if it could not describe the state, the tear matters. If
+ * the node made no later operation, the policy makes the same choices at the earlier time.
  */
 static bool try_random_tear(struct shrinker *s)
 {
@@ -537,7 +582,10 @@ static bool try_random_tear(struct shrinker *s)
 	return fails_with(s, &c);
 }
 
-/* A trigger by time cannot fire inside a synchronous write, so such a power loss stays where it is. */
+/*
+ * Returns whether a needed operation is torn by a power loss during its own synchronous write. A trigger by time cannot
+ * fire there, so such a power loss is not moved.
+ */
 static bool tears_synchronous_write(const struct shrinker *s)
 {
 	enum { BEFORE_SYNC = 1 };
@@ -553,11 +601,11 @@ static bool tears_synchronous_write(const struct shrinker *s)
 }
 
 /*
- * The power can also fail between an operation and its sync. The operation is then torn, or is missing as after a crash
- * just before it. If the run fails in that state too, it would be wrong to recommend a sync.
- *
- * A loss may also only make the program repeat the operation, so that a later restart interrupts it. A crash just after
- * the original operation then has the same effect.
+ * Tests whether the failure would remain even with a sync, by moving the power loss to the first needed operation. The
+ * power can also fail between an operation and its sync. The operation is then torn, or is missing as after a crash
+ * just before it. If the run fails in that state too, it would be wrong to recommend a sync. A loss may also only make
+ * the program repeat the operation, so that a later restart interrupts it. A crash just after the original operation
+ * then has the same effect.
  */
 void pass_before_sync(struct shrinker *s)
 {
@@ -578,7 +626,10 @@ void pass_before_sync(struct shrinker *s)
 
 /* ---- all power losses ---- */
 
-/* One state tells little, so the explanation later repeats the smallest loss on each file system. */
+/*
+ * Tries a run that has -disk posix on ext4, and records whether the failure needs posix. One disk state shows little,
+ * so pass_power_cause() later repeats the smallest loss on each file system.
+ */
 void pass_disk(struct shrinker *s)
 {
 	struct candidate c;
@@ -594,14 +645,20 @@ void pass_disk(struct shrinker *s)
 	s->needs_posix = !shrinker_try(s, &c) && !shrinker_is_stopped(s);
 }
 
-/* Once nothing needs to be lost, it says nothing that losing everything did not fail on ext4. */
+/*
+ * Repeats pass_disk() if the best run no longer loses any operation. The earlier try on ext4 lost everything, and says
+ * nothing about this run.
+ */
 void pass_disk_without_losses(struct shrinker *s)
 {
 	if (!json_array_size(s->losses))
 		pass_disk(s);
 }
 
-/* An earlier power loss changes what is pending at a later one, so they go in the order of the run. */
+/*
+ * Reduces each power loss to the fewest lost operations that the failure needs. It takes them in the order of the run,
+ * because an earlier power loss changes what is pending at a later one.
+ */
 void pass_lost_operations(struct shrinker *s)
 {
 	bool *done = xnewn(bool, s->best.plan->n + 1);

@@ -10,8 +10,8 @@
 #include <string.h>
 
 enum {
-	NODES_MAX = 8,     /* that a merge considers */
-	STRETCHED_MAX = 6, /* faults of one set that are tried as its replacement */
+	NODES_MAX = 8,     /* the most nodes that a merge considers */
+	STRETCHED_MAX = 6, /* the most faults of one set that are tried as its replacement */
 };
 
 static void add_names(const char *list, struct strvec *names)
@@ -37,7 +37,10 @@ static void add_targets(const struct plan_entry *entry, struct strvec *names)
 			add_names(plan_nodes(entry, i), names);
 }
 
-/* A fault that names its node overrides exemptions, so a replacement has to respect them itself. */
+/*
+ * Returns whether the user's options and the scenario allow this kind of fault on the node, which may be NULL. A fault
+ * that names its node overrides exemptions, so the shrinker must check them itself.
+ */
 static bool may_inject(const struct shrinker *s, const struct fault_kind *kind, const char *node)
 {
 	const struct scenario *sc = &s->o->scenario;
@@ -92,7 +95,10 @@ static void merge_add(struct merge *m, size_t i)
 	m->to_ns = MAX(m->to_ns, MIN(vclock_add(start, fault_spec_duration(&entry->spec)), m->s->virtual_ns));
 }
 
-/* Proposes `replacement`, from the start of the first member on. */
+/*
+ * Adds a candidate in which `replacement` takes the place of the members. It starts with the first member, and lasts
+ * `for_ns`.
+ */
 static void propose(struct merge *m, const struct plan_entry *replacement, int64_t for_ns)
 {
 	struct plan *plan = (m->c[m->n++] = shrinker_copy(m->s)).plan;
@@ -133,7 +139,7 @@ static bool same_kind_and_target(const struct plan_entry *a, const struct plan_e
 	return same;
 }
 
-/* Each distinct member, stretched over the time of all. */
+/* Adds a candidate for each distinct member, in which that member alone lasts as long as all of them together. */
 static void propose_members(struct merge *m)
 {
 	const struct plan_entry *proposed[STRETCHED_MAX];
@@ -153,8 +159,9 @@ static void propose_members(struct merge *m)
 }
 
 /*
- * Tries a pause of each of the nodes, then the members. A longer pause comes last: it replaces faults whose aftermath,
- * such as a restart or a retransmission, outlasts them.
+ * Tries to replace the members by one fault, and returns whether that succeeded. It tries a pause of each of the nodes,
+ * and then the stretched members. A longer pause comes last: it replaces faults whose aftermath, such as a restart or a
+ * retransmission, outlasts them.
  */
 static bool merge_end(struct merge *m, char *const *nodes, size_t nnodes)
 {
@@ -196,7 +203,10 @@ static bool merge_of_node(struct shrinker *s, char *node)
 	return merge_end(&m, &node, 1);
 }
 
-/* A fault and the next one of the same kind and target. */
+/*
+ * Tries to merge the fault at index `first` with the next one of the same kind and target. Returns whether that
+ * succeeded.
+ */
 static bool merge_with_next(struct shrinker *s, size_t first)
 {
 	struct merge m;
@@ -288,7 +298,9 @@ static const struct fault_kind *kind_named(const char *name)
 	return name ? fault_kind_find(name, strlen(name)) : NULL;
 }
 
-/* Returns whether the fault has another kind now. */
+/*
+ * Tries milder kinds in place of fault `i`, and then milder settings. Returns whether the fault now has another kind.
+ */
 static bool try_milder(struct shrinker *s, size_t i)
 {
 	const struct fault_kind *first = entry_at(s, i)->spec.kind;
@@ -306,7 +318,10 @@ static bool try_milder(struct shrinker *s, size_t i)
 	return entry_at(s, i)->spec.kind != first;
 }
 
-/* A power loss of several nodes, on one alone. NULL stands for its first node. */
+/*
+ * Tries a power loss of several nodes on `node` alone, or on its first node if that is NULL. Returns whether that
+ * fails.
+ */
 static bool try_one_node(struct shrinker *s, size_t i, const char *node)
 {
 	struct candidate c = shrinker_copy(s);

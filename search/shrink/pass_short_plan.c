@@ -14,7 +14,9 @@
 
 enum { PLACES = 3 };
 
-/* An outage that ended with the last restart must still reach it, although that restart now waits for its syscall. */
+/*
+ * A kept outage is lengthened by this much, so that it still reaches the last restart, which now waits for its syscall.
+ */
 static const int64_t outage_margin_ns = 100 * NS_PER_MS;
 
 /* The end of a chain. The entries belong to the plan of the best run. */
@@ -79,7 +81,10 @@ static void place_outage(const struct chain_end *end, struct plan_entry *entry)
 			       length_ns + delay_ns + outage_margin_ns);
 }
 
-/* A trigger by syscall cannot refer to another fault. So the second restart follows by time until first_ns is known. */
+/*
+ * Sets the trigger of the second kept restart, so that it keeps its distance from the first. A trigger by syscall
+ * cannot refer to another fault, so it follows by time until a run has shown end->first_ns.
+ */
 static void place_second_restart(const struct chain_end *end, struct plan_entry *entry)
 {
 	const int64_t distance_ns = entry->spec.trigger.since_ns - plan_fired_at(end->first);
@@ -154,7 +159,10 @@ static int64_t room_before(const struct chain_end *end)
 	return MAX(own_ns - chain_ns, (int64_t)0);
 }
 
-/* Tries the place that the restarts had in the chain, and then earlier ones. */
+/*
+ * Tries the short plan at the time that its restarts had in the chain, and then at earlier times, up to `places` in
+ * all. Returns whether one has become the best run.
+ */
 static bool try_places(struct chain_end end, int places)
 {
 	const int64_t room_ns = room_before(&end);

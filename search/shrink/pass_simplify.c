@@ -8,9 +8,11 @@
 
 /* ---- occurrences ---- */
 
-enum { SINGLES_MAX = 8 }; /* occurrences of one fault that are tried alone */
+enum { SINGLES_MAX = 8 }; /* the most occurrences of one fault that are tried alone */
 
-/* The occurrences at which a fault fired in the best run when the pass came to it. They are numbered from 0. */
+/*
+ * The occurrences of its trigger at which one fault fired, when the pass reached that fault. They are numbered from 0.
+ */
 struct series {
 	struct shrinker *s;
 	size_t index; /* of the fault */
@@ -39,8 +41,8 @@ static bool try_range(const struct series *r, int64_t first, int64_t last)
 }
 
 /*
- * Each power loss of a series leaves a random state of the disk, and one alone gets another state than it had in the
- * series. So it is also tried with the states that show a missing sync most surely.
+ * Tries the fault at only its `nth` occurrence, and returns whether that fails. A random power loss leaves another disk
+ * state alone than in its series, so it is also tried with the states that most surely expose a missing sync.
  */
 static bool try_alone(const struct series *r, int64_t nth)
 {
@@ -69,8 +71,9 @@ static struct candidate with_last_few(void *ctx, int64_t n)
 }
 
 /*
- * Often any occurrence will do. Otherwise the end goes first, since that leaves the run before it unchanged. The last
- * occurrence that is needed is then the likeliest cause.
+ * Reduces the occurrences at which a fault fires, to one if possible. It tries the first alone, because often any will
+ * do. Then it removes occurrences from the end, which leaves the run before them unchanged. The last one that is needed
+ * is then the likeliest cause.
  */
 static void narrow(struct series *r)
 {
@@ -132,8 +135,9 @@ void pass_lasting(struct shrinker *s)
 /* ---- settings ---- */
 
 /*
- * Whether the fault is plainer without the setting, and not merely as complex with another value. Other passes handle
- * targets, durations and the state of the disk. Without `scope` and `then`, a corrected store could still fail.
+ * Returns whether dropping this setting makes a fault simpler, and does not merely give it another value. Other passes
+ * handle targets, durations and the state of the disk. `scope` and `then` stay, because without them even a corrected
+ * store could fail.
  */
 static bool has_plain_default(const struct fault_param *param)
 {
@@ -152,7 +156,7 @@ static bool has_plain_default(const struct fault_param *param)
 	}
 }
 
-/* Returns how many of the fault's settings may be needless. */
+/* Stores the names of the fault's settings that may be needless in `names`, and returns their number. */
 static size_t list_optional(const struct fault_spec *f, const char *names[static FAULT_PARAMS_MAX + 3])
 {
 	const char *node = fault_kind_has(f->kind, "node") ? fault_spec_text(f, "node") : NULL;
@@ -179,7 +183,7 @@ static bool try_without(struct shrinker *s, size_t index, const char *const *nam
 	return shrinker_try(s, &c);
 }
 
-/* Tries each node of a list alone. */
+/* Tries each node of a setting's list alone, and keeps the first with which the run fails. */
 static void try_one_of(struct shrinker *s, size_t index, const char *setting)
 {
 	const struct fault_spec *f = &s->best.plan->v[index].spec;

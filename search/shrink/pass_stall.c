@@ -44,7 +44,10 @@ static bool try_length(struct shrinker *s, int64_t ns)
 	return shrinker_try(s, &c);
 }
 
-/* Tries the switch for only one thread, as a stall or as an ordinary hold. */
+/*
+ * Tries the stall's switch for one thread instead of the whole process, with length `ns`, as a stall or as an ordinary
+ * hold. Returns whether that fails.
+ */
 static bool try_one_thread(struct shrinker *s, int64_t ns, bool is_stall)
 {
 	const struct candidate c = shrinker_with_stall(s, ns);
@@ -56,7 +59,7 @@ static bool try_one_thread(struct shrinker *s, int64_t ns, bool is_stall)
 	return shrinker_try(s, &c);
 }
 
-/* A round duration between the two; `fails_ns` if there is none. */
+/* Returns a round duration between the two, or `fails_ns` if there is none. */
 static int64_t between(int64_t passes_ns, int64_t fails_ns)
 {
 	const int64_t middle_ns = stall_round_up(passes_ns + (fails_ns - passes_ns) / 2);
@@ -64,7 +67,10 @@ static int64_t between(int64_t passes_ns, int64_t fails_ns)
 	return middle_ns < fails_ns ? middle_ns : MIN(stall_round_up(passes_ns + 1), fails_ns);
 }
 
-/* To a millisecond, or to an eighth. A browser's runs are expensive, and its frames are coarser than that. */
+/*
+ * Bisects the length of a stall that delays one event, to within a millisecond or an eighth. A browser's runs are
+ * expensive, and its frames are coarser than that.
+ */
 static void shorten_event(struct shrinker *s)
 {
 	int64_t passes_ms = 0, fails_ms = shrinker_stall(s).ns / NS_PER_MS;
@@ -104,8 +110,9 @@ void pass_stall(struct shrinker *s)
 }
 
 /*
- * By the end of a stall, the timer of the late goroutine and that of the test's timeout have both expired. A run with a
- * very short stall is the same until then, and wakes only the first.
+ * Returns the profile that best identifies the delayed goroutine. By the end of a stall, both that goroutine's timer
+ * and the test's timeout have expired. So it may make a run with a very short stall, which is the same until then and
+ * wakes only the goroutine.
  */
 const json_t *shrinker_stall_victim(struct shrinker *s, const json_t *threads, json_t *options)
 {

@@ -1,4 +1,7 @@
-/* Reduces the switches of a run to those that the failure needs, and each of them to the passes that it needs. */
+/*
+ * Reduces the switches of a run to those that the failure needs. It also narrows the range of passes of each, which are
+ * the executions of its location at which it holds a thread.
+ */
 #include "base/mem.h"
 #include "search/shrink/shrinker.h"
 #include "run/config/switch_spec.h"
@@ -40,7 +43,7 @@ static bool test_subsets(void *ctx, bool *const *keep, size_t count, bool *happe
 	return !shrinker_spent(r->s);
 }
 
-/* One run removes the profile, which only observes, and all switches that held no thread. */
+/* Tries to remove, in one run, the thread profile, which only observes, and all switches that held no thread. */
 static void remove_idle(struct shrinker *s)
 {
 	const struct removal r = {s, s->best.cfg.switches};
@@ -112,8 +115,9 @@ static struct candidate with_waits_until(void *s, int64_t last)
 }
 
 /*
- * Removing a wait changes all that follows, above all in Go. So bisection first finds the last wait that the failure
- * needs, which keeps the run until then. The fewest waits that end with it then become switches of their own.
+ * Replaces random waits for a CPU by a few explicit switches. Removing a wait changes all that follows, above all in
+ * Go. So bisection first finds the last wait that the failure needs, which keeps the run until then. The fewest waits
+ * that end with it then become switches of their own.
  */
 static void name_waits(struct shrinker *s)
 {
@@ -133,7 +137,10 @@ static void name_waits(struct shrinker *s)
 	}
 }
 
-/* One long wait is a stall, and the same run. pass_stall() shortens it. */
+/*
+ * Marks the only switch as a stall if it is one long wait for a CPU. That does not change the run, and lets
+ * pass_stall() shorten it.
+ */
 static void mark_stall(struct shrinker *s, json_t *switches)
 {
 	json_t *only = json_array_size(switches) == 1 ? json_array_get(switches, 0) : NULL;
@@ -145,7 +152,7 @@ static void mark_stall(struct shrinker *s, json_t *switches)
 
 /* ---- all switches ---- */
 
-/* Halves the range of passes for as long as one half is enough. */
+/* Halves the range of executions at which a switch holds its thread, for as long as the run fails with one half. */
 static void narrow(struct shrinker *s, size_t index)
 {
 	struct switch_spec spec;

@@ -41,7 +41,10 @@ static bool try_range(const struct removal *r, size_t from, size_t end, bool *ke
 	return try_subset(r, keep);
 }
 
-/* Most victims have one polluter. If one half lacks it, the other half needs no run. */
+/*
+ * Bisects the other tests for a single one that makes the victim fail, because most victims have one polluter. If one
+ * half does not fail, the other half is assumed to contain it, without a run.
+ */
 static void bisect(const struct removal *r, bool *keep)
 {
 	size_t from = 0, end = r->all.order.n - 1;

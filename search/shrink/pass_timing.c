@@ -7,12 +7,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A number of the best candidate that a pass lowers. */
+/* A numeric setting of one fault of the best run, which a pass lowers. */
 struct setting {
 	struct shrinker *s;
 	size_t index; /* of the fault */
 	const char *key;
-	bool moves_later_faults; /* by the same amount as the time of this one */
+	bool moves_later_faults; /* later faults move by the same amount as this one */
 };
 
 static struct candidate with_value(void *ctx, int64_t value)
@@ -39,7 +39,7 @@ static bool try_value(struct setting *at, int64_t value)
 	return shrinker_try(at->s, &c);
 }
 
-/* The times with one significant digit, from n = 1: 1ms, 2ms … 9ms, 10ms, 20ms … */
+/* Returns the nth time with one significant digit, from n = 1: 1ms, 2ms … 9ms, 10ms, 20ms … */
 static int64_t round_time(int64_t n)
 {
 	int64_t ns = ((n - 1) % 9 + 1) * NS_PER_MS;
@@ -54,7 +54,10 @@ static struct candidate with_round_time(void *ctx, int64_t n)
 	return with_value(ctx, round_time(n));
 }
 
-/* Looks for the least round time below `ns`. If there is none, tries `ns` with fewer digits. */
+/*
+ * Lowers the setting to the least round time below `ns` with which the run fails. If there is none, it tries `ns` with
+ * fewer digits.
+ */
 static void lower_time(struct setting *at, int64_t ns)
 {
 	enum { ROUND_TIMES = 9 * 12 }; /* up to 28 years */
@@ -73,7 +76,7 @@ static void lower_time(struct setting *at, int64_t ns)
 		try_value(at, ns - ns % (unit / 100));
 }
 
-/* Faults often have to keep their distance, so they first move together. */
+/* Moves all timed faults earlier by the same amount, because they often have to keep their distances. */
 static void all_earlier(struct shrinker *s)
 {
 	struct setting at = {.s = s, .key = "at", .moves_later_faults = true};
@@ -94,7 +97,10 @@ static void all_earlier(struct shrinker *s)
 		lower_time(&at, first);
 }
 
-/* The best run without one fault, and without the time that it took. */
+/*
+ * Tries the best run without one fault, and with the later faults moved earlier by its duration. Returns whether that
+ * fails.
+ */
 static bool try_without_delay(struct shrinker *s, size_t index)
 {
 	const struct plan_entry *delay = &s->best.plan->v[index];
@@ -126,7 +132,7 @@ static bool try_without_delay(struct shrinker *s, size_t index)
 	return moved && shrinker_try(s, &c);
 }
 
-/* An outage can seem to be needed only because it delays the workload until a later fault is due. */
+/* Removes each fault that seems needed only because it delays the workload until a later fault is due. */
 void pass_delays(struct shrinker *s)
 {
 	for (size_t i = 0; i < s->best.plan->n && !shrinker_spent(s);)

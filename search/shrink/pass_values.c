@@ -31,7 +31,10 @@ static void try_usual(struct shrinker *s, const char *name)
 	json_decref(usual);
 }
 
-/* It comes twice, because a value that only shifts the timing of many faults may not matter to the few that remain. */
+/*
+ * Tries each variable of -vary with its usual value, and records those that the failure needs. The pass runs twice,
+ * because a value that only shifts the timing of many faults may not matter to the few that remain.
+ */
 void pass_values(struct shrinker *s)
 {
 	json_t *unusual = values_unusual(&s->best.cfg), *value;

@@ -34,14 +34,17 @@ static bool try_without_harm(struct shrinker *s, enum harm from)
 	return false;
 }
 
-/* Either of two faults may suffice, and delta debugging would keep whichever it meets first. */
+/*
+ * Removes the most harmful faults for as long as milder ones remain and the run still fails. Either of two faults may
+ * suffice, and delta debugging would keep whichever it meets first.
+ */
 static void pass_harmful_faults(struct shrinker *s)
 {
 	while (try_without_harm(s, harm_of_plan(s->best.plan)))
 		;
 }
 
-/* One run removes all faults that had no effect. */
+/* Tries to remove, in one run, all faults that had no effect. */
 static void pass_idle_faults(struct shrinker *s)
 {
 	const struct plan *plan = s->best.plan;
@@ -75,6 +78,7 @@ static bool test_subsets(void *ctx, bool *const *keep, size_t count, bool *happe
 	return !shrinker_spent(r->s);
 }
 
+/* Removes the faults that the failure does not need, by delta debugging. */
 void pass_remove_faults(struct shrinker *s)
 {
 	struct removal r = {s, s->best.plan};
@@ -99,6 +103,7 @@ static bool test_operations(void *ctx, int64_t n, bool *happens)
 	return shrinker_may_polish(s);
 }
 
+/* Lowers the number of the workload's operations by bisection. */
 static void pass_operations(struct shrinker *s)
 {
 	int64_t most = s->best.ops ? MIN(s->best.ops, s->ops_asked) : s->ops_asked;
@@ -129,7 +134,10 @@ static bool test_keys(void *ctx, int64_t n, bool *happens)
 	return shrinker_may_polish(s);
 }
 
-/* Fewer keys or clients give other operations, so these come first, while there are enough to fail again. */
+/*
+ * Lowers the numbers of keys and of clients of a generated workload. That changes all operations, so it comes before
+ * pass_operations(), while enough operations are left to fail again.
+ */
 static void pass_keys_and_clients(struct shrinker *s)
 {
 	int64_t keys = s->best.keys ? MIN(s->best.keys, s->workload.keys) : s->workload.keys;
@@ -139,7 +147,10 @@ static void pass_keys_and_clients(struct shrinker *s)
 		shrink_number(&clients, test_clients, s);
 }
 
-/* A fault that has moved earlier needs fewer operations before it. */
+/*
+ * Lowers the number of operations of a generated workload again, because a fault that has moved earlier needs fewer
+ * operations before it.
+ */
 static void pass_generated_operations(struct shrinker *s)
 {
 	if (s->workload.clients)
@@ -153,7 +164,10 @@ static unsigned runs_for_throttle(const struct shrinker *s)
 	return s->best.cfg.throttle;
 }
 
-/* Late refusals can break a deadline by themselves, and the faults must not get the blame for that. */
+/*
+ * Tries the run without -throttle, and records whether the failure needs it. Delayed refusals of connections can break
+ * a deadline by themselves, and the faults must not get the blame for that.
+ */
 static void pass_throttle(struct shrinker *s)
 {
 	struct candidate c = s->best;
@@ -170,7 +184,9 @@ static unsigned runs_for_disk(const struct shrinker *s)
 	return s->best.cfg.disk == DISK_POSIX && shrinker_needs_disk(s);
 }
 
-/* Each of the two steps that explain a power loss may claim a fifth of the budget. */
+/*
+ * Returns the runs to reserve for explaining a power loss: at most a fifth of the budget, and none if nothing was lost.
+ */
 static unsigned runs_for_power(const struct shrinker *s)
 {
 	enum { USUAL = 7 };
@@ -178,7 +194,10 @@ static unsigned runs_for_power(const struct shrinker *s)
 	return json_array_size(s->losses) ? (unsigned)MIN(s->max_runs ? s->max_runs / 5 : USUAL, USUAL) : 0;
 }
 
-/* A server leaves dozens of operations pending, and each halving takes about two runs. */
+/*
+ * Returns the runs to reserve for pass_lost_operations(). A server leaves dozens of operations pending, and each
+ * halving of them takes about two runs.
+ */
 static unsigned runs_for_losses(const struct shrinker *s)
 {
 	unsigned runs = 2;
@@ -202,14 +221,20 @@ static unsigned runs_before_sync(const struct shrinker *s)
 
 /* ---- all of them ---- */
 
-/* May take half the budget, because the later passes need fewer runs for a short plan than they reserve for a chain. */
+/*
+ * Tries to cut off the end of a chain, and then to replace the chain by a short plan. This may take half of the budget,
+ * because the later passes need fewer runs for a short plan than they reserve for a chain.
+ */
 static void shorten_chain(struct shrinker *s)
 {
 	pass_last_restart(s);
 	pass_short_plan(s);
 }
 
-/* Leaves a costly chain for later. Its missing sync takes only a few runs to name, so that does not wait. */
+/*
+ * Stops shrinking an expensive chain if the caller wants to postpone it. It first names a missing sync, because that
+ * takes only a few runs.
+ */
 static void postpone_chain(struct shrinker *s)
 {
 	if (!s->clock || !plan_is_chain(s->best.plan) || !s->clock->postpones(s->clock->ctx))
@@ -225,13 +250,13 @@ static void postpone_chain(struct shrinker *s)
 }
 
 /*
- * What helps most comes first, for small budgets. A pass that comes again costs nothing if nothing has changed, because
- * no candidate runs twice.
+ * The passes in their order. Those that help most come first, for the sake of small budgets. A repeated pass costs
+ * nothing if nothing has changed, because no candidate runs twice.
  */
 static const struct {
 	void (*run)(struct shrinker *s);
 	unsigned (*reserve)(const struct shrinker *s); /* runs that earlier passes must leave to it; may be NULL */
-	bool edits_faults; /* pass_stall() alone changes a fault that is a stall, or it would no longer be one */
+	bool edits_faults; /* the pass is skipped if a fault is a stall, which only pass_stall() may change */
 } passes[] = {
 	{pass_late_faults, runs_for_late_faults, false},
 	{shorten_chain, NULL, false},
@@ -279,6 +304,7 @@ static const struct {
 
 static void run_passes(struct shrinker *s)
 {
+	/* First test the causes that would mislead the other passes: values, Go's random choices and the clock. */
 	s->granted = s->charged + runs_for_values(s);
 	pass_values(s);
 	if (pass_draw_cause(s)) {
@@ -291,6 +317,7 @@ static void run_passes(struct shrinker *s)
 	/* Other schedules move a tick to another event, so the failure would look like a race. */
 	if (s->causes.n && !s->best.plan->n && !json_array_size(s->best.cfg.switches))
 		return;
+	/* Run the table's passes. Each leaves the runs that the later ones reserve. */
 	for (size_t i = 0; i < ARRAY_LEN(passes); i++) {
 		s->granted = s->charged + (passes[i].reserve ? passes[i].reserve(s) : 0);
 		s->reserved = runs_for_power(s) + runs_for_failed_calls_cause(s);
@@ -301,7 +328,10 @@ static void run_passes(struct shrinker *s)
 		if (!shrinker_spent(s) && !(passes[i].edits_faults && shrinker_stall(s).fault))
 			passes[i].run(s);
 	}
-	/* It also speaks without a budget, and then says what it could not prove. */
+	/*
+	 * Add the remaining causes. pass_power_cause() runs even without a budget, and then says what it could not
+	 * prove.
+	 */
 	s->granted = s->charged + runs_for_power(s);
 	s->reserved = 0;
 	if (!s->is_postponed)
@@ -320,7 +350,10 @@ int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
 	if (s->e.msg[0])
 		return -1;
 	pass_values_cause(s);
-	/* Only now, because the snapshots have the recorded file system. The last run checks it. */
+	/*
+	 * A failure without disk faults is stored with ext4. That changes only now, because the snapshots have the
+	 * recorded file system. The final run checks it.
+	 */
 	if (s->best.cfg.disk == DISK_POSIX && !shrinker_needs_disk(s))
 		s->best.cfg.disk = DISK_EXT4;
 	shrinker_use_best(s);
@@ -341,13 +374,16 @@ static void describe_load(const struct shrinker *s, struct find_lines *out)
 	}
 }
 
-/* The cause of such a stall describes it. */
+/*
+ * Returns whether the plan's only entry is a stall that delays one named event. The stall's cause then describes it, so
+ * it is not listed as a fault.
+ */
 static bool has_only_late_event(const struct shrinker *s)
 {
 	return stall_names_event(shrinker_stall(s)) && s->best.plan->n == 1;
 }
 
-/* Says what the runs have not shown. */
+/* Adds the lines that admit an unknown cause, or random choices of Go that simrun could not check. */
 static void describe_unknown(const struct shrinker *s, struct find_lines *out)
 {
 	const bool varies = !order_is_irrelevant(s) || s->passing.is_known;

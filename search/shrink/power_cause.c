@@ -15,17 +15,20 @@ enum { CLASSES_SHOWN = 4 };
 
 struct explanation {
 	struct shrinker *s;
-	/* By class: one of its operations that matter, with the number of those as "count". */
+	/* Maps each class of lost operations that matters to one operation of it, whose "count" is their number. */
 	json_t *culprits;
 	json_t *needed;         /* the same for the classes that the remedy makes durable */
 	bool is_random;         /* a policy chooses what is lost, because lose= did not give the failure */
-	enum disk_profile disk; /* of the runs with the remedy */
-	bool has_budget;        /* for the run with the remedy */
+	enum disk_profile disk; /* the file system of the runs with the remedy */
+	bool has_budget;        /* the budget allowed a run with the remedy */
 	enum probe_result with_remedy;
 	enum probe_result on[DISK_PROFILES];
 };
 
-/* Runs a copy of the best candidate without accepting it. *losses, if wanted, gets a new array. */
+/*
+ * Runs a candidate without making it the best, and returns how it ended. Unless `losses` is NULL, it stores a new array
+ * of the run's lost operations there.
+ */
 static enum probe_result probe(struct shrinker *s, const struct candidate *c, json_t **losses)
 {
 	struct run_result res;
@@ -42,7 +45,7 @@ static enum probe_result probe(struct shrinker *s, const struct candidate *c, js
 	return outcome;
 }
 
-/* Whether `op` is likelier to matter than the older `shown`, which has its class. */
+/* Returns whether `op` is more likely to have caused the failure than `shown`, an older operation of the same class. */
 static bool is_likelier(const struct shrinker *s, const json_t *op, const json_t *shown)
 {
 	const char *failed = s->failure.node;
@@ -79,7 +82,10 @@ static int by_text(const void *a, const void *b)
 	return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-/* The classes as rules of -durable, sorted so that they do not depend on the run. */
+/*
+ * Returns a new remedy with a -durable rule for each class. The rules are sorted, so that their order does not depend
+ * on the run.
+ */
 static json_t *remedy_for(json_t *classes)
 {
 	struct strvec names = {0};
@@ -95,7 +101,10 @@ static json_t *remedy_for(json_t *classes)
 	return json_pack("{s:o}", "durable", rules);
 }
 
-/* The best run with the needed classes durable. With `all_lost`, each power loss takes all that it can. */
+/*
+ * Returns a copy of the best run with the needed classes made durable. With `all_lost`, each power loss takes all that
+ * it can.
+ */
 static struct candidate remedied(const struct explanation *x, bool all_lost)
 {
 	struct candidate c = shrinker_copy(x->s);
@@ -121,8 +130,9 @@ static bool is_avoided(enum probe_result outcome)
 }
 
 /*
- * The run still fails, with these losses. Adds all their classes to the remedy, and then removes each that the run does
- * not need. Returns the outcome with the classes that remain. If that is still the failure, none is added.
+ * Extends a remedy with which the run still fails and has these `losses`. It adds all their classes, and then removes
+ * each that is not needed. Returns the result with the classes that remain. If the run fails even with all of them, it
+ * adds none.
  */
 static enum probe_result widen_remedy(struct explanation *x, bool all_lost, const json_t *losses)
 {
@@ -158,7 +168,10 @@ static enum probe_result widen_remedy(struct explanation *x, bool all_lost, cons
 	return outcome;
 }
 
-/* The lost operations were not the fewest, so the remedy shows better which of them matter. Its first class may not. */
+/*
+ * Replaces the culprits by the classes of the widened remedy, after testing whether the first class is still needed.
+ * That the remedy had to be widened shows that the lost operations were not the fewest.
+ */
 static void correct_culprits(struct explanation *x)
 {
 	json_t *first = json_incref(json_object_iter_value(json_object_iter(x->needed)));
@@ -178,8 +191,9 @@ static void correct_culprits(struct explanation *x)
 }
 
 /*
- * The failure needs all the operations that are left, so one sync should be enough. But any sync changes the choices of
- * a random policy, so a pass with only some of its classes would prove nothing.
+ * Finds the -durable rules that remove the failure, and stores the result in x->with_remedy. The failure needs all
+ * operations that are left, so it starts with one class. With a random policy it takes all classes, because any sync
+ * changes the policy's choices, and a pass with only some would prove nothing.
  */
 static void prove_remedy(struct explanation *x)
 {
@@ -201,7 +215,10 @@ static void prove_remedy(struct explanation *x)
 	json_decref(losses);
 }
 
-/* The smallest loss hides other operations whose loss has the same effect, such as the name of an unsynced file. */
+/*
+ * Tries the remedy with power losses that take everything, and widens it if the run still fails. The smallest loss
+ * hides other operations whose loss has the same effect, such as the directory entry of an unsynced file.
+ */
 static void complete_remedy(struct explanation *x)
 {
 	json_t *losses;
@@ -211,7 +228,10 @@ static void complete_remedy(struct explanation *x)
 	json_decref(losses);
 }
 
-/* The run was moved to ext4, where one sync takes others along. The remedy must also hold where the run had failed. */
+/*
+ * Widens the remedy so that it also holds on posix, and marks the classes that only posix needs. The run had failed
+ * there before it was moved to ext4, where one sync also makes other operations durable.
+ */
 static void complete_remedy_on_posix(struct explanation *x)
 {
 	json_t *before = json_copy(x->needed), *op;
@@ -229,7 +249,10 @@ static void complete_remedy_on_posix(struct explanation *x)
 
 /* ---- file systems and stacks ---- */
 
-/* `portion` is that of lose_of_writes(), or NULL for the losses of the best run. */
+/*
+ * Returns a copy of the best run on another file system. With `only_own_syncs`, it lacks the -durable rules. `portion`
+ * is as for lose_of_writes(), or NULL for the losses of the best run.
+ */
 static struct candidate with_file_system(struct shrinker *s, enum disk_profile profile, bool only_own_syncs,
 					 const char *portion)
 {
@@ -261,8 +284,9 @@ static enum probe_result on_file_system(struct shrinker *s, enum disk_profile pr
 }
 
 /*
- * Whatever another file system can leave, posix can leave too. The run may have the remedies of earlier finds, whose
- * syncs would take the lost operation along on the others. A failure on ext4 is real enough for a hunt.
+ * Tries the loss on each file system, and stores the results in x->on. posix needs no run, because it allows every
+ * state of the others. The runs lack the remedies of earlier finds, whose syncs would also save the lost operation. A
+ * hunt stops once the run fails on ext4.
  */
 static void try_file_systems(struct explanation *x)
 {
@@ -272,7 +296,10 @@ static void try_file_systems(struct explanation *x)
 			x->on[profile] = on_file_system(x->s, profile, true, NULL);
 }
 
-/* Without those remedies, an earlier find may end the run first. */
+/*
+ * Repeats, with the remedies of earlier finds, each file system on which the run failed in another way. Without those
+ * remedies, an earlier find may have ended the run first.
+ */
 static void retry_file_systems(struct explanation *x)
 {
 	for (enum disk_profile profile = 0; profile < DISK_PROFILES; profile++)
@@ -289,8 +316,8 @@ static bool may_leave_zeros(const struct explanation *x)
 }
 
 /*
- * Where posix lost or tore a write, ext4 can keep the names and the size and leave zeros. One state does not rule that
- * out, so nothing is claimed of ext4 unless all of these have run.
+ * If the failure has not shown on ext4, tries the states in which a lost write leaves zeros, while the file keeps its
+ * name and size. One state does not rule those out, so nothing is claimed of ext4 unless all of them have run.
  */
 static void try_ext4_zeros(struct explanation *x)
 {
@@ -430,7 +457,10 @@ static void say_proof(const struct explanation *x, struct cause *cause)
 	buf_clear(&key);
 }
 
-/* Appends "ext4, xfs and posix". Returns those file systems as a new array. */
+/*
+ * Appends a list such as "ext4, xfs and posix" of the file systems on which the run fails, or with `failing` false, of
+ * those on which it does not. Returns their names as a new array.
+ */
 static json_t *add_file_systems(const struct explanation *x, bool failing, const char *last_word, struct buf *out)
 {
 	json_t *names = json_array();
@@ -469,8 +499,8 @@ static bool has_restart_after(const struct shrinker *s, const json_t *op)
 }
 
 /*
- * Whether the loss may only make the node create a file again, which a later restart interrupts. pass_before_sync()
- * cannot always show that: it tries one point, and no fault fires during set-up.
+ * Returns whether the loss may only make the node create a file again, which a later restart interrupts.
+ * pass_before_sync() cannot always show that: it tries one point, and no fault fires during set-up.
  */
 static bool may_only_repeat_creation(const struct explanation *x)
 {
@@ -553,7 +583,10 @@ static bool has_failed_sync(const json_t *losses)
 	return false;
 }
 
-/* -durable would bypass the broken sync, and so prove a sync that the program has. */
+/*
+ * Adds the cause for operations that were lost after a failed or lying fsync. It tries no remedy, because -durable
+ * would bypass the broken sync, and so recommend a sync that the program already has.
+ */
 static void explain_broken_sync(struct explanation *x)
 {
 	struct cause *cause;
@@ -572,6 +605,7 @@ static void explain_missing_sync(struct explanation *x)
 	const bool torn = x->s->tear_needs_no_sync;
 	struct cause *cause;
 
+	/* Make the runs, the most important first, because the budget may end at any time. */
 	x->has_budget = !shrinker_spent(x->s);
 	prove_remedy(x);
 	try_file_systems(x);
@@ -583,6 +617,7 @@ static void explain_missing_sync(struct explanation *x)
 		complete_remedy_on_posix(x);
 	retry_file_systems(x);
 	try_ext4_zeros(x);
+	/* Write the cause. */
 	cause = add_cause(x, torn ? "torn-operation" : is_avoided(x->with_remedy) ? "missing-sync" : "lost-operation");
 	say_operations(x, cause, !torn && is_avoided(x->with_remedy));
 	if (torn)
@@ -610,12 +645,13 @@ static void explain_crash(struct shrinker *s)
 		return;
 	cause = causes_add(&s->causes, "crash");
 	cause_say(cause, "needs %sno lost operation, so no sync helps", faults == 1 ? "only the crash and " : "");
-	cause_show(cause, PART_SCOPE, "it fails even if everything written to files survives, so an fsync would not fix it");
+	cause_show(cause, PART_SCOPE,
+		   "it fails even if everything written to files survives, so an fsync would not fix it");
 }
 
 /*
- * A file that is truncated and then written needs one sync, after the write. A sync after the truncation would only
- * make the empty file durable.
+ * Removes a file's resize from the culprits if a later write to that file is a culprit too. Such a file needs one sync,
+ * after the write. A sync after the truncation would only make the empty file durable.
  */
 static void drop_resizes_before_writes(json_t *culprits)
 {

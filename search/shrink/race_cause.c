@@ -45,8 +45,9 @@ static bool has_outcome_with_hold(struct shrinker *s, enum outcome outcome, int6
 }
 
 /*
- * A test's only hold may just shift the clock. The result then repeats with each further millisecond, while a race
- * fails in one range of holds.
+ * Tests whether a test's only hold matters just because it shifts the clock within a millisecond. If so, it adds that
+ * cause and returns true. The result then repeats with each further millisecond of the hold, while a race fails in one
+ * range of holds.
  */
 static bool blame_phase(struct shrinker *s)
 {
@@ -85,6 +86,7 @@ void pass_race_cause(struct shrinker *s)
 	s->order.explained = (s->draws == DRAWS_UNCONTROLLED && !shrinker_needs_stall(s)) || blame_phase(s);
 	if (s->order.explained)
 		return;
+	/* Profile the best run, and turn the profile into the cause of its stall or its race. */
 	options = has_slow_disk || first_ns < 0 ? json_pack("{s:s}", "purpose", "delays")
 						: json_pack("{s:s,s:I}", "purpose", "explain", "from_ns",
 							    (json_int_t)MAX(first_ns - LEAD_NS, 0));

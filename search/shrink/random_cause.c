@@ -5,7 +5,7 @@
 
 #include <inttypes.h>
 
-/* A failure that half of all seeds show is missed in 1 of 256 cases. */
+/* The number of other random seeds to try. If half of all seeds pass, these miss that in 1 of 256 cases. */
 enum { OTHER_SEEDS = 8 };
 
 static bool probe_passes(struct shrinker *s, const struct candidate *c)
@@ -26,8 +26,9 @@ static bool passes_with(struct shrinker *s, uint64_t random_seed)
 }
 
 /*
- * The seed chooses the fraction of the first second, so the driver is held before its first instruction instead. In a
- * scenario that would also change the order in which programs start, or what fits into its duration.
+ * Returns whether the run passes if the driver is held for `ms` before its first instruction, and appends that option
+ * to `option`. A hold is used because the seed chooses the fraction of the first second. Scenarios are not tried,
+ * because the hold would change the order in which programs start, or what fits into the duration.
  */
 static bool passes_after_delay(struct shrinker *s, int64_t ms, struct buf *option)
 {

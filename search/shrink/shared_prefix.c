@@ -1,4 +1,7 @@
-/* Where a candidate takes snapshots: only while it is still the best run, which later candidates will start like. */
+/*
+ * Decides where a candidate takes snapshots: only in the part of its run that equals the best run, which later
+ * candidates share too.
+ */
 #include "base/mem.h"
 #include "search/shrink/shrinker.h"
 #include "engine/snapshots/pool.h"
@@ -7,7 +10,8 @@
 #include <string.h>
 
 /*
- * The options of a run directory describe the same run as the trial did, but have another family_key(): they lack its
+ * Replaces *cfg by the options of s->origin, but keeps those that a branch may change. The options of a run directory
+ * describe the same run as that trial, but have another family_key(), and so could not use its snapshots: they lack its
  * observers, and have their texts at other addresses.
  */
 void shrinker_join_family(const struct shrinker *s, struct run_config *cfg)
@@ -44,7 +48,10 @@ static int64_t first_switch_ns(const json_t *switches)
 	return first;
 }
 
-/* An estimate: a changed trigger may fire at any time. */
+/*
+ * Returns the virtual time at which the candidate's run first differs from the best run. It is an estimate, because a
+ * changed trigger may fire at any time.
+ */
 static int64_t first_difference(const struct shrinker *s, const struct candidate *c)
 {
 	int64_t first = c->cfg.switches == s->best.cfg.switches ? VCLOCK_NEVER : first_switch_ns(s->best.cfg.switches);
@@ -99,7 +106,7 @@ void shrinker_snapshot_points(const struct shrinker *s, const struct candidate *
 		if (ns <= shared && ns != VCLOCK_NEVER)
 			last = MAX(last, entry->spec.trigger.since_ns ? entry->spec.trigger.since_ns - 1 : ns);
 	}
-	/* Faults move earlier, so the first snapshot keeps a distance. */
+	/* Later passes move faults earlier, so the first snapshot is only halfway to the first fault. */
 	first = MIN(MIN(first, shared) / 2, switches);
 	if (first < VCLOCK_NEVER / 2)
 		snapshot_points_add(points, first);

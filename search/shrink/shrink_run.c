@@ -26,7 +26,7 @@
 struct last_run {
 	struct shrinker *s;
 	const char *dir;
-	struct source source; /* unless it is aside, the run is stored even if it does not fail in the same way */
+	struct source source; /* unless source.aside is set, the run is stored even if it fails in another way */
 	bool has_ended, differs, stored;
 	struct failure *failure; /* gets the failure of the run; may be NULL */
 	json_t *control;         /* the events of the run without faults, or NULL */
@@ -34,7 +34,10 @@ struct last_run {
 	struct find_lines notes;
 };
 
-/* Messages would only bury the explanation of a race in memory, or of lost disk operations. */
+/*
+ * Returns whether the causes name a conflict in memory or lost disk operations. The report then omits network messages,
+ * which would only bury that explanation.
+ */
 static bool is_explained(const struct causes *causes)
 {
 	for (size_t i = 0; i < causes->n; i++)
@@ -64,7 +67,10 @@ static void compare(struct buf *lines, const json_t *control)
 	json_decref(events);
 }
 
-/* Faults may fire after the early end of the best candidate. */
+/*
+ * Copies the outcomes of the final run into the best plan if candidates have ended early, because faults may fire after
+ * such an end.
+ */
 static void take_outcomes(struct shrinker *s, struct trial *t)
 {
 	if (s->early.has_shown)
@@ -100,7 +106,10 @@ static void release(void *ctx, struct trial *t)
 	((struct last_run *)ctx)->stored = t->dir;
 }
 
-/* The first signal must not discard what the search has found, so the run then begins again. */
+/*
+ * Runs the smallest candidate once more, to write its run directory. If the first signal interrupts that run, it starts
+ * again, so that the result of shrinking is not lost.
+ */
 static void run_last(struct last_run *last, void (*on_result)(void *ctx, struct trial *t), bool aside)
 {
 	struct shrinker *s = last->s;
@@ -138,7 +147,10 @@ static int store(struct shrinker *s, const char *dir, struct failure *failure, b
 	return last.stored ? 0 : err_set(&s->e, 0, "%s was not written", dir);
 }
 
-/* Whether more time could only polish the result: it has a proved cause, or one fault that struck once. */
+/*
+ * Returns whether more time could only polish the result. That is so if a random choice of Go is the cause, or if the
+ * faults are the fewest and there is either a proved cause or just one fault that fired once.
+ */
 static bool is_complete(const struct shrinker *s)
 {
 	uint64_t strikes = 0;
@@ -349,7 +361,10 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 
 /* ---- simrun shrink ---- */
 
-/* The reporter prints the notes if it has them as its explanation. */
+/*
+ * Builds the title and the notes that describe the smallest run. It prints them, unless the reporter has the notes as
+ * its explanation and so prints them itself.
+ */
 static void print_found(struct last_run *last, const struct buf *conversation)
 {
 	struct shrinker *s = last->s;
@@ -385,7 +400,10 @@ static void print_found(struct last_run *last, const struct buf *conversation)
 	reporter_print(&s->en.reporter, &text);
 }
 
-/* Only the last run has the messages that the faults' sentences quote. */
+/*
+ * Handles the result of the final run of `simrun shrink`, and prints the description. That has to wait until now,
+ * because only this run has the messages that the faults' sentences quote.
+ */
 static void print_with_result(void *ctx, struct trial *t)
 {
 	struct last_run *last = ctx;
@@ -398,7 +416,7 @@ static void print_with_result(void *ctx, struct trial *t)
 	result(last, t);
 }
 
-/* Those tests of the find that the smaller run still fails. */
+/* Records in the run directory `to` those other tests of the original find that the smaller run still fails. */
 static void keep_other_tests(const json_t *recorded, const char *to)
 {
 	const json_t *tests = json_object_get(recorded, RECORDED_OTHER_TESTS);
@@ -408,7 +426,7 @@ static void keep_other_tests(const json_t *recorded, const char *to)
 		free(recorded_failure_add_test(to, key));
 }
 
-/* A path beside the run directory that is also valid in the launch directory. The caller frees it. */
+/* Returns the path DIR.shrunk, in a form that is also valid in the directory `launch`. The caller frees it. */
 static char *beside(const char *dir, const char *launch)
 {
 	char *cwd = getcwd(NULL, 0), *whole = realpath(dir, NULL), *to;

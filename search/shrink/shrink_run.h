@@ -8,12 +8,15 @@
 
 #include <stdint.h>
 
-/* For a caller whose time for the shrink changes meanwhile. `runs` have been made. */
+/*
+ * Callbacks that decide how long a shrink may go on, for a caller whose time budget changes meanwhile. `runs` is the
+ * number of runs so far.
+ */
 struct shrink_clock {
 	void *ctx;
 	bool (*may_go_on)(void *ctx, uint64_t runs);
 	bool (*may_polish)(void *ctx);
-	bool (*postpones)(void *ctx); /* asked once for a chain, which then gets no further candidate */
+	bool (*postpones)(void *ctx); /* asked once for a chain; if true, shrinking stops for now */
 };
 
 struct shrink_progress {
@@ -21,7 +24,7 @@ struct shrink_progress {
 	size_t faults, recorded_faults;
 };
 
-/* How the caller has made the same test pass. */
+/* The seed, policy and switches with which the caller has seen the same test pass. */
 struct passing_run {
 	bool is_known;
 	uint64_t seed;
@@ -30,7 +33,7 @@ struct passing_run {
 };
 
 struct shrink_request {
-	const char *to;      /* a run directory; may be that of the find */
+	const char *to;      /* the directory for the smallest run; may be the find's own */
 	const char *symptom; /* the key of the symptom to keep; NULL: the run's first */
 	/* The search's trial that has just made the run. Further runs use its result and its snapshots. May be NULL. */
 	const struct trial *origin;
@@ -40,7 +43,7 @@ struct shrink_request {
 	int64_t max_ms;                   /* no further candidate starts after this wall-clock time; 0: no limit */
 	const struct shrink_clock *clock; /* in place of max_ms; or NULL */
 	int64_t deadline_ms;              /* as in struct trial, for all runs but the one for `to` */
-	struct shrink_progress *progress; /* is kept up to date; may be NULL */
+	struct shrink_progress *progress; /* receives the progress; may be NULL */
 	uint64_t polish_until;            /* after so many runs, times and counts are no longer bisected; 0: no limit */
 	unsigned varied; /* the dimensions whose values a search has chosen; the user's costs and CPUs stay */
 	struct passing_run passing;
@@ -55,14 +58,17 @@ struct shrink_report {
 };
 
 /*
- * The current directory must be the one in which the run was made. Without a time limit the result is deterministic.
- * Returns 0 if `to` holds the smallest run found and *f describes it, which is also so
- * after one signal or the deadline. Returns -1 with *e if the run does not fail again, if either ends the recorded run,
- * or after a second signal; `to` and *f are then unchanged.
+ * Shrinks the run in f->dir. The current directory must be the one in which that run was made. Without a time limit the
+ * result is deterministic.
+ *
+ * Returns 0 if request->to holds the smallest run found and *f describes it, which is also so after one signal or the
+ * deadline. Returns -1 with *e if the run does not fail again, if a signal or the deadline ends the first repetition,
+ * or after a second signal. The directory and *f are then unchanged.
  */
 int shrink_run(const struct shrink_request *request, struct find_record *f, struct shrink_report *report,
 	       struct err *e);
 
+/* A stored run, and the changes with which shrink_probe() repeats it. */
 struct probe_request {
 	const struct trial *origin; /* as in struct shrink_request */
 	const char *dir;            /* a run directory */
@@ -74,13 +80,13 @@ struct probe_request {
 	bool on_ext4;
 	bool observe;           /* fills run_result.observed */
 	bool all_lost;          /* each power loss takes all that it can, in place of a random choice */
-	int64_t stall_ns;       /* the length of its stall; 0: as recorded */
-	double hold_factor;     /* for the holds of its other switches; 0: as recorded */
+	int64_t stall_ns;       /* a new length for the run's stall; 0: as recorded */
+	double hold_factor;     /* multiplies the holds of its other switches; 0: as recorded */
 	bool accepts_any_panic; /* as with -disk-error-panics any */
 	int64_t restart_ns;     /* as with -disk-error-restart; 0: as recorded */
 	bool has_seed;
-	uint64_t seed;           /* in place of the recorded one; */
-	enum sched_policy sched; /* and its policy, because a run directory has the one that its seed chose */
+	uint64_t seed;           /* with has_seed, replaces the recorded seed */
+	enum sched_policy sched; /* with has_seed, replaces the policy that the recorded seed chose */
 };
 
 /*
@@ -88,7 +94,7 @@ struct probe_request {
  * signal that ended it, or 0.
  */
 int shrink_probe(const struct probe_request *request, struct run_result *res);
-/* `word` is seed-N or a path. Returns the command's exit status. */
+/* Implements `simrun shrink`, and returns its exit status. `word` names the run, as seed-N or a path. */
 int shrink_command(const char *word, struct run_options *o);
 
 #endif

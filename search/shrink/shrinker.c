@@ -20,10 +20,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Of run_result.storm_waits. Without -throttle, a run with more would take seconds. */
+/*
+ * The most run_result.storm_waits with which a run is also tried without -throttle. With more, that run would take
+ * seconds.
+ */
 enum { STORM_WAITS_MAX = 100000 };
 
-/* A failure that came so much later than the recorded one would not be a simpler one. */
+/*
+ * A candidate is abandoned after CUT_FACTOR times the recorded run's virtual time, plus CUT_EXTRA_S. A failure that
+ * came later would not be simpler.
+ */
 enum { CUT_FACTOR = 10, CUT_EXTRA_S = 120 };
 
 json_t *shrinker_hold(struct shrinker *s, json_t *j)
@@ -89,7 +95,10 @@ bool shrinker_out_of_time(const struct shrinker *s)
 	return s->max_ms && sweep_now_ms() - s->started_ms >= s->max_ms;
 }
 
-/* How many runs the present pass may still make. One is left for the run directory. */
+/*
+ * Returns how many runs the present pass may still make. It leaves those reserved for later passes, and one for the
+ * final run directory.
+ */
 static uint64_t runs_left(const struct shrinker *s)
 {
 	uint64_t taken = s->charged + s->reserved + 1;
@@ -109,7 +118,10 @@ bool shrinker_spent(const struct shrinker *s)
 
 /* ---- attempts ---- */
 
-/* judge() would refuse such a run, which could not use a snapshot either. */
+/*
+ * Returns whether the candidate moves a fault from after set-up into it. Such a candidate is skipped, because judge()
+ * would refuse it, and it could not use a snapshot.
+ */
 static bool moves_fault_into_setup(const struct shrinker *s, const struct candidate *c)
 {
 	if (s->setup != SETUP_CLEAN || !s->startup.said)
@@ -125,7 +137,10 @@ static bool moves_fault_into_setup(const struct shrinker *s, const struct candid
 	return false;
 }
 
-/* Passes conclude from a run with other options that the failure needs the present ones. So that run must be whole. */
+/*
+ * Returns whether the candidate's run may be abandoned early, which requires the same options as the best run. If a run
+ * with other options does not fail, passes conclude that the failure needs the present ones, so that run must be whole.
+ */
 static bool may_cut(const struct shrinker *s, const struct candidate *c)
 {
 	for (const struct config_row *row = config_table; row->key; row++)
@@ -134,7 +149,7 @@ static bool may_cut(const struct shrinker *s, const struct candidate *c)
 	return c->cfg.env == s->best.cfg.env;
 }
 
-/* candidate_configure(), and the values of -vary. */
+/* Applies the candidate to a run's options as candidate_configure() does, and also applies its values of -vary. */
 static void shrinker_configure(const struct candidate *c, struct run_config *cfg, struct fault_config *faults,
 			       struct scenario *scenario)
 {
@@ -164,13 +179,19 @@ static bool is_given_up_early(const struct attempt *a)
 	return a->cut_ns && a->cut_ns == a->check_ns;
 }
 
-/* One that was given up early may be tried again when few faults are left. */
+/*
+ * Returns the attempt's key in s->seen. An attempt that is abandoned early gets a key of its own, so that the candidate
+ * can run again in full when few faults are left.
+ */
 static uint64_t seen_key(const struct attempt *a)
 {
 	return is_given_up_early(a) ? mix_text(a->digest, "early") : a->digest;
 }
 
-/* Returns false if the candidate is no valid plan. */
+/*
+ * Initialises the attempt for a candidate: its digest, and the times at which its run may end early. Returns false if
+ * the candidate's plan is invalid.
+ */
 static bool prepare(const struct shrinker *s, const struct candidate *c, struct attempt *a)
 {
 	struct run_config cfg = s->o->cfg;
@@ -251,7 +272,9 @@ static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
 	shrinker_join_family(s, &t->cfg);
 	t->scenario = s->o->scenario;
 	shrinker_configure(c, &t->cfg, &t->faults, &t->scenario);
-	/* A remedy is tried with several states of the disk. */
+	/*
+	 * Probes take snapshots only if similar runs will follow, as when a remedy is tried with several disk states.
+	 */
 	if (!a->is_probe || thread_profile_purpose(c->cfg.thread_profile) == PROFILE_CALM ||
 	    (s->accepted && c->cfg.durable != s->best.cfg.durable))
 		shrinker_snapshot_points(s, c, &t->points);
@@ -286,7 +309,10 @@ void shrinker_note_progress(const struct shrinker *s)
 		*s->watched = (struct shrink_progress){s->runs, s->best.plan->n, s->recorded_faults};
 }
 
-/* A signal or an error ends up in s->signal or s->e, so that the engine can still make the last run. */
+/*
+ * Runs the source's trials. It moves a signal or an error from the engine to s->signal or s->e, so that the engine can
+ * still make the final run.
+ */
 static void shrinker_run(struct shrinker *s, const struct source *source)
 {
 	shrinker_note_progress(s);
@@ -316,7 +342,8 @@ static void run_once(struct shrinker *s, struct attempt *a)
 	a->s = s;
 	shrinker_run(s, &(struct source){.ctx = a,
 					 .count = 1,
-					 .stores = s->origin != NULL, /* as the runs of its family */
+					 /* must match the runs whose snapshots it shares */
+					 .stores = s->origin != NULL,
 					 .next = next_attempt,
 					 .result = attempted,
 					 .progress = s->progress ? show_progress : NULL,
@@ -325,12 +352,13 @@ static void run_once(struct shrinker *s, struct attempt *a)
 					 .usual_ms = s->real_ms});
 }
 
+/* Gets the attempt's result. If the run ended early with another failure, it is repeated in full. */
 static void run(struct shrinker *s, struct attempt *a)
 {
 	run_once(s, a);
 	if (!a->res.failed_early || shrinker_is_alike(s, &a->res) || is_given_up_early(a))
 		return;
-	/* The symptom may still come, and perhaps never shows so early. */
+	/* The wanted symptom may still come later. If it has never shown early, stop ending runs early. */
 	s->early.misleads |= !s->early.has_shown;
 	attempt_clear(a);
 	a->check_ns = 0;
@@ -343,8 +371,10 @@ bool shrinker_is_alike(const struct shrinker *s, const struct run_result *res)
 }
 
 /*
- * That mild faults suffice says more than a shorter plan would. And a stop replaces a crash only if the node shuts down
- * by itself: otherwise it is the same crash under another name.
+ * Returns whether the `applied` plan would misrepresent how much harm the failure needs, and so must not replace
+ * `best`. That is so if it turns mild faults into harsher ones, because that mild faults suffice says more than a
+ * shorter plan. It is also so if it has a new stop that the node does not handle, which is only a crash under another
+ * name.
  */
 static bool obscures_harm(const struct plan *best, const struct plan *applied)
 {
@@ -360,7 +390,10 @@ static bool obscures_harm(const struct plan *best, const struct plan *applied)
 	return harm_of_plan(best) <= HARM_MILD && harm_of_plan(applied) > HARM_MILD;
 }
 
-/* `res` is the new best run. */
+/*
+ * Records the length of the new best run, whose result is `res`, and the time at which later candidates are checked for
+ * an early failure.
+ */
 static void learn_times(struct shrinker *s, const struct run_result *res)
 {
 	struct failure f = failure_of(res, failure_key(&s->failure));
@@ -373,7 +406,10 @@ static void learn_times(struct shrinker *s, const struct run_result *res)
 	failure_clear(&f);
 }
 
-/* Charges the attempt, and makes it the best if it fails in the same way. */
+/*
+ * Charges the attempt to the budget, and makes its candidate the best if it fails in the same way. Returns whether it
+ * did.
+ */
 static bool judge(struct shrinker *s, const struct attempt *a)
 {
 	const bool is_open = is_given_up_early(a) && (attempt_is_cut(a, &a->res) || a->res.failed_early) &&
@@ -390,6 +426,7 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 		return false;
 	if (s->accepted && obscures_harm(s->best.plan, &a->applied))
 		return false;
+	/* Accept the candidate, and keep what the passes need from its result. */
 	s->best = *a->of;
 	s->setup = a->res.setup;
 	s->accepted++;
@@ -487,7 +524,10 @@ static int explain_no_failure(struct shrinker *s, const struct rundir_record *re
 	return err_set(&s->e, 0, "there is no failure to shrink");
 }
 
-/* The search's run is the baseline, unless its recorded plan has other faults, such as those that a generator chose. */
+/*
+ * Takes the end of start-up from the search's run, and caches its result so that the baseline needs no run. The result
+ * is not cached if the recorded plan has other faults than that trial had, such as those that a generator chose.
+ */
 static void learn_from_origin(struct shrinker *s, const struct rundir_record *rec, const struct attempt *a)
 {
 	const struct trial *t = s->origin;
@@ -501,7 +541,9 @@ static void learn_from_origin(struct shrinker *s, const struct rundir_record *re
 		attempt_remember(s, a, t->res);
 }
 
-/* A run that has a time to stop at waits for it, and reports no deadlock. So failures that consist in waiting get none.
+/*
+ * Returns the virtual time at which candidates are abandoned, given the recorded run's result, or 0 for never. Failures
+ * that consist in waiting get 0, because a run with a time to stop at waits for that time and reports no deadlock.
  */
 static int64_t cut_time(const struct run_result *res)
 {

@@ -1,4 +1,12 @@
-/* The state of one shrink, and what its passes use to try smaller runs. Private to shrinking; see shrink_run.h. */
+/*
+ * The state of one shrink, and the functions with which its passes try smaller runs. Private to shrinking; see
+ * shrink_run.h.
+ *
+ * A candidate is a changed copy of the failed run. The best run is the smallest candidate so far that fails in the same
+ * way. To try a candidate is to run it and make it the best if it fails; to probe it is only to get its result. A pass
+ * is one function that tries one kind of simplification. To polish is to lower a time or a count, which does not change
+ * what the failure is seen to need.
+ */
 #ifndef CLI_SHRINK_SHRINKER_H
 #define CLI_SHRINK_SHRINKER_H
 
@@ -13,43 +21,50 @@
 #include "search/dimension/dimension.h"
 #include "search/shrink/shrink_run.h"
 
-enum { FEW_FAULTS = 3 }; /* a reader can follow so many, so merging some of them only polishes */
+enum { FEW_FAULTS = 3 }; /* a reader can follow this many faults, so merging them only polishes */
 
+/* The result of a candidate's run. ANSWER_FAILS means that it fails in the same way as the recorded run. */
 enum answer {
 	ANSWER_NONE, /* the run has no result, or none for the test */
 	ANSWER_PASSES,
 	ANSWER_FAILS,
-	ANSWER_OTHER, /* it has failed, but in a way that does not count */
-	ANSWER_CUT,   /* by the time limit, a signal or an error */
+	ANSWER_OTHER, /* the run has failed in another way */
+	ANSWER_CUT,   /* the time limit, a signal or an error has prevented or ended the run */
 };
 
-/* What is known of the draws of Go programs (run/config/draws.h). */
+/*
+ * Whether the random choices of Go's runtime (run/config/draws.h) cause the failure, as far as simrun could check and
+ * control them.
+ */
 enum draws_role { DRAWS_IRRELEVANT, DRAWS_DECIDE, DRAWS_UNCHECKED, DRAWS_UNCONTROLLED };
 
 /* What is known of the failure's dependence on thread order. */
 struct thread_order {
-	bool plainer_tried; /* -preempt off and -sched fifo; the best run has each of them with which it still failed */
-	unsigned alike;     /* random schedules that fail in the same way */
+	/* -preempt off and -sched fifo were tried. The best run has those with which it still failed. */
+	bool plainer_tried;
+	unsigned alike; /* the number of random schedules that fail in the same way */
 	struct other_schedule {
 		bool found;
 		enum sched_policy sched;
 		uint64_t seed;
-	} other;                       /* one that does not */
-	bool is_late;                  /* those schedules began after start-up, and the first was fifo */
-	bool explained;                /* a cause describes the switches */
-	bool lacks_line, has_decision; /* the last cause names no line of the program; pass_decision_cause() has one */
+	} other;        /* a schedule that does not fail in that way */
+	bool is_late;   /* those schedules began after start-up, and the first was fifo */
+	bool explained; /* a cause describes the switches */
+	/* Whether the last cause names no source line, and whether pass_decision_cause() has found a decision. */
+	bool lacks_line, has_decision;
 };
 
 /*
- * A run can go on long after a node has died or its history has become wrong. So a candidate is checked soon after the
- * time of the best run's failure, and ends there if it has failed. While many faults are left, it is otherwise given up
- * there. Only the stored run shows that the whole run fails in the same way; see shrinker_forget().
+ * The state of an optimisation that ends runs early. A run can go on long after a node has died or its history has
+ * become wrong. So a candidate is checked soon after the time of the best run's failure, and ends there if it has
+ * failed. While many faults are left, it is also abandoned there if it has not. Only the final, stored run shows that
+ * the whole run fails in the same way; see shrinker_forget().
  */
 struct early_end {
-	int64_t check_ns;  /* 0: the best run fails near its end */
+	int64_t check_ns;  /* the virtual time of that check; 0 if the best run fails near its end anyway */
 	bool has_shown;    /* a candidate was accepted that had ended there */
-	bool misleads;     /* all further runs are whole */
-	uint64_t given_up; /* candidates */
+	bool misleads;     /* early ends have proved unreliable, so all further runs go to their end */
+	uint64_t given_up; /* the number of candidates that were abandoned at check_ns */
 };
 
 struct shrinker {
@@ -58,39 +73,42 @@ struct shrinker {
 	uint64_t max_runs;     /* 0: no limit */
 	int64_t max_ms;
 	const struct shrink_clock *clock; /* in place of max_ms; or NULL */
-	uint64_t polish_until;            /* these two as in struct shrink_request */
+	uint64_t polish_until;            /* this member and the next are as in struct shrink_request */
 	unsigned varied;
-	struct passing_run passing; /* these two likewise */
+	struct passing_run passing; /* this member and the next are as in struct shrink_request */
 	bool only_draws;
 	const char *progress;       /* how the progress line starts; NULL: there is none */
-	const struct trial *origin; /* these three as in struct shrink_request */
+	const struct trial *origin; /* this member and the next two are as in struct shrink_request */
 	int64_t deadline_ms;
 	struct shrink_progress *watched;
 
 	struct engine en;
 	size_t recorded_faults;
-	json_t *recorded;       /* recorded_failure_read() */
-	const char *symptom;    /* the key of the one to keep, if the run has several; NULL: the recorded first one */
-	struct failure failure; /* of the recorded run: the one to keep */
+	json_t *recorded;       /* the result of recorded_failure_read() */
+	const char *symptom;    /* the key of the symptom to preserve, or NULL for the first recorded one */
+	struct failure failure; /* the failure of the recorded run that candidates must reproduce */
 	int64_t ops_asked, real_ms;
 	bool breaks_promise; /* the failure is one of -available */
 	struct workload_record workload;
-	struct buf ticks;           /* of the recorded run */
-	struct startup_end startup; /* likewise; zero unless a search has observed it */
-	int64_t cut_ns;             /* a candidate that gets so far in virtual time is given up; 0: none is */
-	bool skips_shutdown;        /* the failure cannot occur there, so passing candidates may end at their verdict */
+	struct buf ticks;           /* the ticks of the recorded run */
+	struct startup_end startup; /* where its start-up ends; zero unless a search has observed that */
+	int64_t cut_ns;             /* a candidate is abandoned at this virtual time; 0: never */
+	bool skips_shutdown;        /* the failure cannot occur during shutdown, so passing candidates may skip that */
 
-	/* The shrinker owns the JSON and plans of candidates. The plan of this one has the outcomes of its run. */
-	struct candidate best; /* the smallest that fails in the same way; of its run: */
-	json_t *threads;       /* threads_result() */
-	json_t *losses;        /* losses_parse() */
-	json_t *rounds;        /* rounds_parse() */
+	/*
+	 * The best run and its results. Its plan has the outcomes of its run. The shrinker owns the JSON and plans of
+	 * all candidates.
+	 */
+	struct candidate best; /* the smallest candidate that fails in the same way */
+	json_t *threads;       /* threads_result() of the best run */
+	json_t *losses;        /* its lost operations; see losses_parse() */
+	json_t *rounds;        /* its power losses; see rounds_parse() */
 	bool loses_power;
 	int64_t virtual_ns;
 	enum setup_state setup;
-	uint64_t accepted; /* candidates so far */
+	uint64_t accepted; /* how many candidates have become the best run */
 
-	struct values_env *envs; /* of the candidates with other values of -vary */
+	struct values_env *envs; /* the environments of the candidates with other values of -vary */
 	size_t nenvs;
 	struct strvec needed_variables;
 
@@ -100,32 +118,32 @@ struct shrinker {
 	bool needs_posix, needs_throttle;
 	bool has_wait_storm;     /* the best run has a long loop of very short waits */
 	unsigned machine;        /* the dimensions that pass_machine() could not reset */
-	bool had_power_loss;     /* the recorded run had one */
+	bool had_power_loss;     /* the recorded run had a power loss */
 	bool fewest_faults;      /* pass_remove_faults() ended within the budget */
 	bool fewest_losses;      /* pass_lost_operations() ended within the budget */
-	bool inexact_losses;     /* it met a random state that lose= cannot describe */
+	bool inexact_losses;     /* that pass met a random disk state that lose= cannot describe */
 	bool shortest_stall;     /* pass_stall() ended within the budget */
 	bool tear_needs_no_sync; /* the best run loses power during the operation that it tears */
-	struct causes causes;    /* of the best run; the last passes add them */
+	struct causes causes;    /* the causes of the best run, which the last passes add */
 
 	struct early_end early;
-	bool is_postponed;      /* by shrink_clock.postpones() */
+	bool is_postponed;      /* shrink_clock.postpones() has stopped the shrink */
 	struct candidate first; /* the recorded run */
 
-	uint64_t runs;     /* that were made */
-	uint64_t charged;  /* results that the passes have asked for, known ones included */
-	uint64_t cut;      /* of those, the candidates that were given up at cut_ns */
+	uint64_t runs;     /* the number of runs that were really made */
+	uint64_t charged;  /* the results that passes have asked for, cached ones included; max_runs limits this */
+	uint64_t cut;      /* the number of candidates that were abandoned at cut_ns */
 	uint64_t timeouts; /* the candidates that reached the wall-clock limit */
-	uint64_t reserved; /* runs that later passes need */
-	uint64_t granted;  /* until so many are charged, the present pass ignores max_ms */
+	uint64_t reserved; /* the runs of the budget that are set aside for later passes */
+	uint64_t granted;  /* the present pass ignores the time limit until `charged` reaches this */
 	int64_t started_ms;
 	int signal;
-	struct err e;    /* ends the search */
+	struct err e;    /* an error, which ends the shrink */
 	struct map seen; /* digests of the candidates that were tried */
 	struct made_run *made;
 	size_t nmade, made_bytes;
 	json_t *held;
-	struct plan **plans; /* of the candidates that have been the best */
+	struct plan **plans; /* the plans of all candidates that have been the best */
 	size_t nplans;
 	struct shrink_subject *subject; /* makes the runs in place of `en`; see subject.h */
 	void **orders;                  /* the lists of tests of the candidates that have been the best */
@@ -142,13 +160,13 @@ int shrinker_open(struct shrinker *s, const char *dir, struct rundir_record *rec
  */
 int shrinker_search(struct shrinker *s, const struct rundir_record *rec);
 /*
- * For a smallest run that has not failed in the same way. If an early end may be the reason, returns true, and goes
- * back to the recorded run. The next shrinker_search() makes whole runs.
+ * Call this if the final run of the best candidate has not failed in the same way. If an early end may be the reason,
+ * it resets the shrinker to the recorded run and returns true. The next shrinker_search() then makes only whole runs.
  */
 bool shrinker_forget(struct shrinker *s);
 /* Appends indented lines: the faults of the smallest run, and what else it depends on. */
 void shrinker_describe(const struct shrinker *s, const json_t *events, struct find_lines *out);
-/* Updates s->watched. */
+/* Writes the present numbers of runs and faults to s->watched, if that is set. */
 void shrinker_note_progress(const struct shrinker *s);
 /* Closes the engine, and returns its exit status. */
 int shrinker_close(struct shrinker *s);
@@ -157,14 +175,20 @@ int shrinker_close(struct shrinker *s);
 
 /* Runs the recorded plan, which defines the failure. Returns 0, or -1 with s->e. */
 int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec);
-/* For a probe: adds a remedy (run/result/cause.h), which may be NULL; or leaves out the syncs that -durable adds. */
+/* Adds a remedy (run/result/cause.h), which may be NULL, to the candidate's options. */
 void shrinker_add_remedy(struct shrinker *s, const json_t *remedy, struct candidate *c);
+/*
+ * Removes the candidate's -durable rules, except for the one for set-up, so that only the program's own syncs remain.
+ */
 void shrinker_keep_own_syncs(struct shrinker *s, struct candidate *c);
-/* Changes s->o to the best run. */
+/* Copies the options and the plan of the best run to s->o. */
 void shrinker_use_best(struct shrinker *s);
-/* Takes over a reference, and returns it. */
+/* Takes over a reference to `j`, keeps it until shrinker_close(), and returns `j`. */
 json_t *shrinker_hold(struct shrinker *s, json_t *j);
-/* The best candidate with a plan of its own. It must be passed to shrinker_first(), which takes that over. */
+/*
+ * Returns a copy of the best candidate with a plan of its own. The caller must pass it to shrinker_first(),
+ * shrinker_probe() or shrinker_discard(), which release that plan.
+ */
 struct candidate shrinker_copy(struct shrinker *s);
 /*
  * Runs candidates until one fails in the same way, makes it the best, and returns its index; -1 if none does. Skips
@@ -176,7 +200,7 @@ static inline bool shrinker_try(struct shrinker *s, const struct candidate *c)
 {
 	return shrinker_first(s, c, 1) == 0;
 }
-/* Of the seed, the options and the plan, which must be valid. */
+/* Returns a hash of the candidate's seed, options and plan. The plan must be valid. */
 uint64_t shrinker_digest(const struct shrinker *s, const struct candidate *c);
 /* Releases a candidate of shrinker_copy() that is not run. */
 void shrinker_discard(const struct candidate *c);
@@ -190,46 +214,70 @@ bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_re
 struct bisection {
 	void *ctx;
 	struct candidate (*candidate)(void *ctx, int64_t n); /* from shrinker_copy() */
-	bool polishes;                                       /* it ends with shrinker_may_polish() */
+	bool polishes; /* the bisection stops as soon as shrinker_may_polish() is false */
 };
 
-/* As shrink_number(), for the least number whose candidate fails in the same way. */
+/*
+ * Lowers *most to the least number whose candidate fails in the same way, by bisection, and makes that candidate the
+ * best. Returns false if the budget ended the search; see shrink_number().
+ */
 bool shrinker_bisect(struct shrinker *s, const struct bisection *b, int64_t *most);
-/* Probes it, and stores threads_result() in *threads unless that is NULL. The shrinker holds the result. */
+/*
+ * Probes the candidate, and returns how its run ended. Unless `threads` is NULL, it stores the run's threads_result()
+ * there, which the shrinker owns.
+ */
 enum answer shrinker_answer(struct shrinker *s, const struct candidate *c, const json_t **threads);
-/* Whether the plan of the best run has a fault. */
+/* Returns whether the plan of the best run has a fault. */
 bool shrinker_needs_fault(const struct shrinker *s);
-/* Whether the file system can matter to it. */
+/* Returns whether the best run has a power loss or another disk fault, so that the type of file system can matter. */
 bool shrinker_needs_disk(const struct shrinker *s);
-/* Whether its switches are waits for a CPU (at=wake), and whether the seed still chooses those. */
+/* Returns whether the switches of the best run are waits for a CPU (at=wake). */
 bool shrinker_has_waits(const struct shrinker *s);
+/* Returns whether the best run has a single switch that still lets the seed choose which wake-ups wait. */
 bool shrinker_has_random_waits(const struct shrinker *s);
-/* Its stall, whether it has one, and shrinker_copy() with another length of that. */
+/* Returns the stall of the best run. Its length is 0 if there is none. */
 struct stall shrinker_stall(const struct shrinker *s);
 bool shrinker_needs_stall(const struct shrinker *s);
+/* Returns shrinker_copy() with the stall's length set to `ns`. The best run must have a stall. */
 struct candidate shrinker_with_stall(struct shrinker *s, int64_t ns);
-/* `threads` is its profile with these options. Returns that, or one that names the late goroutine more exactly. */
+/*
+ * Returns the thread profile that best identifies the goroutine which the stall delays. That is `threads`, the best
+ * run's profile with these options, or the profile of one further run.
+ */
 const json_t *shrinker_stall_victim(struct shrinker *s, const json_t *threads, json_t *options);
-/* Whether a run fails in the same way as the recorded one. */
+/* Returns whether a run has the symptom of the recorded failure. */
 bool shrinker_is_alike(const struct shrinker *s, const struct run_result *res);
 /*
- * Probes the best candidate with the schedule of another and a thread profile, whose options it takes over. Returns
- * threads_result(), which the shrinker holds, or NULL. *alike: the run failed in the same way.
+ * Probes the best run with the scheduling options of `schedule` and a thread profile, whose `options` it takes over.
+ * Returns threads_result(), which the shrinker owns, or NULL. Sets *alike to whether the run failed in the same way.
  */
 json_t *shrinker_profile(struct shrinker *s, const struct candidate *schedule, json_t *options, bool *alike);
-/* Gives a trial, before it becomes a candidate, what it needs to continue from the snapshots of s->origin. */
+/*
+ * Changes a trial's options so that its run can continue from the snapshots of s->origin. Call it before the
+ * candidate's own options are applied.
+ */
 void shrinker_join_family(const struct shrinker *s, struct run_config *cfg);
-/* Fills in where the run of a candidate takes snapshots. */
+/* Fills in the times at which the candidate's run takes snapshots. */
 void shrinker_snapshot_points(const struct shrinker *s, const struct candidate *c, struct snapshot_points *points);
-/* Whether it differs from the best run only in what a branch can change. */
+/*
+ * Returns whether the candidate differs from the best run only in options that a run can change after a snapshot, so
+ * that both have the same start-up.
+ */
 bool shrinker_shares_startup(const struct shrinker *s, const struct candidate *c);
-/* Whether the present pass may make no more runs. */
+/* Returns whether the present pass may make no more runs, because of the budget, a signal or an error. */
 bool shrinker_spent(const struct shrinker *s);
-/* Whether a signal or the deadline may have ended the last run, which then shows nothing. */
+/*
+ * Returns whether a signal has come or the deadline has passed. Either may have ended the last run, which then shows
+ * nothing.
+ */
 bool shrinker_is_stopped(const struct shrinker *s);
-/* Whether max_ms has passed. */
+/*
+ * Returns whether the shrink's time is up, by max_ms, the caller's clock or the deadline, or because it is postponed.
+ */
 bool shrinker_out_of_time(const struct shrinker *s);
-/* Whether it may make runs that would only improve a number, and not change what the failure is seen to need. */
+/*
+ * Returns whether the budget allows runs that only lower a number, and do not change what the failure is seen to need.
+ */
 static inline bool shrinker_may_polish(const struct shrinker *s)
 {
 	return !shrinker_spent(s) && (!s->polish_until || s->charged < s->polish_until) &&
@@ -239,7 +287,10 @@ static inline bool shrinker_may_polish(const struct shrinker *s)
 /* ---- the passes, in the order of passes.c ---- */
 
 void pass_values(struct shrinker *s);
-/* Returns whether a draw is the whole cause. The best run then has nothing else. */
+/*
+ * Tests whether a random choice of Go's runtime is the whole cause, and returns true if so. The best run then has no
+ * faults or switches.
+ */
 bool pass_draw_cause(struct shrinker *s);
 void pass_clock(struct shrinker *s);
 void pass_late_faults(struct shrinker *s);
@@ -278,7 +329,10 @@ void pass_machine_cause(struct shrinker *s);
 void pass_failed_calls_cause(struct shrinker *s);
 void pass_values_cause(struct shrinker *s);
 
-/* The runs that earlier passes leave to the pass of that name. It makes them until the deadline. */
+/*
+ * Each of these returns how many runs the earlier passes must leave for the pass of that name. The pass makes those
+ * runs even after the time limit, until the deadline.
+ */
 unsigned runs_for_values(const struct shrinker *s);
 unsigned runs_for_late_faults(const struct shrinker *s);
 unsigned runs_for_failed_calls(const struct shrinker *s);
@@ -288,23 +342,29 @@ unsigned runs_for_stall(const struct shrinker *s);
 unsigned runs_for_machine(const struct shrinker *s);
 unsigned runs_for_order(const struct shrinker *s);
 unsigned runs_for_race(const struct shrinker *s);
-/* Those that the search for switches leaves to pass_decision_cause(), which obeys the time limit. */
+/* Returns how many runs the search for switches must leave for pass_decision_cause(), which obeys the time limit. */
 unsigned runs_for_decision(const struct shrinker *s);
-/* Whether runs have shown that the failure is independent of thread order. */
+/* Returns whether runs have shown that the failure is independent of thread order. */
 bool order_is_irrelevant(const struct shrinker *s);
 /* Appends the line on thread order, if there is something to say. */
 void order_describe(const struct shrinker *s, struct find_lines *out);
 
-/* Whether it is a disk error that selects its syscalls by their numbers alone. */
+/*
+ * Returns whether the fault is a disk error that selects its syscalls by their numbers, and not by a time window or a
+ * probability.
+ */
 bool names_failed_calls(const struct fault_spec *f);
 /*
  * Returns whether the best run is a chain that has lost disk operations and may have needless faults. Only its last
  * power loss that takes something is then explained; the earlier ones only lead to the state in which it strikes.
  */
 bool shrinker_has_chain_of_losses(const struct shrinker *s);
-/* How often the faults of the best run took nodes down. */
+/* Returns how many times the faults of the best run took a node down. */
 unsigned count_restarts(const struct shrinker *s);
-/* The next operation of s->losses, from *next on, whose loss the best run needs; NULL if there is none. */
+/*
+ * Returns the next lost operation that the best run's failure needs, or NULL. It searches s->losses from index *next,
+ * and advances that.
+ */
 const json_t *power_culprit(const struct shrinker *s, size_t *next);
 
 #endif

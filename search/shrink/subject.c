@@ -12,7 +12,10 @@
 
 enum { SAVED_ANSWER, SAVED_LOCATION, SAVED_TICKS };
 
-/* A run can have very many ticks, so they share one string. */
+/*
+ * Returns an answer and its run's ticks as a new JSON array for the cache. A run can have very many ticks, so they
+ * share one string.
+ */
 static json_t *save(enum answer answer, const struct run_result *res)
 {
 	struct buf ticks = {0};
@@ -54,7 +57,10 @@ static enum answer restore(const json_t *saved, struct run_result *res)
 	return (enum answer)json_integer_value(json_array_get(saved, SAVED_ANSWER));
 }
 
-/* Forks of one process agree on the addresses of tests. */
+/*
+ * Returns a hash of the candidate and its order of tests. It uses the addresses of the tests, which are the same in all
+ * forks of one process.
+ */
 static uint64_t digest_of(const struct shrinker *s, const struct candidate *c)
 {
 	uint64_t digest = mix_word(mix_word(shrinker_digest(s, c), c->order.shuffle), c->order.serial);
@@ -64,7 +70,10 @@ static uint64_t digest_of(const struct shrinker *s, const struct candidate *c)
 	return digest;
 }
 
-/* A known answer is charged too, so that the result does not depend on where a shrink was cut. */
+/*
+ * Returns the candidate's answer, from the cache or from a new run. A cached answer is charged too, so that the result
+ * does not depend on where an earlier shrink was cut short.
+ */
 static enum answer ask(struct shrinker *s, const struct candidate *c, struct run_result *res)
 {
 	struct shrink_subject *subject = s->subject;

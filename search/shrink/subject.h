@@ -11,22 +11,34 @@
 
 struct shrink_subject {
 	void *ctx;
-	/* Of *res, it fills in only `ticks` and `tick_location`. */
+	/* Runs a candidate and returns its answer. It fills in only `ticks` and `tick_location` of *res. */
 	enum answer (*run)(void *ctx, const struct candidate *c, struct run_result *res);
-	json_t *answers; /* an object of the caller, which gains a member with each run */
+	json_t *answers; /* the caller's cache of answers, which gains a member with each run */
 	bool is_cut;     /* an answer was ANSWER_CUT, and so are all later ones */
 };
 
-/* In place of shrinker_open(). The caller has set s->o, and perhaps s->started_ms and s->max_ms. */
+/*
+ * Opens a shrinker for a subject, in place of shrinker_open(). `failed` and `order` describe the failed run. The caller
+ * has set s->o, and perhaps s->started_ms and s->max_ms.
+ */
 void subject_open(struct shrinker *s, struct shrink_subject *subject, const struct run_config *failed,
 		  struct test_order order);
-/* Candidates are plain copies of s->best, and the caller keeps their lists of tests. No candidate runs twice. */
+/*
+ * Returns the answer for a candidate, without making it the best. No candidate runs twice. Candidates are plain copies
+ * of s->best, and the caller keeps their lists of tests.
+ */
 enum answer subject_probe(struct shrinker *s, const struct candidate *c);
-/* The same, but a candidate that fails becomes the best. */
+/* Returns the answer for a candidate, and makes it the best if it fails. */
 enum answer subject_try(struct shrinker *s, const struct candidate *c);
-/* Tries so many seeds from that of the candidate on, until one fails or has no result. */
+/*
+ * Tries the candidate with up to `seeds` consecutive seeds, starting with its own, and returns whether one fails. It
+ * also stops at a run without a result.
+ */
 bool subject_try_seeds(struct shrinker *s, struct candidate c, unsigned seeds);
-/* clock_explain() for the best candidate, which must have been tried. */
+/*
+ * Runs clock_explain() for the best candidate, and returns what the failure needs of the clock. A candidate must have
+ * been accepted first.
+ */
 enum clock_need subject_explain_clock(struct shrinker *s, struct clock_search *search);
 /*
  * Removes the other tests that the failure does not need, but never the last. Each candidate gets `seeds` tries, and
