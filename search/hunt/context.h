@@ -60,6 +60,7 @@ struct hunt_context {
 	/* Of all runs so far. */
 	int64_t timeouts_ns[OBSERVED_TIMEOUTS]; /* as in struct observed_summary, of at most two minutes */
 	bool shows_no_sharing;                  /* the thread profiles have found no location for a switch */
+	unsigned empty_store_profiles;          /* consecutive store profiles (jit.c) that have shown no shared word */
 };
 
 /* The run without faults has passed with this seed. */

@@ -23,11 +23,26 @@ struct hunt_scope {
 	uint64_t switch_runs;
 };
 
-/* Ratings of a generator's work, which multiply its weight. A guess about the system may only choose among these. */
-#define WORK_STALE 0.25 /* it has tried it, or it is unlikely to matter */
-#define WORK_NEW 1.0
-#define WORK_PROMISING 4.0
-#define WORK_URGENT 32.0 /* it takes nearly every run */
+/* What a generator reports about its next choice. The table in draw.c decides how much that is worth. */
+enum work {
+	WORK_NONE = 0,       /* the options exclude the generator, or it has nothing to hit */
+	WORK_STALE = 1 << 0, /* it would repeat or vary what it has tried */
+	WORK_NEW = 1 << 1,   /* it has something untried, or chooses at random and never runs out */
+
+	/* Marks that a generator may add to WORK_STALE or WORK_NEW. They state what only that generator knows. */
+	WORK_FIRST = 1 << 2,           /* the choice is among the generator's first few */
+	WORK_FROM_CORPUS = 1 << 3,     /* faults: -corpus has supplied runs to extend */
+	WORK_IN_STOCK_SERVER = 1 << 4, /* storage: all nodes that it could restart are installed programs */
+	WORK_AFTER_HARSH = 1 << 5,     /* mild: a run with harsher faults has failed */
+	WORK_PROBE = 1 << 6,           /* outage: the choice is a test of availability */
+	WORK_IN_DEPENDENCY = 1 << 7,   /* outage: the next node is a dependency */
+	WORK_DISK_ERROR = 1 << 8,      /* named: -faults names no kind, so the choice is a failing or full disk */
+	WORK_BETWEEN_TIERS = 1 << 9,   /* messages: some go between servers that are not replicas of each other */
+	WORK_UNPROFILED = 1 << 10,     /* threads: no run has taken a thread profile yet */
+	WORK_IN_SCRIPT = 1 << 11,      /* syscalls: the next class is the driver's, in a test that has other targets */
+	WORK_AT_ASSERTION = 1 << 12,   /* walk: a log names the assertion that has failed natively */
+	WORK_IN_BROWSER = 1 << 13,     /* replies: a browser makes the requests */
+};
 
 /* Only `name`, work() and add() are required. Without create(), `self` is the hunt's context. */
 struct hunt_generator {
@@ -36,10 +51,10 @@ struct hunt_generator {
 	/* After the run without faults, whose result this is. */
 	void *(*create)(struct hunt_context *h, const struct run_result *first);
 	/*
-	 * Rates what it could add to the run; t->lead is NULL if it would be the lead. 0 means that the options exclude
-	 * it, or that it has nothing to hit.
+	 * Returns flags of enum work for what the generator could add to the run. t->lead is NULL if it would be the
+	 * lead. It changes nothing, and makes no guess about the system: those belong in the table of draw.c.
 	 */
-	double (*work)(void *self, const struct recipe *t);
+	unsigned (*work)(void *self, const struct recipe *t);
 	/* Adds its choice, from t->from_ns on, and returns whether it had one. Only the lead may change t->state. */
 	bool (*add)(void *self, struct recipe *t);
 	/* Applies its members of t->options to the run's configuration, whoever has added them. */

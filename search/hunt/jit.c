@@ -38,7 +38,6 @@ struct jit_search {
 	struct store_profile first; /* of the first run: its births */
 	struct aim aim;
 	unsigned profiles, profiles_running;
-	unsigned empty_profiles; /* in a row */
 	uint64_t runs, words;
 };
 
@@ -68,15 +67,10 @@ static void release(void *self, struct recipe *t)
 	((struct jit_search *)self)->profiles_running -= profile_of(t) != NULL;
 }
 
-/* Each store profile in a row that shows no shared word halves it. */
-static double work(void *self, const struct recipe *t)
+/* Reports work if the first run has started a thread. */
+static unsigned work(void *self, const struct recipe *t)
 {
-	const struct jit_search *js = self;
-	const double most = js->h->has_targets ? WORK_STALE : js->h->has_jit_threads ? WORK_PROMISING : WORK_NEW;
-
-	if (!js->first.nbirths)
-		return 0;
-	return most / (1 << MIN(js->empty_profiles, 5U));
+	return ((const struct jit_search *)self)->first.nbirths ? WORK_NEW : WORK_NONE;
 }
 
 /* ---- profiles ---- */
@@ -216,7 +210,7 @@ static bool add(void *self, struct recipe *t)
 	else if (js->aim.profile.nwords)
 		choose_switches(js, t);
 	else
-		js->empty_profiles++; /* the run only has another seed */
+		js->h->empty_store_profiles++; /* the run only has another seed */
 	return true;
 }
 
@@ -241,7 +235,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	t->used = js->aim.profile.compared / PAGES_PER_STOP;
 	js->profiles++;
 	js->aim.runs_left = MIN(FIRST_RUNS_PER_PROFILE * js->profiles, (unsigned)RUNS_PER_PROFILE_MAX);
-	js->empty_profiles = js->aim.profile.nwords ? 0 : js->empty_profiles + 1;
+	js->h->empty_store_profiles = js->aim.profile.nwords ? 0 : js->h->empty_store_profiles + 1;
 	return 0;
 }
 

@@ -21,15 +21,13 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return cs;
 }
 
-/* The runs that repeat a profile's seed have the usual costs. Where start-ups are rare, more of them get others. */
-static double work(void *self, const struct recipe *t)
+/* Reports work in a run with a start-up of its own. A run that takes a profile keeps the usual costs, as do those that
+ * repeat its seed. A flaky test has had the late wake-ups of its loop instead. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = ((const struct cost_search *)self)->h;
 
-	/* A test has had the late wake-ups of its loop instead. */
-	if (!t->start.is_own || t->granted || (h->given & DIMENSION_COSTS) || h->aim)
-		return 0;
-	return t->start.number ? WORK_PROMISING : WORK_NEW;
+	return t->start.is_own && !t->granted && !(h->given & DIMENSION_COSTS) && !h->aim ? WORK_NEW : WORK_NONE;
 }
 
 /* The other runs with faults have posix, which allows every state that ext4 does. */

@@ -99,37 +99,23 @@ static uint64_t stallable_nodes(const struct hunt_context *h)
 	return nodes;
 }
 
-/* Faults of such nodes can hardly reach the test. */
-static bool has_only_idle_nodes(const struct hunt_context *h)
-{
-	const struct observed *seen = &h->profile.seen;
-
-	for (size_t i = 1; i < seen->run.nnodes; i++)
-		if (seen->node[i].sends || seen->node[i].changes_files || seen->node[i].syncs)
-			return false;
-	return h->has_targets && !h->options->faults.plan.driver && !seen->node[0].peers;
-}
-
-static double work(void *self, const struct recipe *t)
+/* Reports work if the first run had a timed wait, or the run to join has a recovery. The work is new until each timeout
+ * has had TRIES stalls, and WORK_FIRST from the hunt's third run until the first stall. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct stall_search *ss = self;
 
 	if (!stallable_nodes(ss->h))
-		return 0;
+		return WORK_NONE;
 	if (t->lead)
 		return (ss->places.ntimeouts || t->recovery_ns) && recipe_room_for_stall(t, ss->h->max_stall_ns)
 			       ? WORK_NEW
-			       : 0;
+			       : WORK_NONE;
 	if (!ss->places.ntimeouts)
-		return 0;
-	if (ss->h->focus)
-		return ss->h->has_targets ? WORK_STALE : WORK_PROMISING;
-	/* A test's first hunt has five runs, of which two may be profiles. */
-	if (ss->h->aim && ss->h->budget.runs > 1 && !ss->chosen && ss->short_left == ss->nshort)
-		return WORK_URGENT;
-	if (has_only_idle_nodes(ss->h))
-		return WORK_PROMISING;
-	return ss->chosen < (uint64_t)TRIES * ss->places.ntimeouts && !ss->h->has_history ? WORK_NEW : WORK_STALE;
+		return WORK_NONE;
+	if (ss->h->budget.runs > 1 && !ss->chosen && ss->short_left == ss->nshort)
+		return WORK_NEW | WORK_FIRST;
+	return ss->chosen < (uint64_t)TRIES * ss->places.ntimeouts ? WORK_NEW : WORK_STALE;
 }
 
 /*

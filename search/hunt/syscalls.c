@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { EARLY_RUNS = 6 }; /* they are promising */
+enum { EARLY_RUNS = 6 }; /* so many of the runs that the generator leads are WORK_FIRST */
 
 struct late_class {
 	const struct event_class *cls;
@@ -94,19 +94,18 @@ static struct late_class *next_class(const struct syscall_search *ss, int64_t fr
 	return best;
 }
 
-/* The hunts of `simrun flaky` are short and many, and a cluster's script is not under test. */
-static double work(void *self, const struct recipe *t)
+/* Reports work if a class has a syscall after the lead's trigger. The work is new while such a class is untried. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct syscall_search *ss = self;
 	const struct late_class *next = next_class(ss, t->from_ns);
 
 	if (!next || !recipe_room_for_stall(t, ss->h->max_stall_ns))
-		return 0;
-	if (ss->h->focus)
-		return WORK_URGENT;
-	if (next->tries || ss->h->has_history || (ss->h->has_targets && !next->cls->node))
+		return WORK_NONE;
+	if (next->tries)
 		return WORK_STALE;
-	return ss->runs < EARLY_RUNS && !ss->h->aim ? WORK_PROMISING : WORK_NEW;
+	return WORK_NEW | (ss->runs < EARLY_RUNS ? WORK_FIRST : 0) |
+	       (ss->h->has_targets && !next->cls->node ? WORK_IN_SCRIPT : 0);
 }
 
 /* The fault begins just after the previous syscall, so that it cannot hit an earlier one. */

@@ -17,8 +17,8 @@
 enum {
 	PROFILE_COST = 1000,   /* of reading and patching the files for a profile, in stops */
 	SWITCHES_WEIGHT = 100, /* against preempt_weight() */
-	EARLY_RUNS = 16,       /* they are promising, */
-	FRUITFUL_RUNS = 64,    /* and so many if one has failed */
+	EARLY_RUNS = 16,       /* so many of the runs that the generator leads are new work */
+	FRUITFUL_RUNS = 64,    /* the same, once one of them has failed */
 };
 
 struct thread_search {
@@ -156,39 +156,19 @@ static void add_profile(struct thread_search *ts, struct recipe *t)
 							   MAX(ts->h->virtual_ns, ts->exhausted_ns))));
 }
 
-static bool has_sending_threads(const struct observed *seen)
-{
-	for (size_t i = 0; i < seen->run.nnodes; i++)
-		if (seen->node[i].has_sending_threads && !seen->node[i].is_dependency)
-			return true;
-	return false;
-}
-
-/*
- * A profile costs as much as 15 to 30 runs with faults, and only an application's threads are worth that at once. At
- * the usual share, a race that one of eight runs shows would often outlast a hunt of some hundred runs.
- */
-static double work(void *self, const struct recipe *t)
+/* As the lead, the generator always has work, which is new in its early runs. It joins a run only if it knows a site
+ * for a switch, or a profile is due. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct thread_search *ts = self;
-	const struct hunt_context *h = ts->h;
-	const bool is_client = !h->has_history && has_sending_threads(&h->profile.seen);
+	const unsigned age = ts->runs < (ts->has_failed ? FRUITFUL_RUNS : EARLY_RUNS) ? WORK_NEW : WORK_STALE;
 
 	/* Hooks change a run from its start, and holds would add to a stall. */
-	if (t->lead && ((t->repeats && h->has_hooks) || recipe_stall_ns(t) || t->lead == &jit_generator))
-		return 0;
+	if (t->lead && ((t->repeats && ts->h->has_hooks) || recipe_stall_ns(t) || t->lead == &jit_generator))
+		return WORK_NONE;
 	if (t->lead)
-		return ts->known.nsites || profile_is_due(ts, t) ? WORK_NEW : 0;
-	if (h->shows_no_sharing)
-		return WORK_STALE;
-	if (!h->has_targets || h->focus)
-		return WORK_NEW;
-	if (!is_client && (!ts->known.profiles || h->profile.dependencies))
-		return WORK_STALE;
-	/* The messages of a dependency would otherwise take nearly all early runs. */
-	if (h->profile.dependencies && ts->runs < EARLY_RUNS / 2)
-		return WORK_URGENT;
-	return ts->runs < (ts->has_failed ? FRUITFUL_RUNS : EARLY_RUNS) ? WORK_PROMISING : WORK_NEW;
+		return ts->known.nsites || profile_is_due(ts, t) ? WORK_NEW : WORK_NONE;
+	return age | (ts->runs < EARLY_RUNS / 2 ? WORK_FIRST : 0) | (ts->known.profiles ? 0 : WORK_UNPROFILED);
 }
 
 /* Beside faults it holds a thread or two, often from a restart on. That patches as many instructions. */

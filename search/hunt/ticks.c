@@ -32,20 +32,14 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return ts;
 }
 
-/* No tick can share a start-up. In a test, noise tests all but the start of a second without one. */
-static double work(void *self, const struct recipe *t)
+/* Reports work while the ticks are still to be listed, or one is untried. The first TRIES ticks are new. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct tick_search *ts = self;
-	const struct hunt_context *h = ts->h;
 
 	if (!ts->wants_list && !ts->nuntried)
-		return 0;
-	if (h->focus)
-		return WORK_URGENT;
-	return ts->runs < TRIES && !h->has_long_startup && !h->has_targets &&
-			       !(h->aim && h->profile.seen.run.startup.loaded)
-		       ? WORK_NEW
-		       : WORK_STALE;
+		return WORK_NONE;
+	return ts->runs < TRIES ? WORK_NEW : WORK_STALE;
 }
 
 static size_t nearest_untried(const struct tick_search *ts, int64_t id)

@@ -51,13 +51,12 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return ds;
 }
 
-static double work(void *self, const struct recipe *t)
+/* Reports work if the calendar has boundaries. The work is new until each has had a run. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct date_search *ds = self;
 
-	if (ds->runs < ds->calendar.n)
-		return ds->h->has_targets ? WORK_URGENT / 4 : WORK_NEW;
-	return ds->calendar.n ? WORK_STALE : 0;
+	return ds->runs < ds->calendar.n ? WORK_NEW : ds->calendar.n ? WORK_STALE : WORK_NONE;
 }
 
 /* The first round has each boundary in the middle third of the workload. */

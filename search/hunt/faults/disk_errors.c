@@ -175,8 +175,9 @@ static int rarest(const struct hunt_context *h, kind_set kinds)
 	return chosen;
 }
 
-/* The user waits for a kind that no hunt has by default. Most bugs of clusters and applications need no disk error. */
-static double work(void *self, const struct recipe *t)
+/* Reports on the least tried of the generator's kinds. That is stale if half of the hunt's runs have had it, and
+ * WORK_FIRST if it is untried and no hunt has it by default. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
 	bool are_errors;
@@ -184,12 +185,12 @@ static double work(void *self, const struct recipe *t)
 	const uint64_t runs = kind < 0 ? 0 : map_count(&h->tries, runs_key((unsigned)kind));
 
 	if (kind < 0)
-		return 0;
+		return WORK_NONE;
 	if (2 * runs >= h->budget.runs)
 		return WORK_STALE;
 	if (are_errors)
-		return h->profile.replicas || h->profile.dependencies ? WORK_NEW : WORK_PROMISING;
-	return !runs && fault_kinds[kind].weight == 0 ? WORK_URGENT : WORK_PROMISING;
+		return WORK_NEW | WORK_DISK_ERROR;
+	return WORK_NEW | (!runs && fault_kinds[kind].weight == 0 ? WORK_FIRST : 0);
 }
 
 static void draft_named(struct draft *d)

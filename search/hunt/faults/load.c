@@ -77,14 +77,11 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return l;
 }
 
-/* Unusual values of -vary make background work frequent, and each combination gets only some dozens of runs. */
-static double load_work(void *self, const struct recipe *t)
+static unsigned load_work(void *self, const struct recipe *t)
 {
 	const struct loads *l = self;
 
-	if (!l->may_lengthen && !l->may_hasten && !l->may_mix)
-		return 0;
-	return l->h->has_other_values ? WORK_PROMISING : l->h->has_targets ? WORK_NEW : WORK_STALE;
+	return l->may_lengthen || l->may_hasten || l->may_mix ? WORK_NEW : WORK_NONE;
 }
 
 static void draft_longer(struct draft *d)

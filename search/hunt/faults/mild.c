@@ -51,13 +51,9 @@ static void draft_late_timers(struct draft *d)
 	}
 }
 
-static double timer_work(void *self, const struct recipe *t)
+static unsigned timer_work(void *self, const struct recipe *t)
 {
-	const struct hunt_context *h = self;
-
-	if (!nodes_with_timers(h, t))
-		return 0;
-	return h->has_targets ? WORK_STALE : WORK_NEW;
+	return nodes_with_timers(self, t) ? WORK_NEW : WORK_NONE;
 }
 
 static bool add_timers(void *self, struct recipe *t)
@@ -153,16 +149,14 @@ static bool is_owed_runs(const struct hunt_context *h)
 	       RUNS_AFTER_HARSH * map_count(&h->tries, mix_text(0, "harsh failures"));
 }
 
-/* A system whose history is checked is meant to survive much more. */
-static double mild_work(void *self, const struct recipe *t)
+/* Reports work if jitter or a graceful stop has a target. */
+static unsigned mild_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
 
 	if (!(profile_usable(hunt_workload(h)) & (kinds_that(is_jitter) | kind_bit(kind_named("stop")))))
-		return 0;
-	if (is_owed_runs(h) || h->options->faults.preset == LEVEL_MILD)
-		return h->has_history ? WORK_STALE : WORK_PROMISING;
-	return h->has_history || h->profile.replicas ? WORK_STALE / 2 : h->profile.stores ? WORK_STALE : WORK_NEW;
+		return WORK_NONE;
+	return WORK_NEW | (is_owed_runs(h) ? WORK_AFTER_HARSH : 0);
 }
 
 static bool add_mild(void *self, struct recipe *t)

@@ -73,14 +73,15 @@ static void draft_moving(struct draft *d)
 	draft_grow_load(d);
 }
 
-static double moving_work(void *self, const struct recipe *t)
+/* Reports work if some kind of outage can move, except under -faults mild and in a run with a handover. */
+static unsigned moving_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
 
 	if (h->options->faults.preset == LEVEL_MILD || !movable_kinds(hunt_workload(h), &h->options->faults) ||
 	    has_handover(&t->plan))
-		return 0;
-	return h->profile.replicas ? recipe_by_size(t, WORK_NEW, 5 * WORK_NEW) : WORK_STALE / 2;
+		return WORK_NONE;
+	return WORK_NEW;
 }
 
 static bool add_moving(void *self, struct recipe *t)
@@ -379,26 +380,25 @@ static void draft_probe(struct draft *d)
 
 /* ---- the generator of both ---- */
 
-/* A lone server has no peer that could take over. */
-static double outage_work(void *self, const struct recipe *t)
+/* Reports a probe of availability if one is waiting, and otherwise a long outage, which is new until each node has had
+ * its opening outages. */
+static unsigned outage_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
 	const int node = h->options->faults.preset == LEVEL_MILD ? -1 : least_tried_node(h);
 	const struct probe_choice probe = next_probe(h);
 
 	if (!t->lead && probe.rank < URGENT_PROBES)
-		return h->load.available_ns ? 4 * WORK_URGENT : WORK_PROMISING;
+		return WORK_NEW | WORK_FIRST | WORK_PROBE;
 	if (!t->lead && h->load.available_ns && probe.rank != UINT64_MAX)
-		return probe.rank < 2 * ARRAY_LEN(probes) ? WORK_URGENT : WORK_PROMISING;
+		return (probe.rank < 2 * ARRAY_LEN(probes) ? WORK_NEW : WORK_STALE) | WORK_PROBE;
 	if (node < 0)
-		return 0;
-	if (t->lead && openings_left(h, (unsigned)node))
-		return 0; /* it is alone in its run, so that the roles are known */
-	if (h->focus || h->has_other_values)
+		return WORK_NONE;
+	if (!openings_left(h, (unsigned)node))
 		return WORK_STALE;
-	if (!openings_left(h, (unsigned)node) || (h->profile.seen.run.nnodes <= 2 && !h->profile.dependencies))
-		return WORK_NEW;
-	return h->profile.dependencies >> node & 1 ? WORK_URGENT / 2 : WORK_PROMISING;
+	if (t->lead)
+		return WORK_NONE; /* an opening outage is alone in its run, so that the nodes' roles are known */
+	return WORK_NEW | (h->profile.dependencies >> node & 1 ? WORK_IN_DEPENDENCY : 0);
 }
 
 static bool add_outage(void *self, struct recipe *t)

@@ -179,14 +179,14 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return k;
 }
 
-/* New runs find shallow bugs sooner, and one with many faults tests more of a cluster. */
-static double work(void *self, const struct recipe *t)
+/* Reports work once a run has been kept, if faults have a target. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct kept_runs *k = self;
 
 	if (!k->pool.n || !k->h->has_targets)
-		return 0;
-	return k->has_corpus_runs ? WORK_PROMISING : k->h->profile.replicas ? WORK_STALE : WORK_NEW;
+		return WORK_NONE;
+	return WORK_NEW | (k->has_corpus_runs ? WORK_FROM_CORPUS : 0);
 }
 
 /* Adds one fault at or shortly after the event. */

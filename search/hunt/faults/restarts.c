@@ -356,16 +356,12 @@ static bool has_crash_points(const struct hunt_context *h, const struct profile 
 	return false;
 }
 
-static double restart_work(void *self, const struct recipe *t)
+/* Reports work if the workload has a syscall at which a node can be restarted. */
+static unsigned restart_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
 
-	if (!has_crash_points(h, hunt_workload(h)))
-		return 0;
-	if (!h->has_history && !h->profile.stores && !h->profile.replicas)
-		return h->focus ? WORK_NEW : WORK_STALE;
-	/* Without a checked history, a store may only serve the test. */
-	return recipe_by_size(t, WORK_NEW, (h->profile.replicas ? 12 : h->has_history ? 8 : 4) * WORK_NEW);
+	return has_crash_points(h, hunt_workload(h)) ? WORK_NEW : WORK_NONE;
 }
 
 static bool add_restarts(void *self, struct recipe *t)
@@ -422,17 +418,14 @@ const struct hunt_generator restart_generator = {"restarts",
 
 /* ---- the first start ---- */
 
-/*
- * The few runs that pay for a start-up should test it, above all if it creates files. Every third is left to the other
- * generators.
- */
-static double startup_work(void *self, const struct recipe *t)
+/* Reports work in the few runs that may have faults in start-up. Every third is left to the other generators. */
+static unsigned startup_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
 
 	if (!hunt_exposes_startup(h, t) || t->start.number % 3 == 0 || !has_crash_points(h, &h->profile))
-		return 0;
-	return h->has_history || h->profile.stores ? WORK_URGENT : WORK_NEW;
+		return WORK_NONE;
+	return WORK_NEW;
 }
 
 static void draft_startup(struct draft *d)
@@ -515,14 +508,15 @@ static uint64_t endings(const struct hunt_context *h, bool failed)
 	return map_count(&h->tries, mix_word(mix_text(0, "endings"), failed));
 }
 
-/* A system that seldom survives it would show nothing else. */
-static double ending_work(void *self, const struct recipe *t)
+/* Reports work if the test has final reads and a node to restart before them. The work is stale once most such runs
+ * fail, because that failure would hide all others. */
+static unsigned ending_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
 
 	if (!h->profile.seen.run.fault_ends || (h->focus && !has_last_fault(h->focus->find.plan)) ||
 	    !(nodes_to_restart(h, "power") | nodes_to_restart(h, "crash")) || (t->lead && has_last_fault(&t->plan)))
-		return 0;
+		return WORK_NONE;
 	return endings(h, true) > endings(h, false) + 1 ? WORK_STALE : WORK_NEW;
 }
 

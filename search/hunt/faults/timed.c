@@ -63,9 +63,9 @@ static void draft_timed(struct draft *d)
 		add_minor_faults(d);
 }
 
-static double timed_work(void *self, const struct recipe *t)
+static unsigned timed_work(void *self, const struct recipe *t)
 {
-	return ((const struct hunt_context *)self)->has_targets ? WORK_NEW : 0;
+	return ((const struct hunt_context *)self)->has_targets ? WORK_NEW : WORK_NONE;
 }
 
 /* Only the first run has snapshots all along, and the times of its lines are sure only under its seed. */
@@ -175,17 +175,16 @@ static bool has_dense_fault(const struct plan *plan)
 	return false;
 }
 
-/* So many delays are not mild. A retest has them only if its find is from such a run. */
-static double dense_work(void *self, const struct recipe *t)
+/* Reports work if a kind of dense fault has a target. -faults mild excludes so many delays, and a retest has them only
+ * if its find is from a dense run. */
+static unsigned dense_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
 
 	if (!(profile_usable(hunt_workload(h)) & kinds_that(is_dense)) || h->options->faults.preset == LEVEL_MILD ||
 	    (h->focus && !has_dense_fault(h->focus->find.plan)))
-		return 0;
-	if (h->has_history || !profile_has_links(&h->profile))
-		return WORK_STALE;
-	return h->profile.dependencies ? WORK_PROMISING : WORK_NEW;
+		return WORK_NONE;
+	return WORK_NEW;
 }
 
 static bool add_dense(void *self, struct recipe *t)

@@ -128,17 +128,12 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return tour;
 }
 
-/* One run with many faults tests more of a cluster. The later steps seldom find what the other generators miss. */
-static double work(void *self, const struct recipe *t)
+/* Returns WORK_NEW while steps remain that this sort of system gets first, and WORK_STALE for the later steps. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct tour *tour = self;
-	const struct hunt_context *h = tour->h;
 
-	if (!tour->first || h->has_other_values)
-		return tour->first || tour->later ? WORK_STALE : 0;
-	if (h->profile.replicas)
-		return WORK_PROMISING;
-	return (h->has_history || h->profile.stores) && !h->profile.dependencies ? WORK_URGENT : WORK_NEW;
+	return tour->first ? WORK_NEW : tour->later ? WORK_STALE : WORK_NONE;
 }
 
 /* An idle node has often synced all. This is soon after the nearest known one of its most frequent file changes. */

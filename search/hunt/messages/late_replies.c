@@ -152,14 +152,14 @@ static struct delay next_untried(const struct reply_search *rs)
 	return (struct delay){0};
 }
 
-/* A retest has little else to try, and a browser's threads are not under test. */
-static double work(void *self, const struct recipe *t)
+/* Reports work if the first run had replies. The work is new while a pair of a reply and a delay is untried. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct reply_search *rs = self;
 
 	if (!rs->n)
-		return 0;
-	return (next_untried(rs).reply ? WORK_NEW : WORK_STALE) * (rs->has_browser || rs->h->focus ? WORK_URGENT : 1);
+		return WORK_NONE;
+	return (next_untried(rs).reply ? WORK_NEW : WORK_STALE) | (rs->has_browser ? WORK_IN_BROWSER : 0);
 }
 
 static bool add(void *self, struct recipe *t)

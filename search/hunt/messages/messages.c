@@ -298,21 +298,18 @@ static struct coverage coverage_of(const struct mover *mv)
 	return c;
 }
 
-/* A declared dependency means that a client library is under test. Stores and clusters gain more from other faults. */
-static double work(void *self, const struct recipe *t)
+/* Reports WORK_FIRST while a class has had no fault, and WORK_NEW while a pair of a class and a move is untried. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct mover *mv = self;
-	const struct hunt_context *h = mv->h;
 	const struct coverage c = coverage_of(mv);
-	const double rating = has_first_pass(mv, RANK_LATER) ? WORK_PROMISING : c.untried_pairs ? WORK_NEW : WORK_STALE;
+	const unsigned tiers = mv->has_tiers ? WORK_BETWEEN_TIERS : 0;
 
-	if (!c.pairs || (!c.untried_pairs && h->focus && h->focus->at_sites))
-		return 0;
-	if (h->profile.dependencies || (h->focus && focus_is_on_messages(h->focus)))
-		return rating * WORK_PROMISING;
-	if (mv->has_tiers)
-		return rating;
-	return rating * (h->has_history ? WORK_STALE / 2 : h->profile.stores ? WORK_STALE : WORK_NEW);
+	if (!c.pairs || (!c.untried_pairs && mv->h->focus && mv->h->focus->at_sites))
+		return WORK_NONE;
+	if (has_first_pass(mv, RANK_LATER))
+		return WORK_NEW | WORK_FIRST | tiers;
+	return (c.untried_pairs ? WORK_NEW : WORK_STALE) | tiers;
 }
 
 /* Adds g->v[g->n] to the group and the plan. Returns the length of its fault. */

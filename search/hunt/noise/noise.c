@@ -105,17 +105,12 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return n;
 }
 
-/* It changes a run from its start, and would add to a stall. It stands in for the switches that no profile aims. */
-static double work(void *self, const struct recipe *t)
+/* Reports work unless the run repeats another or has a stall: noise changes a run from its start, and adds delays. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct noise *n = self;
-	const struct hunt_context *h = n->h;
 
-	if (!n->is_enabled || t->repeats || !recipe_room_for_stall(t, INT64_MAX / 2))
-		return 0;
-	if (!h->aim && !h->focus)
-		return WORK_STALE;
-	return h->focus ? 2 * WORK_PROMISING : h->shows_no_sharing ? WORK_PROMISING : WORK_NEW;
+	return n->is_enabled && !t->repeats && recipe_room_for_stall(t, INT64_MAX / 2) ? WORK_NEW : WORK_NONE;
 }
 
 /* The code between some consecutive clock reads takes time. */

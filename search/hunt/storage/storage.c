@@ -100,20 +100,19 @@ static bool needs_points(const struct storage_search *ss)
 	return !ss->is_over && !ss->is_listing && !has_states(ss, DEPTH_FIRST);
 }
 
-/* Replicas hide one node's loss, and an installed server without a checked history may only serve the test. */
-static double work(void *self, const struct recipe *t)
+/* Reports work while there are crash points to list or states to try. Those of a second seed are stale. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct storage_search *ss = self;
-	const struct hunt_context *h = ss->h;
-	bool is_under_test = h->has_history || h->focus;
+	bool is_all_stock = true;
 
 	if (!ss->restartable || !(needs_points(ss) || has_states(ss, DEPTH_FIRST) || has_states(ss, DEPTH_RECOVERY)))
-		return 0;
+		return WORK_NONE;
+	if (ss->listings > 1)
+		return is_at_sites(ss) ? WORK_NONE : WORK_STALE;
 	for (uint64_t left = ss->restartable; left; left &= left - 1)
-		is_under_test |= !h->profile.seen.node[__builtin_ctzll(left)].is_stock;
-	if (ss->listings > 1 || !is_under_test || (h->profile.replicas && !h->focus))
-		return is_at_sites(ss) ? 0 : WORK_STALE / 2;
-	return h->has_history || h->profile.stores || h->focus ? WORK_NEW : WORK_STALE;
+		is_all_stock &= ss->h->profile.seen.node[__builtin_ctzll(left)].is_stock;
+	return WORK_NEW | (is_all_stock ? WORK_IN_STOCK_SERVER : 0);
 }
 
 /* ---- choosing ---- */

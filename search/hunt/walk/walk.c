@@ -84,16 +84,16 @@ static bool needs_profile(const struct walk *w)
 	return w->places.has_native_code && w->profiled_sources < w->places.sources.n;
 }
 
-static double work(void *self, const struct recipe *t)
+/* Reports work while a place is untried or lines remain to be listed. Only the first round of places is new. */
+static unsigned work(void *self, const struct recipe *t)
 {
 	const struct walk *w = self;
 	const struct walk_place *next = walk_list_next(&w->places);
 
 	if (!next && !needs_profile(w))
-		return 0;
-	if (w->places.aim.source)
-		return 2 * WORK_NEW;
-	return needs_profile(w) || !next->round ? WORK_NEW : WORK_STALE;
+		return WORK_NONE;
+	return (needs_profile(w) || !next->round ? WORK_NEW : WORK_STALE) |
+	       (w->places.aim.source ? WORK_AT_ASSERTION : 0);
 }
 
 /* Once a long stall has shown a margin, only a short one can make the test likely. */

@@ -85,7 +85,7 @@ static void lead(struct fixture *x, const struct hunt_generator *generator, void
 	struct err e = {0};
 
 	recipe_init(t, &x->o.cfg, 1);
-	if (generator->work(self, t) > 0) {
+	if (generator->work(self, t) != WORK_NONE) {
 		t->lead = generator;
 		generator->add(self, t);
 	}
@@ -273,7 +273,7 @@ static void check_tour(const char *faults, const char *const *expected)
 		struct buf text = {0};
 		struct recipe t;
 
-		assert_true(tour_generator.work(tour, NULL) > WORK_STALE);
+		assert_true(tour_generator.work(tour, NULL) == WORK_NEW);
 		lead(x, &tour_generator, tour, &t);
 		fault_spec_print(&t.plan.v->spec, &text);
 		if (fnmatch(*expected, text.data, 0))
@@ -281,7 +281,7 @@ static void check_tour(const char *faults, const char *const *expected)
 		buf_clear(&text);
 		recipe_clear(&t);
 	}
-	assert_true(tour_generator.work(tour, NULL) <= WORK_STALE);
+	assert_true(tour_generator.work(tour, NULL) != WORK_NEW);
 	tour_generator.destroy(tour);
 	profile_clear(&first);
 	fixture_free(x);
