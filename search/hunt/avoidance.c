@@ -16,19 +16,25 @@ static bool is_crash_point(const struct fault_spec *f)
 	return fault_kind_has(f->kind, "downtime") && f->calls && fault_spec_by_call(f);
 }
 
-/* Shrinking drops a path or a peer that does not matter. */
+/* Returns whether `other` equals `known`, or `known` is NULL. Shrinking drops a path or a peer that does not matter. */
 static bool covers_text(const char *known, const char *other)
 {
 	return !known || (other && !strcmp(known, other));
 }
 
-/* A graceful stop at a known crash point may show a milder cause. */
+/*
+ * Returns whether a crash point that is known for one kind is avoided for the other too. A graceful stop at the point
+ * of a harsher fault is not, because it may show a milder cause.
+ */
 static bool covers_kind(const struct fault_kind *known, const struct fault_kind *other)
 {
 	return harm_of_kind(other) > HARM_MILD || harm_of_kind(known) <= HARM_MILD;
 }
 
-/* The node and the occurrence do not count, because replicas and later occurrences run the same code. */
+/*
+ * Returns whether the fault restarts a node at an avoided crash point. The node and the occurrence do not count,
+ * because replicas and later occurrences run the same code.
+ */
 static bool has_crash_point(const struct avoidance *a, const struct fault_spec *f)
 {
 	plan_each(point, &a->crash_points)
@@ -45,7 +51,7 @@ static void add_crash_point(struct avoidance *a, const struct plan_entry *entry)
 		plan_append_copy(&a->crash_points, entry);
 }
 
-/* Whether `f` is of the same kind, names the same nodes, and lasts as long or longer. */
+/* Returns whether `f` has the kind of `known`, names the same nodes, and lasts as long or longer. */
 static bool covers_outage(const struct fault_spec *known, const struct fault_spec *f)
 {
 	bool names_nodes = false;

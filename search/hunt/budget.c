@@ -11,7 +11,10 @@ void budget_count_run(struct budget *b, uint64_t calls)
 	b->run_cost += RUN_START_CALLS + calls;
 }
 
-/* No snapshot can skip the start-up of a restarted node, and one run must not take longer than the hunt so far. */
+/*
+ * Allows restarts for EXPENSIVE_RUN_CALLS and half of the hunt's cost so far. No snapshot can skip the start-up of a
+ * restarted node, and one run must not dominate the hunt.
+ */
 uint64_t budget_restarts(const struct budget *b, uint64_t startup_calls)
 {
 	return MAX((EXPENSIVE_RUN_CALLS + b->run_cost / 2) / (startup_calls + 1), (uint64_t)1);
@@ -20,11 +23,12 @@ uint64_t budget_restarts(const struct budget *b, uint64_t startup_calls)
 /* ---- profiles ---- */
 
 enum {
-	STOPS_PER_S = 25000, /* of one job on a slow host */
-	USEFUL_STOPS = 5000, /* a smaller profile sees too little; a short hunt may spend this much */
-	USING_RUNS = 3,      /* that must follow a profile */
+	STOPS_PER_S = 25000, /* the stops that one job makes in a second on a slow host */
+	USEFUL_STOPS = 5000, /* the smallest useful profile, which even a short hunt may take */
+	USING_RUNS = 3,      /* the runs that must be left after a profile, to make use of it */
 };
 
+/* Returns the stops that all profiles of the hunt may take together. */
 static double profile_allowance(const struct budget *b)
 {
 	const struct budget_limits *most = &b->limits;

@@ -10,25 +10,25 @@
 
 enum {
 	RUN_START_CALLS = 600,       /* the start and end of any run cost about as much as this many syscalls */
-	EXPENSIVE_RUN_CALLS = 50000, /* a hunt whose runs have so many makes few of them */
+	EXPENSIVE_RUN_CALLS = 50000, /* a run with so many syscalls is expensive, so its hunt makes few runs */
 };
 
-/* What the command asks for. */
+/* The limits that the command's options set for the hunt. */
 struct budget_limits {
-	uint64_t runs;    /* 0: no limit */
+	uint64_t runs;    /* -runs; 0: no limit */
 	double job_s;     /* -for, times the jobs; 0: no limit */
-	int64_t series_s; /* as in struct hunt_options */
+	int64_t series_s; /* the time of a whole series of hunts of this program; or 0 */
 };
 
 struct budget {
 	struct budget_limits limits;
-	uint64_t runs, run_cost; /* so far, with the first run and without the profiles */
-	uint64_t profile_stops;  /* a profile that is under way counts with its whole grant */
+	uint64_t runs, run_cost; /* the runs so far and their syscalls, without the cost of profiles */
+	uint64_t profile_stops;  /* the cost of all profiles; a running one counts with its whole grant */
 };
 
-/* Sees every run, with the syscalls after its shared start-up. */
+/* Counts a finished run that has made `calls` syscalls after its shared start-up. */
 void budget_count_run(struct budget *b, uint64_t calls);
-/* The restarts that one run may have, if each costs so many syscalls; at least 1. */
+/* Returns how many restarts one run may have if each costs `startup_calls` syscalls; at least 1. */
 uint64_t budget_restarts(const struct budget *b, uint64_t startup_calls);
 
 /*
@@ -36,8 +36,9 @@ uint64_t budget_restarts(const struct budget *b, uint64_t startup_calls);
  * syscall and a trap are one each.
  */
 
-/* The stops that a profile in this run may take, at most `wanted`; or 0. They count as spent. */
+/* Reserves and returns the stops that a profile in run number `run` may take: at most `wanted`, or 0. */
 uint64_t budget_grant_profile(struct budget *b, uint64_t run, uint64_t wanted);
+/* Replaces a profile's reservation by the stops that it has used. */
 void budget_settle_profile(struct budget *b, uint64_t granted, uint64_t used);
 
 #endif

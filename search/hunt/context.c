@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+/* Rebuilds h->after_startup from the whole profile. */
 static void take_after_startup(struct hunt_context *h)
 {
 	profile_clear(&h->after_startup);
@@ -12,6 +13,7 @@ static void take_after_startup(struct hunt_context *h)
 		focus_targets(h->focus, &h->options->faults, &h->after_startup);
 }
 
+/* Decides whether start-up is long, and whether most runs keep their faults out of it. */
 static void judge_startup(struct hunt_context *h)
 {
 	const struct observed_summary *run = &h->profile.seen.run;

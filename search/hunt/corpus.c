@@ -22,7 +22,7 @@
 enum { RECORD_BYTES_MAX = 64 << 20, KIND_MAX = 31, DIGITS = 16, TRIED_MAX = 1 << 16, WRITE_MAX_S = 60 };
 
 static const char hex[] = "0123456789abcdef";
-static const char file_member[] = ".file"; /* of a record that was read */
+static const char file_member[] = ".file"; /* the member in which a loaded record has its file's name */
 
 static bool open_directory(struct corpus *c)
 {
@@ -91,7 +91,7 @@ bool corpus_is_directory(const char *name)
 	return strspn(name, hex) == DIGITS && (!name[DIGITS] || name[DIGITS] == '-');
 }
 
-/* Takes over the reference. */
+/* Returns a stored record with the secrets in place of their placeholders. It releases `stored`. */
 static json_t *with_secrets(const struct corpus *c, json_t *stored)
 {
 	struct strvec values = {0};
@@ -106,7 +106,7 @@ static json_t *with_secrets(const struct corpus *c, json_t *stored)
 	return record;
 }
 
-/* The record, if the file has the name that its contents give it. */
+/* Returns the record in the file, or NULL if the file is unreadable or its name does not match its contents. */
 static json_t *read_record(const struct corpus *c, const char *name, const char *kind)
 {
 	const int fd = openat(c->dir, name, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
@@ -129,7 +129,10 @@ static json_t *read_record(const struct corpus *c, const char *name, const char 
 	return record;
 }
 
-/* Another hunt may have removed the file, or may still be writing it. */
+/*
+ * Counts a file as damaged, unless another hunt has removed it. It deletes the file only once no hunt can still be
+ * writing it.
+ */
 static void note_unreadable(struct corpus *c, const char *name)
 {
 	struct stat st;
@@ -178,8 +181,9 @@ uint64_t corpus_load(struct corpus *c, corpus_record_fn *visit, void *ctx)
 }
 
 /*
- * An unnamed file leaves nothing behind after kill -9. Where the file system has none, the record is written in place:
- * readers reject an incomplete file by its name, and every writer of that name writes the same bytes.
+ * Writes a record's file, and returns 0 or an errno. It uses an unnamed file, which leaves nothing behind after kill
+ * -9. Where the file system has none, the record is written in place: readers reject an incomplete file by its name,
+ * and every writer of that name writes the same bytes.
  */
 static int write_record(const struct corpus *c, const char *name, const char *text)
 {

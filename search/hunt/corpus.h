@@ -16,29 +16,32 @@
 
 struct secrets;
 
-/* Numbers that only grow, about what hunts have done to the same programs. Their users choose the keys. */
+/* Numbers that only grow, about what hunts have done to the same programs. Callers choose the keys. */
 struct tried_counts {
-	struct map earlier, all; /* without this hunt, and with it */
+	struct map earlier, all; /* the numbers before this hunt, and including it */
 	uint64_t earlier_runs;
 };
 
 struct corpus {
-	char *path; /* of the subdirectory */
+	char *path; /* the path of the command's subdirectory */
 	int dir;
 	uint64_t loaded, added, damaged;
 	struct map known; /* the hashes of the names that this hunt has read or written */
 	int error;        /* errno of the first record that could not be written */
-	uint64_t id;      /* among the subdirectories of its command */
+	uint64_t id;      /* distinguishes the subdirectories of one command; 0 for the first */
 
-	/* Set by the caller after corpus_open(). Each may be NULL. */
-	struct secrets *secrets;    /* records have placeholders for these, as pins do */
-	struct tried_counts *tried; /* NULL in a shard or a suite's test, which never remove a record */
+	/* The caller sets the members below after corpus_open(). Each may be NULL. */
+	struct secrets *secrets;    /* the secrets for which stored records have placeholders, as pins do */
+	struct tried_counts *tried; /* the counts of earlier hunts; NULL in a shard or a suite's test */
 };
 
 typedef void corpus_record_fn(void *ctx, const char *kind, json_t *record);
 
 bool corpus_exists(const char *path, const char *command);
-/* Creates the directories. `command` identifies the program and the options that change its runs. */
+/*
+ * Opens the command's subdirectory of `path`, and creates both. `command` identifies the program and the options that
+ * change its runs. Returns 0, or -1 with *e.
+ */
 int corpus_open(struct corpus *c, const char *path, const char *command, struct err *e);
 /* Opens a further subdirectory for the command of `first`. After an error it sets first->error and returns false. */
 bool corpus_open_beside(struct corpus *c, struct corpus *first, const char *name);
@@ -46,18 +49,21 @@ void corpus_add_counts(struct corpus *to, const struct corpus *from);
 /* Visits the records that are new to this hunt, in the order of their names. Returns their digest; 0 if there are none.
  */
 uint64_t corpus_load(struct corpus *c, corpus_record_fn *visit, void *ctx);
-/* Takes over the reference to `record`. */
+/* Writes a record to the corpus, and takes over the reference to it. An error is noted in c->error. */
 void corpus_add(struct corpus *c, const char *kind, json_t *record);
-/* Removes the file of a record that corpus_load() has visited. */
+/* Removes the file of a record that corpus_load() has visited. Shards and a suite's tests must not call this. */
 void corpus_remove(struct corpus *c, const json_t *record);
 void corpus_close(struct corpus *c);
-/* Whether a corpus gives its files, or its subdirectories, such names. */
+/* Returns whether a file's name has the form that a corpus gives its records. */
 bool corpus_is_record(const char *name);
+/* Returns whether a name has the form that a corpus gives its subdirectories. */
 bool corpus_is_directory(const char *name);
 
-/* The number that earlier hunts have noted for the key, or 0. `c` may be NULL in both. */
+/* Returns the number that earlier hunts have noted for the key, or 0. `c` may be NULL. */
 uint64_t corpus_recall(const struct corpus *c, uint64_t key);
+/* Notes a number for later hunts, unless the key has a greater one. `c` may be NULL. */
 void corpus_note(struct corpus *c, uint64_t key, uint64_t value);
+/* Raises the key's number to `value`, unless it is greater already or the table is full. */
 void tried_raise(struct tried_counts *tried, uint64_t key, uint64_t value);
 
 #endif

@@ -36,8 +36,7 @@ struct rating {
 	double other_values, retest, cluster, application, history, store, flaky_test, program;
 	double any;  /* in every other situation */
 	bool grows;  /* the values are those of the largest runs; the smallest have the rating 1 */
-	bool halves; /* each consecutive store profile without a shared word halves the rating, up to HALVINGS_MAX times
-		      */
+	bool halves; /* the rating halves with each consecutive store profile without a shared word */
 };
 
 enum { RATINGS_MAX = 10, HALVINGS_MAX = 5 };
@@ -47,9 +46,9 @@ static const double new_rating = 1, stale_rating = 0.25;
 /* clang-format off */
 static const struct row {
 	const struct hunt_generator *generator;
-	double weight;    /* as the lead */
-	unsigned joins;   /* in so many percent of the mixed runs. With 0 it only leads, as it needs a known run. */
-	const char *what; /* a pass lists this as not tested; NULL: the generator has its own words, or adds no test */
+	double weight;    /* its share of the cost as the lead, relative to the others and before the rating */
+	unsigned joins;   /* the percentage of mixed runs that it joins; 0 if it can only lead */
+	const char *what; /* its name in the list of what was not tested; NULL: it reports that itself, or never */
 	struct rating ratings[RATINGS_MAX];
 } table[] = {
 	/* A store begins with the tour. For a cluster, one run with many faults tests more. */
@@ -204,7 +203,10 @@ static const struct row {
 
 _Static_assert(ARRAY_LEN(table) == GENERATORS && GENERATORS <= 32, "each row has a bit");
 
-/* In runs without faults. One that hangs until the time limit must not be its lead's last. */
+/*
+ * The most that a lead is charged for one run, in units of the run without faults. Without this limit, one run that
+ * hangs until its time limit would keep its lead from all further runs.
+ */
 static const double cost_max = 8;
 /* Runs reach their full size after this cost. They grow slowly at first, so that each generator has its first tries. */
 static const double growth_cost = 40;
@@ -214,6 +216,7 @@ const struct hunt_generator *generator_at(unsigned row)
 	return table[row].generator;
 }
 
+/* Returns whether the hunt tries other faults only at the message or file of a retested find (focus.h). */
 static bool is_at_sites(const struct draw *d)
 {
 	return d->h->focus && d->h->focus->at_sites;
@@ -278,13 +281,17 @@ bool draw_has_work(const struct draw *d)
 	return false;
 }
 
+/* Credits each generator with its share of this cost. */
 static void earn(struct draw *d, double cost)
 {
 	for (unsigned row = 0; row < GENERATORS; row++)
 		d->credit[row] += d->share[row] * cost;
 }
 
-/* The lead pays for a usual run at once, so that parallel runs differ. Returns its row, or -1 if none has work. */
+/*
+ * Updates the shares, and returns the row of the generator with the most credit, or -1 if none has work. That lead is
+ * charged for a usual run at once, so that parallel runs get different leads.
+ */
 static int take_lead(struct draw *d, const struct recipe *t)
 {
 	double total = 0;
@@ -304,6 +311,7 @@ static int take_lead(struct draw *d, const struct recipe *t)
 	return lead;
 }
 
+/* Lets the generator in this row add to the recipe, and marks it there if it has. Returns whether it has. */
 static bool add(struct draw *d, unsigned row, struct recipe *t)
 {
 	const bool has_added = generator_at(row)->add(d->self[row], t);
@@ -318,8 +326,8 @@ void draw_reset_size(struct draw *d)
 }
 
 /*
- * Returns the probability that a generator joins the run. A lead that is to be alone gets here only if it is `load`.
- * Another load tests little without a fault, so that run still gets restarts.
+ * Returns the probability that the generator in this row joins the run. `is_alone` is true only for a lead `load` that
+ * would have no company: another load tests little without a fault, so that run still gets restarts.
  */
 static double chance_to_join(unsigned row, bool is_alone, double density)
 {
@@ -335,11 +343,13 @@ void draw_run(struct draw *d, struct recipe *t)
 	bool is_alone;
 	int lead;
 
+	/* Step 1: the size, the seed and the start-up. */
 	t->size = pow(d->cost_since_find / growth_cost, 2);
 	starts_choose(d->starts, t);
 	if (t->start.only_loads || (lead = take_lead(d, t)) < 0)
 		return;
 
+	/* Step 2: the lead adds its choice. It is always alone in the first run that it leads. */
 	t->lead = generator_at((unsigned)lead);
 	t->is_futile = !add(d, (unsigned)lead, t);
 	is_alone = !(d->has_led >> lead & 1) || random_chance(rng, recipe_by_size(t, 0.5, 0.3));
@@ -347,6 +357,7 @@ void draw_run(struct draw *d, struct recipe *t)
 	if (t->is_futile || t->is_complete || is_at_sites(d) || (is_alone && t->lead != &load_generator))
 		return;
 
+	/* Step 3: other generators join. A random density makes some mixed runs sparse and others crowded. */
 	density = (double)rng_range(rng, 50, 150) / 100;
 	for (unsigned row = 0; row < GENERATORS; row++) {
 		if (row == (unsigned)lead || !random_chance(rng, chance_to_join(row, is_alone, density)))
@@ -357,12 +368,13 @@ void draw_run(struct draw *d, struct recipe *t)
 }
 
 /*
- * The corpus keeps the credits and the size. Otherwise the generators with small shares would lead no run in a series
- * of short hunts, and the runs would never grow. It keeps the greatest of its numbers, so the high bits count the runs,
- * and the low ones have the cost in fixed point.
+ * The encoding of the credits and the size in the corpus. Without them, the generators with small shares would lead no
+ * run in a series of short hunts, and the runs would never grow. The corpus keeps the greatest number for each key, so
+ * the high bits count the runs, which makes the latest win. The low bits have the cost in fixed point.
  */
 enum { CREDIT_BITS = 20, CREDIT_ZERO = 1 << (CREDIT_BITS - 1), CREDIT_ONE = 1 << 10 };
 
+/* Returns the cost that earlier hunts have stored under this name, or 0. */
 static double recall_cost(const struct draw *d, const char *name)
 {
 	const uint64_t noted = corpus_recall(d->h->corpus, mix_text(mix_text(0, "credit"), name));
@@ -370,6 +382,7 @@ static double recall_cost(const struct draw *d, const char *name)
 	return noted ? ((double)(noted % (1 << CREDIT_BITS)) - CREDIT_ZERO) / CREDIT_ONE : 0;
 }
 
+/* Stores a cost under this name for the next hunt. */
 static void note_cost(const struct draw *d, const char *name, double cost)
 {
 	const uint64_t key = mix_text(mix_text(0, "credit"), name);
@@ -386,6 +399,7 @@ void draw_recall(struct draw *d)
 	d->cost_since_find = fmin(fmax(recall_cost(d, "size"), 0), growth_cost);
 }
 
+/* Converts a run's syscalls to a cost in units of the run without faults, up to cost_max. */
 static double cost_of(const struct draw *d, double calls)
 {
 	return fmin((calls + RUN_START_CALLS) / (double)(d->h->usual_calls + RUN_START_CALLS), cost_max);

@@ -9,18 +9,22 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* Returns whether this entry of the find's plan is a fault that mattered, and not a stall. */
 static bool is_needed(const struct plan_entry *entry)
 {
 	return plan_mattered(entry) && !stall_is_fault(&entry->spec);
 }
 
-/* Correct programs need not survive such a kind everywhere, so only its node, its time and its length vary. */
+/*
+ * Fixes the kind's settings to those of the find's fault, except for its node, its time and its length. Correct
+ * programs need not survive such a kind everywhere.
+ */
 static void keep_settings(const struct fault_spec *fault, struct fault_setting *set)
 {
 	const struct fault_kind *k = fault->kind;
 
 	for (int i = 0; k->params[i].name; i++) {
-		/* A hunt would choose these two, and the find must keep its verdict. */
+		/* A hunt would choose `scope` and `then` itself, which could change the find's verdict. */
 		const bool is_rule = word_index("scope|then", k->params[i].name, strlen(k->params[i].name)) >= 0;
 
 		if (!(fault->val[i].set || is_rule) || set->param[i].set ||
@@ -37,6 +41,7 @@ static void keep_settings(const struct fault_spec *fault, struct fault_setting *
 	set->peer = fault->peer ? xstrdup(fault->peer) : NULL;
 }
 
+/* Turns on the kind of the find's fault in *faults. */
 static void allow(const struct fault_spec *fault, struct fault_config *faults)
 {
 	const struct fault_kind *k = fault->kind;
@@ -44,20 +49,20 @@ static void allow(const struct fault_spec *fault, struct fault_config *faults)
 	const char *key = fault_kind_duration(k);
 	const int length = key ? fault_param_index(k, key, strlen(key)) : -1;
 
-	/* A hunt does not make a named kind mild at messages. */
+	/* A hunt does not make a named kind mild at messages, so its length gets the mild limit here. */
 	if ((k->flags & KIND_MESSAGE) && k->mild.setting && faults->preset == LEVEL_MILD && !set->on) {
 		ENSURE(length >= 0);
 		set->param[length].set = true;
 		set->param[length].lo = set->param[length].hi = (struct fault_value){true, k->mild.to, NULL};
 	}
 	set->off = false;
-	set->on |= k->need == NEED_NAME; /* or it would go with crashes */
+	set->on |= k->need == NEED_NAME; /* otherwise it would be turned off together with crashes */
 	set->on |= k->weight == 0 && (!k->mild.setting || (k->flags & KIND_MESSAGE));
 	if (set->on && k->weight == 0 && !(k->flags & KIND_MESSAGE))
 		keep_settings(fault, set);
 }
 
-/* A fault of the find that names a file, if this kind acts on syscalls of files. Otherwise NULL. */
+/* Returns a fault of the find that names a file, if this kind acts on syscalls of files. Otherwise it returns NULL. */
 static const struct plan_entry *file_fault_for(const struct hunt_focus *focus, unsigned kind)
 {
 	if (fault_kinds[kind].group != FAULT_DISKS || !(fault_kinds[kind].flags & KIND_CALL))
@@ -92,12 +97,15 @@ void focus_faults(const struct hunt_focus *focus, struct fault_config *faults)
 			continue;
 		}
 		faults->kind[kind].on &= needed[kind];
-		/* A hunt has these two sorts only together with another kind, whose work they do. */
+		/*
+		 * Faults at messages and kinds that are no faults stay allowed: a hunt has them only beside another
+		 * kind.
+		 */
 		faults->kind[kind].off |= !needed[kind] && !(fault_kinds[kind].flags & (KIND_MESSAGE | KIND_NO_FAULT));
 	}
 }
 
-/* The node of this name and its replicas; or all, if the name is NULL or that node is gone. */
+/* Returns the node of this name and its replicas; or all nodes, if the name is NULL or that node is gone. */
 static uint64_t with_replicas(const struct profile *p, const char *name)
 {
 	const int node = name ? profile_node(p, name) : -1;
@@ -105,7 +113,10 @@ static uint64_t with_replicas(const struct profile *p, const char *name)
 	return node < 0 ? UINT64_MAX : profile_replicas(p, (unsigned)node);
 }
 
-/* The messages between replicas, and the links that only carry the test's requests, need a find that has them. */
+/*
+ * Excludes the messages between replicas, and the links that only carry the test's requests, unless the find has a
+ * fault there.
+ */
 static void narrow_links(const struct hunt_focus *focus, struct profile *p)
 {
 	uint64_t clients = 0;
@@ -168,7 +179,10 @@ bool focus_is_on_messages(const struct hunt_focus *focus)
 
 /* ---- the second focus ---- */
 
-/* The crash states of a power loss include the crash, so such a find leaves nothing to try at its file. */
+/*
+ * Returns whether the find leaves crash states to try at its file. One with a power loss does not, because the states
+ * of a power loss include the plain crash.
+ */
 bool focus_is_on_files(const struct hunt_focus *focus)
 {
 	bool has_file = false;
@@ -183,7 +197,7 @@ bool focus_is_on_files(const struct hunt_focus *focus)
 	return has_file;
 }
 
-/* It names no message, so all those of its links stand in. */
+/* Returns whether the entry is a needed network fault that names no message. All messages of its links stand in. */
 static bool is_at_links(const struct plan_entry *entry)
 {
 	const struct fault_spec *fault = &entry->spec;
@@ -218,13 +232,18 @@ bool focus_other_faults(const struct hunt_focus *focus, struct fault_config *fau
 	return has_other && (has_site || has_links);
 }
 
-/* A name that is no node's, such as an address, excludes no message. */
+/*
+ * Returns whether `name` may mean this node or a replica of it. NULL, or an unknown name such as an address, may mean
+ * any.
+ */
 static bool may_be_node(const struct profile *p, const char *name, unsigned node)
 {
 	return !name || profile_node(p, name) < 0 || (with_replicas(p, name) >> node & 1);
 }
 
-/* The message at which the fault would fire; or the last that fits, if there are fewer today. May be NULL. */
+/*
+ * Returns the message of the log at which the fault would fire, or the last that fits if there are fewer now; or NULL.
+ */
 static const struct sent_message *message_of(const struct fault_spec *fault, const struct profile *p,
 					     const struct buf *log)
 {
@@ -256,7 +275,10 @@ static void pin_class(struct message_class *cls, const struct sent_message *hit)
 	}
 }
 
-/* A setting such as from= that is absent, or in which no name is a node's, excludes none. */
+/*
+ * Returns whether the fault's setting `key`, such as from=, may include the node or a replica of it. It may if the
+ * setting is absent, or names no known node.
+ */
 static bool may_list_node(const struct fault_spec *fault, const char *key, const struct profile *p, unsigned node)
 {
 	const char *list = fault_kind_has(fault->kind, key) ? fault_spec_text(fault, key) : NULL;

@@ -10,17 +10,17 @@
 #include "engine/report/pass/requests.h"
 #include "search/hunt/context.h"
 
-/* What the summary says, as short phrases. */
+/* What a hunt has and has not tested, as short phrases for its summary. Each generator's describe() adds to it. */
 struct hunt_scope {
 	struct strvec tested, untested;
-	struct strvec opaque;           /* those untested things that also keep a find from showing its messages */
-	const char *note;               /* an untested thing that even a short summary must show; or NULL */
-	const char *walk;               /* the one of `tested` that describes the walk; or NULL */
-	struct request_table *requests; /* to fill; or NULL */
-	size_t classes;                 /* of messages and crash states, that were tried */
-	const char *blocked;            /* the one of `untested` that shows a flaw of the test itself; or NULL */
+	struct strvec opaque;           /* the untested links whose messages a find cannot show either */
+	const char *note;               /* an untested item that even a short summary shows; or NULL */
+	const char *walk;               /* the entry of `tested` that describes the walk; or NULL */
+	struct request_table *requests; /* the table of requests and faults to fill; or NULL */
+	size_t classes;                 /* the number of classes of messages and crash states that were tried */
+	const char *blocked;            /* the entry of `untested` that shows a flaw of the test itself; or NULL */
 	struct explored explored;
-	uint64_t switch_runs;
+	uint64_t switch_runs; /* the number of runs with thread switches */
 };
 
 /* What a generator reports about its next choice. The table in draw.c decides how much that is worth. */
@@ -44,34 +44,51 @@ enum work {
 	WORK_IN_BROWSER = 1 << 13,     /* replies: a browser makes the requests */
 };
 
-/* Only `name`, work() and add() are required. Without create(), `self` is the hunt's context. */
+/*
+ * The operations of a generator. Only `name`, work() and add() are required. Each gets the result of create() as
+ * `self`, or the hunt's context if there is no create().
+ */
 struct hunt_generator {
-	const char *name; /* also the prefix of its records in a corpus */
-	enum dimension dimension;
-	/* After the run without faults, whose result this is. */
+	const char *name;         /* for logs, and the prefix of its records in a corpus, so it must not change */
+	enum dimension dimension; /* what it varies; a retest runs only the generators of its find's dimensions */
+	/*
+	 * Returns the generator's state. It is called once the run without faults has passed with the result `first`.
+	 */
 	void *(*create)(struct hunt_context *h, const struct run_result *first);
 	/*
 	 * Returns flags of enum work for what the generator could add to the run. t->lead is NULL if it would be the
 	 * lead. It changes nothing, and makes no guess about the system: those belong in the table of draw.c.
 	 */
 	unsigned (*work)(void *self, const struct recipe *t);
-	/* Adds its choice, from t->from_ns on, and returns whether it had one. Only the lead may change t->state. */
+	/*
+	 * Adds the generator's next choice to the recipe, with no effect before t->from_ns. Returns whether it has
+	 * added anything. Only the lead may change t->state.
+	 */
 	bool (*add)(void *self, struct recipe *t);
-	/* Applies its members of t->options to the run's configuration, whoever has added them. */
+	/*
+	 * Applies the generator's members of t->options to the run's configuration. It is called for every run after
+	 * the first, because a recipe from the corpus may have such members too.
+	 */
 	void (*configure)(void *self, struct recipe *t, struct run_config *cfg);
-	/* Sees the result of every run, also of the first. Returns the number of new behaviours. */
+	/* Learns from the result of every run, including the first. Returns the number of new behaviours. */
 	size_t (*learn)(void *self, struct recipe *t, const struct run_result *res);
-	/* After learn(): the syscalls for which it pays as the lead. Without this, all after a shared start-up. */
+	/*
+	 * Returns the cost, in syscalls, that the generator is charged for a run that it has led. It is called after
+	 * learn(). The default is all syscalls after a shared start-up.
+	 */
 	double (*cost)(void *self, const struct recipe *t, const struct run_result *res);
-	/* A run that it leads, and that was too costly when learn() saw it, has been finished. */
+	/* Learns from the full result of a run that it has led, if learn() saw that run stopped for its cost. */
 	void (*learn_end)(void *self, struct recipe *t, const struct run_result *res);
-	/* Any trial is over, with or without a result. */
+	/* Ends the generator's bookkeeping for a trial, with or without a result. It is called whoever has led it. */
 	void (*release)(void *self, struct recipe *t);
-	/* The next record to add to the corpus, or NULL. Called after each run. */
+	/* Returns the next record to add to the corpus, or NULL. After each run, it is called until it returns NULL. */
 	json_t *(*save)(void *self);
-	/* A record of an earlier hunt with the same options, after the first run. It may be stale or damaged. Returns
-	 * the number of behaviours that it adds. */
+	/*
+	 * Reads a record that save() made in another hunt with the same options. The record may be stale or damaged.
+	 * Returns the number of behaviours that it adds.
+	 */
 	size_t (*load)(void *self, const json_t *record);
+	/* Adds what the generator has and has not tested to the hunt's summary. */
 	void (*describe)(void *self, struct hunt_scope *scope);
 	void (*destroy)(void *self);
 };

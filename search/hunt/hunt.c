@@ -24,14 +24,21 @@
 /* A shard reads the corpus at most once a second, and spends at most a twentieth of its time on that. */
 enum { REFRESH_MS = 1000, REFRESH_COST_FACTOR = 20 };
 
-/* A failure that half of all seeds show is taken for a permanent one in 1 of 256 hunts. */
+/*
+ * The further seeds to try if the run without faults fails. With these, a failure that half of all seeds show is taken
+ * for a permanent one in 1 of 256 hunts.
+ */
 enum { OTHER_SEEDS = SEEDS_BEFORE_NOISE - 1 };
 
-/* So many repetitions of unexplained failures, besides one for each job, show that searching on is of little use. */
+/*
+ * The search pauses once so many repetitions of unexplained failures wait, besides one for each job, because searching
+ * on is then of little use.
+ */
 enum { REPETITIONS_MAX = 8 };
 
 enum { TEST_NAME_MAX = 48 };
 
+/* Lets a shard load what other shards have added to the corpus, if that is due. */
 static void refresh(struct hunt *h, struct search *search)
 {
 	const int64_t start = sweep_now_ms();
@@ -42,15 +49,19 @@ static void refresh(struct hunt *h, struct search *search)
 	h->refresh_ms = start + MAX((sweep_now_ms() - start) * REFRESH_COST_FACTOR, (int64_t)REFRESH_MS);
 }
 
-/* Only a run shows whether a script uses `simrun workload`, for whose set-up faults can wait. */
+/*
+ * Returns whether faults could wait for the set-up of a `simrun workload` in the script, because no option has settled
+ * that. Only a run shows whether the script has one.
+ */
 static bool may_wait_for_setup(const struct run_options *o)
 {
 	return !o->scenario.faults_after_setup && !o->scenario.templates.dir && !o->faults.plan.n;
 }
 
 /*
- * Recording messages adds a third to the first run. That pays for the client of a dependency, whose finds mostly have
- * the first run's seed, and are compared with it.
+ * Returns whether the scenario declares a dependency. The first run then records its messages, which adds a third to
+ * its cost. That pays because the finds of a dependency's client mostly have the first run's seed, and are compared
+ * with it.
  */
 static bool has_dependency(const struct scenario *sc)
 {
@@ -130,7 +141,10 @@ char *hunt_unused_path(const char *test, uint32_t tag, uint64_t seed, uint64_t r
 	return path;
 }
 
-/* Tests that share their loading have one seed and may be hunted at once, so their whole names must count. */
+/*
+ * Returns a new path for the directory of this run. Tests that share their loading have one seed and may be hunted at
+ * once, so their paths get a hash of the whole name.
+ */
 static char *unused_path(const struct hunt *h, uint64_t run)
 {
 	const char *test = h->o->run.cfg.test;
@@ -138,7 +152,10 @@ static char *unused_path(const struct hunt *h, uint64_t run)
 	return hunt_unused_path(test, h->o->shares_loading ? (uint32_t)mix_text(0, test) : 0, h->seed, run);
 }
 
-/* A hunt's runs have plans, in which the supervisor cannot tell the faults of -fault from the others. */
+/*
+ * Adds a warning to a passing run for each fault of -fault that had no effect. The supervisor cannot do that in a hunt,
+ * because it gets one plan with the user's faults and the hunt's.
+ */
 static void warn_of_idle_faults(const struct hunt *h, struct trial *t)
 {
 	const struct fault_config *given = &h->o->run.faults;
@@ -156,7 +173,10 @@ static void warn_of_idle_faults(const struct hunt *h, struct trial *t)
 	plan_clear(&applied);
 }
 
-/* The run that -until-output looks for is kept as it is, because a shrunk run might not print the line. */
+/*
+ * Adds the run that printed the line of -until-output as a find. It is not shrunk, because a shrunk run might not print
+ * the line.
+ */
 static void add_match(struct hunt *h, struct trial *t, const char *dir)
 {
 	static char none[] = "";
@@ -168,7 +188,7 @@ static void add_match(struct hunt *h, struct trial *t, const char *dir)
 	folder_replay_command(&t->command, dir);
 }
 
-/* The run without faults has given the search its profile. */
+/* Gives triage and the pace the passing run without faults, and prints how many runs the budget allows. */
 static void begin_search(struct hunt *h, const struct trial *t)
 {
 	struct buf line = {0};
@@ -186,23 +206,28 @@ static void begin_search(struct hunt *h, const struct trial *t)
 	buf_clear(&line);
 }
 
-/* simrun flaky must not say after one run that a test always fails. */
+/*
+ * Returns whether a failure of the run without faults is worth trying under other seeds. With a watcher even a failed
+ * set-up is, because `simrun flaky` must not say after one run that a test always fails.
+ */
 static bool may_depend_on_seed(const struct hunt *h, const struct run_result *res)
 {
 	return verdict_status(res->cls) == STATUS_FAIL && !verdict_by_host(res) &&
 	       (h->o->watcher || !setup_cannot_work(res));
 }
 
+/* Handles a finished run; this is the callback source.result(). */
 static void result(void *ctx, struct trial *t)
 {
 	struct hunt *h = ctx;
 	char *dir = unused_path(h, t->run);
 	const struct recipe *recipe = t->user;
 
+	/* Count the run. */
 	turns_check_setup(h->turns, t);
 	if (t->cfg.records_control)
 		control_remember(h->controls, t);
-	if (t->control) /* it had another file system only for the sake of its branches */
+	if (t->control) /* the first run had another file system only for the sake of its branches */
 		t->cfg.disk = h->o->run.cfg.disk;
 	else
 		pace_add(&h->pace, t, recipe->start.shared_calls > 0);
@@ -211,13 +236,16 @@ static void result(void *ctx, struct trial *t)
 		reach_add_run(&h->en.reporter.reach, t);
 	costly_learn(&h->costly, t, h->o->watcher ? NULL : dir); /* a watcher only counts unfinished runs */
 	triage_count_avoided(&h->triage, t);
+	/* Give a failure to triage and to the corpus. */
 	if (outcome_is_bad(&t->res) && triage_add(&h->triage, t, dir) && search_profile(h->search))
 		retries_keep(search_retries(h->search), t);
 	if (t->res.cls == CLASS_PASS && !search_profile(h->search))
 		memory_begin(&h->memory, &h->o->run, t);
 	if (t->res.matched_output)
 		add_match(h, t, dir);
-	/* A recipe that has its faults already belongs to a branch or a costly run, which this one has repeated. */
+	/*
+	 * Let the search learn. If it has seen the recipe before, this run repeats a branch or finishes a costly run.
+	 */
 	if (recipe->applied) {
 		search_learn_end(turns_search_of(h->turns, t), t->user, &t->res, trial_applied(t));
 	} else if (turns_learn(h->turns, t)) {
@@ -227,6 +255,7 @@ static void result(void *ctx, struct trial *t)
 	memory_add_run(&h->memory, &t->res, h->en.tally.done);
 	if (t->control && t->res.cls == CLASS_PASS)
 		begin_search(h, t);
+	/* Tell the engine what to report and to keep. */
 	if (t->res.ended_early)
 		t->members = json_pack("{s:b}", "ended_early", true);
 	else if (t->res.shutdown == SHUTDOWN_SKIPPED)
@@ -245,13 +274,19 @@ static void result(void *ctx, struct trial *t)
 	free(dir);
 }
 
-/* The search must know the cost at once, or it would choose more such runs. */
+/*
+ * Lets the search learn from a run that was stopped for its cost, before it is finished. Otherwise the search would
+ * choose more such runs.
+ */
 static void set_aside(void *ctx, struct trial *t)
 {
 	turns_learn(((struct hunt *)ctx)->turns, t);
 }
 
-/* The next hunt's first run has another seed, and may pass by luck. Those of shards and suites keep theirs. */
+/*
+ * Returns whether the next hunt could miss this failure, so that the corpus must keep it. A failure of the first run
+ * counts if it may depend on the seed, because the next hunt has another. Shards and suites keep their seeds.
+ */
 static bool may_escape_next_hunt(const struct hunt *h, const struct trial *t)
 {
 	return search_profile(h->search) || (h->memory.corpus.tried && may_depend_on_seed(h, &t->res) &&
@@ -272,6 +307,7 @@ static void release(void *ctx, struct trial *t)
 
 /* ---- explaining ---- */
 
+/* Returns whether the hunt may start another run. It also notes in the tally if the time is over. */
 static bool may_go_on(struct hunt *h)
 {
 	struct tally *tally = &h->en.tally;
@@ -284,14 +320,17 @@ static bool may_go_on(struct hunt *h)
 	return !tally->time_over;
 }
 
-/* A failure without faults may depend on the schedule. The hunt then goes on from a seed that passes. */
+/*
+ * Runs without faults under further seeds until one passes, and restarts the search from that. A failure without faults
+ * may depend on the schedule.
+ */
 static void try_other_seeds(struct hunt *h)
 {
 	while (!h->flaky.len && h->other_seeds < OTHER_SEEDS && may_go_on(h)) {
 		const uint64_t seed = h->seed + ++h->other_seeds;
 
 		if (!triage_passes_with_seed(&h->triage, h->baseline, seed)) {
-			h->other_seeds -= deadline_has_passed(h->triage.deadline_ms); /* it may have been dropped */
+			h->other_seeds -= deadline_has_passed(h->triage.deadline_ms); /* the deadline may have cut it */
 			continue;
 		}
 		buf_addf(&h->flaky,
@@ -302,7 +341,10 @@ static void try_other_seeds(struct hunt *h)
 	}
 }
 
-/* Such a pass makes a test flaky, but the search needs a plain run to go on from. */
+/*
+ * Tries whether a test that failed under all seeds passes with short delays. Such a pass shows that it is flaky. The
+ * search does not go on from it, because it needs a plain run.
+ */
 static void try_other_timing(struct hunt *h)
 {
 	struct probe_request request = {.dir = h->baseline, .has_seed = true, .sched = h->o->run.cfg.sched};
@@ -315,7 +357,10 @@ static void try_other_timing(struct hunt *h)
 	}
 }
 
-/* A run that the host has ended would take as long again. */
+/*
+ * Replays a find that was not shrunk, to add its messages to its directory. A run that the host's time limit has ended
+ * gets only its last messages, because a whole replay would take as long again.
+ */
 static void add_conversation(struct hunt *h, struct find *find)
 {
 	const bool repeats = find->matched || (verdict_status(find->record.failure.cls) == STATUS_FAIL &&
@@ -331,7 +376,10 @@ static void add_conversation(struct hunt *h, struct find *find)
 	find_quote_faults(&find->record);
 }
 
-/* Only at the end, since a find may still get another run before. Finds with the same seed share one control. */
+/*
+ * Compares each find's messages with those of a run without faults. This waits until the end of the hunt, because a
+ * find may still get another run before. Finds with the same seed share one such run.
+ */
 static void compare_conversations(struct hunt *h)
 {
 	const int64_t began_ms = sweep_now_ms(), timeout_s = engine_time_limit_s(&h->o->run, h->source.usual_ms);
@@ -356,6 +404,10 @@ static void compare_conversations(struct hunt *h)
 	h->held_ms += spent_ms;
 }
 
+/*
+ * Does the next piece of explaining: other seeds for a failed first run, triage, or a find's messages. Returns false if
+ * there is none.
+ */
 static bool explain_next(struct hunt *h)
 {
 	struct trial *t;
@@ -398,7 +450,10 @@ static bool explain(void *ctx)
 	return worked;
 }
 
-/* A shard's journal, and a caller that watches, must get a failure at once. */
+/*
+ * Returns whether the run that confirms a failure may wait for its shrinking. It may not in a shard or with a watcher,
+ * which must get a failure at once.
+ */
 static bool confirms_later(void *ctx, const struct trial *t)
 {
 	const struct hunt *h = ctx;
@@ -413,7 +468,10 @@ static bool defers(void *ctx, const struct trial *t)
 
 /* ---- the whole ---- */
 
-/* Each shard is a hunt with its own seed. The first has the seed of the command. */
+/*
+ * Opens the journal if the hunt is a shard, and gives it its own seed. The first shard keeps the seed of the command.
+ * Returns 0, or -1 with *e.
+ */
 static int open_shard(struct hunt *h, struct err *e)
 {
 	struct run_options *o = &h->o->run;
@@ -468,7 +526,7 @@ static int hunt(struct hunt *h)
 				    .until_fail = o->until_fail};
 	h->en.more_tests = h->o->shares_loading;
 	h->en.reporter.announces_page = !h->o->watcher;
-	if (h->o->watcher) /* the suite has the verdict */
+	if (h->o->watcher) /* the watcher's command prints the verdict */
 		h->en.reporter.last_line.out = NULL;
 	h->en.tally.total = h->source.count;
 	h->en.tally.needs_match = o->cfg.until_output;

@@ -29,7 +29,10 @@ void hunt_announce_preset(struct hunt *h)
 	buf_clear(&kinds);
 }
 
-/* Whether to warn that a run goes on at `at_ms`. Without that, the hunt would seem to hang. */
+/*
+ * Returns true the first time that a hunt with -for has lasted `at_ms`, unless it is quiet. The caller then warns of a
+ * long run, without which the hunt would seem to hang.
+ */
 static bool warns_once(const struct hunt *h, bool *has_warned, int64_t at_ms)
 {
 	if (*has_warned || h->o->watcher || h->o->run.quiet || !h->source.for_ms || h->en.tally.elapsed_ms < at_ms)
@@ -37,7 +40,10 @@ static bool warns_once(const struct hunt *h, bool *has_warned, int64_t at_ms)
 	return *has_warned = true;
 }
 
-/* The usual cause is a script that waits without a deadline for a server that has not started. */
+/*
+ * Warns once if the run without faults outlasts -for. The usual cause is a script that waits without a deadline for a
+ * server that has not started.
+ */
 static void warn_of_long_first_run(struct hunt *h)
 {
 	if (!warns_once(h, &h->warned_of_first_run, MAX(h->source.for_ms, (int64_t)LONG_FIRST_RUN_MS)))
@@ -60,7 +66,10 @@ static void warn_of_long_last_run(struct hunt *h)
 			 engine_time_limit_s(&h->o->run, h->source.usual_ms));
 }
 
-/* The symptom comes last, because a terminal cuts the line. A log gets it only once, in the final report. */
+/*
+ * Appends what triage is working on, for the status line. The symptom comes last, because a terminal cuts the line. A
+ * log gets the symptom only once, in the final report.
+ */
 static void describe_explaining(const struct triage *tr, struct buf *out)
 {
 	if (!isatty(STDERR_FILENO)) {
@@ -96,7 +105,7 @@ static void add_counts(const struct hunt *h, struct buf *out)
 		buf_addf(out, "  %zu distinct failures", finds);
 }
 
-/* Only -for gives a countdown: an estimate from -runs would go up with every find. */
+/* Shows the status line. Only -for gives it a countdown, because an estimate from -runs would rise with every find. */
 void hunt_show_progress(void *ctx)
 {
 	struct hunt *h = ctx;
@@ -155,9 +164,9 @@ static void describe_search(struct hunt *h, struct reporter *r)
 		strvec_add(&r->blocked, scope.blocked);
 	r->lists_to = out->len;
 	if (!h->o->watcher) /* the command of a suite's test does not work alone */
-		r->next_reason = next_hunt_command(h->o, &r->faults,
-						   learns || tally->done < FEW_RUNS || explored_is_thin(&scope.explored),
-						   &r->next_command);
+		r->next_reason = next_hunt_command(
+			h->o, &r->faults, learns || tally->done < FEW_RUNS || explored_is_thin(&scope.explored),
+			&r->next_command);
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
 	if (verbose || !tally_bad(tally))
 		pace_describe_expenses(&h->pace, out);

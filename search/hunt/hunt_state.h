@@ -13,15 +13,15 @@
 
 struct watch {
 	struct map told;                               /* the failures and causes that were announced */
-	int64_t measure_ms, draft_ms, urgent_draft_ms; /* when each is due */
-	int64_t cost_ms;                               /* of the last drafts */
+	int64_t measure_ms, draft_ms, urgent_draft_ms; /* when the next measurement and drafts are due */
+	int64_t cost_ms;                               /* the CPU time that the last drafts took */
 };
 
 struct hunt {
 	struct hunt_options *o;
 	struct engine en;
 	struct source source;
-	struct search *search; /* with the usual values */
+	struct search *search; /* the search with the usual values of -vary */
 	struct turns *turns;
 	struct memory memory;
 	struct triage triage;
@@ -29,33 +29,33 @@ struct hunt {
 	struct watch watch;
 	struct costly costly;
 	bool explains;           /* explain() is running */
-	int64_t held_ms;         /* for which that has held up the search */
-	size_t completed;        /* the finds that add_conversation() has seen */
+	int64_t held_ms;         /* the time for which explaining has held up the search */
+	size_t completed;        /* the number of finds that add_conversation() has seen */
 	char *baseline;          /* the directory of a run without faults that has just failed; or NULL */
-	uint64_t other_seeds;    /* that were tried because the run without faults failed */
-	struct buf flaky;        /* the line on that, if one of them passed */
+	uint64_t other_seeds;    /* the number of seeds tried because the run without faults failed */
+	struct buf flaky;        /* the report's line about that failure, if one of those runs passed */
 	struct buf undecided;    /* the command that replays a run without faults that has no verdict */
-	struct journal *journal; /* of a shard; NULL */
-	json_t *controls;        /* see control_conversation() */
-	json_t *usual_output;    /* of the run without faults, if that has passed */
+	struct journal *journal; /* the journal of a shard; or NULL */
+	json_t *controls;        /* the messages of runs without faults, for control_conversation() */
+	json_t *usual_output;    /* the output of the run without faults, if that has passed */
 	int64_t refresh_ms;      /* when a shard reads the corpus next */
-	const char *walk;        /* as in struct hunt_scope */
+	const char *walk;        /* the summary's phrase on the walk; or NULL */
 	int64_t explained_ms;    /* when explain() last did some work */
 	bool warned_of_first_run, warned_of_last_run;
 	uint64_t seed;
-	uint64_t last_new_run; /* the last run that showed a new behaviour, */
-	int64_t last_new_ms;   /* and when it ended */
+	uint64_t last_new_run; /* the last run that showed a new behaviour */
+	int64_t last_new_ms;   /* when that run ended */
 };
 
-/* Before the first run: names the kinds of a default hunt that a preset leaves out. */
+/* Prints the kinds of a default hunt that the chosen preset leaves out. Call it before the first run. */
 void hunt_announce_preset(struct hunt *h);
-/* Before the first run: writes the first drafts of the reports. */
+/* Writes the first drafts of the reports, and prints the seed and the live page. Call it before the first run. */
 void hunt_begin_watch(struct hunt *h);
 /* Announces new failures and causes, and writes drafts if they are due. */
 void hunt_watch(struct hunt *h);
 /* Adds the present totals to the plots. */
 void hunt_measure(struct hunt *h);
-/* For source.progress(). */
+/* Shows the status line of the hunt `ctx`. It is the callback source.progress(). */
 void hunt_show_progress(void *ctx);
 /* After the last run: hands the finds and what was tested to the reporter, the journal and the watcher. */
 void hunt_conclude(struct hunt *h);

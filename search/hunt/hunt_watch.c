@@ -9,17 +9,20 @@
 #include <time.h>
 #include <unistd.h>
 
-/* A pause lasts at least so many times as long as the work before it. That of drafts also grows with the hunt. */
+/*
+ * The pause after a measurement or a draft is at least so many times the CPU time that it took. NEWS_COST_FACTOR
+ * applies when there is a new failure or cause to show.
+ */
 enum { COST_FACTOR = 100, NEWS_COST_FACTOR = 10 };
 enum { MEASURE_MS = 100, DRAFT_MIN_MS = 2000, DRAFT_MAX_MS = 30000, AGE_DIVISOR = 60 };
 
-/* Unlike wall-clock time, it does not grow while the hunt is suspended. */
+/* Returns the CPU time of this process. Unlike wall-clock time, that does not grow while the hunt is suspended. */
 static int64_t cpu_ms(void)
 {
 	return clock() / (CLOCKS_PER_SEC / 1000);
 }
 
-/* The i-th of the nqueued + 1 runs in triage, if it has a new symptom; or NULL. */
+/* Returns the i-th of the nqueued + 1 runs in triage if it has a new symptom, and otherwise NULL. */
 static struct trial *unexplained(const struct triage *tr, size_t i)
 {
 	struct trial *t = i ? tr->queue[i - 1] : tr->examined;
@@ -27,7 +30,7 @@ static struct trial *unexplained(const struct triage *tr, size_t i)
 	return t && t->dir && t->command.len && !t->known ? t : NULL;
 }
 
-/* Makes the next draft urgent the first time that it gets this key. */
+/* Brings the next draft of the reports forward, if this key of a failure or cause is new. */
 static void note_event(struct hunt *h, uint64_t key)
 {
 	if (map_increment(&h->watch.told, key) == 1)
@@ -53,7 +56,7 @@ static void note_cause(struct hunt *h, const struct find_record *f)
 	note_event(h, key);
 }
 
-/* Each symptom that has no find yet gets a provisional one. */
+/* Appends to `out` a provisional find for each symptom of the run that has no find yet. `t` may be NULL. */
 static void add_unexplained(const struct finds *finds, struct trial *t, struct finds *out)
 {
 	for (size_t g = 0; t && g < finds->groups.n; g++) {

@@ -12,18 +12,18 @@
 #include <string.h>
 
 enum {
-	WORDS_PER_RUN = 4, /* a thread has so many watchpoints */
-	PASS_BITS = 7,     /* a pass is at most 2^6 */
+	WORDS_PER_RUN = 4, /* the number of a thread's hardware watchpoints */
+	PASS_BITS = 7,     /* a switch fires at one of the first 2^6 accesses to its word */
 	FIRST_RUNS_PER_PROFILE = 6,
 	RUNS_PER_PROFILE_MAX = 48,
-	PAGES_PER_STOP = 64, /* comparing so many costs as much as a stop of a guest */
+	PAGES_PER_STOP = 64, /* comparing so many pages costs as much as one stop of a guest */
 };
 
-/* Longer than the 5 ms after which a CPython thread asks for the interpreter's lock, with a margin. */
+/* The bounds of a thread's hold. The least exceeds the 5 ms after which a CPython thread asks for the GIL. */
 #define HOLD_MIN_NS INT64_C(12000000)
 #define HOLD_MAX_NS INT64_C(100000000)
 
-/* The addresses of a profile are valid only in runs that begin as its own did. */
+/* The latest store profile, with its run's seed and policy. Its addresses are valid only in runs that begin alike. */
 struct aim {
 	struct store_profile profile;
 	struct store_profile_options options;
@@ -35,7 +35,7 @@ struct aim {
 
 struct jit_search {
 	struct hunt_context *h;
-	struct store_profile first; /* of the first run: its births */
+	struct store_profile first; /* has only the list of the threads that the first run started */
 	struct aim aim;
 	unsigned profiles, profiles_running;
 	uint64_t runs, words;
@@ -51,12 +51,12 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	h->has_hooks = js->first.has_hooks;
 	for (unsigned i = 0; i < js->first.nbirths; i++)
 		h->has_jit_threads |= js->first.births[i].generated;
-	if (!ARCH_X86_CODE) /* without watchpoints there is no work */
+	if (!ARCH_X86_CODE) /* without watchpoints, the generator has no work */
 		js->first.nbirths = 0;
 	return js;
 }
 
-/* NULL if the run takes no profile. */
+/* Returns the options of the run's store profile, or NULL if it takes none. */
 static const struct store_profile_options *profile_of(const struct recipe *t)
 {
 	return t->lead == &jit_generator ? t->state : NULL;
@@ -75,7 +75,7 @@ static unsigned work(void *self, const struct recipe *t)
 
 /* ---- profiles ---- */
 
-/* The time since the node's previous thread started. */
+/* Returns the time between the start of thread i and that of its node's previous thread, or of the run. */
 static int64_t gap_before(const struct store_profile *p, unsigned i)
 {
 	for (unsigned k = i; k-- > 0;)
@@ -85,8 +85,9 @@ static int64_t gap_before(const struct store_profile *p, unsigned i)
 }
 
 /*
- * A runtime and a test framework start their threads early, and a test starts its own together, after a pause. So the
- * threads under test are taken to be those after a long pause, and a late pause is preferred.
+ * Chooses the node and the time from which a store profile watches new threads. A runtime and a test framework start
+ * their threads early, and a test starts its own together, after a pause. So the threads under test are taken to be
+ * those after a long pause, and a late pause is preferred.
  */
 static void choose_threads(struct jit_search *js, struct store_profile_options *options)
 {
@@ -101,13 +102,14 @@ static void choose_threads(struct jit_search *js, struct store_profile_options *
 			continue;
 		best = score;
 		memcpy(options->node, birth->node, sizeof options->node);
-		options->born_ns = options->from_ns = birth->time_ns - gap / 2; /* times differ between seeds */
+		options->born_ns = options->from_ns = birth->time_ns - gap / 2; /* a margin for other seeds */
 	}
-	/* A server starts its threads once, and they work much later. */
+	/* A server starts its threads once, and they work much later, so its profile begins at a random time. */
 	if (js->h->has_targets)
 		options->from_ns = rng_range(&js->h->rng, options->born_ns, MAX(js->h->virtual_ns, options->born_ns));
 }
 
+/* Makes the run take a store profile. It mostly continues one whose budget ran out, and otherwise starts a new one. */
 static void choose_profile(struct jit_search *js, struct recipe *t)
 {
 	struct store_profile_options *options = t->state = xnew(struct store_profile_options);
@@ -121,7 +123,7 @@ static void choose_profile(struct jit_search *js, struct recipe *t)
 		last->profile.exhausted_ns = 0;
 	} else {
 		choose_threads(js, options);
-		/* Each change of thread costs a comparison, and this policy makes the fewest. */
+		/* Each context switch costs a comparison of memory, and the policy PCT makes the fewest. */
 		if (t->sched == SCHED_POLICY_AUTO && js->profiles % 4 != 3)
 			t->sched = SCHED_POLICY_PCT;
 	}
@@ -139,7 +141,10 @@ static double word_weight(const struct aim *aim, unsigned i)
 	return aim->profile.words[i].weight / (tries * tries);
 }
 
-/* The runtime's own shared words are many, but they are in few mappings. So a mapping counts only by its best word. */
+/*
+ * Returns the index of a random shared word, preferring the less tried. The runtime's own shared words are many but lie
+ * in few mappings, so each mapping weighs only as much as its best word.
+ */
 static unsigned choose_word(struct jit_search *js)
 {
 	struct aim *aim = &js->aim;
@@ -172,8 +177,9 @@ static void add_switch(json_t *list, const struct shared_word *w, int thread, in
 }
 
 /*
- * A hold lets the second thread run through the code that the first has yet to reach, which would waste the run's later
- * switches. So with several words, both threads are held at each.
+ * Repeats the profile's run with holds at one or several shared words. A hold lets the second thread run through the
+ * code that the first has yet to reach, which would waste the later switches. So with several words, both threads are
+ * held at each.
  */
 static void choose_switches(struct jit_search *js, struct recipe *t)
 {

@@ -1,4 +1,4 @@
-/* What only a run with a start-up of its own can vary: -syscall-cost, -disk-cost and the file system. */
+/* The generator for -syscall-cost, -disk-cost and the file system. Only a run with its own start-up can vary those. */
 #include "search/hunt/generator.h"
 
 #include "base/mem.h"
@@ -30,7 +30,10 @@ static unsigned work(void *self, const struct recipe *t)
 	return t->start.is_own && !t->granted && !(h->given & DIMENSION_COSTS) && !h->aim ? WORK_NEW : WORK_NONE;
 }
 
-/* The other runs with faults have posix, which allows every state that ext4 does. */
+/*
+ * Chooses random costs of syscalls and of the disk. Half of the runs also get the command's own file system instead of
+ * posix, which the other runs have because it allows every state that ext4 does.
+ */
 static bool add(void *self, struct recipe *t)
 {
 	struct hunt_context *h = ((struct cost_search *)self)->h;
@@ -45,11 +48,12 @@ static bool add(void *self, struct recipe *t)
 	return true;
 }
 
+/* Reads the recipe's costs. Returns false if it has none, or they are out of range. */
 static bool costs_of(const struct recipe *t, json_int_t *syscall_ns, json_int_t *disk_ns)
 {
 	json_t *costs = json_object_get(t->options, "costs");
 
-	/* A trial from a corpus may be damaged. */
+	/* The values are checked, because a recipe from a corpus may be damaged. */
 	return costs && !json_unpack(costs, "[I,I]", syscall_ns, disk_ns) && *syscall_ns >= HEALTHY_SYSCALL_MIN_NS &&
 	       *syscall_ns <= HEALTHY_SYSCALL_MAX_NS && *disk_ns >= 0 && *disk_ns <= HEALTHY_DISK_MAX_NS;
 }

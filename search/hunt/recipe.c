@@ -46,14 +46,17 @@ bool recipe_is_mixed(const struct recipe *t)
 	return t->generators & (t->generators - 1);
 }
 
-/* A fault's own random choices depend on its id, so no two trials share one. */
+/*
+ * Adds the fault under an id that has the trial's number. A fault's own random choices depend on its id, so two trials
+ * must not share one.
+ */
 const char *recipe_add_fault(struct recipe *t, struct fault_spec *spec, int64_t time_ns)
 {
 	char prefix[48];
 
 	snprintf(prefix, sizeof prefix, "%.24s-%" PRIu64, *spec->id ? spec->id : spec->kind->name, t->number);
 	snprintf(spec->id, sizeof spec->id, "%s-%u", prefix, (unsigned)t->plan.n + 1);
-	if (plan_lookup(&t->plan, spec->id)) /* as in a plan from the corpus */
+	if (plan_lookup(&t->plan, spec->id)) /* a plan from the corpus may have this id already */
 		plan_name(&t->plan, spec, prefix);
 	if (!t->first_fault_ns || time_ns < t->first_fault_ns)
 		t->first_fault_ns = MAX(time_ns, (int64_t)1);
@@ -86,7 +89,7 @@ void recipe_count_from_setup(struct recipe *t, size_t first, int64_t from_ns, in
 		moved.at_ns = VCLOCK_NEVER;
 		moved.trigger = (struct fault_trigger){.type = TRIGGER_EVENT, .text = xstrdup(SETUP_EVENT)};
 		fault_spec_put(&moved, "lag", (MAX(timed->at_ns - end_ns, (int64_t)0) / NS_PER_US + 1) * NS_PER_US);
-		if (fault_spec_check(&moved, &(struct err){0}) < 0) { /* it takes no such trigger */
+		if (fault_spec_check(&moved, &(struct err){0}) < 0) { /* the kind cannot be triggered by an event */
 			fault_spec_clear(&moved);
 			continue;
 		}

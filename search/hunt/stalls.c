@@ -18,36 +18,45 @@
 #include <stdlib.h>
 
 enum {
-	TRIES = 12,         /* of each timeout, after which stalls are stale */
-	SHORT_PERCENT = 60, /* of the stalls of a test that is known to fail with a long one */
+	TRIES = 12,         /* the stalls for each timeout, after which the work is stale */
+	SHORT_PERCENT = 60, /* the share of short stalls in a test that is known to fail with a long one */
 	REACH_AT_LEAST_NS = 500000000,
-	BACK_MAX = 64,       /* syscalls before a wait */
-	LONGEST_FACTOR = 10, /* timeouts are tried up to this many times the reach */
+	BACK_MAX = 64,       /* a stall begins up to this many syscalls before a wait */
+	LONGEST_FACTOR = 10, /* timeouts of up to so many times reach_ns() are tried */
 };
 
-/* Of every four stalls for a timeout, the others are those of a thread. */
+/*
+ * The stalls for one timeout cycle through TURNS variants. These name the positions in that cycle of a stall of the
+ * disk, of a whole process, and of a thread for longer or earlier. Position 0 stalls a thread at the wait.
+ */
 enum { DISK_TURN = 1, PROCESS_TURN = 2, REACH_TURN = 3, TURNS = 4 };
 
 struct stall_search {
 	const struct hunt_context *h;
-	struct rng rng; /* its own stream, so that the other generators choose the same with and without stalls */
-	struct stall_places places; /* of the first run; the timeouts beyond -max-stall come last */
-	uint64_t chosen;            /* runs with a stall */
-	size_t short_left;          /* the timeouts, from the first on, that get a short stall before all others */
+	struct rng rng; /* a separate stream, so that stalls do not change what the other generators choose */
+	struct stall_places places; /* the first run's waits and writes; timeouts beyond -max-stall are last */
+	uint64_t chosen;            /* the runs led so far, without those of short_left */
+	size_t short_left;          /* so many of the first timeouts still get a short stall before all else */
 	size_t nshort, nwithin;     /* how many timeouts are below a short stall, and below -max-stall */
 	struct {
 		uint64_t runs;
 		int64_t longest_ns;
-	} held[STALL_KINDS]; /* the stalls that held a thread */
+	} held[STALL_KINDS]; /* the stalls of each kind that took effect */
 };
 
-/* A longer stall is only listed. Among faults, pauses of nodes and threads have its place. */
+/*
+ * Returns whether the hunt tries no stall beyond -max-stall. A find that needs one would only be listed, and where
+ * faults have targets, pauses of nodes and threads test the same.
+ */
 static bool skips_long(const struct hunt_context *h)
 {
 	return h->skips_long_stalls || h->has_targets;
 }
 
-/* How long a stall may be if no timeout suggests its length. A low -max-stall must not hide what is only listed. */
+/*
+ * Returns how long a stall may be if no timeout suggests its length. Unless long stalls are skipped, that is at least
+ * REACH_AT_LEAST_NS, so that a low -max-stall does not hide the finds that are only listed.
+ */
 static int64_t reach_ns(const struct hunt_context *h)
 {
 	return skips_long(h) ? h->max_stall_ns : MAX(h->max_stall_ns, (int64_t)REACH_AT_LEAST_NS);
@@ -66,7 +75,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	ss->h = h;
 	stall_places_init(&ss->places, &h->options->cfg, first);
 	rng_init(&ss->rng, h->profile.seed, "hunt stalls");
-	if (h->focus) { /* the find has shown that a stall matters, perhaps near a much longer wait */
+	if (h->focus) { /* a retest tries all timeouts, since its find needs a stall */
 		stall_places_add_timeouts(&ss->places, &seen->run, 0, DURATION_MAX);
 		return ss;
 	}
@@ -119,8 +128,9 @@ static unsigned work(void *self, const struct recipe *t)
 }
 
 /*
- * A test may also poll, or sleep several times. Its real timeout is then in no syscall, so longer stalls are tried too.
- * The first for each timeout is -max-stall, which decides the verdict.
+ * Returns the length of a stall for this timeout: just past it, or a long one. A test may poll or sleep several times,
+ * so its real timeout may be in no syscall. Each timeout's first long stall is at least -max-stall, which decides the
+ * verdict.
  */
 static int64_t choose_length(struct stall_search *ss, const struct stall_timeout *timeout, bool first_try)
 {
@@ -128,10 +138,12 @@ static int64_t choose_length(struct stall_search *ss, const struct stall_timeout
 	const int64_t long_ns = ss->chosen <= ss->places.ntimeouts ? ss->h->max_stall_ns : reach_ns(ss->h);
 	const int64_t most_ns = ss->h->has_targets ? ss->h->max_stall_ns : INT64_MAX;
 
-	/* A long stall can still show a crash. */
+	/*
+	 * A test with a known margin mostly gets short stalls. It keeps some long ones, which can still show a crash.
+	 */
 	if (ss->short_left || (ss->h->likely && ss->h->likely->knows_margin && percent_chance(&ss->rng, SHORT_PERCENT)))
 		return short_ns(ss->h);
-	if (ss->h->focus) /* a longer one would count as a failure there */
+	if (ss->h->focus) /* in a retest, a stall beyond -max-stall would count as a failure */
 		return first_try || percent_chance(&ss->rng, 50) ? ss->h->max_stall_ns
 								 : MIN(past_ns, ss->h->max_stall_ns);
 	if (first_try || percent_chance(&ss->rng, 50))
@@ -139,7 +151,7 @@ static int64_t choose_length(struct stall_search *ss, const struct stall_timeout
 	return MIN(past_ns, most_ns);
 }
 
-/* `turn` counts the earlier stalls for the timeout. */
+/* Returns whether to stall the disk, a process or a thread. `turn` counts the earlier stalls for the timeout. */
 static enum stall_kind choose_kind(const struct stall_search *ss, uint64_t turn)
 {
 	if (turn % TURNS == DISK_TURN && (ss->places.syncs.n || ss->places.writes.n) && (stallable_nodes(ss->h) & 1) &&
@@ -156,8 +168,10 @@ static void stall_disk(struct stall_search *ss, const struct stall_timeout *time
 	stall_add_fault(&t->plan, at_ns, choose_length(ss, timeout, true));
 }
 
-/* The awaited thread may do its work just before the wait begins. So these turns go back from there, a few syscalls at
- * a time. */
+/*
+ * Returns a time slice that lies `turn` syscalls, modulo BACK_MAX, before a wait with this timeout. The awaited thread
+ * may do its work just before the wait begins.
+ */
 static struct stall_slice slice_before(struct stall_search *ss, const struct stall_timeout *timeout, uint64_t turn)
 {
 	struct stall_slice slice = stall_place_near(&ss->places, &ss->rng, timeout, true);
@@ -166,7 +180,10 @@ static struct stall_slice slice_before(struct stall_search *ss, const struct sta
 	return slice;
 }
 
-/* A switch that names no node can hit any, so with exemptions it names one of the others. */
+/*
+ * Makes this switch the recipe's stall. A switch without a node can hit any, so if some nodes are exempt, it gets the
+ * name of one of the others.
+ */
 static void add_switch(struct stall_search *ss, struct recipe *t, json_t *stall)
 {
 	const uint64_t nodes = stallable_nodes(ss->h);
@@ -189,7 +206,10 @@ static void stall_threads(struct stall_search *ss, const struct stall_timeout *t
 	add_switch(ss, t, stall_switch(slice, choose_kind(ss, turn), choose_length(ss, timeout, first_try)));
 }
 
-/* The short timeouts have already had a stall, so the others within -max-stall precede them. */
+/*
+ * Returns the timeout whose turn it is. The short timeouts have already had a stall, so the others within -max-stall
+ * precede them.
+ */
 static const struct stall_timeout *next_timeout(const struct stall_search *ss)
 {
 	const size_t i = ss->chosen % ss->places.ntimeouts;
@@ -197,6 +217,7 @@ static const struct stall_timeout *next_timeout(const struct stall_search *ss)
 	return &ss->places.timeouts[i < ss->nwithin ? (i + ss->nshort) % ss->nwithin : i];
 }
 
+/* Repeats the first run with one stall for the next timeout. */
 static void lead(struct stall_search *ss, struct recipe *t)
 {
 	const struct stall_timeout *timeout = next_timeout(ss);
@@ -215,7 +236,10 @@ static void lead(struct stall_search *ss, struct recipe *t)
 		stall_threads(ss, timeout, turn, t);
 }
 
-/* A restarted node has most of the time slices until it has loaded and recovered. */
+/*
+ * Adds a stall of a thread to another generator's run, in a node's recovery or near a timed wait. A restarted node gets
+ * most time slices until it has recovered, so one of the next slices is likely to be its own.
+ */
 static void join(struct stall_search *ss, struct recipe *t)
 {
 	const int64_t startup_calls =

@@ -14,20 +14,20 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Costs are in syscalls. */
+/* The constants of the account of start-ups. Costs are in syscalls. */
 enum {
-	SANDBOX_COST = 400, /* of a run from the beginning, before its first syscall */
+	SANDBOX_COST = 400, /* the cost of a run that is no branch, before its first syscall */
 	BRANCH_COST = 100,
-	BRANCHES_PER_STARTUP = 32, /* a branch also pays for copying processes and files, which grow with start-up */
-	PRICE_FACTOR = 4,          /* new start-ups get a fifth of the cost */
-	FREE_COST = 12000,         /* of the first start-ups, if they are cheap and their end is a guess */
+	BRANCHES_PER_STARTUP = 32, /* a branch costs this fraction of a start-up, for copying processes and files */
+	PRICE_FACTOR = 4,          /* the price in multiples of the cost, so new start-ups get a fifth of the hunt */
+	FREE_COST = 12000,         /* the budget of the first start-ups, if they are cheap and their end is a guess */
 	CHEAP_COST = 4 * SNAPSHOT_GAIN,
-	LADDER_PARTS = 12, /* at most; snapshots divide the first run into so many */
+	LADDER_PARTS = 12, /* snapshots divide the first run into at most so many parts */
 };
 
 static const char entry_id[] = "after-start-up";
 
-/* What must be equal for runs to share a start. */
+/* The options that must be equal for runs to share a start-up. */
 struct shape {
 	enum sched_policy sched;
 	enum preempt_level preempt;
@@ -36,30 +36,30 @@ struct shape {
 	unsigned runtime_hooks;
 };
 
-/* The start that new trials of one job and shape share at present. */
+/* The start-up that new trials of one job and one shape share at present. */
 struct start {
 	unsigned job;
 	struct shape shape;
-	json_t *shared; /* {"seed", "end_ns"}, as in trial.options; NULL: none yet */
+	json_t *shared; /* {"seed", "end_ns"}, as in a recipe's option "start"; NULL: there is none yet */
 };
 
 struct starts {
 	struct hunt_context *h;
 	const struct run_options *options;
 	bool pays, had_thread_profile;
-	struct startup_end first; /* of the run without faults */
+	struct startup_end first; /* where start-up ended in the run without faults */
 	int64_t startup_cost, rest_cost;
 	int64_t credit, price;   /* the account, and what a new start-up takes from it */
-	uint64_t paid, loadings; /* start-ups so far; the latter are those of only_loads */
-	uint64_t exposed_runs;   /* that could have faults in start-up, with hunt_context.spares_startup */
+	uint64_t paid, loadings; /* the own start-ups so far, and those of them with only_loads */
+	uint64_t exposed_runs;   /* the runs for which hunt_exposes_startup() was true */
 	/* A test runner loads several tests, whose hunts can share its start-ups; see starts_choose(). */
 	bool may_share_loading, shares_loading;
 	unsigned job;
-	struct start of_first_run; /* every job begins with it */
+	struct start of_first_run; /* the first run's start-up, with which every job begins */
 	struct start *start;
 	size_t n;
-	json_t *by_seed;                      /* the starts of trials whose seed a generator may choose again */
-	uint64_t runs, shared_runs, own_runs; /* own: with a start-up that no earlier run had */
+	json_t *by_seed; /* the shared start-ups of profiled trials, whose seeds generators may repeat */
+	uint64_t runs, shared_runs, own_runs; /* an own run has a start-up that no earlier run had */
 };
 
 struct starts *starts_new(struct hunt_context *h, bool shares_loading)
@@ -88,6 +88,7 @@ void starts_use_job(struct starts *st, unsigned job)
 	st->job = st->h->has_profile ? job : 0;
 }
 
+/* Returns the index of the entry for the current job and the run's shape, and adds one if there is none. */
 static size_t start_of(struct starts *st, const struct run_config *cfg)
 {
 	const struct shape shape = {cfg->sched, cfg->preempt, cfg->disk, cfg->cpus, cfg->runtime_hooks};
@@ -139,13 +140,16 @@ static void snapshot_after_startup(const struct starts *st, struct recipe *t, in
 		snapshot_points_add(&t->start.points, end_ns);
 }
 
-/* Start-up ends at other times under other seeds. */
+/* Returns the earliest time at which start-up is expected to end under another seed: 90% of its first length. */
 static int64_t earliest_end_ns(const struct starts *st)
 {
 	return MAX(st->first.time_ns / 10 * 9, (int64_t)1);
 }
 
-/* The generators choose times in the run without faults, whose start-up ended at another time. */
+/*
+ * Shifts the hunt's timed faults after start-up by `by_ns`. The generators choose times in the run without faults,
+ * whose start-up ended at another time than the shared one.
+ */
 static void move_faults(const struct starts *st, struct recipe *t, int64_t by_ns)
 {
 	for (size_t i = st->options->faults.plan.n; i < t->plan.n; i++)
@@ -160,7 +164,10 @@ static void add_reseed(struct recipe *t, int64_t end_ns, struct run_config *cfg)
 	recipe_configure(t, cfg);
 }
 
-/* `shared` may come from a corpus. */
+/*
+ * Makes the run repeat the start-up `shared`, and switch to its own seed afterwards. Returns false if `shared` is NULL
+ * or invalid, as one from a corpus may be.
+ */
 static bool share(struct starts *st, struct recipe *t, json_t *shared, struct run_config *cfg)
 {
 	const char *text = json_string_value(json_object_get(shared, "seed"));
@@ -194,16 +201,19 @@ static bool has_fault_in_startup(const struct starts *st, const struct recipe *t
 	return false;
 }
 
-/* The first thread profile also counts the arrivals in the whole run. */
+/*
+ * Returns whether the run must execute start-up itself: it has a fault there, or takes the hunt's first thread profile,
+ * which counts the arrivals in the whole run.
+ */
 static bool tests_startup(const struct starts *st, const struct recipe *t, const struct run_config *cfg)
 {
 	return has_fault_in_startup(st, t) || (cfg->thread_profile && !st->had_thread_profile && !st->shares_loading);
 }
 
-/* The run keeps its seed, and later runs share its start-up. */
+/* Makes the run's start-up the one that later runs of the entry `index` share. The run keeps its own seed. */
 static void found(const struct starts *st, struct recipe *t, size_t index, struct run_config *cfg)
 {
-	/* Where the workload ends start-up, its time is too uncertain to keep switches out of it. */
+	/* The time of setup-complete is too uncertain to keep switches before it out, so such a run is not shared. */
 	if (st->first.said && json_array_size(cfg->switches) > json_array_size(st->options->cfg.switches))
 		return;
 	t->start.founds = index + 1;
@@ -213,8 +223,8 @@ static void found(const struct starts *st, struct recipe *t, size_t index, struc
 }
 
 /*
- * The hunts of a file's tests have one seed, and so the same series of start-ups. These get no switches, so one
- * snapshot of each serves all tests. Only every fourth start-up is the test's own.
+ * Chooses the seed and the start-up. The hunts of one file's tests have one seed, and so the same series of start-ups.
+ * These get no switches, so one snapshot of each serves all tests. Only every fourth start-up is the test's own.
  */
 void starts_choose(struct starts *st, struct recipe *t)
 {
@@ -226,7 +236,10 @@ void starts_choose(struct starts *st, struct recipe *t)
 		t->seed = 1 + mix_word(st->h->profile.seed, ++st->loadings) % SEED_LIMIT;
 }
 
-/* A run may also need a start-up that the hunt cannot afford. Such debts do not add up. */
+/*
+ * Takes the price of a start-up from the account. A run may need a start-up that the hunt cannot afford, but such debts
+ * do not add up.
+ */
 static void pay(struct starts *st, const struct recipe *t)
 {
 	st->credit = MAX(st->credit, (int64_t)0) - st->price;
@@ -235,9 +248,10 @@ static void pay(struct starts *st, const struct recipe *t)
 }
 
 /*
- * Each shape needs a start-up before its runs can share one. A start-up that the hunt spares is never replaced, because
- * a fault counts syscalls from the beginning of the run, and only the first run's counts are known. Others are, but
- * every third run from the beginning has its switches in start-up too.
+ * Lets a trial with a new seed share a start-up, or else pay for its own, which mostly becomes the shared one. Each
+ * shape needs a start-up before its runs can share one. A start-up that the hunt keeps free of faults is never
+ * replaced, because a fault counts syscalls from the beginning of the run, and only the first run's counts are known.
+ * Every third own start-up is not shared, so that it can have switches.
  */
 static void place_new_trial(struct starts *st, struct recipe *t, struct run_config *cfg)
 {
@@ -269,6 +283,10 @@ static bool is_worth_a_snapshot(const struct starts *st, int64_t length_ns)
 	return (double)length_ns / (double)st->h->virtual_ns * (double)st->h->calls >= SNAPSHOT_GAIN;
 }
 
+/*
+ * Asks for snapshots after start-up: just before the run leaves the one that it extends, or else before its faults and
+ * at even distances along the first run.
+ */
 static void snapshot_later_states(const struct starts *st, struct recipe *t)
 {
 	const int64_t parts = MIN(st->rest_cost / SNAPSHOT_GAIN, (int64_t)LADDER_PARTS);
@@ -287,6 +305,7 @@ static void snapshot_later_states(const struct starts *st, struct recipe *t)
 	}
 }
 
+/* Gives a trial the start-up of the run that it repeats, and asks for the snapshots that others can use. */
 static void place_repeating_trial(struct starts *st, struct recipe *t, const char *seed, struct run_config *cfg)
 {
 	json_t *shared = json_object_get(t->options, "start");
@@ -302,14 +321,17 @@ static void place_repeating_trial(struct starts *st, struct recipe *t, const cha
 	snapshot_later_states(st, t);
 }
 
-/* A run whose profile begins with it can neither continue from a snapshot, nor leave one that others could use. */
+/*
+ * Returns whether the run takes a profile from its very beginning. Such a run can neither continue from a snapshot, nor
+ * leave one that others could use.
+ */
 static bool profiles_startup(const struct run_config *cfg)
 {
 	return (cfg->thread_profile && !json_integer_value(json_object_get(cfg->thread_profile, "from_ns"))) ||
 	       (cfg->store_profile && !cfg->store_profile->born_ns);
 }
 
-/* Nothing is known about the program yet, so the run takes a snapshot wherever start-up may end. */
+/* Asks for a snapshot wherever the first run's start-up may end, because nothing is known about the program yet. */
 static void snapshot_first_run(const struct starts *st, struct snapshot_points *points, struct run_config *cfg)
 {
 	const bool has_setup = st->options->scenario.faults_after_setup;
@@ -333,7 +355,7 @@ void starts_configure(struct starts *st, struct recipe *t, struct run_config *cf
 {
 	char seed[24];
 
-	if (recipe_has_date(t)) { /* no other run could use its snapshots */
+	if (recipe_has_date(t)) { /* no other run could use the snapshots of a run at another date */
 		st->runs++;
 		return;
 	}
@@ -357,7 +379,7 @@ void starts_configure(struct starts *st, struct recipe *t, struct run_config *cf
 	st->own_runs += cfg->seed == t->seed && !t->repeats;
 	st->runs++;
 	st->had_thread_profile |= cfg->thread_profile != NULL;
-	cfg->observe |= st->pays; /* for the end of start-up; and all runs of a family must agree */
+	cfg->observe |= st->pays; /* shows the end of start-up; runs that share snapshots must agree on this */
 }
 
 /* ---- results ---- */
@@ -367,7 +389,7 @@ void starts_take_profile(struct starts *st)
 	const struct startup_end end = st->first = st->h->profile.seen.run.startup;
 	const bool is_known = end.said || end.served;
 
-	st->start[st->n - 1].shape.disk = st->h->usual_disk; /* the run had no fault that could tell */
+	st->start[st->n - 1].shape.disk = st->h->usual_disk; /* without faults, the file system made no difference */
 	st->startup_cost = SANDBOX_COST + (int64_t)end.calls;
 	st->rest_cost = BRANCH_COST + (int64_t)(st->h->calls - MIN(end.calls, st->h->calls));
 	/* Syscalls do not show what a start-up computes, so one with a known end counts as half of the run. */
@@ -375,11 +397,13 @@ void starts_take_profile(struct starts *st)
 		st->startup_cost = st->rest_cost + RUN_START_CALLS;
 	st->pays = is_known || st->startup_cost * 2 >= st->rest_cost;
 	st->shares_loading = st->may_share_loading && end.loaded && st->pays;
-	/* A program without threads or timers differs only by its random numbers, most of which it takes as it loads.
+	/*
+	 * A program without threads or timers gets cheaper start-ups: its runs differ only by random numbers, most of
+	 * which it takes as it loads.
 	 */
 	st->price = st->startup_cost * (end.has_work ? PRICE_FACTOR : 1);
 	st->credit = !end.has_work ? 2 * st->price : st->h->aim ? 0 : st->price / 4;
-	if (!is_known && !st->h->aim) /* noise gives the branches of a test their variety */
+	if (!is_known && !st->h->aim) /* a flaky test needs no free start-ups, since noise varies its branches */
 		st->credit = MAX(st->credit, (FREE_COST / st->startup_cost - 2) * st->price);
 }
 

@@ -12,19 +12,21 @@
 
 struct starts;
 
-/* `shares_loading` is that of hunt_options. It keeps the pointer. */
+/* Returns a new account of start-ups, which keeps the pointer `h`. `shares_loading` is that of hunt_options. */
 struct starts *starts_new(struct hunt_context *h, bool shares_loading);
-/* See search_use_job(). */
+/* Sets the job of -j that gets the next trials. Each job shares only its own start-ups. */
 void starts_use_job(struct starts *st, unsigned job);
-/* Before the generators add to the trial: gives it a seed, and decides whether it has a start-up of its own. */
+/* Gives the trial a seed, and decides whether it has a start-up of its own. Call it before the generators add. */
 void starts_choose(struct starts *st, struct recipe *t);
-/* After they have configured the run. */
+/*
+ * Makes the run share a start-up or pay for its own, and sets its snapshots. Call it after the generators' configure().
+ */
 void starts_configure(struct starts *st, struct recipe *t, struct run_config *cfg);
-/* After hunt_take_profile(). */
+/* Sets the price of a start-up, and decides whether sharing pays. Call it after hunt_take_profile(). */
 void starts_take_profile(struct starts *st);
-/* Sees every result, from that of the run without faults on. */
+/* Credits the account for a finished run, and records its start-up if later runs are to share that. */
 void starts_learn(struct starts *st, const struct recipe *t, const struct run_result *res);
-/* Whether most runs will skip start-up. */
+/* Returns whether most runs will skip start-up. */
 bool starts_are_shared(const struct starts *st);
 void starts_describe(const struct starts *st, struct hunt_scope *scope);
 void starts_free(struct starts *st);

@@ -16,7 +16,7 @@ enum { EARLY_RUNS = 6 }; /* so many of the runs that the generator leads are WOR
 
 struct late_class {
 	const struct event_class *cls;
-	int64_t at_ns[OBSERVED_SAMPLES]; /* of some of its syscalls after start-up */
+	int64_t at_ns[OBSERVED_SAMPLES]; /* the times of some of the class's syscalls after start-up */
 	unsigned n, tries;
 	bool was_late;
 };
@@ -28,7 +28,10 @@ struct syscall_search {
 	uint64_t runs;
 };
 
-/* Scripts sleep while their servers start, so only the syscalls after start-up count. */
+/*
+ * Returns the class with the times of its sampled syscalls after start-up. Earlier ones are left out, because scripts
+ * sleep while their servers start.
+ */
 static struct late_class late_class_of(const struct observed *seen, const struct event_class *cls)
 {
 	const bool has_later = cls->after_startup.count;
@@ -76,13 +79,16 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return ss;
 }
 
-/* A server's children come first. Most of the driver's are those of a shell, and come last. */
+/*
+ * Returns the class's place in the order, lowest first: by its tries, and then a server's children, file changes, and
+ * the driver's children. Most of those last are only a shell's.
+ */
 static unsigned rank_of(const struct late_class *late)
 {
 	return 3 * late->tries + (late->cls->kind != EVENT_CHILD ? 1 : late->cls->node ? 0 : 2);
 }
 
-/* The least tried class with a syscall from this time on; or NULL. */
+/* Returns the least tried class that has a syscall at or after `from_ns`, or NULL. */
 static struct late_class *next_class(const struct syscall_search *ss, int64_t from_ns)
 {
 	struct late_class *best = NULL;
@@ -108,7 +114,10 @@ static unsigned work(void *self, const struct recipe *t)
 	       (ss->h->has_targets && !next->cls->node ? WORK_IN_SCRIPT : 0);
 }
 
-/* The fault begins just after the previous syscall, so that it cannot hit an earlier one. */
+/*
+ * Adds a delay of one syscall of the next class. The fault begins just after the previous syscall, so that it cannot
+ * hit an earlier one.
+ */
 static bool add(void *self, struct recipe *t)
 {
 	struct syscall_search *ss = self;

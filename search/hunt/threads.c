@@ -15,10 +15,10 @@
 #include <string.h>
 
 enum {
-	PROFILE_COST = 1000,   /* of reading and patching the files for a profile, in stops */
-	SWITCHES_WEIGHT = 100, /* against preempt_weight() */
+	PROFILE_COST = 1000,   /* the cost of reading and patching the files for a profile, in guest stops */
+	SWITCHES_WEIGHT = 100, /* the weight of a run with aimed switches, against preempt_weight() */
 	EARLY_RUNS = 16,       /* so many of the runs that the generator leads are new work */
-	FRUITFUL_RUNS = 64,    /* the same, once one of them has failed */
+	FRUITFUL_RUNS = 64,    /* replaces EARLY_RUNS once one of those runs has failed */
 };
 
 struct thread_search {
@@ -29,10 +29,10 @@ struct thread_search {
 	uint64_t profile_cost, last_profile_cost;
 	unsigned profiles_running, stale_profiles;
 	int64_t exhausted_ns; /* when the first profile's budget ended; 0: it saw the whole run */
-	bool was_cut_short;   /* that was because of the hunt's budget */
+	bool was_cut_short;   /* the hunt's budget, and not the usual limit, ended the first profile */
 
-	bool has_failed; /* one of its own runs */
-	uint64_t runs;   /* that it has chosen */
+	bool has_failed; /* a run that this generator has led has failed */
+	uint64_t runs;   /* the runs that this generator has led */
 	uint64_t runs_with_switches, runs_with_preempt, runs_with_other_cpus;
 };
 
@@ -59,6 +59,7 @@ static void release(void *self, struct recipe *t)
 
 /* ---- switches and preemption ---- */
 
+/* Gives the recipe its own copy of its list of switches, and returns a picker that appends to that. */
 static struct pick pick_for(struct thread_search *ts, struct recipe *t)
 {
 	json_t *inherited = json_object_get(t->options, "switches");
@@ -74,6 +75,7 @@ static bool may_vary_cpus(const struct thread_search *ts)
 	return !(ts->h->given & DIMENSION_CPUS);
 }
 
+/* Adds switches as the lead. Half of the aimed runs repeat the seed under which their site was seen. */
 static void add_switches(struct thread_search *ts, struct recipe *t)
 {
 	struct pick p = pick_for(ts, t);
@@ -83,12 +85,14 @@ static void add_switches(struct thread_search *ts, struct recipe *t)
 		recipe_repeat(t, p.aimed_at->seed, 0);
 		t->cpus = p.aimed_at->cpus;
 	}
-	/* Each number of CPUs needs a start-up of its own, so there are only two more. */
+	/* Each number of CPUs needs a start-up of its own, so the need is rounded up to 8 or 32. */
 	if (p.cpus_needed > t->cpus && may_vary_cpus(ts))
 		t->cpus = p.cpus_needed <= 8 ? 8 : 32;
 }
 
-/* -preempt reaches what a profile does not see, above all generated code. It is slower, so the first runs go without.
+/*
+ * Returns the weight of a run with -preempt, against SWITCHES_WEIGHT. -preempt reaches what a profile does not see,
+ * above all generated code. It is slower, so the first runs go without it unless the profiles are known to miss code.
  */
 static unsigned preempt_weight(const struct thread_search *ts)
 {
@@ -105,7 +109,10 @@ static unsigned preempt_weight(const struct thread_search *ts)
 
 /* ---- choosing ---- */
 
-/* Go runs as many goroutines at once as it sees CPUs, and a held goroutine keeps its own. */
+/*
+ * Gives some runs another number of CPUs, and most runs of a Go program that has no target for faults. Go runs as many
+ * goroutines at once as it sees CPUs, and a held goroutine keeps its CPU.
+ */
 static void vary_cpus(struct thread_search *ts, struct recipe *t)
 {
 	struct candidate c = {.cfg.cpus = t->cpus};
@@ -116,9 +123,9 @@ static void vary_cpus(struct thread_search *ts, struct recipe *t)
 }
 
 /*
- * Profiles get a fixed share of the hunt's cost, and less once they show nothing new. The hunt's first run takes none:
- * a profile patches code, so that would not be the plain run. Every second one waits for a run with a restart, because
- * no other reaches the code of a recovery.
+ * Returns whether the run should take a thread profile. Profiles get a fixed share of the hunt's cost, and less once
+ * they show nothing new. The hunt's first run takes none, because a profile patches code. Every second profile waits
+ * for a run with a restart, because no other reaches the code of a recovery.
  */
 static bool profile_is_due(const struct thread_search *ts, const struct recipe *t)
 {
@@ -133,6 +140,7 @@ static bool profile_is_due(const struct thread_search *ts, const struct recipe *
 	return stops * (h->has_targets ? 50 : ts->stale_profiles < 3 ? 4 : 25) < h->budget.run_cost;
 }
 
+/* Makes the run take a thread profile, if the budget grants one. */
 static void add_profile(struct thread_search *ts, struct recipe *t)
 {
 	json_t *options;
@@ -149,7 +157,7 @@ static void add_profile(struct thread_search *ts, struct recipe *t)
 	/* Only a deep profile sees what the system's libraries do in shared mappings. */
 	if (ARCH_X86_CODE && ts->known.profiles % 4 == (ts->known.shared_mappings ? 1 : 3))
 		json_object_set_new(options, "deep", json_true());
-	/* A large program uses up the budget while it starts. */
+	/* A large program uses up the budget while it starts, so most of its later profiles begin at a random time. */
 	if (ts->exhausted_ns && percent_chance(&ts->h->rng, 80))
 		json_object_set_new(options, "from_ns",
 				    json_integer(rng_range(&ts->h->rng, ts->exhausted_ns / 2,
@@ -171,7 +179,10 @@ static unsigned work(void *self, const struct recipe *t)
 	return age | (ts->runs < EARLY_RUNS / 2 ? WORK_FIRST : 0) | (ts->known.profiles ? 0 : WORK_UNPROFILED);
 }
 
-/* Beside faults it holds a thread or two, often from a restart on. That patches as many instructions. */
+/*
+ * Adds one or two switches to a run that another generator leads, often from a node's restart on. They are few because
+ * each patches an instruction.
+ */
 static void add_few_switches(struct thread_search *ts, struct recipe *t)
 {
 	struct pick p = pick_for(ts, t);
@@ -228,6 +239,7 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 
 /* ---- learning ---- */
 
+/* Adds a thread profile to what is known, and counts its cost. Returns the number of new facts. */
 static size_t learn_profile(struct thread_search *ts, const struct recipe *t, const json_t *profile)
 {
 	const size_t news = knowledge_add(&ts->known, profile, (struct sighting){t->seed, t->cpus});
@@ -258,7 +270,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	ts->was_cut_short |=
 		ts->known.profiles == 1 && ts->exhausted_ns && json_object_get(t->thread_profile, "max_traps");
 	json_decref(result);
-	malloc_trim(0); /* every later run is a fork of this process, and its snapshots would keep the freed pages */
+	malloc_trim(0); /* later runs are forks of this process, and their snapshots would keep the freed pages */
 	return news;
 }
 

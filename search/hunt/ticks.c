@@ -52,7 +52,10 @@ static size_t nearest_untried(const struct tick_search *ts, int64_t id)
 	return nearest;
 }
 
-/* Every second run prefers the wall clock, because most other events are those of a runtime. */
+/*
+ * Removes and returns an untried tick: a random one, or in a retest the nearest to the find's. Every second run prefers
+ * a read of the wall clock, because most other events are those of a runtime.
+ */
 static struct tick take_untried(struct tick_search *ts)
 {
 	size_t i = rng_below(&ts->rng, ts->nuntried);
@@ -68,6 +71,7 @@ static struct tick take_untried(struct tick_search *ts)
 	return tick;
 }
 
+/* Repeats the first run: once only to list the possible ticks, and then with one of them at a time. */
 static bool add(void *self, struct recipe *t)
 {
 	struct tick_search *ts = self;
@@ -86,9 +90,9 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 	const struct run_options *o = ((const struct tick_search *)self)->h->options;
 	json_int_t id, fraction_ns;
 
-	if (t->lead && t->lead != &tick_generator) /* it extends such a run */
+	if (t->lead && t->lead != &tick_generator) /* another lead extends a run that had a tick */
 		json_object_del(t->options, "tick");
-	/* A trial from a corpus may be damaged. */
+	/* The values are checked, because a recipe from a corpus may be damaged. */
 	if (INPUT_GIVEN(o, ticks) || json_unpack(t->options, "{s:[I,I]}", "tick", &id, &fraction_ns) || id <= 0 ||
 	    id > TICK_NONE || fraction_ns < 0 || fraction_ns > NS_PER_S)
 		return;

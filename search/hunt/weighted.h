@@ -6,13 +6,13 @@
 
 #include <stdbool.h>
 
-/* A probability above 1 counts as 1. */
+/* Returns true with this probability. A probability above 1 counts as 1. */
 static inline bool random_chance(struct rng *r, double probability)
 {
 	return (double)(rng_u64(r) >> 11) * 0x1p-53 < probability;
 }
 
-/* True if this alternative replaces the one chosen so far. *total starts at 0. */
+/* Offers one alternative, and returns true if it replaces the one chosen so far. *total sums the weights, from 0. */
 static inline bool weighted_offer(struct rng *r, double *total, double weight)
 {
 	*total += weight;

@@ -69,7 +69,10 @@ static size_t value_of_faults(const char *options)
 	return value;
 }
 
-/* Appends the options with these further kinds. They go first, since settings take the commas that follow them. */
+/*
+ * Appends the options, with `kinds` added to their -faults. The kinds go first in that list, since a kind's settings
+ * take the commas that follow them.
+ */
 static void add_options(const char *options, const struct buf *kinds, struct buf *out)
 {
 	const size_t at = value_of_faults(options);
@@ -88,8 +91,9 @@ const char *next_hunt_command(const struct hunt_options *hunt, const struct faul
 	const struct run_options *o = &hunt->run;
 	struct buf further = {0};
 	struct run_options program = *o;
-	const char *reason = is_incomplete ? "the search is incomplete; the report lists what it has not tested yet"
-					   : "a hunt is only a sample, and a longer one tries more timings and combinations";
+	const char *reason = is_incomplete
+				     ? "the search is incomplete; the report lists what it has not tested yet"
+				     : "a hunt is only a sample, and a longer one tries more timings and combinations";
 	char stall[32];
 
 	if (!is_incomplete)

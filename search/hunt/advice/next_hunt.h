@@ -6,8 +6,9 @@
 #include "search/hunt/hunt.h"
 
 /*
- * Appends the command: a longer hunt if this one `is_incomplete`, else one with a kind of fault that was
- * not tried. If no kind is left, it is a longer hunt again. Returns the reason for the choice, as a static clause.
+ * Appends the command to suggest next: a longer hunt if this one `is_incomplete`, and otherwise one with a kind of
+ * fault that was not tried. If no kind is left, it is a longer hunt again. Returns the reason for the choice, as a
+ * static clause.
  */
 const char *next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool is_incomplete,
 			      struct buf *out);

@@ -11,9 +11,9 @@
 #include <string.h>
 
 enum { ENOUGH_RUNS = 10 };
-/* A hunt whose runs are this quick needs no advice on speed. */
+/* A hunt whose average run is quicker than this gets no advice on speed. */
 enum { QUICK_RUN_MS = 100 };
-/* Runs with faults differ much in their cost, and the estimate comes from a few of them. */
+/* The factor of safety for a suggested -for. Runs with faults differ much in cost, and the estimate has few of them. */
 static const double margin = 2;
 
 /* Rounds up to two significant digits. */
@@ -67,7 +67,7 @@ void pace_begin(struct pace *p, const struct run_options *o, const struct run_re
 	p->first_ops = res->ops.all;
 	add_expenses(p, res);
 	shared = shares_startup ? (double)p->startup.calls / (double)(res->calls + 1) : 0;
-	run_ms = (double)p->first_ms * (1 - shared * 0.8 + o->check) / (double)o->jobs; /* some runs start again */
+	run_ms = (double)p->first_ms * (1 - shared * 0.8 + o->check) / (double)o->jobs; /* some runs repeat start-up */
 	runs = 1 + ceil(fmax((double)o->for_s * 1000 - (double)p->first_ms, 0) / run_ms);
 	buf_adds(out, "a run without faults takes ");
 	add_time(out, (double)p->first_ms);
@@ -148,7 +148,7 @@ void pace_describe_startups(const struct pace *p, const struct run_options *o, b
 			 p->startup.calls, p->first_calls);
 }
 
-/* Begins the line on an expense, if it deserves one. */
+/* Begins a "slow:" line and returns true if the expense took over a third of the time, and the runs are not quick. */
 static bool add_share(const struct pace *p, const struct expense *x, struct buf *out)
 {
 	if (3 * x->ns <= p->observed_ns || p->first_ms + p->ms < (int64_t)(p->runs + 1) * QUICK_RUN_MS)

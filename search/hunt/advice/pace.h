@@ -6,28 +6,31 @@
 #include "engine/trial/tally.h"
 #include "run/observed.h"
 
-/* Why a run has executed a start-up again. */
+/* The reasons for which a run executes a start-up again. */
 enum repetition { REPEATED_NO_BRANCH, REPEATED_BY_CHOICE, REPEATED_RESTART, REPETITIONS };
 
 enum { PACE_PROGRAMS = 8 };
 
 struct pace {
-	/* Of the run without faults. */
+	/* Measurements of the run without faults. */
 	struct startup_end startup;
 	uint64_t first_calls, first_ops;
 	int64_t first_ms;
-	/* Of the later runs. */
+	/* Sums over the later runs. */
 	uint64_t runs, branches, executed, repeated[REPETITIONS]; /* the last two count syscalls */
 	int64_t ms;
-	/* Of all observed runs. A count is the greatest of one run. */
+	/* Where the time of all observed runs went. An expense's count is the greatest of any one run. */
 	int64_t observed_ns;
 	struct expense programs[PACE_PROGRAMS], caches[CACHE_KINDS];
 };
 
-/* The run without faults has passed. Appends a line without its end on what the budget allows. */
+/*
+ * Starts the measurements from the passing run without faults. Appends a line, without a newline, on how many runs the
+ * budget allows.
+ */
 void pace_begin(struct pace *p, const struct run_options *o, const struct run_result *res, bool shares_startup,
 		struct buf *out);
-/* `shares_startup`: the run has the start-up of an earlier one, so it could have been a branch. */
+/* Adds the cost of a later run. `shares_startup` says that it repeats a start-up, so it could have been a branch. */
 void pace_add(struct pace *p, struct trial *t, bool shares_startup);
 /* Appends a line if the time ran out before a pass could mean much. */
 void pace_describe_shortfall(const struct pace *p, const struct run_options *o, const struct tally *tally,

@@ -17,12 +17,15 @@ struct date_search {
 	struct rng rng;
 	struct calendar calendar;
 	struct strvec unknown_zones;
-	int64_t first_s, last_s; /* the workload, since the start of the run */
+	int64_t first_s, last_s; /* when the workload begins and ends, in seconds since the start of the run */
 	uint64_t runs;
 	uint64_t crossed; /* a bit for each boundary that a passing run has crossed */
 };
 
-/* `flaky` chooses the dates of its tests itself. */
+/*
+ * Returns whether this hunt may change the date. It may not in a retest, if the user has set the date, or under `simrun
+ * flaky`, which chooses the dates of its tests itself.
+ */
 static bool may_vary(const struct hunt_context *h)
 {
 	return !(h->given & DIMENSION_DATES) && !h->focus && !h->likely && !h->options->cfg.test;
@@ -59,7 +62,10 @@ static unsigned work(void *self, const struct recipe *t)
 	return ds->runs < ds->calendar.n ? WORK_NEW : ds->calendar.n ? WORK_STALE : WORK_NONE;
 }
 
-/* The first round has each boundary in the middle third of the workload. */
+/*
+ * Repeats the first run at a date at which it crosses the next boundary. A boundary's first try falls into the middle
+ * third of the workload, and later ones anywhere in it.
+ */
 static bool add(void *self, struct recipe *t)
 {
 	struct date_search *ds = self;
@@ -74,7 +80,10 @@ static bool add(void *self, struct recipe *t)
 	return true;
 }
 
-/* A trial from a corpus may be damaged, or older than the program's files. */
+/*
+ * Sets the run's start date from the recipe. It drops a date that is invalid or older than the program's files, as one
+ * from a corpus may be.
+ */
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
 	const struct hunt_context *h = ((const struct date_search *)self)->h;
@@ -91,7 +100,10 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 	cfg->epoch_s = epoch_s;
 }
 
-/* A run that fails because something has expired has not tested its boundary. */
+/*
+ * Marks the boundaries that a passing run has crossed. A failing run does not count, because it may have failed for an
+ * expiry before its boundary.
+ */
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct date_search *ds = self;

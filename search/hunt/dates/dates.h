@@ -5,9 +5,9 @@
 #include "engine/find/lines.h"
 #include "search/hunt/generator.h"
 
-/* Whether the hunt has given the run another date. */
+/* Returns whether the hunt has given the run another date. */
 bool recipe_has_date(const struct recipe *t);
-/* If so, adds a note on what the run crosses. */
+/* Adds a line to a find that names the calendar boundary which the run crosses, if the hunt has changed its date. */
 void recipe_describe_date(const struct recipe *t, struct find_lines *out);
 
 #endif

@@ -20,7 +20,7 @@ void costly_limit(const struct costly *c, const struct run_options *o, struct tr
 		const struct fault_kind *kind = entry->spec.kind;
 
 		if (kind->flags & KIND_GENERATOR)
-			return; /* it is meant to be long */
+			return; /* a run that chooses its own faults is meant to be long */
 		if (fault_kind_has(kind, "downtime"))
 			startups += entry->spec.when.last > entry->spec.when.first ? USUAL_FACTOR : 1;
 	}
@@ -32,7 +32,7 @@ void costly_limit(const struct costly *c, const struct run_options *o, struct tr
 void costly_learn(struct costly *c, struct trial *t, const char *dir)
 {
 	if (t->control)
-		c->first_calls = MAX(c->first_calls, t->res.calls); /* each combination of -vary has one */
+		c->first_calls = MAX(c->first_calls, t->res.calls); /* each combination of -vary has a first run */
 	if (t->control || outcome_of(&t->res) == OUTCOME_PASSED) {
 		c->runs++;
 		c->calls += recipe_own_calls(t->user, &t->res);

@@ -8,14 +8,17 @@
 
 struct costly {
 	uint64_t first_calls;
-	uint64_t runs, calls; /* of the runs that have ended, without shared start-ups */
+	uint64_t runs, calls; /* the passed runs, and their syscalls without shared start-ups */
 	uint64_t unfinished;
-	struct strvec listed; /* a line for each of the first of those */
+	struct strvec listed; /* a line of the summary for each of the first unfinished runs */
 };
 
-/* Gives the trial its limit. Its `user` is its recipe. */
+/* Sets the number of syscalls after which the trial is stopped as too costly. t->user must be its recipe. */
 void costly_limit(const struct costly *c, const struct run_options *o, struct trial *t);
-/* Sees each result. An unfinished run may get a copy of `dir` as its directory, unless that is NULL. */
+/*
+ * Updates the usual cost from a result. One of the first unfinished runs is listed, and kept in `dir` unless that is
+ * NULL.
+ */
 void costly_learn(struct costly *c, struct trial *t, const char *dir);
 void costly_describe(const struct costly *c, struct strvec *untested);
 

@@ -4,9 +4,13 @@
 
 #include <inttypes.h>
 
-enum { WHOLE_EVERY = 4 }; /* from the first on, so that the shortest hunt tests a shutdown after faults */
+/* Every fourth eligible run has its shutdown, from the first on, so that even the shortest hunt tests one. */
+enum { WHOLE_EVERY = 4 };
 
-/* A kept run must replay, nodes complete their files as they exit, and a pinned bug may be in the shutdown. */
+/*
+ * Returns whether the options need every run's shutdown. A run of -keep must replay, nodes complete their files as they
+ * exit, and a retested bug may be in the shutdown.
+ */
 static bool wants_whole_runs(const struct hunt_context *h)
 {
 	return h->options->keep || h->options->files.patterns.n || h->focus;
@@ -24,7 +28,10 @@ void endings_configure(struct endings *en, const struct hunt_context *h, const s
 		cfg->ends_at_verdict = en->candidates++ % WHOLE_EVERY != 0;
 }
 
-/* A run that fails so late has either failed in its shutdown, or had to be made twice. More are likely to follow. */
+/*
+ * Counts the run, and stops all skipping once a shutdown has checked something, or a run has failed that late. Such a
+ * run has failed in its shutdown or had to be made twice, and more are likely to follow.
+ */
 void endings_learn(struct endings *en, const struct run_result *res)
 {
 	en->runs++;

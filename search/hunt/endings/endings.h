@@ -7,13 +7,13 @@
 
 #include "search/hunt/generator.h"
 
-/* All zeros at first. */
+/* Counts the runs that have skipped their shutdown. It starts zeroed. */
 struct endings {
-	bool all_whole;
+	bool all_whole; /* no further run may skip its shutdown */
 	uint64_t candidates, runs, skipped;
 };
 
-/* After starts_configure(). */
+/* Lets three of four eligible runs end at their verdict. Call it after starts_configure(). */
 void endings_configure(struct endings *en, const struct hunt_context *h, const struct recipe *t,
 		       struct run_config *cfg);
 void endings_learn(struct endings *en, const struct run_result *res);

@@ -1,6 +1,7 @@
 /*
- * Runs of one kind: a kind that -faults names, or else a failing or full disk. Errors at random times would nearly all
- * hit the log's writes, so most are aimed at one class of syscalls, and each class is as likely as the next.
+ * The generator `named`, whose runs have faults of one kind: a kind that -faults names, or else a failing or full disk.
+ * This file also aims the disk errors of all generators. Errors at random times would nearly all hit the log's writes,
+ * so most are aimed at one class of syscalls, and each class is as likely as the next.
  */
 #include "search/hunt/faults/draft.h"
 
@@ -13,7 +14,7 @@
 
 enum { AIMED_PERCENT = 70, RECOVERY_ERROR_PERCENT = 35, NAMED_MAX = 4, REPEATS_MAX = 3, RECOVERY_NTH_MAX = 4 };
 
-/* The run without faults has no recovery, so the classes of one are not known. */
+/* The groups of syscalls that may fail in a recovery. The run without faults has no recovery to take classes from. */
 static const char *const recovery_calls[] = {
 	"open+openat",
 	"read+pread64+readv+preadv",
@@ -21,7 +22,10 @@ static const char *const recovery_calls[] = {
 	"rename+renameat+renameat2+ftruncate+truncate+unlink+unlinkat",
 };
 
-/* Most programs stop when an open or a rename fails. -faults or a pin may have turned the rule off. */
+/*
+ * Returns whether this kind may fail any file syscall of the node, also open() and rename(). That needs the fail-stop
+ * rule, because most programs exit when those fail. -faults or a pin may have turned the rule off.
+ */
 static bool fails_any_call(const struct draft *d, unsigned kind, unsigned node)
 {
 	const struct fault_setting *set = &d->options->kind[kind];
@@ -31,6 +35,7 @@ static bool fails_any_call(const struct draft *d, unsigned kind, unsigned node)
 	       (!set->param[then].set || set->param[then].lo.n);
 }
 
+/* Returns whether this kind of disk error can be aimed at the class of syscalls. */
 static bool can_fail(const struct draft *d, unsigned kind, const struct event_class *cls)
 {
 	struct callset own, call;
@@ -57,7 +62,10 @@ static uint64_t sort_of(unsigned kind, const struct event_class *cls)
 	return mix_word(mix_text(cls->id, "error"), kind);
 }
 
-/* A stop after the last phase without faults would go unchecked. */
+/*
+ * Returns a trigger for a disk error: mostly at a less tried class of syscalls, and otherwise at a random time. It
+ * precedes the last phase without faults, because a node that stops after that would go unchecked.
+ */
 struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsigned node)
 {
 	const struct observed *seen = &d->profile->seen;
@@ -90,7 +98,7 @@ struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsign
 	return t;
 }
 
-/* Adds such a fault to the recovery after the restart `id`. */
+/* Adds a disk error of this kind to the recovery that follows the fault `restart`, whose id is `id`. */
 static void add_recovery_error(struct draft *d, unsigned kind, const struct chosen_fault *restart, const char *id)
 {
 	const struct trigger at_file = draft_aim_disk_error(d, kind, restart->node);
@@ -116,7 +124,10 @@ static void add_recovery_error(struct draft *d, unsigned kind, const struct chos
 	}
 }
 
-/* Most damage to files shows only when their node reads them again. */
+/*
+ * Adds a restart of the node some time after a fault of its disk, and sometimes an error in that recovery. Most damage
+ * to files shows only when their node reads them again.
+ */
 static void add_later_restart(struct draft *d, const struct chosen_fault *damage)
 {
 	const int kind = draft_choose_kind(d, kinds_that(restarts_node));
@@ -135,7 +146,11 @@ static void add_later_restart(struct draft *d, const struct chosen_fault *damage
 
 /* ---- the generator ---- */
 
-/* A hunt's only kind is in every run anyway, and the messages of a dependency have a generator of their own. */
+/*
+ * Returns the generator's kinds: the usable ones that -faults names, or else the disk errors, as *are_errors says. The
+ * set is empty if the hunt has only one kind, which is in every run anyway. It omits the messages of a dependency,
+ * which have a generator of their own.
+ */
 static kind_set named_kinds(const struct hunt_context *h, bool *are_errors)
 {
 	const unsigned served = KIND_FOR_RUN | KIND_AT_START | (h->profile.dependencies ? KIND_MESSAGE : 0);
@@ -157,7 +172,7 @@ static uint64_t runs_key(unsigned kind)
 	return mix_word(mix_text(0, "runs with"), kind);
 }
 
-/* The kind that the fewest runs have had, and of those the mildest. -1 if the set is empty. */
+/* Returns the kind that the fewest runs have had, and of those the mildest; or -1 if the set is empty. */
 static int rarest(const struct hunt_context *h, kind_set kinds)
 {
 	uint64_t least = UINT64_MAX;
@@ -198,7 +213,7 @@ static void draft_named(struct draft *d)
 	const unsigned kind = (unsigned)rarest(d->h, named_kinds(d->h, &(bool){0}));
 	const int64_t n = restarts_node(kind) && d->few_restarts ? 1 : rng_range(d->rng, 1, NAMED_MAX);
 
-	map_increment(d->tries, runs_key(kind)); /* also if it has no effect, or the other kinds would get no run */
+	map_increment(d->tries, runs_key(kind)); /* even without an effect, or other kinds would get no run */
 	d->each_ns = d->profile->longest_ns / n;
 	for (int64_t i = 0; i < n && d->profile->weight[kind] > 0; i++) {
 		const struct chosen_fault f = draft_choose_fault(d, kind, NULL);

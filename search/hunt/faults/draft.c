@@ -9,7 +9,7 @@
 
 enum { FEW_RESTARTS = 12, AT_CLIENTS_PERCENT = 20 };
 
-static const double empty_penalty = 2; /* further charges for a run that says nothing */
+static const double empty_penalty = 2; /* a run that tested nothing costs this many times its syscalls extra */
 
 static bool is_stall(unsigned kind)
 {
@@ -42,7 +42,10 @@ bool draft_with(struct hunt_context *h, struct recipe *t, void (*fill)(struct dr
 		d.restarts_left -= d.few_restarts && may_restart_node((unsigned)(t->plan.v[i].spec.kind - fault_kinds));
 	fill(&d);
 	free(later.seen.cls);
-	/* A storm of retries can be most of a run, but a quarter of the runs keep it for the bugs that need one. */
+	/*
+	 * Throttle most runs of an expensive system, since a storm of retries can be most of a run. The others keep it,
+	 * for the bugs that need one.
+	 */
 	if (d.leads && h->has_targets && !t->shared_ns && (h->is_expensive || h->waste.costly_runs) &&
 	    percent_chance(d.rng, 75))
 		json_object_set_new(t->options, "throttle_from_ns", json_integer(t->first_fault_ns));
@@ -82,7 +85,7 @@ struct trigger trigger_of_event(const struct event_class *cls, struct occurrence
 {
 	struct trigger t = {.time_ns = at.time_ns, .node = (int)cls->node, .event = cls->kind, .nth = at.nth};
 
-	/* Without a path or a peer, a fault would count other syscalls too. */
+	/* Only a class with a path or a peer becomes a trigger at a syscall; others would count too many syscalls. */
 	if (cls->kind <= EVENT_SEND && *cls->text && at.nth) {
 		memcpy(t.call, cls->call, sizeof t.call);
 		memcpy(t.text, cls->text, sizeof t.text);
@@ -91,7 +94,10 @@ struct trigger trigger_of_event(const struct event_class *cls, struct occurrence
 	return t;
 }
 
-/* Servers make many different syscalls while they start, when they have little state that a fault could damage. */
+/*
+ * Returns whether all samples of the class lie in the first twentieth of the period. Servers make many different
+ * syscalls while they start, when they have little state that a fault could damage.
+ */
 static bool is_only_early(const struct draft *d, const struct event_class *cls)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
@@ -114,6 +120,7 @@ struct occurrence draft_choose_sample(const struct draft *d, const struct event_
 	return cls->sample[rng_below(d->rng, MIN(cls->sampled, (uint64_t)OBSERVED_SAMPLES))];
 }
 
+/* Returns how promising the class's events are as triggers for the kind; 0 if they cannot be used. */
 static double class_weight(const struct draft *d, unsigned kind, const struct event_class *cls)
 {
 	const bool on_target = d->profile->targets[kind] >> cls->node & 1;
@@ -133,7 +140,8 @@ static double class_weight(const struct draft *d, unsigned kind, const struct ev
 	if (cls->kind > EVENT_SYNC || !restarts_node(kind))
 		return 1.5;
 	return cls->kind == EVENT_FILE && !strstr(cls->call, "write") ? 5
-								      : 2.5; /* these change what recovery will find */
+								      /* file operations change what a recovery finds */
+								      : 2.5;
 }
 
 const struct event_class *draft_choose_class(const struct draft *d, unsigned kind, bool as_crash_point)
@@ -172,7 +180,10 @@ static struct trigger choose_trigger(const struct draft *d, unsigned kind)
 	return t;
 }
 
-/* A trigger at a syscall turns a kind that acts on syscalls into one that a kernel could not cause. */
+/*
+ * Turns a trigger at a syscall or at another fault into one at a time, where the kind or its settings need that. For a
+ * kind that acts on syscalls, such a trigger could make a fault that no kernel would cause.
+ */
 static void fit_trigger(struct trigger *t, unsigned kind, const struct fault_setting *set)
 {
 	const bool stalls =

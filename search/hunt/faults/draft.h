@@ -10,26 +10,29 @@
 
 enum { DRAFT_FAULTS_MAX = 40 };
 
-/* One generator's part of one run. */
+/* The state of one generator of faults while it adds to one run. */
 struct draft {
 	const struct hunt_context *h;
-	const struct profile *profile; /* of the period in which it may add faults */
+	const struct profile *profile; /* the profile of the period in which it may add faults */
 	const struct fault_config *options;
 	struct map *tries;
 	struct rng *rng;
 	struct recipe *trial;
 	bool leads;
-	bool few_restarts;    /* each costs a node's start-up, and the hunt has only begun */
-	int restarts_left;    /* at 0, no further kind is chosen that restarts a node */
-	bool aims_at_startup; /* it takes only the events of the first start */
-	kind_set barred;      /* kinds that it must not have */
+	bool few_restarts;    /* the hunt cannot yet afford many restarts, each of which costs a start-up */
+	int restarts_left;    /* how many more faults that may restart a node can be chosen */
+	bool aims_at_startup; /* only events of the first start may be triggers */
+	kind_set barred;      /* the kinds that must not be chosen */
 	int64_t each_ns;      /* the longest duration of the next fault */
 	unsigned nadded;
 };
 
-/* For hunt_generator.add(): calls `fill`, and returns whether that has added to the plan. */
+/*
+ * Sets up a draft for the recipe and calls `fill`. Returns whether that has added to the plan, or the lead extends a
+ * kept run. Generators of faults call this from their add().
+ */
 bool draft_with(struct hunt_context *h, struct recipe *t, void (*fill)(struct draft *d));
-/* For hunt_generator.cost(). A run that says nothing costs more. */
+/* Returns the syscalls of a run, with a penalty if it failed or tested little. It serves as a generator's cost(). */
 double draft_cost(void *context, const struct recipe *t, const struct run_result *res);
 
 static inline bool restarts_node(unsigned kind)
@@ -42,7 +45,7 @@ static inline bool is_outage(unsigned kind)
 	return fault_kinds[kind].flags & (KIND_DOWN | KIND_STALL);
 }
 
-/* Kinds that last for the whole run, or concern its start, have no trigger to choose. */
+/* Returns whether the kind lasts for the whole run or concerns its start, and so has no trigger to choose. */
 static inline bool is_background(unsigned kind)
 {
 	return fault_kinds[kind].flags & (KIND_FOR_RUN | KIND_AT_START);
@@ -68,26 +71,30 @@ static inline struct fault_spec *draft_last_entry(const struct draft *d)
 	return &d->trial->plan.v[d->trial->plan.n - 1].spec;
 }
 
-/* The kind's weight in this draft; 0: it has no target, or is ruled out. */
+/* Returns the kind's weight in this draft, or 0 if it has no target or is ruled out. */
 double draft_weight(const struct draft *d, unsigned kind);
-/* One of the set, by weight; -1 if none has a target. */
+/* Returns a random kind of the set, by weight, or -1 if none has a target. It skips background kinds. */
 int draft_choose_kind(const struct draft *d, kind_set among);
-/* A class of the profile, or NULL. Each is as likely as the next, however rare its events are. */
+/*
+ * Returns a random class of events at which the kind could fire, or NULL. A class's chance does not depend on how many
+ * events it has. `as_crash_point` admits only a target's syscalls with a path or a peer.
+ */
 const struct event_class *draft_choose_class(const struct draft *d, unsigned kind, bool as_crash_point);
 struct occurrence draft_choose_sample(const struct draft *d, const struct event_class *cls);
 struct trigger trigger_of_event(const struct event_class *cls, struct occurrence at);
-/* A random time between these percentages of the workload. */
+/* Returns a trigger at a random time between these percentages of the workload. */
 struct trigger draft_random_time(const struct draft *d, int64_t from, int64_t to);
+/* Returns a random short duration: from 1 ms to a hundredth of the workload. */
 int64_t draft_brief_ns(const struct draft *d);
-/* The value in the range that -faults gives the kind's length, or else `usual_ns`. */
+/* Returns a length in the range that -faults gives the kind, or else `usual_ns`. */
 int64_t draft_length(const struct draft *d, unsigned kind, int64_t usual_ns);
-/* A random fault of the kind. `given` may be NULL. */
+/* Returns a fault of the kind with a random node and length. Its trigger is `given`, or random if that is NULL. */
 struct chosen_fault draft_choose_fault(const struct draft *d, unsigned kind, const struct trigger *given);
-/* Returns the fault's id, which is valid until the plan changes. */
+/* Adds the fault to the run's plan. Returns its id, which is valid until the plan changes. */
 const char *draft_add_fault(struct draft *d, const struct chosen_fault *f);
 /* Adds a random fault of one of the kinds, if any has a target and the plan has room. `given` may be NULL. */
 void draft_add_one_of(struct draft *d, kind_set kinds, const struct trigger *given);
-/* Takes over an entry, which starts with the load. */
+/* Moves *spec into the run's plan, and makes it start when the load does. */
 void draft_add_for_load(struct draft *d, struct fault_spec *spec);
 
 /*
@@ -95,15 +102,15 @@ void draft_add_for_load(struct draft *d, struct fault_spec *spec);
  * divides its rate meanwhile.
  */
 bool draft_lengthen_load(struct draft *d, int64_t by_ns, int64_t slower);
-/* Does so in some runs that the draft leads, and more often in large ones. Returns whether it has. */
+/* Lengthens the load in some runs that the draft leads, and more often in large ones. Returns whether it has. */
 bool draft_grow_load(struct draft *d);
-/* Whether -faults gives the kind a range of lengths. */
+/* Returns whether -faults gives the kind a length or a range of lengths. */
 bool has_own_length(const struct fault_config *options, unsigned kind);
 /* outages.c: chooses the longest duration of an outage that the run moves from node to node. */
 int64_t draft_moving_length(const struct draft *d, unsigned kind);
-/* restarts.c: whether the plan has the partitions of a handover. */
+/* restarts.c: returns whether the plan has a power-at-sync with the partitions of a handover. */
 bool has_handover(const struct plan *plan);
-/* disk_errors.c: the trigger of a kind that fails the node's disk. */
+/* disk_errors.c: chooses the trigger for a kind that fails the node's disk. */
 struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsigned node);
 
 #endif

@@ -22,7 +22,7 @@ unsigned random_kind(struct rng *r, kind_set set)
 	return kind_set_nth(set, (unsigned)rng_below(r, kind_set_count(set)));
 }
 
-/* Two significant digits are easier to read in a report. */
+/* Rounds down to two significant digits, which are easier to read in a report. */
 static int64_t rounded(int64_t n)
 {
 	int64_t unit = 1;
@@ -39,7 +39,7 @@ static void set_from_table(struct fault_spec *entry, const struct fault_kind *k,
 	for (const struct fault_param *param = k->params; param->name; param++) {
 		int64_t n;
 
-		/* Hunt chooses triggers and sets of nodes itself. */
+		/* Skip the settings for triggers and for sets of nodes, which the generator chooses itself. */
 		if (fault_value_is_text(param->type) || !param->to || !strcmp(param->name, "moment") ||
 		    !strcmp(param->name, "spec"))
 			continue;
@@ -49,7 +49,10 @@ static void set_from_table(struct fault_spec *entry, const struct fault_kind *k,
 	}
 }
 
-/* The last word of the setting aims at one of the node's next changes. */
+/*
+ * Makes the fault wait for one of the node's next changes, if its kind has the setting `moment`. The last of that
+ * setting's words means this.
+ */
 static void set_moment(struct fault_spec *entry)
 {
 	const int index = fault_param_index(entry->kind, "moment", 6);
@@ -247,7 +250,9 @@ static void set_trigger(struct fault_spec *entry, const struct profile *p, const
 		fault_spec_put(entry, "lag", rounded(t->lag_ns));
 }
 
-/* One stall of the disk: at the chosen syscall, or at those that begin in a short period. */
+/*
+ * Makes the entry one stall of the disk: at the chosen syscall, or at the syncs or writes that begin in a short period.
+ */
 static void set_stall(struct fault_spec *entry, const struct profile *p, const struct chosen_fault *f, struct rng *r)
 {
 	fault_spec_drop(entry, "p");
@@ -260,7 +265,10 @@ static void set_stall(struct fault_spec *entry, const struct profile *p, const s
 											 : "write+pwrite64+writev");
 }
 
-/* A few free bytes cut a record short. The path of -faults may be one that the node only reads. */
+/*
+ * Sets the scope, the length and the rule of a disk error. A full disk often keeps a few free bytes, which cut a record
+ * short. The scope is left open if -faults gives a path, because the node may only read that file.
+ */
 static void set_disk_error(struct fault_spec *entry, const struct profile *p, const struct fault_config *options,
 			   const struct chosen_fault *f, struct rng *r)
 {

@@ -7,15 +7,15 @@
 /* When a fault fires. The time is always set, but is only an estimate if another trigger is. */
 struct trigger {
 	int64_t time_ns;
-	int node; /* whose event it is, by the profile's indices; -1: none */
+	int node; /* the profile's index of the node whose event it is; or -1 */
 	enum event_kind event;
-	char call[24], text[96];  /* as in struct event_class; an empty call selects the time */
-	uint64_t nth, step, last; /* the fault fires again at each step up to `last`, if that is set */
+	char call[24], text[96];  /* the syscall and its path or peer; if `call` is empty, the time applies */
+	uint64_t nth, step, last; /* it fires at the nth such event, and then at every step up to `last`, if set */
 	bool after, is_synchronous;
 	char other[64]; /* the id of the fault at whose start or end this one fires; empty: none */
 	bool at_end;
-	int64_t lag_ns; /* after that */
-	bool waits;     /* for one of the node's next changes, if its kind can; not with `call` */
+	int64_t lag_ns; /* the delay after the start or end of `other` */
+	bool waits;     /* the fault waits for one of the node's next changes, if its kind can; not with `call` */
 };
 
 struct chosen_fault {
@@ -24,22 +24,27 @@ struct chosen_fault {
 	bool mild;        /* its settings stay within those of the preset mild */
 	bool with_others; /* a kind that can take several nodes down does so */
 	struct trigger when;
-	bool is_plain;   /* it hits all links of its node, or a power loss all nodes, and no random ones */
+	bool is_plain;   /* the fault hits all links of its node, or a power loss all nodes */
 	bool at_clients; /* a fault of links hits those to profile_other_clients() */
 	enum exhaustion may_exhaust_client;
 };
 
-/* The entry, with random values for the other settings. Ranges that -faults gives override every choice. */
+/*
+ * Returns the plan's entry for the fault, with random values for its other settings. Ranges that -faults gives override
+ * every choice.
+ */
 struct fault_spec fault_entry(const struct profile *p, const struct fault_config *options, const struct chosen_fault *f,
 			      struct rng *r);
 /* Overrides the settings for which -faults gives a value or a range. */
 void fault_entry_obey(struct fault_spec *entry, const struct fault_config *options, struct rng *r);
-/* Sets a list of nodes, or two groups if `second` is not empty. Without nodes it does nothing. */
+/*
+ * Sets the setting `key` to a list of nodes, or to two groups if `second` is not empty. Without nodes it does nothing.
+ */
 void fault_entry_nodes(struct fault_spec *entry, const char *key, const struct profile *p, uint64_t first,
 		       uint64_t second);
-/* Whether a setting or the trigger of the fault has the name of this node. */
+/* Returns whether a setting or the trigger of the fault has the name of this node. */
 bool fault_names(const struct fault_spec *fault, const char *node);
-/* A random one of the set bits; the set must not be empty. */
+/* Returns the index of a random one of the set bits. The set must not be empty. */
 unsigned random_member(struct rng *r, uint64_t set);
 unsigned random_kind(struct rng *r, kind_set set);
 

@@ -135,7 +135,7 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 		no_links |= fault_kinds[kind].group == FAULT_NETWORK && kind_set_has(p->allowed, kind) &&
 			    fault_kinds[kind].need == NEED_OF_GROUP;
 	}
-	no_links &= !network; /* only a kind that any link would serve shows that there is none */
+	no_links &= !network; /* true if some kind needs only a link, and no network kind has a target */
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		if (!kind_set_has(p->allowed, kind) || s->tally.kind[kind].effective ||
 		    (fault_kinds[kind].flags & KIND_NO_FAULT))
@@ -153,7 +153,7 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 					   "Unix sockets have no faults)");
 }
 
-/* Kinds that a hunt may lack by default, and their words. */
+/* The kinds that a hunt may lack by default, each with its description for the summary. */
 static const char *const bad_disks[][2] = {
 	{"disk-error", "I/O errors"}, {"fsync-error", "failed syncs"}, {"bit-rot", "corruption"}, {NULL}};
 static const char *const shortages[][2] = {{"emfile", "too many open files"}, {"enomem", "failed allocations"}, {NULL}};
@@ -212,7 +212,10 @@ static void add_links(struct strvec *to, const struct profile *p, uint64_t clien
 	add_phrase(to, &list, ending);
 }
 
-/* This comes first, because bugs of retries and timeouts show only on these links. */
+/*
+ * Says which links to clients were tested. This comes early in the summary, because bugs of retries and timeouts show
+ * only on these links.
+ */
 static void describe_clients(const struct fault_scope *s, const struct profile *p, struct hunt_scope *out)
 {
 	add_links(&out->tested, p, s->hit_clients, " (-faults exempt=NAME spares a client)");
@@ -235,7 +238,7 @@ static void describe_dependencies(const struct profile *p, struct hunt_scope *ou
 	add_phrase(&out->untested, &list, "");
 }
 
-/* A node that sends anything may be a client too. */
+/* Reports if no client has sent a request. It says nothing if any node sends, because that node may be a client too. */
 static void describe_requests(const struct profile *p, struct hunt_scope *out)
 {
 	bool is_idle = p->seen.run.lacks_requests;
@@ -275,7 +278,7 @@ static void describe_left_out(const struct fault_config *options, struct hunt_sc
 void fault_scope_describe(const struct fault_scope *s, const struct profile *p, const struct run_options *o,
 			  struct hunt_scope *out)
 {
-	/* A preset does not say what it lacks, so those kinds come first. */
+	/* A preset does not show which kinds it lacks, so the summary lists those early. */
 	const bool by_preset = o->faults.preset != LEVEL_NONE && !o->faults.by_default && p->seen.run.nnodes > 1;
 
 	describe_tested(s, out);

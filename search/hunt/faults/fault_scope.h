@@ -8,18 +8,21 @@
 
 struct fault_scope {
 	struct fault_tally tally;
-	uint64_t lossy_runs;  /* in which a power loss lost or tore an operation */
-	uint64_t moving_runs; /* in which a moving outage had an effect */
-	uint64_t stops;       /* after disk errors, in runs that passed */
-	int64_t outage_ns;    /* the longest in such a run */
+	uint64_t lossy_runs;  /* the runs in which a power loss lost or tore an operation */
+	uint64_t moving_runs; /* the runs in which a moving outage had an effect */
+	uint64_t stops;       /* the exits after disk errors, in runs that passed */
+	int64_t outage_ns;    /* the longest outage in a run that passed */
 	unsigned disks;       /* a bit for each file system that had a power loss */
-	uint64_t hit_clients; /* a bit for each node */
+	uint64_t hit_clients; /* a bit for each client whose link a fault has affected */
 	bool *given;          /* whether each fault of -fault or -plan has had an effect; NULL before their first run */
 };
 
 void fault_scope_add(struct fault_scope *s, const struct profile *p, const struct recipe *t,
 		     const struct run_result *res, const struct observed *run);
-/* How long the fault has kept a node or link down, or 0. The end of the faults, or of the run, may cut that short. */
+/*
+ * Returns how long the fault has kept a node or link down, or 0. The end of the faults or of the run may cut that
+ * short.
+ */
 int64_t fault_scope_outage_ns(const struct plan_entry *entry, const struct run_result *res, const struct observed *run);
 /* Notes which of the user's faults had an effect in a run. */
 void fault_scope_add_given(struct fault_scope *s, const struct plan *given, const struct plan *applied);

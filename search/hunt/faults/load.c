@@ -34,6 +34,7 @@ static bool changes_load(const struct plan *plan, const char *setting)
 	return load && fault_spec_number(load, setting);
 }
 
+/* Returns whether the hunt may add this kind of change to the load of `simrun workload`. */
 static bool is_free(const struct hunt_context *h, const char *kind)
 {
 	return h->has_generated_load && !entry_of_kind(&h->options->faults.plan, kind) &&
@@ -62,7 +63,7 @@ bool draft_grow_load(struct draft *d)
 	       draft_lengthen_load(d, 0, 0);
 }
 
-/* A retest gets only what its find has had. */
+/* Decides which changes of the load the hunt may make. A retest gets only those that its find has had. */
 static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	const struct plan *find = h->focus ? h->focus->find.plan : NULL;
@@ -89,7 +90,10 @@ static void draft_longer(struct draft *d)
 	draft_lengthen_load(d, 0, 0);
 }
 
-/* The three are independent. The lead of a run that it joins would pay for it, so there they are rarer. */
+/*
+ * Makes the load longer, faster or of another mix, each by its own chance. The first two are rarer in a run that this
+ * generator only joins, because that run's lead pays for them.
+ */
 static bool add_load(void *self, struct recipe *t)
 {
 	const struct loads *l = self;

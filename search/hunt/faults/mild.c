@@ -10,7 +10,10 @@
 
 enum { LATE_NODES_MAX = 4, STOPS_MAX = 12, JITTERS_MAX = 8, RUNS_AFTER_HARSH = 3 };
 
-/* Clients have timers too, so only exempt= spares the driver and the workloads. They must not add to another delay. */
+/*
+ * Returns the nodes whose timers may be late in this run, or 0 if it has another delay to which they would add. Clients
+ * have timers too, so only exempt= excludes the driver and the workloads.
+ */
 static uint64_t nodes_with_timers(const struct hunt_context *h, const struct recipe *t)
 {
 	const unsigned kind = kind_named("late-timer");
@@ -61,7 +64,7 @@ static bool add_timers(void *self, struct recipe *t)
 	return draft_with(self, t, draft_late_timers);
 }
 
-/* Mild runs have them too. */
+/* Counts the late timers of any run, because the mild generator adds them too. */
 static size_t learn_timers(void *self, struct recipe *t, const struct run_result *res)
 {
 	plan_each(entry, t->applied)
@@ -88,7 +91,7 @@ static bool is_jitter(unsigned kind)
 	return harm_of_kind(&fault_kinds[kind]) == HARM_JITTER;
 }
 
-/* `when` may be NULL. */
+/* Adds a mild fault of a random kind of jitter, at `when` or, if that is NULL, at a random trigger. */
 static void add_jitter(struct draft *d, const struct trigger *when)
 {
 	const int kind = draft_choose_kind(d, kinds_that(is_jitter));
@@ -104,8 +107,9 @@ static void add_jitter(struct draft *d, const struct trigger *when)
 }
 
 /*
- * Clients back off after a stop, so stops at fixed times mostly meet an idle node. These follow its work instead. A
- * stall during the shutdown makes the end of a request, a timer and the peer's answer fall due together.
+ * Adds a series of graceful stops, mostly with jitter during each. They follow a class of the node's syscalls, because
+ * clients back off after a stop, so stops at fixed times mostly meet an idle node. A stall during the shutdown makes
+ * the end of a request, a timer and the peer's answer fall due together.
  */
 static void add_stops(struct draft *d, unsigned kind)
 {
@@ -128,7 +132,7 @@ static void add_stops(struct draft *d, unsigned kind)
 		add_jitter(d, &during);
 }
 
-/* The two sorts take turns, and jitter begins. */
+/* Adds either late timers with jitter, or graceful stops. The two take turns, and jitter begins. */
 static void draft_mild(struct draft *d)
 {
 	const int stop = draft_choose_kind(d, kind_bit(kind_named("stop")));
@@ -143,6 +147,7 @@ static void draft_mild(struct draft *d)
 		add_jitter(d, NULL);
 }
 
+/* Returns whether the generator has yet to lead its RUNS_AFTER_HARSH runs for each failure under harsher faults. */
 static bool is_owed_runs(const struct hunt_context *h)
 {
 	return map_count(&h->tries, mix_text(0, "mild after harsh")) <
@@ -164,7 +169,10 @@ static bool add_mild(void *self, struct recipe *t)
 	return draft_with(self, t, draft_mild);
 }
 
-/* More harsh runs would mostly repeat such a failure. It is open whether mild faults cause it too. */
+/*
+ * Counts the failures under harsh faults, and the mild runs that follow them. More harsh runs would mostly repeat such
+ * a failure, while it is not known whether mild faults cause it too.
+ */
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct hunt_context *h = self;

@@ -14,16 +14,16 @@
 enum {
 	SENDS_MIN = 8,
 	SENDS_MAX = 50,
-	SENDS_PART = 8, /* with many messages, an outage can also stay for this part of them */
+	SENDS_PART = 8, /* with many messages, an outage may stay on one node for up to 1/8 of them */
 	LONG_TAIL_PERCENT = 25,
 };
 
-/* The first of each node under a workload. Most failovers need at most a minute. */
+/* The length of each node's first long outage under `simrun workload`. Most failovers need at most a minute. */
 #define FIRST_OUTAGE_NS (75 * NS_PER_S)
 /* TCP_RTO_MIN of Linux. Each further retransmission waits twice as long. */
 #define TCP_FIRST_RETRY_NS (200 * NS_PER_MS)
 
-/* The kinds of outage that can move, because two of their targets exchange packets. */
+/* Returns the kinds of outage that can move from node to node, because two of their targets exchange packets. */
 static kind_set movable_kinds(const struct profile *p, const struct fault_config *options)
 {
 	static const char *const outages[] = {"partition", "clog", "pause"};
@@ -51,7 +51,7 @@ bool has_own_length(const struct fault_config *options, unsigned kind)
 int64_t draft_moving_length(const struct draft *d, unsigned kind)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
-	/* A short workload says nothing of the timeouts. */
+	/* A short workload says nothing of the timeouts, so half of the runs use the longest usual fault instead. */
 	const int64_t span_ns = percent_chance(d->rng, 50) ? run->last_ns - run->first_ns : d->profile->longest_ns;
 
 	return draft_length(d, kind, MAX(span_ns / 5 * 3, NS_PER_MS));
@@ -104,7 +104,9 @@ static uint64_t node_key(unsigned node)
 	return mix_word(mix_text(0, "long outage"), node);
 }
 
-/* The node with the fewest long outages, or -1. Among equals, a leader of replicas comes first, then a dependency. */
+/*
+ * Returns the node with the fewest long outages, or -1. Among equals, a leader of replicas is first, then a dependency.
+ */
 static int least_tried_node(const struct hunt_context *h)
 {
 	const struct profile *p = hunt_workload(h);
@@ -127,7 +129,10 @@ static int least_tried_node(const struct hunt_context *h)
 	return chosen;
 }
 
-/* A node's first is the plainest: a dependency is down, and another node is isolated, or else paused. */
+/*
+ * Returns the kind of a node's long outage, or -1. Its first is the plainest: a dependency crashes, and another node is
+ * isolated or else paused. Later ones are random.
+ */
 static int choose_outage(const struct draft *d, unsigned node, bool is_first)
 {
 	static const char *const plainest[] = {"crash", "partition", "pause"};
@@ -141,7 +146,10 @@ static int choose_outage(const struct draft *d, unsigned node, bool is_first)
 	return draft_choose_kind(d, kinds);
 }
 
-/* TCP and clients back off for up to as long as an outage has lasted, and `liveness` must allow that. */
+/*
+ * Returns the longest outage that the hunt may add; in a retest, that of its find. It is at most half of the `liveness`
+ * limit, because TCP and clients back off for up to as long as an outage has lasted.
+ */
 static int64_t longest_allowed_ns(const struct hunt_context *h)
 {
 	const int64_t within_ns =
@@ -161,6 +169,7 @@ static int64_t past_ns_of(int64_t timeout_ns)
 	return timeout_ns + timeout_ns / 4;
 }
 
+/* Returns whether a guest has used a timeout that the usual faults are too short to outlast. */
 static bool shows_long_timeout(const struct hunt_context *h)
 {
 	for (unsigned i = 0; i < OBSERVED_TIMEOUTS; i++)
@@ -169,7 +178,10 @@ static bool shows_long_timeout(const struct hunt_context *h)
 	return false;
 }
 
-/* A node's opening outages are plain and alone. A client can survive a longer outage and yet fail after a shorter one.
+/*
+ * Returns how many of the node's opening outages are still to come. Those are plain, and alone in their runs. A node
+ * has one. A dependency has two if a long timeout is known, because a client can survive a longer outage and yet fail
+ * after a shorter one.
  */
 static uint64_t openings_left(const struct hunt_context *h, unsigned node)
 {
@@ -178,7 +190,10 @@ static uint64_t openings_left(const struct hunt_context *h, unsigned node)
 	return all - MIN(map_count(&h->tries, node_key(node)), all);
 }
 
-/* A workload can wait for any timeout. Another test gets only those that runs have shown, the longest first. */
+/*
+ * Returns a length for an outage that outlasts the guests' timeouts, or 0. `simrun workload` can wait for any timeout.
+ * Another test gets only those that runs have shown, the longest first.
+ */
 static int64_t past_timeouts_ns(const struct draft *d, bool is_first)
 {
 	int64_t ns = 0;
@@ -220,7 +235,10 @@ static void add_slow_load(struct draft *d, const struct chosen_fault *f)
 		fault_spec_put(draft_last_entry(d), "doze", usual_ns / 2);
 }
 
-/* It lets every timeout expire. If it is only as long as the workload, that can end while the node is still behind. */
+/*
+ * Adds one outage of the least tried node. A long one lets every timeout expire. One that is only as long as the
+ * workload lets the test end while the node is still behind.
+ */
 static void draft_outage(struct draft *d)
 {
 	const unsigned node = (unsigned)least_tried_node(d->h);
@@ -233,6 +251,7 @@ static void draft_outage(struct draft *d)
 	int kind;
 
 	map_increment(d->tries, node_key(node));
+	/* Choose the kind. If only restarts are possible, the outage cannot be long. */
 	if (long_ns > usual_ns && !d->h->has_generated_load && d->profile->seen.run.fault_ends)
 		d->barred = kinds_that(restarts_node); /* a quiet period does not restart a node */
 	if ((kind = choose_outage(d, node, openings)) < 0 && d->barred) {
@@ -242,6 +261,7 @@ static void draft_outage(struct draft *d)
 	}
 	if (kind < 0)
 		return;
+	/* Choose the links and the length, and add the fault. */
 	f.kind = (unsigned)kind;
 	f.is_plain = openings;
 	f.at_clients = !profile_peers(d->profile, f.kind, node) && profile_other_clients(d->profile, f.kind, node);
@@ -262,14 +282,17 @@ static void draft_outage(struct draft *d)
 
 enum probe { PROBE_PAUSE, PROBE_STUCK_DISK, PROBE_SLOW_SYNCS, PROBE_LINK, PROBE_DEAF, PROBE_MUTE };
 
-/* Each node gets these runs in this order. What a faulty link causes depends much on the timing. */
+/*
+ * The probes of availability, in the order in which each node gets them. The link is probed three times, because its
+ * effect depends much on the timing.
+ */
 static const enum probe probes[] = {PROBE_PAUSE, PROBE_STUCK_DISK, PROBE_SLOW_SYNCS, PROBE_LINK,
 				    PROBE_LINK,  PROBE_LINK,       PROBE_DEAF,       PROBE_MUTE};
 
 enum {
-	URGENT_PROBES = 4,           /* with -available, the leader's first ones precede nearly all other runs */
-	PROBES_AFTER_COST = 3000000, /* without it, they begin after so many syscalls, or one to two CPU minutes */
-	PROBE_WRITES_PER_S = 3,      /* a lengthened load needs no more to show the gaps */
+	URGENT_PROBES = 4,           /* with -available, so many probes of the leader precede nearly all other runs */
+	PROBES_AFTER_COST = 3000000, /* otherwise probes begin after so many syscalls, or 1 to 2 CPU minutes */
+	PROBE_WRITES_PER_S = 3,      /* the rate of writes that a lengthened load needs to show the gaps */
 };
 
 static unsigned kind_of_probe(enum probe probe)
@@ -277,7 +300,7 @@ static unsigned kind_of_probe(enum probe probe)
 	return kind_named(probe == PROBE_PAUSE ? "pause" : probe <= PROBE_SLOW_SYNCS ? "disk-slow" : "cut");
 }
 
-/* Returns a length that lets the check see writes after twice the bound. */
+/* Returns the length of a probe's fault, which lets the check see writes after twice the bound of -available. */
 static int64_t probe_length_ns(const struct hunt_context *h)
 {
 	return 2 * (h->load.available_ns ?: USUAL_AVAILABLE_NS) + 4 * h->load.timeout_ns + 2 * NS_PER_S;
@@ -297,8 +320,8 @@ static uint64_t probe_key(unsigned node, size_t index)
 struct probe_choice {
 	unsigned node;
 	size_t index; /* in probes[] */
-	uint64_t
-		rank; /* the probes before it in the order, also those that cannot be made; UINT64_MAX: there is none */
+	/* The number of probes before this one in the order, even impossible ones; UINT64_MAX: there is no probe. */
+	uint64_t rank;
 };
 
 /* Returns the least tried probe. A leader's come first, but the others get theirs too, as the roles are a guess. */
@@ -327,7 +350,7 @@ static struct probe_choice next_probe(const struct hunt_context *h)
 	return best;
 }
 
-/* Returns whether the next run that the generator leads is a probe. Only a promise gives the followers any. */
+/* Returns whether the next run that the generator leads is a probe. Without -available, only the leader's first are. */
 static bool is_probe_due(const struct hunt_context *h, struct probe_choice next)
 {
 	const uint64_t turn = map_count(&h->tries, mix_text(0, "outages led"));
@@ -415,7 +438,10 @@ static bool add_outage(void *self, struct recipe *t)
 	return draft_with(self, t, is_probe ? draft_probe : draft_outage);
 }
 
-/* An opening outage counts as a usual run, so that the other nodes soon get theirs. */
+/*
+ * Returns the cost of a run. An opening outage or a probe costs at most a usual run, so that the other nodes soon get
+ * theirs.
+ */
 static double outage_cost(void *self, const struct recipe *t, const struct run_result *res)
 {
 	const double calls = draft_cost(self, t, res);

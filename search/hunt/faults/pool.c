@@ -9,9 +9,12 @@
 #include <math.h>
 #include <stdlib.h>
 
-/* Beyond this, the classes of a family differ in some generated text that line_template() does not recognise. */
+/*
+ * The most classes of one family that count as behaviours. More would only differ in some generated text that
+ * line_template() does not recognise.
+ */
 enum { FAMILY_MAX = 24 };
-/* Generated text can also make new families for ever, so a hunt's memory has limits. */
+/* The limits of the behaviours and events in memory. Generated text can also make new families for ever. */
 enum { BEHAVIOURS_MAX = 1 << 18, EVENTS_MAX = 4096 };
 
 static bool add_behaviour(struct pool *pool, uint64_t id)
@@ -19,7 +22,10 @@ static bool add_behaviour(struct pool *pool, uint64_t id)
 	return !map_count(&pool->seen, id) && pool->seen.len < BEHAVIOURS_MAX && map_increment(&pool->seen, id);
 }
 
-/* An event without an id, as in an old corpus, is taken to be seen once. */
+/*
+ * Returns the event's weight, which falls with the runs that have shown or extended it. An event without an id, as in
+ * an old corpus, counts as seen once.
+ */
 static double priority(const struct pool *pool, const struct kept_event *event)
 {
 	const double visits = (double)(MAX(map_count(&pool->seen, event->id), 1ul) + event->extended);
@@ -27,7 +33,7 @@ static double priority(const struct pool *pool, const struct kept_event *event)
 	return event->worth / (visits * visits);
 }
 
-/* A full pool drops the event that is least likely to be taken. */
+/* Adds an event. At EVENTS_MAX, it drops the one with the lowest priority, which may be the new one. */
 static void insert(struct pool *pool, struct kept_event event)
 {
 	struct kept_event *least = &event;
@@ -45,7 +51,10 @@ static void insert(struct pool *pool, struct kept_event event)
 	*least = event;
 }
 
-/* An event is [time, node, kind, syscall, path, count, id]. Only earlier releases read the middle four. */
+/*
+ * Reads a record, whose events are [time, node, kind, syscall, path, count, id]. Only earlier releases read the kind,
+ * the syscall, the path and the count.
+ */
 size_t pool_load(struct pool *pool, const json_t *record)
 {
 	const json_t *events = json_object_get(record, "events"), *ids = json_object_get(record, "behaviours");
@@ -72,7 +81,10 @@ size_t pool_load(struct pool *pool, const json_t *record)
 	return added;
 }
 
-/* Up to shared_ns the run repeats another, so what it shows by then does not become less rare. */
+/*
+ * Counts one more sighting of each known behaviour that the run first shows after `shared_ns`. Until then the run
+ * repeats another, so that part does not make a behaviour less rare.
+ */
 static void count_known(struct pool *pool, const struct observed *run, int64_t shared_ns)
 {
 	struct map counted = {0};
@@ -84,6 +96,7 @@ static void count_known(struct pool *pool, const struct observed *run, int64_t s
 	map_clear(&counted);
 }
 
+/* Returns whether the class of events is a new behaviour for the signals of -feedback, and then records it. */
 static bool admit_class(struct pool *pool, const struct event_class *cls)
 {
 	const unsigned signal = cls->kind == EVENT_PROPERTY ? FEEDBACK_PROPERTIES : FEEDBACK_LINES;
@@ -189,7 +202,7 @@ static unsigned work(void *self, const struct recipe *t)
 	return WORK_NEW | (k->has_corpus_runs ? WORK_FROM_CORPUS : 0);
 }
 
-/* Adds one fault at or shortly after the event. */
+/* Adds one random fault at or shortly after the kept event. */
 static void draft_at_event(struct draft *d)
 {
 	struct trigger when = {.time_ns = d->trial->shared_ns, .node = *(const int *)d->trial->state};
@@ -203,7 +216,7 @@ static void draft_at_event(struct draft *d)
 	draft_add_one_of(d, ALL_KINDS, &when);
 }
 
-/* The run is that of its parent up to an event that was new there. */
+/* Repeats a kept run up to an event that was new in it, and adds one fault there. */
 static bool add(void *self, struct recipe *t)
 {
 	struct kept_runs *k = self;
@@ -217,7 +230,10 @@ static bool add(void *self, struct recipe *t)
 	for (size_t i = t->plan.n; i--;)
 		if (plan_fired_at(&t->plan.v[i]) > t->shared_ns)
 			plan_remove(&t->plan, i);
-	/* A kind that chooses faults would repeat those that the kept run has from it, so it ends at the event. */
+	/*
+	 * Restore the user's faults, except for kinds that choose faults themselves: those would repeat what the kept
+	 * run already has from them.
+	 */
 	plan_each(given, &k->h->options->faults.plan)
 		if (!plan_lookup(&t->plan, given->spec.id) && !(given->spec.kind->flags & KIND_GENERATOR))
 			plan_append_copy(&t->plan, given);
@@ -252,7 +268,7 @@ static size_t load(void *self, const json_t *record)
 {
 	struct kept_runs *k = self;
 
-	/* A hunt that continues another divides its runs as that one would have. */
+	/* Kept runs get no higher rating in a hunt that continues another, which divides its runs as that one did. */
 	k->has_corpus_runs |= json_object_get(record, "trial") && !k->h->corpus->tried;
 	return pool_load(&k->pool, record);
 }

@@ -1,6 +1,6 @@
 /*
- * The behaviours that a hunt has seen, and the events at which they were new. A later run repeats the beginning of the
- * run that had such an event, and adds a fault there.
+ * The behaviours that a hunt has seen, and the events at which they were new. kept_generator repeats the beginning of a
+ * run that had such an event, and adds a fault there. Logs and corpora call that generator "faults".
  */
 #ifndef HUNT_FAULTS_POOL_H
 #define HUNT_FAULTS_POOL_H
@@ -9,18 +9,21 @@
 #include "search/hunt/context.h"
 
 struct kept_event {
-	json_t *trial;   /* valid for recipe_from_json(): the faults that fired, with their outcomes */
-	int64_t time_ns; /* 0 if the run has no event at which a fault could start */
-	int node;        /* by the profile's indices; or -1 */
-	uint64_t id;     /* of its class */
+	json_t *trial;   /* the run, for recipe_from_json(), with only the faults that fired */
+	int64_t time_ns; /* the event's time; 0 if the run has none at which a fault could start */
+	int node;        /* the index of the event's node in the profile; or -1 */
+	uint64_t id;     /* the id of the event's class */
 	double worth;
-	unsigned extended; /* times */
+	unsigned extended; /* how many runs have added a fault at this event */
 };
 
 struct pool {
 	const struct hunt_context *h;
 	struct map seen; /* for each behaviour, the number of runs that had it */
-	/* How many classes each has had after the first run, whose lines may all have one prefix. */
+	/*
+	 * The number of classes of each family that were new after the first run. That run does not count, because all
+	 * its lines may have one prefix.
+	 */
 	struct map families;
 	bool has_first_run;
 	struct kept_event *v;
@@ -32,9 +35,9 @@ struct pool {
  * record for the corpus.
  */
 size_t pool_learn(struct pool *pool, const struct recipe *t, const struct observed *run, json_t **record);
-/* Adds such a record unless it is invalid. Returns the number of its behaviours that are new. */
+/* Adds the events of a record from pool_learn(), unless it is invalid. Returns the number of its new behaviours. */
 size_t pool_load(struct pool *pool, const json_t *record);
-/* Prefers events that few runs have shown, and that were seldom taken. The pool must not be empty. */
+/* Returns a random event, preferring those that few runs have shown or extended. There must be at least one. */
 const struct kept_event *pool_take(struct pool *pool, struct rng *r);
 void pool_clear(struct pool *pool);
 

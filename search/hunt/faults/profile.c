@@ -14,7 +14,7 @@ static bool exchange_packets(const struct profile *p, unsigned a, unsigned b)
 	return a != b && ((p->seen.node[a].peers >> b | p->seen.node[b].peers >> a) & 1);
 }
 
-/* A fault reaches a node that is no target only by naming it. */
+/* Returns whether the kind names both ends of a link. Only then can it reach a node that is no target. */
 static bool names_ends(unsigned kind)
 {
 	return fault_kind_has(&fault_kinds[kind], "from") || fault_kind_has(&fault_kinds[kind], "groups") ||
@@ -42,8 +42,8 @@ uint64_t profile_other_clients(const struct profile *p, unsigned kind, unsigned 
 }
 
 /*
- * Replicas have one program, and exchange packets with another node that has it. Just two such nodes may be a client
- * and a server in one interpreter, so their commands must also be equal but for numbers.
+ * Finds the replicas: nodes that run one program, and exchange packets with another node that runs it. Just two such
+ * nodes may be a client and a server in one interpreter, so their commands must also be equal but for numbers.
  */
 uint64_t profile_replicas(const struct profile *p, unsigned node)
 {
@@ -84,10 +84,11 @@ static bool is_client(const struct profile *p, unsigned node, const struct scena
 }
 
 /*
- * If no two targets exchange packets, as with one server, the only links are those to the driver and the workloads. A
- * client that survives crashes and pauses of its server has the timeouts and retries that faults of its link need.
- * The links from clients to a dependency are under test too, because the client library is. Any other link of a client
- * only carries the test's requests. It gets faults of its own, so that a client still reaches an isolated node.
+ * Sets p->clients, p->servers and p->other_clients. If no two targets exchange packets, as with one server, the only
+ * links are those to the driver and the workloads. A client that survives crashes and pauses of its server has the
+ * timeouts and retries that faults of its link need. The links from clients to a dependency are under test too, because
+ * the client library is. Any other link of a client only carries the test's requests. It gets faults of its own, so
+ * that a client still reaches an isolated node.
  */
 static void find_clients(struct profile *p, const struct run_options *o)
 {
@@ -118,6 +119,7 @@ static void find_clients(struct profile *p, const struct run_options *o)
 	}
 }
 
+/* Returns whether the node does what the kind needs to have an effect, such as changing files. */
 static bool is_met(const struct profile *p, unsigned kind, unsigned node)
 {
 	const struct fault_kind *k = &fault_kinds[kind];
@@ -149,7 +151,7 @@ double profile_kind_weight(const struct fault_config *options, unsigned kind)
 	const struct fault_kind *k = &fault_kinds[kind];
 	const struct fault_setting *set = &options->kind[kind];
 	const bool in_preset = options->by_default || fault_kind_in_preset(k, options->preset);
-	/* A move includes a crash. */
+	/* Moving a node to a new address includes a crash, so -crash excludes that kind too. */
 	const bool lacks_crash =
 		k->need == NEED_NAME && options->kind[fault_kind_find(k->milder, strlen(k->milder)) - fault_kinds].off;
 	const double weight = in_preset && !set->off && !lacks_crash ? k->weight : 0;
@@ -180,7 +182,9 @@ static bool syncs_files(const struct observed *seen, unsigned node)
 	return seen->node[node].syncs;
 }
 
-/* A disk error leads to a restart with half-written files, which -crash and -power say that a system need not survive.
+/*
+ * Returns whether the kind is a disk error that stores get by default. Such an error leads to a restart with
+ * half-written files, so -crash and -power, which say that a system need not survive that, exclude it.
  */
 static bool allows_for_stores(const struct fault_config *options, unsigned kind)
 {
@@ -251,7 +255,7 @@ void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, 
 	buf_add(&p->bytes, observed->data, observed->len);
 	observed_view(&p->bytes, &p->seen);
 	p->longest_ns = MAX(p->seen.run.last_ns - p->seen.run.first_ns, USUAL_OUTAGE_NS);
-	/* Recovery does not end a stall that has begun, so one must leave most of the liveness bound to the system. */
+	/* The end of the faults does not end a stall that has begun, so a stall gets a tenth of the liveness limit. */
 	p->longest_stall_ns = o->scenario.within_ns ? MAX(o->scenario.within_ns / 10, 1) : p->longest_ns;
 	for (unsigned i = 0; i < OBSERVED_TIMEOUTS; i++)
 		if (p->seen.run.timeout_ns[i] && p->seen.run.timeout_ns[i] <= p->longest_ns)
@@ -317,7 +321,10 @@ int64_t profile_load_start_ns(const struct profile *p)
 	return MAX(end->said || end->served ? end->time_ns : 0, p->seen.run.first_ns);
 }
 
-/* A fault that names the class also counts the files of other classes that its pattern matches. */
+/*
+ * Returns how many syscalls of other classes in start-up match this class's pattern. A fault that names the class
+ * counts those too.
+ */
 static uint64_t others_in_startup(const struct observed *seen, const struct event_class *cls)
 {
 	uint64_t n = 0;
@@ -331,7 +338,10 @@ static uint64_t others_in_startup(const struct observed *seen, const struct even
 	return n;
 }
 
-/* A quiet period may have been a part of the set-up. */
+/*
+ * Removes from the kind's targets the nodes that no later phase checks. Their only quiet period may have been a part of
+ * the set-up.
+ */
 static void spare_unchecked(struct profile *p, unsigned kind)
 {
 	for (unsigned i = 0; i < p->seen.run.nnodes; i++)
@@ -341,6 +351,7 @@ static void spare_unchecked(struct profile *p, unsigned kind)
 		p->weight[kind] = 0;
 }
 
+/* Removes the kinds and targets that make no sense once the beginning of the profile is cut off. */
 static void spare_earlier_kinds(struct profile *p, const struct run_options *o)
 {
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
@@ -369,7 +380,7 @@ void profile_after_startup(struct profile *p, const struct profile *whole, const
 	spare_earlier_kinds(p, o);
 }
 
-/* The samples that are left stand for a like share of the events. */
+/* Drops the class's samples before `from_ns`, and reduces its number of events in proportion. */
 static void keep_samples_from(struct event_class *cls, int64_t from_ns)
 {
 	const uint64_t had = MIN(cls->sampled, (uint64_t)OBSERVED_SAMPLES);
@@ -420,7 +431,7 @@ int profile_node(const struct profile *p, const char *name)
 static int64_t near_timeout(const struct profile *p, struct rng *r)
 {
 	static const int64_t percent[] = {80, 120, 150, 300};
-	/* The longer of two: short timeouts are mostly the periods of polling loops. */
+	/* Take the longer of two timeouts, because short ones are mostly the periods of polling loops. */
 	const uint64_t a = rng_below(r, p->ntimeouts), b = rng_below(r, p->ntimeouts);
 
 	return p->timeouts[MAX(a, b)] / 100 * percent[rng_below(r, ARRAY_LEN(percent))];

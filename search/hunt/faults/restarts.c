@@ -15,9 +15,10 @@
 
 enum { SERIES_CANDIDATES = 4, SERIES_FAULTS = 16, REPEATS_MAX = 8, FEW_REPEATS = 2 };
 enum { CHANGES_MIN = 8, SYNCS_MIN = 4, TORN_PERCENT = 15, SHUTDOWNS = 6, SHUTDOWNS_EVERY = 5 };
-enum { RESTARTS_MIN = 3, RESTARTS_MAX = 12, LARGE_RESTARTS_MAX = 36 }; /* that a run chooses, without the second ones */
+/* The numbers of restarts that a run may choose itself, not counting a second one in a recovery. */
+enum { RESTARTS_MIN = 3, RESTARTS_MAX = 12, LARGE_RESTARTS_MAX = 36 };
 
-/* Whether the kind restarts a node at once, and a trigger can aim it. */
+/* Returns whether the kind restarts a node at once, and a trigger can aim it. */
 static bool is_instant(const struct fault_config *options, unsigned kind)
 {
 	return restarts_node(kind) && !(fault_kinds[kind].flags & KIND_GRACEFUL) && !options->kind[kind].path;
@@ -38,7 +39,10 @@ static uint64_t sort_of(const struct event_class *cls, const struct chosen_fault
 	return mix_word(mix_word(cls->id, f->when.after), f->kind);
 }
 
-/* The least tried of a few: a kind that restarts nodes, a class of syscalls, and before or after. */
+/*
+ * Returns the class of the least tried of a few random crash points, or NULL. It sets the kind of restart in *best, and
+ * whether that comes before or after the syscall.
+ */
 static const struct event_class *choose_class(struct draft *d, struct chosen_fault *best)
 {
 	const struct event_class *chosen = NULL;
@@ -68,7 +72,7 @@ static const struct event_class *choose_class(struct draft *d, struct chosen_fau
 	return chosen;
 }
 
-/* The first occurrence that the run may use. */
+/* Returns the first occurrence of the class that lies in the period in which the run may have faults. */
 static struct occurrence first_usable(const struct draft *d, const struct event_class *cls)
 {
 	if (d->profile->after_startup && cls->sampled)
@@ -76,7 +80,7 @@ static struct occurrence first_usable(const struct draft *d, const struct event_
 	return (struct occurrence){d->profile->seen.run.first_ns, d->profile->after_startup ? cls->count + 1 : 1};
 }
 
-/* Restarts nodes at many occurrences of one class of syscalls. False if there is none. */
+/* Adds restarts at many occurrences of one class of syscalls. Returns false if there is no suitable class. */
 static bool add_series(struct draft *d)
 {
 	const struct observed *seen = &d->profile->seen;
@@ -105,7 +109,10 @@ static bool add_series(struct draft *d)
 	return chosen != NULL;
 }
 
-/* A retest rules out power losses unless its find has one. That must not give it a harsher fault than the find's. */
+/*
+ * Returns whether the hunt must not crash all nodes at once: under max_down, or in a retest of a find with fewer than
+ * two crashes. A retest must not have a harsher fault than its find.
+ */
 static bool keeps_a_node_up(const struct hunt_context *h)
 {
 	unsigned crashes = 0;
@@ -116,7 +123,10 @@ static bool keeps_a_node_up(const struct hunt_context *h)
 	return h->options->faults.plan.max_down || (h->focus && crashes < 2);
 }
 
-/* The nodes return at different times, so a majority can go on without what only the last one knows. */
+/*
+ * Adds a crash at `when` of every node under test that changes files. The nodes return at different times, so a
+ * majority can go on without what only the last one knows.
+ */
 static void crash_all(struct draft *d, const struct trigger *when)
 {
 	const int kind = keeps_a_node_up(d->h) ? -1 : draft_choose_kind(d, kind_bit(kind_named("crash")));
@@ -130,7 +140,10 @@ static void crash_all(struct draft *d, const struct trigger *when)
 	}
 }
 
-/* Replicas hide what one node has lost, so a majority or all nodes go down. Half of the time they lose all they can. */
+/*
+ * Adds a power loss of a majority or all nodes after `from_percent` of the workload, or else a crash of all. Replicas
+ * would mask what one node has lost. In half of the power losses, all unsynced operations are lost.
+ */
 static void add_blackout(struct draft *d, int64_t from_percent)
 {
 	const int kind = draft_choose_kind(d, kind_bit(kind_named("power")));
@@ -158,8 +171,9 @@ static bool is_write_of_target(const struct draft *d, const struct event_class *
 }
 
 /*
- * A recovery that skips a torn record may leave it in its log, and the next recovery then stops there. Random losses
- * seldom tear a small record, and a cluster shows the damage only if most of its nodes have it and restart together.
+ * Adds a power loss of each node that tears an early write, and a late blackout. Returns false if it cannot. A recovery
+ * that skips a torn record may leave it in its log, and the next recovery then stops there. Random losses seldom tear a
+ * small record, and a cluster shows the damage only if most of its nodes have it and restart together.
  */
 static bool add_torn_writes(struct draft *d)
 {
@@ -202,7 +216,7 @@ static void add_chosen_restarts(struct draft *d, struct fault_spec *spec, const 
 	const int64_t most = MIN((int64_t)recipe_by_size(d->trial, RESTARTS_MAX, LARGE_RESTARTS_MAX), d->restarts_left);
 	const int64_t faults_each = fault_spec_may_inject(spec, fault_spec_of("partition").kind) ? 3 : 2;
 
-	events *= draft_grow_load(d) ? 2 : 1; /* or the count would be used up early in a longer load */
+	events *= draft_grow_load(d) ? 2 : 1; /* a longer load would otherwise use up the count early */
 	events /= d->few_restarts ? RESTARTS_MIN : draw_magnitude(d->rng, most / 4, most);
 	fault_spec_put(spec, rate, MAX(events, least));
 	fault_spec_put(spec, "count", faults_each * (d->few_restarts ? 1 : most));
@@ -284,7 +298,10 @@ static bool add_restarts_at_changes(struct draft *d)
 	return true;
 }
 
-/* The first run has no shutdown to aim at. So the power fails at a random change of files in it, or just after it. */
+/*
+ * Adds a graceful stop of the node at `when`, and a power loss during that shutdown or at its end. The first run has no
+ * shutdown to aim at, so the power fails at a random change of files.
+ */
 static void add_shutdown(struct draft *d, unsigned node, struct trigger when)
 {
 	struct chosen_fault f = {kind_named("stop"), node, draft_brief_ns(d), .when = when};
@@ -316,8 +333,9 @@ static bool add_shutdowns(struct draft *d)
 }
 
 /*
- * Replicas hide what one node has lost, so they get fewer shutdowns, and a blackout in half of the runs without a
- * sequence. A handover needs the only outage of its run, so a cluster gets no sequence under another lead.
+ * Adds one of the patterns of restarts to the run. Replicas mask what one node has lost, so they get fewer shutdowns,
+ * and often a blackout. A handover must be the only outage of its run, so a cluster gets no sequence under another
+ * lead.
  */
 static void draft_restarts(struct draft *d)
 {
@@ -325,13 +343,17 @@ static void draft_restarts(struct draft *d)
 	const double sequence_chance = recipe_by_size(d->trial, 0.33, has_replicas ? 0.67 : 0.5);
 	uint64_t turn;
 
+	/* First choice: power losses before syncs. */
 	if ((d->leads || !has_replicas) && random_chance(d->rng, sequence_chance) && add_sequences(d))
 		return;
+	/* Otherwise, at fixed turns: power losses in shutdowns. */
 	turn = map_increment(d->tries, mix_text(0, "restarts"));
 	if (turn % (has_replicas ? 4 * SHUTDOWNS_EVERY : SHUTDOWNS_EVERY) == (has_replicas ? 0 : 2) && add_shutdowns(d))
 		return;
+	/* Otherwise, sometimes: torn writes. */
 	if (percent_chance(d->rng, TORN_PERCENT) && add_torn_writes(d))
 		return;
+	/* Otherwise: restarts at random file changes, or a series at one class. Each is the other's fallback. */
 	if (!(percent_chance(d->rng, has_replicas                              ? 85
 				     : d->h->has_history || d->profile->stores ? 50
 									       : 15) &&
@@ -374,7 +396,8 @@ static size_t learn_restarts(void *self, struct recipe *t, const struct run_resu
 {
 	struct hunt_context *h = self;
 	const struct fault_spec *generator = sequence_entry(&t->plan);
-	const char *id = generator ? generator->id : NULL; /* begins the id of each fault that it has chosen */
+	/* the prefix of the id of each fault that this entry has chosen */
+	const char *id = generator ? generator->id : NULL;
 
 	plan_each(entry, t->applied) {
 		if (!id || strncmp(entry->spec.id, id, strlen(id)) != 0 || !plan_had_effect(entry))
@@ -439,7 +462,7 @@ static bool add_startup(void *self, struct recipe *t)
 	return draft_with(self, t, draft_startup);
 }
 
-/* The account of start-ups has paid for it. */
+/* Returns the cost of a usual run, because the account in starts.c has already paid for the start-up. */
 static double startup_cost(void *self, const struct recipe *t, const struct run_result *res)
 {
 	return (double)((const struct hunt_context *)self)->usual_calls;
@@ -462,7 +485,7 @@ static uint64_t nodes_to_restart(const struct hunt_context *h, const char *name)
 								       : 0;
 }
 
-/* The last quiet period of the first run is taken for the one with the final reads. */
+/* Adds a restart of these nodes at the start of the last quiet period, which is taken to have the final reads. */
 static void add_last(struct draft *d, const char *kind, uint64_t nodes)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
@@ -480,7 +503,10 @@ static void add_last(struct draft *d, const char *kind, uint64_t nodes)
 	recipe_add_fault(d->trial, &spec, run->last_ns);
 }
 
-/* Restarts in quick succession would leave no node running, so max_down limits their number instead. */
+/*
+ * Restarts the nodes that change files before the final reads, by a power loss or else by crashes. max_down limits how
+ * many, because restarts in quick succession would leave no node running.
+ */
 static void draft_ending(struct draft *d)
 {
 	const uint64_t powered = nodes_to_restart(d->h, "power");
@@ -503,6 +529,7 @@ static bool has_last_fault(const struct plan *plan)
 	return false;
 }
 
+/* Returns the number of runs with a restart before the final reads that have failed, or else that have passed. */
 static uint64_t endings(const struct hunt_context *h, bool failed)
 {
 	return map_count(&h->tries, mix_word(mix_text(0, "endings"), failed));

@@ -6,9 +6,12 @@
 #include "vclock/clock.h"
 
 enum { EPISODES_MIN = 2, EPISODES_MAX = 14, DENSE_FEW = 8, DENSE_MAX = 100, BUSY_CALLS = 32 };
-enum { PAUSE_TURN = 0, RESETS_TURN = 3, TURNS = 6 }; /* of the dense runs that it leads */
+enum { PAUSE_TURN = 0, RESETS_TURN = 3, TURNS = 6 }; /* positions in the cycle of dense runs */
 
-/* Swarm testing: half of the trials have only two or three kinds, and more faults of each. */
+/*
+ * Returns the kinds for a run: all, or in half of the runs only two or three, which get more faults each (swarm
+ * testing).
+ */
 static kind_set choose_kinds(const struct draft *d)
 {
 	kind_set kinds = percent_chance(d->rng, 50) ? ALL_KINDS : 0;
@@ -21,7 +24,10 @@ static kind_set choose_kinds(const struct draft *d)
 	return kinds;
 }
 
-/* Kinds that leave every node up and reachable hardly hold up the workload, so one run has room for many of them. */
+/*
+ * Adds a few faults each of some kinds that leave every node up and reachable. Those hardly hold up the workload, so
+ * one run has room for many.
+ */
 static void add_minor_faults(struct draft *d)
 {
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
@@ -31,6 +37,7 @@ static void add_minor_faults(struct draft *d)
 				draft_add_one_of(d, kind_bit(kind), NULL);
 }
 
+/* Adds some of the kinds that last for the whole run or concern its start; all of them if there is no other kind. */
 static void add_background(struct draft *d)
 {
 	const bool is_all = draft_choose_kind(d, ALL_KINDS) < 0;
@@ -68,7 +75,10 @@ static unsigned timed_work(void *self, const struct recipe *t)
 	return ((const struct hunt_context *)self)->has_targets ? WORK_NEW : WORK_NONE;
 }
 
-/* Only the first run has snapshots all along, and the times of its lines are sure only under its seed. */
+/*
+ * Adds random faults. Some runs that it leads repeat the first run's seed: only that run has snapshots all along, and
+ * the times of its lines hold only under its seed.
+ */
 static bool add_timed(void *self, struct recipe *t)
 {
 	struct hunt_context *h = self;
@@ -78,7 +88,7 @@ static bool add_timed(void *self, struct recipe *t)
 	return draft_with(h, t, draft_timed);
 }
 
-/* See draft_with(). */
+/* Throttles the run from the time that draft_with() has chosen, unless the user has set the throttling. */
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
 	const struct run_options *o = ((const struct hunt_context *)self)->options;
@@ -95,15 +105,18 @@ const struct hunt_generator timed_generator = {"timed",          DIMENSION_FAULT
 
 /* ---- dense runs ---- */
 
-/* A daemon fails when a connection ends while something else is late. No restart may cure that. */
+/*
+ * Returns whether dense runs use the kind. A daemon fails when a connection ends while something else is late, and a
+ * restart would cure that, so these are only delays, losses and resets.
+ */
 static bool is_dense(unsigned kind)
 {
 	return word_index("clog|pause-thread|loss|reset", fault_kinds[kind].name, strlen(fault_kinds[kind].name)) >= 0;
 }
 
 /*
- * Most threads of a daemon are idle, so the pause hits the one that makes one of the next syscalls. A late thread of a
- * dependency is only one more delay.
+ * Adds a pause of the thread that makes one of the node's next syscalls, because most threads of a daemon are idle. It
+ * prefers a node under test, since a late thread of a dependency is only one more delay.
  */
 static void add_busy_thread_pause(struct draft *d, struct chosen_fault *f)
 {
@@ -136,9 +149,10 @@ static void add_dense_fault(struct draft *d, unsigned kind, int64_t duration_ns,
 }
 
 /*
- * Each kind has a count of its own, or is left out, and its faults together last almost as long as the workload. Only a
- * few can be long enough for a queue to fill or a timeout to expire. A leak needs many broken connections, and a reset
- * cures what a full queue would show. So some runs have only resets, and some only one long pause.
+ * Adds many overlapping faults. Each kind has a count of its own, or is left out, and its faults together last almost
+ * as long as the workload. Only a few can be long enough for a queue to fill or a timeout to expire. A leak needs many
+ * broken connections, and a reset cures what a full queue would show. So some runs have only resets, and some only one
+ * long pause.
  */
 static void draft_dense(struct draft *d)
 {

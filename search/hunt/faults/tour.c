@@ -50,17 +50,18 @@ enum rank { LEADER, FOLLOWER, RANKS };
 struct step {
 	bool (*fits)(unsigned kind);
 	enum rank rank;
-	unsigned first_for; /* the systems that get it before the other steps */
-	int from, to;       /* its start, in percent of the workload */
+	unsigned first_for; /* flags for the systems that get this step before the later ones */
+	int from, to;       /* the range of the fault's start, in percent of the workload */
 	const char *setting, *text;
-	int64_t ns; /* the value if there is no text */
+	int64_t ns; /* the value of `setting` if there is no text */
 	bool needs_posix;
-	bool with_leader; /* and all other followers, as when their time server is wrong */
+	bool with_leader; /* the leader and all followers get the fault, as from a wrong time server */
 };
 
 /*
- * The first power loss takes only data, as ext4 can. A total loss often shows no more than an unsynced directory. A
- * follower's pause begins early, so that it misses much; a restart comes late, so that there is much to forget.
+ * The steps of the tour, in their order. The first power loss takes only data, as ext4 can, since a total loss often
+ * shows no more than an unsynced directory. A follower's pause begins early, so that it misses much. A restart comes
+ * late, so that there is much to forget.
  */
 static const struct step steps[] = {
 	{loses_power, LEADER, BOTH, 50, 90, "lose", .text = "write:*"},
@@ -80,10 +81,13 @@ static const struct step steps[] = {
 
 struct cast {
 	unsigned kind;
-	uint64_t nodes[RANKS]; /* by rank; empty if no kind fits */
+	uint64_t nodes[RANKS]; /* the leader and the followers; both are empty if no kind fits */
 };
 
-/* The node under test that sends most is taken for the leader, and its replicas for its followers. */
+/*
+ * Returns the kind for a step, and the nodes that it can hit. The node under test that sends most is taken for the
+ * leader, and its replicas for its followers.
+ */
 static struct cast cast_of(const struct profile *p, const struct step *step)
 {
 	const struct observed_node *node = p->seen.node;
@@ -106,7 +110,7 @@ static struct cast cast_of(const struct profile *p, const struct step *step)
 	return c;
 }
 
-/* A bit for each step that is still to come. */
+/* The steps that are still to come, with a bit for each. Those in `first` precede those in `later`. */
 struct tour {
 	struct hunt_context *h;
 	unsigned first, later;
@@ -136,7 +140,10 @@ static unsigned work(void *self, const struct recipe *t)
 	return tour->first ? WORK_NEW : tour->later ? WORK_STALE : WORK_NONE;
 }
 
-/* An idle node has often synced all. This is soon after the nearest known one of its most frequent file changes. */
+/*
+ * Returns a time near that of the fault at which its node is busy: soon after the nearest sample of its most frequent
+ * file change. An idle node has often synced everything.
+ */
 static int64_t busy_time_ns(const struct draft *d, const struct chosen_fault *f)
 {
 	const struct observed *seen = &d->profile->seen;
@@ -188,7 +195,10 @@ static void draft_step(struct draft *d)
 	}
 }
 
-/* Each step is alone in a run with the first one's seed, so the leader is known and little is left to shrink. */
+/*
+ * Adds the next step. It is alone in a run with the first run's seed, so the leader is known and little is left to
+ * shrink.
+ */
 static bool add(void *self, struct recipe *t)
 {
 	struct tour *tour = self;

@@ -5,9 +5,14 @@
 
 #include <math.h>
 
-/* A run that fails ends early. Its bug is known from then on, and may hide others. */
+/*
+ * The wasted fractions of a run with few operations, and of a failed one. A failed run ends early, and its bug is known
+ * from then on and may hide others.
+ */
 static const double thin_waste = 0.6, failure_waste = 0.6;
-/* A run is costly if it has this many times the syscalls of the first, which counts as having at least so many. */
+/*
+ * A run is costly if it has costly_ratio times the syscalls of the first, which counts as having at least least_calls.
+ */
 static const double costly_ratio = 3, least_calls = 2000;
 
 double waste_add(struct waste *w, const struct run_result *res)

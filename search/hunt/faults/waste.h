@@ -1,4 +1,7 @@
-/* How runs are wasted: by being inconclusive, thin, failed, or many times as expensive as the first. */
+/*
+ * Measures how much of a run was wasted: it was inconclusive, failed, or did few operations, or it cost many times the
+ * first run.
+ */
 #ifndef HUNT_FAULTS_WASTE_H
 #define HUNT_FAULTS_WASTE_H
 
@@ -6,15 +9,15 @@
 #include "run/run.h"
 
 struct waste {
-	uint64_t first_calls, first_ops; /* of the run without faults */
+	uint64_t first_calls, first_ops; /* the syscalls and successful operations of the run without faults */
 	uint64_t costly_runs;
 };
 
-/* Counts the run if it is costly. Returns how far it says nothing, from 0 to 1. */
+/* Counts the run if it is costly. Returns the fraction of it that was wasted, from 0 to 1. */
 double waste_add(struct waste *w, const struct run_result *res);
 /*
- * The syscalls that the restarts of a run have cost: what it has more than the run without faults, up to one start-up
- * for each restart.
+ * Returns the syscalls that a run's restarts have cost: its excess over the run without faults, up to one start-up for
+ * each restart.
  */
 uint64_t waste_of_restarts(const struct run_result *res, const struct plan *applied, uint64_t first_calls,
 			   uint64_t startup_calls);

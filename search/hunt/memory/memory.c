@@ -39,7 +39,10 @@ static void choose_seed(struct memory *m, int error, uint64_t *seed)
 		buf_addf(&m->opening, ", and continues those in %s", m->root);
 }
 
-/* A secret may differ in each job, and the directory's name must not reveal it. Releases up to 0.6.0 kept it. */
+/*
+ * Sets *out to the text that identifies the command's corpus. Its secrets are replaced unless `has_secrets`: they may
+ * differ in each job, and the directory's name must not reveal them. Releases up to 0.6.0 kept them.
+ */
 static void add_command(const struct run_options *o, bool has_secrets, struct buf *out)
 {
 	buf_reset(out);
@@ -65,7 +68,7 @@ int memory_open(struct memory *m, struct hunt_options *o, const char *shared, ui
 		return 0;
 	m->root = xstrdup(named ?: DEFAULT_CORPUS);
 	make_directories(m->root);
-	/* Guests must not see it, because it grows while they run. */
+	/* Guests must not see the corpus, because it grows while they run. */
 	if (o->corpus && !hide_path(&o->run.hidden, o->corpus, e))
 		return err_wrap(e, "-corpus");
 	add_command(&o->run, true, &command);

@@ -11,20 +11,20 @@ struct totals {
 	uint64_t runs, hunts;
 };
 
-/* All zero is closed. */
+/* A hunt's link to the earlier hunts of its command. A zeroed one is closed. */
 struct memory {
-	struct corpus corpus; /* without a path, there is none */
-	char *root;           /* the directory of all commands */
-	struct buf opening;   /* a message with the seed that it has chosen; or empty */
+	struct corpus corpus; /* its path is NULL if the hunt has no corpus */
+	char *root;           /* the directory with the corpora of all commands */
+	struct buf opening;   /* the opening message, with the seed that was chosen; or empty */
 
-	/* Private. */
+	/* The members below are private to memory.c. */
 	struct secrets secrets;
-	struct corpus ledger; /* has one record, with the members below */
+	struct corpus ledger; /* has one record, which stores `programs`, `tried` and `total` */
 	struct programs programs;
 	struct tried_counts tried;
-	struct totals total, saved; /* the latter is this hunt's part of it */
-	bool counts;
-	const char *changed; /* the file of the programs whose change has ended that; or NULL */
+	struct totals total, saved; /* the work of all hunts, and the part that this hunt has added */
+	bool counts;                /* this hunt's work still counts towards the total */
+	const char *changed;        /* the file whose change has ended the counting; or NULL */
 	int64_t save_ms;
 };
 
@@ -33,11 +33,17 @@ struct memory {
  * Returns 0, or -1 with *e. An unusable corpus is an error only if the user has named it.
  */
 int memory_open(struct memory *m, struct hunt_options *o, const char *shared, uint64_t *seed, struct err *e);
-/* Takes the run without faults that has passed, before the search does. */
+/*
+ * Identifies the programs from the passing first run, and loads what earlier hunts have tried on them. Call it before
+ * the search sees that run.
+ */
 void memory_begin(struct memory *m, const struct run_options *o, struct trial *first);
-/* Takes every run, after the search. `done` is the number of the hunt's runs. */
+/*
+ * Notes a run's files, and saves the totals and trims the corpus when that is due. Call it after the search has seen
+ * the run. `done` is the number of the hunt's runs.
+ */
 void memory_add_run(struct memory *m, const struct run_result *res, uint64_t done);
-/* After the last run. Appends a line with the total to `out`, unless that is NULL. */
+/* Saves the totals after the last run, and appends a line with them to `out`, unless that is NULL. */
 void memory_conclude(struct memory *m, uint64_t done, struct buf *out);
 void memory_close(struct memory *m);
 

@@ -15,15 +15,15 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { ACCESSED_MAX = 1 << 16 }; /* the names of temporary files never end */
+enum { ACCESSED_MAX = 1 << 16 }; /* bounds the set of seen paths, since temporary files have endless names */
 
 struct program_file {
 	char *path;
 	uint64_t digest, stamp;
-	bool is_used; /* and not only listed by a record of other programs */
+	bool is_used; /* a run uses it; otherwise only a record of other programs lists it */
 };
 
-/* 0 unless the host has a regular file there. */
+/* Returns a hash of the file's size and modification time, or 0 if the host has no regular file at this path. */
 static uint64_t stamp_of(const char *path)
 {
 	struct stat st;
@@ -33,7 +33,10 @@ static uint64_t stamp_of(const char *path)
 	return mix_word(mix_word((uint64_t)st.st_size, (uint64_t)st.st_mtim.tv_sec), (uint64_t)st.st_mtim.tv_nsec) | 1;
 }
 
-/* `input` is the file as guests have seen it, as in an image; NULL: it is the host's. */
+/*
+ * Returns the entry for a file, and adds one with its digest if it is new. `input` is the file as guests have seen it,
+ * as in an image; with NULL, the host's file is read.
+ */
 static struct program_file *file_at(struct programs *p, const char *path, const struct input *input)
 {
 	const char *rest = input_path_below(path, p->directory), *name = rest && *rest ? rest + 1 : path;

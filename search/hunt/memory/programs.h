@@ -1,5 +1,5 @@
 /*
- * Whether two hunts have tested the same programs: their options, their environment, and the contents of every file of
+ * Decides whether two hunts have tested the same programs: the same options, environment, and contents of every file of
  * the host that a run has read or executed. A record has the paths, but only one digest of them all, because that of a
  * small file would give its secret away.
  */
@@ -11,19 +11,22 @@
 #include "engine/trial/trial.h"
 
 struct programs {
-	uint64_t options;    /* a digest */
-	char *directory;     /* paths below it are stored as relative ones */
-	struct map files;    /* by path */
-	struct map accessed; /* the paths as guests have spelt them */
+	uint64_t options;    /* a digest of the options and the environment */
+	char *directory;     /* the working directory; paths below it are stored as relative ones */
+	struct map files;    /* a struct program_file for each hash of a path */
+	struct map accessed; /* the paths already seen, as guests have spelt them */
 };
 
-/* Takes the run without faults. False if its files are not known. */
+/* Fills *p from the options and the files of the run without faults. Returns false if those files are not known. */
 bool programs_open(struct programs *p, const struct run_options *o, struct trial *first);
-/* A recovery may use further files. */
+/* Adds the files that a later run has read or executed. A recovery may use files that the first run did not. */
 void programs_add_run(struct programs *p, const struct run_result *res);
-/* Whether the record's files are unchanged; they then join *p. With `needs_all`, it must have those of *p too. */
+/*
+ * Returns whether a record has today's options and unchanged files, which are then added to *p. With `needs_all`, the
+ * record must also list every file of *p.
+ */
 bool programs_match(struct programs *p, const json_t *record, bool needs_all);
-/* A file that the host has changed since the hunt met it, or NULL. */
+/* Returns the path of a file that has changed on the host since the hunt first saw it, or NULL. */
 const char *programs_changed_file(const struct programs *p);
 json_t *programs_json(const struct programs *p);
 void programs_clear(struct programs *p);

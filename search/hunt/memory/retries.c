@@ -8,11 +8,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum { PASSES_MAX = 3 /* hunts, after which a failure is forgotten */, NEARBY_RUNS = 4 };
+enum { PASSES_MAX = 3 /* passing hunts, after which a failure is forgotten */, NEARBY_RUNS = 4 };
 
 /* ---- the user's limits ---- */
 
-/* Only the kinds that are keys of `used` count. */
+/* Returns a hash of the settings of -faults, without the plan and without the kinds that are no keys of `used`. */
 static json_int_t digest_of_faults(const json_t *used, const struct hunt_context *h)
 {
 	json_t *faults = fault_config_json(&h->options->faults);
@@ -30,7 +30,10 @@ static json_int_t digest_of_faults(const json_t *used, const struct hunt_context
 	return digest;
 }
 
-/* `used` says whether the options allowed each kind, because the setting of one kind can exclude another. */
+/*
+ * Stores the limits as the member "limits". Its "used" says for each kind of the run whether the options allowed it,
+ * because the setting of one kind can exclude another.
+ */
 void record_add_limits(json_t *record, const struct hunt_context *h)
 {
 	const struct observed *seen = &h->profile.seen;
@@ -73,7 +76,10 @@ void retries_init(struct retries *r, struct hunt_context *h)
 	*r = (struct retries){.h = h, .waiting = json_array(), .nearby = json_array()};
 }
 
-/* The member "run" has what the first run of this hunt has decided, and that of the next would decide otherwise. */
+/*
+ * Stores a failed run. The member "run" has the settings that followed from this hunt's first run, because the next
+ * hunt's first run could lead to others.
+ */
 void retries_keep(struct retries *r, const struct trial *t)
 {
 	const struct recipe *recipe = t->user;
@@ -98,6 +104,7 @@ static int64_t passes_of(const json_t *record)
 	return MIN(json_count_at(record, "passes"), (int64_t)PASSES_MAX);
 }
 
+/* Stores how many hunts in a row the failure has passed, and removes it from the corpus at PASSES_MAX. */
 static void set_passes(struct retries *r, json_t *record, int64_t passes)
 {
 	struct corpus *corpus = r->h->corpus;
@@ -111,7 +118,7 @@ static void set_passes(struct retries *r, json_t *record, int64_t passes)
 		corpus_remove(corpus, record);
 }
 
-/* Those that have failed last go first. */
+/* Queues a stored failure. Those that have passed the fewest hunts since they failed go first. */
 void retries_load(struct retries *r, json_t *record)
 {
 	size_t at = json_array_size(r->waiting);
@@ -138,14 +145,14 @@ bool retries_take(struct retries *r, struct recipe *t)
 		return false;
 	recipe_repeat(t, t->seed, 0);
 	t->is_nearby = list == r->nearby;
-	if (t->is_nearby) /* after the reseed of a shared start-up */
+	if (t->is_nearby) /* its reseed must follow that of a shared start-up */
 		plan_insert_reseed(&t->plan, t->plan.n, "nearby", 1 + rng_below(&r->h->rng, SEED_LIMIT),
 				   1 + (json_count_at(json_object_get(t->options, "start"), "end_ns") % (INT64_MAX / 4)
 						?: r->h->profile.seen.run.startup.time_ns));
 	return true;
 }
 
-/* A value that -vary has lost becomes the usual one. */
+/* Gives the run the stored values of -vary. A value that -vary no longer lists becomes the usual one. */
 static void use_values(struct recipe *t, const json_t *stored, struct run_config *cfg)
 {
 	json_t *values = json_object(), *list;

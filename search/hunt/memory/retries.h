@@ -1,6 +1,7 @@
 /*
- * The failures of earlier hunts. A hunt repeats each before it draws a run. An edit may have moved a bug only slightly,
- * so one that passes for the first time also gets a few runs with other random choices.
+ * The failures that earlier hunts have stored in the corpus. A hunt repeats each before it chooses new runs. An edit
+ * may have moved a bug only slightly, so a failure that passes for the first time also gets a few runs with other
+ * random choices.
  */
 #ifndef HUNT_MEMORY_RETRIES_H
 #define HUNT_MEMORY_RETRIES_H
@@ -10,27 +11,37 @@
 
 struct retries {
 	struct hunt_context *h;
-	json_t *waiting, *nearby; /* records */
+	json_t *waiting, *nearby; /* arrays of the records to repeat exactly, and with other random choices */
 	uint64_t passed, undecided, excluded;
 };
 
 void retries_init(struct retries *r, struct hunt_context *h);
 /* Adds a failed run to the corpus, if there is one. */
 void retries_keep(struct retries *r, const struct trial *t);
+/* Queues a stored failure for repetition, unless today's options exclude its faults. */
 void retries_load(struct retries *r, json_t *record);
-/* Whether it has made *t such a run. */
+/* Makes *t the repetition of the next stored failure, and returns true; or returns false if none is due. */
 bool retries_take(struct retries *r, struct recipe *t);
-/* After all other changes to its configuration. */
+/*
+ * Restores the switches, throttling and values of the stored failure that *t repeats. Call it after all other changes
+ * to *cfg.
+ */
 void retries_configure(struct recipe *t, struct run_config *cfg);
-/* Any trial is over, and triage has decided on it. */
+/*
+ * Updates the stored failure that a finished trial has repeated, if any. Call it after triage has decided on the trial.
+ */
 void retries_settle(struct retries *r, const struct trial *t);
-/* Those that failed when they were last tried, and that this hunt has not started. */
+/* Returns the number of stored failures that failed at their last try, and that this hunt has not yet repeated. */
 size_t retries_open(const struct retries *r);
 void retries_describe(const struct retries *r, struct hunt_scope *scope);
 void retries_clear(struct retries *r);
 
-/* A scenario or a script can narrow the faults under the same command line. Stored runs must not bring them back. */
+/*
+ * Adds the present limits on faults to a record. A scenario or a script can narrow the faults under the same command
+ * line, and stored runs must not bring them back.
+ */
 void record_add_limits(json_t *record, const struct hunt_context *h);
+/* Returns whether today's options still allow the faults of a record, by what record_add_limits() has stored. */
 bool record_is_within_limits(const json_t *record, const struct hunt_context *h);
 
 #endif

@@ -14,12 +14,15 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* The seed is in the name of an empty file, which no damage can change. Readers of records skip hidden files. */
+/*
+ * The prefix of the empty file that marks a seed as used. The seed is in the name, which no damage to contents can
+ * change. Readers of records skip hidden files.
+ */
 #define SEED_MARK ".seed-"
 
 enum { BLOCK_BYTES = 4096, MARKS_KEPT = 64 };
 
-/* 0 if the name is no mark. */
+/* Returns the seed in the name of a mark, or 0 if the name is not that of a mark. */
 static uint64_t seed_in(const char *name)
 {
 	uint64_t seed = 0;
@@ -30,7 +33,10 @@ static uint64_t seed_in(const char *name)
 	return seed < UINT32_MAX ? seed : 0;
 }
 
-/* Some marks stay, so that a search that has listed the directory a moment ago cannot take a used seed. */
+/*
+ * Creates the mark of the next unused seed. The last MARKS_KEPT marks stay, so that a search that has listed the
+ * directory a moment ago cannot take a used seed.
+ */
 int upkeep_claim_seed(const struct corpus *c, uint64_t *seed)
 {
 	DIR *dir = opendir(c->path);
@@ -65,7 +71,7 @@ struct files {
 	int64_t bytes;
 };
 
-/* Adds a command's records and marks, and then its directory, which is at least as new. */
+/* Lists a command's records and marks, and then its directory, with a later time so that it is removed after them. */
 static void add_command(struct files *all, const char *root, const char *name)
 {
 	char *path = xasprintf("%s/%s", root, name);

@@ -10,13 +10,16 @@
 enum {
 	CLASSES_MAX = 512,
 	CONVERSATIONS_MAX = 32,
-	FINE_CLASSES = 40,      /* of a route; later ones go by the first word or the magnitude of the size */
+	FINE_CLASSES = 40,      /* the most exact classes of a route; later ones go by a word or a rough size */
 	HANDSHAKE_MESSAGES = 4, /* without words, each of these positions has its own classes */
-	SIZE_STEP = 4,          /* signatures and numbers vary by a few bytes */
+	SIZE_STEP = 4,          /* sizes are compared in such steps, as signatures and numbers vary a little */
 	AT_ONCE_NS = 10000000,
 };
 
-/* An exempt node must not stand for one that is not. */
+/*
+ * Returns a hash of the node's command and of the kinds that may hit it. Nodes with equal roles share their classes,
+ * and an exempt node must not stand for one that is not.
+ */
 static uint64_t role_of(const struct observed_node *node)
 {
 	const uint64_t role = mix_word(node->command, (uint64_t)node->kinds), high = (uint64_t)(node->kinds >> 64);
@@ -63,10 +66,10 @@ static uint64_t key_of(const struct message_class *cls, const struct sent_messag
 			is_fine ? m->size / SIZE_STEP : (uint64_t)__builtin_clzll(m->size));
 }
 
-/* Returns the index of its class plus one, or 0 if there is no room. `like` is what a new class would be. */
+/* Returns the index of the message's class plus one, or 0 if there is no room. If the class is new, it adds `like`. */
 static size_t classify(struct message_classes *all, struct message_class *like, const struct sent_message *m)
 {
-	/* Data can make endless paths and keys, but only code makes statements and names of operations. */
+	/* Paths and keys may come from data, and so be endless. Statements and names of operations come from code. */
 	const bool may_be_data = like->operation.kind < OPERATION_SQL || all->n >= CLASSES_MAX / 2;
 	unsigned *count = &all->routes[like->route].nclasses[like->operation.changes];
 	uint64_t key = key_of(like, m, &like->operation);
@@ -91,7 +94,10 @@ static size_t classify(struct message_classes *all, struct message_class *like, 
 	return all->n;
 }
 
-/* The reply to a request that a fault has held is late, but it is nothing new. */
+/*
+ * Returns whether an earlier run had this message as a class of replies. The reply to a request that a fault has held
+ * is late, but it is nothing new.
+ */
 static bool is_known_reply(const struct message_classes *all, struct message_class like, const struct sent_message *m)
 {
 	size_t known;
@@ -196,7 +202,9 @@ void message_set_trigger(const struct buf *log, const struct sent_message *m, co
 	fault_spec_put(fault, "when", nth);
 }
 
-/* An operation may lie beyond the bytes that triggers see. */
+/*
+ * Returns whether the expression matches the bytes of the message that triggers see. An operation may lie beyond them.
+ */
 static bool head_matches(const struct sent_message *m, const char *words)
 {
 	regex_t regex;

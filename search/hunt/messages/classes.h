@@ -8,11 +8,11 @@
 #include "run/observed.h"
 #include "search/hunt/messages/log_pairs.h"
 
-/* What is tried at a message, the mildest first. */
+/* The moves: the faults that a hunt tries at a single message, the mildest first. */
 enum move {
 	MOVE_HOLD,
-	MOVE_LATE_REPLY,    /* just past the client's timeout */
-	MOVE_OVERDUE_REPLY, /* as late as allowed, which shows that timeout */
+	MOVE_LATE_REPLY,    /* the reply arrives just past the client's timeout */
+	MOVE_OVERDUE_REPLY, /* the reply is as late as allowed, which shows the client's timeout */
 	MOVE_TIE,           /* the timeout and the reply both fall into a stall of the client */
 	MOVE_OVERTAKE,      /* the request arrives just after its retry */
 	MOVE_STALE_REPLY,   /* the client is paused, and acts on the reply when a lease that it grants has run out */
@@ -45,43 +45,43 @@ enum message_role {
 	MESSAGE_PUSH,  /* any other message of a server */
 };
 
-/* A run under the first run's seed in which a class was new. */
+/* The faults and messages of a run in which a class was new. All such runs have the first run's seed. */
 struct conversation {
 	struct plan plan;
 	struct buf log;
 	struct log_pairs pairs;
 };
 
-/* The classes of one direction between two commands. */
+/* One direction between two commands, with what its classes of messages share. */
 struct route {
 	uint64_t key;
-	uint64_t id;          /* the same under other seeds, where a command may have another temporary name */
-	unsigned nclasses[2]; /* by request_operation.changes; without those of SQL and JSON */
-	int64_t timeout_ns;   /* the latest of its classes */
-	double spent[MOVES];
+	uint64_t id;          /* like `key`, but stable across seeds, where a command may have another temporary name */
+	unsigned nclasses[2]; /* counts the classes of reads and of writes, without those of SQL and JSON */
+	int64_t timeout_ns;   /* the timeout that was measured last for any of its classes */
+	double spent[MOVES];  /* the cost of each move's runs on this route, in syscalls */
 };
 
 struct message_class {
 	size_t route;
-	uint64_t id; /* as that of its route */
+	uint64_t id; /* identifies the class across seeds and hunts */
 	enum message_role role;
-	struct request_operation operation; /* of its first message */
+	struct request_operation operation; /* the operation of the class's first message */
 	bool has_words;
 	bool is_coarse; /* its route had too many classes, so it may have several operations */
 	const struct conversation *conversation;
-	const struct sent_message **messages; /* in its log */
+	const struct sent_message **messages; /* the class's messages in the log of `conversation` */
 	size_t nmessages;
-	const struct sent_message *pinned; /* see focus_pin_classes(); may be NULL */
+	const struct sent_message *pinned; /* the message at which a retest tries other faults; or NULL */
 	bool is_answered;
-	int64_t timeout_ns;    /* after which the sender gave up on a reply; 0: unknown */
-	int64_t retry_ns;      /* after which it sent the request again on another connection; 0: it did not */
-	unsigned tries[MOVES]; /* alone in a run */
-	/* A bit for each move. */
-	unsigned hits;        /* it has had an effect alone */
-	unsigned grouped;     /* it has been tried in a group, or that run is under way */
-	unsigned group_hits;  /* it has had an effect in a group that passed */
-	unsigned stays_alone; /* a group has shown nothing about it */
-	unsigned reveals;     /* it has shown further classes */
+	int64_t timeout_ns;    /* the time after which the sender gave up on a reply; 0: unknown */
+	int64_t retry_ns;      /* the time after which it sent the request on another connection; 0: it did not */
+	unsigned tries[MOVES]; /* how often each move was tried alone in a run */
+	/* Sets of moves, with a bit for each. */
+	unsigned hits;        /* the move has had an effect alone */
+	unsigned grouped;     /* the move has been tried in a group, or that run is under way */
+	unsigned group_hits;  /* the move has had an effect in a mixed run or group that passed */
+	unsigned stays_alone; /* a group has shown nothing about the move, so it joins no other */
+	unsigned reveals;     /* the move has led to messages of further classes */
 };
 
 struct message_classes {
@@ -89,7 +89,7 @@ struct message_classes {
 	struct route *routes;
 	struct conversation **conversations;
 	size_t n, nroutes, nconversations;
-	struct map by_key; /* indices plus one */
+	struct map by_key; /* maps a class's key to its index plus one */
 	bool is_full;
 };
 
@@ -102,14 +102,16 @@ void message_set_trigger(const struct buf *log, const struct sent_message *m, co
 /* Gives the fault the trigger that fires at this message of the class's conversation. */
 void class_set_trigger(const struct message_class *cls, const struct sent_message *m, const struct observed *first,
 		       struct fault_spec *fault);
-/* The request that this message of a class of replies answers. */
+/* Returns the request that `reply`, a message of a class of replies, answers. */
 const struct sent_message *class_request_of(const struct message_class *cls, const struct sent_message *reply);
-/* The message or an earlier write of its request, whichever a trigger can select by words. Otherwise the message. */
+/*
+ * Returns `m` or the nearest earlier write of its request that a trigger can select by words; or `m` if there is none.
+ */
 const struct sent_message *class_named_write(const struct message_class *cls, const struct sent_message *m);
-/* Whether `m`, in the log of any run, has the ends of `own` and belongs to its class. */
+/* Returns whether `m`, in the log of any run, has the sender and receiver of `own`, and belongs to its class. */
 bool class_message_is_like(const struct message_class *cls, const struct sent_message *own,
 			   const struct sent_message *m);
-/* What tells the class from others, as in "classes go by ...". */
+/* Returns the words for what distinguishes the class from others, such as "SQL statement". */
 const char *class_criterion(const struct message_class *cls);
 void classes_clear(struct message_classes *all);
 

@@ -15,20 +15,23 @@
 #include <string.h>
 
 enum {
-	SWEPT_MAX = 32,     /* so many replies get each delay in turn; then any reply gets a random one */
+	SWEPT_MAX = 32,     /* so many replies get each delay in turn; later runs are random */
 	BURST_NS = 1000000, /* a server's writes are one message if they are no further apart */
 };
 
 static const int64_t delays_ns[] = {25 * NS_PER_MS, 100 * NS_PER_MS, INT64_MAX};
 
-/* A browser waits for most documents, scripts and images by itself. */
+/*
+ * How likely a late reply is to show a bug, the likeliest first. A browser waits for most documents, scripts and images
+ * by itself, but not for what a script fetches.
+ */
 enum promise { FETCHED_BY_SCRIPT, ORDINARY, BEFORE_THE_TEST };
 
 struct reply {
 	const struct sent_message *trigger; /* the request, or a message that the server sends unasked */
 	enum promise promise;
 	uint64_t kind;
-	size_t nth; /* of its kind */
+	size_t nth; /* its position among the replies of its kind, from 1 */
 	bool was_late;
 };
 
@@ -38,12 +41,12 @@ struct reply_search {
 	struct reply *v;
 	size_t n;
 	bool has_browser;
-	struct map tried; /* by key_of(), also in earlier hunts of the corpus */
-	uint32_t unsaved; /* such a key, or 0 */
+	struct map tried; /* the delays that this or an earlier hunt has tried, by key_of() */
+	uint32_t unsaved; /* the key that save() is to store next; or 0 */
 	int64_t longest_ns;
 };
 
-/* recipe.state */
+/* One reply and its delay. It is the recipe.state of a run that this generator leads. */
 struct delay {
 	struct reply *reply;
 	int64_t ns;
@@ -61,7 +64,7 @@ static void add_reply(struct reply_search *rs, const struct sent_message *m, str
 	const struct startup_end *startup = &rs->h->profile.seen.run.startup;
 	struct reply r = {m, ORDINARY, .kind = mix_word(message_words(m).all, m->place.from_server)};
 
-	/* Node.js sends Sec-Fetch-Mode, but not this header. */
+	/* Only a browser sends this header. Node.js sends Sec-Fetch-Mode too, so that would not do. */
 	rs->has_browser |= has_text(m, "\r\nSec-Fetch-Dest: ");
 	if (startup->loaded && m->time_ns < startup->time_ns)
 		r.promise = BEFORE_THE_TEST;
@@ -77,7 +80,7 @@ static void find_replies(struct reply_search *rs)
 	const struct observed *seen = &rs->h->profile.seen;
 	const struct plan *given = &rs->h->options->faults.plan;
 	struct log_pairs pairs = log_pairs_of(&seen->messages);
-	struct map latest = {0}, counts = {0}; /* the first: of each connection's server */
+	struct map latest = {0}, counts = {0}; /* `latest` has each connection's last write of the server */
 
 	for (const struct sent_message *m = NULL; (m = message_log_next(&seen->messages, m));) {
 		const struct sent_message *before = map_get(&latest, m->place.connection);
@@ -139,7 +142,10 @@ static uint32_t key_of(struct delay d)
 	return (uint32_t)mix_word(mix_word(d.reply->kind, d.reply->nth), (uint64_t)d.ns) | 1;
 }
 
-/* Its reply is NULL if there is none. A browser takes longer for one click than the shortest delay. */
+/*
+ * Returns the next untried pair of a reply and a delay; its reply is NULL if there is none. With a browser the shortest
+ * delay is skipped, because one click takes longer.
+ */
 static struct delay next_untried(const struct reply_search *rs)
 {
 	for (size_t step = rs->has_browser; step < ARRAY_LEN(delays_ns); step++)

@@ -51,7 +51,10 @@ static const struct sent_message *first_of_exchange(const struct log_pairs *pair
 	return m;
 }
 
-/* A write with several replies links to only one of their requests. */
+/*
+ * Compares the writes' first requests, and also follows the links to replies, because a write with several replies
+ * links to only one of their requests.
+ */
 bool log_same_exchange(const struct log_pairs *pairs, const struct sent_message *a, const struct sent_message *b)
 {
 	return a->place.connection == b->place.connection &&

@@ -5,17 +5,17 @@
 #include "base/map.h"
 #include "run/config/plan/message_log.h"
 
-/* It points into the log. */
+/* The links between the writes of one log. It points into that log. */
 struct log_pairs {
 	struct map links;
 };
 
-enum log_link { LINK_REQUEST, LINK_REPLY, LINK_HEAD, LINK_REST }; /* as in struct paired_write */
+enum log_link { LINK_REQUEST, LINK_REPLY, LINK_HEAD, LINK_REST }; /* the links of struct paired_write */
 
 struct log_pairs log_pairs_of(const struct buf *log);
-/* May be NULL. */
+/* Returns the write to which `m` has this link, such as its reply, or NULL. */
 const struct sent_message *log_linked(const struct log_pairs *pairs, const struct sent_message *m, enum log_link link);
-/* Whether both writes belong to one request or its reply. */
+/* Returns whether both writes belong to one request or its reply. */
 bool log_same_exchange(const struct log_pairs *pairs, const struct sent_message *a, const struct sent_message *b);
 void log_pairs_clear(struct log_pairs *pairs);
 

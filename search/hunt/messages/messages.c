@@ -1,4 +1,8 @@
-/* Faults at single messages between nodes (docs/design/hunt.md). */
+/*
+ * The generator of faults at single messages between nodes (docs/design/hunt.md). It tries pairs of a class of messages
+ * and a move (classes.h). Several pairs may share a run, as a *group*. In the *first pass*, each class gets its mildest
+ * move.
+ */
 #include "search/hunt/generator.h"
 
 #include "base/mem.h"
@@ -16,22 +20,22 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Costs are in syscalls. */
+/* The constants for choosing among the pairs. Costs are in syscalls. */
 enum {
-	RUN_COST = 400,        /* besides its syscalls */
-	SILENCE_COST = 100000, /* that idle nodes may spend during a silence */
+	RUN_COST = 400,        /* the cost of a run besides its syscalls */
+	SILENCE_COST = 100000, /* the syscalls that idle nodes may make during a silence */
 	REPEAT_FACTOR = 16,    /* a move is repeated early only if it is this much cheaper than the untried ones */
-	ALONE_FACTOR = 4,      /* the same for its first run alone, after one in a group */
+	ALONE_FACTOR = 4,      /* the same factor for a move's first run alone, after one in a group */
 	GROUP_MAX = 6,
-	LATER_CLASS_PERIOD = 4, /* in runs: first faults for classes of RANK_LATER */
-	LASTING_PERIOD = 4,     /* in runs, and in shares of the cost: early tries of the longer forms */
+	LATER_CLASS_PERIOD = 4, /* every so many runs, the first pass includes the classes of RANK_LATER */
+	LASTING_PERIOD = 4,     /* lasting moves may get one in so many runs, and that share of the cost */
 	SIDE_FACTOR = 4,        /* a move on a side link (moves.h) waits as if it cost this much more */
 	JOINED_MAX = 3,
 };
 
 static const int64_t least_timeout_ns = 20 * NS_PER_MS;
 
-/* A class and a move. */
+/* One move at one class of messages, as a run tries it. */
 struct attempt {
 	size_t cls;
 	enum move move;
@@ -40,11 +44,11 @@ struct attempt {
 	bool has_stall;
 };
 
-/* recipe.state */
+/* The group of attempts in one run. It is the recipe.state of a run that this generator leads. */
 struct attempts {
 	struct attempt v[GROUP_MAX];
 	unsigned n;
-	bool is_first_pass; /* its classes have had no fault */
+	bool is_first_pass; /* the group's classes have had no fault before */
 };
 
 static bool is_of_client(const struct profile *p, const struct message_place *m)
@@ -79,7 +83,10 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 
 /* ---- choosing ---- */
 
-/* The request that ends start-up precedes the snapshot, so a fault there pays for a start-up of its own. */
+/*
+ * Returns the syscalls of start-up if a fault at this message must repeat them, and otherwise 0. The request that ends
+ * start-up precedes the snapshot, so a fault there needs a start-up of its own.
+ */
 static double startup_cost(const struct mover *mv, const struct sent_message *m)
 {
 	const struct startup_end *end = &mv->h->profile.seen.run.startup;
@@ -89,18 +96,23 @@ static double startup_cost(const struct mover *mv, const struct sent_message *m)
 		       : 0;
 }
 
-/* A hold of a reply has its trigger at the request. */
+/*
+ * Returns whether a fault at this message may need its own start-up. For a reply the request decides, because a hold
+ * has its trigger there.
+ */
 static bool may_need_startup(const struct mover *mv, const struct message_class *cls, const struct sent_message *m)
 {
 	return mv->h->spares_startup &&
 	       startup_cost(mv, move_holds_reply(cls, MOVE_HOLD) ? class_request_of(cls, m) : m) > 0;
 }
 
+/* Returns the message for a move's first try: the pinned one, or the class's first unless that needs a start-up. */
 static const struct sent_message *first_choice(const struct mover *mv, const struct message_class *cls)
 {
 	return cls->pinned ?: cls->messages[cls->nmessages > 1 && may_need_startup(mv, cls, cls->messages[0])];
 }
 
+/* Returns whether the class was seen only in a run with one of the hunt's faults. */
 static bool needs_earlier_fault(const struct mover *mv, const struct message_class *cls)
 {
 	return cls->conversation->plan.n != mv->h->options->faults.plan.n;
@@ -119,12 +131,15 @@ static bool may_be_grouped(const struct mover *mv, const struct attempts *g, con
 	       cls->conversation == mv->classes.v[g->v->cls].conversation;
 }
 
-/* A message at which the move can join the group, or NULL. The client gets time to recover between two faults. */
+/*
+ * Returns a message of the class at which the move can join the group, or NULL. It keeps a distance from the group's
+ * other faults, so that the client can recover.
+ */
 static const struct sent_message *place_in(const struct mover *mv, const struct attempts *g,
 					   const struct message_class *cls, enum move move)
 {
 	const struct observed_summary *run = &mv->h->profile.seen.run;
-	/* A hold needs no recovery. But it can hide the race of a nearby write, and several in a row are not mild. */
+	/* Holds need no distance, except at writes, whose race a nearby hold can hide, and under -faults mild. */
 	const bool is_dense = g->is_first_pass && move == MOVE_HOLD && !cls->operation.changes &&
 			      mv->h->options->faults.preset != LEVEL_MILD;
 	const int64_t gap_ns = is_dense ? 0 : MIN((run->last_ns - run->first_ns) / (2 * GROUP_MAX), NS_PER_S);
@@ -142,7 +157,7 @@ static const struct sent_message *place_in(const struct mover *mv, const struct 
 	return NULL;
 }
 
-/* The moves that the class has had. */
+/* Returns the number of moves that the class has had, without the lasting ones. */
 static unsigned depth_of(const struct message_class *cls)
 {
 	unsigned depth = 0;
@@ -152,7 +167,7 @@ static unsigned depth_of(const struct message_class *cls)
 	return depth;
 }
 
-/* A lower rank goes first. */
+/* The order in which classes get their faults. A lower rank goes first. */
 enum rank { RANK_WRITE, RANK_OTHER, RANK_REPLY, RANK_LATER, RANKS };
 
 static enum rank rank_of(const struct mover *mv, const struct message_class *cls)
@@ -162,7 +177,10 @@ static enum rank rank_of(const struct mover *mv, const struct message_class *cls
 	return cls->operation.changes ? RANK_WRITE : cls->role == MESSAGE_REPLY ? RANK_REPLY : RANK_OTHER;
 }
 
-/* The same for the first pass. A restart for each class of replies would delay everything else. */
+/*
+ * Returns the class's move in the first pass, or MOVES for none. That is its mildest, but replies get only a hold: a
+ * restart for each class of replies would delay everything else.
+ */
 static enum move first_move(const struct mover *mv, const struct message_class *cls)
 {
 	const enum move move = move_mildest(mv, cls);
@@ -170,7 +188,9 @@ static enum move first_move(const struct mover *mv, const struct message_class *
 	return cls->role == MESSAGE_REPLY && move != MOVE_HOLD ? MOVES : move;
 }
 
-/* The first pass: the mildest move for a class below this rank that has had none. Writes share runs only with writes.
+/*
+ * Chooses the next attempt of the first pass: the mildest move at an untried class whose rank is less than `below`.
+ * Returns false if there is none that can join the group. Writes share runs only with writes.
  */
 static bool pick_first(const struct mover *mv, const struct attempts *g, enum rank below, struct attempt *best)
 {
@@ -192,6 +212,10 @@ static bool pick_first(const struct mover *mv, const struct attempts *g, enum ra
 	return least != UINT_MAX;
 }
 
+/*
+ * Returns the cost by which pick() orders the pairs, lowest first: what the move has cost on the class's route, with a
+ * penalty if the pair was tried.
+ */
 static double score_of(const struct mover *mv, const struct message_class *cls, enum move move)
 {
 	const double spent = mv->classes.routes[cls->route].spent[move] + startup_cost(mv, first_choice(mv, cls));
@@ -199,7 +223,7 @@ static double score_of(const struct mover *mv, const struct message_class *cls, 
 
 	if (cls->tries[move])
 		return cost * REPEAT_FACTOR + cls->tries[move];
-	/* A race depends on the timing that the group's earlier holds have changed. */
+	/* A hold of a write soon runs alone, because the group's earlier holds change the timing of its race. */
 	if (move == MOVE_HOLD && rank_of(mv, cls) == RANK_WRITE)
 		return cost / ALONE_FACTOR;
 	return cost * (cls->grouped >> move & 1 ? ALONE_FACTOR : 1);
@@ -211,8 +235,9 @@ static bool goes_before(const struct mover *mv, const struct message_class *a, c
 }
 
 /*
- * After the first pass, the moves of each route share the cost evenly, so neither a chatty route nor an expensive
- * restart delays the rest. Returns false if nothing can join the group, which may be empty.
+ * Chooses the next attempt into *best, and returns false if none can join the group, which may be empty. After the
+ * first pass, the moves of each route share the cost evenly, so neither a chatty route nor an expensive restart delays
+ * the rest.
  */
 static bool pick(const struct mover *mv, const struct attempts *g, struct attempt *best)
 {
@@ -237,8 +262,9 @@ static bool pick(const struct mover *mv, const struct attempts *g, struct attemp
 }
 
 /*
- * Two longer forms do not wait for the first pass: a write that takes effect at each retry, and the silence if the
- * user has asked for it. Each route gets one try, those to dependencies first, and more while that is cheap.
+ * Chooses a lasting move that does not wait for the first pass, and returns whether there is one. These are a write
+ * that takes effect at each retry, and the silence if the user has asked for it. Each route gets one try, those to
+ * dependencies first, and more while that is cheap.
  */
 static bool pick_lasting(const struct mover *mv, struct attempt *best)
 {
@@ -331,7 +357,10 @@ static int64_t add_attempt(struct mover *mv, struct attempts *g, const struct se
 	return fault_spec_duration(&t->plan.v[entry].spec);
 }
 
-/* It is alone while each class gets its first fault, at a pair's first try, and where it measures a timeout. */
+/*
+ * Repeats the first run with the next group of attempts. No other generator may join in the first pass, at a pair's
+ * first try alone, or where the run measures a timeout.
+ */
 static void lead(struct mover *mv, struct recipe *t)
 {
 	struct attempts *g = t->state = xnew(struct attempts);
@@ -339,12 +368,14 @@ static void lead(struct mover *mv, struct recipe *t)
 	struct message_class *cls;
 	bool takes_more;
 
+	/* Choose the group's first attempt. */
 	if (++mv->runs % LASTING_PERIOD != LASTING_PERIOD - 1 || !pick_lasting(mv, g->v)) {
 		g->is_first_pass = has_first_pass(mv, mv->runs % LATER_CLASS_PERIOD ? RANK_LATER : RANKS);
 		ENSURE(pick(mv, g, g->v));
 	}
 	cls = &mv->classes.v[g->v->cls];
 	takes_more = may_be_grouped(mv, g, cls, g->v->move);
+	/* Add it, after the faults under which its class occurs, and then further attempts that fit. */
 	recipe_set_plan(t, &cls->conversation->plan);
 	left_ns -= add_attempt(
 		mv, g,
@@ -356,7 +387,10 @@ static void lead(struct mover *mv, struct recipe *t)
 	recipe_repeat(t, mv->h->profile.seed, t->first_fault_ns);
 }
 
-/* Another generator leads, so a trigger may hit another message, and nothing is learnt. The kinds can differ. */
+/*
+ * Adds a few random moves to another generator's run, and returns whether it has added any. Nothing is learnt from
+ * them, because the other faults may shift a trigger to another message. Their kinds may differ.
+ */
 static bool join(struct mover *mv, struct recipe *t)
 {
 	const size_t before = t->plan.n;
@@ -388,7 +422,10 @@ static bool add(void *self, struct recipe *t)
 	return true;
 }
 
-/* Other snapshots are spaced by virtual time, of which a client that loads after the set-up takes almost none. */
+/*
+ * Asks for a snapshot just before the earliest message of any class. Other snapshots are spaced by virtual time, of
+ * which a client that loads after the set-up takes almost none.
+ */
 static void snapshot_before_first_message(const struct mover *mv, struct recipe *t)
 {
 	int64_t first_ns = INT64_MAX;
@@ -410,8 +447,9 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 /* ---- learning ---- */
 
 /*
- * Runtimes keep their timeouts in user space, so the syscalls do not say which is a request's. A client that has given
- * up closes the connection, or sends something else on it.
+ * Measures the client's timeout for the class, from a run in which the reply was held back. A client that has given up
+ * closes the connection, or sends something else on it. The syscalls do not show that timeout, because runtimes keep
+ * their timers in user space.
  */
 static void learn_timeout(struct mover *mv, const struct attempt *a, const struct plan_entry *fault,
 			  const struct buf *log)
@@ -427,7 +465,8 @@ static void learn_timeout(struct mover *mv, const struct attempt *a, const struc
 		    waited_ns < least_timeout_ns || waited_ns >= fault_spec_duration(&fault->spec))
 			continue;
 		cls->timeout_ns = (waited_ns + NS_PER_MS / 2) / NS_PER_MS * NS_PER_MS;
-		if (llabs(cls->timeout_ns - route->timeout_ns) > cls->timeout_ns / 20) { /* those used the route's */
+		/* retry what used the route's */
+		if (llabs(cls->timeout_ns - route->timeout_ns) > cls->timeout_ns / 20) {
 			cls->tries[MOVE_LATE_REPLY] = cls->tries[MOVE_TIE] = 0;
 			cls->grouped &= ~(1U << MOVE_LATE_REPLY | 1U << MOVE_TIE);
 		}
@@ -435,7 +474,10 @@ static void learn_timeout(struct mover *mv, const struct attempt *a, const struc
 	}
 }
 
-/* A retry is known by its size, because TLS and request ids change its bytes. */
+/*
+ * Measures when the client sends the request again on another connection. A retry is recognised by its size, because
+ * TLS and request ids change its bytes.
+ */
 static void learn_retry(struct message_class *cls, const struct sent_message *request, const struct buf *log)
 {
 	for (const struct sent_message *m = NULL; cls->timeout_ns && !cls->retry_ns && (m = message_log_next(log, m));)
@@ -445,7 +487,10 @@ static void learn_retry(struct message_class *cls, const struct sent_message *re
 			cls->retry_ns = m->time_ns - request->time_ns;
 }
 
-/* After an earlier fault, the trigger may have counted up to a message of another class. Then this returns NULL. */
+/*
+ * Returns the message of the log that the attempt's fault has hit, or NULL if that is not of its class. After an
+ * earlier fault, the trigger may have counted up to another message.
+ */
 static const struct sent_message *message_hit(const struct message_class *cls, const struct attempt *a,
 					      int64_t fired_ns, const struct buf *log)
 {
@@ -465,7 +510,7 @@ static const struct sent_message *message_hit(const struct message_class *cls, c
 	return hit && class_message_is_like(cls, a->message, hit) ? hit : NULL;
 }
 
-/* When the group's first fault after this time fired, or VCLOCK_NEVER. */
+/* Returns when the group's first fault after `after_ns` fired, or VCLOCK_NEVER. */
 static int64_t next_fault_ns(const struct recipe *t, int64_t after_ns)
 {
 	const struct attempts *g = t->state;
@@ -480,7 +525,10 @@ static int64_t next_fault_ns(const struct recipe *t, int64_t after_ns)
 	return next_ns;
 }
 
-/* Reconnects and retries have messages of their own, which get a second fault. */
+/*
+ * Adds the new classes among the messages that followed a fault. Reconnects and retries have messages of their own,
+ * which then get a second fault.
+ */
 static void learn_classes(struct mover *mv, const struct recipe *t, const struct plan_entry *fault, struct observed run)
 {
 	const int64_t until_ns = next_fault_ns(t, plan_fired_at(fault));
@@ -498,7 +546,7 @@ static void learn_classes(struct mover *mv, const struct recipe *t, const struct
 	plan_clear(&alone);
 }
 
-/* Returns whether the run has tested the pair. */
+/* Learns timeouts and new classes from one attempt of a run. Returns whether the run has tested its class and move. */
 static bool learn_attempt(struct mover *mv, const struct recipe *t, struct attempt a, const struct run_result *res)
 {
 	const bool is_alone = ((const struct attempts *)t->state)->n == 1 && !recipe_is_mixed(t);
@@ -526,7 +574,10 @@ static bool learn_attempt(struct mover *mv, const struct recipe *t, struct attem
 	return true;
 }
 
-/* A retry on a new connection can escape a trigger by position. */
+/*
+ * Returns whether a move that should hit every retry may have missed some. A retry on a new connection can escape a
+ * trigger by position.
+ */
 static bool may_miss_retries(const struct recipe *t, const struct attempt *a)
 {
 	return move_lasts(a->move) == LASTS_RETRIES && plan_lookup(t->applied, a->id)->spec.trigger.position > 1;
@@ -550,7 +601,7 @@ static void learn_attempts(void *self, struct recipe *t, const struct run_result
 			continue;
 		}
 		cls->grouped &= ~bit;
-		if (a == g->v || res->cls != CLASS_PASS) /* or the same group would come again */
+		if (a == g->v || res->cls != CLASS_PASS) /* otherwise the same group would be chosen again */
 			cls->stays_alone |= bit;
 	}
 	for (const struct attempt *a = g->v; a < g->v + g->n; a++)
@@ -573,7 +624,9 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 
 	if (t->lead != &message_generator)
 		return 0;
-	/* A move's other classes are likely to show the same failure. */
+	/*
+	 * A run that does not pass costs extra, because the move's other classes are likely to show the same failure.
+	 */
 	cost = RUN_COST + cost_of_run(mv, t, res) + (res->cls == CLASS_PASS ? 0 : 3 * mv->usual_cost);
 	mv->spent += cost;
 	mv->spent_lasting += move_lasts(g->v->move) ? cost : 0;

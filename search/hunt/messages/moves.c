@@ -17,19 +17,19 @@ static const int64_t longest_gap_ns = 3600 * NS_PER_S;
 enum { REPEATS_MAX = 8 };
 
 enum {
-	SLOW_PERCENT = 50,            /* of a client's stalls; the others are pauses */
-	SLOW_AT_TIMEOUT_PERCENT = 75, /* of the repeated moves that outlast its timeout */
-	/* The delay of each of its syscalls. A busy event loop takes some milliseconds for a turn. */
+	SLOW_PERCENT = 50,            /* the share of a client's stalls that slow it down; the others pause it */
+	SLOW_AT_TIMEOUT_PERCENT = 75, /* the share of repeated moves past a timeout that also slow the client */
+	/* The range of the delay of a slow client's syscalls. A busy event loop takes some milliseconds for a turn. */
 	SLOW_LEAST_US = 500,
 	SLOW_MOST_US = 3999,
 };
 
 static const struct {
 	const char *kind;
-	const char *like; /* the fault of a whole link with which the kind is in a hunt */
+	const char *like; /* a hunt has this move if it has that fault of a whole link */
 	bool at_reply;
-	bool needs_dependency;  /* as the server, unless -faults names the kind */
-	enum request_fate fate; /* of KIND_REQUEST */
+	bool needs_dependency;  /* the server must be a dependency, unless -faults names the kind */
+	enum request_fate fate; /* what happens to the request, for a kind with KIND_REQUEST */
 } moves[MOVES] = {
 	[MOVE_HOLD] = {"late-message", "clog", false},
 	[MOVE_LATE_REPLY] = {"late-message", "clog", true},
@@ -53,7 +53,7 @@ static const struct {
 	[MOVE_REPEAT_LATER] = {"repeated-request", "repeated-request", .fate = FATE_REPEATED},
 };
 
-/* These have no row above, but that of the move which they lengthen. */
+/* The lasting moves. They have no row in moves[], and use that of the move `once`, which they lengthen. */
 static const struct {
 	enum lasts lasts;
 	enum move once;
@@ -100,7 +100,7 @@ bool move_holds_reply(const struct message_class *cls, enum move move)
 	return cls->role == MESSAGE_REPLY && move == MOVE_HOLD;
 }
 
-/* The reply to the message, or the message itself if the log has none. */
+/* Returns the reply to the message, or the message itself if the log has none. */
 static const struct sent_message *reply_to(const struct message_class *cls, const struct sent_message *m)
 {
 	return log_linked(&cls->conversation->pairs, m, LINK_REPLY) ?: m;
@@ -148,7 +148,10 @@ static bool allows_setting(const struct fault_config *options, unsigned kind, co
 	return i < 0 || !options->kind[kind].param[i].set || options->kind[kind].param[i].lo.n == value;
 }
 
-/* The sender does not notice the copy, so its link need not be one that gets faults. */
+/*
+ * Returns whether the options allow a repeated request here. The sender does not notice the copy, so its link need not
+ * be one that gets faults.
+ */
 static bool allows_repeat(const struct mover *mv, unsigned kind, const struct message_place *m)
 {
 	const struct observed_node *from = &mv->h->profile.seen.node[m->from], *to = &mv->h->profile.seen.node[m->to];
@@ -189,7 +192,10 @@ static bool allows_on_node(const struct mover *mv, const char *name, unsigned no
 	return (mv->h->profile.targets[kind] >> node & 1) && !mv->h->options->faults.kind[kind].path;
 }
 
-/* The client library may live in the driver, which is stalled if its links get faults. */
+/*
+ * Returns whether the options allow a stall of this kind for a client's node. The client library may live in the
+ * driver, which may be stalled if its links get faults.
+ */
 static bool allows_stall(const struct mover *mv, const char *kind, unsigned node)
 {
 	const struct fault_config *options = &mv->h->options->faults;
@@ -219,14 +225,16 @@ static bool is_possible_once(const struct mover *mv, const struct message_class 
 		return false;
 	if ((move == MOVE_LATE_REPLY || move == MOVE_TIE) && !timeout_of(mv, cls))
 		return false;
-	if ((move == MOVE_TIE && !allows_stall(mv, "pause", client_of(m))) ||
-	    (move == MOVE_OVERTAKE && !cls->retry_ns))
+	if ((move == MOVE_TIE && !allows_stall(mv, "pause", client_of(m))) || (move == MOVE_OVERTAKE && !cls->retry_ns))
 		return false;
 	return moves[move].like ? allows_on_link(mv, move, &m->place)
 				: allows_on_node(mv, moves[move].kind, node_of(move, m));
 }
 
-/* A user who has named a kind or bounded the faults has not asked for longer ones. A retest keeps its find's form. */
+/*
+ * Returns whether the options allow this lasting move. A user who has named its kind or bounded any fault's length has
+ * not asked for longer ones. A retest has only the forms of its find.
+ */
 static bool allows_form(const struct mover *mv, enum move move)
 {
 	const struct fault_config *options = &mv->h->options->faults;
@@ -246,7 +254,10 @@ static bool allows_form(const struct mover *mv, enum move move)
 	return options->preset >= LEVEL_DEFAULT && !mv->h->options->cfg.test && (!own->on || own->added);
 }
 
-/* A correct program could miss such a deadline after a lasting silence, so the user has to ask for that. */
+/*
+ * Returns whether the scenario's liveness limit is too short for a lasting silence that the user has not asked for. A
+ * correct program could miss that deadline.
+ */
 static bool has_short_recovery(const struct mover *mv)
 {
 	const struct scenario *sc = mv->h->options->cfg.scenario;
@@ -261,7 +272,7 @@ static bool asks_for_lasting_silence(const struct hunt_context *h)
 			: h->options->faults.has_lasts && h->options->faults.lasts == LASTS_BEYOND_QUIET;
 }
 
-/* Whether a quiet period or a recovery follows all messages of the class. */
+/* Returns whether a quiet period or a recovery follows all messages of the class. */
 static bool precedes_fault_end(const struct hunt_context *h, const struct message_class *cls)
 {
 	for (size_t i = 0; i < cls->nmessages; i++)
@@ -270,7 +281,10 @@ static bool precedes_fault_end(const struct hunt_context *h, const struct messag
 	return true;
 }
 
-/* Servers notice a silent peer only by their timeouts, so the test must wait for those after its faults have ended. */
+/*
+ * Returns whether the test waits long enough after its faults for servers to notice a silent peer, which they do only
+ * by their timeouts. It is also true if the user asks for such silences.
+ */
 static bool waits_for_peers(const struct hunt_context *h, const struct message_class *cls)
 {
 	const struct observed_summary *run = &h->profile.seen.run;
@@ -358,7 +372,10 @@ static const char *choose_stall(struct mover *mv, const struct sent_message *m)
 	return allows_stall(mv, "slow", client_of(m)) && percent_chance(&mv->rng, SLOW_PERCENT) ? "slow" : "pause";
 }
 
-/* The client learns of a fault when it starts or ends. Its timers of the next moments then fall due with that I/O. */
+/*
+ * Appends a stall of the client when the last fault starts or ends, which is when the client learns of it. Its timers
+ * of the next moments then fall due together with that I/O.
+ */
 void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan *plan)
 {
 	const int64_t fault_ns = fault_spec_duration(&plan->v[plan->n - 1].spec), stall_ns = mv->h->max_stall_ns;
@@ -370,6 +387,7 @@ void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan 
 			  stall_ns, plan);
 }
 
+/* Returns the length of the move's fault. A first try has a fixed length, and most later ones a random one. */
 static int64_t duration_of(struct mover *mv, const struct message_class *cls, enum move move)
 {
 	const int64_t timeout_ns = timeout_of(mv, cls), longest_ns = mv->h->profile.longest_ns;
@@ -394,14 +412,20 @@ static int64_t duration_of(struct mover *mv, const struct message_class *cls, en
 	return usual_downtime_ns;
 }
 
-/* A leak shows when a pool is empty, and a retry can meet the same fault. */
+/*
+ * Makes the fault fire at several further messages. A leak shows only when a connection pool is empty, and a retry can
+ * meet the same fault.
+ */
 static void repeat(struct mover *mv, struct fault_spec *fault)
 {
 	fault->when.step = (uint64_t)rng_range(&mv->rng, 1, 2);
 	fault->when.last += fault->when.step * (uint64_t)rng_range(&mv->rng, 1, REPEATS_MAX);
 }
 
-/* Headers are short, so half of the cuts favour the beginning. */
+/*
+ * Returns a random number of bytes after which the message is cut. Headers are short, so half of the cuts favour the
+ * beginning.
+ */
 static int64_t random_cut(struct mover *mv, const struct sent_message *m)
 {
 	const int64_t most = MAX((int64_t)m->size - 1, 1);
@@ -409,7 +433,7 @@ static int64_t random_cut(struct mover *mv, const struct sent_message *m)
 	return percent_chance(&mv->rng, 50) ? draw_magnitude(&mv->rng, 1, most) : rng_range(&mv->rng, 1, most);
 }
 
-/* The copy must be sent while the test still allows faults. */
+/* Returns the delay before a request's copy is sent. That must happen while the test still allows faults. */
 static int64_t gap_of(struct mover *mv, const struct message_class *cls, const struct sent_message *m)
 {
 	const int64_t left_ns = MIN(MAX(mv->h->profile.seen.run.last_ns - m->time_ns, NS_PER_MS), longest_gap_ns);
@@ -429,6 +453,7 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 	const bool varies = form == move && cls->tries[move] && move != MOVE_SILENCE && move != MOVE_TIE;
 	bool is_past_timeout;
 
+	/* Set the trigger and the target. */
 	if (move_lasts(form) == LASTS_RETRIES && !(fault.kind->flags & KIND_REQUEST))
 		m = class_named_write(cls, m); /* a retry may have another position in its connection */
 	class_set_trigger(cls, move_holds_reply(cls, move) ? class_request_of(cls, m) : m, &mv->h->profile.seen,
@@ -437,6 +462,7 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 		fault_spec_put_text(&fault, "which", "reply");
 	if (!moves[move].like)
 		fault_spec_put_text(&fault, "node", mv->h->profile.seen.node[node_of(move, m)].name);
+	/* Set the length and the other settings. */
 	if (duration)
 		fault_spec_put(&fault, duration,
 			       form == MOVE_SILENCE_BEYOND ? LONGEST_SILENCE_NS : duration_of(mv, cls, move));
@@ -455,10 +481,12 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 		fault.may_exhaust_client = EXHAUSTS_AT_LINK;
 		snprintf(fault.id, sizeof fault.id, "%s", exhaustion_name(EXHAUSTS_AT_LINK));
 	}
+	/* Append the fault, and perhaps a stall of the client. */
 	is_past_timeout = timeout_of(mv, cls) && fault_spec_duration(&fault) > timeout_of(mv, cls);
 	append(mv, plan, &fault);
 	if (move == MOVE_TIE)
-		add_stall_at_timeout(mv, cls->tries[move] ? choose_stall(mv, m) : "pause", m, timeout_of(mv, cls), plan);
+		add_stall_at_timeout(mv, cls->tries[move] ? choose_stall(mv, m) : "pause", m, timeout_of(mv, cls),
+				     plan);
 	else if (is_past_timeout && cls->tries[move] && allows_stall(mv, "slow", client_of(m)) &&
 		 percent_chance(&mv->rng, SLOW_AT_TIMEOUT_PERCENT))
 		add_stall_at_timeout(mv, "slow", m, timeout_of(mv, cls), plan);
@@ -466,7 +494,7 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 		move_add_stall(mv, m, plan);
 }
 
-/* What a link's protocol keeps from the hunt, or NULL. */
+/* Returns a phrase for the faults that the protocol of the message's link rules out, and sets *why; or returns NULL. */
 static const char *hindrance_of(const struct mover *mv, const struct sent_message *m, const char **why)
 {
 	static const char *const reasons[] = {[OPAQUE_OPTION] = "-decrypt is off",

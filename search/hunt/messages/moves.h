@@ -5,41 +5,52 @@
 #include "search/hunt/messages/classes.h"
 #include "search/hunt/generator.h"
 
+/* The state of the generator of faults at single messages. */
 struct mover {
 	const struct hunt_context *h;
 	struct message_classes classes;
-	struct rng rng; /* its own stream, so that the other generators choose what they would without messages */
+	struct rng rng; /* a separate stream, so that messages do not change what the other generators choose */
 	uint64_t runs, results;
-	size_t recalled; /* classes that recall_classes() has seen */
+	size_t recalled; /* the number of classes that recall_classes() has seen */
 	struct request_table requests;
 	int64_t silence_ns;
 	bool has_tiers;              /* different programs under test exchange messages */
-	bool has_form[MOVES];        /* the options allow a fault that lasts so long */
-	double spent, spent_lasting; /* by all its runs, and by those with a longer form of fault */
-	double usual_cost;           /* of a run after start-up, in syscalls */
+	bool has_form[MOVES];        /* for each move, whether the options allow a fault that lasts so long */
+	double spent, spent_lasting; /* the cost of all its runs, and of those with a lasting move */
+	double usual_cost;           /* the cost of a run after start-up, in syscalls */
 };
 
-/* About as long as TCP retransmits. A test whose deadline is later does not fail, and no hang is left to guess at. */
+/*
+ * The longest silence of a connection, about as long as TCP retransmits. A test whose deadline is later does not fail,
+ * and the run does not end as an unexplained hang.
+ */
 #define LONGEST_SILENCE_NS (900 * NS_PER_S)
 
-/* Whether the link is between replicas, or only carries the test's requests. Most bugs at messages are on the others.
+/*
+ * Returns whether the message's link is between replicas, or only carries the test's requests. Most bugs at messages
+ * are on the other links.
  */
 bool is_side_link(const struct profile *p, const struct message_place *m);
 void moves_begin(struct mover *mv);
 enum lasts move_lasts(enum move move);
-/* MOVES if none is possible. */
+/* Returns the mildest move that is possible at the class, or MOVES if there is none. */
 enum move move_mildest(const struct mover *mv, const struct message_class *cls);
 bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move);
-/* Such a fault has its trigger at the request, because the words of a reply are mostly data. */
+/*
+ * Returns whether the move is a hold at a class of replies. Such a fault has its trigger at the request, because the
+ * words of a reply are mostly data.
+ */
 bool move_holds_reply(const struct message_class *cls, enum move move);
-/* Whether they may share a run. They must do equal harm, or the harsher would hide what the milder shows. */
+/*
+ * Returns whether two moves may share a run. They must do equal harm, or the harsher would hide what the milder shows.
+ */
 bool moves_go_together(enum move a, enum move b);
 /* Appends the move's fault, and then perhaps a stall. A first try has fixed settings, and later ones random ones. */
 void move_add(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move move,
 	      struct plan *plan);
 /* Appends a short stall of the message's client, at the start or the end of the plan's last fault. */
 void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan *plan);
-/* Names the moves that would be possible if the user turned them on. */
+/* Lists as untested the moves that an option or a link's protocol has ruled out. */
 void moves_describe_unused(const struct mover *mv, struct hunt_scope *scope);
 
 #endif

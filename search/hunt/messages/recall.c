@@ -6,13 +6,16 @@
 
 enum fact { TRIES, HIT, GROUP_HIT, STAYS_ALONE, REVEALS, SPENT, TIMEOUT, RETRY };
 
-/* MOVES stands for the whole class. */
+/* Returns the corpus's key for a fact about a move at a class or route. The move MOVES stands for the whole class. */
 static uint64_t key_of(uint64_t id, enum move move, enum fact fact)
 {
 	return mix_word(mix_word(id, move), fact);
 }
 
-/* A class that occurs only after a fault is known only once that fault is repeated, so such a move stays untried. */
+/*
+ * Restores what earlier hunts know about a move at the class. A move that has led to further classes stays untried,
+ * because this hunt learns those classes only by repeating it.
+ */
 static void recall_move(const struct corpus *c, struct message_class *cls, enum move move)
 {
 	const unsigned bit = 1U << move;

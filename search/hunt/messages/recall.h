@@ -4,9 +4,9 @@
 
 #include "search/hunt/messages/moves.h"
 
-/* Gives the classes that are new since the last call the state in which those hunts left them. */
+/* Restores what earlier hunts have tried at the classes that are new since the last call. */
 void recall_classes(struct mover *mv);
-/* After the result of a move. */
+/* Notes the state of a class and a move in the corpus, for later hunts. Call it after the move's result. */
 void recall_note(const struct mover *mv, const struct message_class *cls, enum move move);
 
 #endif

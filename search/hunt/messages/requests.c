@@ -5,7 +5,9 @@
 
 #include <string.h>
 
-/* It has no default, so that the compiler asks for the column of a new move. */
+/*
+ * Returns the table's column for a move. The switch has no default, so that the compiler asks for a new move's column.
+ */
 static enum request_fault column_of(enum move move)
 {
 	switch (move) {
@@ -50,7 +52,7 @@ static enum request_fault column_of(enum move move)
 	BUG("move %d has no column", move);
 }
 
-/* Without a decoder's name, it has the words that a trigger may show. */
+/* Appends a request's name: the decoder's, or else the words of the message that a trigger may show. */
 static void add_name(const struct sent_message *m, const struct request_operation *op, struct buf *out)
 {
 	struct message_words words = message_words(m);
@@ -71,7 +73,9 @@ static uint64_t key_of(const struct request_row *row, enum request_fault column,
 	return mix_word(mix_word(key, column), passed);
 }
 
-/* A new row begins with the runs of earlier hunts. */
+/*
+ * Returns the table's row for the class, and adds it if it is new. A new row begins with the counts of earlier hunts.
+ */
 static struct request_row *row_of(const struct mover *mv, const struct message_class *cls, struct request_table *t)
 {
 	const struct observed_node *nodes = mv->h->profile.seen.node;
@@ -99,7 +103,10 @@ static struct request_row *row_of(const struct mover *mv, const struct message_c
 	return requests_row(t, &row);
 }
 
-/* A class of replies such as "200 OK" may answer many requests, and must not speak for the first of them. */
+/*
+ * Returns whether the class has a row in the table. Replies have none: a class such as "200 OK" may answer many
+ * requests, and must not count for the first of them.
+ */
 static bool has_row(const struct message_class *cls)
 {
 	return cls->role != MESSAGE_REPLY;

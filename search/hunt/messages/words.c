@@ -9,7 +9,7 @@
 #include <string.h>
 
 enum {
-	SAMPLE_BYTES = 64, /* decide whether a message is text */
+	SAMPLE_BYTES = 64, /* so many first bytes decide whether a message is text */
 	SEARCHED_BYTES = 256,
 	REPLY_WORDS = 2,
 };
@@ -32,7 +32,10 @@ static bool has_binary_framing(const struct sent_message *m)
 	return false;
 }
 
-/* A byte after three zeros is the end of a length, even if it looks like a letter. */
+/*
+ * Returns whether the byte at this offset is part of a token. A byte after three zeros is the end of a length, even if
+ * it looks like a letter.
+ */
 static bool is_in_token(const struct sent_message *m, size_t at)
 {
 	return (isalnum(m->head[at]) || m->head[at] == '_') && (at < 3 || memcmp(m->head + at - 3, "\0\0\0", 3) != 0);
@@ -43,7 +46,10 @@ static bool is_upper_case(const char *word)
 	return !word[strspn(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_")];
 }
 
-/* Numbers and generated names differ between messages of one class. Four letters may be part of a UUID. */
+/*
+ * Returns whether a token is a fixed word. Numbers and generated names are not, because they differ between messages of
+ * one class. Four or more letters from a to f may be part of a UUID.
+ */
 static bool is_word(const char *token)
 {
 	const size_t length = strlen(token);
@@ -53,7 +59,10 @@ static bool is_word(const char *token)
 	return length >= (is_upper_case(token) ? 2U : 3U);
 }
 
-/* As a client of SMTP answers a challenge. A command has letters of one case. */
+/*
+ * Returns whether the message is a line of Base64, as when an SMTP client answers a challenge. A command would have
+ * letters of only one case.
+ */
 static bool is_base64_line(const struct sent_message *m)
 {
 	const size_t size = message_head_size(m);
@@ -67,7 +76,10 @@ static bool is_base64_line(const struct sent_message *m)
 	return has_lower && has_upper && n % 4 == 0 && n < size && m->head[n] == '\r';
 }
 
-/* A login may consist of bare values, and a reply is mostly data. Only a keyword shows that more is there. */
+/*
+ * Returns how many of the message's words may appear in a trigger. A login may consist of bare values, and a reply is
+ * mostly data, so those show words only if they have a keyword.
+ */
 static unsigned words_to_show(const struct sent_message *m, const char *first, unsigned tokens)
 {
 	if (m->place.from_server)
@@ -84,7 +96,7 @@ static unsigned words_to_show(const struct sent_message *m, const char *first, u
 struct scan {
 	char word[ROUTE_WORDS_MAX][WORD_LENGTH_MAX + 1];
 	unsigned words, tokens;
-	unsigned harmless; /* the words before a value or the sign of a secret */
+	unsigned harmless; /* the number of words before a value or the sign of a secret */
 };
 
 static void scan_words(const struct sent_message *m, unsigned wanted, struct scan *s)
@@ -105,7 +117,7 @@ static void scan_words(const struct sent_message *m, unsigned wanted, struct sca
 			memcpy(s->word[s->words++], token, n + 1);
 			s->harmless += is_harmless;
 		}
-		/* Literals, settings and URLs begin so. */
+		/* These characters begin literals, settings and URLs, which may have secrets. */
 		if (s->words && at + 1 < end &&
 		    ((m->head[at] && strchr("'=?", m->head[at])) || !memcmp(m->head + at, "//", 2)))
 			is_harmless = false;
@@ -123,7 +135,10 @@ static bool is_http_request(const struct sent_message *m)
 	return is;
 }
 
-/* -known tells a route from those below it only if the expression reaches the end of the path. */
+/*
+ * Rewrites `regex` to match an HTTP request up to the end of its path. Only then can -known tell a route from those
+ * below it.
+ */
 static void complete_route(const struct sent_message *m, char *regex)
 {
 	struct scan s = {0};
@@ -157,7 +172,7 @@ struct message_words message_words(const struct sent_message *m)
 /* Appends the segments of a path. A generated one, and all after the sign of a secret, become wildcards. */
 static void add_path(char *path, struct buf *out)
 {
-	enum { SHORT = 3 }; /* such as v2 */
+	enum { SHORT = 3 }; /* a segment this short may have digits, as in v2 */
 	bool is_harmless = true;
 
 	for (char *segment; (segment = strsep(&path, "/"));) {

@@ -10,12 +10,12 @@
 enum { WORDS_MAX = 4, ROUTE_WORDS_MAX = 8, WORD_LENGTH_MAX = 24 };
 
 struct message_words {
-	uint64_t first, all;                                       /* hashes; 0 if it has no words, as with TLS */
-	char regex[(ROUTE_WORDS_MAX + 1) * (WORD_LENGTH_MAX + 2)]; /* empty if no word may be shown */
+	uint64_t first, all; /* hashes of the first and of all words; 0 without words, as with TLS */
+	char regex[(ROUTE_WORDS_MAX + 1) * (WORD_LENGTH_MAX + 2)]; /* matches the words; empty if none may be shown */
 };
 
 struct message_words message_words(const struct sent_message *m);
-/* Appends an expression for the method and path of an HTTP request, without ids. Nothing for another message. */
+/* Appends an expression for the method and path of an HTTP request, without ids. For other messages it does nothing. */
 void message_http_regex(const struct sent_message *m, struct buf *out);
 
 #endif

@@ -13,7 +13,7 @@
 
 enum {
 	US_PER_MS = 1000,
-	PHASE_STEP_US = 618, /* by the golden ratio, so that a few runs cover the millisecond evenly */
+	PHASE_STEP_US = 618, /* the golden ratio of a millisecond, so that a few runs cover it evenly */
 	READS_MAX = 256,
 	WAITS_SKIPPED_MAX = 64,
 };
@@ -22,16 +22,17 @@ struct noise {
 	struct hunt_context *h;
 	bool is_enabled;
 	int64_t phase_us;
-	int64_t wait_us; /* in a retest of waits for a CPU: the longest */
+	int64_t wait_us; /* in a retest of a find with late wake-ups, the longest of those; otherwise 0 */
 	uint64_t runs;
 };
 
-/* These options fix the timing. */
+/* Returns whether the options allow noise: -max-stall is at least 2 ms, and neither ticks nor costs are fixed. */
 static bool is_allowed(const struct run_options *o, int64_t max_stall_ns)
 {
 	return max_stall_ns >= 2 * NS_PER_MS && !(dimensions_given(o) & (DIMENSION_TICKS | DIMENSION_COSTS));
 }
 
+/* Appends and returns a switch that holds a thread for `us` at each of `count` passes, from `pass` on. */
 static json_t *add_holds(json_t *list, enum switch_at at, int64_t pass, int64_t count, int64_t us)
 {
 	json_t *spec = json_pack("{s:s,s:I,s:I,s:b}", "at", switch_at_name(at), "pass", (json_int_t)pass, "hold_ns",
@@ -43,7 +44,10 @@ static json_t *add_holds(json_t *list, enum switch_at at, int64_t pass, int64_t 
 	return spec;
 }
 
-/* All pairs of a chance and a length. At first the long waits are rare, since many of them make no likely find. */
+/*
+ * Returns one list for each pair of a chance and a length of late wake-ups. The long delays begin with the lowest
+ * chance, because a failure that needs many of them is no likely find.
+ */
 json_t *noise_for_loop(const struct hunt_options *o)
 {
 	static const int64_t one_in[] = {32, 8, 2}, most_ns[] = {LIKELY_DELAY_NS, 3000000, 300000};
@@ -82,7 +86,7 @@ json_t *noise_for_passing(const struct hunt_options *o, unsigned n)
 	return list;
 }
 
-/* Whether a retest looks for a failure that noise may have found. */
+/* Returns whether a retest's find has switches that noise may have made. It also sets n->wait_us from the find. */
 static bool is_in_focus(struct noise *n, const struct run_config *find)
 {
 	struct switch_spec spec = {0};
@@ -113,7 +117,7 @@ static unsigned work(void *self, const struct recipe *t)
 	return n->is_enabled && !t->repeats && recipe_room_for_stall(t, INT64_MAX / 2) ? WORK_NEW : WORK_NONE;
 }
 
-/* The code between some consecutive clock reads takes time. */
+/* Appends holds at some consecutive clock reads, as if the code between them took time; at most `left_us` in all. */
 static void slow_down_reads(struct rng *r, json_t *list, int64_t left_us)
 {
 	const int64_t us = draw_magnitude(r, 8, MIN(left_us, (int64_t)US_PER_MS));
@@ -123,7 +127,7 @@ static void slow_down_reads(struct rng *r, json_t *list, int64_t left_us)
 	add_holds(list, SWITCH_AT_CLOCK_READ, first, rng_below(r, 2) ? most : rng_range(r, 1, most), us);
 }
 
-/* Together they are no longer than the delay of a likely find. */
+/* Appends random late wake-ups, up to twice as long as the find's. Together they last at most LIKELY_DELAY_NS. */
 static void add_waits(struct noise *n, json_t *list)
 {
 	struct rng *r = &n->h->rng;
@@ -134,7 +138,10 @@ static void add_waits(struct noise *n, json_t *list)
 	json_object_set_new(spec, "one_in", json_integer(draw_magnitude(r, 2, 32)));
 }
 
-/* The delays at clock reads together are no longer than one preemption on a healthy machine. */
+/*
+ * Adds noise: a new phase of the clock and delays at clock reads, which together last no longer than one preemption on
+ * a healthy machine. A retest of late wake-ups gets those instead.
+ */
 static bool add(void *self, struct recipe *t)
 {
 	struct noise *n = self;

@@ -12,14 +12,17 @@ struct recipe;
 
 bool recipe_has_noise(const struct recipe *t);
 
-/* New lists of switches, which the late runs of a loop of `simrun flaky` take in turn. There may be none. */
+/*
+ * Returns a new array of lists of switches that delay wake-ups; it may be empty. The later runs of a loop of `simrun
+ * flaky` take one list each, in turn.
+ */
 json_t *noise_for_loop(const struct hunt_options *o);
 
-enum { SEEDS_BEFORE_NOISE = 9 }; /* under which a test must fail before it gets noise_for_passing() */
+enum { SEEDS_BEFORE_NOISE = 9 }; /* a test gets noise_for_passing() after failing under so many seeds */
 
 /*
- * For a test that has failed under every seed: new switches for its n-th run with other timing, from 0. NULL if there
- * is no such run. These runs look for a pass, so their delays have no limit.
+ * Returns new switches for the n-th attempt, from 0, to make a test pass that has failed under every seed. Returns NULL
+ * if there is no such attempt. These runs look for a pass, so -max-stall does not limit their delays.
  */
 json_t *noise_for_passing(const struct hunt_options *o, unsigned n);
 

@@ -14,18 +14,18 @@
 #include <string.h>
 
 enum {
-	STATES_MAX = 32,    /* of one point */
-	FIRST_TRIES = 4,    /* of each class, before any recovery is interrupted */
-	WHOLE_PERCENT = 12, /* of the runs go on to the end, because only a later read shows some losses */
-	RUNG_CALLS = 400,   /* the least distance between the snapshots of a cheap run */
-	RUNGS = 24,
-	FAILED_TRIES = 32, /* for which a class waits after a run that has failed or missed its point */
+	STATES_MAX = 32,    /* the most crash states of one crash point */
+	FIRST_TRIES = 4,    /* the tries of each class before any recovery is interrupted */
+	WHOLE_PERCENT = 12, /* the share of runs that go on to the end; only a later read shows some losses */
+	RUNG_CALLS = 400,   /* the least syscalls between two snapshots of a cheap run that lists points */
+	RUNGS = 24,         /* the most snapshots of such a run */
+	FAILED_TRIES = 32,  /* the tries for which a class is postponed after a run failed or missed its point */
 };
 static const int64_t downtime_ns = 10 * NS_PER_MS;
 
-/* recipe.state */
+/* The recipe.state of a run that this generator leads. */
 struct attempt {
-	struct crash_state state; /* without a point, the run lists the points */
+	struct crash_state state; /* if it has no point, the run only lists the crash points */
 	bool may_end_early;
 	char id[sizeof((struct fault_spec){0}).id];
 };
@@ -34,14 +34,17 @@ struct storage_search {
 	struct hunt_context *h;
 	bool is_listing;
 	bool is_over;         /* there is nothing to try, and no further run is to list points */
-	uint64_t restartable; /* nodes */
+	uint64_t restartable; /* a bit for each node whose crash states are tried */
 	struct crash_states states;
 	double spent[CRASH_DEPTHS];
-	enum crash_depth depth; /* of the last state */
+	enum crash_depth depth; /* the depth of the state that was tried last */
 	uint64_t listings, ended_early;
 };
 
-/* A crash state has its own trigger and losses, so -faults may give the kind only a downtime. */
+/*
+ * Returns the nodes that the named kind can hit, or 0 if -faults gives that kind any setting but a downtime. A crash
+ * state needs its own trigger and losses.
+ */
 static uint64_t targets_of(const struct storage_search *ss, const char *name)
 {
 	const unsigned kind = kind_named(name);
@@ -94,7 +97,10 @@ static bool has_states(const struct storage_search *ss, enum crash_depth depth)
 	return crash_states_least_tries(&ss->states, depth) != UINT_MAX;
 }
 
-/* Once all first states are tried, the points of another seed follow. */
+/*
+ * Returns whether the next run must list crash points: at first, and under another seed once all states of first
+ * crashes are tried.
+ */
 static bool needs_points(const struct storage_search *ss)
 {
 	return !ss->is_over && !ss->is_listing && !has_states(ss, DEPTH_FIRST);
@@ -117,6 +123,7 @@ static unsigned work(void *self, const struct recipe *t)
 
 /* ---- choosing ---- */
 
+/* Returns whether to try a first crash or one in a recovery. After the first tries, the two share the cost evenly. */
 static enum crash_depth choose_depth(const struct storage_search *ss)
 {
 	const struct crash_level *last = &ss->states.level[ss->depth];
@@ -142,7 +149,7 @@ static void add_state(struct storage_search *ss, struct attempt *a, struct recip
 	fault_spec_put(&spec, "downtime", downtime_ns);
 	fault_entry_obey(&spec, &ss->h->options->faults, &ss->states.rng);
 	memcpy(a->id, recipe_add_fault(t, &spec, t->shared_ns), sizeof a->id);
-	/* A replay goes to the end, so a run that is kept must do so too. */
+	/* Most runs end after the recovery. A replay goes to the end, so a run that -keep stores must do so too. */
 	a->may_end_early =
 		!a->state.is_leading && !ss->h->options->keep && !percent_chance(&ss->states.rng, WHOLE_PERCENT);
 }
@@ -199,7 +206,10 @@ static bool is_in_focus(const struct storage_search *ss, const struct crash_poin
 	       focus_has_file(ss->h->focus, &ss->h->profile, node, at->changed);
 }
 
-/* A scenario can exempt a node from single kinds, and a fault that names its node would override that. */
+/*
+ * Adds the crash points that a run has listed, for the nodes that may be restarted. A scenario can exempt a node from
+ * single kinds, and a fault that names its node would override that.
+ */
 static void add_points(struct storage_search *ss, enum crash_depth depth, const struct recipe *t,
 		       const struct run_result *res)
 {
@@ -216,13 +226,15 @@ static void add_points(struct storage_search *ss, enum crash_depth depth, const 
 	buf_clear(&points);
 }
 
+/* Returns the syscalls that the run has executed after the snapshot from which it could probably continue. */
 static double cost(void *self, const struct recipe *t, const struct run_result *res)
 {
 	const struct storage_search *ss = self;
 	const struct listed_point *p = ((const struct attempt *)t->state)->state.point;
 	const uint64_t skipped = p ? p->at->calls - MIN(p->at->calls, ss->h->calls / RUNGS / 2) : t->start.shared_calls;
 
-	if (!p && ss->listings == 1 && corpus_recall(ss->h->corpus, listing_key())) /* an earlier hunt has paid */
+	/* an earlier hunt paid for the listing */
+	if (!p && ss->listings == 1 && corpus_recall(ss->h->corpus, listing_key()))
 		return -RUN_START_CALLS;
 	return (double)(res->calls - MIN(skipped, res->calls));
 }
@@ -241,7 +253,7 @@ static void learn_state(struct storage_search *ss, const struct recipe *t, const
 		crash_states_count(&ss->states, &a->state);
 		ss->ended_early += res->ended_early;
 	}
-	if (recipe_is_mixed(t)) /* its failure, or its recovery, may be those of the other generators */
+	if (recipe_is_mixed(t)) /* the other generators may have caused its failure, or changed its recovery */
 		return;
 	if (!was_reached || outcome_of(res) != OUTCOME_PASSED)
 		crash_state_postpone_class(&a->state, FAILED_TRIES);

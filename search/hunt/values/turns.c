@@ -9,10 +9,10 @@
 #include <stdlib.h>
 
 enum {
-	ACTIVE_MAX = 4,     /* besides the usual one */
-	RUN_COST = 200,     /* in syscalls, besides those of its guests */
-	FIRST_SEEDS = 2,    /* with which a combination may fail without faults before it is given up */
-	RUNS_PER_VALUE = 6, /* under -runs, an untried value waits for no more than these */
+	ACTIVE_MAX = 4,     /* the most active combinations, besides the usual one */
+	RUN_COST = 200,     /* the cost of a run in syscalls, besides those of its guests */
+	FIRST_SEEDS = 2,    /* a combination is given up after failing without faults under so many seeds */
+	RUNS_PER_VALUE = 6, /* under -runs, an untried value waits for at most so many runs */
 	WEIGHT_MAX = 16,
 	MIXED = UINT8_MAX,
 	BEHAVIOURS_MAX = 1 << 16,
@@ -20,7 +20,7 @@ enum {
 
 static const char failed_record[] = "values";
 
-/* One combination. */
+/* The search of one combination of values, and what it has cost. */
 struct turn {
 	struct search *search;
 	struct values_env env;
@@ -28,26 +28,26 @@ struct turn {
 	bool is_active;
 	uint64_t runs;
 	uint64_t first_cost;
-	uint64_t classes; /* of events in its first run */
-	uint64_t cost;    /* of its later runs, divided by weight_of() */
-	uint64_t level;   /* the same, raised to that of the others when it becomes active */
+	uint64_t classes; /* the number of classes of events in its first run */
+	uint64_t cost;    /* the cost of its later runs, divided by weight_of() */
+	uint64_t level;   /* like `cost`, but set to that of the others when it becomes active */
 };
 
 struct turns {
 	const struct hunt_options *o;
 	const struct avoidance *avoidance;
 	struct value_counts *counts;
-	struct corpus *corpus, failed; /* in the latter, release 0.6.0 lists the combinations with finds */
-	json_t *wanted;                /* its records that have not had their turn */
+	struct corpus *corpus, failed; /* in `failed`, release 0.6.0 lists the combinations with finds */
+	json_t *wanted;                /* the records of `failed` that have not had their turn */
 	struct combinations combinations;
 	struct turn turn[COMBINATIONS_MAX];
 	struct combination proposal;
-	enum novelty novelty; /* of that */
+	enum novelty novelty; /* what `proposal` would add */
 	enum headway usual;
 	uint64_t runs, activations;
-	uint64_t cost, activation_cost, others_cost; /* the last is that of the later runs with other values */
+	uint64_t cost, activation_cost, others_cost; /* others_cost is that of the later runs with unusual values */
 	uint64_t lines, behaviours;
-	struct map shown_by; /* for each behaviour, a combination with MIXED for the variables that do not matter */
+	struct map shown_by; /* the values with which each behaviour was seen; MIXED where they differed */
 };
 
 static void load_wanted(void *ctx, const char *kind, json_t *record)
@@ -102,7 +102,7 @@ static struct turn *open_proposal(struct turns *all)
 	combinations_take(&all->combinations, &all->proposal);
 	turn->env = values_env_make(&all->o->run.cfg, values);
 	turn->search = search_new(all->o, fresh_seed(all), has_corpus ? &turn->corpus : NULL);
-	turn->first_cost = all->turn[0].first_cost; /* until its own is known */
+	turn->first_cost = all->turn[0].first_cost; /* an estimate, until its own first run has ended */
 	search_take_other_values(turn->search);
 	search_avoid(turn->search, all->avoidance);
 	propose(all);
@@ -111,11 +111,11 @@ static struct turn *open_proposal(struct turns *all)
 	return turn;
 }
 
-/* Of the combinations other than the usual one. Each may be NULL. */
+/* The state of the combinations other than the usual one. Each pointer may be NULL. */
 struct standing {
 	unsigned active;
-	struct turn *next, *oldest; /* of the active ones */
-	struct turn *rested;        /* the inactive one that has had least */
+	struct turn *next, *oldest; /* the active ones with the lowest level, and the highest cost */
+	struct turn *rested;        /* the inactive one that has cost least */
 };
 
 static struct standing standing_of(struct turns *all)
@@ -138,7 +138,10 @@ static struct standing standing_of(struct turns *all)
 	return s;
 }
 
-/* The last factor grows, so that a long hunt also goes deep in each combination. */
+/*
+ * Returns whether the hunt can afford the start-ups of one more activation. Once all pairs of values are tried, their
+ * share shrinks with each activation, so that a long hunt also goes deep in each combination.
+ */
 static bool affords_activation(const struct turns *all)
 {
 	const uint64_t factor = all->novelty == NOVELTY_VALUE  ? 3
@@ -150,7 +153,10 @@ static bool affords_activation(const struct turns *all)
 	return factor * all->activation_cost <= all->cost;
 }
 
-/* The first combinations have the most unusual values, and make room soonest. So every third activation is a return. */
+/*
+ * Returns whether to activate an earlier combination instead of a new one. Every third activation may do so, because
+ * the first combinations have the most unusual values, and made room soonest.
+ */
 static bool is_return_due(const struct turns *all, const struct standing *s)
 {
 	if (!all->novelty)
@@ -159,6 +165,7 @@ static bool is_return_due(const struct turns *all, const struct standing *s)
 	       all->activations % 3 == 0;
 }
 
+/* Returns the combination that gets the next run, and activates one if the hunt can afford that. */
 static struct turn *choose(struct turns *all)
 {
 	const struct standing s = standing_of(all);
@@ -224,7 +231,10 @@ static uint64_t count_classes(const struct run_result *res)
 	return n;
 }
 
-/* Values under which the system does more kinds of things, such as compactions, get more runs. */
+/*
+ * Returns a combination's share of the runs. Values under which the system has more classes of events than usual, as
+ * from compactions, get more.
+ */
 static uint64_t weight_of(const struct turns *all, const struct turn *turn)
 {
 	return MIN(1 + turn->classes - MIN(turn->classes, all->turn[0].classes), (uint64_t)WEIGHT_MAX);
@@ -245,7 +255,7 @@ static void learn_first_run(struct turns *all, unsigned index, const struct run_
 	struct turn *turn = &all->turn[index];
 	const uint64_t cost = RUN_COST + res->calls, correction = (cost - turn->first_cost) * all->o->run.jobs;
 
-	all->activation_cost += correction; /* modulo 2^64, it may be negative */
+	all->activation_cost += correction; /* the correction may be negative, modulo 2^64 */
 	all->cost += correction;
 	turn->first_cost = cost;
 	if (res->cls == CLASS_PASS)
@@ -280,7 +290,10 @@ static size_t note_behaviours(struct turns *all, const struct combination *c, co
 	return all->shown_by.len - before;
 }
 
-/* A line is marked only once in a hunt, so only the first run that reaches it is known. */
+/*
+ * Credits the run's values with the source lines that it has reached first. A line is marked only once in a hunt, so
+ * later runs that reach it are not known.
+ */
 static void note_lines(struct turns *all, const struct trial *t)
 {
 	const uint64_t lines = line_store_count_reached();

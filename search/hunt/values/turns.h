@@ -15,18 +15,20 @@
 
 struct turns;
 
-/* It keeps all pointers. `usual` and `corpus`, which may be NULL, stay the caller's. */
+/*
+ * Returns the set of searches, which keeps all pointers. The caller still owns `usual` and `corpus`, which may be NULL.
+ */
 struct turns *turns_new(const struct hunt_options *o, uint64_t seed, struct search *usual, struct corpus *corpus,
 			const struct avoidance *avoidance, struct value_counts *counts);
-/* The search whose turn it is. It gives *cfg its values. The usual search must be ready. */
+/* Returns the search that gets the next run, and gives *cfg that search's values. The usual search must be ready. */
 struct search *turns_next(struct turns *all, struct run_config *cfg);
 struct search *turns_search_of(struct turns *all, const struct trial *t);
-/* Before triage: corrects the verdict of a combination whose set-up has failed. */
+/* Corrects the verdict of a run whose set-up has failed under unusual values. Call it before triage. */
 void turns_check_setup(struct turns *all, struct trial *t);
-/* As search_learn(). A behaviour is new only if no other combination has shown it. */
+/* Gives a result to its search, and returns the number of new behaviours that no other combination has shown either. */
 size_t turns_learn(struct turns *all, struct trial *t);
 uint64_t turns_behaviours(const struct turns *all);
-/* After the last run: completes the counts and those of the corpus, and adds to the lists. */
+/* Completes the counts of the values and of the corpus after the last run, and adds the combinations to the summary. */
 void turns_conclude(struct turns *all, struct hunt_scope *scope);
 void turns_free(struct turns *all);
 

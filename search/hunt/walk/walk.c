@@ -1,7 +1,7 @@
 /*
- * The generator that is late once at each place of a finite list (walk_list.h). Like stalls, it repeats the first run,
- * and it draws no random number. The corpus has the places that were tried, so the next hunt of a test goes on from
- * there.
+ * The generator that delays a test once at each place of a finite list (walk_list.h), such as each of its lines. It
+ * repeats the first run, and uses no random numbers. The corpus has the places that were tried, so the next hunt of a
+ * test goes on from there.
  */
 #include "search/hunt/generator.h"
 
@@ -15,15 +15,15 @@
 
 #include <stdlib.h>
 
-/* A late goroutine keeps its CPU, so the others need their own. */
+/* The least number of CPUs for a Go program. A late goroutine keeps its CPU, so the others need their own. */
 enum { CPUS_FOR_GOROUTINES = 8 };
 
 struct walk {
 	const struct hunt_context *h;
 	struct walk_list places;
 	bool is_enabled, may_switch;
-	size_t profiled_sources; /* for so many of places.sources, a run has been asked to list the lines */
-	json_t *unsaved;         /* records of the places that were tried or held */
+	size_t profiled_sources; /* the number of places.sources whose lines a run was asked to list */
+	json_t *unsaved;         /* records for the corpus of the places that were tried or reached */
 };
 
 /* The state of a recipe that tries a place. */
@@ -37,7 +37,10 @@ static int by_value(const void *a, const void *b)
 	return (*(const int64_t *)a > *(const int64_t *)b) - (*(const int64_t *)a < *(const int64_t *)b);
 }
 
-/* The stall begins within the write's own syscall, so that it cannot hit an earlier one. */
+/*
+ * Lists the first run's sampled writes to files as places. Each stall begins within the write's own syscall, so that it
+ * cannot hit an earlier one.
+ */
 static void add_writes(struct walk *w, const struct run_result *first)
 {
 	struct stall_places seen;
@@ -77,7 +80,9 @@ static void destroy(void *self)
 
 /* ---- choosing ---- */
 
-/* A search profile has the lines of Python and Java. Of native code it lacks calls, and may end before the test begins.
+/*
+ * Returns whether a run must still list the lines of native code in the test's files. The profiles of threads.c have
+ * the lines of Python and Java. In native code they lack calls, and may end before the test begins.
  */
 static bool needs_profile(const struct walk *w)
 {
@@ -96,7 +101,10 @@ static unsigned work(void *self, const struct recipe *t)
 	       (w->places.aim.source ? WORK_AT_ASSERTION : 0);
 }
 
-/* Once a long stall has shown a margin, only a short one can make the test likely. */
+/*
+ * Returns the length of a stall: -max-stall, or a short one once the test is known to fail with a long one. Only a
+ * short stall can then show that the failure is likely.
+ */
 static int64_t stall_ns(const struct walk *w)
 {
 	const struct likely_search *likely = w->h->likely;
@@ -151,14 +159,17 @@ static bool add(void *self, struct recipe *t)
 	else
 		add_switch(w, place, t);
 	walk_list_mark_tried(&w->places, place->key);
-	if (w->places.aim.test) /* the few loops of other hunts are tried in each */
+	if (w->places.aim.test) /* a hunt that is not of one test retries its few loops each time */
 		json_array_append_new(w->unsaved, json_pack("{s:I}", "tried", (json_int_t)place->key));
 	attempt = t->state = xnew(struct attempt);
 	*attempt = (struct attempt){place->kind, place->key};
 	return true;
 }
 
-/* The generators of stalls and threads apply the switches. */
+/*
+ * Turns on the listing of lines, and the runtime's hooks if a stall needs them. The generators of stalls and threads
+ * apply the switches.
+ */
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
 	const struct hunt_context *h = ((struct walk *)self)->h;
@@ -173,7 +184,7 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 
 /* ---- learning ---- */
 
-/* A run may end, or take another path, before it reaches its place. */
+/* Marks the run's place as reached if its delay took effect. A run may end, or take another path, before that. */
 static void learn_hold(struct walk *w, const struct recipe *t, const struct run_result *res)
 {
 	const struct attempt *attempt = t->lead == &walk_generator ? t->state : NULL;

@@ -14,14 +14,15 @@
 #include <string.h>
 
 enum {
-	FEW_PASSES = 16, /* a line with more is in a loop */
+	FEW_PASSES = 16, /* a line with more passes counts as part of a loop */
 	LOOP_HOLD_NS = 10000,
 	LONG_LOOP_HOLD_NS = 50000,
-	SHORT_HOLD_NS = 5000000, /* an ordinary preemption, which Go's runtime does not end */
+	SHORT_HOLD_NS = 5000000, /* as long as an ordinary preemption, which Go's runtime does not end */
 	LOOPS_WITHOUT_AIM = 4,
 	OTHER_FILE_DISTANCE = 1 << 24,
 };
 
+/* Completes the place's key, and appends the place unless the list has it already. */
 static void add(struct walk_list *p, struct walk_place place, const json_t *site)
 {
 	place.key = mix_word(mix_word(mix_word(place.key, p->aim.series), place.kind),
@@ -37,6 +38,7 @@ static uint64_t line_key(const json_t *at)
 	return mix_word(mix_text(0, json_text_at(at, "source")), (uint64_t)json_number_at(at, "line")) | 1;
 }
 
+/* Adds a place that is held for `hold_ns` at each pass, for as many passes as fit into `sum_ns`. */
 static void add_holds(struct walk_list *p, struct walk_place place, const json_t *site, int64_t hold_ns, int64_t sum_ns)
 {
 	place.pass = 1;
@@ -46,8 +48,9 @@ static void add_holds(struct walk_list *p, struct walk_place place, const json_t
 }
 
 /*
- * A hot loop has more passes than a profile counts, so it is held for as many as the sum of the delays allows. Each
- * hold costs a trap, so only a reported failure gets more than a likely find may need.
+ * Adds a place that holds each pass of a loop briefly. A hot loop has more passes than a profile counts, so it is held
+ * for as many as the limit of the delays allows. Each hold costs a trap, so only a reported failure also gets delays
+ * beyond LIKELY_DELAY_NS there.
  */
 static void add_loop(struct walk_list *p, struct walk_place place, const json_t *site)
 {
@@ -67,7 +70,10 @@ static void add_loop(struct walk_list *p, struct walk_place place, const json_t 
 
 /* ---- the search profile ---- */
 
-/* "test_put" of "tests/test_queue.py::Queue::test_put[3]". The caller frees it. */
+/*
+ * Returns the function's name in a test's name, such as "test_put" for "tests/test_queue.py::Queue::test_put[3]". The
+ * caller frees it.
+ */
 static char *function_of_test(const char *test)
 {
 	size_t end = strcspn(test, "[("), start;
@@ -79,6 +85,7 @@ static char *function_of_test(const char *test)
 	return xstrndup(test + start, end - start);
 }
 
+/* Returns whether the demangled symbol contains `word` as a whole word. */
 static bool names_function(const char *symbol, const char *word)
 {
 	char *plain = strstr(symbol, word) ? demangle(symbol) : NULL;
@@ -91,7 +98,10 @@ static bool names_function(const char *symbol, const char *word)
 	return names;
 }
 
-/* A test that is a whole program has main(). A site in inlined code has no function_line, and another file. */
+/*
+ * Finds the file and the last profiled line of the test's function, or else a line of main(), and adds that file to
+ * p->sources. Sites in inlined code are skipped: they have no function_line, and another file.
+ */
 static void find_test_source(struct walk_list *p, const json_t *sites)
 {
 	char *word = function_of_test(p->aim.test);
@@ -164,7 +174,10 @@ static unsigned distance_of(const struct walk_list *p, const json_t *at)
 	return (unsigned)llabs(json_number_at(at, "line") - from) + (is_first ? 0 : OTHER_FILE_DISTANCE);
 }
 
-/* A line has several sites, and add() keeps the first. A closure on the line of its caller is a place of its own. */
+/*
+ * Adds the places of a source line: each pass if there are few, and all passes as a loop. Only a line's first site
+ * counts, but a closure on the line of its caller is a place of its own.
+ */
 static void add_line(struct walk_list *p, const json_t *site, const json_t *at)
 {
 	const json_t *spec = json_object_get(site, "place");
@@ -187,7 +200,7 @@ static void add_line(struct walk_list *p, const json_t *site, const json_t *at)
 		add_loop(p, place, site);
 }
 
-/* The source and line of a site, if that is in a file with this name; or NULL. */
+/* Returns the object with a site's source and line if the site is in a file with this name, and otherwise NULL. */
 static const json_t *line_in(const json_t *site, const char *source)
 {
 	const json_t *spec = json_object_get(site, "place");
@@ -196,7 +209,7 @@ static const json_t *line_in(const json_t *site, const char *source)
 	return strcmp(json_text_at(at, "source"), source) ? NULL : at;
 }
 
-/* Counts the last components that two paths have in common. A report may come from Windows. */
+/* Returns the number of trailing components that two paths share. Backslashes separate too, for Windows reports. */
 static unsigned common_components(const char *a, const char *b)
 {
 	unsigned n = 0;
@@ -216,8 +229,9 @@ static unsigned likeness_to_report(const struct walk_list *p, const char *path)
 }
 
 /*
- * Many files may have one name, such as mod.rs. The test's file is the one with its function. The assertion's is the
- * one whose path ends most like the reported path; in a tie, it is the test's.
+ * Adds the profiled lines of the file named `source`. Many files may have one name, such as mod.rs. The test's file is
+ * the one with its function. The assertion's is the one whose path ends most like the reported path; in a tie, it is
+ * the test's.
  */
 static void add_lines_of(struct walk_list *p, const json_t *sites, const char *source)
 {
@@ -262,8 +276,9 @@ void walk_list_add_write(struct walk_list *p, unsigned number, int64_t at_ns)
 /* ---- the order ---- */
 
 /*
- * Within a round, one run covers all ends of goroutines, so it is first. Lines with conflicts follow, then the others,
- * each by their distance. A slow disk seldom matters where there are lines, so writes are last, the latest first.
+ * Returns the place's position in the order, lowest first. Within a round, one run covers all ends of goroutines, so it
+ * is first. Lines with conflicts follow, then the others, each by their distance. A slow disk seldom matters where
+ * there are lines, so writes are last, the latest first.
  */
 static uint64_t rank_of(const struct walk_list *p, const struct walk_place *place)
 {
