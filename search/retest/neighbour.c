@@ -10,6 +10,8 @@
 #include <string.h>
 
 enum { SEED_MAX = 999999999 };
+/* In one of this many runs, follow_loss() leaves a fault its named syscall. */
+enum { KEEP_SYSCALL_ONE_IN = 2 };
 
 /*
  * The changes that neighbours make. SEED picks another seed, MOVE varies the faults and switches, RESEED changes the
@@ -58,7 +60,7 @@ static void lose_in_any_file(struct fault_spec *fault, const char *losses)
  * because a file may have been renamed; but a fault that fails syscalls keeps its path, which is its target. SYNC makes
  * a timed power loss fire before a sync, because an operation is pending only briefly.
  */
-static void loosen(const struct neighbourhood *around, unsigned what, struct fault_spec *fault)
+static void loosen_for_edits(const struct neighbourhood *around, unsigned what, struct fault_spec *fault)
 {
 	const struct plan_entry *profiled = plan_lookup(&around->profile, fault->id);
 	const struct fault_spec *stored = &plan_lookup(around->stored.plan, fault->id)->spec;
@@ -102,9 +104,8 @@ static const struct fault_spec *loss_before(const struct plan *stored, const str
  * Makes a fault that came after a timed power loss start relative to that loss's end. The loss now waits for a sync and
  * ends at another time, and a fault that interrupted its recovery must still do so.
  *
- * A fault has only one trigger, so one of the node's next writes replaces a named syscall. Half of the runs keep the
- * syscall, which the bug may need. The recovery may be shorter than the stored one, so the wait for a write begins
- * earlier.
+ * A fault has only one trigger, so one of the node's next writes replaces a named syscall. Some runs keep the syscall,
+ * which the bug may need. The recovery may be shorter than the stored one, so the wait for a write begins earlier.
  */
 static void follow_loss(const struct plan *stored, struct rng *rng, struct fault_spec *fault)
 {
@@ -112,7 +113,8 @@ static void follow_loss(const struct plan *stored, struct rng *rng, struct fault
 	int64_t gap_ns = 0;
 	const struct fault_spec *loss = loss_before(stored, own, &gap_ns);
 
-	if ((own->trigger.since_ns && !rng_below(rng, 2)) || !loss || !fault_kind_has(fault->kind, "moment"))
+	if ((own->trigger.since_ns && !rng_below(rng, KEEP_SYSCALL_ONE_IN)) || !loss ||
+	    !fault_kind_has(fault->kind, "moment"))
 		return;
 	if (fault_spec_by_call(fault)) {
 		fault_spec_drop(fault, "call|path|peer|on|when");
@@ -166,7 +168,7 @@ static void vary(const struct neighbourhood *around, uint64_t number, bool is_di
 	dimensions_vary(DIMENSION_WORKLOAD, &v, c);
 	bounds_apply(&around->bounds, &around->stored, c);
 	plan_each(entry, c->plan) {
-		loosen(around, what, &entry->spec);
+		loosen_for_edits(around, what, &entry->spec);
 		if (what & SYNC)
 			follow_loss(around->stored.plan, &rng, &entry->spec);
 	}
@@ -187,7 +189,7 @@ static void vary(const struct neighbourhood *around, uint64_t number, bool is_di
  * Turns the candidate into the profile run. It keeps only the faults whose triggers count occurrences, and gives them a
  * count that is never reached.
  */
-static void disarm(struct candidate *c)
+static void make_profile_run(struct candidate *c)
 {
 	if (!c->plan->n)
 		c->cfg.seed++; /* or it would be the stored run again */
@@ -243,7 +245,7 @@ void neighbour_make(const struct neighbourhood *around, uint64_t number, bool is
 	c.cfg.switches = out->switches = json_deep_copy(c.cfg.switches);
 	out->control = number == NEIGHBOUR_PROFILE && c.plan->n;
 	if (number == NEIGHBOUR_PROFILE)
-		disarm(&c);
+		make_profile_run(&c);
 	else if (number >= NEIGHBOUR_VARIED)
 		vary(around, number, is_distant, &c);
 	out->scenario = around->subject->o.scenario;

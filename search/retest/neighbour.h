@@ -13,7 +13,7 @@
 
 enum {
 	NEIGHBOUR_STORED, /* the stored run itself */
-	/* a run in which no fault fires; it measures today's length and each trigger's occurrences */
+	/* no fault fires; measures today's length and each trigger's occurrences */
 	NEIGHBOUR_PROFILE,
 	NEIGHBOUR_VARIED, /* the first number of the neighbours that are derived from those two runs */
 };

@@ -14,7 +14,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { SHRINK_RUNS = 40 };
+enum {
+	SHRINK_RUNS = 40, /* for each listed failure */
+	CAUSES_PARTS = 3, /* the last third of -for is left for shrinking them */
+};
 
 /*
  * Returns whether a cause is a race or names places, such as the rules of a missing sync. Only those can be compared.
@@ -58,7 +61,7 @@ bool retest_needs_time_for_causes(const struct retest *r)
 {
 	return r->deadline_ms && r->nlisted && !r->checks_pin && !retest_first_failure(r) &&
 	       has_placed_cause(&r->subject.rec.causes) &&
-	       r->deadline_ms - sweep_now_ms() < r->options->for_s * 1000 / 3;
+	       r->deadline_ms - sweep_now_ms() < r->options->for_s * 1000 / CAUSES_PARTS;
 }
 
 void retest_compare_causes(struct retest *r)

@@ -146,7 +146,9 @@ static void result(void *ctx, struct trial *t)
  */
 static enum retest_sort sort_in_turn(const struct retest *r, uint64_t number)
 {
-	const unsigned distant_period = neighbours_wait_for_sync(&r->around) ? 4 : 8;
+	enum { DISTANT_ONE_IN = 8, DISTANT_ONE_IN_WITH_SYNC = 4 };
+	const unsigned distant_period =
+		neighbours_wait_for_sync(&r->around) ? DISTANT_ONE_IN_WITH_SYNC : DISTANT_ONE_IN;
 
 	if (!r->hunt || number < NEIGHBOUR_VARIED)
 		return SORT_CLOSE;

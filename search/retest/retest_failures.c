@@ -70,7 +70,7 @@ bool retest_has_stored_symptom(const struct retest *r, const struct run_result *
 }
 
 /* Makes the trial the representative run of the group if it precedes the present one. */
-static void offer(struct retest *r, size_t group, struct retest_failure f, const struct trial *t)
+static void offer_as_representative(struct retest *r, size_t group, struct retest_failure f, const struct trial *t)
 {
 	struct failure own = failure_of(&t->res, failure_key(&r->groups.v[group].failure));
 
@@ -98,7 +98,8 @@ void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sor
 			r->failures[i] = (struct retest_failure){.number = UINT64_MAX};
 		if (i < known && !failure_shown_by(&r->groups.v[i].failure, &t->res))
 			continue;
-		offer(r, i, (struct retest_failure){.counts = counts, .number = t->run - 1, .sort = sort}, t);
+		offer_as_representative(
+			r, i, (struct retest_failure){.counts = counts, .number = t->run - 1, .sort = sort}, t);
 		if (!counts && outcome_of(&t->res) == OUTCOME_FAILED)
 			ARRAY_APPEND(r->listed, r->nlisted, (struct retest_listed){t->run - 1, i});
 	}

@@ -48,7 +48,7 @@ static struct candidate undisturbed(struct shrinker *s, json_t *draws, unsigned 
  * Returns whether the undisturbed runs with these draws have this answer, for each schedule from `first` to before
  * `end`. It takes over `draws`.
  */
-static bool all_give(struct shrinker *s, json_t *draws, unsigned first, unsigned end, enum answer answer)
+static bool all_schedules_give(struct shrinker *s, json_t *draws, unsigned first, unsigned end, enum answer answer)
 {
 	for (shrinker_hold(s, draws); first < end; first++) {
 		const struct candidate c = undisturbed(s, json_incref(draws), first);
@@ -63,7 +63,7 @@ static bool all_give(struct shrinker *s, json_t *draws, unsigned first, unsigned
 
 static bool may_change(const json_t *draw)
 {
-	/* otherwise the creation of a map would get the blame */
+	/* A map's seed keeps its value, or the creation of the map would get the blame. */
 	return strcmp(json_text_at(draw, "kind"), DRAW_SEED) != 0;
 }
 
@@ -90,7 +90,7 @@ static bool test_prefix(void *ctx, int64_t kept, bool *happens)
 {
 	const struct search *x = ctx;
 
-	*happens = all_give(x->s, changed_from(x, (size_t)kept), 0, 1, ANSWER_FAILS);
+	*happens = all_schedules_give(x->s, changed_from(x, (size_t)kept), 0, 1, ANSWER_FAILS);
 	return !shrinker_spent(x->s);
 }
 
@@ -108,7 +108,7 @@ static bool test_subset(void *ctx, bool *const *keep, size_t count, bool *happen
 {
 	const struct search *x = ctx;
 
-	*happens = all_give(x->s, subset(x, *keep), 0, SCHEDULES, ANSWER_FAILS);
+	*happens = all_schedules_give(x->s, subset(x, *keep), 0, SCHEDULES, ANSWER_FAILS);
 	return !shrinker_spent(x->s);
 }
 
@@ -125,9 +125,9 @@ static json_t *needed_draws(struct search *x, size_t deciding)
 	x->failing = shrinker_hold(x->s, changed_from(x, deciding + 1));
 	json_array_insert(x->failing, 0, json_array_get(x->failing, deciding));
 	json_array_remove(x->failing, deciding + 1);
-	if (all_give(x->s, subset(x, keep), 0, SCHEDULES, ANSWER_FAILS)) {
+	if (all_schedules_give(x->s, subset(x, keep), 0, SCHEDULES, ANSWER_FAILS)) {
 		needed = subset(x, keep);
-	} else if (all_give(x->s, json_incref(x->failing), 1, SCHEDULES, ANSWER_FAILS)) {
+	} else if (all_schedules_give(x->s, json_incref(x->failing), 1, SCHEDULES, ANSWER_FAILS)) {
 		memset(keep, true, n);
 		shrink_set(&(struct shrink){.n = n - 1, .batch = 1, .ctx = x, .test = test_subset}, keep);
 		needed = subset(x, keep);
@@ -176,14 +176,14 @@ static bool find_draw(struct search *x)
 	/* The recorded draws alone must make the run fail, and other values must make it pass. */
 	while (kept && !may_change(json_array_get(x->seen, (size_t)kept - 1)))
 		kept--;
-	if (!kept || !all_give(s, changed_from(x, SIZE_MAX), 0, 1, ANSWER_FAILS))
+	if (!kept || !all_schedules_give(s, changed_from(x, SIZE_MAX), 0, 1, ANSWER_FAILS))
 		return false;
-	while (!all_give(s, changed_from(x, 0), 0, 1, ANSWER_PASSES))
+	while (!all_schedules_give(s, changed_from(x, 0), 0, 1, ANSWER_PASSES))
 		if (++x->variant == VARIANTS)
 			return false;
 	/* Find the last draw that must keep its value, and check it under further schedules. */
 	if (!shrink_number(&kept, test_prefix, x) ||
-	    !all_give(s, changed_from(x, (size_t)kept - 1), 1, SCHEDULES, ANSWER_PASSES))
+	    !all_schedules_give(s, changed_from(x, (size_t)kept - 1), 1, SCHEDULES, ANSWER_PASSES))
 		return false;
 	s->reserved = 2; /* for the runs below */
 	needed = needed_draws(x, (size_t)kept - 1);

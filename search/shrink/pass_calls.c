@@ -16,7 +16,7 @@
 struct failed {
 	struct shrinker *s;
 	const struct plan *plan; /* at the start of the pass */
-	json_t *calls;           /* the syscalls that the vague faults of that plan have hit */
+	json_t *calls;           /* the syscalls that the unnumbered disk errors of that plan have hit */
 };
 
 bool names_failed_calls(const struct fault_spec *f)
@@ -31,7 +31,7 @@ static bool is_disk_error(const struct plan_entry *entry)
 }
 
 /* Returns whether the entry is a disk error that had an effect, and does not yet name its syscalls by number. */
-static bool is_vague(const struct plan_entry *entry)
+static bool is_unnumbered_disk_error(const struct plan_entry *entry)
 {
 	return is_disk_error(entry) && !names_failed_calls(&entry->spec);
 }
@@ -100,7 +100,8 @@ static bool continues(const json_t *call, const json_t *previous)
 }
 
 /*
- * Returns a candidate in which entries for the listed syscalls from index `from` up to `to` replace the vague faults.
+ * Returns a candidate in which entries for the listed syscalls from index `from` up to `to` replace the disk errors
+ * that had no syscall numbers.
  */
 static struct candidate with_calls(const struct failed *x, size_t from, size_t to)
 {
@@ -110,7 +111,7 @@ static struct candidate with_calls(const struct failed *x, size_t from, size_t t
 	c.plan = xnew(struct plan);
 	plan_copy(c.plan, x->plan);
 	for (size_t i = 0; i < x->plan->n; i++)
-		keep[i] = !is_vague(&x->plan->v[i]);
+		keep[i] = !is_unnumbered_disk_error(&x->plan->v[i]);
 	plan_keep(c.plan, keep);
 	free(keep);
 	for (size_t i = from; i < to; i++) {
@@ -144,14 +145,14 @@ unsigned runs_for_failed_calls(const struct shrinker *s)
 {
 	enum { USUAL = 10 };
 
-	if (!has_entry(s, is_vague) || json_array_size(s->losses))
+	if (!has_entry(s, is_unnumbered_disk_error) || json_array_size(s->losses))
 		return 0;
 	return (unsigned)MIN(s->max_runs ? s->max_runs / 4 : USUAL, USUAL);
 }
 
 void pass_failed_calls(struct shrinker *s)
 {
-	struct failed x = {s, s->best.plan, list_calls(s, is_vague)};
+	struct failed x = {s, s->best.plan, list_calls(s, is_unnumbered_disk_error)};
 	int64_t needed = (int64_t)json_array_size(x.calls);
 
 	if (needed > 2 && try_calls(&x, 0, 2))
@@ -176,7 +177,8 @@ unsigned runs_for_failed_calls_cause(const struct shrinker *s)
  */
 void pass_failed_calls_cause(struct shrinker *s)
 {
-	const json_t *calls = s->fewest_faults && !has_entry(s, is_vague) ? list_calls(s, is_disk_error) : NULL;
+	const json_t *calls =
+		s->fewest_faults && !has_entry(s, is_unnumbered_disk_error) ? list_calls(s, is_disk_error) : NULL;
 
 	if (json_array_size(calls))
 		failed_calls_add_cause(&s->causes, calls);

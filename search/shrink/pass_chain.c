@@ -9,8 +9,8 @@
 
 #include <stdlib.h>
 
-/* Returns whether the entry is a fault that has fired, and so is a link of the chain. */
-static bool is_link(const struct plan_entry *entry)
+/* Returns whether the entry is a fault that has fired. */
+static bool is_fired_fault(const struct plan_entry *entry)
 {
 	return fault_spec_is_fault(&entry->spec) && entry->outcome.fired;
 }
@@ -24,7 +24,8 @@ static struct candidate without(struct shrinker *s, int64_t from_ns, int64_t to_
 	for (size_t i = 0; i < c.plan->n; i++) {
 		const struct plan_entry *entry = &c.plan->v[i];
 
-		keep[i] = !is_link(entry) || entry->outcome.first_ns < from_ns || entry->outcome.first_ns > to_ns;
+		keep[i] =
+			!is_fired_fault(entry) || entry->outcome.first_ns < from_ns || entry->outcome.first_ns > to_ns;
 	}
 	plan_keep(c.plan, keep);
 	free(keep);
@@ -44,7 +45,7 @@ static int64_t fired_before(const struct plan *plan, int64_t time_ns)
 	int64_t last_ns = -1;
 
 	plan_each(entry, plan)
-		if (is_link(entry) && entry->outcome.first_ns < time_ns)
+		if (is_fired_fault(entry) && entry->outcome.first_ns < time_ns)
 			last_ns = MAX(last_ns, entry->outcome.first_ns);
 	return last_ns;
 }
@@ -136,7 +137,8 @@ static struct candidate with_only(struct shrinker *s, int64_t from_ns, int64_t t
 		const struct plan_entry *entry = &c.plan->v[i];
 
 		keep[i] = !fault_spec_is_fault(&entry->spec) ||
-			  (is_link(entry) && entry->outcome.first_ns >= from_ns && entry->outcome.first_ns <= to_ns);
+			  (is_fired_fault(entry) && entry->outcome.first_ns >= from_ns &&
+			   entry->outcome.first_ns <= to_ns);
 	}
 	plan_keep(c.plan, keep);
 	free(keep);

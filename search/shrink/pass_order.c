@@ -37,7 +37,7 @@ static bool is_plain(const struct candidate *c)
  * Returns whether trying other schedules would only polish the description, because this is a search's find whose
  * faults alone are the cause.
  */
-static bool is_polish(const struct shrinker *s)
+static bool order_is_only_polish(const struct shrinker *s)
 {
 	return s->polish_until && shrinker_needs_fault(s) && !shrinker_needs_stall(s) &&
 	       !json_array_size(s->best.cfg.switches) && s->best.cfg.preempt == PREEMPT_OFF;
@@ -67,7 +67,7 @@ static void try_plainer(struct shrinker *s)
  */
 void pass_schedule(struct shrinker *s)
 {
-	if (!is_polish(s))
+	if (!order_is_only_polish(s))
 		try_plainer(s);
 }
 
@@ -276,7 +276,7 @@ static bool try_picks(struct shrinker *s, const struct candidate *base)
  * Looks for switches with which the schedule of `base`, which passes as it is, fails too. Returns whether it found
  * some; that run is then the best.
  */
-static bool move_to(struct shrinker *s, const struct candidate *base)
+static bool reproduce_with_switches(struct shrinker *s, const struct candidate *base)
 {
 	const unsigned left_over = runs_for_decision(s);
 	bool alike, found = false;
@@ -299,14 +299,14 @@ static void replace_random_decisions(struct shrinker *s)
 	struct candidate base = s->best;
 
 	base.cfg.preempt = PREEMPT_OFF;
-	if (s->best.cfg.preempt != PREEMPT_OFF && !move_to(s, &base))
+	if (s->best.cfg.preempt != PREEMPT_OFF && !reproduce_with_switches(s, &base))
 		return;
 	try_plainer(s);
 	base = s->best;
 	base.cfg.sched = SCHED_POLICY_FIFO;
 	base.cfg.sched_seed = 0;
 	if (!is_plain(&s->best))
-		move_to(s, &base);
+		reproduce_with_switches(s, &base);
 }
 
 /*
@@ -337,7 +337,7 @@ unsigned runs_for_order(const struct shrinker *s)
 				: json_array_size(s->best.cfg.switches) ? 0
 									: schedules_wanted(s);
 
-	if (shrinker_needs_stall(s) || shrinker_has_waits(s) || is_polish(s))
+	if (shrinker_needs_stall(s) || shrinker_has_waits(s) || order_is_only_polish(s))
 		return 0;
 	return s->max_runs ? (unsigned)MIN((uint64_t)wanted, s->max_runs / (shrinker_needs_fault(s) ? 8 : 4)) : wanted;
 }
@@ -350,9 +350,9 @@ void pass_order(struct shrinker *s)
 	if (shrinker_needs_stall(s) || shrinker_has_waits(s))
 		return;
 	/* If the faults are the cause, first try cheap schedules, which begin after start-up. */
-	if (is_polish(s) && !shrinker_may_polish(s))
+	if (order_is_only_polish(s) && !shrinker_may_polish(s))
 		return;
-	if (is_polish(s) && may_skip_startup(s)) {
+	if (order_is_only_polish(s) && may_skip_startup(s)) {
 		if (try_late_schedules(s) || !shrinker_may_polish(s) || json_array_size(s->losses))
 			return;
 		s->order = (struct thread_order){0};
@@ -370,7 +370,7 @@ void pass_order(struct shrinker *s)
 	base = s->best;
 	base.cfg.sched = s->order.other.sched;
 	base.cfg.sched_seed = s->order.other.seed;
-	move_to(s, &base);
+	reproduce_with_switches(s, &base);
 }
 
 bool order_is_irrelevant(const struct shrinker *s)
@@ -413,7 +413,7 @@ void order_describe(const struct shrinker *s, struct find_lines *out)
 		find_say_as(out, ROLE_SCOPE,
 			    "independent of thread order: also fails with -sched fifo and %u random schedules",
 			    order->alike);
-	} else if (order->plainer_tried || !is_polish(s)) {
+	} else if (order->plainer_tried || !order_is_only_polish(s)) {
 		find_say_as(out, ROLE_SCOPE,
 			    "also fails with -sched fifo; too few random schedules were tried to say more");
 	}

@@ -345,7 +345,7 @@ static unsigned count_power_losses(const struct plan *plan)
  * Returns a copy of the best run whose only power loss is the one that took `op`. It fires at its recorded time, and
  * leaves `state`.
  */
-static struct candidate alone(struct shrinker *s, const json_t *op, enum plain_state state)
+static struct candidate with_only_power_loss(struct shrinker *s, const json_t *op, enum plain_state state)
 {
 	const struct candidate c = shrinker_copy(s);
 	struct plan_entry *entry = plan_lookup(c.plan, json_text_at(op, "fault"));
@@ -383,7 +383,7 @@ void pass_one_power_loss(struct shrinker *s)
 			continue;
 		tried_ns = json_number_at(op, "lost_ns");
 		for (enum plain_state state = 0; state < PLAIN_STATES; state++)
-			c[n++] = alone(s, op, state);
+			c[n++] = with_only_power_loss(s, op, state);
 	}
 	shrinker_first(s, c, n);
 }
@@ -552,7 +552,7 @@ static bool try_added(struct shrinker *s, const json_t *op, int64_t at_ns, bool 
  * Returns whether a power loss can be placed between the operation and its sync. That is not so for a store to a mapped
  * file, whose time is unknown, or after a failed fsync, which has its own explanation.
  */
-static bool has_known_gap(const json_t *op)
+static bool can_lose_power_before_sync(const json_t *op)
 {
 	return op && strcmp(json_text_at(op, "call"), "store") != 0 && !json_object_get(op, "fsync_failed");
 }
@@ -572,7 +572,7 @@ static bool try_random_tear(struct shrinker *s)
 	for (size_t next = 0; (op = power_culprit(s, &next));)
 		if (loss_is_partial(op) && !tears++)
 			torn = op;
-	if (!s->inexact_losses || tears != 1 || !has_known_gap(torn))
+	if (!s->inexact_losses || tears != 1 || !can_lose_power_before_sync(torn))
 		return false;
 	entry = plan_lookup(s->best.plan, json_text_at(torn, "fault"));
 	if (!loses_at_random(&entry->spec))
@@ -592,7 +592,7 @@ static bool tears_synchronous_write(const struct shrinker *s)
 	const json_t *op;
 
 	for (size_t next = 0; (op = power_culprit(s, &next));)
-		if (loss_is_partial(op) && has_known_gap(op) &&
+		if (loss_is_partial(op) && can_lose_power_before_sync(op) &&
 		    json_number_at(op, "at_ns") == json_number_at(op, "lost_ns") &&
 		    fault_spec_given(&plan_lookup(s->best.plan, json_text_at(op, "fault"))->spec, "moment") ==
 			    BEFORE_SYNC)
@@ -614,7 +614,7 @@ void pass_before_sync(struct shrinker *s)
 	const int64_t at_ns = json_number_at(op, torn ? "at_ns" : "previous_ns");
 
 	s->tear_needs_no_sync = tears_synchronous_write(s) || try_random_tear(s);
-	if (s->tear_needs_no_sync || !has_known_gap(op))
+	if (s->tear_needs_no_sync || !can_lose_power_before_sync(op))
 		return;
 	if (at_ns && (try_moved(s, op, at_ns, torn) || (several && try_added(s, op, at_ns, torn))))
 		s->tear_needs_no_sync = torn;

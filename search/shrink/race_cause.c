@@ -49,7 +49,7 @@ static bool has_outcome_with_hold(struct shrinker *s, enum outcome outcome, int6
  * cause and returns true. The result then repeats with each further millisecond of the hold, while a race fails in one
  * range of holds.
  */
-static bool blame_phase(struct shrinker *s)
+static bool explain_by_clock_phase(struct shrinker *s)
 {
 	struct switch_spec spec;
 	struct cause *cause;
@@ -83,7 +83,7 @@ void pass_race_cause(struct shrinker *s)
 
 	if (!has_slow_disk && first_ns < 0 && (s->best.cfg.preempt == PREEMPT_OFF || !s->order.plainer_tried))
 		return;
-	s->order.explained = (s->draws == DRAWS_UNCONTROLLED && !shrinker_needs_stall(s)) || blame_phase(s);
+	s->order.explained = (s->draws == DRAWS_UNCONTROLLED && !shrinker_needs_stall(s)) || explain_by_clock_phase(s);
 	if (s->order.explained)
 		return;
 	/* Profile the best run, and turn the profile into the cause of its stall or its race. */

@@ -153,7 +153,7 @@ static int store(struct shrinker *s, const char *dir, struct failure *failure, b
  */
 static bool is_complete(const struct shrinker *s)
 {
-	uint64_t strikes = 0;
+	uint64_t firings = 0;
 
 	if (s->draws == DRAWS_DECIDE)
 		return true;
@@ -161,8 +161,8 @@ static bool is_complete(const struct shrinker *s)
 		if (s->causes.v[i].proved)
 			return s->fewest_faults;
 	plan_each(entry, s->best.plan)
-		strikes += fault_spec_is_fault(&entry->spec) ? MAX(entry->outcome.applied, 1) : 0;
-	return s->fewest_faults && strikes == 1 && !json_array_size(s->losses) &&
+		firings += fault_spec_is_fault(&entry->spec) ? MAX(entry->outcome.applied, 1) : 0;
+	return s->fewest_faults && firings == 1 && !json_array_size(s->losses) &&
 	       !json_array_size(s->best.cfg.switches);
 }
 
@@ -234,7 +234,7 @@ static int search_and_store(struct shrinker *s, const struct rundir_record *rec,
 		made->cut_short = (s->signal || shrinker_out_of_time(s)) && !is_complete(s);
 		if (store(s, to, &made->failure, differs) == 0)
 			return 0;
-	} while (*differs && shrinker_forget(s));
+	} while (*differs && shrinker_undo_early_ends(s));
 	return -1;
 }
 
@@ -427,7 +427,7 @@ static void keep_other_tests(const json_t *recorded, const char *to)
 }
 
 /* Returns the path DIR.shrunk, in a form that is also valid in the directory `launch`. The caller frees it. */
-static char *beside(const char *dir, const char *launch)
+static char *shrunk_path(const char *dir, const char *launch)
 {
 	char *cwd = getcwd(NULL, 0), *whole = realpath(dir, NULL), *to;
 	bool as_given = cwd && !strcmp(cwd, launch) && strchr(dir, '/') && dir[strlen(dir) - 1] != '/';
@@ -468,12 +468,12 @@ int shrink_command(const char *word, struct run_options *o)
 
 	s.progress = o->quiet ? NULL : "shrinking";
 	if (shrinker_open(&s, from, &rec, REPORT_RUN) == 0) {
-		last.dir = to = beside(folder_origin(from), rec.directory);
+		last.dir = to = shrunk_path(folder_origin(from), rec.directory);
 		refusal = folder_enter(from, o, &rec);
 	}
 	while (to && !refusal && shrinker_search(&s, &rec) == 0) {
 		report_smallest(&last, from);
-		if (!last.differs || !shrinker_forget(&s))
+		if (!last.differs || !shrinker_undo_early_ends(&s))
 			break;
 	}
 	status = shrinker_close(&s);

@@ -342,7 +342,7 @@ static void run_once(struct shrinker *s, struct attempt *a)
 	a->s = s;
 	shrinker_run(s, &(struct source){.ctx = a,
 					 .count = 1,
-					 /* must match the runs whose snapshots it shares */
+					 /* This must match the runs whose snapshots it shares. */
 					 .stores = s->origin != NULL,
 					 .next = next_attempt,
 					 .result = attempted,
@@ -376,7 +376,7 @@ bool shrinker_is_alike(const struct shrinker *s, const struct run_result *res)
  * shorter plan. It is also so if it has a new stop that the node does not handle, which is only a crash under another
  * name.
  */
-static bool obscures_harm(const struct plan *best, const struct plan *applied)
+static bool overstates_harm(const struct plan *best, const struct plan *applied)
 {
 	plan_each(entry, applied) {
 		const struct plan_entry *before = plan_lookup(best, entry->spec.id);
@@ -424,7 +424,7 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	/* A fault that moves into setup would make a real failure look like a fragile script. */
 	if (s->setup == SETUP_CLEAN && a->res.setup != SETUP_CLEAN)
 		return false;
-	if (s->accepted && obscures_harm(s->best.plan, &a->applied))
+	if (s->accepted && overstates_harm(s->best.plan, &a->applied))
 		return false;
 	/* Accept the candidate, and keep what the passes need from its result. */
 	s->best = *a->of;
@@ -584,7 +584,7 @@ int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 	return rc;
 }
 
-bool shrinker_forget(struct shrinker *s)
+bool shrinker_undo_early_ends(struct shrinker *s)
 {
 	if (!s->early.has_shown)
 		return false;

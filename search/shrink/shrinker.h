@@ -58,7 +58,7 @@ struct thread_order {
  * The state of an optimisation that ends runs early. A run can go on long after a node has died or its history has
  * become wrong. So a candidate is checked soon after the time of the best run's failure, and ends there if it has
  * failed. While many faults are left, it is also abandoned there if it has not. Only the final, stored run shows that
- * the whole run fails in the same way; see shrinker_forget().
+ * the whole run fails in the same way; see shrinker_undo_early_ends().
  */
 struct early_end {
 	int64_t check_ns;  /* the virtual time of that check; 0 if the best run fails near its end anyway */
@@ -163,7 +163,7 @@ int shrinker_search(struct shrinker *s, const struct rundir_record *rec);
  * Call this if the final run of the best candidate has not failed in the same way. If an early end may be the reason,
  * it resets the shrinker to the recorded run and returns true. The next shrinker_search() then makes only whole runs.
  */
-bool shrinker_forget(struct shrinker *s);
+bool shrinker_undo_early_ends(struct shrinker *s);
 /* Appends indented lines: the faults of the smallest run, and what else it depends on. */
 void shrinker_describe(const struct shrinker *s, const json_t *events, struct find_lines *out);
 /* Writes the present numbers of runs and faults to s->watched, if that is set. */

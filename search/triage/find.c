@@ -120,15 +120,15 @@ static void describe_avoidance(struct find *find)
 	avoidance_describe(&find->avoidance, &find->avoided_by);
 }
 
-static bool strikes_often(const struct plan *plan)
+static bool fires_often(const struct plan *plan)
 {
-	enum { FEW_STRIKES = 5 };
-	uint64_t strikes = 0;
+	enum { FEW_FIRINGS = 5 };
+	uint64_t firings = 0;
 
 	plan_each(entry, plan)
 		if (fault_spec_is_fault(&entry->spec))
-			strikes += fault_kind_has(entry->spec.kind, "downtime") ? entry->outcome.applied : 1;
-	return strikes > FEW_STRIKES;
+			firings += fault_kind_has(entry->spec.kind, "downtime") ? entry->outcome.applied : 1;
+	return firings > FEW_FIRINGS;
 }
 
 /* Derives the find's families, harm, stall and avoidance from its plan and causes. */
@@ -149,7 +149,7 @@ void find_explain(struct find *find)
 	find->harm = harm_of_plan(&find->record.plan);
 	if (!(find->ingredients & (INGREDIENT_LOST_OPERATION | INGREDIENT_DISK_ERROR)))
 		find->harm = MIN(find->harm, HARM_CRASH);
-	find->is_diffuse = !find_proved_cause(find) && strikes_often(&find->record.plan);
+	find->is_diffuse = !find_proved_cause(find) && fires_often(&find->record.plan);
 	demands_shrink(&find->demands, &find->record.plan, &find->record.causes);
 	find->stall_ns = causes_stall_ns(&find->record.causes);
 	find->ingredients |= find->stall_ns ? INGREDIENT_STALL : 0;

@@ -146,7 +146,7 @@ static struct disk_selectors lost_by(const struct plan_entry *entry)
 }
 
 /* Returns whether the pinned plan acts on sites of this type, but not on this site. */
-static bool is_other(const struct plan *pinned, struct fault_site site)
+static bool is_foreign_site(const struct plan *pinned, struct fault_site site)
 {
 	size_t sites = 0, same = 0;
 
@@ -177,11 +177,11 @@ bool sites_differ(const struct plan *pinned, const struct plan *plan)
 
 		if (acts_on_site(entry)) {
 			sites[site.type]++;
-			others[site.type] += is_other(pinned, site);
+			others[site.type] += is_foreign_site(pinned, site);
 		}
 		sites[SITE_LOST_FILE] += lost.n;
 		for (size_t i = 0; i < lost.n; i++)
-			others[SITE_LOST_FILE] += is_other(
+			others[SITE_LOST_FILE] += is_foreign_site(
 				pinned, (struct fault_site){SITE_LOST_FILE, lost.v[i].pattern, plan_target(entry)});
 		disk_selectors_clear(&lost);
 	}
@@ -197,7 +197,7 @@ bool sites_remove_others(const struct plan *pinned, struct plan *plan)
 	bool *keep = xnewn(bool, plan->n + 1);
 
 	for (size_t i = 0; i < plan->n; i++)
-		keep[i] = !acts_on_site(&plan->v[i]) || !is_other(pinned, site_of(&plan->v[i]));
+		keep[i] = !acts_on_site(&plan->v[i]) || !is_foreign_site(pinned, site_of(&plan->v[i]));
 	plan_keep(plan, keep);
 	free(keep);
 	return plan->n < before;
@@ -254,13 +254,13 @@ static bool is_of_other_file(const struct plan *pinned, const json_t *op)
 	for (size_t i = 0; i < ARRAY_LEN(members); i++) {
 		const struct fault_site site = {SITE_LOST_FILE, json_text_at(op, members[i]), json_text_at(op, "node")};
 
-		if (*site.text && !is_other(pinned, site))
+		if (*site.text && !is_foreign_site(pinned, site))
 			return false;
 	}
 	return *json_text_at(op, "path");
 }
 
-bool sites_spare_other_files(const struct plan *pinned, struct plan *plan, const struct buf *disks)
+bool sites_lose_only_pinned_files(const struct plan *pinned, struct plan *plan, const struct buf *disks)
 {
 	json_t *losses = losses_parse(disks);
 	bool spared = false;

@@ -29,7 +29,7 @@ void sites_add_same_messages(struct plan *pinned, const struct plan *plan, const
  * Changes the power losses of `plan` to lose only those operations of `disks` (run_result.disks) whose files `pinned`
  * loses too. Returns whether that left out any operation.
  */
-bool sites_spare_other_files(const struct plan *pinned, struct plan *plan, const struct buf *disks);
+bool sites_lose_only_pinned_files(const struct plan *pinned, struct plan *plan, const struct buf *disks);
 /*
  * Returns the only fault of `pinned` if it has data= or path=, and no fault of `plan` has that site. Otherwise returns
  * NULL.

@@ -156,7 +156,7 @@ static void report_find(const struct find *find, struct reporter *r)
  * Returns how poorly the find is explained: 2 if it is not shrunk, 1 if its shrinking was cut short or left many
  * faults, and otherwise 0.
  */
-static unsigned obscurity(const struct find *find)
+static unsigned unexplained_rank(const struct find *find)
 {
 	return !find->record.shrunk ? 2 : find->record.cut_short || find->is_diffuse;
 }
@@ -178,8 +178,8 @@ static bool goes_before(const struct find *a, const struct find *b)
 		return a->stall_ns < b->stall_ns;
 	if (causes_need_posix(&a->record.causes) != causes_need_posix(&b->record.causes))
 		return causes_need_posix(&b->record.causes);
-	if (obscurity(a) != obscurity(b))
-		return obscurity(a) < obscurity(b);
+	if (unexplained_rank(a) != unexplained_rank(b))
+		return unexplained_rank(a) < unexplained_rank(b);
 	return a->harm < b->harm;
 }
 

@@ -132,7 +132,7 @@ struct find *triage_hiding_find(const struct triage *tr, struct trial *t, size_t
 	return NULL;
 }
 
-struct find *triage_longer_find(const struct triage *tr, struct trial *t, size_t group)
+struct find *triage_find_with_longer_chain(const struct triage *tr, struct trial *t, size_t group)
 {
 	const size_t faults = plan_count_faults(trial_applied(t), failure_time(&t->res));
 

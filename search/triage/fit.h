@@ -36,7 +36,7 @@ struct find *triage_hiding_find(const struct triage *tr, struct trial *t, size_t
  * failed. Otherwise returns NULL. Such a chain seldom shrinks further, but a hunt often reaches the same bug again with
  * fewer faults.
  */
-struct find *triage_longer_find(const struct triage *tr, struct trial *t, size_t group);
+struct find *triage_find_with_longer_chain(const struct triage *tr, struct trial *t, size_t group);
 /*
  * Returns whether the run may be shrunk, in case it has another cause than the finds of its symptom. That ends when a
  * few such shrinks have shown nothing new. When time is up, only a run that certainly has a new cause is still wanted.

@@ -46,7 +46,7 @@ static bool needs_other_site(const struct suspect *s, const struct plan *pinned)
 
 	plan_copy(&plan, trial_applied(s->t));
 	needs = sites_remove_others(pinned, &plan) && repeat_with(s, &plan, NULL) != SYMPTOM_STAYS;
-	if (!needs && sites_spare_other_files(pinned, &plan, disks))
+	if (!needs && sites_lose_only_pinned_files(pinned, &plan, disks))
 		needs = repeat_with(s, &plan, NULL) != SYMPTOM_STAYS &&
 			repeat_with(s, trial_applied(s->t), disks) != SYMPTOM_GOES;
 	plan_clear(&plan);
@@ -130,7 +130,7 @@ static bool is_at_edge(const struct suspect *s, const struct plan *of, const str
  * or because both crashes are at the same edge of their windows but on different files. A crash shows a bug anywhere
  * within a window, which may span several files. But only one syscall opens that window, and only one closes it.
  */
-static bool is_elsewhere(const struct suspect *s, struct find *known)
+static bool is_other_bug(const struct suspect *s, struct find *known)
 {
 	const struct plan *applied = trial_applied(s->t);
 	const struct plan_entry *pinned = sites_missed(&known->record.plan, applied);
@@ -147,7 +147,7 @@ bool triage_accepts(const struct suspect *s, struct find *known)
 	const bool other_site = needs_other_site(s, &known->record.plan) && !has_pinned_message(s, known);
 
 	/* One of several faults may only set the timing of the others, which shrinking can show. */
-	if ((other_site && plan_count_faults(trial_applied(s->t), INT64_MAX) == 1) || is_elsewhere(s, known)) {
+	if ((other_site && plan_count_faults(trial_applied(s->t), INT64_MAX) == 1) || is_other_bug(s, known)) {
 		known->refused = s->t->index + 1;
 		return false;
 	}

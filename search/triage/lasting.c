@@ -26,7 +26,7 @@ static bool is_workload(const struct trial *t, const char *node)
  * How a run has failed: not through a client alone, at a check of the driver or a workload, or at an error that an
  * outage causes.
  */
-enum client_end { END_IS_NO_CLIENTS, END_AT_CHECK, END_AT_OUTAGE_ERROR };
+enum client_end { END_NOT_BY_CLIENT, END_AT_CHECK, END_AT_OUTAGE_ERROR };
 
 /*
  * Returns how the driver or a workload has failed, if that is the run's only failure. A violation in the history or the
@@ -34,7 +34,7 @@ enum client_end { END_IS_NO_CLIENTS, END_AT_CHECK, END_AT_OUTAGE_ERROR };
  */
 static enum client_end client_end_of(const struct trial *t, const struct run_result *res)
 {
-	enum client_end end = END_IS_NO_CLIENTS;
+	enum client_end end = END_NOT_BY_CLIENT;
 	struct failures all;
 
 	if ((res->cls != CLASS_EXIT && res->cls != CLASS_ASSERT) || *res->violation.summary)
@@ -66,7 +66,7 @@ static bool precedes_failure(const struct plan_entry *entry, const struct run_re
  * Returns the latest time at which a client can still fail because of the fault. After the fault has ended, TCP's
  * back-off can take as long again as the fault lasted.
  */
-static int64_t felt_until_ns(const struct plan_entry *entry)
+static int64_t last_effect_ns(const struct plan_entry *entry)
 {
 	return plan_fired_at(entry) + 2 * MIN(fault_spec_duration(&entry->spec), LONGEST_OUTAGE_NS) + reaction_ns;
 }
@@ -81,7 +81,7 @@ static bool ends_with_injected_error(const struct trial *t, const struct plan *a
 	plan_each(entry, applied)
 		if (entry->spec.may_exhaust_client && entry->spec.may_exhaust_client != EXHAUSTS_BY_LENGTH &&
 		    !fault_lasts(&entry->spec) && precedes_failure(entry, &t->res) &&
-		    (met_fault || failure_time(&t->res) <= felt_until_ns(entry)))
+		    (met_fault || failure_time(&t->res) <= last_effect_ns(entry)))
 			return true;
 	return false;
 }
@@ -120,7 +120,7 @@ static const struct plan_entry *awaited_outage(const struct trial *t, const stru
 		if (entry->spec.may_exhaust_client == EXHAUSTS_BY_LENGTH && client_end_of(t, &t->res) &&
 		    precedes_failure(entry, &t->res) &&
 		    failure_time(&t->res) > plan_fired_at(entry) + USUAL_OUTAGE_NS &&
-		    failure_time(&t->res) <= felt_until_ns(entry) && !fails_after_recovery(t, entry))
+		    failure_time(&t->res) <= last_effect_ns(entry) && !fails_after_recovery(t, entry))
 			return entry;
 	return NULL;
 }
@@ -205,7 +205,7 @@ static bool fails_with_outage(struct triage *tr, struct trial *t, const struct f
  * other nodes did after their timeouts, such as a second leader, so in that case they are paused too. In the second,
  * the outage has the usual length, and the failure must disappear.
  */
-static bool has_waited_in_vain(struct triage *tr, struct trial *t, const struct failure *failure)
+static bool only_timed_out_in_outage(struct triage *tr, struct trial *t, const struct failure *failure)
 {
 	const struct plan_entry *outage = awaited_outage(t, trial_applied(t));
 	const int64_t from_ns = plan_fired_at(outage), until_ns = failure_time(&t->res) + USUAL_OUTAGE_NS;
@@ -243,7 +243,7 @@ bool triage_has_given_up(struct triage *tr, struct trial *t, const struct failur
 
 	if (!t->dir || !triage_may_have_given_up(tr, t))
 		return false;
-	if (triage_has_plainly_given_up(t) || has_waited_in_vain(tr, t, failure))
+	if (triage_has_plainly_given_up(t) || only_timed_out_in_outage(tr, t, failure))
 		return true;
 	if (!lasting || !looks_like_giving_up(t))
 		return false;

@@ -205,7 +205,8 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 		if (!is_in(tr, t, g))
 			continue;
 		match_pins(tr, t, g);
-		find = triage_hiding_find(tr, t, g) || triage_longer_find(tr, t, g) || triage_run_is_likelier(tr, t, g)
+		find = triage_hiding_find(tr, t, g) || triage_find_with_longer_chain(tr, t, g) ||
+				       triage_run_is_likelier(tr, t, g)
 			       ? NULL
 			       : triage_obvious_find(tr, t, g);
 		t->kept |= !find;
@@ -327,7 +328,7 @@ static struct find *find_by_restart(const struct exam *x, size_t group)
 }
 
 /* Returns the first pin without a remedy that triage_accepts() confirms for this failure, or NULL. */
-static struct find *find_by_needs(const struct exam *x, size_t group)
+static struct find *find_accepting_pin(const struct exam *x, size_t group)
 {
 	const struct failure failure = *failure_of_group(x->tr, group);
 	const struct suspect suspect = {x->tr, x->t, &failure};
@@ -367,7 +368,7 @@ static bool tolerate(const struct exam *x, struct find *find)
 		find->stall_ns = limit_ns;
 		find_say_as(&find->record.notes, ROLE_SCOPE, "also fails with a stall as short as -max-stall");
 	}
-	/* a signal prevented that run */
+	/* If a signal prevented that run, the reported failure is not tolerated. */
 	return !fails && !(x->tr->en->tally.signal && triage_is_reported(x->tr, find));
 }
 
@@ -423,7 +424,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	fresh->stall_ns = recipe_stall_ns(x->t->user);
 	x->t->is_unconfirmed &= !tr->en->tally.signal; /* as in triage_shrink() */
 	fresh->gave_up = x->gave_up;
-	if (x->may_shrink && x->t->dir && !x->gave_up && !tr->en->tally.signal && !triage_skips_margin(tr, fresh)) {
+	if (x->may_shrink && x->t->dir && !x->gave_up && !tr->en->tally.signal && !triage_leaves_unshrunk(tr, fresh)) {
 		char *to =
 			position || x->dir_in_use ? xasprintf("%s.%zu", x->t->dir, position + 1) : xstrdup(x->t->dir);
 
@@ -501,7 +502,7 @@ static bool has_milder_cause(const struct exam *x, size_t group)
 static void examine_symptom(struct exam *x, size_t group, size_t position)
 {
 	const struct failure failure = *failure_of_group(x->tr, group);
-	struct find *find = x->may_shrink && x->t->dir ? triage_longer_find(x->tr, x->t, group) : NULL;
+	struct find *find = x->may_shrink && x->t->dir ? triage_find_with_longer_chain(x->tr, x->t, group) : NULL;
 
 	/* Find out whether the failure might be accepted, because the runs that decide that have no deadline. */
 	x->tr->decides = true;
@@ -516,7 +517,7 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 		       : triage_obvious_find(x->tr, x->t, group);
 	if (!find)
 		/* Step 2: a pin accepts it. */
-		find = find_by_needs(x, group);
+		find = find_accepting_pin(x, group);
 	if (!find)
 		/* Step 3: it has the shrunk run, the remedy or the restart of a find. */
 		find = triage_join_same_run(x->tr, x->t, group);
@@ -592,7 +593,7 @@ int triage_open(struct triage *tr, struct err *e)
 	if (tr->o->known && finds_read_known(&tr->finds, tr->o->known, tr->o->run.cfg.test, e) < 0)
 		return err_wrap(e, "-known");
 	for (size_t i = 0; i < tr->finds.n; i++)
-		/* other pins are avoided once a run matches them */
+		/* A pin that needs other values is avoided only once a run has matched it. */
 		if (!find_needs_other_values(tr->finds.v[i], &tr->o->run.cfg))
 			avoidance_merge(&tr->avoidance, &tr->finds.v[i]->avoidance);
 	return 0;

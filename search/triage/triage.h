@@ -22,7 +22,7 @@ struct triage {
 	struct passing_run passing; /* the last probe with another seed that has passed; owns its switches */
 
 	bool declares_setup; /* the run without faults has reported setup-complete */
-	/* nodes also send messages to each other, so the driver's requests may be mere checks */
+	/* Nodes also send messages to each other, so the driver's requests may be mere checks. */
 	bool has_other_clients;
 	struct strvec stock; /* the nodes that may be dependencies; see triage_take_profile() */
 

@@ -11,7 +11,7 @@
 /* The reported failures of one test. An all-zero report is empty, and every failure matches it. */
 struct failure_report {
 	struct strvec locations; /* each FILE:LINE that the report mentions, without the directory */
-	/* the first line of each message; a test may have failed in several tries or subtests */
+	/* The first line of each message. A test may have failed in several tries or subtests. */
 	struct strvec messages;
 	char *source; /* the assertion's file, without its directory; NULL: not known */
 	char *path;   /* the same with the directories that the report has */

@@ -60,7 +60,7 @@ void triage_rate(struct triage *tr, struct find *find)
 		try_short_delays(tr, find, rating);
 }
 
-bool triage_skips_margin(struct triage *tr, struct find *find)
+bool triage_leaves_unshrunk(struct triage *tr, struct find *find)
 {
 	const struct likely_search *search = tr->o->likely;
 

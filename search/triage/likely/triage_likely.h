@@ -14,7 +14,7 @@ void triage_rate(struct triage *tr, struct find *find);
  * find needs a long stall, and either its test already has such a find, or shrinking would take the time of other
  * tests. It may make a run.
  */
-bool triage_skips_margin(struct triage *tr, struct find *find);
+bool triage_leaves_unshrunk(struct triage *tr, struct find *find);
 /* Returns whether the find is the failure that likely_search.report describes. */
 bool triage_is_reported(const struct triage *tr, const struct find *find);
 /*
