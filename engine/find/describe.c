@@ -65,7 +65,8 @@ void find_say_injected(struct find_lines *out, const struct plan *plan, int64_t 
 	if (n > shown)
 		find_say_as(out, ROLE_FAULTS, "%zu had an effect, among them:", n);
 	else if (n > 1)
-		find_say_as(out, ROLE_FAULTS, "%zu had an effect on the run, but the failure may not need them all:", n);
+		find_say_as(out, ROLE_FAULTS,
+			    "%zu had an effect on the run, but the failure may not need them all:", n);
 	for (size_t i = 0; i < n; i++) {
 		const bool is_active = failure_ns < INT64_MAX && is_active_at(faults[i], failure_ns);
 		char *lead = xasprintf("%s%s", n > 1 ? "  " : "1 had an effect: ", is_active ? "(still active) " : "");

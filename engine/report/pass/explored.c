@@ -45,8 +45,8 @@ void explored_html(const struct explored *e, struct buf *out)
 			buf_addf(out,
 				 "%s<tr><td class=\"n\">%" PRIu64 " of %" PRIu64 "<td>%s<td><progress value=\"%" PRIu64
 				 "\" max=\"%" PRIu64 "\"></progress></tr>\n",
-				 shown++ ? "" : "<div class=\"panel\" id=\"explored\"><table>\n", c->done,
-				 c->total, names[i], c->done, c->total);
+				 shown++ ? "" : "<div class=\"panel\" id=\"explored\"><table>\n", c->done, c->total,
+				 names[i], c->done, c->total);
 	}
 	buf_adds(out, shown ? "</table></div>\n" : "");
 }
