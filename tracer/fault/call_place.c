@@ -19,7 +19,7 @@ struct call_sort {
 	long nr;
 	char pattern[NAME_PATTERN_MAX];
 	const char *peer;
-	struct buf subjects; /* of the last one */
+	struct buf subjects; /* fault_call_subjects() of the latest such syscall */
 	int64_t last_ns;
 };
 
@@ -68,7 +68,10 @@ bool call_changes_files(struct call *c)
 	return !f || realfile_of(f);
 }
 
-/* Two significant digits of the distance keep the number short. */
+/*
+ * Returns a time about halfway between the two, and later than last_ns. It is rounded to about two significant digits
+ * of their distance, so that it is short in a plan.
+ */
 static int64_t halfway(int64_t last_ns, int64_t now_ns)
 {
 	int64_t unit = 1;
@@ -92,6 +95,7 @@ void call_place_note(struct call_history *h, struct call *c, struct call_place *
 		name_pattern(out->pattern, path);
 	else if ((peer = fault_call_peer(c)))
 		out->peer = peer->name;
+	/* Find the time of the node's last syscall that the same trigger would match. */
 	for (struct call_sort *sort = h->v; h->n && sort < h->v + h->n; sort++) {
 		if (sort->node != node || sort->nr != c->nr)
 			continue;
@@ -103,6 +107,7 @@ void call_place_note(struct call_history *h, struct call *c, struct call_place *
 	}
 	out->since_ns = MIN(halfway(last_ns, now_ns), now_ns);
 	out->is_first_now = last_ns < now_ns && !h->is_full;
+	/* Record this syscall. */
 	h->is_full |= !own && h->n == SORTS_MAX;
 	if (h->is_full)
 		return;

@@ -1,7 +1,8 @@
 /*
- * The fault new-address, and the nodes that may get it. A program that was given an address as a number cannot follow
- * a move, and that is no bug. A lookup in /etc/hosts does not show its name. So a program counts as using the name if
- * it has made some lookup, and neither its arguments, its environment nor its files have the number.
+ * The fault new-address, and the detection of the nodes that may get it. A program that was given a numeric address
+ * cannot follow a node to a new one, and that is no bug. A lookup in /etc/hosts does not reveal which name it seeks. So
+ * a program counts as using the node's name if it has made some lookup, and the numeric address is not in its
+ * arguments, its environment or the files that it has opened.
  */
 #include "base/mem.h"
 #include "kernel/abi/syscalls.h"
@@ -31,7 +32,10 @@ enum { SCANNED_BYTES = 32 << 10, DNS_PORT = 53 };
 
 /* ---- how programs find a machine ---- */
 
-/* Machines that share a bit are only moved less often. */
+/*
+ * Returns the machine's bit in launch.read_addresses. Two machines may share a bit, which only makes new-address faults
+ * rarer.
+ */
 static uint64_t bit_of(const struct machine *m)
 {
 	return UINT64_C(1) << m->number % 64;
@@ -66,7 +70,10 @@ static bool any_mentions(char *const *words, const struct machine *m)
 	return false;
 }
 
-/* Libraries are most of the files, and have private addresses only as examples. */
+/*
+ * Returns whether the path is in a directory of libraries. Those files are not scanned for addresses: they are the
+ * majority, and contain private addresses only as examples.
+ */
 static bool is_library(const char *path)
 {
 	static const char *const folders[] = {"/usr/lib", "/usr/local/lib", "/usr/share/", "/site-packages/",
@@ -78,6 +85,10 @@ static bool is_library(const char *path)
 	return !strncmp(path, "/lib", strlen("/lib"));
 }
 
+/*
+ * Inspects a file that the program has opened. /etc/hosts counts as a name lookup; in other files, the function records
+ * which machines' addresses occur.
+ */
 static void note_open(struct call *c, struct launch *l, int64_t fd)
 {
 	struct file *f = fdtab_get(c->proc->fds, (int)fd);
@@ -97,6 +108,7 @@ static void note_open(struct call *c, struct launch *l, int64_t fd)
 			l->read_addresses |= bit_of(m);
 }
 
+/* Records whether the program knows the machine of a socket address by its name or by its number. */
 static void note_address(struct call *c, struct launch *l, uint64_t address, uint64_t length)
 {
 	struct file *f = address ? call_file(c, c->arg[0]) : NULL;

@@ -1,4 +1,6 @@
-/* What faults mean for a program that is blocked at the end of a duration. This file only reads the state of the run.
+/*
+ * Answers whether faults can explain why a program is blocked when the run's duration ends. This file only reads the
+ * state of the run.
  */
 #include "tracer/fault/fault_engine.h"
 
@@ -13,7 +15,10 @@ static const bool only_changes_timing[EFFECTS] = {
 	[EFFECT_TIMERS_MOVED] = true,    [EFFECT_TIMERS_DELAYED] = true,
 };
 
-/* A delay loses datagrams too, if the receiver's queue fills up or its port is not bound in time. */
+/*
+ * Returns whether effect `e` of the fault can have lost a message. An effect that only delays counts if a datagram has
+ * been missed since the fault began, as when the receiver's queue fills up or its port is not bound in time.
+ */
 static bool may_lose_message(const struct sim *s, const struct fault *f, enum fault_effect e)
 {
 	if (only_changes_timing[e] || fault_ops_of(f->spec.kind)->act == fault_eagain_act)

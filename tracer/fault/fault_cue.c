@@ -56,7 +56,7 @@ int64_t fault_reckon_later(struct faults *fs)
 	return next;
 }
 
-static bool is_ripe(const struct faults *fs, const struct fault *f)
+static bool is_due(const struct faults *fs, const struct fault *f)
 {
 	return counts_syscalls(f) ? fs->s->hash.calls >= f->spec.trigger.syscall : f->later_ns <= fault_now(fs);
 }
@@ -66,7 +66,7 @@ bool fault_take_later(struct faults *fs)
 	struct fault *first = NULL;
 
 	list_each(f, &fs->later, struct fault, in_later)
-		if (is_ripe(fs, f) && (!first || f->later_ns < first->later_ns))
+		if (is_due(fs, f) && (!first || f->later_ns < first->later_ns))
 			first = f;
 	if (!first)
 		return false;
@@ -84,7 +84,10 @@ bool fault_take_later(struct faults *fs)
 
 /* ---- triggers that recur ---- */
 
-/* Without on=, a fault that names its node ignores the lines and events of the other targets. */
+/*
+ * Returns whether a line or event from origin `o` counts for the fault's trigger. With on=, only the nodes named there
+ * count. Without it, a fault that names its node ignores the other targets.
+ */
 static enum fault_match match_source(const struct faults *fs, const struct fault *f, const struct fault_origin *o)
 {
 	const struct fault_spec *spec = &f->written;

@@ -1,6 +1,8 @@
 /*
- * A node's data is what it opens for writing itself, or renames. Files are known by their last name: the host reuses
- * inode numbers as it likes, and a directory may be renamed.
+ * Decides which syscalls a disk fault may hit, and reports disk errors to the fail-stop rule.
+ *
+ * A node's data files are those that it opens for writing itself, or renames. They are identified by their base name,
+ * because the host reuses inode numbers unpredictably, and a directory may be renamed.
  */
 #include "tracer/fault/fault_engine.h"
 
@@ -17,7 +19,7 @@
 #include <limits.h>
 #include <string.h>
 
-/* What is on no disk, and the caches of CPython and the JVM. */
+/* Matches the paths that are never a node's data: virtual file systems, and the caches of CPython and the JVM. */
 #define NO_DATA "^/(dev|proc|sys)/|/__pycache__(/|$)|/hsperfdata_"
 
 static bool opens(const struct call *c)
@@ -48,7 +50,10 @@ void fault_note_data(struct call *c)
 	buf_clear(&paths);
 }
 
-/* A shell writes its data through descriptor 1, too, but has opened that file itself. */
+/*
+ * Returns whether `f` is a real file that the node has opened itself, and is not its standard error. Descriptor 1
+ * counts if it was opened after the program's launch, because a shell writes redirected data through it.
+ */
 static bool is_own_file(struct call *c, const struct file *f)
 {
 	const struct launch *of_node = node_host(sim_node_of(c->sim, c->proc))->launch;
@@ -58,6 +63,7 @@ static bool is_own_file(struct call *c, const struct file *f)
 	return rf && !rf->memfd && f != call_file(c, 2) && (!l || f->id >= l->first_own_file);
 }
 
+/* Returns whether the syscall acts on the node's data files. */
 static bool is_about_data(struct call *c)
 {
 	const char *args = c->row->args;
@@ -76,7 +82,7 @@ static bool is_about_data(struct call *c)
 	return (!f && !opens(c)) || map_get(&c->sim->faults->data_names, name_key(c, path));
 }
 
-static bool has_rule(const struct fault *f)
+static bool uses_fail_stop(const struct fault *f)
 {
 	return fault_kind_fails_disk(f->spec.kind) && (f->fs->s->cfg->fail_stop || fault_spec_number(&f->spec, "then"));
 }
@@ -90,20 +96,25 @@ bool fault_spares_call(const struct fault *f, struct call *c)
 	if (fault_spec_number(&f->spec, "scope") &&
 	    (!is_about_data(c) || (fault_spec_number(&f->spec, "then") && fail_stop_is_awaited(n))))
 		return true;
-	return has_rule(f) && fault_exceeds_max_down(f->fs, n);
+	return uses_fail_stop(f) && fault_exceeds_max_down(f->fs, n);
 }
 
-/* A fault of counted syscalls has no time at which it ends. If it hits the next incarnation, that may stop too. */
+/*
+ * Tells the fail-stop rule that the syscall's node got an injected disk error, and until when the fault lasts. A fault
+ * that is limited to a number of syscalls has no end time, so it counts as ending now. If it hits the node's next
+ * incarnation, that one may stop too.
+ */
 void fault_note_disk_error(struct call *c)
 {
 	const struct fault *f = c->fault.by;
 
 	if (fault_kind_fails_disk(f->spec.kind))
-		fail_stop_note_error(sim_node_of(c->sim, c->proc), has_rule(f),
+		fail_stop_note_error(sim_node_of(c->sim, c->proc), uses_fail_stop(f),
 				     (int)fault_spec_number(&f->spec, "errno"),
 				     f->pick.last == UINT64_MAX ? f->ends_ns : fault_now(f->fs));
 }
 
+/* Returns whether an active fault can delay a request: a network fault, an outage or a stall. */
 static bool may_hold_requests(const struct faults *fs)
 {
 	list_each(f, &fs->all, struct fault, link)

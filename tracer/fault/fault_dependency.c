@@ -1,6 +1,7 @@
 /*
- * When a dependency is up: it has opened a socket, has then begun to wait for input, and has passed its health check.
- * A server often listens before it loads its files, and a fault at that time would test its recovery.
+ * Detects when a dependency has finished starting: it has opened a socket, has then begun to wait for input, and has
+ * passed its health check. A server often listens before it loads its files, and a fault at that time would test the
+ * dependency's own recovery.
  */
 #include "arch/syscall.h"
 #include "netsim/sock.h"
@@ -55,7 +56,10 @@ void dependency_before(struct call *c)
 		dependency_waits(c->proc);
 }
 
-/* The sockets of name resolution do not count: netlink, Unix connections and connected UDP. */
+/*
+ * Returns whether the syscall is a listen(), a TCP connect() or a UDP bind(). That leaves out the sockets of name
+ * resolution: netlink, Unix connections and connected UDP.
+ */
 static bool opens_socket(struct call *c)
 {
 	struct file *f = c->nr == SYS_bind || c->nr == SYS_connect ? call_file(c, c->arg[0]) : NULL;
@@ -95,7 +99,10 @@ static bool is_in_first_start(const struct node *n)
 	return !n->incarnation && dependency_is_starting(n);
 }
 
-/* Its links are spared only during its first start, because an outage may outlast a restart. */
+/*
+ * Returns whether the fault must be skipped because it would hit a dependency that is still starting. Faults of the
+ * dependency's links and messages are skipped only during its first start, because an outage may outlast a restart.
+ */
 bool dependency_forbids(const struct faults *fs, const struct fault *f)
 {
 	const struct fault_kind *k = f->spec.kind;

@@ -1,9 +1,9 @@
 /*
  * The faults short, eintr and eagain.
  *
- * A fault that is triggered by its syscalls alone is aimed by the user, and hits whatever it can. Any other one,
- * and so each random fault and each of a hunt, does only what Linux could do to a correct program.
- * docs/reference/faults.md has the table of cases. Runs without strict_io_faults lack the checks whose names begin with
+ * A fault whose only trigger is its set of syscalls was aimed by the user, and hits every syscall that it can. Any
+ * other fault, including all random ones and those of a hunt, does only what Linux could do to a correct program.
+ * docs/reference/faults.md has the table of cases. Runs without strict_io_faults skip the checks whose names begin with
  * "linux_".
  */
 #include "kernel/abi/syscalls.h"
@@ -83,10 +83,12 @@ static uint32_t message_flags(const struct call *c)
 }
 
 /*
- * Only data that crosses a network can be late, or find no room, for a reason that the program cannot know. Pipes,
- * eventfds and unix sockets carry what threads and processes wake each other with: a small write fits as a whole or
- * not at all, and EAGAIN means that enough is under way. Go's runtime, asyncio and libuv rely on that. A connection
- * that carries nothing has room; postgres sends one byte, and gives up if that fails.
+ * Returns whether Linux could make this transfer wait for a reason that the program cannot know. That holds for a read
+ * from an IP socket, and for a non-blocking write to one that still has queued output.
+ *
+ * Threads and processes wake each other through pipes, eventfds and unix sockets. There a small write fits whole or not
+ * at all, and EAGAIN means that a wake-up is already pending; Go's runtime, asyncio and libuv rely on that. A
+ * connection without queued output always has room; postgres sends one byte, and gives up if that fails.
  */
 static bool may_have_to_wait(const struct call *c, const struct file *file)
 {
@@ -100,7 +102,10 @@ static bool may_have_to_wait(const struct call *c, const struct file *file)
 
 /* ---- short ---- */
 
-/* No fault cuts a message or a record. Only a signal or a full disk cuts I/O on a file, so its path must be named. */
+/*
+ * Returns whether the fault may shorten this transfer. Datagrams and fixed-size records are never cut. On Linux only a
+ * signal or a full disk shortens I/O on a file, so a fault that is not aimed must name the file with path=.
+ */
 static bool may_be_short(const struct fault *f, const struct call *c, const struct file *file)
 {
 	const struct sock *s = sock_of(file);
@@ -112,7 +117,9 @@ static bool may_be_short(const struct fault *f, const struct call *c, const stru
 	return file->ops->pread ? f->spec.path != NULL : may_have_to_wait(c, file);
 }
 
-/* The fewest bytes that Linux could move if it were asked for more. */
+/*
+ * Returns the fewest bytes that Linux could transfer in this syscall, or UINT64_MAX if it never transfers only a part.
+ */
 static uint64_t linux_least_transfer(const struct call *c, const struct file *file)
 {
 	const struct sock *s = sock_of(file);
@@ -149,7 +156,10 @@ void fault_short_act(struct faults *fs, struct fault *f, struct call *c)
 	c->fault.cap = most;
 }
 
-/* epoll(7) lets a program take a short transfer for EAGAIN. So the rest must arrive as a new edge. */
+/*
+ * Signals the descriptor's readiness again after a shortened transfer. epoll(7) lets an edge-triggered program treat a
+ * short transfer like EAGAIN, so the rest must arrive as a new edge.
+ */
 void fault_short_done(struct call *c)
 {
 	struct file *file = call_file(c, c->arg[0]);
@@ -164,7 +174,7 @@ void fault_short_done(struct call *c)
 
 /* ---- eintr ---- */
 
-/* signal(7): these fail with EINTR even if the handler has SA_RESTART. */
+/* Returns whether the syscall fails with EINTR even if the signal handler has SA_RESTART; see signal(7). */
 static bool is_never_restarted(const struct call *c)
 {
 	return is_listed(
@@ -173,8 +183,11 @@ static bool is_never_restarted(const struct call *c)
 		c->row->name);
 }
 
-/* Older runs took only these for restartable, which differs for syscalls outside %wait. */
-static bool was_restarted(const struct call *c)
+/*
+ * Returns whether SA_RESTART restarts the syscall, by the list of runs without strict_io_faults. That list differs from
+ * is_never_restarted() only for syscalls outside the set %wait.
+ */
+static bool is_restarted_by_old_rule(const struct call *c)
 {
 	return is_listed(
 		"read readv write writev sendto sendmsg sendmmsg recvfrom recvmsg recvmmsg connect accept accept4 "
@@ -182,14 +195,17 @@ static bool was_restarted(const struct call *c)
 		c->row->name);
 }
 
-/* The argument points to a structure that begins with the address of the signal mask. */
+/* Returns whether the syscall's mask argument points to a structure that begins with the signal mask's address. */
 static bool has_indirect_mask(const struct call *c)
 {
 	return is_listed("pselect6 io_pgetevents", c->row->name) ||
 	       (!strcmp(c->row->name, "io_uring_enter") && (c->arg[3] & IORING_ENTER_EXT_ARG));
 }
 
-/* The signals that cannot interrupt this wait: the blocked ones, and those that a thread raises by its own action. */
+/*
+ * Returns the mask of the signals that cannot interrupt this wait: the blocked ones, and those that a thread raises by
+ * its own action. Returns all signals if the syscall's mask is unreadable.
+ */
 static uint64_t linux_silent_signals(struct call *c)
 {
 	const uint64_t synchronous = K_SIGBIT(SIGSEGV) | K_SIGBIT(SIGBUS) | K_SIGBIT(SIGFPE) | K_SIGBIT(SIGILL) |
@@ -215,12 +231,13 @@ static uint64_t linux_silent_signals(struct call *c)
 }
 
 /*
- * Only a handler that has already run counts. Handlers for crashes and for requests to end get no signal in a normal
- * run, and a program that has no others may take an interruption for such a request.
+ * Returns whether the process has a signal handler that could make this syscall fail with EINTR. Only a handler that
+ * has already run counts. Handlers for crashes and for termination get no signal in a normal run, and a program that
+ * has no others may take any EINTR for a request to terminate.
  */
-static bool has_cause(const struct fault *f, struct call *c)
+static bool has_interrupting_handler(const struct fault *f, struct call *c)
 {
-	const bool restarts = is_strict(f) ? !is_never_restarted(c) : was_restarted(c);
+	const bool restarts = is_strict(f) ? !is_never_restarted(c) : is_restarted_by_old_rule(c);
 	const uint64_t signals = c->proc->sighand->handled & ~(is_strict(f) ? linux_silent_signals(c) : 0);
 
 	for (int sig = 1; sig <= K_NSIG; sig++) {
@@ -234,7 +251,7 @@ static bool has_cause(const struct fault *f, struct call *c)
 
 void fault_eintr_act(struct faults *fs, struct fault *f, struct call *c)
 {
-	if (!is_aimed(f) && (call_is_detached(c) || !has_cause(f, c)))
+	if (!is_aimed(f) && (call_is_detached(c) || !has_interrupting_handler(f, c)))
 		return;
 	c->fault.by = f;
 	c->fault.interrupt = true;
@@ -242,7 +259,10 @@ void fault_eintr_act(struct faults *fs, struct fault *f, struct call *c)
 
 /* ---- eagain ---- */
 
-/* Whether the syscall would wait if the network were slower. Other ones end at once, with an error or with 0. */
+/*
+ * Returns whether the syscall would wait if the network were slower. Returns false if Linux would end it at once, with
+ * an error or with 0.
+ */
 static bool linux_could_wait(struct call *c, struct sock *s)
 {
 	const struct tcp *tcp = tcp_from_sock(s);
@@ -263,8 +283,9 @@ static bool linux_could_wait(struct call *c, struct sock *s)
 }
 
 /*
- * Until this timer fires, poll() agrees with the EAGAIN, or a level-triggered program would spin. The descriptor then
- * becomes ready again, which gives an edge-triggered one its edge. It may be closed by then.
+ * A timer that makes a descriptor ready again after an injected EAGAIN, which gives an edge-triggered program its edge.
+ * Until then poll() reports the descriptor as not ready, or a level-triggered program would spin. The file is kept by
+ * its id, because it may be closed in the meantime.
  */
 struct wakeup {
 	struct timer timer;

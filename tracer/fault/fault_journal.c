@@ -14,17 +14,20 @@
 
 enum { JOURNAL_BYTES_MAX = 16 << 20 };
 
-/* What decides, besides the plan, whether an occurrence counts for a fault. It has no padding. */
+/*
+ * The state of the run that decides whether a syscall or line counts for a trigger. The struct is hashed, so it must
+ * have no padding.
+ */
 struct context {
 	struct fault_origin origin;
 	const char *forbidden; /* fault_forbidden() */
 };
 
-/* The syscalls that no fault can tell apart. */
+/* Counts the syscalls that every trigger treats alike: those with the same context, number, and paths or peer. */
 struct call_class {
 	struct context context;
 	long nr;
-	bool waits; /* for the disk */
+	bool waits; /* the syscall waits for the disk */
 	uint64_t count;
 	size_t size;
 	char subjects[]; /* fault_call_subjects() */
@@ -55,7 +58,7 @@ void fault_journal_begin(struct sim *s)
 	s->wants_log_lines = true;
 }
 
-/* The memory is not freed: it is shared with the snapshots, and freeing would copy its pages. */
+/* Stops the journal without freeing it: its memory is shared with the snapshots, and freeing would copy the pages. */
 void fault_journal_end(struct sim *s)
 {
 	struct faults *fs = s->faults;
@@ -131,7 +134,7 @@ static enum fault_match match_call(const struct faults *fs, const struct fault *
 	    !fault_subjects_fit(cls->subjects, cls->size, f->spec.path, f->spec.peer))
 		return FAULT_MISSES;
 	m = fault_match_caller(fs, f, &cls->context.origin);
-	/* The journal does not have the arguments that such a kind inspects. */
+	/* A kind with a `concerns` function inspects the syscall's arguments, which the journal does not have. */
 	return m == FAULT_MATCHES && fault_ops_of(f->spec.kind)->concerns ? FAULT_UNKNOWN : m;
 }
 

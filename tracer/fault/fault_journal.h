@@ -18,28 +18,35 @@ struct sim;
 
 /* Starts the journal, before the first step. Does nothing in a run without faults. */
 void fault_journal_begin(struct sim *s);
-/* Ends it: the plan can no longer change. */
+/* Stops the journal. After that, the plan can no longer change. */
 void fault_journal_end(struct sim *s);
+/* Records a syscall in the journal. */
 void fault_journal_call(struct faults *fs, struct call *c);
-/* A line, written to the file `path` unless that is NULL; or with `is_event` the name of an event. */
+/* Records a line of output, or with `is_event` an event's name. `path` is the line's log file, or NULL. */
 void fault_journal_text(struct faults *fs, const struct node *n, const char *path, const char *text, bool is_event);
-/* Sets f->seen or f->cues of a fault that was not part of the run. False if the journal cannot tell. */
+/*
+ * Sets f->seen or f->cues of a new fault to the count that it would have if it had been in the plan from the start.
+ * Returns false if the journal lacks the information.
+ */
 bool fault_journal_count(const struct faults *fs, struct fault *f);
-/* Shows the lines so far to the last() selectors. */
+/* Passes all lines recorded so far to the last() selectors, so that newly added selectors know their node. */
 void fault_journal_show_lines(struct faults *fs);
 bool fault_journal_has_all_lines(const struct faults *fs);
 
 /* ---- fault_replan.c ---- */
 
-/* The earliest triggers that no step so far would have fired. */
+/* The smallest syscall count and the earliest time at which a trigger would not have fired yet. */
 struct replan_from {
 	uint64_t syscall;
 	int64_t time_ns; /* since the run's start */
 };
 
-/* Whether a run with `plan` would have been this run until now. It is called between two steps, and changes nothing. */
+/*
+ * Returns BRANCH_STARTS if a run with `plan` would have been identical to this run so far, and otherwise the reason why
+ * it cannot branch from here. Call it between two scheduling steps. It changes nothing.
+ */
 enum branch_answer fault_replan_check(struct sim *s, const struct fault_config *plan, struct replan_from from);
-/* Puts the engine into the state that it would have with a plan that has passed the check. */
+/* Replaces the run's plan, as if the run had had `plan` from its start. fault_replan_check() must have accepted it. */
 void fault_replan(struct sim *s, const struct fault_config *plan);
 bool fault_any_fired(const struct sim *s);
 

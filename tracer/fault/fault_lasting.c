@@ -1,11 +1,12 @@
 /*
- * lasts=retries. Ids and TLS change the bytes of a retry, so every later message that fits the trigger counts as one.
- * Each gets a copy of the fault, because an earlier attempt may still be held on another connection.
+ * Implements lasts=retries, with which a message fault also hits the retries of its message. Ids and TLS change the
+ * bytes of a retry, so every later message that fits the trigger counts as one. Each retry gets a copy of the fault,
+ * because an earlier attempt may still be delayed on another connection.
  *
  * A correct program may give up under such a fault. The driver has *run out of patience* if it fails while the retries
- * go on, and has had no news that could have shown it a wrong state. News is a message to the driver whose content it
- * has not had since the fault began, other than a server's error. tracer/scenario/symptoms.c also requires that the
- * driver ends with the error of an outage.
+ * go on, and has had no news that could have shown it a wrong state. *News* is a message to the driver whose content it
+ * has not received since the fault began, other than a server's error. tracer/scenario/symptoms.c also requires that
+ * the driver ends with an error that is typical of an outage.
  */
 #include "tracer/fault/fault_engine.h"
 
@@ -19,15 +20,15 @@
 enum { CONTENTS_MAX = 64, BACKOFF_FACTOR = 3 };
 
 struct retries {
-	int64_t count; /* of the messages that have met the fault */
+	int64_t count; /* the number of messages that the fault has hit */
 	bool has_ended;
 	int64_t last_ns, longest_gap_ns;
 	struct message_place last;
 
-	/* The driver's view. */
+	/* What the driver has sent and received. */
 	int64_t news_at, request_at; /* `count` at its latest news and its latest request */
-	bool is_answered;            /* that request */
-	uint64_t error_connection;   /* it is receiving an error there; or 0 */
+	bool is_answered;            /* the driver's latest request has a reply */
+	uint64_t error_connection;   /* the connection on which the driver is receiving an error; or 0 */
 	bool lacked_descriptors;
 	uint64_t contents[CONTENTS_MAX]; /* a ring of hashes */
 	size_t ncontents;
@@ -40,7 +41,10 @@ static bool is_http_response(const struct sent_message *m)
 	return message_head_size(m) > strlen("HTTP/1.1 ") && !memcmp(m->head, "HTTP/1.", strlen("HTTP/1."));
 }
 
-/* Headers have dates and ids, so only the status and the body count. */
+/*
+ * Returns a hash of the message's sender, size and first bytes. In an HTTP response the headers are left out, because
+ * they have dates and ids.
+ */
 static uint64_t content_of(const struct sent_message *m)
 {
 	const size_t size = message_head_size(m);
@@ -62,7 +66,7 @@ static void note_content(struct retries *r, uint64_t content)
 	r->news_at = r->count;
 }
 
-/* Whether the fault keeps the message from its receiver. */
+/* Returns whether the fault, or one of its copies, keeps the message from reaching its receiver. */
 static bool is_withheld(const struct faults *fs, const struct fault *f, const struct sent_message *m)
 {
 	list_each(hit, &fs->all, struct fault, link)
@@ -72,6 +76,7 @@ static bool is_withheld(const struct faults *fs, const struct fault *f, const st
 	return false;
 }
 
+/* Updates the fault's record of the driver's latest request and news with one message. */
 static void follow_driver(const struct faults *fs, const struct fault *f, const struct sent_message *m)
 {
 	const struct message_reading *reading = m->size ? message_reader_latest(fs->s, false) : NULL;
@@ -102,6 +107,7 @@ void lasting_note_exhaustion(struct faults *fs)
 			f->retries->lacked_descriptors = true;
 }
 
+/* Returns whether the driver has failed while the retries still went on, and without recent news. */
 static bool has_outlasted_driver(const struct faults *fs, const struct retries *r)
 {
 	if (r->count < 2 || r->has_ended || r->lacked_descriptors)
@@ -146,7 +152,7 @@ static void hit_retry(struct faults *fs, struct fault *f, const struct sent_mess
 	r->last = copy->message = m->place;
 	copy->message_streams = m->view.streams;
 	copy->original = f;
-	copy->cues = f->cues; /* it awaits no further trigger */
+	copy->cues = f->cues; /* the copy must not wait for another trigger */
 	fault_triggered(fs, copy);
 	fault_reckon(fs);
 }

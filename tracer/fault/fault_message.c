@@ -1,6 +1,6 @@
 /*
- * The triggers data= and text=, and the kinds that hit one message. Such a fault that has no message yet, because it
- * has another trigger or wants the reply, is armed until one is sent.
+ * Implements the triggers data= and text=, and the fault kinds that hit one message. If such a fault fires without a
+ * message, because it has another trigger or is to hit the reply, it is *armed*: it waits for a suitable message.
  */
 #include "base/mem.h"
 #include "netsim/gateway/gateway.h"
@@ -36,7 +36,10 @@ static enum request_fate fate_of(const struct fault *f)
 						     : FATE_REPEATED;
 }
 
-/* Only simrun flaky delays messages within a node. In other hunts they would just fill the log. */
+/*
+ * Returns whether the message log includes messages within one node. Only simrun flaky delays those; in other hunts
+ * they would just fill the log.
+ */
 static bool logs_local(const struct faults *fs)
 {
 	return fs->s->cfg->test;
@@ -67,7 +70,10 @@ bool fault_log_has_all_messages(const struct faults *fs)
 
 bool fault_count_messages(const struct faults *fs, struct fault *f)
 {
-	/* A selector stood for other nodes earlier, and the log has only the periods that allow faults. */
+	/*
+	 * The log cannot give the count if it is incomplete, or if on= has a selector, whose nodes change over time. It
+	 * also lacks the periods without faults, in which an entry that is no fault still counts.
+	 */
 	if (!fault_log_has_all_messages(fs) || selector_used(f->spec.on) || !fault_spec_is_fault(&f->spec))
 		return false;
 	if (counts_local(f) && !logs_local(fs))
@@ -93,12 +99,16 @@ static void cue_by_message(struct faults *fs, struct fault *f, const struct sent
 	}
 }
 
-/* A ticket of TLS is no reply, nor is a message of another stream. */
+/*
+ * Returns whether the message can be the reply for a text= trigger: it has text, unlike a TLS session ticket, and
+ * belongs to the request's stream.
+ */
 static bool has_reply_text(const struct fault *f, const struct message_view *view)
 {
 	return view->form != FORM_NO_TEXT && (!f->message_streams || (f->message_streams & view->streams));
 }
 
+/* Returns whether message `m` is one that the armed fault is waiting for. */
 static bool is_awaited(const struct faults *fs, const struct fault *f, const struct message_place *m,
 		       const struct message_view *view)
 {
@@ -170,8 +180,8 @@ bool fault_has_message(const struct fault *f)
 	return f->state == FAULT_ACTIVE || (f->spec.trigger.type == TRIGGER_DATA && !wants_reply(f));
 }
 
-/* Arms the fault unless it has its message. */
-static bool waits(struct faults *fs, struct fault *f)
+/* Arms the fault if it has no message to hit yet, and returns whether it is armed. Otherwise records the hit. */
+static bool arm_unless_has_message(struct faults *fs, struct fault *f)
 {
 	f->awaits_message = f->armed = !fault_has_message(f);
 	fs->awaits_message |= f->armed;
@@ -182,7 +192,8 @@ static bool waits(struct faults *fs, struct fault *f)
 
 bool fault_late_message_start(struct faults *fs, struct fault *f)
 {
-	return waits(fs, f) || connection_hold_from(fs->s->net, &f->message, &f->effect[EFFECT_PACKETS_HELD]);
+	return arm_unless_has_message(fs, f) ||
+	       connection_hold_from(fs->s->net, &f->message, &f->effect[EFFECT_PACKETS_HELD]);
 }
 
 void fault_late_message_stop(struct faults *fs, struct fault *f)
@@ -192,7 +203,7 @@ void fault_late_message_stop(struct faults *fs, struct fault *f)
 
 bool fault_lost_message_start(struct faults *fs, struct fault *f)
 {
-	if (waits(fs, f))
+	if (arm_unless_has_message(fs, f))
 		return true;
 	if (!connection_reset(fs->s->net, &f->message))
 		return false;
@@ -202,10 +213,14 @@ bool fault_lost_message_start(struct faults *fs, struct fault *f)
 
 bool fault_silence_start(struct faults *fs, struct fault *f)
 {
-	return waits(fs, f) || connection_silence(fs->s->net, &f->message, &f->effect[EFFECT_PACKETS_DROPPED]);
+	return arm_unless_has_message(fs, f) ||
+	       connection_silence(fs->s->net, &f->message, &f->effect[EFFECT_PACKETS_DROPPED]);
 }
 
-/* Without the reset, an end whose peer has given up meanwhile would wait on after the recovery. */
+/*
+ * Ends a silence by resetting the connection. Otherwise an end whose peer has given up in the meantime would wait
+ * forever.
+ */
 void fault_silence_stop(struct faults *fs, struct fault *f)
 {
 	fault_did(f, EFFECT_CONNECTIONS_RESET, connection_reset(fs->s->net, &f->message));
@@ -213,8 +228,9 @@ void fault_silence_stop(struct faults *fs, struct fault *f)
 
 bool fault_partial_message_start(struct faults *fs, struct fault *f)
 {
-	return waits(fs, f) || connection_cut(fs->s->net, &f->message, (uint64_t)fault_spec_number(&f->spec, "bytes"),
-					      &f->effect[EFFECT_CONNECTIONS_ENDED]);
+	return arm_unless_has_message(fs, f) ||
+	       connection_cut(fs->s->net, &f->message, (uint64_t)fault_spec_number(&f->spec, "bytes"),
+			      &f->effect[EFFECT_CONNECTIONS_ENDED]);
 }
 
 static bool allows_faults(const struct net *n)
@@ -231,5 +247,5 @@ bool fault_request_start(struct faults *fs, struct fault *f)
 					    .delay_ns = MAX(fault_spec_given(&f->spec, "gap"), 0),
 					    .may_repeat = allows_faults};
 
-	return waits(fs, f) || gateway_take(fs->s->net, &f->message, &order);
+	return arm_unless_has_message(fs, f) || gateway_take(fs->s->net, &f->message, &order);
 }

@@ -26,7 +26,7 @@ bool fault_any_fired(const struct sim *s)
 
 /* ---- what a plan decides before its first fault ---- */
 
-static bool same_but_for_entries(const struct fault_config *a, const struct fault_config *b)
+static bool same_except_entries(const struct fault_config *a, const struct fault_config *b)
 {
 	struct fault_config rest[2] = {*a, *b};
 	json_t *j[2];
@@ -42,14 +42,20 @@ static bool same_but_for_entries(const struct fault_config *a, const struct faul
 	return same;
 }
 
-/* A silent stop or an unused disk model changes nothing, so the run may have more of them than the plan needs. */
+/*
+ * Returns whether the run's facility, such as an intercepted syscall or the disk model, suits a plan. The run may have
+ * one that the plan does not need if its stops are silent (fault_silent.c), because it then changes nothing.
+ */
 static bool suffices(const struct faults *fs, bool has, bool needed)
 {
 	return has == needed || (has && fault_stops_are_silent(fs));
 }
 
-/* Whether the filter and the disk model of this run serve the plan. */
-static bool has_groundwork(const struct faults *fs, const struct fault_config *next)
+/*
+ * Returns whether the plan `next` has the same global settings as this run, and can work with the run's seccomp filter
+ * and disk model.
+ */
+static bool setup_suits_plan(const struct faults *fs, const struct fault_config *next)
 {
 	struct run_config cfg = *fs->s->cfg;
 	struct sim *scratch = xnew(struct sim);
@@ -60,7 +66,7 @@ static bool has_groundwork(const struct faults *fs, const struct fault_config *n
 	cfg.family = NULL;
 	cfg.survey = 0; /* see survey_can_replan() */
 	scratch->cfg = &cfg;
-	ok = same_but_for_entries(fs->cfg, next) && !faults_init(scratch, &(struct err){0}) && scratch->faults;
+	ok = same_except_entries(fs->cfg, next) && !faults_init(scratch, &(struct err){0}) && scratch->faults;
 	wanted = scratch->faults;
 	ok = ok && wanted->ngen == fs->ngen && suffices(fs, fs->s->disks != NULL, fault_needs_disks(wanted)) &&
 	     suffices(fs, fs->has_disk_history, fault_needs_disk_history(wanted));
@@ -72,7 +78,10 @@ static bool has_groundwork(const struct faults *fs, const struct fault_config *n
 	return ok;
 }
 
-/* The syscalls at which a plan with stores= has the disk model compare the mapped files. */
+/*
+ * Returns the syscalls at which the disk model compares mapped files under this plan. The set is empty unless an entry
+ * has stores=.
+ */
 static struct callset store_comparisons(const struct fault_config *next)
 {
 	struct callset calls = {0};
@@ -102,7 +111,10 @@ struct matching {
 	struct fault **kept; /* by index in the new plan; NULL where the entry is new */
 };
 
-/* The faults of a plan's entries are the first of faults.all. Kept entries keep their order. */
+/*
+ * Pairs the entries of the present plan with equal entries of `next`, in their order. The caller frees both arrays. The
+ * faults of the plan's entries are the first ones in faults.all.
+ */
 static struct matching match_plans(const struct faults *fs, const struct fault_config *next)
 {
 	const struct matching m = {xnewn(struct fault *, fs->cfg->plan.n + 1), xnewn(struct fault *, next->plan.n + 1)};
@@ -133,13 +145,14 @@ static bool named_fault_fired(const struct faults *fs, const char *id)
 	return false;
 }
 
+/* Returns whether the entry's window is still open, and no quiet period or recovery has occurred. */
 static bool window_is_untouched(const struct faults *fs, const struct fault_spec *spec)
 {
 	/* Quiet periods and recovery end such a window, or mention it in the trace. */
 	return !fs->has_healed && vclock_add(fs->origin_ns, fault_spec_number(spec, "for")) > fault_now(fs);
 }
 
-/* `f` has the counts of the entry so far. */
+/* Returns whether the entry's trigger has not fired before `from`. `f` has the entry's counts so far. */
 static bool is_untriggered(const struct faults *fs, const struct fault_spec *spec, const struct fault *f,
 			   struct replan_from from)
 {
@@ -174,6 +187,7 @@ static bool has_selector(const struct fault_spec *spec)
 	return any;
 }
 
+/* Returns whether a new entry certainly would not have fired before `from`. */
 static bool can_add(const struct faults *fs, const struct fault_spec *spec, struct replan_from from)
 {
 	const bool has_regex = fault_trigger_has_regex(&spec->trigger);
@@ -199,7 +213,7 @@ enum branch_answer fault_replan_check(struct sim *s, const struct fault_config *
 
 	if (!fs)
 		return !next || (fault_config_empty(next) && !next->is_plan) ? BRANCH_STARTS : BRANCH_OTHER_FAMILY;
-	if (!next || !has_groundwork(fs, next))
+	if (!next || !setup_suits_plan(fs, next))
 		return BRANCH_OTHER_FAMILY;
 	/* With another plan, a run that has waited for a fault might have ended already. */
 	usable = compares_stores_alike(fs, next) && !s->hang.awaited_fault;
@@ -244,7 +258,7 @@ static struct fault *add_entry(struct faults *fs, const struct fault_config *nex
 {
 	struct fault *f = fault_add_spec(fs, &next->plan.v[index].spec);
 
-	rng_init(&f->rng, fs->s->seed, f->spec.id); /* a reseed would have reached it */
+	rng_init(&f->rng, fs->s->seed, f->spec.id); /* use the present seed, as after a reseed */
 	f->step = 0;
 	ENSURE(fault_journal_count(fs, f));
 	if (fault_follows_setup(&f->spec) && f->cues)
@@ -269,7 +283,10 @@ static bool later_from_start(const struct fault *f)
 	return f->spec.trigger.type == TRIGGER_NONE && (f->spec.at_ns != VCLOCK_NEVER || f->state == FAULT_ACTIVE);
 }
 
-/* A run begins with the plan's entries in each list in the plan's order. Whatever joins later follows them. */
+/*
+ * Moves those of the plan's `entries` that are in the list, and satisfy from_start(), to its front, in the plan's
+ * order. A run that had this plan from its start would have that order. `member` is the offset of the list's link.
+ */
 static void order_list(struct list *head, size_t member, struct fault **entries, unsigned n,
 		       bool (*from_start)(const struct fault *))
 {
@@ -283,7 +300,7 @@ static void order_list(struct list *head, size_t member, struct fault **entries,
 	}
 }
 
-/* By time, and then in the plan's order. */
+/* Sorts the faults in fs->timed by their time, and those with equal times in the plan's order. */
 static void order_timed(struct faults *fs, struct fault **entries, unsigned n)
 {
 	struct map waiting = {0};
@@ -310,6 +327,7 @@ void fault_replan(struct sim *s, const struct fault_config *next)
 
 	if (!fs)
 		return;
+	/* Remove the entries that the new plan lacks, and add its new ones. */
 	m = match_plans(fs, next);
 	for (unsigned i = 0; i < fs->cfg->plan.n; i++)
 		if (m.old[i])
@@ -322,6 +340,7 @@ void fault_replan(struct sim *s, const struct fault_config *next)
 		}
 	if (selectors)
 		fault_journal_show_lines(fs);
+	/* Give each list the order that it would have had with this plan from the start. */
 	order_list(&fs->all, offsetof(struct fault, link), m.kept, next->plan.n, always);
 	order_list(&fs->cued, offsetof(struct fault, in_cued), m.kept, next->plan.n, always);
 	order_list(&fs->live, offsetof(struct fault, in_live), m.kept, next->plan.n, live_from_start);

@@ -11,7 +11,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-/* SCHED_POLICY_AUTO keeps the policy. */
+/* Restarts the scheduler's random stream from `seed`, and switches to `policy` unless that is SCHED_POLICY_AUTO. */
 static void reseed_scheduler(struct sim *s, enum sched_policy policy, uint64_t seed)
 {
 	s->schedule_seed = seed;
@@ -78,7 +78,10 @@ bool fault_reseed_start(struct faults *fs, struct fault *f)
 	return true;
 }
 
-/* An earlier entry, or -sched-seed, must still have its effect afterwards. */
+/*
+ * Reseeds all random streams when a test runner has finished loading. The new seeds derive from the present ones, so
+ * that an earlier reseed entry, or -sched-seed, still has an effect.
+ */
 void reseed_after_loading(struct sim *s)
 {
 	const struct run_config *cfg = s->cfg;

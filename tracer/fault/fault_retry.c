@@ -1,6 +1,6 @@
 /*
- * Notices a driver that gives up at the first request that a fault leaves unanswered. Such a failure is the script's,
- * not the system's. This file only reads the state of the run.
+ * Detects a driver that gives up at the first request that a fault leaves unanswered. Such a failure is a flaw of the
+ * test script, not a bug of the system under test. This file only reads the state of the run.
  */
 #include "tracer/fault/fault_engine.h"
 
@@ -18,22 +18,22 @@
 /* Attempts within this time are one request: a client may try each address of a name, or send in pieces. */
 enum { ONE_REQUEST_NS = 50 * 1000 * 1000 };
 
-/* A restarted server needs about this long until it serves again. */
+/* The time that a restarted server is assumed to need until it serves requests again. */
 static const int64_t restart_ns = 2 * NS_PER_S;
 
-/* A shell reads its script from a descriptor that is at least this. */
+/* A shell reads its own script from descriptor FIRST_SCRIPT_FD or a higher one. Such reads are not data. */
 enum { FIRST_SCRIPT_FD = 10, JOBS_MAX = 16 };
 
-/* What some of the driver's processes have done on TCP sockets since they last received data. */
+/* The present request of a group of the driver's processes: their TCP activity since they last received data. */
 struct driver_request {
-	int64_t reply_ns;          /* when that was */
-	int64_t first_ns, last_ns; /* of their connects and sends since then */
+	int64_t reply_ns;          /* when they last received data */
+	int64_t first_ns, last_ns; /* the times of their first and last connect or send since then */
 	int64_t broken_ns;         /* when a receive last failed or met the end of the stream */
-	bool begun;                /* there is one */
-	bool unanswered;           /* it has connected, or a connection has broken */
+	bool begun;                /* they have connected or sent since then */
+	bool unanswered;           /* they have connected without a reply since, or a connection has broken */
 	bool got_error;            /* the reply is an injected error, or an HTTP server error that a fault explains */
 	char status_line[HTTP_STATUS_BYTES];
-	size_t status_bytes; /* so much of it has been read */
+	size_t status_bytes; /* how much of status_line has been read */
 };
 
 /*
@@ -87,14 +87,20 @@ static struct tcp *tcp_of_call(struct call *c)
 													  : NULL;
 }
 
-/* A fault of one connection does not count: a client that hangs on that connection may have a bug. */
+/*
+ * Returns whether the fault takes a node or a link down. A fault of one connection does not count, because a client
+ * that hangs on that connection may have a bug.
+ */
 static bool is_outage(const struct fault *f)
 {
 	return (f->spec.kind->flags & (KIND_DOWN | KIND_MESSAGE)) == KIND_DOWN;
 }
 
-/* A script that kills its servers as it exits also ends a node that is down. That fault never gets an end. */
-static bool lasts(const struct fault *f)
+/*
+ * Returns whether the fault is still in effect. That includes an outage that is over but has no end time, which happens
+ * when an exiting script kills its servers while one of them is down.
+ */
+static bool is_in_effect(const struct fault *f)
 {
 	return f->state == FAULT_ACTIVE ||
 	       (f->state == FAULT_OVER && f->applied && f->node && !f->ended_ns && is_outage(f));
@@ -103,12 +109,15 @@ static bool lasts(const struct fault *f)
 static bool is_in_outage(const struct faults *fs)
 {
 	list_each(f, &fs->all, struct fault, link)
-		if (lasts(f) && is_outage(f))
+		if (is_in_effect(f) && is_outage(f))
 			return true;
 	return false;
 }
 
-/* Whether the server may have lost one of its own requests. An error after a mere delay can be a race. */
+/*
+ * Returns whether a fault can explain a server error in reply to `r`, because the server may have lost one of its own
+ * requests. A mere delay does not count, because an error after it can be a race.
+ */
 static bool explains_server_error(const struct faults *fs, const struct driver_request *r)
 {
 	list_each(f, &fs->all, struct fault, link) {
@@ -132,29 +141,38 @@ static bool has_injected_error(const struct faults *fs, const struct driver_requ
 	return false;
 }
 
-/* A fault that began after the request had ended is not its cause. The request may only have probed the port. */
+/*
+ * Returns whether a fault overlapped the request. A fault that began after the request had ended does not count,
+ * because the request may only have probed the port.
+ */
 static bool request_met_fault(const struct faults *fs, const struct driver_request *r)
 {
 	const int64_t end_ns = (r->broken_ns > r->last_ns ? r->broken_ns : r->last_ns) + ONE_REQUEST_NS;
 
 	list_each(f, &fs->all, struct fault, link)
 		if (f->applied && !(f->spec.kind->flags & KIND_NO_FAULT) && f->first_ns <= end_ns &&
-		    (lasts(f) || f->first_ns >= r->reply_ns || (is_outage(f) && f->ended_ns > r->reply_ns)))
+		    (is_in_effect(f) || f->first_ns >= r->reply_ns || (is_outage(f) && f->ended_ns > r->reply_ns)))
 			return true;
 	return false;
 }
 
-/* A server that still refuses requests long after the last fault has a bug. */
+/*
+ * Returns whether a fault is in effect, or ended at most restart_ns before the request. A server that still refuses
+ * requests later than that has a bug.
+ */
 static bool is_near_fault(const struct faults *fs, const struct driver_request *r)
 {
 	list_each(f, &fs->all, struct fault, link)
 		if (f->applied && !(f->spec.kind->flags & KIND_NO_FAULT) &&
-		    (lasts(f) || MAX(f->first_ns, f->ended_ns) + restart_ns >= r->first_ns))
+		    (is_in_effect(f) || MAX(f->first_ns, f->ended_ns) + restart_ns >= r->first_ns))
 			return true;
 	return false;
 }
 
-/* A server that asks its client to try again may do so after any fault. */
+/*
+ * Returns whether `status` is an error that a fault explains. A request to try again is explained by any fault that is
+ * recent and overlapped the request.
+ */
 static bool is_explained(const struct faults *fs, const struct driver_request *r, enum reply_status status)
 {
 	return status >= REPLY_SERVER_ERROR &&
@@ -163,8 +181,8 @@ static bool is_explained(const struct faults *fs, const struct driver_request *r
 }
 
 /*
- * Most runs decode nothing, so the status line of plain HTTP is taken from the guest's buffer. A shell reads it byte by
- * byte. Returns false if the reply has none.
+ * Appends the bytes just received to r->status_line, and returns whether they can still be an HTTP status line. They
+ * are taken from the guest's buffer, because most runs decode no messages. A shell reads the line byte by byte.
  */
 static bool follow_status(struct driver_request *r, struct call *c, size_t size)
 {
@@ -177,6 +195,7 @@ static bool follow_status(struct driver_request *r, struct call *c, size_t size)
 	return http_may_be_status_line(r->status_line, r->status_bytes);
 }
 
+/* Records `size` received bytes. A reply ends the request, unless it is an error that a fault explains. */
 static void take_reply(const struct faults *fs, struct driver_request *r, struct call *c, size_t size,
 		       const struct https_state *https)
 {
@@ -195,7 +214,7 @@ static void take_reply(const struct faults *fs, struct driver_request *r, struct
 		*r = (struct driver_request){.reply_ns = fault_now(fs)};
 }
 
-/* Whether the send has begun a connection with a handshake. */
+/* Returns whether the `sent` bytes are the first of this side of the connection, and begin a TLS handshake. */
 static bool begins_tls(struct tcp *t, int64_t sent)
 {
 	uint8_t start[16];
@@ -207,6 +226,7 @@ static bool begins_tls(struct tcp *t, int64_t sent)
 	return tls_begins(start, sizeof start);
 }
 
+/* Updates the request with a connect, send or receive on a TCP socket that has returned `result`. */
 static void follow_request(const struct faults *fs, struct driver_request *r, struct call *c, int64_t result)
 {
 	const enum step step = step_of(c->nr);
@@ -245,7 +265,10 @@ static bool failed_at_first_try(const struct faults *fs, const struct driver_req
 	return r->unanswered && r->last_ns - r->first_ns < ONE_REQUEST_NS && (r->got_error || request_met_fault(fs, r));
 }
 
-/* A check that fails long after the request, when every node can answer again, is about something else. */
+/*
+ * Returns whether the request has only just ended, or an outage still lasts. A check that fails long after the request,
+ * when every node can answer again, has another cause.
+ */
 static bool is_recent(const struct faults *fs, const struct driver_request *r)
 {
 	return fault_now(fs) - MAX(r->last_ns, r->broken_ns) < ONE_REQUEST_NS || is_in_outage(fs);
@@ -253,7 +276,10 @@ static bool is_recent(const struct faults *fs, const struct driver_request *r)
 
 /* ---- background jobs ---- */
 
-/* A shell gives such a job another standard input, unlike the head of a pipeline, and starts its next command. */
+/*
+ * Returns whether the process looks like a shell's background job: its parent has started another command since, and
+ * has given it a different standard input, which the head of a pipeline does not get.
+ */
 static bool is_in_background(const struct proc *p)
 {
 	return p->parent && p->sibling.next != &p->parent->children && p->fds && p->parent->fds &&
@@ -268,7 +294,10 @@ static struct job *job_with_pid(struct retry_watch *w, int pid)
 	return NULL;
 }
 
-/* That of the outermost job that the process belongs to, so a loop of retries is one job. */
+/*
+ * Returns the request record for the process: that of its outermost background job, or else that of the foreground. So
+ * a loop of retries counts as one job. A new job takes a free slot.
+ */
 static struct driver_request *request_of(struct retry_watch *w, const struct proc *p)
 {
 	const struct proc *top = NULL;
@@ -289,6 +318,7 @@ static struct driver_request *request_of(struct retry_watch *w, const struct pro
 	return &j->request;
 }
 
+/* Records that process `p` has read data, from which the job's shell may learn something. */
 static void note_reader(struct job *j, const struct proc *p)
 {
 	j->shell_knows_more |= p->pid == j->shell;
@@ -345,6 +375,7 @@ static bool gave_up_at(const struct sim *s, const struct driver_request *r)
 	return failed_at_first_try(s->faults, r) && (s->res->cls == CLASS_EXIT || is_recent(s->faults, r));
 }
 
+/* Returns the request at whose first attempt the driver gave up, or NULL. */
 static const struct driver_request *abandoned_request(const struct sim *s)
 {
 	const struct retry_watch *w = s->faults->retries;
@@ -368,7 +399,7 @@ void fault_hint_retry(struct sim *s)
 	/* A node that has ended by itself would not answer a retry either. */
 	if (strcmp(s->res->node, s->nodes[0]->name) != 0 || *s->lost_node)
 		return;
-	if (s->cfg->test) /* a test of simrun flaky is no script for faults, and should wait for a late reply */
+	if (s->cfg->test) /* a test of simrun flaky is not written for faults, and should wait for a late reply */
 		return;
 	r = abandoned_request(s);
 	if (r)

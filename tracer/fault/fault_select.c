@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The expression of a last() selector. */
+/* The state of one last(REGEX) selector: its expression, and the node that last printed a matching line. */
 struct last_line {
 	struct list link; /* faults.lasts */
 	char *text;
@@ -43,7 +43,7 @@ static void track_last(struct faults *fs, const struct selector *sel)
 	fs->npatterns++;
 }
 
-/* Whether the list has selectors. */
+/* Starts tracking the last() selectors of a list of nodes. Returns whether the list has any selector. */
 static bool track_list(struct faults *fs, const char *list)
 {
 	struct selector sel, inner;
@@ -98,7 +98,10 @@ static void add_name(struct buf *names, const char *name, size_t len)
 		buf_addf(names, "%s%.*s", names->len && names->data[names->len - 1] != '|' ? "+" : "", (int)len, name);
 }
 
-/* Adds the names of a setting, up to the end of its first group. False if it has none. */
+/*
+ * Adds to `names` the nodes in one setting of the fault, up to the end of the first group. Returns false if the setting
+ * is absent or still has selectors.
+ */
 static bool add_setting(const struct fault *f, const char *setting, struct buf *names)
 {
 	int i = fault_param_index(f->spec.kind, setting, strlen(setting));
@@ -115,6 +118,7 @@ static bool add_setting(const struct fault *f, const char *setting, struct buf *
 	return true;
 }
 
+/* Adds the nodes that the fault named in target() has hit. Returns false if it has hit none. */
 static bool add_targets(const struct faults *fs, const struct selector *sel, struct buf *names)
 {
 	list_each(f, &fs->all, struct fault, link) {
@@ -130,7 +134,7 @@ static bool add_targets(const struct faults *fs, const struct selector *sel, str
 	return false;
 }
 
-/* Adds what a name, last() or target() stands for. Returns NULL, or why it stands for no node. */
+/* Adds the nodes that a plain name, last() or target() selects. Returns NULL, or the reason why it selects no node. */
 static const char *add_simple(const struct faults *fs, const struct selector *sel, struct buf *names)
 {
 	const struct node *n;
@@ -148,7 +152,7 @@ static const char *add_simple(const struct faults *fs, const struct selector *se
 	return NULL;
 }
 
-/* Adds the nodes that other() or others() excludes. */
+/* Adds the nodes that other() or others() excludes. Returns NULL, or the reason why they cannot be determined. */
 static const char *add_excluded(const struct faults *fs, const struct selector *outer, struct buf *names)
 {
 	char *list = xstrndup(outer->arg, outer->len);
@@ -198,6 +202,7 @@ static bool is_taken(const struct resolution *r, const struct node *n)
 	return false;
 }
 
+/* Adds the running nodes that other() or others() selects. Returns NULL, or the reason why there is none. */
 static const char *add_complement(struct resolution *r, const struct selector *sel, struct buf *names)
 {
 	const struct fault_kind *kind = r->f->spec.kind;

@@ -1,7 +1,7 @@
 /*
- * The filter stops some native syscalls only because a fault may fire at them, or because the disk model must see them.
- * Such a stop costs no virtual time, is not hashed and is no scheduling point, unless a fault does fire. So a run is
- * the same with and without a fault until that fault fires.
+ * Silent stops. The seccomp filter stops some native syscalls only because a fault may fire at them, or because the
+ * disk model must see them. Such a stop costs no virtual time, is not hashed and is no scheduling point, unless a fault
+ * does fire. So a run is the same with and without a fault until that fault fires.
  */
 #include "kernel/abi/syscalls.h"
 #include "tracer/filter/filter.h"
@@ -15,8 +15,10 @@ const struct callset *faults_counted(const struct sim *s)
 {
 	if (!s->faults)
 		return NULL;
-	/* Random faults are timed from the start of the first node. Their times stay those of 0.1.0 only if its start
-	 * does. */
+	/*
+	 * Random faults are timed from the start of the first node. They keep the times that they had in 0.1.0 only if
+	 * that start keeps its time.
+	 */
 	return fault_stops_are_silent(s->faults) ? &s->faults->cfg->plan.notify : &s->faults->notify;
 }
 

@@ -1,6 +1,7 @@
 /*
  * Late timers. Two timers race only if they fire within a round trip of each other, which a random delay almost never
- * achieves. So a late timer waits for one of another process, as under the timer coalescing of a real kernel.
+ * achieves. So a late timer is delayed until a timer of another process fires, as under a real kernel's timer
+ * coalescing.
  */
 #include "base/mem.h"
 #include "run/result/trace/events.h"
@@ -25,7 +26,10 @@ void fault_late_stop(struct faults *fs, struct fault *f)
 	node_host(f->node)->late_timers = NULL;
 }
 
-/* A thread of another process whose wait ends by then, or NULL. Short waits are mostly polls, so they weigh less. */
+/*
+ * Returns a random thread of another process whose timed wait ends by until_ns, or NULL. The probability grows with the
+ * thread's timeout, because short waits are mostly polls.
+ */
 static struct thread *choose_partner(struct fault *f, const struct proc *own, int64_t until_ns)
 {
 	struct thread *chosen = NULL;

@@ -9,7 +9,7 @@ static void star_values(void *secrets, const struct buf *text, char *stars)
 	secrets_mask_piece(secrets, text, stars);
 }
 
-/* The values go with the process, as the run's other memory does. */
+/* Registers the run's secrets for masking. They are never freed; the end of the supervisor releases them. */
 void known_secrets_begin(const struct run_config *cfg)
 {
 	struct secrets *secrets = xnew(struct secrets);

@@ -1,10 +1,10 @@
-/* Tells the decoders which values are the secrets of this run, so that messages lack them even without a label. */
+/* Tells the decoders the values of this run's secrets, so that they mask them even where no label marks a secret. */
 #ifndef TRACER_FAULT_KNOWN_SECRETS_H
 #define TRACER_FAULT_KNOWN_SECRETS_H
 
 struct run_config;
 
-/* Before the sandbox hides the host's files. */
+/* Collects the run's secrets and registers them for masking. Call it before the sandbox hides the host's files. */
 void known_secrets_begin(const struct run_config *cfg);
 
 #endif

@@ -9,15 +9,16 @@
 
 #include <stdlib.h>
 
-enum { BEFORE_TLS_MAX = 8 }; /* a client's writes, as with STARTTLS */
+enum { BEFORE_TLS_MAX = 8 }; /* TLS must begin within this many writes of the client; STARTTLS is not the first */
 
+/* The decoding state of one connection. */
 struct followed {
 	struct sim *s;
 	struct tls_session *tls; /* NULL: it has not begun */
 	struct translator translator;
 	struct https_state https;
 	struct {
-		int pid; /* of its latest writer */
+		int pid; /* the process that last wrote on this side */
 		uint32_t node, texts;
 		bool had_routine;
 	} side[2];
@@ -34,7 +35,7 @@ struct message_reader {
 
 /* ---- which runs need the text ---- */
 
-static bool answers_requests(const struct sim *s, const struct fault_kind *kind)
+static bool injects_error_replies(const struct sim *s, const struct fault_kind *kind)
 {
 	return fault_kind_has(kind, "error") && (kind->flags & KIND_REQUEST) &&
 	       run_has(s->cfg, BEHAVIOUR_TLS_ERROR_REPLIES);
@@ -49,7 +50,7 @@ static bool has_text_trigger(const struct sim *s)
 	return false;
 }
 
-/* It reads them only in a run without faults, and in one with a fault at a message. */
+/* Returns whether a hunt reads the run's messages. It does so only if the plan is empty, or has a message trigger. */
 bool message_log_is_wanted(const struct sim *s)
 {
 	if (!s->faults || !s->cfg->observe)
@@ -67,10 +68,10 @@ static bool is_needed(const struct sim *s)
 	if (!s->faults)
 		return false;
 	plan_each(entry, &s->faults->cfg->plan)
-		if (answers_requests(s, entry->spec.kind))
+		if (injects_error_replies(s, entry->spec.kind))
 			return true;
 	for (unsigned i = 0; i < s->faults->ngen; i++)
-		if (answers_requests(s, s->faults->gen[i].kind))
+		if (injects_error_replies(s, s->faults->gen[i].kind))
 			return true;
 	return false;
 }
@@ -93,7 +94,10 @@ static bool search_side(struct followed *c, unsigned side, const struct key_test
 	return false;
 }
 
-/* A sender that buffers its output may have freed the key by now. */
+/*
+ * Searches for a TLS key that passes `test`: in the cache, in the sender's memory, and then in the receiver's, because
+ * a sender that buffers its output may have freed the key by now. Returns whether it found one.
+ */
 static bool find_key(void *ctx, unsigned side, const struct key_test *test)
 {
 	struct followed *c = ctx;
@@ -122,7 +126,10 @@ static void begin_tls(struct followed *c)
 		c->side[i].texts = c->side[i].had_routine = 0;
 }
 
-/* The first routine message of a direction counts, because a peer may hang before it answers that. */
+/*
+ * Marks a write as having no text, as for a handshake. It is also marked as routine, unless it is the first such write
+ * of its direction: a peer may hang before it answers that one.
+ */
 static void set_routine(struct followed *c, unsigned side, struct message_view *view)
 {
 	view->form = FORM_NO_TEXT;
@@ -130,6 +137,7 @@ static void set_routine(struct followed *c, unsigned side, struct message_view *
 	c->side[side].had_routine = true;
 }
 
+/* Decodes plaintext that one side has written, and stores its records and text in *out. */
 static void set_text(struct followed *c, unsigned side, const char *data, size_t size, struct message_reading *out)
 {
 	struct message_reader *r = c->s->reader;
@@ -175,6 +183,10 @@ static void follow_https(struct https_state *h, const struct message_place *m, c
 	}
 }
 
+/*
+ * Decodes one write into reader->written. Returns whether it is decrypted TLS that can get an error reply; *out then
+ * has the plaintext.
+ */
 static bool read_write(struct net *n, const struct message_place *m, const void *data, size_t size,
 		       struct plaintext *out)
 {
@@ -184,7 +196,7 @@ static bool read_write(struct net *n, const struct message_place *m, const void 
 	const unsigned side = m->from_server;
 	struct followed *c;
 
-	/* A branch may get any plan. */
+	/* While the journal is kept, a branch may still get a plan that needs the text. */
 	r->has_stopped = r->has_stopped || !((s->faults && s->faults->journal) || is_needed(s));
 	if (r->has_stopped)
 		return false;
@@ -215,6 +227,10 @@ static bool read_write(struct net *n, const struct message_place *m, const void 
 	return !c->tls->opacity && run_has(s->cfg, BEHAVIOUR_TLS_ERROR_REPLIES);
 }
 
+/*
+ * Prepares an injected reply. On a TLS connection, replaces *text with its encrypted record. Returns false if that
+ * fails.
+ */
 static bool seal_reply(struct net *n, uint64_t connection, bool replaces_write, struct buf *text)
 {
 	struct message_reader *r = ((struct sim *)n->k->host)->reader;

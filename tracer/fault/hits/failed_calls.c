@@ -13,12 +13,12 @@
 
 enum { CALLS_MAX = 500, STACKS_MAX = 50 };
 
-/* Of one node's syscalls with one number and the same files. */
+/* Counts one node's syscalls that have the same number and the same files. */
 struct call_count {
 	const struct node *node;
 	long nr;
 	struct buf subjects;
-	json_int_t all, exposed; /* when= ignores those of set-up and of quiet periods */
+	json_int_t all, exposed; /* `exposed` omits those of set-up and quiet periods, as when= does */
 };
 
 static struct call_count *count_of(struct call *c)

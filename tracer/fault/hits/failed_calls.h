@@ -10,11 +10,14 @@
 struct call;
 struct fault;
 
-/* Must see each syscall before the faults do. */
+/* Counts the syscall for its file, if the plan has a disk error for it. Call it before faults see the syscall. */
 void failed_calls_count(struct call *c);
-/* `what` is as in "fails with EIO". `room` is the free space with which a write is short, and otherwise 0. */
+/*
+ * Records a syscall that a disk fault has hit, with its stack. `what` describes the result, as in "fails with EIO".
+ * `room` is the free space that made a write short, and otherwise 0.
+ */
 void failed_calls_add(const struct fault *f, struct call *c, const char *what, uint64_t room);
-/* The last component of the syscall's path, printable, for the caller to free; NULL if it has none. */
+/* Returns the printable base name of the syscall's path, which the caller frees; or NULL if it has no path. */
 char *failed_call_file(struct call *c);
 
 #endif

@@ -14,7 +14,7 @@ static const char *setting(const struct fault *f, const char *name)
 }
 
 /* Returns the set of nodes that the text names up to the next '|'. The text may be NULL. */
-static uint64_t named(const struct faults *fs, const char *text)
+static uint64_t nodes_named_in(const struct faults *fs, const char *text)
 {
 	struct node *v[NODES_MAX];
 	uint64_t nodes = 0;
@@ -39,19 +39,20 @@ static uint64_t common_ends(uint64_t a, uint64_t b, uint64_t clients)
 static uint64_t suspects_of(const struct fault *f, uint64_t clients)
 {
 	const char *groups = setting(f, "groups"), *second = groups ? strchr(groups, '|') : NULL;
-	const uint64_t nodes = named(f->fs, setting(f, "nodes"));
+	const uint64_t nodes = nodes_named_in(f->fs, setting(f, "nodes"));
 
 	if (f->spec.kind->flags & KIND_MESSAGE)
 		return common_ends(1ULL << f->message.from, 1ULL << f->message.to, clients);
 	if (second && !strchr(second + 1, '|'))
-		return common_ends(named(f->fs, groups), named(f->fs, second + 1), clients);
+		return common_ends(nodes_named_in(f->fs, groups), nodes_named_in(f->fs, second + 1), clients);
 	if (fault_kind_has(f->spec.kind, "from") && nodes)
 		return nodes & clients ? 0 : if_at_most(2, nodes);
 	if (fault_kind_has(f->spec.kind, "from"))
-		return common_ends(named(f->fs, setting(f, "from")), named(f->fs, setting(f, "to")), clients);
+		return common_ends(nodes_named_in(f->fs, setting(f, "from")), nodes_named_in(f->fs, setting(f, "to")),
+				   clients);
 	if (!fault_kind_has(f->spec.kind, "node") || setting(f, "with"))
 		return 0;
-	return if_at_most(1, named(f->fs, setting(f, "node"))) & ~clients;
+	return if_at_most(1, nodes_named_in(f->fs, setting(f, "node"))) & ~clients;
 }
 
 /* Returns when the fault's effect ends, or VCLOCK_NEVER. A syscall that it has delayed can outlast it. */
@@ -71,6 +72,7 @@ static void add_suspects(struct faulty *all, uint64_t nodes, bool is_active)
 	all->is_active |= is_active;
 }
 
+/* Adds the fault to *all, unless it had no effect or its effect ended before recovered_ns. */
 static void add_fault(struct faulty *all, const struct fault *f, uint64_t clients, int64_t recovered_ns)
 {
 	const int64_t began_ns = MAX(f->started_ns, f->first_ns), end_ns = end_of(f, began_ns);
@@ -88,7 +90,10 @@ static void add_fault(struct faulty *all, const struct fault *f, uint64_t client
 	}
 }
 
-/* Counts a server that is away for any reason, such as an exit or a script's signal. */
+/*
+ * Adds a server to *all if it is down, stopped, under the fail-stop rule, or has restarted since recovered_ns. The
+ * reason does not matter: it may be an exit or a script's signal.
+ */
 static void add_node(struct faulty *all, const struct node *n, int64_t recovered_ns)
 {
 	const struct nodehost *host = node_host(n);

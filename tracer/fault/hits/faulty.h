@@ -1,4 +1,7 @@
-/* Whether all that is wrong with a cluster concerns one node or one link, as `simrun workload -available` assumes. */
+/*
+ * Determines whether all present faults of a cluster concern one node or one link, as `simrun workload -available`
+ * assumes.
+ */
 #ifndef TRACER_FAULT_HITS_FAULTY_H
 #define TRACER_FAULT_HITS_FAULTY_H
 
@@ -8,7 +11,7 @@
 struct sim;
 struct fault_kind;
 
-/* Sets of nodes have one bit for each index. Times are those of the run's clock. */
+/* Describes what is faulty in a cluster. Sets of nodes have one bit for each index. Times are on the run's clock. */
 struct faulty {
 	bool any; /* a node or a link is faulty, or is still recovering */
 	/* Each of these nodes is involved in every fault: one node, or the ends of one link. 0: there is no such node.
@@ -16,7 +19,7 @@ struct faulty {
 	uint64_t nodes;
 	bool is_active;                /* not all of the faults have ended */
 	int64_t changed_ns;            /* when the last one began or ended */
-	const struct fault_kind *kind; /* of that one; NULL: a node is down, and no injected fault explains that */
+	const struct fault_kind *kind; /* of that fault; NULL: a node is down, and no injected fault explains that */
 };
 
 /*

@@ -11,10 +11,10 @@ struct sim;
 
 enum hit_type { HIT_TRIGGER, HIT_MESSAGE, HIT_SYSCALL };
 
-/* Its texts last as long as the run. */
+/* One message or syscall that a fault has hit. The strings stay valid until the run ends. */
 struct fault_hit {
 	enum hit_type type;
-	const char *fault; /* its id */
+	const char *fault; /* the fault's id */
 	int64_t time_ns;
 	struct message_place message;
 	const char *node, *text, *source; /* of a syscall: "db", "write fails with EIO", "db.c:7, from db.c:20" */
@@ -28,9 +28,12 @@ struct fault_hits {
 	unsigned failed_calls;
 };
 
-/* The fault's present message has triggered it, or suffers it. */
+/* Records that the fault's present message has triggered the fault (HIT_TRIGGER) or is hit by it (HIT_MESSAGE). */
 void fault_hit_message(const struct fault *f, enum hit_type type);
-/* It keeps each source location once, and no syscall that has none. `room` is for failed_calls_add(). */
+/*
+ * Records that the fault has hit the syscall, and where in the source. Each source location is recorded once, and a
+ * syscall without one is left out. `what` and `room` are as for failed_calls_add().
+ */
 void fault_hit_syscall(const struct fault *f, struct call *c, const char *what, uint64_t room);
 struct fault_hits fault_hits_of(const struct sim *s);
 

@@ -2,8 +2,8 @@
  * The setting `doze` of longer-load: Go's monitor thread (sysmon) oversleeps during a long outage.
  *
  * After any activity the monitor polls every 20 us, which is a large part of the syscalls of a nearly idle cluster. Its
- * work is to take a processor from a thread that is blocked in a syscall, or that has computed for long. So it sleeps
- * on until either can be the case. That hides hand-offs during quick syscalls, which is why other runs do not have it.
+ * work is to take a processor from a thread that is blocked in a syscall, or that has computed for long. So simrun lets
+ * it sleep until either can be the case. That hides hand-offs during quick syscalls, so it is not the default.
  */
 #include "tracer/fault/load/doze.h"
 
@@ -19,7 +19,7 @@ enum role { ROLE_UNKNOWN, ROLE_MONITOR, ROLE_OTHER };
 
 static const int64_t shortest_sleep_ns = 20 * NS_PER_US; /* of the monitor, in runtime/proc.go */
 static const int64_t check_every_ns = 10 * NS_PER_MS;
-/* The monitor wakes once its process has computed for the first time, or after the second. */
+/* The monitor wakes once its process has used work_max_ns of CPU time, or after doze_max_ns. */
 static const int64_t work_max_ns = NS_PER_MS, doze_max_ns = NS_PER_S;
 
 static bool has_long_outage(const struct faults *fs)

@@ -8,9 +8,14 @@ struct call;
 struct sim;
 struct thread;
 
-/* For each try of a sleep that is due at `at_ns`. Returns when it is to end, or to be tried again. */
+/*
+ * Returns when a sleep that is due at `at_ns` should end or be checked again. That is later than `at_ns` only for Go's
+ * monitor thread during a long outage. Call it each time that the sleep's handler runs.
+ */
 int64_t fault_doze_until(struct call *c, int64_t at_ns);
-/* Wakes the dozing monitor of a process, if it may have to take a processor from this thread, which has just blocked.
+/*
+ * Wakes the oversleeping Go monitor of the process whose thread has just blocked, if that thread may hold one of the
+ * runtime's processors.
  */
 void fault_doze_interrupt(struct sim *s, const struct thread *blocked);
 

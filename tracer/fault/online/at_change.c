@@ -1,6 +1,6 @@
 /*
- * Brief restarts at changes and syncs of files, equally many for each class of them. The one rename that installs a
- * snapshot is then as likely as all appends to the log.
+ * Generators that restart a node briefly at changes and syncs of its files. Each class of such syscalls gets equally
+ * many restarts, so the one rename that installs a snapshot is as likely to be hit as all appends to the log together.
  *
  * crash-at-change and power-at-change act just after a change. Most of their restarts are followed by a second one,
  * because many bugs of recovery leave a state that only the next recovery rejects.
@@ -30,8 +30,8 @@
 #include <sys/stat.h>
 
 enum {
-	LEAST_ODDS = 4, /* no change is chosen more often than one time in so many */
-	AGAIN_MIN = 8,  /* writes, sends and syncs of the node until its second restart */
+	LEAST_ODDS = 4, /* a syscall is chosen with a probability of at most one in this number */
+	AGAIN_MIN = 8,  /* the range of the node's writes, sends and syncs before its second restart */
 	AGAIN_MAX = 128,
 };
 
@@ -63,7 +63,7 @@ struct at_change {
 	struct callset files;
 	struct classes changes;
 	struct restarted {
-		uint64_t line; /* its template: the same change means something else after another line */
+		uint64_t line; /* a hash of the node's last line; the same change after another line is another class */
 		int64_t line_ns, again;
 	} node[ONLINE_NODES_MAX];
 };
@@ -79,6 +79,7 @@ static void on_line(struct online *o, const struct node *n, const char *line)
 	a->node[n->index].line_ns = fault_now(o->entry->fs);
 }
 
+/* Returns whether this change gets a restart. Its class is its syscall, its file, and any line just printed. */
 static bool is_chosen(struct at_change *a, const struct restarted *node, struct call *c, const char *pattern)
 {
 	struct fault *entry = a->online.entry;
@@ -101,6 +102,7 @@ static void on_call(struct online *o, struct call *c, const struct call_place *p
 	if (n->index >= ONLINE_NODES_MAX || node_is_dependency(n) || !online_may_hit(o, n, spec.kind) ||
 	    !(changes || place->peer))
 		return;
+	/* Restart the node if the countdown to its second restart ends here, or if this change is chosen. */
 	if (!node->again || --node->again) {
 		if (!changes || syncs || !is_chosen(a, node, c, place->pattern))
 			return;
@@ -142,13 +144,14 @@ static const int64_t crash_downtime_ns = NS_PER_MS;
 struct at_sync {
 	struct online online;
 	struct callset syncs,
-		changes; /* the latter lacks open() and mkdir(), which mostly change nothing in a recovery */
+		changes; /* `changes` lacks open() and mkdir(), which mostly change nothing in a recovery */
 	struct classes classes;
 	struct handover handover;
 	struct sequence {
-		bool has_crashed;            /* and has not lost power since */
-		bool has_acted;              /* it has changed a file or sent something since then */
-		char file[NAME_PATTERN_MAX]; /* whose sync the crash has prevented; empty if that was no regular file */
+		bool has_crashed; /* the node has crashed, and has not lost power since */
+		bool has_acted;   /* the node has changed a file or sent something since the crash */
+		/* the file whose sync the crash prevented; empty if it was no regular file */
+		char file[NAME_PATTERN_MAX];
 	} node[ONLINE_NODES_MAX];
 };
 

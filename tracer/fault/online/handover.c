@@ -3,11 +3,11 @@
 #include "base/mem.h"
 #include "tracer/fault/fault_engine.h"
 
-/* While no member is isolated, a partition begins at one message in so many. */
+/* While no member is isolated, each message begins a partition with a probability of one in this number. */
 enum { BEGIN_ODDS = 8 };
 /*
- * After a handover, each member of the majority gets about so many syncs to elect a leader and to commit something. An
- * earlier handover would bring back the members that still have the lost write.
+ * After a handover, each member of the majority gets about this many syncs without a fault, to elect a leader and to
+ * commit something. An earlier handover would bring back the members that still have the lost write.
  */
 enum { SKIPPED_SYNCS = 4 };
 

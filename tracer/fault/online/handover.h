@@ -10,17 +10,20 @@
 
 #include "tracer/fault/online/online.h"
 
-/* All zero at first. Sets of nodes have a bit for each index. */
+/* The state of the handover, initially all zero. Sets of nodes have one bit for each node index. */
 struct handover {
 	uint64_t members, isolated;
-	unsigned nnodes;                               /* of the run when `members` was computed */
-	struct fault *partition;                       /* the latest; or NULL */
-	int64_t starts_ns;                             /* of that partition, on the run's clock */
-	unsigned skipped_syncs_left;                   /* that must still pass before the next fault */
+	unsigned nnodes;             /* the run's number of nodes when `members` was computed */
+	struct fault *partition;     /* the latest; or NULL */
+	int64_t starts_ns;           /* of that partition, on the run's clock */
+	unsigned skipped_syncs_left; /* the number of syncs that must still pass before the next fault */
 	unsigned char last_receiver[ONLINE_NODES_MAX]; /* the index of the member to which each has last sent; or 0 */
 };
 
-/* Sees a syscall that sends to `peer`, and may begin a partition. Returns whether both nodes are members. */
+/*
+ * Records that the calling node sends to `peer`, and at random begins a partition. Returns whether both nodes are
+ * members of the cluster.
+ */
 bool handover_see_send(struct handover *h, struct online *o, const struct node *peer, struct call *c,
 		       const struct call_place *place);
 /* Returns whether the node should get no fault now, because it is isolated or a handover is under way. */

@@ -1,7 +1,8 @@
 /*
- * One outage that moves to the sender of a random message between targets. Leaders and candidates send most, so it
- * follows them without knowing any role. A majority always works, and each fault falls between a change of state and
- * the message that reports it. While a leader is cut off there are few messages, so its outage outlasts the election.
+ * The generator of a moving outage: one outage that moves to the sender of a random message between targets. Leaders
+ * and candidates send the most, so the outage follows them without knowing any role. A majority always works, and each
+ * fault falls between a change of state and the message that reports it. While a leader is cut off there are few
+ * messages, so its outage outlasts the election.
  */
 #include "tracer/fault/online/online.h"
 
@@ -9,12 +10,18 @@
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 
-/* The words of the setting `outage`, and the setting that names the node. */
+/* With the setting `resets`, one chosen message in this number moves the outage. The others cause a reset. */
+enum { MOVE_ODDS = 2 };
+
+/* For each value of the setting `outage`: the fault kind, and that kind's setting that names the node. */
 static const struct {
 	const char *kind, *whom;
 } outages[] = {{"partition", "nodes"}, {"clog", "from"}, {"pause", "node"}};
 
-/* A plan's timer would fire before the syscall if the old outage ended at its very time. */
+/*
+ * The old outage overlaps the new one by this time. If it ended at the time of the syscall, a replayed plan would end
+ * it before that syscall.
+ */
 static const int64_t overlap_ns = 10 * NS_PER_US;
 
 struct moving_outage {
@@ -75,7 +82,7 @@ static void on_send(struct online *o, struct call *c, const struct call_place *p
 	}
 	if (rng_below(r, (uint64_t)online_setting(&m->online, "sends")))
 		return;
-	if (online_setting(&m->online, "resets") && rng_below(r, 2) &&
+	if (online_setting(&m->online, "resets") && rng_below(r, MOVE_ODDS) &&
 	    online_may_hit(o, sender, fault_spec_of("reset").kind))
 		reset_sender(m, c, place);
 	else

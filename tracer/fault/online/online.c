@@ -55,7 +55,10 @@ bool online_may_hit(const struct online *o, const struct node *n, const struct f
 	return n && n->index && n->up && fault_takes_part(o->entry->fs, n, k) && !dependency_is_starting(n);
 }
 
-/* The groups of a partition are settled only when it starts, so a pause of the node stands for every outage. */
+/*
+ * Returns whether an outage of kind `k` would take more nodes down than max_down allows. Every outage is treated like a
+ * pause of `n`, because the groups of a partition are settled only when it starts.
+ */
 static bool exceeds_max_down(const struct faults *fs, struct node *n, const struct fault_kind *k)
 {
 	return (k->flags & KIND_DOWN) && fault_exceeds_max_down(fs, n);
@@ -79,7 +82,7 @@ struct fault *online_add(struct online *o, struct fault_spec *spec, struct call 
 		fault_spec_put(spec, "since", place->since_ns);
 		ENSURE(fault_spec_check(spec, &(struct err){0}) == 0);
 		f = fault_add_spec(fs, spec);
-		rng_init(&f->rng, fs->s->seed, f->spec.id); /* a reseed would have reached it */
+		rng_init(&f->rng, fs->s->seed, f->spec.id); /* use the present seed, as after a reseed */
 		fault_did(o->entry, EFFECT_FAULTS_CHOSEN, 1);
 	}
 	fault_spec_clear(spec);

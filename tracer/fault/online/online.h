@@ -19,11 +19,11 @@ struct node;
 /* Generators leave the nodes from this index on alone. */
 enum { ONLINE_NODES_MAX = 64 };
 
-/* The first member of a generator's state. */
+/* The state that all these generators share. Each generator's own struct has it as its first member. */
 struct online {
 	struct online *next;
 	struct fault *entry;
-	struct callset calls; /* that it sees */
+	struct callset calls; /* the syscalls that the generator sees */
 	struct call_history history;
 	unsigned made;
 	void (*call)(struct online *o, struct call *c, const struct call_place *place);
@@ -32,22 +32,29 @@ struct online {
 
 /* ---- for the engine ---- */
 
-/* A syscall is about to be matched against the plan, and faults can start. */
+/*
+ * Shows a syscall to the generators, which may add faults at it. Call it before the syscall is matched against the
+ * plan, and only while faults may start.
+ */
 void online_call(struct faults *fs, struct call *c);
 void online_line(struct faults *fs, const struct node *n, const char *line);
 
 /* ---- for generators ---- */
 
+/* Registers a generator for the plan's `entry`. It will see the syscalls of the set `calls`, such as "%disk". */
 void online_begin(struct online *o, struct fault *entry, const char *calls);
 int64_t online_setting(const struct online *o, const char *name);
-/* Whether a fault of this kind may hit the node now. */
+/*
+ * Returns whether a fault of this kind may hit the node now: the node is a target, is up, and is not a starting
+ * dependency.
+ */
 bool online_may_hit(const struct online *o, const struct node *n, const struct fault_kind *k);
 /*
  * Gives the fault the present syscall as its trigger, adds it to the run, and clears *spec. Returns NULL instead if it
  * would exceed max_down or the setting `count`.
  */
 struct fault *online_add(struct online *o, struct fault_spec *spec, struct call *c, const struct call_place *place);
-/* Shortens an active fault that online_add() has returned, and corrects its entry. `f` may be NULL. */
+/* Makes an active fault from online_add() end within `ns` from now, and updates its for= setting. `f` may be NULL. */
 void online_end_within(struct fault *f, int64_t ns);
 
 #endif
