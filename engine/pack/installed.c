@@ -58,12 +58,12 @@ static const char *const system_directories[] = {
 
 static const char server_settings[] = "/usr/share/*/@(conf|config|etc)";
 
-/* They are generated, so no package has their digest. */
+/* Files of /etc that count as installed by their name. They are generated, so no package lists their digest. */
 static const char system_files[] =
 	"/etc/@(ld.so.cache|ld.so.conf|ld-musl-*.path|passwd|group|shells|hosts|hostname|host.conf|resolv.conf|nsswitch.conf|"
 	"gai.conf|services|protocols|networks|localtime|timezone|locale.alias|mime.types|os-release|default/locale)";
 
-/* A directory that has the file `marker` holds an installation in its entries `parts`. */
+/* Recognizes installations: in a directory that contains `marker`, the entries that match `parts` are installed. */
 static const struct toolchain {
 	const char *marker, *parts;
 } toolchains[] = {
@@ -78,7 +78,7 @@ static const struct toolchain {
 	{"composer/installed.json", "*"},
 };
 
-/* The slash that ends the first directory which counts. */
+/* Returns the slash after the path's first directory, or after its first directory below `project`; or NULL. */
 static const char *first_slash(const char *path, const char *project)
 {
 	const char *rest = project ? input_path_below(path, project) : NULL;

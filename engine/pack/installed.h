@@ -6,11 +6,20 @@
 
 #include <stdbool.h>
 
-/* Only directories below `project` count for a file within it. `project` may be NULL. Looks at the path alone. */
+/*
+ * Returns whether the path alone shows that the file belongs to the system, a package manager or a toolchain. For a
+ * file within `project`, only the directories below `project` are considered. `project` may be NULL.
+ */
 bool installed_by_path(const char *path, const char *project);
-/* Whether this machine's file is part of a toolchain or a vendor directory, wherever that was unpacked. */
+/*
+ * Returns whether a marker file, such as pyvenv.cfg, shows that this machine's file belongs to a toolchain or a vendor
+ * directory. `project` is as for installed_by_path().
+ */
 bool installed_by_marker(const char *path, const char *project);
-/* Whether this machine's file is a package's default configuration. `conffiles` caches dpkg's list. */
+/*
+ * Returns whether this machine's file is a Debian package's unchanged configuration file. `conffiles` caches dpkg's
+ * list between calls.
+ */
 bool installed_as_default(const char *path, struct buf *conffiles);
 
 #endif

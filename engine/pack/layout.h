@@ -15,14 +15,17 @@
 #define PACK_RUN "run"
 #define PACK_ROOT "root"
 #define PACK_SUFFIX ".tar.zst"
-/* With -public, this member of run.json has "variables", the length of each secret, and "files", a list of paths. */
+/*
+ * In an archive made with -public, this member of run.json says what was left out: "variables" has the length of each
+ * secret value, and "files" is a list of paths.
+ */
 #define PACK_WITHHELD "withheld"
 /* The environment variable that overrides pack_size_limit(), in MiB. */
 #define PACK_LIMIT_VARIABLE "SIMRUN_UNPACK_MIB"
 
 enum { PACK_FORMAT = 1, PACK_CHUNK = 128 << 10 };
 
-/* How many bytes an archive of this size may expand to by default. */
+/* Returns how many bytes an archive of this size may expand to by default. */
 static inline int64_t pack_size_limit(int64_t archive_size)
 {
 	enum { ALWAYS = 1 << 30, RATIO = 100 };

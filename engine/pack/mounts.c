@@ -5,12 +5,13 @@
 #include "run/host_files/access.h"
 #include "run/host_files/format.h"
 
-/* The roots of nodes are mounted alike on every host. */
+/* Returns whether the input's metadata depends on the host's mounts. Nodes' roots are mounted alike on every host. */
 static bool shows_host_mount(const struct input *f)
 {
 	return f->mode && f->use >= INPUT_STAT && !input_path_below(f->path, NODE_ROOTS);
 }
 
+/* Looks the recorded paths up in a fresh sandbox, and stores their metadata in *today. Returns 0 or -1. */
 static int look_up_again(const struct inputs *recorded, const struct run_config *cfg, struct inputs *today)
 {
 	struct run_result res = {0};
@@ -29,7 +30,10 @@ static int look_up_again(const struct inputs *recorded, const struct run_config 
 	return rc;
 }
 
-/* Each record numbers its devices by itself. The first path on a device names it in both. */
+/*
+ * Returns the first input that was seen on `device`, which is `f` if the device is new. Each run numbers its devices
+ * independently, so that input identifies a device when two runs are compared.
+ */
 static const struct input *first_on_device(struct map *firsts, uint32_t device, struct input *f)
 {
 	if (!map_get(firsts, device))
@@ -37,7 +41,10 @@ static const struct input *first_on_device(struct map *firsts, uint32_t device, 
 	return map_get(firsts, device);
 }
 
-/* For an ordinary user, the owner that a directory shows depends on the mounts below it. */
+/*
+ * Returns whether two directories have the same mount properties and owner. For an ordinary user, the owner that a
+ * directory shows depends on the mounts below it.
+ */
 static bool same_directory(const struct input *a, const struct input *b)
 {
 	return a->mount == b->mount && a->read_only == b->read_only && a->no_exec == b->no_exec && a->uid == b->uid &&

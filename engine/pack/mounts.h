@@ -1,6 +1,7 @@
 /*
- * Guests see mounts as device numbers, as the inodes of listings and as EXDEV. The sandbox's mounts follow the host's,
- * by rules that depend on the user and the file systems. So they are not predicted: a fresh sandbox is inspected.
+ * Compares this machine's mounts with those of a stored run. Guests can observe mounts through device numbers, the
+ * inode numbers in listings and EXDEV. The sandbox's mounts follow the host's, by rules that depend on the user and the
+ * file systems. So this module builds a fresh sandbox and inspects it, instead of predicting them.
  */
 #ifndef ENGINE_PACK_MOUNTS_H
 #define ENGINE_PACK_MOUNTS_H
@@ -8,8 +9,8 @@
 #include "engine/rundir/inputs.h"
 
 /*
- * Whether a run with `cfg`, started in the current directory, would find the recorded paths on other mounts. False if
- * no sandbox can be built; the run itself reports that.
+ * Returns whether a run with `cfg`, started in the current directory, would find the recorded paths on different
+ * mounts. Returns false if no sandbox can be built; the run itself reports that.
  */
 bool mounts_differ(const struct inputs *recorded, const struct run_config *cfg);
 

@@ -30,7 +30,7 @@ static bool has_name(const char *path, const char *pattern)
 	return !fnmatch(pattern, basename(path), FNM_EXTMATCH);
 }
 
-/* A core dump is no program. */
+/* Returns whether the content begins with the header of an ELF file other than a core dump. */
 static bool is_elf_code(const struct buf *start)
 {
 	Elf64_Ehdr header;
@@ -41,7 +41,10 @@ static bool is_elf_code(const struct buf *start)
 	return !memcmp(header.e_ident, ELFMAG, SELFMAG) && header.e_type != ET_CORE;
 }
 
-/* Shell code below /etc, such as that of profile.d, holds settings. */
+/*
+ * Returns whether the file is code: it was executed, has a source file's extension, or begins with "#!". Below /etc
+ * only an executed file counts, because shell code such as that of profile.d holds settings.
+ */
 static bool is_source(const struct input *f, const struct buf *start)
 {
 	return f->use == INPUT_EXECUTED ||
@@ -64,7 +67,10 @@ static bool has_same_bytes(const struct input *f, const char *path)
 	return same;
 }
 
-/* The TypeScript compiler reformats the JSON files that it copies. */
+/*
+ * Returns whether `path` is a JSON file whose value equals `content`. Bytes are not compared, because the TypeScript
+ * compiler reformats the JSON files that it copies.
+ */
 static bool has_same_json(const json_t *content, const char *path)
 {
 	json_t *other = content && has_name(path, "*.json") ? json_load_file(path, JSON_REJECT_DUPLICATES, NULL) : NULL;
@@ -74,7 +80,10 @@ static bool has_same_json(const json_t *content, const char *path)
 	return same;
 }
 
-/* As for target/classes/app.properties, and for dist/app.js beside src/app.ts. */
+/*
+ * Returns whether a build has made the file from a tracked one: it is a copy, like target/classes/app.properties, or
+ * compiled TypeScript, like dist/app.js from src/app.ts.
+ */
 static bool is_made_of_tracked(const struct origins *o, const struct input *f, const struct buf *start)
 {
 	const bool is_json = has_name(f->path, "*.json") && (int64_t)start->len == f->size;
@@ -125,8 +134,9 @@ static bool has_tracked_namesake(const struct origins *o, const char *path)
 }
 
 /*
- * Git ignores both settings and what a build writes. A build has a directory of its own, where src/config.js becomes
- * dist/config.js, or it says in a file's first lines that this is generated.
+ * Returns whether an untracked source file is settings or local code. Git ignores both settings and build output. Build
+ * output has an ignored directory of its own, as when src/config.js becomes dist/config.js, or says "generated" in its
+ * first lines.
  */
 static enum origin origin_of_source(const struct origins *o, const char *path, const struct buf *source)
 {
@@ -144,7 +154,10 @@ static enum origin origin_of_source(const struct origins *o, const char *path, c
 
 /* ---- the decision ---- */
 
-/* The path of this machine's file with the recorded content. Heap, or NULL. */
+/*
+ * Returns the real path of this machine's copy of the input, which the caller frees; or NULL if it has changed or is
+ * gone.
+ */
 static char *host_path(const struct inputs *in, const struct input *f)
 {
 	const int fd = input_open_unchanged(in, f);
@@ -155,7 +168,7 @@ static char *host_path(const struct inputs *in, const struct input *f)
 	return path;
 }
 
-/* A run that starts in the root directory has no project. */
+/* Returns `directory`, or NULL if it is "/": a run that starts in the root directory has no project. */
 static const char *as_project(const char *directory)
 {
 	return directory[1] ? directory : NULL;
@@ -169,7 +182,10 @@ static bool is_included(const struct origins *o, const char *path)
 	return false;
 }
 
-/* Python reads DIR/__pycache__/NAME.TAG.pyc in place of DIR/NAME.py, and that has the same constants. */
+/*
+ * Returns the origin of a .pyc file, which is that of its source. Python reads DIR/__pycache__/NAME.TAG.pyc in place of
+ * DIR/NAME.py, and both contain the same constants.
+ */
 static enum origin origin_of_bytecode(struct origins *o, const char *path, struct buf *source)
 {
 	const char *cache = strstr(path, "/__pycache__/");
@@ -222,7 +238,10 @@ enum origin origin_of(struct origins *o, const struct input *f, const struct buf
 	return origin;
 }
 
-/* The path may be the guests' or this machine's. A file that is gone can still be in the input store. */
+/*
+ * Adds a path of -include to o->included. It may be a path of this machine or of the guests, and may name a deleted
+ * file that the input store still has. Returns 0, or -1 with *e.
+ */
 static int add_included(struct origins *o, const char *word, struct err *e)
 {
 	char *real = realpath(word, NULL),

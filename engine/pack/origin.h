@@ -1,6 +1,6 @@
 /*
- * Where a run's input came from. No list of names or forms finds every secret, so a public archive takes only the files
- * whose origin is known (docs/reference/secrets.md).
+ * Determines where a run's input file came from. No list of names or patterns finds every secret, so a public archive
+ * takes only the files whose origin is known (docs/reference/secrets.md).
  */
 #ifndef PACK_ORIGIN_H
 #define PACK_ORIGIN_H
@@ -24,9 +24,14 @@ struct origins {
 	struct strvec included;
 };
 
-/* `included` are the paths of pack -include. Close *o in either case. Returns 0, or -1 with *e. */
+/*
+ * Prepares *o for classifying the inputs `in`. `included` has the paths of pack -include. Returns 0, or -1 with *e.
+ * Call origins_close() in either case.
+ */
 int origins_open(struct origins *o, const struct inputs *in, const struct strvec *included, struct err *e);
-/* `start` is the beginning of the file's content, or all of it. Local code and settings append their text to *source.
+/*
+ * Returns the origin of input `f`. `start` is the beginning of the file's content, or all of it. For local code and
+ * settings, the source text is appended to *source.
  */
 enum origin origin_of(struct origins *o, const struct input *f, const struct buf *start, struct buf *source);
 void origins_close(struct origins *o);

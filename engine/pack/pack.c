@@ -54,7 +54,7 @@ static int list_directory(struct packer *p, const char *dir, struct strvec *queu
 	for (int i = 0; i < n; i++) {
 		const char *name = names[i]->d_name;
 		char *path = input_path_join(dir, name);
-		/* replay/ and the page of the command are not of the recorded run. */
+		/* replay/ and the command's summary page are not part of the recorded run. */
 		const bool wanted = strcmp(name, ".") != 0 && strcmp(name, "..") != 0 && strcmp(path, "/replay") != 0 &&
 				    strcmp(path, "/" SUMMARY_PAGE_NAME) != 0;
 		struct stat st;
@@ -107,6 +107,7 @@ static int write_header(struct packer *p, const char *prefix, const struct input
 	return rc;
 }
 
+/* Copies f->size bytes at `offset` of `fd` into the archive. Fails if they no longer have the recorded digest. */
 static int write_member(struct packer *p, const char *prefix, const struct input *f, int fd, int64_t offset)
 {
 	XXH3_state_t *state = XXH3_createState();
@@ -199,7 +200,7 @@ static int write_archive(struct packer *p, int fd, const struct inputs *in)
 	return rc;
 }
 
-/* It is private, because it can hold files that only the user may read. */
+/* Creates the archive's file. Only the user may read it, because it can contain files that only the user may read. */
 static int write_file(struct packer *p, const char *archive, const struct inputs *in)
 {
 	struct stat st;

@@ -9,7 +9,10 @@ struct pack_totals {
 	int64_t bytes, packed_bytes;
 };
 
-/* The archive appears whole or not at all. Contents come from in->store where they are stored, else from the host. */
+/*
+ * Writes the run directory and its inputs to `archive`, atomically. An input's content comes from in->store if it is
+ * there, and otherwise from the host. Returns 0, or -1 with *e.
+ */
 int pack_write(const char *archive, const char *run_dir, const struct inputs *in, struct pack_totals *totals,
 	       struct err *e);
 

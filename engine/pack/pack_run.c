@@ -23,7 +23,10 @@ static bool holds_content(const struct input *f)
 	return (input_needs_content(f) && f->has_digest) || (f->text && *f->text);
 }
 
-/* The rank of a file in the report: 0 if not everyone may read it, 2 if a package has installed it, else 1. */
+/*
+ * Returns the file's rank in the printed list: 0 if not everyone may read it, 2 if it is in a system directory such as
+ * /usr, and otherwise 1.
+ */
 static int rank(const struct input *f)
 {
 	static const char *const installed[] = {"/usr", "/lib", "/lib64", "/bin", "/sbin"};
@@ -174,7 +177,8 @@ static int mask_reports(const struct pack_options *o, struct stored_run *r, stru
 {
 	if (r->has_inputs) {
 		stored_run_compare(r);
-		stored_run_restore(r, &(struct err){0}); /* a run that cannot be packed has secrets too */
+		/* errors are ignored: a run that cannot be packed has secrets too */
+		stored_run_restore(r, &(struct err){0});
 	}
 	if (!o->run)
 		secrets_add_surroundings(&secrets->values, ".");

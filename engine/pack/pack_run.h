@@ -1,4 +1,4 @@
-/* Packs a stored run, and says what the archive holds. */
+/* Implements `simrun pack`: packs a stored run, and prints what the archive contains. */
 #ifndef PACK_PACK_RUN_H
 #define PACK_PACK_RUN_H
 
@@ -9,12 +9,12 @@
 
 struct pack_options {
 	const char *run, *output;
-	const char *mask;                 /* a directory to mask instead; `run` may then be NULL */
-	struct strvec harmless, included; /* of -env and -include */
+	const char *mask; /* -mask: mask the secrets in this directory instead of packing; `run` may then be NULL */
+	struct strvec harmless, included; /* the arguments of -env and -include */
 	bool list, is_public;
 };
 
-/* Returns 0, or -1 with *e. */
+/* Packs the run or masks the directory that *o names, and prints a report. Returns 0, or -1 with *e. */
 int pack_run(const struct pack_options *o, struct err *e);
 
 #endif

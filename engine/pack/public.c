@@ -24,9 +24,10 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { PIECE = 4 << 20, OVERLAP = 128 << 10 }; /* no variable is longer than the overlap */
+/* files are scanned in pieces that overlap by the longest possible variable */
+enum { PIECE = 4 << 20, OVERLAP = 128 << 10 };
 
-enum { SHORTEST_PIN = 6 }; /* a shorter passed value, such as "test", deserves no warning */
+enum { SHORTEST_PIN = 6 }; /* a shorter value that was passed to the run, such as "test", gets no warning */
 
 /* ---- the files that the run read ---- */
 
@@ -47,7 +48,10 @@ static bool read_piece(int fd, const struct input *f, int64_t at, struct buf *pi
 	return true;
 }
 
-/* The modes in an image say nothing about who may have the image. */
+/*
+ * Returns why the file's name or mode makes it a secret, or NULL. The mode of a file in an image is ignored, because it
+ * says nothing about who may have the image.
+ */
 static const char *reason_by_attributes(const struct inputs *in, const struct input *f)
 {
 	if (f->use == INPUT_EXECUTED)
@@ -59,7 +63,10 @@ static const char *reason_by_attributes(const struct inputs *in, const struct in
 	return NULL;
 }
 
-/* Libraries have examples of URLs and tokens in their comments. */
+/*
+ * Returns whether the file is in the project and belongs to no library. Only such files are searched for tokens,
+ * because libraries have examples of URLs and tokens in their comments.
+ */
 static bool is_own_file(const struct inputs *in, const struct input *f)
 {
 	const char *rest = input_path_below(f->path, in->cwd);
@@ -68,7 +75,7 @@ static bool is_own_file(const struct inputs *in, const struct input *f)
 	       fnmatch("*/@(node_modules|site-packages|vendor)/*", rest, FNM_EXTMATCH) != 0;
 }
 
-/* Heap, or NULL. */
+/* Returns why this piece of a file makes the file a secret, as text that the caller frees; or NULL. */
 static char *reason_by_content(struct secrets *values, const struct buf *piece, bool is_own)
 {
 	const struct secret *x = secrets_within(values, piece->data, piece->len);
@@ -105,7 +112,10 @@ static void learn_values(struct run_secrets *s, const struct inputs *in, const s
 	close_keeping_errno(fd);
 }
 
-/* The run may have printed the values of a file that is left out. */
+/*
+ * Returns the input's origin. Unless that is the project or an installation, also adds values from the file to
+ * s->values, because the run may have printed the values of a file that is left out.
+ */
 static enum origin learn_origin(struct run_secrets *s, struct origins *o, const struct input *f, struct buf *piece)
 {
 	const int fd = open_input(&o->inputs, f);
@@ -126,7 +136,10 @@ static enum origin learn_origin(struct run_secrets *s, struct origins *o, const 
 	return origin;
 }
 
-/* A replay needs the paths and files that such a value is part of, so the user must know where it stays. */
+/*
+ * Adds a warning for each distinctive value that was passed to the run and occurs in `text`. Such a value stays in the
+ * archive, because a replay needs the paths and files that contain it. `where` names the text.
+ */
 static void note_passed(struct run_secrets *s, const struct buf *text, const char *where)
 {
 	for (size_t i = 0; i < s->values.n; i++) {
@@ -138,6 +151,7 @@ static void note_passed(struct run_secrets *s, const struct buf *text, const cha
 	}
 }
 
+/* Adds the input to s->files, with the reason, if a public archive must leave it out. */
 static void check_input(struct run_secrets *s, const struct inputs *in, struct input *f, enum origin origin,
 			struct buf *piece)
 {
@@ -165,7 +179,10 @@ static bool has_content(const struct input *f)
 	return input_needs_content(f) && f->has_digest && f->size;
 }
 
-/* Fills one element for each input. Plain pack keeps every file, so it does not ask. */
+/*
+ * Stores the origin of each input in found[]. Without -public or -mask every file is kept, so all count as
+ * ORIGIN_PROJECT. Returns 0, or -1 with *e.
+ */
 static int find_origins(struct run_secrets *s, const struct inputs *in, const struct pack_options *options,
 			enum origin *found, struct err *e)
 {
@@ -198,6 +215,7 @@ int run_secrets_find(struct run_secrets *s, struct stored_run *r, const struct p
 	free(path);
 	if (!s->header)
 		return err_set(e, 0, "cannot read %s/run.json", r->dir);
+	/* Collect secret values from run.json, the images' settings, and small files of credentials. */
 	all = json_pack("[{s:O*}, O, o*]", "environment", json_object_get(s->header, "environment"), s->header,
 			input_roots_json(in));
 	secrets_collect(&s->values, all, in->checkout ? in->checkout : ".");
@@ -208,10 +226,12 @@ int run_secrets_find(struct run_secrets *s, struct stored_run *r, const struct p
 	origins = xcalloc(in->n + 1, sizeof *origins);
 	rc = find_origins(s, in, o, origins, e);
 	secrets_add_passed(&s->values, s->header, o->is_public || o->mask ? PASSED_ALL : PASSED_RANDOM);
+	/* Exempt the values that -env declares harmless. */
 	for (size_t i = 0; !rc && i < harmless->n; i++)
 		if (!secrets_keep(&s->values, harmless->v[i]))
 			rc = err_set(e, 0, "-env %s: the run has no such secret; simrun pack names them",
 				     harmless->v[i]);
+	/* Decide for each input file whether it must be left out. */
 	for (size_t i = 0; !rc && i < in->n; i++)
 		if (has_content(in->v[i]))
 			check_input(s, in, in->v[i], origins[i], &piece);
@@ -244,7 +264,7 @@ static int write_text(const char *dir, const char *name, const struct buf *text,
 	return rc;
 }
 
-/* -html takes any name. */
+/* Returns whether the file is an HTML page, by its name or by its first bytes, because -html accepts any file name. */
 static bool is_page(const char *name, const struct buf *text)
 {
 	static const char start[] = "<!doctype html>";
@@ -253,7 +273,10 @@ static bool is_page(const char *name, const struct buf *text)
 	       (text->len && !strncmp(text->data, start, strlen(start)));
 }
 
-/* A pin stops working with stars for a passed name of its program, test or node. */
+/*
+ * Masks the secrets in `text`, and returns whether it has changed. In a pin file, values that are only presumed to be
+ * secret stay, because the pin would stop working without the names of its program, test or node.
+ */
 static bool mask_text(struct secrets *values, struct buf *text)
 {
 	static const char pin_start[] = "{\n  \"simrun_pin\":";
@@ -266,7 +289,10 @@ static bool mask_text(struct secrets *values, struct buf *text)
 	return changed;
 }
 
-/* A file that is masked in place keeps its mode, and is not touched if it has no secret. */
+/*
+ * Masks one file's `text`, and writes it below `to` unless that is NULL. Returns 0, or -1 with *e. A file that is
+ * masked in place keeps its mode, and is not touched if it has no secret.
+ */
 static int mask_file(struct run_secrets *s, const FTSENT *entry, const char *name, const char *to, struct buf *text,
 		     struct err *e)
 {
@@ -311,7 +337,10 @@ static int by_name(const FTSENT **a, const FTSENT **b)
 	return strcmp((*a)->fts_name, (*b)->fts_name);
 }
 
-/* Writes the masked files of `from` below `to`, unless that is NULL. `skipped` is a pattern of relative paths. */
+/*
+ * Masks the files below `from` and writes them below `to`. If `to` is NULL, only records what would be masked. Relative
+ * paths that match the pattern `skipped` are left out. Returns 0, or -1 with *e.
+ */
 static int mask_tree(struct run_secrets *s, char *from, const char *to, const char *skipped, struct err *e)
 {
 	FTS *tree = fts_open((char *[]){from, NULL}, FTS_PHYSICAL | FTS_NOCHDIR, by_name);
@@ -341,7 +370,10 @@ int run_secrets_mask(struct run_secrets *s, const char *dir, struct err *e)
 	return rc;
 }
 
-/* The run's own files can have any encoding, and a replay makes them again. */
+/*
+ * The entries of a run directory that are not copied with masking. run.json and inputs.json are written separately. The
+ * files that the run wrote can have any encoding, and a replay makes them again.
+ */
 static const char not_copied[] = "@(files|replay|run.json|" SUMMARY_PAGE_NAME "|" INPUTS_FILE ")";
 
 int run_secrets_inspect(struct run_secrets *s, const struct stored_run *r, struct err *e)
@@ -352,7 +384,10 @@ int run_secrets_inspect(struct run_secrets *s, const struct stored_run *r, struc
 	return mask_tree(s, r->dir, NULL, not_copied, e);
 }
 
-/* A program may have looked for a file that is named like its argument. */
+/*
+ * Returns false for a path that did not exist and contains a secret, so that it is left out of inputs.json. A program
+ * may have looked for a file that is named like its argument.
+ */
 static bool is_worth_recording(struct input *f, void *values)
 {
 	return f->mode || !secrets_within(values, f->path, strlen(f->path));
@@ -401,7 +436,8 @@ static int write_header(struct run_secrets *s, struct err *e)
 	text.data = json_dumps(header, JSON_INDENT(2));
 	ENSURE(text.data);
 	text.len = strlen(text.data);
-	secrets_mask_values(&s->values, &text); /* a command may quote one in a way that no placeholder can */
+	/* a command may quote a value in a way that no placeholder can express */
+	secrets_mask_values(&s->values, &text);
 	note_common(s, &text);
 	rc = write_text(s->copy.path, "run.json", &text, e);
 	buf_clear(&text);

@@ -15,7 +15,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Returns 0 or an errno. In a hook of Git, variables would select the repository and change what patterns mean. */
+/*
+ * Starts the program with the given standard output and error. Returns 0 or an errno. Some of Git's variables are
+ * removed, because within a Git hook they would select the repository and change what patterns mean.
+ */
 static int spawn(pid_t *pid, const char *const *argv, int out, int complaints)
 {
 	posix_spawn_file_actions_t actions;

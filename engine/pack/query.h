@@ -1,11 +1,14 @@
-/* Asks a program of the host, such as git. */
+/* Runs a program of the host, such as git, and captures its output. */
 #ifndef PACK_QUERY_H
 #define PACK_QUERY_H
 
 #include "base/buf.h"
 #include "base/err.h"
 
-/* Appends the output to *out. Returns 0, or -1 with the first line of the program's complaint in *e. */
+/*
+ * Runs `argv` and appends its standard output to *out. Returns 0, or -1 with the first line of its standard error in
+ * *e.
+ */
 int pack_query(const char *const *argv, struct buf *out, struct err *e);
 
 #endif

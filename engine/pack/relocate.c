@@ -12,7 +12,10 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-/* A run without -at of its own was started in that directory, so its relative disk patterns begin there. */
+/*
+ * Makes guests see the working directory at the path `directory`. A run that had no -at of its own was started there,
+ * so its relative disk patterns begin there too.
+ */
 static void start_at(struct run_config *cfg, const char *directory)
 {
 	cfg->patterns_follow_at |= !cfg->at;
@@ -21,7 +24,10 @@ static void start_at(struct run_config *cfg, const char *directory)
 
 enum { CHANGES_SHOWN = 3 };
 
-/* Shows the current directory, in the host's own tree, at the recorded path. */
+/*
+ * Makes guests see `checkout` at the path at which the run was recorded, without a mirror. The hidden paths are hidden
+ * in the checkout too.
+ */
 static void show_at_recorded_path(struct run_options *o, const struct rundir_record *rec, const char *checkout)
 {
 	const size_t n = o->hidden.n;
@@ -41,6 +47,7 @@ static void show_at_recorded_path(struct run_options *o, const struct rundir_rec
 	o->cfg.hidden = (const char *const *)o->hidden.v;
 }
 
+/* Enters the directory of a run that has no inputs.json, or else its project. Returns 0, or -1 with *e. */
 static int relocate_unrecorded(const struct stored_run *r, struct run_options *o, const struct rundir_record *rec,
 			       struct buf *notes, struct err *e)
 {
@@ -102,7 +109,10 @@ static void note_machine(const struct inputs *in, struct buf *notes)
 	buf_clear(&extra);
 }
 
-/* With the same extensions, programs still see other caches and another vendor. */
+/*
+ * Adds a note if this processor is another model with the same extensions. Programs then still see other caches or
+ * another vendor.
+ */
 static void note_processor_model(const struct inputs *in, struct buf *notes)
 {
 	struct buf then = {0}, now = {0};
@@ -124,7 +134,10 @@ static void note_sandbox(enum sandbox_kind recorded, struct buf *notes)
 					: "the run was made with namespaces; this is the plain sandbox\n");
 }
 
-/* Keeps what is known to be as recorded. The sandbox takes everything else from the host when a guest asks for it. */
+/*
+ * Returns whether the input is known to be as recorded, and so stays in the mirror. The sandbox takes everything else
+ * from the host when a guest asks for it. A directory that stays loses its recorded listing.
+ */
 static bool is_unchanged(struct input *f, void *ctx)
 {
 	const struct inputs *in = ctx;
@@ -145,7 +158,10 @@ static bool is_unchanged(struct input *f, void *ctx)
 	return f->stored || f->text || f->simrun || (f->use >= INPUT_READ && !input_needs_content(f));
 }
 
-/* A fix may be among these changes, so they are named, the user's own first. */
+/*
+ * Adds notes that name the changes on this machine that the mirror hides from guests, those of the user's own files
+ * first. The user's fix may be among them.
+ */
 static void note_overridden(const struct inputs *in, struct buf *notes)
 {
 	const struct input_changes *changes = &in->changes;
@@ -167,7 +183,7 @@ static void note_overridden(const struct inputs *in, struct buf *notes)
 		buf_addf(notes, "nor do they see %zu more such differences\n", changes->n - CHANGES_SHOWN);
 }
 
-/* Whether guests get the changes, and not the recorded state. */
+/* Returns whether guests get today's changed files instead of the recorded ones. */
 static bool shows_changes(const struct stored_run *r, const struct run_options *o)
 {
 	return stored_run_missing(r) || (o->inputs == INPUTS_CURRENT && r->inputs.changes.n && !r->inputs.archive);
@@ -193,12 +209,16 @@ static void use_mirror(struct stored_run *r, struct run_options *o, struct buf *
 	start_at(&o->cfg, in->cwd);
 }
 
-/* The plain sandbox does not show the host's mounts. */
+/*
+ * Returns whether this machine's sandbox is of another kind than the recorded one, or has other mounts. Mounts do not
+ * matter in the plain sandbox, which does not show the host's.
+ */
 static bool sandbox_differs(const struct inputs *in, const struct run_config *cfg, enum sandbox_kind recorded)
 {
 	return recorded != sandbox_in_use() || (recorded != SANDBOX_PLAIN && mounts_differ(in, cfg));
 }
 
+/* Returns whether guests need a mirror of the recorded files and attributes, because the host's own tree differs. */
 static bool needs_mirror(const struct stored_run *r, const struct run_options *o, const struct rundir_record *rec)
 {
 	const struct inputs *in = &r->inputs;
@@ -212,7 +232,10 @@ static bool needs_mirror(const struct stored_run *r, const struct run_options *o
 		sandbox_differs(in, &o->cfg, rec->sandbox));
 }
 
-/* A user's model is native code that runs in simrun's own processes, where no sandbox confines it. */
+/*
+ * Refuses an archive that names a model's library, unless SIMRUN_TRUST_MODEL=1. Returns 0, or -1 with *e. Such a model
+ * is native code that runs in simrun's own processes, where no sandbox confines it.
+ */
 static int check_model(const struct inputs *in, const struct run_options *o, struct err *e)
 {
 	const char *model = o->scenario.judging.model, *trust = getenv("SIMRUN_TRUST_MODEL");
@@ -245,6 +268,10 @@ static bool only_system_has_changed(const struct stored_run *r)
 	return any;
 }
 
+/*
+ * Restores the recorded files from the input store with -inputs recorded, or by default if only system files have
+ * changed. Returns 0, or -1 with *e.
+ */
 static int restore_if_wanted(struct stored_run *r, const struct run_options *o, struct buf *notes, struct err *e)
 {
 	struct err why = {0};

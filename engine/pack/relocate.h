@@ -14,8 +14,9 @@
 #include "engine/rundir/rundir.h"
 
 /*
- * Changes to the checkout, and sets o->cfg.at and o->cfg.mirror where needed. Appends lines to `notes` that say what
- * is presented and what cannot be. `r` and `rec` must outlive the runs.
+ * Prepares `o` for replaying the stored run here: changes the current directory to the checkout, and sets o->cfg.at and
+ * o->cfg.mirror where needed. Appends lines to `notes` that say what guests will see as recorded, and what they cannot.
+ * Returns 0, or -1 with *e. `r` and `rec` must outlive the runs.
  */
 int relocate(struct stored_run *r, struct run_options *o, const struct rundir_record *rec, struct buf *notes,
 	     struct err *e);

@@ -42,7 +42,10 @@ static int open_archive(struct stored_run *r, const char *archive, struct err *e
 	return rc < 0 ? -1 : withheld_supply(r, e);
 }
 
-/* The run was derived from an archive, which has its contents. The two may have moved together. */
+/*
+ * Takes the inputs' contents from the archive that this run was derived from. Returns 0, or -1 with *e. The archive is
+ * first looked for beside the run directory, because the two may have moved together.
+ */
 static int borrow_contents(struct stored_run *r, struct err *e)
 {
 	const char *name = strrchr(r->inputs.archive, '/');
@@ -108,7 +111,9 @@ char *stored_run_project(const struct stored_run *r)
 	return last ? xstrndup(r->dir, MAX((size_t)(last - r->dir), 1)) : NULL;
 }
 
-/* How many of the files that the run used in its own directory are in `dir`; -1 if that cannot be entered. */
+/*
+ * Returns how many of the files and images from the run's own directory exist in `dir`; -1 if `dir` cannot be entered.
+ */
 static long files_in(const struct inputs *in, const char *dir)
 {
 	long found = 0;
@@ -135,7 +140,11 @@ static long files_in(const struct inputs *in, const char *dir)
 	return found;
 }
 
-/* A later candidate wins only if it has more of the files. The recorded directory wins if none has any. */
+/*
+ * Returns the directory that has the most of the run's files, which the caller frees; or NULL. The candidates are the
+ * run's project, the recorded directory and the current one, and ties go to the earlier. If none has any file, the
+ * recorded directory wins.
+ */
 static char *find_checkout(const struct stored_run *r)
 {
 	char *project = stored_run_project(r), *cwd = getcwd(NULL, 0), *found;
@@ -182,7 +191,7 @@ static bool wants_copy(const struct input *f)
 	return input_needs_content(f) && !f->stored && !f->unstable;
 }
 
-/* Closes `fd`. */
+/* Appends the content of `fd` to inputs.store as that of `f`, and closes `fd`. Returns 0, or -1 with *e. */
 static int take_content(struct stored_run *r, struct input *f, int fd, struct err *e)
 {
 	struct inputs *in = &r->inputs;
@@ -235,7 +244,10 @@ static void restore_images(struct inputs *in)
 	}
 }
 
-/* The target of a link is in the record itself. */
+/*
+ * Returns whether the recorded content of `path` is still available, in an image or in the input store. A symbolic link
+ * always is, because inputs.json has its target.
+ */
 static bool can_restore(const struct stored_run *r, const char *path)
 {
 	const struct input_root *root = stored_run_image_of(r, path);

@@ -17,25 +17,33 @@ struct stored_run {
 	struct buf notes;          /* a line for each thing that the archive lacks */
 };
 
-/* Whether a word of the command line names an archive and not a run directory. */
+/* Returns whether a command-line argument names an archive, as opposed to a run directory. */
 bool stored_run_is_archive(const char *word);
-/* Reads inputs.json, and the archive if there is one. Close the run in either case. */
+/*
+ * Opens a run directory, or unpacks an archive, and reads its inputs.json. Returns 0, or -1 with *e. Call
+ * stored_run_close() in either case.
+ */
 int stored_run_open(struct stored_run *r, const char *dir_or_archive, struct err *e);
 void stored_run_close(struct stored_run *r);
 
-/* The directory that holds the run's .simrun, if the run is in one. Heap, or NULL. */
+/* Returns the directory whose .simrun contains the run, which the caller frees; or NULL if the run is in no .simrun. */
 char *stored_run_project(const struct stored_run *r);
 /* Finds the checkout, and compares the inputs that no archive provides with the host's files. */
 void stored_run_compare(struct stored_run *r);
-/* How many of the first changes mean that the recorded content is not available. */
+/*
+ * Returns the number of changed inputs whose recorded content is not available. They are the first in inputs.changes.
+ */
 size_t stored_run_missing(const struct stored_run *r);
-/* The first of those that the input store cannot undo, or NULL. */
+/* Returns the first missing input that neither the input store nor a stored image can restore, or NULL. */
 const struct input_change *stored_run_first_lost(const struct stored_run *r);
 /* Returns the root whose image has the name `path`, or that holds this file. NULL if there is none. */
 const struct input_root *stored_run_image_of(const struct stored_run *r, const char *path);
-/* Copies the changed contents from the input store into inputs.store. Afterwards nothing is missing. */
+/*
+ * Restores the recorded content of all missing inputs: files from the input store into inputs.store, and images by
+ * their id. Returns 0, or -1 with *e if one is lost.
+ */
 int stored_run_restore(struct stored_run *r, struct err *e);
-/* Copies the unchanged contents from the host into inputs.store. */
+/* Copies the contents of the unchanged inputs from the host into inputs.store. Returns 0, or -1 with *e. */
 int stored_run_collect(struct stored_run *r, struct err *e);
 
 #endif

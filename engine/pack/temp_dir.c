@@ -13,6 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+/* The keeper process: waits until the pipe is closed, and then removes the directory. */
 _Noreturn static void keep(const char *path, int lifeline)
 {
 	char byte;
@@ -40,7 +41,7 @@ int temp_dir_create(struct temp_dir *t, struct err *e)
 		free(path);
 		return -1;
 	}
-	/* A child without an exit signal is not among those that a sweep waits for. */
+	/* The keeper has no exit signal, so a sweep that waits for its children does not see it. */
 	*t = (struct temp_dir){path, (pid_t)syscall(SYS_clone, 0, 0, 0, 0, 0), ends[1]};
 	if (!t->keeper)
 		keep(path, ends[0]);

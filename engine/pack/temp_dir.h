@@ -8,12 +8,12 @@
 
 struct temp_dir {
 	char *path;   /* absolute; NULL: none */
-	pid_t keeper; /* removes the directory */
-	int lifeline; /* when this descriptor is closed */
+	pid_t keeper; /* a child process that removes the directory if this process dies */
+	int lifeline; /* the write end of a pipe; the keeper acts when it is closed */
 };
 
 int temp_dir_create(struct temp_dir *t, struct err *e);
-/* Does nothing if there is none. */
+/* Removes the directory and ends its keeper. Does nothing if *t has no directory. */
 void temp_dir_remove(struct temp_dir *t);
 
 #endif

@@ -27,7 +27,7 @@ static uint64_t stem_key(const char *path)
 	return XXH3_64bits(name, *name ? 1 + strcspn(name + 1, ".") : 0);
 }
 
-/* The nearest directory at or above `path` that has a .git. Heap, or NULL. */
+/* Returns the nearest directory at or above `path` that has a .git, which the caller frees; or NULL. */
 static char *repository_of(const char *path)
 {
 	char *dir = xstrdup(path);
@@ -47,8 +47,8 @@ static char *repository_of(const char *path)
 	return NULL;
 }
 
-/* Takes `path`. */
-static void note(struct tracked *t, char *path, enum tracking state)
+/* Records the state of a file, and takes ownership of `path`. If the file is listed twice, TRACKED_BUT_CHANGED wins. */
+static void record_state(struct tracked *t, char *path, enum tracking state)
 {
 	struct entry *x = map_get(&t->by_path, path_key(path));
 
@@ -63,8 +63,12 @@ static void note(struct tracked *t, char *path, enum tracking state)
 	map_put(&t->by_stem, stem_key(path), x);
 }
 
-/* Each line of git ls-files -v has a tag. "H" is an ordinary file, which is listed again as "C" if it is modified. */
-static int list(struct tracked *t, const char *top, const char *first, const char *second, enum tracking state)
+/*
+ * Records the repository's files that match the two pathspecs, which may be NULL. Unmodified files get `state`, and the
+ * others TRACKED_BUT_CHANGED. Returns 0 or -1. In the output of git ls-files -v, the tag "H" marks an ordinary file,
+ * which is listed again as "C" if it is modified.
+ */
+static int list_files(struct tracked *t, const char *top, const char *first, const char *second, enum tracking state)
 {
 	const char *const argv[] = {"git", "-C",  top,    "-c", "core.fsmonitor=", "ls-files", "-zvcm",
 				    "--",  first, second, NULL};
@@ -72,7 +76,8 @@ static int list(struct tracked *t, const char *top, const char *first, const cha
 	const int rc = pack_query(argv, &out, &t->error);
 
 	for (size_t at = 0; !rc && at + 2 < out.len; at += strlen(out.data + at) + 1)
-		note(t, input_path_join(top, out.data + at + 2), out.data[at] == 'H' ? state : TRACKED_BUT_CHANGED);
+		record_state(t, input_path_join(top, out.data + at + 2),
+			     out.data[at] == 'H' ? state : TRACKED_BUT_CHANGED);
 	buf_clear(&out);
 	return rc;
 }
@@ -94,14 +99,17 @@ static void list_ignored(struct tracked *t, const char *top)
 	buf_clear(&out);
 }
 
-/* With a filter such as git-crypt, the repository has only the encrypted file. */
+/*
+ * Records the tracked and ignored files of a repository, unless that has been done. A file with a filter other than LFS
+ * counts as changed, because with a filter such as git-crypt the repository has only the encrypted file.
+ */
 static void add_repository(struct tracked *t, const char *top)
 {
 	if (strvec_has(&t->repositories, top))
 		return;
 	strvec_add(&t->repositories, top);
-	if (!list(t, top, ":(exclude,attr:!filter)", ":(exclude,attr:filter=lfs)", TRACKED_BUT_CHANGED))
-		list(t, top, NULL, NULL, TRACKED);
+	if (!list_files(t, top, ":(exclude,attr:!filter)", ":(exclude,attr:filter=lfs)", TRACKED_BUT_CHANGED))
+		list_files(t, top, NULL, NULL, TRACKED);
 	list_ignored(t, top);
 }
 

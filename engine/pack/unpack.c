@@ -31,7 +31,10 @@ struct unpacker {
 	struct err *e;
 };
 
-/* 1: a regular file. 0: the end. */
+/*
+ * Reads the next member's name and size. Returns 1, 0 at the end of the archive, or -1 for an error or a member that is
+ * no regular file.
+ */
 static int next_member(struct unpacker *u, const char **name, int64_t *size)
 {
 	struct archive_entry *entry;
@@ -105,8 +108,11 @@ static int read_announced(struct unpacker *u, struct input *f, int64_t size, int
 	return digest == f->digest ? 0 : err_set(u->e, 0, "%.200s has the wrong digest", f->path);
 }
 
-/* Sizes are checked before the data is read, so a bomb is refused without being expanded. */
-static int announce(struct unpacker *u, int64_t size)
+/*
+ * Adds `size` to the total that the archive will expand to. Returns 0, or -1 if that exceeds the limit. Sizes are
+ * checked before the data is read, so a decompression bomb is refused without being expanded.
+ */
+static int add_announced_size(struct unpacker *u, int64_t size)
 {
 	if (size <= u->limit - u->announced) {
 		u->announced += size;
@@ -144,7 +150,7 @@ static int announce_run_file(struct unpacker *u, json_t *j)
 
 		f->size = size;
 		f->digest = strtoull(digest, NULL, 16);
-		rc = announce(u, size);
+		rc = add_announced_size(u, size);
 	}
 	free(name);
 	free(path);
@@ -194,7 +200,7 @@ static int parse_inputs(struct unpacker *u, const struct buf *text)
 	for (size_t i = 0; i < u->in->n; i++) {
 		const struct input *f = u->in->v[i];
 
-		if (announce(u, is_member(f) ? f->size : f->simrun ? SIMRUN_BYTES : 0) < 0)
+		if (add_announced_size(u, is_member(f) ? f->size : f->simrun ? SIMRUN_BYTES : 0) < 0)
 			return -1;
 	}
 	needed = u->announced;

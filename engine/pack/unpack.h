@@ -8,8 +8,8 @@
 #include "run/host_files/record.h"
 
 /*
- * Fills *in, with the contents in in->store. `run_dir` is a descriptor of an empty directory that gets the top-level
- * files of the run directory, or -1. On failure *in is cleared.
+ * Reads the archive into *in, with the files' contents in in->store. `run_dir` is a descriptor of an empty directory
+ * that gets the top-level files of the run directory, or -1. Returns 0, or -1 with *e and *in cleared.
  */
 int unpack(const char *archive, int run_dir, struct inputs *in, struct err *e);
 

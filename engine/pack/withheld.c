@@ -25,7 +25,10 @@ static void note(struct stored_run *r, const char *what, const char *consequence
 	buf_addf(&r->notes, "; %s\n", consequence);
 }
 
-/* A stand-in has the value's length, so that addresses on the stack stay the same. */
+/*
+ * Adds NAME=VALUE for a withheld variable to `values`. The value comes from the user's environment, or else is a
+ * stand-in of the original length, so that addresses on the stack stay the same.
+ */
 static void supply_variable(struct stored_run *r, const char *name, size_t length, struct strvec *values)
 {
 	char *value = secret_from_environment(name);
@@ -54,7 +57,10 @@ static int open_local(const struct inputs *in, const char *path, int64_t room)
 	return fd;
 }
 
-/* The sandbox would take it from there in any case, like every file that an archive lacks. */
+/*
+ * Opens this machine's file at the recorded path itself, instead of in the checkout. Returns -1 if there is none. The
+ * sandbox would take it from there in any case, like every file that an archive lacks.
+ */
 static int open_at_recorded_path(const struct inputs *in, const char *path, int64_t room)
 {
 	struct inputs unmoved = *in;

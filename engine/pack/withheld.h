@@ -4,7 +4,10 @@
 
 #include "engine/pack/stored_run.h"
 
-/* Rewrites the unpacked run.json, adds files to r->inputs, and says so in r->notes. Returns 0, or -1 with *e. */
+/*
+ * Fills in the withheld variables and files: rewrites the unpacked run.json, adds files to r->inputs, and describes
+ * each in r->notes. Returns 0, or -1 with *e.
+ */
 int withheld_supply(struct stored_run *r, struct err *e);
 
 #endif
