@@ -35,7 +35,10 @@ static void say(struct copier *c, const char *before, const char *path, const ch
 	buf_clear(&line);
 }
 
-/* Hides dir/name, of which `name` has n bytes. A sweep's destination is hidden as a whole. */
+/*
+ * Adds dir/name to the header's list "hidden", so that a replay does not see it. `name` has n bytes. Does nothing in a
+ * sweep, whose destination is hidden as a whole.
+ */
 static void hide_from_replay(struct copier *c, const char *dir, const char *name, size_t n)
 {
 	char *real = c->many ? NULL : realpath(dir, NULL), *path;

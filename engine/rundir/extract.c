@@ -11,13 +11,19 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* The owner can read and remove every copy, nobody else can write it, and no special bit is set. */
+/*
+ * Returns the mode for a copy on the host: the owner can read and write it, no one else can write it, and no special
+ * bit is set.
+ */
 static mode_t safe_mode(mode_t mode)
 {
 	return (mode & 0755) | (S_ISDIR(mode) ? 0700 : 0600);
 }
 
-/* The file gets its name only when it is complete, where the file system allows that. */
+/*
+ * Creates the file `name` in `dir` with the entry's content. Returns 0, or -1 with errno. Where the file system has
+ * O_TMPFILE, the file gets its name only when it is complete.
+ */
 static int make_file(struct file_reader *r, const struct file_entry *f, int dir, const char *name)
 {
 	int fd = openat(dir, ".", O_TMPFILE | O_WRONLY | O_CLOEXEC, safe_mode(f->mode)), rc;
@@ -52,7 +58,10 @@ static int replace(struct file_reader *r, const struct file_entry *f, int dir, c
 	return -1;
 }
 
-/* Creates one component. Returns a descriptor of a directory, 0 for anything else, or -1. */
+/*
+ * Creates one component of a path, and sets *is_new if it did not exist. Returns an open descriptor for a directory, 0
+ * for anything else, or -1 with errno.
+ */
 static int make_component(struct file_reader *r, const struct file_entry *f, int dir, const char *name, bool *is_new)
 {
 	struct stat st;

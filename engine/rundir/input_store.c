@@ -25,10 +25,10 @@ enum { DIGITS = 16, LOCK_TRIES = 1000, LOCK_PAUSE_US = 20000, SHARE_OF_FREE_SPAC
 struct store {
 	const char *parent;
 	char *path;
-	int dir;       /* locked */
+	int dir;       /* a descriptor of the store, which holds the lock */
 	bool was_full; /* trim() then only adds up the sizes */
 	bool trimmed;
-	uint64_t bytes; /* once it is trimmed */
+	uint64_t bytes; /* the total size of the copies; valid once `trimmed` is set */
 };
 
 struct copy_name {
@@ -50,7 +50,10 @@ static char *store_path(const char *parent, uid_t user)
 	return xasprintf("%s/.inputs-%u", parent, user);
 }
 
-/* A copy of .simrun may have lost the mode. */
+/*
+ * Opens a directory that must belong to the user, and makes its mode private again, which a copy of .simrun may have
+ * lost. Returns the descriptor, or -1 with errno.
+ */
 static int open_private(const char *path)
 {
 	const int dir = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
@@ -63,7 +66,10 @@ static int open_private(const char *path)
 	return -1;
 }
 
-/* The holder of the lock may be suspended, or may remove the directory. Call store_unlock() in either case. */
+/*
+ * Opens and locks the user's input store in `parent`. Returns 0, or -1 with errno; call store_unlock() in either case.
+ * It tries again for a limited time, because the lock's holder may be suspended, or may remove the directory.
+ */
 static int store_lock(struct store *s, const char *parent, bool create)
 {
 	*s = (struct store){.parent = parent, .path = store_path(parent, geteuid()), .dir = -1};
@@ -98,7 +104,10 @@ static void store_unlock(struct store *s)
 
 /* ---- removing ---- */
 
-/* Searches the text, because parsing the records of a large sweep would take seconds. */
+/*
+ * Removes from `unused` every digest that the run's inputs.json mentions. It searches the text, because parsing the
+ * JSON of all runs of a large sweep would take seconds.
+ */
 static void drop_digests_of(struct map *unused, int parent, const char *run)
 {
 	static const char key[] = "\"xxh3\"";
@@ -122,6 +131,7 @@ static int is_copy(const struct dirent *entry)
 	return strspn(entry->d_name, "0123456789abcdef") == DIGITS && !entry->d_name[DIGITS];
 }
 
+/* Deletes the copies that no run directory needs, and adds up the sizes of the others in s->bytes. */
 static void trim(struct store *s)
 {
 	struct dirent **copies = NULL;
@@ -161,7 +171,10 @@ void input_store_trim(const char *parent)
 
 /* ---- adding ---- */
 
-/* People pass .simrun on, so a private file from outside the project, such as a key, stays out of it. */
+/*
+ * Returns whether the file is private and outside the project, like a key. Such a file stays out of the store, because
+ * people pass .simrun on to others.
+ */
 bool input_is_private_elsewhere(const struct inputs *in, const struct input *f)
 {
 	const bool has_project = in->cwd[1] && !(in->home && input_path_below(in->home, in->directory));
@@ -185,7 +198,10 @@ static bool lacks(const struct store *s, const struct inputs *in, const struct i
 	return fstatat(s->dir, name_of(f).text, &st, AT_SYMLINK_NOFOLLOW) < 0 || st.st_size != f->size;
 }
 
-/* Run directories need the disk more than the store does. */
+/*
+ * Returns 0 if the store can take `size` more bytes, or -1 with *e. Besides `limit`, the store may use only a share of
+ * the free space, because run directories need the disk more.
+ */
 static int check_room(struct store *s, uint64_t size, uint64_t limit, struct err *e)
 {
 	struct rlimit file_size;
@@ -203,7 +219,7 @@ static int check_room(struct store *s, uint64_t size, uint64_t limit, struct err
 	return 0;
 }
 
-/* A file that has changed since the run is left out. */
+/* Copies one input from the host into the store, unless it has changed since the run. Returns 0, or -1 with *e. */
 static int add(struct store *s, const struct inputs *in, const struct input *f, struct err *e)
 {
 	const struct copy_name name = name_of(f);
@@ -222,7 +238,10 @@ static int add(struct store *s, const struct inputs *in, const struct input *f, 
 	return rc < 0 ? err_set(e, errno, "cannot write to %s", s->path) : 0;
 }
 
-/* System files come first, because the user cannot build them again. */
+/*
+ * Copies the inputs that the store lacks, as far as they fit. Returns 0, or -1 with *e. System files come first,
+ * because the user cannot build them again.
+ */
 static int add_all(struct store *s, const struct inputs *in, uint64_t limit, struct err *e)
 {
 	int rc = 0;
@@ -263,7 +282,10 @@ int input_store_keep(const char *run_dir, uint64_t limit, bool was_full, struct 
 
 /* ---- reading ---- */
 
-/* A power loss can damage a copy. It is removed, so that a later run stores the file again. */
+/*
+ * Opens the copy of `f` in the user's store below base/relative. Returns -1 if it is missing or has the wrong content.
+ * A copy with the wrong digest, as after a power loss, is removed, so that a later run stores the file again.
+ */
 static int open_copy(const char *base, const char *relative, uid_t user, const struct input *f)
 {
 	char *parent = input_path_join(base, relative), *path = store_path(parent, user);

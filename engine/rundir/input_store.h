@@ -17,11 +17,17 @@
  * `was_full` skips the search for unused copies, which reads every run directory.
  */
 int input_store_keep(const char *run_dir, uint64_t limit, bool was_full, struct err *e);
-/* Whether the file is outside the project, was not executed, and other users cannot read it. It gets no copy. */
+/*
+ * Returns whether the file is outside the project, was not executed, and is unreadable for other users. The input store
+ * keeps no copy of such a file.
+ */
 bool input_is_private_elsewhere(const struct inputs *in, const struct input *f);
-/* Opens the copy of `f` beside the run directory or in in->checkout. -1 if there is none with the recorded content. */
+/*
+ * Opens the stored copy of `f`, in the input store beside the run directory or in that of in->checkout. Returns -1 if
+ * there is no copy with the recorded content.
+ */
 int input_store_open(const char *run_dir, const struct inputs *in, const struct input *f);
-/* Whether the user who recorded the run has a store beside it that belongs to another user. It is not entered. */
+/* Returns whether the input store of the user who recorded the run belongs to someone other than the current user. */
 bool input_store_is_foreign(const char *run_dir, const struct inputs *in);
 /* Removes the copies that no run directory in `parent` needs, and the store if that leaves it empty. */
 void input_store_trim(const char *parent);

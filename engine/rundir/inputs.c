@@ -75,12 +75,16 @@ int inputs_load(const char *run_dir, struct inputs *in, struct err *e)
 
 /* ---- comparing ---- */
 
-/* In a user namespace, an ordinary user's guests see every other owner as one. */
+/*
+ * Returns whether a recorded user or group id matches the host's. `own` is the id of the user who made the run. In a
+ * user namespace, an ordinary user's guests see all other owners as OVERFLOW_ID.
+ */
 static bool same_id(const struct inputs *in, uint32_t recorded, uint32_t host, uint32_t own)
 {
 	return recorded == host || (in->uid && host != own && recorded == OVERFLOW_ID);
 }
 
+/* Returns whether the file's modification time or owner differs from the recorded one. */
 static bool has_drifted(const struct inputs *in, const struct input *f, const struct stat *st)
 {
 	const bool owner_is_shown = in->uid && node_root_length(f->path);
@@ -131,7 +135,7 @@ static void compare_link(struct inputs *in, const struct input *f, int fd)
 	free(target);
 }
 
-/* `fd` and `st` are the host's file, which has the recorded type. */
+/* Compares an input with the host's file of the same type, given as `fd` and `st`, and records any change in *in. */
 static void compare_existing(struct inputs *in, const struct input *f, int fd, const struct stat *st)
 {
 	const size_t before = in->changes.n;
@@ -152,7 +156,10 @@ static void compare_existing(struct inputs *in, const struct input *f, int fd, c
 	in->drifted += in->changes.n == before && has_drifted(in, f, st);
 }
 
-/* The sandbox makes the directories that lead to the working directory, one library, and NODE_ROOTS. */
+/*
+ * Returns whether the sandbox creates this path itself: a directory that leads to the working directory, the library
+ * VOIDSTAR_NAME, or NODE_ROOTS.
+ */
 static bool is_provided(const struct inputs *in, const struct input *f)
 {
 	return input_path_below(in->cwd, f->path) || !strcmp(f->path, VOIDSTAR_DIR "/" VOIDSTAR_NAME) ||
@@ -209,7 +216,10 @@ static void compare_images(struct inputs *in)
 	}
 }
 
-/* The image is named instead of each of its files. */
+/*
+ * Returns whether the file belongs to an image that this machine lacks. The image is then reported once, instead of
+ * each of its files.
+ */
 static bool lacks_image(const struct inputs *in, const struct input *f)
 {
 	const struct input_root *r = input_root_at(in, f->path);
@@ -273,7 +283,7 @@ static bool is_below_system_directory(const char *path)
 	return false;
 }
 
-/* A run that starts in the root directory has no project. */
+/* Returns whether `path` is below `project`. A run that starts in the root directory has no project. */
 static bool is_in_project(const char *path, const char *project)
 {
 	return project[1] && input_path_below(path, project);

@@ -1,4 +1,4 @@
-/* inputs.json of a run directory: taking it after a run, and comparing it with the host's files of today. */
+/* Creates a run directory's inputs.json after a run, and compares it with the files that the host has today. */
 #ifndef SWEEP_INPUTS_H
 #define SWEEP_INPUTS_H
 
@@ -9,15 +9,21 @@
 
 /* How a stored run's inputs compare with what its guests get on this machine. */
 struct inputs_state {
-	bool as_recorded;       /* they get the recorded files */
-	bool restorable;        /* they do not, but would with -inputs recorded */
+	bool as_recorded;       /* guests get the recorded files */
+	bool restorable;        /* guests do not get them, but would with -inputs recorded */
 	struct buf machine;     /* a line for each difference of the processor and the kernel */
 	struct strvec withheld; /* what pack -public has left out: paths, and $NAME for a value */
 };
 
-/* Turns res->accesses into res->inputs, the text of inputs.json. It inspects a fresh sandbox in a child process. */
+/*
+ * Describes the files in res->accesses, and stores that in res->inputs as the text of inputs.json. A child process
+ * inspects the files in a fresh sandbox. Returns 0, or -1 with *e.
+ */
 int inputs_take(run_fn *run, const struct run_config *cfg, struct run_result *res, struct err *e);
-/* 1: loaded. 0: the run directory has no inputs.json, like those of 0.1.0. -1: it is damaged. */
+/*
+ * Reads the run directory's inputs.json into *in. Returns 1, 0 if there is no such file (as in runs of 0.1.0), or -1
+ * with *e if it is damaged.
+ */
 int inputs_load(const char *run_dir, struct inputs *in, struct err *e);
 
 /*
@@ -28,9 +34,14 @@ int inputs_load(const char *run_dir, struct inputs *in, struct err *e);
 int inputs_changed(const char *run_dir, const struct run_config *cfg, struct input_changes *out, struct err *e);
 /* Compares every entry with the host's file, and fills in->changes and in->drifted. Set in->checkout first. */
 void inputs_compare(struct inputs *in);
-/* Whether the distribution's packages provide the path, and not the user's builds. */
+/*
+ * Returns whether the path is one that the distribution's packages provide, as opposed to the user's project or builds.
+ */
 bool inputs_is_system_path(const struct inputs *in, const char *path);
-/* Appends a line without its end, such as "/src/t.sh has changed". The path is escaped for terminals. */
+/*
+ * Appends a description of the change without a newline, such as "/src/t.sh has changed". The path is escaped for
+ * terminals.
+ */
 void input_change_describe(struct buf *out, const struct input_change *change);
 
 #endif

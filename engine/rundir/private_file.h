@@ -1,4 +1,7 @@
-/* A file that only the user may read, and that appears when it is whole, if the file system has O_TMPFILE. */
+/*
+ * Writes a file that only the user may read. If the file system has O_TMPFILE, the file appears only when it is
+ * complete.
+ */
 #ifndef RUNDIR_PRIVATE_FILE_H
 #define RUNDIR_PRIVATE_FILE_H
 
@@ -11,9 +14,12 @@ struct private_file {
 	bool named;
 };
 
-/* Both return 0, or -1 with errno. */
+/* Opens f->fd for writing a new private file that is to have `path`. Returns 0, or -1 with errno. */
 int private_file_create(struct private_file *f, int dir, const char *path);
-/* A whole file replaces what has its path; another is discarded. */
+/*
+ * Closes the file. If `whole`, it replaces whatever has its path; otherwise it is discarded. Returns 0, or -1 with
+ * errno.
+ */
 int private_file_close(struct private_file *f, bool whole);
 
 #endif

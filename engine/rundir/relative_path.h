@@ -2,7 +2,7 @@
 #ifndef RUNDIR_RELATIVE_PATH_H
 #define RUNDIR_RELATIVE_PATH_H
 
-/* The way from one absolute directory to another. Heap. */
+/* Returns the relative path from the absolute directory `from` to the absolute directory `to`. The caller frees it. */
 char *relative_path(const char *from, const char *to);
 
 #endif

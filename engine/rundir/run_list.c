@@ -29,7 +29,10 @@ static bool file_time(const char *dir, const char *name, struct timespec *time)
 	return found;
 }
 
-/* A run that was killed under -keep has only run.json. */
+/*
+ * Adds parent/name to the list if it is a directory with a run.json. result.json is optional, because a run that was
+ * killed under -keep has none.
+ */
 static void add_if_run(struct run_list *list, const char *parent, const char *name)
 {
 	struct listed_run run = {.path = xasprintf("%s/%s", parent, name)};
@@ -99,7 +102,7 @@ const char *run_list_newest(struct err *e)
 
 int run_list_remove(const struct listed_run *run, struct err *e)
 {
-	/* Under that name, the next command removes what a kill leaves. */
+	/* Rename the directory first. If this process is killed, the next command removes what has that name. */
 	char *doomed = unfinished_name(run->path);
 	int rc = 0;
 

@@ -17,17 +17,23 @@ struct run_list {
 	size_t n;
 };
 
-/* Returns 0, also if there is no such directory, or -1 with *e. */
+/* Fills *list with the run directories in .simrun. Returns 0, also if there is no .simrun, or -1 with *e. */
 int run_list_read(struct run_list *list, struct err *e);
 void run_list_clear(struct run_list *list);
-/* For a command that names no run: announces the newest and returns its path, which stays valid. NULL with *e. */
+/*
+ * Returns the path of the newest run directory, and prints a note that names it; this is for commands that were given
+ * no run. The path stays valid. Returns NULL with *e if there is none.
+ */
 const char *run_list_newest(struct err *e);
 /* Removes a run directory, whole or not at all. Returns 0, or -1 with *e. */
 int run_list_remove(const struct listed_run *run, struct err *e);
 
-/* For passing runs with an exception. Scripts take the directories in RUNDIR_PARENT itself for failures. */
+/*
+ * The directory for passing runs that had an exception. They are kept apart, because scripts take every directory in
+ * RUNDIR_PARENT itself for a failure.
+ */
 #define UNNOTICED_DIR RUNDIR_PARENT "/unnoticed"
-/* Removes all but the newest of those, as far as it can. */
+/* Removes all but the `kept` newest run directories in UNNOTICED_DIR, and ignores errors. */
 void run_list_trim_unnoticed(size_t kept);
 
 #endif

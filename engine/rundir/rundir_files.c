@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Entries that are not stored take no room in files/, so the list needs a bound of its own. */
+/* Limits the part of files.jsonl that lists files without a copy, which the limit on files/ does not cover. */
 enum { UNSTORED_LIST_BYTES = 4 << 20 };
 
 static const char *type_name(mode_t mode)

@@ -5,8 +5,8 @@
 struct files_request;
 
 /*
- * Writes both into `dir`, unless `files` is NULL or the run changed nothing. An error loses only these: it goes into
- * the list, or to standard error if the list cannot be written.
+ * Writes files/ and files.jsonl into `dir`, unless `files` is NULL or the run changed no file. An error does not fail
+ * the run directory: it is recorded in files.jsonl, or printed if that cannot be written.
  */
 void rundir_write_files(int dir, struct files_request *files);
 

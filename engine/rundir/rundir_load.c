@@ -33,7 +33,7 @@ char *rundir_find(const char *word)
 	return xstrdup(word);
 }
 
-/* Returns 1 with *out, 0 if there is no such file, or -1 with *e. */
+/* Parses the JSON file dir/name into *out. Returns 1, 0 if there is no such file, or -1 with *e. */
 static int load_json(const char *dir, const char *name, size_t flags, json_t **out, struct err *e)
 {
 	char *path = xasprintf("%s/%s", dir, name);
@@ -165,7 +165,10 @@ static int read_result(const json_t *j, struct rundir_record *rec, struct err *e
 	return 0;
 }
 
-/* Only the form: a replay chooses its faults from run.json, so it must not depend on what a search can edit. */
+/*
+ * Checks that plan.json has a list of faults, each with a kind. Returns 0, or -1 with *e. Only the form is checked: a
+ * replay takes its faults from run.json, and must not depend on a file that a search can edit.
+ */
 static int check_plan(const json_t *j, struct err *e)
 {
 	static const struct member_type types[] = {{"faults", JSON_ARRAY, true}, {0}};
@@ -180,8 +183,8 @@ static int check_plan(const json_t *j, struct err *e)
 }
 
 /*
- * These two files appear together. A run that was killed under -keep has neither, and there is nothing to compare its
- * replay with.
+ * Reads result.json into *rec, and checks plan.json. Returns 0, or -1 with *e. Both files may be absent, but not only
+ * one: a run that was killed under -keep has neither, and its replay is compared with nothing.
  */
 static int load_outcome(const char *dir, struct rundir_record *rec, struct err *e)
 {
@@ -200,7 +203,7 @@ static int load_outcome(const char *dir, struct rundir_record *rec, struct err *
 	return rc;
 }
 
-/* Runs of 0.1.0 have no such file. */
+/* Checks that inputs.json is undamaged. Returns 1, 0 if there is none (as in runs of 0.1.0), or -1 with *e. */
 static int check_inputs(const char *dir, struct err *e)
 {
 	struct inputs inputs = {0};
@@ -216,7 +219,7 @@ static int check_inputs(const char *dir, struct err *e)
 
 static char *no_program[] = {NULL};
 
-/* What the host has changed since then may make a replay another run. */
+/* Returns the modification time of run.json. Files that the host has changed since then may make a replay differ. */
 static struct timespec written_at(const char *dir)
 {
 	char *path = xasprintf("%s/run.json", dir);

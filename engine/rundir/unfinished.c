@@ -19,10 +19,13 @@
 
 #define PREFIX ".new-"
 
-/* Whether another host's process lives cannot be known. No run directory takes this long. */
+/*
+ * Another host's unfinished directory counts as stale after FOREIGN_STALE_S, because its process cannot be checked. No
+ * run directory takes that long to write.
+ */
 enum { FOREIGN_STALE_S = 24 * 3600, TAG_SIZE = 10 };
 
-/* Identifies the pid namespace in which a name's pid is valid. */
+/* Writes a tag that identifies this host and its pid namespace, within which the pid in a name is valid. */
 static void host_tag(char tag[TAG_SIZE])
 {
 	struct utsname host = {0};
@@ -42,7 +45,10 @@ char *unfinished_name(const char *path)
 	return xasprintf("%.*s" PREFIX "%d-%s%s", (int)(name - path), path, getpid(), name, tag);
 }
 
-/* A name without a tag is from release 0.1.0. */
+/*
+ * Returns whether the process that was writing this unfinished directory is gone. A name without a host's tag is from
+ * release 0.1.0, and counts as this host's.
+ */
 static bool is_stale(const char *path, const char *name)
 {
 	const char *theirs = strrchr(name, '@');

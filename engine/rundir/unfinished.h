@@ -2,9 +2,12 @@
 #ifndef SWEEP_UNFINISHED_H
 #define SWEEP_UNFINISHED_H
 
-/* ".new-PID-NAME@HOST", beside `path`. The caller frees it. */
+/*
+ * Returns the temporary name ".new-PID-NAME@HOST" for the run directory `path`, in the same parent. The caller frees
+ * it.
+ */
 char *unfinished_name(const char *path);
-/* Removes what killed processes have left in the directory. */
+/* Removes the unfinished run directories that killed processes have left in `parent`. */
 void unfinished_remove_stale(const char *parent);
 
 #endif
