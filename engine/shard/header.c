@@ -36,7 +36,10 @@ static json_t *named_files(const struct run_options *o)
 	return digests;
 }
 
-/* Only a digest, because the values may be secret. With -env-all, schedulers give each shard other values. */
+/*
+ * Returns a digest of the variables passed with -env; their values may be secret. With -env-all the digest is 0,
+ * because job schedulers give each shard different values.
+ */
 static json_t *passed_variables(const struct run_options *o)
 {
 	uint64_t digest = 0;

@@ -9,14 +9,22 @@
 
 enum { JOURNAL_FORMAT = 1 };
 
-/* An object that is equal for all shards of a sweep, wherever they run. Takes over `search`, which may be NULL. */
+/*
+ * Returns a JSON object that identifies the sweep. It is equal for all its shards, wherever they run. Takes ownership
+ * of `search`, which may be NULL.
+ */
 json_t *header_identity(const struct run_options *o, json_t *search);
-/* The digest of a regular file's contents, or NULL. */
+/*
+ * Returns the digest of a regular file's contents as a JSON string, or NULL if the file is unreadable or not regular.
+ */
 json_t *header_file_digest(const char *path);
-/* `catalog` has the properties that are known before any run. */
+/*
+ * Returns the options that a merged report depends on, as JSON. `catalog` has the properties that are known before any
+ * run.
+ */
 json_t *header_report_options(const struct run_options *o, const struct coverage *catalog);
 
-/* Options that are good only for a reporter. */
+/* Options restored from a journal. They suffice for a reporter, but not for making runs. */
 struct report_options {
 	struct run_options run;
 	struct strvec argv;
@@ -24,7 +32,7 @@ struct report_options {
 	struct properties catalog;
 };
 
-/* The reverse of header_report_options(). Clear *r also after an error. */
+/* Fills *r from the JSON of header_report_options(). Returns 0, or -1 with *e. Clear *r in either case. */
 int report_options_load(struct report_options *r, const json_t *j, struct err *e);
 void report_options_clear(struct report_options *r);
 

@@ -28,7 +28,7 @@ struct journal {
 	int error; /* errno of the first line that could not be written */
 	bool begun;
 	uint64_t attempt;
-	uint64_t states; /* of tests, so far */
+	uint64_t states; /* the number of tests' states written so far */
 	json_t *identity, *finds;
 	struct map programs; /* the hashes of the paths that were executed */
 	struct edges_seen edges;
@@ -92,7 +92,7 @@ const char *journal_directory(const struct journal *j)
 	return j->dir;
 }
 
-/* Takes over `line`. */
+/* Appends `line` to the journal and releases it. After the first error nothing more is written. */
 static void write_line(struct journal *j, json_t *line)
 {
 	char *text = json_dumps(line, JSON_COMPACT | JSON_PRESERVE_ORDER);
@@ -122,7 +122,10 @@ void journal_begin(struct journal *j, struct reporter *r)
 	buf_clear(&dir);
 }
 
-/* The host's files that the run has executed and no earlier one has. Those in the checkout have relative paths. */
+/*
+ * Returns an object that maps each program that this run executed, and no earlier run did, to its digest. Programs in
+ * the checkout have relative paths.
+ */
 static json_t *new_programs(struct journal *j, const struct buf *digests)
 {
 	const char *checkout = j->o->cfg.at ? j->o->cfg.at : j->cwd;

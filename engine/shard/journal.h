@@ -16,28 +16,34 @@
 struct journal;
 
 /*
- * Creates the journal, and narrows o->seeds to the shard. Call it before engine_open(). Takes over `search`: the
- * settings of a hunt or of `simrun flaky`, or NULL for a sweep. NULL with *e.
+ * Creates the journal's file, and narrows o->seeds to the shard. Call it before engine_open(). Takes ownership of
+ * `search`, which has the settings of a hunt or of `simrun flaky`, and is NULL for a sweep. Returns NULL with *e on
+ * failure.
  */
 struct journal *journal_open(struct run_options *o, json_t *search, struct err *e);
 const char *journal_directory(const struct journal *j);
-/* The caller frees the result. */
+/* Returns the path of the journal of one attempt at a shard, within `dir`. The caller frees it. */
 char *journal_path(const char *dir, uint64_t shard, uint64_t shards, uint64_t attempt);
-/* The reverse, for a name without its directory. */
+/* Parses a journal's base name into its three numbers. Returns false if it is not such a name. */
 bool journal_parse_name(const char *name, uint64_t *shard, uint64_t *shards, uint64_t *attempt);
-/* Before the first run. */
+/* Writes the header line, and prints the command that merges the shards. Call it before the first run. */
 void journal_begin(struct journal *j, struct reporter *r);
-/* `dir` is the run directory, or NULL. */
+/* Appends the line of a finished run. */
 void journal_add(struct journal *j, const struct trial *o, const struct tally *tally);
-/* Takes over the state of a test. It has the members "name" and "flaky", and others that only the report reads. */
+/*
+ * Appends a line with a test's new state, and takes ownership of `test`. That object has the members "name" and
+ * "flaky", and others that only the report reads.
+ */
 void journal_add_test(struct journal *j, json_t *test, const struct tally *tally);
-/* Takes over the object that describes a find of a hunt. */
+/* Keeps the description of a hunt's find for the end line, and takes ownership of `find`. */
 void journal_add_find(struct journal *j, json_t *find);
-/* After the last run. `error` says why the sweep could not go on, or is empty. */
+/*
+ * Writes the end line and syncs the file, after the last run. `error` says why the sweep could not go on, or is empty.
+ */
 void journal_end(struct journal *j, struct reporter *r, const struct tally *tally, const char *error);
-/* Whether a line could not be written. Accepts NULL. */
+/* Returns whether writing to the journal has failed. `j` may be NULL. */
 bool journal_failed(const struct journal *j);
-/* Accepts NULL. */
+/* Closes and frees the journal, and deletes its file if journal_begin() was never called. `j` may be NULL. */
 void journal_close(struct journal *j);
 
 #endif

@@ -8,7 +8,7 @@ enum { SHARDS_MAX = 10000 };
 
 #define SHARDS_DIR RUNDIR_PARENT "/shards"
 
-/* The setter for the option table; `to` is a struct run_options. */
+/* Parses the value K/N of -shard into `to`, which is a struct run_options. Returns 0, or -1 with *e. */
 int shard_set(void *to, const char *value, struct err *e);
 /* Parses the number of shards. */
 int shard_parse_count(const char *text, uint64_t *count, struct err *e);

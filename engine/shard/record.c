@@ -11,8 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* As many as a report shows. */
-/* What engine/report/ reads of a run among many, besides its result. A field that is zero or empty is left out. */
+/* The members of a trial, besides its result, that engine/report/ reads. One that is zero or empty is not stored. */
 static const struct result_field outcome_fields[] = {
 	{FIELD_OF(struct trial, "", behaviours, true)},  {FIELD_OF(struct trial, "", checked, true)},
 	{FIELD_OF(struct trial, "", known, true)},       {FIELD_OF(struct trial, "", out_of_retries, true)},
@@ -173,7 +172,7 @@ void record_load_output(const json_t *record, const struct trial *o, int spool)
 
 	for (size_t i = 0; i < json_array_size(lines); i++) {
 		const json_t *line = json_array_get(lines, i);
-		const char *node = json_string_value(json_array_get(line, 3)); /* f92f6d7 does not store it */
+		const char *node = json_string_value(json_array_get(line, 3)); /* journals of format 2 lack the node */
 		char *text = json_exact_text(json_array_get(line, 1));
 
 		if (text)

@@ -1,4 +1,4 @@
-/* A run in a journal: the object of -json, and the rest of the outcome that reports use. */
+/* Stores one run in a journal's line, and loads it again: the object of -json, and whatever else reports use. */
 #ifndef CLI_SHARD_RECORD_H
 #define CLI_SHARD_RECORD_H
 
@@ -6,11 +6,14 @@
 
 #include <jansson.h>
 
-/* Adds the outcome's members to `record`. `with_edges`: the run has passed coverage edges that are new to the shard. */
+/* Adds the trial's result to `record`. Set `with_edges` to include its coverage edges, if some are new to the shard. */
 void record_store(json_t *record, const struct trial *o, bool with_edges);
-/* Reads the verdict, the seed and the result. False if the object is not a run. Clear o->res in either case. */
+/*
+ * Fills *o with the verdict, the seed and the result in `record`. Returns false if that is not a run's line. Clear
+ * o->res in either case.
+ */
 bool record_load(const json_t *record, struct trial *o);
-/* Appends the lines of output that the report shows to a spool. */
+/* Appends the run's stored lines of output, which a report shows, to the spool file `spool`. */
 void record_load_output(const json_t *record, const struct trial *o, int spool);
 
 #endif
