@@ -20,8 +20,9 @@
 #include <unistd.h>
 
 /*
- * Snapshots that no run uses only cost time. Each one takes a credit, and each branch earns some. Without credit, only
- * an occasional run takes snapshots, in case the runs have changed.
+ * Snapshots that no run uses only cost time, so each lane has a budget of credits. Taking a snapshot costs one, a run
+ * that must be repeated costs CREDIT_OF_VOID_RUN, and each branch earns CREDIT_OF_BRANCH. Without credit, only one run
+ * in RUNS_PER_RETRY takes snapshots, in case the runs have changed.
  */
 enum { CREDIT_MAX = 48, CREDIT_OF_BRANCH = 3, CREDIT_OF_VOID_RUN = 8, RUNS_PER_RETRY = 16 };
 enum { WARNINGS_MAX = 3, BARREN_RUNS = 3, END_WAIT_MS = 5000 };
@@ -31,9 +32,9 @@ enum mode { MODE_ON, MODE_OFF, MODE_STATS };
 struct lane {
 	struct shelf shelf;
 	int debt;        /* CREDIT_MAX less the credit */
-	unsigned barren; /* first runs in a row that could take no snapshot */
+	unsigned barren; /* how many first runs of families in a row could take no snapshot */
 	bool counts;     /* the present run has snapshot points */
-	bool is_first;   /* and is the first of its family */
+	bool is_first;   /* the present run is the first of its family */
 };
 
 static struct {
@@ -84,7 +85,10 @@ static struct lane *find_lane(unsigned index)
 	return index < pool.nlanes ? pool.lane[index] : NULL;
 }
 
-/* A snapshot takes one descriptor and its family two. Half of the descriptors are left to the runs. */
+/*
+ * Returns how many snapshots each lane may keep within the limit on descriptors. A snapshot takes one descriptor and
+ * its family two. Half of the descriptors are left to the runs.
+ */
 static unsigned snapshots_per_lane(unsigned lanes)
 {
 	struct rlimit files = {.rlim_cur = 1024};
@@ -126,6 +130,7 @@ bool snapshots_may_serve(unsigned index, uint64_t family)
 	return false;
 }
 
+/* Starts the run as a branch of the latest snapshot of family `key` that accepts it. Returns whether one did. */
 static bool start_branch(struct shelf *s, uint64_t key, uint64_t before, const struct run_config *cfg, int result_fd)
 {
 	bool foreign[SHELF_FAMILIES_MAX] = {0};
@@ -269,7 +274,10 @@ static void count_run(struct lane *lane, const struct run_result *res)
 	charge(lane, -CREDIT_OF_BRANCH);
 }
 
-/* The error may be the family's, so a straight run decides. */
+/*
+ * Discards the result of a run that was abandoned or had a harness error, because snapshots may have caused that. The
+ * caller repeats the run from the beginning. The family is killed unless the run was only an abandoned branch.
+ */
 static void reject_run(unsigned index, const struct run_result *res)
 {
 	struct lane *lane = pool.lane[index];

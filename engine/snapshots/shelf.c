@@ -6,9 +6,9 @@
 #include <unistd.h>
 
 enum {
-	START_SYSCALLS = 400,   /* building the sandbox costs about as much as so many syscalls */
-	HOLDER_BYTES = 1 << 20, /* of the process that holds a snapshot */
-	USES_MAX = 16,          /* so that a former favourite does not stay for ever */
+	START_SYSCALLS = 400,   /* building the sandbox costs about as much as this many syscalls */
+	HOLDER_BYTES = 1 << 20, /* the memory of the process that holds a snapshot */
+	USES_MAX = 16,          /* further uses do not count, so that a once popular snapshot can be dropped */
 };
 
 uint64_t shelf_bytes(const struct shelf *s)
@@ -68,7 +68,10 @@ void shelf_begin_run(struct shelf *s)
 	}
 }
 
-/* The syscalls that a run would have to repeat without it. */
+/*
+ * Returns how many syscalls a run would have to repeat without the snapshot at `index`: those since the family's
+ * previous snapshot, or since the start.
+ */
 static uint64_t gain(const struct shelf *s, unsigned index)
 {
 	const struct kept_snapshot *k = &s->kept[index];
@@ -79,7 +82,10 @@ static uint64_t gain(const struct shelf *s, unsigned index)
 	return k->snapshot.syscalls + START_SYSCALLS;
 }
 
-/* The gain for each byte, weighted by how often and how recently it was used. */
+/*
+ * Returns the snapshot's score: the syscalls that it saves per byte, weighted by how often and how recently it was
+ * used.
+ */
 static double usefulness(const struct shelf *s, unsigned index)
 {
 	const struct kept_snapshot *k = &s->kept[index];

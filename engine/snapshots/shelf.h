@@ -1,4 +1,7 @@
-/* The families and snapshots of one lane: which to try first, and which to give up. It starts no run. */
+/*
+ * Stores the families and snapshots of one lane, and decides which snapshot to try first and which to drop. It starts
+ * no run.
+ */
 #ifndef SWEEP_SNAPSHOTS_SHELF_H
 #define SWEEP_SNAPSHOTS_SHELF_H
 
@@ -21,8 +24,8 @@ struct kept_snapshot {
 struct shelf {
 	uint64_t max_bytes;
 	unsigned max_snapshots;
-	bool has_mixed_plans; /* some need the disk model and some do not */
-	uint64_t runs;        /* the clock by which snapshots age */
+	bool has_mixed_plans; /* some plans of a family need the disk model and some do not */
+	uint64_t runs;        /* the number of runs so far, by which snapshots age */
 	struct kept_family family[SHELF_FAMILIES_MAX];
 	struct kept_family *busy;                           /* that of the lane's present run, or NULL */
 	struct kept_snapshot kept[SHELF_SNAPSHOTS_MAX + 1]; /* those with most syscalls first */
@@ -31,14 +34,17 @@ struct shelf {
 
 /* Counts a run, and drops the snapshots that none of the last SHELF_IDLE_RUNS has used. */
 void shelf_begin_run(struct shelf *s);
-/* A free slot. If there is none, the least useful snapshots go until there is one. No family may be busy. */
+/*
+ * Returns a free slot for a family. If there is none, drops the least useful snapshots until there is. No family may be
+ * busy.
+ */
 struct kept_family *shelf_free_slot(struct shelf *s);
 /* Adds a snapshot of the busy family, and drops the least useful ones until the limits hold. */
 void shelf_add(struct shelf *s, struct snapshot snapshot);
-/* Also ends the family if that was its last snapshot and it is not busy. */
+/* Drops the snapshot at `index`. Also ends its family if that has no other snapshot and is not busy. */
 void shelf_drop(struct shelf *s, unsigned index);
 bool shelf_has_snapshots(const struct shelf *s, const struct kept_family *f);
-/* Drops its snapshots, lets its processes exit, and frees the slot. */
+/* Ends a family: drops its snapshots, lets its processes exit, and frees its slot. */
 void shelf_close_family(struct shelf *s, struct kept_family *f);
 uint64_t shelf_bytes(const struct shelf *s);
 
