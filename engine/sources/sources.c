@@ -17,13 +17,16 @@ static const char foreign[] = "@(.*|node_modules|vendor|third_party|site-package
 static const char languages[] =
 	"*.@(c|h|cc|cpp|cxx|hh|hpp|go|rs|py|java|kt|scala|js|mjs|cjs|ts|rb|php|lua|pl|sh|zig|erl|ex|cs)";
 
-/* A file that its directory's other users cannot read may hold a secret, but a umask of 077 makes all files so. */
+/*
+ * Returns whether only the file's owner can read it, so that it may hold a secret. That counts only if the working
+ * directory, whose mode is `of_root`, is readable for all, because a umask of 077 makes every file private.
+ */
 static bool is_private(const FTSENT *entry, mode_t of_root)
 {
 	return (of_root & S_IROTH) && !(entry->fts_statp->st_mode & (S_IRGRP | S_IROTH));
 }
 
-static void list(struct sources *s)
+static void list_sources(struct sources *s)
 {
 	char dot[] = ".", *roots[] = {dot, NULL};
 	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR | FTS_XDEV, NULL);
@@ -62,7 +65,7 @@ const char *sources_find(struct sources *s, const char *name)
 	if (*name == '/' && !(below && *below == '/'))
 		return NULL;
 	if (!s->is_listed)
-		list(s);
+		list_sources(s);
 	for (size_t i = 0; i < s->paths.n && (below || !s->is_partial); i++)
 		if (below ? !strcmp(s->paths.v[i], below + 1)
 			  : ends_with_path(s->paths.v[i], text_after(name, "./") ?: name)) {
@@ -104,7 +107,7 @@ void sources_clear(struct sources *s)
 	*s = (struct sources){0};
 }
 
-/* A page that was cut off within an excerpt loses its end. */
+/* Removes the excerpts. If the last one has no end mark, as in a truncated page, the rest of the page is removed. */
 bool sources_remove(struct buf *page)
 {
 	const size_t before = page->len;

@@ -12,27 +12,30 @@
 #include "base/buf.h"
 #include "base/strvec.h"
 
-/* A page must have every line of source between these two, and escape it. sources_remove() relies on that. */
+/* A page must escape every line of source, and put it between these two marks. sources_remove() relies on that. */
 #define SOURCES_BEGIN "<!--source-->"
 #define SOURCES_END "<!--/source-->"
 
-/* All zero at first. */
+/* The list of the files that may be quoted. It is initially all zero, and is filled at the first search. */
 struct sources {
 	struct strvec paths; /* relative to the working directory */
 	bool is_listed;
 	bool is_partial; /* the tree is too large, so a name may have further files */
 };
 
-/* The only such file whose path ends with `name`, as "db/log.c" does with "log.c"; or NULL. `name` may be absolute. */
+/*
+ * Returns the path of the one quotable file whose path ends with `name`, as "db/log.c" does with "log.c". Returns NULL
+ * if there is none, or more than one. `name` may be absolute.
+ */
 const char *sources_find(struct sources *s, const char *name);
 /*
- * Adds the lines from `first` to `last`, counted from 1, as far as the file has them. They are cut, but not escaped.
- * Returns false if the file is not a regular one, or cannot be read.
+ * Appends the file's lines from `first` to `last`, counted from 1, to *lines. Long lines are truncated, and none is
+ * escaped. Returns false if the file is not a regular one, or cannot be read.
  */
 bool sources_read(const char *path, unsigned first, unsigned last, struct strvec *lines);
 void sources_clear(struct sources *s);
 
-/* Removes the excerpts from the text of a page. Returns whether it had any. */
+/* Removes all excerpts of source code from the text of a page. Returns whether it had any. */
 bool sources_remove(struct buf *page);
 
 #endif
