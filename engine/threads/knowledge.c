@@ -32,7 +32,7 @@ static uint64_t mix_text(uint64_t key, const json_t *place, const char *name)
 	return XXH3_64bits_withSeed(json_text_at(place, name), strlen(json_text_at(place, name)), key);
 }
 
-/* The site of a managed runtime has no file and no address. */
+/* Returns a hash that identifies a site: by its file and address, or in a managed runtime by its function and line. */
 static uint64_t place_key(const json_t *place)
 {
 	const uint64_t line =
@@ -86,8 +86,9 @@ static struct known_site *add_place(struct thread_knowledge *k, const json_t *j,
 }
 
 /*
- * A profile sees only the atomic instructions of a library, and not the plain accesses that follow them. So the
- * instruction after an atomic one becomes a site too, which lets a thread be preempted between the two.
+ * Adds or updates the profile's site `j`, and returns it. For an atomic instruction, the next instruction becomes a
+ * site too. A profile does not see the plain accesses that follow an atomic one in a library, and this lets a thread be
+ * preempted between the two.
  */
 static struct known_site *add_site(struct thread_knowledge *k, const json_t *j, int64_t from_ns)
 {
@@ -168,8 +169,9 @@ static struct known_actor *actor_at(struct thread_knowledge *k, struct known_pas
 }
 
 /*
- * The passes of goroutines are counted together, and vary with the schedule. If they are held at their start, though,
- * the first passes there are those starts.
+ * Returns the pass at which the `nth` actor, a goroutine, starts at `site`: one more than the number of earlier actors
+ * that start there. The passes of all goroutines are counted together and vary with the schedule, but if they are held
+ * at their start, the first passes there are those starts.
  */
 static unsigned goroutine_start_pass(const struct added *a, const json_t *actors, size_t nth,
 				     const struct known_site *site)

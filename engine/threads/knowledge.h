@@ -1,4 +1,7 @@
-/* What the thread profiles of one program have shown (tracer/switches/profile.h), merged, and what a search has tried.
+/*
+ * Merges what the thread profiles of one program have shown (tracer/switches/profile.h), and counts what a search has
+ * tried. A *site* is a location at which a switch can preempt a thread. A *pass* is one arrival of a thread at a site,
+ * and a *hold* is the delay that a switch gives it there.
  */
 #ifndef RUN_THREADS_KNOWLEDGE_H
 #define RUN_THREADS_KNOWLEDGE_H
@@ -8,7 +11,7 @@
 
 #include <jansson.h>
 
-/* From the most promising location for a switch to the least. */
+/* The classes of sites, from the most promising for a switch to the least. */
 enum site_class {
 	SITE_OWN_CONFLICT,     /* in the code under test or on a shared mapping, and in conflict with another thread */
 	SITE_OWN_SYNC,         /* its other atomic operations, calls of libraries, and accesses to shared memory */
@@ -24,8 +27,8 @@ struct thread_passes {
 };
 
 /*
- * A site keeps no part of its profile's JSON tree. Those parts would be scattered over a large heap, of which every
- * snapshot would soon have its own copy.
+ * A location at which a switch can preempt a thread. It keeps no part of its profile's JSON tree, because those parts
+ * would be scattered over a large heap, of which every snapshot would soon have its own copy.
  */
 struct known_site {
 	char *place; /* JSON text of a switch without its passes and hold */
@@ -35,25 +38,27 @@ struct known_site {
 	enum site_class cls;
 	int64_t from_ns; /* the passes were counted from then on */
 	unsigned passes, actors;
-	bool capped; /* there were more passes */
+	bool capped; /* the profile stopped counting, so there were more passes */
 	struct known_site *successor;
 	size_t index;
-	unsigned tries, full_tries; /* the second: those that held all passes */
+	unsigned tries, full_tries; /* `full_tries` counts only the tries that held a thread at every pass */
 	bool used;                  /* some run had a switch there */
 };
 
+/* One particular arrival of a thread at a site. */
 struct known_pass {
 	struct known_site *site;
 	int thread; /* 0: `pass` counts the passes of all threads */
 	unsigned pass;
 };
 
-/* The run in which something was seen. The same seed and CPUs lead to the same passes. */
+/* Identifies the run in which a conflict or a cycle was seen. The same seed and CPU count lead to the same passes. */
 struct sighting {
 	uint64_t seed;
 	unsigned cpus;
 };
 
+/* Two conflicting accesses of different threads, in the order in which they were seen. */
 struct known_conflict {
 	struct known_pass first, second;
 	int64_t gap_ns;
@@ -63,6 +68,7 @@ struct known_conflict {
 };
 
 enum { KNOWN_CYCLE_MAX = 12 };
+/* A cycle in the order in which threads take locks, and so a possible deadlock. */
 struct known_cycle {
 	struct known_pass at[KNOWN_CYCLE_MAX]; /* where each thread takes its second lock */
 	size_t n;
@@ -70,7 +76,7 @@ struct known_cycle {
 	unsigned tries;
 };
 
-/* A thread or goroutine. The place at which it starts identifies it in other runs. */
+/* An *actor* is a thread or a goroutine. The location at which it starts identifies it in other runs. */
 enum { KNOWN_ACTORS_MAX = 64 };
 struct known_actor {
 	struct known_pass start;   /* holding it there delays no start of another actor */
@@ -96,7 +102,9 @@ struct thread_knowledge {
 	unsigned profiles, picks;
 };
 
-/* Adds the member "profile" of threads_result(). Returns the number of new orders of conflicting accesses and of locks.
+/*
+ * Merges a profile, which is the member "profile" of threads_result(), into *k. Returns how many orders of conflicting
+ * accesses, and cycles of locks, were new.
  */
 size_t knowledge_add(struct thread_knowledge *k, const json_t *profile, struct sighting seen);
 void knowledge_clear(struct thread_knowledge *k);

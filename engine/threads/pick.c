@@ -7,13 +7,31 @@
 #define US INT64_C(1000)
 #define MS (1000 * US)
 
-/* No thread is held for longer than this in all, or tests with generous timeouts would fail for it. */
+/* No thread is held for longer than this in total, or even tests with generous timeouts would fail. */
 #define DELAY_MAX_NS (100 * MS)
 
 enum {
-	SITES_PER_RUN = 20, /* so many get a trampoline */
-	UNSEEN_PASSES = 16, /* times the passes that a profile counted before it stopped */
-	WARM_UP = 16,       /* picks, within which most bugs that need one switch are found */
+	SITES_PER_RUN = 20, /* the most sites in one run; each needs a trampoline */
+	UNSEEN_PASSES = 16, /* a site whose count was capped may have this many times the passes */
+	WARM_UP = 16,       /* the number of picks within which most bugs that need one switch are found */
+};
+
+/* Each of these choices has a probability of one in this number. */
+enum {
+	VERY_LONG_HOLD_ODDS = 6, /* a hold outlasts Go's time slice */
+	SHORT_HOLD_ODDS = 6,     /* another hold is under a millisecond */
+	ONE_THREAD_ODDS = 3,     /* a switch counts the passes of only one thread */
+	EARLY_PASS_ODDS = 3,     /* its pass is chosen on a logarithmic scale */
+	SKIP_SITE_ODDS = 3,      /* lockstep() leaves out a site of a conflict */
+	ONLY_SYNC_ODDS = 2,      /* duet() leaves out plain reads and writes */
+	EQUAL_HOLDS_ODDS = 2,    /* duet() gives all sites the same hold */
+	THIRD_PLAYER_ODDS = 4,   /* duet() has three actors */
+	HOLD_BOTH_ODDS = 2,      /* reverse() holds the second thread too */
+	EXACT_CYCLE_ODDS = 2,    /* cycle() holds the passes that the profile saw */
+	LATE_STARTS_ODDS = 2,    /* late_exit() also delays the starts of threads */
+	EXTRA_SWITCH_ODDS = 2,   /* otherwise, it adds a switch at a site */
+	LATE_EXIT_ODDS = 2,      /* late_start() also delays the exit */
+	AT_CONFLICT_ODDS = 2,    /* a change point of pct() is at a conflicting access */
 };
 
 static bool one_in(struct pick *p, unsigned n)
@@ -21,7 +39,7 @@ static bool one_in(struct pick *p, unsigned n)
 	return !rng_below(p->rng, n);
 }
 
-/* In [least, most], with every order of magnitude equally likely. */
+/* Returns a random number in [least, most], with every order of magnitude equally likely. */
 static int64_t log_uniform(struct pick *p, int64_t least, int64_t most)
 {
 	const unsigned doublings = 63 - (unsigned)__builtin_clzll((uint64_t)MAX(most / least, (int64_t)1));
@@ -31,16 +49,20 @@ static int64_t log_uniform(struct pick *p, int64_t least, int64_t most)
 }
 
 /*
- * Computation takes no virtual time, so a millisecond lets the other threads run until they block. Go's runtime
- * preempts a goroutine whose thread is held for 10 to 20 ms. With one CPU nothing else lets another goroutine run.
+ * Returns a random duration for a hold, mostly 1 to 9 ms. Computation takes no virtual time, so a millisecond lets the
+ * other threads run until they block. Some holds exceed 20 ms, because Go's runtime preempts a goroutine whose thread
+ * is held for 10 to 20 ms; with one CPU nothing else lets another goroutine run.
  */
 static int64_t long_hold(struct pick *p)
 {
-	if ((p->known->goroutines && p->cpus == 1) || one_in(p, 6))
+	if ((p->known->goroutines && p->cpus == 1) || one_in(p, VERY_LONG_HOLD_ODDS))
 		return rng_range(p->rng, 21, 40) * MS;
-	return one_in(p, 6) ? log_uniform(p, 2, 999) * US : rng_range(p->rng, 1, 9) * MS;
+	return one_in(p, SHORT_HOLD_ODDS) ? log_uniform(p, 2, 999) * US : rng_range(p->rng, 1, 9) * MS;
 }
 
+/*
+ * Completes the switch `j` and appends it to p->switches. Returns it, or frees it and returns NULL if the list is full.
+ */
 static json_t *add(struct pick *p, json_t *j, int64_t pass, int64_t last_pass, int64_t hold_ns)
 {
 	json_object_set_new(j, "pass", json_integer(MIN(pass, (int64_t)SWITCH_PASS_MAX)));
@@ -70,13 +92,13 @@ static json_t *add_at(struct pick *p, const struct known_pass *at, int64_t last_
 
 /* ---- where ---- */
 
-/* Least tried first; among equals, any. */
+/* Returns a sort key that puts the least tried candidate first, and breaks ties at random. */
 static uint64_t rank(struct pick *p, unsigned tries)
 {
 	return (uint64_t)tries << 32 | rng_below(p->rng, 1ull << 32);
 }
 
-/* A class that has been tried often gives some of its share to the others. */
+/* Returns a random class of sites, preferring the promising ones. A class loses weight as its sites are tried. */
 static enum site_class choose_class(struct pick *p)
 {
 	static const unsigned shares[SITE_CLASSES] = {6000, 2000, 1000, 300, 200};
@@ -96,10 +118,13 @@ static enum site_class choose_class(struct pick *p)
 	return chosen;
 }
 
-/* A hold at one pass says little about the others, so tries of all passes are counted apart. */
+/*
+ * How a choice of a site is counted. Tries of all passes count apart, since a hold at one pass says little about
+ * others.
+ */
 enum try_kind { NO_TRY, TRY_ONE_PASS, TRY_ALL_PASSES };
 
-/* There must be one. */
+/* Returns the least tried site of a random class, and counts the try. At least one site must be known. */
 static struct known_site *choose_site(struct pick *p, enum try_kind kind)
 {
 	const enum site_class cls = choose_class(p);
@@ -121,26 +146,29 @@ static struct known_site *choose_site(struct pick *p, enum try_kind kind)
 	return best;
 }
 
-/* Uniform among the passes that the profile counted, of one thread or of all. */
+/* Returns a random pass of the site, which is counted for one thread or for all. Early passes get some extra weight. */
 static struct known_pass choose_pass(struct pick *p, struct known_site *site)
 {
 	struct known_pass at = {.site = site};
 	int64_t passes = site->passes;
 
-	if (site->nthreads > 1 && one_in(p, 3)) {
+	if (site->nthreads > 1 && one_in(p, ONE_THREAD_ODDS)) {
 		const struct thread_passes *chosen = &site->threads[rng_below(p->rng, site->nthreads)];
 
 		at.thread = chosen->thread;
 		passes = MAX(chosen->passes, 1u);
 	}
-	if (one_in(p, 3)) /* the first passes initialise, and later ones may have gone uncounted */
+	if (one_in(p, EARLY_PASS_ODDS)) /* the first passes initialise, and later ones may have gone uncounted */
 		at.pass = (unsigned)log_uniform(p, 1, site->capped ? passes * UNSEEN_PASSES : passes);
 	else
 		at.pass = (unsigned)rng_range(p->rng, 1, passes);
 	return at;
 }
 
-/* A large program needs several sites in a run, or most of them would never be tried. */
+/*
+ * Returns a random number of sites for one run, which grows with the number of promising sites. A large program needs
+ * several in a run, or most would never be tried.
+ */
 static unsigned sites_at_once(struct pick *p)
 {
 	size_t promising = 0;
@@ -175,13 +203,16 @@ static unsigned few_weight(const struct pick *p)
 	return if_sites(p, 25);
 }
 
+/* The method of single holds: one long hold at each of a few sites. */
 static void few(struct pick *p)
 {
 	for (unsigned n = sites_at_once(p); n > 0; n--)
 		pick_one_switch(p, 0);
 }
 
-/* In a loop, a hold at one pass seldom meets the event that it waits for. So each loop soon gets holds at all passes.
+/*
+ * Returns the weight of the method every(). It is high while a conflicting site in a loop has had few tries, because
+ * there a hold at a single pass seldom meets the event that it waits for.
  */
 static unsigned every_weight(const struct pick *p)
 {
@@ -197,7 +228,10 @@ static unsigned every_weight(const struct pick *p)
 	return if_sites(p, 22);
 }
 
-/* Delays every thread that arrives, for bugs in which any one of many like threads would repair the state. */
+/*
+ * Adds a switch that holds every thread at every pass of the site, for about budget_ns per thread at most. That finds
+ * bugs in which any one of many similar threads would repair the state.
+ */
 static void delay_all(struct pick *p, struct known_site *site, int64_t budget_ns)
 {
 	const struct known_pass first = {.site = site, .pass = 1};
@@ -207,6 +241,7 @@ static void delay_all(struct pick *p, struct known_site *site, int64_t budget_ns
 	add_at(p, &first, passes, MIN(hold_ns, most_ns));
 }
 
+/* The method that holds all passes of a few sites. */
 static void every(struct pick *p)
 {
 	const unsigned n = sites_at_once(p);
@@ -220,7 +255,10 @@ static unsigned dense_weight(const struct pick *p)
 	return if_sites(p, 15);
 }
 
-/* A random delay at each of many events. Like partial order sampling, it gives each of them a priority of its own. */
+/*
+ * The method of many short holds: adds a random delay at each of up to 48 passes of several sites. Like partial order
+ * sampling, it gives each of those events a priority of its own.
+ */
 static void dense(struct pick *p)
 {
 	struct known_site *pool[SITES_PER_RUN];
@@ -243,6 +281,9 @@ static unsigned lockstep_weight(const struct pick *p)
 }
 
 /*
+ * Adds a switch with its own random hold for each thread of a managed runtime's site, and returns true. Returns false
+ * without adding any for native code, or for a site with one thread or too many.
+ *
  * With equal holds, no thread passes a site twice while another is held there. Native code has inlined copies of a
  * site, which get different holds. A runtime's site has none, so its threads get different holds instead.
  */
@@ -259,8 +300,9 @@ static bool delay_each_thread(struct pick *p, struct known_site *site, int64_t p
 }
 
 /*
- * Without switches a short thread ends before the next begins. This makes threads overlap: the sites of some conflicts
- * delay their first passes, each by a time of its own, so that the threads overtake each other again and again.
+ * The method that makes threads overlap; without switches a short thread ends before the next begins. The sites of some
+ * conflicts delay their first passes, each by a different time, so that the threads overtake each other again and
+ * again.
  */
 static void lockstep(struct pick *p)
 {
@@ -268,6 +310,7 @@ static void lockstep(struct pick *p)
 	struct known_site *sites[SITES_PER_RUN];
 	size_t n = 0;
 
+	/* Collect distinct sites from some random conflicts. */
 	for (int64_t left = log_uniform(p, 2, CONFLICTS_MAX); left > 0; left--) {
 		const struct known_conflict *c = p->known->conflicts[rng_below(p->rng, p->known->nconflicts)];
 		struct known_site *const ends[] = {c->first.site, c->second.site, c->second.site->successor};
@@ -275,10 +318,11 @@ static void lockstep(struct pick *p)
 			size_t i = 0;
 			while (i < n && sites[i] != ends[k])
 				i++;
-			if (ends[k] && i == n && (!n || !one_in(p, 3)))
+			if (ends[k] && i == n && (!n || !one_in(p, SKIP_SITE_ODDS)))
 				sites[n++] = ends[k];
 		}
 	}
+	/* Hold each site's first passes, within the total budget of delay. */
 	for (size_t i = 0; i < n; i++) {
 		const int64_t passes = MIN((int64_t)sites[i]->passes + sites[i]->actors, (int64_t)(HOLDS / n));
 		const int64_t most_us = MIN(DELAY_MAX_NS / US / (int64_t)n / passes, (int64_t)2000);
@@ -288,13 +332,18 @@ static void lockstep(struct pick *p)
 	}
 }
 
-/* A duet is a whole schedule, so it extends none. */
+/*
+ * Returns the weight of the method duet(). It is 0 if the run already has switches, because a duet is a whole schedule.
+ */
 static unsigned duet_weight(const struct pick *p)
 {
 	return p->known->nactors >= 2 && p->known->picks > WARM_UP && !json_array_size(p->switches) ? 20 : 0;
 }
 
-/* An actor with many conflicts can hand over more often. Others get their turn as it is tried. */
+/*
+ * Returns a random actor that is not yet marked in plays[], and counts the try. Actors with many conflicting accesses
+ * are preferred, because they can alternate more often. An actor loses weight as it is tried.
+ */
 static struct known_actor *choose_player(struct pick *p, const bool *plays)
 {
 	enum { PASSES_MAX = 24 };
@@ -314,7 +363,7 @@ static struct known_actor *choose_player(struct pick *p, const bool *plays)
 	return chosen;
 }
 
-/* Distinct sites. Of more than fit, it keeps a uniform sample. */
+/* A set of distinct sites. If more are offered than fit, it keeps a uniform random sample. */
 struct site_sample {
 	struct known_site *v[SITES_PER_RUN];
 	size_t n, offered;
@@ -342,6 +391,7 @@ static void sample_sites(struct pick *p, struct site_sample *sample, const struc
 	}
 }
 
+/* Holds the actors that are not marked in plays[] at their start. */
 static void hold_bystanders(struct pick *p, const bool *plays, const struct site_sample *played)
 {
 	struct site_sample starts = {0};
@@ -360,20 +410,20 @@ static void hold_bystanders(struct pick *p, const bool *plays, const struct site
 }
 
 /*
- * Two or three actors take turns at each of their conflicts, while all others wait at their start. A bug that needs
- * many handovers is otherwise hidden by any thread that ends the exchange, as a timeout or a shutdown does. Equal holds
- * make the players alternate strictly, which random ones hardly ever do for long.
+ * The method in which two or three actors alternate at each of their conflicts, while all others wait at their start. A
+ * bug that needs many context switches is otherwise hidden by any thread that ends the exchange, as a timeout or a
+ * shutdown does. Equal holds make the actors alternate strictly, which random ones hardly ever do for long.
  */
 static void duet(struct pick *p)
 {
 	enum { HOLDS = 120, HOLD_MIN_US = 16, HOLD_MAX_US = 64 }; /* together less than Go's time slice */
 	struct thread_knowledge *k = p->known;
-	const bool only_sync = one_in(p, 2), equal = one_in(p, 2);
+	const bool only_sync = one_in(p, ONLY_SYNC_ODDS), equal = one_in(p, EQUAL_HOLDS_ODDS);
 	const int64_t equal_us = rng_range(p->rng, HOLD_MIN_US, HOLD_MAX_US);
 	bool plays[KNOWN_ACTORS_MAX] = {0};
 	struct site_sample sample = {0};
 
-	for (unsigned n = k->nactors > 2 && one_in(p, 4) ? 3 : 2; n > 0; n--) {
+	for (unsigned n = k->nactors > 2 && one_in(p, THIRD_PLAYER_ODDS) ? 3 : 2; n > 0; n--) {
 		const struct known_actor *player = choose_player(p, plays);
 
 		plays[player - k->actors] = true;
@@ -394,8 +444,8 @@ static unsigned reverse_weight(const struct pick *p)
 }
 
 /*
- * Holds the first of two conflicting accesses until the second has happened. In half of the runs the other thread is
- * then held too, so that the first access comes directly after the second.
+ * The method that reverses the least tried conflict: holds its first access until the second has happened. In half of
+ * the runs the other thread is then held too, so that the first access comes directly after the second.
  */
 static void reverse(struct pick *p)
 {
@@ -418,7 +468,7 @@ static void reverse(struct pick *p)
 	hold_ns = long_hold(p) + c->gap_ns / US * US;
 	hold_ns = MIN(hold_ns, DELAY_MAX_NS / 2);
 	add_at(p, &c->first, 0, hold_ns);
-	if (c->second.site->successor && one_in(p, 2)) {
+	if (c->second.site->successor && one_in(p, HOLD_BOTH_ODDS)) {
 		struct known_pass next = c->second;
 		next.site = c->second.site->successor;
 		next.pass = MIN(next.pass, next.site->passes);
@@ -445,14 +495,17 @@ static unsigned cycle_weight(const struct pick *p)
 	return p->remembers ? MAX(400 >> MIN(2 * c->tries, 8u), 2) : 40;
 }
 
-/* Holds each thread of a cycle in the lock order between its two locks. Then all of them wait for each other. */
+/*
+ * The method that provokes a deadlock: holds each thread of a cycle in the lock order between its two locks, so that
+ * all then wait for each other.
+ */
 static void cycle(struct pick *p)
 {
 	struct known_cycle *c =
 		p->remembers ? least_tried_cycle(p) : p->known->cycles[rng_below(p->rng, p->known->ncycles)];
 	const int64_t drawn_ns = long_hold(p), hold_ns = MAX(drawn_ns, 5 * MS);
 	/* The holds renumber the passes of goroutines, which are counted together. */
-	const bool exact = c->at[0].thread && (p->remembers ? c->tries % 2 == 0 : one_in(p, 2));
+	const bool exact = c->at[0].thread && (p->remembers ? c->tries % 2 == 0 : one_in(p, EXACT_CYCLE_ODDS));
 
 	c->tries += p->remembers;
 	p->aimed_at = &c->seen;
@@ -474,16 +527,19 @@ static unsigned exit_weight(const struct pick *p)
 	return !p->known->arrivals[SWITCH_AT_EXIT] ? 0 : p->known->arrival_tries[SWITCH_AT_EXIT] < 3 ? 20 : 4;
 }
 
-/* Lets the remaining threads run, some of them only after the main thread's teardown. */
+/*
+ * The method that delays the exit of the process. The remaining threads then run, some only after the main thread's
+ * teardown.
+ */
 static void late_exit(struct pick *p)
 {
 	const int64_t starts = (int64_t)p->known->arrivals[SWITCH_AT_START];
 
 	add_arrival(p, SWITCH_AT_EXIT, 1, (int64_t)p->known->arrivals[SWITCH_AT_EXIT]);
-	if (starts && one_in(p, 2))
+	if (starts && one_in(p, LATE_STARTS_ODDS))
 		add(p, json_pack("{s:s}", "at", switch_at_name(SWITCH_AT_START)), 1, starts,
 		    log_uniform(p, 20, 500) * US);
-	else if (one_in(p, 2))
+	else if (one_in(p, EXTRA_SWITCH_ODDS))
 		pick_one_switch(p, 0);
 }
 
@@ -492,14 +548,16 @@ static unsigned start_weight(const struct pick *p)
 	return !p->known->arrivals[SWITCH_AT_START] ? 0 : p->known->goroutines ? 1 : 5;
 }
 
-/* Some threads start late. Whether the process then exits before they have run is open. */
+/*
+ * The method that delays the start of some threads. In half of the runs it delays the exit too, so that they still run.
+ */
 static void late_start(struct pick *p)
 {
 	const int64_t starts = (int64_t)p->known->arrivals[SWITCH_AT_START];
 
 	for (int64_t n = log_uniform(p, 1, MIN(starts, (int64_t)8)); n > 0; n--)
 		add_arrival(p, SWITCH_AT_START, rng_range(p->rng, 1, starts), 0);
-	if (one_in(p, 2))
+	if (one_in(p, LATE_EXIT_ODDS))
 		add_arrival(p, SWITCH_AT_EXIT, 1, 0);
 }
 
@@ -509,8 +567,8 @@ static unsigned pct_weight(const struct pick *p)
 }
 
 /*
- * The change points of probabilistic concurrency testing: a few, uniform over the run's length. The length counts its
- * time slices or its conflicting accesses. A long hold stands for the lowest priority.
+ * The method of probabilistic concurrency testing (PCT): adds one to three change points, uniformly over the run's time
+ * slices or its conflicting accesses. A long hold stands for the lowest priority.
  */
 static void pct(struct pick *p)
 {
@@ -522,7 +580,7 @@ static void pct(struct pick *p)
 			if (site->cls == SITE_OWN_CONFLICT && rng_below(p->rng, events += site->passes) < site->passes)
 				chosen = site;
 		}
-		if (chosen && one_in(p, 2))
+		if (chosen && one_in(p, AT_CONFLICT_ODDS))
 			add_at(p, &(struct known_pass){chosen, 0, (unsigned)rng_range(p->rng, 1, chosen->passes)}, 0,
 			       long_hold(p));
 		else

@@ -8,19 +8,23 @@
 #include "base/rng.h"
 #include "engine/threads/knowledge.h"
 
+/* The input and output of one choice of switches. */
 struct pick {
 	struct thread_knowledge *known;
 	struct rng *rng;
 	unsigned cpus;                   /* of the run */
-	bool remembers;                  /* it counts its tries in `known`, and prefers what it has tried least */
-	json_t *switches;                /* the list that it adds to */
-	const struct sighting *aimed_at; /* set if the switches name the passes of that run */
-	unsigned cpus_needed;            /* set if the switches hold so many goroutines at once */
+	bool remembers;                  /* count the tries in `known`, and prefer what has been tried least */
+	json_t *switches;                /* the JSON list to which the switches are added */
+	const struct sighting *aimed_at; /* output: the switches name passes of this run; or NULL */
+	unsigned cpus_needed;            /* output: the switches hold this many goroutines at once; or 0 */
 };
 
-/* Adds the switches of one method, chosen at random. */
+/* Adds the switches for one run to p->switches. The method that places them is chosen at random. */
 void pick_switches(struct pick *p);
-/* Adds one switch at an instruction, if any is known. It counts passes from `from_ns` on, if that is later. */
+/*
+ * Adds one switch at a random known site to p->switches, or none if no site is known. The switch counts passes from
+ * `from_ns` on, if that is later than the start of the site's profile.
+ */
 void pick_one_switch(struct pick *p, int64_t from_ns);
 
 #endif

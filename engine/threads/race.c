@@ -11,20 +11,23 @@
 
 enum { FRAMES_SHOWN = 3 };
 
-/* An access, or the hold itself. */
+/* A memory access of a thread, or a hold, with its parsed stack. */
 struct event {
 	const json_t *json; /* NULL: there is none */
 	struct stack stack;
-	const struct stack_frame *at; /* stack_first_own() */
+	const struct stack_frame *at; /* the innermost frame in the program's own code; or NULL */
 };
 
-/* The accesses of the parked thread on the two sides of its hold, and for each the one that conflicts with it. */
+/*
+ * struct parked has a hold, the held thread's accesses before and after it, and for each the conflicting access of
+ * another thread.
+ */
 enum { BEFORE, AFTER, SIDES };
 struct parked {
 	struct event hold, own[SIDES], other[SIDES];
 };
 
-static bool has(const json_t *j, const char *key, const char *text)
+static bool member_is(const json_t *j, const char *key, const char *text)
 {
 	return !strcmp(json_text_at(j, key), text);
 }
@@ -114,7 +117,10 @@ static void add_object(const json_t *access, struct buf *out)
 		buf_addf(out, "+%lld", (long long)json_number_at(access, "offset"));
 }
 
-/* Adds only as much of the access's location as differs from the hold's. */
+/*
+ * Appends " it reads X" or the like for an access of the held thread, with only as much of its location as differs from
+ * the hold's.
+ */
 static void add_own_access(const struct parked *p, const struct event *own, struct buf *out)
 {
 	buf_addf(out, " it %s ", kind_of(own->json) == RACE_WAITS ? "locks" : json_text_at(own->json, "verb"));
@@ -128,7 +134,10 @@ static void add_own_access(const struct parked *p, const struct event *own, stru
 	}
 }
 
-/* An address in a system library says nothing to a reader who has a line of the program for the other side. */
+/*
+ * Appends the event's location. If that is only an address in a system library, and a line of the program is known for
+ * the race, it appends just the library's function and name.
+ */
 static void add_stack(const struct parked *p, const struct event *e, struct buf *out)
 {
 	const struct stack_frame *f = stack_location(&e->stack);
@@ -152,18 +161,18 @@ static void add_hold_location(const struct parked *p, struct buf *out)
 {
 	const json_t *hold = p->hold.json;
 
-	if (has(hold, "at", "access")) {
+	if (member_is(hold, "at", "access")) {
 		buf_adds(out, " after it accesses ");
 		add_object(hold, out);
 		buf_addf(out, " in %s", json_text_at(hold, "code"));
-	} else if (has(hold, "at", "start") && !json_object_get(hold, "stack_of")) {
+	} else if (member_is(hold, "at", "start") && !json_object_get(hold, "stack_of")) {
 		buf_adds(out, " as it starts");
-	} else if (has(hold, "at", "exit") && !p->hold.at) {
+	} else if (member_is(hold, "at", "exit") && !p->hold.at) {
 		buf_adds(out, " as it ends its process");
 	} else if (!p->hold.at && p->hold.stack.n && same_text(p->hold.stack.v->function, GOROUTINE_END)) {
 		buf_adds(out, " as it ends");
 	} else {
-		buf_adds(out, has(hold, "at", "exit") ? " as it ends its process in " : " in ");
+		buf_adds(out, member_is(hold, "at", "exit") ? " as it ends its process in " : " in ");
 		add_stack(p, &p->hold, out);
 	}
 }
@@ -186,7 +195,7 @@ static void say_hold(struct cause *cause, const struct parked *p)
 {
 	const json_t *hold = p->hold.json;
 	const char *node = json_text_at(hold, "node");
-	const bool is_indirect = has(hold, "stack_of", "next goroutine");
+	const bool is_indirect = member_is(hold, "stack_of", "next goroutine");
 	struct buf text = {0};
 	char duration[32];
 
@@ -213,7 +222,10 @@ static void say_hold(struct cause *cause, const struct parked *p)
 	buf_clear(&text);
 }
 
-/* A plain access in a library means little without the function that the program called. */
+/*
+ * Appends " through FUNCTION" if the access is inside a library function that the program called, because the access
+ * alone means little. Locks and inlined atomics get nothing.
+ */
 static void add_library_call(const struct event *e, struct buf *out)
 {
 	const struct stack_frame *called = e->at && e->at > e->stack.v ? e->at - 1 : NULL;
@@ -240,7 +252,10 @@ static void say_other(struct cause *cause, const struct parked *p, const struct 
 	buf_clear(&text);
 }
 
-/* The side whose conflict names the race: the one that the other thread reached, and did not just wait for. */
+/*
+ * Returns the side of the hold, BEFORE or AFTER, whose conflict names the race. That is BEFORE, unless that side has no
+ * conflict, or the other thread only waited there and AFTER has one.
+ */
 static int main_side(const struct parked *p)
 {
 	return !p->other[BEFORE].json || (p->other[AFTER].json && kind_of(p->other[BEFORE].json) == RACE_WAITS)
@@ -248,7 +263,7 @@ static int main_side(const struct parked *p)
 		       : BEFORE;
 }
 
-/* False: no conflict was seen. */
+/* Adds sentences on what other threads did during the hold. Returns false if no conflicting access was seen. */
 static bool say_others(struct cause *cause, const struct parked *p)
 {
 	const struct event *first = &p->other[main_side(p)], *second = &p->other[!main_side(p)];
@@ -287,7 +302,7 @@ static void add_range(json_t *list, const struct stack_frame *f, int first, int 
 	buf_clear(&text);
 }
 
-/* Adds, for each function among the frames, the lines from the first of them to the last. */
+/* Adds to `list`, for each function among the frames, the range from its lowest line among them to its highest. */
 static void add_ranges(json_t *list, const struct stack_frame *const *frames, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
@@ -310,8 +325,10 @@ static void add_remedy(json_t *list, const struct parked *p)
 	const struct stack_frame *const own[] = {p->hold.at, p->own[BEFORE].at, p->own[AFTER].at};
 	const struct stack_frame *const other[] = {p->other[BEFORE].at, p->other[AFTER].at};
 
-	/* -no-switch cancels a hold by its stack. That of a new thread is empty, and the others are in a runtime. */
-	if (!p->hold.at || has(p->hold.json, "at", "access") || json_object_get(p->hold.json, "stack_of"))
+	/*
+	 * -no-switch cancels a hold by its stack. That cannot work for a new thread's empty stack, or for a runtime's.
+	 */
+	if (!p->hold.at || member_is(p->hold.json, "at", "access") || json_object_get(p->hold.json, "stack_of"))
 		return;
 	add_ranges(list, own, ARRAY_LEN(own));
 	add_ranges(list, other, ARRAY_LEN(other));
@@ -319,7 +336,7 @@ static void add_remedy(json_t *list, const struct parked *p)
 
 /* ---- the two locations ---- */
 
-/* One side of a race, in the program's own code. It is empty if the side is not known. */
+/* Returns the function, source and line of one side of a race as a JSON object, which is empty if `f` is NULL. */
 static json_t *side_json(const struct stack_frame *f)
 {
 	struct buf name = {0};
@@ -336,7 +353,10 @@ static json_t *side_json(const struct stack_frame *f)
 	return j;
 }
 
-/* The name of generated code is followed by its address, which differs between runs. */
+/*
+ * Returns one side of a race in generated code as a JSON object. The address after the code's name is left out, because
+ * it differs between runs.
+ */
 static json_t *code_side_json(const char *code)
 {
 	const char *address = strstr(code, " (");
@@ -344,12 +364,15 @@ static json_t *code_side_json(const char *code)
 	return address ? json_pack("{s:s%}", "function", code, (size_t)(address - code)) : json_object();
 }
 
-/* The two accesses whose order matters. Without a conflict, "parked" is where the thread was preempted. */
+/*
+ * Sets "parked" and "other" in `details` to the two accesses whose order matters. Without a conflict, "parked" is where
+ * the thread was preempted.
+ */
 static void set_sides(json_t *details, const struct parked *p)
 {
 	const struct event *own = &p->own[main_side(p)];
 	const json_t *hold = p->hold.json;
-	const bool watched = has(hold, "at", "access");
+	const bool watched = member_is(hold, "at", "access");
 
 	json_object_set_new(details, "parked",
 			    watched ? code_side_json(json_text_at(hold, "code"))
@@ -359,7 +382,10 @@ static void set_sides(json_t *details, const struct parked *p)
 				    : side_json(p->other[main_side(p)].at));
 }
 
-/* Their names, without indexes, tell the races of one function apart after its lines have moved. */
+/*
+ * Adds the names of the variables that the held thread accessed to `list`, without indexes. They tell the races of one
+ * function apart after its lines have moved.
+ */
 static void add_variables(json_t *list, const struct parked *p)
 {
 	for (int side = 0; side < SIDES; side++) {
@@ -372,7 +398,10 @@ static void add_variables(json_t *list, const struct parked *p)
 	}
 }
 
-/* It is the same if the sides change roles. */
+/*
+ * Returns the key of a race between these places, which does not depend on their order; or NULL if there is no place.
+ * The caller frees it.
+ */
 static char *key_of(const struct strvec *places)
 {
 	const char *a, *b;
@@ -384,7 +413,7 @@ static char *key_of(const struct strvec *places)
 	return strcmp(a, b) <= 0 ? xasprintf(CAUSE_RACE " %s %s", a, b) : xasprintf(CAUSE_RACE " %s %s", b, a);
 }
 
-/* Of the random preemptions of -preempt, only the locations are known. */
+/* Appends a cause that lists the last random preemptions of -preempt. Only their locations are known. */
 static void add_preemptions(const json_t *preemptions, struct causes *out)
 {
 	enum { SHOWN = 3 };
@@ -415,8 +444,9 @@ bool race_has_conflict(const struct cause *cause)
 }
 
 /*
- * Whether a thread is held after a clock read, and only the time matters. If another thread runs meanwhile, the two may
- * race without any conflict in memory, as over a file or a socket.
+ * Returns whether the holds matter only as passing time: one follows a clock read, and none has a conflict or was
+ * overtaken by another thread. A thread that overtakes may race without any conflict in memory, as over a file or a
+ * socket.
  */
 static bool are_ticks(const json_t *holds)
 {
@@ -426,7 +456,7 @@ static bool are_ticks(const json_t *holds)
 		struct parked p;
 
 		read_parked(&p, json_array_get(holds, i));
-		has_read |= has(p.hold.json, "at", "clock-read");
+		has_read |= member_is(p.hold.json, "at", "clock-read");
 		may_race |= json_is_true(json_object_get(p.hold.json, "overtaken"));
 		may_race |= is_own_conflict(&p, BEFORE) || is_own_conflict(&p, AFTER);
 		clear_parked(&p);
@@ -437,7 +467,7 @@ static bool are_ticks(const json_t *holds)
 static void say_tick(struct cause *cause, const struct parked *p)
 {
 	const int count = (int)json_number_at(p->hold.json, "holds");
-	const bool is_read = has(p->hold.json, "at", "clock-read");
+	const bool is_read = member_is(p->hold.json, "at", "clock-read");
 	struct buf text = {0};
 	char duration[32];
 
@@ -456,7 +486,10 @@ static void say_tick(struct cause *cause, const struct parked *p)
 	buf_clear(&text);
 }
 
-/* Returns whether it names a line. */
+/*
+ * Appends the cause for holds that only let time pass after a clock read. Returns whether one of them is at a line of
+ * the program.
+ */
 static bool add_ticks(json_t *holds, struct causes *out)
 {
 	struct cause *cause = causes_add(out, "tick");
@@ -476,7 +509,10 @@ static bool add_ticks(json_t *holds, struct causes *out)
 	return has_line;
 }
 
-/* A thread's number and a runtime's frames would tell the reader nothing. */
+/*
+ * Returns whether the hold can be described in terms of the user's program. Otherwise only a thread's number and a
+ * runtime's frames are known, which would tell the reader nothing.
+ */
 static bool is_in_program(const struct parked *p)
 {
 	const json_t *hold = p->hold.json;
@@ -487,7 +523,8 @@ static bool is_in_program(const struct parked *p)
 	has_creator = stack_first_own(&creator);
 	stack_clear(&creator);
 	return p->hold.at || is_own_conflict(p, BEFORE) || is_own_conflict(p, AFTER) || has_creator ||
-	       has(hold, "at", "access") || has(hold, "at", "exit") || has(hold, "stack_of", "next goroutine") ||
+	       member_is(hold, "at", "access") || member_is(hold, "at", "exit") ||
+	       member_is(hold, "stack_of", "next goroutine") ||
 	       (p->hold.stack.n && same_text(p->hold.stack.v->function, GOROUTINE_END));
 }
 
@@ -522,6 +559,7 @@ bool race_add_cause(const json_t *threads, struct causes *out)
 		struct parked p;
 		bool conflicts = false;
 
+		/* Describe the hold, with the names that debug files give. */
 		read_parked(&p, race_shown_hold(json_array_get(holds, i)));
 		if (is_in_program(&p)) {
 			say_hold(cause, &p);
@@ -532,6 +570,7 @@ bool race_add_cause(const json_t *threads, struct causes *out)
 			outside = json_array_get(holds, i);
 		}
 		clear_parked(&p);
+		/* Derive the details and the remedy, which must not depend on debug files. */
 		read_parked(&p, json_array_get(holds, i));
 		if (!i || (conflicts && !has_conflict))
 			set_sides(cause->details, &p);

@@ -9,17 +9,26 @@
 #define GOROUTINE_END "runtime.goexit1"
 
 /*
- * Appends one cause for all holds of threads_result(), or none if no thread was parked. Its remedy adds to "no_switch"
- * the lines of both threads from their first conflicting access to their last. A profile of delays gives a cause
- * without a key or a remedy, which names the last preemptions. Returns whether the holds lack a line of the program.
+ * Appends to *out one cause that describes all holds (preemptions) in `threads`, which is from threads_result().
+ * Appends none if there was no hold. The cause's remedy adds to "no_switch" the lines of both threads from their first
+ * conflicting access to their last. A profile of delays gives a cause without a key or a remedy, which names the last
+ * preemptions.
+ *
+ * Returns true if there are holds, but none of them names a line of the program's own code.
  */
 bool race_add_cause(const json_t *threads, struct causes *out);
 
-/* Says where the thread of a hold was started, if that is known and its own stack has none of the program's code. */
+/*
+ * Adds a sentence to the cause that says where the held thread was started. The hold has that stack only if the
+ * thread's own stack has none of the program's code.
+ */
 void race_say_creator(struct cause *cause, const json_t *hold);
-/* Whether the cause is a race with a known other side. */
+/* Returns whether the cause is a race in which a conflicting access of another thread was seen. */
 bool race_has_conflict(const struct cause *cause);
-/* The hold as sentences describe it. Keys and remedies must not depend on debug files, so they use `hold` itself. */
+/*
+ * Returns the version of the hold to describe to the user: its copy with debug files if it has one, or else `hold`.
+ * Keys and remedies must not depend on debug files, so they use `hold` itself.
+ */
 const json_t *race_shown_hold(const json_t *hold);
 
 #endif

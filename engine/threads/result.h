@@ -28,7 +28,10 @@
 
 #include <jansson.h>
 
-/* NULL if the run had no switches and no profile. The caller releases it. The functions below accept NULL. */
+/*
+ * Parses res->threads, and returns a new reference; or NULL if the run had no switches and no profile. The functions
+ * below accept that NULL.
+ */
 json_t *threads_result(const struct run_result *res);
 /* Whether the switch with this index held a thread. */
 bool threads_switch_fired(const json_t *result, size_t index);

@@ -54,7 +54,10 @@ bool stall_is_fault(const struct fault_spec *fault)
 	       ((fault->kind->flags & KIND_STALL) && !strcmp(fault->id, fault_id));
 }
 
-/* A syscall that begins in the window ends after it, so no thread is delayed twice. */
+/*
+ * Sets how long the stall lasts. For syscalls the delay equals the fault's window, so a syscall that begins in the
+ * window ends after it, and no thread is delayed twice.
+ */
 void stall_set_fault_length(struct fault_spec *fault, int64_t ns)
 {
 	fault_spec_put(fault, "for", ns);
@@ -111,7 +114,7 @@ int64_t stall_round_up(int64_t ns)
 	return (ns + unit - 1) / unit * unit;
 }
 
-/* What the run reports of the thread that the stall held first; NULL: nothing. */
+/* Returns the run's report on the thread that the stall held first, or NULL if there is none. */
 static const json_t *hold_of(struct stall stall, const json_t *threads)
 {
 	const json_t *holds = json_object_get(threads, "holds");
@@ -124,7 +127,7 @@ static const json_t *hold_of(struct stall stall, const json_t *threads)
 	return NULL;
 }
 
-/* A member of what the run reports of the stall's switch; or NULL. */
+/* Returns the member `name` of the run's report on the stall's switch; or NULL, also if the stall is a fault. */
 static json_t *switch_member(struct stall stall, const json_t *threads, const char *name)
 {
 	if (!stall.ns || stall.fault)
@@ -164,8 +167,11 @@ static void add_subject(enum stall_kind kind, const json_t *hold, struct buf *ou
 		buf_adds(out, kinds[kind].subject);
 }
 
-/* The frames of a language's library say more than those that only make the syscall. */
-static bool is_telling(const struct stack_frame *f)
+/*
+ * Returns whether the frame is worth showing when the stack has none of the program's own: it is in a managed language
+ * or in Go's library, and not in the layers that only make the syscall.
+ */
+static bool is_worth_showing(const struct stack_frame *f)
 {
 	static const char *const go_layers[] = {"runtime.", "internal/", "syscall."};
 
@@ -175,7 +181,10 @@ static bool is_telling(const struct stack_frame *f)
 	return f->managed || f->is_go;
 }
 
-/* Returns whether it has named the hold's own stack. An address in a system library would not help the reader. */
+/*
+ * Appends where the stalled thread is, such as " in f()" or " after read". Returns whether it has used the hold's own
+ * stack. It never gives an address in a system library, which would not help the reader.
+ */
 static bool add_location(const json_t *hold, struct buf *out)
 {
 	const char *syscall = json_string_value(json_object_get(hold, "syscall"));
@@ -186,7 +195,7 @@ static bool add_location(const json_t *hold, struct buf *out)
 	stack_from_json(&next, json_object_get(hold, "next_stack"));
 	has_own = stack_first_own(&stack);
 	for (size_t i = 0; !has_own && i < stack.n; i++)
-		stack.v[i].own = is_telling(&stack.v[i]);
+		stack.v[i].own = is_worth_showing(&stack.v[i]);
 	is_named = !next.n && stack_first_own(&stack);
 	if (is_named) {
 		buf_adds(out, " in ");
@@ -202,7 +211,10 @@ static bool add_location(const json_t *hold, struct buf *out)
 	return is_named;
 }
 
-/* Without the pass, the time tells the passes of a loop apart. */
+/*
+ * Adds a sentence on when the stall begins: at which pass of a syscall or line, or else at the time `at`. That tells
+ * the iterations of a loop apart.
+ */
 static void say_when(struct cause *cause, const json_t *named_hold, const json_t *at)
 {
 	enum { MILLISECOND_NS = 1000000 };
@@ -219,7 +231,7 @@ static void say_when(struct cause *cause, const json_t *named_hold, const json_t
 			  (long long)json_integer_value(at) / MILLISECOND_NS);
 }
 
-/* Turns an expression of search/hunt/messages/words.h back into words. */
+/* Appends a regular expression of search/hunt/messages/words.h as readable words. */
 static void add_words(const char *regex, struct buf *out)
 {
 	static const char *const plain[][2] = {{"[^ ]*", "*"}, {"[ ?]", ""}, {".*", " "}, {"^", ""}};

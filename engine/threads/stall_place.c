@@ -4,6 +4,11 @@
 #include "run/config/fault_value.h"
 #include "run/config/switch_spec.h"
 
+/* Of WAYS choices in stall_place_near(), those below each bound take a slice at that position in the wait. */
+enum { WAYS_JUST_AFTER_START = 3, WAYS_AFTER_START = 5, WAYS_BEFORE_START = 8, WAYS = 10 };
+/* A stall of the disk begins at a sync this often, and otherwise at a write. */
+enum { SYNC_PERCENT = 75 };
+
 static struct stall_moments after_startup(const struct stall_places *p, const int64_t samples[OBSERVED_WAIT_SAMPLES])
 {
 	struct stall_moments kept = {0};
@@ -43,21 +48,25 @@ static int64_t choose_moment(struct rng *rng, const struct stall_moments *of)
 	return of->ns[rng_below(rng, of->n)];
 }
 
-/* The slices after the start of a wait do the work that it waits for. Those before it may have computed a deadline. */
+/*
+ * Chooses a slice after the start of a random wait, before it, or anywhere within the wait. The slices after the start
+ * do the work that it waits for, and those before it may have computed a deadline.
+ */
 struct stall_slice stall_place_near(const struct stall_places *p, struct rng *rng, const struct stall_timeout *timeout,
 				    bool first_try)
 {
 	const int64_t begin_ns = choose_moment(rng, &timeout->waits);
 	const int64_t end_ns = MAX(MIN(begin_ns + timeout->ns, p->virtual_ns), begin_ns);
-	const uint64_t way = rng_below(rng, 10);
+	const uint64_t way = rng_below(rng, WAYS);
 	int64_t anywhere_ns;
 
 	if (first_try)
 		return (struct stall_slice){begin_ns, 1};
-	if (way < 5)
-		return (struct stall_slice){begin_ns,
-					    draw_magnitude(rng, 1, MIN(p->slices, (int64_t)(way < 3 ? 4 : 128)))};
-	if (way < 8) {
+	if (way < WAYS_AFTER_START)
+		return (struct stall_slice){
+			begin_ns,
+			draw_magnitude(rng, 1, MIN(p->slices, (int64_t)(way < WAYS_JUST_AFTER_START ? 4 : 128)))};
+	if (way < WAYS_BEFORE_START) {
 		const int64_t lead_ns = draw_magnitude(rng, 1, MIN(p->slices, (int64_t)64)) * p->syscall_ns;
 
 		return (struct stall_slice){MAX(begin_ns - lead_ns, p->startup_ns), 1};
@@ -68,7 +77,7 @@ struct stall_slice stall_place_near(const struct stall_places *p, struct rng *rn
 
 int64_t stall_place_on_disk(const struct stall_places *p, struct rng *rng)
 {
-	const bool syncs = p->syncs.n && (!p->writes.n || rng_below(rng, 100) < 75);
+	const bool syncs = p->syncs.n && (!p->writes.n || rng_below(rng, 100) < SYNC_PERCENT);
 	const int64_t lead_ns = 2 * p->syscall_ns; /* the fault begins between two syscalls */
 	const int64_t at_ns = choose_moment(rng, syncs ? &p->syncs : &p->writes) - lead_ns;
 
