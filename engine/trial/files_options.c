@@ -13,7 +13,10 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-/* By default, a sweep in which every seed fails must not fill the disk. */
+/*
+ * By default a run directory keeps DEFAULT_BYTES of the run's files, and only LATE_BYTES once the sweep has stored
+ * SWEEP_BYTES. So a sweep in which every seed fails does not fill the disk.
+ */
 enum { DEFAULT_BYTES = 64 << 20, SWEEP_BYTES = 1 << 30, LATE_BYTES = 1 << 20 };
 
 static struct files_options *of(void *to)
@@ -83,7 +86,10 @@ static bool holds_only_seeds(DIR *d)
 	return true;
 }
 
-/* A sweep's destination grows while guests run, so they must not see it. It must therefore hold none of their inputs.
+/*
+ * Checks a destination of -copy-out, and in a sweep hides it from guests. Returns 0, or -1 with *e. A sweep's
+ * destination grows while guests run, so they must not see it. It must therefore contain only the sweep's own seed-*
+ * directories.
  */
 static int prepare_dest(struct run_options *o, const char *dest, struct err *e)
 {

@@ -7,7 +7,7 @@
 
 struct run_options;
 
-/* All zeros are the defaults. */
+/* The values of those options. All zeros are the defaults. */
 struct files_options {
 	uint64_t max_bytes;
 	bool max_given;
@@ -26,17 +26,18 @@ int files_set_copy_out(void *to, const char *value, struct err *e);
 void files_options_clear(struct files_options *o);
 
 /*
- * Call it once before the first run, and before anything is printed. It hides the destinations of a sweep from guests.
- * With -exec, it reserves standard output for the command. 0, or -1 with *e.
+ * Checks and prepares -copy-out and -exec: hides the destinations of a sweep from guests, and reserves standard output
+ * for the command of -exec. Call it once, before the first run and before anything is printed. Returns 0, or -1 with
+ * *e.
  */
 int files_options_prepare(struct run_options *o, struct err *e);
 
 /*
- * The request for one seed, for run_config.files. `rundir`: the run may get a run directory. NULL if nothing is wanted,
- * or with e->msg set after an error.
+ * Returns a new request for the files of one run, for run_config.files. `rundir` says that the run may get a run
+ * directory. Returns NULL if no file is wanted, or with e->msg set after an error.
  */
 struct files_request *files_request_new(const struct run_options *o, bool rundir, struct err *e);
-/* Accepts NULL. */
+/* Frees the request, and adds the bytes that it has stored to o->stored. `r` may be NULL. */
 void files_request_free(struct files_options *o, struct files_request *r);
 
 #endif

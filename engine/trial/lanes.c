@@ -20,12 +20,15 @@
 
 enum {
 	POLL_MS = 250,
-	GRACE_S = 20,        /* that a supervisor gets to stop by itself at its wall-clock limit */
-	ANSWER_MS = 3000,    /* for an interrupted supervisor to say where its run stands */
-	LAST_WAIT_MS = 5000, /* for the processes of ended runs to be gone */
+	GRACE_S = 20,        /* the time that a supervisor gets to stop by itself after its wall-clock limit */
+	ANSWER_MS = 3000,    /* the time for an interrupted supervisor to report where its run is */
+	LAST_WAIT_MS = 5000, /* the time for the processes of ended runs to disappear */
 };
 
-/* The runs of one trial. Without -check there is only the first. A rare difference may take several recordings. */
+/*
+ * The runs of one trial. Without -check there is only the first. If the second differs, further runs record the
+ * syscalls around the difference; a rare difference may take several of those.
+ */
 enum phase { RUN_FIRST, RUN_AGAIN, RECORD_FIRST, RECORD_AGAIN, RECORD_LAST = RECORD_FIRST + 5, PHASES };
 
 struct lane {
@@ -53,7 +56,7 @@ struct lanes {
 
 /* ---- starting ---- */
 
-/* Lanes take the allowed CPUs in turn, from the one on which the kernel has put this process. */
+/* Assigns the allowed CPUs to the lanes in turn, starting with the one on which this process runs. */
 static void deal_cpus(struct lanes *l)
 {
 	int cpu = sched_getcpu();
@@ -68,8 +71,9 @@ static void deal_cpus(struct lanes *l)
 }
 
 /*
- * This process is not pinned, and the kernel wakes it on an idle CPU if there is one. The lane moves there, unless
- * another has it. So commands that meet on a CPU part again, even if they are in different containers.
+ * Returns the CPU for the lane's next run. The lane moves to the CPU on which this process now runs, unless another
+ * lane has that. This process is not pinned, and the kernel wakes it on an idle CPU if there is one. So two commands
+ * that share a CPU separate again, even if they are in different containers.
  */
 static int choose_cpu(const struct lanes *l, struct lane *lane)
 {
@@ -87,7 +91,7 @@ static int start_phase(struct lanes *l, struct lane *lane, enum phase phase, str
 
 	lane->phase = phase;
 	if (phase != RUN_FIRST) {
-		/* Only the first run is seen. */
+		/* Only the first run produces output, captures and observations. */
 		cfg.guest_out = cfg.guest_err = cfg.trace_fd = cfg.output_fd = -1;
 		cfg.epoch_follows = false;
 		cfg.trace = TRACE_OFF;
@@ -97,7 +101,7 @@ static int start_phase(struct lanes *l, struct lane *lane, enum phase phase, str
 		cfg.verbose = cfg.shows_early_deaths = false;
 		cfg.unjudged = true;
 		cfg.observe = cfg.covers_lines = false;
-		cfg.snapshot_points = NULL; /* and that a branch is the straight run */
+		cfg.snapshot_points = NULL; /* the check also tests that a branch equals a run from the beginning */
 		cfg.hash_files = phase == RUN_AGAIN && lane->res[RUN_FIRST].branch.is_branch;
 	} else if (lane->check && cfg.snapshot_points) {
 		cfg.hash_files = true;
@@ -166,7 +170,10 @@ int lanes_start(struct lanes *l, struct trial *t, bool check, struct err *e)
 
 /* ---- -check ---- */
 
-/* What the runs of a checked trial amount to, written into the first one's result. */
+/*
+ * Turns the first run's result into the verdict of -check: nondeterminism if the runs differ, or a harness error if a
+ * later run had one.
+ */
 static void conclude_check(struct lane *lane)
 {
 	struct run_result *first = &lane->res[RUN_FIRST], *last = &lane->res[lane->phase];
@@ -179,7 +186,7 @@ static void conclude_check(struct lane *lane)
 			 last->message);
 		return;
 	}
-	/* The same syscalls can still have done different things. */
+	/* Two runs with the same syscalls are still different if their traces are. */
 	if (lane->phase == RUN_AGAIN ? lane->trace < 0 || first->trace_hash == last->trace_hash
 				     : lane->phase < RECORD_AGAIN)
 		return;
@@ -196,7 +203,10 @@ static void conclude_check(struct lane *lane)
 	buf_clear(&text);
 }
 
-/* The first run of a check was a branch, and the others were straight. */
+/*
+ * Completes -check for a trial whose first run was a branch of a snapshot, while the others ran from the beginning. It
+ * also compares the files that they left, and adds a hint that snapshots may be at fault.
+ */
 static void conclude_branch_check(struct lane *lane)
 {
 	struct run_result *first = &lane->res[RUN_FIRST];
@@ -221,7 +231,10 @@ static bool recordings_differ(const struct lane *lane)
 	return lane->phase > RECORD_FIRST && (a->len != b->len || (a->len && memcmp(a->data, b->data, a->len)));
 }
 
-/* Whether the check needs one more run. Where the host or simrun itself ended a run, there is nothing to compare. */
+/*
+ * Returns whether -check needs one more run. After the second run, it also chooses the syscalls to record. If the host
+ * or simrun itself ended a run, there is nothing to compare.
+ */
 static bool check_goes_on(struct lane *lane)
 {
 	const struct run_result *first = &lane->res[RUN_FIRST], *last = &lane->res[lane->phase];
@@ -254,7 +267,7 @@ static struct trial *hand_over(struct lane *lane, enum phase phase)
 	return t;
 }
 
-/* A run has ended. Returns its trial, or NULL if the check goes on. */
+/* Handles the end of the lane's run. Returns the finished trial, or NULL if -check has started another run. */
 static struct trial *end_phase(struct lanes *l, struct lane *lane)
 {
 	struct run_result *res = &lane->res[lane->phase];
@@ -421,7 +434,10 @@ struct lanes *lanes_open(const struct simulator *simulator, unsigned n, struct e
 	return l;
 }
 
-/* Nothing of the runs shall be left when the command ends: what they leave dies by itself, but not at once. */
+/*
+ * Reaps the remaining child processes, waiting for LAST_WAIT_MS at most. They die by themselves but not at once, and
+ * none should outlive the command.
+ */
 static void wait_for_leftovers(void)
 {
 	int64_t end = sweep_now_ms() + LAST_WAIT_MS;
@@ -429,7 +445,7 @@ static void wait_for_leftovers(void)
 	sigset_t child;
 	pid_t pid;
 
-	/* Blocked before the first look, so that no end is missed. lanes_close() restores the mask. */
+	/* Block SIGCHLD before the first waitpid(), so that no exit is missed. lanes_close() restores the mask. */
 	sigemptyset(&child);
 	sigaddset(&child, SIGCHLD);
 	sigprocmask(SIG_BLOCK, &child, NULL);

@@ -11,7 +11,7 @@
 struct compose_origin;
 struct scenario;
 
-/* Functions other than run() may be NULL. */
+/* The functions through which the engine uses the simulator. All except run() may be NULL. */
 struct simulator {
 	run_fn *run;
 	/* Starts the helper processes that runs need. It may be called many times. */
@@ -28,29 +28,32 @@ extern const struct simulator *engine_simulator; /* set by engine_use() */
 
 struct lanes;
 
-/* SIGINT, SIGTERM and SIGHUP are blocked until lanes_close(). Returns NULL with *e. */
+/*
+ * Creates `n` lanes, after checking the host. Blocks SIGINT, SIGTERM and SIGHUP until lanes_close(). Returns NULL with
+ * *e on failure.
+ */
 struct lanes *lanes_open(const struct simulator *simulator, unsigned n, struct err *e);
 unsigned lanes_busy(const struct lanes *l);
-/* The trial in this lane, or NULL. */
+/* Returns the trial that runs in this lane, or NULL if the lane is free. */
 struct trial *lanes_trial(const struct lanes *l, unsigned lane);
 /*
- * Needs a free lane, which the trial occupies even if it cannot be started. One with a snapshot for it goes first.
- * Returns 0, or -1 with *e.
+ * Starts the trial in a free lane, preferring one that has a snapshot for it. With `check` it is run twice and
+ * compared. Returns 0, or -1 with *e. A lane must be free, and the trial occupies it even if it cannot be started.
  */
 int lanes_start(struct lanes *l, struct trial *t, bool check, struct err *e);
 /*
- * Returns a trial that has ended, with its result, which may ask for a restart. Returns NULL after a quarter of a
- * second at most, and sets *sig if a signal has arrived.
+ * Waits up to a quarter of a second for a trial to end, and returns it with its result, which may ask for a restart.
+ * Returns NULL if none has ended, and sets *sig if a signal has arrived.
  */
 struct trial *lanes_wait(struct lanes *l, int *sig);
 /*
- * Ends the oldest run, if it is no branch and has lasted `age_ms`, and appends where it stood. Its trial is still to be
- * dropped.
+ * Interrupts the oldest run that is not a branch, if it has lasted `age_ms`, and appends to `position` its report of
+ * where it was. The caller must still drop its trial.
  */
 void lanes_interrupt(struct lanes *l, int64_t age_ms, struct buf *position);
-/* Kills and returns the trial in this lane. */
+/* Kills the run in this lane, frees the lane, and returns its trial. */
 struct trial *lanes_drop(struct lanes *l, unsigned number);
-/* All lanes must be free. Snapshots that are kept last until snapshots_end(). */
+/* Frees the lanes, none of which may have a trial. With `keep_snapshots`, the snapshots last until snapshots_end(). */
 void lanes_close(struct lanes *l, bool keep_snapshots);
 
 #endif

@@ -10,7 +10,7 @@
 
 static void add_program(struct buf *out, const struct run_options *o)
 {
-	/* A program named like a subcommand, or like an option. */
+	/* "--" keeps a program's name from being taken for a subcommand or an option. */
 	if (o->cfg.argv[0] && strchr(o->cfg.argv[0], '/') == NULL)
 		buf_adds(out, "-- ");
 	for (char **a = o->cfg.argv; *a; a++) {
@@ -39,7 +39,10 @@ static void add_given_options(struct buf *out, const struct run_options *o)
 		buf_add(out, at + sizeof now - 1, o->repro.len - before - (sizeof now - 1));
 }
 
-/* These follow the given options, so that they override the file of -c. */
+/*
+ * Appends -epoch and the exceeded limit, where simrun chose their values. They follow the user's options, so that they
+ * override the file of -c.
+ */
 static void add_derived_options(struct buf *out, const struct run_options *o, const struct trial *run)
 {
 	enum limit_kind limit = run->res.limit;
@@ -72,7 +75,7 @@ void repro_command(struct buf *out, const struct run_options *o, const struct tr
 	buf_reset(out);
 	shell_quote(out, program_invocation_name);
 	buf_addf(out, " -seed %" PRIu64 " ", run->cfg.seed);
-	if (o->check && run->res.cls == CLASS_NONDETERMINISM) /* one run alone does not show that two differ */
+	if (o->check && run->res.cls == CLASS_NONDETERMINISM) /* only -check shows that two runs differ */
 		buf_adds(out, "-check ");
 	for (; faults && *faults; faults++) {
 		buf_adds(out, "-fault ");
@@ -82,7 +85,7 @@ void repro_command(struct buf *out, const struct run_options *o, const struct tr
 	add_given_options(out, o);
 	add_derived_options(out, o, run);
 	add_program(out, o);
-	if (out->data[out->len - 1] == ' ') /* options alone: -c names the programs */
+	if (out->data[out->len - 1] == ' ') /* there is no program, because the file of -c names the programs */
 		out->data[--out->len] = 0;
 	if (!secrets_replace_in_command(out) || !run->dir)
 		return;

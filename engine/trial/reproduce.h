@@ -6,16 +6,20 @@
 #include "engine/trial/settings.h"
 #include "engine/trial/trial.h"
 
-/* What is the same for every seed: "-faults crash ./cluster.sh". */
+/* Appends the command's options and program without the seed, such as "-faults crash ./cluster.sh". */
 void repro_arguments(struct buf *out, const struct run_options *o);
 /*
- * "simrun -seed 7 -faults crash ./cluster.sh", with the date and the limit that the command had worked out, where they
- * matter. `faults`: further ones for -fault, up to a NULL; may be NULL. It replaces the text of `out`.
+ * Sets `out` to the command that repeats the run, such as "simrun -seed 7 -faults crash ./cluster.sh". It includes the
+ * date and the limit that simrun had chosen, where they matter. `faults` lists further values for -fault up to a NULL,
+ * and may be NULL.
  *
- * If that has a secret, the command replays the run's directory instead, or else has variables in place of the secrets.
+ * If the command would show a secret, it replays the run's directory instead. Without a directory, it has variables in
+ * place of the secrets.
  */
 void repro_command(struct buf *out, const struct run_options *o, const struct trial *run, const char *const *faults);
-/* Whether only a run directory can give these options a command that works as it is printed. */
+/*
+ * Returns whether the command line contains a secret, so that only a replay of a run directory works as it is printed.
+ */
 bool repro_needs_directory(const struct run_options *o);
 
 #endif

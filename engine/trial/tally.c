@@ -82,7 +82,10 @@ static void keep_gaps(struct tally *t, const struct buf *gaps, enum gap kind)
 	}
 }
 
-/* What one run has tested is no gap of the command. */
+/*
+ * Counts a passing run, and reduces t->shared_gaps to the lines that its `gaps` have too. What one run has tested is no
+ * gap of the command.
+ */
 static void narrow_gaps(struct tally *t, const struct buf *gaps)
 {
 	const struct buf *before = t->tested++ ? &t->shared_gaps : gaps;
@@ -100,7 +103,7 @@ static void narrow_gaps(struct tally *t, const struct buf *gaps)
 static void add_pass(struct tally *t, const struct trial *trial)
 {
 	keep_gaps(t, &trial->res.gaps, GAP_FAILED_NODE); /* in other runs, an early fault may hide it */
-	if (trial->control)                              /* runs with faults cannot show it */
+	if (trial->control)                              /* runs with faults cannot show this gap */
 		keep_gaps(t, &trial->res.gaps, GAP_FAILED_WRITES);
 	if (!trial->control) {
 		t->thin += outcome_is_thin(&trial->res, t->control_ops);
@@ -126,7 +129,10 @@ void tally_add_spared(struct tally *t, const struct run_result *res)
 	t->can_finish |= outcome_of(res) == OUTCOME_PASSED && !res->horizon;
 }
 
-/* Such a run has not reached its checks, so it is no evidence. */
+/*
+ * Returns whether the run's failure is accepted because the driver only gave up. Such a run has not reached its checks,
+ * so it is no evidence.
+ */
 static bool is_excused(const struct trial *trial)
 {
 	return trial->known && trial->out_of_retries;
@@ -245,7 +251,10 @@ static bool has_gaps(const struct tally *t, struct buf *why)
 	return any;
 }
 
-/* A server may give up after a fault. A node that exits with 0 in another run is no server, and may be the test. */
+/*
+ * Returns whether a node that exits with 0 in some run has failed after a fault in another, and if so appends that to
+ * `why`. A server may give up after a fault, but such a node is no server, and may be the test itself.
+ */
 static bool has_failed_task(const struct tally *t, struct buf *why)
 {
 	for (size_t at = 0, n; at < t->exited_failed.len; at += n + 1) {
@@ -262,6 +271,7 @@ static bool has_failed_task(const struct tally *t, struct buf *why)
 	return false;
 }
 
+/* Returns whether every run that a fault hit was undecided or reached the virtual time limit, and some did reach it. */
 static bool no_hit_finished(const struct tally *t)
 {
 	return t->hit.horizons && t->hit.horizons + t->hit.undecided == t->hit.runs;

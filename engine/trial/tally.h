@@ -11,20 +11,26 @@ enum outcome {
 	OUTCOME_PASSED,
 	OUTCOME_FAILED,    /* the program failed a check, or was nondeterministic */
 	OUTCOME_UNDECIDED, /* its setup failed, its workload gave up, its history was too hard, or it has no evidence */
-	OUTCOME_ERROR,     /* simrun could not finish it: a timeout, an unknown syscall, or a fault of simrun's own */
+	OUTCOME_ERROR,     /* simrun could not finish it: a timeout, an unknown syscall, or an error of simrun itself */
 	OUTCOMES,
 };
 
 enum outcome outcome_of(const struct run_result *res);
-/* Whether reports count the run as failed, and -until-fail stops at it: it failed, or ended in an error. */
+/*
+ * Returns whether the run failed or ended in an error. Reports count such a run as failed, and -until-fail stops at it.
+ */
 bool outcome_is_bad(const struct run_result *res);
-/* Whether a run has under a fifth of the ok operations of a run without faults. */
+/*
+ * Returns whether the run completed fewer than a fifth of `control_ops`, the successful operations of a run without
+ * faults.
+ */
 bool outcome_is_thin(const struct run_result *res, uint64_t control_ops);
-/* Appends one printable line, without its end, on a run that did not pass: "exit: the driver exited with 1". */
+/* Appends why a run did not pass, as one printable line without a newline: "exit: the driver exited with 1". */
 void outcome_describe(const struct run_result *res, struct buf *out);
 /* Returns the rule by which a failure in the run does not fail the command, or EXCUSE_NONE. */
 enum excuse excuse_of(const struct trial *trial);
 
+/* The counts of a command's runs, from which its exit status follows. A *gap* is something that was not tested. */
 struct tally {
 	/* The command's rules. */
 	bool forgives_errors; /* an error counts like an undecided run */
@@ -34,19 +40,19 @@ struct tally {
 	bool strict;          /* a pass must have no gap */
 
 	uint64_t done, count[OUTCOMES];
-	uint64_t known;                              /* of the failed runs, those that were accepted */
-	uint64_t out_of_retries;                     /* of those; reports count them apart */
-	uint64_t stopped, warned;                    /* runs with EXCUSE_STOP, and with EXCUSE_WARNING */
-	uint64_t invalid, gave_up, unchecked, empty; /* the undecided runs, in the order of the reasons above */
-	char why_empty[sizeof((struct run_result *)0)->no_evidence]; /* of one that has no evidence */
+	uint64_t known;           /* of the failed runs, those that were accepted */
+	uint64_t out_of_retries;  /* of the known ones, those in which the driver only gave up; reported apart */
+	uint64_t stopped, warned; /* runs with EXCUSE_STOP, and with EXCUSE_WARNING */
+	uint64_t invalid, gave_up, unchecked, empty; /* the undecided runs, by the four reasons of OUTCOME_UNDECIDED */
+	char why_empty[sizeof((struct run_result *)0)->no_evidence]; /* the reason of one run that has no evidence */
 	uint64_t ended_early; /* passes that run_config.ends_after_recovery has stopped */
 	uint64_t horizons;    /* runs that reached the virtual time limit */
 	uint64_t controls, faulted;
 	struct {
-		uint64_t runs, undecided, horizons; /* the last are passes at the virtual time limit */
+		uint64_t runs, undecided, horizons; /* `horizons` are passes at the virtual time limit */
 	} hit;                                      /* of the runs in which a fault had an effect */
 	bool can_finish;                            /* another run has passed before the virtual time limit */
-	uint64_t decided, tested;   /* runs other than controls that passed or failed, and that passed */
+	uint64_t decided, tested;   /* the runs other than controls that passed or failed; and those that passed */
 	uint64_t control_ops, thin; /* the ok operations of the first control; passes with under a fifth of them */
 	enum exit_status worst;
 	struct buf shared_gaps; /* the lines of run_result.gaps that every pass other than a control has */
@@ -55,34 +61,46 @@ struct tally {
 	struct buf exited_ok, exited_failed; /* the lines of all runs' members of these names */
 
 	/* How the runs ended. */
-	uint64_t total; /* that were planned; UINT64_MAX: without end */
+	uint64_t total; /* the number of planned runs; UINT64_MAX: no limit */
 	int64_t elapsed_ms;
-	bool found;       /* what -until-fail or -until-output looks for */
-	bool time_over;   /* by -for */
-	bool enough;      /* by -max-failures, or because the search has no use for more */
+	bool found;       /* a run had what -until-fail or -until-output looks for */
+	bool time_over;   /* the time of -for is over */
+	bool enough;      /* -max-failures was reached, or the search needs no more runs */
 	bool partial;     /* other runs belong to the same sweep, as with a shard */
-	int signal;       /* that ended them early, or 0 */
+	int signal;       /* the signal that ended the runs early, or 0 */
 	size_t unreached; /* properties that no run reached or made true */
 };
 
 void tally_add(struct tally *t, const struct trial *trial);
-/* Makes the status at least as bad as this one, for a reason other than a run's result. */
+/* Makes the exit status at least as bad as `status`, for a reason other than a run's result. */
 void tally_worsen(struct tally *t, enum exit_status status);
-/* The number that reports give as "failed". It leaves out the known failures. */
+/* Returns the number of runs that reports give as "failed": failures that are not accepted, and errors. */
 uint64_t tally_bad(const struct tally *t);
 /* Returns the number of runs in which something failed, but which do not fail the command. */
 uint64_t tally_excused(const struct tally *t);
-/* Whether the unreached properties fail the command. Only a whole sweep can show that something never happens. */
+/*
+ * Returns whether the command fails because some properties were never reached. That needs a complete sweep, because
+ * only that can show that something never happens.
+ */
 bool tally_misses_properties(const struct tally *t);
-/* Whether this warning of a run is about a workload or a promise that another run has finished or tested. */
+/*
+ * Returns whether one run's warning can be dropped: it says that a workload did not finish or that availability was not
+ * tested, but another passing run has no such warning.
+ */
 bool tally_refutes(const struct tally *t, const char *warning);
-/* Whether the command passes unless a run without faults can finish: every run had a fault, and none finished. */
+/*
+ * Returns whether a run without faults is needed for the verdict: the command would pass, but every run was hit by a
+ * fault, and none finished before the virtual time limit.
+ */
 bool tally_needs_control(const struct tally *t);
-/* Notes whether a run without faults has finished. It does not count the run. */
+/* Records whether a run that no fault has hit passed before the virtual time limit. It does not count the run. */
 void tally_add_spared(struct tally *t, const struct run_result *res);
-/* Appends a line for each warning that -strict objects to. */
+/* Appends a line for each gap of the command. With -strict, any such line prevents a pass. */
 void tally_gaps(const struct tally *t, struct buf *lines);
-/* Whether the runs are no pass although none failed. If so, appends the reason as one line without its end. */
+/*
+ * Returns whether the command is inconclusive although no run failed. If so, appends the reason to `why`, without a
+ * newline.
+ */
 bool tally_doubts(const struct tally *t, struct buf *why);
 enum exit_status tally_status(const struct tally *t);
 /* Frees the memory. The counts stay. */
