@@ -1,7 +1,8 @@
 /*
- * A failure is real only if the program shows it without simrun's instruments. So a search repeats the first failure of
- * each group from the beginning, without profiles and line coverage. Shrinking ends with such a run, so a source may
- * put off the report of a failure that it shrinks, and save the repetition.
+ * Confirms failures. A failure is real only if the program shows it without simrun's *instruments*: snapshots, profiles
+ * and line coverage. So a search repeats the first failure of each group as a *plain* run, which has none of them.
+ * Shrinking ends with such a run, so a source may postpone the report of a failure that it shrinks, and save the
+ * repetition.
  */
 #include "engine/job.h"
 
@@ -40,12 +41,13 @@ void confirm_ban(const struct engine *en, struct run_config *cfg)
 	remove_instruments(cfg, en->banned);
 }
 
-/* To a search, a line that -until-output looks for is a find like a failure. */
+/* Returns whether the run failed, ended in an error, or printed the line that -until-output looks for. */
 static bool is_find(const struct run_result *res)
 {
 	return outcome_is_bad(res) || res->matched_output;
 }
 
+/* Moves the job's result to job->suspect, and prepares the job to run again without instruments. */
 static void make_plain(struct job *job)
 {
 	struct trial *t = &job->trial;
@@ -104,7 +106,7 @@ static void move_buf(struct buf *to, struct buf *from)
 	*from = (struct buf){0};
 }
 
-/* Returns the directory's name, which the caller frees. */
+/* Stores the job's run as .simrun/disturbed-SEED-NUMBER with `suffix`. Returns that path, which the caller frees. */
 static char *keep_run(struct engine *en, struct job *job, uint64_t number, const char *suffix)
 {
 	char *own = job->trial.dir;
@@ -118,6 +120,10 @@ static char *keep_run(struct engine *en, struct job *job, uint64_t number, const
 	return name;
 }
 
+/*
+ * Handles a failure that the plain run did not repeat: bans the instruments that it blames, stores both runs, and
+ * warns.
+ */
 static void note_disturbance(struct engine *en, struct job *job)
 {
 	const struct trial *suspect = &job->suspect->trial;
@@ -125,7 +131,10 @@ static void note_disturbance(struct engine *en, struct job *job)
 	struct buf names = {0};
 	char *failed, *plain;
 
-	/* A program can see a patch in its code, but should not see a snapshot. If it does, it will fail again. */
+	/*
+	 * Blame snapshots only if nothing else was used. A program can see a patch in its code, but should not see a
+	 * snapshot. If it does, it will fail again.
+	 */
 	if (blamed != SNAPSHOTS)
 		blamed &= ~SNAPSHOTS;
 	if (blamed != LINE_COVERAGE) /* likewise, a profile changes more of the code */
@@ -150,7 +159,10 @@ static void note_disturbance(struct engine *en, struct job *job)
 	free(plain);
 }
 
-/* The host's load alone can make one run take twice as long as another. */
+/*
+ * Returns whether the suspect timed out and the plain run took at least half of that limit. The host's load alone can
+ * make one run take twice as long as another.
+ */
 static bool is_borderline_timeout(const struct trial *suspect, const struct run_result *plain)
 {
 	return suspect->res.cls == CLASS_TIMEOUT && 2 * plain->real_ms >= suspect->cfg.timeout_s * 1000;

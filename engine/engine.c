@@ -26,17 +26,17 @@
 
 enum { PROGRESS_MS = 250 };
 
-/* One call of engine_run(). */
+/* The state of one call of engine_run(). */
 struct round {
 	struct engine *en;
 	const struct source *source;
 	struct lanes *lanes;
 	unsigned nlanes;
 	unsigned running;   /* its trials in lanes */
-	uint64_t taken;     /* trials of the source */
+	uint64_t taken;     /* the number of trials taken from the source */
 	bool closed;        /* no further trial starts */
 	uint64_t drop_from; /* trials from this index on are of no interest any more */
-	int64_t earlier_ms; /* that earlier sources have taken */
+	int64_t earlier_ms; /* the time that earlier sources have taken */
 	int64_t started_ms, shown_ms;
 	struct job *ready; /* waits for a lane; or NULL */
 	int64_t ready_ms;  /* since then */
@@ -61,7 +61,10 @@ static bool may_go_on(const struct engine *en)
 
 /* ---- the start of a trial ---- */
 
-/* A source that explains its failures repeats those that it reports. */
+/*
+ * Returns whether the source's runs need full stacks. A source that explains its failures does not, because it repeats
+ * those that it reports, unless -json, -keep or -v shows every run.
+ */
 static bool reports_stacks(const struct source *source, const struct run_options *o)
 {
 	if (source->aside)
@@ -89,7 +92,7 @@ static struct job *new_job(struct round *r)
 	return job;
 }
 
-/* Returns whether the source had a trial, which is then r->ready. */
+/* Asks the source for its next trial, and prepares that as r->ready. Returns false if the source has none now. */
 static bool take_next(struct round *r)
 {
 	struct engine *en = r->en;
@@ -126,7 +129,7 @@ static void start(struct round *r, struct job *job)
 	lanes_start(r->lanes, &job->trial, r->en->o->check && !job->is_copy, &r->en->e);
 }
 
-/* The most trials that it may have in lanes. restart_prepare() can lower the jobs at any time. */
+/* Returns the most trials that the round may run at once. restart_prepare() can lower -j at any time. */
 static unsigned width(const struct round *r)
 {
 	return (unsigned)MIN(r->en->o->jobs, r->source->count);
@@ -144,7 +147,10 @@ static struct job *job_in(const struct round *r, unsigned lane)
 	return t ? container_of(t, struct job, trial) : NULL;
 }
 
-/* A trial waits for the lender's run in a lane that has its snapshot, but no longer than a whole run would take. */
+/*
+ * Returns whether the ready trial should wait, because the lanes with its snapshot are busy, one of them with a run of
+ * the lender. It waits no longer than a whole run would take.
+ */
 static bool awaits_snapshot(const struct round *r)
 {
 	bool awaits = false;
@@ -191,7 +197,10 @@ static unsigned first_free_lane(const struct round *r)
 	return lane;
 }
 
-/* The copy's configuration points into the original, which may end first. So it is never restarted or checked. */
+/*
+ * Starts a copy of a running control trial in an idle lane, only so that this lane gets the snapshots too. The copy's
+ * configuration points into the original, which may end first, so the copy is never restarted or checked.
+ */
 static void start_copy(struct round *r, struct job *original)
 {
 	struct job *job = new_job(r);
@@ -224,7 +233,10 @@ static bool is_paused(const struct round *r)
 	return r->ndeferred && r->ndeferred >= r->source->deferred_max;
 }
 
-/* A costly run may be a livelock, so the round does not end without it. */
+/*
+ * Makes the postponed costly run the next to start, once other runs have had their share or the round is closing. Such
+ * a run may be a livelock, so the round does not end without it.
+ */
 static void resume_costly(struct round *r)
 {
 	if (!r->costly || r->ready || (!r->closed && r->costly_debt > 0))
@@ -259,6 +271,7 @@ static void release(const struct round *r, struct job *job)
 	free(job);
 }
 
+/* Kills and releases the round's trials from `from_index` on, and those past their deadline. */
 static void drop_trials(struct round *r, uint64_t from_index)
 {
 	for (unsigned lane = 0; lane < r->nlanes; lane++) {
@@ -354,6 +367,7 @@ static bool is_deferred(const struct round *r, const struct job *job)
 	return r->source->defers && r->source->defers(r->source->ctx, &job->trial);
 }
 
+/* Decides what follows the end of a run: a restart, a postponement, a confirmation, or the delivery of its result. */
 static void run_ended(struct job *job)
 {
 	struct round *r = job->round;
@@ -402,7 +416,10 @@ static void finish_deferred(struct round *r)
 
 /* ---- all trials of a source ---- */
 
-/* Among many runs, only one that takes long is a likely reason for Ctrl-C. */
+/*
+ * After Ctrl-C, interrupts the oldest run and prints where it was. Among many runs it does so only for one that has
+ * taken long, because only that is a likely reason for the interrupt.
+ */
 static void show_position(struct round *r)
 {
 	enum { LONG_RUN_MS = 5000 };
@@ -428,7 +445,10 @@ static void show_progress(struct round *r)
 	}
 }
 
-/* It goes on after a signal or an error, so that every failure that was seen is reported. */
+/*
+ * Calls source.explain() until it has no more work, and lends it the round's lanes meanwhile. It does so even after a
+ * signal or an error, so that every failure that was seen is reported.
+ */
 static void explain(struct round *r)
 {
 	if (!r->source->explain)
@@ -443,7 +463,10 @@ static void explain(struct round *r)
 	ENSURE(!r->ndeferred);
 }
 
-/* Called only while the borrower waits, so the lane that its last trial has left stays free for its next one. */
+/*
+ * Starts further trials of the lending round, and shows its progress. It is called only while the borrowing round
+ * waits, so the lane that the borrower's last trial has left stays free for its next one.
+ */
 static void serve_lender(void)
 {
 	fill_lanes(lender);
@@ -463,7 +486,7 @@ static void run_round(struct round *r)
 			serve_lender();
 		else
 			warm_lanes(r);
-		/* Other runs complete a report, which needs at least one. */
+		/* A closed pipe ends a command of many runs, but only after the one run that a report needs. */
 		if (!en->tally.signal && !r->source->aside && r->source->count > 1 && en->tally.done)
 			en->tally.signal = closed_pipe_signal();
 		if (!may_go_on(en))
@@ -488,7 +511,9 @@ static void run_round(struct round *r)
 	free(r->deferred);
 }
 
-/* What supervisors inherit is prepared once, here. */
+/*
+ * Loads once what every supervisor inherits: the busy-wait sites, the analysis cache and the library for line tables.
+ */
 static void prepare_round(struct engine *en, const struct source *source)
 {
 	const struct run_config *cfg = &en->o->cfg;
@@ -552,7 +577,10 @@ static int choose_sandbox(struct engine *en)
 	return 0;
 }
 
-/* Refuses what would decode or patch instructions, whether an option or a pin asks for it. */
+/*
+ * Returns -1 with *e if the configuration needs to decode or patch instructions, which only x86-64 supports; otherwise
+ * 0. It checks the configuration, so it covers both options and pins.
+ */
 static int refuse_instructions(const struct run_config *cfg, struct err *e)
 {
 	const char *what = NULL;

@@ -26,13 +26,16 @@ struct source {
 	void *ctx;      /* for the functions */
 	uint64_t count; /* the most trials; UINT64_MAX: no limit */
 
-	/* Changes the trial, which starts as a copy of the command's configuration. `n` counts this source's trials. */
+	/*
+	 * Fills in the next trial, which starts as a copy of the command's configuration. `n` is the number of this
+	 * source's earlier trials.
+	 */
 	enum source_answer (*next)(void *ctx, uint64_t n, struct trial *t);
 	/* Sees a result before it is counted and reported. It may correct the verdict, and name a run directory. */
 	void (*result)(void *ctx, struct trial *t);
-	/* The trial is over, with or without a result. May be NULL. */
+	/* Is called when a trial is over, with or without a result. May be NULL. */
 	void (*release)(void *ctx, struct trial *t);
-	/* Calls status_line_show(). May be NULL. */
+	/* Shows the progress with status_line_show(). May be NULL. */
 	void (*progress)(void *ctx);
 	/*
 	 * Does one piece of work that needs further runs, and returns false if there was none. It may run other
@@ -41,33 +44,34 @@ struct source {
 	 */
 	bool (*explain)(void *ctx);
 	/*
-	 * Whether explain() is going to make a plain run with the trial's failure, so that no confirmation is needed.
-	 * result() must then postpone the trial. May be NULL.
+	 * Returns whether explain() is going to repeat the trial's failure in a plain run, so that the engine need not
+	 * confirm it. result() must then postpone the trial. May be NULL.
 	 */
 	bool (*confirms_later)(void *ctx, const struct trial *t);
-	/* Whether result() must not see the trial until explain() has done more. May be NULL. */
+	/* Returns whether the trial must be kept from result() until explain() has done more. May be NULL. */
 	bool (*defers)(void *ctx, const struct trial *t);
-	size_t deferred_max; /* no trial starts while so many are deferred */
+	size_t deferred_max; /* no trial starts while this many are deferred */
 	/*
-	 * Sees the beginning of a trial that has reached cfg.until_calls, and that the engine keeps to make in full
-	 * later. It keeps one at a time; result() gets the others as they are. May be NULL if no trial has that limit.
+	 * Receives the partial result of a trial that has reached cfg.until_calls, and that the engine will run to its
+	 * end later. The engine postpones one such trial at a time; result() gets the others as they are. May be NULL
+	 * if no trial has that limit.
 	 */
 	void (*set_aside)(void *ctx, struct trial *t);
 
 	bool aside;           /* its trials only serve the search: they are neither counted nor reported */
 	bool stores;          /* its trials may get run directories, so they record a trace and their inputs */
-	bool keeps_snapshots; /* for the next source */
+	bool keeps_snapshots; /* the snapshots stay for the next source */
 	bool warms_lanes;     /* idle lanes repeat a control trial beside it, only to have its snapshots too */
 	bool until_fail;
 	int64_t for_ms;   /* no trial starts once the command's runs have taken this wall-clock time; 0: no limit */
 	int64_t usual_ms; /* what a normal run takes, which limits the others unless -timeout is given; 0: not known */
 };
 
-/* What long runs have shown; see engine/patience.c. */
+/* What the runs that reached their short wall-clock limit have shown; see engine/patience.c. */
 struct patience {
-	bool met_slow_run;     /* one that was cut has ended when it was repeated */
-	bool met_endless_run;  /* one has not */
-	struct groups endless; /* the reported ones of those */
+	bool met_slow_run;     /* such a run has ended when it was repeated with the full limit */
+	bool met_endless_run;  /* such a run has reached the full limit too */
+	struct groups endless; /* the symptoms of those endless runs that were reported */
 };
 
 struct engine {
@@ -94,15 +98,15 @@ struct engine {
 	unsigned banned; /* instruments that have disturbed the program */
 };
 
-/* main() supplies the simulator before any engine opens. */
+/* Sets the simulator that all engines use. main() calls it before any engine opens. */
 void engine_use(const struct simulator *simulator);
 
 /*
- * Opens the files that the options name, and hides them from guests. Returns 0, or -1 with en->e. Call engine_close()
- * in both cases.
+ * Initializes the engine and its reporter, opens the files that the options name, and hides them from guests. Returns
+ * 0, or -1 with en->e. Call engine_close() in both cases.
  */
 int engine_open(struct engine *en, struct run_options *o, enum report_style style);
-/* Records the runs in the journal of a shard, unless it is NULL. */
+/* Makes the engine record its runs in a shard's journal, and writes the journal's header. `journal` may be NULL. */
 void engine_keep_journal(struct engine *en, struct journal *journal);
 /* Runs the source's trials, -j at a time. Returns false if a signal or an error has ended the command. */
 bool engine_run(struct engine *en, const struct source *source);
@@ -112,7 +116,7 @@ bool engine_run(struct engine *en, const struct source *source);
  * plain run instead, which source.result() gets as well.
  */
 void engine_settle(struct engine *en, struct trial *t);
-/* Moves an error to *e, for a caller that reports it in its own way. Returns whether there was one. */
+/* Moves the engine's error to *e, for a caller that reports it in its own way. Returns whether there was one. */
 bool engine_take_error(struct engine *en, struct err *e);
 /*
  * Prints the summary and en->e, closes the files, and returns the exit status. en->tally.signal stays valid: the
@@ -120,7 +124,10 @@ bool engine_take_error(struct engine *en, struct err *e);
  */
 int engine_close(struct engine *en);
 
-/* The wall-clock limit for runs of a program that normally takes `usual_ms`. */
+/*
+ * Returns the wall-clock limit in seconds for runs of a program that normally takes `usual_ms`. It is the value of
+ * -timeout if that was given, or if `usual_ms` is 0.
+ */
 int64_t engine_time_limit_s(const struct run_options *o, int64_t usual_ms);
 
 #endif

@@ -28,7 +28,10 @@ static int open_trace(struct engine *en)
 	return en->trace_file < 0 ? err_set(&en->e, errno, "cannot write '%s'", path) : 0;
 }
 
-/* Guests must not see the directory, because it grows while they run. */
+/*
+ * Creates the directory for packet captures, and hides it from guests, because it grows while they run. Returns 0, or
+ * -1 with *e.
+ */
 static int prepare_captures(struct run_options *o, struct err *e)
 {
 	if (!o->pcap_dir)
@@ -69,7 +72,10 @@ static int temporary_file(struct engine *en, const char *what, uint64_t seed)
 	return fd;
 }
 
-/* A source may have a file of its own for the trace. A single run writes straight to the file of -trace. */
+/*
+ * Chooses the file for the run's trace, unless its source has set one. A single run writes straight to the file of
+ * -trace, and others to a temporary file. A trace that has no reader is turned off.
+ */
 static void attach_trace(struct engine *en, const struct source *source, struct job *job)
 {
 	struct run_config *cfg = &job->trial.cfg;
@@ -85,7 +91,10 @@ static void attach_trace(struct engine *en, const struct source *source, struct 
 		cfg->trace = TRACE_OFF;
 }
 
-/* With -keep, a run that takes simrun down with it still leaves its run.json. */
+/*
+ * Creates the run directory with its run.json before the run starts. So with -keep, even a run that crashes simrun
+ * leaves that file.
+ */
 static void begin_directory(struct engine *en, const struct trial *t)
 {
 	json_t *header = rundir_header(&t->cfg);
@@ -133,7 +142,9 @@ void job_files_rewind(struct engine *en, const struct job *job)
 		return; /* a pipe gets the traces of both attempts */
 }
 
-/* -copy-out adds to it, before it is stored. */
+/*
+ * Returns the job's run.json as an object, which is built at the first call. -copy-out adds to it before it is stored.
+ */
 static json_t *header_of(struct job *job)
 {
 	if (!job->header)

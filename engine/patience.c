@@ -1,10 +1,12 @@
 /*
- * A run that computes or waits for ever ends only at the wall-clock limit, which must allow for a busy host. So a
- * search's runs first get a short limit, and one that reaches it is repeated with the whole limit. If it then ends, it
- * was only slow, and no further run is cut. If it does not, later runs that are cut need no repetition: either they
- * only serve a search, which draws no conclusion from them, or they have the symptom of a timeout that was reported.
+ * Decides how long runs may take. A run that computes or waits forever ends only at the wall-clock limit, which must
+ * allow for a busy host. So a search's runs first get a short limit, and a run that reaches it is repeated with the
+ * full limit. If it then ends, it was only slow, and no further run gets the short limit. If it does not, later runs
+ * that reach the short limit need no repetition: either they only serve a search, which draws no conclusion from them,
+ * or they have the symptom of a timeout that was reported.
  *
- * A hunt's runs also stop at a number of syscalls. engine.c postpones such a run, unless -throttle makes it affordable.
+ * A hunt's runs also stop at a number of syscalls. Such a run is *costly*. engine.c postpones it, unless -throttle
+ * makes it affordable.
  */
 #include "engine/job.h"
 
@@ -34,7 +36,8 @@ void patience_shorten(struct job *job, int64_t usual_ms)
 	ENSURE(!job->whole_limit_s);
 	if (!job->trial.may_be_cut || !usual_ms || short_s >= cfg->timeout_s || job->patience->met_slow_run)
 		return;
-	if (job->was_cut || job->suspect || cfg->thread_profile || cfg->store_profile) /* a profile costs many runs */
+	/* a profiled run is many times slower */
+	if (job->was_cut || job->suspect || cfg->thread_profile || cfg->store_profile)
 		return;
 	job->whole_limit_s = cfg->timeout_s;
 	cfg->timeout_s = short_s;
@@ -73,7 +76,10 @@ bool patience_repeats(struct job *job)
 	return job->was_cut = true;
 }
 
-/* The limit comes from the first run, and the host may have been idle then. A blocked run uses almost no CPU time. */
+/*
+ * Extends the limit of a run that timed out with little CPU time. The limit comes from the first run, and the host may
+ * have been idle then. A run with almost no CPU time is blocked, not starved, and gets no extension.
+ */
 bool patience_extends(const struct engine *en, const struct source *source, struct job *job)
 {
 	enum { STARVED_SHARE = 8, BLOCKED_SHARE = 200, STARVED_FACTOR = 5 };
@@ -115,13 +121,19 @@ void patience_resume(struct engine *en, struct job *job)
 	job_files_rewind(en, job);
 }
 
-/* A strict pass leaves no run unfinished, and the merge of a shard may be strict. */
+/*
+ * Returns true with -strict and in a shard, until a find ends the search. A strict pass leaves no run unfinished, and
+ * the merge of a shard may be strict.
+ */
 bool patience_finishes_all(const struct engine *en)
 {
 	return (en->o->strict || en->journal) && !en->tally.found;
 }
 
-/* A search's run may be a livelock, so no command passes without it. A confirmation stores a find. */
+/*
+ * Decides whether to drop a job that is past its deadline. A counted run may be a livelock, so it is dropped only if
+ * the command fails anyway. A costly run and a confirmation, which stores a find, are kept.
+ */
 bool patience_drops(struct engine *en, const struct job *job)
 {
 	if (!deadline_has_passed(job->trial.deadline_ms))
@@ -137,7 +149,7 @@ bool patience_drops(struct engine *en, const struct job *job)
 
 int64_t patience_debt(int64_t before, const struct job *job)
 {
-	enum { COSTLY_FACTOR = 3 }; /* other runs get so many times the syscalls of the costly ones */
+	enum { COSTLY_FACTOR = 3 }; /* other runs get this many times the syscalls of the costly ones */
 	const struct run_result *res = &job->trial.res;
 
 	return MAX(before + (int64_t)res->calls * (job->is_costly || res->too_costly ? COSTLY_FACTOR : -1), 0);

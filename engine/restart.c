@@ -1,9 +1,10 @@
 /*
- * A run can end with the request to be made again in another way.
+ * Restarts a run that has ended with the request to be made again with another configuration.
  *
- * One way takes a second sample of a busy loop whose path does not repeat within 57,344 instructions. That sample fails
- * if the loop begins more than 65,536 instructions into its time slice, if a switch or profile traps during it, or if
- * the thread is in or just after a signal handler. The first choice then stays, and two runs can get different sites.
+ * One such restart takes a second sample of a busy loop whose path does not repeat within 57,344 instructions. That
+ * sample fails if the loop begins more than 65,536 instructions into its time slice, if a switch or profile traps
+ * during it, or if the thread is in or just after a signal handler. The site from the first sample then stays, and two
+ * runs can get different sites.
  */
 #include "engine/job.h"
 
@@ -33,15 +34,19 @@ static void note_site(struct engine *en, const struct trial *t, bool announce)
 }
 
 /*
- * A loop that a compiler has moved to its next tier. An earlier tier may pass the new site too, and a restart repeats
- * the work of all earlier tiers.
+ * Returns whether the new site is in generated code and the job has restarted for a site before, as when a JIT compiler
+ * has moved a loop to its next tier. Such a site gets no second sample: an earlier tier may pass the new site too, and
+ * a restart repeats the work of all earlier tiers.
  */
 static bool is_later_tier(const struct job *job)
 {
 	return job->trial.res.site.generated && job->site_restarts;
 }
 
-/* A stored run has its sites in run.json. */
+/*
+ * Warns once that a seed's hash may depend on sites.json. A stored run gets no warning, because it has its sites in
+ * run.json.
+ */
 static void warn_of_site(struct engine *en)
 {
 	if (en->warned_of_site || en->o->cfg.sites)
@@ -51,7 +56,10 @@ static void warn_of_site(struct engine *en)
 					"/sites.json; simrun replay repeats a run without that file");
 }
 
-/* A thread spins in a loop that has to be counted. `resampled`: the attempt had run_config.resample. */
+/*
+ * Prepares the restart of a run in which a thread spun without a syscall: either requests a second sample of the loop,
+ * or adds the busy-wait site that the run has found. `resampled` says that this attempt was the second sample.
+ */
 static void learn_site(struct engine *en, struct job *job, bool resampled, bool announce)
 {
 	struct run_config *cfg = &job->trial.cfg;
@@ -72,8 +80,8 @@ static void learn_site(struct engine *en, struct job *job, bool resampled, bool 
 }
 
 /*
- * Whether a run has exceeded a limit only because simrun chose to make many at once. If so, it gets a larger one, and
- * the command fewer jobs.
+ * Returns whether the run exceeded a resource limit only because simrun chose to make many runs at once. If so, raises
+ * the run's limit, and lowers the command's number of jobs.
  */
 static bool raise_shared_limit(struct engine *en, struct trial *t)
 {
@@ -103,7 +111,10 @@ static bool is_cut_short(const struct trial *t)
 	return (t->cfg.ends_after_recovery && t->res.stopped) || t->res.shutdown == SHUTDOWN_SKIPPED;
 }
 
-/* `simrun workload` always declares the end of set-up, so faults can wait for that. */
+/*
+ * Turns on faults_after_setup for the command, after a run has met `simrun workload`. That always declares the end of
+ * set-up, so faults can wait for it.
+ */
 static void learn_of_workload(struct engine *en, struct trial *t)
 {
 	enum { LONG_PREPARATION_CALLS = 10000 };
@@ -115,7 +126,11 @@ static void learn_of_workload(struct engine *en, struct trial *t)
 	t->cfg.stops_at_workload = t->cfg.shows_early_deaths = false;
 }
 
-/* A debug file may name a second one, of dwz. What the user has waited for or worked in is not repeated. */
+/*
+ * Returns whether debug files were just fetched for the run's stacks, and the run should be repeated to use them. That
+ * can happen twice, because a debug file may name a second one, of dwz. A run that the host ended, or with -gdb or
+ * -exec, is not repeated.
+ */
 static bool got_debug_files(struct engine *en, struct job *job)
 {
 	const struct trial *t = &job->trial;

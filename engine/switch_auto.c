@@ -13,7 +13,9 @@ struct profiling {
 	bool busy; /* a loop has run for seconds, and would do so in each profile */
 };
 
-/* One after the other, because the order of the profiles shapes the knowledge. */
+/*
+ * Supplies the next profiling run. The runs are made one at a time, because the merged result depends on their order.
+ */
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	const struct profiling *p = ctx;

@@ -4,9 +4,12 @@
 
 #include "engine/engine.h"
 
-/* Takes the profiles, once. They use fixed seeds, so a seed chooses the same switches in any sweep. */
+/*
+ * Runs the program to take thread profiles, unless that has been done. Those runs use fixed seeds, so a seed chooses
+ * the same switches in any sweep.
+ */
 void switch_auto_profile(struct engine *en);
-/* Returns a new list of switches. */
+/* Returns a new JSON list of the switches for this seed, chosen at random from the profiles. */
 json_t *switch_auto_choose(struct engine *en, uint64_t seed, unsigned cpus);
 
 #endif
