@@ -1,6 +1,6 @@
 #include "run/observed.h"
 
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 #include "run/secrets/placeholders.h"
 
 #include "base/env.h"
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/mem.h"
 #include "run/config/fault_value.h"
 #include "base/text.h"

@@ -1,7 +1,7 @@
 #include "run/secrets/values.h"
 
 #include "base/array.h"
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
 #include "run/secrets/forms.h"

@@ -1,7 +1,7 @@
 #include "tracer/fault/call_place.h"
 
 #include "base/array.h"
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/mem.h"
 #include "kernel/abi/syscalls.h"
 #include "tracer/fault/fault_engine.h"

@@ -1,7 +1,7 @@
 #include "tracer/fault/survey.h"
 
 #include "base/array.h"
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/mem.h"
 #include "fsfaults/crash_parts.h"
 #include "fsfaults/selector.h"

@@ -2,7 +2,7 @@
 #include "tracer/observe/observe.h"
 
 #include "run/result/turns.h"
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/mem.h"
 #include "netsim/net.h"
 #include "run/result/property.h"

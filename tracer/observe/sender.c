@@ -1,7 +1,7 @@
 #include "tracer/observe/sender.h"
 
 #include "base/array.h"
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/mem.h"
 #include "binary/code/debug_frames.h"
 #include "netsim/net.h"

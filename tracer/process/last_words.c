@@ -1,7 +1,7 @@
 #include "tracer/process/last_words.h"
 
 #include "base/io.h"
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "binary/code/code_map.h"

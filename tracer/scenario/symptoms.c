@@ -1,6 +1,6 @@
 #include "tracer/scenario/symptoms.h"
 
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "run/result/excused.h"

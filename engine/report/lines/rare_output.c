@@ -1,7 +1,7 @@
 #include "engine/report/lines/rare_output.h"
 
 #include "base/array.h"
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/mem.h"
 #include "run/observed.h"
 #include "protocol/text/mask.h"

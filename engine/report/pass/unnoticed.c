@@ -1,7 +1,7 @@
 #include "engine/report/pass/unnoticed.h"
 
 #include "base/array.h"
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "base/printable.h"

@@ -2,7 +2,7 @@
 
 #include "base/duration.h"
 #include "base/parse/json_get.h"
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "run/result/conversation/exchanges.h"

@@ -1,7 +1,7 @@
 #include "run/result/conversation/excerpt.h"
 
 #include "base/array.h"
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/parse/json_get.h"

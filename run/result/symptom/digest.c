@@ -1,7 +1,7 @@
 #include "run/result/symptom/digest.h"
 
 #include "base/array.h"
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/mem.h"
 #include "base/mix.h"
 #include "run/result/symptom/exception.h"

@@ -1,7 +1,7 @@
 #include "run/result/symptom/symptom.h"
 
 #include "base/parse/json_get.h"
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/mem.h"
 #include "base/parse/prefix.h"
 #include "run/config/json_text.h"

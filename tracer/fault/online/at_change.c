@@ -11,7 +11,7 @@
  */
 #include "tracer/fault/online/online.h"
 
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "kernel/abi/syscalls.h"

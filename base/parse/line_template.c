@@ -1,4 +1,4 @@
-#include "base/line_template.h"
+#include "base/parse/line_template.h"
 
 #include <ctype.h>
 #include <stdbool.h>

@@ -1,6 +1,6 @@
 /* What lines of the same print statement have in common. */
-#ifndef BASE_LINE_TEMPLATE_H
-#define BASE_LINE_TEMPLATE_H
+#ifndef BASE_PARSE_LINE_TEMPLATE_H
+#define BASE_PARSE_LINE_TEMPLATE_H
 
 #include <stddef.h>
 
