@@ -16,10 +16,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* For all downloads of a command. The engine serves no run meanwhile, so it is below GRACE_S of trial/lanes.c. */
+/*
+ * The time limit for all downloads of a command. The engine serves no run meanwhile, so it is below GRACE_S of
+ * trial/lanes.c.
+ */
 enum { FETCH_LIMIT_S = 15 };
 
-/* All engines of a command share this. */
+/* What the command has done about debug files so far. All its engines share this. */
 static struct {
 	struct strvec asked, fetched; /* build IDs */
 	struct strvec ignored, without_lines;
@@ -34,7 +37,10 @@ static bool add_new(struct strvec *set, const char *text)
 	return true;
 }
 
-/* Returns 0 or an errno. It runs in a child, so that no supervisor inherits libcurl and its threads. */
+/*
+ * Downloads the debug file with this build ID into the cache. Returns 0 or an errno. Call it only in a child process,
+ * so that no supervisor inherits libcurl and its threads.
+ */
 static int download(const char *id, int limit_s)
 {
 	void *library = dlopen("libdebuginfod.so.1", RTLD_NOW);
@@ -122,7 +128,10 @@ bool debug_files_review(const struct run_result *res, struct reporter *r)
 	return has_more;
 }
 
-/* Several runs contribute to a find, and it shows few of their frames. So only its text tells which files matter. */
+/*
+ * Returns whether the find's text has "FILE+0x", a frame without a source line. Several runs contribute to a find, and
+ * it shows few of their frames, so only its text tells which files matter.
+ */
 static bool has_offset_in(const char *file, const char *details, const struct find_lines *lines)
 {
 	char *offset = xasprintf("%s+0x", file);

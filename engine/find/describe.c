@@ -30,7 +30,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { FAULTS_SHOWN = 6 }; /* of a run that is not shrunk, or of a chain */
+enum { FAULTS_SHOWN = 6 }; /* the most faults listed for a run that is not shrunk, or for a chain */
 
 /* ---- notes ---- */
 
@@ -129,7 +129,9 @@ void find_say_specs(struct find_lines *out, const struct plan *plan)
 	buf_clear(&spec);
 }
 
-/* Says that a race is verified if the run passed with its remedy, which names the lines that must not be interrupted.
+/*
+ * Adds the fix for a race, if the run passed with the cause's remedy. That names the lines that must not be
+ * interrupted.
  */
 static void say_fix_of_race(struct find_lines *out, const struct cause *cause)
 {
@@ -226,7 +228,10 @@ static int64_t first_fault_ns(const struct plan *plan)
 
 /* ---- the heading ---- */
 
-/* The message of a verdict such as a deadlock does not say which verdict it is. */
+/*
+ * Returns whether the heading must begin with the failure's class. The message of a verdict such as a deadlock does not
+ * say which verdict it is.
+ */
 static bool needs_class(const struct failure *f)
 {
 	const char *source = json_text_at(f->symptom, "source");
@@ -289,7 +294,7 @@ void find_heading_of_run(const struct run_result *res, struct buf *out)
 
 /* ---- the body ---- */
 
-/* NULL if no single node has failed, as in a deadlock or an invalid history. */
+/* Returns the name of the node that failed, or NULL if no single node did, as in a deadlock or an invalid history. */
 static const char *failed_node(const struct failure *f)
 {
 	if (*f->node)
@@ -333,7 +338,10 @@ static const json_t *programs_of(const json_t *run, const char *role)
 	return json_object_get(json_object_get(json_object_get(run, "config"), "scenario"), role);
 }
 
-/* The node of a timeout's busiest thread, which the caller frees; or NULL, also if the driver's wait says more. */
+/*
+ * For a timeout, returns the node of the busiest thread, which the caller frees. Returns NULL for other failures, and
+ * if the result has a long wait of the driver, which says more.
+ */
 static char *busiest_node(const struct find_record *f, const json_t *result)
 {
 	const char *stored = json_text_at(result, "busiest_node");
@@ -363,7 +371,10 @@ static void add_retry_hint(const char *dir, struct find_lines *out)
 		    "if a library sent the request and your code cannot catch the error, the bug is the library's");
 }
 
-/* The heading of a crash or deadlock has no frame at all if its stacks have no names. */
+/*
+ * Adds the hint on debug symbols. If a crash or deadlock has no location in its heading, because its stacks have no
+ * names, the stacks in result.json are checked too.
+ */
 static void add_lines_hint(const struct find_record *f, struct find_lines *out)
 {
 	const struct failure *failure = &f->failure;
@@ -453,7 +464,7 @@ static void add_output(const struct find_record *f, struct output_excerpt excerp
 	output_excerpt_of_dir(&excerpt, f->dir, quote_output, &q);
 }
 
-/* What the run printed after a violation is about its shutdown. */
+/* Returns the time of the history's violation, or 0 if the symptom is none. Later output is only about the shutdown. */
 static int64_t end_of_violation(const json_t *symptom, const json_t *result)
 {
 	return json_object_get(symptom, "example") ? json_count_at(json_object_get(result, "violation"), "at_ns") : 0;
@@ -481,7 +492,7 @@ bool find_say_counterexample(struct find_lines *out, const struct failure *f)
 	return json_array_size(ops);
 }
 
-/* With -v, a find has the options with which simrun verified its fix. */
+/* Adds a note for each cause with the options with which simrun verified its fix. */
 static void say_remedies(const struct causes *causes, struct find_lines *out)
 {
 	for (size_t i = 0; i < causes->n; i++) {
@@ -514,7 +525,10 @@ static bool shows_messages(const struct find_record *f, const struct plan *plan)
 	return !has_counterexample(&f->failure);
 }
 
-/* Says if the failure precedes the end of a fault, since the fault's sentence gives its planned length. */
+/*
+ * Adds a line if the failure occurred while a fault was still active, because the fault's own sentence gives its
+ * planned length.
+ */
 static void say_early_failure(const struct plan *plan, int64_t failure_ns, struct find_lines *out)
 {
 	struct buf time = {0};
@@ -539,6 +553,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	char *busiest, *suspect, *worded = wording_of(WORDING_CHECKER, reason);
 	int64_t failure_ns;
 
+	/* Add the parts that need no run directory. */
 	if (*reason)
 		find_say_as(out, ROLE_REASON, "%s", worded);
 	free(worded);
@@ -546,6 +561,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	find_quote_sources(f, out);
 	if (!f->dir || access(f->dir, F_OK))
 		return;
+	/* Load the run directory, and choose the messages to show. */
 	run = load(f->dir, "run.json");
 	result = load(f->dir, "result.json");
 	events = conversation_load(AT_FDCWD, f->dir, "all");
@@ -565,6 +581,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 		say_remedies(&f->causes, out);
 	}
 	availability_say_failure(result, out);
+	/* Build the timeline. */
 	if (!has_fault_line(&messages))
 		timeline_add_faults(&plan, failure_ns, out);
 	timeline_add_steps(result, failure_ns, out);
@@ -577,6 +594,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 					   .test_end_ns = messages.test_end_ns},
 		   out);
 	conversation_lines(&messages, out);
+	/* Add the hints and the next steps. */
 	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) /* no retry would remove a violation */
 		add_retry_hint(f->dir, out);
 	if (failure_is_undone_read(&f->failure))

@@ -216,8 +216,8 @@ void find_lines_text(const struct find_lines *l, struct buf *out)
 /* ---- on one screen ---- */
 
 /*
- * Returns a new short form of a line. Guests' text gets one row, or two for the symptom or an exception. Notes that do
- * not fit there get their own row, if they matter.
+ * Returns a shortened copy of the line's text, which the caller frees. Guests' text is cut to one row, or two for the
+ * symptom or an exception. Notes that do not fit there get their own row, if they matter.
  */
 static char *brief_text(const struct find_line *line, size_t columns)
 {
@@ -268,7 +268,10 @@ static struct find_lines chosen_lines(const struct screen *s)
 	return chosen;
 }
 
-/* Chooses a line and those that it follows, if the screen then has at most `rows` rows. Returns whether it has. */
+/*
+ * Marks line `i` and the lines that it follows as chosen, if the screen then has at most `rows` rows. Returns whether
+ * they fit.
+ */
 static bool choose_within(struct screen *s, size_t i, size_t rows)
 {
 	bool *before = xmemdup(s->is_chosen, s->all.n), fits;
@@ -286,10 +289,11 @@ static bool choose_within(struct screen *s, size_t i, size_t rows)
 }
 
 /*
- * Sentences are read from their start, so a part must have no holes. They leave a third of the rows to the deciding
- * messages at first. Of the other lines, those nearest to the failure say most.
+ * Chooses the lines for a screen of `rows` rows, rank by rank. Sentences are taken from the start of each part and
+ * without holes, and at first leave a third of the rows to the deciding messages. Other lines are taken from the end,
+ * because those nearest to the failure say the most.
  */
-static void fill(struct screen *s, size_t rows)
+static void fill_screen(struct screen *s, size_t rows)
 {
 	bool has_line[ROLES] = {0};
 
@@ -333,7 +337,7 @@ void find_lines_fit(const struct find_lines *l, size_t columns, size_t rows, str
 	}
 	find_lines_add(&s.all, ROLE_NOTE, RANK_ALWAYS, "shortened to fit the screen; the page has the rest");
 	s.is_chosen = xnewn(bool, s.all.n);
-	fill(&s, rows);
+	fill_screen(&s, rows);
 	chosen = chosen_lines(&s);
 	find_lines_show(&chosen, out);
 	free(chosen.v);

@@ -37,12 +37,12 @@ enum line_role {
 	ROLE_HINT,        /* what the user may do */
 	ROLE_PAGE,        /* the text is a path */
 	ROLE_DEBUG,       /* the text is a command */
-	ROLE_RETEST,      /* likewise */
-	ROLE_KEEP,        /* likewise */
+	ROLE_RETEST,      /* the text is a command */
+	ROLE_KEEP,        /* the text is a command */
 	ROLES
 };
 
-/* In the order in which lines get room on a screen. */
+/* The priorities of lines, in the order in which they get room on a screen. */
 enum line_rank {
 	RANK_ALWAYS, /* even without room */
 	RANK_CAUSE,
@@ -61,12 +61,12 @@ enum line_rank {
 struct find_line {
 	enum line_role role;
 	enum line_rank rank;
-	bool is_deep;      /* it belongs to the line before it, or keeps its columns */
+	bool is_deep;      /* it is indented below the line before it, or keeps its columns */
 	bool is_kept;      /* scripts read it, so a screen has it even without room */
 	bool is_quotation; /* a sentence that quotes a guest, whose text may name any source file */
-	bool notes_matter; /* so they take a row of their own where the line is cut */
+	bool notes_matter; /* its notes get a row of their own if the line is cut */
 	char *text;        /* escaped for a terminal, without indentation or label */
-	size_t follows;    /* it is not shown without the line that was added so many before it; 0: there is none */
+	size_t follows;    /* it is shown only with the line that was added this many lines earlier; 0: none */
 	size_t notes_at;   /* where the notes of a message begin in the text; 0: it has none */
 	int64_t time_ns;   /* of a line of the timeline */
 };
@@ -81,10 +81,13 @@ struct find_line *find_lines_add(struct find_lines *l, enum line_role role, enum
 /* Adds a line of the timeline, whose text then begins with the time. A negative time is unknown, and is left out. */
 struct find_line *find_lines_add_at(struct find_lines *l, enum line_role role, enum line_rank rank, int64_t time_ns,
 				    const char *text);
-/* Adds a sentence. As in a cause's sentences, two blanks at its start make it deep. */
+/*
+ * Adds a formatted sentence with this role. As in a cause's sentences, two blanks at its start indent it below the line
+ * before.
+ */
 void find_say_as(struct find_lines *l, enum line_role role, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 #define find_say(l, ...) find_say_as(l, ROLE_CAUSE, __VA_ARGS__)
-/* Adds each line of the text, which may be NULL, as a sentence, without up to `indent` blanks at its start. */
+/* Adds each line of `text` as a sentence, after removing up to `indent` leading blanks. `text` may be NULL. */
 void find_say_each(struct find_lines *l, enum line_role role, const char *text, size_t indent);
 void find_lines_copy(struct find_lines *to, const struct find_lines *from);
 void find_lines_clear(struct find_lines *l);
@@ -99,7 +102,7 @@ typedef void find_line_visitor(void *ctx, const struct find_line *line, const ch
 void find_lines_each(const struct find_lines *l, find_line_visitor *visit, void *ctx);
 /* Appends the labelled lines as plain text for a file. It leaves out source code, because such files get published. */
 void find_lines_text(const struct find_lines *l, struct buf *out);
-/* Appends all labelled lines. */
+/* Appends all lines, with their labels, for the console. */
 void find_lines_show(const struct find_lines *l, struct console_text *out);
 /* Appends the most important lines that fit a screen. A find without a page gets all its lines. */
 void find_lines_fit(const struct find_lines *l, size_t columns, size_t rows, struct console_text *out);

@@ -20,9 +20,15 @@ struct find_record {
 	struct buf command; /* that reproduces it */
 };
 
-/* For journals and other processes. It has no plan and no command, which follow from the run directory. */
+/*
+ * Returns the record as JSON, for journals and other processes. The plan and the command are left out, because they
+ * follow from the run directory.
+ */
 json_t *find_record_json(const struct find_record *f);
-/* *f must be empty. Returns false if the object is no record; *f must then be cleared. */
+/*
+ * Fills the empty *f from the JSON of find_record_json(). Returns false if `j` is no such record; *f must then be
+ * cleared.
+ */
 bool find_record_from_json(struct find_record *f, const json_t *j);
 void find_record_clear(struct find_record *f);
 

@@ -4,7 +4,10 @@
 
 #include "engine/find/record.h"
 
-/* Adds the lines that the find's causes name, or else its symptom, if sources_find() allows their files. */
+/*
+ * Adds quotations of up to two source lines: those that the find's causes name, or else that of its symptom. Only files
+ * that sources_find() accepts are quoted.
+ */
 void find_quote_sources(const struct find_record *f, struct find_lines *out);
 
 #endif

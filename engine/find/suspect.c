@@ -12,7 +12,10 @@
 #include <string.h>
 #include <unistd.h>
 
-/* A shell has only started the programs under test, and has checked their answers. */
+/*
+ * Returns whether the program is a shell or a shell script. That is no suspect, because it only starts the programs
+ * under test and checks their answers.
+ */
 static bool is_shell(const char *program)
 {
 	const int fd = strchr(program, '/') ? open(program, O_RDONLY | O_NONBLOCK | O_CLOEXEC) : -1;
@@ -28,7 +31,7 @@ static bool is_shell(const char *program)
 	       !fnmatch("#!*[/ ]?(ba|da|z)sh?( *)", start, FNM_EXTMATCH);
 }
 
-/* Only the program's own code has source lines, unlike a client such as curl. */
+/* Returns whether the driver sent a message from a known source line. It is then the user's own client, unlike curl. */
 static bool has_own_client(const json_t *events)
 {
 	const json_t *event;
@@ -52,7 +55,7 @@ static const char *node_of_race(const struct causes *causes)
 	return NULL;
 }
 
-/* The server that gave the impossible answer. */
+/* Returns the server that answered the last operation of the history's violation, or NULL if that is not known. */
 static const char *node_of_violation(const json_t *symptom, const json_t *events)
 {
 	const json_t *operations = json_object_get(json_object_get(symptom, "example"), "operations");
@@ -68,7 +71,7 @@ static const char *node_of_violation(const json_t *symptom, const json_t *events
 	return node;
 }
 
-/* The target of the last fault that has exactly one. */
+/* Returns the target of the latest fault that mattered and had exactly one target; or NULL. */
 static const char *node_of_fault(const struct plan *plan)
 {
 	const struct plan_entry *last = NULL;
@@ -82,7 +85,7 @@ static const char *node_of_fault(const struct plan *plan)
 	return last ? plan_target(last) : NULL;
 }
 
-/* The driver, or in a run without one, the scenario's first node or workload. */
+/* Returns "driver", or in a run without a driver, the name of the scenario's first node or workload. */
 static const char *first_node(const json_t *run)
 {
 	const json_t *scenario = json_object_get(json_object_get(run, "config"), "scenario");
@@ -105,7 +108,10 @@ static bool is_dependency(const struct evidence_of_find *e, const char *node)
 	return false;
 }
 
-/* In place of a dependency: its client whose message a fault has hit, or else its last one. */
+/*
+ * Returns `node` unless it is a dependency. For a dependency, returns its client whose message a fault has hit, or else
+ * its last client.
+ */
 static const char *under_test(const struct evidence_of_find *e, const char *node)
 {
 	const char *last = NULL, *hit = NULL;
@@ -125,7 +131,10 @@ static const char *under_test(const struct evidence_of_find *e, const char *node
 	return hit ?: last ?: first_node(e->run);
 }
 
-/* The first wait of that node, or of any if it is NULL; or NULL. */
+/*
+ * Returns the first "wait" event of `node`, or of any node if that is NULL; or NULL if there is none. With
+ * `is_cut_off`, only a wait that no server can end counts.
+ */
 static const json_t *first_wait(const json_t *events, const char *node, bool is_cut_off)
 {
 	const json_t *event;
@@ -137,7 +146,7 @@ static const json_t *first_wait(const json_t *events, const char *node, bool is_
 	return NULL;
 }
 
-/* No server can end its wait, so it lacks a time limit. */
+/* Returns the node of the first wait that no server can end, or NULL. That node's code lacks a timeout. */
 static const char *node_cut_off(const json_t *events)
 {
 	return json_string_value(json_object_get(first_wait(events, NULL, true), "node"));

@@ -4,7 +4,7 @@
 
 #include "engine/find/record.h"
 
-/* From the find's run directory. */
+/* What find_suspect() needs from the find's run directory. */
 struct evidence_of_find {
 	const json_t *run, *result; /* run.json and result.json */
 	const struct plan *plan;
@@ -13,7 +13,7 @@ struct evidence_of_find {
 	const char *busiest;     /* the node of a timeout; or NULL */
 };
 
-/* The argument of -gdb, NODE or NODE:PID. The caller frees it. */
+/* Returns the argument for -gdb that is most likely to show the bug: NODE, or NODE:PID. The caller frees it. */
 char *find_suspect(const struct find_record *f, const struct evidence_of_find *e);
 
 #endif
