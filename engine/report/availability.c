@@ -58,7 +58,10 @@ void availability_add_pass(struct availability_totals *t, const struct buf *avai
 	json_decref(j);
 }
 
-/* A cluster that goes on without a node is meant to fail over, so a milder fault should not stop it either. */
+/*
+ * Suggests -available if writes went on while a node was down, but stopped under a milder fault of that node. Such a
+ * cluster is meant to fail over, so the milder fault should not stop it either.
+ */
 static void add_note(const struct availability_totals *t, struct console_text *out)
 {
 	for (size_t i = 0; i < t->spare.n; i++) {

@@ -13,8 +13,8 @@ struct availability_totals {
 	uint64_t tested;     /* the runs that have tested the promise */
 	json_t *longest;     /* the longest gap between writes; or NULL */
 	json_t *mild_gaps;   /* by node: the longest long gap under a fault that left it running; or NULL */
-	struct strvec spare; /* the nodes without which the cluster has gone on in some run */
-	struct strvec vital; /* and those without which it has not */
+	struct strvec spare; /* the nodes without which writes went on in some run */
+	struct strvec vital; /* the nodes without which writes stopped in some run */
 };
 
 void availability_add_pass(struct availability_totals *t, const struct buf *availability);

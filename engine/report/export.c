@@ -24,7 +24,7 @@ static long write_page(FILE *out, int dir, const char *path, struct err *e)
 	return rc;
 }
 
-/* Closes `out`. Returns 0, or -1 with *e. */
+/* Writes the run directory to `out` as a page or a Perfetto trace, and closes `out`. Returns 0, or -1 with *e. */
 static int convert(const struct export_command *cmd, int dir, const char *path, FILE *out, const char *name,
 		   struct err *e)
 {

@@ -9,7 +9,10 @@ struct export_command {
 	const char *output, *run;
 };
 
-/* Prints the name of the new file, or why there is none. Returns the exit status. */
+/*
+ * Converts the run directory `path` as *cmd asks. Prints the name of the new file, or an error. Returns the exit
+ * status.
+ */
 int export_run(const struct export_command *cmd, const char *path);
 
 #endif

@@ -10,22 +10,33 @@
  * "symptom" is the key of the first of its "symptoms". "assertion" is its text, if the key is only a test's name. */
 #define RECORDED_FAILURE_KEYS                                                                                          \
 	"class|node|message|group|last_line|symptom|assertion|assertion_message|assertion_location"
-/* One more member, a list: the keys of the other tests of a hunt's find. */
+/* The name of one more member, which lists the keys of the other tests that fail with the same find of a hunt. */
 #define RECORDED_OTHER_TESTS "other_tests"
 
-/* Adds the key to that list in DIR/result.json, if the run has such a symptom. Returns a copy of its text, or NULL. */
+/*
+ * Adds `key` to the list "other_tests" in DIR/result.json, if one of the run's further symptoms has that key. Returns a
+ * copy of that symptom's text; or NULL if there is none, or the file cannot be written.
+ */
 char *recorded_failure_add_test(const char *dir, const char *key);
-/* Whether such a list, which may be NULL, has the failure's test. */
+/* Returns whether `tests`, a list like "other_tests", has the key of the failure's symptom. `tests` may be NULL. */
 bool recorded_tests_have(const json_t *tests, const struct failure *f);
-/* A new object with those members of DIR/result.json. NULL if the run passed or has no result. */
+/*
+ * Returns a new JSON object with the members of DIR/result.json that identify its failure. Returns NULL if the run
+ * passed or has no result.
+ */
 json_t *recorded_failure_read(const char *dir);
-/* Such an object as a stored failure, which the caller clears. It has no time, and is all zero if `failure` is NULL. */
+/*
+ * Converts an object of recorded_failure_read() to a struct failure, which the caller clears. The result has no time,
+ * and is all zero if `failure` is NULL.
+ */
 struct failure recorded_failure_load(const json_t *failure);
-/* failure_shown_by() for such an object, which may be NULL. */
+/*
+ * Returns whether the run shows the failure that an object of recorded_failure_read() describes. `failure` may be NULL.
+ */
 bool recorded_failure_matches(const json_t *failure, const struct run_result *res);
-/* The key of its symptom; "" if it has none. `failure` may be NULL. */
+/* Returns the key of the recorded failure's symptom, or "" if it has none. `failure` may be NULL. */
 const char *recorded_failure_symptom(const json_t *failure);
-/* Appends "CLASS: MESSAGE" as one printable line without its end. */
+/* Appends the recorded failure as "CLASS: MESSAGE", in one printable line without a newline. */
 void recorded_failure_describe(const json_t *failure, struct buf *out);
 
 #endif

@@ -26,7 +26,9 @@ struct changes {
 	bool masked;   /* it is from an archive that lacks secrets */
 };
 
-/* Takes over `text`, which is one line without its end. */
+/*
+ * Records that `path` has changed, unless that is already known. `text` describes the change in one line, and is freed.
+ */
 static void add_change(struct changes *c, const char *path, char *text)
 {
 	enum { SHOWN = 10 };
@@ -59,7 +61,7 @@ static void find_recorded_inputs(struct changes *c, const char *dir, const struc
 	input_changes_clear(&found);
 }
 
-/* The digest that a list of "path digest" lines has for a path, or NULL. */
+/* Returns the digest of `path` in a list of "path digest" lines, or NULL. */
 static const char *digest_of(const struct strvec *list, const char *path)
 {
 	size_t n = strlen(path);
@@ -99,7 +101,9 @@ static void find_binaries(struct changes *c, const struct rundir_record *rec, co
 	free(all);
 }
 
-/* What the replay opened and is newer than the recording. Guests can see a new time, even if the content is the same.
+/*
+ * Records each of `paths`, the files that the replay opened and that are newer than the recording, as changed. Guests
+ * can see a new time even if the content is the same.
  */
 static void find_newer_files(struct changes *c, const struct buf *paths)
 {
@@ -111,7 +115,10 @@ static void find_newer_files(struct changes *c, const struct buf *paths)
 	free(all);
 }
 
-/* The sandbox has its own working directory, whose times say nothing about the host's. Python, for one, lists it. */
+/*
+ * Adds notes that name files of the working directory that were created after the recording. They matter to a program
+ * that lists the directory, as Python does. The directory's own times in the sandbox do not reveal them.
+ */
 static void name_new_files(struct buf *notes, struct timespec since, const struct buf *changed)
 {
 	enum { SHOWN = 5 };
@@ -140,7 +147,10 @@ static void name_new_files(struct buf *notes, struct timespec since, const struc
 
 /* ---- the verdict ---- */
 
-/* Whether `masked` has rows of stars, and `text` differs only there. Stars stand for no blank. */
+/*
+ * Returns whether `masked` has runs of stars in place of secrets, and `text` differs from it only there. The stars
+ * never stand for a blank.
+ */
 static bool fits_mask(const char *masked, const char *text)
 {
 	struct buf glob = {0};
@@ -162,7 +172,10 @@ static bool fits_mask(const char *masked, const char *text)
 	return fits;
 }
 
-/* A public archive has stars where the replay has a value or a stand-in. A key may have N there, so texts count too. */
+/*
+ * Returns whether the run shows the failure of a public archive, which has stars where the replay has a secret or its
+ * stand-in. Texts are compared as well as keys, because a key may have N for a number there.
+ */
 static bool matches_masked(const json_t *failure, const struct run_result *res)
 {
 	struct failure then = recorded_failure_load(failure);
@@ -176,7 +189,10 @@ static bool matches_masked(const json_t *failure, const struct run_result *res)
 	return same;
 }
 
-/* Returns the value for JSON. */
+/*
+ * Appends a sentence that compares the replay's verdict with the recorded one. Returns the value for "replay_outcome"
+ * in JSON, such as "same-failure".
+ */
 static const char *add_outcome(struct buf *out, const char *dir, bool masked, const struct run_result *res)
 {
 	json_t *failure = recorded_failure_read(dir);
@@ -208,7 +224,10 @@ static const char *add_outcome(struct buf *out, const char *dir, bool masked, co
 	return word;
 }
 
-/* The run keeps its own verdict and details. */
+/*
+ * Prepends to the run's details that it differs because its inputs have changed, and which ones. The run keeps its own
+ * verdict.
+ */
 static void explain_by_inputs(struct replay_comparison *c, const char *dir, const struct changes *changes,
 			      struct run_result *res)
 {
@@ -267,7 +286,10 @@ static void report_nondeterminism(struct replay_comparison *c, const char *dir, 
 		 rec->hash, rec->calls);
 }
 
-/* Sets as_recorded, and returns whether the two runs are known to differ. */
+/*
+ * Returns whether the replay's hash is known to differ from the recording's, and sets out->as_recorded if they are
+ * equal. Runs that were stopped early are not compared.
+ */
 static bool hashes_differ(const struct rundir_record *rec, struct trial *out, struct buf *notes)
 {
 	const struct run_result *res = &out->res;
@@ -284,13 +306,19 @@ static bool hashes_differ(const struct rundir_record *rec, struct trial *out, st
 	return false;
 }
 
-/* The host's speed decides where the wall-clock limit ends a run, but the same run cannot end before that point. */
+/*
+ * Returns whether the recording ended at the wall-clock limit, and the replay got at least as far. The host's speed
+ * decides where that limit ends a run, but the same run cannot end before that point.
+ */
 static bool outlasts_timeout(const struct rundir_record *rec, const struct run_result *res)
 {
 	return rec->at_wall_limit && res->calls >= rec->calls;
 }
 
-/* Another commit of one version may have a corrected result, which matters only if the replay differs. */
+/*
+ * Adds a note if another version of simrun made the recording. Another commit of the same version is mentioned only if
+ * the replay differs, because it may have a corrected result.
+ */
 static void note_version(struct replay_comparison *c, const struct rundir_record *rec)
 {
 	const char *then = json_string_value(json_object_get(rec->header, "commit")), *now = build_commit();
@@ -311,6 +339,7 @@ void replay_compare(struct replay_comparison *c, const char *dir, const struct r
 	json_t *paths = json_array();
 
 	*c = (struct replay_comparison){.members = json_pack("{s:o}", "inputs_changed", paths)};
+	/* Find the changed inputs, and compare the hashes. */
 	find_binaries(&changes, rec, &out->res.digests, &c->notes);
 	find_recorded_inputs(&changes, dir, &out->cfg, &c->notes);
 	c->differs = hashes_differ(rec, out, &c->notes);
@@ -334,6 +363,7 @@ void replay_compare(struct replay_comparison *c, const char *dir, const struct r
 		buf_add(&c->notes, inputs->machine.data, inputs->machine.len);
 		json_object_set_new(c->members, "machine_differs", json_lines(&inputs->machine));
 	}
+	/* Explain a difference by the inputs or the machine, or else report nondeterminism. */
 	if (c->differs && c->inputs_changed)
 		explain_by_inputs(c, dir, &changes, &out->res);
 	else if (c->differs && inputs->machine.len && fails_as_recorded(dir, &out->res))

@@ -7,20 +7,25 @@
 #include "engine/trial/trial.h"
 
 struct replay_comparison {
-	bool differs;        /* the hashes do */
-	bool inputs_changed; /* which explains a difference */
+	bool differs;        /* the two runs have different hashes */
+	bool inputs_changed; /* some inputs have changed, which explains a difference */
 	struct buf notes;    /* lines for the user; with `differs` they are in the result's details instead */
 	json_t *members;     /* for the run's JSON object; may be NULL */
 };
 
 /*
- * `dir` is the run directory, absolute; the current directory is the run's. Sets out->as_recorded. A run that differs
- * although no input is known to have changed gets the class nondeterminism, unless it shows the recorded failure on
- * another machine. Otherwise it keeps its own verdict.
+ * Compares the finished replay `out` with its recording, fills *c, and sets out->as_recorded. `dir` is the absolute run
+ * directory, and the current directory must be the run's.
+ *
+ * A replay that differs although no input is known to have changed gets the class nondeterminism, unless it shows the
+ * recorded failure on another machine. Otherwise it keeps its own verdict.
  */
 void replay_compare(struct replay_comparison *c, const char *dir, const struct rundir_record *rec,
 		    const struct inputs_state *inputs, struct trial *out);
-/* Names the changed inputs before the run, for a replay that a debugger will hold up. */
+/*
+ * Prints a warning that lists the stored run's changed inputs. It is called before a replay in a debugger, whose report
+ * comes only at the end.
+ */
 void replay_warn_of_changes(const char *dir, const struct run_config *cfg);
 void replay_comparison_clear(struct replay_comparison *c);
 

@@ -10,9 +10,9 @@
 
 /* Appends the faults that were active or recent at the failure, separated by commas. */
 void cause_add_faults(struct buf *out, const struct run_result *res);
-/* The checker's verdict if the history is invalid and the run has another class; otherwise NULL. */
+/* Returns the checker's verdict if the history is invalid but the run failed in another way; otherwise NULL. */
 const char *cause_history(const struct run_result *res);
-/* Continues a verdict line with both of these, without a final newline. */
+/* Continues a verdict line with the recent faults and the result of cause_history(). Prints no final newline. */
 void cause_print(const struct run_result *res, FILE *out);
 /* Prints the faults of one run: a sentence, or their counts by kind. Returns false and prints nothing if there were
  * none. */

@@ -98,12 +98,13 @@ size_t reporter_unreached(const struct reporter *r)
 	return r->many && !r->own_text && !r->silent ? coverage_missing(&r->coverage) : 0;
 }
 
-/* The page leaves out what it shows elsewhere. */
+/* Whether text is printed for the console or for the page, which leaves out what it shows elsewhere. */
 enum audience { TO_READER, TO_PAGE };
 
 /*
- * Says why the command does not pass although no run failed, unless its last line will. For a single run that goes to
- * standard error, once, since its report ends with the hash. The line of an undecided run needs no addition.
+ * Prints why the command does not pass although no run failed, unless its last line will say so. For a single run that
+ * goes to standard error, once, because its report ends with the hash. An undecided run's own line already has the
+ * reason.
  */
 static void print_doubt(struct reporter *r, const struct tally *tally, enum audience audience)
 {
@@ -122,7 +123,10 @@ static void print_doubt(struct reporter *r, const struct tally *tally, enum audi
 	buf_clear(&why);
 }
 
-/* The counts are evidence for a sweep that passes. A hunt that passes has its list "tested". */
+/*
+ * Prints the counts of the injected faults for a passing sweep, where they are evidence, or if an option asks for them.
+ * A passing hunt has its list "tested" instead.
+ */
 static void print_faults(struct reporter *r, const struct tally *tally)
 {
 	if (!cause_tally_is_empty(&r->faults) &&
@@ -179,7 +183,7 @@ static bool is_passed_hunt(const struct reporter *r, const struct tally *tally)
 	       !summary_count(&r->summary, FIND_MATCH);
 }
 
-/* What the function prints. The caller frees it. */
+/* Calls print() with the reporter's output redirected, and returns the text that it printed. The caller frees it. */
 static char *captured(struct reporter *r, const struct tally *tally,
 		      void (*print)(struct reporter *, const struct tally *))
 {
@@ -318,7 +322,10 @@ static void print_step(struct reporter *r, const struct tally *tally)
 	reporter_print(r, &last);
 }
 
-/* Only the loss of a page that the user has asked for changes the exit status. */
+/*
+ * Writes the command's summary page and its live copy, and returns whether the page was written. A failure changes the
+ * exit status only if -html has asked for the page.
+ */
 static bool write_page(struct reporter *r, const struct tally *tally, const char *dir)
 {
 	const bool has_place = page_files_begin(&r->page, dir) ||
@@ -351,7 +358,10 @@ static void warn_of_lost_draft(struct reporter *r, const char *path)
 	r->draft_lost = true;
 }
 
-/* A reader of -finds that does not know the key takes the line for a new find. */
+/*
+ * Marks the JUnit report and the file of -finds as unfinished. The line for -finds has the form of a find, so that a
+ * reader that does not know the key "unfinished" takes it for a new one.
+ */
 static void mark_unfinished(struct reporter *r, const char *why)
 {
 	summary_add_test(&r->summary, "verdict", OUTCOME_ERROR, "unfinished", why);
@@ -361,7 +371,10 @@ static void mark_unfinished(struct reporter *r, const char *why)
 		 why);
 }
 
-/* A run gets its test case only once it is confirmed, which may wait for its shrinking. */
+/*
+ * Adds a failed test case for each new find that has none yet. A run gets its own only once it is confirmed, which may
+ * wait for its shrinking.
+ */
 static void add_pending_failures(struct summary *s)
 {
 	for (const struct summary_find *find = s->finds; find < s->finds + s->nfinds; find++) {

@@ -6,9 +6,9 @@
 
 #include <stdio.h>
 
-/* Every line, with its time and node. */
+/* Prints every line of a run's output from the file `spool`, with its time and node. */
 void report_all_output(FILE *out, int spool);
-/* The few lines that matter for the failure, indented. */
+/* Prints the few lines of a run's output that matter for its failure, indented. */
 void report_failure_output(FILE *out, const struct run_result *res, int spool);
 
 #endif

@@ -8,22 +8,25 @@
 
 enum { VERDICT_LINES = 20 }; /* in a job summary */
 
-/* "run" or "seed". */
+/* Returns the word by which the report counts runs: "run" or "seed". */
 const char *reporter_unit(const struct reporter *r);
 void reporter_print_operations(struct reporter *r, const struct op_counts *ops);
 void reporter_print_auto_nodes(struct reporter *r);
-/* The hints of the first run that did not pass. */
+/* Prints what the passing runs have shown about the availability of writes, if anything. */
 void reporter_print_availability(struct reporter *r);
+/* Prints the hints of the first run that did not pass. */
 void reporter_print_hints(struct reporter *r);
-/* Those hints, and the command that reproduces that run. */
+/* Prints the hints of the first run that did not pass, and the command that reproduces it. */
 void reporter_print_repro(struct reporter *r);
 /*
- * These append the parts of a passing hunt's text: the warnings and the lines of its short form, the lists of its long
- * form, and the next step of both.
+ * Appends the warnings of a passing hunt's short text: exceptions that the test did not notice, and excused failures.
  */
 void reporter_pass_warnings(const struct reporter *r, struct console_text *out);
+/* Appends the short text of a passing hunt: what it survived, explored and left untested, and the next step. */
 void reporter_pass_brief(const struct reporter *r, struct console_text *out);
+/* Appends the lists of a passing hunt's long text, such as uncovered lines and rare output. */
 void reporter_pass_lists(const struct reporter *r, struct console_text *out);
+/* Appends the notes of a passing hunt, and the command that it suggests next. */
 void reporter_pass_advice(const struct reporter *r, struct console_text *out);
 
 #endif

@@ -8,7 +8,7 @@
 #include <string.h>
 
 enum { BRANCHES_MAX = 4, OUTPUT_MAX = 3, QUOTATION_COLUMNS = 200 };
-/* Of the twelve lines of a pass, the others have the count of runs, the path of the page and the verdict. */
+/* A passing hunt has twelve lines: BRIEF_LINES, the count of runs, the path of the page and the verdict. */
 enum { BRIEF_LINES = 9, EXPLORED_LEAST = 3 };
 
 #define ROW(label) FORM(label, .column = sizeof "survived:", .fit = CONSOLE_WRAP)

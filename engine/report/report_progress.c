@@ -38,7 +38,10 @@ void progress_raise(struct progress *p, int64_t ms, enum progress_series series,
 	note_change(p);
 }
 
-/* The least of 1, 2, 5, 10, 20, … that divides the range into at most four parts. */
+/*
+ * Returns the distance between an axis's ticks: the least of 1, 2, 5, 10, 20, … that divides the range into at most
+ * four parts.
+ */
 static uint64_t tick_step(uint64_t range)
 {
 	for (uint64_t power = 1;; power *= 10)

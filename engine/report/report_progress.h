@@ -23,7 +23,7 @@ struct progress_sample {
 	uint64_t total[PROGRESS_SERIES];
 };
 
-/* Has a fixed size: when it is full, every other sample is dropped. */
+/* Samples of the totals over time. The size is fixed: when the array is full, every other sample is dropped. */
 struct progress {
 	struct progress_sample now, sample[PROGRESS_SAMPLES];
 	size_t n;
@@ -31,9 +31,9 @@ struct progress {
 	uint64_t stride; /* changes between two samples; 0 means 1 */
 };
 
-/* A run has ended. `behaviours` is the number seen so far, or 0. */
+/* Counts a run that has ended at the time `ms`. `behaviours` is the number of behaviours seen so far, or 0. */
 void progress_add(struct progress *p, int64_t ms, bool failed, uint64_t behaviours);
-/* For a series that does not follow from the runs. */
+/* Raises the total of a series that progress_add() does not count, such as the finds, to `total` at the time `ms`. */
 void progress_raise(struct progress *p, int64_t ms, enum progress_series series, uint64_t total);
 /* Appends one plot for each series. `unit` is "seeds" or "runs". */
 void progress_html(const struct progress *p, const char *unit, struct buf *out);

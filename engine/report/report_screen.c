@@ -74,7 +74,10 @@ static void add_record_lines(const struct reporter *r, const struct trial *t, st
 	find_lines_clear(&lines);
 }
 
-/* A log can scroll, so it gets all stacks, beyond its rows. Returns the number of their lines. */
+/*
+ * Makes the lines of stacks always shown, and returns their number. A log can scroll, so it gets them beyond its limit
+ * of rows.
+ */
 static size_t keep_stacks(struct find_lines *lines)
 {
 	size_t n = 0;

@@ -4,9 +4,15 @@
 
 #include "engine/report/report_run.h"
 
-/* Whether the run gets this form. -v and a replay get the long one. */
+/*
+ * Returns whether the failed run is reported in the short form of a find. With -v, and in a replay, it gets the long
+ * one.
+ */
 bool report_screen_suits(const struct reporter *r, const struct trial *t);
-/* Appends what stands between the run's verdict, `head`, and its closing lines, `tail`. */
+/*
+ * Appends the body of the run's short report, which goes between the verdict `head` and the closing lines `tail`. Those
+ * two only determine how many rows are left.
+ */
 void report_screen_body(const struct reporter *r, const struct trial *t, const struct console_text *head,
 			const struct console_text *tail, struct console_text *out);
 /* Prints the parts that the long form of a run shares with a find. `culprit`: the run has not passed. */

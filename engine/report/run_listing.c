@@ -22,7 +22,10 @@ static bool is_same_directory(const char *a, const char *b)
 	return !stat(a, &x) && !stat(b, &y) && x.st_dev == y.st_dev && x.st_ino == y.st_ino;
 }
 
-/* Every word is checked before any run is removed. */
+/*
+ * Marks in chosen[] the runs that `words` name, or all if there are no words. Returns 0, or -1 with *e if a word names
+ * no run. So every word is checked before any run is removed.
+ */
 static int choose(const struct run_list *list, const struct strvec *words, bool *chosen, struct err *e)
 {
 	for (size_t i = 0; i < list->n; i++)

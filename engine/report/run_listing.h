@@ -11,7 +11,7 @@ struct runs_request {
 	bool remove;
 };
 
-/* Returns the exit status. */
+/* Lists the requested run directories, or removes them. Returns the exit status. */
 int runs_list_or_remove(const struct runs_request *request);
 
 #endif

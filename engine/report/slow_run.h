@@ -5,7 +5,7 @@
 struct reporter;
 struct run_result;
 
-/* Prints at most one line for a command. */
+/* Prints a message if a busy loop or polling of the clock has made the run slow, but only once per command. */
 void report_slow_run(struct reporter *r, const struct run_result *res);
 
 #endif

@@ -16,7 +16,7 @@ json_t *trial_values(const struct trial *t)
 	return json_incref(json_object_get(t->members, "vary")) ?: values_of(&t->cfg);
 }
 
-/* Takes the text. */
+/* Stores `text` as the printable form of `key`, and frees it. */
 static void set_shown(struct value_counts *c, const char *key, char *text)
 {
 	c->shown = c->shown ?: json_object();
@@ -114,7 +114,11 @@ static json_t *repeat_options(const struct trial *t, json_t *values)
 	return options;
 }
 
-/* Once a combination works, a hunt's further runs have stalls and switches, which may excuse a set-up. */
+/*
+ * Records whether the run's combination of values got through its set-up, or else how to repeat the failure. In a hunt,
+ * a failure after the combination has worked is ignored, because later runs have stalls and switches, which may excuse
+ * it.
+ */
 static void note_setup(struct value_counts *c, const struct trial *t, json_t *values)
 {
 	char *key = values_key(values);

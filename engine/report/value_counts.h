@@ -1,4 +1,4 @@
-/* What the runs of a command had of each value of -vary. */
+/* Counts the runs, failures and gains of a command for each value of -vary. */
 #ifndef ENGINE_REPORT_VALUE_COUNTS_H
 #define ENGINE_REPORT_VALUE_COUNTS_H
 
@@ -20,19 +20,23 @@ enum value_count { VALUE_RUNS, VALUE_FAILED, VALUE_DECIDED, VALUE_LINES, VALUE_B
 
 /* Lists all values, so that those without a run are reported too. `vary` may be NULL. */
 void value_counts_expect(struct value_counts *c, json_t *vary);
+/* Adds `n` to the count `which` of each of a run's `values`. */
 void value_counts_add(struct value_counts *c, json_t *values, enum value_count which, uint64_t n);
 void value_counts_add_run(struct value_counts *c, const struct trial *t);
-/* Whether it lists the run as invalid, with its first hint. */
+/*
+ * Returns whether the run is listed as an invalid combination of values: its set-up failed without any fault. That
+ * listing includes its first hint.
+ */
 bool value_counts_lists(const struct value_counts *c, const struct trial *t);
 /* Appends a gap for each value with which no run has passed or failed. */
 void value_counts_gaps(const struct value_counts *c, struct buf *gaps);
-/* The options that repeat a failed set-up whose values work in other seeds, or NULL. */
+/* Returns the options that repeat a failed set-up whose values work with other seeds, or NULL if there is none. */
 const char *value_counts_doubt(const struct value_counts *c);
 /* Prints the values that are invalid or untested, and with `with_table` also the counts of the others. */
 void value_counts_print(const struct value_counts *c, bool with_table, FILE *out);
 void value_counts_clear(struct value_counts *c);
 
-/* The values of a run, also of one from a journal: a new reference, or NULL. */
+/* Returns the run's values of -vary as a new JSON reference, or NULL. It also works for a run from a journal. */
 json_t *trial_values(const struct trial *t);
 
 #endif

@@ -12,14 +12,17 @@
 
 enum { LINES_BEFORE = 2, ABORT_LINES_MAX = 4 };
 
-/* In rising order of weight. */
+/* The bits of branch.interest, in rising order of weight. */
 enum { SEVERAL_LINES = 1 << 0, NEAR_FAULTS = 1 << 1, HAS_STRING = 1 << 2, HAS_MESSAGE = 1 << 3 };
 
 /* abort(), serverPanic(), log.Fatalf(), unreachable!() and their like. */
 static const char abort_pattern[] = "(panic|fatal)[a-z_]*!?\\(|(^|[^a-z.>]|os\\.)(abort|exit|die|errx?|unreachable|"
 				    "unimplemented|todo)!?\\(|assert!?\\((0|false)";
 
-/* The line table has chosen the program's own files. They may be outside the working directory, or be links. */
+/*
+ * Reads all lines of a source file, and returns whether it could. Unlike sources_find(), it accepts links and files
+ * outside the working directory, because the line table has only the program's own files.
+ */
 static bool read_source(const char *path, struct strvec *lines)
 {
 	char *real = *path == '/' ? realpath(path, NULL) : NULL;
@@ -29,7 +32,10 @@ static bool read_source(const char *path, struct strvec *lines)
 	return is_read;
 }
 
-/* A string with a blank is more often a message than a key. */
+/*
+ * Returns HAS_MESSAGE if the line's first string literal has a blank, HAS_STRING if it has none, and 0 without a
+ * string. A string with a blank is more often a message than a key.
+ */
 static unsigned strings_in(const char *line)
 {
 	const char *open = strchr(line, '"'), *close = open ? strchr(open + 1, '"') : NULL;
@@ -44,7 +50,10 @@ struct search {
 	struct strvec source; /* from line 1 on */
 };
 
-/* `before` is the line with code before the branch, or NULL. */
+/*
+ * Adds the `n` lines at `v`, which never ran, as a branch, unless it has no statement or only ends the program.
+ * `before` is the line with code before them, or NULL.
+ */
 static void add_branch(struct search *s, const struct table_line *v, size_t n, const struct table_line *before)
 {
 	struct branch b = {.path = s->file->path, .from = v->number, .telling = v->number, .last = v[n - 1].number};

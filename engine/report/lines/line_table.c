@@ -18,7 +18,10 @@ static void add_gap(struct line_table *t, const char *name, enum line_gap why, u
 	ARRAY_APPEND(t->gaps, t->ngaps, (struct table_gap){xstrdup(name), why, size});
 }
 
-/* The table is out of order, and may have a file or a line twice, until settle(). */
+/*
+ * Appends an empty file to the table, and returns it. The table is then unsorted, and may have duplicates, until
+ * sort_and_merge().
+ */
 static struct table_file *add_file(struct line_table *t, const char *path)
 {
 	ARRAY_APPEND(t->files, t->nfiles, (struct table_file){.path = xstrdup(path)});
@@ -81,7 +84,7 @@ static void join_files(struct line_table *t)
 	free(all);
 }
 
-static void settle(struct line_table *t)
+static void sort_and_merge(struct line_table *t)
 {
 	if (t->ngaps)
 		qsort(t->gaps, t->ngaps, sizeof *t->gaps, by_size);
@@ -95,7 +98,10 @@ static void settle(struct line_table *t)
 	}
 }
 
-/* Libraries without lines are not listed: most programs have some. */
+/*
+ * Adds the lines of one program to the table, or a gap if it has no coverage. A library that merely lacks lines gets no
+ * gap, because most programs have some.
+ */
 static void add_program(void *table, const struct line_program *p)
 {
 	struct line_table *t = table;
@@ -119,7 +125,7 @@ void line_table_add_store(struct line_table *t)
 	line_store_each(add_program, t);
 	if (memo_is_full())
 		add_gap(t, "further programs", LINES_TOO_MANY, 0);
-	settle(t);
+	sort_and_merge(t);
 }
 
 /* ---- JSON: a file's lines are one string, with a number and a letter for each; a capital begins a function ---- */
@@ -181,10 +187,10 @@ void line_table_add_json(struct line_table *t, const json_t *j)
 				add_gap(t, name, k, (uint64_t)json_integer_value(json_array_get(gap, 2)));
 		free(name);
 	}
-	settle(t);
+	sort_and_merge(t);
 }
 
-/* The format cannot express a path with a line break. */
+/* Writes the tracefile. A file whose path has a line break is skipped, because the format cannot express it. */
 void line_table_write_lcov(const struct line_table *t, FILE *out)
 {
 	for (const struct table_file *f = t->files; f < t->files + t->nfiles; f++) {

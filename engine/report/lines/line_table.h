@@ -33,11 +33,12 @@ struct line_table {
 	uint64_t count[LINE_WITHOUT_FAULT + 1]; /* of lines, by mark */
 };
 
-/* Both add to what the table has. The JSON is untrusted; what is damaged is skipped. */
+/* Adds the coverage that this command's runs have collected (run/line_store.h) to the table. */
 void line_table_add_store(struct line_table *t);
+/* Adds the coverage in the JSON of line_table_json() to the table. The JSON is untrusted; damaged parts are skipped. */
 void line_table_add_json(struct line_table *t, const json_t *j);
 json_t *line_table_json(const struct line_table *t);
-/* The tracefile of geninfo(1). A line that ran has the count 1. */
+/* Writes the table in the tracefile format of geninfo(1). A line that ran has the count 1. */
 void line_table_write_lcov(const struct line_table *t, FILE *out);
 void line_table_clear(struct line_table *t);
 

@@ -12,7 +12,10 @@
 
 enum { KINDS_MAX = 20000, TEXT_MAX = 1000 };
 
-/* A line may come from a node's file, and a template such as "hunterN" escapes the masking of a CI service. */
+/*
+ * Returns a copy of `text` with secrets masked, which the caller frees. A line may come from a node's file, and a CI
+ * service would not recognize a secret in a template such as "hunterN".
+ */
 static char *masked(struct secrets *secrets, const char *text)
 {
 	struct buf line = {0}, out = {0};

@@ -24,9 +24,9 @@ struct rare_output {
 	struct map hidden;          /* keys */
 };
 
-/* `observed` is that of the run's result. */
+/* Counts the kinds of lines that the run with the number `run` has printed. `observed` is from the run's result. */
 void rare_output_add(struct rare_output *r, const struct run_config *cfg, const struct buf *observed, uint64_t run);
-/* Leaves out the lines that are like this one, whenever they are added. */
+/* Excludes the lines that have the same template as `line` from the rare ones, even if they are added later. */
 void rare_output_hide(struct rare_output *r, const char *line);
 /* Keeps only the lines that at most half of the runs printed, the rarest first. No run may be added afterwards. */
 void rare_output_end(struct rare_output *r);

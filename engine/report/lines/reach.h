@@ -8,9 +8,9 @@
 #include "engine/report/pass/explored.h"
 #include "engine/report/pass/unnoticed.h"
 
-/* All zero is a command that has reached nothing. */
+/* The totals of what a command's runs have reached. It is initially all zero. */
 struct reach {
-	bool takes_lines; /* its own runs do; a merge fills `table` from journals */
+	bool takes_lines; /* the command's own runs record line coverage; a merge fills `table` from journals */
 	const char *path; /* of -coverage; NULL: none */
 	FILE *file;
 	struct line_table table;
@@ -24,23 +24,33 @@ struct reach {
 
 /* Opens the file of -coverage, unless `path` is NULL. Returns 0, or -1 with *e. */
 int reach_open(struct reach *r, const char *path, bool takes_lines, struct err *e);
-/* Takes the outages and exceptions of a hunt's run. */
+/* Adds the outages of dependencies and the exceptions of one run of a hunt. */
 void reach_add_run(struct reach *r, const struct trial *t);
-/* After the last run. Further calls do nothing. */
+/*
+ * Collects the line coverage, and finds the uncovered branches and the rare output. Call it after the last run; further
+ * calls do nothing.
+ */
 void reach_end(struct reach *r);
 /* Writes and closes the file of -coverage, if there is one. Returns 0, or -1 with *e. */
 int reach_write(struct reach *r, struct err *e);
 void reach_clear(struct reach *r);
-/* Returns the search's rows, together with that of the source lines. */
+/* Returns a copy of the search's rows of progress, with the row of the source lines filled in. */
 struct explored reach_explored(const struct reach *r, const struct explored *of_search);
 
-/* These append one line without its newline, or nothing. The text is printable. */
+/*
+ * Appends "N of M source lines ran", and with `by_faults` how many ran only under faults. Like the next four functions,
+ * it appends one printable line without a newline, or nothing.
+ */
 void reach_text_counts(const struct reach *r, bool by_faults, struct buf *out);
+/* Appends how many source files this host lacks. */
 void reach_text_missing(const struct reach *r, struct buf *out);
+/* Appends which programs have no line coverage, and why. */
 void reach_text_gaps(const struct reach *r, struct buf *out);
+/* Appends the location and text of an uncovered branch's most telling line. */
 void reach_text_branch(const struct branch *b, struct buf *out);
+/* Appends a rare line of output, with the runs that printed it. */
 void reach_text_output(const struct output_line *line, struct buf *out);
-/* Appends the sections of a hunt's page. */
+/* Appends the sections of a hunt's page on requests, exceptions, source lines and rare output. */
 void reach_html(const struct reach *r, struct buf *out);
 
 #endif

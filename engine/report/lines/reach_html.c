@@ -94,7 +94,10 @@ static void add_lines(const struct reach *r, struct buf *out)
 	buf_adds(out, "</div></section>\n");
 }
 
-/* pack -mask removes this like source, because it cannot find a secret whose digits have become N. */
+/*
+ * Appends the section of the rarest output. It is marked like source code, so that pack -mask removes it: masking
+ * cannot find a secret whose digits have become N.
+ */
 static void add_output(const struct rare_output *output, struct buf *out)
 {
 	if (!output->n)

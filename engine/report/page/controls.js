@@ -211,14 +211,15 @@ function addItem(section, item, symbol, text) {
   $(section).hidden = false;
 }
 
-// The cause of a shrunk run leads, then its faults. More than a few faults explain nothing, and are left to the plot.
+// Returns the sentences that explain the run: its causes, and then its faults. More than three faults explain nothing,
+// and are left to the plot.
 function explanation() {
   const causes = [run.causes].flat().flatMap((cause) => cause?.sentences ?? []).map(String);
   const injected = run.sentences.filter(([, , hadEffect]) => hadEffect).map(([, sentence]) => sentence);
   return FAILED && injected.length && injected.length <= 3 ? [...causes, injected.join("; ")] : causes;
 }
 
-// What the symptom adds to the verdict's message, if anything.
+// Returns the symptom's text if it adds something to the verdict's message, and otherwise "".
 function symptomText() {
   const text = run.symptoms?.[0]?.text;
   return typeof text === "string" && !String(run.message).includes(text) && run.symptoms[0].source !== "verdict" ? text : "";

@@ -14,7 +14,7 @@ const log = {
 // Operations would drown what the nodes print, so they are listed at first only if that is little.
 if ((linesByKind.get("output")?.length ?? 0) < 10) log.kinds.add("operation");
 
-// Text between slashes is a regular expression, if it is a valid one.
+// Returns the pattern for the search box's text. Text between slashes is a regular expression, if it is a valid one.
 function searchPattern(text) {
   const literal = new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), "i");
   try {

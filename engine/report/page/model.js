@@ -56,7 +56,7 @@ function formatDuration(ns) {
   return `${Number((ns / size).toPrecision(4))} ${unit}`;
 }
 
-// The index of the first element of a sorted list whose `from` is at least `time`.
+// Returns the index of the first element of a sorted list whose `from` is at least `time`.
 function firstAt(list, time) {
   let low = 0;
   for (let high = list.length; low < high; ) {
@@ -126,7 +126,7 @@ function lineOwner(line) {
   return line.op ? `client ${line.op.client}` : line.node < 0 ? "" : nodes[line.node].name;
 }
 
-// The lines of the trace, and two for each operation, in the order of time.
+// Returns the lines of the trace, and two lines for each operation, in the order of time.
 function allLines() {
   const kinds = { node: "event", phase: "event", verdict: FAILED ? "failure" : "event" };
   const all = run.lines
@@ -166,7 +166,7 @@ function describeOp(op) {
   return [`client ${op.client}: ${opText(op)}`, spanText(op), `operation ${op.id}${op.mark ? ", part of the violation" : ""}`, named && `during ${named}`];
 }
 
-// A few lines about anything that can be selected.
+// Returns a description, in a few lines, of any item that can be selected.
 function describe(item) {
   const describers = {
     fault: describeFault,

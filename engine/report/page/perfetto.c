@@ -44,7 +44,10 @@ static void name_process(struct exporter *x, int pid, const char *name)
 	emit_metadata(x, "process_sort_index", pid, pid, json_pack("{s:i}", "sort_index", pid));
 }
 
-/* The first thread of a track that is free from `from_ns` on; it is then taken until `to_ns`. */
+/*
+ * Returns the id of the first thread of a track that is free from `from_ns` on, and occupies it until `to_ns`. Adds a
+ * thread if all are busy.
+ */
 static json_int_t thread_of(struct exporter *x, int pid, const char *name, int64_t from_ns, int64_t to_ns)
 {
 	char *key = xasprintf("%d %s", pid, name);

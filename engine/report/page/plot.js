@@ -50,7 +50,7 @@ function write(name, text, x, y, room = Infinity, align = "left") {
   pen.fillText(text, x, y + 0.5);
 }
 
-// The left edge and the width of an interval, cut to the plot and wide enough to see.
+// Returns the left edge and the width of an interval in pixels, cut to the plot and at least `least` wide.
 function extent(item, least) {
   const left = Math.max(xOf(item.from), GUTTER - 3);
   return [left, Math.max(Math.min(xOf(item.to), plot.width) - left, least)];
@@ -65,7 +65,7 @@ function nearest(items, distanceOf, within) {
   return best;
 }
 
-// An operation of the violation wins against its neighbours.
+// Returns the interval nearest to x within four pixels, or null. An operation of the violation is preferred.
 function intervalAt(items, x) {
   const distance = (item) => Math.max(xOf(item.from) - x, x - xOf(item.to ?? item.from), 0);
   return nearest(items.filter((item) => item.mark), distance, 4) ?? nearest(items, distance, 4);
@@ -95,7 +95,7 @@ const PIN_RADIUS = 5;
 const BRIEF_LINES_MAX = 12;
 const isBrief = (fault) => xOf(fault.to) - xOf(fault.from) < PIN_RADIUS;
 
-// A fault that is too short for a bar gets a pin, and its name beside it if there is room.
+// Draws a fault that is too short for a bar as a pin, with its description beside it if there is room.
 function drawPin(row, fault, next) {
   const [x, middle] = [xOf(fault.from), row.top + row.height / 2];
   pen.beginPath();
@@ -117,7 +117,7 @@ function drawFaults(row) {
   }
 }
 
-// One tick for each pixel that has a line.
+// Draws one tick for each pixel column in which the list has an entry.
 function drawTicks(list, name, top, height) {
   for (let i = firstAt(list, view.from); i < list.length && list[i].from <= view.to; ) {
     const x = Math.floor(xOf(list[i].from));
@@ -143,7 +143,7 @@ function drawNode(row) {
   drawTicks(plot.matches.get(row.node) ?? [], searching ? "accent" : "dim", row.top + row.height - 2 - height, height);
 }
 
-// The lower edge of a node's row has the ticks of its output.
+// Returns the item at a point of a node's row: a line of output near its lower edge, and otherwise a state.
 function nodeItemAt(row, x, y) {
   const line = y > row.top + row.height - 8 && intervalAt(plot.matches.get(row.node) ?? [], x);
   return line || intervalAt(row.items, x);
@@ -171,7 +171,8 @@ function drawClient(row) {
 
 const BADGE = 7.5; // the radius of the number beside an operation of the violation
 
-// A badge is left of its operation, and further left if the next one's badge is there.
+// Returns the positions of the violation's numbered badges. Each is left of its operation, and further left if the next
+// one's badge is there.
 function badges() {
   const leftmost = new Map(); // by row
   return violation.filter(isVisible).reverse().map((op) => {
@@ -297,7 +298,8 @@ function addSection(heading, rows, rowHeight, room = 300) {
   plot.height += 4;
 }
 
-// A workload that renames a client after each timeout has too many for a row each.
+// Returns the plot's rows of operations, by client. With many clients, as when a workload renames a client after each
+// timeout, they share rows.
 function clientRows() {
   const clients = [...groupBy(ops, (op) => op.client)].sort((a, b) => byName(a[0], b[0]));
   const rowsOf = ([client, list]) => pack(list, 3).map((items, i) => ({ label: i ? "" : `client ${client}`, items }));
@@ -344,7 +346,8 @@ function drawAxis() {
   }
 }
 
-// A fault that lasts for most of the run would tint everything, so it has no band.
+// Tints the plot's background during faults. A fault that lasts for most of the run would tint everything, so it gets
+// no band.
 function drawBands() {
   const banded = faults.filter((fault) => !fault.idle && isVisible(fault) && fault.to - fault.from <= 0.8 * END);
   const band = (fault) => [extent(fault, 1)[0], AXIS_BOTTOM, extent(fault, 1)[1], plot.height];

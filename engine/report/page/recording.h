@@ -23,7 +23,7 @@ struct node_lane {
 
 enum op_outcome { OUTCOME_OK, OUTCOME_FAIL, OUTCOME_INFO, OUTCOME_PENDING };
 
-/* The texts are shortened if they are long. */
+/* One operation of the history. Long texts are shortened. */
 struct recorded_op {
 	int64_t from_ns, to_ns; /* a pending operation lasts until the end of the run */
 	enum op_outcome outcome;
@@ -48,7 +48,7 @@ struct recording {
 };
 
 struct line_visitor {
-	bool syscalls; /* whether it wants them */
+	bool syscalls; /* whether visit() also gets the lines of syscalls */
 	void (*visit)(void *ctx, const struct traced_line *line);
 	void *ctx;
 };
@@ -58,10 +58,11 @@ struct line_visitor {
  * Returns 0, or -1 with *e if a file cannot be read. The caller clears *r in both cases.
  */
 int recording_read(struct recording *r, int dir, const struct line_visitor *visitor, struct err *e);
-/* The index of a node in `nodes`. An unknown node is added. */
+/* Returns the index of the named node in r->nodes, and adds the node if it is new. */
 size_t recording_node(struct recording *r, const char *name);
-/* When a state of a node, or a fault, ends at the latest. */
+/* Returns when the node's state with the index `change` ends: at its next change, or at the end of the run. */
 int64_t recording_state_end(const struct recording *r, const struct node_lane *node, size_t change);
+/* Returns when the fault ends, or the end of the run if that is earlier. */
 int64_t recording_fault_end(const struct recording *r, const struct fault_span *fault);
 const char *node_state_name(enum node_state state);
 const char *op_outcome_name(enum op_outcome outcome);

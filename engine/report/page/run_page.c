@@ -28,11 +28,11 @@ extern const char run_page_html[], run_page_css[], run_page_js[];
 /* A page keeps the operations and lines nearest to the failure, so that a browser can open it. */
 enum { OPS_MAX = 200000, OPS_BYTES_MAX = 24 << 20, LINE_BYTES_MAX = 2000, WINDOW_BYTES_MAX = 3 << 20 };
 
-/* Each class has its own limit, so that routine lines do not displace output. */
+/* Each class of lines has its own window and limit, so that routine lines do not displace output. */
 enum { WINDOW_OUTPUT, WINDOW_EVENTS, WINDOW_SWITCHES, WINDOW_ROUTINE, WINDOWS };
 static const size_t window_lines[WINDOWS] = {120000, 40000, 20000, 20000};
 
-/* Lines as JSON, each followed by ",\n". */
+/* The lines of one class that the page keeps, as JSON arrays, each followed by ",\n". */
 struct window {
 	struct buf text;
 	size_t start; /* of the oldest line that is kept */
@@ -59,7 +59,7 @@ static void add_json(struct buf *b, const char *key, const json_t *value)
 	free(text);
 }
 
-/* Replaces the separator after the last element. */
+/* Ends a JSON list or object: removes the separator after its last element, and appends `end`. */
 static void close_list(struct buf *b, const char *end)
 {
 	if (b->data[b->len - 1] == '\n')
@@ -125,7 +125,10 @@ static int take_spool_line(void *ctx, const struct spool_line *line)
 	return 0;
 }
 
-/* JSON has '<' only in strings. Without it, no text can end the script element or open a comment. */
+/*
+ * Appends JSON text with each '<' escaped, so that no guest's text can end the script element or open a comment. JSON
+ * has that character only in strings.
+ */
 static void add_escaped(struct buf *out, const char *json, size_t n)
 {
 	const char *end = json + n;
@@ -181,7 +184,7 @@ static void add_faults(struct buf *b, const struct recording *r)
 	close_list(b, "],\n");
 }
 
-/* One sentence for each fault of the plan, by its id. */
+/* Appends the member "sentences", which describes each fault of the plan in words, by its id. */
 static void add_sentences(struct buf *b, const struct recording *r, int dir)
 {
 	json_t *events = conversation_load(dir, ".", "all");
@@ -244,7 +247,10 @@ static void reword(json_t *string, enum wording kind)
 	free(text);
 }
 
-/* Of run.json only the command line is shown: the environment may hold secrets. */
+/*
+ * Appends the member "argv", the command line with secrets masked. The rest of run.json is left out, because the
+ * environment may hold secrets.
+ */
 static void add_command(struct buf *b, json_t *header)
 {
 	struct secrets secrets = {0};
@@ -293,7 +299,10 @@ static void add_summary(struct buf *b, const struct recording *r, int dir, const
 		add_json(b, keys[i], json_object_get(r->result, keys[i]));
 }
 
-/* A long conversation keeps its end, and the events near those of its excerpt. The example needs all of it. */
+/*
+ * Appends the members "conversation" and "example". Of a long conversation it keeps the end, and the events near those
+ * of its excerpt. The example's heading is derived from the whole conversation.
+ */
 static void add_conversation(struct buf *b, int dir, const json_t *symptom)
 {
 	enum { LAST = 2000, NEAR = 100 };

@@ -14,7 +14,7 @@
  * taken from the spool `output_fd`, unless that is -1. Returns the number of malformed lines, or -1 with *e.
  */
 long run_page_build(struct buf *out, int dir, const char *path, int output_fd, struct err *e);
-/* Builds the page again, and renames it over the old one. Returns 0, or -1 with *e. */
+/* Builds the run directory's page again, and atomically replaces the old one. Returns 0, or -1 with *e. */
 int run_page_replace(int dir, const char *path, struct err *e);
 
 #endif

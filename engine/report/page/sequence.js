@@ -13,7 +13,8 @@ const isLate = (e) => Boolean(e.to) && e.arrived_ns - e.time_ns >= (spansFaultEn
 
 const nodesIn = (events) => [...new Set(events.flatMap((e) => (e.to ? [String(e.from), String(e.to)] : [])))];
 
-// The node with the most peers goes to the middle, so that few arrows cross a lifeline.
+// Returns the nodes' names in the order of their lifelines. The node with the most peers goes to the middle, so that
+// few arrows cross a lifeline.
 function lifelines(events) {
   const names = nodesIn(events);
   const peers = new Map(names.map((name) => [name, nodesIn(events.filter((e) => e.from === name || e.to === name)).length]));
@@ -70,7 +71,7 @@ function svgElement(tag, attributes) {
   return e;
 }
 
-// The row in which a late message arrives. A line leads there from the row `sent`.
+// Returns the row in which a late message arrives, and adds a line that leads there from the row `sent`.
 function arrivalStep({ e, sent }, percentOf) {
   const text = `arrives after ${formatDuration(e.arrived_ns - e.time_ns)}: ${e.text}`;
   const label = arrowOf({ ...e, text, note: "" }, percentOf);
@@ -81,7 +82,8 @@ function arrivalStep({ e, sent }, percentOf) {
   return step;
 }
 
-// Rows wrap, so their positions depend on the window. All are read before the first change, which needs one layout.
+// Positions the lines of late messages. Rows wrap, so their positions depend on the window. All are read before the
+// first change, so that the browser lays the page out only once.
 function placeSlopes() {
   const ends = sequence.slopes.map(({ sent, step }) => [sent.offsetTop + sent.offsetHeight - 4, step.offsetTop + 2]);
   sequence.slopes.forEach(({ line }, i) => {

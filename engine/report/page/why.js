@@ -30,7 +30,8 @@ function describeRise(interval) {
 
 const shareY = (row, share) => row.top + row.height - 8 - share * (row.height - 16);
 
-// Keeps coordinates small, since a canvas drops lines whose ends are very far away.
+// Adds the visible part of the line from point a to point b to the path. A canvas drops lines whose ends are very far
+// away.
 function addSegment(row, a, b) {
   const [from, to] = [Math.max(a.from, view.from), Math.min(b.from, view.to)];
   const at = (time) => [xOf(time), shareY(row, a.share + ((b.share - a.share) * (time - a.from)) / (b.from - a.from))];

@@ -11,12 +11,12 @@ enum explored_row {
 	EXPLORED_LINES,
 	EXPLORED_REQUESTS, /* pairs of a class of messages and a fault */
 	EXPLORED_CRASHES,  /* classes of crash points */
-	EXPLORED_RECOVERY, /* the same, while a node recovers from a crash */
+	EXPLORED_RECOVERY, /* classes of crash points while a node recovers from a crash */
 	EXPLORED_SWITCHES, /* instructions with conflicting accesses of threads */
 	EXPLORED_ROWS,
 };
 
-/* A row with a total of 0 is not shown. */
+/* How much of each sort of thing a hunt has tried. A row with a total of 0 is not shown. */
 struct explored {
 	struct explored_count {
 		uint64_t done, total;

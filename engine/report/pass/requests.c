@@ -56,7 +56,10 @@ void request_cell_count(struct request_cell *cell, uint64_t run, bool passed)
 	cell->is_possible = true;
 }
 
-/* A run that gave up or hit a known bug may hide another failure. Returns the number of cells with a run. */
+/*
+ * Appends the names of the possible faults under which no run of this request has passed. Returns how many faults were
+ * tried in any run. A run that did not pass is no test, because giving up or a known bug may hide another failure.
+ */
 static unsigned name_untested_cells(const struct request_row *row, struct buf *out)
 {
 	unsigned tried = 0;
@@ -145,7 +148,7 @@ bool outages_has_dependency(const struct outages *all, const char *node)
 	return index_of(all, node) < all->n;
 }
 
-/* Rounds down, so that it claims no more than was tested. */
+/* Returns `n` rounded down to two significant digits, so that the report claims no more than was tested. */
 static int64_t two_digits(int64_t n)
 {
 	int64_t unit = 1;
@@ -180,7 +183,7 @@ static void add_cell(const struct request_cell *cell, struct buf *out)
 		buf_adds(out, cell->is_possible ? "<td class=\"open\">untested" : "<td class=\"dim\">–");
 }
 
-/* `shown` has a bit for each column. */
+/* Appends the table's heading row for the link of `row`. `shown` has a bit for each column to include. */
 static void add_link(const struct request_row *row, unsigned shown, struct buf *out)
 {
 	buf_adds(out, "<tbody><tr class=\"link\"><th scope=\"rowgroup\">");
@@ -210,7 +213,7 @@ static void add_table(const struct request_table *t, unsigned shown, struct buf 
 	buf_adds(out, "</table>\n");
 }
 
-/* Takes the text, if there is any. */
+/* Appends `text` as an HTML paragraph unless it is empty, and clears it. */
 static void add_paragraph(struct buf *text, struct buf *out)
 {
 	if (text->len) {

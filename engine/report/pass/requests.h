@@ -1,4 +1,4 @@
-/* What a hunt has done to each request, and for how long it has taken each dependency away. */
+/* Records which faults a hunt has aimed at each request, and the longest outage of each dependency. */
 #ifndef REPORT_PASS_REQUESTS_H
 #define REPORT_PASS_REQUESTS_H
 
@@ -32,7 +32,9 @@ struct request_row {
 	struct request_cell cell[REQUEST_FAULTS];
 };
 
-/* All zero is empty. The rows of a link are adjacent, and its writes come first. */
+/*
+ * The table of requests against faults; all zero is empty. The rows of a link are adjacent, and its writes come first.
+ */
 struct request_table {
 	struct request_row *v;
 	size_t n;
@@ -46,18 +48,24 @@ struct outages {
 	size_t n;
 };
 
-/* The row with the link, the name and `writes` of *like, which is added if it is new. Valid until the next call. */
+/*
+ * Returns the row with the same link, name and `writes` as *like, and adds a copy of *like if there is none. The
+ * pointer is valid until the next call.
+ */
 struct request_row *requests_row(struct request_table *t, const struct request_row *like);
-/* A run counts once, however many of the cell's messages it has hit. `run` is not 0. */
+/*
+ * Counts a run as passed or failed in the cell. A run counts once, however many of the cell's messages it has hit. The
+ * run's number `run` must not be 0.
+ */
 void request_cell_count(struct request_cell *cell, uint64_t run, bool passed);
 /* Adds "POST /charges (worker to provider): lost, error" for each write with untested cells, the least tested first. */
 void requests_untested_writes(const struct request_table *t, struct strvec *out);
 /* Names the links whose writes simrun cannot recognise. Appends one printable line without its newline, or nothing. */
 void requests_text_unknown_writes(const struct request_table *t, struct buf *out);
-/* Appends a section of the page, or nothing. */
+/* Appends the page's section with the table of requests and the outages, or nothing if both are empty. */
 void requests_html(const struct request_table *t, const struct outages *outages, struct buf *out);
 
-/* Takes the dependencies of a run that has passed. */
+/* Records the longest outage of each dependency in a run that has passed. */
 void outages_add(struct outages *all, const struct observed *run);
 bool outages_has_dependency(const struct outages *all, const char *node);
 /* Appends `before` and the longest outage of each dependency as printable text, or nothing if there is no dependency.

@@ -170,7 +170,10 @@ static int store(const char *dir, json_t *header, int64_t time_ns, struct buf *c
 	return 0;
 }
 
-/* The command names the run directory with `prefix`, which is empty or the working directory with a slash. */
+/*
+ * Stores the run.json of a run with an excused failure, and appends its replay command. Returns 0, or -1 with *e.
+ * `prefix` begins the directory's path: it is empty, or the working directory with a slash.
+ */
 static int store_excused(const struct trial *t, const char *prefix, struct buf *command, struct err *e)
 {
 	json_t *records = excused_list(&t->res), *header = rundir_header(&t->cfg);

@@ -24,19 +24,27 @@ struct unnoticed_error {
 	struct buf command; /* empty if the run could not be stored */
 };
 
-/* All zero is empty. */
+/* A list of distinct errors that have not failed the command. All zero is empty. */
 struct unnoticed {
 	struct unnoticed_error *v;
 	size_t n;
 	bool has_more;
 };
 
-/* Takes any run of a hunt, and hides the lines of its stack traces in `rare`. Dependencies are not under test. */
+/*
+ * Adds the exceptions and failed nodes of a hunt's run to the list, if the run passed. Exceptions of dependencies are
+ * skipped, because those are not under test. For any run, it also excludes the lines of stack traces from `rare`.
+ */
 void unnoticed_add(struct unnoticed *u, const struct trial *t, const struct outages *dependencies,
 		   struct rare_output *rare);
-/* Counts the run's excused failures in a list of those. Returns whether one of them still lacks a command. */
+/*
+ * Adds the run's excused failures to the list `u`. Returns whether one of them still lacks a command that replays it.
+ */
 bool unnoticed_add_excused(struct unnoticed *u, const struct trial *t);
-/* Gives the command to the failures of the last such call that lack one. */
+/*
+ * Sets `command` as the replay command of those of the run's excused failures that lack one. Call it after
+ * unnoticed_add_excused().
+ */
 void unnoticed_set_command(struct unnoticed *u, const struct trial *t, const char *command);
 /* Stores the run.json of a run with an excused failure, and appends its replay command. Returns 0, or -1 with *e. */
 int unnoticed_store_excused(const struct trial *t, struct buf *command, struct err *e);
@@ -45,17 +53,20 @@ int unnoticed_store_excused(const struct trial *t, struct buf *command, struct e
  * only if `u` lacks one of them. The caller releases the array.
  */
 json_t *unnoticed_export_excused(struct unnoticed *u, const struct trial *t);
-/* Returns the whole list as such an array. It must have only stops and warnings, as that of `simrun flaky` has. */
+/*
+ * Returns the whole list as a JSON array for unnoticed_import_excused(). The list must have only stops and warnings, as
+ * that of `simrun flaky` has.
+ */
 json_t *unnoticed_excused_json(const struct unnoticed *u);
-/* Adds the failures of such an array, with their counts of runs, to the list. */
+/* Adds the excused failures of an exported JSON array, with their counts of runs, to the list. */
 void unnoticed_import_excused(struct unnoticed *u, const json_t *failures);
-/* Removes an accepted failure from that list, because it has turned out to fail the command. */
+/* Removes an accepted failure from the list of excused ones, because it has turned out to fail the command. */
 void unnoticed_remove_accepted(struct unnoticed *u, const struct failure *failure);
-/* Puts the rarest first, and stores their runs. Returns 0, or -1 with *e. */
+/* Sorts the errors with the rarest first, and stores the run.json of each one's first run. Returns 0, or -1 with *e. */
 int unnoticed_end(struct unnoticed *u, uint64_t hunt_seed, struct err *e);
-/* Appends its indented lines. */
+/* Appends two indented lines for the error: its text, and its number of runs with its replay command. */
 void unnoticed_text(const struct unnoticed_error *error, struct buf *out);
-/* Appends a section of the page, or nothing. */
+/* Appends the list as a section of the page with this id and title, or nothing if it is empty. */
 void unnoticed_html(const struct unnoticed *u, const char *id, const char *title, struct buf *out);
 void unnoticed_clear(struct unnoticed *u);
 

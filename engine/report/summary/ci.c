@@ -24,7 +24,10 @@ static void add_time(struct buf *out, int64_t ms)
 	buf_addf(out, " time=\"%" PRId64 ".%03" PRId64 "\"", ms / 1000, ms % 1000);
 }
 
-/* One run of a hunt can be the first of several finds. Returns whether its command now replays one of them. */
+/*
+ * Appends the description of each new find of a hunt that came from this test case's run; there can be several. Returns
+ * whether the test's command now replays one of those finds.
+ */
 static bool add_finds_of_run(const struct summary *s, const struct summary_test *test, struct buf *text)
 {
 	bool replaced = false;
@@ -46,7 +49,10 @@ static bool add_finds_of_run(const struct summary *s, const struct summary_test 
 	return replaced;
 }
 
-/* A failure is the program's, an error is simrun's, and a test without a verdict is skipped. */
+/*
+ * Appends the JUnit element of a test that did not pass: <failure> for the program's failure, <error> for simrun's, and
+ * <skipped> for a test without a verdict.
+ */
 static void add_result(const struct summary *s, const struct summary_test *test, struct buf *out)
 {
 	const char *element = test->outcome == OUTCOME_FAILED  ? "failure"
@@ -94,7 +100,10 @@ static void add_case(const struct summary *s, const struct summary_test *test, s
 		buf_adds(out, "  </testcase>\n");
 }
 
-/* Untested things are output and not skipped test cases, because scripts compare the counts. */
+/*
+ * Builds the JUnit document. What was not tested goes into <system-out>, and not into skipped test cases, because
+ * scripts compare the counts.
+ */
 struct buf summary_junit(const struct summary *s)
 {
 	struct buf xml = {0}, untested = {0};
@@ -121,7 +130,10 @@ struct buf summary_junit(const struct summary *s)
 	return xml;
 }
 
-/* Longer than any run of tildes in the text, which could otherwise close it (CommonMark, "Fenced code blocks"). */
+/*
+ * Writes a Markdown code fence that is longer than any run of tildes in `text`, which could otherwise close it
+ * (CommonMark, "Fenced code blocks").
+ */
 static void put_fence(FILE *f, const struct buf *text)
 {
 	size_t len = 8;

@@ -4,9 +4,9 @@
 
 #include "engine/report/summary/summary.h"
 
-/* The caller clears the result. */
+/* Returns the summary as a JUnit XML document. The caller clears the buffer. */
 struct buf summary_junit(const struct summary *s);
-/* Appends a section with the closing text to the job summary, if there is one. */
+/* Appends a section with the closing `text` to the file $GITHUB_STEP_SUMMARY, if that variable is set. */
 void summary_write_step(const struct summary *s, const struct tally *tally, const char *text);
 
 #endif

@@ -35,7 +35,7 @@ void last_line_count(struct last_line *l, const struct tally *tally)
 	l->interrupted |= tally->signal != 0;
 }
 
-/* Appends "BEFORE3 NOUNs", unless the count is 0. */
+/* Appends `before`, the count and the noun, in the plural if needed. Appends nothing if the count is 0. */
 static void add_count(struct buf *out, const char *before, uint64_t n, const char *noun)
 {
 	if (n)

@@ -5,7 +5,10 @@
 #include "engine/report/text/console.h"
 #include "engine/trial/tally.h"
 
-/* It owns no memory, so it outlives the reporter, whose closing may still change the exit status. */
+/*
+ * The data of the last line. It owns no memory, so it outlives the reporter, whose closing may still change the exit
+ * status.
+ */
 struct last_line {
 	FILE *out; /* NULL: the command has no such line */
 	uint64_t finds, known_finds;

@@ -37,7 +37,10 @@ static const char *colour(enum outcome outcome)
 	return outcome == OUTCOME_PASSED ? "pass" : outcome == OUTCOME_FAILED ? "fail" : "";
 }
 
-/* Appends nothing if the text is NULL or empty. */
+/*
+ * Appends `text`, escaped for HTML, between the markup `open` and `close`. Appends nothing if the text is NULL or
+ * empty.
+ */
 static void add_between(struct buf *b, const char *open, const char *text, const char *close)
 {
 	struct buf lines = {0};
@@ -57,7 +60,10 @@ static void add_between(struct buf *b, const char *open, const char *text, const
 
 /* ---- the first screen ---- */
 
-/* Appends all words but the first, while the line is shorter than `most`. `pack -mask` would miss a part of a word. */
+/*
+ * Appends the words of `argv` after the first, with secrets masked, while the line is shorter than `most`. It never
+ * cuts a word, because `pack -mask` would miss a part of a secret.
+ */
 static void add_arguments(const struct summary_page *p, char *const *argv, size_t most, struct buf *line)
 {
 	json_t *words = json_array(), *shown;
@@ -183,7 +189,10 @@ struct body_writer {
 	bool in_block;
 };
 
-/* Sentences become paragraphs, and deep lines keep their columns. The page has its own excerpts of sources. */
+/*
+ * Appends one line of a find as HTML: a sentence as a paragraph, and an indented line as preformatted text. Source
+ * lines and commands are skipped, because the page shows them separately.
+ */
 static void add_body_line(void *ctx, const struct find_line *line, const char *label)
 {
 	struct body_writer *w = ctx;
@@ -243,7 +252,10 @@ static void add_circumstances(struct buf *b, const struct summary_run *run)
 	add_between(b, "<dt>faults<dd><span>", run->faults, "</span>\n");
 }
 
-/* `is_lead`: its find already shows its faults, its command and its links. */
+/*
+ * Appends the collapsible description of one sampled run. With `is_lead`, its faults, command and links are left out,
+ * because its find already shows them.
+ */
 static void add_sample(const struct summary_page *p, struct buf *b, const struct summary_run *run, bool is_lead)
 {
 	buf_addf(b, "<details id=\"%s-%" PRIu64 "\"><summary><b>%s %" PRIu64 "</b>", unit(p), run->number, unit(p),
@@ -429,7 +441,10 @@ static void add_field(struct buf *b, const char *text)
 	buf_clear(&field);
 }
 
-/* tests.js reads these rows. They are plain text, which stays valid whatever `pack -mask` overwrites. */
+/*
+ * Appends the table of a suite's tests, as rows for tests.js. They are plain text, which stays valid whatever `pack
+ * -mask` overwrites.
+ */
 static void add_tests(const struct summary *s, struct buf *b)
 {
 	const char *rest = summary_tests_html;

@@ -18,7 +18,10 @@ struct summary_page {
 	int64_t next_draft_ms; /* from now; 0: the page is final */
 };
 
-/* Returns false if the page could not be written: after a message, or for a draft with errno. */
+/*
+ * Writes the summary page, or a draft of it. Returns false if that fails: after a message for the final page, and with
+ * errno for a draft.
+ */
 bool summary_write_page(const struct summary_page *p);
 
 #endif

@@ -17,7 +17,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Not a hidden name, which uploads of artifacts leave out. */
+/*
+ * The file that marks a folder of copied pages as simrun's. Its name is not hidden, because uploads of artifacts leave
+ * hidden files out.
+ */
 #define MARKER "made-by-simrun.txt"
 
 enum { COPIES_MAX_MIB = 256, LIVE_PAGES_MAX = 64 };
@@ -40,7 +43,10 @@ static size_t count_entries(DIR *d)
 	return n;
 }
 
-/* NULL with errno if the folder is not simrun's. An empty one is, since a kill may precede the marker. */
+/*
+ * Opens the folder of copied pages. Returns NULL with errno if it is missing or not simrun's. An empty folder counts as
+ * simrun's, because a kill may precede the marker.
+ */
 static DIR *open_own(const char *folder)
 {
 	const int fd = open_directory(AT_FDCWD, folder);
@@ -91,7 +97,10 @@ int page_files_open(struct page_files *f, const char *path, bool wants_drafts, s
 	return 0;
 }
 
-/* A lock on a byte of the directory needs no file, and ends with its process. A directory can only have read locks. */
+/*
+ * Tries to reserve a live page's number by locking that byte of the directory, and returns whether no other process has
+ * it. Such a lock needs no file, and ends with its process. A directory can only have read locks.
+ */
 static bool claim_number(int dir, int number)
 {
 	struct flock own = {.l_type = F_RDLCK, .l_start = number, .l_len = 1}, other = own;
@@ -119,7 +128,10 @@ void page_files_open_live(struct page_files *f)
 		page_files_clear(f);
 }
 
-/* Files that the user has added stay, and so do their directories. */
+/*
+ * Removes the copied pages from simrun's folder, and the folder if that leaves it empty. Files that the user has added
+ * stay, and so do their directories.
+ */
 static void remove_copies(const char *folder)
 {
 	DIR *d = open_own(folder);
@@ -219,7 +231,10 @@ static int copy_pages(struct page_files *f, const char *from)
 	return rc;
 }
 
-/* The number of the run directory's copy, or 0. */
+/*
+ * Copies the run directory's pages into the folder, unless that has been done. Returns the number of the copy, or 0 on
+ * failure.
+ */
 static size_t copy_once(struct page_files *f, const char *dir)
 {
 	for (size_t i = 0; i < f->copied.n; i++)

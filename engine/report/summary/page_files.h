@@ -30,17 +30,26 @@ struct page_files {
 
 /* Opens the file of -html, unless `path` is NULL. Returns 0, or -1 with *e. */
 int page_files_open(struct page_files *f, const char *path, bool wants_drafts, struct err *e);
-/* Opens the page that a hunt has without -html: the first that no running hunt has. f->path stays NULL if it cannot. */
+/*
+ * Opens the live page of a hunt without -html, .simrun/.live.html, or a numbered one if other running hunts have that.
+ * f->path stays NULL on failure.
+ */
 void page_files_open_live(struct page_files *f);
-/* Returns whether the page gets drafts. */
+/* Prepares for writing a draft of the page, and returns whether this page gets drafts at all. */
 bool page_files_begin_draft(struct page_files *f);
-/* Returns whether there is a place for the page. `dir` is the run directory to use without -html, or NULL. */
+/*
+ * Prepares for writing the final page, and returns whether it has a path. Without -html it goes into the run directory
+ * `dir`, which may be NULL.
+ */
 bool page_files_begin(struct page_files *f, const char *dir);
-/* The same for a hunt that has passed, which has no run directory. Its page replaces that of the last one. */
+/*
+ * Like page_files_begin(), for a hunt that has passed and so has no run directory. Its page is .simrun/passed.html,
+ * which replaces that of the last such hunt.
+ */
 bool page_files_begin_pass(struct page_files *f);
 /* Appends the URL of a run directory's pages, up to its last slash. Returns false if they cannot be linked. */
 bool page_files_link(struct page_files *f, const char *dir, struct buf *url);
-/* Returns false, after a message, if the page could not be written. */
+/* Writes the final page. Returns false, after a message, if that fails. */
 bool page_files_end(struct page_files *f, const struct buf *page);
 void page_files_clear(struct page_files *f);
 

@@ -10,7 +10,7 @@
 
 enum { PLACES_MAX = 6, LINES_AROUND = 3, LINE_NUMBER_MAX = 10000000 };
 
-/* The length of a source location such as "db.c:7" at the start of a word, or 0. */
+/* Returns the length of the source location, such as "db.c:7", with which `word` begins; or 0 if there is none. */
 static size_t location_length(const char *word)
 {
 	const size_t name = strcspn(word, " \n:(),\"");
@@ -90,7 +90,7 @@ static void add_text(struct buf *b, const char *text)
 	buf_clear(&printable);
 }
 
-/* One block for places of one file that are near each other. */
+/* Appends one excerpt of source code that covers the nearby locations from `first` to `last` of one file. */
 static void add_block(struct buf *b, const struct place *first, const struct place *last)
 {
 	const unsigned from = first->line - MIN(first->line - 1, (unsigned)LINES_AROUND);
@@ -114,7 +114,10 @@ static void add_block(struct buf *b, const struct place *first, const struct pla
 	strvec_clear(&lines);
 }
 
-/* Guests' own text may name the files of libraries, or any other, so only simrun's words count. */
+/*
+ * Appends the excerpts of source code for a find. Only locations in simrun's own words count, because guests' text may
+ * name the files of libraries, or any other.
+ */
 void page_add_sources(struct buf *b, struct sources *sources, const struct summary_find *find)
 {
 	struct places p = {.sources = sources};

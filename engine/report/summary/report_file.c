@@ -12,7 +12,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* As with /dev/stdout. After a rename, the output of the other descriptor would be lost. */
+/*
+ * Returns whether another descriptor of this process has the same file, as with /dev/stdout. Such a file must not be
+ * replaced by a rename, or the other descriptor's output would be lost.
+ */
 static bool is_open_twice(int fd)
 {
 	DIR *d = opendir("/proc/self/fd");
@@ -49,7 +52,10 @@ int report_file_open(struct report_file *f, const char *path, bool wants_drafts,
 	return 0;
 }
 
-/* The file is never empty, which for -finds would mean a pass. */
+/*
+ * Replaces the file's content in place, and returns whether that worked. It writes before it truncates, so the file is
+ * never empty, which for -finds would mean a pass.
+ */
 static bool overwrite(int fd, const struct buf *text)
 {
 	return !lseek(fd, 0, SEEK_SET) && !write_fully(fd, text->data, text->len) && !ftruncate(fd, (off_t)text->len);
@@ -91,7 +97,10 @@ bool report_file_draft(struct report_file *f, const struct buf *text)
 	       !truncate(f->real, (off_t)text->len);
 }
 
-/* The file that was opened gets the report too, since the caller may read it by a descriptor or a hard link. */
+/*
+ * Writes the final report. After drafts, the file that was first opened gets it too, because the caller may read it by
+ * a descriptor or a hard link.
+ */
 bool report_file_end(struct report_file *f, const struct buf *text)
 {
 	bool ok;

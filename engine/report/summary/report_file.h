@@ -18,10 +18,14 @@ struct report_file {
 	bool has_draft;
 };
 
-/* Does nothing if `path` is NULL. Pipes, devices and inherited files get no drafts. Returns 0, or -1 with *e. */
+/*
+ * Opens and truncates the report's file, unless `path` is NULL. Pipes, devices and inherited files get no drafts.
+ * Returns 0, or -1 with *e.
+ */
 int report_file_open(struct report_file *f, const char *path, bool wants_drafts, struct err *e);
-/* Both return false, with errno, if the text could not be written. */
+/* Replaces the file's content with a draft, if it gets drafts. Returns false, with errno, if writing fails. */
 bool report_file_draft(struct report_file *f, const struct buf *text);
+/* Writes the final report and closes the file. Returns false, with errno, if writing fails. */
 bool report_file_end(struct report_file *f, const struct buf *text);
 void report_file_clear(struct report_file *f);
 

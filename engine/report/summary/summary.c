@@ -87,7 +87,10 @@ static char *text_of_run(const struct run_result *res)
 	return text.data;
 }
 
-/* Of the errors, a timeout is most likely the program's fault, and an unknown syscall says nothing about it. */
+/*
+ * Returns the outcome of the run's test case. Among the errors, a timeout counts as failed, because the program is its
+ * most likely cause. An unknown syscall, which says nothing about the program, and a known failure count as undecided.
+ */
 static enum outcome outcome_as_test(const struct trial *t)
 {
 	if (t->known || t->res.cls == CLASS_UNKNOWN)

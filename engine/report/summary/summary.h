@@ -17,7 +17,7 @@
 
 enum summary_kind { SUMMARY_SWEEP, SUMMARY_HUNT, SUMMARY_SUITE };
 
-/* In the order of the page. */
+/* The states of a find, in the order in which the page shows them. */
 enum find_status {
 	FIND_NEW,
 	FIND_MATCH,     /* the run that -until-output looks for */
@@ -42,7 +42,7 @@ struct summary_find {
 	const char *label;  /* static; why it is tolerated, or a sweep's class of failure; or NULL */
 	struct buf heading; /* printable */
 	struct find_lines body;
-	struct find_lines remark; /* more of those; the text of a known find has only these */
+	struct find_lines remark; /* further lines; for a known find, the console shows only these */
 	char *location;           /* the symptom's source line; this and the next three may be NULL */
 	char *pin, *dir, *command;
 	bool lacks_retry;            /* in a hunt, it only shows that the script does not retry */
@@ -100,37 +100,44 @@ struct summary {
 	int64_t start_ms;
 };
 
-/* These return the new entry, which is valid until the next one is added. The caller adds a find's body and counts. */
+/*
+ * Adds a find with the record's heading, directory and command; the caller adds its body and counts. Returns the new
+ * entry, which is valid until the next find is added.
+ */
 struct summary_find *summary_add_find(struct summary *s, enum find_status status, const struct find_record *record);
+/* Adds a test case, and returns it. The pointer is valid until the next test is added. */
 struct summary_test *summary_add_test(struct summary *s, const char *name, enum outcome outcome, const char *type,
 				      const char *message);
-/* `command` reproduces the run. */
+/* Adds a run as a test case, and returns that. `command` reproduces the run. */
 struct summary_test *summary_add_run_as_test(struct summary *s, const struct trial *t, const char *command);
 
-/* `groups` includes the run. In a sweep, each group becomes a find. */
+/*
+ * Adds a finished run to the progress, the squares and the samples of the page. `groups` must already include the run.
+ * In a sweep, each new group becomes a find.
+ */
 void summary_add_run(struct summary *s, const struct groups *groups, const struct trial *t, const char *command);
-/* Completes those finds, and puts the most frequent first. */
+/* Gives a sweep's finds their counts and seeds from `groups`, and sorts them with the most frequent first. */
 void summary_end_sweep(struct summary *s, const struct groups *groups);
 /* Adds what a sweep with these faults has not tested. */
 void summary_add_sweep_limits(struct summary *s, const struct run_options *o, const struct fault_tally *faults,
 			      const struct tally *tally);
 /* Adds the tally's gaps, and a test for each reason other than a run why the command does not pass. */
 void summary_add_verdict(struct summary *s, const struct tally *tally, const struct coverage *c);
-/* Adds each of the lines as a gap. `subject` may be NULL. */
+/* Adds each of the `lines` as a gap, with the prefix "SUBJECT: " unless `subject` is NULL. */
 void summary_add_gaps(struct summary *s, const char *subject, const struct buf *lines);
 /* What every search leaves out without ARCH_X86_CODE. */
 #define UNTESTED_SWITCHES "switches in native code, which are not supported on " ARCH_NAME
 
-/* "run" or "seed". */
+/* Returns the word by which the summary counts runs: "run" or "seed". */
 const char *summary_unit(const struct summary *s);
-/* Leaves out the known finds that no run has shown. */
+/* Returns the number of finds with this status. Known finds that no run has shown are not counted. */
 size_t summary_count(const struct summary *s, enum find_status status);
 /*
- * Whether the terminal and the page leave the find to one entry for all that lack a retry. If there is no other find,
- * the first of them is shown whole.
+ * Returns whether the find is folded into the one entry that the terminal and the page have for all finds that only
+ * lack a retry. If there is no other new find, the first of them is shown whole.
  */
 bool summary_folds(const struct summary *s, const struct summary_find *find);
-/* The run directory of the most important find that has one, or NULL. */
+/* Returns the run directory of the most important find that has one, or NULL. */
 const char *summary_first_dir(const struct summary *s);
 /* Removes what a draft has added: the finds, the lists, the counts, and all tests but the first `ntests`. */
 void summary_rewind(struct summary *s, size_t ntests);

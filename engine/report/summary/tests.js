@@ -5,7 +5,7 @@ const PAGE_ROWS = 100;
 const UNHUNTED = "not hunted";
 const $ = (id) => document.getElementById(id);
 
-// add_tests() in page.c writes the rows, in the order of the ranked list.
+// Parses one row of the table. add_tests() in page.c writes the rows, in the order of the ranked list.
 function parseRow(line, rank) {
   const [name, result, colour, reason, untested, ...numbers] = line.split("\t");
   const [runs, failed, hunts, ms, find] = numbers.map(Number);
@@ -53,7 +53,7 @@ function filter() {
   show(0);
 }
 
-// The first click on a column of numbers puts the largest first.
+// Sorts the table by a column. The first click on a column of numbers puts the largest first.
 function sortBy(key, heading) {
   const before = heading.getAttribute("aria-sort");
   const descending = before ? before === "ascending" : heading.classList.contains("n");

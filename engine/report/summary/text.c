@@ -23,7 +23,10 @@ static void add_runs(const struct summary_find *find, bool verbose, struct buf *
 		buf_addf(out, ", first in run %" PRIu64, find->run);
 }
 
-/* On a terminal it leaves room for the lines in `others`, and for those that end the command. */
+/*
+ * Appends the lines of a find. On a terminal they are shortened to leave room for the lines in `others`, and for those
+ * that end the command.
+ */
 static void add_body(const struct summary_find *find, FILE *stream, const struct console_text *others,
 		     struct console_text *out)
 {
@@ -71,7 +74,10 @@ static void add_known(const struct summary_find *find, bool verbose, struct cons
 	buf_clear(&runs);
 }
 
-/* `after` has the lines that share the find's screen. */
+/*
+ * Appends one find of a hunt with its heading, body and command. `after` has the later lines that must fit on the same
+ * screen.
+ */
 static void add_find(const struct summary *s, const struct summary_find *find, size_t number, bool verbose,
 		     FILE *stream, const struct console_text *after, struct console_text *out)
 {
@@ -135,7 +141,10 @@ static void add_folded(const struct summary *s, struct console_text *out)
 	buf_clear(&heading);
 }
 
-/* One row for each find, since all but the last have scrolled away. */
+/*
+ * On a terminal, appends an index with one row for each find, because all but the last have scrolled away. It is left
+ * out unless at least two finds were shown whole.
+ */
 static void add_index(const struct summary *s, FILE *stream, bool folds, struct console_text *out)
 {
 	enum { OTHER_ROWS = 6 }; /* its title, the count of the rest, and the rows that end the command */

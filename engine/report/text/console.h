@@ -52,7 +52,7 @@ void console_add_gap(struct console_text *t);
 void console_append(struct console_text *t, const struct console_text *from);
 void console_clear(struct console_text *t);
 
-/* Appends the lines as a pipe gets them. */
+/* Appends the lines to `out` as plain text, without colours or wrapping. */
 void console_plain(const struct console_text *t, struct buf *out);
 /* Writes the lines, with colours and wrapping if `out` is a terminal, and then clears `t`. */
 void console_flush(struct console_text *t, FILE *out);

@@ -69,7 +69,7 @@ static void add_cell(const json_t *event, column *add, int width, struct buf *ou
 	buf_clear(&cell);
 }
 
-/* Cuts between characters. */
+/* Appends at most `width` bytes of the text, cut between UTF-8 characters, and "..." if there is more. */
 static void add_text(const char *text, size_t width, struct buf *line)
 {
 	size_t n = strnlen(text, width);
@@ -79,7 +79,10 @@ static void add_text(const char *text, size_t width, struct buf *line)
 	buf_addf(line, "%.*s%s", (int)n, text, text[n] ? "..." : "");
 }
 
-/* An excerpt leaves the bytes of a binary message to the page, unless they have readable strings. */
+/*
+ * Appends a message's text. For a binary message it adds the size and the callers, and an excerpt omits its bytes
+ * unless they have readable strings; the page has them.
+ */
 static void add_content(const json_t *event, bool is_excerpt, size_t width, struct buf *line)
 {
 	const char *callers = json_text_at(event, "callers");
@@ -128,7 +131,10 @@ static void add_columns(const json_t *event, int times, int routes, struct buf *
 		buf_adds(line, has_kind(event, "fault") || has_kind(event, "fault_end") ? "== fault: " : "== ");
 }
 
-/* The last line of an exchange brings the others onto a screen. */
+/*
+ * Returns the priority of a message's line for a screen. A line that a later one follows gets none of its own, because
+ * the last line of an exchange brings the others with it.
+ */
 static enum line_rank rank_of(const struct excerpt_line *l)
 {
 	static const enum line_rank ranks[] = {[RELEVANCE_NONE] = RANK_CONTEXT,    [RELEVANCE_EARLY] = RANK_ROUTINE,
@@ -171,7 +177,10 @@ static void add_messages(const struct excerpt *x, bool is_excerpt, struct find_l
 	}
 }
 
-/* Threads that wait for locks come first, and a deadlock takes two. */
+/*
+ * Adds a line for each waiting thread. The first two get priority, because threads that wait for locks come first, and
+ * a deadlock takes two.
+ */
 static void add_waits(const struct excerpt *x, struct find_lines *out)
 {
 	for (size_t i = 0, shown = 0; i < x->n; i++) {
@@ -214,7 +223,10 @@ static void add_effects(const json_t *events, const char *kind, const char *lead
 		find_say_as(out, role, "  and %zu more", n - SHOWN);
 }
 
-/* No fault of the plan stands for these. The last one before the failure matters most. */
+/*
+ * Adds a line for the last restart of a node after a disk error that precedes the failure. No fault of the plan stands
+ * for such restarts.
+ */
 static void add_restart(const json_t *events, struct find_lines *out)
 {
 	const json_t *e, *last = NULL;

@@ -55,7 +55,10 @@ static void add_other_node(struct picker *p, const char *name)
 		p->others[p->nothers++].name = name;
 }
 
-/* A symptom that quotes only the node's last line says less than the last lines do, if the output is at hand. */
+/*
+ * Returns a picker for the excerpt. If the output is available, it ignores a symptom that quotes only the node's last
+ * line, because the last lines say more.
+ */
 static struct picker start(const struct output_excerpt *x, bool has_output)
 {
 	struct picker p = {.x = x, .quoted = json_object_get(x->symptom, "lines")};
@@ -78,7 +81,10 @@ static const char *quoted_line(const struct picker *p, size_t i)
 	return text ? text : "";
 }
 
-/* A report begins with what matters. A failed property only quotes what the node printed last. */
+/*
+ * Returns whether the symptom's quoted line `i` is a main line or a detail. The main ones are the first, with which a
+ * report begins; for a failed property, which only quotes what the node printed last, they are the last.
+ */
 static enum output_reason reason_of_quoted(const struct picker *p, size_t i)
 {
 	const bool is_property = !strcmp(json_text_at(p->x->symptom, "source"), "property");
@@ -185,7 +191,7 @@ static int by_number(const void *a, const void *b)
 	return x->number < y->number ? -1 : x->number > y->number;
 }
 
-/* Whether a fault separates the line from the node's last one. */
+/* Returns whether the line precedes the first fault, while the node's last line follows it. */
 static bool is_before_fault(const struct picker *p, const struct kept_line *line)
 {
 	return line->time_ns < p->x->fault_ns && p->last[(p->lines_of_node - 1) % LAST_LINES].time_ns >= p->x->fault_ns;

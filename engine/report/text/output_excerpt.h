@@ -29,9 +29,15 @@ enum output_reason {
 
 typedef void output_excerpt_visitor(void *ctx, const struct spool_line *line, enum output_reason reason);
 
-/* Visits the lines in their order. A spool with only these lines has the same excerpt. */
+/*
+ * Calls visit() for each line of the excerpt that *x selects from the output in `spool`, in their order. A spool with
+ * only those lines has the same excerpt.
+ */
 void output_excerpt_each(const struct output_excerpt *x, int spool, output_excerpt_visitor *visit, void *ctx);
-/* Without a trace in the run directory, it has only the symptom's lines, whose times are negative. */
+/*
+ * Like output_excerpt_each(), for the output in a run directory's trace. Without a trace it visits only the symptom's
+ * lines, with negative times.
+ */
 void output_excerpt_of_dir(const struct output_excerpt *x, const char *dir, output_excerpt_visitor *visit, void *ctx);
 /* Appends "1.500000s db | text", escaped for a terminal. */
 void output_excerpt_format(const struct spool_line *line, struct buf *out);

@@ -38,7 +38,10 @@ static void add_time(struct buf *out, int64_t seconds)
 	buf_addf(out, ":%02" PRId64, seconds % 60);
 }
 
-/* A line that filled the terminal's width would scroll, and could not be erased. */
+/*
+ * Replaces the terminal's status line. The text is cut below the terminal's width, because a full line would scroll and
+ * could not be erased.
+ */
 static void redraw(const struct buf *line)
 {
 	const size_t width = terminal_width(stderr);

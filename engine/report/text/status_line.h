@@ -11,7 +11,7 @@
 void status_line_start(void);
 /* Shows "0:42, 0:18 left  TEXT". `left_ms` is negative if the remaining time is unknown. */
 void status_line_show(int64_t left_ms, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-/* Must precede other output. */
+/* Erases the status line from the terminal. Call it before any other output. */
 void status_line_hide(void);
 /*
  * Estimates the remaining time of work that ends after `limit_ms` or after `total` steps, whichever comes first. Each

@@ -34,7 +34,10 @@ bool terminal_size(FILE *stream, size_t *columns, size_t *rows)
 	return true;
 }
 
-/* An upper bound that needs no locale: every wide character has at least three bytes in UTF-8. */
+/*
+ * Returns an upper bound on the columns that this byte of UTF-8 adds. It needs no locale, because every wide character
+ * has at least three bytes.
+ */
 static size_t columns_of(char byte)
 {
 	const unsigned char c = (unsigned char)byte;
@@ -42,7 +45,7 @@ static size_t columns_of(char byte)
 	return c == '\t' ? TAB_COLUMNS : c >= 0xe0 ? 2 : (c & 0xc0) != 0x80;
 }
 
-/* The number of bytes of the first line that fit. */
+/* Returns how many bytes of the text's first line fit into `columns`. */
 static size_t within(const char *text, size_t columns)
 {
 	size_t n = 0;

@@ -19,7 +19,7 @@ struct choice {
 	size_t n;
 };
 
-/* Readers of JSON keep 53 bits. */
+/* Returns the entry's key shortened to 53 bits, which is all that some readers of JSON keep. */
 static uint64_t short_key(const struct digest_entry *e)
 {
 	return e->key >> 11;
@@ -80,7 +80,10 @@ static bool complains(const struct digest_entry *e)
 	return text_matches(e->text, "[Ee]rror|ERROR|[Ww]arn|WARN|[Ff]ail|FATAL|Exception", NULL);
 }
 
-/* A recovering database prints many rare lines, so each node gets one before any gets a second. */
+/*
+ * Returns whether `later` is a better choice than `earlier`. Exceptions come first, then lines of the node with fewer
+ * chosen ones, because a recovering database prints many rare lines; then rarer lines, and then complaints.
+ */
 static bool says_more(const struct choice *c, const struct digest_entry *later, const struct digest_entry *earlier)
 {
 	if (later->is_exception != earlier->is_exception)

@@ -14,9 +14,12 @@ struct failure_lines {
 	int64_t time_ns;
 };
 
-/* A new output_excerpt.usual, from the output of a run without faults. */
+/* Returns a new JSON array of the keys of the lines that a run without faults has printed, for output_excerpt.usual. */
 json_t *usual_output_of(int spool);
-/* Returns the number of entries. */
+/*
+ * Fills out[] with the exceptions and rare lines of the digest that are most worth showing, and returns their number.
+ * It skips the usual output and the lines that are `quoted` anyway.
+ */
 size_t unusual_output_choose(const struct output_digest *d, const struct output_excerpt *x, struct failure_lines quoted,
 			     const struct digest_entry *out[UNUSUAL_MAX]);
 
