@@ -26,6 +26,7 @@ enum {
 	SILENCE_COST = 100000, /* the syscalls that idle nodes may make during a silence */
 	REPEAT_FACTOR = 16,    /* a move is repeated early only if it is this much cheaper than the untried ones */
 	ALONE_FACTOR = 4,      /* the same factor for a move's first run alone, after one in a group */
+	TIE_FACTOR = 4,        /* the same factor for a tie, whose repetitions give the client other speeds */
 	GROUP_MAX = 6,
 	LATER_CLASS_PERIOD = 4, /* every so many runs, the first pass includes the classes of RANK_LATER */
 	LASTING_PERIOD = 4,     /* lasting moves may get one in so many runs, and that share of the cost */
@@ -222,7 +223,7 @@ static double score_of(const struct mover *mv, const struct message_class *cls, 
 	const double cost = is_aside(mv, cls) ? spent * SIDE_FACTOR + mv->usual_cost : spent;
 
 	if (cls->tries[move])
-		return cost * REPEAT_FACTOR + cls->tries[move];
+		return cost * (move == MOVE_TIE ? TIE_FACTOR : REPEAT_FACTOR) + cls->tries[move];
 	/* A hold of a write soon runs alone, because the group's earlier holds change the timing of its race. */
 	if (move == MOVE_HOLD && rank_of(mv, cls) == RANK_WRITE)
 		return cost / ALONE_FACTOR;
@@ -377,9 +378,10 @@ static void lead(struct mover *mv, struct recipe *t)
 	takes_more = may_be_grouped(mv, g, cls, g->v->move);
 	/* Add it, after the faults under which its class occurs, and then further attempts that fit. */
 	recipe_set_plan(t, &cls->conversation->plan);
-	left_ns -= add_attempt(
-		mv, g,
-		cls->tries[g->v->move] ? cls->messages[rng_below(&mv->rng, cls->nmessages)] : first_choice(mv, cls), t);
+	left_ns -= add_attempt(mv, g,
+			       move_has_fixed_try(cls, g->v->move) ? first_choice(mv, cls)
+								   : cls->messages[rng_below(&mv->rng, cls->nmessages)],
+			       t);
 	while (takes_more && left_ns > 0 && g->n < GROUP_MAX && pick(mv, g, &g->v[g->n]))
 		left_ns -= add_attempt(mv, g, place_in(mv, g, &mv->classes.v[g->v[g->n].cls], g->v[g->n].move), t);
 	t->is_complete = g->is_first_pass || (g->n == 1 && !cls->tries[g->v->move]) || g->v->move == MOVE_OVERDUE_REPLY;

@@ -21,6 +21,7 @@ enum {
 	SLOW_AT_TIMEOUT_PERCENT = 75, /* the share of repeated moves past a timeout that also slow the client */
 	/* The range of the delay of a slow client's syscalls. A busy event loop takes some milliseconds for a turn. */
 	SLOW_LEAST_US = 500,
+	SLOW_USUAL_US = 2000,
 	SLOW_MOST_US = 3999,
 };
 
@@ -333,19 +334,20 @@ static void append(struct mover *mv, struct plan *plan, struct fault_spec *fault
 	plan_insert(plan, plan->n, fault);
 }
 
-/* Appends a stall of the node, which begins `lag_ns` after the plan's last fault. Its kind is pause or slow. */
-static void add_stall(struct mover *mv, const char *kind, unsigned node, int64_t lag_ns, int64_t for_ns,
+/*
+ * Appends a stall of the node, which begins `lag_ns` after the plan's last fault. Each syscall then takes `each_ns`
+ * longer; with 0, the node is paused instead.
+ */
+static void add_stall(struct mover *mv, int64_t each_ns, unsigned node, int64_t lag_ns, int64_t for_ns,
 		      struct plan *plan)
 {
-	struct fault_spec stall = fault_spec_of(kind);
+	struct fault_spec stall = fault_spec_of(each_ns ? "slow" : "pause");
 
 	stall.trigger = (struct fault_trigger){.type = TRIGGER_START_OF, .text = xstrdup(plan->v[plan->n - 1].spec.id)};
 	if (lag_ns > 0)
 		fault_spec_put(&stall, "lag", lag_ns);
 	fault_spec_put_text(&stall, "node", mv->h->profile.seen.node[node].name);
-	if (fault_kind_has(stall.kind, "each")) {
-		const int64_t each_ns = draw_magnitude(&mv->rng, SLOW_LEAST_US, SLOW_MOST_US) * NS_PER_US;
-
+	if (each_ns) {
 		/* The last syscall ends after the fault, and that delay must fit into the stall too. */
 		fault_spec_put(&stall, "each", MIN(each_ns, for_ns / 2));
 		for_ns -= fault_spec_number(&stall, "each");
@@ -358,18 +360,22 @@ static void add_stall(struct mover *mv, const char *kind, unsigned node, int64_t
  * Appends a stall around the time at which the client's timeout for the message expires. After a pause, all timers of
  * that period fall due in one turn of an event loop. In a slow client they fall due in successive turns.
  */
-static void add_stall_at_timeout(struct mover *mv, const char *kind, const struct sent_message *m, int64_t timeout_ns,
+static void add_stall_at_timeout(struct mover *mv, int64_t each_ns, const struct sent_message *m, int64_t timeout_ns,
 				 struct plan *plan)
 {
 	const int64_t stall_ns = MIN(mv->h->max_stall_ns, timeout_ns);
 
-	add_stall(mv, kind, client_of(m), timeout_ns - stall_ns / 2, stall_ns, plan);
+	add_stall(mv, each_ns, client_of(m), timeout_ns - stall_ns / 2, stall_ns, plan);
 }
 
-/* Returns "slow" or "pause", at random if the options allow both. */
-static const char *choose_stall(struct mover *mv, const struct sent_message *m)
+static int64_t random_slowness(struct mover *mv)
 {
-	return allows_stall(mv, "slow", client_of(m)) && percent_chance(&mv->rng, SLOW_PERCENT) ? "slow" : "pause";
+	return draw_magnitude(&mv->rng, SLOW_LEAST_US, SLOW_MOST_US) * NS_PER_US;
+}
+
+bool move_has_fixed_try(const struct message_class *cls, enum move move)
+{
+	return cls->tries[move] <= (move == MOVE_TIE);
 }
 
 /*
@@ -379,10 +385,10 @@ static const char *choose_stall(struct mover *mv, const struct sent_message *m)
 void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan *plan)
 {
 	const int64_t fault_ns = fault_spec_duration(&plan->v[plan->n - 1].spec), stall_ns = mv->h->max_stall_ns;
-	const char *kind = choose_stall(mv, m);
+	const bool is_slow = allows_stall(mv, "slow", client_of(m)) && percent_chance(&mv->rng, SLOW_PERCENT);
 
-	if (allows_stall(mv, kind, client_of(m)))
-		add_stall(mv, kind, client_of(m),
+	if (is_slow || allows_stall(mv, "pause", client_of(m)))
+		add_stall(mv, is_slow ? random_slowness(mv) : 0, client_of(m),
 			  fault_ns != VCLOCK_NEVER && percent_chance(&mv->rng, 50) ? fault_ns - stall_ns / 2 : 0,
 			  stall_ns, plan);
 }
@@ -451,7 +457,7 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 	struct fault_spec fault = fault_spec_of(moves[move].kind);
 	const char *duration = fault_kind_duration(fault.kind);
 	const bool varies = form == move && cls->tries[move] && move != MOVE_SILENCE && move != MOVE_TIE;
-	bool is_past_timeout;
+	bool reaches_timeout;
 
 	/* Set the trigger and the target. */
 	if (move_lasts(form) == LASTS_RETRIES && !(fault.kind->flags & KIND_REQUEST))
@@ -482,14 +488,15 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 		snprintf(fault.id, sizeof fault.id, "%s", exhaustion_name(EXHAUSTS_AT_LINK));
 	}
 	/* Append the fault, and perhaps a stall of the client. */
-	is_past_timeout = timeout_of(mv, cls) && fault_spec_duration(&fault) > timeout_of(mv, cls);
+	reaches_timeout = timeout_of(mv, cls) && fault_spec_duration(&fault) >= timeout_of(mv, cls);
 	append(mv, plan, &fault);
-	if (move == MOVE_TIE)
-		add_stall_at_timeout(mv, cls->tries[move] ? choose_stall(mv, m) : "pause", m, timeout_of(mv, cls),
-				     plan);
-	else if (is_past_timeout && cls->tries[move] && allows_stall(mv, "slow", client_of(m)) &&
-		 percent_chance(&mv->rng, SLOW_AT_TIMEOUT_PERCENT))
-		add_stall_at_timeout(mv, "slow", m, timeout_of(mv, cls), plan);
+	if (reaches_timeout && cls->tries[move] && allows_stall(mv, "slow", client_of(m)) &&
+	    (move_has_fixed_try(cls, move) || percent_chance(&mv->rng, SLOW_AT_TIMEOUT_PERCENT)))
+		add_stall_at_timeout(mv,
+				     move_has_fixed_try(cls, move) ? SLOW_USUAL_US * NS_PER_US : random_slowness(mv), m,
+				     timeout_of(mv, cls), plan);
+	else if (move == MOVE_TIE)
+		add_stall_at_timeout(mv, 0, m, timeout_of(mv, cls), plan);
 	else if (varies && percent_chance(&mv->rng, 50))
 		move_add_stall(mv, m, plan);
 }

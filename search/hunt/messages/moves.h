@@ -52,5 +52,10 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan *plan);
 /* Lists as untested the moves that an option or a link's protocol has ruled out. */
 void moves_describe_unused(const struct mover *mv, struct hunt_scope *scope);
+/*
+ * Returns whether the move's next try takes the class's first message and the usual values, and not random ones. A tie
+ * has two such tries: the client is paused in the first, and slow in the second.
+ */
+bool move_has_fixed_try(const struct message_class *cls, enum move move);
 
 #endif
