@@ -15,9 +15,11 @@ enum {
 	/* The number of random schedules that must fail too, before a failure counts as independent of thread order. */
 	SCHEDULES = 8,
 	SCHEDULES_WITH_FAULTS = 4, /* fewer, because such runs cost more, and the faults need the budget */
-	REDUCING_RUNS = 12,        /* reserved for replacing random decisions by switches */
-	PLAINER_RUNS = 2,          /* reserved for try_plainer() */
-	SINGLES = 5,               /* the most preemptions that are each tried alone */
+	SCHEDULES_WITHOUT_FAULTS = 8,
+	SHIFTING_FAULTS_MAX = 2, /* a failure that needs more faults is not taken for a mere race */
+	REDUCING_RUNS = 12,      /* reserved for replacing random decisions by switches */
+	PLAINER_RUNS = 2,        /* reserved for try_plainer() */
+	SINGLES = 5,             /* the most preemptions that are each tried alone */
 	PICKS = 16,
 	PASSES = 256, /* how many executions of a preempted instruction are held */
 };
@@ -342,7 +344,24 @@ unsigned runs_for_order(const struct shrinker *s)
 	return s->max_runs ? (unsigned)MIN((uint64_t)wanted, s->max_runs / (shrinker_needs_fault(s) ? 8 : 4)) : wanted;
 }
 
-void pass_order(struct shrinker *s)
+/* Returns whether the faults are so few and simple that their only effect may be on the schedule. */
+static bool faults_may_only_shift(const struct shrinker *s)
+{
+	return shrinker_needs_fault(s) && !shrinker_needs_stall(s) && !s->loses_power &&
+	       plan_count_faults(s->best.plan, INT64_MAX) <= SHIFTING_FAULTS_MAX;
+}
+
+/* Spends one run, even on a tight budget, to see whether a failure needs a thread order besides its faults. */
+static void try_one_schedule(struct shrinker *s)
+{
+	const bool was_plain = is_plain(&s->best);
+
+	s->order.is_late = may_skip_startup(s);
+	probe_schedule(s, was_plain ? sched_policy_in_turn(0) : SCHED_POLICY_FIFO, 1);
+	s->order.plainer_tried = !was_plain && s->order.other.found;
+}
+
+static void examine_order(struct shrinker *s)
 {
 	struct candidate base;
 
@@ -350,8 +369,11 @@ void pass_order(struct shrinker *s)
 	if (shrinker_needs_stall(s) || shrinker_has_waits(s))
 		return;
 	/* If the faults are the cause, first try cheap schedules, which begin after start-up. */
-	if (order_is_only_polish(s) && !shrinker_may_polish(s))
+	if (order_is_only_polish(s) && !shrinker_may_polish(s)) {
+		if (faults_may_only_shift(s))
+			try_one_schedule(s);
 		return;
+	}
 	if (order_is_only_polish(s) && may_skip_startup(s)) {
 		if (try_late_schedules(s) || !shrinker_may_polish(s) || json_array_size(s->losses))
 			return;
@@ -373,6 +395,47 @@ void pass_order(struct shrinker *s)
 	reproduce_with_switches(s, &base);
 }
 
+/* Returns whether the failure is known to need a thread order, so that its faults may only shift the schedule. */
+static bool may_be_mere_race(const struct shrinker *s)
+{
+	if (!faults_may_only_shift(s))
+		return false;
+	return s->order.other.found || json_array_size(s->best.cfg.switches) ||
+	       (s->order.plainer_tried && !is_plain(&s->best));
+}
+
+/* Tries other schedules without the faults. Returns whether one fails in the same way; it is then the best run. */
+static bool try_without_faults(struct shrinker *s)
+{
+	struct candidate c[SCHEDULES_WITHOUT_FAULTS];
+	bool *keep = xnewn(bool, s->best.plan->n);
+
+	for (size_t i = 0; i < s->best.plan->n; i++)
+		keep[i] = !fault_spec_is_fault(&s->best.plan->v[i].spec);
+	for (unsigned i = 0; i < ARRAY_LEN(c); i++) {
+		c[i] = shrinker_copy(s);
+		plan_keep(c[i].plan, keep);
+		c[i].cfg.sched = sched_policy_in_turn(i);
+		c[i].cfg.sched_seed = i + 1;
+	}
+	free(keep);
+	return shrinker_first(s, c, ARRAY_LEN(c)) >= 0;
+}
+
+void pass_order(struct shrinker *s)
+{
+	examine_order(s);
+	if (!may_be_mere_race(s) || !try_without_faults(s))
+		return;
+
+	/* What the earlier passes have found out was about the run with faults. */
+	s->order = (struct thread_order){0};
+	s->needs_throttle = false;
+	s->machine = 0;
+	pass_switches(s);
+	examine_order(s);
+}
+
 bool order_is_irrelevant(const struct shrinker *s)
 {
 	return is_plain(&s->best) && !json_array_size(s->best.cfg.switches) && !s->order.other.found &&
@@ -387,6 +450,11 @@ void order_describe(const struct shrinker *s, struct find_lines *out)
 	if (json_array_size(s->best.cfg.switches) || shrinker_needs_stall(s)) {
 		if (s->best.cfg.preempt != PREEMPT_OFF && order->plainer_tried)
 			find_say_as(out, ROLE_SCOPE, "also needs the random preemptions of -preempt");
+	} else if ((s->machine & DIMENSION_CPUS) && order->alike == schedules_wanted(s)) {
+		/* The number of CPUs decides which threads exist and run, so the order of threads may well matter. */
+		find_say_as(out, ROLE_SCOPE,
+			    "with this number of CPUs it also fails with -sched fifo and %u random schedules",
+			    order->alike);
 	} else if (order->is_late && order->alike == schedules_wanted(s)) {
 		find_say_as(
 			out, ROLE_SCOPE,
