@@ -343,6 +343,7 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 		json_object_set_new(j, "links", json_objects(&r->links));
 	if (r->excused.len)
 		json_object_set_new(j, "excused", json_objects(&r->excused));
+	set_json(j, "postmortem", &r->postmortem);
 	if (r->double_closes.len)
 		json_object_set_new(j, "double_closes", json_objects(&r->double_closes));
 	if (r->budget_asked >= 0)

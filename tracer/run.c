@@ -13,6 +13,7 @@
 #include "tracer/core/vtime.h"
 #include "tracer/core/layout.h"
 #include "tracer/debug/double_close.h"
+#include "tracer/debug/postmortem.h"
 #include "tracer/filter/outer_filter.h"
 #include "tracer/process/fail_stop.h"
 #include "tracer/snapshot/branch.h"
@@ -556,6 +557,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 		limits_end(s);
 		if (res->cls == CLASS_LIVENESS && !s->gdb && !s->cfg->omits_waits)
 			position_describe_waits(s, res->node, &res->details);
+		postmortem_result(s);
 		recorder_stop(s);
 		output_end(s);
 		epoch_end(s);

@@ -343,6 +343,7 @@ static bool is_in_libc(const struct stack_frame *f)
 void stack_callers(const struct stack *s, struct buf *out)
 {
 	enum { FRAMES = 3 };
+	const struct stack_frame *shown = NULL;
 	bool has_own = false;
 	unsigned seen = 0;
 
@@ -352,7 +353,12 @@ void stack_callers(const struct stack *s, struct buf *out)
 		if (is_in_libc(&s->v[i]) || (++seen > FRAMES && (has_own || !is_own)))
 			continue;
 		buf_adds(out, seen == 1 ? "" : seen <= FRAMES + 1 ? ", from " : ", ..., from ");
-		stack_frame_short(&s->v[i], out);
+		if (s->v[i].function && !s->v[i].source && shown && s->v[i].file && shown->file &&
+		    !strcmp(s->v[i].file, shown->file))
+			stack_frame_name(&s->v[i], out);
+		else
+			stack_frame_short(&s->v[i], out);
+		shown = &s->v[i];
 		has_own |= is_own;
 		if (is_own && !strcmp(s->v[i].function, "main"))
 			return;

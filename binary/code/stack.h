@@ -75,7 +75,7 @@ void stack_short(const struct stack *s, unsigned max, struct buf *out);
 void stack_innermost(const struct stack *s, struct buf *out);
 /*
  * Appends the three innermost frames outside the C library, with or without symbols, and then the innermost named frame
- * of the program's own code if it is not among them.
+ * of the program's own code if it is not among them. A named frame does not repeat the file of the one before it.
  */
 void stack_callers(const struct stack *s, struct buf *out);
 /*

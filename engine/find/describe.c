@@ -13,6 +13,7 @@
 #include "run/result/symptom/example.h"
 #include "run/result/symptom/symptom.h"
 #include "engine/find/source_lines.h"
+#include "engine/find/stacks.h"
 #include "engine/find/suspect.h"
 #include "engine/find/timeline.h"
 #include "engine/report/availability.h"
@@ -585,7 +586,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	if (!has_fault_line(&messages))
 		timeline_add_faults(&plan, failure_ns, out);
 	timeline_add_steps(result, failure_ns, out);
-	timeline_add_exits(f, failure_ns, out);
+	timeline_add_from_trace(f, failure_ns, out);
 	conversation_effect_lines(events, !failed_calls_of(&f->causes), !has_counterexample(&f->failure), out);
 	add_output(f,
 		   (struct output_excerpt){busiest ?: failed_node(&f->failure), symptom, first_fault_ns(&plan),
@@ -594,6 +595,9 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 					   .test_end_ns = messages.test_end_ns},
 		   out);
 	conversation_lines(&messages, out);
+	stacks_add_crash(result, out);
+	stacks_add_blocked(result, out);
+	stacks_add_double_closes(result, out);
 	/* Add the hints and the next steps. */
 	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) /* no retry would remove a violation */
 		add_retry_hint(f->dir, out);

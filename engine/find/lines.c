@@ -29,6 +29,7 @@ static const struct {
 	[ROLE_NEEDED] = {"needed", "fault:", LAYOUT_PROSE, CONSOLE_BOLD},
 	[ROLE_FAULTS] = {"faults", "faults:", LAYOUT_PROSE, CONSOLE_BOLD},
 	[ROLE_WRITES] = {"writes", "writes:", LAYOUT_PROSE, CONSOLE_BOLD},
+	[ROLE_CRASH] = {"crash", "crash:", LAYOUT_PROSE, CONSOLE_BOLD},
 	[ROLE_FIX] = {"fix", "fix:", LAYOUT_PROSE, CONSOLE_GREEN},
 	[ROLE_SCOPE] = {"scope", "scope:", LAYOUT_PROSE, CONSOLE_BOLD},
 	[ROLE_ALSO] = {"also", "also:", LAYOUT_PROSE, CONSOLE_BOLD},

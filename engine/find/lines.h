@@ -19,6 +19,7 @@ enum line_role {
 	ROLE_NEEDED,  /* a fault that the failure needs; it is labelled as the cause if there is no other */
 	ROLE_FAULTS,  /* the faults of a run that is not shrunk */
 	ROLE_WRITES,  /* the writes over time, under a broken promise of availability */
+	ROLE_CRASH,   /* a fatal signal, and the stack of its thread */
 	ROLE_FIX,     /* what to change, and whether simrun has verified that */
 	ROLE_SCOPE,   /* the file systems, schedules and settings under which it fails */
 	ROLE_ALSO,    /* other failures of the same run or cause */

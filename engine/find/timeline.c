@@ -70,10 +70,11 @@ void timeline_add_steps(const json_t *result, int64_t until_ns, struct find_line
 	}
 }
 
-struct exits {
+struct trace_summary {
 	int64_t until_ns;
 	json_t *last_lines; /* by node */
 	json_t *ended;      /* by node, in the order of their ends: "ns" and "how" */
+	json_t *commands;   /* the last lines about test commands: "ns" and "text" */
 };
 
 static bool has_letter(const char *text)
@@ -83,9 +84,9 @@ static bool has_letter(const char *text)
 	return *text;
 }
 
-static void note_exit(void *ctx, const struct traced_line *line)
+static void note_line(void *ctx, const struct traced_line *line)
 {
-	struct exits *x = ctx;
+	struct trace_summary *x = ctx;
 	char *subject;
 
 	if (line->time_ns > x->until_ns)
@@ -93,6 +94,11 @@ static void note_exit(void *ctx, const struct traced_line *line)
 	if (line->kind == LINE_OUTPUT && has_letter(line->text))
 		json_object_set_new(x->last_lines, line->node,
 				    json_bytes(line->text, strnlen(line->text, QUOTED_BYTES)));
+	if (line->event.what == HAPPENED_TEST_COMMAND)
+		json_array_append_new(x->commands, json_pack("{s:I, s:o}", "ns", (json_int_t)line->time_ns, "text",
+							     json_sprintf("== %s", line->text)));
+	if (json_array_size(x->commands) > STEPS_SHOWN)
+		json_array_remove(x->commands, 0);
 	if (line->kind != LINE_NODE)
 		return;
 	subject = xstrndup(line->event.subject.at, line->event.subject.n);
@@ -120,19 +126,22 @@ static void say_exit(const char *node, const json_t *end, const char *last_line,
 	buf_clear(&text);
 }
 
-void timeline_add_exits(const struct find_record *f, int64_t until_ns, struct find_lines *out)
+void timeline_add_from_trace(const struct find_record *f, int64_t until_ns, struct find_lines *out)
 {
 	char *path = xasprintf("%s/trace.jsonl", f->dir);
 	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	struct exits x = {until_ns, json_object(), json_object()};
+	struct trace_summary x = {until_ns, json_object(), json_object(), json_array()};
 	const char *node;
 	size_t shown = 0;
 	json_t *end;
 
 	if (fd >= 0) {
-		trace_each_line(fd, false, note_exit, &x);
+		trace_each_line(fd, false, note_line, &x);
 		close(fd);
 	}
+	for (size_t i = 0; i < json_array_size(x.commands); i++)
+		find_lines_add_at(out, ROLE_EVENT, RANK_CONTEXT, json_count_at(json_array_get(x.commands, i), "ns"),
+				  json_text_at(json_array_get(x.commands, i), "text"));
 	json_object_del(x.ended, f->failure.node); /* the symptom is about this one */
 	json_object_del(x.ended, "driver");
 	json_object_foreach(x.ended, node, end)
@@ -147,5 +156,6 @@ void timeline_add_exits(const struct find_record *f, int64_t until_ns, struct fi
 	}
 	json_decref(x.last_lines);
 	json_decref(x.ended);
+	json_decref(x.commands);
 	free(path);
 }

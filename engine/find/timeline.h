@@ -8,8 +8,11 @@
 void timeline_add_faults(const struct plan *plan, int64_t until_ns, struct find_lines *out);
 /* Adds the last few events that guests reported until then, as with `simrun event`. `result` is result.json. */
 void timeline_add_steps(const json_t *result, int64_t until_ns, struct find_lines *out);
-/* Adds, as a cause and as an event, each node that had ended with an error by then and was not started again. */
-void timeline_add_exits(const struct find_record *f, int64_t until_ns, struct find_lines *out);
+/*
+ * Adds the last few starts and ends of the commands of test templates until then. It also adds, as a cause and as an
+ * event, each node that had ended with an error by then and was not started again.
+ */
+void timeline_add_from_trace(const struct find_record *f, int64_t until_ns, struct find_lines *out);
 
 /* Returns a new array of the faults that had an effect and started no later than `until_ns`, in the order of time. */
 const struct plan_entry **timeline_faults(const struct plan *plan, int64_t until_ns, size_t *n);

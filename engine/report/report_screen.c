@@ -58,6 +58,8 @@ static bool is_repetition(const struct reporter *r, const struct trial *t, const
 		return !r->on_terminal && verdict_has(&t->res, line->text);
 	if (r->explanation)
 		return false;
+	if (line->role == ROLE_CRASH) /* the details have the whole stack */
+		return t->res.cls == CLASS_CRASH;
 	if (line->role == ROLE_OUTPUT) /* the driver's output is printed as the run goes */
 		return is_of_driver && !r->o->quiet && (line->rank == RANK_SYMPTOM || line->rank == RANK_REACTION);
 	return line->role == ROLE_HINT && line->rank == RANK_ALWAYS && t->res.gave_up; /* the closing lines have it */
@@ -102,8 +104,6 @@ void report_screen_body(const struct reporter *r, const struct trial *t, const s
 	if (r->explanation) {
 		causes_read(&f.causes, f.dir);
 		find_lines_copy(&f.notes, r->explanation);
-		if (res->cls == CLASS_CRASH && !*failure_location(&f.failure)) /* only its stack says where */
-			find_say_each(&f.notes, ROLE_STACKS, res->details.data, 0);
 		find_say_keep(&f, &f.notes);
 	} else {
 		plan_from_result(&f.plan, &res->plan);

@@ -99,6 +99,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	t->run = ++h->triage.started;
 	t->control = search_state(search) == SEARCH_WAITS;
 	t->cfg.shows_early_deaths = t->run == 1 && !h->o->watcher && !h->o->run.quiet;
+	t->cfg.brief_stacks &= !t->control; /* a control that fails is reported as it is, without a repetition */
 	t->cfg.records_control = t->control && !h->o->watcher && has_dependency(&h->o->run.scenario);
 	if (t->control && search == h->search && may_wait_for_setup(&h->o->run))
 		t->cfg.stops_at_workload = true;

@@ -211,7 +211,8 @@ void double_close_result(struct sim *s)
 	json_t *groups = group_errors(s->double_closes), *error;
 	const char *text;
 
-	json_object_foreach(groups, text, error) {
+	json_object_foreach(groups, text, error)
+	{
 		const int64_t count = json_number_at(error, "count");
 		char *line = json_dumps(error, JSON_COMPACT);
 

@@ -7,6 +7,7 @@
 #include "tracer/debug/core.h"
 #include "tracer/core/notify.h"
 #include "tracer/core/ptrace.h"
+#include "tracer/debug/postmortem.h"
 #include "tracer/gdb/gdb.h"
 #include "tracer/limits/resident.h"
 #include "tracer/patch/debugreg.h"
@@ -195,6 +196,7 @@ static void proc_kill_now(struct sim *s, struct proc *p)
 	resident_process_ends(s, p);
 	if (core_dump(s, p))
 		p->exit_status |= WCOREFLAG;
+	postmortem_process_ends(s, p);
 	s->hooks->proc_ending(s, p);
 	list_each(th, &p->threads, struct thread, in_proc)
 		if (thread_task(th) && !thread_task(th)->exited)

@@ -4,6 +4,7 @@
 #include "tracer/core/gmem.h"
 #include "tracer/core/trace.h"
 #include "tracer/core/vtime.h"
+#include "tracer/debug/postmortem.h"
 #include "tracer/debug/report.h"
 #include "tracer/debug/thread_stack.h"
 #include "tracer/gdb/gdb.h"
@@ -63,6 +64,7 @@ void guest_crashed(struct sim *s, struct task *t, int sig, uint64_t addr)
 		last_words_signal(s, p, sig, &stack);
 		stack_clear(&stack);
 	}
+	postmortem_fatal_signal(s, t, sig);
 	buf_addf(&text, "%s: process %d (%s), thread %d: SIG%s", n->name, p->pid, t->thread->comm, t->thread->tid, signal_text(sig));
 	if (sig != SIGABRT)
 		buf_addf(&text, " at address 0x%llx", (unsigned long long)addr);

@@ -8,6 +8,7 @@
 #include "run/config/scenario.h"
 #include "run/host_files/record.h"
 #include "run/result/evidence.h"
+#include "run/result/trace/events.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/trace.h"
 #include "tracer/process/exit.h"
@@ -191,7 +192,7 @@ static void start_next(struct templates *t)
 		return;
 	}
 	proc_host(p)->test_command = true;
-	sim_event(s, p, "test command %s starts", r->command->name);
+	sim_event(s, p, TRACED_TEST_COMMAND " starts", r->command->name);
 }
 
 /* A descendant, also an orphaned one. Nodes that the command has started are not part of it. */
@@ -212,7 +213,7 @@ static void kill_all(struct templates *t)
 	list_each_safe(r, next, &t->running, struct running, link) {
 		struct proc *command = proc_find(&s->kern, r->pid);
 
-		sim_event(s, command, "test command %s is killed", r->command->name);
+		sim_event(s, command, TRACED_TEST_COMMAND " is killed", r->command->name);
 		list_each(p, &s->kern.proc_list, struct proc, in_kern)
 			if (!p->zombie && p->nthreads && is_part_of(p, command))
 				proc_doom(&s->kern, p, SIGKILL);
@@ -466,12 +467,12 @@ static void command_ended(struct templates *t, const struct test_command *c, str
 	char group[sizeof s->res->group];
 
 	if (WIFSIGNALED(p->exit_status) && (node_host(n)->crashing || node_host(n)->stopping)) {
-		sim_event(s, p, "test command %s is killed with its node", c->name);
+		sim_event(s, p, TRACED_TEST_COMMAND " is killed with its node", c->name);
 		t->any_killed = true;
 		return;
 	}
 	snprintf(group, sizeof group, "%.120s %s", c->name, ending_of(p->exit_status).text);
-	sim_event(s, p, "test command %s", group);
+	sim_event(s, p, TRACED_TEST_COMMAND, group);
 	if (!p->exit_status && c->kind != COMMAND_FIRST) /* that one only prepares the test */
 		stage_passed(s);
 	if (!p->exit_status || s->finished)

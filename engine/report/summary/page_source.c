@@ -125,7 +125,7 @@ void page_add_sources(struct buf *b, struct sources *sources, const struct summa
 	add_places(&p, find->location ?: "");
 	for (const struct find_line *line = find->body.v; line < find->body.v + find->body.n; line++)
 		if ((line->role == ROLE_CAUSE && !line->is_quotation) || line->role == ROLE_STACKS ||
-		    line->role == ROLE_NOTE || line->role == ROLE_WAIT)
+		    line->role == ROLE_NOTE || line->role == ROLE_CRASH || line->role == ROLE_WAIT)
 			add_places(&p, line->text);
 	for (size_t i = find->body.n; i--;)
 		if (find->body.v[i].role == ROLE_MESSAGE && find->body.v[i].notes_at)

@@ -22,6 +22,7 @@
 #define TRACED_QUIET "quiet period"
 #define TRACED_VERDICT "verdict: "
 #define TRACED_EXEC "exec "
+#define TRACED_TEST_COMMAND "test command %s"
 #define TRACED_SIGNAL(name) "SIG" name " to"
 #define TRACED_OPERATION "%s %lld: "
 #define TRACED_CONNECTION "connection %s to %s: %s" /* the peer's name may follow its address */

@@ -36,6 +36,7 @@ enum happening {
 	HAPPENED_PROCESS_START,
 	HAPPENED_PROCESS_END,
 	HAPPENED_OPERATION,
+	HAPPENED_TEST_COMMAND,  /* a command of a template starts or ends */
 	HAPPENED_LOCAL_REFUSAL, /* of a TCP connection to a loopback address */
 };
 

@@ -16,12 +16,17 @@ static void *flush_journal(void *unused)
 	return unused;
 }
 
-static void start_stuck_thread(void)
+static void start_sibling(void)
 {
 	pthread_t thread;
 
-	pthread_mutex_lock(&journal);
 	pthread_create(&thread, NULL, flush_journal, NULL);
+}
+
+static void start_stuck_thread(void)
+{
+	pthread_mutex_lock(&journal);
+	start_sibling();
 }
 
 static void release_reader(int fd)
@@ -73,6 +78,32 @@ static void close_other_file(void)
 	pthread_join(thread, NULL);
 }
 
+static void *mark(void *flag)
+{
+	getuid();
+	*(volatile int *)flag = 1;
+	return NULL;
+}
+
+/* Returns whether a new thread makes its syscall before the caller has made one. */
+static int is_overtaken(pid_t (*own_syscall)(void))
+{
+	int flag = 0, seen;
+	pthread_t thread;
+
+	pthread_create(&thread, NULL, mark, &flag);
+	own_syscall();
+	seen = *(volatile int *)&flag;
+	pthread_join(thread, NULL);
+	return seen;
+}
+
+static void race_twice(void)
+{
+	if (!is_overtaken(getppid) && is_overtaken(getpgrp))
+		exit(1);
+}
+
 static void remove_entry(void)
 {
 	raise(SIGSEGV);
@@ -89,9 +120,15 @@ int main(int argc, char **argv)
 	static const struct {
 		const char *name;
 		void (*run)(void);
-	} steps[] = {{"thread", start_stuck_thread}, {"twice", close_twice}, {"range", close_range_by_hand},
-		     {"other", close_other_file},    {"crash", remove_entry}, {"watch", watch},
-		     {"abort", abort}};
+	} steps[] = {{"thread", start_stuck_thread},
+		     {"twice", close_twice},
+		     {"range", close_range_by_hand},
+		     {"other", close_other_file},
+		     {"crash", remove_entry},
+		     {"watch", watch},
+		     {"abort", abort},
+		     {"race", race_twice},
+		     {"sibling", start_sibling}};
 
 	for (int i = 1; i < argc; i++)
 		for (size_t k = 0; k < sizeof steps / sizeof *steps; k++)

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # The evidence that warnings and finds show: double closes, blocked threads, fatal signals and the test's steps.
+# shellcheck disable=SC2016 # the guests expand these
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
-requires evidence cc jq
+requires evidence cc jq strip
 cc -g -pthread -o app "$top/tests/search/finds/evidence.c"
 hunt=(simrun hunt -j 1 -seed 1 -runs 2 -shrink 3 -faults none)
 
@@ -25,6 +26,55 @@ double_closes() {
 	silent '... gets no warning' 'closed a descriptor'
 }
 
+closed_by_another_thread() {
+	answers 1 'a second close takes a file away' 'read failed with EBADF.*another thread had closed' "${hunt[@]}" ./app other
+	says '... and the find has that close' 'closed by thread [0-9]+ in release_reader '
+	says '... and its victim' 'used by thread [0-9]+ in read_settings '
+}
+
+blocked_threads() {
+	local stuck='waited 30.0 s for .*in flush_journal \(evidence.c:[0-9]+\)'
+
+	echo '{"forbid_output": ["WATCHDOG"]}' >forbid.json
+	answers 1 "a watchdog's line: the find has the blocked thread" "$stuck" "${hunt[@]}" -c forbid.json ./app thread watch
+	answers 1 "a watchdog's abort()" "$stuck" "${hunt[@]}" ./app thread watch abort
+	says '... and the aborting thread' '^  crash: +driver: thread [0-9]+ \(app\) got SIGABRT'
+	answers 1 'a process that its watchdog has killed' "db thread .* had $stuck" \
+		"${hunt[@]}" sh -c 'SIMRUN_NODE=db ./app thread watch watch & sleep 30.01; kill -9 $!; simrun fail stuck'
+	answers 1 'a failure long after such a kill' '^failure 1 of' \
+		"${hunt[@]}" sh -c './app thread watch watch & sleep 30.01; kill -9 $!; sleep 20; exit 1'
+	silent '... does not show that thread' 'flush_journal'
+	answers 1 'threads with the same stack share a line' '2 threads have this stack' \
+		"${hunt[@]}" -c forbid.json ./app thread sibling watch
+}
+
+fatal_signals() {
+	answers 1 'a crash: the find has its stack' '^ +remove_entry \(evidence.c:[0-9]+\)' "${hunt[@]}" ./app crash
+	strip -o stripped app
+	answers 1 '... as offsets in a stripped file' '^ +stripped\+0x[0-9a-f]+$' "${hunt[@]}" ./stripped crash
+	answers 1 "... and of a script's command" '^ +remove_entry ' "${hunt[@]}" sh -c './app crash; simrun fail broken'
+}
+
+test_steps() {
+	mkdir -p templates/shop
+	printf '#!/bin/sh\nsleep 1\n' >templates/shop/first_fill
+	printf '#!/bin/sh\nsimrun event checkout\nexit 1\n' >templates/shop/singleton_driver_buy
+	chmod +x templates/shop/*
+	answers 1 'the timeline has the commands of templates' '== test command .*first_fill starts' \
+		"${hunt[@]}" -templates templates true
+	says '... and the events' '== driver reports the event .checkout'
+}
+
+# The fault decides the first of two races, which another schedule can do as well.
+race_without_fault() {
+	exits 0 'two races pass with the plainest schedule' simrun -sched fifo ./app race
+	exits 1 '... and fail if a fault delays one thread' \
+		simrun -sched fifo -fault delay:node=driver,at=0,call=getuid,by=1ms,for=500us ./app race
+	answers 1 '... but shrinking reports a race' 'preempted|runs first|is delayed|depends on' simrun shrink .simrun/seed-1
+	cp "$out_file" shrunk.txt
+	equal '... without the fault' "$(jq '.faults | length' "$(sed -n 's/^reproduce: .* replay //p' shrunk.txt)/result.json")" 0
+}
+
 sites_after_atomics() {
 	succeeds 'a thread profile' simrun -thread-profile own -keep ./app thread watch
 	holds '... has the instruction after an atomic one of the C library' \
@@ -34,5 +84,10 @@ sites_after_atomics() {
 }
 
 double_closes
+closed_by_another_thread
+blocked_threads
+fatal_signals
+test_steps
+race_without_fault
 sites_after_atomics
 done_testing

@@ -1,0 +1,225 @@
+#include "tracer/debug/postmortem.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "binary/code/debug_frames.h"
+#include "run/config/json_text.h"
+#include "run/result.h"
+#include "tracer/core/nodehost.h"
+#include "tracer/core/sim.h"
+#include "tracer/debug/hang.h"
+#include "tracer/debug/report.h"
+#include "tracer/debug/thread_stack.h"
+#include "tracer/debug/v8/heap.h"
+#include "tracer/debug/wait_graph.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+
+enum { SIGNALS_KEPT = 4, WAITERS_KEPT = 256, WAITERS_LISTED = 8 };
+
+static const int64_t long_wait_ns = NS_PER_S;
+/* A process that ended longer than this before the failure is not taken for the victim of a watchdog. */
+static const int64_t recent_ns = 10 * NS_PER_S;
+
+/* A thread that had been blocked for long when its process or the run ended. */
+struct long_wait {
+	json_t *entry; /* of "blocked", without the stack */
+	struct raw_stack stack;
+	bool has_siblings, is_at_futex;
+};
+
+struct postmortem {
+	json_t *signals;
+	struct long_wait *v; /* the oldest first */
+	size_t n;
+};
+
+static struct postmortem *postmortem_of(struct sim *s)
+{
+	if (!s->postmortem) {
+		s->postmortem = xnew(struct postmortem);
+		s->postmortem->signals = json_array();
+	}
+	return s->postmortem;
+}
+
+/* Returns an object with the members that both arrays have. */
+static json_t *entry_for(struct sim *s, const struct thread *th)
+{
+	const char *node = sim_node_of(s, th->proc)->name;
+
+	return json_pack("{s:o,s:i,s:i,s:o,s:I}", "node", json_bytes(node, strlen(node)), "process", th->proc->pid,
+			 "thread", th->tid, "name", json_bytes(th->comm, strlen(th->comm)), "time_ns",
+			 (json_int_t)sim_elapsed_ns(s));
+}
+
+void postmortem_fatal_signal(struct sim *s, struct task *t, int sig)
+{
+	struct stack stack = {0};
+	json_t *signals, *entry;
+
+	if (s->cfg->omits_waits || s->finished)
+		return;
+	signals = postmortem_of(s)->signals;
+	entry = entry_for(s, t->thread);
+	thread_stack(s, t, &stack);
+	if (!s->cfg->brief_stacks)
+		stack_use_all_debug_files(&stack);
+	json_object_set_new(entry, "signal", json_sprintf("SIG%s", sigabbrev_np(sig) ?: "?"));
+	json_object_set_new(entry, "stack", stack_to_json(&stack));
+	json_array_append_new(signals, entry);
+	if (json_array_size(signals) > SIGNALS_KEPT)
+		json_array_remove(signals, 0);
+	stack_clear(&stack);
+}
+
+/* Returns whether the thread has been blocked for long, other than in a sleep or in a wait for work. */
+static bool may_be_stuck(struct sim *s, const struct thread *th)
+{
+	struct task *t = thread_task(th);
+
+	if (!t || t->exited || !t->in_call || !th->wait_what || s->kern.clock.now_ns - t->waits_since_ns < long_wait_ns)
+		return false;
+	return t->call.nr != SYS_nanosleep && t->call.nr != SYS_clock_nanosleep && t->call.nr != SYS_accept &&
+	       t->call.nr != SYS_accept4 && !thread_rests(th) && !hang_is_service_thread(s, th) && !v8_is_node(s, t);
+}
+
+static void add_waiter(struct sim *s, struct thread *th)
+{
+	struct postmortem *all = postmortem_of(s);
+	struct task *t = thread_task(th);
+	struct long_wait w = {entry_for(s, th), .has_siblings = th->proc->nthreads > 1,
+			      .is_at_futex = t->call.nr == SYS_futex};
+	char *what = *t->call.note ? xasprintf("%s (%s)", th->wait_what, t->call.note) : xstrdup(th->wait_what);
+
+	json_object_set_new(w.entry, "waits_for", json_bytes(what, strlen(what)));
+	json_object_set_new(w.entry, "waited_ns", json_integer(s->kern.clock.now_ns - t->waits_since_ns));
+	if (th->proc->doomed)
+		json_object_set_new(w.entry, "ended", json_true());
+	else
+		json_object_set_new(w.entry, "has_timeout", json_boolean(timer_armed(&th->deadline)));
+	if (report_stop_thread(s, t))
+		raw_stack_take(s, t, &w.stack);
+	if (all->n == WAITERS_KEPT) {
+		json_decref(all->v->entry);
+		raw_stack_clear(&all->v->stack);
+		memmove(all->v, all->v + 1, --all->n * sizeof *all->v);
+	}
+	ARRAY_APPEND(all->v, all->n, w);
+	free(what);
+}
+
+static void add_waiters(struct sim *s, const struct proc *p)
+{
+	list_each(th, &p->threads, struct thread, in_proc)
+		if (!node_is_dependency(p->node) && may_be_stuck(s, th))
+			add_waiter(s, th);
+}
+
+void postmortem_process_ends(struct sim *s, const struct proc *p)
+{
+	/* Runs that pass kill processes too, so only those whose stacks may be read pay for this. */
+	const bool is_wanted = !s->cfg->omits_waits && !s->cfg->brief_stacks;
+
+	if ((p->exit_status || s->decided) && is_wanted && !s->gdb && !node_host(sim_node_of(s, p))->crashing &&
+	    (!s->finished || s->res->cls == CLASS_CRASH))
+		add_waiters(s, p);
+}
+
+/*
+ * Returns whether the thread's stack may explain the failure. Shells, the threads of runtimes and the idle servers of
+ * other nodes wait for long in every run.
+ */
+static bool is_telling(const struct sim *s, const struct long_wait *w, const struct stack *stack)
+{
+	const struct stack_frame *own = stack_first_own(stack);
+	const bool has_own_line = own && own->source;
+
+	if (strcmp(json_text_at(w->entry, "node"), s->res->node) != 0)
+		return has_own_line && (w->is_at_futex || json_flag_at(w->entry, "ended"));
+	for (size_t i = 0; !own && i < stack->n; i++)
+		if (stack->v[i].managed || stack->v[i].is_go)
+			return false;
+	return stack->n && (has_own_line || w->has_siblings);
+}
+
+static int by_longest_wait(const void *a, const void *b)
+{
+	const json_t *x = ((const struct long_wait *)a)->entry, *y = ((const struct long_wait *)b)->entry;
+	const int64_t longer = json_number_at(y, "waited_ns") - json_number_at(x, "waited_ns");
+
+	return longer ? (longer > 0) - (longer < 0) : (int)(json_number_at(x, "thread") - json_number_at(y, "thread"));
+}
+
+/* Appends the thread to the list, or counts it in the entry of its node that has the same stack. */
+static void list_waiter(json_t *list, json_t *entry, const struct stack *stack)
+{
+	json_object_set_new(entry, "stack", stack_to_json(stack));
+	json_object_set_new(entry, "threads", json_integer(1));
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		json_t *other = json_array_get(list, i);
+
+		if (json_equal(json_object_get(other, "stack"), json_object_get(entry, "stack")) &&
+		    json_equal(json_object_get(other, "node"), json_object_get(entry, "node"))) {
+			json_object_set_new(other, "threads", json_integer(json_number_at(other, "threads") + 1));
+			return;
+		}
+	}
+	json_array_append(list, entry);
+}
+
+static json_t *longest_waits(struct sim *s)
+{
+	const struct postmortem *all = postmortem_of(s);
+	json_t *list = json_array();
+
+	list_each(p, &s->kern.proc_list, struct proc, in_kern)
+		if (!p->zombie)
+			add_waiters(s, p);
+	if (all->n)
+		qsort(all->v, all->n, sizeof *all->v, by_longest_wait);
+	for (size_t i = 0; i < all->n && json_array_size(list) < WAITERS_LISTED; i++) {
+		struct stack stack = {0};
+
+		if (sim_elapsed_ns(s) - json_number_at(all->v[i].entry, "time_ns") > recent_ns)
+			continue;
+		raw_stack_symbolise(&all->v[i].stack, &stack);
+		if (!s->cfg->brief_stacks)
+			stack_use_debug_files(&stack);
+		if (is_telling(s, &all->v[i], &stack))
+			list_waiter(list, all->v[i].entry, &stack);
+		stack_clear(&stack);
+	}
+	return list;
+}
+
+/* Returns whether a test or a watchdog may have reported a hang in this way. simrun's own verdicts have their stacks.
+ */
+static bool may_report_hang(const struct run_result *res, const json_t *signals)
+{
+	const json_t *last = json_array_get(signals, json_array_size(signals) - 1);
+
+	return res->cls == CLASS_ASSERT || res->cls == CLASS_OUTPUT || res->cls == CLASS_EXIT ||
+	       res->cls == CLASS_PROPERTY ||
+	       (res->cls == CLASS_CRASH && !strcmp(json_text_at(last, "signal"), "SIGABRT"));
+}
+
+void postmortem_result(struct sim *s)
+{
+	json_t *signals, *j;
+	char *text;
+
+	if (s->cfg->omits_waits || s->gdb || verdict_status(s->res->cls) != STATUS_FAIL)
+		return;
+	signals = postmortem_of(s)->signals;
+	j = json_pack("{s:o,s:O}", "blocked", may_report_hang(s->res, signals) ? longest_waits(s) : json_array(),
+		      "fatal_signals", signals);
+	text = json_dumps(j, JSON_COMPACT);
+	if (json_array_size(signals) || json_array_size(json_object_get(j, "blocked")))
+		buf_adds(&s->res->postmortem, text);
+	free(text);
+	json_decref(j);
+}

@@ -1,0 +1,20 @@
+/*
+ * Collects the stacks that a failure needs if simrun has not detected it: those of the threads that have been blocked
+ * for longest, and those of the threads that got a fatal signal. run_result.postmortem is a JSON object with the arrays
+ * "blocked" and "fatal_signals". Runs with run_config.omits_waits have none.
+ */
+#ifndef TRACER_DEBUG_POSTMORTEM_H
+#define TRACER_DEBUG_POSTMORTEM_H
+
+struct proc;
+struct sim;
+struct task;
+
+/* Records the stack of a thread whose signal is about to end its process. */
+void postmortem_fatal_signal(struct sim *s, struct task *t, int sig);
+/* Records the blocked threads of a process that ends with an error or after a forbidden line, as under a watchdog. */
+void postmortem_process_ends(struct sim *s, const struct proc *p);
+/* Fills run_result.postmortem. It stops threads, so the run must be over. */
+void postmortem_result(struct sim *s);
+
+#endif
