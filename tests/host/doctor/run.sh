@@ -78,6 +78,14 @@ docker() {
 	fails 'Docker with SYS_ADMIN, without SYS_CHROOT' 'capset needs CAP_SYS_CHROOT' "${container[@]}" "$caps,+sys_admin,-sys_chroot"
 	fails 'Docker without seccomp, ordinary user' 'mount\(proc\) .*systempaths=unconfined' \
 		"${container[@]}" "$caps" "${as_user[@]}"
+	"${as_user[@]}" ./simrun -faults none false >/dev/null 2>&1
+	run=$(./imitate.sh masked-proc ./simrun replay seed-1 2>&1)
+	if [[ $run = *'mask parts of it; use -sandbox plain'* ]]; then
+		ok "a masked /proc: root's replay of another user's run names the plain sandbox"
+	else
+		not_ok "a masked /proc: root's replay of another user's run names the plain sandbox" "$run"
+	fi
+	rm -rf .simrun
 	works 'Docker without seccomp and masks, ordinary user' ./imitate.sh container setpriv --bounding-set "$caps" "${as_user[@]}"
 }
 

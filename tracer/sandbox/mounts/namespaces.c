@@ -186,7 +186,7 @@ void view_call_on_host(void (*function)(void))
 static int init_main(void *pipe_end)
 {
 	const int ready = *(int *)pipe_end;
-	char ok = 'y';
+	int error = 0;
 	sigset_t all;
 
 	sigfillset(&all);
@@ -194,8 +194,8 @@ static int init_main(void *pipe_end)
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	prctl(PR_SET_NAME, "init");
 	if (mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL) < 0)
-		ok = 'n';
-	if (write(ready, &ok, 1) != 1 || ok != 'y')
+		error = errno;
+	if (write(ready, &error, sizeof error) != sizeof error || error)
 		_exit(1);
 	close_range(0, ~0u, 0);
 	for (;;)
@@ -206,8 +206,7 @@ static int init_main(void *pipe_end)
 pid_t view_init_process(struct err *e)
 {
 	static _Alignas(16) char stack[1 << 16];
-	int ready[2];
-	char ok = 0;
+	int ready[2], mount_error = 0;
 	pid_t pid;
 
 	if (sandbox.plain)
@@ -216,10 +215,17 @@ pid_t view_init_process(struct err *e)
 		return err_set(e, errno, "cannot make a pipe");
 	pid = clone(init_main, stack + sizeof stack, CLONE_VM | SIGCHLD, &ready[1]);
 	close(ready[1]);
-	if (pid < 0 || read(ready[0], &ok, 1) != 1 || ok != 'y') {
+	if (pid < 0 || read(ready[0], &mount_error, sizeof mount_error) != sizeof mount_error) {
 		close(ready[0]);
 		return err_set(e, pid < 0 ? errno : 0, "cannot start the first process of the pid namespace");
 	}
 	close(ready[0]);
+	/* Root needs a user namespace only to replay another user's run, so the choice of the sandbox has not tested this. */
+	if (mount_error == EPERM && !sandbox.privileged)
+		return err_set(e, 0,
+			       "cannot mount /proc in a user namespace, probably because other mounts mask parts of it; "
+			       "use -sandbox plain");
+	if (mount_error)
+		return err_set(e, mount_error, "cannot mount /proc");
 	return pid;
 }
