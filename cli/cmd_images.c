@@ -1,17 +1,12 @@
 /* simrun images [-clear] [-limit SIZE]: shows or empties the cache of unpacked images. */
 #include "vclock/clock.h"
 #include "base/printable.h"
-#include "base/mem.h"
 #include "cli/cmd.h"
-#include "engine/rundir/inputs.h"
 #include "run/config/limits.h"
-#include "run/config/paths.h"
-#include "run/host_files/roots.h"
-#include "run/image/cache.h"
+#include "run/image/stored_runs.h"
 #include "run/exit_codes.h"
 
 #include <errno.h>
-#include <fts.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -47,64 +42,6 @@ static double mebibytes(uint64_t bytes)
 	return (double)bytes / (1 << 20);
 }
 
-static bool run_used_image(const char *dir, const char *id)
-{
-	struct inputs in;
-	bool used = false;
-
-	if (inputs_load(dir, &in, &(struct err){0}) <= 0)
-		return false;
-	for (const struct input_root *root = in.roots; root; root = root->next)
-		used |= root->id && !strcmp(strchr(root->id, ':') + 1, id);
-	inputs_clear(&in);
-	return used;
-}
-
-/* Returns the path of a run directory in the project that needs the image, on the heap, or NULL. */
-static char *find_run_in(const char *project, const char *id)
-{
-	enum { DEPTH_MAX = 4 }; /* shards and suites keep their runs in subdirectories */
-	char *top = xasprintf("%s/" RUNDIR_PARENT, project), *found = NULL;
-	FTS *walk = fts_open((char *[]){top, NULL}, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
-
-	for (FTSENT *entry; walk && !found && (entry = fts_read(walk));)
-		if (entry->fts_info == FTS_D && run_used_image(entry->fts_path, id))
-			found = xstrdup(entry->fts_path);
-		else if (entry->fts_level >= DEPTH_MAX)
-			fts_set(walk, entry, FTS_SKIP);
-	if (walk)
-		fts_close(walk);
-	free(top);
-	return found;
-}
-
-/* The same for the current directory, and for each in which a command has used the image. */
-static char *find_run(const struct image_cache *cache, const struct cached_image *image)
-{
-	struct strvec projects = image_cache_projects(cache, image);
-	char *found = find_run_in(".", image->id);
-
-	for (size_t i = 0; !found && i < projects.n; i++)
-		found = find_run_in(projects.v[i], image->id);
-	strvec_clear(&projects);
-	return found;
-}
-
-static void warn_if_needed(const struct image_cache *cache, const struct cached_image *image)
-{
-	char *run = find_run(cache, image), *line;
-
-	if (!run)
-		return;
-	line = xasprintf(
-		"removing image %.12s, which %s needs; that run now replays only if its archive or engine still "
-		"has the image",
-		image->id, run);
-	printable_error(line);
-	free(line);
-	free(run);
-}
-
 static void print_images(const struct image_cache *cache)
 {
 	struct cached_image *list;
@@ -113,7 +50,7 @@ static void print_images(const struct image_cache *cache)
 
 	for (size_t i = 0; i < n; i++) {
 		const time_t used = list[i].used_ns / NS_PER_S;
-		char date[32], *run = find_run(cache, &list[i]);
+		char date[32], *run = image_needed_by(cache, &list[i]);
 
 		strftime(date, sizeof date, "%Y-%m-%d %H:%M", localtime(&used));
 		printf("%.12s  %8.1fM  %s  ", list[i].id, mebibytes(list[i].bytes), date);
@@ -132,6 +69,7 @@ static void print_images(const struct image_cache *cache)
 static int execute(const struct images_command *cmd)
 {
 	struct image_cache cache;
+	struct strvec warnings = {0};
 	struct err e = {0};
 	int rc = image_cache_open(&cache, cmd->has_limit, &e);
 
@@ -139,11 +77,13 @@ static int execute(const struct images_command *cmd)
 		printf("0 images; there is no cache yet\n");
 		return STATUS_PASS;
 	}
-	cache.before_removal = warn_if_needed;
 	if (!rc && cmd->has_limit)
 		rc = image_cache_set_limit(&cache, cmd->limit, &e);
 	if (!rc && (cmd->clear || cmd->has_limit))
-		rc = image_cache_trim(&cache, cmd->clear ? 0 : cmd->limit, &e);
+		rc = image_cache_trim(&cache, cmd->clear ? 0 : cmd->limit, &warnings, &e);
+	for (size_t i = 0; i < warnings.n; i++)
+		printable_error(warnings.v[i]);
+	strvec_clear(&warnings);
 	if (rc < 0)
 		printable_error(e.msg);
 	else

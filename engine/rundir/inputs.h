@@ -2,10 +2,9 @@
 #ifndef SWEEP_INPUTS_H
 #define SWEEP_INPUTS_H
 
+#include "run/host_files/format.h"
 #include "run/host_files/record.h"
 #include "engine/trial/worker.h"
-
-#define INPUTS_FILE "inputs.json"
 
 /* How a stored run's inputs compare with what its guests get on this machine. */
 struct inputs_state {

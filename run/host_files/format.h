@@ -13,6 +13,8 @@
 
 #include <jansson.h>
 
+#define INPUTS_FILE "inputs.json"
+
 /* Appends the file, with one line for each path. */
 void inputs_format(const struct inputs *in, struct buf *out);
 /*

@@ -8,6 +8,7 @@
 #include "base/whole_file.h"
 #include "run/config/json_text.h"
 #include "run/image/digest.h"
+#include "run/image/stored_runs.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -420,46 +421,70 @@ void cached_images_free(struct cached_image *list, size_t n)
 	free(list);
 }
 
-/*
- * 1: it was removed. 0: it is in use. `image` is NULL for another kind of entry. The descriptor is a new one, so that
- * the caller's own locks count too.
- */
-static int remove_unless_used(const struct image_cache *c, const char *entry, const struct cached_image *image,
-			      struct err *e)
+/* 1: it was removed. 0: it is in use. The descriptor is a new one, so that the caller's own locks count too. */
+static int remove_unless_used(const struct image_cache *c, const char *entry, struct err *e)
 {
 	const int locks = open_locks(c);
 	int rc = 0;
 
-	if (!lock(locks, F_OFD_SETLK, F_WRLCK, entry)) {
-		if (image && c->before_removal)
-			c->before_removal(c, image);
+	if (!lock(locks, F_OFD_SETLK, F_WRLCK, entry))
 		rc = remove_entry(c, locks, entry) < 0 ? err_set(e, errno, "cannot remove %s/%s", c->path, entry) : 1;
-	}
 	close_keeping_errno(locks);
 	return rc;
 }
 
-int image_cache_trim(const struct image_cache *c, uint64_t bytes, struct err *e)
+static void warn_of_removal(struct strvec *warnings, const struct cached_image *image, const char *run)
 {
-	struct strvec leftovers = entries(c->path, WORK);
+	char *line =
+		xasprintf("removed the cached image %.12s, which %s needs; that run now replays only if its archive or "
+			  "engine still has the image",
+			  image->id, run);
+
+	strvec_add(warnings, line);
+	free(line);
+}
+
+/*
+ * Removes damaged images, and the least recently used ones until the others fit in `bytes`. If `warnings` is NULL, it
+ * skips the images that a stored run needs. Returns whether no removal failed.
+ */
+static bool remove_images(const struct image_cache *c, uint64_t bytes, struct strvec *warnings, struct err *e)
+{
 	struct cached_image *list;
 	const size_t n = image_cache_list(c, &list);
 	uint64_t total = 0;
 	bool failed = false;
 
-	for (size_t i = 0; i < leftovers.n; i++)
-		failed |= remove_unless_used(c, leftovers.v[i], NULL, e) < 0;
 	for (size_t i = 0; i < n; i++)
 		total += list[i].bytes;
 	for (size_t i = 0; i < n; i++) {
-		const bool wanted = list[i].used_ns && bytes && total <= bytes;
-		const int removed = wanted ? 0 : remove_unless_used(c, list[i].entry, &list[i], e);
+		char *run;
+		int removed;
 
+		if (list[i].used_ns && bytes && total <= bytes)
+			continue;
+		run = image_needed_by(c, &list[i]);
+		removed = run && !warnings ? 0 : remove_unless_used(c, list[i].entry, e);
+		if (run && removed > 0)
+			warn_of_removal(warnings, &list[i], run);
 		failed |= removed < 0;
 		total -= removed > 0 ? list[i].bytes : 0;
+		free(run);
 	}
-	remove_dead_aliases(c);
 	cached_images_free(list, n);
+	return !failed;
+}
+
+int image_cache_trim(const struct image_cache *c, uint64_t bytes, struct strvec *warnings, struct err *e)
+{
+	struct strvec leftovers = entries(c->path, WORK);
+	bool failed = false;
+
+	for (size_t i = 0; i < leftovers.n; i++)
+		failed |= remove_unless_used(c, leftovers.v[i], e) < 0;
+	failed |= !remove_images(c, bytes, NULL, e);
+	failed |= !remove_images(c, bytes, warnings, e);
+	remove_dead_aliases(c);
 	strvec_clear(&leftovers);
 	return failed ? -1 : 0;
 }

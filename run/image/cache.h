@@ -23,13 +23,10 @@
 
 #define IMAGE_CACHE_NAME "simrun-image-cache"
 
-struct cached_image;
-
 struct image_cache {
 	char *path; /* absolute, without links; NULL: it is not open */
 	int dir;
 	int locks; /* forks share its locks, which last until the last of them has closed it */
-	void (*before_removal)(const struct image_cache *c, const struct cached_image *image); /* may be NULL */
 };
 
 struct cached_image {
@@ -76,8 +73,9 @@ size_t image_cache_list(const struct image_cache *c, struct cached_image **out);
 void cached_images_free(struct cached_image *list, size_t n);
 /*
  * Removes what killed commands have left, and the least recently used images until the others fit in `bytes`. Images in
- * use stay. -1 with *e if something could not be removed.
+ * use stay. Those that a stored run needs go last, and each of them adds a line to `warnings`. Returns -1 with *e if
+ * something could not be removed.
  */
-int image_cache_trim(const struct image_cache *c, uint64_t bytes, struct err *e);
+int image_cache_trim(const struct image_cache *c, uint64_t bytes, struct strvec *warnings, struct err *e);
 
 #endif

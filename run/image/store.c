@@ -1,9 +1,13 @@
-/* A request is one packet with the source and the end of a pipe. The answer is JSON in that pipe. */
+/*
+ * A request is one packet with the source and the end of a pipe. The answer is JSON in that pipe. The helper's own
+ * packets are warnings, which the command prints when it ends.
+ */
 #include "run/image/store.h"
 
 #include "base/buf.h"
 #include "base/io.h"
 #include "base/mem.h"
+#include "base/printable.h"
 #include "base/remove_tree.h"
 #include "base/strvec.h"
 #include "base/tmpdir.h"
@@ -93,8 +97,13 @@ static char *make_dir_in_cache(struct helper *h)
 
 static void trim(const struct image_cache *cache)
 {
+	struct strvec warnings = {0};
+
 	if (cache->path)
-		image_cache_trim(cache, image_cache_limit(cache), &(struct err){0});
+		image_cache_trim(cache, image_cache_limit(cache), &warnings, &(struct err){0});
+	for (size_t i = 0; i < warnings.n; i++)
+		send(REQUESTS, warnings.v[i], strlen(warnings.v[i]), MSG_DONTWAIT | MSG_NOSIGNAL);
+	strvec_clear(&warnings);
 }
 
 static char *make_work_dir(struct helper *h, struct err *e)
@@ -249,10 +258,16 @@ _Noreturn static void helper_main(int socket)
 
 static void stop(void)
 {
+	char warning[CHUNK];
+
 	if (getpid() != store.command)
 		return;
-	shutdown(store.socket, SHUT_RDWR);
+	shutdown(store.socket, SHUT_WR);
 	TEMP_FAILURE_RETRY(waitpid(store.helper, NULL, __WALL));
+	for (ssize_t n; (n = recv(store.socket, warning, sizeof warning - 1, MSG_DONTWAIT)) > 0;) {
+		warning[n] = 0;
+		printable_error(warning);
+	}
 }
 
 void image_store_start(void)

@@ -132,7 +132,7 @@ test_rebuild() {
 	answers 1 'a service fails' 'version 1$' simrun -v -compose compose.yaml -faults none
 	build 2
 	answers 1 'after the next build, the find replays from the cache' "$same" simrun replay seed-1
-	answers 0 'clearing the cache names the find' 'removing image .*seed-1 needs' simrun images -clear
+	answers 0 'clearing the cache names the find' 'removed the cached image .*seed-1 needs' simrun images -clear
 	answers 1 'it then replays from the untagged image of the engine' "$same" simrun replay seed-1
 	exits 0 'and it packs' simrun pack seed-1
 }

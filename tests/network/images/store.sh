@@ -24,7 +24,7 @@ ends() { # STATUS REGEX SIMRUN_ARGUMENTS...
 starts() { ends 0 "image $2\$" -v -faults none simrun start app -root "$1"; } # SOURCE NAME
 refuses() { ends 125 "$2" simrun start app -root "$1"; }                       # SOURCE REGEX
 saves() { grep -c ' save ' "$engine/log"; }
-cached() { as "$me" simrun images | sed -n 's|.*/\(.\)\.tar$|\1|p' | tr -d '\n'; }
+cached() { as "$me" simrun images | sed -n 's|.*/\(.\)\.tar\(  needed by .*\)\?$|\1|p' | tr -d '\n'; }
 leftovers() { compgen -G "$cache/work-*"; }
 
 # ---- names ----
@@ -81,6 +81,15 @@ clean 'the least recently used image leaves first' "$(
 	for name in a b a c; do starts "sized/$name.tar" $name; done
 	[ "$(cached)" = ac ] || echo "cached: $(cached)"
 )"
+clean 'an image that a stored run needs leaves last, and with a warning' "$(
+	ends 0 ^PASS -keep -faults none simrun start app -root sized/a.tar
+	for name in b c; do starts "sized/$name.tar" $name && grep removed "$out_file"; done
+	[ "$(cached)" = ac ] || echo "cached: $(cached)"
+	ends 0 '^1 image,' images -limit 2M
+	mkdir other && cd other && ends 0 ^PASS -keep -faults none simrun start app -root ../sized/b.tar
+	said 'removed the cached image [0-9a-f]{12}, which .*/seed-1 needs'
+	cd .. && rm -r other .simrun/seed-1
+)"
 clean 'an image that exceeds the limit runs, and is not kept' "$(
 	ends 0 '^0 images' images -limit 1M && starts sized/a.tar a && ends 0 '^0 images' images
 )"
@@ -111,6 +120,9 @@ clean 'an image from docker is saved once' "$(
 clean 'an image that only podman has' "$(starts engine://other c)"
 clean 'a rebuilt image is saved again' "$(cp sized/a.tar "$engine/docker/app.tar" && starts engine://app a)"
 clean 'a missing image is not pulled' "$(refuses engine://none 'No such image: none.*never pulls' && ! grep pull "$engine/log")"
+clean 'a name without engine:// gets a hint, and a missing archive does not' "$(
+	refuses app:7 'write engine://NAME' && refuses none.tar 'cannot find it: '
+)"
 clean 'a name is no option' "$(refuses engine://--help 'invalid image name')"
 clean 'without an engine' "$(
 	as "$me" env PATH=/nonexistent "$simrun" "$simrun" start app -root engine://app >"$out_file" 2>&1
@@ -130,7 +142,7 @@ start_stalled() { # NAME
 }
 parent_of() { awk '/^PPid/ { print $2 }' "/proc/$1/status"; }
 
-as "$me" simrun images -clear >/dev/null
+as "$me" simrun images -clear >/dev/null 2>&1
 : >"$engine/log"
 start_stalled one
 await $! test -s "$engine/stalled"
@@ -140,7 +152,7 @@ rm "$engine/stall"
 wait
 clean 'two commands share one save' "$(grep -L 'image a$' one.log two.log; [ "$(saves)" = 1 ] || echo "$(saves) saves")"
 
-as "$me" simrun images -clear >/dev/null
+as "$me" simrun images -clear >/dev/null 2>&1
 rm -f "$engine/stalled"
 start_stalled killed
 if await $! test -s "$engine/stalled"; then

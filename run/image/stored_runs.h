@@ -1,0 +1,13 @@
+/* Finds the stored runs that need an image of the cache. */
+#ifndef RUN_IMAGE_STORED_RUNS_H
+#define RUN_IMAGE_STORED_RUNS_H
+
+#include "run/image/cache.h"
+
+/*
+ * Returns the path of a run directory that has recorded the image, on the heap, or NULL. It searches the current
+ * directory's runs, and those of each directory in which a command has used the image.
+ */
+char *image_needed_by(const struct image_cache *cache, const struct cached_image *image);
+
+#endif
