@@ -386,18 +386,17 @@ json_t *root_launch_config(const struct launch *l)
 }
 
 /* Returns Docker's default capabilities (oci/caps/defaults.go of Moby), and those that the node's settings add. */
-static uint64_t capabilities_of(const struct sim *s, const struct node_root *r)
+static uint64_t capabilities_of(const struct program *p)
 {
 	static const int defaults[] = {CAP_CHOWN,       CAP_DAC_OVERRIDE,     CAP_FOWNER,     CAP_FSETID,
 				       CAP_KILL,        CAP_SETGID,           CAP_SETUID,     CAP_SETPCAP,
 				       CAP_NET_RAW,     CAP_NET_BIND_SERVICE, CAP_SYS_CHROOT, CAP_MKNOD,
 				       CAP_AUDIT_WRITE, CAP_SETFCAP};
-	const struct program *p = scenario_find(s->cfg->scenario, r->path + sizeof NODE_ROOTS);
 	uint64_t bits = 0;
 
 	for (size_t i = 0; i < ARRAY_LEN(defaults); i++)
 		bits |= CRED_CAPBIT(defaults[i]);
-	for (size_t i = 0; p && i < p->service.capabilities.n; i++)
+	for (size_t i = 0; i < p->service.capabilities.n; i++)
 		bits |= added_capability(p->service.capabilities.v[i]);
 	return bits;
 }
@@ -406,6 +405,7 @@ void root_launch_identity(struct sim *s, struct proc *p, const struct launch *l)
 {
 	const struct node_root *r = l->root ? node_root_at(l->root) : NULL;
 	struct cred *cred;
+	const struct program *service;
 
 	if (!r)
 		return;
@@ -413,8 +413,11 @@ void root_launch_identity(struct sim *s, struct proc *p, const struct launch *l)
 	p->uid = p->euid = p->suid = l->uid;
 	p->gid = p->egid = p->sgid = l->gid;
 	cred = cred_of(&s->kern, p);
-	if (run_has(s->cfg, BEHAVIOUR_DOCKER_CAPABILITIES)) {
-		cred->bounding = capabilities_of(s, r);
+	/* A node of `simrun start -root` keeps root's usual capabilities, because it has no "cap_add" to restore them.
+	 */
+	service = scenario_find(s->cfg->scenario, r->path + sizeof NODE_ROOTS);
+	if (service && run_has(s->cfg, BEHAVIOUR_DOCKER_CAPABILITIES)) {
+		cred->bounding = capabilities_of(service);
 		cred->permitted = cred->effective = l->uid ? 0 : cred->bounding;
 	}
 	/* The process still has to enter the root. execve takes these from any user but root. */

@@ -267,6 +267,8 @@ test_pid1() {
 	clean 'init forwards them' "$(gives 0 'a . alive$' sleep 2 && grep 'a . survived' "$out_file")"
 	services '{a: sh("sleep 99 & (kill -9 -1); wait $$!; echo child $$?"), b: sh("sleep 1; echo other")}'
 	clean 'kill -1 stays in the service' "$(gives 0 'a . child 137$' sleep 2 && said 'b . other$')"
+	services '{a: sh("sleep 99 & kill 0; wait $$!; echo child $$?")}'
+	clean 'the first process survives its signal to its own group' "$(gives 0 'a . child 143$' sleep 2)"
 	services '{a: sh("(sleep 1; echo orphan) & echo first")}'
 	clean 'the service ends with its first process' "$(gives 0 'a . first$' sleep 2 && grep orphan$ "$out_file")"
 	services '{a: sh("kill -ABRT $$$$")}'
@@ -279,6 +281,9 @@ test_capabilities() {
 	services "{a: $show, b: ($show + {cap_add: [\"CAP_IPC_LOCK\"]}), c: ($show + {user: \"7\"})}"
 	clean "root has Docker's capabilities, and those of cap_add" "$(
 		gives 0 'a . 00000000a80425fb$' sleep 1 && said 'b . 00000000a80465fb$' 'c . 0{16}$'
+	)"
+	clean 'a node of simrun start -root keeps those of 0.7.0' "$(
+		ends 0 'CapEff:.*000000080184c7fb$' -v -faults none simrun start a -root "$work/images.tar" cat /proc/self/status
 	)"
 }
 
@@ -330,7 +335,7 @@ test_rebuilt_image() {
 	)"
 	clean 'images says which run needs the image, also in another directory' "$(
 		cd / && ends 0 "needed by $OLDPWD/.simrun/seed-1$" images
-		ends 0 "removing image [0-9a-f]{12}, which $OLDPWD/.simrun/seed-1 needs" images -clear
+		ends 0 "removed the cached image [0-9a-f]{12}, which $OLDPWD/.simrun/seed-1 needs" images -clear
 	)"
 	clean 'the image then comes from the engine, by its id' "$(
 		ends 125 'neither the image cache nor a container engine has the recorded image' pack seed-1 -o again.tar.zst

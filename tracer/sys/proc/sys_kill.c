@@ -85,7 +85,8 @@ static int send_group(struct call *c, int pgid, const struct sigitem *it)
 
 	list_each_safe(p, tmp, &c->k->proc_list, struct proc, in_kern)
 		if (p->pgid == pgid) {
-			rc = send(c, p, NULL, it);
+			/* A first process that ends its children with `kill 0` must survive that signal, as pid 1 does. */
+			rc = send(c, p == c->proc && is_pid1(c, p) ? c->k->init : p, NULL, it);
 			any |= !rc;
 		}
 	return any ? 0 : rc;
