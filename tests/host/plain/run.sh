@@ -154,7 +154,7 @@ part_images() {
 
 part_suites() {
 	local suite
-	for suite in images/run.sh{,' long'} images/store.sh services/run.sh{,' long'} compose/run.sh{,' services',' long'}; do
+	for suite in images/run.sh{,' long'} images/store.sh services/run.sh{,' long'} compose/run.sh{,' services',' docker',' long'}; do
 		# shellcheck disable=SC2086 # the second word is the suite's argument
 		relay "$suite" env SIMRUN_SANDBOX=plain "$top"/tests/network/$suite
 	done

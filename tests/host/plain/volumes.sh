@@ -21,8 +21,9 @@ simrun exec db sh -ec 'exec 4</etc/passwd
 	for f in /data/seed /conf/a /one /proc/self/fd/4 /run/new; do echo changed >>$f; done
 	chown 5:6 /data/seed /etc/group; sync; mv /data/seed /data/moved; mv /conf/a /conf/b; mkdir /conf/d; rm /usr/bin/id
 	ls -ain /data /conf /conf/.. /one /run'
-# A container cannot repeat the addresses of a run from outside. GNU grep reads them too, so this script uses sed.
+# Only a run that was made in container.sh reads its addresses, because a container cannot repeat those from outside.
 [ ! -e /.confine ] || simrun exec db cat /proc/self/maps >/dev/null
+# GNU grep reads them too, so this script uses sed.
 [ "$(simrun exec reader cat /seen/moved /conf/b /one | sed -n /^changed/p | wc -l)" = 3 ]
 [ "$(simrun exec reader sh -c 'cat /etc/passwd /data/seed && id' | sed -n '/^changed/p; /^uid=/p' | cut -c -4)" = uid= ]
 sleep 30
