@@ -26,7 +26,8 @@ if [ -z "$seed" ]; then
 	done_testing
 fi
 hash=$(sed -n 's/^ *determinism hash \([0-9a-f]*\) .*/\1/p' log)
-"$simrun" -seed "$seed" -json json -env SAFE= "${faults[@]}" "$cluster" >log 2>&1 </dev/null
+# -fault-counts selects the long form, which lists every lost operation.
+"$simrun" -seed "$seed" -fault-counts -json json -env SAFE= "${faults[@]}" "$cluster" >log 2>&1 </dev/null
 clean "without: seed $seed of $budget fails, and again" \
 	"$(diff <(echo "$? $(grep -oE '"determinism_hash":"[0-9a-f]+"' json | cut -d'"' -f4)") <(echo "1 $hash"))"
 says_text "$text" "$text" log

@@ -72,7 +72,8 @@ cat >both.sh <<'END'
 for node in a b; do SIMRUN_NODE=$node sh -c 'echo start; sleep 2' & done | grep -c start | grep -qv 4
 END
 capture simrun -q -fault power:node=a,at=1s,downtime=1ms -fault crash:node=b,at=1s,downtime=1ms sh both.sh
-answers 1 'two faults' 'if no file operation is lost$' simrun shrink -q -runs 12 seed-1
+answers 1 'two faults' 'so an fsync would not fix it$' simrun shrink -q -runs 12 seed-1
+cause_says 'two faults: the crash is not the only need' '^needs no lost operation, so no sync helps$'
 
 answers 2 'mutate without a power loss' '^UNKNOWN .* without a power loss' \
 	simrun mutate -j 1 -seeds 1-2 -faults power:rate=1/h sh driver.sh append f lost file
