@@ -602,7 +602,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) /* no retry would remove a violation */
 		add_retry_hint(f->dir, out);
 	if (failure_is_undone_read(&f->failure))
-		find_lines_add(out, ROLE_HINT, RANK_ALWAYS, "hint: " UNDONE_READ_HINT);
+		find_lines_add(out, ROLE_HINT, RANK_ALWAYS, UNDONE_READ_HINT);
 	add_lines_hint(f, out);
 	suspect =
 		find_suspect(f, &(struct evidence_of_find){run, result, &plan, events, messages.last_server, busiest});
