@@ -198,8 +198,8 @@ static void print_values(const struct trial *o, FILE *out)
 	json_decref(values);
 }
 
-/* Prints the line that scripts read. `is_brief` leaves the faults and a stale read's details to a later report. */
-static void print_verdict_as(struct reporter *r, const struct trial *o, bool is_brief)
+/* Prints the verdict line of a run. Scripts read it, so its words may differ from 0.7.0 only on a terminal. */
+static void print_verdict(struct reporter *r, const struct trial *o)
 {
 	FILE *out = r->out;
 	const bool plainer = r->on_terminal;
@@ -215,9 +215,7 @@ static void print_verdict_as(struct reporter *r, const struct trial *o, bool is_
 		fprintf(out, "  %s: ", class);
 	if (res->cls == CLASS_NONDETERMINISM) /* its message has several lines */
 		fputs(res->message, out);
-	else if (*class && is_brief && res->judged)
-		wording_put(WORDING_VERDICT, res->message, out);
-	else if (*class && (plainer || (is_brief && r->hunt)))
+	else if (*class && plainer)
 		wording_put(WORDING_FAILURE, res->message, out);
 	else if (*class)
 		printable_put(out, res->message);
@@ -225,15 +223,10 @@ static void print_verdict_as(struct reporter *r, const struct trial *o, bool is_
 		fputs("  output matched", out);
 	else if (o->checked)
 		fputs("  two runs, no difference", out);
-	if (!is_brief && (!(plainer && r->hunt) || r->o->cfg.verbose))
+	if (!(plainer && r->hunt) || r->o->cfg.verbose) /* a find has sentences in place of the ids of faults */
 		cause_print(res, out);
 	fputc('\n', out);
 	print_values(o, out);
-}
-
-static void print_verdict(struct reporter *r, const struct trial *o)
-{
-	print_verdict_as(r, o, false);
 }
 
 static void print_hash(struct reporter *r, const struct run_result *res)
@@ -330,7 +323,7 @@ static void print_screen_head(struct reporter *r, const struct trial *o)
 
 	find_heading_of_run(&o->res, &heading);
 	if (for_scripts)
-		print_verdict_as(r, o, true);
+		print_verdict(r, o);
 	else
 		print_word_and_times(o, r->out);
 	if (for_scripts && !r->explanation && !o->res.judged)
@@ -436,7 +429,7 @@ static void report_alone(struct reporter *r, const struct trial *o, const char *
 /* Prints the lines that scripts read for a hunt's failed run. Its find explains it at the end. */
 static void report_run_of_find(struct reporter *r, const struct trial *o)
 {
-	print_verdict_as(r, o, true);
+	print_verdict(r, o);
 	if (!o->res.judged)
 		groups_print_symptoms(&o->res, NULL, "  ", r->out);
 	if (r->groups.n == 1)

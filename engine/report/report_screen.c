@@ -1,6 +1,7 @@
 #include "engine/report/report_screen.h"
 
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "engine/find/describe.h"
 #include "engine/report/report_cause.h"
 #include "engine/report/report_disk.h"
@@ -38,24 +39,15 @@ static void say_other_failures(const struct run_result *res, struct find_lines *
 	failures_clear(&all);
 }
 
-/* Returns whether the verdict line of a pipe contains the text. */
-static bool verdict_has(const struct run_result *res, const char *text)
-{
-	char *verdict = wording_of(WORDING_VERDICT, res->message);
-	const bool has = strstr(verdict, text);
-
-	free(verdict);
-	return has;
-}
-
 /* Returns whether the reader of a single run already sees this line elsewhere. */
 static bool is_repetition(const struct reporter *r, const struct trial *t, const struct failure *failure,
 			  const struct find_line *line)
 {
 	const bool is_of_driver = !*failure->node || !strcmp(failure->node, "driver");
+	const char *reason = json_text_at(json_object_get(failure->symptom, "example"), "reason");
 
-	if (line->role == ROLE_REASON)
-		return !r->on_terminal && verdict_has(&t->res, line->text);
+	if (line->role == ROLE_REASON) /* in a pipe, the verdict line has the whole message */
+		return !r->on_terminal && strstr(cause_history(&t->res) ?: t->res.message, reason);
 	if (r->explanation)
 		return false;
 	if (line->role == ROLE_CRASH) /* the details have the whole stack */
@@ -112,7 +104,7 @@ void report_screen_body(const struct reporter *r, const struct trial *t, const s
 		if (!res->judged && res->details.len) /* the page has the checker's report */
 			find_say_each(&f.notes, ROLE_STACKS, res->details.data, 0);
 	}
-	if (r->explanation || !is_log || cause_history(res)) /* otherwise each has a line "symptom:" */
+	if (r->explanation || !is_log) /* otherwise each has a line "symptom:" */
 		say_other_failures(res, &f.notes);
 	add_record_lines(r, t, &f);
 	rows += is_log ? keep_stacks(&f.notes) : 0;

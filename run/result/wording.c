@@ -24,8 +24,6 @@ static const struct rule {
 } rules[] = {
 	{WORDING_FAILURE, 0, STORED_FORBIDDEN, FORBIDDEN},
 	{WORDING_FAILURE, 0, "output: " STORED_FORBIDDEN, "output: " FORBIDDEN},
-	{WORDING_VERDICT, 0, "history of %u operations is not linearizable (model %s): stale read: %s",
-	 "history of $1 operations is not linearizable: stale read (details below)"},
 	{WORDING_CAUSE, 1, STORED_STALL, "  the delay begins after the first $2 syscall at that location"},
 	{WORDING_CAUSE, 0, STORED_STALL, "  the delay begins after $1 $2 syscalls at that location"},
 	{WORDING_CAUSE, 0, STORED_ONE_RUN, "it passed once, and was not tried with another schedule or clock"},
@@ -84,7 +82,7 @@ static char *with_process_nouns(const char *stored)
 
 char *wording_of(enum wording kind, const char *stored)
 {
-	const bool names_operations = kind == WORDING_CHECKER || kind == WORDING_FAILURE || kind == WORDING_VERDICT;
+	const bool names_operations = kind == WORDING_CHECKER || kind == WORDING_FAILURE;
 	char *text = kind == WORDING_NOTE         ? older_note(stored)
 		     : kind == WORDING_DIFFERENCE ? older_difference(stored)
 		     : names_operations           ? with_process_nouns(stored)

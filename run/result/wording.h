@@ -22,7 +22,6 @@ enum wording {
 	WORDING_FAILURE,    /* a verdict's message, or failure.text */
 	WORDING_CAUSE,      /* a sentence of a cause, or the reason for a test's result */
 	WORDING_WARNING,    /* one line of a run's warnings */
-	WORDING_VERDICT,    /* the verdict on a history, above a report that explains it */
 	WORDING_CHECKER,    /* any text of a history's checker, of one or more lines */
 	WORDING_NOTE,       /* of an event in a conversation */
 	WORDING_DIFFERENCE, /* likewise */

@@ -81,6 +81,14 @@ lines() { # BINARY ARGS...
 alike 'the lines of a passing run' lines -seed 3 true
 alike 'the lines of a failing run' lines -seed 3 -env 'A=b c' -preempt light sh -c 'exit 4'
 alike 'the lines of a sweep' lines -seeds 1-3 ./history kv bad
+# The message and the list of faults are compared too, since scripts read the whole line.
+fail_lines() { # BINARY ARGS...
+	run "$@" -faults none -fault crash:node=a,at=1s,downtime=1s \
+		sh -c 'SIMRUN_NODE=a sh -c "echo >>starts; sleep 9" & sleep 3; [ "$(wc -l <starts)" = 1 ] || simrun fail restarted'
+	sed -En 's/^(FAIL (seed|run) [0-9]+) .* real /\1/p' "$out" | sed -E 's/[0-9.]+s before/TIME before/'
+}
+alike 'the whole FAIL line of a run' fail_lines -seed 3
+alike "the whole FAIL line of a hunt's run" fail_lines hunt -j 1 -runs 2 -shrink 0
 alike 'the status of a missing program' lines no-such-program
 alike 'the status of a bad command line' lines -seeds x true
 

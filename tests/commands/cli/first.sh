@@ -81,7 +81,7 @@ screen() {
 	clean 'it has the sentences of a find' \
 		"$(said '^  faults: 1 had an effect: web .* 500 ms' '^  page: ' '^reproduce: ' '^determinism hash ' 2>&1)"
 	equal 'the reason follows the output once' "$(grep -v '^reproduce: ' "$out_file" | grep -c 'no luck')" 2
-	answers 1 'a pipe keeps its lines' '^FAIL seed 3 .*  exit: the driver exited with status 1$' "${fails[@]}"
+	answers 1 'a pipe keeps its lines' '^FAIL seed 3 .*  exit: the driver exited with status 1  \[faults: ' "${fails[@]}"
 	says 'also the run directory' '^run folder: '
 	exits 1 'a run with many stacks' "${terminal[@]}" simrun -faults none sh -c 'mkfifo f; for i in 1 2 3 4 5 6 7 8; do cat f & done; wait'
 	says 'it is shortened' 'the page has the rest'
