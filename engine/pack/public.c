@@ -27,7 +27,7 @@
 /* files are scanned in pieces that overlap by the longest possible variable */
 enum { PIECE = 4 << 20, OVERLAP = 128 << 10 };
 
-enum { SHORTEST_PIN = 6 }; /* a shorter value that was passed to the run, such as "test", gets no warning */
+enum { SHORTEST_PIN = 6 }; /* a shorter value of -env NAME, such as "test", gets no warning */
 
 /* ---- the files that the run read ---- */
 
@@ -137,7 +137,7 @@ static enum origin learn_origin(struct run_secrets *s, struct origins *o, const 
 }
 
 /*
- * Adds a warning for each distinctive value that was passed to the run and occurs in `text`. Such a value stays in the
+ * Adds a warning for each distinctive value of -env NAME that occurs in `text`. Such a value stays in the
  * archive, because a replay needs the paths and files that contain it. `where` names the text.
  */
 static void note_passed(struct run_secrets *s, const struct buf *text, const char *where)

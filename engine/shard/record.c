@@ -172,7 +172,7 @@ void record_load_output(const json_t *record, const struct trial *o, int spool)
 
 	for (size_t i = 0; i < json_array_size(lines); i++) {
 		const json_t *line = json_array_get(lines, i);
-		const char *node = json_string_value(json_array_get(line, 3)); /* journals of format 2 lack the node */
+		const char *node = json_string_value(json_array_get(line, 3)); /* journals of f92f6d7 lack the node */
 		char *text = json_exact_text(json_array_get(line, 1));
 
 		if (text)

@@ -26,8 +26,8 @@ enum {
 	ONLY_SYNC_ODDS = 2,      /* duet() leaves out plain reads and writes */
 	EQUAL_HOLDS_ODDS = 2,    /* duet() gives all sites the same hold */
 	THIRD_PLAYER_ODDS = 4,   /* duet() has three actors */
-	HOLD_BOTH_ODDS = 2,      /* reverse() holds the second thread too */
-	EXACT_CYCLE_ODDS = 2,    /* cycle() holds the passes that the profile saw */
+	HOLD_BOTH_ODDS = 2,      /* reverse_conflict() holds the second thread too */
+	EXACT_CYCLE_ODDS = 2,    /* provoke_deadlock() holds the passes that the profile saw */
 	LATE_STARTS_ODDS = 2,    /* late_exit() also delays the starts of threads */
 	EXTRA_SWITCH_ODDS = 2,   /* otherwise, it adds a switch at a site */
 	LATE_EXIT_ODDS = 2,      /* late_start() also delays the exit */
@@ -203,16 +203,16 @@ static unsigned few_weight(const struct pick *p)
 	return if_sites(p, 25);
 }
 
-/* The method of single holds: one long hold at each of a few sites. */
-static void few(struct pick *p)
+/* Adds one long hold at one pass of each of a few random sites. */
+static void hold_few_passes(struct pick *p)
 {
 	for (unsigned n = sites_at_once(p); n > 0; n--)
 		pick_one_switch(p, 0);
 }
 
 /*
- * Returns the weight of the method every(). It is high while a conflicting site in a loop has had few tries, because
- * there a hold at a single pass seldom meets the event that it waits for.
+ * Returns the weight of the method hold_all_passes(). It is high while a conflicting site in a loop has had few tries,
+ * because there a hold at a single pass seldom meets the event that it waits for.
  */
 static unsigned every_weight(const struct pick *p)
 {
@@ -241,8 +241,8 @@ static void delay_all(struct pick *p, struct known_site *site, int64_t budget_ns
 	add_at(p, &first, passes, MIN(hold_ns, most_ns));
 }
 
-/* The method that holds all passes of a few sites. */
-static void every(struct pick *p)
+/* Adds holds at all passes of a few random sites. */
+static void hold_all_passes(struct pick *p)
 {
 	const unsigned n = sites_at_once(p);
 
@@ -256,10 +256,10 @@ static unsigned dense_weight(const struct pick *p)
 }
 
 /*
- * The method of many short holds: adds a random delay at each of up to 48 passes of several sites. Like partial order
- * sampling, it gives each of those events a priority of its own.
+ * Adds a short random delay at each of up to 48 passes of several sites. Like partial order sampling, it gives each of
+ * those events a priority of its own.
  */
-static void dense(struct pick *p)
+static void hold_many_briefly(struct pick *p)
 {
 	struct known_site *pool[SITES_PER_RUN];
 	const size_t n = (size_t)log_uniform(p, 4, SITES_PER_RUN);
@@ -300,7 +300,7 @@ static bool delay_each_thread(struct pick *p, struct known_site *site, int64_t p
 }
 
 /*
- * The method that makes threads overlap; without switches a short thread ends before the next begins. The sites of some
+ * Adds holds that make threads overlap; without switches a short thread ends before the next begins. The sites of some
  * conflicts delay their first passes, each by a different time, so that the threads overtake each other again and
  * again.
  */
@@ -410,8 +410,8 @@ static void hold_bystanders(struct pick *p, const bool *plays, const struct site
 }
 
 /*
- * The method in which two or three actors alternate at each of their conflicts, while all others wait at their start. A
- * bug that needs many context switches is otherwise hidden by any thread that ends the exchange, as a timeout or a
+ * Adds holds that make two or three actors alternate at each of their conflicts, while all others wait at their start.
+ * A bug that needs many context switches is otherwise hidden by any thread that ends the exchange, as a timeout or a
  * shutdown does. Equal holds make the actors alternate strictly, which random ones hardly ever do for long.
  */
 static void duet(struct pick *p)
@@ -444,10 +444,10 @@ static unsigned reverse_weight(const struct pick *p)
 }
 
 /*
- * The method that reverses the least tried conflict: holds its first access until the second has happened. In half of
- * the runs the other thread is then held too, so that the first access comes directly after the second.
+ * Adds switches that reverse the least tried conflict, by holding its first access until the second has happened. In
+ * half of the runs the other thread is then held too, so that the first access comes directly after the second.
  */
-static void reverse(struct pick *p)
+static void reverse_conflict(struct pick *p)
 {
 	enum { SEEN_PENALTY = 2 };
 	struct known_conflict *c = NULL;
@@ -496,10 +496,10 @@ static unsigned cycle_weight(const struct pick *p)
 }
 
 /*
- * The method that provokes a deadlock: holds each thread of a cycle in the lock order between its two locks, so that
- * all then wait for each other.
+ * Adds switches that provoke a deadlock. They hold each thread of a cycle in the lock order between its two locks, so
+ * that all then wait for each other.
  */
-static void cycle(struct pick *p)
+static void provoke_deadlock(struct pick *p)
 {
 	struct known_cycle *c =
 		p->remembers ? least_tried_cycle(p) : p->known->cycles[rng_below(p->rng, p->known->ncycles)];
@@ -528,7 +528,7 @@ static unsigned exit_weight(const struct pick *p)
 }
 
 /*
- * The method that delays the exit of the process. The remaining threads then run, some only after the main thread's
+ * Adds a switch that delays the exit of the process. The remaining threads then run, some only after the main thread's
  * teardown.
  */
 static void late_exit(struct pick *p)
@@ -549,7 +549,8 @@ static unsigned start_weight(const struct pick *p)
 }
 
 /*
- * The method that delays the start of some threads. In half of the runs it delays the exit too, so that they still run.
+ * Adds switches that delay the start of some threads. In half of the runs it also delays the exit, so that they still
+ * run.
  */
 static void late_start(struct pick *p)
 {
@@ -567,7 +568,7 @@ static unsigned pct_weight(const struct pick *p)
 }
 
 /*
- * The method of probabilistic concurrency testing (PCT): adds one to three change points, uniformly over the run's time
+ * Adds one to three change points of probabilistic concurrency testing (PCT), uniformly over the run's time
  * slices or its conflicting accesses. A long hold stands for the lowest priority.
  */
 static void pct(struct pick *p)
@@ -593,9 +594,16 @@ static const struct method {
 	unsigned (*weight)(const struct pick *p);
 	void (*apply)(struct pick *p);
 } methods[] = {
-	{few_weight, few},         {lockstep_weight, lockstep}, {every_weight, every},    {dense_weight, dense},
-	{reverse_weight, reverse}, {cycle_weight, cycle},       {exit_weight, late_exit}, {start_weight, late_start},
-	{pct_weight, pct},         {duet_weight, duet},
+	{few_weight, hold_few_passes},
+	{lockstep_weight, lockstep},
+	{every_weight, hold_all_passes},
+	{dense_weight, hold_many_briefly},
+	{reverse_weight, reverse_conflict},
+	{cycle_weight, provoke_deadlock},
+	{exit_weight, late_exit},
+	{start_weight, late_start},
+	{pct_weight, pct},
+	{duet_weight, duet},
 };
 
 void pick_switches(struct pick *p)

@@ -49,7 +49,7 @@ static void read_event(struct event *e, const json_t *j)
 	e->at = stack_first_own(&e->stack);
 }
 
-/* Whether the program's own code led to one of the two accesses on this side of the hold. */
+/* Returns whether the program's own code led to one of the two accesses on this side of the hold. */
 static bool is_own_conflict(const struct parked *p, int side)
 {
 	return stack_first_own(&p->own[side].stack) || stack_first_own(&p->other[side].stack);

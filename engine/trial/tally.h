@@ -105,7 +105,7 @@ bool tally_doubts(const struct tally *t, struct buf *why);
 enum exit_status tally_status(const struct tally *t);
 /* Frees the memory. The counts stay. */
 void tally_clear(struct tally *t);
-/* "PASS", "FAIL", "UNKNOWN", "TIMEOUT" or "ERROR". */
+/* Returns the word for an exit status: "PASS", "FAIL", "UNKNOWN", "TIMEOUT" or "ERROR". */
 const char *status_word(enum exit_status status);
 
 #endif

@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/* Whether the stream is a terminal that understands escape sequences. */
+/* Returns whether the stream is a terminal that understands escape sequences. */
 bool terminal_is_capable(FILE *stream);
 /* Returns the terminal's number of columns; 0 if that is unknown, or if the stream is no terminal. */
 size_t terminal_width(FILE *stream);
