@@ -2,7 +2,6 @@
  * The life of one call: clock, handler, waiting and interruption, hash, trace, reply. What holds for every call is here
  * and nowhere else.
  */
-#include "tracer/debug/double_close.h"
 #include "tracer/dispatch.h"
 
 #include "tracer/snapshot/branch.h"
@@ -11,6 +10,7 @@
 #include "tracer/core/host_signals.h"
 #include "tracer/core/trace.h"
 #include "tracer/core/vtime.h"
+#include "tracer/debug/double_close.h"
 #include "tracer/disk/latency.h"
 #include "tracer/fault/fault.h"
 #include "tracer/fault/load/doze.h"

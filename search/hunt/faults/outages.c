@@ -338,7 +338,10 @@ static struct probe_choice next_probe(const struct hunt_context *h)
 		const unsigned kind = kind_of_probe(probes[i]);
 		uint64_t nodes = p->weight[kind] > 0 ? p->targets[kind] & ~1ULL : 0;
 
-		for (nodes &= h->load.available_ns ? nodes : p->replicas; nodes; nodes &= nodes - 1) {
+		/* Without a promise, only replicas are probed, and not with a kind whose length the user has set. */
+		if (!h->load.available_ns)
+			nodes &= has_own_length(&h->options->faults, kind) ? 0 : p->replicas;
+		for (; nodes; nodes &= nodes - 1) {
 			const unsigned node = (unsigned)__builtin_ctzll(nodes);
 			const uint64_t round = 2 * map_count(&h->tries, probe_key(node, i)) + !profile_leads(p, node);
 			const uint64_t rank = round * ARRAY_LEN(probes) + i;
