@@ -2,6 +2,7 @@
 #include "base/array.h"
 #include "base/parse/json_get.h"
 #include "base/mem.h"
+#include "fsfaults/selector.h"
 #include "search/shrink/losses.h"
 #include "search/shrink/shrink.h"
 #include "search/shrink/shrinker.h"
@@ -583,6 +584,24 @@ static bool try_random_tear(struct shrinker *s)
 }
 
 /*
+ * Returns whether the run also fails if the power loss comes right after the write `op`, and leaves zeros in its place.
+ * A later sync of another file may have made the write's size durable, so that losing the whole write left zeros too.
+ */
+static bool try_zeros_after_write(struct shrinker *s, const json_t *op)
+{
+	json_t *torn;
+	bool fails;
+
+	if (!can_lose_power_before_sync(op) || loss_is_partial(op) || !json_flag_at(op, "size_kept"))
+		return false;
+	torn = json_deep_copy(op);
+	json_object_set_new(torn, "selector", json_string(disk_selector_word(DISK_WRITES, PORTION_DATA)));
+	fails = try_moved(s, torn, json_number_at(torn, "at_ns"), true);
+	json_decref(torn);
+	return fails;
+}
+
+/*
  * Returns whether a needed operation is torn by a power loss during its own synchronous write. A trigger by time cannot
  * fire there, so such a power loss is not moved.
  */
@@ -613,7 +632,7 @@ void pass_before_sync(struct shrinker *s)
 	const bool torn = op && loss_is_partial(op), several = count_restarts(s) > 1;
 	const int64_t at_ns = json_number_at(op, torn ? "at_ns" : "previous_ns");
 
-	s->tear_needs_no_sync = tears_synchronous_write(s) || try_random_tear(s);
+	s->tear_needs_no_sync = tears_synchronous_write(s) || try_random_tear(s) || try_zeros_after_write(s, op);
 	if (s->tear_needs_no_sync || !can_lose_power_before_sync(op))
 		return;
 	if (at_ns && (try_moved(s, op, at_ns, torn) || (several && try_added(s, op, at_ns, torn))))

@@ -301,6 +301,16 @@ END
 capture simrun -q -seed 19 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh segments.sh
 answers 1 'garbage and a loss of the same class: likewise' 'a sync of another lost one may help' simrun shrink -q -j 1 -runs 24 seed-19
 
+# Like LevelDB with its manifest, the program syncs the directory first. On ext4, that makes the file's new size durable.
+cat >sized.sh <<'END'
+SIMRUN_NODE=db sh -c '[ ! -e manifest ] || exit 0; echo first >manifest; sync manifest .
+	echo second >>manifest; : >table; sync .; sync -d manifest'
+[ ! -e manifest ] || tr -d '\0' <manifest | cmp -s - manifest
+END
+capture simrun -q -sched fifo -disk ext4 -fault power:node=db,downtime=1ms,call=fdatasync,when=1,policy=all-lost sh sized.sh
+answers 1 'zeros before a sync: no sync helps' '^  ([a-z]+:)? +no sync helps: the power can fail before' simrun shrink -q -j 1 -runs 24 seed-1
+silent 'zeros before a sync: none is recommended' '  fsync '
+
 # Two overwrites are torn. The one that matters lacks a middle page, and has not changed its last.
 printf '%4096s' 1 1 '' '' | tee spare live >old-block
 printf '%4096s' 2 2 '' '' >new-block
