@@ -206,6 +206,27 @@ static bool took_operation(const json_t *loss, int64_t from_ns, int64_t to_ns)
 }
 
 /*
+ * Returns whether the read is of a counter, and its result needs no unacknowledged addition from after the crash. Such
+ * an addition is often in progress when the power fails, and does not make the read a dirty one.
+ */
+static bool is_sum_of_other_additions(const struct recorded *h, const struct operation *read, int64_t crashed_ns)
+{
+	double sum = 0;
+
+	if (!json_is_integer(output_of(read)))
+		return false;
+	for (const struct operation *add = h->op; add < h->op + h->n; add++) {
+		if (!is_named(add, "add") || add->outcome == FAILED || !have_same_key(read, add))
+			continue;
+		if (json_number_value(input_of(add)) < 0) /* the sum would be no upper bound */
+			return false;
+		if (add->call_ns <= (add->outcome == ACKNOWLEDGED ? read->end_ns : crashed_ns))
+			sum += json_number_value(input_of(add));
+	}
+	return json_number_value(output_of(read)) <= sum;
+}
+
+/*
  * Returns the change that the read shows and the power loss may have undone, or NULL. The node's last crash before its
  * answer was at `crashed_ns`.
  */
@@ -222,6 +243,8 @@ static const struct operation *undone_change(const struct recorded *h, const str
 		    replacing_value(change) && have_same_key(read, change) && !shows(read, change))
 			return NULL;
 		if (change->outcome != UNKNOWN || !shows(read, change))
+			continue;
+		if (follows_crash && is_named(change, "add") && is_sum_of_other_additions(h, read, crashed_ns))
 			continue;
 		if (follows_crash)
 			return NULL;
