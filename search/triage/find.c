@@ -421,6 +421,7 @@ void find_absorb(struct find *into, struct find *other)
 	into->harm = MIN(into->harm, other->harm);
 	into->count += other->count;
 	into->avoided_runs += other->avoided_runs;
+	into->unexplained_runs += other->unexplained_runs;
 	if (!avoidance_is_empty(&other->avoidance)) {
 		avoidance_merge(&into->avoidance, &other->avoidance);
 		describe_avoidance(into);
@@ -460,6 +461,8 @@ json_t *find_json(const struct find *find)
 					    find->is_diffuse, "demands", demands_json(&find->demands)));
 	if (find->gave_up)
 		json_object_set_new(j, "gave_up", json_true());
+	if (find->unexplained_runs)
+		json_object_set_new(j, "unexplained_runs", json_integer((json_int_t)find->unexplained_runs));
 	return j;
 }
 
@@ -498,6 +501,7 @@ struct find *find_from_json(const json_t *j)
 	find->pin = json_exact_text(json_object_get(j, "pin"));
 	read_text(&find->avoided_by, json_object_get(j, "avoided_by"));
 	find->avoided_runs = (uint64_t)json_number_at(j, "avoided_runs");
+	find->unexplained_runs = (uint64_t)json_number_at(j, "unexplained_runs");
 	find->stall_ns = (int64_t)(uint64_t)json_number_at(j, "stall_ns");
 	find->demands = demands_from_json(json_object_get(j, "demands"));
 	find->gave_up = json_flag_at(j, "gave_up");

@@ -58,6 +58,7 @@ struct find {
 	/* The options that avoid the find, as in "-durable write:log"; empty if there are none. */
 	struct buf avoided_by;
 	uint64_t avoided_runs;
+	uint64_t unexplained_runs; /* those of `count` that cannot have its cause, but got no find of their own */
 
 	/* Private to the hunt. */
 	uint64_t avoided_after;   /* the last run that started before the hunt knew how to avoid the find */

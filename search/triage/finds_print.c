@@ -142,6 +142,10 @@ static void report_find(const struct find *find, struct reporter *r)
 				find_say_as(&entry->body, ROLE_ALSO, "the same fix removes: %s", text);
 			free(text);
 		}
+		if (find->unexplained_runs)
+			find_say_as(&entry->body, ROLE_NOTE,
+				    "this cause does not explain %" PRIu64 " of these runs; hunt again after the fix",
+				    find->unexplained_runs);
 		add_avoidance(find, r->o->cfg.verbose, &entry->body);
 		offer_exclusion(find, &r->o->faults.plan, &entry->body);
 	}

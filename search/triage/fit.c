@@ -33,7 +33,7 @@ static bool has_proved_sync(const struct find *find)
 	return cause && json_object_get(cause->remedy, "durable");
 }
 
-static bool rules_out(struct trial *t, const struct find *find)
+bool triage_rules_out(struct trial *t, const struct find *find)
 {
 	return find_needs_absent_disk_error(find, ingredients_of_run(t)) ||
 	       (has_proved_sync(find) && triage_has_avoided(t, find));
@@ -42,7 +42,7 @@ static bool rules_out(struct trial *t, const struct find *find)
 bool triage_has_new_cause(const struct triage *tr, struct trial *t, size_t group)
 {
 	for (size_t i = 0; i < tr->finds.n; i++)
-		if (find_has_group(tr->finds.v[i], group) && !rules_out(t, tr->finds.v[i]))
+		if (find_has_group(tr->finds.v[i], group) && !triage_rules_out(t, tr->finds.v[i]))
 			return false;
 	return finds_of_group(&tr->finds, group) != NULL;
 }
@@ -91,7 +91,7 @@ bool triage_fits(struct trial *t, const struct find *find)
 	    clock_precedes_expiry(&find->record.causes, t->cfg.epoch_s) ||
 	    (find->record.lacks_retry && t->res.gave_up == GAVE_UP_NOT))
 		return false;
-	if (find_is_harsher(find, harm_of_plan(trial_applied(t))) || rules_out(t, find))
+	if (find_is_harsher(find, harm_of_plan(trial_applied(t))) || triage_rules_out(t, find))
 		return false;
 	return has_ingredients(t, find) && !(find->avoidance.remedy && triage_has_avoided(t, find));
 }

@@ -17,9 +17,11 @@ bool triage_may_tolerate(const struct triage *tr, const struct trial *t);
  */
 bool triage_fits(struct trial *t, const struct find *find);
 /*
- * Returns whether the symptom has finds, and the run cannot have the cause of any: it had the sync that fixes the find,
- * or it had no disk error and the find needs one.
+ * Returns whether the run cannot have the find's cause: it had the sync that fixes the find, or it had no disk error
+ * and the find needs one.
  */
+bool triage_rules_out(struct trial *t, const struct find *find);
+/* Returns whether the symptom has finds, and triage_rules_out() holds for each of them. */
 bool triage_has_new_cause(const struct triage *tr, struct trial *t, size_t group);
 /* Returns whether triage should make further runs to check that a run which fits the find also has its cause. */
 bool triage_checks_cause(const struct triage *tr, struct trial *t, const struct find *find);

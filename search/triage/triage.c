@@ -134,8 +134,10 @@ static void attribute(struct triage *tr, struct trial *t, struct find *find, siz
 	}
 	if (!find->record.dir && t->dir)
 		find_set_dir(find, t->dir);
-	if (find->examined_run != t->run)
+	if (find->examined_run != t->run) {
+		find->unexplained_runs += find->last_run != t->run && triage_rules_out(t, find);
 		find_count(find, t->run);
+	}
 	if (t->kept)
 		find->examined_run = t->run;
 	if (avoidance_is_empty(&find->avoidance))
@@ -355,6 +357,8 @@ static bool tolerate(const struct exam *x, struct find *find)
 	struct run_result res;
 	bool fails;
 
+	if (find_is_undone_read(find)) /* all later undone reads join this find, also those without a stall */
+		return false;
 	if (recipe_has_date(x->t->user))
 		return clock_blames_expiry(&find->record.causes);
 	if (!triage_may_tolerate(x->tr, x->t) || find->stall_ns <= limit_ns)

@@ -98,6 +98,8 @@ static struct run_result run_with(const struct plan *given)
 	applied = json_pack("{s:o}", "faults", plan_faults_json(&plan, true));
 	text = json_dumps(applied, 0);
 	buf_adds(&res.plan, text);
+	if (!strcmp(current, UNDONE_READ_KEY))
+		symptom = (struct symptom){.source = SYMPTOM_CHECKER, .key = UNDONE_READ_KEY};
 	symptom_copy(symptom.message, strcspn(current, ";") + 1, current);
 	symptoms_store(&res.symptoms, json_pack("[o]", symptom_json(&symptom, NULL)));
 	free(text);
@@ -200,10 +202,12 @@ static void add_pin(struct triage *tr, const char *failure)
 	buf_clear(&key);
 }
 
+static json_t *run_options; /* of the next runs' recipes; or NULL */
+
 /* Returns whether the run is known. */
 static bool add_run(struct triage *tr, const char *failure)
 {
-	struct recipe recipe = {0};
+	struct recipe recipe = {.options = run_options};
 	struct trial t = {.plan = plan_of(failure), .user = &recipe, .index = tr->started};
 	bool known;
 
@@ -297,10 +301,41 @@ static void a_postponed_find_is_resumed_even_if_it_needs_posix(void **state)
 	out_of_time = false;
 }
 
+static void a_find_counts_the_runs_that_cannot_have_its_cause(void **state)
+{
+	const struct hunt_options o = {.shrink_runs = 30, .max_stall_ns = INT64_MAX, .run.keep = true};
+	struct triage tr = {.o = &o, .en = &(struct engine){0}};
+
+	add_run(&tr, ERROR "path=log");
+	add_run(&tr, ERROR "path=log");
+	assert_int_equal(tr.finds.v[0]->unexplained_runs, 0);
+	tr.samples[0] = 100; /* no further run of the symptom is shrunk */
+	add_run(&tr, "lost;power:id=bug,node=db,at=1s");
+	assert_int_equal(tr.finds.n, 1);
+	assert_int_equal(tr.finds.v[0]->unexplained_runs, 1);
+	triage_clear(&tr);
+}
+
+static void a_long_stall_excuses_no_undone_read(void **state)
+{
+	const struct hunt_options o = {.max_stall_ns = 0, .run.keep = true};
+	struct triage tr = {.o = &o, .en = &(struct engine){0}};
+
+	run_options = json_pack("{s:{s:s, s:b, s:i}}", "stall", "at", "start", "stall", true, "hold_ns", 1000000000);
+	assert_true(add_run(&tr, "lost"));
+	assert_false(add_run(&tr, UNDONE_READ_KEY));
+	json_decref(run_options);
+	run_options = NULL;
+	assert_false(add_run(&tr, UNDONE_READ_KEY));
+	triage_clear(&tr);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(runs_join_the_find_of_their_cause),
+		cmocka_unit_test(a_find_counts_the_runs_that_cannot_have_its_cause),
+		cmocka_unit_test(a_long_stall_excuses_no_undone_read),
 		cmocka_unit_test(pins_accept_only_their_bug),
 		cmocka_unit_test(pins_do_so_without_shrinking),
 		cmocka_unit_test(a_find_that_was_cut_short_is_resumed_once),
