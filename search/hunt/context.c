@@ -5,7 +5,7 @@
 #include <string.h>
 
 /* Rebuilds h->after_startup from the whole profile. */
-static void take_after_startup(struct hunt_context *h)
+static void rebuild_after_startup(struct hunt_context *h)
 {
 	profile_clear(&h->after_startup);
 	profile_after_startup(&h->after_startup, &h->profile, h->options);
@@ -14,7 +14,7 @@ static void take_after_startup(struct hunt_context *h)
 }
 
 /* Decides whether start-up is long, and whether most runs keep their faults out of it. */
-static void judge_startup(struct hunt_context *h)
+static void classify_startup(struct hunt_context *h)
 {
 	const struct observed_summary *run = &h->profile.seen.run;
 	const struct startup_end *end = &run->startup;
@@ -23,7 +23,7 @@ static void judge_startup(struct hunt_context *h)
 	h->usual_calls = h->calls - (h->has_long_startup ? end->calls : 0);
 	if (!(end->said || h->has_long_startup) || run->first_ns + 1 >= end->time_ns)
 		return;
-	take_after_startup(h);
+	rebuild_after_startup(h);
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		h->spares_startup |= h->after_startup.weight[kind] > 0;
 }
@@ -52,7 +52,7 @@ void hunt_take_profile(struct hunt_context *h, uint64_t seed, const struct run_r
 	h->calls = res->calls;
 	h->virtual_ns = MAX(res->virtual_ns, (int64_t)1);
 	h->is_expensive = res->calls >= EXPENSIVE_RUN_CALLS;
-	judge_startup(h);
+	classify_startup(h);
 }
 
 void hunt_learn_needs(struct hunt_context *h, const struct observed *run)
@@ -64,7 +64,7 @@ void hunt_learn_needs(struct hunt_context *h, const struct observed *run)
 		return;
 	note_targets(h);
 	if (h->spares_startup)
-		take_after_startup(h);
+		rebuild_after_startup(h);
 }
 
 bool hunt_allows_delay(const struct hunt_context *h, const char *kind)

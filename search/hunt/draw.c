@@ -24,6 +24,11 @@
 
 #include <math.h>
 
+/* The probability that the lead is alone in its run, for the smallest and the largest runs. */
+static const double small_alone_chance = 0.5, large_alone_chance = 0.3;
+/* The probability that a run which `load` would have alone gets a series of restarts. */
+static const double load_restarts_chance = 0.5;
+
 /*
  * One line of a generator's ratings. It applies if the generator reports all flags of `work`, and all situations of
  * `when` hold (situation.h). The rating is then the first of its columns, in this order, that has a value and whose
@@ -282,7 +287,7 @@ bool draw_has_work(const struct draw *d)
 }
 
 /* Credits each generator with its share of this cost. */
-static void earn(struct draw *d, double cost)
+static void credit_shares(struct draw *d, double cost)
 {
 	for (unsigned row = 0; row < GENERATORS; row++)
 		d->credit[row] += d->share[row] * cost;
@@ -303,7 +308,7 @@ static int take_lead(struct draw *d, const struct recipe *t)
 		return -1;
 	for (unsigned row = 0; row < GENERATORS; row++)
 		d->share[row] /= total;
-	earn(d, 1);
+	credit_shares(d, 1);
 	for (int row = 0; row < GENERATORS; row++)
 		if (d->share[row] > 0 && (lead < 0 || d->credit[row] > d->credit[lead]))
 			lead = row;
@@ -333,7 +338,9 @@ static double chance_to_join(unsigned row, bool is_alone, double density)
 {
 	if (!is_alone)
 		return density * table[row].joins / 100;
-	return generator_at(row) == &ending_generator ? 1 : generator_at(row) == &restart_generator ? 0.5 : 0;
+	return generator_at(row) == &ending_generator    ? 1
+	       : generator_at(row) == &restart_generator ? load_restarts_chance
+							 : 0;
 }
 
 void draw_run(struct draw *d, struct recipe *t)
@@ -352,7 +359,8 @@ void draw_run(struct draw *d, struct recipe *t)
 	/* Step 2: the lead adds its choice. It is always alone in the first run that it leads. */
 	t->lead = generator_at((unsigned)lead);
 	t->is_futile = !add(d, (unsigned)lead, t);
-	is_alone = !(d->has_led >> lead & 1) || random_chance(rng, recipe_by_size(t, 0.5, 0.3));
+	is_alone = !(d->has_led >> lead & 1) ||
+		   random_chance(rng, recipe_by_size(t, small_alone_chance, large_alone_chance));
 	d->has_led |= 1U << lead;
 	if (t->is_futile || t->is_complete || is_at_sites(d) || (is_alone && t->lead != &load_generator))
 		return;
@@ -400,7 +408,7 @@ void draw_recall(struct draw *d)
 }
 
 /* Converts a run's syscalls to a cost in units of the run without faults, up to cost_max. */
-static double cost_of(const struct draw *d, double calls)
+static double relative_cost(const struct draw *d, double calls)
 {
 	return fmin((calls + RUN_START_CALLS) / (double)(d->h->usual_calls + RUN_START_CALLS), cost_max);
 }
@@ -415,10 +423,10 @@ void draw_learn(struct draw *d, const struct recipe *t, const struct run_result 
 
 		if (generator_at(row) != t->lead)
 			continue;
-		excess = cost_of(d, t->lead->cost ? t->lead->cost(d->self[row], t, res) : calls) - 1;
+		excess = relative_cost(d, t->lead->cost ? t->lead->cost(d->self[row], t, res) : calls) - 1;
 		d->credit[row] -= excess;
-		earn(d, excess);
-		d->cost_since_find = fmin(d->cost_since_find + cost_of(d, calls), growth_cost);
+		credit_shares(d, excess);
+		d->cost_since_find = fmin(d->cost_since_find + relative_cost(d, calls), growth_cost);
 	}
 	for (unsigned row = 0; row < GENERATORS; row++)
 		note_cost(d, generator_at(row)->name, d->credit[row]);

@@ -239,7 +239,7 @@ static void result(void *ctx, struct trial *t)
 	triage_count_avoided(&h->triage, t);
 	/* Give a failure to triage and to the corpus. */
 	if (outcome_is_bad(&t->res) && triage_add(&h->triage, t, dir) && search_profile(h->search))
-		retries_keep(search_retries(h->search), t);
+		stored_failures_keep(search_stored_failures(h->search), t);
 	if (t->res.cls == CLASS_PASS && !search_profile(h->search))
 		memory_begin(&h->memory, &h->o->run, t);
 	if (t->res.matched_output)
@@ -288,7 +288,7 @@ static void set_aside(void *ctx, struct trial *t)
  * Returns whether the next hunt could miss this failure, so that the corpus must keep it. A failure of the first run
  * counts if it may depend on the seed, because the next hunt has another. Shards and suites keep their seeds.
  */
-static bool may_escape_next_hunt(const struct hunt *h, const struct trial *t)
+static bool next_hunt_may_miss(const struct hunt *h, const struct trial *t)
 {
 	return search_profile(h->search) || (h->memory.corpus.tried && may_depend_on_seed(h, &t->res) &&
 					     (h->flaky.len || h->other_seeds < OTHER_SEEDS));
@@ -300,9 +300,10 @@ static void release(void *ctx, struct trial *t)
 	struct search *search = turns_search_of(h->turns, t);
 
 	for (size_t i = 0; t->kept && !t->known && i < h->triage.finds.n; i++)
-		if (h->triage.finds.v[i]->index == t->index && may_escape_next_hunt(h, t))
-			retries_keep(search_retries(h->search), t); /* one symptom can have several causes */
-	retries_settle(search_retries(search), t);
+		if (h->triage.finds.v[i]->index == t->index && next_hunt_may_miss(h, t))
+			stored_failures_keep(search_stored_failures(h->search),
+					     t); /* one symptom can have several causes */
+	stored_failures_settle(search_stored_failures(search), t);
 	search_release(search, t->user);
 }
 

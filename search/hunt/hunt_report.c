@@ -33,7 +33,7 @@ void hunt_announce_preset(struct hunt *h)
  * Returns true the first time that a hunt with -for has lasted `at_ms`, unless it is quiet. The caller then warns of a
  * long run, without which the hunt would seem to hang.
  */
-static bool warns_once(const struct hunt *h, bool *has_warned, int64_t at_ms)
+static bool take_warning(const struct hunt *h, bool *has_warned, int64_t at_ms)
 {
 	if (*has_warned || h->o->watcher || h->o->run.quiet || !h->source.for_ms || h->en.tally.elapsed_ms < at_ms)
 		return false;
@@ -46,7 +46,7 @@ static bool warns_once(const struct hunt *h, bool *has_warned, int64_t at_ms)
  */
 static void warn_of_long_first_run(struct hunt *h)
 {
-	if (!warns_once(h, &h->warned_of_first_run, MAX(h->source.for_ms, (int64_t)LONG_FIRST_RUN_MS)))
+	if (!take_warning(h, &h->warned_of_first_run, MAX(h->source.for_ms, (int64_t)LONG_FIRST_RUN_MS)))
 		return;
 	reporter_message(&h->en.reporter,
 			 "the run without faults outlasts -for, and may go on until -timeout %" PRId64
@@ -58,7 +58,7 @@ static void warn_of_long_last_run(struct hunt *h)
 {
 	const int64_t since_ms = MAX(h->source.for_ms, h->explained_ms);
 
-	if (!warns_once(h, &h->warned_of_last_run, since_ms + MAX(2 * h->source.usual_ms, (int64_t)LONG_LAST_RUN_MS)))
+	if (!take_warning(h, &h->warned_of_last_run, since_ms + MAX(2 * h->source.usual_ms, (int64_t)LONG_LAST_RUN_MS)))
 		return;
 	reporter_message(&h->en.reporter,
 			 "a run outlasts -for, and may take %" PRId64
@@ -182,7 +182,7 @@ static void describe_search(struct hunt *h, struct reporter *r)
 static void conclude_memory(struct hunt *h, struct reporter *r)
 {
 	const struct corpus *c = &h->memory.corpus;
-	const size_t open = retries_open(search_retries(h->search));
+	const size_t open = stored_failures_open(search_stored_failures(h->search));
 	struct tally *tally = &h->en.tally;
 	struct buf *out = &r->hunt_scope;
 

@@ -11,6 +11,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	CONTINUE_PERCENT = 75, /* a profile continues the last one, if that ran out of budget */
+	ONE_WORD_PERCENT = 20, /* a run watches only one word */
+};
+
 enum {
 	WORDS_PER_RUN = 4, /* the number of a thread's hardware watchpoints */
 	PASS_BITS = 7,     /* a switch fires at one of the first 2^6 accesses to its word */
@@ -115,7 +121,7 @@ static void choose_profile(struct jit_search *js, struct recipe *t)
 	struct store_profile_options *options = t->state = xnew(struct store_profile_options);
 	struct aim *last = &js->aim;
 
-	if (last->profile.exhausted_ns > last->options.from_ns && percent_chance(&js->h->rng, 75)) {
+	if (last->profile.exhausted_ns > last->options.from_ns && percent_chance(&js->h->rng, CONTINUE_PERCENT)) {
 		*options = last->options;
 		options->from_ns = last->profile.exhausted_ns;
 		recipe_repeat(t, last->seed, 0);
@@ -184,7 +190,7 @@ static void add_switch(json_t *list, const struct shared_word *w, int thread, in
 static void choose_switches(struct jit_search *js, struct recipe *t)
 {
 	struct rng *rng = &js->h->rng;
-	const unsigned n = percent_chance(rng, 20) ? 1 : WORDS_PER_RUN;
+	const unsigned n = percent_chance(rng, ONE_WORD_PERCENT) ? 1 : WORDS_PER_RUN;
 	json_t *list = json_array();
 	int64_t first_ns = INT64_MAX;
 

@@ -8,6 +8,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	OWN_DISK_PERCENT = 50, /* a run gets the command's own file system */
+};
+
 struct cost_search {
 	struct hunt_context *h;
 	uint64_t varied_runs;
@@ -43,7 +48,7 @@ static bool add(void *self, struct recipe *t)
 			&(struct variation){.rng = &h->rng, .length_ns = h->virtual_ns, .calls = h->calls}, &c);
 	json_object_set_new(t->options, "costs",
 			    json_pack("[I,I]", (json_int_t)c.cfg.call_cost_ns, (json_int_t)c.cfg.disk_cost_ns));
-	if (percent_chance(&h->rng, 50))
+	if (percent_chance(&h->rng, OWN_DISK_PERCENT))
 		t->disk = h->options->cfg.disk;
 	return true;
 }

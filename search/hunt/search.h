@@ -5,7 +5,7 @@
 #include "search/hunt/avoidance.h"
 #include "search/hunt/corpus.h"
 #include "search/hunt/hunt.h"
-#include "search/hunt/memory/retries.h"
+#include "search/hunt/memory/stored_failures.h"
 
 struct search;
 
@@ -36,7 +36,7 @@ void search_use_job(struct search *s, unsigned job);
 size_t search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied);
 /* Gives the lead the full result of a run that search_learn() saw stopped for its cost. Other results are ignored. */
 void search_learn_end(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied);
-struct retries *search_retries(struct search *s);
+struct stored_failures *search_stored_failures(struct search *s);
 /* Loads the records that other hunts have added to the corpus in the meantime, except for their failures. */
 void search_refresh(struct search *s);
 void search_release(struct search *s, struct recipe *t);

@@ -17,12 +17,18 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	LONG_PERCENT = 50,    /* a later try is long, and not just past its timeout */
+	AT_WAIT_PERCENT = 30, /* a stall in a run with a recovery is at a timed wait instead */
+};
+
 enum {
 	TRIES = 12,         /* the stalls for each timeout, after which the work is stale */
 	SHORT_PERCENT = 60, /* the share of short stalls in a test that is known to fail with a long one */
 	REACH_AT_LEAST_NS = 500000000,
 	BACK_MAX = 64,       /* a stall begins up to this many syscalls before a wait */
-	LONGEST_FACTOR = 10, /* timeouts of up to so many times reach_ns() are tried */
+	LONGEST_FACTOR = 10, /* timeouts of up to so many times unaimed_stall_ns() are tried */
 };
 
 /*
@@ -57,12 +63,12 @@ static bool skips_long(const struct hunt_context *h)
  * Returns how long a stall may be if no timeout suggests its length. Unless long stalls are skipped, that is at least
  * REACH_AT_LEAST_NS, so that a low -max-stall does not hide the finds that are only listed.
  */
-static int64_t reach_ns(const struct hunt_context *h)
+static int64_t unaimed_stall_ns(const struct hunt_context *h)
 {
 	return skips_long(h) ? h->max_stall_ns : MAX(h->max_stall_ns, (int64_t)REACH_AT_LEAST_NS);
 }
 
-static int64_t short_ns(const struct hunt_context *h)
+static int64_t short_stall_ns(const struct hunt_context *h)
 {
 	return MIN(h->max_stall_ns, (int64_t)LIKELY_DELAY_NS);
 }
@@ -82,12 +88,13 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	if (!h->max_stall_ns)
 		return ss;
 	if (h->likely && h->likely->begins_short)
-		stall_places_add_timeouts(&ss->places, &seen->run, 0, short_ns(h));
+		stall_places_add_timeouts(&ss->places, &seen->run, 0, short_stall_ns(h));
 	ss->short_left = ss->nshort = ss->places.ntimeouts;
-	stall_places_add_timeouts(&ss->places, &seen->run, ss->short_left ? short_ns(h) : 0, h->max_stall_ns);
+	stall_places_add_timeouts(&ss->places, &seen->run, ss->short_left ? short_stall_ns(h) : 0, h->max_stall_ns);
 	ss->nwithin = ss->places.ntimeouts;
 	if (!skips_long(h))
-		stall_places_add_timeouts(&ss->places, &seen->run, h->max_stall_ns, LONGEST_FACTOR * reach_ns(h));
+		stall_places_add_timeouts(&ss->places, &seen->run, h->max_stall_ns,
+					  LONGEST_FACTOR * unaimed_stall_ns(h));
 	return ss;
 }
 
@@ -135,18 +142,18 @@ static unsigned work(void *self, const struct recipe *t)
 static int64_t choose_length(struct stall_search *ss, const struct stall_timeout *timeout, bool first_try)
 {
 	const int64_t past_ns = stall_round_up(timeout->ns + timeout->ns / 10);
-	const int64_t long_ns = ss->chosen <= ss->places.ntimeouts ? ss->h->max_stall_ns : reach_ns(ss->h);
+	const int64_t long_ns = ss->chosen <= ss->places.ntimeouts ? ss->h->max_stall_ns : unaimed_stall_ns(ss->h);
 	const int64_t most_ns = ss->h->has_targets ? ss->h->max_stall_ns : INT64_MAX;
 
 	/*
 	 * A test with a known margin mostly gets short stalls. It keeps some long ones, which can still show a crash.
 	 */
 	if (ss->short_left || (ss->h->likely && ss->h->likely->knows_margin && percent_chance(&ss->rng, SHORT_PERCENT)))
-		return short_ns(ss->h);
+		return short_stall_ns(ss->h);
 	if (ss->h->focus) /* in a retest, a stall beyond -max-stall would count as a failure */
-		return first_try || percent_chance(&ss->rng, 50) ? ss->h->max_stall_ns
-								 : MIN(past_ns, ss->h->max_stall_ns);
-	if (first_try || percent_chance(&ss->rng, 50))
+		return first_try || percent_chance(&ss->rng, LONG_PERCENT) ? ss->h->max_stall_ns
+									   : MIN(past_ns, ss->h->max_stall_ns);
+	if (first_try || percent_chance(&ss->rng, LONG_PERCENT))
 		return MIN(MAX(past_ns, long_ns), most_ns);
 	return MIN(past_ns, most_ns);
 }
@@ -196,7 +203,7 @@ static void add_switch(struct stall_search *ss, struct recipe *t, json_t *stall)
 
 static void stall_threads(struct stall_search *ss, const struct stall_timeout *timeout, uint64_t turn, struct recipe *t)
 {
-	const bool has_more_reach = reach_ns(ss->h) > ss->h->max_stall_ns;
+	const bool has_more_reach = unaimed_stall_ns(ss->h) > ss->h->max_stall_ns;
 	const bool first_try = !turn || turn == PROCESS_TURN || (turn == REACH_TURN && has_more_reach);
 	const struct stall_slice slice = !first_try && turn % TURNS == REACH_TURN
 						 ? slice_before(ss, timeout, turn)
@@ -246,7 +253,7 @@ static void join(struct stall_search *ss, struct recipe *t)
 		(int64_t)MIN(ss->h->profile.seen.run.startup.calls, (uint64_t)SWITCH_PASS_MAX / 2);
 	struct stall_slice slice = {t->recovery_ns, rng_range(&ss->rng, 1, 2 * startup_calls + 1)};
 
-	if (ss->places.ntimeouts && (!t->recovery_ns || percent_chance(&ss->rng, 30)))
+	if (ss->places.ntimeouts && (!t->recovery_ns || percent_chance(&ss->rng, AT_WAIT_PERCENT)))
 		slice = stall_place_near(&ss->places, &ss->rng,
 					 &ss->places.timeouts[rng_below(&ss->rng, ss->places.ntimeouts)], false);
 	slice.from_ns = MAX(slice.from_ns, t->from_ns);

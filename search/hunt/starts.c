@@ -89,7 +89,7 @@ void starts_use_job(struct starts *st, unsigned job)
 }
 
 /* Returns the index of the entry for the current job and the run's shape, and adds one if there is none. */
-static size_t start_of(struct starts *st, const struct run_config *cfg)
+static size_t find_or_add_start(struct starts *st, const struct run_config *cfg)
 {
 	const struct shape shape = {cfg->sched, cfg->preempt, cfg->disk, cfg->cpus, cfg->runtime_hooks};
 
@@ -112,7 +112,7 @@ static void begin_at(json_t *options, int64_t time_ns)
 }
 
 /* Keeps the hunt's switches and profiles out of start-up. The user's own stay as they are. */
-static void spare_startup(const struct starts *st, struct recipe *t, int64_t end_ns, struct run_config *cfg)
+static void keep_out_of_startup(const struct starts *st, struct recipe *t, int64_t end_ns, struct run_config *cfg)
 {
 	cfg->switches = recipe_hold(t, json_deep_copy(cfg->switches));
 	for (size_t i = json_array_size(st->options->cfg.switches); i < json_array_size(cfg->switches); i++)
@@ -168,7 +168,7 @@ static void add_reseed(struct recipe *t, int64_t end_ns, struct run_config *cfg)
  * Makes the run repeat the start-up `shared`, and switch to its own seed afterwards. Returns false if `shared` is NULL
  * or invalid, as one from a corpus may be.
  */
-static bool share(struct starts *st, struct recipe *t, json_t *shared, struct run_config *cfg)
+static bool share_startup(struct starts *st, struct recipe *t, json_t *shared, struct run_config *cfg)
 {
 	const char *text = json_string_value(json_object_get(shared, "seed"));
 	const int64_t end_ns = json_integer_value(json_object_get(shared, "end_ns"));
@@ -184,7 +184,7 @@ static bool share(struct starts *st, struct recipe *t, json_t *shared, struct ru
 	cfg->seed = seed;
 	if (cfg->throttle_from_ns != st->options->cfg.throttle_from_ns)
 		cfg->throttle_from_ns = MAX(cfg->throttle_from_ns, end_ns);
-	spare_startup(st, t, end_ns, cfg);
+	keep_out_of_startup(st, t, end_ns, cfg);
 	snapshot_after_startup(st, t, end_ns);
 	t->start.shared_calls = st->first.calls;
 	st->shared_runs++;
@@ -211,14 +211,14 @@ static bool tests_startup(const struct starts *st, const struct recipe *t, const
 }
 
 /* Makes the run's start-up the one that later runs of the entry `index` share. The run keeps its own seed. */
-static void found(const struct starts *st, struct recipe *t, size_t index, struct run_config *cfg)
+static void offer_startup(const struct starts *st, struct recipe *t, size_t index, struct run_config *cfg)
 {
 	/* The time of setup-complete is too uncertain to keep switches before it out, so such a run is not shared. */
 	if (st->first.said && json_array_size(cfg->switches) > json_array_size(st->options->cfg.switches))
 		return;
 	t->start.founds = index + 1;
 	if (!st->first.said)
-		spare_startup(st, t, earliest_end_ns(st), cfg);
+		keep_out_of_startup(st, t, earliest_end_ns(st), cfg);
 	snapshot_after_startup(st, t, earliest_end_ns(st));
 }
 
@@ -240,7 +240,7 @@ void starts_choose(struct starts *st, struct recipe *t)
  * Takes the price of a start-up from the account. A run may need a start-up that the hunt cannot afford, but such debts
  * do not add up.
  */
-static void pay(struct starts *st, const struct recipe *t)
+static void pay_for_startup(struct starts *st, const struct recipe *t)
 {
 	st->credit = MAX(st->credit, (int64_t)0) - st->price;
 	st->paid += t->start.is_own;
@@ -255,25 +255,25 @@ static void pay(struct starts *st, const struct recipe *t)
  */
 static void place_new_trial(struct starts *st, struct recipe *t, struct run_config *cfg)
 {
-	size_t index = start_of(st, cfg);
+	size_t index = find_or_add_start(st, cfg);
 	json_t *shared;
 
 	if (!t->start.is_own && !st->start[index].shared && st->startup_cost > CHEAP_COST &&
 	    (st->h->has_targets || st->shares_loading)) {
 		t->cpus = cfg->cpus = st->options->cfg.cpus;
-		index = start_of(st, cfg);
+		index = find_or_add_start(st, cfg);
 	}
 	shared = st->start[index].shared;
 	if (!t->start.is_own && shared && !tests_startup(st, t, cfg)) {
 		move_faults(st, t, json_integer_value(json_object_get(shared, "end_ns")) - st->first.time_ns);
-		share(st, t, shared, cfg);
+		share_startup(st, t, shared, cfg);
 		return;
 	}
-	pay(st, t);
+	pay_for_startup(st, t);
 	if (tests_startup(st, t, cfg) || json_object_get(t->options, "costs") || hunt_exposes_startup(st->h, t))
 		return;
 	if (!shared || (st->paid % 3 && !st->shares_loading))
-		found(st, t, index, cfg);
+		offer_startup(st, t, index, cfg);
 }
 
 /* ---- a trial that repeats the beginning of another ---- */
@@ -310,13 +310,13 @@ static void place_repeating_trial(struct starts *st, struct recipe *t, const cha
 {
 	json_t *shared = json_object_get(t->options, "start");
 
-	if (!share(st, t, shared ? shared : json_object_get(st->by_seed, seed), cfg) &&
+	if (!share_startup(st, t, shared ? shared : json_object_get(st->by_seed, seed), cfg) &&
 	    (st->pays || st->startup_cost >= SNAPSHOT_GAIN)) {
 		snapshot_after_startup(st, t, t->seed == st->h->profile.seed ? st->first.time_ns : earliest_end_ns(st));
 		if (t->seed == st->h->profile.seed && !tests_startup(st, t, cfg))
 			t->start.shared_calls = st->first.calls;
 		if (t->start.shared_calls && st->h->spares_startup)
-			spare_startup(st, t, st->first.time_ns, cfg);
+			keep_out_of_startup(st, t, st->first.time_ns, cfg);
 	}
 	snapshot_later_states(st, t);
 }
@@ -361,9 +361,9 @@ void starts_configure(struct starts *st, struct recipe *t, struct run_config *cf
 	}
 	snprintf(seed, sizeof seed, "%" PRIu64, t->seed);
 	if (t->start.only_loads)
-		pay(st, t);
+		pay_for_startup(st, t);
 	if (!st->h->has_profile || t->start.only_loads)
-		t->start.founds = start_of(st, cfg) + 1;
+		t->start.founds = find_or_add_start(st, cfg) + 1;
 	else if (t->repeats)
 		place_repeating_trial(st, t, seed, cfg);
 	else if (st->pays)

@@ -14,6 +14,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	SAME_SEED_PERCENT = 50,     /* an aimed run repeats the seed under which its site was seen */
+	GO_OTHER_CPUS_PERCENT = 90, /* a Go program without targets gets another number of CPUs */
+	OTHER_CPUS_PERCENT = 10,    /* any other program does */
+	LATE_PROFILE_PERCENT = 80,  /* a profile begins later, if the first one ran out of budget */
+	TIMED_SWITCH_PERCENT = 70,  /* a switch beside faults waits for a random time */
+	IN_RECOVERY_PERCENT = 60,   /* it waits for a node's restart instead, if the run has one */
+};
+
 enum {
 	PROFILE_COST = 1000,   /* the cost of reading and patching the files for a profile, in guest stops */
 	SWITCHES_WEIGHT = 100, /* the weight of a run with aimed switches, against preempt_weight() */
@@ -81,7 +91,7 @@ static void add_switches(struct thread_search *ts, struct recipe *t)
 	struct pick p = pick_for(ts, t);
 
 	pick_switches(&p);
-	if (p.aimed_at && percent_chance(p.rng, 50)) {
+	if (p.aimed_at && percent_chance(p.rng, SAME_SEED_PERCENT)) {
 		recipe_repeat(t, p.aimed_at->seed, 0);
 		t->cpus = p.aimed_at->cpus;
 	}
@@ -117,7 +127,9 @@ static void vary_cpus(struct thread_search *ts, struct recipe *t)
 {
 	struct candidate c = {.cfg.cpus = t->cpus};
 
-	if (may_vary_cpus(ts) && percent_chance(&ts->h->rng, ts->known.goroutines && !ts->h->has_targets ? 90 : 10))
+	if (may_vary_cpus(ts) &&
+	    percent_chance(&ts->h->rng,
+			   ts->known.goroutines && !ts->h->has_targets ? GO_OTHER_CPUS_PERCENT : OTHER_CPUS_PERCENT))
 		dimensions_vary(DIMENSION_CPUS, &(struct variation){.rng = &ts->h->rng}, &c);
 	t->cpus = c.cfg.cpus;
 }
@@ -158,7 +170,7 @@ static void add_profile(struct thread_search *ts, struct recipe *t)
 	if (ARCH_X86_CODE && ts->known.profiles % 4 == (ts->known.shared_mappings ? 1 : 3))
 		json_object_set_new(options, "deep", json_true());
 	/* A large program uses up the budget while it starts, so most of its later profiles begin at a random time. */
-	if (ts->exhausted_ns && percent_chance(&ts->h->rng, 80))
+	if (ts->exhausted_ns && percent_chance(&ts->h->rng, LATE_PROFILE_PERCENT))
 		json_object_set_new(options, "from_ns",
 				    json_integer(rng_range(&ts->h->rng, ts->exhausted_ns / 2,
 							   MAX(ts->h->virtual_ns, ts->exhausted_ns))));
@@ -188,10 +200,11 @@ static void add_few_switches(struct thread_search *ts, struct recipe *t)
 	struct pick p = pick_for(ts, t);
 
 	for (int64_t n = rng_range(p.rng, 1, 2); n > 0; n--) {
-		const int64_t any_ns = percent_chance(p.rng, 70)
+		const int64_t any_ns = percent_chance(p.rng, TIMED_SWITCH_PERCENT)
 					       ? rng_range(p.rng, t->from_ns, MAX(ts->h->virtual_ns, t->from_ns))
 					       : 0;
-		const int64_t from_ns = t->recovery_ns && percent_chance(p.rng, 60) ? t->recovery_ns : any_ns;
+		const int64_t from_ns =
+			t->recovery_ns && percent_chance(p.rng, IN_RECOVERY_PERCENT) ? t->recovery_ns : any_ns;
 
 		pick_one_switch(&p, MAX(from_ns, t->from_ns));
 	}

@@ -17,7 +17,7 @@ enum { QUICK_RUN_MS = 100 };
 static const double margin = 2;
 
 /* Rounds up to two significant digits. */
-static double rough(double n)
+static double round_up_roughly(double n)
 {
 	const double unit = n < 100 ? 1 : pow(10, floor(log10(n)) - 1);
 
@@ -28,7 +28,7 @@ static void add_time(struct buf *out, double ms)
 {
 	char text[40];
 
-	duration_print((int64_t)fmin(rough(ms) * NS_PER_MS, (double)(DURATION_MAX)), text, sizeof text);
+	duration_print((int64_t)fmin(round_up_roughly(ms) * NS_PER_MS, (double)(DURATION_MAX)), text, sizeof text);
 	buf_adds(out, text);
 }
 
@@ -74,7 +74,7 @@ void pace_begin(struct pace *p, const struct run_options *o, const struct run_re
 	if (shares_startup && (o->cfg.verbose || o->fault_counts))
 		buf_addf(out, ", and later runs skip its start-up (%.0f%% of its syscalls)", floor(shared * 100));
 	if (o->for_s && (!o->max_runs || runs < (double)o->max_runs)) {
-		buf_addf(out, "; -for %" PRId64 "s allows about %.0f such run%s", o->for_s, rough(runs),
+		buf_addf(out, "; -for %" PRId64 "s allows about %.0f such run%s", o->for_s, round_up_roughly(runs),
 			 runs == 1 ? "" : "s");
 	} else {
 		buf_addf(out, "; -runs %" PRIu64 " needs about ", o->max_runs);
@@ -149,7 +149,7 @@ void pace_describe_startups(const struct pace *p, const struct run_options *o, b
 }
 
 /* Begins a "slow:" line and returns true if the expense took over a third of the time, and the runs are not quick. */
-static bool add_share(const struct pace *p, const struct expense *x, struct buf *out)
+static bool begin_expense_line(const struct pace *p, const struct expense *x, struct buf *out)
 {
 	if (3 * x->ns <= p->observed_ns || p->first_ms + p->ms < (int64_t)(p->runs + 1) * QUICK_RUN_MS)
 		return false;
@@ -161,17 +161,17 @@ void pace_describe_expenses(const struct pace *p, struct buf *out)
 {
 	const struct expense *python = &p->caches[CACHE_PYTHON];
 
-	if (add_share(p, python, out)) {
+	if (begin_expense_line(p, python, out)) {
 		buf_adds(out, "compiling Python files, because runs keep no .pyc files; "
 			      "run python3 -m compileall natively on the test's packages, such as ");
 		printable_add(out, python->name, strlen(python->name));
 		buf_addc(out, '\n');
 	}
-	if (add_share(p, &p->caches[CACHE_JEST], out))
+	if (begin_expense_line(p, &p->caches[CACHE_JEST], out))
 		buf_adds(out, "filling Jest's cache, which runs do not keep; "
 			      "give Jest a cacheDirectory in the project, and run it once natively\n");
 	for (const struct expense *x = p->programs; x < p->programs + PACE_PROGRAMS; x++) {
-		if (!add_share(p, x, out))
+		if (!begin_expense_line(p, x, out))
 			continue;
 		printable_add(out, x->name, strlen(x->name));
 		buf_addf(out, ", which starts up to %" PRIu64 " times in a run; ", x->count);

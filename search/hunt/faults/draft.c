@@ -7,6 +7,18 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	THROTTLED_PERCENT = 75,        /* a run of an expensive system is throttled */
+	PRECISE_AT_EVENT_PERCENT = 65, /* a restart, or a kind with `moment`, fires at an event and not at a time */
+	AT_EVENT_PERCENT = 35,         /* the same for any other kind */
+	AT_CHANGE_PERCENT = 40,        /* a timed fault waits for one of its node's next changes */
+	AFTER_SEND_PERCENT = 75,       /* a fault at a send comes after the syscall */
+	AFTER_SYSCALL_PERCENT = 50,    /* a fault at another syscall comes after it */
+	SAME_NODE_PERCENT = 80,        /* a fault hits the node whose event triggers it */
+	QUICK_RESTART_PERCENT = 35,    /* a restart has only a brief downtime */
+};
+
 enum { FEW_RESTARTS = 12, AT_CLIENTS_PERCENT = 20 };
 
 static const double empty_penalty = 2; /* a run that tested nothing costs this many times its syscalls extra */
@@ -47,7 +59,7 @@ bool draft_with(struct hunt_context *h, struct recipe *t, void (*fill)(struct dr
 	 * for the bugs that need one.
 	 */
 	if (d.leads && h->has_targets && !t->shared_ns && (h->is_expensive || h->waste.costly_runs) &&
-	    percent_chance(d.rng, 75))
+	    percent_chance(d.rng, THROTTLED_PERCENT))
 		json_object_set_new(t->options, "throttle_from_ns", json_integer(t->first_fault_ns));
 	return t->plan.n > before || (d.leads && t->shared_ns);
 }
@@ -172,11 +184,12 @@ struct trigger draft_random_time(const struct draft *d, int64_t from, int64_t to
 static struct trigger choose_trigger(const struct draft *d, unsigned kind)
 {
 	const bool precise = restarts_node(kind) || fault_kind_has(&fault_kinds[kind], "moment");
-	const struct event_class *cls =
-		percent_chance(d->rng, precise ? 65 : 35) ? draft_choose_class(d, kind, false) : NULL;
+	const struct event_class *cls = percent_chance(d->rng, precise ? PRECISE_AT_EVENT_PERCENT : AT_EVENT_PERCENT)
+						? draft_choose_class(d, kind, false)
+						: NULL;
 	struct trigger t = cls ? trigger_of_event(cls, draft_choose_sample(d, cls)) : draft_random_time(d, 0, 100);
 
-	t.waits = !cls && percent_chance(d->rng, 40);
+	t.waits = !cls && percent_chance(d->rng, AT_CHANGE_PERCENT);
 	return t;
 }
 
@@ -210,10 +223,11 @@ struct chosen_fault draft_choose_fault(const struct draft *d, unsigned kind, con
 	const bool acts_on_calls = fault_kinds[kind].flags & KIND_CALL;
 	struct chosen_fault f = {.kind = kind, .when = given ? *given : choose_trigger(d, kind)};
 
-	f.when.after = percent_chance(d->rng, f.when.event == EVENT_SEND ? 75 : 50);
+	f.when.after = percent_chance(d->rng, f.when.event == EVENT_SEND ? AFTER_SEND_PERCENT : AFTER_SYSCALL_PERCENT);
 	fit_trigger(&f.when, kind, &d->options->kind[kind]);
 	f.node = random_member(d->rng, targets);
-	if (f.when.node >= 0 && (targets >> f.when.node & 1) && (acts_on_calls || percent_chance(d->rng, 80)))
+	if (f.when.node >= 0 && (targets >> f.when.node & 1) &&
+	    (acts_on_calls || percent_chance(d->rng, SAME_NODE_PERCENT)))
 		f.node = (unsigned)f.when.node;
 	else if (acts_on_calls)
 		f.when.call[0] = 0;
@@ -222,7 +236,7 @@ struct chosen_fault draft_choose_fault(const struct draft *d, unsigned kind, con
 	if (!given && fault_kind_fails_disk(&fault_kinds[kind]))
 		f.when = draft_aim_disk_error(d, kind, f.node);
 	/* After a quick restart, the workload reads the node's state before other nodes or later writes replace it. */
-	f.duration_ns = restarts_node(kind) && percent_chance(d->rng, 35)
+	f.duration_ns = restarts_node(kind) && percent_chance(d->rng, QUICK_RESTART_PERCENT)
 				? draft_brief_ns(d)
 				: profile_duration(d->profile, d->rng, d->each_ns);
 	return f;
@@ -264,6 +278,6 @@ int64_t draft_length(const struct draft *d, unsigned kind, int64_t usual_ns)
 	struct fault_spec spec = fault_spec_of(fault_kinds[kind].name);
 
 	fault_spec_put(&spec, fault_kind_duration(spec.kind), usual_ns);
-	fault_entry_obey(&spec, d->options, d->rng);
+	fault_entry_apply_options(&spec, d->options, d->rng);
 	return MIN(fault_spec_duration(&spec), 3600 * NS_PER_S);
 }

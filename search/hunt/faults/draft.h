@@ -110,7 +110,7 @@ bool has_own_length(const struct fault_config *options, unsigned kind);
 int64_t draft_moving_length(const struct draft *d, unsigned kind);
 /* restarts.c: returns whether the plan has a power-at-sync with the partitions of a handover. */
 bool has_handover(const struct plan *plan);
-/* disk_errors.c: chooses the trigger for a kind that fails the node's disk. */
+/* named.c: chooses the trigger for a kind that fails the node's disk. */
 struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsigned node);
 
 #endif

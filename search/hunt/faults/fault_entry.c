@@ -8,6 +8,20 @@
 
 #include <string.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	NEGATIVE_PERCENT = 50,      /* a setting that may be negative is so */
+	OUTGOING_PERCENT = 50,      /* a one-way fault hits what the node sends */
+	BOTH_WAYS_PERCENT = 50,     /* a fault of links hits both directions */
+	ALL_PEERS_PERCENT = 50,     /* a one-way fault hits the links to all peers, and not to one */
+	WITH_OTHERS_PERCENT = 50,   /* a power loss takes further nodes down */
+	MAJORITY_PERCENT = 50,      /* those make a majority, and not all nodes */
+	STALL_SYNCS_PERCENT = 85,   /* a stall of the disk hits syncs, and not writes */
+	PARTIAL_ERROR_PERCENT = 40, /* a timed disk error keeps its random `p` or `free` */
+	SHORT_WRITE_PERCENT = 60,   /* otherwise, a full disk has a few free bytes */
+	AT_ONCE_PERCENT = 50,       /* connections end at once, and not after further bytes */
+};
+
 unsigned random_member(struct rng *r, uint64_t set)
 {
 	ENSURE(set);
@@ -45,7 +59,7 @@ static void set_from_table(struct fault_spec *entry, const struct fault_kind *k,
 			continue;
 		n = param->type == FV_WORD ? rng_range(r, 0, param->to) : draw_magnitude(r, param->from, param->to);
 		n = MAX(rounded(n), param->from);
-		fault_spec_put(entry, param->name, param->min < 0 && percent_chance(r, 50) ? -n : n);
+		fault_spec_put(entry, param->name, param->min < 0 && percent_chance(r, NEGATIVE_PERCENT) ? -n : n);
 	}
 }
 
@@ -62,7 +76,7 @@ static void set_moment(struct fault_spec *entry)
 		fault_spec_put_text(entry, "moment", strrchr(words, '|') + 1);
 }
 
-void fault_entry_obey(struct fault_spec *entry, const struct fault_config *options, struct rng *r)
+void fault_entry_apply_options(struct fault_spec *entry, const struct fault_config *options, struct rng *r)
 {
 	const struct fault_kind *k = entry->kind;
 	const struct fault_setting *set = &options->kind[k - fault_kinds];
@@ -160,15 +174,15 @@ static void set_partition(struct fault_spec *entry, const struct profile *p, con
 static void set_links(struct fault_spec *entry, const struct profile *p, const struct chosen_fault *f, struct rng *r)
 {
 	const uint64_t peers = peers_of(p, f), node = 1ull << f->node;
-	const bool outgoing = percent_chance(r, 50);
+	const bool outgoing = percent_chance(r, OUTGOING_PERCENT);
 
-	if (!peers || (!(entry->kind->flags & KIND_ONE_WAY) && percent_chance(r, 50))) {
+	if (!peers || (!(entry->kind->flags & KIND_ONE_WAY) && percent_chance(r, BOTH_WAYS_PERCENT))) {
 		fault_entry_nodes(entry, "nodes", p, node | (peers & (p->clients | p->other_clients)), 0);
 		return;
 	}
 	fault_entry_nodes(entry, outgoing ? "from" : "to", p, node, 0);
 	fault_entry_nodes(entry, outgoing ? "to" : "from", p,
-			  percent_chance(r, 50) ? peers : random_subset(r, peers, 1), 0);
+			  percent_chance(r, ALL_PEERS_PERCENT) ? peers : random_subset(r, peers, 1), 0);
 }
 
 static void set_plain_targets(struct fault_spec *entry, const struct profile *p, const struct chosen_fault *f)
@@ -201,9 +215,9 @@ static void set_targets(struct fault_spec *entry, const struct profile *p, const
 	else if (fault_kind_has(k, "from"))
 		set_links(entry, p, f, r);
 	/* Replicas hide the loss of one disk, so half of the power losses take a majority or all nodes. */
-	if (fault_kind_has(k, "with") && (f->with_others || percent_chance(r, 50)))
-		fault_entry_nodes(entry, "with", p, random_subset(r, others, percent_chance(r, 50) ? (n + 1) / 2 : n),
-				  0);
+	if (fault_kind_has(k, "with") && (f->with_others || percent_chance(r, WITH_OTHERS_PERCENT)))
+		fault_entry_nodes(entry, "with", p,
+				  random_subset(r, others, percent_chance(r, MAJORITY_PERCENT) ? (n + 1) / 2 : n), 0);
 }
 
 /* ---- triggers ---- */
@@ -261,8 +275,9 @@ static void set_stall(struct fault_spec *entry, const struct profile *p, const s
 		fault_spec_drop(entry, "for");
 	else
 		fault_spec_put_text(entry, "call",
-				    p->seen.node[f->node].syncs && percent_chance(r, 85) ? "fsync+fdatasync+msync"
-											 : "write+pwrite64+writev");
+				    p->seen.node[f->node].syncs && percent_chance(r, STALL_SYNCS_PERCENT)
+					    ? "fsync+fdatasync+msync"
+					    : "write+pwrite64+writev");
 }
 
 /*
@@ -284,10 +299,10 @@ static void set_disk_error(struct fault_spec *entry, const struct profile *p, co
 		fault_spec_drop(entry, "for");
 	else if (!*f->when.other) /* a shorter period would mostly have no syscall on a file */
 		fault_spec_put(entry, "for", rounded(MAX(f->duration_ns, length_ns / 10)));
-	if (!is_aimed && percent_chance(r, 40))
+	if (!is_aimed && percent_chance(r, PARTIAL_ERROR_PERCENT))
 		return;
 	fault_spec_drop(entry, "p|free");
-	if (fault_kind_has(entry->kind, "free") && writes && percent_chance(r, 60))
+	if (fault_kind_has(entry->kind, "free") && writes && percent_chance(r, SHORT_WRITE_PERCENT))
 		fault_spec_put(entry, "free", draw_magnitude(r, 1, SHORT_WRITE_MAX));
 }
 
@@ -310,12 +325,12 @@ struct fault_spec fault_entry(const struct profile *p, const struct fault_config
 		set_stall(entry, p, f, r);
 	if (fault_kind_fails_disk(k))
 		set_disk_error(entry, p, options, f, r);
-	if (fault_kind_has(k, "count") && percent_chance(r, 50))
+	if (fault_kind_has(k, "count") && percent_chance(r, AT_ONCE_PERCENT))
 		fault_spec_drop(entry, "bytes"); /* the connections end at once */
 	if (!(k->flags & KIND_AT_START))
 		set_trigger(entry, p, f);
 	if (f->mild || options->preset == LEVEL_MILD || (k->flags & KIND_GRACEFUL))
 		fault_make_mild(entry, p->scenario, r);
-	fault_entry_obey(entry, options, r);
+	fault_entry_apply_options(entry, options, r);
 	return spec;
 }

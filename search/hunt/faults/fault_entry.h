@@ -36,7 +36,7 @@ struct chosen_fault {
 struct fault_spec fault_entry(const struct profile *p, const struct fault_config *options, const struct chosen_fault *f,
 			      struct rng *r);
 /* Overrides the settings for which -faults gives a value or a range. */
-void fault_entry_obey(struct fault_spec *entry, const struct fault_config *options, struct rng *r);
+void fault_entry_apply_options(struct fault_spec *entry, const struct fault_config *options, struct rng *r);
 /*
  * Sets the setting `key` to a list of nodes, or to two groups if `second` is not empty. Without nodes it does nothing.
  */

@@ -11,6 +11,19 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	LEAD_LONG_PERCENT = 50,     /* the load is longer, if this generator leads */
+	JOINED_LONG_PERCENT = 25,   /* the same if it joins */
+	LEAD_FAST_PERCENT = 50,     /* the load is faster, if this generator leads */
+	JOINED_FAST_PERCENT = 8,    /* the same if it joins */
+	OTHER_MIX_PERCENT = 40,     /* the load has another mix of reads and writes */
+	MOSTLY_WRITES_PERCENT = 70, /* that mix has mostly writes, and not mostly reads */
+};
+
+/* The probability that draft_grow_load() lengthens the load, for the smallest and the largest runs. */
+static const double small_growth_chance = 0.1, large_growth_chance = 0.5;
+
 enum { LONGER_FACTOR = 4, FAST_TIMES = 10, LONG_FAST_TIMES = 3 };
 
 struct loads {
@@ -35,7 +48,7 @@ static bool changes_load(const struct plan *plan, const char *setting)
 }
 
 /* Returns whether the hunt may add this kind of change to the load of `simrun workload`. */
-static bool is_free(const struct hunt_context *h, const char *kind)
+static bool may_change_load(const struct hunt_context *h, const char *kind)
 {
 	return h->has_generated_load && !entry_of_kind(&h->options->faults.plan, kind) &&
 	       !h->options->faults.kind[kind_named(kind)].off &&
@@ -47,7 +60,7 @@ bool draft_lengthen_load(struct draft *d, int64_t by_ns, int64_t slower)
 	const struct observed_summary *run = &hunt_workload(d->h)->seen.run;
 	struct fault_spec spec = fault_spec_of("longer-load");
 
-	if (!is_free(d->h, "longer-load"))
+	if (!may_change_load(d->h, "longer-load"))
 		return false;
 	by_ns = by_ns ?: (LONGER_FACTOR - 1) * MAX(run->last_ns - run->first_ns, NS_PER_MS);
 	fault_spec_put(&spec, "by", MIN(by_ns, 3600 * NS_PER_S));
@@ -59,7 +72,8 @@ bool draft_lengthen_load(struct draft *d, int64_t by_ns, int64_t slower)
 
 bool draft_grow_load(struct draft *d)
 {
-	return d->leads && !d->few_restarts && random_chance(d->rng, recipe_by_size(d->trial, 0.1, 0.5)) &&
+	return d->leads && !d->few_restarts &&
+	       random_chance(d->rng, recipe_by_size(d->trial, small_growth_chance, large_growth_chance)) &&
 	       draft_lengthen_load(d, 0, 0);
 }
 
@@ -70,11 +84,11 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	struct loads *l = xnew(struct loads);
 
 	l->h = h;
-	l->may_lengthen = is_free(h, "longer-load");
-	l->may_hasten =
-		is_free(h, "other-load") && first->workload.has_free_rate && (!find || changes_load(find, "times"));
-	l->may_mix =
-		is_free(h, "other-load") && first->workload.has_free_mix && (!find || changes_load(find, "writes"));
+	l->may_lengthen = may_change_load(h, "longer-load");
+	l->may_hasten = may_change_load(h, "other-load") && first->workload.has_free_rate &&
+			(!find || changes_load(find, "times"));
+	l->may_mix = may_change_load(h, "other-load") && first->workload.has_free_mix &&
+		     (!find || changes_load(find, "writes"));
 	return l;
 }
 
@@ -103,14 +117,16 @@ static bool add_load(void *self, struct recipe *t)
 	bool is_long, is_fast, is_mixed;
 
 	do {
-		is_long = l->may_lengthen && percent_chance(rng, leads ? 50 : 25);
-		is_fast = l->may_hasten && percent_chance(rng, !l->fast_runs ? 100 : leads ? 50 : 8);
-		is_mixed = l->may_mix && percent_chance(rng, 40);
+		is_long = l->may_lengthen && percent_chance(rng, leads ? LEAD_LONG_PERCENT : JOINED_LONG_PERCENT);
+		is_fast = l->may_hasten && percent_chance(rng, !l->fast_runs ? 100
+							       : leads       ? LEAD_FAST_PERCENT
+									     : JOINED_FAST_PERCENT);
+		is_mixed = l->may_mix && percent_chance(rng, OTHER_MIX_PERCENT);
 	} while (leads && !is_long && !is_fast && !is_mixed);
 	if (is_fast)
 		fault_spec_put(&spec, "times", is_long ? LONG_FAST_TIMES : FAST_TIMES);
 	if (is_mixed)
-		fault_spec_put(&spec, "writes", percent_chance(rng, 70) ? 90 : 15);
+		fault_spec_put(&spec, "writes", percent_chance(rng, MOSTLY_WRITES_PERCENT) ? 90 : 15);
 	if (is_fast || is_mixed) {
 		const int64_t at_ns = MAX(profile_load_start_ns(hunt_workload(l->h)), t->from_ns);
 

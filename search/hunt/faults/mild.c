@@ -8,6 +8,11 @@
 
 #include <stdio.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	JITTER_IN_STOP_PERCENT = 75, /* a series of stops has jitter during each shutdown */
+};
+
 enum { LATE_NODES_MAX = 4, STOPS_MAX = 12, JITTERS_MAX = 8, RUNS_AFTER_HARSH = 3 };
 
 /*
@@ -128,7 +133,7 @@ static void add_stops(struct draft *d, unsigned kind)
 	snprintf(during.other, sizeof during.other, "%s", draft_add_fault(d, &f));
 	during.node = (int)f.node;
 	during.lag_ns = draw_magnitude(d->rng, 10 * NS_PER_US, NS_PER_MS);
-	if (percent_chance(d->rng, 75))
+	if (percent_chance(d->rng, JITTER_IN_STOP_PERCENT))
 		add_jitter(d, &during);
 }
 
@@ -148,7 +153,7 @@ static void draft_mild(struct draft *d)
 }
 
 /* Returns whether the generator has yet to lead its RUNS_AFTER_HARSH runs for each failure under harsher faults. */
-static bool is_owed_runs(const struct hunt_context *h)
+static bool has_runs_after_harsh_left(const struct hunt_context *h)
 {
 	return map_count(&h->tries, mix_text(0, "mild after harsh")) <
 	       RUNS_AFTER_HARSH * map_count(&h->tries, mix_text(0, "harsh failures"));
@@ -161,7 +166,7 @@ static unsigned mild_work(void *self, const struct recipe *t)
 
 	if (!(profile_usable(hunt_workload(h)) & (kinds_that(is_jitter) | kind_bit(kind_named("stop")))))
 		return WORK_NONE;
-	return WORK_NEW | (is_owed_runs(h) ? WORK_AFTER_HARSH : 0);
+	return WORK_NEW | (has_runs_after_harsh_left(h) ? WORK_AFTER_HARSH : 0);
 }
 
 static bool add_mild(void *self, struct recipe *t)
@@ -177,7 +182,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct hunt_context *h = self;
 
-	if (t->lead == &mild_generator && is_owed_runs(h))
+	if (t->lead == &mild_generator && has_runs_after_harsh_left(h))
 		map_increment(&h->tries, mix_text(0, "mild after harsh"));
 	if (verdict_status(res->cls) == STATUS_FAIL && harm_of_plan(t->applied) > HARM_MILD)
 		map_increment(&h->tries, mix_text(0, "harsh failures"));

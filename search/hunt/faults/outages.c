@@ -11,6 +11,13 @@
 
 #include <stdio.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	BY_WORKLOAD_PERCENT = 50, /* the length of a moving outage follows that of the workload */
+	RESETS_PERCENT = 50,      /* a moving outage also resets connections */
+	LONG_PERCENT = 50,        /* an outage after the opening ones outlasts the timeouts */
+};
+
 enum {
 	SENDS_MIN = 8,
 	SENDS_MAX = 50,
@@ -52,7 +59,8 @@ int64_t draft_moving_length(const struct draft *d, unsigned kind)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
 	/* A short workload says nothing of the timeouts, so half of the runs use the longest usual fault instead. */
-	const int64_t span_ns = percent_chance(d->rng, 50) ? run->last_ns - run->first_ns : d->profile->longest_ns;
+	const int64_t span_ns =
+		percent_chance(d->rng, BY_WORKLOAD_PERCENT) ? run->last_ns - run->first_ns : d->profile->longest_ns;
 
 	return draft_length(d, kind, MAX(span_ns / 5 * 3, NS_PER_MS));
 }
@@ -67,7 +75,7 @@ static void draft_moving(struct draft *d)
 	fault_spec_put(&spec, "sends", draw_magnitude(d->rng, SENDS_MIN, MAX(sends / SENDS_PART, (int64_t)SENDS_MAX)));
 	fault_spec_put(&spec, "longest", draft_moving_length(d, kind));
 	if (profile_takes_any_setting(d->profile, d->options, reset) && !has_own_length(d->options, reset) &&
-	    percent_chance(d->rng, 50))
+	    percent_chance(d->rng, RESETS_PERCENT))
 		fault_spec_put_text(&spec, "resets", "half");
 	draft_add_for_load(d, &spec);
 	draft_grow_load(d);
@@ -164,7 +172,7 @@ static int64_t longest_allowed_ns(const struct hunt_context *h)
 	return ns;
 }
 
-static int64_t past_ns_of(int64_t timeout_ns)
+static int64_t just_past_ns(int64_t timeout_ns)
 {
 	return timeout_ns + timeout_ns / 4;
 }
@@ -173,7 +181,7 @@ static int64_t past_ns_of(int64_t timeout_ns)
 static bool shows_long_timeout(const struct hunt_context *h)
 {
 	for (unsigned i = 0; i < OBSERVED_TIMEOUTS; i++)
-		if (past_ns_of(h->timeouts_ns[i]) > h->profile.longest_ns)
+		if (just_past_ns(h->timeouts_ns[i]) > h->profile.longest_ns)
 			return true;
 	return false;
 }
@@ -194,7 +202,7 @@ static uint64_t openings_left(const struct hunt_context *h, unsigned node)
  * Returns a length for an outage that outlasts the guests' timeouts, or 0. `simrun workload` can wait for any timeout.
  * Another test gets only those that runs have shown, the longest first.
  */
-static int64_t past_timeouts_ns(const struct draft *d, bool is_first)
+static int64_t choose_long_outage_ns(const struct draft *d, bool is_first)
 {
 	int64_t ns = 0;
 	double total = 0;
@@ -202,7 +210,7 @@ static int64_t past_timeouts_ns(const struct draft *d, bool is_first)
 	if (d->h->has_generated_load)
 		return is_first ? FIRST_OUTAGE_NS : draw_magnitude(d->rng, USUAL_OUTAGE_NS, LONGEST_OUTAGE_NS);
 	for (unsigned i = 0; i < OBSERVED_TIMEOUTS; i++) {
-		const int64_t past_ns = past_ns_of(d->h->timeouts_ns[i]);
+		const int64_t past_ns = just_past_ns(d->h->timeouts_ns[i]);
 
 		if (past_ns > d->profile->longest_ns && (is_first || weighted_offer(d->rng, &total, 1)))
 			ns = past_ns;
@@ -244,8 +252,8 @@ static void draft_outage(struct draft *d)
 	const unsigned node = (unsigned)least_tried_node(d->h);
 	const uint64_t openings = openings_left(d->h, node);
 	const int64_t usual_ns = d->profile->longest_ns;
-	const bool may_be_long = openings ? openings == 1 : percent_chance(d->rng, 50);
-	const int64_t wanted_ns = may_be_long ? past_timeouts_ns(d, openings) : 0;
+	const bool may_be_long = openings ? openings == 1 : percent_chance(d->rng, LONG_PERCENT);
+	const int64_t wanted_ns = may_be_long ? choose_long_outage_ns(d, openings) : 0;
 	int64_t long_ns = MIN(wanted_ns, longest_allowed_ns(d->h));
 	struct chosen_fault f = {.node = node, .when = draft_random_time(d, 10, openings ? 40 : 90)};
 	int kind;
@@ -380,7 +388,7 @@ static struct fault_spec probe_entry(const struct draft *d, enum probe probe, un
 	if (probe == PROBE_SLOW_SYNCS && p->seen.node[node].syncs)
 		fault_spec_put_text(&spec, "call", "fsync+fdatasync+msync");
 	fault_spec_put(&spec, "for", probe_length_ns(d->h));
-	fault_entry_obey(&spec, d->options, d->rng);
+	fault_entry_apply_options(&spec, d->options, d->rng);
 	return spec;
 }
 

@@ -15,7 +15,7 @@ static bool exchange_packets(const struct profile *p, unsigned a, unsigned b)
 }
 
 /* Returns whether the kind names both ends of a link. Only then can it reach a node that is no target. */
-static bool names_ends(unsigned kind)
+static bool names_both_ends(unsigned kind)
 {
 	return fault_kind_has(&fault_kinds[kind], "from") || fault_kind_has(&fault_kinds[kind], "groups") ||
 	       (fault_kinds[kind].flags & KIND_MESSAGE);
@@ -23,7 +23,7 @@ static bool names_ends(unsigned kind)
 
 uint64_t profile_peers(const struct profile *p, unsigned kind, unsigned node)
 {
-	const uint64_t clients = names_ends(kind) && (p->servers >> node & 1) ? p->clients : 0;
+	const uint64_t clients = names_both_ends(kind) && (p->servers >> node & 1) ? p->clients : 0;
 	uint64_t peers = 0;
 
 	for (unsigned i = 0; i < p->seen.run.nnodes; i++)
@@ -38,7 +38,7 @@ uint64_t profile_other_clients(const struct profile *p, unsigned kind, unsigned 
 
 	for (unsigned i = 0; p->other_clients && !(p->servers >> node & 1) && i < p->seen.run.nnodes; i++)
 		clients |= (uint64_t)exchange_packets(p, node, i) << i;
-	return clients && names_ends(kind) ? clients & p->other_clients : 0;
+	return clients && names_both_ends(kind) ? clients & p->other_clients : 0;
 }
 
 /*
@@ -120,7 +120,7 @@ static void find_clients(struct profile *p, const struct run_options *o)
 }
 
 /* Returns whether the node does what the kind needs to have an effect, such as changing files. */
-static bool is_met(const struct profile *p, unsigned kind, unsigned node)
+static bool meets_need_of_kind(const struct profile *p, unsigned kind, unsigned node)
 {
 	const struct fault_kind *k = &fault_kinds[kind];
 	const struct observed_node *n = &p->seen.node[node];
@@ -198,7 +198,7 @@ bool profile_options_allow(const struct fault_config *options, unsigned kind)
 	return profile_kind_weight(options, kind) > 0 || allows_for_stores(options, kind);
 }
 
-static void consider_for_stores(struct profile *p, unsigned kind)
+static void find_store_targets(struct profile *p, unsigned kind)
 {
 	const kind_set needed = kind_bit(kind) | kind_bit(kind_named("crash")) | kind_bit(kind_named("power"));
 
@@ -211,14 +211,14 @@ static void consider_for_stores(struct profile *p, unsigned kind)
 		}
 }
 
-static void consider_kind(struct profile *p, unsigned kind, const struct fault_config *options)
+static void find_targets(struct profile *p, unsigned kind, const struct fault_config *options)
 {
 	const struct fault_setting *set = &options->kind[kind];
 	const int pinned = fault_param_index(&fault_kinds[kind], "node", 4);
 	const double weight = profile_kind_weight(options, kind);
 
 	if (weight == 0 && allows_for_stores(options, kind))
-		consider_for_stores(p, kind);
+		find_store_targets(p, kind);
 	if (weight == 0 || ((fault_kinds[kind].flags & KIND_AT_START) && p->scenario->faults_after_setup && !set->on))
 		return;
 	p->allowed |= kind_bit(kind);
@@ -229,14 +229,14 @@ static void consider_kind(struct profile *p, unsigned kind, const struct fault_c
 					       : kind_set_has(n->kinds, kind);
 
 		if (is_target &&
-		    (is_met(p, kind, i) || (fault_kinds[kind].need == NEED_NAME && set->param[pinned].set)))
+		    (meets_need_of_kind(p, kind, i) || (fault_kinds[kind].need == NEED_NAME && set->param[pinned].set)))
 			p->targets[kind] |= 1ull << i;
 	}
 	if (p->targets[kind] && p->seen.run.last_ns > p->seen.run.first_ns)
 		p->weight[kind] = weight;
 }
 
-static void consider_nodes(struct profile *p, const struct run_options *o)
+static void find_roles_and_targets(struct profile *p, const struct run_options *o)
 {
 	for (unsigned i = 0; i < p->seen.run.nnodes; i++) {
 		const bool is_tested = i && !p->seen.node[i].is_dependency && p->seen.node[i].kinds;
@@ -246,7 +246,7 @@ static void consider_nodes(struct profile *p, const struct run_options *o)
 		p->stores |= (uint64_t)(is_tested && syncs_files(&p->seen, i)) << i;
 	}
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		consider_kind(p, kind, &o->faults);
+		find_targets(p, kind, &o->faults);
 }
 
 void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, const struct run_options *o)
@@ -261,7 +261,7 @@ void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, 
 		if (p->seen.run.timeout_ns[i] && p->seen.run.timeout_ns[i] <= p->longest_ns)
 			p->timeouts[p->ntimeouts++] = p->seen.run.timeout_ns[i];
 	find_clients(p, o);
-	consider_nodes(p, o);
+	find_roles_and_targets(p, o);
 }
 
 bool profile_learn_needs(struct profile *p, const struct observed *run, const struct run_options *o)
@@ -279,7 +279,7 @@ bool profile_learn_needs(struct profile *p, const struct observed *run, const st
 		is_new = true;
 	}
 	if (is_new)
-		consider_nodes(p, o);
+		find_roles_and_targets(p, o);
 	return is_new;
 }
 
@@ -342,7 +342,7 @@ static uint64_t others_in_startup(const struct observed *seen, const struct even
  * Removes from the kind's targets the nodes that no later phase checks. Their only quiet period may have been a part of
  * the set-up.
  */
-static void spare_unchecked(struct profile *p, unsigned kind)
+static void drop_unchecked_targets(struct profile *p, unsigned kind)
 {
 	for (unsigned i = 0; i < p->seen.run.nnodes; i++)
 		if (!profile_checks_node(p, i))
@@ -352,13 +352,13 @@ static void spare_unchecked(struct profile *p, unsigned kind)
 }
 
 /* Removes the kinds and targets that make no sense once the beginning of the profile is cut off. */
-static void spare_earlier_kinds(struct profile *p, const struct run_options *o)
+static void drop_early_kinds(struct profile *p, const struct run_options *o)
 {
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		if ((fault_kinds[kind].flags & KIND_AT_START) || p->seen.run.last_ns <= p->seen.run.first_ns)
 			p->weight[kind] = 0;
 		else if (fault_kind_fails_disk(&fault_kinds[kind]) && !o->faults.kind[kind].on)
-			spare_unchecked(p, kind);
+			drop_unchecked_targets(p, kind);
 }
 
 void profile_after_startup(struct profile *p, const struct profile *whole, const struct run_options *o)
@@ -377,7 +377,7 @@ void profile_after_startup(struct profile *p, const struct profile *whole, const
 		cls->sampled = cls->after_startup.count;
 		memcpy(cls->sample, cls->after_startup.sample, sizeof cls->sample);
 	}
-	spare_earlier_kinds(p, o);
+	drop_early_kinds(p, o);
 }
 
 /* Drops the class's samples before `from_ns`, and reduces its number of events in proportion. */
@@ -411,7 +411,7 @@ struct profile profile_from(const struct profile *whole, int64_t from_ns, const 
 	p.seen.run.last_ns = MAX(p.seen.run.last_ns, from_ns + NS_PER_MS);
 	for (size_t i = 0; i < p.seen.run.nclasses; i++)
 		keep_samples_from(&p.seen.cls[i], from_ns);
-	spare_earlier_kinds(&p, o);
+	drop_early_kinds(&p, o);
 	return p;
 }
 

@@ -13,13 +13,31 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	AFTER_SEND_PERCENT = 75,         /* a restart at a send comes after the syscall */
+	AFTER_SYSCALL_PERCENT = 50,      /* a restart at another syscall comes after it */
+	ALL_NODES_PERCENT = 75,          /* a series hits every node that has its class of syscalls */
+	ALL_LOST_PERCENT = 50,           /* a blackout or a final power loss discards everything unsynced */
+	ONLY_CRASHES_PERCENT = 60,       /* a cluster's restarts at file changes are crashes for certain */
+	AT_EXIT_PERCENT = 25,            /* the power fails at the end of a shutdown, and not during it */
+	LAG_PERCENT = 30,                /* a power loss during a shutdown first waits for a random time */
+	CLUSTER_AT_CHANGES_PERCENT = 85, /* a cluster gets restarts at file changes, and not a series */
+	STORE_AT_CHANGES_PERCENT = 50,   /* the same for a store */
+	OTHER_AT_CHANGES_PERCENT = 15,   /* the same for any other system */
+	BLACKOUT_PERCENT = 50,           /* a cluster then gets a blackout too */
+};
+
+/* The probability that a run gets power losses before syncs, for the smallest and the largest runs. */
+static const double small_sequence_chance = 0.33, large_sequence_chance = 0.5, large_cluster_sequence_chance = 0.67;
+
 enum { SERIES_CANDIDATES = 4, SERIES_FAULTS = 16, REPEATS_MAX = 8, FEW_REPEATS = 2 };
 enum { CHANGES_MIN = 8, SYNCS_MIN = 4, TORN_PERCENT = 15, SHUTDOWNS = 6, SHUTDOWNS_EVERY = 5 };
 /* The numbers of restarts that a run may choose itself, not counting a second one in a recovery. */
 enum { RESTARTS_MIN = 3, RESTARTS_MAX = 12, LARGE_RESTARTS_MAX = 36 };
 
 /* Returns whether the kind restarts a node at once, and a trigger can aim it. */
-static bool is_instant(const struct fault_config *options, unsigned kind)
+static bool is_instant_restart(const struct fault_config *options, unsigned kind)
 {
 	return restarts_node(kind) && !(fault_kinds[kind].flags & KIND_GRACEFUL) && !options->kind[kind].path;
 }
@@ -29,12 +47,12 @@ static kind_set instant_restarts(const struct draft *d)
 	kind_set kinds = 0;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if (is_instant(d->options, kind))
+		if (is_instant_restart(d->options, kind))
 			kinds |= kind_bit(kind);
 	return kinds;
 }
 
-static uint64_t sort_of(const struct event_class *cls, const struct chosen_fault *f)
+static uint64_t crash_point_key(const struct event_class *cls, const struct chosen_fault *f)
 {
 	return mix_word(mix_word(cls->id, f->when.after), f->kind);
 }
@@ -59,8 +77,9 @@ static const struct event_class *choose_class(struct draft *d, struct chosen_fau
 			continue;
 		/* A power loss can do most harm just before a sync. */
 		at_sync = cls->kind == EVENT_SYNC && (fault_kinds[kind].flags & KIND_DISK);
-		f.when.after = !at_sync && percent_chance(d->rng, cls->kind == EVENT_SEND ? 75 : 50);
-		score = (at_sync ? 4 : 1) / (double)(1 + map_count(d->tries, sort_of(cls, &f)));
+		f.when.after = !at_sync && percent_chance(d->rng, cls->kind == EVENT_SEND ? AFTER_SEND_PERCENT
+											  : AFTER_SYSCALL_PERCENT);
+		score = (at_sync ? 4 : 1) / (double)(1 + map_count(d->tries, crash_point_key(cls, &f)));
 		if (score > top) {
 			top = score;
 			*best = f;
@@ -68,7 +87,7 @@ static const struct event_class *choose_class(struct draft *d, struct chosen_fau
 		}
 	}
 	if (chosen)
-		map_increment(d->tries, sort_of(chosen, best));
+		map_increment(d->tries, crash_point_key(chosen, best));
 	return chosen;
 }
 
@@ -86,7 +105,7 @@ static bool add_series(struct draft *d)
 	const struct observed *seen = &d->profile->seen;
 	struct chosen_fault f;
 	const struct event_class *chosen = choose_class(d, &f);
-	const bool everywhere = percent_chance(d->rng, 75);
+	const bool everywhere = percent_chance(d->rng, ALL_NODES_PERCENT);
 	const uint64_t repeats = d->few_restarts ? FEW_REPEATS : REPEATS_MAX;
 
 	for (const struct event_class *cls = seen->cls; chosen && cls < seen->cls + seen->run.nclasses; cls++) {
@@ -113,7 +132,7 @@ static bool add_series(struct draft *d)
  * Returns whether the hunt must not crash all nodes at once: under max_down, or in a retest of a find with fewer than
  * two crashes. A retest must not have a harsher fault than its find.
  */
-static bool keeps_a_node_up(const struct hunt_context *h)
+static bool must_keep_a_node_up(const struct hunt_context *h)
 {
 	unsigned crashes = 0;
 
@@ -129,7 +148,7 @@ static bool keeps_a_node_up(const struct hunt_context *h)
  */
 static void crash_all(struct draft *d, const struct trigger *when)
 {
-	const int kind = keeps_a_node_up(d->h) ? -1 : draft_choose_kind(d, kind_bit(kind_named("crash")));
+	const int kind = must_keep_a_node_up(d->h) ? -1 : draft_choose_kind(d, kind_bit(kind_named("crash")));
 
 	for (uint64_t left = kind < 0 ? 0 : d->profile->targets[kind]; left && !draft_is_full(d); left &= left - 1) {
 		struct chosen_fault f = draft_choose_fault(d, (unsigned)kind, when);
@@ -160,7 +179,7 @@ static void add_blackout(struct draft *d, int64_t from_percent)
 	f.with_others = true;
 	f.duration_ns = draft_brief_ns(d);
 	draft_add_fault(d, &f);
-	if (profile_takes_any_setting(d->profile, d->options, f.kind) && percent_chance(d->rng, 50))
+	if (profile_takes_any_setting(d->profile, d->options, f.kind) && percent_chance(d->rng, ALL_LOST_PERCENT))
 		fault_spec_put_text(draft_last_entry(d), "policy", "all-lost");
 }
 
@@ -284,9 +303,10 @@ static bool add_restarts_at_changes(struct draft *d)
 	const kind_set usable = (profile_takes_any_setting(d->profile, d->options, crash) ? kind_bit(crash) : 0) |
 				(profile_takes_any_setting(d->profile, d->options, power) ? kind_bit(power) : 0);
 	/* A crash is the milder cause, and a replica hides most of what one power loss takes. */
-	const int kind = draft_choose_kind(
-		d, d->profile->replicas && kind_set_has(usable, crash) && percent_chance(d->rng, 60) ? kind_bit(crash)
-												     : usable);
+	const int kind = draft_choose_kind(d, d->profile->replicas && kind_set_has(usable, crash) &&
+							      percent_chance(d->rng, ONLY_CRASHES_PERCENT)
+						      ? kind_bit(crash)
+						      : usable);
 	struct fault_spec spec;
 	int64_t changes;
 
@@ -307,9 +327,9 @@ static void add_shutdown(struct draft *d, unsigned node, struct trigger when)
 	struct chosen_fault f = {kind_named("stop"), node, draft_brief_ns(d), .when = when};
 
 	snprintf(when.other, sizeof when.other, "%s", draft_add_fault(d, &f));
-	when.at_end = percent_chance(d->rng, 25);
+	when.at_end = percent_chance(d->rng, AT_EXIT_PERCENT);
 	when.waits = !when.at_end;
-	if (when.waits && percent_chance(d->rng, 30))
+	if (when.waits && percent_chance(d->rng, LAG_PERCENT))
 		when.lag_ns = draw_magnitude(d->rng, 10 * NS_PER_US, 100 * NS_PER_MS);
 	f.kind = kind_named("power");
 	f.when = when;
@@ -340,7 +360,8 @@ static bool add_shutdowns(struct draft *d)
 static void draft_restarts(struct draft *d)
 {
 	const bool has_replicas = d->profile->replicas;
-	const double sequence_chance = recipe_by_size(d->trial, 0.33, has_replicas ? 0.67 : 0.5);
+	const double sequence_chance = recipe_by_size(
+		d->trial, small_sequence_chance, has_replicas ? large_cluster_sequence_chance : large_sequence_chance);
 	uint64_t turn;
 
 	/* First choice: power losses before syncs. */
@@ -354,13 +375,13 @@ static void draft_restarts(struct draft *d)
 	if (percent_chance(d->rng, TORN_PERCENT) && add_torn_writes(d))
 		return;
 	/* Otherwise: restarts at random file changes, or a series at one class. Each is the other's fallback. */
-	if (!(percent_chance(d->rng, has_replicas                              ? 85
-				     : d->h->has_history || d->profile->stores ? 50
-									       : 15) &&
+	if (!(percent_chance(d->rng, has_replicas                              ? CLUSTER_AT_CHANGES_PERCENT
+				     : d->h->has_history || d->profile->stores ? STORE_AT_CHANGES_PERCENT
+									       : OTHER_AT_CHANGES_PERCENT) &&
 	      add_restarts_at_changes(d)) &&
 	    !add_series(d))
 		add_restarts_at_changes(d);
-	if (has_replicas && percent_chance(d->rng, 50))
+	if (has_replicas && percent_chance(d->rng, BLACKOUT_PERCENT))
 		add_blackout(d, 10);
 }
 
@@ -368,7 +389,8 @@ static bool has_crash_points(const struct hunt_context *h, const struct profile 
 {
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		for (size_t i = 0;
-		     p->weight[kind] > 0 && i < p->seen.run.nclasses && is_instant(&h->options->faults, kind); i++) {
+		     p->weight[kind] > 0 && i < p->seen.run.nclasses && is_instant_restart(&h->options->faults, kind);
+		     i++) {
 			const struct event_class *cls = &p->seen.cls[i];
 
 			if (cls->kind <= EVENT_SEND && *cls->text && cls->sampled &&
@@ -486,7 +508,7 @@ static uint64_t nodes_to_restart(const struct hunt_context *h, const char *name)
 }
 
 /* Adds a restart of these nodes at the start of the last quiet period, which is taken to have the final reads. */
-static void add_last(struct draft *d, const char *kind, uint64_t nodes)
+static void add_final_restart(struct draft *d, const char *kind, uint64_t nodes)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
 	struct fault_spec spec = fault_spec_of(kind);
@@ -497,9 +519,9 @@ static void add_last(struct draft *d, const char *kind, uint64_t nodes)
 	fault_entry_nodes(&spec, "node", d->profile, nodes & -nodes, 0);
 	fault_entry_nodes(&spec, "with", d->profile, nodes & (nodes - 1), 0);
 	fault_spec_put(&spec, "downtime", 0);
-	if (fault_kind_has(spec.kind, "policy") && percent_chance(d->rng, 50))
+	if (fault_kind_has(spec.kind, "policy") && percent_chance(d->rng, ALL_LOST_PERCENT))
 		fault_spec_put_text(&spec, "policy", "all-lost");
-	fault_entry_obey(&spec, d->options, d->rng);
+	fault_entry_apply_options(&spec, d->options, d->rng);
 	recipe_add_fault(d->trial, &spec, run->last_ns);
 }
 
@@ -516,9 +538,9 @@ static void draft_ending(struct draft *d)
 	while (most && (unsigned)__builtin_popcountll(nodes) > most)
 		nodes &= ~(1ULL << random_member(d->rng, nodes));
 	if (powered)
-		add_last(d, "power", nodes);
+		add_final_restart(d, "power", nodes);
 	for (; !powered && nodes; nodes &= nodes - 1)
-		add_last(d, "crash", nodes & -nodes);
+		add_final_restart(d, "crash", nodes & -nodes);
 }
 
 static bool has_last_fault(const struct plan *plan)
@@ -530,7 +552,7 @@ static bool has_last_fault(const struct plan *plan)
 }
 
 /* Returns the number of runs with a restart before the final reads that have failed, or else that have passed. */
-static uint64_t endings(const struct hunt_context *h, bool failed)
+static uint64_t count_endings(const struct hunt_context *h, bool failed)
 {
 	return map_count(&h->tries, mix_word(mix_text(0, "endings"), failed));
 }
@@ -544,7 +566,7 @@ static unsigned ending_work(void *self, const struct recipe *t)
 	if (!h->profile.seen.run.fault_ends || (h->focus && !has_last_fault(h->focus->find.plan)) ||
 	    !(nodes_to_restart(h, "power") | nodes_to_restart(h, "crash")) || (t->lead && has_last_fault(&t->plan)))
 		return WORK_NONE;
-	return endings(h, true) > endings(h, false) + 1 ? WORK_STALE : WORK_NEW;
+	return count_endings(h, true) > count_endings(h, false) + 1 ? WORK_STALE : WORK_NEW;
 }
 
 static bool add_ending(void *self, struct recipe *t)
@@ -562,7 +584,7 @@ static size_t learn_ending(void *self, struct recipe *t, const struct run_result
 
 static void describe_endings(void *self, struct hunt_scope *scope)
 {
-	const uint64_t runs = endings(self, true) + endings(self, false);
+	const uint64_t runs = count_endings(self, true) + count_endings(self, false);
 
 	if (runs)
 		strvec_addf(&scope->tested, "runs with a restart before the final reads: %" PRIu64, runs);

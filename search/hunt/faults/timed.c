@@ -5,6 +5,17 @@
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	ALL_KINDS_PERCENT = 50,   /* a timed run may have all kinds, and not only two or three */
+	BACKGROUND_PERCENT = 50,  /* it has a given background kind */
+	MINOR_PERCENT = 60,       /* it has minor faults too */
+	FIRST_SEED_PERCENT = 40,  /* it has the seed of the first run */
+	BUSY_THREAD_PERCENT = 75, /* the pause of a thread in a dense run hits a busy one */
+	DENSE_FEW_PERCENT = 70,   /* a dense run has at most DENSE_FEW faults of each kind */
+	DENSE_KIND_PERCENT = 67,  /* it has a given kind */
+};
+
 enum { EPISODES_MIN = 2, EPISODES_MAX = 14, DENSE_FEW = 8, DENSE_MAX = 100, BUSY_CALLS = 32 };
 enum { PAUSE_TURN = 0, RESETS_TURN = 3, TURNS = 6 }; /* positions in the cycle of dense runs */
 
@@ -14,7 +25,7 @@ enum { PAUSE_TURN = 0, RESETS_TURN = 3, TURNS = 6 }; /* positions in the cycle o
  */
 static kind_set choose_kinds(const struct draft *d)
 {
-	kind_set kinds = percent_chance(d->rng, 50) ? ALL_KINDS : 0;
+	kind_set kinds = percent_chance(d->rng, ALL_KINDS_PERCENT) ? ALL_KINDS : 0;
 
 	for (uint64_t n = 2 + rng_below(d->rng, 2); n; n--) {
 		const int kind = draft_choose_kind(d, ALL_KINDS);
@@ -47,7 +58,7 @@ static void add_background(struct draft *d)
 		struct chosen_fault f = {.kind = kind};
 
 		if (!is_background(kind) || d->profile->weight[kind] == 0 ||
-		    !(is_all || (may_add && percent_chance(d->rng, 50))))
+		    !(is_all || (may_add && percent_chance(d->rng, BACKGROUND_PERCENT))))
 			continue;
 		f.node = random_member(d->rng, d->profile->targets[kind]);
 		f.duration_ns = draw_magnitude(d->rng, 100 * NS_PER_US, 300 * NS_PER_MS);
@@ -66,7 +77,7 @@ static void draft_timed(struct draft *d)
 	add_background(d);
 	for (int64_t i = 0; i < episodes; i++)
 		draft_add_one_of(d, kinds, NULL);
-	if (d->options->preset != LEVEL_MILD && percent_chance(d->rng, 60))
+	if (d->options->preset != LEVEL_MILD && percent_chance(d->rng, MINOR_PERCENT))
 		add_minor_faults(d);
 }
 
@@ -83,7 +94,8 @@ static bool add_timed(void *self, struct recipe *t)
 {
 	struct hunt_context *h = self;
 
-	if (t->lead == &timed_generator && !(t->start.is_own && t->start.number) && percent_chance(&h->rng, 40))
+	if (t->lead == &timed_generator && !(t->start.is_own && t->start.number) &&
+	    percent_chance(&h->rng, FIRST_SEED_PERCENT))
 		recipe_repeat(t, h->profile.seed, 0);
 	return draft_with(h, t, draft_timed);
 }
@@ -140,7 +152,7 @@ static void add_dense_fault(struct draft *d, unsigned kind, int64_t duration_ns,
 
 	f.may_exhaust_client = EXHAUSTS_BY_NUMBER;
 	f.duration_ns = duration_ns;
-	if (is_free && kind == kind_named("pause-thread") && percent_chance(d->rng, 75))
+	if (is_free && kind == kind_named("pause-thread") && percent_chance(d->rng, BUSY_THREAD_PERCENT))
 		add_busy_thread_pause(d, &f);
 	else
 		draft_add_fault(d, &f);
@@ -157,7 +169,7 @@ static void add_dense_fault(struct draft *d, unsigned kind, int64_t duration_ns,
 static void draft_dense(struct draft *d)
 {
 	const int64_t length_ns = MAX(d->profile->seen.run.last_ns - d->profile->seen.run.first_ns, 20 * NS_PER_MS);
-	const int64_t most = percent_chance(d->rng, 70) ? DENSE_FEW : DENSE_MAX;
+	const int64_t most = percent_chance(d->rng, DENSE_FEW_PERCENT) ? DENSE_FEW : DENSE_MAX;
 	const uint64_t turn = d->leads ? map_increment(d->tries, mix_text(0, "dense")) % TURNS : 1;
 	const unsigned reset = kind_named("reset"), pause = kind_named("pause-thread");
 	const bool only_resets = turn == RESETS_TURN && draft_weight(d, reset) > 0;
@@ -171,7 +183,7 @@ static void draft_dense(struct draft *d)
 
 		if (only_resets)
 			n = kind == reset ? DENSE_MAX : 0;
-		else if (is_dense(kind) && draft_weight(d, kind) > 0 && percent_chance(d->rng, 67))
+		else if (is_dense(kind) && draft_weight(d, kind) > 0 && percent_chance(d->rng, DENSE_KIND_PERCENT))
 			n = draw_magnitude(d->rng, 2, most);
 		for (int64_t i = 0; i < n; i++)
 			add_dense_fault(d, kind,

@@ -88,7 +88,7 @@ struct cast {
  * Returns the kind for a step, and the nodes that it can hit. The node under test that sends most is taken for the
  * leader, and its replicas for its followers.
  */
-static struct cast cast_of(const struct profile *p, const struct step *step)
+static struct cast choose_cast(const struct profile *p, const struct step *step)
 {
 	const struct observed_node *node = p->seen.node;
 	struct cast c = {0};
@@ -123,7 +123,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 
 	tour->h = h;
 	for (unsigned i = 0; !h->focus && h->options->faults.preset != LEVEL_MILD && i < ARRAY_LEN(steps); i++) {
-		const struct cast c = cast_of(hunt_workload(h), &steps[i]);
+		const struct cast c = choose_cast(hunt_workload(h), &steps[i]);
 
 		if (c.nodes[steps[i].rank])
 			*(steps[i].first_for & (c.nodes[FOLLOWER] ? REPLICATED : lone) ? &tour->first : &tour->later) |=
@@ -177,7 +177,7 @@ static void add_fault(struct draft *d, const struct step *step, const struct cho
 static void draft_step(struct draft *d)
 {
 	const struct step *step = d->trial->state;
-	const struct cast c = cast_of(d->profile, step);
+	const struct cast c = choose_cast(d->profile, step);
 	struct chosen_fault f = {.kind = c.kind, .node = random_member(d->rng, c.nodes[step->rank]), .is_plain = true};
 
 	f.at_clients = !profile_peers(d->profile, f.kind, f.node) && profile_other_clients(d->profile, f.kind, f.node);
@@ -209,7 +209,7 @@ static bool add(void *self, struct recipe *t)
 	*left &= *left - 1;
 	recipe_repeat(t, tour->h->profile.seed, 0);
 	t->is_complete = true;
-	return cast_of(hunt_workload(tour->h), step).nodes[step->rank] && draft_with(tour->h, t, draft_step);
+	return choose_cast(hunt_workload(tour->h), step).nodes[step->rank] && draft_with(tour->h, t, draft_step);
 }
 
 const struct hunt_generator tour_generator = {"tour",       DIMENSION_FAULTS, .create = create,

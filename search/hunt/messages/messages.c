@@ -20,6 +20,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	JOINED_STALL_PERCENT = 50, /* a client stalls at the start or end of another generator's outage */
+};
+
 /* The constants for choosing among the pairs. Costs are in syscalls. */
 enum {
 	RUN_COST = 400,        /* the cost of a run besides its syscalls */
@@ -119,7 +124,7 @@ static bool needs_earlier_fault(const struct mover *mv, const struct message_cla
 	return cls->conversation->plan.n != mv->h->options->faults.plan.n;
 }
 
-static bool is_aside(const struct mover *mv, const struct message_class *cls)
+static bool is_on_side_link(const struct mover *mv, const struct message_class *cls)
 {
 	return is_side_link(&mv->h->profile, &cls->messages[0]->place) && !mv->h->focus;
 }
@@ -136,8 +141,8 @@ static bool may_be_grouped(const struct mover *mv, const struct attempts *g, con
  * Returns a message of the class at which the move can join the group, or NULL. It keeps a distance from the group's
  * other faults, so that the client can recover.
  */
-static const struct sent_message *place_in(const struct mover *mv, const struct attempts *g,
-					   const struct message_class *cls, enum move move)
+static const struct sent_message *free_message_in_group(const struct mover *mv, const struct attempts *g,
+							const struct message_class *cls, enum move move)
 {
 	const struct observed_summary *run = &mv->h->profile.seen.run;
 	/* Holds need no distance, except at writes, whose race a nearby hold can hide, and under -faults mild. */
@@ -159,7 +164,7 @@ static const struct sent_message *place_in(const struct mover *mv, const struct 
 }
 
 /* Returns the number of moves that the class has had, without the lasting ones. */
-static unsigned depth_of(const struct message_class *cls)
+static unsigned count_tried_moves(const struct message_class *cls)
 {
 	unsigned depth = 0;
 
@@ -173,7 +178,7 @@ enum rank { RANK_WRITE, RANK_OTHER, RANK_REPLY, RANK_LATER, RANKS };
 
 static enum rank rank_of(const struct mover *mv, const struct message_class *cls)
 {
-	if (needs_earlier_fault(mv, cls) || startup_cost(mv, first_choice(mv, cls)) > 0 || is_aside(mv, cls))
+	if (needs_earlier_fault(mv, cls) || startup_cost(mv, first_choice(mv, cls)) > 0 || is_on_side_link(mv, cls))
 		return RANK_LATER;
 	return cls->operation.changes ? RANK_WRITE : cls->role == MESSAGE_REPLY ? RANK_REPLY : RANK_OTHER;
 }
@@ -199,13 +204,13 @@ static bool pick_first(const struct mover *mv, const struct attempts *g, enum ra
 
 	for (size_t i = 0; i < mv->classes.n && !mv->h->focus; i++) {
 		const struct message_class *cls = &mv->classes.v[i];
-		const enum rank rank = depth_of(cls) ? RANKS : rank_of(mv, cls);
+		const enum rank rank = count_tried_moves(cls) ? RANKS : rank_of(mv, cls);
 		const enum move move = rank >= below ? MOVES : first_move(mv, cls);
 		const unsigned order = ((rank == RANK_LATER ? MOVES : 0) + move) * RANKS + rank;
 
 		if (move == MOVES || order >= least ||
 		    (g->n && (cls->operation.changes != mv->classes.v[g->v->cls].operation.changes ||
-			      !place_in(mv, g, cls, move))))
+			      !free_message_in_group(mv, g, cls, move))))
 			continue;
 		least = order;
 		*best = (struct attempt){.cls = i, .move = move};
@@ -220,7 +225,7 @@ static bool pick_first(const struct mover *mv, const struct attempts *g, enum ra
 static double score_of(const struct mover *mv, const struct message_class *cls, enum move move)
 {
 	const double spent = mv->classes.routes[cls->route].spent[move] + startup_cost(mv, first_choice(mv, cls));
-	const double cost = is_aside(mv, cls) ? spent * SIDE_FACTOR + mv->usual_cost : spent;
+	const double cost = is_on_side_link(mv, cls) ? spent * SIDE_FACTOR + mv->usual_cost : spent;
 
 	if (cls->tries[move])
 		return cost * (move == MOVE_TIE ? TIE_FACTOR : REPEAT_FACTOR) + cls->tries[move];
@@ -232,7 +237,8 @@ static double score_of(const struct mover *mv, const struct message_class *cls, 
 
 static bool goes_before(const struct mover *mv, const struct message_class *a, const struct message_class *b)
 {
-	return rank_of(mv, a) != rank_of(mv, b) ? rank_of(mv, a) < rank_of(mv, b) : depth_of(a) < depth_of(b);
+	return rank_of(mv, a) != rank_of(mv, b) ? rank_of(mv, a) < rank_of(mv, b)
+						: count_tried_moves(a) < count_tried_moves(b);
 }
 
 /*
@@ -254,7 +260,8 @@ static bool pick(const struct mover *mv, const struct attempts *g, struct attemp
 					       (score == least && move == best->move &&
 						goes_before(mv, cls, &mv->classes.v[best->cls]));
 
-			if (!is_better || !move_is_possible(mv, cls, move) || (g->n && !place_in(mv, g, cls, move)))
+			if (!is_better || !move_is_possible(mv, cls, move) ||
+			    (g->n && !free_message_in_group(mv, g, cls, move)))
 				continue;
 			least = score;
 			*best = (struct attempt){.cls = i, .move = move};
@@ -279,7 +286,8 @@ static bool pick_lasting(const struct mover *mv, struct attempt *best)
 			const double score = mv->classes.routes[cls->route].spent[*move] +
 					     !mv->h->profile.seen.node[cls->messages[0]->place.to].is_dependency;
 
-			if (score >= least || cls->tries[*move] || needs_earlier_fault(mv, cls) || is_aside(mv, cls) ||
+			if (score >= least || cls->tries[*move] || needs_earlier_fault(mv, cls) ||
+			    is_on_side_link(mv, cls) ||
 			    !(*move == MOVE_SILENCE_BEYOND ? mv->h->options->faults.has_lasts
 							   : cls->operation.changes) ||
 			    !move_is_possible(mv, cls, *move))
@@ -383,7 +391,8 @@ static void lead(struct mover *mv, struct recipe *t)
 								   : cls->messages[rng_below(&mv->rng, cls->nmessages)],
 			       t);
 	while (takes_more && left_ns > 0 && g->n < GROUP_MAX && pick(mv, g, &g->v[g->n]))
-		left_ns -= add_attempt(mv, g, place_in(mv, g, &mv->classes.v[g->v[g->n].cls], g->v[g->n].move), t);
+		left_ns -= add_attempt(
+			mv, g, free_message_in_group(mv, g, &mv->classes.v[g->v[g->n].cls], g->v[g->n].move), t);
 	t->is_complete = g->is_first_pass || (g->n == 1 && !cls->tries[g->v->move]) || g->v->move == MOVE_OVERDUE_REPLY;
 	cls->tries[g->v->move] += g->n == 1;
 	recipe_repeat(t, mv->h->profile.seed, t->first_fault_ns);
@@ -399,7 +408,8 @@ static bool join(struct mover *mv, struct recipe *t)
 	int64_t left = rng_range(&mv->rng, 1, JOINED_MAX);
 
 	if (before > mv->h->options->faults.plan.n && (t->plan.v[before - 1].spec.kind->flags & KIND_DOWN) &&
-	    recipe_room_for_stall(t, mv->h->max_stall_ns) == mv->h->max_stall_ns && percent_chance(&mv->rng, 50))
+	    recipe_room_for_stall(t, mv->h->max_stall_ns) == mv->h->max_stall_ns &&
+	    percent_chance(&mv->rng, JOINED_STALL_PERCENT))
 		move_add_stall(mv, mv->classes.v[rng_below(&mv->rng, mv->classes.n)].messages[0], &t->plan);
 	for (unsigned draws = 0; left && draws < 8 * MOVES; draws++) {
 		const struct message_class *cls = &mv->classes.v[rng_below(&mv->rng, mv->classes.n)];

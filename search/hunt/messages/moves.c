@@ -11,6 +11,15 @@
 #include <stdio.h>
 #include <string.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	STALL_AT_END_PERCENT = 50, /* a client's stall is at the end of a fault, and not at its start */
+	EARLY_CUT_PERCENT = 50,    /* a cut favours the beginning of its message */
+	SHORT_GAP_PERCENT = 50,    /* the delay of a request's copy favours short times */
+	REPEATED_PERCENT = 30,     /* a later try of a short move hits several messages */
+	WITH_STALL_PERCENT = 50,   /* a later try of a move comes with a stall of the client */
+};
+
 static const int64_t usual_hold_ns = 1100 * NS_PER_MS, usual_downtime_ns = NS_PER_S;
 static const int64_t longest_gap_ns = 3600 * NS_PER_S;
 
@@ -71,7 +80,7 @@ enum lasts move_lasts(enum move move)
 	return forms[move].lasts;
 }
 
-static enum move once_of(enum move move)
+static enum move base_move(enum move move)
 {
 	return move_lasts(move) ? forms[move].once : move;
 }
@@ -109,13 +118,13 @@ static const struct sent_message *reply_to(const struct message_class *cls, cons
 
 /* ---- what the options allow ---- */
 
-static bool joins_replicas(const struct profile *p, const struct message_place *m)
+static bool is_between_replicas(const struct profile *p, const struct message_place *m)
 {
 	return p->seen.node[m->from].program == p->seen.node[m->to].program &&
 	       (profile_replicas(p, m->from) >> m->to & 1);
 }
 
-static bool serves_test(const struct profile *p, const struct message_place *m)
+static bool only_carries_test(const struct profile *p, const struct message_place *m)
 {
 	return (p->other_clients >> m->from & ~p->servers >> m->to & 1) ||
 	       (p->other_clients >> m->to & ~p->servers >> m->from & 1);
@@ -123,7 +132,7 @@ static bool serves_test(const struct profile *p, const struct message_place *m)
 
 bool is_side_link(const struct profile *p, const struct message_place *m)
 {
-	return serves_test(p, m) || joins_replicas(p, m);
+	return only_carries_test(p, m) || is_between_replicas(p, m);
 }
 
 static bool reaches_peer(const struct profile *p, unsigned kind, unsigned node, unsigned peer)
@@ -214,7 +223,7 @@ static bool is_possible_once(const struct mover *mv, const struct message_class 
 	const struct sent_message *m = cls->messages[0];
 
 	if (mv->h->focus && ((mv->h->focus->at_sites && !cls->pinned) ||
-			     (mv->h->profile.spares_replicas && joins_replicas(&mv->h->profile, &m->place))))
+			     (mv->h->profile.spares_replicas && is_between_replicas(&mv->h->profile, &m->place))))
 		return false;
 	if (move_holds_reply(cls, move))
 		return allows_on_link(mv, MOVE_LATE_REPLY, &m->place);
@@ -239,7 +248,7 @@ static bool is_possible_once(const struct mover *mv, const struct message_class 
 static bool allows_form(const struct mover *mv, enum move move)
 {
 	const struct fault_config *options = &mv->h->options->faults;
-	const struct fault_setting *own = &options->kind[kind_named(moves[once_of(move)].kind)];
+	const struct fault_setting *own = &options->kind[kind_named(moves[base_move(move)].kind)];
 
 	if (mv->h->focus)
 		return plan_lasting(mv->h->focus->find.plan, move_lasts(move));
@@ -313,7 +322,7 @@ void moves_begin(struct mover *mv)
 bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move)
 {
 	return mv->has_form[move] && (move_lasts(move) != LASTS_RETRIES || cls->role == MESSAGE_REQUEST) &&
-	       (move != MOVE_SILENCE_BEYOND || !must_be_brief(mv, cls)) && is_possible_once(mv, cls, once_of(move));
+	       (move != MOVE_SILENCE_BEYOND || !must_be_brief(mv, cls)) && is_possible_once(mv, cls, base_move(move));
 }
 
 bool moves_go_together(enum move a, enum move b)
@@ -329,7 +338,7 @@ static void append(struct mover *mv, struct plan *plan, struct fault_spec *fault
 
 	if (options->preset == LEVEL_MILD && !options->kind[fault->kind - fault_kinds].on)
 		fault_make_mild(fault, NULL, NULL);
-	fault_entry_obey(fault, options, &mv->rng);
+	fault_entry_apply_options(fault, options, &mv->rng);
 	plan_name(plan, fault, *fault->id ? fault->id : fault->kind->name);
 	plan_insert(plan, plan->n, fault);
 }
@@ -389,7 +398,9 @@ void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan 
 
 	if (is_slow || allows_stall(mv, "pause", client_of(m)))
 		add_stall(mv, is_slow ? random_slowness(mv) : 0, client_of(m),
-			  fault_ns != VCLOCK_NEVER && percent_chance(&mv->rng, 50) ? fault_ns - stall_ns / 2 : 0,
+			  fault_ns != VCLOCK_NEVER && percent_chance(&mv->rng, STALL_AT_END_PERCENT)
+				  ? fault_ns - stall_ns / 2
+				  : 0,
 			  stall_ns, plan);
 }
 
@@ -422,7 +433,7 @@ static int64_t duration_of(struct mover *mv, const struct message_class *cls, en
  * Makes the fault fire at several further messages. A leak shows only when a connection pool is empty, and a retry can
  * meet the same fault.
  */
-static void repeat(struct mover *mv, struct fault_spec *fault)
+static void repeat_at_later_messages(struct mover *mv, struct fault_spec *fault)
 {
 	fault->when.step = (uint64_t)rng_range(&mv->rng, 1, 2);
 	fault->when.last += fault->when.step * (uint64_t)rng_range(&mv->rng, 1, REPEATS_MAX);
@@ -436,7 +447,8 @@ static int64_t random_cut(struct mover *mv, const struct sent_message *m)
 {
 	const int64_t most = MAX((int64_t)m->size - 1, 1);
 
-	return percent_chance(&mv->rng, 50) ? draw_magnitude(&mv->rng, 1, most) : rng_range(&mv->rng, 1, most);
+	return percent_chance(&mv->rng, EARLY_CUT_PERCENT) ? draw_magnitude(&mv->rng, 1, most)
+							   : rng_range(&mv->rng, 1, most);
 }
 
 /* Returns the delay before a request's copy is sent. That must happen while the test still allows faults. */
@@ -446,14 +458,14 @@ static int64_t gap_of(struct mover *mv, const struct message_class *cls, const s
 
 	if (!cls->tries[MOVE_REPEAT_LATER])
 		return stall_round_up(MIN(left_ns / 2, usual_hold_ns));
-	return stall_round_up(percent_chance(&mv->rng, 50) ? draw_magnitude(&mv->rng, NS_PER_MS, left_ns)
-							   : rng_range(&mv->rng, NS_PER_MS, left_ns));
+	return stall_round_up(percent_chance(&mv->rng, SHORT_GAP_PERCENT) ? draw_magnitude(&mv->rng, NS_PER_MS, left_ns)
+									  : rng_range(&mv->rng, NS_PER_MS, left_ns));
 }
 
 void move_add(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move form,
 	      struct plan *plan)
 {
-	const enum move move = once_of(form);
+	const enum move move = base_move(form);
 	struct fault_spec fault = fault_spec_of(moves[move].kind);
 	const char *duration = fault_kind_duration(fault.kind);
 	const bool varies = form == move && cls->tries[move] && move != MOVE_SILENCE && move != MOVE_TIE;
@@ -481,9 +493,9 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 	if (move == MOVE_REPEAT_LATER)
 		fault_spec_put(&fault, "gap", gap_of(mv, cls, m));
 	if (varies && fault_spec_duration(&fault) <= mv->h->profile.longest_ns / REPEATS_MAX &&
-	    percent_chance(&mv->rng, 30))
-		repeat(mv, &fault);
-	if (serves_test(&mv->h->profile, &m->place) && moves[move].like) {
+	    percent_chance(&mv->rng, REPEATED_PERCENT))
+		repeat_at_later_messages(mv, &fault);
+	if (only_carries_test(&mv->h->profile, &m->place) && moves[move].like) {
 		fault.may_exhaust_client = EXHAUSTS_AT_LINK;
 		snprintf(fault.id, sizeof fault.id, "%s", exhaustion_name(EXHAUSTS_AT_LINK));
 	}
@@ -497,12 +509,12 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 				     timeout_of(mv, cls), plan);
 	else if (move == MOVE_TIE)
 		add_stall_at_timeout(mv, 0, m, timeout_of(mv, cls), plan);
-	else if (varies && percent_chance(&mv->rng, 50))
+	else if (varies && percent_chance(&mv->rng, WITH_STALL_PERCENT))
 		move_add_stall(mv, m, plan);
 }
 
 /* Returns a phrase for the faults that the protocol of the message's link rules out, and sets *why; or returns NULL. */
-static const char *hindrance_of(const struct mover *mv, const struct sent_message *m, const char **why)
+static const char *ruled_out_by_protocol(const struct mover *mv, const struct sent_message *m, const char **why)
 {
 	static const char *const reasons[] = {[OPAQUE_OPTION] = "-decrypt is off",
 					      [OPAQUE_LIBRARY] = "Nettle or libnghttp2 is not installed",
@@ -538,7 +550,7 @@ static void describe_links(const struct mover *mv, struct hunt_scope *scope)
 
 	for (const struct sent_message *m = NULL; (m = message_log_next(&seen->messages, m));) {
 		const unsigned client = client_of(m), server = m->place.from + m->place.to - client;
-		const char *why, *what = client == server ? NULL : hindrance_of(mv, m, &why);
+		const char *why, *what = client == server ? NULL : ruled_out_by_protocol(mv, m, &why);
 
 		if (!what || map_increment(&known, mix_text(mix_word(client, server), what)) > 1)
 			continue;

@@ -14,7 +14,7 @@ enum {
 	REPLY_WORDS = 2,
 };
 
-static bool is_random(const struct sent_message *m)
+static bool looks_encrypted(const struct sent_message *m)
 {
 	const size_t n = MIN(message_head_size(m), (size_t)SAMPLE_BYTES);
 	size_t high = 0;
@@ -155,7 +155,7 @@ struct message_words message_words(const struct sent_message *m)
 	struct scan s = {0};
 	char *end = w.regex;
 
-	if (!is_random(m))
+	if (!looks_encrypted(m))
 		scan_words(m, m->place.from_server ? REPLY_WORDS : WORDS_MAX, &s);
 	if (!s.words)
 		return w;

@@ -147,7 +147,7 @@ static void add_state(struct storage_search *ss, struct attempt *a, struct recip
 	if (p->earlier)
 		recipe_set_plan(t, p->earlier);
 	fault_spec_put(&spec, "downtime", downtime_ns);
-	fault_entry_obey(&spec, &ss->h->options->faults, &ss->states.rng);
+	fault_entry_apply_options(&spec, &ss->h->options->faults, &ss->states.rng);
 	memcpy(a->id, recipe_add_fault(t, &spec, t->shared_ns), sizeof a->id);
 	/* Most runs end after the recovery. A replay goes to the end, so a run that -keep stores must do so too. */
 	a->may_end_early =

@@ -171,7 +171,7 @@ static struct turn *choose(struct turns *all)
 	const struct standing s = standing_of(all);
 	struct turn *turn;
 
-	if (json_array_size(search_retries(all->turn[0].search)->waiting))
+	if (json_array_size(search_stored_failures(all->turn[0].search)->waiting))
 		return all->turn;
 	if ((!all->novelty && !s.rested) || !affords_activation(all))
 		return s.next && all->others_cost < MIN(s.active, 2U) * all->turn[0].cost ? s.next : all->turn;

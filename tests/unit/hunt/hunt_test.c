@@ -1,9 +1,9 @@
-/* The search of a hunt, on a made-up observation and without any run: profiles, drafts, the pool and the corpus. */
+/* The search of a hunt, on a made-up observation and without any run: profiles, drafts, kept runs and the corpus. */
 #include "base/mem.h"
 #include "base/remove_tree.h"
 #include "run/result.h"
 #include "search/hunt/faults/draft.h"
-#include "search/hunt/faults/pool.h"
+#include "search/hunt/faults/kept_runs.h"
 #include "search/hunt/search.h"
 #include "vclock/clock.h"
 
@@ -338,7 +338,7 @@ static void test_runs_that_say_nothing_are_waste(void **state)
 static void test_pool_keeps_what_fired(void **state)
 {
 	struct fixture *x = fixture_new(3, NULL);
-	struct pool pool = {.h = &x->h}, loaded = {.h = &x->h};
+	struct kept_events kept = {.h = &x->h}, loaded = {.h = &x->h};
 	struct event_class lines[3];
 	const struct observed run = {x->h.profile.seen.run, x->h.profile.seen.node, lines, {0}};
 	struct plan applied = {0};
@@ -350,36 +350,36 @@ static void test_pool_keeps_what_fired(void **state)
 	assert_int_equal(plan_add_text(&applied, "pause:node=n1,at=9s", &(struct err){0}), 0);
 	assert_int_equal(plan_add_text(&applied, "pause:node=n2,at=1s", &(struct err){0}), 0);
 	applied.v[1].outcome = (struct fault_outcome){.fired = true, .first_ns = NS_PER_S};
-	assert_int_equal(pool_learn(&pool, &t, &x->h.profile.seen, &record), 0); /* syscalls are no signal */
+	assert_int_equal(kept_events_learn(&kept, &t, &x->h.profile.seen, &record), 0); /* syscalls are no signal */
 	for (unsigned i = 0; i < 3; i++) {
 		lines[i] = (struct event_class){.id = 7 + i, .kind = EVENT_LINE, .node = 2, .occurred = true};
 		lines[i].first = (struct occurrence){2 * NS_PER_S + 600 * NS_PER_US * i, 1};
 	}
-	assert_int_equal(pool_learn(&pool, &t, &run, &record), 3);
-	assert_int_equal(pool_learn(&pool, &t, &run, &record), 0);
-	assert_int_equal(pool_load(&loaded, record), 3);
-	assert_true(pool.n == 2 && loaded.n == 2); /* the second line follows the first at once */
+	assert_int_equal(kept_events_learn(&kept, &t, &run, &record), 3);
+	assert_int_equal(kept_events_learn(&kept, &t, &run, &record), 0);
+	assert_int_equal(kept_events_load(&loaded, record), 3);
+	assert_true(kept.n == 2 && loaded.n == 2); /* the second line follows the first at once */
 	assert_true(loaded.v[0].time_ns == 2 * NS_PER_S && loaded.v[0].node == 2);
 	assert_true(loaded.v[0].id == 7 && loaded.v[1].id == 9);
 	t.seed = 0;
-	assert_true(recipe_from_json(&t, pool_take(&loaded, &x->h.rng)->trial));
+	assert_true(recipe_from_json(&t, kept_events_take(&loaded, &x->h.rng)->trial));
 	assert_true(t.seed == 42 && t.plan.n == 1);
 	assert_int_equal(plan_fired_at(plan_lookup(&t.plan, "pause.2")), NS_PER_S);
 
 	/* Earlier releases also kept syscalls, and wrote no ids. */
 	json_object_set_new(record, "events",
 			    json_pack("[[i, s, i, s, s, i]]", 5000, "n3", EVENT_SYNC, "fsync", "log", 4));
-	pool_load(&loaded, record);
+	kept_events_load(&loaded, record);
 	assert_true(loaded.n == 3 && loaded.v[2].time_ns == 5000 && loaded.v[2].node == 3);
 
 	json_array_append_new(json_object_get(json_object_get(record, "trial"), "faults"), json_object());
-	assert_int_equal(pool_load(&loaded, record), 0);
+	assert_int_equal(kept_events_load(&loaded, record), 0);
 	assert_int_equal(loaded.n, 3);
 	json_decref(record);
 	recipe_clear(&t);
 	plan_clear(&applied);
-	pool_clear(&pool);
-	pool_clear(&loaded);
+	kept_events_clear(&kept);
+	kept_events_clear(&loaded);
 	fixture_free(x);
 }
 

@@ -1,4 +1,4 @@
-#include "search/hunt/endings/endings.h"
+#include "search/hunt/endings/skip_shutdown.h"
 
 #include "engine/trial/tally.h"
 
@@ -22,29 +22,30 @@ static bool may_aim_at_shutdown(const struct run_config *cfg)
 	       cfg->store_profile || cfg->survey;
 }
 
-void endings_configure(struct endings *en, const struct hunt_context *h, const struct recipe *t, struct run_config *cfg)
+void skip_shutdown_configure(struct skip_shutdown *s, const struct hunt_context *h, const struct recipe *t,
+			     struct run_config *cfg)
 {
-	if (t->lead && t->start.shared_calls && !en->all_whole && !wants_whole_runs(h) && !may_aim_at_shutdown(cfg))
-		cfg->ends_at_verdict = en->candidates++ % WHOLE_EVERY != 0;
+	if (t->lead && t->start.shared_calls && !s->all_whole && !wants_whole_runs(h) && !may_aim_at_shutdown(cfg))
+		cfg->ends_at_verdict = s->candidates++ % WHOLE_EVERY != 0;
 }
 
 /*
  * Counts the run, and stops all skipping once a shutdown has checked something, or a run has failed that late. Such a
  * run has failed in its shutdown or had to be made twice, and more are likely to follow.
  */
-void endings_learn(struct endings *en, const struct run_result *res)
+void skip_shutdown_learn(struct skip_shutdown *s, const struct run_result *res)
 {
-	en->runs++;
-	en->skipped += res->shutdown == SHUTDOWN_SKIPPED;
-	en->all_whole |= res->shutdown == SHUTDOWN_CHECKS ||
-			 (res->shutdown != SHUTDOWN_NONE && outcome_of(res) != OUTCOME_PASSED);
+	s->runs++;
+	s->skipped += res->shutdown == SHUTDOWN_SKIPPED;
+	s->all_whole |= res->shutdown == SHUTDOWN_CHECKS ||
+			(res->shutdown != SHUTDOWN_NONE && outcome_of(res) != OUTCOME_PASSED);
 }
 
-void endings_describe(const struct endings *en, struct hunt_scope *scope)
+void skip_shutdown_describe(const struct skip_shutdown *s, struct hunt_scope *scope)
 {
-	if (en->skipped)
+	if (s->skipped)
 		strvec_addf(&scope->untested,
 			    "the nodes' shutdown in %" PRIu64 " of %" PRIu64
 			    " runs, which ended after their last check",
-			    en->skipped, en->runs);
+			    s->skipped, s->runs);
 }

@@ -3,38 +3,38 @@
  * may have moved a bug only slightly, so a failure that passes for the first time also gets a few runs with other
  * random choices.
  */
-#ifndef HUNT_MEMORY_RETRIES_H
-#define HUNT_MEMORY_RETRIES_H
+#ifndef HUNT_MEMORY_STORED_FAILURES_H
+#define HUNT_MEMORY_STORED_FAILURES_H
 
 #include "engine/trial/trial.h"
 #include "search/hunt/generator.h"
 
-struct retries {
+struct stored_failures {
 	struct hunt_context *h;
 	json_t *waiting, *nearby; /* arrays of the records to repeat exactly, and with other random choices */
 	uint64_t passed, undecided, excluded;
 };
 
-void retries_init(struct retries *r, struct hunt_context *h);
+void stored_failures_init(struct stored_failures *r, struct hunt_context *h);
 /* Adds a failed run to the corpus, if there is one. */
-void retries_keep(struct retries *r, const struct trial *t);
+void stored_failures_keep(struct stored_failures *r, const struct trial *t);
 /* Queues a stored failure for repetition, unless today's options exclude its faults. */
-void retries_load(struct retries *r, json_t *record);
+void stored_failures_load(struct stored_failures *r, json_t *record);
 /* Makes *t the repetition of the next stored failure, and returns true; or returns false if none is due. */
-bool retries_take(struct retries *r, struct recipe *t);
+bool stored_failures_take(struct stored_failures *r, struct recipe *t);
 /*
  * Restores the switches, throttling and values of the stored failure that *t repeats. Call it after all other changes
  * to *cfg.
  */
-void retries_configure(struct recipe *t, struct run_config *cfg);
+void stored_failures_configure(struct recipe *t, struct run_config *cfg);
 /*
  * Updates the stored failure that a finished trial has repeated, if any. Call it after triage has decided on the trial.
  */
-void retries_settle(struct retries *r, const struct trial *t);
+void stored_failures_settle(struct stored_failures *r, const struct trial *t);
 /* Returns the number of stored failures that failed at their last try, and that this hunt has not yet repeated. */
-size_t retries_open(const struct retries *r);
-void retries_describe(const struct retries *r, struct hunt_scope *scope);
-void retries_clear(struct retries *r);
+size_t stored_failures_open(const struct stored_failures *r);
+void stored_failures_describe(const struct stored_failures *r, struct hunt_scope *scope);
+void stored_failures_clear(struct stored_failures *r);
 
 /*
  * Adds the present limits on faults to a record. A scenario or a script can narrow the faults under the same command

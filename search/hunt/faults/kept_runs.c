@@ -1,4 +1,4 @@
-#include "search/hunt/faults/pool.h"
+#include "search/hunt/faults/kept_runs.h"
 
 #include "base/array.h"
 #include "base/mem.h"
@@ -9,6 +9,12 @@
 #include <math.h>
 #include <stdlib.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	DELAYED_PERCENT = 40,   /* the new fault comes some time after the event */
+	AT_CHANGE_PERCENT = 70, /* otherwise, it waits for one of the node's next changes */
+};
+
 /*
  * The most classes of one family that count as behaviours. More would only differ in some generated text that
  * line_template() does not recognise.
@@ -17,36 +23,36 @@ enum { FAMILY_MAX = 24 };
 /* The limits of the behaviours and events in memory. Generated text can also make new families for ever. */
 enum { BEHAVIOURS_MAX = 1 << 18, EVENTS_MAX = 4096 };
 
-static bool add_behaviour(struct pool *pool, uint64_t id)
+static bool add_behaviour(struct kept_events *known, uint64_t id)
 {
-	return !map_count(&pool->seen, id) && pool->seen.len < BEHAVIOURS_MAX && map_increment(&pool->seen, id);
+	return !map_count(&known->seen, id) && known->seen.len < BEHAVIOURS_MAX && map_increment(&known->seen, id);
 }
 
 /*
  * Returns the event's weight, which falls with the runs that have shown or extended it. An event without an id, as in
  * an old corpus, counts as seen once.
  */
-static double priority(const struct pool *pool, const struct kept_event *event)
+static double priority(const struct kept_events *known, const struct kept_event *event)
 {
-	const double visits = (double)(MAX(map_count(&pool->seen, event->id), 1ul) + event->extended);
+	const double visits = (double)(MAX(map_count(&known->seen, event->id), 1ul) + event->extended);
 
 	return event->worth / (visits * visits);
 }
 
 /* Adds an event. At EVENTS_MAX, it drops the one with the lowest priority, which may be the new one. */
-static void insert(struct pool *pool, struct kept_event event)
+static void insert(struct kept_events *known, struct kept_event event)
 {
 	struct kept_event *least = &event;
-	double lowest = priority(pool, &event);
+	double lowest = priority(known, &event);
 
 	json_incref(event.trial);
-	if (pool->n < EVENTS_MAX) {
-		ARRAY_APPEND(pool->v, pool->n, event);
+	if (known->n < EVENTS_MAX) {
+		ARRAY_APPEND(known->v, known->n, event);
 		return;
 	}
-	for (struct kept_event *other = pool->v; other < pool->v + pool->n; other++)
-		if (priority(pool, other) < lowest)
-			lowest = priority(pool, least = other);
+	for (struct kept_event *other = known->v; other < known->v + known->n; other++)
+		if (priority(known, other) < lowest)
+			lowest = priority(known, least = other);
 	json_decref(least->trial);
 	*least = event;
 }
@@ -55,7 +61,7 @@ static void insert(struct pool *pool, struct kept_event event)
  * Reads a record, whose events are [time, node, kind, syscall, path, count, id]. Only earlier releases read the kind,
  * the syscall, the path and the count.
  */
-size_t pool_load(struct pool *pool, const json_t *record)
+size_t kept_events_load(struct kept_events *known, const json_t *record)
 {
 	const json_t *events = json_object_get(record, "events"), *ids = json_object_get(record, "behaviours");
 	const size_t nevents = MAX(json_array_size(events), (size_t)1);
@@ -71,13 +77,13 @@ size_t pool_load(struct pool *pool, const json_t *record)
 		const char *node = json_string_value(json_array_get(event, 1));
 
 		kept.time_ns = json_integer_value(json_array_get(event, 0));
-		kept.node = node ? profile_node(&pool->h->profile, node) : -1;
+		kept.node = node ? profile_node(&known->h->profile, node) : -1;
 		kept.id = (uint64_t)json_integer_value(json_array_get(event, 6));
 		if (kept.time_ns >= 0 && kept.time_ns <= INT64_MAX / 4)
-			insert(pool, kept);
+			insert(known, kept);
 	}
 	for (size_t i = 0; is_valid && i < json_array_size(ids); i++)
-		added += add_behaviour(pool, (uint64_t)json_integer_value(json_array_get(ids, i)));
+		added += add_behaviour(known, (uint64_t)json_integer_value(json_array_get(ids, i)));
 	return added;
 }
 
@@ -85,27 +91,27 @@ size_t pool_load(struct pool *pool, const json_t *record)
  * Counts one more sighting of each known behaviour that the run first shows after `shared_ns`. Until then the run
  * repeats another, so that part does not make a behaviour less rare.
  */
-static void count_known(struct pool *pool, const struct observed *run, int64_t shared_ns)
+static void count_known(struct kept_events *known, const struct observed *run, int64_t shared_ns)
 {
 	struct map counted = {0};
 
 	for (const struct event_class *cls = run->cls; cls < run->cls + run->run.nclasses; cls++)
-		if (map_count(&pool->seen, cls->id) && cls->occurred && cls->first.time_ns > shared_ns &&
+		if (map_count(&known->seen, cls->id) && cls->occurred && cls->first.time_ns > shared_ns &&
 		    map_increment(&counted, cls->id) == 1)
-			map_increment(&pool->seen, cls->id);
+			map_increment(&known->seen, cls->id);
 	map_clear(&counted);
 }
 
 /* Returns whether the class of events is a new behaviour for the signals of -feedback, and then records it. */
-static bool admit_class(struct pool *pool, const struct event_class *cls)
+static bool admit_class(struct kept_events *known, const struct event_class *cls)
 {
 	const unsigned signal = cls->kind == EVENT_PROPERTY ? FEEDBACK_PROPERTIES : FEEDBACK_LINES;
 
-	if (!cls->occurred || cls->kind < EVENT_LINE || !(pool->h->feedback & signal) ||
-	    map_count(&pool->families, cls->family) == FAMILY_MAX || !add_behaviour(pool, cls->id))
+	if (!cls->occurred || cls->kind < EVENT_LINE || !(known->h->feedback & signal) ||
+	    map_count(&known->families, cls->family) == FAMILY_MAX || !add_behaviour(known, cls->id))
 		return false;
-	if (pool->has_first_run)
-		map_increment(&pool->families, cls->family);
+	if (known->has_first_run)
+		map_increment(&known->families, cls->family);
 	return true;
 }
 
@@ -122,15 +128,15 @@ static json_t *trial_as_fired(const struct recipe *t)
 	return trial;
 }
 
-size_t pool_learn(struct pool *pool, const struct recipe *t, const struct observed *run, json_t **record)
+size_t kept_events_learn(struct kept_events *known, const struct recipe *t, const struct observed *run, json_t **record)
 {
 	json_t *events = json_array(), *ids = json_array();
 	int64_t next_ns[OBSERVED_NODES_MAX] = {0}; /* the lines that a node prints at once are one event */
 	size_t n = 0;
 
-	count_known(pool, run, t->shared_ns);
+	count_known(known, run, t->shared_ns);
 	for (const struct event_class *cls = run->cls; cls < run->cls + run->run.nclasses; cls++) {
-		if (!admit_class(pool, cls))
+		if (!admit_class(known, cls))
 			continue;
 		n++;
 		json_array_append_new(ids, json_integer((json_int_t)cls->id));
@@ -141,45 +147,45 @@ size_t pool_learn(struct pool *pool, const struct recipe *t, const struct observ
 							run->node[cls->node].name, (int)cls->kind, "", "",
 							(json_int_t)cls->first.nth, (json_int_t)cls->id));
 	}
-	if (n && pool->has_first_run && pool->h->has_targets) {
+	if (n && known->has_first_run && known->h->has_targets) {
 		json_decref(*record);
 		*record = json_pack("{s:o, s:f, s:O, s:O}", "trial", trial_as_fired(t), "worth", sqrt((double)n),
 				    "events", events, "behaviours", ids);
-		pool_load(pool, *record);
+		kept_events_load(known, *record);
 	}
-	pool->has_first_run = true;
+	known->has_first_run = true;
 	json_decref(events);
 	json_decref(ids);
 	return n;
 }
 
-const struct kept_event *pool_take(struct pool *pool, struct rng *r)
+const struct kept_event *kept_events_take(struct kept_events *known, struct rng *r)
 {
-	struct kept_event *chosen = pool->v;
+	struct kept_event *chosen = known->v;
 	double total = 0;
 
-	ENSURE(pool->n);
-	for (struct kept_event *event = pool->v; event < pool->v + pool->n; event++)
-		if (weighted_offer(r, &total, priority(pool, event)))
+	ENSURE(known->n);
+	for (struct kept_event *event = known->v; event < known->v + known->n; event++)
+		if (weighted_offer(r, &total, priority(known, event)))
 			chosen = event;
 	chosen->extended++;
 	return chosen;
 }
 
-void pool_clear(struct pool *pool)
+void kept_events_clear(struct kept_events *known)
 {
-	for (size_t i = 0; i < pool->n; i++)
-		json_decref(pool->v[i].trial);
-	free(pool->v);
-	map_clear(&pool->seen);
-	map_clear(&pool->families);
+	for (size_t i = 0; i < known->n; i++)
+		json_decref(known->v[i].trial);
+	free(known->v);
+	map_clear(&known->seen);
+	map_clear(&known->families);
 }
 
 /* ---- the generator ---- */
 
 struct kept_runs {
 	struct hunt_context *h;
-	struct pool pool;
+	struct kept_events events;
 	bool has_corpus_runs;
 	json_t *unsaved; /* the record of the last run, if it was kept */
 };
@@ -188,7 +194,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct kept_runs *k = xnew(struct kept_runs);
 
-	k->pool.h = k->h = h;
+	k->events.h = k->h = h;
 	return k;
 }
 
@@ -197,7 +203,7 @@ static unsigned work(void *self, const struct recipe *t)
 {
 	const struct kept_runs *k = self;
 
-	if (!k->pool.n || !k->h->has_targets)
+	if (!k->events.n || !k->h->has_targets)
 		return WORK_NONE;
 	return WORK_NEW | (k->has_corpus_runs ? WORK_FROM_CORPUS : 0);
 }
@@ -208,11 +214,11 @@ static void draft_at_event(struct draft *d)
 	struct trigger when = {.time_ns = d->trial->shared_ns, .node = *(const int *)d->trial->state};
 
 	d->each_ns = d->profile->longest_ns / 2;
-	if (percent_chance(d->rng, 40))
+	if (percent_chance(d->rng, DELAYED_PERCENT))
 		when.time_ns +=
 			draw_magnitude(d->rng, 10 * NS_PER_US, profile_duration(d->profile, d->rng, d->each_ns / 4));
 	else
-		when.waits = percent_chance(d->rng, 70);
+		when.waits = percent_chance(d->rng, AT_CHANGE_PERCENT);
 	draft_add_one_of(d, ALL_KINDS, &when);
 }
 
@@ -221,7 +227,7 @@ static bool add(void *self, struct recipe *t)
 {
 	struct kept_runs *k = self;
 	const struct observed_summary *run = &hunt_workload(k->h)->seen.run;
-	const struct kept_event *event = pool_take(&k->pool, &k->h->rng);
+	const struct kept_event *event = kept_events_take(&k->events, &k->h->rng);
 	int *node = t->state = xnew(int);
 
 	*node = event->node;
@@ -247,7 +253,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	struct observed run;
 
 	observed_view(&res->observed, &run);
-	return res->cls == CLASS_PASS ? pool_learn(&k->pool, t, &run, &k->unsaved) : 0;
+	return res->cls == CLASS_PASS ? kept_events_learn(&k->events, t, &run, &k->unsaved) : 0;
 }
 
 static double cost(void *self, const struct recipe *t, const struct run_result *res)
@@ -270,7 +276,7 @@ static size_t load(void *self, const json_t *record)
 
 	/* Kept runs get no higher rating in a hunt that continues another, which divides its runs as that one did. */
 	k->has_corpus_runs |= json_object_get(record, "trial") && !k->h->corpus->tried;
-	return pool_load(&k->pool, record);
+	return kept_events_load(&k->events, record);
 }
 
 static void destroy(void *self)
@@ -278,7 +284,7 @@ static void destroy(void *self)
 	struct kept_runs *k = self;
 
 	json_decref(k->unsaved);
-	pool_clear(&k->pool);
+	kept_events_clear(&k->events);
 	free(k);
 }
 

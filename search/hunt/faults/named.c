@@ -12,6 +12,13 @@
 #include <stdio.h>
 #include <string.h>
 
+/* The probabilities, in percent, of the following choices. */
+enum {
+	REPEATED_PERCENT = 30,      /* an aimed error also hits the next few syscalls of its class */
+	ONE_FILE_PERCENT = 60,      /* an error in a recovery hits one syscall on one file */
+	LATER_RESTART_PERCENT = 75, /* a restart follows a fault of the disk */
+};
+
 enum { AIMED_PERCENT = 70, RECOVERY_ERROR_PERCENT = 35, NAMED_MAX = 4, REPEATS_MAX = 3, RECOVERY_NTH_MAX = 4 };
 
 /* The groups of syscalls that may fail in a recovery. The run without faults has no recovery to take classes from. */
@@ -57,7 +64,7 @@ static bool is_free_to_aim(const struct draft *d, unsigned kind)
 	return !d->options->kind[kind].calls && !d->options->kind[kind].path;
 }
 
-static uint64_t sort_of(unsigned kind, const struct event_class *cls)
+static uint64_t tries_key(unsigned kind, const struct event_class *cls)
 {
 	return mix_word(mix_text(cls->id, "error"), kind);
 }
@@ -84,16 +91,17 @@ struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsign
 			continue;
 		at = draft_choose_sample(d, cls);
 		if (at.time_ns <= last_ns &&
-		    weighted_offer(d->rng, &total, 1 / (double)(1 + map_count(d->tries, sort_of(kind, cls))))) {
+		    weighted_offer(d->rng, &total, 1 / (double)(1 + map_count(d->tries, tries_key(kind, cls))))) {
 			chosen = cls;
 			t = trigger_of_event(cls, at);
 		}
 	}
 	if (!chosen)
 		return t;
-	map_increment(d->tries, sort_of(kind, chosen));
+	map_increment(d->tries, tries_key(kind, chosen));
 	t.step = 1;
-	if (kind == kind_named("disk-full") || percent_chance(d->rng, 30)) /* a short write needs its retry to fail */
+	if (kind == kind_named("disk-full") ||
+	    percent_chance(d->rng, REPEATED_PERCENT)) /* a short write needs its retry to fail */
 		t.last = t.nth + (uint64_t)draw_magnitude(d->rng, 1, REPEATS_MAX);
 	return t;
 }
@@ -113,14 +121,14 @@ static void add_recovery_error(struct draft *d, unsigned kind, const struct chos
 		return;
 	spec = draft_last_entry(d);
 	fault_spec_put_text(spec, "call", recovery_calls[rng_below(d->rng, ARRAY_LEN(recovery_calls))]);
-	if (*at_file.text && percent_chance(d->rng, 60)) {
+	if (*at_file.text && percent_chance(d->rng, ONE_FILE_PERCENT)) {
 		const uint64_t nth = (uint64_t)draw_magnitude(d->rng, 1, RECOVERY_NTH_MAX);
 
 		fault_spec_drop(spec, "p");
 		fault_spec_put_text(spec, "path", at_file.text);
 		spec->trigger.has_nth = true;
 		spec->trigger.nth = (struct fault_when){nth, nth, 1};
-		fault_entry_obey(spec, d->options, d->rng);
+		fault_entry_apply_options(spec, d->options, d->rng);
 	}
 }
 
@@ -173,7 +181,7 @@ static uint64_t runs_key(unsigned kind)
 }
 
 /* Returns the kind that the fewest runs have had, and of those the mildest; or -1 if the set is empty. */
-static int rarest(const struct hunt_context *h, kind_set kinds)
+static int least_tried_kind(const struct hunt_context *h, kind_set kinds)
 {
 	uint64_t least = UINT64_MAX;
 	int chosen = -1;
@@ -196,7 +204,7 @@ static unsigned work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
 	bool are_errors;
-	const int kind = rarest(h, named_kinds(h, &are_errors));
+	const int kind = least_tried_kind(h, named_kinds(h, &are_errors));
 	const uint64_t runs = kind < 0 ? 0 : map_count(&h->tries, runs_key((unsigned)kind));
 
 	if (kind < 0)
@@ -210,7 +218,7 @@ static unsigned work(void *self, const struct recipe *t)
 
 static void draft_named(struct draft *d)
 {
-	const unsigned kind = (unsigned)rarest(d->h, named_kinds(d->h, &(bool){0}));
+	const unsigned kind = (unsigned)least_tried_kind(d->h, named_kinds(d->h, &(bool){0}));
 	const int64_t n = restarts_node(kind) && d->few_restarts ? 1 : rng_range(d->rng, 1, NAMED_MAX);
 
 	map_increment(d->tries, runs_key(kind)); /* even without an effect, or other kinds would get no run */
@@ -219,7 +227,8 @@ static void draft_named(struct draft *d)
 		const struct chosen_fault f = draft_choose_fault(d, kind, NULL);
 
 		draft_add_fault(d, &f);
-		if (fault_kinds[kind].group == FAULT_DISKS && !is_outage(kind) && percent_chance(d->rng, 75))
+		if (fault_kinds[kind].group == FAULT_DISKS && !is_outage(kind) &&
+		    percent_chance(d->rng, LATER_RESTART_PERCENT))
 			add_later_restart(d, &f);
 	}
 }

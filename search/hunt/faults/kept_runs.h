@@ -2,8 +2,8 @@
  * The behaviours that a hunt has seen, and the events at which they were new. kept_generator repeats the beginning of a
  * run that had such an event, and adds a fault there. Logs and corpora call that generator "faults".
  */
-#ifndef HUNT_FAULTS_POOL_H
-#define HUNT_FAULTS_POOL_H
+#ifndef HUNT_FAULTS_KEPT_RUNS_H
+#define HUNT_FAULTS_KEPT_RUNS_H
 
 #include "base/map.h"
 #include "search/hunt/context.h"
@@ -17,7 +17,7 @@ struct kept_event {
 	unsigned extended; /* how many runs have added a fault at this event */
 };
 
-struct pool {
+struct kept_events {
 	const struct hunt_context *h;
 	struct map seen; /* for each behaviour, the number of runs that had it */
 	/*
@@ -34,11 +34,13 @@ struct pool {
  * Returns the number of new behaviours of a run that has passed. If it keeps the run, it replaces *record by that run's
  * record for the corpus.
  */
-size_t pool_learn(struct pool *pool, const struct recipe *t, const struct observed *run, json_t **record);
-/* Adds the events of a record from pool_learn(), unless it is invalid. Returns the number of its new behaviours. */
-size_t pool_load(struct pool *pool, const json_t *record);
+size_t kept_events_learn(struct kept_events *known, const struct recipe *t, const struct observed *run,
+			 json_t **record);
+/* Adds the events of a record from kept_events_learn(), unless it is invalid. Returns the number of its new behaviours.
+ */
+size_t kept_events_load(struct kept_events *known, const json_t *record);
 /* Returns a random event, preferring those that few runs have shown or extended. There must be at least one. */
-const struct kept_event *pool_take(struct pool *pool, struct rng *r);
-void pool_clear(struct pool *pool);
+const struct kept_event *kept_events_take(struct kept_events *known, struct rng *r);
+void kept_events_clear(struct kept_events *known);
 
 #endif

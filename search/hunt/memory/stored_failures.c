@@ -1,4 +1,4 @@
-#include "search/hunt/memory/retries.h"
+#include "search/hunt/memory/stored_failures.h"
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
@@ -71,16 +71,16 @@ bool record_is_within_limits(const json_t *record, const struct hunt_context *h)
 
 /* ---- the records ---- */
 
-void retries_init(struct retries *r, struct hunt_context *h)
+void stored_failures_init(struct stored_failures *r, struct hunt_context *h)
 {
-	*r = (struct retries){.h = h, .waiting = json_array(), .nearby = json_array()};
+	*r = (struct stored_failures){.h = h, .waiting = json_array(), .nearby = json_array()};
 }
 
 /*
  * Stores a failed run. The member "run" has the settings that followed from this hunt's first run, because the next
  * hunt's first run could lead to others.
  */
-void retries_keep(struct retries *r, const struct trial *t)
+void stored_failures_keep(struct stored_failures *r, const struct trial *t)
 {
 	const struct recipe *recipe = t->user;
 	json_t *record;
@@ -105,7 +105,7 @@ static int64_t passes_of(const json_t *record)
 }
 
 /* Stores how many hunts in a row the failure has passed, and removes it from the corpus at PASSES_MAX. */
-static void set_passes(struct retries *r, json_t *record, int64_t passes)
+static void set_passes(struct stored_failures *r, json_t *record, int64_t passes)
 {
 	struct corpus *corpus = r->h->corpus;
 
@@ -119,7 +119,7 @@ static void set_passes(struct retries *r, json_t *record, int64_t passes)
 }
 
 /* Queues a stored failure. Those that have passed the fewest hunts since they failed go first. */
-void retries_load(struct retries *r, json_t *record)
+void stored_failures_load(struct stored_failures *r, json_t *record)
 {
 	size_t at = json_array_size(r->waiting);
 
@@ -134,7 +134,7 @@ void retries_load(struct retries *r, json_t *record)
 
 /* ---- the runs ---- */
 
-bool retries_take(struct retries *r, struct recipe *t)
+bool stored_failures_take(struct stored_failures *r, struct recipe *t)
 {
 	json_t *list = json_array_size(r->waiting) || t->number % 2 ? r->waiting : r->nearby;
 
@@ -171,7 +171,7 @@ static void use_values(struct recipe *t, const json_t *stored, struct run_config
 	json_decref(values);
 }
 
-void retries_configure(struct recipe *t, struct run_config *cfg)
+void stored_failures_configure(struct recipe *t, struct run_config *cfg)
 {
 	json_t *run = json_object_get(t->record, "run"), *switches = json_object_get(run, "switches");
 
@@ -185,7 +185,7 @@ void retries_configure(struct recipe *t, struct run_config *cfg)
 	use_values(t, json_object_get(run, "vary"), cfg);
 }
 
-void retries_settle(struct retries *r, const struct trial *t)
+void stored_failures_settle(struct stored_failures *r, const struct trial *t)
 {
 	const struct recipe *recipe = t->user;
 	const bool is_bad = outcome_is_bad(&t->res);
@@ -201,7 +201,7 @@ void retries_settle(struct retries *r, const struct trial *t)
 		set_passes(r, recipe->record, is_bad && !t->known ? 0 : passes_of(recipe->record) + 1);
 }
 
-size_t retries_open(const struct retries *r)
+size_t stored_failures_open(const struct stored_failures *r)
 {
 	size_t n = 0;
 
@@ -217,7 +217,7 @@ static void add_count(struct strvec *list, uint64_t n, const char *rest)
 		strvec_addf(list, "%" PRIu64 " failed run%s of earlier hunts%s", n, n == 1 ? "" : "s", rest);
 }
 
-void retries_describe(const struct retries *r, struct hunt_scope *scope)
+void stored_failures_describe(const struct stored_failures *r, struct hunt_scope *scope)
 {
 	add_count(&scope->tested, r->passed, ", again (simrun retest checks a fix more thoroughly)");
 	add_count(&scope->untested, json_array_size(r->waiting), " (the hunt was too short)");
@@ -225,7 +225,7 @@ void retries_describe(const struct retries *r, struct hunt_scope *scope)
 	add_count(&scope->untested, r->excluded, ", whose test allowed other faults (a new corpus forgets that)");
 }
 
-void retries_clear(struct retries *r)
+void stored_failures_clear(struct stored_failures *r)
 {
 	json_decref(r->waiting);
 	json_decref(r->nearby);
