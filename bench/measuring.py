@@ -296,7 +296,9 @@ class Progress:
         if not self.cost.runs:
             raise CannotMeasure(f"{self.bug.name}: simrun made no run\n{self.cost.report}")
         for find in FIND.finditer(self.cost.report):
-            if find[1] == self.cost.find and re.search(r"^  (had \d+ fault|faults: \d+ had an effect)", find[0], re.MULTILINE):
+            if find[1] == self.cost.find and re.search(
+                r"^  (had \d+ fault|faults: (\d+ had an effect|simrun injected))", find[0], re.MULTILINE
+            ):
                 raise CannotMeasure(f"{self.bug.name}: the find's run was replaced, but is not shrunk\n{find[0]}")
 
 

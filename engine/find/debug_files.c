@@ -164,7 +164,7 @@ void debug_files_hint(const struct find_record *f, const char *details, struct f
 	if (!text.len)
 		return;
 	buf_adds(&text, ", install its debug symbols (or point -debug-dir or DEBUGINFOD_URLS to them); "
-			"then, to redo this analysis, run: ");
+			"then, to print this report again with those lines, run: ");
 	debug_files_command(f->failure.cls == CLASS_TIMEOUT ? "replay" : "shrink", &text);
 	shell_quote(&text, f->dir);
 	find_lines_add(lines, ROLE_HINT, RANK_CONTEXT, text.data);

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "engine/find/debug_files.h"
 #include "run/config/switch_spec.h"
+#include "run/result/conversation/exchanges.h"
 #include "run/result/failed_calls.h"
 #include "run/result/fault_sentence.h"
 #include "run/result/symptom/example.h"
@@ -66,11 +67,12 @@ void find_say_injected(struct find_lines *out, const struct plan *plan, int64_t 
 	if (n > shown)
 		find_say_as(out, ROLE_FAULTS, "%zu had an effect, among them:", n);
 	else if (n > 1)
-		find_say_as(out, ROLE_FAULTS,
-			    "%zu had an effect on the run, but the failure may not need them all:", n);
+		find_say_as(out, ROLE_FAULTS, "simrun injected these %zu; the failure may not need them all:", n);
 	for (size_t i = 0; i < n; i++) {
 		const bool is_active = failure_ns < INT64_MAX && is_active_at(faults[i], failure_ns);
-		char *lead = xasprintf("%s%s", n > 1 ? "  " : "1 had an effect: ", is_active ? "(still active) " : "");
+		const char *count = n > 1 ? "  " : "1 had an effect: ";
+		char *lead = is_active ? xasprintf("%s(active at the failure, %.3fs) ", count, (double)failure_ns / 1e9)
+				       : xstrdup(count);
 
 		if (is_shown[i])
 			say_fault(out, ROLE_FAULTS, lead, plan, faults[i], events);
@@ -471,26 +473,39 @@ static int64_t end_of_violation(const json_t *symptom, const json_t *result)
 	return json_object_get(symptom, "example") ? json_count_at(json_object_get(result, "violation"), "at_ns") : 0;
 }
 
-bool find_say_counterexample(struct find_lines *out, const struct failure *f)
+/* Adds one operation of a counterexample, with its server if the run's messages identify that. */
+static void say_operation(struct find_lines *out, const json_t *op, const struct exchanges *exchanges)
+{
+	const int64_t call_ns = json_count_at(op, "call_ns"), return_ns = json_count_at(op, "return_ns");
+	const struct turn *request = exchange_of_operation(exchanges, op);
+	char answer[48] = "outcome unknown";
+
+	if (return_ns)
+		snprintf(answer, sizeof answer, "answered %.4fs", (double)return_ns / 1e9);
+	find_say_as(out, ROLE_HISTORY, "    sent %.4fs, %s  client %s%s%s", (double)call_ns / 1e9, answer,
+		    json_text_at(op, "text"), request ? " on " : "", request ? request->to : "");
+}
+
+bool find_say_counterexample(struct find_lines *out, const struct failure *f, const char *dir)
 {
 	const json_t *example = json_object_get(f->symptom, "example");
 	const json_t *ops = json_object_get(example, "counterexample"), *op;
+	bool is_minimal = json_flag_at(example, "is_minimal");
+	struct exchanges exchanges;
+	json_t *events;
 
-	if (json_array_size(ops))
-		find_say_as(out, ROLE_HISTORY,
-			    "%scounterexample:", json_flag_at(example, "is_minimal") ? "minimal " : "");
-	for (size_t i = 0; (op = json_array_get(ops, i)); i++) {
-		const int64_t call_ns = json_count_at(op, "call_ns"), return_ns = json_count_at(op, "return_ns");
-		struct buf end = {0};
-
-		if (return_ns)
-			buf_addf(&end, "to %.4fs", (double)return_ns / 1e9);
-		find_say_as(out, ROLE_HISTORY, "  %8.4fs %-10s  process %s%s", (double)call_ns / 1e9,
-			    return_ns ? end.data : "onwards", json_text_at(op, "text"),
-			    json_flag_at(op, "is_context") ? "  (further evidence; the other lines suffice)" : "");
-		buf_clear(&end);
-	}
-	return json_array_size(ops);
+	if (!json_array_size(ops))
+		return false;
+	for (size_t i = 0; (op = json_array_get(ops, i)); i++)
+		is_minimal &= !json_flag_at(op, "is_context");
+	find_say_as(out, ROLE_HISTORY, "%scounterexample:", is_minimal ? "minimal " : "");
+	events = dir ? conversation_load(AT_FDCWD, dir, "all") : NULL;
+	exchanges_index(&exchanges, events);
+	for (size_t i = 0; (op = json_array_get(ops, i)); i++)
+		say_operation(out, op, &exchanges);
+	exchanges_clear(&exchanges);
+	json_decref(events);
+	return true;
 }
 
 /* Adds a note for each cause with the options with which simrun verified its fix. */
@@ -558,7 +573,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	if (*reason)
 		find_say_as(out, ROLE_REASON, "%s", worded);
 	free(worded);
-	find_say_counterexample(out, &f->failure);
+	find_say_counterexample(out, &f->failure, f->dir);
 	find_quote_sources(f, out);
 	if (!f->dir || access(f->dir, F_OK))
 		return;

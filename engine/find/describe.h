@@ -46,8 +46,11 @@ void find_say_needed(struct find_lines *out, const struct plan *plan, bool are_f
 void find_quote_faults(struct find_record *f);
 /* Adds a note for each fault that had an effect, in the syntax of -fault. */
 void find_say_specs(struct find_lines *out, const struct plan *plan);
-/* Adds the minimal counterexample of a history, with the times of its operations. Returns whether there is one. */
-bool find_say_counterexample(struct find_lines *out, const struct failure *f);
+/*
+ * Adds the counterexample of a history, with the times of its operations. The messages in the run directory `dir`,
+ * which may be NULL, name their servers. Returns whether there is a counterexample.
+ */
+bool find_say_counterexample(struct find_lines *out, const struct failure *f, const char *dir);
 /* Adds the lines that describe the causes, with their fixes and scopes. */
 void find_say_causes(struct find_lines *out, const struct causes *causes);
 /* Appends the description of the causes, with their fixes and scopes, as plain text. */

@@ -189,7 +189,7 @@ static void show_line(void *out, const struct find_line *line, const char *label
 	if (layout != LAYOUT_WHOLE && line->role != ROLE_OUTPUT && !line->is_kept)
 		form.fit = CONSOLE_WRAP;
 	if (line->role == ROLE_PAGE)
-		console_add(out, form, "%s  # shows this one run in a browser", line->text);
+		console_add(out, form, "%s  # shows the failing run in a browser", line->text);
 	else
 		console_add_each(out, form, *line->text ? line->text : "\n");
 }

@@ -93,9 +93,9 @@ static void say_head(const json_t *j, struct find_lines *out)
 			    text_of(j, "node"), at, text_of(j, "fault"), back, number_of(j, "lost"), number_of(j, "pending"));
 	else
 		find_say_as(out, ROLE_DISK,
-			    "power loss of %s at %.3fs (file system %s, policy %s): %" PRId64 " of %" PRId64
+			    "power loss of %s at %.3fs on simulated %s: %" PRId64 " of %" PRId64
 			    " unsynced operations are lost, %" PRId64 " partly written",
-			    text_of(j, "node"), at, text_of(j, "profile"), text_of(j, "policy"), number_of(j, "lost"),
+			    text_of(j, "node"), at, text_of(j, "profile"), number_of(j, "lost"),
 			    number_of(j, "pending"), number_of(j, "torn"));
 }
 

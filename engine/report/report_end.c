@@ -267,7 +267,8 @@ static void print_closing(struct reporter *r, const struct tally *tally, const c
 	else if (print_long_closing(r, tally))
 		fputc('\n', r->out);
 	if (page)
-		fprintf(r->out, "report: %s\n", page);
+		fprintf(r->out, "report: %s%s\n", page,
+			r->hunt && r->summary.nfinds ? "  # an overview of the whole search" : "");
 }
 
 static void fill_last_line(struct reporter *r, const struct tally *tally)

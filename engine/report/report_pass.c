@@ -16,27 +16,30 @@ enum { BRIEF_LINES = 9, EXPLORED_LEAST = 3 };
 
 /* ---- the short form ---- */
 
-/* Crashes and power losses are counted apart from the other faults of their groups. */
-enum { CRASHES, POWER_LOSSES, GROUPS };
+/* Crashes, power losses and graceful stops are counted apart from the other faults of their groups. */
+enum { CRASHES, POWER_LOSSES, STOPS, GROUPS };
 
 static unsigned sort_of(unsigned kind)
 {
-	if (!strcmp(fault_kinds[kind].name, "crash"))
+	if (!strcmp(fault_kinds[kind].name, "crash") || !strcmp(fault_kinds[kind].name, "new-address"))
 		return CRASHES;
+	if (fault_kinds[kind].flags & KIND_GRACEFUL)
+		return STOPS;
 	return !strcmp(fault_kinds[kind].name, "power") ? POWER_LOSSES : GROUPS + fault_kinds[kind].group;
 }
 
-/* Adds the faults that had an effect in passing runs, and the longest outages of dependencies. */
+/* Adds the faults that had an effect in passing runs, and the longest outages. */
 static void add_survived(const struct reporter *r, struct console_text *out)
 {
 	static const char *const nouns[][2] = {
 		[CRASHES] = {"crash", "crashes"},
 		[POWER_LOSSES] = {"power loss", "power losses"},
-		[GROUPS + FAULT_NODES] = {"process delay or restart", "process delays or restarts"},
-		[GROUPS + FAULT_NETWORK] = {"network fault", "network faults"},
-		[GROUPS + FAULT_CALLS] = {"syscall fault", "syscall faults"},
-		[GROUPS + FAULT_DISKS] = {"disk fault", "disk faults"},
-		[GROUPS + FAULT_CLOCKS] = {"clock fault", "clock faults"},
+		[STOPS] = {"graceful shutdown", "graceful shutdowns"},
+		[GROUPS + FAULT_NODES] = {"process pause or slowdown", "process pauses or slowdowns"},
+		[GROUPS + FAULT_NETWORK] = {"network outage or disruption", "network outages or disruptions"},
+		[GROUPS + FAULT_CALLS] = {"failed or delayed syscall", "failed or delayed syscalls"},
+		[GROUPS + FAULT_DISKS] = {"disk error or delay", "disk errors or delays"},
+		[GROUPS + FAULT_CLOCKS] = {"clock jump or drift", "clock jumps or drifts"},
 		[GROUPS + FAULT_RUN] = {"late start", "late starts"},
 	};
 	uint64_t count[ARRAY_LEN(nouns)] = {0};
@@ -55,6 +58,8 @@ static void add_survived(const struct reporter *r, struct console_text *out)
 	outages_text(&r->reach.outages, text.len ? "; " : "", &text);
 	if (text.len)
 		console_add(out, ROW("survived:"), "%s", text.data);
+	if (text.len && r->summary.outage)
+		console_add(out, ROW(NULL), "%s", r->summary.outage);
 	buf_clear(&text);
 }
 
@@ -64,11 +69,14 @@ static void add_excused(const struct unnoticed *excused, struct console_text *ou
 	for (const struct unnoticed_error *e = excused->v; e < excused->v + excused->n; e++)
 		if (e->excuse == EXCUSE_STOP || e->excuse == EXCUSE_WARNING) {
 			console_add(
-				out, ROW("excused:"), "%s: %s%s",
+				out, ROW("excused:"), "in run %" PRIu64 ", %s%s", e->run,
 				e->excuse == EXCUSE_STOP
-					? "a node exited on an injected disk error; simrun allows that, since the test passed after the node's restart"
-					: "a panic or a sanitizer's report, which fails a run only with -panics fail",
-				e->text.data, excused->n > 1 ? " (the report has the others)" : "");
+					? "a server exited on an injected disk error; simrun restarted it, and the "
+					  "test passed (to test without that restart: -faults disk-error:then=continue)"
+					: "a program panicked or a sanitizer reported an error; to fail on that, "
+					  "add -panics fail",
+				excused->n > 1 ? " (the report has the others)" : "");
+			console_add(out, ROW(NULL), "its output: %s", e->text.data);
 			return;
 		}
 }

@@ -352,7 +352,10 @@ static void print_screen_tail(struct reporter *r, const struct trial *o)
 	fprintf(r->out, "run folder: %s\n", o->dir);
 	reporter_print_repro(r);
 	if (!r->on_terminal)
-		fputs("an exact repeat of this run has the same checksum of its syscalls (\"host calls\"):\n", r->out);
+		fprintf(r->out, "(%sa repeat is exact if it has the same hash of its syscalls, or \"host calls\")\n",
+			strstr(r->culprit_command.data ?: "", " -epoch ")
+				? "with -epoch, simulated time starts at the same date; "
+				: "");
 	print_hash(r, &o->res);
 }
 
@@ -434,7 +437,8 @@ static void report_run_of_find(struct reporter *r, const struct trial *o)
 		groups_print_symptoms(&o->res, NULL, "  ", r->out);
 	if (r->groups.n == 1)
 		fputs("  (" LEGEND ")\n"
-		      "  (the report below shows the simplest run with this failure, so its times and values may differ)\n",
+		      "  (simrun then tries fewer faults; "
+		      "the details and commands below are for the failing rerun with the fewest)\n",
 		      r->out);
 	fprintf(r->out, "  run folder: %s\n", o->dir);
 }

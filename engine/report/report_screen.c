@@ -128,7 +128,7 @@ void report_long_parts(struct reporter *r, const struct trial *o, bool culprit)
 
 	if (r->explanation)
 		find_lines_copy(&lines, r->explanation);
-	if (r->o->cfg.verbose || !o->res.judged || !find_say_counterexample(&lines, &failure))
+	if (r->o->cfg.verbose || !o->res.judged || !find_say_counterexample(&lines, &failure, NULL))
 		find_say_each(&lines, ROLE_STACKS, details, 0);
 	report_disks(&o->res.disks, is_whole ? "the run directory" : NULL,
 		     is_whole || r->o->cfg.verbose ? SIZE_MAX : POWER_LOSSES_OF_A_PASS, &lines);

@@ -14,7 +14,7 @@ const struct fault_kind fault_kinds[] = {
 		.name = "crash", .group = FAULT_NODES, .level = LEVEL_LIGHT,
 		.flags = KIND_DOWN | KIND_NODES_ONLY | KIND_WHOLE_NODE,
 		.help = "kills all processes of a node at once and restarts it; its files keep what was written",
-		.phrase = "{node} crashes{for}",
+		.phrase = "{node} crashes (simrun kills it){for: and stays down}",
 		.params = {NODE, DOWNTIME, MOMENT},
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECTS},
 		.weight = 4, .milder = "stop",
@@ -523,7 +523,7 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "leap", .group = FAULT_CLOCKS, .level = LEVEL_DEFAULT, .flags = KIND_NODES_ONLY,
 		.help = "a leap second: a node's wall clock repeats or skips a second while CLOCK_TAI continues",
-		.phrase = "the clock of {node} {second:repeats|skips} a second",
+		.phrase = "the clock of {node} jumps {second:back|forward} by a leap second",
 		.params = {NODE, {.name = "second", .type = FV_WORD, .to = 1, .words = "insert|delete", .help = "insert repeats one"}},
 		.effects = {EFFECT_CLOCK_READS, EFFECT_TIMERS_MOVED, EFFECTS},
 		.weight = 0.1, .need = NEED_WALL_CLOCK,
@@ -616,7 +616,7 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "new-address", .group = FAULT_NODES, .level = LEVEL_NAMED, .flags = KIND_DOWN | KIND_NODES_ONLY | KIND_WHOLE_NODE,
 		.help = "a crash after which the node has another IP address; its names follow, and nothing answers at the old one",
-		.phrase = "{node} crashes{for} and comes back at another address",
+		.phrase = "{node} crashes (simrun kills it){for:, stays down} and comes back at another address",
 		.params = {NODE, DOWNTIME},
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECT_ADDRESSES_CHANGED, EFFECTS},
 		.weight = 3, .need = NEED_NAME, .milder = "crash",

@@ -231,12 +231,14 @@ static void add_groups(const struct sentence *s, const char *unused)
 	}
 }
 
-static void add_duration(const struct sentence *s, const char *unused)
+/* Appends how long the fault lasts, after the words `lead`, which may be NULL. */
+static void add_duration(const struct sentence *s, const char *lead)
 {
 	const int64_t ns = fault_spec_duration(s->f);
 
 	if (fault_is_last(s->f) && !s->f->trigger.lag_ns) /* it ends at once */
 		return;
+	buf_adds(s->out, lead ?: "");
 	if (ns == VCLOCK_NEVER) {
 		buf_adds(s->out, s->f->kind->flags & KIND_DOWN ? " for good" : "");
 		return;

@@ -1,4 +1,4 @@
-/* A fault in plain words, such as "backup crashes for 1 ms, just after primary first renames .new". */
+/* A fault in plain words, such as "db loses power for 1 ms, just after it first renames .new". */
 #ifndef RECORD_FAULT_SENTENCE_H
 #define RECORD_FAULT_SENTENCE_H
 

@@ -16,6 +16,7 @@ struct hunt_scope {
 	struct strvec opaque;           /* the untested links whose messages a find cannot show either */
 	const char *note;               /* an untested item that even a short summary shows; or NULL */
 	const char *walk;               /* the entry of `tested` that describes the walk; or NULL */
+	const char *outage;             /* the entry of `tested` with the longest outage; or NULL */
 	struct request_table *requests; /* the table of requests and faults to fill; or NULL */
 	size_t classes;                 /* the number of classes of messages and crash states that were tried */
 	const char *blocked;            /* the entry of `untested` that shows a flaw of the test itself; or NULL */

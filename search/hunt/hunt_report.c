@@ -151,6 +151,7 @@ static void describe_search(struct hunt *h, struct reporter *r)
 		strvec_addf(&r->pass_notes, "not tested: %s", scope.note);
 	r->summary.tested = scope.tested;
 	r->summary.untested = scope.untested;
+	r->summary.outage = scope.outage;
 	r->summary.explored = scope.explored;
 	r->summary.switch_runs = scope.switch_runs;
 	r->lists_from = out->len;

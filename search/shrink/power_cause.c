@@ -522,10 +522,11 @@ static void show_file_systems(const struct explanation *x, struct cause *cause)
 
 		buf_addf(list, "%s%s", list->len ? ", " : "", disk_profile_name(profile));
 	}
-	cause_show(cause, PART_SCOPE, "possible on %s%s%s%s%s%s",
-		   failing.len ? failing.data : "a file system that guarantees no more than POSIX",
-		   avoiding.len ? "; this power loss does not cause it on " : "", avoiding.len ? avoiding.data : "",
-		   untried.len ? "; not tested on " : "", untried.len ? untried.data : "",
+	cause_show(cause, PART_SCOPE, "reproduced on %s%s%s%s%s%s%s",
+		   failing.len ? "simulated " : "a simulated file system that guarantees no more than POSIX",
+		   failing.len ? failing.data : "", avoiding.len ? "; this power loss does not cause it on " : "",
+		   avoiding.len ? avoiding.data : "", untried.len ? "; simrun has not yet tried its models of " : "",
+		   untried.len ? untried.data : "",
 		   cause->needs_posix ? "; to ignore such failures, add -disk ext4" : "");
 	buf_clear(&failing);
 	buf_clear(&avoiding);
@@ -646,7 +647,7 @@ static void explain_crash(struct shrinker *s)
 	cause = causes_add(&s->causes, "crash");
 	cause_say(cause, "needs %sno lost operation, so no sync helps", faults == 1 ? "only the crash and " : "");
 	cause_show(cause, PART_SCOPE,
-		   "it fails even if everything written to files survives, so an fsync would not fix it");
+		   "an fsync would not fix it: the test also fails when simrun keeps every write to a file");
 }
 
 /*

@@ -7,10 +7,11 @@
 /* The text that follows "N of M". */
 static const char *const names[EXPLORED_ROWS] = {
 	[EXPLORED_LINES] = "source lines ran",
-	[EXPLORED_REQUESTS] = "request faults (each one loses, delays or fails one type of request)",
-	[EXPLORED_CRASHES] = "crash points (places between file operations at which to aim a crash)",
-	[EXPLORED_RECOVERY] = "crash points in recovery (a second crash, aimed at a restarting node)",
-	[EXPLORED_SWITCHES] = "thread switch points (places where threads access the same memory)",
+	[EXPLORED_REQUESTS] = "request faults tried so far (ways to lose, delay or fail a type of request to a server)",
+	[EXPLORED_CRASHES] =
+		"crash points tried so far (places between file operations; many crashes hit the same one)",
+	[EXPLORED_RECOVERY] = "crash points in recovery tried so far (a second crash while a server restarts)",
+	[EXPLORED_SWITCHES] = "thread switch points tried so far (places where threads access the same memory)",
 };
 
 bool explored_is_thin(const struct explored *e)

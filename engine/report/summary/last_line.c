@@ -72,8 +72,8 @@ void last_line_add(const struct last_line *l, int status, struct console_text *o
 	add_count(&text, "; ", l->failed == l->finds ? 0 : l->failed, "failed run");
 	add_count(&text, "; ", l->undecided, "inconclusive run");
 	add_count(&text, "; ", l->known_finds, "known failure");
-	add_count(&text, "; ", l->excused, "excused failure");
-	buf_adds(&text, !l->excused ? "" : l->excused == 1 ? " is not counted" : " are not counted");
+	add_count(&text, "; ", l->excused, "run");
+	buf_adds(&text, l->excused ? " had an error that simrun excuses" : "");
 	/* Two blanks follow the word, so that no script takes the line for "FAIL run" or "PASS seed". */
 	console_add(out, form, " %s%s%s%s", text.data, l->lacks_effect ? "; no fault had an effect" : "",
 		    *doubt ? "; " : "", doubt);

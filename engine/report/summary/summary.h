@@ -80,6 +80,7 @@ struct summary {
 	struct strvec tested, untested; /* phrases */
 	struct strvec gaps;             /* further untested things, which the closing text has as warnings or counts */
 	struct explored explored;       /* by a hunt; struct reach has the row of the source lines */
+	const char *outage;             /* the entry of `tested` with the longest outage; or NULL */
 	uint64_t switch_runs;           /* of a hunt, that had thread switches */
 	struct buf counts;              /* "5 runs: 4 passed, 1 failed" */
 	struct buf alerts;              /* lines that qualify the verdict */

@@ -92,7 +92,7 @@ const char *next_hunt_command(const struct hunt_options *hunt, const struct faul
 	struct buf further = {0};
 	struct run_options program = *o;
 	const char *reason = is_incomplete
-				     ? "the search is incomplete; the report lists what it has not tested yet"
+				     ? "the search ended before it had tried everything; the report lists the rest"
 				     : "a hunt is only a sample, and a longer one tries more timings and combinations";
 	char stall[32];
 

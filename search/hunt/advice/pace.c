@@ -71,9 +71,20 @@ void pace_begin(struct pace *p, const struct run_options *o, const struct run_re
 	runs = 1 + ceil(fmax((double)o->for_s * 1000 - (double)p->first_ms, 0) / run_ms);
 	buf_adds(out, "a run without faults takes ");
 	add_time(out, (double)p->first_ms);
-	if (shares_startup && (o->cfg.verbose || o->fault_counts))
+	const bool ends_by_time = o->for_s && (!o->max_runs || runs < (double)o->max_runs);
+
+	/* Only the long form has the estimate, because it does not follow from the time of the first run alone. */
+	if (!o->cfg.verbose && !o->fault_counts) {
+		buf_adds(out, "; the search reruns it with injected faults or other timing, ");
+		if (ends_by_time)
+			buf_addf(out, "for up to %" PRId64 "s (-for sets this limit)", o->for_s);
+		else
+			buf_addf(out, "for up to %" PRIu64 " run%s in all", o->max_runs, o->max_runs == 1 ? "" : "s");
+		return;
+	}
+	if (shares_startup)
 		buf_addf(out, ", and later runs skip its start-up (%.0f%% of its syscalls)", floor(shared * 100));
-	if (o->for_s && (!o->max_runs || runs < (double)o->max_runs)) {
+	if (ends_by_time) {
 		buf_addf(out, "; -for %" PRId64 "s allows about %.0f such run%s", o->for_s, round_up_roughly(runs),
 			 runs == 1 ? "" : "s");
 	} else {

@@ -111,6 +111,7 @@ static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
 
 		duration_print(s->outage_ns / unit_ns * unit_ns, length, sizeof length);
 		strvec_addf(&out->tested, "the longest outage of a node or link: %s", length);
+		out->outage = out->tested.v[out->tested.n - 1];
 	}
 	if (s->moving_runs)
 		buf_addf(&list, "runs in which an outage followed the messages between nodes: %" PRIu64,

@@ -37,6 +37,8 @@ static void choose_seed(struct memory *m, int error, uint64_t *seed)
 			 m->root, strerror(error));
 	else if (*seed > 1)
 		buf_addf(&m->opening, ", and continues those in %s", m->root);
+	else
+		buf_adds(&m->opening, " for its random choices (-seed sets it)");
 }
 
 /*

@@ -91,7 +91,7 @@ s = in_sub('simrun_hunt', command=['sh', 'test.sh'], runs=100, seed=2, faults='c
 test('hunt', s['exit_status'] == 1 and not s['error'] and len(s['failures']) == 1 and s['runs'] == s['passed'] + 1 > 1, s)
 find = s['failures'][0]
 run = os.path.basename(find['run_folder'])
-test('hunt: the find is shrunk', run.startswith('hunt-2-') and [f['kind'] for f in find['faults']] == ['crash'] and ' crashes for ' in s['report'], s)
+test('hunt: the find is shrunk', run.startswith('hunt-2-') and [f['kind'] for f in find['faults']] == ['crash'] and ' crashes (' in s['report'], s)
 s = in_sub('simrun_replay', run=run)
 test('hunt: the find replays', s['determinism_hash'] == find['determinism_hash'] and s['class'] == find['class'], s, find)
 s = in_sub('simrun_why', run=run, samples=2, moments=8, later='drop')

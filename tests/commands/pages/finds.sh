@@ -41,7 +41,7 @@ exits 1 'a hunt' simrun "${hunt[@]}" -junit junit.xml -html hunt.html sh restart
 dir=.simrun/hunt-1-2
 says 'the heading is the symptom' '^failure 1 of 1, in 1 run: the driver exited with status 1: the .*store was restarted$'
 equal 'an empty line precedes it' "$(grep -B1 '^failure 1' "$out_file" | grep -c '^$')" 1
-says 'the fault is a sentence' '^  (cause|fault):  db crashes for 1 ms'
+says 'the fault is a sentence' '^  (cause|fault):  db crashes .simrun kills it. and stays down for 1 ms'
 says 'the first line after the fault is shown' '^ +1\.[0-9]+s  db \| db recovers$'
 says 'and the last lines of the driver' '^ +5\.[0-9]+s  driver \| checking$'
 says 'the page is named' "^  page:   $dir/report.html  #"
@@ -50,9 +50,9 @@ silent 'there is no bookkeeping' ':id=|tested:|behaviours? seen|^faults:|first i
 silent 'a pipe gets no escape sequence' "$escape"
 says 'JUnit has the fault' '(cause|fault):  db crashes' junit.xml
 says 'the page of the hunt has it' '<b>cause:</b> db crashes' hunt.html
-says 'and the page of the run' '"sentences":\[\["crash.1","db crashes for 1 ms' $dir/report.html
+says 'and the page of the run' '"sentences":\[\["crash.1","db crashes .simrun kills it. and stays down for 1 ms' $dir/report.html
 exits 1 'a retest' simrun retest -timeout 5m -runs 1 $dir
-says 'it has the fault' '^    faults: 1 had an effect: db crashes for 1 ms'
+says 'it has the fault' '^    faults: 1 had an effect: db crashes .simrun kills it. and stays down for 1 ms'
 says 'and the output' '^ +5\.[0-9]+s  driver \| checking$'
 
 exits 1 'a hunt with -v' simrun "${hunt[@]}" -v -shrink 0 sh restart.sh 1

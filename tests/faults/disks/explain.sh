@@ -223,7 +223,7 @@ SIMRUN_NODE=db sh -c '[ -e done ] || { echo x >>log1; echo x >>log2; echo; sleep
 [ -s log1 ]
 END
 capture simrun -q -sched fifo -disk posix -durable write:./log2 -fault power:node=db,at=1s,downtime=1ms,policy=all-lost sh earlier.sh
-answers 1 'a small budget: the tried file systems are named' 'possible on ext4' simrun shrink -q -j 1 -runs 10 seed-1
+answers 1 'a small budget: the tried file systems are named' 'reproduced on simulated ext4' simrun shrink -q -j 1 -runs 10 seed-1
 silent 'a small budget: nothing is claimed of the others' 'does not cause it'
 
 cat >other.sh <<'END'

@@ -154,7 +154,7 @@ try() {
 script 'log 6'
 try 'power: the report names policy and file system, and lists what was lost' operations_lost \
 	'file: 16 rec-000/rec-001/' -fault power:node=n1,call=fsync,when=3,policy=all-lost
-says 'power: its report' '^  disk: +power loss of n1 at 0.2[0-9]*s \(file system ext4, policy all-lost\): 1 of 1 unsynced operations are lost, 0 partly written$' a.out
+says 'power: its report' '^  disk: +power loss of n1 at 0.2[0-9]*s on simulated ext4: 1 of 1 unsynced operations are lost, 0 partly written$' a.out
 clean 'power: its list in the results' "$(python3 -c 'import json
 p = json.load(open("a.json"))["power_losses"][0]
 o = p["operations"][0]

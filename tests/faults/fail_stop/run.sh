@@ -231,21 +231,21 @@ part_counts() {
 	local other='simrun quiet 1s; sleep 1; [ "$BUG" != 1 ] || simrun fail "another bug"' command count
 	local excused='stop after a disk error, in [0-9]+ runs?: <code>'
 
-	answers 0 'a sweep counts its excused runs' '; 2 excused failures' \
+	answers 0 'a sweep counts its excused runs' '; 2 runs had an error that simrun excuses' \
 		simrun -j 1 -seeds 1-2 -html sweep.html -fault "$error" bash script.sh exit "$other"
 	says 'its page has a command for the stop' "$excused" sweep.html
-	answers 1 'so does a hunt that fails for another reason' '; [0-9]+ excused failure' \
+	answers 1 'so does a hunt that fails for another reason' '; [0-9]+ runs? had an error that simrun excuses' \
 		simrun hunt -j 1 -seed 1 -runs 4 -shrink 0 -html hunt.html -vary BUG=0,1 -fault "$error" bash script.sh exit "$other"
 	says 'and its page' "$excused" hunt.html
 	command=$(sed -nE "s/.*$excused([^<]*)<.*/\1/p" hunt.html)
 	capture sh -c "$command"
 	says 'the command shows the stop' 'giving up'
-	answers 0 'flaky counts them too' '; [0-9]+ excused failure' \
+	answers 0 'flaky counts them too' '; [0-9]+ runs? had an error that simrun excuses' \
 		simrun flaky -j 1 -seed 1 -runs 6 -html flaky.html -fault "$error" bash script.sh exit
 	capture sh -c "$(sed -nE "s/.*$excused([^<]*)<.*/\1/p" flaky.html)"
 	says 'and its page has a command for the stop' 'giving up'
 	capture simrun flaky -j 1 -seed 1 -runs 4 -shard 1/1 -shard-dir "$work/shards" -fault "$error" bash script.sh exit
-	count=$(grep -oE '; [0-9]+ excused failure' "$out_file")
+	count=$(grep -oE '; [0-9]+ runs? had an error that simrun excuses' "$out_file")
 	answers 0 'a merge of its shards has the same count' "${count:-a count}" simrun merge -html merged.html "$work/shards"
 	capture sh -c "$(sed -nE "s/.*$excused([^<]*)<.*/\1/p" merged.html)"
 	says 'and the command' 'giving up'

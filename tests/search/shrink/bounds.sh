@@ -33,10 +33,10 @@ END
 power=(-fault 'power:at=500ms,node=db,downtime=100ms,policy=all-lost')
 exits 1 'a node dies early' simrun -q -seed 1 "${power[@]}" sh dead.sh
 answers 1 'its shrink proves the remedy' '  verified: the run passes' ./watched shrink seed-1
-says 'and tries all file systems' 'possible on ext4, xfs, btrfs$'
+says 'and tries all file systems' 'reproduced on simulated ext4, xfs, btrfs$'
 equal 'only the first and the stored run go on after the failure' "$(long_failures)" 2
 answers 1 'the result replays' "determinism hash $(last_hash)" simrun replay .simrun/seed-1.shrunk
-answers 1 'a hunt stops at ext4' 'possible on ext4; not tested on xfs, btrfs$' simrun hunt -runs 2 "${power[@]}" sh dead.sh
+answers 1 'a hunt stops at ext4' 'reproduced on simulated ext4; simrun has not yet tried its models of xfs, btrfs$' simrun hunt -runs 2 "${power[@]}" sh dead.sh
 
 cat >history.sh <<'END'
 SIMRUN_NODE=db sh -c '[ ! -e up ] || : >broken; : >up; exec sleep 99' &

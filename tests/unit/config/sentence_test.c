@@ -43,32 +43,40 @@ static void test_triggers(void **state)
 {
 	static const char *const rows[][2] = {
 		{"crash:node=backup,downtime=1ms,call=rename,path=.new,on=primary,when=1,after",
-		 "backup crashes for 1 ms, just after primary first renames `.new`"},
+		 "backup crashes (simrun kills it) and stays down for 1 ms, just after primary first renames `.new`"},
 		{"stop:node=a,at=2s,downtime=1ms",
 		 "a is stopped with SIGTERM, at 2 s; it restarts 1 ms after it has ended"},
 		{"stop:node=a,at=2s,downtime=forever", "a is stopped with SIGTERM for good, at 2 s"},
-		{"crash:node=a,at=4.237912s", "a crashes for 1 s, at 4.238 s"},
-		{"crash:node=a,at=0s,lag=20us,downtime=forever", "a crashes for good, at 20 us"},
+		{"crash:node=a,at=4.237912s", "a crashes (simrun kills it) and stays down for 1 s, at 4.238 s"},
+		{"crash:node=a,at=0s,lag=20us,downtime=forever",
+		 "a crashes (simrun kills it) and stays down for good, at 20 us"},
 		{"crash:node=a,call=fsync,path=wal,when=12",
-		 "a crashes for 1 s, just before it syncs `wal` for the 12th time"},
+		 "a crashes (simrun kills it) and stays down for 1 s, just before it syncs `wal` for the 12th time"},
 		{"crash:call=fsync+fdatasync,when=2+",
-		 "a node crashes for 1 s, just before a node calls fsync or fdatasync every time from the 2nd on"},
+		 "a node crashes (simrun kills it) and stays down for 1 s, "
+		 "just before a node calls fsync or fdatasync every time from the 2nd on"},
 		{"power:node=a,call=write,path=log,when=491..736+49,after",
 		 "a loses power for 1 s, just after it writes to `log` every 49th time from the 491st to the 736th"},
-		{"crash:node=a,call=sendto,peer=b,lag=5ms", "a crashes for 1 s, 5 ms after it first sends to b"},
+		{"crash:node=a,call=sendto,peer=b,lag=5ms",
+		 "a crashes (simrun kills it) and stays down for 1 s, 5 ms after it first sends to b"},
 		{"crash:node=a,call=fallocate,path=x,when=23",
-		 "a crashes for 1 s, just before it calls fallocate on `x` for the 23rd time"},
-		{"crash:node=a,syscall=700", "a crashes for 1 s, when the run has made 700 syscalls"},
-		{"crash:node=a,event=elected,on=b", "a crashes for 1 s, when b first reports the event `elected`"},
-		{"crash:node=a,output=lead.*,when=2",
-		 "a crashes for 1 s, when a program prints \"lead.*\" for the 2nd time"},
-		{"crash:node=a,output=up,log=*.log,lag=1s",
-		 "a crashes for 1 s, 1 s after a program first logs \"up\" to `*.log`"},
-		{"crash:node=a,start-of=first", "a crashes for 1 s, when the pause fault of n9 starts"},
+		 "a crashes (simrun kills it) and stays down for 1 s, "
+		 "just before it calls fallocate on `x` for the 23rd time"},
+		{"crash:node=a,syscall=700",
+		 "a crashes (simrun kills it) and stays down for 1 s, when the run has made 700 syscalls"},
+		{"crash:node=a,event=elected,on=b",
+		 "a crashes (simrun kills it) and stays down for 1 s, when b first reports the event `elected`"},
+		{"crash:node=a,output=lead.*,when=2", "a crashes (simrun kills it) and stays down for 1 s, "
+						      "when a program prints \"lead.*\" for the 2nd time"},
+		{"crash:node=a,output=up,log=*.log,lag=1s", "a crashes (simrun kills it) and stays down for 1 s, "
+							    "1 s after a program first logs \"up\" to `*.log`"},
+		{"crash:node=a,start-of=first",
+		 "a crashes (simrun kills it) and stays down for 1 s, when the pause fault of n9 starts"},
 		{"pause:node=n9,end-of=first,lag=2ms", "n9 is paused for 1 s, 2 ms after fault first ends"},
-		{"crash:node=a,end-of=absent", "a crashes for 1 s, when fault absent ends"},
+		{"crash:node=a,end-of=absent",
+		 "a crashes (simrun kills it) and stays down for 1 s, when fault absent ends"},
 		{"crash:node=a,at=2s,moment=at-write",
-		 "a crashes for 1 s, around one of its next writes, starting at 2 s"},
+		 "a crashes (simrun kills it) and stays down for 1 s, around one of its next writes, starting at 2 s"},
 		{"power:node=a,at=2s,moment=before-sync,path=wal",
 		 "a loses power for 1 s, just before its next sync of `wal`, starting at 2 s"},
 		{"start-delay:node=a,for=30ms", "the first start of a is delayed for 30 ms"},
@@ -99,7 +107,7 @@ static void test_targets_and_settings(void **state)
 		 "a loses power together with b for 1 s and gets an empty disk, at 1 s"},
 		{"disk-slow:node=a,by=forever,call=fsync", "fsync in a is delayed forever"},
 		{"clock-jump:node=a,by=-90s,at=1s", "the clock of a jumps by -90 s, at 1 s"},
-		{"crash:node=last(a+b),at=1s", "last(a+b) crashes for 1 s, at 1 s"},
+		{"crash:node=last(a+b),at=1s", "last(a+b) crashes (simrun kills it) and stays down for 1 s, at 1 s"},
 	};
 
 	assert_rows(rows, ARRAY_LEN(rows));
@@ -113,11 +121,13 @@ static void test_outcomes(void **state)
 	add(&plan, "crash:call=fsync");
 	o = &plan.v[0].outcome;
 	*o = (struct fault_outcome){.fired = true, .applied = 1, .caller = xstrdup("b")};
-	assert_sentence(&plan, "b crashes for 1 s, just before it first calls fsync");
+	assert_sentence(&plan, "b crashes (simrun kills it) and stays down for 1 s, just before it first calls fsync");
 	add(&plan, "crash:node=last(leader),output=x,when=1+");
 	o = &plan.v[1].outcome;
 	*o = (struct fault_outcome){.fired = true, .applied = 3, .resolved = {xstrdup("c")}};
-	assert_sentence(&plan, "c crashes for 1 s, when a program prints \"x\" every time (3 times)");
+	assert_sentence(
+		&plan,
+		"c crashes (simrun kills it) and stays down for 1 s, when a program prints \"x\" every time (3 times)");
 	add(&plan, "pause:node=a,at=1s");
 	o = &plan.v[2].outcome;
 	o->without_effect = true;

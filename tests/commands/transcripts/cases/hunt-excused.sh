@@ -11,5 +11,5 @@ sleep 3
 simrun quiet 1h
 sleep 20
 END
-mask 's/restart: db \| .*/restart: db | LAST LINE/' 's/^(explored:.* tried +)[0-9]+ of .*/\1N of M/'
+mask 's/output: db \| .*/output: db | LAST LINE/' 's/in run [0-9]+,/in run N,/'
 piped simrun hunt -runs 2 -faults none -fault disk-error:node=db,call=write,path=log,when=1,then=restart ./test.sh

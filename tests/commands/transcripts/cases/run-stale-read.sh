@@ -7,6 +7,7 @@ log invoke 24 write a 26; log ok 24 write a 26
 log invoke 25 write b 1; log ok 25 write b 1
 log invoke 24 read a null; log ok 24 read a null
 END
+mask 's/(at the failure, )[0-9.]+s/\1TIME/'
 mask 's/-epoch [^ ]+/-epoch DATE/' 's/([0-9]\.[0-9])[0-9]{3}s/\1...s/g' 's/[0-9.]+m?s before/TIME before/'
 options=(-model cas-register -faults none -fault 'crash:node=db,at=123456us,downtime=4567891us')
 piped simrun "${options[@]}" ./test.sh
