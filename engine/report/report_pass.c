@@ -95,7 +95,12 @@ static void add_untested(const struct reporter *r, struct console_text *out)
 void reporter_pass_warnings(const struct reporter *r, struct console_text *out)
 {
 	const struct unnoticed *errors = &r->reach.unnoticed;
+	struct buf unknown_writes = {0};
 
+	requests_text_unknown_writes(&r->reach.requests, &unknown_writes);
+	if (unknown_writes.len)
+		console_add(out, FORM_WARNING, "%s", unknown_writes.data);
+	buf_clear(&unknown_writes);
 	if (errors->n)
 		console_add(out, FORM_WARNING, "the test passed despite %zu exception%s or error exit%s%s %s",
 			    errors->n, errors->n == 1 ? "" : "s", errors->n == 1 ? "" : "s",
