@@ -418,11 +418,12 @@ struct lanes *lanes_open(const struct simulator *simulator, unsigned n, struct e
 		simulator->prepare();
 	sweep_hold_interrupts(&mask, &l->old_mask);
 	if ((!simulator->preflight || simulator->preflight(e) == 0) &&
-	    (l->signals = signalfd(-1, &mask, SFD_CLOEXEC | SFD_NONBLOCK)) < 0)
+	    (l->signals = signalfd(-1, &mask, SFD_CLOEXEC | SFD_NONBLOCK)) < 0) {
 		err_set(e, errno, "cannot create a signalfd");
-	if (l->signals < 0) {
 		if (simulator->explain)
 			simulator->explain(e->msg, sizeof e->msg);
+	}
+	if (l->signals < 0) {
 		lanes_close(l, false);
 		return NULL;
 	}

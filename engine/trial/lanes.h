@@ -16,7 +16,7 @@ struct simulator {
 	run_fn *run;
 	/* Starts the helper processes that runs need. It may be called many times. */
 	void (*prepare)(void);
-	/* Checks the host. Returns 0, or -1 with *e. */
+	/* Checks the host. Returns 0, or -1 with *e, which already has what explain() would add. */
 	int (*preflight)(struct err *e);
 	/* Appends the likely cause to the message of a run that could not be made. */
 	void (*explain)(char *message, size_t size);

@@ -176,10 +176,15 @@ int doctor_preflight_apart(char *advice, size_t size, struct err *e)
 
 	*advice = 0;
 	/* A filter may kill the caller. */
-	if (host_filters_syscalls() ? probe_in_child(probe_preflight, &step) : probe_preflight(&step))
-		return sandbox_in_use() == SANDBOX_PLAIN ? prepare_plain_sandbox(e) : 0;
-	diagnose_step(&step, advice, size);
-	return err_set(e, 0, "cannot start a run: %s: %s", step.name, step_failure(&step));
+	if (!(host_filters_syscalls() ? probe_in_child(probe_preflight, &step) : probe_preflight(&step))) {
+		diagnose_step(&step, advice, size);
+		err_set(e, 0, "cannot start a run: %s: %s", step.name, step_failure(&step));
+	} else if (sandbox_in_use() != SANDBOX_PLAIN || prepare_plain_sandbox(e) == 0) {
+		return 0;
+	}
+	if (!*advice)
+		snprintf(advice, size, "%s", doctor_advice_for(e->msg) ?: "");
+	return -1;
 }
 
 /* Appends the advice to the message, and shortens the message if both do not fit. */
@@ -236,7 +241,7 @@ const char *doctor_advice_for(const char *message)
 
 void doctor_explain(char *message, size_t size)
 {
-	const char *advice = strstr(message, DOCTOR_ADVICE) ? NULL : doctor_advice_for(message);
+	const char *advice = doctor_advice_for(message);
 
 	if (advice)
 		append_advice(message, size, advice);
