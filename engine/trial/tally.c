@@ -227,6 +227,11 @@ bool tally_refutes(const struct tally *t, const char *warning)
 	return refuted;
 }
 
+void tally_add_gaps(struct tally *t, const struct buf *gaps)
+{
+	add_new_lines(&t->gaps, gaps);
+}
+
 void tally_gaps(const struct tally *t, struct buf *lines)
 {
 	buf_add(lines, t->gaps.data, t->gaps.len);

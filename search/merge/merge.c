@@ -360,13 +360,18 @@ static void describe_hunt(struct merge *m)
 	finds_report(&m->finds, &m->reporter);
 }
 
+/* Adds the gaps in the end line of a shard's journal. A gap that several shards have is listed once. */
 static void add_gaps(struct tally *tally, const struct attempt *a)
 {
-	char *gaps = json_exact_text(json_object_get(a->end, "gaps"));
+	char *text = json_exact_text(json_object_get(a->end, "gaps"));
+	struct buf gaps = {0};
 
-	if (gaps && !(tally->gaps.len && strstr(tally->gaps.data, gaps)))
-		buf_adds(&tally->gaps, gaps);
-	free(gaps);
+	buf_adds(&gaps, text ?: "");
+	if (gaps.len && gaps.data[gaps.len - 1] != '\n') /* only in a damaged journal */
+		buf_addc(&gaps, '\n');
+	tally_add_gaps(tally, &gaps);
+	buf_clear(&gaps);
+	free(text);
 }
 
 /* Adds the excused runs of a shard of `simrun flaky`, whose journal lists tests and not runs. */

@@ -130,6 +130,20 @@ static void add_with_gaps(struct tally *tally, const char *fault, const char *no
 	trial_clear(&t);
 }
 
+static void test_gaps_of_shards_are_listed_once(void **state)
+{
+	struct tally tally = {0};
+	struct buf gaps = {0};
+
+	gap_add(&gaps, GAP_UNSTARTED_NODE, "n1");
+	tally_add_gaps(&tally, &gaps);
+	gap_add(&gaps, GAP_UNSTARTED_NODE, "n2");
+	tally_add_gaps(&tally, &gaps);
+	assert_string_equal(tally.gaps.data, "node n1 was never started\nnode n2 was never started\n");
+	buf_clear(&gaps);
+	tally_clear(&tally);
+}
+
 static void test_gaps_that_all_runs_share(void **state)
 {
 	struct tally tally = {.strict = true};
@@ -205,6 +219,7 @@ int main(void)
 		cmocka_unit_test(test_unreached_properties),
 		cmocka_unit_test(test_wanted_failure),
 		cmocka_unit_test(test_gaps_that_all_runs_share),
+		cmocka_unit_test(test_gaps_of_shards_are_listed_once),
 		cmocka_unit_test(test_thin_runs),
 		cmocka_unit_test(test_no_fault_is_survived),
 		cmocka_unit_test(test_evidence),
