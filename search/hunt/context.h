@@ -68,8 +68,8 @@ struct hunt_context {
 void hunt_take_profile(struct hunt_context *h, uint64_t seed, const struct run_result *res);
 
 /*
- * Adds the timeouts and possible targets that a later passing run shows. A node may wait, write files or read the wall
- * clock only after a fault.
+ * Adds the timeouts and possible targets that a later passing run shows. The run without faults misses those of a node
+ * that waits, writes files or reads the wall clock only after a fault.
  */
 void hunt_learn_needs(struct hunt_context *h, const struct observed *run);
 

@@ -46,7 +46,8 @@ int corpus_open(struct corpus *c, const char *path, const char *command, struct 
 /* Opens a further subdirectory for the command of `first`. After an error it sets first->error and returns false. */
 bool corpus_open_beside(struct corpus *c, struct corpus *first, const char *name);
 void corpus_add_counts(struct corpus *to, const struct corpus *from);
-/* Visits the records that are new to this hunt, in the order of their names. Returns their digest; 0 if there are none.
+/*
+ * Visits the records that are new to this hunt, in the order of their names. Returns their digest; 0 if there are none.
  */
 uint64_t corpus_load(struct corpus *c, corpus_record_fn *visit, void *ctx);
 /* Writes a record to the corpus, and takes over the reference to it. An error is noted in c->error. */

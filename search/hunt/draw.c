@@ -5,7 +5,7 @@
  * 2. One generator is the *lead*. Each run credits all generators with their shares of its cost, and its lead pays for
  *    it, so the lead is the one with the most credit. A share is the row's weight times the rating that the row gives
  *    the generator's work in this hunt. The lead adds its least tried choice. To aim, it may repeat a known run up to
- * its trigger.
+ *    its trigger.
  * 3. In half of the small runs, that is all, because one fault can cure or hide what another shows. In the others, each
  *    further generator joins by chance. It begins at the lead's trigger, so that the aim holds.
  *
@@ -119,7 +119,7 @@ static const struct row {
 	}},
 	/* In an application, a client library is under test. Stores and clusters gain more from other faults. */
 	{&message_generator, 70, 15, NULL, {
-		{WORK_NEW, IF_PINNED_MESSAGE, .any = 4},
+		{WORK_NEW, IF_PINNED_MESSAGE, .any = 4}, /* a retest never has WORK_FIRST */
 		{WORK_STALE, IF_PINNED_MESSAGE, .any = 1},
 		{WORK_FIRST | WORK_BETWEEN_TIERS, .application = 16, .any = 4},
 		{WORK_FIRST, .application = 16, .history = 0.5, .store = 1, .any = 4},
@@ -252,7 +252,8 @@ static double first_column(const struct rating *r, unsigned situations)
 	return r->any;
 }
 
-/* Returns the rating of the generator's work for the run `t`. It is 0 only if the generator is excluded or has no work.
+/*
+ * Returns the rating of the generator's work for the run `t`. It is 0 only if the generator is excluded or has no work.
  */
 static double rating_of(const struct draw *d, unsigned row, const struct recipe *t)
 {

@@ -1,4 +1,5 @@
-/* `simrun hunt`: runs what the search (search/hunt/search.h) chooses, and keeps one run directory for each cause of
+/*
+ * `simrun hunt`: runs what the search (search/hunt/search.h) chooses, and keeps one run directory for each cause of
  * failures.
  */
 #ifndef CLI_HUNT_H

@@ -26,8 +26,10 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return cs;
 }
 
-/* Reports work in a run with a start-up of its own. A run that takes a profile keeps the usual costs, as do those that
- * repeat its seed. A flaky test has had the late wake-ups of its loop instead. */
+/*
+ * Reports work in a run with a start-up of its own. A run that takes a profile keeps the usual costs, as do those that
+ * repeat its seed. A flaky test has had the late wake-ups of its loop instead.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = ((const struct cost_search *)self)->h;

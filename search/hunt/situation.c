@@ -9,7 +9,8 @@ static bool has_sending_threads(const struct observed *seen)
 	return false;
 }
 
-/* Returns whether all targets of faults are idle and have no link to the driver, so that faults hardly reach the test.
+/*
+ * Returns whether all targets of faults are idle and have no link to the driver, so that faults hardly reach the test.
  */
 static bool has_only_idle_nodes(const struct hunt_context *h)
 {

@@ -1,4 +1,5 @@
-/* What a hunt knows about its system and its options. The table in draw.c rates each generator's work by these facts.
+/*
+ * What a hunt knows about its system and its options. The table in draw.c rates each generator's work by these facts.
  */
 #ifndef HUNT_SITUATION_H
 #define HUNT_SITUATION_H

@@ -115,8 +115,10 @@ static uint64_t stallable_nodes(const struct hunt_context *h)
 	return nodes;
 }
 
-/* Reports work if the first run had a timed wait, or the run to join has a recovery. The work is new until each timeout
- * has had TRIES stalls, and WORK_FIRST from the hunt's third run until the first stall. */
+/*
+ * Reports work if the first run had a timed wait, or the run to join has a recovery. The work is new until each timeout
+ * has had TRIES stalls, and WORK_FIRST from the hunt's third run until the first stall.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct stall_search *ss = self;

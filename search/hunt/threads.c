@@ -176,8 +176,10 @@ static void add_profile(struct thread_search *ts, struct recipe *t)
 							   MAX(ts->h->virtual_ns, ts->exhausted_ns))));
 }
 
-/* As the lead, the generator always has work, which is new in its early runs. It joins a run only if it knows a site
- * for a switch, or a profile is due. */
+/*
+ * As the lead, the generator always has work, which is new in its early runs. It joins a run only if it knows a site
+ * for a switch, or a profile is due.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct thread_search *ts = self;

@@ -11,7 +11,8 @@
 /*
  * Replays the run in `dir` without printing a report, and stores its conversation there if the replay has the recorded
  * hash. The current directory must be the one in which the run was made. Returns the signal that ended the replay, or
- * 0. `deadline_ms` is as in struct trial.
+ * 0. `deadline_ms` is as in struct trial. It makes no replay if the conversation is already stored, or if the run had
+ * no nodes and did not fail by being stuck (`is_stuck`).
  */
 int replay_add_conversation(const char *dir, bool is_stuck, int64_t deadline_ms);
 /*

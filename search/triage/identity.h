@@ -4,7 +4,8 @@
  * columns differ because a wrong "same" hides a bug in a hunt, but only causes a false alarm in a retest.
  * docs/reference/same-failure.md shows the table.
  *
- * The comparison makes no run. For a run that is not yet shrunk, fit.h and known.h decide which runs are needed first.
+ * The comparison makes no run, and most failed runs of a hunt never reach it: a run that fits a find (triage_fits() in
+ * fit.h) or that a pin accepts (known.h) joins it without being shrunk. CONTRIBUTING.md says how to add a rule.
  */
 #ifndef HUNT_TRIAGE_IDENTITY_H
 #define HUNT_TRIAGE_IDENTITY_H
@@ -25,8 +26,7 @@ struct identity {
 	struct {
 		struct rating rating;
 		bool is_reported;        /* it is the failure that -failed looks for */
-		bool repeats_unreported; /* it is not that failure, and the test already has a find with its assertion
-					  */
+		bool repeats_unreported; /* it is another failure, and an earlier find has its assertion */
 		bool is_unisolated;      /* its run contains other tests too */
 	} flaky;
 };

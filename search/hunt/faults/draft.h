@@ -88,7 +88,10 @@ struct trigger draft_random_time(const struct draft *d, int64_t from, int64_t to
 int64_t draft_brief_ns(const struct draft *d);
 /* Returns a length in the range that -faults gives the kind, or else `usual_ns`. */
 int64_t draft_length(const struct draft *d, unsigned kind, int64_t usual_ns);
-/* Returns a fault of the kind with a random node and length. Its trigger is `given`, or random if that is NULL. */
+/*
+ * Returns a fault of the kind with a random node and length. Its trigger is `given`, or random if that is NULL. Either
+ * way `after` is random, and the trigger falls back to its time if the kind or its settings rule out the syscall.
+ */
 struct chosen_fault draft_choose_fault(const struct draft *d, unsigned kind, const struct trigger *given);
 /* Adds the fault to the run's plan. Returns its id, which is valid until the plan changes. */
 const char *draft_add_fault(struct draft *d, const struct chosen_fault *f);

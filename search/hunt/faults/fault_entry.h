@@ -4,7 +4,10 @@
 
 #include "search/hunt/faults/profile.h"
 
-/* When a fault fires. The time is always set, but is only an estimate if another trigger is. */
+/*
+ * When a fault fires. The time is always set, but is only an estimate if another trigger is. A trigger at a syscall
+ * needs `node`, `nth` and `text`: an empty `text` does not stand for any path or peer.
+ */
 struct trigger {
 	int64_t time_ns;
 	int node; /* the profile's index of the node whose event it is; or -1 */

@@ -36,7 +36,8 @@ struct kept_events {
  */
 size_t kept_events_learn(struct kept_events *known, const struct recipe *t, const struct observed *run,
 			 json_t **record);
-/* Adds the events of a record from kept_events_learn(), unless it is invalid. Returns the number of its new behaviours.
+/*
+ * Adds the events of a record from kept_events_learn(), unless it is invalid. Returns the number of its new behaviours.
  */
 size_t kept_events_load(struct kept_events *known, const json_t *record);
 /* Returns a random event, preferring those that few runs have shown or extended. There must be at least one. */

@@ -198,8 +198,10 @@ static int least_tried_kind(const struct hunt_context *h, kind_set kinds)
 	return chosen;
 }
 
-/* Reports on the least tried of the generator's kinds. That is stale if half of the hunt's runs have had it, and
- * WORK_FIRST if it is untried and no hunt has it by default. */
+/*
+ * Reports on the least tried of the generator's kinds. That is stale if half of the hunt's runs have had it, and
+ * WORK_FIRST if it is untried and no hunt has it by default.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;

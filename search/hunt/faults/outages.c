@@ -414,8 +414,10 @@ static void draft_probe(struct draft *d)
 
 /* ---- the generator of both ---- */
 
-/* Reports a probe of availability if one is waiting, and otherwise a long outage, which is new until each node has had
- * its opening outages. */
+/*
+ * Reports a probe of availability if one is waiting, and otherwise a long outage, which is new until each node has had
+ * its opening outages.
+ */
 static unsigned outage_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;

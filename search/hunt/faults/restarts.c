@@ -557,8 +557,10 @@ static uint64_t count_endings(const struct hunt_context *h, bool failed)
 	return map_count(&h->tries, mix_word(mix_text(0, "endings"), failed));
 }
 
-/* Reports work if the test has final reads and a node to restart before them. The work is stale once most such runs
- * fail, because that failure would hide all others. */
+/*
+ * Reports work if the test has final reads and a node to restart before them. The work is stale once most such runs
+ * fail, because that failure would hide all others.
+ */
 static unsigned ending_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;

@@ -201,8 +201,10 @@ static bool has_dense_fault(const struct plan *plan)
 	return false;
 }
 
-/* Reports work if a kind of dense fault has a target. -faults mild excludes so many delays, and a retest has them only
- * if its find is from a dense run. */
+/*
+ * Reports work if a kind of dense fault has a target. -faults mild excludes so many delays, and a retest has them only
+ * if its find is from a dense run.
+ */
 static unsigned dense_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
