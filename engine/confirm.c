@@ -47,7 +47,10 @@ static bool is_find(const struct run_result *res)
 	return outcome_is_bad(res) || res->matched_output;
 }
 
-/* Moves the job's result to job->suspect, and prepares the job to run again without instruments. */
+/*
+ * Moves the job's failed result to job->suspect, and prepares the job to run again without snapshots, profiles or line
+ * coverage, to see whether those caused the failure.
+ */
 static void make_plain(struct job *job)
 {
 	struct trial *t = &job->trial;
@@ -121,8 +124,8 @@ static char *keep_run(struct engine *en, struct job *job, uint64_t number, const
 }
 
 /*
- * Handles a failure that the plain run did not repeat: bans the instruments that it blames, stores both runs, and
- * warns.
+ * Handles a failure that disappeared when its run was repeated without snapshots, profiles and line coverage. Turns off
+ * the likely culprit among those for later runs, stores both runs, and prints a warning.
  */
 static void note_disturbance(struct engine *en, struct job *job)
 {
@@ -160,8 +163,8 @@ static void note_disturbance(struct engine *en, struct job *job)
 }
 
 /*
- * Returns whether the suspect timed out and the plain run took at least half of that limit. The host's load alone can
- * make one run take twice as long as another.
+ * Returns whether the run `suspect` timed out, and its repetition `plain` took at least half of that wall-clock limit.
+ * The host's load alone can make one run take twice as long as another.
  */
 static bool is_borderline_timeout(const struct trial *suspect, const struct run_result *plain)
 {

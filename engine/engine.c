@@ -62,8 +62,8 @@ static bool may_go_on(const struct engine *en)
 /* ---- the start of a trial ---- */
 
 /*
- * Returns whether the source's runs need full stacks. A source that explains its failures does not, because it repeats
- * those that it reports, unless -json, -keep or -v shows every run.
+ * Returns whether the runs of this source of trials must record full stack traces. A source with an explain() function
+ * does not need them, because it repeats the failures that it reports, unless -json, -keep or -v shows every run.
  */
 static bool reports_stacks(const struct source *source, const struct run_options *o)
 {
@@ -92,7 +92,10 @@ static struct job *new_job(struct round *r)
 	return job;
 }
 
-/* Asks the source for its next trial, and prepares that as r->ready. Returns false if the source has none now. */
+/*
+ * Asks the source for its next trial, prepares it, and stores it in r->ready, where it waits for a free lane. Returns
+ * false if the source has none now.
+ */
 static bool take_next(struct round *r)
 {
 	struct engine *en = r->en;
@@ -129,7 +132,9 @@ static void start(struct round *r, struct job *job)
 	lanes_start(r->lanes, &job->trial, r->en->o->check && !job->is_copy, &r->en->e);
 }
 
-/* Returns the most trials that the round may run at once. restart_prepare() can lower -j at any time. */
+/*
+ * Returns the most trials that this call of engine_run() may run at once. restart_prepare() can lower -j at any time.
+ */
 static unsigned width(const struct round *r)
 {
 	return (unsigned)MIN(r->en->o->jobs, r->source->count);
@@ -148,8 +153,9 @@ static struct job *job_in(const struct round *r, unsigned lane)
 }
 
 /*
- * Returns whether the ready trial should wait, because the lanes with its snapshot are busy, one of them with a run of
- * the lender. It waits no longer than a whole run would take.
+ * Returns whether the next trial, r->ready, should wait for a lane that has a snapshot for it. That is so if all such
+ * lanes are busy, one of them with a run of the search whose failure `r` is explaining. The trial waits no longer than
+ * a whole run would take.
  */
 static bool awaits_snapshot(const struct round *r)
 {
@@ -198,8 +204,9 @@ static unsigned first_free_lane(const struct round *r)
 }
 
 /*
- * Starts a copy of a running control trial in an idle lane, only so that this lane gets the snapshots too. The copy's
- * configuration points into the original, which may end first, so the copy is never restarted or checked.
+ * Starts a copy of a running control trial (one without the faults under test) in an idle lane, only so that this lane
+ * gets the snapshots too. The copy's configuration points into the original, which may end first, so the copy is never
+ * restarted or checked.
  */
 static void start_copy(struct round *r, struct job *original)
 {
@@ -234,8 +241,9 @@ static bool is_paused(const struct round *r)
 }
 
 /*
- * Makes the postponed costly run the next to start, once other runs have had their share or the round is closing. Such
- * a run may be a livelock, so the round does not end without it.
+ * Schedules r->costly, a run that was stopped and postponed for making too many syscalls, to start next. Does nothing
+ * until other runs have made their share of syscalls, or no new trial will start. Such a run may be a livelock, so the
+ * search does not end without it.
  */
 static void resume_costly(struct round *r)
 {
@@ -271,7 +279,7 @@ static void release(const struct round *r, struct job *job)
 	free(job);
 }
 
-/* Kills and releases the round's trials from `from_index` on, and those past their deadline. */
+/* Kills and releases the trials of `r` whose index is at least `from_index`, and those past their deadline. */
 static void drop_trials(struct round *r, uint64_t from_index)
 {
 	for (unsigned lane = 0; lane < r->nlanes; lane++) {
@@ -367,7 +375,10 @@ static bool is_deferred(const struct round *r, const struct job *job)
 	return r->source->defers && r->source->defers(r->source->ctx, &job->trial);
 }
 
-/* Decides what follows the end of a run: a restart, a postponement, a confirmation, or the delivery of its result. */
+/*
+ * Handles the end of a job's run: restarts it with other settings, postpones it for making too many syscalls, repeats
+ * it to confirm its failure, or delivers its result.
+ */
 static void run_ended(struct job *job)
 {
 	struct round *r = job->round;
@@ -446,8 +457,8 @@ static void show_progress(struct round *r)
 }
 
 /*
- * Calls source.explain() until it has no more work, and lends it the round's lanes meanwhile. It does so even after a
- * signal or an error, so that every failure that was seen is reported.
+ * Calls source.explain(), which investigates failures with further runs, until it has no more work. Those runs borrow
+ * the lanes of `r`. It does so even after a signal or an error, so that every failure that was seen is reported.
  */
 static void explain(struct round *r)
 {
@@ -464,8 +475,9 @@ static void explain(struct round *r)
 }
 
 /*
- * Starts further trials of the lending round, and shows its progress. It is called only while the borrowing round
- * waits, so the lane that the borrower's last trial has left stays free for its next one.
+ * Keeps a search going while a second engine explains one of its failures: starts further trials of the search in free
+ * lanes, and shows its progress. It is called only while the second engine waits, so the lane that its last trial has
+ * left stays free for its next one.
  */
 static void serve_lender(void)
 {

@@ -111,9 +111,10 @@ void engine_keep_journal(struct engine *en, struct journal *journal);
 /* Runs the source's trials, -j at a time. Returns false if a signal or an error has ended the command. */
 bool engine_run(struct engine *en, const struct source *source);
 /*
- * Ends a trial that source.result() has marked as kept, from within source.explain(). Its run directory was written
- * when its run ended. A postponed trial is counted and reported now. If it is still unconfirmed, it is repeated as a
- * plain run instead, which source.result() gets as well.
+ * Finishes a trial that source.result() has held back by setting trial.kept; call it from source.explain(). Counts and
+ * reports the trial if that was postponed, and releases it. Its run directory was written when its run ended. If its
+ * failure is still unconfirmed, the trial is instead repeated without snapshots, profiles or line coverage, and
+ * source.result() gets that run as well.
  */
 void engine_settle(struct engine *en, struct trial *t);
 /* Moves the engine's error to *e, for a caller that reports it in its own way. Returns whether there was one. */

@@ -43,22 +43,28 @@ void job_files_release(struct engine *en, struct job *job);
 /* ---- restart.c ---- */
 
 /*
- * Returns whether the run that has ended must be made again. If so, changes the job's configuration for that attempt,
- * and clears its result.
+ * Returns whether the run that has ended must be made again with other settings, for example with a new busy-wait site
+ * or a longer time limit. If so, changes the job's configuration for that attempt, and clears its result.
  */
 bool restart_prepare(struct engine *en, const struct source *source, struct job *job);
 
 /* ---- patience.c ---- */
 
-/* Lengthens the wall-clock limit of a new job by its trial's growth. */
+/* Lengthens the wall-clock limit of a new job whose run is planned to be trial.growth times as long as a usual one. */
 void patience_allow_growth(const struct engine *en, const struct source *source, struct job *job);
-/* Gives the next attempt the short wall-clock limit, if its trial allows that. `usual_ms` is as in struct source. */
+/*
+ * Lowers the wall-clock limit of the job's next attempt to about ten times its expected duration, if its trial allows
+ * that, so that a run that hangs ends early. `usual_ms` is the time of a normal run, or 0 if that is unknown.
+ */
 void patience_shorten(struct job *job, int64_t usual_ms);
-/* Restores the full wall-clock limit after an attempt, and records whether the attempt timed out. */
+/*
+ * Undoes patience_shorten() after an attempt: restores the full wall-clock limit, and records whether the attempt timed
+ * out.
+ */
 void patience_restore(struct job *job);
 /*
- * Returns whether the attempt reached the short limit, and must be repeated with the full one. If so, prepares the
- * job's configuration for that.
+ * Returns whether the attempt reached the lowered wall-clock limit of patience_shorten(), and must be repeated with the
+ * full one. If so, prepares the job's configuration for that.
  */
 bool patience_repeats(struct job *job);
 /*
@@ -73,7 +79,10 @@ bool patience_extends(const struct engine *en, const struct source *source, stru
 bool patience_throttles(struct job *job);
 /* Prepares a job that was stopped for making too many syscalls, so that it runs again to its end. */
 void patience_resume(struct engine *en, struct job *job);
-/* Returns whether every costly run must be run to its end, including those that stop while another one is postponed. */
+/*
+ * Returns whether every run that was stopped for making too many syscalls must be run again to its end. Otherwise only
+ * one such run at a time is kept for that.
+ */
 bool patience_finishes_all(const struct engine *en);
 /*
  * Returns whether the job is to be dropped now, because trial.deadline_ms has passed. Prints a message if that loses a
@@ -81,31 +90,33 @@ bool patience_finishes_all(const struct engine *en);
  */
 bool patience_drops(struct engine *en, const struct job *job);
 /*
- * Returns how many syscalls other runs must still make before a postponed costly run is resumed. `before` is that
- * number before the job's attempt. A costly attempt raises it, and any other lowers it.
+ * Returns how many syscalls other runs must still make before the engine resumes a run that it stopped for making too
+ * many. `before` is that number before the job's attempt. An attempt of such an expensive run raises it, and any other
+ * lowers it.
  */
 int64_t patience_debt(int64_t before, const struct job *job);
 
 /* ---- confirm.c ---- */
 
-/* Removes from `cfg` the instruments, such as profiles, that have disturbed the program in earlier runs. */
+/* Turns off in `cfg` the snapshots, profiles or line coverage, if they have made the program fail in an earlier run. */
 void confirm_ban(const struct engine *en, struct run_config *cfg);
 /*
- * Returns whether the job's failure must first be repeated without instruments. If so, turns the job into that plain
- * run, which has no files attached yet.
+ * Returns whether the job's failure must be confirmed by repeating the run without snapshots, profiles or line
+ * coverage. If so, turns the job into that repetition, which has no files attached yet.
  */
 bool confirm_begin(struct engine *en, const struct source *source, struct job *job);
 /*
- * Like confirm_begin(), for a trial whose confirmation was left to its source, and which that source now settles.
- * Returns true if it is still unconfirmed.
+ * Like confirm_begin(), for a failure that its source had promised to confirm, and now hands back with engine_settle().
+ * If the source has not confirmed it, turns the job into a repetition without snapshots, profiles or line coverage, and
+ * returns true.
  */
 bool confirm_begin_late(struct engine *en, struct job *job);
 /*
- * Compares the finished plain run with the suspected failure, and warns if the failure is gone. The plain run's result
- * stays as the trial's.
+ * Compares the finished repetition that confirm_begin() set up with the original failure, and warns if the failure is
+ * gone. The repetition's result stays as the trial's.
  */
 void confirm_end(struct engine *en, struct job *job);
-/* Releases job->suspect. */
+/* Releases job->suspect, the original failed run that the job was to confirm, if there is one. */
 void confirm_release(struct engine *en, struct job *job);
 
 #endif

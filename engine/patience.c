@@ -122,8 +122,9 @@ void patience_resume(struct engine *en, struct job *job)
 }
 
 /*
- * Returns true with -strict and in a shard, until a find ends the search. A strict pass leaves no run unfinished, and
- * the merge of a shard may be strict.
+ * Returns whether every run that was stopped for making too many syscalls must be run again to its end. That is so with
+ * -strict and in a shard, until a find ends the search. A strict pass leaves no run unfinished, and the merge of a
+ * shard may be strict.
  */
 bool patience_finishes_all(const struct engine *en)
 {
@@ -131,8 +132,9 @@ bool patience_finishes_all(const struct engine *en)
 }
 
 /*
- * Decides whether to drop a job that is past its deadline. A counted run may be a livelock, so it is dropped only if
- * the command fails anyway. A costly run and a confirmation, which stores a find, are kept.
+ * Returns whether to abandon a job because its deadline has passed. A run that counts towards the verdict may be a
+ * livelock, so it is dropped only if the command fails anyway. Even then two sorts are kept: a run that was resumed
+ * after making too many syscalls, and one that confirms a failure, because that stores a find.
  */
 bool patience_drops(struct engine *en, const struct job *job)
 {

@@ -34,9 +34,9 @@ static void note_site(struct engine *en, const struct trial *t, bool announce)
 }
 
 /*
- * Returns whether the new site is in generated code and the job has restarted for a site before, as when a JIT compiler
- * has moved a loop to its next tier. Such a site gets no second sample: an earlier tier may pass the new site too, and
- * a restart repeats the work of all earlier tiers.
+ * Returns whether the busy-wait site that the run has found is in JIT-compiled code, and the job has restarted for a
+ * site before, as when the compiler has moved a loop to its next tier. The loop is then not sampled a second time: an
+ * earlier tier may pass the new site too, and a restart repeats the work of all earlier tiers.
  */
 static bool is_later_tier(const struct job *job)
 {
@@ -112,8 +112,8 @@ static bool is_cut_short(const struct trial *t)
 }
 
 /*
- * Turns on faults_after_setup for the command, after a run has met `simrun workload`. That always declares the end of
- * set-up, so faults can wait for it.
+ * Turns on faults_after_setup for the whole command, after a guest has executed `simrun workload`. That command always
+ * declares the end of set-up, so faults can wait for it.
  */
 static void learn_of_workload(struct engine *en, struct trial *t)
 {

@@ -133,8 +133,8 @@ void find_say_specs(struct find_lines *out, const struct plan *plan)
 }
 
 /*
- * Adds the fix for a race, if the run passed with the cause's remedy. That names the lines that must not be
- * interrupted.
+ * Adds lines that suggest a fix for a race: the source lines that must be made safe for other threads. Adds nothing
+ * unless the run passed when simrun preempted no thread in those lines.
  */
 static void say_fix_of_race(struct find_lines *out, const struct cause *cause)
 {
@@ -467,7 +467,10 @@ static void add_output(const struct find_record *f, struct output_excerpt excerp
 	output_excerpt_of_dir(&excerpt, f->dir, quote_output, &q);
 }
 
-/* Returns the time of the history's violation, or 0 if the symptom is none. Later output is only about the shutdown. */
+/*
+ * Returns the virtual time at which the history violated its model, or 0 if the symptom is not such a violation. Later
+ * output is only about the shutdown.
+ */
 static int64_t end_of_violation(const json_t *symptom, const json_t *result)
 {
 	return json_object_get(symptom, "example") ? json_count_at(json_object_get(result, "violation"), "at_ns") : 0;
@@ -530,8 +533,8 @@ static bool has_fault_line(const struct excerpt *messages)
 }
 
 /*
- * Returns whether the find shows messages. A counterexample already lists the operations that matter, so the messages
- * around it would only distract, unless a fault has hit a single message.
+ * Returns whether the find's report should list the messages between nodes. A counterexample already lists the
+ * operations that matter, so the messages around it would only distract, unless a fault has hit a single message.
  */
 static bool shows_messages(const struct find_record *f, const struct plan *plan)
 {

@@ -15,8 +15,9 @@ void find_record_heading(const struct find_record *f, struct buf *out);
 /* Appends the heading of a run's first symptom, like find_heading(). */
 void find_heading_of_run(const struct run_result *res, struct buf *out);
 /*
- * Adds the lines of a find other than its notes: its counterexample, source lines, timeline and hints, its page, and
- * how to debug it. `verbose` adds the faults in the syntax of -fault, and the options of the verified fix.
+ * Adds the lines of a find's report that follow from its failure and its run directory: its counterexample, source
+ * lines, timeline and hints, its page, and how to debug it. The notes that the search has stored in *f are not added.
+ * `verbose` adds the faults in the syntax of -fault, and the options of the verified fix.
  */
 void find_record_lines(const struct find_record *f, bool verbose, struct find_lines *out);
 /* Adds the commands that test a fix and that keep the find as a test, if it has a run directory. */
@@ -24,9 +25,15 @@ void find_say_keep(const struct find_record *f, struct find_lines *out);
 /* Returns whether the driver of the stored run gave up at an unanswered request, so that its script needs a retry. */
 bool find_lacks_retry(const char *dir);
 
-/* Appends the lines of output that matter for the first symptom of a run that has just ended. */
+/*
+ * Appends the few lines of guests' output that explain the first symptom of a run that has just ended. `spool` is the
+ * file with the run's output.
+ */
 void find_output_of_run(const struct run_result *res, int spool, struct buf *out);
-/* Calls visit() for each line of output that matters for the run's first symptom. A shard's journal stores those. */
+/*
+ * Calls visit() for each line of guests' output that explains the run's first symptom. `spool` is the file with the
+ * run's output. A shard's journal stores only those lines.
+ */
 void find_each_output(const struct run_result *res, int spool, output_excerpt_visitor *visit, void *ctx);
 
 /*

@@ -129,7 +129,10 @@ void find_lines_clear(struct find_lines *l)
 
 /* ---- parts ---- */
 
-/* Returns the role whose label stands above or before the lines of this role. */
+/*
+ * Returns the role under whose label a report shows the lines of `role`. That is `role` itself, except that all roles
+ * of the timeline share the label of ROLE_OUTPUT.
+ */
 static enum line_role part_of(enum line_role role)
 {
 	return role > ROLE_OUTPUT && role <= ROLE_FAULT_START ? ROLE_OUTPUT : role;
@@ -218,7 +221,8 @@ void find_lines_text(const struct find_lines *l, struct buf *out)
 
 /*
  * Returns a shortened copy of the line's text, which the caller frees. Guests' text is cut to one row, or two for the
- * symptom or an exception. Notes that do not fit there get their own row, if they matter.
+ * symptom or an exception. If simrun's notes at the end of a message's line do not fit, they get their own row with
+ * line->notes_matter, and are dropped otherwise.
  */
 static char *brief_text(const struct find_line *line, size_t columns)
 {
@@ -258,7 +262,10 @@ struct screen {
 	size_t columns;
 };
 
-/* Returns the chosen lines. The caller frees only the array, because the texts belong to the screen. */
+/*
+ * Returns the lines that have been chosen so far to appear on the screen. The caller frees only the array, because the
+ * texts belong to *s.
+ */
 static struct find_lines chosen_lines(const struct screen *s)
 {
 	struct find_lines chosen = {0};
@@ -270,8 +277,8 @@ static struct find_lines chosen_lines(const struct screen *s)
 }
 
 /*
- * Marks line `i` and the lines that it follows as chosen, if the screen then has at most `rows` rows. Returns whether
- * they fit.
+ * Chooses line `i` for the screen, with the earlier lines that it cannot be shown without, if the screen then has at
+ * most `rows` rows. Returns whether they fit.
  */
 static bool choose_within(struct screen *s, size_t i, size_t rows)
 {
@@ -290,9 +297,9 @@ static bool choose_within(struct screen *s, size_t i, size_t rows)
 }
 
 /*
- * Chooses the lines for a screen of `rows` rows, rank by rank. Sentences are taken from the start of each part and
- * without holes, and at first leave a third of the rows to the deciding messages. Other lines are taken from the end,
- * because those nearest to the failure say the most.
+ * Chooses which lines of a find appear on a screen of `rows` rows, in the order of their priority. Explanatory
+ * sentences are taken from the start of each section and without holes, and at first leave a third of the rows to the
+ * most relevant messages. Other lines are taken from the end, because those nearest to the failure say the most.
  */
 static void fill_screen(struct screen *s, size_t rows)
 {

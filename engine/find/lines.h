@@ -83,8 +83,8 @@ struct find_line *find_lines_add(struct find_lines *l, enum line_role role, enum
 struct find_line *find_lines_add_at(struct find_lines *l, enum line_role role, enum line_rank rank, int64_t time_ns,
 				    const char *text);
 /*
- * Adds a formatted sentence with this role. As in a cause's sentences, two blanks at its start indent it below the line
- * before.
+ * Formats a sentence like printf(), and adds it to the section `role` of a find's report. If it begins with two blanks,
+ * it is indented below the line before.
  */
 void find_say_as(struct find_lines *l, enum line_role role, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 #define find_say(l, ...) find_say_as(l, ROLE_CAUSE, __VA_ARGS__)

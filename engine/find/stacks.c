@@ -18,7 +18,10 @@ static struct stack stack_of(const json_t *j)
 	return stack;
 }
 
-/* Returns the entries of one array of the result's "postmortem". */
+/*
+ * Returns the array `name` in the member "postmortem" of result.json, which describes the threads of a failed run; or
+ * NULL if there is none.
+ */
 static const json_t *postmortem(const json_t *result, const char *name)
 {
 	return json_object_get(json_object_get(result, "postmortem"), name);
@@ -64,7 +67,7 @@ void stacks_add_crash(const json_t *result, struct find_lines *out)
 	buf_clear(&text);
 }
 
-/* Returns whether one of the first `n` lines shows a thread of the node at the same location. */
+/* Returns whether one of the first `n` lines already shows a thread of `node` that waits at the location of `stack`. */
 static bool shows_wait(const struct find_lines *lines, size_t n, const char *node, const struct stack *stack)
 {
 	struct buf location = {0};
@@ -161,7 +164,10 @@ static const json_t *with_greatest(const json_t *array, const char *key)
 	return best;
 }
 
-/* The most frequent one is usually the bug itself, and the last one its effect on another thread. */
+/*
+ * Adds lines on the most frequent and the last double close of a descriptor. The most frequent one is usually the bug
+ * itself, and the last one its effect on another thread.
+ */
 void stacks_add_double_closes(const json_t *result, struct find_lines *out)
 {
 	const json_t *errors = json_object_get(result, "double_closes");

@@ -109,8 +109,8 @@ static bool is_dependency(const struct evidence_of_find *e, const char *node)
 }
 
 /*
- * Returns `node` unless it is a dependency. For a dependency, returns its client whose message a fault has hit, or else
- * its last client.
+ * Returns the node under test to which a failure at `node` points. That is `node` itself, unless it is a dependency.
+ * For a dependency, it is the client whose message a fault has hit, or else its last client.
  */
 static const char *under_test(const struct evidence_of_find *e, const char *node)
 {

@@ -134,9 +134,9 @@ static bool has_tracked_namesake(const struct origins *o, const char *path)
 }
 
 /*
- * Returns whether an untracked source file is settings or local code. Git ignores both settings and build output. Build
- * output has an ignored directory of its own, as when src/config.js becomes dist/config.js, or says "generated" in its
- * first lines.
+ * Returns ORIGIN_SETTINGS if an untracked source file seems to hold local settings, like local_settings.py, and
+ * otherwise ORIGIN_LOCAL_CODE. Git ignores both settings and build output. Build output has an ignored directory of its
+ * own, as when src/config.js becomes dist/config.js, or says "generated" in its first lines.
  */
 static enum origin origin_of_source(const struct origins *o, const char *path, const struct buf *source)
 {

@@ -30,8 +30,8 @@ struct origins {
  */
 int origins_open(struct origins *o, const struct inputs *in, const struct strvec *included, struct err *e);
 /*
- * Returns the origin of input `f`. `start` is the beginning of the file's content, or all of it. For local code and
- * settings, the source text is appended to *source.
+ * Returns where the input file `f` came from, such as a package or the project's repository. `start` is the beginning
+ * of the file's content, or all of it. For local code and settings, the source text is appended to *source.
  */
 enum origin origin_of(struct origins *o, const struct input *f, const struct buf *start, struct buf *source);
 void origins_close(struct origins *o);

@@ -113,8 +113,8 @@ static void learn_values(struct run_secrets *s, const struct inputs *in, const s
 }
 
 /*
- * Returns the input's origin. Unless that is the project or an installation, also adds values from the file to
- * s->values, because the run may have printed the values of a file that is left out.
+ * Returns where the input file came from. Unless that is the project or installed software, also adds values from the
+ * file to the secrets in s->values, because the run may have printed the values of a file that the archive leaves out.
  */
 static enum origin learn_origin(struct run_secrets *s, struct origins *o, const struct input *f, struct buf *piece)
 {
@@ -180,8 +180,8 @@ static bool has_content(const struct input *f)
 }
 
 /*
- * Stores the origin of each input in found[]. Without -public or -mask every file is kept, so all count as
- * ORIGIN_PROJECT. Returns 0, or -1 with *e.
+ * Stores in found[] where each input file came from, which decides whether a public archive may have it. Without
+ * -public or -mask every file is kept, so all count as ORIGIN_PROJECT. Returns 0, or -1 with *e.
  */
 static int find_origins(struct run_secrets *s, const struct inputs *in, const struct pack_options *options,
 			enum origin *found, struct err *e)

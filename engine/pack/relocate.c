@@ -14,7 +14,7 @@
 
 /*
  * Makes guests see the working directory at the path `directory`. A run that had no -at of its own was started there,
- * so its relative disk patterns begin there too.
+ * so the relative path patterns of its disk options are resolved from there too.
  */
 static void start_at(struct run_config *cfg, const char *directory)
 {
@@ -25,8 +25,8 @@ static void start_at(struct run_config *cfg, const char *directory)
 enum { CHANGES_SHOWN = 3 };
 
 /*
- * Makes guests see `checkout` at the path at which the run was recorded, without a mirror. The hidden paths are hidden
- * in the checkout too.
+ * Makes guests see the host's directory `checkout` at the path at which the run was recorded, as -at does. The paths
+ * that were hidden from guests are hidden in the checkout too.
  */
 static void show_at_recorded_path(struct run_options *o, const struct rundir_record *rec, const char *checkout)
 {
@@ -47,7 +47,10 @@ static void show_at_recorded_path(struct run_options *o, const struct rundir_rec
 	o->cfg.hidden = (const char *const *)o->hidden.v;
 }
 
-/* Enters the directory of a run that has no inputs.json, or else its project. Returns 0, or -1 with *e. */
+/*
+ * Changes to the directory in which a run without inputs.json was recorded. If that fails, changes to the project that
+ * now contains the run, and adds a note. Returns 0, or -1 with *e.
+ */
 static int relocate_unrecorded(const struct stored_run *r, struct run_options *o, const struct rundir_record *rec,
 			       struct buf *notes, struct err *e)
 {
@@ -135,8 +138,9 @@ static void note_sandbox(enum sandbox_kind recorded, struct buf *notes)
 }
 
 /*
- * Returns whether the input is known to be as recorded, and so stays in the mirror. The sandbox takes everything else
- * from the host when a guest asks for it. A directory that stays loses its recorded listing.
+ * Returns whether the input is known to be as recorded, so that a replay's sandbox can build it from the record. The
+ * sandbox takes everything else from the host when a guest asks for it. As a side effect, a directory loses its
+ * recorded listing.
  */
 static bool is_unchanged(struct input *f, void *ctx)
 {
@@ -159,8 +163,8 @@ static bool is_unchanged(struct input *f, void *ctx)
 }
 
 /*
- * Adds notes that name the changes on this machine that the mirror hides from guests, those of the user's own files
- * first. The user's fix may be among them.
+ * Adds notes that name the files that have changed on this machine, but that the replay shows to guests as they were
+ * recorded. The user's own files come first, because the user's fix may be among them.
  */
 static void note_overridden(const struct inputs *in, struct buf *notes)
 {
@@ -218,7 +222,10 @@ static bool sandbox_differs(const struct inputs *in, const struct run_config *cf
 	return recorded != sandbox_in_use() || (recorded != SANDBOX_PLAIN && mounts_differ(in, cfg));
 }
 
-/* Returns whether guests need a mirror of the recorded files and attributes, because the host's own tree differs. */
+/*
+ * Returns whether the replay needs a sandbox that is built from the recorded files and attributes (a mirror), because
+ * the host's own tree differs.
+ */
 static bool needs_mirror(const struct stored_run *r, const struct run_options *o, const struct rundir_record *rec)
 {
 	const struct inputs *in = &r->inputs;

@@ -28,15 +28,24 @@ void stored_run_close(struct stored_run *r);
 
 /* Returns the directory whose .simrun contains the run, which the caller frees; or NULL if the run is in no .simrun. */
 char *stored_run_project(const struct stored_run *r);
-/* Finds the checkout, and compares the inputs that no archive provides with the host's files. */
+/*
+ * Finds the directory on this machine that corresponds to the run's working directory, and compares the run's input
+ * files with the host's. Inputs that an archive provides are not compared.
+ */
 void stored_run_compare(struct stored_run *r);
 /*
  * Returns the number of changed inputs whose recorded content is not available. They are the first in inputs.changes.
  */
 size_t stored_run_missing(const struct stored_run *r);
-/* Returns the first missing input that neither the input store nor a stored image can restore, or NULL. */
+/*
+ * Returns the first input that has changed on this machine, and whose recorded content is neither in the input store
+ * nor in a stored image; or NULL.
+ */
 const struct input_change *stored_run_first_lost(const struct stored_run *r);
-/* Returns the root whose image has the name `path`, or that holds this file. NULL if there is none. */
+/*
+ * Returns the node's root file system whose image has the name `path`, or that contains the file `path`. Returns NULL
+ * if there is none.
+ */
 const struct input_root *stored_run_image_of(const struct stored_run *r, const char *path);
 /*
  * Restores the recorded content of all missing inputs: files from the input store into inputs.store, and images by

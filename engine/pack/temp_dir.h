@@ -13,7 +13,10 @@ struct temp_dir {
 };
 
 int temp_dir_create(struct temp_dir *t, struct err *e);
-/* Removes the directory and ends its keeper. Does nothing if *t has no directory. */
+/*
+ * Removes the directory, and kills the child process that would have removed it if this process had died. Does nothing
+ * if *t has no directory.
+ */
 void temp_dir_remove(struct temp_dir *t);
 
 #endif

@@ -26,8 +26,9 @@ static void note(struct stored_run *r, const char *what, const char *consequence
 }
 
 /*
- * Adds NAME=VALUE for a withheld variable to `values`. The value comes from the user's environment, or else is a
- * stand-in of the original length, so that addresses on the stack stay the same.
+ * Adds NAME=VALUE to `values`, for a secret environment variable that pack -public has left out of the archive. The
+ * value comes from the user's environment, or else is a stand-in of the original length, so that addresses on the stack
+ * stay the same.
  */
 static void supply_variable(struct stored_run *r, const char *name, size_t length, struct strvec *values)
 {

@@ -18,11 +18,17 @@ struct availability_totals {
 };
 
 void availability_add_pass(struct availability_totals *t, const struct buf *availability);
-/* Appends a line on the promise and the longest gap, and perhaps a note that suggests -available; or nothing. */
+/*
+ * Appends a line that says in how many runs the limit of -available held, and the longest time without a successful
+ * write. Without that option it may add a note that suggests it. Appends nothing if there is nothing to say.
+ */
 void availability_text(const struct availability_totals *t, struct console_text *out);
 void availability_clear(struct availability_totals *t);
 
-/* Adds the lines that explain a broken promise, if result.json has one. */
+/*
+ * Adds the lines that explain how writes failed to resume within the limit of -available, if result.json records such a
+ * failure.
+ */
 void availability_say_failure(const json_t *result, struct find_lines *out);
 
 #endif

@@ -210,7 +210,10 @@ static bool print_finds(struct reporter *r)
 	return r->summary.nfinds > 0;
 }
 
-/* Prints a passing hunt in twelve lines, after its warnings and its known or tolerated finds. The page has the rest. */
+/*
+ * Prints the short report of a hunt that has passed: about twelve lines, after its warnings and its known or tolerated
+ * finds. The HTML page has the rest.
+ */
 static void print_short_pass(struct reporter *r, const struct tally *tally)
 {
 	struct console_text text = {0};
@@ -229,7 +232,7 @@ static void print_short_pass(struct reporter *r, const struct tally *tally)
 	reporter_print(r, &text);
 }
 
-/* Prints the long closing text. Returns whether it ends with a find. */
+/* Prints the long form of the report that ends a command. Returns whether it ends with a find. */
 static bool print_long_closing(struct reporter *r, const struct tally *tally)
 {
 	struct console_text text = {0};
@@ -259,7 +262,10 @@ static bool print_long_closing(struct reporter *r, const struct tally *tally)
 	return false;
 }
 
-/* Prints all but the last line. `page` is NULL if there is none to name, and a pass then keeps its long form. */
+/*
+ * Prints the report that ends a command, except for its last line. `page` is the path of the HTML report, or NULL if
+ * there is none to name; a pass then keeps its long form.
+ */
 static void print_closing(struct reporter *r, const struct tally *tally, const char *page)
 {
 	if (page && is_passed_hunt(r, tally) && !r->lists_all)
@@ -324,8 +330,8 @@ static void print_step(struct reporter *r, const struct tally *tally)
 }
 
 /*
- * Writes the command's summary page and its live copy, and returns whether the page was written. A failure changes the
- * exit status only if -html has asked for the page.
+ * Writes the command's final HTML summary, and also replaces the page that showed the hunt's progress with it. Returns
+ * whether the summary was written. A failure changes the exit status only if -html has asked for the page.
  */
 static bool write_page(struct reporter *r, const struct tally *tally, const char *dir)
 {
@@ -373,8 +379,8 @@ static void mark_unfinished(struct reporter *r, const char *why)
 }
 
 /*
- * Adds a failed test case for each new find that has none yet. A run gets its own only once it is confirmed, which may
- * wait for its shrinking.
+ * Adds a failed JUnit test case for each new find that has none yet. A run gets its own test case only once its failure
+ * is confirmed, which may wait for its shrinking.
  */
 static void add_pending_failures(struct summary *s)
 {

@@ -28,7 +28,10 @@ static unsigned sort_of(unsigned kind)
 	return !strcmp(fault_kinds[kind].name, "power") ? POWER_LOSSES : GROUPS + fault_kinds[kind].group;
 }
 
-/* Adds the faults that had an effect in passing runs, and the longest outages. */
+/*
+ * Appends the "survived:" lines of a hunt's report: the counts of the faults that had an effect in passing runs, and
+ * the longest outages.
+ */
 static void add_survived(const struct reporter *r, struct console_text *out)
 {
 	static const char *const nouns[][2] = {
@@ -63,7 +66,10 @@ static void add_survived(const struct reporter *r, struct console_text *out)
 	buf_clear(&text);
 }
 
-/* Names the first failure after which a run went on and passed. Known and tolerated finds have their own text. */
+/*
+ * Appends the "excused:" lines, which name the first excused failure after which a run went on and passed. Known and
+ * tolerated finds have their own text.
+ */
 static void add_excused(const struct unnoticed *excused, struct console_text *out)
 {
 	for (const struct unnoticed_error *e = excused->v; e < excused->v + excused->n; e++)

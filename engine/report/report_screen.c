@@ -39,7 +39,10 @@ static void say_other_failures(const struct run_result *res, struct find_lines *
 	failures_clear(&all);
 }
 
-/* Returns whether the reader of a single run already sees this line elsewhere. */
+/*
+ * Returns whether this line of a failure's explanation repeats something that the output of a single run already shows,
+ * such as its verdict line.
+ */
 static bool is_repetition(const struct reporter *r, const struct trial *t, const struct failure *failure,
 			  const struct find_line *line)
 {
@@ -69,8 +72,8 @@ static void add_record_lines(const struct reporter *r, const struct trial *t, st
 }
 
 /*
- * Makes the lines of stacks always shown, and returns their number. A log can scroll, so it gets them beyond its limit
- * of rows.
+ * Marks the lines of stack traces so that they are shown even if the screen is full, and returns their number. A log
+ * can scroll, so it gets them beyond its limit of rows.
  */
 static size_t keep_stacks(struct find_lines *lines)
 {

@@ -15,7 +15,10 @@ bool report_screen_suits(const struct reporter *r, const struct trial *t);
  */
 void report_screen_body(const struct reporter *r, const struct trial *t, const struct console_text *head,
 			const struct console_text *tail, struct console_text *out);
-/* Prints the parts that the long form of a run shares with a find. `culprit`: the run has not passed. */
+/*
+ * Prints the details in the long report of one run: its counterexample or stacks, what power losses did to files, its
+ * causes and its messages. `culprit` says that the run has not passed.
+ */
 void report_long_parts(struct reporter *r, const struct trial *o, bool culprit);
 
 #endif

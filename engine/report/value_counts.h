@@ -28,9 +28,15 @@ void value_counts_add_run(struct value_counts *c, const struct trial *t);
  * listing includes its first hint.
  */
 bool value_counts_lists(const struct value_counts *c, const struct trial *t);
-/* Appends a gap for each value with which no run has passed or failed. */
+/*
+ * Appends a line to `gaps`, the list of what was not tested, for each value of -vary with which no run has passed or
+ * failed.
+ */
 void value_counts_gaps(const struct value_counts *c, struct buf *gaps);
-/* Returns the options that repeat a failed set-up whose values work with other seeds, or NULL if there is none. */
+/*
+ * Returns the options that repeat a run whose set-up failed, although its values of -vary work with other seeds; or
+ * NULL if there is none.
+ */
 const char *value_counts_doubt(const struct value_counts *c);
 /* Prints the values that are invalid or untested, and with `with_table` also the counts of the others. */
 void value_counts_print(const struct value_counts *c, bool with_table, FILE *out);

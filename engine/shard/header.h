@@ -10,8 +10,9 @@
 enum { JOURNAL_FORMAT = 1 };
 
 /*
- * Returns a JSON object that identifies the sweep. It is equal for all its shards, wherever they run. Takes ownership
- * of `search`, which may be NULL.
+ * Returns a JSON object with what defines the whole sweep, such as its command, seeds and version. It is equal for all
+ * shards, wherever they run, so a merge can check that they belong together. Takes ownership of `search`, which may be
+ * NULL.
  */
 json_t *header_identity(const struct run_options *o, json_t *search);
 /*

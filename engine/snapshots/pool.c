@@ -86,8 +86,8 @@ static struct lane *find_lane(unsigned index)
 }
 
 /*
- * Returns how many snapshots each lane may keep within the limit on descriptors. A snapshot takes one descriptor and
- * its family two. Half of the descriptors are left to the runs.
+ * Returns how many snapshots each lane may keep within the limit on descriptors. A snapshot takes up to three: one of
+ * its own, and two for the run from which it descends. Half of the descriptors are left to the runs.
  */
 static unsigned snapshots_per_lane(unsigned lanes)
 {
@@ -130,7 +130,10 @@ bool snapshots_may_serve(unsigned index, uint64_t family)
 	return false;
 }
 
-/* Starts the run as a branch of the latest snapshot of family `key` that accepts it. Returns whether one did. */
+/*
+ * Starts the run as a branch of the latest snapshot that accepts it, among those with the key `key` of
+ * snapshots_family(). Returns whether one did.
+ */
 static bool start_branch(struct shelf *s, uint64_t key, uint64_t before, const struct run_config *cfg, int result_fd)
 {
 	bool foreign[SHELF_FAMILIES_MAX] = {0};
@@ -276,7 +279,8 @@ static void count_run(struct lane *lane, const struct run_result *res)
 
 /*
  * Discards the result of a run that was abandoned or had a harness error, because snapshots may have caused that. The
- * caller repeats the run from the beginning. The family is killed unless the run was only an abandoned branch.
+ * caller repeats the run from the beginning. Unless the run was only an abandoned branch, its family (the first run,
+ * with all its snapshots and branches) is killed too.
  */
 static void reject_run(unsigned index, const struct run_result *res)
 {

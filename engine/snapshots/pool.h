@@ -28,9 +28,12 @@ struct lane_run {
 	uint64_t before_moment; /* of a gdb session: only earlier snapshots may be used; 0: any */
 };
 
-/* Returns the key of the run's family, or 0 if the run uses no snapshots. */
+/*
+ * Returns a key that is equal for runs whose configurations let them share snapshots, or 0 if the run uses no
+ * snapshots.
+ */
 uint64_t snapshots_family(const struct run_config *cfg);
-/* Returns whether the lane has a snapshot of that family. */
+/* Returns whether the lane has a snapshot for runs with this key of snapshots_family(). */
 bool snapshots_may_serve(unsigned lane, uint64_t family);
 /*
  * Starts a run like worker_start(), but as a branch of a snapshot if one fits. The caller must end the run with
@@ -46,13 +49,16 @@ void snapshots_collect(unsigned lane);
  * points.
  */
 bool snapshots_finish(unsigned lane, const struct run_result *res);
-/* Kills the family of the lane's present run, including that run. Does nothing for a run without a family. */
+/*
+ * Kills the lane's present run together with its family: the first run from which it descends, and all snapshots of
+ * that. Does nothing for a run that uses no snapshots.
+ */
 void snapshots_cancel(unsigned lane);
 /* Returns whether any lane still has snapshots, and so processes that hold them. */
 bool snapshots_remain(void);
 /* Drops the snapshots that cannot serve another test (snapshot.any_test). No run may be under way. */
 void snapshots_end_test(void);
-/* Ends all families and waits for them. */
+/* Ends the processes that hold snapshots, in all lanes, and waits for them. */
 void snapshots_end(void);
 
 #endif

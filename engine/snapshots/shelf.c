@@ -69,8 +69,8 @@ void shelf_begin_run(struct shelf *s)
 }
 
 /*
- * Returns how many syscalls a run would have to repeat without the snapshot at `index`: those since the family's
- * previous snapshot, or since the start.
+ * Returns how many syscalls a run would have to repeat without the snapshot at `index`: those since the previous
+ * snapshot of the same family, or since the start.
  */
 static uint64_t gain(const struct shelf *s, unsigned index)
 {

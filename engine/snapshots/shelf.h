@@ -35,16 +35,25 @@ struct shelf {
 /* Counts a run, and drops the snapshots that none of the last SHELF_IDLE_RUNS has used. */
 void shelf_begin_run(struct shelf *s);
 /*
- * Returns a free slot for a family. If there is none, drops the least useful snapshots until there is. No family may be
- * busy.
+ * Returns a free slot for a new family, that is, a first run with its snapshots and their branches. If there is none,
+ * drops the least useful snapshots until there is. The lane must have no run under way.
  */
 struct kept_family *shelf_free_slot(struct shelf *s);
-/* Adds a snapshot of the busy family, and drops the least useful ones until the limits hold. */
+/*
+ * Stores a snapshot that the lane's present run has taken, and drops the least useful ones until their number and
+ * memory are within the limits.
+ */
 void shelf_add(struct shelf *s, struct snapshot snapshot);
-/* Drops the snapshot at `index`. Also ends its family if that has no other snapshot and is not busy. */
+/*
+ * Drops the snapshot at `index`. Also ends the processes of its family, if that has no other snapshot and no run under
+ * way.
+ */
 void shelf_drop(struct shelf *s, unsigned index);
 bool shelf_has_snapshots(const struct shelf *s, const struct kept_family *f);
-/* Ends a family: drops its snapshots, lets its processes exit, and frees its slot. */
+/*
+ * Ends a family (a first run with its snapshots and their branches): drops its snapshots, lets its processes exit, and
+ * frees its slot.
+ */
 void shelf_close_family(struct shelf *s, struct kept_family *f);
 uint64_t shelf_bytes(const struct shelf *s);
 

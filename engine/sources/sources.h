@@ -24,8 +24,9 @@ struct sources {
 };
 
 /*
- * Returns the path of the one quotable file whose path ends with `name`, as "db/log.c" does with "log.c". Returns NULL
- * if there is none, or more than one. `name` may be absolute.
+ * Returns the path of the project's one source file whose path ends with `name`, as "db/log.c" does with "log.c".
+ * Returns NULL if there is none, or more than one. `name` may be absolute. Only files that are safe to quote count:
+ * those below the working directory that are not hidden, private, linked or part of a dependency.
  */
 const char *sources_find(struct sources *s, const char *name);
 /*

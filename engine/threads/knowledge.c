@@ -32,7 +32,10 @@ static uint64_t mix_text(uint64_t key, const json_t *place, const char *name)
 	return XXH3_64bits_withSeed(json_text_at(place, name), strlen(json_text_at(place, name)), key);
 }
 
-/* Returns a hash that identifies a site: by its file and address, or in a managed runtime by its function and line. */
+/*
+ * Returns a hash that identifies a switch point: by its file and address, or in a managed runtime by its function and
+ * line.
+ */
 static uint64_t place_key(const json_t *place)
 {
 	const uint64_t line =
@@ -56,7 +59,10 @@ static void read_threads(struct known_site *site, const json_t *pairs)
 	}
 }
 
-/* Adds or updates the site at `place`, with the counts of the profile's site `j`. */
+/*
+ * Adds the switch point at `place` to *k, or updates it, with the counts of the entry `j` of a thread profile. Returns
+ * it.
+ */
 static struct known_site *add_place(struct thread_knowledge *k, const json_t *j, const json_t *place, int64_t from_ns)
 {
 	const char *kind = json_text_at(place, "kind");
@@ -86,9 +92,9 @@ static struct known_site *add_place(struct thread_knowledge *k, const json_t *j,
 }
 
 /*
- * Adds or updates the profile's site `j`, and returns it. For an atomic instruction, the next instruction becomes a
- * site too. A profile does not see the plain accesses that follow an atomic one in a library, and this lets a thread be
- * preempted between the two.
+ * Adds the switch point that the entry `j` of a thread profile describes to *k, or updates it, and returns it. For an
+ * atomic instruction, the next instruction becomes a switch point too. A profile does not see the plain accesses that
+ * follow an atomic one in a library, and this lets a thread be preempted between the two.
  */
 static struct known_site *add_site(struct thread_knowledge *k, const json_t *j, int64_t from_ns)
 {
@@ -169,9 +175,9 @@ static struct known_actor *actor_at(struct thread_knowledge *k, struct known_pas
 }
 
 /*
- * Returns the pass at which the `nth` actor, a goroutine, starts at `site`: one more than the number of earlier actors
- * that start there. The passes of all goroutines are counted together and vary with the schedule, but if they are held
- * at their start, the first passes there are those starts.
+ * Returns which arrival at `site` is the start of the `nth` goroutine in `actors`: one more than the number of earlier
+ * ones that start there. The arrivals of all goroutines are counted together and vary with the schedule, but if they
+ * are delayed at their start, the first arrivals there are those starts.
  */
 static unsigned goroutine_start_pass(const struct added *a, const json_t *actors, size_t nth,
 				     const struct known_site *site)

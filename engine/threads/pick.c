@@ -49,9 +49,9 @@ static int64_t log_uniform(struct pick *p, int64_t least, int64_t most)
 }
 
 /*
- * Returns a random duration for a hold, mostly 1 to 9 ms. Computation takes no virtual time, so a millisecond lets the
- * other threads run until they block. Some holds exceed 20 ms, because Go's runtime preempts a goroutine whose thread
- * is held for 10 to 20 ms; with one CPU nothing else lets another goroutine run.
+ * Returns a random duration for which a switch delays a thread, mostly 1 to 9 ms. Computation takes no virtual time, so
+ * a millisecond lets the other threads run until they block. Some delays exceed 20 ms, because Go's runtime preempts a
+ * goroutine whose thread is delayed for 10 to 20 ms; with one CPU nothing else lets another goroutine run.
  */
 static int64_t long_hold(struct pick *p)
 {
@@ -61,7 +61,8 @@ static int64_t long_hold(struct pick *p)
 }
 
 /*
- * Completes the switch `j` and appends it to p->switches. Returns it, or frees it and returns NULL if the list is full.
+ * Makes the switch `j` delay a thread for `hold_ns` at the arrivals from `pass` to `last_pass`, and appends it to
+ * p->switches. Returns it, or frees it and returns NULL if the list is full.
  */
 static json_t *add(struct pick *p, json_t *j, int64_t pass, int64_t last_pass, int64_t hold_ns)
 {
@@ -98,7 +99,10 @@ static uint64_t rank(struct pick *p, unsigned tries)
 	return (uint64_t)tries << 32 | rng_below(p->rng, 1ull << 32);
 }
 
-/* Returns a random class of sites, preferring the promising ones. A class loses weight as its sites are tried. */
+/*
+ * Returns a random class of switch points, preferring those likely to expose a race, such as conflicting accesses in
+ * the program's own code. A class loses weight as its switch points are tried.
+ */
 static enum site_class choose_class(struct pick *p)
 {
 	static const unsigned shares[SITE_CLASSES] = {6000, 2000, 1000, 300, 200};
@@ -124,7 +128,10 @@ static enum site_class choose_class(struct pick *p)
  */
 enum try_kind { NO_TRY, TRY_ONE_PASS, TRY_ALL_PASSES };
 
-/* Returns the least tried site of a random class, and counts the try. At least one site must be known. */
+/*
+ * Returns the least tried switch point of a random class, and counts the try unless `kind` is NO_TRY. At least one
+ * switch point must be known.
+ */
 static struct known_site *choose_site(struct pick *p, enum try_kind kind)
 {
 	const enum site_class cls = choose_class(p);
@@ -146,7 +153,10 @@ static struct known_site *choose_site(struct pick *p, enum try_kind kind)
 	return best;
 }
 
-/* Returns a random pass of the site, which is counted for one thread or for all. Early passes get some extra weight. */
+/*
+ * Returns a random arrival at the switch point, which is counted for one thread or for all. Early arrivals get some
+ * extra weight.
+ */
 static struct known_pass choose_pass(struct pick *p, struct known_site *site)
 {
 	struct known_pass at = {.site = site};
@@ -166,8 +176,8 @@ static struct known_pass choose_pass(struct pick *p, struct known_site *site)
 }
 
 /*
- * Returns a random number of sites for one run, which grows with the number of promising sites. A large program needs
- * several in a run, or most would never be tried.
+ * Returns a random number of switch points to use in one run. It grows with the number of conflicting accesses and
+ * synchronizations in the program's own code. A large program needs several in a run, or most would never be tried.
  */
 static unsigned sites_at_once(struct pick *p)
 {
@@ -203,7 +213,10 @@ static unsigned few_weight(const struct pick *p)
 	return if_sites(p, 25);
 }
 
-/* Adds one long hold at one pass of each of a few random sites. */
+/*
+ * Adds switches at a few random switch points. Each delays a thread once, at one random arrival, usually for
+ * milliseconds.
+ */
 static void hold_few_passes(struct pick *p)
 {
 	for (unsigned n = sites_at_once(p); n > 0; n--)
@@ -211,8 +224,8 @@ static void hold_few_passes(struct pick *p)
 }
 
 /*
- * Returns the weight of the method hold_all_passes(). It is high while a conflicting site in a loop has had few tries,
- * because there a hold at a single pass seldom meets the event that it waits for.
+ * Returns the weight with which pick_switches() chooses hold_all_passes(). It is high while a conflicting access in a
+ * loop has had few tries, because there a delay at a single arrival seldom meets the event that it waits for.
  */
 static unsigned every_weight(const struct pick *p)
 {
@@ -229,8 +242,8 @@ static unsigned every_weight(const struct pick *p)
 }
 
 /*
- * Adds a switch that holds every thread at every pass of the site, for about budget_ns per thread at most. That finds
- * bugs in which any one of many similar threads would repair the state.
+ * Adds a switch that delays every thread each time that it reaches `site`, for about budget_ns per thread at most. That
+ * finds bugs in which any one of many similar threads would repair the state.
  */
 static void delay_all(struct pick *p, struct known_site *site, int64_t budget_ns)
 {
@@ -241,7 +254,7 @@ static void delay_all(struct pick *p, struct known_site *site, int64_t budget_ns
 	add_at(p, &first, passes, MIN(hold_ns, most_ns));
 }
 
-/* Adds holds at all passes of a few random sites. */
+/* Adds switches at a few random switch points. Each delays every thread at every arrival. */
 static void hold_all_passes(struct pick *p)
 {
 	const unsigned n = sites_at_once(p);
@@ -256,8 +269,8 @@ static unsigned dense_weight(const struct pick *p)
 }
 
 /*
- * Adds a short random delay at each of up to 48 passes of several sites. Like partial order sampling, it gives each of
- * those events a priority of its own.
+ * Adds a short random delay at each of up to 48 arrivals at several switch points. Like partial order sampling, it
+ * gives each of those events a priority of its own.
  */
 static void hold_many_briefly(struct pick *p)
 {
@@ -281,11 +294,10 @@ static unsigned lockstep_weight(const struct pick *p)
 }
 
 /*
- * Adds a switch with its own random hold for each thread of a managed runtime's site, and returns true. Returns false
- * without adding any for native code, or for a site with one thread or too many.
- *
- * With equal holds, no thread passes a site twice while another is held there. Native code has inlined copies of a
- * site, which get different holds. A runtime's site has none, so its threads get different holds instead.
+ * Adds one switch for each thread that reaches `site` in a managed runtime, each with its own random delay, and returns
+ * true. Returns false without adding any for native code, or if one thread or too many reach it. With equal delays, no
+ * thread could reach the location twice while another waits there. Native code avoids that through inlined copies of
+ * the location, which get different delays; a managed runtime has no such copies.
  */
 static bool delay_each_thread(struct pick *p, struct known_site *site, int64_t passes, int64_t most_us)
 {
@@ -300,9 +312,9 @@ static bool delay_each_thread(struct pick *p, struct known_site *site, int64_t p
 }
 
 /*
- * Adds holds that make threads overlap; without switches a short thread ends before the next begins. The sites of some
- * conflicts delay their first passes, each by a different time, so that the threads overtake each other again and
- * again.
+ * Adds delays that make threads overlap; without switches a short thread ends before the next begins. The first
+ * arrivals at some conflicting accesses are delayed, by a different time at each location, so that the threads overtake
+ * each other again and again.
  */
 static void lockstep(struct pick *p)
 {
@@ -333,7 +345,8 @@ static void lockstep(struct pick *p)
 }
 
 /*
- * Returns the weight of the method duet(). It is 0 if the run already has switches, because a duet is a whole schedule.
+ * Returns the weight with which pick_switches() chooses duet(), which makes two or three threads alternate. It is 0 if
+ * the run already has switches, because duet() determines the whole schedule.
  */
 static unsigned duet_weight(const struct pick *p)
 {
@@ -341,8 +354,8 @@ static unsigned duet_weight(const struct pick *p)
 }
 
 /*
- * Returns a random actor that is not yet marked in plays[], and counts the try. Actors with many conflicting accesses
- * are preferred, because they can alternate more often. An actor loses weight as it is tried.
+ * Returns a random thread or goroutine that is not yet marked in plays[], and counts the try. Those with many
+ * conflicting accesses are preferred, because they can alternate more often. Each loses weight as it is tried.
  */
 static struct known_actor *choose_player(struct pick *p, const bool *plays)
 {
@@ -391,7 +404,10 @@ static void sample_sites(struct pick *p, struct site_sample *sample, const struc
 	}
 }
 
-/* Holds the actors that are not marked in plays[] at their start. */
+/*
+ * Adds switches that delay, at their start, the threads and goroutines that are not marked in plays[], so that the
+ * marked ones run undisturbed.
+ */
 static void hold_bystanders(struct pick *p, const bool *plays, const struct site_sample *played)
 {
 	struct site_sample starts = {0};
@@ -410,9 +426,10 @@ static void hold_bystanders(struct pick *p, const bool *plays, const struct site
 }
 
 /*
- * Adds holds that make two or three actors alternate at each of their conflicts, while all others wait at their start.
- * A bug that needs many context switches is otherwise hidden by any thread that ends the exchange, as a timeout or a
- * shutdown does. Equal holds make the actors alternate strictly, which random ones hardly ever do for long.
+ * Adds switches that make two or three threads or goroutines alternate at each of their conflicting accesses, while all
+ * others wait at their start. A bug that needs many context switches is otherwise hidden by any thread that ends the
+ * exchange, as a timeout or a shutdown does. Equal delays make them alternate strictly, which random ones hardly ever
+ * do for long.
  */
 static void duet(struct pick *p)
 {
@@ -444,8 +461,9 @@ static unsigned reverse_weight(const struct pick *p)
 }
 
 /*
- * Adds switches that reverse the least tried conflict, by holding its first access until the second has happened. In
- * half of the runs the other thread is then held too, so that the first access comes directly after the second.
+ * Adds switches that reverse the order of the least tried pair of conflicting accesses, by delaying the first until the
+ * second has happened. In half of the runs the other thread is then delayed too, so that the first access comes
+ * directly after the second.
  */
 static void reverse_conflict(struct pick *p)
 {
@@ -568,8 +586,9 @@ static unsigned pct_weight(const struct pick *p)
 }
 
 /*
- * Adds one to three change points of probabilistic concurrency testing (PCT), uniformly over the run's time
- * slices or its conflicting accesses. A long hold stands for the lowest priority.
+ * Adds one to three switches that imitate the priority change points of probabilistic concurrency testing (PCT). They
+ * are spread uniformly over the run's time slices or its conflicting accesses. A long delay stands for the lowest
+ * priority.
  */
 static void pct(struct pick *p)
 {

@@ -22,8 +22,8 @@ struct pick {
 /* Adds the switches for one run to p->switches. The method that places them is chosen at random. */
 void pick_switches(struct pick *p);
 /*
- * Adds one switch at a random known site to p->switches, or none if no site is known. The switch counts passes from
- * `from_ns` on, if that is later than the start of the site's profile.
+ * Adds one switch at a random known switch point to p->switches, or none if none is known. The switch counts arrivals
+ * from `from_ns` on, if that is later than the start of the profile that found the switch point.
  */
 void pick_one_switch(struct pick *p, int64_t from_ns);
 

@@ -49,7 +49,10 @@ static void read_event(struct event *e, const json_t *j)
 	e->at = stack_first_own(&e->stack);
 }
 
-/* Returns whether the program's own code led to one of the two accesses on this side of the hold. */
+/*
+ * Returns whether the program's own code led to either of two conflicting accesses: the preempted thread's access on
+ * this `side` (BEFORE or AFTER) of its preemption, or the other thread's.
+ */
 static bool is_own_conflict(const struct parked *p, int side)
 {
 	return stack_first_own(&p->own[side].stack) || stack_first_own(&p->other[side].stack);
@@ -118,8 +121,8 @@ static void add_object(const json_t *access, struct buf *out)
 }
 
 /*
- * Appends " it reads X" or the like for an access of the held thread, with only as much of its location as differs from
- * the hold's.
+ * Appends " it reads X" or the like for an access of the preempted thread, with only as much of its location as differs
+ * from that of the preemption.
  */
 static void add_own_access(const struct parked *p, const struct event *own, struct buf *out)
 {
@@ -253,8 +256,9 @@ static void say_other(struct cause *cause, const struct parked *p, const struct 
 }
 
 /*
- * Returns the side of the hold, BEFORE or AFTER, whose conflict names the race. That is BEFORE, unless that side has no
- * conflict, or the other thread only waited there and AFTER has one.
+ * Returns which access of the preempted thread names the race: the one BEFORE or the one AFTER its preemption. That is
+ * BEFORE, unless no other thread conflicted with that access, or the other thread only waited there and AFTER has a
+ * conflict.
  */
 static int main_side(const struct parked *p)
 {
@@ -263,7 +267,10 @@ static int main_side(const struct parked *p)
 		       : BEFORE;
 }
 
-/* Adds sentences on what other threads did during the hold. Returns false if no conflicting access was seen. */
+/*
+ * Adds sentences on what other threads did while this one was preempted. Returns false if no conflicting access was
+ * seen.
+ */
 static bool say_others(struct cause *cause, const struct parked *p)
 {
 	const struct event *first = &p->other[main_side(p)], *second = &p->other[!main_side(p)];
@@ -365,8 +372,8 @@ static json_t *code_side_json(const char *code)
 }
 
 /*
- * Sets "parked" and "other" in `details` to the two accesses whose order matters. Without a conflict, "parked" is where
- * the thread was preempted.
+ * Sets "parked" and "other" in `details` to the two accesses whose order matters: the preempted thread's and the other
+ * thread's. Without a conflict, "parked" is where the thread was preempted.
  */
 static void set_sides(json_t *details, const struct parked *p)
 {
@@ -383,8 +390,8 @@ static void set_sides(json_t *details, const struct parked *p)
 }
 
 /*
- * Adds the names of the variables that the held thread accessed to `list`, without indexes. They tell the races of one
- * function apart after its lines have moved.
+ * Adds the names of the variables that the preempted thread accessed to `list`, without indexes. They tell the races of
+ * one function apart after its lines have moved.
  */
 static void add_variables(json_t *list, const struct parked *p)
 {
@@ -444,9 +451,9 @@ bool race_has_conflict(const struct cause *cause)
 }
 
 /*
- * Returns whether the holds matter only as passing time: one follows a clock read, and none has a conflict or was
- * overtaken by another thread. A thread that overtakes may race without any conflict in memory, as over a file or a
- * socket.
+ * Returns whether the preemptions in `holds` matter only because time passes: one follows a clock read, and none has a
+ * conflicting access or was overtaken by another thread. A thread that overtakes may race without any conflict in
+ * memory, as over a file or a socket.
  */
 static bool are_ticks(const json_t *holds)
 {
@@ -487,8 +494,8 @@ static void say_tick(struct cause *cause, const struct parked *p)
 }
 
 /*
- * Appends the cause for holds that only let time pass after a clock read. Returns whether one of them is at a line of
- * the program.
+ * Appends the cause "needs a tick", for preemptions that only let time pass after a clock read. Returns whether one of
+ * them is at a line of the program.
  */
 static bool add_ticks(json_t *holds, struct causes *out)
 {
@@ -510,8 +517,8 @@ static bool add_ticks(json_t *holds, struct causes *out)
 }
 
 /*
- * Returns whether the hold can be described in terms of the user's program. Otherwise only a thread's number and a
- * runtime's frames are known, which would tell the reader nothing.
+ * Returns whether the preemption can be described in terms of the user's program. Otherwise only a thread's number and
+ * a runtime's frames are known, which would tell the reader nothing.
  */
 static bool is_in_program(const struct parked *p)
 {

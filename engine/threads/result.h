@@ -33,9 +33,9 @@
  * below accept that NULL.
  */
 json_t *threads_result(const struct run_result *res);
-/* Returns whether the switch with this index held a thread. */
+/* Returns whether the switch with this index preempted a thread during the run. */
 bool threads_switch_fired(const json_t *result, size_t index);
-/* Returns the virtual time at which a switch first held a thread; -1 if none did. */
+/* Returns the virtual time at which a switch first preempted a thread; -1 if none did. */
 int64_t threads_first_hold_ns(const json_t *result);
 
 #endif

@@ -114,7 +114,7 @@ int64_t stall_round_up(int64_t ns)
 	return (ns + unit - 1) / unit * unit;
 }
 
-/* Returns the run's report on the thread that the stall held first, or NULL if there is none. */
+/* Returns the record in `threads` of the thread that the stall delayed first, or NULL if there is none. */
 static const json_t *hold_of(struct stall stall, const json_t *threads)
 {
 	const json_t *holds = json_object_get(threads, "holds");
@@ -182,8 +182,8 @@ static bool is_worth_showing(const struct stack_frame *f)
 }
 
 /*
- * Appends where the stalled thread is, such as " in f()" or " after read". Returns whether it has used the hold's own
- * stack. It never gives an address in a system library, which would not help the reader.
+ * Appends where the stalled thread is, such as " in f()" or " after read". Returns whether it has named a function of
+ * the stack at which the stall began. It never gives an address in a system library, which would not help the reader.
  */
 static bool add_location(const json_t *hold, struct buf *out)
 {
@@ -212,8 +212,8 @@ static bool add_location(const json_t *hold, struct buf *out)
 }
 
 /*
- * Adds a sentence on when the stall begins: at which pass of a syscall or line, or else at the time `at`. That tells
- * the iterations of a loop apart.
+ * Adds a sentence on when the stall begins: at which call of a syscall or which execution of a line, or else at the
+ * time `at`. That tells the iterations of a loop apart.
  */
 static void say_when(struct cause *cause, const json_t *named_hold, const json_t *at)
 {

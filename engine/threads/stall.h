@@ -61,13 +61,13 @@ const char *stall_subject(enum stall_kind kind);
 int64_t stall_round_up(int64_t ns);
 /*
  * Appends the cause for a stall to *out, and returns whether that names a line of the program. `threads` is
- * threads_result() of a run with a profile that explains the stall, or for the disk with a profile of delays; it may be
- * NULL. `is_least` says that a slightly shorter stall does not fail.
+ * threads_result() of a run that recorded where the stalled thread was, or for the disk which syscall was delayed; it
+ * may be NULL. `is_least` says that a slightly shorter stall does not fail.
  */
 bool stall_add_cause(struct stall stall, const json_t *threads, bool is_least, struct causes *out);
 /*
- * Adds to a profile's `options` a request to count the passes of the syscall after which the stall began. `threads` is
- * the result of an earlier run, which has reported that syscall.
+ * Adds to the `options` of a thread profile a request to count the calls of the syscall after which the stall began.
+ * `threads` is the result of an earlier run, which has reported that syscall.
  */
 void stall_ask_for_pass(struct stall stall, const json_t *threads, json_t *options);
 /* Returns whether `threads` names a goroutine as delayed only because it was the first to run after the stall. */

@@ -49,8 +49,9 @@ static int64_t choose_moment(struct rng *rng, const struct stall_moments *of)
 }
 
 /*
- * Chooses a slice after the start of a random wait, before it, or anywhere within the wait. The slices after the start
- * do the work that it waits for, and those before it may have computed a deadline.
+ * Returns a random time slice after the start of one of the waits with this timeout, before that start, or anywhere
+ * within the wait. The slices after the start do the work that it waits for, and those before it may have computed a
+ * deadline.
  */
 struct stall_slice stall_place_near(const struct stall_places *p, struct rng *rng, const struct stall_timeout *timeout,
 				    bool first_try)

@@ -32,9 +32,15 @@ struct stall_slice {
 	int64_t from_ns, pass;
 };
 
-/* Fills *p from a run that had run_config.observe. stall_places_add_timeouts() adds the timeouts afterwards. */
+/*
+ * Initializes *p, the times at which a stall may be placed, with the start-up time, syncs and writes of a run that had
+ * run_config.observe. stall_places_add_timeouts() adds the timeouts afterwards.
+ */
 void stall_places_init(struct stall_places *p, const struct run_config *cfg, const struct run_result *res);
-/* Adds the timeouts in (least_ns, most_ns], the longest first. */
+/*
+ * Adds to *p the timeouts with which the run has waited, if their length is in (least_ns, most_ns]. The longest come
+ * first.
+ */
 void stall_places_add_timeouts(struct stall_places *p, const struct observed_summary *run, int64_t least_ns,
 			       int64_t most_ns);
 /*

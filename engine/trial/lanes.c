@@ -251,7 +251,10 @@ static bool check_goes_on(struct lane *lane)
 
 /* ---- ending ---- */
 
-/* Frees the lane, and returns its trial with the result of this phase. */
+/*
+ * Marks the lane as free, and returns its trial. The trial gets the result of the run `phase`, of which -check makes
+ * several.
+ */
 static struct trial *hand_over(struct lane *lane, enum phase phase)
 {
 	struct trial *t = lane->trial;

@@ -70,7 +70,10 @@ static void add_new_lines(struct buf *to, const struct buf *lines)
 	}
 }
 
-/* Makes the run's gaps of this kind gaps of the command, whatever the other runs show. */
+/*
+ * Copies the lines of this kind from `gaps`, a run's list of what it could not test, to the list of the whole command,
+ * whatever the other runs show.
+ */
 static void keep_gaps(struct tally *t, const struct buf *gaps, enum gap kind)
 {
 	for (size_t at = 0, n; at < gaps->len; at += n + 1) {
@@ -83,8 +86,8 @@ static void keep_gaps(struct tally *t, const struct buf *gaps, enum gap kind)
 }
 
 /*
- * Counts a passing run, and reduces t->shared_gaps to the lines that its `gaps` have too. What one run has tested is no
- * gap of the command.
+ * Counts a passing run, and reduces t->shared_gaps, the things that no passing run could test, to the lines that this
+ * run's `gaps` have too. What one run has tested, the command has tested.
  */
 static void narrow_gaps(struct tally *t, const struct buf *gaps)
 {

@@ -95,9 +95,9 @@ bool tally_refutes(const struct tally *t, const char *warning);
 bool tally_needs_control(const struct tally *t);
 /* Records whether a run that no fault has hit passed before the virtual time limit. It does not count the run. */
 void tally_add_spared(struct tally *t, const struct run_result *res);
-/* Adds the lines of `gaps` that are not yet gaps of the command. Each line must end with a newline. */
+/* Adds the new lines of `gaps` to the list of what the command could not test. Each line must end with a newline. */
 void tally_add_gaps(struct tally *t, const struct buf *gaps);
-/* Appends a line for each gap of the command. With -strict, any such line prevents a pass. */
+/* Appends a line for each thing that the command could not test. With -strict, any such line prevents a pass. */
 void tally_gaps(const struct tally *t, struct buf *lines);
 /*
  * Returns whether the command is inconclusive although no run failed. If so, appends the reason to `why`, without a

@@ -51,8 +51,8 @@ struct search {
 };
 
 /*
- * Adds the `n` lines at `v`, which never ran, as a branch, unless it has no statement or only ends the program.
- * `before` is the line with code before them, or NULL.
+ * Records the `n` source lines at `v`, which never ran, as an uncovered branch, unless they have no statement or only
+ * end the program. `before` is the line with code before them, or NULL.
  */
 static void add_branch(struct search *s, const struct table_line *v, size_t n, const struct table_line *before)
 {

@@ -26,7 +26,10 @@ struct branches {
 };
 
 void branches_find(const struct line_table *t, struct branches *out);
-/* Fills best[] with up to `max` branches, the most interesting first, and returns their number. */
+/*
+ * Fills best[] with up to `max` uncovered branches, and returns their number. Those most worth showing, such as one
+ * with a message, come first.
+ */
 size_t branches_best(const struct branches *b, const struct branch **best, size_t max);
 void branches_clear(struct branches *b);
 

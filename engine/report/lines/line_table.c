@@ -99,8 +99,8 @@ static void sort_and_merge(struct line_table *t)
 }
 
 /*
- * Adds the lines of one program to the table, or a gap if it has no coverage. A library that merely lacks lines gets no
- * gap, because most programs have some.
+ * Adds the lines of one program to the coverage table. If the program has no line coverage, records the reason instead.
+ * A library that merely lacks line information is not recorded, because most programs have some.
  */
 static void add_program(void *table, const struct line_program *p)
 {

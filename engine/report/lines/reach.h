@@ -24,7 +24,10 @@ struct reach {
 
 /* Opens the file of -coverage, unless `path` is NULL. Returns 0, or -1 with *e. */
 int reach_open(struct reach *r, const char *path, bool takes_lines, struct err *e);
-/* Adds the outages of dependencies and the exceptions of one run of a hunt. */
+/*
+ * Records two things from one run of a hunt for its report: how long each dependency was unavailable, and which
+ * exceptions were printed although the run passed.
+ */
 void reach_add_run(struct reach *r, const struct trial *t);
 /*
  * Collects the line coverage, and finds the uncovered branches and the rare output. Call it after the last run; further
@@ -34,7 +37,7 @@ void reach_end(struct reach *r);
 /* Writes and closes the file of -coverage, if there is one. Returns 0, or -1 with *e. */
 int reach_write(struct reach *r, struct err *e);
 void reach_clear(struct reach *r);
-/* Returns a copy of the search's rows of progress, with the row of the source lines filled in. */
+/* Returns a copy of the search's "N of M explored" counts, with the count of source lines that ran filled in. */
 struct explored reach_explored(const struct reach *r, const struct explored *of_search);
 
 /*
@@ -46,7 +49,10 @@ void reach_text_counts(const struct reach *r, bool by_faults, struct buf *out);
 void reach_text_missing(const struct reach *r, struct buf *out);
 /* Appends which programs have no line coverage, and why. */
 void reach_text_gaps(const struct reach *r, struct buf *out);
-/* Appends the location and text of an uncovered branch's most telling line. */
+/*
+ * Appends "FILE:LINE  TEXT" for the line that best identifies an uncovered branch: one with a string literal, or else
+ * the first.
+ */
 void reach_text_branch(const struct branch *b, struct buf *out);
 /* Appends a rare line of output, with the runs that printed it. */
 void reach_text_output(const struct output_line *line, struct buf *out);

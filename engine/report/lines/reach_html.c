@@ -46,7 +46,10 @@ static void add_branch(struct buf *out, const struct branch *b, bool with_name)
 	buf_adds(out, "</pre>" SOURCES_END "\n");
 }
 
-/* Appends the file's branches, which begin at `b`, and returns the first of the next file. */
+/*
+ * Appends an HTML section with the uncovered branches of the source file `f`, which begin at `b`. Returns the first
+ * branch of the next file, or `end`.
+ */
 static const struct branch *add_file(struct buf *out, const struct table_file *f, const struct branch *b,
 				     const struct branch *end)
 {

@@ -300,8 +300,9 @@ static void add_summary(struct buf *b, const struct recording *r, int dir, const
 }
 
 /*
- * Appends the members "conversation" and "example". Of a long conversation it keeps the end, and the events near those
- * of its excerpt. The example's heading is derived from the whole conversation.
+ * Appends two members to the page's JSON: "conversation", the messages between nodes, and "example", the heading of a
+ * counterexample. Of a long conversation it keeps the end, and the events near those that matter for the failure. The
+ * heading is derived from the whole conversation.
  */
 static void add_conversation(struct buf *b, int dir, const json_t *symptom)
 {

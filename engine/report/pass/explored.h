@@ -25,9 +25,9 @@ struct explored {
 
 /* Returns whether the hunt has tried less than half of some kind of fault or switch. */
 bool explored_is_thin(const struct explored *e);
-/* Appends the first `most` rows. */
+/* Appends up to `most` lines of the form "N of M ...", which say how much of its search space a hunt has explored. */
 void explored_text(const struct explored *e, size_t most, struct console_text *out);
-/* Appends all rows as a table of a page, or nothing. */
+/* Appends all counts of what a hunt has explored as an HTML table, or nothing if there are none. */
 void explored_html(const struct explored *e, struct buf *out);
 
 #endif

@@ -54,11 +54,14 @@ struct outages {
  */
 struct request_row *requests_row(struct request_table *t, const struct request_row *like);
 /*
- * Counts a run as passed or failed in the cell. A run counts once, however many of the cell's messages it has hit. The
- * run's number `run` must not be 0.
+ * Counts a run as passed or failed in a cell of the table of requests, which stands for one fault at one sort of
+ * request. A run counts once, however many such messages it has hit. The run's number `run` must not be 0.
  */
 void request_cell_count(struct request_cell *cell, uint64_t run, bool passed);
-/* Adds "POST /charges (worker to provider): lost, error" for each write with untested cells, the least tested first. */
+/*
+ * Adds a line such as "POST /charges (worker to provider): lost, error" for each writing request, with the possible
+ * faults under which no run has passed. Fully tested requests are skipped, and the least tested come first.
+ */
 void requests_untested_writes(const struct request_table *t, struct strvec *out);
 /* Names the links whose writes simrun cannot recognise. Appends one printable line without its newline, or nothing. */
 void requests_text_unknown_writes(const struct request_table *t, struct buf *out);

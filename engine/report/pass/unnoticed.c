@@ -41,7 +41,10 @@ static void set_text(struct unnoticed_error *error, const char *node, const char
 	buf_clear(&text);
 }
 
-/* Counts the run for the error, and adds the error to the list if it is new. */
+/*
+ * Records that the trial's run has shown the error `entry`, and adds the error to the list if it is new. A run counts
+ * once for each error.
+ */
 static void count(struct unnoticed *u, const struct trial *t, const struct digest_entry *entry, enum excuse excuse)
 {
 	size_t i = 0;
@@ -98,7 +101,7 @@ static uint64_t key_of_failure(enum excuse excuse, const struct failure *failure
 				     : key_of_text(excuse, failure->text ?: "");
 }
 
-/* Counts each failure with which the run has ended. */
+/* Records in the list `u` each failure with which the run has ended, as excused by the rule `excuse`. */
 static void count_failures(struct unnoticed *u, const struct trial *t, enum excuse excuse)
 {
 	struct failures all = failures_of(&t->res);
@@ -113,7 +116,7 @@ static void count_failures(struct unnoticed *u, const struct trial *t, enum excu
 	failures_clear(&all);
 }
 
-/* Counts each failure after which the run has gone on. */
+/* Records in the list `u` each excused failure after which the run has gone on. */
 static void count_records(struct unnoticed *u, const struct trial *t)
 {
 	json_t *records = excused_list(&t->res);

@@ -49,13 +49,13 @@ void unnoticed_set_command(struct unnoticed *u, const struct trial *t, const cha
 /* Stores the run.json of a run with an excused failure, and appends its replay command. Returns 0, or -1 with *e. */
 int unnoticed_store_excused(const struct trial *t, struct buf *command, struct err *e);
 /*
- * Returns the run's excused failures as an array for unnoticed_import_excused() in another process. It stores the run
- * only if `u` lacks one of them. The caller releases the array.
+ * Returns the run's excused failures as an array for unnoticed_import_excused() in another process. If one of them has
+ * no replay command in `u` yet, it also stores the run's run.json. The caller releases the array.
  */
 json_t *unnoticed_export_excused(struct unnoticed *u, const struct trial *t);
 /*
- * Returns the whole list as a JSON array for unnoticed_import_excused(). The list must have only stops and warnings, as
- * that of `simrun flaky` has.
+ * Returns the whole list as a JSON array for unnoticed_import_excused(). The list must have only failures that are
+ * excused by EXCUSE_STOP or EXCUSE_WARNING, as that of `simrun flaky` has.
  */
 json_t *unnoticed_excused_json(const struct unnoticed *u);
 /* Adds the excused failures of an exported JSON array, with their counts of runs, to the list. */

@@ -253,8 +253,8 @@ static void add_circumstances(struct buf *b, const struct summary_run *run)
 }
 
 /*
- * Appends the collapsible description of one sampled run. With `is_lead`, its faults, command and links are left out,
- * because its find already shows them.
+ * Appends the collapsible HTML description of one run that the page shows as an example. With `is_lead`, its faults,
+ * command and links are left out, because its find already shows them.
  */
 static void add_sample(const struct summary_page *p, struct buf *b, const struct summary_run *run, bool is_lead)
 {

@@ -19,8 +19,8 @@ struct summary_page {
 };
 
 /*
- * Writes the summary page, or a draft of it. Returns false if that fails: after a message for the final page, and with
- * errno for a draft.
+ * Writes the HTML summary: the final page, or with p->next_draft_ms an interim version while the hunt goes on. Returns
+ * false if that fails: after a message for the final page, and with errno for an interim one.
  */
 bool summary_write_page(const struct summary_page *p);
 

@@ -35,7 +35,10 @@ int page_files_open(struct page_files *f, const char *path, bool wants_drafts, s
  * f->path stays NULL on failure.
  */
 void page_files_open_live(struct page_files *f);
-/* Prepares for writing a draft of the page, and returns whether this page gets drafts at all. */
+/*
+ * Prepares for writing an interim version of the page while a hunt is running. Returns false if this page is written
+ * only once, at the end.
+ */
 bool page_files_begin_draft(struct page_files *f);
 /*
  * Prepares for writing the final page, and returns whether it has a path. Without -html it goes into the run directory

@@ -98,8 +98,8 @@ bool report_file_draft(struct report_file *f, const struct buf *text)
 }
 
 /*
- * Writes the final report. After drafts, the file that was first opened gets it too, because the caller may read it by
- * a descriptor or a hard link.
+ * Writes the final report and closes the file. If interim reports have replaced the file, the one that was first opened
+ * gets the text too, because the caller may read it by a descriptor or a hard link.
  */
 bool report_file_end(struct report_file *f, const struct buf *text)
 {

@@ -19,11 +19,14 @@ struct report_file {
 };
 
 /*
- * Opens and truncates the report's file, unless `path` is NULL. Pipes, devices and inherited files get no drafts.
- * Returns 0, or -1 with *e.
+ * Opens and truncates the report's file, unless `path` is NULL. `wants_drafts` allows interim reports while a hunt is
+ * running, except on pipes, devices and inherited files. Returns 0, or -1 with *e.
  */
 int report_file_open(struct report_file *f, const char *path, bool wants_drafts, struct err *e);
-/* Replaces the file's content with a draft, if it gets drafts. Returns false, with errno, if writing fails. */
+/*
+ * Replaces the file's content with an interim report, unless report_file_open() has ruled those out. Returns false,
+ * with errno, if writing fails.
+ */
 bool report_file_draft(struct report_file *f, const struct buf *text);
 /* Writes the final report and closes the file. Returns false, with errno, if writing fails. */
 bool report_file_end(struct report_file *f, const struct buf *text);

@@ -148,7 +148,10 @@ static void add_sample(struct summary_runs *runs, const struct trial *t, const c
 	ARRAY_APPEND(runs->v, runs->n, run);
 }
 
-/* Returns whether the run became a sample. A hunt's failures are not sampled, because its finds describe them. */
+/*
+ * Keeps the run as an example for the summary page, if there is room, and returns whether it did. A hunt's failures are
+ * not kept, because its finds describe them.
+ */
 static bool sample(struct summary *s, const struct groups *groups, const struct trial *t, const char *command)
 {
 	struct summary_runs *runs = &s->others;

@@ -113,8 +113,9 @@ struct summary_test *summary_add_test(struct summary *s, const char *name, enum 
 struct summary_test *summary_add_run_as_test(struct summary *s, const struct trial *t, const char *command);
 
 /*
- * Adds a finished run to the progress, the squares and the samples of the page. `groups` must already include the run.
- * In a sweep, each new group becomes a find.
+ * Adds a finished run to the summary page: to its plots of progress, its grid of runs and perhaps its example runs.
+ * `groups`, the failed runs grouped by their failure, must already include the run. In a sweep, each new group becomes
+ * a find.
  */
 void summary_add_run(struct summary *s, const struct groups *groups, const struct trial *t, const char *command);
 /* Gives a sweep's finds their counts and seeds from `groups`, and sorts them with the most frequent first. */
@@ -122,9 +123,15 @@ void summary_end_sweep(struct summary *s, const struct groups *groups);
 /* Adds what a sweep with these faults has not tested. */
 void summary_add_sweep_limits(struct summary *s, const struct run_options *o, const struct fault_tally *faults,
 			      const struct tally *tally);
-/* Adds the tally's gaps, and a test for each reason other than a run why the command does not pass. */
+/*
+ * Adds to the summary what the tally lists as not tested, and a failed test case for each reason other than a run why
+ * the command does not pass.
+ */
 void summary_add_verdict(struct summary *s, const struct tally *tally, const struct coverage *c);
-/* Adds each of the `lines` as a gap, with the prefix "SUBJECT: " unless `subject` is NULL. */
+/*
+ * Adds each of the `lines` to s->gaps, the things that the command could not test. Each gets the prefix "SUBJECT: "
+ * unless `subject` is NULL.
+ */
 void summary_add_gaps(struct summary *s, const char *subject, const struct buf *lines);
 /* What every search leaves out without ARCH_X86_CODE. */
 #define UNTESTED_SWITCHES "switches in native code, which are not supported on " ARCH_NAME
@@ -134,13 +141,16 @@ const char *summary_unit(const struct summary *s);
 /* Returns the number of finds with this status. Known finds that no run has shown are not counted. */
 size_t summary_count(const struct summary *s, enum find_status status);
 /*
- * Returns whether the find is folded into the one entry that the terminal and the page have for all finds that only
- * lack a retry. If there is no other new find, the first of them is shown whole.
+ * Returns whether the find is not shown by itself, but in the one entry that reports have for all finds in which the
+ * test's script merely gave up at a failed request. If there is no other new find, the first of them is shown whole.
  */
 bool summary_folds(const struct summary *s, const struct summary_find *find);
 /* Returns the run directory of the most important find that has one, or NULL. */
 const char *summary_first_dir(const struct summary *s);
-/* Removes what a draft has added: the finds, the lists, the counts, and all tests but the first `ntests`. */
+/*
+ * Removes what was added to the summary for an interim report: the finds, the lists of what was and was not tested, the
+ * counts, and all tests but the first `ntests`.
+ */
 void summary_rewind(struct summary *s, size_t ntests);
 void summary_clear(struct summary *s);
 

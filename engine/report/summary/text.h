@@ -10,8 +10,8 @@
  */
 void summary_text_finds(const struct summary *s, bool verbose, FILE *stream, struct console_text *out);
 /*
- * Appends the heading "failures 2 to 6 of 6, in 13 runs: ..." for the finds that summary_folds() selects. Returns the
- * first of them, or NULL if there is none.
+ * Appends the common heading "failures 2 to 6 of 6, in 13 runs: ..." of the finds in which the test's script merely
+ * gave up at a failed request; see summary_folds(). Returns the first of them, or NULL if there is none.
  */
 const struct summary_find *summary_text_folded(const struct summary *s, struct buf *out);
 /*
@@ -30,7 +30,10 @@ void summary_text_find_counts(const struct summary *s, struct buf *out);
 void summary_text_scope(const struct summary *s, struct buf *out);
 /* Appends the line "not tested: ..." of a sweep that passed, if anything is untested. */
 void summary_text_sweep_limits(const struct summary *s, struct buf *out);
-/* Appends a line "not tested: ..." for each untested thing and gap that the text `said` does not already mention. */
+/*
+ * Appends a line "not tested: ..." for each entry of s->gaps and s->untested that the text `said` does not already
+ * mention.
+ */
 void summary_text_untested(const struct summary *s, const char *said, struct buf *out);
 
 #endif

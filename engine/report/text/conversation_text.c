@@ -132,8 +132,8 @@ static void add_columns(const json_t *event, int times, int routes, struct buf *
 }
 
 /*
- * Returns the priority of a message's line for a screen. A line that a later one follows gets none of its own, because
- * the last line of an exchange brings the others with it.
+ * Returns the priority with which a message's line gets room on a screen. A line that is not the last of its exchange
+ * gets RANK_NEVER, because the last one brings the others with it.
  */
 static enum line_rank rank_of(const struct excerpt_line *l)
 {

@@ -8,7 +8,10 @@
 
 struct run_result;
 
-/* Adds the messages and the waiting threads, under their titles. */
+/*
+ * Adds to a find's report the excerpt's messages between nodes, and the threads that were waiting at the end, under
+ * their titles.
+ */
 void conversation_lines(const struct excerpt *excerpt, struct find_lines *out);
 /* Adds notes on the syscalls that faults made fail, on restarts, and on the connections that faults left behind. */
 void conversation_effect_lines(const json_t *events, bool with_syscalls, bool with_leaks, struct find_lines *out);

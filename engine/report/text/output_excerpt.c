@@ -56,8 +56,8 @@ static void add_other_node(struct picker *p, const char *name)
 }
 
 /*
- * Returns a picker for the excerpt. If the output is available, it ignores a symptom that quotes only the node's last
- * line, because the last lines say more.
+ * Returns the initial state for selecting the lines of output that *x describes. If the run's output is available, it
+ * ignores a symptom that quotes only the node's last line, because several last lines say more.
  */
 static struct picker start(const struct output_excerpt *x, bool has_output)
 {
@@ -82,8 +82,9 @@ static const char *quoted_line(const struct picker *p, size_t i)
 }
 
 /*
- * Returns whether the symptom's quoted line `i` is a main line or a detail. The main ones are the first, with which a
- * report begins; for a failed property, which only quotes what the node printed last, they are the last.
+ * Returns OUTPUT_LAST if line `i` of the output that the symptom quotes is one of its main lines, and otherwise
+ * OUTPUT_DETAIL. The main ones are the first, with which an error report begins; for a failed property, which only
+ * quotes what the node printed last, they are the last.
  */
 static enum output_reason reason_of_quoted(const struct picker *p, size_t i)
 {

@@ -30,8 +30,8 @@ enum output_reason {
 typedef void output_excerpt_visitor(void *ctx, const struct spool_line *line, enum output_reason reason);
 
 /*
- * Calls visit() for each line of the excerpt that *x selects from the output in `spool`, in their order. A spool with
- * only those lines has the same excerpt.
+ * Calls visit() for each line of guests' output that *x selects from the file `spool`, in their order. A file with only
+ * those lines gives the same selection.
  */
 void output_excerpt_each(const struct output_excerpt *x, int spool, output_excerpt_visitor *visit, void *ctx);
 /*

@@ -17,8 +17,8 @@ struct failure_lines {
 /* Returns a new JSON array of the keys of the lines that a run without faults has printed, for output_excerpt.usual. */
 json_t *usual_output_of(int spool);
 /*
- * Fills out[] with the exceptions and rare lines of the digest that are most worth showing, and returns their number.
- * It skips the usual output and the lines that are `quoted` anyway.
+ * Fills out[] with the exceptions and rare lines of a run's output, as summarized in *d, that are most worth showing.
+ * Returns their number. It skips lines that a run without faults prints too, and those that are `quoted` anyway.
  */
 size_t unusual_output_choose(const struct output_digest *d, const struct output_excerpt *x, struct failure_lines quoted,
 			     const struct digest_entry *out[UNUSUAL_MAX]);
