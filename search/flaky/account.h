@@ -111,7 +111,7 @@ static inline const char *account_text(const json_t *j, struct account_key key)
 	return json_text_at(j, key.name);
 }
 
-/* Sets a member of the account, and takes over the reference to `value`. */
+/* Sets a member of a task's JSON result, and takes over the reference to `value`. */
 static inline void account_set(json_t *j, struct account_key key, json_t *value)
 {
 	json_object_set_new(j, key.name, value);

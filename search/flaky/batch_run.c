@@ -32,8 +32,8 @@ struct watch {
 };
 
 /*
- * Sets the clock, number of CPUs and late wake-ups of *cfg for this suite run. The number of CPUs also decides how many
- * tests run at once. The scheduling policy is left to the seed.
+ * Sets the clock, the number of CPUs and the delays of thread wake-ups in *cfg for this suite run. The number of CPUs
+ * also decides how many tests run at once. The scheduling policy is left to the seed.
  */
 static void vary_config(const struct run_options *o, const struct pass *pass, struct run_config *cfg)
 {

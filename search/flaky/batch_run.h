@@ -51,7 +51,7 @@ void batch_run_store(struct trial *t, const char *name);
  * directory, if there is one.
  */
 struct find *batch_run_find(struct trial *t, const struct test_outcome *outcome);
-/* Closes the engine of a task, and adds its error to the account. */
+/* Closes the engine of a task. If the engine has an error, stores it in the task's JSON result, `account`. */
 void batch_run_close(struct engine *en, json_t *account);
 
 #endif

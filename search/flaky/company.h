@@ -13,7 +13,10 @@ enum company { COMPANY_ORDER, COMPANY_PARALLEL };
  */
 void company_add_cause(enum company company, const struct test_record *test, const struct test_order *order,
 		       uint64_t passed_alone, struct causes *causes);
-/* Appends a note that names the other tests in the smallest failing run of an unfinished isolation. */
+/*
+ * Appends a note that names the other tests in the smallest failing run, for a failure whose cause has not been
+ * narrowed down further.
+ */
 void company_describe_suspects(const struct test_order *order, struct find_lines *out);
 
 #endif

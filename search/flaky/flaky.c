@@ -61,8 +61,9 @@ static int open_scratch(struct flaky *f, struct err *e)
 }
 
 /*
- * Opens the search's memory and the corpus from which later rounds continue. Returns 0, or -1 with *e. Without -corpus
- * that corpus is temporary, and a later command inherits only the seeds and the history.
+ * Opens what earlier commands have stored about this search, and the corpus from which a test's later hunts continue.
+ * Returns 0, or -1 with *e. Without -corpus that corpus is temporary, and a later command inherits only the seeds and
+ * the record of which tests were tried.
  */
 static int open_corpus(struct flaky *f, struct err *e)
 {
@@ -166,8 +167,8 @@ static void select_tests(struct flaky *f)
 }
 
 /*
- * Opens the journal if the command is a shard. Returns 0, or -1 with *e. The journal begins with every test of the
- * shard, so that a merge can name those that a killed shard did not reach.
+ * Opens the journal file that `simrun merge` reads, if the command is a shard. Returns 0, or -1 with *e. The journal
+ * begins with every test of the shard, so that a merge can name those that a killed shard did not reach.
  */
 static int open_journal(struct flaky *f, struct err *e)
 {

@@ -132,7 +132,10 @@ static void add_listed_predecessors(struct failed_job *job, const struct listing
 	}
 }
 
-/* Adds a failed test that the listing lacks, as an entry with a problem. `names` is the set of those already added. */
+/*
+ * Adds a test that failed in the CI job but that the runner does not list, as an entry that cannot be run. `names` is
+ * the set of those already added.
+ */
 static void add_unlisted(struct failed_job *job, struct listing *l, const struct reported_test *test, struct map *names)
 {
 	char *name = xasprintf("%s%s%s", test->classname, *test->classname ? " " : "", test->name);

@@ -25,7 +25,10 @@ struct failed_job {
 	struct map failed;
 };
 
-/* Matches the tests in the reports of -failed with the listing. Returns which of them ran, and which failed. */
+/*
+ * Matches the tests in the CI reports of -failed with the tests that the runner has listed. Returns which of the listed
+ * tests ran in that CI job, and which failed.
+ */
 struct failed_job history_match_job(struct listing *l, const struct reported_tests *reported);
 void failed_job_clear(struct failed_job *job);
 

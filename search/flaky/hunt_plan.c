@@ -21,7 +21,10 @@ enum {
 	PATIENCE_RUNS = 10, /* a run may take this many times as long as usual */
 };
 
-/* Returns whether the batch spends all of -runs on suite runs. With -for, its tests would get no hunts either. */
+/*
+ * Returns whether all of -runs goes to suite runs of this batch of tests, which leaves none for hunts of single tests.
+ * With -for, these tests would get no hunts either.
+ */
 static bool has_only_passes(const struct suite *s, const struct batch *batch)
 {
 	return s->o->run.max_runs && batch->shares_loading && !batch->wants_hunts && !batch_is_lone(s, batch);
@@ -47,8 +50,9 @@ static uint64_t varied_passes(const struct suite *s, const struct batch *batch)
 }
 
 /*
- * Returns how many suite runs the batch may have in the loop. With a small -runs, enough are left for a first hunt. A
- * batch without threads or timers gets none, because nothing in it can wake late.
+ * Returns how many suite runs the batch may have that keep the user's order and the default clock, and only make
+ * threads wake up late. With a small -runs, enough are left for a first hunt. A batch without threads or timers gets
+ * none, because nothing in it can wake late.
  */
 static uint64_t loop_passes(const struct suite *s, const struct batch *batch)
 {
@@ -133,8 +137,8 @@ static bool is_only_possible(const struct test_record *test)
 }
 
 /*
- * Returns whether the test is alone in its batch, so that suite runs only vary its clock, and takes no time from other
- * tests. Without -for, the other tests are ignored, so that sharding does not change the answer.
+ * Returns whether the test has no other test in its suite runs, and competes with no other test for time. Without -for,
+ * the second condition is ignored, so that sharding does not change the answer.
  */
 static bool is_on_its_own(const struct suite *s, const struct test_record *test)
 {
@@ -160,8 +164,8 @@ void plan_mark_unhunted(const struct suite *s)
 }
 
 /*
- * Returns how much the test needs a hunt. With -for, a test without threads or other activity has no claim, because
- * suite runs vary its random numbers and clock more cheaply.
+ * Returns how much the test needs a hunt. With -for, a test that uses no threads, timers, sockets or processes gets
+ * CLAIM_NONE, because suite runs vary its random numbers and clock more cheaply.
  */
 static enum claim claim_of(const struct suite *s, const struct test_record *test)
 {
@@ -173,8 +177,8 @@ static enum claim claim_of(const struct suite *s, const struct test_record *test
 }
 
 /*
- * Returns whether, with -for, a test with at least CLAIM_SUSPECT still awaits its first hunt. The test `except`, which
- * may be NULL, is ignored.
+ * Returns whether, with -for, a test that clearly needs a hunt (at least CLAIM_SUSPECT) still awaits its first one. The
+ * test `except`, which may be NULL, is ignored.
  */
 static bool suspects_wait(const struct suite *s, const struct test_record *except)
 {
@@ -213,7 +217,7 @@ static int by_promise(const void *a, const void *b)
 
 /*
  * Returns the number of runs of the test's first hunt. A test named by -failed gets many, because its failure is known
- * to exist, and each further hunt would repeat the opening runs.
+ * to exist, and each further hunt would begin by repeating the undisturbed run and the thread profile.
  */
 static uint64_t first_runs(const struct suite *s, const struct test_record *test)
 {
@@ -250,8 +254,8 @@ static int64_t cost_us(const struct test_record *test, uint64_t runs)
 }
 
 /*
- * Returns the test's weight in the division of a round's time, or 0 if it gets no further hunt. Dividing time gives a
- * cheap test more runs than an expensive one.
+ * Returns the weight by which the test shares in the time for further hunts, or 0 if it gets none. Because time is
+ * shared, and not runs, a cheap test gets more runs than an expensive one.
  */
 static int64_t hunt_weight(const struct suite *s, const struct test_record *test, int64_t left_us)
 {
@@ -265,8 +269,8 @@ static int64_t hunt_weight(const struct suite *s, const struct test_record *test
 }
 
 /*
- * Credits each test with its share of `round_us`, and appends a hunt for those whose credit pays for one. An expensive
- * test keeps its credit until it is enough. Returns false if no test can use more time.
+ * Adds each test's share of `round_us` to its saved-up time (credit_us), and appends a hunt for each test that now has
+ * enough for one. An expensive test thus saves over several calls. Returns false if no test can use more time.
  */
 static bool share_time(struct tasks *out, const struct suite *s, int64_t round_us, int64_t left_us)
 {
@@ -290,7 +294,10 @@ static bool share_time(struct tasks *out, const struct suite *s, int64_t round_u
 	return total > 0;
 }
 
-/* Plans the hunts after the first. Without -for, their runs must not depend on how long earlier runs took. */
+/*
+ * Plans further hunts for the tests that have had one. Without -for, the number of their runs must not depend on how
+ * long earlier runs took.
+ */
 void plan_later_hunts(struct tasks *out, const struct suite *s, int64_t round_ms, int64_t left_ms)
 {
 	const int64_t round_us = MAX(MIN(left_ms, round_ms), (int64_t)1) * 1000 * (int64_t)s->o->run.jobs;
@@ -303,8 +310,8 @@ void plan_later_hunts(struct tasks *out, const struct suite *s, int64_t round_ms
 }
 
 /*
- * Returns the duration of the longest abandoned run among the tests in the same file as `of`, because loading that file
- * may take so long. Returns 0 once one of those tests has finished a hunt.
+ * Returns the duration of the longest run that was stopped for being too slow, among the tests in the same file as
+ * `of`. Loading that file may take so long. Returns 0 once one of those tests has finished a hunt.
  */
 static int64_t abandoned_loading_ms(const struct suite *s, const struct listed_test *of)
 {
@@ -323,10 +330,10 @@ static int64_t abandoned_loading_ms(const struct suite *s, const struct listed_t
 }
 
 /*
- * Returns after how long the test's first run is abandoned, or 0 if only -timeout limits it. A test with very long runs
- * must not keep the others waiting, so it gets its share of the budget, or a multiple of the usual duration of a run.
- * The limit doubles with each retry, until -timeout gives a verdict. While no test has finished a hunt, it doubles for
- * all tests, because all may be that slow.
+ * Returns after how many milliseconds the test's first run is stopped without a verdict, or 0 if only -timeout limits
+ * it. A test with very long runs must not keep the others waiting, so it gets its share of the budget, or a multiple of
+ * the usual duration of a run. The limit doubles with each retry, until -timeout gives a verdict. While no test has
+ * finished a hunt, it doubles for all tests, because all may be that slow.
  */
 static int64_t patience_ms(const struct suite *s, const struct test_record *of, int64_t left_ms)
 {
@@ -357,8 +364,9 @@ static int64_t count_hunted(const struct suite *s)
 }
 
 /*
- * Returns the target of the hunt's walk, which delays the test at each of its lines. With a corpus, successive commands
- * normally continue one walk. For a reported failure, each command begins a new one.
+ * Returns which test and source line the hunt's walk should concentrate on. The walk delays the test at each of its
+ * lines in turn. With a corpus, successive commands normally continue one walk. For a failure named by -failed, each
+ * command begins a new one.
  */
 static struct walk_aim aim_of(const struct test_record *test)
 {

@@ -27,11 +27,14 @@ enum claim {
 };
 
 /*
- * Returns the most suite runs that the options allow the batch. While the batch is in its loop (see rounds.h), that is
- * the limit for the loop, and otherwise for all other suite runs.
+ * Returns the most suite runs that the options allow this batch of tests. Runs that keep the user's order and the
+ * default clock have their own limit, which is returned while batch->loop is set (see rounds.h).
  */
 uint64_t plan_passes_allowed(const struct suite *s, const struct batch *batch);
-/* Returns the most suite runs that the batch may have had after its next one and that one's followers (pass.h). */
+/*
+ * Returns the limit on the batch's total number of suite runs, counted up to the last run that may share the next
+ * snapshot of its loaded tests (pass.h).
+ */
 uint64_t plan_end_of_loading(const struct suite *s, const struct batch *batch);
 /*
  * Returns whether the test itself has used threads, timers, sockets or processes, and a hunt could change its result.
@@ -39,13 +42,13 @@ uint64_t plan_end_of_loading(const struct suite *s, const struct batch *batch);
 bool plan_is_suspect(const struct test_record *test);
 /* Marks the tests that should have had a hunt but got none (lacks_hunt, may_lack_hunt). Call it after the search. */
 void plan_mark_unhunted(const struct suite *s);
-/* Appends a first hunt for each test whose claim is at least `least`, with the most promising tests first. */
+/* Appends a first hunt for each test whose need for one is at least `least`, with the most promising tests first. */
 void plan_first_hunts(struct tasks *out, const struct suite *s, enum claim least);
-/* Appends a hunt for each test whose run was abandoned, if more time is left than that run took. */
+/* Appends a hunt for each test whose run was stopped for being too slow, if more time is left than that run took. */
 void plan_retries(struct tasks *out, const struct suite *s, int64_t left_ms);
 /*
- * Appends further hunts for the tests that have had one, dividing `round_ms` of each job's time among them. Without
- * -for, each test gets all its remaining runs.
+ * Appends a further hunt for tests that have had one. With -for, the hunts share `round_ms` of time on each parallel
+ * job. Without -for, each test gets all its remaining runs.
  */
 void plan_later_hunts(struct tasks *out, const struct suite *s, int64_t round_ms, int64_t left_ms);
 /* Sets the seed and limits of a hunt that is about to start. Returns false if too little time is left for it. */

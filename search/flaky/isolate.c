@@ -114,8 +114,8 @@ static bool is_other_failure(const struct isolation *x, struct trial *t, const s
 }
 
 /*
- * Adds to the account each test that failed in the suite run under an unusual clock, and fails again in this run with
- * the default clock. One run thus confirms them all.
+ * Adds to x->account each test that failed in the suite run under an unusual clock, and fails again in this run with
+ * the default clock. One run thus shows for all of them that the clock is not the cause.
  */
 static void confirm_suspects(const struct isolation *x, const struct batch_run *run, struct trial *t)
 {
@@ -146,7 +146,10 @@ static void confirm_suspects(const struct isolation *x, const struct batch_run *
 	account_set(x->account, ACCOUNT_CONFIRMED, confirmed);
 }
 
-/* Reads a run of the isolation. Sets the reading's answer, and makes x->find if the run is meant to be stored. */
+/*
+ * Examines a run made while isolating a test, and stores whether the test failed in the `answer` of run->ctx. If the
+ * run is meant to be stored, also makes the isolation's find from it.
+ */
 static void read_run(struct batch_run *run, struct trial *t)
 {
 	struct reading *r = run->ctx;
@@ -186,7 +189,10 @@ static void read_run(struct batch_run *run, struct trial *t)
 	symptoms_put_first(&t->res.symptoms, failure_key(&x->find->record.failure));
 }
 
-/* Runs the candidate with the time limits in `run`, and returns whether the test fails. */
+/*
+ * Makes one run with the options and tests of `c`, and the time limits in `run`. Returns whether the test that is being
+ * isolated fails.
+ */
 static enum answer make_run(struct reading r, const struct candidate *c, struct batch_run run)
 {
 	struct pass pass = *r.x->test->suspect_in;
@@ -286,7 +292,10 @@ static bool passes_alone(struct isolation *x)
 	return x->passed_alone;
 }
 
-/* Returns whether the smallest failing run passes under none of a few other seeds, and time has not run out. */
+/*
+ * Repeats the smallest failing run under a few other seeds. Returns true if the test passes under none of them, and
+ * time has not run out.
+ */
 static bool fails_under_other_seeds(struct isolation *x)
 {
 	struct candidate c = x->sh.best;
@@ -314,7 +323,10 @@ static bool try_siblings(struct isolation *x)
 	return x->test->parent && x->top->unit->runner->selects_subtests && subject_try_seeds(&x->sh, c, FEW_SEEDS);
 }
 
-/* Returns whether the test fails when `c` runs `tests`, under up to `seeds` seeds. Frees the list. */
+/*
+ * Runs the configuration `c` with the list `tests`, under up to `seeds` seeds. Returns whether the test that is being
+ * isolated fails in one of those runs. Frees the list.
+ */
 static bool try_tests(struct isolation *x, struct candidate c, struct test_list tests, unsigned seeds)
 {
 	bool fails;
@@ -450,8 +462,8 @@ static bool has_late_wakeups(const struct isolation *x, const struct candidate *
 }
 
 /*
- * Rates how likely the late wake-ups are that remain after shrinking. A find with other tests gets no rating runs,
- * because those would not show which test has failed.
+ * Rates how likely real runs are to have the delays of thread wake-ups that the shrunk find still needs. A find whose
+ * run includes other tests gets no extra runs for this, because those would not show which test has failed.
  */
 static void rate_waits(struct isolation *x)
 {
@@ -501,7 +513,10 @@ static bool make_find(struct isolation *x, bool shrinks)
 	return x->find || (answer != ANSWER_CUT && !x->en.tally.signal);
 }
 
-/* Makes a find from an unfinished isolation's smallest failing run, if that says more than the suite run does. */
+/*
+ * Makes a find from the smallest failing run so far, when the search for a failure's cause was stopped early. Does so
+ * only if that run says more than the original suite run.
+ */
 static void make_interim_find(struct isolation *x)
 {
 	const struct test_order *order = &x->sh.best.order;
@@ -516,8 +531,8 @@ static void make_interim_find(struct isolation *x)
 }
 
 /*
- * Explains a failure that the order alone does not explain, and returns whether it finished. `alone` is the answer for
- * the test by itself.
+ * Finds the cause of a failure that the order of tests alone does not explain: the clock, the schedule or a parallel
+ * test. Returns false if it was stopped early. `alone` says whether the test failed when it ran by itself.
  */
 static bool explain_without_order(struct isolation *x, enum answer alone)
 {
@@ -561,7 +576,10 @@ static bool explain_without_order(struct isolation *x, enum answer alone)
 	return make_find(x, x->sh.causes.n);
 }
 
-/* Returns whether the suite run has late wake-ups and needs them to fail. If it does not, later runs omit them. */
+/*
+ * Returns whether the suite run made threads wake up late, and the test does not fail without those delays. If it also
+ * fails without them, later runs omit them.
+ */
 static bool needs_waits(struct isolation *x)
 {
 	struct candidate c = x->failed;
@@ -576,9 +594,9 @@ static bool needs_waits(struct isolation *x)
 }
 
 /*
- * Explains a failure that needs late wake-ups, and returns whether it finished. The test is first tried alone, which
- * leaves fewer to shrink; as it then has few wake-ups, most tries delay every second one. A rare failure may recur only
- * in the suite run itself.
+ * Finds the smallest run for a failure that needs threads to wake up late, and makes x->find from it. Returns false if
+ * it was stopped early. The test is first tried alone, which leaves fewer delays to shrink; as it then has few
+ * wake-ups, most tries delay every second one. A rare failure may recur only in the suite run itself.
  */
 static bool explain_late(struct isolation *x)
 {
@@ -597,7 +615,8 @@ static bool explain_late(struct isolation *x)
 }
 
 /*
- * Isolates the failure, and returns whether it finished. Runs that suggest a cause precede those that rule out chance.
+ * Finds what the test's failure needs, such as another test, a date or a schedule, and makes x->find. Returns false if
+ * it was stopped early. The runs that suggest a cause come before those that rule out chance.
  */
 static bool explain(struct isolation *x)
 {
@@ -640,7 +659,10 @@ static bool explain(struct isolation *x)
 	return explain_without_order(x, alone);
 }
 
-/* Repeats an abandoned suite run with more time, to tell a slow test from a hang. Returns whether it finished. */
+/*
+ * Repeats a suite run that was stopped for being too slow, with more time, to tell a slow test from a hang. Returns
+ * whether it finished.
+ */
 static bool repeat_abandoned(struct isolation *x)
 {
 	const int64_t before_s = (x->test->suspect_in->ms - x->test->abandoned_ms) / 1000;

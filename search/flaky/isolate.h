@@ -9,11 +9,20 @@
 
 #include "search/flaky/task.h"
 
-/* Isolates task->test, in the task's process. Returns a new reference to the account. */
+/*
+ * Finds what task->test needs in order to fail as it did in a suite run: another test, a certain clock, or nothing.
+ * Call this in the task's process. Returns a new reference to the JSON result.
+ */
 json_t *isolation_run(const struct task *task, const struct suite *s);
-/* Adds the results in an isolation's account to the test's record, in the command's process. */
+/*
+ * Adds the JSON result of isolation_run(), such as the cause that it found, to the test's record. Call this in the
+ * command's process.
+ */
 void isolation_add(struct suite *s, struct test_record *test, const json_t *account);
-/* Marks the test for isolation again, if its isolation ran out of time and can continue. Returns whether it did. */
+/*
+ * Schedules the search for the cause of the test's failure (its isolation) again, if that ran out of time and can
+ * continue. Returns whether it did.
+ */
 bool isolation_resume(struct test_record *test);
 
 #endif

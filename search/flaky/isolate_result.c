@@ -8,8 +8,8 @@
 #include <string.h>
 
 /*
- * Marks the one other test that the find's cause names as a polluter. It is tried first for other failures, because one
- * polluter often has many victims.
+ * If the find's cause names exactly one other test, marks that test as one that makes others fail. It is tried first
+ * for other failures, because one such test often breaks many.
  */
 static void note_polluter(struct suite *s, const struct find *find)
 {
@@ -43,7 +43,10 @@ static void add_find(struct suite *s, struct test_record *test, struct find *fin
 		test->unisolated = finds_append(&test->finds, find);
 }
 
-/* Records the failures under an unusual clock that an isolation has repeated with the default clock. */
+/*
+ * Records as real failures those that first occurred under an unusual clock, and have now recurred with the default
+ * clock. `confirmed` lists their tests and finds.
+ */
 static void add_confirmed(struct suite *s, const struct pass *pass, const json_t *confirmed)
 {
 	for (size_t i = 0; i < json_array_size(confirmed); i++) {

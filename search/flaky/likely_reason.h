@@ -8,10 +8,17 @@
 #include "engine/trial/trial.h"
 #include "search/flaky/run_events.h"
 
-/* Adds the likely reason to the account, for a test that had failed by `until_ns` and has printed `text`. */
+/*
+ * Guesses why a test fails under simrun although it may pass natively, and adds that to a task's JSON result. It looks
+ * for a refused connection up to `until_ns`, and for a missing environment variable that the test's output `text`
+ * names.
+ */
 void likely_reason(json_t *account, const struct trial *t, const struct run_events *events, int64_t until_ns,
 		   const char *text);
-/* Adds the warnings and hints of a run of one test to the account, and also the likely reason if it did not pass. */
+/*
+ * Adds the warnings and hints of a run of one test to a task's JSON result. If the run did not pass, also adds the
+ * guess of likely_reason() at why it fails under simrun.
+ */
 void likely_reason_of_run(json_t *account, const struct trial *t);
 
 #endif

@@ -47,7 +47,10 @@ void origin_set_variables(struct run_options *run, const struct strvec *of_runne
 	}
 }
 
-/* Replaces the origin by one that names the unit but no tests yet, and returns it. */
+/*
+ * Replaces run->test_origin, which says what tests a run executes, by one that names the unit but no tests yet. Returns
+ * the new object.
+ */
 static json_t *set_unit(struct run_options *run, const struct test_unit *unit, const struct strvec *of_runner)
 {
 	json_t *old = run->test_origin, *command = json_object_get(old, "command");
@@ -60,7 +63,10 @@ static json_t *set_unit(struct run_options *run, const struct test_unit *unit, c
 	return run->test_origin;
 }
 
-/* Records the test and its subtest, if any. Without a known runner the test is the command itself, and is not named. */
+/*
+ * Adds the names of the test and its subtest, if any, to `j`. Without a known runner the test is the command itself,
+ * and is not named.
+ */
 static void set_test(json_t *j, const struct listed_test *test, const char *subtest)
 {
 	if (test->unit->runner != &any_runner)

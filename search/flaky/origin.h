@@ -5,16 +5,23 @@
 #include "search/flaky/batch_run.h"
 
 /*
- * Creates the origin from the user's command, which `run` must still have, and from `start`, the directory in which
- * that command started. The current directory must be that of the tests.
+ * Creates run->test_origin, the JSON object that tells a run directory which tests it ran. It records the user's
+ * command, which `run` must still have, and `start`, the directory in which that command started. The current directory
+ * must be that of the tests.
  */
 void origin_begin(struct run_options *run, const char *start);
-/* Sets the origin for a hunt of this test or group of tests. */
+/* Records in run->test_origin that the following runs hunt this test or group of tests. */
 void origin_set_hunt(struct run_options *run, const struct test_record *test);
-/* Sets the origin for a suite run whose results are known. `of_runner` has the adapter's arguments of -env. */
+/*
+ * Records in run->test_origin which tests a finished suite run has executed, and which one failed. `of_runner` has the
+ * arguments of -env that the runner's adapter adds.
+ */
 void origin_set_batch(struct run_options *run, const struct batch_run *batch, const struct trial *t,
 		      const struct strvec *of_runner);
-/* Sets the origin's member "variables" to the names that `of_runner` assigns and the user's -env does not. */
+/*
+ * Sets the member "variables" of run->test_origin to the names of the environment variables that `of_runner` assigns
+ * and the user's -env does not.
+ */
 void origin_set_variables(struct run_options *run, const struct strvec *of_runner);
 
 #endif

@@ -27,8 +27,8 @@ enum {
 };
 
 /*
- * Returns whether the suite run has an order in which the project's own command would never run the test. That is never
- * so for parallel tests, which have no fixed order.
+ * Returns whether the suite run has an order of tests that the user's test command would never have. Returns false if
+ * `test` runs in parallel with others, because such tests have no fixed order.
  */
 static bool is_reordered(const struct pass *pass, const struct test_record *test)
 {
@@ -44,8 +44,8 @@ static bool is_reordered(const struct pass *pass, const struct test_record *test
 }
 
 /*
- * Returns whether this failure should be isolated instead of the one that the test has, if any. Ties go to the lower
- * run number, so that the choice does not depend on the order in which suite runs end.
+ * Returns whether this failure is a better one to search for a cause than the failure already chosen for the test, if
+ * any. Ties go to the lower run number, so that the choice does not depend on the order in which suite runs end.
  */
 static bool is_better_evidence(const struct test_record *test, const struct pass *pass, const struct find *find,
 			       enum suspicion suspicion)
@@ -176,7 +176,10 @@ static size_t count_new_failures(const struct suite *s, const struct test_result
 	return n;
 }
 
-/* Returns whether the test accounts for the run's bad end. One that failed before parallel tests crashed does not. */
+/*
+ * Returns whether this test explains why the run did not pass. A test that failed before parallel tests crashed does
+ * not.
+ */
 static bool explains_end(const struct batch_run *run, const struct trial *t, const struct test_outcome *outcome)
 {
 	if (!outcome->listed || !batch_run_blames(run, t, outcome))
@@ -244,8 +247,9 @@ static size_t count_usual_turns(const struct test_results *results, const struct
 }
 
 /*
- * Records in the account whether the batch's suite runs should start or stop sharing a snapshot after loading. The
- * decision counts syscalls and not time, so that -runs makes the same runs on every machine.
+ * Records in r->account whether later suite runs of these tests should start or stop using a snapshot taken after the
+ * runner has loaded them. The decision counts syscalls and not time, so that -runs makes the same runs on every
+ * machine.
  */
 static void judge_sharing(struct reading *r, const struct batch_run *run, const struct trial *t)
 {
@@ -262,7 +266,7 @@ static void judge_sharing(struct reading *r, const struct batch_run *run, const 
 		       t->res.branch.is_branch && !t->cfg.ticks && t->res.branch.from_syscall < t->res.calls / 3);
 }
 
-/* Fills the account from the results of a suite run. */
+/* Writes the results of a suite run, including each test's outcome, into the JSON object that the task returns. */
 static void read_run(struct batch_run *run, struct trial *t)
 {
 	struct reading *r = run->ctx;
@@ -309,7 +313,7 @@ static void read_run(struct batch_run *run, struct trial *t)
 	free(r->events.v);
 }
 
-/* Makes one run, and replaces r->account by its account. */
+/* Makes one suite run, and replaces r->account by a new JSON object with its results. */
 static void make_run(struct engine *en, struct reading *r, struct batch_run run)
 {
 	const int64_t usual_ms = run.pass->number ? run.pass->batch->usual_ms : 0, started_ms = sweep_now_ms();
@@ -330,10 +334,10 @@ static void make_run(struct engine *en, struct reading *r, struct batch_run run)
 }
 
 /*
- * Makes one suite run, and returns whether a follower can come next. A run from the snapshot changes the date after
- * loading, which can fail a correct test. So a run with a new failure is repeated from the start, with one date, and
- * only that run counts. If a failure on the default date then disappears, snapshots could hide failures too, so the
- * batch stops using them.
+ * Makes one suite run, and returns whether the same process may make another from its snapshot of the loaded tests. A
+ * run from the snapshot changes the date after loading, which can fail a correct test. So a run with a new failure is
+ * repeated from the start, with one date, and only that run counts. If a failure on the default date then disappears,
+ * snapshots could hide failures too, so these tests stop using them.
  */
 static bool make_pass(struct engine *en, struct reading *r, const struct task *task, struct pass *pass)
 {
@@ -541,8 +545,8 @@ static bool names_every_test(const struct test_unit *unit, const json_t *account
 }
 
 /*
- * Returns a new suite run for the tests that are not in `done`, or NULL if none is needed. If no test got a result, it
- * also returns NULL, and leaves the tests to their hunts, which show why.
+ * Returns a new suite run for the tests of `pass` that are not in `done`, or NULL if none is needed. If no test got a
+ * result, it also returns NULL, and leaves the tests to their own hunts, which will show why.
  */
 static struct pass *rest_of(struct suite *s, const struct pass *pass, const struct map *done, const json_t *account)
 {

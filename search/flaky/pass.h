@@ -9,34 +9,36 @@
 #include "search/flaky/task.h"
 
 /*
- * Plans the batch's next suite run, with followers up to a total of `most` suite runs for the batch. Returns NULL if it
- * could not change any result.
+ * Plans and returns the next suite run of a batch of tests, or NULL if it could not change any result. It may also
+ * reserve further runs from the same snapshot (pass->followers), up to a total of `most` suite runs for the batch.
  */
 struct pass *pass_next(const struct suite *s, struct batch *batch, uint64_t most);
 /*
- * Returns a new suite run that is follower number n of `first`, from 1. The task and the command compute the same one.
+ * Returns a new plan for the nth suite run, counted from 1, that follows `first` and starts from its snapshot. The
+ * task's process and the command's process compute the same one.
  */
 struct pass *pass_follower(const struct pass *first, uint64_t n);
 /*
- * Records that only `used` of `first` and its followers have run. If the batch has planned no later suite run, it
- * reuses the remaining numbers.
+ * Records that only `used` runs were made, of `first` and those reserved to follow it. If no later suite run of these
+ * tests is planned yet, the unused run numbers become free again.
  */
 void pass_return_numbers(const struct pass *first, uint64_t used);
 /*
- * Switches the batch to the suite runs of the loop (rounds.h), or back if `loop` is NULL. If a time limit ended the
- * batch's first suite run, the next one is a plain run again.
+ * Makes the batch's next suite runs keep the user's order and the default clock, and use the wake-up delays in `loop`
+ * (see rounds.h). NULL switches back to varied runs. If a time limit ended the batch's first suite run, the next one
+ * repeats it, with nothing varied.
  */
 void pass_set_loop(struct batch *batch, const json_t *loop);
 /* Returns a new suite run with the settings of `pass`, but no tests and no followers. */
 struct pass *pass_like(const struct pass *pass);
 /*
- * Makes the task's suite run and its followers, in the task's process. Returns a new reference to the account, which
- * has the accounts of the followers in "followers".
+ * Makes the task's suite run, and then any further ones from the snapshot of its loaded tests. Call this in the task's
+ * process. Returns a new reference to the JSON result, whose member "followers" has the results of the further runs.
  */
 json_t *pass_run(const struct task *task, const struct suite *s);
 /*
- * Adds the results in a suite run's account to the tests' records. Returns a new suite run for the tests that a crash
- * or a hang kept from running, or NULL.
+ * Adds a suite run's JSON result to the tests' records. Returns a new suite run for the tests that a crash or a hang
+ * kept from running, or NULL.
  */
 struct pass *pass_add(struct suite *s, struct pass *pass, const json_t *account);
 

@@ -32,7 +32,7 @@ static void choose_order(struct pass *pass)
 
 /*
  * Returns whether the suite run could change the test's result. A test that has always failed may yet pass in another
- * order, but the loop does not vary the order.
+ * order, but a suite run with pass->loop keeps the user's order.
  */
 static bool may_learn(const struct test_record *test, const struct pass *pass)
 {

@@ -63,7 +63,10 @@ static int64_t left_ms(const struct rounds *r)
 	return r->run->for_s * 1000 - elapsed_ms(r);
 }
 
-/* Returns the value of elapsed_ms() after `ms` more, but at least 100 ms. Returns NO_LIMIT without -for. */
+/*
+ * Returns the value that elapsed_ms() will have in `ms` milliseconds, or in 100 if `ms` is less. Returns NO_LIMIT
+ * without -for.
+ */
 static int64_t after_ms(const struct rounds *r, int64_t ms)
 {
 	return r->run->for_s ? elapsed_ms(r) + MAX(ms, (int64_t)100) : NO_LIMIT;
@@ -147,7 +150,10 @@ static void start_next(struct rounds *r)
 	r->running += task_start(task, r->s, &r->old_mask, &r->s->en->e) == 0;
 }
 
-/* Prints, once, how long the first hunts will take. If that exceeds the budget, the remaining ones get fewer runs. */
+/*
+ * Prints, once, an estimate of how long the first hunts of all tests will take. If that exceeds -for, the remaining
+ * hunts get fewer runs.
+ */
 static void estimate(struct rounds *r)
 {
 	const size_t done = r->started - r->running;
@@ -287,8 +293,8 @@ static void plan_isolations(struct rounds *r, enum suspicion suspicion, bool has
 }
 
 /*
- * Runs each unit unfiltered if one of its tests always fails. That test may need another that the user's filter or the
- * shard leaves out.
+ * Runs the whole package or session of each test that always fails, without any filter. Such a test may need another
+ * one that the user's filter or the shard leaves out.
  */
 static void try_in_suites(struct rounds *r)
 {
@@ -309,8 +315,8 @@ static void try_in_suites(struct rounds *r)
 }
 
 /*
- * Runs isolations until `limit_ms`, first for tests that have both passed and failed. Without `all`, tests that have
- * never passed usually wait, because further suite runs may show more about them.
+ * Searches for the causes of failures in suite runs until `limit_ms`, first for tests that have both passed and failed.
+ * Without `all`, tests that have never passed usually wait, because further suite runs may show more about them.
  */
 static void isolate_suspects(struct rounds *r, bool all, int64_t limit_ms)
 {
@@ -359,8 +365,8 @@ static int by_tries(const void *a, const void *b, void *s)
 }
 
 /*
- * Plans a batch's first suite run. If the previous command ended during a suite run, the tests that it did not reach go
- * first, in a run of their own.
+ * Plans the first suite run of a batch of tests. If the previous command ended during a suite run, the tests that it
+ * did not reach go first, in a run of their own.
  */
 static void add_first_pass(struct rounds *r, struct pass *pass)
 {
@@ -379,8 +385,9 @@ static void add_first_pass(struct rounds *r, struct pass *pass)
 }
 
 /*
- * Plans one suite run for each batch that has had fewer than `most`, and returns whether it planned any. Batches with
- * one test need `also_lone`. A batch's later runs wait for the date and duration of its first.
+ * Plans one suite run for each batch of tests that has had fewer than `most`, and returns whether it planned any. A
+ * batch with only one test is skipped unless `also_lone` is set. A batch's later runs wait until its first has ended,
+ * because they need its date and duration.
  */
 static bool plan_passes(struct rounds *r, uint64_t most, bool also_lone)
 {
@@ -491,8 +498,9 @@ static int64_t pass_share(const struct suite *s)
 }
 
 /*
- * Retries the hunts whose first run was abandoned, and returns the time for the rest of the round. If a test awaits
- * another retry, it may never end, so the rest of the round gets as much time as the retries took.
+ * Repeats the hunts whose first run was stopped for being too slow. Returns how many milliseconds the other work of
+ * this round of the search gets. If a test needs yet another retry, it may never end, so that work gets as much time as
+ * the retries took.
  */
 static int64_t retry(struct rounds *r)
 {

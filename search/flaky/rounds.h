@@ -14,7 +14,10 @@
 
 #include "search/flaky/suite.h"
 
-/* Searches the suite until the budget or the work ends. Records the reason in the engine's tally and error. */
+/*
+ * Runs all suite runs, isolations and hunts of `simrun flaky`, until the budget is used up or no work is left. Records
+ * why it stopped in the engine's tally and error.
+ */
 void rounds_run(struct suite *s);
 
 #endif

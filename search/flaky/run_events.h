@@ -35,7 +35,7 @@ struct run_events run_events_read(int fd);
 bool run_events_have_threads(const struct run_events *events, int64_t from_ns, int64_t to_ns);
 /* Returns the enum activity flags of all events between the two times. */
 unsigned run_events_activities(const struct run_events *events, int64_t from_ns, int64_t to_ns);
-/* Returns the number of leads (short timeouts and buggify sites) in run_result.turns between the two times. */
+/* Returns how many short timeouts and buggify calls run_result.turns records between the two times. */
 size_t run_leads_between(const struct buf *turns, int64_t from_ns, int64_t to_ns);
 /* Returns the number of thread switches in run_result.turns between the two times. */
 size_t run_turns_between(const struct buf *turns, int64_t from_ns, int64_t to_ns);

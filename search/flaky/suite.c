@@ -323,8 +323,8 @@ static void fold_subtests(struct test_record *test)
 }
 
 /*
- * Returns whether a group's record has a failure that none of its tests has. A crash among parallel tests may since
- * have been traced to one of them.
+ * Returns whether a record that stands for several tests has a failure that none of those tests has. A crash among
+ * parallel tests may since have been traced to one of them.
  */
 static bool has_own_failure(const struct suite *s, const struct test_record *group)
 {

@@ -75,7 +75,7 @@ struct suite {
 
 /* Returns the test's record, and creates it first if there is none. */
 struct test_record *suite_add(struct suite *s, const struct listed_test *listed);
-/* Appends the test to the batch of its unit. */
+/* Appends the test to the batch of tests that share its runner process (its unit). Creates that batch if needed. */
 void suite_enlist(struct suite *s, const struct listed_test *listed);
 /* Returns the test's record, or NULL if the command does not report this test. */
 struct test_record *suite_record(const struct suite *s, const struct listed_test *listed);
@@ -88,13 +88,19 @@ void suite_group_parallel(struct suite *s, struct batch *batch);
 /* Returns whether the batch has only one test, of a known runner and without subtests. */
 bool batch_is_lone(const struct suite *s, const struct batch *batch);
 
-/* Returns a new find from the account of a task that ran in `cwd`, or NULL if `j` is not a find. */
+/*
+ * Parses `j` into a new find, or returns NULL if it is not a find. `j` comes from a child process that ran in `cwd`, so
+ * `cwd` is prefixed to the path of the find's run directory.
+ */
 struct find *suite_read_find(struct suite *s, const char *cwd, const json_t *j);
 /* Sets find->pin if a pin file of -known accepts this failure of the test. */
 void suite_apply_known(const struct suite *s, const struct test_record *test, struct find *find);
-/* Adds the results in a hunt's account to the records. Each find goes to the test or subtest that its symptom names. */
+/* Adds a hunt's JSON result to the tests' records. Each find goes to the test or subtest that its symptom names. */
 void suite_add_hunt(struct suite *s, struct test_record *test, const json_t *account);
-/* Recomputes the test's result after new evidence. If it has changed, updates the journal and prints the news. */
+/*
+ * Recomputes the test's result after further runs. If it has changed, records it in the shard's journal file, and
+ * prints a line if the test has turned out not to pass.
+ */
 void suite_update(struct suite *s, struct test_record *test);
 /* Frees a finished suite run, or keeps it until suite_clear() if a test's record refers to it. */
 void suite_release_pass(struct suite *s, struct pass *pass);

@@ -118,7 +118,10 @@ static int compare_ranks(struct find *x, struct find *y)
 	return (x->stall_ns > y->stall_ns) - (x->stall_ns < y->stall_ns);
 }
 
-/* Returns the likelihood of a find, or LIKELIHOODS unless the test is flaky and the find fails the command. */
+/*
+ * Returns how likely real runs are to show the find, or LIKELIHOODS unless the test is flaky and the find fails the
+ * command.
+ */
 static enum likelihood likelihood_of(const struct test_record *test, struct find *find)
 {
 	return test->result == TEST_FLAKY && find_fails_command(find) ? rate_find(find, test->limits).likelihood
@@ -429,7 +432,10 @@ static void add_totals(struct reporter *r, const struct tally *tally, const size
 		buf_addf(out, "every test was skipped; guests get none of your variables without -env or -env-all\n");
 }
 
-/* Prints how many flaky tests are likely, undecided and only possible. They are the first `flaky` of `tests`. */
+/*
+ * Prints how many flaky tests are likely to fail in real runs, how many only might, and for how many that is undecided.
+ * They are the first `flaky` of `tests`.
+ */
 static void print_likelihoods(struct reporter *r, enum fail_on fail_on, const struct test_record *tests, size_t flaky)
 {
 	size_t counts[LIKELIHOODS] = {0};
@@ -443,7 +449,10 @@ static void print_likelihoods(struct reporter *r, enum fail_on fail_on, const st
 		     fail_on == FAIL_ON_ANY && counts[LIKELIHOOD_POSSIBLE] ? ", which -fail-on likely accepts" : "");
 }
 
-/* Prints whether each failure named by -failed was reproduced, also for tests that are folded into their subtests. */
+/*
+ * Prints whether each failure named by -failed was reproduced, also for tests that the report lists only through their
+ * subtests.
+ */
 static void print_reproductions(struct reporter *r, struct tally *tally, const struct test_record *tests, size_t n)
 {
 	size_t missed = 0;
@@ -459,8 +468,9 @@ static void print_reproductions(struct reporter *r, struct tally *tally, const s
 }
 
 /*
- * Raises the tally's total to at least the runs of the tests named by -failed. A folded test is counted through its
- * subtests, which lack the runs from before they were known.
+ * Raises the tally's total to at least the runs of the tests named by -failed. The total may be lower because a test
+ * that is listed only through its subtests is also counted through them, and they lack the runs from before they were
+ * known.
  */
 static void count_reported_runs(struct tally *tally, const struct test_record *tests, size_t n)
 {

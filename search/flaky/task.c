@@ -227,7 +227,10 @@ void task_show_news(const struct task *task, struct suite *s)
 	sightings_receive(task, s, directory_of(task));
 }
 
-/* Returns an account for a task that ended without one. Its error is the task's last message, or else how it ended. */
+/*
+ * Returns a JSON result for a task that ended without writing one. It has only an error: the task's last message, or
+ * else how its process ended.
+ */
 static json_t *account_of_error(const struct task *task, int status)
 {
 	static const char prefix[] = "simrun: ";

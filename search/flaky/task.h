@@ -59,11 +59,11 @@ int task_start(struct task *task, struct suite *s, const sigset_t *mask, struct 
  * a task ends.
  */
 bool task_has_ended(struct task *task, int *status);
-/* Prints the reported failures that a running or just ended task has reproduced (failed/sighting.h), if any. */
+/* Prints each failure named by -failed that a running or just ended task has reproduced (failed/sighting.h). */
 void task_show_news(const struct task *task, struct suite *s);
 /*
- * Cleans up a task that has ended with `status`. Returns a new reference to its account, or NULL if it was stopped
- * before it had a result.
+ * Cleans up a task that has ended with `status`. Returns a new reference to its JSON result, or NULL if it was stopped
+ * before it had one.
  */
 json_t *task_finish(struct task *task, int status, bool interrupted);
 /* Ends the processes that are waiting for another hunt. Call this after the last task. */

@@ -36,9 +36,9 @@ static void set_patience(const struct account *a, int64_t ms)
 }
 
 /*
- * Cancels the timer that abandons a run, and returns whether the hunt may continue. A test's first hunt only samples
- * it, so that hunt stops after patience_ms unless a run has failed. A run after the first is never abandoned, because
- * it may be the rare hang.
+ * Returns whether the hunt is still within its time, and cancels the timer that would stop a slow run. A test's first
+ * hunt is only a brief trial, so it ends after patience_ms unless a run has failed. Only the first run is ever stopped
+ * by the timer, because a later slow run may be the rare hang.
  */
 static bool has_patience(struct account *a, const struct trial *t)
 {
@@ -51,9 +51,10 @@ static bool has_patience(struct account *a, const struct trial *t)
 }
 
 /*
- * Returns whether this run's new failure ends the hunt's search. The failure is still shrunk, but the rest of a later
- * round's time is worth more to the other tests. A failing first run does not end it, because other seeds have yet to
- * be tried. Nor does a failure that may need a long stall or a fault.
+ * Returns whether a hunt should stop searching because this run has a new failure. The failure is still shrunk, but the
+ * remaining time is worth more to the other tests. A hunt does not stop if its first run fails, because other seeds
+ * have yet to be tried. Unless h->ends_at_failure is set, it also continues after a failure that may need a long stall
+ * or a fault.
  */
 static bool settles_test(const struct task *h, const struct trial *t)
 {
@@ -66,8 +67,8 @@ static bool settles_test(const struct task *h, const struct trial *t)
 }
 
 /*
- * Returns whether the run shows the failure that -failed reports, without a stall beyond -max-stall. Also sends the run
- * to the command if it is the best such evidence so far.
+ * Returns whether the run shows the failure that -failed names, without a stall beyond -max-stall. Also tells the
+ * command's process about the run if it is the most convincing reproduction so far.
  */
 static bool reproduces(struct account *a, const struct trial *t)
 {
@@ -86,8 +87,8 @@ static bool reproduces(struct account *a, const struct trial *t)
 }
 
 /*
- * Returns whether the run has a new failure with a reply that is late by only a plausible delay. The search can then
- * stop: further runs would only delay that reply for longer, and runs of a browser are expensive.
+ * Returns whether the run has a new failure, and its stall is a reply that is at most LIKELY_REPLY_NS late. The search
+ * can then stop: further runs would only delay that reply for longer, and runs of a browser are expensive.
  */
 static bool needs_likely_reply(const struct trial *t)
 {
@@ -113,7 +114,7 @@ static void count_run(json_t *j, struct account_key key, bool holds)
 	account_set_number(j, key, account_number(j, key) + holds);
 }
 
-/* Adds a run of the hunt to the account. Returns whether the hunt should continue. */
+/* Counts a finished run of the hunt in the task's JSON result. Returns whether the hunt should continue. */
 static bool see_run(void *ctx, const struct trial *t)
 {
 	json_t *j = ((struct account *)ctx)->j, *threads = threads_result(&t->res);

@@ -5,8 +5,8 @@
 #include "search/flaky/task.h"
 
 /*
- * Hunts h->test, whose program s->o must already have, and writes the account. Returns the hunt's exit status, or does
- * not return if a signal ended it.
+ * Hunts h->test, and writes the JSON result to the file h->account. s->o must already have the test's command. Returns
+ * the hunt's exit status, or does not return if a signal ended it.
  */
 int test_hunt(const struct task *h, const struct suite *s);
 

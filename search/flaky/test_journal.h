@@ -5,11 +5,14 @@
 #include "engine/engine.h"
 #include "search/flaky/test_record.h"
 
-/* Appends the test's current state, which supersedes its earlier ones. Does nothing unless the command is a shard. */
+/*
+ * Appends the test's current results to the shard's journal file, which `simrun merge` reads. They supersede the test's
+ * earlier entries. Does nothing unless the command is a shard.
+ */
 void test_journal_add(struct engine *en, const struct test_record *test);
 /*
- * Fills *test with what the report needs from a test's state in a journal. The test is added to *l, which must outlive
- * the record. Returns false if `j` is not a valid test.
+ * Loads what the report needs into *test, from the test's entry `j` in a shard's journal file. The test is added to *l,
+ * which must outlive the record. Returns false if `j` is not a valid test.
  */
 bool test_journal_load(struct test_record *test, struct listing *l, const json_t *j);
 

@@ -15,8 +15,8 @@ void test_options_exempt_services(struct scenario *sc);
 /* Makes the services' paths absolute, so that they start in the current directory whichever directory a test has. */
 void test_options_anchor_services(struct scenario *sc);
 /*
- * Changes to the tests' directory, and adapts the options to a task, which has no reports, shard or limit on failures.
- * Returns 0, or -1 with *e.
+ * Changes to the tests' directory, and adapts the options to a child process that runs tests. That process has no
+ * report files, shard or limit on failures. Returns 0, or -1 with *e.
  */
 int test_options_enter(struct run_options *run, const char *dir, struct err *e);
 /*
@@ -24,7 +24,7 @@ int test_options_enter(struct run_options *run, const char *dir, struct err *e);
  * all those arguments to *options. The caller clears both.
  */
 struct strvec test_options_env(const struct run_options *run, const struct strvec *of_runner, struct strvec *options);
-/* Returns the start date of a plain run of cfg->argv. */
+/* Returns the date on which a run of cfg->argv starts if the date is not varied, in seconds since 1970. */
 int64_t test_options_epoch(const struct run_options *run, const struct run_config *cfg);
 /* Sets the command and the environment of the following runs. `argv` must outlive them. */
 void test_options_set_command(struct run_options *run, const struct strvec *argv, const struct strvec *env);

@@ -37,9 +37,9 @@ static bool comes_after(const struct test_record *test, const json_t *names)
 }
 
 /*
- * Returns whether the find needs an order of tests that the project's command does not have. If the order is the only
- * cause, that is so, because the plain run has tried the project's order. With a further cause, such as a date, the
- * orders are compared.
+ * Returns whether the find needs an order of tests that the user's test command does not have. That always holds if the
+ * order is the only cause, because the first suite run has tried the user's order. With a further cause, such as a
+ * date, the orders are compared.
  */
 static bool needs_other_order(const struct test_record *test, const struct find *find)
 {
@@ -116,7 +116,10 @@ void test_record_set_unconfirmed(struct test_record *test, struct find *find)
 	test->unconfirmed = find;
 }
 
-/* Returns whether test->unisolated matches the failure that -failed reports better than `find` does. */
+/*
+ * Returns whether the test's still unexplained find (test->unisolated) matches the failure named by -failed better than
+ * `find` does.
+ */
 static bool hides_reported(const struct test_record *test, const struct find *find)
 {
 	const struct failure_report *report = reproduction_report(test);
@@ -125,7 +128,10 @@ static bool hides_reported(const struct test_record *test, const struct find *fi
 					   failure_report_match(report, &find->record.failure);
 }
 
-/* Returns the find's identity, with the members that only simrun flaky knows. */
+/*
+ * Returns the facts by which identity_compare() decides whether two finds are the same. They include those that only
+ * `simrun flaky` knows, such as whether -failed names the failure.
+ */
 static struct identity identity_in_test(const struct test_record *test, const struct find *find)
 {
 	struct identity id = identity_of(find);
@@ -138,8 +144,8 @@ static struct identity identity_in_test(const struct test_record *test, const st
 }
 
 /*
- * Adds a find, or merges it with an earlier one, because each round finds an accepted, unlikely or unexplained failure
- * again. The new find replaces the earlier one only if it is shrunk and may say more.
+ * Adds a find, or merges it with an earlier one, because later hunts find a failure again if it is accepted,
+ * unexplained or unlikely in real runs. The new find replaces the earlier one only if it is shrunk and may say more.
  */
 void test_record_add_find(struct test_record *test, struct find *find)
 {
@@ -184,8 +190,9 @@ enum likelihood test_record_likeliest(const struct test_record *test)
 }
 
 /*
- * Returns whether to isolate a further failure. A test that is known to depend on order would otherwise be isolated
- * again after each shuffle. Its message may differ each time, so the number of isolations is limited too.
+ * Returns whether to search for the cause of a further failure of the test. A test that is known to depend on order
+ * would otherwise be examined again after each shuffle. Its message may differ each time, so the number of these
+ * searches is limited too.
  */
 bool test_record_wants_failure(const struct test_record *test, const struct find *find, bool reordered)
 {
@@ -468,8 +475,9 @@ static bool may_be_race(const struct test_record *test, const struct find *find)
 }
 
 /*
- * Returns whether a flaky test should be hunted again because no likely find has a clear cause. Shrinking may fail to
- * replace a random schedule by switches, and another failing run is another chance.
+ * Returns whether a flaky test should be hunted again, because none of its finds is both likely to occur in real runs
+ * and clearly explained. Shrinking may fail to replace a random schedule by switches, and another failing run is
+ * another chance.
  */
 static bool needs_cause(const struct test_record *test)
 {

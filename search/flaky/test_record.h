@@ -134,45 +134,69 @@ struct test_record {
 /* Returns whether the test has a find that is tolerated because it needs a stall beyond -max-stall. */
 bool test_record_has_tolerated(const struct test_record *test);
 bool test_record_has_passed(const struct test_record *test);
-/* Returns the likelihood of the test's likeliest find that counts as a failure, or LIKELIHOODS if it has none. */
+/*
+ * Returns how likely real runs are to show the test's failure: the highest rating among its finds that fail the
+ * command. Returns LIKELIHOODS if it has no such find.
+ */
 enum likelihood test_record_likeliest(const struct test_record *test);
 /*
- * Returns whether a failure in a suite run is worth isolating, because it could give the test a likelier find than it
- * has. `find` is NULL for a hang.
+ * Returns whether to search for the cause of a failure in a suite run (to isolate it). That is worthwhile if the test
+ * has no find yet, or could get one that is more likely to occur in real runs. `find` is NULL for a hang.
  */
 bool test_record_wants_failure(const struct test_record *test, const struct find *find, bool reordered);
-/* Returns whether the test also has the group's only find, and is not rated less likely to fail than the group. */
+/*
+ * Returns whether the test's own finds make it unnecessary to report `group`, a record for several tests. That holds if
+ * the test has the group's only failure too, and is not rated less likely to fail than the group.
+ */
 bool test_record_covers(const struct test_record *test, const struct test_record *group);
-/* Returns the settings with which the test's next hunt looks for a likely failure. */
+/* Returns the settings with which the test's next hunt looks for a failure that is likely to occur in real runs too. */
 struct likely_search test_record_likely_search(const struct test_record *test, bool may_begin_short);
-/* Returns whether further runs could change the test's result, or show that its failure is likely. */
+/*
+ * Returns whether further runs could change the test's result, or show that its failure is likely to occur in real
+ * runs.
+ */
 bool test_record_is_open(const struct test_record *test);
 /* Returns whether a further hunt could change the test's result, or explain its failure. */
 bool test_record_wants_hunt(const struct test_record *test);
 
 void test_record_count(struct test_record *test, enum outcome outcome, uint64_t runs);
 /*
- * Adds a find to the test, and takes it over. It may be merged with an earlier find. A likely find replaces
- * test->unisolated.
+ * Adds a find to the test, and takes it over. It may be merged with an earlier find. A find that is likely to occur in
+ * real runs replaces the still unexplained one, test->unisolated.
  */
 void test_record_add_find(struct test_record *test, struct find *find);
-/* Makes the failure in this suite run the one to isolate. `find` is NULL for a hang. */
+/*
+ * Marks the test's failure in this suite run as the one whose cause is to be searched for next. `find` is NULL for a
+ * hang.
+ */
 void test_record_suspect(struct test_record *test, const struct pass *pass, const struct find *find,
 			 enum suspicion suspicion, bool reordered);
-/* Removes and frees test->unisolated. Returns the number of runs that it counted, or 0 if there is none. */
+/*
+ * Removes and frees the test's still unexplained find, test->unisolated. Returns how many runs had that failure, or 0
+ * if there is no such find.
+ */
 uint64_t test_record_drop_unisolated(struct test_record *test);
 /* Replaces test->unconfirmed by `find`, which may be NULL. Takes over the find, and frees the earlier one. */
 void test_record_set_unconfirmed(struct test_record *test, struct find *find);
-/* Copies the warnings, the hints and the likely reason from the account of a plain run into the record. */
+/*
+ * Copies the warnings, the hints and the guessed reason for a failure (likely_reason.h) from a task's JSON result into
+ * the record.
+ */
 void test_record_add_notes(struct test_record *test, const json_t *account);
-/* Adds the counts and costs in a hunt's account (test_hunt.h) to the record, but not its finds. */
+/* Adds the run counts and durations in a hunt's JSON result (test_hunt.h) to the record, but not its finds. */
 void test_record_add_hunt(struct test_record *test, const json_t *account);
-/* Derives the test's result, likelihood and reason from its evidence. */
+/*
+ * Sets the test's result, the reason for it, and the likelihood of its failure in real runs, from its runs and finds so
+ * far.
+ */
 void test_record_settle(struct test_record *test);
 void test_record_clear(struct test_record *test);
 /* Records the command's seed that led to the test's first failure. Later calls change nothing. */
 void test_record_note_seed(struct test_record *test, uint64_t seed);
-/* Returns whether the test or a subtest has failed in this search. An unconfirmed failure does not count. */
+/*
+ * Returns whether the test or a subtest has failed in this search. A failure under an unusual clock does not count
+ * until it has been examined.
+ */
 bool test_record_has_failed(const struct test_record *test);
 /*
  * Returns the seed for the test's runs. That is the seed with which it failed in an earlier command, until it has

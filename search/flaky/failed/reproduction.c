@@ -224,7 +224,8 @@ static void describe_miss(const struct test_record *test, const struct find *bes
 /* ---- the conclusion ---- */
 
 /*
- * Returns the find with the reported failure, if it occurred under an unusual clock and is still unconfirmed; or NULL.
+ * Returns the find with the failure named by -failed, if that occurred under an unusual clock and it is not yet known
+ * whether it needs that clock. Otherwise returns NULL.
  */
 static const struct find *undecided_find(const struct test_record *test)
 {

@@ -86,8 +86,8 @@ static void receive(const struct task *task, struct suite *s, const char *cwd, c
 }
 
 /*
- * Reads the whole news file with pread(), because the two processes share its offset. A half-written line is ignored,
- * and is read again next time.
+ * Prints the failures that a task says it has reproduced. Reads the whole file task->news with pread(), because the two
+ * processes share its offset. A half-written line is ignored, and is read again next time.
  */
 void sightings_receive(const struct task *task, struct suite *s, const char *cwd)
 {

@@ -90,7 +90,10 @@ struct index {
 	size_t comparisons;
 };
 
-/* Adds the word before *end to the ending's *key, and moves *end back over it. Returns false if there is no word. */
+/*
+ * Extends *key, the hash of the last words of a name, by the word of `text` before *end. Moves *end back over that
+ * word. Returns false if there is no word.
+ */
 static bool extend(uint64_t *key, const char *text, size_t *end)
 {
 	const size_t n = previous_word(text, end);
@@ -111,7 +114,10 @@ static void index_add(struct index *x, const struct listed_test *test)
 	}
 }
 
-/* Like extend(), but returns false and leaves *key unchanged unless a listed name has the longer ending. */
+/*
+ * Extends *key, the hash of the last words of a name, by the word of `text` before *end, as extend() does. Returns
+ * false and leaves *key unchanged unless the name of a listed test ends with that longer sequence of words.
+ */
 static bool descend(const struct index *x, uint64_t *key, const char *text, size_t *end)
 {
 	uint64_t longer = *key;
@@ -128,8 +134,9 @@ struct endings {
 };
 
 /*
- * Returns the longest listed endings that extend `key` with words of the reported class, and then of its file. Only the
- * tests with those endings can match best.
+ * Returns the hashes of the longest word sequences that end the name of a listed test. Each extends the words hashed in
+ * `key` backwards, with words of the reported test's class and then of its file. Only the tests whose names end in
+ * these can match best.
  */
 static struct endings longest_endings(const struct index *x, const struct reported_test *reported, uint64_t key)
 {

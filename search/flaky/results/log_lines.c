@@ -190,8 +190,8 @@ void log_lines_of_services(struct printed *out, const struct printed *log)
 }
 
 /*
- * Returns the log's margin. If the log has failures of Go tests, their least indentation is the margin even if other
- * text has less, because indented results would be read as those of subtests.
+ * Returns the width of the indentation that the log's lines share. If the log has failures of Go tests, returns their
+ * least indentation even if other text has less, because indented results would be read as those of subtests.
  */
 size_t log_lines_margin(const struct printed *log)
 {
@@ -225,8 +225,8 @@ bool log_lines_may_have_margin(const struct printed *log, size_t width)
 }
 
 /*
- * Removes a margin from the lines, and drops those without it. The line just before an indented one is kept, because a
- * pasted log often lacks the margin in its first line.
+ * Removes `width` columns of indentation from the lines, and drops those that have less. The line just before an
+ * indented one is kept, because a pasted log often lacks the indentation in its first line.
  */
 void log_lines_unindent(struct printed *out, const struct printed *log, size_t width)
 {

@@ -11,9 +11,14 @@
 void log_lines_split(struct printed *out, const char *text, size_t len);
 /* Fills *out with the lines that have the prefix of a Compose service, without that prefix and grouped by service. */
 void log_lines_of_services(struct printed *out, const struct printed *log);
-/* Returns the width of the indentation or quotation marks that all non-blank lines have in common. */
+/*
+ * Returns the width of the indentation, or of the quoting marks such as "> ", that all non-blank lines have in common.
+ */
 size_t log_lines_margin(const struct printed *log);
-/* Returns whether a line that looks like a failure begins at about column `width`. This is only a cheap filter. */
+/*
+ * Returns whether a line that looks like a failure is indented by about `width` columns. This is only a cheap filter
+ * before the log is parsed with that indentation removed.
+ */
 bool log_lines_may_have_margin(const struct printed *log, size_t width);
 /* Fills *out with the lines that begin with `width` characters of indentation or quotation marks, without those. */
 void log_lines_unindent(struct printed *out, const struct printed *log, size_t width);

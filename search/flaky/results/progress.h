@@ -25,7 +25,10 @@ struct progress {
  */
 bool progress_read(const struct test_unit *unit, const char *raw, const char *plain, struct progress *out);
 void progress_clear(struct progress *p);
-/* Returns whether the unit's output may have any format. The tests that it names then count as subtests. */
+/*
+ * Returns whether simrun does not know in which format the unit's command prints its tests. The tests that its output
+ * names then count as subtests.
+ */
 bool progress_is_unknown(const struct test_unit *unit);
 
 #endif

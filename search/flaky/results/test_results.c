@@ -329,8 +329,9 @@ static struct symptom symptom_of_run(const struct run_result *res)
 }
 
 /*
- * Appends the outcomes of an opaque unit and its subtests. The command's exit status decides: if it has passed, printed
- * failures are dropped, because it may have expected them.
+ * Appends the outcome of a command that is listed as a single test (UNIT_OPAQUE), and those of the tests that it
+ * printed, as subtests. The command's exit status decides: if it has passed, printed failures are dropped, because it
+ * may have expected them.
  */
 static void add_opaque(struct test_results *out, const struct reader *r, const struct run_result *res)
 {

@@ -36,16 +36,17 @@ struct test_results {
 };
 
 /*
- * Fills *out from the output (cfg->output_fd) of a run of unit_command(). A test that never started has no result. With
- * UNIT_OPAQUE, the unit's one test has the result of the run, and the tests that the run names are its subtests.
+ * Fills *out from the output (cfg->output_fd) of a run of unit_command(). A test that never started has no result. If
+ * the whole command is listed as one test (UNIT_OPAQUE), that test has the result of the run, and the tests that the
+ * run names are its subtests.
  */
 void test_results_read(struct test_results *out, const struct test_unit *unit, const struct run_config *cfg,
 		       const struct run_result *res);
 /* Returns the outcome of the listed test itself, not of a subtest, or NULL if it never started. */
 const struct test_outcome *test_results_find(const struct test_results *r, const struct listed_test *test);
 /*
- * Returns the test's state according to a passing run of test->argv, or STATE_WAITING if it never started. Returns
- * STATE_PASSED if that command's output names no tests; the run's gaps then say whether it ran none.
+ * Returns what the output of a passing run of test->argv says about the test, or STATE_WAITING if it never started.
+ * Returns STATE_PASSED if that command's output names no tests; run_result.gaps then says whether it ran none.
  */
 enum test_state test_state_alone(const struct listed_test *test, const struct run_config *cfg,
 				 const struct run_result *res);

@@ -99,7 +99,7 @@ static char own_status[] =
 	"log=$(mktemp) || exit; trap 'rm \"$log\"' EXIT; \"$@\" -O \"$log\" && exit; status=$?; "
 	"grep -q 'tests FAILED:' \"$log\" && grep -qF \": $0 \" \"$log\" && ! grep -qF \" - $0 (\" \"$log\" || exit $status";
 
-/* Adds a test as an opaque unit of its own, because each test of CTest is a separate process. */
+/* Adds a test of CTest as a unit of its own that always runs whole, because each such test is a separate process. */
 static void add_test(struct listing *l, const json_t *tests, const json_t *j, const char *name)
 {
 	const bool direct = !needs_ctest(j);

@@ -9,7 +9,10 @@ struct test_program {
 	struct strvec argv, env;
 };
 
-/* Runs the runner's command, which must name the script, and then calls `visit` for each program that it started. */
+/*
+ * Runs the test runner's command, which must make it start intercept.sh in place of each test program. Then calls
+ * `visit` for each program that it would have started.
+ */
 void intercept_programs(struct listing *l, struct native_command command,
 			void (*visit)(struct listing *l, const struct test_program *program));
 

@@ -42,9 +42,9 @@ static bool starts_program(char *const *command, const char *names)
 }
 
 /*
- * Writes the framework's scripts, and appends the option that loads them. Returns false with *e. They go into
- * node_modules if possible, which linters and formatters skip. Their directory is named by a hash, so that another
- * version of simrun does not overwrite the scripts of stored runs.
+ * Writes simrun's scripts for a JavaScript test framework, and appends the option that loads them. Returns true, or
+ * false with *e. They go into node_modules if possible, which linters and formatters skip. Their directory is named by
+ * a hash, so that another version of simrun does not overwrite the scripts of stored runs.
  */
 static bool keep_scripts(const struct framework *f, struct strvec *words, struct err *e)
 {
@@ -93,8 +93,8 @@ static int list(struct listing *l, const struct framework *f, struct err *e)
 }
 
 /*
- * Adds `option` with a pattern for the chosen tests, unless the command already selects them. The script gets the list
- * too, because runners report the tests that a pattern leaves out as skipped.
+ * Adds `option` with a pattern for the chosen tests, unless the command already selects them. The script that simrun
+ * loads into the runner gets the list too, because runners report the tests that a pattern leaves out as skipped.
  */
 static void select_by_pattern(const struct choice *c, struct unit_command *command, const char *option)
 {
@@ -223,7 +223,10 @@ static int list_mocha(struct listing *l, struct err *e)
 	return list(l, &mocha, e);
 }
 
-/* Passes the chosen tests to the script. Mocha has no option for the order, so a native command uses the script too. */
+/*
+ * Passes the chosen tests to the script that simrun loads into Mocha. Mocha has no option for the order, so a command
+ * for use without simrun loads that script too.
+ */
 static void select_mocha(const struct choice *c, struct unit_command *command)
 {
 	if (!c->all || c->unfiltered)

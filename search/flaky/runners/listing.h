@@ -85,7 +85,10 @@ struct listing {
 struct test_unit *listing_add_unit(struct listing *l, const char *dir, const char *name, unsigned flags);
 /* Appends a test to the last unit, and returns it. Its name is `id`, preceded by `prefix` unless that is NULL. */
 struct listed_test *listing_add(struct listing *l, const char *prefix, const char *id);
-/* Appends an opaque unit with its one test, and returns the test. The caller gives the unit its command. */
+/*
+ * Appends a command that can only run as a whole, as a unit with a single test (UNIT_OPAQUE). Returns that test. The
+ * caller sets the unit's command.
+ */
 struct listed_test *listing_add_opaque(struct listing *l, const char *dir, const char *name);
 /* Appends a test that has only a name and no unit, for use in a report, and returns it. */
 struct listed_test *listing_add_name(struct listing *l, const char *name);

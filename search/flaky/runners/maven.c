@@ -57,8 +57,8 @@ static bool recognizes(char *const *command)
 }
 
 /*
- * Returns whether a failed goal is harmless: Surefire's complaint about the script, or about a module without tests.
- * `rest` is the log after `line`.
+ * Returns whether a failed Maven goal is harmless. That is so if Surefire complains about the script that simrun gave
+ * it in place of a JVM, or about a module without tests. `rest` is the log after `line`.
  */
 static bool is_expected(const char *line, const char *rest)
 {
@@ -71,7 +71,10 @@ static bool is_expected(const char *line, const char *rest)
 	return expected;
 }
 
-/* Copies the real errors from Maven's log and the script to l->output. --fail-never hides them from the exit status. */
+/*
+ * Appends to l->output the real errors in Maven's log, and those that simrun's script has recorded. Maven's exit status
+ * does not show them, because of --fail-never.
+ */
 static void keep_errors(struct listing *l, struct buf *log)
 {
 	char *errors = xasprintf("%s/errors", l->scratch), *rest = NULL;
@@ -85,8 +88,8 @@ static void keep_errors(struct listing *l, struct buf *log)
 }
 
 /*
- * Appends the Maven command that lists the tests. Only the extension defines the phase simrun-list, so Maven stops if
- * it has not loaded the extension.
+ * Appends the Maven command that lists the tests. Only simrun's Maven extension defines the phase simrun-list, so Maven
+ * stops if it has not loaded that extension.
  */
 static void add_command(const struct listing *l, struct strvec *argv)
 {
@@ -128,8 +131,8 @@ static int list(struct listing *l, struct err *e)
 }
 
 /*
- * Passes the chosen tests to the launcher. Surefire has no option for the order of methods, so a native command uses
- * the launcher too.
+ * Appends the arguments that pass the chosen tests to SimrunLauncher.java. Surefire has no option for the order of
+ * methods, so a command for use without simrun starts that launcher too.
  */
 static void select_tests(const struct choice *c, struct unit_command *command)
 {

@@ -48,7 +48,10 @@ const struct runner *runner_for(char *const *command)
 	return i < ARRAY_LEN(runners) ? runners[i] : &any_runner;
 }
 
-/* Calls the adapter's list() with the command inside the wrappers, and with their variables in the environment. */
+/*
+ * Lists the tests by calling the runner's list() with the command that is inside wrappers such as env or npx. The
+ * wrappers' variables are in the environment during the call.
+ */
 static int list_unwrapped(struct listing *l, const struct unwrapped *u, struct err *e)
 {
 	char *const *const command = l->command;

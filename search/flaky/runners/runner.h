@@ -41,7 +41,10 @@ extern const struct runner go_runner, cargo_runner, pytest_runner, unittest_runn
 /* The adapter for every other command. It executes nothing natively, and lists the command as one opaque unit. */
 extern const struct runner any_runner;
 
-/* Returns the adapter for a command line, which may begin with wrappers, or &any_runner if none recognizes it. */
+/*
+ * Returns the adapter for the test runner that a command line starts, or &any_runner if no adapter recognizes it. The
+ * command may begin with wrappers such as env or npx.
+ */
 const struct runner *runner_for(char *const *command);
 /*
  * Lists the tests of l->command with `runner`. l->scratch must be set too. Tests and units inherit the caller's

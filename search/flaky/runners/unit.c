@@ -101,7 +101,10 @@ static int by_id(const void *a, const void *b)
 	return strcmp((*(const struct listed_test *const *)a)->id, (*(const struct listed_test *const *)b)->id);
 }
 
-/* Moves the order of the tests from the choice to command->order, so that the command is the same for all orders. */
+/*
+ * Sorts the chosen tests, and stores their wanted order in command->order instead. The runner asks for it after loading
+ * the tests, so the command line is the same for all orders.
+ */
 static void postpone_order(struct choice *c, struct unit_command *command)
 {
 	if (c->unit->flags & UNIT_ORDERS) {

@@ -35,12 +35,12 @@ struct unit_command {
 };
 
 /*
- * Returns the command that runs the selection in a simulation. The command continues after a failure, and prints what
- * test_results_read() needs. It leaves out the last tests of a selection that is too long for execve(2).
+ * Returns the command that runs the selected tests in a simulation. The command continues after a failure, and prints
+ * what test_results_read() needs. It leaves out the last tests if the list is too long for execve(2).
  */
 struct unit_command unit_command(const struct test_unit *unit, const struct selection *s);
 void unit_command_clear(struct unit_command *c);
-/* Appends a shell command that runs the selection natively, when started in the user's directory. */
+/* Appends a shell command that runs the selected tests without simrun, when started in the user's directory. */
 void unit_native_command(const struct test_unit *unit, const struct selection *s, struct buf *out);
 /*
  * Returns the listed_test for the subtest `id` of `parent`, which only a run has revealed. The unit owns it, and later

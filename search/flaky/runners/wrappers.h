@@ -16,11 +16,14 @@ struct unwrapped {
 };
 
 /*
- * Returns the command inside its wrappers, with their variables. It executes nothing, and stops at a wrapper that it
- * does not fully understand.
+ * Returns the command that is inside wrappers such as env, npx or uv run, with the variables that they set. It executes
+ * nothing, and stops at a wrapper that it does not fully understand.
  */
 struct unwrapped unwrap(char *const *command);
-/* Adds the variables that u->manager sets, by running env(1) through it. Returns false if that fails. */
+/*
+ * Adds the environment variables that "uv run" or "poetry run" (u->manager) sets, by running env(1) through it. Returns
+ * false if that fails.
+ */
 bool unwrapped_ask_manager(struct unwrapped *u, struct listing *l);
 void unwrapped_clear(struct unwrapped *u);
 
