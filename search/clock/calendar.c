@@ -19,7 +19,10 @@ enum sort { DAY, MONTH, YEAR, FORWARD, BACK, SORTS };
 static const char *const names[SORTS] = {"midnight", "the end of a month", "the end of a year",
 					 "the start of summer time", "the end of summer time"};
 
-/* Returns the kind of boundary that lies between two local times, or SORTS if there is none. */
+/*
+ * Returns which calendar boundary lies between two local times: a change of the UTC offset, or a new year, month or
+ * day. Returns SORTS if there is none.
+ */
 static enum sort sort_between(const struct tm *before, const struct tm *after)
 {
 	if (before->tm_gmtoff != after->tm_gmtoff)

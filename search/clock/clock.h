@@ -63,8 +63,8 @@ bool clock_blames_expiry(const struct causes *causes);
 bool clock_precedes_expiry(const struct causes *causes, int64_t epoch_s);
 
 /*
- * Returns whether the run had healthy ticks and was not moved close to midnight. A failure of such a run counts even
- * without clock_explain().
+ * Returns whether the run's ticks pass clock_has_healthy_ticks(), and its start was not moved close to midnight. An
+ * ordinary machine can have such a clock, so a failure of the run counts even without clock_explain().
  */
 bool clock_is_ordinary(const struct run_config *cfg, const struct buf *ticks);
 /* Returns whether a healthy machine could have the run's ticks: no step of the wall clock, and no dense burst. */

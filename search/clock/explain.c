@@ -130,8 +130,8 @@ static bool drop_earlier_ticks(struct explanation *x, const struct buf *sorted, 
 }
 
 /*
- * Returns whether the test still fails when the wall clock's step `id` is replaced by an ordinary tick. If necessary,
- * shifts the start of the run so that a new second begins at that tick.
+ * Returns whether the test still fails when the jump of the wall clock with number `id` is replaced by an ordinary
+ * tick. If necessary, shifts the start of the run so that a new second begins at that tick.
  */
 static bool replace_step(struct explanation *x, int64_t id)
 {

@@ -35,8 +35,8 @@ static void add_state(int *states, unsigned *n, int state)
 }
 
 /*
- * Returns the number of a point's states, and stores them in `states` unless that is NULL. The states that lose only
- * one kind of operation come first, because they reveal a missing barrier, which few random states do.
+ * Returns how many crash states a crash point has, and stores them in `states` unless that is NULL. The states that
+ * lose only one kind of file operation come first, because they reveal a missing sync, which few random states do.
  */
 static unsigned list_states(const struct crash_states *cs, const struct listed_point *p, int *states)
 {
@@ -141,8 +141,8 @@ static unsigned all_tries(const struct crash_class *cls)
 }
 
 /*
- * Returns whether class `a` is tried before class `b`. The class with fewer tries comes first, then one whose points
- * have several states, and then the one with fewer points left.
+ * Returns whether the class of crash points `a` is tried before `b`. The class with fewer tries comes first, then one
+ * whose points have several crash states, and then the one with fewer points left.
  */
 static bool precedes(const struct crash_class *a, const struct crash_class *b)
 {

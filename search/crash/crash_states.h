@@ -67,20 +67,23 @@ struct crash_states {
 void crash_states_add(struct crash_states *cs, enum crash_depth depth, const struct buf *survey, uint64_t seed,
 		      const struct plan *earlier);
 /*
- * Returns the number of tries of the least tried class that has a state left, or UINT_MAX if there is none. Returns 0
- * while a batch of states is unfinished.
+ * Returns how often the least tried class of crash points that has a state left was tried, or UINT_MAX if there is
+ * none. Returns 0 while crash_states_by_class() has further states to take from its current crash point.
  */
 unsigned crash_states_least_tries(const struct crash_states *cs, enum crash_depth depth);
-/* Takes the next state of the current batch, or else of the least tried class. Returns false if no state is left. */
+/*
+ * Sets *out to the next crash state to try. It takes a few states in a row from one crash point, and then picks a point
+ * of the least tried class. Returns false if no state is left.
+ */
 bool crash_states_by_class(struct crash_states *cs, enum crash_depth depth, struct crash_state *out);
 /*
- * Takes the earliest remaining state, so that each snapshot can be made from the previous one. Returns false if no
- * state is left.
+ * Sets *out to the untried crash state that is earliest in the run, so that each snapshot can be made from the previous
+ * one. Returns false if no state is left.
  */
 bool crash_states_in_order(struct crash_states *cs, enum crash_depth depth, struct crash_state *out);
 /* Counts a state as tested. Call this when its run has reached the crash point. */
 void crash_states_count(struct crash_states *cs, const struct crash_state *state);
-/* Adds `tries` to the count of the state's class, so that other classes are chosen first. */
+/* Counts `tries` extra tries for the class of the state's crash point, so that other classes are chosen first. */
 void crash_state_postpone_class(const struct crash_state *state, unsigned tries);
 
 /* Returns the crash or power fault that produces the state, without an id or a downtime. */

@@ -15,9 +15,15 @@ struct bounds {
 	int64_t max_stall_ns, ops;
 };
 
-/* Records the limits in a command's options as JSON in o->bounds. */
+/*
+ * Records the limits that the user has set for faults, stalls and operations as JSON in o->bounds, so that a retest can
+ * stay within them.
+ */
 void bounds_record(struct run_options *o, int64_t max_stall_ns);
-/* Sets o->bounds for a stored run that has none, unless a search has replaced the user's faults by a plan. */
+/*
+ * Derives the limits for a retest (o->bounds) from the options of a stored run that recorded none. Does nothing if a
+ * search has replaced the user's faults by a plan.
+ */
 void bounds_derive(struct run_options *o);
 /*
  * Reads the "bounds" member `j`, which may be NULL, into *b. Returns 0, or -1 with *e. The caller clears b->faults in
@@ -25,8 +31,8 @@ void bounds_derive(struct run_options *o);
  */
 int bounds_parse(struct bounds *b, json_t *j, struct err *e);
 /*
- * Caps the durations and the number of operations of *c, which is a variation of `stored`. Each is limited to its bound
- * or to its value in `stored`, whichever is larger.
+ * Caps the durations and the number of operations of *c, which is a variation of `stored`. Each is capped at the user's
+ * limit in *b or at its value in `stored`, whichever is larger.
  */
 void bounds_apply(const struct bounds *b, const struct candidate *stored, struct candidate *c);
 

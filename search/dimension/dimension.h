@@ -51,11 +51,11 @@ struct candidate {
 	struct test_order order;
 };
 
-/* Returns the candidate that describes *cfg, with `plan` in place of cfg->faults. */
+/* Returns a description of the run *cfg that a search can vary, with `plan` in place of cfg->faults. */
 struct candidate candidate_of(const struct run_config *cfg, struct plan *plan);
 /*
- * Copies the candidate's seed and all its dimensions into *cfg. Afterwards *cfg points to *faults, which is
- * overwritten, and to *scenario, which gets the candidate's workload limits.
+ * Copies the seed of *c, and all its options that a search can vary, into *cfg. Afterwards *cfg points to *faults,
+ * which is overwritten, and to *scenario, which gets the workload limits of *c.
  */
 void candidate_configure(const struct candidate *c, struct run_config *cfg, struct fault_config *faults,
 			 struct scenario *scenario);
@@ -90,7 +90,7 @@ unsigned dimensions_given(const struct run_options *o);
 void dimensions_fix(unsigned set, struct run_options *o);
 /* Copies the options that belong to the dimensions in `set` from one configuration to another. */
 void dimensions_copy(unsigned set, struct run_config *to, const struct run_config *from);
-/* Returns whether every recorded option in which `a` and `b` differ belongs to a dimension. */
+/* Returns whether `a` and `b` differ only in options that a search may vary, or that run.json does not record. */
 bool dimensions_cover(const struct run_config *a, const struct run_config *b);
 /* Iterates over the options of a dimension. Returns the one after `row`, the first for NULL, or NULL at the end. */
 const struct config_row *dimension_next_option(enum dimension d, const struct config_row *row);

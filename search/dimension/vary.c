@@ -213,8 +213,8 @@ void vary_stalls(const struct variation *v, struct candidate *c)
 }
 
 /*
- * Varies the ticks. A near variation only removes their bounds, so that the seed chooses among all events that can have
- * a tick.
+ * Chooses the run's tick mode. With v->is_near it only removes the limits on which ticks occur, so that the seed
+ * chooses among all events that can have a tick.
  */
 void vary_ticks(const struct variation *v, struct candidate *c)
 {
@@ -269,7 +269,7 @@ void vary_policy(const struct variation *v, struct candidate *c)
 
 /*
  * Reverses or shuffles the tests. The second run is the first in reverse, so that each test has then run after every
- * other. A near variation changes nothing, because a find names its tests and their order.
+ * other. With v->is_near it changes nothing, because a find names its tests and their order.
  */
 void vary_order(const struct variation *v, struct candidate *c)
 {

@@ -48,7 +48,7 @@ int attempts_add(struct attempts *list, const char *path, struct err *e);
  * 0, or -1 with *e if there is no such journal.
  */
 int attempts_restore_headers(struct attempts *list, struct err *e);
-/* Sorts the attempts by shard, and then from the earliest to the latest. */
+/* Sorts the journals by shard, and those of a shard that was run repeatedly from the earliest to the latest. */
 void attempts_sort(struct attempts *list);
 void attempts_clear(struct attempts *list);
 

@@ -62,8 +62,8 @@ static char *locate_run_directory(const char *journal, const char *recorded)
 }
 
 /*
- * Merges the finds that the shard's end line lists for the run of `line`. Each find has its own path, because shrinking
- * may have moved it to another directory.
+ * Merges the finds that the last line of a shard's journal lists for the run that `line` describes. Each find has its
+ * own path, because shrinking may have moved it to another directory.
  */
 static void add_listed_finds(struct merge *m, const struct attempt *a, const json_t *line, const struct trial *o)
 {
@@ -101,9 +101,9 @@ static void add_unseen_finds(struct merge *m, const struct attempt *a)
 }
 
 /*
- * Counts a run towards the find of its symptom group, and creates that find from the group's first run. This is for
- * journals without a list of finds: a killed shard writes none, and an earlier release wrote only some text for each
- * run directory.
+ * Counts a run towards the find for its group of runs with the same symptom, and creates that find from the group's
+ * first run. This is for shards that recorded no list of finds: a killed shard writes none, and an earlier release
+ * wrote only some text for each run directory.
  */
 static void add_by_symptom(struct merge *m, const struct attempt *a, struct trial *o, const char *recorded,
 			   size_t group)
@@ -238,7 +238,7 @@ static bool is_missing(const struct attempt *a)
 	return !a;
 }
 
-/* Returns whether a shard must run again, because its attempt is missing or unfinished. */
+/* Returns whether a shard must run again, because its journal `a` is missing (NULL), damaged or unfinished. */
 static bool is_open(const struct attempt *a)
 {
 	return !a || !attempt_finished(a);
@@ -360,7 +360,10 @@ static void describe_hunt(struct merge *m)
 	finds_report(&m->finds, &m->reporter);
 }
 
-/* Adds the gaps in the end line of a shard's journal. A gap that several shards have is listed once. */
+/*
+ * Adds to the tally what a shard says that it did not test, from the last line of its journal. An item that several
+ * shards have is listed once.
+ */
 static void add_gaps(struct tally *tally, const struct attempt *a)
 {
 	char *text = json_exact_text(json_object_get(a->end, "gaps"));
@@ -384,7 +387,7 @@ static void add_excused(struct merge *m, const struct attempt *a)
 	unnoticed_import_excused(&m->reporter.summary.excused, json_object_get(excused, "failures"));
 }
 
-/* Combines the end lines of the shards into the tally, and prints the end of the report. */
+/* Adds the totals in the last line of each shard's journal to the tally, and prints the end of the report. */
 static void conclude(struct merge *m, struct buf *open)
 {
 	const struct selection *s = m->selection;

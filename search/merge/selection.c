@@ -33,9 +33,9 @@ static int check_identity(const struct attempt *first, const struct attempt *oth
 }
 
 /*
- * Checks that the attempt executed the same builds as the attempts before it. Returns -1 with *e if a program with a
- * relative path differs, and otherwise 0. A difference at an absolute path only adds a warning. `seen` maps each
- * program to its first digest and shard, or to null once a difference has been noted.
+ * Checks that this execution of a shard ran the same builds of the programs as those checked before it. Returns -1 with
+ * *e if a program with a relative path differs, and otherwise 0. A difference at an absolute path only adds a warning.
+ * `seen` maps each program to its first digest and shard, or to null once a difference has been noted.
  */
 static int check_programs(struct selection *s, json_t *seen, const struct attempt *a, unsigned *notes, struct err *e)
 {
@@ -63,7 +63,10 @@ static int check_programs(struct selection *s, json_t *seen, const struct attemp
 	return 0;
 }
 
-/* Returns the index of the latest finished attempt, or, if none has finished, of the one with the most runs. */
+/*
+ * Returns the index of the latest attempt to run a shard that has finished, or, if none has, of the one with the most
+ * runs.
+ */
 static size_t best_attempt(struct attempt *const *v, size_t n)
 {
 	size_t best = 0;
@@ -86,8 +89,9 @@ static bool is_new_failure(struct groups *groups, const struct journal_run *run)
 }
 
 /*
- * Selects all runs of v[best], and the failed runs of the other attempts. In a sweep, order_runs() then keeps one run
- * of each seed. A hunt does not repeat its runs, so only one run is added for each symptom group that v[best] lacks.
+ * Selects all runs in the journal v[best], and the failed runs of the other attempts to run that shard. In a sweep,
+ * order_runs() then keeps one run of each seed. A hunt does not repeat its runs, so only one run is added for each
+ * symptom that v[best] lacks.
  */
 static void take_runs(struct selection *s, struct attempt *const *v, size_t n, size_t best)
 {
@@ -106,8 +110,8 @@ static void take_runs(struct selection *s, struct attempt *const *v, size_t n, s
 }
 
 /*
- * Chooses the attempt that counts among v[0..n), the attempts at one shard, and selects the shard's runs. Returns the
- * index of the first attempt that a later one has not superseded.
+ * Chooses which of v[0..n), the journals of successive attempts to run one shard, the report counts, and selects the
+ * shard's runs. Returns the index of the first attempt that a later one has not superseded.
  */
 static size_t select_shard(struct selection *s, struct attempt *const *v, size_t n)
 {

@@ -19,8 +19,8 @@ struct selection {
 };
 
 /*
- * Fills *s with the attempts and runs of `list` that the report counts. The list must not be empty, and must outlive
- * *s. Returns 0, or -1 with *e. The caller clears *s in either case.
+ * Chooses which of the shards' journals in `list`, and which of their runs, the report counts, and stores them in *s.
+ * The list must not be empty, and must outlive *s. Returns 0, or -1 with *e. The caller clears *s in either case.
  */
 int selection_make(struct selection *s, struct attempts *list, struct err *e);
 void selection_clear(struct selection *s);

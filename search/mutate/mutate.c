@@ -50,8 +50,8 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 }
 
 /*
- * Removes the coverage gap that says that the mutation's fault never fired. A workload need not use every sync
- * operation.
+ * Removes the line from `gaps`, the list of what a run did not test, that says that the fault which disables a sync
+ * operation never fired. A workload need not use every sync operation.
  */
 static void forgive_idle_mutation(struct buf *gaps)
 {
@@ -117,8 +117,8 @@ static void progress(void *ctx)
 }
 
 /*
- * Runs up to `seeds` seeds with the round's mutation, and stops at the first failure. Returns false if a signal or an
- * error of simrun ended the runs. The caller clears r->why.
+ * Runs up to `seeds` seeds with the sync operation of r->mutation disabled, and stops at the first failure. Returns
+ * false if a signal or an error of simrun ended the runs. The caller clears r->why.
  */
 static bool run_round(struct round *r, uint64_t seeds, int64_t for_ms)
 {
@@ -134,8 +134,8 @@ static bool run_round(struct round *r, uint64_t seeds, int64_t for_ms)
 }
 
 /*
- * Runs the workload without a mutation. Returns the number of seeds to run for each mutation, or 0 if these control
- * runs were interrupted or did not pass, because mutations would then show nothing.
+ * Runs the workload with no sync operation disabled. Returns the number of seeds to run with each operation disabled,
+ * or 0 if these control runs were interrupted or did not pass, because the later runs would then show nothing.
  */
 static uint64_t run_control(struct engine *en)
 {
@@ -163,7 +163,10 @@ static uint64_t run_control(struct engine *en)
 	return whole && usable ? r.runs : 0;
 }
 
-/* Classifies the results of a round, and appends the text for its line of the report. */
+/*
+ * Returns whether the runs with one sync operation disabled have noticed that, or why they could not. Appends the text
+ * for that operation's line of the report.
+ */
 static enum finding describe(const struct round *r, struct buf *out)
 {
 	if (r->count[OUTCOME_FAILED]) {

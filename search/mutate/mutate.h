@@ -4,7 +4,10 @@
 
 #include "engine/trial/settings.h"
 
-/* Checks that the options can test a mutation: they need power losses and an end. Returns 0, or -1 with *e. */
+/*
+ * Checks that the options suit `simrun mutate`, whose runs must have power losses and must end. Returns 0, or -1 with
+ * *e.
+ */
 int mutate_check(const struct run_options *o, struct err *e);
 /* Runs `simrun mutate` and returns its exit status. Does not return if a signal ended the runs. */
 int mutate_run(struct run_options *o);

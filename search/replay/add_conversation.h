@@ -16,8 +16,8 @@
  */
 int replay_add_conversation(const char *dir, bool is_stuck, int64_t deadline_ms);
 /*
- * Like replay_add_conversation(), for a run that reached the wall-clock limit while its driver was stuck. The replay
- * stops a few virtual seconds into the driver's wait.
+ * Replays a run that reached the wall-clock limit while its driver was stuck, and stores the messages between its
+ * nodes, as replay_add_conversation() does. The replay stops a few virtual seconds into the driver's wait.
  */
 int replay_add_last_messages(const char *dir, int64_t deadline_ms);
 /* Returns false if the trace in the run directory shows only the driver, and true otherwise or if there is no trace. */

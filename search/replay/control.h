@@ -16,11 +16,15 @@ json_t *control_conversation(struct engine *en, const struct plan *plan, int64_t
  * all finds share.
  */
 void control_remember(json_t *known, struct trial *t);
-/* Returns whether the run in `dir` needs a control run: it has faults, and messages that are not yet compared. */
+/*
+ * Returns whether the run in `dir` has faults, and messages that have not yet been compared with those of a run without
+ * faults (a control run).
+ */
 bool control_is_needed(const char *dir);
 /*
- * Compares the conversation in `dir` with that of a control run, and stores the result there. `known` caches control
- * runs. The current directory, `deadline_ms` and the return value are as for replay_add_conversation().
+ * Compares the messages of the run in `dir` with those of a run without faults (a control run), and stores the result
+ * there. `known` caches control runs. The current directory, `deadline_ms` and the return value are as for
+ * replay_add_conversation().
  */
 int control_compare_dir(const char *dir, int64_t timeout_s, int64_t deadline_ms, json_t *known);
 

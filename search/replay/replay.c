@@ -49,7 +49,10 @@ static void clear_replay_dir(const char *path)
 	close(dir);
 }
 
-/* Copies the stored comparison with a control run into the replay's conversation, `lines`. */
+/*
+ * Copies the stored result of comparing the run's messages with a run without faults into the replay's messages,
+ * `lines`.
+ */
 static void keep_comparison(const char *dir, struct buf *lines)
 {
 	json_t *earlier = conversation_load(AT_FDCWD, dir, NULL);

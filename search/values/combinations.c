@@ -29,8 +29,9 @@ static bool is_suspect(const struct combinations *all, uint64_t key)
 }
 
 /*
- * Scores a combination by the untested values and pairs that it covers. Returns -1 if it has a value that has occurred
- * only in rejected combinations. A pair that was rejected once still counts as untested.
+ * Scores a combination by the untested -vary values and pairs of values that it has. Returns -1 if it has a value that
+ * has occurred only in combinations with which the set-up fails. A pair that occurred in just one such combination
+ * still counts as untested.
  */
 static int coverage_score(const struct combinations *all, const struct combination *c)
 {
@@ -75,7 +76,8 @@ void combinations_reject(struct combinations *all, unsigned index)
 }
 
 /*
- * Sets *next to an untried combination whose only non-default value is a suspect one. Returns false if there is none.
+ * Sets *next to an untried combination that tests one value alone, with all others at their defaults. That value has so
+ * far occurred only in combinations with which the set-up fails. Returns false if there is no such combination.
  */
 static bool isolate_suspect(const struct combinations *all, struct combination *next)
 {
@@ -86,7 +88,10 @@ static bool isolate_suspect(const struct combinations *all, struct combination *
 	return false;
 }
 
-/* Returns a random combination that has not been taken. Each variable gets an untried value, if it has one. */
+/*
+ * Returns a random combination of -vary values that the search has not chosen before. Each variable gets an untried
+ * value, if it has one.
+ */
 static struct combination random_candidate(struct combinations *all)
 {
 	struct combination c = {0};
@@ -104,8 +109,9 @@ static struct combination random_candidate(struct combinations *all)
 }
 
 /*
- * Breaks ties between combinations that cover nothing new. Returns the number of non-default values, because those make
- * rare code paths frequent, or 0 if a value or pair has occurred only in rejected combinations.
+ * Returns a score for choosing between combinations that have no untested value or pair of values. It is the number of
+ * non-default values, because those make rare code paths frequent. It is 0 if a value or pair has occurred only in
+ * combinations with which the set-up fails.
  */
 static int tie_break_score(const struct combinations *all, const struct combination *c)
 {

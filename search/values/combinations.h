@@ -32,18 +32,21 @@ struct combinations {
 	struct map covered, suspect;
 };
 
-/* Initializes *all, with the combination of the default values already taken. `vary` may be NULL. */
+/*
+ * Initializes *all for the variables of -vary, and counts the combination of their default values as already chosen.
+ * `vary` may be NULL.
+ */
 void combinations_init(struct combinations *all, json_t *vary, uint64_t seed);
 /*
- * Sets *next to the best combination to try next, and returns what is new about it. Returns NOVELTY_NONE, and leaves
- * *next alone, if no more combinations can be taken.
+ * Sets *next to the best combination of -vary values to try next, and returns whether it has an untested value, an
+ * untested pair of values, or neither. Returns NOVELTY_NONE, and leaves *next alone, if no combination is left.
  */
 enum novelty combinations_propose(struct combinations *all, struct combination *next);
 bool combinations_may_take(const struct combinations *all, const struct combination *c);
 void combinations_take(struct combinations *all, const struct combination *c);
 /*
- * Marks taken[index] as a combination with which the set-up fails. Its values are then tried separately, so that one
- * bad value does not keep the others from being tested.
+ * Marks all->taken[index] as a combination of -vary values with which the set-up fails. Its values are then tried
+ * separately, so that one bad value does not keep the others from being tested.
  */
 void combinations_reject(struct combinations *all, unsigned index);
 void combinations_clear(struct combinations *all);
@@ -60,8 +63,8 @@ struct combination combination_of(const struct combinations *all, const json_t *
 enum headway { HEADWAY_NONE, HEADWAY_SERVED, HEADWAY_SET_UP };
 enum headway headway_of(const struct run_result *res);
 /*
- * Reclassifies a run with non-default values as CLASS_SETUP if it failed, without a fault, before it got as far as a
- * run with the default values (`usual`). A crash or a failed check stays a failure. Returns whether the run was
+ * Reclassifies a run with non-default -vary values as CLASS_SETUP if it failed, without a fault, before it got as far
+ * as a run with the default values (`usual`). A crash or a failed check stays a failure. Returns whether the run was
  * reclassified.
  */
 bool combination_check_setup(struct run_result *res, enum headway usual);

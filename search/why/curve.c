@@ -63,8 +63,8 @@ static double rise_score(double share_a, double n_a, double share_b, double n_b)
 }
 
 /*
- * Returns whether the failure rate rises significantly at moment `index`. The end of the run counts as a moment at
- * which every sample fails.
+ * Returns whether the failure rate rises significantly between c->moment[index - 1] and c->moment[index]. The end of
+ * the run counts as a point in time from which every run fails.
  */
 bool curve_rises(const struct curve *c, size_t index)
 {
@@ -89,8 +89,8 @@ static struct moment sum_of(const struct curve *c, size_t from, size_t to)
 }
 
 /*
- * Finds the clearest rise of the failure rate before the failure is inevitable. Compares all moments before each
- * candidate with all after it, because two neighbours often differ by chance.
+ * Returns the index in c->moment of the clearest rise of the failure rate before the failure is inevitable. Compares
+ * all earlier points in time with all later ones, because two adjacent points often differ by chance.
  */
 size_t curve_other_rise(const struct curve *c)
 {

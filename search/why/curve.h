@@ -27,15 +27,21 @@ struct curve {
 	struct times events, syscalls; /* the sorted times of the stored run's trace lines */
 };
 
-/* Returns the number of the moment's samples that have a verdict. */
+/* Returns how many of the runs that were continued from this point in time have a verdict. */
 unsigned moment_decided(const struct moment *m);
-/* Returns the fraction of the samples with a verdict that failed like the stored run. */
+/*
+ * Returns the fraction of the runs continued from this point in time that failed like the stored run. Runs without a
+ * verdict are not counted.
+ */
 double moment_share(const struct moment *m);
 /* Sets *low and *high to the 95 % confidence interval (Wilson) of moment_share(). */
 void moment_bounds(const struct moment *m, double *low, double *high);
 
 void curve_add(struct curve *c, struct moment m);
-/* Returns the index of the first moment from which every sample fails like the stored run. */
+/*
+ * Returns the index in c->moment of the earliest point in time from which on all continued runs fail like the stored
+ * run.
+ */
 size_t curve_inevitable(const struct curve *c);
 /* Returns whether the failure rate rises from moment `index` - 1 to `index` by more than chance explains. */
 bool curve_rises(const struct curve *c, size_t index);
@@ -45,8 +51,9 @@ bool curve_rises(const struct curve *c, size_t index);
  */
 size_t curve_other_rise(const struct curve *c);
 /*
- * Returns the time to sample next, which narrows the interval that ends at curve_inevitable() or at curve_other_rise().
- * Returns -1 if neither interval can be narrowed.
+ * Returns the next time from which to continue the stored run, in order to locate a rise of the failure rate more
+ * exactly. It lies in the interval that ends at curve_inevitable() or at curve_other_rise(). Returns -1 if neither
+ * interval can be narrowed.
  */
 int64_t curve_next_moment(const struct curve *c);
 /* Returns the time of the first syscall at or after `time_ns`, or -1 if there is none. */

@@ -224,8 +224,8 @@ static void show_progress(void *ctx)
 }
 
 /*
- * Runs the samples of one moment and adds it to the curve, or stores it in w->schedules with `varies_policy`. A moment
- * whose samples were interrupted is left out.
+ * Makes the runs that repeat the stored run until `moment_ns` and are random from then on. Adds their outcomes to
+ * w->curve, or stores them in w->schedules with `varies_policy`. If the runs are interrupted, nothing is recorded.
  */
 static void sample(struct why *w, int64_t moment_ns, bool varies_policy)
 {

@@ -40,8 +40,9 @@ struct why {
 };
 
 /*
- * Repeats the stored run in the current directory, and then samples its moments into w->curve. Returns 0, or -1 with
- * w->en.e. After a signal it returns 0 if at least one moment is complete.
+ * Repeats the stored run in the current directory. Then continues it with fresh randomness from several points in time,
+ * and records in w->curve how often it still fails. Returns 0, or -1 with w->en.e. After a signal it returns 0 if the
+ * runs from at least one point are complete.
  */
 int why_run(struct why *w, const struct rundir_record *rec);
 void why_clear(struct why *w);
