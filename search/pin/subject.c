@@ -13,8 +13,9 @@
 #include <unistd.h>
 
 /*
- * Changes to the directory of a run that has a test origin, without checking its program, and returns an exit status.
- * Its tests will be built and listed here, so it needs neither the recorded program nor the recorded path.
+ * Changes to the directory of a stored run of `simrun flaky` that records the user's test command, without checking its
+ * program, and returns an exit status. Its tests will be built and listed here, so it needs neither the recorded
+ * program nor the recorded path.
  */
 static int enter_with_origin(struct subject *s, const char *dir)
 {

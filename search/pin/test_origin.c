@@ -73,8 +73,8 @@ static void keep_users_variables(struct run_options *o, const json_t *of_adapter
 }
 
 /*
- * Sets "test" and "subtest" in the origin `j` from the symptom in the run directory. A hunt records only which tests it
- * runs, and not which of them has failed.
+ * Sets "test" and "subtest" in `j`, the record of which tests a run executes, to the test that failed in the run
+ * directory `dir`. A hunt records only which tests it runs, and not which of them has failed.
  */
 static void name_failed_part(json_t *j, const struct test_origin *origin, const char *dir)
 {

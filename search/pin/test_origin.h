@@ -31,14 +31,22 @@ struct test_origin {
 	int shuffle, serial, unfiltered; /* as in struct selection */
 };
 
-/* Parses and checks the object of an origin into *out. Returns 0, or -1 with *e. */
+/*
+ * Parses and checks a test origin, the JSON object with the user's test command and the names of the tests that a run
+ * of `simrun flaky` executes. Returns 0 and fills *out, or returns -1 with *e.
+ */
 int test_origin_parse(struct test_origin *out, json_t *j, struct err *e);
 /*
- * Completes the options that were loaded from a run directory with an origin. Afterwards o->env_added and
- * o->env_options have only the user's variables, as with a pin file. Returns 0, or -1 with *e.
+ * Completes the options that were loaded from the directory of a run of `simrun flaky`: if a hunt made the run, it adds
+ * the failed test to their record of its tests. It also takes out the names of the variables that the test runner's
+ * adapter has set. o->env_added and o->env_options then have only the user's variables, as with a pin file. Returns 0,
+ * or -1 with *e.
  */
 int test_origin_load(struct run_options *o, const char *dir, struct err *e);
-/* Stores the origin in the pin as "runner", and its command as "argv". It does nothing if `origin` is NULL. */
+/*
+ * Stores `origin`, the user's test command and the names of the run's tests, in the pin: the command as "argv", and the
+ * rest as "runner". It does nothing if `origin` is NULL.
+ */
 void test_origin_add_to_pin(json_t *pin, json_t *origin);
 /* Returns whether the JSON array, which may be NULL, contains this string. */
 bool test_origin_lists(const json_t *list, const char *text);
