@@ -56,9 +56,10 @@ static void lose_in_any_file(struct fault_spec *fault, const char *losses)
 }
 
 /*
- * Applies the changes NAMES and SYNC of `what` to a fault, so that it still hits after an edit. NAMES drops file names,
- * because a file may have been renamed; but a fault that fails syscalls keeps its path, which is its target. SYNC makes
- * a timed power loss fire before a sync, because an operation is pending only briefly.
+ * Makes a stored fault less specific, so that it still hits after the program has been edited. With the flag NAMES in
+ * `what`, it drops file names, because a file may have been renamed; but a fault that fails syscalls keeps its path,
+ * which is its target. With SYNC, it makes a timed power loss fire before a sync, because an operation is unsynced only
+ * briefly.
  */
 static void loosen_for_edits(const struct neighbourhood *around, unsigned what, struct fault_spec *fault)
 {
@@ -128,8 +129,9 @@ static void follow_loss(const struct plan *stored, struct rng *rng, struct fault
 }
 
 /*
- * Returns the set of changes that the neighbour with this number makes. After the first round, a set without a random
- * change also gets SEED, or it would give the same run again.
+ * Returns flags, such as MOVE and SEED, that say how the neighbour with this number differs from the stored run. The
+ * neighbours cycle through a fixed list of such sets. After the first cycle, a set without a random change also gets
+ * SEED, or it would give the same run again.
  */
 static unsigned changes_of(uint64_t number, bool is_distant)
 {
@@ -186,8 +188,8 @@ static void vary(const struct neighbourhood *around, uint64_t number, bool is_di
 }
 
 /*
- * Turns the candidate into the profile run. It keeps only the faults whose triggers count occurrences, and gives them a
- * count that is never reached.
+ * Changes the candidate into a run in which no fault fires, and which only measures how often each trigger occurs. It
+ * keeps the faults whose triggers count occurrences, and gives them a count that is never reached.
  */
 static void make_profile_run(struct candidate *c)
 {

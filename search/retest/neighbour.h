@@ -32,13 +32,14 @@ struct neighbourhood {
 };
 
 /*
- * Returns whether the stored plan has a power loss with lose= at a fixed time. Most close neighbours then miss the
- * pending operation, so distant ones wait for a sync instead.
+ * Returns whether the stored plan has a power loss with lose= at a fixed time. Most runs that only shift that time miss
+ * the unsynced operation, so the neighbours that vary more make the power loss wait for a sync instead.
  */
 bool neighbours_wait_for_sync(const struct neighbourhood *around);
 /*
- * Turns *out, a trial with the subject's options, into the close or distant neighbour with this number. The same
- * arguments give the same neighbour.
+ * Turns *out, a trial with the stored run's options, into the variation of that run with this number. A close variation
+ * changes only the seed and the faults' times, durations or counts; with `is_distant`, all that the failure needs may
+ * change. The same arguments give the same run.
  */
 void neighbour_make(const struct neighbourhood *around, uint64_t number, bool is_distant, struct trial *out);
 

@@ -30,7 +30,10 @@ static bool has_placed_cause(const struct causes *causes)
 	return false;
 }
 
-/* Shrinks the kept run of a listed failure, and makes its group fail the retest if it has the stored cause. */
+/*
+ * Shrinks the saved run of a failure that so far does not fail the retest, and makes it fail the retest if it turns out
+ * to have the stored failure's cause.
+ */
 static void examine(struct retest *r, size_t group, int64_t max_ms)
 {
 	struct retest_failure *f = &r->failures[group];

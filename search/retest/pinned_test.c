@@ -126,9 +126,9 @@ static size_t length_without_number(const char *name)
 }
 
 /*
- * Returns whether today's unit is the one with the pinned name. It ignores a " #N" suffix, because the listing numbers
- * equal names in no fixed order. An absolute name, which a unit outside the command's directory has, matches the unit
- * in `run_directory`.
+ * Returns whether `unit`, one of today's sets of tests that share a process (such as a Go package), is the one with the
+ * pinned name. It ignores a " #N" suffix, because the listing numbers equal names in no fixed order. An absolute name,
+ * which a unit outside the command's directory has, matches the unit in `run_directory`.
  */
 static bool is_pinned_unit(const struct test_unit *unit, const char *name, const char *run_directory)
 {
@@ -338,7 +338,10 @@ struct sample {
 	bool passed;
 };
 
-/* Returns whether the test has run and was not skipped. It also notes the test in the sample, for the message. */
+/*
+ * Returns whether the test `id` has run and was not skipped. It also stores the id, and whether the test was skipped,
+ * in *s for the error message.
+ */
 static bool require(struct sample *s, const char *id, const struct test_outcome *outcome)
 {
 	s->absent = id;

@@ -31,8 +31,9 @@ struct rehunt {
 };
 
 /*
- * Returns the dimensions that the hunt varies: those that the stored run needs. Without faults, it adds switches if the
- * run has a stall or needs only its seed, because either may have triggered a race.
+ * Returns the set of things that the retest's hunt varies, such as faults or switches (DIMENSION_*): those that the
+ * stored failure needs. Without faults, it adds switches if the run has a stall or needs only its seed, because either
+ * may have triggered a race.
  */
 static unsigned dimensions_to_hunt(const struct neighbourhood *around)
 {
@@ -58,8 +59,8 @@ static int64_t longest_stall_ns(const struct candidate *stored, int64_t bound_ns
 }
 
 /*
- * Sets *run to the stored run without its faults, switches and other varied dimensions. The date, the costs, the CPUs,
- * the file system and -throttle stay, because the user may have chosen them.
+ * Sets *run to the stored run without its faults, switches and whatever else a search has varied. The date, the costs,
+ * the CPUs, the file system and -throttle stay, because the user may have chosen them.
  */
 static void set_plain_run(const struct candidate *stored, int64_t ops, struct run_options *run)
 {
@@ -84,8 +85,9 @@ static void set_plain_run(const struct candidate *stored, int64_t ops, struct ru
 }
 
 /*
- * Enables the kinds of fault for a stored run that has no bounds: outages, and all kinds that do no more harm than the
- * stored faults. The find does not show that the program is meant to survive more.
+ * Chooses the kinds of fault for the retest's hunt if the stored run does not record which ones its search allowed. It
+ * enables all kinds up to outages, and all that are no more severe than the stored faults. The find does not show that
+ * the program is meant to survive more.
  */
 static void assume_faults(const struct candidate *stored, struct fault_config *faults)
 {
@@ -97,8 +99,8 @@ static void assume_faults(const struct candidate *stored, struct fault_config *f
 }
 
 /*
- * Returns a new hunt with its options and the faults of the stored bounds. The caller narrows those faults and creates
- * the search.
+ * Allocates a hunt for a retest, and sets its options. It allows the faults that the original search allowed. The
+ * caller narrows those faults and creates the search.
  */
 static struct rehunt *prepare(struct neighbourhood *around, uint64_t runs, bool at_sites)
 {

@@ -17,8 +17,8 @@ struct rehunt;
  */
 struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs);
 /*
- * Returns the second hunt, which tries other kinds of fault at the find's message or file (search/hunt/focus.h).
- * Returns NULL if there are no such faults.
+ * Returns a new hunt that tries other kinds of fault at the message or file that the stored fault hit
+ * (search/hunt/focus.h). Returns NULL if there are no such faults.
  */
 struct rehunt *rehunt_at_sites(struct neighbourhood *around, uint64_t runs);
 /*

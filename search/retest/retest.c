@@ -72,8 +72,8 @@ static void note_first_runs(struct retest *r, struct trial *t)
 }
 
 /*
- * Returns whether the run shows the stored symptom. Outside the close neighbours, a run does not count if it has a
- * burst of ticks that no healthy machine has, as in a hunt.
+ * Returns whether the run shows the stored failure's symptom. Unless the run is a close variation of the stored one, it
+ * does not count if it has a burst of ticks that no healthy machine has, as in a hunt.
  */
 static bool has_stored_symptom(const struct retest *r, const struct trial *t, enum retest_sort sort)
 {
@@ -98,7 +98,8 @@ static bool has_other_losses(const struct retest *r, const struct trial *t)
 }
 
 /*
- * Returns whether the result is a bad one that may be merely listed. Nondeterminism and errors of simrun always count.
+ * Returns whether the result is a bad one that a retest may mention in its report without failing. That is never so for
+ * nondeterminism and errors of simrun.
  */
 static bool is_only_listed(const struct run_result *res)
 {
@@ -141,8 +142,8 @@ static void result(void *ctx, struct trial *t)
 /* ---- runs ---- */
 
 /*
- * Returns the sort of the run with this number. The sorts alternate, so that -for and -until-fail cut none of them off.
- * From 4 runs on, the hunt has half.
+ * Returns whether the retest's run with this number is a close variation of the stored run, a distant one, or a run of
+ * the hunt. The three alternate, so that -for and -until-fail cut none of them off. From 4 runs on, the hunt has half.
  */
 static enum retest_sort sort_in_turn(const struct retest *r, uint64_t number)
 {
@@ -158,8 +159,9 @@ static enum retest_sort sort_in_turn(const struct retest *r, uint64_t number)
 }
 
 /*
- * Gives the turn of a close neighbour to the second hunt, and sets up *t as its next run. Returns SOURCE_END if the
- * neighbour keeps the turn, which it does once in each period, and whenever that hunt has no work.
+ * Sets up *t as the next run of the hunt that tries other faults at the stored message or file, in place of the
+ * neighbour with this number. Returns SOURCE_END if the neighbour is to run after all: for the first few numbers, once
+ * in every eight, and whenever that hunt has no work.
  */
 static enum source_answer next_at_sites(struct retest *r, uint64_t number, struct trial *t)
 {
@@ -276,8 +278,9 @@ bool retest_misses(const struct retest *r, size_t i)
 }
 
 /*
- * Collects the gaps, and makes a pass inconclusive if it lacks evidence. The close neighbours need evidence of their
- * own, because the hunt's passes do not make up for stored faults that leave every run without a verdict.
+ * Records what the retest has left untested, and makes a pass inconclusive if it lacks evidence. The close variations
+ * of the stored run need evidence of their own, because the hunt's passes do not make up for stored faults that leave
+ * every run without a verdict.
  */
 static void conclude(struct retest *r)
 {

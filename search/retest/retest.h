@@ -79,8 +79,8 @@ struct retest {
  */
 void retest_run(struct retest *r);
 /*
- * Returns whether stored fault `i` had an effect in the recorded run, but now has one in under a tenth of the close
- * runs.
+ * Returns whether stored fault `i` had an effect in the recorded run, but now has one in under a tenth of the runs that
+ * vary it only slightly.
  */
 bool retest_misses(const struct retest *r, size_t i);
 void retest_print(const struct retest *r, FILE *out);
@@ -97,7 +97,10 @@ void retest_treat_match_as_failure(struct run_result *res);
 bool retest_matches_stored(const struct retest *r, const struct failure *failure, struct cause *cause);
 bool retest_has_stored_symptom(const struct retest *r, const struct run_result *res);
 void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sort sort, bool counts);
-/* Makes a group that was only listed fail the retest after all. It requires that no other group counts yet. */
+/*
+ * Makes the failure with index `group`, which so far was only to be mentioned in the report, fail the retest. No other
+ * failure may be failing the retest yet.
+ */
 void retest_count_listed(struct retest *r, size_t group);
 /*
  * Repeats the first run of each of the most important groups, to store its run directory. `from` is the user's current
@@ -105,8 +108,8 @@ void retest_count_listed(struct retest *r, size_t group);
  */
 void retest_keep_failures(struct retest *r, const char *from);
 /*
- * Returns the failure's position in reports, from 0. The stored symptom comes first, and failures that are only listed
- * come last.
+ * Returns the failure's position in reports, from 0. The stored symptom comes first, and those that do not fail the
+ * retest come last.
  */
 size_t retest_rank(const struct retest *r, const struct retest_failure *f);
 /* Returns the failure that is reported first, or NULL if no failure counts. */
@@ -127,8 +130,8 @@ int retest_update_services(struct retest *r);
 /* Returns whether the retest must stop starting runs, to leave the last third of -for to retest_compare_causes(). */
 bool retest_needs_time_for_causes(const struct retest *r);
 /*
- * Unless a failure counts already, shrinks the listed failures, and counts the first one that has the stored race or
- * missing sync.
+ * Unless the retest has already failed, shrinks the failures with other symptoms than the stored one. The first that
+ * has the stored race or missing sync then fails the retest.
  */
 void retest_compare_causes(struct retest *r);
 

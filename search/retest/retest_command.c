@@ -35,8 +35,8 @@ static struct run_result shown_result(const struct retest *r)
 }
 
 /*
- * Adds a gap to the summary for each failure that is only listed. Such runs may have ended before the stored failure
- * could show.
+ * Adds a warning to the summary for each other failure that the retest met, and that does not fail it. Such runs may
+ * have ended before the stored failure could show.
  */
 static void add_other_failures(struct summary *summary, const struct retest *r)
 {

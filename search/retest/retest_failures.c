@@ -69,7 +69,9 @@ bool retest_has_stored_symptom(const struct retest *r, const struct run_result *
 	return has;
 }
 
-/* Makes the trial the representative run of the group if it precedes the present one. */
+/*
+ * Makes the trial the run that the report shows for the symptom `group`, if precedes() ranks it before the present one.
+ */
 static void offer_as_representative(struct retest *r, size_t group, struct retest_failure f, const struct trial *t)
 {
 	struct failure own = failure_of(&t->res, failure_key(&r->groups.v[group].failure));
