@@ -170,8 +170,9 @@ static bool has_watchpoint(const struct shrinker *s)
 }
 
 /*
- * Returns whether the causes so far fail to name both sides of a race. A wait for a CPU, or a watchpoint without a
- * conflict, shows where its thread waited, but not what overtook it.
+ * Returns whether the causes found so far do not yet name both of the threads that race. A switch that makes a thread
+ * wait for a CPU, or a watchpoint without a conflicting access, shows where one thread waited, but not what overtook
+ * it.
  */
 static bool lacks_side(const struct shrinker *s)
 {

@@ -29,8 +29,8 @@ struct search {
 };
 
 /*
- * Returns a copy of the best run without faults, switches, stalls or an unusual clock, and with these forced draws,
- * which it takes over. `schedule` numbers its schedule; 0 is fifo.
+ * Returns a copy of the best run without faults, switches, stalls or an unusual clock, in which Go's runtime is forced
+ * to make the random choices in `draws`. It takes over that reference. `schedule` numbers its schedule; 0 is fifo.
  */
 static struct candidate undisturbed(struct shrinker *s, json_t *draws, unsigned schedule)
 {
@@ -45,8 +45,8 @@ static struct candidate undisturbed(struct shrinker *s, json_t *draws, unsigned 
 }
 
 /*
- * Returns whether the undisturbed runs with these draws have this answer, for each schedule from `first` to before
- * `end`. It takes over `draws`.
+ * Returns whether the run ends with `answer` under each schedule from number `first` to before `end`, if it has no
+ * faults or switches and Go's runtime is forced to make the random choices in `draws`. It takes over `draws`.
  */
 static bool all_schedules_give(struct shrinker *s, json_t *draws, unsigned first, unsigned end, enum answer answer)
 {
@@ -68,8 +68,8 @@ static bool may_change(const json_t *draw)
 }
 
 /*
- * Returns a new list of the recorded draws, in which those from index `kept` on have other values. The value 0 gives a
- * map the order of its insertions.
+ * Returns a new list of the recorded random choices of Go's runtime, in which those from index `kept` on have other
+ * values. The value 0 gives a map the order of its insertions.
  */
 static json_t *changed_from(const struct search *x, size_t kept)
 {
@@ -113,8 +113,9 @@ static bool test_subset(void *ctx, bool *const *keep, size_t count, bool *happen
 }
 
 /*
- * Returns a new list of the fewest draws that make the run fail, with the deciding one first, or NULL if not even all
- * of them do. One may not suffice: the order of a large map also needs its seed, and a test may compare two orders.
+ * Returns a new list of the fewest random choices of Go's runtime that must be forced to make the run fail, or NULL if
+ * not even all of them do. The choice with index `deciding` comes first. One may not suffice: the order of a large map
+ * also needs its seed, and a test may compare two orders.
  */
 static json_t *needed_draws(struct search *x, size_t deciding)
 {

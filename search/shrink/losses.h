@@ -38,7 +38,10 @@ bool loses_at_random(const struct fault_spec *fault);
  */
 enum plain_state { EVERYTHING_LOST, DATA_LOST, PLAIN_STATES };
 void set_plain_state(struct fault_spec *fault, enum plain_state state);
-/* Makes the selectors of lose= apply to each round, for an edit that renumbers the rounds. Ignores other faults. */
+/*
+ * Makes the selectors of lose= apply to each firing of a repeated power loss, because an edit of the program may
+ * renumber the firings. It ignores other faults.
+ */
 void lose_in_each_round(struct fault_spec *fault);
 /*
  * Replaces the fault's policy by the lose= that comes closest to what the fault took in `losses`. It is defined in

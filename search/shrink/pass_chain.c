@@ -66,8 +66,8 @@ unsigned runs_for_late_faults(const struct shrinker *s)
 }
 
 /*
- * Tries to remove the faults of a chain that fired after the failure. A report shows only the last faults of a chain,
- * so those must not be irrelevant.
+ * Tries to remove the faults that fired after the failure, if the plan is a long one that a generator chose. A report
+ * shows only the last faults of such a plan, so those must not be irrelevant.
  */
 void pass_late_faults(struct shrinker *s)
 {
@@ -96,8 +96,9 @@ static bool try_without_restarts(struct shrinker *s, unsigned count)
 }
 
 /*
- * Cuts the chain after the last restart that the failure needs. That restart is usually near the end, so it removes 1,
- * 2, 4 and more restarts, and then bisects.
+ * Removes the faults after the last restart that the failure needs, if the plan is a long one that a generator chose
+ * and loses disk operations. That restart is usually near the end, so it removes 1, 2, 4 and more restarts, and then
+ * bisects.
  */
 void pass_last_restart(struct shrinker *s)
 {
@@ -206,7 +207,10 @@ void pass_one_message(struct shrinker *s)
 	shrinker_first(s, c, n);
 }
 
-/* Removes faults from a chain: first its end, then its beginning, and then single faults until none can go. */
+/*
+ * Removes needless faults from a long plan that a generator chose: first from its end, then from its beginning, and
+ * then single faults until none can go. It leaves other plans unchanged.
+ */
 void pass_chain(struct shrinker *s)
 {
 	struct beginning b = {s, s->best.plan, (int64_t)plan_count_faults(s->best.plan, INT64_MAX)};

@@ -5,8 +5,9 @@
 static const enum dimension machine[] = {DIMENSION_COSTS, DIMENSION_CPUS};
 
 /*
- * Returns one run for each option of costs or CPUs that differs from its default. It returns 0 if the run has faults or
- * switches, which already explain the failure.
+ * Returns how many runs to reserve for pass_machine(): one for each option of virtual-time costs or of the number of
+ * CPUs that differs from its default. It returns 0 if the run has faults or switches, which already explain the
+ * failure.
  */
 unsigned runs_for_machine(const struct shrinker *s)
 {
@@ -38,8 +39,8 @@ static bool needs_option(struct shrinker *s, enum dimension d, const struct conf
 }
 
 /*
- * Tries each option of costs or CPUs with its default, and records in s->machine what the failure needs. It skips runs
- * with a switch or a stall, because any such change makes those miss.
+ * Tries each option of virtual-time costs or of the number of CPUs with its default, and records in s->machine what the
+ * failure needs. It skips runs with a switch or a stall, because any such change makes those miss.
  */
 void pass_machine(struct shrinker *s)
 {
@@ -51,8 +52,8 @@ void pass_machine(struct shrinker *s)
 }
 
 /*
- * Adds the needed costs or CPUs as the cause, if there is no other. They are the last resort, because changing them
- * also changes the schedule and the random numbers.
+ * If the failure has no other cause, adds as its cause the virtual-time costs or the number of CPUs that it needs. They
+ * are the last resort, because changing them also changes the schedule and the random numbers.
  */
 void pass_machine_cause(struct shrinker *s)
 {

@@ -36,8 +36,8 @@ static bool is_plain(const struct candidate *c)
 /* ---- a plainer schedule ---- */
 
 /*
- * Returns whether trying other schedules would only polish the description, because this is a search's find whose
- * faults alone are the cause.
+ * Returns whether trying other schedules would only add detail to the description. That is so when a search shrinks a
+ * failure that needs faults, but no stall, switch or random preemption.
  */
 static bool order_is_only_polish(const struct shrinker *s)
 {
@@ -64,8 +64,9 @@ static void try_plainer(struct shrinker *s)
 }
 
 /*
- * Tries a plainer schedule, unless that would only polish. A run with another policy cannot use the search's snapshots,
- * and neither could any run after it.
+ * Tries the smallest failing run without random preemption, and then with -sched fifo. It skips that for a search's
+ * find that faults alone cause, because a run with another policy cannot use the search's snapshots, and neither could
+ * any run after it.
  */
 void pass_schedule(struct shrinker *s)
 {
@@ -127,8 +128,8 @@ static bool probe_schedule(struct shrinker *s, enum sched_policy policy, uint64_
 }
 
 /*
- * Probes random schedules, and counts those that fail in s->order.alike. It stops at the first that does not show the
- * failure.
+ * Repeats the smallest failing run with random schedules, and counts in s->order.alike those that fail in the same way.
+ * It stops at the first that does not show the failure.
  */
 static void try_other_schedules(struct shrinker *s)
 {
@@ -149,7 +150,10 @@ static bool may_skip_startup(const struct shrinker *s)
 	return s->startup.time_ns > 0;
 }
 
-/* Probes other schedules that begin after start-up. Returns false if one of them does not show the failure. */
+/*
+ * Repeats the smallest failing run with other thread schedules, which take over only after the programs' start-up.
+ * Returns false if one of them does not show the failure.
+ */
 static bool try_late_schedules(struct shrinker *s)
 {
 	s->order.is_late = true;
@@ -324,8 +328,9 @@ static bool is_fragile(const struct shrinker *s)
 }
 
 /*
- * Returns whether to replace the best run's random schedule by switches. That is not tried for a fragile run, or with
- * lost operations: a switch there mostly changes what is pending, and would be blamed for a missing sync.
+ * Returns whether to replace the best run's random schedule by switches. That is not tried if any delay would make a
+ * fault miss its message. Nor is it tried with lost disk operations: a switch there mostly changes what is unsynced,
+ * and would be blamed for a missing sync.
  */
 static bool seeks_switches(const struct shrinker *s)
 {

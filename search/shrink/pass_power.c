@@ -34,7 +34,10 @@ static void set_policy(struct fault_spec *fault, const char *policy)
 	fault_spec_put_text(fault, "policy", policy);
 }
 
-/* Makes the fault lose the kept stretches; with `groups`, only those of the groups that it marks. */
+/*
+ * Sets the fault's lose= to the ranges of disk operations in *r that are still marked as kept, or makes it lose nothing
+ * if there are none. Unless `groups` is NULL, it takes only the ranges whose group is true there.
+ */
 static void set_stretches(struct fault_spec *fault, const struct reduction *r, const bool *groups)
 {
 	struct buf text = {0};
@@ -73,7 +76,10 @@ static bool fails_with(struct shrinker *s, const struct candidate *c)
 	return true;
 }
 
-/* Returns whether the run fails when the power loss takes the kept stretches. That run is then the best. */
+/*
+ * Returns whether the run fails when the power loss discards only the ranges of disk operations in *r that are still
+ * marked as kept. That run then becomes the smallest failing run.
+ */
 static bool still_fails(const struct reduction *r)
 {
 	const struct candidate c = losing(r, NULL);
@@ -102,8 +108,9 @@ static void add_operation(struct reduction *r, const json_t *op)
 }
 
 /*
- * Adds the operations that this fault took to the stretches. Directory entries come first, so that they are removed
- * first: a failure that lost data can cause is possible on more file systems.
+ * Adds the disk operations in `losses` that the power loss with the id `fault` discarded to *r, as ranges for lose=.
+ * Directory entries come first, so that shrinking removes them first: a failure that lost data can cause is possible on
+ * more file systems.
  */
 static void collect(struct reduction *r, const char *fault, const json_t *losses)
 {
@@ -142,7 +149,10 @@ void lose_of_writes(struct fault_spec *fault, const json_t *losses, const char *
 	free(r.v);
 }
 
-/* Returns whether the operation's power loss is to be shrunk and explained; see shrinker_has_chain_of_losses(). */
+/*
+ * Returns whether the power loss that discarded `op` is to be shrunk and explained. All are, except in a long plan that
+ * a generator chose, where only the last one that discards something is.
+ */
 static bool is_explained(const struct shrinker *s, const json_t *op)
 {
 	const json_t *last = json_array_get(s->losses, json_array_size(s->losses) - 1);
@@ -222,8 +232,8 @@ static bool test_oldest(void *ctx, int64_t n, bool *happens)
 }
 
 /*
- * Shortens a stretch to the fewest operations with which the run fails. It first looks for the newest operation that is
- * enough, because losing an append also loses the later ones.
+ * Shortens `x`, a range of disk operations that a power loss discards, to the fewest with which the run fails. It first
+ * looks for the newest operation that is enough, because losing an append also loses the later ones.
  */
 static void narrow(struct reduction *r, struct stretch *x)
 {
@@ -238,8 +248,8 @@ static void narrow(struct reduction *r, struct stretch *x)
 }
 
 /*
- * Tries to lose a torn write or rename completely. A tear thus remains only if it matters that a part of the operation
- * survives.
+ * Tries the run with the torn writes or renames of `x` lost completely, and keeps that change if it still fails. A tear
+ * thus remains only if it matters that a part of the operation survives.
  */
 static void lose_wholly(struct reduction *r, struct stretch *x)
 {
@@ -252,8 +262,8 @@ static void lose_wholly(struct reduction *r, struct stretch *x)
 }
 
 /*
- * Returns whether every stretch loses whole operations. The stretches then describe the disk's state exactly, and no
- * run needs to check that.
+ * Returns whether all ranges of lost disk operations in *r lose whole operations, and tear none. The ranges then
+ * describe the disk's state exactly, and no run needs to check that.
  */
 static bool are_whole(const struct reduction *r)
 {
@@ -417,7 +427,7 @@ static struct fault_spec *add_power_loss(const struct shrinker *s, struct plan *
 
 /*
  * Returns whether the entry is a random power loss that fired a few times with moment=at-change. Its policy and its
- * moment share random numbers, so changing what one round loses would move the later rounds.
+ * moment share random numbers, so changing what one firing loses would move the later ones.
  */
 static bool has_shifting_rounds(const struct plan_entry *entry)
 {
@@ -429,8 +439,9 @@ static bool has_shifting_rounds(const struct plan_entry *entry)
 }
 
 /*
- * Returns a copy of the best run in which each round of such a power loss is a fault of its own, at a fixed time.
- * `last_time` names the member of the last round's record that gives its time.
+ * Returns a copy of the best run in which each firing of a repeated random power loss is a fault of its own, at a fixed
+ * time. With `with_losses`, each discards what it did before, and otherwise nothing. `last_time` names the JSON member
+ * of the last firing's record that gives its time.
  */
 static struct candidate with_fixed_rounds(struct shrinker *s, bool with_losses, const char *last_time)
 {
@@ -517,8 +528,8 @@ static void set_tear(struct fault_spec *fault, const json_t *torn, int64_t round
 }
 
 /*
- * Tries the power loss that took `op` at `at_ns`, where it either tears the newest operation or loses nothing. Returns
- * whether that fails.
+ * Moves the power loss that discarded `op` to `at_ns`, and returns whether the run still fails. With `torn`, the power
+ * loss tears the newest operation, and otherwise it loses nothing.
  */
 static bool try_moved(struct shrinker *s, const json_t *op, int64_t at_ns, bool torn)
 {
@@ -665,8 +676,8 @@ void pass_disk(struct shrinker *s)
 }
 
 /*
- * Repeats pass_disk() if the best run no longer loses any operation. The earlier try on ext4 lost everything, and says
- * nothing about this run.
+ * Tests again whether the failure needs -disk posix, if the best run no longer loses any disk operation. The earlier
+ * try on ext4 lost everything, and says nothing about this run.
  */
 void pass_disk_without_losses(struct shrinker *s)
 {

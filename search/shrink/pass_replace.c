@@ -96,8 +96,8 @@ static void merge_add(struct merge *m, size_t i)
 }
 
 /*
- * Adds a candidate in which `replacement` takes the place of the members. It starts with the first member, and lasts
- * `for_ns`.
+ * Adds a candidate run to *m in which the one fault `replacement` takes the place of the faults that are being merged.
+ * It starts when the first of them did, and lasts `for_ns`.
  */
 static void propose(struct merge *m, const struct plan_entry *replacement, int64_t for_ns)
 {
@@ -139,7 +139,10 @@ static bool same_kind_and_target(const struct plan_entry *a, const struct plan_e
 	return same;
 }
 
-/* Adds a candidate for each distinct member, in which that member alone lasts as long as all of them together. */
+/*
+ * Adds a candidate run for each of the faults that are being merged, in which that fault replaces them all and lasts as
+ * long as they did together. It skips faults without a duration, and repeats of a kind and target.
+ */
 static void propose_members(struct merge *m)
 {
 	const struct plan_entry *proposed[STRETCHED_MAX];
@@ -159,9 +162,9 @@ static void propose_members(struct merge *m)
 }
 
 /*
- * Tries to replace the members by one fault, and returns whether that succeeded. It tries a pause of each of the nodes,
- * and then the stretched members. A longer pause comes last: it replaces faults whose aftermath, such as a restart or a
- * retransmission, outlasts them.
+ * Tries to replace the faults collected in *m by one fault, and returns whether the run still fails. It tries a pause
+ * of each of the nodes, and then each of those faults alone, extended over their whole period. A longer pause comes
+ * last: it replaces faults whose aftermath, such as a restart or a retransmission, outlasts them.
  */
 static bool merge_end(struct merge *m, char *const *nodes, size_t nnodes)
 {

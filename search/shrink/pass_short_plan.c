@@ -55,7 +55,10 @@ static bool is_kept_outage(const struct chain_end *end, const struct plan_entry 
 	       fault_spec_duration(f) >= plan_fired_at(end->last) - plan_fired_at(entry);
 }
 
-/* Makes a fault start as long after `leader` as it did in the chain. */
+/*
+ * Changes the trigger of `entry`, so that it starts relative to the fault `leader`, with the delay that it had in the
+ * recorded run.
+ */
 static void follow(struct plan_entry *entry, const struct plan_entry *leader)
 {
 	const int64_t lag_ns = plan_fired_at(entry) - plan_fired_at(leader);
@@ -82,8 +85,9 @@ static void place_outage(const struct chain_end *end, struct plan_entry *entry)
 }
 
 /*
- * Sets the trigger of the second kept restart, so that it keeps its distance from the first. A trigger by syscall
- * cannot refer to another fault, so it follows by time until a run has shown end->first_ns.
+ * Sets the trigger of `entry`, the second of the two restarts that a shortened plan keeps, so that it keeps its
+ * distance from the first. A trigger by syscall cannot refer to another fault, so it follows by time until a run has
+ * shown when the first one fires (end->first_ns).
  */
 static void place_second_restart(const struct chain_end *end, struct plan_entry *entry)
 {
@@ -122,7 +126,10 @@ static struct candidate short_plan(const struct chain_end *end)
 	return c;
 }
 
-/* Runs the short plan, and returns whether it has become the best run. Otherwise it sets end->first_ns. */
+/*
+ * Runs a plan that is reduced to the one or two restarts in *end and any outage that lasts until them. Returns whether
+ * that run fails and has become the best run. Otherwise it stores in end->first_ns when the first restart fired.
+ */
 static bool try_short_plan(struct chain_end *end)
 {
 	struct candidate c = short_plan(end);
@@ -145,7 +152,10 @@ static bool try_short_plan(struct chain_end *end)
 	return false;
 }
 
-/* Returns how much earlier the short plan can begin. The start of the chain is known to be after the set-up. */
+/*
+ * Returns by how many nanoseconds the restarts in *end, and the outages kept with them, can move earlier. They must not
+ * precede the first fault that the generator chose, which is known to be after the set-up.
+ */
 static int64_t room_before(const struct chain_end *end)
 {
 	int64_t chain_ns = INT64_MAX, own_ns = end->first->spec.trigger.since_ns;
@@ -160,8 +170,8 @@ static int64_t room_before(const struct chain_end *end)
 }
 
 /*
- * Tries the short plan at the time that its restarts had in the chain, and then at earlier times, up to `places` in
- * all. Returns whether one has become the best run.
+ * Tries a plan that is reduced to the restarts in `end`, first at their original time and then at earlier ones, up to
+ * `places` times in all. Returns whether one of those runs fails and has become the best run.
  */
 static bool try_places(struct chain_end end, int places)
 {

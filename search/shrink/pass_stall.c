@@ -45,8 +45,8 @@ static bool try_length(struct shrinker *s, int64_t ns)
 }
 
 /*
- * Tries the stall's switch for one thread instead of the whole process, with length `ns`, as a stall or as an ordinary
- * hold. Returns whether that fails.
+ * Tries the best run with its stall applied to one thread instead of the whole process, and with length `ns`. Unless
+ * `is_stall` is set, the stall becomes an ordinary switch. Returns whether that run fails.
  */
 static bool try_one_thread(struct shrinker *s, int64_t ns, bool is_stall)
 {
@@ -110,9 +110,9 @@ void pass_stall(struct shrinker *s)
 }
 
 /*
- * Returns the profile that best identifies the delayed goroutine. By the end of a stall, both that goroutine's timer
- * and the test's timeout have expired. So it may make a run with a very short stall, which is the same until then and
- * wakes only the goroutine.
+ * Returns the thread profile that best identifies the goroutine which the stall delays. By the end of a stall, both
+ * that goroutine's timer and the test's timeout have expired, so `threads` may be ambiguous. The function then makes a
+ * run with a very short stall, which is the same until then and wakes only the goroutine.
  */
 const json_t *shrinker_stall_victim(struct shrinker *s, const json_t *threads, json_t *options)
 {

@@ -42,8 +42,9 @@ static bool try_range(const struct removal *r, size_t from, size_t end, bool *ke
 }
 
 /*
- * Bisects the other tests for a single one that makes the victim fail, because most victims have one polluter. If one
- * half does not fail, the other half is assumed to contain it, without a run.
+ * Bisects the other tests of the run for a single one that makes the failing test fail, because usually one test has
+ * left the bad state. If one half does not cause the failure, the other half is assumed to contain that test, without a
+ * run.
  */
 static void bisect(const struct removal *r, bool *keep)
 {

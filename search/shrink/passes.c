@@ -35,7 +35,7 @@ static bool try_without_harm(struct shrinker *s, enum harm from)
 }
 
 /*
- * Removes the most harmful faults for as long as milder ones remain and the run still fails. Either of two faults may
+ * Removes the most severe faults for as long as milder ones remain and the run still fails. Either of two faults may
  * suffice, and delta debugging would keep whichever it meets first.
  */
 static void pass_harmful_faults(struct shrinker *s)
@@ -222,8 +222,9 @@ static unsigned runs_before_sync(const struct shrinker *s)
 /* ---- all of them ---- */
 
 /*
- * Tries to cut off the end of a chain, and then to replace the chain by a short plan. This may take half of the budget,
- * because the later passes need fewer runs for a short plan than they reserve for a chain.
+ * Shortens a long plan that a generator chose: it tries to cut off the plan's end, and then to keep only one or two of
+ * its restarts. This may take half of the budget, because the later passes need fewer runs for a short plan than they
+ * reserve for a long one.
  */
 static void shorten_chain(struct shrinker *s)
 {
@@ -232,8 +233,8 @@ static void shorten_chain(struct shrinker *s)
 }
 
 /*
- * Stops shrinking an expensive chain if the caller wants to postpone it. It first names a missing sync, because that
- * takes only a few runs.
+ * Stops the shrinking of a long plan that a generator chose, if the caller wants to postpone that expensive work. It
+ * first looks for a missing sync as the cause, because that takes only a few runs.
  */
 static void postpone_chain(struct shrinker *s)
 {

@@ -45,7 +45,10 @@ static enum probe_result probe(struct shrinker *s, const struct candidate *c, js
 	return outcome;
 }
 
-/* Returns whether `op` is more likely to have caused the failure than `shown`, an older operation of the same class. */
+/*
+ * Returns whether `op` is more likely to have caused the failure than `shown`, an older operation of the same sort on
+ * the same files.
+ */
 static bool is_likelier(const struct shrinker *s, const json_t *op, const json_t *shown)
 {
 	const char *failed = s->failure.node;
@@ -83,8 +86,8 @@ static int by_text(const void *a, const void *b)
 }
 
 /*
- * Returns a new remedy with a -durable rule for each class. The rules are sorted, so that their order does not depend
- * on the run.
+ * Returns a new remedy with a -durable rule for each key of `classes`. A key names a sort of disk operation and its
+ * files, as in "write:log". The rules are sorted, so that their order does not depend on the run.
  */
 static json_t *remedy_for(json_t *classes)
 {
@@ -102,8 +105,8 @@ static json_t *remedy_for(json_t *classes)
 }
 
 /*
- * Returns a copy of the best run with the needed classes made durable. With `all_lost`, each power loss takes all that
- * it can.
+ * Returns a copy of the best run with -durable rules that sync the disk operations in x->needed. With `all_lost`, each
+ * power loss discards all that it can.
  */
 static struct candidate remedied(const struct explanation *x, bool all_lost)
 {
@@ -130,9 +133,9 @@ static bool is_avoided(enum probe_result outcome)
 }
 
 /*
- * Extends a remedy with which the run still fails and has these `losses`. It adds all their classes, and then removes
- * each that is not needed. Returns the result with the classes that remain. If the run fails even with all of them, it
- * adds none.
+ * Adds -durable rules to x->needed, because the run still fails with the present ones and loses the operations in
+ * `losses`. It adds rules for all of those, and then removes each that is not needed. Returns the result of the run
+ * with the rules that remain. If the run fails even with all of them, it adds none.
  */
 static enum probe_result widen_remedy(struct explanation *x, bool all_lost, const json_t *losses)
 {
@@ -169,8 +172,9 @@ static enum probe_result widen_remedy(struct explanation *x, bool all_lost, cons
 }
 
 /*
- * Replaces the culprits by the classes of the widened remedy, after testing whether the first class is still needed.
- * That the remedy had to be widened shows that the lost operations were not the fewest.
+ * Replaces the lost operations that are blamed for the failure (x->culprits) by those that the remedy had to sync
+ * (x->needed), after testing whether the first of these is still needed. That the remedy had to be extended shows that
+ * the blamed operations were not the fewest.
  */
 static void correct_culprits(struct explanation *x)
 {
@@ -191,9 +195,10 @@ static void correct_culprits(struct explanation *x)
 }
 
 /*
- * Finds the -durable rules that remove the failure, and stores the result in x->with_remedy. The failure needs all
- * operations that are left, so it starts with one class. With a random policy it takes all classes, because any sync
- * changes the policy's choices, and a pass with only some would prove nothing.
+ * Finds the -durable rules that remove the failure, and stores the result of the run with them in x->with_remedy. The
+ * failure needs all the lost operations that shrinking has left, so it starts with the rule for one of them. If a
+ * random policy chooses the losses, it takes the rules for all, because any sync changes the policy's choices, and a
+ * pass with only some would prove nothing.
  */
 static void prove_remedy(struct explanation *x)
 {
@@ -216,8 +221,9 @@ static void prove_remedy(struct explanation *x)
 }
 
 /*
- * Tries the remedy with power losses that take everything, and widens it if the run still fails. The smallest loss
- * hides other operations whose loss has the same effect, such as the directory entry of an unsynced file.
+ * Tries the remedy with power losses that discard all unsynced operations, and adds -durable rules to it if the run
+ * still fails. The smallest loss hides other operations whose loss has the same effect, such as the directory entry of
+ * an unsynced file.
  */
 static void complete_remedy(struct explanation *x)
 {
@@ -229,8 +235,9 @@ static void complete_remedy(struct explanation *x)
 }
 
 /*
- * Widens the remedy so that it also holds on posix, and marks the classes that only posix needs. The run had failed
- * there before it was moved to ext4, where one sync also makes other operations durable.
+ * Adds -durable rules to the remedy until it also prevents the failure on -disk posix, and marks the rules that only
+ * posix needs. The run had failed there before it was moved to ext4, where one sync also makes other operations
+ * durable.
  */
 static void complete_remedy_on_posix(struct explanation *x)
 {
@@ -284,9 +291,9 @@ static enum probe_result on_file_system(struct shrinker *s, enum disk_profile pr
 }
 
 /*
- * Tries the loss on each file system, and stores the results in x->on. posix needs no run, because it allows every
- * state of the others. The runs lack the remedies of earlier finds, whose syncs would also save the lost operation. A
- * hunt stops once the run fails on ext4.
+ * Tests on each simulated file system whether losing the same operations causes the failure, and stores the results in
+ * x->on. posix needs no run, because it allows every state of the others. The runs lack the remedies of earlier finds,
+ * whose syncs would also save the lost operation. A hunt stops once the run fails on ext4.
  */
 static void try_file_systems(struct explanation *x)
 {
@@ -499,8 +506,8 @@ static bool has_restart_after(const struct shrinker *s, const json_t *op)
 }
 
 /*
- * Returns whether the loss may only make the node create a file again, which a later restart interrupts.
- * pass_before_sync() cannot always show that: it tries one point, and no fault fires during set-up.
+ * Returns whether the lost operation may matter only because the node then creates its file again, and a later restart
+ * interrupts that. pass_before_sync() cannot always show this: it tries one point, and no fault fires during set-up.
  */
 static bool may_only_repeat_creation(const struct explanation *x)
 {
@@ -651,8 +658,9 @@ static void explain_crash(struct shrinker *s)
 }
 
 /*
- * Removes a file's resize from the culprits if a later write to that file is a culprit too. Such a file needs one sync,
- * after the write. A sync after the truncation would only make the empty file durable.
+ * Removes a file's resize from `culprits`, the lost operations that are blamed for the failure, if a later write to
+ * that file is among them too. Such a file needs one sync, after the write. A sync after the truncation would only make
+ * the empty file durable.
  */
 static void drop_resizes_before_writes(json_t *culprits)
 {

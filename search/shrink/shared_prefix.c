@@ -10,9 +10,9 @@
 #include <string.h>
 
 /*
- * Replaces *cfg by the options of s->origin, but keeps those that a branch may change. The options of a run directory
- * describe the same run as that trial, but have another family_key(), and so could not use its snapshots: they lack its
- * observers, and have their texts at other addresses.
+ * Replaces *cfg by the options of the trial in which the search found the failure (s->origin), but keeps those that a
+ * branch may change. The options of a run directory describe the same run as that trial, but have another family_key(),
+ * and so could not use its snapshots: they lack its observers, and have their texts at other addresses.
  */
 void shrinker_join_family(const struct shrinker *s, struct run_config *cfg)
 {

@@ -148,8 +148,9 @@ static int store(struct shrinker *s, const char *dir, struct failure *failure, b
 }
 
 /*
- * Returns whether more time could only polish the result. That is so if a random choice of Go is the cause, or if the
- * faults are the fewest and there is either a proved cause or just one fault that fired once.
+ * Returns whether shrinking has found all that matters, so that more time could only lower times and counts. That is so
+ * if a random choice of Go is the cause, or if the faults are the fewest and there is either a proved cause or just one
+ * fault that fired once.
  */
 static bool is_complete(const struct shrinker *s)
 {
@@ -303,7 +304,11 @@ static void scale_holds(struct shrinker *s, struct candidate *c, double factor)
 	}
 }
 
-/* Applies the request's options of the fail-stop rule. No candidate varies them, and no snapshot can change them. */
+/*
+ * Copies the request's -disk-error-panics and -disk-error-restart, which say how a node may stop after a disk error, to
+ * the run's options. No candidate varies them, and a branch of a snapshot cannot change them, so either one turns off
+ * the use of the search's snapshots.
+ */
 static void set_disk_error_options(const struct probe_request *request, struct shrinker *s)
 {
 	if (request->accepts_any_panic)

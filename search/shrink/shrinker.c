@@ -219,7 +219,10 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 	return true;
 }
 
-/* Returns whether the candidate shortens a fault or the load. After a fix, such a run could not test -available. */
+/*
+ * Returns whether the failure violates -available, and the candidate shortens a fault or the workload. After a fix,
+ * such a run could not test -available.
+ */
 static bool shortens_test_of_promise(const struct shrinker *s, const struct candidate *c)
 {
 	if (!s->breaks_promise)
@@ -371,10 +374,10 @@ bool shrinker_is_alike(const struct shrinker *s, const struct run_result *res)
 }
 
 /*
- * Returns whether the `applied` plan would misrepresent how much harm the failure needs, and so must not replace
- * `best`. That is so if it turns mild faults into harsher ones, because that mild faults suffice says more than a
- * shorter plan. It is also so if it has a new stop that the node does not handle, which is only a crash under another
- * name.
+ * Returns whether the `applied` plan would make the failure seem to need more severe faults than it does, and so must
+ * not replace `best`. That is so if it turns mild faults into harsher ones, because it says more that mild faults
+ * suffice than that a plan is short. It is also so if it has a new SIGTERM that the node does not handle, which is only
+ * a crash under another name.
  */
 static bool overstates_harm(const struct plan *best, const struct plan *applied)
 {
@@ -525,8 +528,9 @@ static int explain_no_failure(struct shrinker *s, const struct rundir_record *re
 }
 
 /*
- * Takes the end of start-up from the search's run, and caches its result so that the baseline needs no run. The result
- * is not cached if the recorded plan has other faults than that trial had, such as those that a generator chose.
+ * Reuses the trial in which a search found the failure (s->origin): it copies the point at which start-up ends, and
+ * caches the result, so that shrinking need not first repeat that run. The result is not cached if the recorded plan
+ * has other faults than that trial had, such as those that a generator chose.
  */
 static void learn_from_origin(struct shrinker *s, const struct rundir_record *rec, const struct attempt *a)
 {

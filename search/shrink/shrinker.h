@@ -223,8 +223,8 @@ struct bisection {
  */
 bool shrinker_bisect(struct shrinker *s, const struct bisection *b, int64_t *most);
 /*
- * Probes the candidate, and returns how its run ended. Unless `threads` is NULL, it stores the run's threads_result()
- * there, which the shrinker owns.
+ * Runs the candidate without making it the best, and returns how the run ended. Unless `threads` is NULL, it stores the
+ * run's threads_result() there, which the shrinker owns.
  */
 enum answer shrinker_answer(struct shrinker *s, const struct candidate *c, const json_t **threads);
 /* Returns whether the plan of the best run has a fault. */
@@ -233,7 +233,10 @@ bool shrinker_needs_fault(const struct shrinker *s);
 bool shrinker_needs_disk(const struct shrinker *s);
 /* Returns whether the switches of the best run are waits for a CPU (at=wake). */
 bool shrinker_has_waits(const struct shrinker *s);
-/* Returns whether the best run has a single switch that still lets the seed choose which wake-ups wait. */
+/*
+ * Returns whether the best run has a single switch that delays threads when they wake up, and the seed still chooses at
+ * which wake-ups.
+ */
 bool shrinker_has_random_waits(const struct shrinker *s);
 /* Returns the stall of the best run. Its length is 0 if there is none. */
 struct stall shrinker_stall(const struct shrinker *s);
@@ -253,8 +256,8 @@ bool shrinker_is_alike(const struct shrinker *s, const struct run_result *res);
  */
 json_t *shrinker_profile(struct shrinker *s, const struct candidate *schedule, json_t *options, bool *alike);
 /*
- * Changes a trial's options so that its run can continue from the snapshots of s->origin. Call it before the
- * candidate's own options are applied.
+ * Changes a trial's options so that its run can continue from the snapshots of the trial in which the search found the
+ * failure (s->origin). Call it before the candidate's own options are applied.
  */
 void shrinker_join_family(const struct shrinker *s, struct run_config *cfg);
 /* Fills in the times at which the candidate's run takes snapshots. */
@@ -330,8 +333,8 @@ void pass_failed_calls_cause(struct shrinker *s);
 void pass_values_cause(struct shrinker *s);
 
 /*
- * Each of these returns how many runs the earlier passes must leave for the pass of that name. The pass makes those
- * runs even after the time limit, until the deadline.
+ * Each runs_for_NAME() returns how many runs of the budget to reserve for the shrinking step pass_NAME(). That step
+ * makes those runs even after the time limit, until the deadline.
  */
 unsigned runs_for_values(const struct shrinker *s);
 unsigned runs_for_late_faults(const struct shrinker *s);
@@ -355,8 +358,9 @@ void order_describe(const struct shrinker *s, struct find_lines *out);
  */
 bool names_failed_calls(const struct fault_spec *f);
 /*
- * Returns whether the best run is a chain that has lost disk operations and may have needless faults. Only its last
- * power loss that takes something is then explained; the earlier ones only lead to the state in which it strikes.
+ * Returns whether the best run has a long plan that a generator chose, loses disk operations, and may still have
+ * needless faults. Only its last power loss that discards something is then explained; the earlier ones only lead to
+ * the state in which it strikes.
  */
 bool shrinker_has_chain_of_losses(const struct shrinker *s);
 /* Returns how many times the faults of the best run took a node down. */

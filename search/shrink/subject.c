@@ -71,8 +71,8 @@ static uint64_t digest_of(const struct shrinker *s, const struct candidate *c)
 }
 
 /*
- * Returns the candidate's answer, from the cache or from a new run. A cached answer is charged too, so that the result
- * does not depend on where an earlier shrink was cut short.
+ * Returns how the candidate's run ends, from the cache or from a new run. A cached answer is charged too, so that the
+ * result does not depend on where an earlier shrink was cut short.
  */
 static enum answer ask(struct shrinker *s, const struct candidate *c, struct run_result *res)
 {

@@ -24,11 +24,11 @@ struct shrink_subject {
 void subject_open(struct shrinker *s, struct shrink_subject *subject, const struct run_config *failed,
 		  struct test_order order);
 /*
- * Returns the answer for a candidate, without making it the best. No candidate runs twice. Candidates are plain copies
- * of s->best, and the caller keeps their lists of tests.
+ * Runs a candidate and returns how the run ended, without making it the best. No candidate runs twice. Candidates are
+ * plain copies of s->best, and the caller keeps their lists of tests.
  */
 enum answer subject_probe(struct shrinker *s, const struct candidate *c);
-/* Returns the answer for a candidate, and makes it the best if it fails. */
+/* Runs a candidate, returns how the run ended, and makes it the best if it fails. */
 enum answer subject_try(struct shrinker *s, const struct candidate *c);
 /*
  * Tries the candidate with up to `seeds` consecutive seeds, starting with its own, and returns whether one fails. It
