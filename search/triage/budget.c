@@ -40,8 +40,8 @@ bool budget_is_ending(int64_t for_ms, int64_t elapsed_ms)
 }
 
 /*
- * Returns whether to postpone the shrinking of a chain whose runs are expensive. That shrinking takes minutes, in which
- * the search can find other bugs, or this one with few faults.
+ * Returns whether to postpone the shrinking of a failure that has a long plan of faults and expensive runs. That
+ * shrinking takes minutes, in which the search can find other bugs, or this one with few faults.
  */
 bool budget_postpones_explaining(const struct explaining *x)
 {
@@ -70,8 +70,8 @@ uint64_t budget_optional_runs(uint64_t planned, uint64_t made)
 }
 
 /*
- * Returns the number of runs after which a shrink stops polishing. Polishing delays a find and does not change its
- * cause, so it gets many runs only if they are cheap.
+ * Returns the number of runs after which a shrink stops lowering the times and counts of its faults. That work delays a
+ * find and does not change its cause, so it gets many runs only if they are cheap.
  */
 uint64_t budget_polishing_runs(uint64_t optional, uint64_t run_calls)
 {

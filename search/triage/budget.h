@@ -40,13 +40,13 @@ bool budget_may_polish(const struct explaining *x);
 /* Returns whether `left_ms` is enough to resume an interrupted shrink whose runs each take `run_ms`. */
 bool budget_may_resume(int64_t left_ms, int64_t run_ms);
 /*
- * Returns how many runs are left for optional work, such as polishing. Triage may make half as many runs as the search
- * has `planned`, and has already `made` some.
+ * Returns how many runs are left for optional work, such as lowering the times of a find's faults. Triage may make half
+ * as many runs as the search has `planned`, and has already `made` some.
  */
 uint64_t budget_optional_runs(uint64_t planned, uint64_t made);
 /*
- * Returns the number of runs after which a shrink stops polishing. `optional` is the result of budget_optional_runs(),
- * and `run_calls` is the number of syscalls in one run, or 0 to ignore the cost.
+ * Returns the number of runs after which a shrink stops lowering the times and counts of its faults. `optional` is the
+ * result of budget_optional_runs(), and `run_calls` is the number of syscalls in one run, or 0 to ignore the cost.
  */
 uint64_t budget_polishing_runs(uint64_t optional, uint64_t run_calls);
 /* Returns whether triage, which has taken `spent_ms` so far, has time for a symptom that already has a find. */

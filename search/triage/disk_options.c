@@ -16,7 +16,10 @@ static bool has_fail_stop_error(const struct run_config *cfg, const struct plan 
 	return false;
 }
 
-/* Returns whether the find's panic counts as a stop under -disk-error-panics any. */
+/*
+ * Repeats the find's run with -disk-error-panics any, and returns whether its panic is then accepted as a legitimate
+ * stop after a disk error.
+ */
 static bool any_panic_helps(struct triage *tr, const struct find *find)
 {
 	struct run_result res;

@@ -5,7 +5,7 @@
 #include "search/triage/triage.h"
 
 /*
- * If the find has a disk error under the fail-stop rule, repeats its run with -disk-error-panics or
+ * If the find has a disk error after which a node is allowed to stop, repeats its run with -disk-error-panics or
  * -disk-error-restart. Adds a hint to the find if that option would accept the failure.
  */
 void triage_note_disk_options(struct triage *tr, struct find *find);

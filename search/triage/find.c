@@ -99,8 +99,8 @@ bool find_needs_absent_disk_error(const struct find *find, unsigned ingredients)
 }
 
 /*
- * Returns whether the find needs more harm than `harm`. An unshrunk find may not need its worst fault, so it counts as
- * harsher only than mild faults.
+ * Returns whether the find needs faults that are more severe than the level `harm`. An unshrunk find may not need its
+ * worst fault, so it counts as more severe only if its faults are not mild and `harm` is.
  */
 bool find_is_harsher(const struct find *find, enum harm harm)
 {
@@ -131,7 +131,10 @@ static bool fires_often(const struct plan *plan)
 	return firings > FEW_FIRINGS;
 }
 
-/* Derives the find's families, harm, stall and avoidance from its plan and causes. */
+/*
+ * Fills in what follows from the find's plan and causes: the sorts of fault that it needs, their severity, the length
+ * of its stall, and how later runs can avoid this failure.
+ */
 void find_explain(struct find *find)
 {
 	/* A power loss is both a restart and a loss of operations. The cause says which of the two matters. */

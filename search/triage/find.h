@@ -75,13 +75,19 @@ struct find {
 	size_t *groups, ngroups;  /* the find's symptoms, as indexes into finds.groups */
 };
 
-/* Returns whether the find is known from a pin or is tolerated, so that it does not affect the exit status. */
+/*
+ * Returns whether the find does not affect the exit status, because a pin of -known matches it or simrun tolerates it,
+ * as it does a stall beyond -max-stall.
+ */
 static inline bool find_is_accepted(const struct find *find)
 {
 	return find->pin || find->tolerated;
 }
 
-/* Returns whether the find makes the command fail: it is neither accepted nor a match of -until-output. */
+/*
+ * Returns whether the find makes the command fail: it is not known from a pin, not tolerated, and not a match of
+ * -until-output.
+ */
 static inline bool find_fails_command(const struct find *find)
 {
 	return !find_is_accepted(find) && !find->matched;
@@ -101,27 +107,33 @@ static inline bool find_is_beyond_quiet(const struct find *find)
 	return plan_lasting(&find->record.plan, LASTS_BEYOND_QUIET);
 }
 
-/* Returns the families (enum ingredient) of the run's switches and stalls, and of the faults that had an effect. */
+/*
+ * Returns the sorts of disturbance that the run had, such as restarts, delays or switches, as a set of enum ingredient.
+ * Faults without an effect do not count.
+ */
 unsigned ingredients_of_run(struct trial *t);
 /*
- * Removes the faults of these families from the plan. If only lost operations are to go, a power loss stays as a plain
- * restart.
+ * Removes from the plan the faults of the sorts in `ingredients`, a set of enum ingredient. If only lost disk
+ * operations are to go, a power loss stays as a plain restart.
  */
 void ingredients_remove(struct plan *plan, unsigned ingredients);
-/* Returns the families of faults that the find needs, without switches and stalls. */
+/*
+ * Returns the sorts of fault that the find needs, such as restarts or disk errors, as a set of enum ingredient.
+ * Switches and stalls are left out.
+ */
 unsigned find_needed_faults(const struct find *find);
 /*
- * Returns those families of `ingredients` that the find does not need, and that therefore suggest another cause.
- * Delays, switches and stalls are left out, because they may only set the timing.
+ * Returns those sorts of fault in the set `ingredients` that the find does not need, and that therefore suggest another
+ * cause. Delays, switches and stalls are left out, because they may only set the timing.
  */
 unsigned find_foreign_faults(const struct find *find, unsigned ingredients);
 
-/* Returns whether shrinking has shown that the find needs a disk error, and these families include none. */
+/* Returns whether shrinking has shown that the find needs a disk error, and the set `ingredients` has none. */
 bool find_needs_absent_disk_error(const struct find *find, unsigned ingredients);
 
 /*
- * Returns whether the find needs more harm than `harm`. A failure with `harm` then shows that the symptom also has a
- * milder cause.
+ * Returns whether the find needs faults that are more severe than the level `harm`. A failure at that level then shows
+ * that the symptom also has a milder cause.
  */
 bool find_is_harsher(const struct find *find, enum harm harm);
 
@@ -131,11 +143,15 @@ bool find_is_harsher(const struct find *find, enum harm harm);
  */
 struct find *find_new(const struct failure *failure, struct trial *t, const char *dir);
 void find_set_dir(struct find *find, const char *dir);
-/* Derives the find's families, harm, stall and avoidance from the plan and the causes of its shrunk run or pin file. */
+/*
+ * Fills in what follows from the plan and the causes of the find's shrunk run or pin file: the sorts of fault that it
+ * needs, their severity, the length of its stall, and how later runs can avoid this failure.
+ */
 void find_explain(struct find *find);
 /*
- * Extends the find's avoidance with the faults of another run that has shown it. A find that needs a restart and has no
- * remedy gains that run's crash point. A frequent find that is a missing retry gains its outages.
+ * Learns from `applied`, the plan of another run that has shown the find, which faults later runs should leave out to
+ * avoid this failure. If the find needs a restart and has no remedy, that is the run's crash point. If the find is
+ * frequent and only shows that the driver does not retry, it is the run's outage.
  */
 void find_learn(struct find *find, const struct plan *applied);
 /*
@@ -156,17 +172,20 @@ const struct cause *find_proved_cause(const struct find *find);
 
 bool find_shares_symptom(const struct find *a, const struct find *b);
 /*
- * Exchanges the stored runs of the two finds if `other` does no more harm, and needs fewer faults or fewer values of
- * -vary. Returns whether it did.
+ * Exchanges the stored runs of the two finds if the faults of `other` are no more severe, and it needs fewer faults or
+ * fewer values of -vary. Returns whether it did.
  */
 bool find_take_if_simpler(struct find *find, struct find *other);
-/* Moves the runs, symptoms and avoidance of `other` to `into`, and frees it. */
+/*
+ * Merges `other` into `into`, and frees it. `into` gains its runs, its symptoms, and the options and faults with which
+ * later runs avoid it.
+ */
 void find_absorb(struct find *into, struct find *other);
 
 json_t *find_other_tests_json(const struct find *find);
-/* Returns the find as a new object for the journal of a shard. The object has no plan. */
+/* Returns the find as a new JSON object without its plan, in the form in which a shard stores it for merging. */
 json_t *find_json(const struct find *find);
-/* Returns a new find from such an object, with an empty plan, or NULL if the object is invalid. */
+/* Returns a new find from an object of find_json(), with an empty plan, or NULL if the object is invalid. */
 struct find *find_from_json(const json_t *j);
 void find_free(struct find *find);
 

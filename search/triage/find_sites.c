@@ -23,8 +23,9 @@ struct fault_site {
 /* ---- words ---- */
 
 /*
- * Returns the words that identify a site, without directories, words with digits and the node's name. An expression
- * with alternatives gives no words, because its messages need not share any.
+ * Returns the words of the message pattern or file name that a fault names, for comparing two faults. It leaves out
+ * directories, words with digits and the node's name. An expression with alternatives gives no words, because its
+ * messages need not share any.
  */
 static struct strvec words_of(struct fault_site site)
 {
@@ -145,7 +146,10 @@ static struct disk_selectors lost_by(const struct plan_entry *entry)
 	return lost;
 }
 
-/* Returns whether the pinned plan acts on sites of this type, but not on this site. */
+/*
+ * Returns whether the pinned plan has faults on the same type of thing as `site` (messages, files or lost files), but
+ * none on this particular message or file.
+ */
 static bool is_foreign_site(const struct plan *pinned, struct fault_site site)
 {
 	size_t sites = 0, same = 0;

@@ -11,14 +11,20 @@
 
 #include "run/config/plan/plan.h"
 
-/* Returns whether the fault's path= is the same site as the file `path` on `node`. */
+/*
+ * Returns whether the fault's path= names the file `path` on `node`. Numbers, directories and the node's name are
+ * ignored.
+ */
 bool sites_is_file_of(const struct plan_entry *entry, const char *path, const char *node);
 /*
- * Returns whether, for one type of site (messages, files or lost files), both plans act on such sites, and `plan` acts
- * on none of those of `pinned`.
+ * Returns whether the faults of the two plans hit different things: both hit messages, both hit files, or both lose
+ * files, and `plan` hits none of those that `pinned` does.
  */
 bool sites_differ(const struct plan *pinned, const struct plan *plan);
-/* Removes from `plan` the faults that act on other sites than those of `pinned`. Returns whether there were any. */
+/*
+ * Removes from `plan` the faults that hit other messages or files than those of `pinned` do. Returns whether there were
+ * any.
+ */
 bool sites_remove_others(const struct plan *pinned, struct plan *plan);
 /*
  * Appends to `pinned` each fault of `plan` that hit a message which also matches a data= of `pinned`. `log` has the
@@ -31,8 +37,8 @@ void sites_add_same_messages(struct plan *pinned, const struct plan *plan, const
  */
 bool sites_lose_only_pinned_files(const struct plan *pinned, struct plan *plan, const struct buf *disks);
 /*
- * Returns the only fault of `pinned` if it has data= or path=, and no fault of `plan` has that site. Otherwise returns
- * NULL.
+ * Returns the only fault of `pinned` if it has data= or path=, and no fault of `plan` names the same message or file.
+ * Otherwise returns NULL.
  */
 const struct plan_entry *sites_missed(const struct plan *pinned, const struct plan *plan);
 /*

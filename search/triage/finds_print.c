@@ -57,8 +57,8 @@ enum find_status find_status_of(const struct find *find)
 }
 
 /*
- * Returns whether the report should say that the find is only a missing retry in the driver. Unlike triage, it also
- * trusts the evidence of an unshrunk run.
+ * Returns whether the report should say that the find only shows a driver that does not retry a failed request. Unlike
+ * triage, it also trusts the evidence of an unshrunk run.
  */
 static bool lacks_retry(const struct find *find)
 {

@@ -157,8 +157,9 @@ bool triage_wants_sample(const struct triage *tr, struct trial *t, size_t group)
 }
 
 /*
- * Returns the find that the run's symptom belongs to, or NULL if further runs must decide. A run that does not fit an
- * accepted find never joins it here, however many were examined before, or a new bug would be accepted unseen.
+ * Returns the find that the run's symptom belongs to, or NULL if further runs must decide. A run never joins a known or
+ * tolerated find here unless it can have that find's cause, however many were examined before, or a new bug would be
+ * accepted unseen.
  */
 struct find *triage_obvious_find(const struct triage *tr, struct trial *t, size_t group)
 {

@@ -23,20 +23,25 @@ bool triage_fits(struct trial *t, const struct find *find);
 bool triage_rules_out(struct trial *t, const struct find *find);
 /* Returns whether the symptom has finds, and triage_rules_out() holds for each of them. */
 bool triage_has_new_cause(const struct triage *tr, struct trial *t, size_t group);
-/* Returns whether triage should make further runs to check that a run which fits the find also has its cause. */
+/*
+ * Returns whether triage should make further runs to check that a run which could have the find's cause really has it.
+ */
 bool triage_checks_cause(const struct triage *tr, struct trial *t, const struct find *find);
 bool triage_may_shrink(const struct triage *tr, const struct trial *t);
-/* Returns the mildest find of the group if even that needs more harm than `harm`. Otherwise returns NULL. */
+/*
+ * Returns the find with the symptom `group` that needs the mildest faults, if even those are more severe than the level
+ * `harm`. Otherwise returns NULL.
+ */
 struct find *triage_harsher_find(const struct finds *f, size_t group, enum harm harm);
 /*
- * Returns a find of the group that could hide a milder bug, or NULL. That is so if the run has both faults as harmful
- * as the find's and milder ones, and the budget allows a run with only the milder ones.
+ * Returns a find with the symptom `group` that could hide a bug which milder faults trigger, or NULL. That is so if the
+ * run has both faults as severe as the find's and milder ones, and the budget allows a run with only the milder ones.
  */
 struct find *triage_hiding_find(const struct triage *tr, struct trial *t, size_t group);
 /*
- * Returns a find of the group that still has a long chain of faults, if the run fits it and had no more faults until it
- * failed. Otherwise returns NULL. Such a chain seldom shrinks further, but a hunt often reaches the same bug again with
- * fewer faults.
+ * Returns a find with the symptom `group` whose plan is still a long one that a generator chose, if this run can have
+ * its cause and had no more faults until it failed. Otherwise returns NULL. Such a plan seldom shrinks further, but a
+ * hunt often reaches the same bug again with fewer faults.
  */
 struct find *triage_find_with_longer_chain(const struct triage *tr, struct trial *t, size_t group);
 /*

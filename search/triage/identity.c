@@ -12,7 +12,10 @@
 
 /* ---- pins and tolerated finds ---- */
 
-/* Returns whether one pin file has accepted both. Only the hunt that found them could test that with runs. */
+/*
+ * Returns whether one pin file of -known has matched both failures. Only the hunt that found them could test that with
+ * runs.
+ */
 static bool have_same_pin(const struct identity *earlier, const struct identity *later)
 {
 	return earlier->find->pin && later->find->pin && !strcmp(earlier->find->pin, later->find->pin);
@@ -24,8 +27,8 @@ static bool either_has_pin(const struct identity *earlier, const struct identity
 }
 
 /*
- * Returns whether both are tolerated, and either neither needs a stall, or they have the same text and the later stall
- * is at least as long.
+ * Returns whether both failures are tolerated (they do not fail the command), and either neither needs a stall, or they
+ * have the same text and the later stall is at least as long.
  */
 static bool are_tolerated_alike(const struct identity *earlier, const struct identity *later)
 {
@@ -35,7 +38,10 @@ static bool are_tolerated_alike(const struct identity *earlier, const struct ide
 	       (!a->stall_ns || !strcmp(earlier->failure->text, later->failure->text));
 }
 
-/* Returns whether either is known, tolerated or a match of -until-output, and so does not fail the command. */
+/*
+ * Returns whether either failure is known from a pin, tolerated, or a match of -until-output, and so does not fail the
+ * command.
+ */
 static bool either_is_no_failure(const struct identity *earlier, const struct identity *later)
 {
 	return !find_fails_command(earlier->find) || !find_fails_command(later->find);
@@ -46,7 +52,7 @@ static bool only_earlier_is_tolerated(const struct identity *earlier, const stru
 	return earlier->find->tolerated && !later->find->tolerated;
 }
 
-/* Returns whether exactly one is tolerated because the driver ran out of retries. */
+/* Returns whether exactly one of the two failures is tolerated because the driver ran out of retries. */
 static bool only_one_gave_up(const struct identity *earlier, const struct identity *later)
 {
 	return earlier->find->gave_up != later->find->gave_up;
@@ -54,7 +60,7 @@ static bool only_one_gave_up(const struct identity *earlier, const struct identi
 
 /* ---- symptoms ---- */
 
-/* Returns whether both are undone reads. One option accepts all of those, so they form one find. */
+/* Returns whether both failures are undone reads. One option accepts all of those, so they form one find. */
 static bool both_are_undone_reads(const struct identity *earlier, const struct identity *later)
 {
 	return failure_is_undone_read(earlier->failure) && failure_is_undone_read(later->failure);
@@ -66,7 +72,7 @@ static bool earlier_is_undone_read(const struct identity *earlier, const struct 
 }
 
 /*
- * Returns whether the later one is an undone read. -known skips this rule, because the pins of releases up to 0.7.0
+ * Returns whether the later failure is an undone read. -known skips this rule, because the pins of releases up to 0.7.0
  * have another symptom for such a failure, and must still match it.
  */
 static bool later_is_undone_read(const struct identity *earlier, const struct identity *later)
@@ -94,13 +100,13 @@ static bool has_edited_symptom(const struct identity *earlier, const struct iden
 				  failure_is_regrouped(earlier->failure, later->failure));
 }
 
-/* Returns whether no symptom that the hunt has assigned to one of them belongs to the other too. */
+/* Returns whether no symptom that the hunt has assigned to one of the two finds belongs to the other too. */
 static bool share_no_symptom(const struct identity *earlier, const struct identity *later)
 {
 	return !find_shares_symptom(earlier->find, later->find);
 }
 
-/* Returns whether the symptoms that the two are reported with differ. Their further symptoms do not count. */
+/* Returns whether the symptoms that the two failures are reported with differ. Their further symptoms do not count. */
 static bool main_symptoms_differ(const struct identity *earlier, const struct identity *later)
 {
 	return !failure_same_symptom(earlier->failure, later->failure);
@@ -111,7 +117,10 @@ static bool assertions_differ(const struct identity *earlier, const struct ident
 	return !failure_same_assertion(earlier->failure, later->failure);
 }
 
-/* Returns whether the pin has only a verdict, because its release did not record symptoms yet. */
+/*
+ * Returns whether the earlier failure, a pin, has a verdict but no symptom, because the release that wrote it did not
+ * record symptoms yet.
+ */
 static bool pin_has_no_symptom(const struct identity *earlier, const struct identity *later)
 {
 	return !earlier->failure->symptom;
@@ -146,8 +155,8 @@ static bool share_proved_remedy(const struct identity *earlier, const struct ide
 }
 
 /*
- * Returns whether neither is accepted, and both need the same syscalls to fail. One mishandled error can show in many
- * ways. If the symptoms differ, the stacks of the syscalls must match too.
+ * Returns whether neither failure is known or tolerated, and both need the same syscalls to fail. One mishandled error
+ * can show in many ways. If the symptoms differ, the stacks of the syscalls must match too.
  */
 static bool share_failed_syscalls(const struct identity *earlier, const struct identity *later)
 {
@@ -155,7 +164,9 @@ static bool share_failed_syscalls(const struct identity *earlier, const struct i
 	       failed_calls_alike(earlier->causes, later->causes, share_no_symptom(earlier, later));
 }
 
-/* Returns whether their causes name a common source location of a race, or a common rule of -durable. */
+/*
+ * Returns whether the causes of the two failures name a common source location of a race, or a common rule of -durable.
+ */
 static bool causes_share_place(const struct identity *earlier, const struct identity *later)
 {
 	return any_pair(earlier, later, cause_shares_place);
@@ -169,16 +180,19 @@ static bool has_keyed_cause(const struct causes *causes)
 	return false;
 }
 
-/* Returns whether each has a cause that can be identified: a race with a known location, or a missing sync. */
+/*
+ * Returns whether each of the two failures has a cause that can be identified: a race with a known location, or a
+ * missing sync.
+ */
 static bool both_have_keyed_causes(const struct identity *earlier, const struct identity *later)
 {
 	return has_keyed_cause(earlier->causes) && has_keyed_cause(later->causes);
 }
 
 /*
- * Returns whether the earlier one has a proved remedy, other than for a race. Triage has already tried that remedy on
- * the later run without success, which rules out a missing sync. It does not rule out a race, which the scheduler can
- * also trigger without a forced switch.
+ * Returns whether the earlier failure has a remedy that made its run pass, and that is not for a race. Triage has
+ * already tried that remedy on the later run without success, which rules out a missing sync. It does not rule out a
+ * race, which the scheduler can also trigger without a forced switch.
  */
 static bool earlier_has_proved_sync(const struct identity *earlier, const struct identity *later)
 {
@@ -242,7 +256,10 @@ static bool is_edited_race(const struct cause *stored, const json_t *switches, c
 	return same && may_share_variable(stored, now);
 }
 
-/* Returns whether the later one has the stored missing sync, or the stored race, which an edit may have moved. */
+/*
+ * Returns whether the later failure has the same missing sync as the earlier, stored one, or the same race, which an
+ * edit may have moved.
+ */
 static bool has_stored_cause(const struct identity *earlier, const struct identity *later)
 {
 	for (size_t i = 0; i < earlier->causes->n; i++)
@@ -270,7 +287,7 @@ static bool earlier_needs_more_values(const struct identity *earlier, const stru
 	return find_needs_more_values(earlier->find, later->find);
 }
 
-/* Returns whether exactly one needs a certain date, and the other needs a fault. */
+/* Returns whether exactly one of the two failures needs a certain date, and the other needs a fault. */
 static bool need_date_and_fault(const struct identity *earlier, const struct identity *later)
 {
 	const bool earlier_needs_date = clock_blames_date(earlier->causes);
@@ -284,14 +301,16 @@ static bool both_need_stall(const struct identity *earlier, const struct identit
 	return earlier->find->stall_ns && later->find->stall_ns;
 }
 
-/* Returns whether the earlier one needs a stall. A failure without a stall must not be hidden behind such a find. */
+/*
+ * Returns whether the earlier failure needs a stall. A failure without a stall must not be hidden behind such a find.
+ */
 static bool earlier_needs_stall(const struct identity *earlier, const struct identity *later)
 {
 	return earlier->find->stall_ns;
 }
 
 /*
- * Returns whether the later one needs a stall, and the earlier one needs at most context switches. A stall also
+ * Returns whether the later failure needs a stall, and the earlier one needs at most context switches. A stall also
  * triggers the bugs that a shorter preemption triggers.
  */
 static bool stall_follows_switches(const struct identity *earlier, const struct identity *later)
@@ -307,8 +326,8 @@ static bool pin_needs_fault(const struct identity *earlier, const struct identit
 }
 
 /*
- * Returns whether the pin has no remedy, and the later one needs a fault at another message or file. Either the plans
- * show that, or the runs of triage_accepts() have shown it.
+ * Returns whether the earlier failure, a pin, has no remedy, and the later failure needs a fault at another message or
+ * file. Either the plans show that, or the runs of triage_accepts() have shown it.
  */
 static bool needs_other_site(const struct identity *earlier, const struct identity *later)
 {
@@ -319,15 +338,15 @@ static bool needs_other_site(const struct identity *earlier, const struct identi
 }
 
 /*
- * Returns whether the earlier one is only a missing retry in the driver, and shrinking has shown that the later one is
- * not.
+ * Returns whether the earlier failure is only due to a driver that does not retry, and shrinking has shown that the
+ * later one is not.
  */
 static bool only_earlier_lacks_retry(const struct identity *earlier, const struct identity *later)
 {
 	return earlier->find->record.lacks_retry && !later->find->record.lacks_retry && later->find->record.shrunk;
 }
 
-/* Returns whether exactly one has a fault with lasts=beyond-quiet. */
+/* Returns whether exactly one of the two failures has a fault with lasts=beyond-quiet. */
 static bool only_one_is_beyond_quiet(const struct identity *earlier, const struct identity *later)
 {
 	return find_is_beyond_quiet(earlier->find) != find_is_beyond_quiet(later->find);
@@ -344,8 +363,9 @@ static bool later_is_milder(const struct identity *earlier, const struct identit
 }
 
 /*
- * Returns whether the later one has a family of faults that is foreign to the pin, or is not known to need one of the
- * pin's families. An unshrunk find lists all families that its run had, so it cannot show that it needs any.
+ * Returns whether the later failure has a sort of fault that the earlier one, a pin, does not need, or is not known to
+ * need any sort that the pin needs. An unshrunk find lists all sorts of fault that its run had, so it cannot show that
+ * it needs any.
  */
 static bool needs_other_faults(const struct identity *earlier, const struct identity *later)
 {
@@ -355,7 +375,10 @@ static bool needs_other_faults(const struct identity *earlier, const struct iden
 	       (needed && !(later->find->record.shrunk && (later->find->ingredients & needed)));
 }
 
-/* Returns whether both need faults or switches, and none of the same family. */
+/*
+ * Returns whether both failures need faults or switches, but have no sort of them (enum ingredient) in common, as when
+ * one needs a restart and the other a delay.
+ */
 static bool share_no_family(const struct identity *earlier, const struct identity *later)
 {
 	const unsigned a = earlier->find->ingredients, b = later->find->ingredients;
@@ -376,8 +399,8 @@ static bool only_one_is_reported(const struct identity *earlier, const struct id
 }
 
 /*
- * Returns whether both are likely and have one symptom, and shrinking the earlier one found no cause. The later one is
- * another chance to find it.
+ * Returns whether both failures have the same symptom and are rated as likely to occur in native test runs, and
+ * shrinking the earlier one found no cause. The later one is another chance to find it.
  */
 static bool retries_missing_cause(const struct identity *earlier, const struct identity *later)
 {
@@ -391,15 +414,19 @@ static bool earlier_is_unisolated(const struct identity *earlier, const struct i
 }
 
 /*
- * Returns whether the search for the failure of -failed has only met another failure again, in a run that does not make
- * that failure likely for the first time.
+ * Returns whether the later failure is not the one that `simrun flaky -failed` looks for, and only repeats the
+ * assertion of an earlier find. It returns false if the later failure is rated as likely to occur in native test runs,
+ * and the earlier one is not.
  */
 static bool repeats_unreported(const struct identity *earlier, const struct identity *later)
 {
 	return later->flaky.repeats_unreported && (!is_likely(later) || is_likely(earlier));
 }
 
-/* Returns whether neither is likely, and both have the same rating for the same reason. */
+/*
+ * Returns whether neither failure is rated as likely to occur in native test runs, and both have the same rating for
+ * the same reason.
+ */
 static bool are_unlikely_alike(const struct identity *earlier, const struct identity *later)
 {
 	const struct rating a = earlier->flaky.rating, b = later->flaky.rating;

@@ -59,11 +59,17 @@ struct identity_rule {
 extern const struct identity_rule identity_rules[];
 extern const size_t identity_rule_count;
 
-/* Returns the identity of a find, or of a pin that -known has read as a find. */
+/*
+ * Returns the facts about a find, or about a pin that -known has read as a find, that identity_compare() needs to tell
+ * whether two failures are the same.
+ */
 struct identity identity_of(const struct find *find);
 /* Returns whether `failure` has the pin's symptom, or is the failure of another test that the pin lists. */
 bool identity_has_symptom(const struct identity *pin, const struct failure *failure);
-/* Returns the answer of the first rule that the column uses and that holds. It never returns SAMENESS_SKIP. */
+/*
+ * Returns whether the two failures are the same, by the rules of the command that `column` stands for. The first of its
+ * rules in identity_rules[] that holds decides. It never returns SAMENESS_SKIP.
+ */
 enum sameness identity_compare(enum identity_column column, struct identity earlier, struct identity later);
 
 #endif

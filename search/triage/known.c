@@ -108,7 +108,7 @@ static bool site_occurs(const struct suspect *s, struct find *known, const struc
 
 /*
  * Returns whether the symptom disappears if the crash moves from before its syscall to after it, or the reverse. The
- * crash is then at an edge of the bug's window.
+ * crash is then at the start or the end of the period in which a crash shows the bug.
  */
 static bool is_at_edge(const struct suspect *s, const struct plan *of, const struct plan_entry *crash)
 {
@@ -126,9 +126,9 @@ static bool is_at_edge(const struct suspect *s, const struct plan *of, const str
 }
 
 /*
- * Returns whether the failure is another bug than the pinned one, because the pin's message or file no longer occurs,
- * or because both crashes are at the same edge of their windows but on different files. A crash shows a bug anywhere
- * within a window, which may span several files. But only one syscall opens that window, and only one closes it.
+ * Returns whether the failure is another bug than the pinned one. That is so if the pin's message or file no longer
+ * occurs, or if both crashes are at the start, or both at the end, of the period in which a crash shows their bug, but
+ * on different files. Such a period may span several files, but only one syscall begins it, and only one ends it.
  */
 static bool is_other_bug(const struct suspect *s, struct find *known)
 {

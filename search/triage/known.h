@@ -14,14 +14,14 @@ struct suspect {
 enum recurrence { SYMPTOM_STAYS, SYMPTOM_GOES, SYMPTOM_UNCLEAR };
 
 /*
- * Repeats the run without the faults of these families, and returns whether the symptom stays. Unless `from` is
- * HARM_NONE, it also removes the faults that do that much harm or more.
+ * Repeats the run without the sorts of fault in the set `ingredients`, and returns whether the symptom stays. Unless
+ * `from` is HARM_NONE, it also removes the faults that are at least as severe as that level.
  */
 enum recurrence triage_repeat_without(const struct suspect *s, unsigned ingredients, enum harm from);
 /*
- * Makes runs to decide whether the pin accepts the failure. It does if the run needs a fault of the pin's families, no
- * foreign fault, and none at another message or file. If it returns false, shrinking may still show the same cause,
- * unless it has set known->refused.
+ * Makes runs to decide whether the failure is the known one of the pin `known`. It is if the run needs a sort of fault
+ * that the pin needs, no other sort apart from delays, and no fault at another message or file. If the function returns
+ * false, shrinking may still show the same cause, unless it has set known->refused.
  */
 bool triage_accepts(const struct suspect *s, struct find *known);
 

@@ -30,7 +30,7 @@ enum client_end { END_NOT_BY_CLIENT, END_AT_CHECK, END_AT_OUTAGE_ERROR };
 
 /*
  * Returns how the driver or a workload has failed, if that is the run's only failure. A violation in the history or the
- * failure of an earlier test gives END_IS_NO_CLIENTS, because the supervisor's evidence covers only the end of the run.
+ * failure of an earlier test gives END_NOT_BY_CLIENT, because the supervisor's evidence covers only the end of the run.
  */
 static enum client_end client_end_of(const struct trial *t, const struct run_result *res)
 {
@@ -71,7 +71,10 @@ static int64_t last_effect_ns(const struct plan_entry *entry)
 	return plan_fired_at(entry) + 2 * MIN(fault_spec_duration(&entry->spec), LONGEST_OUTAGE_NS) + reaction_ns;
 }
 
-/* Returns whether a client failed with an outage error that a dense run or a fault of its own link explains. */
+/*
+ * Returns whether a client failed with an error that is typical of an outage, and that a dense run or a fault of its
+ * own link explains.
+ */
 static bool ends_with_injected_error(const struct trial *t, const struct plan *applied)
 {
 	const bool met_fault = t->res.gave_up == GAVE_UP_UNANSWERED || t->res.gave_up == GAVE_UP_AT_ERROR;

@@ -8,8 +8,8 @@
 #include "search/triage/triage.h"
 
 /*
- * Returns whether the failure might only mean that the driver or a workload gave up under such a fault. It makes no
- * run.
+ * Returns whether the failure might only mean that the driver or a workload gave up under a fault that outlasts a
+ * correct client's retries. It makes no run.
  */
 bool triage_may_have_given_up(const struct triage *tr, const struct trial *t);
 /* Returns whether the failure only means that the driver or a workload gave up. It may make further runs. */

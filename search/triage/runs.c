@@ -32,7 +32,7 @@ bool triage_search_goes_on(const struct triage *tr)
 
 /*
  * Returns whether the search continues while triage shrinks. It does not under -runs or -max-failures, because those
- * would be spent on a cause that is about to be avoided.
+ * would be spent on a failure that later runs will avoid once its cause is known.
  */
 bool triage_is_beside_search(const struct triage *tr)
 {

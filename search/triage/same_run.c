@@ -11,8 +11,8 @@ static bool is_of_test(const struct failure *f)
 }
 
 /*
- * Returns whether the find's stored run will stay. A run that was cut short or has a chain may still be replaced by one
- * that does not fail the other tests.
+ * Returns whether the find's stored run will stay. A run whose shrinking was cut short, or that still has a long plan
+ * that a generator chose, may still be replaced by one that does not fail the other tests.
  */
 static bool has_final_run(const struct find *find)
 {

@@ -123,8 +123,9 @@ static json_t *acceptance_json(const struct find *find)
 }
 
 /*
- * Counts the run for the find, and updates the avoidance and the trial's verdict. A trial is known only if all its
- * symptoms are accepted. Its reproduce command is that of a find that fails the hunt, if it has one.
+ * Assigns the run's symptom `group` to the find: it counts the run, updates what later runs do to avoid the find, and
+ * marks whether the trial is known. A trial is known only if all its symptoms belong to known or tolerated finds. Its
+ * reproduce command is that of a find that fails the hunt, if it has one.
  */
 static void attribute(struct triage *tr, struct trial *t, struct find *find, size_t group)
 {
@@ -329,7 +330,10 @@ static struct find *find_by_restart(const struct exam *x, size_t group)
 	return NULL;
 }
 
-/* Returns the first pin without a remedy that triage_accepts() confirms for this failure, or NULL. */
+/*
+ * Returns the first pin of -known that has no remedy, and that further runs show to be this failure (triage_accepts()),
+ * or NULL.
+ */
 static struct find *find_accepting_pin(const struct exam *x, size_t group)
 {
 	const struct failure failure = *failure_of_group(x->tr, group);
@@ -347,9 +351,9 @@ static struct find *find_accepting_pin(const struct exam *x, size_t group)
 }
 
 /*
- * Returns whether the find is to be tolerated, because it needs an expiry or a stall beyond -max-stall. Shrinking may
- * have ended before it tried a stall as short as -max-stall, so one more run tries that, and lowers the find's stall if
- * it fails.
+ * Returns whether the find should not fail the command, because it needs a date at which something has expired, or a
+ * stall beyond -max-stall. Shrinking may have ended before it tried a stall as short as -max-stall, so one more run
+ * tries that, and lowers the find's stall if it fails.
  */
 static bool tolerate(const struct exam *x, struct find *find)
 {
@@ -466,8 +470,9 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 }
 
 /*
- * Returns an unaccepted find with the run's symptom, preferably one that the run fits. This is the fallback when no
- * remedy helps. Returns NULL if there is none, or if the run should be shrunk instead.
+ * Returns a find with the run's symptom that is neither known nor tolerated, preferably one whose cause the run can
+ * have. This is the fallback when no remedy helps. Returns NULL if there is none, or if the run should be shrunk
+ * instead.
  */
 static struct find *find_by_default(const struct exam *x, size_t group)
 {
@@ -488,7 +493,7 @@ static struct find *find_by_default(const struct exam *x, size_t group)
 
 /*
  * Returns whether the symptom occurs with milder faults than any of its finds needs. It may repeat the run without its
- * harmful faults.
+ * most severe faults.
  */
 static bool has_milder_cause(const struct exam *x, size_t group)
 {
@@ -502,7 +507,10 @@ static bool has_milder_cause(const struct exam *x, size_t group)
 	return triage_repeat_without(&suspect, 0, find->harm) == SYMPTOM_STAYS;
 }
 
-/* Assigns one symptom of the run to a find, by the steps that the top of this file lists. */
+/*
+ * Assigns the run's symptom `group` to an existing or a new find. To decide which, it may repeat the run with the
+ * remedies of earlier finds, or shrink it; the top of this file lists the steps.
+ */
 static void examine_symptom(struct exam *x, size_t group, size_t position)
 {
 	const struct failure failure = *failure_of_group(x->tr, group);

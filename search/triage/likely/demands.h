@@ -19,13 +19,22 @@ struct demands {
 };
 
 struct demands demands_of_run(struct trial *t);
-/* Updates the demands after their run has been shrunk to this plan and these causes. */
+/*
+ * Recomputes *d, the delays and outages that a failure needs, after its run has been shrunk to this plan and these
+ * causes.
+ */
 void demands_shrink(struct demands *d, const struct plan *plan, const struct causes *causes);
-/* Removes the plan's outages, and shortens its delays to the limits. */
+/*
+ * Removes the plan's faults that do more than delay. It shortens delays of messages to `message_ns`, and other delays
+ * to `delay_ns`.
+ */
 void demands_limit_plan(struct plan *plan, int64_t delay_ns, int64_t message_ns);
 
 json_t *demands_json(const struct demands *d);
-/* Returns the demands that demands_json() has written. All are zero if `j` is NULL. */
+/*
+ * Parses the record of the delays and outages that a failure needs, as demands_json() has written it. All members are
+ * zero if `j` is NULL.
+ */
 struct demands demands_from_json(const json_t *j);
 
 #endif

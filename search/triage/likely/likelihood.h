@@ -53,11 +53,14 @@ struct rating {
 
 struct likely_delays likely_delays(const struct find *find, struct likely_limits limits);
 /*
- * Returns how likely the find is, and what keeps it from being likely. The rating is meaningful only for a find that
- * fails the command.
+ * Rates how likely the find is to occur in the test's native runs, and returns that with what speaks against it, such
+ * as a long delay or an outage. The rating is meaningful only for a find that fails the command.
  */
 struct rating rate_find(const struct find *find, struct likely_limits limits);
-/* Appends an indented line that says why the find is not likely. */
+/*
+ * Appends an indented line that says why the find is not rated as likely to occur in the test's native runs, if there
+ * is such a reason.
+ */
 void rating_describe(struct rating rating, struct find_lines *out);
 /* Returns the name of the likelihood in -json. */
 const char *likelihood_key(enum likelihood likelihood);

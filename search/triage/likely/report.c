@@ -167,8 +167,9 @@ static bool has_message(const struct failure_report *r, const struct failure *f)
 }
 
 /*
- * Returns whether the failure has no parsed location, but its text names one of the report's. simrun cannot parse a
- * project's own macro for checks, but such a macro may print its line as the test's last output.
+ * Returns whether the failure has no parsed location, but its text names a source location of `r`, the report of a
+ * failed CI job. simrun cannot parse a project's own macro for checks, but such a macro may print its line as the
+ * test's last output.
  */
 static bool ends_with_location(const struct failure_report *r, const struct failure *f)
 {
@@ -183,8 +184,8 @@ static bool ends_with_location(const struct failure_report *r, const struct fail
 }
 
 /*
- * Returns how well the failure matches the report. Many assertions of a test have the same message, so if both have a
- * line, only an equal line gives REPORT_SAME.
+ * Returns how well the failure matches what a failed CI job has reported. Many assertions of a test have the same
+ * message, so if both have a line, only an equal line gives REPORT_SAME.
  */
 enum report_match failure_report_match(const struct failure_report *r, const struct failure *f)
 {

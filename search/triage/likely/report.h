@@ -29,14 +29,17 @@ enum report_match {
 };
 
 /*
- * Adds one reported failure to the report. `details` is what the runner has printed about it, such as a stack trace.
- * Both texts may be empty.
+ * Adds one failure to *r, the record of what a failed CI job has reported about a test. `details` is what the runner
+ * has printed about it, such as a stack trace. Both texts may be empty.
  */
 void failure_report_add(struct failure_report *r, const char *message, const char *details);
 bool failure_report_is_empty(const struct failure_report *r);
-/* Returns how well the failure matches the report, or REPORT_ABSENT if `r` is NULL. */
+/* Returns how well the failure matches what a failed CI job has reported, or REPORT_ABSENT if `r` is NULL. */
 enum report_match failure_report_match(const struct failure_report *r, const struct failure *f);
-/* Returns whether the run has the reported failure, and then assigns that to *out. `r` and `out` may be NULL. */
+/*
+ * Returns whether the run has the failure that a CI job has reported in `r`, and then assigns that to *out. `r` and
+ * `out` may be NULL.
+ */
 bool failure_report_find(const struct failure_report *r, const struct run_result *res, struct failure *out);
 /* Appends "MESSAGE (FILE:LINE)" as printable text, or as much of it as is known. */
 void failure_report_describe(const struct failure_report *r, struct buf *out);

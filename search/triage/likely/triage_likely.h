@@ -5,8 +5,8 @@
 #include "search/triage/triage.h"
 
 /*
- * If the find's likelihood is undecided, decides it in one run, which has no outage and only the delays of a likely
- * find.
+ * If it is undecided whether the find is likely to occur in the test's native runs, decides that with one more run.
+ * That run has no outage, and only delays as short as native runs have.
  */
 void triage_rate(struct triage *tr, struct find *find);
 /*
@@ -15,21 +15,22 @@ void triage_rate(struct triage *tr, struct find *find);
  * tests. It may make a run.
  */
 bool triage_leaves_unshrunk(struct triage *tr, struct find *find);
-/* Returns whether the find is the failure that likely_search.report describes. */
+/* Returns whether the find is the failure that a CI job has reported, which `simrun flaky -failed` looks for. */
 bool triage_is_reported(const struct triage *tr, const struct find *find);
 /*
- * Returns whether the run is the first with the reported failure, or the first that has it within -max-stall. The
- * command that reproduces such a run is printed at once.
+ * Returns whether the run is the first with the failure that `simrun flaky -failed` looks for, or the first that has it
+ * within -max-stall. The command that reproduces such a run is printed at once.
  */
 bool triage_first_shows_reported(const struct triage *tr, const struct trial *t);
 /*
- * Returns whether the run must not join the existing finds of its symptom. That is so if the run is likely as it is and
- * none of them is likely or known, or if only the run has the reported failure.
+ * Returns whether the run must not join the existing finds of its symptom. That is so if the run, even unshrunk, is
+ * rated as likely to occur natively, and none of them is likely or known. It is also so if only the run has the failure
+ * that `simrun flaky -failed` looks for.
  */
 bool triage_run_is_likelier(const struct triage *tr, struct trial *t, size_t group);
 /*
- * Returns whether `find` must stay apart from `earlier`, because only `find` is likely, or only `find` is the reported
- * failure.
+ * Returns whether `find` must stay apart from `earlier`, because only `find` is rated as likely to occur in native test
+ * runs, or only `find` is the failure that `simrun flaky -failed` looks for.
  */
 bool triage_find_is_likelier(const struct triage *tr, const struct find *find, const struct find *earlier);
 
