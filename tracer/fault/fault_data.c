@@ -100,9 +100,9 @@ bool fault_spares_call(const struct fault *f, struct call *c)
 }
 
 /*
- * Tells the fail-stop rule that the syscall's node got an injected disk error, and until when the fault lasts. A fault
- * that is limited to a number of syscalls has no end time, so it counts as ending now. If it hits the node's next
- * incarnation, that one may stop too.
+ * Records that the syscall's node got an injected disk error, and until when the fault lasts, so that the node may stop
+ * without failing the run (the fail-stop rule). A fault that is limited to a number of syscalls has no end time, so it
+ * counts as ending now. If it hits the node's next incarnation, that one may stop too.
  */
 void fault_note_disk_error(struct call *c)
 {

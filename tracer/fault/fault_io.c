@@ -184,8 +184,8 @@ static bool is_never_restarted(const struct call *c)
 }
 
 /*
- * Returns whether SA_RESTART restarts the syscall, by the list of runs without strict_io_faults. That list differs from
- * is_never_restarted() only for syscalls outside the set %wait.
+ * Returns whether SA_RESTART restarts the syscall, according to the fixed list that older stored runs use (those
+ * without strict_io_faults). That list differs from is_never_restarted() only for syscalls outside the set %wait.
  */
 static bool is_restarted_by_old_rule(const struct call *c)
 {

@@ -58,7 +58,10 @@ void fault_journal_begin(struct sim *s)
 	s->wants_log_lines = true;
 }
 
-/* Stops the journal without freeing it: its memory is shared with the snapshots, and freeing would copy the pages. */
+/*
+ * Stops recording syscalls, lines and events for later changes of the plan. It does not free the record, because its
+ * memory is shared with the snapshots, and freeing would copy the pages.
+ */
 void fault_journal_end(struct sim *s)
 {
 	struct faults *fs = s->faults;

@@ -16,17 +16,23 @@ struct sim;
 
 /* ---- fault_journal.c ---- */
 
-/* Starts the journal, before the first step. Does nothing in a run without faults. */
+/*
+ * Starts recording the run's syscalls, lines and events, so that a branch of a snapshot can add faults to the plan
+ * later. Call it before the first step. It does nothing in a run without faults.
+ */
 void fault_journal_begin(struct sim *s);
-/* Stops the journal. After that, the plan can no longer change. */
+/* Stops recording syscalls, lines and events. After that, no branch of a snapshot can change the plan. */
 void fault_journal_end(struct sim *s);
-/* Records a syscall in the journal. */
+/* Records a syscall, so that the trigger of a fault that is added to the plan later can still count it. */
 void fault_journal_call(struct faults *fs, struct call *c);
-/* Records a line of output, or with `is_event` an event's name. `path` is the line's log file, or NULL. */
+/*
+ * Records a line of output, or with `is_event` an event's name, so that the trigger of a fault that is added to the
+ * plan later can still count it. `path` is the line's log file, or NULL.
+ */
 void fault_journal_text(struct faults *fs, const struct node *n, const char *path, const char *text, bool is_event);
 /*
  * Sets f->seen or f->cues of a new fault to the count that it would have if it had been in the plan from the start.
- * Returns false if the journal lacks the information.
+ * Returns false if the record of earlier syscalls, lines and events lacks the information.
  */
 bool fault_journal_count(const struct faults *fs, struct fault *f);
 /* Passes all lines recorded so far to the last() selectors, so that newly added selectors know their node. */

@@ -76,7 +76,10 @@ static bool is_withheld(const struct faults *fs, const struct fault *f, const st
 	return false;
 }
 
-/* Updates the fault's record of the driver's latest request and news with one message. */
+/*
+ * Updates what a lasts=retries fault knows about the driver with one message: when the driver sent its latest request,
+ * whether that was answered, and whether the driver received content that it had not seen before.
+ */
 static void follow_driver(const struct faults *fs, const struct fault *f, const struct sent_message *m)
 {
 	const struct message_reading *reading = m->size ? message_reader_latest(fs->s, false) : NULL;
@@ -107,7 +110,10 @@ void lasting_note_exhaustion(struct faults *fs)
 			f->retries->lacked_descriptors = true;
 }
 
-/* Returns whether the driver has failed while the retries still went on, and without recent news. */
+/*
+ * Returns whether the driver has failed while a fault was still hitting the retries of a message, and without having
+ * just received new content that could have shown it a wrong state.
+ */
 static bool has_outlasted_driver(const struct faults *fs, const struct retries *r)
 {
 	if (r->count < 2 || r->has_ended || r->lacked_descriptors)

@@ -180,7 +180,10 @@ bool fault_has_message(const struct fault *f)
 	return f->state == FAULT_ACTIVE || (f->spec.trigger.type == TRIGGER_DATA && !wants_reply(f));
 }
 
-/* Arms the fault if it has no message to hit yet, and returns whether it is armed. Otherwise records the hit. */
+/*
+ * If the fault has no message to hit yet, makes it wait for the next suitable one, and returns true. Otherwise records
+ * the hit, and returns false.
+ */
 static bool arm_unless_has_message(struct faults *fs, struct fault *f)
 {
 	f->awaits_message = f->armed = !fault_has_message(f);

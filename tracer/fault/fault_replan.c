@@ -43,8 +43,9 @@ static bool same_except_entries(const struct fault_config *a, const struct fault
 }
 
 /*
- * Returns whether the run's facility, such as an intercepted syscall or the disk model, suits a plan. The run may have
- * one that the plan does not need if its stops are silent (fault_silent.c), because it then changes nothing.
+ * Returns whether a run that `has` or lacks some mechanism, such as an intercepted syscall or the disk model, can
+ * continue with a plan for which it is `needed` or not. A needless mechanism is allowed only if its interceptions leave
+ * the run unchanged (fault_silent.c).
  */
 static bool suffices(const struct faults *fs, bool has, bool needed)
 {
@@ -145,7 +146,10 @@ static bool named_fault_fired(const struct faults *fs, const char *id)
 	return false;
 }
 
-/* Returns whether the entry's window is still open, and no quiet period or recovery has occurred. */
+/*
+ * Returns whether the period of the fault's for=, counted from the start of the run, has not yet ended, and no quiet
+ * period or final recovery has ended the faults so far.
+ */
 static bool window_is_untouched(const struct faults *fs, const struct fault_spec *spec)
 {
 	/* Quiet periods and recovery end such a window, or mention it in the trace. */

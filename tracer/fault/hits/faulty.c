@@ -35,7 +35,10 @@ static uint64_t common_ends(uint64_t a, uint64_t b, uint64_t clients)
 	return (a | b) & clients ? 0 : if_at_most(1, a) | if_at_most(1, b);
 }
 
-/* Returns each node that, if it alone were faulty, would account for the fault. */
+/*
+ * Returns, as a bit set, each node that would account for the fault if it alone were faulty, such as either end of a
+ * cut link. The nodes in `clients` are never included.
+ */
 static uint64_t suspects_of(const struct fault *f, uint64_t clients)
 {
 	const char *groups = setting(f, "groups"), *second = groups ? strchr(groups, '|') : NULL;
@@ -72,7 +75,10 @@ static void add_suspects(struct faulty *all, uint64_t nodes, bool is_active)
 	all->is_active |= is_active;
 }
 
-/* Adds the fault to *all, unless it had no effect or its effect ended before recovered_ns. */
+/*
+ * Adds the fault to *all, the record of which nodes are faulty, unless it had no effect or its effect ended before
+ * recovered_ns.
+ */
 static void add_fault(struct faulty *all, const struct fault *f, uint64_t clients, int64_t recovered_ns)
 {
 	const int64_t began_ns = MAX(f->started_ns, f->first_ns), end_ns = end_of(f, began_ns);
@@ -91,8 +97,8 @@ static void add_fault(struct faulty *all, const struct fault *f, uint64_t client
 }
 
 /*
- * Adds a server to *all if it is down, stopped, under the fail-stop rule, or has restarted since recovered_ns. The
- * reason does not matter: it may be an exit or a script's signal.
+ * Adds a server to *all, the record of faulty nodes, if it is down, is stopped, may stop because of a disk error, or
+ * has restarted since recovered_ns. The reason does not matter: it may be an exit or a script's signal.
  */
 static void add_node(struct faulty *all, const struct node *n, int64_t recovered_ns)
 {

@@ -37,7 +37,10 @@ static enum role role_of(const struct faults *fs, const struct thread *th)
 	return (enum role)(uintptr_t)map_get(&fs->go_roles, (uint64_t)th->tid);
 }
 
-/* Returns whether the thread may be keeping one of the runtime's processors from other goroutines. */
+/*
+ * Returns whether the thread of a Go program may be holding one of the Go scheduler's processors (a P), so that other
+ * goroutines cannot run on it.
+ */
 static bool keeps_processor(const struct thread *th)
 {
 	const struct task *t = thread_task(th);

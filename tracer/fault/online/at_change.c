@@ -41,7 +41,10 @@ struct classes {
 	uint64_t total;
 };
 
-/* Counts a syscall, and returns whether it gets a fault. One in `mean` does, and each class gets the same share. */
+/*
+ * Counts a syscall of the class `cls`, a hash that similar syscalls share, and returns at random whether it gets a
+ * fault. On average one syscall in `mean` does, and a rare class gets as many faults as a frequent one.
+ */
 static bool choose_by_class(struct classes *all, uint64_t cls, int64_t mean, struct rng *r)
 {
 	const uint64_t count = map_increment(&all->counts, cls);
@@ -79,7 +82,10 @@ static void on_line(struct online *o, const struct node *n, const char *line)
 	a->node[n->index].line_ns = fault_now(o->entry->fs);
 }
 
-/* Returns whether this change gets a restart. Its class is its syscall, its file, and any line just printed. */
+/*
+ * Decides at random whether the node is restarted at this change of a file. Changes count as alike if they have the
+ * same syscall, file and line just printed, and each such class gets equally many restarts.
+ */
 static bool is_chosen(struct at_change *a, const struct restarted *node, struct call *c, const char *pattern)
 {
 	struct fault *entry = a->online.entry;
@@ -155,7 +161,9 @@ struct at_sync {
 	} node[ONLINE_NODES_MAX];
 };
 
-/* Begins a sequence: crashes the node just before the present sync. */
+/*
+ * Crashes the node just before the present sync, and remembers that, so that a power loss can follow after the restart.
+ */
 static void crash(struct at_sync *a, const struct node *n, struct call *c, const struct call_place *place)
 {
 	struct sequence *seq = &a->node[n->index];
@@ -170,7 +178,10 @@ static void crash(struct at_sync *a, const struct node *n, struct call *c, const
 		memcpy(seq->file, place->pattern, sizeof seq->file);
 }
 
-/* Cuts the power before the present sync or after the present send, and moves the isolation of a handover. */
+/*
+ * Adds a power loss of the node before the present sync or after the present send. In a cluster, it then lets
+ * handover_move() isolate the members that still have the lost writes.
+ */
 static void cut_power(struct at_sync *a, const struct node *n, struct call *c, const struct call_place *place)
 {
 	struct online *o = &a->online;
@@ -193,8 +204,9 @@ static void cut_power(struct at_sync *a, const struct node *n, struct call *c, c
 }
 
 /*
- * Decides whether a sync gets a fault. The class of a sync includes the sorts of operation that are unsynced. A sync of
- * the log is then rare, and so more likely to be chosen, while the rename of another file is unsynced too.
+ * Decides at random whether a sync gets a fault. Each class of syncs gets equally many, and the class includes the
+ * sorts of operation that are unsynced. A sync of the log is then rare, and so more likely to be chosen, while the
+ * rename of another file is unsynced too.
  */
 static void on_sync(struct at_sync *a, const struct node *n, struct call *c, const struct call_place *place)
 {

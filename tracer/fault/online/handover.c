@@ -21,7 +21,10 @@ static uint64_t bit_of(unsigned index)
 	return index && index < ONLINE_NODES_MAX ? UINT64_C(1) << index : 0;
 }
 
-/* Computes the members again if the run has new nodes. They are the targets that the setting `members` names. */
+/*
+ * Recomputes which nodes are members of the cluster, if the run has new nodes. They are the targets that the setting
+ * `members` names, or all targets without it; dependencies never count.
+ */
 static void update_members(struct handover *h, const struct online *o)
 {
 	struct faults *fs = o->entry->fs;
@@ -39,7 +42,10 @@ static void update_members(struct handover *h, const struct online *o)
 			h->members |= bit_of(nodes[i]->index);
 }
 
-/* Returns how many members are isolated at a time. It is 0 if the settings or max_down rule a handover out. */
+/*
+ * Returns how many members of the cluster a handover's partition isolates, which is the largest minority. It is 0 if
+ * the settings or max_down rule a handover out.
+ */
 static unsigned minority_size(const struct handover *h, const struct online *o)
 {
 	const unsigned members = (unsigned)__builtin_popcountll(h->members);
@@ -64,7 +70,10 @@ static void add_names(struct buf *out, const struct sim *s, uint64_t nodes)
 		buf_addf(out, "%s%s", left == nodes ? "" : "+", s->nodes[__builtin_ctzll(left)]->name);
 }
 
-/* Isolates a minority of the `candidates`, which includes `first` if that is one of them. */
+/*
+ * Adds a partition that cuts off the largest minority of the cluster, `lag_ns` after this syscall. The minority is
+ * chosen at random from the bit set `candidates`, and includes `first` if that is one of them.
+ */
 static void isolate(struct handover *h, struct online *o, uint64_t candidates, uint64_t first, int64_t lag_ns,
 		    struct call *c, const struct call_place *place)
 {

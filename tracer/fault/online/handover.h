@@ -28,9 +28,15 @@ bool handover_see_send(struct handover *h, struct online *o, const struct node *
 		       const struct call_place *place);
 /* Returns whether the node should get no fault now, because it is isolated or a handover is under way. */
 bool handover_skips_node(const struct handover *h, const struct online *o, const struct node *n);
-/* Counts a sync, and returns whether it should get no fault, because the new majority has only begun its work. */
+/*
+ * Counts a sync, and returns whether it should get no fault, because a partition has just formed a new majority of the
+ * cluster, which has only begun its work.
+ */
 bool handover_skips_sync(struct handover *h);
-/* Moves the isolation, after the generator has added a power loss of the calling node at this syscall. */
+/*
+ * Replaces the present partition by one that isolates the members which still have the calling node's lost writes. Call
+ * it after the generator has added a power loss of that node at this syscall.
+ */
 void handover_move(struct handover *h, struct online *o, struct call *c, const struct call_place *place);
 
 #endif
