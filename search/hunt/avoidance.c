@@ -23,8 +23,9 @@ static bool covers_text(const char *known, const char *other)
 }
 
 /*
- * Returns whether a crash point that is known for one kind is avoided for the other too. A graceful stop at the point
- * of a harsher fault is not, because it may show a milder cause.
+ * Returns whether a hunt that avoids faults of the kind `known` at some crash point also avoids the kind `other` there.
+ * It does, unless `other` is mild, like a graceful stop, and `known` is harsher: the mild fault may show that the
+ * failure has a milder cause.
  */
 static bool covers_kind(const struct fault_kind *known, const struct fault_kind *other)
 {
@@ -32,8 +33,9 @@ static bool covers_kind(const struct fault_kind *known, const struct fault_kind 
 }
 
 /*
- * Returns whether the fault restarts a node at an avoided crash point. The node and the occurrence do not count,
- * because replicas and later occurrences run the same code.
+ * Returns whether the fault restarts a node at one of the crash points that later runs avoid because they are known to
+ * fail. It does not matter on which node or at which occurrence of the syscall, because replicas and later occurrences
+ * run the same code.
  */
 static bool has_crash_point(const struct avoidance *a, const struct fault_spec *f)
 {

@@ -12,19 +12,38 @@ struct avoidance {
 	struct plan outages;      /* outages that a script without retries did not survive; longer ones count too */
 };
 
-/* Adds a remedy of the causes. If they have none, it adds the last crash point of the plan, if there is one. */
+/*
+ * Records in *a how later runs can avoid a failure with these causes and this plan: by a remedy of the causes or, if
+ * they have none, by leaving out the last crash point of the plan. It records no crash point of a long chain of faults
+ * (plan_is_chain()).
+ */
 void avoidance_learn(struct avoidance *a, const struct causes *causes, const struct plan *plan);
-/* Adds the crash point of a run that failed because of a restart, if all its restarts were at that one point. */
+/*
+ * Makes later runs avoid the crash point of a run that failed because of a restart, if all restarts of its plan
+ * `applied` were at that one point.
+ */
 void avoidance_learn_only_point(struct avoidance *a, const struct plan *applied);
-/* Adds the plan's only effective fault to the avoided outages, if it is an outage that names its nodes. */
+/*
+ * Makes later runs avoid an outage of a node or link that a run did not survive. It does so only if the outage is the
+ * sole effective fault of the run's plan `applied`, and names its nodes.
+ */
 void avoidance_learn_outage(struct avoidance *a, const struct plan *applied);
-/* Returns whether the plan has faults that `given` lacks, and all of those are avoided outages. */
+/*
+ * Returns whether all faults that the hunt has added to the user's plan `given` are outages that *a says to avoid, so
+ * that the run would test nothing without them. Returns false if the hunt has added none.
+ */
 bool avoidance_leaves_nothing(const struct avoidance *a, const struct plan *plan, const struct plan *given);
 void avoidance_merge(struct avoidance *into, const struct avoidance *other);
 bool avoidance_is_empty(const struct avoidance *a);
-/* Removes the outages and the faults at the crash points from the plan, except those that `given` has too. */
+/*
+ * Removes from the plan the faults that are known to cause a failure: the outages and the restarts at crash points that
+ * *a lists. The user's own faults, which are in `given`, stay.
+ */
 void avoidance_prune(const struct avoidance *a, struct plan *plan, const struct plan *given);
-/* Appends what is avoided as one printable line without a newline, such as "-durable 'create:data/log'". */
+/*
+ * Appends the remedies and the omitted faults with which later runs avoid known failures, such as "-durable
+ * 'create:data/log'". The text is one printable line without a newline.
+ */
 void avoidance_describe(const struct avoidance *a, struct buf *out);
 void avoidance_clear(struct avoidance *a);
 

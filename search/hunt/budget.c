@@ -12,8 +12,8 @@ void budget_count_run(struct budget *b, uint64_t calls)
 }
 
 /*
- * Allows restarts for EXPENSIVE_RUN_CALLS and half of the hunt's cost so far. No snapshot can skip the start-up of a
- * restarted node, and one run must not dominate the hunt.
+ * Returns how many restarts one run may have: as many as cost EXPENSIVE_RUN_CALLS syscalls plus half of the hunt's
+ * syscalls so far. No snapshot can skip the start-up of a restarted node, and one run must not dominate the hunt.
  */
 uint64_t budget_restarts(const struct budget *b, uint64_t startup_calls)
 {
@@ -28,7 +28,10 @@ enum {
 	USING_RUNS = 3,      /* the runs that must be left after a profile, to make use of it */
 };
 
-/* Returns the stops that all profiles of the hunt may take together. */
+/*
+ * Returns how often all thread profiles and store profiles of the hunt together may stop a guest, at a syscall or a
+ * trap. That number is the measure of their cost.
+ */
 static double profile_allowance(const struct budget *b)
 {
 	const struct budget_limits *most = &b->limits;

@@ -36,9 +36,12 @@ uint64_t budget_restarts(const struct budget *b, uint64_t startup_calls);
  * syscall and a trap are one each.
  */
 
-/* Reserves and returns the stops that a profile in run number `run` may take: at most `wanted`, or 0. */
+/*
+ * Reserves a part of the budget for a thread profile or store profile in run number `run`. Returns how often that
+ * profile may stop a guest: at most `wanted`, or 0 if the hunt cannot afford it.
+ */
 uint64_t budget_grant_profile(struct budget *b, uint64_t run, uint64_t wanted);
-/* Replaces a profile's reservation by the stops that it has used. */
+/* Corrects the budget after a profiled run: `granted` stops of guests were reserved for it, and it has made `used`. */
 void budget_settle_profile(struct budget *b, uint64_t granted, uint64_t used);
 
 #endif

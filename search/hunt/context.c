@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-/* Rebuilds h->after_startup from the whole profile. */
+/* Recomputes h->after_startup, the part of h->profile (what the run without faults has shown) after start-up. */
 static void rebuild_after_startup(struct hunt_context *h)
 {
 	profile_clear(&h->after_startup);

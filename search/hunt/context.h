@@ -68,23 +68,33 @@ struct hunt_context {
 void hunt_take_profile(struct hunt_context *h, uint64_t seed, const struct run_result *res);
 
 /*
- * Adds the timeouts and possible targets that a later passing run shows. The run without faults misses those of a node
- * that waits, writes files or reads the wall clock only after a fault.
+ * Adds to the context the guests' timeouts, and the further nodes that faults can affect, that a later passing run
+ * shows. The run without faults misses those of a node that waits, writes files or reads the wall clock only after a
+ * fault.
  */
 void hunt_learn_needs(struct hunt_context *h, const struct observed *run);
 
-/* Returns whether the options allow this kind of fault as a delay of a healthy machine. Even -faults none does. */
+/*
+ * Returns whether the options let the hunt use this kind of fault for short delays, up to -max-stall, such as a healthy
+ * machine has too. Even -faults none allows those.
+ */
 bool hunt_allows_delay(const struct hunt_context *h, const char *kind);
 /* Returns whether the hunt may add this kind of fault: a retest only if its find has one, any other hunt always. */
 bool hunt_may_use(const struct hunt_context *h, const char *kind);
 
-/* Returns whether the trial is one of the few that may have faults in a start-up that the hunt otherwise skips. */
+/*
+ * Returns whether the trial is one of the few that may have faults during start-up, in a hunt whose other runs have
+ * none there.
+ */
 static inline bool hunt_exposes_startup(const struct hunt_context *h, const struct recipe *t)
 {
 	return h->spares_startup && t->start.is_own;
 }
 
-/* Returns the profile of the period in which most runs have their faults: the whole run, or all after start-up. */
+/*
+ * Returns what the run without faults has shown of the period in which most runs have their faults. That period is the
+ * whole run, or all of it after start-up.
+ */
 static inline const struct profile *hunt_workload(const struct hunt_context *h)
 {
 	return h->spares_startup ? &h->after_startup : &h->profile;

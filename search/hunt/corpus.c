@@ -91,7 +91,10 @@ bool corpus_is_directory(const char *name)
 	return strspn(name, hex) == DIGITS && (!name[DIGITS] || name[DIGITS] == '-');
 }
 
-/* Returns a stored record with the secrets in place of their placeholders. It releases `stored`. */
+/*
+ * Returns a copy of a record of the corpus in which each placeholder is replaced by the secret, such as a password,
+ * that it stands for. It releases `stored`.
+ */
 static json_t *with_secrets(const struct corpus *c, json_t *stored)
 {
 	struct strvec values = {0};

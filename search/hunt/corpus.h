@@ -43,7 +43,10 @@ bool corpus_exists(const char *path, const char *command);
  * change its runs. Returns 0, or -1 with *e.
  */
 int corpus_open(struct corpus *c, const char *path, const char *command, struct err *e);
-/* Opens a further subdirectory for the command of `first`. After an error it sets first->error and returns false. */
+/*
+ * Opens, as *c, a further directory of records that lies next to that of `first` and belongs to the same command.
+ * `name` tells it from others. After an error it sets first->error and returns false.
+ */
 bool corpus_open_beside(struct corpus *c, struct corpus *first, const char *name);
 void corpus_add_counts(struct corpus *to, const struct corpus *from);
 /*
@@ -60,11 +63,14 @@ bool corpus_is_record(const char *name);
 /* Returns whether a name has the form that a corpus gives its subdirectories. */
 bool corpus_is_directory(const char *name);
 
-/* Returns the number that earlier hunts have noted for the key, or 0. `c` may be NULL. */
+/*
+ * Returns the count or measurement that earlier hunts of the same programs have stored under the key with
+ * corpus_note(), or 0. `c` may be NULL.
+ */
 uint64_t corpus_recall(const struct corpus *c, uint64_t key);
-/* Notes a number for later hunts, unless the key has a greater one. `c` may be NULL. */
+/* Stores a count or measurement under the key for later hunts, unless the key has a greater one. `c` may be NULL. */
 void corpus_note(struct corpus *c, uint64_t key, uint64_t value);
-/* Raises the key's number to `value`, unless it is greater already or the table is full. */
+/* Raises the count that *tried has for the key to `value`, unless it is greater already or there is no room. */
 void tried_raise(struct tried_counts *tried, uint64_t key, uint64_t value);
 
 #endif

@@ -221,7 +221,10 @@ const struct hunt_generator *generator_at(unsigned row)
 	return table[row].generator;
 }
 
-/* Returns whether the hunt tries other faults only at the message or file of a retested find (focus.h). */
+/*
+ * Returns whether the hunt is the second stage of a retest, which tries other kinds of fault than the stored find had,
+ * but only at that find's message or file (focus.h).
+ */
 static bool is_at_sites(const struct draw *d)
 {
 	return d->h->focus && d->h->focus->at_sites;
@@ -234,7 +237,10 @@ bool draw_admits(const struct draw *d, unsigned row)
 	return !d->h->focus || (d->h->focus->dimensions & generator_at(row)->dimension);
 }
 
-/* Returns the value of the line's first column that has one and whose situation holds, or 0 if there is none. */
+/*
+ * Returns the factor that *r, one line of a generator's ratings, gives in these situations (flags of enum situation,
+ * such as IN_CLUSTER). That is the first factor that is set for one of the situations, or else r->any, which may be 0.
+ */
 static double first_column(const struct rating *r, unsigned situations)
 {
 	const struct {
@@ -253,7 +259,9 @@ static double first_column(const struct rating *r, unsigned situations)
 }
 
 /*
- * Returns the rating of the generator's work for the run `t`. It is 0 only if the generator is excluded or has no work.
+ * Returns the factor by which the weight of the generator number `row` is multiplied for the run `t`. It depends on
+ * what the generator has left to try, and on the sort of system under test. It is 0 only if the generator is excluded
+ * or has nothing to try.
  */
 static double rating_of(const struct draw *d, unsigned row, const struct recipe *t)
 {
@@ -287,7 +295,10 @@ bool draw_has_work(const struct draw *d)
 	return false;
 }
 
-/* Credits each generator with its share of this cost. */
+/*
+ * Distributes the cost of a run among the generators as credit, in proportion to their shares of the hunt. The
+ * generator with the most credit is the main one of the next run.
+ */
 static void credit_shares(struct draw *d, double cost)
 {
 	for (unsigned row = 0; row < GENERATORS; row++)
@@ -295,8 +306,9 @@ static void credit_shares(struct draw *d, double cost)
 }
 
 /*
- * Updates the shares, and returns the row of the generator with the most credit, or -1 if none has work. That lead is
- * charged for a usual run at once, so that parallel runs get different leads.
+ * Chooses the run's lead, that is, its main generator, and returns its index in table[]; or -1 if none has anything to
+ * try. It recomputes each generator's share of the hunt, and takes the one that is furthest behind its share. That one
+ * is charged for a usual run at once, so that parallel runs get different leads.
  */
 static int take_lead(struct draw *d, const struct recipe *t)
 {
@@ -317,7 +329,10 @@ static int take_lead(struct draw *d, const struct recipe *t)
 	return lead;
 }
 
-/* Lets the generator in this row add to the recipe, and marks it there if it has. Returns whether it has. */
+/*
+ * Lets the generator table[row] add its faults or switches to the run, and returns whether it has added any. If so, it
+ * sets the generator's bit in t->generators.
+ */
 static bool add(struct draw *d, unsigned row, struct recipe *t)
 {
 	const bool has_added = generator_at(row)->add(d->self[row], t);
@@ -332,8 +347,9 @@ void draw_reset_size(struct draw *d)
 }
 
 /*
- * Returns the probability that the generator in this row joins the run. `is_alone` is true only for a lead `load` that
- * would have no company: another load tests little without a fault, so that run still gets restarts.
+ * Returns the probability that the generator table[row] adds to a run for which another was chosen as the main one.
+ * `density` scales it. `is_alone` means that the run would otherwise only have a changed workload. That tests little
+ * without a fault, so the generators of restarts still get a chance, and no others do.
  */
 static double chance_to_join(unsigned row, bool is_alone, double density)
 {
@@ -383,7 +399,7 @@ void draw_run(struct draw *d, struct recipe *t)
  */
 enum { CREDIT_BITS = 20, CREDIT_ZERO = 1 << (CREDIT_BITS - 1), CREDIT_ONE = 1 << 10 };
 
-/* Returns the cost that earlier hunts have stored under this name, or 0. */
+/* Returns the number that the previous hunt has stored under this name with note_cost(), or 0. */
 static double recall_cost(const struct draw *d, const char *name)
 {
 	const uint64_t noted = corpus_recall(d->h->corpus, mix_text(mix_text(0, "credit"), name));
@@ -391,7 +407,10 @@ static double recall_cost(const struct draw *d, const char *name)
 	return noted ? ((double)(noted % (1 << CREDIT_BITS)) - CREDIT_ZERO) / CREDIT_ONE : 0;
 }
 
-/* Stores a cost under this name for the next hunt. */
+/*
+ * Stores a number, in units of the cost of a run, in the corpus for the next hunt. It is the credit of the generator
+ * `name` or, under the name "size", the cost of the runs since the last new find.
+ */
 static void note_cost(const struct draw *d, const char *name, double cost)
 {
 	const uint64_t key = mix_text(mix_text(0, "credit"), name);

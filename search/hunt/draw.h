@@ -21,26 +21,44 @@ struct draw {
 	uint32_t has_led, has_run; /* a bit for each generator that has led a run, or has been in one */
 };
 
-/* Returns the generator in this row of the table. */
+/* Returns the generator with this index in the table of all generators (draw.c). */
 const struct hunt_generator *generator_at(unsigned row);
-/* Returns whether the generator in this row may run. Only the focus of a retest excludes any. */
+/*
+ * Returns whether the hunt may use the generator with this index. Only a retest excludes any, because it keeps to what
+ * its find needs.
+ */
 bool draw_admits(const struct draw *d, unsigned row);
-/* Returns whether any generator could lead a run. */
+/* Returns whether any generator has something to try. */
 bool draw_has_work(const struct draw *d);
-/* Chooses a run: gives the recipe, which has only the command's options and faults, its seed and generators. */
+/*
+ * Chooses what the next run tests: picks a seed and some generators, and lets those add their faults or switches to *t.
+ * On entry, *t has only the command's options and faults.
+ */
 void draw_run(struct draw *d, struct recipe *t);
-/* Makes the next runs small again. The search calls this when the hunt has a new find. */
+/*
+ * Makes the next runs small again, with few faults and short workloads; they grow as a hunt finds nothing. The search
+ * calls this when the hunt has a new find.
+ */
 void draw_reset_size(struct draw *d);
-/* Restores the credits and the size with which the last hunt of the same programs has ended. */
+/*
+ * Restores from the corpus how far each generator was behind its share of the runs, and how large the runs had grown,
+ * when the last hunt of the same programs ended.
+ */
 void draw_recall(struct draw *d);
-/* Charges the run's lead for its actual cost, and lets the runs grow. Call it after the generators' learn(). */
+/*
+ * Charges the actual cost of a finished run to its main generator, so that an expensive generator gets fewer runs. It
+ * also makes later runs a little larger. Call it after the generators' learn().
+ */
 void draw_learn(struct draw *d, const struct recipe *t, const struct run_result *res);
-/* Lists as untested the generators that have work, but have been in no run. */
+/* Adds to the summary's list of what was not tested the generators that had something to try, but got no run. */
 void draw_describe(const struct draw *d, struct hunt_scope *scope);
 
 struct search;
 
-/* Returns the search's state of choosing (in search.c). The unit test of the table uses it to set the leads. */
+/*
+ * Returns the state with which the search (search.c) chooses generators. The unit test of draw.c uses it to force the
+ * choice of a run's main generator.
+ */
 struct draw *search_draw(struct search *s);
 
 #endif

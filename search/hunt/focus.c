@@ -16,8 +16,8 @@ static bool is_needed(const struct plan_entry *entry)
 }
 
 /*
- * Fixes the kind's settings to those of the find's fault, except for its node, its time and its length. Correct
- * programs need not survive such a kind everywhere.
+ * Copies the settings of a retested find's fault into *set, so that all faults of that kind get them, except for the
+ * node, the time and the length. Correct programs need not survive such a kind everywhere.
  */
 static void keep_settings(const struct fault_spec *fault, struct fault_setting *set)
 {
@@ -62,7 +62,10 @@ static void allow(const struct fault_spec *fault, struct fault_config *faults)
 		keep_settings(fault, set);
 }
 
-/* Returns a fault of the find that names a file, if this kind acts on syscalls of files. Otherwise it returns NULL. */
+/*
+ * Returns a fault of the retested find that names a file, if `kind` acts on syscalls of files. Otherwise it returns
+ * NULL.
+ */
 static const struct plan_entry *file_fault_for(const struct hunt_focus *focus, unsigned kind)
 {
 	if (fault_kinds[kind].group != FAULT_DISKS || !(fault_kinds[kind].flags & KIND_CALL))
@@ -114,8 +117,8 @@ static uint64_t with_replicas(const struct profile *p, const char *name)
 }
 
 /*
- * Excludes the messages between replicas, and the links that only carry the test's requests, unless the find has a
- * fault there.
+ * Removes two sorts of link from those that get faults in a retest, unless its find has a fault there: links between
+ * replicas, and links that only carry the test's requests.
  */
 static void narrow_links(const struct hunt_focus *focus, struct profile *p)
 {
@@ -180,8 +183,8 @@ bool focus_is_on_messages(const struct hunt_focus *focus)
 /* ---- the second focus ---- */
 
 /*
- * Returns whether the find leaves crash states to try at its file. One with a power loss does not, because the states
- * of a power loss include the plain crash.
+ * Returns whether a retest should try crash states at the file that a fault of its find names. It should not if the
+ * find has a power loss, because the states of a power loss include the plain crash.
  */
 bool focus_is_on_files(const struct hunt_focus *focus)
 {
@@ -197,7 +200,10 @@ bool focus_is_on_files(const struct hunt_focus *focus)
 	return has_file;
 }
 
-/* Returns whether the entry is a needed network fault that names no message. All messages of its links stand in. */
+/*
+ * Returns whether the entry is a network fault that the retested find needs, and is not aimed at a single message. The
+ * retest then tries other faults at all messages of that fault's links.
+ */
 static bool is_at_links(const struct plan_entry *entry)
 {
 	const struct fault_spec *fault = &entry->spec;
@@ -242,7 +248,8 @@ static bool may_be_node(const struct profile *p, const char *name, unsigned node
 }
 
 /*
- * Returns the message of the log at which the fault would fire, or the last that fits if there are fewer now; or NULL.
+ * Returns the message in a run's log at which the fault's trigger would fire. If the log has too few matching messages,
+ * it returns the last of them, or NULL.
  */
 static const struct sent_message *message_of(const struct fault_spec *fault, const struct profile *p,
 					     const struct buf *log)

@@ -20,10 +20,14 @@ struct hunt_focus {
 	bool at_sites; /* this is the second focus: other kinds, only at the find's message or file */
 };
 
-/* Narrows the faults that the user has allowed to the find's kinds, and the named kinds that can act on its file. */
+/*
+ * Narrows *faults, which the user has allowed, for a retest. What remains are the kinds that the stored find needs, and
+ * those that -faults names and that can act on a file of the find's faults.
+ */
 void focus_faults(const struct hunt_focus *focus, struct fault_config *faults);
 /*
- * Narrows each kind's targets in *p to the find's nodes for it and their replicas; or keeps all if such a node is gone.
+ * Narrows the targets of each kind of fault in *p for a retest, to the nodes that this kind hit in the stored find and
+ * their replicas. It keeps all targets if such a node no longer exists.
  */
 void focus_targets(const struct hunt_focus *focus, const struct fault_config *options, struct profile *p);
 /* Returns whether one of the find's faults is aimed at a single message. */
@@ -31,13 +35,17 @@ bool focus_is_on_messages(const struct hunt_focus *focus);
 
 /* ---- the second focus ---- */
 
-/* Removes the find's kinds from the faults that the user has allowed. Returns false if that leaves nothing to try. */
+/*
+ * Removes the retested find's kinds of fault from *faults, which the user has allowed, so that the retest can try the
+ * other kinds at the find's message or file. Returns false if that leaves nothing to try.
+ */
 bool focus_other_faults(const struct hunt_focus *focus, struct fault_config *faults);
 /* Returns whether a fault of the find names a file, and the find has no power loss. */
 bool focus_is_on_files(const struct hunt_focus *focus);
 /*
- * Sets `pinned` in the classes that the second focus tries: those of the find's message, of the rest of that request
- * and reply, and of the links that its network faults hit.
+ * Marks the classes of messages at which a retest tries other kinds of fault than its find had, by setting their member
+ * `pinned`. They are the classes of the message that the find's fault hit, of the rest of that request and reply, and
+ * of the links that its network faults hit.
  */
 void focus_pin_classes(const struct hunt_focus *focus, const struct profile *p, struct message_classes *classes);
 /* Returns whether a fault of the find names this file of the node. `path` may be a pattern, or empty. */

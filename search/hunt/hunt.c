@@ -50,8 +50,8 @@ static void refresh(struct hunt *h, struct search *search)
 }
 
 /*
- * Returns whether faults could wait for the set-up of a `simrun workload` in the script, because no option has settled
- * that. Only a run shows whether the script has one.
+ * Returns whether it is still open if faults should wait until a `simrun workload` in the test's script has finished
+ * its set-up. It is open if no option has settled it. Only a run shows whether the script has such a workload.
  */
 static bool may_wait_for_setup(const struct run_options *o)
 {
@@ -189,7 +189,10 @@ static void add_match(struct hunt *h, struct trial *t, const char *dir)
 	folder_replay_command(&t->command, dir);
 }
 
-/* Gives triage and the pace the passing run without faults, and prints how many runs the budget allows. */
+/*
+ * Handles the passing run without faults: gives it to triage, which explains failures, and starts the measurements of
+ * the runs' cost from it. It then prints how long that run took and how long the hunt will go on.
+ */
 static void begin_search(struct hunt *h, const struct trial *t)
 {
 	struct buf line = {0};
@@ -208,8 +211,9 @@ static void begin_search(struct hunt *h, const struct trial *t)
 }
 
 /*
- * Returns whether a failure of the run without faults is worth trying under other seeds. With a watcher even a failed
- * set-up is, because `simrun flaky` must not say after one run that a test always fails.
+ * Returns whether a failure of the run without faults is worth trying under other seeds. If another command, such as
+ * `simrun flaky`, runs the hunt, even a failed set-up is, because that command must not say after one run that a test
+ * always fails.
  */
 static bool may_depend_on_seed(const struct hunt *h, const struct run_result *res)
 {
@@ -360,8 +364,8 @@ static void try_other_timing(struct hunt *h)
 }
 
 /*
- * Replays a find that was not shrunk, to add its messages to its directory. A run that the host's time limit has ended
- * gets only its last messages, because a whole replay would take as long again.
+ * Replays the run of a find that was not shrunk, to store the messages between its nodes in its run directory. A run
+ * that the host's time limit has ended gets only its last messages, because a whole replay would take as long again.
  */
 static void add_conversation(struct hunt *h, struct find *find)
 {
@@ -407,8 +411,8 @@ static void compare_conversations(struct hunt *h)
 }
 
 /*
- * Does the next piece of explaining: other seeds for a failed first run, triage, or a find's messages. Returns false if
- * there is none.
+ * Does one step of explaining the hunt's failures, and returns false if none is left. A step tries a failed first run
+ * under other seeds, examines or shrinks a failed run, or stores a find's messages.
  */
 static bool explain_next(struct hunt *h)
 {
@@ -453,8 +457,8 @@ static bool explain(void *ctx)
 }
 
 /*
- * Returns whether the run that confirms a failure may wait for its shrinking. It may not in a shard or with a watcher,
- * which must get a failure at once.
+ * Returns whether the repetition that confirms this failure may be put off until the failure is shrunk. It may not in a
+ * shard, or if another command such as `simrun flaky` runs the hunt, because those must get a failure at once.
  */
 static bool confirms_later(void *ctx, const struct trial *t)
 {

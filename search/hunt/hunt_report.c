@@ -30,8 +30,8 @@ void hunt_announce_preset(struct hunt *h)
 }
 
 /*
- * Returns true the first time that a hunt with -for has lasted `at_ms`, unless it is quiet. The caller then warns of a
- * long run, without which the hunt would seem to hang.
+ * Returns whether to warn now that a run is taking long, and then sets *has_warned. That happens once, when a hunt with
+ * -for has lasted `at_ms`, unless it is quiet. Without the warning, the hunt would seem to hang.
  */
 static bool take_warning(const struct hunt *h, bool *has_warned, int64_t at_ms)
 {
@@ -67,8 +67,8 @@ static void warn_of_long_last_run(struct hunt *h)
 }
 
 /*
- * Appends what triage is working on, for the status line. The symptom comes last, because a terminal cuts the line. A
- * log gets the symptom only once, in the final report.
+ * Appends which failure is being examined or shrunk, for the status line. The symptom comes last, because a terminal
+ * cuts the line. If standard error is no terminal, the symptom is left to the final report.
  */
 static void describe_explaining(const struct triage *tr, struct buf *out)
 {

@@ -49,15 +49,21 @@ struct hunt {
 
 /* Prints the kinds of a default hunt that the chosen preset leaves out. Call it before the first run. */
 void hunt_announce_preset(struct hunt *h);
-/* Writes the first drafts of the reports, and prints the seed and the live page. Call it before the first run. */
+/*
+ * Writes the first provisional versions of the report files, and prints the seed and the path of the HTML page that
+ * shows the hunt's progress. Call it before the first run.
+ */
 void hunt_begin_watch(struct hunt *h);
-/* Announces new failures and causes, and writes drafts if they are due. */
+/* Prints the failures that are new, and rewrites the provisional report files of the running hunt if that is due. */
 void hunt_watch(struct hunt *h);
-/* Adds the present totals to the plots. */
+/* Adds the present numbers of tried classes, reached source lines and finds to the report's plots of progress. */
 void hunt_measure(struct hunt *h);
 /* Shows the status line of the hunt `ctx`. It is the callback source.progress(). */
 void hunt_show_progress(void *ctx);
-/* After the last run: hands the finds and what was tested to the reporter, the journal and the watcher. */
+/*
+ * Passes the finds and the summary of what was tested to the reporter, to a shard's results file, and to the command
+ * that runs the hunt, such as `simrun flaky`. Call it after the last run.
+ */
 void hunt_conclude(struct hunt *h);
 
 #endif

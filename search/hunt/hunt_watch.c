@@ -22,7 +22,10 @@ static int64_t cpu_ms(void)
 	return clock() / (CLOCKS_PER_SEC / 1000);
 }
 
-/* Returns the i-th of the nqueued + 1 runs in triage if it has a new symptom, and otherwise NULL. */
+/*
+ * Returns the failed run that is being examined (i = 0) or the i-th that waits for that (1 to tr->nqueued), if it has a
+ * new symptom. Otherwise it returns NULL.
+ */
 static struct trial *unexplained(const struct triage *tr, size_t i)
 {
 	struct trial *t = i ? tr->queue[i - 1] : tr->examined;
@@ -30,14 +33,17 @@ static struct trial *unexplained(const struct triage *tr, size_t i)
 	return t && t->dir && t->command.len && !t->known ? t : NULL;
 }
 
-/* Brings the next draft of the reports forward, if this key of a failure or cause is new. */
+/* Makes the provisional report files be rewritten soon, if `key`, a hash of a failure or its cause, is new. */
 static void note_event(struct hunt *h, uint64_t key)
 {
 	if (map_increment(&h->watch.told, key) == 1)
 		h->watch.draft_ms = h->watch.urgent_draft_ms;
 }
 
-/* Announces an unconfirmed failure, because the reporter sees that run only after its shrinking. */
+/*
+ * Prints a failure that no repetition has confirmed yet, because the reporter otherwise sees that run only after its
+ * shrinking. A new failure also makes the provisional report files be rewritten soon. `t` may be NULL.
+ */
 static void note_failure(struct hunt *h, const struct trial *t)
 {
 	if (!t)

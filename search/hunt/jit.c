@@ -62,7 +62,10 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return js;
 }
 
-/* Returns the options of the run's store profile, or NULL if it takes none. */
+/*
+ * Returns the options with which the run looks for memory words that its threads share (a store profile), or NULL if it
+ * does not.
+ */
 static const struct store_profile_options *profile_of(const struct recipe *t)
 {
 	return t->lead == &jit_generator ? t->state : NULL;
@@ -73,7 +76,7 @@ static void release(void *self, struct recipe *t)
 	((struct jit_search *)self)->profiles_running -= profile_of(t) != NULL;
 }
 
-/* Reports work if the first run has started a thread. */
+/* Returns WORK_NEW if the hunt's first run has started a thread, so races are possible, and otherwise WORK_NONE. */
 static unsigned work(void *self, const struct recipe *t)
 {
 	return ((const struct jit_search *)self)->first.nbirths ? WORK_NEW : WORK_NONE;
@@ -91,9 +94,10 @@ static int64_t gap_before(const struct store_profile *p, unsigned i)
 }
 
 /*
- * Chooses the node and the time from which a store profile watches new threads. A runtime and a test framework start
- * their threads early, and a test starts its own together, after a pause. So the threads under test are taken to be
- * those after a long pause, and a late pause is preferred.
+ * Chooses which threads a store profile, a search for memory words that threads share, is to watch: those that one node
+ * starts from a certain time on. A runtime and a test framework start their threads early, and a test starts its own
+ * together, after a pause. So the threads under test are taken to be those after a long pause, and a late pause is
+ * preferred.
  */
 static void choose_threads(struct jit_search *js, struct store_profile_options *options)
 {
@@ -115,7 +119,10 @@ static void choose_threads(struct jit_search *js, struct store_profile_options *
 		options->from_ns = rng_range(&js->h->rng, options->born_ns, MAX(js->h->virtual_ns, options->born_ns));
 }
 
-/* Makes the run take a store profile. It mostly continues one whose budget ran out, and otherwise starts a new one. */
+/*
+ * Makes the run take a store profile, which looks for memory words that threads share. If the last one ran out of
+ * budget, it mostly goes on from the time at which that happened, and otherwise it starts a new one.
+ */
 static void choose_profile(struct jit_search *js, struct recipe *t)
 {
 	struct store_profile_options *options = t->state = xnew(struct store_profile_options);
@@ -148,8 +155,9 @@ static double word_weight(const struct aim *aim, unsigned i)
 }
 
 /*
- * Returns the index of a random shared word, preferring the less tried. The runtime's own shared words are many but lie
- * in few mappings, so each mapping weighs only as much as its best word.
+ * Returns the index of a random memory word that threads share, preferring those that few runs have had a switch at.
+ * The runtime's own shared words are many but lie in few mappings, so each mapping weighs only as much as its best
+ * word.
  */
 static unsigned choose_word(struct jit_search *js)
 {
@@ -183,9 +191,9 @@ static void add_switch(json_t *list, const struct shared_word *w, int thread, in
 }
 
 /*
- * Repeats the profile's run with holds at one or several shared words. A hold lets the second thread run through the
- * code that the first has yet to reach, which would waste the later switches. So with several words, both threads are
- * held at each.
+ * Makes the run repeat the one in which shared memory words were found, with switches that delay a thread when it
+ * accesses one or several of them. A delay lets the second thread run through the code that the first has yet to reach,
+ * which would waste the later switches. So with several words, both threads are delayed at each.
  */
 static void choose_switches(struct jit_search *js, struct recipe *t)
 {

@@ -27,8 +27,9 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 }
 
 /*
- * Reports work in a run with a start-up of its own. A run that takes a profile keeps the usual costs, as do those that
- * repeat its seed. A flaky test has had the late wake-ups of its loop instead.
+ * Returns WORK_NEW if the run may get other virtual costs of syscalls and of the disk, and otherwise WORK_NONE. It must
+ * execute its own start-up for that. A run that takes a profile keeps the usual costs, as do those that repeat its
+ * seed. So do the runs of `simrun flaky`, whose earlier repetitions of the test have varied its timing already.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
@@ -55,7 +56,10 @@ static bool add(void *self, struct recipe *t)
 	return true;
 }
 
-/* Reads the recipe's costs. Returns false if it has none, or they are out of range. */
+/*
+ * Reads the virtual time that the recipe gives a syscall and a disk operation. Returns false if it has no such values,
+ * or they are out of range.
+ */
 static bool costs_of(const struct recipe *t, json_int_t *syscall_ns, json_int_t *disk_ns)
 {
 	json_t *costs = json_object_get(t->options, "costs");

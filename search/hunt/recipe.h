@@ -63,7 +63,10 @@ struct recipe {
 	struct fault_config faults; /* the plan as the run's configuration needs it; recipe_configure() sets it */
 };
 
-/* Returns the value for the recipe's size, interpolated between those for the smallest and the largest runs. */
+/*
+ * Interpolates between `smallest` and `largest` by t->size. That runs from 0 for a run with few faults to 1 for one
+ * with many.
+ */
 static inline double recipe_by_size(const struct recipe *t, double smallest, double largest)
 {
 	return smallest + t->size * (largest - smallest);
@@ -73,7 +76,10 @@ static inline double recipe_by_size(const struct recipe *t, double smallest, dou
 void recipe_init(struct recipe *t, const struct run_config *base, uint64_t seed);
 /* Replaces the recipe's faults by copies of these. */
 void recipe_set_plan(struct recipe *t, const struct plan *faults);
-/* Makes the run repeat the known run with this seed, up to `until_ns`. Only the lead may call this. */
+/*
+ * Makes the run repeat the earlier run with this seed: the other generators then change nothing before `until_ns`. Only
+ * the run's main generator may call this, before any has added to the run.
+ */
 void recipe_repeat(struct recipe *t, uint64_t seed, int64_t until_ns);
 /* Returns whether more than one generator has added to the recipe. */
 bool recipe_is_mixed(const struct recipe *t);

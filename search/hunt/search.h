@@ -18,13 +18,16 @@ enum search_state {
 /* Returns a new search, which keeps the pointers `o` and `corpus`. The corpus may be NULL. */
 struct search *search_new(const struct hunt_options *o, uint64_t seed, struct corpus *corpus);
 enum search_state search_state(const struct search *s);
-/* Makes four of five runs avoid the causes that *avoidance has when they start. The search keeps the pointer. */
+/*
+ * Makes four of five runs avoid the known causes of failures, by the remedies and omitted faults that *avoidance has
+ * when they start. The search keeps the pointer.
+ */
 void search_avoid(struct search *s, const struct avoidance *avoidance);
 /* Marks the search as one of the many short ones that have unusual values of -vary. */
 void search_take_other_values(struct search *s);
 /* Makes the search repeat its run without faults with this seed, after that run has failed. */
 void search_retry(struct search *s, uint64_t seed);
-/* Gives the search the number of the hunt's finds. A new find makes its runs small again (draw.c). */
+/* Tells the search how many finds the hunt has. After a new find, runs have few faults again (draw.c). */
 void search_count_finds(struct search *s, size_t finds);
 /* Returns whether the first run is still to come, or a generator has something to try. */
 bool search_has_work(const struct search *s);
@@ -34,7 +37,10 @@ struct recipe *search_next(struct search *s, struct run_config *cfg);
 void search_use_job(struct search *s, unsigned job);
 /* Gives a run's result to all generators. `applied` has its faults' outcomes. Returns the number of new behaviours. */
 size_t search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied);
-/* Gives the lead the full result of a run that search_learn() saw stopped for its cost. Other results are ignored. */
+/*
+ * Gives the final result of a run to its main generator, if search_learn() saw the run when it was stopped as too
+ * costly, and the run has been finished since. It ignores other runs.
+ */
 void search_learn_end(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied);
 struct stored_failures *search_stored_failures(struct search *s);
 /* Loads the records that other hunts have added to the corpus in the meantime, except for their failures. */

@@ -51,8 +51,8 @@ struct stall_search {
 };
 
 /*
- * Returns whether the hunt tries no stall beyond -max-stall. A find that needs one would only be listed, and where
- * faults have targets, pauses of nodes and threads test the same.
+ * Returns whether the hunt tries no stall beyond -max-stall. A find that needs one would be reported without failing
+ * the command, and where faults have targets, pauses of nodes and threads test the same.
  */
 static bool skips_long(const struct hunt_context *h)
 {
@@ -60,8 +60,9 @@ static bool skips_long(const struct hunt_context *h)
 }
 
 /*
- * Returns how long a stall may be if no timeout suggests its length. Unless long stalls are skipped, that is at least
- * REACH_AT_LEAST_NS, so that a low -max-stall does not hide the finds that are only listed.
+ * Returns how long a stall may be if no timeout suggests its length. That is -max-stall, but at least REACH_AT_LEAST_NS
+ * if the hunt tries longer stalls. A low -max-stall then does not hide the finds that are reported without failing the
+ * command.
  */
 static int64_t unaimed_stall_ns(const struct hunt_context *h)
 {
@@ -116,8 +117,9 @@ static uint64_t stallable_nodes(const struct hunt_context *h)
 }
 
 /*
- * Reports work if the first run had a timed wait, or the run to join has a recovery. The work is new until each timeout
- * has had TRIES stalls, and WORK_FIRST from the hunt's third run until the first stall.
+ * Returns whether the run can get a stall, as flags of enum work. That needs a wait with a timeout in the first run, or
+ * a node's restart that another generator has added. The result is WORK_NEW until each timeout has had TRIES stalls,
+ * and then WORK_STALE. WORK_FIRST is added from the hunt's third run until the first stall.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
@@ -178,8 +180,8 @@ static void stall_disk(struct stall_search *ss, const struct stall_timeout *time
 }
 
 /*
- * Returns a time slice that lies `turn` syscalls, modulo BACK_MAX, before a wait with this timeout. The awaited thread
- * may do its work just before the wait begins.
+ * Returns the place at which to stall a thread: `turn` syscalls, modulo BACK_MAX, before a wait with this timeout. The
+ * awaited thread may do its work just before the wait begins.
  */
 static struct stall_slice slice_before(struct stall_search *ss, const struct stall_timeout *timeout, uint64_t turn)
 {
@@ -216,8 +218,8 @@ static void stall_threads(struct stall_search *ss, const struct stall_timeout *t
 }
 
 /*
- * Returns the timeout whose turn it is. The short timeouts have already had a stall, so the others within -max-stall
- * precede them.
+ * Returns the guests' timeout that the next stall is to outlast; the timeouts take turns. The short ones have already
+ * had a stall, so the others within -max-stall precede them.
  */
 static const struct stall_timeout *next_timeout(const struct stall_search *ss)
 {
@@ -226,7 +228,10 @@ static const struct stall_timeout *next_timeout(const struct stall_search *ss)
 	return &ss->places.timeouts[i < ss->nwithin ? (i + ss->nshort) % ss->nwithin : i];
 }
 
-/* Repeats the first run with one stall for the next timeout. */
+/*
+ * Makes the run repeat the hunt's first run with one stall, of a thread, a process or the disk, which is meant to make
+ * the next of the guests' timeouts expire.
+ */
 static void lead(struct stall_search *ss, struct recipe *t)
 {
 	const struct stall_timeout *timeout = next_timeout(ss);

@@ -88,7 +88,10 @@ void starts_use_job(struct starts *st, unsigned job)
 	st->job = st->h->has_profile ? job : 0;
 }
 
-/* Returns the index of the entry for the current job and the run's shape, and adds one if there is none. */
+/*
+ * Returns the index in st->start of the shared start-up for the current job of -j and the run's settings, such as its
+ * scheduler and CPUs. It adds an entry if there is none.
+ */
 static size_t find_or_add_start(struct starts *st, const struct run_config *cfg)
 {
 	const struct shape shape = {cfg->sched, cfg->preempt, cfg->disk, cfg->cpus, cfg->runtime_hooks};
@@ -111,7 +114,10 @@ static void begin_at(json_t *options, int64_t time_ns)
 		json_object_set_new(options, "from_ns", json_integer(time_ns));
 }
 
-/* Keeps the hunt's switches and profiles out of start-up. The user's own stay as they are. */
+/*
+ * Makes the switches and profiles that the hunt has added begin only at `end_ns`, the end of start-up, so that the run
+ * can share its start-up with others. The user's own stay as they are.
+ */
 static void keep_out_of_startup(const struct starts *st, struct recipe *t, int64_t end_ns, struct run_config *cfg)
 {
 	cfg->switches = recipe_hold(t, json_deep_copy(cfg->switches));
@@ -210,7 +216,10 @@ static bool tests_startup(const struct starts *st, const struct recipe *t, const
 	return has_fault_in_startup(st, t) || (cfg->thread_profile && !st->had_thread_profile && !st->shares_loading);
 }
 
-/* Makes the run's start-up the one that later runs of the entry `index` share. The run keeps its own seed. */
+/*
+ * Marks the run's start-up to be stored in st->start[index] after the run, for later runs to share, and asks for a
+ * snapshot at its end. The run keeps its own seed.
+ */
 static void offer_startup(const struct starts *st, struct recipe *t, size_t index, struct run_config *cfg)
 {
 	/* The time of setup-complete is too uncertain to keep switches before it out, so such a run is not shared. */
@@ -223,8 +232,9 @@ static void offer_startup(const struct starts *st, struct recipe *t, size_t inde
 }
 
 /*
- * Chooses the seed and the start-up. The hunts of one file's tests have one seed, and so the same series of start-ups.
- * These get no switches, so one snapshot of each serves all tests. Only every fourth start-up is the test's own.
+ * Chooses the trial's seed, and whether it executes a start-up of its own or shares an earlier run's. The tests of one
+ * file are hunted with one seed, so they get the same series of start-ups. Those have no switches, so one snapshot of
+ * each serves all tests. Only every fourth start-up is special to one test.
  */
 void starts_choose(struct starts *st, struct recipe *t)
 {
@@ -237,8 +247,8 @@ void starts_choose(struct starts *st, struct recipe *t)
 }
 
 /*
- * Takes the price of a start-up from the account. A run may need a start-up that the hunt cannot afford, but such debts
- * do not add up.
+ * Subtracts the price of a new start-up from st->credit, which runs earn and which limits the time that a hunt spends
+ * on start-ups. A run may need a start-up that the hunt cannot afford, but such debts do not add up.
  */
 static void pay_for_startup(struct starts *st, const struct recipe *t)
 {
@@ -248,10 +258,10 @@ static void pay_for_startup(struct starts *st, const struct recipe *t)
 }
 
 /*
- * Lets a trial with a new seed share a start-up, or else pay for its own, which mostly becomes the shared one. Each
- * shape needs a start-up before its runs can share one. A start-up that the hunt keeps free of faults is never
- * replaced, because a fault counts syscalls from the beginning of the run, and only the first run's counts are known.
- * Every third own start-up is not shared, so that it can have switches.
+ * Makes a trial with a new seed either share an earlier run's start-up, or execute its own, which later runs then
+ * mostly share. Only runs with equal settings (struct shape) can share one. If the hunt keeps faults out of start-up,
+ * the shared one is never replaced, because a fault counts syscalls from the beginning of the run, and only the first
+ * run's counts are known. Every third new start-up is not shared, so that it can have switches.
  */
 static void place_new_trial(struct starts *st, struct recipe *t, struct run_config *cfg)
 {
@@ -284,8 +294,9 @@ static bool is_worth_a_snapshot(const struct starts *st, int64_t length_ns)
 }
 
 /*
- * Asks for snapshots after start-up: just before the run leaves the one that it extends, or else before its faults and
- * at even distances along the first run.
+ * Asks for snapshots after start-up, from which later runs can continue. If the run repeats an earlier one up to
+ * t->shared_ns, it asks for one just before that time. Otherwise it asks for them before the run's faults and, under
+ * the first run's seed, at even intervals.
  */
 static void snapshot_later_states(const struct starts *st, struct recipe *t)
 {

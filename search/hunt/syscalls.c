@@ -80,8 +80,9 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 }
 
 /*
- * Returns the class's place in the order, lowest first: by its tries, and then a server's children, file changes, and
- * the driver's children. Most of those last are only a shell's.
+ * Returns a number that orders the classes of syscalls to delay, lowest first. The least tried class is first. Among
+ * equals, the syscalls of a server's forked children precede file changes, and those of the driver's children are last,
+ * because most of them are only a shell's.
  */
 static unsigned rank_of(const struct late_class *late)
 {
@@ -100,7 +101,10 @@ static struct late_class *next_class(const struct syscall_search *ss, int64_t fr
 	return best;
 }
 
-/* Reports work if a class has a syscall after the lead's trigger. The work is new while such a class is untried. */
+/*
+ * Returns whether the run can get a delay of one syscall at or after t->from_ns, as flags of enum work. The result is
+ * WORK_NEW if a class of such syscalls is untried, WORK_STALE if all are tried, and WORK_NONE if no delay is possible.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct syscall_search *ss = self;
@@ -115,8 +119,8 @@ static unsigned work(void *self, const struct recipe *t)
 }
 
 /*
- * Adds a delay of one syscall of the next class. The fault begins just after the previous syscall, so that it cannot
- * hit an earlier one.
+ * Adds a fault that delays one syscall of the least tried class. The fault begins just after the previous syscall, so
+ * that it cannot hit an earlier one.
  */
 static bool add(void *self, struct recipe *t)
 {

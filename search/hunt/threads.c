@@ -69,7 +69,10 @@ static void release(void *self, struct recipe *t)
 
 /* ---- switches and preemption ---- */
 
-/* Gives the recipe its own copy of its list of switches, and returns a picker that appends to that. */
+/*
+ * Gives the recipe its own copy of its list of switches, and returns the state with which pick_switches() and
+ * pick_one_switch() append to that list.
+ */
 static struct pick pick_for(struct thread_search *ts, struct recipe *t)
 {
 	json_t *inherited = json_object_get(t->options, "switches");
@@ -85,7 +88,10 @@ static bool may_vary_cpus(const struct thread_search *ts)
 	return !(ts->h->given & DIMENSION_CPUS);
 }
 
-/* Adds switches as the lead. Half of the aimed runs repeat the seed under which their site was seen. */
+/*
+ * Adds thread switches to a run whose main generator this is. If they are aimed at a location from a thread profile,
+ * half of the runs repeat the seed under which that location was seen.
+ */
 static void add_switches(struct thread_search *ts, struct recipe *t)
 {
 	struct pick p = pick_for(ts, t);
@@ -177,8 +183,9 @@ static void add_profile(struct thread_search *ts, struct recipe *t)
 }
 
 /*
- * As the lead, the generator always has work, which is new in its early runs. It joins a run only if it knows a site
- * for a switch, or a profile is due.
+ * Returns whether this generator has thread switches to try, as flags of enum work. As the run's main generator it
+ * always has: WORK_NEW in its early runs, and then WORK_STALE. It adds to another generator's run only if it knows a
+ * location for a switch, or a thread profile is due.
  */
 static unsigned work(void *self, const struct recipe *t)
 {

@@ -32,7 +32,10 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return ts;
 }
 
-/* Reports work while the ticks are still to be listed, or one is untried. The first TRIES ticks are new. */
+/*
+ * Returns whether there are ticks to try, or a run must still list the possible ones. The result is WORK_NEW for the
+ * first TRIES ticks, WORK_STALE for later ones, and WORK_NONE if none is left.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct tick_search *ts = self;

@@ -12,7 +12,10 @@ static inline bool random_chance(struct rng *r, double probability)
 	return (double)(rng_u64(r) >> 11) * 0x1p-53 < probability;
 }
 
-/* Offers one alternative, and returns true if it replaces the one chosen so far. *total sums the weights, from 0. */
+/*
+ * Makes one step of a weighted random choice among alternatives that the caller offers one at a time. Returns true if
+ * this one replaces the one chosen so far. *total sums the weights, and must begin at 0.
+ */
 static inline bool weighted_offer(struct rng *r, double *total, double weight)
 {
 	*total += weight;

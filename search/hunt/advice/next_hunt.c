@@ -13,7 +13,7 @@
 
 enum { LONGER = 10, LONGER_MIN_MINUTES = 10 };
 
-/* Appends +NAME, unless the hunt had that kind or the user has excluded it. */
+/* Appends +NAME to a list for -faults, unless the hunt already had that kind of fault or the user has excluded it. */
 static void offer_kind(const struct fault_config *given, const char *name, struct buf *out)
 {
 	const unsigned kind = kind_named(name);

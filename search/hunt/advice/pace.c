@@ -159,7 +159,10 @@ void pace_describe_startups(const struct pace *p, const struct run_options *o, b
 			 p->startup.calls, p->first_calls);
 }
 
-/* Begins a "slow:" line and returns true if the expense took over a third of the time, and the runs are not quick. */
+/*
+ * Appends the beginning of a line of advice ("slow: 40% of the runs' time went into ") and returns true, if `x`, a
+ * program or a cold cache, took over a third of the runs' time. It does neither if the runs are quick anyway.
+ */
 static bool begin_expense_line(const struct pace *p, const struct expense *x, struct buf *out)
 {
 	if (3 * x->ns <= p->observed_ns || p->first_ms + p->ms < (int64_t)(p->runs + 1) * QUICK_RUN_MS)

@@ -25,19 +25,25 @@ struct pace {
 };
 
 /*
- * Starts the measurements from the passing run without faults. Appends a line, without a newline, on how many runs the
- * budget allows.
+ * Initialises *p, the measurements of what a hunt's runs cost, from the passing run without faults. Appends a line,
+ * without a newline, on how long that run took and how long the hunt will go on.
  */
 void pace_begin(struct pace *p, const struct run_options *o, const struct run_result *res, bool shares_startup,
 		struct buf *out);
-/* Adds the cost of a later run. `shares_startup` says that it repeats a start-up, so it could have been a branch. */
+/*
+ * Adds the time and the syscalls of a run after the first to the measurements *p. `shares_startup` says that the run
+ * has the start-up of an earlier one, so it could have continued from a snapshot.
+ */
 void pace_add(struct pace *p, struct trial *t, bool shares_startup);
-/* Appends a line if the time ran out before a pass could mean much. */
+/* Appends a warning, with a better value for -for, if the hunt's time ran out after very few runs and no failure. */
 void pace_describe_shortfall(const struct pace *p, const struct run_options *o, const struct tally *tally,
 			     bool has_targets, struct buf *out);
-/* Appends a line if most of the work went into repeated start-ups, or may have. */
+/*
+ * Appends a line of advice if most of the hunt's syscalls went into repeating start-up, or if simrun seems to have
+ * guessed too early an end of start-up.
+ */
 void pace_describe_startups(const struct pace *p, const struct run_options *o, bool has_passed, struct buf *out);
-/* Appends a line on a program or a cold cache that took over a third of the time. */
+/* Appends a line of advice for each guest program or cold code cache that took over a third of the runs' time. */
 void pace_describe_expenses(const struct pace *p, struct buf *out);
 
 #endif

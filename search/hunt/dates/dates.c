@@ -54,7 +54,10 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return ds;
 }
 
-/* Reports work if the calendar has boundaries. The work is new until each has had a run. */
+/*
+ * Returns whether the generator of dates has something to try: WORK_NEW until each calendar boundary, such as a
+ * midnight, has had a run that crosses it, and then WORK_STALE. Returns WORK_NONE if there is no boundary.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct date_search *ds = self;
@@ -63,8 +66,9 @@ static unsigned work(void *self, const struct recipe *t)
 }
 
 /*
- * Repeats the first run at a date at which it crosses the next boundary. A boundary's first try falls into the middle
- * third of the workload, and later ones anywhere in it.
+ * Makes the run repeat the hunt's first run with another start date, so that it crosses the next of the calendar
+ * boundaries, such as a midnight. On its first try, a boundary falls into the middle third of the workload, and later
+ * anywhere in it.
  */
 static bool add(void *self, struct recipe *t)
 {
@@ -101,8 +105,8 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 }
 
 /*
- * Marks the boundaries that a passing run has crossed. A failing run does not count, because it may have failed for an
- * expiry before its boundary.
+ * Records which calendar boundaries, such as a midnight, a passing run has crossed, for the hunt's summary. A failing
+ * run does not count, because something may have expired before it reached its boundary. Returns 0.
  */
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {

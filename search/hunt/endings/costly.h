@@ -16,8 +16,8 @@ struct costly {
 /* Sets the number of syscalls after which the trial is stopped as too costly. t->user must be its recipe. */
 void costly_limit(const struct costly *c, const struct run_options *o, struct trial *t);
 /*
- * Updates the usual cost from a result. One of the first unfinished runs is listed, and kept in `dir` unless that is
- * NULL.
+ * Updates the average cost of a passing run from the trial's result. If the trial was stopped as too costly, and is
+ * among the first few such, it is also listed for the summary and stored in `dir`, unless `dir` is NULL.
  */
 void costly_learn(struct costly *c, struct trial *t, const char *dir);
 void costly_describe(const struct costly *c, struct strvec *untested);

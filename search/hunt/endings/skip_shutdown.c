@@ -30,8 +30,9 @@ void skip_shutdown_configure(struct skip_shutdown *s, const struct hunt_context 
 }
 
 /*
- * Counts the run, and stops all skipping once a shutdown has checked something, or a run has failed that late. Such a
- * run has failed in its shutdown or had to be made twice, and more are likely to follow.
+ * Counts the run for the summary. It also makes all later runs execute the shutdown of their nodes if this run checked
+ * something during its shutdown, or did not pass although it got that far. Such a run has failed in its shutdown or had
+ * to be made twice, and more are likely to follow.
  */
 void skip_shutdown_learn(struct skip_shutdown *s, const struct run_result *res)
 {

@@ -13,7 +13,10 @@ struct skip_shutdown {
 	uint64_t candidates, runs, skipped;
 };
 
-/* Lets three of four eligible runs end at their verdict. Call it after starts_configure(). */
+/*
+ * Sets cfg->ends_at_verdict in three of four eligible runs, so that they end after their last check and save the time
+ * of shutting the nodes down. Call it after starts_configure().
+ */
 void skip_shutdown_configure(struct skip_shutdown *s, const struct hunt_context *h, const struct recipe *t,
 			     struct run_config *cfg);
 void skip_shutdown_learn(struct skip_shutdown *s, const struct run_result *res);

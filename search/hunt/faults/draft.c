@@ -107,8 +107,8 @@ struct trigger trigger_of_event(const struct event_class *cls, struct occurrence
 }
 
 /*
- * Returns whether all samples of the class lie in the first twentieth of the period. Servers make many different
- * syscalls while they start, when they have little state that a fault could damage.
+ * Returns whether all sampled events of the class lie in the first twentieth of the period in which faults may fire.
+ * Servers make many different syscalls while they start, when they have little state that a fault could damage.
  */
 static bool is_only_early(const struct draft *d, const struct event_class *cls)
 {
@@ -132,7 +132,10 @@ struct occurrence draft_choose_sample(const struct draft *d, const struct event_
 	return cls->sample[rng_below(d->rng, MIN(cls->sampled, (uint64_t)OBSERVED_SAMPLES))];
 }
 
-/* Returns how promising the class's events are as triggers for the kind; 0 if they cannot be used. */
+/*
+ * Returns the weight with which this class of events, such as one node's syncs of a file, is chosen to trigger a fault
+ * of the kind. Returns 0 if those events cannot trigger it.
+ */
 static double class_weight(const struct draft *d, unsigned kind, const struct event_class *cls)
 {
 	const bool on_target = d->profile->targets[kind] >> cls->node & 1;
@@ -194,8 +197,9 @@ static struct trigger choose_trigger(const struct draft *d, unsigned kind)
 }
 
 /*
- * Turns a trigger at a syscall or at another fault into one at a time, where the kind or its settings need that. For a
- * kind that acts on syscalls, such a trigger could make a fault that no kernel would cause.
+ * Changes a trigger at a syscall or at another fault into one at a fixed time, if the kind of fault or the user's
+ * settings for it do not go with that trigger. For a kind that acts on syscalls, the original trigger could make a
+ * fault that no kernel would cause.
  */
 static void fit_trigger(struct trigger *t, unsigned kind, const struct fault_setting *set)
 {

@@ -28,8 +28,9 @@ struct draft {
 };
 
 /*
- * Sets up a draft for the recipe and calls `fill`. Returns whether that has added to the plan, or the lead extends a
- * kept run. Generators of faults call this from their add().
+ * Calls `fill` to add faults to the run `t`. It passes a struct draft with what that needs, such as the possible
+ * targets and the number of restarts that the hunt can afford. Returns whether `fill` has added a fault, or the caller
+ * has already made the run repeat an earlier run's faults. Generators of faults call this from their add().
  */
 bool draft_with(struct hunt_context *h, struct recipe *t, void (*fill)(struct draft *d));
 /* Returns the syscalls of a run, with a penalty if it failed or tested little. It serves as a generator's cost(). */
@@ -71,9 +72,15 @@ static inline struct fault_spec *draft_last_entry(const struct draft *d)
 	return &d->trial->plan.v[d->trial->plan.n - 1].spec;
 }
 
-/* Returns the kind's weight in this draft, or 0 if it has no target or is ruled out. */
+/*
+ * Returns the relative chance of choosing this kind for the run's next fault. It is 0 if the kind has no target, is in
+ * d->barred, or may restart a node when the run can afford no more restarts.
+ */
 double draft_weight(const struct draft *d, unsigned kind);
-/* Returns a random kind of the set, by weight, or -1 if none has a target. It skips background kinds. */
+/*
+ * Returns a random kind of fault from the set, by weight, or -1 if none has a target. It skips the kinds that last for
+ * the whole run or concern its start.
+ */
 int draft_choose_kind(const struct draft *d, kind_set among);
 /*
  * Returns a random class of events at which the kind could fire, or NULL. A class's chance does not depend on how many
@@ -97,21 +104,30 @@ struct chosen_fault draft_choose_fault(const struct draft *d, unsigned kind, con
 const char *draft_add_fault(struct draft *d, const struct chosen_fault *f);
 /* Adds a random fault of one of the kinds, if any has a target and the plan has room. `given` may be NULL. */
 void draft_add_one_of(struct draft *d, kind_set kinds, const struct trigger *given);
-/* Moves *spec into the run's plan, and makes it start when the load does. */
+/* Moves the fault *spec into the run's plan, and makes it begin when the test's workload does. */
 void draft_add_for_load(struct draft *d, struct fault_spec *spec);
 
 /*
- * load.c: lengthens a generated load, by default to four times its length, and returns whether it could. `slower`
- * divides its rate meanwhile.
+ * Adds an entry to the plan that makes `simrun workload` run `by_ns` longer, or four times as long if that is 0.
+ * `slower`, unless 0, divides its rate of operations meanwhile. Returns whether that was allowed. Defined in load.c.
  */
 bool draft_lengthen_load(struct draft *d, int64_t by_ns, int64_t slower);
-/* Lengthens the load in some runs that the draft leads, and more often in large ones. Returns whether it has. */
+/*
+ * Makes `simrun workload` run four times as long, by a chance that grows with the run's size. It does so only if the
+ * caller is the run's main generator. Returns whether it has.
+ */
 bool draft_grow_load(struct draft *d);
 /* Returns whether -faults gives the kind a length or a range of lengths. */
 bool has_own_length(const struct fault_config *options, unsigned kind);
-/* outages.c: chooses the longest duration of an outage that the run moves from node to node. */
+/*
+ * Chooses the longest duration for an outage of this kind that moves from node to node during the run. Defined in
+ * outages.c.
+ */
 int64_t draft_moving_length(const struct draft *d, unsigned kind);
-/* restarts.c: returns whether the plan has a power-at-sync with the partitions of a handover. */
+/*
+ * Returns whether the plan has a power-at-sync entry that follows its power losses with a handover: partitions that
+ * make the members without the lost write the majority. Defined in restarts.c.
+ */
 bool has_handover(const struct plan *plan);
 /* named.c: chooses the trigger for a kind that fails the node's disk. */
 struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsigned node);

@@ -64,8 +64,8 @@ static void set_from_table(struct fault_spec *entry, const struct fault_kind *k,
 }
 
 /*
- * Makes the fault wait for one of the node's next changes, if its kind has the setting `moment`. The last of that
- * setting's words means this.
+ * Sets moment=at-change, if the fault's kind has that setting, so that the fault waits for one of the node's next file
+ * changes. The code takes that value as the last of the setting's words.
  */
 static void set_moment(struct fault_spec *entry)
 {
@@ -265,7 +265,8 @@ static void set_trigger(struct fault_spec *entry, const struct profile *p, const
 }
 
 /*
- * Makes the entry one stall of the disk: at the chosen syscall, or at the syncs or writes that begin in a short period.
+ * Completes the plan's entry for a stall of the disk. The stall delays the syscall that triggers it or, without such a
+ * trigger, the syncs or writes that begin in a short period.
  */
 static void set_stall(struct fault_spec *entry, const struct profile *p, const struct chosen_fault *f, struct rng *r)
 {
@@ -281,8 +282,9 @@ static void set_stall(struct fault_spec *entry, const struct profile *p, const s
 }
 
 /*
- * Sets the scope, the length and the rule of a disk error. A full disk often keeps a few free bytes, which cut a record
- * short. The scope is left open if -faults gives a path, because the node may only read that file.
+ * Completes the plan's entry for a disk error: which files it hits (scope=), how long it lasts, and whether the node
+ * may exit and be restarted (then=). A full disk often keeps a few free bytes, which cut a record short. scope= is not
+ * set if -faults gives a path, because the node may only read that file.
  */
 static void set_disk_error(struct fault_spec *entry, const struct profile *p, const struct fault_config *options,
 			   const struct chosen_fault *f, struct rng *r)

@@ -80,7 +80,10 @@ static void add_phrase(struct strvec *to, struct buf *list, const char *ending)
 	buf_clear(list);
 }
 
-/* Adds an untested thing that only a change of the test can reach. Even a short report names the first of these. */
+/*
+ * Adds the phrase to the summary's list of what was not tested, and marks it as a gap that only a change of the test
+ * can close. Even a short report names the first such gap.
+ */
 static void add_blocked(struct hunt_scope *out, const char *phrase)
 {
 	strvec_add(&out->untested, phrase);
@@ -239,7 +242,10 @@ static void describe_dependencies(const struct profile *p, struct hunt_scope *ou
 	add_phrase(&out->untested, &list, "");
 }
 
-/* Reports if no client has sent a request. It says nothing if any node sends, because that node may be a client too. */
+/*
+ * Lists "requests" in the summary as not tested if no client has sent one. It does not if any node sends packets,
+ * because that node may be a client too.
+ */
 static void describe_requests(const struct profile *p, struct hunt_scope *out)
 {
 	bool is_idle = p->seen.run.lacks_requests;

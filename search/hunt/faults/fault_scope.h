@@ -26,7 +26,10 @@ void fault_scope_add(struct fault_scope *s, const struct profile *p, const struc
 int64_t fault_scope_outage_ns(const struct plan_entry *entry, const struct run_result *res, const struct observed *run);
 /* Notes which of the user's faults had an effect in a run. */
 void fault_scope_add_given(struct fault_scope *s, const struct plan *given, const struct plan *applied);
-/* Lists the kinds of a default hunt that the options leave out. Those of -KIND count only with `also_excluded`. */
+/*
+ * Appends to `list` the kinds of fault that a default hunt has and these options leave out. A kind that the user has
+ * excluded by name (-faults -KIND) is listed only with `also_excluded`.
+ */
 void fault_scope_left_out(const struct fault_config *options, bool also_excluded, struct buf *list);
 void fault_scope_clear(struct fault_scope *s);
 void fault_scope_describe(const struct fault_scope *s, const struct profile *p, const struct run_options *o,

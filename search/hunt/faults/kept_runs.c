@@ -29,8 +29,9 @@ static bool add_behaviour(struct kept_events *known, uint64_t id)
 }
 
 /*
- * Returns the event's weight, which falls with the runs that have shown or extended it. An event without an id, as in
- * an old corpus, counts as seen once.
+ * Returns the weight for choosing this event of an earlier run, such as a new line of output, as the place of a further
+ * fault. The weight falls with the number of runs that have had the event or a fault at it. An event without an id, as
+ * in an old corpus, counts as seen once.
  */
 static double priority(const struct kept_events *known, const struct kept_event *event)
 {
@@ -39,7 +40,10 @@ static double priority(const struct kept_events *known, const struct kept_event 
 	return event->worth / (visits * visits);
 }
 
-/* Adds an event. At EVENTS_MAX, it drops the one with the lowest priority, which may be the new one. */
+/*
+ * Adds an event to those at which later runs may get a further fault. Once there are EVENTS_MAX, it drops the one with
+ * the lowest priority(), which may be the new one.
+ */
 static void insert(struct kept_events *known, struct kept_event event)
 {
 	struct kept_event *least = &event;
@@ -58,8 +62,9 @@ static void insert(struct kept_events *known, struct kept_event event)
 }
 
 /*
- * Reads a record, whose events are [time, node, kind, syscall, path, count, id]. Only earlier releases read the kind,
- * the syscall, the path and the count.
+ * Adds the events and behaviours of a run's record from the corpus to *known, and returns the number of new behaviours.
+ * An event is stored as [time, node, kind, syscall, path, count, id]. Only earlier releases read the kind, the syscall,
+ * the path and the count.
  */
 size_t kept_events_load(struct kept_events *known, const json_t *record)
 {
@@ -102,7 +107,10 @@ static void count_known(struct kept_events *known, const struct observed *run, i
 	map_clear(&counted);
 }
 
-/* Returns whether the class of events is a new behaviour for the signals of -feedback, and then records it. */
+/*
+ * Records the class of events, a line of output or a property, as a behaviour, and returns true, if it is new and
+ * -feedback includes its sort. Only FAMILY_MAX similar classes count.
+ */
 static bool admit_class(struct kept_events *known, const struct event_class *cls)
 {
 	const unsigned signal = cls->kind == EVENT_PROPERTY ? FEEDBACK_PROPERTIES : FEEDBACK_LINES;
@@ -198,7 +206,10 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return k;
 }
 
-/* Reports work once a run has been kept, if faults have a target. */
+/*
+ * Returns WORK_NEW if there is an earlier run with a new behaviour that a further fault could extend, and otherwise
+ * WORK_NONE. It adds WORK_FROM_CORPUS if -corpus has supplied such runs.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct kept_runs *k = self;
@@ -208,7 +219,10 @@ static unsigned work(void *self, const struct recipe *t)
 	return WORK_NEW | (k->has_corpus_runs ? WORK_FROM_CORPUS : 0);
 }
 
-/* Adds one random fault at or shortly after the kept event. */
+/*
+ * Adds one random fault at or shortly after d->trial->shared_ns, the time at which the run that is being repeated
+ * showed a new behaviour.
+ */
 static void draft_at_event(struct draft *d)
 {
 	struct trigger when = {.time_ns = d->trial->shared_ns, .node = *(const int *)d->trial->state};
@@ -222,7 +236,7 @@ static void draft_at_event(struct draft *d)
 	draft_add_one_of(d, ALL_KINDS, &when);
 }
 
-/* Repeats a kept run up to an event that was new in it, and adds one fault there. */
+/* Makes the run repeat an earlier one up to an event that was new in that run, and adds one fault there. */
 static bool add(void *self, struct recipe *t)
 {
 	struct kept_runs *k = self;

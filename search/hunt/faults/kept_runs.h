@@ -31,8 +31,8 @@ struct kept_events {
 };
 
 /*
- * Returns the number of new behaviours of a run that has passed. If it keeps the run, it replaces *record by that run's
- * record for the corpus.
+ * Records the new behaviours of a run that has passed, and returns their number. If it has any, the run is usually
+ * remembered so that later runs can add faults to it, and *record is then replaced by its record for the corpus.
  */
 size_t kept_events_learn(struct kept_events *known, const struct recipe *t, const struct observed *run,
 			 json_t **record);
@@ -40,7 +40,10 @@ size_t kept_events_learn(struct kept_events *known, const struct recipe *t, cons
  * Adds the events of a record from kept_events_learn(), unless it is invalid. Returns the number of its new behaviours.
  */
 size_t kept_events_load(struct kept_events *known, const json_t *record);
-/* Returns a random event, preferring those that few runs have shown or extended. There must be at least one. */
+/*
+ * Returns a random event of an earlier run, at which the next run is to get a further fault. It prefers events that few
+ * runs have had, or have had a fault at. There must be at least one.
+ */
 const struct kept_event *kept_events_take(struct kept_events *known, struct rng *r);
 void kept_events_clear(struct kept_events *known);
 

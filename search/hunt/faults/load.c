@@ -105,8 +105,9 @@ static void draft_longer(struct draft *d)
 }
 
 /*
- * Makes the load longer, faster or of another mix, each by its own chance. The first two are rarer in a run that this
- * generator only joins, because that run's lead pays for them.
+ * Makes `simrun workload` run longer, faster or with another mix of reads and writes, each by its own chance. The first
+ * two are rarer if another generator is the run's main one, because that one is charged for the run's cost. Returns
+ * whether it has changed anything.
  */
 static bool add_load(void *self, struct recipe *t)
 {

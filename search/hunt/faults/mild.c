@@ -16,8 +16,8 @@ enum {
 enum { LATE_NODES_MAX = 4, STOPS_MAX = 12, JITTERS_MAX = 8, RUNS_AFTER_HARSH = 3 };
 
 /*
- * Returns the nodes whose timers may be late in this run, or 0 if it has another delay to which they would add. Clients
- * have timers too, so only exempt= excludes the driver and the workloads.
+ * Returns the set of nodes whose timers may fire late in this run. It is empty if the run has another delay already,
+ * because the two would add up. Clients have timers too, so only exempt= excludes the driver and the workloads.
  */
 static uint64_t nodes_with_timers(const struct hunt_context *h, const struct recipe *t)
 {
@@ -69,7 +69,10 @@ static bool add_timers(void *self, struct recipe *t)
 	return draft_with(self, t, draft_late_timers);
 }
 
-/* Counts the late timers of any run, because the mild generator adds them too. */
+/*
+ * Counts the late-timer faults of a finished run, for the summary. It looks at every run, because the generator `mild`
+ * adds such faults too. Returns 0.
+ */
 static size_t learn_timers(void *self, struct recipe *t, const struct run_result *res)
 {
 	plan_each(entry, t->applied)
@@ -96,7 +99,10 @@ static bool is_jitter(unsigned kind)
 	return harm_of_kind(&fault_kinds[kind]) == HARM_JITTER;
 }
 
-/* Adds a mild fault of a random kind of jitter, at `when` or, if that is NULL, at a random trigger. */
+/*
+ * Adds one random short delay, such as late packets or a brief stall, within the limits of -faults mild. It fires at
+ * `when` or, if that is NULL, at a random trigger.
+ */
 static void add_jitter(struct draft *d, const struct trigger *when)
 {
 	const int kind = draft_choose_kind(d, kinds_that(is_jitter));
@@ -112,9 +118,9 @@ static void add_jitter(struct draft *d, const struct trigger *when)
 }
 
 /*
- * Adds a series of graceful stops, mostly with jitter during each. They follow a class of the node's syscalls, because
- * clients back off after a stop, so stops at fixed times mostly meet an idle node. A stall during the shutdown makes
- * the end of a request, a timer and the peer's answer fall due together.
+ * Adds a series of graceful stops of a node, mostly with a short delay during each. One class of the node's syscalls
+ * triggers them, because clients back off after a stop, so stops at fixed times mostly meet an idle node. A delay
+ * during the shutdown makes the end of a request, a timer and the peer's answer fall due together.
  */
 static void add_stops(struct draft *d, unsigned kind)
 {
@@ -137,7 +143,10 @@ static void add_stops(struct draft *d, unsigned kind)
 		add_jitter(d, &during);
 }
 
-/* Adds either late timers with jitter, or graceful stops. The two take turns, and jitter begins. */
+/*
+ * Adds to the run either late timers and other short delays, or graceful stops. Successive calls alternate between the
+ * two, and begin with the delays.
+ */
 static void draft_mild(struct draft *d)
 {
 	const int stop = draft_choose_kind(d, kind_bit(kind_named("stop")));
@@ -152,14 +161,20 @@ static void draft_mild(struct draft *d)
 		add_jitter(d, NULL);
 }
 
-/* Returns whether the generator has yet to lead its RUNS_AFTER_HARSH runs for each failure under harsher faults. */
+/*
+ * Returns whether extra runs with mild faults are still due. Each failure under harsher faults, such as crashes, earns
+ * RUNS_AFTER_HARSH of them, to see whether mild faults cause it too.
+ */
 static bool has_runs_after_harsh_left(const struct hunt_context *h)
 {
 	return map_count(&h->tries, mix_text(0, "mild after harsh")) <
 	       RUNS_AFTER_HARSH * map_count(&h->tries, mix_text(0, "harsh failures"));
 }
 
-/* Reports work if jitter or a graceful stop has a target. */
+/*
+ * Returns WORK_NEW if short delays or graceful stops can affect a node, and otherwise WORK_NONE. It adds
+ * WORK_AFTER_HARSH while extra runs are due after a failure under harsher faults.
+ */
 static unsigned mild_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;

@@ -30,8 +30,9 @@ static const char *const recovery_calls[] = {
 };
 
 /*
- * Returns whether this kind may fail any file syscall of the node, also open() and rename(). That needs the fail-stop
- * rule, because most programs exit when those fail. -faults or a pin may have turned the rule off.
+ * Returns whether this kind of disk error may fail any file syscall of the node, also open() and rename(). Most
+ * programs exit when those fail, so it may only if simrun then restarts the node and the test checks it afterwards
+ * (then=restart). -faults or a pin may have turned that setting off.
  */
 static bool fails_any_call(const struct draft *d, unsigned kind, unsigned node)
 {
@@ -155,9 +156,9 @@ static void add_later_restart(struct draft *d, const struct chosen_fault *damage
 /* ---- the generator ---- */
 
 /*
- * Returns the generator's kinds: the usable ones that -faults names, or else the disk errors, as *are_errors says. The
- * set is empty if the hunt has only one kind, which is in every run anyway. It omits the messages of a dependency,
- * which have a generator of their own.
+ * Returns the kinds of fault that this generator tries one at a time: those that -faults names and that have a target,
+ * or else the disk errors, in which case it sets *are_errors. The set is empty if the hunt has only one kind, which is
+ * in every run anyway. If the test has a dependency, it omits faults at messages, which have a generator of their own.
  */
 static kind_set named_kinds(const struct hunt_context *h, bool *are_errors)
 {
@@ -199,8 +200,9 @@ static int least_tried_kind(const struct hunt_context *h, kind_set kinds)
 }
 
 /*
- * Reports on the least tried of the generator's kinds. That is stale if half of the hunt's runs have had it, and
- * WORK_FIRST if it is untried and no hunt has it by default.
+ * Returns how urgent a run with the least tried kind from named_kinds() is, as flags of enum work. The result is
+ * WORK_STALE if half of the hunt's runs have had that kind, and otherwise WORK_NEW. WORK_FIRST is added if the kind is
+ * untried and no hunt has it by default.
  */
 static unsigned work(void *self, const struct recipe *t)
 {

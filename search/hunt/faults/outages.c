@@ -81,7 +81,10 @@ static void draft_moving(struct draft *d)
 	draft_grow_load(d);
 }
 
-/* Reports work if some kind of outage can move, except under -faults mild and in a run with a handover. */
+/*
+ * Returns WORK_NEW if the run can get an outage that moves from node to node, and otherwise WORK_NONE. It cannot under
+ * -faults mild, or if it already has the partitions of a handover.
+ */
 static unsigned moving_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
@@ -138,8 +141,8 @@ static int least_tried_node(const struct hunt_context *h)
 }
 
 /*
- * Returns the kind of a node's long outage, or -1. Its first is the plainest: a dependency crashes, and another node is
- * isolated or else paused. Later ones are random.
+ * Returns the kind of fault for a long outage of the node, or -1. The node's first such outage (`is_first`) gets the
+ * simplest kind: a dependency crashes, and another node is isolated or else paused. Later ones get a random kind.
  */
 static int choose_outage(const struct draft *d, unsigned node, bool is_first)
 {
@@ -187,9 +190,9 @@ static bool shows_long_timeout(const struct hunt_context *h)
 }
 
 /*
- * Returns how many of the node's opening outages are still to come. Those are plain, and alone in their runs. A node
- * has one. A dependency has two if a long timeout is known, because a client can survive a longer outage and yet fail
- * after a shorter one.
+ * Returns how many of the node's initial long outages the hunt has still to try. Those have the simplest kind of fault,
+ * and no other fault in their runs. A node gets one. A dependency gets two if a long timeout is known, because a client
+ * can survive a longer outage and yet fail after a shorter one.
  */
 static uint64_t openings_left(const struct hunt_context *h, unsigned node)
 {
@@ -218,7 +221,10 @@ static int64_t choose_long_outage_ns(const struct draft *d, bool is_first)
 	return ns;
 }
 
-/* Returns the length of a fault; for one of a link, with the wait for TCP's next retransmission. */
+/*
+ * Returns how long a fault of this duration keeps a node out of reach. For a network fault, that includes the wait for
+ * TCP's next retransmission.
+ */
 static int64_t effective_length_ns(unsigned kind, int64_t duration_ns)
 {
 	int64_t end_ns = 0;
@@ -229,8 +235,9 @@ static int64_t effective_length_ns(unsigned kind, int64_t duration_ns)
 }
 
 /*
- * Lets a slower load go on during a long outage and somewhat beyond it. After a fault of a link, that includes the wait
- * for TCP's next retransmission. Some later outages keep the load for as long again, for clients that back off too.
+ * Makes `simrun workload` go on, at a lower rate, during the long outage `f` and somewhat beyond it. After a network
+ * fault, that includes the wait for TCP's next retransmission. Sometimes the workload goes on for twice the outage's
+ * length, for clients that back off too.
  */
 static void add_slow_load(struct draft *d, const struct chosen_fault *f)
 {
@@ -308,13 +315,16 @@ static unsigned kind_of_probe(enum probe probe)
 	return kind_named(probe == PROBE_PAUSE ? "pause" : probe <= PROBE_SLOW_SYNCS ? "disk-slow" : "cut");
 }
 
-/* Returns the length of a probe's fault, which lets the check see writes after twice the bound of -available. */
+/*
+ * Returns the length of a fault that tests whether a cluster stays available. It is long enough for the check to see
+ * writes after twice the bound of -available.
+ */
 static int64_t probe_length_ns(const struct hunt_context *h)
 {
 	return 2 * (h->load.available_ns ?: USUAL_AVAILABLE_NS) + 4 * h->load.timeout_ns + 2 * NS_PER_S;
 }
 
-/* Returns the nodes under test that a probe of a link could cut the node off from. */
+/* Returns the set of nodes under test that a test of availability can cut this node off from. */
 static uint64_t probe_peers(const struct profile *p, unsigned node)
 {
 	return profile_peers(p, kind_of_probe(PROBE_LINK), node) & ~(p->clients | p->dependencies | 1);
@@ -332,7 +342,11 @@ struct probe_choice {
 	uint64_t rank;
 };
 
-/* Returns the least tried probe. A leader's come first, but the others get theirs too, as the roles are a guess. */
+/*
+ * Returns the least tried test of availability, that is, a node and one of the long faults in probes[]. Its rank is
+ * UINT64_MAX if there is none. The cluster's leader is tested first, but the other nodes are tested too, because who
+ * leads is a guess.
+ */
 static struct probe_choice next_probe(const struct hunt_context *h)
 {
 	const struct profile *p = hunt_workload(h);
@@ -361,7 +375,11 @@ static struct probe_choice next_probe(const struct hunt_context *h)
 	return best;
 }
 
-/* Returns whether the next run that the generator leads is a probe. Without -available, only the leader's first are. */
+/*
+ * Returns whether the outage generator's next run is to be `next`, a test of whether the cluster stays available,
+ * instead of an ordinary long outage. The first few such tests of the cluster's leader always are. With -available, the
+ * others get two of three runs.
+ */
 static bool is_probe_due(const struct hunt_context *h, struct probe_choice next)
 {
 	const uint64_t turn = map_count(&h->tries, mix_text(0, "outages led"));
@@ -392,7 +410,10 @@ static struct fault_spec probe_entry(const struct draft *d, enum probe probe, un
 	return spec;
 }
 
-/* Adds one lasting fault early in the load, and lets the load go on until that is over. */
+/*
+ * Adds the next test of availability to the run: one long fault of a node or link that begins early in the workload. It
+ * lengthens the workload so that it outlasts the fault.
+ */
 static void draft_probe(struct draft *d)
 {
 	const struct probe_choice next = next_probe(d->h);
@@ -415,8 +436,9 @@ static void draft_probe(struct draft *d)
 /* ---- the generator of both ---- */
 
 /*
- * Reports a probe of availability if one is waiting, and otherwise a long outage, which is new until each node has had
- * its opening outages.
+ * Returns what the outage generator would try next, as flags of enum work. That is a test of availability (WORK_PROBE)
+ * if one is waiting, and otherwise a long outage. The latter is WORK_NEW until each node has had its initial one or
+ * two, and then WORK_STALE.
  */
 static unsigned outage_work(void *self, const struct recipe *t)
 {
@@ -452,8 +474,8 @@ static bool add_outage(void *self, struct recipe *t)
 }
 
 /*
- * Returns the cost of a run. An opening outage or a probe costs at most a usual run, so that the other nodes soon get
- * theirs.
+ * Returns the cost, in syscalls, that the outage generator is charged for a run. A node's initial long outage or a test
+ * of availability counts as at most a usual run, so that the other nodes soon get theirs.
  */
 static double outage_cost(void *self, const struct recipe *t, const struct run_result *res)
 {

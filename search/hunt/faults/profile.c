@@ -322,8 +322,8 @@ int64_t profile_load_start_ns(const struct profile *p)
 }
 
 /*
- * Returns how many syscalls of other classes in start-up match this class's pattern. A fault that names the class
- * counts those too.
+ * Returns how many syscalls during start-up belong to other classes of events, but also match the path pattern of this
+ * one. A trigger with that pattern counts them too, so its number must be raised by as many.
  */
 static uint64_t others_in_startup(const struct observed *seen, const struct event_class *cls)
 {
@@ -339,8 +339,8 @@ static uint64_t others_in_startup(const struct observed *seen, const struct even
 }
 
 /*
- * Removes from the kind's targets the nodes that no later phase checks. Their only quiet period may have been a part of
- * the set-up.
+ * Removes from the targets of this kind of fault the nodes that the test does not check in a later phase without
+ * faults. Their only such phase may have been a part of the set-up.
  */
 static void drop_unchecked_targets(struct profile *p, unsigned kind)
 {
@@ -351,7 +351,10 @@ static void drop_unchecked_targets(struct profile *p, unsigned kind)
 		p->weight[kind] = 0;
 }
 
-/* Removes the kinds and targets that make no sense once the beginning of the profile is cut off. */
+/*
+ * Removes from *p the kinds of fault and the targets that no longer apply once faults must spare the beginning of the
+ * run, such as the kinds that act on a node's first start.
+ */
 static void drop_early_kinds(struct profile *p, const struct run_options *o)
 {
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
@@ -380,7 +383,7 @@ void profile_after_startup(struct profile *p, const struct profile *whole, const
 	drop_early_kinds(p, o);
 }
 
-/* Drops the class's samples before `from_ns`, and reduces its number of events in proportion. */
+/* Drops the sampled events of the class that precede `from_ns`, and reduces its number of events in proportion. */
 static void keep_samples_from(struct event_class *cls, int64_t from_ns)
 {
 	const uint64_t had = MIN(cls->sampled, (uint64_t)OBSERVED_SAMPLES);

@@ -66,19 +66,31 @@ int64_t profile_count_events(const struct profile *p, unsigned kind, enum event_
 int64_t profile_load_start_ns(const struct profile *p);
 /* Returns the relative frequency of the kind under these options, or 0 if they do not allow it. */
 double profile_kind_weight(const struct fault_config *options, unsigned kind);
-/* Returns whether the options allow the kind, at least for a store. */
+/* Returns whether the options allow this kind of fault, even if only on nodes that sync files, as for disk errors. */
 bool profile_options_allow(const struct fault_config *options, unsigned kind);
-/* Returns whether a generator may choose the kind's settings: it has a target, and -faults sets at most its length. */
+/*
+ * Returns whether a generator is free to choose the settings of this kind of fault: the kind has a target, and -faults
+ * sets at most its length.
+ */
 bool profile_takes_any_setting(const struct profile *p, const struct fault_config *options, unsigned kind);
 void profile_clear(struct profile *p);
 
-/* Returns whether a phase without faults follows the node's work, and would check it after a restart. */
+/*
+ * Returns whether the test has a phase without faults after the node's work, which would check the node's data after a
+ * restart.
+ */
 bool profile_checks_node(const struct profile *p, unsigned node);
 /* Returns the index of the node with this name, or -1. */
 int profile_node(const struct profile *p, const char *name);
-/* Returns the targets of the kind, and the `clients`, that exchange packets with the node. */
+/*
+ * Returns the set of nodes that exchange packets with this node, and whose link to it a fault of the kind can hit.
+ * These are the kind's other targets, and the clients in p->clients.
+ */
 uint64_t profile_peers(const struct profile *p, unsigned kind, unsigned node);
-/* Returns those of `other_clients` that exchange packets with the node, if the kind can hit their links. */
+/*
+ * Returns the set of clients that exchange packets with the node only to send it the test's requests
+ * (p->other_clients). It is empty if this kind of fault cannot hit their links.
+ */
 uint64_t profile_other_clients(const struct profile *p, unsigned kind, unsigned node);
 /* Returns the set of the node and its replicas. */
 uint64_t profile_replicas(const struct profile *p, unsigned node);

@@ -99,7 +99,10 @@ static struct occurrence first_usable(const struct draft *d, const struct event_
 	return (struct occurrence){d->profile->seen.run.first_ns, d->profile->after_startup ? cls->count + 1 : 1};
 }
 
-/* Adds restarts at many occurrences of one class of syscalls. Returns false if there is no suitable class. */
+/*
+ * Adds restarts at many occurrences of one class of syscalls, such as the syncs of one file. Returns false if there is
+ * no suitable class.
+ */
 static bool add_series(struct draft *d)
 {
 	const struct observed *seen = &d->profile->seen;
@@ -190,9 +193,10 @@ static bool is_write_of_target(const struct draft *d, const struct event_class *
 }
 
 /*
- * Adds a power loss of each node that tears an early write, and a late blackout. Returns false if it cannot. A recovery
- * that skips a torn record may leave it in its log, and the next recovery then stops there. Random losses seldom tear a
- * small record, and a cluster shows the damage only if most of its nodes have it and restart together.
+ * Adds a power loss of each node that tears one of its early writes, and a late power loss of most nodes together.
+ * Returns false if it cannot. A recovery that skips a torn record may leave it in its log, and the next recovery then
+ * stops there. Random losses seldom tear a small record, and a cluster shows the damage only if most of its nodes have
+ * it and restart together.
  */
 static bool add_torn_writes(struct draft *d)
 {
@@ -226,8 +230,9 @@ static bool add_torn_writes(struct draft *d)
 }
 
 /*
- * Adds an entry with which the run chooses its restarts itself (tracer/fault/online/). Their rate follows from the
- * number of `events` in the first run, so that a short workload gets as many as a long one.
+ * Completes and adds *spec, an entry of the plan that chooses its restarts while the run goes on
+ * (tracer/fault/online/). Its setting named `rate` is the number of events for each restart, and at least `least`. That
+ * follows from the number of `events` in the first run, so that a short workload gets as many restarts as a long one.
  */
 static void add_chosen_restarts(struct draft *d, struct fault_spec *spec, const char *rate, int64_t events,
 				int64_t least)
@@ -242,7 +247,10 @@ static void add_chosen_restarts(struct draft *d, struct fault_spec *spec, const 
 	draft_add_for_load(d, spec);
 }
 
-/* Returns the replicas of the node if they can have a handover, apart from max_down, and otherwise 0. */
+/*
+ * Returns the set of the node and its replicas if they can have a handover, and otherwise 0. That takes three or more
+ * nodes that sync files and may be partitioned. It does not check the option max_down.
+ */
 static uint64_t handover_members(const struct profile *p, const struct fault_config *options, unsigned node)
 {
 	const unsigned partition = kind_named("partition");
@@ -273,7 +281,10 @@ bool has_handover(const struct plan *plan)
 	return spec && fault_spec_number(spec, "isolation");
 }
 
-/* Adds power losses before syncs, some after a crash. Returns false if no target syncs, or the options exclude them. */
+/*
+ * Adds a power-at-sync entry, which cuts a node's power just before some of its syncs, sometimes after a crash and a
+ * restart. Returns false if no target syncs, or the options exclude power losses.
+ */
 static bool add_sequences(struct draft *d)
 {
 	const struct profile *p = d->profile;
@@ -296,7 +307,10 @@ static bool add_sequences(struct draft *d)
 	return true;
 }
 
-/* Returns false if no target changes a file. */
+/*
+ * Adds an entry that crashes nodes, or cuts their power, at random file changes. Returns false if no target changes a
+ * file, or the options exclude both kinds.
+ */
 static bool add_restarts_at_changes(struct draft *d)
 {
 	const unsigned crash = kind_named("crash"), power = kind_named("power");
@@ -353,9 +367,10 @@ static bool add_shutdowns(struct draft *d)
 }
 
 /*
- * Adds one of the patterns of restarts to the run. Replicas mask what one node has lost, so they get fewer shutdowns,
- * and often a blackout. A handover must be the only outage of its run, so a cluster gets no sequence under another
- * lead.
+ * Adds restarts to the run in one of several patterns: power losses before syncs or during shutdowns, torn writes,
+ * restarts at random file changes, or restarts at one class of syscalls. Replicas mask what one node has lost, so a
+ * cluster gets fewer shutdowns, and often a power loss of most nodes together. It gets power losses before syncs only
+ * if this is the run's main generator, because their handover must be the run's only outage.
  */
 static void draft_restarts(struct draft *d)
 {
@@ -400,7 +415,7 @@ static bool has_crash_points(const struct hunt_context *h, const struct profile 
 	return false;
 }
 
-/* Reports work if the workload has a syscall at which a node can be restarted. */
+/* Returns WORK_NEW if the workload has a syscall at which a node can be restarted, and otherwise WORK_NONE. */
 static unsigned restart_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
@@ -413,7 +428,10 @@ static bool add_restarts(void *self, struct recipe *t)
 	return draft_with(self, t, draft_restarts);
 }
 
-/* Counts the power losses that power-at-sync has chosen, and its handovers, which are its partitions with a lag. */
+/*
+ * Counts, for the summary, the power losses and the handovers that a finished run's power-at-sync entry has injected. A
+ * handover is recognised as a fault whose trigger has a lag. Returns 0.
+ */
 static size_t learn_restarts(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct hunt_context *h = self;
@@ -463,7 +481,10 @@ const struct hunt_generator restart_generator = {"restarts",
 
 /* ---- the first start ---- */
 
-/* Reports work in the few runs that may have faults in start-up. Every third is left to the other generators. */
+/*
+ * Returns WORK_NEW if the run is one of the few that may have faults during start-up, and a node can be restarted at a
+ * syscall; otherwise WORK_NONE. Every third such run is left to the other generators.
+ */
 static unsigned startup_work(void *self, const struct recipe *t)
 {
 	const struct hunt_context *h = self;
@@ -484,7 +505,10 @@ static bool add_startup(void *self, struct recipe *t)
 	return draft_with(self, t, draft_startup);
 }
 
-/* Returns the cost of a usual run, because the account in starts.c has already paid for the start-up. */
+/*
+ * Returns the syscalls of a usual run as the cost of a run with restarts during start-up. The start-up itself does not
+ * count, because starts.c has a separate budget for that.
+ */
 static double startup_cost(void *self, const struct recipe *t, const struct run_result *res)
 {
 	return (double)((const struct hunt_context *)self)->usual_calls;
@@ -507,7 +531,10 @@ static uint64_t nodes_to_restart(const struct hunt_context *h, const char *name)
 								       : 0;
 }
 
-/* Adds a restart of these nodes at the start of the last quiet period, which is taken to have the final reads. */
+/*
+ * Adds a restart of these nodes at the start of the test's last phase without faults, in which the test is assumed to
+ * read its data back.
+ */
 static void add_final_restart(struct draft *d, const char *kind, uint64_t nodes)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
@@ -526,8 +553,8 @@ static void add_final_restart(struct draft *d, const char *kind, uint64_t nodes)
 }
 
 /*
- * Restarts the nodes that change files before the final reads, by a power loss or else by crashes. max_down limits how
- * many, because restarts in quick succession would leave no node running.
+ * Adds a restart of the nodes that change files, just before the test's final reads: a power loss if that is allowed,
+ * or else crashes. max_down limits how many nodes, because restarts in quick succession would leave none running.
  */
 static void draft_ending(struct draft *d)
 {
@@ -551,15 +578,15 @@ static bool has_last_fault(const struct plan *plan)
 	return false;
 }
 
-/* Returns the number of runs with a restart before the final reads that have failed, or else that have passed. */
+/* Returns how many runs with a restart before the test's final reads have failed or, if `failed` is false, passed. */
 static uint64_t count_endings(const struct hunt_context *h, bool failed)
 {
 	return map_count(&h->tries, mix_word(mix_text(0, "endings"), failed));
 }
 
 /*
- * Reports work if the test has final reads and a node to restart before them. The work is stale once most such runs
- * fail, because that failure would hide all others.
+ * Returns WORK_NEW if the test has final reads and a node to restart before them, and otherwise WORK_NONE. Once most
+ * such runs fail it returns WORK_STALE, which makes them rarer, because that failure would hide all others.
  */
 static unsigned ending_work(void *self, const struct recipe *t)
 {

@@ -87,8 +87,9 @@ static unsigned timed_work(void *self, const struct recipe *t)
 }
 
 /*
- * Adds random faults. Some runs that it leads repeat the first run's seed: only that run has snapshots all along, and
- * the times of its lines hold only under its seed.
+ * Adds faults at random times and events, and returns whether it has added any. If this is the run's main generator, it
+ * sometimes reuses the seed of the hunt's first run. Only that run has snapshots all along, and the recorded times of
+ * its lines of output hold only under its seed.
  */
 static bool add_timed(void *self, struct recipe *t)
 {
@@ -100,7 +101,10 @@ static bool add_timed(void *self, struct recipe *t)
 	return draft_with(h, t, draft_timed);
 }
 
-/* Throttles the run from the time that draft_with() has chosen, unless the user has set the throttling. */
+/*
+ * Turns on throttling, which limits the cost of a storm of retries, from the time that draft_with() has stored in
+ * t->options. It does not if the user has set the throttling.
+ */
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
 	const struct run_options *o = ((const struct hunt_context *)self)->options;
@@ -202,8 +206,8 @@ static bool has_dense_fault(const struct plan *plan)
 }
 
 /*
- * Reports work if a kind of dense fault has a target. -faults mild excludes so many delays, and a retest has them only
- * if its find is from a dense run.
+ * Returns WORK_NEW if the hunt can make a dense run, one with many overlapping faults, and otherwise WORK_NONE. -faults
+ * mild excludes so many delays, and a retest has them only if its find is from a dense run.
  */
 static unsigned dense_work(void *self, const struct recipe *t)
 {

@@ -85,8 +85,8 @@ struct cast {
 };
 
 /*
- * Returns the kind for a step, and the nodes that it can hit. The node under test that sends most is taken for the
- * leader, and its replicas for its followers.
+ * Returns the kind of fault for one step of the tour, such as "crash the leader", and the leader and followers that it
+ * can hit. The node under test that sends most is taken for the leader, and its replicas for its followers.
  */
 static struct cast choose_cast(const struct profile *p, const struct step *step)
 {
@@ -132,7 +132,10 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return tour;
 }
 
-/* Returns WORK_NEW while steps remain that this sort of system gets first, and WORK_STALE for the later steps. */
+/*
+ * Returns WORK_NEW while the tour has untried faults that matter most for this sort of system, a single store or a
+ * cluster. Returns WORK_STALE while it has other untried faults, and then WORK_NONE.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct tour *tour = self;
@@ -196,8 +199,8 @@ static void draft_step(struct draft *d)
 }
 
 /*
- * Adds the next step. It is alone in a run with the first run's seed, so the leader is known and little is left to
- * shrink.
+ * Adds the tour's next fault to the run. The run has no other fault and repeats the first run's seed, so the cluster's
+ * leader is known and little is left to shrink.
  */
 static bool add(void *self, struct recipe *t)
 {

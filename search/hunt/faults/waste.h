@@ -13,7 +13,10 @@ struct waste {
 	uint64_t costly_runs;
 };
 
-/* Counts the run if it is costly. Returns the fraction of it that was wasted, from 0 to 1. */
+/*
+ * Returns the fraction of a run that counts as wasted, from 0 to 1, because the run was inconclusive, failed or did few
+ * operations. It also increments w->costly_runs if the run made several times the syscalls of the first.
+ */
 double waste_add(struct waste *w, const struct run_result *res);
 /*
  * Returns the syscalls that a run's restarts have cost: its excess over the run without faults, up to one start-up for

@@ -121,9 +121,9 @@ static json_t *ledger_json(const struct memory *m)
 }
 
 /*
- * Replaces the ledger's record by one that also has this hunt's work. Every number of it only grows while the programs
- * stay the same, so records merge by their maxima. If kill -9 leaves two of them, or a stopped hunt keeps the lock, the
- * total is at worst too low.
+ * Stores in the corpus what all hunts of these programs have tried, now including this hunt's `done` runs, and removes
+ * the previous such record. Every number in it only grows while the programs stay the same, so records merge by their
+ * maxima. If kill -9 leaves two of them, or a stopped hunt keeps the lock, the total is at worst too low.
  */
 static void save(struct memory *m, uint64_t done)
 {

@@ -29,8 +29,9 @@ struct memory {
 };
 
 /*
- * Opens the corpus that the options ask for, and may replace *seed. `shared` is the default corpus of a shard, or NULL.
- * Returns 0, or -1 with *e. An unusable corpus is an error only if the user has named it.
+ * Opens the corpus that the options ask for. If the user has given no seed, it may set *seed to the next one that no
+ * hunt of this command has used. `shared` is the default corpus of a shard, or NULL. Returns 0, or -1 with *e. An
+ * unusable corpus is an error only if the user has named it.
  */
 int memory_open(struct memory *m, struct hunt_options *o, const char *shared, uint64_t *seed, struct err *e);
 /*
@@ -39,11 +40,15 @@ int memory_open(struct memory *m, struct hunt_options *o, const char *shared, ui
  */
 void memory_begin(struct memory *m, const struct run_options *o, struct trial *first);
 /*
- * Notes a run's files, and saves the totals and trims the corpus when that is due. Call it after the search has seen
- * the run. `done` is the number of the hunt's runs.
+ * Adds the files that a run has read or executed to those by which later hunts recognise the same programs. When that
+ * is due, it also saves what the hunt has tried, and removes old records from the corpus. Call it after the search has
+ * seen the run. `done` is the number of the hunt's runs.
  */
 void memory_add_run(struct memory *m, const struct run_result *res, uint64_t done);
-/* Saves the totals after the last run, and appends a line with them to `out`, unless that is NULL. */
+/*
+ * Saves what the hunt has tried in the corpus, after the last run. Unless `out` is NULL, it appends a line with the
+ * total runs and hunts since the programs last changed.
+ */
 void memory_conclude(struct memory *m, uint64_t done, struct buf *out);
 void memory_close(struct memory *m);
 

@@ -22,8 +22,8 @@ bool programs_open(struct programs *p, const struct run_options *o, struct trial
 /* Adds the files that a later run has read or executed. A recovery may use files that the first run did not. */
 void programs_add_run(struct programs *p, const struct run_result *res);
 /*
- * Returns whether a record has today's options and unchanged files, which are then added to *p. With `needs_all`, the
- * record must also list every file of *p.
+ * Returns whether a record from an earlier hunt describes the same programs: the same options, and files whose contents
+ * have not changed. If so, those files are added to *p. With `needs_all`, the record must also list every file of *p.
  */
 bool programs_match(struct programs *p, const json_t *record, bool needs_all);
 /* Returns the path of a file that has changed on the host since the hunt first saw it, or NULL. */

@@ -31,8 +31,9 @@ static json_int_t digest_of_faults(const json_t *used, const struct hunt_context
 }
 
 /*
- * Stores the limits as the member "limits". Its "used" says for each kind of the run whether the options allowed it,
- * because the setting of one kind can exclude another.
+ * Stores in the record's member "limits" which faults the options allow now, so that a later hunt can tell if they
+ * still do. Its member "used" says for each kind of fault in the run whether it was allowed, because the setting of one
+ * kind can exclude another.
  */
 void record_add_limits(json_t *record, const struct hunt_context *h)
 {
@@ -104,7 +105,10 @@ static int64_t passes_of(const json_t *record)
 	return MIN(json_count_at(record, "passes"), (int64_t)PASSES_MAX);
 }
 
-/* Stores how many hunts in a row the failure has passed, and removes it from the corpus at PASSES_MAX. */
+/*
+ * Stores in how many hunts in a row the repetition of a stored failure has passed. At PASSES_MAX, it removes the
+ * failure from the corpus.
+ */
 static void set_passes(struct stored_failures *r, json_t *record, int64_t passes)
 {
 	struct corpus *corpus = r->h->corpus;

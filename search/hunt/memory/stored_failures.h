@@ -28,7 +28,8 @@ bool stored_failures_take(struct stored_failures *r, struct recipe *t);
  */
 void stored_failures_configure(struct recipe *t, struct run_config *cfg);
 /*
- * Updates the stored failure that a finished trial has repeated, if any. Call it after triage has decided on the trial.
+ * Updates in the corpus how often a stored failure has passed since it failed, if this finished trial has repeated one.
+ * Call it after triage has decided on the trial.
  */
 void stored_failures_settle(struct stored_failures *r, const struct trial *t);
 /* Returns the number of stored failures that failed at their last try, and that this hunt has not yet repeated. */
@@ -37,8 +38,8 @@ void stored_failures_describe(const struct stored_failures *r, struct hunt_scope
 void stored_failures_clear(struct stored_failures *r);
 
 /*
- * Adds the present limits on faults to a record. A scenario or a script can narrow the faults under the same command
- * line, and stored runs must not bring them back.
+ * Stores in a record for the corpus which faults the options allow now. A scenario or a script can narrow the faults
+ * under the same command line, and stored runs must not bring them back.
  */
 void record_add_limits(json_t *record, const struct hunt_context *h);
 /* Returns whether today's options still allow the faults of a record, by what record_add_limits() has stored. */

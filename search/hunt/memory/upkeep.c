@@ -22,7 +22,7 @@
 
 enum { BLOCK_BYTES = 4096, MARKS_KEPT = 64 };
 
-/* Returns the seed in the name of a mark, or 0 if the name is not that of a mark. */
+/* Returns N if `name` is ".seed-N", the name of an empty file that marks a seed as used. Otherwise it returns 0. */
 static uint64_t seed_in(const char *name)
 {
 	uint64_t seed = 0;
@@ -34,8 +34,8 @@ static uint64_t seed_in(const char *name)
 }
 
 /*
- * Creates the mark of the next unused seed. The last MARKS_KEPT marks stay, so that a search that has listed the
- * directory a moment ago cannot take a used seed.
+ * Sets *seed to the next unused seed, and creates the empty file that marks it as used. The last MARKS_KEPT such files
+ * stay, so that a search that has listed the directory a moment ago cannot take a used seed.
  */
 int upkeep_claim_seed(const struct corpus *c, uint64_t *seed)
 {
@@ -71,7 +71,10 @@ struct files {
 	int64_t bytes;
 };
 
-/* Lists a command's records and marks, and then its directory, with a later time so that it is removed after them. */
+/*
+ * Adds to *all, the candidates for deletion, the files in one command's directory of the corpus: its records, and the
+ * files that mark seeds as used. It then adds the directory itself, with a later time so that it is removed after them.
+ */
 static void add_command(struct files *all, const char *root, const char *name)
 {
 	char *path = xasprintf("%s/%s", root, name);

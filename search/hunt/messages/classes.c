@@ -17,8 +17,9 @@ enum {
 };
 
 /*
- * Returns a hash of the node's command and of the kinds that may hit it. Nodes with equal roles share their classes,
- * and an exempt node must not stand for one that is not.
+ * Returns a hash of the node's command and of the kinds of fault that may hit it. Messages of nodes with equal hashes
+ * fall into the same classes, so that a hunt tests one for all. The kinds count because an exempt node must not stand
+ * for one that is not.
  */
 static uint64_t role_of(const struct observed_node *node)
 {
@@ -66,7 +67,10 @@ static uint64_t key_of(const struct message_class *cls, const struct sent_messag
 			is_fine ? m->size / SIZE_STEP : (uint64_t)__builtin_clzll(m->size));
 }
 
-/* Returns the index of the message's class plus one, or 0 if there is no room. If the class is new, it adds `like`. */
+/*
+ * Finds the class of similar messages to which `m` belongs, and adds *like as that class if it is new. Returns the
+ * class's index in all->v plus one, or 0 if there is no room for it.
+ */
 static size_t classify(struct message_classes *all, struct message_class *like, const struct sent_message *m)
 {
 	/* Paths and keys may come from data, and so be endless. Statements and names of operations come from code. */
@@ -203,7 +207,8 @@ void message_set_trigger(const struct buf *log, const struct sent_message *m, co
 }
 
 /*
- * Returns whether the expression matches the bytes of the message that triggers see. An operation may lie beyond them.
+ * Returns whether the regular expression `words` matches the first bytes of the message, which are all that a fault's
+ * trigger sees. The name of the request's operation may lie beyond them.
  */
 static bool head_matches(const struct sent_message *m, const char *words)
 {

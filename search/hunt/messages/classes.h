@@ -93,19 +93,24 @@ struct message_classes {
 	bool is_full;
 };
 
-/* Adds the new classes among a run's messages from `from_ns` on. `first` is the run without faults. */
+/*
+ * Sorts a run's messages from `from_ns` on into classes of similar ones, and adds the new classes to *all. `plan` has
+ * that run's faults, and `first` is the run without faults.
+ */
 void classes_add(struct message_classes *all, const struct observed *first, const struct observed *run,
 		 const struct plan *plan, int64_t from_ns);
 /* Gives the fault the trigger that fires at this message of the log. `words` matches it, or is empty. */
 void message_set_trigger(const struct buf *log, const struct sent_message *m, const char *words,
 			 const struct observed *first, struct fault_spec *fault);
-/* Gives the fault the trigger that fires at this message of the class's conversation. */
+/* Gives the fault a trigger that fires at `m`, a message of the run in which the class was first seen. */
 void class_set_trigger(const struct message_class *cls, const struct sent_message *m, const struct observed *first,
 		       struct fault_spec *fault);
 /* Returns the request that `reply`, a message of a class of replies, answers. */
 const struct sent_message *class_request_of(const struct message_class *cls, const struct sent_message *reply);
 /*
- * Returns `m` or the nearest earlier write of its request that a trigger can select by words; or `m` if there is none.
+ * Returns a write of the same request as `m` that a trigger can recognise by its words, and not only by its position or
+ * size. That is `m` itself or the nearest earlier write, since a request may take several. Returns `m` if there is
+ * none.
  */
 const struct sent_message *class_named_write(const struct message_class *cls, const struct sent_message *m);
 /* Returns whether `m`, in the log of any run, has the sender and receiver of `own`, and belongs to its class. */

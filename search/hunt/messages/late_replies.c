@@ -158,7 +158,10 @@ static struct delay next_untried(const struct reply_search *rs)
 	return (struct delay){0};
 }
 
-/* Reports work if the first run had replies. The work is new while a pair of a reply and a delay is untried. */
+/*
+ * Returns WORK_NEW while some reply of the first run has not been tried with each delay, and then WORK_STALE. It adds
+ * WORK_IN_BROWSER if a browser makes the requests. Returns WORK_NONE if there is no reply to delay.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct reply_search *rs = self;

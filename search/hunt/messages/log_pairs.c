@@ -52,8 +52,8 @@ static const struct sent_message *first_of_exchange(const struct log_pairs *pair
 }
 
 /*
- * Compares the writes' first requests, and also follows the links to replies, because a write with several replies
- * links to only one of their requests.
+ * Returns whether both writes belong to one request or its reply. It compares the first writes of their requests, and
+ * also checks if one is the other's reply, because a write with several replies names only one of their requests.
  */
 bool log_same_exchange(const struct log_pairs *pairs, const struct sent_message *a, const struct sent_message *b)
 {

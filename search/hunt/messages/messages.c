@@ -90,8 +90,8 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 /* ---- choosing ---- */
 
 /*
- * Returns the syscalls of start-up if a fault at this message must repeat them, and otherwise 0. The request that ends
- * start-up precedes the snapshot, so a fault there needs a start-up of its own.
+ * Returns the number of start-up's syscalls if a run with a fault at this message must execute them again, and
+ * otherwise 0. The request that ends start-up precedes the snapshot, so a run with a fault there cannot use that.
  */
 static double startup_cost(const struct mover *mv, const struct sent_message *m)
 {
@@ -103,8 +103,8 @@ static double startup_cost(const struct mover *mv, const struct sent_message *m)
 }
 
 /*
- * Returns whether a fault at this message may need its own start-up. For a reply the request decides, because a hold
- * has its trigger there.
+ * Returns whether a run with a fault at this message may have to execute start-up again, because the fault precedes the
+ * snapshot. For a reply the request decides, because the fault that delays a reply has its trigger there.
  */
 static bool may_need_startup(const struct mover *mv, const struct message_class *cls, const struct sent_message *m)
 {
@@ -112,13 +112,20 @@ static bool may_need_startup(const struct mover *mv, const struct message_class 
 	       startup_cost(mv, move_holds_reply(cls, MOVE_HOLD) ? class_request_of(cls, m) : m) > 0;
 }
 
-/* Returns the message for a move's first try: the pinned one, or the class's first unless that needs a start-up. */
+/*
+ * Returns the message of the class at which each fault is tried first. In a retest, that may be the message that the
+ * stored find has hit. Otherwise it is the class's first message, or its second if a fault at the first would keep the
+ * run from skipping start-up.
+ */
 static const struct sent_message *first_choice(const struct mover *mv, const struct message_class *cls)
 {
 	return cls->pinned ?: cls->messages[cls->nmessages > 1 && may_need_startup(mv, cls, cls->messages[0])];
 }
 
-/* Returns whether the class was seen only in a run with one of the hunt's faults. */
+/*
+ * Returns whether this class of messages was first seen after a fault that the hunt had added, as a retry is. A run
+ * must then have that fault too, to reach such a message.
+ */
 static bool needs_earlier_fault(const struct mover *mv, const struct message_class *cls)
 {
 	return cls->conversation->plan.n != mv->h->options->faults.plan.n;
@@ -138,8 +145,8 @@ static bool may_be_grouped(const struct mover *mv, const struct attempts *g, con
 }
 
 /*
- * Returns a message of the class at which the move can join the group, or NULL. It keeps a distance from the group's
- * other faults, so that the client can recover.
+ * Returns a message of the class at which the fault `move` can be added to a run that already has the message faults
+ * *g, or NULL. The message keeps a distance in time from those faults, so that the client can recover.
  */
 static const struct sent_message *free_message_in_group(const struct mover *mv, const struct attempts *g,
 							const struct message_class *cls, enum move move)
@@ -163,7 +170,10 @@ static const struct sent_message *free_message_in_group(const struct mover *mv, 
 	return NULL;
 }
 
-/* Returns the number of moves that the class has had, without the lasting ones. */
+/*
+ * Returns how many different faults have been tried at this class of messages. Faults that also hit every retry, or
+ * that outlast the end of the faults, do not count.
+ */
 static unsigned count_tried_moves(const struct message_class *cls)
 {
 	unsigned depth = 0;
@@ -184,8 +194,9 @@ static enum rank rank_of(const struct mover *mv, const struct message_class *cls
 }
 
 /*
- * Returns the class's move in the first pass, or MOVES for none. That is its mildest, but replies get only a hold: a
- * restart for each class of replies would delay everything else.
+ * Returns the fault that an untried class of messages gets first, or MOVES for none. That is the mildest possible one.
+ * A class of replies gets one only if that is a delay, because a restart for each such class would hold up everything
+ * else.
  */
 static enum move first_move(const struct mover *mv, const struct message_class *cls)
 {
@@ -195,8 +206,9 @@ static enum move first_move(const struct mover *mv, const struct message_class *
 }
 
 /*
- * Chooses the next attempt of the first pass: the mildest move at an untried class whose rank is less than `below`.
- * Returns false if there is none that can join the group. Writes share runs only with writes.
+ * Chooses into *best a class of messages that has had no fault yet, and its mildest fault. Only classes with a
+ * rank_of() less than `below` count. Returns false if none fits into the run beside the faults *g that it already has.
+ * Requests that change data share runs only with each other.
  */
 static bool pick_first(const struct mover *mv, const struct attempts *g, enum rank below, struct attempt *best)
 {
@@ -219,8 +231,8 @@ static bool pick_first(const struct mover *mv, const struct attempts *g, enum ra
 }
 
 /*
- * Returns the cost by which pick() orders the pairs, lowest first: what the move has cost on the class's route, with a
- * penalty if the pair was tried.
+ * Returns the score by which pick() chooses a fault and a class of messages, lowest first. It is what runs with this
+ * fault have cost so far between the same sender and receiver, and higher if the class has had this fault already.
  */
 static double score_of(const struct mover *mv, const struct message_class *cls, enum move move)
 {
@@ -242,9 +254,9 @@ static bool goes_before(const struct mover *mv, const struct message_class *a, c
 }
 
 /*
- * Chooses the next attempt into *best, and returns false if none can join the group, which may be empty. After the
- * first pass, the moves of each route share the cost evenly, so neither a chatty route nor an expensive restart delays
- * the rest.
+ * Chooses into *best the next fault and class of messages to try. Returns false if none fits into the run beside the
+ * faults *g that it already has, which may be none. Once each class has had its mildest fault, each fault gets an equal
+ * share of the cost for each sender and receiver. So neither a chatty link nor an expensive restart delays the rest.
  */
 static bool pick(const struct mover *mv, const struct attempts *g, struct attempt *best)
 {
@@ -270,9 +282,10 @@ static bool pick(const struct mover *mv, const struct attempts *g, struct attemp
 }
 
 /*
- * Chooses a lasting move that does not wait for the first pass, and returns whether there is one. These are a write
- * that takes effect at each retry, and the silence if the user has asked for it. Each route gets one try, those to
- * dependencies first, and more while that is cheap.
+ * Chooses into *best one of two long faults that are tried early, without waiting until each class of messages has had
+ * its mildest fault. Returns whether there is one. The two are the loss of the reply to a write and to all its retries,
+ * and, if the user has asked for it, a silence that outlasts the end of the faults. Each pair of sender and receiver
+ * gets one try, dependencies first, and more while that is cheap.
  */
 static bool pick_lasting(const struct mover *mv, struct attempt *best)
 {
@@ -333,7 +346,10 @@ static struct coverage coverage_of(const struct mover *mv)
 	return c;
 }
 
-/* Reports WORK_FIRST while a class has had no fault, and WORK_NEW while a pair of a class and a move is untried. */
+/*
+ * Returns what is left to try at single messages, as flags of enum work. The result is WORK_NEW while some class of
+ * messages has an untried fault, and then WORK_STALE. WORK_FIRST is added while a class has had no fault at all.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct mover *mv = self;
@@ -347,7 +363,10 @@ static unsigned work(void *self, const struct recipe *t)
 	return (c.untried_pairs ? WORK_NEW : WORK_STALE) | tiers;
 }
 
-/* Adds g->v[g->n] to the group and the plan. Returns the length of its fault. */
+/*
+ * Adds the chosen fault g->v[g->n], aimed at the message `m`, to the run's plan, and increments g->n. Returns the
+ * duration of the fault.
+ */
 static int64_t add_attempt(struct mover *mv, struct attempts *g, const struct sent_message *m, struct recipe *t)
 {
 	struct attempt *a = &g->v[g->n++];
@@ -367,8 +386,9 @@ static int64_t add_attempt(struct mover *mv, struct attempts *g, const struct se
 }
 
 /*
- * Repeats the first run with the next group of attempts. No other generator may join in the first pass, at a pair's
- * first try alone, or where the run measures a timeout.
+ * Makes the run repeat the hunt's first run, with the next one or several faults at single messages. It bars other
+ * generators from the run in three cases: the classes of these messages get their first fault, a fault is tried alone
+ * at its class for the first time, or the run measures a client's timeout.
  */
 static void lead(struct mover *mv, struct recipe *t)
 {
@@ -399,8 +419,9 @@ static void lead(struct mover *mv, struct recipe *t)
 }
 
 /*
- * Adds a few random moves to another generator's run, and returns whether it has added any. Nothing is learnt from
- * them, because the other faults may shift a trigger to another message. Their kinds may differ.
+ * Adds a few faults, of random kinds and at random messages, to a run that another generator has chosen. Returns
+ * whether it has added any. They do not count as tried, because the run's other faults may shift a trigger to another
+ * message.
  */
 static bool join(struct mover *mv, struct recipe *t)
 {
@@ -500,8 +521,8 @@ static void learn_retry(struct message_class *cls, const struct sent_message *re
 }
 
 /*
- * Returns the message of the log that the attempt's fault has hit, or NULL if that is not of its class. After an
- * earlier fault, the trigger may have counted up to another message.
+ * Returns the message of a finished run's log that the fault `a` has hit at `fired_ns`, or NULL if that is not of the
+ * intended class. After an earlier fault, the trigger may have counted up to another message.
  */
 static const struct sent_message *message_hit(const struct message_class *cls, const struct attempt *a,
 					      int64_t fired_ns, const struct buf *log)
@@ -522,7 +543,10 @@ static const struct sent_message *message_hit(const struct message_class *cls, c
 	return hit && class_message_is_like(cls, a->message, hit) ? hit : NULL;
 }
 
-/* Returns when the group's first fault after `after_ns` fired, or VCLOCK_NEVER. */
+/*
+ * Returns the earliest time after `after_ns` at which one of this generator's faults fired in the finished run, or
+ * VCLOCK_NEVER.
+ */
 static int64_t next_fault_ns(const struct recipe *t, int64_t after_ns)
 {
 	const struct attempts *g = t->state;
@@ -558,7 +582,10 @@ static void learn_classes(struct mover *mv, const struct recipe *t, const struct
 	plan_clear(&alone);
 }
 
-/* Learns timeouts and new classes from one attempt of a run. Returns whether the run has tested its class and move. */
+/*
+ * Evaluates `a`, one of a finished run's faults at single messages: measures the client's timeout from it, and adds the
+ * classes of messages that were new after it. Returns whether the fault counts as tested at its class of messages.
+ */
 static bool learn_attempt(struct mover *mv, const struct recipe *t, struct attempt a, const struct run_result *res)
 {
 	const bool is_alone = ((const struct attempts *)t->state)->n == 1 && !recipe_is_mixed(t);
@@ -587,8 +614,8 @@ static bool learn_attempt(struct mover *mv, const struct recipe *t, struct attem
 }
 
 /*
- * Returns whether a move that should hit every retry may have missed some. A retry on a new connection can escape a
- * trigger by position.
+ * Returns whether the fault `a`, which should hit every retry of a request, may have missed some. That is so if its
+ * trigger selects messages by their position in the connection, since a retry on a new connection has another.
  */
 static bool may_miss_retries(const struct recipe *t, const struct attempt *a)
 {

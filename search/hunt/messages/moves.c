@@ -159,8 +159,8 @@ static bool allows_setting(const struct fault_config *options, unsigned kind, co
 }
 
 /*
- * Returns whether the options allow a repeated request here. The sender does not notice the copy, so its link need not
- * be one that gets faults.
+ * Returns whether the options allow the request `m` to be delivered twice. The sender does not notice the copy, so its
+ * link need not be one that gets faults.
  */
 static bool allows_repeat(const struct mover *mv, unsigned kind, const struct message_place *m)
 {
@@ -242,8 +242,9 @@ static bool is_possible_once(const struct mover *mv, const struct message_class 
 }
 
 /*
- * Returns whether the options allow this lasting move. A user who has named its kind or bounded any fault's length has
- * not asked for longer ones. A retest has only the forms of its find.
+ * Returns whether the options allow `move`, one of the long faults at a message, which also hit every retry or outlast
+ * the end of the faults. A user who has named its kind or bounded any fault's length has not asked for those. A retest
+ * gets them only if its find has one that lasts in the same way.
  */
 static bool allows_form(const struct mover *mv, enum move move)
 {
@@ -265,8 +266,9 @@ static bool allows_form(const struct mover *mv, enum move move)
 }
 
 /*
- * Returns whether the scenario's liveness limit is too short for a lasting silence that the user has not asked for. A
- * correct program could miss that deadline.
+ * Returns whether the scenario's liveness limit leaves too little time to recover from a connection that stays silent
+ * after the faults have ended. A correct program could then miss that deadline. It is false in a retest, and if the
+ * user has set lasts=.
  */
 static bool has_short_recovery(const struct mover *mv)
 {
@@ -282,7 +284,10 @@ static bool asks_for_lasting_silence(const struct hunt_context *h)
 			: h->options->faults.has_lasts && h->options->faults.lasts == LASTS_BEYOND_QUIET;
 }
 
-/* Returns whether a quiet period or a recovery follows all messages of the class. */
+/*
+ * Returns whether, in the run without faults, each message of the class is followed by a phase in which the test allows
+ * no faults, so that the system can recover.
+ */
 static bool precedes_fault_end(const struct hunt_context *h, const struct message_class *cls)
 {
 	for (size_t i = 0; i < cls->nmessages; i++)
@@ -388,8 +393,8 @@ bool move_has_fixed_try(const struct message_class *cls, enum move move)
 }
 
 /*
- * Appends a stall of the client when the last fault starts or ends, which is when the client learns of it. Its timers
- * of the next moments then fall due together with that I/O.
+ * Appends a short pause or slowdown of the client of `m`. It comes when the plan's last fault starts or ends, which is
+ * when the client learns of that fault. Its timers of the next moments then fall due together with that I/O.
  */
 void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan *plan)
 {
@@ -404,7 +409,10 @@ void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan 
 			  stall_ns, plan);
 }
 
-/* Returns the length of the move's fault. A first try has a fixed length, and most later ones a random one. */
+/*
+ * Returns the duration for the fault `move` at this class of messages. Its first try there has a fixed duration, and
+ * most later ones a random one.
+ */
 static int64_t duration_of(struct mover *mv, const struct message_class *cls, enum move move)
 {
 	const int64_t timeout_ns = timeout_of(mv, cls), longest_ns = mv->h->profile.longest_ns;
@@ -451,7 +459,10 @@ static int64_t random_cut(struct mover *mv, const struct sent_message *m)
 							   : rng_range(&mv->rng, 1, most);
 }
 
-/* Returns the delay before a request's copy is sent. That must happen while the test still allows faults. */
+/*
+ * Returns the delay between the request `m` and its duplicate. The duplicate must be sent while the test still allows
+ * faults.
+ */
 static int64_t gap_of(struct mover *mv, const struct message_class *cls, const struct sent_message *m)
 {
 	const int64_t left_ns = MIN(MAX(mv->h->profile.seen.run.last_ns - m->time_ns, NS_PER_MS), longest_gap_ns);

@@ -33,28 +33,36 @@ struct mover {
 bool is_side_link(const struct profile *p, const struct message_place *m);
 void moves_begin(struct mover *mv);
 enum lasts move_lasts(enum move move);
-/* Returns the mildest move that is possible at the class, or MOVES if there is none. */
+/* Returns the mildest fault that is possible at this class of messages, or MOVES if there is none. */
 enum move move_mildest(const struct mover *mv, const struct message_class *cls);
 bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move);
 /*
- * Returns whether the move is a hold at a class of replies. Such a fault has its trigger at the request, because the
- * words of a reply are mostly data.
+ * Returns whether `move` is a plain delay (MOVE_HOLD) and the class consists of replies. Such a fault has its trigger
+ * at the request, because the words of a reply are mostly data.
  */
 bool move_holds_reply(const struct message_class *cls, enum move move);
 /*
- * Returns whether two moves may share a run. They must do equal harm, or the harsher would hide what the milder shows.
+ * Returns whether two faults at single messages may be tried in one run. They must be of one kind, or the harsher would
+ * hide what the milder shows. A silence, or a fault that also hits retries, goes with no other.
  */
 bool moves_go_together(enum move a, enum move b);
-/* Appends the move's fault, and then perhaps a stall. A first try has fixed settings, and later ones random ones. */
+/*
+ * Appends to the plan the fault `move`, aimed at the message `m`, and perhaps a stall of its client. The fault has
+ * fixed settings on its first try at this class of messages, and random ones later.
+ */
 void move_add(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move move,
 	      struct plan *plan);
 /* Appends a short stall of the message's client, at the start or the end of the plan's last fault. */
 void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan *plan);
-/* Lists as untested the moves that an option or a link's protocol has ruled out. */
+/*
+ * Adds to the summary's list of what was not tested the faults at single messages that an option or a link's protocol
+ * has ruled out.
+ */
 void moves_describe_unused(const struct mover *mv, struct hunt_scope *scope);
 /*
- * Returns whether the move's next try takes the class's first message and the usual values, and not random ones. A tie
- * has two such tries: the client is paused in the first, and slow in the second.
+ * Returns whether the next try of the fault `move` at this class of messages uses the class's first message and fixed
+ * settings, and not random ones. That holds for the first try. MOVE_TIE, in which a timeout and the reply both fall
+ * into a stall of the client, has two such tries: the client is paused in the first, and slow in the second.
  */
 bool move_has_fixed_try(const struct message_class *cls, enum move move);
 

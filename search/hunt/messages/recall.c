@@ -6,15 +6,20 @@
 
 enum fact { TRIES, HIT, GROUP_HIT, STAYS_ALONE, REVEALS, SPENT, TIMEOUT, RETRY };
 
-/* Returns the corpus's key for a fact about a move at a class or route. The move MOVES stands for the whole class. */
+/*
+ * Returns the key under which the corpus stores a fact, such as the number of tries, about the fault `move`. `id`
+ * identifies a class of messages, or a sender and receiver. With MOVES, the fact is about the class and no single
+ * fault.
+ */
 static uint64_t key_of(uint64_t id, enum move move, enum fact fact)
 {
 	return mix_word(mix_word(id, move), fact);
 }
 
 /*
- * Restores what earlier hunts know about a move at the class. A move that has led to further classes stays untried,
- * because this hunt learns those classes only by repeating it.
+ * Restores from the corpus how often earlier hunts have tried the fault `move` at this class of messages, and whether
+ * it had an effect. A fault that has led to further classes stays untried, because this hunt learns those classes only
+ * by repeating it.
  */
 static void recall_move(const struct corpus *c, struct message_class *cls, enum move move)
 {

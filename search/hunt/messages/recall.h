@@ -4,9 +4,15 @@
 
 #include "search/hunt/messages/moves.h"
 
-/* Restores what earlier hunts have tried at the classes that are new since the last call. */
+/*
+ * Restores from the corpus which faults earlier hunts have tried at each class of messages that is new since the last
+ * call, and the timeouts that they have measured.
+ */
 void recall_classes(struct mover *mv);
-/* Notes the state of a class and a move in the corpus, for later hunts. Call it after the move's result. */
+/*
+ * Stores in the corpus, for later hunts, how often the fault `move` was tried at this class of messages and what came
+ * of it. Call it after a run with that fault.
+ */
 void recall_note(const struct mover *mv, const struct message_class *cls, enum move move);
 
 #endif

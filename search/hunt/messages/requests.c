@@ -6,7 +6,8 @@
 #include <string.h>
 
 /*
- * Returns the table's column for a move. The switch has no default, so that the compiler asks for a new move's column.
+ * Returns the column for the fault `move` in the report's table of requests and faults. The switch has no default, so
+ * that the compiler asks for the column of a new fault.
  */
 static enum request_fault column_of(enum move move)
 {
@@ -52,7 +53,10 @@ static enum request_fault column_of(enum move move)
 	BUG("move %d has no column", move);
 }
 
-/* Appends a request's name: the decoder's, or else the words of the message that a trigger may show. */
+/*
+ * Appends a name for the request in the report: the one that a protocol decoder has found, or else those of the
+ * message's first words that cannot be secrets.
+ */
 static void add_name(const struct sent_message *m, const struct request_operation *op, struct buf *out)
 {
 	struct message_words words = message_words(m);
@@ -74,7 +78,8 @@ static uint64_t key_of(const struct request_row *row, enum request_fault column,
 }
 
 /*
- * Returns the table's row for the class, and adds it if it is new. A new row begins with the counts of earlier hunts.
+ * Returns the row for this class of messages in *t, the report's table of requests and faults, and adds the row if it
+ * is new. A new row begins with the counts of earlier hunts.
  */
 static struct request_row *row_of(const struct mover *mv, const struct message_class *cls, struct request_table *t)
 {
@@ -104,8 +109,8 @@ static struct request_row *row_of(const struct mover *mv, const struct message_c
 }
 
 /*
- * Returns whether the class has a row in the table. Replies have none: a class such as "200 OK" may answer many
- * requests, and must not count for the first of them.
+ * Returns whether this class of messages has a row in the report's table of requests and faults. Replies have none: a
+ * class such as "200 OK" may answer many requests, and must not count for the first of them.
  */
 static bool has_row(const struct message_class *cls)
 {

@@ -4,11 +4,20 @@
 
 #include "search/hunt/messages/moves.h"
 
-/* Counts in the table of requests that the move had an effect on the class in run number mv->results. */
+/*
+ * Counts a passed or failed run, number mv->results, in which the fault `move` had an effect at this class of messages.
+ * The count goes into the report's table of requests and faults, and into the corpus.
+ */
 void requests_count(struct mover *mv, const struct message_class *cls, enum move move, bool passed);
-/* Fills an empty table with the counts of passed and failed runs, and marks every cell that could be tried. */
+/*
+ * Fills *out, an empty table of requests and faults for the report, with the numbers of passed and failed runs. It also
+ * marks each pair of a request and a fault that could be tried.
+ */
 void requests_describe(const struct mover *mv, struct request_table *out);
-/* Appends what tells the classes apart, such as "SQL statement (12), first words (3)". */
+/*
+ * Appends the criteria by which messages were sorted into classes, each with its number of classes, such as "SQL
+ * statement (12), first words (3)".
+ */
 void requests_add_criteria(const struct mover *mv, struct buf *out);
 
 #endif

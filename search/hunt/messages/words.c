@@ -77,8 +77,9 @@ static bool is_base64_line(const struct sent_message *m)
 }
 
 /*
- * Returns how many of the message's words may appear in a trigger. A login may consist of bare values, and a reply is
- * mostly data, so those show words only if they have a keyword.
+ * Returns how many of the message's first words may appear in a fault's trigger, which reports show, without revealing
+ * a secret. A login may consist of bare values, and a reply is mostly data, so those show words only if they have a
+ * keyword.
  */
 static unsigned words_to_show(const struct sent_message *m, const char *first, unsigned tokens)
 {
@@ -136,8 +137,8 @@ static bool is_http_request(const struct sent_message *m)
 }
 
 /*
- * Rewrites `regex` to match an HTTP request up to the end of its path. Only then can -known tell a route from those
- * below it.
+ * Rewrites `regex` to match an HTTP request up to the end of its path. Only then can -known tell a path such as /users
+ * from those below it.
  */
 static void complete_route(const struct sent_message *m, char *regex)
 {
@@ -169,7 +170,10 @@ struct message_words message_words(const struct sent_message *m)
 	return w;
 }
 
-/* Appends the segments of a path. A generated one, and all after the sign of a secret, become wildcards. */
+/*
+ * Appends a regular expression for the path of a URL. A segment that looks generated becomes a wildcard, and so do all
+ * segments after a word that suggests a secret.
+ */
 static void add_path(char *path, struct buf *out)
 {
 	enum { SHORT = 3 }; /* a segment this short may have digits, as in v2 */

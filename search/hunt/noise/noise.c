@@ -26,13 +26,19 @@ struct noise {
 	uint64_t runs;
 };
 
-/* Returns whether the options allow noise: -max-stall is at least 2 ms, and neither ticks nor costs are fixed. */
+/*
+ * Returns whether the options allow timing noise: -max-stall is at least 2 ms, and the user has fixed neither the ticks
+ * nor the virtual costs of syscalls and the disk.
+ */
 static bool is_allowed(const struct run_options *o, int64_t max_stall_ns)
 {
 	return max_stall_ns >= 2 * NS_PER_MS && !(dimensions_given(o) & (DIMENSION_TICKS | DIMENSION_COSTS));
 }
 
-/* Appends and returns a switch that holds a thread for `us` at each of `count` passes, from `pass` on. */
+/*
+ * Appends to `list`, and returns, a switch that delays a thread by `us` microseconds at `count` consecutive events of
+ * the sort `at`, such as clock reads. The first is event number `pass`.
+ */
 static json_t *add_holds(json_t *list, enum switch_at at, int64_t pass, int64_t count, int64_t us)
 {
 	json_t *spec = json_pack("{s:s,s:I,s:I,s:b}", "at", switch_at_name(at), "pass", (json_int_t)pass, "hold_ns",
@@ -45,8 +51,9 @@ static json_t *add_holds(json_t *list, enum switch_at at, int64_t pass, int64_t 
 }
 
 /*
- * Returns one list for each pair of a chance and a length of late wake-ups. The long delays begin with the lowest
- * chance, because a failure that needs many of them is no likely find.
+ * Returns an array of lists of switches that make threads wake up late, one list for each pair of a chance and a length
+ * of the delay. The long delays begin with the lowest chance, because a failure that needs many of them is unlikely on
+ * a real machine.
  */
 json_t *noise_for_loop(const struct hunt_options *o)
 {
@@ -86,7 +93,10 @@ json_t *noise_for_passing(const struct hunt_options *o, unsigned n)
 	return list;
 }
 
-/* Returns whether a retest's find has switches that noise may have made. It also sets n->wait_us from the find. */
+/*
+ * Returns whether the find that is being retested has switches like those of timing noise, so that the retest should
+ * have noise too. It also sets n->wait_us to the find's longest delay of a wake-up.
+ */
 static bool is_in_focus(struct noise *n, const struct run_config *find)
 {
 	struct switch_spec spec = {0};
@@ -109,7 +119,10 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return n;
 }
 
-/* Reports work unless the run repeats another or has a stall: noise changes a run from its start, and adds delays. */
+/*
+ * Returns WORK_NEW if the run can get timing noise, and otherwise WORK_NONE. It cannot if it repeats an earlier run,
+ * because noise changes a run from its start, or if it has a stall, to which the delays would add.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct noise *n = self;
@@ -117,7 +130,10 @@ static unsigned work(void *self, const struct recipe *t)
 	return n->is_enabled && !t->repeats && recipe_room_for_stall(t, INT64_MAX / 2) ? WORK_NEW : WORK_NONE;
 }
 
-/* Appends holds at some consecutive clock reads, as if the code between them took time; at most `left_us` in all. */
+/*
+ * Appends a switch that delays some consecutive clock reads, as if the code between them took time. The delays last at
+ * most `left_us` in all.
+ */
 static void slow_down_reads(struct rng *r, json_t *list, int64_t left_us)
 {
 	const int64_t us = draw_magnitude(r, 8, MIN(left_us, (int64_t)US_PER_MS));
@@ -127,7 +143,10 @@ static void slow_down_reads(struct rng *r, json_t *list, int64_t left_us)
 	add_holds(list, SWITCH_AT_CLOCK_READ, first, rng_below(r, 2) ? most : rng_range(r, 1, most), us);
 }
 
-/* Appends random late wake-ups, up to twice as long as the find's. Together they last at most LIKELY_DELAY_NS. */
+/*
+ * Appends a switch that makes threads wake up late at random, by up to twice as much as in the find that is being
+ * retested. The delays last at most LIKELY_DELAY_NS in all.
+ */
 static void add_waits(struct noise *n, json_t *list)
 {
 	struct rng *r = &n->h->rng;
@@ -139,8 +158,9 @@ static void add_waits(struct noise *n, json_t *list)
 }
 
 /*
- * Adds noise: a new phase of the clock and delays at clock reads, which together last no longer than one preemption on
- * a healthy machine. A retest of late wake-ups gets those instead.
+ * Adds timing noise to the run: one delay that shifts the clock by a fraction of a millisecond, and delays at clock
+ * reads. Together they last no longer than one preemption on a healthy machine. If the run retests a find in which
+ * threads woke up late, it gets late wake-ups instead.
  */
 static bool add(void *self, struct recipe *t)
 {

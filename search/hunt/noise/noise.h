@@ -13,8 +13,8 @@ struct recipe;
 bool recipe_has_noise(const struct recipe *t);
 
 /*
- * Returns a new array of lists of switches that delay wake-ups; it may be empty. The later runs of a loop of `simrun
- * flaky` take one list each, in turn.
+ * Returns a new array of lists of switches that make threads wake up late; it may be empty. When `simrun flaky` repeats
+ * a test, the later repetitions take one list each, in turn.
  */
 json_t *noise_for_loop(const struct hunt_options *o);
 

@@ -98,15 +98,18 @@ static bool has_states(const struct storage_search *ss, enum crash_depth depth)
 }
 
 /*
- * Returns whether the next run must list crash points: at first, and under another seed once all states of first
- * crashes are tried.
+ * Returns whether the next run must be one that only lists the crash points. One is needed at the beginning, and
+ * another, under a new seed, once all listed crash states outside recoveries have been tried.
  */
 static bool needs_points(const struct storage_search *ss)
 {
 	return !ss->is_over && !ss->is_listing && !has_states(ss, DEPTH_FIRST);
 }
 
-/* Reports work while there are crash points to list or states to try. Those of a second seed are stale. */
+/*
+ * Returns WORK_NEW while there are crash points to list or crash states to try, and otherwise WORK_NONE. Once the
+ * points have been listed under a second seed, it returns WORK_STALE instead, which gets fewer runs.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct storage_search *ss = self;

@@ -139,8 +139,9 @@ static struct standing standing_of(struct turns *all)
 }
 
 /*
- * Returns whether the hunt can afford the start-ups of one more activation. Once all pairs of values are tried, their
- * share shrinks with each activation, so that a long hunt also goes deep in each combination.
+ * Returns whether the hunt can afford to begin or resume the search of one more combination of -vary's values, which
+ * takes a start-up in each job. Once all pairs of values are tried, the share of such start-ups shrinks each time, so
+ * that a long hunt also goes deep in each combination.
  */
 static bool affords_activation(const struct turns *all)
 {
@@ -154,8 +155,9 @@ static bool affords_activation(const struct turns *all)
 }
 
 /*
- * Returns whether to activate an earlier combination instead of a new one. Every third activation may do so, because
- * the first combinations have the most unusual values, and made room soonest.
+ * Returns whether to resume the search of an earlier combination of -vary's values, instead of beginning a new one.
+ * Every third choice may do so, because the first combinations have the most unusual values, and were the first to be
+ * suspended.
  */
 static bool is_return_due(const struct turns *all, const struct standing *s)
 {
@@ -165,7 +167,10 @@ static bool is_return_due(const struct turns *all, const struct standing *s)
 	       all->activations % 3 == 0;
 }
 
-/* Returns the combination that gets the next run, and activates one if the hunt can afford that. */
+/*
+ * Returns the combination of -vary's values that gets the next run. It begins or resumes the search of a further
+ * combination if the hunt can afford the start-ups.
+ */
 static struct turn *choose(struct turns *all)
 {
 	const struct standing s = standing_of(all);
@@ -232,8 +237,8 @@ static uint64_t count_classes(const struct run_result *res)
 }
 
 /*
- * Returns a combination's share of the runs. Values under which the system has more classes of events than usual, as
- * from compactions, get more.
+ * Returns the weight by which a combination of -vary's values gets its share of the runs. It is greater if the system
+ * has more classes of events under these values than usual, as from compactions.
  */
 static uint64_t weight_of(const struct turns *all, const struct turn *turn)
 {
@@ -291,8 +296,8 @@ static size_t note_behaviours(struct turns *all, const struct combination *c, co
 }
 
 /*
- * Credits the run's values with the source lines that it has reached first. A line is marked only once in a hunt, so
- * later runs that reach it are not known.
+ * Adds the source lines that this run was the first to reach to the summary's counts for its values of -vary. A line is
+ * marked only once in a hunt, so later runs that reach it are not known.
  */
 static void note_lines(struct turns *all, const struct trial *t)
 {

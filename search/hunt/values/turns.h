@@ -16,19 +16,30 @@
 struct turns;
 
 /*
- * Returns the set of searches, which keeps all pointers. The caller still owns `usual` and `corpus`, which may be NULL.
+ * Returns a new object that divides a hunt's runs among its searches, one for each combination of -vary's values.
+ * `usual` is the search with the usual values. The object keeps all pointers. The caller still owns `usual` and
+ * `corpus`, which may be NULL.
  */
 struct turns *turns_new(const struct hunt_options *o, uint64_t seed, struct search *usual, struct corpus *corpus,
 			const struct avoidance *avoidance, struct value_counts *counts);
-/* Returns the search that gets the next run, and gives *cfg that search's values. The usual search must be ready. */
+/*
+ * Returns the search that gets the next run, and gives *cfg that search's values of -vary. The search with the usual
+ * values must be in the state SEARCH_READY.
+ */
 struct search *turns_next(struct turns *all, struct run_config *cfg);
 struct search *turns_search_of(struct turns *all, const struct trial *t);
 /* Corrects the verdict of a run whose set-up has failed under unusual values. Call it before triage. */
 void turns_check_setup(struct turns *all, struct trial *t);
-/* Gives a result to its search, and returns the number of new behaviours that no other combination has shown either. */
+/*
+ * Gives a run's result to the search for its combination of -vary's values. Returns the number of its behaviours that
+ * no earlier run has shown, under any values.
+ */
 size_t turns_learn(struct turns *all, struct trial *t);
 uint64_t turns_behaviours(const struct turns *all);
-/* Completes the counts of the values and of the corpus after the last run, and adds the combinations to the summary. */
+/*
+ * Adds to the hunt's summary which combinations of -vary's values were tried, and completes the counts of behaviours
+ * for each value and of the corpus's records. Call it after the last run.
+ */
 void turns_conclude(struct turns *all, struct hunt_scope *scope);
 void turns_free(struct turns *all);
 

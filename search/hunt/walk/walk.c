@@ -38,8 +38,8 @@ static int by_value(const void *a, const void *b)
 }
 
 /*
- * Lists the first run's sampled writes to files as places. Each stall begins within the write's own syscall, so that it
- * cannot hit an earlier one.
+ * Adds the first run's sampled writes to files to the list of places at which the walk delays the test. Each stall
+ * begins within the write's own syscall, so that it cannot hit an earlier one.
  */
 static void add_writes(struct walk *w, const struct run_result *first)
 {
@@ -89,7 +89,11 @@ static bool needs_profile(const struct walk *w)
 	return w->places.has_native_code && w->profiled_sources < w->places.sources.n;
 }
 
-/* Reports work while a place is untried or lines remain to be listed. Only the first round of places is new. */
+/*
+ * Returns whether a line or write of the test has yet to be delayed, or a run must still list the lines, as flags of
+ * enum work. The result is WORK_NEW until each has had one delay, and WORK_STALE for further delays, such as at a
+ * line's later executions.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct walk *w = self;
@@ -102,8 +106,8 @@ static unsigned work(void *self, const struct recipe *t)
 }
 
 /*
- * Returns the length of a stall: -max-stall, or a short one once the test is known to fail with a long one. Only a
- * short stall can then show that the failure is likely.
+ * Returns how long to stall the test at a line: -max-stall, or a short time once the test is known to fail with a long
+ * stall. Only a short stall can then show that the failure is likely on a real machine.
  */
 static int64_t stall_ns(const struct walk *w)
 {
@@ -167,8 +171,8 @@ static bool add(void *self, struct recipe *t)
 }
 
 /*
- * Turns on the listing of lines, and the runtime's hooks if a stall needs them. The generators of stalls and threads
- * apply the switches.
+ * Configures the run to take a thread profile of the test's source lines, if the recipe asks for one. It also turns on
+ * -runtime-hooks if the run's stall is in Python or Java code. The generators of stalls and threads apply the switches.
  */
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
@@ -184,7 +188,10 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 
 /* ---- learning ---- */
 
-/* Marks the run's place as reached if its delay took effect. A run may end, or take another path, before that. */
+/*
+ * Records that the line or write which the run was to delay has been delayed, if that is so. A run may end, or take
+ * another path, before it gets there.
+ */
 static void learn_hold(struct walk *w, const struct recipe *t, const struct run_result *res)
 {
 	const struct attempt *attempt = t->lead == &walk_generator ? t->state : NULL;

@@ -22,7 +22,10 @@ enum {
 	OTHER_FILE_DISTANCE = 1 << 24,
 };
 
-/* Completes the place's key, and appends the place unless the list has it already. */
+/*
+ * Appends a place at which to delay the test, unless the list has it already. It first completes the key that
+ * identifies the place.
+ */
 static void add(struct walk_list *p, struct walk_place place, const json_t *site)
 {
 	place.key = mix_word(mix_word(mix_word(place.key, p->aim.series), place.kind),
@@ -38,7 +41,10 @@ static uint64_t line_key(const json_t *at)
 	return mix_word(mix_text(0, json_text_at(at, "source")), (uint64_t)json_number_at(at, "line")) | 1;
 }
 
-/* Adds a place that is held for `hold_ns` at each pass, for as many passes as fit into `sum_ns`. */
+/*
+ * Adds a place at which to delay the test by `hold_ns` each time that it gets there, for as many times as fit into
+ * `sum_ns`.
+ */
 static void add_holds(struct walk_list *p, struct walk_place place, const json_t *site, int64_t hold_ns, int64_t sum_ns)
 {
 	place.pass = 1;
@@ -48,9 +54,10 @@ static void add_holds(struct walk_list *p, struct walk_place place, const json_t
 }
 
 /*
- * Adds a place that holds each pass of a loop briefly. A hot loop has more passes than a profile counts, so it is held
- * for as many as the limit of the delays allows. Each hold costs a trap, so only a reported failure also gets delays
- * beyond LIKELY_DELAY_NS there.
+ * Adds a line of a loop to the places at which to delay the test, with a brief delay in each iteration. A hot loop has
+ * more iterations than a profile counts, so it is delayed in as many as the limit on all delays allows. Each delay
+ * costs a trap, so they add up to more than LIKELY_DELAY_NS only if the user has supplied a report of the test's
+ * failure.
  */
 static void add_loop(struct walk_list *p, struct walk_place place, const json_t *site)
 {
@@ -175,8 +182,9 @@ static unsigned distance_of(const struct walk_list *p, const json_t *at)
 }
 
 /*
- * Adds the places of a source line: each pass if there are few, and all passes as a loop. Only a line's first site
- * counts, but a closure on the line of its caller is a place of its own.
+ * Adds a source line to the places at which to delay the test: once for each of its executions if there are few, and
+ * once for brief delays at all of them. Only the line's first entry in the profile counts, but a closure on the line of
+ * its caller is a place of its own.
  */
 static void add_line(struct walk_list *p, const json_t *site, const json_t *at)
 {
@@ -200,7 +208,10 @@ static void add_line(struct walk_list *p, const json_t *site, const json_t *at)
 		add_loop(p, place, site);
 }
 
-/* Returns the object with a site's source and line if the site is in a file with this name, and otherwise NULL. */
+/*
+ * Returns the JSON object with the "source" and "line" of a thread profile's location `site`, if that lies in a file
+ * with this name. Otherwise it returns NULL.
+ */
 static const json_t *line_in(const json_t *site, const char *source)
 {
 	const json_t *spec = json_object_get(site, "place");
@@ -229,9 +240,9 @@ static unsigned likeness_to_report(const struct walk_list *p, const char *path)
 }
 
 /*
- * Adds the profiled lines of the file named `source`. Many files may have one name, such as mod.rs. The test's file is
- * the one with its function. The assertion's is the one whose path ends most like the reported path; in a tie, it is
- * the test's.
+ * Adds the lines of the file named `source` that a thread profile has seen to the places at which to delay the test.
+ * Many files may have one name, such as mod.rs. It takes the one with the test's function, and the one whose path ends
+ * most like that of the failed assertion in the user's report. In a tie for the latter, it takes only the former.
  */
 static void add_lines_of(struct walk_list *p, const json_t *sites, const char *source)
 {
@@ -276,9 +287,10 @@ void walk_list_add_write(struct walk_list *p, unsigned number, int64_t at_ns)
 /* ---- the order ---- */
 
 /*
- * Returns the place's position in the order, lowest first. Within a round, one run covers all ends of goroutines, so it
- * is first. Lines with conflicts follow, then the others, each by their distance. A slow disk seldom matters where
- * there are lines, so writes are last, the latest first.
+ * Returns a number that orders the places at which to delay the test, lowest first. They go by place->round. Within a
+ * round, the ends of goroutines are first, because one run covers them all. Lines with conflicting accesses follow, and
+ * then other lines, each by their distance from the failed assertion or the test's end. A slow disk seldom matters
+ * where there are lines, so writes are last, the latest first.
  */
 static uint64_t rank_of(const struct walk_list *p, const struct walk_place *place)
 {

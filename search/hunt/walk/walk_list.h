@@ -54,18 +54,21 @@ struct walk_list {
 };
 
 /*
- * Learns the test's file and the lines with conflicting accesses from a thread profile. If the hunt is not of one test,
- * it adds a few hot loops with conflicts as places.
+ * Learns the test's source file and the lines with conflicting accesses from a thread profile. If the hunt is not of a
+ * single test, it adds a few hot loops with conflicts to the places at which to delay the program.
  */
 void walk_list_survey(struct walk_list *p, const json_t *profile);
-/* Adds the lines of p->sources that a profile has seen. */
+/* Adds the lines of the files p->sources that a thread profile has seen to the places at which to delay the test. */
 void walk_list_add_lines(struct walk_list *p, const json_t *profile);
-/* Adds a write to a file as a place. `number` is its position among the run's sampled writes. */
+/*
+ * Adds a write to a file to the places at which to delay the test. `number` is its position among the run's sampled
+ * writes.
+ */
 void walk_list_add_write(struct walk_list *p, unsigned number, int64_t at_ns);
-/* Returns the first place that was not tried, or NULL. The pointer is valid until a place is added. */
+/* Returns the next untried place at which to delay the test, or NULL. The pointer is valid until a place is added. */
 const struct walk_place *walk_list_next(const struct walk_list *p);
 void walk_list_mark_tried(struct walk_list *p, uint64_t key);
-/* Records that the run which tried the place has reached it. The summary counts only such places as delayed. */
+/* Records that the delay at the line or write with this key took effect. The summary counts only those as delayed. */
 void walk_list_mark_held(struct walk_list *p, uint64_t key);
 /* Appends "each of 14 lines of queue_test.go was late once", and so on. Appends nothing if no place was tried. */
 void walk_list_describe(const struct walk_list *p, struct buf *out);
