@@ -35,7 +35,7 @@ struct progress {
 void progress_add(struct progress *p, int64_t ms, bool failed, uint64_t behaviours);
 /* Raises the total of a series that progress_add() does not count, such as the finds, to `total` at the time `ms`. */
 void progress_raise(struct progress *p, int64_t ms, enum progress_series series, uint64_t total);
-/* Appends one plot for each series. `unit` is "seeds" or "runs". */
+/* Appends a plot of the runs, and one of each other series whose total is not 0. `unit` is "seeds" or "runs". */
 void progress_html(const struct progress *p, const char *unit, struct buf *out);
 
 #endif

@@ -86,8 +86,9 @@ static struct lane *find_lane(unsigned index)
 }
 
 /*
- * Returns how many snapshots each lane may keep within the limit on descriptors. A snapshot takes up to three: one of
- * its own, and two for the run from which it descends. Half of the descriptors are left to the runs.
+ * Returns how many snapshots each lane may keep: SHELF_SNAPSHOTS_MAX, or fewer if the limit on descriptors requires it,
+ * but at least 1. A snapshot takes up to three descriptors: one of its own, and two for the run from which it descends.
+ * Half of the descriptors are left to the runs.
  */
 static unsigned snapshots_per_lane(unsigned lanes)
 {

@@ -21,7 +21,11 @@ struct clock_search {
 
 /* Returns the tick mode for the program's run number n. Run 0 has the default clock. */
 enum tick_mode clock_ticks_of(const struct clock_search *cs, uint64_t n);
-/* Changes the start date in *cfg, which must be the default date, to the one for the program's run number n. */
+/*
+ * Gives the program's run number n another start date, if that run is one of those that vary the date. For the other
+ * runs, and if the date is already EPOCH_LATEST_FILE or later, it leaves *cfg unchanged. *cfg must have the default
+ * date.
+ */
 void clock_vary_date(const struct clock_search *cs, uint64_t n, struct run_config *cfg);
 /*
  * Makes the run start at a random fraction of a second. A run that starts just before midnight is instead timed so that

@@ -32,8 +32,10 @@ enum {
 /* ---- finds of earlier releases ---- */
 
 /*
- * Prepares a stored run that has no "runner", from what its command shows. Returns -1 with *e if a file that simrun
- * flaky had kept for it is missing.
+ * Prepares *p for a retest of a stored run that does not record how its test was built and selected (the member
+ * "runner" of run.json or of a pin). It infers p->of_flaky and p->is_prebuilt from the stored configuration, and adds a
+ * gap if the failure depended on other tests. Returns 0, or -1 with *e if the command needs a file that `simrun flaky`
+ * had kept and that is now missing.
  */
 static int prepare_without_origin(struct pinned_test *p, struct err *e)
 {
@@ -439,8 +441,10 @@ static void read_sample(void *ctx, struct trial *t)
 }
 
 /*
- * Makes sample runs until one shows all pinned tests in their order, and stores the best in *best. A runner that cannot
- * be given an order gets the stored shuffle, then none, and then others. Returns false if the engine has stopped.
+ * Looks for a run without faults in which all pinned tests execute in their recorded order. It tries a limited number
+ * of seeds, and stores in *best the first run that comes closest, as ranked by enum showing. A runner that can shuffle
+ * but cannot be given an order gets the stored shuffle, then none, and then others. Returns false if the engine has
+ * stopped, and otherwise true, even if no run had all tests in order.
  */
 static bool find_best_sample(struct pinned_test *p, struct engine *en, struct sample *best)
 {

@@ -107,7 +107,10 @@ static void add_directory(const char *path, const char *q, struct buf *out)
 	buf_addf(out, "%s%s%.*s%s", *q ? "the directory " : "", q, n ? (int)n : 2, n ? path : "./", q);
 }
 
-/* Returns whether the file got another name between the operation ("name") and the power loss ("path"). */
+/*
+ * Returns whether the file's base name at the power loss ("path") differs from that at the operation ("name"). Returns
+ * false for a file that was deleted, or that only moved to another directory.
+ */
 static bool was_renamed(const json_t *op)
 {
 	const char *then = json_text_at(op, "name"), *now = json_text_at(op, "path");

@@ -349,7 +349,12 @@ unsigned runs_for_race(const struct shrinker *s);
 unsigned runs_for_decision(const struct shrinker *s);
 /* Returns whether runs have shown that the failure is independent of thread order. */
 bool order_is_irrelevant(const struct shrinker *s);
-/* Appends the line on thread order, if there is something to say. */
+/*
+ * Appends a line to the find's report that says whether the failure depends on the order of threads, judging by the
+ * other schedules that shrinking tried. An example is "depends on thread order: does not fail with -sched fifo". It
+ * appends nothing if the schedules that would decide this were not tried. For a run with explicit thread switches or a
+ * stall, it only says so if -preempt is needed too.
+ */
 void order_describe(const struct shrinker *s, struct find_lines *out);
 
 /*

@@ -29,8 +29,8 @@ static bool is_node(const char *program)
 }
 
 /*
- * Returns whether the command starts one of the programs in `names`, directly or as in "node --experimental-vm-modules
- * node_modules/jest/bin/jest.js".
+ * Returns whether the command starts one of the programs in the space-separated list `names`. It may do so directly, or
+ * through Node.js with a script under node_modules/, as in "node node_modules/jest/bin/jest.js".
  */
 static bool starts_program(char *const *command, const char *names)
 {

@@ -38,8 +38,9 @@ void stored_failures_describe(const struct stored_failures *r, struct hunt_scope
 void stored_failures_clear(struct stored_failures *r);
 
 /*
- * Stores in a record for the corpus which faults the options allow now. A scenario or a script can narrow the faults
- * under the same command line, and stored runs must not bring them back.
+ * Stores in a record for the corpus what record_is_within_limits() needs: whether the options allow each kind of fault
+ * in the record's plan, a hash of the fault settings, and the number of kinds for each node. A scenario or a script can
+ * narrow the faults under the same command line, and stored runs must not bring them back.
  */
 void record_add_limits(json_t *record, const struct hunt_context *h);
 /* Returns whether today's options still allow the faults of a record, by what record_add_limits() has stored. */

@@ -47,8 +47,9 @@ bool move_holds_reply(const struct message_class *cls, enum move move);
  */
 bool moves_go_together(enum move a, enum move b);
 /*
- * Appends to the plan the fault `move`, aimed at the message `m`, and perhaps a stall of its client. The fault has
- * fixed settings on its first try at this class of messages, and random ones later.
+ * Appends to the plan the fault `move`, which the message `m` triggers, and perhaps a stall of its client. The fault
+ * acts on the message or its connection, or it crashes or pauses a node. It has fixed settings on its first try at this
+ * class of messages; later tries of most moves have random ones.
  */
 void move_add(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move move,
 	      struct plan *plan);

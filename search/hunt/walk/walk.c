@@ -81,8 +81,9 @@ static void destroy(void *self)
 /* ---- choosing ---- */
 
 /*
- * Returns whether a run must still list the lines of native code in the test's files. The profiles of threads.c have
- * the lines of Python and Java. In native code they lack calls, and may end before the test begins.
+ * Returns whether the walk needs another profiling run to find the lines at which it can delay the test. That is so if
+ * the test has native code, and no run has yet been asked for the lines of one of its source files. The thread profiles
+ * of threads.c suffice for Python and Java, but in native code they miss lines, and may end before the test begins.
  */
 static bool needs_profile(const struct walk *w)
 {

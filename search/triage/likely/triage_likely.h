@@ -10,9 +10,10 @@
  */
 void triage_rate(struct triage *tr, struct find *find);
 /*
- * Returns whether to leave the find unshrunk. That is so if -failed looks for another failure. It is also so if the
- * find needs a long stall, and either its test already has such a find, or shrinking would take the time of other
- * tests. It may make a run.
+ * Returns whether to leave the find unshrunk. With -failed, that is so for every failure but the one that it looks for.
+ * Otherwise it is so only for a find that needs a stall within -max-stall, other than a late reply, and is rated
+ * LIKELIHOOD_POSSIBLE. In addition, its test must already have such a find shrunk, or shrinking must take time that
+ * other tests need. Rating the find may make a run.
  */
 bool triage_leaves_unshrunk(struct triage *tr, struct find *find);
 /* Returns whether the find is the failure that a CI job has reported, which `simrun flaky -failed` looks for. */
