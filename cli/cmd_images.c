@@ -50,13 +50,16 @@ static void print_images(const struct image_cache *cache)
 
 	for (size_t i = 0; i < n; i++) {
 		const time_t used = list[i].used_ns / NS_PER_S;
-		char date[32], *run = image_needed_by(cache, &list[i]);
+		size_t others;
+		char date[32], *run = image_needed_by(cache, &list[i], &others);
 
 		strftime(date, sizeof date, "%Y-%m-%d %H:%M", localtime(&used));
 		printf("%.12s  %8.1fM  %s  ", list[i].id, mebibytes(list[i].bytes), date);
 		printable_put(stdout, list[i].name);
 		fputs(run ? "  needed by " : "", stdout);
 		printable_put(stdout, run ? run : "");
+		if (others)
+			printf(" and %zu other run%s", others, others == 1 ? "" : "s");
 		putchar('\n');
 		free(run);
 		total += list[i].bytes;

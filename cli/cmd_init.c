@@ -92,6 +92,9 @@ static int write_starter(void)
 	int of_test;
 
 	starter_find_compose_files(&compose_files);
+	if (compose_files.n && !of_configuration)
+		puts("simrun.json is only an example, and your Compose project does not need it.\n"
+		     "To see the project's own configuration, run: simrun init -compose FILE -");
 	of_test = compose_files.n ? starter_write_for_compose(&compose_files) : starter_write(STARTER_REPLICATED);
 	if (!of_test) {
 		puts("\nTo start from another kind of test:");

@@ -110,7 +110,7 @@ void find_compose_options(struct run_options *o, const struct option *table, int
 int set_compose(void *to, const char *v, struct err *e)
 {
 	struct run_options *o = to;
-	const struct compose_origin origin = {o->compose_files, o->images_path, getenv(PROFILES_VARIABLE)};
+	struct buf project = {0};
 	int rc;
 
 	ENSURE(o->compose_files.n);
@@ -118,9 +118,15 @@ int set_compose(void *to, const char *v, struct err *e)
 		return 0;
 	rc = check_position(o, e);
 	if (!rc)
-		rc = compose_translate_origin(&origin, &o->scenario, e);
-	if (!rc)
+		rc = compose_translate_scenario(&(struct compose_request){o->compose_files, o->images_path, &project},
+						&o->scenario, e);
+	if (!rc) {
+		const struct compose_origin origin = {o->compose_files, o->images_path, getenv(PROFILES_VARIABLE),
+						      project.data};
+
 		o->compose_origin = compose_origin_json(&origin, &o->scenario);
+	}
+	buf_clear(&project);
 	o->scenario_path = o->compose_files.v[0];
 	return rc < 0 ? -1 : apply_file(o, COMPOSE_TRANSLATION, e);
 }

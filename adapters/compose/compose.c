@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define PROJECT_VARIABLE "COMPOSE_PROJECT_NAME"
+
 /* What the images of all nodes have. */
 struct summary {
 	struct buf template_nodes; /* their names, with commas */
@@ -324,6 +326,8 @@ int compose_translate(const struct compose_request *request, struct buf *out, st
 	json_t *const owned[] = {t.project, t.scenario, t.ignored, t.notes, t.addresses, t.volumes};
 	const int rc = t.project ? translate(&t) : -1;
 
+	if (request->project && text_at(t.project, "name"))
+		buf_adds(request->project, text_at(t.project, "name"));
 	if (!rc) {
 		print_notes(&t, &of_compose);
 		add_scenario(out, t.scenario);
@@ -343,19 +347,60 @@ static void set_profiles(const char *value)
 		unsetenv(PROFILES_VARIABLE);
 }
 
+int compose_translate_scenario(const struct compose_request *request, struct scenario *out, struct err *e)
+{
+	struct buf text = {0};
+	int rc = compose_translate(request, &text, e);
+
+	if (!rc)
+		rc = scenario_parse(out, COMPOSE_TRANSLATION, text.data, text.len, e);
+	buf_clear(&text);
+	return rc;
+}
+
+/*
+ * Translates the project with today's name, or else with the recorded one. The image of a service with only `build` is
+ * named after the project, and so after the checkout's directory. Today's name comes first, because an image that was
+ * built in this checkout has it. If both fail, *e is the error with today's name.
+ */
+static int translate_with_either_name(const struct compose_origin *origin, struct scenario *out, struct err *e)
+{
+	const char *chosen = getenv(PROJECT_VARIABLE);
+	struct buf today = {0};
+	struct err first = {0};
+	int rc = compose_translate_scenario(&(struct compose_request){origin->files, origin->images, &today}, out,
+					    &first);
+
+	if (rc < 0 && !chosen && origin->project && today.len && strcmp(today.data, origin->project) != 0) {
+		scenario_clear(out);
+		setenv(PROJECT_VARIABLE, origin->project, 1);
+		rc = compose_translate_scenario(&(struct compose_request){origin->files, origin->images, NULL}, out,
+						&(struct err){0});
+		unsetenv(PROJECT_VARIABLE);
+		if (!rc) {
+			char *line = xasprintf(
+				"%s: using the recorded project name '%s' and its images, because '%s' fails: %s",
+				origin->files.v[0], origin->project, today.data, first.msg);
+
+			printable_error(line);
+			free(line);
+		}
+	}
+	if (rc < 0)
+		*e = first;
+	buf_clear(&today);
+	return rc;
+}
+
 int compose_translate_origin(const struct compose_origin *origin, struct scenario *out, struct err *e)
 {
 	const char *of_caller = getenv(PROFILES_VARIABLE);
 	char *saved = of_caller ? xstrdup(of_caller) : NULL;
-	struct buf text = {0};
 	int rc;
 
 	set_profiles(origin->profiles);
-	rc = compose_translate(&(struct compose_request){origin->files, origin->images}, &text, e);
+	rc = translate_with_either_name(origin, out, e);
 	set_profiles(saved);
-	if (!rc)
-		rc = scenario_parse(out, COMPOSE_TRANSLATION, text.data, text.len, e);
-	buf_clear(&text);
 	free(saved);
 	return rc;
 }

@@ -16,6 +16,7 @@
 struct compose_request {
 	struct strvec files; /* later ones override earlier ones; at least one */
 	const char *images;  /* an archive or an OCI layout; NULL: the local engine has the images */
+	struct buf *project; /* unless it is NULL, it gets the project's name, also if the translation fails */
 };
 
 /*
@@ -23,7 +24,12 @@ struct compose_request {
  * unpacks the images, to find their health checks and test templates.
  */
 int compose_translate(const struct compose_request *request, struct buf *out, struct err *e);
-/* Translates the project with the recorded profiles, and parses the result into *out, which must be empty. */
+/* Translates the project, and parses the result into *out, which must be empty. */
+int compose_translate_scenario(const struct compose_request *request, struct scenario *out, struct err *e);
+/*
+ * The same for the project of a stored run, with the recorded profiles. If the project has another name today and does
+ * not translate with it, the recorded name is tried too, unless the user has set COMPOSE_PROJECT_NAME.
+ */
 int compose_translate_origin(const struct compose_origin *origin, struct scenario *out, struct err *e);
 
 #endif

@@ -15,14 +15,17 @@
 static struct opened {
 	struct opened *next;
 	struct stored_run run;
-} *opened;
+} * opened;
 static const struct stored_run *entered;
-static bool needs_option; /* it has the recorded files because of -inputs recorded */
+static bool needs_option;         /* it has the recorded files because of -inputs recorded */
+static char *with_current_inputs; /* the entered run's directory as the caller named it, if it has -inputs current */
 
 void folder_close_all(void)
 {
 	entered = NULL;
 	needs_option = false;
+	free(with_current_inputs);
+	with_current_inputs = NULL;
 	while (opened) {
 		struct opened *first = opened;
 
@@ -102,6 +105,8 @@ int folder_enter(const char *dir, struct run_options *o, const struct rundir_rec
 	}
 	entered = r;
 	needs_option = r->restored && o->inputs == INPUTS_RECORDED;
+	free(with_current_inputs);
+	with_current_inputs = o->inputs == INPUTS_CURRENT ? xstrdup(dir) : NULL;
 	/* The program of a mirror need not be on the host, and one below -at is not at that path. */
 	if (!o->cfg.argv[0] || o->cfg.mirror || (o->cfg.at && input_path_below(o->cfg.argv[0], o->cfg.at)))
 		return 0;
@@ -118,5 +123,8 @@ void folder_replay_command(struct buf *out, const char *dir)
 {
 	shell_quote(out, program_invocation_name);
 	buf_adds(out, needs_option ? " replay -inputs recorded " : " replay ");
+	/* A run that was derived from the entered one has recorded today's files itself. */
+	if (with_current_inputs && !strcmp(dir, with_current_inputs))
+		buf_adds(out, "-inputs current ");
 	shell_quote(out, folder_origin(dir));
 }

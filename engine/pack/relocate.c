@@ -199,6 +199,9 @@ static void use_mirror(struct stored_run *r, struct run_options *o, struct buf *
 
 	if (r->restored)
 		buf_adds(notes, "guests get the recorded files; -inputs current gives them today's\n");
+	else if (!in->archive && in->checkout && !strcmp(in->checkout, in->cwd))
+		buf_addf(notes, "guests see %s as recorded: as user %u, with the recorded mounts, owners and times\n",
+			 in->cwd, in->uid);
 	else if (!in->archive)
 		buf_addf(notes,
 			 "guests see %s as recorded: at %s, as user %u, with the recorded mounts, owners and times\n",

@@ -433,15 +433,19 @@ static int remove_unless_used(const struct image_cache *c, const char *entry, st
 	return rc;
 }
 
-static void warn_of_removal(struct strvec *warnings, const struct cached_image *image, const char *run)
+static void warn_of_removal(struct strvec *warnings, const struct cached_image *image, const char *run, size_t others)
 {
-	char *line =
-		xasprintf("removed the cached image %.12s, which %s needs; that run now replays only if its archive or "
-			  "engine still has the image",
-			  image->id, run);
+	struct buf line = {0};
 
-	strvec_add(warnings, line);
-	free(line);
+	buf_addf(&line, "removed the cached image %.12s, which %s needs", image->id, run);
+	if (others)
+		buf_addf(&line, ", like %zu other run%s; those runs now replay only if their", others,
+			 others == 1 ? "" : "s");
+	else
+		buf_adds(&line, "; that run now replays only if its");
+	buf_adds(&line, " archive or engine still has the image");
+	strvec_add(warnings, line.data);
+	buf_clear(&line);
 }
 
 /*
@@ -459,14 +463,15 @@ static bool remove_images(const struct image_cache *c, uint64_t bytes, struct st
 		total += list[i].bytes;
 	for (size_t i = 0; i < n; i++) {
 		char *run;
+		size_t others;
 		int removed;
 
 		if (list[i].used_ns && bytes && total <= bytes)
 			continue;
-		run = image_needed_by(c, &list[i]);
+		run = image_needed_by(c, &list[i], &others);
 		removed = run && !warnings ? 0 : remove_unless_used(c, list[i].entry, e);
 		if (run && removed > 0)
-			warn_of_removal(warnings, &list[i], run);
+			warn_of_removal(warnings, &list[i], run, others);
 		failed |= removed < 0;
 		total -= removed > 0 ? list[i].bytes : 0;
 		free(run);

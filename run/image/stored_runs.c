@@ -26,31 +26,48 @@ static bool run_used_image(const char *dir, const char *id)
 	return used;
 }
 
-/* Returns the path of a run directory in the project that needs the image, on the heap, or NULL. */
-static char *find_run_in(const char *project, const char *id)
+/* The runs that need an image. */
+struct users {
+	char *first;
+	size_t count;
+	struct strvec searched; /* the real paths of the directories, because a project can have several names */
+};
+
+/* Adds the project's run directories that need the image, unless the project has already been searched. */
+static void find_runs_in(const char *project, const char *id, struct users *users)
 {
 	enum { DEPTH_MAX = 4 }; /* shards and suites keep their runs in subdirectories */
-	char *top = xasprintf("%s/" RUNDIR_PARENT, project), *found = NULL;
-	FTS *walk = fts_open((char *[]){top, NULL}, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
+	char *top = xasprintf("%s/" RUNDIR_PARENT, project), *real = realpath(top, NULL);
+	FTS *walk = NULL;
 
-	for (FTSENT *entry; walk && !found && (entry = fts_read(walk));)
-		if (entry->fts_info == FTS_D && run_used_image(entry->fts_path, id))
-			found = xstrdup(entry->fts_path);
-		else if (entry->fts_level >= DEPTH_MAX)
+	if (real && !strvec_has(&users->searched, real)) {
+		strvec_add(&users->searched, real);
+		walk = fts_open((char *[]){top, NULL}, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
+	}
+	for (FTSENT *entry; walk && (entry = fts_read(walk));) {
+		const bool is_user = entry->fts_info == FTS_D && run_used_image(entry->fts_path, id);
+
+		if (is_user && !users->count++)
+			users->first = xstrdup(entry->fts_path);
+		if (is_user || entry->fts_level >= DEPTH_MAX)
 			fts_set(walk, entry, FTS_SKIP);
+	}
 	if (walk)
 		fts_close(walk);
+	free(real);
 	free(top);
-	return found;
 }
 
-char *image_needed_by(const struct image_cache *cache, const struct cached_image *image)
+char *image_needed_by(const struct image_cache *cache, const struct cached_image *image, size_t *others)
 {
 	struct strvec projects = image_cache_projects(cache, image);
-	char *found = find_run_in(".", image->id);
+	struct users users = {0};
 
-	for (size_t i = 0; !found && i < projects.n; i++)
-		found = find_run_in(projects.v[i], image->id);
+	find_runs_in(".", image->id, &users);
+	for (size_t i = 0; i < projects.n; i++)
+		find_runs_in(projects.v[i], image->id, &users);
 	strvec_clear(&projects);
-	return found;
+	strvec_clear(&users.searched);
+	*others = users.count ? users.count - 1 : 0;
+	return users.first;
 }

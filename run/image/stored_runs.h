@@ -6,8 +6,9 @@
 
 /*
  * Returns the path of a run directory that has recorded the image, on the heap, or NULL. It searches the current
- * directory's runs, and those of each directory in which a command has used the image.
+ * directory's runs, and those of each directory in which a command has used the image. *others gets the
+ * number of further runs that have recorded it.
  */
-char *image_needed_by(const struct image_cache *cache, const struct cached_image *image);
+char *image_needed_by(const struct image_cache *cache, const struct cached_image *image, size_t *others);
 
 #endif

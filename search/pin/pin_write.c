@@ -211,6 +211,43 @@ static bool holds_temporary_files(const char *home, const char *tmpdir)
 }
 
 /*
+ * Removes the members that name paths inside an image from the JSON form of a program, if it has an image. Of each
+ * volume, only the source remains.
+ */
+static void drop_image_paths(json_t *program)
+{
+	static const char *const inside[] = {"cmd", "entrypoint", "env", "cwd", "healthcheck", "post_start"};
+	const json_t *volumes = json_object_get(program, "volumes");
+
+	if (!json_object_get(program, "root"))
+		return;
+	for (size_t i = 0; i < ARRAY_LEN(inside); i++)
+		json_object_del(program, inside[i]);
+	for (size_t i = 0; i < json_array_size(volumes); i++) {
+		json_t *volume = json_array_get(volumes, i);
+		const char *text = json_string_value(volume);
+
+		if (text)
+			json_string_setn(volume, text, strcspn(text, ":"));
+	}
+}
+
+/* Removes the parts of a pin whose paths no run needs on the host: the causes, and the paths inside images. */
+static void keep_host_paths(json_t *pin)
+{
+	static const char *const lists[] = {"nodes", "workload", "finally"};
+	const json_t *scenario = json_object_get(json_object_get(pin, "config"), "scenario");
+
+	json_object_del(pin, "causes");
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++) {
+		const json_t *programs = json_object_get(scenario, lists[i]);
+
+		for (size_t k = 0; k < json_array_size(programs); k++)
+			drop_image_paths(json_array_get(programs, k));
+	}
+}
+
+/*
  * Returns a copy of the pin in which placeholders replace the working directory, the checkout and the home directory,
  * or NULL with *e. Appends a note for each other path that the run needs.
  */
@@ -225,9 +262,8 @@ static json_t *replace_paths(const json_t *pin, const struct subject *s, struct 
 	if (home && !holds_temporary_files(home, env_get(s->o.env.v, "TMPDIR")))
 		add_rule(&p, home, strlen(home), PIN_HOME);
 	copy = pin_map_strings(pin, make_portable, &p);
-	/* No run needs a path that only a cause mentions. */
 	strvec_clear(&p.foreign);
-	json_object_del(used, "causes");
+	keep_host_paths(used);
 	json_decref(pin_map_strings(used, make_portable, &p));
 	json_decref(used);
 	for (size_t i = 0; i < p.foreign.n; i++)

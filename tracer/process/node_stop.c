@@ -32,8 +32,8 @@ static bool is_server(const struct proc *p)
 }
 
 /*
- * Sends the stop signal to the first process alone, as a container engine does. A pid 1 without a handler ignores it. At the
- * end of the run, the signal kills that process instead, because it would only wait for SIGKILL.
+ * Sends the stop signal to the first process alone, as a container engine does. A pid 1 without a handler ignores it.
+ * At the end of the run, the signal kills that process instead, because it would only wait for SIGKILL.
  */
 static void stop_container(struct sim *s, struct nodehost *h, bool handled)
 {
@@ -44,10 +44,11 @@ static void stop_container(struct sim *s, struct nodehost *h, bool handled)
 	};
 
 	if (stop.needs_handler && !handled)
-		sim_warn(s,
-			 "node %s ignores its stop signal, because its first process (%s) has the role of pid 1 and no handler; "
-			 "add a handler, exec the server, or set init: true",
-			 h->node->name, launch_program(proc_host(h->root)->launch));
+		sim_warn(
+			s,
+			"node %s ignores its stop signal, because its first process (%s) has the role of pid 1 and no handler; "
+			"add a handler, or make the server the first process with exec",
+			h->node->name, launch_program(proc_host(h->root)->launch));
 	sig_send(&s->kern, h->root, NULL, &stop);
 }
 
@@ -89,8 +90,8 @@ void node_note_closed(struct sim *s, struct nodehost *h, const struct proc *p)
 }
 
 /*
- * A script that asks its server to end and waits for it does not want it back: were it started again, since its power went
- * while it was closing its files, nobody would ever ask it again.
+ * A script that asks its server to end and waits for it does not want it back: were it started again, since its power
+ * went while it was closing its files, nobody would ever ask it again.
  */
 void node_signalled(struct sim *s, struct proc *sender, struct proc *p, int sig)
 {

@@ -24,9 +24,9 @@ json_t *compose_origin_json(const struct compose_origin *origin, const struct sc
 		json_array_append_new(files, optional_text(origin->files.v[i]));
 	scenario_json_drop_programs(settings);
 	json_object_del(settings, "vary"); /* a stored run has its own values */
-	return json_pack("{s:o, s:o*, s:o*, s:o*, s:o*}", "files", files, "images", optional_text(origin->images),
-			 "profiles", optional_text(origin->profiles), "settings", settings, "options",
-			 json_deep_copy(translation->options));
+	return json_pack("{s:o, s:o*, s:o*, s:o*, s:o*, s:o*}", "files", files, "images", optional_text(origin->images),
+			 "profiles", optional_text(origin->profiles), "project", optional_text(origin->project),
+			 "settings", settings, "options", json_deep_copy(translation->options));
 }
 
 int compose_origin_parse(struct compose_origin *out, json_t *j, struct err *e)
@@ -35,8 +35,9 @@ int compose_origin_parse(struct compose_origin *out, json_t *j, struct err *e)
 	json_error_t error;
 
 	*out = (struct compose_origin){0};
-	if (json_unpack_ex(j, &error, JSON_STRICT, "{s:o s?s s?s s?o s?o}", "files", &files, "images", &out->images,
-			   "profiles", &out->profiles, "settings", &settings, "options", &options) < 0)
+	if (json_unpack_ex(j, &error, JSON_STRICT, "{s:o s?s s?s s?s s?o s?o}", "files", &files, "images", &out->images,
+			   "profiles", &out->profiles, "project", &out->project, "settings", &settings, "options",
+			   &options) < 0)
 		return err_set(e, 0, "invalid \"compose\" (%s); docs/guides/retest.md lists its members", error.text);
 	for (size_t i = 0; json_is_string(json_array_get(files, i)); i++)
 		strvec_add(&out->files, json_string_value(json_array_get(files, i)));

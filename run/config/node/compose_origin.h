@@ -13,6 +13,7 @@ struct compose_origin {
 	struct strvec files;  /* as for -compose */
 	const char *images;   /* as for -images; may be NULL */
 	const char *profiles; /* the value of PROFILES_VARIABLE; NULL: it was not set */
+	const char *project;  /* the project's name, which Compose derives from the directory by default; may be NULL */
 };
 
 /*

@@ -243,15 +243,27 @@ test_resolution() {
 
 # ---- as in Docker ----
 
+# Prints the grace periods of the last run's stops, unless all of them are the expected one.
+has_grace() { # PERIOD
+	local periods
+	periods=$(jq -r '[.faults[] | select(.kind == "stop") | .grace // "1s"] | unique | join(" ")' .simrun/seed-1/plan.json)
+	[ "$periods" = "$1" ] || echo "grace periods: '$periods'; expected $1"
+}
+
 test_pid1() {
 	local stop=(-fault 'stop:node=a,at=1s,grace=2s,downtime=1s' sleep 5)
 	local server='trap \"echo saved; exit\" TERM; sleep 99 & wait'
 	project "$here/keys"
 	services '{a: (sh("sh -c \"$$S\"; echo ended") + {environment: {S: "'"$server"'"}})}'
 	clean 'a server behind a shell gets no stop signal' "$(
-		gives 0 'a ignores its stop signal.*\(sh\)' "${stop[@]}" && ends 0 ^PASS replay seed-1
+		gives 0 'a ignores its stop signal.*\(sh\).* with exec ' "${stop[@]}" && ends 0 ^PASS replay seed-1
 		grep -E 'a . (saved|ended)' "$out_file"
 		jq -e '.faults[0].effect.sigkills == 1' .simrun/seed-1/plan.json >/dev/null || cat .simrun/seed-1/plan.json
+	)"
+	jq '.services.a.stop_grace_period = "6s"' one.json >changed && mv changed one.json
+	clean 'stop_grace_period applies to the stops of the preset mild, and not to -fault' "$(
+		gives 0 ^PASS -fault stop:node=a,at=1s sleep 9 && has_grace 1s
+		gives 0 ^PASS -faults mild sleep 600 && has_grace 6s
 	)"
 	services '{a: sh("'"$server"'")}'
 	clean 'a handler gets it' "$(gives 0 'a . saved$' "${stop[@]}" && grep 'ignores its stop' "$out_file")"
@@ -319,6 +331,33 @@ test_pins() {
 	clean 'a pin without its files names the stored services' "$(ends 1 'testing the stored services.*: a \(' retest -runs 1 old.pin.json)"
 }
 
+# The stand-in for Compose takes the project's name from COMPOSE_PROJECT_NAME, or else from the file "name".
+test_project_name() {
+	local retest=(retest -runs 1 -j 1 pin.json)
+	project "$here/keys"
+	one_service '.services.a = {build: {context: "."}, tmpfs: ["/var/lib"]}'
+	printf '#!/bin/sh\n[ "$1" = version ] || jq --arg n "${COMPOSE_PROJECT_NAME:-$(cat name)}" ".name = \\$n" one.json\n' >"$engine/compose"
+	chmod 755 "$engine/compose"
+	python3 "$here/example_images.py" "$engine/docker/shop-a.tar" version-1
+	echo shop >name
+	clean "a pin does not ask for an image's paths on the host" "$(
+		ends 1 ^FAIL -compose compose.yaml -faults none && ends 0 pin.json pin seed-1 pin.json
+		grep 'outside the checkout' "$out_file"
+	)"
+	echo other >name
+	clean 'a pin falls back to the recorded name of its project' "$(ends 1 "using the recorded project name 'shop'" "${retest[@]}")"
+	clean 'unless the user names the project' "$(
+		as "$user" env COMPOSE_PROJECT_NAME=chosen simrun "${retest[@]}" >"$out_file" 2>&1
+		said 'cannot translate.*chosen-a'
+	)"
+	cp "$engine/docker/shop-a.tar" "$engine/docker/other-a.tar"
+	clean "or an image has today's name" "$(ends 1 'differs.*a.root' "${retest[@]}" && grep 'recorded project name' "$out_file")"
+	clean 'images counts the other runs that need an image' "$(
+		ends 0 'needed by .* and [1-9] other runs?$' images && ends 0 'needs, like [1-9] other runs?;' images -clear
+	)"
+	rm "$engine"/docker/{shop,other}-a.tar
+}
+
 # The stand-in's image "app" is replaced, as by `docker compose build`.
 test_rebuilt_image() {
 	rebuild() { python3 "$here/example_images.py" "$engine/docker/app.tar" "version-$1"; }
@@ -331,7 +370,7 @@ test_rebuilt_image() {
 		ends 1 "^$(cat old.hash)" replay seed-1 && said 'guests get the recorded files'
 		ends 0 find.tar.zst pack seed-1 -o find.tar.zst && ends 1 "^$(cat old.hash)" replay find.tar.zst
 		as "$user" simrun replay -v -inputs current seed-1 >"$out_file" 2>&1
-		said 'a . version 22$'
+		said 'a . version 22$' '^reproduce: .* replay -inputs current '
 	)"
 	clean 'images says which run needs the image, also in another directory' "$(
 		cd / && ends 0 "needed by $OLDPWD/.simrun/seed-1$" images
@@ -387,7 +426,7 @@ test_starter() {
 	project "$examples/uploads"
 	mv compose.json compose.yaml && rm test.sh
 	clean 'init writes a test for the Compose file beside it, which passes' "$(
-		ends 0 'simrun hunt -compose compose.yaml \./test\.sh$' init
+		ends 0 'simrun hunt -compose compose.yaml \./test\.sh$' init && said 'simrun.json is only an example'
 		ends 0 '^PASS' -compose compose.yaml "${images[@]}" -fault crash:node=db,at=3s ./test.sh
 	)"
 	clean 'that test fails if a service stays down' "$(
@@ -447,6 +486,7 @@ docker)
 	test_capabilities
 	test_pins
 	test_rebuilt_image
+	test_project_name
 	;;
 long)
 	requires examples etcd etcdctl psql
