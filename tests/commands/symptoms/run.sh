@@ -146,7 +146,8 @@ sleep 10
 printf 'not ok 1 - apples\nnot ok 2 - pears\n'
 exit 1
 END
-	exits 1 'a hunt in which two tests fail together' simrun hunt -runs 6 -shrink 4 -faults crash -timeout 5m sh two.sh
+	exits 1 'a hunt in which two tests fail together' \
+		simrun hunt -runs 2 -shrink 4 -faults none -fault crash:node=a,at=2s,downtime=1ms -timeout 5m sh two.sh
 	equal 'they are one find' "$(grep -c '^failure 1 of 1, .*: apples fails$\|^  also:   another test fails: pears fails$' out)" 2
 	local dir
 	dir=$(sed -n 's/^reproduce: simrun replay //p' out | tail -n 1)
