@@ -87,6 +87,15 @@ static size_t keep_stacks(struct find_lines *lines)
 	return n;
 }
 
+/*
+ * Returns whether the run's details are only the checker's report, for which its counterexample can stand. A replay
+ * that differs from its recording says so in its details.
+ */
+static bool has_only_checker_details(const struct trial *t)
+{
+	return t->res.judged && !json_object_get(t->members, "replay_outcome");
+}
+
 void report_screen_body(const struct reporter *r, const struct trial *t, const struct console_text *head,
 			const struct console_text *tail, struct console_text *out)
 {
@@ -104,7 +113,7 @@ void report_screen_body(const struct reporter *r, const struct trial *t, const s
 		plan_from_result(&f.plan, &res->plan);
 		find_say_injected(&f.notes, &f.plan, failure_time(res), NULL);
 		report_disks(&res->disks, "the run directory", SIZE_MAX, &f.notes);
-		if (!res->judged && res->details.len) /* the page has the checker's report */
+		if (!has_only_checker_details(t) && res->details.len) /* the page has the checker's report */
 			find_say_each(&f.notes, ROLE_STACKS, res->details.data, 0);
 	}
 	if (r->explanation || !is_log) /* otherwise each has a line "symptom:" */
@@ -131,7 +140,7 @@ void report_long_parts(struct reporter *r, const struct trial *o, bool culprit)
 
 	if (r->explanation)
 		find_lines_copy(&lines, r->explanation);
-	if (r->o->cfg.verbose || !o->res.judged || !find_say_counterexample(&lines, &failure, NULL))
+	if (r->o->cfg.verbose || !has_only_checker_details(o) || !find_say_counterexample(&lines, &failure, NULL))
 		find_say_each(&lines, ROLE_STACKS, details, 0);
 	report_disks(&o->res.disks, is_whole ? "the run directory" : NULL,
 		     is_whole || r->o->cfg.verbose ? SIZE_MAX : POWER_LOSSES_OF_A_PASS, &lines);
