@@ -72,17 +72,21 @@ static void add_survived(const struct reporter *r, struct console_text *out)
  */
 static void add_excused(const struct unnoticed *excused, struct console_text *out)
 {
+	static const char *const events[] = {
+		[EXCUSE_STOP] = "a server exited on an injected disk error; simrun restarted it, and the test passed "
+				"(to test without that restart: -faults disk-error:then=continue)",
+		[EXCUSE_WARNING] = "a program panicked or a sanitizer reported an error; to fail on that, "
+				   "add -panics fail",
+		[EXCUSE_RESTART] = "simrun killed and restarted a server after an injected disk error, and the test "
+				   "passed (to test without that restart: -faults disk-error:then=continue)",
+	};
+
 	for (const struct unnoticed_error *e = excused->v; e < excused->v + excused->n; e++)
-		if (e->excuse == EXCUSE_STOP || e->excuse == EXCUSE_WARNING) {
-			console_add(
-				out, ROW("excused:"), "in run %" PRIu64 ", %s%s", e->run,
-				e->excuse == EXCUSE_STOP
-					? "a server exited on an injected disk error; simrun restarted it, and the "
-					  "test passed (to test without that restart: -faults disk-error:then=continue)"
-					: "a program panicked or a sanitizer reported an error; to fail on that, "
-					  "add -panics fail",
-				excused->n > 1 ? " (the report has the others)" : "");
-			console_add(out, ROW(NULL), "its output: %s", e->text.data);
+		if (e->excuse < ARRAY_LEN(events) && events[e->excuse]) {
+			console_add(out, ROW("excused:"), "in run %" PRIu64 ", %s%s", e->run, events[e->excuse],
+				    excused->n > 1 ? " (the report has the others)" : "");
+			if (e->excuse != EXCUSE_RESTART)
+				console_add(out, ROW(NULL), "its output: %s", e->text.data);
 			return;
 		}
 }
@@ -196,6 +200,7 @@ void reporter_pass_lists(const struct reporter *r, struct console_text *out)
 	add_line(out, &text);
 	add_errors(out, &reach->unnoticed, EXCUSE_NONE, "exceptions that the test did not notice");
 	add_errors(out, &r->summary.excused, EXCUSE_STOP, "nodes that exited after a disk error");
+	add_errors(out, &r->summary.excused, EXCUSE_RESTART, "nodes that simrun restarted after a disk error");
 	requests_untested_writes(&reach->requests, &writes);
 	add_title(out, writes.n, "write requests that were not yet tested with these faults");
 	for (size_t i = 0; i < writes.n; i++)

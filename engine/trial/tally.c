@@ -50,6 +50,8 @@ enum excuse excuse_of(const struct trial *trial)
 		return EXCUSE_SETUP;
 	if (!trial->res.excused.len || outcome_is_bad(&trial->res))
 		return EXCUSE_NONE;
+	if (excused_count(&trial->res, EXCUSE_RESTART)) /* it is a part of the same rule, and counts as a stop */
+		return EXCUSE_STOP;
 	return excused_count(&trial->res, EXCUSE_STOP) ? EXCUSE_STOP : EXCUSE_WARNING;
 }
 

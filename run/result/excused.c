@@ -9,14 +9,18 @@
 
 enum { RECORDS_BYTES_MAX = 64 << 10 }; /* a node can crash in a loop */
 
-static const char stop_key[] = "disk-error-stop", warning_key[] = "panics-warn";
+static const char *const keys[] = {
+	[EXCUSE_STOP] = "disk-error-stop",
+	[EXCUSE_WARNING] = "panics-warn",
+	[EXCUSE_RESTART] = "disk-error-restart",
+};
 
 const char *excuse_name(enum excuse excuse)
 {
 	static const char *const names[] = {
 		[EXCUSE_STOP] = "stop after a disk error", [EXCUSE_WARNING] = "only a warning without -panics fail",
 		[EXCUSE_SETUP] = "failed set-up",          [EXCUSE_GAVE_UP] = "gave up after its retries",
-		[EXCUSE_ACCEPTED] = "known or tolerated",
+		[EXCUSE_ACCEPTED] = "known or tolerated",  [EXCUSE_RESTART] = "restart after a disk error",
 	};
 
 	ENSURE(excuse != EXCUSE_NONE);
@@ -28,12 +32,11 @@ void excused_add(struct run_result *res, enum excuse excuse, const char *node, c
 	json_t *record;
 	char *line;
 
-	ENSURE(excuse == EXCUSE_STOP || excuse == EXCUSE_WARNING);
+	ENSURE(excuse < ARRAY_LEN(keys) && keys[excuse]);
 	if (res->excused.len > RECORDS_BYTES_MAX)
 		return;
-	record = json_pack("{s:s, s:o, s:o, s:I}", "rule", excuse == EXCUSE_STOP ? stop_key : warning_key, "node",
-			   json_bytes(node, strlen(node)), "text", json_bytes(text, strlen(text)), "time_ns",
-			   (json_int_t)time_ns);
+	record = json_pack("{s:s, s:o, s:o, s:I}", "rule", keys[excuse], "node", json_bytes(node, strlen(node)), "text",
+			   json_bytes(text, strlen(text)), "time_ns", (json_int_t)time_ns);
 	line = json_dumps(record, JSON_COMPACT | JSON_PRESERVE_ORDER);
 	ENSURE(line);
 	buf_addf(&res->excused, "%s\n", line);
@@ -64,7 +67,11 @@ json_t *excused_list(const struct run_result *res)
 
 enum excuse excused_rule(const json_t *record)
 {
-	return strcmp(json_text_at(record, "rule"), stop_key) ? EXCUSE_WARNING : EXCUSE_STOP;
+	const char *key = json_text_at(record, "rule");
+
+	if (!strcmp(key, keys[EXCUSE_RESTART]))
+		return EXCUSE_RESTART;
+	return strcmp(key, keys[EXCUSE_STOP]) ? EXCUSE_WARNING : EXCUSE_STOP;
 }
 
 size_t excused_count(const struct run_result *res, enum excuse excuse)

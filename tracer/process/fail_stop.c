@@ -264,6 +264,8 @@ static void on_restart(struct timer *t)
 		return;
 	}
 	sim_event(h->sim, NULL, "simrun restarts %s after its disk error", n->name);
+	excused_add(h->sim->res, EXCUSE_RESTART, n->name, "it ran on after its disk error, until simrun restarted it",
+		    sim_elapsed_ns(h->sim));
 	h->fail_stop->erred.is_killed = true;
 	node_crash(h->sim, n);
 	node_restart_at(h->sim, n, h->sim->kern.clock.now_ns);

@@ -201,9 +201,9 @@ int unnoticed_store_excused(const struct trial *t, struct buf *command, struct e
 
 static json_t *excused_json(const struct unnoticed_error *error, uint64_t runs)
 {
-	return json_pack("{s:I, s:b, s:I, s:o, s:o}", "key", (json_int_t)error->key, "stopped",
-			 error->excuse == EXCUSE_STOP, "runs", (json_int_t)runs, "text",
-			 json_bytes(error->text.data, error->text.len), "command",
+	return json_pack("{s:I, s:b, s:b, s:I, s:o, s:o}", "key", (json_int_t)error->key, "stopped",
+			 error->excuse == EXCUSE_STOP, "restarted", error->excuse == EXCUSE_RESTART, "runs",
+			 (json_int_t)runs, "text", json_bytes(error->text.data, error->text.len), "command",
 			 json_bytes(error->command.data ?: "", error->command.len));
 }
 
@@ -239,13 +239,19 @@ json_t *unnoticed_export_excused(struct unnoticed *u, const struct trial *t)
 	return failures;
 }
 
+static enum excuse imported_excuse(const json_t *failure)
+{
+	if (json_flag_at(failure, "restarted"))
+		return EXCUSE_RESTART;
+	return json_flag_at(failure, "stopped") ? EXCUSE_STOP : EXCUSE_WARNING;
+}
+
 void unnoticed_import_excused(struct unnoticed *u, const json_t *failures)
 {
 	for (size_t k = 0; k < json_array_size(failures); k++) {
 		const json_t *failure = json_array_get(failures, k);
 		struct unnoticed_error error = {.key = (uint64_t)json_integer_value(json_object_get(failure, "key")),
-						.excuse =
-							json_flag_at(failure, "stopped") ? EXCUSE_STOP : EXCUSE_WARNING,
+						.excuse = imported_excuse(failure),
 						.runs = (uint64_t)json_count_at(failure, "runs")};
 		const char *text = json_text_at(failure, "text"), *command = json_text_at(failure, "command");
 		size_t i = 0;

@@ -240,6 +240,11 @@ part_counts() {
 	command=$(sed -nE "s/.*$excused([^<]*)<.*/\1/p" hunt.html)
 	capture sh -c "$command"
 	says 'the command shows the stop' 'giving up'
+	answers 0 'a hunt names the restart of a node that ran on' '^excused: .* simrun killed and restarted .*then=continue' \
+		simrun hunt -j 1 -runs 2 -faults none -html restart.html -fault "$error" sh load.sh refuse
+	says 'and counts that run' '; 1 run had an error that simrun excuses'
+	capture sh -c "$(sed -nE "s/.*${excused/stop/restart}([^<]*)<.*/\1/p" restart.html)"
+	says 'its page has a command that shows the restart' 'simrun kills and restarts db'
 	answers 0 'flaky counts them too' '; [0-9]+ runs? had an error that simrun excuses' \
 		simrun flaky -j 1 -seed 1 -runs 6 -html flaky.html -fault "$error" bash script.sh exit
 	capture sh -c "$(sed -nE "s/.*$excused([^<]*)<.*/\1/p" flaky.html)"
