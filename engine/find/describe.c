@@ -150,22 +150,36 @@ static void say_fix_of_race(struct find_lines *out, const struct cause *cause)
 	buf_clear(&list);
 }
 
+static void say_cause(struct find_lines *out, const struct cause *cause)
+{
+	const json_t *line;
+
+	for (size_t k = 0; (line = json_array_get(cause->shown, k)); k++)
+		find_say_as(out, line_role_named(json_text_at(line, "part")), "%s", json_text_at(line, "text"));
+	for (size_t k = 0; !json_array_size(cause->shown) && k < cause->sentences.n; k++) {
+		char *text = wording_of(WORDING_CAUSE, cause->sentences.v[k]);
+
+		find_say(out, "%s", text);
+		out->v[out->n - 1].is_kept = k < 32 && cause->preemptions >> k & 1;
+		free(text);
+	}
+	say_fix_of_race(out, cause);
+}
+
+static bool is_verified_missing_sync(const struct cause *cause)
+{
+	return cause->proved && !strcmp(cause->kind, "missing-sync");
+}
+
 void find_say_causes(struct find_lines *out, const struct causes *causes)
 {
-	for (const struct cause *cause = causes->v; cause < causes->v + causes->n; cause++) {
-		const json_t *line;
-
-		for (size_t k = 0; (line = json_array_get(cause->shown, k)); k++)
-			find_say_as(out, line_role_named(json_text_at(line, "part")), "%s", json_text_at(line, "text"));
-		for (size_t k = 0; !json_array_size(cause->shown) && k < cause->sentences.n; k++) {
-			char *text = wording_of(WORDING_CAUSE, cause->sentences.v[k]);
-
-			find_say(out, "%s", text);
-			out->v[out->n - 1].is_kept = k < 32 && cause->preemptions >> k & 1;
-			free(text);
-		}
-		say_fix_of_race(out, cause);
-	}
+	/* A verified missing sync comes first, because a preemption beside it may only move what the faults hit. */
+	for (size_t i = 0; i < causes->n; i++)
+		if (is_verified_missing_sync(&causes->v[i]))
+			say_cause(out, &causes->v[i]);
+	for (size_t i = 0; i < causes->n; i++)
+		if (!is_verified_missing_sync(&causes->v[i]))
+			say_cause(out, &causes->v[i]);
 }
 
 void find_causes_text(const struct causes *causes, struct buf *out)
@@ -423,7 +437,8 @@ void find_say_keep(const struct find_record *f, struct find_lines *out)
 	shell_quote(&program, program_invocation_name);
 	shell_quote(&dir, f->dir);
 	find_say_as(out, ROLE_RETEST, "%s retest %s  # checks your fix", program.data, dir.data);
-	find_say_as(out, ROLE_KEEP, "%s pin %s bug.pin.json  # makes it a regression test", program.data, dir.data);
+	find_say_as(out, ROLE_KEEP, "%s pin %s bug.pin.json  # a regression test: `simrun retest bug.pin.json` runs it",
+		    program.data, dir.data);
 	out->v[out->n - 1].rank = RANK_CONTEXT; /* a full screen needs its row for the timeline, and the page has it */
 	buf_clear(&program);
 	buf_clear(&dir);
@@ -562,6 +577,14 @@ static void say_early_failure(const struct plan *plan, int64_t failure_ns, struc
 	buf_clear(&time);
 }
 
+static bool lists_needed_faults(const struct find_lines *notes)
+{
+	for (size_t i = 0; i < notes->n; i++)
+		if (notes->v[i].role == ROLE_NEEDED)
+			return true;
+	return false;
+}
+
 void find_record_lines(const struct find_record *f, bool verbose, struct find_lines *out)
 {
 	const json_t *symptom = f->failure.symptom;
@@ -595,6 +618,8 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	failure_ns = failure_time_in_json(result);
 	if (f->shrunk && has_counterexample(&f->failure))
 		say_early_failure(&plan, failure_ns, out);
+	if (lists_needed_faults(&f->notes))
+		timeline_add_early_ends(&plan, events, failure_ns, out);
 	if (verbose) {
 		find_say_specs(out, &plan);
 		say_remedies(&f->causes, out);

@@ -6,6 +6,7 @@
 #include "run/config/plan/setup_time.h"
 #include "run/result/fault_sentence.h"
 #include "run/result/trace/lines.h"
+#include "vclock/clock.h"
 
 #include <ctype.h>
 #include <fcntl.h>
@@ -158,4 +159,43 @@ void timeline_add_from_trace(const struct find_record *f, int64_t until_ns, stru
 	json_decref(x.ended);
 	json_decref(x.commands);
 	free(path);
+}
+
+/*
+ * Returns the time at which the conversation `events` shows the end of a fault of this kind, or INT64_MAX if it has
+ * none. The text of such an event begins with the name of the kind.
+ */
+static int64_t end_of_kind(const json_t *events, const char *kind)
+{
+	const size_t n = strlen(kind);
+	const json_t *event;
+
+	for (size_t i = 0; (event = json_array_get(events, i)); i++) {
+		const char *text = json_text_at(event, "text");
+
+		if (!strcmp(json_text_at(event, "kind"), "fault_end") && !strncmp(text, kind, n) && text[n] == ' ')
+			return json_count_at(event, "time_ns");
+	}
+	return INT64_MAX;
+}
+
+void timeline_add_early_ends(const struct plan *plan, const json_t *events, int64_t failure_ns, struct find_lines *out)
+{
+	plan_each(entry, plan) {
+		const struct fault_kind *kind = entry->spec.kind;
+		const int64_t planned_ns = fault_spec_duration(&entry->spec);
+		const int64_t end_ns = end_of_kind(events, kind->name);
+		struct buf time = {0};
+		size_t alike = 0;
+
+		plan_each(other, plan)
+			alike += other->spec.kind == kind;
+		if (alike > 1 || (kind->flags & (KIND_MESSAGE | KIND_CALL)) || end_ns >= failure_ns ||
+		    entry->outcome.applied != 1 || planned_ns == VCLOCK_NEVER ||
+		    planned_ns - NS_PER_S <= end_ns - plan_fired_at(entry))
+			continue;
+		sentence_add_time(&time, end_ns);
+		find_say_as(out, ROLE_NEEDED, "the %s fault ends early, at %s", kind->name, time.data);
+		buf_clear(&time);
+	}
 }

@@ -16,5 +16,10 @@ void timeline_add_from_trace(const struct find_record *f, int64_t until_ns, stru
 
 /* Returns a new array of the faults that had an effect and started no later than `until_ns`, in the order of time. */
 const struct plan_entry **timeline_faults(const struct plan *plan, int64_t until_ns, size_t *n);
+/*
+ * Adds a line for each fault that ended before its planned length, which its own sentence gives. A quiet period does
+ * that. Events do not name their fault, so a fault gets no line if the plan has another of its kind.
+ */
+void timeline_add_early_ends(const struct plan *plan, const json_t *events, int64_t failure_ns, struct find_lines *out);
 
 #endif

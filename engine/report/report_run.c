@@ -297,7 +297,7 @@ static void note_culprit(struct reporter *r, const struct trial *o, bool folder)
 	add_command(r, o, &r->culprit_command);
 	buf_reset(&r->culprit_hints);
 	if (o->res.cls != CLASS_PASS)
-		buf_add(&r->culprit_hints, o->res.hints.data, o->res.hints.len);
+		report_add_hints(&o->res.hints, r->hunt || r->explanation, &r->culprit_hints);
 	if (o->res.cls != CLASS_PASS && gave_up_hint(o->res.gave_up) && !r->hunt && !r->explanation) /* a find has it */
 		buf_addf(&r->culprit_hints, "%s\n", gave_up_hint(o->res.gave_up));
 	r->culprit_shrinks = folder && !o->command.len && o->res.faults.len && verdict_status(o->res.cls) == STATUS_FAIL;

@@ -8,6 +8,7 @@
 #include "engine/report/text/conversation_text.h"
 #include "engine/report/text/terminal.h"
 #include "run/result.h"
+#include "run/result/undone.h"
 #include "run/result/wording.h"
 
 #include <stdlib.h>
@@ -153,4 +154,15 @@ void report_long_parts(struct reporter *r, const struct trial *o, bool culprit)
 	causes_clear(&causes);
 	find_lines_clear(&lines);
 	failure_clear(&failure);
+}
+
+void report_add_hints(const struct buf *hints, bool has_find, struct buf *out)
+{
+	for (size_t at = 0, n; at < hints->len; at += n + 1) {
+		const char *hint = hints->data + at;
+
+		n = strcspn(hint, "\n");
+		if (!has_find || strncmp(hint, UNDONE_READ_HINT, strlen(UNDONE_READ_HINT)) != 0)
+			buf_addf(out, "%.*s\n", (int)n, hint);
+	}
 }

@@ -20,5 +20,7 @@ void report_screen_body(const struct reporter *r, const struct trial *t, const s
  * causes and its messages. `culprit` says that the run has not passed.
  */
 void report_long_parts(struct reporter *r, const struct trial *o, bool culprit);
+/* Appends a run's hints to *out. With `has_find`, it skips the hint for an undone read, which the find prints. */
+void report_add_hints(const struct buf *hints, bool has_find, struct buf *out);
 
 #endif

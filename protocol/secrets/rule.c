@@ -152,6 +152,13 @@ static bool is_existing_path(const char *text)
 	return strpbrk(text, "/.") && !access(text, F_OK);
 }
 
+/* Returns whether this is the setting pass= of -switch: a range, or a short count before another setting. */
+static bool is_switch_pass(const char *name, const char *value)
+{
+	return matches("?(*,)pass", name) && (matches("+([0-9])..+([0-9])?(,+([-a-z])=*)", value) ||
+					      matches("[0-9]?([0-9])?([0-9]),+([-a-z])=*", value));
+}
+
 /* As in PASSWORD_FILE=/run/key and ALLOW_EMPTY_PASSWORD=yes. */
 static bool is_setting(const char *name, const char *value, size_t n)
 {
@@ -164,7 +171,8 @@ static bool is_setting(const char *name, const char *value, size_t n)
 	       (matches("*auth?(_*)_@(url|uri|endpoint)", name) && !contains_sign(name, WITHIN)) ||
 	       matches("@(--no-*|*public_key|gpg_key)", name) || !strcmp(name, "PWD") || !strcmp(name, "OLDPWD") ||
 	       matches("@(yes|no|true|false|on|off|none|trust|scram-sha-@(1|256|512))", text) ||
-	       (n <= LONGEST_COUNT && strspn(text, DIGITS) == n) || is_existing_path(text);
+	       (n <= LONGEST_COUNT && strspn(text, DIGITS) == n) || is_switch_pass(name, text) ||
+	       is_existing_path(text);
 }
 
 /* simrun adds its own options to GOFLAGS and those of sanitizers, so a replay could not restore them. */

@@ -55,6 +55,7 @@ void failed_calls_add_cause(struct causes *causes, const json_t *calls)
 		json_array_append(firsts, json_object_iter_value(it));
 	for (; shown < SHOWN && (call = json_array_get(firsts, shown)); shown++) {
 		const char *name = json_text_at(call, "call"), *file = json_text_at(call, "file");
+		const int64_t when = json_count_at(call, "when");
 		struct buf nth = {0}, frames = {0};
 
 		sentence_add_ordinal(&nth, (uint64_t)json_count_at(call, "nth"));
@@ -63,6 +64,12 @@ void failed_calls_add_cause(struct causes *causes, const json_t *calls)
 		add_frames(call, "  called at ", &frames);
 		if (frames.len)
 			cause_say(cause, "%s", frames.data);
+		if (when > 0 && when < json_count_at(call, "nth")) {
+			buf_reset(&nth);
+			sentence_add_ordinal(&nth, (uint64_t)when);
+			cause_say(cause, "  for a fault it is the %s, because faults skip set-up and quiet periods",
+				  nth.data);
+		}
 		buf_clear(&nth);
 		buf_clear(&frames);
 	}

@@ -10,6 +10,7 @@
 #include "engine/report/recorded_failure.h"
 #include "run/result.h"
 #include "run/result/wording.h"
+#include "workload/workload.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -167,9 +168,13 @@ static void print_doubt(const struct retest *r, FILE *out)
 		fprintf(out, "  %s\n", r->doubt.data);
 		return;
 	}
-	fprintf(out, "  no run %sreached a verdict; the stored plan: %s\n",
-		tally->count[OUTCOME_PASSED] ? "with faults " : "",
+	fprintf(out, "  %s; the stored plan: %s\n",
+		r->en.tally.count[OUTCOME_PASSED] ? "only runs without the stored faults reached a verdict"
+						  : "no run reached a verdict",
 		*r->stored.message ? r->stored.message : "the history check exceeded its budget");
+	if (!strcmp(r->stored.group, WORKLOAD_TOO_FEW_GROUP))
+		fputs("  hint: in the test, give `simrun workload` a longer -for or a lower -min-ops, and retest\n",
+		      out);
 }
 
 void retest_print(const struct retest *r, FILE *raw)

@@ -115,6 +115,7 @@ void requests_text_unknown_writes(const struct request_table *t, struct buf *out
 		buf_addf(&text, " and %zu more", n - NAMED_LINKS);
 	buf_adds(out, "writes may be untested where simrun cannot recognise them: ");
 	printable_add(out, text.data, text.len);
+	buf_adds(out, "; to test one, name a part of its text, as in -fault late-message:data=TEXT,for=3s");
 	buf_clear(&text);
 }
 

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "search/hunt/messages/words.h"
 
+#include <fnmatch.h>
 #include <string.h>
 
 /*
@@ -129,9 +130,22 @@ void requests_count(struct mover *mv, const struct message_class *cls, enum move
 	corpus_note(mv->h->corpus, key_of(row, column_of(move), passed), passed ? cell->passed : cell->failed);
 }
 
+/*
+ * Returns whether the message is a request that `simrun workload` sends to a tcp:// target. Such requests need no
+ * decoder: they begin with their type, by which the report lists them, and the history has their results.
+ */
+static bool is_workload_request(const struct sent_message *m)
+{
+	char start[64];
+
+	snprintf(start, sizeof start, "%.*s", (int)message_head_size(m), (const char *)m->head);
+	return !fnmatch("{\"type\":\"+([a-z_])\",\"msg_id\":*", start, FNM_EXTMATCH);
+}
+
 static bool is_unknown_request(const struct sent_message *m)
 {
-	return !m->place.from_server && m->size && (m->view.lacks_decoder || m->view.opacity);
+	return !m->place.from_server && m->size && (m->view.lacks_decoder || m->view.opacity) &&
+	       !is_workload_request(m);
 }
 
 void requests_describe(const struct mover *mv, struct request_table *out)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The templates of simrun init pass as they are written, and their checks can fail. Usage: run.sh [soak]
+# The templates of simrun init pass as they are written, and their checks can fail. Usage: run.sh [soak [TEMPLATE]]
 # tests/network/compose has the test for a Compose project.
 set -u
 # shellcheck source=tests/commands/pack/lib.sh
@@ -28,6 +28,7 @@ plant_bug() { # TEMPLATE
 }
 
 for template in replicated embedded redis postgres; do
+	[ "${2-$template}" = "$template" ] || continue
 	have "$template" "${needs[$template]}" || continue
 	if [ "${1-}" = soak ]; then
 		write_template "${users[-1]}" "$template"
@@ -42,6 +43,13 @@ for template in replicated embedded redis postgres; do
 		succeeds "$template, user $user: it passes without faults" as "$user" simrun -faults none "$test"
 	done
 	succeeds "$template: it passes with the default faults" as "$user" simrun -seed 2 "$test"
+	[ "$template" = embedded ] || continue
+	succeeds 'embedded: a hunt of one run' as "$user" simrun hunt -j 1 -runs 1 "$test"
+	silent "embedded: the workload's writes get no warning" 'writes may be untested'
+	answers 0 'embedded: it stops if SQLite cannot open its journal' \
+		'node db stopped after a disk error: .*unable to open database file' as "$user" simrun -panics fail \
+		-fault crash:id=c,node=db,call=fdatasync,path=kv.db,since=1s,downtime=1ms \
+		-fault disk-error:node=db,scope=data,call=openat,path=kv.db-journal,end-of=c,for=1s,then=restart "$test"
 done
 
 cd "$work/cwd" || exit 1

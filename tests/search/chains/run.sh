@@ -21,6 +21,14 @@ sweep=(simrun -j 1 -seeds 1-12 -until-fail)
 answers 1 'an undone read has its own symptom' 'a read was undone: key .*no acknowledged write was lost' \
 	"${sweep[@]}" "${undoing[@]}" ./test.sh
 says 'the report names the option' 'add -undone-reads accept'
+seed=$(sed -nE 's/^FAIL seed ([0-9]+).*/\1/p' "$out_file")
+capture simrun shrink -j 1 -runs 1 "seed-$seed"
+equal 'its find names the option once' "$(grep -c 'add -undone-reads accept' "$out_file")" 1
+capture simrun pin "seed-$seed" undone.pin.json
+cp test.sh whole.sh && sed -i 's/-for 3s/& -min-ops 1000 -undone-reads accept/' test.sh
+answers 2 'a retest with too few operations has a next step' '^  hint: .*a lower -min-ops' \
+	simrun retest -j 1 -runs 2 undone.pin.json
+mv whole.sh test.sh
 succeeds 'the option accepts it' "${sweep[@]}" "${undoing[@]}" ./test.sh -undone-reads accept
 says 'with a warning' 'a power loss undid a read'
 echo '{"checker": {"undone_reads": "accept"}}' >accept.json

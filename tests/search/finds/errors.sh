@@ -21,6 +21,15 @@ shrinks 'random errors become one' 'disk-error write [0-9]*.table 1' $random tes
 says 'the find names its file' '^  ([a-z]+:)? +db: the 1st write to 000004.table fails with EIO$'
 says 'and its frames' '^ +called at put_row \(errors.c:[0-9]+\), from main '
 jobs=2 shrinks 'with two jobs, and after a quiet period' 'disk-error write [0-9]*.table 1' $random quiet.sh drops
+echo 'SIMRUN_NODE=db sh -c "simrun quiet 1s; echo >>log; sleep 2; echo >>log || simrun fail lost"' >counts.sh
+capture simrun -seed 2 -fault disk-error:node=db,call=write,path=log,when=1 sh counts.sh
+capture simrun shrink -j 1 -runs 10 seed-2
+says 'the find counts the syscalls of a quiet period' 'the 2nd write to log fails'
+says 'and says that its fault does not' 'for a fault it is the 1st, because'
+echo 'SIMRUN_NODE=db sh -c "sleep 2; echo >/tmp/woke" & sleep 5; test -e /tmp/woke; s=$?; simrun quiet 1s; sleep 1; exit $s' >early.sh
+capture simrun -seed 3 -fault pause:node=db,at=1s,for=75s sh early.sh
+capture simrun shrink -j 1 -runs 1 seed-3
+says 'a find says that a quiet period has ended its fault' 'the pause fault ends early, at 5'
 shrinks 'retries need several' 'disk-error write [0-9]*.table 1..3' disk-error:node=db,at=550ms,for=300ms test.sh retries
 shrinks 'a torn row needs a short write and an error' 'disk-full write [0-9]*.table 1..2' disk-full:node=db,at=550ms,free=43 test.sh tears
 says 'the find has the first' 'the 1st write to 000004.table is cut short'

@@ -1,5 +1,7 @@
 #include "engine/threads/race.h"
 
+#include "engine/find/describe.h"
+
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -76,12 +78,28 @@ static void a_system_library_has_no_address_beside_a_line(void **state)
 	causes_clear(&causes);
 }
 
+static void a_verified_missing_sync_precedes_a_preemption(void **state)
+{
+	struct causes causes = explain(json_pack("{s:o}", "before", conflict_json("THREADS", "runtime.c", false)));
+	struct cause *sync = causes_add(&causes, "missing-sync");
+	struct buf text = {0};
+
+	cause_say(sync, "the write was never made durable");
+	sync->proved = true;
+	find_causes_text(&causes, &text);
+	assert_non_null(strstr(text.data, "never made durable"));
+	assert_non_null(strstr(strstr(text.data, "never made durable"), "is preempted"));
+	buf_clear(&text);
+	causes_clear(&causes);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_conflict_of_the_program_hides_that_of_the_runtime),
 		cmocka_unit_test(a_conflict_of_the_runtime_alone_is_not_shown),
 		cmocka_unit_test(a_system_library_has_no_address_beside_a_line),
+		cmocka_unit_test(a_verified_missing_sync_precedes_a_preemption),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

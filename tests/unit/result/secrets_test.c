@@ -24,6 +24,10 @@ static void variables(void **state)
 		assert_false(secret_variable(other[i], "value"));
 	assert_false(secret_variable("TOKENIZERS_PARALLELISM", "false"));
 	assert_false(secret_variable("PASSWORD", ""));
+	assert_false(secret_variable("pass", "1..40")); /* of -switch */
+	assert_false(secret_variable("pass", "3,stall=1ms"));
+	assert_true(secret_variable("pass", "123456,uid=7"));
+	assert_true(secret_variable("DB_PASS", "1..40"));
 	assert_true(secret_variable("WAREHOUSE_DSN", "app:abc@account/shop"));
 	assert_false(secret_variable("DB_DSN", "app:abc@tcp(db)/shop")); /* only its password is */
 	assert_false(secret_variable("DB_DSN", "app@tcp(db:3306)/shop"));
