@@ -230,6 +230,20 @@ static bool add_torn_writes(struct draft *d)
 }
 
 /*
+ * Returns whether a run may choose by itself which nodes get restarts of this kind. It would choose among all nodes
+ * that change files, but a retest may hit only the nodes of its find, because another node's bug would fail the pin.
+ */
+static bool may_choose_nodes(const struct draft *d, unsigned kind)
+{
+	const struct profile *p = d->profile;
+
+	for (unsigned i = 1; d->h->focus && i < p->seen.run.nnodes; i++)
+		if (p->seen.node[i].changes_files && !p->seen.node[i].is_dependency && !(p->targets[kind] >> i & 1))
+			return false;
+	return true;
+}
+
+/*
  * Completes and adds *spec, an entry of the plan that chooses its restarts while the run goes on
  * (tracer/fault/online/). Its setting named `rate` is the number of events for each restart, and at least `least`. That
  * follows from the number of `events` in the first run, so that a short workload gets as many restarts as a long one.
@@ -294,7 +308,8 @@ static bool add_sequences(struct draft *d)
 	const uint64_t members = replicas ? handover_members(p, d->options, random_member(d->rng, replicas)) : 0;
 	struct fault_spec spec = fault_spec_of("power-at-sync");
 
-	if (!syncs || !profile_takes_any_setting(p, d->options, power) || draft_weight(d, power) == 0)
+	if (!syncs || !profile_takes_any_setting(p, d->options, power) || draft_weight(d, power) == 0 ||
+	    !may_choose_nodes(d, power))
 		return false;
 	if (!profile_takes_any_setting(p, d->options, crash) || has_own_length(d->options, crash))
 		fault_spec_put(&spec, "crashes", 0);
@@ -324,7 +339,8 @@ static bool add_restarts_at_changes(struct draft *d)
 	struct fault_spec spec;
 	int64_t changes;
 
-	if (kind < 0 || !(changes = profile_count_events(d->profile, (unsigned)kind, EVENT_FILE)))
+	if (kind < 0 || !may_choose_nodes(d, (unsigned)kind) ||
+	    !(changes = profile_count_events(d->profile, (unsigned)kind, EVENT_FILE)))
 		return false;
 	spec = fault_spec_of((unsigned)kind == power ? "power-at-change" : "crash-at-change");
 	fault_spec_put(&spec, "down", draft_length(d, (unsigned)kind, rng_range(d->rng, 1, 30) * NS_PER_MS));
