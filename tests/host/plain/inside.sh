@@ -208,7 +208,7 @@ part_disk() {
 		answers 125 "nor is it if a mapping meets it, and the space is freed: $how" '/small has no space left' \
 			env TMPDIR=/small simrun ./fill "$how"
 	done
-	answers 1 "a store beyond a file's end is the program's failure" SIGBUS env TMPDIR=/small simrun ./fill beyond
+	answers 1 "a store beyond a file's end is the program's failure" SIGBUS env TMPDIR=/small simrun -fault-counts ./fill beyond
 	rm -rf .simrun
 	answers 125 'a full disk ends a hunt' '^simrun: /small has no space left' env TMPDIR=/small simrun hunt -j 1 -runs 6 \
 		-faults crash:downtime=1ms -junit junit.xml sh -c 'SIMRUN_NODE=a sh -c "[ ! -e up ] || yes >big; : >up; sleep 99" & sleep 20'
