@@ -72,7 +72,7 @@ cat >both.sh <<'END'
 for node in a b; do SIMRUN_NODE=$node sh -c 'echo start; sleep 2' & done | grep -c start | grep -qv 4
 END
 capture simrun -q -fault power:node=a,at=1s,downtime=1ms -fault crash:node=b,at=1s,downtime=1ms sh both.sh
-answers 1 'two faults' 'so an fsync would not fix it$' simrun shrink -q -runs 12 seed-1
+answers 1 'two faults' '^  scope:  an fsync would not fix it: ' simrun shrink -q -runs 12 seed-1
 cause_says 'two faults: the crash is not the only need' '^needs no lost operation, so no sync helps$'
 
 answers 2 'mutate without a power loss' '^UNKNOWN .* without a power loss' \

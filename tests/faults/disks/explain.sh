@@ -275,7 +275,7 @@ END
 series=(-fault 'power:node=db,downtime=1ms,moment=at-change,output=start,when=1..2' sh points.sh)
 capture simrun -v -sched fifo -disk posix "${series[@]}" none
 capture simrun -q -sched fifo -disk posix "${series[@]}" "$(sed -n 's/.*| points //p' "$out_file" | head -n 1)"
-answers 1 'random points: no sync helps' 'so an fsync would not fix it$' simrun shrink -q -j 1 -runs 40 seed-1
+answers 1 'random points: no sync helps' '^  scope:  an fsync would not fix it: ' simrun shrink -q -j 1 -runs 40 seed-1
 cause_says 'random points: one crash is not enough' '^needs no lost operation'
 silent 'random points: they become times' 'at its next change'
 

@@ -176,7 +176,7 @@ says "... and the driver's" '^ +[0-9.]+s  driver \| starting$'
 
 exits 1 '-until-output: other failures give status 1' "${hunt[@]}" -until-output 'the second has lost' "${store[@]}"
 says '... but do not stop the hunt' '^output matched in run [0-9]+'
-answers 1 '... and the run replays' 'the second has lost' simrun replay "$(sed -n '$s/^reproduce: .* //p' "$out_file")"
+answers 1 '... and the run replays' 'the second has lost' simrun replay "$(sed -n 's/^reproduce: .* //p' "$out_file" | tail -n 1)"
 exits 0 '-until-output: a match alone gives status 0' "${hunt[@]}" -until-output again -faults crash -runs 20 \
 	sh -c 'SIMRUN_NODE=n sh -c "[ ! -e started ] || echo again; : >started; sleep 3"'
 says '... and names the run' '^output matched in run [0-9]+'

@@ -45,7 +45,8 @@ connections() {
 	for kind in late-message:for=2s,which=reply lost-message:which=reply; do
 		answers 1 "${kind%:*}: a leak" '^  ([a-z]+:)? +left behind: connection #3 of driver to db is still open, .* at shown.py:' \
 			"${hunt[@]}" -shrink 0 -fault "$kind,data=price.*of,when=3" sh -c "$server $app pool leak"
-		says 'the sentence quotes the request, masked' '(cause|fault):  when driver sends "price of 2 password=\*\*\*.." to db at 3\.'
+		says 'the sentence quotes the request, masked' \
+			'^  faults: 1 had an effect: when driver sends "price of 2 password=\*\*\*.." to db at 3\.'
 		exits 1 'a client that closes' simrun -fault "$kind,data=price.*of,when=3" sh -c "$server $app pool"
 		answers 1 'is shrunk' 'sends "price of' simrun shrink -j 1 -runs 1 seed-1
 		silent 'and leaves nothing behind' 'left behind'
