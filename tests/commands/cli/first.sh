@@ -77,7 +77,8 @@ mistakes() {
 screen() {
 	local fails=(simrun -seed 3 -faults none -fault 'pause:node=web,at=1s,for=500ms' sh -c "$web sleep 2; echo no luck; exit 1")
 
-	answers 1 'a failing run on a terminal' '^FAIL seed 3 .* exited with status 1: no luck$' "${terminal[@]}" "${fails[@]}"
+	answers 1 'a failing run on a terminal' '^FAIL seed 3 .* exited with status 1: no luck$' \
+		"${terminal[@]/%80x24/100x24}" "${fails[@]}"
 	clean 'it has the sentences of a find' \
 		"$(said '^  faults: 1 had an effect: web .* 500 ms' '^  page: ' '^reproduce: ' '^determinism hash ' 2>&1)"
 	equal 'the reason follows the output once' "$(grep -v '^reproduce: ' "$out_file" | grep -c 'no luck')" 2

@@ -91,7 +91,11 @@ a_hanging_find() {
 	rm -rf .simrun
 	answers 1 'the find of a hang has its await' 'driver waits for a promise, in stuck \(stuck.js:1\)' \
 		simrun hunt -j 1 -seed 1 -runs 1 -shrink 0 node --no-memory-reducer stuck.js
-	answers 0 "the hunt's own run has stacks" 'FutexEmulation|futex' jq .details .simrun/hunt-1-1/result.json
+	# The first run is reported as it is, so only a later run can leave out the heap.
+	answers 1 'so has a hang after a fault' 'driver waits for a promise, in stuck \(stuck.js:1\)' \
+		simrun hunt -j 1 -seed 1 -runs 2 -shrink 0 -faults none -fault crash:node=db,at=1s,downtime=1ms sh -c \
+		'SIMRUN_NODE=db sh -c "echo >>starts; sleep 2" & sleep 5; wc -l <starts | grep -qx 1 || exec node --no-memory-reducer stuck.js'
+	answers 0 "the hunt's own run has stacks" 'FutexEmulation|futex' jq .details .simrun/hunt-1-2/result.json
 	silent 'but has not read the heap' 'stuck.js:1'
 }
 

@@ -43,7 +43,7 @@ part_bugs() {
 	compile log_store && script ./log_store
 	local after_delete=(simrun -fault 'power:node=db,policy=all-lost,data=delete_ok,lag=5ms,downtime=3s')
 	local in_write=(simrun -fault 'power:node=db,lose=tail-data:./log@1,data=v[0-9]+n[0-9]{5}-,moment=before-sync,downtime=3s')
-	answers 1 'a lost tombstone' "problem +$deleted" "${after_delete[@]}" -env BUG=tombstone ./test.sh kv -clients 1
+	answers 1 'a lost tombstone' "symptom: $deleted" "${after_delete[@]}" -env BUG=tombstone ./test.sh kv -clients 1
 	succeeds 'a synced one' "${after_delete[@]}" ./test.sh kv -clients 1
 	answers 1 'a torn value' "assert: .*$damaged: key [0-9]+: write [0-9]+ of [0-9]{5} bytes has [0-9]+ zero bytes at offset" \
 		"${in_write[@]}" -env BUG=torn ./test.sh kv -clients 1 -rate 50
@@ -109,7 +109,7 @@ part_python() {
 	answers 0 'Python: errors, and a follower' ' 1 unknown, 1 refused' "${run[@]}" ./test.sh kv
 	succeeds 'a client program' "${run[@]}" simrun workload kv -clients 1 -for 2s -- "${store[@]}" serve
 	script "${store[*]} listen assert"
-	answers 1 "the store's assertion fails the run" '^FAIL .*AssertionError: the index is wrong' "${run[@]}" ./test.sh kv
+	answers 1 "the store's assertion fails the run" '^FAIL .*AssertionError: the index is wrong' "${run[@]}" -v ./test.sh kv
 	says 'with its traceback' 'store.py", line [0-9]+, in perform'
 	script "${store[*]} listen defect"
 	answers 1 'so does an error of the language' '^FAIL .*AttributeError' "${run[@]}" ./test.sh kv

@@ -77,7 +77,8 @@ two_hunts() {
 	"${endless[@]}" -junit r.xml -finds r.json sh shop.sh 0 >"$work/first" 2>&1 &
 	first=$!
 	await $first has_runs .simrun/.live.html
-	answers 1 'a second hunt has its own page' 'open .simrun/.live-2.html$' "${hunt[@]}" sh shop.sh 1
+	answers 1 'a second hunt has its own page' 'open .simrun/.live-2.html$' \
+		env NO_COLOR=1 python3 "$top/tests/commands/pages/on_terminal.py" 100x40 sh -c 'exec "$@" 2>&1' sh "${hunt[@]}" sh shop.sh 1
 	says 'which ends with its verdict' '>failed</span></h1>' .simrun/.live-2.html
 	end_with TERM $first
 	says 'the first was interrupted' '>interrupted</span></h1>' .simrun/.live.html
