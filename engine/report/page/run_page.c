@@ -285,7 +285,9 @@ static void add_summary(struct buf *b, const struct recording *r, int dir, const
 	buf_addf(b, ",\"end\":%" PRId64 ",\"failure\":%" PRId64 ",\"hasTrace\":%d,\"hasTimeline\":%d,", r->end_ns,
 		 r->failure_ns, r->has_trace, !faccessat(dir, "timeline.html", F_OK, 0));
 	add_json(b, "why", r->why);
+	/* The page compares these two messages, to see whether the violation is the run's failure. */
 	reword(json_object_get(r->result, "message"), WORDING_FAILURE);
+	reword(json_object_get(json_object_get(r->result, "violation"), "message"), WORDING_FAILURE);
 	for (size_t i = 0; i < json_array_size(r->causes); i++) {
 		const json_t *sentences = json_object_get(json_array_get(r->causes, i), "sentences");
 

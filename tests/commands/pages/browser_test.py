@@ -87,7 +87,7 @@ def selection(b):
     b.click(
         b.value(
             "{const op = ops[3], box = canvas.getBoundingClientRect();"
-            "[box.x + xOf(op.from), box.y + latencyY(plot.rows.at(-1), decadeOf(op))]}"
+            "[box.x + xOf(op.from), box.y + latencyY(plot.rows.find((row) => row.latency), decadeOf(op))]}"
         )
     )
     check("a point of the latency plot is its operation", '"other", "2") fail' in text(b, "#selection-text"))
@@ -191,9 +191,9 @@ def hunts(b):
     check("each find has its source line", sorted(texts(b, "h3 mark")), lines)
     check("the page begins with a list of them", texts(b, "nav a"), texts(b, ".find h3"))
     check("and shows each once more", [text(b, "body").count(heading) for heading in texts(b, ".find h3")], [2, 2, 2])
-    crashed = sorted(re.findall(r"(?:cause|fault):\s+(\w+) crashes", find) for find in texts(b, ".find.new"))
+    crashed = sorted(re.findall(r"cause:\s+(\w+) crashes", find) for find in texts(b, ".find.new"))
     check("with its cause", crashed, [["db"], ["names"], ["stock"]])
-    check("and its commands", texts(b, "#find-3 dt"), ["reproduce", "debug", "keep", "open"])
+    check("and its commands", texts(b, "#find-3 dt"), ["reproduce", "debug", "retest", "keep", "open"])
     check("the terminal's path of the page is left out", "report.html" in text(b, "#find-3"), False)
     directory = text(b, "#find-3 code").split()[-1]
     b.navigate(lambda: b.press("#find-3 .links a"))
