@@ -2,6 +2,7 @@
 
 import os
 import sqlite3
+import sys
 import threading
 from typing import Any
 
@@ -13,9 +14,13 @@ STATEMENTS = {
     "delete": "DELETE FROM kv WHERE key = :key",
 }
 lock = threading.Lock()
-db = sqlite3.connect("kv.db", isolation_level=None, check_same_thread=False)
-db.execute("PRAGMA synchronous = " + os.environ.get("SYNC", "EXTRA"))
-db.execute("CREATE TABLE IF NOT EXISTS kv (key INTEGER PRIMARY KEY, value TEXT)")
+try:
+    db = sqlite3.connect("kv.db", isolation_level=None, check_same_thread=False)
+    db.execute("PRAGMA synchronous = " + os.environ.get("SYNC", "EXTRA"))
+    db.execute("CREATE TABLE IF NOT EXISTS kv (key INTEGER PRIMARY KEY, value TEXT)")
+except sqlite3.OperationalError as error:
+    # simrun accepts an exit after a disk error, but not an uncaught exception that does not name that error.
+    sys.exit(f"cannot open the database: {error}")
 
 
 def perform(request: dict[str, Any]) -> str | None:
