@@ -58,12 +58,12 @@ for status in 503 429 504; do
 done
 answers 1 'and one that accepts half a reply' '(cause|fault):  when .* sends .*, the connection ends inside the reply' \
 	"${client[@]}" -env BUG=partial "${pay[@]}"
-answers 0 'the correct client passes' 'error-reply [1-9]' "${client[@]}" "${pay[@]}"
+answers 0 'the correct client passes' 'error-reply [1-9]' "${client[@]}" -fault-counts "${pay[@]}"
 says 'also with cut replies' 'partial-message [1-9]'
 server=("${hunt[@]}" -runs 20 -faults repeated-request)
 answers 1 'a hunt finds a race with a copy' 'request arrives twice($|, at)' "${server[@]}" -env BUG=race "${pay[@]}"
 answers 1 'and a server that forgets its keys' 'request arrives twice, .* apart' "${server[@]}" -env BUG=forgets "${pay[@]}"
-answers 0 'the correct server passes' 'repeated-request [1-9]' "${server[@]}" "${pay[@]}"
+answers 0 'the correct server passes' 'repeated-request [1-9]' "${server[@]}" -fault-counts "${pay[@]}"
 answers 0 'other hunts name the kind' '\+repeated-request' "${hunt[@]}" -fault-counts -runs 3 -faults mild,-stop -env BUG=race "${pay[@]}"
 
 requires 'errors of Redis' redis-server redis-cli

@@ -43,7 +43,7 @@ answers 1 'a random power loss leaves zeros' 'the file is damaged' \
 	simrun -j 1 -seeds 1-60 -until-fail -fault power:node=db,at=1s,policy=ext4-ordered sh driver.sh old "$replace"
 disk=posix leaves 'posix leaves an empty file' '0 0' at=1s,lose=write:new old "$replace"
 answers 1 'its explanation includes ext4' 'reproduced on simulated ext4' simrun shrink -q -j 1 seed-1
-says 'and names the sync' 'fsync new before the rename'
+says 'and names the sync' 'fsync .new. before the rename'
 
 # The budget ends before lose= has replaced all three policies. A random state of ext4 seldom has zeros.
 touch a b c
@@ -73,9 +73,9 @@ torn=(simrun -sched fifo -disk posix -fault 'power:node=db,at=1s,downtime=1ms,lo
 capture "${torn[@]}" 'cmp record log'
 answers 1 'a torn write is tried with zeros' 'reproduced on simulated ext4' simrun shrink -q -j 1 seed-1
 for runs in 6 10 14 18; do simrun shrink -q -j 1 -runs $runs seed-1; done >"$out_file" 2>&1
-silent 'no budget rules out ext4 without that' 'no more than POSIX|not cause it on ext4'
+silent 'no budget rules out ext4 without that' 'not cause it on ext4|add -disk ext4'
 capture "${torn[@]}" 'wc -c <log | grep -qx 2000'
-answers 1 'if zeros are harmless, it needs posix' 'no more than POSIX, not on ext4' simrun shrink -q -j 1 seed-1
+answers 1 'if zeros are harmless, it needs posix' 'no more than POSIX; this power loss does not cause it on ext4' simrun shrink -q -j 1 seed-1
 
 capture simrun -fault power:node=db,$all sh driver.sh old "$replace; sync ."
 sed -i '/"ext4_zeros"/d' .simrun/seed-1/run.json

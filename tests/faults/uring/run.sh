@@ -57,7 +57,8 @@ says 'and explains it' 'was not covered by a sync that was issued before the wri
 silent 'without advising an fsync' 'fsync data'
 says 'it shows the submission' 'steps\.c:[0-9]'
 exits 1 'a power loss hits a sync in flight' simrun "${power[@]}" -fault delay:call=fsync,by=1500ms sh check.sh 'link sync one'
-answers 1 'shrink says so' 'lost before the sync completed: wait until' simrun shrink -q seed-1
+answers 1 'shrink says so' 'lost before the sync completed$' simrun shrink -q seed-1
+says 'and names the fix' '^  fix: +wait until the sync has succeeded'
 exits 1 '-explore finds a missing sync' simrun -j 1 -explore crashes sh check.sh 'write wait'
 exits 0 'but passes a linked one' simrun -j 1 -explore crashes sh check.sh 'link sync wait'
 

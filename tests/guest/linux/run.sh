@@ -14,7 +14,7 @@ passes() { # NAME ARGUMENT...
 }
 
 warnings() { # NAME COUNT
-	equal "$1" "$(grep -c '^warning: refused' ../out)" "$2"
+	equal "$1" "$(grep -cE '^warning: (refused|simrun has no) ' ../out)" "$2"
 }
 
 if [ "${1-}" = soak ]; then

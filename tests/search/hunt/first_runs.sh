@@ -34,7 +34,7 @@ answers 0 'a pass names an excluded kind' '^  stop \(left out by the options' "$
 holds 'the added kind is injected' "$(runs_with bit-rot) >= 1"
 answers 0 'a pass after few runs offers a longer hunt' '^next: .* -for 10m ' "${hunt[@]}" -runs 4 sh store.sh anything
 answers 0 'once it has tried half of the crash points, it offers failing disks' '^next: .* -faults \+disk-full,\+disk-error ' \
-	"${hunt[@]}" -runs 70 sh store.sh anything
+	"${hunt[@]}" -runs 130 sh store.sh anything
 sweep_hash() { capture simrun -seed 3 "$@" sh store.sh anything && last_hash; }
 equal 'a sweep adds to its preset' "$(sweep_hash -faults steady,+power:rate=1/s)" "$(sweep_hash -faults steady,default,power:rate=1/s)"
 equal 'or to the named kinds' "$(sweep_hash -faults steady,crash,+crash:rate=1/s)" "$(sweep_hash -faults crash:rate=1/s)"

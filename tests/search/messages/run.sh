@@ -66,7 +66,8 @@ chmod +x hunt
 answers 1 'a hunt finds a late reply in a handshake' 'the reply to another request' ./hunt './shop handshake'
 says 'and names the message' 'when driver first sends "CLIENT.*name.*shop.*" to db, the (message|reply) is held back for '
 answers 1 'the find replays' 'the reply to another request' simrun replay "$(dirname "$(find .simrun -name run.json | head -n 1)")"
-answers 1 'without words it goes by position' "connection's 2nd message to db.* held back" ./hunt './shop handshake' -env OPAQUE=1
+answers 1 'without words it goes by position' "connection's 2nd message to db.* held back" \
+	./hunt './shop handshake' -env OPAQUE=1 -faults late-message
 answers 0 'the fixed client passes, with all classes tried' 'single messages: ([0-9]+) of \1 classes' ./hunt './shop handshake' -env FIXED=1 -runs 90 -fault-counts
 grep -o '"determinism_hash":"[^"]*"' runs.json >branched
 capture ./hunt './shop handshake' -env FIXED=1 -runs 90 -snapshots off
