@@ -380,7 +380,7 @@ for i in range(2500):
 os.getpriority(0, 0)' &
 wait $!
 END
-(cd run && "$simrun" -seed 1 -fault power:node=n1,call=getpriority,policy=all-lost bash ./many.sh) >out 2>&1 </dev/null
+(cd run && "$simrun" -seed 1 -fault-counts -fault power:node=n1,call=getpriority,policy=all-lost bash ./many.sh) >out 2>&1 </dev/null
 clean 'more than 2000 lost operations: all are in the run folder, and the report says where' "$(grep -q ' more: all are in power_losses.jsonl in the run directory' out &&
 	[ "$(grep -c '"fate":"lost".*run/many"' run/.simrun/seed-1/power_losses.jsonl)" = 2500 ] || show out)"
 

@@ -34,7 +34,7 @@ five_bugs() {
 		equal "with $fix fixed: all other bugs are found" "$seen" "$(printf '%s ' "${!symptom[@]}" | sed "s/$fix //")"
 		equal "with $fix fixed: one find for each" "$(finds)" "$(wc -w <<<"$seen")"
 		[ "$fix" = NOTHING ] || continue
-		says 'the report names the sync' 'fsync data/log$'
+		says 'the report names the sync' '^  fix: +fsync .data/log.$'
 		says 'the report names the lines of the lost update' 'writes total in count \(five_bugs.c:[0-9]+\)'
 		says 'the report names the locks' 'locks journal in lock_both'
 		says 'the report names the clock' 'clock' finds.txt

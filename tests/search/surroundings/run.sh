@@ -90,7 +90,8 @@ END
 	answers 1 'local time' 'its date reaches the end of summer time in CET' "${until[@]}" "${berlin[@]}" bash log.sh %F%T
 	exits 0 'is pinned' simrun pin "$(sed -n 's/^reproduce: .* //p' "$out_file" | tail -n 1)" date.json
 	answers 1 'and fails its retest' 'out of order' simrun retest -j 1 -runs 4 date.json
-	answers 0 'seconds since 1970' 'the calendar: .*the end of summer time' "${until[@]}" "${berlin[@]}" bash log.sh %s
+	answers 0 'seconds since 1970' 'the calendar: .*the end of summer time' "${until[@]}" -fault-counts \
+		"${berlin[@]}" bash log.sh %s
 	equal 'have crossed every boundary' "$(grep -c 'the calendar:' "$out_file")" 1
 	answers 0 'a zone whose file is read' 'summer time in America/New_York' \
 		"${hunt[@]}" -fault-counts -runs 2 sh -c 'date -d "TZ=\"America/New_York\" 12:00"; sleep 200'
