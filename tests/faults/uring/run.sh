@@ -54,7 +54,7 @@ case $(sh node.sh "$1") in *a=4096*'file: -'*) exit 1 ;; esac
 END
 exits 1 'a hunt finds a sync that overtakes its write' simrun hunt -j 1 -runs 20 -until-fail sh check.sh 'write sync wait'
 says 'and explains it' 'was not covered by a sync that was issued before the write completed'
-silent 'without advising an fsync' 'fsync data'
+silent 'without advising an fsync' 'fsync .?data'
 says 'it shows the submission' 'steps\.c:[0-9]'
 exits 1 'a power loss hits a sync in flight' simrun "${power[@]}" -fault delay:call=fsync,by=1500ms sh check.sh 'link sync one'
 answers 1 'shrink says so' 'lost before the sync completed$' simrun shrink -q seed-1
