@@ -433,8 +433,7 @@ static void report_alone(struct reporter *r, const struct trial *o, const char *
 static void report_run_of_find(struct reporter *r, const struct trial *o)
 {
 	print_verdict(r, o);
-	if (!o->res.judged)
-		groups_print_symptoms(&o->res, NULL, "  ", r->out);
+	groups_print_symptoms(&o->res, NULL, "  ", r->out);
 	if (r->groups.n == 1)
 		fputs("  (" LEGEND ")\n"
 		      "  (simrun then tries fewer faults; "
