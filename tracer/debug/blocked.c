@@ -325,13 +325,13 @@ void blocked_name(struct sim *s, const struct blocked_thread *b, struct buf *out
 /* A goroutine waits in the function of Go's library that the program called, and a task in the innermost one. */
 static void add_library_wait(const struct blocked_thread *b, struct buf *out)
 {
-	const struct stack_frame *inner = b->stack.v, *own = stack_first_own(&b->stack),
+	const struct stack_frame *inner = b->stack.v, *own = stack_location(&b->stack),
 				 *f = own > inner ? own - 1 : own;
 
 	while (b->is_task && f > inner && f[-1].source)
 		f--;
 	buf_adds(out, "waits in ");
-	stack_frame_name(f, out);
+	stack_frame_name(f ?: &(struct stack_frame){0}, out); /* a task's stack can be unreadable */
 }
 
 void blocked_wait(const struct blocked_thread *b, struct buf *out)

@@ -281,7 +281,7 @@ enum interest { LATE_FOR_LOCK, WANTS_LOCK, IS_LATE, IN_OWN_CODE, IN_OTHER_CODE, 
 static enum interest interest_of(struct sim *s, const struct blocked_thread *b, const char *late_node)
 {
 	const bool is_late = !strcmp(sim_node_of(s, b->thread->proc)->name, late_node);
-	const struct task *t = thread_task(b->thread);
+	const struct task *t = b->off_thread ? NULL : thread_task(b->thread);
 
 	if (is_late && b->thread->state == THREAD_BLOCKED && t && t->in_call && call_is_delayed(&t->call))
 		return LATE_FOR_LOCK; /* the others may well wait for this thread */

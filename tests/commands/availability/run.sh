@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # simrun workload -available: the rule, what passes and finds say, and the runs of a hunt.
-# usage: run.sh [rule] [outsiders] [passes] [usage] [hunt]
+# usage: run.sh [rule] [goroutines] [outsiders] [passes] [usage] [hunt]
 # shellcheck disable=SC2317 # the parts are called by name
 set -u
 server=$(realpath "$(dirname "$0")/server.py")
@@ -53,6 +53,16 @@ rule() {
 		sh cluster.sh primary -available 5s
 	answers 0 "a fault of a client's link voids it" '-available was not tested' \
 		./under "cut:nodes=driver+n1,for=1h,$early" primary -available 5s
+}
+
+# A goroutine that is on no thread does not share the delay of its process's first thread.
+goroutines() {
+	have goroutines go || return
+	CGO_ENABLED=0 go build -o go-server "${server%.py}.go" || exit 1
+	answers 1 'a stuck disk of a Go server breaks the promise' 'liveness: no write succeeded' simrun -seed 1 -grace 0 -fault "$stuck" \
+		sh -c 'SIMRUN_NODE=n1 ./go-server & simrun workload register -targets http://n1:7001 -write-percent 100 -timeout 500ms -for 14s -available 5s'
+	says 'the find shows the thread that syncs' 'n1: .*waits for an injected delay of fsync'
+	silent 'but not the idle goroutine that takes connections' 'waits in .*(Accept|Serve|netpoll|gopark)'
 }
 
 # Nodes that the promise does not cover.
@@ -108,6 +118,6 @@ hunt() {
 	cp "$server" server.py
 }
 
-[ $# -gt 0 ] || set -- rule outsiders passes usage
+[ $# -gt 0 ] || set -- rule goroutines outsiders passes usage
 for part; do "$part"; done
 done_testing
