@@ -106,3 +106,8 @@ continues() { # NAME CORPUS COMMAND ARGS...
 	run "${search[@]}" -seed "$seed" -corpus "$2" "${@:4}"
 	ended "$1: with the release's corpus, that search finds it" 1 'reproduce: '
 }
+
+# Prints how many records of a corpus a later release reads. What a hunt has tried counts only within one release.
+count_records() { # CORPUS
+	find "$1" -mindepth 2 -maxdepth 2 -name '*.json' ! -name 'tried-*' | wc -l
+}

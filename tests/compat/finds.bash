@@ -14,9 +14,9 @@ opens 'a late message'
 run "$new" replay -messages all "$find"
 ended 'a late message: its conversation is shown' 1 'driver -> db' 'CLIENT'
 accepted 'a late message' 'known, in ' hunt -runs 90 "${shop[@]}"
-records=("$work"/message-corpus/*/*.json)
+records=$(count_records "$work/message-corpus")
 continues 'a late message' "$work/message-corpus" hunt "${shop[@]}"
-says 'a late message: every record of the corpus is read' "^corpus .*: ${#records[@]} records? read"
+says 'a late message: every record of the corpus is read' "^corpus .*: $records records? read"
 
 enter_with forbidden
 echo '{"forbid_output": ["ERROR"]}' >forbid.json

@@ -21,10 +21,9 @@ END
 unsynced=(-faults power sh unsynced.sh)
 hunted 'a power loss' '.[1].faults | length > 0' -timeout 5m -corpus "$work/corpus" "${unsynced[@]}"
 accepted 'a power loss' 'known, in ' hunt -runs 40 "${unsynced[@]}"
-# What a hunt has tried counts only within one release.
-mapfile -t records < <(find "$work/corpus" -mindepth 2 -maxdepth 2 -name '*.json' ! -name 'tried-*')
+records=$(count_records "$work/corpus")
 continues 'a power loss' "$work/corpus" hunt "${unsynced[@]}"
-says 'every record of the corpus is read' "^corpus .*: ${#records[@]} records? read"
+says 'every record of the corpus is read' "^corpus .*: $records records? read"
 
 # Most runs of this hunt share the long start-up, and reseed after it.
 enter_with reseed
