@@ -11,7 +11,7 @@ shift 2
 . "$here/targets/$target.bash"
 : "${faults:?}"
 [ -z "${READS:-}" ] || set -- -env READS "$@"
-"${SIMRUN:-simrun}" -seeds "1-$seeds" -keep -trace off -fault-counts -c "$here/simrun.json" "${faults[@]}" "$@" "$here/cluster.sh" "$target"
+"${SIMRUN:-simrun}" -seeds "1-$seeds" -keep -trace events -fault-counts -c "$here/simrun.json" "${faults[@]}" "$@" "$here/cluster.sh" "$target"
 status=$?
 python3 -I "$here/proved.py" .simrun/seed-* || [ $status != 0 ] || status=1
 exit $status

@@ -54,5 +54,8 @@ if command -v nats-server >/dev/null; then
 fi
 
 cd "$top" || exit 1
-clean 'no target is known to the simulator' "$(grep -rniE 'etcd|nats|redis' netsim kernel checker vclock tracer --include='*.[ch]')"
+# The gateway knows wire protocols, one of which has the name of Redis.
+clean 'no target is known to the simulator' \
+	"$(grep -rniE 'etcd|nats|redis' netsim kernel checker vclock tracer --include='*.[ch]' --exclude-dir=gateway
+		grep -rniE 'etcd|nats' netsim/gateway --include='*.[ch]')"
 done_testing

@@ -36,6 +36,12 @@ def separated(fault, a, b):
     return i > 0 and (i <= (len(order) - 1) // 2) != (k <= (len(order) - 1) // 2)  # bridge: the first sees all
 
 
+def end_of_faults(folder):
+    """Returns when the final phase has ended all faults. The trace's first phase is the end of set-up, and its second is that one."""
+    phases = [line["t"] for line in map(json.loads, open(folder + "/trace.jsonl")) if line.get("type") == "phase"]
+    return phases[1] if len(phases) > 1 else float("inf")
+
+
 def judge(folder):
     plan = json.load(open(folder + "/plan.json"))
     result = json.load(open(folder + "/result.json"))
@@ -49,11 +55,12 @@ def judge(folder):
             came.setdefault((d["source"], d["to"], d["n"]), e["t"])
     alive = {(s, t) for s, t, _ in came}
     proved = wrong = quiet = 0
+    healed = end_of_faults(folder)
     for f in plan["faults"]:
         if f["kind"] != "partition" or not f.get("applied"):
             continue
         begin = f["first_ns"] + EDGE
-        end = f["first_ns"] + int(seconds(f["for"]) * 1e9) - EDGE
+        end = min(f["first_ns"] + int(seconds(f["for"]) * 1e9), healed) - EDGE
         across = [(s, to, n) for t, s, to, n in sent if begin < t < end and to in node_of and separated(f, node_of[s], node_of[to])]
         arrived = [p for p in across if p in came and came[p] < end]
         if arrived:
