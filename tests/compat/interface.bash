@@ -84,11 +84,13 @@ alike 'the lines of a sweep' lines -seeds 1-3 ./history kv bad
 # The message and the list of faults are compared too, since scripts read the whole line.
 fail_lines() { # BINARY ARGS...
 	run "$@" -faults none -fault crash:node=a,at=1s,downtime=1s \
-		sh -c 'SIMRUN_NODE=a sh -c "echo >>starts; sleep 9" & sleep 3; [ "$(wc -l <starts)" = 1 ] || simrun fail restarted'
+		sh -c 'SIMRUN_NODE=a sh -c "echo >>starts; sleep 9" & sleep 3; [ "$(wc -l <starts)" = 1 ] || "$0" fail restarted' "$1"
 	sed -En 's/^(FAIL (seed|run) [0-9]+) .* real /\1/p' "$out" | sed -E 's/[0-9.]+s before/TIME before/'
 }
-alike 'the whole FAIL line of a run' fail_lines -seed 3
-alike "the whole FAIL line of a hunt's run" fail_lines hunt -j 1 -runs 2 -shrink 0
+if ((format > 1)); then # 0.1.0 has no hunts, and its line has no list of faults
+	alike 'the whole FAIL line of a run' fail_lines -seed 3
+	alike "the whole FAIL line of a hunt's run" fail_lines hunt -j 1 -runs 2 -shrink 0
+fi
 alike 'the status of a missing program' lines no-such-program
 alike 'the status of a bad command line' lines -seeds x true
 
