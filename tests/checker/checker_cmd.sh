@@ -114,13 +114,13 @@ awk 'BEGIN { for (i = 0; i < 40; i++) printf "{\"process\":0,\"f\":\"add\",\"val
 t 1 'wrong sum: .*at least 60 and at most 60' "a sum that no additions make" -model counter -timeline none "$tmp/sum.jsonl"
 echo '{"process":0,"f":"cas","key":"x","value":["b","a"],"output":false,"start":0,"end":9}
 {"process":1,"f":"get","key":"x","output":"a","start":1,"end":2}' >"$tmp/cas.jsonl"
-t 1 'never written: 1.s get \(line 2\) returned "a"' "a cas that failed writes nothing" -timeline none "$tmp/cas.jsonl"
+t 1 'never written: process 1.s get \(line 2\) returned "a"' "a cas that failed writes nothing" -timeline none "$tmp/cas.jsonl"
 printf '{"type":"invoke","process":0,"f":"put","key":"x","value":"1","time":100}\n{"type":"ok","process":0,"f":"put","key":"x","time":110}\n{"type":"invoke","process":1,"f":"get","key":"x","time":1}\n{"type":"ok","process":1,"f":"get","key":"x","value":"1","time":2}\n' >"$tmp/unsorted.jsonl"
 t 0 '^warning: the events of .* are not sorted by time' "lines in another order than their times" "$tmp/unsorted.jsonl"
 t 2 '57: delete-min\("p"\) = "13"' "what the longest attempt left out" -history "$tmp/hard.jsonl" -budget 3k
 t 0 '2 operations \(2 ok\), 2 processes, 1 key, at most 1 at once' "sizes are told first" "$tmp/good.jsonl"
 t 0 'dequeue\("q"\) = "1-0" +\["1-0"\] -> \[\]' "the witness shows states" --history="$tmp/good.jsonl"
-t 1 'value never written: 2.s dequeue \(line 3\) returned "9-9"' "a bad history" -history "$tmp/bad.jsonl"
+t 1 'value never written: process 2.s dequeue \(line 3\) returned "9-9"' "a bad history" -history "$tmp/bad.jsonl"
 if [ -s "$tmp/bad.jsonl.html" ]; then ok 'the timeline is written beside it'; else not_ok 'the timeline is written beside it' 'no timeline beside the history'; fi
 t 2 'undecided after' "a spent budget is unknown" -history "$tmp/hard.jsonl" -budget 3k
 t 2 'undecided after 200000 configurations' "little memory costs time, never the verdict" -history "$tmp/hard.jsonl" -memory 2M -budget 200000
@@ -299,7 +299,7 @@ done
 printf '{"type":"invoke","process":0,"f":"txn","value":[["r","x",null]]}\n{"type":"info","process":0,"f":"txn","value":[["r","x",null]]}\n' >"$tmp/unread.jsonl"
 t 0 'model     list-append \(guessed' "transactions of which no read is known" "$tmp/unread.jsonl"
 printf '{"process":0,"f":"add","key":"s","value":"a","start":0,"end":1}\n{"process":1,"f":"read","key":"s","output":["a","a"],"start":2,"end":3}\n' >"$tmp/twice-in.jsonl"
-t 1 'duplicate element: 1.s read \(line 2\) shows twice "a"' "a set that shows an element twice" -timeline none "$tmp/twice-in.jsonl"
+t 1 'duplicate element: process 1.s read \(line 2\) shows twice "a"' "a set that shows an element twice" -timeline none "$tmp/twice-in.jsonl"
 t 1 'not sequentially consistent' "the same by search" -timeline none -model set -initial '["a"]' -order process "$tmp/twice-in.jsonl"
 printf '{"process":0,"f":"put","key":"x","value":"\\ud800","start":0,"end":1}\n{"process":1,"f":"get","key":"x","output":"\\ud801","start":2,"end":3}\n{"process":1,"f":"get","key":"x","output":"\377","start":4,"end":5}\n' >"$tmp/surrogates.jsonl"
 t 1 'get\("x"\) = "\\ud801"' "strings that differ look different" -timeline none -v "$tmp/surrogates.jsonl"
@@ -404,7 +404,7 @@ t 0 'is linearizable' "many edges against the order of lines" -history "$tmp/cha
 
 if ${CC:-cc} -shared -fPIC -I. -o "$tmp/max.so" examples/model/max_register.c; then
 	t 0 'max 3 -> max 7' "a model of one's own" -history examples/model/good.jsonl -model "$tmp/max.so"
-	t 1 'impossible result: 1.s read \(line 7\) returned 3, but in every order of these 3 operations the state before it is max 7' "which rejects" -history examples/model/bad.jsonl -model "$tmp/max.so" -timeline none
+	t 1 'impossible result: process 1.s read \(line 7\) returned 3, but in every order of these 3 operations the state before it is max 7' "which rejects" -history examples/model/bad.jsonl -model "$tmp/max.so" -timeline none
 	printf '{"process":%d,"f":"%s","key":"m","value":%s,"output":%s,"start":%d,"end":%d}\n' 0 write 3 null 0 1 1 write 7 null 2 9 2 read null 7 3 4 2 read null 3 5 6 0 write 9 null 7 8 >"$tmp/open.jsonl"
 	t 1 'longest linearizable prefix: before (the end of )?line 4, 4 of 5 operations invoked' "and the prefix, a write of which has not returned" -history "$tmp/open.jsonl" -model "$tmp/max.so" -timeline none
 	printf '{"f":"%s","%s":%d,"start":%d,"end":%d}\n' write value 3 1 2 write value 7 3 4 read output 0 5 6 >"$tmp/own.jsonl"
@@ -573,21 +573,21 @@ for x in "1 2" "2 3" "3 1"; do
 done >"$tmp/round.jsonl"
 t 1 '^cyclic-versions: .*; T1 .*r x 2, w x 3.*; T2 .*r x 3, w x 1.*; T0 .*r x 1, w x 2' "all of a cycle of versions, the model guessed" -timeline none "$tmp/round.jsonl"
 printf '{"process":0,"f":"acquire","key":"l","value":10,"start":0,"end":1}\n{"process":0,"f":"renew","key":"l","value":10,"start":30,"end":31}\n' >"$tmp/late.jsonl"
-t 1 "after it ran out: 0's renew" "a lease that is renewed too late" -model lease -timeline none "$tmp/late.jsonl"
+t 1 "after it ran out: process 0's renew" "a lease that is renewed too late" -model lease -timeline none "$tmp/late.jsonl"
 # What the explanations say: of a prefix as it was then, of an order without real time.
 lines() { printf '%s\n' "$@" >"$tmp/told.jsonl"; }
 lines '{"type":"invoke","process":2,"f":"get","key":"q","id":0}' '{"type":"invoke","process":0,"f":"put","key":"q","value":"a","id":1}' \
 	'{"type":"ok","process":0,"f":"put","key":"q","id":1}' '{"type":"invoke","process":0,"f":"get","key":"q","id":2}' \
 	'{"type":"ok","process":0,"f":"get","key":"q","value":"","id":2}' '{"type":"invoke","process":0,"f":"put","key":"q","value":"c","id":4}' \
 	'{"type":"ok","process":0,"f":"put","key":"q","id":4}' '{"type":"ok","process":2,"f":"get","key":"q","value":"c","id":0}'
-t 1 "reason: stale read: 0's get .line 4." "an operation that was open when it failed is not blamed" -timeline none "$tmp/told.jsonl"
+t 1 "reason: stale read: process 0's get .line 4." "an operation that was open when it failed is not blamed" -timeline none "$tmp/told.jsonl"
 lines '{"type":"invoke","process":0,"f":"enqueue","key":"k","value":"d","id":1}' '{"type":"ok","process":0,"f":"enqueue","key":"k","id":1}' \
 	'{"type":"invoke","process":0,"f":"dequeue","key":"k","id":3}' '{"type":"invoke","process":1,"f":"dequeue","key":"k","id":4}' \
 	'{"type":"ok","process":1,"f":"dequeue","key":"k","value":"","id":4}' '{"type":"ok","process":0,"f":"dequeue","key":"k","value":"","id":3}'
 t 1 'longest linearizable prefix: before line 6, 3 of 3' "it may have done anything until then" -timeline none "$tmp/told.jsonl"
 lines '{"process":0,"f":"get","key":"x","output":"a","start":1,"end":2}' '{"process":1,"f":"put","key":"x","value":"a","start":3,"end":4}' \
 	'{"process":1,"f":"get","key":"x","output":"","start":5,"end":6}'
-t 1 "reason: stale read: 1's get .*of these 2 operations" "without real time nothing is cut off" -order process -timeline none "$tmp/told.jsonl"
+t 1 "reason: stale read: process 1's get .*of these 2 operations" "without real time nothing is cut off" -order process -timeline none "$tmp/told.jsonl"
 lines '{"process":0,"f":"put","key":"x","value":"a","start":1,"end":2}' '{"process":0,"f":"get","key":"x","output":"a","start":3,"end":4}' \
 	'{"process":0,"f":"get","key":"x","output":"","start":5,"end":6}'
 t 1 'minimal counterexample, 2 of 3 operations' "what leads over an operation is kept without it" -order process -timeline none "$tmp/told.jsonl"
@@ -645,26 +645,26 @@ while IFS='|' read -r model reason ops; do
 	echo "$ops" | tr ';' '\n' | awk '{ printf "{\"process\":%s,\"f\":\"%s\",\"key\":\"k\",\"value\":%s,\"output\":%s,\"start\":%s,\"end\":%s}\n", $1, $2, $3, $4, $5, $6 }' >"$tmp/why.jsonl"
 	t 1 "reason: $reason" "a reason in words: $model, $reason" -history "$tmp/why.jsonl" -model "$model" -timeline none
 done <<'X'
-mutex|two holders: 2.s acquire \(line 2\) succeeded, .* is held|1 acquire null true 0 1;2 acquire null true 2 3;1 release null null 4 5
-owner-mutex|not the holder: 2.s release \(line 2\) .*no earlier operation makes possible.* free|1 acquire null null 0 1;2 release null null 2 3
-reentrant-mutex|two holders: 2.s acquire \(line 3\) .* held by 1|1 acquire null null 0 1;1 acquire null null 2 3;2 acquire null true 4 5
-fenced-mutex|fence of the past: 2.s acquire \(line 3\) .* free, fence 5|1 acquire null 5 0 1;1 release null null 2 3;2 acquire null 4 4 5
-fenced-mutex|fence of the past: 1.s acquire \(line 3\) .* fence 0|1 acquire null 0 0 1;1 release null null 2 3;1 acquire null 0 4 5
-fenced-mutex|fence of the past: 1.s acquire \(line 3\) .* fence 5|1 acquire null 5 0 1;1 release null null 2 3;1 acquire null 0 4 5
-reentrant-fenced-mutex|another fence: 1.s acquire \(line 2\) .* held by 1, fence 5|1 acquire null 5 0 1;1 acquire null 6 2 3
-reentrant-fenced-mutex|two holders: 2.s acquire \(line 2\) .* held by 1, fence 5|1 acquire null 5 0 1;2 acquire null 6 2 3
+mutex|two holders: process 2.s acquire \(line 2\) succeeded, .* is held|1 acquire null true 0 1;2 acquire null true 2 3;1 release null null 4 5
+owner-mutex|not the holder: process 2.s release \(line 2\) .*no earlier operation makes possible.* free|1 acquire null null 0 1;2 release null null 2 3
+reentrant-mutex|two holders: process 2.s acquire \(line 3\) .* held by 1|1 acquire null null 0 1;1 acquire null null 2 3;2 acquire null true 4 5
+fenced-mutex|fence of the past: process 2.s acquire \(line 3\) .* free, fence 5|1 acquire null 5 0 1;1 release null null 2 3;2 acquire null 4 4 5
+fenced-mutex|fence of the past: process 1.s acquire \(line 3\) .* fence 0|1 acquire null 0 0 1;1 release null null 2 3;1 acquire null 0 4 5
+fenced-mutex|fence of the past: process 1.s acquire \(line 3\) .* fence 5|1 acquire null 5 0 1;1 release null null 2 3;1 acquire null 0 4 5
+reentrant-fenced-mutex|another fence: process 1.s acquire \(line 2\) .* held by 1, fence 5|1 acquire null 5 0 1;1 acquire null 6 2 3
+reentrant-fenced-mutex|two holders: process 2.s acquire \(line 2\) .* held by 1, fence 5|1 acquire null 5 0 1;2 acquire null 6 2 3
 mutex|not the holder: it was released 2 times, and acquired only 1|1 acquire null true 0 4;2 release null true 1 6;1 release null true 5 7
-mutex|two holders: 1.s acquire .line 3. .* .line 4. .*; others that make no difference are left out|1 acquire null true 0 4;2 release null true 1 6;1 acquire null true 5 9;2 acquire null true 7 10
-reentrant-mutex|two holders: 1.s acquire .line 1. succeeded and 2.s acquire .line 2. succeeded|1 acquire null true 0 4;2 acquire null true 1 6;1 acquire null true 5 9
-reentrant-fenced-mutex|not both: 1.s acquire .line 1. succeeded and 1.s acquire .line 2. succeeded|1 acquire null 5 0 4;1 acquire null 6 1 6
+mutex|two holders: process 1.s acquire .line 3. .* .line 4. .*; others that make no difference are left out|1 acquire null true 0 4;2 release null true 1 6;1 acquire null true 5 9;2 acquire null true 7 10
+reentrant-mutex|two holders: process 1.s acquire .line 1. succeeded and process 2.s acquire .line 2. succeeded|1 acquire null true 0 4;2 acquire null true 1 6;1 acquire null true 5 9
+reentrant-fenced-mutex|not both: process 1.s acquire .line 1. succeeded and process 1.s acquire .line 2. succeeded|1 acquire null 5 0 4;1 acquire null 6 1 6
 semaphore|no permit left: these 3 took 3 permits and gave 1 back, and there was 1|1 acquire 1 null 0 5;2 acquire 2 null 1 6;1 release 1 null 0 7
-semaphore|no permit left: 2.s acquire \(line 2\)|1 acquire 1 null 0 1;2 acquire 1 null 2 3
-lease|two holders: 2.s acquire \(line 2\) succeeded, .* is held by 1 until 10|1 acquire 100 true 0 1;2 acquire 100 true 2 3
-priority-queue|out of order: 2.s delete-min \(line 3\) returned "b", but a smaller value was present whenever it could take effect: 1.s insert \(line 1\)|1 insert "a" null 0 1;1 insert "b" null 2 3;2 delete-min null "b" 4 5
-deque|lost element: 2.s pop-front \(line 2\) found nothing|1 push-front "a" null 0 1;2 pop-front null "" 2 3
-multi-register|impossible result: 2.s txn \(line 2\) .*no earlier operation makes possible.* "x"=nil|1 txn [["write","x",1]] null 0 1;2 txn [["read","x",null]] [["read","x",0]] 2 3
-register|value never written: 1.s read \(line 2\) returned 5|1 write 1 null 0 1;1 read null 5 2 3
-register|stale read: 2.s read \(line 3\) returned 1 although 1.s write \(line 2\) wrote 2 before it started|1 write 1 null 0 1;1 write 2 null 2 3;2 read null 1 4 5
+semaphore|no permit left: process 2.s acquire \(line 2\)|1 acquire 1 null 0 1;2 acquire 1 null 2 3
+lease|two holders: process 2.s acquire \(line 2\) succeeded, .* is held by 1 until 10|1 acquire 100 true 0 1;2 acquire 100 true 2 3
+priority-queue|out of order: process 2.s delete-min \(line 3\) returned "b", but a smaller value was present whenever it could take effect: process 1.s insert \(line 1\)|1 insert "a" null 0 1;1 insert "b" null 2 3;2 delete-min null "b" 4 5
+deque|lost element: process 2.s pop-front \(line 2\) found nothing|1 push-front "a" null 0 1;2 pop-front null "" 2 3
+multi-register|impossible result: process 2.s txn \(line 2\) .*no earlier operation makes possible.* "x"=nil|1 txn [["write","x",1]] null 0 1;2 txn [["read","x",null]] [["read","x",0]] 2 3
+register|value never written: process 1.s read \(line 2\) returned 5|1 write 1 null 0 1;1 read null 5 2 3
+register|stale read: process 2.s read \(line 3\) returned 1 although process 1.s write \(line 2\) wrote 2 before it started|1 write 1 null 0 1;1 write 2 null 2 3;2 read null 1 4 5
 queue|delivered twice|1 enqueue "a" null 0 1;1 dequeue null "a" 2 3;2 dequeue null "a" 4 5
 queue|out of order|1 enqueue "a" null 0 1;1 enqueue "b" null 2 3;1 dequeue null "b" 4 5;2 dequeue null "a" 6 7
 set|lost element|1 add "a" null 0 1;1 read null [] 2 3
@@ -677,11 +677,11 @@ while IFS='|' read -r model initial reason one two; do
 	printf '{"process":0,"f":"%s","key":"k","output":"%s","start":%d,"end":%d}\n' $one 0 1 $two 2 3 >"$tmp/first.jsonl"
 	t 1 "reason: $reason" "elements that were there at first: $model, $reason" -history "$tmp/first.jsonl" -model "$model" -initial "$initial" -timeline none
 done <<'X'
-queue|["a","b"]|out of order: 0.s dequeue \(line 1\) returned "b"|dequeue b|dequeue a
+queue|["a","b"]|out of order: process 0.s dequeue \(line 1\) returned "b"|dequeue b|dequeue a
 queue|["a"]|delivered twice: .* which was there only once|dequeue a|dequeue a
-stack|["a","b"]|out of order: 0.s pop \(line 1\) returned "a"|pop a|pop b
-deque|["a","b"]|value never written: 0.s pop-back \(line 2\) returned "c"|pop-back b|pop-back c
-priority-queue|["b","a"]|out of order: 0.s delete-min \(line 1\) returned "b"|delete-min b|delete-min a
+stack|["a","b"]|out of order: process 0.s pop \(line 1\) returned "a"|pop a|pop b
+deque|["a","b"]|value never written: process 0.s pop-back \(line 2\) returned "c"|pop-back b|pop-back c
+priority-queue|["b","a"]|out of order: process 0.s delete-min \(line 1\) returned "b"|delete-min b|delete-min a
 X
 
 # What only "after" puts in order did not start when the other had ended. The last operation comes after one that failed, and that one
@@ -692,10 +692,10 @@ while IFS='|' read -r model reason first last; do
 	BEGIN { op(0, first, 0, 100); op(1, last, 1, 5, ",\"status\":\"fail\",\"after\":[0]"); op(2, last, 7, 8) }' >"$tmp/edges.jsonl"
 	t 1 "reason: $reason" "an order that only edges give: $model, $reason" -history "$tmp/edges.jsonl" -model "$model" -timeline none
 done <<'X'
-kv|stale read: 2.s get .* returned "", but in the given order it comes after 0.s put \(line 1\), which wrote|put "a" null|get null ""
-kv|value not written yet: 0.s get .* returned "a" before 2.s put \(line 3\), which wrote it, in the given order|get null "a"|put "a" null
-append|lost element: .* without "a", which 0.s append \(line 1\) had appended before it in the given order|append "a" null|read null []
-set|lost element: .* without "a", which 0.s add \(line 1\) had added before it in the given order|add "a" null|read null []
+kv|stale read: process 2.s get .* returned "", but in the given order it comes after process 0.s put \(line 1\), which wrote|put "a" null|get null ""
+kv|value not written yet: process 0.s get .* returned "a" before process 2.s put \(line 3\), which wrote it, in the given order|get null "a"|put "a" null
+append|lost element: .* without "a", which process 0.s append \(line 1\) had appended before it in the given order|append "a" null|read null []
+set|lost element: .* without "a", which process 0.s add \(line 1\) had added before it in the given order|add "a" null|read null []
 X
 
 # The smallest failing history has a few operations, whichever the model: five clients take a lock 400 times, and then two have it.
