@@ -48,7 +48,8 @@ http 'a reply ends after 11 bytes' '20 EOF 200 n=1' partial-message:data=^POST,w
 http 'a cut request lacks at least a byte' '200 n=0' partial-message:data=^POST,bytes=999 "$post"
 http 'a response without a length stays whole' '200 n=0 EOF 200 n=0' partial-message:data=unsized,which=reply 'GET /unsized HTTP/1.0||'
 
-hunt=(simrun hunt -j 1 -seed 1 -runs 80 -until-fail)
+# One fault can hide another in a shared run, so the hunt needs the runs to repeat each fault alone.
+hunt=(simrun hunt -j 1 -seed 1 -runs 160 -until-fail)
 pay=(sh -c "$bank; ./bank pay || simrun fail 'wrong total'")
 # The bank keeps its books in memory, so it must not restart.
 client=("${hunt[@]}" -dependency bank -faults '-crash,-stop')
