@@ -45,7 +45,7 @@ in_go() {
 	printf '%s\n' 'package main; import ("a.test/client.go"; "net/http")' 'func main() { client.Ask()' \
 		'http.Get("http://127.0.0.1:6379/a") }' >go/app.go
 	(cd go && GOPROXY=off go build -ldflags=-s -o ../app .)
-	sends Go ./app 'PING.*  at app.go:2$'
+	sends Go ./app 'PING.*  at c.go:1, from app.go:2$' # a module in a directory is the program's own code
 	says 'Go: the caller of net/http' 'GET /a.*  at app.go:3$'
 }
 
