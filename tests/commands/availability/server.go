@@ -4,6 +4,7 @@ package main
 import (
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"runtime"
 )
@@ -22,13 +23,15 @@ func main() {
 	listener, err := net.Listen("tcp", "127.0.0.1:7001")
 	check(err)
 	requests := make(chan bool)
-	go http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet {
 			w.WriteHeader(http.StatusNotFound)
 			return
 		}
 		requests <- true
-	}))
+	})
+	// The library starts the goroutine, because older releases of Go give that of a go statement a frame of its caller.
+	(&httptest.Server{Listener: listener, Config: &http.Server{Handler: handler}}).Start()
 	for range requests {
 		check(file.Sync())
 	}
