@@ -28,7 +28,8 @@ enum release {
 	RELEASE_0_6_0 = 7,
 	RELEASE_0_7_0 = 8,
 	RELEASE_0_8_0 = 9,
-	RELEASE_NEWEST = RELEASE_0_8_0,
+	RELEASE_0_9_0 = 10,
+	RELEASE_NEWEST = RELEASE_0_9_0,
 };
 
 enum behaviour {
