@@ -8,41 +8,6 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { THIN_SHARE = 5 };
-
-enum outcome outcome_of(const struct run_result *res)
-{
-	const enum exit_status status = verdict_status(res->cls);
-
-	if (status == STATUS_PASS)
-		return res->inconclusive || *res->no_evidence ? OUTCOME_UNDECIDED : OUTCOME_PASSED;
-	if (status == STATUS_FAIL || status == STATUS_UNREPEATABLE)
-		return OUTCOME_FAILED;
-	return res->cls == CLASS_SETUP || res->cls == CLASS_INCONCLUSIVE ? OUTCOME_UNDECIDED : OUTCOME_ERROR;
-}
-
-bool outcome_is_bad(const struct run_result *res)
-{
-	return outcome_of(res) == OUTCOME_FAILED || outcome_of(res) == OUTCOME_ERROR;
-}
-
-bool outcome_is_thin(const struct run_result *res, uint64_t control_ops)
-{
-	return res->ops.ok * THIN_SHARE < control_ops;
-}
-
-void outcome_describe(const struct run_result *res, struct buf *out)
-{
-	if (res->cls != CLASS_PASS) {
-		buf_addf(out, "%s: ", verdict_class_name(res->cls));
-		printable_add(out, res->message, strlen(res->message));
-	} else if (res->inconclusive) {
-		buf_adds(out, "the history check exceeded its budget");
-	} else {
-		buf_addf(out, "no evidence: %s", res->no_evidence);
-	}
-}
-
 enum excuse excuse_of(const struct trial *trial)
 {
 	if (trial->known)

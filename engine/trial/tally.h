@@ -2,31 +2,12 @@
 #ifndef SWEEP_TALLY_H
 #define SWEEP_TALLY_H
 
+#include "judge/outcome.h"
 #include "run/result/evidence.h"
 #include "run/result/excused.h"
 #include "run/exit_codes.h"
 #include "engine/trial/trial.h"
 
-enum outcome {
-	OUTCOME_PASSED,
-	OUTCOME_FAILED,    /* the program failed a check, or was nondeterministic */
-	OUTCOME_UNDECIDED, /* its setup failed, its workload gave up, its history was too hard, or it has no evidence */
-	OUTCOME_ERROR,     /* simrun could not finish it: a timeout, an unknown syscall, or an error of simrun itself */
-	OUTCOMES,
-};
-
-enum outcome outcome_of(const struct run_result *res);
-/*
- * Returns whether the run failed or ended in an error. Reports count such a run as failed, and -until-fail stops at it.
- */
-bool outcome_is_bad(const struct run_result *res);
-/*
- * Returns whether the run completed fewer than a fifth of `control_ops`, the successful operations of a run without
- * faults.
- */
-bool outcome_is_thin(const struct run_result *res, uint64_t control_ops);
-/* Appends why a run did not pass, as one printable line without a newline: "exit: the driver exited with 1". */
-void outcome_describe(const struct run_result *res, struct buf *out);
 /* Returns the rule by which a failure in the run does not fail the command, or EXCUSE_NONE. */
 enum excuse excuse_of(const struct trial *trial);
 
