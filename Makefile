@@ -17,7 +17,7 @@ B := build$(if $(SAN),-san)
 # A new compiler or library brings new warnings, so only CI and make lint set this to -Werror.
 WERROR ?=
 WARN := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wno-unused-parameter $(WERROR)
-LIBS := -lseccomp -lunwind-generic -lunwind -lcap -ljansson -lxxhash -lZydis -lexpat -lm
+LIBS := -lseccomp -lunwind-generic -lunwind -lcap -ljansson -lxxhash -lZydis -lexpat -lnettle -lnghttp2 -lm
 # A sanitizer's report needs only line numbers, and the rest of -g takes a quarter of the build time.
 # CI does the same for the usual build, whose code does not depend on it.
 DEBUG_INFO ?= -g

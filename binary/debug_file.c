@@ -31,7 +31,7 @@ static void set_id(struct link *l, const unsigned char *bytes, ssize_t n)
 static void read_id(struct link *l, const struct elf_file *elf)
 {
 	const void *bytes = NULL;
-	const ssize_t n = dw.build_id(elf->elf, &bytes);
+	const ssize_t n = dwelf_elf_gnu_build_id(elf->elf, &bytes);
 
 	set_id(l, bytes, n);
 }
@@ -176,10 +176,8 @@ void debug_file_find(struct debug_file *d, const char *program, const struct elf
 	struct link l = {.from = program};
 
 	*d = (struct debug_file){0};
-	if (!dw.loaded)
-		return;
 	read_id(&l, elf);
-	l.name = dw.debuglink(elf->elf, &l.crc) ?: *l.id ? basename(program) : NULL;
+	l.name = dwelf_elf_gnu_debuglink(elf->elf, &l.crc) ?: *l.id ? basename(program) : NULL;
 	d->path = l.name ? follow(d, &l, &d->main) : NULL;
 	if (d->path)
 		find_shared(d);

@@ -27,7 +27,7 @@ struct debug_file {
 	struct strvec ignored; /* for each unusable file, its path and the reason */
 };
 
-/* `program` is the absolute path of `elf`. It finds nothing before lines_library(). */
+/* `program` is the absolute path of `elf`. */
 void debug_file_find(struct debug_file *d, const char *program, const struct elf_file *elf);
 void debug_file_close(struct debug_file *d);
 /*

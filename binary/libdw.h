@@ -1,4 +1,4 @@
-/* libdw as lines_library() has loaded it, for the readers of debug information in this folder. */
+/* What the readers of debug information in this folder share. */
 #ifndef BINARY_LIBDW_H
 #define BINARY_LIBDW_H
 
@@ -7,26 +7,6 @@
 #include <dwarf.h>
 #include <elfutils/libdw.h>
 #include <elfutils/libdwelf.h>
-
-/* clang-format off */
-#define LIBDW_FUNCTIONS(X)                                                                                     \
-	X(begin) X(end) X(addrdie) X(get_units) X(haspc) X(getsrc_die) X(lineno) X(linesrc) X(child)           \
-	X(siblingof) X(tag) X(attr_integrate) X(formstring) X(formudata) X(getsrcfiles) X(filesrc)             \
-	X(formref_die) X(getscopes_die) X(getlocation_addr) X(peel_type) X(aggregate_size) X(decl_file)    \
-	X(getsrclines) X(onesrcline) X(lineaddr) X(linebeginstatement) X(lineendsequence) X(decl_line) X(hasattr) \
-	X(begin_elf) X(setalt)
-/* clang-format on */
-
-struct libdw {
-	bool loaded;
-#define X(name) __typeof__(dwarf_##name) *(name);
-	LIBDW_FUNCTIONS(X)
-#undef X
-	__typeof__(dwelf_elf_gnu_build_id) *build_id;
-	__typeof__(dwelf_elf_gnu_debuglink) *debuglink;
-};
-
-extern struct libdw dw;
 
 /* Limits the recursion in a damaged file. */
 enum { NESTING_MAX = 128 };

@@ -3,56 +3,33 @@
 #include "base/seen_path.h"
 #include "binary/libdw.h"
 
-#include <dlfcn.h>
 #include <fcntl.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-struct libdw dw;
-
-static bool get(void *library, const char *name, void *function)
-{
-	void *found = dlsym(library, name);
-
-	memcpy(function, &found, sizeof found); /* POSIX: a pointer to data holds one to a function */
-	return found != NULL;
-}
-
-void lines_library(void)
-{
-	void *l = dw.loaded ? NULL : dlopen("libdw.so.1", RTLD_NOW | RTLD_LOCAL);
-
-	if (!l)
-		return;
-	dw.loaded = get(l, "dwelf_elf_gnu_build_id", &dw.build_id) && get(l, "dwelf_elf_gnu_debuglink", &dw.debuglink);
-#define X(name) dw.loaded &= get(l, "dwarf_" #name, &dw.name);
-	LIBDW_FUNCTIONS(X)
-#undef X
-}
-
 void lines_open(struct lines *l, const char *path)
 {
-	*l = (struct lines){.fd = dw.loaded ? open(seen_path(path), O_RDONLY | O_CLOEXEC | O_NONBLOCK) : -1};
+	*l = (struct lines){.fd = open(seen_path(path), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
 	if (l->fd >= 0)
-		l->dwarf = dw.begin(l->fd, DWARF_C_READ);
+		l->dwarf = dwarf_begin(l->fd, DWARF_C_READ);
 }
 
 void lines_open_separate(struct lines *l, struct Elf *elf, struct Elf *shared)
 {
-	*l = (struct lines){dw.begin_elf(elf, DWARF_C_READ, NULL),
-			    shared ? dw.begin_elf(shared, DWARF_C_READ, NULL) : NULL, -1};
+	*l = (struct lines){dwarf_begin_elf(elf, DWARF_C_READ, NULL),
+			    shared ? dwarf_begin_elf(shared, DWARF_C_READ, NULL) : NULL, -1};
 	if (l->dwarf && l->shared)
-		dw.setalt(l->dwarf, l->shared);
+		dwarf_setalt(l->dwarf, l->shared);
 }
 
 void lines_close(struct lines *l)
 {
 	if (l->dwarf)
-		dw.end(l->dwarf);
+		dwarf_end(l->dwarf);
 	if (l->shared)
-		dw.end(l->shared);
+		dwarf_end(l->shared);
 	if (l->fd >= 0)
 		close(l->fd);
 	*l = (struct lines){.fd = -1};
@@ -63,22 +40,23 @@ static bool unit_of(struct Dwarf *d, uint64_t addr, Dwarf_Die *unit)
 {
 	Dwarf_CU *cu = NULL;
 
-	if (dw.addrdie(d, addr, unit))
+	if (dwarf_addrdie(d, addr, unit))
 		return true;
-	while (dw.get_units(d, cu, &cu, NULL, NULL, unit, NULL) == 0)
-		if (dw.haspc(unit, addr) == 1)
+	while (dwarf_get_units(d, cu, &cu, NULL, NULL, unit, NULL) == 0)
+		if (dwarf_haspc(unit, addr) == 1)
 			return true;
 	return false;
 }
 
 static bool line_at(const struct lines *l, uint64_t addr, Dwarf_Die *unit, struct source_location *out)
 {
-	Dwarf_Line *at = l->dwarf && unit_of(l->dwarf, addr, unit) ? dw.getsrc_die(unit, addr) : NULL;
+	Dwarf_Line *at = l->dwarf && unit_of(l->dwarf, addr, unit) ? dwarf_getsrc_die(unit, addr) : NULL;
 
 	*out = (struct source_location){0};
-	if (!at || dw.lineno(at, &out->line))
+	if (!at || dwarf_lineno(at, &out->line))
 		return false;
-	out->path = out->line ? dw.linesrc(at, NULL, NULL) : NULL; /* line 0 marks code that belongs to several lines */
+	out->path =
+		out->line ? dwarf_linesrc(at, NULL, NULL) : NULL; /* line 0 marks code that belongs to several lines */
 	return true;
 }
 
@@ -116,19 +94,19 @@ static bool find_scopes(struct scopes *s, Dwarf_Die *parent, unsigned depth)
 {
 	Dwarf_Die die;
 
-	if (depth == NESTING_MAX || dw.child(parent, &die))
+	if (depth == NESTING_MAX || dwarf_child(parent, &die))
 		return false;
 	do {
-		const int tag = dw.tag(&die);
+		const int tag = dwarf_tag(&die);
 
-		if ((tag == DW_TAG_subprogram || tag == DW_TAG_inlined_subroutine) && dw.haspc(&die, s->addr) == 1) {
+		if ((tag == DW_TAG_subprogram || tag == DW_TAG_inlined_subroutine) && dwarf_haspc(&die, s->addr) == 1) {
 			s->v[s->n++] = die;
 			find_scopes(s, &die, depth + 1);
 			return true;
 		}
 		if (may_define_functions(tag) && find_scopes(s, &die, depth + 1))
 			return true;
-	} while (!dw.siblingof(&die, &die));
+	} while (!dwarf_siblingof(&die, &die));
 	return false;
 }
 
@@ -145,7 +123,7 @@ const char *die_text(Dwarf_Die *die, unsigned attribute)
 {
 	Dwarf_Attribute a;
 
-	return dw.attr_integrate(die, attribute, &a) ? dw.formstring(&a) : NULL;
+	return dwarf_attr_integrate(die, attribute, &a) ? dwarf_formstring(&a) : NULL;
 }
 
 /* The innermost named scope around the declaration of an inlined function. */
@@ -156,11 +134,11 @@ static const char *scope_of(Dwarf_Die *call)
 	Dwarf_Attribute a;
 	int n;
 
-	if ((!dw.attr_integrate(call, DW_AT_specification, &a) &&
-	     !dw.attr_integrate(call, DW_AT_abstract_origin, &a)) ||
-	    !dw.formref_die(&a, &declaration))
+	if ((!dwarf_attr_integrate(call, DW_AT_specification, &a) &&
+	     !dwarf_attr_integrate(call, DW_AT_abstract_origin, &a)) ||
+	    !dwarf_formref_die(&a, &declaration))
 		return NULL;
-	n = dw.getscopes_die(&declaration, &scopes);
+	n = dwarf_getscopes_die(&declaration, &scopes);
 	for (int i = 1; i < n - 1 && !name; i++) /* the last is the compilation unit */
 		name = die_text(&scopes[i], DW_AT_name);
 	free(scopes);
@@ -174,7 +152,7 @@ static void name_function(Dwarf_Die *die, struct source_location *out)
 	if (out->function)
 		return;
 	out->function = die_text(die, DW_AT_name);
-	out->scope = out->function && dw.tag(die) == DW_TAG_inlined_subroutine ? scope_of(die) : NULL;
+	out->scope = out->function && dwarf_tag(die) == DW_TAG_inlined_subroutine ? scope_of(die) : NULL;
 }
 
 static struct source_location call_site(Dwarf_Die *unit, Dwarf_Die *call)
@@ -183,11 +161,11 @@ static struct source_location call_site(Dwarf_Die *unit, Dwarf_Die *call)
 	Dwarf_Files *files;
 	Dwarf_Attribute a;
 
-	if (!dw.attr_integrate(call, DW_AT_call_file, &a) || dw.formudata(&a, &file) ||
-	    !dw.attr_integrate(call, DW_AT_call_line, &a) || dw.formudata(&a, &line) || !line ||
-	    dw.getsrcfiles(unit, &files, NULL))
+	if (!dwarf_attr_integrate(call, DW_AT_call_file, &a) || dwarf_formudata(&a, &file) ||
+	    !dwarf_attr_integrate(call, DW_AT_call_line, &a) || dwarf_formudata(&a, &line) || !line ||
+	    dwarf_getsrcfiles(unit, &files, NULL))
 		return (struct source_location){0};
-	return (struct source_location){.path = dw.filesrc(files, file, NULL, NULL), .line = (int)line};
+	return (struct source_location){.path = dwarf_filesrc(files, file, NULL, NULL), .line = (int)line};
 }
 
 size_t lines_inlined(const struct lines *l, uint64_t addr, struct source_location *out, size_t max)
@@ -215,17 +193,17 @@ static void each_definition(Dwarf_Die *parent, unsigned depth, struct line_row *
 {
 	Dwarf_Die die;
 
-	if (depth == NESTING_MAX || dw.child(parent, &die))
+	if (depth == NESTING_MAX || dwarf_child(parent, &die))
 		return;
 	do {
-		const int tag = dw.tag(&die);
+		const int tag = dwarf_tag(&die);
 
 		if (tag != DW_TAG_subprogram && may_define_functions(tag))
 			each_definition(&die, depth + 1, row, fn, ctx);
-		else if (tag == DW_TAG_subprogram && !dw.hasattr(&die, DW_AT_declaration) &&
-			 !dw.decl_line(&die, &row->at.line) && (row->at.path = dw.decl_file(&die)))
+		else if (tag == DW_TAG_subprogram && !dwarf_hasattr(&die, DW_AT_declaration) &&
+			 !dwarf_decl_line(&die, &row->at.line) && (row->at.path = dwarf_decl_file(&die)))
 			fn(ctx, row);
-	} while (!dw.siblingof(&die, &die));
+	} while (!dwarf_siblingof(&die, &die));
 }
 
 static bool read_statement(Dwarf_Line *line, struct line_row *row)
@@ -233,11 +211,11 @@ static bool read_statement(Dwarf_Line *line, struct line_row *row)
 	bool begins = false, ends = true;
 	Dwarf_Addr address = 0;
 
-	if (dw.linebeginstatement(line, &begins) || dw.lineendsequence(line, &ends) || !begins || ends ||
-	    dw.lineaddr(line, &address) || dw.lineno(line, &row->at.line))
+	if (dwarf_linebeginstatement(line, &begins) || dwarf_lineendsequence(line, &ends) || !begins || ends ||
+	    dwarf_lineaddr(line, &address) || dwarf_lineno(line, &row->at.line))
 		return false;
 	row->address = address; /* the linker gives 0 to code that it has dropped */
-	row->at.path = dw.linesrc(line, NULL, NULL);
+	row->at.path = dwarf_linesrc(line, NULL, NULL);
 	return address && row->at.line > 0 && row->at.path;
 }
 
@@ -246,16 +224,16 @@ void lines_each(const struct lines *l, line_row_fn *fn, void *ctx)
 	Dwarf_CU *cu = NULL;
 	Dwarf_Die unit;
 
-	while (l->dwarf && dw.get_units(l->dwarf, cu, &cu, NULL, NULL, &unit, NULL) == 0) {
+	while (l->dwarf && dwarf_get_units(l->dwarf, cu, &cu, NULL, NULL, &unit, NULL) == 0) {
 		struct line_row row = {.directory = die_text(&unit, DW_AT_comp_dir)};
 		bool of_interest = false;
 		Dwarf_Lines *table;
 		size_t n;
 
-		if (dw.getsrclines(&unit, &table, &n))
+		if (dwarf_getsrclines(&unit, &table, &n))
 			continue;
 		for (size_t i = 0; i < n; i++)
-			of_interest |= read_statement(dw.onesrcline(table, i), &row) && fn(ctx, &row);
+			of_interest |= read_statement(dwarf_onesrcline(table, i), &row) && fn(ctx, &row);
 		row.address = 0;
 		if (of_interest)
 			each_definition(&unit, 0, &row, fn, ctx);

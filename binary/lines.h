@@ -10,7 +10,7 @@ struct Dwarf;
 struct Elf;
 
 struct lines {
-	struct Dwarf *dwarf; /* NULL: the file has none, or there is no library to read it */
+	struct Dwarf *dwarf; /* NULL: the file has none */
 	struct Dwarf *shared;
 	int fd;
 };
@@ -33,11 +33,6 @@ struct line_row {
 /* Returns false if the row is of no interest. */
 typedef bool line_row_fn(void *ctx, const struct line_row *row);
 
-/*
- * Loads the library. That takes longer than the rest of simrun's start-up, so it is done only where lines are wanted.
- * The root directory must be the host's: guests can change the sandbox's files.
- */
-void lines_library(void);
 void lines_open(struct lines *l, const char *path);
 /* The same for the two parts of a struct debug_file, which must outlive `l`. */
 void lines_open_separate(struct lines *l, struct Elf *elf, struct Elf *shared);

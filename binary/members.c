@@ -26,8 +26,9 @@ static const Dwarf_Op *simple_location(Dwarf_Die *die, unsigned attribute, uint6
 	Dwarf_Op *ops;
 	size_t n;
 
-	return dw.attr_integrate(die, attribute, &a) && dw.getlocation_addr(&a, pc, &ops, &n, 1) == 1 && n == 1 ? ops
-														: NULL;
+	return dwarf_attr_integrate(die, attribute, &a) && dwarf_getlocation_addr(&a, pc, &ops, &n, 1) == 1 && n == 1
+		       ? ops
+		       : NULL;
 }
 
 static uint64_t stack_word(const struct frame_values *f, uint64_t at)
@@ -61,7 +62,8 @@ static bool type_of(Dwarf_Die *die, Dwarf_Die *out, const char **name)
 	Dwarf_Attribute a;
 	Dwarf_Die written;
 
-	if (!dw.attr_integrate(die, DW_AT_type, &a) || !dw.formref_die(&a, &written) || dw.peel_type(&written, out))
+	if (!dwarf_attr_integrate(die, DW_AT_type, &a) || !dwarf_formref_die(&a, &written) ||
+	    dwarf_peel_type(&written, out))
 		return false;
 	*name = die_text(out, DW_AT_name) ? die_text(out, DW_AT_name) : die_text(&written, DW_AT_name);
 	return true;
@@ -70,9 +72,9 @@ static bool type_of(Dwarf_Die *die, Dwarf_Die *out, const char **name)
 /* Go and Rust record no source file for a type. Most of Rust's library types are generic. */
 static bool is_own_record(Dwarf_Die *type, const char *name)
 {
-	const char *source = dw.decl_file(type);
+	const char *source = dwarf_decl_file(type);
 
-	if (dw.tag(type) != DW_TAG_structure_type && dw.tag(type) != DW_TAG_class_type)
+	if (dwarf_tag(type) != DW_TAG_structure_type && dwarf_tag(type) != DW_TAG_class_type)
 		return false;
 	if (source)
 		return code_own_in_native(NULL, source);
@@ -88,9 +90,9 @@ static void consider(struct search *s, Dwarf_Die *variable)
 	Dwarf_Word size;
 
 	if (!start || !type_of(variable, &pointer, &name) ||
-	    (dw.tag(&pointer) != DW_TAG_pointer_type && dw.tag(&pointer) != DW_TAG_reference_type) ||
+	    (dwarf_tag(&pointer) != DW_TAG_pointer_type && dwarf_tag(&pointer) != DW_TAG_reference_type) ||
 	    !type_of(&pointer, &type, &name) || !name || !is_own_record(&type, name) ||
-	    dw.aggregate_size(&type, &size) || s->address - start >= size || size <= s->size)
+	    dwarf_aggregate_size(&type, &size) || s->address - start >= size || size <= s->size)
 		return;
 	s->type = type;
 	s->type_name = name;
@@ -103,14 +105,14 @@ static void consider_variables(struct search *s, Dwarf_Die *scope, unsigned dept
 {
 	Dwarf_Die die;
 
-	if (depth == NESTING_MAX || dw.child(scope, &die))
+	if (depth == NESTING_MAX || dwarf_child(scope, &die))
 		return;
 	do {
-		if (dw.tag(&die) == DW_TAG_formal_parameter || dw.tag(&die) == DW_TAG_variable)
+		if (dwarf_tag(&die) == DW_TAG_formal_parameter || dwarf_tag(&die) == DW_TAG_variable)
 			consider(s, &die);
-		else if (dw.tag(&die) == DW_TAG_lexical_block && dw.haspc(&die, s->pc) == 1)
+		else if (dwarf_tag(&die) == DW_TAG_lexical_block && dwarf_haspc(&die, s->pc) == 1)
 			consider_variables(s, &die, depth + 1);
-	} while (!dw.siblingof(&die, &die));
+	} while (!dwarf_siblingof(&die, &die));
 }
 
 /* Finds the member or base class of *type that holds *offset, and replaces both by those within it. */
@@ -120,18 +122,18 @@ static bool enter_member(Dwarf_Die *type, uint64_t *offset, const char **member,
 	Dwarf_Die die, inner;
 	Dwarf_Attribute a;
 
-	if (dw.child(type, &die))
+	if (dwarf_child(type, &die))
 		return false;
 	do {
-		if ((dw.tag(&die) != DW_TAG_member && dw.tag(&die) != DW_TAG_inheritance) ||
-		    !dw.attr_integrate(&die, DW_AT_data_member_location, &a) || dw.formudata(&a, &start) ||
-		    !type_of(&die, &inner, type_name) || dw.aggregate_size(&inner, &size) || *offset - start >= size)
+		if ((dwarf_tag(&die) != DW_TAG_member && dwarf_tag(&die) != DW_TAG_inheritance) ||
+		    !dwarf_attr_integrate(&die, DW_AT_data_member_location, &a) || dwarf_formudata(&a, &start) ||
+		    !type_of(&die, &inner, type_name) || dwarf_aggregate_size(&inner, &size) || *offset - start >= size)
 			continue;
 		*member = die_text(&die, DW_AT_name);
 		*type = inner;
 		*offset -= start;
 		return true;
-	} while (!dw.siblingof(&die, &die));
+	} while (!dwarf_siblingof(&die, &die));
 	return false;
 }
 

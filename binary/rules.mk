@@ -1,4 +1,4 @@
-# elf_file.c. Every run needs libelf, and cannot load it later inside the sandbox.
-LIBS += -lelf
+# lines.c and elf_file.c.
+LIBS += -ldw -lelf
 # demangle.c. The library is static, so it adds nothing to the start-up.
 LIBS += -liberty

@@ -6,7 +6,6 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "binary/debug_file.h"
-#include "binary/lines.h"
 #include "binary/memo.h"
 #include "run/result/symptom/env_hint.h"
 #include "engine/job.h"
@@ -523,9 +522,7 @@ static void run_round(struct round *r)
 	free(r->deferred);
 }
 
-/*
- * Loads once what every supervisor inherits: the busy-wait sites, the analysis cache and the library for line tables.
- */
+/* Loads once what every supervisor inherits: the busy-wait sites and the analysis cache. */
 static void prepare_round(struct engine *en, const struct source *source)
 {
 	const struct run_config *cfg = &en->o->cfg;
@@ -542,8 +539,6 @@ static void prepare_round(struct engine *en, const struct source *source)
 	}
 	if (source->count > 1) /* a single run would pay for digests, and find nothing */
 		memo_open();
-	if (cfg->preempt != PREEMPT_OFF || cfg->switches || cfg->thread_profile || en->sites.n)
-		lines_library();
 }
 
 bool engine_run(struct engine *en, const struct source *source)

@@ -27,12 +27,7 @@ sed -i 's|^prefix=.*|prefix=${pcfiledir}/../..|' "$root/lib/pkgconfig/simrun.pc"
 install -m 755 "$B/relocatable/simrun" "$root/bin/simrun"
 strip --strip-debug "$root/bin/simrun"
 
-loaded=()
-for library in "${loaded_libraries[@]}"; do
-	[[ $library = libarchive.* ]] || loaded+=("$(library_path "$library")") # see tools/static_libraries.c
-done
-paths=$({ printf '%s\n' "${loaded[@]}" && env -u LD_LIBRARY_PATH -u LD_PRELOAD ldd "$root/bin/simrun" "${loaded[@]}" |
-	awk '$2 == "=>" { print $3 }'; } | sort -u)
+paths=$(env -u LD_LIBRARY_PATH -u LD_PRELOAD ldd "$root/bin/simrun" | awk '$2 == "=>" { print $3 }' | sort -u)
 
 mkdir -p "$bundle" "$licences"
 cat >"$licences/README" <<'END'

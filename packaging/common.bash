@@ -37,9 +37,6 @@ publish() { # NAME
 	echo "$DISTDIR/$1"
 }
 
-# The libraries that simrun loads with dlopen(), and whose absence turns a feature off.
-loaded_libraries=(libarchive.so.13 libdw.so.1 libnettle.so.8 libnghttp2.so.14)
-
 library_path() { # SONAME
 	local path
 	path=$(PATH=$PATH:/usr/sbin:/sbin ldconfig -p |

@@ -38,11 +38,8 @@ gzip -9n "$doc/changelog" "$root"/usr/share/man/man*/*
 mkdir "$root/DEBIAN"
 echo 'Source: simrun' >"$stage/debian/control"
 depends=$(cd "$stage" && dpkg-shlibdeps -O debian/simrun/usr/bin/simrun)
-depends=${depends#shlibs:Depends=}
-for library in "${loaded_libraries[@]}"; do
-	path=$(library_path "$library")
-	depends+=", $(package_of "$path")"
-done
+path=$(library_path libarchive.so.13) # simrun loads it with dlopen(), so dpkg-shlibdeps does not see it
+depends="${depends#shlibs:Depends=}, $(package_of "$path")"
 {
 	printf '%s: %s\n' Package simrun Version "$version" Maintainer "$maintainer" Depends "$depends" \
 		Installed-Size "$(find "$root/usr" -printf '%y %s\n' | awk '{ k += $1 == "f" ? int(($2 + 1023) / 1024) : 1 } END { print k }')"

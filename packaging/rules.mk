@@ -15,7 +15,7 @@ $(B)/commit: FORCE
 $(B)/relocatable/simrun: private RPATH = -Wl,--disable-new-dtags -Wl,-rpath,'$$ORIGIN/../lib/simrun'
 # See tools/static_libraries.c. --gc-sections drops the formats of libarchive that need libxml2 and the C++ runtime.
 $(B)/relocatable/simrun: private LIBS := -Wl,--gc-sections,--exclude-libs,libexpat.a:libarchive.a $(LIBS:-lexpat=-l:libexpat.a) \
-	-l:libarchive.a $(addprefix -l:lib,zstd.so.1 lzma.so.5 bz2.so.1.0 z.so.1 nettle.so.8)
+	-l:libarchive.a $(addprefix -l:lib,zstd.so.1 lzma.so.5 bz2.so.1.0 z.so.1)
 $(B)/relocatable/simrun: $(B)/tools/static_libraries.o
 $(B)/tools/static_libraries.o: run/image/libarchive.h
 

@@ -91,7 +91,6 @@ static char *locate(const char *path)
 void line_store_open(bool by_default)
 {
 	memo_open();
-	lines_library();
 	if (!store.module)
 		find_go_module();
 	store.is_open = true;

@@ -33,7 +33,6 @@
 #include "run/behaviour.h"
 #include "run/after_loading.h"
 #include "run/result/judge.h"
-#include "workload/wire/password.h"
 #include "tracer/core/maps.h"
 #include "tracer/hooks/hooks.h"
 #include "tracer/watchpoints/jit.h"
@@ -403,8 +402,8 @@ static int start(struct sim *s, struct err *e)
 	limits_begin(s);
 	init_kernel(s);
 	s->notif = xcalloc(1, sizeof *s->notif);
-	password_load_library();
-	if (pcap_begin(s, e) < 0 || message_reader_begin(s, e) < 0 || enter_view(s, e) < 0)
+	message_reader_begin(s);
+	if (pcap_begin(s, e) < 0 || enter_view(s, e) < 0)
 		return -1;
 	recorder_begin(s);
 #ifndef SIMRUN_SAN

@@ -74,7 +74,7 @@ bool code_map_find(struct code_map *m, uint64_t address, struct code_function *o
 const char *code_map_name(struct code_map *m, const struct code_function *f);
 /* Its other symbols, from i = 0 on; NULL after the last. */
 const char *code_map_alias(struct code_map *m, const struct code_function *f, size_t i);
-/* The source file, without its directory, and the line. Code that is not Go needs lines_library(). */
+/* The source file, without its directory, and the line. */
 bool code_map_line(struct code_map *m, uint64_t address, const char **source, int *line);
 bool code_map_has_lines(struct code_map *m);
 /* The debug information, opened on first use. */

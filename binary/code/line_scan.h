@@ -31,7 +31,6 @@ struct line_scan {
 /* The name under which a source file is listed, on the heap; NULL leaves the file out. */
 typedef char *source_locator(const char *path);
 
-/* Code that is not Go needs lines_library(). */
 void line_scan(struct code_map *m, source_locator *locate, struct line_scan *out);
 void line_scan_clear(struct line_scan *scan);
 

@@ -1,4 +1,4 @@
-/* Decompresses the headers of HTTP/2 (RFC 7541) with libnghttp2, which is loaded on demand. */
+/* Decompresses the headers of HTTP/2 (RFC 7541) with libnghttp2. */
 #ifndef PROTOCOL_HPACK_H
 #define PROTOCOL_HPACK_H
 
@@ -6,13 +6,9 @@
 
 #include <stdbool.h>
 
-#define HPACK_LIBRARY "libnghttp2.so.14"
-
 /* One direction of a connection. */
 struct nghttp2_hd_inflater;
 
-bool hpack_is_available(void);
-/* NULL without the library. */
 struct nghttp2_hd_inflater *hpack_new(void);
 /* Calls `take_field` for each field of a whole block. After a result of false, the table of fields is lost. */
 bool hpack_read(struct nghttp2_hd_inflater *h, struct cursor block,

@@ -2,20 +2,18 @@
 
 #include "base/mem.h"
 
-#include <dlfcn.h>
 #include <nettle/nettle-meta.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define LIBRARY "libnettle.so.8"
-
 enum { PREFIX = sizeof "sha256:" - 1, BYTES_MAX = 64 };
 
 static const struct algorithm {
-	const char *prefix, *symbol;
+	const char *prefix;
+	const struct nettle_hash *hash;
 	size_t digits;
-} algorithms[] = {{"sha256:", "nettle_sha256", 64}, {"sha512:", "nettle_sha512", 128}};
+} algorithms[] = {{"sha256:", &nettle_sha256, 64}, {"sha512:", &nettle_sha512, 128}};
 
 static const struct algorithm *algorithm_of(const char *text)
 {
@@ -34,15 +32,11 @@ bool blob_digest_is_valid(const char *text)
 int blob_digest_begin(struct blob_digest *d, const char *expected, struct err *e)
 {
 	const struct algorithm *a = expected ? algorithm_of(expected) : algorithms;
-	void *library;
 
 	*d = (struct blob_digest){.expected = expected};
 	if (!a)
 		return err_set(e, 0, "invalid digest '%.150s'; expected sha256:HEX or sha512:HEX", expected);
-	library = dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL);
-	d->hash = library ? dlsym(library, a->symbol) : NULL;
-	if (!d->hash)
-		return err_set(e, 0, "images need Nettle (Debian: libnettle8): %s", dlerror());
+	d->hash = a->hash;
 	d->state = xmalloc(d->hash->context_size);
 	d->hash->init(d->state);
 	return 0;

@@ -1,4 +1,4 @@
-/* The digests of OCI images, such as "sha256:HEX". Nettle computes them; it is loaded on demand, like libarchive. */
+/* The digests of OCI images, such as "sha256:HEX". Nettle computes them. */
 #ifndef RUN_IMAGE_DIGEST_H
 #define RUN_IMAGE_DIGEST_H
 

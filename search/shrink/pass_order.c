@@ -3,7 +3,6 @@
  * -preempt are replaced by the few switches that matter, on top of a schedule that passes without them.
  */
 #include "base/mem.h"
-#include "binary/lines.h"
 #include "search/shrink/shrinker.h"
 #include "engine/threads/pick.h"
 #include "engine/threads/result.h"
@@ -273,7 +272,6 @@ static bool try_picks(struct shrinker *s, const struct candidate *base)
 {
 	const json_int_t late_ns = s->virtual_ns - LAST_MOMENTS_NS;
 
-	lines_library(); /* the engine loads it only if the recorded run has switches, and a run cannot in time */
 	return (late_ns > 10 * LAST_MOMENTS_NS &&
 		try_sets(s, base, sets_by_picker(s, base, json_pack("{s:I}", "from_ns", late_ns)))) ||
 	       try_sets(s, base, sets_by_picker(s, base, json_object()));

@@ -37,7 +37,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct tls_session t = {.find_key = find_key};
 	struct tls_write w = {0};
 
-	assert(gcm_is_available());
 	memcpy(hello + HELLO, is_old ? (uint8_t[]){0xc0, 0x2f} : (uint8_t[]){0x13, 0x01}, 2);
 	tls_read(&t, 1, hello, sizeof hello, &w);
 	assert(t.key_size == key.size);

@@ -5,7 +5,6 @@
 #include "binary/code/stack.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
-#include "tracer/sandbox/view.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -47,10 +46,8 @@ struct code_map *place_file(struct sim *s, const struct task *t, uint64_t at, ui
 {
 	const struct range *r;
 
-	if (!s->places) {
+	if (!s->places)
 		s->places = xnew(struct places);
-		view_call_on_host(lines_library);
-	}
 	r = range_of(s, t, at);
 	if (!r || !r->file)
 		return NULL;

@@ -2,7 +2,6 @@
 
 #include "base/mem.h"
 #include "run/behaviour.h"
-#include "protocol/text/hpack.h"
 #include "protocol/translation.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/known_secrets.h"
@@ -30,7 +29,7 @@ struct message_reader {
 	struct map hints; /* for key_search_process(), by node */
 	struct translation translation;
 	struct message_reading written, forged;
-	bool has_libraries, has_warned, has_stopped;
+	bool has_stopped;
 };
 
 /* ---- which runs need the text ---- */
@@ -110,16 +109,8 @@ static bool find_key(void *ctx, unsigned side, const struct key_test *test)
 
 static void begin_tls(struct followed *c)
 {
-	const enum opacity opacity = !c->s->cfg->decrypt            ? OPAQUE_OPTION
-				     : !c->s->reader->has_libraries ? OPAQUE_LIBRARY
-								    : OPAQUE_NOT;
-
-	if (opacity == OPAQUE_LIBRARY && !c->s->reader->has_warned) {
-		c->s->reader->has_warned = true;
-		sim_warn(c->s, "TLS is not read and gets no error replies; install " GCM_LIBRARY " and " HPACK_LIBRARY);
-	}
 	c->tls = xnew(struct tls_session);
-	*c->tls = (struct tls_session){find_key, c, .opacity = opacity};
+	*c->tls = (struct tls_session){find_key, c, .opacity = c->s->cfg->decrypt ? OPAQUE_NOT : OPAQUE_OPTION};
 	decoder_begin_tls(&c->translator.decoder);
 	c->translator.has_ended = false;
 	for (size_t i = 0; i < ARRAY_LEN(c->side); i++)
@@ -145,7 +136,6 @@ static void set_text(struct followed *c, unsigned side, const char *data, size_t
 	const struct decoded_write *decoded;
 
 	c->translator.is_narrow = !run_has(c->s->cfg, BEHAVIOUR_TEXT_OF_UPGRADES_AND_BATCHES);
-	c->translator.has_ended |= !r->has_libraries;
 	decoded = translate_write(&c->translator, side, data, size, &r->translation);
 	if (t->is_routine) {
 		set_routine(c, side, &out->view);
@@ -267,21 +257,15 @@ static void forget(struct net *n, uint64_t connection)
 	free(c);
 }
 
-int message_reader_begin(struct sim *s, struct err *e)
+void message_reader_begin(struct sim *s)
 {
 	static const struct plaintext_ops ops = {read_write, seal_reply, forget};
 
 	if (!is_needed(s) && !(s->faults && s->cfg->family))
-		return 0;
+		return;
 	s->reader = xnew(struct message_reader);
-	s->reader->has_libraries = hpack_is_available() && gcm_is_available();
 	s->net->plaintext = &ops;
 	known_secrets_begin(s->cfg);
-	if (!s->reader->has_libraries && has_text_trigger(s))
-		return err_set(e, 0,
-			       "the trigger text= needs " GCM_LIBRARY " and " HPACK_LIBRARY
-			       " (Debian: libnettle8 and libnghttp2-14)");
-	return 0;
 }
 
 const struct message_reading *message_reader_latest(const struct sim *s, bool is_forged)

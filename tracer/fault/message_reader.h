@@ -8,7 +8,6 @@
 #ifndef TRACER_FAULT_MESSAGE_READER_H
 #define TRACER_FAULT_MESSAGE_READER_H
 
-#include "base/err.h"
 #include "run/config/plan/message_log.h"
 #include "tracer/tls/session.h"
 
@@ -31,11 +30,8 @@ struct https_state {
 	enum reply_status status; /* the worst that those replies have stated */
 };
 
-/*
- * Sets up the reader if the run may need it. Call it before the sandbox hides the host's libraries. Returns 0, or -1
- * with *e if the plan needs a library that is missing.
- */
-int message_reader_begin(struct sim *s, struct err *e);
+/* Sets up the reader if the run may need it. */
+void message_reader_begin(struct sim *s);
 /*
  * Returns the decoding of the write that is being sent, or with `is_forged` that of the latest injected error reply.
  * Returns NULL if the run does not decode messages.

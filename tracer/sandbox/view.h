@@ -51,7 +51,7 @@ uid_t view_uid(void);
 gid_t view_gid(void);
 /* Puts the sandbox's regular file `with` over another, whatever its permissions. -1 with errno. */
 int view_cover(const char *path, const char *with);
-/* Calls the function with the host's root directory, so that it can load a library that no guest has changed. */
+/* Calls the function with the host's root directory, so that it reads files that no guest has changed. */
 void view_call_on_host(void (*function)(void));
 
 #endif

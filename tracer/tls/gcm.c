@@ -5,46 +5,23 @@
 #include "tracer/tls/gcm.h"
 
 #include "base/err.h"
-#include "base/mem.h"
 
-#include <dlfcn.h>
 #include <nettle/gcm.h>
 #include <nettle/nettle-meta.h>
 #include <string.h>
 
 enum { BLOCK = 16 };
 
-static struct variant {
-	const char *cipher_symbol, *aead_symbol;
+static const struct variant {
 	const struct nettle_cipher *cipher;
 	const struct nettle_aead *aead;
-} variants[] = {{.cipher_symbol = "nettle_aes128", .aead_symbol = "nettle_gcm_aes128"},
-		{.cipher_symbol = "nettle_aes256", .aead_symbol = "nettle_gcm_aes256"}};
-
-bool gcm_is_available(void)
-{
-	static bool is_tried, is_loaded;
-	void *library;
-
-	if (is_tried)
-		return is_loaded;
-	is_tried = true;
-	library = dlopen(GCM_LIBRARY, RTLD_NOW | RTLD_LOCAL);
-	is_loaded = library;
-	for (struct variant *v = variants; is_loaded && v < variants + ARRAY_LEN(variants); v++) {
-		v->cipher = dlsym(library, v->cipher_symbol);
-		v->aead = dlsym(library, v->aead_symbol);
-		is_loaded = v->cipher && v->aead && v->cipher->context_size <= sizeof(struct aes256_ctx) &&
-			    v->aead->context_size <= sizeof(struct gcm_aes256_ctx);
-	}
-	return is_loaded;
-}
+} variants[] = {{&nettle_aes128, &nettle_gcm_aes128}, {&nettle_aes256, &nettle_gcm_aes256}};
 
 static const struct variant *variant_of(const struct aes_key *key)
 {
 	const struct variant *v = &variants[key->size == AES_KEY_MAX];
 
-	ENSURE(v->aead && v->aead->key_size == key->size);
+	ENSURE(v->aead->key_size == key->size);
 	return v;
 }
 

@@ -1,12 +1,10 @@
-/* AES-GCM (NIST SP 800-38D) with Nettle, which is loaded on demand. */
+/* AES-GCM (NIST SP 800-38D) with Nettle. */
 #ifndef TRACER_TLS_GCM_H
 #define TRACER_TLS_GCM_H
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-
-#define GCM_LIBRARY "libnettle.so.8"
 
 enum { GCM_NONCE = 12, GCM_TAG = 16, AES_KEY_MAX = 32 };
 
@@ -21,8 +19,6 @@ struct gcm_message {
 	size_t header_size, text_size;
 };
 
-/* The other functions need a result of true. */
-bool gcm_is_available(void);
 /* Whether this key has sealed the message. If so, it fills `nonce`, and `plain` with text_size bytes. */
 bool gcm_open(const struct aes_key *key, const struct gcm_message *m, uint8_t nonce[GCM_NONCE], uint8_t *plain);
 /* Writes the encrypted text and its tag. */

@@ -1,4 +1,4 @@
-/* Base64 with padding (RFC 4648). Nettle has it too, but only PostgreSQL's passwords may depend on that library. */
+/* Appends Nettle's base64 (RFC 4648, with padding) to a buffer. */
 #ifndef WORKLOAD_WIRE_BASE64_H
 #define WORKLOAD_WIRE_BASE64_H
 

@@ -3,7 +3,6 @@
 #include "workload/wire/base64.h"
 #include "workload/wire/wire.h"
 
-#include <dlfcn.h>
 #include <nettle/hmac.h>
 #include <nettle/pbkdf2.h>
 #include <string.h>
@@ -13,31 +12,6 @@
 
 /* The supervisor computes the iterations, so a damaged count must not stall it. PostgreSQL's default is 4096. */
 enum { KEY_SIZE = SHA256_DIGEST_SIZE, NONCE_SIZE = 18, ITERATIONS_MAX = 1000000 };
-
-static struct {
-	const struct nettle_hash *md5, *sha256;
-	typeof(hmac_sha256_set_key) *set_key;
-	typeof(hmac_sha256_update) *update;
-	typeof(hmac_sha256_digest) *digest;
-	typeof(pbkdf2_hmac_sha256) *derive;
-} nettle;
-
-bool password_load_library(void)
-{
-	static bool is_tried;
-	void *library = is_tried ? NULL : dlopen("libnettle.so.8", RTLD_NOW | RTLD_LOCAL);
-
-	is_tried = true;
-	if (library) {
-		nettle.md5 = dlsym(library, "nettle_md5");
-		nettle.sha256 = dlsym(library, "nettle_sha256");
-		nettle.set_key = dlsym(library, "nettle_hmac_sha256_set_key");
-		nettle.update = dlsym(library, "nettle_hmac_sha256_update");
-		nettle.digest = dlsym(library, "nettle_hmac_sha256_digest");
-		nettle.derive = dlsym(library, "nettle_pbkdf2_hmac_sha256");
-	}
-	return nettle.md5 && nettle.sha256 && nettle.set_key && nettle.update && nettle.digest && nettle.derive;
-}
 
 static void hash(const struct nettle_hash *algorithm, const void *data, size_t n, uint8_t *digest)
 {
@@ -56,7 +30,7 @@ static void replace_by_md5(struct buf *text)
 {
 	uint8_t digest[MD5_DIGEST_SIZE];
 
-	hash(nettle.md5, text->data, text->len, digest);
+	hash(&nettle_md5, text->data, text->len, digest);
 	buf_reset(text);
 	for (size_t i = 0; i < sizeof digest; i++)
 		buf_addf(text, "%02x", digest[i]);
@@ -78,9 +52,9 @@ static void sign(const uint8_t key[KEY_SIZE], const char *text, uint8_t signatur
 {
 	struct hmac_sha256_ctx context;
 
-	nettle.set_key(&context, KEY_SIZE, key);
-	nettle.update(&context, strlen(text), (const uint8_t *)text);
-	nettle.digest(&context, KEY_SIZE, signature);
+	hmac_sha256_set_key(&context, KEY_SIZE, key);
+	hmac_sha256_update(&context, strlen(text), (const uint8_t *)text);
+	hmac_sha256_digest(&context, KEY_SIZE, signature);
 }
 
 void scram_first(struct buf *state, struct rng *nonces, struct buf *out)
@@ -99,7 +73,7 @@ static void add_proofs(struct buf *state, const uint8_t salted[KEY_SIZE], struct
 	uint8_t key[KEY_SIZE], stored[KEY_SIZE], proof[KEY_SIZE];
 
 	sign(salted, "Client Key", key);
-	hash(nettle.sha256, key, sizeof key, stored);
+	hash(&nettle_sha256, key, sizeof key, stored);
 	sign(stored, state->data, proof);
 	for (size_t i = 0; i < KEY_SIZE; i++)
 		proof[i] ^= key[i];
@@ -130,8 +104,8 @@ bool scram_final(struct buf *state, const char *password, struct cursor challeng
 		const size_t start = out->len;
 		uint8_t salted[KEY_SIZE];
 
-		nettle.derive(strlen(password), (const uint8_t *)password, (unsigned)iterations, salt.len,
-			      (const uint8_t *)salt.data, sizeof salted, salted);
+		pbkdf2_hmac_sha256(strlen(password), (const uint8_t *)password, (unsigned)iterations, salt.len,
+				   (const uint8_t *)salt.data, sizeof salted, salted);
 		buf_addf(out, "c=biws,%.*s", (int)nonce.n, nonce.p); /* "n,," in base64: no channel binding */
 		buf_addf(state, ",%.*s,%s", (int)challenge.n, challenge.p, out->data + start);
 		add_proofs(state, salted, out);

@@ -8,12 +8,6 @@
 
 #include <stdbool.h>
 
-/*
- * Loads Nettle, which the other functions need. Returns false if it is not installed. A supervisor first calls it
- * before it enters the sandbox, whose files are the guests'.
- */
-bool password_load_library(void);
-
 void password_md5(const char *user, const char *password, struct cursor salt, struct buf *out);
 
 /* Each appends the client's next message. After scram_final(), `state` is the message that the server must send. */

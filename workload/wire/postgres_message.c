@@ -175,8 +175,6 @@ static enum wire_step send_password(struct attempt *a, const struct postgres_rep
 				r->authentication);
 	if (!*a->url->password)
 		return wire_end(a, WIRE_DENIED, "it asks for a password");
-	if (r->authentication != AUTH_CLEARTEXT && !password_load_library())
-		return wire_end(a, WIRE_DENIED, "passwords need Nettle (Debian: libnettle8)");
 	a->state = r->authentication == AUTH_SASL ? SENT_SCRAM_FIRST : SENT_PASSWORD;
 	if (r->authentication == AUTH_SASL) {
 		scram_first(a->credentials, a->nonces, &first);

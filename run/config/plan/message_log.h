@@ -12,7 +12,7 @@
 enum { MESSAGE_HEAD_MAX = 1024 }; /* stored plans depend on it */
 
 /* Why a connection's TLS is not read. */
-enum opacity { OPAQUE_NOT, OPAQUE_OPTION, OPAQUE_LIBRARY, OPAQUE_CIPHER, OPAQUE_EARLY_DATA, OPAQUE_KEY, OPAQUE_DAMAGE };
+enum opacity { OPAQUE_NOT, OPAQUE_OPTION, OPAQUE_CIPHER, OPAQUE_EARLY_DATA, OPAQUE_KEY, OPAQUE_DAMAGE };
 
 /* What is known of a message besides its bytes. All zero: nothing, so its text is those bytes. */
 struct message_view {

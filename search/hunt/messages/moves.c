@@ -528,7 +528,6 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 static const char *ruled_out_by_protocol(const struct mover *mv, const struct sent_message *m, const char **why)
 {
 	static const char *const reasons[] = {[OPAQUE_OPTION] = "-decrypt is off",
-					      [OPAQUE_LIBRARY] = "Nettle or libnghttp2 is not installed",
 					      [OPAQUE_CIPHER] = "its cipher is not AES-GCM",
 					      [OPAQUE_EARLY_DATA] = "it has early data",
 					      [OPAQUE_KEY] = "its key was not found",

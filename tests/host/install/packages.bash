@@ -132,8 +132,8 @@ test_bindist() {
 	ended_with 'bindist: pack has libarchive' 0
 	in_root simrun replay find.tar.zst
 	ended_with 'bindist: the archive replays' 1 'the record is incomplete'
-	in_root env LD_DEBUG=libs simrun -faults none -preempt default true
-	ended_with 'bindist: -preempt has libdw, for source lines' 0 'calling init: /opt/moved/bin/../lib/simrun/libdw.so.1'
+	in_root env LD_DEBUG=libs simrun -version
+	ended_with 'bindist: the program uses the bundled libdw' 0 'calling init: /opt/moved/bin/../lib/simrun/libdw.so.1'
 	in_root simrun -faults none bash -c 'simrun -version'
 	ended_with 'bindist: a guest can execute the real program' 0 "$("$unpacked/bin/simrun" -version)"
 }

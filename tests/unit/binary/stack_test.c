@@ -93,7 +93,6 @@ static void inlined_frames(void **state)
 	struct code_map m;
 	Dl_info self;
 
-	lines_library();
 	assert_true(dladdr(pc, &self));
 	assert_true(code_map_open(&m, "/proc/self/exe"));
 	stack_add(&s, &m, (uintptr_t)pc - (m.symbols.file.header.e_type == ET_DYN ? (uintptr_t)self.dli_fbase : 0), 0,

@@ -225,7 +225,6 @@ static void scram_rejects_invalid_challenges(void **state)
 	static const char *const challenges[] = {"r=own2,s=QQ==,i=1", "r=other,s=QQ==,i=1",         "r=own2,s=Q,i=1",
 						 "r=own2,s=QQ==,i=0", "r=own2,s=QQ==,i=2000000000", ""};
 
-	assert_true(password_load_library());
 	for (size_t i = 0; i < ARRAY_LEN(challenges); i++) {
 		struct buf first = {0}, out = {0};
 
