@@ -23,6 +23,15 @@ bool outcome_is_bad(const struct run_result *res)
 	return outcome_of(res) == OUTCOME_FAILED || outcome_of(res) == OUTCOME_ERROR;
 }
 
+const char *outcome_unclear(const struct run_result *res)
+{
+	if (verdict_status(res->cls) != STATUS_FAIL || *res->violation.summary)
+		return NULL;
+	if (res->guessed_hang)
+		return "the hang is only a guess";
+	return res->unnamed_stop ? "a node stopped after a disk error without naming it" : NULL;
+}
+
 bool outcome_is_thin(const struct run_result *res, uint64_t control_ops)
 {
 	return res->ops.ok * THIN_SHARE < control_ops;

@@ -317,6 +317,12 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 		json_object_set_new(j, "wall_clock_limit", json_boolean(!r->timed_out_idle));
 	json_object_set_new(j, "time_horizon", json_boolean(r->horizon));
 	json_object_set_new(j, "inconclusive", json_boolean(r->inconclusive || r->cls == CLASS_INCONCLUSIVE));
+	if (r->guessed_hang)
+		json_object_set_new(j, "guessed_hang", json_true());
+	if (r->unnamed_stop)
+		json_object_set_new(j, "unnamed_stop", json_true());
+	if (r->out_of_retries)
+		json_object_set_new(j, "tolerated_giving_up", json_true());
 	if (r->cls == CLASS_PASS && *r->no_evidence)
 		json_object_set_new(j, "no_evidence", json_string(r->no_evidence));
 	if (r->gaps.len)
@@ -377,6 +383,9 @@ bool result_verdict_from_json(const json_t *j, struct run_result *r)
 			continue;
 		r->cls = cls;
 		r->gave_up = gave_up_load(j);
+		r->guessed_hang = json_is_true(json_object_get(j, "guessed_hang"));
+		r->unnamed_stop = json_is_true(json_object_get(j, "unnamed_stop"));
+		r->out_of_retries = cls == CLASS_INCONCLUSIVE && json_is_true(json_object_get(j, "tolerated_giving_up"));
 		r->inconclusive = cls == CLASS_PASS && json_is_true(json_object_get(j, "inconclusive"));
 		r->ended_early = cls == CLASS_PASS && json_is_true(json_object_get(j, "ended_early"));
 		snprintf(r->no_evidence, sizeof r->no_evidence, "%s", no_evidence ? no_evidence : "");

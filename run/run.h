@@ -100,7 +100,11 @@ struct run_config {
 	enum auto_nodes auto_nodes;
 	enum { PANICS_WARN, PANICS_FAIL } panics; /* what a node's uncaught panic or exception causes */
 	bool fail_stop;          /* every disk error has then=restart */
-	enum { DISK_PANICS_NAMED, DISK_PANICS_ANY } disk_error_panics; /* which panics count as a stop after such an error */
+	enum { DISK_PANICS_NAMED, DISK_PANICS_ANY } disk_error_panics; /* which stops after such an error are accepted */
+	/* Whether the workload ends by itself if there are no faults. It is read only when faults make it outlast the duration. */
+	enum workload_end { WORKLOAD_ENDLESS, WORKLOAD_END_UNKNOWN, WORKLOAD_FINITE } workload_end;
+	/* Whether a hunt has chosen the faults that outlast a client, and whether further runs have shown that it gave up. */
+	enum { GIVING_UP_FAILS, GIVING_UP_ALLOWED, GIVING_UP_CONFIRMED } giving_up;
 	int64_t disk_error_restart_ns; /* a node that runs on is restarted when its disk has worked so long; 0: no such restart */
 	bool ends_hangs;         /* a run ends when only periodic timers of runtimes fire; false: at the wall-clock limit */
 	bool idle_verdict;       /* a run that cannot end can have the class `idle` or `hang`; false: `deadlock` */
@@ -297,6 +301,14 @@ struct run_result {
 	bool too_costly;         /* it has stopped at run_config.until_calls */
 	uint64_t storm_waits;    /* very short waits in long loops, as there would be without -throttle */
 	bool out_of_patience;    /* the driver has only given up under lasts=retries (tracer/fault/fault_lasting.c) */
+	bool out_of_retries;     /* with CLASS_INCONCLUSIVE: a client only gave up (judge/giving_up.h) */
+	struct {                 /* times since the start, for judge/giving_up.h; 0: never */
+		int64_t faults_end_ns; /* the last quiet period or the recovery began */
+		int64_t request_ns;    /* the driver or a workload last connected or sent as a TCP client */
+		int64_t retransmit_ns; /* TCP was last due to resend something that a link had lost */
+	} latest;
+	bool guessed_hang;       /* the failure is a hang at the end of the duration that no cycle of locks proves */
+	bool unnamed_stop;       /* the failure is a node's stop after a disk error that its output does not name */
 	enum shutdown_state shutdown;
 	bool exec_ran;           /* the command of -exec was started; then: */
 	int exec_status;         /* its exit status, as a shell gives it */
@@ -324,6 +336,7 @@ struct run_result {
 	int64_t later_epoch_s;   /* the run met a newer file and must be repeated with this date; 0: no */
 	bool needs_copies;       /* it must be repeated without run_config.maps_linked_files */
 	bool met_workload;       /* it must be repeated with scenario.faults_after_setup */
+	bool needs_workload_end; /* it must be repeated once run_config.workload_end is known */
 	struct echoed echoed[2];
 	struct branch_report branch;
 	enum limit_kind limit;   /* with CLASS_LIMIT: the one that was exceeded */
@@ -335,7 +348,7 @@ struct run_result {
 /* Whether the result is only a request to make the run again in another way (engine/restart.c). */
 static inline bool run_wants_restart(const struct run_result *res)
 {
-	return res->again || res->later_epoch_s || res->needs_copies || res->met_workload;
+	return res->again || res->later_epoch_s || res->needs_copies || res->met_workload || res->needs_workload_end;
 }
 
 /* Runs the simulation in this process, which afterwards is fit for nothing but reporting (it has entered the run's

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "netsim/net.h"
 #include "netsim/sock.h"
+#include "run/behaviour.h"
 #include "run/config/scenario.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/dead_end.h"
@@ -332,6 +333,7 @@ void horizon_check(struct sim *s)
 		fail(&y, stuck, cls);
 	else if (y.nwarnings)
 		buf_adds(&s->res->warnings, y.warnings.data);
+	s->res->guessed_hang = stuck && !proved && run_has(s->cfg, BEHAVIOUR_ONE_VERDICT);
 	if (stuck && !proved)
 		sim_hint(s,
 			 "this verdict is a guess; in simrun.json, \"guessed_hangs\": \"warn\" makes it a warning, and "
