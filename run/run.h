@@ -102,7 +102,7 @@ struct run_config {
 	bool fail_stop;          /* every disk error has then=restart */
 	enum { DISK_PANICS_NAMED, DISK_PANICS_ANY } disk_error_panics; /* which stops after such an error are accepted */
 	/* Whether the workload ends by itself if there are no faults. It is read only when faults make it outlast the duration. */
-	enum workload_end { WORKLOAD_ENDLESS, WORKLOAD_END_UNKNOWN, WORKLOAD_FINITE } workload_end;
+	enum { WORKLOAD_ENDLESS, WORKLOAD_END_UNKNOWN, WORKLOAD_FINITE } workload_end;
 	/* Whether a hunt has chosen the faults that outlast a client, and whether further runs have shown that it gave up. */
 	enum { GIVING_UP_FAILS, GIVING_UP_ALLOWED, GIVING_UP_CONFIRMED } giving_up;
 	int64_t disk_error_restart_ns; /* a node that runs on is restarted when its disk has worked so long; 0: no such restart */
