@@ -30,6 +30,7 @@ const struct model *const models[] = {
 	&model_lease,
 	&model_watch,
 	&model_log,
+	&model_log_at_least_once,
 	&model_ids,
 	&model_list_append,
 	&model_rw_register,
@@ -40,6 +41,7 @@ const struct model *const models[] = {
 	&model_counter_bounds,
 	&model_total_queue,
 	&model_causal_register,
+	&model_leased_lock,
 	NULL,
 };
 

@@ -28,6 +28,34 @@ void found_wrong(struct analysis *a, const char *kind, uint32_t nop, const uint3
 	*f = (struct finding){.kind = kind, .text = b.data, .op = xnewn(uint32_t, nop + 1), .nop = nop, .count = 1};
 	for (uint32_t i = 0; i < nop; i++)
 		f->op[i] = op[i];
+	if (nop == 2 && op[0] == op[1])
+		f->nop = 1;
+}
+
+struct shown show(const struct history *h, val x)
+{
+	struct buf b = {0};
+	struct shown s;
+
+	val_print(h->v, x, &b, 60);
+	snprintf(s.text, sizeof s.text, "%s", b.data);
+	buf_clear(&b);
+	return s;
+}
+
+void cannot_decide(struct analyst *x, val key, const char *fmt, ...)
+{
+	va_list ap;
+
+	if (x->a->verdict == LINEARIZABLE)
+		x->a->verdict = UNDECIDED;
+	if (x->a->undecided.len)
+		return;
+	if (key != VAL_NULL)
+		buf_addf(&x->a->undecided, "key %s: ", show(x->h, key).text);
+	va_start(ap, fmt);
+	buf_vaddf(&x->a->undecided, fmt, ap);
+	va_end(ap);
 }
 
 void analysis_clear(struct analysis *a)
@@ -121,7 +149,7 @@ int analysis_check_initial(const struct model *m, const struct history *h, val i
 		return err_set(e, 0, "model watch: the initial value is not an object");
 	if (m == &model_bank && !val_is_int(v, initial))
 		return err_set(e, 0, "model bank: the initial value is not an integer (the total of all balances)");
-	if (m == &model_log && !val_is_int(v, initial))
+	if ((m == &model_log || m == &model_log_at_least_once) && !val_is_int(v, initial))
 		return err_set(e, 0, "model log: the initial value is not an integer (the offset at which clients begin)");
 	return 0;
 }

@@ -19,6 +19,7 @@ struct analysis {
 	struct buf note; /* what was assumed, one line or empty */
 	struct buf undecided; /* why the verdict is unknown, one line or empty */
 	bool examples;   /* the operations of a finding are a counterexample */
+	bool pairs;      /* a finding has at most two operations, which a heading can name */
 	uint32_t nkeys;
 	struct { const char *name; int64_t value; } statistic[8];
 	uint32_t nstatistics;
@@ -84,12 +85,20 @@ int analyse_long_fork(struct analyst *x);
 int analyse_log(struct analyst *x);
 int analyse_watch(struct analyst *x);
 
+/* A value as text, for one sentence. */
+struct shown {
+	char text[96];
+};
+struct shown show(const struct history *h, val x);
+/* Makes the verdict unknown, unless there is a violation. The first reason is kept. */
+void cannot_decide(struct analyst *x, val key, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+
 /* A bad operation: fills the error in the wording of the models and returns -1. */
 int analyst_bad(struct analyst *x, const struct op *o, val v, const char *what, const char *expected);
 /* Checks names, reads inputs and outputs; -1 on failure. */
 int analyst_read(struct analyst *x);
 
-extern const struct model model_ids, model_log, model_watch, model_bank, model_long_fork;
+extern const struct model model_ids, model_log, model_log_at_least_once, model_watch, model_bank, model_long_fork;
 /* Like model_check_initial(), for these models. */
 int analysis_check_initial(const struct model *m, const struct history *h, val initial, struct err *e);
 

@@ -1,7 +1,7 @@
 /*
  * A log's clients: a client's polls of a key go on. It never gets an offset that is not behind the last one it got, and does not
  * pass over what nobody ever gets. Where it begins is its own affair, but worth a note. Polls of one client that overlap have no
- * order.
+ * order. A poll that names its first offset has no part in this.
  */
 #include "checker/analysis/analysis_log.h"
 
@@ -47,7 +47,7 @@ static void collect(struct consumers *c, const struct entry *by_op, const size_t
 	for (uint32_t i = 0; i < h->n; i++) {
 		const struct entry *first = by_op + (i ? end[i - 1] : 0);
 		c->poll_of[i] = NIL;
-		if (h->ops[i].status == OP_FAILED || !val_named(h->v, h->ops[i].f, "poll"))
+		if (h->ops[i].status == OP_FAILED || !val_named(h->v, h->ops[i].f, "poll") || poll_parts(h, &h->ops[i]).has_start)
 			continue;
 		c->poll_of[i] = c->n;
 		c->poll[c->n++] = first < by_op + end[i] ? (struct poll){i, first, by_op + end[i] - 1, NULL} : (struct poll){.op = i};

@@ -16,14 +16,14 @@ static val stored(val x)
 	return x == VAL_EMPTY_STRING || x == VAL_NONE ? VAL_NULL : x;
 }
 
-/* any_key: for watches, which need have none. They stay as reads that failed, so that edges lead over them. */
+/* any_key: for watches and compactions, which need have none. They stay as reads that failed, so that edges lead over them. */
 static void as_registers(struct history *copy, val any_key)
 {
 	struct values *v = copy->v;
 	val read = val_string(v, "read"), write = val_string(v, "write");
 
 	for (struct op *o = copy->ops; o < copy->ops + copy->n; o++) {
-		bool get = val_named(v, o->f, "get"), watch = val_named(v, o->f, "watch");
+		bool get = val_named(v, o->f, "get"), watch = val_named(v, o->f, "watch") || val_named(v, o->f, "compact");
 		o->in = val_named(v, o->f, "put") ? stored(o->in) : VAL_NULL;
 		o->out = get && o->status == OP_OK ? stored(o->out) : VAL_NULL;
 		o->f = get || watch ? read : write;
@@ -186,7 +186,7 @@ int watch_gets(struct analyst *x, const struct table *t, const struct writers *w
 	bool keyed = false;
 
 	for (const struct op *o = h->ops; o < h->ops + h->n; o++) {
-		if (val_named(h->v, o->f, "watch"))
+		if (val_named(h->v, o->f, "watch") || val_named(h->v, o->f, "compact"))
 			continue;
 		keyed |= o->key != VAL_NULL;
 		if (o->key == VAL_NULL && !keyless)

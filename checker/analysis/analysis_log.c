@@ -18,17 +18,41 @@ static int by_place(const void *a, const void *b)
 	return x->op != y->op ? (x->op < y->op ? -1 : 1) : x->batch < y->batch ? -1 : x->batch > y->batch;
 }
 
+static val member_or_self(const struct values *v, val x, const char *name)
+{
+	return val_kind(v, x) == V_MAP ? val_member(v, x, name) : x;
+}
+
+static int64_t integer_or(const struct values *v, val x, int64_t otherwise)
+{
+	return val_is_int(v, x) ? v->nodes[x].i : otherwise;
+}
+
+struct poll_parts poll_parts(const struct history *h, const struct op *o)
+{
+	const struct values *v = h->v;
+	const val from = member_or_self(v, o->in, "from"), out = o->status == OP_OK ? o->out : VAL_NULL;
+
+	return (struct poll_parts){.has_start = val_is_int(v, from), .from = integer_or(v, from, INT64_MIN),
+	                           .keeps = integer_or(v, val_member(v, o->in, "keeps"), -1),
+	                           .messages = out == VAL_NULL ? VAL_EMPTY_ARRAY : member_or_self(v, out, "messages"),
+	                           .first = integer_or(v, val_member(v, out, "first"), INT64_MIN)};
+}
+
 static int poll_entries(struct analyst *x, uint32_t i, struct table *t, uint32_t batch)
 {
 	const struct values *v = x->h->v;
 	const struct op *o = &x->h->ops[i];
+	const struct poll_parts poll = poll_parts(x->h, o);
 	int64_t last = 0;
 	uint32_t one[1] = {i};
 
-	if (val_kind(v, o->out) != V_ARRAY)
-		return o->out == VAL_NULL ? 0 : analyst_bad(x, o, o->out, "output", "a list of [offset, value]");
-	for (uint32_t k = 0; k < val_len(v, o->out); k++) {
-		val m = val_items(v, o->out)[k];
+	if (!poll.has_start && !takes_nothing(x->h, o->in)) /* it would count as one that returned nothing */
+		return analyst_bad(x, o, o->in, "value", "null or the offset to start from");
+	if (poll.messages == VAL_NONE || val_kind(v, poll.messages) != V_ARRAY)
+		return analyst_bad(x, o, o->out, "output", "a list of [offset, value]");
+	for (uint32_t k = 0; k < val_len(v, poll.messages); k++) {
+		val m = val_items(v, poll.messages)[k];
 		if (val_kind(v, m) != V_ARRAY || val_len(v, m) != 2 || !val_is_int(v, val_items(v, m)[0]))
 			return analyst_bad(x, o, m, "output's element", "[offset, value]");
 		int64_t offset = v->nodes[val_items(v, m)[0]].i;
@@ -36,6 +60,9 @@ static int poll_entries(struct analyst *x, uint32_t i, struct table *t, uint32_t
 			WRONG(x->a, "out-of-order", one,
 				"the poll on line %u returned offset %" PRId64 " after offset %" PRId64, o->ret_line,
 			      offset, last);
+		if (offset < poll.from)
+			WRONG(x->a, "redelivered", one, "the poll on line %u asked for offset %" PRId64 ", and went back to %" PRId64,
+			      o->ret_line, poll.from, offset);
 		last = offset;
 		log_tell(t, offset, o->key, val_items(v, m)[1], i, batch);
 	}
@@ -51,12 +78,12 @@ static int collect_log(struct analyst *x, struct table *t, struct writers *write
 	for (uint32_t i = 0; i < h->n; i++) {
 		const struct op *o = &h->ops[i];
 		if (val_named(h->v, o->f, "poll")) {
-			if (!takes_nothing(h, o->in)) /* it would count as one that returned nothing */
-				return analyst_bad(x, o, o->in, "value", "null: a poll takes nothing");
-			if (o->status == OP_OK && poll_entries(x, i, t, batch++))
+			if (poll_entries(x, i, t, batch++))
 				return -1;
 			continue;
 		}
+		if (!val_named(h->v, o->f, "send"))
+			continue;
 		add_writer(x, writers, o->key, o->in, i);
 		if (o->status != OP_OK)
 			continue;
@@ -119,6 +146,8 @@ static void origins(struct analyst *x, const struct table *t, const struct write
 			continue;
 		ops[0] = p->op;
 		ops[1] = w == NIL ? p->op : w;
+		if (w != NIL && h->ops[w].status != OP_FAILED && !was_before(x, p->op, w))
+			continue;
 		buf_reset(&a);
 		val_print(h->v, p->value, &a, 60);
 		if (w == NIL)
@@ -127,46 +156,10 @@ static void origins(struct analyst *x, const struct table *t, const struct write
 		else if (h->ops[w].status == OP_FAILED)
 			WRONG(x->a, "aborted", ops, "the poll on line %u returned %s, whose send (line %u) failed", h->ops[p->op].ret_line,
 			      a.data, h->ops[w].line);
-		else if (was_before(x, p->op, w))
+		else
 			WRONG(x->a, "phantom", ops, "the poll on line %u returned %s, which was sent only afterwards (line %u)",
 			      h->ops[p->op].ret_line, a.data, h->ops[w].line);
 	}
-	buf_clear(&a);
-}
-
-/* A poll that shows places on both sides of an acknowledged one must show that one as well: it is lost otherwise. */
-static void gaps(struct analyst *x, struct table *t)
-{
-	struct history *h = x->h;
-	struct buf a = {0};
-	size_t *first_of = xnewn(size_t, t->n + 1), n = 0;
-	uint32_t ops[2];
-
-	/* Distinct places in order (t is sorted by place); each poll's entries as a run of place numbers. */
-	for (size_t i = 0; i < t->n; i++)
-		if (!i || t->e[i].key != t->e[i - 1].key || t->e[i].offset != t->e[i - 1].offset)
-			first_of[n++] = i;
-	uint32_t *last = xmalloc((h->n + 1) * sizeof *last);
-	memset(last, 0xff, (h->n + 1) * sizeof *last);
-	for (size_t k = 0; k < n; k++)
-		for (size_t i = first_of[k]; i < (k + 1 < n ? first_of[k + 1] : t->n); i++) {
-			uint32_t op = t->e[i].op, before = last[op];
-			if (t->e[i].batch == NIL)
-				continue;
-			last[op] = (uint32_t)k;
-			if (before == NIL || before + 1 >= k || t->e[first_of[before]].key != t->e[i].key)
-				continue;
-			const struct entry *miss = &t->e[first_of[before + 1]];
-			ops[0] = op;
-			ops[1] = miss->op;
-			buf_reset(&a);
-			val_print(h->v, miss->value, &a, 60);
-			WRONG(x->a, "lost", ops,
-				"the poll on line %u skips offset %" PRId64 ", which holds %s (line %u)", h->ops[op].ret_line,
-			      miss->offset, a.data, h->ops[miss->op].ret_line);
-		}
-	free(first_of);
-	free(last);
 	buf_clear(&a);
 }
 
@@ -177,20 +170,25 @@ int analyse_log(struct analyst *x)
 	int r = collect_log(x, &t, &writers);
 
 	if (!r && t.n) {
-		log_repeats(x, &t, &writers, "offset");
+		if (x->m != &model_log_at_least_once)
+			log_repeats(x, &t, &writers, "offset");
 		conflicts(x, &t);
 		origins(x, &t, &writers);
-		gaps(x, &t);
+		log_losses(x, &t);
 		places_grow(x, &t, &writers, &(struct places){"out-of-order", "offset", true});
 		consumers(x, &t);
 	}
 	free(t.e);
 	writers_clear(&writers);
-	return r;
+	x->a->examples = x->a->pairs = !x->h->expanded;
+	return r ? r : log_commits(x);
 }
 
-static const char *const log_fs[] = {"poll", "send", NULL};
-static const enum completes log_with[] = {WITH_RESULT, WITH_RESULT};
+static const char *const log_fs[] = {"commit_offsets", "list_committed_offsets", "poll", "send", NULL};
+static const enum completes log_with[] = {WITH_NOTHING, WITH_RESULT, WITH_RESULT, WITH_RESULT};
 const struct model model_log = {
 	.name = "log", .about = "a log like Kafka's: send = offset, poll = [[offset, value], …]; -initial: where clients begin",
 	.fs = log_fs, .with = log_with, .flags = M_ANALYSIS};
+const struct model model_log_at_least_once = {
+	.name = "log-at-least-once", .about = "as log, but a message may be stored more than once",
+	.fs = log_fs, .with = log_with, .flags = M_ANALYSIS, .analyse = analyse_log};

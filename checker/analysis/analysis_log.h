@@ -42,6 +42,20 @@ struct places {
 void places_grow(struct analyst *x, const struct table *t, const struct writers *writers, const struct places *names);
 /* The gets of model watch, after all else. t is sorted by revision. -1: one is not the model's. */
 int watch_gets(struct analyst *x, const struct table *t, const struct writers *writers);
+/* What a poll was asked for, and what it has returned. */
+struct poll_parts {
+	bool has_start; /* it names the offset `from`; otherwise it continues its client's last poll */
+	int64_t from;
+	int64_t keeps; /* the store may drop all but so many of a key's newest messages; -1: it may drop none */
+	val messages;
+	int64_t first; /* the first offset that the store says it has; INT64_MIN: it does not say */
+};
+/* Returns the parts of a poll. analyse_log() checks their form before it uses them. */
+struct poll_parts poll_parts(const struct history *h, const struct op *o);
+/* Reports the messages that polls skip or never return. t is sorted by place. */
+void log_losses(struct analyst *x, const struct table *t);
+/* Checks the committed offsets. Returns -1 if an operation on them is not the model's. */
+int log_commits(struct analyst *x);
 /* A client's polls go on. t is sorted by place. */
 void consumers(struct analyst *x, const struct table *t);
 

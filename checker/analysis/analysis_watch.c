@@ -5,6 +5,7 @@
 #include "checker/analysis/analysis_log.h"
 
 #include "base/mem.h"
+#include "checker/history/expand.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -25,21 +26,30 @@ static bool is_of_one_key(const struct op *o)
 	return o->has_key && o->key != VAL_NULL && o->key != VAL_EMPTY_STRING;
 }
 
+/* Returns the revision up to which the watch says that the store is compacted, or INT64_MIN. That revision remains. */
+static int64_t first_revision(const struct history *h, const struct op *o)
+{
+	const val first = o->status == OP_OK ? val_member(h->v, o->out, "first") : VAL_NONE;
+
+	return val_is_int(h->v, first) ? h->v->nodes[first].i : INT64_MIN;
+}
+
 static int watch_entries(struct analyst *x, uint32_t i, struct table *t, uint32_t batch)
 {
 	const struct values *v = x->h->v;
 	const struct op *o = &x->h->ops[i];
 	int64_t last = INT64_MIN, from = val_is_int(v, o->in) ? v->nodes[o->in].i : INT64_MIN;
+	const val events = val_kind(v, o->out) == V_MAP ? val_member(v, o->out, "events") : o->out;
 	uint32_t one[1] = {i};
 
 	if (o->in != VAL_NULL && !val_is_int(v, o->in))
 		return analyst_bad(x, o, o->in, "value", "a revision to start from");
 	if (o->out == VAL_NULL)
 		return 0;
-	if (val_kind(v, o->out) != V_ARRAY)
+	if (events == VAL_NONE || val_kind(v, events) != V_ARRAY)
 		return analyst_bad(x, o, o->out, "output", "a list of [revision, key, value]");
-	for (uint32_t k = 0; k < val_len(v, o->out); k++) {
-		val m = val_items(v, o->out)[k];
+	for (uint32_t k = 0; k < val_len(v, events); k++) {
+		val m = val_items(v, events)[k];
 		const val *e = val_items(v, m);
 		if (val_kind(v, m) != V_ARRAY || val_len(v, m) != 3 || !val_is_int(v, e[0]))
 			return analyst_bad(x, o, m, "output's element", "[revision, key, value]");
@@ -176,6 +186,8 @@ static void watch_gaps(struct analyst *x, struct table *t)
 			j++;
 		if (by_op[i].batch == NIL)
 			continue;
+		if (by_op[i].offset >= first_revision(h, o))
+			from = MAX(from, first_revision(h, o));
 		while (l < r) {
 			size_t mid = (l + r) / 2;
 			if (log[mid].offset < from)
@@ -214,6 +226,58 @@ static void note_unchecked(struct analyst *x, const struct table *t)
 		buf_adds(note, "no watch showed any change");
 }
 
+/* What the watches of one key, or those of all keys, have asked for. */
+struct coverage {
+	int64_t from;  /* the lowest revision that one has named; INT64_MAX: none has */
+	uint32_t call; /* the position of the first that named none, and so asked for all later changes; or NEVER */
+};
+
+static bool is_covered(const struct analyst *x, const struct coverage *c, const struct entry *change)
+{
+	return c && (change->offset >= c->from || (c->call != NEVER && x->order.call[change->op] >= c->call));
+}
+
+/*
+ * Makes the verdict unknown if a watch has asked for an acknowledged change that none shows. The change may be lost, or
+ * the history may have ended too soon. t is sorted by revision.
+ */
+static void watch_tail(struct analyst *x, const struct table *t)
+{
+	const struct history *h = x->h;
+	struct map covered = {0}; /* by key; VAL_NONE stands for all keys */
+	int64_t compacted = INT64_MIN;
+
+	for (uint32_t i = 0; i < h->n; i++) {
+		const struct op *o = &h->ops[i];
+		const val key = is_of_one_key(o) ? o->key : VAL_NONE;
+		struct coverage *c = map_get(&covered, key);
+		if (!val_named(h->v, o->f, "watch"))
+			continue;
+		if (!c) {
+			map_put(&covered, key, c = xnew(struct coverage));
+			*c = (struct coverage){INT64_MAX, NEVER};
+		}
+		if (val_is_int(h->v, o->in))
+			c->from = MIN(c->from, h->v->nodes[o->in].i);
+		else
+			c->call = MIN(c->call, x->order.call[i]);
+		compacted = MAX(compacted, first_revision(h, o));
+	}
+	for (size_t i = 0, j; i < t->n; i = j) {
+		const struct entry *e = &t->e[i];
+		bool is_shown = false;
+		for (j = i; j < t->n && t->e[j].offset == e->offset; j++)
+			is_shown |= t->e[j].batch != NIL;
+		if (!is_shown && e->offset >= compacted &&
+		    (is_covered(x, map_get(&covered, e->key), e) || is_covered(x, map_get(&covered, VAL_NONE), e)))
+			cannot_decide(x, e->key, "no watch showed revision %" PRId64 " (line %u); end the history by watching "
+			              "up to the last change", e->offset, h->ops[e->op].line);
+	}
+	map_each(&covered, i)
+		free(covered.vals[i]);
+	map_clear(&covered);
+}
+
 int analyse_watch(struct analyst *x)
 {
 	struct table t = {0};
@@ -227,16 +291,18 @@ int analyse_watch(struct analyst *x)
 		watch_origins(x, &t, &writers);
 		watch_gaps(x, &t);
 		places_grow(x, &t, &writers, &(struct places){"stale-revision", "revision", false});
+		watch_tail(x, &t);
 	}
 	if (!r)
 		r = watch_gets(x, &t, &writers);
 	writers_clear(&writers);
 	free(t.e);
+	x->a->examples = x->a->pairs = !hist_has_operation(x->h, "get");
 	return r;
 }
 
-static const char *const watch_fs[] = {"delete", "get", "put", "watch", NULL};
-static const enum completes watch_with[] = {WITH_RESULT, WITH_RESULT, WITH_RESULT, WITH_RESULT};
+static const char *const watch_fs[] = {"compact", "delete", "get", "put", "watch", NULL};
+static const enum completes watch_with[] = {WITH_NOTHING, WITH_RESULT, WITH_RESULT, WITH_RESULT, WITH_RESULT};
 const struct model model_watch = {
 	.name = "watch", .about = "changes with revisions: put, delete, get; watch(from) = [[revision, key, value], …]",
 	.fs = watch_fs, .with = watch_with, .flags = M_ANALYSIS};

@@ -313,7 +313,7 @@ static void example(const struct check *c, const struct finding *f, struct buf *
 	uint32_t from = c->opt->all_events || f->nop <= WITNESS_SHOWN ? 0 : f->nop - WITNESS_SHOWN;
 
 	buf_addf(b, "  %s, %u of %u operations (process: operation):\n",
-	         f->allowed ? "allowed; the longest delay" : "minimal counterexample", f->nop, c->h->n);
+	         f->allowed ? "allowed; the longest delay" : c->an.pairs ? "evidence" : "minimal counterexample", f->nop, c->h->n);
 	if (from)
 		buf_addf(b, "    … %u before (all with -v, or in -json)\n", from);
 	for (uint32_t i = from; i < f->nop; i++) {

@@ -1,6 +1,6 @@
 /*
  * What Jepsen's kafka workload demands beyond the model `log`. Transactions see only committed messages, so they
- * cannot poll each other's sends in a cycle. The workload ends with polls of everything.
+ * cannot poll each other's sends in a cycle.
  */
 #include "checker/weak/workload.h"
 
@@ -11,7 +11,6 @@
 struct messages {
 	uint32_t *txn;     /* by operation: the first one that history/kafka.c made from the same list */
 	struct map sender; /* by key and value: the send that did not fail; `several` if there is more than one */
-	struct map polled;
 	struct op several;
 	numbers sends, polls; /* by edge */
 	edge_list edges;
@@ -46,7 +45,6 @@ static void collect_poll(struct history *h, struct messages *m, uint32_t poll)
 	for (uint32_t k = 0; k < val_len(h->v, o->out); k++) {
 		uint64_t got = message(o->key, val_items(h->v, val_items(h->v, o->out)[k])[1]);
 		const struct op *send = map_get(&m->sender, got);
-		map_put(&m->polled, got, o);
 		if (!send || send == &m->several)
 			continue;
 		*ARRAY_ADD(m->edges) = (struct gedge){m->txn[send - h->ops], m->txn[poll], EDGE_WR, m->sends.n};
@@ -94,13 +92,8 @@ static int analyse_kafka(struct analyst *x)
 	topo_init(&g, h->n, m.edges.at, m.edges.n);
 	if (m.sends.n && !topo_sort(&g))
 		report_cycle(x, &m, &g);
-	for (const struct op *o = h->ops; o < h->ops + h->n && !x->a->undecided.len; o++)
-		if (is_send(h, o) && o->status == OP_OK && !map_get(&m.polled, message(o->key, o->in)))
-			cannot_decide(x, o->key, "no poll returned %s (line %u), or a later message",
-				      show(h, o->in).text, o->line);
 	topo_clear(&g);
 	map_clear(&m.sender);
-	map_clear(&m.polled);
 	free(m.txn);
 	free(m.sends.at);
 	free(m.polls.at);

@@ -69,32 +69,6 @@ const val *output_list(struct analyst *x, const struct op *o, uint32_t *n)
 	return val_items(v, list);
 }
 
-struct shown show(const struct history *h, val x)
-{
-	struct buf b = {0};
-	struct shown s;
-
-	val_print(h->v, x, &b, 60);
-	snprintf(s.text, sizeof s.text, "%s", b.data);
-	buf_clear(&b);
-	return s;
-}
-
-void cannot_decide(struct analyst *x, val key, const char *fmt, ...)
-{
-	va_list ap;
-
-	if (x->a->verdict == LINEARIZABLE)
-		x->a->verdict = UNDECIDED;
-	if (x->a->undecided.len)
-		return;
-	if (key != VAL_NULL)
-		buf_addf(&x->a->undecided, "key %s: ", show(x->h, key).text);
-	va_start(ap, fmt);
-	buf_vaddf(&x->a->undecided, fmt, ap);
-	va_end(ap);
-}
-
 bool counted_again(struct analysis *a, const char *kind)
 {
 	for (uint32_t i = 0; i < a->n; i++)

@@ -5,7 +5,7 @@
 #include "checker/analysis/analysis.h"
 
 extern const struct model model_set_full, model_set_final, model_counter_bounds, model_total_queue,
-	model_causal_register;
+	model_causal_register, model_leased_lock;
 extern const struct model model_log_kafka; /* the variant of `log` for a history that expand_kafka() has rewritten */
 
 /* The operations of one key, in order of invocation. */
@@ -31,13 +31,6 @@ static inline bool returned_before(const struct history *h, uint32_t a, uint32_t
 
 /* The output of an operation as a list. Returns NULL, with the error set, if it is none. */
 const val *output_list(struct analyst *x, const struct op *o, uint32_t *n);
-/* A value as text, for one sentence. */
-struct shown {
-	char text[96];
-};
-struct shown show(const struct history *h, val x);
-/* Makes the verdict unknown, unless there is a violation. The first reason is kept. */
-void cannot_decide(struct analyst *x, val key, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 /* Counts one more finding of this kind if there is one already, which saves building its example. */
 bool counted_again(struct analysis *a, const char *kind);
 /* Adds n to the statistic of this name. */

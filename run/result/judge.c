@@ -177,7 +177,7 @@ static struct history_violation first_violation(const struct check *c, json_t **
 		for (uint32_t k = 0; k < f->nop && !f->allowed; k++)
 			add_needed_op(&v, &c->h->ops[f->op[k]]);
 		if (keep_earlier(&first, &v))
-			replace(example, example_of_reason(f->text));
+			replace(example, example_of_finding(c, f));
 	}
 	return first;
 }

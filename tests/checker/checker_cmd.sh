@@ -636,8 +636,8 @@ X
 # Where clients of a log begin is not known if nobody says it.
 printf '%s\n' '{"process":0,"f":"send","value":"a","output":0,"start":0,"end":1}' '{"process":0,"f":"send","value":"b","output":1,"start":2,"end":3}' \
 	'{"process":1,"f":"poll","output":[[1,"b"]],"start":4,"end":5}' >"$tmp/began.jsonl"
-t 0 'no poll returns offset 0 \(line 1\), .*unless clients began after it' "the first entry of a log is not seen" -history "$tmp/began.jsonl"
-t 0 '"note":"no poll returns offset 0 \(line 1\)' "which JSON tells, too" -history "$tmp/began.jsonl" -json -
+t 2 'no poll returns offset 0 \(line 1\), .*unless clients began after it' "the first entry of a log is not seen" -history "$tmp/began.jsonl"
+t 2 '"note":"no poll returns offset 0 \(line 1\)' "which JSON tells, too" -history "$tmp/began.jsonl" -json -
 t 1 'lost: the poll on line 3 continues at offset 1, and no poll returns offset 0, which holds "a"' "and is lost" -history "$tmp/began.jsonl" -initial 0 -timeline none
 
 # Reasons in words where no monitor knows a pattern: MODEL|REASON|operations, one a line: process f value output start end

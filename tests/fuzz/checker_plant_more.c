@@ -254,6 +254,30 @@ static void serve(struct world *w, const struct kind *k, struct open_op *o, int 
 	o->served = true;
 }
 
+/* A log or a watch passes only if every acknowledged write is shown, so its history ends by reading each key whole. */
+static void read_everything(struct world *w, const char *model)
+{
+	const bool is_log = !strcmp(model, "log");
+
+	for (int key = 0; key < KEYS && (is_log || !strcmp(model, "watch")); key++) {
+		struct buf out = {0};
+		char name[8];
+
+		snprintf(name, sizeof name, "\"k%d\"", key);
+		buf_adds(&out, "[");
+		for (int64_t i = 0; is_log && i < w->len[key]; i++)
+			buf_addf(&out, "%s[%" PRId64 ",\"v%d-%" PRId64 "\"]", i ? "," : "", i, key, i);
+		for (int64_t i = 0; !is_log && i < w->nchange; i++)
+			if (w->change[i].key == key)
+				buf_addf(&out, "%s[%" PRId64 ",%s,%s]", out.len > 1 ? "," : "", w->change[i].rev, name,
+				         w->change[i].deleted ? "null" : "\"x\"");
+		buf_adds(&out, "]");
+		event(w, "invoke", 0, is_log ? "poll" : "watch", name, "0", w->id);
+		event(w, "ok", 0, is_log ? "poll" : "watch", name, out.data, w->id++);
+		buf_clear(&out);
+	}
+}
+
 /* Operations that overlap; each is served at one moment between its ends. */
 static void correct(struct world *w, const struct kind *k, int n)
 {
@@ -297,6 +321,7 @@ static void correct(struct world *w, const struct kind *k, int n)
 		buf_clear(&op[c].in);
 		buf_clear(&op[c].out);
 	}
+	read_everything(w, k->model);
 }
 
 /* "process f key input output", one after the other; ! failed; %1, %2 … are revisions of the future; ~ a long time passes. */

@@ -121,6 +121,23 @@ json_t *example_of_part(const struct part_result *p)
 	return example;
 }
 
+json_t *example_of_finding(const struct check *c, const struct finding *f)
+{
+	json_t *example = example_of_reason(f->text), *list;
+	const struct op *first, *last;
+
+	if (!c->an.pairs || !f->nop)
+		return example;
+	first = &c->h->ops[f->op[0]];
+	last = &c->h->ops[f->op[f->nop - 1]];
+	list = json_pack("[o]", operation_json(c->h, first));
+	if (last != first)
+		json_array_insert_new(list, last->call > first->call, operation_json(c->h, last));
+	json_object_set_new(example, "meaning", json_string(report_meaning(f->kind)));
+	json_object_set_new(example, "operations", list);
+	return example;
+}
+
 static void add_operation(const struct exchanges *x, const json_t *op, bool with_key, struct buf *out)
 {
 	const struct turn *request = exchange_of_operation(x, op);

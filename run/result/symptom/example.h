@@ -12,6 +12,7 @@
 
 /* These return a new object. */
 json_t *example_of_part(const struct part_result *p);
+json_t *example_of_finding(const struct check *c, const struct finding *f);
 json_t *example_of_reason(const char *reason);
 /*
  * Appends "a read returns a stale value: key 0: write 3 at db succeeded, then read at db returned nil", unescaped.

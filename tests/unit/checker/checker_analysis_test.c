@@ -1,17 +1,19 @@
 /* bank, long-fork, log, watch, ids; the page. */
 #include "tests/unit/checker/checker_help.h"
 
+/* `kinds` lists the findings. "?" stands for none, and an unknown verdict. */
 static void expect_kinds_of(const char *model, const char *text, const char *kinds)
 {
 	struct checked x = {.opt = CHECK_DEFAULTS};
 	char names[128], *save = NULL;
 	uint32_t n = 0;
+	const bool is_undecided = !strcmp(kinds, "?");
 
 	x.opt.model = model;
 	run_check(&x, text);
 	if (x.failed)
 		fail_msg("%s: %s", model, x.e.msg);
-	snprintf(names, sizeof names, "%s", kinds);
+	snprintf(names, sizeof names, "%s", is_undecided ? "" : kinds);
 	for (char *w = strtok_r(names, " ", &save); w; w = strtok_r(NULL, " ", &save), n++) {
 		bool found = false;
 		for (uint32_t i = 0; i < x.c.an.n; i++)
@@ -21,7 +23,8 @@ static void expect_kinds_of(const char *model, const char *text, const char *kin
 	}
 	if (n != x.c.an.n)
 		fail_msg("%s: expected %s, got\n%s", model, kinds, x.text.data);
-	assert_int_equal(x.c.verdict, n ? NOT_LINEARIZABLE : LINEARIZABLE);
+	if (x.c.verdict != (n ? NOT_LINEARIZABLE : is_undecided ? UNDECIDED : LINEARIZABLE))
+		fail_msg("%s: expected '%s' of\n%sgot\n%s", model, kinds, text, x.text.data);
 	end_check(&x);
 }
 
@@ -95,7 +98,7 @@ static void places_grow_with_time(void **state)
 	expect_kinds("watch", "0 put x \"a\" = 5 [0 3]\n1 put x \"b\" = ? [2 3]\n2 watch - 1 = [[3,\"x\",\"b\"],[5,\"x\",\"a\"]] [4 5]\n", "");
 	expect_kinds("watch", "0 put x \"a\" = 5 [0 9]\n2 watch - 5 = [[5,\"x\",\"a\"]] [1 2]\n1 put x \"b\" = 3 [3 4]\n", "stale-revision");
 	expect_kinds("log", "0 send t \"a\" = 1 [0 1]\n1 send t \"b\" = ? [2 3]\n2 poll t null = [[0,\"b\"],[1,\"a\"]] [4 5]\n", "out-of-order");
-	expect_kinds("log", "0 send t \"a\" = 1 [0 1]\n1 send u \"b\" = ? [2 3]\n2 poll u null = [[0,\"b\"]] [4 5]\n", "");
+	expect_kinds("log", "0 send t \"a\" = 1 [0 1]\n1 send u \"b\" = ? [2 3]\n2 poll u null = [[0,\"b\"]] [4 5]\n", "?");
 	expect_kinds("log", "0 send t \"a\" = 1 [0 1]\n1 send t \"b\" = ? [0 1]\n1 send t \"b\" = ? [2 3]\n2 poll t null = [[0,\"b\"],[1,\"a\"]] [4 5]\n", "");
 }
 
@@ -106,7 +109,7 @@ static void places_grow_with_time(void **state)
 static void places_grow_with_edges(void **state)
 {
 	expect_kinds_of("log", LINE(0, "send", "t", "\"a\"", "1", "") LINE(1, "send", "t", "\"b\"", "0", "0"), "out-of-order");
-	expect_kinds_of("log", LINE(0, "send", "t", "\"a\"", "1", "") LINE(1, "send", "t", "\"b\"", "0", ""), "");
+	expect_kinds_of("log", LINE(0, "send", "t", "\"a\"", "1", "") LINE(1, "send", "t", "\"b\"", "0", ""), "?");
 	expect_kinds_of("log", LINE(0, "send", "t", "\"a\"", "1", "") LINE(2, "poll", "u", "null", "[]", "0") LINE(1, "send", "t", "\"b\"", "0", "2"),
 	                "out-of-order");
 	expect_kinds_of("log", LINE(0, "poll", "t", "null", "[[0,\"a\"]]", "") LINE(1, "send", "t", "\"a\"", "0", "0"), "out-of-order");
@@ -122,13 +125,13 @@ static void clients_of_a_log(void **state)
 	static const struct { const char *polls, *kinds; } t[] = {
 		{"1 poll t null = [[0,\"a\"]] [7 8]\n1 poll t null = [[2,\"c\"]] [11 12]\n", "lost"},
 		/* A poll whose result nobody knows may have taken it, but not what is before that client's last one. */
-		{"1 poll t null = [[0,\"a\"]] [7 8]\n1 poll t null = ? [9 10]\n1 poll t null = [[2,\"c\"]] [11 12]\n", ""},
-		{"1 poll t null = [[0,\"a\"]] [7 8]\n2 poll t null = ? [9 10]\n1 poll t null = [[2,\"c\"]] [11 12]\n", ""},
+		{"1 poll t null = [[0,\"a\"]] [7 8]\n1 poll t null = ? [9 10]\n1 poll t null = [[2,\"c\"]] [11 12]\n", "?"},
+		{"1 poll t null = [[0,\"a\"]] [7 8]\n2 poll t null = ? [9 10]\n1 poll t null = [[2,\"c\"]] [11 12]\n", "?"},
 		{"1 poll t null = [[0,\"a\"]] [7 8]\n1 poll t null = ! [9 10]\n1 poll t null = [[2,\"c\"]] [11 12]\n", "lost"},
 		{"1 poll t null = [[0,\"a\"]] [7 8]\n1 poll u null = ? [9 10]\n1 poll t null = [[2,\"c\"]] [11 12]\n", "lost"},
 		{"2 poll t null = [[2,\"c\"]] [7 8]\n2 poll t null = ? [9 10]\n1 poll t null = [[0,\"a\"]] [7 8]\n1 poll t null = [[2,\"c\"]] [11 12]\n", "lost"},
 		/* Polls of one client that overlap have no order. */
-		{"1 poll t null = [[0,\"a\"]] [7 10]\n1 poll t null = [[0,\"a\"]] [8 9]\n", ""},
+		{"1 poll t null = [[0,\"a\"]] [7 10]\n1 poll t null = [[0,\"a\"]] [8 9]\n", "?"},
 		{"1 poll t null = [[1,\"b\"]] [7 10]\n1 poll t null = [[0,\"a\"]] [8 9]\n1 poll t null = [[1,\"b\"]] [11 12]\n", "redelivered"}};
 
 	for (size_t i = 0; i < ARRAY_LEN(t); i++) {
@@ -137,9 +140,117 @@ static void clients_of_a_log(void **state)
 		free(lines);
 	}
 #define SENDS LINE(0, "send", "t", "\"a\"", "0", "") LINE(1, "send", "t", "\"b\"", "1", "")
-	expect_kinds_of("log", SENDS LINE(2, "poll", "t", "null", "[[0,\"a\"]]", "") LINE(3, "poll", "t", "null", "[[0,\"a\"]]", ""), "");
+	expect_kinds_of("log", SENDS LINE(2, "poll", "t", "null", "[[0,\"a\"]]", "") LINE(3, "poll", "t", "null", "[[0,\"a\"]]", ""), "?");
 	expect_kinds_of("log", SENDS LINE(2, "poll", "t", "null", "[[0,\"a\"]]", "") LINE(3, "poll", "t", "null", "[[0,\"a\"]]", "2"), "redelivered");
 	expect_kinds_of("log", SENDS LINE(2, "poll", "t", "null", "[[1,\"b\"]]", "3") LINE(3, "poll", "t", "null", "[[0,\"a\"]]", ""), "");
+}
+
+struct ending {
+	const char *lines, *kinds;
+};
+
+static void expect_endings(const char *model, const char *start, const struct ending *endings)
+{
+	for (; endings->lines; endings++) {
+		char *lines = xasprintf("%s%s", start, endings->lines);
+		expect_kinds(model, lines, endings->kinds);
+		free(lines);
+	}
+}
+
+#define SENDS_WITH_GAP "0 send t 10 = 0 [1 2]\n0 send t 11 = 1 [3 4]\n0 send t 12 = 5 [5 6]\n"
+#define POLL_ALL "3 poll t 0 = [[0,10],[1,11],[5,12]] [7 8]\n"
+
+static void a_lost_tail_does_not_pass(void **state)
+{
+	expect_endings("log", SENDS_WITH_GAP, (const struct ending[]){
+		{"", "?"},
+		{"1 poll t null = [] [7 8]\n1 poll t null = [] [9 10]\n", "?"},
+		{"1 poll t null = ? [7 8]\n", "?"},
+		{"1 poll t null = [[0,10],[1,11]] [7 8]\n1 poll t null = [] [9 10]\n", "?"},
+		{"1 poll t null = [[5,12]] [7 8]\n", "?"},
+		{POLL_ALL "0 send u 13 = 0 [9 10]\n", "?"},
+		{POLL_ALL "0 send t 13 = ? [9 10]\n", ""},
+		{0}});
+	expect_endings("watch", "0 put x 1 = 1 [1 2]\n0 put y 2 = 2 [3 4]\n", (const struct ending[]){
+		{"1 watch - 1 = [] [7 8]\n", "?"},
+		{"1 watch - 1 = ? [7 8]\n", "?"},
+		{"1 watch - 1 = [[1,\"x\",1]] [7 8]\n", "?"},
+		{"1 watch x 1 = [[1,\"x\",1]] [7 8]\n", ""},
+		{"1 watch - null = [] [0 8]\n", "?"},
+		{"1 watch - null = [] [7 8]\n", ""},
+		{"1 watch - 1 = {\"events\":[],\"first\":2} [7 8]\n", "?"},
+		{"1 watch - 1 = {\"events\":[[2,\"y\",2]],\"first\":2} [7 8]\n", ""},
+		{"0 put x 3 = 3 [5 6]\n1 watch - 1 = {\"events\":[[1,\"x\",1],[3,\"x\",3]],\"first\":3} [7 8]\n", "gap"},
+		{0}});
+}
+
+static void polls_from_an_offset(void **state)
+{
+	expect_endings("log", SENDS_WITH_GAP, (const struct ending[]){
+		{POLL_ALL "3 poll t 1 = [[1,11]] [9 10]\n3 poll t 2 = [[5,12]] [11 12]\n", ""},
+		{"1 poll t 0 = [[1,11],[5,12]] [7 8]\n", "lost"},
+		{"1 poll t 1 = [[5,12]] [6 6]\n" POLL_ALL, "skipped"},
+		{POLL_ALL "1 poll t 1 = [[5,12]] [9 10]\n", "lost"},
+		{POLL_ALL "1 poll t 1 = [[0,10],[1,11]] [9 10]\n", "redelivered"},
+		{"0 send t 13 = ? [7 8]\n1 poll t 5 = [[5,13]] [9 10]\n", "lost inconsistent-offset"},
+		{POLL_ALL "1 poll t 6 = [[6,12]] [9 10]\n", "duplicate"},
+		{0}});
+	expect_kinds("log-at-least-once", SENDS_WITH_GAP POLL_ALL "1 poll t 6 = [[6,12]] [9 10]\n", "");
+	expect_kinds("log-at-least-once", SENDS_WITH_GAP "1 poll t 0 = [[0,10],[5,12]] [9 10]\n", "lost");
+}
+
+static void retention(void **state)
+{
+	expect_endings("log", SENDS_WITH_GAP, (const struct ending[]){
+		{"1 poll t {\"from\":0,\"keeps\":1} = {\"messages\":[[5,12]],\"first\":5} [7 8]\n", ""},
+		{"1 poll t {\"from\":0,\"keeps\":2} = {\"messages\":[[5,12]],\"first\":5} [7 8]\n", "trimmed"},
+		{"1 poll t {\"from\":0,\"keeps\":9} = {\"messages\":[[0,10],[1,11],[5,12]],\"first\":0} [7 8]\n", ""},
+		{"1 poll t {\"from\":0,\"keeps\":0} = {\"messages\":[[5,12]],\"first\":1} [7 8]\n", "lost"},
+		{"1 poll t {\"from\":0,\"keeps\":0} = [[5,12]] [7 8]\n", "lost"},
+		{"1 poll t {\"from\":0,\"keeps\":0} = {\"messages\":[[0,10],[5,12]],\"first\":5} [7 8]\n", "lost"},
+		{"1 poll t {\"from\":0,\"keeps\":0} = {\"messages\":[],\"first\":6} [7 8]\n", "?"},
+		{"1 poll t 0 = {\"messages\":[[5,12]],\"first\":5} [7 8]\n", "lost"},
+		{"1 poll t 0 = {\"messages\":[],\"first\":5} [7 8]\n", "lost"},
+		{0}});
+}
+
+static void committed_offsets(void **state)
+{
+#define COMMIT "1 commit_offsets t "
+#define LIST "2 list_committed_offsets t null = "
+	expect_endings("log", SENDS_WITH_GAP POLL_ALL, (const struct ending[]){
+		{LIST "null [9 10]\n" COMMIT "1 = null [11 12]\n" LIST "1 [13 14]\n", ""},
+		{COMMIT "1 = null [11 12]\n" LIST "null [13 14]\n", "offset-lost"},
+		{COMMIT "1 = null [11 14]\n" LIST "null [13 15]\n", ""},
+		{COMMIT "0 = null [9 10]\n" COMMIT "1 = null [11 12]\n" LIST "0 [13 14]\n", "offset-lost"},
+		{COMMIT "0 = null [9 12]\n4 commit_offsets t 1 = null [10 11]\n" LIST "0 [13 14]\n", ""},
+		{"4 commit_offsets t 0 = ? [9 10]\n" COMMIT "1 = null [11 12]\n" LIST "0 [13 14]\n", ""},
+		{COMMIT "0 = null [9 10]\n" COMMIT "1 = ? [11 12]\n" LIST "0 [13 14]\n" LIST "1 [15 16]\n", ""},
+		{COMMIT "0 = null [9 10]\n" COMMIT "1 = ? [11 12]\n" LIST "1 [13 14]\n" LIST "0 [15 16]\n", "offset-lost"},
+		{COMMIT "1 = ! [11 12]\n" LIST "1 [13 14]\n", "offset-invented"},
+		{LIST "1 [9 10]\n" COMMIT "1 = null [11 12]\n", "offset-invented"},
+		{0}});
+}
+
+static void leased_locks(void **state)
+{
+	expect_endings("leased-lock", "0 acquire a 1000 = 5 [100 200]\n", (const struct ending[]){
+		{"1 acquire a 1000 = 6 [300 400]\n", "two-holders"},
+		{"1 acquire a 1000 = false [300 400]\n1 acquire b 1000 = 1 [500 600]\n", ""},
+		{"1 acquire a 1000 = 6 [300 1100]\n", ""},
+		{"0 release a null = ? [300 400]\n1 acquire a 1000 = 6 [300 400]\n", ""},
+		{"2 release a null = null [250 260]\n1 acquire a 1000 = 6 [300 400]\n", "two-holders"},
+		{"0 renew a 1000 = null [900 950]\n1 acquire a 1000 = 6 [1300 1400]\n", "two-holders"},
+		{"0 renew a 1000 = ? [900 950]\n1 acquire a 1000 = 6 [1300 1400]\n", ""},
+		/* The holder pauses: its answer comes after the lease, or it renews too late. */
+		{"0 renew a 1000 = null [900 2100]\n1 acquire a 1000 = 6 [1950 2000]\n", ""},
+		{"1 acquire a 1000 = 6 [1300 1400]\n0 renew a 1000 = null [1500 1600]\n", "two-holders"},
+		{"1 acquire a 1000 = 4 [1300 1400]\n", "fence"},
+		{"1 acquire a 1000 = 5 [1300 1400]\n", "fence"},
+		{"1 acquire a 10 = 4 [50 1400]\n", ""},
+		{0}});
+	expect_kinds("leased-lock", "0 acquire a 1000 = false [100 200]\n", "?");
 }
 
 static void long_forks(void **state)
@@ -192,6 +303,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(ids), cmocka_unit_test(bank), cmocka_unit_test(logs), cmocka_unit_test(watches), cmocka_unit_test(places_grow_with_time),
 		cmocka_unit_test(places_grow_with_edges), cmocka_unit_test(clients_of_a_log), cmocka_unit_test(long_forks),
+		cmocka_unit_test(a_lost_tail_does_not_pass), cmocka_unit_test(polls_from_an_offset), cmocka_unit_test(retention),
+		cmocka_unit_test(committed_offsets), cmocka_unit_test(leased_locks),
 		cmocka_unit_test(mistakes_are_errors), cmocka_unit_test(timeline_is_one_page)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

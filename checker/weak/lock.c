@@ -1,0 +1,153 @@
+/*
+ * The safety of locks with leases. An acquire or renew that succeeds lets its owner rely on the lock from its return
+ * until the lease ends, or until the owner begins a release. The lease counts from the call, which is the earliest time
+ * at which the store can have started it. Unlike the model `lease`, this one lets a lease last longer than it must.
+ */
+#include "checker/weak/workload.h"
+
+#include "base/mem.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* No owner relies on this fraction at the end of a lease, because stores round their times and clocks differ in rate. */
+enum { MARGIN_DIVISOR = 100 };
+
+struct hold {
+	uint32_t op;
+	val owner;
+	int64_t from, until;
+	int64_t token;
+	bool has_token;
+};
+
+static int by_start(const void *a, const void *b)
+{
+	const struct hold *x = a, *y = b;
+
+	return x->from != y->from ? (x->from < y->from ? -1 : 1) : x->op < y->op ? -1 : x->op > y->op;
+}
+
+static int by_token(const void *a, const void *b)
+{
+	const struct hold *x = a, *y = b;
+
+	return x->token != y->token ? (x->token < y->token ? -1 : 1) : by_start(a, b);
+}
+
+/* Adds the hold that operation i gives, if any. `releases` has the next release of each owner. Returns 0 or -1. */
+static int add_hold(const struct key_ops *k, uint32_t i, struct map *releases, struct hold *holds, uint32_t *n)
+{
+	const struct values *v = k->x->h->v;
+	struct op *o = &k->x->h->ops[k->op[i]];
+	const val named = val_member(v, o->in, "client"), owner = named == VAL_NONE ? o->process : named;
+	const val ttl = val_kind(v, o->in) == V_MAP ? val_member(v, o->in, "ttl") : o->in;
+	const struct op *release = map_get(releases, owner);
+	struct hold *hold = &holds[*n];
+
+	if (o->call_time == TIME_NONE || (o->status == OP_OK && o->ret_time == TIME_NONE))
+		return analyst_bad(k->x, o, VAL_NULL, "time", "a number of nanoseconds");
+	if (val_named(v, o->f, "release")) {
+		map_put(releases, owner, o);
+		return 0;
+	}
+	if (!val_is_int(v, ttl) || v->nodes[ttl].i <= 0)
+		return analyst_bad(k->x, o, o->in, "value", "a time to live in nanoseconds ({\"ttl\": N} or N)");
+	if (o->status != OP_OK || o->out == VAL_FALSE)
+		return 0;
+	*hold = (struct hold){.op = k->op[i], .owner = owner, .from = o->ret_time};
+	if (__builtin_add_overflow(o->call_time, v->nodes[ttl].i - v->nodes[ttl].i / MARGIN_DIVISOR, &hold->until))
+		hold->until = INT64_MAX;
+	if (release)
+		hold->until = MIN(hold->until, release->call_time);
+	hold->has_token = val_named(v, o->f, "acquire") && val_is_int(v, o->out) && o->out != o->in;
+	hold->token = hold->has_token ? v->nodes[o->out].i : 0;
+	++*n;
+	return 0;
+}
+
+static void check_overlaps(struct analyst *x, struct hold *holds, uint32_t n)
+{
+	const struct history *h = x->h;
+	const struct hold *longest = NULL;
+
+	qsort(holds, n, sizeof *holds, by_start);
+	for (const struct hold *next = holds; next < holds + n; next++) {
+		if (next->from >= next->until)
+			continue;
+		if (longest && longest->owner != next->owner && next->from < longest->until)
+			found_wrong(x->a, "two-holders", 2, (uint32_t[]){longest->op, next->op},
+				    "process %s got the lock on line %u, while process %s held it for %.3fs more, by its %s on "
+				    "line %u",
+				    show(h, h->ops[next->op].process).text, h->ops[next->op].ret_line,
+				    show(h, h->ops[longest->op].process).text,
+				    ((double)longest->until - (double)next->from) / 1e9,
+				    val_bytes(h->v, h->ops[longest->op].f), h->ops[longest->op].ret_line);
+		if (!longest || next->until > longest->until)
+			longest = next;
+	}
+}
+
+/* Reports a token that two owners got, and one that is lower than a token that was known when its acquire began. */
+static void check_tokens(struct analyst *x, struct hold *holds, uint32_t n)
+{
+	const struct history *h = x->h;
+	const struct hold *previous = NULL, *latest = NULL; /* the latter began last of those with lower tokens */
+
+	qsort(holds, n, sizeof *holds, by_token);
+	for (const struct hold *next = holds; next < holds + n; next++) {
+		const struct hold *other = NULL;
+
+		if (!next->has_token)
+			continue;
+		if (previous && previous->token == next->token && previous->owner != next->owner)
+			other = previous;
+		else if (latest && latest->token < next->token && returned_before(h, next->op, latest->op))
+			other = latest;
+		if (other)
+			found_wrong(x->a, "fence", 2, (uint32_t[]){next->op, other->op},
+				    "process %s got the token %" PRId64 " on line %u, and process %s got %" PRId64 " on line %u",
+				    show(h, h->ops[next->op].process).text, next->token, h->ops[next->op].ret_line,
+				    show(h, h->ops[other->op].process).text, other->token, h->ops[other->op].ret_line);
+		if (!latest || h->ops[next->op].call > h->ops[latest->op].call)
+			latest = next;
+		previous = next;
+	}
+}
+
+static int check_lock(const struct key_ops *k, void *acquired)
+{
+	struct hold *holds = xnewn(struct hold, k->n + 1);
+	struct map releases = {0};
+	uint32_t n = 0;
+	int r = 0;
+
+	for (uint32_t i = k->n; i-- > 0 && !r;)
+		r = add_hold(k, i, &releases, holds, &n);
+	check_overlaps(k->x, holds, n);
+	check_tokens(k->x, holds, n);
+	*(bool *)acquired |= n > 0;
+	map_clear(&releases);
+	free(holds);
+	return r;
+}
+
+static int analyse_locks(struct analyst *x)
+{
+	bool acquired = false;
+	const int r = each_key(x, check_lock, &acquired);
+
+	if (!acquired)
+		cannot_decide(x, VAL_NULL, "no acquire succeeded");
+	x->a->pairs = true;
+	return r;
+}
+
+static const char *const fs[] = {"acquire", "release", "renew", NULL};
+static const enum completes with[] = {WITH_RESULT, WITH_RESULT, WITH_RESULT};
+const struct model model_leased_lock = {.name = "leased-lock",
+					.about = "as lease, but only demands that valid leases never overlap and that tokens grow",
+					.fs = fs,
+					.with = with,
+					.flags = M_ANALYSIS | M_NO_INITIAL,
+					.analyse = analyse_locks};
