@@ -94,6 +94,17 @@ static void translate_environment(json_t *to, const json_t *from)
 	json_decref(env);
 }
 
+/* Compose also removes such a variable from those of the image. */
+static void translate_unset_variables(struct container *c)
+{
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(json_object_get(c->service, "environment"), name, value)
+		if (json_is_null(value))
+			add_unique(c->node, "unset_env", json_string(name));
+}
+
 static void translate_groups(struct container *c)
 {
 	json_t *group;
@@ -212,16 +223,19 @@ static int translate_dependencies(struct container *c)
 
 	json_object_foreach(json_object_get(c->service, "depends_on"), name, dependency) {
 		const json_t *other = json_object_get(c->t->services, name);
+		const bool is_optional = json_is_false(json_object_get(dependency, "required"));
 
 		if (!rc)
 			rc = keys_check(c->t, c->name, dependency, &policy);
-		if (!rc && !other && !json_is_false(json_object_get(dependency, "required")))
+		if (!rc && !other && !is_optional)
 			rc = keys_refuse(c->t, c->name, "depends_on", "there is no service '%.100s'", name);
 		for (unsigned i = 1; !rc && other && i <= service_replicas(other); i++) {
 			json_t *node = service_node_name(name, other, i);
+			json_t *condition = json_string(condition_for(c, name, dependency));
 
-			json_object_set_new(all, json_string_value(node),
-					    json_string(condition_for(c, name, dependency)));
+			if (is_optional)
+				condition = json_pack("{s:o, s:b}", "condition", condition, "required", false);
+			json_object_set_new(all, json_string_value(node), condition);
 			json_decref(node);
 		}
 	}
@@ -290,6 +304,7 @@ int service_translate(struct container *c)
 		return -1;
 	translate_command(c);
 	translate_environment(c->node, c->service);
+	translate_unset_variables(c);
 	translate_groups(c);
 	translate_capabilities(c);
 	copy_member(c->node, "user", c->service, "user");

@@ -114,6 +114,17 @@ static void inherit(struct start *st, bool of_run)
 			put(&st->env, *kv);
 }
 
+/* Returns whether the node's "unset_env" names the variable of this NAME=VALUE. */
+static bool is_unset(const struct start *st, const char *assignment)
+{
+	const struct program *p = scenario_find(st->s->cfg->scenario, st->request->node);
+	char *name = xstrndup(assignment, strcspn(assignment, "="));
+	const bool found = p && strvec_has(&p->service.unset_env, name);
+
+	free(name);
+	return found;
+}
+
 /* The image overrides what all guests get, but not what the script has set. */
 static void make_environment(struct start *st)
 {
@@ -125,7 +136,8 @@ static void make_environment(struct start *st)
 	inherit(st, true);
 	add_config_list(&of_image, st, "Env");
 	for (size_t i = 0; i < of_image.n; i++)
-		put(&st->env, of_image.v[i]);
+		if (!is_unset(st, of_image.v[i]))
+			put(&st->env, of_image.v[i]);
 	strvec_clear(&of_image);
 	inherit(st, false);
 	for (char *const *kv = st->request->env; kv && *kv; kv++)

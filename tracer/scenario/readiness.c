@@ -14,6 +14,8 @@ struct progress {
 	struct post_start *hooks;
 	bool in_hooks;
 	bool scheduled, started, healthy, completed; /* each stays true */
+	bool failed;                                 /* it has been unhealthy, or has ended before it was ready */
+	bool optional;                               /* scenario_node_is_optional() */
 	bool awaited, must_complete;                 /* by the condition of another program */
 	bool completes_first;                        /* not only a final program waits for that */
 };
@@ -50,6 +52,8 @@ static bool may_start(const struct readiness *r, const struct service *service)
 				      [CONDITION_HEALTHY] = other->healthy,
 				      [CONDITION_COMPLETED] = other->completed};
 
+		if (other->failed && service->depends_on[i].is_optional)
+			continue;
 		if (other->in_hooks || !holds[service->depends_on[i].condition])
 			return false;
 	}
@@ -63,7 +67,7 @@ const struct program *readiness_waits_for(const struct readiness *r)
 	for (size_t i = 0; i < r->scenario->n; i++) {
 		const struct progress *p = &r->of[i];
 
-		if (!is_managed(&r->scenario->program[i]) ||
+		if (!is_managed(&r->scenario->program[i]) || (p->optional && p->failed) ||
 		    (!p->in_hooks && (p->completes_first ? p->completed : p->healthy)))
 			continue;
 		if (p->started) /* it explains why others have not */
@@ -93,6 +97,8 @@ bool readiness_defers_final(struct readiness *r, const struct program *program)
 		const struct dependency *d = &program->service.depends_on[i];
 		const struct program *other = scenario_find(r->scenario, d->node);
 
+		if (d->is_optional && progress_of(r, other)->failed)
+			continue;
 		if (d->condition == CONDITION_COMPLETED && is_managed(other) && !progress_of(r, other)->completed)
 			r->final = program;
 	}
@@ -131,6 +137,7 @@ struct readiness *readiness_begin(struct sim *s)
 			struct progress *other = progress_named(r, p->service.depends_on[i].node);
 
 			other->awaited = true;
+			other->optional = scenario_node_is_optional(sc, p->service.depends_on[i].node);
 			if (p->service.depends_on[i].condition == CONDITION_COMPLETED) {
 				other->must_complete = true;
 				other->completes_first |= p->role != ROLE_FINALLY;
@@ -142,6 +149,17 @@ struct readiness *readiness_begin(struct sim *s)
 
 /* ---- events ---- */
 
+/* Records that a node has failed to become ready, so that the programs that do not require it start without it. */
+static void note_failure(struct readiness *r, const struct program *program, const char *how, const char *detail)
+{
+	struct progress *p = progress_of(r, program);
+
+	if (p->optional && !p->failed)
+		sim_warn(r->s, "the run goes on without the optional node %s, which %s%s", program->name, how, detail);
+	p->failed = true;
+	advance(r);
+}
+
 /* A node that a fault has made unhealthy may recover. */
 static void on_health(struct sim *s, struct node *n, const char *why)
 {
@@ -151,7 +169,9 @@ static void on_health(struct sim *s, struct node *n, const char *why)
 		progress_named(r, n->name)->healthy = true;
 		node_host(n)->startup.awaits_health = false;
 		advance(r);
-	} else if (!stage_nodes_provoked(s)) {
+	} else if (progress_named(r, n->name)->optional || stage_nodes_provoked(s)) {
+		note_failure(r, scenario_find(r->scenario, n->name), "is unhealthy: ", why);
+	} else {
 		sim_blame(s, n, "is unhealthy");
 		sim_verdict(s, CLASS_SETUP, "node %s is unhealthy: %s", n->name, why);
 	}
@@ -165,11 +185,14 @@ static void on_hooks_done(struct sim *s, struct node *n)
 	advance(r);
 }
 
-static bool health_is_awaited(const struct readiness *r, const struct program *program)
+/* Returns whether any program waits until this one is healthy. With `must_require`, optional conditions do not count.
+ */
+static bool health_is_awaited(const struct readiness *r, const struct program *program, bool must_require)
 {
 	for (const struct program *p = r->scenario->program; p < r->scenario->program + r->scenario->n; p++)
 		for (size_t i = 0; i < p->service.ndependencies; i++)
 			if (p->service.depends_on[i].condition == CONDITION_HEALTHY &&
+			    !(must_require && p->service.depends_on[i].is_optional) &&
 			    scenario_find(r->scenario, p->service.depends_on[i].node) == program)
 				return true;
 	return false;
@@ -178,7 +201,7 @@ static bool health_is_awaited(const struct readiness *r, const struct program *p
 void readiness_node_up(struct readiness *r, const struct program *program, struct node *n)
 {
 	struct progress *p = progress_of(r, program);
-	const bool awaited = health_is_awaited(r, program);
+	const bool awaited = health_is_awaited(r, program, false);
 
 	if (p->started || !(is_managed(program) || p->awaited || program->service.nhooks))
 		return;
@@ -190,7 +213,7 @@ void readiness_node_up(struct readiness *r, const struct program *program, struc
 		p->health = health_begin(r->s, n, &program->service.health, on_health);
 	p->healthy = !p->health;
 	node_host(n)->startup.awaits_health = !p->healthy;
-	if (!p->health && awaited)
+	if (!p->health && health_is_awaited(r, program, true))
 		sim_verdict(r->s, CLASS_HARNESS,
 			    "a node waits until %s is healthy, but its image has no health check; give it a \"test\"",
 			    n->name);
@@ -200,6 +223,7 @@ void readiness_node_up(struct readiness *r, const struct program *program, struc
 bool readiness_node_over(struct readiness *r, const struct program *program, int status)
 {
 	struct progress *p = progress_of(r, program);
+	const char *too_early;
 
 	if (program->role == ROLE_WORKLOAD && p->awaited && !status) {
 		p->completed = true;
@@ -208,10 +232,15 @@ bool readiness_node_over(struct readiness *r, const struct program *program, int
 	if (!is_managed(program) || p->completed)
 		return false;
 	p->completed = p->must_complete && !status;
-	if (!p->healthy || (p->must_complete && status))
-		sim_verdict(r->s, CLASS_SETUP, "node %s %s before it %s", program->name, ending_of(status).text,
-			    p->healthy ? "had completed its task" : "was healthy");
 	advance(r);
+	if (p->healthy && !(p->must_complete && status))
+		return p->completed;
+	too_early = p->healthy ? " before it had completed its task" : " before it was healthy";
+	if (p->optional) {
+		note_failure(r, program, ending_of(status).text, too_early);
+		return true;
+	}
+	sim_verdict(r->s, CLASS_SETUP, "node %s %s%s", program->name, ending_of(status).text, too_early);
 	return p->completed;
 }
 

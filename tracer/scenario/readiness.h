@@ -16,7 +16,7 @@ struct sim;
 struct readiness *readiness_begin(struct sim *s);
 /* The node of this program has come up for the first time. */
 void readiness_node_up(struct readiness *r, const struct program *program, struct node *n);
-/* It has ended for good. True: it has completed, as another node expects. */
+/* It has ended for good. Returns true if it has completed as another node expects, or is optional and has failed. */
 bool readiness_node_over(struct readiness *r, const struct program *program, int status);
 void readiness_proc_ended(struct readiness *r, const struct proc *p);
 /* The first node that is not ready, or NULL. */

@@ -138,6 +138,11 @@ static int service_groups(struct parser *p, const json_t *j, void *to)
 	return json_take_strings(p, j, &service_of(to)->groups);
 }
 
+static int service_unset_env(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_strings(p, j, &service_of(to)->unset_env);
+}
+
 static int service_network_of(struct parser *p, const json_t *j, void *to)
 {
 	return json_take_text(p, j, &service_of(to)->network_of);
@@ -149,18 +154,37 @@ static int service_health(struct parser *p, const json_t *j, void *to)
 	return json_take_object(p, j, &health_schema, to);
 }
 
-static int take_condition(struct parser *p, const json_t *j, enum start_condition *out)
+static int dependency_condition(struct parser *p, const json_t *j, void *to)
 {
 	const char *text = json_string_value(j);
 
 	for (size_t i = 0; text && i < ARRAY_LEN(conditions); i++) {
 		if (!strcmp(text, conditions[i].name) || !strcmp(text, conditions[i].in_compose)) {
-			*out = (enum start_condition)i;
+			((struct dependency *)to)->condition = (enum start_condition)i;
 			return 0;
 		}
 	}
 	return json_fail(p, "invalid condition; expected \"started\", \"healthy\" or \"completed\"");
 }
+
+static int dependency_required(struct parser *p, const json_t *j, void *to)
+{
+	bool is_required = true;
+	const int rc = json_take_bool(p, j, &is_required);
+
+	((struct dependency *)to)->is_optional = !is_required;
+	return rc;
+}
+
+static const struct field dependency_fields[] = {
+	{"condition", dependency_condition, "\"healthy\"",
+	 .help = "`started`, `healthy` or `completed`; default `started`"},
+	{"required", dependency_required, "false",
+	 .help = "with `false`, the program also starts if that node ends or becomes unhealthy; default `true`"},
+	{0},
+};
+
+static const struct schema dependency_schema = {.title = "Start conditions", .fields = dependency_fields};
 
 static int service_depends_on(struct parser *p, const json_t *j, void *to)
 {
@@ -173,13 +197,15 @@ static int service_depends_on(struct parser *p, const json_t *j, void *to)
 	s->line = json_line(p);
 	json_object_foreach((json_t *)(uintptr_t)j, node, value)
 	{
-		enum start_condition condition = CONDITION_STARTED;
+		struct dependency d = {.condition = CONDITION_STARTED};
 
 		json_enter_key(p, node);
-		if (take_condition(p, value, &condition) < 0)
+		if ((json_is_object(value) ? json_take_object(p, value, &dependency_schema, &d)
+					   : dependency_condition(p, value, &d)) < 0)
 			return -1;
 		json_leave(p);
-		ARRAY_APPEND(s->depends_on, s->ndependencies, (struct dependency){xstrdup(node), condition});
+		d.node = xstrdup(node);
+		ARRAY_APPEND(s->depends_on, s->ndependencies, d);
 	}
 	return 0;
 }
@@ -243,7 +269,8 @@ static const struct field service_fields[] = {
 	{"healthcheck", service_health, "{\"test\": \"redis-cli ping\", \"interval\": \"1s\"}",
 	 .help = "a command that shows when the node is ready", .objects = &health_schema},
 	{"depends_on", service_depends_on, "{\"db\": \"healthy\"}", .help = "the programs that this one waits for",
-	 .more = "The condition is `started`, `healthy`, or `completed` for an exit with 0. If any program has this member, "
+	 .more = "The condition is `started`, `healthy`, or `completed` for an exit with 0. An optional one is an object: "
+		 "`{\"condition\": \"healthy\", \"required\": false}`. If any program has this member, "
 		 "`post_start` or a health check, the script and the workloads start when all nodes are ready."},
 	{"post_start", service_post_start, "[{\"cmd\": \"chown app /data\"}]",
 	 .help = "commands that run in the node, one after the other, after its first start", .objects = &hook_schema,
@@ -251,6 +278,8 @@ static const struct field service_fields[] = {
 		 "command is repeated instead."},
 	{"group_add", service_groups, "[\"disk\"]",
 	 .help = "with `root`: further groups of its user, by name or number"},
+	{"unset_env", service_unset_env, "[\"DEBUG\"]",
+	 .help = "with `root`: variables of its image that it does not get"},
 	{"network_of", service_network_of, "\"db\"",
 	 .help = "in place of `ip`: the program whose address, loopback and ports it shares"},
 	{"hostname", service_hostname, "\"db-1\"", .help = "its host name, which also resolves; default: its name"},
@@ -323,6 +352,8 @@ int service_check(struct parser *p, const struct program *program)
 		return json_fail(p, "\"depends_on\" and \"post_start\" need \"cmd\" or \"root\"");
 	if (s->groups.n && !program->root)
 		return json_fail(p, "\"group_add\" needs \"root\"");
+	if (s->unset_env.n && !program->root)
+		return json_fail(p, "\"unset_env\" needs \"root\"");
 	if (s->network_of && program->ip)
 		return json_fail(p, "\"network_of\" and \"ip\" exclude each other; remove one");
 	if (s->health.wanted && !s->health.test.n && !program->root)
@@ -349,7 +380,7 @@ static const char *flaw_of(const struct scenario *sc, const struct program *prog
 		return "is no node with \"cmd\" or \"root\"; correct the name";
 	if (other->role > program->role)
 		return "starts in a later phase; remove the condition";
-	if (d->condition == CONDITION_HEALTHY && !other->service.health.wanted)
+	if (d->condition == CONDITION_HEALTHY && !other->service.health.wanted && !d->is_optional)
 		return "has no \"healthcheck\"; add one, or wait until it is \"started\"";
 	if (d->condition == CONDITION_COMPLETED && other->restart.when == RESTART_ALWAYS)
 		return "is always restarted, so it never completes; change its \"restart\"";
@@ -412,6 +443,24 @@ bool scenario_awaits_nodes(const struct scenario *sc)
 	return sc && sc->setup_when_healthy;
 }
 
+bool scenario_node_is_optional(const struct scenario *sc, const char *name)
+{
+	bool is_awaited = false;
+
+	for (size_t i = 0; sc && i < sc->n; i++) {
+		const struct service *s = &sc->program[i].service;
+
+		for (const struct dependency *d = s->depends_on; d < s->depends_on + s->ndependencies; d++) {
+			if (strcmp(d->node, name) != 0)
+				continue;
+			if (!d->is_optional)
+				return false;
+			is_awaited = true;
+		}
+	}
+	return is_awaited;
+}
+
 /* ---- copies ---- */
 
 /* Replaces a list that belongs to another service with a copy. */
@@ -431,8 +480,8 @@ static void own_list(struct strvec *list, char *(*numbered)(const char *text, un
 void service_copy(struct service *to, const struct service *from, char *(*numbered)(const char *text, unsigned number),
 		  unsigned number)
 {
-	struct strvec *lists[] = {&to->settings.aliases, &to->settings.ports, &to->settings.volumes,
-				  &to->health.test,      &to->groups,         &to->capabilities};
+	struct strvec *lists[] = {&to->settings.aliases, &to->settings.ports, &to->settings.volumes, &to->health.test,
+				  &to->groups,           &to->capabilities,   &to->unset_env};
 	const struct node_settings *settings = &from->settings;
 
 	*to = *from;
@@ -452,9 +501,10 @@ void service_copy(struct service *to, const struct service *from, char *(*number
 		hook->cwd = hook->cwd ? numbered(hook->cwd, number) : NULL;
 	}
 	to->depends_on = xnewn(struct dependency, from->ndependencies + 1);
-	for (size_t i = 0; i < from->ndependencies; i++)
-		to->depends_on[i] =
-			(struct dependency){numbered(from->depends_on[i].node, number), from->depends_on[i].condition};
+	for (size_t i = 0; i < from->ndependencies; i++) {
+		to->depends_on[i] = from->depends_on[i];
+		to->depends_on[i].node = numbered(from->depends_on[i].node, number);
+	}
 }
 
 static void set_strings(json_t *object, const char *key, const struct strvec *v)
@@ -494,6 +544,14 @@ static json_t *hook_to_json(const struct start_hook *hook)
 	return j;
 }
 
+static json_t *dependency_to_json(const struct dependency *d)
+{
+	const char *condition = conditions[d->condition].name;
+
+	return d->is_optional ? json_pack("{s:s, s:b}", "condition", condition, "required", false)
+			      : json_string(condition);
+}
+
 void service_to_json(const struct service *s, json_t *program)
 {
 	if (s->nhooks)
@@ -503,6 +561,7 @@ void service_to_json(const struct service *s, json_t *program)
 	if (s->network_of)
 		json_object_set_new(program, "network_of", json_string(s->network_of));
 	set_strings(program, "group_add", &s->groups);
+	set_strings(program, "unset_env", &s->unset_env);
 	set_strings(program, "cap_add", &s->capabilities);
 	if (s->settings.pid1)
 		json_object_set_new(program, "pid1", json_string(pid1_names[s->settings.pid1]));
@@ -512,7 +571,7 @@ void service_to_json(const struct service *s, json_t *program)
 		json_object_set_new(program, "depends_on", json_object());
 	for (size_t i = 0; i < s->ndependencies; i++)
 		json_object_set_new(json_object_get(program, "depends_on"), s->depends_on[i].node,
-				    json_string(conditions[s->depends_on[i].condition].name));
+				    dependency_to_json(&s->depends_on[i]));
 	if (s->settings.hostname)
 		json_object_set_new(program, "hostname", json_string(s->settings.hostname));
 	if (s->settings.stop_signal)
@@ -539,6 +598,7 @@ void service_clear(struct service *s)
 	}
 	free(s->post_start);
 	strvec_clear(&s->groups);
+	strvec_clear(&s->unset_env);
 	strvec_clear(&s->capabilities);
 	free(s->network_of);
 	*s = (struct service){0};

@@ -18,6 +18,7 @@ enum start_condition { CONDITION_STARTED, CONDITION_HEALTHY, CONDITION_COMPLETED
 struct dependency {
 	char *node;
 	enum start_condition condition;
+	bool is_optional; /* the program also starts if the node fails to meet the condition */
 };
 
 /* A command that runs in a node after its first start. NULL: as the node's program. */
@@ -34,6 +35,7 @@ struct service {
 	struct start_hook *post_start;
 	size_t nhooks;
 	struct strvec groups;       /* beside those of its user */
+	struct strvec unset_env;    /* names of its image's variables that it does not get */
 	struct strvec capabilities; /* beside Docker's default set */
 	char *network_of;           /* the program whose machine it shares; NULL: none */
 	unsigned line;              /* of "depends_on" in the file */
@@ -45,6 +47,11 @@ struct scenario;
 
 /* True if the script and the workloads start only when all nodes are ready. NULL is allowed. */
 bool scenario_awaits_nodes(const struct scenario *sc);
+/*
+ * Returns whether the named node may fail: at least one program depends on it, and none of those requires it. `sc` may
+ * be NULL.
+ */
+bool scenario_node_is_optional(const struct scenario *sc, const char *name);
 
 /* For the parser of programs. `numbered` returns a heap copy of a text, with the number of a replica in it. */
 void service_copy(struct service *to, const struct service *from, char *(*numbered)(const char *text, unsigned number),

@@ -115,6 +115,17 @@ END
 			{"name": "db", "root": "plain.tar", "cmd": "sleep 9", "healthcheck": {}},
 			{"name": "web", "cmd": "sleep 9", "depends_on": {"db": "healthy"}}]}' true
 	)"
+	clean "user $user: a program starts without an optional node that fails" "$(
+		web='{"name": "web", "cmd": "touch up; sleep 99", "depends_on": {"db": {"required": false, "condition": '
+		started=(sh -c 'sleep 1; test -e up')
+		config_gives 0 'without the optional node db, which is unhealthy' \
+			'{"nodes": ['"$node"'{"test": "false", "interval": "1s"}}, '"$web"'"healthy"}}}]}' "${started[@]}"
+		config_gives 0 'without the optional node db, which exited with status 0 before it was healthy' \
+			'{"nodes": ['"$node"'{"test": "false", "interval": "60s"}}, '"$web"'"healthy"}}}]}' "${started[@]}"
+		config_gives 0 'PASS seed' '{"nodes": [{"name": "db", "cmd": "sleep 99"}, '"$web"'"healthy"}}}]}' "${started[@]}"
+		config_gives 2 'node db exited with status 3' '{"nodes": [{"name": "db", "cmd": "exit 3"}, '"$web"'"completed"}}},
+			{"name": "other", "cmd": "sleep 99", "depends_on": {"db": "completed"}}]}' true
+	)"
 	clean "user $user: failures in the start period, or after a fault, do not count" "$(
 		slow='{"nodes": [{"name": "db", "cmd": "sleep 8; touch up; sleep 99", "healthcheck": {"test": "test -e up", '
 		config_gives 0 'PASS seed' "$slow"'"start_period": "10s", "start_interval": "1s"}}]}' test -e up
