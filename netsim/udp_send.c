@@ -3,6 +3,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "kernel/epoll.h"
 #include "netsim/group.h"
 #include "netsim/inet.h"
 #include "netsim/machine.h"
@@ -150,6 +151,9 @@ static void transmit(struct sock *s, const struct sock_msg *m, const struct dgra
 	struct dgram *d = dgram_new(s, m, like);
 	struct sock *receiver;
 
+	/* The datagram leaves the send buffer at once: sock_wfree() of net/core/sock.c. That sends no SIGIO. */
+	if (s->file && s->net->udp_send_is_edge)
+		epoll_notify(s->file, K_EPOLLOUT | K_EPOLLWRNORM | K_EPOLLWRBAND);
 	if (d->group) {
 		send_to_group(s, d);
 		return;

@@ -323,6 +323,8 @@ static void init_kernel(struct sim *s)
 	s->net = xnew(struct net);
 	net_init(s->net, &s->kern, s->cfg->seed);
 	s->net->senders_await_ack = run_has(s->cfg, BEHAVIOUR_SENDER_AWAITS_ACK);
+	s->net->times_out_without_loss = run_has(s->cfg, BEHAVIOUR_TIMEOUT_WITHOUT_LOSS);
+	s->net->udp_send_is_edge = run_has(s->cfg, BEHAVIOUR_UDP_SEND_IS_EDGE);
 	s->net->connection = note_connection;
 	s->net->refusal_delay = throttle_refusal;
 	node_new(s, "driver");

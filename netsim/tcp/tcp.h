@@ -104,6 +104,7 @@ struct tcp {
 	int64_t data_arrived_ns; /* wall-clock time of the latest data, which queued data share: tcp_try_coalesce() */
 	struct timer uncork;       /* what is held back goes out */
 	struct timer closed;       /* the other end's window has been closed for as long as TCP_USER_TIMEOUT allows */
+	struct timer unanswered_data; /* see tcp_watch_acks() */
 	uint64_t small_end;        /* behind the last segment that was less than a full one */
 	unsigned syn_retries;
 	bool unanswered; /* nobody had the address when the SYN was to be sent */

@@ -39,12 +39,17 @@ static int64_t retries_ns(unsigned retries)
 }
 
 /* How long t goes on trying. By TCP_USER_TIMEOUT never without a second try: tcp_clamp_rto_to_user_timeout(). */
-static int64_t end_deadline_ns(const struct flow *f, const struct tcp *t)
+static int64_t patience_ns(const struct tcp *t)
 {
 	unsigned most = t->sock.file || t->listener ? TCP_RETRIES2 : TCP_ORPHAN_RETRIES;
 	int64_t user_ns = user_timeout_ns(t);
 
-	return vclock_add(f->lost_since_ns, user_ns ? MAX(user_ns, TCP_RTO_MIN_NS) : retries_ns(most));
+	return user_ns ? MAX(user_ns, TCP_RTO_MIN_NS) : retries_ns(most);
+}
+
+static int64_t end_deadline_ns(const struct flow *f, const struct tcp *t)
+{
+	return vclock_add(f->lost_since_ns, patience_ns(t));
 }
 
 /* t has tried for long enough: tcp_write_timeout() of net/ipv4/tcp_timer.c. */
@@ -139,6 +144,50 @@ bool tcp_is_stalled(struct tcp *t)
 	    c->net->k->clock.now_ns - out->unacked_since_ns >= TCP_RTO_MIN_NS + 2 * one_way_ns(out))
 		out->is_stalled = link_is_blocked(c->net, conn_node(c, !t->side), conn_node(c, t->side));
 	return out->is_stalled;
+}
+
+static bool is_held(const struct flow *f)
+{
+	return !list_empty(&f->held.in_net);
+}
+
+/* Times the connection out, unless a lost segment is being sent again: time_out() then decides. */
+static void on_unanswered_data(struct timer *timer)
+{
+	struct tcp *t = container_of(timer, struct tcp, unanswered_data);
+	struct flow *out = tcp_out(t), *in = tcp_in(t);
+	struct vclock *clock = &out->conn->net->k->clock;
+
+	if ((out->lost || in->lost) && !is_held(out) && !is_held(in)) {
+		timer_arm(clock, timer, vclock_add(clock->now_ns, TCP_RTO_MIN_NS), on_unanswered_data);
+		return;
+	}
+	if (out->lost) /* nobody sends that again; segments that are only late still arrive */
+		flow_drop_segments(out);
+	tcp_on_timeout(t, ETIMEDOUT);
+}
+
+/*
+ * Arms or cancels the timeout for sent data whose acknowledgement is late, although no segment was lost. A sender cannot
+ * tell the two apart. Without TCP_USER_TIMEOUT, only a fault that holds the segments can last long enough. `t` may be NULL.
+ */
+static void tcp_watch_acks(struct tcp *t)
+{
+	const struct flow *out;
+	struct vclock *clock;
+	int64_t wait_ns;
+
+	if (!t || t->state == TCP_CLOSE || t->state == TCP_TIME_WAIT || !t->sock.net->times_out_without_loss)
+		return;
+	out = tcp_out(t);
+	clock = &t->sock.net->k->clock;
+	if ((out->acked >= out->sent && (!out->fin_sent || out->fin_acked)) ||
+	    !(user_timeout_ns(t) || is_held(out) || is_held(tcp_in(t)))) {
+		timer_cancel(clock, &t->unanswered_data);
+		return;
+	}
+	wait_ns = MAX(patience_ns(t), TCP_RTO_MIN_NS + 2 * one_way_ns(out));
+	timer_arm(clock, &t->unanswered_data, MAX(vclock_add(out->unacked_since_ns, wait_ns), clock->now_ns), on_unanswered_data);
 }
 
 /* Three segments behind it say that it is missing, and it is sent again after a round trip (RFC 5681, fast retransmit). */
@@ -268,6 +317,8 @@ bool flow_first_arrives(struct flow *f, struct segment *g)
 		f->lost = 0;
 		return true;
 	case LINK_HELD:
+		tcp_watch_acks(c->end[0]);
+		tcp_watch_acks(c->end[1]);
 		return false;
 	case LINK_LOST:
 		break;
@@ -297,6 +348,7 @@ void tcp_watch_window(struct tcp *t)
 	struct vclock *clock = &out->conn->net->k->clock;
 	int64_t user_ns = user_timeout_ns(t);
 
+	tcp_watch_acks(t);
 	if (!user_ns || out->written == out->sent || out->sent < out->edge || out->acked < out->sent)
 		timer_cancel(clock, &t->closed);
 	else if (!timer_armed(&t->closed))

@@ -52,6 +52,7 @@ static void stop_timers(struct tcp *t)
 	timer_cancel(&tcp_kern(t)->clock, &t->timer);
 	timer_cancel(&tcp_kern(t)->clock, &t->uncork);
 	timer_cancel(&tcp_kern(t)->clock, &t->closed);
+	timer_cancel(&tcp_kern(t)->clock, &t->unanswered_data);
 	tcp_keep_end(t);
 }
 

@@ -135,6 +135,17 @@ static inline void lan_partition(void)
 	lan_shell(lan_there, "ip addr flush dev eth0");
 }
 
+/* Nothing comes back any more, because the peer's packets are stuck. Natively that looks like a partition. */
+static inline void lan_clog(void)
+{
+	if (native()) {
+		lan_partition();
+		return;
+	}
+	settle();
+	CHECK_ERR(access("/lan-clog", F_OK), ENOENT);
+}
+
 /* The peer answers nothing any more, not even ARP. */
 static inline void lan_power_off(void)
 {

@@ -58,6 +58,7 @@ sim() { # LABEL SEED CHANGE...
 	# How tests/guest/programs/lan.h silences its peer.
 	case $name in lan_*)
 		faults=(-fault 'partition:on=driver,call=access,path=/lan-partition,groups=driver|peer,for=1h'
+			-fault 'clog:on=driver,call=access,path=/lan-clog,from=peer,to=driver,for=1h'
 			-fault 'power:on=driver,call=access,path=/lan-power,node=peer,downtime=1h') ;;
 	esac
 	if [ -n "$light" ]; then

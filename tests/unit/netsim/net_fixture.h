@@ -31,7 +31,7 @@ static inline void netfix_init(struct netfix *x, uint64_t seed)
 		x->node[i] = (struct node){.index = i, .up = true};
 	x->arena_at_start = arena_used(x->k.arena);
 	net_init(&x->n, &x->k, seed);
-	x->n.senders_await_ack = true;
+	x->n.senders_await_ack = x->n.times_out_without_loss = x->n.udp_send_is_edge = true;
 }
 
 static inline int netfix_setup(void **state)

@@ -148,6 +148,40 @@ static void test_a_deaf_sender_falls_silent(void **state)
 	assert_int_equal(heard_of_deaf_sender(x, LINK_CUTS), 50);
 }
 
+/* Returns the error of a sender with a TCP_USER_TIMEOUT of 2 s, after the fault has lasted so long. Its byte arrives anyway. */
+static int error_after_late_data(struct netfix *x, struct link_fault fault, int64_t for_ns)
+{
+	struct file *c[2];
+	int error;
+
+	connection(x, 0, 1, c);
+	set(c[0], OPT_TCP_USER_TIMEOUT, 2000);
+	fault.covers = everywhere;
+	fault.count = &lost;
+	link_fault_add(&x->n, &fault);
+	assert_int_equal(s_send(x, c[0], "x", 1), 1);
+	pass(x, for_ns);
+	link_fault_remove(&x->n, &fault);
+	pass(x, 100 * NS_PER_S);
+	error = -s_error(c[0]);
+	assert_int_equal(s_recv(x, c[1], back, 1), 1);
+	s_close(x, c[0]);
+	s_close(x, c[1]);
+	return error;
+}
+
+static void test_late_data_time_out(void **state)
+{
+	const struct link_fault clog = {.does = LINK_CLOGS}, slow = {.does = LINK_DELAYS, .delay_ns = 3 * NS_PER_S};
+	struct netfix *x = *state;
+
+	assert_int_equal(error_after_late_data(x, clog, 1900 * NS_PER_MS), 0);
+	assert_int_equal(error_after_late_data(x, clog, 2100 * NS_PER_MS), ETIMEDOUT);
+	assert_int_equal(error_after_late_data(x, slow, NS_PER_S), ETIMEDOUT);
+	x->n.times_out_without_loss = false;
+	assert_int_equal(error_after_late_data(x, clog, 10 * NS_PER_S), 0);
+}
+
 static void test_a_peer_that_knows_nothing(void **state)
 {
 	struct netfix *x = *state;
@@ -319,7 +353,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		NETUNIT(test_a_living_peer_answers), NETUNIT(test_a_silent_peer_is_given_up),
-		NETUNIT(test_a_short_silence_does_no_harm), NETUNIT(test_a_peer_that_knows_nothing),
+		NETUNIT(test_a_short_silence_does_no_harm), NETUNIT(test_late_data_time_out),
+		NETUNIT(test_a_peer_that_knows_nothing),
 		NETUNIT(test_other_timeouts), NETUNIT(test_inherited), NETUNIT(test_lingering), NETUNIT(test_nagle),
 		NETUNIT(test_user_timeout_with_data), NETUNIT(test_inherited), NETUNIT(test_lingering), NETUNIT(test_nagle),
 		NETUNIT(test_cork), NETUNIT(test_a_deaf_sender_falls_silent),
