@@ -74,13 +74,24 @@ static enum framing_state http_start(struct framing *f)
 	return FRAMING_HEADERS;
 }
 
+/* Returns whether a header's value is this word, perhaps with blanks after it. */
+static bool is_only_word(const char *value, const char *word)
+{
+	const size_t len = strlen(word);
+
+	return !strncmp(value, word, len) && !value[len + strspn(value + len, " \t")];
+}
+
 static enum framing_state http_header(struct framing *f)
 {
 	const char *length = after(f, "CONTENT-LENGTH:"), *coding = after(f, "TRANSFER-ENCODING:");
+	const uint64_t earlier_length = f->length;
 
-	if ((length || coding) && (f->has_length || f->is_chunked || f->line_len >= FRAMING_LINE_MAX))
+	if ((length || coding) && (f->is_chunked || f->line_len >= FRAMING_LINE_MAX))
 		return FRAMING_LOST;
-	if ((length && !read_number(length, 10, &f->length)) || (coding && strcmp(coding, "CHUNKED") != 0))
+	if (length && (!read_number(length, 10, &f->length) || (f->has_length && f->length != earlier_length)))
+		return FRAMING_LOST;
+	if (coding && (f->has_length || !is_only_word(coding, "CHUNKED")))
 		return FRAMING_LOST;
 	f->has_length |= length != NULL;
 	f->is_chunked |= coding != NULL;

@@ -34,6 +34,8 @@ static void take_header(struct attempt *a, struct http_response *r, struct curso
 
 	while (value.n && (*value.p == ' ' || *value.p == '\t'))
 		take(&value, 1);
+	while (value.n && (value.p[value.n - 1] == ' ' || value.p[value.n - 1] == '\t'))
+		value.n--;
 	if (is_token(name, "location"))
 		r->location = value;
 	else if (is_token(name, "connection"))

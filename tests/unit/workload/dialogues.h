@@ -115,6 +115,8 @@ static const struct dialogue dialogues[] = {
 	 "ok 12 1",
 	 {"HTTP/1.1 100\r\n\r\nHTTP/1.1 200\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n1\r\n2\r\n2\n\r\n0\r\n\r\n"}},
 	{HTTP, "register", READ, "ok 7 1", {"HTTP/1.0 200 OK\r\n\r\n7"}},
+	{HTTP, "register", READ, "ok 7 1", {"HTTP/1.1 200\r\nTransfer-Encoding: chunked \r\n\r\n1\r\n7\r\n0\r\n\r\n"}},
+	{HTTP, "register", READ, "ok 7 1", {BODY("200\r\nContent-Length: 1", 1, "7")}},
 	{HTTP, "register", READ, "corrupt 1", {BODY("200", 2, "1x")}},
 	{HTTP,
 	 "register",
