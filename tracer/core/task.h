@@ -106,6 +106,7 @@ struct hostproc {
 	unsigned char *auxv;     /* what /proc/self/auxv shows */
 	size_t auxv_len;
 	char *exe;               /* path of the last exec */
+	uint64_t program_id;     /* of that file: busy_text_program_id() */
 	struct task *vfork_parent; /* waits until this process execs or ends; NULL */
 	struct launch *launch;   /* how to start it again, if it becomes a node; NULL */
 	int statm;               /* the real process's statm, once it was read; -1 */

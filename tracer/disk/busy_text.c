@@ -1,9 +1,12 @@
 #include "tracer/disk/busy_text.h"
 
+#include "run/behaviour.h"
 #include "tracer/core/nodehost.h"
 #include "tracer/disk/disk_int.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/sandbox/files.h"
+#include "tracer/sandbox/plain/programs.h"
+#include "tracer/sandbox/view.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
 #include "tracer/vfs/vfs.h"
@@ -118,4 +121,18 @@ bool busy_text_retry(struct call *c, const struct regs *entry)
 	bool of_disks = release_disk_files(c->sim), of_launches = release_saved_files(c->sim);
 
 	return (of_disks || of_launches) && !pt_repeat_call(c->task->tid, entry);
+}
+
+static bool is_running(void *sim, uint64_t program_id)
+{
+	list_each(p, &((struct sim *)sim)->kern.proc_list, struct proc, in_kern)
+		if (!p->zombie && proc_host(p) && proc_host(p)->program_id == program_id)
+			return true;
+	return false;
+}
+
+uint64_t busy_text_program_id(struct sim *s, int fd)
+{
+	return view_is_plain() && run_has(s->cfg, BEHAVIOUR_BUSY_HOST_PROGRAMS) ? plain_program_id(fd, is_running, s)
+										: 0;
 }

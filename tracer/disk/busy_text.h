@@ -6,6 +6,7 @@
 #define TRACER_FILES_BUSY_TEXT_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 struct call;
 struct regs;
@@ -21,5 +22,10 @@ bool busy_text_retry(struct call *c, const struct regs *entry);
 int busy_text_regain(struct sim *s, int fd, int access);
 /* The same for a file that a restarted node inherits. */
 void busy_text_regain_file(struct sim *s, struct file *f);
+/*
+ * Returns the id that a process must have as hostproc.program_id while it executes the file `fd`. The plain sandbox
+ * then refuses to open that file for writing. The result is 0 with namespaces, where the kernel does this itself.
+ */
+uint64_t busy_text_program_id(struct sim *s, int fd);
 
 #endif

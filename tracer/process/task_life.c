@@ -149,6 +149,7 @@ struct hostproc *hostproc_copy(struct sim *s, const struct hostproc *o, pid_t tg
 		h->auxv = xmemdup(o->auxv, o->auxv_len);
 	h->auxv_len = o->auxv_len;
 	h->exe = o->exe ? xstrdup(o->exe) : NULL;
+	h->program_id = o->program_id;
 	h->launch = launch_ref(o->launch);
 	h->visit = o->visit;
 	h->vdso = o->vdso;

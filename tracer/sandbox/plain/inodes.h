@@ -34,12 +34,13 @@ struct inode {
 	char *target;         /* of a symbolic link */
 	struct inode *parent; /* its latest place; the root is its own parent */
 	char *name;
-	struct map entries; /* of a directory: text_key() of a name -> struct entry */
-	unsigned subdirs;   /* among those */
-	uint64_t real;      /* real_key() of the file that its descriptors refer to; 0: it was never opened */
-	bool stored;        /* that file is in the store */
-	bool linked;        /* it shares its identity with other names of the original */
-	bool removed;       /* from its latest place */
+	struct map entries;  /* of a directory: text_key() of a name -> struct entry */
+	unsigned subdirs;    /* among those */
+	uint64_t real;       /* real_key() of the file that its descriptors refer to; 0: it was never opened */
+	uint64_t program_id; /* see programs.h; 0: no guest has executed it */
+	bool stored;         /* that file is in the store */
+	bool linked;         /* it shares its identity with other names of the original */
+	bool removed;        /* from its latest place */
 	bool renamed;
 	bool stands_in; /* plain.by_source has it under the path of another file */
 	bool unnamed;   /* made with O_TMPFILE */

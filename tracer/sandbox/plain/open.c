@@ -3,6 +3,7 @@
 
 #include "tracer/sandbox/plain/binds.h"
 #include "tracer/sandbox/plain/lookup.h"
+#include "tracer/sandbox/plain/programs.h"
 #include "tracer/sandbox/plain/rights.h"
 #include "tracer/sandbox/plain/store.h"
 #include "base/io.h"
@@ -45,7 +46,11 @@ static int prepare(struct inode *n, const struct bind *bind, int flags)
 		return -1;
 	if (may_open(n, flags) < 0)
 		return -1;
-	return !changes(flags) ? 0 : bind_may_write(bind) < 0 ? -1 : store_claim(n, !(flags & O_TRUNC));
+	if (!changes(flags))
+		return 0;
+	if (program_is_busy(n))
+		return fail_with(ETXTBSY);
+	return bind_may_write(bind) < 0 ? -1 : store_claim(n, !(flags & O_TRUNC));
 }
 
 static int open_original(struct inode *n, int flags)

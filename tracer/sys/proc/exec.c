@@ -140,7 +140,7 @@ static int exec_setup(struct sim *s, struct task *t, const struct exec_program *
 	patch_exec(t);
 	h->vdso = hostproc_aux(h, AT_SYSINFO_EHDR);
 	if (!h->vdso)
-		return -ENOEXEC; /* a 32-bit program, or a kernel without a vDSO */
+		return -ENOEXEC; /* a 32-bit program that simrun may not read, or a kernel without a vDSO */
 	rc = put_vdso(s, t, h->vdso, h->vdso - s->vvar_len);
 	if (!rc)
 		rc = put_clock_page(s, t, h->vdso - s->vvar_len);
@@ -369,6 +369,7 @@ static void replaced(struct call *c, struct launch *l, const char *simrun, const
 	h->ninstalled = 0;
 	free(h->exe);
 	h->exe = real_exe(s, t, program);
+	h->program_id = program->id;
 	if (!simrun && digest_note(&s->executed, h->exe))
 		catalog_elf(&s->sdk->props, h->exe);
 	l->driver = p == s->driver;
@@ -525,8 +526,8 @@ static int aim(struct call *c, struct execution *x)
 	snprintf(name, sizeof name, "/dev/fd/%d", SPARE_FD);
 	if (view_is_plain() || c->sim->cfg->layout != LAYOUT_KERNEL)
 		rc = exec_program_find(&x->program, c, x->launch, nameless ? name : x->launch->path, &x->fd);
-	else if (!nameless)
-		return 0;
+	else if ((rc = exec_program_check(c, x->launch, x->fd)) < 0 || !nameless)
+		return rc;
 	if (!rc && view_is_plain())
 		futex_before_exec(c->sim, c->proc);
 	return rc ? rc : aim_at_descriptor(c, x->argi, x->path_length, x->fd);

@@ -7,6 +7,7 @@
 #include "tracer/core/call.h"
 #include "tracer/core/launch.h"
 #include "tracer/core/sim.h"
+#include "tracer/disk/busy_text.h"
 #include "tracer/sandbox/files.h"
 #include "tracer/sandbox/plain/linker.h"
 #include "tracer/vfs/realfile.h"
@@ -93,6 +94,20 @@ static int follow_scripts(struct call *c, int *fd, struct strvec *words)
 
 /* ---- ELF files ---- */
 
+/* Returns -ENOEXEC with a warning if the file is a 32-bit program, as a kernel without support for those does. Else 0.
+ */
+static int refuse_32_bit(struct call *c, const struct launch *l, int fd)
+{
+	Elf32_Ehdr header;
+
+	if (pread(fd, &header, sizeof header, 0) != sizeof header || memcmp(header.e_ident, ELFMAG, SELFMAG) != 0)
+		return 0;
+	if (header.e_machine != ARCH_ELF_MACHINE_32 &&
+	    (header.e_machine != ARCH_ELF_MACHINE || header.e_ident[EI_CLASS] != ELFCLASS32))
+		return 0;
+	return (int)call_refuse(c, ENOEXEC, "execve of %.150s: 32-bit programs are not supported", l->path).value;
+}
+
 /* Returns 0 or -ENOEXEC. Other formats would go to the host's binfmt_misc, which opens them by their paths. */
 static int read_headers(struct exec_program *p, int fd)
 {
@@ -102,7 +117,7 @@ static int read_headers(struct exec_program *p, int fd)
 	if (pread(fd, &header, sizeof header, 0) != sizeof header || memcmp(header.e_ident, ELFMAG, SELFMAG) != 0)
 		return -ENOEXEC;
 	if (header.e_machine != ARCH_ELF_MACHINE)
-		return header.e_machine == ARCH_ELF_MACHINE_32 ? 0 : -ENOEXEC; /* exec.c reports a 32-bit program */
+		return -ENOEXEC;
 	size = header.e_phnum * sizeof *p->segments;
 	if ((header.e_type != ET_EXEC && header.e_type != ET_DYN) || header.e_phentsize != sizeof *p->segments || !size)
 		return -ENOEXEC;
@@ -183,7 +198,11 @@ int exec_program_find(struct exec_program *p, struct call *c, const struct launc
 	if (!rc && (fcntl(*fd, F_GETFL) & O_PATH))
 		rc = (int)call_refuse(c, EACCES, "execve of a program that simrun's user may not read").value;
 	if (!rc)
+		rc = refuse_32_bit(c, l, *fd);
+	if (!rc)
 		rc = read_headers(p, *fd);
+	if (!rc)
+		p->id = busy_text_program_id(c->sim, *fd);
 	if (!rc && view_path_of(*fd, p->path) < 0)
 		*p->path = 0;
 	if (!rc && p->has_linker)
@@ -196,6 +215,20 @@ int exec_program_find(struct exec_program *p, struct call *c, const struct launc
 	for (size_t i = 0; l->envp[i]; i++)
 		p->envc += add_string(p, l->envp[i]);
 	add_string(p, name);
+	strvec_clear(&words);
+	return rc;
+}
+
+int exec_program_check(struct call *c, const struct launch *l, int fd)
+{
+	struct strvec words = {0};
+	int program = view_dup(fd), rc = 0;
+
+	if (program < 0)
+		return -errno;
+	if (!follow_scripts(c, &program, &words)) /* the kernel reports a script's errors */
+		rc = refuse_32_bit(c, l, program);
+	close(program);
 	strvec_clear(&words);
 	return rc;
 }

@@ -23,6 +23,7 @@ struct exec_program {
 	struct buf strings; /* the arguments, the environment and AT_EXECFN, each with its NUL */
 	size_t argc, envc;
 	char path[PATH_MAX]; /* of the ELF file in the sandbox; "" if it has none */
+	uint64_t id;         /* of the ELF file: busy_text_program_id() */
 	/* From the ELF headers. */
 	bool relocatable, has_linker;
 	uint64_t entry, lo, hi, align, header_offset;
@@ -38,6 +39,9 @@ struct exec_program {
  * interpreter gets l->path. 0 or -errno. Clear `p` in either case.
  */
 int exec_program_find(struct exec_program *p, struct call *c, const struct launch *l, const char *name, int *fd);
+/* For a program that the kernel finds itself. Returns -ENOEXEC if it or its interpreter is a 32-bit program, and else
+ * 0. */
+int exec_program_check(struct call *c, const struct launch *l, int fd);
 void exec_program_clear(struct exec_program *p);
 
 #endif
