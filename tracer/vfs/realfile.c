@@ -13,6 +13,7 @@
 #include "tracer/vfs/inode_flags.h"
 #include "tracer/vfs/log_lines.h"
 #include "tracer/vfs/input_use.h"
+#include "tracer/vfs/set_id.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
 #include "tracer/vfs/mapped_links.h"
@@ -75,6 +76,7 @@ static int64_t file_pwrite(struct kern *k, struct file *f, const void *buf, size
 	if (s->wants_log_lines && n > 0)
 		log_lines_wrote(s, rf, buf, (size_t)n);
 	if (n > 0) {
+		set_id_clear(s, rf->fd);
 		watch_fd(k->host, rf->fd, IN_MODIFY);
 		if (!rf->times) {
 			struct stat st = {.st_dev = rf->dev, .st_ino = rf->ino};
@@ -254,6 +256,8 @@ struct file *realfile_new(struct call *c, int host_fd, const struct stat *st, ui
 	rf->memfd = rf->times && rf->times->memfd; /* also if it is opened again through /proc */
 	if (inodes_host_changed(&c->sim->vfs->inodes, st, c->sim->cfg->since))
 		note_host_change(c->sim, host_fd);
+	if (flags & O_ACCMODE)
+		set_id_note_mode(c->sim, st->st_mode);
 	use_opened(c, rf, flags);
 	epoch_opened(c->sim, host_fd, st);
 	if (c->sim->disks)

@@ -16,6 +16,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/sys/file/sys_rw.h"
 #include "tracer/sys/table.h"
+#include "tracer/vfs/set_id.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
 #include "tracer/sys/aio/request.h"
@@ -95,6 +96,7 @@ static int64_t set_mode(struct call *c, struct vpath *v, void *arg)
 	if (WITH_COPY_UP(c->sim, v->fd,
 			 not_owner(v) ? -1 : view_chmod(v->fd, *(mode_t *)arg & 07777)) < 0)
 		return -errno;
+	set_id_note_mode(c->sim, (v->st.st_mode & S_IFMT) | (*(mode_t *)arg & 07777));
 	touch(c, v, TOUCH_CTIME);
 	return 0;
 }
@@ -342,6 +344,9 @@ static int64_t set_size(struct call *c, struct vpath *v, void *arg)
 	rc = rw_size_limit(c, v->st.st_size, size);
 	if (!rc)
 		rc = file_resize(c, fd, size);
+	set_id_note_mode(c->sim, v->st.st_mode);
+	if (!rc)
+		set_id_clear(c->sim, fd);
 	close(fd);
 	if (!rc)
 		touch(c, v, TOUCH_MTIME | TOUCH_CTIME);
@@ -368,6 +373,7 @@ struct realfile *writable_file(struct call *c, uint64_t fd, int e_mode, int *rc)
 
 void touch_open(struct call *c, const struct realfile *rf)
 {
+	set_id_clear(c->sim, rf->fd);
 	vfs_touch_fd(c->sim, rf->fd, TOUCH_MTIME | TOUCH_CTIME);
 	watch_fd(c->sim, rf->fd, IN_MODIFY);
 }

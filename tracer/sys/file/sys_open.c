@@ -20,6 +20,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/sys/file/sys_tty.h"
 #include "tracer/sys/table.h"
+#include "tracer/vfs/set_id.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
 #include "tracer/vfs/mapped_links.h"
@@ -133,6 +134,8 @@ static int take_real(struct opening *o, int fd, bool created, struct file **out)
 		if (!created && S_ISREG(st.st_mode) && (o->flags & O_TRUNC)) {
 			bigfile_replace(bigfile_of(s, st.st_dev, st.st_ino), 0, UINT64_MAX);
 			vfs_forget_holes(s, fd);
+			set_id_note_mode(s, st.st_mode);
+			set_id_clear(s, fd);
 		}
 		if (created)
 			vfs_created(o->c, &st);
