@@ -101,6 +101,30 @@ uint64_t functions_of(const struct functions *f, uint64_t vaddr)
 	return lo && vaddr - functions_start(f, lo - 1) < functions_length(f, lo - 1) ? functions_start(f, lo - 1) : 0;
 }
 
+/* It reads FDEs in the one encoding that functions_length() knows. */
+bool functions_search_rules(const struct functions *f, uint64_t vaddr, uint64_t *start, uint64_t *rules)
+{
+	struct {
+		uint32_t length, cie; /* `length` does not count itself; `cie` is 0 in a CIE */
+		int32_t start;        /* relative to this member */
+		uint32_t size;
+	} entry;
+	size_t size = 0;
+	const char *section = elf_file_section(&f->file, ".eh_frame", &size);
+	const uint64_t offset = (uintptr_t)section - (uintptr_t)f->data;
+
+	if (!section || !inside(f, offset, size))
+		return false;
+	for (uint64_t at = 0; at + sizeof entry <= size; at += sizeof entry.length + (uint64_t)entry.length) {
+		memcpy(&entry, section + at, sizeof entry);
+		*rules = elf_file_address(&f->file, offset + at);
+		*start = *rules + sizeof entry.length + sizeof entry.cie + (uint64_t)(int64_t)entry.start;
+		if (entry.length && entry.cie && vaddr - *start < entry.size)
+			return true;
+	}
+	return false;
+}
+
 static bool is_padding(const unsigned char *code, const unsigned char *end)
 {
 	ZydisDecodedInstruction i;

@@ -33,6 +33,11 @@ uint64_t functions_of(const struct functions *f, uint64_t vaddr);
  * from == *hi finds the next one.
  */
 bool functions_padding(const struct functions *f, const Elf64_Phdr *p, uint64_t from, uint64_t to, unsigned n, uint64_t *lo, uint64_t *hi);
+/*
+ * Finds the unwind rules (the FDE) of the function that holds vaddr, by a linear search of .eh_frame. It is for files without
+ * an index of that section, such as those of `gcc -static`. The results are addresses. Returns false if there are none.
+ */
+bool functions_search_rules(const struct functions *f, uint64_t vaddr, uint64_t *start, uint64_t *rules);
 /* The segment holds code, and lies in the file as a whole. */
 bool functions_code(const struct functions *f, const Elf64_Phdr *p);
 

@@ -17,6 +17,7 @@
 #include "tracer/debug/places.h"
 #include "tracer/debug/v8/frames.h"
 #include "tracer/guest/vdso_image.h"
+#include "run/behaviour.h"
 
 #include <libunwind.h>
 #include <stdlib.h>
@@ -25,6 +26,7 @@
 
 enum { MEMORY_BYTES = 2048, SAVED_BYTES = 8192, NAMING_FRAMES = 6 };
 _Static_assert(UNW_REG_SP < ARCH_DWARF_REGISTERS && UNW_REG_IP <= ARCH_DWARF_REGISTERS, "see read_register()");
+enum { INDEX_ENTRY_AT = 8 }; /* no guest has memory there */
 enum { DEPTH = 64, BLOCK_BYTES = 512, BLOCKS = 64 };
 
 struct raw_frame {
@@ -52,24 +54,43 @@ struct guest {
 		uint64_t at;
 		unsigned char bytes[BLOCK_BYTES];
 	} cache[BLOCKS];
+	int32_t index_entry[2]; /* libunwind reads it at INDEX_ENTRY_AT: index_one_function() */
 };
 
 /* libunwind exports this for callers that find the table themselves, but no header declares it. */
 int UNW_OBJ(dwarf_search_unwind_table)(unw_addr_space_t, unw_word_t, unw_dyn_info_t *, unw_proc_info_t *, int, void *);
 
+/* Makes an index with only the function at `address` of the file, for a file that has no .eh_frame_hdr. */
+static bool index_one_function(struct guest *g, const struct code_map *m, uint64_t address, unw_dyn_info_t *table)
+{
+	uint64_t start, rules;
+
+	if (!run_has(g->sim->cfg, BEHAVIOUR_STACKS_WITHOUT_INDEX) ||
+	    !functions_search_rules(&m->unwind, address, &start, &rules))
+		return false;
+	g->index_entry[0] = (int32_t)(start - rules);
+	g->index_entry[1] = 0;
+	table->u.rti.segbase = table->start_ip - address + rules;
+	table->u.rti.table_data = INDEX_ENTRY_AT;
+	table->u.rti.table_len = 1; /* in words */
+	return true;
+}
+
 static int find_function(unw_addr_space_t space, unw_word_t ip, unw_proc_info_t *info, int needs_rules, void *context)
 {
 	enum { HEADER_BYTES = 12 }; /* of .eh_frame_hdr, before its table */
-	const struct guest *g = context;
+	struct guest *g = context;
 	uint64_t address = 0;
 	const struct code_map *m = place_file(g->sim, g->task, ip, &address);
 	unw_dyn_info_t table = {.start_ip = ip, .end_ip = ip + 1, .format = UNW_INFO_FORMAT_REMOTE_TABLE};
 
-	if (!m || !m->unwind.n)
+	if (m && m->unwind.n) {
+		table.u.rti.segbase = ip - address + m->unwind.hdr_vaddr;
+		table.u.rti.table_data = table.u.rti.segbase + HEADER_BYTES;
+		table.u.rti.table_len = m->unwind.n * sizeof *m->unwind.table / sizeof(unw_word_t);
+	} else if (!m || !index_one_function(g, m, address, &table)) {
 		return -UNW_ENOINFO;
-	table.u.rti.segbase = ip - address + m->unwind.hdr_vaddr;
-	table.u.rti.table_data = table.u.rti.segbase + HEADER_BYTES;
-	table.u.rti.table_len = m->unwind.n * sizeof *m->unwind.table / sizeof(unw_word_t);
+	}
 	return UNW_OBJ(dwarf_search_unwind_table)(space, ip, &table, info, needs_rules, context);
 }
 
@@ -89,6 +110,10 @@ static int read_word(unw_addr_space_t space, unw_word_t at, unw_word_t *value, i
 	const uint64_t offset = at % BLOCK_BYTES, start = at - offset;
 	const size_t slot = at / BLOCK_BYTES % BLOCKS;
 
+	if (!writes && at == INDEX_ENTRY_AT && g->index_entry[0]) {
+		memcpy(value, g->index_entry, sizeof *value);
+		return 0;
+	}
 	if (writes || !start)
 		return -UNW_EINVAL;
 	if (g->saved && at >= g->regs->sp && at - g->regs->sp + sizeof *value <= g->saved->size) {

@@ -4,7 +4,7 @@
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
-${CC:-gcc} -g -static -Wl,--eh-frame-hdr -o store "$top/tests/search/finds/errors.c" || exit 1
+${CC:-gcc} -g -static -o store "$top/tests/search/finds/errors.c" || exit 1
 echo 'SIMRUN_NODE=db ./store $1 || simrun fail "${2-a row is wrong}"' >test.sh
 echo 'SIMRUN_NODE=db ./store $1 & sleep 0.25; simrun quiet 200ms; wait $! || simrun fail "a row is wrong"' >quiet.sh
 hunt=(simrun hunt -j 1 -seed 1)
