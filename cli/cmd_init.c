@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 struct init_command {
 	bool manual;
@@ -50,7 +51,8 @@ static int write_to(const char *path, const char *text, bool with_scripts)
 	print_configuration(f, text);
 	bad = ferror(f);
 	if (fclose(f) || bad) {
-		fprintf(stderr, "simrun: cannot write '%s'\n", path);
+		fprintf(stderr, "simrun: cannot write '%s': %s\n", path, strerror(errno));
+		unlink(path);
 		return STATUS_HARNESS;
 	}
 	if (with_scripts)

@@ -18,7 +18,8 @@
 int usage_error(const struct err *e)
 {
 	fprintf(stderr, "simrun: %s\n", e->msg);
-	return STATUS_USAGE;
+	/* Options can cause writes, such as the unpacking of a Compose file's images. A full disk is not their mistake. */
+	return e->code == ENOSPC || e->code == EDQUOT ? STATUS_HARNESS : STATUS_USAGE;
 }
 
 static void run_help(void)

@@ -4,9 +4,10 @@
 # It uses the host's programs, and reaches a service by its name, or through a published port on localhost.
 
 # Repeats a command until it succeeds. Any request can fail under faults, so every step uses this.
+# Each attempt may take 10 seconds, or longer with a prefix such as: limit=30 await ...
 await() { # MESSAGE COMMAND...
 	for _ in {1..150}; do
-		timeout 10 "${@:2}" && return
+		timeout "${limit:-10}" "${@:2}" && return
 		sleep 2
 	done
 	simrun fail "$1"

@@ -3,9 +3,11 @@
 
 #include "adapters/compose/project.h"
 #include "adapters/compose/translation.h"
+#include "base/duration.h"
 #include "base/mem.h"
 #include "base/text.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,12 +16,20 @@ extern const char starter_compose_test[]; /* files.embed.S */
 /* The line of compose.sh that the checks replace. */
 #define PLACEHOLDER "\t: CHECKS\n"
 
-/* Appends the beginning of a call of the script's function `await`, with the message of its failure. */
-static void add_await(struct buf *out, const char *node, const char *problem)
+enum { AWAIT_LIMIT_S = 10 /* the default in compose.sh */, DOCKER_TIMEOUT_S = 30 };
+
+/*
+ * Appends the beginning of a call of the script's function `await`, with the message of its failure. Each attempt may
+ * take at least `limit_s` seconds.
+ */
+static void add_await(struct buf *out, const char *node, const char *problem, int64_t limit_s)
 {
 	char *message = xasprintf("%s %s", node, problem);
 
-	buf_adds(out, "\tawait ");
+	buf_adds(out, "\t");
+	if (limit_s > AWAIT_LIMIT_S)
+		buf_addf(out, "limit=%" PRId64 " ", limit_s);
+	buf_adds(out, "await ");
 	shell_quote(out, message);
 	free(message);
 }
@@ -29,10 +39,13 @@ static void add_health_check(struct buf *out, const char *node, const json_t *se
 {
 	const json_t *check = json_object_get(service, "healthcheck"), *test = json_object_get(check, "test");
 	const char *kind = json_string_value(json_array_get(test, 0));
+	int64_t timeout_s = DOCKER_TIMEOUT_S;
 
 	if (!kind || !strcmp(kind, "NONE") || json_is_true(json_object_get(check, "disable")))
 		return;
-	add_await(out, node, "is not healthy");
+	/* Docker uses its default for a timeout of zero, which this parser rejects. */
+	duration_parse_seconds(text_at(check, "timeout") ?: "0", &timeout_s, &(struct err){0});
+	add_await(out, node, "is not healthy", timeout_s);
 	buf_adds(out, " simrun exec ");
 	shell_quote(out, node);
 	buf_adds(out, !strcmp(kind, "CMD-SHELL") ? " -- /bin/sh -c" : " --");
@@ -57,11 +70,33 @@ static void add_port_checks(struct buf *out, const char *node, const json_t *ser
 		if (!number || strcmp(text_at(port, "protocol") ?: "tcp", "tcp") != 0)
 			continue;
 		snprintf(problem, sizeof problem, "does not accept connections on port %lld", number);
-		add_await(out, node, problem);
+		add_await(out, node, problem, AWAIT_LIMIT_S);
 		buf_adds(out, " bash -c \"$connect\" ");
 		shell_quote(out, node);
 		buf_addf(out, " %lld\n", number);
 	}
+}
+
+/*
+ * Returns whether a correct project may be without this service: another one waits for its end, or all that depend on
+ * it can do without it.
+ */
+static bool may_be_absent(const json_t *project, const char *name)
+{
+	bool is_awaited = false, is_required = false;
+	const char *other_name;
+	json_t *other;
+
+	json_object_foreach(json_object_get(project, "services"), other_name, other)
+	{
+		const json_t *dependency = json_object_get(json_object_get(other, "depends_on"), name);
+
+		if (!strcmp(text_at(dependency, "condition") ?: "", "service_completed_successfully"))
+			return true;
+		is_awaited |= dependency != NULL;
+		is_required |= dependency && !json_is_false(json_object_get(dependency, "required"));
+	}
+	return is_awaited && !is_required;
 }
 
 /* Appends the checks of all servers. A service with a role is a part of the test, and ends by itself. */
@@ -73,7 +108,7 @@ static void add_checks(struct buf *out, const json_t *project)
 
 	json_object_foreach(json_object_get(project, "services"), name, service)
 	{
-		if (text_at(json_object_get(settings, name), "role"))
+		if (text_at(json_object_get(settings, name), "role") || may_be_absent(project, name))
 			continue;
 		for (unsigned number = 1; number <= MIN(service_replicas(service), CONTAINERS_MAX); number++) {
 			json_t *node = service_node_name(name, service, number);

@@ -125,7 +125,7 @@ static char *make_work_dir(struct helper *h, struct err *e)
 	path = h->dir ? xasprintf("%s/%zu", h->dir, h->sources.n) : NULL;
 	if (!path || !mkdir(path, 0700))
 		return path;
-	err_set(e, 0, "cannot create %s: %s", path, strerror(errno));
+	err_set(e, errno, "cannot create %s", path);
 	free(path);
 	return NULL;
 }
