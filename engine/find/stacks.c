@@ -161,7 +161,7 @@ static void say_double_close(const json_t *error, struct find_lines *out)
 
 	sentence_add_time(&when, json_count_at(error, "time_ns"));
 	if (count > 1)
-		buf_addf(&when, " (%" PRId64 " times in this run)", count);
+		buf_addf(&when, " (at least %" PRId64 " times in this run)", count);
 	if (is_close)
 		find_say_as(out, ROLE_ALSO,
 			    "%s closed descriptor %" PRId64 " twice at %s, which can close another thread's file", node,

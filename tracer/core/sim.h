@@ -123,6 +123,7 @@ struct sim {
 	struct proc *driver;         /* NULL: it has ended */
 	struct proc **doomed;        /* processes to be really killed before anything else runs */
 	size_t ndoomed, doomed_cap;
+	bool double_closes_cut;      /* a process has had more double closes than are recorded */
 	bool unlisted_call;          /* a call number without a row was made: verdict unknown */
 	struct refusal *refusals;
 	size_t nrefusals;

@@ -123,6 +123,7 @@ static json_t *record_error(struct call *c, struct closed_fds *closed, const str
 		s->double_closes = json_array();
 	json_array_append_new(s->double_closes, j);
 	closed->errors++;
+	s->double_closes_cut |= closed->errors == ERRORS_MAX;
 	closed->stacks_left = STACKS_SAVED;
 	return j;
 }
@@ -242,7 +243,8 @@ void double_close_result(struct sim *s)
 		char *line = json_dumps(error, JSON_COMPACT);
 
 		if (deserves_warning(groups, error))
-			buf_addf(&s->res->warnings, "%s (%" PRId64 " time%s)\n", text, count, count == 1 ? "" : "s");
+			buf_addf(&s->res->warnings, "%s (%s%" PRId64 " time%s)\n", text,
+				 s->double_closes_cut ? "at least " : "", count, count == 1 ? "" : "s");
 		buf_addf(&s->res->double_closes, "%s\n", line);
 		free(line);
 	}

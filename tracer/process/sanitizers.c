@@ -75,11 +75,14 @@ static bool begins_report(const struct call *c, bool is_stderr, const char *data
 
 void sanitizers_write(const struct call *c, bool is_stderr, const char *data, size_t n)
 {
+	static const char leak_check_failed[] = "LeakSanitizer has encountered a fatal error";
 	const bool begins = run_has(c->sim->cfg, BEHAVIOUR_SANITIZER_REPORTS) &&
 			    begins_report(c, is_stderr, data, MIN(n, (size_t)OPENING_BYTES));
 	const int tid = c->task->thread->tid;
 	struct sanitizers *all = c->sim->sanitizers;
 
+	if (is_stderr && memmem(data, MIN(n, (size_t)OPENING_BYTES), leak_check_failed, strlen(leak_check_failed)))
+		sim_hint(c->sim, "LeakSanitizer cannot run under simrun, because it needs ptrace; set detect_leaks=0");
 	if (!all && !begins)
 		return;
 	if (begins)

@@ -335,6 +335,8 @@ const struct procrow procfs_sys_rows[] = {
 	PROC_KNOB("/proc/sys/net/ipv6/conf/lo/disable_ipv6", "0\n"),
 	PROC_KNOB("/proc/sys/net/unix/max_dgram_qlen", "512\n"),
 
+	PROC_TEXT("/proc/sys/dev/tty/legacy_tiocsti", "0\n"),
+
 	FS("file-max", "9223372036854775807\n"),
 	PROC_TEXT("/proc/sys/fs/file-nr", "1024\t0\t9223372036854775807\n"),
 	PROC_TEXT("/proc/sys/fs/inode-nr", "65536\t1024\n"),

@@ -20,6 +20,7 @@ equal 'also if a script sets ASAN_OPTIONS' "$status $(count '^PASS ')" '0 1'
 sim -env ASAN_OPTIONS=detect_leaks=1 ./address
 equal '-env overrides the default' "$status $(grep -om1 'LeakSanitizer has encountered a fatal error' "$log")" \
 	'1 LeakSanitizer has encountered a fatal error'
+equal 'simrun then explains the failure' "$(count 'LeakSanitizer cannot run under simrun')" 1
 cc -fsanitize=address overflow.c -o overflow
 sim -env ASAN_OPTIONS=exitcode=42 sh -c './overflow; echo "status $?"'
 equal "AddressSanitizer still reports, with the user's options" "$(count 'ERROR.*heap-buffer-overflow') $(count '^status 42')" '1 1'

@@ -13,7 +13,7 @@
 #include "base/mem.h"
 #include "tracer/sys/table.h"
 
-enum { LAST_CALL = 471 };
+enum { LAST_CALL = 472 };
 
 static void every_number_has_a_row(void **state)
 {

@@ -453,7 +453,9 @@ static bool misc_request(struct call *c, struct file *f, uint32_t cmd, struct ve
 	case TIOCGDEV:
 		*v = put_int(c, (int64_t)makedev(PTS_MAJOR, (unsigned)t->index)); /* the slave's, at either end */
 		return true;
-	case TIOCSTI: /* dev.tty.legacy_tiocsti is 0 */
+	case TIOCSTI:
+		*v = call_refuse(c, EIO, "ioctl TIOCSTI: dev.tty.legacy_tiocsti is 0; write to the terminal's master instead");
+		return true;
 	case TIOCGPTPEER: /* of a slave: ptm_open_peer() */
 		*v = FAIL(EIO);
 		return true;
