@@ -261,6 +261,19 @@ static void to_held(struct kern *k, struct proc *p, int sig)
 		proc_end_held(k, p, sig);
 }
 
+/*
+ * Returns whether the signal affects p only through a handler, as for pid 1 (pid_namespaces(7)). For SIGKILL and SIGSTOP
+ * that depends on the sender. The signals of a crash keep their default actions: on Linux a pid 1 that raises one dies of
+ * the next fault instead, which would hide that it has aborted.
+ */
+static bool needs_handler(const struct proc *p, const struct sigitem *info)
+{
+	const uint64_t exempt = K_SIGBIT(SIGKILL) | K_SIGBIT(SIGSTOP) | K_SIGBIT(SIGABRT) | K_SIGBIT(SIGSEGV) | K_SIGBIT(SIGBUS) |
+				K_SIGBIT(SIGILL) | K_SIGBIT(SIGFPE) | K_SIGBIT(SIGTRAP) | K_SIGBIT(SIGSYS);
+
+	return info->needs_handler || (p->needs_handlers && !(K_SIGBIT(info->sig) & exempt));
+}
+
 static int queue_alive(struct kern *k, struct proc *p, struct thread *t, const struct sigitem *info)
 {
 	int sig = info->sig;
@@ -268,7 +281,7 @@ static int queue_alive(struct kern *k, struct proc *p, struct thread *t, const s
 	struct sigitem *it;
 
 	prepare(k, p, sig);
-	if (p->doomed || ignored(p, t ? t : proc_main_thread(p), sig) || (info->needs_handler && sig_lacks_handler(p, t, sig)))
+	if (p->doomed || ignored(p, t ? t : proc_main_thread(p), sig) || (needs_handler(p, info) && sig_lacks_handler(p, t, sig)))
 		return 0;
 	if (sig == SIGKILL) {
 		proc_doom(k, p, SIGKILL);
@@ -281,6 +294,7 @@ static int queue_alive(struct kern *k, struct proc *p, struct thread *t, const s
 		return -EAGAIN;
 	it = arena_new_of(k->arena, struct sigitem);
 	*it = *info;
+	it->needs_handler = needs_handler(p, info);
 	list_add_tail(&q->queue, &it->link);
 	q->n++;
 	q->set |= K_SIGBIT(sig);

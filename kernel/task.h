@@ -138,6 +138,7 @@ struct proc {
 	int pdeathsig;             /* comes when the parent's thread that made this process ends: prctl(2) */
 	int made_by;               /* that thread */
 	bool child_subreaper;
+	bool needs_handlers; /* it has the role of pid 1, so most signals have no default action: signal_send.c */
 	int64_t start_ns;
 	struct node *node;         /* NULL: the driver's */
 	void *host;

@@ -7,6 +7,8 @@
 #include <string.h>
 
 enum { DEFAULT_DELAY_NS = 100000000 }; /* as RestartSec in systemd.service(5) */
+static const int64_t longest_delay_ns = 60000000000,
+		     stable_uptime_ns = 10000000000; /* as in Docker's restartmanager.go */
 
 static const char *const names[] = {
 	[RESTART_NO] = "no", [RESTART_ON_FAILURE] = "on-failure", [RESTART_ALWAYS] = "always"};
@@ -49,4 +51,11 @@ bool restart_policy_applies(const struct restart_policy *p, int status, uint64_t
 int64_t restart_policy_delay_ns(const struct restart_policy *p)
 {
 	return p->delay_ns ? p->delay_ns : DEFAULT_DELAY_NS;
+}
+
+int64_t restart_policy_next_delay_ns(const struct restart_policy *p, int64_t last_ns, int64_t uptime_ns)
+{
+	if (p->delay_ns || !last_ns || uptime_ns >= stable_uptime_ns)
+		return restart_policy_delay_ns(p);
+	return MIN(2 * last_ns, longest_delay_ns);
 }

@@ -22,5 +22,11 @@ void restart_policy_print(const struct restart_policy *p, struct buf *out);
 /* Whether a node that has ended with this wait status, and has been restarted `so_far` times, is restarted. */
 bool restart_policy_applies(const struct restart_policy *p, int status, uint64_t so_far);
 int64_t restart_policy_delay_ns(const struct restart_policy *p);
+/*
+ * Returns the delay of the next restart of a node that was up for `uptime_ns`. `last_ns` is the previous result, or 0.
+ * A delay that the user has set is constant. The default doubles as in Docker: up to a minute, until the node stays up
+ * for 10 s.
+ */
+int64_t restart_policy_next_delay_ns(const struct restart_policy *p, int64_t last_ns, int64_t uptime_ns);
 
 #endif

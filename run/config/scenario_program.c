@@ -291,7 +291,9 @@ static const struct field program_fields[] = {
 	{"restart", program_restart, "\"on-failure:3\"", .help = "whether a node that ends by itself is started again",
 	 .more = "`no` is the default. `on-failure` restarts it after a status other than 0, `on-failure:N` does so at most N "
 		 "times, and `always` or `unless-stopped` restarts it after any end."},
-	{"restart_delay", program_restart_delay, "\"100ms\"", .help = "the time until such a restart; default 100ms"},
+	{"restart_delay", program_restart_delay, "\"100ms\"", .help = "a fixed time until such a restart",
+	 .more = "By default it is 100ms, and doubles with each restart, up to 1m. It returns to 100ms when the node has been up for "
+		 "10s, and when recovery or a quiet period begins."},
 	{"env", program_env, "{\"PORT\": \"7001\"}", .help = "environment variables for this program"},
 	{"cwd", program_directory, "\".\"", .help = "the working directory, relative to that of simrun", .also = "directory"},
 	{"root", program_root, "\"image.tar\"", .help = "its own root directory: an unpacked image, an OCI layout or an archive",

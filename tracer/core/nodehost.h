@@ -12,6 +12,7 @@
 struct fault;
 struct fdtab;
 struct proc;
+struct sim;
 struct start_order;
 struct strvec;
 
@@ -62,6 +63,7 @@ struct nodehost {
 	enum pid1_role pid1;
 	struct restart_policy restart;
 	uint64_t restarts;   /* by that policy */
+	int64_t last_delay_ns; /* of the last such restart, if the delay grows; 0: the next one has the shortest */
 	struct timer restart_timer;
 	bool awaits_disk;    /* it is down until the faults end, so that timer is not armed */
 	struct fail_stop *fail_stop; /* private to tracer/process/fail_stop.c; may be NULL */
@@ -82,6 +84,9 @@ static inline struct nodehost *node_host(const struct node *n)
 {
 	return n->host;
 }
+
+/* Returns the process that /proc/1 describes in this node, or NULL if that is the machine's init. */
+const struct proc *node_pid1_in_procfs(const struct sim *s, const struct node *n);
 
 /* `n` may be NULL, as in a process of the driver. */
 static inline bool node_is_dependency(const struct node *n)

@@ -3,7 +3,9 @@
 #include "kernel/abi/timespec.h"
 #include "base/array.h"
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "run/result/trace/events.h"
+#include "tracer/core/nodehost.h"
 #include "tracer/core/output.h"
 #include "tracer/core/trace.h"
 
@@ -82,6 +84,13 @@ void sim_blame(struct sim *s, const struct node *n, const char *group)
 		return;
 	snprintf(s->res->node, sizeof s->res->node, "%s", n->name);
 	snprintf(s->res->group, sizeof s->res->group, "%s", group);
+}
+
+const struct proc *node_pid1_in_procfs(const struct sim *s, const struct node *n)
+{
+	const struct nodehost *h = node_host(n);
+
+	return h->pid1 == PID1_PROGRAM && run_has(s->cfg, BEHAVIOUR_PROC_1_IS_FIRST_PROCESS) ? h->root : NULL;
 }
 
 void sim_hint(struct sim *s, const char *fmt, ...)

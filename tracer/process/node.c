@@ -142,6 +142,7 @@ static void take_restart_policy(struct sim *s, struct node *n, const struct laun
 
 	h->restart = (struct restart_policy){0};
 	h->restarts = 0;
+	h->last_delay_ns = 0;
 	if (policy && *policy && restart_policy_parse(policy, &h->restart, &e) < 0)
 		sim_verdict(s, CLASS_HARNESS, "node %s: SIMRUN_RESTART: %s", n->name, e.msg);
 	else if (delay && *delay && duration_parse(delay, &h->restart.delay_ns, &e) < 0)
@@ -380,6 +381,27 @@ void node_restart_at(struct sim *s, struct node *n, int64_t at_ns)
 		timer_arm(&s->kern.clock, &h->restart_timer, at_ns, on_restart);
 }
 
+/* Returns the delay of the restart that the node's policy makes now, and records it for the next one. */
+static int64_t take_restart_delay(const struct sim *s, struct nodehost *h)
+{
+	if (h->restart.delay_ns || !run_has(s->cfg, BEHAVIOUR_GROWING_RESTART_DELAY))
+		return restart_policy_delay_ns(&h->restart);
+	h->last_delay_ns = restart_policy_next_delay_ns(&h->restart, h->last_delay_ns, s->kern.clock.now_ns - h->up_since_ns);
+	return h->last_delay_ns;
+}
+
+void nodes_reset_restart_delays(struct sim *s)
+{
+	for (unsigned i = 1; i < s->nnodes; i++) {
+		struct nodehost *h = node_host(s->nodes[i]);
+		const int64_t at_ns = vclock_add(s->kern.clock.now_ns, restart_policy_delay_ns(&h->restart));
+
+		if (h->last_delay_ns && !h->root && timer_armed(&h->restart_timer) && h->restart_timer.at_ns > at_ns)
+			node_restart_at(s, s->nodes[i], at_ns);
+		h->last_delay_ns = 0;
+	}
+}
+
 bool node_ends_with(struct sim *s, const struct proc *p)
 {
 	const struct node *n = sim_node_of(s, p);
@@ -450,7 +472,7 @@ void node_proc_ended(struct sim *s, struct proc *p)
 		return;
 	}
 	if (restarts_by_policy(s, n, p)) {
-		schedule_restart(s, n, p, vclock_add(s->kern.clock.now_ns, restart_policy_delay_ns(&h->restart)));
+		schedule_restart(s, n, p, vclock_add(s->kern.clock.now_ns, take_restart_delay(s, h)));
 		h->restarts++;
 		sim_warn(s, "node %s is restarted by its policy: it %s", n->name, ending_of(p->exit_status).text);
 		return;
@@ -557,7 +579,7 @@ int node_restart(struct sim *s, struct node *n)
 	if (rc)
 		return rc;
 	h->root = p;
-	p->child_subreaper = h->pid1 == PID1_PROGRAM;
+	node_give_pid1_role(s, n);
 	h->sent = 0;
 	h->terminated = false;
 	h->up_since_ns = s->kern.clock.now_ns;

@@ -41,6 +41,12 @@ void node_keep_files(struct sim *s, struct node *n);
 int node_restart(struct sim *s, struct node *n);
 /* Sets or moves the time of that for a node that is down, and that no fault will restart. */
 void node_restart_at(struct sim *s, struct node *n, int64_t at_ns);
+/* Resets the growing delays of all restart policies, also those that have begun. It is called when the faults end. */
+void nodes_reset_restart_delays(struct sim *s);
+/* Makes the node's present root adopt orphans and ignore unhandled signals, if it has the role of pid 1. */
+void node_give_pid1_role(const struct sim *s, const struct node *n);
+/* Warns if p has the role of pid 1, and has raised its stop signal again in order to die of it, as Node.js does. */
+void node_signalled_itself(struct sim *s, const struct proc *p, int sig);
 /* Whether this process, which has ended, is its node's root, and no daemon's parent. */
 bool node_ends_with(struct sim *s, const struct proc *p);
 /* Starts a program as a node without anybody's forking it; *rc is 0 or -errno. */

@@ -5,6 +5,7 @@
 #include "tracer/core/nodehost.h"
 #include "tracer/core/sim.h"
 #include "tracer/net/hosts.h"
+#include "tracer/process/node.h"
 #include "tracer/roots/root_launch.h"
 #include "run/config/scenario.h"
 
@@ -59,7 +60,7 @@ void node_setup(struct sim *s, struct node *n, const struct node_settings *setti
 	node_host(n)->is_dependency |= settings->dependency;
 	if (settings->pid1) {
 		node_host(n)->pid1 = settings->pid1;
-		node_host(n)->root->child_subreaper = settings->pid1 == PID1_PROGRAM;
+		node_give_pid1_role(s, n);
 	}
 	if (settings->stop_signal)
 		set_stop_signal(s, n, settings->stop_signal);

@@ -2,6 +2,7 @@
 #include "tracer/process/node.h"
 
 #include "base/array.h"
+#include "run/behaviour.h"
 #include "tracer/core/nodehost.h"
 #include "tracer/core/sim.h"
 #include "tracer/process/visit.h"
@@ -37,10 +38,11 @@ static bool is_server(const struct proc *p)
  */
 static void stop_container(struct sim *s, struct nodehost *h, bool handled)
 {
+	const bool run_goes_on = h->stopping || (h->is_ending && h->root->needs_handlers);
 	const struct sigitem stop = {
 		.sig = h->stop_signal,
 		.code = SI_USER,
-		.needs_handler = h->pid1 == PID1_PROGRAM && h->stopping && h->stop_signal != SIGKILL,
+		.needs_handler = h->pid1 == PID1_PROGRAM && run_goes_on && h->stop_signal != SIGKILL,
 	};
 
 	if (stop.needs_handler && !handled)
@@ -49,7 +51,28 @@ static void stop_container(struct sim *s, struct nodehost *h, bool handled)
 			"node %s ignores its stop signal, because its first process (%s) has the role of pid 1 and no handler; "
 			"add a handler, or make the server the first process with exec",
 			h->node->name, launch_program(proc_host(h->root)->launch));
+	h->root->needs_handlers &= run_goes_on;
 	sig_send(&s->kern, h->root, NULL, &stop);
+}
+
+void node_signalled_itself(struct sim *s, const struct proc *p, int sig)
+{
+	const struct nodehost *h = node_host(sim_node_of(s, p));
+
+	if (p->needs_handlers && h->terminated && sig == h->stop_signal && !p->sighand->act[sig].handler)
+		sim_warn(
+			s,
+			"node %s ignores its stop signal, because its first process (%s) has the role of pid 1, and its handler "
+			"only raises the signal again; add a handler that exits, or give the node an init process",
+			h->node->name, launch_program(proc_host(p)->launch));
+}
+
+void node_give_pid1_role(const struct sim *s, const struct node *n)
+{
+	const struct nodehost *h = node_host(n);
+
+	h->root->child_subreaper = h->pid1 == PID1_PROGRAM;
+	h->root->needs_handlers = h->pid1 == PID1_PROGRAM && run_has(s->cfg, BEHAVIOUR_PID1_NEEDS_HANDLERS);
 }
 
 bool node_terminate(struct sim *s, struct node *n)

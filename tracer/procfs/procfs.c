@@ -5,6 +5,7 @@
 #include "kernel/cred.h"
 #include "kernel/ipc/mqueue.h"
 #include "kernel/pipe.h"
+#include "tracer/core/nodehost.h"
 #include "tracer/procfs/procfs_rows.h"
 #include "tracer/sandbox/node_root.h"
 #include "tracer/vfs/pts.h"
@@ -286,6 +287,10 @@ int procfs_list(struct call *c, const char *path, struct vdir *d)
 			continue;
 		/* In abi_version 0, init has only the rows of its own. */
 		if (!c->k->abi_version && !strncmp(path, "/proc/1", 7) && (!path[7] || path[7] == '/') && row->pattern[6] == '#')
+			continue;
+		/* Where /proc/1 is a second name of a process, ps and pidof must not find that process twice. */
+		if (!strcmp(path, "/proc") && !strncmp(row->pattern, "/proc/1/", 8) && c->proc && c->proc->node &&
+		    node_pid1_in_procfs(c->sim, c->proc->node))
 			continue;
 		/* The component of the pattern that comes after as many as the path has. */
 		for (const char *p = path; *p; p++)

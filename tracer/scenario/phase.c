@@ -120,6 +120,7 @@ static void announce_faults_end(struct sim *s)
 {
 	if (fault_last_chance(s) && s->observer)
 		observe_faults_end(s);
+	nodes_reset_restart_delays(s);
 }
 
 static void begin_recovery(struct sim *s, const char *why)

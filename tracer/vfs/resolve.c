@@ -301,10 +301,19 @@ static void enter_first_process(struct walk *w)
 		snprintf(w->synth, sizeof w->synth, "/proc/%d", first->pid);
 }
 
+/* Returns the entry of /proc that stands for "1". It is the pid of the process that has that role in the caller's node. */
+static const char *pid_1_for_caller(const struct walk *w, char text[static 16])
+{
+	const struct proc *first = node_pid1_in_procfs(w->c->sim, sim_node_of(w->c->sim, w->c->proc));
+
+	snprintf(text, 16, "%d", first ? first->pid : INIT_PID);
+	return text;
+}
+
 /* One component below /proc or /sys: 1 found, 0 go on, or -errno. */
 static int step_synth(struct walk *w, const char *name, bool last, bool slash)
 {
-	char path[PATH_MAX];
+	char path[PATH_MAX], pid[16];
 	struct synth s;
 	bool follow = !last || slash || !(w->flags & RESOLVE_F_NOFOLLOW);
 	int rc;
@@ -318,6 +327,8 @@ static int step_synth(struct walk *w, const char *name, bool last, bool slash)
 		*cut = 0;
 		return 0;
 	}
+	if (!strcmp(name, "1") && !strcmp(w->synth, "/proc"))
+		name = pid_1_for_caller(w, pid);
 	if (!strcmp(name, "fd") && !strcmp(w->synth, "/proc/1"))
 		enter_first_process(w);
 	if ((size_t)snprintf(path, sizeof path, "%s/%s", w->synth, name) >= sizeof path)

@@ -207,6 +207,13 @@ part_restart() {
 	says 'a warning counts the restarts' 'node db is restarted by its policy: it exited with status 1 \(2 times\)'
 	equal 'on-failure leaves a node that succeeded' "$(starts 0 -restart on-failure)" 1
 	equal 'always restarts it after each delay' "$(starts 0 -restart always -restart-delay 1s)" 4
+	equal 'the default delay doubles' "$(starts 0 -restart always)" 6
+	answers 0 'it grows to a minute, and a quiet period resets it' '^starts 13 16$' "${run[@]}" sh -c \
+		'simrun start db -restart always -- sh -c "echo x >>log" & sleep 230; a=$(wc -l <log); simrun quiet 1s; sleep 0.5; echo starts $a $(wc -l <log)'
+	answers 0 'it does not grow for a node that stays up for 10 s' '^starts 10$' "${run[@]}" sh -c \
+		'simrun start db -restart always -- sh -c "echo x >>log; sleep 10" & sleep 92; echo starts $(wc -l <log)'
+	answers 0 'simrun restart does not wait for it' '^starts 1$' "${run[@]}" sh -c \
+		'simrun start db -restart always -- sh -c "test -e log && echo x >>log && sleep 99" & sleep 60; >log; timeout 1 simrun restart db; sleep 1; echo starts $(wc -l <log)'
 	answers 0 'the script sees only the last end' '^status 7 after 3$' "${run[@]}" sh -c \
 		'SIMRUN_NODE=db SIMRUN_RESTART=on-failure:2 sh -c "echo x; sleep 60 & exit 7" >log; echo status $? after $(wc -l <log)'
 	answers 0 'a restarted node keeps its pipe' '^3$' "${run[@]}" sh -c \

@@ -105,6 +105,9 @@ restarts() {
 	equal 'the end of a crash does not start a stopped node' "$(lines 'n1 starts|^later')" 'n1 starts,later,n1 starts'
 	answers 0 'SIGKILL follows the grace period' '^took 3$' simrun -faults none sh cluster.sh \
 		'simrun restart n1 ./server deaf; sleep 1; a=$(date +%s%N); simrun stop n1 -grace 3s; echo took $((($(date +%s%N) - a) / 1000000000))'
+	answers 0 'a second stop can shorten that period, but not extend it' '^took 3$' simrun -faults none sh cluster.sh \
+		'simrun restart n1 ./server deaf; sleep 1; a=$(date +%s%N); timeout 1 simrun stop n1 -grace 10m
+		timeout 1 simrun stop n1 -grace 2s; simrun stop n1 -grace 1h; echo took $((($(date +%s%N) - a) / 1000000000))'
 	answers 0 'a node keeps its redirections and its pid' '^n1 starts as 1 n1 starts as 2 alive' simrun -faults none sh -c \
 		'simrun start n1 ./server 1 >log & sleep 1; simrun restart n1 ./server 2; sleep 1; kill -0 $! && echo $(cat log) alive'
 	answers 0 'a missing program leaves the node alone' '^125 up$' simrun -faults none sh cluster.sh \

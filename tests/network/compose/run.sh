@@ -149,7 +149,7 @@ test_programs() {
 services() { # JQ_OBJECT [ROLES]
 	one_service 'def sh(s): {image: "plain", command: ["sh", "-c", s], volumes: [{type: "volume", source: "v", target: "/v"}]};
 		def after(n): {depends_on: {(n): {condition: "service_completed_successfully"}}};
-		.volumes.v.external = true | .services = '"$1"' | ."x-simrun".services = ({'"${2-}"'} | map_values({role: .}))'
+		.volumes.v.external = true | .services = ('"$1"') | ."x-simrun".services = ({'"${2-}"'} | map_values({role: .}))'
 }
 gives() { ends "$1" "$2" -v -keep -compose one.json "${images[@]}" -faults none "${@:3}"; }
 
@@ -161,6 +161,8 @@ test_order() {
 	clean 'services with roles wait for their dependencies' "$(gives 0 'a . e d c b$' && said 'external volume v starts as a new one')"
 	services '{a: (sh(":") + after("b")), b: sh("sleep 1; exit 3")}' 'a: "workload"'
 	clean 'a failed migration is no pass' "$(gives 2 'node b exited with status 3')"
+	jq '.services.a.depends_on.b.required = false' one.json >changed && mv changed one.json
+	clean 'unless it is optional' "$(gives 0 'without the optional node b' && ends 0 ^PASS replay seed-1)"
 	services '{a: (sh(":") + after("b")), b: sh(":")}' 'a: "workload", b: "finally"'
 	clean 'an impossible order is refused' "$(gives 129 'starts in a later phase')"
 	services '{a: (sh("echo $$(cat /v/f)") + after("b")), b: sh("sleep 9; echo b >>/v/f"), c: sh("echo c >>/v/f")}' \
@@ -283,6 +285,15 @@ test_pid1() {
 	clean 'the first process survives its signal to its own group' "$(gives 0 'a . child 143$' sleep 2)"
 	services '{a: sh("(sleep 1; echo orphan) & echo first")}'
 	clean 'the service ends with its first process' "$(gives 0 'a . first$' sleep 2 && grep orphan$ "$out_file")"
+	services '{a: sh("trap \"trap - TERM; kill $$$$; echo alive\" TERM; sleep 99 & wait; kill -9 $$$$; sleep 1; echo serving; wait")}'
+	clean 'it survives a stop signal that it raises again' "$(
+		gives 0 'a . serving$' -fault 'stop:node=a,at=1s,grace=2s,downtime=1m' sleep 5 && said 'only raises the signal again'
+		gives 0 'a . serving$' sh -c 'sleep 1; simrun stop a -grace 2s'
+		gives 0 ^PASS sleep 1 && grep 'a . alive' "$out_file"
+	)"
+	services '{a: sh("(read name </proc/1/comm; echo $$name $$(cat /proc/1/environ | grep -ac MARK=) /proc/1/ /proc/[1]); exit")}'
+	jq '.services.a.environment.MARK = "x"' one.json >changed && mv changed one.json
+	clean '/proc/1 is the first process, which is listed only under its own pid' "$(gives 0 'a . sh 1 /proc/1/ /proc/\[1\]$' sleep 1)"
 	services '{a: sh("kill -ABRT $$$$")}'
 	clean 'its own abort still ends it' "$(gives 1 SIGABRT sleep 1)"
 }
@@ -437,6 +448,14 @@ test_starter() {
 	clean 'without health checks, it connects to the ports' "$(
 		ends 0 '^wrote test.sh' init
 		grep -q 'db does not accept connections on port 6379' test.sh || cat test.sh
+		ends 0 '^PASS' -compose compose.yaml "${images[@]}" -faults none ./test.sh
+	)"
+	services 'def check(s): {healthcheck: {test: ["CMD-SHELL", s], interval: "1s", timeout: "20s"}};
+		{job: (sh(":") + check(":")), extra: (sh("sleep 999") + check("exit 1")), web: (sh("sleep 999") + check("sleep 12") + after("job"))}
+		| .web.depends_on.extra = {condition: "service_healthy", required: false}'
+	mv one.json compose.yaml && rm test.sh simrun.json
+	clean 'it skips jobs and optional services, and gives a check its timeout' "$(
+		ends 0 '^wrote test.sh' init
 		ends 0 '^PASS' -compose compose.yaml "${images[@]}" -faults none ./test.sh
 	)"
 }

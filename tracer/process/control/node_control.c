@@ -1,6 +1,7 @@
 #include "tracer/process/control/node_control.h"
 
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "tracer/core/trace.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/node.h"
@@ -37,7 +38,9 @@ static int begin_order(struct sim *s, struct node *n, const struct node_order *o
 {
 	struct nodehost *h = node_host(n);
 	const int64_t now_ns = s->kern.clock.now_ns;
+	const int64_t kill_ns = vclock_add(now_ns, order->grace_ns);
 	const bool needs_signal = h->root && !h->is_ending;
+	const bool awaits_grown_delay = h->last_delay_ns && timer_armed(&h->restart_timer);
 
 	if (order->argv && replace_program(s, n, order->argv, e) < 0)
 		return -1;
@@ -47,13 +50,17 @@ static int begin_order(struct sim *s, struct node *n, const struct node_order *o
 	h->is_ending = true; /* only the next start clears this, so the caller sees even a very brief one */
 	if (needs_signal) {
 		node_keep_files(s, n);
-		timer_arm(&s->kern.clock, &h->restart_timer, vclock_add(now_ns, order->grace_ns), on_grace_over);
+		timer_arm(&s->kern.clock, &h->restart_timer, kill_ns, on_grace_over);
 		if (order->grace_ns)
 			node_terminate(s, n);
 		h->terminated = true;
-	} else if (h->restart_is_due && !h->stays_down) {
-		node_restart_at(s, n, now_ns);
+	} else if (h->root && run_has(s->cfg, BEHAVIOUR_STOP_SHORTENS_GRACE)) {
+		if (!timer_armed(&h->restart_timer) || kill_ns < h->restart_timer.at_ns)
+			timer_arm(&s->kern.clock, &h->restart_timer, kill_ns, on_grace_over);
+	} else if ((h->restart_is_due && !h->stays_down) || awaits_grown_delay) {
+		node_restart_at(s, n, now_ns); /* with stays_down, that only makes the restart due */
 	}
+	h->last_delay_ns = 0;
 	return 0;
 }
 

@@ -45,12 +45,12 @@ static bool is_pid1(const struct call *c, const struct proc *p)
 
 /*
  * Returns whether a signal for p has an effect only through a handler (pid_namespaces(7)). `to_init`: the caller has named
- * pid 1. Unlike on Linux, a process's signals to its own pid keep their default actions, so that abort() ends it with SIGABRT.
+ * pid 1. sig_queue() decides about the other signals that a process sends to its own pid.
  */
 static bool needs_handler(const struct call *c, const struct proc *p, int sig, bool to_init)
 {
 	if (sig == SIGKILL || sig == SIGSTOP) /* these work only from outside the container */
-		return to_init || (is_pid1(c, p) && p != c->proc && p->node == c->proc->node);
+		return to_init || (is_pid1(c, p) && (p != c->proc || p->needs_handlers) && p->node == c->proc->node);
 	return is_pid1(c, p) && (to_init || p != c->proc);
 }
 
@@ -72,6 +72,8 @@ static int send(struct call *c, struct proc *p, struct thread *t, const struct s
 	it.needs_handler = needs_handler(c, p, it.sig, to_init);
 	if (!it.needs_handler || !sig_lacks_handler(p, t, it.sig))
 		node_signalled(c->sim, c->proc, p, it.sig);
+	if (p == c->proc)
+		node_signalled_itself(c->sim, p, it.sig);
 	return sig_queue(c->k, p, t, &it);
 }
 
