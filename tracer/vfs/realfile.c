@@ -13,7 +13,7 @@
 #include "tracer/vfs/inode_flags.h"
 #include "tracer/vfs/log_lines.h"
 #include "tracer/vfs/input_use.h"
-#include "tracer/vfs/set_id.h"
+#include "tracer/sandbox/set_id.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
 #include "tracer/vfs/mapped_links.h"

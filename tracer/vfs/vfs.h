@@ -59,7 +59,6 @@ struct vfs {
 	struct map mappers; /* pid -> struct timespec, when it ended or zero; see mapped_times.h */
 	struct map mapped;  /* inode keys: see realfile_note_mapped() */
 	pid_t command;   /* the supervisor's parent */
-	bool has_set_id_files; /* see set_id.h */
 	bool switch_ids; /* the supervisor is root: it takes on the caller's identity */
 	bool switched;   /* and has just now */
 	bool caps_switched; /* also its file capabilities, which did not follow from its user */

@@ -291,9 +291,8 @@ test_pid1() {
 		gives 0 'a . serving$' sh -c 'sleep 1; simrun stop a -grace 2s'
 		gives 0 ^PASS sleep 1 && grep 'a . alive' "$out_file"
 	)"
-	services '{a: sh("(read name </proc/1/comm; echo $$name $$(cat /proc/1/environ | grep -ac MARK=) /proc/1/ /proc/[1]); exit")}'
-	jq '.services.a.environment.MARK = "x"' one.json >changed && mv changed one.json
-	clean '/proc/1 is the first process, which is listed only under its own pid' "$(gives 0 'a . sh 1 /proc/1/ /proc/\[1\]$' sleep 1)"
+	services '{a: sh("(read name </proc/1/comm; read pid rest </proc/1/stat; echo $$name $$((pid - $$$$)) /proc/[1]); exit")}'
+	clean '/proc/1 is the first process, which is listed only under its own pid' "$(gives 0 'a . sh 0 /proc/\[1\]$' sleep 1)"
 	services '{a: sh("kill -ABRT $$$$")}'
 	clean 'its own abort still ends it' "$(gives 1 SIGABRT sleep 1)"
 }

@@ -20,7 +20,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/sys/file/sys_tty.h"
 #include "tracer/sys/table.h"
-#include "tracer/vfs/set_id.h"
+#include "tracer/sandbox/set_id.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
 #include "tracer/vfs/mapped_links.h"

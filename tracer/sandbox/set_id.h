@@ -2,8 +2,8 @@
  * A change of a file's data clears its set-user-ID and set-group-ID bits, unless the caller has CAP_FSETID (inode(7)).
  * The host's kernel cannot do that, because the supervisor writes with its own capabilities.
  */
-#ifndef TRACER_VFS_SET_ID_H
-#define TRACER_VFS_SET_ID_H
+#ifndef TRACER_SANDBOX_SET_ID_H
+#define TRACER_SANDBOX_SET_ID_H
 
 #include <sys/types.h>
 
