@@ -10,6 +10,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/uio.h>
 
 void saw_bytes(struct call *c, char dir, const void *p, size_t n)
 {
@@ -121,45 +122,53 @@ int iov_read(struct call *c, uint64_t addr, uint64_t n, struct guest_iov *iov, s
 	return 0;
 }
 
-typedef int (*copy_fn)(struct call *c, uint64_t guest, void *mine, size_t n);
-
-static int copy_fn_in(struct call *c, uint64_t guest, void *mine, size_t n)
+/* Lists the nonempty pieces that hold up to `len` bytes after the first `skip`. Returns their number. */
+static size_t iov_select(const struct guest_iov *iov, size_t n, size_t skip, size_t len, struct iovec *pieces)
 {
-	return copy_in(c, mine, guest, n);
-}
+	size_t count = 0;
 
-static int copy_fn_out(struct call *c, uint64_t guest, void *mine, size_t n)
-{
-	return copy_out(c, guest, mine, n);
-}
-
-static int64_t iov_move(struct call *c, const struct guest_iov *iov, size_t n, size_t skip, char *flat, size_t len, copy_fn fn)
-{
-	size_t moved = 0;
-
-	for (size_t i = 0; i < n && moved < len; i++) {
-		size_t part;
+	ENSURE(n <= GUEST_IOV_MAX);
+	for (size_t i = 0; i < n && len; i++) {
 		if (skip >= iov[i].len) {
 			skip -= iov[i].len;
 			continue;
 		}
-		part = MIN(iov[i].len - skip, len - moved);
-		if (fn(c, iov[i].base + skip, flat + moved, part))
-			return moved ? (int64_t)moved : -EFAULT;
-		moved += part;
+		pieces[count] = (struct iovec){(void *)(iov[i].base + skip), MIN(iov[i].len - skip, len)};
+		len -= pieces[count++].iov_len;
 		skip = 0;
+	}
+	return count;
+}
+
+/* If the pieces cannot be copied at once, they are copied one by one, up to the first that has a bad address. */
+static int64_t iov_move(struct call *c, const struct guest_iov *iov, size_t n, size_t skip, char *flat, size_t len, bool to_guest)
+{
+	struct iovec pieces[GUEST_IOV_MAX];
+	const size_t count = iov_select(iov, n, skip, len, pieces);
+	const bool all_copied = count > 1 && (to_guest ? gm_write_pieces(c->task->tid, pieces, count, flat) :
+							 gm_read_pieces(c->task->tid, flat, pieces, count));
+	size_t moved = 0;
+
+	for (size_t i = 0; i < count; moved += pieces[i++].iov_len) {
+		const uint64_t guest = (uintptr_t)pieces[i].iov_base;
+		const size_t part = pieces[i].iov_len;
+
+		if (all_copied)
+			saw_bytes(c, to_guest ? '>' : '<', flat + moved, part);
+		else if (to_guest ? copy_out(c, guest, flat + moved, part) : copy_in(c, flat + moved, guest, part))
+			return moved ? (int64_t)moved : -EFAULT;
 	}
 	return (int64_t)moved;
 }
 
 int64_t iov_copy_in(struct call *c, const struct guest_iov *iov, size_t n, size_t skip, void *dst, size_t len)
 {
-	return iov_move(c, iov, n, skip, dst, len, copy_fn_in);
+	return iov_move(c, iov, n, skip, dst, len, false);
 }
 
 int64_t iov_copy_out(struct call *c, const struct guest_iov *iov, size_t n, size_t skip, const void *src, size_t len)
 {
-	return iov_move(c, iov, n, skip, (char *)(uintptr_t)src, len, copy_fn_out);
+	return iov_move(c, iov, n, skip, (char *)(uintptr_t)src, len, true);
 }
 
 void call_note(struct call *c, const char *fmt, ...)

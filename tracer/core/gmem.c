@@ -9,7 +9,9 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -132,6 +134,107 @@ long gm_read_code(pid_t tid, void *dst, uint64_t src, size_t n, unsigned hidden)
 		patches.after_read(patches.ctx, tid, src, dst, (size_t)got, hidden);
 	return got > 0 ? got : -EFAULT;
 }
+
+/* ---- many pieces at once ---- */
+
+/*
+ * The host pins the pages of each vector separately, which costs as much as copying a few kilobytes. So pieces with at
+ * most this gap are read as one span. The gap is less than a page, so a span has no page that its pieces lack.
+ */
+enum { SPAN_GAP_MAX = 2048 };
+
+struct piece {
+	uint64_t address, length;
+	size_t flat_offset, span_offset; /* in the caller's buffer, and in the copy of all spans */
+};
+
+static int by_address(const void *a, const void *b)
+{
+	const struct piece *x = a, *y = b;
+
+	return (x->address > y->address) - (x->address < y->address);
+}
+
+static size_t total_length(const struct iovec *v, size_t count)
+{
+	size_t total = 0;
+
+	for (size_t i = 0; i < count; i++)
+		total += v[i].iov_len;
+	return total;
+}
+
+/* Covers the sorted pieces with spans, and sets each piece's span_offset. Returns the number of spans. */
+static size_t join_pieces(struct piece *sorted, size_t count, struct iovec *spans)
+{
+	uint64_t start = 0, end = 0;
+	size_t nspans = 0, earlier_bytes = 0;
+
+	for (struct piece *p = sorted; p < sorted + count; p++) {
+		if (!nspans || p->address - MIN(p->address, end) > SPAN_GAP_MAX) {
+			earlier_bytes += end - start;
+			start = end = p->address;
+			nspans++;
+		}
+		end = MAX(end, p->address + p->length);
+		spans[nspans - 1] = (struct iovec){(void *)start, end - start};
+		p->span_offset = earlier_bytes + (p->address - start);
+	}
+	return nspans;
+}
+
+static bool read_vectors(pid_t tid, unsigned char *dst, const struct iovec *remote, size_t count)
+{
+	const struct iovec local = {dst, total_length(remote, count)};
+
+	if (process_vm_readv(tid, &local, 1, remote, count, 0) != (ssize_t)local.iov_len)
+		return false;
+	for (size_t i = 0; patches.ctx && i < count; dst += remote[i++].iov_len)
+		patches.after_read(patches.ctx, tid, (uintptr_t)remote[i].iov_base, dst, remote[i].iov_len, ~0u);
+	return true;
+}
+
+bool gm_read_pieces(pid_t tid, void *dst, const struct iovec *pieces, size_t count)
+{
+	struct piece sorted[IOV_MAX];
+	struct iovec spans[IOV_MAX];
+	unsigned char *bytes;
+	bool ascending = true, copied;
+	size_t nspans;
+
+	ENSURE(count <= IOV_MAX);
+	if (outer_filter_refuses(SYS_process_vm_readv))
+		return false;
+	for (size_t i = 0, offset = 0; i < count; offset += pieces[i++].iov_len) {
+		sorted[i] = (struct piece){(uintptr_t)pieces[i].iov_base, pieces[i].iov_len, offset, 0};
+		if (sorted[i].address + sorted[i].length < sorted[i].address)
+			return false;
+		ascending &= !i || sorted[i - 1].address <= sorted[i].address;
+	}
+	if (!ascending)
+		qsort(sorted, count, sizeof *sorted, by_address);
+	nspans = join_pieces(sorted, count, spans);
+	if (nspans == count)
+		return read_vectors(tid, dst, pieces, count);
+
+	bytes = xmalloc(total_length(spans, nspans));
+	copied = read_vectors(tid, bytes, spans, nspans);
+	for (const struct piece *p = sorted; copied && p < sorted + count; p++)
+		memcpy((char *)dst + p->flat_offset, bytes + p->span_offset, p->length);
+	free(bytes);
+	return copied;
+}
+
+bool gm_write_pieces(pid_t tid, const struct iovec *pieces, size_t count, const void *src)
+{
+	const struct iovec local = {(void *)(uintptr_t)src, total_length(pieces, count)};
+
+	ENSURE(count <= IOV_MAX);
+	return !outer_filter_refuses(SYS_process_vm_writev) &&
+	       process_vm_writev(tid, &local, 1, pieces, count, 0) == (ssize_t)local.iov_len;
+}
+
+/* ---- code and mappings ---- */
 
 int gm_poke_open(pid_t tid, int host_proc)
 {

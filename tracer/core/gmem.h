@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+struct iovec;
 struct sim;
 struct task;
 
@@ -14,6 +15,12 @@ int gm_read(pid_t tid, void *dst, uint64_t src, size_t n);        /* 0 or -EFAUL
 int gm_write(pid_t tid, uint64_t dst, const void *src, size_t n); /* 0 or -EFAULT */
 /* Bytes readable from src on, up to n (stops at the first hole); -EFAULT when none. */
 long gm_read_some(pid_t tid, void *dst, uint64_t src, size_t n);
+/*
+ * These copy between a flat buffer and up to IOV_MAX pieces of guest memory, with one host syscall. False means that
+ * any part may be missing, or that the host refuses that syscall; the caller then copies the pieces one by one.
+ */
+bool gm_read_pieces(pid_t tid, void *dst, const struct iovec *pieces, size_t count);
+bool gm_write_pieces(pid_t tid, const struct iovec *pieces, size_t count, const void *src);
 /* Writes through protections, in a ptrace stop only. 0 or -errno. Guests' code is changed by tracer/patch/table.h. */
 int gm_poke(pid_t tid, int host_proc, uint64_t dst, const void *src, size_t n);
 /* The same for many places: a descriptor, good until exec and to be closed, or -errno, which gm_poke_fd() hands on. */
