@@ -5,6 +5,7 @@
 #include "tracer/core/proc_file.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/limits/pagemap.h"
 
 #include <fcntl.h>
 #include <linux/userfaultfd.h>
@@ -13,20 +14,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-/* Of include/uapi/linux/userfaultfd.h and fs.h, under names of our own: the headers here may be older than the kernel. */
+/* Of include/uapi/linux/userfaultfd.h, under names of our own: the headers here may be older than the kernel. */
 enum { USER_MODE_ONLY = 1 }; /* which needs no privilege */
 enum { FEATURE_WP_SHMEM = 1 << 12, FEATURE_WP_UNPOPULATED = 1 << 13, FEATURE_WP_ASYNC = 1 << 15 };
-enum { IS_WPALLOWED = 1 << 0, IS_WRITTEN = 1 << 1, IS_PRESENT = 1 << 3, IS_SWAPPED = 1 << 4 };
-
-struct scan_region {
-	uint64_t start, end, categories;
-};
-
-struct scan_arg {
-	uint64_t size, flags, start, end, walk_end, vec, vec_len, max_pages;
-	uint64_t category_inverted, category_mask, category_anyof_mask, return_mask;
-};
-#define IOCTL_SCAN _IOWR('f', 16, struct scan_arg)
 
 static bool make_async(int uffd)
 {
@@ -124,8 +114,8 @@ void wprotect_each_lost(const struct wprotect *w, uint64_t lo, uint64_t hi, void
 
 	do {
 		struct scan_arg a = {.size = sizeof a, .start = lo, .end = hi, .vec = (uintptr_t)kept, .vec_len = ARRAY_LEN(kept),
-				     .category_inverted = IS_WRITTEN, .category_mask = IS_WRITTEN | IS_WPALLOWED,
-				     .category_anyof_mask = IS_PRESENT | IS_SWAPPED, .return_mask = IS_WPALLOWED};
+				     .category_inverted = SCAN_WRITTEN, .category_mask = SCAN_WRITTEN | SCAN_WPALLOWED,
+				     .category_anyof_mask = SCAN_PRESENT | SCAN_SWAPPED, .return_mask = SCAN_WPALLOWED};
 		n = ioctl(w->pagemap, IOCTL_SCAN, &a);
 		for (int i = 0; i < n; i++) {
 			if (lo < kept[i].start)

@@ -1,5 +1,6 @@
 #include "tracer/limits/memory_use.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "tracer/core/proc_file.h"
 #include "tracer/core/sim.h"
@@ -9,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -66,6 +68,51 @@ uint64_t memory_private(const struct sim *s, int host_pid)
 
 	snprintf(process, sizeof process, "%d", host_pid);
 	return use_of(s, process, MEMORY_UPPER_BOUND).private;
+}
+
+static bool read_counters(const struct sim *s, const char *process, struct memory_counters *out)
+{
+	char text[REPORT_BYTES];
+
+	if (!read_report(s, process, "status", text) || !strstr(text, "\nVmSwap:"))
+		return false;
+	*out = (struct memory_counters){field(text, "\nRssAnon:"), field(text, "\nRssFile:"), field(text, "\nVmSwap:")};
+	return true;
+}
+
+/*
+ * Returns whether each page that the supervisor writes shows in its counter at once. Recent kernels add up the counters
+ * of all CPUs (get_mm_counter_sum() in include/linux/mm.h). Older ones show changes only in batches of 32 pages or
+ * more.
+ */
+static bool probe_counters(const struct sim *s)
+{
+	const size_t size = 4 * ARCH_PAGE;
+	char *pages = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	struct memory_counters before, after;
+	bool exact;
+
+	if (pages == MAP_FAILED)
+		return false;
+	exact = read_counters(s, "self", &before); /* the first read may itself touch new pages */
+	for (size_t at = 0; exact && at < size; at += ARCH_PAGE) {
+		exact = read_counters(s, "self", &before);
+		((volatile char *)pages)[at] = 1;
+		exact = exact && read_counters(s, "self", &after) && after.anonymous == before.anonymous + ARCH_PAGE;
+	}
+	munmap(pages, size);
+	return exact;
+}
+
+bool memory_exact_counters(const struct sim *s, int host_pid, struct memory_counters *out)
+{
+	static enum { UNTESTED, EXACT, APPROXIMATE } counters;
+	char process[16];
+
+	if (counters == UNTESTED)
+		counters = probe_counters(s) ? EXACT : APPROXIMATE;
+	snprintf(process, sizeof process, "%d", host_pid);
+	return counters == EXACT && read_counters(s, process, out);
 }
 
 /* The supervisor holds each memfd and System V segment of the guests, whether or not anything maps it. */

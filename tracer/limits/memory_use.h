@@ -2,6 +2,7 @@
 #ifndef TRACER_LIMITS_MEMORY_USE_H
 #define TRACER_LIMITS_MEMORY_USE_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct sim;
@@ -15,5 +16,13 @@ enum memory_measure {
 uint64_t memory_use(struct sim *s, enum memory_measure measure, uint64_t *by_node);
 /* The host's approximate count of a process's anonymous memory, swap and page tables. */
 uint64_t memory_private(const struct sim *s, int host_pid);
+
+/* RssAnon, RssFile and VmSwap of proc_pid_status(5), in bytes. */
+struct memory_counters {
+	uint64_t anonymous, files, swapped;
+};
+
+/* Reads a process's counters. Returns false if it has ended, or if this host's counters are only approximate. */
+bool memory_exact_counters(const struct sim *s, int host_pid, struct memory_counters *out);
 
 #endif

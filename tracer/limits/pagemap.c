@@ -48,6 +48,32 @@ enum page_state pagemap_state(struct pagemap *p, uint64_t address, uint64_t end)
 	return entry & file_or_shared ? PAGE_SHARED : PAGE_PRIVATE;
 }
 
+bool pagemap_add_anonymous(const struct pagemap *p, uint64_t lo, uint64_t hi, bool has_files, uint64_t *bytes)
+{
+	const uint64_t excluded = SCAN_ZERO_PAGE | (has_files ? SCAN_FILE : 0);
+	struct scan_region found[256];
+	struct scan_arg scan = {.size = sizeof scan,
+				.start = lo,
+				.end = hi,
+				.vec = (uintptr_t)found,
+				.vec_len = ARRAY_LEN(found),
+				.category_inverted = excluded,
+				.category_mask = excluded,
+				.category_anyof_mask = SCAN_PRESENT | SCAN_SWAPPED};
+
+	for (; scan.start < hi; scan.start = scan.walk_end) {
+		const int n = ioctl(p->fd, IOCTL_SCAN, &scan);
+
+		if (n < 0)
+			return false;
+		for (int i = 0; i < n; i++)
+			*bytes += found[i].end - found[i].start;
+		if (n < (int)ARRAY_LEN(found))
+			break;
+	}
+	return true;
+}
+
 void pagemap_close(struct pagemap *p)
 {
 	if (p->fd >= 0)

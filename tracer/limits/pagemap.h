@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/ioctl.h>
 #include <sys/types.h>
 
 enum page_state {
@@ -32,6 +33,33 @@ bool pagemap_open(struct pagemap *p, int proc, pid_t pid);
 /* Ascending addresses take the fewest reads. It reads ahead up to `end`, because each present page costs time. */
 enum page_state pagemap_state(struct pagemap *p, uint64_t address, uint64_t end);
 void pagemap_close(struct pagemap *p);
+
+/*
+ * Adds to *bytes the anonymous pages of [lo, hi) that are in memory or in swap, without the zero page. Returns false if
+ * the host lacks PAGEMAP_SCAN, which came with Linux 6.7. `has_files` says that the range may also have pages of files;
+ * telling those apart makes the scan slower.
+ */
+bool pagemap_add_anonymous(const struct pagemap *p, uint64_t lo, uint64_t hi, bool has_files, uint64_t *bytes);
+
+/* PAGEMAP_SCAN of include/uapi/linux/fs.h, under other names, because the headers may be older than the kernel. */
+enum {
+	SCAN_WPALLOWED = 1 << 0,
+	SCAN_WRITTEN = 1 << 1,
+	SCAN_FILE = 1 << 2,
+	SCAN_PRESENT = 1 << 3,
+	SCAN_SWAPPED = 1 << 4,
+	SCAN_ZERO_PAGE = 1 << 5,
+};
+
+struct scan_region {
+	uint64_t start, end, categories;
+};
+
+struct scan_arg {
+	uint64_t size, flags, start, end, walk_end, vec, vec_len, max_pages;
+	uint64_t category_inverted, category_mask, category_anyof_mask, return_mask;
+};
+#define IOCTL_SCAN _IOWR('f', 16, struct scan_arg)
 
 static inline bool page_is_present(enum page_state state)
 {

@@ -8,6 +8,7 @@
 #include "tracer/core/proc_file.h"
 #include "tracer/core/sim.h"
 #include "tracer/limits/memory_use.h"
+#include "tracer/limits/pagemap.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -91,18 +92,75 @@ static const struct task *live_task(const struct proc *p)
 	return live;
 }
 
-/* The counters of status and statm are approximate. smaps walks the page tables, and is exact. */
+/*
+ * Adds up the anonymous pages of the mappings that count, or of those that do not. Adjacent mappings share one scan.
+ * Shared mappings have no such pages, and the host cannot scan the vsyscall page.
+ */
+static bool scan_mappings(const struct sim *s, const struct task *t, bool counted, uint64_t *bytes)
+{
+	uint64_t lo = 0, hi = 0;
+	struct pagemap pagemap;
+	struct maps it;
+	bool scanned = pagemap_open(&pagemap, s->host_proc, t->tid);
+
+	*bytes = 0;
+	maps_open(&it, s->host_proc, t->tid);
+	while (scanned && maps_next(&it)) {
+		if (it.m.perm[3] == 's' || it.m.lo > INT64_MAX || resident_counts(s, t->thread->proc, &it.m) != counted)
+			continue;
+		if (it.m.lo != hi) {
+			scanned = pagemap_add_anonymous(&pagemap, lo, hi, !counted, bytes);
+			lo = it.m.lo;
+		}
+		hi = it.m.hi;
+	}
+	scanned = scanned && hi && pagemap_add_anonymous(&pagemap, lo, hi, !counted, bytes);
+	maps_close(&it);
+	pagemap_close(&pagemap);
+	return scanned;
+}
+
+/*
+ * Takes the host's count of anonymous pages, and subtracts those that do not count. The cost of that does not grow with
+ * the heap, but with the mapped files, so this returns false if the heap is the smaller of the two. It also does so if
+ * the host is swapping the process, because a page on its way to swap is briefly in neither counter.
+ */
+static bool subtract_from_counter(const struct sim *s, const struct task *t, uint64_t *written)
+{
+	struct memory_counters before, after;
+	uint64_t uncounted;
+
+	if (!memory_exact_counters(s, t->tid, &before) || before.swapped || before.anonymous < before.files)
+		return false;
+	if (!scan_mappings(s, t, false, &uncounted) || !memory_exact_counters(s, t->tid, &after) || after.swapped ||
+	    after.anonymous != before.anonymous || uncounted > after.anonymous)
+		return false;
+	*written = after.anonymous - uncounted;
+	return true;
+}
+
+static uint64_t add_up_smaps(const struct sim *s, const struct task *t)
+{
+	uint64_t written = 0;
+	struct smaps it;
+
+	if (!smaps_open(&it, s->host_proc, t->tid)) {
+		while (smaps_next(&it))
+			written += resident_counts(s, t->thread->proc, &it.m) ? it.m.own_bytes : 0;
+		smaps_close(&it);
+	}
+	return written;
+}
+
+/* Returns the resident size by the fastest method that the host has. All three give the same number. */
 static uint64_t measure(const struct sim *s, const struct proc *p)
 {
 	const struct task *t = live_task(p);
 	uint64_t written = 0;
-	struct smaps it;
 
-	if (t && !smaps_open(&it, s->host_proc, t->tid)) {
-		while (smaps_next(&it))
-			written += resident_counts(s, p, &it.m) ? it.m.own_bytes : 0;
-		smaps_close(&it);
-	}
+	if (t && (s->cfg->fast_path == FAST_PATH_OFF ||
+		  !(subtract_from_counter(s, t, &written) || scan_mappings(s, t, true, &written))))
+		written = add_up_smaps(s, t);
 	return RESIDENT_FILES + resident_round(written);
 }
 

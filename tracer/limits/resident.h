@@ -11,7 +11,7 @@
  * An observer must therefore not make a guest write a page that it otherwise leaves alone. One exception remains:
  * signal frames are larger on some CPUs and can touch another page, which can carry the size over a rounding step.
  *
- * A measurement walks the page tables, so that of a steady process is reused. The peak is the largest measurement;
+ * A measurement walks page tables, so that of a steady process is reused. The peak is the largest measurement;
  * a large munmap and the end of a child process add one.
  */
 #ifndef TRACER_LIMITS_RESIDENT_H

@@ -36,7 +36,7 @@ passes 'every file of process 1 can be read' -faults none sh -c '
 	ls /proc/1/fd /proc/1/cwd/ >/dev/null || [ "$(id -u)" != 0 ]'
 
 files=(file_sparse file_inode_flags memfd_reopen mmap_times mmap_many mmap_protections limit_file_size file_dir_links)
-others=(mem_resident id_caps_files proc_init sched_privileged time_timer_clocks pty_termio)
+others=(mem_resident mem_resident_steps id_caps_files proc_init sched_privileged time_timer_clocks pty_termio)
 for name in "${files[@]}" "${others[@]}"; do cp "$top/build/tests/guest/$name" . || exit 1; done
 for name in "${files[@]}"; do
 	passes "$name with the disk model" -faults none -fault power:at=1h,node=n "$simrun" start n -- "./$name"
@@ -64,6 +64,11 @@ passes 'a timer that reads its resident size' -seed 4 -faults none -keep ./mem_r
 sed -i 's/"behaviour": *[0-9]*/"behaviour": 6/' .simrun/seed-4/run.json
 "$simrun" replay seed-4 >../out 2>&1
 says 'gets a new measurement each time in a run of 0.5.0' 'size_after\(100\)\) - \(before\)'
+
+passes 'a process that asks for its size after each page' -faults none ./mem_resident_steps
+fast=$(grep -o 'hash [0-9a-f]*' ../out)
+passes 'the same with smaps' -faults none -fast-path off ./mem_resident_steps
+says 'gets the same sizes' "${fast:-no hash} over"
 
 [ "$(id -u)" != 0 ] || as_user=(setpriv --reuid 65534 --regid 65534 --clear-groups)
 rm -rf .simrun
