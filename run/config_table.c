@@ -336,7 +336,7 @@ const struct config_row config_table[] = {
 	 .option = {"io-uring", "on|off", FOR_NEW, "off refuses io_uring, as Docker does; default on",
 		    FLAG_IN(CFG, io_uring), .group = GROUP_MACHINE}},
 	{"throttle", ROW_BRANCH,
-	 .option = {"throttle", "on|off", FOR_NEW, "slow down storms of retries and short sleeps; default off",
+	 .option = {"throttle", "on|off", FOR_NEW, "slow down storms of retries, polls and sleeps; default off",
 		    FLAG_IN(CFG, throttle), .group = GROUP_MACHINE}},
 	{"throttle_from_ns", ROW_BRANCH,
 	 .option = {"throttle-from", "D", FOR_NEW, "the virtual time at which -throttle begins; default 0",
@@ -362,7 +362,7 @@ const struct config_row config_table[] = {
 	/* What cannot change a run needs a row only if an option sets it, or if a branch may change it. */
 	{"fast_path", ROW_UNRECORDED,
 	 .option = {"fast-path", "on|off|stats", FOR_ALL,
-		    "off disables the shortcuts by which simrun examines busy\nloops; same results; default on",
+		    "off disables the shortcuts for busy loops and resident\nsizes; same results; default on",
 		    CHOICE_IN(CFG, fast_path, "value", "on|off|stats"), .group = GROUP_LIMITS}},
 	{"debug_stores", ROW_UNRECORDED,
 	 .option = {"debug-stores", "compare|verify", FOR_NEW | OPTION_HIDDEN | OPTION_REPRO, "",

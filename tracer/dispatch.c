@@ -100,6 +100,7 @@ static void complete(struct sim *s, struct task *t, struct verdict v)
 		thread_end_temp_mask(&s->kern, t->thread);
 	if (t->thread->state != THREAD_RUNNING)
 		return;
+	slack_after_call(&t->call, v.value);
 	if (s->faults && (slow_ns = fault_slowness(s, t->thread->proc)) > 0) {
 		t->thread->wait_what = "its slow node";
 		thread_wait_until(&s->kern, t->thread, vclock_add(s->kern.clock.now_ns, slow_ns));

@@ -419,12 +419,12 @@ void shrinker_describe(const struct shrinker *s, const json_t *events, struct fi
 			out, ROLE_SCOPE,
 			"only on a file system that guarantees no more than POSIX, not on ext4; to ignore such finds, add -disk ext4");
 	if (s->best.cfg.throttle && s->has_wait_storm)
-		find_say_as(out, ROLE_SCOPE,
-			    "has -throttle on, which lengthens the very short sleeps of a loop; not tried without it");
-	if (s->needs_throttle)
 		find_say_as(
 			out, ROLE_SCOPE,
-			"needs -throttle on: does not fail in the same way if connections are refused without delay");
+			"has -throttle on, which lengthens a loop's short sleeps or empty polls; not tried without it");
+	if (s->needs_throttle)
+		find_say_as(out, ROLE_SCOPE,
+			    "needs -throttle on: does not fail in the same way if retries and polls are not delayed");
 	if (s->machine && shrinker_needs_fault(s)) {
 		struct buf options = {0};
 

@@ -77,6 +77,8 @@ recorded '-preempt' "$fails" -seeds 1-10 -preempt default ./counter
 recorded '-preempt with clock reads' 'length == 8' -seeds 1-8 -preempt default ./clocks
 gcc -O1 -pthread -o naps "$here/../guest/time/naps.c" || exit 1
 recorded 'very short sleeps' 'length == 1' ./naps sleep 50 1
+gcc -O1 -o polls "$here/../guest/time/polls.c" || exit 1
+((format < 8)) || recorded 'empty polls with -throttle' 'length == 1' -throttle on ./polls poll 12
 recorded 'a busy-wait site' 'length == 1' ./spin count
 sites=$(jq -cS .config.counting_sites .simrun/seed-1/run.json)
 equal 'the release has stored the site' 1 "$(grep -c '"file": *"spin"' .simrun/sites.json)"

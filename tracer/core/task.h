@@ -51,6 +51,7 @@ struct task_time {
 	int64_t computed_ns;   /* work that meters have counted, and that is not yet in the backlog */
 	int64_t busy_until_ns; /* it does not continue before this time */
 	int64_t short_waits, short_wait_end_ns; /* its latest loop of those; tracer/core/slack.c */
+	int64_t empty_polls, empty_poll_end_ns; /* the same for syscalls that found nothing and did not wait */
 	struct task_ticks {    /* its counts in a period of tracer/preempt/ticks.c */
 		int64_t period;
 		unsigned traps, monotonic_reads;

@@ -65,6 +65,13 @@ void charge_io(struct sim *s, struct task *t, int64_t ns)
 	t->time.busy_until_ns = vclock_add(MAX(t->time.busy_until_ns, s->kern.clock.now_ns), ns);
 }
 
+void charge_spin(struct sim *s, struct task *t, int64_t ns)
+{
+	charge_io(s, t, ns);
+	add_cpu_time(t, ns);
+	ptimer_cpu_charged(&s->kern, t->thread);
+}
+
 /* For long costs: only this thread waits. The busy threads of its process share the CPUs. */
 static void keep_busy(struct sim *s, struct task *t, int64_t ns)
 {

@@ -52,6 +52,8 @@ void charge_call(struct sim *s, struct task *t);
 bool charge_computation(struct sim *s, struct task *t);
 /* The thread is busy for so much longer, but uses no CPU time. */
 void charge_io(struct sim *s, struct task *t, int64_t ns);
+/* The thread is busy for so much longer, and that counts as its CPU time. */
+void charge_spin(struct sim *s, struct task *t, int64_t ns);
 /* Blocks the running thread if it is busy. A signal does not end that. */
 bool wait_while_busy(struct sim *s, struct task *t);
 void dispatch_pause(struct sim *s, struct task *t, int64_t ns); /* a trapped loop of PAUSEs, that long */
@@ -79,5 +81,7 @@ enum { SLACK_DEFAULT_NS = 50000 };
 int64_t slack_deadline(struct call *c, int64_t at_ns);
 /* A relative wait is late by the cost of its syscall. This gives an absolute deadline the run's wake_delay_ns. */
 int64_t slack_absolute(const struct call *c, int64_t deadline_ns);
+/* The syscall has this result. With -throttle, a thread in a long loop of empty polls becomes busy for a while. */
+void slack_after_call(struct call *c, int64_t result);
 
 #endif

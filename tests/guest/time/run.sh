@@ -4,7 +4,7 @@ set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
 out_file=$work/out
-for program in busy costs naps refused; do
+for program in busy costs naps polls refused; do
 	gcc -O2 -pthread -o $program "$top/tests/guest/time/$program.c" || exit 1
 done
 
@@ -82,6 +82,18 @@ quick() {
 	prints 'a poll without a timeout has none' 900 1000 ./naps poll 0 1
 	prints '-throttle lengthens the slack' 2400 2550 -keep -throttle on ./naps futex 50 10000
 	repeats 'also in a replay' "$simrun" replay seed-1
+
+	# The first 10,000 empty polls take 1 µs each, the next 700 take 100 ms together, and later ones 1 ms each.
+	for how in poll ppoll select epoll read wait yield; do
+		answers 0 "a loop of empty polls ends natively: $how" '^rounds' ./polls $how 1
+		prints "-throttle slows it down: $how" 11400 11700 -throttle on ./polls $how 1000
+	done
+	prints '-throttle slows down a loop of io_getevents' 11400 11700 -throttle on ./polls aio 1000
+	prints 'and one of io_uring_enter and poll' 5700 5850 -throttle on ./polls uring 1000
+	prints '-throttle leaves a loop alone that also works' 14900 15100 -throttle on ./polls work 30
+	prints 'empty polls are not throttled by default' 19900 20100 ./polls poll 20
+	prints '-throttle-from applies to them' 14900 15100 -keep -throttle on -throttle-from 15ms ./polls poll 20
+	repeats 'a replay has the same polls' "$simrun" replay seed-1
 }
 
 more() {
