@@ -214,31 +214,7 @@ fi
 # shellcheck source=bench/network.bash
 . bench/network.bash
 
-# whole NAME NEEDS WHAT: a workload as a whole, under simrun against native; how it fares under strace -f is told too.
-whole() {
-	local name=$1 i mine='' native='' traced='' strace=()
-	wanted "$name" || return 0
-	# shellcheck disable=SC2086 # words
-	command -v $2 >/dev/null || { echo "$name: skipped, no $2"; return 0; }
-	command -v strace >/dev/null && strace=(strace -f -o /dev/null)
-	bench/workload.sh "$name" prepare >/dev/null
-	for ((i = 0; i < (ROUNDS + 1) / 2; i++)); do
-		mine=$(least "$mine" "$(time_of "${sim[@]}" bench/workload.sh "$name")")
-		native=$(least "$native" "$(time_of bench/workload.sh "$name")")
-		[ ${#strace[@]} = 0 ] || traced=$(least "$traced" "$(time_of "${strace[@]}" bench/workload.sh "$name")")
-	done
-	report "$name" "$(awk -v n="$mine" 'BEGIN { print n / 1e6 }')" "$(awk -v n="$native" 'BEGIN { print n / 1e6 }')" ms '' \
-		"$3, against native"
-	[ -z "$traced" ] || report "$name.strace" $((traced / 1000)) $((native / 1000)) us '' 'the same under strace -f'
-}
-
-whole configure gcc '15 tests of a configure script'
-whole make make 'make -j4 of a small C project'
-whole git git 'git status in a copied repository of 2,000 files'
-whole java javac 'java hello'
-whole node node 'node hello'
-whole startup redis-server 'six servers of redis become a cluster and end'
-
+if wanted jobs; then SIMRUN=$simrun bench/jobs/run.py; fi
 if wanted races; then SIMRUN=$simrun bench/scoreboard/run.py --all --family races --beside plain; fi
 if wanted hunt; then SIMRUN=$simrun bench/scoreboard/run.py --family shallow --beside plain --beside dense; fi
 if wanted checkers; then

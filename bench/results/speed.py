@@ -1,4 +1,4 @@
-"""The figures of docs/results.md that need no search: those of bench/run.sh, and checks of histories."""
+"""The figures of docs/results.md that need no search: tight loops, jobs beside native runs, and history checks."""
 
 import json
 import os
@@ -6,16 +6,9 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+from bench.jobs.measure import JOBS, measure_jobs
 from bench.measuring import ROOT, CannotMeasure, Json
 
-PROGRAMS = {
-    "node": "hello world in Node.js",
-    "java": "hello world in Java",
-    "make": "`make -j4` of a small C project",
-    "configure": "a configure script",
-    "seed": "a script of 21 processes, for each seed of a sweep",
-    "git": "`git status` in a copied repository of 2,000 files",
-}
 LOOPS = {"call": "an emulated syscall", "read64": "reading 64 bytes of a file", "clock": "reading the clock"}
 # The model, the arguments of checker_gen.c, and the exit status of the check.
 HISTORIES = {
@@ -48,10 +41,11 @@ def measure_speed(binary: str) -> Json:
     with tempfile.TemporaryDirectory() as directory:
         report = Path(directory, "figures.jsonl")
         environment = os.environ | {"SIMRUN": binary, "CPU_TIME": "1", "ROUNDS": "3"}
-        subprocess.check_call([ROOT / "bench/run.sh", "-json", report, *LOOPS, *PROGRAMS], env=environment)
+        subprocess.check_call([ROOT / "bench/run.sh", "-json", report, *LOOPS], env=environment)
         figures = {figure["name"]: figure for figure in map(json.loads, report.read_text().splitlines())}
-        for name in (*LOOPS, *PROGRAMS):
+        for name in LOOPS:
             if name not in figures or min(figures[name]["value"], figures[name]["reference"]) <= 0:
                 raise CannotMeasure(f"bench/run.sh has not measured '{name}'")
         histories = check_histories(binary, Path(directory))
-    return {"figures": figures, "histories": histories, "seconds": sum(os.times()[:4]) - before}
+    jobs = list(measure_jobs(binary, list(JOBS)))
+    return {"figures": figures, "jobs": jobs, "histories": histories, "seconds": sum(os.times()[:4]) - before}

@@ -4,9 +4,10 @@ import re
 from collections import Counter
 from statistics import median
 
+from bench.jobs.measure import jobs_table
 from bench.measuring import CannotMeasure, Json, machine
 from bench.results.searches import SHORT_SECONDS, Search
-from bench.results.speed import LOOPS, PROGRAMS
+from bench.results.speed import LOOPS
 from bench.scoreboard.libraries import ALL_LABELS
 from bench.scoreboard.parts import Share, add_up
 from bench.scoreboard.scores import Score, markdown, ratio, score_control
@@ -155,20 +156,21 @@ def hunts(searches: list[Search]) -> str:
     return markdown(["Hunt", "Seed", "Runs", "Runs a CPU minute", "µs a syscall", "Of those, in the supervisor"], lines)
 
 
-def speed_tables(speed: Json) -> dict[str, str]:
+def measured_jobs(version: str, results: list[Json]) -> str:
+    """Returns the table of jobs. It names its own version and machine, because it can be measured by itself."""
+    return f"{jobs_table(results)}\nMeasured with {version} on {machine()}.\n"
+
+
+def speed_tables(version: str, speed: Json) -> dict[str, str]:
     figures = speed["figures"]
     loops = {"a bare notification": figures["call"]["reference"]}
     loops |= {title: figures[name]["value"] for name, title in LOOPS.items()}
-    programs: Lines = [
-        [title, *(f"{figures[key]['ratio']:.1f}" if key in figures else "" for key in (name, f"{name}.strace"))]
-        for name, title in PROGRAMS.items()
-    ]
     histories: Lines = [[title, f"{time:.2f}", round(size)] for title, (time, size) in speed["histories"].items()]
     return {
         "loops": markdown(
             ["In a tight loop", "µs"], [[title, f"{ns / 1000:#.2g}".rstrip(".")] for title, ns in loops.items()]
         ),
-        "programs": markdown(["Workload", "simrun", "`strace -f`"], programs),
+        "jobs": measured_jobs(version, speed["jobs"]),
         "histories": markdown(["History", "CPU seconds", "MiB"], histories),
     }
 
@@ -177,7 +179,7 @@ def all_tables(version: str, sets: Sets, speed: Json) -> dict[str, str]:
     reserved, tuning, stores = sets["reserved pool"], sets["tuning pool"], sets["stores"]
     families = {"Stores": sets["usual values"]}
     families |= {name.title(): sets[name] for name in ("applications", "mutants", "races")}
-    return speed_tables(speed) | {
+    return speed_tables(version, speed) | {
         "measurement": measurement(version, sets, speed),
         "pool": libraries([("reserved", reserved, SHORT_SECONDS), ("reserved", reserved, 0), ("tuning", tuning, 0)]),
         "last": last_bugs(sets["last"]),
@@ -191,8 +193,15 @@ def all_tables(version: str, sets: Sets, speed: Json) -> dict[str, str]:
     }
 
 
+def fill_some(page: str, tables: dict[str, str]) -> str:
+    """Returns the page with these tables replaced. Its other tables stay."""
+    if missing := tables.keys() - {place[2] for place in TABLE.finditer(page)}:
+        raise CannotMeasure(f"the page and the measurement must both have the table '{min(missing)}'")
+    return TABLE.sub(lambda place: f"{place[1]}\n{tables[place[2]]}\n" if place[2] in tables else place[0], page)
+
+
 def fill(page: str, tables: dict[str, str]) -> str:
     """No table may stay from an earlier measurement, or be left out."""
-    if odd := tables.keys() ^ {place[2] for place in TABLE.finditer(page)}:
-        raise CannotMeasure(f"the page and the measurement must both have the table '{min(odd)}'")
-    return TABLE.sub(lambda place: f"{place[1]}\n{tables[place[2]]}\n", page)
+    if stale := {place[2] for place in TABLE.finditer(page)} - tables.keys():
+        raise CannotMeasure(f"the page and the measurement must both have the table '{min(stale)}'")
+    return fill_some(page, tables)
