@@ -59,6 +59,7 @@ struct tool {
 	bool has_old_help;        /* the run is older than the built-in clients, and its output is part of its hash */
 	bool has_help_without_kv; /* the same for the workload kv and tcp:// */
 	bool has_help_without_undone_reads; /* the same for -undone-reads */
+	bool has_help_without_log;          /* the same for the workloads log, watch and lock */
 	char *const *env;
 	FILE *out, *err;
 	int64_t now_ns; /* CLOCK_MONOTONIC */

@@ -51,7 +51,8 @@ static void note_trouble(struct workload *w, const struct client *client, const 
 	const char *type = request_type(request);
 	const json_t *earlier = json_object_get(w->troubles, type);
 
-	if (outcome == OUTCOME_OK || (request_is(request, "cas") && !w->generator.with_cas)) {
+	if (outcome == OUTCOME_OK || (request_is(request, "cas") && !w->generator.with_cas) ||
+	    !generator_offers(&w->generator, type) || request_is(request, "compact")) {
 		json_object_set_new(w->troubles, type, json_null());
 		json_object_update_missing(w->troubles, w->outage);
 		json_object_clear(w->outage);
@@ -81,7 +82,7 @@ static void count_write(struct workload *w, const struct client *client, const j
 			const struct answer *answer)
 {
 	if (request_only_reads(request) || request_is(request, "cas") || answer->is_not_leader ||
-	    (request_is(request, "dequeue") && answer->outcome == OUTCOME_OK && json_is_null(answer->result)) ||
+	    answer_proves_no_write(request, answer) ||
 	    (answer->outcome == OUTCOME_FAILED && (request_is(request, "txn") || request_is(request, "transfer"))))
 		return;
 	w->writes++;
@@ -100,7 +101,7 @@ static void report_write(struct workload *w, const struct client *client, const 
 
 	if (!w->host->write_ended || w->phase != PHASE_LOAD || request_only_reads(request) ||
 	    (request_is(request, "cas") && answer->outcome == OUTCOME_FAILED) ||
-	    (request_is(request, "dequeue") && ok && json_is_null(answer->result)))
+	    answer_proves_no_write(request, answer))
 		return;
 	w->host->write_ended(w->host,
 			     &(struct ended_write){(size_t)(client - w->client) % w->targets.n, client->shown,

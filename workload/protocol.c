@@ -3,6 +3,7 @@
 #include "base/env.h"
 #include "base/parse/json_get.h"
 #include "base/mem.h"
+#include "vclock/clock.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -11,8 +12,8 @@
 #include <string.h>
 
 /* Maelstrom's error codes. */
-enum { CODE_NOT_SUPPORTED = 10, CODE_NOT_LEADER = 11, CODE_NO_SUCH_KEY = 20 };
-static const int64_t definite_codes[] = {1, CODE_NOT_SUPPORTED, CODE_NOT_LEADER, 12, 14, CODE_NO_SUCH_KEY, 21, 22, 30};
+enum { CODE_NOT_SUPPORTED = 10, CODE_NOT_LEADER = 11, CODE_NO_SUCH_KEY = 20, CODE_CONFLICT = 22 };
+static const int64_t definite_codes[] = {1, CODE_NOT_SUPPORTED, CODE_NOT_LEADER, 12, 14, CODE_NO_SUCH_KEY, 21, CODE_CONFLICT, 30};
 
 static int append_text(const char *text, size_t n, void *out)
 {
@@ -37,11 +38,33 @@ const char *request_type(const json_t *request)
 	return type_of(request);
 }
 
+/* Gives a request of log the form of Maelstrom's, in which keys are strings and most requests can have several. */
+static void use_log_form(json_t *body)
+{
+	char key[24];
+
+	snprintf(key, sizeof key, "%" PRId64, json_number_at(body, "key"));
+	if (request_is(body, "send")) {
+		json_object_set_new(body, "key", json_string(key));
+		return;
+	}
+	if (request_is(body, "list_committed_offsets"))
+		json_object_set_new(body, "keys", json_pack("[s]", key));
+	else if (json_object_get(body, "offset"))
+		json_object_set_new(body, "offsets", json_pack("{sO}", key, json_object_get(body, "offset")));
+	else
+		return;
+	json_object_del(body, "key");
+	json_object_del(body, "offset");
+	json_object_del(body, "keeps");
+}
+
 void request_line(const json_t *request, int64_t msg_id, struct buf *line)
 {
 	json_t *body = json_pack("{sssI}", "type", type_of(request), "msg_id", (json_int_t)msg_id);
 
 	json_object_update_missing(body, (json_t *)request);
+	use_log_form(body);
 	buf_add_json(line, body);
 	buf_adds(line, "\n");
 	json_decref(body);
@@ -69,6 +92,7 @@ void request_describe(const json_t *request, struct buf *out)
 {
 	json_t *brief = without_text(request);
 
+	use_log_form(brief);
 	buf_add_json(out, brief);
 	json_decref(brief);
 }
@@ -106,13 +130,21 @@ bool request_only_reads(const json_t *request)
 {
 	if (request_is(request, "txn"))
 		return count_read_steps(request) == json_array_size(json_object_get(request, "txn"));
-	return request_is(request, "read");
+	return request_is(request, "read") || request_is(request, "poll") || request_is(request, "watch") ||
+	       request_is(request, "list_committed_offsets");
 }
 
 bool request_observes(const json_t *request)
 {
-	return request_is(request, "read") || request_is(request, "dequeue") || request_is(request, "generate") ||
-	       count_read_steps(request);
+	return request_only_reads(request) || request_is(request, "dequeue") || request_is(request, "generate") ||
+	       request_is(request, "acquire") || count_read_steps(request);
+}
+
+bool answer_proves_no_write(const json_t *request, const struct answer *answer)
+{
+	if (request_is(request, "acquire") || request_is(request, "renew"))
+		return answer->is_conflict;
+	return request_is(request, "compact") || (request_is(request, "dequeue") && json_is_null(answer->result));
 }
 
 /* ---- answers ---- */
@@ -146,6 +178,8 @@ struct answer answer_of_value(const struct workload_kind *kind, const json_t *re
 
 	if (result)
 		return (struct answer){.outcome = OUTCOME_OK, .result = result};
+	if (kind->answer_form)
+		return bad_result(request, kind->answer_form);
 	if (kind->has_texts)
 		return bad_text(request, value);
 	if (request_is(request, "txn"))
@@ -163,11 +197,14 @@ static struct answer answer_of_error(const struct workload_kind *kind, const jso
 		return malformed("a whole number as \"code\"");
 	if (number == CODE_NO_SUCH_KEY && (request_is(request, "read") || request_is(request, "delete")))
 		return answer_of_value(kind, request, NULL);
+	if ((number == CODE_NO_SUCH_KEY || number == CODE_CONFLICT) && request_is(request, "release"))
+		return answer_of_value(kind, request, NULL);
 	for (size_t i = 0; i < ARRAY_LEN(definite_codes); i++)
 		if (definite_codes[i] == number)
 			return (struct answer){.outcome = OUTCOME_FAILED,
 					       .unsupported = number == CODE_NOT_SUPPORTED,
-					       .is_not_leader = number == CODE_NOT_LEADER};
+					       .is_not_leader = number == CODE_NOT_LEADER,
+.is_conflict = number == CODE_CONFLICT || number == CODE_NO_SUCH_KEY};
 	return (struct answer){.outcome = OUTCOME_UNKNOWN};
 }
 
@@ -186,6 +223,8 @@ static struct answer answer_of_body(const struct workload_kind *kind, const json
 		return answer_of_error(kind, request, json_object_get(body, "code"));
 	if (strncmp(type, asked, n) != 0 || strcmp(type + n, "_ok") != 0)
 		return malformed("the request's type with \"_ok\" appended, or the type \"error\"");
+	if (kind->answer_form)
+		return answer_of_value(kind, request, body);
 	if (request_is(request, "txn") || request_is(request, "generate")) {
 		value = json_object_get(body, request_is(request, "txn") ? "txn" : "id");
 		return answer_of_value(kind, request, value);
@@ -295,13 +334,20 @@ static json_t *history_value(const json_t *value, unsigned flags)
 
 static json_t *history_input(const json_t *request, unsigned flags)
 {
-	static const char *const members[] = {"value", "element", "delta", "txn"};
+	static const char *const members[] = {"value", "element", "delta", "txn", "msg", "offset", "revision"};
 	json_t *from = json_object_get(request, "from"), *to = json_object_get(request, "to");
+	const int64_t ttl_ms = json_number_at(request, "ttl_ms");
 
 	if (request_is(request, "cas"))
 		return json_pack("[OO]", from, to);
 	if (request_is(request, "transfer"))
 		return json_pack("{sOsOsO}", "from", from, "to", to, "amount", json_object_get(request, "amount"));
+	if (json_object_get(request, "keeps"))
+		return json_pack("{sOsO}", "from", json_object_get(request, "offset"), "keeps",
+				 json_object_get(request, "keeps"));
+	if (json_object_get(request, "owner"))
+		return json_pack("{sOso*}", "client", json_object_get(request, "owner"), "ttl",
+				 ttl_ms ? json_integer(ttl_ms * NS_PER_MS) : NULL);
 	for (size_t i = 0; i < ARRAY_LEN(members); i++)
 		if (json_object_get(request, members[i]))
 			return history_value(json_object_get(request, members[i]), flags);
@@ -335,7 +381,7 @@ char *completion_message(const json_t *request, unsigned flags, int64_t id, cons
 	static const char *const types[] = {[OUTCOME_OK] = "ok", [OUTCOME_FAILED] = "fail", [OUTCOME_UNKNOWN] = "info"};
 	json_t *message = json_pack("{sssI}", "type", types[answer->outcome], "id", (json_int_t)id);
 
-	if (answer->result && (request_observes(request) || request_is(request, "txn")))
+	if (answer->result && (request_observes(request) || request_is(request, "txn") || flags & MODEL_RESULTS))
 		json_object_set_new(message, "value", history_value(answer->result, flags));
 	return text_of(message);
 }

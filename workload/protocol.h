@@ -14,6 +14,7 @@ struct answer {
 	bool unsupported;        /* the client does not have this operation */
 	bool renewed;            /* after an unknown outcome: the client is as new, and need not be replaced */
 	bool is_not_leader;      /* it has failed, but another target may accept it */
+	bool is_conflict;        /* it has failed because its condition does not hold, as in a healthy store */
 	struct kv_damage damage; /* if it is corrupt, and a text of kv */
 };
 
@@ -29,6 +30,8 @@ void request_variables(const json_t *request, struct strvec *env);
 /* Whether the request cannot change the store, and whether its result shows the store's state. */
 bool request_only_reads(const json_t *request);
 bool request_observes(const json_t *request);
+/* Whether a healthy store may give this answer without having written anything, although the request is a write. */
+bool answer_proves_no_write(const json_t *request, const struct answer *answer);
 
 /* The answer of a request that has succeeded with this value, which may be NULL. */
 struct answer answer_of_value(const struct workload_kind *kind, const json_t *request, const json_t *value);

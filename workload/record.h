@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #define WORKLOAD_LOST_WRITE_GROUP "an acknowledged write never appears"
+#define WORKLOAD_STUCK_LOCK_GROUP "a lock never becomes free"
 #define WORKLOAD_UNAVAILABLE_GROUP "writes stop under one fault"
 /* Without -available, measurements and hunts assume this bound. */
 #define USUAL_AVAILABLE_NS INT64_C(30000000000)

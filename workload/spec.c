@@ -22,7 +22,19 @@ enum shell_op shell_op_find(const char *type)
 	BUG("no shell command can perform '%s'", type);
 }
 
-static const int64_t usual_timeout_ns = 2 * NS_PER_S;
+static const int64_t usual_timeout_ns = 2 * NS_PER_S, usual_lease_ns = 2 * NS_PER_S;
+
+int workload_parse_retention(const char *text, int64_t *retention, struct err *e)
+{
+	char *end;
+
+	*retention = strtoll(text, &end, 10);
+	if (!strcmp(text, "any"))
+		*retention = RETENTION_ANY;
+	else if (*end || *retention < 1 || *retention == INT64_MAX)
+		return err_set(e, 0, "expected the number of messages that a key keeps, from 1, or any");
+	return 0;
+}
 
 static unsigned count_targets(const struct workload_spec *spec)
 {
@@ -127,6 +139,14 @@ int workload_spec_check(const struct workload_spec *spec, struct err *e)
 	if (spec->available_ns && spec->available_ns <= 2 * (spec->timeout_ns ?: usual_timeout_ns))
 		return err_set(e, 0,
 			       "-available must be more than twice -timeout (default: 2s); raise it, or lower that");
+	if (spec->retention && kind != &kind_log)
+		return err_set(e, 0, "-retention applies only to the workload log; leave it out");
+	if (spec->lease_ns && kind != &kind_lock)
+		return err_set(e, 0, "-lease applies only to the workload lock; leave it out");
+	if (spec->lease_ns % NS_PER_MS)
+		return err_set(e, 0, "-lease must be a whole number of milliseconds");
+	if (kind == &kind_lock && spec->within_ns && spec->within_ns < 2 * (spec->lease_ns ?: usual_lease_ns))
+		return err_set(e, 0, "-within must be at least twice -lease (default: 2s); raise it, or lower that");
 	if (check_checker(spec, kind, e) < 0 || wire_check(spec, e) < 0)
 		return -1;
 	return wire_is_wanted(spec) ? 0 : check_commands(spec, kind, e);
@@ -150,8 +170,9 @@ void workload_spec_complete(struct workload_spec *spec)
 	default_to(&spec->for_ns, 10 * NS_PER_S);
 	default_to(&spec->timeout_ns, usual_timeout_ns);
 	default_to(&spec->setup_ns, 60 * NS_PER_S);
+	default_to(&spec->lease_ns, usual_lease_ns);
 	/* A connection that a fault has stalled may need twice the fault's length to send again. */
-	default_to(&spec->within_ns, MAX(60 * NS_PER_S, 3 * MIN(spec->for_ns, WORKLOAD_TIME_MAX)));
+	default_to(&spec->within_ns, MAX(60 * NS_PER_S, 3 * MIN(MAX(spec->for_ns, spec->lease_ns), WORKLOAD_TIME_MAX)));
 	if (!spec->model)
 		spec->model = kind->models[0].name;
 	if (!spec->consistency && kind->has_transactions)

@@ -11,6 +11,9 @@
 enum { WORKLOAD_CLIENTS_MAX = 256, WORKLOAD_KEYS_MAX = 1000, WORKLOAD_RATE_MAX = 1000000 };
 #define WORKLOAD_TIME_MAX INT64_C(31536000000000000) /* a year, in nanoseconds */
 
+/* The retention of a store that may drop any prefix of a log. */
+enum { RETENTION_ANY = -1 };
+
 /* The operations that a shell command can perform. */
 enum shell_op {
 	SHELL_READ,
@@ -33,6 +36,8 @@ struct workload_spec {
 	int64_t clients, keys, rate, write_percent, min_ops;
 	int64_t for_ns, timeout_ns, setup_ns, within_ns;
 	int64_t available_ns; /* the promise of -available; 0: none */
+	int64_t retention;    /* of log: so many of a key's newest messages are kept; 0: all are */
+	int64_t lease_ns;     /* of lock */
 	const char *model, *consistency, *order;
 	const char *undone_reads; /* "fail" or "accept" */
 	bool has_other_checker;   /* the run has its own order or a custom model, which may allow stale reads */
@@ -48,6 +53,8 @@ int workload_spec_check(const struct workload_spec *spec, struct err *e);
 void workload_spec_complete(struct workload_spec *spec);
 /* Appends the targets of a list, as the clients of this spec take them. */
 void workload_split_targets(const struct workload_spec *spec, const char *list, struct strvec *targets);
+/* Parses the value of -retention. Returns 0, or -1 with *e. */
+int workload_parse_retention(const char *text, int64_t *retention, struct err *e);
 /* The operation for requests of this type, which must have one. */
 enum shell_op shell_op_find(const char *type);
 

@@ -22,6 +22,11 @@ static int set_targets(void *to, const char *value, struct err *e)
 	return 0;
 }
 
+static int set_retention(void *to, const char *value, struct err *e)
+{
+	return workload_parse_retention(value, &((struct workload_spec *)to)->retention, e);
+}
+
 static const struct option table[] = {
 	{"targets", "A,B,C", 0, "URLs, or any names that your clients get in SIMRUN_TARGET", .set = set_targets},
 	{"clients", "N", 0, "number of clients (default: 4, or one for each target)",
@@ -46,6 +51,8 @@ static const struct option table[] = {
 	{"undone-reads", "WHAT", 0,
 	 "fail (default), or accept that a power loss undoes a read of an unacknowledged write",
 	 TEXT_IN(SPEC, undone_reads)},
+	{"retention", "N|any", 0, "log: the store may drop all but the newest N messages of a key", .set = set_retention},
+	{"lease", "DURATION", 0, "lock: how long an acquire or renew lasts (default: 2s)", DURATION_IN(lease_ns)},
 	{"isolation", "LEVEL", 0, "postgres://: serializable (default), repeatable-read or read-committed",
 	 TEXT_IN(SPEC, isolation)},
 	{"etcd-reads", "KIND", 0, "etcd://: linearizable (default) or serializable", TEXT_IN(SPEC, etcd_reads)},
@@ -83,9 +90,12 @@ static void old_options(FILE *out, const char *targets, unsigned more)
 		targets, more);
 }
 
-/* Stored runs depend on the texts of 0.5.0, which has all flags, of 0.6.0, which lacks kv, and of 0.7.0. */
-static void help(FILE *out, bool is_old, bool lacks_kv, bool lacks_undone_reads)
+/* Stored runs depend on the texts of 0.5.0, which has all flags, of 0.6.0, which lacks kv, and of 0.7.0 and 0.8.0. */
+static void help(const struct tool *t)
 {
+	const bool is_old = t->has_old_help, lacks_kv = t->has_help_without_kv;
+	FILE *out = t->out;
+
 	fputs(is_old ? "usage: " : "usage: simrun workload NAME [OPTIONS] -targets URL,...\n       ", out);
 	fputs("simrun workload NAME [OPTIONS] -- CLIENT [ARGS]\n"
 	      "       simrun workload NAME [OPTIONS] -read COMMAND -write COMMAND ...\n"
@@ -104,8 +114,8 @@ static void help(FILE *out, bool is_old, bool lacks_kv, bool lacks_undone_reads)
 	      "workloads, and their models from the strongest:\n",
 	      out);
 	for (const struct workload_kind *const *kind = workload_kinds; *kind; kind++) {
-		if (lacks_kv && *kind == &kind_kv)
-			continue;
+		if ((lacks_kv && *kind == &kind_kv) || (t->has_help_without_log && *kind == &kind_log))
+			break; /* the later ones are newer still */
 		fprintf(out, "  %-12s", (*kind)->name);
 		for (const struct workload_model *model = (*kind)->models; model->name; model++)
 			fprintf(out, " %s%s", model->name, model[1].name ? "," : "\n");
@@ -115,8 +125,8 @@ static void help(FILE *out, bool is_old, bool lacks_kv, bool lacks_undone_reads)
 		old_options(out, "what the clients connect to; each gets one", 16);
 	else if (lacks_kv)
 		old_options(out, "URLs, or any names that your clients get", 22);
-	else if (lacks_undone_reads)
-		old_options(out, "URLs, or any names that your clients get", 24);
+	else if (t->has_help_without_log)
+		old_options(out, "URLs, or any names that your clients get", t->has_help_without_undone_reads ? 24 : 26);
 	else
 		help_options_to(out, table, "workload", "targets for read write");
 }
@@ -130,7 +140,7 @@ int workload_command_step(struct tool *t, int argc, char **argv, struct err *e)
 	*spec = (struct workload_spec){.name = first == 2 ? argv[1] : NULL};
 	n = options_parse(table, spec, argc - first, argv + first, NULL, e);
 	if (n == OPTIONS_HELP) {
-		help(t->out, t->has_old_help, t->has_help_without_kv, t->has_help_without_undone_reads);
+		help(t);
 		return 0;
 	}
 	if (n < 0)

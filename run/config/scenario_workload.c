@@ -150,6 +150,23 @@ static int take_undone_reads(struct parser *p, const json_t *j, void *to)
 	return take_text(p, j, to, &spec_of(to)->undone_reads);
 }
 
+static int take_retention(struct parser *p, const json_t *j, void *to)
+{
+	struct err e = {0};
+	const char *text;
+
+	if (!json_is_string(j))
+		return take_count(p, j, to, &spec_of(to)->retention, INT64_MAX - 1);
+	if (take_text(p, j, to, &text) < 0)
+		return -1;
+	return workload_parse_retention(text, &spec_of(to)->retention, &e) < 0 ? json_fail(p, "%s", e.msg) : 0;
+}
+
+static int take_lease(struct parser *p, const json_t *j, void *to)
+{
+	return take_duration(p, j, to) < 0 ? -1 : json_take_duration(p, j, &spec_of(to)->lease_ns);
+}
+
 static int take_isolation(struct parser *p, const json_t *j, void *to)
 {
 	return take_text(p, j, to, &spec_of(to)->isolation);
@@ -211,6 +228,9 @@ static const struct field generate_fields[] = {
 	{"order", take_order, "\"process\"", .help = "`realtime`, or `process` for sequential consistency"},
 	{"undone_reads", take_undone_reads, "\"accept\"",
 	 .help = "`fail` (default), or `accept` that a power loss undoes a read of an unacknowledged write"},
+	{"retention", take_retention, "100",
+	 .help = "for log, the store may drop all but so many of a key's newest messages, or `any` of them"},
+	{"lease", take_lease, "\"5s\"", .help = "for lock, how long an acquire or renew lasts; default 2s"},
 	{"isolation", take_isolation, "\"repeatable-read\"",
 	 .help = "for postgres://, serializable (default), repeatable-read or read-committed"},
 	{"etcd_reads", take_etcd_reads, "\"serializable\"",

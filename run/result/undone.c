@@ -64,7 +64,8 @@ static bool is_reading_step(const json_t *step)
 static bool only_reads(const struct operation *op)
 {
 	if (!is_named(op, "txn"))
-		return is_named(op, "read") || is_named(op, "get");
+		return is_named(op, "read") || is_named(op, "get") || is_named(op, "poll") ||
+		       is_named(op, "list_committed_offsets");
 	for (size_t i = 0; i < json_array_size(input_of(op)); i++)
 		if (!is_reading_step(json_array_get(input_of(op), i)))
 			return false;
@@ -144,6 +145,8 @@ static const json_t *replacing_value(const struct operation *change)
 {
 	if (is_named(change, "cas"))
 		return json_array_get(input_of(change), 1);
+	if (is_named(change, "commit_offsets"))
+		return input_of(change);
 	return is_named(change, "write") || is_named(change, "put") || is_named(change, "delete") ? input_of(change)
 												  : NULL;
 }
@@ -164,6 +167,16 @@ static const json_t *showing_step(const struct operation *read, const struct ope
 	return NULL;
 }
 
+static bool has_message(const struct operation *poll, const json_t *message)
+{
+	const json_t *messages = json_object_get(output_of(poll), "messages") ?: output_of(poll);
+
+	for (size_t i = 0; i < json_array_size(messages); i++)
+		if (json_equal(json_array_get(json_array_get(messages, i), 1), message))
+			return true;
+	return false;
+}
+
 /* Returns whether the read's result may come from the change. The sum of a counter may include any addition. */
 static bool shows(const struct operation *read, const struct operation *change)
 {
@@ -171,6 +184,8 @@ static bool shows(const struct operation *read, const struct operation *change)
 		return false;
 	if (is_named(change, "txn"))
 		return showing_step(read, change) != NULL;
+	if (is_named(change, "send"))
+		return has_message(read, input_of(change));
 	if (is_named(change, "add"))
 		return json_is_integer(output_of(read)) || has_element(output_of(read), input_of(change));
 	return json_equal(output_of(read), replacing_value(change));
@@ -240,7 +255,7 @@ static const struct operation *undone_change(const struct recorded *h, const str
 
 		/* A read that misses an acknowledged overwrite is stale, also if an earlier delete was unsynced. */
 		if (follows_crash && change->outcome == ACKNOWLEDGED && change->end_ns < read->call_ns &&
-		    replacing_value(change) && have_same_key(read, change) && !shows(read, change))
+		    replacing_value(change) && !is_named(read, "poll") && have_same_key(read, change) && !shows(read, change))
 			return NULL;
 		if (change->outcome != UNKNOWN || !shows(read, change))
 			continue;

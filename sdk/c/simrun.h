@@ -153,6 +153,8 @@ struct simrun_request {
 	size_t length;    /* of the text */
 	const struct simrun_step *steps; /* of a txn */
 	size_t nsteps;
+	int64_t msg, offset; /* in log; `key` and `offset` also stand for the only member of "offsets" or "keys" */
+	int64_t revision, owner, ttl_ms;
 };
 
 /* Returns 0 if the request has succeeded. Otherwise its outcome is unknown, unless simrun_reply_error() says more. */
@@ -164,15 +166,27 @@ typedef int simrun_perform(struct simrun_request *request, void *arg);
 int simrun_listen(uint16_t port, simrun_perform *perform, void *arg);
 
 /*
- * These copy the result of a read, dequeue or generate. No call, or NULL as `bytes`, means that there is no value.
+ * These copy the result of a read, dequeue or generate; the offset of a send or list_committed_offsets; the revision of a
+ * put or delete; or the token of an acquire. No call, or NULL as `bytes`, means that there is no value.
  * A txn needs one call for each step that reads, in their order.
  */
 void simrun_reply_text(struct simrun_request *request, const void *bytes, size_t n);
 void simrun_reply_number(struct simrun_request *request, int64_t number);
 void simrun_reply_list(struct simrun_request *request, const int64_t *numbers, size_t n);
+/* These add one message to the result of a poll, and one event to that of a watch. `value` is NULL for a delete. */
+void simrun_reply_message(struct simrun_request *request, int64_t offset, int64_t msg);
+void simrun_reply_event(struct simrun_request *request, int64_t revision, int64_t key, const int64_t *value);
+/* Reports the first offset or revision that the store still has, in the result of a poll or watch. */
+void simrun_reply_first(struct simrun_request *request, int64_t first);
 
 /* All but SIMRUN_UNKNOWN promise that the request has had no effect. After SIMRUN_NOT_LEADER the next target gets it. */
-enum simrun_error { SIMRUN_UNSUPPORTED = 10, SIMRUN_NOT_LEADER = 11, SIMRUN_UNKNOWN = 13, SIMRUN_REFUSED = 14 };
+enum simrun_error {
+	SIMRUN_UNSUPPORTED = 10,
+	SIMRUN_NOT_LEADER = 11,
+	SIMRUN_UNKNOWN = 13,
+	SIMRUN_REFUSED = 14,
+	SIMRUN_CONFLICT = 22 /* the lock of an acquire or renew is not this owner's */
+};
 /* Makes the answer an error. Returns -1. */
 int simrun_reply_error(struct simrun_request *request, enum simrun_error error, const char *why);
 

@@ -21,6 +21,8 @@ struct exchange {
 	struct simrun_step steps[STEPS_MAX];
 	char *results[STEPS_MAX]; /* as JSON, for each step that reads, or for the request */
 	size_t nresults, result_size;
+	FILE *batch; /* the rows of a poll or watch, which it writes to results[0]; or NULL */
+	int64_t first;
 	enum simrun_error error;
 	char why[256];
 };
@@ -65,8 +67,14 @@ static bool parse_request(struct exchange *x, char *line)
 {
 	struct simrun_request *r = &x->request;
 	char *type = after(line, "\"type\":\""), *text = after(line, "\"value\":\"");
+	const char *key = after(line, strstr(line, "\"key") ? "\"key" : "\"offsets");
 
-	r->key = number_after(line, "\"key\":");
+	r->key = strtoll(key + strcspn(key, "0123456789"), NULL, 10);
+	r->offset = number_after(after(line, "\"offsets\":"), ":");
+	r->msg = number_after(line, "\"msg\":");
+	r->revision = number_after(line, "\"revision\":");
+	r->owner = number_after(line, "\"owner\":");
+	r->ttl_ms = number_after(line, "\"ttl_ms\":");
 	r->value = number_after(line, "\"value\":");
 	r->from = number_after(line, "\"from\":");
 	r->to = number_after(line, "\"to\":");
@@ -78,7 +86,7 @@ static bool parse_request(struct exchange *x, char *line)
 		r->accounts += *at == '[' || *at == ',';
 	if (!parse_steps(x, after(line, "\"txn\":")))
 		return false;
-	type[strspn(type, "abcdefghijklmnopqrstuvwxyz")] = 0;
+	type[strspn(type, "abcdefghijklmnopqrstuvwxyz_")] = 0;
 	r->length = strcspn(text, "\"");
 	text[r->length] = 0;
 	r->type = type;
@@ -160,6 +168,39 @@ void simrun_reply_list(struct simrun_request *request, const int64_t *numbers, s
 	close_text(out);
 }
 
+/* Returns the stream to which the caller must write the next row of the result. */
+static FILE *next_row(struct simrun_request *request)
+{
+	struct exchange *x = (struct exchange *)request;
+
+	if (x->batch)
+		fputc(',', x->batch);
+	else
+		x->batch = open_result(request);
+	return x->batch;
+}
+
+void simrun_reply_message(struct simrun_request *request, int64_t offset, int64_t msg)
+{
+	fprintf(next_row(request), "[%lld,%lld]", (long long)offset, (long long)msg);
+}
+
+void simrun_reply_event(struct simrun_request *request, int64_t revision, int64_t key, const int64_t *value)
+{
+	FILE *out = next_row(request);
+
+	fprintf(out, "[%lld,%lld,", (long long)revision, (long long)key);
+	if (value)
+		fprintf(out, "%lld]", (long long)*value);
+	else
+		fputs("null]", out);
+}
+
+void simrun_reply_first(struct simrun_request *request, int64_t first)
+{
+	((struct exchange *)request)->first = first;
+}
+
 int simrun_reply_error(struct simrun_request *request, enum simrun_error error, const char *why)
 {
 	struct exchange *x = (struct exchange *)request;
@@ -185,6 +226,22 @@ static void print_steps(FILE *out, const struct exchange *x)
 	fputc(']', out);
 }
 
+static void print_batch(FILE *out, const struct exchange *x)
+{
+	const long long key = x->request.key, first = x->first;
+	const char *rows = x->nresults ? x->results[0] : "";
+
+	if (!strcmp(x->request.type, "poll")) {
+		fprintf(out, ",\"msgs\":{\"%lld\":[%s]}", key, rows);
+		if (first)
+			fprintf(out, ",\"first_offsets\":{\"%lld\":%lld}", key, first);
+	} else {
+		fprintf(out, ",\"events\":[%s]", rows);
+		if (first)
+			fprintf(out, ",\"first_revision\":%lld", first);
+	}
+}
+
 static void print_answer(FILE *out, const struct exchange *x)
 {
 	const char *type = x->request.type, *result = x->nresults ? x->results[0] : "null";
@@ -200,6 +257,16 @@ static void print_answer(FILE *out, const struct exchange *x)
 			fprintf(out, ",\"id\":%s", result);
 		else if (!strcmp(type, "read") || !strcmp(type, "dequeue"))
 			fprintf(out, ",\"value\":%s", result);
+		else if (!strcmp(type, "poll") || !strcmp(type, "watch"))
+			print_batch(out, x);
+		else if (!strcmp(type, "list_committed_offsets"))
+			fprintf(out, ",\"offsets\":{\"%lld\":%s}", (long long)x->request.key, result);
+		else if (!strcmp(type, "send"))
+			fprintf(out, ",\"offset\":%s", result);
+		else if (!strcmp(type, "put") || !strcmp(type, "delete"))
+			fprintf(out, ",\"revision\":%s", result);
+		else if (!strcmp(type, "acquire"))
+			fprintf(out, ",\"token\":%s", result);
 	}
 	fputs("}\n", out);
 }
@@ -240,6 +307,8 @@ static bool answer(const struct connection *c, char *line)
 		x.error = SIMRUN_UNKNOWN;
 		snprintf(x.why, sizeof x.why, "the function returned %d", status);
 	}
+	if (x.batch)
+		close_text(x.batch);
 	is_sent = send_answer(fileno(c->requests), &x);
 	while (x.nresults)
 		free(x.results[--x.nresults]);

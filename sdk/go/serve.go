@@ -12,7 +12,7 @@ import (
 type Request struct {
 	Target   string // of this client
 	Type     string
-	Key      int64 // read, write, cas, delete
+	Key      int64 // of every request that has one; in log, the only member of its offsets or keys
 	Value    int64 // write, enqueue
 	From, To int64 // the values of a cas, or the accounts of a transfer
 	Element  int64 // add to a set
@@ -22,6 +22,23 @@ type Request struct {
 	Balance  int64 // open: of each of the Accounts
 	Txn      []Step
 	Text     string `json:",omitempty"` // the value of a write of kv
+	Msg      int64  `json:",omitempty"` // send
+	Offset   int64  `json:",omitempty"` // poll, commit_offsets
+	Revision int64  `json:",omitempty"` // watch, compact
+	Owner    int64  `json:",omitempty"` // acquire, renew, release
+	TTLMs    int64  `json:"ttl_ms,omitempty"` // acquire, renew
+}
+
+// Polled is the result of a poll.
+type Polled struct {
+	Messages    [][2]int64 // each is an offset and a message
+	FirstOffset int64      // the first that a store with retention still has
+}
+
+// Watched is the result of a watch.
+type Watched struct {
+	Events        [][3]any // each is a revision, a key, and a value or nil
+	FirstRevision int64    // the first that a compacted store still has
 }
 
 // Step is a part of a transaction. F is "r", "append" or "w".
@@ -61,13 +78,17 @@ const (
 	codePreconditionFailed = 22
 )
 
-var resultMembers = map[string]string{"read": "value", "dequeue": "value", "txn": "txn", "generate": "id"}
+var resultMembers = map[string]string{
+	"read": "value", "dequeue": "value", "txn": "txn", "generate": "id",
+	"send": "offset", "put": "revision", "delete": "revision", "acquire": "token",
+}
 
 // Serve answers the requests of `simrun workload` until it has no more. It works outside a simulation too.
 //
 // perform makes one operation. It returns the value of a read or dequeue (nil if there is none), the steps of a txn with
-// their reads filled in, or the new id. For a cas or transfer, false says that it had no effect. The value of kv
-// is a string or a []byte.
+// their reads filled in, or the new id. For a cas, transfer, acquire or renew, false says that it had no effect.
+// The value of kv is a string or a []byte. A send returns its offset, a poll a Polled, and list_committed_offsets the
+// offset of Key or nil. A put or delete returns its revision, a watch a Watched, and an acquire its token or nil.
 //
 // After an error other than the three above the outcome is unknown, and a new process replaces this one,
 // so the function need not reconnect. From now on, os.Stdout is standard error.
@@ -91,7 +112,7 @@ func ServeStream(requests io.Reader, answers io.Writer, perform func(Request) (a
 			return err
 		}
 		result, err := perform(request)
-		if err := encoder.Encode(answerOf(request.Type, result, err)); err != nil {
+		if err := encoder.Encode(answerOf(request, result, err)); err != nil {
 			return err
 		}
 	}
@@ -100,11 +121,24 @@ func ServeStream(requests io.Reader, answers io.Writer, perform func(Request) (a
 func readRequest(decoder *json.Decoder) (Request, error) {
 	var body struct {
 		Request
-		Value json.RawMessage
+		Value   json.RawMessage
+		Key     json.Number // in log, it is a string
+		Keys    []json.Number
+		Offsets map[int64]int64
 	}
 	body.Target = os.Getenv("SIMRUN_TARGET")
-	if err := decoder.Decode(&body); err != nil || body.Value == nil {
+	if err := decoder.Decode(&body); err != nil {
 		return body.Request, err
+	}
+	for _, key := range body.Keys {
+		body.Key = key
+	}
+	body.Request.Key, _ = body.Key.Int64() // a request without a key gets 0
+	for key, offset := range body.Offsets {
+		body.Request.Key, body.Offset = key, offset
+	}
+	if body.Value == nil {
+		return body.Request, nil
 	}
 	var field any = &body.Request.Value
 	if body.Value[0] == '"' {
@@ -114,7 +148,8 @@ func readRequest(decoder *json.Decoder) (Request, error) {
 	return body.Request, err
 }
 
-func answerOf(kind string, result any, err error) map[string]any {
+func answerOf(request Request, result any, err error) map[string]any {
+	kind := request.Type
 	failure := func(code int, text string) map[string]any {
 		return map[string]any{"type": "error", "code": code, "text": text}
 	}
@@ -127,15 +162,30 @@ func answerOf(kind string, result any, err error) map[string]any {
 		return failure(codeNotLeader, err.Error())
 	case err != nil:
 		return failure(codeCrash, err.Error())
-	case (kind == "cas" || kind == "transfer") && result == false:
+	case (kind == "cas" || kind == "transfer" || kind == "acquire" || kind == "renew") && result == false:
 		return failure(codePreconditionFailed, "the "+kind+" had no effect")
 	}
 	if bytes, _ := result.([]byte); bytes != nil && kind == "read" {
 		result = string(bytes)
 	}
 	answer := map[string]any{"type": kind + "_ok"}
-	if member, hasResult := resultMembers[kind]; hasResult {
+	if member, hasResult := resultMembers[kind]; hasResult && !(kind == "acquire" && result == true) {
 		answer[member] = result
+	}
+	if kind == "list_committed_offsets" {
+		answer["offsets"] = map[int64]any{request.Key: result}
+	}
+	switch batch := result.(type) {
+	case Polled:
+		answer["msgs"] = map[int64]any{request.Key: batch.Messages}
+		if batch.FirstOffset > 0 {
+			answer["first_offsets"] = map[int64]any{request.Key: batch.FirstOffset}
+		}
+	case Watched:
+		answer["events"] = batch.Events
+		if batch.FirstRevision > 0 {
+			answer["first_revision"] = batch.FirstRevision
+		}
 	}
 	return answer
 }

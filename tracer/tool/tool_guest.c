@@ -311,6 +311,7 @@ static bool step(struct call *c, struct mailbox *m, int64_t result)
 	t.has_old_help = !run_has(c->sim->cfg, BEHAVIOUR_LOADS_CLIENTS_ONCE);
 	t.has_help_without_kv = !run_has(c->sim->cfg, BEHAVIOUR_READS_OWN_TARGET);
 	t.has_help_without_undone_reads = !run_has(c->sim->cfg, BEHAVIOUR_HELP_COUNTS_UNDONE_READS);
+	t.has_help_without_log = !run_has(c->sim->cfg, BEHAVIOUR_HELP_LISTS_LOG);
 	t.now_ns = mono_now(c->k, c->proc->node);
 	t.out = open_memstream(&out, &out_len);
 	t.err = open_memstream(&err, &err_len);

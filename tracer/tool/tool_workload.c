@@ -160,7 +160,7 @@ static void note_freedom(const struct workload_spec *spec, struct workload_recor
 	const struct workload_kind *kind = workload_kind_find(spec->name);
 
 	record->has_free_rate = !spec->rate && (spec->client || wire_is_wanted(spec));
-	record->has_free_mix = !spec->write_percent && kind != &kind_ids &&
+	record->has_free_mix = !spec->write_percent && kind != &kind_ids && kind != &kind_lock &&
 			       !(workload_model_find(kind, spec->model)->flags & MODEL_FINAL_READS);
 }
 

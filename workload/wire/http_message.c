@@ -42,6 +42,23 @@ static void take_header(struct attempt *a, struct http_response *r, struct curso
 		a->closes = !is_token(value, "keep-alive");
 }
 
+bool http_take_stream(struct attempt *a)
+{
+	struct framing *f = &a->stream->framing;
+	struct cursor rest = a->reply;
+
+	f->is_reply = true;
+	while (rest.n && !f->has_ended && f->state != FRAMING_LOST) {
+		const uint64_t line_end = f->is_chunked ? MIN(f->skip, strlen("\r\n")) : 0;
+		const size_t body = f->state == FRAMING_UNTIL_CLOSE ? rest.n : (size_t)MIN(f->skip - line_end, rest.n);
+		const struct cursor part = take(&rest, body ?: 1);
+
+		buf_add(&a->stream->text, part.p, body);
+		framing_feed(f, part.p, part.n);
+	}
+	return !f->has_ended && f->state != FRAMING_LOST;
+}
+
 /* It feeds the framing again, line by line, whose state then says what each piece is. */
 struct http_response http_response(struct attempt *a)
 {

@@ -1,7 +1,7 @@
 /*
  * The built-in clients: which server gets a request, and what its outcome is.
  *
- * A plain read goes to the client's own target. Any other request goes to the target that the client takes for the
+ * A plain read, a poll or a watch goes to the client's own target. Any other request goes to the target that the client takes for the
  * primary, and on to the next ones while they refuse it or cannot be reached. A request is *exposed* once a byte has
  * been sent of a message that can make it take effect. From then on it is unknown and is never sent again, unless the
  * server's reply proves what has happened. After anything unclear the connection is closed, so that a late reply cannot
@@ -41,6 +41,7 @@ struct session_result {
 	const struct answer *answer; /* if the protocol has checked the reply itself; otherwise NULL */
 	struct buf text;             /* names the last server, and has its error or its reply; without the password */
 	bool is_denied;
+	bool is_conflict;         /* a server has answered that the request's condition does not hold */
 	bool is_replicas_refusal; /* the last server was read-only or not the leader */
 };
 

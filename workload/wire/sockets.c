@@ -184,6 +184,8 @@ void sockets_wait(struct sockets *all, int64_t ns, struct workload_syscall *next
 		buf_add(&block, &entry, sizeof entry);
 		if (all->v[i].end && all->v[i].output.len) /* socket_connect() has failed without a syscall */
 			timeout = (struct timespec){0};
+		if (all->v[i].is_due)
+			timeout = (struct timespec){0};
 	}
 	*next = (struct workload_syscall){SYS_ppoll, {memory, all->n, memory + block.len}};
 	buf_add(&block, &timeout, sizeof timeout);

@@ -18,6 +18,7 @@ struct client_socket {
 	struct buf output; /* what has been sent is removed */
 	struct buf input;  /* the caller removes what it has taken */
 	int end;           /* why the connection has ended, or 0 */
+	bool is_due;       /* the caller has input to take, so sockets_wait() must not wait */
 
 	enum socket_step {
 		SOCKET_NONE,

@@ -46,6 +46,8 @@ const char *failure_key(const struct failure *f);
 /* Returns whether it is a history whose only violations are undone reads (run/result/undone.h). */
 bool failure_is_undone_read(const struct failure *f);
 #define UNDONE_READ_KEY "a read was undone"
+/* Returns whether it is a lock that has two holders, has a wrong token or never becomes free. */
+bool failure_is_of_lease(const struct failure *f);
 /* Whether its symptom says more than the verdict's message and the last line do. */
 bool failure_says_more(const struct failure *f);
 

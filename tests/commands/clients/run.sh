@@ -48,7 +48,7 @@ part_usage() {
 		no TLS|register|https://a
 		no TLS|bank|postgres://a/b?sslmode=require
 		no built-in client for mysql://; expected redis://|bank|mysql://u:s3cr@a
-		etcd:// has no workload set; expected register, kv, or|set|etcd://a
+		etcd:// has no workload set; expected register, kv, watch, lock, or|set|etcd://a
 		target 2: all targets must have the same scheme|register|etcd://a,redis://b
 		target 2: expected a URL|register|etcd://a,b:1
 		invalid host or port|set|redis://u:s3cr,et@a

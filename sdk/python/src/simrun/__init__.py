@@ -43,7 +43,7 @@ from ._properties import (
     sometimes_less_than_or_equal_to,
     unreachable,
 )
-from ._serve import NotLeader, Refused, listen, serve
+from ._serve import NotLeader, Refused, Trimmed, listen, serve
 
 __all__ = [
     "Inconclusive",
@@ -51,6 +51,7 @@ __all__ = [
     "NotLeader",
     "Op",
     "Refused",
+    "Trimmed",
     "active",
     "always",
     "always_greater_than",

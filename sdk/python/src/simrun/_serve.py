@@ -23,7 +23,20 @@ PRECONDITION_FAILED = 22
 RENEW_STATUS = 113
 ACCEPT_PAUSE = 0.01
 
-RESULT_MEMBERS = {"read": "value", "dequeue": "value", "txn": "txn", "generate": "id"}
+RESULT_MEMBERS = {
+    "read": "value",
+    "dequeue": "value",
+    "txn": "txn",
+    "generate": "id",
+    "send": "offset",
+    "poll": "msgs",
+    "list_committed_offsets": "offsets",
+    "put": "revision",
+    "delete": "revision",
+    "watch": "events",
+    "acquire": "token",
+}
+FIRST_MEMBERS = {"poll": "first_offsets", "watch": "first_revision"}
 
 # A store's own checks and the language's raise these. They show a bug, and not a failed operation.
 DEFECTS = (AssertionError, TypeError, AttributeError, NameError, IndexError, ZeroDivisionError, RecursionError)
@@ -35,6 +48,17 @@ class Refused(Exception):
 
 class NotLeader(Refused):
     """A refusal after which the client for tcp:// tries the next target."""
+
+
+class Trimmed:
+    """The result of a poll or watch in a store that drops old data, with the first position that it still has.
+
+    For a poll, `first` maps the key to an offset. For a watch, it is a revision.
+    """
+
+    def __init__(self, result: object, first: object) -> None:
+        self.result = result
+        self.first = first
 
 
 def _error(code: int, text: str) -> dict[str, object]:
@@ -55,6 +79,10 @@ def _answer(
         return _error(CRASH, f"{type(problem).__name__}: {problem}")
     if kind in ("cas", "transfer") and result is not None and not result:
         return _error(PRECONDITION_FAILED, f"the {kind} had no effect")
+    if kind in ("acquire", "renew") and isinstance(result, bool):
+        return {"type": f"{kind}_ok"} if result else _error(PRECONDITION_FAILED, "the lock is not this owner's")
+    if isinstance(result, Trimmed) and kind in FIRST_MEMBERS:
+        return {"type": f"{kind}_ok", RESULT_MEMBERS[kind]: result.result, FIRST_MEMBERS[kind]: result.first}
     if kind in RESULT_MEMBERS:
         return {"type": f"{kind}_ok", RESULT_MEMBERS[kind]: result}
     return {"type": f"{kind}_ok"}
@@ -91,8 +119,8 @@ def serve(perform: Callable[[str, dict[str, Any]], object], *, fork: bool = Fals
     """Answers the requests of `simrun workload` until it has no more. It works outside a simulation too.
 
     `perform(target, request)` makes one operation. It returns the value of a read or dequeue (None if there is none),
-    the steps of a txn with their reads filled in, or the new id. For a cas or transfer, False says that it had no
-    effect.
+    the steps of a txn with their reads filled in, or in general the member of the answer that the workload's
+    guide names. For a cas, transfer, acquire or renew, False says that it had no effect.
 
     Raising Refused says the same of any operation. After another exception the outcome is unknown, and a new process
     replaces this one, so the function need not reconnect. What the program prints from now on goes to standard error.

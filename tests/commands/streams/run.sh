@@ -1,0 +1,142 @@
+#!/usr/bin/env bash
+# run.sh [long|PART...]: the workloads log, watch and lock, with the listeners of the SDKs and the built-in clients.
+# tests/unit/checker/checker_analysis_test.c has their models, and examples/streams hunts stock servers.
+# shellcheck disable=SC2016,SC2317 # guests expand their variables; parts are called by name
+set -u
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/lib/command.sh
+. "$here/../../lib/command.sh"
+out_file=$work/out
+history=.simrun/seed-1/history.jsonl
+calm=(simrun -keep -faults none)
+
+# Writes test.sh, whose arguments go to the workload.
+script() { # SERVER [TARGETS]
+	printf '#!/bin/bash\nSIMRUN_NODE=db %s &\nsimrun workload "$1" -targets %s -for 4s "${@:2}"\n' "$1" "${2-tcp://db:7001}" >test.sh
+	chmod 755 test.sh
+}
+
+use_store() {
+	[ -x store ] || ${CC:-gcc} -g -pthread -I"$top/sdk/c" -o store "$here/store.c" "$top"/sdk/c/*.c || exit 1
+	script ./store
+}
+
+succeeded() { # prints the types of the operations that have succeeded
+	jq -sr 'map(select(.type == "ok").f) | unique | join(" ")' "$history"
+}
+
+# The run must fail, and simrun check must find exactly these kinds in its history.
+finds() { # NAME KINDS MODEL SETTING WORKLOAD...
+	exits 1 "$1: fails" "${calm[@]}" -env "$4" ./test.sh "${@:5}"
+	equal "$1: $2" "$(simrun check -model "$3" -timeline none -json - "$history" 2>/dev/null |
+		jq -r '.findings | map(.kind) | sort | join(" ")')" "$2"
+}
+
+part_log() {
+	use_store
+	succeeds 'a correct log with gaps' "${calm[@]}" ./test.sh log
+	equal 'it gets every request' "$(succeeded)" 'commit_offsets list_committed_offsets poll send'
+	answers 0 'the run replays' '^the same run as recorded' simrun replay seed-1
+	succeeds 'a log without commits' "${calm[@]}" -env BUG=no-commits ./test.sh log
+	finds 'a dropped message' 'inconsistent-offset lost' log BUG=drop log
+	finds 'a poll that skips' skipped log BUG=skip log -rate 100
+	finds 'a poll that goes back' redelivered log BUG=back log
+	finds 'a forgotten commit' offset-lost log BUG=commit log
+	finds 'a message that is stored twice' duplicate log BUG=twice log
+	succeeds 'the weaker model accepts that' "${calm[@]}" -env BUG=twice ./test.sh log -model log-at-least-once
+	answers 1 'polls that return nothing' 'every target lacks the acknowledged message' \
+		"${calm[@]}" -env BUG=empty ./test.sh log -within 2s
+	succeeds 'retention is no loss' "${calm[@]}" -env KEEP=3 ./test.sh log -retention 3
+	succeeds 'also without a bound' "${calm[@]}" -env KEEP=3 ./test.sh log -retention any
+	finds 'retention that keeps too little' trimmed log KEEP=3 log -retention 5
+	finds 'retention that the test does not declare' lost log KEEP=3 log
+	answers 1 'that names the option' 'which -retention would accept' simrun check "$history" -timeline none
+	exits 1 'a hunt finds what a restart loses' simrun hunt -runs 20 -until-fail -faults crash ./test.sh log
+	says 'the find names the operations and their server' 'key [0-9]: [a-z_]+ of [0-9]+ at db '
+	answers 1 'writes must be available' 'writes st' \
+		"${calm[@]}" -fault pause:node=db,at=1s,for=9s ./test.sh log -for 12s -timeout 1s -available 3s
+}
+
+part_watch() {
+	use_store
+	succeeds 'a correct watch' "${calm[@]}" ./test.sh watch -rate 100
+	equal 'it gets every request' "$(succeeded)" 'compact delete put watch'
+	finds 'a watch without deletes' gap watch BUG=no-deletes watch
+	finds 'a compaction that the store does not report' gap watch BUG=silent watch -rate 100
+}
+
+part_lock() {
+	use_store
+	succeeds 'a correct lock' "${calm[@]}" ./test.sh lock -for 20s
+	equal 'it gets every request' "$(succeeded)" 'acquire release renew'
+	succeeds 'its server pauses beyond the lease' simrun -seeds 1-5 -faults pause:rate=20/m,for=3s ./test.sh lock -for 20s -timeout 5s
+	succeeds 'its answers come after the lease' \
+		simrun -seeds 1-5 -fault late-message:data=acquire_ok,on=driver,when=2,for=3s ./test.sh lock -for 10s -timeout 5s
+	finds "a release of another owner's lock" two-holders leased-lock BUG=release lock -for 60s
+	finds 'a renew without an effect' two-holders leased-lock BUG=renew lock -for 20s
+	finds 'a token that goes back' fence leased-lock BUG=token lock
+	answers 1 'a lease without an end' 'liveness: .*lock [01] was still held' "${calm[@]}" -env BUG=eternal ./test.sh lock -for 20s
+	exits 1 'a hunt finds that the lock trusts its clock' simrun hunt -runs 40 -until-fail -faults clock-jump ./test.sh lock
+	says 'the find names the option' 'needs a clock fault.* -faults -clock-jump,'
+}
+
+part_usage() {
+	answers 129 '-retention needs log' 'applies only to the workload log' simrun workload lock -retention 3 -- true
+	answers 129 '-lease needs lock' 'applies only to the workload lock' simrun workload log -lease 1s -- true
+	answers 129 'an invalid retention' 'from 1, or any' simrun workload log -retention 0 -- true
+	answers 125 'a misspelt member is no empty log' 'malformed answer.*"offsets":\{"0":0\}' \
+		"${calm[@]}" simrun workload log -- sh -c 'read -r line; echo "{\"type\":\"poll_ok\",\"messages\":{}}"; read -r line'
+	use_store
+	echo '{"nodes": [{"name": "db", "cmd": ["./store"], "env": {"KEEP": "3"}}], "workload": {"name": "w",
+		"generate": {"name": "log", "targets": ["tcp://db:7001"], "for": "2s", "retention": 3}}}' >retention.json
+	succeeds 'retention in simrun.json' "${calm[@]}" -c retention.json
+}
+
+all_workloads() { # NAME
+	succeeds "$1: log" "${calm[@]}" ./test.sh log -retention 5
+	equal "$1: it gets every request" "$(succeeded)" 'commit_offsets list_committed_offsets poll send'
+	exits 1 "$1: its retention shows" "${calm[@]}" ./test.sh log
+	succeeds "$1: watch" "${calm[@]}" ./test.sh watch
+	succeeds "$1: lock" "${calm[@]}" ./test.sh lock
+}
+
+part_sdks() {
+	if have python python3; then
+		script "PYTHONPATH=$top/sdk/python/src python3 -B $here/store.py"
+		all_workloads python
+	fi
+	have go go || return
+	exits 0 'go: builds' env -C "$here/go" CGO_ENABLED=0 go build -buildvcs=false -o "$work/go-store" .
+	script ./go-store
+	all_workloads go
+}
+
+part_redis() {
+	have redis redis-server || return
+	script 'redis-server --save ""' redis://db
+	succeeds 'redis: log' "${calm[@]}" ./test.sh log
+	equal 'redis: it gets every request' "$(succeeded)" 'commit_offsets list_committed_offsets poll send'
+	succeeds 'redis: log with retention' "${calm[@]}" ./test.sh log -retention 3
+	says 'redis: it trims' '"first":[1-9][0-9]' "$history"
+	answers 1 'redis: a restart loses the streams' 'linearizability' "${calm[@]}" -fault crash:node=db,at=2s,downtime=10ms ./test.sh log
+	succeeds 'redis: lock' "${calm[@]}" ./test.sh lock
+	equal 'redis: it gets every request' "$(succeeded)" 'acquire release renew'
+}
+
+part_etcd() {
+	have etcd etcd || return
+	script 'etcd --data-dir data --logger zap --log-level error' etcd://127.0.0.1
+	succeeds 'etcd: watches resume after a restart' \
+		"${calm[@]}" -fault crash:node=db,event=setup_complete,lag=1s,downtime=10ms ./test.sh watch -rate 40
+	equal 'etcd: it gets every request' "$(succeeded)" 'compact delete put watch'
+	succeeds 'etcd: lock' "${calm[@]}" ./test.sh lock
+	equal 'etcd: it gets every request' "$(succeeded)" 'acquire release renew'
+	says 'etcd: it has tokens' '"type":"ok".*"f":"acquire".*"value":[1-9]' "$history"
+}
+
+case ${1-} in
+'') set -- log watch lock usage ;;
+long) set -- sdks redis etcd ;;
+esac
+for part; do "part_$part"; done
+done_testing

@@ -1,0 +1,200 @@
+/*
+ * The workload log. Every client is a producer, and a consumer with its own position in each key. A request has one
+ * key; protocol.c gives it the form of Maelstrom's workload kafka.
+ */
+#include "workload/kind.h"
+
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+
+#include <inttypes.h>
+
+/* Of a consumer's requests, so many in a hundred are of each sort. The others continue at its position. */
+enum { RESTART_PERCENT = 10, COMMIT_PERCENT = 30, REWIND_PERCENT = 10 };
+
+/* A consumer that has restarted must first ask for the committed offset. */
+enum { POSITION_UNKNOWN = -1 };
+
+static json_t *keyed_request(const char *type, int64_t key, const char *member, int64_t number)
+{
+	json_t *request = json_pack("{sssI}", "type", type, "key", (json_int_t)key);
+
+	if (member)
+		json_object_set_new(request, member, json_integer(number));
+	return request;
+}
+
+static json_t *log_send(struct generator *g, int64_t key)
+{
+	return keyed_request("send", key, "msg", ++g->last_value);
+}
+
+static json_t *log_poll(const struct generator *g, int64_t key, int64_t offset)
+{
+	json_t *request = keyed_request("poll", key, "offset", offset);
+
+	if (g->retention)
+		json_object_set_new(request, "keeps", json_integer(g->retention == RETENTION_ANY ? 0 : g->retention));
+	return request;
+}
+
+static json_t *log_list(int64_t key)
+{
+	return keyed_request("list_committed_offsets", key, NULL, 0);
+}
+
+static json_t *log_probe(struct generator *g)
+{
+	return log_poll(g, 0, 0);
+}
+
+static bool has_commits(const struct generator *g)
+{
+	return generator_offers(g, "commit_offsets") && generator_offers(g, "list_committed_offsets");
+}
+
+/* The commits of a key only grow, so it does not matter whether a store keeps the last or the highest. */
+static json_t *log_generate(struct generator *g)
+{
+	const int64_t key = (int64_t)rng_below(&g->rng, (uint64_t)g->keys);
+	const int64_t choice = rng_range(&g->rng, 0, 99);
+	int64_t *position = &g->client->position[key];
+
+	if (!chooses_read(g))
+		return log_send(g, key);
+	if (has_commits(g) && (*position == POSITION_UNKNOWN || choice < RESTART_PERCENT))
+		return log_list(key);
+	*position = MAX(*position, (int64_t)0);
+	if (has_commits(g) && choice < RESTART_PERCENT + COMMIT_PERCENT && *position > g->key[key].committed_end) {
+		g->key[key].committed_end = *position;
+		return keyed_request("commit_offsets", key, "offset", *position - 1);
+	}
+	return log_poll(g, key, choice >= 100 - REWIND_PERCENT ? rng_range(&g->rng, 0, *position) : *position);
+}
+
+/* Returns the member that a body has for the request's key, or NULL. */
+static const json_t *of_key(const json_t *request, const json_t *body, const char *member)
+{
+	char name[24];
+
+	snprintf(name, sizeof name, "%" PRId64, json_number_at(request, "key"));
+	return json_object_get(json_object_get(body, member), name);
+}
+
+/* A misspelt member or key must not pass for an empty log. */
+static bool has_only_own_key(const json_t *request, const json_t *body, const char *member)
+{
+	const json_t *map = json_object_get(body, member);
+
+	return json_is_null(map) ||
+	       (json_is_object(map) && json_object_size(map) == (of_key(request, body, member) != NULL));
+}
+
+static json_t *log_result(const json_t *request, const json_t *body)
+{
+	if (request_is(request, "send"))
+		return result_position(json_object_get(body, "offset"));
+	if (request_is(request, "commit_offsets"))
+		return json_null();
+	if (!has_only_own_key(request, body, request_is(request, "poll") ? "msgs" : "offsets"))
+		return NULL;
+	if (request_is(request, "poll"))
+		return result_batch(of_key(request, body, "msgs"), 2, "messages", of_key(request, body, "first_offsets"));
+	return json_is_null(of_key(request, body, "offsets") ?: json_null())
+		       ? json_null()
+		       : result_position(of_key(request, body, "offsets"));
+}
+
+static void log_completed(struct generator *g, const json_t *request, enum op_outcome outcome, const json_t *result)
+{
+	const int64_t key = json_number_at(request, "key");
+	int64_t *position = g->client->position;
+
+	for (int64_t i = 0; i < g->keys && outcome == OUTCOME_UNKNOWN; i++) /* simrun replaces that client */
+		position[i] = POSITION_UNKNOWN;
+	if (outcome != OUTCOME_OK)
+		return;
+	if (request_is(request, "send"))
+		g->key[key].seen = json_integer_value(result);
+	else if (request_is(request, "poll"))
+		position[key] = batch_end(result, "messages", json_number_at(request, "offset"));
+	else if (request_is(request, "list_committed_offsets"))
+		position[key] = json_is_null(result) ? 0 : json_integer_value(result) + 1;
+}
+
+/* A last message in each key makes the polls pass any that are lost before it, which proves the loss. */
+static json_t *log_final_write(struct generator *g)
+{
+	return log_send(g, g->final_writes);
+}
+
+/* How far the final reads of one target have come. */
+struct progress {
+	int64_t key, offset; /* of the next poll; the key is g->keys after the last */
+	int64_t lists;       /* of committed offsets, which follow the polls */
+	int64_t short_key;   /* the first key that ended before its last message; or NO_KEY */
+};
+
+static struct progress progress_of(const struct generator *g, const json_t *results)
+{
+	struct progress p = {.short_key = NO_KEY};
+
+	for (size_t i = 0; i < json_array_size(results); i++) {
+		const int64_t end = batch_end(json_array_get(results, i), "messages", p.offset);
+
+		if (p.key == g->keys) {
+			p.lists++;
+		} else if (end > p.offset) {
+			p.offset = end;
+		} else {
+			if (p.offset <= g->key[p.key].seen && p.short_key == NO_KEY)
+				p.short_key = p.key;
+			p.key++;
+			p.offset = 0;
+		}
+	}
+	return p;
+}
+
+static json_t *log_final_read(struct generator *g, const json_t *results)
+{
+	const struct progress p = progress_of(g, results);
+
+	if (p.key < g->keys)
+		return log_poll(g, p.key, p.offset);
+	return p.lists < g->keys && has_commits(g) ? log_list(p.lists) : NULL;
+}
+
+static bool log_lacks(const struct generator *g, const json_t *results, struct buf *what)
+{
+	const int64_t key = progress_of(g, results).short_key;
+
+	if (key != NO_KEY)
+		buf_addf(what, "the acknowledged message at offset %" PRId64 " of key %" PRId64, g->key[key].seen, key);
+	return key != NO_KEY;
+}
+
+static const struct workload_model log_models[] = {
+	{.name = "log", .flags = MODEL_RESULTS},
+	{.name = "log-at-least-once", .flags = MODEL_RESULTS},
+	{0},
+};
+
+const struct workload_kind kind_log = {
+	.name = "log",
+	.models = log_models,
+	.keys = 3,
+	.fewest_keys = 1,
+	.answer_form = "\"offset\":N to a send, \"msgs\":{\"KEY\":[[OFFSET,MSG],...]} to a poll, or "
+		       "\"offsets\":{\"KEY\":N} to a list, with whole numbers from 0",
+	.optional = (const char *const[]){"commit_offsets", "list_committed_offsets", NULL},
+	.probe = log_probe,
+	.generate = log_generate,
+	.result = log_result,
+	.completed = log_completed,
+	.final_write = log_final_write,
+	.writes_every_key = true,
+	.final_read = log_final_read,
+	.lacks = log_lacks,
+	.reads_differ = true,
+};
