@@ -53,7 +53,7 @@ part_log() {
 	answers 1 'that names the option' 'which -retention would accept' simrun check "$history" -timeline none
 	exits 1 'a hunt finds what a restart loses' simrun hunt -runs 20 -until-fail -faults crash ./test.sh log
 	says 'the find names the operations and their server' 'key [0-9]: [a-z_]+ of [0-9]+ at db '
-	answers 1 'writes must be available' 'writes st' \
+	answers 1 'writes must be available' 'no write succeeded for' \
 		"${calm[@]}" -fault pause:node=db,at=1s,for=9s ./test.sh log -for 12s -timeout 1s -available 3s
 }
 
@@ -106,7 +106,7 @@ part_sdks() {
 		all_workloads python
 	fi
 	have go go || return
-	exits 0 'go: builds' env -C "$here/go" CGO_ENABLED=0 go build -buildvcs=false -o "$work/go-store" .
+	exits 0 'go: builds' env -C "$here/go" CGO_ENABLED=0 go build -buildvcs=false -o "$PWD/go-store" .
 	script ./go-store
 	all_workloads go
 }
