@@ -318,6 +318,12 @@ int check_run(struct check *c, struct err *e, uint32_t *line)
 	return 0;
 }
 
+void check_lacks_evidence(struct check *c)
+{
+	c->verdict = UNDECIDED;
+	summarise(c);
+}
+
 void check_clear(struct check *c)
 {
 	linear_clear(&c->lin);

@@ -49,6 +49,8 @@ struct check {
 int check_prepare(struct check *c, struct history *h, const struct check_options *opt, struct err *e, uint32_t *line);
 /* Errors of list-append and the analyses are found here, like check_prepare's. */
 int check_run(struct check *c, struct err *e, uint32_t *line);
+/* Makes the verdict undecided after check_run(), for a history in which nothing could be checked. */
+void check_lacks_evidence(struct check *c);
 void check_clear(struct check *c);
 /*
  * Of the keys that are not linearizable, the one whose counterexample was complete first; or NULL. Every sentence that

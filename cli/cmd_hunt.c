@@ -112,8 +112,7 @@ static void print_help(const struct option *table)
 	       "  simrun hunt ./cluster.sh\n"
 	       "  simrun hunt -for 1h -- ./test\n"
 	       "\n");
-	/* Released versions of the GitHub Action look for -strict here. */
-	help_options(table, "hunt", "c until-fail for runs j strict faults dependency env vary");
+	help_options(table, "hunt", "c until-fail for runs j accept faults dependency env vary");
 }
 
 void hunt_options_init(struct hunt_options *o)

@@ -10,6 +10,16 @@ static int add_path(void *to, const char *word, struct err *e)
 	return 0;
 }
 
+static int set_accept(void *to, const char *names, struct err *e)
+{
+	return gap_set_parse(&((struct merge_request *)to)->accepted_gaps, names, e);
+}
+
+static int ignore(void *to, const char *value, struct err *e)
+{
+	return 0;
+}
+
 static const struct option options[] = {
 	{"json", "FILE", 0, "write one JSON object per run; - is standard output",
 	 TEXT_IN(struct merge_request, json_path)},
@@ -19,8 +29,8 @@ static const struct option options[] = {
 	{"coverage", "FILE", 0, "write which source lines ran in any shard, as an LCOV tracefile",
 	 TEXT_IN(struct merge_request, coverage_path)},
 	{"fault-counts", NULL, 0, "print a table of the injected faults", FLAG_IN(struct merge_request, fault_counts)},
-	{"strict", NULL, 0, "exit with 2 after a warning that something was not tested",
-	 FLAG_IN(struct merge_request, strict)},
+	{"accept", "GAP[,GAP]", 0, "pass although this was not tested; adds to the shards' own -accept", .set = set_accept},
+	{"strict", NULL, 0, "has no effect, because shards finish every costly run", .set = ignore},
 	OPTIONS_END,
 };
 

@@ -13,6 +13,7 @@
 struct command {
 	struct run_options o; /* first, for the setters of run's options */
 	struct strvec runs;
+	const char *known;
 };
 
 static int add_run(void *to, const char *word, struct err *e)
@@ -27,6 +28,8 @@ static int add_run(void *to, const char *word, struct err *e)
 static const struct option own_options[] = {
 	{"runs", "N", 0, "runs for each RUN, the stored plan included; default 100",
 	 NUMBER_IN(struct run_options, max_runs, 1, RETEST_RUNS_MAX)},
+	{"known", "DIR", 0, "accept other failures if a pin file here has their symptom",
+	 NAME_IN(struct command, known, "a directory name")},
 	{"seed", .help = "choose other runs; default 1"},
 	{"until-fail", .help = "go on to the next RUN at the first failure"},
 	{"max-failures", .help = "go on to the next RUN after this many failures"},
@@ -53,16 +56,16 @@ int cmd_retest(int argc, char **argv)
 		       "\n"
 		       "Tests changed code against stored failures. A change shifts the timing, so retest runs the stored plan\n"
 		       "and neighbours of it. Other runs hunt for the stored symptom again, with the kinds of fault that it\n"
-		       "needs. Other failures of that hunt are only listed.\n"
+		       "needs. Any other failure of that hunt gives status 2, unless -known accepts it.\n"
 		       "\n"
 		       "  simrun retest seed-17.shrunk\n"
 		       "  simrun retest -j 2 -junit retest.xml tests/*.pin.json\n"
 		       "\n");
-		help_options(options, "retest", "runs j until-fail for junit");
+		help_options(options, "retest", "runs j until-fail for known junit");
 	} else if (rc < 0) {
 		status = usage_error(&e);
 	} else {
-		status = retest_command(&c.o, &c.runs);
+		status = retest_command(&c.o, &c.runs, c.known);
 	}
 	strvec_clear(&c.runs);
 	run_options_clear(&c.o);

@@ -64,8 +64,7 @@ int launch_parse(struct launch *l, int argc, char **argv, struct err *e)
 						  .html_path = o->html_path,
 						  .finds_path = o->finds_path,
 						  .coverage_path = o->coverage_path,
-						  .fault_counts = o->fault_counts,
-						  .strict = o->strict};
+						  .fault_counts = o->fault_counts};
 	}
 	free(table);
 	return rc;

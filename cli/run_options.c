@@ -207,6 +207,11 @@ static int set_coverage(void *to, const char *v, struct err *e)
 	return *v ? 0 : err_set(e, 0, "expected a file name, or off");
 }
 
+static int set_accept(void *to, const char *v, struct err *e)
+{
+	return gap_set_parse(&((struct run_options *)to)->accepted_gaps, v, e);
+}
+
 static int set_hide(void *to, const char *v, struct err *e)
 {
 	return hide_path(&((struct run_options *)to)->hidden, v, e) ? 0 : -1;
@@ -280,8 +285,9 @@ static const struct option options[] = {
 	{"R", NULL, FOR_RUN,
 	 "record failing seeds, and first run those that failed\nearlier with the same options",
 	 FLAG_IN(OPTS, remember)},
-	{"strict", NULL, FOR_NEW | FOR_RETEST, "exit with 2 after a warning that something was not tested",
-	 FLAG_IN(OPTS, strict)},
+	{"accept", "GAP[,GAP]", FOR_NEW | FOR_RETEST,
+	 "pass although this was not tested; the last line names the GAP", .set = set_accept},
+	{"strict", NULL, FOR_NEW | FOR_RETEST, "in a hunt, finish every costly run at once", FLAG_IN(OPTS, strict)},
 	{"check", NULL, FOR_NEW | FOR_RETEST, "run every seed twice and compare; show the first\nintercepted syscall that differs",
 	 FLAG_IN(OPTS, check)},
 

@@ -127,7 +127,7 @@ static char *keep_run(struct engine *en, struct job *job, uint64_t number, const
  * Handles a failure that disappeared when its run was repeated without snapshots, profiles and line coverage. Turns off
  * the likely culprit among those for later runs, stores both runs, and prints a warning.
  */
-static void note_disturbance(struct engine *en, struct job *job)
+static void note_disturbance(struct engine *en, const struct source *source, struct job *job)
 {
 	const struct trial *suspect = &job->suspect->trial;
 	unsigned blamed = instruments_of(suspect);
@@ -156,7 +156,8 @@ static void note_disturbance(struct engine *en, struct job *job)
 			 "warning: simrun disturbed the program: a run fails with %s (%s), but not without (%s); "
 			 "the search goes on without %s",
 			 names.data, failed, plain, names.data);
-	gap_add(&en->tally.gaps, GAP_DISTURBED, names.data);
+	if (!source->knows || !source->knows(source->ctx, &suspect->res))
+		gap_add(&en->tally.gaps, GAP_DISTURBED, names.data);
 	buf_clear(&names);
 	free(failed);
 	free(plain);
@@ -171,7 +172,7 @@ static bool is_borderline_timeout(const struct trial *suspect, const struct run_
 	return suspect->res.cls == CLASS_TIMEOUT && 2 * plain->real_ms >= suspect->cfg.timeout_s * 1000;
 }
 
-void confirm_end(struct engine *en, struct job *job)
+void confirm_end(struct engine *en, const struct source *source, struct job *job)
 {
 	struct run_result *plain = &job->trial.res, *suspect = &job->suspect->trial.res;
 
@@ -182,7 +183,7 @@ void confirm_end(struct engine *en, struct job *job)
 					 " s, but ended after %.1f s when repeated; raise -timeout",
 					 job->suspect->trial.cfg.timeout_s, (double)plain->real_ms / 1000);
 		else
-			note_disturbance(en, job);
+			note_disturbance(en, source, job);
 		return;
 	}
 	groups_add(&en->confirmed, job->trial.cfg.seed, plain);

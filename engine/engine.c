@@ -309,7 +309,7 @@ static void count(struct round *r, const struct trial *t)
 	if (o->max_failures && tally_bad(tally) >= o->max_failures)
 		r->closed = tally->enough = true;
 	/* Earlier trials go on, because the first one that is found must not depend on -j. */
-	if ((r->source->until_fail && outcome_is_bad(&t->res) && !t->known) ||
+	if ((r->source->until_fail && outcome_is_bad(&t->res) && !t->known && !t->unclear) ||
 	    (tally->needs_match && t->res.matched_output)) {
 		r->closed = tally->found = true;
 		r->drop_from = MIN(r->drop_from, t->index);
@@ -331,6 +331,7 @@ static void finish(struct round *r, struct job *job)
 
 	if (t->res.cls != CLASS_PASS && en->o->env_from_caller)
 		env_hint_add(&t->res.hints, t->res.missed_variables, en->o->env.v, environ);
+	t->switched = json_array_size(t->cfg.switches) > 0;
 	r->source->result(r->source->ctx, t);
 	ENSURE(!t->dir || r->source->stores);
 	ENSURE(!t->postponed || (t->kept && !r->source->aside));
@@ -404,7 +405,7 @@ static void run_ended(struct job *job)
 		start(r, job);
 	} else {
 		if (job->suspect)
-			confirm_end(r->en, job);
+			confirm_end(r->en, r->source, job);
 		if (is_deferred(r, job))
 			ARRAY_APPEND(r->deferred, r->ndeferred, job);
 		else
@@ -617,7 +618,7 @@ static int refuse_instructions(const struct run_config *cfg, struct err *e)
 int engine_open(struct engine *en, struct run_options *o, enum report_style style)
 {
 	ENSURE(engine_simulator);
-	*en = (struct engine){.o = o, .tally.strict = o->strict, .trace_file = -1};
+	*en = (struct engine){.o = o, .tally.accepted_gaps = o->accepted_gaps, .trace_file = -1};
 	debug_file_cache(); /* it must be known before any sandbox exists */
 	if (reporter_init(&en->reporter, o, style, &en->e) < 0 || files_options_prepare(o, &en->e) < 0)
 		return -1;
@@ -660,11 +661,7 @@ int engine_close(struct engine *en)
 	}
 	if (en->journal)
 		journal_end(en->journal, &en->reporter, tally, en->e.msg);
-	if (!tally->partial)
-		value_counts_gaps(&en->reporter.values, &tally->gaps);
-	if (value_counts_doubt(&en->reporter.values))
-		tally_worsen(tally, STATUS_UNKNOWN);
-	tally->unreached = reporter_unreached(&en->reporter);
+	reporter_complete_tally(&en->reporter, tally);
 	if (en->started || !*en->e.msg) {
 		reporter_end(&en->reporter, tally);
 		last = en->reporter.last_line;

@@ -48,6 +48,8 @@ struct source {
 	 * confirm it. result() must then postpone the trial. May be NULL.
 	 */
 	bool (*confirms_later)(void *ctx, const struct trial *t);
+	/* Returns whether a pin of -known has the symptom of this failure. May be NULL. */
+	bool (*knows)(void *ctx, const struct run_result *res);
 	/* Returns whether the trial must be kept from result() until explain() has done more. May be NULL. */
 	bool (*defers)(void *ctx, const struct trial *t);
 	size_t deferred_max; /* no trial starts while this many are deferred */

@@ -115,7 +115,7 @@ bool confirm_begin_late(struct engine *en, struct job *job);
  * Compares the finished repetition that confirm_begin() set up with the original failure, and warns if the failure is
  * gone. The repetition's result stays as the trial's.
  */
-void confirm_end(struct engine *en, struct job *job);
+void confirm_end(struct engine *en, const struct source *source, struct job *job);
 /* Releases job->suspect, the original failed run that the job was to confirm, if there is one. */
 void confirm_release(struct engine *en, struct job *job);
 

@@ -124,8 +124,7 @@ void patience_resume(struct engine *en, struct job *job)
 
 /*
  * Returns whether every run that was stopped for making too many syscalls must be run again to its end. That is so with
- * -strict and in a shard, until a find ends the search. A strict pass leaves no run unfinished, and the merge of a
- * shard may be strict.
+ * -strict and in a shard, until a find ends the search.
  */
 bool patience_finishes_all(const struct engine *en)
 {

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "run/edges_seen.h"
 #include "run/fault_tally.h"
+#include "run/result/gaps.h"
 #include "run/result_fields.h"
 #include "run/vary/values.h"
 #include "run/result/gave_up.h"
@@ -284,6 +285,18 @@ static json_t *json_violation(const struct history_violation *v)
 			 "operations", ops);
 }
 
+static void set_gaps(json_t *j, const struct buf *gaps)
+{
+	struct buf sentences = {0};
+
+	if (!gaps->len)
+		return;
+	gaps_say(&sentences, gaps);
+	json_object_set_new(j, "not_tested", json_lines(&sentences));
+	json_object_set_new(j, "gaps", gaps_json(gaps));
+	buf_clear(&sentences);
+}
+
 json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct run_result *r)
 {
 	json_t *j = json_object();
@@ -325,8 +338,7 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 		json_object_set_new(j, "tolerated_giving_up", json_true());
 	if (r->cls == CLASS_PASS && *r->no_evidence)
 		json_object_set_new(j, "no_evidence", json_string(r->no_evidence));
-	if (r->gaps.len)
-		json_object_set_new(j, "not_tested", json_lines(&r->gaps));
+	set_gaps(j, &r->gaps);
 	if (r->ops.all)
 		json_object_set_new(j, "operations", json_ops(&r->ops));
 	set_json(j, "availability", &r->availability);

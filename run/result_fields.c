@@ -29,6 +29,7 @@ const struct result_field result_fields[] = {
 	{REPORTED(unnamed_stop)},
 	{REPORTED(out_of_retries)},
 	{REPORTED(gaps)},
+	{REPORTED(has_targets)},
 	{REPORTED(exited_ok)},
 	{REPORTED(exited_failed)},
 	{REPORTED(details)},

@@ -316,7 +316,8 @@ struct run_result {
 	bool horizon;            /* it ended because its duration was over */
 	bool judged;             /* cls was "pass" or "inconclusive" before the history was checked */
 	char no_evidence[128];   /* with class pass: why that shows nothing (run/result/evidence.h); empty: it does */
-	struct buf gaps;         /* what it left untested: lines of gap_add(); owned */
+	struct buf gaps;         /* what it left untested: see run/result/gaps.h; owned */
+	bool has_targets;        /* it had a node that faults can hit */
 	/* With scenario.check_exits: the nodes that exited with 0, and with an error after a fault; a name in each line; owned */
 	struct buf exited_ok, exited_failed;
 	bool inconclusive;       /* the check of the history ran out of its budget */

@@ -474,6 +474,7 @@ static void fill_result(struct sim *s)
 		disks_end(s);
 	fault_summary(s, &r->faults, &r->idle_faults);
 	fault_warnings(s, &r->warnings);
+	r->has_targets = fault_has_targets(s);
 	fault_hint_retry(s);
 	fault_note_patience(s);
 	if (s->observer)

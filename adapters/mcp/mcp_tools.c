@@ -393,7 +393,7 @@ static const struct mcp_tool tools[] = {
 	 read_params, tell_check, UTILITY, "text", mcp_read_run_file},
 	{"simrun_retest", "retest",
 	 "Tests changed code against recorded failures. Runs each stored plan and neighbours of it, and hunts for its symptom "
-	 "again, because a change shifts the timing. Other failures of that hunt are only listed in the report. "
+	 "again, because a change shifts the timing. Other failures of that hunt give exit status 2. "
 	 "For a find of simrun flaky, it first builds the tests outside the sandbox.",
 	 retest_params, tell_search, CHECKS, "report", NULL},
 	{"simrun_pin", "pin", "Writes a recorded run as one small JSON file to commit as a regression test, for simrun_retest.",

@@ -141,7 +141,7 @@ static void transactions(const struct check *c, struct buf *b)
 	levels(c->txn.ruled_out, b);
 	buf_adds(b, ",\"undecided\":");
 	levels(c->txn.undecided, b);
-	if (c->verdict == UNDECIDED)
+	if (c->txn.verdict == UNDECIDED)
 		buf_addf(b, ",\"because\":\"%s\"", c->txn.exhausted);
 	txn_strongest(&c->txn, &s);
 	buf_adds(b, ",\"strongest\":");

@@ -281,7 +281,7 @@ static void undecided_levels(const struct check *c, struct buf *b)
 			buf_addf(b, "%s%s", separator, level_name((enum level)l));
 			separator = ", ";
 		}
-	if (c->verdict == UNDECIDED)
+	if (c->txn.verdict == UNDECIDED)
 		buf_addf(b, " (the search for an order of writes reached -%s)\n", c->txn.exhausted);
 	else
 		buf_adds(b, " (name one with -consistency for a longer search)\n");

@@ -241,6 +241,8 @@ int check_history(struct check_command *cmd)
 		fprintf(stderr, "read %" PRId64 " ns, %zu bytes, %.0f MB/s; check %" PRId64 " ns; explain %" PRId64
 		                " ns; visited %" PRIu64 "\n", t1 - t0, h.len, (double)h.len * 1e3 / (double)(t1 - t0 + 1),
 		        (cmd->checked_ns ? cmd->checked_ns : t2) - t1, cmd->checked_ns ? t2 - cmd->checked_ns : 0, c.lin.visited);
+	if (!r && !h.nok && c.verdict == LINEARIZABLE)
+		check_lacks_evidence(&c);
 	if (!r)
 		report_head(&c, &text); /* keys of transactions are known only now */
 	r = !r ? report(cmd, &c, &text) : c.bad_option ? bad_option(&e) : line ? bad_operation(&c, &e) : bad_input(&e);

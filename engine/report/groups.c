@@ -3,6 +3,7 @@
 #include "base/array.h"
 #include "base/parse/json_get.h"
 #include "base/mem.h"
+#include "judge/outcome.h"
 #include "base/printable.h"
 #include "run/result/symptom/symptom.h"
 #include "run/result.h"
@@ -67,6 +68,7 @@ uint64_t groups_add(struct groups *g, uint64_t seed, const struct run_result *r)
 		v->last_run = g->runs;
 		if (v->count < ARRAY_LEN(v->seed))
 			v->seed[v->count] = seed;
+		v->is_unclear = (v->is_unclear || !v->count) && outcome_unclear(r);
 		v->count++;
 		fewest = MIN(fewest, v->count);
 	}

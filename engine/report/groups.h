@@ -14,6 +14,7 @@ struct failure_group {
 	char *what;             /* its line in a list */
 	uint64_t last_run; /* groups.runs when it was counted last */
 	uint64_t count;
+	bool is_unclear; /* outcome_unclear() holds for all its runs */
 	uint64_t seed[5]; /* the first ones, in the order in which they were finished */
 };
 

@@ -28,7 +28,9 @@ static void add_counts(const struct reporter *r, const struct tally *tally, stru
 	buf_addf(out, "%" PRIu64 " passed", tally->count[OUTCOME_PASSED]);
 	if (r->o->scenario.duration_ns)
 		buf_addf(out, " (%" PRIu64 " hit the time horizon)", tally->horizons);
-	buf_addf(out, ", %" PRIu64 " failed", tally_bad(tally));
+	buf_addf(out, ", %" PRIu64 " failed", tally_bad(tally) - tally->unclear);
+	if (tally->unclear)
+		buf_addf(out, ", %" PRIu64 " unclear", tally->unclear);
 	if (tally->known > tally->out_of_retries)
 		buf_addf(out, ", %" PRIu64 " known", tally->known - tally->out_of_retries);
 	if (tally->out_of_retries)
@@ -93,32 +95,34 @@ static void print_summary(struct reporter *r, const struct tally *tally)
 		fputs("no seed printed a line that matches\n", r->out);
 }
 
-size_t reporter_unreached(const struct reporter *r)
+void reporter_complete_tally(const struct reporter *r, struct tally *tally)
 {
-	return r->many && !r->own_text && !r->silent ? coverage_missing(&r->coverage) : 0;
+	if (!tally->partial)
+		value_counts_gaps(&r->values, &tally->gaps);
+	if (value_counts_doubt(&r->values))
+		tally_doubt(tally, "a set-up failed in only some of the runs with the same values");
+	tally->unreached = r->many && !r->own_text && !r->silent ? coverage_missing(&r->coverage) : 0;
 }
 
 /* Whether text is printed for the console or for the page, which leaves out what it shows elsewhere. */
 enum audience { TO_READER, TO_PAGE };
 
 /*
- * Prints why the command does not pass although no run failed, unless its last line will say so. For a single run that
- * goes to standard error, once, because its report ends with the hash. An undecided run's own line already has the
- * reason.
+ * Prints why the command is inconclusive, or which gaps its pass has, unless its last line will say so. For a single
+ * run that goes to standard error, once, because its report ends with the hash. An inconclusive run's own line already
+ * has the reason.
  */
 static void print_doubt(struct reporter *r, const struct tally *tally, enum audience audience)
 {
 	struct buf why = {0};
 
-	if (tally_misses_properties(tally))
-		reporter_line(r, verdict_form("FAIL", STATUS_FAIL),
-			      "%zu propert%s never reached or never true in %" PRIu64 " %ss", tally->unreached,
-			      tally->unreached == 1 ? "y was" : "ies were", r->coverage.seeds, reporter_unit(r));
 	if (r->last_line.out && audience == TO_READER && !tally->signal)
 		return;
-	if (tally_doubts(tally, &why) && r->many)
+	if (command_judge(tally, &why) == STATUS_PASS)
+		accepted_gaps_add(&why, "", tally_accepted_gaps(tally));
+	if (why.len && r->many)
 		fprintf(r->out, "%s\n", why.data);
-	else if (why.len && r->out != r->raw && (tally->empty || tally->count[OUTCOME_PASSED]))
+	else if (why.len && r->out != r->raw && (tally->empty || tally->unclear || tally->count[OUTCOME_PASSED]))
 		reporter_message(r, "%s", why.data);
 	buf_clear(&why);
 }
@@ -284,22 +288,17 @@ static void fill_last_line(struct reporter *r, const struct tally *tally)
 {
 	const struct summary *s = &r->summary;
 	struct last_line *l = &r->last_line;
-	struct buf why = {0};
 
 	last_line_count(l, tally);
 	l->ms = tally->elapsed_ms;
-	l->finds = s->kind == SUMMARY_SWEEP ? r->groups.n : summary_count(s, FIND_NEW);
+	for (size_t i = 0; s->kind == SUMMARY_SWEEP && i < r->groups.n; i++)
+		l->finds += status_is_failure(verdict_status(r->groups.v[i].failure.cls)) && !r->groups.v[i].is_unclear;
+	for (size_t i = 0; s->kind != SUMMARY_SWEEP && i < s->nfinds; i++)
+		l->finds += s->finds[i].status == FIND_NEW && !s->finds[i].is_unclear;
 	l->known_finds = summary_count(s, FIND_KNOWN);
 	l->lacks_effect = s->kind != SUMMARY_SUITE;
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		l->lacks_effect &= !r->faults.kind[kind].effective || (fault_kinds[kind].flags & KIND_NO_FAULT);
-	if (tally_doubts(tally, &why))
-		snprintf(l->doubt, sizeof l->doubt, "%s", why.data);
-	else if (tally_misses_properties(tally))
-		snprintf(l->doubt, sizeof l->doubt, "a property was never reached or never true");
-	else if (r->incomplete.len)
-		snprintf(l->doubt, sizeof l->doubt, "not every shard has finished");
-	buf_clear(&why);
 }
 
 static void print_alerts(struct reporter *r, const struct tally *tally)

@@ -161,7 +161,7 @@ static void note_auto_node(struct reporter *r, const char *line, size_t n)
 
 static enum exit_status shown_status(const struct run_result *res)
 {
-	return outcome_of(res) == OUTCOME_UNDECIDED ? STATUS_UNKNOWN : verdict_status(res->cls);
+	return outcome_of(res) == OUTCOME_UNDECIDED || outcome_unclear(res) ? STATUS_UNKNOWN : verdict_status(res->cls);
 }
 
 static const char *verdict_word(const struct run_result *res)

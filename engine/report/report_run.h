@@ -113,8 +113,8 @@ void reporter_say_text(struct reporter *r, struct console_text *text);
 void reporter_say(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* The same for the line "reproduce: COMMAND". */
 void reporter_say_command(struct reporter *r, const char *command);
-/* The properties that fail a whole sweep or hunt, for tally.unreached. */
-size_t reporter_unreached(const struct reporter *r);
+/* Adds to the tally which values of -vary and which properties the runs have left untested. */
+void reporter_complete_tally(const struct reporter *r, struct tally *tally);
 /*
  * Writes a running hunt's page, -junit and -finds, each marked as unfinished. It then removes the finds and the lists
  * from the summary. The next draft is due in `pause_ms`.

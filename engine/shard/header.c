@@ -1,6 +1,7 @@
 #include "engine/shard/header.h"
 
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "run/config/json_text.h"
 #include "run/observed.h"
 #include "engine/trial/reproduce.h"
@@ -89,17 +90,21 @@ static json_t *catalog_json(const struct coverage *catalog)
 
 json_t *header_report_options(const struct run_options *o, const struct coverage *catalog)
 {
-	json_t *argv = json_array();
+	json_t *argv = json_array(), *j;
+	struct buf accepted = {0};
 
 	for (char **word = o->cfg.argv; *word; word++)
 		json_array_append_new(argv, json_exact(*word));
-	return json_pack("{s:o, s:o, s:o?, s:o?, s:o, s:s, s:I, s:b, s:b, s:b, s:b, s:b}", "argv", argv, "options",
+	gap_set_say(&accepted, o->accepted_gaps);
+	j = json_pack("{s:o, s:o, s:o?, s:o?, s:o, s:s, s:I, s:b, s:b, s:b, s:b, s:s}", "argv", argv, "options",
 			 json_exact(o->repro.len ? o->repro.data : ""), "config",
 			 o->scenario_path ? json_exact(o->scenario_path) : NULL, "faults",
 			 o->cfg.faults ? fault_config_json(o->cfg.faults) : NULL, "catalog", catalog_json(catalog),
 			 "preempt", preempt_name(o->cfg.preempt), "duration_ns", (json_int_t)o->scenario.duration_ns,
 			 "faults_by_default", o->faults_by_default, "check", o->check, "epoch_given", o->epoch_given,
-			 "epoch_now", o->epoch_now, "strict", o->strict);
+			 "epoch_now", o->epoch_now, "accept", accepted.data ?: "");
+	buf_clear(&accepted);
+	return j;
 }
 
 static void load_catalog(struct properties *catalog, const json_t *list)
@@ -149,11 +154,12 @@ int report_options_load(struct report_options *r, const json_t *j, struct err *e
 	o->scenario.duration_ns = json_integer_value(json_object_get(j, "duration_ns"));
 	o->faults_by_default = json_is_true(json_object_get(j, "faults_by_default"));
 	o->check = json_is_true(json_object_get(j, "check"));
-	o->strict = json_is_true(json_object_get(j, "strict"));
 	o->epoch_given = json_is_true(json_object_get(j, "epoch_given"));
 	o->epoch_now = json_is_true(json_object_get(j, "epoch_now"));
 	if (!preempt || !preempt_parse(preempt, &o->cfg.preempt) || !json_is_array(json_object_get(j, "argv")))
 		return err_set(e, 0, "the first line is damaged");
+	if (*json_text_at(j, "accept") && gap_set_parse(&o->accepted_gaps, json_text_at(j, "accept"), e) < 0)
+		return -1;
 	if (!json_is_object(faults))
 		return 0;
 	o->cfg.faults = &o->faults;

@@ -220,8 +220,6 @@ void journal_end(struct journal *j, struct reporter *r, const struct tally *tall
 	json_object_set(line, "find_list", j->finds);
 	if (tally->gaps.len)
 		json_object_set_new(line, "gaps", json_exact(tally->gaps.data));
-	if (tally->can_finish)
-		json_object_set_new(line, "can_finish", json_true());
 	if (j->o->shard.of == SHARD_OF_TESTS && r->summary.excused.n) /* other journals have them in their runs */
 		json_object_set_new(line, "excused",
 				    json_pack("{s:I, s:I, s:o}", "stopped", (json_int_t)tally->stopped, "warned",

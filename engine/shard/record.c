@@ -15,7 +15,8 @@
 static const struct result_field outcome_fields[] = {
 	{FIELD_OF(struct trial, "", behaviours, true)},  {FIELD_OF(struct trial, "", checked, true)},
 	{FIELD_OF(struct trial, "", known, true)},       {FIELD_OF(struct trial, "", out_of_retries, true)},
-	{FIELD_OF(struct trial, "", cfg.epoch_s, true)}, {0},
+	{FIELD_OF(struct trial, "", cfg.epoch_s, true)}, {FIELD_OF(struct trial, "", switched, true)},
+	{0},
 };
 
 static json_t *text_json(const char *text, size_t n)
@@ -138,6 +139,15 @@ static bool load_limit(json_t *j, struct trial *o)
 	return true;
 }
 
+static void load_gaps(struct buf *gaps)
+{
+	struct buf stored = *gaps;
+
+	*gaps = (struct buf){0};
+	gaps_load(gaps, stored.data ?: "");
+	buf_clear(&stored);
+}
+
 bool record_load(const json_t *record, struct trial *o)
 {
 	const json_t *result = json_object_get(record, "result");
@@ -148,6 +158,7 @@ bool record_load(const json_t *record, struct trial *o)
 		return false;
 	fields_load(record, outcome_fields, o);
 	fields_load(record, result_fields, &o->res);
+	load_gaps(&o->res.gaps);
 	o->known &= verdict_status(o->res.cls) == STATUS_FAIL;
 	properties = json_dumps(json_object_get(result, "properties"), JSON_COMPACT);
 	if (properties)

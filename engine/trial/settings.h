@@ -8,6 +8,7 @@
 #include "run/config/guestenv.h"
 #include "run/config/scenario.h"
 #include "run/config_table.h"
+#include "run/result/gaps.h"
 #include "engine/trial/files_options.h"
 #include "engine/trial/seeds.h"
 
@@ -34,7 +35,8 @@ struct run_options {
 	int64_t for_s;         /* 0: no limit */
 	bool remember;         /* seeds that fail are remembered, and run first the next time */
 	bool check;            /* every seed twice */
-	bool strict;           /* a warning that means "not tested" gives status 2 */
+	bool strict;           /* a hunt finishes every costly run at once */
+	gap_set accepted_gaps; /* of -accept */
 	bool explore;          /* losses of power, see explore.h: */
 	uint64_t explore_states; /* at each point at most */
 	bool keep;             /* run folders of passing runs too */

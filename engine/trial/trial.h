@@ -34,6 +34,7 @@ struct trial {
 	bool checked;     /* with -check: two runs were compared, and res.cls says if they differed */
 	bool timed_out;   /* it reached the wall-clock limit; an idle run can have CLASS_TIMEOUT without that */
 	bool as_recorded; /* a replay that repeated its run directory */
+	bool switched;    /* it had thread switches or stalls */
 
 	/* For a source that needs further runs to understand this one; see engine_settle(). */
 	bool kept;           /* the engine does not release it */
@@ -43,6 +44,7 @@ struct trial {
 	/* What the source adds for the reports. Each may be zero. */
 	bool known;          /* its failure is an accepted one, and does not fail the command */
 	bool out_of_retries; /* it is accepted because the driver has only given up */
+	const char *unclear; /* static; why the source cannot tell whether its failure counts */
 	char *dir;           /* the run directory to write */
 	char *name;          /* the name of its JUnit test case, in place of its seed or number */
 	struct buf command;  /* the command that reproduces it, in place of the options with its seed */

@@ -29,14 +29,12 @@ void idle_actions_warn(json_t *actions, const struct fault_config *faults, struc
 		return;
 	plan_from_result(&applied, &res->plan);
 	for (void *at = json_object_iter(actions); at; at = json_object_iter_next(actions, at)) {
-		struct buf line = {0};
+		const char *name = json_object_iter_key(at);
 
-		gap_add(&line, GAP_IDLE_ACTION, json_object_iter_key(at));
-		if (is_idle(json_object_iter_key(at), faults, &applied) && !strstr(res->gaps.data ?: "", line.data)) {
-			buf_adds(&res->gaps, line.data);
-			buf_adds(&res->warnings, line.data);
+		if (is_idle(name, faults, &applied) && !gaps_contain(&res->gaps, GAP_IDLE_ACTION, name)) {
+			gap_add(&res->gaps, GAP_IDLE_ACTION, name);
+			gap_say(&res->warnings, GAP_IDLE_ACTION, name);
 		}
-		buf_clear(&line);
 	}
 	plan_clear(&applied);
 }

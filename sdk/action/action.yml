@@ -15,7 +15,7 @@ inputs:
     description: The directory in which the command runs.
     default: .
   strict:
-    description: Whether a warning that something was not tested fails the step, with status 2.
+    description: Whether the hunt finishes every costly run at once.
     default: "true"
   upload:
     description: Whether to upload failures.

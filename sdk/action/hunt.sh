@@ -18,10 +18,7 @@ words "$HUNT_OPTIONS" | mapfile -d '' options || refuse 'input options: a quote 
 words "$HUNT_COMMAND" | mapfile -d '' command || refuse 'input command: a quote is not closed'
 [ ${#command[@]} != 0 ] || refuse 'input command: expected a program and its arguments'
 
-# An earlier step may have installed a release that does not have the option.
-if [[ ${HUNT_STRICT:-true} = true && $(simrun hunt -h) = *' -strict '* ]]; then
-	options=(-strict "${options[@]}")
-fi
+[ "${HUNT_STRICT:-true}" != true ] || options=(-strict "${options[@]}")
 
 directory=$RUNNER_TEMP/simrun/$HUNT_NAME
 results=$directory/results

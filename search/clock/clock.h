@@ -38,7 +38,7 @@ struct run_config clock_with_usual_date(struct run_config cfg);
 enum clock_need {
 	CLOCK_NOT_NEEDED, /* the failure has another cause */
 	CLOCK_NEEDED,     /* the failure needs a tick or a date, so the test is flaky */
-	CLOCK_LISTED,     /* it needs midnight or any late date; this is reported, but does not fail the command */
+	CLOCK_LISTED,     /* it needs any late date; this is reported, but does not fail the command */
 	CLOCK_DISMISSED,  /* it never occurred with the clock of a healthy machine, so it does not count */
 };
 
@@ -63,6 +63,8 @@ enum clock_need clock_explain(struct clock_search *cs, const struct clock_prober
 bool clock_blames_date(const struct causes *causes);
 /* Returns whether the causes say that any late date makes the test fail, as an expired certificate does. */
 bool clock_blames_expiry(const struct causes *causes);
+/* Returns whether the causes say that the test fails only while the date changes. */
+bool clock_blames_midnight(const struct causes *causes);
 /* Returns whether the causes blame an expiry that was observed only more than a day after `epoch_s`. */
 bool clock_precedes_expiry(const struct causes *causes, int64_t epoch_s);
 

@@ -25,7 +25,7 @@ static const struct {
 } kinds[KINDS] = {
 	[TICK] = {"tick", CLOCK_NEEDED},
 	[CALENDAR] = {"calendar", CLOCK_NEEDED},
-	[MIDNIGHT] = {"midnight", CLOCK_LISTED},
+	[MIDNIGHT] = {"midnight", CLOCK_NEEDED},
 	[EXPIRY] = {"expiry", CLOCK_LISTED},
 	[UNREAL] = {"unusual-clock", CLOCK_DISMISSED},
 };
@@ -309,6 +309,11 @@ static bool has_kind(const struct causes *causes, enum kind kind)
 bool clock_blames_expiry(const struct causes *causes)
 {
 	return has_kind(causes, EXPIRY);
+}
+
+bool clock_blames_midnight(const struct causes *causes)
+{
+	return has_kind(causes, MIDNIGHT);
 }
 
 bool clock_precedes_expiry(const struct causes *causes, int64_t epoch_s)

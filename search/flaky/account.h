@@ -17,7 +17,7 @@ struct account_key {
 
 /* Keys in the account of any task. */
 #define ACCOUNT_ERROR ACCOUNT_KEY("error")
-#define ACCOUNT_DOUBT ACCOUNT_KEY("doubt")
+#define ACCOUNT_DOUBTS ACCOUNT_KEY("doubts") /* of tally_doubts_json() */
 #define ACCOUNT_EXCUSED_RUNS ACCOUNT_KEY("excused_runs")
 
 /* Keys that describe one run of a test; see likely_reason.h. */

@@ -554,7 +554,8 @@ static bool explain_without_order(struct isolation *x, enum answer alone)
 		return true;
 	if (need != CLOCK_NOT_NEEDED) {
 		/* Only a date is tried with fewer tests. A tick or midnight would just move elsewhere. */
-		if (need == CLOCK_NEEDED && alone == ANSWER_PASSES && !best->cfg.ticks && best->order.n > 1) {
+		if (need == CLOCK_NEEDED && alone == ANSWER_PASSES && !best->cfg.ticks && best->order.n > 1 &&
+		    !clock_blames_midnight(&x->sh.causes)) {
 			if (try_order(x, &best->cfg) && fails_under_other_seeds(x))
 				blame_others(x, COMPANY_ORDER);
 		}

@@ -317,20 +317,26 @@ static void read_run(struct batch_run *run, struct trial *t)
 static void make_run(struct engine *en, struct reading *r, struct batch_run run)
 {
 	const int64_t usual_ms = run.pass->number ? run.pass->batch->usual_ms : 0, started_ms = sweep_now_ms();
-	struct buf doubt = {0};
 
 	json_decref(r->account);
 	r->account = json_object();
 	r->has_news = r->never_asked = false;
 	batch_run(en, &run);
-	if (en->tally.strict && tally_doubts(&en->tally, &doubt))
-		account_set_text(r->account, ACCOUNT_DOUBT, &doubt);
 	if (run.end == BATCH_CUT && usual_ms && run.waited_ms > SLOWER_AT_MOST * usual_ms + STUCK_AT_LEAST_MS)
 		run.end = BATCH_STUCK; /* the end of the budget must not hide a hang */
 	account_set_number(r->account, ACCOUNT_END, run.end);
 	account_set_number(r->account, ACCOUNT_WAITED_MS, (uint64_t)run.waited_ms);
 	account_set_number(r->account, ACCOUNT_MS, (uint64_t)(sweep_now_ms() - started_ms));
-	buf_clear(&doubt);
+}
+
+/* Adds the gaps of the suite runs to the account. They have no faults, and a test without a verdict is only that test's. */
+static void note_gaps(const struct engine *en, struct reading *r)
+{
+	const struct tally gaps = {
+		.gaps = en->tally.gaps, .shared_gaps = en->tally.shared_gaps, .passed = PASSED_CONTROLS};
+
+	if (gaps.gaps.len || gaps.shared_gaps.len)
+		account_set(r->account, ACCOUNT_DOUBTS, tally_doubts_json(&gaps));
 }
 
 /*
@@ -355,7 +361,7 @@ static bool make_pass(struct engine *en, struct reading *r, const struct task *t
 	if (r->never_asked && json_array_size(account_get(r->account, ACCOUNT_TESTS)))
 		pass->pass_seed = 0;
 	if (run.shares_loading && (r->has_news || !pass->pass_seed)) {
-		const bool has_usual_date = !account_flag(r->account, ACCOUNT_LATER_DATE);
+		const bool has_usual_date = !account_flag(r->account, ACCOUNT_LATER_DATE), had_news = r->has_news;
 
 		run.shares_loading = false;
 		if (run.deadline_ms && r->has_news)
@@ -363,7 +369,10 @@ static bool make_pass(struct engine *en, struct reading *r, const struct task *t
 		make_run(en, r, run);
 		account_set_if(r->account, ACCOUNT_NEVER_ASKED, !pass->pass_seed);
 		account_set_if(r->account, ACCOUNT_ENDS_SHARING, !pass->pass_seed || (has_usual_date && !r->has_news));
+		if (had_news && has_usual_date && !r->has_news && account_number(r->account, ACCOUNT_END) == BATCH_ENDED)
+			gap_add(&en->tally.gaps, GAP_DISTURBED, "the shared loading of the tests");
 	}
+	note_gaps(en, r);
 	return account_number(r->account, ACCOUNT_END) == BATCH_ENDED && !r->has_news && !r->never_asked &&
 	       !account_flag(r->account, ACCOUNT_ENDS_SHARING) && !account_flag(r->account, ACCOUNT_IN_TEST);
 }
@@ -482,8 +491,7 @@ static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *
 	pass->batch->wants_hunts |=
 		test->has_threads || test->has_timers || test->activities || test->finds.n || test->failed_before;
 	test->ms += pass->ms / (int64_t)json_array_size(account_get(account, ACCOUNT_TESTS));
-	if (test->passes == 1 && !test->hunts)
-		buf_adds(&test->doubt, account_text(account, ACCOUNT_DOUBT));
+	tally_add_doubts(&test->doubts, account_get(account, ACCOUNT_DOUBTS));
 	suite_update(s, test);
 	return !test->parent || state == STATE_RUNNING;
 }

@@ -91,7 +91,7 @@ static size_t count_failing(const struct suite *s)
 	size_t n = 0;
 
 	for (size_t i = 0; i < s->n; i++)
-		n += test_fails_command(s->tests[i], s->fail_on) && !s->tests[i]->suspicion &&
+		n += test_ends_search(s->tests[i], s->fail_on) && !s->tests[i]->suspicion &&
 		     !(reproduction_is_sought(s->tests[i]) && test_record_is_open(s->tests[i]));
 	return n;
 }

@@ -22,8 +22,8 @@ static const struct result_row {
 	enum exit_status status;
 } results[TEST_RESULTS] = {
 	[TEST_FLAKY] = {"flaky", "flaky", "flaky tests", OUTCOME_FAILED, STATUS_FAIL},
-	[TEST_ALWAYS_FAILS] = {"always-fails", "always failing", "tests that fail in every run", OUTCOME_FAILED,
-			       STATUS_FAIL},
+	[TEST_ALWAYS_FAILS] = {"always-fails", "always failing", "tests that fail in every run", OUTCOME_ERROR,
+			       STATUS_UNKNOWN},
 	[TEST_DEPENDS] = {"depends-on-others", "depending on other tests",
 			  "tests that depend on other tests: they fail alone, and pass in their suite", OUTCOME_ERROR,
 			  STATUS_UNKNOWN},
@@ -37,8 +37,7 @@ static const struct result_row {
 	[TEST_SLOW] = {"beyond-max-stall", "beyond -max-stall", "tests that fail only with stalls beyond -max-stall",
 		       OUTCOME_PASSED, STATUS_PASS},
 	[TEST_RARE_DATE] = {"rare-date", "failing at a rare date",
-			    "tests that fail only at the instant of midnight, or from a later date on", OUTCOME_PASSED,
-			    STATUS_PASS},
+			    "tests that fail only from a later date on", OUTCOME_PASSED, STATUS_PASS},
 	[TEST_KNOWN] = {"known", "known", "tests with known failures", OUTCOME_UNDECIDED, STATUS_PASS},
 	[TEST_SKIPPED] = {"skipped", "skipped", "tests that skipped themselves", OUTCOME_UNDECIDED, STATUS_PASS},
 	[TEST_PASSED] = {"passed", "passed", NULL, OUTCOME_PASSED, STATUS_PASS},
@@ -53,7 +52,10 @@ static const struct result_row unlikely[LIKELIHOODS] = {
 				 STATUS_PASS},
 };
 
-static const struct result_row *row_of(const struct test_record *test, enum fail_on fail_on)
+/* The row for a flaky test whose failures are all unclear. */
+static const struct result_row unclear = {"unclear", "flaky", NULL, OUTCOME_ERROR, STATUS_UNKNOWN};
+
+static const struct result_row *row_by_likelihood(const struct test_record *test, enum fail_on fail_on)
 {
 	if (test->result != TEST_FLAKY || fail_on == FAIL_ON_ANY || test->likelihood == LIKELIHOOD_LIKELY)
 		return &results[test->result];
@@ -61,9 +63,19 @@ static const struct result_row *row_of(const struct test_record *test, enum fail
 	return &unlikely[test->likelihood];
 }
 
-bool test_fails_command(const struct test_record *test, enum fail_on fail_on)
+static const struct result_row *row_of(const struct test_record *test, enum fail_on fail_on)
 {
-	return row_of(test, fail_on)->status == STATUS_FAIL;
+	const struct result_row *row = row_by_likelihood(test, fail_on);
+	bool is_clear = row->status != STATUS_FAIL;
+
+	for (size_t i = 0; i < test->finds.n; i++)
+		is_clear |= find_fails_command(test->finds.v[i]) && !test->finds.v[i]->is_unclear;
+	return is_clear || !finds_failures(&test->finds) ? row : &unclear;
+}
+
+bool test_ends_search(const struct test_record *test, enum fail_on fail_on)
+{
+	return row_by_likelihood(test, fail_on)->status == STATUS_FAIL || test->result == TEST_ALWAYS_FAILS;
 }
 
 const char *test_result_key(enum test_result result)
@@ -205,6 +217,8 @@ static void add_find(struct reporter *r, const struct test_record *test, struct 
 	entry->test = r->summary.ntests - 1;
 	entry->pin = find->pin ? xstrdup(basename(find->pin)) : NULL;
 	entry->label = find->tolerated && find->stall_ns ? "beyond -max-stall" : NULL;
+	find_mark_unclear(find, entry);
+	entry->is_unclear |= test->result != TEST_FLAKY;
 	if (find->reported == REPORT_OTHER || find->reported == REPORT_MOVED)
 		find_lines_add(&entry->body, ROLE_NOTE, RANK_ALWAYS,
 			       find->reported == REPORT_OTHER ? "not the reported failure"
@@ -260,13 +274,14 @@ static void write_json(struct reporter *r, const struct test_record *test)
 
 static void add_test(struct reporter *r, const struct test_record *test, const struct result_row *row)
 {
-	const bool doubted = r->o->strict && test->result == TEST_PASSED && (test->reason.len || is_missed(test));
+	const bool is_open = is_missed(test) && !(r->o->accepted_gaps & GAP_BIT(GAP_NOT_REPRODUCED));
+	const bool doubted = row->status == STATUS_PASS && (test->is_doubted || is_open);
 	struct summary *s = &r->summary;
 	struct summary_test *entry = summary_add_test(s, test->listed->name, doubted ? OUTCOME_ERROR : row->outcome,
 						      doubted ? "unknown" : row->key, NULL);
 	struct buf reason = {0};
 
-	entry->result = row_of(test, FAIL_ON_LIKELY)->words;
+	entry->result = row_by_likelihood(test, FAIL_ON_LIKELY)->words;
 	entry->ms = test->ms;
 	entry->runs = test->tally.done;
 	entry->failed_runs = test->tally.count[OUTCOME_FAILED];
@@ -345,7 +360,7 @@ static void print_list(struct reporter *r, const struct test_record *tests, cons
 
 		if (tests->result == TEST_FLAKY &&
 		    tests[i].likelihood != (i ? tests[i - 1].likelihood : LIKELIHOOD_LIKELY))
-			reporter_say(r, "\n%s:\n", row_of(&tests[i], FAIL_ON_LIKELY)->heading);
+			reporter_say(r, "\n%s:\n", row_by_likelihood(&tests[i], FAIL_ON_LIKELY)->heading);
 		if (says_more || ((heading || repeats) && plain++ < NAMES_SHOWN))
 			print_test(r, &tests[i], &entries[i], tests->result == TEST_FLAKY ? i + 1 : 0);
 	}
@@ -361,12 +376,36 @@ static void add_to_tally(struct tally *tally, const struct test_record *test, co
 	tally->decided += test->tally.done;
 	tally->count[OUTCOME_PASSED] += test->tally.count[OUTCOME_PASSED];
 	tally->count[OUTCOME_FAILED] += test->tally.count[OUTCOME_FAILED];
-	if (row->outcome != OUTCOME_FAILED)
+	if (row->status == STATUS_PASS)
 		tally->known += test->tally.count[OUTCOME_FAILED];
+	else if (row->status == STATUS_UNKNOWN)
+		tally->unclear += test->tally.count[OUTCOME_FAILED];
 	if (!stopped_early)
 		tally_worsen(tally, row->status);
-	if (tally->strict && (test->reason.len || test->result == TEST_SKIPPED))
-		tally_worsen(tally, STATUS_UNKNOWN);
+}
+
+/* Applies the rule of a command to the runs of a test that would pass, and adds the test's gaps to the command's. */
+static void judge_doubts(struct tally *tally, struct test_record *test)
+{
+	/* The test has other results for these. */
+	static const enum gap covered[] = {GAP_ALL_SKIPPED, GAP_NO_TEST, GAP_NO_SEARCH};
+	struct buf why = {0}, name = {0};
+
+	for (size_t i = 0; i < ARRAY_LEN(covered); i++)
+		gap_add(&test->doubts.refuted_gaps, covered[i], "");
+	test->doubts.accepted_gaps = tally->accepted_gaps;
+	test->is_doubted = command_judge(&test->doubts, &why) != STATUS_PASS;
+	tally_gaps(&test->doubts, &name);
+	gaps_add_all(&tally->gaps, &name, tally->accepted_gaps);
+	buf_reset(&name);
+	if (test->is_doubted) {
+		add_printable(&name, test->listed->name);
+		tally_doubt(tally, "%s: %s", name.data, why.data);
+		buf_reset(&test->reason);
+		buf_adds(&test->reason, why.data);
+	}
+	buf_clear(&name);
+	buf_clear(&why);
 }
 
 static void add_gap(struct summary *s, size_t tests, const char *what)
@@ -391,6 +430,7 @@ static void add_coverage(struct summary *s, const struct test_record *tests, con
 		strvec_addf(&s->tested,
 			    "%" PRIu64 " of %zu test%s, with %" PRIu64 " run%s and %" PRIu64 " hunt%s in all", ran,
 			    s->ntests, plural(s->ntests), runs, plural(runs), hunts, plural(hunts));
+	add_gap(s, counts[TEST_ALWAYS_FAILS], "that never passed in the simulation");
 	add_gap(s, counts[TEST_CANNOT_RUN], "that simrun cannot run");
 	add_gap(s, counts[TEST_DEPENDS], "that cannot pass without other tests");
 	add_gap(s, counts[TEST_NOT_REACHED], "that the search did not reach");
@@ -463,8 +503,8 @@ static void print_reproductions(struct reporter *r, struct tally *tally, const s
 		missed += is_missed(&tests[i]);
 	}
 	add_gap(&r->summary, missed, "whose reported failure was not reproduced");
-	if (missed && tally->strict)
-		tally_worsen(tally, STATUS_UNKNOWN);
+	if (missed)
+		gap_add(&tally->gaps, GAP_NOT_REPRODUCED, "");
 }
 
 /*
@@ -493,14 +533,18 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 	qsort(tests, n, sizeof *tests, compare_tests);
 	ENSURE(!r->summary.ntests);
 	r->summary.kind = SUMMARY_SUITE;
-	for (size_t i = 0; i < n; i++)
+	for (size_t i = 0; i < n; i++) {
+		if (row_of(&tests[i], fail_on)->status == STATUS_PASS && tests[i].result != TEST_SKIPPED)
+			judge_doubts(tally, &tests[i]);
 		write_json(r, &tests[i]);
+	}
 	while (n && tests[n - 1].folded)
 		n--;
 	for (size_t i = 0; i < n; i++) {
 		counts[tests[i].result]++;
 		unhunted += test_record_is_open(&tests[i]) && tests[i].lacks_hunt;
 		other_unhunted += test_record_is_open(&tests[i]) && tests[i].may_lack_hunt;
+		r->last_line.unlikely_tests += row_of(&tests[i], fail_on) == &unlikely[LIKELIHOOD_POSSIBLE];
 		add_to_tally(tally, &tests[i], row_of(&tests[i], fail_on));
 		add_test(r, &tests[i], row_of(&tests[i], fail_on));
 	}
@@ -514,7 +558,7 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 	add_coverage(&r->summary, tests, counts, unhunted, other_unhunted);
 	add_totals(r, tally, counts, n, unhunted, other_unhunted);
 	if (counts[TEST_SKIPPED] == n)
-		tally_worsen(tally, STATUS_UNKNOWN);
+		gap_add(&tally->gaps, GAP_ALL_SKIPPED, "");
 	r->last_line.tests = n;
 	if (r->summary.gaps.n)
 		snprintf(r->last_line.doubt, sizeof r->last_line.doubt, "not tested: %s", r->summary.gaps.v[0]);

@@ -7,7 +7,8 @@
 
 /* Returns the name that -json uses for a result, such as "always-fails". */
 const char *test_result_key(enum test_result result);
-bool test_fails_command(const struct test_record *test, enum fail_on fail_on);
+/* Returns whether the test counts for -until-fail and -max-failures. */
+bool test_ends_search(const struct test_record *test, enum fail_on fail_on);
 /* Prints a line for a test that has just turned out not to pass, once for each result. */
 void suite_report_news(struct reporter *r, struct test_record *test);
 /* Sorts the tests by their rank, reports them, and adds them to the tally. */

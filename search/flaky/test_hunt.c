@@ -177,14 +177,10 @@ static void add_finds(const struct account *a, const struct finds *finds)
 static void see_end(void *ctx, const struct hunt_summary *s)
 {
 	const struct account *a = ctx;
-	struct tally tally = *s->tally;
-	struct buf doubt = {0};
+	const struct tally tally = *s->tally;
 
 	set_patience(a, 0);
-	tally.needs_match = false; /* another test may print the line */
-	if (tally.strict && tally_doubts(&tally, &doubt))
-		account_set_text(a->j, ACCOUNT_DOUBT, &doubt);
-	buf_clear(&doubt);
+	account_set(a->j, ACCOUNT_DOUBTS, tally_doubts_json(&tally));
 	account_set_number(a->j, ACCOUNT_RUNS, tally.done);
 	account_set_number(a->j, ACCOUNT_PASSED, tally.count[OUTCOME_PASSED]);
 	account_set_number(a->j, ACCOUNT_FAILED, tally.count[OUTCOME_FAILED]);

@@ -51,7 +51,7 @@ void test_journal_add(struct engine *en, const struct test_record *test)
 	journal_add_test(
 		en->journal,
 		json_pack(
-			"{s:o, s:s, s:b, s:o, s:o, s:o, s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:b, s:I, s:b, s:b, s:b, s:o*}",
+			"{s:o, s:s, s:b, s:o, s:o, s:o, s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:b, s:I, s:b, s:b, s:b, s:o*, s:o}",
 			"name", json_exact(test->listed->name), "result", test_result_key(test->result), "flaky",
 			test->result == TEST_FLAKY, "finds", finds_json(&test->finds), "reason",
 			text_json(&test->reason), "notes", text_json(&test->notes), "hunts", (json_int_t)test->hunts,
@@ -61,7 +61,7 @@ void test_journal_add(struct engine *en, const struct test_record *test)
 			test->suite_tried, "lacks_hunt", test->lacks_hunt, "max_stall_ns",
 			(json_int_t)test->limits.max_stall_ns, "failed_natively", test->limits.failed_natively,
 			"undecided", is_undecided(test), "may_lack_hunt", test->may_lack_hunt, "reproduction",
-			reproduction_json(&test->reproduction)),
+			reproduction_json(&test->reproduction), "doubts", tally_doubts_json(&test->doubts)),
 		&en->tally);
 }
 
@@ -134,6 +134,9 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 	load_text(&test->reproduction.summary, json_object_get(json_object_get(j, "reproduction"), "summary"));
 	if (test->reproduction.summary.len)
 		test->reproduction.match = match_at(json_object_get(j, "reproduction"), "match");
+	tally_add_doubts(&test->doubts, json_object_get(j, "doubts"));
+	if (!json_object_get(j, "doubts") && result == TEST_PASSED && test->reason.len) /* of -strict, up to 0.8.0 */
+		tally_doubt(&test->doubts, "%s", test->reason.data);
 	load_text(&test->notes, json_object_get(j, "notes"));
 	free(name);
 	return true;

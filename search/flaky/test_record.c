@@ -300,6 +300,7 @@ static void count_hunt(struct test_record *test, const json_t *account)
 	test_record_count(test, OUTCOME_PASSED, passed);
 	test_record_count(test, OUTCOME_FAILED, failed);
 	test_record_count(test, OUTCOME_UNDECIDED, runs - passed - failed);
+	tally_add_doubts(&test->doubts, account_get(account, ACCOUNT_DOUBTS));
 	test->passed_alone += passed;
 	test->failed_alone += failed;
 	test->passed_whole |= passed > 0;
@@ -352,7 +353,6 @@ void test_record_add_hunt(struct test_record *test, const json_t *account)
 		take_costs(test, account, (int64_t)runs);
 		test->abandoned_ms = 0;
 	}
-	set_line(&test->doubt, account_text(account, ACCOUNT_DOUBT));
 	if (*account_text(account, ACCOUNT_ERROR))
 		set_line(&test->problem, account_text(account, ACCOUNT_ERROR));
 }
@@ -437,8 +437,6 @@ static enum test_result classify_pass(struct test_record *test)
 	if (result == TEST_PASSED && test->costly_runs)
 		buf_addf(&test->reason, "%" PRIu64 " costly run%s not finished; -strict finishes every run",
 			 test->costly_runs, test->costly_runs == 1 ? " was" : "s were");
-	else if (result == TEST_PASSED)
-		buf_add(&test->reason, test->doubt.data, test->doubt.len);
 	return result;
 }
 
@@ -506,7 +504,7 @@ void test_record_clear(struct test_record *test)
 	buf_clear(&test->reason);
 	buf_clear(&test->problem);
 	buf_clear(&test->likely);
-	buf_clear(&test->doubt);
+	tally_clear(&test->doubts);
 	buf_clear(&test->notes);
 	json_decref(test->answers);
 	free(test->subtests);

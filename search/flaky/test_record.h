@@ -16,7 +16,7 @@ enum test_result {
 	TEST_NOT_REACHED,
 	TEST_UNDECIDED, /* it has failed, and the search ended before it was clear whether that counts */
 	TEST_SLOW,      /* it has failed only with stalls beyond -max-stall */
-	TEST_RARE_DATE, /* it has failed only at the instant of midnight, or from some late date on */
+	TEST_RARE_DATE, /* it has failed only from some late date on */
 	TEST_KNOWN,     /* it has failed only in ways that -known accepts */
 	TEST_SKIPPED,
 	TEST_PASSED,
@@ -73,7 +73,8 @@ struct test_record {
 	/* test_record_settle() derives these from the evidence. */
 	enum test_result result;
 	enum likelihood likelihood; /* for a flaky test, that of its likeliest find or of a failure without a find */
-	struct buf reason;          /* one line: why it cannot run or always fails, or what -strict objects to */
+	struct buf reason;          /* one line: why it cannot run or always fails, or what was not tested */
+	bool is_doubted;            /* set for the report: it has not failed, but `doubts` keep it from passing */
 
 	/* The evidence. */
 	struct tally tally;       /* only its counts are kept up to date */
@@ -82,7 +83,7 @@ struct test_record {
 	struct find *unconfirmed; /* a failure under an unusual clock that awaits isolation; not in `finds` */
 	struct buf problem;       /* why the test cannot run */
 	struct buf likely;        /* the likely reason for its failure; see likely_reason.h */
-	struct buf doubt;         /* what -strict objects to */
+	struct tally doubts;      /* its gaps and its runs without a verdict; see tally_add_doubts() */
 	struct buf notes;         /* printable, indented lines: the warnings and hints of its first run */
 	uint64_t hunts, skips;
 	uint64_t costly_runs; /* runs that were stopped with run_result.too_costly */

@@ -154,6 +154,18 @@ static char *unused_path(const struct hunt *h, uint64_t run)
 	return hunt_unused_path(test, h->o->shares_loading ? (uint32_t)mix_text(0, test) : 0, h->seed, run);
 }
 
+/* Removes the run's gaps about lose= in faults that the hunt has chosen, because the user has not asked for those. */
+static void drop_gaps_of_own_faults(const struct plan *given, struct run_result *res)
+{
+	struct buf kept = {0};
+
+	gaps_each(entry, &res->gaps)
+		if (entry.gap != GAP_UNMATCHED_LOSS || plan_lookup(given, entry.subject))
+			gap_add(&kept, entry.gap, entry.subject);
+	buf_clear(&res->gaps);
+	res->gaps = kept;
+}
+
 /*
  * Adds a warning to a passing run for each fault of -fault that had no effect, and for each action that did not
  * succeed. The supervisor cannot do that in a hunt, because it gets one plan with the user's faults and the hunt's.
@@ -163,6 +175,7 @@ static void warn_of_idle_faults(const struct hunt *h, struct trial *t)
 	const struct fault_config *given = &h->o->run.faults;
 	struct plan applied;
 
+	drop_gaps_of_own_faults(&given->plan, &t->res);
 	if (!t->control && !h->o->focus)
 		idle_actions_warn(h->o->run.scenario.actions, given, &t->res);
 	if (!given->plan.n || given->is_plan || t->control || t->res.cls != CLASS_PASS)
@@ -172,7 +185,7 @@ static void warn_of_idle_faults(const struct hunt *h, struct trial *t)
 		if (plan_had_effect(plan_lookup(&applied, entry->spec.id)) || !fault_spec_is_fault(&entry->spec))
 			continue;
 		gap_add(&t->res.gaps, GAP_IDLE_FAULT, entry->spec.id);
-		gap_add(&t->res.warnings, GAP_IDLE_FAULT, entry->spec.id);
+		gap_say(&t->res.warnings, GAP_IDLE_FAULT, entry->spec.id);
 	}
 	plan_clear(&applied);
 }
@@ -470,6 +483,11 @@ static bool confirms_later(void *ctx, const struct trial *t)
 	return !h->journal && !h->o->watcher && triage_would_shrink(&h->triage, t);
 }
 
+static bool knows(void *ctx, const struct run_result *res)
+{
+	return finds_know(&((struct hunt *)ctx)->triage.finds, res);
+}
+
 static bool defers(void *ctx, const struct trial *t)
 {
 	return triage_defers(&((struct hunt *)ctx)->triage, t);
@@ -523,6 +541,7 @@ static int hunt(struct hunt *h)
 				    .progress = hunt_show_progress,
 				    .explain = explain,
 				    .confirms_later = confirms_later,
+				    .knows = knows,
 				    .defers = defers,
 				    .set_aside = set_aside,
 				    /* Each run that a pin file may accept needs further runs, also after -for. */
@@ -539,7 +558,9 @@ static int hunt(struct hunt *h)
 		h->en.reporter.last_line.out = NULL;
 	h->en.tally.total = h->source.count;
 	h->en.tally.needs_match = o->cfg.until_output;
-	h->en.tally.wants_faults = options_ask_for_faults(o);
+	tally_expect(&h->en.tally, o, true);
+	if (h->o->watcher && !options_ask_for_faults(o)) /* few tests of a suite last long enough for a fault */
+		h->en.tally.wants_faults = FAULTS_UNWANTED;
 	h->search = search_new(h->o, h->seed, corpus);
 	engine_keep_journal(&h->en, h->journal);
 	search_avoid(h->search, &h->triage.avoidance);

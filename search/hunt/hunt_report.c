@@ -230,7 +230,7 @@ void hunt_conclude(struct hunt *h)
 			buf_addf(&r->hunt_scope, "nor does it pass with %" PRIu64 " other seed%s\n", h->other_seeds,
 				 h->other_seeds == 1 ? "" : "s");
 		if (tally->known && !tally_bad(tally))
-			tally_worsen(tally, STATUS_UNKNOWN);
+			tally_doubt(tally, "the run without faults has a known failure");
 		tally->enough = true;
 	}
 	if (tally_bad(tally))

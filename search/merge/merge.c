@@ -312,8 +312,10 @@ static void report_open_shards(struct merge *m, struct buf *open)
 		summary_add_test(&m->reporter.summary, name, OUTCOME_ERROR, "incomplete", a ? text.data : "missing");
 		if (a && lines++ < UNFINISHED_LINES)
 			buf_addf(out, "  %s is %s\n", name, text.data);
-		tally_worsen(&m->tally, a && attempt_ended_by(a, "error") ? STATUS_HARNESS : STATUS_UNKNOWN);
+		if (a && attempt_ended_by(a, "error"))
+			tally_worsen(&m->tally, STATUS_HARNESS);
 	}
+	tally_doubt(&m->tally, "not every shard has finished");
 	m->tally.partial = true;
 	buf_clear(&text);
 }
@@ -367,13 +369,9 @@ static void describe_hunt(struct merge *m)
 static void add_gaps(struct tally *tally, const struct attempt *a)
 {
 	char *text = json_exact_text(json_object_get(a->end, "gaps"));
-	struct buf gaps = {0};
 
-	buf_adds(&gaps, text ?: "");
-	if (gaps.len && gaps.data[gaps.len - 1] != '\n') /* only in a damaged journal */
-		buf_addc(&gaps, '\n');
-	tally_add_gaps(tally, &gaps);
-	buf_clear(&gaps);
+	gaps_load(&tally->gaps, text ?: "");
+	gaps_remove(&tally->gaps, GAP_ALL_SKIPPED, NULL); /* of a suite; other shards may have run tests */
 	free(text);
 }
 
@@ -398,7 +396,6 @@ static void conclude(struct merge *m, struct buf *open)
 			add_gaps(tally, s->counted[k]);
 			add_excused(m, s->counted[k]);
 			line_table_add_json(&m->reporter.reach.table, json_object_get(s->counted[k]->end, "lines"));
-			tally->can_finish |= json_is_true(json_object_get(s->counted[k]->end, "can_finish"));
 			tally->enough |= attempt_ended_by(s->counted[k], "failures");
 			tally->time_over |= attempt_ended_by(s->counted[k], "time");
 			tally->elapsed_ms =
@@ -407,10 +404,10 @@ static void conclude(struct merge *m, struct buf *open)
 	if (s->suite)
 		report_tests(m);
 	tally->total = tally->done;
-	tally->unreached = reporter_unreached(&m->reporter);
-	if (!tally->done || value_counts_doubt(&m->reporter.values))
-		tally_worsen(tally, STATUS_UNKNOWN);
 	report_open_shards(m, open);
+	if (!tally->done)
+		tally_doubt(tally, "the shards have made no run");
+	reporter_complete_tally(&m->reporter, tally);
 	if (s->hunt)
 		describe_hunt(m);
 	for (size_t i = 0; i < s->notes.n; i++)
@@ -433,8 +430,9 @@ static int report(const struct selection *s, struct report_options *options, str
 	if (m.spool < 0)
 		return status;
 	if (reporter_init(&m.reporter, &options->run, style, e) == 0) {
-		m.tally.strict = options->run.strict;
-		m.tally.wants_faults = options_ask_for_faults(&options->run);
+		tally_expect(&m.tally, &options->run, true);
+		if (s->suite) /* each test has its own gaps */
+			m.tally.wants_faults = FAULTS_UNWANTED;
 		m.tally.needs_match = s->needs_match;
 		coverage_know(&m.reporter.coverage, &options->catalog);
 		if (!s->suite)
@@ -471,7 +469,7 @@ static int merge_attempts(const struct merge_request *request, struct attempts *
 			options.run.finds_path = request->finds_path;
 			options.run.coverage_path = request->coverage_path;
 			options.run.fault_counts = request->fault_counts;
-			options.run.strict |= request->strict;
+			options.run.accepted_gaps |= request->accepted_gaps;
 			status = report(&selection, &options, open, e);
 		}
 		report_options_clear(&options);

@@ -4,13 +4,15 @@
 
 #include "base/buf.h"
 #include "base/strvec.h"
+#include "run/result/gaps.h"
 
 #include <stdbool.h>
 
 struct merge_request {
 	struct strvec paths; /* journals, or directories with journals below them */
 	const char *json_path, *junit_path, *html_path, *finds_path, *coverage_path;
-	bool fault_counts, strict;
+	bool fault_counts;
+	gap_set accepted_gaps;
 };
 
 /*

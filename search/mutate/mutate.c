@@ -49,24 +49,6 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	return SOURCE_TRIAL;
 }
 
-/*
- * Removes the line from `gaps`, the list of what a run did not test, that says that the fault which disables a sync
- * operation never fired. A workload need not use every sync operation.
- */
-static void forgive_idle_mutation(struct buf *gaps)
-{
-	struct buf line = {0};
-	char *at;
-
-	gap_add(&line, GAP_IDLE_FAULT, "mutation");
-	at = gaps->len ? strstr(gaps->data, line.data) : NULL;
-	if (at) {
-		memmove(at, at + line.len, strlen(at + line.len) + 1);
-		gaps->len -= line.len;
-	}
-	buf_clear(&line);
-}
-
 static bool had_power_loss(const struct plan *applied)
 {
 	plan_each(entry, applied)
@@ -82,7 +64,7 @@ static void result(void *ctx, struct trial *t)
 	const bool had_failure = r->count[OUTCOME_FAILED];
 	const bool used = r->mutation->fault && plan_had_effect(plan_lookup(trial_applied(t), "mutation"));
 
-	forgive_idle_mutation(&t->res.gaps);
+	gaps_remove(&t->res.gaps, GAP_IDLE_FAULT, "mutation"); /* a workload need not use every sync operation */
 	r->runs++;
 	r->count[outcome]++;
 	r->used += used;

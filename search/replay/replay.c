@@ -172,6 +172,7 @@ static int replay(struct replay *rp, struct run_options *o)
 		if (o->cfg.gdb)
 			replay_warn_of_changes(rp->dir, &o->cfg);
 		rp->en.tally.total = 1;
+		rp->en.tally.ignores_gaps = true;
 		rp->en.tally.needs_match = o->cfg.until_output;
 		o->cfg.causes = causes;
 		o->cfg.sites_complete = has_all_sites(&rp->rec, folder_inputs());

@@ -516,7 +516,9 @@ bool pinned_test_verify(struct pinned_test *p, struct engine *en, struct err *e)
 		en->o->files.test_reports = false;
 		adopt_sample(p, &best);
 	}
-	buf_add(&en->tally.gaps, p->gaps.data, p->gaps.len);
+	if (p->is_prebuilt)
+		gap_add(&p->gaps, GAP_NOT_BUILT, "");
+	gaps_add_all(&en->tally.gaps, &p->gaps, ~0u);
 	/* The failure that has kept the test from running may be the pinned one, so the runs are to report it. */
 	if (!p->unproven.len || !best.passed)
 		return true;
@@ -572,13 +574,15 @@ void pinned_test_print(const struct pinned_test *p, FILE *out)
 
 	if (p->unit && !p->unproven.len)
 		print_selection(p, out);
-	for (size_t at = 0, n; at < p->gaps.len; at += n + 1) {
-		n = strcspn(p->gaps.data + at, "\n");
-		fprintf(out, "warning: %.*s\n", (int)n, p->gaps.data + at);
+	gaps_each(entry, &p->gaps) {
+		struct buf sentence = {0};
+
+		gap_say(&sentence, entry.gap, entry.subject);
+		fprintf(out, "warning: %s", sentence.data);
+		buf_clear(&sentence);
 	}
-	/* This is only a note, and no gap, because scripts for earlier releases build first, and then use -strict. */
 	if (p->is_prebuilt)
-		fputs("note: retest builds nothing for a pin without \"runner\"; run simrun flaky -list first\n", out);
+		fputs("hint: run simrun flaky -list first, which builds the test\n", out);
 	if (runner == &ctest_runner || runner == &googletest_runner)
 		fprintf(out, "note: %s builds nothing; after a change, build the tests before retest\n", runner->name);
 	/* The adapter's own entry is about other tests. Those of wrappers may be steps of the build. */

@@ -1,6 +1,5 @@
 #include "search/retest/retest.h"
 
-#include "arch/arch.h"
 #include "base/mem.h"
 #include "engine/report/text/status_line.h"
 #include "run/host_files/epoch.h"
@@ -15,17 +14,17 @@
 
 /* ---- outcomes ---- */
 
-static bool has_effective_kind(const struct plan *applied, const struct fault_kind *kind)
+static bool has_fired_kind(const struct plan *applied, const struct fault_kind *kind)
 {
 	plan_each(entry, applied)
-		if (entry->spec.kind == kind && plan_had_effect(entry))
+		if (entry->spec.kind == kind && plan_fired_at(entry) >= 0)
 			return true;
 	return false;
 }
 
 /*
- * Counts which stored faults had an effect in this run. If none of those that mattered did, it marks the run as a
- * control, which is no evidence for a pass.
+ * Counts which stored faults fired in this run. If none of those that mattered did, it marks the run as a control, which
+ * is no evidence for a pass. A fault need not have an effect, because a fix often makes the program immune to it.
  */
 static void note_hits(struct retest *r, struct trial *t, enum retest_sort sort)
 {
@@ -33,14 +32,34 @@ static void note_hits(struct retest *r, struct trial *t, enum retest_sort sort)
 
 	for (size_t i = 0; i < r->subject.plan.n; i++) {
 		const struct plan_entry *stored = &r->subject.plan.v[i];
-		const bool hit = sort == SORT_HUNTED ? has_effective_kind(trial_applied(t), stored->spec.kind)
-						     : plan_had_effect(plan_lookup(trial_applied(t), stored->spec.id));
+		const bool hit = sort == SORT_HUNTED ? has_fired_kind(trial_applied(t), stored->spec.kind)
+						     : plan_fired_at(plan_lookup(trial_applied(t), stored->spec.id)) >= 0;
 
 		r->hits[i] += hit && sort == SORT_CLOSE;
 		any_mattered |= plan_mattered(stored);
 		any_hit |= hit && plan_mattered(stored);
 	}
 	t->control |= any_mattered && !any_hit;
+}
+
+/*
+ * Records which stored power losses have had a lose= that names a written file. It removes the run's own gaps about
+ * that, because the variations and the hunt choose other losses.
+ */
+static void note_losses(struct retest *r, struct trial *t, enum retest_sort sort)
+{
+	plan_each(stored, &r->subject.plan) {
+		const char *id = stored->spec.id;
+		const struct plan_entry *own = sort == SORT_HUNTED ? NULL : plan_lookup(trial_applied(t), id);
+
+		if (plan_fired_at(own) < 0 || !fault_kind_has(own->spec.kind, "lose") || t->res.cls != CLASS_PASS ||
+		    !fault_kind_has(stored->spec.kind, "lose") || !fault_spec_text(&stored->spec, "lose") ||
+		    strcmp(fault_spec_text(&own->spec, "lose") ?: "", fault_spec_text(&stored->spec, "lose")) != 0)
+			continue;
+		gap_add(gaps_contain(&t->res.gaps, GAP_UNMATCHED_LOSS, id) ? &r->en.tally.gaps : &r->en.tally.refuted_gaps,
+			GAP_UNMATCHED_LOSS, id);
+	}
+	gaps_remove(&t->res.gaps, GAP_UNMATCHED_LOSS, NULL);
 }
 
 static void note_json(struct retest *r, const struct trial *t, enum retest_sort sort, bool same, bool listed)
@@ -72,16 +91,6 @@ static void note_first_runs(struct retest *r, struct trial *t)
 }
 
 /*
- * Returns whether the run shows the stored failure's symptom. Unless the run is a close variation of the stored one, it
- * does not count if it has a burst of ticks that no healthy machine has, as in a hunt.
- */
-static bool has_stored_symptom(const struct retest *r, const struct trial *t, enum retest_sort sort)
-{
-	return retest_has_stored_symptom(r, &t->res) &&
-	       (sort == SORT_CLOSE || clock_has_healthy_ticks(&t->cfg, &t->res.ticks));
-}
-
-/*
  * Returns whether the neighbour has dropped the lose= of a stored power loss. It then loses other operations, and can
  * reach other bugs, as a hunt does.
  */
@@ -106,23 +115,37 @@ static bool is_only_listed(const struct run_result *res)
 	return outcome_is_bad(res) && res->cls != CLASS_HARNESS && verdict_status(res->cls) != STATUS_UNREPEATABLE;
 }
 
+static bool knows(void *ctx, const struct run_result *res)
+{
+	const struct retest *r = ctx;
+
+	return r->known && finds_know(r->known, res);
+}
+
 static void result(void *ctx, struct trial *t)
 {
 	struct retest *r = ctx;
 	const uint64_t number = t->run - 1;
 	const enum retest_sort sort = (enum retest_sort)r->sorts.data[number];
-	bool same, listed;
+	bool is_real, known, same, listed;
 
 	if (sort == SORT_HUNTED)
 		rehunt_result(t);
 	retest_treat_match_as_failure(&t->res);
 	pinned_test_check(&r->test, &t->res);
+	/* As in a hunt, a burst of ticks that no healthy machine has excuses a failure, unless the stored run had it. */
+	is_real = sort == SORT_CLOSE || clock_has_healthy_ticks(&t->cfg, &t->res.ticks);
 	/* Decide whether the run has the stored failure, or another one that is only listed. */
-	same = has_stored_symptom(r, t, sort);
-	listed = (sort != SORT_CLOSE || has_other_losses(r, t)) && !same && !t->res.matched_output &&
+	same = is_real && retest_has_stored_symptom(r, &t->res);
+	known = knows(r, &t->res);
+	listed = (sort != SORT_CLOSE || has_other_losses(r, t) || known) && !same && !t->res.matched_output &&
 		 is_only_listed(&t->res);
+	t->known = listed && outcome_of(&t->res) == OUTCOME_FAILED && (known || !is_real);
+	if (listed && !t->known)
+		t->unclear = "a run has another failure than the stored one";
 	/* Update the counts and the records. */
 	note_hits(r, t, sort);
+	note_losses(r, t, sort);
 	if (number < NEIGHBOUR_VARIED)
 		note_first_runs(r, t);
 	r->runs[sort].done++;
@@ -132,9 +155,6 @@ static void result(void *ctx, struct trial *t)
 		note_json(r, t, sort, same, listed);
 	if (outcome_is_bad(&t->res))
 		retest_add_failure(r, t, sort, !listed);
-	t->known = listed && outcome_of(&t->res) == OUTCOME_FAILED;
-	if (listed && !t->known)
-		t->res.cls = CLASS_INCONCLUSIVE;
 	if (sort == SORT_CLOSE)
 		tally_add(&r->close, t);
 }
@@ -244,7 +264,8 @@ static int configure(struct retest *r)
 
 	o->jobs = r->options->jobs;
 	o->check = r->options->check;
-	o->strict = r->options->strict;
+	o->accepted_gaps = r->options->accepted_gaps;
+	r->close.ignores_gaps = true; /* the engine's tally has them */
 	o->max_failures = r->options->max_failures;
 	run_options_override(o, r->options);
 	if (r->checks_pin)
@@ -296,12 +317,13 @@ static void conclude(struct retest *r)
 	if (r->lacks_cause)
 		gap_add(&tally->gaps, GAP_UNCOMPARED_CAUSE, "");
 	if (!gaps_have(&tally->shared_gaps, GAP_IDLE_ACTION)) /* the hunt's runs need not have the stored action */
-		tally_keep_gaps(tally, &r->stored.gaps, GAP_IDLE_ACTION);
+		gaps_add_all(&tally->gaps, &r->stored.gaps, GAP_BIT(GAP_IDLE_ACTION));
+	if (command_judge(&r->close, &r->doubt) == STATUS_UNKNOWN && r->doubt.len)
+		tally_doubt(tally, "%s", r->doubt.data);
+	buf_reset(&r->doubt);
+	command_judge(tally, &r->doubt);
 	tally_gaps(tally, &r->gaps);
-	if (!ARCH_X86_CODE)
-		buf_adds(&r->gaps, UNTESTED_SWITCHES "\n");
-	if (tally->worst == STATUS_PASS && (tally_doubts(&r->close, &r->doubt) || tally_doubts(tally, &r->doubt)))
-		tally_worsen(tally, STATUS_UNKNOWN);
+	r->accepted_gaps = tally_accepted_gaps(tally);
 	if (tally->signal)
 		tally_worsen(tally, STATUS_UNKNOWN);
 }
@@ -319,6 +341,7 @@ static void run_all(struct retest *r, const char *from)
 					    .next = next,
 					    .result = result,
 					    .progress = progress,
+					    .knows = knows,
 					    .until_fail = r->options->until_fail,
 					    .for_ms = r->options->for_s * 1000});
 	if (r->hunt) {

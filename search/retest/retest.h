@@ -1,7 +1,8 @@
 /*
  * The retest of one stored run, with today's code: its plan, neighbours of it, and a hunt in the dimensions that it
  * needs. A second hunt tries other kinds of fault at its message or file. Any failure of the plan or a close neighbour
- * counts. The other runs reach other bugs too, so there only the stored symptom or cause counts.
+ * counts. The other runs reach other bugs too, so there only the stored symptom or cause counts,
+ * and any other failure is unclear.
  */
 #ifndef CLI_RETEST_RETEST_H
 #define CLI_RETEST_RETEST_H
@@ -9,6 +10,7 @@
 #include "search/retest/neighbour.h"
 #include "search/retest/pinned_test.h"
 #include "engine/engine.h"
+#include "search/triage/finds.h"
 
 #include <stdio.h>
 
@@ -20,6 +22,7 @@ enum retest_sort { SORT_CLOSE, SORT_DISTANT, SORT_HUNTED, SORTS };
 /* The runs with one symptom that did not pass, represented by the first of them. */
 struct retest_failure {
 	bool counts;      /* the failure fails the retest; otherwise it is only listed */
+	bool is_accepted; /* a listed failure that -known or the bounds accept; any other is unclear */
 	uint64_t number;  /* the number of the run that the members below describe; runs that count are preferred */
 	bool same;        /* the run has the stored symptom */
 	struct buf cause; /* printable lines on its cause, if it counts only because it has the stored cause */
@@ -32,12 +35,14 @@ struct retest_failure {
 struct retest_listed {
 	uint64_t number;
 	size_t group;
+	bool is_accepted;
 };
 
 struct retest {
 	/* Set by the caller. */
 	const char *name;                  /* the path of the run directory or pin file */
 	const struct run_options *options; /* of the command */
+	const struct finds *known;         /* the pins of -known; may be NULL */
 	uint64_t seed;                     /* chooses the neighbours and the hunt */
 	bool checks_pin; /* the stored run gets another seed and environment, and no run directory is kept */
 
@@ -59,13 +64,14 @@ struct retest {
 	bool lacks_profile;   /* see rehunt_lacks_profile() */
 	enum exit_status status;
 	struct buf doubt;         /* why the retest is no pass although no run failed */
-	struct buf gaps;          /* a line for each thing that the retest has not tested */
+	struct buf gaps;          /* the list of the retest's gaps */
+	gap_set accepted_gaps;    /* the kinds among them that -accept names */
 	struct run_result stored; /* the result of the stored plan with today's code */
 	struct groups groups;
 	struct retest_failure *failures; /* one for each group */
-	struct retest_listed *listed;    /* the failures of the runs that the tally has as known */
+	struct retest_listed *listed;    /* the failures that are only listed */
 	size_t nlisted;
-	uint64_t *hits;      /* for each stored fault, the close runs in which it had an effect */
+	uint64_t *hits;      /* for each stored fault, the close runs in which it fired */
 	json_t *objects;     /* for -json, by the number of the run */
 	int64_t deadline_ms; /* of -for, as sweep_now_ms() counts; 0: none */
 	bool lacks_cause;    /* the deadline came before the cause of a listed failure was known */
@@ -79,7 +85,7 @@ struct retest {
  */
 void retest_run(struct retest *r);
 /*
- * Returns whether stored fault `i` had an effect in the recorded run, but now has one in under a tenth of the runs that
+ * Returns whether stored fault `i` had an effect in the recorded run, but now fires in under a tenth of the runs that
  * vary it only slightly.
  */
 bool retest_misses(const struct retest *r, size_t i);
@@ -137,8 +143,8 @@ void retest_compare_causes(struct retest *r);
 
 /* ---- commands; they return the exit status, and do not return after a signal ---- */
 
-/* `simrun retest`: tests each stored run in turn. */
-int retest_command(struct run_options *o, const struct strvec *runs);
+/* `simrun retest`: tests each stored run in turn. `known` is the directory of -known, or NULL. */
+int retest_command(struct run_options *o, const struct strvec *runs, const char *known);
 /* `simrun pin -check`: measures and prints how often a retest shows the failure once the stored timing is lost. */
 int retest_check_pin(const struct run_options *o, const char *pin);
 

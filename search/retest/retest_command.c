@@ -1,6 +1,7 @@
 /* `simrun retest`: the stored runs of one command, and the files that they share. */
 #include "search/retest/retest.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
@@ -62,6 +63,7 @@ static void add_test(struct summary *summary, const struct retest *r)
 {
 	const struct retest_failure *failure = retest_first_failure(r);
 	struct trial shown = {.cfg.seed = r->subject.seed, .res = shown_result(r)};
+	struct buf gaps = {0};
 
 	shown.res.real_ms = r->elapsed_ms;
 	if (failure && failure->dir) {
@@ -71,7 +73,11 @@ static void add_test(struct summary *summary, const struct retest *r)
 		shell_quote(&shown.command, r->name);
 	}
 	summary_add_run_as_test(summary, &shown, shown.command.data)->group = xstrdup(r->name);
-	summary_add_gaps(summary, r->name, &r->gaps);
+	gaps_say(&gaps, &r->gaps);
+	if (!ARCH_X86_CODE)
+		buf_adds(&gaps, UNTESTED_SWITCHES "\n");
+	summary_add_gaps(summary, r->name, &gaps);
+	buf_clear(&gaps);
 	add_other_failures(summary, r);
 	buf_clear(&shown.command);
 }
@@ -82,9 +88,14 @@ static void count(struct last_line *last, const struct retest *r)
 	last_line_count(last, &r->en.tally);
 	last->tests++;
 	last->ms += r->elapsed_ms;
-	last->lacks_effect &= !r->en.tally.hit.runs;
-	for (size_t i = 0; i < r->groups.n; i++)
-		last->finds += r->failures[i].counts;
+	last->lacks_effect &= !r->en.tally.affected;
+	last->accepted_gaps |= r->accepted_gaps;
+	if (r->doubt.len) /* the engine has freed the tally's gaps */
+		snprintf(last->doubt, sizeof last->doubt, "%s", r->doubt.data);
+	for (const struct retest_failure *f = r->failures; f < r->failures + r->groups.n; f++) {
+		last->finds += f->counts && outcome_of(&f->res) == OUTCOME_FAILED && !outcome_unclear(&f->res);
+		last->known_finds += !f->counts && r->known && finds_know(r->known, &f->res);
+	}
 }
 
 static void report(struct reporter *reporter, const struct retest *r)
@@ -100,19 +111,21 @@ static void report(struct reporter *reporter, const struct retest *r)
 	reporter->summary.elapsed_ms += r->elapsed_ms;
 }
 
-int retest_command(struct run_options *o, const struct strvec *runs)
+int retest_command(struct run_options *o, const struct strvec *runs, const char *known)
 {
 	const int start = open(".", O_PATH | O_DIRECTORY | O_CLOEXEC);
 	int status = STATUS_PASS, sig = 0;
 	struct last_line last = {.lacks_effect = true};
 	struct reporter reporter;
+	struct finds pins = {0};
 	struct err e = {0};
 	uint64_t seed = 1;
 
 	seeds_next(&o->seeds, &seed);
-	reporter_init(&reporter, o, REPORT_NONE, &e);
+	if (reporter_init(&reporter, o, REPORT_NONE, &e) == 0 && known && finds_read_known(&pins, known, NULL, &e) < 0)
+		err_wrap(&e, "-known");
 	for (size_t i = 0; i < runs->n && !sig && !*e.msg; i++) {
-		struct retest r = {.name = runs->v[i], .options = o, .seed = seed};
+		struct retest r = {.name = runs->v[i], .options = o, .known = &pins, .seed = seed};
 
 		retest_run(&r);
 		report(&reporter, &r);
@@ -129,6 +142,7 @@ int retest_command(struct run_options *o, const struct strvec *runs)
 	if (!reporter_clear(&reporter))
 		err_set(&e, 0, "cannot write the report");
 	close(start);
+	finds_clear(&pins);
 	if (*e.msg) {
 		printable_error(e.msg);
 		status = STATUS_HARNESS;

@@ -34,13 +34,15 @@ static void clear_failure(struct retest_failure *f)
 }
 
 /*
- * Returns whether `a` is reported before `b`: failures that count come first, then the stored symptom, then the earlier
- * run. This order does not depend on -j.
+ * Returns whether `a` is reported before `b`: failures that count come first and accepted ones last, then the stored
+ * symptom, then the earlier run. This order does not depend on -j.
  */
 static bool precedes(const struct retest_failure *a, const struct retest_failure *b)
 {
 	if (a->counts != b->counts)
 		return a->counts;
+	if (a->is_accepted != b->is_accepted)
+		return b->is_accepted;
 	return a->same != b->same ? a->same : a->number < b->number;
 }
 
@@ -91,25 +93,26 @@ static void offer_as_representative(struct retest *r, size_t group, struct retes
 
 void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sort sort, bool counts)
 {
+	const struct retest_failure f = {.counts = counts, .is_accepted = t->known, .number = t->run - 1, .sort = sort};
 	const size_t known = r->groups.n;
 
 	groups_add(&r->groups, t->cfg.seed, &t->res);
 	r->failures = xrealloc(r->failures, r->groups.n * sizeof *r->failures);
 	for (size_t i = 0; i < r->groups.n; i++) {
 		if (i >= known)
-			r->failures[i] = (struct retest_failure){.number = UINT64_MAX};
+			r->failures[i] = (struct retest_failure){.number = UINT64_MAX, .is_accepted = true};
 		if (i < known && !failure_shown_by(&r->groups.v[i].failure, &t->res))
 			continue;
-		offer_as_representative(
-			r, i, (struct retest_failure){.counts = counts, .number = t->run - 1, .sort = sort}, t);
+		offer_as_representative(r, i, f, t);
 		if (!counts && outcome_of(&t->res) == OUTCOME_FAILED)
-			ARRAY_APPEND(r->listed, r->nlisted, (struct retest_listed){t->run - 1, i});
+			ARRAY_APPEND(r->listed, r->nlisted, (struct retest_listed){t->run - 1, i, t->known});
 	}
 }
 
 void retest_count_listed(struct retest *r, size_t group)
 {
 	json_t *kept = json_array_get(r->objects, r->failures[group].number);
+	const char *unclear = outcome_unclear(&r->failures[group].res);
 
 	ENSURE(!retest_first_failure(r));
 	r->failures[group].counts = true;
@@ -117,10 +120,15 @@ void retest_count_listed(struct retest *r, size_t group)
 		if (r->listed[i].group == group) {
 			json_object_set_new(json_array_get(r->objects, r->listed[i].number), "only_listed",
 					    json_false());
-			r->en.tally.known--;
+			r->en.tally.known -= r->listed[i].is_accepted;
+			r->en.tally.unclear -= !r->listed[i].is_accepted;
+			r->en.tally.unclear += unclear != NULL;
 		}
 	unnoticed_remove_accepted(&r->en.reporter.summary.excused, &r->groups.v[group].failure);
-	tally_worsen(&r->en.tally, STATUS_FAIL);
+	if (unclear)
+		r->en.tally.why_unclear = unclear;
+	else
+		tally_worsen(&r->en.tally, STATUS_FAIL);
 	json_object_set(kept, "run_folder", json_object_get(kept, "listed_folder"));
 	json_object_del(kept, "listed_folder");
 }

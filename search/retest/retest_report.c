@@ -23,7 +23,9 @@ static void add_counts(const struct retest *r, struct console_text *out)
 
 	buf_addf(&text, "%s%" PRIu64 " run%s: %" PRIu64 " passed, %" PRIu64 " failed",
 		 tally->signal ? "interrupted: " : "", tally->done, tally->done == 1 ? "" : "s",
-		 tally->count[OUTCOME_PASSED], tally_bad(tally));
+		 tally->count[OUTCOME_PASSED], tally_bad(tally) - tally->unclear);
+	if (tally->unclear)
+		buf_addf(&text, ", %" PRIu64 " unclear", tally->unclear);
 	if (tally->count[OUTCOME_UNDECIDED])
 		buf_addf(&text, ", %" PRIu64 " inconclusive", tally->count[OUTCOME_UNDECIDED]);
 	console_add(out, verdict_form(status_word(r->status), r->status), "%s  %s in %" PRId64 ".%" PRId64 "s", r->name,
@@ -62,7 +64,7 @@ static void print_failure(const struct retest *r, const struct retest_failure *f
 					       : "";
 
 	fprintf(out, "  %" PRIu64 " fail%s%s%s: %s: ", count, count == 1 ? "s" : "", how,
-		!f->counts   ? " (only listed)"
+		!f->counts   ? f->is_accepted ? " (accepted)" : " (unclear)"
 		: f->number  ? ""
 		: count == 1 ? " (the stored plan)"
 			     : " (the stored plan too)",
@@ -77,7 +79,7 @@ static void print_failure(const struct retest *r, const struct retest_failure *f
 	groups_print_symptoms(res, group, "    ", out);
 	if (f->cause.len)
 		fputs(f->cause.data, out);
-	if (f->counts)
+	if (!f->is_accepted || f->counts)
 		print_body(group, f, out);
 	if (f->dir) {
 		fputs(f->counts ? "    run folder: " : "    kept as ", out);
@@ -106,13 +108,13 @@ static void print_tried(const struct retest *r, FILE *out)
 	fprintf(out, "  tried the stored run, %" PRIu64 " variation%s of it and %" PRIu64 " run%s of a new hunt",
 		neighbours, neighbours == 1 ? "" : "s", hunted, hunted == 1 ? "" : "s");
 	if (r->en.tally.known)
-		fprintf(out, ", of which %" PRIu64 " had other failures", r->en.tally.known);
+		fprintf(out, ", of which %" PRIu64 " had accepted failures", r->en.tally.known);
 	dimensions_describe(r->around.needs, &r->around.stored, &needs);
 	fprintf(out, "%s%s\n", needs.len ? "; the original failure needed: " : "", needs.len ? needs.data : "");
 	buf_clear(&needs);
 	for (size_t i = 0; i < r->subject.plan.n; i++)
 		if (r->hits[i] && fault_spec_is_fault(&r->subject.plan.v[i].spec))
-			fprintf(out, "  the stored %s fault `%s` had an effect in %" PRIu64 " of %" PRIu64 " run%s\n",
+			fprintf(out, "  the stored %s fault `%s` fired in %" PRIu64 " of %" PRIu64 " run%s\n",
 				r->subject.plan.v[i].spec.kind->name, r->subject.plan.v[i].spec.id, r->hits[i],
 				r->runs[SORT_CLOSE].done, r->runs[SORT_CLOSE].done == 1 ? "" : "s");
 	fputs(r->tested.n ? "  the hunt tested:\n" : "", out);
@@ -135,17 +137,17 @@ static void add_warnings(const struct retest *r, struct console_text *out)
 
 		if (retest_misses(r, i) && r->hits[i])
 			console_add(out, FORM_WARNING,
-				    "fault %s had an effect in the recorded run, but now in only %" PRIu64
+				    "fault %s had an effect in the recorded run, but now fires in only %" PRIu64
 				    " of %" PRIu64 " runs",
 				    id, r->hits[i], r->runs[SORT_CLOSE].done);
 		else if (retest_misses(r, i))
 			console_add(out, FORM_WARNING,
-				    "fault %s had an effect in the recorded run, but now in no run; search again with "
+				    "fault %s had an effect in the recorded run, but now never fires; search again with "
 				    "simrun hunt, or correct its node or trigger in the pin",
 				    id);
 	}
 	if (r->lacks_cause)
-		console_add(out, FORM_WARNING, "a listed failure may have the stored cause; raise -for to check that");
+		console_add(out, FORM_WARNING, "another failure may have the stored cause; raise -for to check that");
 	if (r->lacks_profile && !retest_first_failure(r))
 		console_add(out, FORM_WARNING, "nothing was hunted, because no run without faults passes");
 	for (size_t at = 0, n; at < r->stored.warnings.len; at += n + 1) {
@@ -154,8 +156,8 @@ static void add_warnings(const struct retest *r, struct console_text *out)
 		n = strcspn(r->stored.warnings.data + at, "\n");
 		stored = xstrndup(r->stored.warnings.data + at, n);
 		shown = wording_of(WORDING_WARNING, stored);
-		/* An action that has succeeded in another run is not among the retest's gaps. */
-		if (!gap_is(GAP_IDLE_ACTION, stored, n) || strstr(r->gaps.data ?: "", stored))
+		/* Another run may have closed a gap of this one. */
+		if (!gaps_have_sentence(&r->stored.gaps, stored) || gaps_have_sentence(&r->gaps, stored))
 			console_add(out, FORM_WARNING, "%s", shown);
 		free(shown);
 		free(stored);
@@ -164,16 +166,7 @@ static void add_warnings(const struct retest *r, struct console_text *out)
 
 static void print_doubt(const struct retest *r, FILE *out)
 {
-	const struct tally *tally = &r->close;
-
-	if (tally->decided || tally->empty || outcome_of(&r->stored) != OUTCOME_UNDECIDED) {
-		fprintf(out, "  %s\n", r->doubt.data);
-		return;
-	}
-	fprintf(out, "  %s; the stored plan: %s\n",
-		r->en.tally.count[OUTCOME_PASSED] ? "only runs without the stored faults reached a verdict"
-						  : "no run reached a verdict",
-		*r->stored.message ? r->stored.message : "the history check exceeded its budget");
+	fprintf(out, "  %s\n", r->doubt.data);
 	if (!strcmp(r->stored.group, WORKLOAD_TOO_FEW_GROUP))
 		fputs("  hint: in the test, give `simrun workload` a longer -for or a lower -min-ops, and retest\n",
 		      out);

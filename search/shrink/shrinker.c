@@ -506,6 +506,7 @@ int shrinker_open(struct shrinker *s, const char *dir, struct rundir_record *rec
 	s->best = candidate_of(&o->cfg, s->plans[0]);
 	seeds_next(&o->seeds, &s->best.cfg.seed);
 	engine_open(&s->en, o, style);
+	s->en.tally.ignores_gaps = true;
 	if (s->origin && s->origin->cfg.files) { /* the runs of a family must agree on these */
 		o->keep = s->origin->cfg.files->when_passing;
 		o->files.many = !s->origin->cfg.files->notice_args;

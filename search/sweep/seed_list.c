@@ -101,27 +101,6 @@ static enum source_answer next_control(void *ctx, uint64_t n, struct trial *t)
 	return SOURCE_TRIAL;
 }
 
-static void control_result(void *ctx, struct trial *t)
-{
-	struct engine *en = ctx;
-
-	tally_add_spared(&en->tally, &t->res);
-}
-
-/*
- * Makes one run without faults if the tally needs it to tell a workload that hangs from one that never ends. A single
- * run gets none without -strict, because that would double its cost, and its report already says that it reached the
- * time limit.
- */
-static void run_control(struct engine *en)
-{
-	const struct source source = {
-		.ctx = en, .count = 1, .next = next_control, .result = control_result, .aside = true};
-
-	if ((en->reporter.many || en->o->strict) && !en->o->cfg.gdb && tally_needs_control(&en->tally))
-		engine_run(en, &source);
-}
-
 static void usual_result(void *ctx, struct trial *t)
 {
 	container_of(ctx, struct sweep, en)->usual = headway_of(&t->res);
@@ -160,11 +139,10 @@ static int run_seeds(struct run_options *o, struct journal *journal)
 	if (engine_open(en, o, o->parallel || source.count > 1 ? REPORT_SWEEP : REPORT_RUN) == 0) {
 		en->tally.total = source.count;
 		en->tally.needs_match = o->cfg.until_output;
-		en->tally.wants_faults = options_ask_for_faults(o);
+		tally_expect(&en->tally, o, en->reporter.many);
 		engine_keep_journal(en, journal);
 		prepare_values(en);
 		engine_run(en, &source);
-		run_control(en);
 	}
 	status = engine_close(en);
 	for (unsigned i = 0; i < sw.combinations.n; i++)

@@ -3,6 +3,7 @@
 #include "base/array.h"
 #include "base/parse/json_get.h"
 #include "base/mem.h"
+#include "judge/outcome.h"
 #include "run/config/json_text.h"
 #include "engine/pack/folder.h"
 #include "engine/find/describe.h"
@@ -286,6 +287,7 @@ struct find *find_new(const struct failure *failure, struct trial *t, const char
 	find->harm = harm_of_plan(&find->record.plan);
 	find->demands = demands_of_run(t);
 	find->index = t->index;
+	find->is_unclear = outcome_unclear(&t->res);
 	list_faults(&find->record.notes, t);
 	list_values(&find->record.notes, t);
 	return find;
@@ -413,6 +415,7 @@ bool find_take_if_simpler(struct find *find, struct find *other)
 
 void find_absorb(struct find *into, struct find *other)
 {
+	into->is_unclear &= other->is_unclear;
 	if (!find_shares_symptom(into, other))
 		find_add_also(into, other->record.failure.text);
 	for (size_t i = 0; i < other->also.n; i++)
@@ -466,6 +469,8 @@ json_t *find_json(const struct find *find)
 					    find->is_diffuse, "demands", demands_json(&find->demands)));
 	if (find->gave_up)
 		json_object_set_new(j, "gave_up", json_true());
+	if (find->is_unclear)
+		json_object_set_new(j, "unclear", json_true());
 	if (find->unexplained_runs)
 		json_object_set_new(j, "unexplained_runs", json_integer((json_int_t)find->unexplained_runs));
 	return j;
@@ -510,6 +515,7 @@ struct find *find_from_json(const json_t *j)
 	find->stall_ns = (int64_t)(uint64_t)json_number_at(j, "stall_ns");
 	find->demands = demands_from_json(json_object_get(j, "demands"));
 	find->gave_up = json_flag_at(j, "gave_up");
+	find->is_unclear = json_flag_at(j, "unclear");
 	find->tolerated = json_is_true(json_object_get(j, "tolerated"));
 	return find;
 }

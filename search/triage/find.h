@@ -40,6 +40,7 @@ struct find {
 	 */
 	bool tolerated;
 	bool gave_up;    /* the find is tolerated because the driver only ran out of retries (lasting.h) */
+	bool is_unclear; /* outcome_unclear() holds for all its runs */
 	bool is_diffuse; /* the find has no proved cause, and its faults fire too often for a reader to follow */
 
 	uint64_t count;             /* the number of runs that showed the find */

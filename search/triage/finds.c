@@ -183,6 +183,23 @@ int finds_read_known(struct finds *f, const char *dir, const char *test, struct 
 	return rc;
 }
 
+bool finds_know(const struct finds *f, const struct run_result *res)
+{
+	struct failures all = failures_of(res);
+	bool knows = verdict_status(res->cls) == STATUS_FAIL && all.n;
+
+	for (size_t i = 0; knows && i < all.n; i++) {
+		knows = false;
+		for (size_t k = 0; k < f->n; k++) {
+			const struct identity pin = identity_of(f->v[k]);
+
+			knows |= f->v[k]->pin && identity_has_symptom(&pin, &all.v[i]);
+		}
+	}
+	failures_clear(&all);
+	return knows;
+}
+
 void finds_clear(struct finds *f)
 {
 	for (size_t i = 0; i < f->n; i++)

@@ -35,11 +35,15 @@ void finds_merge(struct finds *f, struct find *find, const struct run_result *re
  * test. Returns 0, or -1 with *e.
  */
 int finds_read_known(struct finds *f, const char *dir, const char *test, struct err *e);
+/* Returns whether each symptom of the failed run is that of one of the pins. Causes are not compared. */
+bool finds_know(const struct finds *f, const struct run_result *res);
 void finds_clear(struct finds *f);
 
 /* Returns the find as a new object, in the form that -finds and the -json of simrun flaky write. */
 json_t *find_public_json(const struct find *find);
 enum find_status find_status_of(const struct find *find);
+/* If the find is an unclear failure, says so in its entry of the summary. */
+void find_mark_unclear(const struct find *find, struct summary_find *entry);
 /* Stores the output of the run without faults, which may be NULL, in each find that lacks it. */
 void finds_set_usual_output(const struct finds *f, json_t *usual);
 /* Adds the finds to the reporter's summary, and to the file of -finds, in the order of their rank. */

@@ -88,6 +88,8 @@ json_t *find_public_json(const struct find *find)
 		      "run_folder", text_json(f->dir), "reproduce", text_json(f->command.data), "explanation",
 		      text_json(notes.data), "shrunk", f->shrunk, "lacks_retry", lacks_retry(find), "tolerated",
 		      find->tolerated);
+	if (find->is_unclear)
+		json_object_set_new(j, "unclear", json_true());
 	if (find->other_tests.n)
 		json_object_set_new(j, "other_tests", find_other_tests_json(find));
 	buf_clear(&message);
@@ -115,6 +117,14 @@ static void write_find(const struct find *find, struct buf *out)
 	json_decref(j);
 }
 
+void find_mark_unclear(const struct find *find, struct summary_find *entry)
+{
+	if (!find->is_unclear || entry->status != FIND_NEW)
+		return;
+	entry->is_unclear = true;
+	find_lines_add(&entry->body, ROLE_NOTE, RANK_ALWAYS, "unclear: simrun cannot tell whether this is a bug");
+}
+
 static void report_find(const struct find *find, struct reporter *r)
 {
 	struct summary_find *entry = summary_add_find(&r->summary, find_status_of(find), &find->record);
@@ -122,6 +132,7 @@ static void report_find(const struct find *find, struct reporter *r)
 	entry->count = find->count;
 	entry->run = find->run;
 	entry->lacks_retry = lacks_retry(find);
+	find_mark_unclear(find, entry);
 	find_lines_copy(&entry->body, &find->record.notes);
 	if (entry->status == FIND_KNOWN) {
 		entry->pin = xstrdup(find->pin);

@@ -149,6 +149,7 @@ static void attribute(struct triage *tr, struct trial *t, struct find *find, siz
 		buf_reset(&t->command);
 		buf_add(&t->command, find->record.command.data, find->record.command.len);
 	}
+	find->is_unclear &= outcome_unclear(&t->res) != NULL;
 	t->known &= find_is_accepted(find);
 	t->out_of_retries = t->known && find->gave_up;
 	json_decref(t->members);

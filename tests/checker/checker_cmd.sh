@@ -177,7 +177,7 @@ t 125 "name.jsonl:1:44: expected an operation's name \(a string\)" "a name that 
 for x in '' '\n\n' '; nothing\n' '[]' '\357\273\277\r\n'; do
 	# shellcheck disable=SC2059
 	printf "$x" >"$tmp/empty"
-	t 0 'has no operations: nothing was checked' "an empty history, written '$x'" -q -history "$tmp/empty"
+	t 2 'has no operations: nothing was checked' "an empty history, written '$x'" -q -history "$tmp/empty"
 done
 echo '{"type":"invoke","process":1,"f":"enqueue","value":1}' >"$tmp/open.jsonl"
 for model in set-final set-full counter-bounds total-queue causal-register; do

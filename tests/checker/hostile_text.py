@@ -64,7 +64,7 @@ def main(directory):
         check(f"malformed {x!r}", 125, [path])
         with open(path, "w", encoding="utf-8") as file:
             file.write("")
-        check(f"empty {x!r}", 0, [path])
+        check(f"empty {x!r}", 2, [path])
     with open(path, "w", encoding="utf-8") as file:
         for kind in "invoke", "ok":
             print(f"{{:type :{kind} :process :p\x1b\x9b :f :txn :value [[:r :k\x1b\x9b :v\x1b\x9b]]}}", file=file)

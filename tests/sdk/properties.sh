@@ -68,12 +68,12 @@ says_text 'further details stand beside left and right' '{"left":2,"right":3,"de
 number lt 'left < right' 3 5 2 3 3
 number le 'left <= right' 3 3 0 4 3
 often() { # MODE MESSAGE LEFT RIGHT TRUE MARGIN
-	sim "$((1 - $5))" "$1 $3 $4" -seeds 1-2 ./prop "$1" - "$3" "$4"
+	sim "$((2 - 2 * $5))" "$1 $3 $4" -seeds 1-2 ./prop "$1" - "$3" "$4"
 	says_text "$1 $3 $4: margin" "$2  (largest margin $6)"
 }
 often some-gt 'some left > right' 63 100 0 -37
 says_text 'a sometimes that was never true is marked, with its place' '(largest margin -37)  <- never true (sdk/prop.c:'
-says_text 'it fails the sweep' 'FAIL 1 property was never reached or never true in 2 seeds'
+says_text 'it is a gap of the sweep' 'not tested: a property was never reached or never true'
 often some-gt 'some left > right' 101 100 1 1
 often some-ge 'some left >= right' 100 100 1 0
 often some-lt 'some left < right' 5 3 0 -2
@@ -102,7 +102,7 @@ says_text 'the catalogue: an eventually' 'in the end  <- never reached'
 says_text 'the catalogue: an always-or-unreachable need not be reached' '  always_or_unreachable             0           0  may never run'
 silent_text 'the catalogue: it is not marked' 'may never run  <-'
 silent_text 'the catalogue: an unreachable is not marked' 'nine arguments  <-'
-says_text 'the catalogue: how many' 'FAIL 4 properties were never reached or never true in 5 seeds'
+says_text 'the catalogue: the gap' 'not tested: a property was never reached or never true'
 sim 0 'catalogued, reached' -seeds 1-2 ./unreached 1 2
 simrun catalog ./unreached >out 2>&1
 equal 'simrun catalog of a program' "$(wc -l <out)" 7

@@ -95,6 +95,7 @@ void disk_op_made(struct disks *d, struct disk *model, struct disk_op *op, const
 	if (model != &d->disk || !op->owner)
 		return;
 	op->number = ++d->node_ops;
+	disk_note_written(d, op);
 	op->overtaken = d->s->current && d->s->current->call.aio && d->s->current->call.aio->overtaken;
 	op->previous_ns = (int64_t)(intptr_t)map_get(&d->last_op_ns, op->owner);
 	if (op->at_ns)

@@ -91,6 +91,7 @@ struct disks {
 	bool setup_is_durable; /* -durable setup, until the set-up ends */
 	uint64_t renames, node_ops; /* so far */
 	struct map last_op_ns; /* by node */
+	struct map changed;  /* struct changed_path, by the hash of its path and owner; see disk_written.c */
 	struct map rounds;   /* by the hash of a fault's id; see disk_selector.round */
 	struct map stacks;   /* by disk_op.number; see run_config.disk_stacks */
 };
@@ -166,6 +167,11 @@ const char *disk_keep_path(struct disks *d, const char *path);
 const char *disk_path_now(struct disks *d, struct dnode *n);
 /* The last step for each new operation. If a rule makes it durable, it is gone afterwards. */
 void disk_op_made(struct disks *d, struct disk *model, struct disk_op *op, const char *path);
+
+/* ---- disk_written.c ---- */
+
+/* Remembers that the operation's node has changed its path. */
+void disk_note_written(struct disks *d, const struct disk_op *op);
 
 /* ---- disk_stack.c ---- */
 

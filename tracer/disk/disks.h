@@ -111,6 +111,11 @@ struct power_loss {
 };
 /* The node's processes are gone. What it had not made durable goes as the policy says; the report is told. */
 void disks_power_loss(struct sim *s, struct power_loss *p);
+/*
+ * Returns a bit for each of the first 64 selectors of `lose` whose pattern fits no path that the node has changed so far,
+ * durably or not.
+ */
+uint64_t disks_unmatched_losses(struct sim *s, const struct node *node, const char *lose);
 
 
 /* ---- what happens to data at rest (disk_rot.c) ---- */

@@ -112,6 +112,8 @@ void dependency_waits(const struct proc *p);
 void fault_plan_json(const struct sim *s, struct buf *out);
 /* The same, typed. Overwrites *plan. */
 void fault_applied_plan(const struct sim *s, struct plan *plan);
+/* Returns whether the run has had a node that random faults can hit. */
+bool fault_has_targets(struct sim *s);
 /* A line for each exempt name that no node had, and for each fault that somebody wrote and that had no effect. */
 void fault_warnings(const struct sim *s, struct buf *warnings);
 /* Adds a hint if the driver has failed without repeating a request that a fault left unanswered. */

@@ -93,6 +93,8 @@ static void lose_power(struct faults *fs, struct fault *f, struct node *n)
 		net_power_lost(fs->s->net, n);
 	node_host(n)->unpowered_by = f;
 	fault_did(f, EFFECT_PROCESSES_KILLED, node_crash(fs->s, n));
+	if (p.lose && (!f->power_losses++ || f->unmatched_losses))
+		f->unmatched_losses = (f->unmatched_losses ?: UINT64_MAX) & disks_unmatched_losses(fs->s, n, p.lose);
 	disks_power_loss(fs->s, &p);
 	fault_did(f, EFFECT_OPERATIONS_LOST, p.lost + p.torn);
 }

@@ -62,6 +62,8 @@ struct fault {
 	struct node *node;   /* the node it is about; NULL: several, or none yet */
 	int caller_tid;      /* by occurrence: who made the call; 0: nobody */
 	uint64_t used;       /* of kinds that give out something */
+	unsigned power_losses;     /* the times that it has cut a node's power */
+	uint64_t unmatched_losses; /* a bit for each selector of lose= that named no written file at any of those */
 	unsigned step;       /* of kinds that go through steps */
 	void *priv;          /* of the kind */
 	struct faults *fs;

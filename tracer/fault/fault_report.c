@@ -222,6 +222,31 @@ static void warn_of_dependencies(const struct sim *s, struct buf *warnings)
 				 s->nodes[i]->name);
 }
 
+/* Adds a gap for each power loss whose lose= has a selector that never named a file of its node. */
+static void warn_of_unmatched_losses(const struct faults *fs, struct buf *warnings)
+{
+	unsigned written = fs->cfg->is_plan ? 0 : fs->cfg->plan.n;
+
+	list_each(f, &fs->all, struct fault, link) {
+		if (f->unmatched_losses)
+			gap_add(&fs->s->res->gaps, GAP_UNMATCHED_LOSS, f->spec.id);
+		if (f->unmatched_losses && written)
+			gap_say(warnings, GAP_UNMATCHED_LOSS, f->spec.id);
+		written -= written > 0;
+	}
+}
+
+bool fault_has_targets(struct sim *s)
+{
+	const struct plan *scope = s->cfg->faults ? &s->cfg->faults->plan : &(struct plan){0};
+
+	for (unsigned i = 1; i < s->nnodes; i++)
+		if (!node_host(s->nodes[i])->exempt && !auto_node_is_spared(s, s->nodes[i], false) &&
+		    !plan_exempts(scope, s->nodes[i]->name))
+			return true;
+	return scope->driver;
+}
+
 void fault_warnings(const struct sim *s, struct buf *warnings)
 {
 	const char *name;
@@ -230,8 +255,10 @@ void fault_warnings(const struct sim *s, struct buf *warnings)
 		warn_of_dependencies(s, warnings);
 	if (!s->faults)
 		return;
-	if (s->res->cls == CLASS_PASS && !s->res->stopped) /* else it may just have ended before them */
+	if (s->res->cls == CLASS_PASS && !s->res->stopped) { /* else it may just have ended before them */
 		warn_of_idle(s->faults, warnings);
+		warn_of_unmatched_losses(s->faults, warnings);
+	}
 	if (s->cfg->scenario)
 		idle_actions_warn(s->cfg->scenario->actions, s->faults->cfg, s->res);
 	auto_node_warnings(s, warnings);

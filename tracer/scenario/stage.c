@@ -597,7 +597,7 @@ static void note_missing_nodes(struct sim *s)
 static void note_unfinished(struct sim *s, const char *name)
 {
 	gap_add(&s->res->gaps, GAP_UNFINISHED_WORK, name);
-	gap_add(&s->res->warnings, GAP_UNFINISHED_WORK, name);
+	gap_say(&s->res->warnings, GAP_UNFINISHED_WORK, name);
 }
 
 /* A workload that reports as it goes may be meant to run until the time limit. So may a driver whose nodes report. */

@@ -359,7 +359,7 @@ static void warn_if_no_test_ran(struct sim *s)
 			 s->cfg->env_all ? "" : "; guests get none of your variables without -env NAME or -env-all");
 		gap_add(&s->res->gaps, GAP_ALL_SKIPPED, "");
 	} else if (formats_no_test_ran(&lines)) {
-		gap_add(&s->res->warnings, GAP_NO_TEST, "");
+		gap_say(&s->res->warnings, GAP_NO_TEST, "");
 		gap_add(&s->res->gaps, GAP_NO_TEST, "");
 	}
 	printed_clear(&lines);

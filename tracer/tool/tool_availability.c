@@ -276,7 +276,7 @@ static void warn_of_untested(const struct availability *a)
 {
 	const char *reason = untested_reason(a);
 
-	gap_add(&a->s->res->warnings, GAP_AVAILABILITY, reason);
+	gap_say(&a->s->res->warnings, GAP_AVAILABILITY, reason);
 	gap_add(&a->s->res->gaps, GAP_AVAILABILITY, reason);
 }
 

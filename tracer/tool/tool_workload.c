@@ -270,7 +270,7 @@ static void warn_of_targets(struct sim *s, const struct workload *w)
 
 	workload_untested(w, s->cfg->scenario && s->cfg->scenario->max_clients, &phrases);
 	for (size_t i = 0; i < phrases.n; i++) {
-		gap_add(&s->res->warnings, GAP_UNTESTED_TARGET, phrases.v[i]);
+		gap_say(&s->res->warnings, GAP_UNTESTED_TARGET, phrases.v[i]);
 		gap_add(&s->res->gaps, GAP_UNTESTED_TARGET, phrases.v[i]);
 	}
 	strvec_clear(&phrases);

@@ -141,7 +141,7 @@ static const char *verdict(const struct summary_page *p)
 
 	if (p->next_draft_ms)
 		return tally_bad(tally) ? "<span class=\"bad\">failed, running</span>" : "<span>running</span>";
-	if (status == STATUS_FAIL || (status != STATUS_PASS && tally_bad(tally)))
+	if (status == STATUS_FAIL || (status != STATUS_PASS && tally_bad(tally) > tally->unclear))
 		return "<span class=\"bad\">failed</span>";
 	if (tally->signal)
 		return "<span>interrupted</span>";

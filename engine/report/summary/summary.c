@@ -23,6 +23,7 @@ static char *copy(const char *text)
 struct summary_find *summary_add_find(struct summary *s, enum find_status status, const struct find_record *record)
 {
 	struct summary_find find = {.status = status,
+				    .is_unclear = !status_is_failure(verdict_status(record->failure.cls)),
 				    .location = copy(json_text_at(record->failure.symptom, "location")),
 				    .dir = copy(record->dir),
 				    .command = copy(record->command.data)};
@@ -90,11 +91,14 @@ static char *text_of_run(const struct run_result *res)
 /*
  * Returns the outcome of the run's test case. Among the errors, a timeout counts as failed, because the program is its
  * most likely cause. An unknown syscall, which says nothing about the program, and a known failure count as undecided.
+ * An unclear failure is an error.
  */
 static enum outcome outcome_as_test(const struct trial *t)
 {
 	if (t->known || t->res.cls == CLASS_UNKNOWN)
 		return OUTCOME_UNDECIDED;
+	if (outcome_unclear(&t->res))
+		return OUTCOME_ERROR;
 	return t->res.cls == CLASS_TIMEOUT ? OUTCOME_FAILED : outcome_of(&t->res);
 }
 
@@ -252,7 +256,7 @@ static void add_missing_properties(struct summary *s, const struct coverage *c)
 		if (!how)
 			continue;
 		name = xasprintf("%s: %s", property_kind_name(p->kind), p->message);
-		test = summary_add_test(s, name, OUTCOME_FAILED, "property", NULL);
+		test = summary_add_test(s, name, OUTCOME_ERROR, "property", NULL);
 		test->message = xasprintf("%s in %" PRIu64 " seeds", how, c->seeds);
 		test->text = xstrdup(p->location ? p->location : "");
 		free(name);
@@ -264,13 +268,19 @@ void summary_add_verdict(struct summary *s, const struct tally *tally, const str
 	struct buf why = {0}, gaps = {0};
 
 	s->elapsed_ms = tally->elapsed_ms;
-	if (tally_misses_properties(tally))
+	if (tally_misses_properties(tally) && !(tally->accepted_gaps & GAP_BIT(GAP_UNREACHED_PROPERTY)))
 		add_missing_properties(s, c);
-	/* The test cases of undecided runs are skipped, so a file with nothing else needs no further one. */
-	if (tally_doubts(tally, &why) && tally->count[OUTCOME_PASSED])
+	/*
+	 * The test cases of undecided runs are skipped, so a file with nothing else needs no further one. An unclear
+	 * failure, and the shard or the test behind a doubt, are errors already.
+	 */
+	command_judge(tally, &why);
+	if (why.len && tally->count[OUTCOME_PASSED] && !tally->unclear && !*tally->doubt)
 		summary_add_test(s, "verdict", OUTCOME_ERROR, "unknown", why.data);
 	tally_gaps(tally, &gaps);
-	summary_add_gaps(s, NULL, &gaps);
+	buf_reset(&why);
+	gaps_say(&why, &gaps);
+	summary_add_gaps(s, NULL, &why);
 	buf_clear(&why);
 	buf_clear(&gaps);
 }

@@ -45,6 +45,7 @@ struct summary_find {
 	struct find_lines remark; /* further lines; for a known find, the console shows only these */
 	char *location;           /* the symptom's source line; this and the next three may be NULL */
 	char *pin, *dir, *command;
+	bool is_unclear;             /* it is an unclear failure or an error, so it does not give status 1 */
 	bool lacks_retry;            /* in a hunt, it only shows that the script does not retry */
 	uint64_t count, run;         /* of the runs that showed it, and the first of them */
 	size_t test;                 /* in a suite, its index in `tests` */

@@ -291,6 +291,7 @@ static const char *const no_test[] = {
 	"^testing: warning: no tests to run$",                        /* a Go test binary */
 	"^(ok|\\?) +\t.*\\[no (tests to run|test files)\\]$",         /* go test */
 	"^running 0 tests$",                                          /* libtest */
+	"^ *Summary \\[[ 0-9.]+s\\] 0 tests run: ",                   /* nextest */
 	"^Ran 0 tests in ",                                           /* unittest */
 	"^(=+ )?(no tests ran|[0-9]+ deselected)(, .*)? in [0-9.]+s", /* pytest */
 	"^\\[==========\\] 0 tests from ",                            /* GoogleTest */

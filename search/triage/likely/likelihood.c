@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "run/result.h"
 #include "run/result/symptom/symptom.h"
+#include "search/clock/clock.h"
 
 #include <string.h>
 
@@ -62,6 +63,7 @@ struct rating rate_find(const struct find *find, struct likely_limits limits)
 		int64_t delay_ns, limit_ns;
 	} rows[] = {
 		{OBSTACLE_OUTAGE, d->outage, is_proved, longest_ns, 0},
+		{OBSTACLE_MIDNIGHT, clock_blames_midnight(&find->record.causes), true, longest_ns, 0},
 		{OBSTACLE_ORDER, d->reordered, find->record.causes.n > 0, longest_ns, 0},
 		{d->stalls_reply ? OBSTACLE_REPLY : OBSTACLE_DELAY, find->stall_ns > most.stall_ns, d->are_needed,
 		 find->stall_ns, most.stall_ns},
@@ -95,6 +97,8 @@ void rating_describe(struct rating rating, struct find_lines *out)
 	buf_adds(&text, is_decided ? "only possible: it fails " : "undecided: it fails ");
 	if (rating.obstacle == OBSTACLE_OUTAGE)
 		buf_adds(&text, "with an injected outage");
+	else if (rating.obstacle == OBSTACLE_MIDNIGHT)
+		buf_adds(&text, "if it runs across midnight");
 	else if (rating.obstacle == OBSTACLE_ORDER)
 		buf_adds(&text, "in an order of tests that your command does not use");
 	else

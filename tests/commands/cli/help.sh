@@ -20,7 +20,7 @@ says 'and says where the other commands are' '^simrun help all lists every comma
 answers 0 'a shrink promises no parallel runs' '^  -j N +has no effect' simrun help shrink
 answers 0 'hunt -h says where the rest is' '^simrun help hunt lists [0-9]+ more options' simrun hunt -h
 for option in dependency runs j vary; do says "hunt -h has -$option" "^  -$option "; done
-says 'and -strict, for which the Action looks' '^  -strict '
+says 'and -accept, which a last line can name' '^  -accept '
 answers 0 'help replay has what -h leaves out' '^  -max-memory ' simrun help replay
 answers 0 'so has help workload' '^  -dequeue ' simrun help workload
 answers 0 'help hunt has the rest' '^  -feedback ' simrun help hunt

@@ -43,7 +43,7 @@ case $(simrun random) in
 esac
 END
 rm -r .simrun
-exits 0 'a sweep' simrun -seeds 1-12 -R -max-failures 1 -json "$work/j" -junit "$work/x" -html "$work/h" sh mixed.sh 0
+exits 2 'a sweep' simrun -seeds 1-12 -R -max-failures 1 -json "$work/j" -junit "$work/x" -html "$work/h" sh mixed.sh 0
 n=$(jq -s 'map(select(.verdict == "inconclusive" and .class == "inconclusive" and .inconclusive)) | length' "$work/j")
 says 'a sweep: counts them apart' "^12 seeds: $((12 - n)) passed, 0 failed, $n inconclusive in "
 says 'a sweep: lists the reason' "^ +$n +inconclusive .*: gave up \\(seeds"

@@ -24,14 +24,14 @@ evidence() {
 	scenario 'sleep 1000'
 	answers 2 'a workload that never finishes is no pass' '^UNKNOWN seed 1 .*no evidence' \
 		simrun -faults none -keep -json run.jsonl -junit run.xml -c simrun.json
-	says 'it says why' 'no run has evidence: no driver or workload finished'
+	says 'it says why' 'no run reached a verdict: no evidence: no driver or workload finished'
 	says 'so does the JSON' '"no_evidence":"no driver' run.jsonl
 	says 'JUnit skips it' '<skipped' run.xml
 	answers 0 'the list of runs does not call it a pass' '^seed-1 .*  no evidence: no driver' simrun runs
 	exits 2 'its replay has the same status' simrun replay seed-1
 	sed -i '/"no_evidence"/d' .simrun/seed-1/result.json
 	answers 0 'a run of an earlier release keeps its status' '^PASS seed 1' simrun replay seed-1
-	answers 2 'a hunt' '^INCONCLUSIVE .*; no run has evidence' simrun hunt -runs 2 -c simrun.json
+	answers 2 'a hunt' '^INCONCLUSIVE .*; no run reached a verdict: no evidence' simrun hunt -runs 2 -c simrun.json
 	for k in 1 2; do capture simrun -faults none -seeds 1-2 -shard "$k/2" -shard-dir shards -c simrun.json; done
 	answers 2 'a merge' '^2 seeds: 0 passed.* 2 without evidence' simrun merge shards
 	sed -i -E 's/,"no_evidence":"[^"]*"//' shards/*.jsonl
@@ -67,39 +67,72 @@ retest() {
 		simrun retest -runs 12 seed-1
 	mv restarts.sh.old restarts.sh
 	echo : >after
-	answers 0 'retest: a fix passes -strict' '^PASS' simrun retest -strict -runs 4 seed-1
+	answers 0 'retest: a fix passes' '^PASS' simrun retest -runs 4 seed-1
 	sed -i.old 's/NODE=n/NODE=m/' restarts.sh
-	answers 0 'a stored fault that hits nothing is a warning' '^warning: fault crash.1' simrun retest -runs 3 seed-1
-	answers 2 'and with -strict no pass' 'not tested.*crash.1' simrun retest -strict -runs 3 seed-1
+	answers 2 'a stored fault that never fires is a gap' 'not tested.*crash.1.*-accept idle-pin$' simrun retest -runs 3 seed-1
+	answers 0 'that the user can accept' '^PASS .*-accept idle-pin' simrun retest -accept idle-pin -runs 3 seed-1
 	mv restarts.sh.old restarts.sh
 }
 
-strict() {
+gaps() {
 	local idle=(-fault 'crash:node=nobody,at=1s')
 
 	echo : >after
-	succeeds 'a fault that never fires is a warning' simrun "${idle[@]}" sh restarts.sh
-	answers 2 'and with -strict no pass' 'not tested.*crash.1 had no effect' simrun -strict "${idle[@]}" sh restarts.sh
-	answers 2 'in a hunt' 'not tested.*crash.1 had no effect' simrun hunt -runs 4 -strict "${idle[@]}" sh restarts.sh
+	answers 2 'a fault that never fires' 'not tested.*crash.1 had no effect' simrun -json idle.json "${idle[@]}" sh restarts.sh
+	equal 'JSON names the gap' "$(jq -c .gaps idle.json)" '[{"name":"idle-fault","subject":"crash.1"}]'
+	answers 0 'a pass names what was accepted' '-accept idle-fault$' simrun -accept no-test,idle-fault "${idle[@]}" sh restarts.sh
+	exits 2 'another name does not accept it' simrun -accept no-test "${idle[@]}" sh restarts.sh
+	answers 129 'an unknown name' "unknown gap 'idle'" simrun -accept idle true
+	answers 2 'in a hunt' 'not tested.*crash.1 had no effect' simrun hunt -runs 4 "${idle[@]}" sh restarts.sh
 	capture simrun -seeds 1-2 -shard 1/1 -shard-dir idle "${idle[@]}" sh restarts.sh
-	answers 2 'in a merge' 'not tested.*crash.1 had no effect' simrun merge -strict -junit merge.xml idle
+	answers 2 'in a merge' 'not tested.*crash.1 had no effect' simrun merge -junit merge.xml idle
 	says 'JUnit has an error for it' '<error .*not tested' merge.xml
-	capture simrun -seeds 1-2 -shard 1/1 -shard-dir strict -strict "${idle[@]}" sh restarts.sh
-	answers 2 'a merge takes -strict from its shards' 'not tested.*crash.1 had no effect' simrun merge strict
-	succeeds 'a fault that fires passes -strict' simrun -strict "${crash[@]}" sh restarts.sh
+	succeeds 'a merge takes -accept' simrun merge -accept idle-fault idle
+	sed -i 's/"idle-fault\\tcrash.1/"-fault crash.1 had no effect/' idle/*.jsonl
+	silent 'a journal of 0.8.0 has only sentences' '"res.gaps":"idle-fault' idle/*.jsonl
+	answers 2 'which a merge still knows' 'crash.1 had no effect.*-accept idle-fault$' simrun merge idle
+	capture simrun -seeds 1-2 -shard 1/1 -shard-dir accepted -accept idle-fault "${idle[@]}" sh restarts.sh
+	succeeds 'a merge takes -accept from its shards' simrun merge accepted
+	succeeds 'a fault that fires passes' simrun "${crash[@]}" sh restarts.sh
+	local short=(sh -c 'SIMRUN_NODE=db sleep 100 &')
+	answers 2 'a sweep of a node in which no fault had an effect' '-accept no-fault$' simrun -seeds 1-3 "${short[@]}"
+	succeeds 'a single run needs no fault' simrun "${short[@]}"
+	succeeds 'nor does -faults none' simrun -seeds 1-3 -faults none "${short[@]}"
+	succeeds 'nor a program without nodes' simrun -seeds 1-3 true
+	answers 2 'unless the user asks for faults' '-accept no-fault$' simrun -faults crash true
 	scenario true ', {"name": "n2"}'
-	answers 2 'a node that never starts' 'not tested.*node n2 was never started' simrun -strict -faults none -c simrun.json
-	answers 2 'tests that all skip' 'not tested.*every test was skipped' simrun -strict echo '=== 2 skipped in 0.01s ==='
-	answers 2 'a switch that never fires' 'not tested.*switch at start' simrun -strict -switch at=start,hold=1ms true
+	answers 2 'a node that never starts' 'not tested.*node n2 was never started' simrun -faults none -c simrun.json
+	answers 2 'tests that all skip' 'not tested.*every test was skipped' simrun echo '=== 2 skipped in 0.01s ==='
+	answers 2 'a switch that never fires' 'not tested.*switch at start' simrun -switch at=start,hold=1ms true
 	scenario 'sleep 1' ', {"name": "n2", "cmd": "./missing", "restart": "always"}'
 	answers 2 'a node whose program is missing' 'not tested.*node n2 was never started' \
-		simrun -strict -faults none -c simrun.json
-	answers 0 'a malformed check is a warning' 'warning: a call of simrun prop had wrong arguments.*: a comparison is' \
+		simrun -faults none -c simrun.json
+	answers 2 'a malformed check has a warning' 'warning: a call of simrun prop had wrong arguments.*: a comparison is' \
 		simrun -seeds 1-2 sh -c 'simrun prop always m "" ">" 3; true'
-	answers 2 'and with -strict no pass, even if only some runs have it' 'not tested.*had wrong arguments$' \
-		simrun -seeds 1-8 -strict sh -c 'case $(simrun random) in *[0-3]) simrun prop reachable two words ;; esac; true'
+	answers 2 'it counts even if only some runs have it' 'not tested.*had wrong arguments;' \
+		simrun -seeds 1-8 sh -c 'case $(simrun random) in *[0-3]) simrun prop reachable two words ;; esac; true'
 	says 'the other runs have none' 'simrun prop had wrong arguments.*in [1-7] seed'
-	exits 1 'a failure stays one' simrun -strict "${idle[@]}" false
+	exits 1 'a failure stays one' simrun "${idle[@]}" false
+}
+
+# The server syncs each line if the file "careful" exists. The test fails if an acknowledged line is lost.
+losses() {
+	local power=(-fault 'power:node=db,at=2s,downtime=10ms,lose=write:log')
+
+	cat >lines.sh <<-'END'
+		: >log; sync
+		acks=$(SIMRUN_NODE=db sh -c 'echo 1 >>log; [ ! -e careful ] || sync log; echo ack; sleep 3' | wc -l)
+		[ "$(wc -l <log)" -ge "$acks" ] || simrun fail 'a line is lost'
+	END
+	exits 1 'lose= loses a write' simrun "${power[@]}" sh lines.sh
+	capture simrun pin -f seed-1 lost.json
+	touch careful
+	succeeds 'a file that is synced in time is no gap' simrun "${power[@]}" sh lines.sh
+	answers 0 'nor is it in a retest' '^PASS' simrun retest -runs 8 lost.json
+	sed -i 's/log/journal/g' lines.sh
+	answers 2 'a file that the node never wrote is one' 'lose= .*-accept unmatched-loss$' simrun "${power[@]}" sh lines.sh
+	answers 2 'in a hunt' '-accept unmatched-loss$' simrun hunt -runs 4 -faults none "${power[@]}" sh lines.sh
+	answers 2 'in a retest' '-accept unmatched-loss$' simrun retest -runs 8 lost.json
 }
 
 quiet_pass() { # NAME ARGS...
@@ -114,22 +147,22 @@ nodes() {
 	printf '#!/no/such/interpreter\n' >orphan && chmod +x orphan
 	for shell in sh bash; do
 		for start in 'SIMRUN_NODE=a ./'{nosuch,plain,orphan} 'simrun start a '{./nosuch,nosuch,'-ip nowhere true'}; do
-			answers 2 "$shell: $start" 'not tested.*: node a was never started$' \
-				simrun -strict -faults none "$shell" -c "$start & sleep 1"
+			answers 2 "$shell: $start" 'not tested.*: node a was never started;' \
+				simrun -faults none "$shell" -c "$start & sleep 1"
 		done
 	done
-	answers 0 'without -strict it is a warning' '^warning: node a was never started' \
+	answers 2 'it has a warning' '^warning: node a was never started' \
 		simrun sh -c 'SIMRUN_NODE=a ./nosuch & sleep 1'
-	quiet_pass 'a second attempt may succeed' -strict -faults none sh -c 'SIMRUN_NODE=a ./nosuch || SIMRUN_NODE=a sleep 1'
+	quiet_pass 'a second attempt may succeed' -faults none sh -c 'SIMRUN_NODE=a ./nosuch || SIMRUN_NODE=a sleep 1'
 
 	answers 2 'a node that exits with an error' 'not tested.*node b exited with an error before any fault' \
-		simrun -strict -faults none sh -c "$clash"
+		simrun -faults none sh -c "$clash"
 	says 'it has a warning' '^warning: node b ended by itself'
-	answers 2 'also in a hunt' 'not tested.*node b exited with an error' simrun hunt -runs 4 -strict sh -c "$clash"
+	answers 2 'also in a hunt' 'not tested.*node b exited with an error' simrun hunt -runs 4 sh -c "$clash"
 	says 'which counts runs, not times' '^warning: node b ended by itself[^(]*\(in [0-9]+ runs?\)$'
-	succeeds 'not after a fault' simrun -strict -fault crash:node=a,at=100ms sh -c "$clash"
-	succeeds 'not if it comes back' simrun -strict -faults none sh -c 'SIMRUN_NODE=a /bin/false; SIMRUN_NODE=a sleep 9 & sleep 1'
-	succeeds 'not after the script has stopped its peer' simrun -strict -faults none \
+	succeeds 'not after a fault' simrun -fault crash:node=a,at=100ms sh -c "$clash"
+	succeeds 'not if it comes back' simrun -faults none sh -c 'SIMRUN_NODE=a /bin/false; SIMRUN_NODE=a sleep 9 & sleep 1'
+	succeeds 'not after the script has stopped its peer' simrun -faults none \
 		sh -c 'SIMRUN_NODE=a sleep 9 & sleep 1; kill $!; SIMRUN_NODE=b /bin/false; true'
 }
 
@@ -139,20 +172,20 @@ two_workloads() { # COMMAND
 
 workloads() {
 	two_workloads 'sleep 100; exit 1'
-	answers 0 'a workload that does not finish is a warning' '^warning: slow had neither finished' \
+	answers 2 'a workload that does not finish has a warning' '^warning: slow had neither finished' \
 		simrun -faults none -c simrun.json
-	answers 2 'and with -strict no pass' 'not tested.*slow had neither' simrun -strict -seeds 1-2 -faults none -c simrun.json
+	answers 2 'and is a gap' 'not tested.*slow had neither' simrun -seeds 1-2 -faults none -c simrun.json
 	says 'the sweep warns' '^warning: slow had neither finished.*in 2 seeds'
 	two_workloads 'case $(simrun random) in *[0-4]) sleep 100 ;; esac'
-	quiet_pass 'one that finishes in some runs' -strict -seeds 1-6 -faults none -c simrun.json
+	quiet_pass 'one that finishes in some runs' -seeds 1-6 -faults none -c simrun.json
 	says 'the others reach the time limit' '\([1-5] hit the time horizon'
 	two_workloads 'while simrun op ok $(simrun op invoke 1 put k 1); do sleep 2; done'
-	quiet_pass 'an endless one that records operations' -strict -faults none -c simrun.json
+	quiet_pass 'an endless one that records operations' -faults none -c simrun.json
 	two_workloads 'while simrun prop eventually up 1s true; do sleep 2; done'
-	quiet_pass 'or checks properties' -strict -faults none -c simrun.json
+	quiet_pass 'or checks properties' -faults none -c simrun.json
 	two_workloads true
 	answers 2 'a driver that does not finish' 'not tested.*the driver had neither' \
-		simrun -strict -faults none -c simrun.json sleep 100
+		simrun -faults none -c simrun.json sleep 100
 }
 
 no_tests() {
@@ -161,12 +194,13 @@ no_tests() {
 
 	for text in "$go" "$rust" 'Ran 0 tests in 0.000s\n\nOK\n' 'ok  \tx\t0.002s [no tests to run]\n' \
 		'=== no tests ran in 0.01s ===\n' '[==========] 0 tests from 0 test suites ran.\n'; do
-		answers 2 "no test: ${text%%\\n*}" 'not tested.*ran no test' simrun -strict printf "$text"
+		answers 2 "no test: ${text%%\\n*}" 'not tested.*ran no test' simrun printf "$text"
 	done
+	answers 2 'no test: nextest' 'not tested.*ran no test' simrun echo '     Summary [   0.001s] 0 tests run: 0 passed, 0 skipped'
 	says 'it has a warning' '^warning: the test runner ran no test'
-	quiet_pass 'another Go binary has tests' -strict printf "${go}PASS\n"
-	quiet_pass 'another Go package has tests' -strict printf '?   \tx\t[no test files]\nok  \ty\t0.002s\n'
-	quiet_pass 'another crate has tests' -strict printf "running 10 tests\ntest result: ok. 10 passed; 0 failed\n$rust"
+	quiet_pass 'another Go binary has tests' printf "${go}PASS\n"
+	quiet_pass 'another Go package has tests' printf '?   \tx\t[no test files]\nok  \ty\t0.002s\n'
+	quiet_pass 'another crate has tests' printf "running 10 tests\ntest result: ok. 10 passed; 0 failed\n$rust"
 }
 
 malformed_fail() {
@@ -202,7 +236,7 @@ mutate() {
 	cp "$top/tests/commands/verdicts/store.sh" .
 	local power=(-fault 'power:node=n,at=2s,policy=all-lost,downtime=10ms')
 	answers 0 'mutate: a workload that notices' '^PASS  the workload notices' \
-		simrun mutate "${power[@]}" -strict -keep -json m.jsonl -junit m.xml sh store.sh 1
+		simrun mutate "${power[@]}" -keep -json m.jsonl -junit m.xml sh store.sh 1
 	says 'its JSON names the mutation' '"verdict":"fail".*"mutation":"files"' m.jsonl
 	says 'its JUnit file has no failure' 'tests="4" failures="0" errors="0"' m.xml
 	exits 1 'a kept run replays' simrun replay .simrun/seed-1.mutation-files
@@ -221,17 +255,18 @@ explore() {
 	silent 'it counts runs, which all have one seed' 'title="seed| seeds' x.html
 	exits 0 'a kept state replays' simrun replay .simrun/seed-1.state-1
 	rm hidden.txt
-	answers 2 'explore needs evidence' '^no run has evidence' simrun -explore crashes -model kv sh writes.sh
+	answers 2 'explore needs evidence' '^no run .*reached a verdict: no evidence' simrun -explore crashes -model kv sh writes.sh
 }
 
 disturbance() {
 	cc -O1 -pthread -o touchy "$top/tests/commands/verdicts/touchy.c" || return
-	answers 0 'a failure that only a profile causes is no find' '^20 runs: 20 passed' \
+	answers 2 'a failure that only a profile causes is no find' '^20 runs: 20 passed' \
 		simrun hunt -runs 20 -corpus new/corpus ./touchy
 	says 'the hunt warns' 'simrun disturbed the program: a run fails with thread profiles'
 	exits 0 'the plain run is kept' simrun replay .simrun/disturbed-*.plain
 	exits 1 'and so is the other' simrun replay .simrun/disturbed-*[0-9]
-	answers 2 '-strict does not pass' 'not tested.*disturbed' simrun hunt -runs 20 -strict ./touchy
+	mkdir disturbed && capture simrun pin .simrun/disturbed-*[0-9] disturbed/touchy.json
+	succeeds '-known accepts it' simrun hunt -runs 20 -known disturbed ./touchy
 }
 
 # A stale lock keeps the server from working after any crash.
@@ -241,7 +276,7 @@ hung_after_faults() {
 
 	echo '{"duration": "30s", "nodes": [{"name": "n", "cmd": "mkdir lock && sleep 5 && : >answer; exec sleep 1000"}],
 	       "workload": {"name": "client", "cmd": "until [ -e answer ]; do sleep 5.1; done"}}' >simrun.json
-	answers 2 'seeds without a fault do not make a sweep pass' 'no run with faults has evidence' "${sweep[@]}"
+	answers 2 'seeds without a fault do not make a sweep pass' 'no run with faults reached a verdict: no evidence' "${sweep[@]}"
 	sed -i 's/until/simrun prop reachable begun; &/' simrun.json
 	answers 2 'nor does evidence from before the hang' 'only runs without faults finished' "${sweep[@]}"
 	capture simrun -shard 1/1 -shard-dir hung "${sweep[@]:1}"
@@ -249,7 +284,6 @@ hung_after_faults() {
 	answers 2 'a sweep makes a control if every seed has a fault' 'only runs without faults finished' \
 		simrun -seeds 1-3 -json all.json "${crash[@]}"
 	equal 'which is not reported as a run' "$(grep -c '"seed":' all.json)" 3
-	answers 2 'so does one run with -strict' 'only runs without faults finished' simrun -strict "${crash[@]}"
 	capture simrun -seeds 1-3 -shard 1/1 -shard-dir all-hung "${crash[@]}"
 	answers 2 'a merge knows of the control' 'only runs without faults finished' simrun merge all-hung
 	sed -i 's/mkdir/mkdir -p/' simrun.json
@@ -306,7 +340,7 @@ moved_stall() {
 	done
 }
 
-[ $# != 0 ] || set -- evidence retest strict nodes workloads no_tests malformed_fail thin mutate explore disturbance
+[ $# != 0 ] || set -- evidence retest gaps losses nodes workloads no_tests malformed_fail thin mutate explore disturbance
 for part; do
 	rm -rf .simrun
 	"$part" || not_ok "$part" 'the part could not be set up'

@@ -106,7 +106,7 @@ simrun workload register -for 2s -keys 1 -rate 10 -read '! [ -e k$KEY ] || cat k
 	-write '[ -e writable ] && echo $VALUE >t$VALUE && mv t$VALUE k$KEY'
 END
 	answers 0 'a warning if nine of ten writes fail' "$failed" "${calm[@]}" sh late.sh 15
-	answers 2 'it means not tested' 'not tested .*writes or more failed' "${calm[@]}" -strict sh late.sh 15
+	answers 2 'it means not tested' 'not tested: .*writes or more failed' "${calm[@]}" -strict sh late.sh 15
 	answers 2 'also in a hunt' 'writes or more failed' simrun hunt -j 1 -runs 2 -strict -faults pause sh late.sh 15
 	answers 0 'a dequeue from an empty queue is no write' "$failed" "${calm[@]}" sh -c 'SIMRUN_NODE=db sh -c "sleep 20; : >open; sleep 99" &
 		simrun workload queue -for 4s -clients 1 -rate 4 -enqueue "[ ! -e queue -o -e open ] && echo \$VALUE >>queue" \
@@ -136,11 +136,11 @@ part_targets() {
 	local ids=(simrun workload ids -for 500ms -generate 'echo $$')
 	answers 0 'an unused target is a warning' '^warning: the target b had no client during the load; raise -clients' \
 		"${calm[@]}" "${ids[@]}" -targets a,b -clients 1
-	answers 2 'which means not tested' 'not tested .*the target b had no client' "${calm[@]}" -strict "${ids[@]}" -targets a,b -clients 1
-	answers 2 'a dropped target' 'not tested .*the target a was dropped.*the target b was dropped' \
+	answers 2 'which means not tested' 'not tested: .*the target b had no client' "${calm[@]}" -strict "${ids[@]}" -targets a,b -clients 1
+	answers 2 'a dropped target' 'not tested: .*the target a was dropped.*the target b was dropped' \
 		"${calm[@]}" -strict "${ids[@]}" -targets a -targets b,c -targets c
 	succeeds 'a repeated target is tested' "${strict[@]}" -targets 7001,7001 -clients 1 "${client[@]}"
-	answers 2 'two names for one server' 'not tested .*the target 07001 reached the same server as 7001' \
+	answers 2 'two names for one server' 'not tested: .*the target 07001 reached the same server as 7001' \
 		"${strict[@]}" -targets 7001,07001 -- sh -c './store client; exit'
 	succeeds 'a client that falls back on another server after a fault' \
 		"${calm[@]}" -strict -fault crash:node=s7002,at=50ms,downtime=1h ./cluster.sh set none,none \

@@ -57,7 +57,7 @@ running() {
 		-fault crash:id=c,node=n2,at=1s -fault 'action:name=a,node=last(starts as),end-of=c,lag=1s' sh cluster.sh
 	answers 0 'a failing command does not fail the run' '^warning: the action a never succeeded' \
 		simrun -action a=false -fault action:name=a,at=1s sh cluster.sh
-	answers 2 'but -strict knows the gap' 'not tested \(-strict\): the action a never succeeded' \
+	answers 2 'but -strict knows the gap' 'not tested: the action a never succeeded' \
 		simrun -strict -action a=false -fault action:name=a,at=1s sh cluster.sh
 	succeeds 'an action that -fault leaves out is no gap' simrun -strict -action a=true -action b=true -fault action:name=a,at=1s sh cluster.sh
 	answers 1 'an action can fail the run' 'the action `a` runs for n1, at 1 s' \
@@ -152,7 +152,7 @@ EOF
 sweep() {
 	answers 0 'a sweep chooses actions' '^ *action +[1-9]' simrun -j 1 -seeds 1-6 -strict -fault-counts -action a=true -action b=true \
 		-faults action:rate=1/s sh cluster.sh
-	answers 2 'and names one that never succeeded' 'not tested \(-strict\): the action b never succeeded$' \
+	answers 2 'and names one that never succeeded' 'not tested: the action b never succeeded$' \
 		simrun -j 1 -seeds 1-6 -strict -action a=true -action b=false -faults action:rate=1/s sh cluster.sh
 	answers 1 'a success in a failed run counts' '^FAIL' simrun -j 1 -seeds 1-12 -fault action:name=a,at=1s \
 		-action 'a=simrun random | grep -q "[0-4]$" && touch acted' sh cluster.sh '[ ! -e acted ]'

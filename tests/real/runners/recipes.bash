@@ -32,7 +32,7 @@ hunt_recipe() { # NAME
 	local order='unexpected order ba' hunt='simrun hunt -until-fail -runs 100 --' program=$1
 	# shellcheck disable=SC2016 # the recipe's shell expands it
 	local runner='export CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_RUNNER=$PWD/hunt-runner'
-	[ "$1" = go ] || hunt=${hunt/hunt/hunt -strict}
+	[ "$1" != go ] || hunt=${hunt/hunt/hunt -accept no-test}
 	case $1 in nextest) program='cargo-nextest' ;; surefire) program=mvn ;; esac
 	have "hunt with $1" "$program" || return 0
 	case $1 in

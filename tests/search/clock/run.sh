@@ -45,8 +45,9 @@ suites() {
 	answers 1 'flaky names the hour' 'depends on the time of day: fails on .* at 23:40 UTC' "${flaky[@]}" ./stamps hour
 	answers 0 '... but keeps a given date' '1 passed, 0 flaky' "${flaky[@]}" -epoch 2040-05-05 ./stamps hour
 	answers 1 'a leap day' 'depends on the date: fails on [A-Za-z]+, 29 February' "${flaky[@]}" ./stamps leap
-	answers 0 'midnight is only listed' 'needs the instant of midnight' "${flaky[@]}" -runs 60 ./stamps midnight
-	answers 0 '... and so is an expiry' 'needs a later date' "${flaky[@]}" ./stamps expiry
+	answers 1 'midnight is a find' 'needs the instant of midnight' "${flaky[@]}" -runs 60 ./stamps midnight
+	answers 0 '... that is only possible' '^PASS .*accepted by -fail-on likely' "${flaky[@]}" -fail-on likely -runs 60 ./stamps midnight
+	answers 0 'an expiry is only listed' 'needs a later date' "${flaky[@]}" ./stamps expiry
 	answers 1 'flaky finds a millisecond' 'a new millisecond begins' "${flaky[@]}" ./stamps millisecond
 	answers 0 '... unless ticks are off' '1 passed, 0 flaky' "${flaky[@]}" -ticks off ./stamps millisecond
 	answers 0 'an unusual clock fails no test' '1 passed, 0 flaky' "${flaky[@]}" ./stamps logs

@@ -12,13 +12,13 @@ answers 0 'a healthy test' '^1 test: 1 passed, 0 flaky; 6 runs' "${flaky[@]}" -r
 answers 0 "a test does not run at New Year's midnight" '^1 test: 1 passed' "${flaky[@]}" -runs 2 ./ctest dated
 answers 2 'a test without a program' 'missing: its program does not exist' "${flaky[@]}" -runs 2 ./ctest healthy missing
 answers 2 'a command that runs no test' 'unselected: the runner lists it' "${flaky[@]}" -runs 2 ./ctest healthy unselected
-answers 1 'a broken test' 'wrong: failed in 14 of 14 runs' "${flaky[@]}" -runs 2 ./ctest wrong
+answers 2 'a broken test' 'wrong: failed in 14 of 14 runs' "${flaky[@]}" -runs 2 ./ctest wrong
 
 exits 1 'a suite' "${flaky[@]}" -runs 30 -j 2 -junit "$work/junit.xml" -html "$work/page.html" \
 	./ctest healthy flaky 'wrong-<b>' missing
 equal 'the ranks' "$(results)" 'flaky:flaky wrong-<b>:always-fails missing:cannot-run healthy:passed'
 says 'the cause' 'add \(suite\.c:1[24]\)'
-says 'JUnit: the counts' 'tests="4" failures="2" errors="1"' "$work/junit.xml"
+says 'JUnit: the counts' 'tests="4" failures="1" errors="2"' "$work/junit.xml"
 says 'JUnit: the replay' ';reproduce: simrun replay \.simrun/hunt-flaky-' "$work/junit.xml"
 says 'the page names the test' 'wrong-&lt;b&gt; \(always failing\)' "$work/page.html"
 equal 'only run directories are left' "$(find .simrun -mindepth 1 -maxdepth 1 ! -name 'hunt-*' ! -name '.inputs-*')" .simrun/.gitignore

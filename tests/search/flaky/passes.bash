@@ -103,7 +103,7 @@ no_failure_is_lost() {
 
 dates() {
 	go_tests 1 Date -runs 30 -max-stall 0
-	equal 'midnight and expiry are only listed' "$(results)" 'DateExpiry:rare-date DateLeapDay:flaky DateMidnight:rare-date'
+	equal 'an expiry is only listed' "$(results)" 'DateExpiry:rare-date DateLeapDay:flaky DateMidnight:flaky'
 	says 'the date is named' 'depends on the date: fails on .* 29 February'
 }
 

@@ -58,7 +58,7 @@ passes() { # NAME ARGS...
 	status=$?
 	passed=$(jq -s 'map(select(.verdict == "pass")) | length' "$work/runs.json")
 	# A few runs need not reach every property.
-	if [ "$status" = 1 ] && [ "$control_runs" -lt 500 ] && grep -q '^FAIL .* never reached or never true' "$log"; then status=0; fi
+	if [ "$status" = 2 ] && [ "$control_runs" -lt 500 ] && grep -q 'add -accept unreached-property$' "$log"; then status=0; fi
 	if [ "$status" = 0 ] && [ "$passed" = "$control_runs" ] && jq -es 'any(.faults | (.crash, .power) | .effective > 0)' "$work/runs.json" >/dev/null; then
 		ok "$title"
 	else

@@ -85,7 +85,7 @@ says 'after one run' '^1 run: 0 passed, 1 failed'
 exits 2 'a program that is always inconclusive' simrun hunt -runs 50 -inconclusive-exit 3 sh -c 'exit 3'
 exits 2 'a program that is inconclusive under every fault' simrun hunt -runs 4 -inconclusive-exit 3 -fault pause:node=n1,at=10ms,for=9s \
 	bash -c 'SIMRUN_NODE=n1 sleep 1; [ $SECONDS -lt 5 ] || exit 3'
-says 'is not reported as tested' '^INCONCLUSIVE .*; every run after the first is inconclusive'
+says 'is not reported as tested' '^INCONCLUSIVE .*; no run with faults reached a verdict'
 says 'its runs are named by their numbers' 'inconclusive .*\(runs 2, 3, 4\)'
 exits 0 'a hunt with two faults of the user' simrun hunt -fault-counts -runs 3 -feedback all -fault 'crash:node=n1,output=no such line' \
 	-fault pause:node=n1,at=10ms,for=2s sh -c 'SIMRUN_NODE=n1 sleep 1'

@@ -109,13 +109,14 @@ part_earlier() {
 	pin_without_runner
 	retests 1 'it still fails' 'in the same way'
 	build() { capture simrun flaky -list go test -vet=off ./...; }
-	edited 's/limit = 3/limit = 10/' 2 'a pass has a gap' 'not tested \(-strict\): the pinned test may not have run with'
-	answers 0 'earlier: and a warning' '^warning: the pinned test may not have run with' simrun retest -runs 1 pin.json
-	edited 's/Test_/TestOther_/' 2 'no test ran' 'no run has evidence: the pinned test did not run'
+	edited 's/limit = 3/limit = 10/' 2 'a pass has a gap' 'not tested: the pinned test may not have run with'
+	answers 2 'earlier: and a warning' '^warning: the pinned test may not have run with' simrun retest -runs 1 pin.json
+	edited 's/Test_/TestOther_/' 2 'no test ran' 'no evidence: the pinned test did not run'
 	sed -i 's/limit = 10/limit = 11/' "$file"
 	pin_find go test -vet=off -run reads ./...
 	pin_without_runner
-	edited 's/= 11/= 10/' 0 'a single test passes -strict after a build' '^note: retest builds nothing'
+	edited 's/= 11/= 10/' 2 'a single test may be stale' 'add -accept not-built$'
+	answers 0 'earlier: which the user can accept' '^PASS' simrun retest -accept not-built -runs 1 pin.json
 }
 
 python_project() {

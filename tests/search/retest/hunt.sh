@@ -23,24 +23,25 @@ equal 'pin -check: keeps no run' "$(echo .simrun/*-*)" .simrun/seed-1
 answers 129 '-runs needs -check' '-check' simrun pin -runs 3 seed-1 other.json
 
 db 'echo 1 >>a; echo 1 >b'
-answers 0 'another bug does not fail the pin' '^PASS pin.json  40 runs: [0-9]+ passed, 0 failed' \
-	simrun retest -strict -runs 40 -json "$json" -junit "$work/xml" pin.json
+answers 2 'another bug is unclear' '^INCONCLUSIVE  0 failures .*-known' simrun retest -runs 40 -json "$json" -junit "$work/xml" pin.json
 others=$(jq -s 'map(select(.only_listed)) | length' "$json")
-says 'the count of runs has the form of the releases' " $((40 - others)) passed, 0 failed in "
-says 'the next line has the rest' "^  tried .*, of which $others had other failures"
+says 'it is counted apart' " $((40 - others)) passed, 0 failed, $others unclear in "
 says 'JUnit has the other failure' "pin.json: $others runs? ended with another failure: .*another bug" "$work/xml"
-says 'it is listed' 'only listed.*another bug'
+says 'it is listed' 'unclear.*another bug'
 silent 'and has no line for scripts' '^reproduce: '
 equal 'half of the runs are those of the hunt' "$(jq -s 'map(select(.chosen_as == "hunt")) | length' "$json")" 20
 equal 'they have only the pinned kind and node' "$(jq -r '.plan[]' "$json" | grep -v ^reseed |
 	sed -E 's/:.*node=([a-z]+).*/ \1/' | sort -u)" 'crash db'
 answers 1 'the listed run replays' 'another bug' simrun replay "$(jq -r '.listed_folder // empty' "$json")"
+mkdir known && cp pin.json known/ && capture simrun pin "$(jq -r '.listed_folder // empty' "$json")" known/other.json
+answers 0 '-known accepts it' '^PASS  0 new failures .*1 known failure \(-known\)' simrun retest -runs 40 -known known pin.json
 answers 2 'pin -check of a pin that no longer fails' 'may pass with its bug' simrun pin -check -runs 6 pin.json
 
 db 'echo 1 >a'
 sed -i s/NODE=db/NODE=store/ test.sh
 sed -i /cache/d test.sh
 answers 1 'the hunt finds a renamed node' 'has only moved' simrun retest -until-fail pin.json
+exits 1 '-known never accepts the stored failure' simrun retest -until-fail -known known pin.json
 
 echo 'SIMRUN_NODE=db sh -c "echo >>starts; sleep 2"; [ $(wc -l <starts) = 1 ] || { echo started twice; exit 1; }' >test.sh
 exits 1 'a failure with only a last line' simrun -seed 4 -fault crash:node=db,at=1s sh test.sh
@@ -48,7 +49,7 @@ sed -i "1i trap 'echo closing' EXIT" test.sh
 sed -i s/NODE=db/NODE=store/ test.sh
 answers 1 'a new last line does not hide it' 'has only moved' simrun retest -until-fail seed-4
 sed -i 's/exit 1/exit 7/' test.sh
-answers 0 'with another status it is another failure' 'only listed' simrun retest -runs 12 seed-4
+answers 2 'with another status it is another failure' 'in another way \(unclear\)' simrun retest -runs 12 seed-4
 
 lease() { # MILLISECONDS OPERATIONS
 	cat >test.sh <<END
@@ -89,6 +90,6 @@ answers 1 "an old pin gets today's behaviours" 'has only moved' simrun retest -u
 equal 'and its run records them' "$(jq .config.ext4_zeros .simrun/old.json.retest-*/run.json)" true
 echo 'echo new >new; sync; mv new settings; : >other; sync; echo x >>other' >save.sh
 echo '[ -s other ] || [ ! -e other ] || simrun fail "another bug"' >>test.sh
-answers 0 'other losses of a neighbour are only listed' 'only listed.*another bug' simrun retest -runs 50 -json "$json" new.json
+answers 2 'other losses of a neighbour are unclear' 'unclear.*another bug' simrun retest -runs 50 -json "$json" new.json
 equal 'a close neighbour had those' "$(jq -s 'any(.chosen_as == "close" and .only_listed)' "$json")" true
 done_testing

@@ -33,9 +33,9 @@ says 'a real fix: passes' '^PASS \.simrun/seed-1  24 runs: 24 passed, 0 failed i
 silent 'a real fix: no warning' '^warning'
 
 sed -i s/n1/renamed/ test.sh
-exits 0 'a renamed node' simrun retest -runs 4 -junit "$work/x" seed-1
-says 'a renamed node: JUnit has the gap' 'not tested: [^ ]*seed-1: the stored fault c hits little' "$work/x"
-says 'a renamed node: the fault hits nothing' '^warning: fault c had an effect in the recorded run, but now in no run'
+exits 2 'a renamed node' simrun retest -runs 4 -junit "$work/x" seed-1
+says 'a renamed node: JUnit has the gap' 'not tested: [^ ]*seed-1: the stored fault c rarely or never fires' "$work/x"
+says 'a renamed node: the fault hits nothing' '^warning: fault c had an effect in the recorded run, but now never fires'
 echo 'exit 3' >test.sh
 exits 1 'another failure' simrun retest -runs 2 seed-1
 says 'another failure: is told apart' '^  2 fail in another way'

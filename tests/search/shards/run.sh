@@ -35,8 +35,8 @@ says 'the page names them' 'missing: shards 2-3' m.html
 silent 'and does not say passed' 'class="good"' m.html
 simrun -shard 2/3 "${ok[@]}" >out 2>&1
 simrun -shard 3/3 "${ok[@]}" >out 2>&1
-exits 1 'the whole sweep fails for the property' simrun merge d d/shard-1-of-3.1.jsonl
-says 'in all seeds' '^FAIL 1 property was never reached or never true in 6 seeds'
+exits 2 'the whole sweep lacks the property' simrun merge d d/shard-1-of-3.1.jsonl
+says 'in all seeds' '^INCONCLUSIVE  0 failures in 6 runs .*-accept unreached-property$'
 
 pass=(-seeds 1-6 -shard-dir p true)
 for k in 1 2; do simrun -shard "$k/2" "${pass[@]}" >out 2>&1; done

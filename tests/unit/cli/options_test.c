@@ -485,14 +485,13 @@ static void test_run_option_errors(void **state)
 	}
 }
 
-static void test_launch_gives_strict_to_shards_and_merge(void **state)
+static void test_launch_gives_accept_to_shards(void **state)
 {
-	char *argv[] = {(char[]){"run"}, (char[]){"-strict"}, (char[]){"-seeds=1-4"}, (char[]){"true"}, NULL};
+	char *argv[] = {(char[]){"run"}, (char[]){"-accept=no-test"}, (char[]){"-seeds=1-4"}, (char[]){"true"}, NULL};
 	struct launch l = {.shards = 2};
 
 	assert_int_equal(launch_parse(&l, 4, argv, &(struct err){0}), 0);
-	assert_string_equal(l.words.v[0], "-strict");
-	assert_true(l.merge.strict);
+	assert_string_equal(l.words.v[0], "-accept=no-test");
 	launch_clear(&l);
 }
 
@@ -531,7 +530,7 @@ int main(void)
 		cmocka_unit_test(test_run_options),
 		cmocka_unit_test(test_run_options_without_end),
 		cmocka_unit_test(test_run_option_errors),
-		cmocka_unit_test(test_launch_gives_strict_to_shards_and_merge),
+		cmocka_unit_test(test_launch_gives_accept_to_shards),
 		cmocka_unit_test(test_status_order),
 	};
 

@@ -123,7 +123,7 @@ static int run_leaking(const struct run_config *cfg, struct run_result *res, str
 struct how {
 	unsigned jobs;
 	uint64_t max_failures;
-	bool check, until_fail, strict, aside;
+	bool check, until_fail, accepts_disturbance, aside;
 	bool explains; /* the first result, and defers those from seed 5 on meanwhile */
 	bool narrows;  /* to one job, at the first result */
 	bool waits;    /* for each result */
@@ -263,7 +263,7 @@ static struct tally sweep(struct log *l, run_fn *run, const char *seeds, struct 
 	o.cfg.until_output = how.until_output;
 	o.jobs = MAX(how.jobs, 1);
 	o.check = how.check;
-	o.strict = how.strict;
+	o.accepted_gaps = how.accepts_disturbance ? GAP_BIT(GAP_DISTURBED) : 0;
 	o.max_failures = how.max_failures;
 	engine_use(&simulator);
 	assert_int_equal(engine_open(&en, &o, REPORT_NONE), 0);
@@ -614,7 +614,7 @@ static void test_use_of_site(void **state)
 static void test_failure_is_confirmed(void **state)
 {
 	struct log l;
-	struct tally st = sweep(&l, run_plain, "9,10,20", (struct how){.profiled = true, .strict = true});
+	struct tally st = sweep(&l, run_plain, "9,10,20", (struct how){.profiled = true});
 
 	assert_string_equal(l.text.data, "9:0 10:1 20:1 ");
 	assert_true(shared->runs == 4 && st.done == 3 && l.status == STATUS_FAIL);
@@ -657,13 +657,13 @@ static void test_disturbance(void **state)
 {
 	struct log l;
 
-	sweep(&l, run_touchy, "5-7", (struct how){.profiled = true});
+	sweep(&l, run_touchy, "5-7", (struct how){.profiled = true, .accepts_disturbance = true});
 	assert_string_equal(l.text.data, "5:0 6:0 7:0 ");
 	assert_true(shared->runs == 4 && l.status == STATUS_PASS); /* the later runs had no profile */
 	assert_int_equal(access(".simrun/disturbed-5-1/result.json", F_OK), 0);
 	assert_int_equal(access(".simrun/disturbed-5-1.plain/result.json", F_OK), 0);
 	log_clear(&l);
-	sweep(&l, run_touchy, "5-7", (struct how){.profiled = true, .strict = true});
+	sweep(&l, run_touchy, "5-7", (struct how){.profiled = true});
 	assert_int_equal(l.status, STATUS_UNKNOWN);
 	log_clear(&l);
 	sweep(&l, run_touchy, "5-9", (struct how){.profiled = true, .until_output = "x"});

@@ -66,8 +66,6 @@ static void an_excused_run_is_no_evidence(void **state)
 	tally_add(&tally, &(struct trial){.control = true});
 	tally_add(&tally, &(struct trial){.res.cls = CLASS_EXIT, .known = true, .out_of_retries = true});
 	assert_int_equal(tally_status(&tally), STATUS_UNKNOWN);
-	tally_add(&tally, &(struct trial){0});
-	assert_int_equal(tally_status(&tally), STATUS_PASS);
 	tally_clear(&tally);
 }
 

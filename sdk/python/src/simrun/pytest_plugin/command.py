@@ -67,5 +67,14 @@ def variable_options() -> list[str]:
     return [word for name in _VARIABLES if os.environ.get(name) for word in ("-env", name)]
 
 
+def accepting_options(options: list[str]) -> list[str]:
+    """Those options of a hunt that accept a gap or a failure, and so apply to a retest too."""
+    kept = []
+    for i, word in enumerate(options):
+        if match := re.fullmatch(r"--?(?:accept|known)(=.*)?", word, re.DOTALL):
+            kept += [word] if match[1] else options[i : i + 2]
+    return kept
+
+
 def environment() -> dict[str, str]:
     return {**os.environ, "PATH": os.pathsep.join([os.path.dirname(sys.executable), *os.get_exec_path()])}

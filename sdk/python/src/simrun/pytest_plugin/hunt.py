@@ -21,6 +21,7 @@ from . import command
 from .guest import TRACEBACK
 
 PIN_DIRECTORY = "simrun-pins"
+STATUS_INCONCLUSIVE = 2
 NAME_MAX = 200
 OUTPUT_MAX = 1 << 16
 MUST_BE_REACHED = ("always", "sometimes", "reachable", "eventually")
@@ -73,7 +74,8 @@ class SimulatedTest:
 
     def retest(self) -> None:
         if pins := [os.path.relpath(pin, self.directory) for pin in self.pins()]:
-            result = self._simrun("retest", "-json", "-", "-until-fail", "-runs", self._runs(), *pins)
+            accepting = command.accepting_options(self._user_options())
+            result = self._simrun("retest", "-json", "-", "-until-fail", "-runs", self._runs(), *accepting, *pins)
             if result.status:
                 self._report(result)
 
@@ -82,8 +84,7 @@ class SimulatedTest:
         seed = zlib.crc32(self.item.nodeid.encode()) % 1_000_000 + 1
         options = ["-q", "-until-fail", "-seed", str(seed), "-runs", self._runs(), *command.variable_options()]
         options += [word for path in self._written_later() for word in ("-hide", os.path.relpath(path, self.directory))]
-        options += [*self.config.getini("simrun_options"), *map(str, self.marker.args)]
-        options += shlex.split(self.config.option.simrun_options)
+        options += self._user_options()
         result = self._simrun("hunt", *options, "-json", "-", "--", *command.guest_command(self.item))
         if result.objects and all(run["class"] == "inconclusive" for run in result.objects):
             raise Inconclusive(result.objects[0]["message"])
@@ -93,6 +94,10 @@ class SimulatedTest:
             self._report(result)
         self.item.add_report_section("call", "simrun", result.text)
         self._check_reached(result)
+
+    def _user_options(self) -> list[str]:
+        on_command_line = shlex.split(self.config.option.simrun_options)
+        return [*self.config.getini("simrun_options"), *map(str, self.marker.args), *on_command_line]
 
     def _written_later(self) -> list[Path]:
         """Python lists the directories that it imports from, so a new entry there would change a replay."""
@@ -147,6 +152,8 @@ class SimulatedTest:
                 self.item.add_report_section("call", f"output of {path.name}", output)
         # The first line is the one that pytest repeats in its summary.
         headline = result.failure().get("message", "")
+        if result.status == STATUS_INCONCLUSIVE:
+            headline = result.text.strip().rpartition("\n")[2]
         # A hunt's last paragraph describes the shrunk failure; the text before it is about the search.
         search, separator, find = result.text.partition("\n\nfailure 1 of ")
         if separator:
