@@ -245,13 +245,11 @@ static bool is_assertion(const struct symptom *symptom)
 }
 
 /* A client whose server has died usually ends with an exception about its connection, which says less. */
-static bool add_reason_of_exit(struct choice *c)
+static bool add_crash_or_death(struct choice *c)
 {
 	struct symptom crash;
 	bool has_crash;
 
-	if (add_tests(c))
-		return true;
 	has_crash = find_own_crash(c, &crash);
 	if (!(has_crash && is_assertion(&crash)) && add_dead_node(c))
 		return true;
@@ -262,6 +260,27 @@ static bool add_reason_of_exit(struct choice *c)
 	if (has_crash)
 		add(c, &crash);
 	return has_crash;
+}
+
+/*
+ * Adds the failing tests, or else a crash. Earlier releases did not read the spec reporter of node:test, so its last
+ * test also gets the key that they gave the run, and older pins match.
+ */
+static bool add_reason_of_exit(struct choice *c)
+{
+	struct choice former = *c;
+	json_t *last;
+
+	if (!add_tests(c))
+		return add_crash_or_death(c);
+	last = json_array_get(c->list, json_array_size(c->list) - 1);
+	if (strcmp(json_text_at(last, "format"), FORMAT_NODE_SPEC) != 0)
+		return true;
+	former.list = json_array();
+	if (add_crash_or_death(&former))
+		json_object_set(last, "former_key", json_object_get(json_array_get(former.list, 0), "key"));
+	json_decref(former.list);
+	return true;
 }
 
 /* False: nothing says more than the verdict and the last line. */
@@ -350,7 +369,7 @@ static void warn_if_no_test_ran(struct sim *s)
 	struct printed lines;
 
 	if (!output_mentions(s, (const char *const[]){"skip", " ignored", "no test", "0 tests", " deselected", "1..0",
-						      "0 examples", " pending", "0 passing", NULL}))
+						      "0 examples", " pending", "0 passing", "tests 0", NULL}))
 		return;
 	output_recent(s, &text);
 	printed_split(&lines, text.data, text.len);

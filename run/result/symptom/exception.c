@@ -166,7 +166,7 @@ static size_t read_plain_error(const struct printed *p, size_t at, struct sympto
 /* net/http recovers from the panic of a handler, and logs it. */
 static size_t read_go(const struct printed *p, size_t at, struct symptom *out)
 {
-	size_t end = printed_find(p, at + 1, at + MESSAGE_LINES, "^goroutine [0-9]+ .*\\]:$", NULL);
+	size_t end = printed_find(p, at + 1, at + MESSAGE_LINES, GO_STACK, NULL);
 	struct captures c;
 
 	if (end == p->n || !text_matches(printed_at(p, at), "(panic.*)", &c) || !read_go_panic(p, at, &c, out))

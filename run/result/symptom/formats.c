@@ -44,6 +44,7 @@ static const struct format {
 	{"Go test", 0, IS_TEST, "--- FAIL: ", "--- FAIL: ([^ ]+) \\(", read_go_test},
 	{"libtest", 0, IS_TEST, NULL, "^    ([^ ]+( - .* \\(line [0-9]+\\))?)$", read_libtest},
 	{"pytest", 0, IS_TEST, ".py", "^(FAILED|ERROR) ([^ ]+\\.py(::.*| - .*)?)$", read_pytest},
+	{"pytest subtest", 0, IS_TEST | WAS_LAST_LINE, "SUBFAILED", PYTEST_SUBTEST, read_pytest_subtest},
 	{"unittest", 0, IS_TEST, ": ", "^(FAIL|ERROR): ([^ ]+) \\(([^ )]+)\\)", read_unittest},
 	{"JUnit 4", 0, IS_TEST, ") ", "^[0-9]+\\) (.+)", read_junit4},
 	{"JUnit 5", 0, IS_TEST, "MethodSource [", "MethodSource \\[className = '([^']*)', methodName = '([^']*)'",
@@ -51,6 +52,7 @@ static const struct format {
 	{"Surefire", 0, IS_TEST, "<<< ", "^(\\[ERROR\\] )?(.+) Time elapsed: .*<<< (FAILURE|ERROR)!", read_surefire},
 	{"GoogleTest", 0, IS_TEST, "[  FAILED  ] ", "\\[  FAILED  \\] ([^ ,]+).* \\([0-9]+ ms\\)$", read_googletest},
 	{"TAP", 0, IS_TEST, "not ok", "^ *not ok( [0-9]+)?( - | |$)(.*)", read_tap},
+	{FORMAT_NODE_SPEC, 0, IS_TEST | WAS_LAST_LINE, "\u2716 ", "^\u2716 (.+)", read_node_spec},
 	{FORMAT_LATE_ERROR, 0, IS_TEST | WAS_LAST_LINE, " asynchronous activity ", LATE_ERROR, read_late_error},
 	{"Minitest", 0, IS_TEST | WAS_LAST_LINE, "#test_", "^([^ ].*#test_.*):$", read_minitest},
 	{"RSpec", 0, IS_TEST | WAS_LAST_LINE, ") ", "^  [0-9]+\\) (.+)", read_rspec},
@@ -77,6 +79,9 @@ static const struct {
 
 /* The summaries of Minitest, RSpec and Mocha. */
 #define COUNTS_TESTS "^([1-9][0-9]*) (runs|examples?), [0-9]|^  [1-9][0-9]* passing"
+
+/* A line of the summary of node:test's spec reporter. */
+#define NODE_RAN_TEST "^\u2139 (pass|fail|cancelled) [1-9]"
 
 /* The last lines of a runner that has skipped tests and has run none. */
 static const char *const all_skipped[] = {
@@ -240,17 +245,30 @@ bool formats_failing_test_at(const struct printed *p, size_t at, struct symptom 
 	return false;
 }
 
-/* Late errors count only without another failure: pin files know them as that of their file, or not at all. */
+/*
+ * Late errors count only without another failure, because pin files know them as that of their file, or not at all.
+ * Pin files of the spec reporter's output know only the late errors, so there they always count.
+ */
 size_t formats_failing_tests(const struct printed *p, struct symptom out[SYMPTOMS_MAX])
 {
 	size_t n = 0;
 
-	for (int late = 0; late <= 1 && !n; late++)
+	for (int late = 0; late <= 1 && (!n || !strcmp(out->format, FORMAT_NODE_SPEC)); late++)
 		for (size_t at = 0; at < p->n && n < SYMPTOMS_MAX; at++)
 			if (formats_failing_test_at(p, at, &out[n]) && !has_test(out, n, out[n].test) &&
 			    (late || strcmp(out[n].format, FORMAT_LATE_ERROR) != 0))
 				n++;
 	return n;
+}
+
+/* In the TAP of node:test, a suite is "ok" even if all its tests were skipped. */
+static bool is_tap_suite(const struct printed *p, size_t at)
+{
+	enum { BLOCK_LINES = 4 };
+
+	return text_matches(printed_at(p, at), "^ *ok [0-9]", NULL) &&
+	       text_matches(printed_at(p, at + 1), "^ +---$", NULL) &&
+	       printed_find(p, at + 2, at + BLOCK_LINES, "^ +type: 'suite'$", NULL) < p->n;
 }
 
 /* Go, GoogleTest and TAP report each test. unittest counts the skipped ones among those that it ran. */
@@ -262,11 +280,15 @@ bool formats_all_skipped(const struct printed *p)
 	for (size_t at = 0; at < p->n; at++) {
 		const char *line = printed_at(p, at);
 
-		if (text_matches(line, "^ *(--- SKIP: |\\[  SKIPPED \\] |ok .*# *[Ss][Kk][Ii][Pp])", NULL))
+		if (text_matches(line,
+				 "^ *(--- SKIP: |\\[  SKIPPED \\] |ok .*# *[Ss][Kk][Ii][Pp])|^\u2139 skipped [1-9]",
+				 NULL))
 			skipped = true;
+		else if (is_tap_suite(p, at))
+			continue;
 		else if (text_matches(line,
 				      "^ *(--- (PASS|FAIL): |\\[       OK \\] |\\[  FAILED  \\] |(not )?ok [0-9])|"
-				      "[ =][1-9][0-9]* passed",
+				      "[ =][1-9][0-9]* passed|" NODE_RAN_TEST,
 				      NULL))
 			return false;
 		else if (text_matches(line, "^Ran ([1-9][0-9]*) test", &ran)) {
@@ -298,6 +320,7 @@ static const char *const no_test[] = {
 	"^0 (runs, 0 assertions|examples, 0 failures)",               /* Minitest, RSpec */
 	"^  0 passing \\(",                                           /* Mocha */
 	"^OK \\(0 tests\\)$",                                         /* JUnit 4 */
+	"^\u2139 tests 0$",                                           /* node:test */
 	"^1\\.\\.0$",                                                 /* TAP */
 };
 
@@ -306,6 +329,7 @@ static const char *const some_test[] = {
 	"^ *--- (PASS|FAIL): |^(ok +|FAIL)\t",          /* Go */
 	"(^|[ =])[1-9][0-9]* (passed|failed|measured)", /* libtest, pytest */
 	COUNTS_TESTS,
+	NODE_RAN_TEST,
 	"^Ran [1-9][0-9]* test",                                       /* unittest */
 	"^\\[==========\\] [1-9]",                                     /* GoogleTest */
 	"^OK \\([1-9]|Tests run: [1-9]| [1-9][0-9]* tests successful", /* JUnit, Surefire */
@@ -474,7 +498,8 @@ static const char *const failed_checks[] = {
 	"(free|alloc|_chunk|_consolidate)\\(\\): |double free or |corrupted (size vs|double-linked)", /* glibc */
 	"\\*\\*\\*: terminated|Fatal (glibc|Python) error",
 	"std::(out_of_range|length_error|bad_[a-z_]+)|^KeyError",
-	"panic: (sync: |close of nil channel)",
+	"panic: sync: (negative WaitGroup|WaitGroup |R?[Uu]nlock of unlocked|inconsistent mutex)", /* Go's package */
+	"panic: close of nil channel",
 	"on a `None` value|entered unreachable code|out of range for slice|already (mutably )?borrowed|stack overflow",
 };
 

@@ -5,6 +5,8 @@
 #include "run/result/symptom/printed.h"
 #include "run/result/symptom/symptom.h"
 
+#define FORMAT_NODE_SPEC "Node.js spec"
+
 /*
  * Whether a process that exited with `status` ended with an uncaught panic or exception, or a sanitizer's report.
  * `stderr_text` is its own standard error. `asked_to_end`: it has been sent a signal that asks it to end.

@@ -2,6 +2,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "run/result/symptom/python_group.h"
 #include "run/result/symptom/readers.h"
 
 #include <ctype.h>
@@ -102,6 +103,8 @@ static bool java_names_error(const struct symptom *panic, const struct printed *
 	return false;
 }
 
+static bool group_names_error(const struct printed *p, size_t at, const struct printed *log, int error);
+
 /* Follows `raise ... from`. An exception that was only being handled at the time is no cause. */
 static bool python_names_error(const struct symptom *panic, const struct printed *p, int error)
 {
@@ -113,6 +116,8 @@ static bool python_names_error(const struct symptom *panic, const struct printed
 		if (line_names_error(printed_at(p, at - TO_CAUSE), error))
 			return true;
 		at = find_last(p, at, PYTHON_TRACEBACK);
+		if (python_group_begins(p, at))
+			return group_names_error(p, at, &(struct printed){0}, error);
 	}
 	return false;
 }
@@ -152,12 +157,30 @@ bool format_is_panic(const char *format)
 	return runtime_of(format) != NULL;
 }
 
+/* Returns whether every exception in the Python group at line `at` names the error. Any other one may be a bug. */
+static bool group_names_error(const struct printed *p, size_t at, const struct printed *log, int error)
+{
+	size_t members = 0, naming = 0;
+
+	for (struct printed member; python_group_next(p, &at, &member); printed_clear(&member)) {
+		struct symptom exception = {.format = "Python exception"};
+
+		python_member_read(&member, &exception);
+		members++;
+		naming += panic_names_error(&exception, &member, log, error);
+	}
+	return members && naming == members;
+}
+
 bool panic_names_error(const struct symptom *panic, const struct printed *stderr_text, const struct printed *log,
 		       int error)
 {
 	const struct runtime *runtime = runtime_of(panic->format);
+	const size_t traceback = find_last(stderr_text, stderr_text->n, PYTHON_TRACEBACK);
 
 	ENSURE(runtime);
+	if (runtime->names_error == python_names_error && python_group_begins(stderr_text, traceback))
+		return group_names_error(stderr_text, traceback, log, error);
 	if (line_names_error(panic->message, error) ||
 	    (runtime->names_error && runtime->names_error(panic, stderr_text, error)))
 		return true;

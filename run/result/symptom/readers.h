@@ -16,7 +16,10 @@ format_reader read_assertion, read_terminate, read_sanitizer, read_undefined_beh
 
 /* test_runners.c */
 format_reader read_go_test, read_libtest, read_pytest, read_unittest, read_junit4, read_junit5, read_surefire;
-format_reader read_googletest, read_tap, read_late_error, read_minitest, read_rspec;
+format_reader read_googletest, read_tap, read_late_error, read_minitest, read_rspec, read_pytest_subtest;
+
+/* node_spec.c */
+format_reader read_node_spec;
 
 /* Parts of the runtimes' reports that test runners print too. `at` is the first line of the report. */
 void read_java_trace(const struct printed *p, size_t at, const char *exception, struct symptom *s);
@@ -27,6 +30,9 @@ void prefer_own_python_frame(const struct printed *p, size_t from, size_t to, st
 void read_node_frames(const struct printed *p, size_t from, size_t to, struct symptom *s);
 
 #define GO_PANIC "^(panic: .*|fatal error: .*)"
+/* Since Go 1.27, the goroutine's labels follow its state, in braces. */
+#define GO_STACK "^goroutine [0-9]+ .*\\](:$| \\{)"
+#define PYTEST_SUBTEST "^SUBFAILED([[(].*[])]) ([^ ]+\\.py::.*)"
 #define FORMAT_LATE_ERROR "Node.js late error"
 #define LATE_ERROR "^ *(#|\u2139) [A-Za-z]+: Test \"(.*)\" (at .* )?generated asynchronous activity [^\"]*\"(.*)"
 #define RUST_PANIC "thread '([^']*)' (\\([0-9]+\\) )?panicked at (.*)"

@@ -3,6 +3,7 @@
 
 #include "base/mem.h"
 #include "binary/code/code_role.h"
+#include "run/result/symptom/python_group.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -33,7 +34,7 @@ static void read_go_frames(const struct printed *p, size_t from, struct symptom 
 
 bool read_go_panic(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
 {
-	const size_t stack = printed_find(p, at + 1, at + FRAMES_LINES, "^goroutine [0-9]+ .*\\]:$", NULL);
+	const size_t stack = printed_find(p, at + 1, at + FRAMES_LINES, GO_STACK, NULL);
 	size_t lock = p->n;
 	char *recovered;
 
@@ -251,6 +252,8 @@ bool read_python_exception(const struct printed *p, size_t at, const struct capt
 		return false;
 	exception = read_python_trace(p, at, s);
 	s->handled = !python_is_uncaught(p, at, exception);
+	if (python_group_begins(p, at))
+		python_group_read(p, at, s);
 	return exception < p->n;
 }
 

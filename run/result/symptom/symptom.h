@@ -45,7 +45,7 @@ struct symptom {
 	bool handled;                    /* the program has caught the exception, and has only logged it */
 	int64_t ended_ns;                /* when the node ended, if the run went on without it; otherwise 0 */
 	struct symptom_shown shown;
-	struct symptom_shown misread; /* what earlier releases made of a report with other threads' lines in it */
+	struct symptom_shown misread; /* what earlier releases made of a mixed report, or of an exception group */
 };
 
 /* Copies text into a member of a symptom, without the blanks around it. */

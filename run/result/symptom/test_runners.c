@@ -2,6 +2,7 @@
 #include "run/result/symptom/readers.h"
 
 #include "base/mem.h"
+#include "base/parse/prefix.h"
 #include "base/seen_path.h"
 #include "base/whole_file.h"
 
@@ -248,21 +249,12 @@ static char *pytest_separator(const struct printed *p, size_t at, char *line)
 	return first || ends_with(line, "]") ? first : dash;
 }
 
-/* The summary's message is cut to the width of the terminal, so the test's section is preferred. */
-bool read_pytest(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+/* Reads the error and its location from the section with the heading `section`. Line `at` is in the summary. */
+static void read_pytest_section(const struct printed *p, size_t section, size_t at, struct symptom *s)
 {
-	char *message;
-	size_t section;
 	bool in_error = false;
-	struct captures m = *c;
+	struct captures m;
 
-	message = pytest_separator(p, at, m.group[2]);
-	if (message) {
-		*message = 0;
-		SYMPTOM_SET(s->message, message + 3);
-	}
-	SYMPTOM_SET(s->test, m.group[2]);
-	section = pytest_section(p, at, s->test);
 	for (size_t i = section + 1;
 	     i < at && !text_matches(printed_at(p, i), "^(__+ .* __+|_ [^_ ].* _|==+ .*|--+ Captured .*)$", NULL);
 	     i++) {
@@ -286,6 +278,76 @@ bool read_pytest(const struct printed *p, size_t at, const struct captures *c, s
 	}
 	if (!*s->lines)
 		symptom_quote(s, printed_at(p, at));
+}
+
+/* Takes the test and its message from `text`, the summary's line `at` after its first word. */
+static void read_pytest_summary(const struct printed *p, size_t at, char *text, struct symptom *s)
+{
+	char *message = pytest_separator(p, at, text);
+
+	if (message) {
+		*message = 0;
+		SYMPTOM_SET(s->message, message + 3);
+	}
+	SYMPTOM_SET(s->test, text);
+}
+
+/* Reads the summary's line `at` if it is that of a subtest. The heading of its section ends with its label. */
+static bool read_subtest_at(const struct printed *p, size_t at, struct symptom *s)
+{
+	struct captures m;
+	char *name;
+
+	if (!text_matches(printed_at(p, at), PYTEST_SUBTEST, &m))
+		return false;
+	read_pytest_summary(p, at, m.group[2], s);
+	name = xasprintf("%s %s", s->test, m.group[1]);
+	read_pytest_section(p, pytest_section(p, at, name), at, s);
+	free(name);
+	return true;
+}
+
+/* Pin files know such a test by the text "contains 1 failed subtest", so its first subtest goes into the heading. */
+static void show_failed_subtest(const struct printed *p, size_t at, struct symptom *s)
+{
+	for (size_t i = at - MIN(at, (size_t)REPORT_LINES); i < at; i++) {
+		struct symptom subtest = {0};
+
+		if (!read_subtest_at(p, i, &subtest) || strcmp(subtest.test, s->test) != 0)
+			continue;
+		symptom_take_heading(&subtest);
+		s->shown = (struct symptom_shown){.has_frame = true, .line = subtest.line};
+		SYMPTOM_SET(s->shown.message, subtest.message);
+		SYMPTOM_SET(s->shown.file, subtest.file);
+		memcpy(s->lines, subtest.lines, sizeof s->lines);
+		return;
+	}
+}
+
+/* The summary's message is cut to the width of the terminal, so the test's section is preferred. */
+bool read_pytest(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	struct captures m = *c;
+
+	read_pytest_summary(p, at, m.group[2], s);
+	read_pytest_section(p, pytest_section(p, at, s->test), at, s);
+	if (!s->line && !s->shown.has_frame)
+		show_failed_subtest(p, at, s);
+	return true;
+}
+
+/* A test of unittest has no line of its own in the summary if only its subtests have failed. Other tests have one. */
+bool read_pytest_subtest(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	struct captures m;
+
+	read_subtest_at(p, at, s);
+	for (size_t i = at + 1; text_matches(printed_at(p, i), "^(SUB)?FAILED ?(.*)", &m); i++) {
+		const char *rest = *m.group[1] ? NULL : text_after(m.group[2], s->test);
+
+		if (rest && (!*rest || *rest == ' '))
+			return false;
+	}
 	return true;
 }
 

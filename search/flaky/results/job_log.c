@@ -44,15 +44,11 @@ static const struct {
 	const char *format;
 	const struct runner *runner;
 } symptom_formats[] = {
-	{"Go test", &go_runner},
-	{"libtest", &cargo_runner},
-	{"pytest", &pytest_runner},
-	{"unittest", &unittest_runner},
-	{"unittest", &django_runner},
-	{"Surefire", &maven_runner},
-	{"GoogleTest", &googletest_runner},
-	{"TAP", &node_runner},
-	{FORMAT_LATE_ERROR, &node_runner},
+	{"Go test", &go_runner},        {"libtest", &cargo_runner},
+	{"pytest", &pytest_runner},     {"pytest subtest", &pytest_runner},
+	{"unittest", &unittest_runner}, {"unittest", &django_runner},
+	{"Surefire", &maven_runner},    {"GoogleTest", &googletest_runner},
+	{"TAP", &node_runner},          {FORMAT_LATE_ERROR, &node_runner},
 };
 
 static bool reads_format(const struct log *l, const char *format)
