@@ -47,6 +47,8 @@ struct ended_write {
 	const char *shown; /* its name in reports */
 	int64_t took_ns;
 	const char *trouble; /* why the write was not ok; NULL: it was */
+	bool has_key;        /* false for a transaction, and for a workload with one object */
+	int64_t key;
 };
 
 struct workload_host {

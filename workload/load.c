@@ -98,6 +98,7 @@ static void report_write(struct workload *w, const struct client *client, const 
 			 const struct answer *answer)
 {
 	const bool ok = answer->outcome == OUTCOME_OK;
+	const json_t *key = json_object_get(request, "key");
 
 	if (!w->host->write_ended || w->phase != PHASE_LOAD || request_only_reads(request) ||
 	    (request_is(request, "cas") && answer->outcome == OUTCOME_FAILED) ||
@@ -105,7 +106,8 @@ static void report_write(struct workload *w, const struct client *client, const 
 		return;
 	w->host->write_ended(w->host,
 			     &(struct ended_write){(size_t)(client - w->client) % w->targets.n, client->shown,
-						   w->now_ns - client->sent_ns, ok ? NULL : client_trouble(client)});
+						   w->now_ns - client->sent_ns, ok ? NULL : client_trouble(client),
+						   json_is_integer(key), json_integer_value(key)});
 }
 
 void note_failed_writes(struct workload *w)

@@ -10,6 +10,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/fault/hits/faulty.h"
 #include "tracer/process/node.h"
+#include "workload/key_gaps.h"
 #include "workload/protocol.h"
 #include "workload/write_gaps.h"
 
@@ -28,6 +29,7 @@ enum {
 struct period {
 	struct faulty faulty;
 	int64_t from_ns, longest_gap_ns, writes;
+	int64_t recovered_ns; /* when the node or link ceased to be faulty, if a gap has outlasted that; or 0 */
 };
 
 struct availability {
@@ -36,7 +38,10 @@ struct availability {
 	int64_t bound_ns;   /* the promise, or else USUAL_AVAILABLE_NS */
 	bool lacks_clients; /* some target has none during the load */
 	bool is_tested;
+	bool has_suspect_keys; /* a shard may have been down; see key_gaps_are_suspect() */
+	bool awaits_rejoin;    /* the last write belongs to a long gap, and the period's faults have ended */
 	struct write_gaps gaps;
+	struct key_gaps keys;  /* kept only for a promise */
 	struct period period;  /* the present one; it has no nodes if there is none */
 	struct period worst;   /* the one with the longest gap, at the end of that gap */
 	uint64_t survived;     /* the nodes without which the cluster has gone on */
@@ -68,6 +73,7 @@ struct availability *availability_new(struct sim *s, const struct workload_spec 
 	a->bound_ns = spec->available_ns ?: USUAL_AVAILABLE_NS;
 	a->gaps.ntargets = MAX(targets.n, (size_t)1);
 	a->gaps.timeout_ns = timeout_for_gaps_ns(spec->timeout_ns, a->bound_ns);
+	a->keys = (struct key_gaps){.ntargets = a->gaps.ntargets, .bound_ns = a->bound_ns};
 	a->lacks_clients = (size_t)spec->clients < targets.n;
 	a->refusals = json_object();
 	strvec_clear(&targets);
@@ -92,12 +98,18 @@ static bool removes_node(const struct fault_kind *kind)
 	return !kind || ((kind->flags & KIND_DOWN) && fault_kind_has(kind, "node"));
 }
 
+/* Returns whether a pass shows that the promise has held. */
+static bool has_held(const struct availability *a)
+{
+	return a->promise_ns && a->is_tested && !a->has_suspect_keys && !a->awaits_rejoin;
+}
+
 /* Fills run_result.availability. It takes over `failure`, which may be NULL. */
 static void store_result(const struct availability *a, json_t *failure)
 {
 	const struct faulty *worst = &a->worst.faulty;
-	json_t *j = json_pack("{s:I,s:b,s:o}", "promise_ns", (json_int_t)a->promise_ns, "tested",
-			      a->promise_ns && a->is_tested, "survived", names_of(a->s, a->survived));
+	json_t *j = json_pack("{s:I,s:b,s:o}", "promise_ns", (json_int_t)a->promise_ns, "tested", has_held(a),
+			      "survived", names_of(a->s, a->survived));
 
 	if (worst->nodes)
 		json_object_set_new(j, "longest_gap",
@@ -175,6 +187,21 @@ static void check_repeated_gaps(struct availability *a, int64_t from_ns, size_t 
 	fail_run(a, &what);
 }
 
+/* Fails the run if the key of a failed write has been refused for too long, and notes if that may be so of any key. */
+static void check_key(struct availability *a, const struct ended_write *write)
+{
+	const struct period *p = &a->period;
+	const int64_t now_ns = a->s->kern.clock.now_ns, from_ns = MAX(p->from_ns, a->gaps.busy_since_ns);
+	const int64_t gap_ns = write->trouble ? key_gaps_outage_ns(&a->keys, write->key, from_ns, now_ns) : 0;
+	struct buf what = {0};
+
+	a->has_suspect_keys |= key_gaps_are_suspect(&a->keys, MAX(from_ns, p->faulty.changed_ns) + a->bound_ns, now_ns);
+	if (!gap_ns || a->s->finished)
+		return;
+	buf_addf(&what, "no write to key %" PRId64 " succeeded for %.1fs", write->key, (double)gap_ns / NS_PER_S);
+	fail_run(a, &what);
+}
+
 static void check_promise(struct availability *a, int64_t gap_ns)
 {
 	const struct period *p = &a->period;
@@ -190,14 +217,33 @@ static void check_promise(struct availability *a, int64_t gap_ns)
 
 /* ---- each write ---- */
 
+/*
+ * Continues a period whose node or link has recovered, if a gap that began in it goes on, and returns whether it did.
+ * The return of a node can cause an outage too, and most of that gap then lies after the recovery.
+ */
+static bool prolong_period(struct availability *a)
+{
+	const int64_t now_ns = a->s->kern.clock.now_ns, failing_ns = a->gaps.failing_since_ns;
+	const int64_t recovered_ns = a->period.recovered_ns ?: now_ns;
+
+	if (!a->period.faulty.nodes ||
+	    !((failing_ns && failing_ns <= recovered_ns) || key_gaps_go_on(&a->keys, recovered_ns, now_ns)))
+		return false;
+	a->period.recovered_ns = recovered_ns;
+	a->period.faulty.any = a->period.faulty.is_active = false;
+	return true;
+}
+
 /* Continues, begins or ends the present period, by what has been faulty since the last write ended. */
 static void update_period(struct availability *a, int64_t since_ns)
 {
 	const struct faulty faulty = fault_find_faulty(a->s, since_ns, a->bound_ns, a->retired);
 	const struct faulty before = a->period.faulty;
 
+	if (!faulty.any && prolong_period(a))
+		return;
 	/* The recovery of another node has ended at an unknown time, but a first fault has a known start. */
-	if (!(faulty.nodes & before.nodes))
+	if (!(faulty.nodes & before.nodes) || a->period.recovered_ns)
 		a->period = (struct period){.from_ns = !before.any && faulty.kind ? MAX(faulty.changed_ns, since_ns)
 										  : a->s->kern.clock.now_ns};
 	a->period.faulty = faulty;
@@ -239,6 +285,9 @@ void availability_add_write(struct availability *a, const struct ended_write *wr
 	gap_ns = write_gaps_add(&a->gaps, write->target, sent_ns, now_ns, !write->trouble);
 	if (a->promise_ns)
 		note_write(a, write);
+	if (a->promise_ns && write->has_key)
+		key_gaps_add(&a->keys, write->key, write->target, sent_ns, now_ns, !write->trouble);
+	a->awaits_rejoin = p->faulty.nodes && !p->faulty.is_active && write->trouble && gap_ns > 2 * a->gaps.timeout_ns;
 	if (!p->faulty.nodes)
 		return;
 
@@ -255,6 +304,8 @@ void availability_add_write(struct availability *a, const struct ended_write *wr
 			!a->lacks_clients && p->writes >= length_ns / (2 * a->gaps.timeout_ns);
 	if (a->promise_ns)
 		check_promise(a, gap_ns);
+	if (a->promise_ns && write->has_key)
+		check_key(a, write);
 }
 
 /* ---- the end ---- */
@@ -268,6 +319,10 @@ static const char *untested_reason(const struct availability *a)
 		return "the run has more than 64 nodes, including the driver; use fewer";
 	if (a->lacks_clients)
 		return "some targets have no client; raise -clients";
+	if (a->has_suspect_keys)
+		return "some keys accepted no write under one fault, but were written too seldom to tell; lower -keys";
+	if (a->is_tested && a->awaits_rejoin)
+		return "the load ended during an outage that followed a fault; raise -for";
 	return "no single fault lasted twice that long while writes were attempted about once a second; "
 	       "simrun hunt makes such runs, unless -faults or `duration` excludes them";
 }
@@ -282,7 +337,7 @@ static void warn_of_untested(const struct availability *a)
 
 void availability_result(const struct availability *a)
 {
-	if (a->promise_ns && !a->is_tested && a->s->res->cls == CLASS_PASS)
+	if (a->promise_ns && !has_held(a) && a->s->res->cls == CLASS_PASS)
 		warn_of_untested(a);
 	if (a->promise_ns || a->worst.faulty.nodes || a->survived)
 		store_result(a, NULL);

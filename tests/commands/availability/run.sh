@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # simrun workload -available: the rule, what passes and finds say, and the runs of a hunt.
-# usage: run.sh [rule] [goroutines] [outsiders] [passes] [usage] [hunt]
+# usage: run.sh [rule] [partial] [goroutines] [outsiders] [passes] [usage] [hunt]
 # shellcheck disable=SC2317 # the parts are called by name
 set -u
 server=$(realpath "$(dirname "$0")/server.py")
@@ -53,6 +53,27 @@ rule() {
 		sh cluster.sh primary -available 5s
 	answers 0 "a fault of a client's link voids it" '-available was not tested' \
 		./under "cut:nodes=driver+n1,for=1h,$early" primary -available 5s
+}
+
+# Outages that concern only some keys, or that begin after the fault.
+partial() {
+	local rejoin=crash:node=n3,downtime=11s,$early
+	result() { jq -c "$1" .simrun/seed-1/result.json; }
+
+	answers 1 'a shard that refuses all writes breaks the promise' 'no write to key [0-9]*[13579] succeeded' \
+		./under "pause:node=n2,for=1h,$early" sharded -available 5s -keys 4 -for 25s
+	equal 'the other nodes are healthy' "$(result .availability.failure.healthy)" '["n1","n3"]'
+	answers 0 'a fault of another node does not' '-available 5s held' \
+		./under "pause:node=n3,for=1h,$early" sharded -available 5s -keys 4
+	capture simrun -seed 1 -grace 0 -json many.json -fault "pause:node=n2,for=1h,$early" \
+		sh cluster.sh sharded -available 5s -keys 1000
+	equal 'keys that are seldom written leave the promise untested' "$(jq .availability.tested many.json)" false
+	says 'and the output names the remedy' 'lower -keys'
+	answers 1 "an outage that a node's return causes breaks it" 'no write succeeded for 5\.[0-9]s, although only n3' \
+		./under "$rejoin" disruptive -available 5s -for 25s
+	answers 0 'a harmless return does not' '-available 5s held' ./under "$rejoin" correct -available 5s -for 25s
+	capture simrun -seed 1 -grace 0 -json short.json -fault "$rejoin" sh cluster.sh disruptive -available 5s -for 15s
+	equal 'a load that ends in that outage leaves it untested' "$(jq .availability.tested short.json)" false
 }
 
 # A goroutine that is on no thread does not share the delay of its process's first thread.
@@ -118,6 +139,6 @@ hunt() {
 	cp "$server" server.py
 }
 
-[ $# -gt 0 ] || set -- rule goroutines outsiders passes usage
+[ $# -gt 0 ] || set -- rule partial goroutines outsiders passes usage
 for part; do "$part"; done
 done_testing

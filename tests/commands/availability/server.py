@@ -6,6 +6,8 @@ The nodes share their files, so the history is always valid, and only availabili
   stubborn   it keeps sending them, and so remains the leader
   restless   while a peer is missing, a node accepts writes for only one second in three
   primary    n1 is always the leader
+  sharded    any node accepts writes, but those to odd keys only while n2 is alive
+  disruptive no node accepts writes for a minute after one has restarted
 """
 
 import os
@@ -35,10 +37,14 @@ def receive_heartbeats(udp: socket.socket) -> None:
         heard[peer] = time.monotonic()
 
 
-def accepts_writes() -> bool:
+def accepts_writes(key: str) -> bool:
     alive = [peer for peer in PEERS if time.monotonic() - heard[peer] < LEASE_S]
     if MODE == "primary":
         return ME == 1
+    if MODE == "sharded":
+        return int(key[-1]) % 2 == 0 or 2 in [ME, *alive]
+    if MODE == "disruptive" and os.path.exists("rejoined") and time.time() - os.stat("rejoined").st_mtime < 60:
+        return False
     if MODE == "restless" and alive != PEERS and time.monotonic() % 3 > 1:
         return False
     return min([ME, *alive]) == ME
@@ -47,7 +53,7 @@ def accepts_writes() -> bool:
 def answer(method: bytes, key: str, body: bytes) -> tuple[int, bytes]:
     if method == b"GET":
         return (200, os.readlink(key).encode()) if os.path.islink(key) else (404, b"")
-    if not accepts_writes():
+    if not accepts_writes(key):
         return 503, b"not the leader"
     syncs[threading.get_ident()] = time.monotonic()
     os.fdatasync(log)
@@ -68,6 +74,8 @@ def serve(connection: socket.socket) -> None:
         pass
 
 
+if os.path.exists(f"log-{ME}"):
+    open("rejoined", "w").close()
 log = os.open(f"log-{ME}", os.O_WRONLY | os.O_CREAT)
 os.write(log, b"started\n")
 heartbeats = socket.socket(type=socket.SOCK_DGRAM)
