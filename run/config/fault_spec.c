@@ -87,7 +87,8 @@ static bool is_said(const struct fault_spec *f, const char *name)
 {
 	return (!strcmp(name, "id") && f->id[0]) || (!strcmp(name, "at") && f->at_ns != VCLOCK_NEVER) ||
 	       (!strcmp(name, "when") && f->has_when) || (!strcmp(name, "call") && f->calls) || (!strcmp(name, "path") && f->path) ||
-	       (!strcmp(name, "peer") && f->peer) || (!strcmp(name, "on") && f->on);
+	       (!strcmp(name, "peer") && f->peer) || (!strcmp(name, "on") && f->on) ||
+	       (!strcmp(name, "quiet") && f->restarts_when_quiet);
 }
 
 /* A node, an address with a port, or a port alone. A port that cannot be would match nothing for ever. */
@@ -101,6 +102,21 @@ static int set_peer(struct fault_spec *f, const char *value, struct err *e)
 	return set_text(&f->peer, "peer", value, e);
 }
 
+bool fault_kind_restarts_nodes(const struct fault_kind *k)
+{
+	return fault_kind_has(k, "downtime") || fault_kind_has(k, "down");
+}
+
+static int set_quiet(struct fault_spec *f, const char *value, struct err *e)
+{
+	if (!fault_kind_restarts_nodes(f->kind))
+		return err_set(e, 0, "only a fault with a downtime has this setting; remove it");
+	if (strcmp(value, "restart") != 0)
+		return err_set(e, 0, "invalid value '%s'; expected restart", value);
+	f->restarts_when_quiet = true;
+	return 0;
+}
+
 /* What every kind has. 1: no such field. */
 static int set_common(struct fault_spec *f, const char *name, const char *value, struct err *e)
 {
@@ -108,6 +124,8 @@ static int set_common(struct fault_spec *f, const char *name, const char *value,
 		return set_id(f, value, e);
 	if (!strcmp(name, "at"))
 		return set_at(f, value, e);
+	if (!strcmp(name, "quiet"))
+		return set_quiet(f, value, e);
 	if (!strcmp(name, "when")) {
 		f->has_when = true;
 		return fault_when_parse(value, &f->when, e);
@@ -398,6 +416,8 @@ static void each_field(const struct fault_spec *f, field_fn *fn, void *ctx)
 		fault_when_print(&f->when, &b);
 		fn(ctx, "when", b.data);
 	}
+	if (f->restarts_when_quiet)
+		fn(ctx, "quiet", "restart");
 	buf_clear(&b);
 }
 

@@ -43,6 +43,7 @@ struct fault_spec {
 	bool has_when;
 	bool has_order;         /* before or after is said */
 	bool after;
+	bool restarts_when_quiet; /* quiet=restart: a quiet period ends the downtime */
 };
 
 /* Its trigger is the syscall that call= selects. A kind that acts on syscalls is then active from the start. */
@@ -98,6 +99,8 @@ bool fault_spec_refers_to(const struct fault_spec *f, const char *id);
 /* Whether it is a fault of the kind, or a generator that can add one. */
 bool fault_spec_may_inject(const struct fault_spec *f, const struct fault_kind *k);
 bool fault_spec_equal(const struct fault_spec *a, const struct fault_spec *b);
+/* Whether the kind takes a node down and restarts it later, or is a generator of such faults. */
+bool fault_kind_restarts_nodes(const struct fault_kind *k);
 /* False for entries that only steer the run, such as reseed. */
 static inline bool fault_spec_is_fault(const struct fault_spec *f)
 {

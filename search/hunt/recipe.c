@@ -60,7 +60,7 @@ const char *recipe_add_fault(struct recipe *t, struct fault_spec *spec, int64_t 
 		plan_name(&t->plan, spec, prefix);
 	if (!t->first_fault_ns || time_ns < t->first_fault_ns)
 		t->first_fault_ns = MAX(time_ns, (int64_t)1);
-	if (!t->recovery_ns && (fault_kind_has(spec->kind, "downtime") || fault_kind_has(spec->kind, "down")))
+	if (!t->recovery_ns && fault_kind_restarts_nodes(spec->kind))
 		t->recovery_ns = MAX(time_ns, (int64_t)1) + MIN(fault_spec_duration(spec), 3600 * NS_PER_S);
 	return plan_insert(&t->plan, t->plan.n, spec)->spec.id;
 }

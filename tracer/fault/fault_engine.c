@@ -584,6 +584,11 @@ void fault_quiet(struct sim *s, int64_t for_ns)
 		return;
 	fs->quiet_until_ns = MAX(fs->quiet_until_ns, vclock_add(fault_now(fs), for_ns));
 	sim_event_of(s, NULL, EVENT_TURN, TRACED_QUIET ": %u faults healed", fault_heal_all(s));
+	/* A node that is still shutting down may finish, and on_stopped() then restarts it. */
+	list_each(f, &fs->all, struct fault, link)
+		if (f->state == FAULT_ACTIVE && f->spec.restarts_when_quiet && f->node && !node_host(f->node)->stopping &&
+		    fault_kind_has(f->spec.kind, "downtime"))
+			fault_end(fs, f);
 }
 
 void fault_exempt(struct sim *s, struct node *n, bool exempt, const struct strvec *unlike)

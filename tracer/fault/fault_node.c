@@ -119,11 +119,12 @@ static void on_stopped(struct timer *t)
 {
 	struct fault *f = container_of(t, struct fault, timer);
 	struct faults *fs = f->fs;
+	const bool has_met_quiet = f->spec.restarts_when_quiet && fs->quiet_until_ns > f->started_ns;
 
 	node_host(f->node)->stopping = false;
 	kill_node(fs, f);
 	f->step = STOP_DOWN;
-	fault_ends_in(fs, f, fault_spec_number(&f->spec, "downtime"));
+	fault_ends_in(fs, f, has_met_quiet ? 0 : fault_spec_number(&f->spec, "downtime"));
 }
 
 static void on_grace_over(struct timer *t)

@@ -268,7 +268,7 @@ static void draft_outage(struct draft *d)
 	map_increment(d->tries, node_key(node));
 	/* Choose the kind. If only restarts are possible, the outage cannot be long. */
 	if (long_ns > usual_ns && !d->h->has_generated_load && d->profile->seen.run.fault_ends)
-		d->barred = kinds_that(restarts_node); /* a quiet period does not restart a node */
+		d->barred = kinds_that(restarts_node); /* a quiet period does not end a downtime from -faults */
 	if ((kind = choose_outage(d, node, openings)) < 0 && d->barred) {
 		d->barred = 0;
 		long_ns = 0;

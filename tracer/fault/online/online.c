@@ -80,6 +80,7 @@ struct fault *online_add(struct online *o, struct fault_spec *spec, struct call 
 		if (!fault_kind_has(spec->kind, "node"))
 			fault_spec_put_text(spec, "on", n->name);
 		fault_spec_put(spec, "since", place->since_ns);
+		spec->restarts_when_quiet = o->entry->spec.restarts_when_quiet && fault_kind_restarts_nodes(spec->kind);
 		ENSURE(fault_spec_check(spec, &(struct err){0}) == 0);
 		f = fault_add_spec(fs, spec);
 		rng_init(&f->rng, fs->s->seed, f->spec.id); /* use the present seed, as after a reseed */
