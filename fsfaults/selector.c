@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "base/parse/prefix.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
@@ -47,7 +48,8 @@ static const char *take_word(const char *text, struct disk_selector *selector)
 
 	for (size_t i = 0; text[len] && i < ARRAY_LEN(words); i++)
 		if (strlen(words[i].word) == len && !strncmp(words[i].word, text, len)) {
-			*selector = (struct disk_selector){words[i].action, words[i].portion, NULL, 1, UINT64_MAX, 0};
+			*selector = (struct disk_selector){
+				.action = words[i].action, .portion = words[i].portion, .first = 1, .last = UINT64_MAX};
 			return text + len + 1;
 		}
 	return NULL;
@@ -69,13 +71,14 @@ static int add(struct disk_selectors *list, struct disk_selector selector, const
 int disk_selectors_add_rule(struct disk_selectors *list, const char *text, struct err *e)
 {
 	struct disk_selector selector;
-	const char *pattern = take_word(text, &selector);
+	const char *delayed = text_after(text, DURABLE_AT_RESTART), *pattern = take_word(delayed ?: text, &selector);
 
 	if (!pattern || selector.portion != PORTION_ALL)
 		return err_set(e, 0,
 			       "invalid rule '%s'; expected " DURABLE_SETUP
 			       ", or create:, rename:, remove:, write: or resize: and a pattern",
 			       text);
+	selector.at_restart = delayed != NULL;
 	return add(list, selector, pattern, strlen(pattern), e);
 }
 

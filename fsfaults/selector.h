@@ -28,6 +28,7 @@ struct disk_selector {
 	char *pattern;
 	uint64_t first, last; /* of the pending operations that match, counted from the newest, which is 1 */
 	uint64_t round;       /* 0: each. A fault has one round for each time that a node loses power, from 1. */
+	bool at_restart;      /* a rule with DURABLE_AT_RESTART */
 };
 
 struct disk_selectors {
@@ -37,8 +38,10 @@ struct disk_selectors {
 
 /* The rule of -durable that is no selector: everything is durable at the end of set-up. */
 #define DURABLE_SETUP "setup"
+/* Before a rule, this delays its sync until the node restarts. */
+#define DURABLE_AT_RESTART "restart:"
 
-/* Appends one ACTION:PATTERN. Returns 0, or -1 with *e. */
+/* Appends one [restart:]ACTION:PATTERN. Returns 0, or -1 with *e. */
 int disk_selectors_add_rule(struct disk_selectors *list, const char *text, struct err *e);
 /* Appends the selectors of a lose= setting, which are joined by '+'. Returns 0, or -1 with *e. */
 int disk_selectors_add_losses(struct disk_selectors *list, const char *text, struct err *e);

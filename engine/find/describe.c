@@ -168,7 +168,7 @@ static void say_cause(struct find_lines *out, const struct cause *cause)
 
 static bool is_verified_missing_sync(const struct cause *cause)
 {
-	return cause->proved && !strcmp(cause->kind, "missing-sync");
+	return cause->proved && !cause->is_unverified && !strcmp(cause->kind, "missing-sync");
 }
 
 void find_say_causes(struct find_lines *out, const struct causes *causes)
@@ -418,8 +418,8 @@ static void add_clock_hint(const struct plan *plan, struct find_lines *out)
 		if (fault_kinds[i].group == FAULT_CLOCKS)
 			buf_addf(&kinds, "%s-%s", kinds.len ? "," : "", fault_kinds[i].name);
 	if (has_clock_fault)
-		find_say_as(out, ROLE_HINT, "this needs a clock fault; if the lock may trust its clocks, add -faults %s",
-			    kinds.data);
+		find_say_as(out, ROLE_HINT,
+			    "this needs a clock fault; if the lock may trust its clocks, add -faults %s", kinds.data);
 	buf_clear(&kinds);
 }
 

@@ -101,12 +101,13 @@ static json_t *preemptions_json(const struct cause *cause)
 
 static json_t *cause_json(const struct cause *cause)
 {
-	return json_pack("{s:s, s:o*, s:o*, s:o, s:O*, s:b, s:b, s:O*, s:o*, s:O*}", "kind", cause->kind, "key",
+	return json_pack("{s:s, s:o*, s:o*, s:o, s:O*, s:b, s:o*, s:b, s:O*, s:o*, s:O*}", "kind", cause->kind, "key",
 			 cause->key ? json_bytes(cause->key, strlen(cause->key)) : NULL, "places",
 			 cause->places.n ? texts_json(&cause->places) : NULL, "sentences",
-			 texts_json(&cause->sentences), "remedy", cause->remedy, "proved", cause->proved, "needs_posix",
-			 cause->needs_posix, "details", cause->details, "preemptions", preemptions_json(cause), "shown",
-			 cause->shown);
+			 texts_json(&cause->sentences), "remedy", cause->remedy, "proved",
+			 cause->proved && !cause->is_unverified, "passed_once",
+			 cause->proved && cause->is_unverified ? json_true() : NULL, "needs_posix", cause->needs_posix,
+			 "details", cause->details, "preemptions", preemptions_json(cause), "shown", cause->shown);
 }
 
 json_t *causes_json(const struct causes *list)
@@ -183,7 +184,8 @@ void causes_from_json(struct causes *list, const json_t *array)
 		cause->shown = json_incref(json_object_get(object, "shown"));
 		cause->remedy = object_member(object, "remedy");
 		cause->details = object_member(object, "details");
-		cause->proved = json_is_true(json_object_get(object, "proved"));
+		cause->is_unverified = json_is_true(json_object_get(object, "passed_once"));
+		cause->proved = json_is_true(json_object_get(object, "proved")) || cause->is_unverified;
 		cause->needs_posix = json_is_true(json_object_get(object, "needs_posix"));
 		if (cause->key && !cause->places.n)
 			derive_places(cause);

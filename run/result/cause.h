@@ -45,7 +45,9 @@ struct cause {
 	 * {"durable": ["write:data/log"]}. NULL: no remedy is known.
 	 */
 	json_t *remedy;
-	bool proved;      /* the shrunk run passed with the remedy */
+	bool proved; /* the shrunk run passed with the remedy */
+	/* The remedy is not verified, because similar runs did not pass with it. cause.json then denies "proved". */
+	bool is_unverified;
 	bool needs_posix; /* it did not fail on ext4, xfs or btrfs */
 	bool disturbs;    /* to a reader it is a fault too, as a slow machine or a tick is; not stored */
 	json_t *details;  /* an object for programs, whose members depend on the kind; may be NULL */

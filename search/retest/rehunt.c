@@ -107,10 +107,10 @@ static struct rehunt *prepare(struct neighbourhood *around, uint64_t runs, bool 
 	struct rehunt *h = xnew(struct rehunt);
 	struct bounds bounds; /* a copy of its own, to narrow */
 
-	ENSURE(bounds_parse(&bounds, around->subject->o.bounds, &(struct err){0}) == 0);
+	ENSURE(bounds_parse(&bounds, around->options->bounds, &(struct err){0}) == 0);
 	h->around = around;
 	h->focus = (struct hunt_focus){dimensions_to_hunt(around), around->stored, at_sites};
-	h->o = (struct hunt_options){.run = around->subject->o,
+	h->o = (struct hunt_options){.run = *around->options,
 				     .max_stall_ns = longest_stall_ns(&around->stored, bounds.max_stall_ns),
 				     .feedback = ~0U,
 				     .focus = &h->focus};
@@ -161,8 +161,10 @@ static void learn_oldest(struct rehunt *h)
 	}
 	if (!h->usual_ms && search_profile(h->search)) {
 		h->usual_ms = MAX(run->res.real_ms, 1);
-		if (!h->focus.at_sites)
-			h->around->today = search_profile(h->search);
+		if (!h->focus.at_sites) {
+			h->around->timeouts = search_profile(h->search)->timeouts;
+			h->around->ntimeouts = search_profile(h->search)->ntimeouts;
+		}
 	}
 	if (search_state(h->search) == SEARCH_BASELINE && h->learnt < FIRST_SEEDS && !verdict_by_host(&run->res))
 		search_retry(h->search, h->around->seed + h->learnt);
@@ -221,7 +223,8 @@ void rehunt_end(struct rehunt *h, struct strvec *tested)
 	*tested = scope.tested;
 	strvec_clear(&scope.untested);
 	strvec_clear(&scope.opaque);
-	h->around->today = NULL;
+	h->around->timeouts = NULL;
+	h->around->ntimeouts = 0;
 	search_free(h->search);
 	fault_config_clear(&h->o.run.faults);
 	free(h);

@@ -7,13 +7,13 @@
 
 #include "engine/engine.h"
 #include "search/hunt/search.h"
-#include "search/retest/neighbour.h"
+#include "search/dimension/neighbour.h"
 
 struct rehunt;
 
 /*
- * Returns a new hunt of about `runs` runs. The hunt keeps the pointer `around`, and later stores the profile of today's
- * code in around->today.
+ * Returns a new hunt of about `runs` runs. The hunt keeps the pointer `around`, and later stores the timeouts of
+ * today's code there.
  */
 struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs);
 /*

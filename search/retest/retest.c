@@ -270,7 +270,7 @@ static int configure(struct retest *r)
 	run_options_override(o, r->options);
 	if (r->checks_pin)
 		lose_stored_timing(&r->subject);
-	*around = (struct neighbourhood){.subject = &r->subject, .seed = r->seed, .length_ns = NS_PER_MS};
+	*around = (struct neighbourhood){.options = o, .seed = r->seed, .length_ns = NS_PER_MS};
 	around->stored = candidate_of(&o->cfg, &r->subject.plan);
 	around->stored.cfg.seed = r->subject.seed;
 	around->needs = dimensions_needed(&around->stored, &r->subject.rec.causes);

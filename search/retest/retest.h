@@ -7,7 +7,8 @@
 #ifndef CLI_RETEST_RETEST_H
 #define CLI_RETEST_RETEST_H
 
-#include "search/retest/neighbour.h"
+#include "search/dimension/neighbour.h"
+#include "search/pin/subject.h"
 #include "search/retest/pinned_test.h"
 #include "engine/engine.h"
 #include "search/triage/finds.h"

@@ -72,6 +72,11 @@ static bool has_sync(const json_t *op, const char *which)
 	return !strcmp(json_text_at(op, "sync"), which);
 }
 
+bool loss_needs_sync_in_recovery(const json_t *op)
+{
+	return json_flag_at(op, "before_crash") && !has_sync(op, "too-early");
+}
+
 static void add_event(const json_t *op, const char *q, struct buf *out)
 {
 	const size_t count = (size_t)json_number_at(op, "count");
@@ -122,7 +127,7 @@ static bool was_renamed(const json_t *op)
 static void add_sync(const json_t *op, const char *q, struct buf *out)
 {
 	const char *name = json_text_at(op, "name"), *old = json_text_at(op, "old_name");
-	const bool in_recovery = json_flag_at(op, "before_crash");
+	const bool in_recovery = loss_needs_sync_in_recovery(op);
 
 	if (has_sync(op, "too-early")) {
 		buf_adds(out, "issue the sync after the write's completion, or link it to the write");
@@ -198,7 +203,7 @@ void loss_say(struct cause *cause, const char *prefix, const json_t *op, bool wi
 	cause_say(cause, "%s%s", prefix, stored.data);
 	cause_show(cause, PART_CAUSE, "%s%s", prefix, shown.data);
 	say_stack(op, cause);
-	if (with_sync && json_flag_at(op, "before_crash"))
+	if (with_sync && loss_needs_sync_in_recovery(op))
 		cause_say_as(cause, PART_CAUSE,
 			     "  %s crashed before it had synced that, so its recovery must sync what it finds",
 			     json_text_at(op, "node"));

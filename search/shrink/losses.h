@@ -56,6 +56,8 @@ void lose_of_writes(struct fault_spec *fault, const json_t *losses, const char *
 
 /* ---- sentences: loss_words.c ---- */
 
+/* Returns whether loss_say() advises a sync after the node's restart, and not after the operation. */
+bool loss_needs_sync_in_recovery(const json_t *op);
 /*
  * Adds sentences to the cause on what happened to `op` and where the program issued it. With `with_sync`, it also names
  * the sync that prevents the loss. The member "count" of `op` is the number of similar operations.

@@ -148,7 +148,7 @@ static bool same_kind_and_target(const struct plan_entry *a, const struct plan_e
  * long as they did together. It skips faults without a duration, and repeats of a kind and target.
  *
  * A downtime covers only the starts of the other sorts of fault. `simrun quiet` may have ended those early, but it
- * restarts no node, and a node that is down during the final check would fail any test.
+ * restarts a node only with quiet=restart, and a node that is down during the final check would fail any test.
  */
 static void propose_members(struct merge *m)
 {
@@ -258,8 +258,7 @@ void pass_merge(struct shrinker *s)
 
 /* ---- plainer kinds ---- */
 
-/* Gives the fault another kind. It keeps its trigger, and those of its settings that the kind has. */
-static void change_kind(const struct shrinker *s, struct plan_entry *entry, const struct fault_kind *kind)
+void shrinker_change_kind(const struct shrinker *s, struct plan_entry *entry, const struct fault_kind *kind)
 {
 	struct fault_spec *f = &entry->spec;
 	const struct fault_kind *old = f->kind;
@@ -281,6 +280,7 @@ static void change_kind(const struct shrinker *s, struct plan_entry *entry, cons
 	}
 	memcpy(f->val, values, sizeof values);
 	f->kind = kind;
+	f->restarts_when_quiet &= fault_kind_restarts_nodes(kind);
 	fault_outcome_clear(&entry->outcome);
 	if ((old->flags & KIND_CALL) || (restarted && fault_kind_has(kind, "for")))
 		fault_spec_put(f, "for", MIN(for_ns, s->virtual_ns));
@@ -296,7 +296,7 @@ static bool try_kind(struct shrinker *s, size_t i, const struct fault_kind *kind
 	if (!may_inject(s, kind, plan_target(entry_at(s, i))))
 		return false;
 	c = shrinker_copy(s);
-	change_kind(s, &c.plan->v[i], kind);
+	shrinker_change_kind(s, &c.plan->v[i], kind);
 	plan_each(other, c.plan)
 		referred_to |= fault_spec_refers_to(&other->spec, c.plan->v[i].spec.id);
 	if (!referred_to)

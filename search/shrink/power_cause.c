@@ -1,12 +1,12 @@
 /* Explains the power losses of the smallest run: names the missing sync, proves it, and tries the file systems. */
 #include "base/parse/json_get.h"
 #include "base/mem.h"
+#include "base/parse/prefix.h"
 #include "base/text.h"
 #include "fsfaults/crash.h"
+#include "fsfaults/selector.h"
 #include "run/result.h"
-#include "search/shrink/losses.h"
-#include "search/shrink/shrinker.h"
-#include "workload/workload.h"
+#include "search/shrink/sync_trials.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -17,33 +17,15 @@ struct explanation {
 	struct shrinker *s;
 	/* Maps each class of lost operations that matters to one operation of it, whose "count" is their number. */
 	json_t *culprits;
-	json_t *needed;         /* the same for the classes that the remedy makes durable */
-	bool is_random;         /* a policy chooses what is lost, because lose= did not give the failure */
-	enum disk_profile disk; /* the file system of the runs with the remedy */
-	bool has_budget;        /* the budget allowed a run with the remedy */
+	json_t *needed;          /* the same for the classes that the remedy makes durable */
+	bool is_random;          /* a policy chooses what is lost, because lose= did not give the failure */
+	enum disk_profile disk;  /* the file system of the runs with the remedy */
+	bool has_budget;         /* the budget allowed a run with the remedy */
+	bool blames_no_recovery; /* runs have shown that a sync after a restart is not the fix */
 	enum probe_result with_remedy;
+	struct neighbour_results neighbours;
 	enum probe_result on[DISK_PROFILES];
 };
-
-/*
- * Runs a candidate without making it the best, and returns how it ended. Unless `losses` is NULL, it stores a new array
- * of the run's lost operations there.
- */
-static enum probe_result probe(struct shrinker *s, const struct candidate *c, json_t **losses)
-{
-	struct run_result res;
-	const bool is_shortened = c->ops, has_run = shrinker_probe(s, c, &res);
-	enum probe_result outcome = NOT_RUN;
-
-	if (has_run && outcome_of(&res) != OUTCOME_UNDECIDED)
-		outcome = res.cls == CLASS_PASS ? PASSES : shrinker_is_alike(s, &res) ? FAILS_ALIKE : FAILS_OTHERWISE;
-	else if (has_run && is_shortened && !strcmp(res.group, WORKLOAD_TOO_FEW_GROUP))
-		outcome = RECOVERS;
-	if (losses)
-		*losses = losses_parse(&res.disks);
-	run_result_clear(&res);
-	return outcome;
-}
 
 /*
  * Returns whether `op` is more likely to have caused the failure than `shown`, an older operation of the same sort on
@@ -64,14 +46,16 @@ static bool is_likelier(const struct shrinker *s, const json_t *op, const json_t
 	return json_number_at(op, "lost_ns") > json_number_at(shown, "lost_ns");
 }
 
-static void add_to_class(const struct shrinker *s, json_t *classes, const json_t *op)
+static void add_to_class(const struct explanation *x, json_t *classes, const json_t *op)
 {
+	const struct shrinker *s = x->s;
 	json_t *shown = json_object_get(classes, json_text_at(op, "class"));
 	const int64_t count = json_number_at(shown, "count") + 1;
 
 	if (!shown || is_likelier(s, op, shown)) {
 		shown = json_deep_copy(op);
-		if (!s->fewest_faults && !loss_follows_crash_at_sync(op, s->best.plan)) /* the crash may not matter */
+		/* Among needless faults, the crash may not matter. */
+		if (x->blames_no_recovery || (!s->fewest_faults && !loss_follows_crash_at_sync(op, s->best.plan)))
 			json_object_del(shown, "before_crash");
 		json_object_set_new(classes, json_text_at(op, "class"), shown);
 	}
@@ -87,7 +71,8 @@ static int by_text(const void *a, const void *b)
 
 /*
  * Returns a new remedy with a -durable rule for each key of `classes`. A key names a sort of disk operation and its
- * files, as in "write:log". The rules are sorted, so that their order does not depend on the run.
+ * files, as in "write:log". Each rule makes the sync that loss_say() advises. The rules are sorted, so that their order
+ * does not depend on the run.
  */
 static json_t *remedy_for(json_t *classes)
 {
@@ -95,7 +80,9 @@ static json_t *remedy_for(json_t *classes)
 	json_t *rules = json_array();
 
 	for (void *it = json_object_iter(classes); it; it = json_object_iter_next(classes, it))
-		strvec_add(&names, json_object_iter_key(it));
+		strvec_addf(&names, "%s%s",
+			    loss_needs_sync_in_recovery(json_object_iter_value(it)) ? DURABLE_AT_RESTART : "",
+			    json_object_iter_key(it));
 	if (names.n)
 		qsort(names.v, names.n, sizeof *names.v, by_text);
 	for (size_t i = 0; i < names.n; i++)
@@ -124,7 +111,7 @@ static enum probe_result with_remedy(const struct explanation *x, bool all_lost,
 {
 	const struct candidate c = remedied(x, all_lost);
 
-	return probe(x->s, &c, losses);
+	return probe_candidate(x->s, &c, losses);
 }
 
 static bool is_avoided(enum probe_result outcome)
@@ -147,7 +134,7 @@ static enum probe_result widen_remedy(struct explanation *x, bool all_lost, cons
 	for (size_t i = 0; i < json_array_size(losses); i++) {
 		op = json_array_get(losses, i);
 		if (*json_text_at(op, "class") && !json_object_get(x->needed, json_text_at(op, "class")))
-			add_to_class(x->s, added, op);
+			add_to_class(x, added, op);
 	}
 	json_object_update(x->needed, added);
 	if (json_object_size(added))
@@ -220,6 +207,41 @@ static void prove_remedy(struct explanation *x)
 	json_decref(losses);
 }
 
+/* Removes the mark by which the culprits would get the advice to sync after a restart. */
+static void stop_blaming_recovery(struct explanation *x)
+{
+	x->blames_no_recovery = true;
+	for (void *it = json_object_iter(x->culprits); it; it = json_object_iter_next(x->culprits, it))
+		json_object_del(json_object_iter_value(it), "before_crash");
+}
+
+/*
+ * Calls prove_remedy() with a sync after the restart if a crash came before the lost operation's sync. It falls back on
+ * a sync after the operation if that does not help, or if the failure does not need the recovery to see the operation.
+ */
+static void choose_and_prove_remedy(struct explanation *x)
+{
+	bool blames_recovery = false, needs_recovery = true;
+
+	for (void *it = json_object_iter(x->culprits); it; it = json_object_iter_next(x->culprits, it)) {
+		const json_t *op = json_object_iter_value(it);
+
+		if (!loss_needs_sync_in_recovery(op))
+			continue;
+		blames_recovery = true;
+		needs_recovery = needs_recovery && !x->s->tear_needs_no_sync &&
+				 !fails_without_recovery(x->s, op, shrinker_hold(x->s, remedy_for(x->culprits)));
+	}
+	if (!needs_recovery)
+		stop_blaming_recovery(x);
+	prove_remedy(x);
+	if (blames_recovery && needs_recovery && x->with_remedy == FAILS_ALIKE && !shrinker_spent(x->s)) {
+		stop_blaming_recovery(x);
+		json_object_clear(x->needed);
+		prove_remedy(x);
+	}
+}
+
 /*
  * Tries the remedy with power losses that discard all unsynced operations, and adds -durable rules to it if the run
  * still fails. The smallest loss hides other operations whose loss has the same effect, such as the directory entry of
@@ -287,7 +309,7 @@ static enum probe_result on_file_system(struct shrinker *s, enum disk_profile pr
 {
 	const struct candidate c = with_file_system(s, profile, only_own_syncs, portion);
 
-	return probe(s, &c, NULL);
+	return probe_candidate(s, &c, NULL);
 }
 
 /*
@@ -349,7 +371,7 @@ static void take_stacks(struct explanation *x)
 		json_array_append(c.cfg.disk_stacks, json_object_get(op, "number"));
 		c.cfg.until_ns = MAX(c.cfg.until_ns, json_number_at(op, "lost_ns") + 1);
 	}
-	probe(x->s, &c, &losses);
+	probe_candidate(x->s, &c, &losses);
 	for (size_t i = 0; i < json_array_size(losses); i++) {
 		const json_t *again = json_array_get(losses, i);
 
@@ -439,22 +461,29 @@ static void say_proof(const struct explanation *x, struct cause *cause)
 
 	for (size_t i = 0; i < json_array_size(rules); i++) {
 		const char *rule = json_string_value(json_array_get(rules, i));
+		const char *class = text_after(rule, DURABLE_AT_RESTART) ?: rule;
 
 		buf_adds(&options, " -durable ");
 		shell_quote(&options, rule);
 		/* A run on ext4 must get the same key. */
-		if (is_avoided(x->with_remedy) && !needs_posix(json_object_get(x->needed, rule))) {
-			buf_addf(&key, "%s %s", key.len ? "" : "durable", rule);
-			strvec_add(&cause->places, rule);
-		}
+		if (is_avoided(x->with_remedy) && !needs_posix(json_object_get(x->needed, class)))
+			strvec_add(&cause->places, class);
 	}
+	if (cause->places.n)
+		qsort(cause->places.v, cause->places.n, sizeof *cause->places.v, by_text);
+	for (size_t i = 0; i < cause->places.n; i++)
+		buf_addf(&key, "%s %s", i ? "" : "durable", cause->places.v[i]);
 	if (x->s->tear_needs_no_sync && x->has_budget && is_avoided(x->with_remedy))
 		buf_adds(&options, " (unlike a sync, that also prevents tearing)");
 	cause_say(cause, "%s%s",
 		  x->has_budget ? results[x->with_remedy] : "not proved: the shrink ended before a run with",
 		  options.data);
-	loss_show_proof(cause, x->with_remedy, syncs, x->has_budget, x->s->tear_needs_no_sync);
 	cause->proved = x->with_remedy == PASSES;
+	cause->is_unverified = cause->proved && !x->s->tear_needs_no_sync && !neighbours_pass(&x->neighbours);
+	if (cause->is_unverified)
+		neighbours_say_doubt(cause, &x->neighbours, syncs);
+	else
+		loss_show_proof(cause, x->with_remedy, syncs, x->has_budget, x->s->tear_needs_no_sync);
 	if (is_avoided(x->with_remedy)) {
 		cause->remedy = json_incref(remedy);
 		cause->key = xstrdup(key.data);
@@ -615,7 +644,7 @@ static void explain_missing_sync(struct explanation *x)
 
 	/* Make the runs, the most important first, because the budget may end at any time. */
 	x->has_budget = !shrinker_spent(x->s);
-	prove_remedy(x);
+	choose_and_prove_remedy(x);
 	try_file_systems(x);
 	x->s->needs_posix &= x->on[DISK_EXT4] == NOT_RUN; /* otherwise the cause says it */
 	take_stacks(x);
@@ -625,6 +654,8 @@ static void explain_missing_sync(struct explanation *x)
 		complete_remedy_on_posix(x);
 	retry_file_systems(x);
 	try_ext4_zeros(x);
+	if (!torn && x->with_remedy == PASSES)
+		x->neighbours = try_neighbours(x->s, shrinker_hold(x->s, remedy_for(x->needed)));
 	/* Write the cause. */
 	cause = add_cause(x, torn ? "torn-operation" : is_avoided(x->with_remedy) ? "missing-sync" : "lost-operation");
 	say_operations(x, cause, !torn && is_avoided(x->with_remedy));
@@ -686,7 +717,7 @@ void pass_power_cause(struct shrinker *s)
 	const json_t *op;
 
 	for (size_t next = 0; (op = power_culprit(s, &next));) {
-		add_to_class(s, x.culprits, op);
+		add_to_class(&x, x.culprits, op);
 		x.is_random |= loses_at_random(&plan_lookup(s->best.plan, json_text_at(op, "fault"))->spec);
 	}
 	drop_resizes_before_writes(x.culprits);

@@ -106,6 +106,8 @@ static uint64_t runs_left(const struct shrinker *s)
 
 	if (shrinker_is_stopped(s) || s->is_postponed || s->e.msg[0])
 		return 0;
+	if (s->ignores_budget)
+		return UINT64_MAX;
 	if (shrinker_out_of_time(s))
 		return MIN(left, s->granted - MIN(s->charged, s->granted));
 	return left;

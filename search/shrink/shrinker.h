@@ -131,12 +131,13 @@ struct shrinker {
 	bool is_postponed;      /* shrink_clock.postpones() has stopped the shrink */
 	struct candidate first; /* the recorded run */
 
-	uint64_t runs;     /* the number of runs that were really made */
-	uint64_t charged;  /* the results that passes have asked for, cached ones included; max_runs limits this */
-	uint64_t cut;      /* the number of candidates that were abandoned at cut_ns */
-	uint64_t timeouts; /* the candidates that reached the wall-clock limit */
-	uint64_t reserved; /* the runs of the budget that are set aside for later passes */
-	uint64_t granted;  /* the present pass ignores the time limit until `charged` reaches this */
+	uint64_t runs;       /* the number of runs that were really made */
+	uint64_t charged;    /* the results that passes have asked for, cached ones included; max_runs limits this */
+	uint64_t cut;        /* the number of candidates that were abandoned at cut_ns */
+	uint64_t timeouts;   /* the candidates that reached the wall-clock limit */
+	uint64_t reserved;   /* the runs of the budget that are set aside for later passes */
+	uint64_t granted;    /* the present pass ignores the time limit until `charged` reaches this */
+	bool ignores_budget; /* only a signal, an error or the deadline prevents a run */
 	int64_t started_ms;
 	int signal;
 	struct err e;    /* an error, which ends the shrink */
@@ -203,6 +204,8 @@ static inline bool shrinker_try(struct shrinker *s, const struct candidate *c)
 }
 /* Returns a hash of the candidate's seed, options and plan. The plan must be valid. */
 uint64_t shrinker_digest(const struct shrinker *s, const struct candidate *c);
+/* Gives a fault of a candidate another kind. It keeps its trigger, and those of its settings that the kind has. */
+void shrinker_change_kind(const struct shrinker *s, struct plan_entry *entry, const struct fault_kind *kind);
 /* Releases a candidate of shrinker_copy() that is not run. */
 void shrinker_discard(const struct candidate *c);
 /*

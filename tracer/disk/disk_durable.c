@@ -68,10 +68,10 @@ const char *disk_path_now(struct disks *d, struct dnode *n)
 	return n->path;
 }
 
-static bool has_rule(const struct disks *d, const struct disk_op *op)
+static bool has_rule(const struct disks *d, const struct disk_op *op, bool at_restart)
 {
 	for (size_t i = 0; i < d->rules.n; i++)
-		if (d->rules.v[i].action == disk_action_of(op) &&
+		if (d->rules.v[i].at_restart == at_restart && d->rules.v[i].action == disk_action_of(op) &&
 		    disk_pattern_fits(d->rules.v[i].pattern, d->base, op->path))
 			return true;
 	return false;
@@ -101,8 +101,35 @@ void disk_op_made(struct disks *d, struct disk *model, struct disk_op *op, const
 	if (op->at_ns)
 		map_put(&d->last_op_ns, op->owner, (void *)(intptr_t)op->at_ns);
 	disk_stack_of_op(d, op);
-	if (has_rule(d, op))
+	if (has_rule(d, op, false))
 		sync_after(model, op);
+}
+
+/* Returns the node's oldest pending operation after number `seq` that a rule syncs at a restart, or NULL. */
+static const struct disk_op *next_for_restart(struct disks *d, const struct node *n, uint64_t seq)
+{
+	list_each(op, &d->disk.ops, struct disk_op, in_all)
+		if (op->seq > seq && op->owner == n->index && op->path && has_rule(d, op, true))
+			return op;
+	return NULL;
+}
+
+void disks_node_restarts(struct sim *s, const struct node *n)
+{
+	struct disks *d = s->disks;
+	bool has_rules = false;
+	uint64_t seq = 0;
+
+	for (size_t i = 0; d && i < d->rules.n; i++)
+		has_rules |= d->rules.v[i].at_restart;
+	if (!has_rules)
+		return;
+	disk_map_look_all(d);
+	/* A sync frees other operations too, so each search starts again. */
+	for (const struct disk_op *op; (op = next_for_restart(d, n, seq));) {
+		seq = op->seq;
+		sync_after(&d->disk, op);
+	}
 }
 
 void disks_setup_ends(struct sim *s)

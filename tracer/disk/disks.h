@@ -27,6 +27,8 @@ struct dnode;
 void disks_begin(struct sim *s, enum disk_profile p, bool goes_back);
 /* Relative patterns begin at the current directory. Call it in the sandbox: with -at or an archive, the host's differs. */
 void disks_note_launch_dir(struct sim *s);
+/* For -durable restart:...: syncs what the node's earlier incarnations have left pending. */
+void disks_node_restarts(struct sim *s, const struct node *n);
 /* For -durable setup: the set-up is complete; the run is over. */
 void disks_setup_ends(struct sim *s);
 void disks_end(struct sim *s);

@@ -26,6 +26,12 @@ answers 0 'replay applies them' '^files: a/1.log:1 a/2.log:1 b/3:0$' simrun repl
 answers 0 'the sync is that of the file system' '^files: a/1.log:1 a/2.log:0$' \
 	simrun -fault power:node=db,at=1s,policy=all-lost -durable write:a/1.log -durable create:a/2.log sh driver.sh
 
+at_restart=(-durable 'restart:create:*/*' -durable 'restart:create:./*' -durable 'restart:write:*.log')
+answers 0 'restart: syncs nothing while the node runs' '^files:$' simrun "${lost[@]}" "${at_restart[@]}" sh driver.sh
+sed 's/&& exit;/\&\& exec sleep 2;/' driver.sh >restarts.sh
+answers 0 'restart: syncs what a crash has left' '^files: a/1.log:1 a/2.log:1 b/3:0$' \
+	simrun "${lost[@]}" -fault crash:node=db,at=600ms,downtime=1ms "${at_restart[@]}" sh restarts.sh
+
 capture simrun -fault power:node=db,at=1h sh driver.sh
 plain=$(last_hash)
 capture simrun -fault power:node=db,at=1h -durable 'write:*' -durable 'create:*' sh driver.sh

@@ -3,13 +3,11 @@
  * still there. A close neighbour has the same faults with another seed, other times, other durations or other
  * occurrence counts. A distant one also has today's behaviours and timeouts, and varies all that the find needs.
  */
-#ifndef CLI_RETEST_NEIGHBOUR_H
-#define CLI_RETEST_NEIGHBOUR_H
+#ifndef SEARCH_DIMENSION_NEIGHBOUR_H
+#define SEARCH_DIMENSION_NEIGHBOUR_H
 
 #include "engine/trial/trial.h"
 #include "search/dimension/bounds.h"
-#include "search/hunt/faults/profile.h"
-#include "search/pin/subject.h"
 
 enum {
 	NEIGHBOUR_STORED, /* the stored run itself */
@@ -20,15 +18,16 @@ enum {
 
 /* What the neighbours are derived from. */
 struct neighbourhood {
-	const struct subject *subject;
+	const struct run_options *options; /* of the stored run */
 	struct candidate stored;
 	struct bounds bounds;
-	unsigned needs;              /* the dimensions that the stored failure needs; see dimensions_needed() */
-	uint64_t seed;               /* chooses the neighbours */
-	struct plan profile;         /* the plan of NEIGHBOUR_PROFILE, with how often each trigger occurred */
-	int64_t length_ns;           /* the virtual time of the longer of the first two runs */
-	uint64_t calls;              /* the greater number of syscalls of those two runs */
-	const struct profile *today; /* the profile of the hunt's run without faults; may be NULL */
+	unsigned needs;          /* the dimensions that the stored failure needs; see dimensions_needed() */
+	uint64_t seed;           /* chooses the neighbours */
+	struct plan profile;     /* the plan of NEIGHBOUR_PROFILE, with how often each trigger occurred */
+	int64_t length_ns;       /* the virtual time of the longer of the first two runs */
+	uint64_t calls;          /* the greater number of syscalls of those two runs */
+	const int64_t *timeouts; /* those that today's code uses in a run without faults; may be NULL */
+	unsigned ntimeouts;
 };
 
 /*
@@ -42,5 +41,10 @@ bool neighbours_wait_for_sync(const struct neighbourhood *around);
  * change. The same arguments give the same run.
  */
 void neighbour_make(const struct neighbourhood *around, uint64_t number, bool is_distant, struct trial *out);
+/*
+ * Changes *c in the same way. It must be a copy of around->stored with its own plan and switches. A shrink uses this to
+ * try a fix on the runs that a retest would make.
+ */
+void neighbour_vary(const struct neighbourhood *around, uint64_t number, bool is_distant, struct candidate *c);
 
 #endif

@@ -1,4 +1,4 @@
-#include "search/retest/neighbour.h"
+#include "search/dimension/neighbour.h"
 
 #include "base/mem.h"
 #include "engine/snapshots/pool.h"
@@ -160,9 +160,9 @@ static void vary(const struct neighbourhood *around, uint64_t number, bool is_di
 	seed = 1 + rng_below(&rng, SEED_MAX);
 	if (is_distant)
 		moved |= around->needs & ~DIMENSION_WORKLOAD;
-	if (is_distant && around->today) {
-		v.timeouts = around->today->timeouts;
-		v.ntimeouts = around->today->ntimeouts;
+	if (is_distant) {
+		v.timeouts = around->timeouts;
+		v.ntimeouts = around->ntimeouts;
 	}
 	/* Move the faults and switches, vary the workload, and keep both within the user's bounds. */
 	if (what & MOVE)
@@ -212,16 +212,17 @@ static void make_profile_run(struct candidate *c)
 static void choose_snapshots(const struct neighbourhood *around, struct trial *n)
 {
 	enum { PARTS = 8 };
-	const struct subject *s = around->subject;
+	const struct candidate *stored = &around->stored;
 	int64_t shared = around->length_ns;
 
-	if (n->cfg.seed != s->seed || n->cfg.sched != s->o.cfg.sched || n->scenario.ops != s->o.scenario.ops)
+	if (n->cfg.seed != stored->cfg.seed || n->cfg.sched != stored->cfg.sched ||
+	    n->scenario.ops != around->options->scenario.ops)
 		return;
 	n->cfg.snapshot_points = &n->points;
 	for (size_t i = 0; i < n->plan.n; i++) {
 		const struct fault_spec *fault = &n->plan.v[i].spec;
 
-		if (i < s->plan.n && fault_spec_equal(fault, &s->plan.v[i].spec))
+		if (i < stored->plan->n && fault_spec_equal(fault, &stored->plan->v[i].spec))
 			continue;
 		n->points.before_faults |= fault_spec_is_fault(fault);
 		shared = MIN(shared, fault->at_ns);
@@ -229,7 +230,7 @@ static void choose_snapshots(const struct neighbourhood *around, struct trial *n
 	for (size_t i = 0; i < json_array_size(n->switches); i++) {
 		const json_t *own = json_array_get(n->switches, i);
 
-		if (!json_equal(own, json_array_get(s->o.cfg.switches, i)))
+		if (!json_equal(own, json_array_get(stored->cfg.switches, i)))
 			shared = MIN(shared, (int64_t)json_integer_value(json_object_get(own, "from_ns")));
 	}
 	n->points.min_syscalls = SNAPSHOT_GAIN_MIN;
@@ -237,20 +238,25 @@ static void choose_snapshots(const struct neighbourhood *around, struct trial *n
 		snapshot_points_add(&n->points, around->length_ns / PARTS * i);
 }
 
+void neighbour_vary(const struct neighbourhood *around, uint64_t number, bool is_distant, struct candidate *c)
+{
+	ENSURE(!is_distant || number >= NEIGHBOUR_VARIED);
+	if (number == NEIGHBOUR_PROFILE)
+		make_profile_run(c);
+	else if (number >= NEIGHBOUR_VARIED)
+		vary(around, number, is_distant, c);
+}
+
 void neighbour_make(const struct neighbourhood *around, uint64_t number, bool is_distant, struct trial *out)
 {
 	struct candidate c = around->stored;
 
-	ENSURE(!is_distant || number >= NEIGHBOUR_VARIED);
 	plan_copy(&out->plan, c.plan);
 	c.plan = &out->plan;
 	c.cfg.switches = out->switches = json_deep_copy(c.cfg.switches);
 	out->control = number == NEIGHBOUR_PROFILE && c.plan->n;
-	if (number == NEIGHBOUR_PROFILE)
-		make_profile_run(&c);
-	else if (number >= NEIGHBOUR_VARIED)
-		vary(around, number, is_distant, &c);
-	out->scenario = around->subject->o.scenario;
+	neighbour_vary(around, number, is_distant, &c);
+	out->scenario = around->options->scenario;
 	candidate_configure(&c, &out->cfg, &out->faults, &out->scenario);
 	if (is_distant)
 		config_renew_behaviours(&out->cfg);
