@@ -193,7 +193,7 @@ int start_step(struct tool *t, int argc, char **argv, struct err *e)
 		if (at == argc)
 			return err_set(e, 0, "no name; expected simrun start NAME -- PROGRAM [ARGS]");
 		t->root.node = argv[at];
-		if (plain_name_check(argv[at], "node name", e) < 0)
+		if (node_name_check(argv[at], "node name", e) < 0)
 			return -1;
 		n = options_parse(table, &s, argc - at - 1, argv + at + 1, NULL, e);
 	}

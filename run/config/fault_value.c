@@ -170,10 +170,10 @@ static void print_word(const char *words, int64_t i, struct buf *out)
 	buf_adds(out, "");
 }
 
-static bool is_name(const char *s, size_t n)
+bool fault_is_node_name(const char *s, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		if (!isalnum((unsigned char)s[i]) && !strchr("._-/", s[i]))
+		if (!isalnum((unsigned char)s[i]) && !strchr("._-/@", s[i]))
 			return false;
 	return n > 0 && n < 64;
 }
@@ -183,7 +183,7 @@ static int parse_names(const char *text, const char *sep, const char *example, s
 {
 	for (const char *s = text;;) {
 		size_t n = strcspn(s, sep);
-		if (!is_name(s, n))
+		if (!fault_is_node_name(s, n))
 			return err_set(e, 0, "'%s' names no node; expected %s", text, example);
 		if (!s[n])
 			break;

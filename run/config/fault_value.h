@@ -55,6 +55,10 @@ static inline bool fault_value_is_text(enum fault_type t)
 	return t == FV_NODE || t == FV_NODES || t == FV_GROUPS || t == FV_TEXT;
 }
 
+/* Whether the first `n` bytes of `s` can stand for a node in a fault. NODE_NAME_RULE says it to users. */
+bool fault_is_node_name(const char *s, size_t n);
+#define NODE_NAME_RULE "up to 63 letters, digits, '-', '_', '.', '@'"
+
 /* No control characters: everything fits on one line. 0 or -1. */
 int fault_text_check(const char *text, struct err *e);
 

@@ -170,7 +170,7 @@ int scenario_add_dependencies(struct scenario *sc, const char *names, struct err
 	for (char *rest = copy; rest && !rc;) {
 		const char *name = strsep(&rest, ",");
 
-		rc = strcmp(name, "driver") ? plain_name_check(name, "node name", e) :
+		rc = strcmp(name, "driver") ? node_name_check(name, "node name", e) :
 					      err_set(e, 0, "the driver cannot be a dependency; name a node");
 		if (!rc && !strvec_has(&sc->dependencies, name))
 			strvec_add(&sc->dependencies, name);

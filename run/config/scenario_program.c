@@ -18,7 +18,7 @@ static int check_name(struct parser *p, const char *name)
 {
 	struct err e = {0};
 
-	if (plain_name_check(name, "program name", &e) < 0)
+	if (node_name_check(name, "program name", &e) < 0)
 		return json_fail(p, "%s", e.msg);
 	if (!strcmp(name, "driver"))
 		return json_fail(p, "'driver' is the name of the script; use another one");
@@ -283,7 +283,7 @@ static int program_faults(struct parser *p, const json_t *j, void *to)
 static const struct field program_fields[] = {
 	{"name", program_name, "\"n1\"", .help = "the node's name in faults, links and reports, and its host name",
 	 .init = INIT_ON,
-	 .more = "Every program needs one: up to 63 letters, digits, and the characters `-_.`."},
+	 .more = "Every program needs one: up to 63 letters, digits, and the characters `-_.@`."},
 	{"count", program_count, "1", .help = "number of replicas; each one's number, from 1, is appended to the name and replaces `{n}`",
 	 .more = "`{n}` may appear in `cmd`, `env`, `cwd` and `root`. The first replica has the address `ip`, and the others have the "
 		 "following addresses."},

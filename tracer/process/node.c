@@ -5,11 +5,13 @@
 #include "run/result/evidence.h"
 #include "run/result/symptom/printed.h"
 #include "run/behaviour.h"
+#include "run/config/fault_value.h"
 #include "run/exit_codes.h"
 #include "run/observed.h"
 #include "run/result/trace/events.h"
 #include "tracer/core/trace.h"
 #include "tracer/disk/busy_text.h"
+#include "tracer/disk/disks.h"
 #include "tracer/net/hosts.h"
 #include "tracer/process/auto_node.h"
 #include "tracer/core/sim.h"
@@ -101,6 +103,7 @@ static struct node *named_node(struct sim *s, const char *name)
 		return node_new(s, name);
 	if (n->index && !node_host(n)->root && node_host(n)->over) {
 		n->incarnation++;
+		disks_node_restarts(s, n);
 		node_host(n)->over = false;
 		return n;
 	}
@@ -210,6 +213,10 @@ void node_on_exec(struct sim *s, struct proc *p, const struct launch *before)
 		start_order_exec(s, p, before);
 		return;
 	}
+	if (run_has(s->cfg, BEHAVIOUR_VALID_NODE_NAMES) && !fault_is_node_name(name, strlen(name))) {
+		sim_verdict(s, CLASS_HARNESS, "SIMRUN_NODE: invalid node name '%.100s'; use " NODE_NAME_RULE, name);
+		return;
+	}
 	if (run_has(s->cfg, BEHAVIOUR_NODES_START_NODES))
 		auto_node_starts_node(s, p);
 	become_node(s, named_node(s, name), p, l);
@@ -245,6 +252,9 @@ static void name_after_program(struct sim *s, struct proc *root, char *name, siz
 	dash = *base && isdigit((unsigned char)base[strlen(base) - 1]) ? "-" : "";
 	for (unsigned i = start_order_take_number(s, root);; i++) {
 		snprintf(name, n, "%.50s%s%u", base, dash, i);
+		for (char *c = name; *c && run_has(s->cfg, BEHAVIOUR_VALID_NODE_NAMES); c++)
+			if (!fault_is_node_name(c, 1))
+				*c = '_';
 		if (!node_find(s, name))
 			return;
 	}
@@ -569,6 +579,7 @@ int node_restart(struct sim *s, struct node *n)
 	p = proc_new(&s->kern, s->next_pid, h->held ? h->held->parent : s->kern.reaper);
 	fail_stop_note_restart(s, n);
 	n->incarnation++;
+	disks_node_restarts(s, n);
 	n->up = true;
 	p->node = n;
 	p->uid = p->euid = p->suid = h->launch->uid;

@@ -3,6 +3,7 @@
 #include "base/buf.h"
 #include "base/env.h"
 #include "base/mem.h"
+#include "run/config/fault_value.h"
 
 #include <linux/capability.h>
 #include <signal.h>
@@ -20,6 +21,13 @@ int plain_name_check(const char *name, const char *what, struct err *e)
 	if (!*name || strlen(name) > NAME_LENGTH_MAX || name[strspn(name, plain)] || *name == '.')
 		return err_set(e, 0, "invalid %s '%s'; use up to %d letters, digits, '-', '_', '.'", what, name,
 			       NAME_LENGTH_MAX);
+	return 0;
+}
+
+int node_name_check(const char *name, const char *what, struct err *e)
+{
+	if (!fault_is_node_name(name, strlen(name)) || strchr(name, '/') || *name == '.')
+		return err_set(e, 0, "invalid %s '%s'; use " NODE_NAME_RULE, what, name);
 	return 0;
 }
 

@@ -38,7 +38,9 @@ struct volume_spec {
 };
 
 /* These return 0, or -1 with *e. */
-/* For the names of nodes, hosts and volumes. `what` says which it is. */
+/* For the names of nodes and programs, which may also contain '@'. `what` says which it is. */
+int node_name_check(const char *name, const char *what, struct err *e);
+/* The same for the names of hosts, volumes and actions. */
 int plain_name_check(const char *name, const char *what, struct err *e);
 /* PORT or OUTER:INNER, with an optional "/tcp". */
 int published_port_parse(const char *text, struct published_port *out, struct err *e);

@@ -43,7 +43,7 @@ running() {
 	answers 0 'the command gets the node and the variables of the driver' '^n2 green$' \
 		simrun -check -env COLOUR=green -action 'a=echo $NODE $COLOUR' -fault action:name=a,node=n2,at=1s sh cluster.sh
 	silent 'and causes no warning' '^warning'
-	answers 0 "a node's name is not shell text" '^a;b$' simrun -action 'a=echo "$NODE"' -fault action:name=a,at=1s \
+	answers 125 "a node's name cannot be shell text" "invalid node name 'a;b'" simrun -action 'a=echo "$NODE"' -fault action:name=a,at=1s \
 		sh -c 'SIMRUN_NODE="a;b" sleep 3 & sleep 2'
 	echo '{"actions": {"a": "echo from the file"}}' >actions.json
 	answers 0 'simrun.json defines actions' '^from the file$' simrun -c actions.json -fault action:name=a,at=1s sh cluster.sh
