@@ -2,6 +2,7 @@
 #include <arpa/inet.h>
 #include <dirent.h>
 #include <err.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
@@ -12,7 +13,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/timerfd.h>
+#include <sys/time.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -249,14 +250,25 @@ static void echo_through_pipes(long count)
 	await_child();
 }
 
+static volatile sig_atomic_t timer_expired;
+
+static void note_timer(int number)
+{
+	timer_expired = number;
+}
+
+/* The timer counts CPU time, so that other load does not shorten the native job. */
 static void poll_until_timer(long milliseconds)
 {
-	const struct itimerspec once = {.it_value = {milliseconds / 1000, milliseconds % 1000 * 1000000}};
-	struct pollfd timer = {.fd = (int)MUST(timerfd_create(CLOCK_MONOTONIC, 0)), .events = POLLIN};
+	const struct itimerval once = {.it_value = {milliseconds / 1000, milliseconds % 1000 * 1000}};
+	int ends[2];
 
-	MUST(timerfd_settime(timer.fd, 0, &once, NULL));
-	while (!MUST(poll(&timer, 1, 0)))
-		continue;
+	MUST(pipe(ends));
+	MUST(sigaction(SIGPROF, &(struct sigaction){.sa_handler = note_timer}, NULL));
+	MUST(setitimer(ITIMER_PROF, &once, NULL));
+	while (!timer_expired)
+		if (poll(&(struct pollfd){.fd = ends[0], .events = POLLIN}, 1, 0) < 0 && errno != EINTR)
+			err(1, "poll");
 }
 
 /* ---- processes, threads and signals ---- */
