@@ -13,9 +13,9 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/time.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 enum { PAGE = 4096, BLOCK = 64 << 10, MIB = 1 << 20, RING_THREADS = 16 };
@@ -260,12 +260,14 @@ static void note_timer(int number)
 /* The timer counts CPU time, so that other load does not shorten the native job. */
 static void poll_until_timer(long milliseconds)
 {
-	const struct itimerval once = {.it_value = {milliseconds / 1000, milliseconds % 1000 * 1000}};
+	const struct itimerspec once = {.it_value = {milliseconds / 1000, milliseconds % 1000 * 1000000}};
+	timer_t timer;
 	int ends[2];
 
 	MUST(pipe(ends));
-	MUST(sigaction(SIGPROF, &(struct sigaction){.sa_handler = note_timer}, NULL));
-	MUST(setitimer(ITIMER_PROF, &once, NULL));
+	MUST(sigaction(SIGALRM, &(struct sigaction){.sa_handler = note_timer}, NULL));
+	MUST(timer_create(CLOCK_PROCESS_CPUTIME_ID, NULL, &timer));
+	MUST(timer_settime(timer, 0, &once, NULL));
 	while (!timer_expired)
 		if (poll(&(struct pollfd){.fd = ends[0], .events = POLLIN}, 1, 0) < 0 && errno != EINTR)
 			err(1, "poll");
