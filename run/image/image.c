@@ -456,7 +456,8 @@ int image_unpack(struct image *out, const char *source, const struct image_works
 		return 0;
 	if (e->code == ENOSPC || e->code == EDQUOT)
 		err_wrap(e, "set %s to a directory with more room", space->cache ? "XDG_CACHE_HOME" : "TMPDIR");
-	e->code = 0;
+	else
+		e->code = 0;
 	image_clear(out);
 	return -1;
 }
