@@ -35,10 +35,11 @@ struct tally {
 	bool needs_all;        /* a pass needs `total` runs that passed */
 	bool needs_match;      /* a pass needs a run that printed what -until-output looks for */
 	enum wanted_faults {   /* when it is a gap that no fault had an effect: */
-		FAULTS_UNWANTED,
-		FAULTS_IF_TARGETS, /* if there were nodes; a search with the default faults */
-		FAULTS_POSSIBLE,   /* if there were none; a single run with -faults, whose seed may choose no fault */
-		FAULTS_WANTED,
+			     FAULTS_UNWANTED,
+			     FAULTS_IF_TARGETS, /* if there were nodes; a search with the default faults */
+			     FAULTS_POSSIBLE, /* if there were none; a single run with -faults, whose seed may choose no
+						 fault */
+			     FAULTS_WANTED,
 	} wants_faults;
 
 	/* The runs. */
@@ -48,6 +49,7 @@ struct tally {
 	uint64_t stopped, warned; /* runs with EXCUSE_STOP, and with EXCUSE_WARNING */
 	uint64_t invalid, gave_up, unchecked, empty; /* the undecided runs, by the four reasons of OUTCOME_UNDECIDED */
 	uint64_t ended_early;                        /* passes that run_config.ends_after_recovery has stopped */
+	uint64_t idle;                               /* timeouts that were found idle before the wall-clock limit */
 	uint64_t horizons;                           /* runs that reached the virtual time limit */
 	uint64_t controls, faulted, affected;        /* `affected`: a fault had an effect */
 	bool has_targets;                            /* some run had a node that faults can hit */
@@ -83,15 +85,16 @@ void tally_count(struct tally *t, const struct run_result *res, struct run_role 
 void tally_worsen(struct tally *t, enum exit_status status);
 /* Records a reason why the command cannot pass, which no option accepts. */
 void tally_doubt(struct tally *t, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-/* Returns the number of runs that reports show as finds: failures that are not accepted, even unclear ones, and errors. */
+/* Returns the number of runs that reports show as finds: failures that are not accepted, even unclear ones, and errors.
+ */
 uint64_t tally_bad(const struct tally *t);
 /* Returns the number of runs in which something failed, but which do not fail the command. */
 uint64_t tally_excused(const struct tally *t);
 /* Returns whether a run's warning can be dropped, because it describes a gap that another run has closed. */
 bool tally_refutes(const struct tally *t, const char *warning);
 /*
- * Returns a new object with the tally's gaps and its runs without a verdict. tally_add_doubts() adds those to a tally in
- * another process, as if they came from one run.
+ * Returns a new object with the tally's gaps and its runs without a verdict. tally_add_doubts() adds those to a tally
+ * in another process, as if they came from one run.
  */
 json_t *tally_doubts_json(const struct tally *t);
 void tally_add_doubts(struct tally *t, const json_t *doubts);

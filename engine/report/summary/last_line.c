@@ -19,8 +19,8 @@ void elapsed_add(struct buf *out, int64_t ms)
 struct console_form verdict_form(const char *word, enum exit_status status)
 {
 	return FORM(word, .colour = status_is_failure(status) ? CONSOLE_RED
-				    : status == STATUS_PASS ? CONSOLE_GREEN
-							    : CONSOLE_YELLOW);
+				    : status == STATUS_PASS   ? CONSOLE_GREEN
+							      : CONSOLE_YELLOW);
 }
 
 void last_line_count(struct last_line *l, const struct tally *tally)
@@ -32,6 +32,7 @@ void last_line_count(struct last_line *l, const struct tally *tally)
 	l->unclear += tally->unclear;
 	l->undecided += tally->count[OUTCOME_UNDECIDED] + tally->count[OUTCOME_ERROR];
 	l->excused += tally_excused(tally) - tally->invalid;
+	l->has_idle_run |= tally->idle > 0;
 	l->interrupted |= tally->signal != 0;
 	l->accepted_gaps |= tally_accepted_gaps(tally);
 	command_judge(tally, &why);
@@ -58,7 +59,8 @@ static void add_count(struct buf *out, const char *before, uint64_t n, const cha
 static const char *doubt_of(const struct last_line *l, int status)
 {
 	if (status == STATUS_TIMEOUT)
-		return "a run reached the wall-clock limit of -timeout";
+		return l->has_idle_run ? "a run cannot end, because it waits for an idle server"
+				       : "a run reached the wall-clock limit of -timeout";
 	if (status > STATUS_TIMEOUT)
 		return "an error kept simrun from finishing its work";
 	return l->interrupted ? "" : l->doubt;
@@ -76,8 +78,8 @@ void last_line_add(const struct last_line *l, int status, struct console_text *o
 	struct buf text = {0};
 
 	buf_addf(&text, "%s%" PRIu64 " %s%sfailure%s in %" PRIu64 " run%s", l->interrupted ? "interrupted after " : "",
-		 finds, finds > 1 ? "distinct " : "", l->known_finds ? "new " : "", finds == 1 ? "" : "s",
-		 l->runs, l->runs == 1 ? "" : "s");
+		 finds, finds > 1 ? "distinct " : "", l->known_finds ? "new " : "", finds == 1 ? "" : "s", l->runs,
+		 l->runs == 1 ? "" : "s");
 	add_count(&text, " of ", l->tests, "test");
 	buf_adds(&text, " (");
 	elapsed_add(&text, l->ms);

@@ -10,7 +10,7 @@
  * status.
  */
 struct last_line {
-	FILE *out; /* NULL: the command has no such line */
+	FILE *out;                   /* NULL: the command has no such line */
 	uint64_t finds, known_finds; /* `finds` leaves out unclear failures and errors */
 	uint64_t runs, failed, unclear, undecided, excused;
 	uint64_t tests;          /* of a suite or a retest; otherwise 0 */
@@ -18,6 +18,7 @@ struct last_line {
 	gap_set accepted_gaps;
 	int64_t ms;
 	bool lacks_effect; /* no fault had an effect */
+	bool has_idle_run; /* see tally.idle */
 	bool interrupted;
 	char doubt[768]; /* why the command does not pass although no run failed; may be empty */
 };

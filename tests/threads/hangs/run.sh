@@ -108,6 +108,8 @@ part_go() {
 	answers 124 'Go: an idle timeout replays' '^the same run as recorded' simrun replay seed-77
 	sed -i -E 's/hash": *"[0-9a-f]{16}"/hash": "0123456789abcdef"/' .simrun/seed-77/result.json
 	exits 3 'Go: but not with another hash' simrun replay seed-77
+	answers 124 'Go: a hunt does not blame the wall-clock limit for it' '^INCONCLUSIVE .*waits for an idle server' \
+		simrun hunt -j 1 -runs 2 ./stuck idle
 	answers 124 'Go: nor is an idle UDP server' "$idle" "${run[@]}" ./stuck udp
 	answers 124 'Go: nor one that has checked itself' "$idle" "${run[@]}" ./stuck checked
 	answers 0 'Go: nor is a long timer' '^PASS' "${run[@]}" ./stuck timer
