@@ -15,13 +15,19 @@ static const char *const common_keys[] = {"id", "at", "call", "path", "peer", "o
 
 /* ---- fields ---- */
 
-static int set_text(char **to, const char *name, const char *value, struct err *e)
+/* Returns -1 with *e if the value is not UTF-8, because a plan could not hold it. */
+static int check_utf8(const char *name, const char *value, struct err *e)
 {
 	json_t *j = json_string(value);
 
 	json_decref(j);
-	if (!j)
-		return err_set(e, 0, "'%s' is not UTF-8", name); /* a plan could not hold it */
+	return j ? 0 : err_set(e, 0, "'%s' is not UTF-8; in a pattern, use ? for each other byte", name);
+}
+
+static int set_text(char **to, const char *name, const char *value, struct err *e)
+{
+	if (check_utf8(name, value, e) < 0)
+		return -1;
 	if (!*value)
 		return err_set(e, 0, "'%s' is empty", name);
 	free(*to);
@@ -145,6 +151,8 @@ static int set_param(struct fault_spec *f, int i, const char *value, struct err 
 {
 	const struct fault_param *p = &f->kind->params[i];
 
+	if (check_utf8(p->name, value, e) < 0)
+		return -1;
 	if (!fault_value_is_nodes(p->type) || !selector_used(value))
 		return fault_value_parse(p, value, &f->val[i], e);
 	if (f->kind->flags & KIND_AT_START)

@@ -151,7 +151,7 @@ static const struct {
 	{"seed", true, is_seed, "a whole number of 0 or more"},
 	{"faults", true, all_strings, "a list of strings, each as for -fault"},
 	{"without_effect", false, all_strings, "a list of fault ids"},
-	{"hide", false, all_strings, "a list of absolute paths"},
+	{"hide", false, is_array, "a list of absolute paths"},
 	{"bounds", false, is_object, "an object"},
 	{"plan", false, is_object, "an object"},
 	{"config", true, is_object, "an object"},

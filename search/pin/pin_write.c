@@ -40,7 +40,7 @@ static void add_hidden(json_t *pin, const struct run_options *o)
 	json_t *list = json_array();
 
 	for (unsigned i = 0; i < o->cfg.hidden_given; i++)
-		json_array_append_new(list, json_bytes(o->hidden.v[i], strlen(o->hidden.v[i])));
+		json_array_append_new(list, json_exact(o->hidden.v[i]));
 	if (json_array_size(list))
 		json_object_set(pin, "hide", list);
 	json_decref(list);
@@ -321,6 +321,24 @@ static void print_value(struct buf *out, const json_t *j, int depth)
 	buf_addf(out, "\n%*s%s", 2 * depth, "", json_is_object(j) ? "}" : "]");
 }
 
+/* Returns -1 with *e if a value of -env is not UTF-8. The pin would hold other bytes, so its retest could pass falsely.
+ */
+static int check_variables(const struct run_options *o, struct err *e)
+{
+	for (size_t i = 0; i < o->env_options.n; i++) {
+		const char *option = o->env_options.v[i];
+		json_t *j = json_string(option);
+
+		json_decref(j);
+		if (!j)
+			return err_set(
+				e, 0,
+				"the value of -env %.*s is not UTF-8; repeat the run with the name alone, and export it",
+				(int)strcspn(option, "="), option);
+	}
+	return 0;
+}
+
 int pin_write(const struct subject *s, const struct pin_request *request, struct buf *out, struct buf *notes,
 	      struct err *e)
 {
@@ -339,7 +357,7 @@ int pin_write(const struct subject *s, const struct pin_request *request, struct
 	json_object_set(pin, "bounds", s->o.bounds);
 	add_hidden(pin, &s->o);
 	json_object_set_new(pin, "config", portable_config(s));
-	if (pin_remove_secrets(&pin, s, request, notes, e) == 0)
+	if (check_variables(&s->o, e) == 0 && pin_remove_secrets(&pin, s, request, notes, e) == 0)
 		portable = replace_paths(pin, s, notes, e);
 	json_decref(pin);
 	if (!portable)

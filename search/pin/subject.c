@@ -1,6 +1,7 @@
 #include "search/pin/subject.h"
 
 #include "run/host_files/program_search.h"
+#include "base/mem.h"
 #include "engine/pack/folder.h"
 #include "search/dimension/bounds.h"
 #include "search/pin/pin.h"
@@ -9,6 +10,8 @@
 #include "run/exit_codes.h"
 
 #include <errno.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -78,6 +81,30 @@ int subject_enter(struct subject *s, const char *path, struct err *e)
 	if (!status)
 		seeds_next(&s->o.seeds, &s->seed);
 	return status;
+}
+
+void subject_override_env(struct subject *s, const struct run_options *given)
+{
+	struct run_options *o = &s->o;
+	struct strvec options = {0};
+
+	for (size_t i = 0; i < given->env_added.n; i++) {
+		env_put(&o->env, given->env_added.v[i]);
+		env_put(&o->env_added, given->env_added.v[i]);
+	}
+	for (size_t i = 0; i < o->env_options.n; i++) {
+		char *name = xstrndup(o->env_options.v[i], strcspn(o->env_options.v[i], "="));
+
+		if (!env_get(given->env_added.v, name))
+			strvec_add(&options, o->env_options.v[i]);
+		free(name);
+	}
+	for (size_t i = 0; i < given->env_options.n; i++)
+		strvec_add(&options, given->env_options.v[i]);
+	strvec_clear(&o->env_options);
+	o->env_options = options;
+	o->cfg.env = (const char *const *)o->env.v;
+	o->cfg.env_options = (const char *const *)o->env_options.v;
 }
 
 void subject_clear(struct subject *s)

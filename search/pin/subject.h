@@ -18,6 +18,8 @@ struct subject {
  * status with *e. Call subject_clear() in both cases.
  */
 int subject_enter(struct subject *s, const char *path, struct err *e);
+/* Adds the variables of the command's -env to the stored ones, which they override. */
+void subject_override_env(struct subject *s, const struct run_options *given);
 void subject_clear(struct subject *s);
 
 #endif

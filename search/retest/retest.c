@@ -23,8 +23,8 @@ static bool has_fired_kind(const struct plan *applied, const struct fault_kind *
 }
 
 /*
- * Counts which stored faults fired in this run. If none of those that mattered did, it marks the run as a control, which
- * is no evidence for a pass. A fault need not have an effect, because a fix often makes the program immune to it.
+ * Counts which stored faults fired in this run. If none of those that mattered did, it marks the run as a control,
+ * which is no evidence for a pass. A fault need not have an effect, because a fix often makes the program immune to it.
  */
 static void note_hits(struct retest *r, struct trial *t, enum retest_sort sort)
 {
@@ -32,8 +32,9 @@ static void note_hits(struct retest *r, struct trial *t, enum retest_sort sort)
 
 	for (size_t i = 0; i < r->subject.plan.n; i++) {
 		const struct plan_entry *stored = &r->subject.plan.v[i];
-		const bool hit = sort == SORT_HUNTED ? has_fired_kind(trial_applied(t), stored->spec.kind)
-						     : plan_fired_at(plan_lookup(trial_applied(t), stored->spec.id)) >= 0;
+		const bool hit = sort == SORT_HUNTED
+					 ? has_fired_kind(trial_applied(t), stored->spec.kind)
+					 : plan_fired_at(plan_lookup(trial_applied(t), stored->spec.id)) >= 0;
 
 		r->hits[i] += hit && sort == SORT_CLOSE;
 		any_mattered |= plan_mattered(stored);
@@ -56,7 +57,8 @@ static void note_losses(struct retest *r, struct trial *t, enum retest_sort sort
 		    !fault_kind_has(stored->spec.kind, "lose") || !fault_spec_text(&stored->spec, "lose") ||
 		    strcmp(fault_spec_text(&own->spec, "lose") ?: "", fault_spec_text(&stored->spec, "lose")) != 0)
 			continue;
-		gap_add(gaps_contain(&t->res.gaps, GAP_UNMATCHED_LOSS, id) ? &r->en.tally.gaps : &r->en.tally.refuted_gaps,
+		gap_add(gaps_contain(&t->res.gaps, GAP_UNMATCHED_LOSS, id) ? &r->en.tally.gaps
+									   : &r->en.tally.refuted_gaps,
 			GAP_UNMATCHED_LOSS, id);
 	}
 	gaps_remove(&t->res.gaps, GAP_UNMATCHED_LOSS, NULL);
@@ -133,7 +135,8 @@ static void result(void *ctx, struct trial *t)
 		rehunt_result(t);
 	retest_treat_match_as_failure(&t->res);
 	pinned_test_check(&r->test, &t->res);
-	/* As in a hunt, a burst of ticks that no healthy machine has excuses a failure, unless the stored run had it. */
+	/* As in a hunt, a burst of ticks that no healthy machine has excuses a failure, unless the stored run had it.
+	 */
 	is_real = sort == SORT_CLOSE || clock_has_healthy_ticks(&t->cfg, &t->res.ticks);
 	/* Decide whether the run has the stored failure, or another one that is only listed. */
 	same = is_real && retest_has_stored_symptom(r, &t->res);
@@ -364,8 +367,10 @@ void retest_run(struct retest *r)
 	char *from = getcwd(NULL, 0);
 
 	r->status = subject_enter(&r->subject, r->name, &r->e);
-	if (r->status == STATUS_PASS)
+	if (r->status == STATUS_PASS) {
+		subject_override_env(&r->subject, r->options);
 		r->status = retest_update_services(r);
+	}
 	if (r->status == STATUS_PASS)
 		r->status = pinned_test_prepare(&r->test, &r->subject, r->name, &r->e);
 	if (r->status == STATUS_PASS) {

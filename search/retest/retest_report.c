@@ -141,13 +141,22 @@ static void add_warnings(const struct retest *r, struct console_text *out)
 				    " of %" PRIu64 " runs",
 				    id, r->hits[i], r->runs[SORT_CLOSE].done);
 		else if (retest_misses(r, i))
-			console_add(out, FORM_WARNING,
-				    "fault %s had an effect in the recorded run, but now never fires; search again with "
-				    "simrun hunt, or correct its node or trigger in the pin",
-				    id);
+			console_add(
+				out, FORM_WARNING,
+				"fault %s had an effect in the recorded run, but now never fires; search again with "
+				"simrun hunt, or correct its node or trigger in the pin",
+				id);
 	}
 	if (r->lacks_cause)
 		console_add(out, FORM_WARNING, "another failure may have the stored cause; raise -for to check that");
+	/* The ignored change may be the fix. Without a failure, the verdict names it. */
+	if (r->changed_options.len && retest_first_failure(r)) {
+		struct buf sentence = {0};
+
+		gap_say(&sentence, GAP_COMPOSE_OPTION, r->changed_options.data);
+		console_add(out, FORM_WARNING, "%.*s", (int)sentence.len - 1, sentence.data);
+		buf_clear(&sentence);
+	}
 	if (r->lacks_profile && !retest_first_failure(r))
 		console_add(out, FORM_WARNING, "nothing was hunted, because no run without faults passes");
 	for (size_t at = 0, n; at < r->stored.warnings.len; at += n + 1) {

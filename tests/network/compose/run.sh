@@ -329,6 +329,7 @@ test_pins() {
 		variant yes '."x-simrun".forbid_output = ["^bad$"] | .services.b = {image: "plain", command: ["sh", "-c", "echo bad; sleep 99"]}'
 		ends 1 'bad' "${retest[@]}"
 		variant yes '."x-simrun".cpus = 3' && ends 2 'x-simrun has changed its cpus' "${retest[@]}"
+		variant no '."x-simrun".durable = ["write:*"]' && ends 1 'x-simrun has changed its durable' "${retest[@]}"
 	)"
 	clean 'it translates with the recorded profiles' "$(
 		printf '#!/bin/sh\n[ "$1" = version ] || cat "$COMPOSE_PROFILES.json"\n' >"$engine/compose" && chmod 755 "$engine/compose"

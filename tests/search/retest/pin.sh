@@ -95,6 +95,20 @@ exits 0 '-env-all: pin' simrun pin seed-1
 clean '-env-all: no value is stored' "$(grep -e -value seed-1.pin.json)"
 exits 1 '-env-all: retest' simrun retest -runs 1 seed-1.pin.json
 
+mkdir old fixed && echo 'exit 1' >old/server && echo 'exit 0' >fixed/server && chmod +x old/server fixed/server
+exits 1 'a release on the PATH' simrun -seed 6 -faults none -env "PATH=$PWD/old:$PATH" sh -c server
+exits 1 'a release on the PATH: retest keeps it' simrun retest -runs 2 seed-6
+exits 0 'a release on the PATH: retest -env replaces it' simrun retest -runs 2 -env "PATH=$PWD/fixed:$PATH" seed-6
+
+latin1=$'caf\xe9'
+touch "$latin1"
+exits 1 'a name that is not UTF-8' simrun -seed 7 -faults none -hide "$latin1" -env "NAME=$latin1" sh -c 'test -e "$NAME"'
+answers 125 'a name that is not UTF-8: no pin with it in -env' 'NAME is not UTF-8' simrun pin seed-7
+NAME=$latin1 exits 1 'a name that is not UTF-8: from the caller' simrun -seed 8 -faults none -hide "$latin1" -env NAME sh -c 'test -e "$NAME"'
+exits 0 'a name that is not UTF-8: pin' simrun pin seed-8
+NAME=$latin1 exits 1 'a name that is not UTF-8: the pin still hides it' simrun retest -runs 1 seed-8.pin.json
+answers 129 'a name that is not UTF-8: a plan cannot hold it' 'not UTF-8' simrun -fault "power:at=1s,lose=create:$latin1" true
+
 cat >race.c <<'END'
 #include <pthread.h>
 static volatile int total;
