@@ -4,10 +4,12 @@
 #include "cli/starter/starter.h"
 #include "run/exit_codes.h"
 #include "run/config/scenario.h"
+#include "run/secrets/masked_stream.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 struct init_command {
@@ -48,6 +50,8 @@ static int write_to(const char *path, const char *text, bool with_scripts)
 		return err_set(&e, 0, "'%s' already exists; remove it, or name another file", path), usage_error(&e);
 	if (!f)
 		return err_set(&e, errno, "cannot write '%s'", path), usage_error(&e);
+	if (text && masking_would_change(text) && !fchmod(fileno(f), 0600))
+		fprintf(stderr, "simrun: %s holds secrets, so do not commit it; -compose needs no such file\n", path);
 	print_configuration(f, text);
 	bad = ferror(f);
 	if (fclose(f) || bad) {
@@ -75,7 +79,7 @@ static int write_configuration(const struct init_command *cmd, const char *path)
 	if (strcmp(path, "-"))
 		status = write_to(path, text.data, false);
 	else
-		print_configuration(stdout, text.data);
+		print_configuration(unmasked_stdout(), text.data);
 	if (!status && text.data && scenario_parse(&parsed, path, text.data, text.len, &e) < 0)
 		status = usage_error(&e);
 	scenario_clear(&parsed);

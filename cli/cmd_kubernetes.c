@@ -5,6 +5,7 @@
 #include "run/exit_codes.h"
 #include "adapters/launch/kubernetes.h"
 #include "engine/shard/options.h"
+#include "run/secrets/masked_stream.h"
 
 #include <errno.h>
 #include <string.h>
@@ -87,6 +88,7 @@ static void print_help(void)
 
 static int print_job(const struct kubernetes_job *job)
 {
+	FILE *out = unmasked_stdout(); /* the Job needs its arguments */
 	json_t *j = kubernetes_job_json(job);
 	struct err e = {0};
 	int status = STATUS_PASS;
@@ -95,8 +97,8 @@ static int print_job(const struct kubernetes_job *job)
 		err_set(&e, 0, "a Job can hold only UTF-8; put other arguments into a script");
 		return usage_error(&e);
 	}
-	if (json_dumpf(j, stdout, JSON_INDENT(2) | JSON_PRESERVE_ORDER) < 0 || putchar('\n') < 0 ||
-	    fflush(stdout) < 0) {
+	if (json_dumpf(j, out, JSON_INDENT(2) | JSON_PRESERVE_ORDER) < 0 || fputc('\n', out) < 0 ||
+	    fflush(out) < 0) {
 		err_set(&e, errno, "cannot write the Job");
 		printable_error(e.msg);
 		status = STATUS_HARNESS;

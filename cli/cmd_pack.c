@@ -35,8 +35,10 @@ static const struct option options[] = {
 	{"o", "FILE", 0, "the archive (default: the run directory's path and " PACK_SUFFIX ")",
 	 NAME_IN(struct pack_options, output, "a file name")},
 	{"list", NULL, 0, "name every file whose content is in the archive", FLAG_IN(struct pack_options, list)},
-	{"public", NULL, 0, "leave out files of unknown origin, private files, files of\ncredentials and secret values",
+	{"public", NULL, 0, "also leave out files of unknown origin, and the values of\n-env NAME",
 	 FLAG_IN(struct pack_options, is_public)},
+	{"private", NULL, 0, "keep the secrets, private files and files of credentials",
+	 FLAG_IN(struct pack_options, is_private)},
 	{"include", "PATH", 0, "with -public, keep this file or directory whatever its origin", .set = add_included},
 	{"env", "NAME", 0, "keep this secret or passed variable; it is harmless", .set = add_harmless},
 	{"mask", "DIR", 0,
@@ -51,10 +53,12 @@ int cmd_pack(int argc, char **argv)
 	struct err e = {0};
 	int rc = options_parse_mixed(options, &o, argc - 1, argv + 1, set_run, &e), status = STATUS_PASS;
 
-	if (!rc && o.mask && (o.output || o.list || o.is_public))
-		rc = err_set(&e, 0, "-mask writes no archive; use it without -o, -list and -public");
+	if (!rc && o.mask && (o.output || o.list || o.is_public || o.is_private))
+		rc = err_set(&e, 0, "-mask writes no archive; use it without -o, -list, -public and -private");
+	if (!rc && o.is_public && o.is_private)
+		rc = err_set(&e, 0, "-public and -private exclude each other");
 	if (!rc && o.included.n && !o.is_public)
-		rc = err_set(&e, 0, "-include needs -public; other archives hold every file");
+		rc = err_set(&e, 0, "-include needs -public; other archives hold files of any origin");
 	if (!rc && o.mask && !o.run && o.harmless.n)
 		rc = err_set(&e, 0, "-env names a secret of a run; add the run directory");
 	if (!rc && !o.run && !o.mask && !(o.run = run_list_newest(&e)))
@@ -62,8 +66,8 @@ int cmd_pack(int argc, char **argv)
 	if (rc == OPTIONS_HELP) {
 		printf("usage: simrun pack [OPTIONS] [RUN]\n"
 		       "\n"
-		       "Writes one archive with a recorded run and every file that it read. simrun replay and simrun shrink\n"
-		       "accept the archive on a machine that has none of these files.\n"
+		       "Writes one archive with a recorded run and the files that it read, without the secrets that\n"
+		       "simrun recognises. simrun replay and simrun shrink accept the archive on another machine.\n"
 		       "\n"
 		       "options:\n");
 		options_help(options, stdout);

@@ -16,6 +16,7 @@
 #include "engine/snapshots/pool.h"
 #include "run/result/full_disk.h"
 #include "run/sandbox.h"
+#include "run/secrets/of_run.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -619,6 +620,7 @@ int engine_open(struct engine *en, struct run_options *o, enum report_style styl
 {
 	ENSURE(engine_simulator);
 	*en = (struct engine){.o = o, .tally.accepted_gaps = o->accepted_gaps, .trace_file = -1};
+	masking_learn_run(&o->cfg);
 	debug_file_cache(); /* it must be known before any sandbox exists */
 	if (reporter_init(&en->reporter, o, style, &en->e) < 0 || files_options_prepare(o, &en->e) < 0)
 		return -1;

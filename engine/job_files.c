@@ -5,6 +5,7 @@
 #include "run/config/hidden.h"
 #include "run/result/judge.h"
 #include "engine/rundir/copy_out.h"
+#include "engine/rundir/earlier.h"
 #include "engine/rundir/input_store.h"
 #include "engine/rundir/inputs.h"
 #include "engine/rundir/rundir.h"
@@ -113,7 +114,7 @@ void job_files_attach(struct engine *en, const struct source *source, struct job
 
 	cfg->log_accesses = source->stores;
 	attach_trace(en, source, job);
-	if (job->trial.dir)
+	if (job->trial.dir && !earlier_failure_exists(job->trial.dir)) /* only the result shows if it is the same run */
 		begin_directory(en, &job->trial);
 	if ((source->aside || en->reporter.silent) && !source->stores) {
 		cfg->verbose = false;

@@ -2,6 +2,7 @@
 
 #include "base/io.h"
 #include "base/mem.h"
+#include "run/secrets/masked_stream.h"
 
 #include <unistd.h>
 
@@ -17,7 +18,7 @@ static void add(struct echoed *to, const char *data, size_t n)
 
 static void show(struct echo *e, const char *data, size_t n)
 {
-	write_fully(e->fd, data, n); /* a reader that went away must not end the run */
+	masked_write(e->fd, &e->unfinished, data, n, MASK_TEXT); /* a reader that went away must not end the run */
 	add(&e->shown, data, n);
 }
 
@@ -56,8 +57,9 @@ void echo_write(struct echo *e, const void *data, size_t n)
 		stop_comparing(e);
 }
 
-void echo_finish(struct echo *e)
+void echo_finish(struct echo *e, bool shows_all)
 {
-	if (e->fd >= 0 && e->comparing)
+	if (e->fd >= 0 && e->comparing && shows_all)
 		stop_comparing(e);
+	masked_finish(e->fd, &e->unfinished, MASK_TEXT);
 }

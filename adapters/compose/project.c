@@ -4,6 +4,7 @@
 #include "base/whole_file.h"
 #include "run/config/fault_value.h"
 #include "run/image/host_program.h"
+#include "run/secrets/masking.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -65,6 +66,32 @@ static int find_compose(struct strvec *command, const char *what, struct err *e)
 		       what);
 }
 
+/* Cuts Compose's complaint about a file of variables before the text that it quotes, which may be a password. */
+static void drop_quoted_line(struct err *e)
+{
+	static const char *const marks[] = {"unterminated quoted value", "in variable name"};
+
+	for (size_t i = 0; i < ARRAY_LEN(marks); i++) {
+		char *mark = strstr(e->msg, marks[i]);
+
+		if (mark)
+			mark[strlen(marks[i])] = 0;
+	}
+}
+
+/* Lets masking know the secrets of the .env beside the Compose file, which Compose inserts and may quote. */
+static void learn_dotenv(const char *file)
+{
+	const char *slash = strrchr(file, '/');
+	char *directory = slash ? xstrndup(file, (size_t)(slash - file)) : xstrdup(".");
+	struct secrets s = {0};
+
+	secrets_add_surroundings(&s, directory);
+	masking_learn(&s, 0);
+	secrets_clear(&s);
+	free(directory);
+}
+
 static int run_compose(const struct strvec *files, const char *what, struct buf *out, struct buf *warnings,
 		       struct err *e)
 {
@@ -78,8 +105,9 @@ static int run_compose(const struct strvec *files, const char *what, struct buf 
 	strvec_add(&command, "config");
 	strvec_add(&command, "--format");
 	strvec_add(&command, "json");
-	if (!rc)
-		rc = host_program_output((const char *const *)command.v, out, warnings, e);
+	learn_dotenv(files->v[0]);
+	if (!rc && (rc = host_program_output((const char *const *)command.v, out, warnings, e)) < 0)
+		drop_quoted_line(e);
 	strvec_clear(&command);
 	return rc;
 }

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "adapters/mcp/run_file.h"
+#include "engine/rundir/rundir.h"
 #include "run/config/json_text.h"
 #include "run/exit_codes.h"
 #include "engine/trial/worker.h"
@@ -46,6 +47,9 @@ static _Noreturn void exec_command(const struct mcp_job *job, const struct mcp_t
 	}
 	if (mcp_tool_builtin(tool))
 		_exit(mcp_tool_builtin(tool)(args, job->objects));
+	/* The output of -exec is not masked. Loading the run tells the server its secrets, so that it masks them. */
+	if (mcp_tool_executes(tool))
+		rundir_check(rundir_find(json_string_value(json_object_get(args, "run")) ?: ""), &(struct err){0});
 	snprintf(json_path, sizeof json_path, "/proc/self/fd/%d", job->objects);
 	mcp_tool_words(tool, args, json_path, &words);
 	argv = xnewn(char *, words.n + 2);

@@ -342,7 +342,7 @@ static const struct param pack_params[] = {
 	RUN_DIRECTORY,
 	{"file", "the archive to write; default: the run directory's path and .tar.zst", TEXT, "-o", false},
 	{"list", "name every file whose content is in the archive", FLAG, "-list", false},
-	{"public", "leave out files of unknown origin, private files, files of credentials and secret values", FLAG, "-public", false},
+	{"public", "besides the secrets that simrun recognises, leave out files of unknown origin", FLAG, "-public", false},
 	DIRECTORY,
 	{0},
 };

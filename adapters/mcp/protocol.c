@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "adapters/mcp/mcp_tools.h"
 #include "run/config/json_text.h"
+#include "run/secrets/masked_stream.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -32,10 +33,12 @@ struct mcp_batch {
 
 static void write_line(json_t *j)
 {
-	json_dumpf(j, stdout, JSON_COMPACT);
+	FILE *out = masked_fopen("-", "w", MASK_JSON);
+
+	json_dumpf(j, out, JSON_COMPACT);
 	json_decref(j);
-	fputc('\n', stdout);
-	fflush(stdout);
+	fputc('\n', out);
+	fclose(out);
 }
 
 struct mcp_batch *mcp_batch_new(void)

@@ -4,6 +4,7 @@
 #include "base/printable.h"
 #include "run/exit_codes.h"
 #include "engine/rundir/rundir.h"
+#include "run/secrets/masking.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -15,7 +16,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-enum { UTF8_TAIL_MAX = 3 };
+enum { UTF8_TAIL_MAX = 3, SECRET_MARGIN = 8 << 10 };
 
 struct part {
 	int64_t offset, size; /* size: of the whole file or listing */
@@ -78,10 +79,24 @@ static int read_listing(int fd, struct part *p)
 	return 0;
 }
 
+/* Reads the part with a margin on both sides, so that a secret is masked even if the part has only a piece of it. */
+static int read_masked(int fd, struct part *p)
+{
+	const size_t before = (size_t)MIN(p->offset, SECRET_MARGIN), size = before + sizeof p->bytes + SECRET_MARGIN;
+	struct buf text = {0};
+	const ssize_t n = pread(fd, buf_reserve(&text, size), size, p->offset - (off_t)before);
+
+	text.len = (size_t)MAX(n, 0);
+	masking_apply(&text, MASK_TEXT);
+	p->length = MIN(text.len - MIN(before, text.len), sizeof p->bytes);
+	memcpy(p->bytes, text.data + before, p->length);
+	buf_clear(&text);
+	return n < 0 ? -1 : 0;
+}
+
 static int read_part(int fd, const char *path, struct part *p, struct err *e)
 {
 	struct stat st;
-	ssize_t n;
 
 	if (fstat(fd, &st) < 0)
 		return err_set(e, errno, "cannot read '%s'", path);
@@ -90,11 +105,7 @@ static int read_part(int fd, const char *path, struct part *p, struct err *e)
 	if (!S_ISREG(st.st_mode))
 		return err_set(e, 0, "'%s' is not a regular file or a directory", path);
 	locate(p, st.st_size);
-	n = pread(fd, p->bytes, sizeof p->bytes, p->offset);
-	if (n < 0)
-		return err_set(e, errno, "cannot read '%s'", path);
-	p->length = (size_t)n;
-	return 0;
+	return read_masked(fd, p) < 0 ? err_set(e, errno, "cannot read '%s'", path) : 0;
 }
 
 static int write_part(struct part *p, int json_fd, struct err *e)

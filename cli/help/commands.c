@@ -7,6 +7,8 @@
 #include "engine/trial/closed_pipe.h"
 #include "engine/trial/worker.h"
 #include "run/exit_codes.h"
+#include "run/secrets/files.h"
+#include "run/secrets/masked_stream.h"
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -97,7 +99,12 @@ static int run_to_end(int (*command)(int argc, char **argv), int argc, char **ar
 {
 	int status;
 
-	if (command == cmd_tool || command == cmd_mcp || command == cmd_export) /* they have only one output */
+	if (command == cmd_tool) /* a script reads its output as data */
+		return command(argc, argv);
+	secret_files_begin();
+	masking_begin();
+	masked_standard_streams();
+	if (command == cmd_mcp || command == cmd_export) /* they have only one output */
 		return command(argc, argv);
 	closed_pipe_defer();
 	status = command(argc, argv);

@@ -6,6 +6,7 @@
 #include "base/duration.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "cli/starter/script_variables.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -34,26 +35,38 @@ static void add_await(struct buf *out, const char *node, const char *problem, in
 	free(message);
 }
 
-/* Appends a line that executes the service's health check in one of its nodes, if the file gives a check. */
-static void add_health_check(struct buf *out, const char *node, const json_t *service)
+/*
+ * Appends a line that executes the service's health check in one of its nodes, and returns true. Returns false if the
+ * file gives no check, or one with a secret that the script would have to hold.
+ */
+static bool add_health_check(struct buf *out, struct script_variables *v, const char *node, const json_t *service)
 {
 	const json_t *check = json_object_get(service, "healthcheck"), *test = json_object_get(check, "test");
 	const char *kind = json_string_value(json_array_get(test, 0));
 	int64_t timeout_s = DOCKER_TIMEOUT_S;
+	struct buf command = {0};
+	bool usable;
 
 	if (!kind || !strcmp(kind, "NONE") || json_is_true(json_object_get(check, "disable")))
-		return;
+		return false;
 	/* Docker uses its default for a timeout of zero, which this parser rejects. */
 	duration_parse_seconds(text_at(check, "timeout") ?: "0", &timeout_s, &(struct err){0});
-	add_await(out, node, "is not healthy", timeout_s);
-	buf_adds(out, " simrun exec ");
-	shell_quote(out, node);
-	buf_adds(out, !strcmp(kind, "CMD-SHELL") ? " -- /bin/sh -c" : " --");
+	buf_adds(&command, !strcmp(kind, "CMD-SHELL") ? "-- /bin/sh -c" : "--");
 	for (size_t i = 1; i < json_array_size(test); i++) {
-		buf_adds(out, " ");
-		shell_quote(out, json_string_value(json_array_get(test, i)) ?: "");
+		buf_adds(&command, " ");
+		shell_quote(&command, json_string_value(json_array_get(test, i)) ?: "");
 	}
-	buf_adds(out, "\n");
+	usable = script_variables_use(v, &command);
+	if (usable) {
+		add_await(out, node, "is not healthy", timeout_s);
+		buf_adds(out, " simrun exec ");
+		shell_quote(out, node);
+		buf_addf(out, " %s\n", command.data);
+	} else {
+		buf_addf(out, "\t: # The health check of %s is left out, because it holds a secret.\n", node);
+	}
+	buf_clear(&command);
+	return usable;
 }
 
 /* Appends a line for each TCP port of the service, which connects to that port of one of its nodes. */
@@ -100,7 +113,7 @@ static bool may_be_absent(const json_t *project, const char *name)
 }
 
 /* Appends the checks of all servers. A service with a role is a part of the test, and ends by itself. */
-static void add_checks(struct buf *out, const json_t *project)
+static void add_checks(struct buf *out, struct script_variables *v, const json_t *project)
 {
 	const json_t *settings = json_object_get(json_object_get(project, EXTENSION), "services");
 	const char *name;
@@ -112,42 +125,49 @@ static void add_checks(struct buf *out, const json_t *project)
 			continue;
 		for (unsigned number = 1; number <= MIN(service_replicas(service), CONTAINERS_MAX); number++) {
 			json_t *node = service_node_name(name, service, number);
-			const size_t before = out->len;
 
 			/* A healthy service can leave a port unused, so ports count only without a health check. */
-			add_health_check(out, json_string_value(node), service);
-			if (out->len == before)
+			if (!add_health_check(out, v, json_string_value(node), service))
 				add_port_checks(out, json_string_value(node), service);
 			json_decref(node);
 		}
 	}
 }
 
-int compose_test_text(const struct strvec *files, const char *options, struct buf *out, struct err *e)
+int compose_test_text(const struct strvec *files, struct buf *options, struct buf *out, struct err *e)
 {
 	const char *placeholder = strstr(starter_compose_test, PLACEHOLDER);
-	struct buf warnings = {0}, checks = {0};
+	const char *introduction = strchr(starter_compose_test, '\n') + 1;
+	const char *functions = strstr(introduction, "\n\n") + strlen("\n\n");
+	struct buf warnings = {0}, checks = {0}, settings = {0};
+	struct script_variables variables;
 	json_t *project = compose_project_load(files, &warnings, e);
 
 	ENSURE(placeholder);
 	buf_clear(&warnings); /* every run prints them */
 	if (!project)
 		return -1;
-	add_checks(&checks, project);
+	script_variables_init(&variables);
+	add_checks(&checks, &variables, project);
+	script_variables_define(&variables, &settings, options);
 	buf_addf(out,
 		 "#!/bin/bash\n"
 		 "# A test of your Compose project. Put your own requests into step 2, and then run:\n"
 		 "#\n"
 		 "#   simrun -faults none -v %s./test.sh\n"
 		 "#   simrun hunt %s./test.sh\n",
-		 options, options);
-	buf_add(out, strchr(starter_compose_test, '\n') + 1, placeholder - strchr(starter_compose_test, '\n') - 1);
-	buf_adds(out,
-		 checks.len
-			 ? checks.data
-			 : "\tsimrun inconclusive 'no service has a health check or a port; add a check to test.sh'\n");
+		 options->data, options->data);
+	buf_add(out, introduction, (size_t)(functions - introduction));
+	if (settings.len)
+		buf_addf(out, "%s\n", settings.data);
+	buf_add(out, functions, (size_t)(placeholder - functions));
+	buf_add(out, checks.data, checks.len);
+	if (!checks.len || !strstr(checks.data, "await "))
+		buf_adds(out, "\tsimrun inconclusive 'no service has a health check or a port; add a check to test.sh'\n");
 	buf_adds(out, placeholder + strlen(PLACEHOLDER));
 	buf_clear(&checks);
+	buf_clear(&settings);
+	script_variables_clear(&variables);
 	json_decref(project);
 	return 0;
 }

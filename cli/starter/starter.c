@@ -123,7 +123,7 @@ int starter_write_for_compose(const struct strvec *files)
 
 	for (size_t i = 0; i < files->n; i++)
 		buf_addf(&options, "-compose %s ", files->v[i]);
-	if (compose_test_text(files, options.data, &text, &e) < 0) {
+	if (compose_test_text(files, &options, &text, &e) < 0) {
 		err_wrap(&e, "cannot write a test for %s (-template writes one without Compose)", files->v[0]);
 		printable_error(e.msg);
 		status = STATUS_HARNESS;

@@ -29,7 +29,10 @@ void starter_find_compose_files(struct strvec *files);
 /* Writes test.sh for a Compose project, and prints the next steps. Returns an exit status. */
 int starter_write_for_compose(const struct strvec *files);
 
-/* Appends the text of a test for a Compose project to `out`. `options` are the words that name its files. */
-int compose_test_text(const struct strvec *files, const char *options, struct buf *out, struct err *e);
+/*
+ * Appends the text of a test for a Compose project to `out`. `options` has the words that name its files,
+ * and gets a -env for each variable that the test needs. Returns 0, or -1 with *e.
+ */
+int compose_test_text(const struct strvec *files, struct buf *options, struct buf *out, struct err *e);
 
 #endif

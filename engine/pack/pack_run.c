@@ -100,6 +100,20 @@ static bool is_secret(const struct run_secrets *secrets, const struct input *f)
 	return false;
 }
 
+static void print_advice(const struct run_secrets *secrets, const struct pack_options *o)
+{
+	if (secrets->copy.path)
+		puts("left out: the files that the run wrote; replay -copy-out makes them again\n"
+		     "a replay takes the files that are left out from its machine, and the values from its environment or .env");
+	if (o->is_private)
+		puts("Any of these can hold secrets. Do not publish the archive.");
+	else
+		puts("simrun cannot recognise all secrets: see docs/reference/secrets.md");
+	if (!o->is_private && !o->is_public)
+		puts(secrets->copy.path ? "-public also leaves out files of unknown origin, and -private keeps everything"
+					: "-public leaves out files of unknown origin");
+}
+
 static void report(const struct stored_run *r, const struct run_secrets *secrets, const char *archive,
 		   const struct pack_totals *totals, const struct pack_options *o)
 {
@@ -113,7 +127,7 @@ static void report(const struct stored_run *r, const struct run_secrets *secrets
 	printf(" (%.1f MiB; %.1f MiB unpacked) holds:\n", (double)totals->packed_bytes / MIB,
 	       (double)totals->bytes / MIB);
 	printf("  the run directory: %zu files, with the command line, the output and the trace\n", totals->run_files);
-	print_environment(o->is_public ? secrets->copy.path : r->dir);
+	print_environment(secrets->copy.path ?: r->dir);
 	printf("  the names and attributes of %zu paths\n", in->n);
 	printf("  the content of %zu files%s:\n", contents, o->list ? "" : " (-list names all)");
 	print_files(in, o->list);
@@ -126,13 +140,8 @@ static void report(const struct stored_run *r, const struct run_secrets *secrets
 			putchar('\n');
 		}
 	}
-	run_secrets_print(secrets, o->is_public);
-	if (o->is_public)
-		puts("left out: the files that the run wrote; replay -copy-out makes them again\n"
-		     "simrun cannot recognise all secrets: see docs/reference/secrets.md");
-	else
-		puts("Any of these can hold secrets. Check them before you share the archive.\n"
-		     "-public leaves out files of unknown origin, and the secrets that simrun recognises.");
+	run_secrets_print(secrets, !o->is_private);
+	print_advice(secrets, o);
 	if (totals->bytes > pack_size_limit(totals->packed_bytes))
 		buf_addf(&command, PACK_LIMIT_VARIABLE "=%" PRId64 " ", totals->bytes / MIB + 1);
 	buf_adds(&command, "simrun replay ");
@@ -154,6 +163,18 @@ static int check_inputs(struct stored_run *r, const char *dir, struct err *e)
 	return stored_run_restore(r, e) < 0 ? err_wrap(e, "%s cannot be packed", dir) : 0;
 }
 
+/*
+ * Prepares a copy of the run directory without secrets in secrets->copy. The archive takes the directory itself with
+ * -private, or if there is nothing to remove. Returns 0, or -1 with *e.
+ */
+static int remove_secrets(const struct pack_options *o, struct stored_run *r, struct run_secrets *secrets,
+			  struct err *e)
+{
+	if (run_secrets_find(secrets, r, o, e) < 0 || (!o->is_public && run_secrets_inspect(secrets, r, e) < 0))
+		return -1;
+	return o->is_public || (!o->is_private && run_secrets_any(secrets)) ? run_secrets_remove(secrets, r, e) : 0;
+}
+
 static int write_archive(const struct pack_options *o, const char *dir, struct stored_run *r,
 			 struct run_secrets *secrets, struct err *e)
 {
@@ -161,12 +182,11 @@ static int write_archive(const struct pack_options *o, const char *dir, struct s
 	char *archive;
 	int rc;
 
-	if (check_inputs(r, dir, e) < 0 || run_secrets_find(secrets, r, o, e) < 0 ||
-	    (o->is_public ? run_secrets_remove(secrets, r, e) : run_secrets_inspect(secrets, r, e)) < 0)
+	if (check_inputs(r, dir, e) < 0 || remove_secrets(o, r, secrets, e) < 0)
 		return -1;
 	archive = o->output ? xstrdup(o->output)
 			    : xasprintf("%s" PACK_SUFFIX, strchr("/.", dir[strlen(dir) - 1]) ? r->dir : dir);
-	rc = pack_write(archive, o->is_public ? secrets->copy.path : r->dir, &r->inputs, &totals, e);
+	rc = pack_write(archive, secrets->copy.path ?: r->dir, &r->inputs, &totals, e);
 	if (!rc)
 		report(r, secrets, archive, &totals, o);
 	free(archive);

@@ -11,7 +11,7 @@ struct pack_options {
 	const char *run, *output;
 	const char *mask; /* -mask: mask the secrets in this directory instead of packing; `run` may then be NULL */
 	struct strvec harmless, included; /* the arguments of -env and -include */
-	bool list, is_public;
+	bool list, is_public, is_private;
 };
 
 /* Packs the run or masks the directory that *o names, and prints a report. Returns 0, or -1 with *e. */

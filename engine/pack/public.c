@@ -6,6 +6,7 @@
 #include "base/parse/json_get.h"
 #include "base/printable.h"
 #include "base/whole_file.h"
+#include "engine/pack/installed.h"
 #include "engine/pack/layout.h"
 #include "engine/pack/origin.h"
 #include "engine/rundir/input_store.h"
@@ -16,6 +17,8 @@
 #include "run/host_files/source.h"
 #include "run/secrets/passed.h"
 #include "engine/report/page/run_page.h"
+#include "run/secrets/files.h"
+#include "run/secrets/syntax.h"
 
 #include <errno.h>
 #include <fnmatch.h>
@@ -50,29 +53,29 @@ static bool read_piece(int fd, const struct input *f, int64_t at, struct buf *pi
 
 /*
  * Returns why the file's name or mode makes it a secret, or NULL. The mode of a file in an image is ignored, because it
- * says nothing about who may have the image.
+ * says nothing about who may have the image. Only a public archive counts a mode that the umask gives to every file of
+ * the project, or the mode and the directory of an installed file.
  */
-static const char *reason_by_attributes(const struct inputs *in, const struct input *f)
+static const char *reason_by_attributes(const struct run_secrets *s, const struct inputs *in, const struct input *f)
 {
 	if (f->use == INPUT_EXECUTED)
 		return NULL;
 	if (secret_file_name(f->path))
 		return "a file of credentials";
+	if (!s->is_public && secret_files_private_by_default() && input_path_below(f->path, in->cwd))
+		return NULL;
+	if (!s->is_public && input_is_private_elsewhere(in, f) &&
+	    (installed_by_path(f->path, in->cwd) || installed_by_marker(f->path, in->checkout)))
+		return NULL;
 	if (!input_root_at(in, f->path) && (!(f->mode & S_IROTH) || input_is_private_elsewhere(in, f)))
 		return "not readable for everyone";
 	return NULL;
 }
 
-/*
- * Returns whether the file is in the project and belongs to no library. Only such files are searched for tokens,
- * because libraries have examples of URLs and tokens in their comments.
- */
+/* Returns whether the file is in the project and belongs to no library. Only such files are searched for tokens. */
 static bool is_own_file(const struct inputs *in, const struct input *f)
 {
-	const char *rest = input_path_below(f->path, in->cwd);
-
-	return rest && !inputs_is_system_path(in, f->path) &&
-	       fnmatch("*/@(node_modules|site-packages|vendor)/*", rest, FNM_EXTMATCH) != 0;
+	return secret_file_is_own(f->path, in->cwd) && !inputs_is_system_path(in, f->path);
 }
 
 /* Returns why this piece of a file makes the file a secret, as text that the caller frees; or NULL. */
@@ -107,8 +110,10 @@ static void learn_values(struct run_secrets *s, const struct inputs *in, const s
 	const int fd = open_input(in, f);
 
 	if (read_piece(fd, f, 0, piece) &&
-	    (reason_by_attributes(in, f) || secret_has_private_key(piece->data, piece->len)))
+	    (reason_by_attributes(s, in, f) || secret_has_private_key(piece->data, piece->len)))
 		secrets_add_file(&s->values, f->path, piece);
+	else if (piece->len && f->use != INPUT_EXECUTED && !(f->mode & S_IROTH) && !input_root_at(in, f->path))
+		secrets_add_private_file(&s->values, &(struct read_file){f->path, piece, .is_private = true});
 	close_keeping_errno(fd);
 }
 
@@ -155,7 +160,7 @@ static void note_passed(struct run_secrets *s, const struct buf *text, const cha
 static void check_input(struct run_secrets *s, const struct inputs *in, struct input *f, enum origin origin,
 			struct buf *piece)
 {
-	const char *known = reason_by_attributes(in, f);
+	const char *known = reason_by_attributes(s, in, f);
 	const bool is_own = origin == ORIGIN_LOCAL_CODE || (origin != ORIGIN_INSTALLED && is_own_file(in, f));
 	char *reason = known ? xstrdup(known) : NULL;
 	const int fd = known ? -1 : open_input(in, f);
@@ -211,7 +216,7 @@ int run_secrets_find(struct run_secrets *s, struct stored_run *r, const struct p
 	json_t *all;
 	int rc;
 
-	*s = (struct run_secrets){.header = json_load_file(path, 0, NULL)};
+	*s = (struct run_secrets){.header = json_load_file(path, 0, NULL), .is_public = o->is_public || o->mask};
 	free(path);
 	if (!s->header)
 		return err_set(e, 0, "cannot read %s/run.json", r->dir);
@@ -225,7 +230,7 @@ int run_secrets_find(struct run_secrets *s, struct stored_run *r, const struct p
 			learn_values(s, in, in->v[i], &piece);
 	origins = xcalloc(in->n + 1, sizeof *origins);
 	rc = find_origins(s, in, o, origins, e);
-	secrets_add_passed(&s->values, s->header, o->is_public || o->mask ? PASSED_ALL : PASSED_RANDOM);
+	secrets_add_passed(&s->values, s->header, s->is_public ? PASSED_ALL : PASSED_RANDOM);
 	/* Exempt the values that -env declares harmless. */
 	for (size_t i = 0; !rc && i < harmless->n; i++)
 		if (!secrets_keep(&s->values, harmless->v[i]))
@@ -277,16 +282,28 @@ static bool is_page(const char *name, const struct buf *text)
  * Masks the secrets in `text`, and returns whether it has changed. In a pin file, values that are only presumed to be
  * secret stay, because the pin would stop working without the names of its program, test or node.
  */
-static bool mask_text(struct secrets *values, struct buf *text)
+static bool mask_text(struct secrets *values, struct buf *text, enum mask_format format)
 {
 	static const char pin_start[] = "{\n  \"simrun_pin\":";
 	bool changed;
 
 	if (text->len && !strncmp(text->data, pin_start, strlen(pin_start)))
 		secrets_overlook(values, OVERLOOK_PRESUMED);
-	changed = secrets_mask(values, text);
+	/* Binary text of a run's records, such as an environment, is also searched for the forms of secrets. */
+	changed = format == MASK_TEXT ? secrets_mask(values, text) : secrets_mask_as(values, text, format);
 	secrets_overlook(values, OVERLOOK_NONE);
 	return changed;
+}
+
+/* Returns how to mask a file of a run directory. A page counts as text, because an older release may have written it. */
+static enum mask_format format_of_record(const char *name)
+{
+	return fnmatch("*.json?(l)", name, FNM_EXTMATCH | FNM_PATHNAME) ? MASK_TEXT : MASK_JSON;
+}
+
+static bool written_file_has_secret(struct secrets *values, struct buf *text)
+{
+	return text->len && (secret_has_private_key(text->data, text->len) || secrets_mask_as(values, text, MASK_TEXT));
 }
 
 /*
@@ -296,8 +313,12 @@ static bool mask_text(struct secrets *values, struct buf *text)
 static int mask_file(struct run_secrets *s, const FTSENT *entry, const char *name, const char *to, struct buf *text,
 		     struct err *e)
 {
-	const bool had_source = is_page(name, text) && sources_remove(text);
-	const bool changed = mask_text(&s->values, text) || had_source, in_place = to && to != s->copy.path;
+	const bool in_place = to && to != s->copy.path;
+	const bool had_source = s->is_public && is_page(name, text) && sources_remove(text);
+	const bool changed = (!strncmp(name, "files/", strlen("files/")) && !in_place
+				      ? written_file_has_secret(&s->values, text)
+				      : mask_text(&s->values, text, in_place ? MASK_TEXT : format_of_record(name))) ||
+			     had_source;
 
 	if (changed)
 		strvec_add(&s->masked, name);
@@ -381,7 +402,16 @@ int run_secrets_inspect(struct run_secrets *s, const struct stored_run *r, struc
 	json_decref(secrets_replace(&s->values, s->header));
 	for (const struct input_root *root = r->inputs.roots; root; root = root->next)
 		json_decref(secrets_replace(&s->values, root->config));
-	return mask_tree(s, r->dir, NULL, not_copied, e);
+	return mask_tree(s, r->dir, NULL, "/", e); /* no relative path matches */
+}
+
+bool run_secrets_any(const struct run_secrets *s)
+{
+	bool any = s->n_files || s->masked.n;
+
+	for (size_t i = 0; i < s->values.n; i++)
+		any |= s->values.v[i]->replaced;
+	return any;
 }
 
 /*
@@ -451,6 +481,7 @@ int run_secrets_remove(struct run_secrets *s, struct stored_run *r, struct err *
 		strvec_add(
 			&s->warnings,
 			"-env-all has passed every variable, and only recognised secrets are left out; prefer -env NAME");
+	strvec_clear(&s->masked); /* of an inspection */
 	if (temp_dir_create(&s->copy, e) < 0 || write_inputs(s, &r->inputs, e) < 0 || write_header(s, e) < 0)
 		return -1;
 	return mask_tree(s, r->dir, s->copy.path, not_copied, e);
@@ -466,7 +497,7 @@ void run_secrets_print(const struct run_secrets *s, bool removed)
 		printf(" (%s)\n", s->files[i].reason);
 	}
 	if (s->by_origin)
-		puts("a replay takes the files that are left out from its machine; -include PATH keeps one of unknown origin");
+		puts("-include PATH keeps a file of unknown origin");
 	if (s->by_origin && *s->git_error.msg) {
 		fputs("warning: files do not count as tracked: ", stdout);
 		printable_put(stdout, s->git_error.msg);

@@ -6,6 +6,7 @@
 #include "checker/stream.h"
 #include "run/exit_codes.h"
 #include "run/result/wording.h"
+#include "run/secrets/masked_stream.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -56,11 +57,11 @@ bool is_stdout(const char *path)
 	return path && !strcmp(path, "-");
 }
 
-static int write_file(const char *path, const struct buf *b)
+static int write_file(const char *path, const struct buf *b, enum mask_format format)
 {
-	FILE *f = strcmp(path, "-") ? fopen(path, "wb") : stdout;
+	FILE *f = masked_fopen(path, "wb", format);
 
-	if (!f || (b->len && fwrite(b->data, 1, b->len, f) != b->len) || (f == stdout ? fflush(f) : fclose(f))) {
+	if (!f || (b->len && fwrite(b->data, 1, b->len, f) != b->len) || fclose(f)) {
 		terminal_line(stderr, "simrun: cannot write '%s': %s", path, strerror(errno));
 		return -1;
 	}
@@ -110,9 +111,9 @@ static int write_timeline(const struct check_command *cmd, const struct check *c
 	report_html(c, &html);
 	/* The default place may be read-only; that is no reason to fail. */
 	if (cmd->timeline) {
-		r = write_file(path, &html);
+		r = write_file(path, &html, MASK_MARKUP);
 	} else {
-		FILE *f = fopen(path, "wb");
+		FILE *f = masked_fopen(path, "wb", MASK_MARKUP);
 		r = 0;
 		if (f) {
 			fwrite(html.data, 1, html.len, f);
@@ -149,7 +150,7 @@ static int report(const struct check_command *cmd, const struct check *c, struct
 	free(shown);
 	if (cmd->json && !r) {
 		report_json(c, &json);
-		r = write_file(cmd->json, &json);
+		r = write_file(cmd->json, &json, MASK_JSON);
 	}
 	buf_clear(&json);
 	buf_clear(&tl);

@@ -6,6 +6,7 @@
 #include "engine/report/page/run_page.h"
 #include "run/exit_codes.h"
 #include "engine/rundir/rundir.h"
+#include "run/secrets/masked_stream.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -53,7 +54,7 @@ static int export_to_file(const struct export_command *cmd, int dir, const char 
 	/* A run directory may come from elsewhere, so a link in it is replaced and not followed. */
 	if (!cmd->output)
 		unlink(name);
-	out = is_stdout ? stdout : fopen(name, cmd->output ? "we" : "wxe");
+	out = masked_fopen(name, cmd->output ? "we" : "wxe", cmd->html ? MASK_MARKUP : MASK_JSON);
 	if (!out)
 		return err_set(e, errno, "cannot write '%s'", name);
 	if (convert(cmd, dir, path, out, name, e) < 0) {

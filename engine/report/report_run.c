@@ -26,6 +26,7 @@
 #include "run/spool.h"
 #include "run/vary/values.h"
 #include "run/result/gave_up.h"
+#include "run/secrets/masked_stream.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -69,14 +70,15 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 		coverage_know(&r->coverage, &ps);
 		properties_clear(&ps);
 	}
-	if (report_file_open(&r->junit, o->junit_path, r->hunt, e) < 0 || report_file_open(&r->finds, o->finds_path, r->hunt, e) < 0 ||
+	if (report_file_open(&r->junit, o->junit_path, MASK_MARKUP, r->hunt, e) < 0 ||
+	    report_file_open(&r->finds, o->finds_path, MASK_JSON, r->hunt, e) < 0 ||
 	    page_files_open(&r->page, o->html_path, r->hunt, e) < 0)
 		return -1;
 	if (reach_open(&r->reach, o->coverage_path, o->cfg.covers_lines && (o->coverage_path || r->hunt), e) < 0)
 		return -1;
 	if (!o->json_path)
 		return 0;
-	r->json = json_stdout ? stdout : fopen(o->json_path, "we");
+	r->json = masked_fopen(o->json_path, "we", MASK_JSON);
 	return r->json ? 0 : err_set(e, errno, "cannot write '%s'", o->json_path);
 }
 
@@ -580,7 +582,7 @@ void reporter_trial(struct reporter *r, const struct trial *o)
 	alike = note_coverage(r, o->run ? o->run : o->cfg.seed, &o->res);
 	note_for_others(r, o);
 	value_counts_add_run(&r->values, o);
-	rare_output_add(&r->reach.output, &o->cfg, &o->res.observed, o->run);
+	rare_output_add(&r->reach.output, &o->res.observed, o->run);
 	report_slow_run(r, &o->res);
 	each_line(r, &o->res.auto_nodes, note_auto_node);
 	if (culprit && !(r->many && value_counts_lists(&r->values, o)))
@@ -650,7 +652,7 @@ bool reporter_clear(struct reporter *r)
 	summary_clear(&r->summary);
 	page_files_clear(&r->page);
 	if (r->json)
-		ok = ok && !ferror(r->json) && !(r->json == stdout ? fflush(r->json) : fclose(r->json));
+		ok = ok && !ferror(r->json) && !fclose(r->json);
 	ok = (!fclose(r->out) || closed_pipe_signal()) && ok;
 	ok = ((!fflush(r->raw) && !ferror(r->raw)) || closed_pipe_signal()) && ok;
 	*r = (struct reporter){0};

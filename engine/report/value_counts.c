@@ -16,26 +16,12 @@ json_t *trial_values(const struct trial *t)
 	return json_incref(json_object_get(t->members, "vary")) ?: values_of(&t->cfg);
 }
 
-/* Stores `text` as the printable form of `key`, and frees it. */
-static void set_shown(struct value_counts *c, const char *key, char *text)
-{
-	c->shown = c->shown ?: json_object();
-	json_object_set_new_nocheck(c->shown, key, json_string_nocheck(text));
-	free(text);
-}
-
-static const char *shown(const struct value_counts *c, const char *key)
-{
-	return json_string_value(json_object_get(c->shown, key));
-}
-
 static json_t *counts_of(struct value_counts *c, const char *name, const json_t *value)
 {
-	char *key = value_key(name, value);
+	char *key = value_text(name, value);
 	json_t *counts = json_object_get(c->by_value, key);
 
 	if (!counts) {
-		set_shown(c, key, value_text(name, value));
 		c->by_value = c->by_value ?: json_object();
 		json_object_set_new_nocheck(c->by_value, key, counts = json_array());
 		while (json_array_size(counts) < VALUE_COUNTS)
@@ -82,13 +68,12 @@ bool value_counts_lists(const struct value_counts *c, const struct trial *t)
 
 static void add_invalid(struct value_counts *c, json_t *values, const struct run_result *res)
 {
-	char *key = values_key(values);
+	char *key = values_text(values);
 	struct buf why = {0};
 
 	buf_addf(&why, "%s%s%s", res->message, *res->last_line ? ": " : "", res->last_line);
 	if (res->hints.len)
 		buf_addf(&why, "; %.*s", (int)strcspn(res->hints.data, "\n"), res->hints.data);
-	set_shown(c, key, values_text(values));
 	c->invalid = c->invalid ?: json_object();
 	json_object_set_new_nocheck(c->invalid, key, json_bytes(why.data, why.len));
 	buf_clear(&why);
@@ -121,7 +106,7 @@ static json_t *repeat_options(const struct trial *t, json_t *values)
  */
 static void note_setup(struct value_counts *c, const struct trial *t, json_t *values)
 {
-	char *key = values_key(values);
+	char *key = values_text(values);
 
 	c->working = c->working ?: json_object();
 	c->repeat = c->repeat ?: json_object();
@@ -169,7 +154,7 @@ void value_counts_gaps(const struct value_counts *c, struct buf *gaps)
 	json_object_foreach(c->by_value, value, counts)
 	{
 		if (!count(counts, VALUE_DECIDED))
-			gap_add(gaps, GAP_UNTESTED_VALUE, shown(c, value));
+			gap_add(gaps, GAP_UNTESTED_VALUE, value);
 	}
 }
 
@@ -206,19 +191,19 @@ void value_counts_print(const struct value_counts *c, bool with_table, FILE *out
 
 		previous = key;
 		if (!count(item, VALUE_DECIDED)) {
-			buf_addf(&untested, " %s", shown(c, key));
+			buf_addf(&untested, " %s", key);
 			continue;
 		}
 		if (!with_table)
 			continue;
 		fputs(tested++ ? "" : "values:\n", out);
-		print_value(shown(c, key), item, c->has_gains && !is_usual, out);
+		print_value(key, item, c->has_gains && !is_usual, out);
 	}
 	json_object_foreach(c->invalid, key, item)
 	{
 		if (invalid++ >= INVALID_SHOWN)
 			continue;
-		fprintf(out, "invalid, because its set-up fails: %s: ", shown(c, key));
+		fprintf(out, "invalid, because its set-up fails: %s: ", key);
 		printable_put(out, json_string_value(item));
 		fputc('\n', out);
 	}
@@ -238,6 +223,5 @@ void value_counts_clear(struct value_counts *c)
 	json_decref(c->invalid);
 	json_decref(c->repeat);
 	json_decref(c->working);
-	json_decref(c->shown);
 	*c = (struct value_counts){0};
 }

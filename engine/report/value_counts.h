@@ -12,7 +12,6 @@ struct value_counts {
 	json_t *invalid;  /* for the text of each combination whose set-up has failed, why */
 	json_t *repeat;   /* for the same texts, the options that repeat such a run */
 	json_t *working;  /* has the text of each combination that has got through its set-up */
-	json_t *shown;    /* for the keys of `by_value` and `invalid`, their text without secrets */
 	bool has_gains;   /* the search counts lines and behaviours */
 };
 

@@ -8,12 +8,15 @@
 #include "base/tmpdir.h"
 #include "base/whole_file.h"
 #include "engine/report/page/run_page.h"
+#include "engine/rundir/earlier.h"
 #include "run/spool.h"
 #include "run/result.h"
 #include "run/result/conversation/conversation.h"
 #include "engine/rundir/rundir_files.h"
 #include "engine/rundir/unfinished.h"
 #include "engine/rundir/inputs.h"
+#include "engine/rundir/rundir_secrets.h"
+#include "run/secrets/masking.h"
 #include "run/vary/values.h"
 
 #include <dirent.h>
@@ -198,9 +201,13 @@ int unnamed_file(struct err *e)
 	return fd < 0 ? err_set(e, errno, "cannot create a temporary file") : fd;
 }
 
-/* Makes an empty folder under its temporary name; its descriptor. */
-static int open_new(const char *tmp, struct err *e)
+/*
+ * Makes an empty folder under its temporary name, and returns its descriptor. Only the owner may enter it; *mode is
+ * what the umask would have allowed.
+ */
+static int open_new(const char *tmp, mode_t *mode, struct err *e)
 {
+	struct stat st;
 	char *parent = xstrndup(tmp, (size_t)(strrchr(tmp, '/') - tmp));
 	int dir, rc = make_directories(parent) < 0 ? err_set(e, errno, "cannot create %s", parent) : 0;
 
@@ -214,7 +221,13 @@ static int open_new(const char *tmp, struct err *e)
 		return err_set(e, errno, "cannot create a run directory in %.*s%s", (int)(strrchr(tmp, '/') - tmp), tmp,
 			       errno == EACCES ? " (remove or chown it)" : "");
 	dir = open(tmp, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	return dir < 0 ? err_set(e, errno, "cannot open %s", tmp) : dir;
+	if (dir < 0 || fstat(dir, &st) < 0) {
+		close_keeping_errno(dir);
+		return err_set(e, errno, "cannot open %s", tmp);
+	}
+	*mode = st.st_mode & ALLPERMS;
+	fchmod(dir, *mode & ~(mode_t)(S_IRWXG | S_IRWXO)); /* it fails on a file system without modes */
+	return dir;
 }
 
 /* Gives the finished folder its name, in place of an older one. */
@@ -223,20 +236,29 @@ static int publish(const char *tmp, const char *path, struct err *e)
 	if (renameat2(AT_FDCWD, tmp, AT_FDCWD, path, RENAME_NOREPLACE) == 0)
 		return 0;
 	if (errno == EEXIST && renameat2(AT_FDCWD, tmp, AT_FDCWD, path, RENAME_EXCHANGE) == 0) {
+		earlier_failure_keep(path, tmp, path, &(struct err){0}); /* another command may just have stored one */
 		remove_tree_at(AT_FDCWD, tmp);
 		return 0;
 	}
-	/* A file system that knows neither flag. */
+	/* A file system that knows neither flag, or another command has just moved the older folder. */
+	if (rename(tmp, path) == 0)
+		return 0;
+	if (earlier_failure_keep(path, path, tmp, e) < 0)
+		return -1;
 	remove_tree_at(AT_FDCWD, path);
 	if (rename(tmp, path) < 0)
 		return err_set(e, errno, "cannot rename %s to %s", tmp, path);
 	return 0;
 }
 
-/* Publishes a folder that was filled with result rc. */
-static int finish(int dir, int rc, const char *path, const char *tmp, struct err *e)
+/* Publishes a folder that was filled with result rc. It gets `mode` unless it holds a secret. */
+static int finish(int dir, int rc, mode_t mode, const char *path, const char *tmp, struct err *e)
 {
+	if (!rc && !rundir_holds_secret(tmp))
+		fchmod(dir, mode);
 	close(dir);
+	if (!rc)
+		rc = earlier_failure_keep(path, path, tmp, e);
 	if (!rc)
 		rc = publish(tmp, path, e);
 	if (rc < 0) {
@@ -249,10 +271,11 @@ static int finish(int dir, int rc, const char *path, const char *tmp, struct err
 int rundir_begin(const char *path, const json_t *header, struct err *e)
 {
 	char *tmp = unfinished_name(path);
-	int dir = open_new(tmp, e), rc = -1;
+	mode_t mode = 0;
+	int dir = open_new(tmp, &mode, e), rc = -1;
 
 	if (dir >= 0)
-		rc = finish(dir, write_json_at(dir, "run.json", header, e), path, tmp, e);
+		rc = finish(dir, write_json_at(dir, "run.json", header, e), mode, path, tmp, e);
 	free(tmp);
 	return rc;
 }
@@ -319,11 +342,24 @@ static int write_inputs(int dir, const struct buf *inputs, struct err *e)
 	return inputs->len ? write_file_at(dir, INPUTS_FILE, inputs->data, inputs->len, 0666, e) : 0;
 }
 
+/* Secrets are masked as in the run's page. */
+static int write_timeline(int dir, const struct buf *timeline, struct err *e)
+{
+	struct buf page = {0};
+	int rc;
+
+	buf_add(&page, timeline->data, timeline->len);
+	masking_apply(&page, MASK_MARKUP);
+	rc = write_file_at(dir, "timeline.html", page.data, page.len, 0666, e);
+	buf_clear(&page);
+	return rc;
+}
+
 static int write_history(int dir, const struct run_result *res, struct err *e)
 {
 	if (res->history.len && write_file_at(dir, "history.jsonl", res->history.data, res->history.len, 0666, e) < 0)
 		return -1;
-	return res->timeline.len ? write_file_at(dir, "timeline.html", res->timeline.data, res->timeline.len, 0666, e) : 0;
+	return res->timeline.len ? write_timeline(dir, &res->timeline, e) : 0;
 }
 
 /* Made from the other files, so it comes last. */
@@ -376,7 +412,8 @@ int rundir_write(const char *path, json_t *header, const struct run_config *cfg,
 		 struct err *e)
 {
 	char *tmp = unfinished_name(path);
-	int dir = open_new(tmp, e), rc = -1;
+	mode_t mode = 0;
+	int dir = open_new(tmp, &mode, e), rc = -1;
 
 	if (dir >= 0) {
 		json_object_set_new(header, "binaries", binaries_json(&res->digests));
@@ -396,7 +433,7 @@ int rundir_write(const char *path, json_t *header, const struct run_config *cfg,
 			rc = write_page(dir, path, cfg->output_fd, e);
 		if (!rc)
 			rundir_write_files(dir, cfg->files);
-		rc = finish(dir, rc, path, tmp, e);
+		rc = finish(dir, rc, mode, path, tmp, e);
 	}
 	free(tmp);
 	return rc;

@@ -29,7 +29,10 @@ json_t *rundir_header(const struct run_config *cfg);
 uint64_t rundir_config_digest(const struct run_config *cfg);
 /* Writes a folder with nothing but run.json. */
 int rundir_begin(const char *path, const json_t *header, struct err *e);
-/* Writes the whole folder in place of an older one. trace_fd: a file with the trace, or -1. */
+/*
+ * Writes the whole folder in place of an older one, whose failure is kept (earlier.h). Only the owner may enter a folder
+ * that holds a secret. trace_fd: a file with the trace, or -1.
+ */
 int rundir_write(const char *path, json_t *header, const struct run_config *cfg, const struct run_result *res, int trace_fd,
 		 struct err *e);
 

@@ -6,10 +6,12 @@
 #include "base/text.h"
 #include "run/config/json_text.h"
 #include "engine/rundir/inputs.h"
+#include "engine/rundir/rundir_secrets.h"
 #include "run/host_files/format.h"
 #include "run/result.h"
 #include "run/result/older.h"
 #include "run/result/symptom/failure.h"
+#include "run/secrets/of_run.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -212,6 +214,8 @@ static int check_inputs(const char *dir, struct err *e)
 
 	if (rc > 0 && inputs_from_json(&inputs, j, e) < 0)
 		rc = err_wrap(e, INPUTS_FILE " is damaged");
+	else if (rc > 0)
+		rundir_learn_file_secrets(dir, &inputs);
 	inputs_clear(&inputs);
 	json_decref(j);
 	return rc;
@@ -243,6 +247,7 @@ int rundir_load_header(json_t *j, struct run_options *o, struct rundir_record *r
 	uint64_t seed = 0;
 
 	rec->header = json_incref(j);
+	masking_learn_header(j);
 	if (check_types("run.json", j, types, e) < 0 || get_seed(j, &seed, e) < 0 ||
 	    get_strings(j, "argv", &rec->argv, e) < 0 || get_strings(j, "environment", &o->env, e) < 0 ||
 	    (json_object_get(j, "env_options") && get_strings(j, "env_options", &o->env_options, e) < 0) ||

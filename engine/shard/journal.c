@@ -13,6 +13,7 @@
 #include "run/result.h"
 #include "run/config/paths.h"
 #include "engine/rundir/rundir.h"
+#include "run/secrets/masking.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -96,12 +97,14 @@ const char *journal_directory(const struct journal *j)
 static void write_line(struct journal *j, json_t *line)
 {
 	char *text = json_dumps(line, JSON_COMPACT | JSON_PRESERVE_ORDER);
-	const size_t n = text ? strlen(text) : 0;
+	struct buf masked = {0};
 
 	ENSURE(text);
-	text[n] = '\n';
-	if (!j->error && write_fully(j->fd, text, n + 1) < 0)
+	buf_addf(&masked, "%s\n", text);
+	masking_apply(&masked, MASK_JSON);
+	if (!j->error && write_fully(j->fd, masked.data, masked.len) < 0)
 		j->error = errno;
+	buf_clear(&masked);
 	free(text);
 	json_decref(line);
 }
@@ -184,8 +187,12 @@ void journal_add(struct journal *j, const struct trial *o, const struct tally *t
 
 void journal_add_test(struct journal *j, json_t *test, const struct tally *tally)
 {
+	char *name = json_exact_text(json_object_get(test, "name"));
 	json_t *line;
 
+	if (name && masking_would_change(name)) /* two names may differ only where they get stars */
+		json_object_set_new(test, "name_hash", json_hash(mix_text(0, name)));
+	free(name);
 	j->states++;
 	line = new_line(j, tally);
 	json_object_set_new(line, "test", test);

@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "run/host_files/epoch.h"
+#include "run/secrets/masking.h"
 #include "run/secrets/placeholders.h"
 
 #include <errno.h>
@@ -59,13 +60,23 @@ static void add_derived_options(struct buf *out, const struct run_options *o, co
 	}
 }
 
+/*
+ * Puts variables in place of the command's secrets, and returns whether it would not work as it is printed. A command
+ * from a shard's journal already has stars.
+ */
+static bool hide_secrets(struct buf *command)
+{
+	return secrets_replace_in_command(command) || masking_would_change(command->data) ||
+	       strstr(command->data, "***");
+}
+
 bool repro_needs_directory(const struct run_options *o)
 {
 	struct buf arguments = {0};
 	bool has_secret;
 
 	repro_arguments(&arguments, o);
-	has_secret = arguments.len && secrets_replace_in_command(&arguments);
+	has_secret = arguments.len && hide_secrets(&arguments);
 	buf_clear(&arguments);
 	return has_secret;
 }
@@ -87,7 +98,7 @@ void repro_command(struct buf *out, const struct run_options *o, const struct tr
 	add_program(out, o);
 	if (out->data[out->len - 1] == ' ') /* there is no program, because the file of -c names the programs */
 		out->data[--out->len] = 0;
-	if (!secrets_replace_in_command(out) || !run->dir)
+	if (!hide_secrets(out) || !run->dir)
 		return;
 	buf_reset(out);
 	shell_quote(out, program_invocation_name);

@@ -4,7 +4,5 @@
 
 /* Overwrites the secrets of a command, a URL or one of simrun's own lines with stars. */
 void secret_mask_line(char *line);
-/* The same for the value of a variable, which its name may make a secret as a whole. */
-void secret_mask_variable(const char *name, char *value);
 
 #endif

@@ -123,13 +123,15 @@ bool secret_may_follow(const char *token)
 static bool is_label(const char *name, size_t n, bool in_query)
 {
 	char *letters = xmalloc(n + 1), *end = letters;
-	bool found = false;
+	bool found = false, may_have_sign = false;
 
-	for (size_t i = 0; i < n; i++)
+	for (size_t i = 0; i < n; i++) {
 		if (isalpha((unsigned char)name[i]))
 			*end++ = (char)tolower((unsigned char)name[i]);
+		may_have_sign |= end - letters >= 3 && may_end_sign(end);
+	}
 	*end = 0;
-	for (const struct sign *s = signs; !found && s < signs + ARRAY_LEN(signs); s++) {
+	for (const struct sign *s = signs; may_have_sign && !found && s < signs + ARRAY_LEN(signs); s++) {
 		if (s->uses & WITHIN)
 			found = strstr(letters, s->text);
 		else if (s->uses & (in_query ? AT_END | IN_QUERY : AT_END))
@@ -353,7 +355,7 @@ static bool in_authority(struct secret_scan *s, const char *start)
 {
 	const char *end = login_end(start), *colon;
 
-	if (!end)
+	if (!end || !strncmp(start, "USER:PASSWORD@", strlen("USER:PASSWORD@"))) /* as in simrun's own advice */
 		return false;
 	colon = memchr(start, ':', (size_t)(end - start));
 	if (colon)

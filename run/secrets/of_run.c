@@ -3,8 +3,12 @@
 #include "run/config/json_text.h"
 #include "run/config/scenario.h"
 #include "run/run.h"
+#include "run/secrets/masking.h"
 #include "run/secrets/passed.h"
 #include "run/secrets/placeholders.h"
+
+#include <stdlib.h>
+#include <string.h>
 
 static json_t *list_of(const char *const *strings)
 {
@@ -22,16 +26,60 @@ static json_t *header_of(const struct run_config *cfg)
 			 cfg->scenario ? scenario_json(cfg->scenario) : NULL);
 }
 
-void secrets_add_run(struct secrets *s, const struct run_config *cfg)
+static void add_header(struct secrets *s, json_t *header, const char *directory)
 {
-	json_t *header = header_of(cfg);
 	struct buf dotenv = {0};
 
-	secrets_collect(s, header, ".");
-	secrets_read_dotenv(".", &dotenv);
+	secrets_collect(s, header, directory);
+	secrets_read_dotenv(directory, &dotenv);
 	secrets_add_unlabelled(s, &dotenv);
 	secrets_add_passed(s, header, PASSED_ALL);
 	buf_clear(&dotenv);
+}
+
+void secrets_add_run(struct secrets *s, const struct run_config *cfg)
+{
+	json_t *header = header_of(cfg);
+
+	add_header(s, header, ".");
+	json_decref(header);
+}
+
+/*
+ * Adds the whole value of an argument NAME=VALUE, also if it has blanks. A pin cannot assume that, because the argument
+ * may be a line for a shell, but too many stars do no harm in a report.
+ */
+static void add_assignment(struct secrets *s, char *argument)
+{
+	for (const char *name; (name = strsep(&argument, "=")) && argument && !strpbrk(name, " \n/");) {
+		if (secret_variable(name, argument) && *argument != '$') {
+			secrets_add(s, name, argument, strlen(argument), SECRET_VALUE);
+			return;
+		}
+	}
+}
+
+void masking_learn_header(json_t *header)
+{
+	const json_t *argv = json_object_get(header, "argv");
+	struct secrets s = {0};
+
+	add_header(&s, header, json_string_value(json_object_get(header, "directory")) ?: ".");
+	for (size_t i = 0; i < json_array_size(argv); i++) {
+		char *argument = json_exact_text(json_array_get(argv, i));
+
+		add_assignment(&s, argument);
+		free(argument);
+	}
+	masking_learn(&s, 0);
+	secrets_clear(&s);
+}
+
+void masking_learn_run(const struct run_config *cfg)
+{
+	json_t *header = header_of(cfg);
+
+	masking_learn_header(header);
 	json_decref(header);
 }
 

@@ -12,7 +12,6 @@
 #include <wordexp.h>
 
 #define SHAPE_PLACEHOLDER "${SIMRUN_ENV_SHAPE:"
-#define STARS "********"
 
 /* ---- the strings of a document ---- */
 
@@ -23,7 +22,6 @@ struct walk {
 	char *const *values;
 	const char *name; /* of the variable or option whose value it is, or NULL */
 	bool in_environment, in_symptom, in_runner;
-	bool as_stars; /* in place of placeholders */
 	enum secret_syntax syntax;
 };
 
@@ -152,10 +150,6 @@ void secrets_collect(struct secrets *s, json_t *j, const char *directory)
 
 static void add_placeholder(const struct walk *w, const struct secret *x, struct buf *out)
 {
-	if (w->as_stars) {
-		buf_adds(out, STARS);
-		return;
-	}
 	secrets_named(w->secrets, x->name)->replaced = true;
 	buf_addf(out, "%s%s}", x->kind == SECRET_SHAPE ? SHAPE_PLACEHOLDER : SECRET_PLACEHOLDER, x->name);
 }
@@ -190,27 +184,6 @@ json_t *secrets_replace(struct secrets *s, json_t *j)
 	return walk((struct walk){.change = replace, .secrets = s, .syntax = SECRETS_IN_COMMAND}, j);
 }
 
-/* Nobody runs a command that is only shown, so all of NAME=VALUE may go, also if it has blanks. */
-static void star(const struct walk *w, const char *text, struct buf *out)
-{
-	char *copy = xstrdup(text), *value = copy;
-	bool is_secret = false;
-
-	for (const char *name; !is_secret && (name = strsep(&value, "=")) && value && !strpbrk(name, " \n/");)
-		is_secret = secret_variable(name, value);
-	if (is_secret && !whole_secret(w, text))
-		buf_addf(out, "%.*s" STARS, (int)(value - copy), text);
-	else
-		replace(w, text, out);
-	free(copy);
-}
-
-json_t *secrets_star_command(struct secrets *s, json_t *words)
-{
-	secrets_collect(s, words, ".");
-	return walk((struct walk){.change = star, .secrets = s, .syntax = SECRETS_IN_COMMAND, .as_stars = true}, words);
-}
-
 /* Overwrites `word`. A placeholder that the user wrote stays text. */
 static void add_shell_word(const struct secrets *s, char *word, struct buf *out)
 {
@@ -234,18 +207,17 @@ static void add_shell_word(const struct secrets *s, char *word, struct buf *out)
 		shell_quote(out, rest);
 }
 
-bool secrets_replace_in_command(struct buf *command)
+bool secrets_replace_known_in_command(struct secrets *s, struct buf *command)
 {
 	json_t *words = json_array(), *replaced;
-	struct secrets s = {0};
 	wordexp_t split;
 	bool has_secret;
 
 	ENSURE(!wordexp(command->data, &split, WRDE_NOCMD));
 	for (size_t i = 0; i < split.we_wordc; i++)
 		json_array_append_new(words, json_exact(split.we_wordv[i]));
-	secrets_collect(&s, words, ".");
-	replaced = secrets_replace(&s, words);
+	secrets_collect(s, words, ".");
+	replaced = secrets_replace(s, words);
 	has_secret = !json_equal(words, replaced);
 	if (has_secret)
 		buf_reset(command);
@@ -253,12 +225,20 @@ bool secrets_replace_in_command(struct buf *command)
 		char *word = json_exact_text(json_array_get(replaced, i));
 
 		buf_adds(command, i ? " " : "");
-		add_shell_word(&s, word, command);
+		add_shell_word(s, word, command);
 		free(word);
 	}
 	wordfree(&split);
 	json_decref(replaced);
 	json_decref(words);
+	return has_secret;
+}
+
+bool secrets_replace_in_command(struct buf *command)
+{
+	struct secrets s = {0};
+	const bool has_secret = secrets_replace_known_in_command(&s, command);
+
 	secrets_clear(&s);
 	return has_secret;
 }

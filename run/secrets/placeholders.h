@@ -14,9 +14,9 @@ void secrets_collect(struct secrets *s, json_t *j, const char *directory);
 json_t *secrets_replace(struct secrets *s, json_t *j);
 /* A copy without the placeholders of `values`, which are NAME=VALUE and end with NULL. */
 json_t *secrets_expand(json_t *j, char *const *values);
-/* A copy of a command's words for a page, with stars for its own secrets and for those that `s` has. */
-json_t *secrets_star_command(struct secrets *s, json_t *words);
 /* Puts "${NAME?}" in place of each secret of a command whose words are from shell_quote(). False: it has none. */
 bool secrets_replace_in_command(struct buf *command);
+/* The same, with the names and values that `s` has. Adds the others to `s`, and sets `replaced` in those it used. */
+bool secrets_replace_known_in_command(struct secrets *s, struct buf *command);
 
 #endif

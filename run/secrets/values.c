@@ -23,7 +23,7 @@ struct secret_matchers {
 	struct matcher certain;  /* those that are not presumed */
 	struct matcher forms;    /* the distinctive values, shapes and lines */
 	struct matcher tails;    /* their ends */
-	struct matcher labelled; /* all values */
+	struct matcher labelled; /* the other values, which count only after a label */
 	struct strvec derived;   /* owns the texts from forms.h */
 };
 
@@ -83,6 +83,16 @@ static struct secret *append(struct secrets *s, const char *name, const char *va
 	ARRAY_APPEND(s->v, s->n, x);
 	enter(s, x);
 	return x;
+}
+
+void secrets_add_copy(struct secrets *s, const struct secret *x)
+{
+	struct secret *copy = append(s, "SECRET", x->value, x->length, x->kind);
+
+	copy->distinctive = x->distinctive;
+	copy->presumed = x->presumed;
+	copy->passed = x->passed;
+	copy->has_parts = x->has_parts;
 }
 
 bool secret_shape_reveals(const char *shape, size_t n)
@@ -199,7 +209,7 @@ struct secret *secrets_add_found(struct secrets *s, const struct secret_scan *sc
 	return x;
 }
 
-char *secret_from_environment(const char *name)
+static char *exported_value(const char *name)
 {
 	const char *value = getenv(name), *suffix = strrchr(name, '_');
 	struct secret_scan scan = {.syntax = SECRETS_IN_COMMAND};
@@ -296,6 +306,23 @@ void secrets_read_dotenv(const char *directory, struct buf *text)
 	free(path);
 }
 
+char *secret_from_environment(const char *name)
+{
+	char *value = exported_value(name);
+	struct secrets dotenv = {0};
+	struct buf text = {0};
+
+	if (value)
+		return value;
+	secrets_read_dotenv(".", &text);
+	secrets_add_file(&dotenv, ".env", &text);
+	if (secrets_named(&dotenv, name))
+		value = xstrdup(secrets_named(&dotenv, name)->value);
+	secrets_clear(&dotenv);
+	buf_clear(&text);
+	return value;
+}
+
 void secrets_add_surroundings(struct secrets *s, const char *directory)
 {
 	struct buf text = {0};
@@ -366,7 +393,7 @@ static void add_to_matchers(struct secret_matchers *m, struct secret *x)
 {
 	if (x->kept || x->kind == SECRET_CONTAINER)
 		return;
-	if (x->kind == SECRET_VALUE)
+	if (x->kind == SECRET_VALUE && !x->distinctive)
 		matcher_add(&m->labelled, x->value, x);
 	if (!x->distinctive)
 		return;
@@ -381,6 +408,20 @@ static void add_to_matchers(struct secret_matchers *m, struct secret *x)
 		matcher_add(&m->certain, x->value, x);
 }
 
+/* Adds the value with N for each number, as the heading of a group of failures has it. */
+static void add_without_numbers(const char *value, struct strvec *forms)
+{
+	struct buf form = {0};
+
+	for (const char *c = value; *c; c++)
+		if (!isdigit((unsigned char)*c) || c == value || !isdigit((unsigned char)c[-1]))
+			buf_add(&form, isdigit((unsigned char)*c) ? "N" : c, 1);
+	buf_adds(&form, "");
+	if (strcmp(form.data, value) != 0 && secret_shape_reveals(form.data, form.len))
+		strvec_add(forms, form.data);
+	buf_clear(&form);
+}
+
 static void add_derived(struct secret_matchers *m, struct secret *x)
 {
 	struct strvec forms = {0};
@@ -390,6 +431,8 @@ static void add_derived(struct secret_matchers *m, struct secret *x)
 		return;
 	secret_add_encodings(x->value, &forms);
 	encodings = forms.n;
+	if (!strstr(x->value, "://")) /* that form of a URL fits harmless ones too */
+		add_without_numbers(x->value, &forms);
 	if (x->has_parts)
 		secret_add_random_words(x->value, &forms);
 	for (size_t i = 0; i < forms.n; i++) {
@@ -500,16 +543,32 @@ void secrets_mask_piece(struct secrets *s, const struct buf *text, char *masked)
 	mask_at(s, &matchers_of(s)->tails, MATCH_LOOSE, text->data, masked);
 }
 
-/* A label alone is not enough in JSON or in a page's script, so the value must be a known one. */
+/* Returns whether the word before `value` in the text is a label, with only punctuation between them. */
+static bool follows_label(const struct buf *text, const char *value)
+{
+	const char *start = value - MIN((size_t)(value - text->data), (size_t)LONGEST_SETTING), *word = value;
+	struct secret_scan scan = {.syntax = SECRETS_IN_SETTINGS, .longest = LONGEST_SETTING};
+
+	while (word > start && word[-1] && strchr(" \t\"'\\:=,", word[-1]))
+		word--;
+	if (word == value)
+		return false;
+	scan.end = word;
+	while (word > start && (isalnum((unsigned char)word[-1]) || word[-1] == '-' || word[-1] == '_'))
+		word--;
+	scan.at = word;
+	return secret_scan_next(&scan) && scan.value == value;
+}
+
+/* Masks the ordinary values. A label alone is not enough in JSON or in a page's script, so the value must be known. */
 static void mask_labelled(struct secrets *s, const struct buf *text, char *masked)
 {
-	struct secret_scan scan = {.at = text->data, .end = text->data + text->len, .syntax = SECRETS_IN_SETTINGS};
+	struct matcher *labelled = &matchers_of(s)->labelled;
 
-	scan.longest = LONGEST_SETTING;
-	while (s->n && secret_scan_next(&scan)) {
-		mask_at(s, &matchers_of(s)->labelled, MATCH_WORD, scan.value, masked + (scan.value - text->data));
-		scan.at = scan.value + 1; /* what seemed a value may contain the next label */
-	}
+	for (size_t at = 1, n; labelled->n && at < text->len; at++)
+		if (!isalnum((unsigned char)text->data[at - 1]) &&
+		    matcher_at(labelled, text->data + at, MATCH_WORD, &n) && follows_label(text, text->data + at))
+			mask_at(s, labelled, MATCH_WORD, text->data + at, masked + at);
 }
 
 bool secrets_mask(struct secrets *s, struct buf *text)

@@ -45,6 +45,8 @@ struct secret *secrets_add(struct secrets *s, const char *name, const char *valu
 struct secret *secrets_add_whole(struct secrets *s, const char *name, const char *value);
 /* The entry for what the scan has found, in the variable `within` unless that is NULL. */
 struct secret *secrets_add_found(struct secrets *s, const struct secret_scan *scan, const char *within);
+/* Adds an entry with the value and the flags of `x`, and without a name of its own. */
+void secrets_add_copy(struct secrets *s, const struct secret *x);
 /* Adds the values of a file of credentials. */
 void secrets_add_file(struct secrets *s, const char *path, const struct buf *text);
 /* Adds those of a file of unknown origin. Only a value that looks generated counts without its label. */
@@ -55,7 +57,10 @@ void secrets_add_source(struct secrets *s, const struct buf *text);
 void secrets_add_surroundings(struct secrets *s, const char *directory);
 /* Leaves *text empty if there is no `directory`/.env. */
 void secrets_read_dotenv(const char *directory, struct buf *text);
-/* This process's value for the name; for URL_SECRET also the only secret within $URL. Heap, or NULL. */
+/*
+ * Returns the value of the variable in this process's environment, or else the secret of that name in ./.env. For
+ * URL_SECRET it may also be the only secret within $URL. The caller frees it. Returns NULL if there is none.
+ */
 char *secret_from_environment(const char *name);
 struct secret *secrets_named(const struct secrets *s, const char *name);
 /* The first entry that is no container, or NULL. */

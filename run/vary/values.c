@@ -3,7 +3,6 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
-#include "protocol/secrets/mask.h"
 #include "run/config/scenario.h"
 #include "run/run.h"
 
@@ -50,22 +49,12 @@ static char *assignment(const char *name, const char *value)
 	return text.data;
 }
 
-char *value_key(const char *name, const json_t *value)
+char *value_text(const char *name, const json_t *value)
 {
 	return assignment(name, json_string_value(value) ?: "");
 }
 
-char *value_text(const char *name, const json_t *value)
-{
-	char *masked = xstrdup(json_string_value(value) ?: ""), *text;
-
-	secret_mask_variable(name, masked);
-	text = assignment(name, masked);
-	free(masked);
-	return text;
-}
-
-static char *join(json_t *values, char *(*text_of)(const char *name, const json_t *value))
+char *values_text(json_t *values)
 {
 	struct buf all = {0};
 	const char *name;
@@ -73,22 +62,12 @@ static char *join(json_t *values, char *(*text_of)(const char *name, const json_
 
 	json_object_foreach(values, name, value)
 	{
-		char *one = text_of(name, value);
+		char *one = value_text(name, value);
 
 		buf_addf(&all, "%s%s", all.len ? " " : "", one);
 		free(one);
 	}
 	return all.data ?: xstrdup("");
-}
-
-char *values_key(json_t *values)
-{
-	return join(values, value_key);
-}
-
-char *values_text(json_t *values)
-{
-	return join(values, value_text);
 }
 
 static struct strvec replaced(const char *const *list, json_t *values)

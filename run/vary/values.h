@@ -11,12 +11,9 @@ struct run_config;
 /* A new object with all values, or with those that are not the usual ones. NULL if there are none. */
 json_t *values_of(const struct run_config *cfg);
 json_t *values_unusual(const struct run_config *cfg);
-/* "A=1 B='x y'", printable and with stars for secrets. The caller frees it. `values` may be NULL. */
+/* "A=1 B='x y'", printable. The caller frees it. `values` may be NULL. */
 char *values_text(json_t *values);
 char *value_text(const char *name, const json_t *value);
-/* The same with the secrets, to tell values apart. */
-char *values_key(json_t *values);
-char *value_key(const char *name, const json_t *value);
 
 /* Replaces or adds them in a list of NAME=VALUE or NAME. */
 void values_put(struct strvec *list, json_t *values);

@@ -21,7 +21,7 @@ inputs:
     description: Whether to upload failures.
     default: "true"
   public:
-    description: Whether the upload leaves out files of unknown origin, and the secrets that simrun recognises. With false, an archive holds the run's environment and every file that it read.
+    description: Whether the upload leaves out files of unknown origin, and the secrets that simrun recognises. The reports are always masked. With false, an archive holds the run's environment and every file that it read.
     default: "true"
   include:
     description: Files and directories that a public archive keeps although Git does not track them, with shell quoting.

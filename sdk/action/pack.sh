@@ -13,38 +13,31 @@ directories() { # ADDRESS_OF_SED
 	done
 }
 
-runs=() undecided=()
+runs=()
 if [ -f "$HUNT_RESULTS/runs.jsonl" ]; then
 	{
 		directories '/^\{[^{]*"verdict":"(pass|inconclusive)"/!'
 		# A run with several symptoms has a further directory for each find.
 		sed -En 's|^reproduce: simrun replay (\.simrun/hunt-[0-9.-]+)$|\1|p' "$HUNT_RESULTS/hunt.log"
 	} | sort -u | mapfile -t runs
-	directories '/[{,]("verdict":"inconclusive"|"run":1[,}])/' | mapfile -t undecided
 fi
 
-if [ "${HUNT_PUBLIC-}" = false ]; then
+if [[ $(simrun pack -h) != *' -private '* ]]; then
+	echo "::warning::this simrun does not mask the secrets in its reports, so nothing is uploaded; upgrade it"
+	exit 0
+elif [ "${HUNT_PUBLIC-}" = false ]; then
 	for run in "${runs[@]}"; do
-		if ! simrun pack -o "$HUNT_RESULTS/${run##*/}.tar.zst" "$run"; then
+		if ! simrun pack -private -o "$HUNT_RESULTS/${run##*/}.tar.zst" "$run"; then
 			echo "::warning::cannot pack $run; the artifact has its run directory instead"
 			cp -r "$run" "$HUNT_RESULTS/"
 		fi
 	done
-elif [[ $(simrun pack -h) != *' -public '* ]]; then
-	echo "::warning::this simrun cannot leave out secrets, so nothing is uploaded; upgrade it, or set public: false"
-	exit 0
 else
 	xargs -r printf -- '-include\0%s\0' <<<"${HUNT_INCLUDE-}" | mapfile -d '' include
 	for run in "${runs[@]}"; do
-		simrun pack -mask "$HUNT_RESULTS" "$run"
 		simrun pack -public "${include[@]}" -o "$HUNT_RESULTS/${run##*/}.tar.zst" "$run" ||
 			echo "::warning::cannot pack $run; the artifact lacks it"
 	done
-	# The report has the pages of these runs too.
-	for run in "${undecided[@]}"; do
-		simrun pack -mask "$HUNT_RESULTS" "$run"
-	done
-	# simrun finds the secrets of the command line in HUNT_COMMAND and HUNT_OPTIONS.
-	[ ${#runs[@]} != 0 ] || simrun pack -mask "$HUNT_RESULTS"
+	simrun pack -mask "$HUNT_RESULTS" # for the lines of source in the pages; simrun has already masked the secrets
 fi
 echo ready=true >>"$GITHUB_OUTPUT"

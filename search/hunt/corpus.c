@@ -6,6 +6,7 @@
 #include "base/strvec.h"
 #include "run/observed.h"
 #include "run/config/paths.h"
+#include "run/secrets/masking.h"
 #include "run/secrets/placeholders.h"
 
 #include <dirent.h>
@@ -212,6 +213,11 @@ void corpus_add(struct corpus *c, const char *kind, json_t *record)
 
 	json_object_del(stored, file_member);
 	text = json_dumps(stored, JSON_COMPACT | JSON_PRESERVE_ORDER);
+	if (text && masking_would_change(text)) { /* it quotes a private file, and CI caches the corpus */
+		free(text);
+		json_decref(stored);
+		return;
+	}
 	name = text ? record_name(kind, text) : NULL;
 	error = name ? write_record(c, name, text) : EINVAL;
 	if (error == EEXIST && !(existing = read_record(c, name, kind)) && !unlinkat(c->dir, name, 0))

@@ -66,7 +66,7 @@ static int read_header(struct attempt *a, size_t length, struct err *e)
 
 static bool add_test(struct attempt *a, const json_t *test, size_t offset, size_t length)
 {
-	char *name = json_exact_text(json_object_get(test, "name"));
+	char *name = json_exact_text(json_object_get(test, "name_hash") ?: json_object_get(test, "name"));
 
 	if (!name)
 		return false;

@@ -15,6 +15,7 @@ enum pin_purpose { PIN_TO_RUN, PIN_TO_COMPARE };
 
 struct pin_request {
 	const char *directory;          /* the run's working directory, relative to the pin file */
+	const char *run_directory;      /* absolute; the secrets of the files that its run read are left out */
 	const struct strvec *variables; /* the variables of pin -env, whose values are stored even if they are secret */
 	struct strvec *withheld;        /* receives NAME=VALUE for each variable that the pin needs but only names */
 };

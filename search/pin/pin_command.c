@@ -54,9 +54,9 @@ static int write_checked(const char *path, const struct buf *text, const struct 
 
 static int pin_to(const struct pinning *p, const char *dir, const char *path, struct buf *notes, struct err *e)
 {
-	char *beside = xstrdup(path), *cwd = NULL, *way = NULL;
+	char *beside = xstrdup(path), *cwd = NULL, *way = NULL, *absolute = realpath(dir, NULL);
 	struct strvec withheld = {0};
-	struct pin_request request = {.variables = &p->variables, .withheld = &withheld};
+	struct pin_request request = {.run_directory = absolute, .variables = &p->variables, .withheld = &withheld};
 	struct buf text = {0};
 	struct subject s;
 	struct stat st;
@@ -77,6 +77,7 @@ static int pin_to(const struct pinning *p, const char *dir, const char *path, st
 	strvec_clear(&withheld);
 	subject_clear(&s);
 	buf_clear(&text);
+	free(absolute);
 	free(way);
 	free(cwd);
 	free(beside);

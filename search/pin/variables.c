@@ -1,10 +1,12 @@
 #include "search/pin/variables.h"
 
 #include "base/mem.h"
+#include "engine/rundir/rundir_secrets.h"
 #include "run/config/node/compose_origin.h"
 #include "run/result.h"
 #include "run/secrets/passed.h"
 #include "run/secrets/placeholders.h"
+#include "run/secrets/syntax.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -118,17 +120,30 @@ static void name_variables(json_t *list, struct secrets *secrets, const struct r
 	}
 }
 
-static const struct secret *remaining_secret(struct secrets *secrets, const char *text)
+/* Puts stars in place of the secrets that no placeholder can express, such as the end of an abbreviated value. */
+static void mask_remaining(json_t **pin, struct secrets *secrets, struct buf *notes)
 {
-	struct buf copy = {0};
+	char *dumped = json_dumps(*pin, 0);
+	struct buf text = {0};
 
-	buf_adds(&copy, text);
-	secrets_mask_values(secrets, &copy);
-	buf_clear(&copy);
+	ENSURE(dumped);
+	buf_adds(&text, dumped);
+	secrets_mask_values(secrets, &text); /* not the forms of secrets, which a symptom's key may keep */
+	if (strcmp(text.data, dumped) != 0) {
+		buf_reset(&text);
+		buf_adds(&text, dumped);
+		secrets_mask_as(secrets, &text, MASK_JSON);
+		json_decref(*pin);
+		*pin = json_loadb(text.data, text.len, JSON_ALLOW_NUL, NULL);
+		ENSURE(*pin);
+	}
 	for (size_t i = 0; i < secrets->n; i++)
 		if (secrets->v[i]->masked)
-			return secrets->v[i];
-	return NULL;
+			buf_addf(notes,
+				 "the pin has stars where the value of %s was quoted or cut; check it with pin -check\n",
+				 secrets->v[i]->name);
+	buf_clear(&text);
+	free(dumped);
 }
 
 static void note_taken(const json_t *pin, struct secrets *secrets, const struct strvec *taken, struct buf *notes)
@@ -137,11 +152,6 @@ static void note_taken(const json_t *pin, struct secrets *secrets, const struct 
 	const struct secret *x;
 
 	ENSURE(text);
-	x = remaining_secret(secrets, text);
-	if (x)
-		buf_addf(notes,
-			 "the pin still has the value of %s, quoted or in part; remove it before you commit the pin\n",
-			 x->name);
 	for (size_t i = 0; i < taken->n; i++) {
 		buf_addf(notes, "retest takes %s from its environment; pin -env %s stores the value\n", taken->v[i],
 			 taken->v[i]);
@@ -176,6 +186,8 @@ int pin_remove_secrets(json_t **pin, const struct subject *s, const struct pin_r
 
 	ENSURE(all);
 	secrets_collect(&secrets, all, ".");
+	if (request->run_directory)
+		rundir_add_file_secrets(request->run_directory, &secrets);
 	secrets_add_passed(&secrets, s->rec.header, PASSED_RANDOM);
 	rc = keep_wanted(&secrets, &s->o, request->variables, e);
 	name_variables(json_object_get(*pin, "env"), &secrets, &s->o, &taken);
@@ -187,6 +199,7 @@ int pin_remove_secrets(json_t **pin, const struct subject *s, const struct pin_r
 		if (!strvec_has(&taken, secrets.v[i]->name) && is_needed(*pin, secrets.v[i]->name))
 			strvec_add(&taken, secrets.v[i]->name);
 	}
+	mask_remaining(pin, &secrets, notes);
 	note_taken(*pin, &secrets, &taken, notes);
 	add_withheld(request->withheld, &taken, &secrets, &s->o);
 	if (json_array_size(names))

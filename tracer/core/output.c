@@ -149,8 +149,8 @@ void output_end(struct sim *s)
 		buf_addf(&s->res->warnings, "the stored output is incomplete: cannot write to $TMPDIR: %s\n",
 			 strerror(s->spool.error));
 	for (int err = 0; err < 2; err++) {
-		if (!s->cfg->resample.turn) /* an attempt for a second sample prints only what was shown */
-			echo_finish(&s->echo[err]);
+		/* An attempt for a second sample prints only what was shown. */
+		echo_finish(&s->echo[err], !s->cfg->resample.turn);
 		s->res->echoed[err] = s->echo[err].shown;
 	}
 }

@@ -9,6 +9,7 @@
 #include "binary/code/stack.h"
 #include "kernel/chardev.h"
 #include "run/result/symptom/formats.h"
+#include "run/secrets/masked_stream.h"
 #include "tracer/core/call.h"
 #include "tracer/core/output.h"
 #include "tracer/core/sim.h"
@@ -460,7 +461,7 @@ void last_words_show(struct sim *s, const struct node *n)
 		line += length;
 	}
 	if (s->cfg->shows_early_deaths && !s->res->branch.from_syscall)
-		write_fully(STDERR_FILENO, text.data, text.len);
+		masked_finish(STDERR_FILENO, &text, MASK_TEXT);
 	else if (!s->cfg->verbose)
 		echo_write(&s->echo[1], text.data, text.len);
 	buf_clear(&text);

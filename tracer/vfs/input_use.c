@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "tracer/core/sim.h"
 #include "tracer/host_files/access_log.h"
+#include "tracer/host_files/secret_files.h"
 #include "tracer/sandbox/files.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/vfs/resolve.h"
@@ -50,6 +51,8 @@ void use_opened(struct call *c, const struct realfile *rf, uint32_t flags)
 
 	if (!S_ISREG(rf->type) || (flags & O_PATH) || (rf->times && rf->times->created) || !(reads || flags & O_TRUNC))
 		return;
+	if ((flags & O_ACCMODE) != O_WRONLY)
+		secret_files_note_read(c->sim, rf->fd, access_id(rf->dev, rf->ino));
 	/* What is truncated first never shows its old content, unless a power loss brings that back. */
 	if (access_is_first(c->sim, ACCESS_READ, access_id(rf->dev, rf->ino)) && (!(flags & O_TRUNC) || c->sim->disks))
 		access_note(c->sim, ACCESS_READ, rf->fd, "");

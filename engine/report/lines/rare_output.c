@@ -5,7 +5,6 @@
 #include "base/mem.h"
 #include "run/observed.h"
 #include "protocol/text/mask.h"
-#include "run/secrets/of_run.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -13,24 +12,19 @@
 enum { KINDS_MAX = 20000, TEXT_MAX = 1000 };
 
 /*
- * Returns a copy of `text` with secrets masked, which the caller frees. A line may come from a node's file, and a CI
- * service would not recognize a secret in a template such as "hunterN".
+ * Returns a copy of the start of `text`, which the caller frees. All that follows a label such as "password" is left
+ * out, because the line may come from a node's log, which no other report of a pass quotes.
  */
-static char *masked(struct secrets *secrets, const char *text)
+static char *excerpt(const char *text)
 {
-	struct buf line = {0}, out = {0};
+	struct buf out = {0};
 
-	buf_adds(&line, text);
-	secrets_mask_values(secrets, &line);
-	mask_add(&(struct mask){0}, line.data, line.len, TEXT_MAX, &out);
-	buf_clear(&line);
+	mask_add(&(struct mask){0}, text, strlen(text), TEXT_MAX, &out);
 	return out.data ? out.data : xstrdup("");
 }
 
-void rare_output_add(struct rare_output *r, const struct run_config *cfg, const struct buf *observed, uint64_t run)
+void rare_output_add(struct rare_output *r, const struct buf *observed, uint64_t run)
 {
-	const size_t before = r->n;
-	struct secrets secrets = {0};
 	struct observed o;
 
 	observed_view(observed, &o);
@@ -42,10 +36,8 @@ void rare_output_add(struct rare_output *r, const struct run_config *cfg, const 
 		if (cls->kind != EVENT_LINE || (!known && r->n == KINDS_MAX))
 			continue;
 		if (!known) {
-			if (r->n == before)
-				secrets_add_run(&secrets, cfg);
 			ARRAY_APPEND(r->v, r->n,
-				     (struct output_line){xstrdup(o.node[cls->node].name), masked(&secrets, cls->text),
+				     (struct output_line){xstrdup(o.node[cls->node].name), excerpt(cls->text),
 							  .first_run = run, .key = mix_text(0, cls->text)});
 			known = r->n;
 			map_put(&r->index_of_family, cls->family, (void *)known);
@@ -53,7 +45,6 @@ void rare_output_add(struct rare_output *r, const struct run_config *cfg, const 
 		r->v[known - 1].runs += r->v[known - 1].last_run != run;
 		r->v[known - 1].last_run = run;
 	}
-	secrets_clear(&secrets);
 }
 
 void rare_output_hide(struct rare_output *r, const char *line)

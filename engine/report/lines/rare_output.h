@@ -25,7 +25,7 @@ struct rare_output {
 };
 
 /* Counts the kinds of lines that the run with the number `run` has printed. `observed` is from the run's result. */
-void rare_output_add(struct rare_output *r, const struct run_config *cfg, const struct buf *observed, uint64_t run);
+void rare_output_add(struct rare_output *r, const struct buf *observed, uint64_t run);
 /* Excludes the lines that have the same template as `line` from the rare ones, even if they are added later. */
 void rare_output_hide(struct rare_output *r, const char *line);
 /* Keeps only the lines that at most half of the runs printed, the rarest first. No run may be added afterwards. */

@@ -11,10 +11,9 @@
 #include "run/result/fault_sentence.h"
 #include "engine/report/page/recording.h"
 #include "run/result/message.h"
-#include "run/secrets/passed.h"
-#include "run/secrets/placeholders.h"
 #include "run/spool.h"
 #include "run/result/wording.h"
+#include "run/secrets/masking.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -247,25 +246,6 @@ static void reword(json_t *string, enum wording kind)
 	free(text);
 }
 
-/*
- * Appends the member "argv", the command line with secrets masked. The rest of run.json is left out, because the
- * environment may hold secrets.
- */
-static void add_command(struct buf *b, json_t *header)
-{
-	struct secrets secrets = {0};
-	json_t *words = json_object_get(header, "argv");
-
-	if (words) {
-		secrets_collect(&secrets, header, ".");
-		secrets_add_passed(&secrets, header, PASSED_ALL);
-		words = secrets_star_command(&secrets, words);
-	}
-	add_json(b, "argv", words);
-	json_decref(words);
-	secrets_clear(&secrets);
-}
-
 static void add_summary(struct buf *b, const struct recording *r, int dir, const char *path)
 {
 	static const char *const keys[] = {"verdict",  "class",     "message",       "details",          "hints",
@@ -296,7 +276,7 @@ static void add_summary(struct buf *b, const struct recording *r, int dir, const
 		json_object_del(json_array_get(r->causes, i), "places"); /* they can be values of -vary */
 	}
 	add_json(b, "causes", r->causes);
-	add_command(b, r->header);
+	add_json(b, "argv", json_object_get(r->header, "argv"));
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
 		add_json(b, keys[i], json_object_get(r->result, keys[i]));
 }
@@ -376,6 +356,7 @@ long run_page_build(struct buf *out, int dir, const char *path, int output_fd, s
 		if (!p.run.has_trace)
 			spool_each(output_fd, UINT64_MAX, take_spool_line, &p);
 		add_page(out, &p, dir, path);
+		masking_apply(out, MASK_MARKUP); /* a merge copies the page on a machine that may not know the secrets */
 		rc = p.run.malformed;
 	}
 	for (size_t i = 0; i < WINDOWS; i++)

@@ -14,8 +14,6 @@
 #include "run/config/json_text.h"
 #include "run/config/paths.h"
 #include "run/result/symptom/digest.h"
-#include "run/secrets/passed.h"
-#include "run/secrets/placeholders.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -27,17 +25,10 @@ enum { ERRORS_MAX = 100, OLDER_RUNS_KEPT = 100, PRINTING_MS = 50, TEMPLATE_BYTES
 
 static void set_text(struct unnoticed_error *error, const char *node, const char *message)
 {
-	struct secrets secrets = {0};
 	struct buf text = {0};
 
 	buf_addf(&text, "%s | %s", node, message);
-	if (error->header) {
-		secrets_collect(&secrets, error->header, ".");
-		secrets_add_passed(&secrets, error->header, PASSED_ALL);
-	}
-	secrets_mask(&secrets, &text);
 	printable_add(&error->text, text.data, text.len);
-	secrets_clear(&secrets);
 	buf_clear(&text);
 }
 

@@ -4,6 +4,7 @@
 #include "base/printable.h"
 #include "engine/report/markup.h"
 #include "engine/report/summary/text.h"
+#include "run/secrets/masked_stream.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -169,7 +170,7 @@ static void put_heading(const struct summary *s, const struct tally *tally, FILE
 void summary_write_step(const struct summary *s, const struct tally *tally, const char *text)
 {
 	const char *path = getenv("GITHUB_STEP_SUMMARY");
-	FILE *file = path && *path ? fopen(path, "ae") : NULL, *out;
+	FILE *file = path && *path ? masked_fopen(path, "ae", MASK_TEXT) : NULL, *out;
 	struct buf report = {0};
 
 	if (!file)

@@ -13,8 +13,6 @@
 #include "engine/report/summary/text.h"
 #include "run/result.h"
 #include "run/config/json_text.h"
-#include "run/secrets/of_run.h"
-#include "run/secrets/placeholders.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -61,31 +59,19 @@ static void add_between(struct buf *b, const char *open, const char *text, const
 /* ---- the first screen ---- */
 
 /*
- * Appends the words of `argv` after the first, with secrets masked, while the line is shorter than `most`. It never
- * cuts a word, because `pack -mask` would miss a part of a secret.
+ * Appends the words of `argv` after the first, while the line is shorter than `most`. It never cuts a word, because
+ * masking would miss a part of a secret.
  */
-static void add_arguments(const struct summary_page *p, char *const *argv, size_t most, struct buf *line)
+static void add_arguments(char *const *argv, size_t most, struct buf *line)
 {
-	json_t *words = json_array(), *shown;
-	struct secrets secrets = {0};
 	bool fits = true;
 
-	while (argv && *argv)
-		json_array_append_new(words, json_exact(*argv++));
-	secrets_add_run(&secrets, p->cfg);
-	shown = secrets_star_command(&secrets, words);
-	for (size_t i = 1; fits && i < json_array_size(shown); i++) {
-		char *word = json_exact_text(json_array_get(shown, i));
-
-		fits = line->len + strlen(word) < most;
+	for (size_t i = 1; fits && argv && *argv && argv[i]; i++) {
+		fits = line->len + strlen(argv[i]) < most;
 		buf_adds(line, fits ? " " : " …");
 		if (fits)
-			shell_quote(line, word);
-		free(word);
+			shell_quote(line, argv[i]);
 	}
-	secrets_clear(&secrets);
-	json_decref(shown);
-	json_decref(words);
 }
 
 static void add_command_line(const struct summary_page *p, struct buf *b)
@@ -97,7 +83,7 @@ static void add_command_line(const struct summary_page *p, struct buf *b)
 	for (size_t at = 0; at < text.len; at += strlen(text.data + at) + 1)
 		strvec_add(&words, text.data + at);
 	buf_adds(&line, "simrun");
-	add_arguments(p, words.v, SIZE_MAX, &line);
+	add_arguments(words.v, SIZE_MAX, &line);
 	add_between(b, "<p class=\"command\"><code>", line.data, "</code></p>\n");
 	strvec_clear(&words);
 	buf_clear(&text);
@@ -109,7 +95,7 @@ static void add_title(const struct summary_page *p, struct buf *b)
 	struct buf title = {0};
 
 	buf_adds(&title, p->summary->program);
-	add_arguments(p, p->cfg->argv, TITLE_BYTES, &title);
+	add_arguments(p->cfg->argv, TITLE_BYTES, &title);
 	add_between(b, "", title.data, "");
 	buf_clear(&title);
 }

@@ -7,6 +7,7 @@
 #include "engine/report/page/run_page.h"
 #include "engine/rundir/relative_path.h"
 #include "run/config/paths.h"
+#include "run/secrets/masking.h"
 
 #include <ctype.h>
 #include <dirent.h>
@@ -77,7 +78,7 @@ int page_files_open(struct page_files *f, const char *path, bool wants_drafts, s
 	*f = (struct page_files){0};
 	if (!path)
 		return 0;
-	if (report_file_open(&f->out, path, wants_drafts, e) < 0)
+	if (report_file_open(&f->out, path, MASK_MARKUP, wants_drafts, e) < 0)
 		return -1;
 	f->path = xstrdup(path);
 	if (fstat(fileno(f->out.file), &st) < 0 || !S_ISREG(st.st_mode) || !(real = realpath(path, NULL)))
@@ -124,7 +125,7 @@ void page_files_open_live(struct page_files *f)
 	/* A hidden name, because scripts take the other entries for run directories. */
 	f->path = n > 1 ? xasprintf(RUNDIR_PARENT "/.live-%d.html", n) : xstrdup(RUNDIR_PARENT "/.live.html");
 	/* The user has not named this path, so a link there must not be followed. */
-	if ((unlink(f->path) < 0 && errno != ENOENT) || report_file_open(&f->out, f->path, true, &(struct err){0}) < 0)
+	if ((unlink(f->path) < 0 && errno != ENOENT) || report_file_open(&f->out, f->path, MASK_MARKUP, true, &(struct err){0}) < 0)
 		page_files_clear(f);
 }
 
@@ -218,10 +219,12 @@ static int copy_pages(struct page_files *f, const char *from)
 		const int fd = open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
 		struct buf text = {0};
 
-		if (fd >= 0 && !whole_file_read_fd(fd, &text, SIZE_MAX))
+		if (fd >= 0 && !whole_file_read_fd(fd, &text, SIZE_MAX)) {
+			masking_apply(&text, MASK_MARKUP); /* an older release may have written it */
 			rc = whole_file_write(to, page_names[i], O_CREAT | O_EXCL, 0666, text.data, text.len);
-		else if (errno != ENOENT)
+		} else if (errno != ENOENT) {
 			rc = -1;
+		}
 		f->bytes += text.len;
 		close_keeping_errno(fd);
 		buf_clear(&text);
@@ -271,11 +274,22 @@ bool page_files_link(struct page_files *f, const char *dir, struct buf *url)
 	return true;
 }
 
+static bool replace_page(const char *path, const struct buf *page)
+{
+	struct buf masked = {0};
+	bool ok;
+
+	buf_add(&masked, page->data, page->len);
+	masking_apply(&masked, MASK_MARKUP);
+	ok = !whole_file_replace(AT_FDCWD, path, masked.data, masked.len);
+	buf_clear(&masked);
+	return ok;
+}
+
 bool page_files_end(struct page_files *f, const struct buf *page)
 {
 	struct err e = {0};
-	const bool ok = f->out.file ? report_file_end(&f->out, page)
-				    : !whole_file_replace(AT_FDCWD, f->path, page->data, page->len);
+	const bool ok = f->out.file ? report_file_end(&f->out, page) : replace_page(f->path, page);
 
 	if (!ok) {
 		err_set(&e, errno, "cannot write '%s'", f->path);

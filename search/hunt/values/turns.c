@@ -96,7 +96,7 @@ static struct turn *open_proposal(struct turns *all)
 {
 	struct turn *turn = &all->turn[all->combinations.n];
 	json_t *values = combination_values(&all->combinations, &all->proposal);
-	char *name = values_key(values);
+	char *name = values_text(values);
 	const bool has_corpus = all->corpus && corpus_open_beside(&turn->corpus, all->corpus, name);
 
 	combinations_take(&all->combinations, &all->proposal);

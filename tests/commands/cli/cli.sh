@@ -209,7 +209,7 @@ rm -r "${vm:?}/$$" busy
 # ---- a changed binary ----
 cp /bin/sh ./mysh
 run 0 '-keep' -keep -seed 5 ./mysh -c 'echo kept'
-equal '-keep: folder' "$(ls .simrun)" seed-5
+equal '-keep: folder' "$(ls -I 'earlier-*' .simrun)" seed-5
 printf 'x' >>mysh
 "$simrun" replay seed-5 >out 2>err </dev/null
 says 'replay: a changed binary is named by its digest' 'mysh has changed: its digest was [0-9a-f]+ and is now [0-9a-f]+' err

@@ -225,7 +225,7 @@ part_postgres_levels() {
 			succeeds "postgres: $name, $level" "${calm[@]}" ./test.sh "$name" -isolation "$level" -keys 2 -rate 100
 		done
 	done
-	capture simrun pack -o run.tar.zst seed-1
+	capture simrun pack -private -o run.tar.zst seed-1
 	answers 0 'postgres: an archive with SCRAM replays' '^the same run as recorded' simrun replay run.tar.zst
 	answers 125 'postgres: a user who cannot create the table' 'access denied by db: permission denied for schema' \
 		"${calm[@]}" ./test.sh bank -targets postgres://guest@db/postgres

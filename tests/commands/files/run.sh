@@ -66,6 +66,7 @@ links_and_modes() { # WHO
 	clean "$1: no host file is copied or written" "$(find outside -mindepth 1 ! -name secret; grep -rl host-secret .simrun)"
 	equal "$1: modes are harmless" "$(stat -c %a "$kept"/{suid,shut,shut/f} | xargs) $(cat "$kept/shut/f")" '755 700 600 inside'
 	exits 0 "$1: the run directory can be replaced" "${as[@]}" simrun -keep true
+	exits 0 "$1: and removed" "${as[@]}" simrun runs -remove earlier-1-seed-1
 	clean "$1: nothing of the old one stays" "$(find .simrun -name 'files*' -o -name '.new-*')"
 
 	exits 0 "$1: -copy-out of a guest's links" "${as[@]}" simrun -copy-out result -copy-out dir -copy-out 'via/*' \

@@ -148,7 +148,7 @@ travels() { # NAME RECORDER STATUS OPTIONS_AND_PROGRAM...
 	shift 3
 	[ -d "$dir" ] || checkout "$recorder" "$dir"
 	record "$recorder" "$dir" "$@"
-	(cd "$dir" && as "$recorder" simrun pack seed-1) >"$dir.packed" || return
+	(cd "$dir" && as "$recorder" simrun pack -private seed-1) >"$dir.packed" || return
 	install -m 644 "$dir/.simrun/seed-1.tar.zst" "$dir.tar.zst"
 	rm -r "$dir"
 	if [[ $me != 0 || ${SIMRUN_SANDBOX-} = plain ]]; then # a bare root needs a mount namespace

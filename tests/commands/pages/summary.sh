@@ -94,7 +94,6 @@ equal 'the closing text does not overwrite a page on standard output' "$(sed -n 
 mkdir masked
 # shellcheck disable=SC2016 # the guest expands it
 capture simrun -seed 1 -env API_KEY=madeup4x9q -html masked/r.html sh -c 'echo "got $API_KEY"; exit 1'
-says "a copy has the guest's output" 'got madeup' masked/r.html.runs/1/report.html
-capture simrun pack -mask masked .simrun/seed-1
-clean 'pack -mask reaches the copies' "$(grep -rl madeup masked{,/r.html.runs} 2>&1)"
+says "a copy has the guest's output" 'got \*{10}' masked/r.html.runs/1/report.html
+clean 'the page and the copies lack its secret' "$(grep -rl madeup masked{,/r.html.runs} 2>&1)"
 done_testing

@@ -88,7 +88,7 @@ test_rebuild() { # USER
 	equal "user $user: and no longer" "$(copies_with first-version) $(copies_with other-version)" '0 1'
 	write_test third-version
 	sim -faults none -seed 4 ./t.sh >/dev/null 2>&1
-	equal "user $user: the copy of a replaced run goes too" "$(copies_with other-version) $(copies_with third-version)" '0 1'
+	equal "user $user: a failure that lost its name keeps its copy" "$(copies_with other-version) $(copies_with third-version)" '1 1'
 	write_test other-version
 	grep -rlsF third-version "$store" | xargs -r sed -i s/third/wrong/
 	gives 125 'a damaged copy is not used' 't.sh has changed, and .simrun has no copy' sim replay -inputs recorded seed-4

@@ -27,7 +27,7 @@ test_values() {
 		-vary "DSN=$shop_url,${shop_url}2" -vary 'STRIPE_KEY=a madeup1,a madeup2' -vary MAX_KEYS=4096,8192 false
 	equal 'it counts values apart that differ only in a secret' "$(grep -c '^  STRIPE_KEY=' "$out_file")" 2
 	cat "$out_file" junit >all
-	answers 1 'a find names its value' "fails with DSN='postgres://app:\*+@db/shop2'" \
+	answers 1 'a find names its value' 'fails with DSN=postgres://app:\*+@db/shop2' \
 		simrun hunt -j 1 -runs 20 -until-fail -html page -vary "DSN=$shop_url,${shop_url}2" sh -c '[ "${DSN%2}" = "$DSN" ]'
 	cat "$out_file" page page.runs/*/report.html >>all
 	silent 'no value shows its secret' madeup all

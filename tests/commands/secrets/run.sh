@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Pins and public archives hold no secret, and work when it is supplied. Each secret has the word "madeup".
+# Reports, pins and archives hold no secret, and work when it is supplied. Each secret has the word "madeup".
 #
-#   run.sh [PART...]     go, java and typescript run only if they are named
+#   run.sh [PART...]     go, java, typescript and compose run only if they are named
 # shellcheck disable=SC2016,SC2317 # guests expand their variables; parts are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -71,20 +71,26 @@ test_archive() {
 	exits 1 'a run that reads and prints secrets' simrun -trace calls -env "API_TOKEN=$odd" -env DB_PASS=madeupword \
 		-json reports/runs.json -junit reports/junit.xml -html reports/page.html sh t.sh --token madeup9
 	cp "$out_file" reports/log
-	capture simrun pack -o plain.tar.zst seed-1
+	capture simrun pack -private -o private.tar.zst seed-1
 	cp "$out_file" warnings
+	capture simrun pack -o ../plain.tar.zst seed-1
+	cp "$out_file" plain
 	answers 0 'pack -public' '^left out' simrun pack -public -o ../public.tar.zst seed-1
 	for name in deploy .env .git/config tls.txt settings.yml notes API_TOKEN DB_PASS output/driver; do
-		says "plain pack warns of $name" "^warning: it holds.*$name" warnings
+		says "-private warns of $name" "^warning: it holds.*$name" warnings
+		says "plain pack names $name" "^left out:.*$name" plain
 		says "-public names $name" "^left out:.*$name"
 	done
-	equal 'plain pack keeps its contents' "$(tar -xOf plain.tar.zst "root$PWD/notes")" 'copy madeup3'
+	equal '-private keeps its contents' "$(tar -xOf private.tar.zst "root$PWD/notes")" 'copy madeup3'
+	clean 'the plain archive has no secret' "$(zstd -dc ../plain.tar.zst >plain.tar && grep -ao '.\{0,30\}madeup.' plain.tar; true)"
 	mkdir unpacked && tar -C unpacked -xf ../public.tar.zst
 	clean 'the public archive has no secret' "$(ls unpacked/run >/dev/null && grep -rao '.\{0,30\}madeup.' unpacked)"
 	says 'it has the other output' 'ordinary text' unpacked/run/output/driver
 	clean 'its JSON is valid' "$(jq empty unpacked/run/*.json*)"
-	answers 0 'pack -mask' 'now masked: [1-9]' simrun pack -mask reports seed-1
 	clean 'the reports have no secret' "$(grep -rao '.\{0,30\}madeup.' reports; jq empty reports/runs.json)"
+	cp .simrun/seed-1/output/driver reports/other
+	answers 0 'pack -mask' 'now masked: [1-9]' simrun pack -mask reports seed-1
+	silent "it masks another program's report" madeup reports/other
 	answers 125 '-mask needs a directory' 'mask notes' simrun pack -mask notes seed-1
 	answers 125 'pack -env with an unknown name' 'no such secret' simrun pack -public -env NOTHING seed-1
 	capture simrun pack -public -include notes -env SMTP_PASSWORD -o kept.tar.zst seed-1
@@ -94,6 +100,8 @@ test_archive() {
 	mv ../archive ../moved && cd "$work/cwd/moved" || exit 1
 	answers 1 'with the secrets, it replays in another checkout' "$(jq -r .determinism_hash .simrun/seed-1/result.json)" \
 		env "API_TOKEN=$odd" DB_PASS=madeupword TOKEN=madeup9 simrun replay ../public.tar.zst
+	answers 1 'so does the plain archive' '^the same run as recorded' \
+		env "API_TOKEN=$odd" DB_PASS=madeupword TOKEN=madeup9 simrun replay ../plain.tar.zst
 	answers 3 'without a value, replay says why it differs' 'API_TOKEN is not in the archive' simrun replay ../public.tar.zst
 	cd .. || exit 1
 	answers 3 'replay names a missing file' 'lacks /.*/\.env; replay it in a checkout' simrun replay public.tar.zst
@@ -133,11 +141,12 @@ test_forms() {
 	echo 'SMTP_PASSWORD=ab&madeup4' >.env
 	capture simrun -env 'CONF={"password": "madeup1"}' env 'DB_PASS=x&madeup2' false -H 'X-Api-Key: madeup3' 'ab&madeup4'
 	answers 0 'pin -check uses the recorded values' '8 of 8 runs fail' simrun pin -check -runs 8 seed-1 a.json
-	silent 'and warns of no secret' 'still has the value'
+	silent 'and warns of no secret' 'has stars where'
 	silent 'JSON, headers and passwords with & leave no secret' madeup a.json
 	answers 125 'a later check names what it needs' 'not set here:.* X_API_KEY' simrun pin -check a.json
 	capture simrun -env CI_TOKEN=Zq81abcdefghijklmadeup5 sh -c 'echo "Zq...${CI_TOKEN#Zq81}"; exit 1'
-	answers 0 'pin warns of the end of an abbreviated secret' 'still has the value of CI_TOKEN' simrun pin seed-1 b.json
+	answers 0 'pin masks the end of an abbreviated secret' 'has stars where the value of CI_TOKEN' simrun pin seed-1 b.json
+	silent 'so the pin lacks it' madeup b.json
 }
 
 test_harmless() {
@@ -188,8 +197,10 @@ test_strings() {
 . "$top/tests/commands/secrets/unlabelled.bash"
 # shellcheck source=tests/commands/secrets/own_lines.bash
 . "$top/tests/commands/secrets/own_lines.bash"
+# shellcheck source=tests/commands/secrets/reports.bash
+. "$top/tests/commands/secrets/reports.bash"
 [ $# != 0 ] || set -- pin forms strings harmless mask nodes archive unused stand_in origins python passed identifiers next ignored mail \
-	targets values reproduce pages rarest
+	targets values reproduce pages rarest reports syntax ordinary split shards mcp pytest modes plain init
 for part; do
 	if declare -F "test_$part" >/dev/null; then "test_$part"; else not_ok "$part" 'no such part'; fi
 done

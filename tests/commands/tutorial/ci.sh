@@ -37,7 +37,7 @@ first_night() {
 	rm -r known .simrun
 	exits 0 'a job begins' bash -e "$begin"
 	answers 1 'the hunt finds the bug' 'a mail is sent twice' bash -e "$night"
-	says_text 'its report has the secret' "$secret" .simrun/results/hunt.xml
+	silent_text 'its log lacks the secret' "$secret"
 	exits 0 'the results are collected' bash "$collect"
 	says 'the uploaded report is masked' 'sent with \*+' simrun-upload/hunt.xml
 	empty 'another user can upload' "$(find simrun-upload simrun-upload/*.tar.zst ! -perm -o=r 2>&1)"
@@ -72,14 +72,14 @@ changes() {
 	empty 'it uploads nothing of the last job' "$(ls simrun-upload 2>&1)"
 }
 
-# Only pack learns the values of db.env, so the pin has the secret until it is masked.
+# simrun knows the values of db.env only because the run has read it.
 secret_in_a_message() {
 	checkout message
 	mv .env db.env
 	# shellcheck disable=SC2016
 	exits 1 'a failure quotes a secret' simrun sh -c '. ./db.env; simrun fail "refused $API_TOKEN"' --password=Kx73otherValue
 	exits 0 'that failure is collected' bash "$collect"
-	says 'its pin is masked' 'refused \*+' simrun-upload/seed-1.pin.json
+	says 'its pin names the secret' 'refused .\{SIMRUN_ENV:API_TOKEN' simrun-upload/seed-1.pin.json
 	says_text 'the pin keeps its placeholder' 'SIMRUN_ENV:PASSWORD' simrun-upload/seed-1.pin.json
 	empty 'the upload lacks the secret' "$(grep -rlF "$secret" simrun-upload{,/seed-1.pin.json} 2>&1)"
 }

@@ -7,6 +7,7 @@ import re
 import shlex
 import shutil
 import subprocess
+import tempfile
 import zlib
 from dataclasses import dataclass
 from itertools import count
@@ -48,11 +49,16 @@ def _fail(text: str) -> NoReturn:
     pytest.fail(text.strip(), pytrace=False)
 
 
-def _tail(path: Path) -> str:
-    """The end of a guest's output, without characters that control a terminal."""
+def _tail(path: Path) -> bytes:
+    """The end of a guest's output. It begins with a whole line, because masking would miss a part of a secret."""
     with path.open("rb") as file:
-        file.seek(max(0, path.stat().st_size - OUTPUT_MAX))
-        return CONTROL_CHARACTER.sub(lambda c: f"\\x{ord(c[0]):02x}", file.read().decode(errors="replace"))
+        if file.seek(max(0, path.stat().st_size - OUTPUT_MAX)):
+            file.readline()
+        return file.read()
+
+
+def _printable(output: bytes) -> str:
+    return CONTROL_CHARACTER.sub(lambda c: f"\\x{ord(c[0]):02x}", output.decode(errors="replace"))
 
 
 class SimulatedTest:
@@ -142,14 +148,24 @@ class SimulatedTest:
         result = self._simrun("pin", run, path)
         return result.text + ("" if result.status else f"pinned: {path}\n")
 
+    def _outputs(self, run: str) -> dict[str, str]:
+        """The end of each node's output, with secrets masked. The run directory has them as they are."""
+        with tempfile.TemporaryDirectory() as copies:
+            for path in (self.directory / run / "output").glob("*"):
+                Path(copies, path.name).write_bytes(_tail(path))
+            masking = self._simrun("pack", "-mask", copies, run)
+            if masking.status:
+                return {"the run": f"not shown, because its secrets could not be masked: {masking.text}"}
+            return {path.name: _printable(path.read_bytes()) for path in sorted(Path(copies).iterdir())}
+
     def _report(self, result: Result) -> NoReturn:
         """Fails the test with the guest's traceback and simrun's report. Other output becomes captured output."""
         traceback = ""
         if run := result.failed_run():
-            for path in sorted((self.directory / run / "output").glob("*")):
-                output, _, found = _tail(path).partition(TRACEBACK)
+            for node, text in self._outputs(run).items():
+                output, _, found = text.partition(TRACEBACK)
                 traceback += found
-                self.item.add_report_section("call", f"output of {path.name}", output)
+                self.item.add_report_section("call", f"output of {node}", output)
         # The first line is the one that pytest repeats in its summary.
         headline = result.failure().get("message", "")
         if result.status == STATUS_INCONCLUSIVE:

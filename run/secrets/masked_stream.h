@@ -1,0 +1,27 @@
+/* Output that is masked while it is written, such as standard output and a file of JSON lines. */
+#ifndef RUN_SECRETS_MASKED_STREAM_H
+#define RUN_SECRETS_MASKED_STREAM_H
+
+#include "run/secrets/masking.h"
+
+#include <stdio.h>
+
+/*
+ * Masks `data` and writes it to `fd`. An unfinished last line that a later write may complete stays in *held, which
+ * begins empty. Returns 0, or -1 with errno.
+ */
+int masked_write(int fd, struct buf *held, const char *data, size_t n, enum mask_format format);
+/* Masks and writes what remains in *held, and frees it. Returns 0, or -1 with errno. */
+int masked_finish(int fd, struct buf *held, enum mask_format format);
+
+/*
+ * Opens a file as fopen() does, or standard output for "-", and returns a stream that masks what is written to it.
+ * Closing the stream leaves standard output open. Markup is written only then. Returns NULL with errno.
+ */
+FILE *masked_fopen(const char *path, const char *mode, enum mask_format format);
+/* Replaces `stdout` and `stderr` with streams that mask their text. */
+void masked_standard_streams(void);
+/* Returns the original `stdout`, for a file that must work as it is printed, such as a configuration. */
+FILE *unmasked_stdout(void);
+
+#endif

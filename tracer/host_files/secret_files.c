@@ -1,0 +1,87 @@
+#include "tracer/host_files/secret_files.h"
+
+#include "base/mem.h"
+#include "kernel/abi/node_roots.h"
+#include "run/host_files/record.h"
+#include "run/secrets/files.h"
+#include "run/secrets/masking.h"
+#include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <xxhash.h>
+
+/* Returns whether other users may not enter a directory of `path`. Those that lead to the project do not count. */
+static bool is_in_private_directory(const char *path, const char *project)
+{
+	char *dir = xstrdup(path);
+	bool found = false;
+	struct stat st;
+
+	for (char *slash; !found && (slash = strrchr(dir, '/')) && slash > dir;) {
+		*slash = 0;
+		if (input_path_below(project, dir))
+			break;
+		found = !view_fstatat(AT_FDCWD, dir, &st, 0) && !(st.st_mode & S_IXOTH);
+	}
+	free(dir);
+	return found;
+}
+
+static void learn(const struct sim *s, const char *path, const struct buf *text, mode_t mode, uint64_t source)
+{
+	char *project = s->cfg->at ? xstrdup(s->cfg->at) : view_getcwd(NULL, 0);
+	const bool of_host = project && !node_root_length(path); /* a mode in an image says nothing about secrecy */
+	const struct read_file file = {
+		.path = path,
+		.text = text,
+		.is_private = of_host && !(mode & S_IROTH),
+		.in_private_directory =
+			of_host && !input_path_below(path, project) && is_in_private_directory(path, project),
+	};
+	struct secrets values = {0};
+
+	secrets_add_private_file(&values, &file);
+	if (of_host && project[1] && secret_file_is_own(path, project))
+		secrets_add_own_file(&values, &file);
+	masking_learn(&values, source);
+	secrets_clear(&values);
+	free(project);
+}
+
+/* Returns a number for this version of a file that is the same in each run. The sandbox's device is not. */
+static uint64_t source_of(const struct stat *st)
+{
+	const uint64_t words[] = {st->st_ino, st->st_mode, (uint64_t)st->st_size, (uint64_t)st->st_mtim.tv_sec,
+				  (uint64_t)st->st_mtim.tv_nsec};
+
+	return XXH3_64bits(words, sizeof words);
+}
+
+void secret_files_note_read(const struct sim *s, int fd, uint64_t id)
+{
+	static struct map seen; /* a supervisor makes one run */
+	struct buf text = {0};
+	char path[PATH_MAX];
+	struct stat st;
+	ssize_t n;
+
+	if (map_get(&seen, id))
+		return;
+	map_put(&seen, id, &seen);
+	if (view_fstat(fd, &st) < 0 || st.st_size > SETTINGS_BYTES_MAX || masking_knows_source(source_of(&st)) ||
+	    view_path_of(fd, path) <= 0)
+		return;
+	n = pread(fd, buf_reserve(&text, (size_t)st.st_size + 1), (size_t)st.st_size, 0);
+	if (n >= 0) {
+		text.len = (size_t)n;
+		text.data[n] = 0;
+		learn(s, path, &text, st.st_mode, source_of(&st));
+	}
+	buf_clear(&text);
+}
