@@ -28,6 +28,12 @@ enum disk_policy disk_policy_draw(enum disk_profile p, struct rng *r)
 	return p == DISK_POSIX ? any[rng_below(r, ARRAY_LEN(any))] : journaled[rng_below(r, ARRAY_LEN(journaled))];
 }
 
+/* Returns the decision about an operation, or NULL if it is another node's. */
+static struct disk_loss *loss_of(const struct disk_crash *c, const struct disk_op *op)
+{
+	return op->fate ? &c->loss[op->fate - 1] : NULL;
+}
+
 static void keep(struct disk_loss *l)
 {
 	l->meta = true;
@@ -105,17 +111,17 @@ static void decide_appends(struct disk_crash *c, const struct disk_file *f, uint
 {
 	uint64_t n = 0, whole, seen = 0;
 
-	for (size_t i = 0; i < MIN(cut, c->nloss); i++)
-		n += c->loss[i].op->file == f && c->loss[i].op->kind == DISK_WRITE && c->loss[i].op->resizes;
+	list_each(op, &f->ops, struct disk_op, in_kind)
+		n += op->fate && op->fate <= cut && op->kind == DISK_WRITE && op->resizes;
 	whole = rng_below(c->rng, n + 1);
-	for (size_t i = 0; i < c->nloss; i++) {
-		struct disk_loss *l = &c->loss[i];
-		if (l->op->file != f || l->op->kind != DISK_WRITE || !l->op->resizes)
+	list_each(op, &f->ops, struct disk_op, in_kind) {
+		struct disk_loss *l = loss_of(c, op);
+		if (!l || op->kind != DISK_WRITE || !op->resizes)
 			continue;
 		lose(l);
-		if (seen < whole && i < cut) {
+		if (seen < whole && op->fate <= cut) {
 			keep(l);
-		} else if (seen == whole && i < cut && rng_below(c->rng, 2)) {
+		} else if (seen == whole && op->fate <= cut && rng_below(c->rng, 2)) {
 			tear(l, c->rng, false, DISK_PAGE);
 			l->size_with_data = true;
 		}
@@ -129,13 +135,13 @@ static void keep_appends_before(struct disk_crash *c, size_t i, uint64_t lo, uin
 	const struct disk_op *op = c->loss[i].op;
 	bool there = false;
 
-	while (i-- > 0) {
-		const struct disk_op *o = c->loss[i].op;
-		if (o->file != op->file || o->kind != DISK_WRITE || !o->resizes)
+	for (const struct list *at = op->in_kind.prev; at != &op->file->ops; at = at->prev) {
+		const struct disk_op *o = list_entry(at, struct disk_op, in_kind);
+		if (!o->fate || o->kind != DISK_WRITE || !o->resizes)
 			continue;
 		there |= o->off < hi && o->off + o->len > lo;
 		if (there)
-			keep(&c->loss[i]);
+			keep(loss_of(c, o));
 	}
 }
 
@@ -146,6 +152,7 @@ static void keep_appends_before(struct disk_crash *c, size_t i, uint64_t lo, uin
 static void keep_written_before(const struct disk *d, struct disk_crash *c, size_t i)
 {
 	const struct disk_op *op = c->loss[i].op;
+	const struct disk_file *renamed;
 
 	if (op->kind == DISK_PUNCH)
 		keep_appends_before(c, i, disk_page_down(op->off), disk_page_up(op->off + op->len));
@@ -153,9 +160,11 @@ static void keep_written_before(const struct disk *d, struct disk_crash *c, size
 		keep_appends_before(c, i, 0, UINT64_MAX);
 	if (d->profile != DISK_EXT4 || op->kind != DISK_NAMES || !op->replaces)
 		return;
-	for (size_t k = 0; k < i; k++)
-		if (c->loss[k].op->file && c->loss[k].op->file->id == op->change[op->nchanges - 1].after)
-			keep(&c->loss[k]);
+	renamed = disk_find(d, op->change[op->nchanges - 1].after);
+	if (renamed)
+		list_each(o, &renamed->ops, struct disk_op, in_kind)
+			if (o->fate && o->fate <= i)
+				keep(loss_of(c, o));
 }
 
 static void decide_ext4(struct disk *d, struct disk_crash *c)
@@ -214,13 +223,13 @@ static void decide_sizes(struct disk_crash *c, const struct disk_file *f)
 {
 	uint64_t n = 0, upto;
 
-	for (size_t i = 0; i < c->nloss; i++)
-		n += c->loss[i].op->file == f && (c->loss[i].op->resizes || c->loss[i].op->kind == DISK_PUNCH);
+	list_each(op, &f->ops, struct disk_op, in_kind)
+		n += op->fate && (op->resizes || op->kind == DISK_PUNCH);
 	upto = rng_below(c->rng, n + 1);
 	n = 0;
-	for (size_t i = 0; i < c->nloss; i++) {
-		struct disk_loss *l = &c->loss[i];
-		if (l->op->file != f)
+	list_each(op, &f->ops, struct disk_op, in_kind) {
+		struct disk_loss *l = loss_of(c, op);
+		if (!l)
 			continue;
 		if (l->op->resizes || l->op->kind == DISK_PUNCH)
 			l->meta = n++ < upto;
@@ -388,12 +397,18 @@ static void decide_adversary(struct disk_crash *c)
 /* See disk_closed(): a file that was truncated to nothing, written and closed is as it was before, or as it was then. */
 static void keep_with_truncations(struct disk_crash *c)
 {
+	struct map truncations = {0}; /* by disk_op.seq */
+
 	for (size_t i = 0; i < c->nloss; i++) {
-		uint64_t with = c->loss[i].op->with;
-		for (size_t k = 0; with && k < i; k++)
-			if (c->loss[k].op->seq == with)
-				(c->loss[k].meta ? keep : lose)(&c->loss[i]);
+		struct disk_loss *l = &c->loss[i];
+		const struct disk_loss *truncation = map_get(&truncations, l->op->with);
+
+		if (truncation)
+			(truncation->meta ? keep : lose)(l);
+		if (l->op->kind == DISK_RESIZE)
+			map_put(&truncations, l->op->seq, l);
 	}
+	map_clear(&truncations);
 }
 
 /* See disk_shift.c: all of the file from before a shift that is there, nothing from behind one that is not. */

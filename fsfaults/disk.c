@@ -28,7 +28,7 @@ bool disk_profile_parse(const char *name, enum disk_profile *p)
 
 void disk_init(struct disk *d, struct arena *a, enum disk_profile p, const struct disk_host *host)
 {
-	*d = (struct disk){.arena = a, .profile = p, .host = *host};
+	*d = (struct disk){.arena = a, .profile = p, .host = *host, .names_max = NAMES_MAX};
 	list_init(&d->ops);
 	list_init(&d->names);
 	list_init(&d->metas);
@@ -104,6 +104,15 @@ void disk_drop(struct disk *d, struct disk_op *op)
 	arena_release_of(d->arena, op);
 	if (f)
 		disk_forget_idle(d, f);
+}
+
+void disk_drop_file(struct disk *d, struct disk_file *f)
+{
+	f->holds++;
+	while (!list_empty(&f->ops))
+		disk_drop(d, list_first(&f->ops, struct disk_op, in_kind));
+	f->holds--;
+	disk_forget_idle(d, f);
 }
 
 void disk_clear(struct disk *d)
@@ -283,8 +292,8 @@ struct disk_op *disk_named(struct disk *d, const struct disk_who *who, const str
 	op->replaces = moved && ch[n - 1].before && ch[n - 1].after;
 	op->text = disk_keep_bytes(d, text, strlen(text) + 1);
 	list_add_tail(&d->names, &op->in_kind);
-	if (++d->nnames > NAMES_MAX)
-		for (unsigned i = 0; i < NAMES_MAX / 2; i++, d->written_back++)
+	if (++d->nnames > d->names_max)
+		for (unsigned i = 0; i < d->names_max / 2; i++, d->written_back++)
 			disk_drop(d, list_first(&d->names, struct disk_op, in_kind));
 	if (!who->owner) /* of no node: durable at once */
 		disk_lead_durable(d, who->owner);

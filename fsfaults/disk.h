@@ -140,6 +140,7 @@ struct disk {
 	struct map used;     /* node and inode: see disk_share.c */
 	uint64_t seq;
 	unsigned nnames;
+	unsigned names_max;  /* with more, the older half is written back; the caller may raise it */
 	struct disk_host host;
 	/* Counted for reports. */
 	uint64_t made, synced, written_back;
@@ -196,6 +197,8 @@ void disk_sync_failed(struct disk *d, uint64_t id);
 void disk_expire(struct disk *d, int64_t now_ns);
 /* Forgets an operation: it is durable, or gone. */
 void disk_drop(struct disk *d, struct disk_op *op);
+/* Forgets all operations on the data of a file. f may be gone afterwards. */
+void disk_drop_file(struct disk *d, struct disk_file *f);
 /* Everything that one node did. */
 void disk_sync_owner(struct disk *d, unsigned owner);
 

@@ -66,7 +66,7 @@ static bool release_disk_files(struct sim *s)
 	if (!s->disks)
 		return false;
 	disk_elevate(&el);
-	list_each(n, &s->disks->nodes, struct dnode, link)
+	list_each(n, &s->disks->open_nodes, struct dnode, in_open)
 		if (busy_text_release(s, n->rw_fd))
 			any = n->released = true;
 	elevation_end(&el);

@@ -60,7 +60,7 @@ const char *disk_path_now(struct disks *d, struct dnode *n)
 
 	if (n->path && n->path_as_of == d->renames)
 		return n->path;
-	if (vfs_fd_name(d->s, n->path_fd, path) < 0)
+	if (vfs_fd_name(d->s, dnode_fd(d, n), path) < 0)
 		strcpy(path, "?");
 	if (!n->path || strcmp(n->path, path + node_root_length(path)) != 0)
 		n->path = disk_keep_path(d, path);

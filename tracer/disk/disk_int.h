@@ -22,6 +22,17 @@ struct disk_error {
 	bool told;    /* somebody was */
 };
 
+/* What is needed to recreate a removed file (disk_copy.c). */
+struct file_copy {
+	struct arena *arena;
+	struct stat st;
+	char *path;       /* its last one, for reports */
+	char *target;     /* of a symbolic link; or NULL */
+	struct buf xattrs;
+	struct map pages; /* page number -> DISK_PAGE bytes; a missing page is a hole */
+	int source;       /* a descriptor that has the data instead of `pages`; or -1 */
+};
+
 /* An inode of the view that an operation is about, or an open file. */
 struct dnode {
 	struct list link;    /* disks.nodes */
@@ -29,8 +40,15 @@ struct dnode {
 	dev_t dev;
 	ino_t ino;
 	mode_t mode;
-	int path_fd;         /* O_PATH */
+	int path_fd;         /* O_PATH; -1 if `place` or `copy` is set. Use dnode_fd() */
 	int rw_fd;           /* regular files, once they were written to; -1 */
+	struct list in_open; /* disks.open_nodes */
+	struct list in_check; /* disks.to_check */
+	struct dname *place; /* where it lies while it is parked (disk_park.c); or NULL */
+	struct dname *links; /* the names that it has had since it got a hard link; some may be gone */
+	struct file_copy *copy; /* stands for the file, which is removed; or NULL */
+	bool is_kept;        /* it has one reference for as long as the file exists; see dnode_keep() */
+	bool was_mapped;     /* `map` was freed after its removal */
 	unsigned refs;
 	bool unreadable;     /* rw_fd could not be had: what is written to it counts as durable */
 	bool released;       /* rw_fd is read-only for now: busy_text.h */
@@ -74,12 +92,17 @@ struct disks {
 	/* All that nodes have done since each lost its power, durable or not: for disks that are set back. NULL: nobody asks. */
 	struct disk *history;
 	struct list nodes;
+	struct list open_nodes; /* those with descriptors, the least recently used first */
+	unsigned nopen;
+	bool is_parking;
+	struct list to_check; /* those that disk_forget_removed() may be able to free */
 	struct map by_key, by_id;
 	uint64_t next_id;
 	struct edit edit;
 	unsigned char *scratch;
 	size_t scratch_cap;
 	unsigned since_expiry;
+	int64_t expired_ns;  /* see expire_earlier_removals() */
 	struct list maps;    /* struct mapped */
 	struct disk_watches watches;
 	struct disk_error error; /* of any file, by error_owner's last: what syncfs tells */
@@ -106,7 +129,9 @@ struct dnode *dnode_get(struct disks *d, int fd);
 void dnode_take_name(struct disks *d, struct dnode *n, int fd);
 struct dnode *dnode_ref(struct dnode *n);
 struct dnode *dnode_of(const struct disks *d, uint64_t id); /* NULL: none */
-/* A descriptor for its contents, or -1. */
+/* As fstat(2), also for a parked file or a copy. Returns false if that fails. */
+bool dnode_stat(struct disks *d, struct dnode *n, struct stat *st);
+/* A descriptor for its contents, or -1. It is valid for as long as that of dnode_fd(). */
 int dnode_rw(struct disks *d, struct dnode *n);
 /* The same for reading only, which also works while the file is being executed. */
 int dnode_readable(struct disks *d, struct dnode *n);
@@ -115,8 +140,55 @@ void disk_elevate(struct elevation *el);
 /* It has become another inode, behind this descriptor, which is taken over. */
 void dnode_become(struct disks *d, struct dnode *n, int path_fd);
 void dnode_drop(struct disks *d, struct dnode *n);
+/* The same, but disk_forget_removed() need not check the file because of it. */
+void dnode_drop_unchecked(struct disks *d, struct dnode *n);
+
+/* ---- disk_park.c ---- */
+
+/*
+ * Returns a descriptor of the file with O_PATH, or -1 if only a copy is left. Call it before an entry of the file is
+ * removed or renamed. The descriptor may be closed once some tens of other files have been used.
+ */
+int dnode_fd(struct disks *d, struct dnode *n);
+/* Gives the file this descriptor instead of its present ones, its parked name or its copy. */
+void dnode_set_fd(struct disks *d, struct dnode *n, int path_fd);
+/* Closes the file's descriptors, and frees its parked name or its copy. */
+void dnode_release_file(struct disks *d, struct dnode *n);
+/* Records a name of a file that has hard links, by which it can be opened once the others are gone. */
+void dnode_note_link(struct disks *d, struct dnode *n, struct dnode *dir, const char *name);
+void dnode_forget_links(struct disks *d, struct dnode *n);
+/* Returns whether the entry `name` of the directory is the file `n`. */
+bool dnode_stands_at(struct disks *d, const struct dnode *n, struct dnode *dir, const char *name);
 /* Absolute path, as far as it has one; for people. */
 void dnode_path(struct disks *d, const struct dnode *n, char out[4096]);
+/*
+ * If `error` says that descriptors have run out, closes one of the model's and returns true, so that the caller can try
+ * again. It ends the run if there is none to close, because changes would otherwise go unrecorded.
+ */
+bool disk_make_room(struct disks *d, int error);
+
+/* ---- disk_copy.c ---- */
+
+/* Copies the file behind `path_fd`. Without `with_data`, the copy keeps the file open. Returns NULL with errno. */
+struct file_copy *file_copy_new(struct disks *d, int path_fd, bool with_data);
+struct file_copy *file_copy_new_empty(struct disks *d, mode_t mode, const char *path);
+void file_copy_read(const struct file_copy *c, uint64_t off, void *buf, size_t len); /* beyond the end: zeros */
+void file_copy_write(struct file_copy *c, uint64_t off, const void *buf, size_t len);
+void file_copy_resize(struct file_copy *c, uint64_t size);
+/* Gives the new, open file or directory `fd` the data and the extended attributes of the copy. */
+void file_copy_fill(struct disks *d, const struct file_copy *c, int fd);
+void file_copy_free(struct file_copy *c); /* NULL is allowed */
+
+/* ---- disk_forget.c ---- */
+
+/* Keeps the dnode for as long as its file exists. */
+void dnode_keep(struct dnode *n);
+bool dnode_is_open_in_guest(const struct disks *d, const struct dnode *n);
+bool dnode_has_name(struct disks *d, struct dnode *n);
+/* Has the next disk_forget_removed() check whether the file can be freed. */
+void dnode_check_later(struct disks *d, struct dnode *n);
+/* Frees the removed files that are no longer needed. It may add and drop operations of the model. */
+void disk_forget_removed(struct disks *d);
 
 /* ---- disks.c ---- */
 
@@ -145,14 +217,15 @@ void disk_map_look_all(struct disks *d);
 void disk_map_settle(struct disks *d, struct dnode *n, uint64_t off, uint64_t len);
 void disk_map_settle_all(struct disks *d);
 void disk_map_closing(struct dnode *n, const struct realfile *rf);
+/* Returns whether any process still has a shared mapping of the file. */
+bool disk_map_is_in_use(struct disks *d, const struct dnode *n);
 void disk_map_free(struct disks *d, struct dnode *n);
 
 /* ---- disk_rot.c ---- */
 
 void disk_note_maker(struct disks *d, struct dnode *n); /* the caller has made it, or written to it */
-void disk_forget_removed(struct disks *d);
 /* A regular file with a name, on this node's disk. */
-bool disk_is_file_of(const struct dnode *n, const struct node *of);
+bool disk_is_file_of(struct disks *d, struct dnode *n, const struct node *of);
 /* What e->old holds is about to be written over. */
 void disk_remember(struct disks *d, const struct edit *e);
 /* What lies on the node's disk is gone. */

@@ -38,6 +38,7 @@ struct mapped {
 	struct disk_watch watch;
 	bool was_watched;    /* or it was tried: some mapping may be registered */
 	unsigned watch_in;   /* so many looks, since it could not be watched */
+	uint64_t later_maps; /* how many files were mapped since this one lost a name */
 };
 
 static const unsigned char zeros[DISK_PAGE];
@@ -375,6 +376,33 @@ static void release(struct disks *d, struct mapped *m, const struct task *t)
 		disk_watch_release(&d->watches, &m->watch, m->file, t);
 }
 
+bool disk_map_is_in_use(struct disks *d, const struct dnode *n)
+{
+	bool found = false;
+
+	list_each(p, &d->s->kern.proc_list, struct proc, in_kern) {
+		const struct task *t = list_empty(&p->threads) ? NULL : thread_task(list_first(&p->threads, struct thread, in_proc));
+		struct maps it;
+
+		if (found || !t || !p->mm || !p->mm->has_shared)
+			continue;
+		maps_open(&it, d->s->host_proc, t->tid);
+		while (!found && maps_next(&it))
+			found = maps_file_shared_by(n->map->file, &it.m);
+		maps_close(&it);
+	}
+	return found;
+}
+
+/* Frees the removed files that have been unmapped. munmap is not seen, so each is checked at growing intervals. */
+static void forget_unmapped(struct disks *d)
+{
+	list_each(m, &d->maps, struct mapped, link)
+		if (m->node->lost_name && __builtin_popcountll(++m->later_maps) == 1)
+			dnode_check_later(d, m->node);
+	disk_forget_removed(d);
+}
+
 void disks_will_map(struct sim *s, struct task *t, struct realfile *rf)
 {
 	struct disks *d = s->disks;
@@ -382,6 +410,7 @@ void disks_will_map(struct sim *s, struct task *t, struct realfile *rf)
 
 	if (rf->memfd || !S_ISREG(rf->type))
 		return;
+	forget_unmapped(d);
 	disk_watches_admit(&d->watches, t);
 	n = dnode_get(d, rf->fd);
 	if (n->map)
@@ -409,7 +438,7 @@ void disks_mapped(struct sim *s, struct task *t, struct realfile *rf, uint64_t a
 	n = dnode_get(d, rf->fd);
 	if (!n->map) {
 		n->map = xnew(struct mapped);
-		n->map->node = dnode_ref(n); /* for the rest of the run: nobody tells when the last mapping has gone */
+		n->map->node = dnode_ref(n); /* until disk_forget_removed() finds it removed and unmapped */
 		list_add_tail(&d->maps, &n->map->link);
 	}
 	name_as_in_maps(n->map, t, addr);

@@ -8,6 +8,7 @@
 #include "tracer/vfs/mapped_times.h"
 #include "tracer/vfs/vfs.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
@@ -59,15 +60,18 @@ static void hold_times(struct sim *s, struct dnode *n)
 
 	if (!n->times)
 		n->times = inodes_hold(&s->vfs->inodes, n->dev, n->ino);
-	if (n->times && !view_fstat(n->path_fd, &st))
+	if (n->times && dnode_stat(s->disks, n, &st))
 		mapped_times_update(s, n->path_fd, &st);
 }
 
 struct dnode *disks_hold(struct sim *s, int parent, const char *name)
 {
-	int fd = view_openat(parent, name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
 	struct dnode *n;
+	int fd;
 
+	do
+		fd = view_openat(parent, name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
+	while (fd < 0 && disk_make_room(s->disks, errno));
 	if (fd < 0)
 		return NULL;
 	n = dnode_get(s->disks, fd);
@@ -115,6 +119,8 @@ static void named(struct naming *m)
 		struct disk_op *op;
 		if (!who.owner && !model->nnames)
 			continue; /* the driver's own are durable, unless they come on top of what is not */
+		if (model == &m->d->disk && model->nnames == model->names_max)
+			sim_warn(m->d->s, "more than %u directory changes are unsynced: the older half counts as durable", model->nnames);
 		op = disk_named(model, &who, m->ch, m->n, m->moved, m->text.data);
 		op->whole = m->whole;
 		op->links = m->links;
@@ -136,12 +142,25 @@ void disks_made(struct sim *s, int parent, const char *name)
 
 	if (!n)
 		return;
-	m.links = !S_ISDIR(n->mode) && !view_fstat(n->path_fd, &st) && st.st_nlink > 1;
+	m.links = !S_ISDIR(n->mode) && dnode_stat(m.d, n, &st) && st.st_nlink > 1;
 	if (!m.links)
 		disk_note_maker(m.d, n);
 	change(&m, parent, name, NULL, n);
+	if (m.links || n->lost_name)
+		dnode_note_link(m.d, n, m.dir[0], name);
 	named(&m);
 	disks_put(s, n);
+}
+
+/* A store that rotates mapped segments makes few operations, so its removals would long seem pending. */
+static void expire_earlier_removals(struct disks *d)
+{
+	const int64_t now_ns = d->s->kern.clock.now_ns;
+
+	if (now_ns - d->expired_ns < NS_PER_S || !run_has(d->s->cfg, BEHAVIOUR_LARGE_STORES))
+		return;
+	d->expired_ns = now_ns;
+	disk_expire(&d->disk, now_ns);
 }
 
 void disks_removed(struct sim *s, int parent, const char *name, struct dnode *was)
@@ -153,6 +172,8 @@ void disks_removed(struct sim *s, int parent, const char *name, struct dnode *wa
 	was->removed = S_ISDIR(was->mode);
 	was->lost_name = true;
 	change(&m, parent, name, was, NULL);
+	if (was->map)
+		expire_earlier_removals(m.d);
 	named(&m);
 	disks_put(s, was);
 }
@@ -172,6 +193,10 @@ void disks_moved(struct sim *s, int from, const char *from_name, int to, const c
 		m.whole = S_ISDIR(moved->mode);
 		change(&m, from, from_name, moved, exchange ? replaced : NULL);
 		change(&m, to, to_name, replaced, moved);
+		if (moved->links)
+			dnode_note_link(m.d, moved, m.dir[1], to_name);
+		if (exchange && replaced && replaced->links)
+			dnode_note_link(m.d, replaced, m.dir[0], from_name);
 		named(&m);
 	}
 	disks_put(s, moved);

@@ -27,7 +27,7 @@ struct dnode *dnode_ref(struct dnode *n)
 	return n;
 }
 
-static int open_path(struct disks *d, int fd, const struct stat *st)
+static int try_open_path(struct disks *d, int fd, const struct stat *st)
 {
 	int own = volume_reopen(fd, st);
 
@@ -41,8 +41,16 @@ static int open_path(struct disks *d, int fd, const struct stat *st)
 			close(own);
 		own = view_dup(fd);
 	}
-	if (own < 0)
-		BUG("cannot hold a file: %s", strerror(errno));
+	return own;
+}
+
+static int open_path(struct disks *d, int fd, const struct stat *st)
+{
+	int own;
+
+	while ((own = try_open_path(d, fd, st)) < 0)
+		if (!disk_make_room(d, errno))
+			BUG("cannot hold a file: %s", strerror(errno));
 	return own;
 }
 
@@ -51,9 +59,9 @@ void dnode_take_name(struct disks *d, struct dnode *n, int fd)
 {
 	struct stat st;
 
-	if (!n->lost_name || S_ISDIR(n->mode) || !run_has(d->s->cfg, BEHAVIOUR_REMAINING_NAMES))
+	if (!n->lost_name || n->copy || S_ISDIR(n->mode) || !run_has(d->s->cfg, BEHAVIOUR_REMAINING_NAMES))
 		return;
-	if (!vfs_fd_is_unlinked(d->s, n->path_fd) || vfs_fd_is_unlinked(d->s, fd) || view_fstat(fd, &st) < 0)
+	if (!vfs_fd_is_unlinked(d->s, dnode_fd(d, n)) || vfs_fd_is_unlinked(d->s, fd) || view_fstat(fd, &st) < 0)
 		return;
 	close(n->path_fd);
 	n->path_fd = open_path(d, fd, &st);
@@ -72,8 +80,11 @@ struct dnode *dnode_get(struct disks *d, int fd)
 	key = inodes_key(st.st_dev, st.st_ino);
 	n = map_get(&d->by_key, key);
 	if (n) {
+		dnode_ref(n);
+		if (dnode_fd(d, n) < 0) /* a guest has reached the removed file after all, as through /proc */
+			dnode_set_fd(d, n, open_path(d, fd, &st));
 		dnode_take_name(d, n, fd);
-		return dnode_ref(n);
+		return n;
 	}
 	n = xnew(struct dnode);
 	n->id = ++d->next_id;
@@ -81,14 +92,25 @@ struct dnode *dnode_get(struct disks *d, int fd)
 	n->dev = st.st_dev;
 	n->ino = st.st_ino;
 	n->mode = st.st_mode;
-	n->path_fd = open_path(d, fd, &st);
-	n->lost_name = vfs_fd_is_unlinked(d->s, n->path_fd); /* as with O_TMPFILE */
-	n->rw_fd = -1;
+	n->path_fd = n->rw_fd = -1;
 	n->refs = 1;
+	list_init(&n->in_open);
+	list_init(&n->in_check);
 	list_add_tail(&d->nodes, &n->link);
 	map_put(&d->by_key, key, n);
 	map_put(&d->by_id, n->id, n);
+	dnode_set_fd(d, n, open_path(d, fd, &st));
+	n->lost_name = vfs_fd_is_unlinked(d->s, n->path_fd); /* as with O_TMPFILE */
 	return n;
+}
+
+bool dnode_stat(struct disks *d, struct dnode *n, struct stat *st)
+{
+	const int fd = dnode_fd(d, n);
+
+	if (n->copy)
+		*st = n->copy->st;
+	return n->copy || !view_fstat(fd, st);
 }
 
 void disk_elevate(struct elevation *el)
@@ -115,24 +137,32 @@ static int regain_write_access(struct disks *d, struct dnode *n)
 	return -1;
 }
 
-int dnode_readable(struct disks *d, struct dnode *n)
+/* Opens the file with this access mode, whatever its permissions are. Returns the descriptor or -errno. */
+static int open_contents(struct disks *d, const struct dnode *n, int access)
 {
-	return n->rw_fd >= 0 ? n->rw_fd : dnode_rw(d, n);
+	int fd;
+
+	do {
+		fd = vfs_reopen(d->s, n->path_fd, access);
+		if (fd == -EACCES) {
+			struct elevation el;
+
+			disk_elevate(&el);
+			fd = vfs_reopen(d->s, n->path_fd, access);
+			elevation_end(&el);
+		}
+	} while (fd < 0 && disk_make_room(d, -fd));
+	return fd;
 }
 
-int dnode_rw(struct disks *d, struct dnode *n)
+int dnode_readable(struct disks *d, struct dnode *n)
 {
-	if (n->released)
-		return regain_write_access(d, n);
-	if (n->rw_fd >= 0 || n->unreadable)
+	if (dnode_fd(d, n) < 0 || n->rw_fd >= 0 || n->unreadable)
 		return n->rw_fd;
-	n->rw_fd = vfs_reopen(d->s, n->path_fd, O_RDWR);
-	if (n->rw_fd == -EACCES) {
-		struct elevation el;
-
-		disk_elevate(&el);
-		n->rw_fd = vfs_reopen(d->s, n->path_fd, O_RDWR);
-		elevation_end(&el);
+	n->rw_fd = open_contents(d, n, O_RDWR);
+	if (n->rw_fd == -ETXTBSY) {
+		n->rw_fd = open_contents(d, n, O_RDONLY);
+		n->released = n->rw_fd >= 0;
 	}
 	if (n->rw_fd < 0) {
 		const int error = -n->rw_fd;
@@ -145,6 +175,13 @@ int dnode_rw(struct disks *d, struct dnode *n)
 	return n->rw_fd;
 }
 
+int dnode_rw(struct disks *d, struct dnode *n)
+{
+	const int fd = dnode_readable(d, n);
+
+	return n->released ? regain_write_access(d, n) : fd;
+}
+
 void dnode_become(struct disks *d, struct dnode *n, int path_fd)
 {
 	struct stat st;
@@ -153,11 +190,6 @@ void dnode_become(struct disks *d, struct dnode *n, int path_fd)
 		BUG("cannot stat a recreated file: %s", strerror(errno));
 	if (map_get(&d->by_key, n->key) == n)
 		map_del(&d->by_key, n->key);
-	close(n->path_fd);
-	if (n->rw_fd >= 0)
-		close(n->rw_fd);
-	n->path_fd = path_fd;
-	n->rw_fd = -1;
 	n->unreadable = n->released = n->removed = n->lost_name = false;
 	n->dev = st.st_dev;
 	n->ino = st.st_ino;
@@ -165,11 +197,21 @@ void dnode_become(struct disks *d, struct dnode *n, int path_fd)
 	map_put(&d->by_key, n->key, n);
 	inodes_drop(&d->s->vfs->inodes, n->times);
 	n->times = NULL;
+	dnode_set_fd(d, n, path_fd);
 }
 
 void dnode_drop(struct disks *d, struct dnode *n)
 {
-	if (!n || --n->refs)
+	if (!n)
+		return;
+	if (n->lost_name || n->copy)
+		dnode_check_later(d, n);
+	dnode_drop_unchecked(d, n);
+}
+
+void dnode_drop_unchecked(struct disks *d, struct dnode *n)
+{
+	if (--n->refs)
 		return;
 	if (map_get(&d->by_key, n->key) == n)
 		map_del(&d->by_key, n->key);
@@ -178,14 +220,8 @@ void dnode_drop(struct disks *d, struct dnode *n)
 	disk_map_free(d, n);
 	inodes_drop(&d->s->vfs->inodes, n->times);
 	json_decref(n->mapped_from);
-	close(n->path_fd);
-	if (n->rw_fd >= 0)
-		close(n->rw_fd);
+	list_del(&n->in_check);
+	dnode_release_file(d, n);
+	dnode_forget_links(d, n);
 	free(n);
-}
-
-void dnode_path(struct disks *d, const struct dnode *n, char out[4096])
-{
-	if (vfs_fd_path(d->s, n->path_fd, out) < 0)
-		strcpy(out, "?");
 }

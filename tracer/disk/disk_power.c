@@ -189,23 +189,26 @@ static void name_shared_files(struct disks *d, const struct node *n)
 /* What others have written goes with a directory that only this node has made: so it is, where nobody has made that durable. */
 static void name_lost_directories(struct disks *d, const struct disk_crash *c, const struct node *n)
 {
+	struct map lost = {0}; /* a set of the hashes of their paths */
+	char path[4096];
+
+	for (size_t i = 0; i < c->nentries; i++) {
+		const struct dnode *dir = c->entry[i].now != c->entry[i].then ? dnode_of(d, c->entry[i].now) : NULL;
+		if (!dir || !S_ISDIR(dir->mode))
+			continue;
+		dnode_path(d, dir, path);
+		map_increment(&lost, XXH3_64bits(path, strlen(path)));
+	}
 	list_each(f, &d->nodes, struct dnode, link) {
-		char path[4096], dir[4096];
-		if (!f->maker || f->maker == n->index)
+		if (!lost.len || !f->maker || f->maker == n->index)
 			continue;
 		dnode_path(d, f, path);
-		for (size_t i = 0; i < c->nentries; i++) {
-			const struct dnode *lost = c->entry[i].now != c->entry[i].then ? dnode_of(d, c->entry[i].now) : NULL;
-			size_t len;
-			if (!lost || !S_ISDIR(lost->mode))
-				continue;
-			dnode_path(d, lost, dir);
-			len = strlen(dir);
-			if (!strncmp(path, dir, len) && path[len] == '/')
-				sim_warn(d->s, "%s lost the directory %s, which it created but did not sync, including other "
-					       "nodes' files in it", n->name, dir);
-		}
+		for (size_t len = strlen(path); len-- > 1;)
+			if (path[len] == '/' && map_get(&lost, XXH3_64bits(path, len)))
+				sim_warn(d->s, "%s lost the directory %.*s, which it created but did not sync, including other "
+					       "nodes' files in it", n->name, (int)len, path);
 	}
+	map_clear(&lost);
 }
 
 /* Where the node's output went on is not beyond what is left of it. */
@@ -289,6 +292,7 @@ void disks_power_loss(struct sim *s, struct power_loss *p)
 	}
 	if (p->wipe)
 		disk_wipe(d, p->node);
+	disk_forget_removed(d);
 	clamp_positions(s, p->node);
 	disk_selectors_clear(&chosen);
 }

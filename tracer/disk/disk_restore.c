@@ -37,21 +37,15 @@ struct restoring {
 	struct aside *aside;
 	size_t naside;
 	bool *placed;     /* by entry */
+	struct map first_entry; /* by dnode.id: 1 + the index of the first entry that the file belongs at */
 };
-
-static bool stands_at(const struct dnode *n, const struct dnode *dir, const char *name)
-{
-	struct stat st;
-
-	return !view_fstatat(dir->path_fd, name, &st, AT_SYMLINK_NOFOLLOW) && inodes_key(st.st_dev, st.st_ino) == n->key;
-}
 
 static void put_aside(struct restoring *r, const struct disk_entry *e)
 {
 	struct dnode *n = dnode_of(r->d, e->now), *dir = dnode_of(r->d, e->dir);
 	struct aside *a = &r->aside[r->naside];
 
-	if (!n || !dir || !stands_at(n, dir, e->name))
+	if (!n || !dir || dnode_fd(r->d, n) < 0 || !dnode_stands_at(r->d, n, dir, e->name))
 		return; /* somebody else has changed it since */
 	snprintf(a->name, sizeof a->name, ".simrun-aside-%zu", r->naside);
 	if (sandbox_renameat(r->d->s, dir->path_fd, e->name, dir->path_fd, a->name, 0) < 0) {
@@ -68,109 +62,41 @@ static void put_aside(struct restoring *r, const struct disk_entry *e)
 
 /* ---- making an inode anew ---- */
 
-static void copy_bytes(int from, int to)
+/* Creates the entry `name` with the type and the contents of the copy. Returns 0, or -1 with errno. */
+static int create_from(struct disks *d, const struct file_copy *c, int dir, const char *name)
 {
-	struct stat st;
-	off_t at = 0;
+	const mode_t mode = c->st.st_mode;
+	int fd;
 
-	if (view_fstat(from, &st) < 0 || ftruncate(to, st.st_size) < 0)
-		BUG("cannot make a file anew: %s", strerror(errno));
-	while (at < st.st_size) {
-		off_t data = lseek(from, at, SEEK_DATA), hole = data < 0 ? -1 : lseek(from, data, SEEK_HOLE);
-		if (data < 0)
-			break;
-		for (at = data; at < hole;) {
-			char b[65536];
-			ssize_t n = pread(from, b, MIN(sizeof b, (size_t)(hole - at)), at);
-			if (n <= 0 || pwrite(to, b, (size_t)n, at) != n)
-				BUG("cannot make a file anew: %s", strerror(errno));
-			at += n;
-		}
-	}
-}
-
-static void copy_xattrs(int from, int to)
-{
-	char names[4096], value[65536];
-	struct xattr_call x = {.op = XATTR_LIST, .value = names, .size = sizeof names};
-	ssize_t n = from >= 0 && to >= 0 ? view_xattr(from, &x) : 0;
-
-	for (ssize_t at = 0; at < n; at += (ssize_t)strlen(names + at) + 1) {
-		ssize_t len;
-
-		x = (struct xattr_call){.op = XATTR_GET, .value = value, .size = sizeof value};
-		snprintf(x.name, sizeof x.name, "%.*s", XATTR_NAME_MAX, names + at);
-		len = view_xattr(from, &x);
-		x.op = XATTR_SET;
-		x.size = (size_t)len;
-		if (len >= 0 && strncmp(names + at, "trusted.overlay.", 16) && strncmp(names + at, "user.overlay.", 13))
-			view_xattr(to, &x);
-	}
-}
-
-static int copy_file_anew(struct sim *s, const struct dnode *n, int dir, const char *name)
-{
-	int fd = view_openat(dir, name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
-	int from = n->rw_fd >= 0 ? view_dup(n->rw_fd) : vfs_reopen(s, n->path_fd, O_RDONLY);
-	int rc = fd < 0 || from < 0 ? -1 : 0;
-
-	if (!rc) {
-		if (bigfile_fill_fd(s, from, 0, UINT64_MAX))
-			BUG("cannot recreate a file: its data is unavailable");
-		copy_bytes(from, fd);
-		copy_xattrs(from, fd);
-	}
-	if (fd >= 0)
-		close(fd);
-	if (from >= 0)
-		close(from);
-	return rc;
-}
-
-static int make_dir_anew(struct sim *s, const struct dnode *n, int dir, const char *name, mode_t mode)
-{
-	int from, to;
-
-	if (sandbox_mkdirat(s, dir, name, mode & 07777) < 0)
+	if (S_ISLNK(mode))
+		return view_symlinkat(c->target ?: "", dir, name);
+	if (!S_ISDIR(mode) && !S_ISREG(mode))
+		return view_mknodat(dir, name, mode);
+	if (S_ISDIR(mode) && sandbox_mkdirat(d->s, dir, name, mode & 07777) < 0)
 		return -1;
-	from = vfs_reopen(s, n->path_fd, O_RDONLY | O_DIRECTORY);
-	to = view_openat(dir, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC, 0);
-	copy_xattrs(from, to);
-	if (from >= 0)
-		close(from);
-	if (to >= 0)
-		close(to);
-	return 0;
-}
-
-static int make_link_anew(const struct dnode *n, int dir, const char *name)
-{
-	char target[PATH_MAX];
-	ssize_t len = view_readlink(n->path_fd, target, sizeof target - 1);
-
-	if (len < 0)
+	fd = S_ISDIR(mode) ? view_openat(dir, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC, 0)
+			   : view_openat(dir, name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
+	if (fd < 0)
 		return -1;
-	target[len] = 0;
-	return view_symlinkat(target, dir, name);
+	file_copy_fill(d, c, fd);
+	return close(fd);
 }
 
 /* A new inode as n was, at this place. A descriptor of O_PATH, or -1. */
-static int make_anew(struct restoring *r, const struct dnode *n, int dir, const char *name)
+static int make_anew(struct restoring *r, struct dnode *n, int dir, const char *name)
 {
 	struct sim *s = r->d->s;
+	const int old = dnode_fd(r->d, n);
+	struct file_copy *copy = n->copy ?: file_copy_new(r->d, old, false);
 	struct stat st, made;
 	int fd, rc;
 
-	if (view_fstat(n->path_fd, &st) < 0)
+	if (!copy)
 		return -1;
-	if (S_ISDIR(n->mode))
-		rc = make_dir_anew(s, n, dir, name, st.st_mode);
-	else if (S_ISLNK(n->mode))
-		rc = make_link_anew(n, dir, name);
-	else if (S_ISREG(n->mode))
-		rc = copy_file_anew(s, n, dir, name);
-	else
-		rc = view_mknodat(dir, name, st.st_mode);
+	st = copy->st;
+	rc = create_from(r->d, copy, dir, name);
+	if (copy != n->copy)
+		file_copy_free(copy);
 	fd = rc < 0 ? -1 : view_openat(dir, name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
 	if (fd < 0)
 		return -1;
@@ -194,7 +120,9 @@ static void place(struct restoring *r, size_t i);
 /* A directory that was removed comes back first, when it does. */
 static bool directory_is_there(struct restoring *r, const struct dnode *dir)
 {
-	for (size_t i = 0; dir->removed && i < r->c->nentries; i++)
+	const size_t first = map_count(&r->first_entry, dir->id);
+
+	for (size_t i = first - 1; first && dir->removed && i < r->c->nentries; i++)
 		if (r->c->entry[i].then == dir->id && !r->placed[i])
 			place(r, i);
 	return !dir->removed;
@@ -209,13 +137,17 @@ static bool link_entry(int from_dir, const char *from, int dir, const char *name
 	return linked;
 }
 
-static bool from_aside(struct sim *s, struct dnode *n, const struct dnode *dir, const char *name)
+static bool from_aside(struct disks *d, struct dnode *n, struct dnode *dir, const char *name)
 {
+	int from, to;
+
 	if (!n->spot)
 		return false;
+	from = dnode_fd(d, n->spot);
+	to = dnode_fd(d, dir);
 	if (!S_ISDIR(n->mode))
-		return link_entry(n->spot->path_fd, n->spot_name, dir->path_fd, name);
-	if (sandbox_renameat(s, n->spot->path_fd, n->spot_name, dir->path_fd, name, 0) < 0)
+		return link_entry(from, n->spot_name, to, name);
+	if (dnode_fd(d, n) < 0 || sandbox_renameat(d->s, from, n->spot_name, to, name, 0) < 0)
 		return false;
 	n->spot = NULL;
 	return true;
@@ -228,12 +160,13 @@ static void place(struct restoring *r, size_t i)
 	int fd;
 
 	r->placed[i] = true;
-	if (!n || !dir || !directory_is_there(r, dir) || view_has_entry(dir->path_fd, e->name))
+	if (!n || !dir || !directory_is_there(r, dir) || view_has_entry(dnode_fd(r->d, dir), e->name))
 		return;
-	if (from_aside(r->d->s, n, dir, e->name))
+	if (from_aside(r->d, n, dir, e->name) ||
+	    (!S_ISDIR(n->mode) && dnode_fd(r->d, n) >= 0 && !view_link(n->path_fd, dir->path_fd, e->name))) {
+		dnode_note_link(r->d, n, dir, e->name);
 		return;
-	if (!S_ISDIR(n->mode) && !view_link(n->path_fd, dir->path_fd, e->name))
-		return;
+	}
 	if (S_ISDIR(n->mode) && !n->removed)
 		return; /* it stands elsewhere; a directory has one name */
 	fd = make_anew(r, n, dir->path_fd, e->name);
@@ -247,6 +180,10 @@ static void place(struct restoring *r, size_t i)
 
 static void remove_entry(struct disks *d, int parent, const char *name, const struct stat *st)
 {
+	struct dnode *n = map_get(&d->by_key, inodes_key(st->st_dev, st->st_ino));
+
+	if (n && dnode_fd(d, n) >= 0)
+		dnode_check_later(d, n);
 	if (sandbox_unlinkat(d->s, parent, name, S_ISDIR(st->st_mode) ? AT_REMOVEDIR : 0) < 0)
 		sim_warn(d->s, "cannot roll back a directory entry: %s", strerror(errno));
 	else if (S_ISDIR(st->st_mode) || st->st_nlink <= 1)
@@ -280,8 +217,12 @@ static void remove_asides(struct restoring *r)
 		struct aside *a = &r->aside[i];
 		if (a->node->spot && S_ISDIR(a->node->mode))
 			a->node->removed = true;
-		if (!S_ISDIR(a->node->mode) || a->node->spot)
-			remove_tree(r->d, a->dir->path_fd, a->name);
+		if (!S_ISDIR(a->node->mode) || a->node->spot) {
+			const int dir = view_dup(dnode_fd(r->d, a->dir)); /* a large tree would park the directory */
+
+			remove_tree(r->d, dir, a->name);
+			close_keeping_errno(dir);
+		}
 		a->node->spot = NULL;
 	}
 }
@@ -291,7 +232,7 @@ static void take_restored_name(struct disks *d, const struct disk_entry *e)
 	struct dnode *n = dnode_of(d, e->then), *dir = dnode_of(d, e->dir);
 	int fd;
 
-	if (!n || !dir || !n->lost_name || !stands_at(n, dir, e->name))
+	if (!n || !dir || !n->lost_name || n->copy || !dnode_stands_at(d, n, dir, e->name))
 		return;
 	fd = view_openat(dir->path_fd, e->name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
 	if (fd >= 0)
@@ -308,6 +249,8 @@ void disk_restore_names(struct disks *d, struct disk_crash *c)
 	d->s->vfs->lookups.moved++;
 	r.aside = xcalloc(c->nentries + 1, sizeof *r.aside);
 	r.placed = xcalloc(c->nentries + 1, sizeof *r.placed);
+	for (size_t i = c->nentries; i > 0; i--)
+		map_put(&r.first_entry, c->entry[i - 1].then, (void *)i);
 	for (size_t i = 0; i < c->nentries; i++)
 		if (c->entry[i].now != c->entry[i].then)
 			put_aside(&r, &c->entry[i]);
@@ -318,6 +261,7 @@ void disk_restore_names(struct disks *d, struct disk_crash *c)
 	for (size_t i = 0; i < c->nentries; i++)
 		take_restored_name(d, &c->entry[i]);
 	elevation_end(&el);
+	map_clear(&r.first_entry);
 	free(r.placed);
 	free(r.aside);
 }

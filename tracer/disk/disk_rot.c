@@ -27,29 +27,15 @@ void disk_note_maker(struct disks *d, struct dnode *n)
 	unsigned owner = disks_who(d->s).owner;
 
 	if (owner && !n->maker) {
-		dnode_ref(n);
+		dnode_keep(n);
 		n->maker = owner;
 	}
 	n->shared |= owner && n->maker != owner;
 }
 
-static bool has_name(const struct dnode *n)
+bool disk_is_file_of(struct disks *d, struct dnode *n, const struct node *of)
 {
-	struct stat st;
-
-	return !n->removed && !view_fstat(n->path_fd, &st) && st.st_nlink;
-}
-
-void disk_forget_removed(struct disks *d)
-{
-	list_each_safe(n, tmp, &d->nodes, struct dnode, link)
-		if (n->maker && n->refs == 1 && !has_name(n))
-			dnode_drop(d, n);
-}
-
-bool disk_is_file_of(const struct dnode *n, const struct node *of)
-{
-	return n->maker == of->index && S_ISREG(n->mode) && has_name(n);
+	return n->maker == of->index && S_ISREG(n->mode) && dnode_has_name(d, n);
 }
 
 /* ---- data at rest ---- */
@@ -89,7 +75,7 @@ static struct dnode *choose_file(struct disks *d, const struct disk_rot *r)
 	list_each(f, &d->nodes, struct dnode, link) {
 		char path[4096];
 		struct stat st;
-		if (!disk_is_file_of(f, r->node) || view_fstat(f->path_fd, &st) < 0 || !st.st_size)
+		if (!disk_is_file_of(d, f, r->node) || !dnode_stat(d, f, &st) || !st.st_size)
 			continue;
 		dnode_path(d, f, path);
 		if (r->files && !fault_path_fits(r->files, path))
@@ -246,7 +232,7 @@ static int by_path_backwards(const void *a, const void *b)
 }
 
 /* What lies in a directory goes before it. One in which others have something stays, and the one that the node begins in. */
-static unsigned remove_directories(char **dir, size_t n, const struct launch *launch)
+static unsigned remove_directories(struct disks *d, char **dir, size_t n, const struct launch *launch)
 {
 	unsigned removed = 0;
 
@@ -255,7 +241,11 @@ static unsigned remove_directories(char **dir, size_t n, const struct launch *la
 		const char *path = dir[i] + node_root_length(dir[i]);
 		size_t len = strlen(path);
 		bool begins = launch && !strncmp(launch->cwd, path, len) && (!launch->cwd[len] || launch->cwd[len] == '/');
+		struct dnode *held = disks_hold(d->s, AT_FDCWD, dir[i]);
 		removed += !begins && !view_unlinkat(AT_FDCWD, dir[i], AT_REMOVEDIR);
+		if (held)
+			dnode_check_later(d, held);
+		dnode_drop(d, held);
 		free(dir[i]);
 	}
 	free(dir);
@@ -272,7 +262,7 @@ void disk_wipe(struct disks *d, const struct node *of)
 	disk_elevate(&el);
 	list_each(f, &d->nodes, struct dnode, link) {
 		char path[4096];
-		if (f->maker != of->index || !has_name(f))
+		if (f->maker != of->index || !dnode_has_name(d, f))
 			continue;
 		dnode_path(d, f, path);
 		if (S_ISDIR(f->mode)) {
@@ -280,10 +270,11 @@ void disk_wipe(struct disks *d, const struct node *of)
 			continue;
 		}
 		n += !view_unlinkat(AT_FDCWD, path, 0);
+		dnode_check_later(d, f);
 		if (f->shared)
 			sim_warn(d->s, "replacing the disk of %s removed %s, which other nodes also wrote to", of->name, path);
 	}
-	n += remove_directories(dir, ndirs, node_host(of)->launch);
+	n += remove_directories(d, dir, ndirs, node_host(of)->launch);
 	elevation_end(&el);
 	sim_event(d->s, NULL, "the disk of %s is replaced by an empty one: %u files and directories are gone", of->name, n);
 }

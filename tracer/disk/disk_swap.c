@@ -36,7 +36,7 @@ static void disk_dir(struct disks *d, const struct node *of, char dir[4096])
 	dir[0] = '\0';
 	list_each(f, &d->nodes, struct dnode, link) {
 		char path[4096];
-		if (!disk_is_file_of(f, of))
+		if (!disk_is_file_of(d, f, of))
 			continue;
 		dnode_path(d, f, path);
 		if (!any)
@@ -54,6 +54,18 @@ static bool holds(const char *dir, const char *other)
 	return !strncmp(dir, other, n) && (!other[n] || other[n] == '/');
 }
 
+/* Exchanges two directories. The model opens them first, because it finds a parked directory by its name. */
+static int exchange(struct disks *d, const char *one, const char *two)
+{
+	struct dnode *a = disks_hold(d->s, AT_FDCWD, one), *b = disks_hold(d->s, AT_FDCWD, two);
+	const int error = view_renameat(AT_FDCWD, one, AT_FDCWD, two, RENAME_EXCHANGE) < 0 ? errno : 0;
+
+	dnode_drop(d, a);
+	dnode_drop(d, b);
+	errno = error;
+	return error ? -1 : 0;
+}
+
 static bool swap(struct disks *d, const struct node *a, const struct node *b)
 {
 	char one[4096], two[4096];
@@ -66,7 +78,7 @@ static bool swap(struct disks *d, const struct node *a, const struct node *b)
 		why = "one has none of its own";
 	else if (holds(one, two) || holds(two, one))
 		why = "one lies in the other";
-	else if (view_renameat(AT_FDCWD, one, AT_FDCWD, two, RENAME_EXCHANGE) < 0)
+	else if (exchange(d, one, two) < 0)
 		why = strerror(errno);
 	if (why)
 		sim_event(d->s, NULL, "the disks of %s (%s) and %s (%s) are not swapped: %s", a->name, one, b->name, two, why);

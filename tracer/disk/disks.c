@@ -2,6 +2,7 @@
 
 #include "base/arena.h"
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "tracer/disk/disk_int.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/files.h"
@@ -20,15 +21,20 @@
 
 /* Address space of the undo log; what is not used costs nothing. */
 #define LOG_BYTES ((size_t)1 << 40)
-enum { EXPIRE_EVERY = 256, SCRATCH_MOST = 1 << 20 };
+enum { EXPIRE_EVERY = 256, SCRATCH_MOST = 1 << 20, PENDING_NAMES_MAX = 1 << 18 };
 
 /* ---- what the model asks of files ---- */
 
 static void host_read(void *ctx, struct disk_file *f, uint64_t off, void *buf, size_t n)
 {
+	const struct dnode *node = f->host;
 	int fd = dnode_readable(ctx, f->host);
 	char *at = buf;
 
+	if (node->copy) {
+		file_copy_read(node->copy, off, buf, n);
+		return;
+	}
 	while (n && fd >= 0) {
 		ssize_t got = pread(fd, at, n, (off_t)off);
 		if (got <= 0)
@@ -42,9 +48,14 @@ static void host_read(void *ctx, struct disk_file *f, uint64_t off, void *buf, s
 
 static void host_write(void *ctx, struct disk_file *f, uint64_t off, const void *buf, size_t n)
 {
+	const struct dnode *node = f->host;
 	int fd = dnode_rw(ctx, f->host);
 	const char *at = buf;
 
+	if (node->copy) {
+		file_copy_write(node->copy, off, buf, n);
+		return;
+	}
 	vfs_forget_holes(((struct disks *)ctx)->s, fd);
 	while (n && fd >= 0) {
 		ssize_t put = pwrite(fd, at, n, (off_t)off);
@@ -58,8 +69,13 @@ static void host_write(void *ctx, struct disk_file *f, uint64_t off, const void 
 
 static void host_resize(void *ctx, struct disk_file *f, uint64_t size)
 {
+	const struct dnode *node = f->host;
 	int fd = dnode_rw(ctx, f->host);
 
+	if (node->copy) {
+		file_copy_resize(node->copy, size);
+		return;
+	}
 	vfs_forget_holes(((struct disks *)ctx)->s, fd);
 	if (fd >= 0 && ftruncate(fd, (off_t)size) < 0)
 		BUG("cannot set a file's size back: %s", strerror(errno));
@@ -67,10 +83,9 @@ static void host_resize(void *ctx, struct disk_file *f, uint64_t size)
 
 static uint64_t host_size(void *ctx, struct disk_file *f)
 {
-	struct dnode *n = f->host;
 	struct stat st;
 
-	return view_fstat(n->path_fd, &st) < 0 ? 0 : (uint64_t)st.st_size;
+	return dnode_stat(ctx, f->host, &st) ? (uint64_t)st.st_size : 0;
 }
 
 static void host_forget(void *ctx, struct disk_file *f)
@@ -89,13 +104,18 @@ void disks_begin(struct sim *s, enum disk_profile p, bool goes_back)
 	d->s = s;
 	d->arena = arena_new(LOG_BYTES);
 	list_init(&d->nodes);
+	list_init(&d->open_nodes);
+	list_init(&d->to_check);
 	list_init(&d->maps);
 	disk_watches_init(&d->watches, s);
 	disk_init(&d->disk, d->arena, p, &host);
 	d->disk.unwritten_extents = p == DISK_EXT4 && s->cfg->ext4_zeros;
+	if (run_has(s->cfg, BEHAVIOUR_LARGE_STORES))
+		d->disk.names_max = PENDING_NAMES_MAX;
 	if (goes_back) {
 		d->history = xnew(struct disk);
 		disk_init(d->history, d->arena, DISK_POSIX, &host);
+		d->history->names_max = d->disk.names_max;
 	}
 	disk_rules_begin(d);
 	s->disks = d;
@@ -117,10 +137,10 @@ struct disk_who disks_who(const struct sim *s)
 /* Old operations have been written back meanwhile. */
 void disk_expire_sometimes(struct disks *d)
 {
-	if (++d->since_expiry < EXPIRE_EVERY)
-		return;
-	d->since_expiry = 0;
-	disk_expire(&d->disk, d->s->kern.clock.now_ns);
+	if (++d->since_expiry >= EXPIRE_EVERY) {
+		d->since_expiry = 0;
+		disk_expire(&d->disk, d->s->kern.clock.now_ns);
+	}
 	disk_forget_removed(d);
 }
 
@@ -365,6 +385,8 @@ void disks_closing(struct sim *s, struct realfile *rf)
 		disk_closed(&d->disk, f);
 	if (n)
 		disk_map_closing(n, rf);
+	if (n && n->lost_name)
+		dnode_check_later(d, n);
 	dnode_drop(d, rf->dnode);
 	rf->dnode = NULL;
 }
@@ -430,6 +452,7 @@ int disks_sync(struct sim *s, struct realfile *rf, bool data_only, uint64_t upto
 		disk_sync_file_upto(&d->disk, owner, n->id, data_only, upto);
 	rc = disk_tell_error(&n->error, &rf->err_known);
 	dnode_drop(d, n);
+	disk_forget_removed(d);
 	return rc;
 }
 
@@ -459,6 +482,7 @@ int disks_sync_all(struct sim *s, struct realfile *rf)
 		disk_sync_owner(&d->disk, owner);
 	else
 		disk_sync_all(&d->disk);
+	disk_forget_removed(d);
 	return rf && owner == d->error_owner ? disk_tell_error(&d->error, &rf->fs_err_known) : 0;
 }
 

@@ -53,6 +53,8 @@ void disks_closing(struct sim *s, struct realfile *rf);
 /* What stands there now, held; NULL: nothing. To be given to one of the functions below, or to disks_put(). */
 struct dnode *disks_hold(struct sim *s, int parent, const char *name);
 void disks_put(struct sim *s, struct dnode *n); /* NULL is allowed */
+/* The file behind `fd` is about to get another name, of which disks_made() will tell. */
+void disks_will_link(struct sim *s, int fd);
 void disks_made(struct sim *s, int parent, const char *name);
 void disks_removed(struct sim *s, int parent, const char *name, struct dnode *was);
 /* moved has stood at from; replaced (NULL: none) has stood at to, and with `exchange` stands at from now. */

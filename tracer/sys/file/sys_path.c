@@ -309,6 +309,8 @@ static int make_link(struct call *c, struct vpath *from, struct vpath *to)
 	if (iflags_of(c->sim, &from->st) & IFLAGS_PROTECTED)
 		return -EPERM;
 	c->sim->vfs->lookups.moved += !S_ISREG(from->st.st_mode);
+	if (c->sim->disks)
+		disks_will_link(c->sim, from->fd);
 	if (sandbox_link(c->sim, from->fd, to->parent, to->text) < 0)
 		return -errno;
 	access_alias(c->sim, to->parent, to->text, from->fd, "");
