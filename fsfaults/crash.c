@@ -229,6 +229,14 @@ static void put_zeros(struct replay *r, uint64_t off, uint64_t n)
 	}
 }
 
+/* Returns whether the decision leaves none of the write's data. */
+static bool loses_all_data(struct disk_crash *c, const struct disk_op *op)
+{
+	const struct disk_loss *l = loss_of(c, op);
+
+	return l && !l->by_page && l->from >= l->to;
+}
+
 /* Takes one operation back and keeps what it had written, in its own place. */
 static unsigned char *take_back(struct replay *r, struct disk_op *op)
 {
@@ -240,7 +248,7 @@ static unsigned char *take_back(struct replay *r, struct disk_op *op)
 		disk_unshift(d, op);
 		return NULL;
 	}
-	if (op->kind == DISK_WRITE && op->len) {
+	if (op->kind == DISK_WRITE && op->len && !loses_all_data(r->c, op)) {
 		new = arena_alloc(d->arena, op->len);
 		d->host.read(d->host.ctx, r->f, op->off, new, op->len);
 	}
@@ -413,23 +421,59 @@ static void hold_size(struct replay *r)
 	}
 }
 
+/* Returns whether the write survives as a whole, so that undoing and repeating it would change nothing. */
+static bool survives_whole(struct disk_crash *c, const struct disk_op *op)
+{
+	const struct disk_loss *l = loss_of(c, op);
+	const uint64_t end = op->off + op->len;
+
+	return l && op->kind == DISK_WRITE && op->len && op->new_size == MAX(op->old_size, end) && !c->garbage &&
+	       l->meta && !l->by_page && !l->from && l->to == op->len && !l->size_with_data && !l->size &&
+	       (!l->unwritten || end <= (l->unwritten - 1) * DISK_PAGE);
+}
+
+/*
+ * Leaves the oldest writes of the file in place, as long as they survive as a whole, and returns their number. A large
+ * file would otherwise be copied to memory and back. The newest operation is always undone.
+ */
+static unsigned keep_oldest(struct disk_crash *c, const struct disk_file *f)
+{
+	unsigned kept = 0;
+
+	list_each(op, &f->ops, struct disk_op, in_kind) {
+		const struct disk_op *next = list_entry(op->in_kind.next, struct disk_op, in_kind);
+
+		if (kept + 1 == f->nops || !survives_whole(c, op) || next->kind != DISK_WRITE || !next->len ||
+		    next->old_size != op->new_size)
+			break;
+		loss_of(c, op)->kept = op->len;
+		loss_of(c, op)->start_kept = true;
+		kept++;
+	}
+	return kept;
+}
+
 static void crash_file(struct disk *d, struct disk_crash *c, struct disk_file *f)
 {
 	struct replay r = {.d = d, .c = c, .f = f};
-	unsigned n = f->nops, i = n;
+	const unsigned n = f->nops, first = keep_oldest(c, f);
 	unsigned char **new = arena_alloc(d->arena, n * sizeof *new);
+	struct list *at = &f->ops;
 
-	for (struct list *at = f->ops.prev; at != &f->ops; at = at->prev)
-		new[--i] = take_back(&r, list_entry(at, struct disk_op, in_kind));
-	ENSURE(!i);
+	for (unsigned i = n; i > first; i--) {
+		at = at->prev;
+		new[i - 1] = take_back(&r, list_entry(at, struct disk_op, in_kind));
+	}
 	r.size = d->host.size(d->host.ctx, f);
 	find_pages(d, c, f, &r.pages);
-	list_each(op, &f->ops, struct disk_op, in_kind) {
+	for (unsigned i = first; i < n; i++, at = at->next) {
+		struct disk_op *op = list_entry(at, struct disk_op, in_kind);
+
 		redo(&r, op, new[i]);
 		if (op->kind == DISK_WRITE)
 			arena_release(d->arena, new[i], op->len);
-		i++;
 	}
+	ENSURE(at == &f->ops);
 	hold_size(&r);
 	free_pages(d, &r.pages);
 	arena_release(d->arena, new, n * sizeof *new);

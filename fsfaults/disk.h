@@ -133,6 +133,7 @@ struct disk {
 	struct arena *arena;
 	enum disk_profile profile;
 	bool unwritten_extents; /* ext4 has dioread_nolock; the caller sets it */
+	bool undoes_failed;  /* a failed fsync undoes all pending operations of its file, as btrfs did in older runs */
 	bool flushing;       /* some operation may have a flush_seq */
 	struct list ops, names, metas, files;
 	struct list *next_meta; /* while a commit goes through metas: what is made durable takes others along */
@@ -191,8 +192,13 @@ void disk_sync_dir(struct disk *d, unsigned owner, uint64_t id);
 void disk_sync_file_upto(struct disk *d, unsigned owner, uint64_t id, bool data_only, uint64_t upto);
 void disk_sync_dir_upto(struct disk *d, unsigned owner, uint64_t id, uint64_t upto);
 void disk_sync_all(struct disk *d);
-/* fsync fails: what is dirty is not written, and is clean from now on. btrfs takes it back. */
+/* fsync fails: what is dirty is not written, and is clean from now on. */
 void disk_sync_failed(struct disk *d, uint64_t id);
+/*
+ * Evicts from the cache the pages in [off, end) whose writeback has failed: they get the data that is on disk again.
+ * A page that has been changed since is dirty, and stays. The file keeps its size. Returns whether a page was evicted.
+ */
+bool disk_evict_failed(struct disk *d, uint64_t id, uint64_t off, uint64_t end);
 /* Old enough to have been written back by now. */
 void disk_expire(struct disk *d, int64_t now_ns);
 /* Forgets an operation: it is durable, or gone. */

@@ -397,7 +397,7 @@ void disk_sync_failed(struct disk *d, uint64_t id)
 
 	if (!f)
 		return;
-	if (d->profile != DISK_BTRFS) {
+	if (!d->undoes_failed) {
 		/* What was dirty when bytes moved has been written then. */
 		const struct disk_op *shift = disk_last_shift(f, UINT64_MAX);
 		list_each(op, &f->ops, struct disk_op, in_kind)
@@ -408,7 +408,6 @@ void disk_sync_failed(struct disk *d, uint64_t id)
 			}
 		return;
 	}
-	/* btrfs reads what is on disk again: "Can Applications Recover from fsync Failures?", section 3. */
 	f->holds++;
 	while (!list_empty(&f->ops)) {
 		struct disk_op *op = list_entry(f->ops.prev, struct disk_op, in_kind);

@@ -19,6 +19,7 @@
 #include "tracer/debug/report.h"
 #include "tracer/debug/server_wait.h"
 #include "tracer/dispatch.h"
+#include "tracer/fault/disk_space.h"
 #include "tracer/fault/fault.h"
 #include "tracer/filter/filter.h"
 #include "tracer/core/notify.h"
@@ -154,6 +155,17 @@ static bool arm(struct sim *s, struct task *t)
 	return count_arm(s, t) || (hold(s, t) && count_arm(s, t));
 }
 
+/* Brings the protection of mapped holes up to date. Returns false if another stop came up instead, and was served. */
+static bool protect_holes(struct sim *s, struct task *t)
+{
+	if (!s->faults || !mapped_holes_are_outdated(s, t) || !mapped_holes_can_update(t))
+		return true;
+	if (t->park != PARK_STOP && !hold(s, t))
+		return false;
+	mapped_holes_update(s, t);
+	return true;
+}
+
 static bool put_points(struct sim *s, struct task *t)
 {
 	if (!points_wanted(s, t) || (t->park == PARK_STOP && !t->steppable))
@@ -219,7 +231,7 @@ static void resume(struct sim *s, struct task *t)
 			return;
 	if (t->thread->proc->doomed)
 		return;
-	if (!arm(s, t) || !put_points(s, t) || !put_probes(s, t))
+	if (!protect_holes(s, t) || !arm(s, t) || !put_points(s, t) || !put_probes(s, t))
 		return;
 	if (run_for_steps(s, t))
 		return;
@@ -333,7 +345,8 @@ static bool on_stop(struct sim *s, pid_t tid, int status)
 	if (sig == SIGTRAP && patch_trap(s, t, &other))
 		return other ? on_stop(s, tid, other) : t->park != PARK_RUNNING;
 	t->park = PARK_STOP;
-	guest_fault(s, t, sig);
+	if (sig != SIGSEGV || !mapped_holes_trap(s, t))
+		guest_fault(s, t, sig);
 	return t->park != PARK_RUNNING;
 }
 

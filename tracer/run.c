@@ -24,6 +24,7 @@
 #include "tracer/net/wrong_port.h"
 #include "tracer/disk/disks.h"
 #include "tracer/fault/action/action.h"
+#include "tracer/fault/disk_space.h"
 #include "tracer/fault/fault.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/files/collect.h"
@@ -204,6 +205,8 @@ static const struct disk_ops disk_ops = {
 	.closing = disks_closing,
 	.will_write = disks_will_write,
 	.wrote = disks_wrote,
+	.evict = disks_evict,
+	.releasing = disk_space_file_closing,
 	.bad_pwrite = fault_bad_pwrite,
 	.spoil_read = fault_spoil_read,
 };

@@ -12,7 +12,7 @@
  * An interrupt that finds the thread in a stop is kept until it goes on, one that comes just before is dropped (PTRACE_INTERRUPT
  * in kernel/ptrace.c, ptrace_stop() in kernel/signal.c). After one more there is exactly one, before any instruction.
  */
-static void watchdog_cancel(struct sim *s, struct task *t)
+void watchdog_cancel(struct sim *s, struct task *t)
 {
 	if (s->interrupt_wanted && ptrace(PTRACE_INTERRUPT, t->tid, 0, 0) == 0 && !pt_cont(t->tid, 0))
 		pt_wait(t->tid);

@@ -120,7 +120,10 @@ void disks_node_restarts(struct sim *s, const struct node *n)
 	bool has_rules = false;
 	uint64_t seq = 0;
 
-	for (size_t i = 0; d && i < d->rules.n; i++)
+	if (!d)
+		return;
+	disk_evict_at_restart(d, n);
+	for (size_t i = 0; i < d->rules.n; i++)
 		has_rules |= d->rules.v[i].at_restart;
 	if (!has_rules)
 		return;

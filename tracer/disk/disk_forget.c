@@ -15,11 +15,18 @@ void dnode_keep(struct dnode *n)
 	n->is_kept = true;
 }
 
+unsigned disks_guest_opens(const struct sim *s, const struct inode_times *times)
+{
+	const struct dnode *n = s->disks ? map_get(&s->disks->by_key, times->key) : NULL;
+
+	return times->opens - (n && n->times == times);
+}
+
 bool dnode_is_open_in_guest(const struct disks *d, const struct dnode *n)
 {
 	const struct inode_times *times = inodes_find_times(&d->s->vfs->inodes, n->dev, n->ino);
 
-	return times && times->opens > (times == n->times ? 1u : 0u);
+	return times && disks_guest_opens(d->s, times);
 }
 
 bool dnode_has_name(struct disks *d, struct dnode *n)

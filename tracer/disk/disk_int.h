@@ -58,6 +58,7 @@ struct dnode {
 	bool shared;         /* others have written to it since */
 	struct inode_times *times; /* held once its names change, so that they outlast its removal; or NULL */
 	struct disk_error error;
+	const struct node *evicting_node; /* its restart evicts the failed pages; or NULL */
 	struct mapped *map;  /* stores without calls, see disk_map.c; NULL: none */
 	struct dnode *spot;  /* while names are set back: where it lies, out of the way; the directory, and */
 	char spot_name[32];
@@ -193,7 +194,9 @@ void disk_forget_removed(struct disks *d);
 /* ---- disks.c ---- */
 
 /* *known is what the failing call's open file description has been told of. */
-uint64_t disk_sync_fails_of(struct disks *d, struct dnode *n, int error, uint64_t *known);
+uint64_t disk_sync_fails_of(struct disks *d, struct dnode *n, struct sync_failure how, uint64_t *known);
+/* Evicts the pages whose sync has failed in this node with EVICT_AT_RESTART. */
+void disk_evict_at_restart(struct disks *d, const struct node *node);
 /* What somebody is told who has been told of errors up to *known: 0 or an errno. */
 int disk_tell_error(struct disk_error *e, uint64_t *known);
 /* What happens is told to &disks.disk, and then to this; NULL: there is no other. */

@@ -515,14 +515,14 @@ int disks_msync(struct sim *s, struct task *t, uint64_t addr, uint64_t len)
 	return rc;
 }
 
-uint64_t disks_msync_fails(struct sim *s, struct task *t, uint64_t addr, uint64_t len, int error)
+uint64_t disks_msync_fails(struct sim *s, struct task *t, uint64_t addr, uint64_t len, struct sync_failure how)
 {
 	uint64_t count = 0;
 	size_t n;
 	struct span *v = spans_in(s->disks, t, addr, len, &n);
 
 	for (size_t i = 0; i < n; i++)
-		count += disk_sync_fails_of(s->disks, v[i].m->node, error, err_known_of(v[i].m));
+		count += disk_sync_fails_of(s->disks, v[i].m->node, how, err_known_of(v[i].m));
 	free(v);
 	return count;
 }

@@ -110,6 +110,7 @@ void disks_begin(struct sim *s, enum disk_profile p, bool goes_back)
 	disk_watches_init(&d->watches, s);
 	disk_init(&d->disk, d->arena, p, &host);
 	d->disk.unwritten_extents = p == DISK_EXT4 && s->cfg->ext4_zeros;
+	d->disk.undoes_failed = p == DISK_BTRFS && !run_has(s->cfg, BEHAVIOUR_FAILED_PAGES);
 	if (run_has(s->cfg, BEHAVIOUR_LARGE_STORES))
 		d->disk.names_max = PENDING_NAMES_MAX;
 	if (goes_back) {
@@ -218,15 +219,15 @@ static void drop_edit(struct disks *d)
 }
 
 /* Is there a hole in [from, to), all of it within the file? tmpfs takes for one what was allocated and never written. */
-static bool has_hole(int fd, uint64_t from, uint64_t to)
+static bool has_hole(int fd, uint64_t from, uint64_t to, uint64_t size)
 {
-	enum { FEW = 256 };
+	enum { FEW = 256, PAGES_PER_SEEK = 32 }; /* the kernel walks about so many pages in the time of one lseek */
 	off_t hole;
 
 	if (from >= to)
 		return false;
 	/* The next hole may be at the end of a large file, and the kernel walks there page by page. */
-	if ((to - from) / DISK_PAGE < FEW) {
+	if ((to - from) / DISK_PAGE < FEW || to - from < (size - from) / PAGES_PER_SEEK) {
 		for (; from < to; from = (from / DISK_PAGE + 1) * DISK_PAGE)
 			if (lseek(fd, (off_t)from, SEEK_DATA) != (off_t)from)
 				return true;
@@ -258,7 +259,7 @@ static void begin_edit(struct disks *d, struct dnode *n, uint64_t off, uint64_t 
 	disk_note_maker(d, n);
 	*e = (struct edit){.node = n, .model = &d->disk, .off = off, .len = len, .old_size = (uint64_t)st.st_size};
 	if (off >= e->old_size) {
-		e->allocates = e->old_size && has_hole(fd, e->old_size - 1, e->old_size);
+		e->allocates = e->old_size && has_hole(fd, e->old_size - 1, e->old_size, e->old_size);
 		return;
 	}
 	e->old_len = MIN(len, e->old_size - off);
@@ -266,7 +267,7 @@ static void begin_edit(struct disks *d, struct dnode *n, uint64_t off, uint64_t 
 	e->sparse = e->old != d->scratch;
 	if (bigfile_fill_fd(d->s, fd, off, e->old_len) || read_data(fd, e) < 0)
 		BUG("cannot read what a write replaces: %s", strerror(errno));
-	e->allocates = has_hole(fd, off, off + e->old_len);
+	e->allocates = has_hole(fd, off, off + e->old_len, e->old_size);
 	if (e->old_len)
 		disk_remember(d, e);
 }
@@ -493,7 +494,38 @@ static void note_error(struct disk_error *e, int error)
 	e->told = false;
 }
 
-uint64_t disk_sync_fails_of(struct disks *d, struct dnode *n, int error, uint64_t *known)
+/* Evicts the failed pages in [off, end) of the file. */
+static void evict(struct disks *d, struct dnode *n, uint64_t off, uint64_t end)
+{
+	const struct disk_file *f = n ? disk_find(&d->disk, n->id) : NULL;
+
+	if (!f || !f->nfailed)
+		return;
+	disk_map_look(d, n); /* a store has made its page dirty again */
+	if (!disk_evict_failed(&d->disk, n->id, off, end))
+		return;
+	disk_map_settle(d, n, off, end - off);
+	d->s->files_changed++;
+}
+
+void disks_evict(struct sim *s, struct realfile *rf, uint64_t off, uint64_t end)
+{
+	if (s->disks->error.seq && run_has(s->cfg, BEHAVIOUR_FAILED_PAGES))
+		evict(s->disks, map_get(&s->disks->by_key, inodes_key(rf->dev, rf->ino)), off, end);
+}
+
+void disk_evict_at_restart(struct disks *d, const struct node *node)
+{
+	if (!d->error.seq)
+		return;
+	list_each(n, &d->nodes, struct dnode, link)
+		if (n->evicting_node == node) {
+			n->evicting_node = NULL;
+			evict(d, n, 0, UINT64_MAX);
+		}
+}
+
+uint64_t disk_sync_fails_of(struct disks *d, struct dnode *n, struct sync_failure how, uint64_t *known)
 {
 	const struct disk_file *f;
 	uint64_t count = 0;
@@ -509,17 +541,21 @@ uint64_t disk_sync_fails_of(struct disks *d, struct dnode *n, int error, uint64_
 		return 0;
 	if (!n->error.seq)
 		dnode_ref(n); /* for the rest of the run: descriptors that are open now will be told */
-	note_error(&n->error, error);
+	note_error(&n->error, how.error);
 	disk_tell_error(&n->error, known);
-	note_error(&d->error, error);
+	note_error(&d->error, how.error);
 	d->error_owner = disks_who(d->s).owner;
+	if (how.evict == EVICT_AT_RESTART)
+		n->evicting_node = d->s->nodes[d->error_owner];
+	else if (how.evict == EVICT_AT_ONCE)
+		evict(d, n, 0, UINT64_MAX);
 	return count;
 }
 
-uint64_t disks_sync_fails(struct sim *s, struct realfile *rf, int error)
+uint64_t disks_sync_fails(struct sim *s, struct realfile *rf, struct sync_failure how)
 {
 	struct dnode *n = open_node(s->disks, rf);
-	uint64_t count = n ? disk_sync_fails_of(s->disks, n, error, &rf->err_known) : 0;
+	uint64_t count = n ? disk_sync_fails_of(s->disks, n, how, &rf->err_known) : 0;
 
 	dnode_drop(s->disks, n);
 	return count;

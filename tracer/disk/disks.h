@@ -22,12 +22,16 @@ struct sim;
 struct node;
 struct realfile;
 struct dnode;
+struct inode_times;
 
 /* goes_back: some disk may be set back to what it was; see struct power_loss. */
 void disks_begin(struct sim *s, enum disk_profile p, bool goes_back);
 /* Relative patterns begin at the current directory. Call it in the sandbox: with -at or an archive, the host's differs. */
 void disks_note_launch_dir(struct sim *s);
-/* For -durable restart:...: syncs what the node's earlier incarnations have left pending. */
+/*
+ * The node starts again. This evicts its failed pages with EVICT_AT_RESTART, and for -durable restart:... syncs what
+ * its earlier incarnations have left pending. It may be called without sim.disks.
+ */
 void disks_node_restarts(struct sim *s, const struct node *n);
 /* For -durable setup: the set-up is complete; the run is over. */
 void disks_setup_ends(struct sim *s);
@@ -47,6 +51,9 @@ void disks_will_shift(struct sim *s, int fd, uint64_t off, uint64_t len, bool in
 void disks_shifted(struct sim *s, uint64_t len, bool insert);
 /* A file that was open for writing is being closed for the last time. */
 void disks_closing(struct sim *s, struct realfile *rf);
+
+/* Returns how many open files of guests hold these times. It may be called without sim.disks. */
+unsigned disks_guest_opens(const struct sim *s, const struct inode_times *times);
 
 /* ---- names ---- */
 
@@ -75,8 +82,17 @@ int disks_sync_range(struct sim *s, struct realfile *rf, uint64_t off, uint64_t 
 int disks_sync_all(struct sim *s, struct realfile *rf); /* rf: of syncfs; NULL: sync, which tells of no error */
 /* A file was opened. */
 void disks_opened(struct sim *s, struct realfile *rf);
+
+/* When the pages of a failed sync leave the cache by themselves, in the order of the words of the setting `evict`. */
+enum eviction { EVICT_NEVER, EVICT_AT_ONCE, EVICT_AT_RESTART };
+struct sync_failure {
+	int error; /* an errno */
+	enum eviction evict;
+};
 /* An fsync of it fails, as the profile says; how many operations that left undone. */
-uint64_t disks_sync_fails(struct sim *s, struct realfile *rf, int error);
+uint64_t disks_sync_fails(struct sim *s, struct realfile *rf, struct sync_failure how);
+/* The clean pages that overlap [off, end) leave the cache. Those of a failed sync get the data on disk again. */
+void disks_evict(struct sim *s, struct realfile *rf, uint64_t off, uint64_t end);
 
 /* ---- mappings (disk_map.c) ---- */
 
@@ -97,7 +113,8 @@ bool disks_stored(struct sim *s, const struct node *n);
 /* The same answer, without any effect. */
 bool disks_has_mappings(const struct sim *s, const struct node *n);
 int disks_msync(struct sim *s, struct task *t, uint64_t addr, uint64_t len);      /* MS_SYNC; as disks_sync() */
-uint64_t disks_msync_fails(struct sim *s, struct task *t, uint64_t addr, uint64_t len, int error); /* as disks_sync_fails() */
+/* As disks_sync_fails(). */
+uint64_t disks_msync_fails(struct sim *s, struct task *t, uint64_t addr, uint64_t len, struct sync_failure how);
 
 /* ---- power (disk_power.c) ---- */
 

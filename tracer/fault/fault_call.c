@@ -12,6 +12,7 @@
 #include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
 #include "tracer/disk/latency.h"
+#include "tracer/fault/disk_space.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/fault_journal.h"
@@ -50,6 +51,12 @@ bool fault_slows_disk(const struct faults *fs, const struct fault *f)
 	       run_has(fs->s->cfg, BEHAVIOUR_SLOW_SYNCHRONOUS_WRITES);
 }
 
+bool fault_fails_dsync(const struct faults *fs, const struct fault_spec *spec)
+{
+	return fault_ops_of(spec->kind)->act == fault_fsync_error_act && !spec->calls &&
+	       run_has(fs->s->cfg, BEHAVIOUR_FAILED_PAGES);
+}
+
 static bool is_matched(const struct faults *fs, struct fault *f, struct call *c)
 {
 	const struct fault_origin origin = {.node = sim_node_of(fs->s, c->proc)};
@@ -60,7 +67,7 @@ static bool is_matched(const struct faults *fs, struct fault *f, struct call *c)
 	if (m->trigger.since_ns && (f->state == FAULT_OVER || sim_elapsed_ns(fs->s) < m->trigger.since_ns))
 		return false;
 	return (callset_has(&m->set, c->nr) || (fault_slows_disk(fs, f) && waits_for_disk(c)) ||
-		(fault_awaits_sync(f) && writes_synchronously(c))) &&
+		((fault_awaits_sync(f) || fault_fails_dsync(fs, m)) && writes_synchronously(c))) &&
 	       fault_match_caller(fs, f, &origin) == FAULT_MATCHES &&
 	       (!m->path || fault_path_matches(c, m->path)) &&
 	       (!m->peer || m->trigger.type == TRIGGER_DATA || fault_peer_matches(c, m->peer)) &&
@@ -93,7 +100,8 @@ static void occasion(struct faults *fs, struct fault *f, struct call *c)
 
 static void consider(struct faults *fs, struct fault *f, struct call *c)
 {
-	if (fault_forbidden_for(fs, f) || !is_matched(fs, f, c) || !fault_when_is(&f->pick, ++f->seen))
+	if (fault_forbidden_for(fs, f) || !is_matched(fs, f, c) ||
+	    !(fault_when_is(&f->pick, ++f->seen) || disk_space_stays_full(f)))
 		return;
 	if (!(f->spec.kind->flags & KIND_CALL)) {
 		occasion(fs, f, c);
@@ -109,6 +117,8 @@ bool fault_fires_at(struct call *c)
 {
 	struct faults *fs = c->sim->faults;
 
+	if (mapped_holes_concern(c))
+		return true;
 	list_each(f, &fs->live, struct fault, in_live) {
 		struct rng peek = f->rng;
 		if (fault_forbidden_for(fs, f) || !is_matched(fs, f, c) || !fault_when_is(&f->pick, f->seen + 1))
@@ -119,7 +129,7 @@ bool fault_fires_at(struct call *c)
 	return false;
 }
 
-static void acted(struct fault *f)
+void fault_acted(struct fault *f)
 {
 	if (fault_spec_by_call(&f->spec))
 		f->applied++;
@@ -166,7 +176,8 @@ static enum fault_says put_aside(struct faults *fs, struct call *c)
 static void suppressed(struct faults *fs, struct call *c)
 {
 	list_each(f, &fs->live, struct fault, in_live) {
-		if (!(f->spec.kind->flags & KIND_CALL) || f->quiet_told_ns == fs->quiet_until_ns || !is_matched(fs, f, c))
+		if (!(f->spec.kind->flags & KIND_CALL) || f->quiet_told_ns == fs->quiet_until_ns || disk_space_stays_full(f) ||
+		    !is_matched(fs, f, c))
 			continue;
 		f->quiet_told_ns = fs->quiet_until_ns;
 		sim_event(fs->s, c->proc, TRACED_FAULT_SUPPRESSED "a quiet period", f->spec.id);
@@ -207,6 +218,8 @@ enum fault_says fault_before(struct call *c)
 	if (!c->row)
 		return FAULT_GOES_ON;
 	fault_note_data(c);
+	disk_space_before(c);
+	mapped_holes_before(c);
 	if (!fault_forbidden(fs))
 		look_at_call(fs, c);
 	else if (fs->quiet_until_ns > fault_now(fs))
@@ -217,7 +230,7 @@ enum fault_says fault_before(struct call *c)
 	list_each_safe(f, tmp, &fs->live, struct fault, in_live)
 		consider(fs, f, c);
 	if (c->fault.by) {
-		acted(c->fault.by);
+		fault_acted(c->fault.by);
 		fault_note_disk_error(c);
 	}
 	if (c->fault.aside || c->fault.until_ns)
@@ -268,6 +281,7 @@ void fault_after(struct call *c, int64_t result)
 	fault_watch_request(fs, c, result);
 	dependency_after(c, result);
 	fault_watch_addresses(c, result);
+	disk_space_after(c, result);
 	if (result == -EMFILE)
 		lasting_note_exhaustion(fs);
 	if (c->fault.cap && result == (int64_t)c->fault.cap) {
@@ -285,7 +299,7 @@ void fault_after(struct call *c, int64_t result)
 
 bool fault_call_start(struct faults *fs, struct fault *f)
 {
-	f->seen = f->used = 0;
+	f->seen = f->used = f->freed = 0;
 	fault_watch(fs, f, true);
 	return true;
 }
@@ -306,14 +320,23 @@ void fault_answer_with(struct fault *f, struct call *c, int64_t value, enum faul
 	fault_tell_call(f, c, "%s", what);
 }
 
-void fault_answer(struct fault *f, struct call *c, int64_t value)
+void fault_note_failure(struct fault *f, struct call *c, int error)
 {
-	const char *name = strerrorname_np((int)-value);
+	const char *name = strerrorname_np(error);
 	char text[64];
 
 	snprintf(text, sizeof text, "fails with %s", name ? name : "an error");
-	fault_answer_with(f, c, value, EFFECT_CALLS_FAILED, text);
+	fault_did(f, EFFECT_CALLS_FAILED, 1);
+	fault_tell_call(f, c, "%s", text);
 	fault_hit_syscall(f, c, text, 0);
+}
+
+void fault_answer(struct fault *f, struct call *c, int64_t value)
+{
+	c->fault.by = f;
+	c->fault.answered = true;
+	c->fault.answer = value;
+	fault_note_failure(f, c, (int)-value);
 }
 
 void fault_errno_act(struct faults *fs, struct fault *f, struct call *c)

@@ -10,6 +10,7 @@
 #include "base/mix.h"
 #include "kernel/abi/syscalls.h"
 #include "run/result/symptom/printed.h"
+#include "tracer/fault/disk_space.h"
 #include "tracer/process/fail_stop.h"
 #include "tracer/process/unanswered.h"
 #include "tracer/process/visit.h"
@@ -104,14 +105,24 @@ bool fault_spares_call(const struct fault *f, struct call *c)
  * without failing the run (the fail-stop rule). A fault that is limited to a number of syscalls has no end time, so it
  * counts as ending now. If it hits the node's next incarnation, that one may stop too.
  */
+void fault_note_node_error(const struct fault *f, struct node *n, bool is_short_write)
+{
+	/*
+	 * A disk that stays full until the node frees space never heals by itself. The node restarts on the full disk,
+	 * and must not stop any more once the checks have begun.
+	 */
+	const bool has_end = f->pick.last == UINT64_MAX && !disk_space_stays_full(f);
+
+	fail_stop_note_error(n, uses_fail_stop(f) && !(disk_space_stays_full(f) && fault_forbidden(f->fs)),
+			     (int)fault_spec_number(&f->spec, "errno"), is_short_write,
+			     has_end ? f->ends_ns : fault_now(f->fs));
+}
+
 void fault_note_disk_error(struct call *c)
 {
-	const struct fault *f = c->fault.by;
-
-	if (fault_kind_fails_disk(f->spec.kind))
-		fail_stop_note_error(sim_node_of(c->sim, c->proc), uses_fail_stop(f),
-				     (int)fault_spec_number(&f->spec, "errno"), !c->fault.answered,
-				     f->pick.last == UINT64_MAX ? f->ends_ns : fault_now(f->fs));
+	if (fault_kind_fails_disk(c->fault.by->spec.kind))
+		fault_note_node_error(c->fault.by, sim_node_of(c->sim, c->proc),
+				      !c->fault.answered && !c->fault.dsync_fails);
 }
 
 /* Returns whether an active fault can delay a request: a network fault, an outage or a stall. */

@@ -3,6 +3,7 @@
 #include "run/behaviour.h"
 #include "tracer/disk/disks.h"
 #include "tracer/disk/latency.h"
+#include "tracer/fault/disk_space.h"
 #include "tracer/fault/fault.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
@@ -229,22 +230,42 @@ void fault_disk_slow_act(struct faults *fs, struct fault *f, struct call *c)
 	}
 }
 
+static struct sync_failure sync_failure_of(const struct fault *f)
+{
+	return (struct sync_failure){.error = (int)fault_spec_number(&f->spec, "errno"),
+				     .evict = (enum eviction)fault_spec_number(&f->spec, "evict")};
+}
+
 /* Only where something was to be written can writing fail: Linux tells of an error once. */
 void fault_fsync_error_act(struct faults *fs, struct fault *f, struct call *c)
 {
 	bool mapped = !strcmp(c->row->name, "msync");
 	struct realfile *rf = mapped ? NULL : disk_file_of(c);
-	int error = (int)fault_spec_number(&f->spec, "errno");
+	const struct sync_failure how = sync_failure_of(f);
 	uint64_t n;
 
+	if (writes_synchronously(c) && run_has(fs->s->cfg, BEHAVIOUR_FAILED_PAGES)) {
+		c->fault.dsync_fails = is_regular(rf) && file_writable(call_file(c, c->arg[0])) && c->arg[2];
+		c->fault.by = c->fault.dsync_fails ? f : NULL;
+		return;
+	}
 	if (mapped)
-		n = c->arg[2] & MS_SYNC ? disks_msync_fails(fs->s, c->task, c->arg[0], arch_page_up(c->arg[1]), error) : 0;
+		n = c->arg[2] & MS_SYNC ? disks_msync_fails(fs->s, c->task, c->arg[0], arch_page_up(c->arg[1]), how) : 0;
 	else if (rf)
-		n = disks_sync_fails(fs->s, rf, error);
+		n = disks_sync_fails(fs->s, rf, how);
 	else
 		return;
 	if (n || fault_spec_by_call(&f->spec))
-		fault_answer(f, c, -error);
+		fault_answer(f, c, -how.error);
+}
+
+int fault_fail_dsync(struct call *c, struct realfile *rf)
+{
+	const struct sync_failure how = sync_failure_of(c->fault.by);
+
+	disks_sync_fails(c->sim, rf, how);
+	fault_note_failure(c->fault.by, c, how.error);
+	return how.error;
 }
 
 enum { LIE_ALL, LIE_FILES, LIE_DIRECTORIES, LIE_DSYNC, LIE_MAPPINGS };
@@ -320,8 +341,7 @@ static bool is_special_path(struct call *c)
 {
 	char path[PATH_MAX];
 
-	return fault_call_path(c, path, sizeof path) &&
-	       (!strncmp(path, "/dev/", 5) || !strncmp(path, "/proc/", 6) || !strncmp(path, "/sys/", 5));
+	return fault_call_path(c, path, sizeof path) && disk_space_ignores_path(path);
 }
 
 /* Bytes that a write would add to its file; *at: where it begins. */
@@ -401,19 +421,19 @@ static uint64_t fit_range(struct call *c, const struct file *f, int64_t pos, uin
 
 void fault_disk_full_act(struct faults *fs, struct fault *f, struct call *c)
 {
-	uint64_t room = (uint64_t)fault_spec_number(&f->spec, "free"), left, n, more, fits;
+	const uint64_t room = disk_space_left(f);
+	uint64_t left = room, n, more, fits;
 	const bool reserves = !strcmp(c->row->name, "fallocate"), is_exact = run_has(fs->s->cfg, BEHAVIOUR_RESERVED_SPACE);
 	struct file *file;
 
 	if (makes_file(c)) {
-		if (!room && !is_special_path(c) && !path_exists(c))
+		if (!disk_space_granted(f) && !is_special_path(c) && !path_exists(c))
 			fault_answer(f, c, -fault_spec_number(&f->spec, "errno"));
 		return;
 	}
 	if (!is_regular(disk_file_of(c)))
 		return;
 	file = call_file(c, c->arg[target_arg(c)]);
-	left = room -= MIN(room, f->used);
 	if (reserves) /* a range that it inserts is a hole */
 		n = c->arg[1] & (FALLOC_FL_PUNCH_HOLE | (is_exact ? FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE : 0)) ? 0 : c->arg[3];
 	else

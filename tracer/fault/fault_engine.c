@@ -1,3 +1,4 @@
+#include "tracer/fault/disk_space.h"
 #include "tracer/fault/fault_engine.h"
 
 #include "base/array.h"
@@ -48,6 +49,18 @@ bool fault_needs_disks(const struct faults *fs)
 	return false;
 }
 
+/* Returns whether a full disk may protect mapped holes (mapped_holes.c), which needs to see mappings change. */
+static bool may_protect_holes(const struct faults *fs)
+{
+	bool any = false;
+
+	for (unsigned i = 0; i < fs->ngen; i++)
+		any |= fault_kind_has(fs->gen[i].kind, "mapped");
+	for (unsigned i = 0; i < fs->cfg->plan.n; i++)
+		any |= mapped_holes_are_hit_by(&fs->cfg->plan.v[i].spec);
+	return any && run_has(fs->s->cfg, BEHAVIOUR_DISK_CAPACITY);
+}
+
 /* Some disk may be set back to what it was. */
 bool fault_needs_disk_history(const struct faults *fs)
 {
@@ -86,7 +99,7 @@ int faults_init(struct sim *s, struct err *e)
 	fs->next_syscall = UINT64_MAX;
 	fs->notify = cfg->plan.notify;
 	fault_decide(fs);
-	if (fault_needs_disks(fs) && callset_parse("mprotect+mremap", &protect, e) < 0)
+	if ((fault_needs_disks(fs) || may_protect_holes(fs)) && callset_parse("mprotect+mremap", &protect, e) < 0)
 		return -1;
 	add_notify(fs, &protect);
 	for (unsigned i = 0; i < fs->ngen; i++) {
@@ -175,6 +188,8 @@ struct fault *fault_new(struct faults *fs, const struct fault_spec *spec)
 
 	f->fs = fs;
 	fault_spec_copy(&f->spec, spec);
+	if (disk_space_awaits_freeing(spec))
+		fault_spec_drop(&f->spec, "for");
 	f->first_ns = -1;
 	f->ends_ns = VCLOCK_NEVER;
 	list_init(&f->in_due);
@@ -303,6 +318,8 @@ const char *fault_forbidden_for(const struct faults *fs, const struct fault *f)
 {
 	unsigned flags = f->spec.kind->flags;
 
+	if (disk_space_stays_full(f))
+		return NULL;
 	return (flags & KIND_NO_FAULT) || ((flags & KIND_AT_START) && fs->phase == PHASE_SETUP) ? NULL : fault_forbidden(fs);
 }
 
@@ -479,7 +496,7 @@ void fault_watch(struct faults *fs, struct fault *f, bool on)
 	list_each(o, &fs->live, struct fault, in_live) {
 		struct callset more = {0};
 
-		if (fault_slows_disk(fs, o) || fault_awaits_sync(o))
+		if (fault_slows_disk(fs, o) || fault_awaits_sync(o) || fault_fails_dsync(fs, &o->spec))
 			ENSURE(!callset_parse(DISK_WRITE_CALLS, &more, &(struct err){0}));
 		for (unsigned i = 0; i < FAULT_CALL_WORDS; i++)
 			fs->watched.bits[i] |= o->spec.set.bits[i] | more.bits[i];

@@ -64,6 +64,7 @@ struct fault {
 	uint64_t used;       /* of kinds that give out something */
 	unsigned power_losses;     /* the times that it has cut a node's power */
 	uint64_t unmatched_losses; /* a bit for each selector of lose= that named no written file at any of those */
+	uint64_t freed;      /* of a full disk: the bytes that its node has given back */
 	unsigned step;       /* of kinds that go through steps */
 	void *priv;          /* of the kind */
 	struct faults *fs;
@@ -120,6 +121,8 @@ struct faults {
 	int64_t origin_ns;   /* the run's start, on its clock */
 	struct retry_watch *retries; /* fault_retry.c; NULL until the driver has used TCP */
 	struct map data_names; /* fault_data.c */
+	struct map protections; /* by mm.id; mapped_holes.c */
+	uint64_t hole_changes; /* counts the syscalls that may have made a hole in a file */
 	struct fault_hits hits;
 	struct running_action action;
 	struct buf messages; /* a log, for the journal and the observer */
@@ -289,6 +292,16 @@ void fault_note_exchange(const struct faults *fs, const struct message_place *m,
 
 /* ---- fault_call.c ---- */
 
+/* Returns whether the fault is an fsync-error that also fails synchronous writes, besides the syscalls of spec.set. */
+bool fault_fails_dsync(const struct faults *fs, const struct fault_spec *spec);
+/* Records that a fault of syscalls has hit. Its first hit is its start. */
+void fault_acted(struct fault *f);
+/* Counts and reports that the fault makes the syscall fail with this errno. */
+void fault_note_failure(struct fault *f, struct call *c, int error);
+/* As fault_note_disk_error(), also for a store to a mapping. */
+void fault_note_node_error(const struct fault *f, struct node *n, bool is_short_write);
+/* Gets the last path that the syscall names, or else that of its descriptor. Returns false if it has neither. */
+bool fault_last_path(struct call *c, char *out, size_t n);
 /* Whether it is about every syscall that waits for the disk, besides those of spec.set. */
 bool fault_slows_disk(const struct faults *fs, const struct fault *f);
 /* Whether the syscalls of that node count for the fault. */

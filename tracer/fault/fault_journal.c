@@ -28,6 +28,7 @@ struct call_class {
 	struct context context;
 	long nr;
 	bool waits; /* the syscall waits for the disk */
+	bool is_dsync; /* it is a synchronous write */
 	uint64_t count;
 	size_t size;
 	char subjects[]; /* fault_call_subjects() */
@@ -83,19 +84,20 @@ void fault_journal_call(struct faults *fs, struct call *c)
 	const struct context context = context_of(fs, sim_node_of(fs->s, c->proc));
 	struct call_class *cls;
 	uint64_t key;
-	bool waits;
+	bool waits, is_dsync;
 
 	if (!c->row || j->class_bytes > JOURNAL_BYTES_MAX)
 		return;
 	buf_reset(&j->subjects);
 	fault_call_subjects(c, &j->subjects);
 	waits = waits_for_disk(c);
-	key = XXH3_64bits_withSeed(&context, sizeof context, (uint64_t)c->nr << 1 | waits);
+	is_dsync = writes_synchronously(c);
+	key = XXH3_64bits_withSeed(&context, sizeof context, (uint64_t)c->nr << 2 | is_dsync << 1 | waits);
 	key = XXH3_64bits_withSeed(j->subjects.data, j->subjects.len, key);
 	cls = map_get(&j->classes, key);
 	if (!cls) {
 		cls = xmalloc(sizeof *cls + j->subjects.len);
-		*cls = (struct call_class){.context = context, .nr = c->nr, .waits = waits, .size = j->subjects.len};
+		*cls = (struct call_class){.context = context, .nr = c->nr, .waits = waits, .is_dsync = is_dsync, .size = j->subjects.len};
 		if (cls->size)
 			memcpy(cls->subjects, j->subjects.data, cls->size);
 		map_put(&j->classes, key, cls);
@@ -130,7 +132,8 @@ static bool is_forbidden(const struct fault *f, const struct context *c)
 
 static enum fault_match match_call(const struct faults *fs, const struct fault *f, const struct call_class *cls)
 {
-	const bool is_about = callset_has(&f->spec.set, cls->nr) || (cls->waits && fault_slows_disk(fs, f));
+	const bool is_about = callset_has(&f->spec.set, cls->nr) || (cls->waits && fault_slows_disk(fs, f)) ||
+			      (cls->is_dsync && fault_fails_dsync(fs, &f->spec));
 	enum fault_match m;
 
 	if (!is_about || is_forbidden(f, &cls->context) ||

@@ -149,6 +149,18 @@ static void add_paths(struct call *c, struct buf *out)
 	}
 }
 
+bool fault_last_path(struct call *c, char *out, size_t n)
+{
+	struct buf paths = {0};
+	bool fits = false;
+
+	add_paths(c, &paths);
+	for (size_t at = 0; at < paths.len; at += strlen(paths.data + at) + 1)
+		fits = (size_t)snprintf(out, n, "%s", paths.data + at + 1) < n;
+	buf_clear(&paths);
+	return fits;
+}
+
 /* Returns the socket, or NULL if the syscall has none. *a is its other end, and stays zero if there is none. */
 static struct sock *socket_of_call(struct call *c, struct netaddr *a)
 {

@@ -101,6 +101,14 @@ static bool to_handler(struct sim *s, struct task *t, int sig)
 	return true;
 }
 
+void guest_deliver_fault(struct sim *s, struct task *t, int sig, uint64_t addr)
+{
+	if (to_handler(s, t, sig))
+		return;
+	guest_crashed(s, t, sig, addr);
+	proc_doom(&s->kern, t->thread->proc, sig);
+}
+
 void guest_fault(struct sim *s, struct task *t, int sig)
 {
 	siginfo_t si = {0};
@@ -119,8 +127,5 @@ void guest_fault(struct sim *s, struct task *t, int sig)
 	count_unmask(s, t);
 	if (sig == SIGBUS && si.si_code == BUS_ADRERR && limits_bus_error(s, t->tid, (uintptr_t)si.si_addr))
 		return;
-	if (to_handler(s, t, sig))
-		return;
-	guest_crashed(s, t, sig, (uintptr_t)si.si_addr);
-	proc_doom(&s->kern, t->thread->proc, sig);
+	guest_deliver_fault(s, t, sig, (uintptr_t)si.si_addr);
 }

@@ -1,5 +1,6 @@
 /* Saves the processes of a snapshot: the memory as a fork, the threads as data. */
 #include "base/mem.h"
+#include "tracer/fault/disk_space.h"
 #include "tracer/sandbox/view.h"
 #include "tracer/snapshot/branch.h"
 #include "tracer/snapshot/state.h"
@@ -45,6 +46,8 @@ const char *images_obstacle(struct sim *s)
 			return "two processes share their current directory";
 		if (!map_get(&s->tasks, (uint64_t)t->tgid))
 			return "the main thread of a process has exited";
+		if (mapped_holes_are_protected(s, p)) /* the pieces of the mapping would not join again in a branch */
+			return "a full disk protects the holes of a mapped file";
 		if (changes_directory(t))
 			return "a process is changing its directory";
 		if (t->park == PARK_NOTIFY && t->call.nr < 0)

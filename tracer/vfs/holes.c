@@ -17,6 +17,12 @@ static uint64_t top(const struct holes *h, uint64_t size)
 	return MAX(blocks_for(size), h->reserved_end);
 }
 
+/* Returns the first block of the hole that growing the file would leave. */
+static uint64_t first_unallocated(const struct holes *h, uint64_t size)
+{
+	return MAX(top(h, size), h->fallocated_end);
+}
+
 /* The index of the first hole that ends after `block`. */
 static size_t first_after(const struct holes *h, uint64_t block)
 {
@@ -48,7 +54,7 @@ static void add(struct holes *h, uint64_t first, uint64_t end)
 	size_t from = first ? first_after(h, first - 1) : 0, to = from;
 	struct hole merged = {first, end};
 
-	if (first >= end || h->untracked)
+	if (first >= end)
 		return;
 	for (; to < h->n && h->v[to].first <= end; to++)
 		merged = (struct hole){MIN(merged.first, h->v[to].first), MAX(merged.end, h->v[to].end)};
@@ -78,9 +84,20 @@ void holes_clear(struct holes *h)
 	*h = (struct holes){.untracked = h->untracked, .fallocated_end = h->untracked ? h->fallocated_end : 0};
 }
 
+void holes_untrack(struct holes *h)
+{
+	h->untracked = true;
+	h->reserved_end = 0;
+}
+
+void holes_note_store(struct holes *h, uint64_t off)
+{
+	fill(h, off / HOLES_BLOCK, off / HOLES_BLOCK + 1);
+}
+
 void holes_allocate(struct holes *h, uint64_t size, uint64_t off, uint64_t end)
 {
-	add(h, top(h, size), off / HOLES_BLOCK);
+	add(h, first_unallocated(h, size), off / HOLES_BLOCK);
 	fill(h, off / HOLES_BLOCK, blocks_for(end));
 	h->reserved_end = MAX(h->reserved_end, blocks_for(end));
 }
@@ -94,7 +111,7 @@ void holes_reserve(struct holes *h, uint64_t size, uint64_t off, uint64_t end)
 void holes_resize(struct holes *h, uint64_t size, uint64_t new_size)
 {
 	if (new_size > size) {
-		add(h, top(h, size), blocks_for(new_size));
+		add(h, first_unallocated(h, size), blocks_for(new_size));
 		return;
 	}
 	/* ext4_setattr() frees what is reserved beyond the end even if the size stays the same. */
@@ -139,7 +156,7 @@ uint64_t holes_fit(const struct holes *h, uint64_t off, uint64_t len, uint64_t *
 {
 	const uint64_t first = off / HOLES_BLOCK, end = blocks_for(off + MIN(len, UINT64_MAX - off));
 
-	for (size_t i = first_after(h, first); len && i < h->n && h->v[i].first < end; i++) {
+	for (size_t i = first_after(h, first); len && !h->untracked && i < h->n && h->v[i].first < end; i++) {
 		const uint64_t from = MAX(h->v[i].first, first), needed = MIN(h->v[i].end, end) - from;
 		const uint64_t taken = MIN(needed, *room / HOLES_BLOCK);
 
@@ -154,7 +171,26 @@ uint64_t holes_blocks_used(const struct holes *h, uint64_t size)
 {
 	uint64_t end = top(h, size), used = end;
 
-	for (size_t i = 0; i < h->n && h->v[i].first < end; i++)
+	for (size_t i = 0; !h->untracked && i < h->n && h->v[i].first < end; i++)
 		used -= MIN(h->v[i].end, end) - h->v[i].first;
 	return used;
+}
+
+uint64_t holes_bytes_used(const struct holes *h, uint64_t size)
+{
+	const uint64_t blocks = blocks_for(size), bytes = holes_blocks_used(h, size) * HOLES_BLOCK;
+	const bool ends_in_hole = !h->untracked && h->n && h->v[h->n - 1].end >= blocks;
+
+	return top(h, size) > blocks || ends_in_hole ? bytes : bytes - (blocks * HOLES_BLOCK - size);
+}
+
+bool holes_next(const struct holes *h, uint64_t *from, uint64_t *to)
+{
+	const size_t i = first_after(h, *from / HOLES_BLOCK);
+
+	if (i == h->n)
+		return false;
+	*from = MAX(*from, h->v[i].first * HOLES_BLOCK);
+	*to = h->v[i].end * HOLES_BLOCK;
+	return true;
 }

@@ -25,12 +25,16 @@ struct holes {
 	size_t n, cap;
 	uint64_t reserved_end;   /* in blocks: FALLOC_FL_KEEP_SIZE allocates beyond the end of the file */
 	uint64_t fallocated_end; /* the same without what writes have allocated */
-	bool untracked;          /* the file can change without a syscall, so it has no holes */
+	bool untracked;          /* stores may have filled holes, so only holes_next() knows of any */
 };
 
 /* Forgets all holes and frees the memory. `h` stays usable, and an untracked file keeps what fallocate(2) has reserved.
  */
 void holes_clear(struct holes *h);
+/* The file gets a shared writable mapping. From now on, all of its blocks count as allocated. */
+void holes_untrack(struct holes *h);
+/* Records that a store through a mapping has filled the block at `off`. */
+void holes_note_store(struct holes *h, uint64_t off);
 /* The file of `size` bytes is written or allocated in [off, end). */
 void holes_allocate(struct holes *h, uint64_t size, uint64_t off, uint64_t end);
 /* The same by fallocate(2). */
@@ -43,5 +47,9 @@ void holes_shift(struct holes *h, uint64_t off, uint64_t len, bool insert);
 uint64_t holes_fit(const struct holes *h, uint64_t off, uint64_t len, uint64_t *room);
 /* The number of blocks that a file of `size` bytes occupies. */
 uint64_t holes_blocks_used(const struct holes *h, uint64_t size);
+/* The same in bytes, without the part of the last block that lies beyond the end of the file. */
+uint64_t holes_bytes_used(const struct holes *h, uint64_t size);
+/* Finds the first range [*from, *to) at or after *from that no syscall has allocated. False: there is none. */
+bool holes_next(const struct holes *h, uint64_t *from, uint64_t *to);
 
 #endif

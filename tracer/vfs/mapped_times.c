@@ -88,8 +88,7 @@ void mapped_times_will_map(struct call *c, int fd)
 	t = inodes_times(&v->inodes, &st);
 	compare(c->sim, t, fd, &st);
 	t->stores.mapper = c->proc->pid;
-	t->holes.untracked = true;
-	holes_clear(&t->holes);
+	holes_untrack(&t->holes);
 	if (!map_get(&v->mappers, (uint64_t)c->proc->pid))
 		map_put(&v->mappers, (uint64_t)c->proc->pid, xnew(struct timespec));
 }

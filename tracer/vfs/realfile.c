@@ -27,13 +27,22 @@
 
 enum { FIRST_INSTALL = 3 }; /* real descriptors 0 to 2 of a guest are the simulator's */
 
+/* Direct I/O goes to the disk, so it does not see the pages whose writeback has failed. */
+static void bypass_cache(struct sim *s, struct file *f, int64_t pos, size_t len)
+{
+	if (s->disks && (f->flags & O_DIRECT) && len)
+		s->vfs->disk->evict(s, f->obj, (uint64_t)pos, (uint64_t)pos + len);
+}
+
 static int64_t file_pread(struct kern *k, struct file *f, void *buf, size_t len, int64_t pos)
 {
 	struct realfile *rf = f->obj;
 	struct sim *s = k->host;
 	struct bigfile *b = bigfile_of(s, rf->dev, rf->ino);
-	int64_t n = b ? bigfile_pread(b, rf->fd, buf, len, pos) : readcache_pread(s, rf, buf, len, pos);
+	int64_t n;
 
+	bypass_cache(s, f, pos, len);
+	n = b ? bigfile_pread(b, rf->fd, buf, len, pos) : readcache_pread(s, rf, buf, len, pos);
 	if (n > 0 && s->current && s->current->call.fault.bad_read)
 		s->vfs->disk->spoil_read(&s->current->call, rf, buf, (size_t)n, pos);
 	if (n > 0)
@@ -60,6 +69,7 @@ static int64_t file_pwrite(struct kern *k, struct file *f, const void *buf, size
 	if (iflags_of_file(s, f) & IFLAG_IMMUTABLE)
 		return -EPERM; /* ext4_write_checks() */
 	s->files_changed++;
+	bypass_cache(s, f, pos, len);
 	if (s->current && s->current->call.fault.bad_write) {
 		vfs_forget_holes(s, rf->fd);
 		return s->vfs->disk->bad_pwrite(&s->current->call, rf, buf, len, pos);
@@ -129,6 +139,8 @@ static void real_release(struct kern *k, struct file *f)
 		watch_closing(k->host, rf->fd, (f->flags & O_ACCMODE) != O_RDONLY);
 	if (((struct sim *)k->host)->disks)
 		((struct sim *)k->host)->vfs->disk->closing(k->host, rf);
+	if (((struct sim *)k->host)->faults)
+		v->disk->releasing(k->host, rf);
 	if (rf->locked)
 		lock_released(k, key, f);
 	if (rf->noted)
@@ -248,6 +260,7 @@ struct file *realfile_new(struct call *c, int host_fd, const struct stat *st, ui
 	struct realfile *rf = xnew(struct realfile);
 
 	rf->fd = host_fd;
+	rf->opener = sim_node_of(c->sim, c->proc);
 	rf->type = st->st_mode & S_IFMT;
 	rf->executable = S_ISREG(rf->type) && (st->st_mode & 0111);
 	rf->dev = st->st_dev;

@@ -28,6 +28,7 @@ struct realfile {
 	struct inode_times *times; /* NULL: none yet */
 	uint64_t err_known, fs_err_known; /* see struct disk_error in disk_int.h */
 	struct dnode *dnode; /* see disks.h; NULL: not asked for yet */
+	const struct node *opener;
 	struct vdir dir;           /* of directories */
 	struct readcache cache;
 	struct buf log_line;       /* the unfinished line of text: see log_lines.h */

@@ -574,7 +574,7 @@ static void test_profiles(void **state)
 	}
 }
 
-/* fsync fails: what was dirty is clean and never reaches the disk; written again, it does. btrfs takes it back. */
+/* fsync fails: what was dirty is clean and never reaches the disk; written again, it does. */
 static void test_failed_sync(void **state)
 {
 	for (int p = 0; p < DISK_PROFILES; p++) {
@@ -585,14 +585,13 @@ static void test_failed_sync(void **state)
 		do_write(w, 1, 0, 0, 100);
 		do_write(w, 1, 0, DISK_PAGE, 100);
 		disk_sync_failed(&w->d, 1);
-		assert_int_equal(memcmp(w->now[0].b, w->op[0].data, 100) == 0, p != DISK_BTRFS);
+		assert_memory_equal(w->now[0].b, w->op[0].data, 100);
 		do_write(w, 1, 0, DISK_PAGE + 200, 100); /* its page is written as a whole */
 		disk_sync_file(&w->d, 1, 1, false);
 		crash(w, &c);
 		assert_memory_not_equal(w->now[0].b, w->op[0].data, 100);
 		assert_memory_equal(w->now[0].b + DISK_PAGE + 200, w->op[2].data, 100);
-		if (p != DISK_BTRFS)
-			assert_memory_equal(w->now[0].b + DISK_PAGE, w->op[1].data, 100);
+		assert_memory_equal(w->now[0].b + DISK_PAGE, w->op[1].data, 100);
 		disk_crash_end(&w->d, &c);
 		world_free(w);
 	}

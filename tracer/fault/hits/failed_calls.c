@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "binary/code/stack.h"
 #include "kernel/abi/syscalls.h"
+#include "tracer/disk/latency.h"
 #include "tracer/fault/call_place.h"
 #include "tracer/fault/fault_engine.h"
 
@@ -45,7 +46,7 @@ void failed_calls_count(struct call *c)
 	if (!c->sim->cfg->disk_stacks)
 		return;
 	plan_each(entry, &c->sim->faults->cfg->plan)
-		if (fault_kind_gives_disk_errors(entry->spec.kind) && callset_has(&entry->spec.set, c->nr)) {
+		if (fault_kind_gives_disk_errors(entry->spec.kind) && (callset_has(&entry->spec.set, c->nr) || (fault_fails_dsync(c->sim->faults, &entry->spec) && writes_synchronously(c)))) {
 			struct call_count *count = count_of(c);
 
 			count->all++;

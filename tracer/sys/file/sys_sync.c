@@ -77,6 +77,17 @@ struct verdict sys_sync_file_range(struct call *c)
 	return realfile_io(f) ? REPLY(0) : FAIL(ESPIPE);
 }
 
+/* POSIX_FADV_DONTNEED keeps a page that the range covers in part, except the file's last (mm/fadvise.c). */
+static void drop_cached_pages(struct call *c, struct file *f, int64_t off, int64_t len)
+{
+	const int64_t size = f->ops->end(c->k, f);
+	const uint64_t from = ((uint64_t)off + DISK_PAGE - 1) / DISK_PAGE * DISK_PAGE;
+	const uint64_t end = !len || len >= size - off ? UINT64_MAX : (uint64_t)(off + len) / DISK_PAGE * DISK_PAGE;
+
+	if (from < end)
+		disks_evict(c->sim, realfile_io(f), from, end);
+}
+
 struct verdict sys_fadvise64(struct call *c)
 {
 	struct file *f = call_file(c, c->arg[0]);
@@ -88,6 +99,8 @@ struct verdict sys_fadvise64(struct call *c)
 		return FAIL(ESPIPE);
 	if ((int64_t)c->arg[2] < 0 || advice < 0 || advice > POSIX_FADV_NOREUSE)
 		return FAIL(EINVAL);
+	if (advice == POSIX_FADV_DONTNEED && c->sim->disks && realfile_io(f) && f->ops->end && (int64_t)c->arg[1] >= 0)
+		drop_cached_pages(c, f, (int64_t)c->arg[1], (int64_t)c->arg[2]);
 	return REPLY(0);
 }
 

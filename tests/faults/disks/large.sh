@@ -1,0 +1,65 @@
+#!/usr/bin/env bash
+# Stores with more files than the supervisor has descriptors, and stores that rotate mapped files.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+${CC:-gcc} -O1 -D_GNU_SOURCE -o many "$top/tests/faults/disks/many.c" || exit 1
+
+# The states of the files after all changes; see many.c.
+declare -A changed=([create]='0 N 0' [overwrite]='0 N 0' [replace]='0 N 0' [link]='0 0 N' [remove]='0 0 0' [map]='0 0 0' [move]='0 0 N')
+count=1100 limit=1024
+
+states() { sed -nE 's/^([0-9]+) old, ([0-9]+) new, ([0-9]+) moved$/\1 \2 \3/p; /^warning/p' out; }
+leaves() { # ACTION POLICY EXPECTED [OPTION...]
+	capture prlimit --nofile=$limit simrun -disk posix -fault "power:node=db,call=getpriority,policy=$2" "${@:4}" \
+		sh -c "SIMRUN_NODE=db ./many $1 $count | cat"
+	equal "$count files, $1, $2 ${*:4}" "$(states)" "${3//N/$count}"
+}
+
+for action in create overwrite replace link remove map move; do
+	mkdir "$action" && capture env -C "$action" ../many "$action" 30
+	equal "natively: $action" "$(states)" "${changed[$action]//N/30}"
+	if [ "$action" = create ]; then before='0 0 0'; else before='N 0 0'; fi
+	leaves "$action" all-lost "$before"
+	leaves "$action" all-lost "$before" -sandbox plain
+	leaves "$action" none-lost "${changed[$action]}"
+done
+
+# The hunt's branches begin at snapshots in which most files are parked.
+for sandbox in auto plain; do
+	answers 0 "a hunt with snapshots, -sandbox $sandbox" '^PASS' prlimit --nofile=$limit simrun hunt -sandbox $sandbox -j 1 -runs 4 -faults power \
+		sh -c "SIMRUN_NODE=db sh -c './many remove $count; sleep 3' & sleep 5"
+done
+
+cat >segments.py <<'END'
+import mmap, os, sys, time
+data, kept = b"x" * (1 << 20), []
+for i in range(60):
+    fd = os.open(f"{i}.log", os.O_RDWR | os.O_CREAT)
+    os.ftruncate(fd, len(data))
+    segment = mmap.mmap(fd, len(data))
+    os.close(fd)
+    segment[:] = data
+    os.unlink(f"{i}.log")
+    if sys.argv[1] == "synced":
+        os.fsync(os.open(".", os.O_RDONLY))
+    else:
+        time.sleep(10)
+    # The mapping outlives the durable removal, and must stay usable.
+    segment.flush()
+    assert segment[:] == data
+    segment.close()
+END
+for how in synced unsynced; do
+	for sandbox in auto plain; do
+		succeeds "removed segments are freed: $how, -sandbox $sandbox" simrun -sandbox $sandbox -max-files 20M -fault power:node=db,at=100h \
+			sh -c "SIMRUN_NODE=db python3 -S segments.py $how"
+	done
+done
+
+if [ "${1-}" = soak ]; then
+	count=100000 limit=4096
+	leaves create all-lost '0 0 0'
+	leaves remove all-lost 'N 0 0' -sandbox plain
+fi
+done_testing
