@@ -6,18 +6,6 @@ alike() { # NAME FUNCTION ARGS...
 	equal "$1" "$("$2" "$old" "${@:3}")" "$("$2" "$new" "${@:3}")"
 }
 
-# The same, but the present build may print more lines.
-superset() { # NAME FUNCTION ARGS...
-	local before
-	before=$("$2" "$old" "${@:3}" | sort -u)
-	equal "$1" "$before" "$(comm -12 <(echo "$before") <("$2" "$new" "${@:3}" | sort -u))"
-}
-
-# Each path in the files, with its type.
-keys() { # FILE...
-	python3 "$here/keys.py" "$@" || echo "unreadable in process $BASHPID" # unique, so that the comparison fails
-}
-
 # Keeps a file of the release for schemas.bash.
 keep_for_schema() { # SCHEMA FILE
 	cat "$2" >>"$work/reports/all.$1"

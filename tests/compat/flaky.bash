@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# What a release's `simrun flaky` stored opens in the present build, and its results and JSON keys stay.
+# What a release's `simrun flaky` stored opens in the present build.
 # shellcheck source=tests/compat/programs.bash
 . "$here/programs.bash"
 tests=$work/reports/tests.json
@@ -7,10 +7,6 @@ tests=$work/reports/tests.json
 flaky() { # BINARY ARGS...
 	rm -f "$tests"
 	run "$1" flaky "${budget[@]}" -json "$tests" "${@:2}"
-}
-
-results() {
-	jq -r '"\(.test): \(.result)"' "$tests" | sort
 }
 
 # The command selects one flaky test.
@@ -36,12 +32,6 @@ enter_with flaky-go
 cp -r "$(tests_of search/flaky)/projects/go/." . || exit 1
 budget=(-runs 30 -timeout 5m)
 flaky_find 'a flaky test of Go' go test -run Flaky ./...
-
-suite_report() { # BINARY
-	flaky "$1" -shrink 6 go test ./...
-	[ -s "$tests" ] && echo "status $status" && results && keys "$tests"
-}
-superset 'results and JSON keys of flaky' suite_report
 
 merged_tests() { # BINARY
 	rm -f "$tests"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Compatibility between builds and versions: see docs/compatibility.md.
 #
-#   run.sh                  the built-in tool, and the options and MCP tools of all releases
+#   run.sh                  the built-in tool, and the list of the present interface
 #   run.sh builds           the present build against a build by clang
 #   run.sh formatN          the present build against the release of tools/releases.tsv that wrote this format version
 #   run.sh formatN PART...  only these parts, or folders of parts; the end of this file has those of each release
@@ -78,10 +78,10 @@ full history: in a shallow clone, run git fetch --unshallow"
 }
 
 mkdir -m 777 "$work/reports"
-format=1 parts=(tool options)
+format=1 parts=(tool interface)
 if [[ ${1-} = format* ]]; then
 	have_namespaces "$1" 'the releases need them' || done_testing
-	format=${1#format} parts=(stored interface)
+	format=${1#format} parts=(stored)
 	shift
 	((format < 2)) || parts+=(searches clients)
 	((format < 3)) || parts+=(workloads scenarios threads flaky)
@@ -92,6 +92,7 @@ if [[ ${1-} = format* ]]; then
 	((format != 6)) || parts+=(misread)
 	((format != 7)) || parts+=(0.6.0)
 	((format != 8)) || parts+=(0.7.0)
+	((format != 9)) || parts+=(0.8.0)
 	parts+=(schemas)
 fi
 if ! read -r _ RELEASE release_name < <(grep "^$format"$'\t' "$top/tools/releases.tsv"); then

@@ -1,0 +1,58 @@
+# shellcheck shell=bash disable=SC2154,SC2016
+# What 0.8.0 was the first to store opens in the present build: actions, -available, undone reads, and pins that name
+# their Compose file.
+# shellcheck source=tests/compat/programs.bash
+. "$here/programs.bash"
+
+enter_with action
+cat >upgrade.sh <<'END'
+simrun start db -- sh -c 'echo old >format; exec sleep 99' &
+sleep 1; simrun setup-complete; sleep 5
+[ "$(cat format)" = old ] || simrun fail 'the format has changed'
+END
+upgrade=(-j 1 -action 'upgrade=simrun restart $NODE -- sh -c "echo new >format; exec sleep 99"' -faults action sh upgrade.sh)
+hunted 'an action' '.[1].faults | any(.kind == "action")' "${upgrade[@]}"
+opens 'an action'
+accepted 'an action' 'known, ' hunt -runs 4 "${upgrade[@]}"
+
+enter_with available
+cp "$(tests_of commands/availability)/server.py" .
+cat >cluster.sh <<'END'
+for n in 1 2 3; do SIMRUN_NODE=n$n /usr/bin/python3 -IS server.py $n stubborn & done
+simrun workload register -targets http://n1:7001,http://n2:7002,http://n3:7003 \
+	-clients 3 -rate 9 -keys 20 -write-percent 80 -timeout 500ms -for 8s -available 5s
+END
+recorded '-available holds' 'all(.verdict == "pass")' -grace 0 -fault pause:node=n3,for=3s,event=setup_complete,lag=1s sh cluster.sh
+recorded '-available is broken' 'all(.message | test("no write succeeded"))' \
+	-grace 0 -fault disk-slow:node=n1,by=forever,for=1h,event=setup_complete,lag=1s sh cluster.sh
+find=.simrun/seed-1
+store_find
+opens '-available is broken'
+
+enter_with undone
+gcc -g -pthread -I"$release/sdk/c" -o store "$(tests_of search/chains)/store.c" "$release"/sdk/c/*.c || exit 1
+cat >kv.sh <<'END'
+SIMRUN_NODE=db ./store &
+simrun workload kv -targets tcp://db:7001 -clients 1 -keys 1 -write-percent 20 -timeout 50ms -for 3s "$@"
+END
+undoing=(-j 1 -seeds 1-12 -fault 'crash:node=db,call=fdatasync,when=4,downtime=1ms'
+	-fault 'power:node=db,call=fdatasync,when=5,downtime=1ms,policy=all-lost')
+recorded 'an accepted undone read' 'all(.verdict == "pass") and any(.warnings[]? | test("undid a read"))' \
+	"${undoing[@]}" sh kv.sh -undone-reads accept
+recorded 'an undone read' 'any(.symptoms[]?.text | test("a read was undone"))' -until-fail "${undoing[@]}" sh kv.sh
+find=$(jq -rs 'map(select(.verdict == "fail"))[0].run_folder' "$work/reports/runs.json")
+store_find
+opens 'an undone read'
+
+enter_with compose-origin
+cp -r "$release/examples/compose/uploads/." . && sed -i 's/-for 10s/-for 1s/' test.sh || exit 1
+python3 "$(tests_of network/compose)/example_images.py" images.tar uploads || exit 1
+as=(env "XDG_CACHE_HOME=$work/cache")
+hunted 'a Compose project' '.[0] | has("compose")' \
+	-j 1 -seed 1 -compose compose.json -images images.tar -shrink 0 -env UNSAFE=1 -faults power ./test.sh
+opens 'a Compose project'
+jq '.services |= map_values(.environment.ADDED = "1")' compose.json >changed.json && mv changed.json compose.json
+run "$new" retest -runs 1 "$work/reports/find.pin.json"
+says 'a Compose project: its pin follows the file' 'differs from the stored run in: .*env\.ADDED'
+# shellcheck disable=SC2034
+as=()
