@@ -10,6 +10,7 @@ jars org.apache.kafka:kafka{_2.13,-{clients,metadata,raft,server{,-common},{stor
 cp go.mod build/
 go get -modfile build/go.mod go@1.26.0 github.com/twmb/franz-go@v1.22.5
 CGO_ENABLED=0 go build -modfile build/go.mod -mod mod -buildvcs=false -o build/client .
+CGO_ENABLED=0 go build -modfile build/go.mod -mod mod -buildvcs=false -o build/log-client ./log
 path=$(printf :%s build/*.jar) # an archive of classes needs a fixed order
 echo "-cp ${path#:}" | cat java.options - >build/options
 id=AAAAAAAAAAAAAAAAAAAB
