@@ -82,6 +82,12 @@ gen queue 400000 32 1 >"$tmp/queue"
 ours "$tmp/queue" "-model queue" >"$tmp/sums"
 goal check.queue "$(awk '{ print $2 ? 9999 : $1 / 1e9 }' "$tmp/sums")" most 0.55 s 'a queue history of 400,000 operations, without reading'
 
+gen log 1000000 8 1 >"$tmp/log"
+total=9999 # a pass is part of the goal
+/usr/bin/time -o "$tmp/err" -f '%U %S' $check -q -timeline none -model log "$tmp/log" >/dev/null && total=$(awk '{ print $1 + $2 }' "$tmp/err")
+goal check.log "$total" most 5 s 'a log of a million messages, reading and checking'
+rm "$tmp/log"
+
 echo "list-append transactions (processor time of one core):"
 for kind in list-append contended; do
 	for n in 10000 100000 1000000; do

@@ -3,6 +3,7 @@
  *
  *     checker_gen register OPS CLIENTS UNKNOWN STALE SEED     one key, half reads, every value written once
  *     checker_gen queue|stack|set|counter|append OPS CLIENTS SEED
+ *     checker_gen log MESSAGES KEYS SEED                      one consumer polls every message, and commits
  *     checker_gen list-append TXNS KEYS SEED                  1 to 5 micro-operations, a new key after 64 appends
  *     checker_gen contended TXNS KEYS SEED                    the same on few keys that all transactions want
  *     checker_gen rw-register TXNS KEYS SEED                  the same with registers
@@ -216,6 +217,39 @@ static void transactions(int n, int nkeys, const char *write, int most)
 	}
 }
 
+static void log_operation(const char *f, int key, const char *input, const char *output)
+{
+	printf("{\"type\":\"invoke\",\"process\":0,\"f\":\"%s\",\"key\":\"%d\",\"value\":%s}\n", f, key, input);
+	printf("{\"type\":\"ok\",\"process\":0,\"f\":\"%s\",\"key\":\"%d\",\"value\":%s}\n", f, key, output);
+}
+
+/* Each round sends up to 20 messages to one key, polls them, and commits and lists the last offset. */
+static void log_history(int messages, int keys)
+{
+	int *next = xnewn(int, (size_t)keys);
+	struct buf polled = {0};
+	char from[16], message[16], offset[16];
+
+	for (int sent = 0; sent < messages;) {
+		const int key = (int)rng_below(&rng, (uint64_t)keys);
+
+		snprintf(from, sizeof from, "%d", next[key]);
+		buf_reset(&polled);
+		for (int64_t n = rng_range(&rng, 1, 20); n && sent < messages; n--) {
+			snprintf(message, sizeof message, "%d", ++sent);
+			snprintf(offset, sizeof offset, "%d", next[key]++);
+			log_operation("send", key, message, offset);
+			buf_addf(&polled, "%c[%s,%s]", polled.len ? ',' : '[', offset, message);
+		}
+		buf_addc(&polled, ']');
+		log_operation("poll", key, from, polled.data);
+		log_operation("commit_offsets", key, offset, "null");
+		log_operation("list_committed_offsets", key, "null", offset);
+	}
+	buf_clear(&polled);
+	free(next);
+}
+
 int main(int argc, char **argv)
 {
 	static char out[1 << 20];
@@ -228,6 +262,8 @@ int main(int argc, char **argv)
 		objects("kv", atoi(argv[2]), atoi(argv[3]), atoi(argv[4]), atoi(argv[5]) > 0);
 	else if (!strcmp(argv[1], "list-append") || !strcmp(argv[1], "contended"))
 		transactions(atoi(argv[2]), atoi(argv[3]), "append", strcmp(argv[1], "contended") ? 3 : 2);
+	else if (!strcmp(argv[1], "log"))
+		log_history(atoi(argv[2]), atoi(argv[3]));
 	else if (!strcmp(argv[1], "rw-register"))
 		transactions(atoi(argv[2]), atoi(argv[3]), "w", 3);
 	else

@@ -16,6 +16,7 @@ HISTORIES = {
     "100,000 operations on one key, with unique values": ("kv", "register 100000 64 0 0 1", 0),
     "400,000 operations on a queue": ("queue", "queue 400000 32 1", 0),
     "a million serializable transactions": ("list-append", "list-append 1000000 100 1", 0),
+    "a million messages of a log, with their polls and commits": ("log", "log 1000000 8 1", 0),
 }
 
 

@@ -77,10 +77,10 @@ static void check_overlaps(struct analyst *x, struct hold *holds, uint32_t n)
 			continue;
 		if (longest && longest->owner != next->owner && next->from < longest->until)
 			found_wrong(x->a, "two-holders", 2, (uint32_t[]){longest->op, next->op},
-				    "process %s got the lock on line %u, while process %s held it for %.3fs more, by its %s on "
+				    "owner %s got the lock on line %u, while owner %s held it for %.3fs more, by its %s on "
 				    "line %u",
-				    show(h, h->ops[next->op].process).text, h->ops[next->op].ret_line,
-				    show(h, h->ops[longest->op].process).text,
+				    show(h, next->owner).text, h->ops[next->op].ret_line,
+				    show(h, longest->owner).text,
 				    ((double)longest->until - (double)next->from) / 1e9,
 				    val_bytes(h->v, h->ops[longest->op].f), h->ops[longest->op].ret_line);
 		if (!longest || next->until > longest->until)
@@ -106,9 +106,9 @@ static void check_tokens(struct analyst *x, struct hold *holds, uint32_t n)
 			other = latest;
 		if (other)
 			found_wrong(x->a, "fence", 2, (uint32_t[]){next->op, other->op},
-				    "process %s got the token %" PRId64 " on line %u, and process %s got %" PRId64 " on line %u",
-				    show(h, h->ops[next->op].process).text, next->token, h->ops[next->op].ret_line,
-				    show(h, h->ops[other->op].process).text, other->token, h->ops[other->op].ret_line);
+				    "owner %s got the token %" PRId64 " on line %u, and owner %s got %" PRId64 " on line %u",
+				    show(h, next->owner).text, next->token, h->ops[next->op].ret_line,
+				    show(h, other->owner).text, other->token, h->ops[other->op].ret_line);
 		if (!latest || h->ops[next->op].call > h->ops[latest->op].call)
 			latest = next;
 		previous = next;

@@ -176,6 +176,10 @@ static struct history_violation first_violation(const struct check *c, json_t **
 		struct history_violation v = {0};
 		for (uint32_t k = 0; k < f->nop && !f->allowed; k++)
 			add_needed_op(&v, &c->h->ops[f->op[k]]);
+		if (c->an.pairs && !strcmp(f->kind, "lost")) { /* it says more than the reuse of its offset, which may come first */
+			replace(example, example_of_finding(c, f));
+			return v;
+		}
 		if (keep_earlier(&first, &v))
 			replace(example, example_of_finding(c, f));
 	}
@@ -274,8 +278,11 @@ static void parse_and_judge(const struct judging *j, const struct buf *history, 
 
 /* ---- undone reads ---- */
 
-/* Returns the verdict on a history, without explaining it. A history that the model refuses is UNDECIDED. */
-static enum verdict verdict_on(const struct judging *j, const struct buf *history)
+/*
+ * Returns the verdict on a history, without explaining it. A history that the model refuses is UNDECIDED. The start of
+ * a log's history (`is_prefix`) is valid even if its last messages are not yet polled.
+ */
+static enum verdict verdict_on(const struct judging *j, const struct buf *history, bool is_prefix)
 {
 	enum verdict verdict = UNDECIDED;
 	struct history h = {0};
@@ -288,7 +295,7 @@ static enum verdict verdict_on(const struct judging *j, const struct buf *histor
 	    set_options(j, &opt, &e) == 0) {
 		opt.limits.explain = false;
 		if (check_prepare(&c, &h, &opt, &e, &line) == 0 && check_run(&c, &e, &line) == 0)
-			verdict = c.verdict;
+			verdict = is_prefix && c.verdict == UNDECIDED && c.model->fs == model_log.fs ? LINEARIZABLE : c.verdict;
 		if (c.h)
 			check_clear(&c);
 	}
@@ -298,7 +305,7 @@ static enum verdict verdict_on(const struct judging *j, const struct buf *histor
 
 static bool is_valid(void *j, const struct buf *history)
 {
-	return verdict_on(j, history) == LINEARIZABLE;
+	return verdict_on(j, history, true) == LINEARIZABLE;
 }
 
 /* Replaces the checker's symptom. Its key becomes the former one, so that the pins of earlier releases match. */
@@ -330,12 +337,12 @@ static void judge_reads(struct judging *j, const struct oplog *ops, struct run_r
 	enum verdict rest = UNDECIDED;
 
 	if (may_have_undone) {
-		const enum verdict whole = verdict_on(j, &res->history);
+		const enum verdict whole = verdict_on(j, &res->history, false);
 
 		if (whole == LINEARIZABLE)
 			return;
 		if (whole == NOT_LINEARIZABLE && undone_reads_find(&search, &undone))
-			rest = verdict_on(j, &undone.rest);
+			rest = verdict_on(j, &undone.rest, false);
 	}
 	if (rest == LINEARIZABLE && j->undone_reads && !strcmp(j->undone_reads, "accept")) {
 		buf_adds(&res->warnings, "a power loss undid a read of an unacknowledged write, which -undone-reads accepts\n");

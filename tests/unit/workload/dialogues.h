@@ -35,7 +35,13 @@ struct dialogue {
 #define DELETE "kv", "{\"type\":\"delete\",\"key\":0}"
 #define TXN "list-append", "{\"type\":\"txn\",\"txn\":[[\"r\",0,null],[\"append\",1,6]]}"
 #define TRANSFER "bank", "{\"type\":\"transfer\",\"from\":1,\"to\":0,\"amount\":5}"
+#define SEND "log", "{\"type\":\"send\",\"key\":0,\"msg\":7}"
+#define POLL "log", "{\"type\":\"poll\",\"key\":0,\"offset\":3}"
+#define WATCH "watch", "{\"type\":\"watch\",\"revision\":4}"
+#define ACQUIRE "lock", "{\"type\":\"acquire\",\"key\":0,\"owner\":1,\"ttl_ms\":2000}"
+#define RENEW "lock", "{\"type\":\"renew\",\"key\":0,\"owner\":1,\"ttl_ms\":2000}"
 
+#define STREAM "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
 #define QUEUED "+OK\r\n", "+QUEUED\r\n", "+QUEUED\r\n"
 #define LOGIN "R~~~~|ZI|", "CSHOW~|ZI|"
 #define ROW(length, text) "D~\1~~~" length text "|CSELECT 1~|ZT|"
@@ -148,6 +154,22 @@ static const struct dialogue dialogues[] = {
 	{HTTP, "kv", READ, "ok 7 1", {"HTTP/1.0 200 OK\r\n\r\n" TEXT}},
 	{HTTP, "kv", READ, "ok 7 1", {BODY("200", 13, "\"" TEXT "\"")}},
 	{HTTP, "kv", READ, "corrupt 1", {BODY("200", 7, "k0v7n4-")}},
+	{REDIS, SEND, "ok 4 12", {"-READONLY no\r\n", "$3\r\n0-4\r\n"}},
+	{REDIS, SEND, "unknown 1", {"-ERR no\r\n"}},
+	{REDIS, POLL, "ok [[4,7]] 1", {"*1\r\n*2\r\n$3\r\n0-4\r\n*2\r\n$3\r\nmsg\r\n$1\r\n7\r\n"}},
+	{REDIS, POLL, "corrupt 1", {"*1\r\n*2\r\n$3\r\n0-4\r\n*2\r\n$3\r\nmsg\r\n$1\r\nx\r\n"}},
+	{REDIS, POLL, "failed 1", {"-LOADING no\r\n"}},
+	{REDIS, ACQUIRE, "ok null 1", {"+OK\r\n"}},
+	{REDIS, ACQUIRE, "failed 1", {"$-1\r\n"}},
+	{ETCD, ACQUIRE, "ok 9 11", {BODY("200", 27, "{\"header\":{\"revision\":\"9\"}}"), BODY("200", 44, "{\"header\":{\"revision\":\"9\"},\"succeeded\":true}")}},
+	{ETCD, ACQUIRE, "failed 11", {BODY("200", 27, "{\"header\":{\"revision\":\"9\"}}"), BODY("200", 27, "{\"header\":{\"revision\":\"9\"}}")}},
+	{ETCD, ACQUIRE, "unknown 122", {BODY("503", 11, "{\"code\":14}"), BODY("400", 10, "{\"code\":9}"), BODY("503", 11, "{\"code\":14}")}},
+	{ETCD, RENEW, "ok null 1", {BODY("200", 48, "{\"result\":{\"header\":{\"revision\":\"9\"},\"TTL\":\"2\"}}")}},
+	{ETCD, RENEW, "failed 1", {BODY("200", 38, "{\"result\":{\"header\":{\"revision\":\"9\"}}}")}},
+	{ETCD, RENEW, "unknown 1", {BODY("200", 21, "{\"error\":{\"code\":14}}")}},
+	{ETCD, WATCH, "ok [[4,\"0\",7],[5,\"1\",null]] 1", {STREAM "1c\r\n{\"result\":{\"created\":true}}\n\r\n" "28\r\n{\"result\":{\"events\":[{\"kv\":{\"key\":\"c2ltc\r\n" "71\r\nnVuLzA=\",\"mod_revision\":\"4\",\"value\":\"Nw==\"}},{\"type\":\"DELETE\",\"kv\":{\"key\":\"c2ltcnVuLzE=\",\"mod_revision\":\"5\"}}]}}\n"}},
+	{ETCD, WATCH, "ok {\"events\":[],\"first\":6} 1", {STREAM "34\r\n{\"result\":{\"canceled\":true,\"compact_revision\":\"6\"}}\n"}},
+	{ETCD, WATCH, "failed 1", {STREAM "1c\r\n{\"result\":{\"created\":true}}\n\r\n0\r\n\r\n"}},
 };
 
 /* NOLINTEND(bugprone-suspicious-missing-comma) */

@@ -26,7 +26,8 @@ static void replies_give_their_outcomes(void **state)
 static void cut_last_reply(const struct dialogue *d)
 {
 	const char *ports = strrchr(d->expected, ' ') + 1;
-	char *expected = xasprintf("%s %s", strcmp(d->request, READ) != 0 ? "unknown" : "failed", ports);
+	const bool reads = !strcmp(d->request, READ) || strstr(d->request, "poll") || strstr(d->request, "watch");
+	char *expected = xasprintf("%s %s", reads ? "failed" : "unknown", ports);
 
 	for (size_t length = 0, whole = 1; length < whole; length++) {
 		struct player *p = player_new(d);
