@@ -65,7 +65,7 @@ static json_t *log_generate(struct generator *g)
 	if (has_commits(g) && (*position == POSITION_UNKNOWN || choice < RESTART_PERCENT))
 		return log_list(key);
 	*position = MAX(*position, (int64_t)0);
-	if (has_commits(g) && choice < RESTART_PERCENT + COMMIT_PERCENT && *position > g->key[key].committed_end) {
+	if (has_commits(g) && choice<RESTART_PERCENT + COMMIT_PERCENT && * position> g->key[key].committed_end) {
 		g->key[key].committed_end = *position;
 		return keyed_request("commit_offsets", key, "offset", *position - 1);
 	}
@@ -99,7 +99,8 @@ static json_t *log_result(const json_t *request, const json_t *body)
 	if (!has_only_own_key(request, body, request_is(request, "poll") ? "msgs" : "offsets"))
 		return NULL;
 	if (request_is(request, "poll"))
-		return result_batch(of_key(request, body, "msgs"), 2, "messages", of_key(request, body, "first_offsets"));
+		return result_batch(of_key(request, body, "msgs"), 2, "messages",
+				    of_key(request, body, "first_offsets"));
 	return json_is_null(of_key(request, body, "offsets") ?: json_null())
 		       ? json_null()
 		       : result_position(of_key(request, body, "offsets"));

@@ -13,7 +13,8 @@
 
 /* Maelstrom's error codes. */
 enum { CODE_NOT_SUPPORTED = 10, CODE_NOT_LEADER = 11, CODE_NO_SUCH_KEY = 20, CODE_CONFLICT = 22 };
-static const int64_t definite_codes[] = {1, CODE_NOT_SUPPORTED, CODE_NOT_LEADER, 12, 14, CODE_NO_SUCH_KEY, 21, CODE_CONFLICT, 30};
+static const int64_t definite_codes[] = {
+	1, CODE_NOT_SUPPORTED, CODE_NOT_LEADER, 12, 14, CODE_NO_SUCH_KEY, 21, CODE_CONFLICT, 30};
 
 static int append_text(const char *text, size_t n, void *out)
 {
@@ -204,7 +205,7 @@ static struct answer answer_of_error(const struct workload_kind *kind, const jso
 			return (struct answer){.outcome = OUTCOME_FAILED,
 					       .unsupported = number == CODE_NOT_SUPPORTED,
 					       .is_not_leader = number == CODE_NOT_LEADER,
-.is_conflict = number == CODE_CONFLICT || number == CODE_NO_SUCH_KEY};
+					       .is_conflict = number == CODE_CONFLICT || number == CODE_NO_SUCH_KEY};
 	return (struct answer){.outcome = OUTCOME_UNKNOWN};
 }
 

@@ -1,6 +1,7 @@
 /*
- * The committed offsets of a log. A store may keep the last commit of a key or the highest, and a commit with an unknown
- * outcome may take effect late. So an offset has gone back only if its commit had ended before a higher one began.
+ * The committed offsets of a log. A store may keep the last commit of a key or the highest, and a commit with an
+ * unknown outcome may take effect late. So an offset has gone back only if its commit had ended before a higher one
+ * began.
  */
 #include "checker/analysis/analysis_log.h"
 
@@ -73,11 +74,12 @@ static void check_list(struct commits *c, const struct op *list)
 			    show(h, list->out).text, list->ret_line);
 	else if (highest && is_higher(h, highest, list) &&
 		 (!last || was_before(x, index_of(c, last), index_of(c, first_commit(c, highest)))))
-		found_wrong(x->a, "offset-lost", 2, (uint32_t[]){index_of(c, highest), index_of(c, list)},
-			    "process %s finds the committed offset %s on line %u, after process %s had %s %s on line %u",
-			    show(h, list->process).text, show(h, list->out).text, list->ret_line,
-			    show(h, highest->process).text, is_commit(h, highest) ? "committed" : "found",
-			    show(h, offset_of(h, highest)).text, highest->ret_line);
+		found_wrong(
+			x->a, "offset-lost", 2, (uint32_t[]){index_of(c, highest), index_of(c, list)},
+			"process %s finds the committed offset %s on line %u, after process %s had %s %s on line %u",
+			show(h, list->process).text, show(h, list->out).text, list->ret_line,
+			show(h, highest->process).text, is_commit(h, highest) ? "committed" : "found",
+			show(h, offset_of(h, highest)).text, highest->ret_line);
 }
 
 static void note_return(struct commits *c, struct op *o)
@@ -113,7 +115,8 @@ static int64_t collect(struct commits *c, struct event *events)
 		if (!is_list && (o->status == OP_FAILED || !is_commit(h, o)))
 			continue;
 		if (!val_is_int(h->v, offset_of(h, o)) && !(is_list && o->out == VAL_NULL))
-			return analyst_bad(x, o, offset_of(h, o), is_list ? "output" : "value", "an integer (the offset)");
+			return analyst_bad(x, o, offset_of(h, o), is_list ? "output" : "value",
+					   "an integer (the offset)");
 		o->reads = is_list;
 		if (is_list)
 			events[n++] = (struct event){x->order.call[i], i, false};

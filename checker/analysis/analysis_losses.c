@@ -46,7 +46,8 @@ static size_t slot_from(const struct losses *l, val key, int64_t offset)
 	return low;
 }
 
-/* Returns the first slot from this one on that has no finding. It halves the path, so many polls can skip many slots. */
+/* Returns the first slot from this one on that has no finding. It halves the path, so many polls can skip many slots.
+ */
 static size_t next_unreported(struct losses *l, size_t i)
 {
 	while (l->slot[i].unreported != i)
@@ -66,7 +67,8 @@ static void report_missing(struct losses *l, size_t i, uint32_t poll, const char
 
 	l->slot[i].unreported = i + 1;
 	WRONG(x->a, is_seen_later ? "skipped" : "lost", ops,
-	      "the poll on line %u, by process %s, %s offset %" PRId64 ", which holds %s: that was %s process %s on line %u%s",
+	      "the poll on line %u, by process %s, %s offset %" PRId64
+	      ", which holds %s: that was %s process %s on line %u%s",
 	      h->ops[poll].ret_line, show(h, h->ops[poll].process).text, how, s->told->offset,
 	      show(h, s->told->value).text, is_acknowledged(s) ? "acknowledged to" : "polled by",
 	      show(h, source->process).text, source->ret_line, remark);
@@ -182,10 +184,11 @@ static void check_poll(struct losses *l, uint32_t poll)
 		const size_t returned = slot_from(l, key, k ? offset_of(h->v, messages[k]) : lowest);
 
 		for (size_t i = next_unreported(l, next); i < returned; i = next_unreported(l, i))
-			report_missing(l, i, poll, "skips",
-				       parts.keeps < 0 && l->slot[i].told->offset < parts.first
-					       ? "; the poll says that the log begins later, which -retention would accept"
-					       : "");
+			report_missing(
+				l, i, poll, "skips",
+				parts.keeps < 0 && l->slot[i].told->offset < parts.first
+					? "; the poll says that the log begins later, which -retention would accept"
+					: "");
 		next = MAX(next, returned + 1);
 	}
 }
@@ -206,7 +209,8 @@ static void check_tail(struct losses *l)
 		const struct slot *trimmed = map_get(&l->trimmed, s->told->key);
 
 		if (!s->latest && s->told->offset >= begin && !(has_polled && trimmed && s < trimmed))
-			cannot_decide(x, s->told->key, "no poll returned %s (line %u); end the history by polling everything",
+			cannot_decide(x, s->told->key,
+				      "no poll returned %s (line %u); end the history by polling everything",
 				      show(x->h, s->told->value).text, x->h->ops[s->told->op].line);
 	}
 }

@@ -10,7 +10,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* No owner relies on this fraction at the end of a lease, because stores round their times and clocks differ in rate. */
+/* No owner relies on this fraction at the end of a lease, because stores round their times and clocks differ in rate.
+ */
 enum { MARGIN_DIVISOR = 100 };
 
 struct hold {
@@ -76,13 +77,13 @@ static void check_overlaps(struct analyst *x, struct hold *holds, uint32_t n)
 		if (next->from >= next->until)
 			continue;
 		if (longest && longest->owner != next->owner && next->from < longest->until)
-			found_wrong(x->a, "two-holders", 2, (uint32_t[]){longest->op, next->op},
-				    "owner %s got the lock on line %u, while owner %s held it for %.3fs more, by its %s on "
-				    "line %u",
-				    show(h, next->owner).text, h->ops[next->op].ret_line,
-				    show(h, longest->owner).text,
-				    ((double)longest->until - (double)next->from) / 1e9,
-				    val_bytes(h->v, h->ops[longest->op].f), h->ops[longest->op].ret_line);
+			found_wrong(
+				x->a, "two-holders", 2, (uint32_t[]){longest->op, next->op},
+				"owner %s got the lock on line %u, while owner %s held it for %.3fs more, by its %s on "
+				"line %u",
+				show(h, next->owner).text, h->ops[next->op].ret_line, show(h, longest->owner).text,
+				((double)longest->until - (double)next->from) / 1e9,
+				val_bytes(h->v, h->ops[longest->op].f), h->ops[longest->op].ret_line);
 		if (!longest || next->until > longest->until)
 			longest = next;
 	}
@@ -106,7 +107,8 @@ static void check_tokens(struct analyst *x, struct hold *holds, uint32_t n)
 			other = latest;
 		if (other)
 			found_wrong(x->a, "fence", 2, (uint32_t[]){next->op, other->op},
-				    "owner %s got the token %" PRId64 " on line %u, and owner %s got %" PRId64 " on line %u",
+				    "owner %s got the token %" PRId64 " on line %u, and owner %s got %" PRId64
+				    " on line %u",
 				    show(h, next->owner).text, next->token, h->ops[next->op].ret_line,
 				    show(h, other->owner).text, other->token, h->ops[other->op].ret_line);
 		if (!latest || h->ops[next->op].call > h->ops[latest->op].call)
@@ -145,9 +147,10 @@ static int analyse_locks(struct analyst *x)
 
 static const char *const fs[] = {"acquire", "release", "renew", NULL};
 static const enum completes with[] = {WITH_RESULT, WITH_RESULT, WITH_RESULT};
-const struct model model_leased_lock = {.name = "leased-lock",
-					.about = "as lease, but only demands that valid leases never overlap and that tokens grow",
-					.fs = fs,
-					.with = with,
-					.flags = M_ANALYSIS | M_NO_INITIAL,
-					.analyse = analyse_locks};
+const struct model model_leased_lock = {
+	.name = "leased-lock",
+	.about = "as lease, but only demands that valid leases never overlap and that tokens grow",
+	.fs = fs,
+	.with = with,
+	.flags = M_ANALYSIS | M_NO_INITIAL,
+	.analyse = analyse_locks};

@@ -51,7 +51,8 @@ static const struct option table[] = {
 	{"undone-reads", "WHAT", 0,
 	 "fail (default), or accept that a power loss undoes a read of an unacknowledged write",
 	 TEXT_IN(SPEC, undone_reads)},
-	{"retention", "N|any", 0, "log: the store may drop all but the newest N messages of a key", .set = set_retention},
+	{"retention", "N|any", 0, "log: the store may drop all but the newest N messages of a key",
+	 .set = set_retention},
 	{"lease", "DURATION", 0, "lock: how long an acquire or renew lasts (default: 2s)", DURATION_IN(lease_ns)},
 	{"isolation", "LEVEL", 0, "postgres://: serializable (default), repeatable-read or read-committed",
 	 TEXT_IN(SPEC, isolation)},
@@ -126,7 +127,8 @@ static void help(const struct tool *t)
 	else if (lacks_kv)
 		old_options(out, "URLs, or any names that your clients get", 22);
 	else if (t->has_help_without_log)
-		old_options(out, "URLs, or any names that your clients get", t->has_help_without_undone_reads ? 24 : 26);
+		old_options(out, "URLs, or any names that your clients get",
+			    t->has_help_without_undone_reads ? 24 : 26);
 	else
 		help_options_to(out, table, "workload", "targets for read write");
 }

@@ -255,7 +255,8 @@ static const struct operation *undone_change(const struct recorded *h, const str
 
 		/* A read that misses an acknowledged overwrite is stale, also if an earlier delete was unsynced. */
 		if (follows_crash && change->outcome == ACKNOWLEDGED && change->end_ns < read->call_ns &&
-		    replacing_value(change) && !is_named(read, "poll") && have_same_key(read, change) && !shows(read, change))
+		    replacing_value(change) && !is_named(read, "poll") && have_same_key(read, change) &&
+		    !shows(read, change))
 			return NULL;
 		if (change->outcome != UNKNOWN || !shows(read, change))
 			continue;

@@ -21,11 +21,11 @@ type Request struct {
 	Accounts []int64
 	Balance  int64 // open: of each of the Accounts
 	Txn      []Step
-	Text     string `json:",omitempty"` // the value of a write of kv
-	Msg      int64  `json:",omitempty"` // send
-	Offset   int64  `json:",omitempty"` // poll, commit_offsets
-	Revision int64  `json:",omitempty"` // watch, compact
-	Owner    int64  `json:",omitempty"` // acquire, renew, release
+	Text     string `json:",omitempty"`       // the value of a write of kv
+	Msg      int64  `json:",omitempty"`       // send
+	Offset   int64  `json:",omitempty"`       // poll, commit_offsets
+	Revision int64  `json:",omitempty"`       // watch, compact
+	Owner    int64  `json:",omitempty"`       // acquire, renew, release
 	TTLMs    int64  `json:"ttl_ms,omitempty"` // acquire, renew
 }
 

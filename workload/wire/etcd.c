@@ -8,7 +8,14 @@
 #include <string.h>
 
 /* gRPC's status codes. Others prove nothing: etcd even applies a write for which it reports an exhausted quota. */
-enum { INVALID_ARGUMENT = 3, NOT_FOUND = 5, PERMISSION_DENIED = 7, FAILED_PRECONDITION = 9, OUT_OF_RANGE = 11, UNAUTHENTICATED = 16 };
+enum {
+	INVALID_ARGUMENT = 3,
+	NOT_FOUND = 5,
+	PERMISSION_DENIED = 7,
+	FAILED_PRECONDITION = 9,
+	OUT_OF_RANGE = 11,
+	UNAUTHENTICATED = 16
+};
 
 /* Takes over the bytes. */
 static json_t *in_base64(struct buf plain)
@@ -117,7 +124,8 @@ static enum wire_step send_request(struct attempt *a)
 			a, "/v3/kv/range",
 			json_pack("{sosb}", "key", encoded(a, "key"), "serializable", has_serializable_reads(a->spec)));
 	if (request_is(a->request, "compact"))
-		return post(a, "/v3/kv/compaction", json_pack("{sO}", "revision", json_object_get(a->request, "revision")));
+		return post(a, "/v3/kv/compaction",
+			    json_pack("{sO}", "revision", json_object_get(a->request, "revision")));
 	if (request_is(a->request, "write") || request_is(a->request, "put"))
 		return post(a, "/v3/kv/put", put_of(a, "value"));
 	if (request_is(a->request, "delete"))
@@ -154,10 +162,11 @@ static bool take_events(struct attempt *a, struct cursor line)
 		const json_t *event = json_array_get(events, i), *pair = json_object_get(event, "kv");
 		const bool is_delete = !strcmp(json_text_at(event, "type"), "DELETE");
 
-		json_array_append_new(json_object_get(a->value, "events"),
-				      json_pack("[soo]", json_text_at(pair, "mod_revision"),
-						decoded(a, json_text_at(pair, "key"), true),
-						is_delete ? json_null() : decoded(a, json_text_at(pair, "value"), false)));
+		json_array_append_new(
+			json_object_get(a->value, "events"),
+			json_pack("[soo]", json_text_at(pair, "mod_revision"),
+				  decoded(a, json_text_at(pair, "key"), true),
+				  is_delete ? json_null() : decoded(a, json_text_at(pair, "value"), false)));
 		a->stream->revision = (int64_t)(strtoull(json_text_at(pair, "mod_revision"), NULL, 10) + 1);
 	}
 	if (json_object_get(result, "compact_revision"))
@@ -192,7 +201,8 @@ static enum wire_step watch(struct attempt *a)
 		buf_drop(&stream->text, stream->text.len - rest.n);
 	if (json_array_size(json_object_get(a->value, "events")) || json_object_get(a->value, "first_revision"))
 		return WIRE_DONE;
-	return a->closes ? wire_end(a, WIRE_UNCLEAR, "the watch has ended: status %u", stream->framing.status) : WIRE_WAIT;
+	return a->closes ? wire_end(a, WIRE_UNCLEAR, "the watch has ended: status %u", stream->framing.status)
+			 : WIRE_WAIT;
 }
 
 /* ---- locks: a lock is a key with a lease, and its token is the revision at which the key was created ---- */
@@ -234,7 +244,8 @@ static enum wire_step perform_lock(struct attempt *a)
 	renewal = json_object_get(body, "result");
 	if (request_is(a->request, "renew")) {
 		if (json_object_get(renewal, "header"))
-			step = json_object_get(renewal, "TTL") ? WIRE_DONE : wire_end(a, WIRE_FAILED, "the lease has ended");
+			step = json_object_get(renewal, "TTL") ? WIRE_DONE
+							       : wire_end(a, WIRE_FAILED, "the lease has ended");
 	} else if (request_is(a->request, "release")) {
 		step = json_number_at(body, "code") == NOT_FOUND ? WIRE_DONE : step;
 	} else if (a->sent == 1) {

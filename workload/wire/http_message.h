@@ -15,7 +15,8 @@ struct http_response {
 void http_request(struct attempt *a, const char *method, const char *path, const char *body);
 /* Parses a->reply, and sets a->why and a->closes. */
 struct http_response http_response(struct attempt *a);
-/* Appends the body's part of a->reply to the text of a->stream. Returns false if the response has ended or is invalid. */
+/* Appends the body's part of a->reply to the text of a->stream. Returns false if the response has ended or is invalid.
+ */
 bool http_take_stream(struct attempt *a);
 
 #endif

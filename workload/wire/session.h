@@ -1,11 +1,11 @@
 /*
  * The built-in clients: which server gets a request, and what its outcome is.
  *
- * A plain read, a poll or a watch goes to the client's own target. Any other request goes to the target that the client takes for the
- * primary, and on to the next ones while they refuse it or cannot be reached. A request is *exposed* once a byte has
- * been sent of a message that can make it take effect. From then on it is unknown and is never sent again, unless the
- * server's reply proves what has happened. After anything unclear the connection is closed, so that a late reply cannot
- * answer the next request.
+ * A plain read, a poll or a watch goes to the client's own target. Any other request goes to the target that the client
+ * takes for the primary, and on to the next ones while they refuse it or cannot be reached. A request is *exposed* once
+ * a byte has been sent of a message that can make it take effect. From then on it is unknown and is never sent again,
+ * unless the server's reply proves what has happened. After anything unclear the connection is closed, so that a late
+ * reply cannot answer the next request.
  */
 #ifndef WORKLOAD_WIRE_SESSION_H
 #define WORKLOAD_WIRE_SESSION_H

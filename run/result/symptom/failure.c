@@ -175,7 +175,8 @@ const char *failure_key(const struct failure *f)
 
 bool failure_is_of_lease(const struct failure *f)
 {
-	return !strcmp(failure_key(f), "checker: model leased-lock") || strstr(failure_key(f), WORKLOAD_STUCK_LOCK_GROUP);
+	return !strcmp(failure_key(f), "checker: model leased-lock") ||
+	       strstr(failure_key(f), WORKLOAD_STUCK_LOCK_GROUP);
 }
 
 bool failure_is_undone_read(const struct failure *f)

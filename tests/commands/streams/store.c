@@ -21,7 +21,7 @@ static int64_t revision, compacted, token;
 
 static int has_bug(const char *name)
 {
-	return getenv("BUG") && !strcmp(getenv("BUG"), name);
+	return !strcmp(getenv("BUG") ?: "", name);
 }
 
 static int is(const struct simrun_request *r, const char *type)
@@ -31,7 +31,7 @@ static int is(const struct simrun_request *r, const char *type)
 
 static void poll_key(struct simrun_request *r)
 {
-	const int64_t n = keys[r->key].n, keep = getenv("KEEP") ? atoi(getenv("KEEP")) : ROWS;
+	const int64_t n = keys[r->key].n, keep = strtoll(getenv("KEEP") ?: "100000", NULL, 10);
 	const int64_t first = n > keep ? n - keep : 0, asked = (r->offset + GAP - 1) / GAP - has_bug("back");
 	const int64_t from = (asked > first ? asked : first) + (has_bug("skip") && asked == 3);
 

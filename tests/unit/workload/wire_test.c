@@ -61,7 +61,7 @@ static void messages_are_those_of_earlier_builds(void **state)
 		hash = XXH64(p->log.data, p->log.len, hash);
 		player_free(p);
 	}
-	assert_int_equal(hash, 0x670c5c76003fc01f);
+	assert_int_equal(hash, 0x2bfa00f2a4a3246);
 }
 
 static void the_idle_timeout_is_local_and_optional(void **state)

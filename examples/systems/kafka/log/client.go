@@ -36,19 +36,24 @@ func poll(client *kgo.Client, broker *kgo.Broker, topic string, offset int64) (a
 	if err != nil {
 		return nil, err
 	}
-	fetched, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{Offset: offset, Topic: topic},
-		&response.Topics[0].Partitions[0], kgo.DefaultDecompressor(), nil)
-	polled := simrun.Polled{FirstOffset: fetched.LogStartOffset}
-	switch fetched.Err {
+	fetched := response.Topics[0].Partitions[0]
+	switch err := kerr.ErrorForCode(fetched.ErrorCode); err {
 	case nil, kerr.OffsetOutOfRange, kerr.OffsetNotAvailable: // a follower may lag
 	case kerr.UnknownTopicOrPartition:
 		create(client, topic)
 		fallthrough
 	default:
-		return nil, fmt.Errorf("%w: %w", simrun.ErrRefused, fetched.Err)
+		return nil, fmt.Errorf("%w: %v", simrun.ErrRefused, err)
 	}
-	for _, record := range fetched.Records {
-		polled.Messages = append(polled.Messages, [2]int64{record.Offset, lists.Must(strconv.ParseInt(string(record.Value), 10, 64))})
+	polled := simrun.Polled{FirstOffset: fetched.LogStartOffset}
+	for batches := fetched.RecordBatches; len(batches) > 0; {
+		var batch kmsg.RecordBatch // has one record, as a client sends one at a time
+		var record kmsg.Record
+		if batch.ReadFrom(batches) != nil || record.ReadFrom(batch.Records) != nil {
+			simrun.Fail("a committed record is corrupt")
+		}
+		polled.Messages = append(polled.Messages, [2]int64{batch.FirstOffset, lists.Must(strconv.ParseInt(string(record.Value), 10, 64))})
+		batches = batches[12+batch.Length:]
 	}
 	return polled, nil
 }
@@ -89,7 +94,8 @@ func main() {
 	// The defaults are acks=all and an idempotent producer. One that continued after a loss would send a record again as a new one.
 	client := lists.Must(kgo.NewClient(kgo.SeedBrokers("127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7003"), kgo.MaxVersions(versions),
 		kgo.StopProducerOnDataLossDetected(), kgo.AllowAutoTopicCreation(), kgo.ProducerLinger(0), kgo.MetadataMinAge(retry),
-		kgo.RequestRetries(0), kgo.RetryBackoffFn(func(int) time.Duration { return retry })))
+		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.RequestRetries(0),
+		kgo.RetryBackoffFn(func(int) time.Duration { return retry })))
 	target := client.SeedBrokers()[lists.Must(strconv.Atoi(os.Getenv("SIMRUN_TARGET")))-7001]
 	simrun.Serve(func(request simrun.Request) (any, error) {
 		topic := fmt.Sprint("log", request.Key)
