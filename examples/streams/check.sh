@@ -22,9 +22,13 @@ if have jetstream nats-server; then
 	answers 1 'JetStream loses messages' "$lost" "${hunt[@]}" -runs 100 -until-fail "$here/jetstream.sh"
 	says 'the cause is an unsynced write' 'cause: .*\.blk.* never made durable'
 fi
-if have etcd etcd; then
-	for workload in watch lock; do
-		succeeds "etcd: $workload passes without faults" simrun -c simrun.json -faults none "$here/etcd.sh" $workload
-	done
+if have etcd etcd etcdctl; then
+	succeeds 'etcd: lock passes without faults' simrun -c simrun.json -faults none "$here/etcd.sh" lock
+	if [[ $(etcd --version) = *' 3.4.23'* ]]; then
+		answers 1 'etcd: a watch misses a delete' '^failure 1 .*a watcher misses an event: delete' \
+			"${hunt[@]}" -runs 100 -until-fail "$here/etcd.sh" watch
+		answers 1 'etcd: a lease is revoked early' "$twice" "${hunt[@]}" -runs 200 -until-fail "$here/etcd.sh" lock
+		exits 0 'etcd: the delete is missed natively' "$private_net" "$here/native-delete-missed.sh"
+	fi
 fi
 done_testing

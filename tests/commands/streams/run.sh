@@ -71,7 +71,7 @@ part_lock() {
 	equal 'it gets every request' "$(succeeded)" 'acquire release renew'
 	succeeds 'its server pauses beyond the lease' simrun -seeds 1-5 -faults pause:rate=20/m,for=3s ./test.sh lock -for 20s -timeout 5s
 	succeeds 'its answers come after the lease' \
-		simrun -seeds 1-5 -fault late-message:data=acquire_ok,on=driver,when=2,for=3s ./test.sh lock -for 10s -timeout 5s
+		simrun -seeds 1-5 -fault late-message:data=acquire_ok,on=db,when=2,for=3s ./test.sh lock -for 10s -timeout 5s
 	finds "a release of another owner's lock" two-holders leased-lock BUG=release lock -for 60s
 	finds 'a renew without an effect' two-holders leased-lock BUG=renew lock -for 20s
 	finds 'a token that goes back' fence leased-lock BUG=token lock
@@ -126,8 +126,12 @@ part_redis() {
 part_etcd() {
 	have etcd etcd || return
 	script 'etcd --data-dir data --logger zap --log-level error' etcd://127.0.0.1
-	succeeds 'etcd: watches resume after a restart' \
-		"${calm[@]}" -fault crash:node=db,event=setup_complete,lag=1s,downtime=10ms ./test.sh watch -rate 40
+	capture "${calm[@]}" -fault crash:node=db,event=setup_complete,lag=1s,downtime=10ms ./test.sh watch -rate 40
+	says 'etcd: the workload watch ends after a restart' '^[0-9]+ acknowledged'
+	# Debian's etcd can miss a delete at the revision of a compaction (examples/streams), so the check leaves that out.
+	jq -cs 'map(select(.f == "compact").value) as $compacted | (map(select(.f == "delete").value) - [null]) as $deleted |
+		.[] | if .f == "watch" and (.value | IN($compacted[]) and IN($deleted[])) then .value = null else . end' "$history" >rest.jsonl
+	answers 0 'etcd: its watches have resumed' '^ok ' simrun check -q -timeline none -model watch rest.jsonl
 	equal 'etcd: it gets every request' "$(succeeded)" 'compact delete put watch'
 	succeeds 'etcd: lock' "${calm[@]}" ./test.sh lock
 	equal 'etcd: it gets every request' "$(succeeded)" 'acquire release renew'
