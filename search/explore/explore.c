@@ -68,6 +68,8 @@ static void surveyed(void *ctx, struct trial *t)
 	x->en.o->cfg.epoch_follows = false;
 	x->survey_ms = MAX(t->res.real_ms, 1);
 	crash_states_add(&x->states, DEPTH_FIRST, &t->res.survey, x->seed, NULL);
+	if (outcome_of(&t->res) == OUTCOME_FAILED && !outcome_unclear(&t->res))
+		tally_worsen(&x->en.tally, verdict_status(t->res.cls));
 	if (t->res.cls != CLASS_PASS)
 		err_set(verdict_status(t->res.cls) == STATUS_HARNESS ? &x->en.e : &x->obstacle, 0,
 			"the run fails even without power loss: %s: %s", verdict_class_name(t->res.cls),

@@ -55,8 +55,14 @@ static const struct result_row unlikely[LIKELIHOODS] = {
 /* The row for a flaky test whose failures are all unclear. */
 static const struct result_row unclear = {"unclear", "flaky", NULL, OUTCOME_ERROR, STATUS_UNKNOWN};
 
+/* The row for a test that never passes, and that -failed shows to fail natively in the same way. */
+static const struct result_row broken = {"always-fails", "always failing", NULL, OUTCOME_FAILED, STATUS_FAIL};
+
 static const struct result_row *row_by_likelihood(const struct test_record *test, enum fail_on fail_on)
 {
+	for (size_t i = 0; test->result == TEST_ALWAYS_FAILS && i < test->finds.n; i++)
+		if (test->finds.v[i]->reported == REPORT_SAME && find_fails_command(test->finds.v[i]))
+			return &broken;
 	if (test->result != TEST_FLAKY || fail_on == FAIL_ON_ANY || test->likelihood == LIKELIHOOD_LIKELY)
 		return &results[test->result];
 	ENSURE(test->likelihood < LIKELIHOODS);
@@ -218,7 +224,7 @@ static void add_find(struct reporter *r, const struct test_record *test, struct 
 	entry->pin = find->pin ? xstrdup(basename(find->pin)) : NULL;
 	entry->label = find->tolerated && find->stall_ns ? "beyond -max-stall" : NULL;
 	find_mark_unclear(find, entry);
-	entry->is_unclear |= test->result != TEST_FLAKY;
+	entry->is_unclear |= row_of(test, FAIL_ON_ANY)->status != STATUS_FAIL;
 	if (find->reported == REPORT_OTHER || find->reported == REPORT_MOVED)
 		find_lines_add(&entry->body, ROLE_NOTE, RANK_ALWAYS,
 			       find->reported == REPORT_OTHER ? "not the reported failure"

@@ -84,17 +84,17 @@ sim 0 'sometimes, true' -seeds 1-3 ./prop sometimes
 says_text 'the table: heading' 'property      seeds reached  seeds true'
 says_text 'the table: sometimes' '  sometimes               3           3  recovery found a torn tail'
 says_text 'a sweep: summary' '3 seeds: 3 passed, 0 failed in'
-sim 1 'sometimes, never true' -seeds 1-3 ./prop sometimes bad
+sim 2 'sometimes, never true' -seeds 1-3 ./prop sometimes bad
 says_text 'the table: never true' '  sometimes               3           0  recovery found a torn tail  <- never true (sdk/prop.c:'
 sim 0 'sometimes, never true, one seed' -seed 1 ./prop sometimes bad
 says_text 'one seed prints the table' '<- never true'
-sim 1 'sometimes-all, not all' -seeds 1-2 ./prop sometimes-all bad
+sim 2 'sometimes-all, not all' -seeds 1-2 ./prop sometimes-all bad
 sim 0 'sometimes-all, all' -seeds 1-2 ./prop sometimes-all
 sim 0 'reachable, reached' -seeds 1-2 ./prop reachable
 says_text 'the table: reachable' '  reachable               2           2  a node restored from a snapshot'
 
 # ---- the catalogue ----
-sim 1 'catalogued, not reached' -seeds 1-5 ./unreached
+sim 2 'catalogued, not reached' -seeds 1-5 ./unreached
 says_text 'the catalogue: a reachable' '  reachable                         0           0  compaction ran  <- never reached (sdk/unreached.c:17)'
 says_text 'the catalogue: escapes, literals in a row, macros' '  always                            0           0  a "quoted" message\-- é  <- never reached'
 says_text 'the catalogue: a sometimes' 'two arguments  <- never reached'
@@ -128,7 +128,7 @@ GO
 simrun catalog catalog.go >out 2>&1
 equal 'simrun catalog of a Go source' "$(tr -s ' ' <out | sed 's/ (.*//' | sort | tr '\n' ';')" \
 	'always go raw "message";always go some;eventually go eventually;reachable go joined;sometimes go nested;sometimes go é!;'
-sim 1 'properties of Go sources are known before a sweep' -catalog catalog.go -seeds 1-2 true
+sim 2 'properties of Go sources are known before a sweep' -catalog catalog.go -seeds 1-2 true
 says_text 'with their place' 'go joined  <- never reached (catalog.go:7)'
 sim 125 'a catalogue that is not there' -catalog nowhere.go true
 simrun catalog -json - ./unreached | python3 -c 'import json, sys; print(json.load(sys.stdin)[0]["message"])' >out 2>&1
@@ -276,7 +276,7 @@ sed -i 's/"100"/"14"/' simrun.json
 sim 0 'liveness: it finishes in time' -c simrun.json
 sed -i 's/, "liveness".*/}/; s/"14"/"100"/' simrun.json
 sim 2 'the time horizon without evidence' -seeds 1-2 -c simrun.json
-sim 0 'the time horizon' -seeds 1-2 -c simrun.json true
+sim 2 'the time horizon' -seeds 1-2 -c simrun.json true
 says_text 'the time horizon is counted' '2 seeds: 2 passed (2 hit the time horizon), 0 failed'
 sed -i 's/"sleep", "100"/"false"/' simrun.json
 sim 1 'a workload that fails' -c simrun.json
@@ -334,10 +334,10 @@ config <<<'{"workload": {"name": "w", "cmd": "sleep 1.9"}, "finally": {"name": "
 sim 1 'a slow workload leaves the final program its time' "${calm[@]}"
 for cmd in '["./unreached"]' '"./unreached 1 2"'; do
 	config <<<'{"duration": "1s", "finally": {"name": "f", "cmd": '"$cmd}}"
-	sim 1 "$cmd is never started" -seeds 1-2 -c simrun.json sleep 9
+	sim 2 "$cmd is never started" -seeds 1-2 -c simrun.json sleep 9
 	says_text "$cmd is never started: its properties are known" 'invariant holds  <- never reached'
 done
-sim 1 '-catalog takes a program' -seeds 1-2 -catalog unreached true
+sim 2 '-catalog takes a program' -seeds 1-2 -catalog unreached true
 for more in '' ', "liveness": {"within": "5s"}'; do
 	config <<<'{"nodes": [{"name": "a", "cmd": "sleep 99"}], "finally": {"name": "f", "cmd": "false", "stagger": "1s"},
 	 "duration": "2s"'"$more}"
@@ -350,7 +350,7 @@ says_text 'liveness of nodes alone ends with the recovery' 'PASS seed 1  7.00000
 config <<<'{"nodes": [{"name": "a", "cmd": "sleep 99"}, {"name": "b"}]}'
 sim 129 'servers alone' "${calm[@]}"
 says_text 'servers alone: nothing ends the run' 'simrun.json:1: nodes: nothing ends the run'
-sim 0 'servers and a script' "${calm[@]}" true
+sim 2 'servers and a script' "${calm[@]}" true
 says_text 'a node that nobody started is named' 'warning: node b was never started'
 config <<<'{"workload": {"name": "w", "cwd": "nope", "cmd": "pwd"}}'
 sim 125 'a directory that is not there' "${calm[@]}"

@@ -108,8 +108,8 @@ passes() {
 	answers 0 'a cluster that survives a pause but not a stuck disk gets that advice' '^note: .*n1.* disk-slow; .*-available 30s' \
 		simrun -grace 0 -fault "pause:node=n1,for=33s,$early" -fault disk-slow:node=n1,by=forever,for=1h,event=setup_complete,lag=36s \
 		sh cluster.sh stubborn -for 70s -rate 3
-	answers 2 '-strict objects to an untested promise' '-available was not tested' \
-		simrun -strict -grace 0 -seeds 1-2 -faults none sh cluster.sh correct -available 5s -for 2s
+	answers 2 'an untested promise is a gap' '-available was not tested' \
+		simrun -grace 0 -seeds 1-2 -faults none sh cluster.sh correct -available 5s -for 2s
 	answers 0 'each target needs a client' 'some targets have no client' ./under "$paused" primary -available 5s -clients 2
 	answers 0 'too many nodes are named as the reason' 'was not tested: the run has more than 64 nodes' simrun -grace 0 -fault "$paused" \
 		sh -c "$(printf 'SIMRUN_NODE=idle%d sleep 100 & ' {1..64}) sh cluster.sh correct -available 5s -for 2s"
@@ -134,7 +134,7 @@ hunt() {
 	says 'shrinking has kept the length of the fault' 'for=14s' bug.pin.json
 	answers 1 'retest finds it again' 'no write succeeded' simrun retest -j 1 -runs 4 bug.pin.json
 	sed -i 's/MODE == "stubborn" or //' server.py
-	answers 0 'and tests the promise after the fix' '^PASS' simrun retest -strict -j 1 -runs 4 bug.pin.json
+	answers 0 'and tests the promise after the fix' '^PASS' simrun retest -j 1 -runs 4 bug.pin.json
 	silent 'so it has no warning' 'was not tested'
 	cp "$server" server.py
 }

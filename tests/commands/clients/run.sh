@@ -122,7 +122,7 @@ part_final_reads() {
 	restarting "exec $redis --dir b --port 7002 --replicaof a 7001"
 	succeeds 'a replica is excused' "${crash[@]}" list-append
 	answers 2 'two addresses of one server' 'the target redis://127.0.0.2:7001 reached the same server as redis://a:7001' \
-		"${calm[@]}" -strict ./test.sh set -targets 'redis://a:7001, redis://127.0.0.2:7001, redis://b:7002' -model set-final
+		"${calm[@]}" ./test.sh set -targets 'redis://a:7001, redis://127.0.0.2:7001, redis://b:7002' -model set-final
 }
 
 part_redis_migration() {

@@ -10,7 +10,7 @@ for n in a b; do SIMRUN_NODE=$n sh -c 'while :; do echo tick >/dev/null; sleep 1
 sleep 6.5
 exit "$1"
 END
-faults=(-fault 'crash:node=a,at=1s,downtime=1s' -fault 'pause:node=b,at=5.5s,for=5s' -fault 'leap:node=a,at=6s'
+faults=(-accept idle-fault -fault 'crash:node=a,at=1s,downtime=1s' -fault 'pause:node=b,at=5.5s,for=5s' -fault 'leap:node=a,at=6s'
 	-fault 'errno:node=a,call=write,errno=EIO,when=3')
 named='exit: the driver exited with status 1  \[faults: pause.1 on b active, errno.1 on a 3.5s before, crash.1 on a ended 4.5s before\]$'
 exits 1 'a run with faults fails' simrun -fault-counts "${faults[@]}" -json result -junit junit.xml sh nodes.sh 1

@@ -106,13 +106,13 @@ simrun workload register -for 2s -keys 1 -rate 10 -read '! [ -e k$KEY ] || cat k
 	-write '[ -e writable ] && echo $VALUE >t$VALUE && mv t$VALUE k$KEY'
 END
 	answers 0 'a warning if nine of ten writes fail' "$failed" "${calm[@]}" sh late.sh 15
-	answers 2 'it means not tested' 'not tested: .*writes or more failed' "${calm[@]}" -strict sh late.sh 15
-	answers 2 'also in a hunt' 'writes or more failed' simrun hunt -j 1 -runs 2 -strict -faults pause sh late.sh 15
+	answers 2 'it means not tested' 'not tested: .*writes or more failed' "${calm[@]}" sh late.sh 15
+	answers 2 'also in a hunt' 'writes or more failed' simrun hunt -j 1 -runs 2 -faults pause sh late.sh 15
 	answers 0 'a dequeue from an empty queue is no write' "$failed" "${calm[@]}" sh -c 'SIMRUN_NODE=db sh -c "sleep 20; : >open; sleep 99" &
 		simrun workload queue -for 4s -clients 1 -rate 4 -enqueue "[ ! -e queue -o -e open ] && echo \$VALUE >>queue" \
 			-dequeue "! [ -s queue ] || { head -n 1 queue; sed -i 1d queue; }"'
-	succeeds 'a few may fail' "${calm[@]}" -strict sh late.sh 0.3
-	succeeds 'after a fault all may' "${calm[@]}" -strict -fault pause:node=db,at=50ms,for=15s sh late.sh 0.3
+	succeeds 'a few may fail' "${calm[@]}" sh late.sh 0.3
+	succeeds 'after a fault all may' "${calm[@]}" -fault pause:node=db,at=50ms,for=15s sh late.sh 0.3
 }
 
 part_fallback() {
@@ -125,25 +125,25 @@ while read -r _; do
 	echo "{\"type\":\"generate_ok\",\"id\":\"$$-$((++n))\"}"
 done
 END
-	succeeds 'a client that falls back on another server only at first' "${calm[@]}" -strict \
+	succeeds 'a client that falls back on another server only at first' "${calm[@]}" \
 		sh -c '(sleep 0.7; : >late) & exec ./cluster.sh ids none,none -for 1s -rate 20 -clients 2 -- bash fallback.sh'
-	answers 2 'one that always does' 'reached the same server' "${calm[@]}" -strict \
+	answers 2 'one that always does' 'reached the same server' "${calm[@]}" \
 		./cluster.sh ids none,none -for 1s -rate 20 -clients 2 -- bash fallback.sh
 }
 
 part_targets() {
-	local name strict=("${calm[@]}" -strict ./cluster.sh set none)
+	local name strict=("${calm[@]}" ./cluster.sh set none)
 	local ids=(simrun workload ids -for 500ms -generate 'echo $$')
 	answers 0 'an unused target is a warning' '^warning: the target b had no client during the load; raise -clients' \
 		"${calm[@]}" "${ids[@]}" -targets a,b -clients 1
-	answers 2 'which means not tested' 'not tested: .*the target b had no client' "${calm[@]}" -strict "${ids[@]}" -targets a,b -clients 1
+	answers 2 'which means not tested' 'not tested: .*the target b had no client' "${calm[@]}" "${ids[@]}" -targets a,b -clients 1
 	answers 2 'a dropped target' 'not tested: .*the target a was dropped.*the target b was dropped' \
-		"${calm[@]}" -strict "${ids[@]}" -targets a -targets b,c -targets c
+		"${calm[@]}" "${ids[@]}" -targets a -targets b,c -targets c
 	succeeds 'a repeated target is tested' "${strict[@]}" -targets 7001,7001 -clients 1 "${client[@]}"
 	answers 2 'two names for one server' 'not tested: .*the target 07001 reached the same server as 7001' \
 		"${strict[@]}" -targets 7001,07001 -- sh -c './store client; exit'
 	succeeds 'a client that falls back on another server after a fault' \
-		"${calm[@]}" -strict -fault crash:node=s7002,at=50ms,downtime=1h ./cluster.sh set none,none \
+		"${calm[@]}" -fault crash:node=s7002,at=50ms,downtime=1h ./cluster.sh set none,none \
 		-- sh -c 'sleep 0.1; nc -z 127.0.0.1 "$SIMRUN_TARGET" || export SIMRUN_TARGET=7001; exec ./store client'
 	for name in set counter; do
 		answers 1 "$name-final: a lost write is a violation" '^FAIL .* linearizability: history of .* is not valid' \

@@ -55,11 +55,10 @@ running() {
 		simrun -action 'a=sleep 3' -fault action:name=a,node=n1,at=1s -fault action:name=a,node=n2,at=2s sh cluster.sh false
 	answers 0 'a trigger and a selector work' '^acts on n2$' simrun -action 'a=echo acts on $NODE' \
 		-fault crash:id=c,node=n2,at=1s -fault 'action:name=a,node=last(starts as),end-of=c,lag=1s' sh cluster.sh
-	answers 0 'a failing command does not fail the run' '^warning: the action a never succeeded' \
+	answers 2 'a failing command does not fail the run' '^warning: the action a never succeeded' \
 		simrun -action a=false -fault action:name=a,at=1s sh cluster.sh
-	answers 2 'but -strict knows the gap' 'not tested: the action a never succeeded' \
-		simrun -strict -action a=false -fault action:name=a,at=1s sh cluster.sh
-	succeeds 'an action that -fault leaves out is no gap' simrun -strict -action a=true -action b=true -fault action:name=a,at=1s sh cluster.sh
+	says 'but it is a gap' 'not tested: the action a never succeeded'
+	succeeds 'an action that -fault leaves out is no gap' simrun -action a=true -action b=true -fault action:name=a,at=1s sh cluster.sh
 	answers 1 'an action can fail the run' 'the action `a` runs for n1, at 1 s' \
 		simrun -action 'a=simrun fail broken' -fault action:name=a,node=n1,at=1s sh cluster.sh
 	says 'the reproduce command has it' "reproduce: .*-action 'a=simrun fail broken'"
@@ -71,7 +70,7 @@ checks() {
 
 	capture simrun "${slow[@]}" sh cluster.sh 'simrun quiet 1s; echo checks'
 	equal 'simrun quiet waits for the action' "$(lines '^(action done|checks)')" 'action done,checks'
-	succeeds 'but not for its own' simrun -strict -action 'a=simrun quiet 1s' -fault action:name=a,at=1s sh cluster.sh
+	succeeds 'but not for its own' simrun -action 'a=simrun quiet 1s' -fault action:name=a,at=1s sh cluster.sh
 	echo '{"finally": {"name": "check", "cmd": "test -e acted"}, "duration": "20s", "liveness": {"within": "5s"}}' >finally.json
 	succeeds 'a final program waits for it, beyond the limit of liveness' simrun -c finally.json "${slow[@]}" sh cluster.sh
 	succeeds 'also if it starts as the faults end' \
@@ -81,7 +80,7 @@ checks() {
 	printf '#!/bin/sh\ntest -e acted\n' >template/finally_check
 	chmod +x template/*
 	succeeds "a template's last command waits for it" simrun -templates template "${slow[@]}" sh cluster.sh
-	answers 0 'a test that ends without a check kills it' '^warning: the action a was still running' simrun "${slow[@]}" sh cluster.sh
+	answers 2 'a test that ends without a check kills it' '^warning: the action a was still running' simrun "${slow[@]}" sh cluster.sh
 	answers 1 'an action that never ends fails the run' 'liveness: the action a for n1 did not finish within 5m' \
 		simrun -action 'a=sleep 1d' -fault action:name=a,node=n1,at=1s sh cluster.sh 'simrun quiet 1s'
 	have 'the workload' redis-server || return
@@ -89,7 +88,7 @@ checks() {
 simrun start db -- redis-server --port 7001 --appendonly yes --appendfsync always --hz 1 >/dev/null &
 simrun workload register -targets redis://db:7001 -rate 20 -for 2s -within 3s
 EOF
-	succeeds 'the final phase of a workload waits for the action' simrun -strict -fault action:name=a,event=setup_complete,lag=1s \
+	succeeds 'the final phase of a workload waits for the action' simrun -fault action:name=a,event=setup_complete,lag=1s \
 		-action 'a=simrun stop db; sleep 20; simrun restart db' sh redis.sh
 }
 
@@ -132,10 +131,10 @@ restarts() {
 limits() {
 	local crash=(-faults max_down=1 -fault 'action:name=a,node=n1,at=1s' -fault 'crash:node=n2,at=3s' sh cluster.sh)
 
-	answers 0 "max_down counts a running action's node" 'crash.1 .*too many nodes would be down' simrun -action 'a=sleep 5' "${crash[@]}"
-	answers 0 'and a node that it has stopped' 'crash.1 .*too many nodes would be down' simrun -action 'a=simrun stop n3' "${crash[@]}"
-	answers 0 'also with a signal' 'crash.1 .*too many nodes would be down' simrun -action 'a=kill -KILL $(cat $NODE.pid)' "${crash[@]}"
-	succeeds 'but not one that is up again' simrun -check -strict -action 'a=simrun restart $NODE' "${crash[@]}"
+	answers 2 "max_down counts a running action's node" 'crash.1 .*too many nodes would be down' simrun -action 'a=sleep 5' "${crash[@]}"
+	answers 2 'and a node that it has stopped' 'crash.1 .*too many nodes would be down' simrun -action 'a=simrun stop n3' "${crash[@]}"
+	answers 2 'also with a signal' 'crash.1 .*too many nodes would be down' simrun -action 'a=kill -KILL $(cat $NODE.pid)' "${crash[@]}"
+	succeeds 'but not one that is up again' simrun -check -action 'a=simrun restart $NODE' "${crash[@]}"
 	cp "$top/tests/commands/availability/server.py" .
 	cat >available.sh <<'EOF'
 for n in 1 2 3; do SIMRUN_NODE=n$n /usr/bin/python3 -IS server.py $n primary & done
@@ -145,15 +144,15 @@ EOF
 
 	answers 1 '-available judges the outage of an action' 'although only n1 was faulty' \
 		simrun -action 'a=simrun stop n1; sleep 20; simrun restart n1' "${action[@]}"
-	answers 0 'and counts a second node that it has stopped' '-available was not tested' \
+	answers 2 'and counts a second node that it has stopped' '-available was not tested' \
 		simrun -action 'a=simrun stop n1; simrun stop n2; sleep 20; simrun restart n1; simrun restart n2' "${action[@]}"
 }
 
 sweep() {
-	answers 0 'a sweep chooses actions' '^ *action +[1-9]' simrun -j 1 -seeds 1-6 -strict -fault-counts -action a=true -action b=true \
+	answers 0 'a sweep chooses actions' '^ *action +[1-9]' simrun -j 1 -seeds 1-6 -fault-counts -action a=true -action b=true \
 		-faults action:rate=1/s sh cluster.sh
-	answers 2 'and names one that never succeeded' 'not tested: the action b never succeeded$' \
-		simrun -j 1 -seeds 1-6 -strict -action a=true -action b=false -faults action:rate=1/s sh cluster.sh
+	answers 2 'and names one that never succeeded' 'not tested: the action b never succeeded;' \
+		simrun -j 1 -seeds 1-6 -action a=true -action b=false -faults action:rate=1/s sh cluster.sh
 	answers 1 'a success in a failed run counts' '^FAIL' simrun -j 1 -seeds 1-12 -fault action:name=a,at=1s \
 		-action 'a=simrun random | grep -q "[0-4]$" && touch acted' sh cluster.sh '[ ! -e acted ]'
 	says 'although other runs pass' ' [1-9][0-9]? passed'
@@ -165,10 +164,10 @@ sweep() {
 }
 
 hunt() {
-	answers 0 'a pass counts the actions' '^survived: .*[0-9] actions?' simrun hunt -j 1 -runs 12 -strict -action "$upgrade" sh cluster.sh
+	answers 0 'a pass counts the actions' '^survived: .*[0-9] actions?' simrun hunt -j 1 -runs 12 -action "$upgrade" sh cluster.sh
 	silent 'and has no warning of them' 'never succeeded'
 	answers 2 'a hunt names an action that never succeeded' 'the action b never succeeded' \
-		simrun hunt -j 1 -runs 12 -strict -action a=true -action b=false sh cluster.sh
+		simrun hunt -j 1 -runs 12 -action a=true -action b=false sh cluster.sh
 	answers 1 'a hunt finds a bug that needs an action and a restart' 'cannot read the new format' \
 		simrun hunt -j 1 -runs 100 -until-fail -env STRICT=1 -action a=true -action "$upgrade" sh cluster.sh
 	says 'the find shows the action' 'the action `upgrade` runs for n'
@@ -177,9 +176,9 @@ hunt() {
 	equal 'shrinking leaves the action and one restart' "$(grep -cE '"(action|crash|stop|power):' bug.pin.json)" 2
 	answers 1 'retest finds it again' 'cannot read the new format' simrun retest -j 1 -runs 4 bug.pin.json
 	sed -i.old /STRICT/d server
-	answers 0 'and passes after the fix' '^PASS' simrun retest -strict -j 1 -runs 20 bug.pin.json
+	answers 0 'and passes after the fix' '^PASS' simrun retest -j 1 -runs 20 bug.pin.json
 	sed 's/simrun restart/false/' bug.pin.json >broken.pin.json
-	answers 2 'but not if the action is broken' 'the action upgrade never succeeded' simrun retest -strict -j 1 -runs 8 broken.pin.json
+	answers 2 'but not if the action is broken' 'the action upgrade never succeeded' simrun retest -j 1 -runs 8 broken.pin.json
 	says 'and it warns of that' '^warning: the action upgrade never succeeded'
 	mv server.old server
 }
@@ -189,7 +188,7 @@ example() {
 	have 'the example' etcd etcdctl || return
 	cp "$top/examples/actions/etcd.sh" .
 	answers 0 'etcd survives the replacement of a member, and a crash of the new one' '^Member .* removed from cluster' \
-		simrun -strict -grace 0 -action 'replace=./etcd.sh replace' -fault action:id=a,name=replace,node=n2,event=setup_complete,lag=1s \
+		simrun -grace 0 -action 'replace=./etcd.sh replace' -fault action:id=a,name=replace,node=n2,event=setup_complete,lag=1s \
 		-fault crash:node=n2,end-of=a ./etcd.sh
 }
 

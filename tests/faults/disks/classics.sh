@@ -79,6 +79,6 @@ answers 2 'mutate without a power loss' '^UNKNOWN .* without a power loss' \
 	simrun mutate -j 1 -seeds 1-2 -faults power:rate=1/h sh driver.sh append f lost file
 says 'mutate without a power loss: names the mutation' 'fsync of files +not tested: no seed that called it had a power loss'
 answers 2 'nothing to explore' 'no node changes a file' simrun -explore crashes true
-answers 2 'exploring a run that fails anyway' 'fails even without power loss' simrun -explore crashes false
+answers 1 'exploring a run that fails anyway' 'fails even without power loss' simrun -explore crashes false
 
 done_testing

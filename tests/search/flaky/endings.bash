@@ -42,11 +42,11 @@ answers 0 '-until-output' 'output matched' "${flaky[@]}" -runs 4 -until-output '
 equal 'it stops the command' "$(results)" 'wrong:not-reached healthy:passed'
 answers 2 '-until-output without a match' 'printed a line that matches' \
 	"${flaky[@]}" -runs 2 -until-output never ./ctest healthy
-exits 1 '-until-fail' "${flaky[@]}" -runs 2 -until-fail ./ctest wrong-1 wrong-2
+exits 2 '-until-fail' "${flaky[@]}" -runs 2 -until-fail ./ctest wrong-1 wrong-2
 equal 'it stops at the first test' "$(results)" 'wrong-1:always-fails wrong-2:not-reached'
 
 for night in 1 2; do
-	exits 1 "night $night with a corpus" "${flaky[@]}" -runs 2 -until-fail -corpus "$work/corpus" ./ctest wrong-1 wrong-2
+	exits 2 "night $night with a corpus" "${flaky[@]}" -runs 2 -until-fail -corpus "$work/corpus" ./ctest wrong-1 wrong-2
 done
 equal 'it begins with the test that was not reached' "$(results)" 'wrong-2:always-fails wrong-1:not-reached'
 

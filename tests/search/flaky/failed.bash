@@ -29,16 +29,16 @@ reported() {
 		"${flaky[@]}" -runs 60 -shrink 0 -failed job.log ctest
 
 	fails_at 'now_ms() - start_ms < 200'
-	answers 0 'a failure beyond -max-stall is a miss' '^  it fails there only beyond -max-stall$' \
+	answers 2 'a failure beyond -max-stall is a miss' '^  it fails there only beyond -max-stall$' \
 		"${flaky[@]}" -runs 60 -shrink 0 -max-stall 50ms -failed job.log ctest
 	says 'but it is printed at once' '^failed as reported, in a run with a stall beyond -max-stall: stages$'
 	answers 1 'and kept' '^the same run as recorded$' sh -c "$(first_command)"
 
 	fails_at 'stage == 2'
 	set -- -max-stall 50ms -failed job.log ctest
-	answers 0 'a miss keeps the status' '^not reproduced in 120 runs: stages: Assertion' "${flaky[@]}" -runs 120 -shrink 0 "$@"
+	answers 0 'a miss can be accepted' '^not reproduced in 120 runs: stages: Assertion' "${flaky[@]}" -accept not-reproduced -runs 120 -shrink 0 "$@"
 	says 'it says what was tried' '^  each of [0-9]+ lines of late.c was late once$'
-	exits 2 'a miss with -strict' "${flaky[@]}" -runs 4 -strict -shard 1/1 "$@"
+	exits 2 'otherwise it is a gap' "${flaky[@]}" -runs 4 -shard 1/1 "$@"
 	says 'a short search says so' '^  the search has barely begun; a longer -for'
 	answers 2 'and its merge' '^not reproduced in 4 runs' simrun merge
 	echo '100% tests passed' >job.log
@@ -109,7 +109,7 @@ add_test(second true)
 add_test(third false)
 set_tests_properties(second third PROPERTIES DEPENDS first)
 END
-	answers 1 'and has its own result if they fail' '^2 tests: 1 passed, 0 flaky, 1 always failing' \
+	answers 2 'and has its own result if they fail' '^2 tests: 1 passed, 0 flaky, 1 always failing' \
 		"${flaky[@]}" -runs 2 -shrink 0 ctest -E first
 }
 

@@ -27,7 +27,7 @@ fresh_clone() {
 }
 
 retests() { # STATUS NAME REGEX [RUN]
-	answers "$1" "$part: $2" "$3" simrun retest -strict -runs 1 "${4-pin.json}"
+	answers "$1" "$part: $2" "$3" simrun retest -runs 1 "${4-pin.json}"
 }
 
 # Retests with a change of $file, which is undone afterwards.

@@ -4,7 +4,7 @@ set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
 out_file=$work/out json=$work/runs.json
-retest=(simrun retest -strict -runs 24 -json "$json")
+retest=(simrun retest -runs 24 -json "$json")
 
 pin_find() { # NAME COMMAND ARGUMENT...
 	exits 1 "$1" simrun "$2" -j 1 -runs 60 -until-fail "${@:3}"
@@ -42,7 +42,7 @@ answers 1 'JSON has its run directory' 'expected == stock' simrun replay "$(jq -
 jq 'del(.causes[].details)' moved.json >old.json
 answers 1 'also for a pin without details' 'with the same cause' "${retest[@]}" old.json
 edit '/unistd/d; s/stock++;/orders++; __sync_fetch_and_add(\&stock, 1);/; s/expected == stock/expected == orders/'
-answers 0 'the fix passes beside a race of another variable in the pinned line' 'only listed' "${retest[@]}" moved.json
+answers 2 'a race of another variable in the pinned line is another failure' 'in another way \(unclear\)' "${retest[@]}" moved.json
 
 # ---- missing syncs ----
 
@@ -60,7 +60,7 @@ sed -i s/NODE=db/NODE=store/ test.sh
 # The stored fault hits nothing, so the hunt needs a run for each class of crash state.
 answers 1 'it counts on another node, with another message' 'with the same cause' "${retest[@]}" -runs 48 pin.json
 store 'echo new >>log; sync; echo new >>index' 'the files differ'
-answers 0 'the fix passes beside a missing sync of another file' 'only listed' "${retest[@]}" pin.json
+answers 2 'so is a missing sync of another file' 'in another way \(unclear\)' "${retest[@]}" pin.json
 
 [ "${1-}" = soak ] || done_testing
 store 'echo new >>index; sync; echo new >>log' 'the files differ'
@@ -69,7 +69,7 @@ answers 1 'a search that would fill -for leaves time for causes' 'with the same 
 # shellcheck disable=SC2016 # the guest expands it
 sed -i '1i for i in $(seq 100); do /bin/true; done' test.sh
 capture "${retest[@]}" -runs 100000 -for 3s pin.json
-holds 'and -strict does not pass if that time is too short' "$? == 1 || $? == 2"
+holds 'and it does not pass if that time is too short' "$? == 1 || $? == 2"
 requires 'a test that gets a parameter' go pytest
 echo 'module shop' >go.mod
 cat >stock_test.go <<'END'

@@ -35,7 +35,7 @@ pin_find 'a double charge' late.json -dependency bank bash test.sh
 says 'needs a late message' '"late-message:' late.json
 settings timeout=300
 answers 1 'a longer timeout leaves it to a lost reply' '1 had an effect: .*the reply is lost' \
-	simrun retest -strict -runs 20 -until-fail late.json
+	simrun retest -runs 20 -until-fail late.json
 jq 'del(.bounds)' late.json >unbounded.json
 answers 1 'also for a pin without bounds' 'the reply is lost' simrun retest -runs 20 -until-fail unbounded.json
 jq '.faults = ["clog:nodes=bank,at=0s,for=2s"]' late.json >link.json
@@ -46,7 +46,7 @@ succeeds 'other faults stay within the bounds' simrun retest -runs 20 narrow.jso
 if [ "${1-}" = soak ]; then
 	settings timeout=300 key=7 expected=2 "other='call PUT'"
 	answers 0 'the fix passes beside a bug at another message' 'other faults at the pinned message: ([0-9]{1,2}) of \1$' \
-		simrun retest -strict -runs 64 -j 1 -json "$json" late.json
+		simrun retest -runs 64 -j 1 -json "$json" late.json
 	equal 'after these kinds' "$(jq -r '.plan[]' "$json" | cut -d : -f 1 | sort -u | grep -v reseed | xargs)" \
 		'crash error-reply late-message lost-message partial-message silence'
 	plans=$(jq -c .plan "$json")
@@ -62,7 +62,7 @@ pin_find 'a failing test' test.json -dependency bank bash test.sh
 settings timeout=300 "$(go_failure TestCharge/by_card '15: charged 3 times')"
 answers 1 'its assertion counts in a subtest' 'in the same way' simrun retest -runs 20 -until-fail test.json
 settings timeout=300 "$(go_failure TestRefund '30: nothing is refunded')"
-answers 0 'another test is only listed' 'only listed' simrun retest -runs 20 test.json
+answers 2 'another test is unclear' 'in another way \(unclear\)' simrun retest -runs 20 test.json
 
 # ---- files ----
 
@@ -79,9 +79,10 @@ answers 1 'a crash shows it' 'the stored plan' simrun retest -runs 1 crash.json
 echo 'echo new >settings.tmp; mv settings.tmp settings' >save.sh
 answers 1 'a rename leaves it to a power loss' '1 had an effect: .*loses power' simrun retest -runs 40 -until-fail crash.json
 jq '.bounds.all_kinds = false' crash.json >narrow.json
-succeeds 'unless the bounds have none' simrun retest -runs 24 narrow.json
+# The fix no longer writes the file of the pin's trigger.
+succeeds 'unless the bounds have none' simrun retest -accept idle-pin -runs 24 narrow.json
 echo 'echo new >settings.tmp; sync; mv settings.tmp settings; sync; echo new >cache.tmp; mv cache.tmp cache' >save.sh
-answers 0 'the fix passes beside a bug at another file' 'at the pinned file: all ' simrun retest -runs 48 crash.json
+answers 0 'the fix passes beside a bug at another file' 'at the pinned file: all ' simrun retest -accept idle-pin -runs 48 crash.json
 
 # The stored times are those of an older app, which wrote its entry after one second.
 cat >app.sh <<'END'

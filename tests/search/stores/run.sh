@@ -36,7 +36,7 @@ answers 1 'also the one that call= names' 'record is torn' \
 capture simrun shrink seed-1
 says 'the report says when' 'while it (first )?writes to .record.'
 says 'and asks for no sync' 'no sync helps'
-answers 0 'after-sync comes when it is durable' 'power' simrun -strict -disk posix -fault "$tear,at=1s,moment=after-sync" ./torn.sh
+answers 0 'after-sync comes when it is durable' 'power' simrun -disk posix -fault "$tear,at=1s,moment=after-sync" ./torn.sh
 equal 'a write that outlives the trigger is made once, and is durable' "$(
 	simrun -v -fault power:node=other,on=db,call=write,path=log,moment=before-sync -fault power:node=db,at=2s,policy=all-lost,downtime=9s \
 		sh -c ': >log; sync; SIMRUN_NODE=other sleep 9 & sleep 1

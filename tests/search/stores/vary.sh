@@ -23,8 +23,8 @@ says 'it says what a value added' '^  ENGINE=tree: [0-9]+ runs; alone in showing
 says 'and which added nothing' '^  COLOUR=green: [0-9]+ runs; added nothing$'
 says 'a failing set-up is named' '^invalid, because its set-up fails: ENGINE=none COLOUR=.*no such engine'
 says 'and hides no other value' '^values not tested: ENGINE=none$'
-answers 2 '-strict objects to that value' 'no run with ENGINE=none reached a verdict' \
-	simrun hunt -strict -runs 3 -faults none -vary ENGINE=log,none ./store.sh
+answers 2 'that value is a gap' 'no run with ENGINE=none reached a verdict' \
+	simrun hunt -runs 3 -faults none -vary ENGINE=log,none ./store.sh
 
 # ---- a find ----
 varied=(-vary 'SNAPSHOT_EVERY=100,5' -vary 'COLOUR=red,blue')

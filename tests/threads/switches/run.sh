@@ -35,15 +35,15 @@ switches() {
 	answers 1 'a function of libc is a location' 'deadlock' simrun -sched fifo -switch at=pthread_mutex_lock,thread=4,pass=2 ./lock_order
 	answers 1 'start and exit are locations' 'before the exit of its process' \
 		simrun -switch at=start,hold=1ms -switch at=exit,hold=2ms ./during_exit
-	answers 0 'a location that does not exist is reported' 'switch 1 had no effect: no mapped file has' \
+	answers 2 'a location that does not exist is reported' 'switch 1 had no effect: no mapped file has' \
 		simrun -switch at=no_such_function ./lock_order
-	answers 0 'a line without code is reported' 'lock_order.c:1; a line needs' simrun -switch at=lock_order.c:1 ./lock_order
-	answers 0 'a pass that never comes is reported' 'waits for pass 9 of add_route.*the run had 1' \
+	answers 2 'a line without code is reported' 'lock_order.c:1; a line needs' simrun -switch at=lock_order.c:1 ./lock_order
+	answers 2 'a pass that never comes is reported' 'waits for pass 9 of add_route.*the run had 1' \
 		simrun -switch at=add_route,pass=9 ./lock_order
 	answers 0 'a spin loop reaches a late pass of an int3' 'no difference' \
 		simrun -check -trace "events:$work/trace" -switch at=copy,pass=5000 ./spin
 	says 'that pass is held' 'before the read at copy.*pass 5000' "$work/trace"
-	answers 0 'the switch of another thread leaves a spin loop alone' 'no difference' simrun -check -switch at=copy,thread=3 ./spin
+	answers 0 'the switch of another thread leaves a spin loop alone' 'no difference' simrun -accept idle-switch -check -switch at=copy,thread=3 ./spin
 	answers 1 '-switch auto finds a deadlock' 'deadlock' simrun -q -switch auto -until-fail -seeds 1-50 ./lock_order
 }
 
