@@ -19,7 +19,7 @@
 #include "tracer/debug/report.h"
 #include "tracer/debug/server_wait.h"
 #include "tracer/dispatch.h"
-#include "tracer/fault/disk_space.h"
+#include "tracer/fault/space/disk_space.h"
 #include "tracer/fault/fault.h"
 #include "tracer/filter/filter.h"
 #include "tracer/core/notify.h"

@@ -24,7 +24,7 @@
 #include "tracer/net/wrong_port.h"
 #include "tracer/disk/disks.h"
 #include "tracer/fault/action/action.h"
-#include "tracer/fault/disk_space.h"
+#include "tracer/fault/space/disk_space.h"
 #include "tracer/fault/fault.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/files/collect.h"

@@ -12,7 +12,7 @@
 #include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
 #include "tracer/disk/latency.h"
-#include "tracer/fault/disk_space.h"
+#include "tracer/fault/space/disk_space.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/fault_journal.h"

@@ -10,7 +10,7 @@
 #include "base/mix.h"
 #include "kernel/abi/syscalls.h"
 #include "run/result/symptom/printed.h"
-#include "tracer/fault/disk_space.h"
+#include "tracer/fault/space/disk_space.h"
 #include "tracer/process/fail_stop.h"
 #include "tracer/process/unanswered.h"
 #include "tracer/process/visit.h"

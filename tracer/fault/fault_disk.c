@@ -3,7 +3,7 @@
 #include "run/behaviour.h"
 #include "tracer/disk/disks.h"
 #include "tracer/disk/latency.h"
-#include "tracer/fault/disk_space.h"
+#include "tracer/fault/space/disk_space.h"
 #include "tracer/fault/fault.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"

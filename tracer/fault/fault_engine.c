@@ -1,4 +1,4 @@
-#include "tracer/fault/disk_space.h"
+#include "tracer/fault/space/disk_space.h"
 #include "tracer/fault/fault_engine.h"
 
 #include "base/array.h"

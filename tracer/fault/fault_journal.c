@@ -27,7 +27,7 @@ struct context {
 struct call_class {
 	struct context context;
 	long nr;
-	bool waits; /* the syscall waits for the disk */
+	bool waits;    /* the syscall waits for the disk */
 	bool is_dsync; /* it is a synchronous write */
 	uint64_t count;
 	size_t size;
@@ -97,7 +97,8 @@ void fault_journal_call(struct faults *fs, struct call *c)
 	cls = map_get(&j->classes, key);
 	if (!cls) {
 		cls = xmalloc(sizeof *cls + j->subjects.len);
-		*cls = (struct call_class){.context = context, .nr = c->nr, .waits = waits, .is_dsync = is_dsync, .size = j->subjects.len};
+		*cls = (struct call_class){
+			.context = context, .nr = c->nr, .waits = waits, .is_dsync = is_dsync, .size = j->subjects.len};
 		if (cls->size)
 			memcpy(cls->subjects, j->subjects.data, cls->size);
 		map_put(&j->classes, key, cls);

@@ -1,6 +1,6 @@
 /* Saves the processes of a snapshot: the memory as a fork, the threads as data. */
 #include "base/mem.h"
-#include "tracer/fault/disk_space.h"
+#include "tracer/fault/space/disk_space.h"
 #include "tracer/sandbox/view.h"
 #include "tracer/snapshot/branch.h"
 #include "tracer/snapshot/state.h"

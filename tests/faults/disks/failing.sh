@@ -38,7 +38,7 @@ space() { # STATUS NAME REGEX CASE SETTINGS [OPTION...]
 cases=(unlink ftruncate truncate o_trunc punch rename links open sparse stores)
 for case in "${cases[@]}"; do space 0 "space: $case" '^as on Linux' "$case" ''; done
 for case in open stores; do
-	space 0 "$case, with the disk model in the plain sandbox" '^as on Linux' $case '' -sandbox plain -fault power:node=db,at=1h
+	space 0 "$case, with the disk model in the plain sandbox" '^as on Linux' $case '' -sandbox plain -fault power:node=db,at=1h -accept idle-fault
 done
 space 1 'an unhandled store fails the run' 'SIGBUS at address' unhandled ''
 space 1 'the faults of a hunt spare stores' '!stores\(map, 0\)' stores ,scope=data

@@ -52,7 +52,7 @@ for i in range(60):
 END
 for how in synced unsynced; do
 	for sandbox in auto plain; do
-		succeeds "removed segments are freed: $how, -sandbox $sandbox" simrun -sandbox $sandbox -max-files 20M -fault power:node=db,at=100h \
+		succeeds "removed segments are freed: $how, -sandbox $sandbox" simrun -sandbox $sandbox -max-files 20M -accept idle-fault -fault power:node=db,at=100h \
 			sh -c "SIMRUN_NODE=db python3 -S segments.py $how"
 	done
 done

@@ -46,7 +46,9 @@ void failed_calls_count(struct call *c)
 	if (!c->sim->cfg->disk_stacks)
 		return;
 	plan_each(entry, &c->sim->faults->cfg->plan)
-		if (fault_kind_gives_disk_errors(entry->spec.kind) && (callset_has(&entry->spec.set, c->nr) || (fault_fails_dsync(c->sim->faults, &entry->spec) && writes_synchronously(c)))) {
+		if (fault_kind_gives_disk_errors(entry->spec.kind) &&
+		    (callset_has(&entry->spec.set, c->nr) ||
+		     (fault_fails_dsync(c->sim->faults, &entry->spec) && writes_synchronously(c)))) {
 			struct call_count *count = count_of(c);
 
 			count->all++;

@@ -6,7 +6,7 @@
  * shared mappings, and turns the resulting SIGSEGV into SIGBUS. It cannot see earlier stores, so a block counts as a
  * hole if no syscall has allocated it and it contains only zeros.
  */
-#include "tracer/fault/disk_space.h"
+#include "tracer/fault/space/disk_space.h"
 
 #include "arch/arch.h"
 #include "arch/syscall.h"
@@ -50,7 +50,7 @@ struct protection {
 		uint64_t lo, hi;
 		uint64_t offset; /* in the file, of `lo`; it tells whether the range has been unmapped since */
 		char *path;
-	} *ranges;
+	} * ranges;
 	size_t count;
 };
 
@@ -71,7 +71,8 @@ static struct fault *full_disk_of(struct sim *s, struct proc *p)
 	if (!s->faults || !p->mm || !p->mm->has_shared)
 		return NULL;
 	list_each(f, &s->faults->live, struct fault, in_live)
-		if (disk_space_is_limited_by(f, sim_node_of(s, p)) && mapped_holes_are_hit_by(&f->spec) && disk_space_left(f) < HOLES_BLOCK)
+		if (disk_space_is_limited_by(f, sim_node_of(s, p)) && mapped_holes_are_hit_by(&f->spec) &&
+		    disk_space_left(f) < HOLES_BLOCK)
 			return f;
 	return NULL;
 }
@@ -95,8 +96,9 @@ static void add_range(struct protection *p, const struct mapping *m, uint64_t fr
 	const uint64_t offset = arch_page_up(from), end = to / ARCH_PAGE * ARCH_PAGE;
 
 	if (offset < end && p->count < RANGES_MAX)
-		ARRAY_APPEND(p->ranges, p->count,
-			     (struct range){m->lo + (offset - m->off), m->lo + (end - m->off), offset, xstrdup(m->path)});
+		ARRAY_APPEND(
+			p->ranges, p->count,
+			(struct range){m->lo + (offset - m->off), m->lo + (end - m->off), offset, xstrdup(m->path)});
 }
 
 /* Returns the first block in [from, to) of the open file that has a byte other than zero, or else `to`. */

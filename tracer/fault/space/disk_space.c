@@ -2,7 +2,7 @@
  * Gives space back to a full disk. fault_disk_full_act() charges what a node writes; this file credits what the node
  * removes, truncates or punches out. A file counts with the bytes that writing it would have been charged.
  */
-#include "tracer/fault/disk_space.h"
+#include "tracer/fault/space/disk_space.h"
 
 #include "arch/syscall.h"
 #include "base/mem.h"
@@ -67,7 +67,8 @@ bool disk_space_is_limited_by(const struct fault *f, const struct node *n)
 
 	return is_disk_full(&f->spec) && f->state == FAULT_ACTIVE && run_has(fs->s->cfg, BEHAVIOUR_DISK_CAPACITY) &&
 	       has_begun(f) && !has_ended(f) && sim_elapsed_ns(fs->s) >= f->spec.trigger.since_ns &&
-	       !fault_forbidden_for(fs, f) && fault_match_caller(fs, f, &(struct fault_origin){.node = n}) == FAULT_MATCHES;
+	       !fault_forbidden_for(fs, f) &&
+	       fault_match_caller(fs, f, &(struct fault_origin){.node = n}) == FAULT_MATCHES;
 }
 
 static bool is_limited(const struct faults *fs, const struct node *n)

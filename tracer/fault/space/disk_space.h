@@ -1,6 +1,6 @@
 /* The capacity of a disk under the fault disk-full (disk_space.c), and stores to its mapped holes (mapped_holes.c). */
-#ifndef TRACER_FAULT_DISK_SPACE_H
-#define TRACER_FAULT_DISK_SPACE_H
+#ifndef TRACER_FAULT_SPACE_DISK_SPACE_H
+#define TRACER_FAULT_SPACE_DISK_SPACE_H
 
 #include <stdbool.h>
 #include <stdint.h>
