@@ -1,6 +1,7 @@
 /* Which times count as gaps between writes, and what passes say about them. */
 #include "engine/report/availability.h"
 #include "vclock/clock.h"
+#include "workload/key_gaps.h"
 #include "workload/write_gaps.h"
 
 #include <setjmp.h>
@@ -45,6 +46,54 @@ static void time_without_attempts_is_no_gap(void **state)
 	free(g.v);
 }
 
+enum { KEYS = 8, BOUND_S = 10 };
+
+/* Makes four writes a second for a minute, to two targets, and returns whether a key breaks the promise. */
+static bool has_key_outage(bool (*fails)(int64_t key, size_t target, int64_t second))
+{
+	struct key_gaps g = {.ntargets = 2, .bound_ns = BOUND_S * NS_PER_S};
+	bool has_outage = false;
+
+	for (int64_t i = 0; i < 240; i++) {
+		const int64_t key = i % KEYS, sent_ns = NS_PER_S + i * NS_PER_S / 4, now_ns = sent_ns + NS_PER_MS;
+		const size_t target = (size_t)(i / KEYS % 2);
+
+		key_gaps_add(&g, key, target, sent_ns, now_ns, !fails(key, target, i / 4));
+		has_outage |= key_gaps_outage_ns(&g, key, 0, now_ns) > 0;
+	}
+	key_gaps_clear(&g);
+	return has_outage;
+}
+
+static bool one_shard_fails(int64_t key, size_t target, int64_t second)
+{
+	return key % 2;
+}
+
+static bool one_target_fails(int64_t key, size_t target, int64_t second)
+{
+	return target == 0;
+}
+
+static bool fails_over_in_time(int64_t key, size_t target, int64_t second)
+{
+	return target == 0 || second < BOUND_S - 1;
+}
+
+/* Key 0 is unlucky in every write, and the others in every third. */
+static bool fails_at_random(int64_t key, size_t target, int64_t second)
+{
+	return !key || (key + second / 2) % 3 == 0;
+}
+
+static void only_a_shard_is_an_outage_of_a_key(void **state)
+{
+	assert_true(has_key_outage(one_shard_fails));
+	assert_false(has_key_outage(one_target_fails));
+	assert_false(has_key_outage(fails_over_in_time));
+	assert_false(has_key_outage(fails_at_random));
+}
+
 /* Adds a passing run, and returns whether the text then suggests the option. */
 static bool suggests_option(struct availability_totals *t, const char *json)
 {
@@ -79,6 +128,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_gap_needs_a_failure_at_every_target),
 		cmocka_unit_test(time_without_attempts_is_no_gap),
+		cmocka_unit_test(only_a_shard_is_an_outage_of_a_key),
 		cmocka_unit_test(only_a_cluster_that_fails_over_gets_the_note),
 	};
 
