@@ -70,8 +70,6 @@ static const struct option own_options[] = {
 	{"faults", .help = "narrow or widen the kinds of fault, as in crash,partition or\n"
 			   "+fsync-error; also driver, exempt=NODE, max_down=N"},
 	{"preempt", .help = "preempt threads in every run; default: in some runs"},
-	{"panics",
-	 .help = "whether a node's uncaught panic or exception, or a sanitizer's report,\nfails the run; default fail"},
 	{"disk", .help = "the nodes' file system; default: posix in most runs, because\n"
 			 "it can lose all that ext4 can"},
 	{"ticks", .help = "let a millisecond pass before some clock reads and I/O;\n"
@@ -120,7 +118,6 @@ void hunt_options_init(struct hunt_options *o)
 	*o = (struct hunt_options){
 		.shrink_runs = DEFAULT_SHRINK_RUNS, .max_stall_ns = HUNT_MAX_STALL_NS, .feedback = ~0u};
 	run_options_init(&o->run);
-	o->run.cfg.panics = PANICS_FAIL;
 	o->run.parallel = true;
 	o->run.shard.of = SHARD_OF_HUNT;
 }

@@ -115,6 +115,7 @@ static bool take_next(struct round *r)
 	patience_allow_growth(en, r->source, job);
 	if (json_is_string(t->cfg.switches))
 		trial_set_switches(t, switch_auto_choose(en, t->cfg.seed, t->cfg.cpus));
+	t->cfg.workload_end = t->cfg.workload_end ?: en->workload_end;
 	sandbox_adapt(&t->cfg);
 	confirm_ban(en, &t->cfg);
 	job_files_attach(en, r->source, job);

@@ -93,6 +93,7 @@ struct engine {
 	int exec_status;    /* of the command of -exec */
 	struct sites sites; /* busy-wait sites; grows as runs find more */
 	bool warned_of_site;
+	unsigned workload_end; /* the value for run_config.workload_end, once a run without faults has shown it */
 	bool store_full, store_failed; /* of the input store; either was reported */
 	struct thread_knowledge known; /* for -switch auto */
 	struct groups confirmed;       /* failures that a plain run has shown */

@@ -16,7 +16,10 @@ struct job {
 	json_t *header;      /* the contents of run.json, once the run has ended; may be NULL */
 	char *pcap;          /* what cfg.pcap points to, if there are several runs */
 	struct job *suspect; /* the failure that this run is to confirm; NULL: none */
-	bool was_spared;     /* its confirmation was skipped, because of source.confirms_later() */
+	/* While the job makes a run without faults, to learn whether the workload ends: its own configuration. */
+	bool seeks_workload_end;
+	struct run_config own_cfg;
+	bool was_spared; /* its confirmation was skipped, because of source.confirms_later() */
 
 	struct patience *patience; /* of the command's engine */
 	bool is_aside;

@@ -127,6 +127,45 @@ static void learn_of_workload(struct engine *en, struct trial *t)
 }
 
 /*
+ * Prepares the next attempt of a run whose workload was still running at the end of the duration, after faults. Unless
+ * the engine knows whether the workload ends by itself, that attempt is a run without faults. It has a fixed seed and
+ * the default values of -vary, so that the answer does not depend on which run asks first.
+ */
+static void seek_workload_end(const struct engine *en, struct job *job)
+{
+	struct run_config *cfg = &job->trial.cfg;
+
+	memcpy(cfg->echoed, job->trial.res.echoed, sizeof cfg->echoed);
+	cfg->workload_end = en->workload_end;
+	if (cfg->workload_end != WORKLOAD_END_UNKNOWN)
+		return;
+	memcpy(&job->own_cfg, cfg, sizeof *cfg); /* family_key() hashes the padding too */
+	job->seeks_workload_end = true;
+	cfg->workload_end = WORKLOAD_ENDLESS;
+	cfg->seed = 1;
+	cfg->env = cfg->test ? cfg->env : en->o->cfg.env;
+	cfg->faults = NULL;
+	cfg->switches = NULL;
+	cfg->snapshot_points = NULL;
+	cfg->until_output = cfg->until_event = NULL;
+	cfg->until_calls = 0;
+	cfg->check_ns = cfg->until_ns = 0;
+	cfg->guest_out = cfg->guest_err = -1;
+	cfg->verbose = cfg->shows_early_deaths = cfg->ends_after_recovery = false;
+}
+
+/* Takes the answer from the run of seek_workload_end(), and gives the job its own configuration again. */
+static void learn_workload_end(struct engine *en, struct job *job)
+{
+	const struct run_result *res = &job->trial.res;
+
+	en->workload_end = res->cls == CLASS_PASS && !res->horizon ? WORKLOAD_FINITE : WORKLOAD_ENDLESS;
+	memcpy(&job->trial.cfg, &job->own_cfg, sizeof job->own_cfg);
+	job->trial.cfg.workload_end = en->workload_end;
+	job->seeks_workload_end = false;
+}
+
+/*
  * Returns whether debug files were just fetched for the run's stacks, and the run should be repeated to use them. That
  * can happen twice, because a debug file may name a second one, of dwz. A run that the host ended, or with -gdb or
  * -exec, is not repeated.
@@ -154,6 +193,10 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 		   (!run_wants_restart(res) &&
 		    (patience_extends(en, source, job) || patience_repeats(job) || got_debug_files(en, job)))) {
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
+	} else if (res->needs_workload_end) {
+		seek_workload_end(en, job);
+	} else if (job->seeks_workload_end && !run_wants_restart(res)) {
+		learn_workload_end(en, job);
 	} else if (res->needs_copies) { /* it writes a hard link that a reader has mapped */
 		cfg->maps_linked_files = false;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);

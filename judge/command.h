@@ -16,7 +16,6 @@ struct run_role {
 	bool varied;      /* it has values of -vary, which its set-up may refuse */
 	bool should_fail; /* a failure is the wanted result */
 	bool accepted;    /* its failure is known from a pin, or needs more than the bounds of the simulated machine */
-	bool gave_up;     /* its failure is accepted only because the driver gave up, so it has no verdict */
 	const char *unclear; /* why the command cannot judge its failure, although outcome_unclear() could; or NULL */
 };
 
@@ -44,9 +43,10 @@ struct tally {
 
 	/* The runs. */
 	uint64_t done, count[OUTCOMES];
-	uint64_t known, unclear;  /* of the failed runs, those that were accepted, and those that are unclear */
-	uint64_t out_of_retries;  /* of the known ones, those in which the driver only gave up; reported apart */
-	uint64_t stopped, warned; /* runs with EXCUSE_STOP, and with EXCUSE_WARNING */
+	uint64_t known, unclear; /* of the failed runs, those that were accepted, and those that are unclear */
+	uint64_t out_of_retries; /* of those in `gave_up`, the runs in which a client ran out of retries; reported apart
+				  */
+	uint64_t stopped, warned; /* runs with EXCUSE_STOP; and with EXCUSE_WARNING or EXCUSE_POLICY */
 	uint64_t invalid, gave_up, unchecked, empty; /* the undecided runs, by the four reasons of OUTCOME_UNDECIDED */
 	uint64_t ended_early;                        /* passes that run_config.ends_after_recovery has stopped */
 	uint64_t idle;                               /* timeouts that were found idle before the wall-clock limit */

@@ -32,6 +32,19 @@ const char *outcome_unclear(const struct run_result *res)
 	return res->unnamed_stop ? "a node stopped after a disk error without naming it" : NULL;
 }
 
+const char *outcome_setting(const struct run_result *res)
+{
+	if (*res->stayed_down)
+		return "a server exited with an error and stayed down; if it may exit, give it a restart policy, as with "
+		       "simrun start -restart on-failure, SIMRUN_RESTART=on-failure or \"restart\" in simrun.json";
+	if (res->guessed_hang)
+		return "this verdict is a guess; in simrun.json, \"guessed_hangs\": \"warn\" makes it a warning, and "
+		       "\"liveness\" sets a deadline";
+	if (res->unnamed_stop)
+		return "the stop does not name the disk error; if it is deliberate, add -disk-error-panics any";
+	return NULL;
+}
+
 bool outcome_is_thin(const struct run_result *res, uint64_t control_ops)
 {
 	return res->ops.ok * THIN_SHARE < control_ops;

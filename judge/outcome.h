@@ -18,10 +18,14 @@ enum outcome outcome_of(const struct run_result *res);
  */
 bool outcome_is_bad(const struct run_result *res);
 /*
- * Returns why simrun cannot tell whether the run's failure is a bug, as a short phrase; or NULL if it can, or the run did
- * not fail. Such an *unclear* failure has OUTCOME_FAILED, so it is shrunk and shown, but it gives a command status 2.
+ * Returns why simrun cannot tell whether the run's failure is a bug, as a short phrase; or NULL if it can, or the run
+ * did not fail. Such an *unclear* failure has OUTCOME_FAILED, so it is shrunk and shown, but it gives a command
+ * status 2.
  */
 const char *outcome_unclear(const struct run_result *res);
+/* Returns a sentence that names the setting with which the user can accept the run's failure, or NULL if there is none.
+ */
+const char *outcome_setting(const struct run_result *res);
 /*
  * Returns whether the run completed fewer than a fifth of `control_ops`, the successful operations of a run without
  * faults.

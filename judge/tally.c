@@ -13,7 +13,7 @@
 /* What one passing run has tested, the command has tested. These gaps are the exceptions: one run is enough. */
 static const gap_set of_any_run = GAP_BIT(GAP_MALFORMED_CHECK) | /* the call may be on a path that only a bug takes */
 				  GAP_BIT(GAP_DISTURBED);
-static const gap_set of_any_pass = GAP_BIT(GAP_FAILED_NODE);   /* in other runs, an early fault may hide it */
+static const gap_set of_any_pass = GAP_BIT(GAP_FAILED_NODE);    /* in other runs, an early fault may hide it */
 static const gap_set of_a_control = GAP_BIT(GAP_FAILED_WRITES); /* runs with faults cannot show it */
 
 /* Reduces t->shared_gaps to those that a passing run has too. */
@@ -45,14 +45,14 @@ static bool fault_had_effect(const struct run_result *res)
 	return false;
 }
 
-static void add_to_share(struct share *s, const struct run_result *res, struct run_role role, bool undecided)
+static void add_to_share(struct share *s, const struct run_result *res, bool undecided)
 {
 	struct buf why = {0};
 
 	s->runs++;
 	if (!undecided || s->undecided++)
 		return;
-	if (role.gave_up)
+	if (res->out_of_retries)
 		buf_adds(&why, "the driver gave up; let it retry for longer, or add -faults lasts=once");
 	else
 		outcome_describe(res, &why);
@@ -78,11 +78,10 @@ void tally_count(struct tally *t, const struct run_result *res, struct run_role 
 {
 	const enum outcome outcome = outcome_of(res);
 	const bool empty = res->cls == CLASS_PASS && !res->inconclusive && *res->no_evidence;
-	const bool undecided = outcome == OUTCOME_UNDECIDED || outcome == OUTCOME_ERROR || role.gave_up;
+	const bool undecided = outcome == OUTCOME_UNDECIDED || outcome == OUTCOME_ERROR;
 	const bool affected = fault_had_effect(res);
 
 	ENSURE(!role.accepted || verdict_status(res->cls) == STATUS_FAIL);
-	ENSURE(!role.gave_up || role.accepted);
 	t->done++;
 	t->count[outcome]++;
 	t->affected += affected;
@@ -93,7 +92,7 @@ void tally_count(struct tally *t, const struct run_result *res, struct run_role 
 		return;
 	}
 	t->known += role.accepted;
-	t->out_of_retries += role.gave_up;
+	t->out_of_retries += res->out_of_retries;
 	t->invalid += res->cls == CLASS_SETUP;
 	t->gave_up += res->cls == CLASS_INCONCLUSIVE;
 	t->unchecked += res->cls == CLASS_PASS && res->inconclusive;
@@ -104,7 +103,7 @@ void tally_count(struct tally *t, const struct run_result *res, struct run_role 
 	t->decided += !role.control && !undecided;
 	/* Values that the set-up refuses count only through their gap. A costly run was stopped by simrun. */
 	if (!role.varied || res->cls != CLASS_SETUP || res->faults.len)
-		add_to_share(affected || role.switched || res->too_costly ? &t->hit : &t->spared, res, role, undecided);
+		add_to_share(affected || role.switched || res->too_costly ? &t->hit : &t->spared, res, undecided);
 	gaps_add_all(&t->gaps, &res->gaps, of_any_run);
 	if (outcome_is_bad(res))
 		add_bad(t, res, role);
@@ -138,7 +137,7 @@ uint64_t tally_bad(const struct tally *t)
 
 uint64_t tally_excused(const struct tally *t)
 {
-	return t->known + t->invalid + t->stopped + t->warned;
+	return t->known + t->out_of_retries + t->invalid + t->stopped + t->warned;
 }
 
 bool tally_refutes(const struct tally *t, const char *warning)

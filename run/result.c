@@ -330,6 +330,8 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 		json_object_set_new(j, "wall_clock_limit", json_boolean(!r->timed_out_idle));
 	json_object_set_new(j, "time_horizon", json_boolean(r->horizon));
 	json_object_set_new(j, "inconclusive", json_boolean(r->inconclusive || r->cls == CLASS_INCONCLUSIVE));
+	if (*r->stayed_down)
+		json_object_set_new(j, "stayed_down", json_bytes(r->stayed_down, strlen(r->stayed_down)));
 	if (r->guessed_hang)
 		json_object_set_new(j, "guessed_hang", json_true());
 	if (r->unnamed_stop)
@@ -395,6 +397,7 @@ bool result_verdict_from_json(const json_t *j, struct run_result *r)
 			continue;
 		r->cls = cls;
 		r->gave_up = gave_up_load(j);
+		snprintf(r->stayed_down, sizeof r->stayed_down, "%s", json_string_value(json_object_get(j, "stayed_down")) ?: "");
 		r->guessed_hang = json_is_true(json_object_get(j, "guessed_hang"));
 		r->unnamed_stop = json_is_true(json_object_get(j, "unnamed_stop"));
 		r->out_of_retries = cls == CLASS_INCONCLUSIVE && json_is_true(json_object_get(j, "tolerated_giving_up"));

@@ -102,7 +102,7 @@ struct run_config {
 	bool fail_stop;          /* every disk error has then=restart */
 	enum { DISK_PANICS_NAMED, DISK_PANICS_ANY } disk_error_panics; /* which stops after such an error are accepted */
 	/* Whether the workload ends by itself if there are no faults. It is read only when faults make it outlast the duration. */
-	enum { WORKLOAD_ENDLESS, WORKLOAD_END_UNKNOWN, WORKLOAD_FINITE } workload_end;
+	enum { WORKLOAD_END_UNKNOWN, WORKLOAD_ENDLESS, WORKLOAD_FINITE } workload_end;
 	/* Whether a hunt has chosen the faults that outlast a client, and whether further runs have shown that it gave up. */
 	enum { GIVING_UP_FAILS, GIVING_UP_ALLOWED, GIVING_UP_CONFIRMED } giving_up;
 	int64_t disk_error_restart_ns; /* a node that runs on is restarted when its disk has worked so long; 0: no such restart */
@@ -307,6 +307,7 @@ struct run_result {
 		int64_t request_ns;    /* the driver or a workload last connected or sent as a TCP client */
 		int64_t retransmit_ns; /* TCP was last due to resend something that a link had lost */
 	} latest;
+	char stayed_down[64];    /* the first server that has exited with an error and stayed down (judge/node_end.h); or empty */
 	bool guessed_hang;       /* the failure is a hang at the end of the duration that no cycle of locks proves */
 	bool unnamed_stop;       /* the failure is a node's stop after a disk error that its output does not name */
 	enum shutdown_state shutdown;
@@ -318,8 +319,6 @@ struct run_result {
 	char no_evidence[128];   /* with class pass: why that shows nothing (run/result/evidence.h); empty: it does */
 	struct buf gaps;         /* what it left untested: see run/result/gaps.h; owned */
 	bool has_targets;        /* it had a node that faults can hit */
-	/* With scenario.check_exits: the nodes that exited with 0, and with an error after a fault; a name in each line; owned */
-	struct buf exited_ok, exited_failed;
 	bool inconclusive;       /* the check of the history ran out of its budget */
 	int64_t history_fails_ns; /* when the operations that show it had ended; 0: not known, or it does not fail */
 	struct history_violation violation; /* also if the run has failed for another reason */

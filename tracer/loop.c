@@ -48,7 +48,7 @@
 
 #include "base/mem.h"
 #include "tracer/vfs/epoch_follow.h"
-#include "tracer/scenario/failed_start.h"
+#include "tracer/scenario/server_exit.h"
 #include "tracer/scenario/early_check.h"
 
 #include <errno.h>
@@ -508,7 +508,7 @@ static void step(struct sim *s)
 	if (!n) {
 		if (jump_to_stop(s))
 			return;
-		if (failed_start_check(s))
+		if (server_exit_check(s))
 			return;
 		server_wait_notice(s);
 		if (!sync_has_late_thread(s) && hang_is_final(s, fault_is_planned(s)))

@@ -31,6 +31,7 @@
 #include "tracer/files/test_reports.h"
 #include "tracer/files/exec_command.h"
 #include "tracer/filter/filter.h"
+#include "judge/giving_up.h"
 #include "run/behaviour.h"
 #include "run/after_loading.h"
 #include "run/result/judge.h"
@@ -593,6 +594,8 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 		judge(s);
 		symptoms_result(s);
 		test_reports_check_retries(s);
+		if (giving_up_of(s->cfg, res) == GIVING_UP_CERTAIN)
+			giving_up_apply(res);
 		recorder_result(s, &applied);
 	}
 	if (verdict_status(res->cls) == STATUS_FAIL)

@@ -7,6 +7,7 @@
 #include "base/printable.h"
 #include "base/text.h"
 #include "engine/find/debug_files.h"
+#include "judge/outcome.h"
 #include "run/config/switch_spec.h"
 #include "run/result/conversation/exchanges.h"
 #include "run/result/failed_calls.h"
@@ -377,6 +378,19 @@ static const char *retry_hint(const char *dir)
 	return gave_up_hint(how);
 }
 
+/* Adds the hint that names the setting which accepts the failure of the stored run, if there is such a setting. */
+static void add_setting_hint(const char *dir, struct find_lines *out)
+{
+	json_t *result = load(dir, "result.json");
+	struct run_result res = {0};
+
+	/* If another node is blamed, the timeline has a hint for the server that stayed down. */
+	if (result_verdict_from_json(result, &res) && outcome_setting(&res) &&
+	    (!*res.stayed_down || !strcmp(res.stayed_down, json_text_at(result, "node"))))
+		find_say_as(out, ROLE_HINT, "%s", outcome_setting(&res));
+	json_decref(result);
+}
+
 static void add_retry_hint(const char *dir, struct find_lines *out)
 {
 	const char *hint = retry_hint(dir);
@@ -661,6 +675,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	/* Add the hints and the next steps. */
 	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) /* no retry would remove a violation */
 		add_retry_hint(f->dir, out);
+	add_setting_hint(f->dir, out);
 	if (failure_is_undone_read(&f->failure))
 		find_lines_add(out, ROLE_HINT, RANK_ALWAYS, UNDONE_READ_HINT);
 	if (f->shrunk && failure_is_of_lease(&f->failure))

@@ -31,14 +31,14 @@ static void add_counts(const struct reporter *r, const struct tally *tally, stru
 	buf_addf(out, ", %" PRIu64 " failed", tally_bad(tally) - tally->unclear);
 	if (tally->unclear)
 		buf_addf(out, ", %" PRIu64 " unclear", tally->unclear);
-	if (tally->known > tally->out_of_retries)
-		buf_addf(out, ", %" PRIu64 " known", tally->known - tally->out_of_retries);
+	if (tally->known)
+		buf_addf(out, ", %" PRIu64 " known", tally->known);
 	if (tally->out_of_retries)
 		buf_addf(out, ", %" PRIu64 " gave up", tally->out_of_retries);
 	if (tally->invalid)
 		buf_addf(out, ", %" PRIu64 " invalid", tally->invalid);
-	if (tally->gave_up)
-		buf_addf(out, ", %" PRIu64 " inconclusive", tally->gave_up);
+	if (tally->gave_up > tally->out_of_retries)
+		buf_addf(out, ", %" PRIu64 " inconclusive", tally->gave_up - tally->out_of_retries);
 	if (tally->unchecked)
 		buf_addf(out, ", %" PRIu64 " unknown", tally->unchecked);
 	if (tally->empty)

@@ -70,7 +70,7 @@ static void add_survived(const struct reporter *r, struct console_text *out)
 }
 
 /*
- * Appends the "excused:" lines, which name the first excused failure after which a run went on and passed. Known and
+ * Appends the "excused:" lines, which name the first excused failure of a run that did not fail. Known and
  * tolerated finds have their own text.
  */
 static void add_excused(const struct unnoticed *excused, struct console_text *out)
@@ -83,6 +83,11 @@ static void add_excused(const struct unnoticed *excused, struct console_text *ou
 		[EXCUSE_RESTART] =
 			"simrun killed and restarted a server after an injected disk error or short write, "
 			"and the test passed (to test without that restart: -faults disk-error:then=continue)",
+		[EXCUSE_POLICY] =
+			"a server exited with an error; its restart policy started it again, and the test passed",
+		[EXCUSE_GAVE_UP] =
+			"a client gave up under a fault that outlasts its retries, so the run has no verdict "
+			"(to test what follows: catch the error, and call simrun quiet)",
 	};
 
 	for (const struct unnoticed_error *e = excused->v; e < excused->v + excused->n; e++)
@@ -205,6 +210,8 @@ void reporter_pass_lists(const struct reporter *r, struct console_text *out)
 	add_errors(out, &reach->unnoticed, EXCUSE_NONE, "exceptions that the test did not notice");
 	add_errors(out, &r->summary.excused, EXCUSE_STOP, "nodes that exited after a disk error");
 	add_errors(out, &r->summary.excused, EXCUSE_RESTART, "nodes that simrun restarted after a disk error");
+	add_errors(out, &r->summary.excused, EXCUSE_POLICY,
+		   "nodes that exited with an error, and were restarted by their policy");
 	requests_untested_writes(&reach->requests, &writes);
 	add_title(out, writes.n, "write requests that were not yet tested with these faults");
 	for (size_t i = 0; i < writes.n; i++)

@@ -302,6 +302,8 @@ static void note_culprit(struct reporter *r, const struct trial *o, bool folder)
 		report_add_hints(&o->res.hints, r->hunt || r->explanation, &r->culprit_hints);
 	if (o->res.cls != CLASS_PASS && gave_up_hint(o->res.gave_up) && !r->hunt && !r->explanation) /* a find has it */
 		buf_addf(&r->culprit_hints, "%s\n", gave_up_hint(o->res.gave_up));
+	if (outcome_setting(&o->res) && r->many && !r->hunt && !r->explanation)
+		buf_addf(&r->culprit_hints, "%s\n", outcome_setting(&o->res));
 	r->culprit_shrinks = folder && !o->command.len && o->res.faults.len && verdict_status(o->res.cls) == STATUS_FAIL;
 }
 

@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "engine/find/describe.h"
 #include "engine/trial/tally.h"
+#include "judge/giving_up.h"
 #include "run/result.h"
 #include "run/result_fields.h"
 #include "run/spool.h"
@@ -13,10 +14,9 @@
 
 /* The members of a trial, besides its result, that engine/report/ reads. One that is zero or empty is not stored. */
 static const struct result_field outcome_fields[] = {
-	{FIELD_OF(struct trial, "", behaviours, true)},  {FIELD_OF(struct trial, "", checked, true)},
-	{FIELD_OF(struct trial, "", known, true)},       {FIELD_OF(struct trial, "", out_of_retries, true)},
-	{FIELD_OF(struct trial, "", cfg.epoch_s, true)}, {FIELD_OF(struct trial, "", switched, true)},
-	{0},
+	{FIELD_OF(struct trial, "", behaviours, true)}, {FIELD_OF(struct trial, "", checked, true)},
+	{FIELD_OF(struct trial, "", known, true)},      {FIELD_OF(struct trial, "", cfg.epoch_s, true)},
+	{FIELD_OF(struct trial, "", switched, true)},   {0},
 };
 
 static json_t *text_json(const char *text, size_t n)
@@ -159,6 +159,8 @@ bool record_load(const json_t *record, struct trial *o)
 	fields_load(record, outcome_fields, o);
 	fields_load(record, result_fields, &o->res);
 	load_gaps(&o->res.gaps);
+	if (json_is_true(json_object_get(record, "out_of_retries")) && o->res.symptoms.len) /* 0.8.0 stored a failure */
+		giving_up_apply(&o->res);
 	o->known &= verdict_status(o->res.cls) == STATUS_FAIL;
 	properties = json_dumps(json_object_get(result, "properties"), JSON_COMPACT);
 	if (properties)

@@ -5,7 +5,9 @@
 enum excuse excuse_of(const struct trial *trial)
 {
 	if (trial->known)
-		return trial->out_of_retries ? EXCUSE_GAVE_UP : EXCUSE_ACCEPTED;
+		return EXCUSE_ACCEPTED;
+	if (trial->res.out_of_retries)
+		return EXCUSE_GAVE_UP;
 	if (trial->res.cls == CLASS_SETUP)
 		return EXCUSE_SETUP;
 	if (!trial->res.excused.len || outcome_is_bad(&trial->res))
@@ -39,7 +41,6 @@ void tally_add(struct tally *t, const struct trial *trial)
 				      .varied = json_object_size(values) > 0,
 				      .should_fail = trial->should_fail,
 				      .accepted = trial->known,
-				      .gave_up = trial->known && trial->out_of_retries,
 				      .unclear = trial->unclear});
 	json_decref(values);
 }

@@ -43,7 +43,6 @@ struct trial {
 
 	/* What the source adds for the reports. Each may be zero. */
 	bool known;          /* its failure is an accepted one, and does not fail the command */
-	bool out_of_retries; /* it is accepted because the driver has only given up */
 	const char *unclear; /* static; why the source cannot tell whether its failure counts */
 	char *dir;           /* the run directory to write */
 	char *name;          /* the name of its JUnit test case, in place of its seed or number */

@@ -18,7 +18,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Why a correct client may give up under a fault that a hunt has chosen (search/triage/lasting.h). */
+/* Why a correct client may give up under a fault that a hunt has chosen (judge/giving_up.h). */
 enum exhaustion {
 	EXHAUSTS_NO_CLIENT,
 	EXHAUSTS_AT_LINK,   /* the fault hits a link that carries only the test's own requests */

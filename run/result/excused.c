@@ -13,14 +13,19 @@ static const char *const keys[] = {
 	[EXCUSE_STOP] = "disk-error-stop",
 	[EXCUSE_WARNING] = "panics-warn",
 	[EXCUSE_RESTART] = "disk-error-restart",
+	[EXCUSE_POLICY] = "restart-policy",
 };
 
 const char *excuse_name(enum excuse excuse)
 {
 	static const char *const names[] = {
-		[EXCUSE_STOP] = "stop after a disk error", [EXCUSE_WARNING] = "only a warning without -panics fail",
-		[EXCUSE_SETUP] = "failed set-up",          [EXCUSE_GAVE_UP] = "gave up after its retries",
-		[EXCUSE_ACCEPTED] = "known or tolerated",  [EXCUSE_RESTART] = "restart after a disk error",
+		[EXCUSE_STOP] = "stop after a disk error",
+		[EXCUSE_WARNING] = "only a warning under -panics warn",
+		[EXCUSE_SETUP] = "failed set-up",
+		[EXCUSE_GAVE_UP] = "gave up after its retries",
+		[EXCUSE_ACCEPTED] = "known or tolerated",
+		[EXCUSE_RESTART] = "restart after a disk error",
+		[EXCUSE_POLICY] = "error exit under a restart policy",
 	};
 
 	ENSURE(excuse != EXCUSE_NONE);
@@ -69,9 +74,10 @@ enum excuse excused_rule(const json_t *record)
 {
 	const char *key = json_text_at(record, "rule");
 
-	if (!strcmp(key, keys[EXCUSE_RESTART]))
-		return EXCUSE_RESTART;
-	return strcmp(key, keys[EXCUSE_STOP]) ? EXCUSE_WARNING : EXCUSE_STOP;
+	for (enum excuse excuse = EXCUSE_STOP; excuse < ARRAY_LEN(keys); excuse++)
+		if (!strcmp(key, keys[excuse]))
+			return excuse;
+	return EXCUSE_WARNING;
 }
 
 size_t excused_count(const struct run_result *res, enum excuse excuse)

@@ -31,7 +31,7 @@ enum gap {
 	GAP_UNREACHED_PROPERTY,
 	GAP_NO_SETUP,
 	GAP_UNSTARTED_NODE,   /* a node */
-	GAP_FAILED_NODE,      /* a node */
+	GAP_FAILED_NODE,      /* a node; only in journals of 0.8.0 and earlier */
 	GAP_UNFINISHED_WORK,  /* a workload, or the driver */
 	GAP_UNFINISHED_CHECK, /* a program of "finally" */
 	GAP_UNTESTED_TARGET,  /* a phrase of workload_untested() */

@@ -2,6 +2,8 @@
 
 #include "base/mem.h"
 #include "engine/report/text/status_line.h"
+#include "judge/giving_up.h"
+#include "run/behaviour.h"
 #include "run/host_files/epoch.h"
 #include "run/result.h"
 #include "workload/host.h"
@@ -140,6 +142,9 @@ static void result(void *ctx, struct trial *t)
 	is_real = sort == SORT_CLOSE || clock_has_healthy_ticks(&t->cfg, &t->res.ticks);
 	/* Decide whether the run has the stored failure, or another one that is only listed. */
 	same = is_real && retest_has_stored_symptom(r, &t->res);
+	if (!same &&
+	    giving_up_of(&t->cfg, &t->res) != GIVING_UP_NO) /* only a hunt makes the runs that could confirm it */
+		giving_up_apply(&t->res);
 	known = knows(r, &t->res);
 	listed = (sort != SORT_CLOSE || has_other_losses(r, t) || known) && !same && !t->res.matched_output &&
 		 is_only_listed(&t->res);
@@ -260,6 +265,16 @@ static void lose_stored_timing(struct subject *s)
 	free(longer);
 }
 
+/*
+ * Gives a run of an earlier release today's default of -panics. Only a hunt, whose bounds have a longest stall, had
+ * that default already, so its `warn` was the user's choice and stays.
+ */
+static void renew_panics(struct run_options *o)
+{
+	if (!run_has(&o->cfg, BEHAVIOUR_ONE_VERDICT) && !json_object_get(o->bounds, "max_stall_ns"))
+		o->cfg.panics = PANICS_FAIL;
+}
+
 static int configure(struct retest *r)
 {
 	struct run_options *o = &r->subject.o;
@@ -270,6 +285,7 @@ static int configure(struct retest *r)
 	o->accepted_gaps = r->options->accepted_gaps;
 	r->close.ignores_gaps = true; /* the engine's tally has them */
 	o->max_failures = r->options->max_failures;
+	renew_panics(o);
 	run_options_override(o, r->options);
 	if (r->checks_pin)
 		lose_stored_timing(&r->subject);

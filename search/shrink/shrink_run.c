@@ -305,18 +305,15 @@ static void scale_holds(struct shrinker *s, struct candidate *c, double factor)
 }
 
 /*
- * Copies the request's -disk-error-panics and -disk-error-restart, which say how a node may stop after a disk error, to
- * the run's options. No candidate varies them, and a branch of a snapshot cannot change them, so either one turns off
- * the use of the search's snapshots.
+ * Copies the request's -disk-error-restart to the run's options. No candidate varies it, and a branch of a snapshot
+ * cannot change it, so it turns off the use of the search's snapshots.
  */
 static void set_disk_error_options(const struct probe_request *request, struct shrinker *s)
 {
-	if (request->accepts_any_panic)
-		s->o->cfg.disk_error_panics = DISK_PANICS_ANY;
-	if (request->restart_ns)
-		s->o->cfg.disk_error_restart_ns = request->restart_ns;
-	if (request->accepts_any_panic || request->restart_ns)
-		s->origin = NULL;
+	if (!request->restart_ns)
+		return;
+	s->o->cfg.disk_error_restart_ns = request->restart_ns;
+	s->origin = NULL;
 }
 
 int shrink_probe(const struct probe_request *request, struct run_result *res)

@@ -78,12 +78,11 @@ struct probe_request {
 	json_t *switches;           /* in place of the recorded ones; may be NULL */
 	int64_t deadline_ms;        /* as in struct trial */
 	bool on_ext4;
-	bool observe;           /* fills run_result.observed */
-	bool all_lost;          /* each power loss takes all that it can, in place of a random choice */
-	int64_t stall_ns;       /* a new length for the run's stall; 0: as recorded */
-	double hold_factor;     /* multiplies the holds of its other switches; 0: as recorded */
-	bool accepts_any_panic; /* as with -disk-error-panics any */
-	int64_t restart_ns;     /* as with -disk-error-restart; 0: as recorded */
+	bool observe;       /* fills run_result.observed */
+	bool all_lost;      /* each power loss takes all that it can, in place of a random choice */
+	int64_t stall_ns;   /* a new length for the run's stall; 0: as recorded */
+	double hold_factor; /* multiplies the holds of its other switches; 0: as recorded */
+	int64_t restart_ns; /* as with -disk-error-restart; 0: as recorded */
 	bool has_seed;
 	uint64_t seed;           /* with has_seed, replaces the recorded seed */
 	enum sched_policy sched; /* with has_seed, replaces the policy that the recorded seed chose */

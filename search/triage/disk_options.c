@@ -1,8 +1,6 @@
 #include "search/triage/disk_options.h"
 
-#include "base/parse/json_get.h"
 #include "run/result/symptom/formats.h"
-#include "run/result/symptom/named_error.h"
 #include "search/triage/runs.h"
 
 enum { RESTART_S = 10 }; /* the value of -disk-error-restart that is tried and then advised */
@@ -16,21 +14,6 @@ static bool has_fail_stop_error(const struct run_config *cfg, const struct plan 
 	return false;
 }
 
-/*
- * Repeats the find's run with -disk-error-panics any, and returns whether its panic is then accepted as a legitimate
- * stop after a disk error.
- */
-static bool any_panic_helps(struct triage *tr, const struct find *find)
-{
-	struct run_result res;
-	bool helps;
-
-	triage_probe(tr, (struct probe_request){.dir = find->record.dir, .accepts_any_panic = true}, &res);
-	helps = excused_count(&res, EXCUSE_STOP) && !failure_shown_by(&find->record.failure, &res);
-	run_result_clear(&res);
-	return helps;
-}
-
 void triage_note_disk_options(struct triage *tr, struct find *find)
 {
 	const struct run_config *cfg = &tr->o->run.cfg;
@@ -40,16 +23,9 @@ void triage_note_disk_options(struct triage *tr, struct find *find)
 	if (find->tolerated || !find->record.dir || !has_fail_stop_error(cfg, plan) ||
 	    formats_is_defect(failure->symptom))
 		return;
-	if (failure->cls == CLASS_CRASH) {
-		if (cfg->disk_error_panics == DISK_PANICS_NAMED &&
-		    format_is_panic(json_text_at(failure->symptom, "format")) && any_panic_helps(tr, find))
-			find_say_as(&find->record.notes, ROLE_HINT,
-				    "the panic does not name the disk error; if it is a deliberate stop, "
-				    "add -disk-error-panics any");
-	} else if (!cfg->disk_error_restart_ns && failure->cls != CLASS_LINEARIZABILITY &&
-		   failure->cls != CLASS_ISOLATION &&
-		   triage_passes(tr,
-				 (struct probe_request){.dir = find->record.dir, .restart_ns = RESTART_S * NS_PER_S})) {
+	if (!cfg->disk_error_restart_ns && failure->cls != CLASS_CRASH && failure->cls != CLASS_LINEARIZABILITY &&
+	    failure->cls != CLASS_ISOLATION && !outcome_unclear(&tr->examined->res) &&
+	    triage_passes(tr, (struct probe_request){.dir = find->record.dir, .restart_ns = RESTART_S * NS_PER_S})) {
 		find_say_as(&find->record.notes, ROLE_HINT,
 			    "a restart of the node cures this; if it may refuse writes until then, "
 			    "add -disk-error-restart %ds",

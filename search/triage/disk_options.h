@@ -5,8 +5,8 @@
 #include "search/triage/triage.h"
 
 /*
- * If the find has a disk error after which a node is allowed to stop, repeats its run with -disk-error-panics or
- * -disk-error-restart. Adds a hint to the find if that option would accept the failure.
+ * If the find has a disk error after which a node is allowed to stop, repeats its run with -disk-error-restart.
+ * Adds a hint to the find if that option would accept the failure.
  */
 void triage_note_disk_options(struct triage *tr, struct find *find);
 

@@ -303,12 +303,6 @@ void find_set_dir(struct find *find, const char *dir)
 	folder_replay_command(&find->record.command, copy);
 }
 
-bool failure_is_of_system(const struct failure *f)
-{
-	return (*f->node && strcmp(f->node, "driver") != 0) || !strcmp(json_text_at(f->symptom, "source"), "checker") ||
-	       !strcmp(json_text_at(f->symptom, "format"), "sanitizer");
-}
-
 void find_suggest_dependency(struct find *find, const struct strvec *stock)
 {
 	plan_each(entry, &find->record.plan) {

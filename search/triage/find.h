@@ -39,8 +39,8 @@ struct find {
 	 * driver gave up.
 	 */
 	bool tolerated;
-	bool gave_up;    /* the find is tolerated because the driver only ran out of retries (lasting.h) */
 	bool is_unclear; /* outcome_unclear() holds for all its runs */
+	bool gave_up; /* in a journal of 0.8.0 or earlier: it is tolerated because the driver only ran out of retries */
 	bool is_diffuse; /* the find has no proved cause, and its faults fire too often for a reader to follow */
 
 	uint64_t count;             /* the number of runs that showed the find */
@@ -155,11 +155,6 @@ void find_explain(struct find *find);
  * frequent and only shows that the driver does not retry, it is the run's outage.
  */
 void find_learn(struct find *find, const struct plan *applied);
-/*
- * Returns whether the failure comes from a node other than the driver, a checker or a sanitizer. Such a failure is a
- * bug even if the driver then gave up.
- */
-bool failure_is_of_system(const struct failure *f);
 /* Adds a hint to use -dependency if the failure seems to lie in the recovery of one of the `stock` servers. */
 void find_suggest_dependency(struct find *find, const struct strvec *stock);
 void find_count(struct find *find, uint64_t run);

@@ -1,11 +1,11 @@
 #include "search/triage/fit.h"
 
+#include "judge/giving_up.h"
 #include "run/result.h"
 #include "search/clock/clock.h"
 #include "search/hunt/dates/dates.h"
 #include "search/triage/likely/triage_likely.h"
 #include "search/hunt/recipe.h"
-#include "search/triage/lasting.h"
 #include "search/triage/runs.h"
 
 /*
@@ -63,7 +63,7 @@ bool triage_checks_cause(const struct triage *tr, struct trial *t, const struct 
 bool triage_may_tolerate(const struct triage *tr, const struct trial *t)
 {
 	return (recipe_stall_ns(t->user) > tr->o->max_stall_ns || recipe_has_date(t->user) ||
-		triage_may_have_given_up(tr, t)) &&
+		giving_up_of(&t->cfg, &t->res) != GIVING_UP_NO) &&
 	       verdict_status(t->res.cls) == STATUS_FAIL;
 }
 
@@ -80,8 +80,7 @@ bool triage_fits(struct trial *t, const struct find *find)
 {
 	if (find->pin && !has_pinned_assertion(t, find))
 		return false;
-	if ((find->gave_up && !triage_has_plainly_given_up(t)) ||
-	    (find_is_beyond_quiet(find) && !plan_lasting(trial_applied(t), LASTS_BEYOND_QUIET)))
+	if (find_is_beyond_quiet(find) && !plan_lasting(trial_applied(t), LASTS_BEYOND_QUIET))
 		return false;
 	if (find_needs_other_values(find, &t->cfg))
 		return false;

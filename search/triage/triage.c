@@ -19,6 +19,7 @@
 #include "base/remove_tree.h"
 #include "run/config/json_text.h"
 #include "engine/pack/folder.h"
+#include "judge/giving_up.h"
 #include "run/config/plan/message_log.h"
 #include "run/observed.h"
 #include "run/result.h"
@@ -44,7 +45,6 @@ struct exam {
 	struct trial *t;
 	bool may_shrink;
 	bool seeks_simpler; /* the run is shrunk in the hope of replacing a find's long chain */
-	bool gave_up;       /* triage_has_given_up() */
 	bool dir_in_use;    /* a find refers to the run's directory, so that must not be changed or removed */
 };
 
@@ -115,8 +115,6 @@ static json_t *acceptance_json(const struct find *find)
 {
 	if (find->pin)
 		return json_pack("{s:o}", "known", json_bytes(find->pin, strlen(find->pin)));
-	if (find->gave_up)
-		return json_pack("{s:b}", "tolerated_giving_up", true);
 	if (clock_blames_expiry(&find->record.causes))
 		return json_pack("{s:b}", "tolerated_expiry", true);
 	return json_pack("{s:I}", "tolerated_stall_ns", (json_int_t)find->stall_ns);
@@ -151,7 +149,6 @@ static void attribute(struct triage *tr, struct trial *t, struct find *find, siz
 	}
 	find->is_unclear &= outcome_unclear(&t->res) != NULL;
 	t->known &= find_is_accepted(find);
-	t->out_of_retries = t->known && find->gave_up;
 	json_decref(t->members);
 	t->members = t->known ? acceptance_json(find) : NULL;
 }
@@ -432,8 +429,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	triage_note_setup(tr, fresh, x->t->res.setup);
 	fresh->stall_ns = recipe_stall_ns(x->t->user);
 	x->t->is_unconfirmed &= !tr->en->tally.signal; /* as in triage_shrink() */
-	fresh->gave_up = x->gave_up;
-	if (x->may_shrink && x->t->dir && !x->gave_up && !tr->en->tally.signal && !triage_leaves_unshrunk(tr, fresh)) {
+	if (x->may_shrink && x->t->dir && !tr->en->tally.signal && !triage_leaves_unshrunk(tr, fresh)) {
 		char *to =
 			position || x->dir_in_use ? xasprintf("%s.%zu", x->t->dir, position + 1) : xstrdup(x->t->dir);
 
@@ -448,7 +444,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	/* Decide whether the new find is tolerated, and add its hints and its rating. */
 	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
 	find_suggest_dependency(fresh, &tr->stock);
-	fresh->tolerated = fresh->gave_up || tolerate(x, fresh);
+	fresh->tolerated = tolerate(x, fresh);
 	triage_note_options(tr, x->t, fresh);
 	triage_note_disk_options(tr, fresh);
 	if (!fresh->tolerated && (!fresh->record.shrunk || clock_blames_date(&fresh->record.causes)))
@@ -519,13 +515,18 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 
 	/* Find out whether the failure might be accepted, because the runs that decide that have no deadline. */
 	x->tr->decides = true;
-	x->gave_up = triage_has_given_up(x->tr, x->t, &failure);
+	if (triage_has_given_up(x->tr, x->t, &failure)) {
+		x->t->cfg.giving_up = GIVING_UP_CONFIRMED; /* a replay then needs no further runs */
+		x->t->known = false;
+		giving_up_apply(&x->t->res);
+		return;
+	}
 	x->tr->decides = may_be_accepted(x, group);
 	/* Step 1: shrink the run if it could improve on the existing finds. */
 	x->seeks_simpler = find != NULL;
 	if (find)
 		find->simpler_tries++;
-	find = find || x->gave_up || triage_run_is_likelier(x->tr, x->t, group) || has_milder_cause(x, group)
+	find = find || triage_run_is_likelier(x->tr, x->t, group) || has_milder_cause(x, group)
 		       ? find_by_shrinking(x, group, position)
 		       : triage_obvious_find(x->tr, x->t, group);
 	if (!find)

@@ -16,6 +16,14 @@ struct sim;
 struct start_order;
 struct strvec;
 
+/* The last end of a node's root (tracer/process/awaited.h). */
+struct root_exit {
+	int pid; /* as its parent knows it */
+	int64_t at_ns;
+	bool was_awaited;
+	int shell, later_pids; /* the pid of a shell that may have been waiting for it, or 0; and the next pid at that time */
+};
+
 /* How a node's tree hangs in the simulation: node->host. */
 struct nodehost {
 	struct launch *launch;
@@ -31,6 +39,8 @@ struct nodehost {
 	int *closing;       /* pids of the servers that node_terminate() has asked to end; the root is asked when they have */
 	size_t nclosing;
 	uint64_t sent;      /* signals that other nodes have sent to its root: bit sig - 1 */
+	unsigned signalled; /* the last incarnation in which the script has signalled one of its processes, plus one */
+	struct root_exit exit;
 	int listener;       /* pid of the process that made it a node by listening; 0: it was named */
 	struct listener_tree *tree;  /* auto_node.h; NULL: it was named */
 	struct listener_tree *trees; /* of the driver: all of the run, as a list */
@@ -54,10 +64,11 @@ struct nodehost {
 	int64_t away_since_ns; /* a fault keeps it down or paused; 0: none does */
 	int64_t longest_outage_ns, failed_ns; /* these three are as in struct observed_node */
 	int failed_status;
-	int64_t last_request_ns; /* and so is this */
+	int64_t last_request_ns; /* when it last connected or sent as a TCP client, since the start; 0: never */
 	bool was_reached;    /* a TCP client has connected to it */
 	unsigned polls;      /* waits that the test has begun since the node's death, */
-	int64_t poll_ns;     /* and when the last one began: tracer/scenario/failed_start.c */
+	int64_t poll_ns;     /* and when the last one began: tracer/scenario/server_exit.c */
+	unsigned failed_polls; /* commands of the test that have failed since then */
 	bool terminated;     /* node_terminate() has asked the present incarnation to end */
 	int stop_signal;     /* with which it asks */
 	enum pid1_role pid1;

@@ -118,7 +118,7 @@ bool fault_has_targets(struct sim *s);
 void fault_warnings(const struct sim *s, struct buf *warnings);
 /* Adds a hint if the driver has failed without repeating a request that a fault left unanswered. */
 void fault_hint_retry(struct sim *s);
-/* After that: sets run_result.out_of_patience. */
+/* After that: sets run_result.out_of_patience and .latest. */
 void fault_note_patience(struct sim *s);
 /* "KIND applied effective" lines, one for each kind that was applied, and the names of those without effect. */
 void fault_summary(const struct sim *s, struct buf *kinds, struct buf *idle);

@@ -11,6 +11,7 @@
 #include "kernel/abi/syscalls.h"
 #include "run/result/symptom/printed.h"
 #include "tracer/fault/space/disk_space.h"
+#include "run/behaviour.h"
 #include "tracer/process/fail_stop.h"
 #include "tracer/process/unanswered.h"
 #include "tracer/process/visit.h"
@@ -85,7 +86,13 @@ static bool is_about_data(struct call *c)
 
 static bool uses_fail_stop(const struct fault *f)
 {
-	return fault_kind_fails_disk(f->spec.kind) && (f->fs->s->cfg->fail_stop || fault_spec_number(&f->spec, "then"));
+	const struct run_config *cfg = f->fs->s->cfg;
+
+	if (!fault_kind_fails_disk(f->spec.kind))
+		return false;
+	if (run_has(cfg, BEHAVIOUR_ONE_VERDICT) && !fault_spec_given(&f->spec, "then")) /* then=continue */
+		return false;
+	return cfg->fail_stop || fault_spec_number(&f->spec, "then");
 }
 
 bool fault_spares_call(const struct fault *f, struct call *c)
@@ -105,7 +112,7 @@ bool fault_spares_call(const struct fault *f, struct call *c)
  * without failing the run (the fail-stop rule). A fault that is limited to a number of syscalls has no end time, so it
  * counts as ending now. If it hits the node's next incarnation, that one may stop too.
  */
-void fault_note_node_error(const struct fault *f, struct node *n, bool is_short_write)
+void fault_note_node_error(const struct fault *f, struct node *n, struct call *short_write)
 {
 	/*
 	 * A disk that stays full until the node frees space never heals by itself. The node restarts on the full disk,
@@ -114,7 +121,7 @@ void fault_note_node_error(const struct fault *f, struct node *n, bool is_short_
 	const bool has_end = f->pick.last == UINT64_MAX && !disk_space_stays_full(f);
 
 	fail_stop_note_error(n, uses_fail_stop(f) && !(disk_space_stays_full(f) && fault_forbidden(f->fs)),
-			     (int)fault_spec_number(&f->spec, "errno"), is_short_write,
+			     (int)fault_spec_number(&f->spec, "errno"), short_write,
 			     has_end ? f->ends_ns : fault_now(f->fs));
 }
 
@@ -122,7 +129,7 @@ void fault_note_disk_error(struct call *c)
 {
 	if (fault_kind_fails_disk(c->fault.by->spec.kind))
 		fault_note_node_error(c->fault.by, sim_node_of(c->sim, c->proc),
-				      !c->fault.answered && !c->fault.dsync_fails);
+				      c->fault.answered || c->fault.dsync_fails ? NULL : c);
 }
 
 /* Returns whether an active fault can delay a request: a network fault, an outage or a stall. */

@@ -299,7 +299,7 @@ void fault_acted(struct fault *f);
 /* Counts and reports that the fault makes the syscall fail with this errno. */
 void fault_note_failure(struct fault *f, struct call *c, int error);
 /* As fault_note_disk_error(), also for a store to a mapping. */
-void fault_note_node_error(const struct fault *f, struct node *n, bool is_short_write);
+void fault_note_node_error(const struct fault *f, struct node *n, struct call *short_write);
 /* Gets the last path that the syscall names, or else that of its descriptor. Returns false if it has neither. */
 bool fault_last_path(struct call *c, char *out, size_t n);
 /* Whether it is about every syscall that waits for the disk, besides those of spec.set. */

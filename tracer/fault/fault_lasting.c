@@ -12,6 +12,7 @@
 
 #include "base/mem.h"
 #include "base/mix.h"
+#include "judge/giving_up.h"
 #include "netsim/gateway/exchange.h"
 #include "tracer/fault/message_reader.h"
 
@@ -130,6 +131,11 @@ static bool has_outlasted_driver(const struct faults *fs, const struct retries *
 
 void fault_note_patience(struct sim *s)
 {
+	s->res->latest.retransmit_ns = MAX(s->net->retransmit_ns - s->boot_ns, (int64_t)0);
+	for (unsigned i = 0; i < s->nnodes; i++)
+		if (!i || is_workload(s->cfg, s->nodes[i]->name))
+			s->res->latest.request_ns =
+				MAX(s->res->latest.request_ns, node_host(s->nodes[i])->last_request_ns);
 	if (!s->faults || s->res->cls != CLASS_EXIT || strcmp(s->res->node, s->nodes[0]->name) != 0 || *s->lost_node)
 		return;
 	list_each(f, &s->faults->all, struct fault, link)

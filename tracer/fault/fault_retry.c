@@ -331,7 +331,7 @@ void fault_watch_request(struct faults *fs, struct call *c, int64_t result)
 {
 	const enum step step = step_of(c->nr);
 
-	if (fs->s->observer && (step == STEP_CONNECT || step == STEP_SEND) && tcp_of_call(c) && !tcp_of_call(c)->side)
+	if ((step == STEP_CONNECT || step == STEP_SEND) && tcp_of_call(c) && !tcp_of_call(c)->side)
 		node_host(sim_node_of(fs->s, c->proc))->last_request_ns = sim_elapsed_ns(fs->s);
 	if (step == STEP_NONE || sim_node_of(fs->s, c->proc)->index)
 		return;

@@ -17,25 +17,32 @@ void error_log_add_errno(struct error_log *log, int error)
 	ARRAY_APPEND(log->errors, log->nerrors, error);
 }
 
+static bool unfinished_names_error(const struct error_log *log)
+{
+	for (size_t i = 0; log->unfinished.len && i < log->nerrors; i++)
+		if (line_names_error(log->unfinished.data, log->errors[i]))
+			return true;
+	return false;
+}
+
 /* Keeps the unfinished line if it names an errno, and begins a new one. */
 static void end_line(struct error_log *log)
 {
-	bool names_error = false;
-
-	for (size_t i = 0; log->unfinished.len && i < log->nerrors; i++)
-		names_error |= line_names_error(log->unfinished.data, log->errors[i]);
-	if (names_error && log->lines.len > (size_t)2 * KEPT_BYTES)
-		buf_drop(&log->lines, log->lines.len - KEPT_BYTES);
-	if (names_error)
+	if (unfinished_names_error(log)) {
+		if (log->lines.len > (size_t)2 * KEPT_BYTES)
+			buf_drop(&log->lines, log->lines.len - KEPT_BYTES);
 		buf_addf(&log->lines, "%s\n", log->unfinished.data);
+		log->named_ns = log->written_ns;
+	}
 	buf_reset(&log->unfinished);
 }
 
-void error_log_write(struct error_log *log, uint64_t writer, const char *data, size_t size)
+void error_log_write(struct error_log *log, uint64_t writer, const char *data, size_t size, int64_t now_ns)
 {
 	if (writer != log->writer)
 		end_line(log);
 	log->writer = writer;
+	log->written_ns = now_ns;
 	for (size_t at = 0, n; at < size; at += n + 1) {
 		const char *newline = memchr(data + at, '\n', size - at);
 
@@ -44,6 +51,13 @@ void error_log_write(struct error_log *log, uint64_t writer, const char *data, s
 		if (newline)
 			end_line(log);
 	}
+}
+
+int64_t error_log_named_ago_ns(const struct error_log *log, int64_t now_ns)
+{
+	if (unfinished_names_error(log))
+		return now_ns - log->written_ns;
+	return log->lines.len ? now_ns - log->named_ns : INT64_MAX;
 }
 
 bool error_log_explains(const struct error_log *log, const struct symptom *panic, const struct buf *stderr_text)

@@ -1,8 +1,8 @@
 #include "tracer/process/fail_stop.h"
 
-#include "arch/syscall.h"
 #include "base/array.h"
 #include "base/mem.h"
+#include "judge/node_end.h"
 #include "run/behaviour.h"
 #include "run/config/scenario.h"
 #include "run/result/excused.h"
@@ -11,6 +11,7 @@
 #include "tracer/core/call.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/trace.h"
+#include "tracer/process/awaited.h"
 #include "tracer/process/error_log.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/last_words.h"
@@ -27,20 +28,23 @@ static const int64_t silence_ns = UNANSWERED_SILENCE_NS;
 struct fail_stop {
 	struct node *node;
 	struct timer restart;
-	struct timer late_restart; /* of -disk-error-restart */
-	bool has_refused_panic;    /* only because it did not name the error */
-	int64_t checks_until_ns;   /* the end of the last phase without faults */
-	bool is_unchecked;         /* it has stopped, and no such phase has followed */
+	struct timer late_restart;      /* of -disk-error-restart */
+	bool has_refused_panic;         /* only because it did not name the error */
+	struct process_failure unnamed; /* its first exit or abort that did not name the error; the pid is 0 if none */
+	int64_t checks_until_ns;        /* the end of the last phase without faults */
+	bool is_unchecked;              /* it has stopped, and no such phase has followed */
 	struct fail_stop_restart *restarts;
 	size_t nrestarts;
 	bool has_warned[2]; /* of a restart, by erred.is_killed */
 	struct erred_incarnation {
 		unsigned number;
-		bool is_barred;  /* an error without the rule has hit it */
-		bool got_errno;  /* a syscall has failed; otherwise it has had only short writes */
-		bool has_defect; /* its output since the error reports one */
-		bool has_ended;  /* and that was excused */
-		bool is_killed;  /* by this rule */
+		bool is_barred;      /* an error without the rule has hit it */
+		bool got_errno;      /* a syscall has failed; otherwise it has had only short writes */
+		uint64_t short_file; /* the id of the file with a short write that no write has followed; or 0 */
+		uint64_t short_call; /* the number of that syscall */
+		bool has_defect;     /* its output since the error reports one */
+		bool has_ended;      /* and that was excused */
+		bool is_killed;      /* by this rule */
 		bool restarts_at_reply;
 		int stopped_pid;  /* of the last recorded stop, which a wrapper may pass on */
 		int unnamed_pid;  /* of the last panic that named no injected error */
@@ -62,7 +66,7 @@ bool fail_stop_suits(const struct node *n)
 
 static void on_late_restart(struct timer *t);
 
-void fail_stop_note_error(struct node *n, bool has_rule, int error, bool is_short_write, int64_t until_ns)
+void fail_stop_note_error(struct node *n, bool has_rule, int error, struct call *short_write, int64_t until_ns)
 {
 	struct nodehost *h = node_host(n);
 	struct fail_stop *st = h->fail_stop = h->fail_stop ?: xnew(struct fail_stop);
@@ -74,7 +78,13 @@ void fail_stop_note_error(struct node *n, bool has_rule, int error, bool is_shor
 		st->erred = (struct erred_incarnation){.number = n->incarnation};
 	}
 	st->erred.is_barred |= !has_rule || !fail_stop_suits(n);
-	st->erred.got_errno |= !is_short_write;
+	st->erred.got_errno |= !short_write;
+	if (short_write) {
+		const struct file *f = call_file(short_write, short_write->arg[0]);
+
+		st->erred.short_file = f ? f->id : UINT64_MAX;
+		st->erred.short_call = h->sim->hash.calls;
+	}
 	st->erred.healthy_ns = MAX(st->erred.healthy_ns, until_ns);
 	error_log_add_errno(&st->erred.log, error);
 	timer_cancel(&h->sim->kern.clock, &st->late_restart);
@@ -98,31 +108,6 @@ bool fail_stop_applies(const struct node *n)
 
 /* ---- stops ---- */
 
-/* A shell waits for any child, but means the one that it has started last. With threads, one may only collect exits. */
-static bool waits_for_child(const struct proc *parent, const struct proc *child)
-{
-	const struct thread *th = list_first(&parent->threads, struct thread, in_proc);
-	const struct task *t = parent->nthreads == 1 && th->state == THREAD_BLOCKED ? thread_task(th) : NULL;
-
-	if (!t || !t->in_call ||
-	    (t->call.nr != SYS_wait4 && t->call.nr != SYS_waitid && t->call.nr != SYS_rt_sigsuspend))
-		return false;
-	if (t->call.nr == SYS_wait4 && (int)t->call.arg[0] > 0)
-		return (int)t->call.arg[0] == proc_seen_pid(child);
-	list_each(other, &parent->children, struct proc, sibling)
-		if (!other->zombie && proc_seen_pid(other) > proc_seen_pid(child))
-			return false;
-	return true;
-}
-
-static bool driver_waits_for(const struct sim *s, const struct proc *p)
-{
-	for (; p != s->driver; p = p->parent)
-		if (!p->parent || !waits_for_child(p->parent, p))
-			return false;
-	return true;
-}
-
 bool fail_stop_is_awaited(const struct node *n)
 {
 	return node_host(n)->root && driver_waits_for(node_host(n)->sim, node_host(n)->root);
@@ -145,7 +130,16 @@ void fail_stop_note_log(const struct call *c, const char *data, size_t size)
 	struct fail_stop *st = state_of(sim_node_of(c->sim, c->proc));
 
 	if (st)
-		error_log_write(&st->erred.log, (uint64_t)c->task->thread->tid << 32 | (uint32_t)c->arg[0], data, size);
+		error_log_write(&st->erred.log, (uint64_t)c->task->thread->tid << 32 | (uint32_t)c->arg[0], data, size,
+				c->sim->kern.clock.now_ns);
+}
+
+void fail_stop_note_write(const struct call *c, const struct file *f)
+{
+	struct fail_stop *st = state_of(sim_node_of(c->sim, c->proc));
+
+	if (st && f->id == st->erred.short_file && c->sim->hash.calls != st->erred.short_call)
+		st->erred.short_file = 0;
 }
 
 void fail_stop_note_report(const struct node *n)
@@ -160,8 +154,7 @@ void fail_stop_note_failure(struct sim *s, const struct proc *p, const struct sy
 {
 	struct fail_stop *st = state_of(sim_node_of(s, p));
 
-	if (st && run_has(s->cfg, BEHAVIOUR_PANIC_NAMES_ERROR) && s->cfg->disk_error_panics == DISK_PANICS_NAMED &&
-	    format_is_panic(symptom->format) &&
+	if (st && run_has(s->cfg, BEHAVIOUR_PANIC_NAMES_ERROR) && format_is_panic(symptom->format) &&
 	    !error_log_explains(&st->erred.log, symptom, &proc_host(p)->stderr_text))
 		st->erred.unnamed_pid = p->pid;
 }
@@ -199,21 +192,44 @@ static void record_stop(struct sim *s, const struct proc *p, const struct proces
 		buf_addf(&s->res->warnings, "node %s stopped after a disk error: %s\n", p->node->name, shown);
 }
 
+/* Collects the facts about the end of a process, and judges them. `failure` is NULL after an exit with 0. */
+static enum stop_verdict judge_stop(const struct sim *s, const struct erred_incarnation *erred, const struct proc *p,
+				    const struct process_failure *failure)
+{
+	const bool needs_name =
+		run_has(s->cfg, BEHAVIOUR_ONE_VERDICT) && !(failure && erred->stopped_pid == failure->pid);
+
+	return disk_stop_verdict(&(struct disk_stop){
+		.status = failure ? failure->status : 0,
+		.shows_defect = erred->has_defect || (failure && !is_deliberate(p, failure)),
+		.is_panic = failure && format_is_panic(failure->symptom.format),
+		.panic_is_named = failure && erred->unnamed_pid != failure->pid,
+		.named_ago_ns = needs_name ? error_log_named_ago_ns(&erred->log, s->kern.clock.now_ns) : 0,
+		.was_unharmed = needs_name && !erred->got_errno && !erred->short_file,
+		.accepts_any = s->cfg->disk_error_panics == DISK_PANICS_ANY});
+}
+
 bool fail_stop_excuses(struct sim *s, const struct proc *p)
 {
 	const struct node *n = sim_node_of(s, p);
 	const struct process_failure *failure = p->exit_status || last_words_death(s, n) ? last_words_failure(n) : NULL;
 	const int pid = failure ? failure->pid : p->pid;
 	struct fail_stop *st = state_of(n);
+	enum stop_verdict verdict;
 
-	if (!st || !can_restart(s, node_host(n)) || node_killed_by_others(n, p->exit_status) || st->erred.has_defect ||
-	    (failure && !is_deliberate(p, failure)))
+	if (!st || !can_restart(s, node_host(n)) || node_killed_by_others(n, p->exit_status))
 		return false;
-	if (st->erred.unnamed_pid == pid) {
+	verdict = judge_stop(s, &st->erred, p, failure);
+	if (verdict == STOP_UNRELATED)
+		return false;
+	if (verdict == STOP_UNCLEAR && st->erred.unnamed_pid == pid) {
 		st->has_refused_panic = true;
 		return false;
 	}
-	if (st->erred.stopped_pid != pid)
+	/* An unclear exit is restarted too, so that the rest of the run can still show a clear failure. */
+	if (verdict == STOP_UNCLEAR && failure && !st->unnamed.pid)
+		st->unnamed = *failure;
+	else if (verdict == STOP_ACCEPTED && st->erred.stopped_pid != pid)
 		record_stop(s, p, failure);
 	st->erred.stopped_pid = pid;
 	st->erred.has_ended |= p == node_host(n)->root;
@@ -395,7 +411,7 @@ static void add_hints(struct sim *s, const struct fail_stop *st)
 	const char *name = st->node->name;
 	struct run_result *r = s->res;
 
-	if (st->has_refused_panic)
+	if (st->has_refused_panic && !r->unnamed_stop)
 		buf_addf(s->cfg->panics == PANICS_FAIL ? &r->hints : &r->warnings,
 			 "the panic of %s does not name its disk error; if it is a deliberate stop, "
 			 "add -disk-error-panics any\n",
@@ -414,10 +430,20 @@ static void add_hints(struct sim *s, const struct fail_stop *st)
 			 name);
 }
 
+const struct process_failure *fail_stop_unnamed(const struct node *n)
+{
+	const struct fail_stop *st = node_host(n)->fail_stop;
+
+	return st && st->unnamed.pid ? &st->unnamed : NULL;
+}
+
 void fail_stop_result(struct sim *s)
 {
 	struct run_result *r = s->res;
+	const struct node *crashed = r->cls == CLASS_CRASH ? node_find(s, r->node) : NULL;
 
+	if (crashed && node_host(crashed)->fail_stop && run_has(s->cfg, BEHAVIOUR_ONE_VERDICT))
+		r->unnamed_stop = node_host(crashed)->fail_stop->has_refused_panic;
 	for (unsigned i = 1; i < s->nnodes && !s->cfg->observe; i++) /* a hunt tries the options on its finds */
 		if (node_host(s->nodes[i])->fail_stop)
 			add_hints(s, node_host(s->nodes[i])->fail_stop);

@@ -12,18 +12,23 @@
 
 struct call;
 struct exchange_event;
+struct file;
 struct node;
 struct proc;
+struct process_failure;
 struct sim;
 struct symptom;
 
 /* False for the driver, a workload and a final check, whose exit is the test's verdict. */
 bool fail_stop_suits(const struct node *n);
 /*
- * Notes that a syscall of the node has met a disk that fails with this errno until this time. Without the rule, the
+ * Notes that a syscall of a node has met a disk that fails with this errno until this time. Without the rule, the
  * incarnation may not stop. A short write counts too, because many programs take it for a full disk.
+ * `short_write` is that syscall, or NULL if the node got the errno.
  */
-void fail_stop_note_error(struct node *n, bool has_rule, int error, bool is_short_write, int64_t until_ns);
+void fail_stop_note_error(struct node *n, bool has_rule, int error, struct call *short_write, int64_t until_ns);
+/* Notes that the syscall has written to the file, which may complete a short write. */
+void fail_stop_note_write(const struct call *c, const struct file *f);
 /* Whether its present incarnation has had such an error with the rule. It may have stopped already. */
 bool fail_stop_applies(const struct node *n);
 /* Whether the driver is waiting for its exit, as for that of `pg_ctl start`. It may not stop then. */
@@ -61,6 +66,8 @@ void fail_stop_note_restart(const struct sim *s, const struct node *n);
 /* The node's restart by this rule with that index, or NULL. */
 const struct fail_stop_restart *fail_stop_restart_at(const struct node *n, size_t index);
 
+/* Returns the node's first exit or abort that was restarted although it did not name its disk error, or NULL. */
+const struct process_failure *fail_stop_unnamed(const struct node *n);
 /*
  * Takes back the pass of a run in which a node has not started again, or has stopped and was not checked afterwards.
  * Gives a failed run the hints that name the options of this rule.

@@ -7,13 +7,17 @@
 #include "binary/code/code_map.h"
 #include "binary/code/debug_frames.h"
 #include "binary/code/stack.h"
+#include "judge/node_end.h"
 #include "kernel/chardev.h"
+#include "run/behaviour.h"
+#include "run/result/excused.h"
 #include "run/result/symptom/formats.h"
 #include "run/secrets/masked_stream.h"
 #include "tracer/core/call.h"
 #include "tracer/core/output.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/thread_stack.h"
+#include "tracer/process/awaited.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/fail_stop.h"
 #include "tracer/process/node.h"
@@ -42,7 +46,8 @@ static const int64_t recovery_ns = 10 * NS_PER_S; /* a restarted node that has r
 struct last_words {
 	struct process_failure last, death;
 	bool has_last, has_died, was_shown;
-	struct launch *server; /* a copy of the command that listened last, or NULL */
+	bool server_has_failed; /* `last` is the end of the server, and no process of the server has ended since */
+	struct launch *server;  /* a copy of the command that listened last, or NULL */
 };
 
 static struct last_words *words_of(const struct node *n)
@@ -59,11 +64,6 @@ static const char *executable_of(const struct proc *p)
 	const char *path = proc_host(p)->exe, *slash = path ? strrchr(path, '/') : NULL;
 
 	return slash ? slash + 1 : "";
-}
-
-static bool is_shell(const struct proc *p)
-{
-	return text_matches(executable_of(p), "^((ba|da|a|k|z)?sh|busybox)$", NULL);
 }
 
 static bool is_server(const struct last_words *w, const struct proc *p)
@@ -132,7 +132,7 @@ static bool is_log(const struct proc *p, const struct file *f, bool is_stderr)
 	if (realfile_of(f) && is_stderr)
 		return true;
 	return (realfile_of(f) || chardev_minor(f) >= 0) && (p == h->root || is_server(words_of(p->node), p)) &&
-	       !is_shell(p);
+	       !proc_is_shell(p);
 }
 
 void last_words_write(struct call *c, const struct file *f, const char *data, size_t n)
@@ -144,6 +144,7 @@ void last_words_write(struct call *c, const struct file *f, const char *data, si
 	bool marked;
 
 	sanitizers_write(c, is_stderr, data, n);
+	fail_stop_note_write(c, f);
 	if (!n || (!is_standard && !(realfile_of(f) && fail_stop_applies(sim_node_of(c->sim, c->proc)))) ||
 	    memchr(data, 0, MIN(n, (size_t)RECENT_BYTES))) /* binary data has no words */
 		return;
@@ -204,6 +205,7 @@ static void note_failure(struct sim *s, struct proc *p, int status, const struct
 	w->last = (struct process_failure){*symptom, status, s->kern.clock.now_ns, p->pid, s->next_pid, false};
 	SYMPTOM_SET(w->last.symptom.node, n->name);
 	w->has_last = true;
+	w->server_has_failed = is_server(w, p) && run_has(s->cfg, BEHAVIOUR_ONE_VERDICT);
 	fail_stop_note_failure(s, p, symptom);
 }
 
@@ -359,7 +361,7 @@ static bool passes_on(const struct process_failure *last, const struct proc *p, 
 		return false;
 	if (last->symptom.source == SYMPTOM_CRASH && !last->went_on)
 		return true;
-	return is_shell(p) && *last->symptom.message && (!*own->message || (same_status && !last->went_on));
+	return proc_is_shell(p) && *last->symptom.message && (!*own->message || (same_status && !last->went_on));
 }
 
 /* Whether the last failure is why the process has ended. */
@@ -368,8 +370,11 @@ static bool explain_exit(struct sim *s, struct proc *p, bool asked_to_end)
 	struct last_words *w = words_of(sim_node_of(s, p));
 	struct symptom own;
 
-	if (!p->exit_status) /* as in `server | tee log` */
-		return may_wrap(s, w, p) && w->last.symptom.source == SYMPTOM_CRASH && !w->last.went_on && is_shell(p);
+	if (!p->exit_status) { /* as in `server | tee log` */
+		w->server_has_failed &= !is_server(w, p);
+		return may_wrap(s, w, p) && (w->last.symptom.source == SYMPTOM_CRASH || w->server_has_failed) &&
+		       !w->last.went_on && proc_is_shell(p);
+	}
 	if (w->has_last && w->last.pid == p->pid) /* last_words_signal() */
 		return true;
 	own = own_symptom(p, asked_to_end);
@@ -429,6 +434,24 @@ const struct process_failure *last_words_death(const struct sim *s, const struct
 	    !timer_armed(&h->restart_timer))
 		return NULL;
 	return &w->death;
+}
+
+void last_words_note_restart(struct sim *s, const struct node *n)
+{
+	const struct last_words *w = words_of(n);
+	struct buf text = {0};
+
+	if (!w->has_died || !exit_is_error(w->death.status) || w->death.symptom.source == SYMPTOM_CRASH)
+		return;
+	buf_addf(&text, "it %s%s%s", ending_of(w->death.status).text, *w->death.symptom.message ? ": " : "",
+		 w->death.symptom.message);
+	excused_add(s->res, EXCUSE_POLICY, n->name, text.data, sim_elapsed_ns(s));
+	buf_clear(&text);
+}
+
+bool last_words_has_listened(const struct node *n)
+{
+	return node_host(n)->last_words && node_host(n)->last_words->server;
 }
 
 void last_words_forget_death(const struct node *n)

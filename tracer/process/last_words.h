@@ -40,6 +40,10 @@ const struct symptom *last_words_exit(struct sim *s, struct proc *p);
 const struct process_failure *last_words_failure(const struct node *n);
 /* The failure with which the node last ended by itself, unless it has recovered since; or NULL. */
 const struct process_failure *last_words_death(const struct sim *s, const struct node *n);
+/* The node's policy will restart it. If it has exited with an error that is no crash, this lists that as excused. */
+void last_words_note_restart(struct sim *s, const struct node *n);
+/* Returns whether a process of the node has listened on a socket, in any incarnation. */
+bool last_words_has_listened(const struct node *n);
 /* That failure explains nothing that follows. */
 void last_words_forget_death(const struct node *n);
 /* If the node has died, prints that and its last lines for the user; once in a run. */

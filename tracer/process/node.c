@@ -484,6 +484,7 @@ void node_proc_ended(struct sim *s, struct proc *p)
 	if (restarts_by_policy(s, n, p)) {
 		schedule_restart(s, n, p, vclock_add(s->kern.clock.now_ns, take_restart_delay(s, h)));
 		h->restarts++;
+		last_words_note_restart(s, n);
 		sim_warn(s, "node %s is restarted by its policy: it %s", n->name, ending_of(p->exit_status).text);
 		return;
 	}

@@ -120,6 +120,8 @@ void node_signalled(struct sim *s, struct proc *sender, struct proc *p, int sig)
 {
 	struct node *n = sim_node_of(s, p);
 
+	if ((sim_node_of(s, sender) != n || is_visitor(sender)) && !is_visitor(p) && sig != SIGSTOP && sig != SIGCONT)
+		node_host(n)->signalled = n->incarnation + 1;
 	if (sim_node_of(s, sender) == n || (node_host(n)->root != p && node_host(n)->held != p))
 		return;
 	node_host(n)->sent |= K_SIGBIT(sig);

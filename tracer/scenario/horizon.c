@@ -334,10 +334,6 @@ void horizon_check(struct sim *s)
 	else if (y.nwarnings)
 		buf_adds(&s->res->warnings, y.warnings.data);
 	s->res->guessed_hang = stuck && !proved && run_has(s->cfg, BEHAVIOUR_ONE_VERDICT);
-	if (stuck && !proved)
-		sim_hint(s,
-			 "this verdict is a guess; in simrun.json, \"guessed_hangs\": \"warn\" makes it a warning, and "
-			 "\"liveness\" sets a deadline");
 	buf_clear(&y.warnings);
 	wait_graph_clear(&y.graph);
 	blocked_clear(&y.all);

@@ -33,9 +33,12 @@ struct phases {
 	bool setup_seen;
 	struct timer end;        /* of the fault phase; then of the time for recovery */
 	int64_t recovery_ns;     /* when recovery began */
+	int64_t within_ns;       /* the time for recovery; 0: no limit */
 };
 
 static const struct scenario none;
+/* Without "liveness", a workload that faults have kept beyond the duration gets this long. `simrun init` sets the same. */
+static const int64_t default_recovery_ns = 180 * NS_PER_S;
 
 static const struct scenario *scenario(const struct sim *s)
 {
@@ -100,25 +103,30 @@ static void on_recovery_over(struct timer *t)
 
 	if (from_ns > ph->recovery_ns) {
 		ph->recovery_ns = from_ns;
-		timer_arm(&s->kern.clock, &ph->end, vclock_add(from_ns, scenario(s)->within_ns), on_recovery_over);
+		timer_arm(&s->kern.clock, &ph->end, vclock_add(from_ns, ph->within_ns), on_recovery_over);
 		return;
 	}
 	if (!who) {
 		on_horizon(t);
 		return;
 	}
-	duration_print(scenario(s)->within_ns, within, sizeof within);
+	duration_print(ph->within_ns, within, sizeof within);
 	clock_text(s, ph->recovery_ns, since, sizeof since);
 	if (!s->finished && !s->decided) {
 		snprintf(s->res->node, sizeof s->res->node, "%s", who);
 		snprintf(s->res->group, sizeof s->res->group, "did not finish after recovery");
 	}
+	if (!scenario(s)->within_ns)
+		sim_hint(s, "without faults, the test ends within its duration; if it may recover more slowly, set \"liveness\"");
 	sim_verdict(s, CLASS_LIVENESS, "%s did not finish within %s of the recovery phase starting at %s", who, within, since);
 }
 
 static void announce_faults_end(struct sim *s)
 {
-	if (fault_last_chance(s) && s->observer)
+	if (!fault_last_chance(s))
+		return;
+	s->res->latest.faults_end_ns = sim_elapsed_ns(s);
+	if (s->observer)
 		observe_faults_end(s);
 	nodes_reset_restart_delays(s);
 }
@@ -126,7 +134,7 @@ static void announce_faults_end(struct sim *s)
 static void begin_recovery(struct sim *s, const char *why)
 {
 	struct phases *ph = s->phases;
-	int64_t within = scenario(s)->within_ns;
+	int64_t within = ph->within_ns;
 	unsigned restarted = 0;
 	char until[64] = "";
 
@@ -152,8 +160,16 @@ static void on_faults_over(struct timer *t)
 	struct phases *ph = container_of(t, struct phases, end);
 	struct sim *s = ph->s;
 	/* A generated workload has a final phase with a time limit of its own. */
-	const bool recovers = scenario(s)->within_ns || s->sdk->workload;
+	bool recovers = ph->within_ns || s->sdk->workload;
 
+	if (!recovers && stage_workload_runs(s) && fault_any_fired(s) && run_has(s->cfg, BEHAVIOUR_ONE_VERDICT)) {
+		if (s->cfg->workload_end == WORKLOAD_END_UNKNOWN && !s->finished && !s->decided) {
+			s->finished = s->res->needs_workload_end = true;
+			return;
+		}
+		recovers = s->cfg->workload_end == WORKLOAD_FINITE;
+		ph->within_ns = recovers ? default_recovery_ns : 0;
+	}
 	if (recovers)
 		phase_recovery(s, "the fault period ended");
 	if (!stage_faults_over(s) && !recovers)
@@ -197,6 +213,7 @@ void phases_init(struct sim *s)
 {
 	s->phases = xnew(struct phases);
 	s->phases->s = s;
+	s->phases->within_ns = scenario(s)->within_ns;
 	if (s->templates) {
 		enter(s, PHASE_SETUP);
 		return;
@@ -289,7 +306,7 @@ void phase_shutdown(struct sim *s)
 void phase_finally(struct sim *s)
 {
 	enter(s, PHASE_FINALLY);
-	if (!scenario(s)->within_ns && scenario(s)->duration_ns)
+	if (!s->phases->within_ns && scenario(s)->duration_ns)
 		timer_arm(&s->kern.clock, &s->phases->end, vclock_add(s->kern.clock.now_ns, scenario(s)->duration_ns), on_horizon);
 }
 

@@ -1,6 +1,7 @@
 #include "tracer/scenario/stage.h"
 
 #include "base/mem.h"
+#include "judge/node_end.h"
 #include "run/result/excused.h"
 #include "run/result/catalog/catalog.h"
 #include "run/result/evidence.h"
@@ -11,6 +12,7 @@
 #include "tracer/fault/action/action.h"
 #include "tracer/fault/fault.h"
 #include "tracer/net/hosts.h"
+#include "tracer/process/awaited.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/last_words.h"
 #include "tracer/process/node.h"
@@ -22,6 +24,7 @@
 #include "run/config/scenario.h"
 #include "netsim/machine.h"
 #include "tracer/scenario/sdk.h"
+#include "tracer/scenario/server_exit.h"
 #include "tracer/scenario/shutdown.h"
 #include "tracer/core/sim.h"
 #include "tracer/scenario/template.h"
@@ -64,7 +67,6 @@ struct stage {
 	struct timer action_poll;
 	struct strvec failed_starts; /* names of nodes whose program could not be executed */
 	bool script_stopped_node;    /* a node has ended by the signal of the script or of another node */
-	bool failed_unprovoked[SIM_NODES_MAX]; /* by index: it is down after an error that no fault explains */
 	bool checked[SIM_NODES_MAX];           /* by index: stage_checked() */
 };
 
@@ -89,7 +91,6 @@ void stage_node_new(struct sim *s, struct node *n)
 {
 	const struct program *p = scenario_find(s->cfg->scenario, n->name);
 
-	s->stage->failed_unprovoked[n->index] = false;
 	if (p)
 		fault_exempt(s, n, !p->faults, &p->unlike);
 	if (p && p->restart.when != RESTART_NO)
@@ -334,6 +335,11 @@ static bool workload_done(const struct stage *st)
 	return done;
 }
 
+bool stage_workload_runs(const struct sim *s)
+{
+	return !workload_done(s->stage);
+}
+
 /* With test templates, the script and the workloads are only the setup. */
 static void after_workload(struct sim *s)
 {
@@ -433,16 +439,6 @@ static void lost(struct sim *s, const struct node *n, const char *how)
 		 us % 1000000, how);
 }
 
-/* It leaves out a shell's statuses for a child that was stopped, and those that node.c counts as never started. */
-static bool is_error_exit(const struct node *n, int status)
-{
-	const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
-
-	if (code == STATUS_NOT_FOUND || code == STATUS_NOT_EXECUTABLE)
-		return n->incarnation > 0;
-	return code && code != 128 + SIGINT && code != 128 + SIGKILL && code != 128 + SIGTERM;
-}
-
 /* A workload or a final program fails the run by its exit status. */
 void stage_proc_ended(struct sim *s, struct proc *p)
 {
@@ -451,10 +447,12 @@ void stage_proc_ended(struct sim *s, struct proc *p)
 	const struct program *program = scenario_find(s->cfg->scenario, n->name);
 	struct buf text = {0};
 
+	awaited_note_end(s, p);
+	server_exit_note_end(s, p);
 	if (s->stage->readiness)
 		readiness_proc_ended(s->stage->readiness, p);
 	if (program && s->cfg->scenario->check_exits && node_host(n)->root == p && !s->finished &&
-	    !s->stage->parting && phase_now(s) != PHASE_SETUP && is_error_exit(n, p->exit_status) && !stage_nodes_provoked(s))
+	    !s->stage->parting && phase_now(s) != PHASE_SETUP && exit_is_error(p->exit_status) && !stage_nodes_provoked(s))
 		s->stage->actor[program - s->cfg->scenario->program].failed_ns = sim_elapsed_ns(s);
 	/* The script may wait for it for ever, so the report would come too late. */
 	if (last_words_death(s, n) && !s->finished && !s->stage->parting && s->res->setup == SETUP_OPEN &&
@@ -491,15 +489,13 @@ static bool has_workload(const struct sim *s)
 	return (s->cfg->argv && s->cfg->argv[0]) || s->templates || scenario_has(s->cfg->scenario, ROLE_WORKLOAD);
 }
 
-/* The node may be the test. After a fault, it may as well be a server that is allowed to give up. */
+/* The node may be the test, so its error before any fault ends the run at once. */
 static void check_exit(struct sim *s, const struct node *n, int status)
 {
 	if (!s->cfg->scenario->check_exits || has_workload(s) || s->finished || node_host(n)->asked || node_host(n)->sent)
 		return;
 	if (status && !stage_nodes_provoked(s))
 		say_how_it_ended(s, n, status);
-	else if (WIFEXITED(status))
-		buf_addf(status ? &s->res->exited_failed : &s->res->exited_ok, "%s\n", n->name);
 }
 
 void stage_node_over(struct sim *s, struct node *n, int status)
@@ -518,7 +514,6 @@ void stage_node_over(struct sim *s, struct node *n, int status)
 		if (st->actor[i].node == n)
 			a = &st->actor[i];
 	st->script_stopped_node |= node_host(n)->sent != 0;
-	st->failed_unprovoked[n->index] = is_error_exit(n, status) && !stage_nodes_provoked(s);
 	if (a && st->readiness && readiness_node_over(st->readiness, a->program, status)) {
 		a->over = true;
 		return;
@@ -589,9 +584,6 @@ static void note_missing_nodes(struct sim *s)
 		if (!p) /* else stage_note_undone() has added it */
 			gap_add(&s->res->gaps, GAP_UNSTARTED_NODE, name);
 	}
-	for (unsigned i = 1; i < s->nnodes; i++)
-		if (st->failed_unprovoked[i])
-			gap_add(&s->res->gaps, GAP_FAILED_NODE, s->nodes[i]->name);
 }
 
 static void note_unfinished(struct sim *s, const char *name)
@@ -646,12 +638,30 @@ void stage_result(struct sim *s)
 		return;
 	if (missing)
 		snprintf(r->no_evidence, sizeof r->no_evidence, "%s", missing);
-	else if (r->exited_failed.len)
-		snprintf(r->no_evidence, sizeof r->no_evidence, "%.*s failed after a fault; if it is the test, make it a workload",
-			 (int)MIN(strcspn(r->exited_failed.data, "\n"), 40), r->exited_failed.data);
 	else if (!e.has_workload && node_in_restart_loop(s))
 		snprintf(r->no_evidence, sizeof r->no_evidence, "%.40s keeps failing; if it is the test, make it a workload",
 			 node_in_restart_loop(s));
 	else if (r->horizon && !s->templates)
 		note_unfinished_workloads(s, &e);
+}
+
+bool stage_has_verdict(const struct sim *s)
+{
+	const struct run_result *r = s->res;
+
+	/* The engine finishes the runs that it has stopped, if they fail. */
+	return (!r->stopped || r->too_costly || s->cfg->ends_after_recovery) && !run_wants_restart(r);
+}
+
+bool stage_fail_late(struct sim *s, enum verdict_class cls, const char *node)
+{
+	struct run_result *r = s->res;
+
+	if (!stage_has_verdict(s) || (r->cls != CLASS_PASS && r->cls != CLASS_INCONCLUSIVE && r->cls != CLASS_SETUP))
+		return false;
+	r->cls = cls;
+	r->inconclusive = r->judged = r->horizon = false;
+	*r->no_evidence = *r->group = *r->last_line = 0;
+	snprintf(r->node, sizeof r->node, "%s", node);
+	return true;
 }

@@ -4,6 +4,8 @@
 
 #include "base/err.h"
 
+#include "run/run.h"
+
 #include <stdbool.h>
 
 struct proc;
@@ -56,5 +58,15 @@ bool stage_nodes_provoked(const struct sim *s);
 unsigned stage_nodes_down(struct sim *s);
 /* Sets run_result.no_evidence, and adds the gaps of nodes and workloads. Call it after sdk_result(). */
 void stage_result(struct sim *s);
+
+/* Returns whether the driver or a workload has not ended yet. */
+bool stage_workload_runs(const struct sim *s);
+/* Returns whether the run that has ended gets a verdict. One that was stopped on request, or is to be repeated, gets none. */
+bool stage_has_verdict(const struct sim *s);
+/*
+ * Gives a run that has ended without a failure this class, and blames the node. Returns whether it did; the caller then
+ * sets the message.
+ */
+bool stage_fail_late(struct sim *s, enum verdict_class cls, const char *node);
 
 #endif

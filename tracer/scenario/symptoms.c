@@ -18,6 +18,7 @@
 #include "tracer/process/node.h"
 #include "tracer/process/sanitizers.h"
 #include "tracer/scenario/forbid.h"
+#include "tracer/scenario/server_exit.h"
 #include "tracer/scenario/stage.h"
 
 #include <stdio.h>
@@ -77,8 +78,8 @@ static bool reports_outage(const struct choice *c, const struct symptom *symptom
 static void add(struct choice *c, struct symptom *symptom)
 {
 	struct run_result *r = c->sim->res;
-	const bool is_outage = r->cls == CLASS_EXIT && c->blamed && !*c->sim->lost_node &&
-			       !wrong_port_was_last(c->sim) && reports_outage(c, symptom);
+	const bool is_outage = r->cls == CLASS_EXIT && c->blamed && !*c->sim->lost_node && !*r->stayed_down &&
+			       !r->unnamed_stop && !wrong_port_was_last(c->sim) && reports_outage(c, symptom);
 	json_t *now, *former;
 
 	r->out_of_patience &= is_outage;
@@ -188,13 +189,33 @@ static void show_last_words(struct symptom *symptom, const char *lead, const str
 	symptom_show_more(symptom, ": ", failure->symptom.shown.message);
 }
 
+/* Adds the failure with which a node has ended, as a symptom that has the time of that end. */
+static void add_death(struct choice *c, const struct node *dead, const struct process_failure *death)
+{
+	struct symptom symptom = death->symptom;
+	char *text;
+
+	if (symptom.source == SYMPTOM_LAST_WORDS) {
+		if (!*symptom.message)
+			key_by_program(c, &symptom, dead, ending_of(death->status).text);
+		text = xasprintf("%s %s%s%s", dead->name, ending_of(death->status).text, *symptom.message ? ": " : "",
+				 symptom.message);
+		SYMPTOM_SET(symptom.message, text);
+		free(text);
+		text = xasprintf("%s %s", dead->name, ending_of(death->status).text);
+		show_last_words(&symptom, text, death);
+		free(text);
+		name_long_trace(dead, death, &symptom);
+	}
+	symptom.ended_ns = death->at_ns - c->sim->boot_ns;
+	add(c, &symptom);
+}
+
 /* The node that died first, since the others may have died of its absence. */
 static bool add_dead_node(struct choice *c)
 {
 	const struct process_failure *first = NULL;
 	const struct node *dead = NULL;
-	struct symptom symptom;
-	char *text;
 
 	for (unsigned i = 1; i < c->sim->nnodes; i++) {
 		const struct node *n = c->sim->nodes[i];
@@ -205,24 +226,9 @@ static bool add_dead_node(struct choice *c)
 			dead = n;
 		}
 	}
-	if (!first)
-		return false;
-	symptom = first->symptom;
-	if (symptom.source == SYMPTOM_LAST_WORDS) {
-		if (!*symptom.message)
-			key_by_program(c, &symptom, dead, ending_of(first->status).text);
-		text = xasprintf("%s %s%s%s", dead->name, ending_of(first->status).text, *symptom.message ? ": " : "",
-				 symptom.message);
-		SYMPTOM_SET(symptom.message, text);
-		free(text);
-		text = xasprintf("%s %s", dead->name, ending_of(first->status).text);
-		show_last_words(&symptom, text, first);
-		free(text);
-		name_long_trace(dead, first, &symptom);
-	}
-	symptom.ended_ns = first->at_ns - c->sim->boot_ns;
-	add(c, &symptom);
-	return true;
+	if (first)
+		add_death(c, dead, first);
+	return first;
 }
 
 /* The crash with which the blamed node has ended, or a report that it printed last, as from a log file. */
@@ -438,12 +444,9 @@ static void add_own_symptoms(struct choice *c)
 static bool judge_reports(struct sim *s)
 {
 	struct run_result *r = s->res;
-	/* The engine finishes these runs if they fail. A run that was stopped on request gets no verdict. */
-	const bool has_verdict = !r->stopped || r->too_costly || s->cfg->ends_after_recovery;
-	const bool fails = s->cfg->panics == PANICS_FAIL && has_verdict && !run_wants_restart(r) &&
-			   (r->cls == CLASS_PASS || r->cls == CLASS_INCONCLUSIVE || r->cls == CLASS_SETUP);
 	struct symptom report;
 	struct buf text = {0};
+	bool fails;
 
 	if (!sanitizers_next(s, &(size_t){0}, &report))
 		return false;
@@ -457,11 +460,8 @@ static bool judge_reports(struct sim *s)
 	if (s->cfg->panics == PANICS_WARN)
 		excused_add(r, EXCUSE_WARNING, report.node, text.data + strlen(report.node) + strlen(": "),
 			    sim_elapsed_ns(s));
+	fails = s->cfg->panics == PANICS_FAIL && stage_fail_late(s, CLASS_CRASH, report.node);
 	if (fails) {
-		r->cls = CLASS_CRASH;
-		r->inconclusive = r->judged = r->horizon = false;
-		*r->no_evidence = *r->group = *r->last_line = 0;
-		SYMPTOM_SET(r->node, report.node);
 		SYMPTOM_SET(r->message, text.data);
 		trace_line(s, NULL, NULL, "verdict", r->message);
 	}
@@ -509,6 +509,7 @@ static void add_reports(struct choice *c)
 void symptoms_result(struct sim *s)
 {
 	const bool has_only_reports = judge_reports(s);
+	const struct process_failure *only_exit = server_exit_result(s);
 	struct run_result *r = s->res;
 	struct choice c = {.sim = s, .blamed = node_find(s, r->node)};
 
@@ -527,10 +528,14 @@ void symptoms_result(struct sim *s)
 	c.list = json_array();
 	c.replicas = replicas_of(s, false);
 	c.former_replicas = replicas_of(s, true);
-	if (!has_only_reports)
+	if (only_exit)
+		add_death(&c, c.blamed, only_exit);
+	else if (!has_only_reports)
 		add_own_symptoms(&c);
 	if (s->cfg->panics == PANICS_FAIL)
 		add_reports(&c);
+	if (json_array_size(c.list) > 1) /* another failure is certain */
+		r->guessed_hang = r->unnamed_stop = false;
 	symptoms_store(&r->symptoms, c.list);
 	printed_clear(&c.output);
 	free(c.replicas);

@@ -192,9 +192,10 @@ int unnoticed_store_excused(const struct trial *t, struct buf *command, struct e
 
 static json_t *excused_json(const struct unnoticed_error *error, uint64_t runs)
 {
-	return json_pack("{s:I, s:b, s:b, s:I, s:o, s:o}", "key", (json_int_t)error->key, "stopped",
-			 error->excuse == EXCUSE_STOP, "restarted", error->excuse == EXCUSE_RESTART, "runs",
-			 (json_int_t)runs, "text", json_bytes(error->text.data, error->text.len), "command",
+	return json_pack("{s:I, s:b, s:b, s:b, s:I, s:o, s:o}", "key", (json_int_t)error->key, "stopped",
+			 error->excuse == EXCUSE_STOP, "restarted", error->excuse == EXCUSE_RESTART, "by_policy",
+			 error->excuse == EXCUSE_POLICY, "runs", (json_int_t)runs, "text",
+			 json_bytes(error->text.data, error->text.len), "command",
 			 json_bytes(error->command.data ?: "", error->command.len));
 }
 
@@ -234,6 +235,8 @@ static enum excuse imported_excuse(const json_t *failure)
 {
 	if (json_flag_at(failure, "restarted"))
 		return EXCUSE_RESTART;
+	if (json_flag_at(failure, "by_policy"))
+		return EXCUSE_POLICY;
 	return json_flag_at(failure, "stopped") ? EXCUSE_STOP : EXCUSE_WARNING;
 }
 

@@ -120,7 +120,7 @@ struct summary_test *summary_add_run_as_test(struct summary *s, const struct tri
 		find_heading_of_run(res, &message);
 	buf_adds(&message, message.len ? "" : res->message);
 	test->outcome = outcome_as_test(t);
-	test->type = t->out_of_retries ? "gave up" : t->known ? "known" : verdict_class_name(res->cls);
+	test->type = res->out_of_retries ? "gave up" : t->known ? "known" : verdict_class_name(res->cls);
 	test->message = message.data;
 	test->text = text_of_run(res);
 	test->run = t->run;

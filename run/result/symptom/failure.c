@@ -343,3 +343,9 @@ bool failure_shown_by(const struct failure *f, const struct run_result *res)
 	failures_clear(&all);
 	return shown;
 }
+
+bool failure_is_of_system(const struct failure *f)
+{
+	return (*f->node && strcmp(f->node, "driver") != 0) || !strcmp(json_text_at(f->symptom, "source"), "checker") ||
+	       !strcmp(json_text_at(f->symptom, "format"), "sanitizer");
+}

@@ -54,6 +54,11 @@ bool failure_says_more(const struct failure *f);
 /* at_ns of the first failure of a run, and the same for its result.json, which may be damaged or NULL. */
 int64_t failure_time(const struct run_result *res);
 int64_t failure_time_in_json(const json_t *result);
+/*
+ * Returns whether the failure comes from a node other than the driver, a checker or a sanitizer. Such a failure is a
+ * bug even if the driver then gave up.
+ */
+bool failure_is_of_system(const struct failure *f);
 
 /* Only `earlier` may be stored. It then still matches after lines have moved, and in another working directory. */
 bool failure_same_symptom(const struct failure *earlier, const struct failure *later);

@@ -32,10 +32,10 @@ bool line_names_error(const char *line, int error)
 	    strtol(number.group[2], NULL, 10) == error)
 		return true;
 	/* Java's FileDescriptor.sync() and SQLite replace the errno with words of their own. */
-	if (text_matches(line, "SyncFailedException|disk I/O error|SQLITE_IOERR", NULL))
+	if (text_matches(line, "SyncFailedException|disk I/O error|SQLITE_IOERR|unable to open database file", NULL))
 		return true;
 	if (error == ENOSPC)
-		return text_matches(line, "database or disk is full|SQLITE_FULL|StorageFull", NULL);
+		return text_matches(line, "database or disk is full|SQLITE_FULL|StorageFull|[Ss]hort write", NULL);
 	/* This is musl's text. Before a colon, these words only introduce another error. */
 	return error == EIO && text_matches(line, "I/O error($|[\"')])", NULL);
 }

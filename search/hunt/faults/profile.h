@@ -3,13 +3,10 @@
 #define HUNT_FAULTS_PROFILE_H
 
 #include "base/rng.h"
+#include "judge/giving_up.h"
 #include "run/config/fault_config.h"
 #include "run/observed.h"
 #include "engine/trial/settings.h"
-
-/* The length of a fault that any test must get through, however short its workload is. */
-#define USUAL_OUTAGE_NS INT64_C(10000000000)
-#define LONGEST_OUTAGE_NS INT64_C(120000000000)
 
 struct profile {
 	struct buf bytes;

@@ -7,6 +7,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/lib/command.sh
 . "$here/../../lib/command.sh"
 hunt=(simrun hunt -j 1 -seed 1)
+gave_up='gave up after its retries'
 once=("${hunt[@]}" -runs 1 -shrink 0)
 pin_find() { mkdir -p "$1" && capture simrun pin "$(sed -n 's/^reproduce: .*replay //p' "$out_file" | head -n 1)" "$1/pin.json"; }
 rules_of() { sed -n 's/^| \[\{0,1\}\([a-z`][^]|]*[^]| ]\).*/\1/p' "$1" | sort; }
@@ -25,16 +26,17 @@ reports_of() { # PROGRAM VARIABLE SYMPTOM
 	local test=(sh -c "SIMRUN_NODE=db ./$1 2>/dev/null & sleep 1") hash
 
 	answers 1 "$1: a report fails a hunt" "^failure 1 of .*$3" "${once[@]}" "${test[@]}"
-	answers 0 "$1: a run warns" "^warning: a sanitizer reported in db: .*$3.*-panics fail" simrun -faults none "${test[@]}"
+	answers 0 "$1: -panics warn accepts it" "^warning: a sanitizer reported in db: .*$3.*-panics fail" \
+		simrun -faults none -panics warn "${test[@]}"
 	hash=$(last_hash)
-	answers 1 "$1: or fails on request" "^FAIL .* crash: db: .*$3" simrun -faults none -panics fail "${test[@]}"
+	answers 1 "$1: a run fails by default" "^FAIL .* crash: db: .*$3" simrun -faults none "${test[@]}"
 	equal "$1: in the same run" "$(last_hash)" "$hash"
-	succeeds "$1: exitcode=0 wins" simrun -faults none -panics fail -env "$2=exitcode=0" "${test[@]}"
-	answers 1 "$1: log_path hides nothing" "$3" simrun -faults none -panics fail -env "$2=log_path=report" "${test[@]}"
+	succeeds "$1: exitcode=0 wins" simrun -faults none -env "$2=exitcode=0" "${test[@]}"
+	answers 1 "$1: log_path hides nothing" "$3" simrun -faults none -env "$2=log_path=report" "${test[@]}"
 }
 
 sanitizers() {
-	local overflow='signed integer overflow.*server.c:10' run=(simrun -faults none -panics fail) ending
+	local overflow='signed integer overflow.*server.c:10' run=(simrun -faults none) ending
 
 	gcc -g -pthread -fsanitize=thread -o tsan "$here/server.c" && gcc -g -pthread -fsanitize=undefined -o ubsan "$here/server.c" || exit 1
 	reports_of tsan TSAN_OPTIONS 'data race in work \(server.c:10\)'
@@ -103,17 +105,17 @@ giving_up() {
 	local bug
 
 	cp "$here"/{client.py,throw.sh} . && gcc -o till "$top/tests/search/messages/till.c" || exit 1
-	last_retry 0 "the fault's error is excused" '^gave up after its retries' 'raise error'
-	last_retry 0 "so is a library's wrapper" '^gave up after its retries' 'raise LibraryError from error'
+	last_retry 0 "the fault's error is excused" "$gave_up" 'raise error'
+	last_retry 0 "so is a library's wrapper" "$gave_up" 'raise LibraryError from error'
 	for bug in 'assert not error, error' '{}["order"]' 'error.response' 'import _thread; _thread.allocate_lock().release()'; do
 		last_retry 1 "a bug after the last retry is a find: $bug" 'add -faults lasts=once' "$bug"
 	done
-	last_retry 0 "Java's wrapper is excused" '^gave up after its retries' 'raise error' '2>/dev/null || sh throw.sh java.io.IOException'
+	last_retry 0 "Java's wrapper is excused" "$gave_up" 'raise error' '2>/dev/null || sh throw.sh java.io.IOException'
 	last_retry 1 'but not its assertion' 'add -faults lasts=once' 'raise error' '2>/dev/null || sh throw.sh java.lang.AssertionError'
 	last_retry 1 'nor is simrun fail' 'add -faults lasts=once' 'raise error' '|| simrun fail "an order is lost: connection reset"'
 	last_retry 1 'nor a silent check' 'add -faults lasts=once' 'raise error' '|| grep -q order /dev/null'
 	last_retry 1 'nor a fallback to a wrong port' 'add -faults lasts=once' 'import socket; socket.create_connection(("127.0.0.1", 7101))'
-	last_retry 0 "wget's last line is excused" '^gave up after its retries' 'print(error); print("Giving up."); raise SystemExit(4)'
+	last_retry 0 "wget's last line is excused" "$gave_up" 'print(error); print("Giving up."); raise SystemExit(4)'
 }
 
 refused() { # STATUS NAME REGEX COMMAND
@@ -122,7 +124,8 @@ refused() { # STATUS NAME REGEX COMMAND
 
 links() {
 	cp "$here"/{link.sh,throw.sh} . && gcc -o till "$top/tests/search/messages/till.c" || exit 1
-	refused 0 "the error of a client's link is excused" '^gave up' false
+	capture "${hunt[@]}" -runs 30 -until-fail -shrink 0 -faults refuse bash link.sh false
+	says "the error of a client's link is no failure" ' 0 failed, [0-9]+ gave up in '
 	refused 1 'but no assertion that it causes' 'exempt=driver' 'sh throw.sh java.lang.AssertionError'
 	refused 1 'nor a check that quotes it' 'exempt=driver' 'simrun fail "an order is lost: connection refused"'
 	refused 1 'nor a silent check after it' 'exempt=driver' 'grep -q order /dev/null'
@@ -133,7 +136,7 @@ outages() {
 	local paused=("${hunt[@]}" -runs 12 -until-fail -shrink 0 -faults pause)
 
 	cp "$here/outage.sh" .
-	answers 0 'a wait in vain is excused' '^gave up' "${paused[@]}" sh outage.sh 14
+	answers 0 'a wait in vain is excused' "$gave_up" "${paused[@]}" sh outage.sh 14
 	answers 1 'a second worker during a long outage is a find' '^failure 1 .*two workers' "${paused[@]}" -env TAKES_OVER=1 sh outage.sh 30
 	answers 1 'so is a node that never recovers' '^failure 1 .*no answer' "${paused[@]}" -env WEDGES=1 sh outage.sh 50
 }
@@ -156,7 +159,7 @@ retransmissions() {
 		simrun setup-complete; python3 -S backoff.py "$0"'
 
 	cp "$here/backoff.py" . || exit 1
-	answers 0 'the 10 s of recovery begin with the last retransmission' '^gave up' "${cut[@]}" sh -c "$script" 48
+	answers 0 'the 10 s of recovery begin with the last retransmission' "$gave_up" "${cut[@]}" sh -c "$script" 48
 	answers 1 'a full backlog does not put them off' '^failure 1 ' "${cut[@]}" -env WEDGES=1 sh -c "$script" 63
 	says 'that find is about the recovery' 'over 10 s after a long outage'
 }
@@ -167,10 +170,66 @@ failed_starts() {
 
 	answers 1 'polling for a dead server is its failed start' '^FAIL .* exit: db ' "${crash[@]}" \
 		sh -c "$start until [ -e ready ]; do sleep 0.5; done"
-	says 'the hint names the remedy' 'stayed down after a fault during set-up'
+	says 'the hint names the setting' 'give it a restart policy'
 	succeeds 'a script may start it again' "${crash[@]}" sh -c "$start sleep 5; rmdir lock; $start until [ -e ready ]; do sleep 0.5; done; sleep 20"
-	succeeds 'or let time pass' "${crash[@]}" sh -c "$start sleep 300"
-	succeeds 'or poll after its set-up' "${crash[@]}" sh -c "$start simrun setup-complete; for _ in \$(seq 20); do sleep 1; done"
+	succeeds 'also after it has polled for a while' "${crash[@]}" \
+		sh -c "$start simrun setup-complete; for _ in \$(seq 20); do sleep 1; done; rmdir lock; $start sleep 1"
+	answers 1 'if it does not, the run fails at its end' '^FAIL .* 300\.[0-9]+s .* and stayed down' "${crash[@]}" sh -c "$start sleep 300"
+}
+
+# Prints the status of a run, and the server that its result blames for staying down.
+verdict_of() { # OPTION... COMMAND...
+	capture simrun -faults none -json run.json "$@"
+	echo "$? $(jq -r 'select(.verdict) | .stayed_down // "-"' run.json)"
+}
+
+server_exits() {
+	local shell script db='SIMRUN_NODE=db sh -c "sleep 0.5; exit 3"' peer='SIMRUN_NODE=peer sleep 99'
+	local server='SIMRUN_NODE=db perl serve.pl'
+
+	echo 'use IO::Socket; my $s = IO::Socket::INET->new(Listen => 1, LocalPort => 7000); sleep 1; exit 3' >serve.pl
+	for shell in sh bash; do
+		for script in "$db & sleep 2" "$db & $peer & sleep 2" "($db; echo) & sleep 2" "$db & sleep 2; kill \$!; true" \
+			"$db & sleep 2 & wait \$!" "$server & SIMRUN_NODE=client sleep 2" 'SIMRUN_NODE=db sh -c "exit 127" & sleep 1' \
+			'SIMRUN_NODE=db sh -c "perl serve.pl | cat" & sleep 2'; do
+			equal "$shell: a server's exit fails: $script" "$(verdict_of "$shell" -c "$script")" '1 db'
+		done
+		for script in "$db; true" "$db | cat" "$db & wait \$!; true" "$db & SIMRUN_NODE=other sleep 1 & wait" \
+			"$server & p=\$!; $peer & wait \$p; sleep 1" "$db & sleep 1; SIMRUN_NODE=db sleep 9 & sleep 1" \
+			'SIMRUN_NODE=db sh -c "trap \"exit 3\" USR1; sleep 9 & wait" & sleep 1; kill -USR1 $!; sleep 20' \
+			'SIMRUN_NODE=db sh -c "sleep 0.5" & sleep 1' 'perl serve.pl & sleep 2'; do
+			equal "$shell: this exit does not: $script" "$(verdict_of "$shell" -c "$script")" '0 -'
+		done
+	done
+	for script in 'SIMRUN_NODE=db /bin/false & wait $!; true' 'SIMRUN_NODE=db /bin/false; true'; do
+		succeeds "the schedule does not matter: $script" simrun -faults none -seeds 1-20 sh -c "$script"
+	done
+	answers 1 'nor for a failure' ' 20 failed' simrun -faults none -seeds 1-20 sh -c 'SIMRUN_NODE=db /bin/false & sleep 1'
+	script='$ENV{SIMRUN_NODE} = "db"; my $pid = fork || exec "perl", "serve.pl"; sleep shift; waitpid $pid, 0'
+	equal 'a program may wait for it' "$(verdict_of perl -e "$script" 0)" '0 -'
+	equal 'but a later clean-up is no wait' "$(verdict_of perl -e "$script" 9)" '1 db'
+	equal 'a loop without a sleep ends' "$(verdict_of -timeout 60s sh -c 'SIMRUN_NODE=db /bin/false & until /bin/false; do :; done')" '1 db'
+	echo '{"faults_after_setup": true}' >setup.json
+	equal 'so does a declared set-up' "$(verdict_of -c setup.json sh -c "$db & until [ -e ready ]; do sleep 1; done")" '1 db'
+	answers 1 'a find names the setting' '^  ([a-z]+:)? +a server exited .* restart policy' "${once[@]}" sh -c "$db & sleep 2"
+	answers 0 'with a policy, the exit is counted' '; 2 runs had an error that simrun excuses' \
+		simrun -faults none -seeds 1-2 -json run.json sh -c "SIMRUN_RESTART=on-failure $db & sleep 2"
+	equal 'and recorded' "$(jq -r '.excused[]?.rule' run.json | sort -u)" restart-policy
+}
+
+# The verdict of a driver that gave up is a part of its run, unless the user has given the faults.
+recorded() {
+	local test=(sh outage.sh 14) command
+
+	cp "$here/outage.sh" .
+	answers 0 'a hunt has a run that gave up' "$gave_up" "${hunt[@]}" -runs 12 -shrink 0 -faults pause -html hunt.html "${test[@]}"
+	command=$(sed -nE 's/.*gave up after its retries, in [0-9]+ runs?: <code>([^<]*)<.*/\1/p' hunt.html | head -n 1)
+	capture simrun replay -json replay.json "${command##* }"
+	equal 'its replay has no verdict either' "$? $(jq -c 'select(.verdict) | [.verdict, .tolerated_giving_up]' replay.json)" \
+		'2 ["inconclusive",true]'
+	jq '.config.faults.plan' "${command##* }/run.json" >plan.json
+	says 'its plan has the mark' may_exhaust_client plan.json
+	exits 1 'the same faults from the user fail a sweep' simrun -seeds 1-2 -plan plan.json "${test[@]}"
 }
 
 unchecked() {
@@ -196,6 +255,6 @@ polling() {
 	exits 0 '-strict finishes them' simrun flaky -j 1 -seed 1 -runs 30 -strict ./poller patient
 }
 
-[ $# -gt 0 ] || set -- table sanitizers setups values giving_up links outages recoveries retransmissions failed_starts
+[ $# -gt 0 ] || set -- table sanitizers setups values giving_up links outages recoveries retransmissions failed_starts server_exits recorded
 for part; do "$part"; done
 done_testing

@@ -14,7 +14,8 @@ symptoms() { # MEMBER
 		"$1" <.simrun/seed-1/result.json
 }
 
-# Runs a shell command as the node db, and lets the driver outlive it.
+# Runs a shell command as the node db, and lets the driver outlive it. If db exits with an error that is no crash, the run
+# fails with the class exit.
 node() { # PANICS COMMAND
 	capture "${run[@]}" -panics "$1" sh -c 'simrun start db -- sh -c "$0" & sleep 5' "$2"
 	echo "status $?" >>"$out_file"
@@ -28,11 +29,12 @@ exit 2
 END
 chmod +x panics
 panic='panic: assignment to entry in nil map in main\.\(\*Store\)\.Recover \(main\.go:12\)'
+stayed_down='^FAIL seed 1 .* exit: db exited with status [12] and stayed down'
 
 part_panics() {
 	local command
 	node warn 'exec ./panics'
-	equal 'a sweep keeps its verdict' "$(grep -aoE '^PASS seed|^status [0-9]+$' out | xargs)" 'PASS seed status 0'
+	equal '-panics warn accepts it' "$(grep -aoE '^PASS seed|^status [0-9]+$' out | xargs)" 'PASS seed status 0'
 	says 'its warning shows the panic' "node db crashed: $panic; -panics fail"
 	for command in 'exec ./panics' './panics 2>log' './panics 2>/dev/null; exit 1' './panics 2>&1 | cat' './panics; echo done'; do
 		node fail "$command"
@@ -42,7 +44,7 @@ part_panics() {
 	answers 1 'the crash replays' "db: $panic" simrun replay .simrun/seed-1
 	for command in './panics; exec sh -c "exit 2"' './panics; sh -c "exit 2"' './panics; sleep 60' "cat $outputs/go-map.txt >&2; exit 1"; do
 		node fail "$command"
-		equal "no crash: ${command//$outputs/}" "$(grep -aoE '^PASS seed|^status [0-9]+$' out | xargs)" 'PASS seed status 0'
+		says "no crash: ${command//$outputs/}" "^PASS seed|$stayed_down"
 	done
 	answers 1 'a hunt fails by default' "$panic" simrun hunt -runs 1 -shrink 0 sh -c 'SIMRUN_NODE=db ./panics & sleep 1'
 	exits 0 'a hunt with -panics warn' simrun hunt -panics warn -runs 1 sh -c 'SIMRUN_NODE=db ./panics & sleep 1'
@@ -56,13 +58,13 @@ part_python() {
 	node fail "$python -S raises.py 2>/dev/null"
 	says 'an uncaught exception is a crash' "^FAIL seed 1 .*db: KeyError: 'state' in <module> \(raises.py:1\)"
 	node fail "$python -S handles.py"
-	equal 'a handled exception is none' "$(grep -aoE '^PASS seed|^status [0-9]+$' out | xargs)" 'PASS seed status 0'
+	says 'a handled exception is none' "$stayed_down"
 	sed -i '/giving up/d' handles.py
 	node fail "$python -S handles.py"
-	says 'also if its traceback is the last output' '^PASS seed'
+	says 'also if its traceback is the last output' "$stayed_down"
 	sed -i 's|1 / 0|raise ExceptionGroup("tasks", [ValueError()])|' handles.py
 	node fail "$python -S handles.py"
-	says 'and if it is a group' '^PASS seed'
+	says 'and if it is a group' "$stayed_down"
 	echo 'raise ExceptionGroup("tasks", [ValueError()])' >group.py
 	node fail "$python -S group.py"
 	says 'an uncaught group is a crash' '^FAIL seed 1 .*crash: db: '

@@ -141,7 +141,7 @@ quiet_pass() { # NAME ARGS...
 }
 
 nodes() {
-	local shell start clash='SIMRUN_NODE=a sleep 9 & SIMRUN_NODE=b sh -c "sleep 0.5; exit 1" & sleep 2'
+	local shell start
 
 	echo text >plain
 	printf '#!/no/such/interpreter\n' >orphan && chmod +x orphan
@@ -154,16 +154,6 @@ nodes() {
 	answers 2 'it has a warning' '^warning: node a was never started' \
 		simrun sh -c 'SIMRUN_NODE=a ./nosuch & sleep 1'
 	quiet_pass 'a second attempt may succeed' -faults none sh -c 'SIMRUN_NODE=a ./nosuch || SIMRUN_NODE=a sleep 1'
-
-	answers 2 'a node that exits with an error' 'not tested.*node b exited with an error before any fault' \
-		simrun -faults none sh -c "$clash"
-	says 'it has a warning' '^warning: node b ended by itself'
-	answers 2 'also in a hunt' 'not tested.*node b exited with an error' simrun hunt -runs 4 sh -c "$clash"
-	says 'which counts runs, not times' '^warning: node b ended by itself[^(]*\(in [0-9]+ runs?\)$'
-	succeeds 'not after a fault' simrun -fault crash:node=a,at=100ms sh -c "$clash"
-	succeeds 'not if it comes back' simrun -faults none sh -c 'SIMRUN_NODE=a /bin/false; SIMRUN_NODE=a sleep 9 & sleep 1'
-	succeeds 'not after the script has stopped its peer' simrun -faults none \
-		sh -c 'SIMRUN_NODE=a sleep 9 & sleep 1; kill $!; SIMRUN_NODE=b /bin/false; true'
 }
 
 two_workloads() { # COMMAND
@@ -276,18 +266,20 @@ hung_after_faults() {
 
 	echo '{"duration": "30s", "nodes": [{"name": "n", "cmd": "mkdir lock && sleep 5 && : >answer; exec sleep 1000"}],
 	       "workload": {"name": "client", "cmd": "until [ -e answer ]; do sleep 5.1; done"}}' >simrun.json
-	answers 2 'seeds without a fault do not make a sweep pass' 'no run with faults reached a verdict: no evidence' "${sweep[@]}"
+	answers 1 'a workload that only faults keep from ending fails' 'client did not finish within 3m' "${sweep[@]}"
 	sed -i 's/until/simrun prop reachable begun; &/' simrun.json
-	answers 2 'nor does evidence from before the hang' 'only runs without faults finished' "${sweep[@]}"
-	capture simrun -shard 1/1 -shard-dir hung "${sweep[@]:1}"
-	answers 2 'a merge agrees' 'only runs without faults finished' simrun merge hung
-	answers 2 'a sweep makes a control if every seed has a fault' 'only runs without faults finished' \
-		simrun -seeds 1-3 -json all.json "${crash[@]}"
-	equal 'which is not reported as a run' "$(grep -c '"seed":' all.json)" 3
+	answers 1 'evidence from before the hang is no pass' 'client did not finish within 3m' simrun "${crash[@]}"
+	says 'the hint names the setting' 'set "liveness"'
+	answers 1 'its replay needs no run without faults' '^the same run as recorded' simrun replay seed-1
+	exits 1 'every seed may have a fault' simrun -seeds 1-3 -json all.json "${crash[@]}"
+	equal 'the run without faults is not reported' "$(grep -c '"seed":' all.json)" 3
 	capture simrun -seeds 1-3 -shard 1/1 -shard-dir all-hung "${crash[@]}"
-	answers 2 'a merge knows of the control' 'only runs without faults finished' simrun merge all-hung
+	answers 1 'a merge agrees' 'client did not finish within 3m' simrun merge all-hung
+	exits 1 'so does a hunt' simrun hunt -j 1 -runs 12 -until-fail -shrink 3 -faults crash -c simrun.json
 	sed -i 's/mkdir/mkdir -p/' simrun.json
 	succeeds 'a server that recovers passes' "${sweep[@]}"
+	succeeds 'also if only the recovery restarts it' simrun -json late.json -fault crash:node=n,at=2s,downtime=1h -c simrun.json
+	equal 'that run has ended by itself' "$(jq -c 'select(.verdict) | [.time_horizon, .virtual_ns > 30e9]' late.json)" '[false,true]'
 	sed -i 's/-e answer/-e never/' simrun.json
 	succeeds 'so does an endless workload' simrun -seeds 1-3 "${crash[@]}"
 }

@@ -43,7 +43,7 @@ eval "${2-simrun quiet 9s; sleep 8; put}"
 END
 
 part_rule() {
-	local mode run=(simrun -panics fail -fault "$error")
+	local mode run=(simrun -fault "$error")
 	for mode in exit zero abort child; do
 		answers 0 "a node may stop: $mode" "$stopped" "${run[@]}" -keep sh load.sh "$mode"
 	done
@@ -75,6 +75,19 @@ part_rule() {
 	succeeds 'or for the end of the faults' simrun -fault disk-full:node=db,at=1500ms,then=restart sh load.sh exit
 }
 
+part_unnamed() {
+	local mode run=(simrun -json run.json -fault "$plain")
+
+	for mode in unnamed unnamed-abort late; do
+		answers 2 "a stop that does not name the error is unclear: $mode" 'add -disk-error-panics any' "${run[@]}" sh load.sh "$mode"
+		equal 'its result has that fact' "$(jq -c 'select(.verdict) | [.unnamed_stop, .node]' run.json)" '[true,"db"]'
+	done
+	answers 0 'the option accepts it' "$stopped" "${run[@]}" -disk-error-panics any sh load.sh unnamed
+	answers 1 'it hides no later failure' 'lost rows' "${run[@]}" bash script.sh unnamed 'simrun quiet 1s; sleep 1; simrun fail "lost rows"'
+	answers 2 'a hunt shows it, and names the option' '^  ([a-z]+:)? +the stop does not name' \
+		simrun hunt -j 1 -runs 2 -shrink 2 -fault "$plain" sh load.sh unnamed
+}
+
 # head writes the rest after a short write. Only with a second hit of the fault does it get ENOSPC.
 part_short() {
 	local full=disk-full:node=db,call=write,path=log,free=5,then=restart
@@ -83,6 +96,8 @@ part_short() {
 	says 'the warning claims no error' '^warning: simrun kills and restarts db after a short write to a full disk$'
 	answers 0 'an errno after it is a disk error' '^warning: simrun kills and restarts db after its disk error$' \
 		simrun -fault "$full,when=1..2" "${test[@]}"
+	answers 1 'a completed short write excuses no abort' SIGABRT simrun -fault "$full,when=1" \
+		sh -c 'SIMRUN_NODE=db sh -c "head -c 9 /dev/zero >log; kill -ABRT \$\$" & sleep 1; simrun quiet 1s; sleep 1'
 	succeeds 'a hunt excuses the restart' simrun hunt -j 1 -runs 2 -fault "$full,when=1" "${test[@]}"
 	says 'and its page names the short write' 'ran on after a short write to a full disk, with no errno' .simrun/passed.html
 }
@@ -108,12 +123,15 @@ part_scripts() {
 }
 
 part_option() {
-	answers 1 'without the rule, an abort fails' 'SIGABRT' simrun -fault "$plain" sh load.sh abort
+	answers 1 'without the rule, an abort fails' 'SIGABRT' simrun -fail-stop off -fault "$plain" sh load.sh abort
 	capture simrun pin seed-1 abort.json
 	exits 1 'so does its pin' simrun retest -j 1 -runs 2 abort.json
 	exits 0 'but not with -fail-stop' simrun retest -j 1 -runs 4 -fail-stop on abort.json
-	answers 0 'which applies to -fault too' "$stopped" simrun -fail-stop on -fault "$plain" sh load.sh abort
-	answers 1 'a hunt does not change -fault' 'SIGABRT' simrun hunt -j 1 -runs 2 -shrink 0 -fault "$plain" sh load.sh abort
+	answers 0 'by default it applies to -fault' "$stopped" simrun -fault "$plain" sh load.sh abort
+	answers 1 'but not with then=continue' 'SIGABRT' simrun -fault "$plain,then=continue" sh load.sh abort
+	exits 0 'a hunt has the same default' simrun hunt -j 1 -runs 2 -shrink 0 -faults none -fault "$plain" sh load.sh abort
+	exits 1 "-fail-stop off applies to a hunt's own faults" \
+		simrun hunt -j 1 -runs 20 -until-fail -shrink 0 -fail-stop off -faults disk-error sh load.sh abort
 }
 
 part_scope() {
@@ -161,14 +179,14 @@ part_aims() {
 }
 
 panics_of() { # LANGUAGE COMMAND...
-	local mode run=(simrun -panics fail -fault 'disk-error:node=db,call=write,path=log,for=1s,then=restart')
+	local mode run=(simrun -fault 'disk-error:node=db,call=write,path=log,for=1s,then=restart')
 	local test=(sh -c 'SIMRUN_NODE=db "$@" & sleep 2; simrun quiet 1s' sh "${@:2}")
 
 	for mode in message cause logged; do
 		answers 0 "$1: a panic that names the error is a stop: $mode" "$stopped" "${run[@]}" "${test[@]}" "$mode"
 	done
 	for mode in silent after-log handling other-error; do
-		answers 1 "$1: any other panic fails: $mode" 'add -disk-error-panics any' "${run[@]}" "${test[@]}" "$mode"
+		answers 2 "$1: any other panic is unclear: $mode" 'add -disk-error-panics any' "${run[@]}" "${test[@]}" "$mode"
 	done
 	answers 0 "$1: unless the option accepts it" "$stopped" "${run[@]}" -disk-error-panics any "${test[@]}" silent
 }
@@ -177,7 +195,7 @@ part_python() {
 	have "Python's exceptions" python3 || return
 	cp "$here/panics/store.py" .
 	panics_of Python "$python" -S store.py
-	answers 1 'a find names the option' 'add -disk-error-panics any' simrun hunt -j 1 -seed 1 -runs 2 -shrink 2 \
+	answers 2 'a find names the option' 'add -disk-error-panics any' simrun hunt -j 1 -seed 1 -runs 2 -shrink 2 \
 		-fault disk-error:node=db,call=write,path=log,for=1s,then=restart \
 		sh -c "SIMRUN_NODE=db $python -S store.py silent & sleep 2; simrun quiet 1s"
 }
@@ -203,7 +221,7 @@ part_java() {
 # etcd logs the error, and then panics with the log line's message alone.
 part_etcd() {
 	have "etcd's panic" etcd || return
-	answers 0 "etcd's panic is a stop" "${stopped}panic: failed to save snapshot" simrun -panics fail \
+	answers 0 "etcd's panic is a stop" "${stopped}panic: failed to save snapshot" simrun \
 		-fault 'disk-error:node=db,call=write,path=*.snap,when=1,then=restart' \
 		sh -c 'SIMRUN_NODE=db etcd --logger zap --log-level error --snapshot-count 10 & simrun workload kv -targets etcd://db -for 2s'
 }
@@ -222,7 +240,7 @@ part_locks() {
 }
 
 memory_error() { # NAME REGEX VARIABLE=VALUE COMMAND
-	answers 1 "$1" "^FAIL .*$2" simrun -panics fail -env "$3" -fault "$error" sh -c "SIMRUN_NODE=db $4 & sleep 1; simrun quiet 1s"
+	answers 1 "$1" "^FAIL .*$2" simrun -env "$3" -fault "$error" sh -c "SIMRUN_NODE=db $4 & sleep 1; simrun quiet 1s"
 }
 
 part_asan() {
@@ -230,7 +248,7 @@ part_asan() {
 	memory_error "AddressSanitizer's exit is no stop" use-after-free ASAN_OPTIONS=log_path=report ./asan
 	memory_error 'its report counts in a child' use-after-free ASAN_OPTIONS= './asan child'
 	memory_error 'and if the program goes on' use-after-free ASAN_OPTIONS=halt_on_error=0 ./asan
-	succeeds 'exitcode=0 accepts it' simrun -panics fail -env ASAN_OPTIONS=halt_on_error=0:exitcode=0 -fault "$error" \
+	succeeds 'exitcode=0 accepts it' simrun -env ASAN_OPTIONS=halt_on_error=0:exitcode=0 -fault "$error" \
 		sh -c 'SIMRUN_NODE=db ./asan & sleep 1; simrun quiet 1s'
 }
 
@@ -280,7 +298,7 @@ part_hunts() {
 }
 
 case ${1:-} in
-'') set -- rule short scripts option scope defaults aims python go rust locks asan counts ;;
+'') set -- rule unnamed short scripts option scope defaults aims python go rust locks asan counts ;;
 soak) set -- hunts java etcd msan ;;
 esac
 for part; do "part_$part"; done

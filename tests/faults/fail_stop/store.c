@@ -1,5 +1,6 @@
 /* A store of registers over HTTP, with one log. Its argument says what it does when a write of the log fails. */
 #include <assert.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <stdbool.h>
@@ -25,11 +26,17 @@ static bool is(const char *name)
 	return !strcmp(mode, name);
 }
 
+/* Returns the reason for a failed syscall. Callers clear errno before a write, because a short one sets none. */
+static const char *reason(void)
+{
+	return errno ? strerror(errno) : "short write";
+}
+
 static void require(bool ok, const char *what)
 {
 	if (ok)
 		return;
-	fprintf(stderr, "cannot %s\n", what);
+	fprintf(stderr, "cannot %s: %s\n", what, reason());
 	exit(1);
 }
 
@@ -37,7 +44,9 @@ static void compact(void)
 {
 	const int fd = open("log.new", O_WRONLY | O_CREAT | O_TRUNC, 0600), dir = open(".", O_RDONLY);
 
-	require(fd >= 0 && write(fd, table, sizeof table) == sizeof table && !fsync(fd), "compact");
+	require(fd >= 0 && dir >= 0, "open");
+	errno = 0;
+	require(write(fd, table, sizeof table) == sizeof table && !fsync(fd), "compact");
 	require(!rename("log.new", "log") || is("rename"), "rename");
 	require(!fsync(dir), "sync the directory");
 	close(dir);
@@ -75,7 +84,9 @@ static void react(void)
 		dprintf(1, "=== ASSERTION FAILED ===\n");
 	for (int i = 0; is("report") && i < 300; i++)
 		dprintf(1, "a line of the report: %d\n", i);
-	fputs("giving up\n", stderr);
+	fprintf(stderr, "giving up: %s\n", strstr(mode, "unnamed") ? "cannot go on" : reason());
+	if (is("late"))
+		sleep(3);
 	if (is("segv"))
 		raise(SIGSEGV);
 	if (is("heap")) {
@@ -84,7 +95,7 @@ static void react(void)
 		free(p);
 		free(p); /* NOLINT: the bug of this mode */
 	}
-	if (is("abort") || is("child") || is("report"))
+	if (strstr(mode, "abort") || is("child") || is("report"))
 		abort();
 	exit(!is("zero"));
 }
@@ -93,6 +104,7 @@ static bool put(long key, long value)
 {
 	const struct record r = {key + 1, value};
 
+	errno = 0;
 	if (!is_broken && (write(log_fd, &r, sizeof r) != sizeof r || fsync(log_fd)))
 		react();
 	if (is_broken)

@@ -227,7 +227,7 @@ equal "$what: wait returns when the root ends" "$(at 'status 0')" 0
 script='
 SIMRUN_NODE=n1 sh -c "trap \"sleep 1; echo ended; exit\" TERM; echo up; while :; do sleep 0.1; done" &
 SIMRUN_NODE=n2 sh -c "trap \"\" TERM; echo up; while :; do sleep 0.5; done" &
-SIMRUN_NODE=n3 sh -c "exit 3" &
+SIMRUN_NODE=n3 sh -c "exit 3" & wait $!
 sleep 0.2; echo done'
 sim 'the end, with -grace 0' "$script" -grace 0
 equal "$what: of the driver is that of the run" "$(lines_of n1 | xargs) $(sed -n 's/^PASS seed 1  \([0-9]*\).*/\1/p' verdict)" 'up 0'

@@ -174,8 +174,8 @@ test_exits() {
 	project "$here/keys"
 	services '{db: sh("sleep 999"), sut: sh("sleep 2; exit 1")}'
 	clean 'a failed service fails the run, and its replay' "$(gives 1 'sut exited with status 1' && ends 1 ^FAIL replay seed-1)"
-	clean 'after a fault there is no verdict' "$(gives 2 'sut failed after a fault' -fault crash:node=db,at=1s)"
-	clean 'a script decides by itself' "$(gives 0 'sut ended by itself' sleep 3)"
+	clean 'also after a fault' "$(gives 1 'sut exited with status 1 and stayed down' -fault crash:node=db,at=1s)"
+	clean 'and under a script' "$(gives 1 'sut exited with status 1 and stayed down' sleep 3)"
 	services '{db: sh("sleep 999"), sut: sh("sleep 2; missing")}'
 	clean 'a missing test program fails too' "$(gives 1 'sut exited with status 127')"
 	services '{db: sh("sleep 999"), sut: (sh("sleep 9; exit 1") + {restart: "on-failure"})}'
@@ -185,12 +185,9 @@ test_exits() {
 	services '{db: sh("sleep 999"), sut: sh("sleep 2")}'
 	clean 'a service may succeed, or be killed' "$(gives 0 ^PASS -fault crash:node=sut,at=1s,downtime=forever && gives 0 ^PASS)"
 	local hunt=(hunt -j 1 -runs 40 -faults 'crash,exempt=sut' -compose one.json "${images[@]}")
-	# Both verdicts need a run that survives its faults. Few crashes of db allow that, but all of idle do.
-	local db='idle: sh("sleep 999"), db: sh("[ -e /v/up ] && : >/v/again; : >/v/up; sleep 999")'
+	local db='db: sh("[ -e /v/up ] && : >/v/again; : >/v/up; sleep 999")'
 	services "{$db"', sut: sh("sleep 15; [ ! -e /v/again ]")}'
-	clean 'a test that fails only under some faults is no pass' "$(ends 2 'sut exits with 0 in some runs' "${hunt[@]}")"
-	services "{$db"', sut: sh("sleep 15; [ ! -e /v/again ] && sleep 999")}'
-	clean 'a server may give up under them' "$(ends 0 ' 0 failed, [1-9][0-9]* without evidence' "${hunt[@]}")"
+	clean 'a test that fails only under some faults is a find' "$(ends 1 'sut exited with status 1' "${hunt[@]}")"
 }
 
 test_common_keys() {

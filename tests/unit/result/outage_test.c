@@ -64,7 +64,7 @@ static void an_excused_run_is_no_evidence(void **state)
 	struct tally tally = {0};
 
 	tally_add(&tally, &(struct trial){.control = true});
-	tally_add(&tally, &(struct trial){.res.cls = CLASS_EXIT, .known = true, .out_of_retries = true});
+	tally_add(&tally, &(struct trial){.res.cls = CLASS_INCONCLUSIVE, .res.out_of_retries = true});
 	assert_int_equal(tally_status(&tally), STATUS_UNKNOWN);
 	tally_clear(&tally);
 }

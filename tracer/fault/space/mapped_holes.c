@@ -327,7 +327,7 @@ bool mapped_holes_trap(struct sim *s, struct task *t)
 	ptrace(PTRACE_SETSIGINFO, t->tid, 0, &info);
 	fault_did(f, EFFECT_CALLS_FAILED, 1);
 	fault_acted(f);
-	fault_note_node_error(f, sim_node_of(s, proc), false);
+	fault_note_node_error(f, sim_node_of(s, proc), NULL);
 	if (f->told++ < TOLD_MAX)
 		sim_event(s, proc, TRACED_FAULT_HITS "a store to a hole of %s gets SIGBUS", f->spec.id, r->path);
 	count_unmask(s, t);

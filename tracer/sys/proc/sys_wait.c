@@ -1,5 +1,6 @@
 /* wait4(2) and waitid(2). */
 #include "tracer/core/sim.h"
+#include "tracer/process/awaited.h"
 #include "tracer/sys/table.h"
 
 #include "kernel/pidfd.h"
@@ -63,6 +64,7 @@ struct verdict sys_wait4(struct call *c)
 		return REPLY(rc);
 	if (!rc)
 		return opt & WNOHANG ? REPLY(0) : wait_more(c);
+	awaited_note_collected(c->sim, c->proc, r.pid);
 	if ((c->arg[1] && copy_out(c, c->arg[1], &r.wstatus, sizeof r.wstatus)) || put_rusage(c, c->arg[3], &r))
 		return FAIL(EFAULT);
 	return REPLY(r.pid);
@@ -138,6 +140,8 @@ struct verdict sys_waitid(struct call *c)
 			return wait_more(c);
 		rc = -EAGAIN;
 	}
+	if (rc == 1)
+		awaited_note_collected(c->sim, c->proc, r.pid);
 	if ((rc == 1 && put_rusage(c, c->arg[4], &r)) || put_info(c, rc == 1 ? &r : NULL))
 		return FAIL(EFAULT);
 	return REPLY(rc == 1 ? 0 : rc);

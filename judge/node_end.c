@@ -1,0 +1,37 @@
+#include "judge/node_end.h"
+
+#include "vclock/clock.h"
+
+#include <signal.h>
+#include <sys/wait.h>
+
+enum { SHELL_SIGNALLED = 128 }; /* a shell exits with this plus the signal that killed its command */
+
+/* An exit or an abort names its disk error if the node's output did so within this time before it. */
+static const int64_t last_words_ns = 2 * NS_PER_S;
+
+bool exit_is_error(int status)
+{
+	const int sig = WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status) - SHELL_SIGNALLED;
+
+	return status && sig != SIGINT && sig != SIGKILL && sig != SIGTERM;
+}
+
+bool node_exit_fails(const struct node_exit *end)
+{
+	return exit_is_error(end->status) && !end->is_panic && !end->is_guessed && !end->is_optional &&
+	       !end->was_signalled && !end->was_awaited;
+}
+
+enum stop_verdict disk_stop_verdict(const struct disk_stop *stop)
+{
+	const bool is_named = stop->is_panic ? stop->panic_is_named : stop->named_ago_ns <= last_words_ns;
+
+	if (stop->shows_defect)
+		return STOP_UNRELATED;
+	if (is_named || stop->accepts_any)
+		return STOP_ACCEPTED;
+	if (stop->was_unharmed)
+		return STOP_UNRELATED;
+	return stop->status || stop->is_panic ? STOP_UNCLEAR : STOP_ACCEPTED;
+}
