@@ -200,8 +200,10 @@ static int mask_reports(const struct pack_options *o, struct stored_run *r, stru
 		/* errors are ignored: a run that cannot be packed has secrets too */
 		stored_run_restore(r, &(struct err){0});
 	}
-	if (!o->run)
+	if (!o->run) {
+		secrets->is_public = true;
 		secrets_add_surroundings(&secrets->values, ".");
+	}
 	if ((o->run && run_secrets_find(secrets, r, o, e) < 0) || run_secrets_mask(secrets, o->mask, e) < 0)
 		return -1;
 	printf("files with secrets, now masked: %zu\n", secrets->masked.n);

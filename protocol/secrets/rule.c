@@ -365,9 +365,10 @@ static bool in_authority(struct secret_scan *s, const char *start)
 
 static bool is_jwt(struct secret_scan *s, const char *word, size_t n)
 {
-	const char *start = memmem(word, n, JWT_START, strlen(JWT_START)), *end = word + n;
+	const char *end = word + n;
+	const char *start = *end == '.' && n > LONGEST_WORD ? memmem(word, n, JWT_START, strlen(JWT_START)) : NULL;
 
-	if (!start || end - start <= LONGEST_WORD || *end != '.')
+	if (!start || end - start <= LONGEST_WORD)
 		return false;
 	while (*end == '.' && strspn(end + 1, WORD))
 		end += 1 + strspn(end + 1, WORD);
@@ -401,7 +402,7 @@ static bool in_dsn(struct secret_scan *s, const char *word)
 {
 	const char *value = s->at + 1;
 	const size_t n = *s->at == ':' && *value != '/' ? span_until(value, ENDS_VALUE, LONGEST_LOGIN) : 0;
-	const char *end = memrchr(value, '@', n), *slash = end ? memchr(value, '/', (size_t)(end - value)) : NULL;
+	const char *end = n ? memrchr(value, '@', n) : NULL, *slash = end ? memchr(value, '/', (size_t)(end - value)) : NULL;
 
 	if (slash && !strncmp(word, "thin:", strlen("thin:")))
 		return found(s, slash + 1, (size_t)(end - slash - 1));
@@ -546,7 +547,7 @@ bool secret_scan_next(struct secret_scan *s)
 			return true;
 		s->in_path = *word == '/' || (s->in_path && (unsigned char)*word > ' ' && *word != '"');
 		s->in_query = s->in_path && (s->in_query || *word == '?');
-		if (!strncmp(word, "://", 3) && in_authority(s, word + 3))
+		if (*word == ':' && !strncmp(word, "://", 3) && in_authority(s, word + 3))
 			return true;
 	}
 	return false;

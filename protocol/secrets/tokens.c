@@ -3,6 +3,8 @@
 #include "base/mem.h"
 
 #include <ctype.h>
+#include <stdbool.h>
+#include <stdint.h>
 #include <string.h>
 
 enum { SHORTEST_BODY = 16, LONGEST_BODY = 4096 };
@@ -40,8 +42,22 @@ static size_t body_length(const char *body, const char *punctuation)
 	return digits || capitals > n / 4 ? n : 0;
 }
 
+/* Every word of all output comes here. Its first two letters reject nearly all of them. */
+static bool may_begin_prefix(const char *text)
+{
+	static uint32_t beginnings[32];
+	static bool is_filled;
+
+	for (size_t i = 0; !is_filled && i < ARRAY_LEN(issuers); i++)
+		beginnings[issuers[i].prefix[0] & 31] |= 1U << (issuers[i].prefix[1] & 31);
+	is_filled = true;
+	return *text && beginnings[text[0] & 31] >> (text[1] & 31) & 1;
+}
+
 size_t secret_token_length(const char *text)
 {
+	if (!may_begin_prefix(text))
+		return 0;
 	for (const struct issuer *i = issuers; i < issuers + ARRAY_LEN(issuers); i++) {
 		if (*text == *i->prefix && !strncmp(text, i->prefix, strlen(i->prefix))) {
 			const size_t n = body_length(text + strlen(i->prefix), i->punctuation);

@@ -173,6 +173,13 @@ void *matcher_at(struct matcher *m, const char *text, enum match_mode mode, size
 	return s.owner;
 }
 
+size_t matcher_skip(const struct matcher *m, const char *data, size_t at, size_t n)
+{
+	while (m->n && at < n && !may_start(m, (const unsigned char *)data + at))
+		at++;
+	return m->n ? at : n;
+}
+
 void *matcher_within(struct matcher *m, const char *data, size_t n)
 {
 	void *owner = NULL;

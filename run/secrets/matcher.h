@@ -43,6 +43,8 @@ void matcher_add(struct matcher *m, const char *text, void *owner);
 void matcher_require_whole(struct matcher *m);
 /* The owner of the longest match at the start of the string `text`, or NULL. *n is its length there. */
 void *matcher_at(struct matcher *m, const char *text, enum match_mode mode, size_t *n);
+/* Returns the first offset from `at` on where a match may begin, or `n`. A NUL must follow the `n` bytes. */
+size_t matcher_skip(const struct matcher *m, const char *data, size_t at, size_t n);
 /* The owner of the first exact match in n bytes, which a NUL must follow; or NULL. */
 void *matcher_within(struct matcher *m, const char *data, size_t n);
 void matcher_clear(struct matcher *m);

@@ -512,7 +512,7 @@ static void mask_values(struct secrets *s, const struct buf *text, char *masked)
 {
 	struct matcher *forms = &matchers_of(s)->forms;
 
-	for (size_t at = 0; forms->n && at < text->len; at++)
+	for (size_t at = 0; (at = matcher_skip(forms, text->data, at, text->len)) < text->len; at++)
 		mask_at(s, forms, MATCH_LOOSE, text->data + at, masked + at);
 }
 
@@ -565,8 +565,8 @@ static void mask_labelled(struct secrets *s, const struct buf *text, char *maske
 {
 	struct matcher *labelled = &matchers_of(s)->labelled;
 
-	for (size_t at = 1, n; labelled->n && at < text->len; at++)
-		if (!isalnum((unsigned char)text->data[at - 1]) &&
+	for (size_t at = 0, n; (at = matcher_skip(labelled, text->data, at, text->len)) < text->len; at++)
+		if (at && !isalnum((unsigned char)text->data[at - 1]) &&
 		    matcher_at(labelled, text->data + at, MATCH_WORD, &n) && follows_label(text, text->data + at))
 			mask_at(s, labelled, MATCH_WORD, text->data + at, masked + at);
 }
