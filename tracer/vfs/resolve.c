@@ -544,6 +544,8 @@ static bool resolve_proc_file(struct call *c, const char *path, struct vpath *ou
 		n = snprintf(out->text, sizeof out->text, "/proc/%d/%s", c->proc->pid, path + sizeof self - 1);
 	else
 		n = snprintf(out->text, sizeof out->text, "%s", path);
+	if (!strncmp(path, "/proc/1/", 8) && node_pid1_in_procfs(c->sim, sim_node_of(c->sim, c->proc)))
+		return false;
 	if (n < 0 || (size_t)n >= sizeof out->text || synth_ops(c)->lookup(c, out->text, &s) < 0 || s.kind != SYNTH_FILE)
 		return false;
 	out->kind = VPATH_SYNTH;
