@@ -123,12 +123,12 @@ static void on_recovery_over(struct timer *t)
 
 static void announce_faults_end(struct sim *s)
 {
+	nodes_reset_restart_delays(s);
 	if (!fault_last_chance(s))
 		return;
 	s->res->latest.faults_end_ns = sim_elapsed_ns(s);
 	if (s->observer)
 		observe_faults_end(s);
-	nodes_reset_restart_delays(s);
 }
 
 static void begin_recovery(struct sim *s, const char *why)

@@ -123,8 +123,8 @@ END
 		config_gives 0 'without the optional node db, which exited with status 0 before it was healthy' \
 			'{"nodes": ['"$node"'{"test": "false", "interval": "60s"}}, '"$web"'"healthy"}}}]}' "${started[@]}"
 		config_gives 0 'PASS seed' '{"nodes": [{"name": "db", "cmd": "sleep 99"}, '"$web"'"healthy"}}}]}' "${started[@]}"
-		config_gives 2 'node db exited with status 3' '{"nodes": [{"name": "db", "cmd": "exit 3"}, '"$web"'"completed"}}},
-			{"name": "other", "cmd": "sleep 99", "depends_on": {"db": "completed"}}]}' true
+		config_gives 2 'node db is unhealthy' '{"nodes": ['"$node"'{"test": "false", "interval": "1s"}}, '"$web"'"healthy"}}},
+			{"name": "other", "cmd": "sleep 99", "depends_on": {"db": "started"}}]}' true
 	)"
 	clean "user $user: failures in the start period, or after a fault, do not count" "$(
 		slow='{"nodes": [{"name": "db", "cmd": "sleep 8; touch up; sleep 99", "healthcheck": {"test": "test -e up", '
