@@ -46,12 +46,12 @@ rule() {
 		./under "cut:nodes=n1+n3,for=1h,$early" correct -available 5s
 	answers 0 'a client of a faulty replica may never succeed' '^writes: +-available 5s held in 1 run$' \
 		./under "pause:node=n2,for=1h,$early" primary -available 5s
-	answers 0 'two faulty nodes void the promise' '^warning: -available was not tested: no single fault' \
+	answers 2 'two faulty nodes void the promise' '^warning: -available was not tested: no single fault' \
 		simrun -grace 0 -fault "$paused" -fault "pause:node=n2,for=1h,$early" sh cluster.sh primary -available 5s
-	answers 0 'a node is faulty while it recovers' '-available was not tested' simrun -grace 0 -fault "$paused" \
+	answers 2 'a node is faulty while it recovers' '-available was not tested' simrun -grace 0 -fault "$paused" \
 		-fault crash:node=n2,downtime=1s,event=setup_complete,lag=4s -fault crash:node=n3,downtime=1s,event=setup_complete,lag=9s \
 		sh cluster.sh primary -available 5s
-	answers 0 "a fault of a client's link voids it" '-available was not tested' \
+	answers 2 "a fault of a client's link voids it" '-available was not tested' \
 		./under "cut:nodes=driver+n1,for=1h,$early" primary -available 5s
 }
 
@@ -88,14 +88,14 @@ goroutines() {
 
 # Nodes that the promise does not cover.
 outsiders() {
-	answers 0 'a dependency need not fail over' '-available was not tested' \
+	answers 2 'a dependency need not fail over' '-available was not tested' \
 		simrun -grace 0 -dependency n1 -fault "$paused" sh cluster.sh primary -available 5s
 	cat >helper.sh <<'EOF'
 # usage: helper.sh SECONDS CLUSTER_ARGUMENT...
 SIMRUN_NODE=helper /usr/bin/python3 -IS -c "import socket, time; socket.create_server(('127.0.0.1', 9000)).accept(); time.sleep($1)" &
 sleep 1 && bash -c ': >/dev/tcp/127.0.0.1/9000' && sleep 1 && shift && exec sh cluster.sh "$@"
 EOF
-	answers 0 'a server that exits by itself does not test the promise' '-available was not tested' \
+	answers 2 'a server that exits by itself does not test the promise' '-available was not tested' \
 		simrun -grace 0 -faults none sh helper.sh 3 correct -available 5s
 	answers 1 'one that has exited before the load is no second fault' 'although only n1 was faulty' \
 		simrun -grace 0 -fault "$paused" sh helper.sh 0 primary -available 5s
@@ -110,8 +110,8 @@ passes() {
 		sh cluster.sh stubborn -for 70s -rate 3
 	answers 2 'an untested promise is a gap' '-available was not tested' \
 		simrun -grace 0 -seeds 1-2 -faults none sh cluster.sh correct -available 5s -for 2s
-	answers 0 'each target needs a client' 'some targets have no client' ./under "$paused" primary -available 5s -clients 2
-	answers 0 'too many nodes are named as the reason' 'was not tested: the run has more than 64 nodes' simrun -grace 0 -fault "$paused" \
+	answers 2 'each target needs a client' 'some targets have no client' ./under "$paused" primary -available 5s -clients 2
+	answers 2 'too many nodes are named as the reason' 'was not tested: the run has more than 64 nodes' simrun -grace 0 -fault "$paused" \
 		sh -c "$(printf 'SIMRUN_NODE=idle%d sleep 100 & ' {1..64}) sh cluster.sh correct -available 5s -for 2s"
 }
 

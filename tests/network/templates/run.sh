@@ -88,8 +88,8 @@ ln -s /nap image/opt/antithesis/test/v1/main/singleton_driver_a
 echo '{"nodes": [{"name": "c", "root": "image", "cmd": ["/idle"]}], "workload": {"name": "w", "cmd": ["./nap"]},
 	"templates": {"node": "c"}, "faults": "none"}' >image.json
 clean 'a crash of its node kills a command without failing it, and finally_ is left out' \
-	"$(ends 0 'no finally_ command ran' -c image.json -fault crash:node=c,at=1s)"
-clean 'with -strict that is no pass' "$(ends 2 'not tested.*final check' -strict -c image.json -fault crash:node=c,at=1s)"
+	"$(ends 2 'no finally_ command ran' -c image.json -fault crash:node=c,at=1s)"
+clean 'that gap can be accepted' "$(ends 0 'because of -accept unfinished-check' -accept unfinished-check -c image.json -fault crash:node=c,at=1s)"
 cp -a image second && rm second/opt/antithesis/test/v1/main/* && cp nap second/opt/antithesis/test/v1/main/first_b
 jq '.nodes += [{name: "d", root: "second", cmd: ["/idle"]}] | .templates.node = "d,c"' image.json >joined.json
 clean 'the templates of two nodes are joined' "$(ends 1 'finally_bad exited with status 4' -c joined.json

@@ -18,7 +18,7 @@ printf '{"vary": {\n"A": [1, null]}}' >bad.json
 answers 129 'a file names the line' 'bad.json:2: vary.A: expected each value' simrun -c bad.json true
 
 # ---- a pass ----
-succeeds 'the usual values hide the bug' "${hunt[@]}" -fault-counts -runs 24 -vary ENGINE=log,tree,none -vary COLOUR=red,blue,green ./store.sh
+succeeds 'the usual values hide the bug' "${hunt[@]}" -accept untested-value -fault-counts -runs 24 -vary ENGINE=log,tree,none -vary COLOUR=red,blue,green ./store.sh
 says 'it says what a value added' '^  ENGINE=tree: [0-9]+ runs; alone in showing 1 behaviour$'
 says 'and which added nothing' '^  COLOUR=green: [0-9]+ runs; added nothing$'
 says 'a failing set-up is named' '^invalid, because its set-up fails: ENGINE=none COLOUR=.*no such engine'
@@ -65,7 +65,7 @@ echo '{"env": {"A": "0"}, "vary": {"A": [1, "x,y"]}}' >vary.json
 answers 1 'simrun.json varies a sweep' '^  A=x,y: 2 runs, 2 failed$' simrun -c vary.json -seeds 1-4 sh -c '[ $A = 1 ]'
 exits 1 'a seed keeps its values' sh -c "$(sed -n 's/^reproduce: //p' "$out_file")"
 succeeds 'a later -env fixes the variable' simrun -c vary.json -env A=1 -seeds 1-4 sh -c '[ $A = 1 ]'
-answers 0 'a sweep names an invalid value' '^invalid, .* ENGINE=none: ' simrun -seeds 1-2 -faults none -vary ENGINE=log,none ./store.sh
+answers 2 'a sweep names an invalid value' '^invalid, .* ENGINE=none: ' simrun -seeds 1-2 -faults none -vary ENGINE=log,none ./store.sh
 answers 1 'and reproduces a failure instead' '^reproduce: .* -seed 3 ' \
 	simrun -seeds 2-3 -vary A=1,2 sh -c '[ $A = 1 ] && simrun setup-complete; false'
 racy=(sh -c '[ $A = 1 ] || [ $(od -An -N1 -tu1 /dev/urandom) -lt 128 ] && simrun setup-complete')
