@@ -25,6 +25,14 @@ struct share {
 	char why[256]; /* of the first run without a verdict */
 };
 
+/* When it is a gap that no fault had an effect. */
+enum wanted_faults {
+	FAULTS_UNWANTED,   /* never */
+	FAULTS_IF_TARGETS, /* if there were nodes; for a search with the default faults */
+	FAULTS_POSSIBLE,   /* if there were none; for a single run with -faults, whose seed may choose no fault */
+	FAULTS_WANTED,     /* always */
+};
+
 /* The facts of a command. All zero is a command without runs. */
 struct tally {
 	/* What the user has asked for. */
@@ -33,13 +41,7 @@ struct tally {
 	bool forgives_errors;  /* an error counts like a run without a verdict */
 	bool needs_all;        /* a pass needs `total` runs that passed */
 	bool needs_match;      /* a pass needs a run that printed what -until-output looks for */
-	enum wanted_faults {   /* when it is a gap that no fault had an effect: */
-			     FAULTS_UNWANTED,
-			     FAULTS_IF_TARGETS, /* if there were nodes; a search with the default faults */
-			     FAULTS_POSSIBLE, /* if there were none; a single run with -faults, whose seed may choose no
-						 fault */
-			     FAULTS_WANTED,
-	} wants_faults;
+	enum wanted_faults wants_faults;
 
 	/* The runs. */
 	uint64_t done, count[OUTCOMES];
@@ -85,8 +87,7 @@ void tally_count(struct tally *t, const struct run_result *res, struct run_role 
 void tally_worsen(struct tally *t, enum exit_status status);
 /* Records a reason why the command cannot pass, which no option accepts. */
 void tally_doubt(struct tally *t, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-/* Returns the number of runs that reports show as finds: failures that are not accepted, even unclear ones, and errors.
- */
+/* Returns the number of runs with an error, or with a failure that is not accepted, even an unclear one. */
 uint64_t tally_bad(const struct tally *t);
 /* Returns the number of runs in which something failed, but which do not fail the command. */
 uint64_t tally_excused(const struct tally *t);

@@ -72,8 +72,8 @@ static void surveyed(void *ctx, struct trial *t)
 		tally_worsen(&x->en.tally, verdict_status(t->res.cls));
 	if (t->res.cls != CLASS_PASS)
 		err_set(verdict_status(t->res.cls) == STATUS_HARNESS ? &x->en.e : &x->obstacle, 0,
-			"the run fails even without power loss: %s: %s", verdict_class_name(t->res.cls),
-			t->res.message);
+			"the run fails even without power loss: %s: %s%s", verdict_class_name(t->res.cls),
+			t->res.message, outcome_unclear(&t->res) ? "; that failure is unclear" : "");
 	else if (!t->res.survey.len)
 		err_set(&x->obstacle, 0, "no node changes a file in this run, so power loss has no effect");
 }

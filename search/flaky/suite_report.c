@@ -386,7 +386,9 @@ static void add_to_tally(struct tally *tally, const struct test_record *test, co
 		tally->known += test->tally.count[OUTCOME_FAILED];
 	else if (row->status == STATUS_UNKNOWN)
 		tally->unclear += test->tally.count[OUTCOME_FAILED];
-	if (!stopped_early)
+	if (row == &unclear)
+		tally_doubt(tally, "a test's failure is unclear; fix it, or pin it and give -known");
+	else if (!stopped_early)
 		tally_worsen(tally, row->status);
 }
 

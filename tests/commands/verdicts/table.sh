@@ -6,8 +6,9 @@ set -u
 . "$(dirname "$0")/../../lib/command.sh"
 out_file=$work/out
 
-# Each row has what the node does after its crash, and the status that follows.
-rows=(passes:0 fails:1 panics:1 exits:1 stops-silently:2 gives-up:2 checks-wrongly:2)
+# Each row has what the node does after its crash, the status that follows, and the reason that the command gives.
+rows=('passes:0:PASS|passed' 'fails:1:a record is lost' 'panics:1:KeyError' 'exits:1:status 3'
+	'stops-silently:2:without naming it|failure is unclear' 'gives-up:2:no leader' 'checks-wrongly:2:wrong arguments')
 
 cat >node.sh <<'END'
 [ -e started ] || { : >started; sync; exec sleep 1000; }
@@ -15,7 +16,7 @@ case $(cat row) in
 panics) exec python3 -IS -c '{}["key"]' ;;
 exits) echo 'bad configuration' >&2; exit 3 ;;
 esac
-echo 1 2>/dev/null >>log || [ "$(cat row)" != stops-silently ] || exit 3
+echo 1 2>&- >>log || [ "$(cat row)" != stops-silently ] || exit 3
 case $(cat row) in
 fails) simrun fail 'a record is lost' ;;
 gives-up) simrun inconclusive 'no leader' ;;
@@ -92,21 +93,21 @@ by_pytest() {
 
 # Prints the line with the command's verdict, if that contradicts its status or its own count of failures.
 contradiction() { # STATUS
-	local expected=('PASS  0 ' 'FAIL  [1-9]' 'INCONCLUSIVE  0 ')
+	local start=('PASS  0 ' 'FAIL  [1-9]' 'INCONCLUSIVE  0 ')
 
-	grep -aE '^(PASS|FAIL|INCONCLUSIVE)  [0-9]' "$out_file" | grep -vE "^${expected[$1]}"
+	grep -aE '^(PASS|FAIL|INCONCLUSIVE)  [0-9]' "$out_file" | grep -vE "^${start[$1]}"
 }
 
 [ $# != 0 ] || set -- run sweep hunt retest flaky explore replay merged_sweep merged_hunt merged_flaky action mcp
 for command; do
 	[ "$command" != pytest ] || have 'the plug-in' pytest || continue
 	for entry in "${rows[@]}"; do
-		row=${entry%:*}
+		IFS=: read -r row expected reason <<<"$entry"
 		rm -rf .simrun
 		echo "$row" >row
 		"by_$command"
 		status=$?
-		equal "$command: the node $row" "$status$(contradiction "${entry#*:}")" "${entry#*:}"
+		equal "$command: the node $row" "$status$(contradiction "$expected")$(said "$reason")" "$expected"
 	done
 done
 done_testing

@@ -27,6 +27,7 @@ static struct trial trial_of(char letter)
 	fclose(file);
 	record = json_loads(strchr(line, '{'), 0, NULL);
 	assert_true(record_load(record, &t));
+	t.members = json_incref(json_object_get(record, "result"));
 	json_decref(record);
 	t.control = isupper(letter);
 	return t;
