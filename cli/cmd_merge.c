@@ -29,7 +29,8 @@ static const struct option options[] = {
 	{"coverage", "FILE", 0, "write which source lines ran in any shard, as an LCOV tracefile",
 	 TEXT_IN(struct merge_request, coverage_path)},
 	{"fault-counts", NULL, 0, "print a table of the injected faults", FLAG_IN(struct merge_request, fault_counts)},
-	{"accept", "GAP[,GAP]", 0, "pass although this was not tested; adds to the shards' own -accept", .set = set_accept},
+	{"accept", "GAP[,GAP]", 0, "pass although this was not tested; adds to the shards' own -accept",
+	 .set = set_accept},
 	{"strict", NULL, 0, "has no effect, because shards finish every costly run", .set = ignore},
 	OPTIONS_END,
 };

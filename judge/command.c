@@ -7,7 +7,7 @@
 #include <inttypes.h>
 
 enum {
-	UNDECIDED_ONE_IN = 5, /* at most one in so many of the runs that faults hit may lack a verdict */
+	UNDECIDED_ONE_IN = 5,    /* at most one in so many of the runs that faults hit may lack a verdict */
 	UNDECIDED_BY_CHANCE = 2, /* so many can exceed that share in a short search of a correct test */
 	GAPS_SHOWN = 3,
 };
@@ -65,7 +65,8 @@ gap_set tally_accepted_gaps(const struct tally *t)
 static bool has_unclear_failure(const struct tally *t, struct buf *why)
 {
 	if (t->unclear)
-		buf_addf(why, "%s; fix the failure, or pin it and give -known to hunt, flaky or retest", t->why_unclear);
+		buf_addf(why, "%s; fix the failure, or pin it and give -known to hunt, flaky or retest",
+			 t->why_unclear);
 	return t->unclear;
 }
 
@@ -151,8 +152,13 @@ static bool has_gap(const struct tally *t, struct buf *why)
 enum exit_status command_judge(const struct tally *t, struct buf *why)
 {
 	static bool (*const inconclusive_if[])(const struct tally *, struct buf *) = {
-		has_unclear_failure, has_own_doubt, lacks_verdict_without_fault, lacks_too_many_verdicts,
-		has_only_controls,   lacks_runs,    has_gap,
+		has_unclear_failure,
+		has_own_doubt,
+		lacks_verdict_without_fault,
+		lacks_too_many_verdicts,
+		has_only_controls,
+		lacks_runs,
+		has_gap,
 	};
 	struct buf reason = {0};
 	enum exit_status status = t->worst;

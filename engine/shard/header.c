@@ -97,12 +97,12 @@ json_t *header_report_options(const struct run_options *o, const struct coverage
 		json_array_append_new(argv, json_exact(*word));
 	gap_set_say(&accepted, o->accepted_gaps);
 	j = json_pack("{s:o, s:o, s:o?, s:o?, s:o, s:s, s:I, s:b, s:b, s:b, s:b, s:s}", "argv", argv, "options",
-			 json_exact(o->repro.len ? o->repro.data : ""), "config",
-			 o->scenario_path ? json_exact(o->scenario_path) : NULL, "faults",
-			 o->cfg.faults ? fault_config_json(o->cfg.faults) : NULL, "catalog", catalog_json(catalog),
-			 "preempt", preempt_name(o->cfg.preempt), "duration_ns", (json_int_t)o->scenario.duration_ns,
-			 "faults_by_default", o->faults_by_default, "check", o->check, "epoch_given", o->epoch_given,
-			 "epoch_now", o->epoch_now, "accept", accepted.data ?: "");
+		      json_exact(o->repro.len ? o->repro.data : ""), "config",
+		      o->scenario_path ? json_exact(o->scenario_path) : NULL, "faults",
+		      o->cfg.faults ? fault_config_json(o->cfg.faults) : NULL, "catalog", catalog_json(catalog),
+		      "preempt", preempt_name(o->cfg.preempt), "duration_ns", (json_int_t)o->scenario.duration_ns,
+		      "faults_by_default", o->faults_by_default, "check", o->check, "epoch_given", o->epoch_given,
+		      "epoch_now", o->epoch_now, "accept", accepted.data ?: "");
 	buf_clear(&accepted);
 	return j;
 }

@@ -329,7 +329,8 @@ static void make_run(struct engine *en, struct reading *r, struct batch_run run)
 	account_set_number(r->account, ACCOUNT_MS, (uint64_t)(sweep_now_ms() - started_ms));
 }
 
-/* Adds the gaps of the suite runs to the account. They have no faults, and a test without a verdict is only that test's. */
+/* Adds the gaps of the suite runs to the account. They have no faults, and a test without a verdict is only that
+ * test's. */
 static void note_gaps(const struct engine *en, struct reading *r)
 {
 	const struct tally gaps = {
@@ -369,7 +370,8 @@ static bool make_pass(struct engine *en, struct reading *r, const struct task *t
 		make_run(en, r, run);
 		account_set_if(r->account, ACCOUNT_NEVER_ASKED, !pass->pass_seed);
 		account_set_if(r->account, ACCOUNT_ENDS_SHARING, !pass->pass_seed || (has_usual_date && !r->has_news));
-		if (had_news && has_usual_date && !r->has_news && account_number(r->account, ACCOUNT_END) == BATCH_ENDED)
+		if (had_news && has_usual_date && !r->has_news &&
+		    account_number(r->account, ACCOUNT_END) == BATCH_ENDED)
 			gap_add(&en->tally.gaps, GAP_DISTURBED, "the shared loading of the tests");
 	}
 	note_gaps(en, r);

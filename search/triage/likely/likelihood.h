@@ -21,7 +21,15 @@ enum likelihood {
 };
 
 /* The demand that keeps a find from being likely. */
-enum obstacle { OBSTACLE_NONE, OBSTACLE_DELAY, OBSTACLE_REPLY, OBSTACLE_ORDER, OBSTACLE_OUTAGE, OBSTACLE_MIDNIGHT, OBSTACLE_NO_VERDICT };
+enum obstacle {
+	OBSTACLE_NONE,
+	OBSTACLE_DELAY,
+	OBSTACLE_REPLY,
+	OBSTACLE_ORDER,
+	OBSTACLE_OUTAGE,
+	OBSTACLE_MIDNIGHT,
+	OBSTACLE_NO_VERDICT
+};
 
 /* The properties of a test that decide which delays count as likely. */
 struct likely_limits {

@@ -175,7 +175,8 @@ static void test_gap_of_an_older_journal(void **state)
 
 	add_runs(&tally, "oa");
 	assert_int_equal(command_judge(&tally, &why), STATUS_UNKNOWN);
-	assert_string_equal(why.data, "not tested: -fault crash.1 had no effect; to accept that, add -accept idle-fault");
+	assert_string_equal(why.data,
+			    "not tested: -fault crash.1 had no effect; to accept that, add -accept idle-fault");
 	buf_clear(&why);
 	tally_clear(&tally);
 }
@@ -204,7 +205,8 @@ static void test_doubts_of_several_hunts(void **state)
 	static const struct {
 		const char *hunts[2];
 		int status;
-	} cases[] = {{{"Pa", "Ph"}, 0}, {{"Pa", "P"}, 2}, {{"Pm", "Ph"}, 2}, {{"Pg", "Phhhh"}, 0}, {{"Phgg", "Phg"}, 2}};
+	} cases[] = {
+		{{"Pa", "Ph"}, 0}, {{"Pa", "P"}, 2}, {{"Pm", "Ph"}, 2}, {{"Pg", "Phhhh"}, 0}, {{"Phgg", "Phg"}, 2}};
 
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct tally test = {0};
