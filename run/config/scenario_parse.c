@@ -414,8 +414,8 @@ static const struct field scenario_fields[] = {
 	{"nodes", top_nodes, "[{\"name\": \"n1\", \"cmd\": [\"./server\"]}]", .help = "the servers", .objects = &program_schema,
 	 .init = INIT_SPREAD,
 	 .more = "Each starts a few hundred microseconds after the previous one, so that they do not run in lockstep. A node that crashes "
-		 "by itself, for example with SIGSEGV or SIGABRT, fails the run. A node that exits causes a warning in the verdict: "
-		 "servers may give up under faults, and the workload decides whether that matters."},
+		 "by itself, for example with SIGSEGV or SIGABRT, fails the run. So does one that exits with an error and stays down; "
+		 "give it a `restart` policy if it may exit."},
 	{"workload", top_workload, "{\"name\": \"client\", \"cmd\": \"./client 7001\"}",
 	 .help = "one program or an array of them: the run passes when all have exited with 0", .objects = &program_schema,
 	 .init = INIT_ON,
@@ -456,7 +456,7 @@ static const struct field scenario_fields[] = {
 	 .more = "A proved deadlock and a missed `liveness` deadline always fail the run."},
 	{"check_exits", top_check_exits, "true", .help = "without a script, a workload or templates, the exit statuses of nodes count",
 	 .init = INIT_NONE,
-	 .more = "A node that exits with an error and stays down fails the run. After a fault, the run has no verdict instead."},
+	 .more = "A node that exits with an error before any fault ends the run at once. One that keeps failing leaves it without a verdict."},
 	{"grace", top_grace, "\"5s\"", .help = "time from SIGTERM to SIGKILL for nodes at the end of the run; default 5s",
 	 .more = "If a node's first process has no SIGTERM handler (a shell, for example), its descendant servers get the signal first."},
 	{"inconclusive_exit", top_inconclusive_exit, "2",

@@ -15,8 +15,8 @@ bool proc_is_shell(const struct proc *p);
 bool driver_waits_for(const struct sim *s, const struct proc *p);
 
 /*
- * Returns whether the process is the root of a named node, and its shell is not waiting. Its exit should then take a moment,
- * because a shell's `wait` for a job that has already ended makes no syscall.
+ * Returns whether the process is the root of a named node, and its shell is not waiting. Its exit should then take a
+ * moment, because a shell's `wait` for a job that has already ended makes no syscall.
  */
 bool awaited_is_undecided(const struct sim *s, const struct proc *p);
 /* Notes that a process has ended. With the next function, it maintains nodehost.exit.was_awaited. */

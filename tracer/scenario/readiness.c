@@ -4,6 +4,7 @@
 #include "run/config/scenario.h"
 #include "tracer/core/sim.h"
 #include "tracer/process/exit.h"
+#include "tracer/process/node.h"
 #include "tracer/scenario/health.h"
 #include "tracer/scenario/post_start.h"
 #include "tracer/scenario/stage.h"
@@ -232,6 +233,8 @@ bool readiness_node_over(struct readiness *r, const struct program *program, int
 	if (!is_managed(program) || p->completed)
 		return false;
 	p->completed = p->must_complete && !status;
+	if (p->must_complete) /* it is a task and no server, so its failure is that of the set-up */
+		node_host(node_find(r->s, program->name))->exit.was_awaited = true;
 	advance(r);
 	if (p->healthy && !(p->must_complete && status))
 		return p->completed;

@@ -10,7 +10,7 @@ hunt=(simrun hunt -j 1 -seed 1)
 gave_up='gave up after its retries'
 once=("${hunt[@]}" -runs 1 -shrink 0)
 pin_find() { mkdir -p "$1" && capture simrun pin "$(sed -n 's/^reproduce: .*replay //p' "$out_file" | head -n 1)" "$1/pin.json"; }
-rules_of() { sed -n 's/^| \[\{0,1\}\([a-z`][^]|]*[^]| ]\).*/\1/p' "$1" | sort; }
+rules_of() { sed -n 's/^| \[\{0,1\}\([a-z`][^]|]*[^]| ]\).*/\1/p' "$1" | sort -u; }
 
 table() {
 	local file name

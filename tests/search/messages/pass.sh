@@ -112,10 +112,9 @@ shares() {
 
 giving_up() {
 	exits 0 'a client gives up' "${terminal[@]}" "${hunt[@]}" -runs 20 -durable setup -faults lost-message,lasts=retries sh -c "$start; ./till 40"
-	sed '/^durable by/,$d' "$out_file" >"$work/before"
 	sed -n '/^durable by/,$p' "$out_file" >"$work/last"
-	says 'its find comes first' '^gave up after its retries' "$work/before"
-	says 'the verdict counts those runs' '^PASS .* [0-9]+ runs? had an error that simrun excuses' "$work/last"
+	says 'the pass says so' 'a client gave up under a fault'
+	says 'the verdict counts those runs' '^PASS .* [0-9]+ inconclusive runs?' "$work/last"
 	says 'and admits -durable' '^durable by -durable' "$work/last"
 	exits 0 'the same with -v' "${hunt[@]}" -v -runs 20 -durable setup -faults lost-message,lasts=retries sh -c "$start; ./till 40"
 	says 'their fault is untested' '^  POST /charges \(driver to db\): until it gives up \(no run passed\)'

@@ -38,21 +38,27 @@ timed() {
 	echo '{"duration": "20s", "nodes": ['"$nodes]$workload}" >timed.json
 }
 
-ends_stuck() { # NAME COMMAND...
+# Only a cycle of locks is proved. The other verdicts at the end of the duration are guesses, and so unclear.
+ends_in_cycle() { # NAME COMMAND...
 	timed "${@:2}"
 	answers 1 "duration: $1" '^FAIL .* deadlock: .* is stuck at the end of the duration' "${run[@]}" -c timed.json
+}
+
+ends_stuck() { # NAME COMMAND...
+	timed "${@:2}"
+	answers 2 "duration: $1" '^UNKNOWN .* deadlock: .* is stuck at the end of the duration' "${run[@]}" -c timed.json
 }
 
 ends_hung() { # NAME COMMAND...
 	local last=n1
 	[[ ${*: -2:1} != -w ]] || last=w
 	timed "${@:2}"
-	answers 1 "duration: $1" "^FAIL .* hang: $last is stuck at the end of the duration" "${run[@]}" -c timed.json
+	answers 2 "duration: $1" "^UNKNOWN .* hang: $last is stuck at the end of the duration" "${run[@]}" -c timed.json
 }
 
 # Runs timed.json.
 gets_no_reply() { # NAME SERVER
-	answers 1 "$1" "^FAIL .* hang: w is stuck .*, waiting for $2" "${run[@]}" -c timed.json
+	answers 2 "$1" "^UNKNOWN .* hang: w is stuck .*, waiting for $2" "${run[@]}" -c timed.json
 }
 
 ends_well() { # NAME COMMAND...
@@ -73,7 +79,7 @@ with_faults() { # deadlock|hang|warning NAME FAULT...
 	if [[ $1 = warning ]]; then
 		answers 0 "faults: $2" 'a thread may be stuck at the end' "${run[@]}" "${options[@]}" -c timed.json
 	else
-		answers 1 "faults: $2" "^FAIL .* $1: .* is stuck at the end" "${run[@]}" "${options[@]}" -c timed.json
+		answers 2 "faults: $2" "^UNKNOWN .* $1: .* is stuck at the end" "${run[@]}" "${options[@]}" -c timed.json
 	fi
 }
 
@@ -125,7 +131,7 @@ part_go() {
 	ends_well 'Go: a generator in a server' './stuck generator'
 	ends_warned 'Go: a generator and a long poll' "./stuck generator & sleep 1; bash -c 'exec <>/dev/tcp/127.0.0.1/7000; echo >&0; cat'"
 	timed './stuck hub' -w "$result; sleep 1; bash -c 'exec <>/dev/tcp/127.0.0.1/7000; echo >&0; cat'"
-	answers 1 'Go: a blocked send, and a workload without a reply' '^symptom: blocked in .*main.main.func' "${run[@]}" -c timed.json
+	answers 2 'Go: a blocked send, and a workload without a reply' '^symptom: blocked in .*main.main.func' "${run[@]}" -c timed.json
 	with_faults hang 'Go: the same after a restart, and with keepalive on a slow link' crash:node=n3,at=100ms,downtime=100ms \
 		slow-link:at=5s,for=1m
 	with_faults hang 'Go: a clogged link holds only keepalive probes' clog:from=n3,to=w,at=5s,for=1m
@@ -136,8 +142,8 @@ part_go() {
 	ends_stuck 'Go: a lock that is held until a peer connects' './stuck barrier' 'sleep 1; sleep infinity'
 	answers 0 'after a fault, that is a warning' 'may be stuck' "${run[@]}" "${fault[@]}" -c timed.json
 	timed './stuck locks' 'sleep 1; sleep infinity'
-	answers 1 'but two locks remain a deadlock' '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
-	answers 1 'a hunt reports them' 'deadlock in main.dropPeer' simrun hunt -runs 20 -faults none -until-fail -c timed.json
+	answers 2 'but two locks remain a deadlock' '^UNKNOWN .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
+	answers 2 'a hunt reports them' 'deadlock in main.dropPeer' simrun hunt -runs 20 -faults none -until-fail -c timed.json
 	ends_well 'Go: an idle server' './stuck idle'
 	ends_well 'Go: a long timer' './stuck timer'
 }
@@ -160,7 +166,7 @@ part_java() {
 	answers 0 'Java: nor a long timer' '^PASS' "${run[@]}" "${java[@]}" timer
 	answers 0 "Java: nor a timer in a thread with a name of the JVM's" '^PASS' "${run[@]}" "${java[@]}" namesake
 	answers 1 "Java: a Cleaner with another name is the JVM's" "$hung" "${run[@]}" "${java[@]}" cleaner
-	ends_stuck 'Java: two monitors, while a timer runs' "${java[*]} monitors" "$ticker"
+	ends_in_cycle 'Java: two monitors, while a timer runs' "${java[*]} monitors" "$ticker"
 	timed "${java[*]} nested"
 	with_faults deadlock "Java: the JVM's timers expire during a pause" pause:node=n1,at=10s,for=1m
 	ends_hung 'Java: a node that waits for a latch' "${java[*]} latch"
@@ -249,13 +255,13 @@ part_durations() {
 	ends_warned 'a lock that is taken twice, while a timer runs' "$py locks_twice" "$ticker"
 	ends_stuck 'a task that locks twice' "$py stuck_handler" -w "$py ask"
 	timed "$py stuck_handler" "$py ask"
-	answers 1 'the same after a fault' '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
+	answers 2 'the same after a fault' '^UNKNOWN .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
 	ends_warned 'a long poll, and a producer in another server' "$py silent_handler" "$py prefetch" -w "$result; $py ask"
 	ends_warned 'a standby for a lease' "$py lease" "$py ask" "$py ask"
 	timed "$py ask" "$py lease" -w "$result; sleep 1; $py ask"
 	gets_no_reply 'a workload that never gets the lease' n3
 	ends_hung 'a reply that never comes' "$py silent_handler" -w "$py ask"
-	answers 1 'it replays' '^FAIL .* hang: ' simrun replay .simrun/seed-1
+	answers 2 'it replays' '^UNKNOWN .* hang: ' simrun replay .simrun/seed-1
 	ends_stuck 'a lock that is held until a reply that never comes' "$py silent_handler" "$py shared_client"
 	answers 0 'after a fault, that is a warning' 'may be stuck' "${run[@]}" "${fault[@]}" -c timed.json
 	for kind in unread_child nested_future lost_wakeup; do
@@ -281,12 +287,12 @@ part_durations() {
 	says 'its symptom names the parent' '^symptom: blocked in unclosed_input'
 	for kind in transfers locks_after_self_check; do
 		timed "$py $kind" 'sleep 1; sleep infinity'
-		answers 1 "$kind, after a fault" '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
+		answers 2 "$kind, after a fault" '^UNKNOWN .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
 	done
 	timed "$py locks_twice" "$py subscriber"
 	answers 0 'a lock beside a read, after a fault' 'may be stuck' "${run[@]}" "${fault[@]}" -c timed.json
 	timed "$py locks_in_handler" "$py ask"
-	answers 1 'a handler that locks twice, after a fault' '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
+	answers 2 'a handler that locks twice, after a fault' '^UNKNOWN .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
 	for kind in dead_worker stuck_task mutual_read unfinished_job in_test flood; do
 		ends_hung "$kind" "$py $kind"
 	done
@@ -296,7 +302,7 @@ part_durations() {
 		ends_hung "$kind, with a result and beside a server" "$py tcp" "$result; $py $kind"
 	done
 	timed "$py tcp" "$result; $py barrier_after_request"
-	answers 1 'a fault does not excuse a process that reads no socket' '^FAIL .* hang: ' "${run[@]}" "${fault[@]}" -c timed.json
+	answers 2 'a fault does not excuse a process that reads no socket' '^UNKNOWN .* hang: ' "${run[@]}" "${fault[@]}" -c timed.json
 	ends_warned 'a daemon that waits for a signal' "$py daemon"
 	ends_warned 'a daemon that watches its standard input' "sleep infinity | $py supervised"
 	ends_stuck 'handlers of signals that cannot come' "$py unused_handlers"
@@ -319,7 +325,7 @@ part_deadlines() {
 	cp "$programs/servers.py" .
 	for kind in transfers lost_wakeup stuck_task; do
 		timed "$py $kind"
-		answers 1 "$kind: a guess names its setting" '^hint: .*"guessed_hangs": "warn"' "${run[@]}" -c timed.json
+		answers 2 "$kind: a guess names its setting" '"guessed_hangs": "warn"' "${run[@]}" -c timed.json
 		add_member '"guessed_hangs": "warn"'
 		answers 0 "$kind: with it, the guess is a warning" 'may be stuck' "${run[@]}" -keep -c timed.json
 	done
@@ -363,7 +369,7 @@ part_faults() {
 	for spec in clock-drift:node=n2,by=5% {clock-strobe,pause,suspend}:node=n2 {cut,full}:from=n1,to=n2 swizzle:nodes=n1+n2; do
 		with_faults deadlock "$spec is still active" "$spec,at=10s,for=1m"
 	done
-	answers 1 'it replays' '^FAIL .* deadlock: ' simrun replay .simrun/seed-1
+	answers 2 'it replays' '^UNKNOWN .* deadlock: ' simrun replay .simrun/seed-1
 	with_faults warning 'a node will restart' crash:node=n1,at=10s,downtime=1m
 
 	timed "$py proxy 7000 7001" "$py proxy 7001 7000" "$clients"
@@ -384,7 +390,7 @@ part_faults() {
 	with_faults warning 'a datagram for a server that starts late' start-delay:node=n2,for=5s
 
 	timed "echo \$\$ >pid; exec $py awaits_signal 7000" "$clients & sleep 9; kill -USR1 \$(cat pid); wait"
-	answers 0 'faults: a paused thread has its signal' '^PASS' "${run[@]}" -fault pause:node=n2,at=5s,for=1m -c timed.json
+	answers 0 'faults: a paused thread has its signal' '^PASS' "${run[@]}" -fault pause:node=n2,at=5s,for=1m -accept idle-fault -c timed.json
 	timed "$py awaits_signal 7000" "$clients"
 	with_faults deadlock 'it is stuck without that signal' pause:node=n2,at=5s,for=1m
 	timed "$py proxy 7000 7001" "$py silent 7001" -w "$py ask 7000"
@@ -467,7 +473,7 @@ part_pools() {
 		is_stuck "a join under a lock ($strip)" './pool joins'
 		ends_well "workers that take turns ($strip)" ./pool
 		ends_stuck "a lock that is taken twice ($strip)" './pool twice'
-		ends_stuck "a cycle beside a thread with a timer ($strip)" './pool cycle'
+		ends_in_cycle "a cycle beside a thread with a timer ($strip)" './pool cycle'
 		[[ $strip = -s ]] || is_stuck 'a read under a lock' './pool reads'
 	done
 	is_undecided 'a read under a lock, in a stripped server' './pool reads'
