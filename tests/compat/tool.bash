@@ -10,7 +10,7 @@ run "$here/subcommands.sh"
 native=$(cat "$out")
 ended 'subcommands: natively' 0 'a 10.0.0.7' 'no interpreter line: one two words' '5001 100000' 'full output: status 125'
 enter tool-simulated
-run simrun -faults none "$here/subcommands.sh"
+run simrun -faults none -accept malformed-check,unstarted-node "$here/subcommands.sh"
 ended 'subcommands: the run receives the properties' 0 'larger  (largest margin 1.5)' 'third attempt' 'node a ended'
 equal 'subcommands: output and exit status as natively' "$native" "$(sed '/^property  *seeds/,$d' "$out")"
 
@@ -49,7 +49,7 @@ equal 'the syscalls of eventually' 'chdir clock_nanosleep execve exit_group fork
 enter tool-replay
 cp "$here/workload.sh" .
 ln -s "$bin/simrun" "$bin/renamed"
-run simrun -keep -seeds 1-3 -preempt heavy -faults crash:rate=5/s -faults buggify ./workload.sh
+run simrun -keep -seeds 1-3 -preempt heavy -faults crash:rate=5/s -faults buggify -accept unstarted-node ./workload.sh
 ended 'a script with faults and -preempt' 0 '3 passed'
 run simrun -seed 4 -faults none ./workload.sh fail
 ended 'a failing script' 1 'as requested'

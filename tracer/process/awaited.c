@@ -62,20 +62,27 @@ bool driver_waits_for(const struct sim *s, const struct proc *p)
 
 /* ---- the exit of a node ---- */
 
+/* Returns whether the process has its parent's standard input, which a shell's job in the background does not get. */
+static bool shares_input(const struct proc *p)
+{
+	return p->fds && p->parent->fds && fdtab_get(p->fds, STDIN_FILENO) &&
+	       fdtab_get(p->fds, STDIN_FILENO) == fdtab_get(p->parent->fds, STDIN_FILENO);
+}
+
 /* Returns whether the process is the driver, a scenario's program, or a descendant of one that no shell runs with `&`.
  */
 static bool is_in_foreground(const struct sim *s, const struct proc *p)
 {
 	for (; p != s->driver && p->parent && proc_host(p->parent); p = p->parent)
-		if (proc_is_shell(p->parent) && !waits_for_child(p->parent, p))
+		if (proc_is_shell(p->parent) && !shares_input(p) && !waits_for_child(p->parent, p))
 			return false;
 	return p == s->driver || (p->node && node_host(p->node)->root == p);
 }
 
-/* Returns whether the node was started with its shell's standard input, which a job in the background does not get. */
+/* Like shares_input(), for a node that has ended and closed its files. */
 static bool has_input_of_shell(const struct nodehost *h, const struct proc *shell)
 {
-	const struct file *input = fdtab_get(shell->fds, STDIN_FILENO);
+	const struct file *input = shell->fds ? fdtab_get(shell->fds, STDIN_FILENO) : NULL;
 
 	return input && h->launch && h->launch->nfiles && h->launch->files[0].id == input->id;
 }
@@ -99,10 +106,13 @@ static void note_root_end(struct sim *s, const struct proc *root)
 	const struct proc *parent = root->parent;
 
 	h->exit = (struct root_exit){.pid = proc_seen_pid(root), .at_ns = s->kern.clock.now_ns};
-	if (!parent || !proc_is_shell(parent) || !wait_of(parent) || !is_in_foreground(s, parent))
+	if (!parent || !proc_is_shell(parent) || !is_in_foreground(s, parent))
 		return;
-	h->exit.was_awaited = waits_for_child(parent, root) || has_input_of_shell(h, parent) ||
-			      (!last_words_has_listened(root->node) && only_nodes_follow(root));
+	h->exit.was_awaited = has_input_of_shell(h, parent); /* the shell may be reading its output, as in $(client) */
+	if (h->exit.was_awaited || !wait_of(parent))
+		return;
+	h->exit.was_awaited =
+		waits_for_child(parent, root) || (!last_words_has_listened(root->node) && only_nodes_follow(root));
 	h->exit.shell = h->exit.was_awaited ? 0 : parent->pid;
 	h->exit.later_pids = s->next_pid;
 }

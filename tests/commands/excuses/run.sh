@@ -194,7 +194,7 @@ server_exits() {
 			'SIMRUN_NODE=db sh -c "perl serve.pl | cat" & sleep 2'; do
 			equal "$shell: a server's exit fails: $script" "$(verdict_of "$shell" -c "$script")" '1 db'
 		done
-		for script in "$db; true" "$db | cat" "$db & wait \$!; true" "$db & SIMRUN_NODE=other sleep 1 & wait" \
+		for script in "$db; true" "x=\$($db); y=\$($db; echo)" "$db | cat" "$db & wait \$!; true" "$db & SIMRUN_NODE=other sleep 1 & wait" \
 			"$server & p=\$!; $peer & wait \$p; sleep 1" "$db & sleep 1; SIMRUN_NODE=db sleep 9 & sleep 1" \
 			'SIMRUN_NODE=db sh -c "trap \"exit 3\" USR1; sleep 9 & wait" & sleep 1; kill -USR1 $!; sleep 20' \
 			'SIMRUN_NODE=db sh -c "sleep 0.5" & sleep 1' 'perl serve.pl & sleep 2'; do

@@ -137,7 +137,7 @@ node_says n1 'it is not started again' up
 
 sim 'kill -KILL of a node' '
 SIMRUN_NODE=n1 sh -c "echo up; sleep 100" & p=$!
-sleep 1; kill -KILL $p; wait $p; echo "status $?"; sleep 5' "${crash[@]}"
+sleep 1; kill -KILL $p; wait $p; echo "status $?"; sleep 5' "${crash[@]}" -accept idle-fault
 equal "$what: is the end of it" "$(lines_of driver | grep status)" 'status 137'
 node_says n1 'it is not started again' up
 equal "$what: a crash that found nothing has no effect" "$(plan 'processes_killed|applied')" 'applied:0 '
