@@ -421,7 +421,7 @@ static void add_lines_hint(const struct find_record *f, struct find_lines *out)
 }
 
 /* Adds a hint if the plan has a clock fault, because many locks assume that clocks are right. */
-static void add_clock_hint(const struct plan *plan, struct find_lines *out)
+static void add_clock_hint(const struct plan *plan, bool is_shrunk, struct find_lines *out)
 {
 	struct buf kinds = {0};
 	bool has_clock_fault = false;
@@ -433,7 +433,8 @@ static void add_clock_hint(const struct plan *plan, struct find_lines *out)
 			buf_addf(&kinds, "%s-%s", kinds.len ? "," : "", fault_kinds[i].name);
 	if (has_clock_fault)
 		find_say_as(out, ROLE_HINT,
-			    "this needs a clock fault; if the lock may trust its clocks, add -faults %s", kinds.data);
+			    "%s a clock fault; if the lock may trust its clocks, add -faults %s",
+			    is_shrunk ? "this needs" : "the run had", kinds.data);
 	buf_clear(&kinds);
 }
 
@@ -678,8 +679,8 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	add_setting_hint(f->dir, out);
 	if (failure_is_undone_read(&f->failure))
 		find_lines_add(out, ROLE_HINT, RANK_ALWAYS, UNDONE_READ_HINT);
-	if (f->shrunk && failure_is_of_lease(&f->failure))
-		add_clock_hint(&plan, out);
+	if (failure_is_of_lease(&f->failure))
+		add_clock_hint(&plan, f->shrunk, out);
 	add_lines_hint(f, out);
 	suspect =
 		find_suspect(f, &(struct evidence_of_find){run, result, &plan, events, messages.last_server, busiest});

@@ -14,6 +14,7 @@ if have redis redis-server redis-cli; then
 	answers 1 'appendfsync everysec loses messages' "$lost" \
 		"${hunt[@]}" -runs 100 -until-fail -env APPENDFSYNC=everysec "$here/redis-log.sh"
 	says 'the cause is an unsynced write' 'cause: .*incr\.aof.* never made durable'
+	says 'the find names the server' '^failure 1 .* send of [0-9]+ at redis'
 	answers 1 'a failover gives a Redis lock to two clients' "$twice" \
 		"${hunt[@]}" -runs 200 -until-fail -faults -clock-jump,-clock-drift,-clock-strobe,-leap "$here/redis-lock.sh"
 	says 'one of them got it from the replica' '^failure 1 .* at replica'

@@ -50,9 +50,11 @@ static bool is_explained(const struct causes *causes)
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	const struct shrinker *s = ((struct last_run *)ctx)->s;
+	const bool is_log = !strncmp(s->workload.checker.model, "log", strlen("log"));
 
-	/* Only the conversation has the restarts that follow disk errors. */
-	t->cfg.conversation = is_explained(&s->causes) && !failed_calls_of(&s->causes) ? 0 : CONVERSATION_OF_FIND;
+	/* Only the conversation has the restarts that follow disk errors, and the server that acknowledged a message. */
+	t->cfg.conversation =
+		is_explained(&s->causes) && !failed_calls_of(&s->causes) && !is_log ? 0 : CONVERSATION_OF_FIND;
 	return SOURCE_TRIAL;
 }
 
