@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
+#include "engine/find/clock_hint.h"
 #include "engine/find/debug_files.h"
 #include "judge/outcome.h"
 #include "run/config/switch_spec.h"
@@ -420,24 +421,6 @@ static void add_lines_hint(const struct find_record *f, struct find_lines *out)
 	json_decref(result);
 }
 
-/* Adds a hint if the plan has a clock fault, because many locks assume that clocks are right. */
-static void add_clock_hint(const struct plan *plan, bool is_shrunk, struct find_lines *out)
-{
-	struct buf kinds = {0};
-	bool has_clock_fault = false;
-
-	plan_each(entry, plan)
-		has_clock_fault |= fault_spec_is_fault(&entry->spec) && entry->spec.kind->group == FAULT_CLOCKS;
-	for (unsigned i = 0; i < fault_nkinds(); i++)
-		if (fault_kinds[i].group == FAULT_CLOCKS)
-			buf_addf(&kinds, "%s-%s", kinds.len ? "," : "", fault_kinds[i].name);
-	if (has_clock_fault)
-		find_say_as(out, ROLE_HINT,
-			    "%s a clock fault; if the lock may trust its clocks, add -faults %s",
-			    is_shrunk ? "this needs" : "the run had", kinds.data);
-	buf_clear(&kinds);
-}
-
 bool find_lacks_retry(const char *dir)
 {
 	return retry_hint(dir);
@@ -680,7 +663,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	if (failure_is_undone_read(&f->failure))
 		find_lines_add(out, ROLE_HINT, RANK_ALWAYS, UNDONE_READ_HINT);
 	if (failure_is_of_lease(&f->failure))
-		add_clock_hint(&plan, f->shrunk, out);
+		clock_hint_add(&plan, f->shrunk, out);
 	add_lines_hint(f, out);
 	suspect =
 		find_suspect(f, &(struct evidence_of_find){run, result, &plan, events, messages.last_server, busiest});

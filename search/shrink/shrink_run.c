@@ -52,7 +52,8 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	const struct shrinker *s = ((struct last_run *)ctx)->s;
 	const bool is_log = !strncmp(s->workload.checker.model, "log", strlen("log"));
 
-	/* Only the conversation has the restarts that follow disk errors, and the server that acknowledged a message. */
+	/* Only the conversation has the restarts that follow disk errors, and the server that acknowledged a message.
+	 */
 	t->cfg.conversation =
 		is_explained(&s->causes) && !failed_calls_of(&s->causes) && !is_log ? 0 : CONVERSATION_OF_FIND;
 	return SOURCE_TRIAL;

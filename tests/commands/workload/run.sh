@@ -200,7 +200,7 @@ part_usage() {
 		read -ra words <<<"$words"
 		answers 129 "usage: ${words[*]}" "^simrun: .*$pattern" simrun workload "${words[@]}"
 	done <<-'X'
-		unknown workload 'lock'; expected one of register, set|lock -- cat
+		unknown workload 'mutex'; expected one of register, set|mutex -- cat
 		missing the workload's name|-- cat
 		or a command for 'write'|register -read x
 		not both|register -read x -- cat
@@ -212,8 +212,8 @@ part_usage() {
 		a target is empty|set -targets a,,b -- cat
 		cannot execute the client './none'|set -- ./none
 	X
-	answers 125 'wrong arguments end the run' "simrun workload: unknown workload 'lock'" \
-		"${calm[@]}" sh -c 'simrun workload lock -- cat; true'
+	answers 125 'wrong arguments end the run' "simrun workload: unknown workload 'mutex'" \
+		"${calm[@]}" sh -c 'simrun workload mutex -- cat; true'
 	answers 125 'so does a second workload' 'only one workload' \
 		"${calm[@]}" sh -c 'for i in 1 2; do simrun workload ids -for 100ms -generate "echo \$\$"; done'
 }
