@@ -297,6 +297,22 @@ static void set_gaps(json_t *j, const struct buf *gaps)
 	buf_clear(&sentences);
 }
 
+/* Adds the facts that decide what the run counts as. */
+static void set_verdict_facts(json_t *j, const struct run_result *r)
+{
+	if (*r->stayed_down)
+		json_object_set_new(j, "stayed_down", json_bytes(r->stayed_down, strlen(r->stayed_down)));
+	if (r->guessed_hang)
+		json_object_set_new(j, "guessed_hang", json_true());
+	if (r->unnamed_stop)
+		json_object_set_new(j, "unnamed_stop", json_true());
+	if (r->out_of_retries)
+		json_object_set_new(j, "tolerated_giving_up", json_true());
+	if (r->cls == CLASS_PASS && *r->no_evidence)
+		json_object_set_new(j, "no_evidence", json_string(r->no_evidence));
+	set_gaps(j, &r->gaps);
+}
+
 json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct run_result *r)
 {
 	json_t *j = json_object();
@@ -330,17 +346,7 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 		json_object_set_new(j, "wall_clock_limit", json_boolean(!r->timed_out_idle));
 	json_object_set_new(j, "time_horizon", json_boolean(r->horizon));
 	json_object_set_new(j, "inconclusive", json_boolean(r->inconclusive || r->cls == CLASS_INCONCLUSIVE));
-	if (*r->stayed_down)
-		json_object_set_new(j, "stayed_down", json_bytes(r->stayed_down, strlen(r->stayed_down)));
-	if (r->guessed_hang)
-		json_object_set_new(j, "guessed_hang", json_true());
-	if (r->unnamed_stop)
-		json_object_set_new(j, "unnamed_stop", json_true());
-	if (r->out_of_retries)
-		json_object_set_new(j, "tolerated_giving_up", json_true());
-	if (r->cls == CLASS_PASS && *r->no_evidence)
-		json_object_set_new(j, "no_evidence", json_string(r->no_evidence));
-	set_gaps(j, &r->gaps);
+	set_verdict_facts(j, r);
 	if (r->ops.all)
 		json_object_set_new(j, "operations", json_ops(&r->ops));
 	set_json(j, "availability", &r->availability);

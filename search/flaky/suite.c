@@ -367,6 +367,7 @@ void suite_conclude(struct suite *s)
 				    s->o->run.for_s ? "its share of -for" : "the search");
 		fold_subtests(test);
 		test_journal_add(s->en, test);
+		suite_report_judge(&s->en->tally, s->fail_on, test);
 		shown[n++] = *test;
 	}
 	for (size_t i = 0; !s->o->run.keep && i < s->dirs.n; i++)

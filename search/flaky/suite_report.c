@@ -386,26 +386,27 @@ static void add_to_tally(struct tally *tally, const struct test_record *test, co
 		tally->known += test->tally.count[OUTCOME_FAILED];
 	else if (row->status == STATUS_UNKNOWN)
 		tally->unclear += test->tally.count[OUTCOME_FAILED];
-	if (row == &unclear)
-		tally_doubt(tally, "a test's failure is unclear; fix it, or pin it and give -known");
+	if (row == &unclear && tally->unclear)
+		tally->why_unclear = "a test's failure is unclear";
 	else if (!stopped_early)
 		tally_worsen(tally, row->status);
 }
 
-/* Applies the rule of a command to the runs of a test that would pass, and adds the test's gaps to the command's. */
-static void judge_doubts(struct tally *tally, struct test_record *test)
+void suite_report_judge(struct tally *tally, enum fail_on fail_on, struct test_record *test)
 {
 	/* The test has other results for these. */
 	static const enum gap covered[] = {GAP_ALL_SKIPPED, GAP_NO_TEST, GAP_NO_SEARCH};
-	struct buf why = {0}, name = {0};
+	struct buf why = {0}, name = {0}, gaps = {0};
 
+	if (row_of(test, fail_on)->status != STATUS_PASS || test->result == TEST_SKIPPED)
+		return;
 	for (size_t i = 0; i < ARRAY_LEN(covered); i++)
 		gap_add(&test->doubts.refuted_gaps, covered[i], "");
 	test->doubts.accepted_gaps = tally->accepted_gaps;
 	test->is_doubted = command_judge(&test->doubts, &why) != STATUS_PASS;
-	tally_gaps(&test->doubts, &name);
-	gaps_add_all(&tally->gaps, &name, tally->accepted_gaps);
-	buf_reset(&name);
+	tally_gaps(&test->doubts, &gaps);
+	gaps_add_all(&tally->gaps, &gaps, tally->accepted_gaps);
+	buf_clear(&gaps);
 	if (test->is_doubted) {
 		add_printable(&name, test->listed->name);
 		tally_doubt(tally, "%s: %s", name.data, why.data);
@@ -541,11 +542,8 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 	qsort(tests, n, sizeof *tests, compare_tests);
 	ENSURE(!r->summary.ntests);
 	r->summary.kind = SUMMARY_SUITE;
-	for (size_t i = 0; i < n; i++) {
-		if (row_of(&tests[i], fail_on)->status == STATUS_PASS && tests[i].result != TEST_SKIPPED)
-			judge_doubts(tally, &tests[i]);
+	for (size_t i = 0; i < n; i++)
 		write_json(r, &tests[i]);
-	}
 	while (n && tests[n - 1].folded)
 		n--;
 	for (size_t i = 0; i < n; i++) {

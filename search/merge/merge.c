@@ -205,6 +205,7 @@ static void report_tests(struct merge *m)
 {
 	const struct selection *s = m->selection;
 	struct test_record *tests = xnewn(struct test_record, s->nruns + 1);
+	const enum fail_on fail_on = s->fails_on_likely ? FAIL_ON_LIKELY : FAIL_ON_ANY;
 	struct listing listing = {0};
 	size_t n = 0;
 
@@ -214,6 +215,7 @@ static void report_tests(struct merge *m)
 
 		if (test_journal_load(&tests[n], &listing, json_object_get(line, "test"))) {
 			locate_finds(m, a, &tests[n].finds);
+			suite_report_judge(&m->tally, fail_on, &tests[n]);
 			m->tally.found |= tests[n++].matched;
 		} else {
 			reporter_message(&m->reporter, "a test in '%s' is damaged; run the shard again", a->path);
@@ -222,7 +224,7 @@ static void report_tests(struct merge *m)
 		json_decref(line);
 	}
 	if (n)
-		suite_report(&m->reporter, &m->tally, s->fails_on_likely ? FAIL_ON_LIKELY : FAIL_ON_ANY, tests, n);
+		suite_report(&m->reporter, &m->tally, fail_on, tests, n);
 	else
 		reporter_say(&m->reporter, "the shards have no test\n");
 	while (n)

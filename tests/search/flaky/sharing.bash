@@ -71,7 +71,8 @@ beyond_branches() {
 		"${flaky[@]}" -runs 2 -ticks off python3 -m unittest -k Others
 	answers 1 'and they are hunted' 'too late' "${flaky[@]}" -runs 8 -until-fail -shrink 0 python3 -m unittest -k test_c -k test_timer
 	rm -r .simrun
-	exits 0 'a failure that only a branch has' "${flaky[@]}" -runs 4 -keep -ticks off -epoch 2030-01-01 python3 -m unittest -k test_c -k test_step
+	answers 2 'a failure that only a branch has' 'shared loading.*-accept disturbed$' \
+		"${flaky[@]}" -runs 4 -keep -ticks off -epoch 2030-01-01 python3 -m unittest -k test_c -k test_step
 	equal 'ends the sharing' "$(shared_runs | wc -l)" 1
 }
 
