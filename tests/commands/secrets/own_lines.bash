@@ -18,7 +18,7 @@ test_targets() {
 	answers 1 'its pin needs only the variable' 'fails in the same way' env URL=$shop_url simrun retest -runs 1 a.json
 	answers 2 "a client's command" 'the command was: false -a \*+$' env DB_PASSWORD=madeup7Lp9Zr simrun -faults none \
 		simrun workload ids -setup 1s -generate 'false -a madeup7Lp9Zr'
-	answers 0 'a warning' 'app:\*+@db/shop/old was dropped' simrun -faults none -env URL=$shop_url sh t.sh t.sh
+	answers 0 'a warning' 'app:\*+@db/shop/old was dropped' simrun -faults none -accept untested-target -env URL=$shop_url sh t.sh t.sh
 }
 
 test_values() {
