@@ -97,8 +97,7 @@ static int print_job(const struct kubernetes_job *job)
 		err_set(&e, 0, "a Job can hold only UTF-8; put other arguments into a script");
 		return usage_error(&e);
 	}
-	if (json_dumpf(j, out, JSON_INDENT(2) | JSON_PRESERVE_ORDER) < 0 || fputc('\n', out) < 0 ||
-	    fflush(out) < 0) {
+	if (json_dumpf(j, out, JSON_INDENT(2) | JSON_PRESERVE_ORDER) < 0 || fputc('\n', out) < 0 || fflush(out) < 0) {
 		err_set(&e, errno, "cannot write the Job");
 		printable_error(e.msg);
 		status = STATUS_HARNESS;

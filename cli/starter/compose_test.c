@@ -163,7 +163,8 @@ int compose_test_text(const struct strvec *files, struct buf *options, struct bu
 	buf_add(out, functions, (size_t)(placeholder - functions));
 	buf_add(out, checks.data, checks.len);
 	if (!checks.len || !strstr(checks.data, "await "))
-		buf_adds(out, "\tsimrun inconclusive 'no service has a health check or a port; add a check to test.sh'\n");
+		buf_adds(out,
+			 "\tsimrun inconclusive 'no service has a health check or a port; add a check to test.sh'\n");
 	buf_adds(out, placeholder + strlen(PLACEHOLDER));
 	buf_clear(&checks);
 	buf_clear(&settings);

@@ -110,8 +110,9 @@ static void print_advice(const struct run_secrets *secrets, const struct pack_op
 	else
 		puts("simrun cannot recognise all secrets: see docs/reference/secrets.md");
 	if (!o->is_private && !o->is_public)
-		puts(secrets->copy.path ? "-public also leaves out files of unknown origin, and -private keeps everything"
-					: "-public leaves out files of unknown origin");
+		puts(secrets->copy.path
+			     ? "-public also leaves out files of unknown origin, and -private keeps everything"
+			     : "-public leaves out files of unknown origin");
 }
 
 static void report(const struct stored_run *r, const struct run_secrets *secrets, const char *archive,

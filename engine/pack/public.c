@@ -295,7 +295,8 @@ static bool mask_text(struct secrets *values, struct buf *text, enum mask_format
 	return changed;
 }
 
-/* Returns how to mask a file of a run directory. A page counts as text, because an older release may have written it. */
+/* Returns how to mask a file of a run directory. A page counts as text, because an older release may have written it.
+ */
 static enum mask_format format_of_record(const char *name)
 {
 	return fnmatch("*.json?(l)", name, FNM_EXTMATCH | FNM_PATHNAME) ? MASK_TEXT : MASK_JSON;

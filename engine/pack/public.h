@@ -24,8 +24,8 @@ struct run_secrets {
 };
 
 /*
- * Finds the secret values of the run, and the input files that an archive without them must leave out. Returns 0, or -1 with
- * *e, as do the next three functions. Call run_secrets_clear() in either case.
+ * Finds the secret values of the run, and the input files that an archive without them must leave out. Returns 0, or -1
+ * with *e, as do the next three functions. Call run_secrets_clear() in either case.
  */
 int run_secrets_find(struct run_secrets *s, struct stored_run *r, const struct pack_options *o, struct err *e);
 /* Records in *s what run_secrets_remove() would remove from the run directory, without writing any file. */

@@ -402,7 +402,8 @@ static bool in_dsn(struct secret_scan *s, const char *word)
 {
 	const char *value = s->at + 1;
 	const size_t n = *s->at == ':' && *value != '/' ? span_until(value, ENDS_VALUE, LONGEST_LOGIN) : 0;
-	const char *end = n ? memrchr(value, '@', n) : NULL, *slash = end ? memchr(value, '/', (size_t)(end - value)) : NULL;
+	const char *end = n ? memrchr(value, '@', n) : NULL,
+		   *slash = end ? memchr(value, '/', (size_t)(end - value)) : NULL;
 
 	if (slash && !strncmp(word, "thin:", strlen("thin:")))
 		return found(s, slash + 1, (size_t)(end - slash - 1));

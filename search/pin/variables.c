@@ -139,9 +139,10 @@ static void mask_remaining(json_t **pin, struct secrets *secrets, struct buf *no
 	}
 	for (size_t i = 0; i < secrets->n; i++)
 		if (secrets->v[i]->masked)
-			buf_addf(notes,
-				 "the pin has stars where the value of %s was quoted or cut; check it with pin -check\n",
-				 secrets->v[i]->name);
+			buf_addf(
+				notes,
+				"the pin has stars where the value of %s was quoted or cut; check it with pin -check\n",
+				secrets->v[i]->name);
 	buf_clear(&text);
 	free(dumped);
 }

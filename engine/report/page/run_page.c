@@ -356,7 +356,8 @@ long run_page_build(struct buf *out, int dir, const char *path, int output_fd, s
 		if (!p.run.has_trace)
 			spool_each(output_fd, UINT64_MAX, take_spool_line, &p);
 		add_page(out, &p, dir, path);
-		masking_apply(out, MASK_MARKUP); /* a merge copies the page on a machine that may not know the secrets */
+		masking_apply(out,
+			      MASK_MARKUP); /* a merge copies the page on a machine that may not know the secrets */
 		rc = p.run.malformed;
 	}
 	for (size_t i = 0; i < WINDOWS; i++)

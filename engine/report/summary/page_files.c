@@ -125,7 +125,8 @@ void page_files_open_live(struct page_files *f)
 	/* A hidden name, because scripts take the other entries for run directories. */
 	f->path = n > 1 ? xasprintf(RUNDIR_PARENT "/.live-%d.html", n) : xstrdup(RUNDIR_PARENT "/.live.html");
 	/* The user has not named this path, so a link there must not be followed. */
-	if ((unlink(f->path) < 0 && errno != ENOENT) || report_file_open(&f->out, f->path, MASK_MARKUP, true, &(struct err){0}) < 0)
+	if ((unlink(f->path) < 0 && errno != ENOENT) ||
+	    report_file_open(&f->out, f->path, MASK_MARKUP, true, &(struct err){0}) < 0)
 		page_files_clear(f);
 }
 
