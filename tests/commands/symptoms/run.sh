@@ -266,7 +266,7 @@ part_hints() {
 	silent 'it has no hint about the date' '^hint:'
 	answers 1 'a complaint about a certificate has one' '^hint: .* a certificate that may not be valid' "${run[@]}" \
 		-epoch @1600000000 sh -c 'cat cert.pem >/dev/null; echo x509: not yet valid >&2; exit 1'
-	answers 0 'every test skips' 'every test was skipped; .* without -env' "${run[@]}" echo '=== 2 skipped in 0.01s ==='
+	answers 2 'every test skips' 'every test was skipped; .* without -env' "${run[@]}" echo '=== 2 skipped in 0.01s ==='
 }
 
 (($#)) || set -- panics python deadlocks sources finds checker headings forbidden restart hints

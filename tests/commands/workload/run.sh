@@ -134,7 +134,7 @@ END
 part_targets() {
 	local name strict=("${calm[@]}" ./cluster.sh set none)
 	local ids=(simrun workload ids -for 500ms -generate 'echo $$')
-	answers 0 'an unused target is a warning' '^warning: the target b had no client during the load; raise -clients' \
+	answers 2 'an unused target has a warning' '^warning: the target b had no client during the load; raise -clients' \
 		"${calm[@]}" "${ids[@]}" -targets a,b -clients 1
 	answers 2 'which means not tested' 'not tested: .*the target b had no client' "${calm[@]}" "${ids[@]}" -targets a,b -clients 1
 	answers 2 'a dropped target' 'not tested: .*the target a was dropped.*the target b was dropped' \

@@ -45,7 +45,7 @@ raft -dependency raft1 -faults crash-at-change:changes=10
 equal 'a dependency is not restarted at its files' "$(spans | jq -c 'map(.node) | unique')" '["raft2","raft3"]'
 raft -faults moving-outage:count=2,sends=5
 equal 'count= limits the faults' "$(jq '.faults | length' plan.json)" 2
-answers 0 'a generator that chooses nothing says so' 'moving-outage.1 .*chose no fault' \
+answers 2 'a generator that chooses nothing says so' 'moving-outage.1 .*chose no fault' \
 	simrun -fault moving-outage:at=0s sh -c 'SIMRUN_NODE=n1 sleep 1; exit'
 
 # ---- since= ----

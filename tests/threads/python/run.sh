@@ -28,7 +28,7 @@ switches() {
 	answers 0 'passes are counted exactly' 'the run had 2$' simrun -switch at=account.py:15,pass=3 "$python" account.py
 	equal 'counting does not change the run' "$(last_hash)" "$plain"
 	answers 0 '-no-switch cancels a hold' '^PASS' simrun "${switch[@]}" -no-switch account.py:13..15 "$python" account.py
-	answers 0 '-runtime-hooks off leaves them out' 'switch 1 had no effect' \
+	answers 2 '-runtime-hooks off leaves them out' 'switch 1 had no effect' \
 		simrun -runtime-hooks off "${switch[@]}" "$python" account.py
 	succeeds 'a switch may name a function' simrun -trace events:trace -switch at=deposit "$python" account.py
 	says 'it means the first line' 'before the line in Account\.deposit \(account\.py:13\)' trace
