@@ -42,7 +42,7 @@ void tally_gaps(const struct tally *t, struct buf *gaps)
 		gaps_remove(gaps, entry.gap, entry.subject);
 	if (t->time_over && t->controls && t->done == t->controls)
 		gap_add(gaps, GAP_NO_SEARCH, "");
-	else if (lacks_faults(t) && !gaps_have(gaps, GAP_IDLE_FAULT)) /* which says more */
+	else if (lacks_faults(t))
 		gap_add(gaps, GAP_NO_FAULT, "");
 	if (tally_misses_properties(t))
 		gap_add(gaps, GAP_UNREACHED_PROPERTY, "");

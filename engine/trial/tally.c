@@ -19,12 +19,17 @@ enum excuse excuse_of(const struct trial *trial)
 
 void tally_expect(struct tally *t, const struct run_options *o, bool is_search)
 {
-	const bool has_faults = o->cfg.faults && !fault_config_empty(o->cfg.faults);
+	struct fault_config random = o->cfg.faults ? *o->cfg.faults : (struct fault_config){0};
 
 	t->accepted_gaps = o->accepted_gaps;
-	if (options_ask_for_faults(o))
-		t->wants_faults = is_search || o->faults.is_plan ? FAULTS_WANTED : FAULTS_POSSIBLE;
-	else if (has_faults && is_search)
+	if (random.is_plan && plan_has_fault(&random.plan))
+		t->wants_faults = FAULTS_WANTED;
+	random.plan.n = 0; /* each fault of -fault has a gap of its own */
+	if (fault_config_empty(&random))
+		return;
+	if (!o->faults_by_default)
+		t->wants_faults = is_search ? FAULTS_WANTED : FAULTS_POSSIBLE;
+	else if (is_search)
 		t->wants_faults = FAULTS_IF_TARGETS;
 }
 

@@ -100,6 +100,7 @@ gaps() {
 	succeeds 'nor does -faults none' simrun -seeds 1-3 -faults none "${short[@]}"
 	succeeds 'nor a program without nodes' simrun -seeds 1-3 true
 	answers 2 'unless the user asks for faults' '-accept no-fault$' simrun -faults crash true
+	succeeds 'a reseed asks for no fault' simrun -fault reseed:at=1s,seed=7 sleep 2
 	scenario true ', {"name": "n2"}'
 	answers 2 'a node that never starts' 'not tested.*node n2 was never started' simrun -faults none -c simrun.json
 	answers 2 'tests that all skip' 'not tested.*every test was skipped' simrun echo '=== 2 skipped in 0.01s ==='

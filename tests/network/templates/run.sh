@@ -66,7 +66,7 @@ command_file stuck/singleton_driver_a 'sleep 100000'
 clean 'a command that never ends fails the run' "$(ends 1 'singleton_driver_a did not finish' -templates stuck)"
 command_file listens/singleton_driver_a 'exec /usr/bin/python3 -Sc "import socket, time
 s = socket.create_server((\"\", 8080)); time.sleep(10); print(\"served\")"'
-clean 'a command that listens is no fault target' "$(ends 0 served -templates listens -faults crash:rate=60/m -keep
+clean 'a command that listens is no fault target' "$(ends 0 served -accept no-fault -templates listens -faults crash:rate=60/m -keep
 	grep 'node .* is up' .simrun/seed-1/trace.jsonl)"
 
 command_file ready/singleton_driver_a 'test -e /tmp/ready && echo "ran on ${SIMRUN_NODE:-driver}"'
