@@ -234,7 +234,7 @@ static bool loses_all_data(struct disk_crash *c, const struct disk_op *op)
 {
 	const struct disk_loss *l = loss_of(c, op);
 
-	return l && !l->by_page && l->from >= l->to;
+	return l && ((!l->by_page && l->from >= l->to) || (l->unwritten && op->off >= (l->unwritten - 1) * DISK_PAGE));
 }
 
 /* Takes one operation back and keeps what it had written, in its own place. */
