@@ -63,10 +63,11 @@ static void report_missing(struct losses *l, size_t i, uint32_t poll, const char
 	const struct slot *s = &l->slot[i];
 	const struct op *source = &h->ops[s->told->op];
 	const bool is_seen_later = s->latest && was_before(x, poll, s->latest->op);
+	const char *loss = is_acknowledged(s) ? "lost" : "vanished";
 	const uint32_t ops[2] = {s->told->op, poll};
 
 	l->slot[i].unreported = i + 1;
-	WRONG(x->a, is_seen_later ? "skipped" : "lost", ops,
+	WRONG(x->a, is_seen_later ? "skipped" : loss, ops,
 	      "the poll on line %u, by process %s, %s offset %" PRId64
 	      ", which holds %s: that was %s process %s on line %u%s",
 	      h->ops[poll].ret_line, show(h, h->ops[poll].process).text, how, s->told->offset,

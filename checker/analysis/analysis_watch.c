@@ -146,6 +146,24 @@ static void given_twice(struct analyst *x, const struct table *t)
 	}
 }
 
+/* Adds to the text of the first gap that a compaction has named its revision, which is a likely cause. */
+static void mention_compaction(struct analyst *x, int64_t revision)
+{
+	const struct history *h = x->h;
+	struct finding *gap = &x->a->finding[x->a->n - 1];
+
+	for (const struct op *o = h->ops; o < h->ops + h->n && gap->count == 1; o++) {
+		if (o->status != OP_FAILED && val_named(h->v, o->f, "compact") && val_is_int(h->v, o->in) &&
+		    h->v->nodes[o->in].i == revision) {
+			char *text = xasprintf("%s; the compact on line %u names that revision", gap->text, o->line);
+
+			free(gap->text);
+			gap->text = text;
+			return;
+		}
+	}
+}
+
 /* One revision, one change; every change between a watch's start and its last event is shown. */
 static void watch_gaps(struct analyst *x, struct table *t)
 {
@@ -206,6 +224,7 @@ static void watch_gaps(struct analyst *x, struct table *t)
 			val_print(h->v, log[l].key, &a, 40);
 			WRONG(x->a, "gap", ops, "the watch on line %u misses revision %" PRId64 ", a change of %s (line %u)", o->ret_line,
 			      log[l].offset, a.data, h->ops[log[l].op].ret_line);
+			mention_compaction(x, log[l].offset);
 		}
 	}
 	free(log);

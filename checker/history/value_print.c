@@ -107,9 +107,13 @@ struct printer {
 	bool json;
 };
 
+/* A value may exceed its limit by so many bytes, because cutting it would save little. */
+enum { SLACK_BYTES = 8 };
+
+/* Returns whether the text is so long that val_print() will cut it, and end it with an ellipsis. */
 static bool full(const struct printer *p)
 {
-	return p->limit && p->b->len >= p->limit;
+	return p->limit && p->b->len > p->limit + SLACK_BYTES;
 }
 
 static void print(struct printer *p, val x);
@@ -198,7 +202,7 @@ void val_print(const struct values *v, val x, struct buf *b, size_t max)
 	struct printer p = {.v = v, .b = b, .limit = max ? b->len + max : 0};
 
 	print(&p, x);
-	if (max && b->len > p.limit + 8) {
+	if (full(&p)) {
 		size_t cut = p.limit;
 		while (cut && ((unsigned char)b->data[cut] & 0xc0) == 0x80)
 			cut--;

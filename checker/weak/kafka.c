@@ -41,9 +41,10 @@ static void collect_sends(struct history *h, struct messages *m)
 static void collect_poll(struct history *h, struct messages *m, uint32_t poll)
 {
 	struct op *o = &h->ops[poll];
+	const val polled = val_kind(h->v, o->out) == V_MAP ? val_member(h->v, o->out, "messages") : o->out;
 
-	for (uint32_t k = 0; k < val_len(h->v, o->out); k++) {
-		uint64_t got = message(o->key, val_items(h->v, val_items(h->v, o->out)[k])[1]);
+	for (uint32_t k = 0; k < val_len(h->v, polled); k++) {
+		uint64_t got = message(o->key, val_items(h->v, val_items(h->v, polled)[k])[1]);
 		const struct op *send = map_get(&m->sender, got);
 		if (!send || send == &m->several)
 			continue;

@@ -18,7 +18,7 @@ def perform_lock(request):
     if request["type"] == "release":
         return locks.pop(request["key"]) if owner == request["owner"] else None
     if owner != (None if request["type"] == "acquire" else request["owner"]):
-        return False
+        return False if request["type"] == "acquire" else 0  # as a script in Redis would
     locks[request["key"]] = (request["owner"], time.monotonic() + request["ttl_ms"] / 1000)
     return True
 

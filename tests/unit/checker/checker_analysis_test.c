@@ -195,6 +195,7 @@ static void polls_from_an_offset(void **state)
 		{POLL_ALL "1 poll t 1 = [[0,10],[1,11]] [9 10]\n", "redelivered"},
 		{"0 send t 13 = ? [7 8]\n1 poll t 5 = [[5,13]] [9 10]\n", "lost inconsistent-offset"},
 		{POLL_ALL "1 poll t 6 = [[6,12]] [9 10]\n", "duplicate"},
+		{"0 send t 13 = ? [7 8]\n0 send t 14 = 7 [9 10]\n1 poll t 6 = [[6,13]] [11 12]\n1 poll t 6 = [[7,14]] [13 14]\n", "vanished"},
 		{0}});
 	expect_kinds("log-at-least-once", SENDS_WITH_GAP POLL_ALL "1 poll t 6 = [[6,12]] [9 10]\n", "");
 	expect_kinds("log-at-least-once", SENDS_WITH_GAP "1 poll t 0 = [[0,10],[5,12]] [9 10]\n", "lost");
@@ -231,6 +232,51 @@ static void committed_offsets(void **state)
 		{COMMIT "1 = ! [11 12]\n" LIST "1 [13 14]\n", "offset-invented"},
 		{LIST "1 [9 10]\n" COMMIT "1 = null [11 12]\n", "offset-invented"},
 		{0}});
+}
+
+static void expect_words(const char *model, const char *lines, const char *words)
+{
+	struct checked x = {.opt = CHECK_DEFAULTS};
+	char *text = ops(lines);
+
+	x.opt.model = model;
+	run_check(&x, text);
+	assert_false(x.failed);
+	expect_text(&x, words);
+	end_check(&x);
+	free(text);
+}
+
+static void findings_are_true(void **state)
+{
+	expect_words("watch", "0 put x 1 = 1 [1 2]\n1 watch - 2 = [[1,\"x\",1]] [3 4]\n", "an event from before its position");
+	expect_words("watch", "0 put x 1 = 2 [1 2]\n0 put x 2 = 1 [3 4]\n", "the revisions contradict the order");
+	expect_words("watch", "0 delete x null = 1 [1 2]\n0 put x 2 = 2 [3 4]\n0 compact - 1 = null [5 6]\n"
+	             "1 watch - 1 = [[2,\"x\",2]] [7 8]\n", "the compact on line 3 names that revision");
+}
+
+/* At no limit may a value that was cut look like another, complete value. */
+static void cut_values_end_in_an_ellipsis(void **state)
+{
+	struct checked x = {.opt = CHECK_DEFAULTS};
+	char *text = ops("0 poll t 0 = {\"messages\":[[20,54],[21,55],[22,58],[23,60],[24,61]],\"first\":15} [1 2]\n");
+	struct buf whole = {0}, cut = {0};
+
+	x.opt.model = "log";
+	run_check(&x, text);
+	val_print(x.h.v, x.h.ops[0].out, &whole, 0);
+	for (size_t max = 1; max <= whole.len; max++) {
+		buf_reset(&cut);
+		val_print(x.h.v, x.h.ops[0].out, &cut, max);
+		if (strcmp(cut.data, whole.data) != 0) {
+			assert_memory_equal(cut.data, whole.data, max);
+			assert_string_equal(cut.data + max, "…");
+		}
+	}
+	buf_clear(&whole);
+	buf_clear(&cut);
+	end_check(&x);
+	free(text);
 }
 
 static void leased_locks(void **state)
@@ -304,7 +350,8 @@ int main(void)
 		cmocka_unit_test(ids), cmocka_unit_test(bank), cmocka_unit_test(logs), cmocka_unit_test(watches), cmocka_unit_test(places_grow_with_time),
 		cmocka_unit_test(places_grow_with_edges), cmocka_unit_test(clients_of_a_log), cmocka_unit_test(long_forks),
 		cmocka_unit_test(a_lost_tail_does_not_pass), cmocka_unit_test(polls_from_an_offset), cmocka_unit_test(retention),
-		cmocka_unit_test(committed_offsets), cmocka_unit_test(leased_locks),
+		cmocka_unit_test(committed_offsets), cmocka_unit_test(leased_locks), cmocka_unit_test(findings_are_true),
+		cmocka_unit_test(cut_values_end_in_an_ellipsis),
 		cmocka_unit_test(mistakes_are_errors), cmocka_unit_test(timeline_is_one_page)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

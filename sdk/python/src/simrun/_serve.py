@@ -77,10 +77,10 @@ def _answer(
         return _error(NOT_SUPPORTED, f"{kind} is not implemented")
     except Exception as problem:
         return _error(CRASH, f"{type(problem).__name__}: {problem}")
-    if kind in ("cas", "transfer") and result is not None and not result:
+    if kind in ("cas", "transfer", "renew") and result is not None and not result:
         return _error(PRECONDITION_FAILED, f"the {kind} had no effect")
-    if kind in ("acquire", "renew") and isinstance(result, bool):
-        return {"type": f"{kind}_ok"} if result else _error(PRECONDITION_FAILED, "the lock is not this owner's")
+    if kind == "acquire" and isinstance(result, bool):
+        return {"type": "acquire_ok"} if result else _error(PRECONDITION_FAILED, "the lock is not this owner's")
     if isinstance(result, Trimmed) and kind in FIRST_MEMBERS:
         return {"type": f"{kind}_ok", RESULT_MEMBERS[kind]: result.result, FIRST_MEMBERS[kind]: result.first}
     if kind in RESULT_MEMBERS:
