@@ -6,10 +6,10 @@
 # Passes if the run fails under the release and passes now, and if the release's run still replays.
 differs_on_disk() { # NAME ARGUMENT...
 	rm -rf .simrun
-	run "$old" -seed 1 "${@:2}"
+	run "$old" -seed 1 -fail-stop off "${@:2}"
 	ended "$1: the release" 1
 	clean "$1: its run replays" "$(replay_complaints "$new" .simrun/seed-1)"
-	run "$new" -seed 1 "${@:2}"
+	run "$new" -seed 1 -fail-stop off "${@:2}"
 	ended "$1: a new run" 0
 }
 

@@ -6,7 +6,7 @@ set -u
 . "$(dirname "$0")/../../lib/command.sh"
 
 writes() { # NAME BYTES FREE PREPARATION [OPERAND_OF_DD]: so many of 10000 bytes fit
-	answers 0 "$1" "^$2 bytes" simrun -check -accept idle-fault -fault "disk-full:at=1s,free=$3" sh -c \
+	answers 0 "$1" "^$2 bytes" simrun -check -fail-stop off -accept idle-fault -fault "disk-full:at=1s,free=$3" sh -c \
 		"SIMRUN_NODE=db sh -c '$4; sleep 2; dd if=/dev/zero of=f bs=10000 count=1 conv=notrunc oflag=seek_bytes ${5-}' 2>&1 | cat"
 }
 writes 'a hole needs space' 0 0 'truncate -s 1M f'
@@ -18,7 +18,7 @@ writes 'nor does a reserved one' 10000 0 'fallocate -l 1M f'
 writes 'nor one that is reserved beyond the end' 8192 0 ': >f; fallocate -n -l 8192 f'
 writes 'truncation frees that' 0 0 ': >f; fallocate -n -l 8192 f; : >f'
 reserves() { # NAME STATUS FREE LENGTH: fallocate on a file of which 8192 bytes are allocated
-	exits "$2" "$1" simrun -check -accept idle-fault -fault "disk-full:at=1s,free=$3" sh -c "SIMRUN_NODE=db sh -c 'fallocate -l 8192 f; sleep 2; fallocate -l $4 f'"
+	exits "$2" "$1" simrun -check -fail-stop off -accept idle-fault -fault "disk-full:at=1s,free=$3" sh -c "SIMRUN_NODE=db sh -c 'fallocate -l 8192 f; sleep 2; fallocate -l $4 f'"
 }
 reserves 'a repeated reservation needs no space' 0 0 8192
 reserves 'a longer one needs the difference' 0 4096 12288

@@ -11,7 +11,7 @@ done
 # ---- failed pages ----
 
 pages() { # NAME EXPECTED CASE SETTINGS [OPTION...]: the first byte of each page, for each start
-	capture simrun -check -fault "fsync-error:node=db,$4" "${@:5}" sh -c "SIMRUN_NODE=db ./failed_pages $3 | sed 's/^/pages /'"
+	capture simrun -check -fail-stop off -fault "fsync-error:node=db,$4" "${@:5}" sh -c "SIMRUN_NODE=db ./failed_pages $3 | sed 's/^/pages /'"
 	equal "$1" "$(sed -n 's/^pages //p' out | xargs)" "$2"
 }
 crash=(-fault 'crash:node=db,call=getpgid,when=1,downtime=1ms')
@@ -33,7 +33,7 @@ pages 'call= can name such a write' bbb dsync call=pwrite64
 # ---- a full disk ----
 
 space() { # STATUS NAME REGEX CASE SETTINGS [OPTION...]
-	answers "$1" "$2" "$3" simrun -check -fault "disk-full:node=db,at=1s$5" "${@:6}" sh -c "SIMRUN_NODE=db ./space $4 2 | cat"
+	answers "$1" "$2" "$3" simrun -check -fail-stop off -fault "disk-full:node=db,at=1s$5" "${@:6}" sh -c "SIMRUN_NODE=db ./space $4 2 | cat"
 }
 cases=(unlink ftruncate truncate o_trunc punch rename links open sparse stores)
 for case in "${cases[@]}"; do space 0 "space: $case" '^as on Linux' "$case" ''; done
@@ -46,7 +46,7 @@ space 0 'unless they are asked for' '^as on Linux' stores ,scope=data,mapped=sig
 
 echo 'head -c 9 /dev/zero >ballast; : >log; for step in : : "$1" :; do sleep 2; $step; echo a long line >>log && echo yes || echo no; done' >store.sh
 writes() { # NAME EXPECTED SETTINGS ACTION: whether a write succeeds before a quiet period, in it, after ACTION, and later
-	capture simrun -check -fault "disk-full:node=db,at=1s,$3" sh -c "SIMRUN_NODE=db sh store.sh '$4' | cat & sleep 3; simrun quiet 1h; wait"
+	capture simrun -check -fail-stop off -fault "disk-full:node=db,at=1s,$3" sh -c "SIMRUN_NODE=db sh store.sh '$4' | cat & sleep 3; simrun quiet 1h; wait"
 	equal "$1" "$(grep -x 'yes\|no' out | xargs)" "$2"
 }
 writes 'a quiet period suspends a full disk' 'no yes yes yes' until=healed :
