@@ -75,6 +75,22 @@ static bool reports_outage(const struct choice *c, const struct symptom *symptom
 	       (symptom->source == SYMPTOM_LAST_LINE && outage_precedes_giving_up(last->symptom.lines));
 }
 
+/* Gives `now` the key of an earlier release, which took the last line of this crash's report for the symptom. */
+static void add_key_of_unread_crash(const struct choice *c, const struct symptom *crash, json_t *now)
+{
+	const bool is_driver = !strcmp(crash->node, "driver");
+	struct symptom former = {.source = is_driver ? SYMPTOM_LAST_LINE : SYMPTOM_LAST_WORDS};
+	char *text = is_driver ? xasprintf("%s: %s", c->sim->res->group, c->sim->res->last_line)
+			       : xasprintf("%s exited with status 2: %s", crash->node, crash->unread_line);
+	json_t *j;
+
+	SYMPTOM_SET(former.message, text);
+	j = symptom_json(&former, c->replicas);
+	json_object_set(now, "former_key", json_object_get(j, "key"));
+	json_decref(j);
+	free(text);
+}
+
 static void add(struct choice *c, struct symptom *symptom)
 {
 	struct run_result *r = c->sim->res;
@@ -94,6 +110,8 @@ static void add(struct choice *c, struct symptom *symptom)
 	former = symptom_json(symptom, c->former_replicas);
 	if (!json_equal(json_object_get(now, "key"), json_object_get(former, "key")))
 		json_object_set(now, "former_key", json_object_get(former, "key"));
+	if (*symptom->unread_line && symptom->source == SYMPTOM_CRASH)
+		add_key_of_unread_crash(c, symptom, now);
 	json_decref(former);
 	json_array_append_new(c->list, now);
 }

@@ -39,6 +39,7 @@ struct symptom {
 	char message[400];
 	char key[400];                 /* what identifies it, if the test or the message does not */
 	char former[400];              /* the message that an earlier release made of the last line */
+	char unread_line[200];         /* the last line of a report in which earlier releases saw no crash */
 	char function[200], file[120]; /* the first frame of the program's own code; the file has no directory */
 	unsigned line;
 	char lines[SYMPTOM_LINES * 200]; /* the output that matters; each line ends with a newline */
