@@ -4,8 +4,10 @@
 #include "base/mem.h"
 #include "base/whole_file.h"
 #include "engine/pack/installed.h"
+#include "engine/rundir/inputs.h"
 #include "run/host_files/roots.h"
 #include "run/host_files/source.h"
+#include "run/secrets/files.h"
 
 #include <elf.h>
 #include <errno.h>
@@ -236,6 +238,21 @@ enum origin origin_of(struct origins *o, const struct input *f, const struct buf
 	origin = origin_on_host(o, f, start, path, source);
 	free(path);
 	return origin;
+}
+
+bool origin_is_uncommitted(struct origins *o, const struct input *f)
+{
+	const struct inputs *in = &o->inputs;
+	char *path;
+	bool is_tracked;
+
+	if (input_root_at(in, f->path) || !secret_file_is_own(f->path, in->cwd) || inputs_is_system_path(in, f->path) ||
+	    installed_by_path(f->path, as_project(in->cwd)))
+		return false;
+	path = host_path(in, f);
+	is_tracked = path && tracked_state(&o->tracked, path) == TRACKED;
+	free(path);
+	return !is_tracked;
 }
 
 /*

@@ -34,6 +34,8 @@ int origins_open(struct origins *o, const struct inputs *in, const struct strvec
  * of the file's content, or all of it. For local code and settings, the source text is appended to *source.
  */
 enum origin origin_of(struct origins *o, const struct input *f, const struct buf *start, struct buf *source);
+/* Returns whether `f` is one of the project's own files, and Git does not have it as the run read it. */
+bool origin_is_uncommitted(struct origins *o, const struct input *f);
 void origins_close(struct origins *o);
 
 #endif

@@ -141,6 +141,37 @@ static enum origin learn_origin(struct run_secrets *s, struct origins *o, const 
 	return origin;
 }
 
+/* Does the same for a plain archive, which learns only from the project's own files that Git does not have. */
+static enum origin learn_uncommitted(struct run_secrets *s, struct origins *o, const struct input *f, struct buf *piece)
+{
+	int fd;
+
+	if (f->size > SETTINGS_BYTES_MAX || !origin_is_uncommitted(o, f))
+		return ORIGIN_PROJECT;
+	fd = open_input(&o->inputs, f);
+	if (read_piece(fd, f, 0, piece))
+		secrets_add_own_file(&s->values, &(struct read_file){.path = f->path, .text = piece});
+	close_keeping_errno(fd);
+	return ORIGIN_LOCAL_CODE;
+}
+
+/* Returns a reason like reason_by_content() if learn_uncommitted() has taken a secret from this text of `f`. */
+static char *reason_by_setting(const struct secrets *values, const struct input *f, const struct buf *text)
+{
+	struct secrets own = {0};
+	char *reason = NULL;
+
+	secrets_add_own_file(&own, &(struct read_file){.path = f->path, .text = text});
+	for (size_t i = 0; !reason && i < own.n; i++) {
+		const struct secret *x = secrets_with_value(values, own.v[i]->value, own.v[i]->length);
+
+		if (x && x->kind == SECRET_VALUE && x->distinctive && !x->kept)
+			reason = xasprintf("it has the value of %s", x->name);
+	}
+	secrets_clear(&own);
+	return reason;
+}
+
 /*
  * Adds a warning for each distinctive value of -env NAME that occurs in `text`. Such a value stays in the
  * archive, because a replay needs the paths and files that contain it. `where` names the text.
@@ -172,7 +203,9 @@ static void check_input(struct run_secrets *s, const struct inputs *in, struct i
 		reason = xstrdup(reason_by_origin(origin));
 		s->by_origin++;
 	}
-	if (!reason && origin == ORIGIN_LOCAL_CODE)
+	if (!reason && origin == ORIGIN_LOCAL_CODE && !s->is_public)
+		reason = reason_by_setting(&s->values, f, piece);
+	else if (!reason && origin == ORIGIN_LOCAL_CODE)
 		note_passed(s, piece, f->path);
 	if (reason)
 		ARRAY_APPEND(s->files, s->n_files, (struct secret_file){f, reason});
@@ -185,21 +218,21 @@ static bool has_content(const struct input *f)
 }
 
 /*
- * Stores in found[] where each input file came from, which decides whether a public archive may have it. Without
- * -public or -mask every file is kept, so all count as ORIGIN_PROJECT. Returns 0, or -1 with *e.
+ * Stores in found[] where each input file came from, which decides whether a public archive may have it. A plain
+ * archive leaves out no file for its origin alone. Returns 0, or -1 with *e.
  */
 static int find_origins(struct run_secrets *s, const struct inputs *in, const struct pack_options *options,
 			enum origin *found, struct err *e)
 {
-	const bool wanted = options->is_public || options->mask;
 	struct origins o = {0};
 	struct buf piece = {0};
-	const int rc = wanted ? origins_open(&o, in, &options->included, e) : 0;
+	const int rc = origins_open(&o, in, &options->included, e);
 
 	for (size_t i = 0; !rc && i < in->n; i++)
-		found[i] = wanted && has_content(in->v[i]) ? learn_origin(s, &o, in->v[i], &piece) : ORIGIN_PROJECT;
+		if (has_content(in->v[i]))
+			found[i] = (s->is_public ? learn_origin : learn_uncommitted)(s, &o, in->v[i], &piece);
 	s->git_error = o.tracked.error;
-	if (wanted && !o.tracked.top)
+	if (!o.tracked.top)
 		err_set(&s->git_error, 0, "the project is in no Git repository");
 	origins_close(&o);
 	buf_clear(&piece);

@@ -24,8 +24,8 @@ enum { PIECE = 1 << 20, OVERLAP = 8 << 10 };
 /* The files of images are left out, because reading one can mean unpacking its image. */
 static bool may_have_secrets(const struct inputs *in, const struct input *f)
 {
-	return f->use == INPUT_READ && input_needs_content(f) && f->has_digest && f->size <= SETTINGS_BYTES_MAX &&
-	       !input_root_at(in, f->path);
+	return (f->use == INPUT_READ || (f->use == INPUT_EXECUTED && secret_file_is_own(f->path, in->cwd))) &&
+	       input_needs_content(f) && f->has_digest && f->size <= SETTINGS_BYTES_MAX && !input_root_at(in, f->path);
 }
 
 /* Adds the secrets of the recorded content of `f`, which the input store has even if the file has changed. */
@@ -36,7 +36,8 @@ static void add_input(struct secrets *s, const char *dir, const struct inputs *i
 	const struct read_file file = {f->path, &text, !(f->mode & S_IROTH), input_is_private_elsewhere(in, f)};
 
 	if (fd >= 0 && !lseek(fd, 0, SEEK_SET) && !whole_file_read_fd(fd, &text, SETTINGS_BYTES_MAX)) {
-		secrets_add_private_file(s, &file);
+		if (f->use == INPUT_READ)
+			secrets_add_private_file(s, &file);
 		if (is_own)
 			secrets_add_own_file(s, &file);
 	}
@@ -44,27 +45,21 @@ static void add_input(struct secrets *s, const char *dir, const struct inputs *i
 	buf_clear(&text);
 }
 
-/* Lets the recorded paths of the project lead to its directory, or to the current one if the project has moved. */
-static void set_checkout(struct inputs *in)
+void rundir_set_checkout(struct inputs *in)
 {
 	in->checkout = access(in->directory, X_OK) ? getcwd(NULL, 0) : xstrdup(in->directory);
 }
 
-void rundir_add_file_secrets(const char *dir, struct secrets *s)
+void rundir_add_input_secrets(const char *dir, const struct inputs *in, const struct input *f, bool is_own,
+			      struct secrets *s)
 {
-	struct inputs in;
-
-	if (inputs_load(dir, &in, &(struct err){0}) > 0)
-		set_checkout(&in);
-	for (size_t i = 0; i < in.n; i++)
-		if (may_have_secrets(&in, in.v[i]))
-			add_input(s, dir, &in, in.v[i], false);
-	inputs_clear(&in);
+	if (may_have_secrets(in, f))
+		add_input(s, dir, in, f, is_own);
 }
 
 void rundir_learn_file_secrets(const char *dir, struct inputs *in)
 {
-	set_checkout(in);
+	rundir_set_checkout(in);
 	for (size_t i = 0; i < in->n; i++) {
 		const struct input *f = in->v[i];
 		const uint64_t source = XXH3_64bits_withSeed(f->path, strlen(f->path), f->digest + f->mode);

@@ -1,6 +1,8 @@
 #include "search/pin/variables.h"
 
 #include "base/mem.h"
+#include "engine/pack/origin.h"
+#include "engine/rundir/inputs.h"
 #include "engine/rundir/rundir_secrets.h"
 #include "run/config/node/compose_origin.h"
 #include "run/result.h"
@@ -176,6 +178,23 @@ static void add_withheld(struct strvec *out, const struct strvec *taken, const s
 	}
 }
 
+/* Adds the secrets of the files that the stored run read. A constant of a tracked file is committed already. */
+static void add_file_secrets(const char *dir, struct secrets *secrets)
+{
+	struct origins origins = {0};
+	struct inputs in;
+
+	if (inputs_load(dir, &in, &(struct err){0}) > 0) {
+		rundir_set_checkout(&in);
+		origins_open(&origins, &in, &(struct strvec){0}, &(struct err){0}); /* if it fails, nothing is tracked */
+		for (size_t i = 0; i < in.n; i++)
+			rundir_add_input_secrets(dir, &in, in.v[i],
+						 in.v[i]->has_digest && origin_is_uncommitted(&origins, in.v[i]), secrets);
+	}
+	origins_close(&origins);
+	inputs_clear(&in);
+}
+
 int pin_remove_secrets(json_t **pin, const struct subject *s, const struct pin_request *request, struct buf *notes,
 		       struct err *e)
 {
@@ -188,7 +207,7 @@ int pin_remove_secrets(json_t **pin, const struct subject *s, const struct pin_r
 	ENSURE(all);
 	secrets_collect(&secrets, all, ".");
 	if (request->run_directory)
-		rundir_add_file_secrets(request->run_directory, &secrets);
+		add_file_secrets(request->run_directory, &secrets);
 	secrets_add_passed(&secrets, s->rec.header, PASSED_RANDOM);
 	rc = keep_wanted(&secrets, &s->o, request->variables, e);
 	name_variables(json_object_get(*pin, "env"), &secrets, &s->o, &taken);
