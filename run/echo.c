@@ -2,7 +2,6 @@
 
 #include "base/io.h"
 #include "base/mem.h"
-#include "run/secrets/masked_stream.h"
 
 #include <unistd.h>
 

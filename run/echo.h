@@ -7,6 +7,7 @@
 #define TRACER_OUTPUT_ECHO_H
 
 #include "base/buf.h"
+#include "run/secrets/masked_stream.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -21,7 +22,7 @@ struct echo {
 	struct echoed shown; /* by this attempt, or by the earlier one while `comparing` */
 	bool comparing;      /* output is held back until it is as long as the earlier attempt's */
 	struct buf held;
-	struct buf unfinished; /* the end of a line, which may be the start of a secret */
+	struct held_text unfinished;
 };
 
 void echo_init(struct echo *e, int fd, struct echoed earlier);

@@ -14,6 +14,7 @@
 #define LOWER "abcdefghijklmnopqrstuvwxyz"
 #define UPPER "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define DIGITS "0123456789"
+#define HEX DIGITS "abcdefABCDEF"
 #define WORD LOWER UPPER DIGITS "-_"
 #define BASE64 WORD "+/="
 #define ENDS_VALUE " \t\r\n\"'`\\<>"
@@ -375,10 +376,32 @@ static bool is_jwt(struct secret_scan *s, const char *word, size_t n)
 	return end > word + n && found(s, start, (size_t)(end - start));
 }
 
-/* In JSON, a token may follow an escape such as \n without a gap. */
+/*
+ * Returns where the word begins if the end of an escape sequence is left out, as in \n, \u003c, \x1b, %20 and a
+ * terminal's [31m. A secret can follow those without a gap.
+ */
+static const char *skip_escape(const struct secret_scan *s, const char *word)
+{
+	size_t n;
+
+	switch (s->previous) {
+	case '\\':
+		n = *word == 'u' ? strlen("0000") : *word == 'x' ? strlen("00") : 0;
+		return word + (n ? strspn(word + 1, HEX) >= n ? n + 1 : 0 : strchr("nrt", *word) != NULL);
+	case '%':
+		return word + (strspn(word, HEX) >= strlen("00") ? strlen("00") : 0);
+	case '[':
+	case ';':
+		n = strspn(word, DIGITS);
+		return word + (word[n] == 'm' || word[n] == 'K' ? n + 1 : 0);
+	default:
+		return word;
+	}
+}
+
 static bool is_token(struct secret_scan *s, const char *word)
 {
-	const char *start = word + (s->previous == '\\' && strchr("nrt", *word));
+	const char *start = skip_escape(s, word);
 	const size_t n = secret_token_length(start);
 
 	return n && found(s, start, n);
@@ -459,6 +482,7 @@ static bool after_http_scheme(struct secret_scan *s, const char *word)
 	static const char *const schemes[] = {"bearer ", "authorization: basic ", "authorization: token ",
 					      "authorization: bearer "};
 
+	word = skip_escape(s, word);
 	for (size_t i = 0; i < ARRAY_LEN(schemes); i++) {
 		if (tolower((unsigned char)*word) == *schemes[i] &&
 		    !strncasecmp(word, schemes[i], strlen(schemes[i]))) {
@@ -527,6 +551,33 @@ static bool after_label(struct secret_scan *s, const char *word, size_t n)
 		length -= length && value[length - 1] == ';';
 	}
 	return !is_setting(s->label, value, length) && found(s, value, length);
+}
+
+/* Returns whether `before` precedes `at` in the text, apart from case. */
+static bool follows(const char *text, const char *at, const char *before)
+{
+	const size_t n = strlen(before);
+
+	return (size_t)(at - text) >= n && !strncasecmp(at - n, before, n);
+}
+
+bool secret_may_continue(const char *text, size_t n)
+{
+	const char *word = text + n, *login, *colon;
+
+	while (word > text && word[-1] && strchr(BASE64 ".~:%", word[-1]))
+		word--;
+	if (!*word)
+		return false;
+	for (const char *at = word; *at; at++)
+		if ((at == word || !isalnum((unsigned char)at[-1])) &&
+		    (secret_token_begins(at) || !strncmp(at, JWT_START, strlen(JWT_START))))
+			return true;
+	if (follows(text, word, "bearer ") || follows(text, word, ": basic "))
+		return true;
+	login = strstr(word, "://");
+	colon = login ? strchr(login + 1, ':') : NULL;
+	return colon && colon[1] && !begins_with_port(colon + 1);
 }
 
 bool secret_scan_next(struct secret_scan *s)

@@ -54,6 +54,11 @@ struct secret_scan {
 };
 
 bool secret_scan_next(struct secret_scan *s);
+/*
+ * Returns whether the text ends within what may become a token, credentials of HTTP or a URL's password once more text
+ * follows. A NUL must follow the text.
+ */
+bool secret_may_continue(const char *text, size_t n);
 /* Whether what was found in source code is a constant that looks generated. */
 bool secret_scan_is_literal(const struct secret_scan *s);
 

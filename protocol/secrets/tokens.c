@@ -54,16 +54,25 @@ static bool may_begin_prefix(const char *text)
 	return *text && beginnings[text[0] & 31] >> (text[1] & 31) & 1;
 }
 
-size_t secret_token_length(const char *text)
+static const struct issuer *issuer_of(const char *text)
 {
 	if (!may_begin_prefix(text))
-		return 0;
-	for (const struct issuer *i = issuers; i < issuers + ARRAY_LEN(issuers); i++) {
-		if (*text == *i->prefix && !strncmp(text, i->prefix, strlen(i->prefix))) {
-			const size_t n = body_length(text + strlen(i->prefix), i->punctuation);
+		return NULL;
+	for (const struct issuer *i = issuers; i < issuers + ARRAY_LEN(issuers); i++)
+		if (*text == *i->prefix && !strncmp(text, i->prefix, strlen(i->prefix)))
+			return i;
+	return NULL;
+}
 
-			return n ? strlen(i->prefix) + n : 0;
-		}
-	}
-	return 0;
+size_t secret_token_length(const char *text)
+{
+	const struct issuer *i = issuer_of(text);
+	const size_t n = i ? body_length(text + strlen(i->prefix), i->punctuation) : 0;
+
+	return n ? strlen(i->prefix) + n : 0;
+}
+
+bool secret_token_begins(const char *text)
+{
+	return issuer_of(text) != NULL;
 }

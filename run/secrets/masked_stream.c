@@ -12,36 +12,51 @@ enum {
 	FULL_BUFFER = 1024,       /* a write of this size is probably a full buffer, which ends anywhere in a line */
 	LONGEST_LINE = 256 << 10, /* of a longer line of text, only the end is held back */
 	LINE_END_KEPT = 8 << 10,
+	CONTEXT_KEPT = 256, /* of the written part of a line, which may have the label of what follows */
 };
 
-int masked_write(int fd, struct buf *held, const char *data, size_t n, enum mask_format format)
+/* Writes the held text up to the offset `ready`. The end of an unfinished line stays, as context for the next write. */
+static int write_ready(int fd, struct held_text *held, size_t ready, enum mask_format format)
 {
-	const char *newline = memrchr(data, '\n', n);
-	size_t ready = newline ? held->len + (size_t)(newline + 1 - data) : 0;
+	const char *newline = memrchr(held->text.data, '\n', ready);
+	const size_t line = newline ? (size_t)(newline + 1 - held->text.data) : 0;
+	const size_t context = MIN(ready - line, (size_t)CONTEXT_KEPT);
 	struct buf part = {0};
-
-	buf_add(held, data, n);
-	if (format == MASK_TEXT && held->len - ready > LONGEST_LINE) {
-		masking_apply(held, format); /* a secret may cross the cut */
-		ready = held->len - LINE_END_KEPT;
-	} else if (format == MASK_TEXT && n < FULL_BUFFER && held->len > ready &&
-		   !masking_ends_within_value(held->data + ready, held->len - ready)) {
-		ready = held->len;
-	}
-	if (!ready || format == MASK_MARKUP)
-		return 0;
-	buf_add(&part, held->data, ready);
-	buf_drop(held, ready);
-	return masked_finish(fd, &part, format);
-}
-
-int masked_finish(int fd, struct buf *held, enum mask_format format)
-{
 	int rc;
 
-	masking_apply(held, format);
-	rc = held->len && write_fully(fd, held->data, held->len) < 0 ? -1 : 0;
-	buf_clear(held);
+	buf_add(&part, held->text.data, ready);
+	masking_apply(&part, format);
+	rc = write_fully(fd, part.data + held->written, ready - held->written) < 0 ? -1 : 0;
+	buf_clear(&part);
+	buf_drop(&held->text, ready - context);
+	held->written = context;
+	return rc;
+}
+
+int masked_write(int fd, struct held_text *held, const char *data, size_t n, enum mask_format format)
+{
+	struct buf *text = &held->text;
+	const char *newline = memrchr(data, '\n', n);
+	size_t ready = newline ? text->len + (size_t)(newline + 1 - data) : 0;
+
+	buf_add(text, data, n);
+	*buf_reserve(text, 1) = 0;
+	if (format == MASK_TEXT && text->len - ready > LONGEST_LINE) {
+		masking_apply(text, format); /* a secret may cross the cut */
+		ready = text->len - LINE_END_KEPT;
+	} else if (format == MASK_TEXT && n < FULL_BUFFER && text->len > ready &&
+		   !masking_ends_within_value(text->data + ready, text->len - ready)) {
+		ready = text->len;
+	}
+	return ready > held->written && format != MASK_MARKUP ? write_ready(fd, held, ready, format) : 0;
+}
+
+int masked_finish(int fd, struct held_text *held, enum mask_format format)
+{
+	const int rc = held->text.len > held->written ? write_ready(fd, held, held->text.len, format) : 0;
+
+	buf_clear(&held->text);
+	held->written = 0;
 	return rc;
 }
 
@@ -51,7 +66,7 @@ struct stream {
 	FILE *file; /* owns `fd`; NULL for a standard descriptor */
 	int fd;
 	enum mask_format format;
-	struct buf held;
+	struct held_text held;
 };
 
 static FILE *original_stdout;

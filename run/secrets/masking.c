@@ -3,11 +3,12 @@
 #include "base/err.h"
 #include "base/mem.h"
 
+#include <ctype.h>
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/mman.h>
 
-enum { SHARED_VALUES_MAX = 1 << 16, SHARED_TEXT_BYTES = 16 << 20, SOURCES = 1 << 15 };
+enum { SHARED_VALUES_MAX = 1 << 16, SHARED_TEXT_BYTES = 16 << 20, SOURCES = 1 << 15, CHANCE_MATCH = 2 };
 
 /*
  * The memory that the command's processes share. It has no lock, because a run can be killed at any instruction. A
@@ -129,9 +130,14 @@ bool masking_ends_within_value(const char *text, size_t n)
 	for (size_t i = 0; i < known.n; i++) {
 		const struct secret *x = known.v[i];
 
-		for (size_t length = MIN(n, x->length - 1); x->distinctive && length; length--)
-			if (text[n - length] == *x->value && !memcmp(text + n - length, x->value, length))
+		for (size_t length = MIN(n, x->length - 1); x->distinctive && length; length--) {
+			const char *start = text + n - length;
+
+			/* Most words end with a letter or two with which some value begins. */
+			if (*start == *x->value && !memcmp(start, x->value, length) &&
+			    (length > CHANCE_MATCH || start == text || !isalnum((unsigned char)start[-1])))
 				return true;
+		}
 	}
-	return false;
+	return secret_may_continue(text, n);
 }

@@ -27,7 +27,7 @@ bool masking_knows_source(uint64_t source);
 bool masking_apply(struct buf *text, enum mask_format format);
 /* Returns whether masking_apply() would change this plain text. */
 bool masking_would_change(const char *text);
-/* Returns whether the text ends with the beginning of a known value, which the next write may complete. */
+/* Returns whether the text ends with the beginning of a secret, which the next write may complete. A NUL follows it. */
 bool masking_ends_within_value(const char *text, size_t n);
 
 #endif

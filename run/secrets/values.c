@@ -543,21 +543,49 @@ void secrets_mask_piece(struct secrets *s, const struct buf *text, char *masked)
 	mask_at(s, &matchers_of(s)->tails, MATCH_LOOSE, text->data, masked);
 }
 
-/* Returns whether the word before `value` in the text is a label, with only punctuation between them. */
-static bool follows_label(const struct buf *text, const char *value)
+/* Returns the length of the quotation mark or the colour that is encoded just before `at`, or 0. */
+static size_t escape_before(const char *start, const char *at)
 {
-	const char *start = value - MIN((size_t)(value - text->data), (size_t)LONGEST_SETTING), *word = value;
-	struct secret_scan scan = {.syntax = SECRETS_IN_SETTINGS, .longest = LONGEST_SETTING};
+	static const char *const quotes[] = {"&quot;", "&apos;", "&#39;", "\\u0022", "\\u0027"};
+	static const char *const colours[] = {"\033[", "\\x1b[", "\\u001b[", "\uFFFD["};
+	const char *const *marks = quotes, *end = at;
+	size_t n_marks = ARRAY_LEN(quotes);
 
-	while (word > start && word[-1] && strchr(" \t\"'\\:=,", word[-1]))
+	if (at > start && at[-1] == 'm') {
+		for (end--; end > start && (isdigit((unsigned char)end[-1]) || end[-1] == ';');)
+			end--;
+		marks = colours;
+		n_marks = ARRAY_LEN(colours);
+	}
+	for (size_t i = 0; i < n_marks; i++) {
+		const size_t n = strlen(marks[i]);
+
+		if ((size_t)(end - start) >= n && !strncasecmp(end - n, marks[i], n))
+			return (size_t)(at - end) + n;
+	}
+	return 0;
+}
+
+/* Returns whether the word before the `n` bytes at `value` is a label, with only punctuation between them. */
+static bool follows_label(const struct buf *text, const char *value, size_t n)
+{
+	const char *start = value - MIN((size_t)(value - text->data), (size_t)LONGEST_SETTING), *end = value, *word;
+	struct secret_scan scan = {.syntax = SECRETS_IN_SETTINGS};
+	char *setting;
+	bool found;
+
+	while (end > start && ((end[-1] && strchr(" \t\"'\\:=,", end[-1])) || escape_before(start, end)))
+		end -= escape_before(start, end) ?: 1;
+	for (word = end; word > start && (isalnum((unsigned char)word[-1]) || word[-1] == '-' || word[-1] == '_');)
 		word--;
-	if (word == value)
+	if (end == value || word == end)
 		return false;
-	scan.end = word;
-	while (word > start && (isalnum((unsigned char)word[-1]) || word[-1] == '-' || word[-1] == '_'))
-		word--;
-	scan.at = word;
-	return secret_scan_next(&scan) && scan.value == value;
+	/* The text around the value may be encoded, so the rule sees a plain copy. */
+	scan.at = setting = xasprintf("%.*s=%.*s", (int)(end - word), word, (int)n, value);
+	scan.end = setting + (end - word);
+	found = secret_scan_next(&scan);
+	free(setting);
+	return found;
 }
 
 /* Masks the ordinary values. A label alone is not enough in JSON or in a page's script, so the value must be known. */
@@ -566,8 +594,8 @@ static void mask_labelled(struct secrets *s, const struct buf *text, char *maske
 	struct matcher *labelled = &matchers_of(s)->labelled;
 
 	for (size_t at = 0, n; (at = matcher_skip(labelled, text->data, at, text->len)) < text->len; at++)
-		if (at && !isalnum((unsigned char)text->data[at - 1]) &&
-		    matcher_at(labelled, text->data + at, MATCH_WORD, &n) && follows_label(text, text->data + at))
+		if (at && (!isalnum((unsigned char)text->data[at - 1]) || escape_before(text->data, text->data + at)) &&
+		    matcher_at(labelled, text->data + at, MATCH_WORD, &n) && follows_label(text, text->data + at, n))
 			mask_at(s, labelled, MATCH_WORD, text->data + at, masked + at);
 }
 

@@ -12,7 +12,7 @@
 #include "run/behaviour.h"
 #include "run/result/excused.h"
 #include "run/result/symptom/formats.h"
-#include "run/secrets/masked_stream.h"
+#include "run/secrets/masking.h"
 #include "tracer/core/call.h"
 #include "tracer/core/output.h"
 #include "tracer/core/sim.h"
@@ -483,9 +483,11 @@ void last_words_show(struct sim *s, const struct node *n)
 		buf_addc(&text, '\n');
 		line += length;
 	}
-	if (s->cfg->shows_early_deaths && !s->res->branch.from_syscall)
-		masked_finish(STDERR_FILENO, &text, MASK_TEXT);
-	else if (!s->cfg->verbose)
+	if (s->cfg->shows_early_deaths && !s->res->branch.from_syscall) {
+		masking_apply(&text, MASK_TEXT);
+		write_fully(STDERR_FILENO, text.data, text.len);
+	} else if (!s->cfg->verbose) {
 		echo_write(&s->echo[1], text.data, text.len);
+	}
 	buf_clear(&text);
 }

@@ -51,7 +51,7 @@ test_reports() {
 	clean 'an exported trace is valid' "$(jq empty trace 2>&1)"
 	no_secret_in 'neither has a secret' page trace
 	answers 0 'pin names the values of files' 'retest takes PASSWORD' simrun pin seed-1 a.json
-	silent 'and leaves them out' 'madeup[^4]' a.json
+	silent 'and leaves them out' madeup a.json
 }
 
 # Each secret is also a piece of the syntax, or ends within an escape sequence.
@@ -92,6 +92,54 @@ test_split() {
 	capture simrun -env API_TOKEN sh -c 'yes "$API_TOKEN redis://:madeup6@db" | head -n 20000 | dd bs=4099 iflag=fullblock 2>/dev/null'
 	equal 'secrets that cross the ends of buffers' "$(grep -c '^\*\{15\} redis://:\*\{7\}@db$' "$out_file")" 20000
 	unset API_TOKEN
+	cat >t.sh <<-'EOF'
+		for text in "Authorization: Bearer $1" "redis://u:$1@db" "ghp_$1" "eyJ$1.$1"; do
+			for ((i = 0; i < ${#text}; i++)); do printf %s "${text:i:1}"; done
+			echo
+		done
+		printf 'DB_PASS='; echo short
+	EOF
+	simrun -env DB_PASS=short bash -c 'bash t.sh made"up7Hj47sDf9Kq84z"' 2>/dev/null >log
+	equal 'secrets that simrun knows by their form or label' "$(head -n 5 log | tr -s '*' | xargs)" \
+		'Authorization: Bearer * redis://u:*@db ghp* ey* DB_PASS=*'
+	API_TOKEN=madeup5Hj47sDf9 answers 0 'other unfinished lines keep their order' '^program1http://db:802$' \
+		simrun sh -c 'printf program; printf 1 >&2; printf http://db:80; echo 2 >&2'
+}
+
+# Each secret follows a colour, or a character that the reports escape.
+test_escapes() {
+	project escapes
+	cat >t.sh <<-'EOF'
+		v=made$1up8Hj47sDf9Kq84z
+		text=$(printf '\033[1;31mghp_%s <ghp_%s\tghp_%s\nBearer %s DB_PASS="%s" DB_PASS=\033[1m%s' $v $v $v $v $DB_PASS $DB_PASS)
+		echo "$text"
+		simrun fail "$text"
+	EOF
+	mkdir out
+	GITHUB_STEP_SUMMARY=out/summary capture simrun hunt -j 1 -runs 1 -env DB_PASS=madeupx -json out/json -junit out/xml -html out/html sh t.sh
+	cp "$out_file" out/log
+	simrun pin hunt-1-1 out/pin >/dev/null && simrun pack -o a.tar.zst hunt-1-1 >/dev/null && zstd -qd -o out/tar a.tar.zst
+	says 'the pin has the failure' SIMRUN_ENV out/pin
+	empty 'no report has a token' "$(grep -rao '.\{0,30\}madeup8' out)"
+	no_secret_in 'nor an ordinary value after its label' out/{log,summary,json,xml,html,html.runs}
+	well_formed 'the reports are well-formed' out/json out/xml
+}
+
+test_constants() {
+	project constants
+	echo 'API_SECRET = "madeup4Zx71"' >settings.py
+	echo 'password: madeup5Kq84z' >config.yaml
+	printf '%s\n' '#!/bin/sh' 'TOKEN=madeup6Rt52' 'simrun fail "$TOKEN $(cut -d \" -f 2 settings.py) $(cut -d " " -f 2 config.yaml)"' >t.sh
+	chmod +x t.sh
+	capture simrun ./t.sh
+	simrun pin seed-1 ../a.json >/dev/null && simrun pack -o ../a.tar.zst seed-1 >/dev/null && zstd -qd ../a.tar.zst
+	no_secret_in 'the constants of untracked files reach no pin and no archive' ../a.json ../a.tar
+	answers 1 'the archive replays beside those files' '^the same run as recorded' simrun replay ../a.tar.zst
+	git init -q && git add settings.py config.yaml t.sh
+	simrun pin seed-1 ../b.json >/dev/null && simrun pack -o ../b.tar.zst seed-1 >/dev/null
+	answers 1 'with tracked files, the pin needs no variable' '^FAIL' simrun retest -runs 1 ../b.json
+	rm settings.py config.yaml t.sh
+	answers 1 'and the archive has the files' '^the same run as recorded' simrun replay ../b.tar.zst
 }
 
 test_shards() {

@@ -200,7 +200,7 @@ test_strings() {
 # shellcheck source=tests/commands/secrets/reports.bash
 . "$top/tests/commands/secrets/reports.bash"
 [ $# != 0 ] || set -- pin forms strings harmless mask nodes archive unused stand_in origins python passed identifiers next ignored mail \
-	targets values reproduce pages rarest reports syntax ordinary split shards mcp pytest modes plain init
+	targets values reproduce pages rarest reports syntax ordinary split escapes constants shards mcp pytest modes plain init
 for part; do
 	if declare -F "test_$part" >/dev/null; then "test_$part"; else not_ok "$part" 'no such part'; fi
 done
