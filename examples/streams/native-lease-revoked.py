@@ -16,13 +16,14 @@ from typing import Any
 
 TTL, STOP, ROUNDS = 3, 4, 40
 MEMBERS = (1, 2, 3)
+WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 def call(member: int, path: str, **request: object) -> Any:
     """Returns the response, or an empty one after any error."""
     url = f"http://127.0.0.1:2379{member}/v3/{path}"
     try:
-        with urllib.request.urlopen(url, json.dumps(request).encode(), 0.5) as response:
+        with WITHOUT_PROXY.open(url, json.dumps(request).encode(), 0.5) as response:
             return json.load(response)
     except (OSError, ValueError):
         return {}
