@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Compatibility between builds and versions: see docs/compatibility.md.
 #
-#   run.sh                  the built-in tool, and the list of the present interface
+#   run.sh                  the built-in tool, the list of the present interface, and the releases' files in files/
 #   run.sh builds           the present build against a build by clang
 #   run.sh formatN          the present build against the release of tools/releases.tsv that wrote this format version
 #   run.sh formatN PART...  only these parts, or folders of parts; the end of this file has those of each release
@@ -78,7 +78,7 @@ full history: in a shallow clone, run git fetch --unshallow"
 }
 
 mkdir -m 777 "$work/reports"
-format=1 parts=(tool interface)
+format=1 parts=(tool interface files)
 if [[ ${1-} = format* ]]; then
 	have_namespaces "$1" 'the releases need them' || done_testing
 	format=${1#format} parts=(stored)
