@@ -2,10 +2,10 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "base/parse/match.h"
 #include "base/parse/prefix.h"
 #include "base/parse/unformat.h"
 #include "protocol/text/guess.h"
-#include "run/result/symptom/printed.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>

@@ -2,13 +2,15 @@
 #ifndef RECORD_SYMPTOM_PRINTED_H
 #define RECORD_SYMPTOM_PRINTED_H
 
+#include "base/parse/match.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 
 /* In captured text, this byte precedes each line that begins a write(2) of its own. */
 #define WRITE_MARK '\x1e'
 
-enum { PRINTED_LINE_MAX = 1000, CAPTURES = 5 };
+enum { PRINTED_LINE_MAX = CAPTURE_MAX };
 
 struct printed {
 	struct printed_line {
@@ -20,17 +22,10 @@ struct printed {
 	char *storage;
 };
 
-/* The groups of a regular expression, from 1. A group that did not take part is empty. */
-struct captures {
-	char group[CAPTURES][PRINTED_LINE_MAX + 1];
-};
-
 void printed_split(struct printed *p, const char *text, size_t len);
 void printed_clear(struct printed *p);
 /* Line i, or "" if there is none. */
 const char *printed_at(const struct printed *p, size_t i);
-/* `pattern` is a string constant with an extended regular expression. `c` may be NULL. */
-bool text_matches(const char *text, const char *pattern, struct captures *c);
 /* The first line in [from, to) that matches, or p->n. */
 size_t printed_find(const struct printed *p, size_t from, size_t to, const char *pattern, struct captures *c);
 const char *past_blanks(const char *text);
