@@ -2,6 +2,7 @@
 #include "engine/job.h"
 
 #include "base/mem.h"
+#include "base/tmpdir.h"
 #include "run/config/hidden.h"
 #include "run/result/judge.h"
 #include "engine/rundir/copy_out.h"

@@ -1,6 +1,7 @@
 #include "engine/pack/stored_run.h"
 
 #include "base/mem.h"
+#include "base/tmpdir.h"
 #include "engine/pack/unpack.h"
 #include "engine/pack/withheld.h"
 #include "run/host_files/roots.h"

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "base/tmpdir.h"
 #include "engine/pack/layout.h"
 #include "run/image/libarchive.h"
 #include "run/config/json_text.h"

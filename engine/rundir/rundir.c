@@ -192,15 +192,6 @@ int copy_file(int from, off_t at, int to, struct err *e)
 	return n < 0 ? err_set(e, errno, "cannot read the trace") : 0;
 }
 
-int unnamed_file(struct err *e)
-{
-	int fd = open(tmpdir_path(), O_TMPFILE | O_RDWR | O_APPEND | O_CLOEXEC, 0600);
-
-	if (fd < 0)
-		fd = memfd_create("simrun", MFD_CLOEXEC); /* a file system without unnamed files */
-	return fd < 0 ? err_set(e, errno, "cannot create a temporary file") : fd;
-}
-
 /*
  * Makes an empty folder under its temporary name, and returns its descriptor. Only the owner may enter it; *mode is
  * what the umask would have allowed.

@@ -72,8 +72,6 @@ int rundir_check(const char *dir, struct err *e);
 int rundir_load_header(json_t *j, struct run_options *o, struct rundir_record *rec, struct err *e);
 void rundir_record_clear(struct rundir_record *rec);
 
-/* A file without a name, for a trace that may not be wanted in the end. -1 with *e. */
-int unnamed_file(struct err *e);
 /* Appends the file `from`, from offset `at` on, to the descriptor `to`. */
 int copy_file(int from, off_t at, int to, struct err *e);
 /* An array of json_exact() strings. `v` ends with NULL, or is NULL. */

@@ -2,8 +2,9 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "base/tmpdir.h"
+#include "engine/trial/settings.h"
 #include "run/config/hidden.h"
-#include "engine/rundir/rundir.h"
 
 #include <dirent.h>
 #include <errno.h>

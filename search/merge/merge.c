@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "base/printable.h"
+#include "base/tmpdir.h"
 #include "engine/pack/folder.h"
 #include "engine/report/report_run.h"
 #include "search/flaky/suite_report.h"

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/parse/prefix.h"
 #include "base/rng.h"
+#include "base/tmpdir.h"
 #include "engine/report/recorded_failure.h"
 #include "engine/report/text/status_line.h"
 #include "run/result.h"

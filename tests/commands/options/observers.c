@@ -3,6 +3,7 @@
  * For each it prints "NAME HASH VIRTUAL_NS CLASS", and "idle" after that if the observer has reported nothing.
  */
 #include "base/mem.h"
+#include "base/tmpdir.h"
 #include "cli/run_options.h"
 #include "cli/simulator.h"
 #include "run/result.h"

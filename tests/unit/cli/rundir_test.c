@@ -1,5 +1,6 @@
 /* Run folders: written whole, read back, replaced, cleaned up. */
 #include "base/mem.h"
+#include "base/tmpdir.h"
 #include "cli/run_options.h"
 #include "run/spool.h"
 #include "run/result.h"
