@@ -1,6 +1,6 @@
 #include "engine/pack/mounts.h"
 
-#include "engine/trial/lanes.h"
+#include "engine/trial/simulator.h"
 #include "kernel/abi/node_roots.h"
 #include "run/host_files/access.h"
 #include "run/host_files/format.h"

@@ -406,8 +406,6 @@ void lanes_interrupt(struct lanes *l, int64_t age_ms, struct buf *position)
 
 /* ---- all lanes ---- */
 
-const struct simulator *engine_simulator;
-
 struct lanes *lanes_open(const struct simulator *simulator, unsigned n, struct err *e)
 {
 	struct lanes *l = xnew(struct lanes);
