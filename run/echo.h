@@ -8,14 +8,10 @@
 
 #include "base/buf.h"
 #include "run/secrets/masked_stream.h"
+#include "run/run.h"
 
 #include <stdbool.h>
 #include <stdint.h>
-
-/* What a descriptor has been given. */
-struct echoed {
-	uint64_t bytes, hash;
-};
 
 struct echo {
 	int fd;              /* -1: nothing is shown */

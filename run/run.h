@@ -12,7 +12,6 @@
 #include "run/branch.h"
 #include "run/crash_points.h"
 #include "run/result/oplog.h"
-#include "run/echo.h"
 #include "run/ticks.h"
 #include "run/config/sites.h"
 #include "vclock/sched.h"
@@ -51,6 +50,11 @@ enum { PROCFS_RESIDENT_FOLLOWS_USE = 3 };
 enum { TOOL_ON_EVERY_PATH = 2 };
 /* From this builtin_tool on, /dev/simrun/lib is a directory, and not a link that names the binary's own. */
 enum { TOOL_HIDES_ITS_DIRECTORY = 4 };
+
+/* How much of the guests' output one of the command's descriptors has been given. */
+struct echoed {
+	uint64_t bytes, hash;
+};
 
 /* run/config_table.c has the defaults, ranges and keys of these members. */
 struct run_config {

@@ -9,6 +9,7 @@
 #include "kernel/kern.h"
 #include "kernel/node.h"
 #include "kernel/task.h"
+#include "run/echo.h"
 #include "tracer/core/digest.h"
 #include "run/spool.h"
 #include "run/run.h"
