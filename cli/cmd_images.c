@@ -2,8 +2,8 @@
 #include "vclock/clock.h"
 #include "base/printable.h"
 #include "cli/cmd.h"
+#include "engine/rundir/image_users.h"
 #include "run/config/limits.h"
-#include "run/image/stored_runs.h"
 #include "run/exit_codes.h"
 
 #include <errno.h>
@@ -83,7 +83,7 @@ static int execute(const struct images_command *cmd)
 	if (!rc && cmd->has_limit)
 		rc = image_cache_set_limit(&cache, cmd->limit, &e);
 	if (!rc && (cmd->clear || cmd->has_limit))
-		rc = image_cache_trim(&cache, cmd->clear ? 0 : cmd->limit, &warnings, &e);
+		rc = image_cache_trim(&cache, cmd->clear ? 0 : cmd->limit, image_needed_by, &warnings, &e);
 	for (size_t i = 0; i < warnings.n; i++)
 		printable_error(warnings.v[i]);
 	strvec_clear(&warnings);

@@ -3,7 +3,7 @@
 #include "adapters/compose/compose.h"
 #include "adapters/gdb/session.h"
 #include "cli/script/tool_commands.h"
-#include "run/image/store.h"
+#include "engine/rundir/image_users.h"
 #include "tracer/doctor/doctor.h"
 
 int simulator_run(const struct run_config *cfg, struct run_result *res, struct err *e)
@@ -15,5 +15,5 @@ int simulator_run(const struct run_config *cfg, struct run_result *res, struct e
 	return run_seed(cfg, &tool, res, e);
 }
 
-const struct simulator real_simulator = {simulator_run, image_store_start, doctor_preflight, doctor_explain,
+const struct simulator real_simulator = {simulator_run, image_helper_start, doctor_preflight, doctor_explain,
 					 compose_translate_origin};

@@ -3,6 +3,7 @@
 
 #include "base/io.h"
 #include "base/mem.h"
+#include "engine/rundir/image_users.h"
 #include "run/config/node/settings.h"
 #include "run/config/node/test_command.h"
 #include "run/config/scenario.h"
@@ -96,7 +97,7 @@ int image_inspect(const struct container *c, struct image_facts *out)
 		return 0;
 	cwd = getcwd(NULL, 0);
 	source = *root == '/' || image_name_in_engine(root) || !cwd ? xstrdup(root) : input_path_join(cwd, root);
-	image_store_start();
+	image_helper_start();
 	rc = image_store_get(&image, source, c->t->e);
 	if (rc < 0) {
 		err_wrap(c->t->e, "service %.100s: image %.300s", c->name, root);

@@ -1,11 +1,11 @@
 #include "engine/rundir/inputs.h"
 
+#include "engine/rundir/image_users.h"
 #include "kernel/abi/guest_paths.h"
 #include "kernel/abi/node_roots.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "run/host_files/epoch.h"
-#include "run/image/store.h"
 #include "run/host_files/format.h"
 #include "run/host_files/roots.h"
 #include "run/host_files/source.h"
@@ -204,7 +204,7 @@ static void compare_input(struct inputs *in, const struct input *f, int root)
 static void compare_images(struct inputs *in)
 {
 	if (in->roots)
-		image_store_start();
+		image_helper_start();
 	for (struct input_root *r = in->roots; r && !in->archive; r = r->next) {
 		bool listed = false;
 

@@ -8,7 +8,6 @@
 #include "base/whole_file.h"
 #include "run/config/json_text.h"
 #include "run/image/digest.h"
-#include "run/image/stored_runs.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -452,7 +451,8 @@ static void warn_of_removal(struct strvec *warnings, const struct cached_image *
  * Removes damaged images, and the least recently used ones until the others fit in `bytes`. If `warnings` is NULL, it
  * skips the images that a stored run needs. Returns whether no removal failed.
  */
-static bool remove_images(const struct image_cache *c, uint64_t bytes, struct strvec *warnings, struct err *e)
+static bool remove_images(const struct image_cache *c, uint64_t bytes, image_user_fn *needed_by,
+			  struct strvec *warnings, struct err *e)
 {
 	struct cached_image *list;
 	const size_t n = image_cache_list(c, &list);
@@ -468,7 +468,7 @@ static bool remove_images(const struct image_cache *c, uint64_t bytes, struct st
 
 		if (list[i].used_ns && bytes && total <= bytes)
 			continue;
-		run = image_needed_by(c, &list[i], &others);
+		run = needed_by(c, &list[i], &others);
 		removed = run && !warnings ? 0 : remove_unless_used(c, list[i].entry, e);
 		if (run && removed > 0)
 			warn_of_removal(warnings, &list[i], run, others);
@@ -480,15 +480,16 @@ static bool remove_images(const struct image_cache *c, uint64_t bytes, struct st
 	return !failed;
 }
 
-int image_cache_trim(const struct image_cache *c, uint64_t bytes, struct strvec *warnings, struct err *e)
+int image_cache_trim(const struct image_cache *c, uint64_t bytes, image_user_fn *needed_by, struct strvec *warnings,
+		     struct err *e)
 {
 	struct strvec leftovers = entries(c->path, WORK);
 	bool failed = false;
 
 	for (size_t i = 0; i < leftovers.n; i++)
 		failed |= remove_unless_used(c, leftovers.v[i], e) < 0;
-	failed |= !remove_images(c, bytes, NULL, e);
-	failed |= !remove_images(c, bytes, warnings, e);
+	failed |= !remove_images(c, bytes, needed_by, NULL, e);
+	failed |= !remove_images(c, bytes, needed_by, warnings, e);
 	remove_dead_aliases(c);
 	strvec_clear(&leftovers);
 	return failed ? -1 : 0;

@@ -37,6 +37,12 @@ struct cached_image {
 	int64_t used_ns; /* since 1970 */
 };
 
+/*
+ * Returns the path of a stored run that needs the image, on the heap, or NULL. *others gets the number of further runs
+ * that need it.
+ */
+typedef char *image_user_fn(const struct image_cache *c, const struct cached_image *image, size_t *others);
+
 /* Without `create`, e->code is ENOENT if there is no cache yet. */
 int image_cache_open(struct image_cache *c, bool create, struct err *e);
 void image_cache_close(struct image_cache *c);
@@ -76,6 +82,7 @@ void cached_images_free(struct cached_image *list, size_t n);
  * use stay. Those that a stored run needs go last, and each of them adds a line to `warnings`. Returns -1 with *e if
  * something could not be removed.
  */
-int image_cache_trim(const struct image_cache *c, uint64_t bytes, struct strvec *warnings, struct err *e);
+int image_cache_trim(const struct image_cache *c, uint64_t bytes, image_user_fn *needed_by, struct strvec *warnings,
+		     struct err *e);
 
 #endif

@@ -95,12 +95,14 @@ static char *make_dir_in_cache(struct helper *h)
 	return dir;
 }
 
+static image_user_fn *stored_run_of; /* set by image_store_start() */
+
 static void trim(const struct image_cache *cache)
 {
 	struct strvec warnings = {0};
 
 	if (cache->path)
-		image_cache_trim(cache, image_cache_limit(cache), &warnings, &(struct err){0});
+		image_cache_trim(cache, image_cache_limit(cache), stored_run_of, &warnings, &(struct err){0});
 	for (size_t i = 0; i < warnings.n; i++)
 		send(REQUESTS, warnings.v[i], strlen(warnings.v[i]), MSG_DONTWAIT | MSG_NOSIGNAL);
 	strvec_clear(&warnings);
@@ -270,10 +272,11 @@ static void stop(void)
 	}
 }
 
-void image_store_start(void)
+void image_store_start(image_user_fn *needed_by)
 {
 	int ends[2];
 
+	stored_run_of = needed_by;
 	if (store.helper > 0)
 		return;
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0) {

@@ -6,12 +6,16 @@
 #ifndef RUN_IMAGE_STORE_H
 #define RUN_IMAGE_STORE_H
 
+#include "run/image/cache.h"
 #include "run/image/image.h"
 
 #include <stdbool.h>
 
-/* Starts the helper, unless it runs. The command calls this before it forks a supervisor. */
-void image_store_start(void);
+/*
+ * Starts the helper, unless it runs. The command calls this before it forks a supervisor. The helper asks `needed_by`
+ * before it removes an image from the cache.
+ */
+void image_store_start(image_user_fn *needed_by);
 /* As image_unpack(), in the command or in any of its forks. A path in `source` is absolute. Errors are remembered too.
  */
 int image_store_get(struct image *out, const char *source, struct err *e);

@@ -1,6 +1,6 @@
 /* Finds the stored runs that need an image of the cache. */
-#ifndef RUN_IMAGE_STORED_RUNS_H
-#define RUN_IMAGE_STORED_RUNS_H
+#ifndef ENGINE_RUNDIR_IMAGE_USERS_H
+#define ENGINE_RUNDIR_IMAGE_USERS_H
 
 #include "run/image/cache.h"
 
@@ -10,5 +10,7 @@
  * number of further runs that have recorded it.
  */
 char *image_needed_by(const struct image_cache *cache, const struct cached_image *image, size_t *others);
+/* Calls image_store_start(), so that the cache removes the images of stored runs last. */
+void image_helper_start(void);
 
 #endif

@@ -1,9 +1,10 @@
-#include "run/image/stored_runs.h"
+#include "engine/rundir/image_users.h"
 
 #include "base/mem.h"
 #include "run/config/paths.h"
 #include "run/host_files/format.h"
 #include "run/host_files/roots.h"
+#include "run/image/store.h"
 
 #include <fts.h>
 #include <stdlib.h>
@@ -70,4 +71,9 @@ char *image_needed_by(const struct image_cache *cache, const struct cached_image
 	strvec_clear(&users.searched);
 	*others = users.count ? users.count - 1 : 0;
 	return users.first;
+}
+
+void image_helper_start(void)
+{
+	image_store_start(image_needed_by);
 }
