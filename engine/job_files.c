@@ -3,6 +3,7 @@
 
 #include "base/mem.h"
 #include "base/tmpdir.h"
+#include "engine/report/page/run_page.h"
 #include "run/config/hidden.h"
 #include "run/result/judge.h"
 #include "engine/rundir/copy_out.h"
@@ -188,7 +189,7 @@ void job_files_store(struct engine *en, struct job *job)
 	judge_page(t->cfg.scenario, &t->res);
 	if (t->cfg.log_accesses && inputs_take(engine_simulator->run, &t->cfg, &t->res, &e) < 0)
 		reporter_message(&en->reporter, "%s has no " INPUTS_FILE ": %s", t->dir, e.msg);
-	if (rundir_write(t->dir, header, &t->cfg, &t->res, trace, &e) < 0) {
+	if (rundir_write(t->dir, header, &t->cfg, &t->res, trace, run_page_build, &e) < 0) {
 		reporter_message(&en->reporter, "%s", e.msg);
 		free(t->dir);
 		t->dir = NULL;

@@ -2,12 +2,12 @@
 
 #include "base/mem.h"
 #include "engine/pack/layout.h"
+#include "engine/rundir/pages.h"
 #include "run/image/libarchive.h"
 #include "run/config/json_text.h"
 #include "run/host_files/source.h"
 #include "engine/rundir/inputs.h"
 #include "engine/rundir/private_file.h"
-#include "engine/report/page/run_page.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -7,8 +7,8 @@
 #include "base/remove_tree.h"
 #include "base/tmpdir.h"
 #include "base/whole_file.h"
-#include "engine/report/page/run_page.h"
 #include "engine/rundir/earlier.h"
+#include "engine/rundir/pages.h"
 #include "run/spool.h"
 #include "run/result.h"
 #include "run/result/conversation/conversation.h"
@@ -354,10 +354,10 @@ static int write_history(int dir, const struct run_result *res, struct err *e)
 }
 
 /* Made from the other files, so it comes last. */
-static int write_page(int dir, const char *path, int output_fd, struct err *e)
+static int write_page(int dir, const char *path, int output_fd, rundir_page_fn *build_page, struct err *e)
 {
 	struct buf page = {0};
-	int rc = run_page_build(&page, dir, path, output_fd, e) < 0 ? -1 : write_file_at(dir, RUN_PAGE_NAME, page.data, page.len, 0666, e);
+	int rc = build_page(&page, dir, path, output_fd, e) < 0 ? -1 : write_file_at(dir, RUN_PAGE_NAME, page.data, page.len, 0666, e);
 
 	buf_clear(&page);
 	return rc;
@@ -388,8 +388,6 @@ int rundir_add_conversation(const char *path, const char *name, const struct run
 	if (dir < 0)
 		return err_set(e, errno, "cannot open %s", name);
 	rc = write_conversation(dir, &res->conversation, e);
-	if (!rc && !faccessat(dir, "trace.jsonl", F_OK, 0)) /* without it, a new page would lose the output */
-		rc = run_page_replace(dir, name, e);
 	close(dir);
 	return rc < 0 ? err_wrap(e, "%s", name) : 0;
 }
@@ -400,7 +398,7 @@ static int write_causes(int dir, const json_t *causes, struct err *e)
 }
 
 int rundir_write(const char *path, json_t *header, const struct run_config *cfg, const struct run_result *res, int trace_fd,
-		 struct err *e)
+		 rundir_page_fn *build_page, struct err *e)
 {
 	char *tmp = unfinished_name(path);
 	mode_t mode = 0;
@@ -421,7 +419,7 @@ int rundir_write(const char *path, json_t *header, const struct run_config *cfg,
 			     ? -1
 			     : 0;
 		if (!rc && !res->too_costly) /* only its replay will have a result */
-			rc = write_page(dir, path, cfg->output_fd, e);
+			rc = write_page(dir, path, cfg->output_fd, build_page, e);
 		if (!rc)
 			rundir_write_files(dir, cfg->files);
 		rc = finish(dir, rc, mode, path, tmp, e);

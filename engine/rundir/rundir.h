@@ -21,6 +21,9 @@
 /* What a run directory keeps of the end of the output and of the trace when the limit on output was exceeded. */
 enum { RUNDIR_RUNAWAY_BYTES = 4 << 20 };
 
+/* Appends the page of the run directory `dir`, as run_page_build() does. Returns a negative number with *e on failure. */
+typedef long rundir_page_fn(struct buf *out, int dir, const char *path, int output_fd, struct err *e);
+
 /* The path of a seed's folder, relative to the launch directory. Heap. */
 char *rundir_path(uint64_t seed);
 /* What run.json says before the run. The caller releases it. */
@@ -34,11 +37,11 @@ int rundir_begin(const char *path, const json_t *header, struct err *e);
  * that holds a secret. trace_fd: a file with the trace, or -1.
  */
 int rundir_write(const char *path, json_t *header, const struct run_config *cfg, const struct run_result *res, int trace_fd,
-		 struct err *e);
+		 rundir_page_fn *build_page, struct err *e);
 
 /* Writes history.jsonl and timeline.html, where the run has them, into an existing folder. */
 int rundir_add_history(const char *path, const struct run_result *res, struct err *e);
-/* The same for the conversation, and updates the page. The user knows the directory as `name`. */
+/* The same for the conversation. The user knows the directory as `name`. */
 int rundir_add_conversation(const char *path, const char *name, const struct run_result *res, struct err *e);
 
 /* What a folder tells of an earlier run. */

@@ -11,10 +11,7 @@
 
 #include "base/buf.h"
 #include "base/strvec.h"
-
-/* A page must escape every line of source, and put it between these two marks. sources_remove() relies on that. */
-#define SOURCES_BEGIN "<!--source-->"
-#define SOURCES_END "<!--/source-->"
+#include "engine/rundir/pages.h"
 
 /* The list of the files that may be quoted. It is initially all zero, and is filled at the first search. */
 struct sources {
@@ -35,8 +32,5 @@ const char *sources_find(struct sources *s, const char *name);
  */
 bool sources_read(const char *path, unsigned first, unsigned last, struct strvec *lines);
 void sources_clear(struct sources *s);
-
-/* Removes all excerpts of source code from the text of a page. Returns whether it had any. */
-bool sources_remove(struct buf *page);
 
 #endif

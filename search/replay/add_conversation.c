@@ -5,6 +5,7 @@
 #include "base/parse/json_get.h"
 #include "base/printable.h"
 #include "engine/engine.h"
+#include "engine/report/page/run_page.h"
 #include "engine/rundir/rundir.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/trace/lines.h"
@@ -38,7 +39,7 @@ static void result(void *ctx, struct trial *t)
 	struct err e = {0};
 
 	if ((a->until_ns ? t->res.stopped : t->res.hash == a->rec.hash) &&
-	    rundir_add_conversation(a->dir, a->dir, &t->res, &e) < 0)
+	    run_page_add_conversation(a->dir, a->dir, &t->res, &e) < 0)
 		printable_error(e.msg);
 }
 

@@ -4,6 +4,7 @@
 #include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
+#include "engine/report/page/run_page.h"
 #include "engine/report/text/status_line.h"
 #include "engine/rundir/rundir.h"
 #include "engine/snapshots/pool.h"
@@ -174,7 +175,7 @@ int control_compare_dir(const char *dir, int64_t timeout_s, int64_t deadline_ms,
 	if (until_ns && (control = control_of_dir(dir, c, timeout_s, &signal))) {
 		conversation_compare(events, control);
 		conversation_replace(&res.conversation, events);
-		if (rundir_add_conversation(dir, dir, &res, &e) < 0)
+		if (run_page_add_conversation(dir, dir, &res, &e) < 0)
 			printable_error(e.msg);
 	}
 	buf_clear(&res.conversation);

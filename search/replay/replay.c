@@ -6,6 +6,7 @@
 #include "engine/find/describe.h"
 #include "engine/engine.h"
 #include "engine/pack/folder.h"
+#include "engine/report/page/run_page.h"
 #include "run/result.h"
 #include "run/result/conversation/compare.h"
 #include "run/result/judge.h"
@@ -89,7 +90,7 @@ static void store(struct replay *rp, struct trial *o)
 		buf_addf(notes, "no history: %s\n", e.msg);
 	if (o->as_recorded && o->res.conversation.len)
 		keep_comparison(rp->dir, &o->res.conversation);
-	if (may_store && o->res.conversation.len && rundir_add_conversation(rp->dir, rp->name, &o->res, &e) < 0)
+	if (may_store && o->res.conversation.len && run_page_add_conversation(rp->dir, rp->name, &o->res, &e) < 0)
 		buf_addf(notes, "the conversation is not stored: %s\n", e.msg);
 	if (rmdir(aside) < 0 && errno == ENOTEMPTY && !in_place)
 		buf_addf(notes, "the files of this replay are in %s; those of the recorded run are unchanged\n", aside);

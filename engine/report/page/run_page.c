@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/whole_file.h"
+#include "engine/rundir/rundir.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/conversation/excerpt.h"
 #include "run/result/older.h"
@@ -16,6 +17,7 @@
 #include "run/secrets/masking.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -375,4 +377,19 @@ int run_page_replace(int dir, const char *path, struct err *e)
 		rc = err_set(e, errno, "cannot write " RUN_PAGE_NAME);
 	buf_clear(&page);
 	return rc;
+}
+
+int run_page_add_conversation(const char *path, const char *name, const struct run_result *res, struct err *e)
+{
+	int dir, rc = 0;
+
+	if (rundir_add_conversation(path, name, res, e) < 0)
+		return -1;
+	dir = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (dir < 0)
+		return err_set(e, errno, "cannot open %s", name);
+	if (!faccessat(dir, "trace.jsonl", F_OK, 0)) /* without it, a new page would lose the output */
+		rc = run_page_replace(dir, name, e);
+	close(dir);
+	return rc < 0 ? err_wrap(e, "%s", name) : 0;
 }

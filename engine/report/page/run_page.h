@@ -4,10 +4,8 @@
 
 #include "base/buf.h"
 #include "base/err.h"
-
-#define RUN_PAGE_NAME "report.html"
-#define SUMMARY_PAGE_NAME "summary.html" /* the page of the whole command, in the directory of its first find */
-#define RUN_WHY_NAME "why.json"          /* written by simrun why; the page plots it */
+#include "engine/rundir/pages.h"
+#include "run/run.h"
 
 /*
  * Appends the page of the run directory `dir`, which the user knows as `path`. If the run has no trace, its output is
@@ -16,5 +14,10 @@
 long run_page_build(struct buf *out, int dir, const char *path, int output_fd, struct err *e);
 /* Builds the run directory's page again, and atomically replaces the old one. Returns 0, or -1 with *e. */
 int run_page_replace(int dir, const char *path, struct err *e);
+/*
+ * Stores the conversation of `res` in the run directory `path`, which the user knows as `name`, and updates its page.
+ * Returns 0, or -1 with *e.
+ */
+int run_page_add_conversation(const char *path, const char *name, const struct run_result *res, struct err *e);
 
 #endif

@@ -2,6 +2,7 @@
 #include "base/mem.h"
 #include "base/tmpdir.h"
 #include "cli/run_options.h"
+#include "engine/report/page/run_page.h"
 #include "run/spool.h"
 #include "run/result.h"
 #include "engine/rundir/rundir.h"
@@ -99,7 +100,7 @@ static void write_folder(uint64_t seed, const struct spool_line *output)
 	spool_flush(&spool);
 	cfg.output_fd = spool.fd;
 	buf_adds(&res.digests, "/bin/a b 0011\n/bin/c 22\n");
-	if (rundir_write(path, header, &cfg, &res, trace, &e) < 0)
+	if (rundir_write(path, header, &cfg, &res, trace, run_page_build, &e) < 0)
 		fail_msg("%s", e.msg);
 	free(path);
 	close(trace);
