@@ -2,8 +2,8 @@
 
 #include "base/array.h"
 #include "base/whole_file.h"
+#include "engine/rundir/bounds.h"
 #include "engine/snapshots/pool.h"
-#include "search/dimension/bounds.h"
 #include "search/flaky/account.h"
 #include "search/flaky/failed/sighting.h"
 #include "search/flaky/isolate.h"

@@ -1,9 +1,9 @@
 #include "search/pin/subject.h"
 
+#include "engine/rundir/bounds.h"
 #include "run/host_files/program_search.h"
 #include "base/mem.h"
 #include "engine/pack/folder.h"
-#include "search/dimension/bounds.h"
 #include "search/pin/pin.h"
 #include "search/pin/test_origin.h"
 #include "engine/report/recorded_failure.h"

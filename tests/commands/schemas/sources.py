@@ -33,7 +33,7 @@ WRITERS = {
     "engine/report/report_run.c engine/report/replay_compare.c search/retest/retest.c tracer/disk/disk_power.c "
     "tracer/disk/disk_class.c run/result/conversation/records.c",
     "check": "checker/report/report_json.c",
-    "pin": "search/pin/pin_write.c search/pin/variables.c search/dimension/bounds.c",
+    "pin": "search/pin/pin_write.c search/pin/variables.c engine/rundir/bounds.c",
     "syscalls": "engine/report/reference/syscall_list.c",
 }
 WRITTEN = r'(?:json_object_set(?:_new)?|set_json|set_text|move_text|add_file|add_member)\([^,]+,\s+"(\w+)"|\\"(\w+)\\":'
