@@ -1,6 +1,7 @@
 #include "engine/engine.h"
 
 #include "arch/arch.h"
+#include "engine/journaling.h"
 #include "engine/trial/closed_pipe.h"
 #include "run/config/switch_spec.h"
 #include "base/array.h"
@@ -322,7 +323,7 @@ static void report(const struct round *r, struct trial *t)
 {
 	reporter_note_excused(&r->en->reporter, t, r->en->journal != NULL);
 	if (r->en->journal)
-		journal_add(r->en->journal, t, &r->en->tally);
+		journaling_add(r->en, t);
 	reporter_trial(&r->en->reporter, t);
 }
 
@@ -635,7 +636,7 @@ void engine_keep_journal(struct engine *en, struct journal *journal)
 	en->journal = journal;
 	en->tally.partial = journal;
 	if (journal)
-		journal_begin(journal, &en->reporter);
+		journaling_begin(en);
 }
 
 bool engine_take_error(struct engine *en, struct err *e)
@@ -663,7 +664,7 @@ int engine_close(struct engine *en)
 		tally_worsen(tally, STATUS_HARNESS);
 	}
 	if (en->journal)
-		journal_end(en->journal, &en->reporter, tally, en->e.msg);
+		journaling_end(en);
 	reporter_complete_tally(&en->reporter, tally);
 	if (en->started || !*en->e.msg) {
 		reporter_end(&en->reporter, tally);

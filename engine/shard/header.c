@@ -77,18 +77,17 @@ json_t *header_identity(const struct run_options *o, json_t *search)
 	return j;
 }
 
-static json_t *catalog_json(const struct coverage *catalog)
+static json_t *catalog_json(const struct properties *catalog)
 {
 	json_t *list = json_array();
 
-	for (const struct covered *c = catalog->v; c < catalog->v + catalog->n; c++)
-		json_array_append_new(list,
-				      json_pack("[s, o, o?]", property_kind_name(c->p.kind), json_exact(c->p.message),
-						c->p.location ? json_exact(c->p.location) : NULL));
+	for (const struct property *p = catalog->v; p < catalog->v + catalog->n; p++)
+		json_array_append_new(list, json_pack("[s, o, o?]", property_kind_name(p->kind), json_exact(p->message),
+						      p->location ? json_exact(p->location) : NULL));
 	return list;
 }
 
-json_t *header_report_options(const struct run_options *o, const struct coverage *catalog)
+json_t *header_report_options(const struct run_options *o, const struct properties *catalog)
 {
 	json_t *argv = json_array(), *j;
 	struct buf accepted = {0};

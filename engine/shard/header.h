@@ -2,8 +2,8 @@
 #ifndef CLI_SHARD_HEADER_H
 #define CLI_SHARD_HEADER_H
 
-#include "engine/report/coverage.h"
 #include "engine/trial/settings.h"
+#include "run/result/property.h"
 
 #include <jansson.h>
 
@@ -23,7 +23,7 @@ json_t *header_file_digest(const char *path);
  * Returns the options that a merged report depends on, as JSON. `catalog` has the properties that are known before any
  * run.
  */
-json_t *header_report_options(const struct run_options *o, const struct coverage *catalog);
+json_t *header_report_options(const struct run_options *o, const struct properties *catalog);
 
 /* Options restored from a journal. They suffice for a reporter, but not for making runs. */
 struct report_options {

@@ -8,11 +8,11 @@
 #include "engine/shard/options.h"
 #include "engine/shard/record.h"
 #include "run/config/hidden.h"
+#include "run/edges_seen.h"
 #include "run/host_files/epoch.h"
 #include "run/observed.h"
 #include "run/result.h"
 #include "run/config/paths.h"
-#include "engine/rundir/rundir.h"
 #include "run/secrets/masking.h"
 
 #include <errno.h>
@@ -109,20 +109,15 @@ static void write_line(struct journal *j, json_t *line)
 	json_decref(line);
 }
 
-void journal_begin(struct journal *j, struct reporter *r)
+void journal_begin(struct journal *j, const struct properties *catalog)
 {
 	const struct shard_options *shard = &j->o->shard;
-	struct buf dir = {0};
 
 	j->begun = true;
 	write_line(j, json_pack("{s:i, s:I, s:I, s:I, s:O, s:o}", "format", JOURNAL_FORMAT, "shard",
 				(json_int_t)shard->number, "attempt", (json_int_t)j->attempt, "started",
 				(json_int_t)epoch_now(), "sweep", j->identity, "report",
-				header_report_options(j->o, &r->coverage)));
-	shell_quote(&dir, j->dir);
-	reporter_message(r, "shard %" PRIu64 " of %" PRIu64 "; the report of all shards: simrun merge %s",
-			 shard->number, shard->count, dir.data);
-	buf_clear(&dir);
+				header_report_options(j->o, catalog)));
 }
 
 /*
@@ -169,7 +164,7 @@ static json_t *new_line(const struct journal *j, const struct tally *tally)
 			 (json_int_t)tally->elapsed_ms);
 }
 
-void journal_add(struct journal *j, const struct trial *o, const struct tally *tally)
+void journal_add(struct journal *j, const struct trial *o, json_t *output, const struct tally *tally)
 {
 	json_t *line = new_line(j, tally), *programs = new_programs(j, &o->res.digests);
 
@@ -181,7 +176,7 @@ void journal_add(struct journal *j, const struct trial *o, const struct tally *t
 	if (json_object_size(programs))
 		json_object_set(line, "programs", programs);
 	json_decref(programs);
-	record_store(line, o, has_new_edges(j, &o->res.edges));
+	record_store(line, o, output, has_new_edges(j, &o->res.edges));
 	write_line(j, line);
 }
 
@@ -217,41 +212,21 @@ static const char *end_reason(const struct tally *tally, const char *error)
 	return tally->time_over ? "time" : "all";
 }
 
-void journal_end(struct journal *j, struct reporter *r, const struct tally *tally, const char *error)
+int journal_end(struct journal *j, json_t *report, const struct tally *tally, const char *error, struct err *e)
 {
 	json_t *line = new_line(j, tally);
-	struct buf scope = {0};
 
 	json_object_set_new(line, "end", json_string(end_reason(tally, error)));
 	json_object_set_new(line, "error", json_bytes(error, strlen(error)));
 	json_object_set(line, "find_list", j->finds);
 	if (tally->gaps.len)
 		json_object_set_new(line, "gaps", json_exact(tally->gaps.data));
-	if (j->o->shard.of == SHARD_OF_TESTS && r->summary.excused.n) /* other journals have them in their runs */
-		json_object_set_new(line, "excused",
-				    json_pack("{s:I, s:I, s:o}", "stopped", (json_int_t)tally->stopped, "warned",
-					      (json_int_t)tally->warned, "failures",
-					      unnoticed_excused_json(&r->summary.excused)));
-	buf_add(&scope, r->hunt_scope.data, r->hunt_scope.len);
-	for (size_t i = 0; i < r->nwarnings; i++)
-		if (!r->warnings[i].seeds) /* a merge gets the other warnings from the runs */
-			buf_addf(&scope, "warning: %s\n", r->warnings[i].text);
-	if (scope.len)
-		json_object_set_new(line, "scope", json_exact(scope.data));
-	buf_clear(&scope);
-	reach_end(&r->reach);
-	if (r->reach.takes_lines)
-		json_object_set_new(line, "lines", line_table_json(&r->reach.table));
-	if (r->hunt) {
-		json_object_set_new(line, "tested", strings_json((const char *const *)r->summary.tested.v));
-		json_object_set_new(line, "untested", strings_json((const char *const *)r->summary.untested.v));
-	}
+	json_object_update_new(line, report);
 	write_line(j, line);
 	/* A network file system may report a full disk only here. */
 	if (!j->error && fsync(j->fd) < 0 && errno != EINVAL)
 		j->error = errno;
-	if (j->error)
-		reporter_message(r, "cannot write '%s': %s", j->path, strerror(j->error));
+	return j->error ? err_set(e, j->error, "cannot write '%s'", j->path) : 0;
 }
 
 bool journal_failed(const struct journal *j)

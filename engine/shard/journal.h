@@ -7,7 +7,8 @@
 #ifndef CLI_SHARD_JOURNAL_H
 #define CLI_SHARD_JOURNAL_H
 
-#include "engine/report/report_run.h"
+#include "engine/trial/tally.h"
+#include "run/result/property.h"
 
 #include <jansson.h>
 
@@ -26,10 +27,10 @@ const char *journal_directory(const struct journal *j);
 char *journal_path(const char *dir, uint64_t shard, uint64_t shards, uint64_t attempt);
 /* Parses a journal's base name into its three numbers. Returns false if it is not such a name. */
 bool journal_parse_name(const char *name, uint64_t *shard, uint64_t *shards, uint64_t *attempt);
-/* Writes the header line, and prints the command that merges the shards. Call it before the first run. */
-void journal_begin(struct journal *j, struct reporter *r);
-/* Appends the line of a finished run. */
-void journal_add(struct journal *j, const struct trial *o, const struct tally *tally);
+/* Writes the header line, before the first run. `catalog` has the properties that are known by then. */
+void journal_begin(struct journal *j, const struct properties *catalog);
+/* Appends the line of a finished run. Takes ownership of `output`, as record_store() does. */
+void journal_add(struct journal *j, const struct trial *o, json_t *output, const struct tally *tally);
 /*
  * Appends a line with a test's new state, and takes ownership of `test`. That object has the members "name" and
  * "flaky", and others that only the report reads.
@@ -39,8 +40,10 @@ void journal_add_test(struct journal *j, json_t *test, const struct tally *tally
 void journal_add_find(struct journal *j, json_t *find);
 /*
  * Writes the end line and syncs the file, after the last run. `error` says why the sweep could not go on, or is empty.
+ * Takes ownership of `report`, whose members are added to the line. Returns 0, or -1 with *e if any line was not
+ * written.
  */
-void journal_end(struct journal *j, struct reporter *r, const struct tally *tally, const char *error);
+int journal_end(struct journal *j, json_t *report, const struct tally *tally, const char *error, struct err *e);
 /* Returns whether writing to the journal has failed. `j` may be NULL. */
 bool journal_failed(const struct journal *j);
 /* Closes and frees the journal, and deletes its file if journal_begin() was never called. `j` may be NULL. */

@@ -2,7 +2,6 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "engine/find/describe.h"
 #include "engine/trial/tally.h"
 #include "judge/giving_up.h"
 #include "run/result.h"
@@ -80,14 +79,14 @@ static const char *failed_node(const struct trial *o)
 	return *o->res.node ? o->res.node : "driver";
 }
 
-static void keep_line(void *list, const struct spool_line *line, enum output_reason reason)
+void record_add_output(json_t *output, const struct spool_line *line)
 {
-	json_array_append_new(list,
+	json_array_append_new(output,
 			      json_pack("[I, o, b, o]", (json_int_t)line->time_ns, text_json(line->text, line->len),
 					line->continues, json_bytes(line->node, strlen(line->node))));
 }
 
-void record_store(json_t *record, const struct trial *o, bool with_edges)
+void record_store(json_t *record, const struct trial *o, json_t *output, bool with_edges)
 {
 	struct trial kept = *o;
 	const enum limit_kind limit = o->res.limit;
@@ -110,12 +109,8 @@ void record_store(json_t *record, const struct trial *o, bool with_edges)
 		json_object_set_new(record, "limit",
 				    json_pack("[i, I, b]", (int)limit, (json_int_t)o->cfg.limits.max[limit],
 					      o->cfg.limits.given[limit]));
-	if (verdict_status(o->res.cls) == STATUS_FAIL) {
-		json_t *lines = json_array();
-
-		find_each_output(&o->res, o->cfg.output_fd, keep_line, lines);
-		json_object_set_new(record, "output", lines);
-	}
+	if (output)
+		json_object_set_new(record, "output", output);
 }
 
 static bool load_seed(const json_t *j, uint64_t *seed)

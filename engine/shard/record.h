@@ -3,11 +3,17 @@
 #define CLI_SHARD_RECORD_H
 
 #include "engine/trial/trial.h"
+#include "run/spool.h"
 
 #include <jansson.h>
 
-/* Adds the trial's result to `record`. Set `with_edges` to include its coverage edges, if some are new to the shard. */
-void record_store(json_t *record, const struct trial *o, bool with_edges);
+/* Appends a line of guests' output to the JSON array `output`, for record_store(). */
+void record_add_output(json_t *output, const struct spool_line *line);
+/*
+ * Adds the trial's result to `record`. Takes ownership of `output`, which has the lines that explain a failure, and is
+ * NULL for other runs. Set `with_edges` to include its coverage edges, if some are new to the shard.
+ */
+void record_store(json_t *record, const struct trial *o, json_t *output, bool with_edges);
 /*
  * Fills *o with the verdict, the seed and the result in `record`. Returns false if that is not a run's line. Clear
  * o->res in either case.
