@@ -1,6 +1,6 @@
 /* simrun catalog PATH...: the properties that Go sources and programs name. */
 #include "base/printable.h"
-#include "run/result/catalog/catalog.h"
+#include "catalog/catalog.h"
 #include "cli/cmd.h"
 #include "run/exit_codes.h"
 

@@ -4,7 +4,7 @@
 #include "cli/starter/starter.h"
 #include "run/exit_codes.h"
 #include "run/config/scenario.h"
-#include "run/secrets/masked_stream.h"
+#include "masking/masked_stream.h"
 
 #include <errno.h>
 #include <stdio.h>

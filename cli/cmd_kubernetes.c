@@ -1,11 +1,11 @@
 /* simrun kubernetes -shards N -image IMAGE -claim NAME [OPTIONS] run|hunt ARGS: prints an Indexed Job. */
+#include "adapters/launch/kubernetes.h"
 #include "base/printable.h"
 #include "cli/cmd.h"
 #include "cli/launch_options.h"
-#include "run/exit_codes.h"
-#include "adapters/launch/kubernetes.h"
 #include "engine/shard/options.h"
-#include "run/secrets/masked_stream.h"
+#include "masking/masked_stream.h"
+#include "run/exit_codes.h"
 
 #include <errno.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "adapters/compose/compose.h"
-#include "run/result/judge.h"
+#include "judge/history.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -4,13 +4,13 @@
 #include "base/mem.h"
 #include "base/tmpdir.h"
 #include "engine/report/page/run_page.h"
-#include "run/config/hidden.h"
-#include "run/result/judge.h"
 #include "engine/rundir/copy_out.h"
 #include "engine/rundir/earlier.h"
 #include "engine/rundir/input_store.h"
 #include "engine/rundir/inputs.h"
 #include "engine/rundir/rundir.h"
+#include "judge/history.h"
+#include "run/config/hidden.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,11 +1,11 @@
 #include "engine/journaling.h"
 
+#include "base/parse/json_text.h"
 #include "base/text.h"
 #include "engine/find/describe.h"
 #include "engine/rundir/rundir.h"
 #include "engine/shard/journal.h"
 #include "engine/shard/record.h"
-#include "run/config/json_text.h"
 #include "run/result.h"
 
 #include <inttypes.h>

@@ -4,8 +4,8 @@
 #include "base/parse/json_get.h"
 #include "run/config/plan/lasting.h"
 #include "run/config/scenario.h"
-#include "run/result/symptom/failure.h"
-#include "run/result/symptom/formats.h"
+#include "symptom/failure.h"
+#include "symptom/formats.h"
 
 #include <stdio.h>
 #include <string.h>

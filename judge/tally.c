@@ -2,7 +2,7 @@
 #include "judge/command.h"
 
 #include "base/parse/json_get.h"
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 #include "run/fault_tally.h"
 #include "run/result/idle_actions.h"
 

@@ -17,7 +17,7 @@ $(B)/relocatable/simrun: private RPATH = -Wl,--disable-new-dtags -Wl,-rpath,'$$O
 $(B)/relocatable/simrun: private LIBS := -Wl,--gc-sections,--exclude-libs,libexpat.a:libarchive.a $(LIBS:-lexpat=-l:libexpat.a) \
 	-l:libarchive.a $(addprefix -l:lib,zstd.so.1 lzma.so.5 bz2.so.1.0 z.so.1)
 $(B)/relocatable/simrun: $(B)/tools/static_libraries.o
-$(B)/tools/static_libraries.o: run/image/libarchive.h
+$(B)/tools/static_libraries.o: image/libarchive.h
 
 # After "sudo make install" these files belong to root. They are directly in $(B), where its owner can remove them.
 COMPLETIONS := $(addprefix $(B)/completion.,bash zsh fish)

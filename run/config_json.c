@@ -1,8 +1,8 @@
 /* What follows from the rows of config_table.c. */
 #include "run/config_table.h"
 
+#include "base/parse/json_text.h"
 #include "run/config/fault_value.h"
-#include "run/config/json_text.h"
 
 #include <inttypes.h>
 #include <string.h>

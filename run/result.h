@@ -4,7 +4,7 @@
 
 #include "base/buf.h"
 #include "base/err.h"
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 #include "run/exit_codes.h"
 #include "run/run.h"
 

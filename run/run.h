@@ -261,7 +261,7 @@ struct run_result {
 	struct buf details;      /* further lines of the message: every thread of a deadlock, a backtrace; owned */
 	struct buf warnings;     /* one per line: "refused ioctl 0x5413 on tcp (12 times)" */
 	struct buf symptoms;     /* of a failed run: a JSON array of symptom_json(), the most specific first; owned */
-	uint64_t missed_variables; /* that the run gives a reason to mention: see run/result/symptom/env_hint.h */
+	uint64_t missed_variables; /* that the run gives a reason to mention: see symptom/env_hint.h */
 	struct buf hints;        /* likely causes of a failure, one per line; shown only if the run fails; owned */
 	struct buf auto_nodes;   /* "NODE: COMMAND" of each process that became a node by listening, one per line; owned */
 	struct buf plan;         /* JSON of the faults applied, with their effects; owned */

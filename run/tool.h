@@ -13,9 +13,9 @@
 
 #include "base/buf.h"
 #include "base/err.h"
+#include "image/request.h"
 #include "run/config/guestenv.h"
 #include "run/config/node/settings.h"
-#include "run/image/request.h"
 #include "workload/spec.h"
 
 #include <stdbool.h>

@@ -103,12 +103,12 @@ clean 'form: no function that cannot be used safely' \
 # ---- simrun does not parse its own sentences ----
 # These files read other programs' text.
 parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|shrink/loss_words)|engine/find/suspect'
-parsers+='|run/(line_store|result/symptom/(digest|exception|outage|retries|runtimes|test_runners))|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
+parsers+='|run/line_store|symptom/(digest|exception|outage|retries|runtimes|test_runners)|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
 parsers+='|tracer/debug/v8/source|workload/wire/postgres_message'
 parsers+='|tracer/process/program_name|search/triage/find_sites' # a shell's script, and a trigger's expression
 parsers+='|run/result/older' # the sentences of older files
 clean 'text: no source looks for a phrase; give the fact a member' \
-	"$({ printf '%s\n' "${all_c[@]}" "${all_h[@]}" | grep -vxFf tools/lint-exempt.txt; find search engine run/result -name '*.[ch]'; } |
+	"$({ printf '%s\n' "${all_c[@]}" "${all_h[@]}" | grep -vxFf tools/lint-exempt.txt; find search engine run/result symptom catalog judge -name '*.[ch]'; } |
 		sort -u | grep -vE "^($parsers)\.c$" |
 		xargs grep -nHP '\b(strstr|strcasestr|strncmp|text_after|fnmatch|memmem)\([^"]*"(?=[^"]*[A-Za-z]{2})[^"]* [^"]*"' | cat)"
 clean 'text: only the readers of stored texts match a format' \

@@ -3,7 +3,7 @@
  * glibc 2.36, so that program has their static versions, and its own function.
  */
 #include "base/mem.h"
-#include "run/image/libarchive.h"
+#include "image/libarchive.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -9,7 +9,7 @@
 #include "run/result/trace/events.h"
 #include "tracer/filter/outer_filter.h"
 #include "tracer/snapshot/branch.h"
-#include "run/result/symptom/failure.h"
+#include "symptom/failure.h"
 #include "tracer/core/forced_signal.h"
 #include "tracer/core/host_signals.h"
 #include "tracer/core/trace.h"

@@ -34,7 +34,7 @@
 #include "judge/giving_up.h"
 #include "run/behaviour.h"
 #include "run/after_loading.h"
-#include "run/result/judge.h"
+#include "judge/history.h"
 #include "tracer/core/maps.h"
 #include "tracer/hooks/hooks.h"
 #include "tracer/watchpoints/jit.h"

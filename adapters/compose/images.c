@@ -4,11 +4,11 @@
 #include "base/io.h"
 #include "base/mem.h"
 #include "engine/rundir/image_users.h"
+#include "image/name.h"
+#include "image/store.h"
 #include "run/config/node/settings.h"
 #include "run/config/node/test_command.h"
 #include "run/config/scenario.h"
-#include "run/image/name.h"
-#include "run/image/store.h"
 #include "run/host_files/record.h"
 
 #include <dirent.h>

@@ -2,9 +2,9 @@
 
 #include "base/mem.h"
 #include "base/whole_file.h"
+#include "image/host_program.h"
+#include "masking/masking.h"
 #include "run/config/fault_value.h"
-#include "run/image/host_program.h"
-#include "run/secrets/masking.h"
 
 #include <ctype.h>
 #include <errno.h>

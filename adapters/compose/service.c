@@ -4,8 +4,8 @@
 #include "arch/arch.h"
 #include "base/duration.h"
 #include "base/mem.h"
+#include "image/name.h"
 #include "run/config/node/settings.h"
-#include "run/image/name.h"
 
 #include <limits.h>
 #include <stdlib.h>

@@ -1,11 +1,11 @@
 #include "adapters/mcp/job.h"
 
-#include "base/mem.h"
 #include "adapters/mcp/run_file.h"
+#include "base/mem.h"
+#include "base/parse/json_text.h"
 #include "engine/rundir/rundir.h"
-#include "run/config/json_text.h"
-#include "run/exit_codes.h"
 #include "engine/trial/worker.h"
+#include "run/exit_codes.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,9 +1,9 @@
 #include "adapters/mcp/protocol.h"
 
-#include "base/mem.h"
 #include "adapters/mcp/mcp_tools.h"
-#include "run/config/json_text.h"
-#include "run/secrets/masked_stream.h"
+#include "base/mem.h"
+#include "base/parse/json_text.h"
+#include "masking/masked_stream.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -2,9 +2,9 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "run/exit_codes.h"
 #include "engine/rundir/rundir.h"
-#include "run/secrets/masking.h"
+#include "masking/masking.h"
+#include "run/exit_codes.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -6,9 +6,9 @@
 #include "cli/help/help.h"
 #include "engine/trial/closed_pipe.h"
 #include "engine/trial/worker.h"
+#include "masking/files.h"
+#include "masking/masked_stream.h"
 #include "run/exit_codes.h"
-#include "run/secrets/files.h"
-#include "run/secrets/masked_stream.h"
 
 #include <stdbool.h>
 #include <stdio.h>

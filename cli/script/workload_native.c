@@ -3,8 +3,8 @@
 
 #include "arch/syscall.h"
 #include "base/mem.h"
+#include "judge/history.h"
 #include "run/config/scenario.h"
-#include "run/result/judge.h"
 #include "run/exit_codes.h"
 #include "run/result.h"
 #include "sdk/c/simrun.h"

@@ -2,8 +2,8 @@
 
 #include "base/env.h"
 #include "base/mem.h"
-#include "run/secrets/masking.h"
-#include "run/secrets/placeholders.h"
+#include "masking/masking.h"
+#include "masking/placeholders.h"
 
 #include <stdlib.h>
 #include <string.h>

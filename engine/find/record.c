@@ -1,6 +1,6 @@
 #include "engine/find/record.h"
 
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 #include "run/result.h"
 #include "run/result/older.h"
 

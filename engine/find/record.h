@@ -5,7 +5,7 @@
 #include "engine/find/lines.h"
 #include "run/config/plan/plan.h"
 #include "run/result/cause.h"
-#include "run/result/symptom/failure.h"
+#include "symptom/failure.h"
 
 struct find_record {
 	struct failure failure;

@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 #include "run/config/plan/setup_time.h"
 #include "run/result/fault_sentence.h"
 #include "run/result/trace/lines.h"

@@ -5,9 +5,9 @@
 #include "base/whole_file.h"
 #include "engine/pack/installed.h"
 #include "engine/rundir/inputs.h"
+#include "masking/files.h"
 #include "run/host_files/roots.h"
 #include "run/host_files/source.h"
-#include "run/secrets/files.h"
 
 #include <elf.h>
 #include <errno.h>

@@ -1,13 +1,13 @@
 #include "engine/pack/pack.h"
 
 #include "base/mem.h"
+#include "base/parse/json_text.h"
 #include "engine/pack/layout.h"
-#include "engine/rundir/pages.h"
-#include "run/image/libarchive.h"
-#include "run/config/json_text.h"
-#include "run/host_files/source.h"
 #include "engine/rundir/inputs.h"
+#include "engine/rundir/pages.h"
 #include "engine/rundir/private_file.h"
+#include "image/libarchive.h"
+#include "run/host_files/source.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -1,9 +1,9 @@
 #include "engine/pack/pack_run.h"
 
 #include "base/mem.h"
+#include "base/parse/json_text.h"
 #include "base/printable.h"
 #include "base/text.h"
-#include "run/config/json_text.h"
 #include "engine/pack/layout.h"
 #include "engine/pack/pack.h"
 #include "engine/pack/public.h"

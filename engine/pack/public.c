@@ -4,6 +4,7 @@
 #include "base/io.h"
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "base/parse/json_text.h"
 #include "base/printable.h"
 #include "base/whole_file.h"
 #include "engine/pack/installed.h"
@@ -11,13 +12,12 @@
 #include "engine/pack/origin.h"
 #include "engine/rundir/input_store.h"
 #include "engine/rundir/pages.h"
-#include "run/config/json_text.h"
+#include "masking/files.h"
+#include "masking/passed.h"
+#include "masking/syntax.h"
 #include "run/host_files/format.h"
 #include "run/host_files/roots.h"
 #include "run/host_files/source.h"
-#include "run/secrets/passed.h"
-#include "run/secrets/files.h"
-#include "run/secrets/syntax.h"
 
 #include <errno.h>
 #include <fnmatch.h>

@@ -4,7 +4,7 @@
 
 #include "engine/pack/pack_run.h"
 #include "engine/pack/stored_run.h"
-#include "run/secrets/placeholders.h"
+#include "masking/placeholders.h"
 
 struct run_secrets {
 	struct secrets values;

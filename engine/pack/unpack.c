@@ -1,14 +1,14 @@
 #include "engine/pack/unpack.h"
 
 #include "base/mem.h"
+#include "base/parse/json_text.h"
 #include "base/text.h"
 #include "base/tmpdir.h"
 #include "engine/pack/layout.h"
-#include "run/image/libarchive.h"
-#include "run/config/json_text.h"
-#include "run/host_files/format.h"
 #include "engine/rundir/inputs.h"
 #include "engine/rundir/rundir.h"
+#include "image/libarchive.h"
+#include "run/host_files/format.h"
 
 #include <errno.h>
 #include <fcntl.h>

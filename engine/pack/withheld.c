@@ -2,12 +2,12 @@
 
 #include "base/io.h"
 #include "base/mem.h"
+#include "base/parse/json_text.h"
 #include "base/printable.h"
 #include "engine/pack/layout.h"
-#include "run/config/json_text.h"
+#include "masking/placeholders.h"
 #include "run/host_files/roots.h"
 #include "run/host_files/source.h"
-#include "run/secrets/placeholders.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -6,7 +6,7 @@
 #include "checker/stream.h"
 #include "run/exit_codes.h"
 #include "run/result/wording.h"
-#include "run/secrets/masked_stream.h"
+#include "masking/masked_stream.h"
 
 #include <errno.h>
 #include <inttypes.h>

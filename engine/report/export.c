@@ -4,9 +4,9 @@
 #include "base/printable.h"
 #include "engine/report/page/perfetto.h"
 #include "engine/report/page/run_page.h"
-#include "run/exit_codes.h"
 #include "engine/rundir/rundir.h"
-#include "run/secrets/masked_stream.h"
+#include "masking/masked_stream.h"
+#include "run/exit_codes.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -5,7 +5,7 @@
 #include "base/mem.h"
 #include "judge/outcome.h"
 #include "base/printable.h"
-#include "run/result/symptom/symptom.h"
+#include "symptom/symptom.h"
 #include "run/result.h"
 
 #include <inttypes.h>

@@ -2,7 +2,7 @@
 #ifndef TRACER_GROUPS_H
 #define TRACER_GROUPS_H
 
-#include "run/result/symptom/failure.h"
+#include "symptom/failure.h"
 
 #include <jansson.h>
 #include <stdbool.h>

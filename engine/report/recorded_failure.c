@@ -1,12 +1,12 @@
 #include "engine/report/recorded_failure.h"
 
-#include "base/parse/json_get.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "base/printable.h"
 #include "base/whole_file.h"
 #include "run/config/fault_value.h"
 #include "run/result.h"
-#include "run/result/symptom/symptom.h"
+#include "symptom/symptom.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 #ifndef REPORT_RECORDED_FAILURE_H
 #define REPORT_RECORDED_FAILURE_H
 
-#include "run/result/symptom/failure.h"
+#include "symptom/failure.h"
 
 #include <jansson.h>
 

@@ -8,7 +8,7 @@
 #include "engine/report/report_cause.h"
 #include "engine/report/report_links.h"
 #include "engine/trial/closed_pipe.h"
-#include "run/result/catalog/catalog.h"
+#include "catalog/catalog.h"
 #include "run/result/cause.h"
 #include "engine/report/report_output.h"
 #include "engine/report/report_disk.h"
@@ -26,7 +26,7 @@
 #include "run/spool.h"
 #include "run/vary/values.h"
 #include "run/result/gave_up.h"
-#include "run/secrets/masked_stream.h"
+#include "masking/masked_stream.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -1,8 +1,8 @@
 #include "engine/report/value_counts.h"
 
+#include "base/parse/json_text.h"
 #include "base/printable.h"
 #include "engine/trial/tally.h"
-#include "run/config/json_text.h"
 #include "run/vary/values.h"
 
 #include <inttypes.h>

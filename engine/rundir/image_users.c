@@ -1,10 +1,10 @@
 #include "engine/rundir/image_users.h"
 
 #include "base/mem.h"
+#include "image/store.h"
 #include "run/config/paths.h"
 #include "run/host_files/format.h"
 #include "run/host_files/roots.h"
-#include "run/image/store.h"
 
 #include <fts.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 #ifndef ENGINE_RUNDIR_IMAGE_USERS_H
 #define ENGINE_RUNDIR_IMAGE_USERS_H
 
-#include "run/image/cache.h"
+#include "image/cache.h"
 
 /*
  * Returns the path of a run directory that has recorded the image, on the heap, or NULL. It searches the current

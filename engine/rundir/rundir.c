@@ -16,7 +16,7 @@
 #include "engine/rundir/unfinished.h"
 #include "engine/rundir/inputs.h"
 #include "engine/rundir/rundir_secrets.h"
-#include "run/secrets/masking.h"
+#include "masking/masking.h"
 #include "run/vary/values.h"
 
 #include <dirent.h>

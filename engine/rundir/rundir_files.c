@@ -1,9 +1,9 @@
 #include "engine/rundir/rundir_files.h"
 
 #include "base/io.h"
-#include "run/config/json_text.h"
-#include "run/files_request.h"
+#include "base/parse/json_text.h"
 #include "engine/rundir/extract.h"
+#include "run/files_request.h"
 
 #include <errno.h>
 #include <fcntl.h>

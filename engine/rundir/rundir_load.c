@@ -3,15 +3,15 @@
 
 #include "arch/arch.h"
 #include "base/mem.h"
+#include "base/parse/json_text.h"
 #include "base/text.h"
-#include "run/config/json_text.h"
 #include "engine/rundir/inputs.h"
 #include "engine/rundir/rundir_secrets.h"
+#include "masking/of_run.h"
 #include "run/host_files/format.h"
 #include "run/result.h"
 #include "run/result/older.h"
-#include "run/result/symptom/failure.h"
-#include "run/secrets/of_run.h"
+#include "symptom/failure.h"
 
 #include <ctype.h>
 #include <errno.h>

@@ -5,10 +5,10 @@
 #include "base/whole_file.h"
 #include "engine/rundir/input_store.h"
 #include "engine/rundir/inputs.h"
+#include "masking/files.h"
+#include "masking/masking.h"
 #include "run/host_files/roots.h"
 #include "run/host_files/source.h"
-#include "run/secrets/files.h"
-#include "run/secrets/masking.h"
 
 #include <fnmatch.h>
 #include <fts.h>

@@ -2,8 +2,8 @@
 #ifndef ENGINE_RUNDIR_RUNDIR_SECRETS_H
 #define ENGINE_RUNDIR_RUNDIR_SECRETS_H
 
+#include "masking/values.h"
 #include "run/host_files/record.h"
-#include "run/secrets/values.h"
 
 /* Lets the recorded paths of the project lead to its directory, or to the current one if the project has moved. */
 void rundir_set_checkout(struct inputs *in);

@@ -2,9 +2,9 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
-#include "run/config/json_text.h"
-#include "run/observed.h"
+#include "base/parse/json_text.h"
 #include "engine/trial/reproduce.h"
+#include "run/observed.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

@@ -7,13 +7,13 @@
 #include "engine/shard/header.h"
 #include "engine/shard/options.h"
 #include "engine/shard/record.h"
+#include "masking/masking.h"
 #include "run/config/hidden.h"
+#include "run/config/paths.h"
 #include "run/edges_seen.h"
 #include "run/host_files/epoch.h"
 #include "run/observed.h"
 #include "run/result.h"
-#include "run/config/paths.h"
-#include "run/secrets/masking.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,9 +1,9 @@
 #include "engine/trial/reproduce.h"
 
 #include "base/text.h"
+#include "masking/masking.h"
+#include "masking/placeholders.h"
 #include "run/host_files/epoch.h"
-#include "run/secrets/masking.h"
-#include "run/secrets/placeholders.h"
 
 #include <errno.h>
 #include <inttypes.h>

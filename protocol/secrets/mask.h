@@ -1,4 +1,4 @@
-/* Masks the secrets that their form reveals. run/secrets/values.h also masks values that are known from elsewhere. */
+/* Masks the secrets that their form reveals. masking/values.h also masks values that are known from elsewhere. */
 #ifndef PROTOCOL_SECRETS_MASK_H
 #define PROTOCOL_SECRETS_MASK_H
 

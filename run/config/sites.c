@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/whole_file.h"
 #include "binary/mapped_file.h"
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 #include "run/config/paths.h"
 
 #include <errno.h>

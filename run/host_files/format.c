@@ -1,7 +1,7 @@
 #include "run/host_files/format.h"
 
 #include "base/mem.h"
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 #include "run/host_files/roots.h"
 
 #include <inttypes.h>

@@ -1,10 +1,10 @@
 #include "run/host_files/record.h"
 
-#include "kernel/abi/guest_paths.h"
 #include "base/array.h"
 #include "base/mem.h"
+#include "image/store.h"
+#include "kernel/abi/guest_paths.h"
 #include "run/config/paths.h"
-#include "run/image/store.h"
 #include "run/host_files/roots.h"
 #include "run/sandbox.h"
 

@@ -1,10 +1,10 @@
 #include "run/host_files/roots.h"
 
-#include "kernel/abi/node_roots.h"
 #include "base/mem.h"
-#include "run/config/json_text.h"
-#include "run/image/digest.h"
-#include "run/image/name.h"
+#include "base/parse/json_text.h"
+#include "image/digest.h"
+#include "image/name.h"
+#include "kernel/abi/node_roots.h"
 
 #include <stdlib.h>
 

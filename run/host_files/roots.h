@@ -2,7 +2,7 @@
 #ifndef RUN_INPUTS_ROOTS_H
 #define RUN_INPUTS_ROOTS_H
 
-#include "run/image/image.h"
+#include "image/image.h"
 #include "run/host_files/record.h"
 
 struct input_root {

@@ -1,8 +1,8 @@
 #include "run/host_files/source.h"
 
 #include "base/mem.h"
-#include "run/image/name.h"
-#include "run/image/store.h"
+#include "image/name.h"
+#include "image/store.h"
 #include "run/host_files/roots.h"
 
 #include <errno.h>

@@ -2,8 +2,8 @@
 #ifndef RUN_INPUTS_SOURCE_H
 #define RUN_INPUTS_SOURCE_H
 
+#include "image/image.h"
 #include "run/host_files/record.h"
-#include "run/image/image.h"
 
 /*
  * Opens the host's file for a guest's `path`, with O_PATH and O_NOFOLLOW, and fills *st. `root` is a descriptor of the

@@ -2,8 +2,8 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "base/parse/json_text.h"
 #include "base/text.h"
-#include "run/config/json_text.h"
 #include "run/config_table.h"
 #include "run/result/older.h"
 

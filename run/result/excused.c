@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 #include "run/result/gaps.h"
 
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 
 #include <stdio.h>
 #include <string.h>

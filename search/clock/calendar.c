@@ -3,7 +3,7 @@
 #include "base/array.h"
 #include "base/err.h"
 #include "base/mem.h"
-#include "run/result/symptom/printed.h"
+#include "symptom/printed.h"
 
 #include <stdio.h>
 #include <stdlib.h>

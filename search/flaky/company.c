@@ -1,7 +1,7 @@
 #include "search/flaky/company.h"
 
+#include "base/parse/json_text.h"
 #include "base/printable.h"
-#include "run/config/json_text.h"
 #include "search/flaky/runners/unit.h"
 
 #include <inttypes.h>

@@ -1,21 +1,21 @@
 #include "search/flaky/flaky.h"
 
 #include "base/mem.h"
+#include "base/parse/json_text.h"
 #include "base/printable.h"
 #include "base/remove_tree.h"
+#include "binary/memo.h"
+#include "engine/rundir/unfinished.h"
+#include "engine/shard/journal.h"
 #include "run/config/hidden.h"
-#include "run/config/json_text.h"
 #include "run/observed.h"
 #include "search/flaky/failed/reproduction.h"
-#include "search/flaky/rounds.h"
 #include "search/flaky/history.h"
 #include "search/flaky/results/report_files.h"
+#include "search/flaky/rounds.h"
+#include "search/flaky/test_journal.h"
 #include "search/flaky/test_options.h"
 #include "search/hunt/memory/memory.h"
-#include "binary/memo.h"
-#include "search/flaky/test_journal.h"
-#include "engine/shard/journal.h"
-#include "engine/rundir/unfinished.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 
 #include <stdbool.h>
 #include <stdint.h>

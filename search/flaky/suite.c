@@ -4,7 +4,6 @@
 #include "base/parse/json_get.h"
 #include "base/remove_tree.h"
 #include "run/result.h"
-#include "run/result/symptom/symptom.h"
 #include "search/flaky/account.h"
 #include "search/flaky/failed/reproduction.h"
 #include "search/flaky/runners/runner.h"
@@ -12,6 +11,7 @@
 #include "search/flaky/suite_report.h"
 #include "search/flaky/test_journal.h"
 #include "search/triage/identity.h"
+#include "symptom/symptom.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

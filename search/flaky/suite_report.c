@@ -2,10 +2,10 @@
 
 #include "arch/arch.h"
 #include "base/mem.h"
+#include "base/parse/json_text.h"
 #include "base/printable.h"
-#include "run/config/json_text.h"
-#include "run/result/wording.h"
 #include "engine/report/summary/text.h"
+#include "run/result/wording.h"
 #include "search/hunt/noise/noise.h"
 
 #include <inttypes.h>

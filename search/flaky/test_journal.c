@@ -1,10 +1,10 @@
 #include "search/flaky/test_journal.h"
 
 #include "base/parse/json_get.h"
-#include "search/flaky/stored.h"
-#include "run/config/json_text.h"
-#include "search/flaky/suite_report.h"
+#include "base/parse/json_text.h"
 #include "engine/shard/journal.h"
+#include "search/flaky/stored.h"
+#include "search/flaky/suite_report.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,10 +4,10 @@
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "base/strvec.h"
-#include "run/observed.h"
+#include "masking/masking.h"
+#include "masking/placeholders.h"
 #include "run/config/paths.h"
-#include "run/secrets/masking.h"
-#include "run/secrets/placeholders.h"
+#include "run/observed.h"
 
 #include <dirent.h>
 #include <errno.h>

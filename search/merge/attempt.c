@@ -1,16 +1,16 @@
 #include "search/merge/attempt.h"
 
 #include "base/array.h"
-#include "base/parse/json_get.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "base/parse/json_text.h"
 #include "engine/shard/header.h"
 #include "engine/shard/journal.h"
 #include "engine/shard/options.h"
 #include "engine/shard/record.h"
-#include "run/config/json_text.h"
+#include "engine/trial/tally.h"
 #include "run/observed.h"
 #include "run/result.h"
-#include "engine/trial/tally.h"
 
 #include <dirent.h>
 #include <errno.h>

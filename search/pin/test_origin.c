@@ -1,8 +1,8 @@
 #include "search/pin/test_origin.h"
 
-#include "base/parse/json_get.h"
 #include "base/mem.h"
-#include "run/result/symptom/symptom.h"
+#include "base/parse/json_get.h"
+#include "symptom/symptom.h"
 
 #include <stdlib.h>
 #include <string.h>

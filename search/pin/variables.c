@@ -4,11 +4,11 @@
 #include "engine/pack/origin.h"
 #include "engine/rundir/inputs.h"
 #include "engine/rundir/rundir_secrets.h"
+#include "masking/passed.h"
+#include "masking/placeholders.h"
+#include "masking/syntax.h"
 #include "run/config/node/compose_origin.h"
 #include "run/result.h"
-#include "run/secrets/passed.h"
-#include "run/secrets/placeholders.h"
-#include "run/secrets/syntax.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,17 +1,17 @@
 #include "search/replay/replay.h"
 
-#include "base/parse/json_get.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "base/printable.h"
-#include "engine/find/describe.h"
 #include "engine/engine.h"
+#include "engine/find/describe.h"
 #include "engine/pack/folder.h"
 #include "engine/report/page/run_page.h"
+#include "engine/report/replay_compare.h"
+#include "judge/history.h"
 #include "run/result.h"
 #include "run/result/conversation/compare.h"
-#include "run/result/judge.h"
-#include "run/result/symptom/symptom.h"
-#include "engine/report/replay_compare.h"
+#include "symptom/symptom.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -6,10 +6,10 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/pack/folder.h"
-#include "run/result/symptom/symptom.h"
 #include "engine/report/recorded_failure.h"
 #include "run/result.h"
 #include "run/result/wording.h"
+#include "symptom/symptom.h"
 #include "workload/workload.h"
 
 #include <inttypes.h>

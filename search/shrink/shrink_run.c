@@ -5,15 +5,15 @@
 #include "base/printable.h"
 #include "engine/pack/folder.h"
 #include "engine/report/recorded_failure.h"
+#include "engine/report/text/status_line.h"
 #include "engine/threads/race.h"
 #include "run/result/conversation/compare.h"
-#include "run/result/symptom/symptom.h"
 #include "run/result/failed_calls.h"
-#include "engine/report/text/status_line.h"
 #include "search/replay/add_conversation.h"
 #include "search/replay/control.h"
 #include "search/shrink/losses.h"
 #include "search/shrink/shrinker.h"
+#include "symptom/symptom.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

@@ -2,7 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

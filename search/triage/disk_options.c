@@ -1,7 +1,7 @@
 #include "search/triage/disk_options.h"
 
-#include "run/result/symptom/formats.h"
 #include "search/triage/runs.h"
+#include "symptom/formats.h"
 
 enum { RESTART_S = 10 }; /* the value of -disk-error-restart that is tried and then advised */
 

@@ -1,16 +1,16 @@
 #include "search/triage/find.h"
 
 #include "base/array.h"
-#include "base/parse/json_get.h"
 #include "base/mem.h"
-#include "judge/outcome.h"
-#include "run/config/json_text.h"
-#include "engine/pack/folder.h"
+#include "base/parse/json_get.h"
+#include "base/parse/json_text.h"
 #include "engine/find/describe.h"
-#include "run/result.h"
+#include "engine/pack/folder.h"
 #include "engine/threads/race.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
+#include "judge/outcome.h"
+#include "run/result.h"
 #include "run/vary/values.h"
 
 #include <stdlib.h>

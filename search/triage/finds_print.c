@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 #include "run/result/failed_calls.h"
 #include "run/result/wording.h"
 

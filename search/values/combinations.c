@@ -4,7 +4,7 @@
 #include "engine/trial/tally.h"
 #include "run/observed.h"
 #include "run/result/setup.h"
-#include "run/result/symptom/formats.h"
+#include "symptom/formats.h"
 
 #include <string.h>
 

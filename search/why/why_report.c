@@ -1,13 +1,13 @@
 /* The result of simrun why as JSON and as text. */
-#include "base/parse/json_get.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "base/parse/json_text.h"
 #include "base/printable.h"
-#include "search/why/why.h"
-#include "run/config/json_text.h"
 #include "engine/report/recorded_failure.h"
 #include "run/result.h"
 #include "run/result/trace/lines.h"
 #include "run/result/wording.h"
+#include "search/why/why.h"
 
 #include <inttypes.h>
 #include <math.h>

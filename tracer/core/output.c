@@ -4,7 +4,7 @@
  */
 #include "tracer/core/output.h"
 
-#include "run/result/symptom/formats.h"
+#include "symptom/formats.h"
 #include "tracer/core/sim.h"
 
 #include "base/io.h"

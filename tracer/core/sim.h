@@ -9,7 +9,7 @@
 #include "kernel/kern.h"
 #include "kernel/node.h"
 #include "kernel/task.h"
-#include "run/echo.h"
+#include "masking/echo.h"
 #include "tracer/core/digest.h"
 #include "run/spool.h"
 #include "run/run.h"

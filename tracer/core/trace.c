@@ -13,7 +13,7 @@
 #include "run/result/trace/fault_spans.h"
 #include "tracer/core/sim.h"
 #include "kernel/abi/syscalls.h"
-#include "run/result/symptom/failure.h"
+#include "symptom/failure.h"
 
 #include <errno.h>
 #include <inttypes.h>

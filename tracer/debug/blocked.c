@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "binary/code/debug_frames.h"
 #include "kernel/abi/syscalls.h"
-#include "run/result/symptom/printed.h"
+#include "symptom/printed.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/coroutines.h"
 #include "tracer/debug/goroutines.h"

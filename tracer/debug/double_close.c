@@ -2,8 +2,8 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "base/parse/json_text.h"
 #include "kernel/abi/syscalls.h"
-#include "run/config/json_text.h"
 #include "tracer/core/nodehost.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/thread_stack.h"

@@ -6,7 +6,7 @@
 #include "kernel/inotify.h"
 #include "kernel/pipe.h"
 #include "netsim/sock.h"
-#include "run/result/symptom/printed.h"
+#include "symptom/printed.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/hang.h"
 #include "tracer/vfs/locks.h"

@@ -3,7 +3,7 @@
 #include "tracer/disk/disk_int.h"
 
 #include "base/mem.h"
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 #include "tracer/core/sim.h"
 
 #include <stdlib.h>

@@ -1,8 +1,8 @@
 #include "tracer/fault/known_secrets.h"
 
 #include "base/mem.h"
+#include "masking/of_run.h"
 #include "protocol/text/mask.h"
-#include "run/secrets/of_run.h"
 
 static void star_values(void *secrets, const struct buf *text, char *stars)
 {

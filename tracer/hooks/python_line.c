@@ -4,7 +4,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
-#include "run/result/catalog/python_lexer.h"
+#include "catalog/python_lexer.h"
 #include "tracer/sandbox/node_root.h"
 
 #include <ctype.h>

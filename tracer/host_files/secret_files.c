@@ -2,9 +2,9 @@
 
 #include "base/mem.h"
 #include "kernel/abi/node_roots.h"
+#include "masking/files.h"
+#include "masking/masking.h"
 #include "run/host_files/record.h"
-#include "run/secrets/files.h"
-#include "run/secrets/masking.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/files.h"
 

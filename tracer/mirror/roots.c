@@ -1,6 +1,6 @@
 /* Mounts the root of a node: from an image of the host, or from the recorded files. */
 #include "base/mem.h"
-#include "run/image/store.h"
+#include "image/store.h"
 #include "run/host_files/roots.h"
 #include "run/host_files/source.h"
 #include "tracer/core/sim.h"

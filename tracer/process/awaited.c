@@ -2,7 +2,7 @@
 
 #include "arch/syscall.h"
 #include "run/behaviour.h"
-#include "run/result/symptom/printed.h"
+#include "symptom/printed.h"
 #include "tracer/core/call.h"
 #include "tracer/core/nodehost.h"
 #include "tracer/core/sim.h"

@@ -2,7 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
-#include "run/result/symptom/named_error.h"
+#include "symptom/named_error.h"
 
 #include <stdlib.h>
 #include <string.h>

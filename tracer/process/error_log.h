@@ -3,7 +3,7 @@
 #define TRACER_PROCESS_ERROR_LOG_H
 
 #include "base/buf.h"
-#include "run/result/symptom/symptom.h"
+#include "symptom/symptom.h"
 
 /* All zero is empty. */
 struct error_log {

@@ -5,7 +5,7 @@
 #ifndef TRACER_PROCESS_LAST_WORDS_H
 #define TRACER_PROCESS_LAST_WORDS_H
 
-#include "run/result/symptom/symptom.h"
+#include "symptom/symptom.h"
 
 #include <stddef.h>
 #include <stdint.h>

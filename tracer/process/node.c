@@ -3,7 +3,7 @@
 #include "base/array.h"
 #include "base/duration.h"
 #include "run/result/evidence.h"
-#include "run/result/symptom/printed.h"
+#include "symptom/printed.h"
 #include "run/behaviour.h"
 #include "run/config/fault_value.h"
 #include "run/exit_codes.h"

@@ -3,7 +3,7 @@
 #include "base/mem.h"
 #include "base/parse/prefix.h"
 #include "binary/code/interpreter.h"
-#include "run/result/symptom/printed.h"
+#include "symptom/printed.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #include "base/env.h"
 #include "base/mem.h"
 #include "run/behaviour.h"
-#include "run/result/symptom/formats.h"
+#include "symptom/formats.h"
 #include "tracer/core/call.h"
 #include "tracer/core/launch.h"
 #include "tracer/core/sim.h"

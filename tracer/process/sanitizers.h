@@ -6,7 +6,7 @@
 #ifndef TRACER_PROCESS_SANITIZERS_H
 #define TRACER_PROCESS_SANITIZERS_H
 
-#include "run/result/symptom/symptom.h"
+#include "symptom/symptom.h"
 
 struct call;
 struct sim;

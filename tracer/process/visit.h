@@ -6,7 +6,7 @@
 #ifndef TRACER_PROCESS_VISIT_H
 #define TRACER_PROCESS_VISIT_H
 
-#include "run/image/request.h"
+#include "image/request.h"
 #include "tracer/core/sim.h"
 
 static inline bool is_visitor(const struct proc *p)

@@ -2,7 +2,7 @@
 #ifndef TRACER_PROCESS_WRITERS_H
 #define TRACER_PROCESS_WRITERS_H
 
-#include "run/result/symptom/printed.h"
+#include "symptom/printed.h"
 
 struct call;
 struct hostproc;

@@ -3,7 +3,7 @@
 #define TRACER_ROOTS_ROOT_LAUNCH_H
 
 #include "base/err.h"
-#include "run/image/request.h"
+#include "image/request.h"
 #include "tracer/core/launch.h"
 
 struct proc;

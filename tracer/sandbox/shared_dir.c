@@ -1,6 +1,6 @@
 #include "tracer/sandbox/shared_dir.h"
 
-#include "run/image/store.h"
+#include "image/store.h"
 #include "run/sandbox.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/copy_up.h"

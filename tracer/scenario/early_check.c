@@ -1,6 +1,6 @@
 #include "tracer/scenario/early_check.h"
 
-#include "run/result/judge.h"
+#include "judge/history.h"
 #include "tracer/core/sim.h"
 #include "tracer/process/last_words.h"
 #include "tracer/scenario/sdk.h"

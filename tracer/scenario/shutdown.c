@@ -1,7 +1,7 @@
 #include "tracer/scenario/shutdown.h"
 
 #include "run/config/scenario.h"
-#include "run/result/symptom/formats.h"
+#include "symptom/formats.h"
 #include "tracer/fault/fault.h"
 #include "tracer/process/last_words.h"
 #include "tracer/process/node.h"

@@ -3,7 +3,7 @@
 #include "base/mem.h"
 #include "judge/node_end.h"
 #include "run/result/excused.h"
-#include "run/result/catalog/catalog.h"
+#include "catalog/catalog.h"
 #include "run/result/evidence.h"
 #include "run/exit_codes.h"
 #include "tracer/process/fail_stop.h"

@@ -6,8 +6,8 @@
  */
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "base/parse/json_text.h"
 #include "kernel/abi/syscalls.h"
-#include "run/config/json_text.h"
 #include "tracer/core/nodehost.h"
 #include "tracer/debug/goroutines.h"
 #include "tracer/switches/explain.h"

@@ -1,9 +1,9 @@
 /* Chooses the conflicts that explain a hold, and writes them as JSON (engine/threads/result.h). */
 #include "base/mem.h"
+#include "base/parse/json_text.h"
 #include "binary/code/code_role.h"
 #include "binary/code/debug_frames.h"
 #include "binary/demangle.h"
-#include "run/config/json_text.h"
 #include "run/result/race_access.h"
 #include "tracer/debug/v8/heap.h"
 #include "tracer/hooks/state.h"

@@ -1,9 +1,9 @@
 /* Finds the instruction that a switch names, also in a file that was rebuilt since the switch was chosen. */
 #include "base/mem.h"
+#include "base/parse/json_text.h"
 #include "binary/code/code_role.h"
 #include "binary/code/stack.h"
 #include "binary/demangle.h"
-#include "run/config/json_text.h"
 #include "tracer/switches/state.h"
 
 #include <inttypes.h>

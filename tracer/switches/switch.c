@@ -6,11 +6,12 @@
  * is in place only while the running thread counts. Both ways give the same run.
  */
 #include "base/mem.h"
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 #include "run/config/scenario.h"
 #include "run/result/evidence.h"
 #include "run/result/trace/events.h"
 #include "tracer/core/forced_signal.h"
+#include "tracer/core/nodehost.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/vtime.h"
 #include "tracer/guest/hooks.h"
@@ -18,7 +19,6 @@
 #include "tracer/switches/explain.h"
 #include "tracer/switches/profile.h"
 #include "tracer/switches/state.h"
-#include "tracer/core/nodehost.h"
 
 #include <inttypes.h>
 #include <stdio.h>

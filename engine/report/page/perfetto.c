@@ -1,7 +1,7 @@
 #include "engine/report/page/perfetto.h"
 
 #include "base/mem.h"
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 #include "engine/report/page/recording.h"
 
 #include <inttypes.h>

@@ -1,12 +1,12 @@
 #include "engine/report/page/recording.h"
 
 #include "base/array.h"
-#include "base/parse/json_get.h"
 #include "base/mem.h"
-#include "run/result/cause.h"
+#include "base/parse/json_get.h"
 #include "engine/report/page/run_page.h"
+#include "run/result/cause.h"
 #include "run/result/message.h"
-#include "run/result/symptom/failure.h"
+#include "symptom/failure.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -4,17 +4,17 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/whole_file.h"
+#include "engine/report/page/recording.h"
 #include "engine/rundir/rundir.h"
+#include "masking/masking.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/conversation/excerpt.h"
-#include "run/result/older.h"
-#include "run/result/symptom/example.h"
 #include "run/result/fault_sentence.h"
-#include "engine/report/page/recording.h"
 #include "run/result/message.h"
-#include "run/spool.h"
+#include "run/result/older.h"
 #include "run/result/wording.h"
-#include "run/secrets/masking.h"
+#include "run/spool.h"
+#include "symptom/example.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,9 +1,10 @@
 #include "engine/report/pass/unnoticed.h"
 
 #include "base/array.h"
-#include "base/parse/line_template.h"
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "base/parse/json_text.h"
+#include "base/parse/line_template.h"
 #include "base/printable.h"
 #include "base/text.h"
 #include "engine/report/markup.h"
@@ -11,9 +12,8 @@
 #include "engine/rundir/run_list.h"
 #include "engine/rundir/rundir.h"
 #include "engine/trial/tally.h"
-#include "run/config/json_text.h"
 #include "run/config/paths.h"
-#include "run/result/symptom/digest.h"
+#include "symptom/digest.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -9,7 +9,7 @@
 #include "engine/report/lines/rare_output.h"
 #include "engine/report/pass/requests.h"
 #include "engine/trial/tally.h"
-#include "run/result/symptom/failure.h"
+#include "symptom/failure.h"
 
 struct unnoticed_error {
 	uint64_t key, runs;

@@ -4,7 +4,7 @@
 #include "base/printable.h"
 #include "engine/report/markup.h"
 #include "engine/report/summary/text.h"
-#include "run/secrets/masked_stream.h"
+#include "masking/masked_stream.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -3,16 +3,16 @@
 #include "base/commit.h"
 #include "base/duration.h"
 #include "base/mem.h"
+#include "base/parse/json_text.h"
 #include "base/printable.h"
 #include "base/text.h"
 #include "base/whole_file.h"
 #include "engine/report/markup.h"
-#include "run/host_files/epoch.h"
 #include "engine/report/page/run_page.h"
 #include "engine/report/summary/page_source.h"
 #include "engine/report/summary/text.h"
+#include "run/host_files/epoch.h"
 #include "run/result.h"
-#include "run/config/json_text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

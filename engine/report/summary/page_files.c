@@ -6,8 +6,8 @@
 #include "base/whole_file.h"
 #include "engine/report/page/run_page.h"
 #include "engine/rundir/relative_path.h"
+#include "masking/masking.h"
 #include "run/config/paths.h"
-#include "run/secrets/masking.h"
 
 #include <ctype.h>
 #include <dirent.h>

@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/whole_file.h"
 #include "engine/rundir/private_file.h"
-#include "run/secrets/masking.h"
+#include "masking/masking.h"
 
 #include <dirent.h>
 #include <errno.h>

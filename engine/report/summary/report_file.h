@@ -7,7 +7,7 @@
 
 #include "base/buf.h"
 #include "base/err.h"
-#include "run/secrets/syntax.h"
+#include "masking/syntax.h"
 
 #include <stdbool.h>
 #include <stdio.h>

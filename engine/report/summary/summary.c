@@ -1,12 +1,12 @@
 #include "engine/report/summary/summary.h"
 
 #include "base/array.h"
-#include "base/parse/json_get.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "engine/report/report_cause.h"
 #include "engine/trial/worker.h"
 #include "run/result.h"
-#include "run/result/symptom/symptom.h"
+#include "symptom/symptom.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,13 +1,13 @@
 #include "engine/report/text/conversation_text.h"
 
-#include "base/parse/json_get.h"
 #include "base/array.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "base/printable.h"
 #include "base/strvec.h"
 #include "run/result/conversation/records.h"
 #include "run/result/wording.h"
-#include "run/result/symptom/failure.h"
+#include "symptom/failure.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,13 +1,13 @@
 #include "engine/report/text/output_excerpt.h"
 
-#include "base/parse/json_get.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "base/printable.h"
 #include "engine/report/text/unusual_output.h"
 #include "run/result/conversation/conversation.h"
-#include "run/result/symptom/printed.h"
-#include "run/result/symptom/symptom.h"
 #include "run/result/trace/lines.h"
+#include "symptom/printed.h"
+#include "symptom/symptom.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
-#include "run/result/symptom/printed.h"
+#include "symptom/printed.h"
 
 #include <string.h>
 

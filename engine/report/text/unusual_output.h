@@ -3,7 +3,7 @@
 #define REPORT_TEXT_UNUSUAL_OUTPUT_H
 
 #include "engine/report/text/output_excerpt.h"
-#include "run/result/symptom/digest.h"
+#include "symptom/digest.h"
 
 enum { UNUSUAL_MAX = 3 };
 

@@ -1,6 +1,6 @@
 #include "run/config/node/compose_origin.h"
 
-#include "run/config/json_text.h"
+#include "base/parse/json_text.h"
 
 #include <string.h>
 

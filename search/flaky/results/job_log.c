@@ -8,9 +8,9 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "base/strvec.h"
-#include "run/result/symptom/formats.h"
-#include "run/result/symptom/readers.h"
 #include "search/flaky/results/log_lines.h"
+#include "symptom/formats.h"
+#include "symptom/readers.h"
 
 #include <stdlib.h>
 #include <string.h>

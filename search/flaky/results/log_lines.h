@@ -2,7 +2,7 @@
 #ifndef FLAKY_RESULTS_LOG_LINES_H
 #define FLAKY_RESULTS_LOG_LINES_H
 
-#include "run/result/symptom/printed.h"
+#include "symptom/printed.h"
 
 /*
  * Splits a log into lines, and removes timestamps, colours and the JSON of go test. The text is UTF-8, or UTF-16 with a

@@ -1,9 +1,9 @@
 #include "search/flaky/results/progress.h"
 
-#include "base/parse/json_get.h"
 #include "base/mem.h"
-#include "run/result/symptom/printed.h"
+#include "base/parse/json_get.h"
 #include "search/flaky/runners/runner.h"
+#include "symptom/printed.h"
 
 #include <stdlib.h>
 #include <string.h>

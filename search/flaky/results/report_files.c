@@ -3,7 +3,7 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
-#include "run/image/libarchive.h"
+#include "image/libarchive.h"
 #include "run/observed.h"
 #include "search/flaky/results/job_log.h"
 

@@ -1,22 +1,22 @@
 #include "search/flaky/results/test_results.h"
 
 #include "base/array.h"
-#include "base/parse/json_get.h"
 #include "base/map.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "base/whole_file.h"
 #include "run/exit_codes.h"
 #include "run/file_archive.h"
 #include "run/files_request.h"
 #include "run/observed.h"
-#include "run/result/symptom/formats.h"
-#include "run/spool.h"
 #include "run/result.h"
 #include "run/result/junit_report.h"
-#include "run/result/symptom/readers.h"
-#include "run/result/symptom/retries.h"
+#include "run/spool.h"
 #include "search/flaky/results/progress.h"
 #include "search/flaky/runners/runner.h"
+#include "symptom/formats.h"
+#include "symptom/readers.h"
+#include "symptom/retries.h"
 
 #include <stdlib.h>
 #include <string.h>

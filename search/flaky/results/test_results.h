@@ -2,9 +2,9 @@
 #ifndef FLAKY_RESULTS_TEST_RESULTS_H
 #define FLAKY_RESULTS_TEST_RESULTS_H
 
-#include "run/result/symptom/symptom.h"
 #include "run/run.h"
 #include "search/flaky/runners/listing.h"
+#include "symptom/symptom.h"
 
 enum test_state {
 	STATE_RUNNING, /* the test was still running when the run crashed or hung */

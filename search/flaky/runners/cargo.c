@@ -2,10 +2,10 @@
 #include "arch/arch.h"
 #include "base/env.h"
 #include "base/mem.h"
-#include "run/config/json_text.h"
-#include "run/result/symptom/printed.h"
+#include "base/parse/json_text.h"
 #include "search/flaky/runners/intercept.h"
 #include "search/flaky/runners/runner.h"
+#include "symptom/printed.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

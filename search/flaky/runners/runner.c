@@ -3,9 +3,9 @@
 #include "base/env.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
-#include "run/result/symptom/retries.h"
-#include "run/secrets/placeholders.h"
+#include "masking/placeholders.h"
 #include "search/flaky/runners/wrappers.h"
+#include "symptom/retries.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "engine/trial/reproduce.h"
-#include "run/secrets/placeholders.h"
+#include "masking/placeholders.h"
 #include "search/hunt/faults/profile.h"
 
 #include <errno.h>

@@ -5,10 +5,10 @@
 #include "base/printable.h"
 #include "engine/engine.h"
 #include "engine/trial/reproduce.h"
+#include "masking/of_run.h"
+#include "masking/placeholders.h"
 #include "run/config/hidden.h"
 #include "run/config/paths.h"
-#include "run/secrets/of_run.h"
-#include "run/secrets/placeholders.h"
 #include "search/hunt/context.h"
 #include "search/hunt/memory/upkeep.h"
 

@@ -2,7 +2,7 @@
 #ifndef HUNT_MEMORY_MEMORY_H
 #define HUNT_MEMORY_MEMORY_H
 
-#include "run/secrets/values.h"
+#include "masking/values.h"
 #include "search/hunt/corpus.h"
 #include "search/hunt/hunt.h"
 #include "search/hunt/memory/programs.h"

@@ -2,13 +2,13 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "base/parse/json_text.h"
 #include "engine/engine.h"
 #include "engine/rundir/inputs.h"
-#include "run/config/json_text.h"
+#include "masking/of_run.h"
 #include "run/host_files/access.h"
 #include "run/host_files/format.h"
 #include "run/observed.h"
-#include "run/secrets/of_run.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

@@ -1,11 +1,11 @@
 #include "search/triage/likely/likelihood.h"
 
 #include "base/duration.h"
-#include "base/parse/json_get.h"
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "run/result.h"
-#include "run/result/symptom/symptom.h"
 #include "search/clock/clock.h"
+#include "symptom/symptom.h"
 
 #include <string.h>
 

@@ -5,8 +5,8 @@
 #include "base/printable.h"
 #include "binary/code/java_packages.h"
 #include "run/result.h"
-#include "run/result/symptom/printed.h"
-#include "run/result/symptom/symptom.h"
+#include "symptom/printed.h"
+#include "symptom/symptom.h"
 
 #include <stdlib.h>
 #include <string.h>

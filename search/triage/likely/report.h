@@ -6,7 +6,7 @@
 #define HUNT_LIKELY_REPORT_H
 
 #include "base/strvec.h"
-#include "run/result/symptom/failure.h"
+#include "symptom/failure.h"
 
 /* The reported failures of one test. An all-zero report is empty, and every failure matches it. */
 struct failure_report {

@@ -22,14 +22,14 @@ TABLES = {
     "remedy": ("run/result/cause.c", r"remedy_options\[\] = .*?;", WORD),
     "switch": ("run/config/switch_spec.c", r"members\[\] = .*?int switch_spec_read", r'(?:\{|\(name, )"(\w+)"'),
     "test_result": ("search/flaky/suite_report.c", r"results\[TEST_RESULTS\] = .*?\n};", ROW),
-    "symptom_source": ("run/result/symptom/symptom.c", r"source_names\[\] = .*?;", WORD),
+    "symptom_source": ("symptom/symptom.c", r"source_names\[\] = .*?;", WORD),
     "record_role": ("run/result/conversation/records.c", r"roles\[\] = .*?;", WORD),
     "record_status": ("run/result/conversation/records.c", r"statuses\[\] = .*?;", WORD),
     "line_kind": ("run/result/trace/lines.c", r"\*line_kind_name.*?;", WORD),
 }
 # Each key that these files write is in the schema.
 WRITERS = {
-    "result": "run/result.c run/result/property.c run/result/symptom/symptom.c run/result/conversation/conversation.c "
+    "result": "run/result.c run/result/property.c symptom/symptom.c run/result/conversation/conversation.c "
     "engine/report/report_run.c engine/report/replay_compare.c search/retest/retest.c tracer/disk/disk_power.c "
     "tracer/disk/disk_class.c run/result/conversation/records.c",
     "check": "checker/report/report_json.c",
@@ -62,7 +62,8 @@ for name, files in WRITERS.items():
         if not written or written - keys[name]:
             print(f"{file}: expected keys of {name}; types.txt lacks {written - keys[name]}")
 
-folders = ("binary", "checker", "run", "tracer", "engine", "search")
+folders = ["base", "binary", "checker", "image", "run", "masking", "symptom", "catalog", "judge", "tracer"]
+folders += ["engine", "search"]
 code = "".join(path.read_text() for folder in folders for path in (top / folder).rglob("*.[ch]"))
 literals = set(re.findall(r'"([\w$]+)(?=\\?")', code))
 for key in re.findall(r"^\t([\w$]+)", (top / "tools/schemas/types.txt").read_text(), re.MULTILINE):

@@ -9,11 +9,11 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "run/result/catalog/catalog.h"
+#include "catalog/catalog.h"
 #include "engine/report/coverage.h"
 #include "run/edges_seen.h"
 #include "engine/report/groups.h"
-#include "run/result/judge.h"
+#include "judge/history.h"
 #include "run/result/message.h"
 #include "run/result/oplog.h"
 #include "run/config/scenario.h"

@@ -1,7 +1,7 @@
 /* The command line: option tables, values, sets of seeds, the guests' environment, exit statuses. */
 #include "base/duration.h"
 #include "base/mem.h"
-#include "run/result/symptom/env_hint.h"
+#include "symptom/env_hint.h"
 #include "run/exit_codes.h"
 #include "run/config/guestenv.h"
 #include "cli/launch_options.h"

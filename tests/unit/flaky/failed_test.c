@@ -1,8 +1,8 @@
 /* What -failed reads from logs and from JUnit XML, and which failures match that. */
 #include "base/mem.h"
-#include "run/result/symptom/symptom.h"
 #include "search/flaky/results/job_log.h"
 #include "search/triage/likely/report.h"
+#include "symptom/symptom.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,11 +1,11 @@
 /* The commands of units, and the results that are read from their output and from JUnit XML. */
-#include "base/parse/json_get.h"
 #include "base/mem.h"
-#include "run/result/symptom/retries.h"
+#include "base/parse/json_get.h"
 #include "run/spool.h"
 #include "search/flaky/results/junit_names.h"
 #include "search/flaky/results/test_results.h"
 #include "search/flaky/runners/runner.h"
+#include "symptom/retries.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

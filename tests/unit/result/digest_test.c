@@ -1,6 +1,6 @@
 /* The exceptions and the distinct lines of a run's output. */
 #include "base/mem.h"
-#include "run/result/symptom/digest.h"
+#include "symptom/digest.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -3,7 +3,7 @@
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "run/result/conversation/excerpt.h"
-#include "run/result/symptom/example.h"
+#include "symptom/example.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -2,9 +2,9 @@
 #include "protocol/text/mask.h"
 
 #include "base/mem.h"
+#include "masking/values.h"
 #include "protocol/text/mail_login.h"
 #include "protocol/text/sql_text.h"
-#include "run/secrets/values.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

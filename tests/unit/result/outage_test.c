@@ -7,7 +7,7 @@
 
 #include "base/mem.h"
 #include "engine/trial/tally.h"
-#include "run/result/symptom/outage.h"
+#include "symptom/outage.h"
 
 static void errors_of_clients(void **state)
 {

@@ -1,5 +1,5 @@
 /* What counts as a secret, and what does not. */
-#include "run/secrets/values.h"
+#include "masking/values.h"
 
 #include "base/mem.h"
 

@@ -10,10 +10,10 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "run/result/symptom/formats.h"
 #include "engine/report/groups.h"
 #include "engine/report/recorded_failure.h"
 #include "run/result.h"
+#include "symptom/formats.h"
 
 enum { ABORTS = -1, TESTS = -2 };
 

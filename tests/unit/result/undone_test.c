@@ -8,10 +8,10 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "judge/history.h"
 #include "run/config/scenario.h"
-#include "run/result/judge.h"
 #include "run/result/oplog.h"
-#include "run/result/symptom/failure.h"
+#include "symptom/failure.h"
 
 enum expected { VALID, UNDONE, VIOLATED };
 

@@ -5,8 +5,8 @@
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "base/whole_file.h"
-#include "run/result/symptom/formats.h"
-#include "run/result/symptom/named_error.h"
+#include "symptom/formats.h"
+#include "symptom/named_error.h"
 
 #include <errno.h>
 #include <fcntl.h>

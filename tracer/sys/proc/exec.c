@@ -3,7 +3,7 @@
 #include "base/array.h"
 #include "run/result/trace/events.h"
 #include "tracer/core/call.h"
-#include "run/result/catalog/catalog.h"
+#include "catalog/catalog.h"
 #include "tracer/core/proc_file.h"
 #include "tracer/process/futex_exit.h"
 #include "tracer/sandbox/files.h"

@@ -1,6 +1,6 @@
 """Properties, which simrun tracks over all runs of a sweep or hunt.
 
-The message is positional-only, because run/result/catalog/ finds it in the source by its position.
+The message is positional-only, because catalog/ finds it in the source by its position.
 """
 
 import math
