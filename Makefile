@@ -29,7 +29,8 @@ SANFLAGS := $(if $(SAN),-fsanitize=address$(comma)undefined -fno-sanitize-recove
 SIMCFLAGS := -std=gnu11 -I. -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DSIMRUN_VERSION='"$(VERSION)"' $(WARN) $(SANFLAGS) -MMD -MP$(if $(ARCH_CFLAGS), $(ARCH_CFLAGS))
 ALLCFLAGS = $(CFLAGS) $(SIMCFLAGS) $(CPPFLAGS)
 
-DIRS := base arch vclock kernel netsim fsfaults checker binary protocol workload image run masking symptom catalog judge tracer engine search adapters cli
+DIRS := base arch vclock kernel netsim fsfaults checker binary protocol workload image run masking symptom catalog judge tracer trial store report engine \
+	search merge adapters cli
 # Sources that run inside guests have rules of their own, here or in the rules.mk of their folder.
 GUEST_SRCS := tracer/guest/vdso/vdso.c
 GUEST_HEADERS := sdk/c/simrun_wire.h $(wildcard arch/*.h arch/$(ARCH)/*.h)

@@ -5,8 +5,8 @@
 
 #include "base/mem.h"
 #include "cli/help/help.h"
-#include "engine/report/check_history.h"
-#include "engine/trial/closed_pipe.h"
+#include "report/check_history.h"
+#include "trial/closed_pipe.h"
 #include "run/exit_codes.h"
 
 #include <errno.h>

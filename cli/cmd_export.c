@@ -1,10 +1,10 @@
 /* simrun export: converts a run directory for other tools. */
 #include "cli/cmd.h"
-#include "engine/report/export.h"
-#include "engine/report/page/run_page.h"
+#include "report/export.h"
+#include "report/page/run_page.h"
 #include "run/exit_codes.h"
-#include "engine/rundir/run_list.h"
-#include "engine/rundir/rundir.h"
+#include "store/rundir/run_list.h"
+#include "store/rundir/rundir.h"
 
 #include <stdlib.h>
 

@@ -1,6 +1,6 @@
 /* simrun faults [-markdown] [KIND ...]: what can be injected, read off the table. */
 #include "cli/cmd.h"
-#include "engine/report/reference/fault_list.h"
+#include "report/reference/fault_list.h"
 #include "run/exit_codes.h"
 
 #include <stdio.h>

@@ -5,9 +5,9 @@
 #include "cli/cmd.h"
 #include "cli/help/help.h"
 #include "cli/run_options.h"
-#include "engine/pack/folder.h"
+#include "store/pack/folder.h"
 #include "run/exit_codes.h"
-#include "engine/rundir/run_list.h"
+#include "store/rundir/run_list.h"
 
 #include <stdio.h>
 #include <stdlib.h>

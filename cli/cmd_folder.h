@@ -2,7 +2,7 @@
 #ifndef TRACER_CMD_FOLDER_H
 #define TRACER_CMD_FOLDER_H
 
-#include "engine/pack/folder.h"
+#include "store/pack/folder.h"
 
 struct folder_command {
 	unsigned flag;            /* FOR_REPLAY, for example */

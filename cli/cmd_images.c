@@ -1,10 +1,10 @@
 /* simrun images [-clear] [-limit SIZE]: shows or empties the cache of unpacked images. */
-#include "vclock/clock.h"
 #include "base/printable.h"
 #include "cli/cmd.h"
-#include "engine/rundir/image_users.h"
 #include "run/config/limits.h"
 #include "run/exit_codes.h"
+#include "store/rundir/image_users.h"
+#include "vclock/clock.h"
 
 #include <errno.h>
 #include <stdio.h>

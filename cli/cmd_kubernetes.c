@@ -3,9 +3,9 @@
 #include "base/printable.h"
 #include "cli/cmd.h"
 #include "cli/launch_options.h"
-#include "engine/shard/options.h"
 #include "masking/masked_stream.h"
 #include "run/exit_codes.h"
+#include "store/journal/options.h"
 
 #include <errno.h>
 #include <string.h>

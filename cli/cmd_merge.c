@@ -1,8 +1,8 @@
 /* simrun merge [OPTIONS] [PATH...] */
 #include "cli/cmd.h"
-#include "search/merge/merge.h"
-#include "engine/shard/options.h"
+#include "merge/merge.h"
 #include "run/exit_codes.h"
+#include "store/journal/options.h"
 
 static int add_path(void *to, const char *word, struct err *e)
 {

@@ -1,10 +1,10 @@
 /* simrun pack [OPTIONS] seed-N|DIR: writes one archive with a run and everything that it needs of the host. */
 #include "base/printable.h"
 #include "cli/cmd.h"
-#include "engine/pack/layout.h"
-#include "engine/pack/pack_run.h"
 #include "run/exit_codes.h"
-#include "engine/rundir/run_list.h"
+#include "store/pack/layout.h"
+#include "store/pack/pack_run.h"
+#include "store/rundir/run_list.h"
 
 #include <stdio.h>
 #include <string.h>

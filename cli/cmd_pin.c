@@ -3,9 +3,9 @@
 #include "cli/cmd.h"
 #include "cli/run_options.h"
 #include "run/exit_codes.h"
-#include "search/pin/pin_command.h"
 #include "search/retest/retest.h"
-#include "engine/rundir/run_list.h"
+#include "store/pin/pin_command.h"
+#include "store/rundir/run_list.h"
 
 #include <errno.h>
 #include <fnmatch.h>

@@ -1,8 +1,8 @@
 /* simrun replay [OPTIONS] seed-N|DIR: repeats the run of a run folder and compares the two. */
 #include "cli/cmd.h"
 #include "cli/cmd_folder.h"
+#include "engine/replay/replay.h"
 #include "run/config/fault_value.h"
-#include "search/replay/replay.h"
 
 #include <ctype.h>
 #include <regex.h>

@@ -1,7 +1,7 @@
 /* simrun runs [-remove] [-all] [RUN...]: lists run directories, or removes them. */
 #include "cli/cmd.h"
+#include "report/run_listing.h"
 #include "run/config/paths.h"
-#include "engine/report/run_listing.h"
 #include "run/exit_codes.h"
 
 #include <stdio.h>

@@ -2,7 +2,7 @@
 #include "arch/arch.h"
 #include "kernel/abi/syscalls.h"
 #include "cli/cmd.h"
-#include "engine/report/reference/syscall_list.h"
+#include "report/reference/syscall_list.h"
 #include "run/exit_codes.h"
 
 #include <stdio.h>

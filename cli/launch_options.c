@@ -2,7 +2,7 @@
 
 #include "cli/cmd.h"
 #include "cli/run_options.h"
-#include "engine/shard/options.h"
+#include "store/journal/options.h"
 
 #include <stdlib.h>
 #include <string.h>

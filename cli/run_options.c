@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "adapters/compose/compose.h"
 #include "binary/debug_file.h"
-#include "engine/shard/options.h"
+#include "store/journal/options.h"
 #include "fsfaults/selector.h"
 #include "run/host_files/epoch.h"
 #include "run/config/hidden.h"

@@ -4,7 +4,7 @@
 
 #include "base/err.h"
 #include "cli/options.h"
-#include "engine/trial/settings.h"
+#include "trial/settings.h"
 
 enum { JOBS_MAX = 1024 };
 

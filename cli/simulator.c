@@ -3,7 +3,7 @@
 #include "adapters/compose/compose.h"
 #include "adapters/gdb/session.h"
 #include "cli/script/tool_commands.h"
-#include "engine/rundir/image_users.h"
+#include "store/rundir/image_users.h"
 #include "tracer/doctor/doctor.h"
 
 int simulator_run(const struct run_config *cfg, struct run_result *res, struct err *e)

@@ -2,7 +2,7 @@
 #ifndef CLI_SIMULATOR_H
 #define CLI_SIMULATOR_H
 
-#include "engine/trial/lanes.h"
+#include "engine/lanes.h"
 
 struct finding;
 

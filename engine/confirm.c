@@ -9,7 +9,7 @@
 #include "base/mem.h"
 #include "run/result.h"
 #include "run/result/conversation/conversation.h"
-#include "engine/rundir/rundir.h"
+#include "store/rundir/rundir.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

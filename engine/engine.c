@@ -7,17 +7,17 @@
 #include "binary/memo.h"
 #include "engine/job.h"
 #include "engine/journaling.h"
-#include "engine/report/text/status_line.h"
-#include "engine/rundir/rundir.h"
-#include "engine/shard/journal.h"
 #include "engine/snapshots/pool.h"
 #include "engine/switch_auto.h"
-#include "engine/trial/closed_pipe.h"
 #include "masking/of_run.h"
+#include "report/text/status_line.h"
 #include "run/config/switch_spec.h"
 #include "run/result/full_disk.h"
 #include "run/sandbox.h"
+#include "store/journal/journal.h"
+#include "store/rundir/rundir.h"
 #include "symptom/env_hint.h"
+#include "trial/closed_pipe.h"
 
 #include <signal.h>
 #include <stdlib.h>

@@ -8,11 +8,11 @@
 #ifndef ENGINE_ENGINE_H
 #define ENGINE_ENGINE_H
 
-#include "engine/report/report_run.h"
-#include "engine/trial/lanes.h"
-#include "engine/trial/settings.h"
-#include "engine/trial/tally.h"
+#include "engine/lanes.h"
 #include "engine/threads/knowledge.h"
+#include "report/report_run.h"
+#include "trial/settings.h"
+#include "trial/tally.h"
 
 struct journal;
 

@@ -3,14 +3,14 @@
 
 #include "base/mem.h"
 #include "base/tmpdir.h"
-#include "engine/report/page/run_page.h"
-#include "engine/rundir/copy_out.h"
-#include "engine/rundir/earlier.h"
-#include "engine/rundir/input_store.h"
-#include "engine/rundir/inputs.h"
-#include "engine/rundir/rundir.h"
 #include "judge/history.h"
+#include "report/page/run_page.h"
 #include "run/config/hidden.h"
+#include "store/rundir/copy_out.h"
+#include "store/rundir/earlier.h"
+#include "store/rundir/input_store.h"
+#include "store/rundir/inputs.h"
+#include "store/rundir/rundir.h"
 
 #include <errno.h>
 #include <fcntl.h>

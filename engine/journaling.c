@@ -2,11 +2,11 @@
 
 #include "base/parse/json_text.h"
 #include "base/text.h"
-#include "engine/find/describe.h"
-#include "engine/rundir/rundir.h"
-#include "engine/shard/journal.h"
-#include "engine/shard/record.h"
+#include "report/find/describe.h"
 #include "run/result.h"
+#include "store/journal/journal.h"
+#include "store/journal/record.h"
+#include "store/rundir/rundir.h"
 
 #include <inttypes.h>
 

@@ -8,7 +8,7 @@
  */
 #include "engine/job.h"
 
-#include "engine/find/debug_files.h"
+#include "report/find/debug_files.h"
 #include "run/config/paths.h"
 #include "run/result.h"
 

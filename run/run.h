@@ -288,7 +288,7 @@ struct run_result {
 	struct buf host_changes; /* files and directories that it opened and the host had changed after `since`, one per line; owned */
 	struct buf digests;      /* "path xxh3" of every executed binary, one per line, sorted; owned */
 	struct buf accesses;     /* the paths that it used: see tracer/host_files/access_log.h; owned */
-	struct buf inputs;       /* the text of inputs.json: see engine/rundir/inputs.h; owned */
+	struct buf inputs;       /* the text of inputs.json: see store/rundir/inputs.h; owned */
 	bool matched_output;     /* until_output matched */
 	char node[64];           /* whose fault it is, where one node's it is */
 	char busiest_node[64];   /* at the wall-clock limit; the host's timing selects it, so it is not blamed */

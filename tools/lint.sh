@@ -68,7 +68,7 @@ clean 'memory: kernel and netsim take state from the arena, never from malloc' \
 clock_call='(^|[^_a-z>.])(clock_gettime|gettimeofday|time|clock|times|usleep|nanosleep|rand|random)\('
 clean 'clocks: nobody but the command reads a clock of the C library' \
 	"$(grep -nHE "$clock_call" "${host_c[@]}" | sed 's|/\*[^*]*\*/||g' | grep -E "$clock_call" |
-		grep -vE '^(engine/trial/worker|engine/engine|engine/rundir/input_store|engine/report/check_history|search/hunt/(hunt_watch|corpus|memory/memory)|cli/cmd_[a-z_]*|cli/script/(tool|workload)_native)\.c:|SYS_clock_gettime|^[^:]*:[0-9]+:\s*(\*|/\*|//|")')"
+		grep -vE '^(trial/worker|engine/engine|store/rundir/input_store|report/check_history|search/hunt/(hunt_watch|corpus|memory/memory)|cli/cmd_[a-z_]*|cli/script/(tool|workload)_native)\.c:|SYS_clock_gettime|^[^:]*:[0-9]+:\s*(\*|/\*|//|")')"
 
 clean 'random draws: their order does not depend on the compiler' \
 	"$(grep -lE 'rng|draw_magnitude|one_in' "${all_c[@]}" "${all_h[@]}" | grep -vxFf tools/lint-exempt.txt | xargs tools/draw_order.py)"
@@ -102,13 +102,13 @@ clean 'form: no function that cannot be used safely' \
 
 # ---- simrun does not parse its own sentences ----
 # These files read other programs' text.
-parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|shrink/loss_words)|engine/find/suspect'
+parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|shrink/loss_words)|report/find/suspect'
 parsers+='|run/line_store|symptom/(digest|exception|outage|retries|runtimes|test_runners)|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
 parsers+='|tracer/debug/v8/source|workload/wire/postgres_message'
 parsers+='|tracer/process/program_name|search/triage/find_sites' # a shell's script, and a trigger's expression
 parsers+='|run/result/older' # the sentences of older files
 clean 'text: no source looks for a phrase; give the fact a member' \
-	"$({ printf '%s\n' "${all_c[@]}" "${all_h[@]}" | grep -vxFf tools/lint-exempt.txt; find search engine run/result symptom catalog judge -name '*.[ch]'; } |
+	"$({ printf '%s\n' "${all_c[@]}" "${all_h[@]}" | grep -vxFf tools/lint-exempt.txt; find trial store report engine search merge run/result symptom catalog judge -name '*.[ch]'; } |
 		sort -u | grep -vE "^($parsers)\.c$" |
 		xargs grep -nHP '\b(strstr|strcasestr|strncmp|text_after|fnmatch|memmem)\([^"]*"(?=[^"]*[A-Za-z]{2})[^"]* [^"]*"' | cat)"
 clean 'text: only the readers of stored texts match a format' \

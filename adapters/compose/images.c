@@ -3,13 +3,13 @@
 
 #include "base/io.h"
 #include "base/mem.h"
-#include "engine/rundir/image_users.h"
 #include "image/name.h"
 #include "image/store.h"
 #include "run/config/node/settings.h"
 #include "run/config/node/test_command.h"
 #include "run/config/scenario.h"
 #include "run/host_files/record.h"
+#include "store/rundir/image_users.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -5,7 +5,7 @@
 #ifndef CLI_GDB_SESSION_H
 #define CLI_GDB_SESSION_H
 
-#include "engine/trial/worker.h"
+#include "trial/worker.h"
 
 /* Returns when gdb has exited, as `run` does. */
 int gdb_session(run_fn *run, const struct run_config *cfg, struct run_result *res, struct err *e);

@@ -6,7 +6,7 @@
 #define CLI_GDB_TIMELINE_H
 
 #include "run/debug_link.h"
-#include "engine/trial/worker.h"
+#include "trial/worker.h"
 
 struct position {
 	uint64_t moment;

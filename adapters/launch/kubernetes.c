@@ -3,7 +3,7 @@
 #include "arch/arch.h"
 #include "base/mem.h"
 #include "run/exit_codes.h"
-#include "engine/shard/options.h"
+#include "store/journal/options.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

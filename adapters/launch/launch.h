@@ -2,8 +2,8 @@
 #ifndef CLI_SHARD_LAUNCH_H
 #define CLI_SHARD_LAUNCH_H
 
+#include "merge/merge.h"
 #include "search/hunt/hunt.h"
-#include "search/merge/merge.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 #include "adapters/launch/progress.h"
 
-#include "engine/shard/journal.h"
+#include "store/journal/journal.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

@@ -1,16 +1,16 @@
 #include "adapters/launch/submission.h"
 
+#include "adapters/launch/progress.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/remove_tree.h"
 #include "base/text.h"
 #include "base/whole_file.h"
-#include "engine/shard/options.h"
-#include "adapters/launch/progress.h"
 #include "run/config/paths.h"
-#include "engine/rundir/rundir.h"
 #include "run/exit_codes.h"
-#include "engine/trial/worker.h"
+#include "store/journal/options.h"
+#include "store/rundir/rundir.h"
+#include "trial/worker.h"
 
 #include <errno.h>
 #include <inttypes.h>

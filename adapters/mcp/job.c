@@ -3,9 +3,9 @@
 #include "adapters/mcp/run_file.h"
 #include "base/mem.h"
 #include "base/parse/json_text.h"
-#include "engine/rundir/rundir.h"
-#include "engine/trial/worker.h"
 #include "run/exit_codes.h"
+#include "store/rundir/rundir.h"
+#include "trial/worker.h"
 
 #include <errno.h>
 #include <fcntl.h>

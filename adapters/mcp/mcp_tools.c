@@ -6,10 +6,10 @@
 #include "run/result/cause.h"
 #include "run/result/conversation/excerpt.h"
 #include "run/result/conversation/conversation.h"
-#include "engine/report/coverage.h"
+#include "report/coverage.h"
 #include "run/exit_codes.h"
 #include "run/result.h"
-#include "engine/rundir/rundir.h"
+#include "store/rundir/rundir.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

@@ -1,8 +1,8 @@
 #include "adapters/mcp/progress.h"
 
 #include "base/mem.h"
-#include "engine/trial/seeds.h"
-#include "engine/trial/worker.h"
+#include "trial/seeds.h"
+#include "trial/worker.h"
 
 #include <string.h>
 

@@ -2,9 +2,9 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "engine/rundir/rundir.h"
 #include "masking/masking.h"
 #include "run/exit_codes.h"
+#include "store/rundir/rundir.h"
 
 #include <dirent.h>
 #include <errno.h>

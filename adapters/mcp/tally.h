@@ -2,8 +2,8 @@
 #ifndef CLI_MCP_TALLY_H
 #define CLI_MCP_TALLY_H
 
-#include "engine/report/coverage.h"
-#include "engine/trial/tally.h"
+#include "report/coverage.h"
+#include "trial/tally.h"
 
 #include <jansson.h>
 

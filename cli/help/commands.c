@@ -4,11 +4,11 @@
 #include "cli/cmd.h"
 #include "cli/cmd_check.h"
 #include "cli/help/help.h"
-#include "engine/trial/closed_pipe.h"
-#include "engine/trial/worker.h"
 #include "masking/files.h"
 #include "masking/masked_stream.h"
 #include "run/exit_codes.h"
+#include "trial/closed_pipe.h"
+#include "trial/worker.h"
 
 #include <stdbool.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
 #ifndef CLI_HELP_SLIPS_H
 #define CLI_HELP_SLIPS_H
 
-#include "engine/trial/settings.h"
+#include "trial/settings.h"
 
 /*
  * Checks that the program of a parsed command line can be started, as check_program() does. It also names a command

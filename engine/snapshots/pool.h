@@ -7,7 +7,7 @@
 #ifndef SWEEP_SNAPSHOTS_POOL_H
 #define SWEEP_SNAPSHOTS_POOL_H
 
-#include "engine/trial/worker.h"
+#include "trial/worker.h"
 
 /* A value for snapshot_points.min_syscalls: a snapshot of a few small processes costs as much as this many syscalls. */
 enum { SNAPSHOT_GAIN_MIN = 150 };

@@ -2,8 +2,8 @@
 #ifndef SEARCH_DIMENSION_BOUNDS_H
 #define SEARCH_DIMENSION_BOUNDS_H
 
-#include "engine/rundir/bounds.h"
 #include "search/dimension/dimension.h"
+#include "store/rundir/bounds.h"
 
 /*
  * Caps the durations and the number of operations of *c, which is a variation of `stored`. Each is capped at the user's

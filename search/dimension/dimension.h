@@ -9,9 +9,9 @@
 #define SEARCH_DIMENSION_DIMENSION_H
 
 #include "base/rng.h"
-#include "engine/trial/settings.h"
 #include "run/result/cause.h"
 #include "search/clock/clock.h"
+#include "trial/settings.h"
 
 /* A set of dimensions is a bitwise OR of these. */
 enum dimension {

@@ -6,8 +6,8 @@
 #ifndef SEARCH_DIMENSION_NEIGHBOUR_H
 #define SEARCH_DIMENSION_NEIGHBOUR_H
 
-#include "engine/trial/trial.h"
 #include "search/dimension/bounds.h"
+#include "trial/trial.h"
 
 enum {
 	NEIGHBOUR_STORED, /* the stored run itself */

@@ -6,12 +6,12 @@
 #include "base/strvec.h"
 #include "engine/engine.h"
 #include "fsfaults/crash.h"
-#include "engine/report/report_disk.h"
-#include "engine/report/text/status_line.h"
+#include "report/report_disk.h"
+#include "report/text/status_line.h"
 #include "run/result.h"
-#include "engine/trial/reproduce.h"
-#include "engine/rundir/rundir.h"
 #include "search/crash/crash_states.h"
+#include "store/rundir/rundir.h"
+#include "trial/reproduce.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

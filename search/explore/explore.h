@@ -2,7 +2,7 @@
 #ifndef TRACER_EXPLORE_H
 #define TRACER_EXPLORE_H
 
-#include "engine/trial/settings.h"
+#include "trial/settings.h"
 
 /* Runs, reports; the exit status. */
 int explore_crashes(struct run_options *o);

@@ -5,8 +5,6 @@
 #include "base/printable.h"
 #include "base/remove_tree.h"
 #include "binary/memo.h"
-#include "engine/rundir/unfinished.h"
-#include "engine/shard/journal.h"
 #include "run/config/hidden.h"
 #include "run/observed.h"
 #include "search/flaky/failed/reproduction.h"
@@ -16,6 +14,8 @@
 #include "search/flaky/test_journal.h"
 #include "search/flaky/test_options.h"
 #include "search/hunt/memory/memory.h"
+#include "store/journal/journal.h"
+#include "store/rundir/unfinished.h"
 
 #include <errno.h>
 #include <inttypes.h>

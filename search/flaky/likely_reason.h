@@ -5,8 +5,8 @@
 #ifndef FLAKY_LIKELY_REASON_H
 #define FLAKY_LIKELY_REASON_H
 
-#include "engine/trial/trial.h"
 #include "search/flaky/run_events.h"
+#include "trial/trial.h"
 
 /*
  * Guesses why a test fails under simrun although it may pass natively, and adds that to a task's JSON result. It looks

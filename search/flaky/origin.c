@@ -1,9 +1,9 @@
 #include "search/flaky/origin.h"
 
 #include "base/array.h"
-#include "engine/rundir/relative_path.h"
-#include "search/flaky/stored.h"
 #include "search/flaky/runners/runner.h"
+#include "search/flaky/stored.h"
+#include "store/rundir/relative_path.h"
 
 #include <stdlib.h>
 #include <string.h>

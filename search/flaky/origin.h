@@ -1,4 +1,4 @@
-/* Maintains run_options.test_origin (search/pin/test_origin.h), which tells a run directory what tests it ran. */
+/* Maintains run_options.test_origin (store/pin/test_origin.h), which tells a run directory what tests it ran. */
 #ifndef FLAKY_ORIGIN_H
 #define FLAKY_ORIGIN_H
 

@@ -1,11 +1,11 @@
 #include "search/flaky/pass.h"
 
-#include "engine/report/report_output.h"
+#include "report/report_output.h"
 #include "run/host_files/epoch.h"
 #include "run/result.h"
 #include "search/flaky/account.h"
-#include "search/flaky/excused_runs.h"
 #include "search/flaky/batch_run.h"
+#include "search/flaky/excused_runs.h"
 #include "search/flaky/failed/reproduction.h"
 #include "search/flaky/failed/sighting.h"
 #include "search/flaky/likely_reason.h"

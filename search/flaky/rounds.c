@@ -3,8 +3,7 @@
 #include "base/array.h"
 #include "base/duration.h"
 #include "base/mem.h"
-#include "engine/report/text/status_line.h"
-#include "engine/trial/closed_pipe.h"
+#include "report/text/status_line.h"
 #include "search/flaky/account.h"
 #include "search/flaky/excused_runs.h"
 #include "search/flaky/failed/reproduction.h"
@@ -13,6 +12,7 @@
 #include "search/flaky/pass.h"
 #include "search/flaky/suite_report.h"
 #include "search/hunt/noise/noise.h"
+#include "trial/closed_pipe.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/parse/json_text.h"
 #include "base/printable.h"
-#include "engine/report/summary/text.h"
+#include "report/summary/text.h"
 #include "run/result/wording.h"
 #include "search/hunt/noise/noise.h"
 

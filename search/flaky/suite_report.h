@@ -2,7 +2,7 @@
 #ifndef FLAKY_SUITE_REPORT_H
 #define FLAKY_SUITE_REPORT_H
 
-#include "engine/report/report_run.h"
+#include "report/report_run.h"
 #include "search/flaky/test_record.h"
 
 /* Returns the name that -json uses for a result, such as "always-fails". */

@@ -2,7 +2,6 @@
 
 #include "base/array.h"
 #include "base/whole_file.h"
-#include "engine/rundir/bounds.h"
 #include "engine/snapshots/pool.h"
 #include "search/flaky/account.h"
 #include "search/flaky/failed/sighting.h"
@@ -11,6 +10,7 @@
 #include "search/flaky/pass.h"
 #include "search/flaky/test_hunt.h"
 #include "search/flaky/test_options.h"
+#include "store/rundir/bounds.h"
 
 #include <errno.h>
 #include <stdlib.h>

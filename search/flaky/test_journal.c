@@ -2,9 +2,9 @@
 
 #include "base/parse/json_get.h"
 #include "base/parse/json_text.h"
-#include "engine/shard/journal.h"
 #include "search/flaky/stored.h"
 #include "search/flaky/suite_report.h"
+#include "store/journal/journal.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-/* Stores a shard's tests in its journal (engine/shard/journal.h), from which `simrun merge` makes one report. */
+/* Stores a shard's tests in its journal (store/journal/journal.h), from which `simrun merge` makes one report. */
 #ifndef FLAKY_TEST_JOURNAL_H
 #define FLAKY_TEST_JOURNAL_H
 

@@ -2,8 +2,8 @@
 #ifndef FLAKY_TEST_OPTIONS_H
 #define FLAKY_TEST_OPTIONS_H
 
-#include "engine/report/report_run.h"
-#include "engine/trial/settings.h"
+#include "report/report_run.h"
+#include "trial/settings.h"
 
 /*
  * Turns the nodes of -c or -compose into services, for which tests wait, and warns about those without a health check.

@@ -2,10 +2,10 @@
 #ifndef FLAKY_TEST_RECORD_H
 #define FLAKY_TEST_RECORD_H
 
-#include "engine/trial/tally.h"
 #include "search/flaky/runners/listing.h"
 #include "search/triage/finds.h"
 #include "search/triage/likely/likelihood.h"
+#include "trial/tally.h"
 
 /* The result of a test. The report lists them in this order. */
 enum test_result {

@@ -6,8 +6,8 @@
 #define HUNT_GENERATOR_H
 
 #include "base/strvec.h"
-#include "engine/report/pass/explored.h"
-#include "engine/report/pass/requests.h"
+#include "report/pass/explored.h"
+#include "report/pass/requests.h"
 #include "search/hunt/context.h"
 
 /* What a hunt has and has not tested, as short phrases for its summary. Each generator's describe() adds to it. */

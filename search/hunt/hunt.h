@@ -5,7 +5,7 @@
 #ifndef CLI_HUNT_H
 #define CLI_HUNT_H
 
-#include "engine/trial/settings.h"
+#include "trial/settings.h"
 
 struct finds;
 struct hunt_focus;

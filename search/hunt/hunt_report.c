@@ -2,8 +2,8 @@
 #include "search/hunt/hunt_state.h"
 
 #include "base/mem.h"
-#include "engine/report/summary/text.h"
-#include "engine/report/text/status_line.h"
+#include "report/summary/text.h"
+#include "report/text/status_line.h"
 #include "search/hunt/advice/next_hunt.h"
 #include "search/hunt/faults/fault_scope.h"
 

@@ -3,13 +3,13 @@
 #define HUNT_HUNT_STATE_H
 
 #include "engine/engine.h"
-#include "engine/shard/journal.h"
 #include "search/hunt/advice/pace.h"
 #include "search/hunt/endings/costly.h"
 #include "search/hunt/memory/memory.h"
 #include "search/hunt/search.h"
-#include "search/triage/triage.h"
 #include "search/hunt/values/turns.h"
+#include "search/triage/triage.h"
+#include "store/journal/journal.h"
 
 struct watch {
 	struct map told;                               /* the failures and causes that were announced */

@@ -3,10 +3,10 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/engine.h"
-#include "engine/report/text/status_line.h"
+#include "report/text/status_line.h"
 #include "run/result.h"
-#include "engine/trial/reproduce.h"
-#include "engine/rundir/rundir.h"
+#include "store/rundir/rundir.h"
+#include "trial/reproduce.h"
 
 #include <inttypes.h>
 #include <string.h>

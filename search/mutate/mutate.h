@@ -2,7 +2,7 @@
 #ifndef SEARCH_MUTATE_MUTATE_H
 #define SEARCH_MUTATE_MUTATE_H
 
-#include "engine/trial/settings.h"
+#include "trial/settings.h"
 
 /*
  * Checks that the options suit `simrun mutate`, whose runs must have power losses and must end. Returns 0, or -1 with

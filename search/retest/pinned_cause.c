@@ -2,7 +2,7 @@
  * An edit can change both the timing of a bug and its symptom. So before a retest passes, it shrinks the failures that
  * it would only list, and compares their causes with the stored one.
  */
-#include "engine/find/describe.h"
+#include "report/find/describe.h"
 #include "search/retest/retest.h"
 
 #include "base/mem.h"

@@ -4,14 +4,14 @@
 #include "base/parse/json_text.h"
 #include "base/printable.h"
 #include "base/remove_tree.h"
-#include "engine/report/recorded_failure.h"
-#include "engine/rundir/inputs.h"
 #include "run/after_loading.h"
 #include "run/config/hidden.h"
 #include "run/host_files/program_search.h"
 #include "search/flaky/flaky.h"
 #include "search/flaky/origin.h"
 #include "search/flaky/test_options.h"
+#include "store/pin/recorded_failure.h"
+#include "store/rundir/inputs.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,6 +1,6 @@
 /*
  * The retest of a find of `simrun flaky`. It builds and lists today's tests as that command does, and makes the run's
- * command from the names in the find's origin (search/pin/test_origin.h).
+ * command from the names in the find's origin (store/pin/test_origin.h).
  *
  * A retest's runs keep no output, and the command of a hunt need not report its test. So separate runs, which are not
  * counted, first show that the named tests run, in the named order.
@@ -12,8 +12,8 @@
 
 #include "engine/engine.h"
 #include "search/flaky/runners/listing.h"
-#include "search/pin/subject.h"
-#include "search/pin/test_origin.h"
+#include "store/pin/subject.h"
+#include "store/pin/test_origin.h"
 
 #include <stdio.h>
 

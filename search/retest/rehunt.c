@@ -1,10 +1,10 @@
 #include "search/retest/rehunt.h"
 
 #include "base/mem.h"
-#include "engine/rundir/bounds.h"
 #include "engine/threads/stall.h"
 #include "run/config/plan/fault_harm.h"
 #include "run/result.h"
+#include "store/rundir/bounds.h"
 
 #include <stdlib.h>
 

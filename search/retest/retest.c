@@ -1,13 +1,13 @@
 #include "search/retest/retest.h"
 
 #include "base/mem.h"
-#include "engine/report/text/status_line.h"
 #include "judge/giving_up.h"
+#include "report/text/status_line.h"
 #include "run/behaviour.h"
 #include "run/host_files/epoch.h"
 #include "run/result.h"
-#include "workload/host.h"
 #include "search/retest/rehunt.h"
+#include "workload/host.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -7,11 +7,11 @@
 #ifndef CLI_RETEST_RETEST_H
 #define CLI_RETEST_RETEST_H
 
-#include "search/dimension/neighbour.h"
-#include "search/pin/subject.h"
-#include "search/retest/pinned_test.h"
 #include "engine/engine.h"
+#include "search/dimension/neighbour.h"
+#include "search/retest/pinned_test.h"
 #include "search/triage/finds.h"
+#include "store/pin/subject.h"
 
 #include <stdio.h>
 

@@ -5,8 +5,8 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
-#include "engine/pack/folder.h"
 #include "run/result.h"
+#include "store/pack/folder.h"
 
 #include <errno.h>
 #include <fcntl.h>

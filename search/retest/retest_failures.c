@@ -3,9 +3,9 @@
 
 #include "base/array.h"
 #include "base/mem.h"
-#include "engine/report/recorded_failure.h"
 #include "run/result.h"
 #include "search/triage/identity.h"
+#include "store/pin/recorded_failure.h"
 
 #include <inttypes.h>
 #include <libgen.h>

@@ -5,10 +5,10 @@
 #include "base/mem.h"
 #include "base/mem.h"
 #include "base/printable.h"
-#include "engine/pack/folder.h"
-#include "engine/report/recorded_failure.h"
 #include "run/result.h"
 #include "run/result/wording.h"
+#include "store/pack/folder.h"
+#include "store/pin/recorded_failure.h"
 #include "symptom/symptom.h"
 #include "workload/workload.h"
 

@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "engine/trial/lanes.h"
+#include "engine/lanes.h"
 #include "run/config/node/compose_origin.h"
 #include "run/host_files/record.h"
 #include "search/flaky/test_options.h"

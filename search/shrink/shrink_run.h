@@ -2,9 +2,9 @@
 #ifndef CLI_SHRINK_SHRINK_RUN_H
 #define CLI_SHRINK_SHRINK_RUN_H
 
-#include "engine/find/record.h"
-#include "engine/trial/settings.h"
-#include "engine/trial/trial.h"
+#include "report/find/record.h"
+#include "trial/settings.h"
+#include "trial/trial.h"
 
 #include <stdint.h>
 

@@ -12,14 +12,14 @@
 
 #include "base/map.h"
 #include "engine/engine.h"
+#include "engine/threads/stall.h"
+#include "report/groups.h"
 #include "run/observed.h"
 #include "run/result/cause.h"
 #include "run/vary/values.h"
-#include "engine/report/groups.h"
-#include "engine/rundir/rundir.h"
-#include "engine/threads/stall.h"
 #include "search/dimension/dimension.h"
 #include "search/shrink/shrink_run.h"
+#include "store/rundir/rundir.h"
 
 enum { FEW_FAULTS = 3 }; /* a reader can follow this many faults, so merging them only polishes */
 

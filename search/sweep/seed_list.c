@@ -3,12 +3,12 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/engine.h"
-#include "engine/report/text/status_line.h"
-#include "engine/shard/journal.h"
-#include "engine/rundir/remember.h"
-#include "engine/rundir/rundir.h"
+#include "report/text/status_line.h"
 #include "run/vary/values.h"
 #include "search/values/combinations.h"
+#include "store/journal/journal.h"
+#include "store/rundir/remember.h"
+#include "store/rundir/rundir.h"
 
 #include <inttypes.h>
 

@@ -2,7 +2,7 @@
 #ifndef SEARCH_SEEDS_SEED_LIST_H
 #define SEARCH_SEEDS_SEED_LIST_H
 
-#include "engine/trial/settings.h"
+#include "trial/settings.h"
 
 /* Runs the seeds and returns the command's exit status. Does not return if a signal ended the runs. */
 int seed_list_run(struct run_options *o);

@@ -4,14 +4,14 @@
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "base/parse/json_text.h"
-#include "engine/find/describe.h"
-#include "engine/pack/folder.h"
 #include "engine/threads/race.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
 #include "judge/outcome.h"
+#include "report/find/describe.h"
 #include "run/result.h"
 #include "run/vary/values.h"
+#include "store/pack/folder.h"
 
 #include <stdlib.h>
 #include <string.h>

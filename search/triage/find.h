@@ -5,13 +5,13 @@
 #ifndef HUNT_FIND_H
 #define HUNT_FIND_H
 
-#include "engine/find/record.h"
-#include "engine/report/groups.h"
+#include "report/find/record.h"
+#include "report/groups.h"
+#include "run/config/plan/fault_harm.h"
 #include "search/hunt/avoidance.h"
 #include "search/triage/likely/demands.h"
 #include "search/triage/likely/report.h"
-#include "engine/trial/trial.h"
-#include "run/config/plan/fault_harm.h"
+#include "trial/trial.h"
 
 /* Families of faults. Faults of one family often have the same effect, so they do not tell causes apart. */
 enum ingredient {

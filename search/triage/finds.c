@@ -2,11 +2,11 @@
 
 #include "base/array.h"
 #include "base/mem.h"
-#include "engine/report/recorded_failure.h"
 #include "run/result.h"
 #include "search/hunt/hunt.h"
-#include "search/pin/pin.h"
 #include "search/triage/identity.h"
+#include "store/pin/pin.h"
+#include "store/pin/recorded_failure.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -2,8 +2,8 @@
 #ifndef CLI_HUNT_FINDS_H
 #define CLI_HUNT_FINDS_H
 
+#include "report/report_run.h"
 #include "search/triage/find.h"
-#include "engine/report/report_run.h"
 
 /*
  * A list of finds, and the groups of failed runs by symptom. A group can have several finds, and a find several groups.

@@ -2,11 +2,11 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
-#include "engine/report/recorded_failure.h"
 #include "engine/threads/race.h"
 #include "run/result/failed_calls.h"
 #include "search/clock/clock.h"
 #include "search/triage/find_sites.h"
+#include "store/pin/recorded_failure.h"
 
 #include <string.h>
 

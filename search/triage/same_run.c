@@ -1,7 +1,7 @@
 #include "search/triage/same_run.h"
 
 #include "base/parse/json_get.h"
-#include "engine/report/recorded_failure.h"
+#include "store/pin/recorded_failure.h"
 
 #include <stdlib.h>
 

@@ -18,7 +18,6 @@
 #include "base/mem.h"
 #include "base/parse/json_text.h"
 #include "base/remove_tree.h"
-#include "engine/pack/folder.h"
 #include "judge/giving_up.h"
 #include "run/config/plan/message_log.h"
 #include "run/observed.h"
@@ -34,6 +33,7 @@
 #include "search/triage/likely/triage_likely.h"
 #include "search/triage/runs.h"
 #include "search/triage/same_run.h"
+#include "store/pack/folder.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

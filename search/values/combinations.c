@@ -1,10 +1,10 @@
 #include "search/values/combinations.h"
 
 #include "base/mem.h"
-#include "engine/trial/tally.h"
 #include "run/observed.h"
 #include "run/result/setup.h"
 #include "symptom/formats.h"
+#include "trial/tally.h"
 
 #include <string.h>
 

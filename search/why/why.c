@@ -5,12 +5,12 @@
 #include "base/parse/prefix.h"
 #include "base/rng.h"
 #include "base/tmpdir.h"
-#include "engine/report/recorded_failure.h"
-#include "engine/report/text/status_line.h"
-#include "run/result.h"
-#include "engine/threads/result.h"
-#include "run/result/trace/lines.h"
 #include "engine/snapshots/pool.h"
+#include "engine/threads/result.h"
+#include "report/text/status_line.h"
+#include "run/result.h"
+#include "run/result/trace/lines.h"
+#include "store/pin/recorded_failure.h"
 #include "vclock/clock.h"
 
 #include <errno.h>

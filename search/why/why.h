@@ -2,9 +2,9 @@
 #ifndef CLI_WHY_WHY_H
 #define CLI_WHY_WHY_H
 
-#include "search/why/curve.h"
 #include "engine/engine.h"
-#include "engine/rundir/rundir.h"
+#include "search/why/curve.h"
+#include "store/rundir/rundir.h"
 
 #include <stdio.h>
 

@@ -4,9 +4,9 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/whole_file.h"
-#include "engine/pack/folder.h"
-#include "engine/report/page/run_page.h"
-#include "engine/report/recorded_failure.h"
+#include "report/page/run_page.h"
+#include "store/pack/folder.h"
+#include "store/pin/recorded_failure.h"
 
 #include <errno.h>
 #include <fcntl.h>

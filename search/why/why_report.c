@@ -3,11 +3,11 @@
 #include "base/parse/json_get.h"
 #include "base/parse/json_text.h"
 #include "base/printable.h"
-#include "engine/report/recorded_failure.h"
 #include "run/result.h"
 #include "run/result/trace/lines.h"
 #include "run/result/wording.h"
 #include "search/why/why.h"
+#include "store/pin/recorded_failure.h"
 
 #include <inttypes.h>
 #include <math.h>

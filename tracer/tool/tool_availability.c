@@ -126,7 +126,7 @@ static void store_result(const struct availability *a, json_t *failure)
 
 /* ---- a broken promise ---- */
 
-/* Returns the evidence that a find shows. engine/report/availability.c reads it. */
+/* Returns the evidence that a find shows. report/availability.c reads it. */
 static json_t *describe_failure(const struct availability *a)
 {
 	const size_t each = (a->seconds + CHART_CELLS - 1) / CHART_CELLS;

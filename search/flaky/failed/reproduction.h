@@ -2,7 +2,7 @@
 #ifndef FLAKY_FAILED_REPRODUCTION_H
 #define FLAKY_FAILED_REPRODUCTION_H
 
-#include "engine/report/report_run.h"
+#include "report/report_run.h"
 #include "search/flaky/test_record.h"
 
 /* Returns the failure that -failed reports for the test, or NULL if it does not name the test. */

@@ -3,9 +3,9 @@
 #include "base/duration.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "engine/trial/reproduce.h"
 #include "masking/placeholders.h"
 #include "search/hunt/faults/profile.h"
+#include "trial/reproduce.h"
 
 #include <errno.h>
 #include <inttypes.h>

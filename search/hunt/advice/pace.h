@@ -2,9 +2,9 @@
 #ifndef HUNT_PACE_H
 #define HUNT_PACE_H
 
-#include "engine/trial/settings.h"
-#include "engine/trial/tally.h"
 #include "run/observed.h"
+#include "trial/settings.h"
+#include "trial/tally.h"
 
 /* The reasons for which a run executes a start-up again. */
 enum repetition { REPEATED_NO_BRANCH, REPEATED_BY_CHOICE, REPEATED_RESTART, REPETITIONS };

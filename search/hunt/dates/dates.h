@@ -2,7 +2,7 @@
 #ifndef HUNT_DATES_DATES_H
 #define HUNT_DATES_DATES_H
 
-#include "engine/find/lines.h"
+#include "report/find/lines.h"
 #include "search/hunt/generator.h"
 
 /* Returns whether the hunt has given the run another date. */

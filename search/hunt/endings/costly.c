@@ -1,9 +1,9 @@
 #include "search/hunt/endings/costly.h"
 
 #include "base/mem.h"
-#include "engine/pack/folder.h"
-#include "engine/trial/tally.h"
 #include "search/hunt/recipe.h"
+#include "store/pack/folder.h"
+#include "trial/tally.h"
 
 #include <inttypes.h>
 

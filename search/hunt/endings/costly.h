@@ -3,8 +3,8 @@
 #define HUNT_ENDINGS_COSTLY_H
 
 #include "base/strvec.h"
-#include "engine/trial/settings.h"
-#include "engine/trial/trial.h"
+#include "trial/settings.h"
+#include "trial/trial.h"
 
 struct costly {
 	uint64_t first_calls;

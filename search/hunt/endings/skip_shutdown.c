@@ -1,6 +1,6 @@
 #include "search/hunt/endings/skip_shutdown.h"
 
-#include "engine/trial/tally.h"
+#include "trial/tally.h"
 
 #include <inttypes.h>
 

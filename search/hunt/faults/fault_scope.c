@@ -1,10 +1,10 @@
 #include "search/hunt/faults/fault_scope.h"
 
-#include "run/result/excused.h"
 #include "base/duration.h"
 #include "base/mem.h"
-#include "engine/trial/tally.h"
+#include "run/result/excused.h"
 #include "search/hunt/faults/fault_entry.h"
+#include "trial/tally.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>

@@ -6,7 +6,7 @@
 #include "judge/giving_up.h"
 #include "run/config/fault_config.h"
 #include "run/observed.h"
-#include "engine/trial/settings.h"
+#include "trial/settings.h"
 
 struct profile {
 	struct buf bytes;

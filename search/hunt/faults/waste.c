@@ -1,7 +1,7 @@
 #include "search/hunt/faults/waste.h"
 
 #include "base/mem.h"
-#include "engine/trial/tally.h"
+#include "trial/tally.h"
 
 #include <math.h>
 

@@ -4,13 +4,13 @@
 #include "base/parse/json_get.h"
 #include "base/printable.h"
 #include "engine/engine.h"
-#include "engine/trial/reproduce.h"
 #include "masking/of_run.h"
 #include "masking/placeholders.h"
 #include "run/config/hidden.h"
 #include "run/config/paths.h"
 #include "search/hunt/context.h"
 #include "search/hunt/memory/upkeep.h"
+#include "trial/reproduce.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -4,11 +4,11 @@
 #include "base/parse/json_get.h"
 #include "base/parse/json_text.h"
 #include "engine/engine.h"
-#include "engine/rundir/inputs.h"
 #include "masking/of_run.h"
 #include "run/host_files/access.h"
 #include "run/host_files/format.h"
 #include "run/observed.h"
+#include "store/rundir/inputs.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

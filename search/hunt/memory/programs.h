@@ -7,8 +7,8 @@
 #define HUNT_MEMORY_PROGRAMS_H
 
 #include "base/map.h"
-#include "engine/trial/settings.h"
-#include "engine/trial/trial.h"
+#include "trial/settings.h"
+#include "trial/trial.h"
 
 struct programs {
 	uint64_t options;    /* a digest of the options and the environment */

@@ -2,8 +2,8 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
-#include "engine/trial/tally.h"
 #include "run/config/switch_spec.h"
+#include "trial/tally.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -6,8 +6,8 @@
 #ifndef HUNT_MEMORY_STORED_FAILURES_H
 #define HUNT_MEMORY_STORED_FAILURES_H
 
-#include "engine/trial/trial.h"
 #include "search/hunt/generator.h"
+#include "trial/trial.h"
 
 struct stored_failures {
 	struct hunt_context *h;

@@ -8,12 +8,12 @@
 #include "base/mem.h"
 #include "engine/snapshots/pool.h"
 #include "engine/threads/stall.h"
-#include "engine/trial/tally.h"
 #include "run/result.h"
 #include "search/hunt/messages/moves.h"
 #include "search/hunt/messages/recall.h"
 #include "search/hunt/messages/requests.h"
 #include "search/hunt/weighted.h"
+#include "trial/tally.h"
 
 #include <float.h>
 #include <limits.h>

@@ -1,4 +1,4 @@
-/* Translates classes and moves into the user's terms: the rows and columns of engine/report/pass/requests.h. */
+/* Translates classes and moves into the user's terms: the rows and columns of report/pass/requests.h. */
 #ifndef HUNT_MESSAGES_REQUESTS_H
 #define HUNT_MESSAGES_REQUESTS_H
 

@@ -2,10 +2,10 @@
 #include "search/hunt/generator.h"
 
 #include "base/mem.h"
-#include "engine/trial/tally.h"
 #include "search/crash/crash_states.h"
 #include "search/hunt/faults/fault_entry.h"
 #include "search/hunt/weighted.h"
+#include "trial/tally.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>

@@ -10,7 +10,7 @@
 #ifndef HUNT_VALUES_TURNS_H
 #define HUNT_VALUES_TURNS_H
 
-#include "engine/report/value_counts.h"
+#include "report/value_counts.h"
 #include "search/hunt/search.h"
 
 struct turns;

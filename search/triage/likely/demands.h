@@ -5,8 +5,8 @@
 #ifndef HUNT_LIKELY_DEMANDS_H
 #define HUNT_LIKELY_DEMANDS_H
 
-#include "engine/trial/trial.h"
 #include "run/result/cause.h"
+#include "trial/trial.h"
 
 struct demands {
 	int64_t holds_ns;   /* the total time for which the run's switches preempt threads */

@@ -3,9 +3,9 @@
  * and the settings that are not recorded there, as one line. With SIMRUN_DEBUG_SLOW, each also takes over a second.
  */
 #include "binary/debug_file.h"
-#include "run/files_request.h"
-#include "engine/rundir/rundir.h"
 #include "engine/snapshots/pool.h"
+#include "run/files_request.h"
+#include "store/rundir/rundir.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -6,9 +6,9 @@
 #include "base/tmpdir.h"
 #include "cli/run_options.h"
 #include "cli/simulator.h"
-#include "run/result.h"
-#include "engine/rundir/rundir.h"
 #include "engine/snapshots/pool.h"
+#include "run/result.h"
+#include "store/rundir/rundir.h"
 #include "tracer/doctor/doctor.h"
 
 #include <inttypes.h>

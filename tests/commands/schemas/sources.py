@@ -16,9 +16,9 @@ directory, top = map(Path, sys.argv[1:])
 # A type has exactly the keys or words of a table: its file, the table's text, and each name in that.
 WORD, ROW = r'"([\w-]+)"', r'\{"([\w$-]+)",'
 TABLES = {
-    "pin": ("search/pin/pin_read.c", r"members\[\] = .*?\n};", ROW),
-    "failure": ("engine/report/recorded_failure.h", r'KEYS[\s\\]+".*?OTHER_TESTS ".*?"', r'["|](\w+)'),
-    "runner": ("search/pin/test_origin.c", r"&out->variables, .*?;", WORD),
+    "pin": ("store/pin/pin_read.c", r"members\[\] = .*?\n};", ROW),
+    "failure": ("store/pin/recorded_failure.h", r'KEYS[\s\\]+".*?OTHER_TESTS ".*?"', r'["|](\w+)'),
+    "runner": ("store/pin/test_origin.c", r"&out->variables, .*?;", WORD),
     "remedy": ("run/result/cause.c", r"remedy_options\[\] = .*?;", WORD),
     "switch": ("run/config/switch_spec.c", r"members\[\] = .*?int switch_spec_read", r'(?:\{|\(name, )"(\w+)"'),
     "test_result": ("search/flaky/suite_report.c", r"results\[TEST_RESULTS\] = .*?\n};", ROW),
@@ -30,11 +30,11 @@ TABLES = {
 # Each key that these files write is in the schema.
 WRITERS = {
     "result": "run/result.c run/result/property.c symptom/symptom.c run/result/conversation/conversation.c "
-    "engine/report/report_run.c engine/report/replay_compare.c search/retest/retest.c tracer/disk/disk_power.c "
+    "report/report_run.c report/replay_compare.c search/retest/retest.c tracer/disk/disk_power.c "
     "tracer/disk/disk_class.c run/result/conversation/records.c",
     "check": "checker/report/report_json.c",
-    "pin": "search/pin/pin_write.c search/pin/variables.c engine/rundir/bounds.c",
-    "syscalls": "engine/report/reference/syscall_list.c",
+    "pin": "store/pin/pin_write.c store/pin/variables.c store/rundir/bounds.c",
+    "syscalls": "report/reference/syscall_list.c",
 }
 WRITTEN = r'(?:json_object_set(?:_new)?|set_json|set_text|move_text|add_file|add_member)\([^,]+,\s+"(\w+)"|\\"(\w+)\\":'
 
@@ -63,7 +63,7 @@ for name, files in WRITERS.items():
             print(f"{file}: expected keys of {name}; types.txt lacks {written - keys[name]}")
 
 folders = ["base", "binary", "checker", "image", "run", "masking", "symptom", "catalog", "judge", "tracer"]
-folders += ["engine", "search"]
+folders += ["trial", "store", "report", "engine", "search", "merge"]
 code = "".join(path.read_text() for folder in folders for path in (top / folder).rglob("*.[ch]"))
 literals = set(re.findall(r'"([\w$]+)(?=\\?")', code))
 for key in re.findall(r"^\t([\w$]+)", (top / "tools/schemas/types.txt").read_text(), re.MULTILINE):

@@ -6,7 +6,7 @@
  * SIMRUN_DEBUG_INTERRUPT=N     Ctrl-C arrives during the run that follows N others
  * SIMRUN_DEBUG_KILL=N          the same for kill -9
  */
-#include "engine/trial/lanes.h"
+#include "engine/lanes.h"
 
 #include <signal.h>
 #include <stdio.h>

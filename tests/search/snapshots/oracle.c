@@ -16,7 +16,7 @@
 #include "run/config/fault_config.h"
 #include "run/files_request.h"
 #include "run/result.h"
-#include "engine/trial/worker.h"
+#include "trial/worker.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -10,9 +10,9 @@
 
 #include "base/mem.h"
 #include "catalog/catalog.h"
-#include "engine/report/coverage.h"
+#include "report/coverage.h"
 #include "run/edges_seen.h"
-#include "engine/report/groups.h"
+#include "report/groups.h"
 #include "judge/history.h"
 #include "run/result/message.h"
 #include "run/result/oplog.h"

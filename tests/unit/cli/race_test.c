@@ -1,6 +1,6 @@
 #include "engine/threads/race.h"
 
-#include "engine/find/describe.h"
+#include "report/find/describe.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -2,10 +2,10 @@
 #include "base/mem.h"
 #include "base/tmpdir.h"
 #include "cli/run_options.h"
-#include "engine/report/page/run_page.h"
+#include "report/page/run_page.h"
 #include "run/spool.h"
 #include "run/result.h"
-#include "engine/rundir/rundir.h"
+#include "store/rundir/rundir.h"
 
 #include <fcntl.h>
 #include <setjmp.h>

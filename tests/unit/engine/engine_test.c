@@ -2,7 +2,7 @@
 #include "base/mem.h"
 #include "base/remove_tree.h"
 #include "base/runhash.h"
-#include "engine/trial/divergence.h"
+#include "engine/divergence.h"
 #include "run/result.h"
 #include "engine/job.h"
 

@@ -1,8 +1,8 @@
 /* The record of a find in JSON, and the source files from which its page may quote. */
 #include "base/remove_tree.h"
 #include "base/whole_file.h"
-#include "engine/find/record.h"
-#include "engine/sources/sources.h"
+#include "report/find/record.h"
+#include "report/sources/sources.h"
 
 #include <fcntl.h>
 #include <setjmp.h>

@@ -1,6 +1,6 @@
 /* Results: how they are packed, written and compared. */
+#include "engine/divergence.h"
 #include "run/result.h"
-#include "engine/trial/divergence.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,8 +1,8 @@
 /* How finds share the time of a hunt, and the order in which they are listed. */
 #include "base/mem.h"
+#include "report/summary/text.h"
 #include "search/triage/budget.h"
 #include "search/triage/finds.h"
-#include "engine/report/summary/text.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -2,12 +2,12 @@
 #include "search/triage/identity.h"
 
 #include "base/mem.h"
-#include "engine/report/recorded_failure.h"
 #include "engine/threads/race.h"
 #include "engine/threads/stall.h"
 #include "search/flaky/test_record.h"
 #include "search/retest/retest.h"
 #include "search/triage/finds.h"
+#include "store/pin/recorded_failure.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

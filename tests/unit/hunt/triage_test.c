@@ -1,8 +1,8 @@
 /* Which find a failed run belongs to. A made-up program answers the further runs, in place of triage/runs.c. */
 #include "base/mem.h"
-#include "engine/report/recorded_failure.h"
 #include "search/hunt/recipe.h"
 #include "search/triage/runs.h"
+#include "store/pin/recorded_failure.h"
 #include "symptom/symptom.h"
 
 #include <setjmp.h>

@@ -1,8 +1,8 @@
 /* The exit status that recorded runs add up to. outputs/runs.txt has lines of shards' journals, each after a letter. */
 #include "base/mem.h"
-#include "engine/shard/record.h"
-#include "engine/trial/tally.h"
 #include "run/result.h"
+#include "store/journal/record.h"
+#include "trial/tally.h"
 
 #include <ctype.h>
 #include <setjmp.h>

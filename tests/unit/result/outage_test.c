@@ -6,8 +6,8 @@
 #include <cmocka.h>
 
 #include "base/mem.h"
-#include "engine/trial/tally.h"
 #include "symptom/outage.h"
+#include "trial/tally.h"
 
 static void errors_of_clients(void **state)
 {

@@ -10,9 +10,9 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "engine/report/groups.h"
-#include "engine/report/recorded_failure.h"
+#include "report/groups.h"
 #include "run/result.h"
+#include "store/pin/recorded_failure.h"
 #include "symptom/formats.h"
 
 enum { ABORTS = -1, TESTS = -2 };

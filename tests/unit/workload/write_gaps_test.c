@@ -1,5 +1,5 @@
 /* Which times count as gaps between writes, and what passes say about them. */
-#include "engine/report/availability.h"
+#include "report/availability.h"
 #include "vclock/clock.h"
 #include "workload/key_gaps.h"
 #include "workload/write_gaps.h"

@@ -1,3 +1,0 @@
-#include "engine/trial/simulator.h"
-
-const struct simulator *engine_simulator;

@@ -1,0 +1,236 @@
+/* What a hunt that has passed says about the user's program: a short form, and the lists of -v. */
+#include "report/report_parts.h"
+
+#include "base/mem.h"
+#include "report/text/terminal.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum { BRANCHES_MAX = 4, OUTPUT_MAX = 3, QUOTATION_COLUMNS = 200 };
+/* A passing hunt has twelve lines: BRIEF_LINES, the count of runs, the path of the page and the verdict. */
+enum { BRIEF_LINES = 9, EXPLORED_LEAST = 3 };
+
+#define ROW(label) FORM(label, .column = sizeof "survived:", .fit = CONSOLE_WRAP)
+#define ITEM FORM(.indent = 2, .fit = CONSOLE_WRAP)
+
+/* ---- the short form ---- */
+
+/* Crashes, power losses, graceful stops and actions are counted apart from the other faults of their groups. */
+enum { CRASHES, POWER_LOSSES, STOPS, ACTIONS, GROUPS };
+
+static unsigned sort_of(unsigned kind)
+{
+	if (!strcmp(fault_kinds[kind].name, "crash") || !strcmp(fault_kinds[kind].name, "new-address"))
+		return CRASHES;
+	if (fault_kinds[kind].flags & KIND_GRACEFUL)
+		return STOPS;
+	if (fault_kinds[kind].flags & KIND_ACTION)
+		return ACTIONS;
+	return !strcmp(fault_kinds[kind].name, "power") ? POWER_LOSSES : GROUPS + fault_kinds[kind].group;
+}
+
+/*
+ * Appends the "survived:" lines of a hunt's report: the counts of the faults that had an effect in passing runs, and
+ * the longest outages.
+ */
+static void add_survived(const struct reporter *r, struct console_text *out)
+{
+	static const char *const nouns[][2] = {
+		[CRASHES] = {"crash", "crashes"},
+		[POWER_LOSSES] = {"power loss", "power losses"},
+		[STOPS] = {"graceful shutdown", "graceful shutdowns"},
+		[ACTIONS] = {"action", "actions"},
+		[GROUPS + FAULT_NODES] = {"process pause or slowdown", "process pauses or slowdowns"},
+		[GROUPS + FAULT_NETWORK] = {"network outage or disruption", "network outages or disruptions"},
+		[GROUPS + FAULT_CALLS] = {"failed or delayed syscall", "failed or delayed syscalls"},
+		[GROUPS + FAULT_DISKS] = {"disk error or delay", "disk errors or delays"},
+		[GROUPS + FAULT_CLOCKS] = {"clock jump or drift", "clock jumps or drifts"},
+		[GROUPS + FAULT_RUN] = {"late start", "late starts"},
+	};
+	uint64_t count[ARRAY_LEN(nouns)] = {0};
+	struct buf text = {0};
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (!(fault_kinds[kind].flags & KIND_NO_FAULT))
+			count[sort_of(kind)] += r->survived.kind[kind].effective;
+	for (size_t sort = 0; sort < ARRAY_LEN(nouns); sort++)
+		if (count[sort])
+			buf_addf(&text, "%s%" PRIu64 " %s", text.len ? ", " : "", count[sort],
+				 nouns[sort][count[sort] > 1]);
+	if (r->summary.switch_runs)
+		buf_addf(&text, "%s%" PRIu64 " run%s with forced thread switches", text.len ? ", " : "",
+			 r->summary.switch_runs, r->summary.switch_runs == 1 ? "" : "s");
+	outages_text(&r->reach.outages, text.len ? "; " : "", &text);
+	if (text.len)
+		console_add(out, ROW("survived:"), "%s", text.data);
+	if (text.len && r->summary.outage)
+		console_add(out, ROW(NULL), "%s", r->summary.outage);
+	buf_clear(&text);
+}
+
+/*
+ * Appends the "excused:" lines, which name the first excused failure of a run that did not fail. Known and
+ * tolerated finds have their own text.
+ */
+static void add_excused(const struct unnoticed *excused, struct console_text *out)
+{
+	static const char *const events[] = {
+		[EXCUSE_STOP] = "a server exited on an injected disk error; simrun restarted it, and the test passed "
+				"(to test without that restart: -faults disk-error:then=continue)",
+		[EXCUSE_WARNING] = "a program panicked or a sanitizer reported an error; to fail on that, "
+				   "add -panics fail",
+		[EXCUSE_RESTART] =
+			"simrun killed and restarted a server after an injected disk error or short write, "
+			"and the test passed (to test without that restart: -faults disk-error:then=continue)",
+		[EXCUSE_POLICY] =
+			"a server exited with an error; its restart policy started it again, and the test passed",
+		[EXCUSE_GAVE_UP] =
+			"a client gave up under a fault that outlasts its retries, so the run has no verdict "
+			"(to test what follows: catch the error, and call simrun quiet)",
+	};
+
+	for (const struct unnoticed_error *e = excused->v; e < excused->v + excused->n; e++)
+		if (e->excuse < ARRAY_LEN(events) && events[e->excuse]) {
+			console_add(out, ROW("excused:"), "in run %" PRIu64 ", %s%s", e->run, events[e->excuse],
+				    excused->n > 1 ? " (the report has the others)" : "");
+			if (e->excuse != EXCUSE_RESTART)
+				console_add(out, ROW(NULL), "its output: %s", e->text.data);
+			return;
+		}
+}
+
+static void add_untested(const struct reporter *r, struct console_text *out)
+{
+	struct buf blocked = {0};
+
+	for (size_t i = 0; i < r->blocked.n; i++)
+		buf_addf(&blocked, "%s%s", i ? "; " : "", r->blocked.v[i]);
+	if (blocked.len)
+		console_add(out, ROW("untested:"), "%s; the report lists the rest", blocked.data);
+	buf_clear(&blocked);
+}
+
+void reporter_pass_warnings(const struct reporter *r, struct console_text *out)
+{
+	const struct unnoticed *errors = &r->reach.unnoticed;
+	struct buf unknown_writes = {0};
+
+	requests_text_unknown_writes(&r->reach.requests, &unknown_writes);
+	if (unknown_writes.len)
+		console_add(out, FORM_WARNING, "%s", unknown_writes.data);
+	buf_clear(&unknown_writes);
+	if (errors->n)
+		console_add(out, FORM_WARNING, "the test passed despite %zu exception%s or error exit%s%s %s",
+			    errors->n, errors->n == 1 ? "" : "s", errors->n == 1 ? "" : "s",
+			    errors->n == 1 ? ":" : "; the report lists them, and the rarest is:", errors->v->text.data);
+	add_excused(&r->summary.excused, out);
+}
+
+void reporter_pass_brief(const struct reporter *r, struct console_text *out)
+{
+	const struct explored explored = reach_explored(&r->reach, &r->summary.explored);
+	struct console_text head = {0}, tail = {0};
+	size_t used;
+
+	console_add_each(&head, FORM(NULL), r->totals.len ? r->totals.data : NULL);
+	add_survived(r, &head);
+	availability_text(&r->availability, &head);
+	add_untested(r, &tail);
+	reporter_pass_advice(r, &tail);
+	used = MIN(head.n + tail.n, (size_t)(BRIEF_LINES - EXPLORED_LEAST));
+	explored_text(&explored, BRIEF_LINES - used, &head);
+	console_append(out, &head);
+	console_append(out, &tail);
+	console_clear(&head);
+	console_clear(&tail);
+}
+
+void reporter_pass_advice(const struct reporter *r, struct console_text *out)
+{
+	for (size_t i = 0; i < r->pass_notes.n; i++)
+		console_add(out, FORM("note:", .fit = CONSOLE_WRAP), "%s", r->pass_notes.v[i]);
+	if (!r->next_command.len)
+		return;
+	console_add(out, FORM("next:", .colour = CONSOLE_BOLD), "%s", r->next_command.data);
+	console_add(out, FORM(.column = sizeof "next:", .fit = CONSOLE_WRAP), "because %s", r->next_reason);
+}
+
+/* ---- the lists ---- */
+
+static void add_title(struct console_text *out, size_t items, const char *title)
+{
+	if (items)
+		console_add(out, FORM(.colour = CONSOLE_BOLD), "%s:", title);
+}
+
+/* Appends the text as a line if there is any, and clears it. */
+static void add_line(struct console_text *out, struct buf *text)
+{
+	if (text->len)
+		console_add(out, FORM(.fit = CONSOLE_WRAP), "%s", text->data);
+	buf_clear(text);
+}
+
+/* Appends a line of source or output, cut if it is long, and clears the text. */
+static void add_quotation(struct console_text *out, struct buf *text)
+{
+	struct buf row = {0};
+
+	terminal_add_cut(text->data, QUOTATION_COLUMNS - 2, &row);
+	console_add(out, FORM(.indent = 2, .fit = CONSOLE_CUT), "%s", row.data);
+	buf_clear(&row);
+	buf_clear(text);
+}
+
+static void add_errors(struct console_text *out, const struct unnoticed *errors, enum excuse excuse, const char *title)
+{
+	struct buf text = {0};
+
+	for (size_t i = 0; i < errors->n; i++)
+		if (errors->v[i].excuse == excuse)
+			unnoticed_text(&errors->v[i], &text);
+	add_title(out, text.len, title);
+	console_add_each(out, FORM(NULL), text.len ? text.data : NULL);
+	buf_clear(&text);
+}
+
+void reporter_pass_lists(const struct reporter *r, struct console_text *out)
+{
+	const struct reach *reach = &r->reach;
+	const struct branch *best[BRANCHES_MAX];
+	const size_t nbranches = branches_best(&reach->branches, best, BRANCHES_MAX);
+	struct strvec writes = {0};
+	struct buf text = {0};
+
+	reach_text_counts(reach, true, &text);
+	add_line(out, &text);
+	outages_text(&reach->outages, "", &text);
+	add_line(out, &text);
+	add_errors(out, &reach->unnoticed, EXCUSE_NONE, "exceptions that the test did not notice");
+	add_errors(out, &r->summary.excused, EXCUSE_STOP, "nodes that exited after a disk error");
+	add_errors(out, &r->summary.excused, EXCUSE_RESTART, "nodes that simrun restarted after a disk error");
+	add_errors(out, &r->summary.excused, EXCUSE_POLICY,
+		   "nodes that exited with an error, and were restarted by their policy");
+	requests_untested_writes(&reach->requests, &writes);
+	add_title(out, writes.n, "write requests that were not yet tested with these faults");
+	for (size_t i = 0; i < writes.n; i++)
+		console_add(out, ITEM, "%s", writes.v[i]);
+	strvec_clear(&writes);
+	add_title(out, nbranches, "uncovered lines in functions that ran");
+	for (size_t i = 0; i < nbranches; i++) {
+		reach_text_branch(best[i], &text);
+		add_quotation(out, &text);
+	}
+	add_title(out, reach->output.n, "rarest output");
+	for (size_t i = 0; i < MIN(reach->output.n, (size_t)OUTPUT_MAX); i++) {
+		reach_text_output(&reach->output.v[i], &text);
+		add_quotation(out, &text);
+	}
+	requests_text_unknown_writes(&reach->requests, &text);
+	add_line(out, &text);
+	reach_text_missing(reach, &text);
+	add_line(out, &text);
+	reach_text_gaps(reach, &text);
+	add_line(out, &text);
+}

@@ -1,0 +1,121 @@
+#include "report/run_listing.h"
+
+#include "base/mem.h"
+#include "base/printable.h"
+#include "run/exit_codes.h"
+#include "run/result.h"
+#include "store/pin/recorded_failure.h"
+#include "store/rundir/input_store.h"
+#include "store/rundir/run_list.h"
+#include "store/rundir/rundir.h"
+#include "trial/tally.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+static bool is_same_directory(const char *a, const char *b)
+{
+	struct stat x, y;
+
+	return !stat(a, &x) && !stat(b, &y) && x.st_dev == y.st_dev && x.st_ino == y.st_ino;
+}
+
+/*
+ * Marks in chosen[] the runs that `words` name, or all if there are no words. Returns 0, or -1 with *e if a word names
+ * no run. So every word is checked before any run is removed.
+ */
+static int choose(const struct run_list *list, const struct strvec *words, bool *chosen, struct err *e)
+{
+	for (size_t i = 0; i < list->n; i++)
+		chosen[i] = !words->n;
+	for (size_t k = 0; k < words->n; k++) {
+		char *path = rundir_find(words->v[k]);
+		size_t i = 0;
+
+		while (i < list->n && !is_same_directory(path, list->v[i].path))
+			i++;
+		free(path);
+		if (i == list->n)
+			return err_set(e, 0, "'%s' is not a run directory in " RUNDIR_PARENT "; simrun runs lists them",
+				       words->v[k]);
+		chosen[i] = true;
+	}
+	return 0;
+}
+
+static void describe_result(const char *dir, struct buf *out)
+{
+	char *path = xasprintf("%s/result.json", dir);
+	json_t *result = json_load_file(path, 0, NULL), *failure = recorded_failure_read(dir);
+	const json_t *symptom = json_array_get(json_object_get(result, "symptoms"), 0);
+	const char *text = json_string_value(json_object_get(symptom, "text"));
+	struct run_result res = {0};
+
+	if (rundir_check(dir, &(struct err){0}) < 0)
+		buf_adds(out, "damaged");
+	else if (text)
+		printable_add(out, text, strlen(text));
+	else if (failure)
+		recorded_failure_describe(failure, out);
+	else if (result_verdict_from_json(result, &res) && outcome_of(&res) != OUTCOME_PASSED)
+		outcome_describe(&res, out);
+	else
+		buf_adds(out, result ? "pass" : "unfinished");
+	json_decref(failure);
+	json_decref(result);
+	free(path);
+}
+
+static void print_run(const struct listed_run *run, int width)
+{
+	const char *name = basename(run->path);
+	struct buf escaped = {0}, result = {0};
+	char date[32] = "";
+	struct tm tm;
+
+	if (localtime_r(&run->made.tv_sec, &tm))
+		strftime(date, sizeof date, "%F %R", &tm);
+	printable_add(&escaped, name, strlen(name));
+	describe_result(run->path, &result);
+	printf("%-*s  %s  %s\n", width, escaped.data, date, result.len ? result.data : "");
+	buf_clear(&escaped);
+	buf_clear(&result);
+}
+
+int runs_list_or_remove(const struct runs_request *request)
+{
+	struct run_list list;
+	struct err e = {0};
+	int status = run_list_read(&list, &e) < 0 ? STATUS_HARNESS : STATUS_PASS, width = 0;
+	bool *chosen = xnewn(bool, list.n + 1);
+	size_t done = 0;
+
+	if (!status && choose(&list, &request->words, chosen, &e) < 0)
+		status = STATUS_USAGE;
+	for (size_t i = 0; i < list.n; i++)
+		width = MAX(width, (int)strlen(basename(list.v[i].path)));
+	for (size_t i = 0; !status && i < list.n; i++) {
+		if (!chosen[i])
+			continue;
+		if (!request->remove)
+			print_run(&list.v[i], width);
+		else if (run_list_remove(&list.v[i], &e) < 0)
+			status = STATUS_HARNESS;
+		done++;
+	}
+	if (request->remove && status != STATUS_USAGE)
+		input_store_trim(RUNDIR_PARENT);
+	if (request->remove && !request->words.n)
+		run_list_trim_unnoticed(0);
+	if (status)
+		printable_error(e.msg);
+	else if (request->remove)
+		printf("removed %zu run director%s\n", done, done == 1 ? "y" : "ies");
+	else if (!done)
+		printable_error(RUNDIR_PARENT " has no run directory");
+	free(chosen);
+	run_list_clear(&list);
+	return status;
+}

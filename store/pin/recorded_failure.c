@@ -1,0 +1,131 @@
+#include "store/pin/recorded_failure.h"
+
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "base/printable.h"
+#include "base/whole_file.h"
+#include "run/config/fault_value.h"
+#include "run/result.h"
+#include "symptom/symptom.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const json_t *other_symptom(const json_t *result, const char *key)
+{
+	const json_t *symptom;
+
+	for (size_t i = 1; (symptom = json_array_get(json_object_get(result, "symptoms"), i)); i++)
+		if (!strcmp(json_text_at(symptom, "key"), key))
+			break;
+	return symptom;
+}
+
+char *recorded_failure_add_test(const char *dir, const char *key)
+{
+	char *path = xasprintf("%s/result.json", dir), *text = NULL, *file = NULL;
+	json_t *result = json_load_file(path, 0, NULL);
+	const json_t *symptom = other_symptom(result, key);
+
+	if (symptom) {
+		json_object_update_missing_new(result, json_pack("{s:[]}", RECORDED_OTHER_TESTS));
+		json_array_append_new(json_object_get(result, RECORDED_OTHER_TESTS), json_string(key));
+		file = json_dumps(result, JSON_INDENT(2));
+	}
+	if (file && whole_file_replace(AT_FDCWD, path, file, strlen(file)) == 0)
+		text = xstrdup(json_text_at(symptom, "text"));
+	json_decref(result);
+	free(file);
+	free(path);
+	return text;
+}
+
+bool recorded_tests_have(const json_t *tests, const struct failure *f)
+{
+	const char *key;
+
+	for (size_t i = 0; (key = json_string_value(json_array_get(tests, i))); i++)
+		if (symptom_has_stored_key(f->symptom, key))
+			return true;
+	return false;
+}
+
+json_t *recorded_failure_read(const char *dir)
+{
+	char *path = xasprintf("%s/result.json", dir);
+	json_t *result = json_load_file(path, 0, NULL),
+	       *failure = *json_text_at(result, "class") ? json_object() : NULL, *value;
+	const char *key;
+
+	json_object_foreach(result, key, value) if (failure && json_is_string(value) &&
+						    word_index(RECORDED_FAILURE_KEYS, key, strlen(key)) >= 0)
+		json_object_set(failure, key, value);
+	value = json_object_get(json_array_get(json_object_get(result, "symptoms"), 0), "key");
+	if (failure && json_is_string(value))
+		json_object_set(failure, "symptom", value);
+	value = json_array_get(json_object_get(result, "symptoms"), 0);
+	if (failure && *json_text_at(value, "test") && *json_text_at(value, "text"))
+		json_object_set(failure, "assertion", json_object_get(value, "text"));
+	if (json_object_get(failure, "assertion") && json_is_string(json_object_get(value, "message"))) {
+		json_object_set(failure, "assertion_message", json_object_get(value, "message"));
+		json_object_set_new(failure, "assertion_location", json_string(json_text_at(value, "location")));
+	}
+	if (failure && (value = json_object_get(result, RECORDED_OTHER_TESTS)))
+		json_object_set(failure, RECORDED_OTHER_TESTS, value);
+	json_decref(result);
+	free(path);
+	return failure;
+}
+
+struct failure recorded_failure_load(const json_t *failure)
+{
+	struct run_result then = {.cls = verdict_class_named(json_text_at(failure, "class"))};
+	struct failure f = {0};
+
+	if (!failure)
+		return f;
+	snprintf(then.node, sizeof then.node, "%s", json_text_at(failure, "node"));
+	snprintf(then.message, sizeof then.message, "%s", json_text_at(failure, "message"));
+	snprintf(then.group, sizeof then.group, "%s", json_text_at(failure, "group"));
+	snprintf(then.last_line, sizeof then.last_line, "%s", json_text_at(failure, "last_line"));
+	f = failure_of(&then, NULL);
+	f.stored = true;
+	if (*json_text_at(failure, "symptom"))
+		f.symptom = json_pack("{s:s, s:s}", "key", json_text_at(failure, "symptom"), "text",
+				      json_text_at(failure, "assertion"));
+	if (f.symptom && json_object_get(failure, "assertion") && json_object_get(failure, "assertion_message"))
+		json_object_set_new(f.symptom, "assertion",
+				    json_pack("{s:s, s:s}", "message", json_text_at(failure, "assertion_message"),
+					      "location", json_text_at(failure, "assertion_location")));
+	if (!json_object_get(failure, "last_line")) { /* as in run directories of 0.1.0 */
+		free(f.last_line);
+		f.last_line = NULL;
+	}
+	return f;
+}
+
+bool recorded_failure_matches(const json_t *failure, const struct run_result *res)
+{
+	struct failure stored = recorded_failure_load(failure);
+	const bool shown = failure_shown_by(&stored, res);
+
+	failure_clear(&stored);
+	return shown;
+}
+
+const char *recorded_failure_symptom(const json_t *failure)
+{
+	return json_text_at(failure, "symptom");
+}
+
+void recorded_failure_describe(const json_t *failure, struct buf *out)
+{
+	const char *last = json_text_at(failure, "last_line");
+	char *text = xasprintf("%s: %s%s%s", json_text_at(failure, "class"), json_text_at(failure, "message"),
+			       *last ? ": " : "", last);
+
+	printable_add(out, text, strlen(text));
+	buf_adds(out, "");
+	free(text);
+}

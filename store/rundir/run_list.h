@@ -1,0 +1,39 @@
+/* The run directories in RUNDIR_PARENT of the current directory. */
+#ifndef STORE_RUNDIR_RUN_LIST_H
+#define STORE_RUNDIR_RUN_LIST_H
+
+#include "base/err.h"
+
+#include <stddef.h>
+#include <time.h>
+
+struct listed_run {
+	char *path;
+	struct timespec made; /* when its result was written */
+};
+
+struct run_list {
+	struct listed_run *v; /* the newest is last */
+	size_t n;
+};
+
+/* Fills *list with the run directories in .simrun. Returns 0, also if there is no .simrun, or -1 with *e. */
+int run_list_read(struct run_list *list, struct err *e);
+void run_list_clear(struct run_list *list);
+/*
+ * Returns the path of the newest run directory, and prints a note that names it; this is for commands that were given
+ * no run. The path stays valid. Returns NULL with *e if there is none.
+ */
+const char *run_list_newest(struct err *e);
+/* Removes a run directory, whole or not at all. Returns 0, or -1 with *e. */
+int run_list_remove(const struct listed_run *run, struct err *e);
+
+/*
+ * The directory for passing runs that had an exception. They are kept apart, because scripts take every directory in
+ * RUNDIR_PARENT itself for a failure.
+ */
+#define UNNOTICED_DIR RUNDIR_PARENT "/unnoticed"
+/* Removes all but the `kept` newest run directories in UNNOTICED_DIR, and ignores errors. */
+void run_list_trim_unnoticed(size_t kept);
+
+#endif

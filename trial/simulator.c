@@ -1,0 +1,3 @@
+#include "trial/simulator.h"
+
+const struct simulator *engine_simulator;
