@@ -2,8 +2,8 @@
  * What guests print, line by line, in an unnamed file: the supervisor writes it during the run, and the command reads
  * it afterwards for the run directory and the report. Neither keeps more than a line in memory.
  */
-#ifndef TRACER_OUTPUT_SPOOL_H
-#define TRACER_OUTPUT_SPOOL_H
+#ifndef RUN_SPOOL_H
+#define RUN_SPOOL_H
 
 #include "base/buf.h"
 

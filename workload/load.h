@@ -1,6 +1,6 @@
 /* The load of a workload. Private to workload.c. */
-#ifndef RUN_WORKLOAD_LOAD_H
-#define RUN_WORKLOAD_LOAD_H
+#ifndef WORKLOAD_LOAD_H
+#define WORKLOAD_LOAD_H
 
 #include "workload/state.h"
 

@@ -1,6 +1,6 @@
 /* The framing of gdb's remote serial protocol ("Overview" in the appendix of gdb's manual). */
-#ifndef CLI_GDB_PACKET_H
-#define CLI_GDB_PACKET_H
+#ifndef ADAPTERS_GDB_PACKET_H
+#define ADAPTERS_GDB_PACKET_H
 
 #include "base/buf.h"
 

@@ -1,6 +1,6 @@
 /* The server of gdb's remote protocol. Only gdb includes this file. */
-#ifndef CLI_GDB_SERVER_H
-#define CLI_GDB_SERVER_H
+#ifndef ADAPTERS_GDB_SERVER_H
+#define ADAPTERS_GDB_SERVER_H
 
 #include "adapters/gdb/packet.h"
 #include "adapters/gdb/timeline.h"

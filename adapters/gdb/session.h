@@ -2,8 +2,8 @@
  * `simrun replay -gdb`. The session takes the place of the supervisor in a sweep's worker process. It starts gdb,
  * holds its connection, and starts as many supervisors as gdb's moves need.
  */
-#ifndef CLI_GDB_SESSION_H
-#define CLI_GDB_SESSION_H
+#ifndef ADAPTERS_GDB_SESSION_H
+#define ADAPTERS_GDB_SESSION_H
 
 #include "trial/worker.h"
 

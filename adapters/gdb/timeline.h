@@ -2,8 +2,8 @@
  * Moves a replay forwards and backwards. A supervisor only runs forwards, so the timeline goes back by starting a new
  * one, from a snapshot if it can, and running it to the position (run/debug_link.h).
  */
-#ifndef CLI_GDB_TIMELINE_H
-#define CLI_GDB_TIMELINE_H
+#ifndef ADAPTERS_GDB_TIMELINE_H
+#define ADAPTERS_GDB_TIMELINE_H
 
 #include "run/debug_link.h"
 #include "trial/worker.h"

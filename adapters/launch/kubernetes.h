@@ -1,6 +1,6 @@
 /* Describes the shards of a sweep or hunt as a Kubernetes Indexed Job. */
-#ifndef SHARD_KUBERNETES_H
-#define SHARD_KUBERNETES_H
+#ifndef ADAPTERS_LAUNCH_KUBERNETES_H
+#define ADAPTERS_LAUNCH_KUBERNETES_H
 
 #include "adapters/launch/launch.h"
 

@@ -1,6 +1,6 @@
 /* The sweep or hunt that `simrun slurm` or `simrun kubernetes` hands to a scheduler. */
-#ifndef CLI_SHARD_LAUNCH_H
-#define CLI_SHARD_LAUNCH_H
+#ifndef ADAPTERS_LAUNCH_LAUNCH_H
+#define ADAPTERS_LAUNCH_LAUNCH_H
 
 #include "merge/merge.h"
 #include "search/hunt/hunt.h"

@@ -1,6 +1,6 @@
 /* How far the shards of a directory have come, from the last line of each journal. */
-#ifndef CLI_SHARD_PROGRESS_H
-#define CLI_SHARD_PROGRESS_H
+#ifndef ADAPTERS_LAUNCH_PROGRESS_H
+#define ADAPTERS_LAUNCH_PROGRESS_H
 
 #include <stdint.h>
 

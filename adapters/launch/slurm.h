@@ -1,6 +1,6 @@
 /* A job array in Slurm, through the commands sbatch, squeue and scancel. */
-#ifndef CLI_SHARD_SLURM_H
-#define CLI_SHARD_SLURM_H
+#ifndef ADAPTERS_LAUNCH_SLURM_H
+#define ADAPTERS_LAUNCH_SLURM_H
 
 #include "base/err.h"
 #include "base/strvec.h"

@@ -1,6 +1,6 @@
 /* Submits the shards of a sweep or hunt as a Slurm job array, waits for it, and merges them. */
-#ifndef SHARD_SUBMISSION_H
-#define SHARD_SUBMISSION_H
+#ifndef ADAPTERS_LAUNCH_SUBMISSION_H
+#define ADAPTERS_LAUNCH_SUBMISSION_H
 
 #include "adapters/launch/launch.h"
 #include "adapters/launch/slurm.h"

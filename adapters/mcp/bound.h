@@ -1,6 +1,6 @@
 /* Shortens a structured result, so that it fits into an assistant's context. */
-#ifndef CLI_MCP_BOUND_H
-#define CLI_MCP_BOUND_H
+#ifndef ADAPTERS_MCP_BOUND_H
+#define ADAPTERS_MCP_BOUND_H
 
 #include <jansson.h>
 

@@ -1,6 +1,6 @@
 /* The process that performs one tool call, and what it writes. */
-#ifndef CLI_MCP_JOB_H
-#define CLI_MCP_JOB_H
+#ifndef ADAPTERS_MCP_JOB_H
+#define ADAPTERS_MCP_JOB_H
 
 #include "adapters/mcp/mcp_tools.h"
 

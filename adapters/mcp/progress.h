@@ -1,6 +1,6 @@
 /* The progress notifications of one tool call. */
-#ifndef CLI_MCP_PROGRESS_H
-#define CLI_MCP_PROGRESS_H
+#ifndef ADAPTERS_MCP_PROGRESS_H
+#define ADAPTERS_MCP_PROGRESS_H
 
 #include "adapters/mcp/protocol.h"
 #include "adapters/mcp/tally.h"

@@ -1,6 +1,6 @@
 /* The versions of the Model Context Protocol, and the JSON-RPC messages that the server writes to standard output. */
-#ifndef CLI_MCP_PROTOCOL_H
-#define CLI_MCP_PROTOCOL_H
+#ifndef ADAPTERS_MCP_PROTOCOL_H
+#define ADAPTERS_MCP_PROTOCOL_H
 
 #include <jansson.h>
 #include <stdbool.h>

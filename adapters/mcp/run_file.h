@@ -1,6 +1,6 @@
 /* The MCP tool simrun_read: a part of a file in a run directory, or the listing of a directory in it. */
-#ifndef CLI_MCP_RUN_FILE_H
-#define CLI_MCP_RUN_FILE_H
+#ifndef ADAPTERS_MCP_RUN_FILE_H
+#define ADAPTERS_MCP_RUN_FILE_H
 
 #include <jansson.h>
 

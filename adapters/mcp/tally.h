@@ -1,6 +1,6 @@
 /* A summary of the JSON objects that a tool's command writes. Its size does not grow with the number of runs. */
-#ifndef CLI_MCP_TALLY_H
-#define CLI_MCP_TALLY_H
+#ifndef ADAPTERS_MCP_TALLY_H
+#define ADAPTERS_MCP_TALLY_H
 
 #include "report/coverage.h"
 #include "trial/tally.h"

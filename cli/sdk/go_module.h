@@ -1,6 +1,6 @@
 /* Copies the embedded Go SDK into the current module, and names the copy in go.mod. */
-#ifndef PACK_SDK_GO_MODULE_H
-#define PACK_SDK_GO_MODULE_H
+#ifndef CLI_SDK_GO_MODULE_H
+#define CLI_SDK_GO_MODULE_H
 
 #define GO_SDK_PARENT "third_party"
 #define GO_SDK_COPY GO_SDK_PARENT "/simrun"

@@ -4,8 +4,8 @@
  * branches. Either way it has the same result as a run from the beginning. A family executes one run at a time, so each
  * lane (a job of -j) has its own families.
  */
-#ifndef SWEEP_SNAPSHOTS_POOL_H
-#define SWEEP_SNAPSHOTS_POOL_H
+#ifndef ENGINE_SNAPSHOTS_POOL_H
+#define ENGINE_SNAPSHOTS_POOL_H
 
 #include "trial/worker.h"
 

@@ -2,8 +2,8 @@
  * Stores the families and snapshots of one lane, and decides which snapshot to try first and which to drop. It starts
  * no run.
  */
-#ifndef SWEEP_SNAPSHOTS_SHELF_H
-#define SWEEP_SNAPSHOTS_SHELF_H
+#ifndef ENGINE_SNAPSHOTS_SHELF_H
+#define ENGINE_SNAPSHOTS_SHELF_H
 
 #include "run/branch.h"
 

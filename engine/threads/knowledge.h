@@ -3,8 +3,8 @@
  * tried. A *site* is a location at which a switch can preempt a thread. A *pass* is one arrival of a thread at a site,
  * and a *hold* is the delay that a switch gives it there.
  */
-#ifndef RUN_THREADS_KNOWLEDGE_H
-#define RUN_THREADS_KNOWLEDGE_H
+#ifndef ENGINE_THREADS_KNOWLEDGE_H
+#define ENGINE_THREADS_KNOWLEDGE_H
 
 #include "base/map.h"
 #include "run/config/switch_spec.h"

@@ -2,8 +2,8 @@
  * Chooses the switches of one run from what profiles have shown. `simrun hunt` and `-switch auto` share this. The
  * choices may change between releases, because a stored run has the list of its switches.
  */
-#ifndef RUN_THREADS_PICK_H
-#define RUN_THREADS_PICK_H
+#ifndef ENGINE_THREADS_PICK_H
+#define ENGINE_THREADS_PICK_H
 
 #include "base/rng.h"
 #include "engine/threads/knowledge.h"

@@ -1,6 +1,6 @@
 /* Describes a race as a cause (run/result/cause.h), from the result of a run with -thread-profile explain. */
-#ifndef SWEEP_THREADS_RACE_H
-#define SWEEP_THREADS_RACE_H
+#ifndef ENGINE_THREADS_RACE_H
+#define ENGINE_THREADS_RACE_H
 
 #include "run/result/cause.h"
 

@@ -21,8 +21,8 @@
  *     calm     the number of "decisions", and the "steps" from the decision "show" on. Each has an "actor", and its
  *              "place" unless it is a request of a thread pool.
  */
-#ifndef RUN_THREADS_RESULT_H
-#define RUN_THREADS_RESULT_H
+#ifndef ENGINE_THREADS_RESULT_H
+#define ENGINE_THREADS_RESULT_H
 
 #include "run/run.h"
 

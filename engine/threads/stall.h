@@ -3,8 +3,8 @@
  * are switches (run/config/switch_spec.h), and the others are faults (disk-slow, late-message, delay). This file gives
  * hunts and shrinking one interface to all of them, and describes a stall as a cause.
  */
-#ifndef SWEEP_THREADS_STALL_H
-#define SWEEP_THREADS_STALL_H
+#ifndef ENGINE_THREADS_STALL_H
+#define ENGINE_THREADS_STALL_H
 
 #include "run/config/plan/plan.h"
 #include "run/result/cause.h"

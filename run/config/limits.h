@@ -1,6 +1,6 @@
 /* Limits on what one run may use of the host: their options, defaults and entries in run.json. */
-#ifndef TRACER_LIMITS_LIMITS_H
-#define TRACER_LIMITS_LIMITS_H
+#ifndef RUN_CONFIG_LIMITS_H
+#define RUN_CONFIG_LIMITS_H
 
 #include "base/buf.h"
 #include "base/err.h"

@@ -4,8 +4,8 @@
  *
  * The command makes a first estimate (epoch_estimate). A run that meets a newer file starts again (follow.h).
  */
-#ifndef TRACER_EPOCH_EPOCH_H
-#define TRACER_EPOCH_EPOCH_H
+#ifndef RUN_HOST_FILES_EPOCH_H
+#define RUN_HOST_FILES_EPOCH_H
 
 #include "base/buf.h"
 

@@ -2,8 +2,8 @@
  * Why a shrunk run fails, and the remedy: recorded run options with which that cause cannot occur. The passes of the
  * shrinker write causes. A run directory stores them in cause.json.
  */
-#ifndef RECORD_CAUSE_H
-#define RECORD_CAUSE_H
+#ifndef RUN_RESULT_CAUSE_H
+#define RUN_RESULT_CAUSE_H
 
 #include "base/buf.h"
 #include "base/err.h"

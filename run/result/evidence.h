@@ -1,6 +1,6 @@
 /* What a run that did not fail has to show to count as a pass. */
-#ifndef RECORD_EVIDENCE_H
-#define RECORD_EVIDENCE_H
+#ifndef RUN_RESULT_EVIDENCE_H
+#define RUN_RESULT_EVIDENCE_H
 
 #include "run/result/gaps.h"
 

@@ -1,6 +1,6 @@
 /* A fault in plain words, such as "db loses power for 1 ms, just after it first renames .new". */
-#ifndef RECORD_FAULT_SENTENCE_H
-#define RECORD_FAULT_SENTENCE_H
+#ifndef RUN_RESULT_FAULT_SENTENCE_H
+#define RUN_RESULT_FAULT_SENTENCE_H
 
 #include "run/config/plan/plan.h"
 

@@ -2,8 +2,8 @@
  * `simrun hunt`: runs what the search (search/hunt/search.h) chooses, and keeps one run directory for each cause of
  * failures.
  */
-#ifndef CLI_HUNT_H
-#define CLI_HUNT_H
+#ifndef SEARCH_HUNT_HUNT_H
+#define SEARCH_HUNT_HUNT_H
 
 #include "trial/settings.h"
 

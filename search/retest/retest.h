@@ -4,8 +4,8 @@
  * counts. The other runs reach other bugs too, so there only the stored symptom or cause counts,
  * and any other failure is unclear.
  */
-#ifndef CLI_RETEST_RETEST_H
-#define CLI_RETEST_RETEST_H
+#ifndef SEARCH_RETEST_RETEST_H
+#define SEARCH_RETEST_RETEST_H
 
 #include "engine/engine.h"
 #include "search/dimension/neighbour.h"

@@ -1,6 +1,6 @@
 /* Shrinks a stored run: for `simrun shrink`, and without printing anything for commands that search for failures. */
-#ifndef CLI_SHRINK_SHRINK_RUN_H
-#define CLI_SHRINK_SHRINK_RUN_H
+#ifndef SEARCH_SHRINK_SHRINK_RUN_H
+#define SEARCH_SHRINK_SHRINK_RUN_H
 
 #include "report/find/record.h"
 #include "trial/settings.h"

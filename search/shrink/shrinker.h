@@ -7,8 +7,8 @@
  * is one function that tries one kind of simplification. To polish is to lower a time or a count, which does not change
  * what the failure is seen to need.
  */
-#ifndef CLI_SHRINK_SHRINKER_H
-#define CLI_SHRINK_SHRINKER_H
+#ifndef SEARCH_SHRINK_SHRINKER_H
+#define SEARCH_SHRINK_SHRINKER_H
 
 #include "base/map.h"
 #include "engine/engine.h"

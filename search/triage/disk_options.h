@@ -1,6 +1,6 @@
 /* Tells a find after a disk error which option of the fail-stop rule would accept it. Private to triage. */
-#ifndef HUNT_TRIAGE_DISK_OPTIONS_H
-#define HUNT_TRIAGE_DISK_OPTIONS_H
+#ifndef SEARCH_TRIAGE_DISK_OPTIONS_H
+#define SEARCH_TRIAGE_DISK_OPTIONS_H
 
 #include "search/triage/triage.h"
 

@@ -2,8 +2,8 @@
  * A find of a hunt is one cause of failure, with the run that shows it and a count of such runs. finds_print.c prints
  * it.
  */
-#ifndef HUNT_FIND_H
-#define HUNT_FIND_H
+#ifndef SEARCH_TRIAGE_FIND_H
+#define SEARCH_TRIAGE_FIND_H
 
 #include "report/find/record.h"
 #include "report/groups.h"

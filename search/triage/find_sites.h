@@ -6,8 +6,8 @@
  * A late message or a failing write acts on its site. For a crash or a pause the site only gives the time, and one bug
  * can have many such sites.
  */
-#ifndef HUNT_FIND_SITES_H
-#define HUNT_FIND_SITES_H
+#ifndef SEARCH_TRIAGE_FIND_SITES_H
+#define SEARCH_TRIAGE_FIND_SITES_H
 
 #include "run/config/plan/plan.h"
 

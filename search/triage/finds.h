@@ -1,6 +1,6 @@
 /* The finds of a hunt, or of the shards of one. triage.h decides which find a failed run belongs to. */
-#ifndef CLI_HUNT_FINDS_H
-#define CLI_HUNT_FINDS_H
+#ifndef SEARCH_TRIAGE_FINDS_H
+#define SEARCH_TRIAGE_FINDS_H
 
 #include "report/report_run.h"
 #include "search/triage/find.h"

@@ -1,6 +1,6 @@
 /* Relates a failed run to the existing finds, as far as that is possible without a further run. Private to triage. */
-#ifndef HUNT_TRIAGE_FIT_H
-#define HUNT_TRIAGE_FIT_H
+#ifndef SEARCH_TRIAGE_FIT_H
+#define SEARCH_TRIAGE_FIT_H
 
 #include "search/triage/triage.h"
 

@@ -7,8 +7,8 @@
  * The comparison makes no run, and most failed runs of a hunt never reach it: a run that fits a find (triage_fits() in
  * fit.h) or that a pin accepts (known.h) joins it without being shrunk. CONTRIBUTING.md says how to add a rule.
  */
-#ifndef HUNT_TRIAGE_IDENTITY_H
-#define HUNT_TRIAGE_IDENTITY_H
+#ifndef SEARCH_TRIAGE_IDENTITY_H
+#define SEARCH_TRIAGE_IDENTITY_H
 
 #include "search/triage/find.h"
 #include "search/triage/likely/likelihood.h"

@@ -1,6 +1,6 @@
 /* The runs that show whether a pin file without a remedy accepts a failure. Private to triage. */
-#ifndef HUNT_TRIAGE_KNOWN_H
-#define HUNT_TRIAGE_KNOWN_H
+#ifndef SEARCH_TRIAGE_KNOWN_H
+#define SEARCH_TRIAGE_KNOWN_H
 
 #include "search/triage/triage.h"
 

@@ -1,6 +1,6 @@
 /* Makes the runs that decide whether a client only gave up, if judge/giving_up.h cannot tell. Private to triage. */
-#ifndef HUNT_TRIAGE_LASTING_H
-#define HUNT_TRIAGE_LASTING_H
+#ifndef SEARCH_TRIAGE_LASTING_H
+#define SEARCH_TRIAGE_LASTING_H
 
 #include "search/triage/triage.h"
 

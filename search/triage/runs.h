@@ -1,6 +1,6 @@
 /* The further runs that triage makes, within what budget.h allows. Private to triage. */
-#ifndef HUNT_TRIAGE_RUNS_H
-#define HUNT_TRIAGE_RUNS_H
+#ifndef SEARCH_TRIAGE_RUNS_H
+#define SEARCH_TRIAGE_RUNS_H
 
 #include "search/triage/budget.h"
 #include "search/triage/triage.h"

@@ -1,6 +1,6 @@
 /* Tests that fail in one shrunk run are one find. Private to triage. */
-#ifndef HUNT_TRIAGE_SAME_RUN_H
-#define HUNT_TRIAGE_SAME_RUN_H
+#ifndef SEARCH_TRIAGE_SAME_RUN_H
+#define SEARCH_TRIAGE_SAME_RUN_H
 
 #include "search/triage/triage.h"
 

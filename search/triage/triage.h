@@ -2,8 +2,8 @@
  * Decides which find a failed run belongs to. Often its symptom and its faults are enough. Otherwise the run is
  * repeated with the remedies of earlier finds, and is shrunk if none of them helps.
  */
-#ifndef HUNT_TRIAGE_H
-#define HUNT_TRIAGE_H
+#ifndef SEARCH_TRIAGE_TRIAGE_H
+#define SEARCH_TRIAGE_TRIAGE_H
 
 #include "engine/engine.h"
 #include "search/triage/finds.h"

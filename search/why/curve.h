@@ -1,6 +1,6 @@
 /* The probability of a failure over virtual time, as sampled at some moments, and the choice of the next moment. */
-#ifndef CLI_WHY_CURVE_H
-#define CLI_WHY_CURVE_H
+#ifndef SEARCH_WHY_CURVE_H
+#define SEARCH_WHY_CURVE_H
 
 #include "base/buf.h"
 

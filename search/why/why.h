@@ -1,6 +1,6 @@
 /* simrun why: continues a failing run from successive moments with fresh randomness (docs/guides/why.md). */
-#ifndef CLI_WHY_WHY_H
-#define CLI_WHY_WHY_H
+#ifndef SEARCH_WHY_WHY_H
+#define SEARCH_WHY_WHY_H
 
 #include "engine/engine.h"
 #include "search/why/curve.h"

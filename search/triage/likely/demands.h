@@ -2,8 +2,8 @@
  * The demands of a find are the disturbances of its run, apart from a stall, that a test's native runs may lack.
  * likelihood.h rates them.
  */
-#ifndef HUNT_LIKELY_DEMANDS_H
-#define HUNT_LIKELY_DEMANDS_H
+#ifndef SEARCH_TRIAGE_LIKELY_DEMANDS_H
+#define SEARCH_TRIAGE_LIKELY_DEMANDS_H
 
 #include "run/result/cause.h"
 #include "trial/trial.h"

@@ -2,8 +2,8 @@
  * The rule that tells likely finds from those that are only possible. Every test with a timeout fails on some machine,
  * so a find counts as likely only if the project's own runs have what it needs. docs/guides/flaky.md states the rule.
  */
-#ifndef HUNT_LIKELY_LIKELIHOOD_H
-#define HUNT_LIKELY_LIKELIHOOD_H
+#ifndef SEARCH_TRIAGE_LIKELY_LIKELIHOOD_H
+#define SEARCH_TRIAGE_LIKELY_LIKELIHOOD_H
 
 #include "search/triage/find.h"
 

@@ -2,8 +2,8 @@
  * Stores what a failed CI job has reported about one test (simrun flaky -failed), and compares simulated failures with
  * it.
  */
-#ifndef HUNT_LIKELY_REPORT_H
-#define HUNT_LIKELY_REPORT_H
+#ifndef SEARCH_TRIAGE_LIKELY_REPORT_H
+#define SEARCH_TRIAGE_LIKELY_REPORT_H
 
 #include "base/strvec.h"
 #include "symptom/failure.h"

@@ -1,6 +1,6 @@
 /* The part of triage that keeps likely finds apart from the others. It does nothing without hunt_options.likely. */
-#ifndef HUNT_LIKELY_TRIAGE_LIKELY_H
-#define HUNT_LIKELY_TRIAGE_LIKELY_H
+#ifndef SEARCH_TRIAGE_LIKELY_TRIAGE_LIKELY_H
+#define SEARCH_TRIAGE_LIKELY_TRIAGE_LIKELY_H
 
 #include "search/triage/triage.h"
 
