@@ -91,6 +91,29 @@ static void old_options(FILE *out, const char *targets, unsigned more)
 		targets, more);
 }
 
+/* Prints the workloads with their models. Those whose only model has their own name share the last line. */
+static void list_workloads(const struct tool *t)
+{
+	struct buf shared = {0};
+
+	for (const struct workload_kind *const *kind = workload_kinds; *kind; kind++) {
+		const struct workload_model *model = (*kind)->models;
+
+		if ((t->has_help_without_kv && *kind == &kind_kv) || (t->has_help_without_log && *kind == &kind_log))
+			break; /* the later ones are newer still */
+		if (!t->has_help_without_log && !model[1].name && !strcmp(model->name, (*kind)->name)) {
+			buf_addf(&shared, "%s%s", shared.len ? ", " : "", model->name);
+			continue;
+		}
+		fprintf(t->out, "  %-12s", (*kind)->name);
+		for (; model->name; model++)
+			fprintf(t->out, " %s%s", model->name, model[1].name ? "," : "\n");
+	}
+	if (shared.len)
+		fprintf(t->out, "  %s: the model of the same name\n", shared.data);
+	buf_clear(&shared);
+}
+
 /* Stored runs depend on the texts of 0.5.0, which has all flags, of 0.6.0, which lacks kv, and of 0.7.0 and 0.8.0. */
 static void help(const struct tool *t)
 {
@@ -114,13 +137,7 @@ static void help(const struct tool *t)
 	      "\n"
 	      "workloads, and their models from the strongest:\n",
 	      out);
-	for (const struct workload_kind *const *kind = workload_kinds; *kind; kind++) {
-		if ((lacks_kv && *kind == &kind_kv) || (t->has_help_without_log && *kind == &kind_log))
-			break; /* the later ones are newer still */
-		fprintf(out, "  %-12s", (*kind)->name);
-		for (const struct workload_model *model = (*kind)->models; model->name; model++)
-			fprintf(out, " %s%s", model->name, model[1].name ? "," : "\n");
-	}
+	list_workloads(t);
 	fputc('\n', out);
 	if (is_old)
 		old_options(out, "what the clients connect to; each gets one", 16);

@@ -10,7 +10,7 @@ set -u
 program() { # LANGUAGE LETTERS PLACE COMMAND
 	local name=$1 l=$2 place=$3 p=$4
 	if "$p" >out 2>&1; then ok "$name: natively"; else not_ok "$name: natively" "$(cat out)"; fi
-	exits 1 "$name: a sweep" simrun -seeds 1-2 "$p"
+	exits 2 "$name: a sweep" simrun -seeds 1-2 "$p"
 	says_text "$name: always" "  always                  2           2  $l counts"
 	says_text "$name: sometimes" "  sometimes               2           2  $l three"
 	says_text "$name: guidance gives the margin, and the place" "$l more than ten  (largest margin -6)  <- never true ($place:"
@@ -45,7 +45,7 @@ done
 if [ -n "$cc" ]; then
 	program 'C++' cc antithesis/example.cc ./cc
 	random_is_seeded 'C++' ./cc
-	exits 1 'C++: the catalogue' simrun -seeds 1-2 ./cc
+	exits 2 'C++: the catalogue' simrun -seeds 1-2 ./cc
 	says_text 'C++: what never ran is known' 'cc never reached  <- never reached (antithesis/example.cc:'
 else
 	skip 'C++' 'no compiler of C++20 that takes the header'

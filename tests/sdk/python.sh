@@ -19,7 +19,7 @@ answers 1 'a stale read' '^FAIL.*linearizab' "$simrun" "${program[@]}" stale
 answers 1 'eventually' 'liveness: driver: settles: not true within' "$simrun" "${program[@]}" stuck
 answers 1 'fail' 'assert: driver: lost \(python/program.py' "$simrun" "${program[@]}" fail
 answers 2 'inconclusive' '^INCONCLUSIVE.*no leader' "$simrun" "${program[@]}" inconclusive
-answers 1 'a sweep reports a property that is never reached' 'settles.*never reached \(python/program.py' \
+answers 2 'a sweep reports a property that is never reached' 'settles.*never reached \(python/program.py' \
 	"$simrun" -seeds 1-2 -catalog python/program.py "${program[@]}" none
 
 catalog() { "$simrun" catalog -json - "$@" | jq -r '.[] | "\(.kind) \(.location | sub(".*/"; "")) \(.message)"'; }

@@ -29,9 +29,9 @@ for j in 1 2; do
 done
 run 1 'a sweep of many alike' -seeds 1-9 false
 equal 'a sweep of many alike: all are named, three with their folder' "$(grep -c '^FAIL seed' out) $(grep -c '^  run folder' out)" '9 3'
-run 0 'faults that could not come' -faults default -seeds 1-3 true
+run 2 'faults that could not come' -faults default -seeds 1-3 true
 says 'faults that could not come: the summary says so' '^no fault was injected in any seed: '
-run 0 'faults that could not come, one seed' -faults default -seed 3 true
+run 2 'faults that could not come, one seed' -faults default -seed 3 true
 says 'faults that could not come, one seed: said too' '^faults: none was injected: '
 run 0 '-until-output' -until-output 'n.*47' -seeds 1-60 sh -c 'echo number $(($(od -An -N1 -tu1 /dev/urandom) % 50))'
 says '-until-output: names the seed' '^PASS seed [0-9]+ .* output matched'

@@ -31,7 +31,7 @@ exits 0 'a pass' simrun -q "${crash[@]}" sh restart.sh 0
 equal 'it has three lines' "$(cut -d' ' -f1 "$out_file" | xargs)" 'PASS survived determinism'
 says 'it counts the faults' '^survived 1 fault: 1 on nodes \(-v lists them\)$'
 answers 0 '-v lists them' '^faults: crash 1$' simrun -v "${crash[@]}" sh restart.sh 0
-answers 0 'a fault that missed is named without -v' '^faults without effect: crash.1 ' simrun -fault crash:node=none,at=1s sh restart.sh 0
+answers 2 'a fault that missed is named without -v' '^faults without effect: crash.1 ' simrun -fault crash:node=none,at=1s sh restart.sh 0
 answers 1 'the verdict begins a line after unfinished output' '^FAIL seed 1 ' simrun sh -c 'printf half; exit 1'
 answers 0 'also after standard error' '^PASS seed 1 ' simrun sh -c 'printf half >&2'
 equal 'which stays as it is in a file of its own' "$(simrun sh -c 'printf half >&2' 2>&1 >/dev/null | tail -c 4; echo .)" half.

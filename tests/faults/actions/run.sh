@@ -111,7 +111,7 @@ restarts() {
 		'simrun start n1 ./server 1 >log & sleep 1; simrun restart n1 ./server 2; sleep 1; kill -0 $! && echo $(cat log) alive'
 	answers 0 'a missing program leaves the node alone' '^125 up$' simrun -faults none sh cluster.sh \
 		'simrun restart n1 ./missing; echo $? $(simrun exec n1 echo up)'
-	answers 0 'a program that exits at once is named' 'n1 has ended instead of running again' simrun -faults none sh cluster.sh \
+	answers 1 'a program that exits at once is named' 'n1 has ended instead of running again' simrun -faults none sh cluster.sh \
 		'! simrun restart n1 false'
 	answers 0 'and with a restart policy, it does not make the command wait' '^returned$' simrun -faults none sh -c \
 		'simrun start n1 -restart always -restart-delay 2s ./server 1 & sleep 1; timeout 9 simrun restart n1 false && echo returned'

@@ -59,7 +59,8 @@ sim() { # LABEL SEED CHANGE...
 	case $name in lan_*)
 		faults=(-fault 'partition:on=driver,call=access,path=/lan-partition,groups=driver|peer,for=1h'
 			-fault 'clog:on=driver,call=access,path=/lan-clog,from=peer,to=driver,for=1h'
-			-fault 'power:on=driver,call=access,path=/lan-power,node=peer,downtime=1h') ;;
+			-fault 'power:on=driver,call=access,path=/lan-power,node=peer,downtime=1h'
+			-accept idle-fault) ;; # each program triggers only the faults that it needs
 	esac
 	if [ -n "$light" ]; then
 		options=(-check)

@@ -40,7 +40,7 @@ prints 'the fault resolve' $'failed\nfailed\n10.0.0.2' -fault resolve:node=clien
 	sh -c 'sleep 1; ./query; ./query tcp; sleep 5; ./query'
 prints 'the fault resolve, on a socket that was connected before' 'write error' -fault resolve:node=client,at=2s -- \
 	bash -c 'exec 3>/dev/udp/127.0.0.11/53; sleep 2; echo 2>&1 >&3 | grep -o "write error"'
-prints 'a partition does not cut it off' $'10.0.0.2\n10.0.0.2' -fault partition:at=1500ms,for=1m -- \
+prints 'a partition does not cut it off' $'10.0.0.2\n10.0.0.2' -fault partition:at=1500ms,for=1m -accept idle-fault -- \
 	sh -c 'sleep 1; ./query; ./query tcp'
 prints 'after a power loss with an open connection' $'10.0.0.2\n10.0.0.2' -fault power:node=client,at=1500ms -- \
 	-ip 10.0.0.9 bash -c './query tcp; exec 3<>/dev/tcp/127.0.0.11/53; sleep 1'

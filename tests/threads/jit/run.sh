@@ -15,7 +15,7 @@ switches() {
 	answers 1 'a hold after a read loses an update, twice alike' 'after access 7 to 0x.* at work' simrun -check -switch "$at,pass=7" ./watched
 	answers 1 'it replays' 'after access 7 to' simrun replay seed-1
 	answers 0 'a hold after a write loses none' '^PASS' simrun -check -switch "$at,pass=8" ./watched
-	answers 0 'accesses are counted exactly' 'the run had 16$' simrun -switch "$at,pass=99,thread=4" ./watched
+	answers 2 'accesses are counted exactly' 'the run had 16$' simrun -switch "$at,pass=99,thread=4" ./watched
 	answers 129 'the address is required' 'must be given together' simrun -switch at=access ./watched
 }
 

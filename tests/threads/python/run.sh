@@ -25,7 +25,7 @@ switches() {
 	capture simrun -runtime-hooks on -thread-profile own -keep "$python" account.py
 	equal 'a profile does not change the run' "$(last_hash)" "$plain"
 	says 'it has the conflict' '"line":15,[^}]*},"role":"own","sharing":"conflict"' .simrun/seed-1/threads.json
-	answers 0 'passes are counted exactly' 'the run had 2$' simrun -switch at=account.py:15,pass=3 "$python" account.py
+	answers 2 'passes are counted exactly' 'the run had 2$' simrun -switch at=account.py:15,pass=3 "$python" account.py
 	equal 'counting does not change the run' "$(last_hash)" "$plain"
 	answers 0 '-no-switch cancels a hold' '^PASS' simrun "${switch[@]}" -no-switch account.py:13..15 "$python" account.py
 	answers 2 '-runtime-hooks off leaves them out' 'switch 1 had no effect' \
