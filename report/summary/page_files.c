@@ -7,6 +7,7 @@
 #include "masking/masking.h"
 #include "report/page/run_page.h"
 #include "run/config/paths.h"
+#include "store/rundir/claim.h"
 #include "store/rundir/relative_path.h"
 
 #include <ctype.h>
@@ -96,22 +97,6 @@ int page_files_open(struct page_files *f, const char *path, bool wants_drafts, s
 		f->folder = NULL;
 	}
 	return 0;
-}
-
-/*
- * Tries to reserve a live page's number by locking that byte of the directory, and returns whether no other process has
- * it. Such a lock needs no file, and ends with its process. A directory can only have read locks.
- */
-static bool claim_number(int dir, int number)
-{
-	struct flock own = {.l_type = F_RDLCK, .l_start = number, .l_len = 1}, other = own;
-
-	other.l_type = F_WRLCK;
-	if (fcntl(dir, F_OFD_SETLK, &own) < 0 || fcntl(dir, F_OFD_GETLK, &other) < 0 || other.l_type == F_UNLCK)
-		return true;
-	own.l_type = F_UNLCK;
-	fcntl(dir, F_OFD_SETLK, &own);
-	return false;
 }
 
 void page_files_open_live(struct page_files *f)

@@ -247,7 +247,7 @@ void batch_run_store(struct trial *t, const char *name)
 	for (char **word = t->cfg.argv; *word; word++)
 		command = mix_text(command, *word);
 	if (!t->dir)
-		t->dir = hunt_unused_path(name, (uint32_t)command | 1, t->cfg.seed, t->index + 1);
+		t->dir = hunt_unused_path(name, (uint32_t)command | 1, t->cfg.seed, t->index + 1, true);
 }
 
 /*

@@ -13,6 +13,7 @@
 #include "search/hunt/hunt_state.h"
 #include "search/hunt/noise/noise.h"
 #include "search/triage/runs.h"
+#include "store/rundir/claim.h"
 #include "store/pack/folder.h"
 #include "store/rundir/bounds.h"
 
@@ -123,7 +124,7 @@ static void add_test_name(struct buf *path, const char *test)
 			buf_addc(path, '-');
 }
 
-char *hunt_unused_path(const char *test, uint32_t tag, uint64_t seed, uint64_t run)
+char *hunt_unused_path(const char *test, uint32_t tag, uint64_t seed, uint64_t run, bool claims)
 {
 	struct buf first = {0};
 	char *path;
@@ -135,7 +136,7 @@ char *hunt_unused_path(const char *test, uint32_t tag, uint64_t seed, uint64_t r
 		buf_addf(&first, "-%08" PRIx32, tag);
 	buf_addf(&first, "-%" PRIu64 "-%" PRIu64, seed, run);
 	path = xstrdup(first.data);
-	for (unsigned n = 2; !access(path, F_OK); n++) {
+	for (unsigned n = 2; (claims && !claim_run_directory(path)) || !access(path, F_OK); n++) {
 		free(path);
 		path = xasprintf("%s-%u", first.data, n);
 	}
@@ -147,11 +148,13 @@ char *hunt_unused_path(const char *test, uint32_t tag, uint64_t seed, uint64_t r
  * Returns a new path for the directory of this run. Tests that share their loading have one seed and may be hunted at
  * once, so their paths get a hash of the whole name.
  */
-static char *unused_path(const struct hunt *h, uint64_t run)
+static char *unused_path(const struct hunt *h, const struct trial *t)
 {
 	const char *test = h->o->run.cfg.test;
+	const bool may_be_stored = t->res.cls != CLASS_PASS || t->res.matched_output || h->o->run.keep;
 
-	return hunt_unused_path(test, h->o->shares_loading ? (uint32_t)mix_text(0, test) : 0, h->seed, run);
+	return hunt_unused_path(test, h->o->shares_loading ? (uint32_t)mix_text(0, test) : 0, h->seed, t->run,
+				may_be_stored);
 }
 
 /* Removes the run's gaps about lose= in faults that the hunt has chosen, because the user has not asked for those. */
@@ -241,7 +244,7 @@ static bool may_depend_on_seed(const struct hunt *h, const struct run_result *re
 static void result(void *ctx, struct trial *t)
 {
 	struct hunt *h = ctx;
-	char *dir = unused_path(h, t->run);
+	char *dir = unused_path(h, t);
 	const struct recipe *recipe = t->user;
 
 	/* Count the run. */

@@ -61,9 +61,9 @@ struct hunt_options {
 /* Runs a whole hunt, and returns the command's exit status. It does not return if a signal ended the hunt. */
 int hunt_run(struct hunt_options *o);
 /*
- * Returns the path for a new run directory that overwrites no earlier find. `test` may be NULL, and `tag` 0. The caller
- * frees the path.
+ * Returns the path for a new run directory that overwrites no earlier find. `test` may be NULL, and `tag` 0. With
+ * `claims`, no other command will choose it before it is written. The caller frees the path.
  */
-char *hunt_unused_path(const char *test, uint32_t tag, uint64_t seed, uint64_t run);
+char *hunt_unused_path(const char *test, uint32_t tag, uint64_t seed, uint64_t run, bool claims);
 
 #endif

@@ -23,7 +23,8 @@ static json_t *load(const char *dir, const char *name)
 /* A hunt chooses names that are free, and a directory that the user names is meant to be replaced. */
 static bool has_shared_name(const char *path)
 {
-	return !fnmatch("?(*/)" RUNDIR_PARENT "/@(seed-*([!/])|*([!/]).retest-+([0-9]))", path, FNM_EXTMATCH);
+	return !fnmatch("?(*/)" RUNDIR_PARENT "/@(@(seed|disturbed)-*([!/])|*([!/]).retest-+([0-9]))", path,
+			FNM_EXTMATCH);
 }
 
 static bool holds_failure(const char *dir)

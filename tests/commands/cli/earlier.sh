@@ -23,4 +23,7 @@ for i in 1 2 3 4; do simrun -seed 7 sh -c "exit $i" >/dev/null 2>&1 & done
 wait
 equal 'simultaneous commands lose no failure' "$(jq -r '.argv[2]' .simrun/*seed-7/run.json | sort | xargs)" 'exit 1 exit 2 exit 3 exit 4'
 answers 0 'simrun runs removes them all' '^removed 8 run directories' simrun runs -remove -all
+for i in 1 2 3 4; do simrun hunt -j 1 -seed 1 -runs 1 sh -c "exit $i" >/dev/null 2>&1 & done
+wait
+equal 'nor do simultaneous hunts of one seed' "$(jq -r '.argv[2]' .simrun/hunt-*/run.json | sort | xargs)" 'exit 1 exit 2 exit 3 exit 4'
 done_testing
