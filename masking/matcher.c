@@ -8,13 +8,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* Reports have this character for each byte that their format cannot hold. */
+#define REPLACEMENT "\uFFFD"
+
 enum { SLASHES_MAX = 64 }; /* six levels of quoting */
 
 /* ---- escape sequences ---- */
 
 static bool begins_escape(char c)
 {
-	return c == '\\' || c == '%' || c == '&' || c == '\'';
+	return c == '\\' || c == '%' || c == '&' || c == '\'' || c == *REPLACEMENT;
 }
 
 static bool is_hex_of(const char *text, char c)
@@ -33,8 +36,10 @@ static size_t escaped_length(const char *text, char c)
 	for (; *rest == '\\' && slashes < SLASHES_MAX; rest++)
 		slashes++;
 	for (size_t i = 0; i < ARRAY_LEN(forms); i++)
-		if (*forms[i] == c && !strncmp(text, forms[i] + 1, strlen(forms[i]) - 1))
-			return strlen(forms[i]) - 1;
+		if (*forms[i] == c && !strncmp(rest, forms[i] + 1, strlen(forms[i]) - 1))
+			return slashes + strlen(forms[i]) - 1;
+	if (!isprint((unsigned char)c) && !strncmp(text, REPLACEMENT, strlen(REPLACEMENT)))
+		return strlen(REPLACEMENT);
 	if (c == '\\' && slashes)
 		return slashes;
 	if (*rest == (slashes ? 'x' : '%') && is_hex_of(rest + 1, c))
@@ -199,7 +204,7 @@ static void allow_start(struct matcher *m, unsigned char first, unsigned char se
 
 void matcher_add(struct matcher *m, const char *text, void *owner)
 {
-	static const char escapes[] = "\\%&'";
+	static const char escapes[] = "\\%&'\xef"; /* the last begins REPLACEMENT */
 	const unsigned char first = (unsigned char)text[0], second = first ? (unsigned char)text[1] : 0;
 
 	if (!first)

@@ -186,10 +186,12 @@ static void add_file_secrets(const char *dir, struct secrets *secrets)
 
 	if (inputs_load(dir, &in, &(struct err){0}) > 0) {
 		rundir_set_checkout(&in);
-		origins_open(&origins, &in, &(struct strvec){0}, &(struct err){0}); /* if it fails, nothing is tracked */
+		origins_open(&origins, &in, &(struct strvec){0},
+			     &(struct err){0}); /* if it fails, nothing is tracked */
 		for (size_t i = 0; i < in.n; i++)
 			rundir_add_input_secrets(dir, &in, in.v[i],
-						 in.v[i]->has_digest && origin_is_uncommitted(&origins, in.v[i]), secrets);
+						 in.v[i]->has_digest && origin_is_uncommitted(&origins, in.v[i]),
+						 secrets);
 	}
 	origins_close(&origins);
 	inputs_clear(&in);

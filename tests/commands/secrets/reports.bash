@@ -123,6 +123,9 @@ test_escapes() {
 	empty 'no report has a token' "$(grep -rao '.\{0,30\}madeup8' out)"
 	no_secret_in 'nor an ordinary value after its label' out/{log,summary,json,xml,html,html.runs}
 	well_formed 'the reports are well-formed' out/json out/xml
+	A_TOKEN='måd"eup9Kq' capture simrun -env A_TOKEN -json json -junit xml -html html \
+		bash -c 'printf "%q\n" "$A_TOKEN"; simrun fail "$(printf "\377 %s" "$A_TOKEN")"'
+	empty 'a value in text that is not UTF-8, or that a program has quoted' "$(grep -rao '.\{0,30\}eup9' json xml html html.runs)"
 }
 
 test_constants() {
