@@ -56,3 +56,14 @@ run "$new" retest -runs 1 "$work/reports/find.pin.json"
 says 'a Compose project: its pin follows the file' 'differs from the stored run in: .*env\.ADDED'
 # shellcheck disable=SC2034
 as=()
+
+enter_with labelled-panic
+cp "$top/tests/unit/runtimes/outputs/go-1.27-labels.txt" panic.txt
+echo 'import os; [os.write(2, line) for line in open("panic.txt", "rb")]; os._exit(2)' >panic.py
+for script in '/usr/bin/python3 -IS panic.py' 'SIMRUN_NODE=db /usr/bin/python3 -IS panic.py & sleep 3; exit 1'; do
+	rm -rf .simrun panic.json
+	run "$old" -seed 1 -faults none sh -c "$script"
+	run "$old" pin seed-1 panic.json
+	run "$new" retest -runs 1 panic.json
+	says "the pin of a Go panic with labels matches: $script" 'fails in the same way'
+done
