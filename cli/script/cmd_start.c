@@ -134,7 +134,8 @@ static const struct option table[] = {
 	{"env", "NAME=VALUE", 0, "set a variable", .set = set_env},
 	{"restart", "POLICY", 0, "start it again when it ends by itself: no (default),\non-failure, on-failure:N or always",
 	 .set = set_restart},
-	{"restart-delay", "D", 0, "a fixed time until such a restart;\ndefault: 100ms, doubled in a crash loop up to 1m", .set = set_restart_delay},
+	{"restart-delay", "D", 0, "a fixed time until such a restart;\ndefault: 100ms, doubled in a crash loop up to 1m",
+	 .set = set_restart_delay},
 	{"root", "IMAGE", 0,
 	 "the node's own root directory: an unpacked image, an OCI layout or\n"
 	 "an archive of one; PROGRAM replaces the image's command",

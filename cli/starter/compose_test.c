@@ -69,9 +69,13 @@ static bool add_health_check(struct buf *out, struct script_variables *v, const 
 	return usable;
 }
 
-/* Appends a line for each TCP port of the service, which connects to that port of one of its nodes. */
-static void add_port_checks(struct buf *out, const char *node, const json_t *service)
+/*
+ * Appends a line for each TCP port of the service, which connects to that port of one of its nodes. Returns whether
+ * there is such a port.
+ */
+static bool add_port_checks(struct buf *out, const char *node, const json_t *service)
 {
+	const size_t before = out->len;
 	const json_t *port;
 	size_t i;
 
@@ -88,6 +92,7 @@ static void add_port_checks(struct buf *out, const char *node, const json_t *ser
 		shell_quote(out, node);
 		buf_addf(out, " %lld\n", number);
 	}
+	return out->len > before;
 }
 
 /*
@@ -112,10 +117,14 @@ static bool may_be_absent(const json_t *project, const char *name)
 	return is_awaited && !is_required;
 }
 
-/* Appends the checks of all servers. A service with a role is a part of the test, and ends by itself. */
-static void add_checks(struct buf *out, struct script_variables *v, const json_t *project)
+/*
+ * Appends the checks of all servers, and returns whether there is any. A service with a role is a part of the test, and
+ * ends by itself.
+ */
+static bool add_checks(struct buf *out, struct script_variables *v, const json_t *project)
 {
 	const json_t *settings = json_object_get(json_object_get(project, EXTENSION), "services");
+	bool has_check = false;
 	const char *name;
 	json_t *service;
 
@@ -127,11 +136,12 @@ static void add_checks(struct buf *out, struct script_variables *v, const json_t
 			json_t *node = service_node_name(name, service, number);
 
 			/* A healthy service can leave a port unused, so ports count only without a health check. */
-			if (!add_health_check(out, v, json_string_value(node), service))
-				add_port_checks(out, json_string_value(node), service);
+			has_check |= add_health_check(out, v, json_string_value(node), service) ||
+				     add_port_checks(out, json_string_value(node), service);
 			json_decref(node);
 		}
 	}
+	return has_check;
 }
 
 int compose_test_text(const struct strvec *files, struct buf *options, struct buf *out, struct err *e)
@@ -148,7 +158,7 @@ int compose_test_text(const struct strvec *files, struct buf *options, struct bu
 	if (!project)
 		return -1;
 	script_variables_init(&variables);
-	add_checks(&checks, &variables, project);
+	const bool has_check = add_checks(&checks, &variables, project);
 	script_variables_define(&variables, &settings, options);
 	buf_addf(out,
 		 "#!/bin/bash\n"
@@ -162,7 +172,7 @@ int compose_test_text(const struct strvec *files, struct buf *options, struct bu
 		buf_addf(out, "%s\n", settings.data);
 	buf_add(out, functions, (size_t)(placeholder - functions));
 	buf_add(out, checks.data, checks.len);
-	if (!checks.len || !strstr(checks.data, "await "))
+	if (!has_check)
 		buf_adds(out,
 			 "\tsimrun inconclusive 'no service has a health check or a port; add a check to test.sh'\n");
 	buf_adds(out, placeholder + strlen(PLACEHOLDER));

@@ -384,10 +384,7 @@ const struct fault_kind fault_kinds[] = {
 		.name = "fsync-error", .group = FAULT_DISKS, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW | KIND_DISK,
 		.help = "writeback fails: fsync reports the error once, and the dirty pages are marked clean",
 		.phrase = "{call:a sync} fails with {errno}{p}{for}",
-		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), ERRNO(EIO), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER), FAILING_DISK,
-			   {.name = "evict", .type = FV_WORD, .words = "never|now|restart",
-			    .help = "when the failed pages leave the cache, so that reads return the data on disk; restart: when the "
-				    "node starts again"}},
+		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), ERRNO(EIO), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER), FAILING_DISK, EVICT},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "fsync+fdatasync+msync",
 	},
@@ -417,12 +414,7 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "{call:a write} finds the disk full{p}{until:| until it frees space}{for}",
 		.params = {WHOSE, {.name = "free", .type = FV_BYTES, .min = 0, .max = 1ll << 50, .from = 1, .to = 64 << 10, .def = 0,
 				   .help = "bytes left; the write that exceeds them is short, and the next one fails"},
-			   ERRNO(ENOSPC), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER), FAILING_DISK,
-			   {.name = "until", .type = FV_WORD, .words = "healed|freed",
-			    .help = "freed: the disk stays full until the node frees some space, even beyond `for`, a quiet period "
-				    "and the final checks"},
-			   {.name = "mapped", .type = FV_WORD, .words = "auto|sigbus|spare",
-			    .help = "whether a store to a mapped hole gets SIGBUS; auto: only without scope=data and call="}},
+			   ERRNO(ENOSPC), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER), FAILING_DISK, FULL_DISK},
 		.effects = {EFFECT_CALLS_FAILED, EFFECT_CALLS_SHORTENED, EFFECTS},
 		.calls = "write+pwrite64+writev+pwritev+pwritev2+fallocate+open+openat+creat+mkdir+mkdirat+mknod+mknodat+symlink+"
 			 "symlinkat+sendfile+copy_file_range+splice",

@@ -456,7 +456,8 @@ static const struct field scenario_fields[] = {
 	 .more = "A proved deadlock and a missed `liveness` deadline always fail the run."},
 	{"check_exits", top_check_exits, "true", .help = "without a script, a workload or templates, the exit statuses of nodes count",
 	 .init = INIT_NONE,
-	 .more = "A node that exits with an error before any fault ends the run at once. One that keeps failing leaves it without a verdict."},
+	 .more = "A node that exits with an error before any fault ends the run at once. "
+		 "One that keeps failing leaves it without a verdict."},
 	{"grace", top_grace, "\"5s\"", .help = "time from SIGTERM to SIGKILL for nodes at the end of the run; default 5s",
 	 .more = "If a node's first process has no SIGTERM handler (a shell, for example), its descendant servers get the signal first."},
 	{"inconclusive_exit", top_inconclusive_exit, "2",

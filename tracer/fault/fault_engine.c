@@ -1,4 +1,3 @@
-#include "tracer/fault/space/disk_space.h"
 #include "tracer/fault/fault_engine.h"
 
 #include "base/array.h"
@@ -11,6 +10,7 @@
 #include "tracer/disk/latency.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/ops.h"
+#include "tracer/fault/space/disk_space.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -56,6 +56,18 @@
 	{.name = "then", .type = FV_WORD, .words = "continue|restart", \
 	 .help = "restart: the node may stop or answer with errors, and is restarted when the disk works again"}
 
+#define EVICT \
+	{.name = "evict", .type = FV_WORD, .words = "never|now|restart", \
+	 .help = "when the failed pages leave the cache, so that reads return the data on disk; restart: when the " \
+		 "node starts again"}
+
+#define FULL_DISK \
+	{.name = "until", .type = FV_WORD, .words = "healed|freed", \
+	 .help = "freed: the disk stays full until the node frees some space, even beyond `for`, a quiet period " \
+		 "and the final checks"}, \
+	{.name = "mapped", .type = FV_WORD, .words = "auto|sigbus|spare", \
+	 .help = "whether a store to a mapped hole gets SIGBUS; auto: only without scope=data and call="}
+
 #define GENERATOR (KIND_NO_FAULT | KIND_GENERATOR | KIND_FOR_RUN)
 #define MOST_FAULTS {.name = "count", .type = FV_COUNT, .min = 1, .max = 10000, .def = 40, .help = "maximum number of faults"}
 #define AT_CHANGE_PARAMS \
