@@ -10,9 +10,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* No owner relies on this fraction at the end of a lease, because stores round their times and clocks differ in rate.
- */
-enum { MARGIN_DIVISOR = 100 };
+enum { MARGIN_DIVISOR = 100, MILLISECOND_NS = 1000000 };
 
 struct hold {
 	uint32_t op;
@@ -36,6 +34,17 @@ static int by_token(const void *a, const void *b)
 	return x->token != y->token ? (x->token < y->token ? -1 : 1) : by_start(a, b);
 }
 
+/*
+ * Returns the part of a lease on which its owner may rely. That leaves out a hundredth, because clocks differ in rate.
+ * A lease of whole milliseconds loses at least one, because the store may round its start down.
+ */
+static int64_t reliable_part(int64_t ttl)
+{
+	const int64_t rounding = ttl % MILLISECOND_NS ? 0 : MILLISECOND_NS;
+
+	return ttl - MAX(ttl / MARGIN_DIVISOR, rounding);
+}
+
 /* Adds the hold that operation i gives, if any. `releases` has the next release of each owner. Returns 0 or -1. */
 static int add_hold(const struct key_ops *k, uint32_t i, struct map *releases, struct hold *holds, uint32_t *n)
 {
@@ -57,7 +66,7 @@ static int add_hold(const struct key_ops *k, uint32_t i, struct map *releases, s
 	if (o->status != OP_OK || o->out == VAL_FALSE)
 		return 0;
 	*hold = (struct hold){.op = k->op[i], .owner = owner, .from = o->ret_time};
-	if (__builtin_add_overflow(o->call_time, v->nodes[ttl].i - v->nodes[ttl].i / MARGIN_DIVISOR, &hold->until))
+	if (__builtin_add_overflow(o->call_time, reliable_part(v->nodes[ttl].i), &hold->until))
 		hold->until = INT64_MAX;
 	if (release)
 		hold->until = MIN(hold->until, release->call_time);
@@ -117,7 +126,7 @@ static void check_tokens(struct analyst *x, struct hold *holds, uint32_t n)
 	}
 }
 
-static int check_lock(const struct key_ops *k, void *acquired)
+static int check_lock(const struct key_ops *k, void *was_held)
 {
 	struct hold *holds = xnewn(struct hold, k->n + 1);
 	struct map releases = {0};
@@ -128,7 +137,8 @@ static int check_lock(const struct key_ops *k, void *acquired)
 		r = add_hold(k, i, &releases, holds, &n);
 	check_overlaps(k->x, holds, n);
 	check_tokens(k->x, holds, n);
-	*(bool *)acquired |= n > 0;
+	for (uint32_t i = 0; i < n; i++)
+		*(bool *)was_held |= holds[i].from < holds[i].until;
 	map_clear(&releases);
 	free(holds);
 	return r;
@@ -136,11 +146,11 @@ static int check_lock(const struct key_ops *k, void *acquired)
 
 static int analyse_locks(struct analyst *x)
 {
-	bool acquired = false;
-	const int r = each_key(x, check_lock, &acquired);
+	bool was_held = false;
+	const int r = each_key(x, check_lock, &was_held);
 
-	if (!acquired)
-		cannot_decide(x, VAL_NULL, "no acquire succeeded");
+	if (!was_held)
+		cannot_decide(x, VAL_NULL, "no acquire succeeded before the end of its lease");
 	x->a->pairs = true;
 	return r;
 }

@@ -297,6 +297,12 @@ static void leased_locks(void **state)
 		{"1 acquire a 10 = 4 [50 1400]\n", ""},
 		{0}});
 	expect_kinds("leased-lock", "0 acquire a 1000 = false [100 200]\n", "?");
+	expect_kinds("leased-lock", "0 acquire a 10 = 1 [100 200]\n1 acquire a 10 = 2 [101 201]\n", "?");
+	/* A store that counts in milliseconds can end a lease of 10 ms after 9 ms. */
+	expect_endings("leased-lock", "0 acquire a 10000000 = 5 [0 100]\n", (const struct ending[]){
+		{"1 acquire a 10000000 = 6 [9000000 9000100]\n", ""},
+		{"1 acquire a 10000000 = 6 [8900000 8900100]\n", "two-holders"},
+		{0}});
 }
 
 static void long_forks(void **state)
