@@ -188,4 +188,4 @@ clean:
 	rm -rf build build-san simrun compile_commands.json
 
 FORCE:
--include $(OBJS:.o=.d) $(DEBUG_OBJS:.o=.d)
+-include $(OBJS:.o=.d) $(DEBUG_OBJS:.o=.d) $(UNITS:=.d) $(B)/tests/commands/options/observers.d
