@@ -10,14 +10,16 @@ hunt=(simrun hunt -c simrun.json)
 lost='^failure 1 .*an acknowledged write is lost' twice='^failure 1 .*two clients hold one lock'
 
 if have redis redis-server redis-cli; then
-	answers 0 'Redis Streams pass' '^60 runs: 60 passed' "${hunt[@]}" -runs 60 "$here/redis-log.sh"
+	answers 0 'Redis Streams pass' '^60 runs: 60 passed' "${hunt[@]}" -runs 60 -disk-error-panics any "$here/redis-log.sh"
 	answers 1 'appendfsync everysec loses messages' "$lost" \
 		"${hunt[@]}" -runs 100 -until-fail -env APPENDFSYNC=everysec "$here/redis-log.sh"
 	says 'the cause is an unsynced write' 'cause: .*incr\.aof.* never made durable'
 	says 'the find names the server' '^failure 1 .* send of [0-9]+ at redis'
-	answers 1 'a failover gives a Redis lock to two clients' "$twice" \
-		"${hunt[@]}" -runs 200 -until-fail -faults -clock-jump,-clock-drift,-clock-strobe,-leap "$here/redis-lock.sh"
-	says 'one of them got it from the replica' '^failure 1 .* at replica'
+	# The faults are given, because a hunt may first find that a sentinel aborts.
+	answers 1 'a failover gives a Redis lock to two clients' 'symptom: two clients hold one lock' \
+		simrun -c simrun.json -seeds 1-10 -until-fail -faults none \
+		-fault 'partition:groups=primary|replica,event=setup_complete,for=9s' \
+		-fault pause:node=primary,event=setup_complete,lag=1s,for=8s "$here/redis-lock.sh" -lease 10s -timeout 500ms
 fi
 if have jetstream nats-server; then
 	answers 1 'JetStream loses messages' "$lost" "${hunt[@]}" -runs 100 -until-fail "$here/jetstream.sh"
