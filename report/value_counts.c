@@ -3,6 +3,7 @@
 #include "base/parse/json_text.h"
 #include "base/printable.h"
 #include "run/vary/values.h"
+#include "symptom/symptom.h"
 #include "trial/tally.h"
 
 #include <inttypes.h>
@@ -69,9 +70,15 @@ bool value_counts_lists(const struct value_counts *c, const struct trial *t)
 static void add_invalid(struct value_counts *c, json_t *values, const struct run_result *res)
 {
 	char *key = values_text(values);
+	json_t *symptoms = symptoms_parse(&res->symptoms);
+	const char *symptom = json_string_value(json_object_get(json_array_get(symptoms, 0), "text"));
 	struct buf why = {0};
 
-	buf_addf(&why, "%s%s%s", res->message, *res->last_line ? ": " : "", res->last_line);
+	if (*res->stayed_down && symptom) /* only the symptom has the server's last words */
+		buf_adds(&why, symptom);
+	else
+		buf_addf(&why, "%s%s%s", res->message, *res->last_line ? ": " : "", res->last_line);
+	json_decref(symptoms);
 	if (res->hints.len)
 		buf_addf(&why, "; %.*s", (int)strcspn(res->hints.data, "\n"), res->hints.data);
 	c->invalid = c->invalid ?: json_object();

@@ -12,7 +12,7 @@ done
 exits 0 'without feedback it is not' simrun hunt -runs 200 -feedback none ./sequence properties
 
 # Most events that a hunt extends come before these faults.
-succeeds "the user's faults" simrun hunt -j 1 -runs 50 -keep -keep-inputs off -faults crash \
+succeeds "the user's faults" simrun hunt -j 1 -runs 50 -keep -keep-inputs off -faults crash -accept idle-fault \
 	-fault pause:id=late,node=n1,at=9s,for=1ms -fault pause:id=never,node=n1,at=1h \
 	sh -c 'SIMRUN_NODE=n1 sh -c "mkdir started || echo recovering; sleep 10"'
 equal "the user's faults: are in every run but the first" \

@@ -6,6 +6,7 @@
  *   cached   does not do so in its recovery. Only a crash before a sync, and then a power loss, can show that.
  *   dsync    makes no fsync after its start: the index has O_DSYNC, and the log is never synced.
  */
+#include <err.h>
 #include <fcntl.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -18,7 +19,7 @@ enum { RECORDS = 40 };
 static void check(bool has_succeeded)
 {
 	if (!has_succeeded)
-		exit(1);
+		err(1, "a file operation failed");
 }
 
 int main(int argc, char **argv)

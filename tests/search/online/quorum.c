@@ -3,6 +3,7 @@
  * With `early`, a member acknowledges a value to its peer before it syncs it.
  */
 #include <arpa/inet.h>
+#include <err.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
@@ -78,13 +79,13 @@ static void keep_if_newer(long key, struct cell cell)
 	cells[key] = cell;
 	is_dirty = true;
 	if (pwrite(file, &cell, sizeof cell, key * (long)sizeof cell) != sizeof cell)
-		exit(1);
+		err(1, "pwrite");
 }
 
 static void flush(void)
 {
 	if (is_dirty && fdatasync(file))
-		exit(1);
+		err(1, "fdatasync");
 	is_dirty = false;
 }
 

@@ -100,7 +100,7 @@ for snapshots in on off; do
 done
 says 'a hunt of a cluster moves outages' '^  runs in which an outage moved from node to node, just as each was about to send: [1-9]'
 equal 'and makes the same runs without snapshots' "$(jq -r .determinism_hash on.json)" "$(jq -r .determinism_hash off.json)"
-jq '.nodes[0].cmd |= ["timeout", "{n}.5s"] + . | .workload = {name: "wait", cmd: ["sleep", "3"]} | del(.faults_after_setup)' raft.json >ending.json
+jq '.nodes[0].cmd |= ["timeout", "--preserve-status", "{n}.5s"] + . | .workload = {name: "wait", cmd: ["sleep", "3"]} | del(.faults_after_setup)' raft.json >ending.json
 succeeds 'a hunt of servers that end before the run' simrun hunt -fault-counts -c ending.json -j 1 -runs 12
 silent 'takes them for replicas, and not for clients' 'links between the nodes and raft'
 [ "${1-}" = soak ] || done_testing

@@ -24,7 +24,7 @@ for i in $(seq 0 $(($1 - 1))); do
 	SIMRUN_NODE=n$i ./quorum $i "$1" "$2" &
 	targets=${targets:+$targets,}tcp://n$i:700$i
 done
-simrun workload register -model register -keys 1 -clients 3 -timeout 100ms -targets "$targets" -for 4s
+simrun workload register -model register -keys 1 -clients "$1" -timeout 100ms -targets "$targets" -for 4s
 END
 handover=power-at-sync:event=setup_complete,syncs=8,isolation=2s
 # Runs the correct cluster, and leaves its applied plan in plan.json.

@@ -77,7 +77,7 @@ equal 'and one with that affinity' "$(share_mib '' taskset -c "$first_cpu" simru
 
 large=(-for 1s dd if=/dev/zero of=large bs=8M count=100 status=none)
 answers 0 'a run that needs more than its share gets it' 'its share of -max-files; going on with -j 1' \
-	"${in_group[@]}" '' simrun hunt "${large[@]}"
+	"${in_group[@]}" '' simrun hunt -accept no-search "${large[@]}"
 answers 1 'but not more than the user allows' 'exceeded its limit of 8M' \
 	"${in_group[@]}" '' simrun hunt -max-files 8M "${large[@]}"
 done_testing

@@ -132,7 +132,7 @@ set -o pipefail
 "$@" 2>&1 | { grep -qm 1 00000; sleep 1.1; grep -v 00000; }
 END
 	chmod +x held_up
-	succeeds 'too little time' ./held_up simrun hunt -v -j 1 -for 1s -faults pause \
+	answers 2 'too little time' '^INCONCLUSIVE .* -accept no-search$' ./held_up simrun hunt -v -j 1 -for 1s -faults pause \
 		sh -c 'seq -f %0999g 400; SIMRUN_NODE=a ./server serve 7001 10 & ./server ask 7001 3'
 	sed -n '/^PASS run 1 /{n;p}' "$out_file" >"$work/first"
 	says 'too little time: is said first' '^little was tested: .* after 0 runs with faults; -for [0-9ms]+ should' "$work/first"
