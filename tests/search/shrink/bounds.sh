@@ -53,12 +53,13 @@ holds 'and some short ones' "$(runs '.passed | not') > 2"
 
 cat >majority.sh <<'END'
 SIMRUN_NODE=other sleep 99 &
-for n in a b; do # a subshell waits for each, so that its exit alone does not fail the run
-	(SIMRUN_NODE=$n sh -c "[ ! -e $n ] || { echo >>dead; echo $n cannot recover >&2; exit 1; }; : >$n; exec sleep 99" || :) &
+for n in a b; do
+	SIMRUN_NODE=$n sh -c "[ ! -e $n ] || { echo $n >>dead; echo $n cannot recover >&2; exit 1; }; : >$n; exec sleep 99" &
 done
 : >dead
 for i in 1 2 3 4 5 6; do sleep 5; done
-[ $(wc -l <dead) -lt 2 ]
+[ $(wc -l <dead) -lt 2 ] || exit 1
+for n in $(cat dead); do SIMRUN_NODE=$n sleep 0; done # a node that stayed down would fail the run
 END
 crashes a b other
 exits 1 'a test tolerates one dead node' simrun -q -seed 3 "${faults[@]}" sh majority.sh
