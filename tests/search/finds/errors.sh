@@ -20,7 +20,8 @@ random=disk-error:node=db,at=550ms,p=40%
 shrinks 'random errors become one' 'disk-error write [0-9]*.table 1' $random test.sh drops
 says 'the find names its file' '^  ([a-z]+:)? +db: the 1st write to 000004.table fails with EIO$'
 says 'and its frames' '^ +called at put_row \(errors.c:[0-9]+\), from main '
-jobs=2 shrinks 'with two jobs, and after a quiet period' 'disk-error write [0-9]*.table 1' $random quiet.sh drops
+# Without then=continue, the quiet period would restart the node after an earlier error.
+jobs=2 shrinks 'with two jobs, and after a quiet period' 'disk-error write [0-9]*.table 1' $random,then=continue quiet.sh drops
 echo 'SIMRUN_NODE=db sh -c "simrun quiet 1s; echo >>log; sleep 2; echo >>log || simrun fail lost"' >counts.sh
 capture simrun -seed 2 -fault disk-error:node=db,call=write,path=log,when=1 sh counts.sh
 capture simrun shrink -j 1 -runs 10 seed-2

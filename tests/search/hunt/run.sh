@@ -87,7 +87,7 @@ exits 2 'a program that is inconclusive under every fault' simrun hunt -runs 4 -
 	bash -c 'SIMRUN_NODE=n1 sleep 1; [ $SECONDS -lt 5 ] || exit 3'
 says 'is not reported as tested' '^INCONCLUSIVE .*; no run with faults reached a verdict'
 says 'its runs are named by their numbers' 'inconclusive .*\(runs 2, 3, 4\)'
-exits 0 'a hunt with two faults of the user' simrun hunt -fault-counts -runs 3 -feedback all -fault 'crash:node=n1,output=no such line' \
+exits 2 'a hunt with two faults of the user' simrun hunt -fault-counts -runs 3 -feedback all -fault 'crash:node=n1,output=no such line' \
 	-fault pause:node=n1,at=10ms,for=2s sh -c 'SIMRUN_NODE=n1 sleep 1'
 says 'names only the one that never fired' '^  crash\.1 of -fault or -plan \(no effect in any run'
 mv .simrun stored && touch .simrun

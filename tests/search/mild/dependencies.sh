@@ -33,15 +33,15 @@ spared 'the list' -c list.json "${named[@]}"
 
 early='suppressed: the dependency is not up'
 for fault in crash:node=db 'partition:groups=db|driver,for=1ms'; do
-	answers 0 "$fault waits until it has loaded" "crash.*$early|partition.*$early" \
+	answers 2 "$fault waits until it has loaded" "crash.*$early|partition.*$early" \
 		simrun -dependency db -fault "$fault,at=500ms" -fault pause:node=db,at=2s "${named[@]}"
-	succeeds "$fault, later" simrun -dependency db -fault "$fault,at=1500ms" -fault pause:node=db,at=5s "${named[@]}"
+	succeeds "$fault, later" simrun -dependency db -fault "$fault,at=1500ms" "${named[@]}"
 	silent "$fault, later: fires" "(crash|partition).*$early"
 done
-answers 0 'its recovery is spared too' "second.*$early" simrun -dependency db -fault crash:node=db,at=2s,downtime=1ms \
+answers 2 'its recovery is spared too' "second.*$early" simrun -dependency db -fault crash:node=db,at=2s,downtime=1ms \
 	-fault crash:id=second,node=db,at=2500ms "${named[@]}"
 sed 's/"dependency"/"healthcheck": {"test": "sleep 3", "interval": "100ms"}, &/' node.json >health.json
-answers 0 'faults wait for its health check' "crash.*$early" \
+answers 2 'faults wait for its health check' "crash.*$early" \
 	simrun -c health.json -fault crash:node=db,at=2s -fault pause:node=db,at=4s ./web ask anything
 silent 'and fire after it' "pause.*$early"
 
