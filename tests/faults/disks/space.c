@@ -143,6 +143,10 @@ static void test_stores(void)
 	assert(map != MAP_FAILED && !stores(map, MAPPED / BLOCK + 1) && stores(map, 1));
 	assert(!mprotect(map, MAPPED, PROT_READ) && !mprotect(map, MAPPED, PROT_READ | PROT_WRITE) && !stores(map, 4));
 
+	/* A program avoids SIGBUS by writing zeros first. If that write succeeds, so does the store. */
+	assert(pwrite(fd, "", 1, 9L * BLOCK) < 0 || stores(map, 9));
+	assert(!stores(map, 10));
+
 	assert(!unlink("ballast"));
 	assert(stores(map, 0) && stores(map, MAPPED / BLOCK + 1));
 	assert(pread(fd, map + 8L * BLOCK, 8, 0) == 8);

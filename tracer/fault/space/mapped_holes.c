@@ -46,6 +46,7 @@ enum { MAPPED_AUTO, MAPPED_SIGBUS, MAPPED_SPARE };
 struct protection {
 	const struct fault *fault;
 	uint64_t changes; /* faults.hole_changes when the holes were looked up */
+	uint64_t writes;  /* sim.files_changed at that time */
 	struct range {
 		uint64_t lo, hi;
 		uint64_t offset; /* in the file, of `lo`; it tells whether the range has been unmapped since */
@@ -175,7 +176,7 @@ static void protect(struct sim *s, struct task *t, const struct fault *f)
 	struct protection *p = xnew(struct protection);
 	struct maps it;
 
-	*p = (struct protection){.fault = f, .changes = s->faults->hole_changes};
+	*p = (struct protection){.fault = f, .changes = s->faults->hole_changes, .writes = s->files_changed};
 	maps_open(&it, s->host_proc, t->tid);
 	while (maps_next(&it))
 		add_mapping(s, p, &it.m);
@@ -315,7 +316,7 @@ bool mapped_holes_trap(struct sim *s, struct task *t)
 	if (!r || !maps_find(t, address, address + 1, &m) || !belongs_to(&m, r))
 		return false;
 	f = full_disk_of(s, proc);
-	if (mapped_holes_are_outdated(s, t)) {
+	if (mapped_holes_are_outdated(s, t) || p->writes != s->files_changed) { /* a write may have filled the hole */
 		watchdog_cancel(s, t);
 		mapped_holes_update(s, t);
 		t->park = PARK_RUNNING;
