@@ -59,15 +59,19 @@ bool pagemap_add_anonymous(const struct pagemap *p, uint64_t lo, uint64_t hi, bo
 				.vec_len = ARRAY_LEN(found),
 				.category_inverted = excluded,
 				.category_mask = excluded,
-				.category_anyof_mask = SCAN_PRESENT | SCAN_SWAPPED};
+				.category_anyof_mask = SCAN_PRESENT | SCAN_SWAPPED,
+				.return_mask = SCAN_SWAPPED};
 
 	for (; scan.start < hi; scan.start = scan.walk_end) {
 		const int n = ioctl(p->fd, IOCTL_SCAN, &scan);
 
 		if (n < 0)
 			return false;
-		for (int i = 0; i < n; i++)
+		for (int i = 0; i < n; i++) {
+			if (found[i].categories & SCAN_SWAPPED)
+				return false;
 			*bytes += found[i].end - found[i].start;
+		}
 		if (n < (int)ARRAY_LEN(found))
 			break;
 	}

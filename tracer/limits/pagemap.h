@@ -35,9 +35,10 @@ enum page_state pagemap_state(struct pagemap *p, uint64_t address, uint64_t end)
 void pagemap_close(struct pagemap *p);
 
 /*
- * Adds to *bytes the anonymous pages of [lo, hi) that are in memory or in swap, without the zero page. Returns false if
- * the host lacks PAGEMAP_SCAN, which came with Linux 6.7. `has_files` says that the range may also have pages of files;
- * telling those apart makes the scan slower.
+ * Adds to *bytes the anonymous pages of [lo, hi), without the zero page. Returns false if the host lacks PAGEMAP_SCAN,
+ * which came with Linux 6.7. It also does so if a page seems to be in swap, because the guard pages of
+ * MADV_GUARD_INSTALL look the same. `has_files` says that the range may also have pages of files; telling those apart
+ * makes the scan slower.
  */
 bool pagemap_add_anonymous(const struct pagemap *p, uint64_t lo, uint64_t hi, bool has_files, uint64_t *bytes);
 

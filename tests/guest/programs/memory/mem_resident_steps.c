@@ -8,6 +8,8 @@
 
 #define MIB ((long)1 << 20)
 
+enum { GUARD_INSTALL = 102 }; /* MADV_GUARD_INSTALL of Linux 6.13 */
+
 static volatile char *map(long size, int flags, int fd)
 {
 	char *memory = mmap(NULL, (size_t)size, PROT_READ | PROT_WRITE, flags, fd, 0);
@@ -51,6 +53,10 @@ int main(void)
 	int file;
 
 	workdir();
+	before = resident();
+	madvise((void *)map(32 * MIB, MAP_PRIVATE | MAP_ANONYMOUS, -1), 32 * MIB, GUARD_INSTALL);
+	CHECK(resident() - before < 6 * MIB); /* guard pages take no memory */
+
 	file = file_with("data", "");
 	OK(ftruncate(file, 4 * MIB));
 	touch(map(4 * MIB, MAP_PRIVATE | MAP_ANONYMOUS, -1), 4 * MIB);
