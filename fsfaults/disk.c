@@ -183,6 +183,7 @@ static void write_back(struct disk *d, struct disk_file *f)
 {
 	unsigned n = (f->nops - f->nfailed) / 2;
 
+	f->overflowed |= n > 0;
 	list_each_safe(op, tmp, &f->ops, struct disk_op, in_kind) {
 		if (op->failed)
 			continue;

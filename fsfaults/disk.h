@@ -114,6 +114,7 @@ struct disk_file {
 	uint64_t truncated;  /* seq of a truncation to nothing that has not been closed since; 0: none */
 	unsigned user;       /* 1 + whose operation was the last */
 	unsigned holds;      /* not to be forgotten now, though nothing is pending */
+	bool overflowed;     /* it had too many operations, so the older half was written back; the caller may reset it */
 	void *host;
 };
 

@@ -89,9 +89,22 @@ static void sync_after(struct disk *model, const struct disk_op *op)
 		disk_sync_dir(model, owner, dirs[i]);
 }
 
+/* Warns if the model has written back a part of the file early. No power loss can lose those writes. */
+static void warn_of_overflow(struct disks *d, const struct disk *model, struct disk_file *f, const char *path)
+{
+	if (!f || !f->overflowed)
+		return;
+	f->overflowed = false;
+	if (model == &d->disk)
+		sim_warn(d->s, "%s has too many unsynced changes: the older half counts as durable", path);
+	else
+		sim_warn(d->s, "%s has too many changes: setting its disk back cannot undo the older half", path);
+}
+
 void disk_op_made(struct disks *d, struct disk *model, struct disk_op *op, const char *path)
 {
 	op->path = path;
+	warn_of_overflow(d, model, op->file, path);
 	if (model != &d->disk || !op->owner)
 		return;
 	op->number = ++d->node_ops;
