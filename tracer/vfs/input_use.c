@@ -138,9 +138,10 @@ void use_program(struct call *c, int fd)
 	}
 }
 
-void use_emptiness(struct call *c, const struct vpath *v, const struct stat *st)
+void use_removal(struct call *c, const struct vpath *v, const struct stat *st)
 {
-	if (S_ISDIR(st->st_mode) && !made_by_run(c, st->st_dev, st->st_ino))
+	if ((S_ISDIR(st->st_mode) || (S_ISREG(st->st_mode) && c->sim->disks)) &&
+	    !made_by_run(c, st->st_dev, st->st_ino))
 		access_note(c->sim, ACCESS_READ, v->parent, v->text);
 }
 

@@ -19,8 +19,11 @@ void use_listing(struct call *c, const struct realfile *rf);
 void use_listed(struct call *c, struct realfile *rf);
 /* Before an execve of `fd`. Notes the interpreters too, which the host's kernel opens. */
 void use_program(struct call *c, int fd);
-/* Before a name is removed or replaced: that depends on whether a directory is empty. */
-void use_emptiness(struct call *c, const struct vpath *v, const struct stat *st);
+/*
+ * Before a name is removed or replaced. Notes a directory, because that depends on whether it is empty. With the disk
+ * model it also notes a regular file, whose content a power loss can bring back.
+ */
+void use_removal(struct call *c, const struct vpath *v, const struct stat *st);
 /* After the entry `from` was renamed to `to`. */
 void use_renamed(struct call *c, const struct vpath *from, const struct vpath *to, const struct stat *st);
 

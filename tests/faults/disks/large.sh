@@ -57,6 +57,21 @@ for how in synced unsynced; do
 	done
 done
 
+# No guest opens these files of the host. The driver reads the files that the power loss has recreated from them.
+mkdir packed && echo one >packed/removed && echo two >packed/replaced
+echo '[ -e once ] || { : >once; sync; rm removed; : >new; mv new replaced; nice; }' >packed/node.sh
+answers 0 'removed files of the host come back' '^one two$' env -C packed simrun -seed 1 -keep \
+	-fault power:node=db,call=getpriority,when=1,policy=all-lost sh -c 'SIMRUN_NODE=db sh node.sh; sleep 2; cat removed replaced | xargs'
+answers 0 'that run is packed' '/packed/removed$' simrun pack -o removed.tar.zst packed/.simrun/seed-1
+answers 0 'its archive has their content' '^one two$' simrun replay removed.tar.zst
+
+# The model keeps at most 65,536 pending writes of one file.
+for writes in 65536 65537; do
+	capture simrun -disk posix -accept idle-fault -fault power:node=db,at=100h \
+		sh -c "SIMRUN_NODE=db dd if=/dev/zero of=log ibs=$writes obs=1 count=1"
+	equal "$writes unsynced writes: warnings" "$(grep -c '^warning: .*/log has too many unsynced changes' out)" $((writes - 65536))
+done
+
 if [ "${1-}" = soak ]; then
 	count=100000 limit=4096
 	leaves create all-lost '0 0 0'

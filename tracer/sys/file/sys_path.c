@@ -179,7 +179,7 @@ static int64_t remove_name(struct call *c, struct vpath *v, void *arg)
 		return -errno;
 	if (undeletable(c, v, &st))
 		return -EPERM;
-	use_emptiness(c, v, &st);
+	use_removal(c, v, &st);
 	if (c->sim->disks)
 		was = disks_hold(c->sim, v->parent, v->text);
 	if (sandbox_unlinkat(c->sim, v->parent, v->text, flags) < 0) {
@@ -395,7 +395,7 @@ static int move_name(struct call *c, struct vpath *from, struct vpath *to, unsig
 		return -errno;
 	had = !view_fstatat(to->parent, to->text, &replaced, AT_SYMLINK_NOFOLLOW);
 	if (had)
-		use_emptiness(c, to, &replaced);
+		use_removal(c, to, &replaced);
 	protected = undeletable(c, from, &moved) || (had ? undeletable(c, to, &replaced) : may_create(c, to) < 0);
 	if (((flags & WHITEOUT) || protected) && had && (flags & NOREPLACE))
 		return -EEXIST;
