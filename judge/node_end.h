@@ -5,6 +5,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* Whether the script has waited for a node's exit, in the order of growing evidence. */
+enum script_wait {
+	SCRIPT_DID_NOT_WAIT,
+	SCRIPT_MAY_HAVE_WAITED, /* no syscall shows whether it did, so the failure is unclear */
+	SCRIPT_WAITED,
+};
+
 /* The end of a server that no policy and no rule has restarted. */
 struct node_exit {
 	int status;         /* as wait(2) encodes it */

@@ -29,11 +29,16 @@ const char *outcome_unclear(const struct run_result *res)
 		return NULL;
 	if (res->guessed_hang)
 		return "the hang is only a guess";
+	if (res->unseen_wait)
+		return "a node exited with an error, and simrun cannot see whether the script waited for that";
 	return res->unnamed_stop ? "a node stopped after a disk error without naming it" : NULL;
 }
 
 const char *outcome_setting(const struct run_result *res)
 {
+	if (res->unseen_wait)
+		return "if the script expects this exit, run the node in the foreground, or let its command exit with 0; "
+		       "for a server, give it a restart policy, as with SIMRUN_RESTART=on-failure";
 	if (*res->stayed_down)
 		return "a server exited with an error and stayed down; if it may exit, give it a restart policy, as with "
 		       "simrun start -restart on-failure, SIMRUN_RESTART=on-failure or \"restart\" in simrun.json";

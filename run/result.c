@@ -304,6 +304,8 @@ static void set_verdict_facts(json_t *j, const struct run_result *r)
 		json_object_set_new(j, "stayed_down", json_bytes(r->stayed_down, strlen(r->stayed_down)));
 	if (r->guessed_hang)
 		json_object_set_new(j, "guessed_hang", json_true());
+	if (r->unseen_wait)
+		json_object_set_new(j, "unseen_wait", json_true());
 	if (r->unnamed_stop)
 		json_object_set_new(j, "unnamed_stop", json_true());
 	if (r->out_of_retries)
@@ -405,6 +407,7 @@ bool result_verdict_from_json(const json_t *j, struct run_result *r)
 		r->gave_up = gave_up_load(j);
 		snprintf(r->stayed_down, sizeof r->stayed_down, "%s", json_string_value(json_object_get(j, "stayed_down")) ?: "");
 		r->guessed_hang = json_is_true(json_object_get(j, "guessed_hang"));
+		r->unseen_wait = json_is_true(json_object_get(j, "unseen_wait"));
 		r->unnamed_stop = json_is_true(json_object_get(j, "unnamed_stop"));
 		r->out_of_retries = cls == CLASS_INCONCLUSIVE && json_is_true(json_object_get(j, "tolerated_giving_up"));
 		r->inconclusive = cls == CLASS_PASS && json_is_true(json_object_get(j, "inconclusive"));

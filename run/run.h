@@ -313,6 +313,7 @@ struct run_result {
 	} latest;
 	char stayed_down[64];    /* the first server that has exited with an error and stayed down (judge/node_end.h); or empty */
 	bool guessed_hang;       /* the failure is a hang at the end of the duration that no cycle of locks proves */
+	bool unseen_wait;        /* the failure is the exit of stayed_down, for which the script may have waited */
 	bool unnamed_stop;       /* the failure is a node's stop after a disk error that its output does not name */
 	enum shutdown_state shutdown;
 	bool exec_ran;           /* the command of -exec was started; then: */

@@ -124,6 +124,10 @@ struct hostproc {
 		int pid;             /* of the command that it is or descends from; 0: it belongs to the node itself */
 		struct node *caller; /* which gets its output */
 	} visit; /* tracer/process/visit.h */
+	struct jobs {
+		int own, newest; /* the first pid of the pipeline that it belongs to, and of the last that it started */
+		uint64_t file_ids[2]; /* kern.next_file_id at its last two forks */
+	} jobs; /* tracer/process/waits/awaited.c */
 	bool test_command; /* of a test template: the listener rule leaves its tree alone */
 };
 

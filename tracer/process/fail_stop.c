@@ -11,7 +11,7 @@
 #include "tracer/core/call.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/trace.h"
-#include "tracer/process/awaited.h"
+#include "tracer/process/waits/awaited.h"
 #include "tracer/process/error_log.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/last_words.h"

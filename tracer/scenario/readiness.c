@@ -234,7 +234,7 @@ bool readiness_node_over(struct readiness *r, const struct program *program, int
 		return false;
 	p->completed = p->must_complete && !status;
 	if (p->must_complete) /* it is a task and no server, so its failure is that of the set-up */
-		node_host(node_find(r->s, program->name))->exit.was_awaited = true;
+		node_host(node_find(r->s, program->name))->exit.wait = SCRIPT_WAITED;
 	advance(r);
 	if (p->healthy && !(p->must_complete && status))
 		return p->completed;

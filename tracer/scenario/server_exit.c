@@ -42,8 +42,13 @@ static const struct process_failure *failing_exit(const struct sim *s, const str
 				 .is_guessed = h->listener,
 				 .is_optional = scenario_node_is_optional(s->cfg->scenario, n->name),
 				 .was_signalled = h->terminated || h->signalled == n->incarnation + 1,
-				 .was_awaited = h->exit.was_awaited};
+				 .was_awaited = h->exit.wait == SCRIPT_WAITED};
 	return node_exit_fails(&end) ? death : NULL;
+}
+
+static bool may_be_awaited(const struct node *n)
+{
+	return node_host(n)->exit.wait == SCRIPT_MAY_HAVE_WAITED;
 }
 
 /* ---- a test that polls ---- */
@@ -114,6 +119,9 @@ static void end_run(struct sim *s, const struct node *n, const struct process_fa
 			 "node %s stayed down after a fault during set-up, and the test went on waiting; "
 			 "if the test can do without it, call simrun setup-complete earlier",
 			 n->name);
+	else if (!is_any_node_left(s)) /* the test cannot be waiting for anything else */
+		node_host(n)->exit.wait = SCRIPT_DID_NOT_WAIT;
+	s->res->unseen_wait = failing_exit(s, n) && may_be_awaited(n);
 	sim_blame(s, n, ending_of(death->status).text);
 	s->res->exit_status = death->status;
 	sim_verdict(s, CLASS_EXIT, "%s %s", n->name, ending_of(death->status).text);
@@ -165,28 +173,31 @@ static const struct process_failure *earlier(const struct process_failure *a, co
 const struct process_failure *server_exit_result(struct sim *s)
 {
 	struct run_result *r = s->res;
-	const struct process_failure *death = NULL, *stop = NULL, *end;
+	const struct process_failure *death = NULL, *unclear = NULL, *stop = NULL, *end;
 
 	for (unsigned i = 1; i < s->nnodes; i++) {
-		death = earlier(death, failing_exit(s, s->nodes[i]));
+		const struct process_failure **first = may_be_awaited(s->nodes[i]) ? &unclear : &death;
+
+		*first = earlier(*first, failing_exit(s, s->nodes[i]));
 		stop = earlier(stop, fail_stop_unnamed(s->nodes[i]));
 	}
-	end = death ?: stop;
+	end = death ?: unclear ?: stop;
 	if (!end || !stage_has_verdict(s))
 		return NULL;
-	if (death) {
-		SYMPTOM_SET(r->stayed_down, death->symptom.node);
-		r->guessed_hang = r->unnamed_stop = false;
-	}
+	if (end != stop)
+		SYMPTOM_SET(r->stayed_down, end->symptom.node);
+	if (death)
+		r->guessed_hang = r->unnamed_stop = r->unseen_wait = false;
 	if (r->cls == CLASS_SETUP)
 		sim_hint(s, "%s", r->message);
-	if (!stage_fail_late(s, death || WIFEXITED(end->status) ? CLASS_EXIT : CLASS_CRASH, end->symptom.node))
+	if (!stage_fail_late(s, end != stop || WIFEXITED(end->status) ? CLASS_EXIT : CLASS_CRASH, end->symptom.node))
 		return NULL;
-	r->unnamed_stop = !death;
+	r->unseen_wait = end == unclear;
+	r->unnamed_stop = end == stop;
 	r->exit_status = end->status;
 	SYMPTOM_SET(r->group, ending_of(end->status).text);
 	snprintf(r->message, sizeof r->message, "%s %s%s", r->node, r->group,
-		 death ? " and stayed down" : " after a disk error");
+		 end != stop ? " and stayed down" : " after a disk error");
 	trace_line(s, NULL, NULL, "verdict", r->message);
 	return end;
 }

@@ -12,7 +12,7 @@
 #include "tracer/fault/action/action.h"
 #include "tracer/fault/fault.h"
 #include "tracer/net/hosts.h"
-#include "tracer/process/awaited.h"
+#include "tracer/process/waits/awaited.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/last_words.h"
 #include "tracer/process/node.h"

@@ -553,7 +553,7 @@ void symptoms_result(struct sim *s)
 	if (s->cfg->panics == PANICS_FAIL)
 		add_reports(&c);
 	if (json_array_size(c.list) > 1) /* another failure is certain */
-		r->guessed_hang = r->unnamed_stop = false;
+		r->guessed_hang = r->unnamed_stop = r->unseen_wait = false;
 	symptoms_store(&r->symptoms, c.list);
 	printed_clear(&c.output);
 	free(c.replicas);

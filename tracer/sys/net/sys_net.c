@@ -9,6 +9,7 @@
 #include "tracer/observe/observe.h"
 #include "tracer/process/auto_node.h"
 #include "tracer/process/start_order.h"
+#include "tracer/core/nodehost.h"
 #include "tracer/core/sim.h"
 #include "tracer/process/last_words.h"
 #include "tracer/sandbox/node_root.h"
@@ -356,6 +357,7 @@ struct verdict sys_connect(struct call *c)
 	if (!s->ops->connect)
 		return FAIL(EOPNOTSUPP);
 	if (!c->tries && s->type != SOCK_DGRAM) {
+		node_host(sim_node_of(c->sim, c->proc))->has_connected |= a.family != AF_UNIX;
 		auto_node_connects(c->sim, c->proc, &a);
 		wrong_port_connects(s);
 	}

@@ -9,6 +9,7 @@
 #include "tracer/process/node.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/process/waits/awaited.h"
 #include "tracer/process/compilers.h"
 #include "tracer/process/task_life.h"
 #include "tracer/sys/proc/sys_proc.h"
@@ -113,6 +114,7 @@ static struct proc *child_proc(struct sim *s, struct call *c, const struct spawn
 	if (sp->flags & CLONE_PARENT)
 		proc_set_parent(p, c->proc->parent);
 	p->host = hostproc_copy(s, proc_host(c->proc), tid, (sp->flags & CLONE_FS) != 0, (sp->flags & CLONE_VM) != 0);
+	awaited_note_fork(s, c->proc, p);
 	return p;
 }
 

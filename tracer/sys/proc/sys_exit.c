@@ -1,6 +1,6 @@
 #include "tracer/core/call.h"
 #include "tracer/core/sim.h"
-#include "tracer/process/awaited.h"
+#include "tracer/process/waits/awaited.h"
 #include "tracer/sys/table.h"
 
 /* What becomes of the real thread is done after the call has been hashed: see dispatch.c. */
