@@ -198,7 +198,7 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 	} else if (job->seeks_workload_end && !run_wants_restart(res)) {
 		learn_workload_end(en, job);
 	} else if (res->needs_copies) { /* it writes a hard link that a reader has mapped */
-		cfg->maps_linked_files = false;
+		run_set_behaviour(cfg, BEHAVIOUR_MAPS_LINKED_FILES, false);
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else if (res->met_workload) {
 		learn_of_workload(en, &job->trial);

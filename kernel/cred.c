@@ -11,7 +11,7 @@
 #define ROOT_CAPS                                                                                                  \
 	(BIT(0) | BIT(1) | BIT(3) | BIT(4) | BIT(5) | BIT(CRED_CAP_SETGID) | BIT(CRED_CAP_SETUID) | BIT(CRED_CAP_SETPCAP) | \
 	 BIT(10) | BIT(18))
-/* From abi_version 1 on also LINUX_IMMUTABLE, IPC_LOCK, IPC_OWNER, SYS_NICE, SYS_RESOURCE and WAKE_ALARM. */
+/* With kern.root_has_more_caps also LINUX_IMMUTABLE, IPC_LOCK, IPC_OWNER, SYS_NICE, SYS_RESOURCE and WAKE_ALARM. */
 #define LATER_ROOT_CAPS (BIT(9) | BIT(14) | BIT(15) | BIT(23) | BIT(24) | BIT(35))
 
 static void free_groups(struct kern *k, struct cred *c)
@@ -40,7 +40,7 @@ struct cred *cred_of(struct kern *k, struct proc *p)
 	c->fsgid = p->egid;
 	c->dumpable = 1;
 	c->coredump_filter = DUMP_FILTER_DEFAULT;
-	c->bounding = ROOT_CAPS | (k->abi_version ? LATER_ROOT_CAPS : 0);
+	c->bounding = ROOT_CAPS | (k->root_has_more_caps ? LATER_ROOT_CAPS : 0);
 	if (!p->uid || !p->euid || !p->suid)
 		c->permitted = c->bounding;
 	if (!p->euid)
@@ -92,7 +92,7 @@ bool cred_capable(struct kern *k, struct proc *p, int cap)
 
 bool cred_privileged(struct kern *k, struct proc *p, int cap, uint32_t uid)
 {
-	return k->abi_version < 2 ? uid == 0 : cred_capable(k, p, cap);
+	return k->checks_capabilities ? cred_capable(k, p, cap) : uid == 0;
 }
 
 /* cap_emulate_setxuid(): what changing user ids does to capabilities. */

@@ -44,7 +44,7 @@ void cred_exec(struct kern *k, struct proc *p);
 void cred_release(struct kern *k, struct proc *p);
 
 bool cred_capable(struct kern *k, struct proc *p, int cap); /* in the effective set */
-/* The same, for the checks in which runs before abi_version 2 ask only whether `uid` is root. */
+/* The same, for the checks in which runs without kern.checks_capabilities ask only whether `uid` is root. */
 bool cred_privileged(struct kern *k, struct proc *p, int cap, uint32_t uid);
 
 /* The calls of that name. 0 or -errno; an id of -1 means "unchanged" where the call has that. */

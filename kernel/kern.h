@@ -55,7 +55,10 @@ struct kern {
 	struct sysctl_value *sysctls; /* values that guests wrote below /proc/sys */
 	struct autogroup *autogroups; /* nice values that guests gave to sessions */
 	struct proc *init;            /* see proc_or_init(); NULL until a guest names it */
-	unsigned abi_version;         /* of the run's options */
+	/* These three are false in the runs of older releases. */
+	bool root_has_more_caps;      /* LATER_ROOT_CAPS of cred.c */
+	bool checks_capabilities;     /* see cred_privileged() */
+	bool waits_skip_zombies;      /* a wait without WEXITED does not count a zombie as a child */
 	unsigned open_files; /* the soft limit of a process without a parent; 0: the default */
 	uint32_t audit_sessions;      /* the last audit session ID */
 	struct {

@@ -73,7 +73,7 @@ int proc_wait(struct kern *k, struct proc *p, const struct wait_query *q, struct
 		if (!eligible(c, q))
 			continue;
 		/* wait_consider_task(): a zombie will not stop or continue, so it counts only for WEXITED. */
-		if (c->zombie && !c->held && !q->exited && k->abi_version >= 2)
+		if (c->zombie && !c->held && !q->exited && k->waits_skip_zombies)
 			continue;
 		any = true;
 		if (c->held)

@@ -39,6 +39,8 @@ struct net {
 	const struct path_rule *rules; /* how links are */
 	size_t nrules;
 	bool shaped;          /* some of them lose packets or have a bandwidth */
+	bool buffers_follow_linux; /* a buffer's new size applies at once; false in the runs of older releases */
+	bool resends_dropped_data; /* after the receiver has timed out; false in the runs of older releases */
 	bool senders_await_ack; /* see tcp_is_stalled(); false in the runs of older releases */
 	bool times_out_without_loss; /* see tcp_watch_acks(); false in the runs of older releases */
 	bool udp_send_is_edge;  /* of EPOLLOUT; false in the runs of older releases */

@@ -179,7 +179,7 @@ int64_t udp_take_refused(struct sock *s, struct sock_msg *m, struct ip *by)
 static void enqueue(struct sock *s, struct dgram *d)
 {
 	/* __udp_enqueue_schedule_skb(): an empty queue takes a datagram of any size. */
-	const bool takes_any = !udp_of(s)->queued && s->net->k->abi_version >= 2;
+	const bool takes_any = !udp_of(s)->queued && s->net->buffers_follow_linux;
 
 	if (!takes_any && udp_of(s)->queued + d->len + UDP_OVERHEAD > (size_t)s->opt[OPT_RCVBUF]) {
 		udp_of(s)->drops++;

@@ -1,24 +1,21 @@
 /*
  * Which behaviours a run has. A change that guests can observe must not reach the stored runs of earlier releases. It
- * therefore gets a row in behaviours.def, and its code asks run_has(). A run records one number: the newest release
- * whose rows it has.
- *
- * The behaviours up to 0.3.0 have keys of their own in run.json. These alone decide, because runs of commits between
- * the releases have any mixture of them, and the engine changes some for single runs. Their older code reads the keys
- * itself.
+ * therefore gets a row in behaviours.def, and its code asks run_has(). A run records its level, which is the newest
+ * release whose rows it has. A run that lacks some of those rows also lists them in "without".
  */
 #ifndef RUN_BEHAVIOUR_H
 #define RUN_BEHAVIOUR_H
 
-#include "run/option.h"
+#include "base/err.h"
 
 #include <stdbool.h>
+#include <stdint.h>
 
+struct json_t;
 struct run_config;
 
 /* The values are in run.json. The last is the release under development: add one when that is released. */
 enum release {
-	RELEASE_UNRECORDED = 0, /* 0.3.0 or earlier */
 	RELEASE_0_1_0 = 1,
 	RELEASE_F92F6D7 = 2,
 	RELEASE_0_2_0 = 3,
@@ -34,27 +31,29 @@ enum release {
 
 enum behaviour {
 #define SINCE(name, ...) BEHAVIOUR_##name,
-#define KEYED SINCE
 #include "run/behaviours.def"
-#undef KEYED
 #undef SINCE
 	BEHAVIOURS
 };
 
+struct behaviour_set {
+	uint64_t bits[(BEHAVIOURS + 63) / 64];
+};
+
 struct behaviour_row {
-	enum release release;
-	const char *key;           /* NULL: the run's number decides */
-	struct typed_member value; /* that key's member of struct run_config */
-	unsigned from;             /* its lowest value with this behaviour */
+	const char *name;
+	enum release release; /* the first that has it */
 };
 
 extern const struct behaviour_row behaviour_table[BEHAVIOURS];
 
-bool behaviour_applies(const struct behaviour_row *row, const struct run_config *cfg);
+bool run_has(const struct run_config *cfg, enum behaviour b);
+/* Gives a run one behaviour, or takes it away. Its other behaviours stay as they are, even if its level has to rise. */
+void run_set_behaviour(struct run_config *cfg, enum behaviour b, bool has);
 
-static inline bool run_has(const struct run_config *cfg, enum behaviour b)
-{
-	return behaviour_applies(&behaviour_table[b], cfg);
-}
+/* Returns a new array with the names of the set's members, or NULL if the set is empty. */
+struct json_t *behaviour_set_json(const struct behaviour_set *set);
+/* Sets *set from an array of names, or empties it if `names` is NULL. Returns 0, or -1 with *e. */
+int behaviour_set_from_json(struct behaviour_set *set, const struct json_t *names, struct err *e);
 
 #endif

@@ -33,9 +33,11 @@ bool config_differs(const struct config_row *row, const struct run_config *a, co
 
 void config_renew_behaviours(struct run_config *cfg)
 {
+	const struct run_config today = config_default();
+
 	for (const struct config_row *row = config_table; row->key; row++)
 		if (row->flags & ROW_BEHAVIOUR)
-			member_set(&row->option.value, cfg, row->initial);
+			config_copy(row, cfg, &today);
 	cfg->hook_code = NULL;
 }
 

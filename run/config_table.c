@@ -7,7 +7,6 @@
 #include "run/config/scenario.h"
 #include "run/config/source_range.h"
 #include "run/config/switch_spec.h"
-#include "workload/host.h"
 #include "fsfaults/selector.h"
 #include "run/host_files/epoch.h"
 
@@ -165,6 +164,16 @@ static int read_scenario(struct run_config *cfg, json_t *value, const struct con
 	return rc;
 }
 
+static json_t *write_without(const struct run_config *cfg)
+{
+	return behaviour_set_json(&cfg->without);
+}
+
+static int read_without(struct run_config *cfg, json_t *value, const struct config_storage *to, struct err *e)
+{
+	return behaviour_set_from_json(&cfg->without, value, e);
+}
+
 static json_t *write_limits(const struct run_config *cfg)
 {
 	return limits_json(&cfg->limits);
@@ -206,12 +215,6 @@ static int set_at(void *to, const char *v, struct err *e)
 /* ---- the table ---- */
 
 #define CFG struct run_config
-
-/* A new run has the newest version; a stored run without the key has 0. A new behaviour gets no key: behaviour.h. */
-#define VERSION(member, newest)                                                                                        \
-	.key = #member, .flags = ROW_BEHAVIOUR, .initial = (newest), .option = {NUMBER_IN(CFG, member, 0, newest)}
-/* The same for a behaviour that is on or off. */
-#define BEHAVIOUR(member) .key = #member, .flags = ROW_BEHAVIOUR, .initial = true, .option = {FLAG_IN(CFG, member)}
 
 /* clang-format off */
 const struct config_row config_table[] = {
@@ -297,21 +300,10 @@ const struct config_row config_table[] = {
 	 .option = {"disk-error-restart", "D", FOR_NEW | FOR_RETEST,
 		    "restart a node that runs on after a disk error, once its disk\nhas worked for D, such as 10s; default 0, which is off",
 		    TIME_IN(CFG, disk_error_restart_ns, 0, 3600 * NS_PER_S), .group = GROUP_MACHINE}},
-	{VERSION(behaviour, RELEASE_NEWEST)},
-	{BEHAVIOUR(awaits_stack_trace)},
-	{BEHAVIOUR(ends_hangs)},
-	{BEHAVIOUR(idle_verdict)},
-	{BEHAVIOUR(checks_horizon)},
-	{BEHAVIOUR(jvm_by_frames)},
+	{"behaviour", ROW_REQUIRED | ROW_BEHAVIOUR, .initial = RELEASE_NEWEST,
+	 .option = {NUMBER_IN(CFG, behaviour, RELEASE_0_1_0, RELEASE_NEWEST)}},
+	{"without", ROW_BEHAVIOUR, .option = {OTHER_IN(CFG, without)}, .write = write_without, .read = read_without},
 	{"limits", ROW_LOCAL, .option = {OTHER_IN(CFG, limits)}, .write = write_limits, .read = read_limits},
-	{VERSION(builtin_tool, TOOL_DOUBTS_CLIENT)},
-	{VERSION(abi_version, 3)},
-	{BEHAVIOUR(root_files)},
-	{BEHAVIOUR(patterns_follow_at)},
-	{BEHAVIOUR(maps_linked_files)},
-	{VERSION(hash_version, 1)},
-	{BEHAVIOUR(ext4_zeros)},
-	{BEHAVIOUR(container_view)},
 	{"name_server", 0, .initial = true,
 	 .option = {"name-server", "on|off", FOR_NEW,
 		    "whether a simulated name server answers for node names;\ndefault on",
@@ -324,13 +316,6 @@ const struct config_row config_table[] = {
 	 .option = {"tls-text", NULL, FOR_NEW | FOR_REPLAY,
 		    "show the decrypted text of protocols without a decoder,\nwhich may have passwords",
 		    FLAG_IN(CFG, tls_text), .group = GROUP_FAULTS}},
-	{BEHAVIOUR(silent_intercepts)},
-	{BEHAVIOUR(strict_io_faults)},
-	{BEHAVIOUR(faults_name_driver)},
-	{VERSION(procfs_version, PROCFS_HELD_IS_RUNNING)},
-	{VERSION(time_model, 6)},
-	{BEHAVIOUR(compilers_first)},
-	{BEHAVIOUR(lazy_max_rss)},
 	{"disk_cost_ns", 0, .stored = {0, INT64_MAX},
 	 .option = {"disk-cost", "D", FOR_NEW, "the virtual time that a sync or direct I/O takes; default 0",
 		    TIME_IN(CFG, disk_cost_ns, 0, 10 * NS_PER_S), .group = GROUP_MACHINE}},

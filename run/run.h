@@ -9,6 +9,7 @@
 #include "run/config/preempt_level.h"
 #include "fsfaults/disk.h"
 #include "run/config/limits.h"
+#include "run/behaviour.h"
 #include "run/branch.h"
 #include "run/crash_points.h"
 #include "run/result/oplog.h"
@@ -39,17 +40,6 @@ enum sandbox_kind { SANDBOX_NAMESPACES, SANDBOX_PLAIN };
 
 /* Where guests' mappings begin: where the kernel puts them without randomization, or lower (tracer/core/layout.h). */
 enum address_layout { LAYOUT_KERNEL, LAYOUT_LOWER, LAYOUT_LOWEST };
-
-/* From this procfs_version on, /proc/PID/maps shows adjacent, like mappings as one. */
-enum { PROCFS_JOINS_MAPPINGS = 2 };
-/* From this procfs_version on, only a thread that waits in a syscall is shown as sleeping. */
-enum { PROCFS_HELD_IS_RUNNING = 3 };
-/* From this procfs_version on, a process's resident size follows its use of memory. */
-enum { PROCFS_RESIDENT_FOLLOWS_USE = 3 };
-/* From this builtin_tool on, guests find the running simrun on every PATH. */
-enum { TOOL_ON_EVERY_PATH = 2 };
-/* From this builtin_tool on, /dev/simrun/lib is a directory, and not a link that names the binary's own. */
-enum { TOOL_HIDES_ITS_DIRECTORY = 4 };
 
 /* How much of the guests' output one of the command's descriptors has been given. */
 struct echoed {
@@ -110,11 +100,6 @@ struct run_config {
 	/* Whether a hunt has chosen the faults that outlast a client, and whether further runs have shown that it gave up. */
 	enum { GIVING_UP_FAILS, GIVING_UP_ALLOWED, GIVING_UP_CONFIRMED } giving_up;
 	int64_t disk_error_restart_ns; /* a node that runs on is restarted when its disk has worked so long; 0: no such restart */
-	bool ends_hangs;         /* a run ends when only periodic timers of runtimes fire; false: at the wall-clock limit */
-	bool idle_verdict;       /* a run that cannot end can have the class `idle` or `hang`; false: `deadlock` */
-	bool checks_horizon;     /* a run is checked for deadlocks when its duration is over */
-	bool jvm_by_frames;      /* Java frames decide whether a thread is the JVM's own; false: its name alone does */
-	bool awaits_stack_trace; /* a forbidden line ends the run after the lines that follow it; false: at once */
 	enum sandbox_kind sandbox;  /* of a stored run: as recorded, until the engine adapts it to this machine */
 	enum address_layout layout; /* likewise */
 	struct run_limits limits;
@@ -122,24 +107,10 @@ struct run_config {
 	const char *until_output; /* regex: stop when a line of output matches; NULL: none */
 	unsigned debug_leak;     /* hidden test switch: the Nth getrandom is answered by the host; 0: none */
 
-	/* ---- Inputs that select a version of a behaviour (run/behaviour.h). ---- */
-	unsigned behaviour;      /* an enum release; read it only through run_has() */
-	unsigned builtin_tool;   /* version of the program that guests get in place of the simrun binary; 0: the binary itself */
-	unsigned hash_version;   /* from 1: the hash omits arguments that a syscall ignores (kernel/abi/used_args.h) */
-	unsigned procfs_version; /* from 1: files of /proc keep what is written; 0: as in 0.1.0, which discards it */
-	unsigned abi_version;    /* from 1: guests see more of Linux (docs/compatibility.md); 0: as in 0.1.0 */
-	unsigned time_model;     /* from 1: a starved node's work takes time; docs/compatibility.md lists the versions */
-	bool faults_name_driver; /* peer=driver matches, and pause:node=driver pauses it */
-	bool compilers_first;    /* the threads of JIT compilers run before others (tracer/process/compilers.h) */
-	bool lazy_max_rss;       /* frequent calls of getrusage share a measurement (tracer/limits/resident.h) */
-	bool root_files;         /* an ordinary user's guests see the regular files directly in /, which 0.1.0 left out */
-	bool patterns_follow_at; /* relative patterns of lose= and -durable begin at -at; false: where simrun was started */
-	bool maps_linked_files;  /* a reader's shared mapping does not copy a host's file that has hard links */
-	bool ext4_zeros;         /* ext4 can commit a size before the data of new blocks (fsfaults/disk.h) */
-	bool container_view;     /* a node in an image sees what it would in Docker (docs/reference/services.md); false: as in f92f6d7 */
+	/* ---- Inputs that select behaviours (run/behaviour.h). ---- */
+	struct behaviour_set without; /* what the run lacks of its level; read both only through run_has() */
+	unsigned behaviour;      /* its level, an enum release */
 	bool name_server;        /* guests can resolve node names by DNS (docs/reference/services.md); false: as in 0.1.0 */
-	bool silent_intercepts;  /* a fault that has not fired leaves the run unchanged; false: as in 0.1.0 */
-	bool strict_io_faults;   /* short, eintr and eagain heed flags, signal masks and what a program has seen of a socket */
 
 	/* ---- Observers. They must not change the run; some end it early. ---- */
 	enum trace_level trace;
@@ -202,12 +173,6 @@ struct run_config {
 static inline uint64_t guest_seed(const struct run_config *cfg, uint64_t seed)
 {
 	return seed ^ cfg->random_seed << 32;
-}
-
-/* Whether release 0.1.0 recorded the run. Every later version gives guests the built-in tool. */
-static inline bool is_run_of_first_release(const struct run_config *cfg)
-{
-	return !cfg->builtin_tool;
 }
 
 enum verdict_class { CLASS_PASS, CLASS_EXIT, CLASS_DEADLOCK, CLASS_CRASH, CLASS_TIMEOUT, CLASS_UNKNOWN, CLASS_HARNESS,
@@ -339,7 +304,7 @@ struct run_result {
 	struct site site;
 	struct loop_sample sample; /* that chose it; none if run_config.resample did not find its loop */
 	int64_t later_epoch_s;   /* the run met a newer file and must be repeated with this date; 0: no */
-	bool needs_copies;       /* it must be repeated without run_config.maps_linked_files */
+	bool needs_copies;       /* it must be repeated without BEHAVIOUR_MAPS_LINKED_FILES */
 	bool met_workload;       /* it must be repeated with scenario.faults_after_setup */
 	bool needs_workload_end; /* it must be repeated once run_config.workload_end is known */
 	struct echoed echoed[2];

@@ -178,7 +178,7 @@ else
 fi
 
 clean 'behaviours: only run_has() reads the number of a run' \
-	"$(grep -nHE '(->|[a-z)]\.)behaviour\b' "${all_c[@]}" "${all_h[@]}" | grep -v '^run/behaviour\.c:')"
+	"$(grep -nHE '(->|[a-z)]\.)behaviour\b|cfg(->|\.)without\b' "${all_c[@]}" "${all_h[@]}" | grep -vE '^run/(behaviour|config_table)\.c:')"
 clean 'docs: links, paths in backticks and the pages that sources name exist' "$(tools/doc_paths.py)"
 
 # ---- the library: users build it with their own compilers and warnings ----

@@ -56,7 +56,7 @@ static void hash_call(struct sim *s, struct call *c, int64_t result)
 	uint64_t arg[6];
 
 	memcpy(arg, c->arg, sizeof arg);
-	if (s->cfg->hash_version)
+	if (run_has(s->cfg, BEHAVIOUR_HASH_OMITS_IGNORED_ARGUMENTS))
 		syscall_clear_unused(c->nr, arg);
 	for (int i = 0; i < 6; i++) {
 		enum sysarg_kind k = sysarg_next(&spec);
@@ -273,7 +273,7 @@ void dispatch_call(struct sim *s, struct task *t)
 	c->task = t;
 	c->thread = t->thread;
 	c->proc = t->thread->proc;
-	c->row = sysrow_in_version(c->nr, s->kern.abi_version);
+	c->row = sysrow_of_run(c->nr, run_has(s->cfg, BEHAVIOUR_KERNEL_AIO));
 	if (!s->cfg->io_uring)
 		c->row = sysrow_without_uring(c->row);
 	c->tries = 0;

@@ -310,7 +310,9 @@ static void init_kernel(struct sim *s)
 	rng_init(&s->kern.guest_rng, guest_seed(s->cfg, s->cfg->seed), "guest");
 	sched_vary(&s->kern.sched, s->cfg->seed, s->cfg->sched_seed);
 	s->kern.host = s;
-	s->kern.abi_version = s->cfg->abi_version;
+	s->kern.root_has_more_caps = run_has(s->cfg, BEHAVIOUR_HOLES_AND_INODE_FLAGS);
+	s->kern.checks_capabilities = run_has(s->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES);
+	s->kern.waits_skip_zombies = run_has(s->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES);
 	s->kern.open_files = s->cfg->open_files;
 	s->boot_ns = s->kern.clock.now_ns;
 	s->kern.proc_doomed = on_doomed;
@@ -326,6 +328,8 @@ static void init_kernel(struct sim *s)
 	runhash_init(&s->hash, s->cfg->seed);
 	s->net = xnew(struct net);
 	net_init(s->net, &s->kern, s->cfg->seed);
+	s->net->buffers_follow_linux = run_has(s->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES);
+	s->net->resends_dropped_data = run_has(s->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES);
 	s->net->senders_await_ack = run_has(s->cfg, BEHAVIOUR_SENDER_AWAITS_ACK);
 	s->net->times_out_without_loss = run_has(s->cfg, BEHAVIOUR_TIMEOUT_WITHOUT_LOSS);
 	s->net->udp_send_is_edge = run_has(s->cfg, BEHAVIOUR_UDP_SEND_IS_EDGE);
@@ -401,7 +405,7 @@ static int start(struct sim *s, struct err *e)
 	if (ARCH_HIDES_HWCAPS)
 		cpu_of_host(); /* it reads the host's /proc, which the sandbox hides */
 	s->intercepted = faults_counted(s);
-	if (filter_build(&s->filter, faults_notify(s), resident_follows_use(s), s->cfg->abi_version, e) < 0)
+	if (filter_build(&s->filter, faults_notify(s), resident_follows_use(s), run_has(s->cfg, BEHAVIOUR_KERNEL_AIO), e) < 0)
 		return -1;
 	outer_filter_add_traps(&s->filter);
 	pin(s);

@@ -17,11 +17,6 @@
 /* More than the arguments and variables that execve() accepts. */
 enum { WORKLOAD_MEMORY = 7 << 20 };
 
-/* From this builtin_tool on, a workload has workload_host.checks_all. */
-enum { TOOL_CHECKS_ALL = 3 };
-/* From this one on, it has workload_host.doubts_client. */
-enum { TOOL_DOUBTS_CLIENT = 5 };
-
 struct workload_syscall {
 	uint64_t nr, arg[4];
 };

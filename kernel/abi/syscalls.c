@@ -88,11 +88,11 @@ const struct sysrow *sysrow_without_uring(const struct sysrow *r)
 	return r && (r->flags & SYSF_URING) ? as_refused(r, "this run has -io-uring off") : r;
 }
 
-const struct sysrow *sysrow_in_version(long nr, unsigned abi_version)
+const struct sysrow *sysrow_of_run(long nr, bool has_aio)
 {
 	const struct sysrow *r = sysrow_get(nr);
 
-	if (!r || !(r->flags & SYSF_AIO) || abi_version >= ABI_WITH_AIO)
+	if (!r || !(r->flags & SYSF_AIO) || has_aio)
 		return r;
 	return as_refused(r, "the run was recorded without kernel AIO");
 }

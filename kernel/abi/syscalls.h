@@ -37,7 +37,7 @@ enum {
 	SYSF_OPEN_ARG2 = 1 << 9,   /* the same in argument 2 */
 	SYSF_ONLY_LOOKS = 1 << 10, /* it changes no file */
 	SYSF_PROBE = 1 << 11,      /* REFUSE: see call_refuse_probe() */
-	SYSF_AIO = 1 << 12,        /* refused before ABI_WITH_AIO */
+	SYSF_AIO = 1 << 12,        /* refused in a run without kernel AIO */
 	SYSF_URING = 1 << 13,      /* refused with -io-uring off */
 };
 
@@ -56,9 +56,8 @@ struct sysrow {
 enum { SYSROW_MAX = 512 };
 
 const struct sysrow *sysrow_get(long nr); /* NULL: no such row */
-/* The row that a run with this abi_version uses. */
-enum { ABI_WITH_AIO = 3 };
-const struct sysrow *sysrow_in_version(long nr, unsigned abi_version);
+/* The row that a run with or without kernel AIO uses. */
+const struct sysrow *sysrow_of_run(long nr, bool has_aio);
 const struct sysrow *sysrow_without_uring(const struct sysrow *r); /* r may be NULL */
 const struct sysrow *sysrow_next(const struct sysrow *r); /* by number; of NULL the first, of the last NULL */
 const struct sysrow *sysrow_find(const char *name);

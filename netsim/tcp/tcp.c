@@ -300,7 +300,7 @@ static void tcp_option(struct sock *s, enum sock_opt opt)
 		tcp_room_changed(t);
 	else if (opt == OPT_TCP_USER_TIMEOUT)
 		tcp_watch_window(t);
-	else if (s->net->k->abi_version >= 2)
+	else if (s->net->buffers_follow_linux)
 		buffer_option(t, opt);
 }
 

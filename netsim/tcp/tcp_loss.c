@@ -108,7 +108,7 @@ static bool time_out(struct flow *f)
 		flow_drop_segments(f);
 		tcp_on_timeout(receiver, timeout_error(f, receiver));
 		/* The sender's data went with f. It must send again, or it would wait without end. */
-		if (c->net->k->abi_version >= 2 && c->end[from] && tcp_awaits_ack(c->end[from]))
+		if (c->net->resends_dropped_data && c->end[from] && tcp_awaits_ack(c->end[from]))
 			send_to_nobody(c->end[from]);
 		return true;
 	}

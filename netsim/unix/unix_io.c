@@ -43,7 +43,7 @@ static void room_changed(struct unix_sock *u)
 
 void unix_option(struct sock *s, enum sock_opt opt)
 {
-	if (opt == OPT_SNDBUF && s->net->k->abi_version >= 2)
+	if (opt == OPT_SNDBUF && s->net->buffers_follow_linux)
 		room_changed(unix_of(s));
 }
 

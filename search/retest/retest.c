@@ -7,7 +7,6 @@
 #include "run/host_files/epoch.h"
 #include "run/result.h"
 #include "search/retest/rehunt.h"
-#include "workload/host.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -304,9 +303,10 @@ static int configure(struct retest *r)
 			       o->cfg.epoch_s == epoch_after(o->cfg.epoch_s - 1);
 	if (o->cfg.epoch_follows)
 		around->stored.cfg.epoch_s = o->cfg.epoch_s = epoch_estimate(&o->cfg, o->cfg.hidden, NULL);
-	o->cfg.mirror = NULL;                           /* today's files are under test */
-	if (o->cfg.builtin_tool == TOOL_CHECKS_ALL - 1) /* the older one differs only in wrong passes */
-		o->cfg.builtin_tool = TOOL_CHECKS_ALL;
+	o->cfg.mirror = NULL; /* today's files are under test */
+	/* The workload of 0.2.0, the first to have simrun on every PATH, differs only in wrong passes. */
+	if (run_has(&o->cfg, BEHAVIOUR_SIMRUN_ON_EVERY_PATH))
+		run_set_behaviour(&o->cfg, BEHAVIOUR_WORKLOAD_CHECKS_ALL, true);
 	return 0;
 }
 

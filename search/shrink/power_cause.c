@@ -340,7 +340,7 @@ static bool may_leave_zeros(const struct explanation *x)
 {
 	for (void *it = json_object_iter(x->culprits); it; it = json_object_iter_next(x->culprits, it))
 		if (!strncmp(json_object_iter_key(it), "write:", 6))
-			return x->s->o->cfg.ext4_zeros;
+			return run_has(&x->s->o->cfg, BEHAVIOUR_EXT4_ZEROS);
 	return false;
 }
 

@@ -18,7 +18,8 @@
  */
 static void start_at(struct run_config *cfg, const char *directory)
 {
-	cfg->patterns_follow_at |= !cfg->at;
+	if (!cfg->at)
+		run_set_behaviour(cfg, BEHAVIOUR_PATTERNS_FOLLOW_AT, true);
 	cfg->at = directory;
 }
 

@@ -4,8 +4,6 @@
 
 #include "store/pin/subject.h"
 
-enum { PIN_FORMAT = 1 };
-
 /* In any string of a pin file, these stand for the run's working directory and for $HOME. */
 #define PIN_DIR "${SIMRUN_DIR}"
 #define PIN_HOME "${SIMRUN_HOME}"
@@ -31,11 +29,6 @@ int pin_read(struct subject *s, const char *path, enum pin_purpose purpose, stru
 /* Checks that pin_read() would accept this text, for a run in the current directory. Returns 0, or -1 with *e. */
 int pin_check_text(const struct buf *text, struct err *e);
 
-/*
- * Removes an empty "scenario" from a pin's config. A scenario that had only "vary" is empty in a pin, and release 0.6.0
- * kept it.
- */
-void pin_drop_empty_scenario(json_t *config);
 /* Returns a deep copy of `j` in which each string is replaced by what `change` appends for it. */
 json_t *pin_map_strings(const json_t *j, void (*change)(void *ctx, const char *text, struct buf *out), void *ctx);
 

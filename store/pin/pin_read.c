@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "base/whole_file.h"
+#include "store/migrate/migrate.h"
 #include "store/pin/recorded_failure.h"
 #include "store/pin/variables.h"
 
@@ -32,14 +33,6 @@ json_t *pin_map_strings(const json_t *j, void (*change)(void *ctx, const char *t
 		json_object_set_new(copy, key, pin_map_strings(v, change, ctx));
 	json_array_foreach(j, i, v) json_array_set_new(copy, i, pin_map_strings(v, change, ctx));
 	return copy;
-}
-
-void pin_drop_empty_scenario(json_t *config)
-{
-	const json_t *scenario = json_object_get(config, "scenario");
-
-	if (json_is_object(scenario) && !json_object_size(scenario))
-		json_object_del(config, "scenario");
 }
 
 /* ---- the file ---- */
@@ -157,6 +150,7 @@ static const struct {
 	{"config", true, is_object, "an object"},
 };
 
+/* Converts the pin to today's form, and checks the names and types of its members. Returns 0, or -1 with *e. */
 static int check_members(json_t *pin, struct err *e)
 {
 	const char *key;
@@ -164,8 +158,8 @@ static int check_members(json_t *pin, struct err *e)
 
 	if (!json_object_get(pin, "simrun_pin"))
 		return err_set(e, 0, "not a pin file, since it has no member \"simrun_pin\"; simrun pin writes one");
-	if (json_integer_value(json_object_get(pin, "simrun_pin")) != PIN_FORMAT)
-		return err_set(e, 0, "unsupported \"simrun_pin\"; this version reads format %d", PIN_FORMAT);
+	if (migrate(STORED_PIN, pin, e) < 0)
+		return -1;
 	json_object_foreach(pin, key, v)
 	{
 		size_t i = 0;
@@ -281,6 +275,7 @@ static int read_options(struct subject *s, const json_t *pin, const char *direct
 				   json_string_nocheck(directory), "environment", "config", whole);
 	int rc;
 
+	json_object_set(header, "format", json_object_get(pin, "simrun_pin"));
 	json_object_set(header, "bounds", json_object_get(pin, "bounds"));
 	json_object_set(header, "env_all", json_object_get(pin, "env_all"));
 	json_object_set(header, "env_options", json_object_get(pin, "env"));
@@ -326,7 +321,6 @@ static int read_members(struct subject *s, json_t *written, const char *path, en
 			working_directory(path, json_string_value(json_object_get(written, "directory"))),
 			env_get(defaults.v, "HOME")};
 		pin = pin_map_strings(written, expand, &places);
-		pin_drop_empty_scenario(json_object_get(pin, "config"));
 		s->failure = json_incref(json_object_get(pin, "failure"));
 		s->secret_names = json_incref(json_object_get(pin, "secrets"));
 		if (read_options(s, pin, places.directory, e) < 0 || pin_read_variables(&s->o, pin, purpose, e) < 0 ||

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "run/result.h"
+#include "store/migrate/migrate.h"
 #include "store/pin/test_origin.h"
 #include "store/pin/variables.h"
 
@@ -82,7 +83,8 @@ static json_t *portable_config(const struct subject *s)
 		if (row->flags & ROW_LOCAL && !(needs_limits && !strcmp(row->key, "limits")))
 			json_object_del(config, row->key);
 	json_object_del(json_object_get(config, "scenario"), "vary"); /* "env" has the values of the run */
-	pin_drop_empty_scenario(config);
+	if (!json_object_size(json_object_get(config, "scenario")))
+		json_object_del(config, "scenario");
 	return config;
 }
 
@@ -342,7 +344,7 @@ static int check_variables(const struct run_options *o, struct err *e)
 int pin_write(const struct subject *s, const struct pin_request *request, struct buf *out, struct buf *notes,
 	      struct err *e)
 {
-	json_t *pin = json_pack("{s:i}", "simrun_pin", PIN_FORMAT), *portable = NULL;
+	json_t *pin = json_pack("{s:i}", "simrun_pin", STORED_FORMAT), *portable = NULL;
 
 	if (s->failure)
 		json_object_set(pin, "failure", s->failure);

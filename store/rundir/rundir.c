@@ -7,6 +7,7 @@
 #include "base/remove_tree.h"
 #include "base/tmpdir.h"
 #include "base/whole_file.h"
+#include "store/migrate/migrate.h"
 #include "store/rundir/earlier.h"
 #include "store/rundir/pages.h"
 #include "run/spool.h"
@@ -51,6 +52,7 @@ json_t *rundir_header(const struct run_config *cfg)
 	char *cwd = getcwd(NULL, 0);
 	json_t *j = json_object();
 
+	json_object_set_new(j, "format", json_integer(STORED_FORMAT));
 	json_object_set_new(j, "version", json_string(SIMRUN_VERSION));
 	if (build_commit())
 		json_object_set_new(j, "commit", json_string(build_commit()));

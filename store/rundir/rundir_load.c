@@ -9,6 +9,7 @@
 #include "run/host_files/format.h"
 #include "run/result.h"
 #include "run/result/older.h"
+#include "store/migrate/migrate.h"
 #include "store/rundir/inputs.h"
 #include "store/rundir/rundir_secrets.h"
 #include "symptom/failure.h"
@@ -248,6 +249,8 @@ int rundir_load_header(json_t *j, struct run_options *o, struct rundir_record *r
 
 	rec->header = json_incref(j);
 	masking_learn_header(j);
+	if (migrate(STORED_RUN, j, e) < 0)
+		return err_wrap(e, "run.json");
 	if (check_types("run.json", j, types, e) < 0 || get_seed(j, &seed, e) < 0 ||
 	    get_strings(j, "argv", &rec->argv, e) < 0 || get_strings(j, "environment", &o->env, e) < 0 ||
 	    (json_object_get(j, "env_options") && get_strings(j, "env_options", &o->env_options, e) < 0) ||

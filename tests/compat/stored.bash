@@ -12,8 +12,7 @@ shrinks() { # NAME SEED
 	class=$(jq -r .class ".simrun/seed-$2/result.json")
 	run "$new" shrink -q "seed-$2"
 	equal "$1: shrinks to a failure of the same class" "$class" "$(jq -r .class ".simrun/seed-$2.shrunk/result.json")"
-	equal "$1: the shrunk run keeps the release's number" "$(jq '.config.behaviour // 0' ".simrun/seed-$2.shrunk/run.json")" \
-		$((format < 5 ? 0 : format))
+	equal "$1: the shrunk run keeps the release's number" "$(jq .config.behaviour ".simrun/seed-$2.shrunk/run.json")" "$format"
 	clean "$1: the shrunk run replays" "$(replay_complaints "$new" ".simrun/seed-$2.shrunk")"
 }
 
@@ -21,18 +20,10 @@ fails='any(.verdict == "fail")'
 crashes=(-model append -env BUG=1 -faults 'crash,reset,buggify,driver' ./cluster.sh)
 power=(-model append -disk posix -faults 'power:rate=8/s,downtime=20ms..100ms' -faults driver ./cluster.sh)
 
-# Prints each key of the table of behaviours, with its value in the release.
-table_keys() {
-	"$top/tools/behaviour_table.py" | awk -F '[ |`\t]+' -v format="$format" '
-		FILENAME != "-" { if (!/^#/ && $1 <= format) released[$3]; next }
-		/^\| [^ ]+ \| `/ { if ($2 in released) value[$3] = $4 ~ /^[0-9]+$/ ? $4 : "true"; else if (!($3 in value)) value[$3] = "absent" }
-		END { for (key in value) print key, value[key] }' "$top/tools/releases.tsv" - | sort
-}
 enter_with behaviours
 run "$old" -keep true
-expected=$(table_keys)
-equal "run/behaviours.def has the behaviours of $release_name" \
-	"$(jq -rR --slurpfile run .simrun/seed-1/run.json 'split(" ")[0] | "\(.) \($run[0].config[.] // "absent")"' <<<"$expected")" "$expected"
+run "$new" pin seed-1 run.pin.json
+equal "run/behaviours.def has the behaviours of $release_name" "$(jq -c '.config | [.behaviour, .without // []]' run.pin.json)" "[$format,[]]"
 
 enter_with faults kvlog/.
 recorded 'crashes and resets' "$fails and any(.faults.crash.effective > 0)" -R -seeds 1-12 "${crashes[@]}"

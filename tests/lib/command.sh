@@ -79,6 +79,12 @@ cause_says() { # NAME REGEX [RUN_DIRECTORY]
 	says "$1" "$2" "$work/sentences"
 }
 
+# Takes rows of run/behaviours.def away from a stored run, as if an earlier release had recorded it.
+drop_behaviours() { # RUN_DIRECTORY NAME...
+	local edited
+	edited=$(jq '.config.without += $ARGS.positional' "$1/run.json" --args "${@:2}") && echo "$edited" >"$1/run.json"
+}
+
 silent_or_empty() { # NAME REGEX [FILE]
 	if [[ -f ${3:-$out_file} && ! -s ${3:-$out_file} ]]; then ok "$1"; else silent "$@"; fi
 }

@@ -10,6 +10,7 @@
 #include "run/config_table.h"
 #include "run/result.h"
 #include "run/result/property.h"
+#include "store/migrate/behaviour_keys.h"
 #include "workload/kind.h"
 
 #include <ctype.h>
@@ -190,12 +191,16 @@ static void add_run_options(json_t *types)
 		else if (o->name && *o->help)
 			buf_addf(&description, "-%s: %s", o->name, o->help);
 		entry = entry_add(members, row->key, type.data, description.data);
-		json_object_set_new(entry, "required", json_boolean(row->flags & ROW_REQUIRED));
+		json_object_set_new(entry, "required",
+				    json_boolean((row->flags & (ROW_REQUIRED | ROW_BEHAVIOUR)) == ROW_REQUIRED));
 		if (o->value.type == VALUE_CHOICE)
 			entry_add(types, row->key, type.data, description.data);
 		buf_clear(&type);
 		buf_clear(&description);
 	}
+	for (const struct behaviour_key *key = behaviour_keys; key->name; key++)
+		entry_add(members, key->name, key->versions ? "0.." : "boolean",
+			  "only in pins of format 1: selects behaviours");
 }
 
 /* ---- names ---- */

@@ -83,7 +83,7 @@ static void print_call(struct buf *b, const struct call *c, int64_t result)
 	uint64_t arg[6];
 
 	memcpy(arg, c->arg, sizeof arg);
-	if (c->sim->cfg->hash_version) /* the search for a divergence compares these lines */
+	if (run_has(c->sim->cfg, BEHAVIOUR_HASH_OMITS_IGNORED_ARGUMENTS)) /* the search for a divergence compares these lines */
 		syscall_clear_unused(c->nr, arg);
 	if (c->row)
 		syscall_print(b, c->row, arg, c->note[0] ? c->note : NULL);

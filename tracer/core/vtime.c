@@ -30,7 +30,7 @@ static void charge(struct sim *s, struct task *t, int64_t ns)
 
 int64_t cpu_time_left(const struct sim *s, const struct task *t)
 {
-	return s->cfg->time_model >= 5 ? ptimer_cpu_until_signal(t->thread) : VCLOCK_NEVER;
+	return run_has(s->cfg, BEHAVIOUR_CPU_TIMERS_END_LOOPS) ? ptimer_cpu_until_signal(t->thread) : VCLOCK_NEVER;
 }
 
 /* ---- work ---- */
@@ -45,7 +45,8 @@ static int64_t add_work(struct sim *s, const struct task *t, int64_t work_ns)
 {
 	struct nodehost *h = host_of(s, t);
 
-	if (!s->cfg->time_model || !work_ns || (!h->watched_calls && vclock_next(&s->kern.clock) == VCLOCK_NEVER))
+	if (!run_has(s->cfg, BEHAVIOUR_STARVED_WORK_TAKES_TIME) || !work_ns ||
+	    (!h->watched_calls && vclock_next(&s->kern.clock) == VCLOCK_NEVER))
 		return 0;
 	return backlog_add(&h->backlog, s->kern.clock.now_ns, work_ns);
 }
@@ -219,7 +220,8 @@ void charge_call(struct sim *s, struct task *t)
 
 	if (c->row && (c->row->flags & SYSF_CLOCK)) {
 		/* Only a read that ends a time slice of reads from the page stands for many of them. */
-		charge_read(s, t, c->turn_over || !s->cfg->time_model ? CLOCK_CALL_MAX_NS : WORK_SYSCALL_NS);
+		charge_read(s, t, c->turn_over || !run_has(s->cfg, BEHAVIOUR_STARVED_WORK_TAKES_TIME)
+			? CLOCK_CALL_MAX_NS : WORK_SYSCALL_NS);
 	} else {
 		s->other_calls++;
 		s->clock_only_ns = t->time.polled_ns = 0;

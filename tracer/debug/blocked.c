@@ -205,7 +205,8 @@ void blocked_collect(struct sim *s, const struct proc *only, struct blocked *out
 		if (is_first_in_go(out, i))
 			add_goroutines(s, out->v[i].thread, out);
 		/* Stored runs and pin files are compared by their symptoms. */
-		if (s->cfg->idle_verdict && blocked_is_inside(&out->v[i], "^BaseEventLoop\\._run_once$"))
+		if (run_has(s->cfg, BEHAVIOUR_IDLE_VERDICT) &&
+		    blocked_is_inside(&out->v[i], "^BaseEventLoop\\._run_once$"))
 			add_tasks(s, i, out);
 	}
 }

@@ -53,7 +53,7 @@ bool hang_is_service_thread(struct sim *s, const struct thread *th)
 	struct blocked_thread b = {0};
 	bool found;
 
-	if (!s->cfg->jvm_by_frames || !t || !hang_is_jvm(th->proc) ||
+	if (!run_has(s->cfg, BEHAVIOUR_JVM_BY_FRAMES) || !t || !hang_is_jvm(th->proc) ||
 	    !hotspot_stack(s, t, (struct hotspot_frame){0}, &b.stack))
 		return has_service_name(th);
 	found = blocked_is_inside(&b, "\\.Reference\\.waitForReferencePendingList$") ||
@@ -169,7 +169,7 @@ bool hang_is_final(struct sim *s, bool fault_planned)
 	struct hang_watch *w = &s->hang;
 	uint64_t last_turn = 0;
 
-	if (!s->cfg->ends_hangs || now_ns < w->looked_ns + look_every_ns)
+	if (!run_has(s->cfg, BEHAVIOUR_ENDS_HANGS) || now_ns < w->looked_ns + look_every_ns)
 		return false;
 	w->looked_ns = now_ns;
 	if (!may_be_hung(s, &last_turn)) {

@@ -130,7 +130,8 @@ enum idleness idleness_of(struct sim *s, struct blocked *all)
 	if (least == NOT_IDLE)
 		return NOT_IDLE;
 	wait_graph_build(s, all, &g);
-	if (s->cfg->idle_verdict && least == MERELY_IDLE) /* stored runs and pin files are compared by their symptoms */
+	if (run_has(s->cfg, BEHAVIOUR_IDLE_VERDICT) &&
+	    least == MERELY_IDLE) /* stored runs and pin files are compared by their symptoms */
 		mark_bystanders(&g, all);
 	for (const struct vertex *v = g.v; v < g.v + g.n; v++) {
 		const enum idleness own = idleness_of_vertex(&g, v, all);

@@ -126,13 +126,13 @@ void report_deadlock(struct sim *s, bool timers_fire)
 
 	blocked_collect(s, NULL, &all);
 	idle = idleness_of(s, &all);
-	if (idle == MERELY_IDLE && (timers_fire || s->cfg->idle_verdict)) {
+	if (idle == MERELY_IDLE && (timers_fire || run_has(s->cfg, BEHAVIOUR_IDLE_VERDICT))) {
 		sim_hint(s, "start servers with &, and do not wait for them; if this one should have ended, check its stacks");
 		s->res->timed_out_idle = timers_fire;
 		/* Scripts rely on both exit statuses: a runtime's timers would fire until the wall-clock limit. */
 		sim_verdict(s, timers_fire ? CLASS_TIMEOUT : CLASS_IDLE,
 			    "the run cannot end: a server is idle, and nothing is left that could connect to it");
-	} else if (idle == MAYBE_IDLE && s->cfg->idle_verdict) {
+	} else if (idle == MAYBE_IDLE && run_has(s->cfg, BEHAVIOUR_IDLE_VERDICT)) {
 		sim_hint(s, "either a thread is stuck, or the driver waits for an idle server; check the stacks");
 		s->deadlock = deadlock_symptom(s, "no thread can run: blocked", all.v, all.n);
 		sim_verdict(s, CLASS_HANG, "no thread can run and %s, %zu thread%s left", timers, n, n == 1 ? "" : "s");

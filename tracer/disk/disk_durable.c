@@ -27,7 +27,7 @@ void disk_rules_begin(struct disks *d)
 	const struct run_config *cfg = d->s->cfg;
 	const json_t *rules = cfg->durable;
 
-	if (!cfg->patterns_follow_at)
+	if (!run_has(cfg, BEHAVIOUR_PATTERNS_FOLLOW_AT))
 		d->base = cfg->mirror ? xstrdup(cfg->mirror->directory) : current_directory();
 	for (size_t i = 0; i < json_array_size(rules); i++) {
 		const char *rule = json_string_value(json_array_get(rules, i));
@@ -42,7 +42,7 @@ void disk_rules_begin(struct disks *d)
 
 void disks_note_launch_dir(struct sim *s)
 {
-	if (s->cfg->patterns_follow_at)
+	if (run_has(s->cfg, BEHAVIOUR_PATTERNS_FOLLOW_AT))
 		s->disks->base = current_directory();
 }
 

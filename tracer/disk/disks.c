@@ -109,7 +109,7 @@ void disks_begin(struct sim *s, enum disk_profile p, bool goes_back)
 	list_init(&d->maps);
 	disk_watches_init(&d->watches, s);
 	disk_init(&d->disk, d->arena, p, &host);
-	d->disk.unwritten_extents = p == DISK_EXT4 && s->cfg->ext4_zeros;
+	d->disk.unwritten_extents = p == DISK_EXT4 && run_has(s->cfg, BEHAVIOUR_EXT4_ZEROS);
 	d->disk.undoes_failed = p == DISK_BTRFS && !run_has(s->cfg, BEHAVIOUR_FAILED_PAGES);
 	if (run_has(s->cfg, BEHAVIOUR_LARGE_STORES))
 		d->disk.names_max = PENDING_NAMES_MAX;

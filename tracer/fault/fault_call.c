@@ -210,7 +210,7 @@ enum fault_says fault_before(struct call *c)
 	struct faults *fs = c->sim->faults;
 
 	c->fault = (struct call_fault){0};
-	if (c->row && c->row->cls == CLS_REFUSE) /* a set may have it for runs of a later abi_version */
+	if (c->row && c->row->cls == CLS_REFUSE) /* a set may have it for runs with kernel AIO */
 		return FAULT_GOES_ON;
 	dependency_before(c);
 	if (fs->journal)

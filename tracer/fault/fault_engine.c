@@ -126,7 +126,7 @@ static void open_window(struct faults *fs, struct fault *f)
 	int64_t for_ns = fault_spec_number(&f->spec, "for");
 
 	f->state = FAULT_ACTIVE;
-	if (!fs->s->cfg->silent_intercepts || for_ns == VCLOCK_NEVER) {
+	if (!run_has(fs->s->cfg, BEHAVIOUR_SILENT_INTERCEPTS) || for_ns == VCLOCK_NEVER) {
 		fault_ends_in(fs, f, for_ns);
 		return;
 	}
@@ -364,7 +364,7 @@ static bool not_now(struct faults *fs, struct fault *f, const char *why)
 
 static bool pauses_driver_by_name(const struct faults *fs, const struct fault *f)
 {
-	return fs->s->cfg->faults_name_driver && (f->spec.kind->flags & KIND_NAMED_DRIVER) && !f->of_caller;
+	return run_has(fs->s->cfg, BEHAVIOUR_FAULTS_NAME_DRIVER) && (f->spec.kind->flags & KIND_NAMED_DRIVER) && !f->of_caller;
 }
 
 /* Who it is about, where the fault does not say so itself. */

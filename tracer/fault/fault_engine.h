@@ -173,7 +173,7 @@ static inline int64_t fault_now(const struct faults *fs)
 /* Whether a syscall that the filter stops only for a fault leaves the run unchanged: see fault_silent.c. */
 static inline bool fault_stops_are_silent(const struct faults *fs)
 {
-	return fs->s->cfg->silent_intercepts && !fs->ngen;
+	return run_has(fs->s->cfg, BEHAVIOUR_SILENT_INTERCEPTS) && !fs->ngen;
 }
 
 /* ---- fault_cue.c ---- */

@@ -3,7 +3,7 @@
  *
  * A fault whose only trigger is its set of syscalls was aimed by the user, and hits every syscall that it can. Any
  * other fault, including all random ones and those of a hunt, does only what Linux could do to a correct program.
- * docs/reference/faults.md has the table of cases. Runs without strict_io_faults skip the checks whose names begin with
+ * docs/reference/faults.md has the table of cases. Runs without STRICT_IO_FAULTS skip the checks whose names begin with
  * "linux_".
  */
 #include "kernel/abi/syscalls.h"
@@ -26,7 +26,7 @@ static bool is_aimed(const struct fault *f)
 
 static bool is_strict(const struct fault *f)
 {
-	return !is_aimed(f) && f->fs->s->cfg->strict_io_faults;
+	return !is_aimed(f) && run_has(f->fs->s->cfg, BEHAVIOUR_STRICT_IO_FAULTS);
 }
 
 /* ---- what a syscall asks for ---- */
@@ -165,7 +165,7 @@ void fault_short_done(struct call *c)
 	struct file *file = call_file(c, c->arg[0]);
 	uint32_t events;
 
-	if (!c->sim->cfg->strict_io_faults || !file || file->ops->pread)
+	if (!run_has(c->sim->cfg, BEHAVIOUR_STRICT_IO_FAULTS) || !file || file->ops->pread)
 		return;
 	events = file->ops->poll ? file->ops->poll(c->k, file) & events_of(c) : 0;
 	if (events)
@@ -185,7 +185,7 @@ static bool is_never_restarted(const struct call *c)
 
 /*
  * Returns whether SA_RESTART restarts the syscall, according to the fixed list that older stored runs use (those
- * without strict_io_faults). That list differs from is_never_restarted() only for syscalls outside the set %wait.
+ * without STRICT_IO_FAULTS). That list differs from is_never_restarted() only for syscalls outside the set %wait.
  */
 static bool is_restarted_by_old_rule(const struct call *c)
 {

@@ -90,7 +90,7 @@ bool fault_choose_groups(struct faults *fs, struct fault *f, struct rng *r)
 	if (fault_spec_text(&f->spec, "nodes")) {
 		v = xnewn(struct node *, fs->s->nnodes);
 		n = fault_parse_nodes(fs, fault_spec_text(&f->spec, "nodes"), v, fs->s->nnodes);
-		if (n == 1 && fs->s->cfg->silent_intercepts && fault_spec_number(&f->spec, "spec") == PARTITION_ISOLATE)
+		if (n == 1 && run_has(fs->s->cfg, BEHAVIOUR_SILENT_INTERCEPTS) && fault_spec_number(&f->spec, "spec") == PARTITION_ISOLATE)
 			n = add_other_targets(fs, f, v);
 		ok = n >= 2;
 	} else {

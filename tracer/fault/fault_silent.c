@@ -27,7 +27,7 @@ bool fault_silent_call(struct sim *s, struct task *t)
 	struct regs r;
 	struct call c;
 
-	if (!s->faults || !s->cfg->silent_intercepts)
+	if (!s->faults || !run_has(s->cfg, BEHAVIOUR_SILENT_INTERCEPTS))
 		return false;
 	pt_getregs(t->tid, &r);
 	if (!filter_allows(faults_counted(s), regs_syscall(&r), regs_arg(&r, 2), regs_arg(&r, 3)))

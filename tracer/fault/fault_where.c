@@ -108,7 +108,7 @@ struct node *fault_peer_node(struct sim *sim, struct sock *s, const struct netad
 
 	if (!net_find_peer(s, a, &peer))
 		return NULL;
-	return peer || !sim->cfg->faults_name_driver ? peer : sim->nodes[0];
+	return peer || !run_has(sim->cfg, BEHAVIOUR_FAULTS_NAME_DRIVER) ? peer : sim->nodes[0];
 }
 
 static bool address_fits(const char *text, const char *want)

@@ -147,7 +147,7 @@ static int add_row(scmp_filter_ctx f, const struct sysrow *row, const struct cal
 	return 0; /* everything else is the default: notify */
 }
 
-int filter_build(struct sock_fprog *prog, const struct callset *seen, bool watches_memory, unsigned abi_version, struct err *e)
+int filter_build(struct sock_fprog *prog, const struct callset *seen, bool watches_memory, bool has_aio, struct err *e)
 {
 	scmp_filter_ctx f = seccomp_init(SCMP_ACT_NOTIFY);
 	int rc, fd;
@@ -160,7 +160,7 @@ int filter_build(struct sock_fprog *prog, const struct callset *seen, bool watch
 	if (!rc)
 		rc = seccomp_attr_set(f, SCMP_FLTATR_CTL_OPTIMIZE, 2);
 	for (const struct sysrow *r = sysrow_next(NULL); !rc && r; r = sysrow_next(r))
-		rc = add_row(f, sysrow_in_version(r->nr, abi_version), seen, watches_memory);
+		rc = add_row(f, sysrow_of_run(r->nr, has_aio), seen, watches_memory);
 	if (rc) {
 		seccomp_release(f);
 		return err_set(e, -rc, "cannot build the seccomp filter");

@@ -12,7 +12,7 @@ struct callset;
 
 /* Fills *prog (prog->filter on the heap). `seen`: calls that come to the supervisor even where the kernel could answer them
  * unseen; NULL: none. 0 or -1. */
-int filter_build(struct sock_fprog *prog, const struct callset *seen, bool watches_memory, unsigned abi_version, struct err *e);
+int filter_build(struct sock_fprog *prog, const struct callset *seen, bool watches_memory, bool has_aio, struct err *e);
 /* Does that filter leave the call to the kernel, unseen? Arguments are counted from 0. */
 bool filter_allows(const struct callset *seen, uint64_t nr, uint64_t arg2, uint64_t arg3);
 /* With `watches_memory` it stops these of those calls all the same, for tracer/limits/resident.h. Such a stop is no event of the run. */

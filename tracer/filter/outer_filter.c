@@ -193,7 +193,7 @@ static bool is_trap(const siginfo_t *si)
 /* From the vDSO, because the guest's own instruction may have a breakpoint, which must not be met twice. */
 static void enter_carrier(struct sim *s, struct task *t, long nr)
 {
-	const struct sysrow *row = sysrow_in_version(nr, s->cfg->abi_version);
+	const struct sysrow *row = sysrow_of_run(nr, run_has(s->cfg, BEHAVIOUR_KERNEL_AIO));
 	const bool traced = row && row->cls == CLS_OBSERVE;
 	const uint64_t vdso = proc_host(t->thread->proc)->vdso;
 	struct regs own, aside;

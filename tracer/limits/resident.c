@@ -32,7 +32,7 @@ enum {
 
 bool resident_follows_use(const struct sim *s)
 {
-	return s->cfg->procfs_version >= PROCFS_RESIDENT_FOLLOWS_USE;
+	return run_has(s->cfg, BEHAVIOUR_RESIDENT_SIZE_AND_STATE);
 }
 
 /*
@@ -230,7 +230,8 @@ struct resident_size resident_ask_lazily(const struct sim *s, struct proc *p)
 {
 	const struct resident *r = p && !p->zombie && proc_host(p) ? &proc_host(p)->resident : NULL;
 
-	if (!s->cfg->lazy_max_rss || !r || !r->size || s->kern.clock.now_ns - r->measured_ns >= REUSE_MIN_NS)
+	if (!run_has(s->cfg, BEHAVIOUR_LAZY_MAX_RSS) || !r || !r->size ||
+	    s->kern.clock.now_ns - r->measured_ns >= REUSE_MIN_NS)
 		return resident_ask(s, p);
 	return (struct resident_size){r->size, r->peak};
 }

@@ -191,7 +191,8 @@ static void take_contents(struct inventory *v)
 		if (f->use >= INPUT_READ)
 			take_content(v, f);
 		else
-			f->simrun = v->s->cfg->builtin_tool && tool_may_be_simrun(&st) && tool_path_is_simrun(f->path);
+			f->simrun = run_has(v->s->cfg, BEHAVIOUR_BUILTIN_TOOL) && tool_may_be_simrun(&st) &&
+				    tool_path_is_simrun(f->path);
 	}
 	map_clear(&read);
 }

@@ -68,11 +68,11 @@ int mirror_or_host_enter(struct sim *s, struct shared_dirs *shared, struct err *
 	if (cfg->log_accesses || cfg->mirror)
 		s->accesses = xnew(struct access_log);
 	view_use_plain(cfg->sandbox == SANDBOX_PLAIN);
-	view_show_own_binary(cfg->builtin_tool >= TOOL_ON_EVERY_PATH, cfg->builtin_tool >= TOOL_HIDES_ITS_DIRECTORY);
+	view_show_own_binary(run_has(cfg, BEHAVIOUR_SIMRUN_ON_EVERY_PATH), run_has(cfg, BEHAVIOUR_LIB_IS_DIRECTORY));
 	if (cfg->mirror)
 		return enter_mirror(s, shared, e);
 	shared_dirs_init(shared, cfg->at, cfg->argv ? cfg->argv[0] : NULL);
-	view_show_root_files(cfg->root_files);
+	view_show_root_files(run_has(cfg, BEHAVIOUR_ROOT_FILES));
 	host_cwd = cfg->at ? view_getcwd(NULL, 0) : NULL;
 	rc = view_enter(cfg->at, cfg->hidden, shared, e);
 	if (host_cwd)

@@ -299,6 +299,6 @@ void hosts_node(struct sim *s, struct node *n, const char *ips)
 	n->machine = m;
 	if (!m->node || !strcmp(m->name, n->name))
 		m->node = n;
-	if (s->kern.abi_version >= 2 && !strpbrk(n->name, " \t\n#"))
+	if (run_has(s->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES) && !strpbrk(n->name, " \t\n#"))
 		hosts_alias(s, m, n->name); /* if it has the address of another node */
 }

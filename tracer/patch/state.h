@@ -38,7 +38,7 @@ struct patch_proc {
  */
 static inline bool patches_cooperate(const struct sim *s)
 {
-	return s->cfg->time_model >= 2;
+	return run_has(s->cfg, BEHAVIOUR_ONE_RULE_FOR_BUSY_LOOPS);
 }
 
 static inline struct patch_proc *task_patch(const struct task *t)

@@ -37,7 +37,7 @@ enum {
 
 bool busy_has_one_rule(const struct sim *s)
 {
-	return s->cfg->time_model >= 2;
+	return run_has(s->cfg, BEHAVIOUR_ONE_RULE_FOR_BUSY_LOOPS);
 }
 
 unsigned busy_work_of(const struct insn *i, const struct regs *r, bool least)
@@ -195,7 +195,8 @@ static unsigned work_of_pass(const struct sim *s, struct task *t, unsigned site,
 	enum { FEW_PASSES = 16 };
 	const unsigned work = (unsigned)MAX(p->work / MAX(p->passes, 1u), (uint64_t)1);
 	unsigned *least = &t->preempt->counted.at[site].each, *seen = &t->preempt->counted.at[site].each_passes;
-	const bool sees_more = s->cfg->time_model >= 4 && *seen < FEW_PASSES && p->passes >= 2 * *seen;
+	const bool sees_more =
+		run_has(s->cfg, BEHAVIOUR_FREQUENT_METER_READS) && *seen < FEW_PASSES && p->passes >= 2 * *seen;
 
 	if (p->passes > 1 && (!*least || work < *least || sees_more)) {
 		*least = work;
@@ -253,7 +254,7 @@ static bool decide(struct sim *s, struct task *t, unsigned site, const struct wa
 
 	if (left) {
 		/* No proof succeeds until the log is full, so the next inspection keeps its steps. */
-		b->waits &= p->logged && s->cfg->time_model >= 5;
+		b->waits &= p->logged && run_has(s->cfg, BEHAVIOUR_CPU_TIMERS_END_LOOPS);
 		count_next_round(s, t, site, (int64_t)MIN(3 * t->preempt->counted.at[site].passes, left));
 		return true;
 	}

@@ -80,7 +80,7 @@ static void preempt_starved(struct sim *s, struct task *t, unsigned site)
 {
 	const unsigned turns = MIN(t->preempt->counted.turns, (unsigned)TURN_DOUBLINGS);
 
-	if (s->cfg->time_model)
+	if (run_has(s->cfg, BEHAVIOUR_STARVED_WORK_TAKES_TIME))
 		s->preempt->sites_v1[site].patience = 0; /* it spares inspections, and there are no more */
 	note_starved(s, t);
 	preempt(s, t, site, (turns ? (int64_t)TURN << turns : (int64_t)FIRST) / WORK_INSNS_PER_NS);

@@ -80,7 +80,7 @@ static const char *why_unmetered(const struct sim *s, const struct task *t)
 
 static bool is_metered(const struct sim *s, const struct task *t)
 {
-	return s->cfg->time_model && !why_unmetered(s, t);
+	return run_has(s->cfg, BEHAVIOUR_STARVED_WORK_TAKES_TIME) && !why_unmetered(s, t);
 }
 
 static bool is_file_code(struct sim *s, const struct task *t, uint64_t at)
@@ -101,7 +101,7 @@ static int64_t reads_between_samples(const struct sim *s, const struct meters *a
 {
 	const int64_t reads = (int64_t)FIRST_READS << MIN(all->samples, (unsigned)DOUBLINGS_MAX);
 
-	if (s->cfg->time_model < 6 || !all->samples)
+	if (!run_has(s->cfg, BEHAVIOUR_SPARSE_METER_SAMPLES) || !all->samples)
 		return reads;
 	if (all->has_jit)
 		return reads * JIT_FACTOR;
@@ -237,7 +237,7 @@ static void set_stride(const struct sim *s, struct task *t)
 {
 	struct metered *m = &t->preempt->metered;
 
-	if (s->cfg->time_model >= 4)
+	if (run_has(s->cfg, BEHAVIOUR_FREQUENT_METER_READS))
 		m->exact_reads = MIN(m->exact_reads + t->time.computed_ns / WORK_MIN_NS, (int64_t)EXACT_READS_MAX);
 	m->stride = t->time.computed_ns || m->exact_reads ? 0 : MIN(2 * m->stride + 1, (int64_t)INT32_MAX);
 	m->exact_reads -= m->exact_reads != 0;
@@ -257,7 +257,7 @@ bool meter_answers_read(struct sim *s, struct task *t)
 	set_stride(s, t);
 	if (t->time.computed_ns) {
 		/* The first sample is short, so its meter may count only the beginning of each round. */
-		if (s->cfg->time_model < 3 || meters_of(t)->samples > 1)
+		if (!run_has(s->cfg, BEHAVIOUR_SECOND_METER_SAMPLE) || meters_of(t)->samples > 1)
 			m->reads = m->earlier_reads = 0;
 		/* The meter will move the clock, so the thread needs no busy-wait site. */
 		count_reset(s, t);
@@ -459,7 +459,8 @@ static bool may_skip_read(const struct sim *s, const struct task *t, unsigned re
 {
 	if (is_thorough(s, t))
 		return reads < READS_SKIPPED && steps < SKIPPED_STEPS;
-	return s->cfg->time_model >= 6 && reads < FIRST_READS_SKIPPED && steps < FIRST_SKIPPED_STEPS;
+	return run_has(s->cfg, BEHAVIOUR_SPARSE_METER_SAMPLES) && reads < FIRST_READS_SKIPPED &&
+	       steps < FIRST_SKIPPED_STEPS;
 }
 
 /* Begins again after a clock read. */
@@ -570,7 +571,8 @@ void meter_hint_timeout(struct sim *s, struct task *t)
 {
 	const char *why;
 
-	if (!s->cfg->time_model || t->exited || !(sim_clock_reads(s) || t->preempt->metered.has_read))
+	if (!run_has(s->cfg, BEHAVIOUR_STARVED_WORK_TAKES_TIME) || t->exited ||
+	    !(sim_clock_reads(s) || t->preempt->metered.has_read))
 		return;
 	why = why_uncounted_here(s, t);
 	if (!why && outruns_clock(s, t))

@@ -222,7 +222,8 @@ static void build(struct points *p, struct sim *s, const struct task *t, const s
 static void scan(struct sim *s, const char *path, struct point_places *out)
 {
 	struct code_map *file = code_cache_open(&s->code_cache, path);
-	const unsigned flags = (s->preempt->drawn.accesses ? POINTS_AT_ACCESSES : 0) | (s->cfg->time_model >= 4 ? POINTS_SKIP_ZEROS : 0);
+	const unsigned flags = (s->preempt->drawn.accesses ? POINTS_AT_ACCESSES : 0) |
+		(run_has(s->cfg, BEHAVIOUR_FREQUENT_METER_READS) ? POINTS_SKIP_ZEROS : 0);
 	struct rng r;
 
 	rng_init(&r, s->cfg->seed, "points");

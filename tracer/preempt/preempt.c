@@ -135,8 +135,8 @@ bool task_hold(struct sim *s, struct task *t, int *status)
 /* Executes one instruction; PREEMPT_SWITCH means: go on. */
 static enum preempt_end one_step(struct sim *s, struct task *t, uint64_t rip, int *status)
 {
-	/* Runs of 0.1.0 pay for each instruction of the vDSO. */
-	const uint64_t cost = is_run_of_first_release(s->cfg) ? 1 : vdso_step_cost(rip - proc_host(t->thread->proc)->vdso);
+	/* Runs of 0.1.0, the only ones without the built-in tool, pay for each instruction of the vDSO. */
+	const uint64_t cost = !run_has(s->cfg, BEHAVIOUR_BUILTIN_TOOL) ? 1 : vdso_step_cost(rip - proc_host(t->thread->proc)->vdso);
 	bool passed;
 
 	s->preempt->drawn.budget -= MIN(s->preempt->drawn.budget, cost);

@@ -303,7 +303,7 @@ static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sam
 	pt_getregs(t->tid, &x->now);
 	period = leave_stub(x) ? find_period(x, steps) : 0;
 	countdown = sync_countdown(s);
-	x->knows_memory = s->cfg->time_model >= 4;
+	x->knows_memory = run_has(s->cfg, BEHAVIOUR_FREQUENT_METER_READS);
 	found = period && go_to_least(x, period);
 	least = x->now;
 	if (found && x->atomics && busy_has_one_rule(s))

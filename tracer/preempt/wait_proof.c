@@ -517,7 +517,7 @@ static bool was_here(const struct walk *w, unsigned ago)
 	const unsigned then = w->n - ago;
 
 	return w->step[then].at == address_now(w) ||
-	       (w->t->sim->cfg->time_model >= 5 && then && w->step[then - 1].next == address_now(w));
+	       (run_has(w->t->sim->cfg, BEHAVIOUR_CPU_TIMERS_END_LOOPS) && then && w->step[then - 1].next == address_now(w));
 }
 
 static bool repeats(const struct walk *w, unsigned period)

@@ -70,7 +70,8 @@ static bool is_filling_pool(const struct runtime *r, const struct proc *p)
 void compilers_thread_started(struct task *t)
 {
 	const struct proc *p = t->thread->proc;
-	const struct runtime *r = t->sim->cfg->compilers_first && p->nthreads > 1 ? runtime_of(t) : NULL;
+	const struct runtime *r =
+		run_has(t->sim->cfg, BEHAVIOUR_COMPILERS_FIRST) && p->nthreads > 1 ? runtime_of(t) : NULL;
 
 	if (!r)
 		return;
@@ -93,7 +94,7 @@ void compilers_thread_named(struct task *t)
 {
 	t->naming_calls = 0;
 	t->thread->run.urgent = false;
-	for (size_t i = 0; t->sim->cfg->compilers_first && i < ARRAY_LEN(names); i++)
+	for (size_t i = 0; run_has(t->sim->cfg, BEHAVIOUR_COMPILERS_FIRST) && i < ARRAY_LEN(names); i++)
 		t->thread->run.urgent |= !strcmp(t->thread->comm, names[i]);
 }
 

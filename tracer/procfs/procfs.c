@@ -100,7 +100,8 @@ static int check_numbers(struct call *c, const char *path, struct synth *s)
 	}
 	if (path[6] < '0' || path[6] > '9')
 		return 0;
-	s->proc = s->num[0] == INIT_PID && c->k->abi_version ? proc_or_init(c->k, INIT_PID) : proc_find(c->k, s->num[0]);
+	s->proc = s->num[0] == INIT_PID && run_has(c->sim->cfg, BEHAVIOUR_HOLES_AND_INODE_FLAGS)
+		? proc_or_init(c->k, INIT_PID) : proc_find(c->k, s->num[0]);
 	t = map_get(&c->k->threads, (uint64_t)s->num[0]);
 	if (!s->proc && t) /* /proc/TID works, though it is not listed: proc(5) */
 		s->proc = t->proc;
@@ -179,8 +180,8 @@ int procfs_lookup(struct call *c, const char *path, struct synth *out)
 		for (int n = 0; n < PROCFS_NUMS; n++)
 			out->num[n] = -1;
 		kind = procfs_match(row->pattern, path, out->num);
-		/* From abi_version 1 on, init's stat and status are generated like those of any process. */
-		if (kind && !(c->k->abi_version && !strncmp(row->pattern, "/proc/1/stat", 12)))
+		/* After 0.1.0, init's stat and status are generated like those of any process. */
+		if (kind && !(run_has(c->sim->cfg, BEHAVIOUR_HOLES_AND_INODE_FLAGS) && !strncmp(row->pattern, "/proc/1/stat", 12)))
 			break;
 	}
 	if (!kind)
@@ -188,7 +189,7 @@ int procfs_lookup(struct call *c, const char *path, struct synth *out)
 	out->kind = kind == 1 ? row->kind : SYNTH_DIR;
 	out->mode = kind == 1 ? row->mode : 0555;
 	out->row = kind == 1 ? row : NULL;
-	if (kind == 1 && row->store == procfs_store_slack && !c->sim->cfg->procfs_version)
+	if (kind == 1 && row->store == procfs_store_slack && !run_has(c->sim->cfg, BEHAVIOUR_PROC_KEEPS_WRITES))
 		out->mode = 0444;
 	out->proc = NULL;
 	out->file = NULL;
@@ -285,8 +286,9 @@ int procfs_list(struct call *c, const char *path, struct vdir *d)
 		char name[40];
 		if (procfs_match(row->pattern, path, num) != 2)
 			continue;
-		/* In abi_version 0, init has only the rows of its own. */
-		if (!c->k->abi_version && !strncmp(path, "/proc/1", 7) && (!path[7] || path[7] == '/') && row->pattern[6] == '#')
+		/* In runs of 0.1.0, init has only the rows of its own. */
+		if (!run_has(c->sim->cfg, BEHAVIOUR_HOLES_AND_INODE_FLAGS) && !strncmp(path, "/proc/1", 7) &&
+		    (!path[7] || path[7] == '/') && row->pattern[6] == '#')
 			continue;
 		/* Where /proc/1 is a second name of a process, ps and pidof must not find that process twice. */
 		if (!strcmp(path, "/proc") && !strncmp(row->pattern, "/proc/1/", 8) && c->proc && c->proc->node &&
@@ -423,7 +425,7 @@ static int64_t proc_pwrite(struct kern *k, struct file *f, const void *buf, size
 		return node.row->pwrite(&x, buf, len, pos);
 	if (!node.row->store)
 		return -EIO;
-	if (!x.sim->cfg->procfs_version)
+	if (!run_has(x.sim->cfg, BEHAVIOUR_PROC_KEEPS_WRITES))
 		return procfs_store_version0(&x, buf, len);
 	x.pos = pos;
 	return node.row->store(&x, buf, len);

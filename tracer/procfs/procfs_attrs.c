@@ -186,7 +186,7 @@ int64_t procfs_store_coredump_filter(struct procctx *x, const char *data, size_t
 
 void procfs_show_comm(struct procctx *x, struct buf *out)
 {
-	const struct thread *t = x->sim->cfg->procfs_version ? target(x) : x->thread;
+	const struct thread *t = run_has(x->sim->cfg, BEHAVIOUR_PROC_KEEPS_WRITES) ? target(x) : x->thread;
 
 	buf_addf(out, "%s\n", t ? t->comm : x->proc->comm);
 }
@@ -210,7 +210,7 @@ int64_t procfs_store_comm(struct procctx *x, const char *data, size_t len)
 
 void procfs_show_slack(struct procctx *x, struct buf *out)
 {
-	const struct thread *t = x->sim->cfg->procfs_version ? target(x) : x->thread;
+	const struct thread *t = run_has(x->sim->cfg, BEHAVIOUR_PROC_KEEPS_WRITES) ? target(x) : x->thread;
 
 	buf_addf(out, "%" PRIu64 "\n", t && t->attrs.timerslack_ns ? t->attrs.timerslack_ns : SLACK_DEFAULT_NS);
 }

@@ -123,7 +123,7 @@ static bool continues(const struct mapping *a, const struct mapping *b)
 /* `with_pages` also fills mapping.own_bytes, and costs a walk of the page tables. */
 static void each_mapping(struct procctx *x, bool with_pages, mapping_fn fn, void *arg)
 {
-	const bool joins = x->sim->cfg->procfs_version >= PROCFS_JOINS_MAPPINGS;
+	const bool joins = run_has(x->sim->cfg, BEHAVIOUR_JOINED_MAPPINGS);
 	struct mapping line = {0};
 	char path[MAPS_CHUNK + 1];
 	struct smaps it;
@@ -189,7 +189,7 @@ static void show_line(struct procctx *x, const struct mapping *m, void *arg)
 
 static void show_mappings(struct procctx *x, bool with_pages, mapping_fn show, void *arg)
 {
-	if (x->proc && proc_host(x->proc) && x->sim->cfg->procfs_version < PROCFS_JOINS_MAPPINGS)
+	if (x->proc && proc_host(x->proc) && !run_has(x->sim->cfg, BEHAVIOUR_JOINED_MAPPINGS))
 		x->sim->hooks->maps_shown(x->sim, x->proc);
 	each_mapping(x, with_pages, show, arg);
 }
@@ -246,7 +246,7 @@ void procfs_vm_sizes(struct procctx *x, struct vm_sizes *v)
 /* Pages of trampolines that add to the real process's size. Which there are depends on the known busy-wait sites. */
 static unsigned trampoline_pages(const struct procctx *x)
 {
-	return x->sim->cfg->procfs_version ? x->sim->hooks->trampoline_pages(x->proc) : 0;
+	return run_has(x->sim->cfg, BEHAVIOUR_PROC_KEEPS_WRITES) ? x->sim->hooks->trampoline_pages(x->proc) : 0;
 }
 
 /* The kernel's own counts, without a walk over the maps. */

@@ -26,7 +26,7 @@ bool procfs_shows_asleep(const struct sim *s, const struct thread *t)
 {
 	if (t->state != THREAD_BLOCKED)
 		return false;
-	return s->cfg->procfs_version < PROCFS_HELD_IS_RUNNING || t->sleeps || !thread_task(t) /* pid 1 */ ||
+	return !run_has(s->cfg, BEHAVIOUR_RESIDENT_SIZE_AND_STATE) || t->sleeps || !thread_task(t) /* pid 1 */ ||
 	       thread_task(t)->park == PARK_VFORK;
 }
 
@@ -138,7 +138,7 @@ static void status_name(struct procctx *x, struct buf *out)
 {
 	buf_adds(out, "Name:\t");
 	for (const char *p = comm_of(x); *p; p++) {
-		if (x->sim->cfg->procfs_version && (*p == '\n' || *p == '\\'))
+		if (run_has(x->sim->cfg, BEHAVIOUR_PROC_KEEPS_WRITES) && (*p == '\n' || *p == '\\'))
 			buf_adds(out, *p == '\n' ? "\\n" : "\\\\");
 		else
 			buf_addc(out, *p);

@@ -163,8 +163,8 @@ static const char *default_of(const struct procctx *x)
 {
 	const struct thread *t = x->sim->kern.current;
 
-	if (t && !strcmp(name_of(x), "net/ipv4/ip_unprivileged_port_start") && x->sim->cfg->container_view &&
-	    node_root_is_container(proc_host(t->proc)->fs->root))
+	if (t && !strcmp(name_of(x), "net/ipv4/ip_unprivileged_port_start") &&
+	    run_has(x->sim->cfg, BEHAVIOUR_CONTAINER_VIEW) && node_root_is_container(proc_host(t->proc)->fs->root))
 		return "0\n";
 	return x->node->row->text;
 }

@@ -26,7 +26,7 @@ int64_t procfs_store_loginuid(struct procctx *x, const char *data, size_t len);
 int64_t procfs_store_oom_adj(struct procctx *x, const char *data, size_t len);
 int64_t procfs_store_oom_score_adj(struct procctx *x, const char *data, size_t len);
 int64_t procfs_store_slack(struct procctx *x, const char *data, size_t len);
-/* Any write in a run whose procfs_version is 0: only comm keeps its value. */
+/* Any write in a run without BEHAVIOUR_PROC_KEEPS_WRITES: only comm keeps its value. */
 int64_t procfs_store_version0(struct procctx *x, const char *data, size_t len);
 
 /* procfs_sysctl.c */

@@ -28,7 +28,7 @@ bool tool_mask_stat(struct sim *s, int fd, struct stat *st)
 	struct stat own;
 	bool found;
 
-	if (!s->cfg->builtin_tool || !tool_may_be_simrun(st))
+	if (!run_has(s->cfg, BEHAVIOUR_BUILTIN_TOOL) || !tool_may_be_simrun(st))
 		return false;
 	fd = vfs_reopen(s, fd, O_RDONLY);
 	if (fd < 0)

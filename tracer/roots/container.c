@@ -35,7 +35,7 @@ int container_furnish(struct sim *s, struct node_root *r, const char *hostname, 
 	char *line;
 	int rc;
 
-	if (!s->cfg->container_view)
+	if (!run_has(s->cfg, BEHAVIOUR_CONTAINER_VIEW))
 		return 0;
 	if (!r->shm)
 		r->shm = xasprintf(NODE_SHM_PREFIX "%s", r->path + sizeof NODE_ROOTS);

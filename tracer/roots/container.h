@@ -1,4 +1,5 @@
-/* What a node in an image has of its own, as in a container of Docker. Runs without container_view have none of it. */
+/* What a node in an image has of its own, as in a container of Docker. Runs without BEHAVIOUR_CONTAINER_VIEW have none
+ * of it. */
 #ifndef TRACER_ROOTS_CONTAINER_H
 #define TRACER_ROOTS_CONTAINER_H
 

@@ -104,7 +104,8 @@ static bool is_of_run(const struct sim *s, const char *kv)
 /* Docker sets no LANG, TZ or TERM, and an image may lack the locale. */
 static bool is_left_out(const struct sim *s, const char *kv)
 {
-	return describes_host(kv) || (s->cfg->container_view && is_of_run(s, kv) && guestenv_is_fixed(kv));
+	return describes_host(kv) ||
+	       (run_has(s->cfg, BEHAVIOUR_CONTAINER_VIEW) && is_of_run(s, kv) && guestenv_is_fixed(kv));
 }
 
 static void inherit(struct start *st, bool of_run)
@@ -180,7 +181,7 @@ static int find_program(struct start *st)
 	const char *name = st->argv.v[0], *dirs = strchr(name, '/') ? NULL : env_get(st->env.v, "PATH");
 	char *found = path_search(dirs ? dirs : "", name, probe_program, st);
 
-	if (!found && !strcmp(name, "simrun") && st->s->cfg->builtin_tool >= TOOL_ON_EVERY_PATH)
+	if (!found && !strcmp(name, "simrun") && run_has(st->s->cfg, BEHAVIOUR_SIMRUN_ON_EVERY_PATH))
 		found = xstrdup(OWN_BINARY_PATH);
 	if (found) {
 		st->program = dirs && !strchr(found, '/') ? xasprintf("./%s", found) : xstrdup(found);

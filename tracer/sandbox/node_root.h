@@ -22,7 +22,7 @@ struct node_root {
 	char *source; /* the image, as guests name it */
 	uint64_t key; /* inodes_key() of the directory */
 	bool unpacked;
-	char *shm;             /* its own /dev/shm, in the sandbox; NULL: the run has no container_view */
+	char *shm;             /* its own /dev/shm, in the sandbox; NULL: the run lacks BEHAVIOUR_CONTAINER_VIEW */
 	struct json_t *config; /* as in struct image; set by tracer/roots */
 	uint32_t *groups;      /* the supplementary groups of the node's user */
 	unsigned ngroups;

@@ -63,7 +63,7 @@ void forbid_line(struct sim *s, struct node *n, const char *line)
 		return;
 	f->node = n;
 	buf_addf(&f->text, "%.*s\n", LINE_BYTES, line);
-	if (!s->cfg->awaits_stack_trace || ++f->lines > TRACE_LINES) {
+	if (!run_has(s->cfg, BEHAVIOUR_AWAITS_STACK_TRACE) || ++f->lines > TRACE_LINES) {
 		sim_end_decided(s);
 		return;
 	}

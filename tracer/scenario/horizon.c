@@ -320,7 +320,7 @@ void horizon_check(struct sim *s)
 	enum verdict_class cls = CLASS_DEADLOCK;
 	const struct proc *proved, *stuck;
 
-	if (!s->cfg->checks_horizon || s->finished || s->decided)
+	if (!run_has(s->cfg, BEHAVIOUR_CHECKS_HORIZON) || s->finished || s->decided)
 		return;
 	survey_take(&y);
 	warn_of_spinners(&y);

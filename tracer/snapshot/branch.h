@@ -6,7 +6,7 @@
  * - A syscall fails with ETXTBSY, or F_ADD_SEALS with EBUSY. Holders and images keep files open, executing or mapped.
  * - chroot fails in a branch whose current directories were created again. The real processes are still in the old
  *   ones, where a relative path is refused.
- * - A copy leaves a core file, or a guest reads its maps with procfs_version below 2. Both show the kernel's own
+ * - A copy leaves a core file, or a guest reads its maps without JOINED_MAPPINGS. Both show the kernel's own
  *   mappings, of which the copy may have more.
  * - A process calls execve while it holds a robust mutex in shared memory. The kernel does not know virtual thread ids.
  * - The run exceeds its limit of files. Holders keep deleted files.

@@ -20,7 +20,7 @@ static sys_handler *const handlers[ARCH_SYSCALL_SLOTS] = {
 #define HYPER(nr, name, cls, args, flags, reason) case nr: return sys_##name;
 sys_handler *sys_handler_of(const struct sysrow *row)
 {
-	if (row->cls == CLS_REFUSE) /* perhaps only in this run: sysrow_in_version() */
+	if (row->cls == CLS_REFUSE) /* perhaps only in this run: sysrow_of_run() */
 		return NULL;
 	if (row->nr < SYSROW_MAX)
 		return handlers[row->nr];

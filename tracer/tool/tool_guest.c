@@ -1,8 +1,8 @@
 /*
  * Performs the actions of tool.h in a guest, as a sequence of syscalls that the built-in tool makes one by one.
  *
- * The sequence enters the run's hash, and stored runs depend on it. A change to it needs a new value of
- * run_config.builtin_tool. All state is in the guest's memory, so fork() copies it and a killed process leaves nothing.
+ * The sequence enters the run's hash, and stored runs depend on it. A change to it needs a new row of
+ * run/behaviours.def. All state is in the guest's memory, so fork() copies it and a killed process leaves nothing.
  */
 #include "tracer/tool/tool_guest.h"
 
@@ -41,8 +41,6 @@
 #include <unistd.h>
 
 enum { SECOND = 1000000000 };
-/* From this builtin_tool on, simrun fail ends the run also if its arguments are wrong. */
-enum { TOOL_ALWAYS_FAILS = 2 };
 
 struct text {
 	uint64_t at, len;
@@ -66,7 +64,8 @@ struct mailbox {
 
 bool tool_replaces(const struct sim *s, int fd, char *const *argv)
 {
-	return s->cfg->builtin_tool && argv[0] && s->tool->has_command(argv[1]) && tool_is_simrun(fd);
+	return run_has(s->cfg, BEHAVIOUR_BUILTIN_TOOL) && argv[0] && s->tool->has_command(argv[1]) &&
+	       tool_is_simrun(fd);
 }
 
 /* ---- a step ---- */
@@ -322,7 +321,8 @@ static bool step(struct call *c, struct mailbox *m, int64_t result)
 	if (t.action == TOOL_EXEC && t.visit.node)
 		visit = enter_node(c, &t);
 	ENSURE(!fclose(t.out) && !fclose(t.err));
-	if (t.status == STATUS_USAGE && !strcmp(l->argv[1], "fail") && c->sim->cfg->builtin_tool >= TOOL_ALWAYS_FAILS)
+	if (t.status == STATUS_USAGE && !strcmp(l->argv[1], "fail") &&
+	    run_has(c->sim->cfg, BEHAVIOUR_SIMRUN_ON_EVERY_PATH))
 		fail_with_words(&t, l->argv + 2);
 	else if (t.status == STATUS_USAGE && !strcmp(l->argv[1], "workload"))
 		reject_workload(c->sim, err);

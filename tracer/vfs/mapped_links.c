@@ -9,7 +9,7 @@ bool mapped_links_add(struct sim *s, int fd, const struct stat *st)
 {
 	char path[PATH_MAX];
 
-	if (!s->cfg->maps_linked_files || st->st_nlink < 2 ||
+	if (!run_has(s->cfg, BEHAVIOUR_MAPS_LINKED_FILES) || st->st_nlink < 2 ||
 	    inodes_find_times(&s->vfs->inodes, st->st_dev, st->st_ino) || view_path_of(fd, path) < 0)
 		return false;
 	if (!strvec_has(&s->vfs->mapped_links, path))

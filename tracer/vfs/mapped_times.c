@@ -83,7 +83,7 @@ void mapped_times_will_map(struct call *c, int fd)
 	struct inode_times *t;
 	struct stat st;
 
-	if (!c->k->abi_version || view_fstat(fd, &st) < 0 || !S_ISREG(st.st_mode))
+	if (!run_has(c->sim->cfg, BEHAVIOUR_HOLES_AND_INODE_FLAGS) || view_fstat(fd, &st) < 0 || !S_ISREG(st.st_mode))
 		return;
 	t = inodes_times(&v->inodes, &st);
 	compare(c->sim, t, fd, &st);

@@ -98,7 +98,7 @@ static int64_t file_pwrite(struct kern *k, struct file *f, const void *buf, size
 		if (rf->times)
 			rf->times->mtime = rf->times->ctime = vfs_now(k->host);
 		rf->written_end = (uint64_t)pos + (uint64_t)n;
-		if (rf->times && k->abi_version)
+		if (rf->times && run_has(((struct sim *)k->host)->cfg, BEHAVIOUR_HOLES_AND_INODE_FLAGS))
 			holes_allocate(&rf->times->holes, size, (uint64_t)pos, rf->written_end);
 	}
 	return n;

@@ -80,7 +80,7 @@ const char *simrun_alias(struct call *c, const char *path)
 	size_t n = strlen(path);
 	bool searched;
 
-	if (*path != '/' || !ends_with(path, n, "/simrun") || c->sim->cfg->builtin_tool < TOOL_ON_EVERY_PATH)
+	if (*path != '/' || !ends_with(path, n, "/simrun") || !run_has(c->sim->cfg, BEHAVIOUR_SIMRUN_ON_EVERY_PATH))
 		return path;
 	n = directory_length(path);
 	searched = is_searched(c, path, n);
@@ -116,7 +116,7 @@ static struct path_candidate inspect(struct call *unused, const char *file)
 
 char *simrun_alias_find_program(const struct sim *s, const char *program, char *const *env)
 {
-	if (s->cfg->builtin_tool >= TOOL_ON_EVERY_PATH && !strcmp(program, "simrun"))
+	if (run_has(s->cfg, BEHAVIOUR_SIMRUN_ON_EVERY_PATH) && !strcmp(program, "simrun"))
 		return xstrdup(OWN_BINARY_PATH);
 	return program_search(&(struct guest_view){.inspect = inspect}, program, env_get(env, "PATH"));
 }

@@ -107,7 +107,7 @@ int vfs_init(struct sim *s, const struct shared_dirs *shared, struct err *e)
 	inodes_init(&v->inodes);
 	v->inodes.started = s->host_start;
 	v->inodes.boot = vfs_now(s);
-	v->inodes.directory_links = s->cfg->abi_version >= 2;
+	v->inodes.directory_links = run_has(s->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES);
 	locks_init(&v->locks, s->kern.arena);
 	v->locks.still_waits = still_waits;
 	v->locks.ctx = s;
@@ -305,7 +305,7 @@ uint64_t vfs_file_caps(struct call *c, bool real)
 {
 	const struct cred *cr = cred_of(c->k, c->proc);
 
-	if (c->k->abi_version < 2)
+	if (!run_has(c->sim->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES))
 		return (real ? c->proc->uid : cr->fsuid) ? 0 : GUEST_FILE_CAPS;
 	/* access_override_creds() in fs/open.c */
 	return (!real ? cr->effective : c->proc->uid ? 0 : cr->permitted) & GUEST_FILE_CAPS;
@@ -404,7 +404,7 @@ struct holes *vfs_holes(struct sim *s, int fd, uint64_t *size)
 {
 	struct stat st;
 
-	if (!s->kern.abi_version || view_fstat(fd, &st) < 0)
+	if (!run_has(s->cfg, BEHAVIOUR_HOLES_AND_INODE_FLAGS) || view_fstat(fd, &st) < 0)
 		return NULL;
 	*size = (uint64_t)st.st_size;
 	return &inodes_times(&s->vfs->inodes, &st)->holes;

@@ -55,7 +55,8 @@ for file in run.json result.json plan.json inputs.json; do
 done
 refused run.json 'has text for a number' edit '.config.cpus = "2"'
 refused run.json 'has a number for a truth value' edit '.config.name_server = 1'
-refused run.json 'has a later version of a behaviour' edit '.config.time_model = 99'
+refused run.json 'lacks an unknown behaviour' edit '.config.without = ["UNKNOWN"]'
+refused run.json 'has a later format' edit '.format += 1'
 refused run.json 'has the behaviour of a later release' edit '.config.behaviour += 1'
 says 'which needs a later simrun' "'behaviour' is [0-9]+, but .*; use a later simrun"
 refused run.json 'has a number for the scenario' edit '.config.scenario = 1'

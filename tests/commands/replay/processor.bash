@@ -21,7 +21,7 @@ test_leftovers() {
 	plain=$(hash_with -DLEFT=0L "${run[@]}")
 	equal 'ignored arguments are not in the hash' "$(hash_with -DLEFT=16384L "${run[@]}")" "$plain"
 	exits 0 'a used one is' test "$(hash_with -DUSED=2L "${run[@]}")" != "$plain"
-	edit .simrun/seed-1/run.json 'del(.config.hash_version)'
+	drop_behaviours .simrun/seed-1 HASH_OMITS_IGNORED_ARGUMENTS
 	exits 0 'an older run hashes them all' test "$(hash_with -DLEFT=0L replay seed-1)" != "$(hash_with -DLEFT=16384L replay seed-1)"
 }
 

@@ -176,7 +176,7 @@ test_own_directory() {
 	mkdir "$work/another-place" && cp "$work/bin/simrun" "$work/another-place/"
 	sim -keep -faults none ls -lR /dev/simrun >/dev/null 2>&1
 	gives 0 "guests do not see the binary's directory" "$same" as "$me" "$work/another-place/simrun" replay seed-1
-	sed -i 's/"builtin_tool": [0-9]*/"builtin_tool": 2/' .simrun/seed-1/run.json
+	drop_behaviours .simrun/seed-1 WORKLOAD_CHECKS_ALL LIB_IS_DIRECTORY WORKLOAD_DOUBTS_CLIENT
 	gives 3 'an older run has its link' 'lib -> /.*/\.\./lib$' sim replay seed-1
 }
 

@@ -124,7 +124,7 @@ config .workload.comand = "true"
 config .faults = {crush: true}
 config .faults = {crash: {peer: "db"}}
 config .faults = {partition: {spec: "thirds"}}
-pin .simrun_pin = 2
+pin .simrun_pin = 99
 pin del(.seed)
 pin .config.cpus = 0
 pin .config.extra = 1

@@ -190,7 +190,7 @@ part_forbidden() {
 	says 'the stack trace is kept' 'main\.go:18' .simrun/seed-1/output/driver
 	silent 'the run ends after it' later .simrun/seed-1/output/driver
 	answers 1 'the verdict stands if the driver then passes' forbids "${run[@]}" -c forbid.json sh -c 'echo panic: x; echo y'
-	sed -i '/"awaits_stack_trace"/d' .simrun/seed-1/run.json
+	drop_behaviours .simrun/seed-1 AWAITS_STACK_TRACE
 	capture simrun replay .simrun/seed-1
 	says 'a run without the recorded option shows the line' 'panic: x'
 	silent 'and ends at once' '^y$|\| y$'

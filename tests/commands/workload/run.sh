@@ -263,7 +263,7 @@ part_never_worked() {
 		answers 2 "$name: writes that never succeed" 'no write succeeded, although no fault occurred.*"code":11' \
 			"${calm[@]}" -keep ./cluster.sh "$name" read-only "${brief[@]}" "${client[@]}"
 	done
-	sed -i 's/"builtin_tool": [0-9]*/"builtin_tool": 4/' .simrun/seed-1/run.json
+	drop_behaviours .simrun/seed-1 WORKLOAD_DOUBTS_CLIENT
 	capture simrun replay seed-1
 	says 'an older run keeps its failure' 'verdict: .*no target accepted a write'
 	answers 2 'only an empty queue can be read' 'no dequeue of an element succeeded.*status 7' \
@@ -277,7 +277,7 @@ part_never_worked() {
 part_old_checks() {
 	local test=(./cluster.sh bank none -within 1s -- ./store careful no-commit)
 	answers 1 'transfers without an effect' 'but the acknowledged transfers leave' "${calm[@]}" "${test[@]}"
-	sed -i 's/"builtin_tool": [0-9]*/"builtin_tool": 2/' .simrun/seed-1/run.json
+	drop_behaviours .simrun/seed-1 WORKLOAD_CHECKS_ALL LIB_IS_DIRECTORY WORKLOAD_DOUBTS_CLIENT
 	answers 1 'retest has the checks of today for an old run' 'acknowledged transfers' simrun retest -runs 1 seed-1
 	answers 125 'the old run itself keeps its own' 'passes now' simrun shrink seed-1
 }

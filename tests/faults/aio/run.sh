@@ -89,9 +89,9 @@ branches_agree 'requests in flight' "${power[@]}" -fault delay:call=fdatasync,wh
 	sh node.sh "$(printf 'write read sync %.0s' {1..30}) wait buffered $(printf 'write sync %.0s' {1..30}) wait"
 
 succeeds 'a run is stored' simrun -seed 2 -keep ./steps write wait
-sed -i 's/"abi_version": *[0-9]*/"abi_version": 2/' .simrun/seed-2/run.json
+drop_behaviours .simrun/seed-2 KERNEL_AIO
 capture simrun replay seed-2
-says 'with abi_version 2, io_setup is refused' 'Function not implemented'
+says 'without KERNEL_AIO, io_setup is refused' 'Function not implemented'
 
 if [ "$(id -u)" = 0 ]; then
 	answers 1 'fs.aio-max-nr is enforced' 'temporarily unavailable' simrun sh -c 'echo 7 >/proc/sys/fs/aio-max-nr; ./steps'

@@ -78,8 +78,8 @@ capture "${torn[@]}" 'wc -c <log | grep -qx 2000'
 answers 1 'if zeros are harmless, it needs posix' 'no more than POSIX; this power loss does not cause it on ext4' simrun shrink -q -j 1 seed-1
 
 capture simrun -fault power:node=db,$all sh driver.sh old "$replace; sync ."
-sed -i '/"ext4_zeros"/d' .simrun/seed-1/run.json
+drop_behaviours .simrun/seed-1 EXT4_ZEROS
 capture simrun replay seed-1
-says 'a run without ext4_zeros has the whole file' '^left: 8192 0$'
+says 'a run without EXT4_ZEROS has the whole file' '^left: 8192 0$'
 
 done_testing

@@ -16,7 +16,7 @@ answers 0 'a run without faults hits no case' '^0 cases are wrong' simrun -seed 
 for kind in short eintr eagain; do
 	answers 0 "$kind hits exactly the cases of the table" '^0 cases are wrong' \
 		simrun -seed 1 -keep -fault "$kind:node=n,at=0s" "${as_node[@]}" ./io_cases "$kind"
-	sed -i '/"strict_io_faults"/d' .simrun/seed-1/run.json
+	drop_behaviours .simrun/seed-1 STRICT_IO_FAULTS
 	case $kind in short) old=WAITALL ;; eintr) old=POLL_BLOCKED ;; eagain) old=AT_END ;; esac
 	capture simrun replay seed-1
 	says "$kind in an older run also hits $old" "^$old: expected no hit"
@@ -30,7 +30,7 @@ for hold in 'delay:call=access,path=/marker,by=1ms' 'pause-thread:call=access,pa
 done
 exits 0 'a preempted thread is running' simrun -seeds 1-10 -j 1 -preempt default ./state
 capture simrun -seed 1 -keep -fault delay:call=access,path=/marker,by=1ms "${as_node[@]}" ./state
-sed -i 's/"procfs_version": [0-9]*/"procfs_version": 2/' .simrun/seed-1/run.json
+drop_behaviours .simrun/seed-1 RESIDENT_SIZE_AND_STATE
 capture simrun replay seed-1
 says 'an older run shows a held thread asleep' 'asleep too early'
 done_testing

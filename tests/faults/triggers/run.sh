@@ -89,9 +89,9 @@ echo '{"notify": ["mprotect", "mremap"], "faults": [{"kind": "power", "at": "999
 old=$(hash_of -plan ../old.json)
 clean 'the syscalls in the member notify of an old plan count' "$(differ "$old" "$base")"
 run -fault power:at=9999s
-sed -i '/"silent_intercepts"/d' "$dir/run.json"
+drop_behaviours "$dir" SILENT_INTERCEPTS
 replays >/dev/null
-equal 'they also count in a run without silent_intercepts' "$(grep -oF "$(cut -d' ' -f3 <<<"$old")" out | head -n 1)" "$(cut -d' ' -f3 <<<"$old")"
+equal 'they also count in a run without SILENT_INTERCEPTS' "$(grep -oF "$(cut -d' ' -f3 <<<"$old")" out | head -n 1)" "$(cut -d' ' -f3 <<<"$old")"
 echo 'SIMRUN_NODE=n1 sh -c "./memory; sleep 9" & sleep 1; head -c 1 mapped | od -c' >run/s.sh
 try 'the disk model sees an mprotect that is not counted' 'f[0]["effect"]["operations_lost"] == 1' \
 	-fault power:node=n1,at=500ms,policy=all-lost,downtime=forever

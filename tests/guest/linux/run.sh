@@ -44,21 +44,21 @@ done
 
 passes 'a sparse file has no blocks' -faults none -keep sh -c 'truncate -s 1M /tmp/simrun-sparse; stat -c "%b blocks." /tmp/simrun-sparse'
 says 'the option is on by default' '^0 blocks\.'
-sed -i '/"abi_version"/d' .simrun/seed-1/run.json
+drop_behaviours .simrun/seed-1 HOLES_AND_INODE_FLAGS LINK_COUNTS_AND_CAPABILITIES KERNEL_AIO
 "$simrun" replay seed-1 >../out 2>&1
-says 'a run without abi_version sees the blocks of 0.1.0' '^2048 blocks\.'
+says 'a run without HOLES_AND_INODE_FLAGS sees the blocks of 0.1.0' '^2048 blocks\.'
 
 passes 'a new directory has links' -seed 2 -faults none -keep sh -c 'mkdir -p /tmp/simrun-link-count/a; stat -c "%h links." /tmp/simrun-link-count'
 says 'they are counted' '^3 links\.'
-sed -i 's/"abi_version": *[0-9]*/"abi_version": 1/' .simrun/seed-2/run.json
+drop_behaviours .simrun/seed-2 LINK_COUNTS_AND_CAPABILITIES KERNEL_AIO
 "$simrun" replay seed-2 >../out 2>&1
-says 'a run with abi_version 1 sees one link' '^1 links\.'
+says 'a run without LINK_COUNTS_AND_CAPABILITIES sees one link' '^1 links\.'
 
 passes 'a shell that holds 40 MB' -seed 3 -faults none -keep bash -c 'printf -v x %40000000s; read -r _ pages _ </proc/$$/statm; echo "$((pages >> 8)) MiB."'
 says 'has that resident size' '^([4-9]|1[0-9])[0-9] MiB\.'
-sed -i 's/"procfs_version": *[0-9]*/"procfs_version": 2/' .simrun/seed-3/run.json
+drop_behaviours .simrun/seed-3 RESIDENT_SIZE_AND_STATE
 "$simrun" replay seed-3 >../out 2>&1
-says 'a run with procfs_version 2 sees 16 MiB' '^16 MiB\.'
+says 'a run without RESIDENT_SIZE_AND_STATE sees 16 MiB' '^16 MiB\.'
 
 passes 'a timer that reads its resident size' -seed 4 -faults none -keep ./mem_resident
 sed -i 's/"behaviour": *[0-9]*/"behaviour": 6/' .simrun/seed-4/run.json

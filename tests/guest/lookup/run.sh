@@ -58,7 +58,7 @@ rm -r .simrun
 capture "$simrun" -seed 1 sh -c "$lost"
 exits 0 'the run is packed' "$simrun" pack -o "$work/run.simrun" seed-1
 fails 'the archive replays' "$simrun" replay "$work/run.simrun"
-sed -i 's/"builtin_tool": [0-9]*/"builtin_tool": 1/' .simrun/seed-1/run.json
+drop_behaviours .simrun/seed-1 SIMRUN_ON_EVERY_PATH WORKLOAD_CHECKS_ALL LIB_IS_DIRECTORY WORKLOAD_DOUBTS_CLIENT
 capture "$simrun" replay seed-1
 says 'an older run has only its PATH' 'simrun: (not found|Permission denied)'
 

@@ -32,8 +32,7 @@ repeats() { # NAME COMMAND...
 
 # shellcheck disable=SC2317 # repeats calls it
 replay_without_model() {
-	grep -q '"time_model": 6' .simrun/seed-1/run.json &&
-		sed -i 's/"time_model": 6/"time_model": 0/' .simrun/seed-1/run.json && "$simrun" replay seed-1
+	drop_behaviours .simrun/seed-1 STARVED_WORK_TAKES_TIME ONE_RULE_FOR_BUSY_LOOPS SECOND_METER_SAMPLE FREQUENT_METER_READS CPU_TIMERS_END_LOOPS SPARSE_METER_SAMPLES && "$simrun" replay seed-1
 }
 
 refuses() { # OPTION VALUE

@@ -40,7 +40,7 @@ answers 0 'max_down counts a held connection' 'crash.1 .*too many nodes' simrun 
 replies 'the driver can be paused by name' 'PING@0 done@2 PING@0 7@0' -fault pause:node=driver,data=UPDATE,for=2s
 replies 'peer=driver matches a syscall' 'PING@0 done@0 PING@0 7@1' -fault pause:node=db,call=sendto,peer=driver,when=4
 capture simrun -keep -fault pause:node=db,call=sendto,peer=driver sh -c "$start; ./shop talk PING"
-sed -i '/"faults_name_driver"/d' .simrun/seed-1/run.json
+drop_behaviours .simrun/seed-1 FAULTS_NAME_DRIVER
 capture simrun replay .simrun/seed-1
 says 'in an older run, it does not' 'PING after 0'
 answers 0 'a quiet period has no faults' 'PING after 0' simrun -accept idle-fault -fault lost-message:data=PING sh -c "$start; simrun quiet 1h; ./shop talk PING"

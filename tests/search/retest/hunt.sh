@@ -84,10 +84,10 @@ grep -qxE 'old|new' settings || simrun fail 'the settings are lost'
 END
 exits 1 'a lost write' simrun -seed 2 -fault power:node=app,at=1s,lose=write:settings sh test.sh
 capture simrun pin seed-2 new.json
-jq 'del(.config.ext4_zeros, .config.behaviour)' new.json >old.json
+jq '.config += {behaviour: 4, without: ["EXT4_ZEROS"]}' new.json >old.json
 echo 'echo new >new; mv new settings' >save.sh
 answers 1 "an old pin gets today's behaviours" 'has only moved' simrun retest -until-fail old.json
-equal 'and its run records them' "$(jq .config.ext4_zeros .simrun/old.json.retest-*/run.json)" true
+equal 'and its run records them' "$(jq '.config | .behaviour > 4 and (has("without") | not)' .simrun/old.json.retest-*/run.json)" true
 echo 'echo new >new; sync; mv new settings; : >other; sync; echo x >>other' >save.sh
 echo '[ -s other ] || [ ! -e other ] || simrun fail "another bug"' >>test.sh
 answers 2 'other losses of a neighbour are unclear' 'unclear.*another bug' simrun retest -runs 50 -json "$json" new.json

@@ -81,7 +81,7 @@ refused 'a misspelt option' '.config.cpu = 4' 'config: "cpu" is unknown'
 refused 'a bad option' '.config.cpus = 0' "'cpus' is out of range"
 refused 'a date in milliseconds' '.config.epoch_s *= 1000' 'config: "epoch_s" is too large'
 refused 'a bad fault' '.faults[1] = "crush:at=1s"' "faults\\[1\\]: unknown fault 'crush'"
-refused 'a later format' '.simrun_pin = 2' 'unsupported "simrun_pin"'
+refused 'a later format' '.simrun_pin += 1' 'unsupported "simrun_pin"'
 refused 'a moved file' '.directory = "nowhere"' 'cannot change to .*relative to the pin file'
 refused 'another JSON file' '[]' 'not a pin file'
 head -n 3 $pin >pins/bad.json

@@ -68,10 +68,10 @@ part_maps() { # USER
 	cp "$work/maps" .
 	oracle 2 -faults none -seed 1 -keep ./maps
 	all_same "/proc/PID/maps after a copy has changed its mappings ($1)"
-	sed -i 's/"procfs_version": [0-9]*/"procfs_version": 1/' .simrun/seed-1/run.json
+	drop_behaviours .simrun/seed-1 JOINED_MAPPINGS RESIDENT_SIZE_AND_STATE
 	rm "$log"
 	oracle 2 replay seed-1
-	clean "the same with procfs_version 1 falls back ($1)" "$(grep -q '^fallback.*/proc/PID/maps' "$log" || show "$log")"
+	clean "the same without JOINED_MAPPINGS falls back ($1)" "$(grep -q '^fallback.*/proc/PID/maps' "$log" || show "$log")"
 	begin "$1"
 	cp "$top/build/tests/guest/mem_resident" .
 	oracle 1 -faults none -seed 1 ./mem_resident

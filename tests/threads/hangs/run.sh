@@ -194,8 +194,8 @@ part_servers() {
 	silent 'no line calls it a deadlock' deadlock
 	answers 1 'it replays' "^FAIL .* idle: " simrun replay .simrun/seed-1
 	answers 0 'the server answers -exec' '^ping' simrun replay -exec "$py ask" .simrun/seed-1
-	sed -i '/"idle_verdict"/d' .simrun/seed-1/run.json
-	answers 1 'a run without idle_verdict keeps its verdict' '^FAIL .* deadlock: ' simrun replay .simrun/seed-1
+	drop_behaviours .simrun/seed-1 IDLE_VERDICT
+	answers 1 'a run without IDLE_VERDICT keeps its verdict' '^FAIL .* deadlock: ' simrun replay .simrun/seed-1
 	is_idle 'after a request' "$py tcp & $py ask; wait"
 	is_idle 'behind filters' "$py tcp | cat | tee log"
 	is_idle 'beside an endless sleep' "$py tcp & sleep infinity"
@@ -236,8 +236,8 @@ part_servers() {
 	is_undecided 'a blocked job behind a server' "$py forever & $py tcp; :"
 	is_undecided 'a server that waits for a reply' "$py silent_handler & $py pooled & wait"
 	says 'it gets a hint' '^hint: .*idle server'
-	sed -i '/"idle_verdict"/d' .simrun/seed-1/run.json
-	answers 1 'without idle_verdict it is a deadlock' '^FAIL .* deadlock: ' simrun replay .simrun/seed-1
+	drop_behaviours .simrun/seed-1 IDLE_VERDICT
+	answers 1 'without IDLE_VERDICT it is a deadlock' '^FAIL .* deadlock: ' simrun replay .simrun/seed-1
 }
 
 part_durations() {
@@ -313,8 +313,8 @@ part_durations() {
 	ends_well 'a server behind filters' "$py tcp | cat | tee log"
 	ends_warned 'the only node blocks' "$py forever"
 	ends_stuck 'a lock that is taken twice, after a closed connection' "$py locks_twice" "$py ask; sleep infinity"
-	sed -i '/"checks_horizon"/d' .simrun/seed-1/run.json
-	answers 0 'a run without checks_horizon passes' '^PASS' simrun replay .simrun/seed-1
+	drop_behaviours .simrun/seed-1 CHECKS_HORIZON
+	answers 0 'a run without CHECKS_HORIZON passes' '^PASS' simrun replay .simrun/seed-1
 }
 
 add_member() { sed -i "s/^{/{$1, /" timed.json; }

@@ -47,9 +47,9 @@ compilers() {
 		succeeds "a compiler that $mode forever starves no thread" "${sweep[@]}" -sched random ./node "$name" $mode
 	done
 	succeeds 'a run is stored' simrun -seed 9 -faults none -keep -sched fifo ./node "$name" works
-	sed -i '/"compilers_first"/d' .simrun/seed-9/run.json
+	drop_behaviours .simrun/seed-9 COMPILERS_FIRST
 	capture simrun replay seed-9
-	says 'without compilers_first, the policy alone decides' '^FAIL'
+	says 'without COMPILERS_FIRST, the policy alone decides' '^FAIL'
 	# Bit 4 of V8's status: the function is optimised.
 	have 'a hot function' node && succeeds 'Node.js compiles a hot function' "${sweep[@]}" node --no-use-osr --allow-natives-syntax -e '
 		function mix(x) { return x * 31 + 1 | 0 }

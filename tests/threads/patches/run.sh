@@ -91,7 +91,7 @@ watchpoints() {
 		capture "$simrun" replay "seed-$seed"
 		equal 'that run replays' "$(last_hash)" "$first"
 	done
-	sed -i 's/"time_model": 6/"time_model": 1/' ".simrun/seed-$seed/run.json"
+	drop_behaviours ".simrun/seed-$seed" ONE_RULE_FOR_BUSY_LOOPS SECOND_METER_SAMPLE FREQUENT_METER_READS CPU_TIMERS_END_LOOPS SPARSE_METER_SAMPLES
 	capture "$simrun" replay "seed-$seed"
 	says 'a run of an earlier release says that it has none' 'switch 1 got no hardware watchpoint'
 }

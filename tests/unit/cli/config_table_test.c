@@ -100,6 +100,7 @@ static void test_others_round_trip(void **state)
 	given.cfg.test_order = "{}";
 	given.cfg.hook_code = json_pack("{s:s}", "cpython", "c3");                /* only a stored run has it */
 	given.cfg.draws = json_pack("[o]", draw_new(DRAW_RANGE, "main.f", 1, 3)); /* likewise */
+	run_set_behaviour(&given.cfg, BEHAVIOUR_MAPS_LINKED_FILES, false);
 	first = config_json(&given.cfg);
 	json_decref(given.cfg.draws);
 	json_decref(given.cfg.hook_code);

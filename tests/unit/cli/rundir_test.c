@@ -65,6 +65,7 @@ static struct run_config config(void)
 	    fault_config_add_spec(&faults, "errno:call=openat,errno=EMFILE,path=*\\,v,when=10+5", &e) < 0)
 		fail_msg("%s", e.msg);
 	return (struct run_config){
+		.behaviour = RELEASE_NEWEST,
 		.argv = argv, .env = env, .seed = UINT64_MAX, .sched = SCHED_POLICY_FIFO, .epoch_s = 5, .at = "/w",
 		.cpus = 3, .call_cost_ns = 1000, .clock_read_cost_ns = 5, .timeout_s = 60, .faults = &faults,
 		.trace = TRACE_CALLS, .until_output = "x.*y", .debug_leak = 4, .trace_fd = -1,

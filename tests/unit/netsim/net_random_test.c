@@ -443,7 +443,7 @@ static void set_up(struct world *w, uint64_t seed)
 {
 	memset(w, 0, sizeof *w);
 	netfix_init(&w->x, seed);
-	w->x.k.abi_version = 2;
+	w->x.n.buffers_follow_linux = w->x.n.resends_dropped_data = true;
 	rng_init(&w->rng, seed, "random operations");
 	for (int i = 0; i < LISTENERS; i++) {
 		w->listener[i] = listener(&w->x, (unsigned)i, 100);

@@ -69,7 +69,7 @@ static void compare(const struct callset *seen)
 	struct err e = {0};
 
 	for (int watches_memory = 0; watches_memory < 2; watches_memory++) {
-		assert_int_equal(filter_build(&prog, seen, watches_memory, ABI_WITH_AIO, &e), 0);
+		assert_int_equal(filter_build(&prog, seen, watches_memory, true, &e), 0);
 		for (int nr = 0; nr < 520; nr++)
 			compare_call(&prog, seen, watches_memory, nr);
 		free(prog.filter);

@@ -36,7 +36,7 @@ static int setup(void **state)
 	kern_init(k, 7, SCHED_POLICY_FIFO);
 	k->host = &w->sim;
 	w->cfg.cpus = 3;
-	w->cfg.procfs_version = 1;
+	run_set_behaviour(&w->cfg, BEHAVIOUR_PROC_KEEPS_WRITES, true);
 	w->sim.cfg = &w->cfg;
 	w->sim.net = &w->net;
 	w->sim.vfs = &w->vfs;
@@ -278,7 +278,7 @@ static void opening(void **state)
 	file_unref(k, f);
 	assert_string_equal(slurp(w, "/proc/12/comm", &b), "renamed\n\n");
 	/* Runs of 0.1.0 drop the newline and discard other writes. */
-	w->cfg.procfs_version = 0;
+	run_set_behaviour(&w->cfg, BEHAVIOUR_PROC_KEEPS_WRITES, false);
 	assert_int_equal(procfs_open(&w->c, "/proc/12/comm", O_WRONLY, &f), 0);
 	assert_int_equal(f->ops->pwrite(k, f, "renamed\n", 8, 0), 8);
 	file_unref(k, f);

@@ -104,7 +104,7 @@ static struct verdict set_fsxattr(struct call *c, struct file *f)
 
 bool flags_ioctl(struct call *c, struct file *f, uint32_t cmd, struct verdict *v)
 {
-	if (!c->k->abi_version || !realfile_io(f))
+	if (!run_has(c->sim->cfg, BEHAVIOUR_HOLES_AND_INODE_FLAGS) || !realfile_io(f))
 		return false;
 	switch (cmd) {
 	case FS_IOC_GETFLAGS:

@@ -225,7 +225,7 @@ struct verdict sys_fallocate(struct call *c)
 	if (view_fstat(r.rf->fd, &st) < 0)
 		return FAIL(errno);
 	r.size = st.st_size;
-	r.holes = c->k->abi_version ? &inodes_times(&c->sim->vfs->inodes, &st)->holes : NULL;
+	r.holes = run_has(c->sim->cfg, BEHAVIOUR_HOLES_AND_INODE_FLAGS) ? &inodes_times(&c->sim->vfs->inodes, &st)->holes : NULL;
 	rc = perform(c, &r, mode);
 	if (!rc)
 		touch_open(c, r.rf);

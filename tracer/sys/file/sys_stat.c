@@ -80,7 +80,8 @@ static int stat_fd(struct call *c, int fd, struct stat *st, struct timespec *bti
 /* What is shown of this file depends on its contents or its flags. */
 static bool needs_more(struct call *c, const struct stat *st)
 {
-	return (c->sim->cfg->builtin_tool && tool_may_be_simrun(st)) || mapped_times_wanted(c->sim, st) || iflags_of(c->sim, st);
+	return (run_has(c->sim->cfg, BEHAVIOUR_BUILTIN_TOOL) && tool_may_be_simrun(st)) || mapped_times_wanted(c->sim, st) ||
+	       iflags_of(c->sim, st);
 }
 
 static int stat_path(struct call *c, int dirfd, uint64_t path_addr, unsigned flags, struct stat *st, struct timespec *btime)
@@ -186,7 +187,7 @@ struct verdict sys_statx(struct call *c)
 	x.stx_mask = STATX_BASIC_STATS | (btime.tv_sec ? STATX_BTIME : 0);
 	x.stx_blksize = (uint32_t)st.st_blksize;
 	/* These attributes have the values of their inode flags. */
-	if (c->k->abi_version)
+	if (run_has(c->sim->cfg, BEHAVIOUR_HOLES_AND_INODE_FLAGS))
 		x.stx_attributes_mask = STATX_ATTR_COMPRESSED | STATX_ATTR_IMMUTABLE | STATX_ATTR_APPEND | STATX_ATTR_NODUMP;
 	x.stx_attributes = c->s[INODE_FLAGS] & x.stx_attributes_mask;
 	x.stx_nlink = (uint32_t)st.st_nlink;
@@ -216,7 +217,8 @@ static int access_by_mode(struct call *c, const struct stat *st, unsigned mode, 
 	unsigned bits = st->st_mode & 7;
 
 	/* generic_permission() */
-	if (c->k->abi_version < 2 ? uid == 0 : vfs_file_caps(c, real) & CRED_CAPBIT(CAP_DAC_OVERRIDE))
+	if (!run_has(c->sim->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES)
+	    ? uid == 0 : vfs_file_caps(c, real) & CRED_CAPBIT(CAP_DAC_OVERRIDE))
 		return (mode & X_OK) && !S_ISDIR(st->st_mode) && !(st->st_mode & 0111) ? -EACCES : 0;
 	if (uid == st->st_uid)
 		bits = (st->st_mode >> 6) & 7;

@@ -279,7 +279,7 @@ int cmsg_write(struct call *c, struct sock *s, struct sock_msg *m, struct cmsg_o
 {
 	int rc = cmsg_write_timestamp(c, s, m, out);
 
-	if (!rc && s->opt[OPT_RXQ_OVFL] && m->drops && c->k->abi_version >= 2)
+	if (!rc && s->opt[OPT_RXQ_OVFL] && m->drops && run_has(c->sim->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES))
 		rc = put(c, out, SOL_SOCKET, SO_RXQ_OVFL, &m->drops, sizeof m->drops);
 	if (rc)
 		return rc;

@@ -5,6 +5,7 @@
 #include "netsim/machine.h"
 #include "netsim/tcp/tcp.h"
 #include "netsim/udp.h"
+#include "tracer/core/sim.h"
 
 #include <linux/sockios.h>
 #include <net/if.h>
@@ -165,7 +166,7 @@ static struct verdict last_stamp(struct call *c, struct sock *s, int64_t unit_ns
 {
 	int64_t ns, stamp[2];
 
-	if (c->k->abi_version < 2)
+	if (!run_has(c->sim->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES))
 		return FAIL(ENOENT);
 	if (s->family != AF_INET && s->family != AF_INET6)
 		return FAIL(ENOTTY);
@@ -201,7 +202,7 @@ struct verdict net_ioctl(struct call *c, struct file *f, uint32_t cmd, uint64_t 
 		return last_stamp(c, s, cmd == SIOCGSTAMP_OLD ? NS_PER_US : 1, arg);
 	case SIOCGSTAMP_NEW:
 	case SIOCGSTAMPNS_NEW:
-		if (c->k->abi_version < 2)
+		if (!run_has(c->sim->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES))
 			return call_refuse(c, ENOTTY, "ioctl 0x%x on %s", cmd, f->ops->kind);
 		return last_stamp(c, s, cmd == SIOCGSTAMP_NEW ? NS_PER_US : 1, arg);
 	case SIOCGIFCONF:

@@ -1,11 +1,13 @@
 /* The options for receive timestamps: socket(7). They share one setting, so the last one that was set counts. */
 #include "tracer/sys/net/sockopt.h"
 
+#include "tracer/core/sim.h"
+
 #include <sys/socket.h>
 
 static bool is_timestamp_option(const struct optcall *o)
 {
-	return o->level == SOL_SOCKET && o->c->k->abi_version >= 2 &&
+	return o->level == SOL_SOCKET && run_has(o->c->sim->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES) &&
 	       (o->name == SO_TIMESTAMP_OLD || o->name == SO_TIMESTAMPNS_OLD || o->name == SO_TIMESTAMP_NEW ||
 		o->name == SO_TIMESTAMPNS_NEW);
 }

@@ -34,7 +34,7 @@ struct verdict sys_simrun(struct call *c)
 	char *text;
 	int64_t answer;
 
-	if (c->arg[0] == TOOL_WIRE && c->sim->cfg->builtin_tool)
+	if (c->arg[0] == TOOL_WIRE && run_has(c->sim->cfg, BEHAVIOUR_BUILTIN_TOOL))
 		return tool_next_syscall(c);
 	if (c->arg[0] != SIMRUN_WIRE && c->arg[0] != SIMRUN_WIRE_ANTITHESIS)
 		return call_refuse(c, EPROTO, "an SDK message with protocol version %llu", (unsigned long long)c->arg[0]);
