@@ -149,9 +149,7 @@ static void report_run(struct merge *m, const struct journal_run *run, const jso
 	o->dir = recorded ? locate_run_directory(run->attempt->path, recorded) : NULL;
 	m->absent_dirs += o->dir && access(o->dir, F_OK) < 0;
 	o->index = m->tally.done;
-	/* Journals of earlier releases do not mark the first run of a hunt. */
-	o->control =
-		json_object_get(line, "control") || (r->hunt && !json_integer_value(json_object_get(line, "index")));
+	o->control = json_object_get(line, "control");
 	o->members = json_incref(json_object_get(line, "result"));
 	tally_add(&m->tally, o);
 	m->tally.elapsed_ms = MAX(m->tally.elapsed_ms, run->ms);
@@ -164,7 +162,7 @@ static void report_run(struct merge *m, const struct journal_run *run, const jso
 	if (r->hunt && outcome_is_bad(&o->res))
 		add_finds(m, run->attempt, line, o, recorded);
 	if (verdict_status(o->res.cls) == STATUS_FAIL && !ftruncate(m->spool, 0) && !lseek(m->spool, 0, SEEK_SET))
-		record_load_output(line, o, o->cfg.output_fd = m->spool);
+		record_load_output(line, o->cfg.output_fd = m->spool);
 	reporter_note_excused(r, o, false);
 	reporter_trial(r, o);
 	free(recorded);

@@ -5,7 +5,6 @@
 #include "checker/report/terminal.h"
 #include "checker/stream.h"
 #include "run/exit_codes.h"
-#include "run/result/wording.h"
 #include "masking/masked_stream.h"
 
 #include <errno.h>
@@ -136,18 +135,14 @@ static int report(const struct check_command *cmd, const struct check *c, struct
 	FILE *out = is_stdout(cmd->json) || is_stdout(cmd->timeline) ? stderr : stdout;
 	struct buf json = {0}, tl = {0};
 	int r = write_timeline(cmd, c, &tl);
-	char *shown;
 
 	if (cmd->quiet) {
-		shown = wording_of(WORDING_CHECKER, c->summary);
-		terminal_line(out, "%s  %s", c->verdict == LINEARIZABLE ? "ok" : c->verdict == UNDECIDED ? "UNKNOWN" : "FAIL", shown);
+		terminal_line(out, "%s  %s", c->verdict == LINEARIZABLE ? "ok" : c->verdict == UNDECIDED ? "UNKNOWN" : "FAIL", c->summary);
 	} else {
 		buf_adds(text, tl.len ? tl.data : "");
 		report_text(c, text);
-		shown = wording_of(WORDING_CHECKER, text->data);
-		terminal_text(out, &(struct buf){.data = shown, .len = strlen(shown)});
+		terminal_text(out, text);
 	}
-	free(shown);
 	if (cmd->json && !r) {
 		report_json(c, &json);
 		r = write_file(cmd->json, &json, MASK_JSON);

@@ -2,7 +2,6 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "run/result/wording.h"
 #include "trial/tally.h"
 
 #include <inttypes.h>
@@ -38,7 +37,7 @@ void cause_print(const struct run_result *res, FILE *out)
 	buf_clear(&faults);
 	if (cause_history(res)) {
 		fputs("\n  also: ", out);
-		wording_put(WORDING_CHECKER, cause_history(res), out);
+		printable_put(out, cause_history(res));
 	}
 }
 

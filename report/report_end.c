@@ -9,7 +9,6 @@
 #include "report/summary/page.h"
 #include "report/summary/text.h"
 #include "report/text/status_line.h"
-#include "run/result/wording.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -48,14 +47,11 @@ static void add_counts(const struct reporter *r, const struct tally *tally, stru
 static void print_warnings(struct reporter *r, const struct tally *tally)
 {
 	for (const struct warning *w = r->warnings; w < r->warnings + r->nwarnings; w++) {
-		char *text = wording_of(WORDING_WARNING, w->text);
-
 		if (!w->seeds)
-			reporter_line(r, FORM_WARNING, "%s", text);
+			reporter_line(r, FORM_WARNING, "%s", w->text);
 		else if (!tally_refutes(tally, w->text))
-			reporter_line(r, FORM_WARNING, "%s (in %" PRIu64 " %s%s)", text, w->seeds, reporter_unit(r),
+			reporter_line(r, FORM_WARNING, "%s (in %" PRIu64 " %s%s)", w->text, w->seeds, reporter_unit(r),
 				      w->seeds == 1 ? "" : "s");
-		free(text);
 	}
 }
 

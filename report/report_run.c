@@ -18,7 +18,6 @@
 #include "report/slow_run.h"
 #include "trial/reproduce.h"
 #include "run/result.h"
-#include "run/result/wording.h"
 #include "trial/worker.h"
 #include "report/report_parts.h"
 #include "report/report_screen.h"
@@ -119,11 +118,7 @@ static void each_line(struct reporter *r, const struct buf *text, line_fn *fn)
 
 static void print_warning(struct reporter *r, const char *line, size_t n)
 {
-	char *stored = xstrndup(line, n), *shown = wording_of(WORDING_WARNING, stored);
-
-	reporter_line(r, FORM_WARNING, "%s", shown);
-	free(shown);
-	free(stored);
+	reporter_line(r, FORM_WARNING, "%.*s", (int)n, line);
 }
 
 static void print_detail(struct reporter *r, const char *line, size_t n)
@@ -217,8 +212,6 @@ static void print_verdict(struct reporter *r, const struct trial *o)
 		fprintf(out, "  %s: ", class);
 	if (res->cls == CLASS_NONDETERMINISM) /* its message has several lines */
 		fputs(res->message, out);
-	else if (*class && plainer)
-		wording_put(WORDING_FAILURE, res->message, out);
 	else if (*class)
 		printable_put(out, res->message);
 	else if (res->matched_output)

@@ -9,7 +9,7 @@
 #include "report/text/terminal.h"
 #include "run/result.h"
 #include "run/result/undone.h"
-#include "run/result/wording.h"
+#include "store/migrate/load.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -139,7 +139,7 @@ void report_long_parts(struct reporter *r, const struct trial *o, bool culprit)
 	struct find_lines lines = {0};
 	struct console_text text = {0};
 	struct causes causes = {0};
-	char *details = wording_of(WORDING_CHECKER, o->res.details.len ? o->res.details.data : "");
+	const char *details = o->res.details.len ? o->res.details.data : "";
 
 	if (r->explanation)
 		find_lines_copy(&lines, r->explanation);
@@ -152,7 +152,6 @@ void report_long_parts(struct reporter *r, const struct trial *o, bool culprit)
 	conversation_lines_of_run(&o->res, r->o->messages, &lines);
 	find_lines_show(&lines, &text);
 	reporter_print(r, &text);
-	free(details);
 	causes_clear(&causes);
 	find_lines_clear(&lines);
 	failure_clear(&failure);

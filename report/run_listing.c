@@ -4,6 +4,7 @@
 #include "base/printable.h"
 #include "run/exit_codes.h"
 #include "run/result.h"
+#include "store/migrate/load.h"
 #include "store/pin/recorded_failure.h"
 #include "store/rundir/input_store.h"
 #include "store/rundir/run_list.h"
@@ -47,8 +48,7 @@ static int choose(const struct run_list *list, const struct strvec *words, bool 
 
 static void describe_result(const char *dir, struct buf *out)
 {
-	char *path = xasprintf("%s/result.json", dir);
-	json_t *result = json_load_file(path, 0, NULL), *failure = recorded_failure_read(dir);
+	json_t *result = stored_load(AT_FDCWD, dir, STORED_RESULT), *failure = recorded_failure_read(dir);
 	const json_t *symptom = json_array_get(json_object_get(result, "symptoms"), 0);
 	const char *text = json_string_value(json_object_get(symptom, "text"));
 	struct run_result res = {0};
@@ -65,7 +65,6 @@ static void describe_result(const char *dir, struct buf *out)
 		buf_adds(out, result ? "pass" : "unfinished");
 	json_decref(failure);
 	json_decref(result);
-	free(path);
 }
 
 static void print_run(const struct listed_run *run, int width)

@@ -329,8 +329,6 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 	json_object_set_new(j, "real_ms", json_integer(r->real_ms));
 	json_object_set_new(j, "cpu_us", json_cpu(r));
 	json_object_set_new(j, "host_calls", json_integer((json_int_t)r->calls));
-	if (cfg->fast_path == FAST_PATH_STATS)
-		json_object_set_new(j, "fast_calls", json_integer(0)); /* scripts for f92f6d7 may read the key */
 	json_object_set_new(j, "determinism_hash", json_hash(r->hash));
 	json_object_set_new(j, "sched", json_string(sched_policy_name(sched_policy_for(cfg->sched, seed))));
 	json_object_set_new(j, "epoch_s", json_integer(cfg->epoch_s));

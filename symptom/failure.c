@@ -5,6 +5,7 @@
 #include "base/parse/prefix.h"
 #include "run/result.h"
 #include "run/result/trace/lines.h"
+#include "symptom/former.h"
 #include "symptom/printed.h"
 #include "symptom/symptom.h"
 

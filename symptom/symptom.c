@@ -5,7 +5,7 @@
 #include "base/parse/json_text.h"
 #include "base/parse/line_template.h"
 #include "base/parse/prefix.h"
-#include "run/result/older.h"
+#include "symptom/former.h"
 #include "symptom/printed.h"
 
 #include <ctype.h>
@@ -305,15 +305,6 @@ json_t *symptom_json(const struct symptom *s, const char *const *replicas)
 	return j;
 }
 
-/* Releases up to 0.5.0 ended the name of a pytest case at " - ". */
-static bool is_cut_name(const json_t *symptom, const char *key)
-{
-	const char *whole = json_text_at(symptom, "key"), *dash = strstr(whole, " - ");
-
-	return dash && !strcmp(json_text_at(symptom, "format"), "pytest") && strlen(key) == (size_t)(dash - whole) &&
-	       !strncmp(whole, key, strlen(key));
-}
-
 const char *symptom_test_of_key(const char *key)
 {
 	return text_after(text_after(key, source_names[SYMPTOM_TEST]) ?: "", ": ");
@@ -324,15 +315,9 @@ json_t *symptom_assertion(const json_t *symptom, const char *test)
 	if (json_object_get(symptom, "assertion")) /* of a recorded failure */
 		return json_incref(json_object_get(symptom, "assertion"));
 	if (!json_object_get(symptom, "message"))
-		return older_assertion(json_text_at(symptom, "text"), test);
+		return former_assertion(json_text_at(symptom, "text"), test);
 	return json_pack("{s:s, s:s}", "message", json_text_at(symptom, "message"), "location",
 			 json_text_at(symptom, "location"));
-}
-
-bool symptom_has_stored_key(const json_t *symptom, const char *key)
-{
-	return !strcmp(json_text_at(symptom, "key"), key) || is_cut_name(symptom, key) ||
-	       (*key && !strcmp(json_text_at(symptom, "former_key"), key));
 }
 
 json_t *symptoms_parse(const struct buf *text)

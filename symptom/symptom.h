@@ -83,8 +83,6 @@ json_t *symptom_json(const struct symptom *s, const char *const *replicas);
 const char *symptom_test_of_key(const char *key);
 /* The "message" and "location" of this test's symptom, from any release. The caller releases the object. */
 json_t *symptom_assertion(const json_t *symptom, const char *test);
-/* Whether a stored run or a pin file with this key means the symptom. An earlier release may have written it. */
-bool symptom_has_stored_key(const json_t *symptom, const char *key);
 /* The list that run_result.symptoms holds as text. It is empty for a result without symptoms. The caller owns it. */
 json_t *symptoms_parse(const struct buf *text);
 /* The reverse. It releases the list. */

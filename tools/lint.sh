@@ -106,13 +106,13 @@ parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|
 parsers+='|run/line_store|symptom/(digest|exception|outage|retries|runtimes|test_runners)|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
 parsers+='|cli/starter/script_variables|tracer/debug/v8/source|workload/wire/postgres_message'
 parsers+='|tracer/process/program_name|search/triage/find_sites' # a shell's script, and a trigger's expression
-parsers+='|run/result/older' # the sentences of older files
+parsers+='|store/migrate/(migrate|events)|symptom/former' # the sentences of older files
 clean 'text: no source looks for a phrase; give the fact a member' \
 	"$({ printf '%s\n' "${all_c[@]}" "${all_h[@]}" | grep -vxFf tools/lint-exempt.txt; find trial store report engine search merge run/result symptom catalog judge -name '*.[ch]'; } |
 		sort -u | grep -vE "^($parsers)\.c$" |
 		xargs grep -nHP '\b(strstr|strcasestr|strncmp|text_after|fnmatch|memmem)\([^"]*"(?=[^"]*[A-Za-z]{2})[^"]* [^"]*"' | cat)"
 clean 'text: only the readers of stored texts match a format' \
-	"$(grep -nH '\bunformat(' "${all_c[@]}" | grep -vE '^(base/parse/unformat|run/result/(older|wording|trace/events))\.c:' | cat)"
+	"$(grep -nH '\bunformat(' "${all_c[@]}" | grep -vE '^(base/parse/unformat|store/migrate/sentences|run/result/trace/events)\.c:' | cat)"
 
 # ---- every header compiles alone ----
 flags=(-std=gnu11 -I. -D_GNU_SOURCE '-DSIMRUN_VERSION="lint"' -Wall -Wextra -Wno-unused-parameter -Wno-unused-function

@@ -9,6 +9,7 @@
 #include "report/coverage.h"
 #include "run/exit_codes.h"
 #include "run/result.h"
+#include "store/migrate/load.h"
 #include "store/rundir/rundir.h"
 
 #include <fcntl.h>
@@ -163,7 +164,7 @@ static json_t *stored_failure(json_t *run, const char *dir)
 	static const char *const of_run[] = {"run_folder", "run", "retest", "neighbour", "same_failure", "tolerated_giving_up"};
 	static const char *const of_result[] = {"verdict", "class", "node", "message", "last_line", "symptoms", "seed",
 						"determinism_hash", "vary"};
-	json_t *j = json_object(), *result = load_stored(dir, "result.json"), *plan = load_stored(dir, "plan.json");
+	json_t *j = json_object(), *result = stored_load(AT_FDCWD, dir, STORED_RESULT), *plan = load_stored(dir, "plan.json");
 
 	/* json_object_set() skips a member that is absent. */
 	for (size_t i = 0; i < ARRAY_LEN(of_run); i++)
@@ -171,7 +172,7 @@ static json_t *stored_failure(json_t *run, const char *dir)
 	for (size_t i = 0; i < ARRAY_LEN(of_result); i++)
 		json_object_set(j, of_result[i], json_object_get(result ? result : run, of_result[i]));
 	json_object_set(j, "faults", json_object_get(plan, "faults"));
-	json_object_set_new(j, "causes", load_stored(dir, CAUSE_FILE));
+	json_object_set_new(j, "causes", stored_load(AT_FDCWD, dir, STORED_CAUSES));
 	json_object_set_new(j, "conversation",
 			    excerpt_events(conversation_load(AT_FDCWD, dir, "all"), json_array_get(json_object_get(j, "symptoms"), 0)));
 	json_decref(result);

@@ -16,17 +16,23 @@ void describe_lop(const struct part *p, uint32_t l, struct buf *b)
 	buf_addc(b, ']');
 }
 
-/* "3's get (line 16)" */
+/* "B's get (line 16)", or "process 3's get (line 16)" if the process is a number. */
 static void op_name(const struct part *p, const struct op *o, struct buf *b)
 {
 	const struct values *v = p->h->v;
 
 	if (o->process != VAL_NULL) {
+		struct buf name = {0};
+
 		if (val_is_name(v, o->process))
-			val_print_name(v, o->process, b);
+			val_print_name(v, o->process, &name);
 		else
-			val_print(v, o->process, b, 20);
+			val_print(v, o->process, &name, 20);
+		if (name.len && strspn(name.data, "0123456789") == name.len)
+			buf_adds(b, "process ");
+		buf_add(b, name.data, name.len);
 		buf_adds(b, "'s ");
+		buf_clear(&name);
 	}
 	if (val_is_name(v, o->f))
 		val_print_name(v, o->f, b);

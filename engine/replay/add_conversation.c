@@ -8,6 +8,7 @@
 #include "report/page/run_page.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/trace/lines.h"
+#include "store/migrate/load.h"
 #include "store/rundir/rundir.h"
 
 #include <fcntl.h>
@@ -93,11 +94,9 @@ int replay_add_conversation(const char *dir, bool is_stuck, int64_t deadline_ms)
 int replay_add_last_messages(const char *dir, int64_t deadline_ms)
 {
 	enum { WAIT_S = 5 };
-	char *path = xasprintf("%s/result.json", dir);
-	json_t *result = json_load_file(path, 0, NULL);
+	json_t *result = stored_load(AT_FDCWD, dir, STORED_RESULT);
 	const int64_t since_ns = json_count_at(result, "waits_since_ns");
 
 	json_decref(result);
-	free(path);
 	return since_ns ? replay_and_store(dir, since_ns + WAIT_S * NS_PER_S, deadline_ms) : 0;
 }

@@ -9,6 +9,7 @@
 #include "report/text/status_line.h"
 #include "run/result.h"
 #include "run/result/conversation/compare.h"
+#include "store/migrate/load.h"
 #include "store/rundir/rundir.h"
 
 #include <fcntl.h>

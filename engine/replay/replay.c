@@ -10,6 +10,7 @@
 #include "report/replay_compare.h"
 #include "run/result.h"
 #include "run/result/conversation/compare.h"
+#include "store/migrate/load.h"
 #include "store/pack/folder.h"
 #include "symptom/symptom.h"
 
@@ -196,14 +197,13 @@ static int replay(struct replay *rp, struct run_options *o)
  */
 static bool debugs_dead_node(const struct replay *rp, const char *gdb)
 {
-	char *path = xasprintf("%s/result.json", rp->dir), *node = xstrndup(gdb, strcspn(gdb, ":"));
-	json_t *result = json_load_file(path, 0, NULL);
+	char *node = xstrndup(gdb, strcspn(gdb, ":"));
+	json_t *result = stored_load(AT_FDCWD, rp->dir, STORED_RESULT);
 	const json_t *symptom = json_array_get(json_object_get(result, "symptoms"), 0);
 	const bool dead = json_object_get(symptom, "ended_ns") && !strcmp(json_text_at(symptom, "node"), node);
 
 	json_decref(result);
 	free(node);
-	free(path);
 	return dead;
 }
 

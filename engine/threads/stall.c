@@ -6,7 +6,6 @@
 #include "binary/code/stack.h"
 #include "run/config/switch_spec.h"
 #include "engine/threads/race.h"
-#include "run/result/wording.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>
@@ -219,10 +218,12 @@ static void say_when(struct cause *cause, const json_t *named_hold, const json_t
 {
 	enum { MILLISECOND_NS = 1000000 };
 	const char *syscall = json_string_value(json_object_get(named_hold, "syscall"));
+	const long long pass = json_integer_value(json_object_get(named_hold, "syscall_pass"));
 
-	if (syscall)
-		cause_say(cause, STORED_STALL,
-			  (long long)json_integer_value(json_object_get(named_hold, "syscall_pass")), syscall);
+	if (syscall && pass == 1)
+		cause_say(cause, "  the delay begins after the first %s syscall at that location", syscall);
+	else if (syscall)
+		cause_say(cause, "  the delay begins after %lld %s syscalls at that location", pass, syscall);
 	else if (!strcmp(json_text_at(named_hold, "at"), switch_at_name(SWITCH_AT_CODE)))
 		cause_say(cause, "  the delay precedes pass %lld of that line",
 			  (long long)json_number_at(named_hold, "pass"));

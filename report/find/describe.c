@@ -22,9 +22,8 @@
 #include "run/result/failed_calls.h"
 #include "run/result/fault_sentence.h"
 #include "run/result/gave_up.h"
-#include "run/result/older.h"
 #include "run/result/undone.h"
-#include "run/result/wording.h"
+#include "store/migrate/load.h"
 #include "symptom/example.h"
 #include "symptom/symptom.h"
 
@@ -159,11 +158,8 @@ static void say_cause(struct find_lines *out, const struct cause *cause)
 	for (size_t k = 0; (line = json_array_get(cause->shown, k)); k++)
 		find_say_as(out, line_role_named(json_text_at(line, "part")), "%s", json_text_at(line, "text"));
 	for (size_t k = 0; !json_array_size(cause->shown) && k < cause->sentences.n; k++) {
-		char *text = wording_of(WORDING_CAUSE, cause->sentences.v[k]);
-
-		find_say(out, "%s", text);
+		find_say(out, "%s", cause->sentences.v[k]);
 		out->v[out->n - 1].is_kept = k < 32 && cause->preemptions >> k & 1;
-		free(text);
 	}
 	say_fix_of_race(out, cause);
 }
@@ -283,13 +279,11 @@ void find_heading(const struct failure *f, bool as_stored, struct buf *out)
 		printable_add(out, f->node, strlen(f->node));
 		buf_adds(out, ": ");
 	}
-	if (as_stored)
-		printable_add(out, f->text, strlen(f->text));
-	else if (*heading)
-		wording_add(WORDING_FAILURE, heading, out);
-	else /* the text of a checker's failure goes on with the verdict, which may be about another violation */
-		wording_add(WORDING_FAILURE,
-			    json_object_get(f->symptom, "example") ? json_text_at(f->symptom, "text") : f->text, out);
+	/* The text of a checker's failure goes on with the verdict, which may be about another violation. */
+	if (!*heading)
+		heading = !as_stored && json_object_get(f->symptom, "example") ? json_text_at(f->symptom, "text")
+									       : f->text;
+	printable_add(out, heading, strlen(heading));
 }
 
 void find_record_heading(const struct find_record *f, struct buf *out)
@@ -343,15 +337,6 @@ void find_output_of_run(const struct run_result *res, int spool, struct buf *out
 	find_each_output(res, spool, print_output, out);
 }
 
-static json_t *load(const char *dir, const char *name)
-{
-	char *path = xasprintf("%s/%s", dir, name);
-	json_t *j = json_load_file(path, 0, NULL);
-
-	free(path);
-	return j;
-}
-
 static const json_t *programs_of(const json_t *run, const char *role)
 {
 	return json_object_get(json_object_get(json_object_get(run, "config"), "scenario"), role);
@@ -367,13 +352,13 @@ static char *busiest_node(const struct find_record *f, const json_t *result)
 
 	if (f->failure.cls != CLASS_TIMEOUT || json_count_at(result, "waits_since_ns"))
 		return NULL;
-	return *stored ? xstrdup(stored) : older_busiest_node(result);
+	return *stored ? xstrdup(stored) : NULL;
 }
 
 static const char *retry_hint(const char *dir)
 {
-	json_t *result = load(dir, "result.json");
-	const enum gave_up how = gave_up_load(result) ?: older_gave_up(result);
+	json_t *result = stored_load(AT_FDCWD, dir, STORED_RESULT);
+	const enum gave_up how = gave_up_load(result);
 
 	json_decref(result);
 	return gave_up_hint(how);
@@ -382,7 +367,7 @@ static const char *retry_hint(const char *dir)
 /* Adds the hint that names the setting which accepts the failure of the stored run, if there is such a setting. */
 static void add_setting_hint(const char *dir, struct find_lines *out)
 {
-	json_t *result = load(dir, "result.json");
+	json_t *result = stored_load(AT_FDCWD, dir, STORED_RESULT);
 	struct run_result res = {0};
 
 	/* If another node is blamed, the timeline has a hint for the server that stayed down. */
@@ -413,7 +398,7 @@ static void add_lines_hint(const struct find_record *f, struct find_lines *out)
 	const bool lacks_frame = !*failure_location(failure) &&
 				 (failure->cls == CLASS_CRASH ||
 				  (failure->cls == CLASS_DEADLOCK && !json_object_get(failure->symptom, "heading")));
-	json_t *result = lacks_frame ? load(f->dir, "result.json") : NULL;
+	json_t *result = lacks_frame ? stored_load(AT_FDCWD, f->dir, STORED_RESULT) : NULL;
 	char *details = json_dumps(json_object_get(result, "details"), 0);
 
 	debug_files_hint(f, details ?: "", out);
@@ -607,20 +592,19 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	struct plan plan = {0};
 	struct excerpt messages;
 	json_t *run, *result, *events, *shown;
-	char *busiest, *suspect, *worded = wording_of(WORDING_CHECKER, reason);
+	char *busiest, *suspect;
 	int64_t failure_ns;
 
 	/* Add the parts that need no run directory. */
 	if (*reason)
-		find_say_as(out, ROLE_REASON, "%s", worded);
-	free(worded);
+		find_say_as(out, ROLE_REASON, "%s", reason);
 	find_say_counterexample(out, &f->failure, f->dir);
 	find_quote_sources(f, out);
 	if (!f->dir || access(f->dir, F_OK))
 		return;
 	/* Load the run directory, and choose the messages to show. */
-	run = load(f->dir, "run.json");
-	result = load(f->dir, "result.json");
+	run = stored_load(AT_FDCWD, f->dir, STORED_RUN);
+	result = stored_load(AT_FDCWD, f->dir, STORED_RESULT);
 	events = conversation_load(AT_FDCWD, f->dir, "all");
 	messages = excerpt_choose(events, symptom);
 	plan_from_dir(&plan, f->dir, &(struct err){0}); /* a run without faults has no plan */

@@ -6,8 +6,7 @@
 #include "report/text/output_excerpt.h"
 
 /*
- * Appends the heading of a failure, which says what failed. With `as_stored` the text is the stored one, for JSON, and
- * is not reworded by run/result/wording.h.
+ * Appends the heading of a failure, which says what failed. With `as_stored` the text is the stored one, for JSON.
  */
 void find_heading(const struct failure *f, bool as_stored, struct buf *out);
 /* Appends a find's heading like find_heading(), and also names the servers that its run directory's messages show. */

@@ -2,7 +2,6 @@
 
 #include "base/parse/json_text.h"
 #include "run/result.h"
-#include "run/result/older.h"
 
 #include <stdlib.h>
 
@@ -39,11 +38,9 @@ json_t *find_record_json(const struct find_record *f)
 
 static void mark_kept(const struct find_lines *notes, const json_t *indexes)
 {
-	for (size_t i = 0; i < notes->n; i++) {
-		notes->v[i].is_kept = !indexes && older_names_preemption(notes->v[i].text);
+	for (size_t i = 0; i < notes->n; i++)
 		for (size_t k = 0; k < json_array_size(indexes); k++)
 			notes->v[i].is_kept |= json_integer_value(json_array_get(indexes, k)) == (json_int_t)i;
-	}
 }
 
 bool find_record_from_json(struct find_record *f, const json_t *j)

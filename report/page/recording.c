@@ -6,6 +6,7 @@
 #include "report/page/run_page.h"
 #include "run/result/cause.h"
 #include "run/result/message.h"
+#include "store/migrate/load.h"
 #include "symptom/failure.h"
 
 #include <errno.h>
@@ -267,10 +268,10 @@ int recording_read(struct recording *r, int dir, const struct line_visitor *visi
 	json_t *plan = json_at(dir, "plan.json");
 
 	*r = (struct recording){
-		.header = json_at(dir, "run.json"),
-		.result = json_at(dir, "result.json"),
+		.header = stored_load(dir, ".", STORED_RUN),
+		.result = stored_load(dir, ".", STORED_RESULT),
 		.why = json_at(dir, RUN_WHY_NAME),
-		.causes = json_at(dir, CAUSE_FILE),
+		.causes = stored_load(dir, ".", STORED_CAUSES),
 		.node_numbers = json_object(),
 	};
 	plan_from_json(&r->plan, plan, &(struct err){0}); /* a page shows what there is of a damaged run */

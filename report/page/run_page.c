@@ -10,9 +10,8 @@
 #include "run/result/conversation/excerpt.h"
 #include "run/result/fault_sentence.h"
 #include "run/result/message.h"
-#include "run/result/older.h"
-#include "run/result/wording.h"
 #include "run/spool.h"
+#include "store/migrate/load.h"
 #include "store/rundir/rundir.h"
 #include "symptom/example.h"
 
@@ -239,15 +238,6 @@ static void add_ops(struct buf *b, const struct recording *r)
 	buf_addf(b, "\"opsOmitted\":%zu,", r->nops - kept);
 }
 
-static void reword(json_t *string, enum wording kind)
-{
-	char *text = json_is_string(string) ? wording_of(kind, json_string_value(string)) : NULL;
-
-	if (text)
-		json_string_set(string, text);
-	free(text);
-}
-
 static void add_summary(struct buf *b, const struct recording *r, int dir, const char *path)
 {
 	static const char *const keys[] = {"verdict",  "class",     "message",       "details",          "hints",
@@ -267,16 +257,8 @@ static void add_summary(struct buf *b, const struct recording *r, int dir, const
 	buf_addf(b, ",\"end\":%" PRId64 ",\"failure\":%" PRId64 ",\"hasTrace\":%d,\"hasTimeline\":%d,", r->end_ns,
 		 r->failure_ns, r->has_trace, !faccessat(dir, "timeline.html", F_OK, 0));
 	add_json(b, "why", r->why);
-	/* The page compares these two messages, to see whether the violation is the run's failure. */
-	reword(json_object_get(r->result, "message"), WORDING_FAILURE);
-	reword(json_object_get(json_object_get(r->result, "violation"), "message"), WORDING_FAILURE);
-	for (size_t i = 0; i < json_array_size(r->causes); i++) {
-		const json_t *sentences = json_object_get(json_array_get(r->causes, i), "sentences");
-
-		for (size_t k = 0; k < json_array_size(sentences); k++)
-			reword(json_array_get(sentences, k), WORDING_CAUSE);
+	for (size_t i = 0; i < json_array_size(r->causes); i++)
 		json_object_del(json_array_get(r->causes, i), "places"); /* they can be values of -vary */
-	}
 	add_json(b, "causes", r->causes);
 	add_json(b, "argv", json_object_get(r->header, "argv"));
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
@@ -307,12 +289,6 @@ static void add_conversation(struct buf *b, int dir, const json_t *symptom)
 			continue;
 		for (next = MAX(next, i - MIN(i, (size_t)NEAR)); next < MIN(i + NEAR, n); next++)
 			json_array_append(kept, json_array_get(all, next));
-	}
-	for (size_t i = 0; i < json_array_size(kept); i++) {
-		if (older_lost(json_array_get(kept, i)))
-			json_object_set_new(json_array_get(kept, i), "lost", json_true());
-		reword(json_object_get(json_array_get(kept, i), "note"), WORDING_NOTE);
-		reword(json_object_get(json_array_get(kept, i), "difference"), WORDING_DIFFERENCE);
 	}
 	add_json(b, "conversation", kept);
 	if (example_heading(symptom, all, &heading)) {

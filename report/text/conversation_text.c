@@ -6,7 +6,6 @@
 #include "base/printable.h"
 #include "base/strvec.h"
 #include "run/result/conversation/records.h"
-#include "run/result/wording.h"
 #include "symptom/failure.h"
 
 #include <inttypes.h>
@@ -103,8 +102,7 @@ static void add_notes(const struct excerpt_line *l, bool is_excerpt, struct buf 
 {
 	const json_t *event = l->event;
 	const char *source = json_text_at(event, "source");
-	char *note = wording_of(WORDING_NOTE, json_text_at(event, "note"));
-	char *difference = wording_of(WORDING_DIFFERENCE, json_text_at(event, "difference"));
+	const char *note = json_text_at(event, "note"), *difference = json_text_at(event, "difference");
 
 	if (l->request) {
 		buf_adds(line, "  [reply to ");
@@ -117,8 +115,6 @@ static void add_notes(const struct excerpt_line *l, bool is_excerpt, struct buf 
 		buf_addf(line, "  [%.*s]", WHOLE_WIDTH, difference);
 	if (*source && !(is_excerpt && !strcmp(source, TALK_SOURCE_OMITTED)))
 		buf_addf(line, "  at %.*s", WHOLE_WIDTH, source);
-	free(note);
-	free(difference);
 }
 
 static void add_columns(const json_t *event, int times, int routes, struct buf *line)

@@ -5,7 +5,6 @@
 #include "base/parse/json_text.h"
 #include "base/text.h"
 #include "run/config_table.h"
-#include "run/result/older.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -133,32 +132,10 @@ static void read_texts(struct strvec *out, const json_t *array)
 			strvec_add(out, json_string_value(json_array_get(array, i)));
 }
 
-/*
- * Releases up to 0.4.0 stored no places. A key cannot be split into them, because they may have blanks. The key of a
- * missing sync lists those rules of the remedy that real file systems need too.
- */
-static void derive_places(struct cause *cause)
-{
-	char *key = xasprintf("%s ", cause->key);
-	struct strvec rules = {0};
-
-	cause_place_race(cause);
-	read_texts(&rules, json_object_get(cause->remedy, "durable"));
-	for (size_t i = 0; i < rules.n; i++) {
-		char *listed = xasprintf(" %s ", rules.v[i]);
-
-		if (strstr(key, listed))
-			strvec_add(&cause->places, rules.v[i]);
-		free(listed);
-	}
-	strvec_clear(&rules);
-	free(key);
-}
-
 static void read_preemptions(struct cause *cause, const json_t *indexes)
 {
 	for (size_t i = 0; i < MIN(cause->sentences.n, (size_t)32); i++) {
-		bool names = !indexes && older_names_preemption(cause->sentences.v[i]);
+		bool names = false;
 
 		for (size_t k = 0; k < json_array_size(indexes); k++)
 			names |= json_integer_value(json_array_get(indexes, k)) == (json_int_t)i;
@@ -187,19 +164,7 @@ void causes_from_json(struct causes *list, const json_t *array)
 		cause->is_unverified = json_is_true(json_object_get(object, "passed_once"));
 		cause->proved = json_is_true(json_object_get(object, "proved")) || cause->is_unverified;
 		cause->needs_posix = json_is_true(json_object_get(object, "needs_posix"));
-		if (cause->key && !cause->places.n)
-			derive_places(cause);
 	}
-}
-
-void causes_read(struct causes *list, const char *dir)
-{
-	char *path = xasprintf("%s/" CAUSE_FILE, dir);
-	json_t *array = json_load_file(path, 0, NULL);
-
-	causes_from_json(list, array);
-	json_decref(array);
-	free(path);
 }
 
 void remedy_options_text(const json_t *remedy, struct buf *out)

@@ -82,8 +82,6 @@ void causes_clear(struct causes *list);
 json_t *causes_json(const struct causes *list);
 /* Appends the causes of such an array, which may be NULL. Skips elements that are no causes. */
 void causes_from_json(struct causes *list, const json_t *array);
-/* Appends the causes of a run directory, if it has any. */
-void causes_read(struct causes *list, const char *dir);
 
 /* Appends a remedy, which may be NULL, as options of a command line: "-durable 'write:data/log'". */
 void remedy_options_text(const json_t *remedy, struct buf *out);

@@ -25,6 +25,7 @@
 #include "search/hunt/noise/noise.h"
 #include "search/shrink/subject.h"
 #include "search/triage/likely/triage_likely.h"
+#include "store/migrate/load.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

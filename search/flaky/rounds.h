@@ -4,7 +4,7 @@
  * About ten suite runs come first. Half of the time after the first one is reserved for hunts, if a test uses threads
  * or timers. Each later round takes three times as long as all before it, and gives a quarter of that to suite runs. A
  * suite run abandons a test after a tenth of the budget, and at least 3 s. That run is repeated later with the full
- * time limit, and the test is not-reached until then.
+ * time limit, and the test has no result until then.
  *
  * Up to a third of the budget goes to "the loop": suite runs in the user's order and with the default clock, as a shell
  * loop on a busy machine would make them. In every second one, threads wake late.

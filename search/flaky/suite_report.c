@@ -5,7 +5,6 @@
 #include "base/parse/json_text.h"
 #include "base/printable.h"
 #include "report/summary/text.h"
-#include "run/result/wording.h"
 #include "search/hunt/noise/noise.h"
 
 #include <inttypes.h>
@@ -31,9 +30,8 @@ static const struct result_row {
 			     STATUS_UNKNOWN},
 	[TEST_NOT_REACHED] = {"not-reached", "not reached", "tests that were not reached", OUTCOME_ERROR,
 			      STATUS_UNKNOWN},
-	/* Release 0.3.0 reported these tests as "not-reached" too, so the key stays. */
-	[TEST_UNDECIDED] = {"not-reached", "undecided", "tests that failed, and were not decided in time",
-			    OUTCOME_ERROR, STATUS_UNKNOWN},
+	[TEST_UNDECIDED] = {"undecided", "undecided", "tests that failed, and were not decided in time", OUTCOME_ERROR,
+			    STATUS_UNKNOWN},
 	[TEST_SLOW] = {"beyond-max-stall", "beyond -max-stall", "tests that fail only with stalls beyond -max-stall",
 		       OUTCOME_PASSED, STATUS_PASS},
 	[TEST_RARE_DATE] = {"rare-date", "failing at a rare date", "tests that fail only from a later date on",
@@ -196,7 +194,7 @@ static void add_headline(const struct test_record *test, struct buf *out)
 	add_printable(out, test->listed->name);
 	if (test->reason.len) {
 		buf_adds(out, ": ");
-		wording_add(WORDING_CAUSE, test->reason.data, out);
+		add_printable(out, test->reason.data);
 	} else if (test->tally.count[OUTCOME_FAILED]) {
 		buf_addf(out, ": failed in %" PRIu64 " of %" PRIu64 " run%s", test->tally.count[OUTCOME_FAILED],
 			 test->tally.done, plural(test->tally.done));
@@ -298,7 +296,7 @@ static void add_test(struct reporter *r, const struct test_record *test, const s
 	if (test->finds.n && test->result != TEST_FLAKY)
 		find_say_each(&s->finds[entry->first_find].remark, ROLE_NOTE, test->notes.data, 2);
 	if (test->reason.len)
-		wording_add(WORDING_CAUSE, test->reason.data, &reason);
+		add_printable(&reason, test->reason.data);
 	entry->reason = reason.data;
 	if (test->finds.n && !reason.len)
 		entry->message = xasprintf("%s: %s", row->words, s->finds[entry->first_find].heading.data);

@@ -123,7 +123,7 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 		free(name);
 		return false;
 	}
-	test->result = result == TEST_NOT_REACHED && json_flag_at(j, "undecided") ? TEST_UNDECIDED : result;
+	test->result = result;
 	test->limits = (struct likely_limits){(int64_t)(uint64_t)json_count_at(j, "max_stall_ns"),
 					      json_flag_at(j, "failed_natively")};
 	test->likelihood = test_record_likeliest(test);

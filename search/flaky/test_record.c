@@ -2,7 +2,6 @@
 
 #include "base/printable.h"
 #include "run/result.h"
-#include "run/result/wording.h"
 #include "search/flaky/account.h"
 #include "search/flaky/failed/reproduction.h"
 #include "search/flaky/suite.h"
@@ -420,7 +419,7 @@ static enum test_result classify_doubt(struct test_record *test)
 	else if (test->skips && !test->tally.decided)
 		return TEST_SKIPPED;
 	else if (test->tally.count[OUTCOME_PASSED] && !test->tally.count[OUTCOME_FAILED])
-		buf_adds(&test->reason, STORED_ONE_RUN);
+		buf_adds(&test->reason, "it passed once, and was not tried with another schedule or clock");
 	return test->unconfirmed || test->tally.count[OUTCOME_FAILED] ? TEST_UNDECIDED : TEST_NOT_REACHED;
 }
 

@@ -8,6 +8,7 @@
 #include "masking/placeholders.h"
 #include "run/config/paths.h"
 #include "run/observed.h"
+#include "store/migrate/migrate.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -167,13 +168,15 @@ uint64_t corpus_load(struct corpus *c, corpus_record_fn *visit, void *ctx)
 		char *kind = xstrndup(name, MIN(strcspn(name, "-"), (size_t)KIND_MAX));
 		json_t *record = skipped ? NULL : read_record(c, name, kind);
 
-		if (record) {
+		/* The record of a later release is passed over, and is not damaged. */
+		if (record && migrate(STORED_CORPUS_RECORD, record, &(struct err){0}) == 0) {
+			json_object_del(record, "format");
 			json_object_set_new(record, file_member, json_string(name));
 			visit(ctx, kind, record);
 			digest = mix_text(digest, name);
 			map_put(&c->known, mix_text(0, name), c);
 			c->loaded++;
-		} else if (!skipped) {
+		} else if (!record && !skipped) {
 			note_unreadable(c, name);
 		}
 		json_decref(record);
@@ -212,6 +215,7 @@ void corpus_add(struct corpus *c, const char *kind, json_t *record)
 	int error;
 
 	json_object_del(stored, file_member);
+	json_object_set_new(stored, "format", json_integer(STORED_FORMAT));
 	text = json_dumps(stored, JSON_COMPACT | JSON_PRESERVE_ORDER);
 	if (text && masking_would_change(text)) { /* it quotes a private file, and CI caches the corpus */
 		free(text);

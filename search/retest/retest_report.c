@@ -6,7 +6,6 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "run/result.h"
-#include "run/result/wording.h"
 #include "store/pack/folder.h"
 #include "store/pin/recorded_failure.h"
 #include "symptom/symptom.h"
@@ -69,7 +68,7 @@ static void print_failure(const struct retest *r, const struct retest_failure *f
 		: count == 1 ? " (the stored plan)"
 			     : " (the stored plan too)",
 		verdict_class_name(res->cls));
-	wording_put(WORDING_FAILURE, res->message, out);
+	printable_put(out, res->message);
 	/* The last line may be a test runner's summary, or the end of a stack. */
 	if (*res->last_line && !failure_says_more(&group->failure)) {
 		fputs(": ", out);
@@ -160,15 +159,13 @@ static void add_warnings(const struct retest *r, struct console_text *out)
 	if (r->lacks_profile && !retest_first_failure(r))
 		console_add(out, FORM_WARNING, "nothing was hunted, because no run without faults passes");
 	for (size_t at = 0, n; at < r->stored.warnings.len; at += n + 1) {
-		char *stored, *shown;
+		char *stored;
 
 		n = strcspn(r->stored.warnings.data + at, "\n");
 		stored = xstrndup(r->stored.warnings.data + at, n);
-		shown = wording_of(WORDING_WARNING, stored);
 		/* Another run may have closed a gap of this one. */
 		if (!gaps_have_sentence(&r->stored.gaps, stored) || gaps_have_sentence(&r->gaps, stored))
-			console_add(out, FORM_WARNING, "%s", shown);
-		free(shown);
+			console_add(out, FORM_WARNING, "%s", stored);
 		free(stored);
 	}
 }

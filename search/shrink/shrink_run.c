@@ -11,6 +11,7 @@
 #include "run/result/failed_calls.h"
 #include "search/shrink/losses.h"
 #include "search/shrink/shrinker.h"
+#include "store/migrate/load.h"
 #include "store/pack/folder.h"
 #include "store/pin/recorded_failure.h"
 #include "symptom/symptom.h"

@@ -5,7 +5,6 @@
 #include "base/parse/json_get.h"
 #include "base/parse/json_text.h"
 #include "run/result/failed_calls.h"
-#include "run/result/wording.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -145,13 +144,12 @@ static void report_find(const struct find *find, struct reporter *r)
 		for (size_t i = 0; i < find->other_tests.n; i++)
 			find_say_as(&entry->body, ROLE_ALSO, "another test fails: %s", find->other_tests.v[i]);
 		for (size_t i = 0; i < find->also.n; i++) {
-			char *text = wording_of(WORDING_FAILURE, find->also.v[i]);
+			const char *text = find->also.v[i];
 
 			if (failed_calls_of(&find->record.causes) && !find_proved_cause(find))
 				find_say_as(&entry->body, ROLE_ALSO, "the same error causes: %s", text);
 			else
 				find_say_as(&entry->body, ROLE_ALSO, "the same fix removes: %s", text);
-			free(text);
 		}
 		if (find->unexplained_runs)
 			find_say_as(&entry->body, ROLE_NOTE,

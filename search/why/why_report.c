@@ -5,7 +5,6 @@
 #include "base/printable.h"
 #include "run/result.h"
 #include "run/result/trace/lines.h"
-#include "run/result/wording.h"
 #include "search/why/why.h"
 #include "store/pin/recorded_failure.h"
 
@@ -213,7 +212,7 @@ void why_print(const struct why *w, const json_t *result, FILE *out)
 
 	recorded_failure_describe(w->recorded, &failure);
 	fprintf(out, "seed %" PRIu64 " fails at %s: ", w->seed, seconds(w->failure.at_ns).text);
-	wording_put(WORDING_FAILURE, failure.data, out);
+	printable_put(out, failure.data);
 	fputc('\n', out);
 	buf_clear(&failure);
 	fprintf(out,

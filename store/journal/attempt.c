@@ -10,6 +10,7 @@
 #include "store/journal/journal.h"
 #include "store/journal/options.h"
 #include "store/journal/record.h"
+#include "store/migrate/migrate.h"
 #include "trial/tally.h"
 
 #include <dirent.h>
@@ -24,7 +25,10 @@
 
 static json_t *parse_line(const struct attempt *a, size_t offset, size_t length)
 {
-	return json_loadb(a->data + offset, length, JSON_ALLOW_NUL, NULL);
+	json_t *line = json_loadb(a->data + offset, length, JSON_ALLOW_NUL, NULL);
+
+	migrate_journal_line(line, a->header);
+	return line;
 }
 
 json_t *attempt_line(const struct journal_run *run)
@@ -51,7 +55,7 @@ static int read_header(struct attempt *a, size_t length, struct err *e)
 	a->shards = (uint64_t)json_number_at(a->identity, "shards");
 	a->number = (uint64_t)json_number_at(a->header, "attempt");
 	a->started_s = json_number_at(a->header, "started");
-	if (json_number_at(a->header, "format") > JOURNAL_FORMAT)
+	if (json_number_at(a->header, "format") > STORED_FORMAT)
 		return err_set(e, 0, "'%s' is from a later version of simrun; merge it with that version", a->path);
 	if (has_valid_shard(a) && json_is_object(json_object_get(a->header, "report")))
 		return 0;

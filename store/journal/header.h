@@ -7,8 +7,6 @@
 
 #include <jansson.h>
 
-enum { JOURNAL_FORMAT = 1 };
-
 /*
  * Returns a JSON object with what defines the whole sweep, such as its command, seeds and version. It is equal for all
  * shards, wherever they run, so a merge can check that they belong together. Takes ownership of `search`, which may be

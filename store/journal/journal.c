@@ -14,6 +14,7 @@
 #include "store/journal/header.h"
 #include "store/journal/options.h"
 #include "store/journal/record.h"
+#include "store/migrate/migrate.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -114,7 +115,7 @@ void journal_begin(struct journal *j, const struct properties *catalog)
 	const struct shard_options *shard = &j->o->shard;
 
 	j->begun = true;
-	write_line(j, json_pack("{s:i, s:I, s:I, s:I, s:O, s:o}", "format", JOURNAL_FORMAT, "shard",
+	write_line(j, json_pack("{s:i, s:I, s:I, s:I, s:O, s:o}", "format", STORED_FORMAT, "shard",
 				(json_int_t)shard->number, "attempt", (json_int_t)j->attempt, "started",
 				(json_int_t)epoch_now(), "sweep", j->identity, "report",
 				header_report_options(j->o, catalog)));

@@ -74,11 +74,6 @@ static void fields_load(const json_t *record, const struct result_field *f, void
 			field_load(f, json_object_get(record, f->key), to);
 }
 
-static const char *failed_node(const struct trial *o)
-{
-	return *o->res.node ? o->res.node : "driver";
-}
-
 void record_add_output(json_t *output, const struct spool_line *line)
 {
 	json_array_append_new(output,
@@ -173,19 +168,19 @@ bool record_load(const json_t *record, struct trial *o)
 	return o->res.cls != CLASS_LIMIT || load_limit(json_object_get(record, "limit"), o);
 }
 
-void record_load_output(const json_t *record, const struct trial *o, int spool)
+void record_load_output(const json_t *record, int spool)
 {
 	const json_t *lines = json_object_get(record, "output");
 	struct spool_writer writer = {.fd = spool};
 
 	for (size_t i = 0; i < json_array_size(lines); i++) {
 		const json_t *line = json_array_get(lines, i);
-		const char *node = json_string_value(json_array_get(line, 3)); /* journals of f92f6d7 lack the node */
+		const char *node = json_string_value(json_array_get(line, 3));
 		char *text = json_exact_text(json_array_get(line, 1));
 
-		if (text)
+		if (text && node)
 			spool_add(&writer, &(struct spool_line){.time_ns = json_integer_value(json_array_get(line, 0)),
-								.node = node ? node : failed_node(o),
+								.node = node,
 								.text = text,
 								.len = strlen(text),
 								.continues = json_is_true(json_array_get(line, 2))});

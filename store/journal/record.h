@@ -20,6 +20,6 @@ void record_store(json_t *record, const struct trial *o, json_t *output, bool wi
  */
 bool record_load(const json_t *record, struct trial *o);
 /* Appends the run's stored lines of output, which a report shows, to the spool file `spool`. */
-void record_load_output(const json_t *record, const struct trial *o, int spool);
+void record_load_output(const json_t *record, int spool);
 
 #endif

@@ -1,6 +1,158 @@
 #include "store/migrate/migrate.h"
 
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "base/parse/prefix.h"
+#include "base/parse/json_text.h"
+#include "run/result/cause.h"
 #include "store/migrate/behaviour_keys.h"
+#include "store/migrate/events.h"
+#include "store/migrate/sentences.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static bool has_text(const json_t *j, const char *member, const char *text)
+{
+	return !strcmp(json_text_at(j, member), text);
+}
+
+/* ---- causes ---- */
+
+/*
+ * Adds the list `member`, unless the object has it, with the indexes of those `lines` that describe a preemption. The
+ * list is left out if it is empty.
+ */
+static void list_preemptions(json_t *j, const char *member, const json_t *lines)
+{
+	json_t *indexes = json_array();
+
+	for (size_t i = 0; i < json_array_size(lines); i++)
+		if (strstr(json_string_value(json_array_get(lines, i)) ?: "", "is preempted"))
+			json_array_append_new(indexes, json_integer((json_int_t)i));
+	if (json_array_size(indexes) && !json_object_get(j, member))
+		json_object_set(j, member, indexes);
+	json_decref(indexes);
+}
+
+/*
+ * Adds "places", which releases up to 0.4.0 did not store. A key cannot be split into them, because they may have
+ * blanks. The key of a missing sync lists those rules of the remedy that real file systems need too.
+ */
+static void add_places(json_t *cause)
+{
+	const json_t *rules = json_object_get(json_object_get(cause, "remedy"), "durable");
+	struct cause race = {.details = json_object_get(cause, "details")};
+	char *key = xasprintf("%s ", json_text_at(cause, "key"));
+	json_t *places = json_array();
+
+	cause_place_race(&race);
+	for (size_t i = 0; i < race.places.n; i++)
+		json_array_append_new(places, json_bytes(race.places.v[i], strlen(race.places.v[i])));
+	for (size_t i = 0; i < json_array_size(rules); i++) {
+		json_t *rule = json_array_get(rules, i);
+		char *listed = xasprintf(" %s ", json_string_value(rule) ?: "");
+
+		if (strstr(key, listed))
+			json_array_append(places, rule);
+		free(listed);
+	}
+	if (json_array_size(places))
+		json_object_set(cause, "places", places);
+	json_decref(places);
+	strvec_clear(&race.places);
+	free(key);
+}
+
+static int migrate_causes(json_t *causes, struct err *e)
+{
+	json_t *cause;
+
+	for (size_t i = 0; (cause = json_array_get(causes, i)); i++) {
+		list_preemptions(cause, "preemptions", json_object_get(cause, "sentences"));
+		reword(cause, "sentences", SENTENCE_CAUSE);
+		if (*json_text_at(cause, "key") && !json_array_size(json_object_get(cause, "places")))
+			add_places(cause);
+	}
+	return 0;
+}
+
+/* ---- failures ---- */
+
+/*
+ * Rewords the text of a failure in the member of `j`. Only the classes whose text simrun wrote itself are changed,
+ * because a guest's own words may be compared.
+ */
+static void reword_failure(json_t *j, const char *member, const char *class)
+{
+	if (!strcmp(class, "output"))
+		reword(j, member, SENTENCE_FORBIDDEN);
+	else if (!strcmp(class, "linearizability"))
+		reword(j, member, SENTENCE_CHECKER);
+}
+
+static void migrate_symptom(json_t *symptom)
+{
+	if (has_text(symptom, "source", "checker")) {
+		reword(symptom, "text", SENTENCE_CHECKER);
+		reword(symptom, "heading", SENTENCE_CHECKER);
+		reword(symptom, "lines", SENTENCE_CHECKER);
+		reword(json_object_get(symptom, "example"), "reason", SENTENCE_CHECKER);
+	}
+}
+
+static void migrate_symptoms(const json_t *symptoms)
+{
+	for (size_t i = 0; i < json_array_size(symptoms); i++)
+		migrate_symptom(json_array_get(symptoms, i));
+}
+
+/* ---- results ---- */
+
+static void reword_result(json_t *result)
+{
+	reword_failure(result, "message", json_text_at(result, "class"));
+	reword(result, "details", SENTENCE_CHECKER);
+	reword(json_object_get(result, "violation"), "message", SENTENCE_CHECKER);
+	reword(result, "warnings", SENTENCE_WARNING);
+	migrate_symptoms(json_object_get(result, "symptoms"));
+}
+
+/* Adds the members of a timeout that older releases had only in its message. */
+static void add_facts_of_timeout(json_t *result)
+{
+	const char *message = json_text_at(result, "message"), *running = strstr(message, " while running ");
+	const char *node = running ? running + strlen(" while running ") : "", *end = strstr(node, ": process ");
+
+	if (!json_object_get(result, "wall_clock_limit"))
+		json_object_set_new(result, "wall_clock_limit", json_boolean(!strstr(message, "the run cannot end: ")));
+	if (end && !*json_text_at(result, "busiest_node"))
+		json_object_set_new(result, "busiest_node", json_stringn(node, (size_t)(end - node)));
+}
+
+/* Adds "gave_up", which older releases had only as a hint. */
+static void add_gave_up(json_t *result)
+{
+	const json_t *hints = json_object_get(result, "hints");
+
+	for (size_t i = 0; i < json_array_size(hints) && !json_object_get(result, "gave_up"); i++) {
+		const char *hint = json_string_value(json_array_get(hints, i)) ?: "";
+		const char *rest = text_after(hint, "the driver gave up at its first ");
+
+		if (rest)
+			json_object_set_new(result, "gave_up",
+					    json_string(text_after(rest, "error") ? "at_error" : "unanswered"));
+	}
+}
+
+static int migrate_result(json_t *result, struct err *e)
+{
+	if (has_text(result, "class", "timeout"))
+		add_facts_of_timeout(result);
+	add_gave_up(result);
+	reword_result(result);
+	return 0;
+}
 
 /* ---- run.json and pin files ---- */
 
@@ -11,28 +163,123 @@ static int migrate_run(json_t *run, struct err *e)
 
 static int migrate_pin(json_t *pin, struct err *e)
 {
-	json_t *config = json_object_get(pin, "config");
+	json_t *config = json_object_get(pin, "config"), *failure = json_object_get(pin, "failure");
 	const json_t *scenario = json_object_get(config, "scenario");
 
 	if (json_is_object(scenario) && !json_object_size(scenario)) /* 0.6.0 kept one that had only "vary" */
 		json_object_del(config, "scenario");
+	reword_failure(failure, "message", json_text_at(failure, "class"));
+	migrate_causes(json_object_get(pin, "causes"), e);
 	return behaviour_keys_replace(config, e);
+}
+
+/* ---- corpora ---- */
+
+/* An event of a kept run was [time, node, kind, syscall, path, count, id], at first without the id. */
+static int migrate_corpus_record(json_t *record, struct err *e)
+{
+	enum { FIRST_UNUSED = 2, UNUSED = 4 };
+	json_t *event;
+
+	for (size_t i = 0; (event = json_array_get(json_object_get(record, "events"), i)); i++)
+		for (int k = 0; k < UNUSED; k++)
+			json_array_remove(event, FIRST_UNUSED);
+	return 0;
+}
+
+/* ---- shard journals ---- */
+
+static void migrate_find(json_t *find)
+{
+	char *needs = json_exact_text(json_object_get(find, "needs")), *rest = needs;
+	json_t *lines = json_array();
+
+	for (const char *line; (line = strsep(&rest, "\n"));)
+		json_array_append_new(lines, json_bytes(line, strlen(line)));
+	list_preemptions(find, "kept_needs", lines);
+	reword_failure(find, "text", json_text_at(find, "class"));
+	reword(find, "also", SENTENCE_FORBIDDEN);
+	reword(find, "also", SENTENCE_CHECKER);
+	migrate_symptom(json_object_get(find, "symptom"));
+	migrate_causes(json_object_get(find, "causes"), NULL);
+	json_decref(lines);
+	free(needs);
+}
+
+static void migrate_finds(const json_t *finds)
+{
+	for (size_t i = 0; i < json_array_size(finds); i++)
+		migrate_find(json_array_get(finds, i));
+}
+
+static void migrate_test(json_t *test)
+{
+	if (has_text(test, "result", "not-reached") && json_flag_at(test, "undecided"))
+		json_object_set_new(test, "result", json_string("undecided"));
+	reword(test, "reason", SENTENCE_CAUSE);
+	migrate_finds(json_object_get(test, "finds"));
+}
+
+/* Converts the line of a run. It has the members of struct run_result, as texts, beside the object of -json. */
+static void migrate_journal_run(json_t *line, bool is_of_hunt)
+{
+	enum { NODE_OF_OUTPUT = 3 };
+	json_t *result = json_object_get(line, "result"), *output;
+	json_t *symptoms = json_loads(json_text_at(line, "res.symptoms"), 0, NULL);
+	const char *failed_node = *json_text_at(line, "res.node") ? json_text_at(line, "res.node") : "driver";
+	char *text;
+
+	reword_result(result);
+	reword_failure(line, "res.message", json_text_at(result, "class"));
+	reword(line, "res.details", SENTENCE_CHECKER);
+	reword(line, "res.violation.summary", SENTENCE_CHECKER);
+	reword(line, "res.warnings", SENTENCE_WARNING);
+	migrate_symptoms(symptoms);
+	if ((text = json_dumps(symptoms, JSON_COMPACT)))
+		json_object_set_new(line, "res.symptoms", json_string(text));
+	for (size_t i = 0; (output = json_array_get(json_object_get(line, "output"), i)); i++)
+		if (json_array_size(output) == NODE_OF_OUTPUT) /* f92f6d7 stored only the failed node's lines */
+			json_array_append_new(output, json_string(failed_node));
+	if (is_of_hunt && !json_integer_value(json_object_get(line, "index")))
+		json_object_set_new(line, "control", json_true());
+	json_decref(symptoms);
+	free(text);
+}
+
+/* A line without a header is converted too. That changes nothing in one of today's form. */
+void migrate_journal_line(json_t *line, const json_t *header)
+{
+	if (json_integer_value(json_object_get(header, "format")) == STORED_FORMAT)
+		return;
+	if (json_object_get(line, "result"))
+		migrate_journal_run(line, json_is_object(json_object_get(json_object_get(header, "sweep"), "hunt")));
+	migrate_test(json_object_get(line, "test"));
+	migrate_finds(json_object_get(line, "find_list"));
 }
 
 /* ---- formats ---- */
 
+static int migrate_event(json_t *event, struct err *e)
+{
+	event_add_facts(event);
+	reword(event, "note", SENTENCE_NOTE);
+	reword(event, "difference", SENTENCE_DIFFERENCE);
+	return 0;
+}
+
 static const struct {
-	const char *number; /* the member with the format number */
+	const char *number; /* the member with the format number; NULL: this kind has none */
 	int (*convert)(json_t *j, struct err *e);
 } kinds[] = {
-	[STORED_RUN] = {"format", migrate_run},
-	[STORED_PIN] = {"simrun_pin", migrate_pin},
+	[STORED_RUN] = {"format", migrate_run},     [STORED_RESULT] = {"format", migrate_result},
+	[STORED_PIN] = {"simrun_pin", migrate_pin}, [STORED_CORPUS_RECORD] = {"format", migrate_corpus_record},
+	[STORED_CAUSES] = {NULL, migrate_causes},   [STORED_EVENT] = {NULL, migrate_event},
 };
 
 int migrate(enum stored_kind kind, json_t *j, struct err *e)
 {
 	const char *member = kinds[kind].number;
-	const json_t *number = json_object_get(j, member);
+	const json_t *number = member ? json_object_get(j, member) : NULL;
 
 	if (json_integer_value(number) == STORED_FORMAT)
 		return 0;
@@ -40,6 +287,7 @@ int migrate(enum stored_kind kind, json_t *j, struct err *e)
 		return err_set(e, 0,
 			       "unsupported \"%s\"; this version reads the formats 1 and %d, so use a later simrun",
 			       member, STORED_FORMAT);
-	json_object_set_new(j, member, json_integer(STORED_FORMAT));
+	if (member)
+		json_object_set_new(j, member, json_integer(STORED_FORMAT));
 	return kinds[kind].convert(j, e);
 }

@@ -17,8 +17,13 @@
 enum { STORED_FORMAT = RELEASE_0_9_0 };
 
 enum stored_kind {
-	STORED_RUN, /* run.json */
+	STORED_RUN,    /* run.json */
+	STORED_RESULT, /* result.json */
 	STORED_PIN,
+	STORED_CORPUS_RECORD,
+	/* These two are lists or their items, and have no number. Converting one of today's form does not change it. */
+	STORED_CAUSES, /* cause.json */
+	STORED_EVENT,  /* a line of conversation.jsonl */
 };
 
 /*
@@ -26,5 +31,7 @@ enum stored_kind {
  * report. Returns 0, or -1 with *e if the format is unknown or a former member is invalid.
  */
 int migrate(enum stored_kind kind, json_t *j, struct err *e);
+/* The same for a line of a shard's journal. `header` is the journal's first line, or NULL if that is damaged. */
+void migrate_journal_line(json_t *line, const json_t *header);
 
 #endif

@@ -6,6 +6,8 @@
 #include "base/whole_file.h"
 #include "run/config/fault_value.h"
 #include "run/result.h"
+#include "store/migrate/load.h"
+#include "symptom/former.h"
 #include "symptom/symptom.h"
 
 #include <stdio.h>
@@ -53,8 +55,7 @@ bool recorded_tests_have(const json_t *tests, const struct failure *f)
 
 json_t *recorded_failure_read(const char *dir)
 {
-	char *path = xasprintf("%s/result.json", dir);
-	json_t *result = json_load_file(path, 0, NULL),
+	json_t *result = stored_load(AT_FDCWD, dir, STORED_RESULT),
 	       *failure = *json_text_at(result, "class") ? json_object() : NULL, *value;
 	const char *key;
 
@@ -74,7 +75,6 @@ json_t *recorded_failure_read(const char *dir)
 	if (failure && (value = json_object_get(result, RECORDED_OTHER_TESTS)))
 		json_object_set(failure, RECORDED_OTHER_TESTS, value);
 	json_decref(result);
-	free(path);
 	return failure;
 }
 

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "store/migrate/load.h"
 #include "symptom/symptom.h"
 
 #include <stdlib.h>
@@ -78,8 +79,7 @@ static void keep_users_variables(struct run_options *o, const json_t *of_adapter
  */
 static void name_failed_part(json_t *j, const struct test_origin *origin, const char *dir)
 {
-	char *path = xasprintf("%s/result.json", dir);
-	json_t *result = json_load_file(path, 0, NULL);
+	json_t *result = stored_load(AT_FDCWD, dir, STORED_RESULT);
 	const char *name = json_text_at(json_array_get(json_object_get(result, "symptoms"), 0), "test");
 	char *top = xstrndup(name, strcspn(name, "/"));
 	const bool is_own = origin->test ? !strcmp(origin->test, top) : test_origin_lists(origin->with, top);
@@ -89,7 +89,6 @@ static void name_failed_part(json_t *j, const struct test_origin *origin, const 
 	if (origin->unit ? is_own && name[strlen(top)] : *name)
 		json_object_set_new(j, "subtest", json_string(name));
 	json_decref(result);
-	free(path);
 	free(top);
 }
 

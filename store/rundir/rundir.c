@@ -305,9 +305,11 @@ static int write_trace(int dir, int trace_fd, uint64_t last_bytes, struct err *e
 
 static int write_result(int dir, const struct run_config *cfg, const struct run_result *res, struct err *e)
 {
-	json_t *j = result_json(cfg, cfg->seed, res);
-	int rc = write_json_at(dir, "result.json", j, e);
+	json_t *j = json_pack("{s:i}", "format", STORED_FORMAT);
+	int rc;
 
+	json_object_update_new(j, result_json(cfg, cfg->seed, res));
+	rc = write_json_at(dir, "result.json", j, e);
 	json_decref(j);
 	return rc;
 }

@@ -8,8 +8,7 @@
 #include "masking/of_run.h"
 #include "run/host_files/format.h"
 #include "run/result.h"
-#include "run/result/older.h"
-#include "store/migrate/migrate.h"
+#include "store/migrate/load.h"
 #include "store/rundir/inputs.h"
 #include "store/rundir/rundir_secrets.h"
 #include "symptom/failure.h"
@@ -158,10 +157,7 @@ static int read_result(const json_t *j, struct rundir_record *rec, struct err *e
 	rec->hash = strtoull(hash, NULL, 16);
 	rec->calls = (uint64_t)json_integer_value(json_object_get(j, "host_calls"));
 	rec->cls = xstrdup(class);
-	if (json_object_get(j, "wall_clock_limit"))
-		rec->at_wall_limit = json_is_true(json_object_get(j, "wall_clock_limit"));
-	else
-		rec->at_wall_limit = !strcmp(class, verdict_class_name(CLASS_TIMEOUT)) && older_reached_wall_limit(j);
+	rec->at_wall_limit = json_is_true(json_object_get(j, "wall_clock_limit"));
 	if (json_object_get(j, "history_fails_ns") ||
 	    failure_time_in_json(j) < json_integer_value(json_object_get(j, "virtual_ns")))
 		rec->early_failure_ns = failure_time_in_json(j);
@@ -199,6 +195,8 @@ static int load_outcome(const char *dir, struct rundir_record *rec, struct err *
 		rc = -1;
 	else if (!result != !plan)
 		rc = err_set(e, 0, "%s is missing", result ? "plan.json" : "result.json");
+	else if (migrate(STORED_RESULT, result, e) < 0)
+		rc = err_wrap(e, "result.json");
 	else if (result)
 		rc = read_result(result, rec, e) < 0 ? -1 : check_plan(plan, e);
 	json_decref(result);

@@ -136,10 +136,10 @@ t 0 'is linearizable \(model queue\)' "lines that end in CR LF" -history "$tmp/c
 printf 'INFO  jepsen.util - 0\t:invoke\t:write\t3\r\nINFO  jepsen.util - 0\t:ok\t:write\t3\r\n' >"$tmp/crlf.log"
 t 0 '1 operation \(1 ok\)' "in a log" -history "$tmp/crlf.log"
 printf ':nemesis\t:info\t:start\tnil\n0\t:invoke\t:read\tnil\n0\t:ok\t:read\t7\n' >"$tmp/history.txt"
-t 1 "0's read \(line 2\) returned 7" "Jepsen's history.txt" "$tmp/history.txt" -model register -timeline none
+t 1 "process 0's read \(line 2\) returned 7" "Jepsen's history.txt" "$tmp/history.txt" -model register -timeline none
 for before in 'INFO [2019-04-17 17:38:16,855] jepsen worker 0 - jepsen.util ' '2021-02-26 23:39:01,300{GMT} INFO [jepsen worker 1] jepsen.util: '; do
 	sed "s/^/$before/; 1i 2021-02-26 INFO [jepsen test runner] jepsen.core: Relative time begins now\n\t:valid? true" "$tmp/history.txt" >"$tmp/jepsen.log"
-	t 1 "0's read \(line 4\) returned 7" "and a log: $before" "$tmp/jepsen.log" -model register -timeline none
+	t 1 "process 0's read \(line 4\) returned 7" "and a log: $before" "$tmp/jepsen.log" -model register -timeline none
 done
 printf '; none\r\n{:type :invoke, :f :write, :value 3, :process 0}\r\n{:type :ok, :f :write, :value 3, :process 0}\r\n' >"$tmp/crlf.edn"
 t 0 '1 operation \(1 ok\)' "in EDN" -history "$tmp/crlf.edn"

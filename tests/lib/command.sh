@@ -73,7 +73,7 @@ silent() { expect_grep 1 -E "$@"; }      # NAME REGEX [FILE]: there is output, a
 says_text() { expect_grep 0 -F "$@"; }   # NAME TEXT [FILE]
 silent_text() { expect_grep 1 -F "$@"; } # NAME TEXT [FILE]
 
-# Passes if a sentence in the cause.json of a shrunk run matches. Unlike a find's text, those sentences never change.
+# Passes if a sentence in the cause.json of a shrunk run matches.
 cause_says() { # NAME REGEX [RUN_DIRECTORY]
 	jq -r '.[].sentences[]' "${3:-.simrun/seed-1.shrunk}/cause.json" >"$work/sentences"
 	says "$1" "$2" "$work/sentences"

@@ -316,7 +316,7 @@ config <<'JSON'
 {"forbid_output": ["^panic:", "deadlock"]}
 JSON
 sim 1 'forbidden output' -c simrun.json sh -c 'echo fine; echo panic: now; sleep 1; simrun fail later'
-says_text 'forbidden output: verdict' 'output: driver printed what "^panic:" forbids: panic: now'
+says_text 'forbidden output: verdict' 'output: driver printed a forbidden line (it matches "^panic:"): panic: now'
 silent_text 'forbidden output ends the run' assert
 sim 1 'forbidden output without the end of its line' -c simrun.json sh -c 'printf "panic: now"'
 sim 0 'output that is not forbidden' -c simrun.json sh -c 'echo no panic: now'

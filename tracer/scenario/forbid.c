@@ -2,7 +2,6 @@
 
 #include "base/mem.h"
 #include "run/config/scenario.h"
-#include "run/result/wording.h"
 #include "tracer/core/sim.h"
 
 #include <regex.h>
@@ -49,7 +48,8 @@ static bool is_forbidden(struct forbid *f, const struct node *n, const char *lin
 		if (regexec(&f->patterns[i], line, 0, NULL, 0))
 			continue;
 		sim_blame(f->sim, n, pattern);
-		sim_decide(f->sim, CLASS_OUTPUT, STORED_FORBIDDEN, n->name, pattern, line);
+		sim_decide(f->sim, CLASS_OUTPUT, "%s printed a forbidden line (it matches \"%s\"): %s", n->name,
+			   pattern, line);
 		return true;
 	}
 	return false;

@@ -6,7 +6,6 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "run/result/conversation/exchanges.h"
-#include "run/result/wording.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -261,7 +260,8 @@ static void show_errors(struct comparison *c)
 
 			if (key && !map_count(&usual, with_request(i, key)) &&
 			    map_increment(&seen, key ^ i->route) == 1)
-				show(i, map_count(&usual, key) ? NULL : json_string("new error"));
+				show(i,
+				     map_count(&usual, key) ? NULL : json_string("this error occurs only with faults"));
 		}
 	map_clear(&usual);
 	map_clear(&seen);
@@ -322,8 +322,18 @@ static void show_stopped(struct comparison *c)
 		map_increment(&c->shown, i->key[SAME_SHAPE]);
 		duration_print(period / TALK_LATE_NS * TALK_LATE_NS, text, sizeof text);
 		if (shown++ < OF_EACH_KIND)
-			show(i, json_sprintf(STORED_LAST, text));
+			show(i, json_sprintf("never sent again; without faults, every %s", text));
 	}
+}
+
+/* Returns the difference of a request that the run has `sent` times, and the run without faults `usual` times. */
+static json_t *describe_surplus(unsigned sent, unsigned usual)
+{
+	if (!usual)
+		return json_string("the run without faults does not send this");
+	if (usual == 1)
+		return json_sprintf("sent %u times; without faults, once", sent);
+	return json_sprintf("sent %u times; without faults, %u times", sent, usual);
 }
 
 /* A longer run has more polls, which is no difference. */
@@ -340,7 +350,7 @@ static void show_surplus(struct comparison *c, bool writes, unsigned shown[2])
 		shown[is_new]++;
 		if (usual == 1 && writes)
 			need(map_get(&c->found.first[EQUAL], i->key[EQUAL]));
-		show(i, usual ? json_sprintf(STORED_SENT, sent, usual) : json_string("new"));
+		show(i, describe_surplus(sent, usual));
 	}
 }
 
@@ -369,7 +379,7 @@ static void add_missing(struct comparison *c, json_t *events)
 								(json_int_t)i->ns, "kind", "missing", "from", from,
 								"to", json_text_at(i->event, "to"), "text", i->text,
 								"source", json_object_get(i->event, "source"),
-								"difference", "missing", "excerpt", true));
+								"difference", "not sent in this run", "excerpt", true));
 		}
 	map_clear(&reached);
 }
@@ -404,7 +414,7 @@ static void note_other_replies(struct comparison *c)
 
 			if (*own && *usual && strlen(usual) <= SHORT_REPLY && strcmp(own, usual) != 0 &&
 			    !*json_text_at(i->other->event, "difference"))
-				show(i->other, json_sprintf(STORED_USUAL_REPLY, usual));
+				show(i->other, json_sprintf("without faults, the reply is %s", usual));
 			free(own);
 			free(usual);
 		}
@@ -509,7 +519,7 @@ static uint64_t identity_of(const json_t *e)
 
 bool conversation_keep_comparison(json_t *events, const json_t *earlier)
 {
-	static const char *const members[] = {"excerpt", "difference", "compared"};
+	static const char *const members[] = {"excerpt", "difference", "overtaken_by_ns", "compared"};
 	const size_t n = json_array_size(events);
 	struct map known = {0};
 	json_t *e;

@@ -5,7 +5,6 @@
 #include "run/result/conversation/records.h"
 #include "run/result/message.h"
 #include "run/result/trace/lines.h"
-#include "run/result/wording.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -78,7 +77,8 @@ static void add_delivery(const struct talk_event *e, int64_t end_ns, struct buf 
 	if (e->is_forged)
 		buf_addf(&note, "%ssent by the fault", note.len ? ", " : "");
 	else if (e->repeats)
-		buf_addf(&note, "%s" STORED_REPEATS, note.len ? ", " : "", (unsigned long long)e->repeats);
+		buf_addf(&note, "%ssame request as on connection #%llu", note.len ? ", " : "",
+			 (unsigned long long)e->repeats);
 	if (e->repeats && !e->is_forged)
 		buf_addf(out, ",\"repeats\":%" PRIu64, e->repeats);
 	add_member(out, "note", note.data);
@@ -182,16 +182,10 @@ json_t *conversation_parse(const struct buf *lines, const char *nodes)
 	return r.events;
 }
 
-json_t *conversation_load(int dir, const char *path, const char *nodes)
+json_t *conversation_read(int fd, const char *nodes)
 {
-	char *name = xasprintf("%s/" CONVERSATION_FILE, path);
-	const int fd = openat(dir, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
 	struct reader r = {nodes, json_array()};
 
-	if (fd >= 0) {
-		file_each_line(fd, read_line, &r);
-		close(fd);
-	}
-	free(name);
+	file_each_line(fd, read_line, &r);
 	return r.events;
 }

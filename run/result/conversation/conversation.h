@@ -107,8 +107,8 @@ void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf 
  * skips damaged lines.
  */
 json_t *conversation_parse(const struct buf *lines, const char *nodes);
-/* The same for the run directory `path`, relative to `dir`. The array is empty if that has no conversation. */
-json_t *conversation_load(int dir, const char *path, const char *nodes);
+/* The same for the lines of a file. */
+json_t *conversation_read(int fd, const char *nodes);
 /* The reverse of conversation_parse(). */
 void conversation_replace(struct buf *lines, const json_t *events);
 

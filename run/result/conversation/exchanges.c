@@ -6,7 +6,6 @@
 #include "base/parse/prefix.h"
 #include "protocol/pairing.h"
 #include "run/result/conversation/records.h"
-#include "run/result/older.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -29,11 +28,8 @@ static struct turn turn_of(json_t *e)
 			 json_text_at(e, "to"),
 			 json_text_at(e, "text"),
 			 .ns = json_count_at(e, "time_ns")};
-	const bool is_older = !json_object_get(e, "records");
-	/* A new recording may have kept an older comparison. */
-	const int64_t overtaken_by = older_overtaken_by(e);
 
-	t.overtaken_by_us = overtaken_by < 0 ? -1 : overtaken_by / 1000;
+	t.overtaken_by_us = json_object_get(e, "overtaken_by_ns") ? json_count_at(e, "overtaken_by_ns") / 1000 : -1;
 	if (!turn_is(&t, "data") || json_flag_at(e, "routine")) /* a ticket of TLS, for example, answers no request */
 		return t;
 	t.is_reply = json_count_at(e, "connection") && json_flag_at(e, "reply");
@@ -41,8 +37,8 @@ static struct turn turn_of(json_t *e)
 	t.records = records_of_event(e);
 	for (size_t i = 0; i < t.records.n; i++)
 		t.writes |= t.records.v[i].operation.changes;
-	t.repeats = is_older ? older_repeats(e) : (uint64_t)json_count_at(e, "repeats");
-	t.is_abandoned = is_older && older_abandoned(e);
+	t.repeats = (uint64_t)json_count_at(e, "repeats");
+	t.is_abandoned = json_flag_at(e, "abandoned");
 	return t;
 }
 

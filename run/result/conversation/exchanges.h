@@ -23,9 +23,9 @@ struct turn {
 	bool is_guess;                    /* likewise */
 	struct records records;
 	bool writes;             /* one of them changes data */
-	bool is_abandoned;       /* an older release has guessed that it is the last of its kind */
+	bool is_abandoned;       /* the event is marked as the last of its kind */
 	uint64_t repeats;        /* as in struct talk_event */
-	int64_t overtaken_by_us; /* from an older release: the request that follows it without faults; or -1 */
+	int64_t overtaken_by_us; /* the time of the request that follows it without faults; or -1 */
 };
 
 /* It points into the events. */

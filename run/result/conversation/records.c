@@ -4,7 +4,6 @@
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "run/result/message.h"
-#include "run/result/older.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -51,8 +50,6 @@ struct records records_of_event(const json_t *event)
 	const int64_t length = (int64_t)strlen(json_text_at(event, "text"));
 	struct records all = {0};
 
-	if (!list)
-		return older_records(event);
 	for (size_t i = 0; (j = json_array_get(list, i)); i++) {
 		struct decoded_message m = {
 			.role = (enum decoded_role)index_of(json_text_at(j, "role"), roles, ARRAY_LEN(roles)),

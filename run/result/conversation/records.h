@@ -9,7 +9,7 @@
 
 /* Appends the member, with a comma before it. */
 void records_dump(const struct records *all, struct buf *out);
-/* Also of a damaged event, or of one that an older release has stored. Their texts lie within the event's. */
+/* Returns the records of an event, even of a damaged one. Their texts lie within the event's. */
 struct records records_of_event(const json_t *event);
 
 #endif

@@ -63,8 +63,7 @@ static void insert(struct kept_events *known, struct kept_event event)
 
 /*
  * Adds the events and behaviours of a run's record from the corpus to *known, and returns the number of new behaviours.
- * An event is stored as [time, node, kind, syscall, path, count, id]. Only earlier releases read the kind, the syscall,
- * the path and the count.
+ * An event is stored as [time, node, id].
  */
 size_t kept_events_load(struct kept_events *known, const json_t *record)
 {
@@ -83,7 +82,7 @@ size_t kept_events_load(struct kept_events *known, const json_t *record)
 
 		kept.time_ns = json_integer_value(json_array_get(event, 0));
 		kept.node = node ? profile_node(&known->h->profile, node) : -1;
-		kept.id = (uint64_t)json_integer_value(json_array_get(event, 6));
+		kept.id = (uint64_t)json_integer_value(json_array_get(event, 2));
 		if (kept.time_ns >= 0 && kept.time_ns <= INT64_MAX / 4)
 			insert(known, kept);
 	}
@@ -151,9 +150,8 @@ size_t kept_events_learn(struct kept_events *known, const struct recipe *t, cons
 		if (!cls->first.nth || (cls->kind == EVENT_LINE && cls->first.time_ns < next_ns[cls->node]))
 			continue;
 		next_ns[cls->node] = cls->first.time_ns + NS_PER_MS;
-		json_array_append_new(events, json_pack("[I, s, i, s, s, I, I]", (json_int_t)cls->first.time_ns,
-							run->node[cls->node].name, (int)cls->kind, "", "",
-							(json_int_t)cls->first.nth, (json_int_t)cls->id));
+		json_array_append_new(events, json_pack("[I, s, I]", (json_int_t)cls->first.time_ns,
+							run->node[cls->node].name, (json_int_t)cls->id));
 	}
 	if (n && known->has_first_run && known->h->has_targets) {
 		json_decref(*record);

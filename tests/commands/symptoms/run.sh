@@ -185,16 +185,16 @@ part_checker() {
 
 part_forbidden() {
 	echo '{"forbid_output": ["panic:"]}' >forbid.json
-	answers 1 'a forbidden line' '^FAIL seed 1 .* printed what "panic:" forbids' "${run[@]}" -c forbid.json sh -c \
+	answers 1 'a forbidden line' '^FAIL seed 1 .* printed a forbidden line .it matches "panic:"' "${run[@]}" -c forbid.json sh -c \
 		"while read -r line; do echo \"\$line\"; done <$outputs/go-map.txt; sleep 1; echo later"
 	says 'the stack trace is kept' 'main\.go:18' .simrun/seed-1/output/driver
 	silent 'the run ends after it' later .simrun/seed-1/output/driver
-	answers 1 'the verdict stands if the driver then passes' forbids "${run[@]}" -c forbid.json sh -c 'echo panic: x; echo y'
+	answers 1 'the verdict stands if the driver then passes' 'forbidden line' "${run[@]}" -c forbid.json sh -c 'echo panic: x; echo y'
 	drop_behaviours .simrun/seed-1 AWAITS_STACK_TRACE
 	capture simrun replay .simrun/seed-1
 	says 'a run without the recorded option shows the line' 'panic: x'
 	silent 'and ends at once' '^y$|\| y$'
-	answers 1 'a node that never stops printing' forbids "${run[@]}" -c forbid.json sh -c 'while :; do echo panic: x; done'
+	answers 1 'a node that never stops printing' 'forbidden line' "${run[@]}" -c forbid.json sh -c 'while :; do echo panic: x; done'
 }
 
 # Runs a node that exits with STATUS, and prints how often it was started.

@@ -57,7 +57,7 @@ stored_outcomes() {
 		name=${stored#"$here/files/"} name=${name%/}
 		enter "files/$name"
 		cp -r "$here"/files/programs/. "$stored". . && mv runs .simrun || exit 1
-		grep -rlZ /srv/example . | xargs -0 sed -i "s|/srv/example/bin|$work/bin|g; s|/srv/example|${PWD%/*}|g"
+		grep -rlZ /srv/example . | xargs -0r sed -i "s|/srv/example/bin|$work/bin|g; s|/srv/example|${PWD%/*}|g"
 		outcomes_of_case "$name"
 	done
 }

@@ -79,7 +79,7 @@ cut_isolation() { # TEST
 
 no_failure_is_lost() {
 	cut_isolation CutStep
-	equal 'an undecided failure is no pass' "$(results)" 'CutOther:passed CutStep:not-reached'
+	equal 'an undecided failure is no pass' "$(results)" 'CutOther:passed CutStep:undecided'
 	says 'it has its own list' '^tests that failed, and were not decided in time'
 	says 'its assertion' 'unusual clock.*the clock has stepped'
 	cut_isolation CutBurst

@@ -294,26 +294,26 @@ static void reasons_in_words(void **state)
 {
 	static const struct told t[] = {
 		{"kv", "0 put x \"a\" = null [1 2]\n1 get x null = \"b\" [3 4]\n1 get x null = \"a\" [5 6]\n",
-		 "value never written: 1's get (line 2) returned \"b\", which no operation wrote", 1},
-		{"kv", "0 get x null = \"a\" [1 2]\n1 put x \"a\" = null [3 4]\n", "value not written yet: 0's get (line 1) returned \"a\" and ended before 1's put (line 2), which wrote it, started", 1},
+		 "value never written: process 1's get (line 2) returned \"b\", which no operation wrote", 1},
+		{"kv", "0 get x null = \"a\" [1 2]\n1 put x \"a\" = null [3 4]\n", "value not written yet: process 0's get (line 1) returned \"a\" and ended before process 1's put (line 2), which wrote it, started", 1},
 		{"queue", "0 enqueue q \"1\" = null [1 2]\n0 enqueue q \"2\" = null [3 4]\n1 dequeue q null = \"2\" [5 6]\n1 dequeue q null = \"1\" [7 8]\n",
-		 "out of order: 0's enqueue (line 1) put \"1\" in before 0's enqueue (line 2) put \"2\" in, but 1's dequeue (line 3) took the later one "
-		 "out before 1's dequeue (line 4) took the first", 3},
+		 "out of order: process 0's enqueue (line 1) put \"1\" in before process 0's enqueue (line 2) put \"2\" in, but process 1's dequeue (line 3) took the later one "
+		 "out before process 1's dequeue (line 4) took the first", 3},
 		{"queue", "0 enqueue q \"1\" = null [1 2]\n0 enqueue q \"2\" = null [3 4]\n1 dequeue q null = \"2\" [5 6]\n", "it is lost", 3},
 		{"queue", "0 enqueue q \"1\" = null [1 2]\n1 dequeue q null = \"1\" [3 4]\n2 dequeue q null = \"1\" [5 6]\n",
-		 "delivered twice: 1's dequeue (line 2) and 2's dequeue (line 3) both returned \"1\"", 3},
+		 "delivered twice: process 1's dequeue (line 2) and process 2's dequeue (line 3) both returned \"1\"", 3},
 		{"queue", "0 enqueue q \"1\" = null [1 2]\n1 dequeue q null = \"\" [3 4]\n2 dequeue q null = \"1\" [5 6]\n",
-		 "lost element: 1's dequeue (line 2) found nothing, but \"1\" was present all that time", 2},
+		 "lost element: process 1's dequeue (line 2) found nothing, but \"1\" was present all that time", 2},
 		{"set", "0 add s \"a\" = null [1 2]\n0 add s \"b\" = null [3 4]\n1 read s null = [\"b\"] [5 6]\n",
-		 "lost element: 1's read (line 3) returned [\"b\"], without \"a\", which 0's add (line 1) had added before it started", 3},
+		 "lost element: process 1's read (line 3) returned [\"b\"], without \"a\", which process 0's add (line 1) had added before it started", 3},
 		{"append", "0 append l \"a\" = null [1 9]\n0 append l \"b\" = null [1 9]\n1 read l null = [\"a\",\"b\"] [2 3]\n2 read l null = [\"b\"] [4 5]\n",
 		 "incompatible order: neither is a prefix of the other", 4},
 		{"counter", "0 add c 1 = null [1 2]\n0 add c 1 = null [3 4]\n1 read c null = 1 [5 6]\n",
-		 "wrong sum: 1's read (line 3) returned 1, but the additions that can have taken effect make at least 2 and at most 2", 3},
+		 "wrong sum: process 1's read (line 3) returned 1, but the additions that can have taken effect make at least 2 and at most 2", 3},
 		{"cas", "0 cas x [\"\",\"a\"] = true [1 9]\n1 cas x [\"\",\"b\"] = true [2 8]\n",
-		 "lost update: 0's cas (line 1) and 1's cas (line 2) both replaced \"\", which was there only once", 2},
+		 "lost update: process 0's cas (line 1) and process 1's cas (line 2) both replaced \"\", which was there only once", 2},
 		{"stack", "0 push s \"1\" = null [1 2]\n0 push s \"2\" = null [3 4]\n1 pop s null = \"1\" [5 6]\n1 pop s null = \"2\" [7 8]\n",
-		 "not last in, first out: 1's pop (line 3) returned \"1\" while \"2\" lay on top of it, which 0's push (line 2) had pushed later", 3}};
+		 "not last in, first out: process 1's pop (line 3) returned \"1\" while \"2\" lay on top of it, which process 0's push (line 2) had pushed later", 3}};
 
 	for (size_t i = 0; i < ARRAY_LEN(t); i++) {
 		struct checked x = {.opt = CHECK_DEFAULTS};

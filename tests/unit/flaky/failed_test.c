@@ -2,6 +2,7 @@
 #include "base/mem.h"
 #include "search/flaky/results/job_log.h"
 #include "search/triage/likely/report.h"
+#include "symptom/former.h"
 #include "symptom/symptom.h"
 
 #include <setjmp.h>

@@ -5,6 +5,7 @@
 #include "search/hunt/faults/draft.h"
 #include "search/hunt/faults/kept_runs.h"
 #include "search/hunt/search.h"
+#include "store/migrate/migrate.h"
 #include "vclock/clock.h"
 
 #include <fcntl.h>
@@ -369,6 +370,7 @@ static void test_pool_keeps_what_fired(void **state)
 	/* Earlier releases also kept syscalls, and wrote no ids. */
 	json_object_set_new(record, "events",
 			    json_pack("[[i, s, i, s, s, i]]", 5000, "n3", EVENT_SYNC, "fsync", "log", 4));
+	assert_int_equal(migrate(STORED_CORPUS_RECORD, record, &(struct err){0}), 0);
 	kept_events_load(&loaded, record);
 	assert_true(loaded.n == 3 && loaded.v[2].time_ns == 5000 && loaded.v[2].node == 3);
 

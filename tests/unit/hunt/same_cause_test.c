@@ -7,6 +7,7 @@
 #include "search/flaky/test_record.h"
 #include "search/retest/retest.h"
 #include "search/triage/finds.h"
+#include "store/migrate/migrate.h"
 #include "store/pin/recorded_failure.h"
 
 #include <setjmp.h>
@@ -396,6 +397,7 @@ static struct find *explained_find(const struct side *side)
 	json_t *causes = parse(xasprintf("[%s]", side->cause ?: ""));
 	struct err e = {0};
 
+	migrate(STORED_CAUSES, causes, &e); /* it adds their places */
 	causes_from_json(&find->record.causes, causes);
 	if (side->fault && plan_add_text(&find->record.plan, side->fault, &e) < 0)
 		fail_msg("%s", e.msg);

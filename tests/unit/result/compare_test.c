@@ -8,6 +8,7 @@
 
 #include "base/parse/json_get.h"
 #include "run/result/conversation/compare.h"
+#include "store/migrate/migrate.h"
 
 /* One event a second, separated by commas: a request, <a reply, ! the fault, ? omitted events, or . for none. @ begins
  * a source. A request with & has been regrouped by TCP. */
@@ -33,6 +34,8 @@ static json_t *events_of(const char *script, bool fails)
 			json_object_set_new(json_array_get(events, json_array_size(events) - 1), "regrouped",
 					    json_true());
 	}
+	for (size_t i = 0; i < json_array_size(events); i++) /* this guesses their records from their texts */
+		migrate(STORED_EVENT, json_array_get(events, i), &(struct err){0});
 	if (fails)
 		json_array_append_new(events, json_pack("{s:I, s:s}", "time_ns", ns + 1, "kind", "failure"));
 	return events;
@@ -64,17 +67,17 @@ static void expect(const char *found, const char *without_faults, const char *di
 
 static void differences_are_shown(void **state)
 {
-	expect("!,GET a,UNDO,<ok", ".,GET a", "UNDO [new] ok [] ");
-	expect("!,GET a,GET b", ".,SET a,GET a,GET b", "SET a [missing] ");
-	expect("!,A&B,GET b", ".,A&B,SET a,GET b", "SET a [missing] ");
-	expect("!,GET a,.,.,.,.", ".,GET a,SET a", "SET a [missing] ");
-	expect("POST 1,!,POST 1", "POST 1,.,.,POST 2", "POST 1 [] POST 1 [sent 2 times, 1 without faults] ");
+	expect("!,GET a,UNDO,<ok", ".,GET a", "UNDO [the run without faults does not send this] ok [] ");
+	expect("!,GET a,GET b", ".,SET a,GET a,GET b", "SET a [not sent in this run] ");
+	expect("!,A&B,GET b", ".,A&B,SET a,GET b", "SET a [not sent in this run] ");
+	expect("!,GET a,.,.,.,.", ".,GET a,SET a", "SET a [not sent in this run] ");
+	expect("POST 1,!,POST 1", "POST 1,.,.,POST 2", "POST 1 [] POST 1 [sent 2 times; without faults, once] ");
 	expect("PUB a {x},!,PUB b {x},.,.,.,.", "PUB a {x},PUB a {x},PUB a {x},PUB a {x},PUB b {x}",
-	       "PUB a {x} [the last one; every 1s without faults] ");
-	expect("POP,POP,!,.,.,.,.", "POP,POP,POP,POP,POP", "POP [the last one; every 1s without faults] ");
-	expect("!,A,<-ERR x,B,<-ERR x", ".,A,<-ERR x,B,<+OK", "B [] -ERR x [without faults: +OK] ");
-	expect("!,A,<-ERR x,B,<-ERR y", ".,A,<-ERR x,B,<+OK", "B [] -ERR y [new error] ");
-	expect("!,A,<HTTP/1.1 500", ".,A,<HTTP/1.1 404", "A [] HTTP/1.1 500 [new error] ");
+	       "PUB a {x} [never sent again; without faults, every 1s] ");
+	expect("POP,POP,!,.,.,.,.", "POP,POP,POP,POP,POP", "POP [never sent again; without faults, every 1s] ");
+	expect("!,A,<-ERR x,B,<-ERR x", ".,A,<-ERR x,B,<+OK", "B [] -ERR x [without faults, the reply is +OK] ");
+	expect("!,A,<-ERR x,B,<-ERR y", ".,A,<-ERR x,B,<+OK", "B [] -ERR y [this error occurs only with faults] ");
+	expect("!,A,<HTTP/1.1 500", ".,A,<HTTP/1.1 404", "A [] HTTP/1.1 500 [this error occurs only with faults] ");
 }
 
 static void noise_is_not_shown(void **state)
@@ -108,7 +111,7 @@ static void usual_errors_may_share_a_write(void **state)
 	assert_string_equal(json_text_at(reply, "difference"), "");
 	json_object_set_new(reply, "text", json_string("-ERR x; -ERR y"));
 	conversation_compare(found, control);
-	assert_string_equal(json_text_at(reply, "difference"), "new error");
+	assert_string_equal(json_text_at(reply, "difference"), "this error occurs only with faults");
 	json_decref(found);
 	json_decref(control);
 }

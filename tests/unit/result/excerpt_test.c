@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "run/result/conversation/excerpt.h"
+#include "store/migrate/migrate.h"
 #include "symptom/example.h"
 
 #include <setjmp.h>
@@ -42,6 +43,7 @@ static void add_event(json_t *events, const char *line, json_int_t ns)
 		json_object_set_new(e, "test", json_string(text + 1));
 	if (!strcmp(text + 1, "close") || !strcmp(text + 1, "connect"))
 		json_object_set_new(e, "kind", json_string(text + 1));
+	migrate(STORED_EVENT, e, &(struct err){0}); /* this guesses its records from its text */
 }
 
 static json_t *conversation_of(const char *lines)

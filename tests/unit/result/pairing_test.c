@@ -13,7 +13,6 @@
 #include "run/result/conversation/exchanges.h"
 #include "run/result/conversation/records.h"
 #include "run/result/gave_up.h"
-#include "run/result/older.h"
 #include "search/hunt/messages/log_pairs.h"
 
 /*
@@ -182,9 +181,9 @@ static void exchanges_overlap_in_a_log(void **state)
 static void a_usual_reply_is_that_of_the_same_request(void **state)
 {
 	static const char *const cases[][3] = {
-		{">1 >2 <1a2b", ">1 >2 <1a <2c", "without faults: 2c"},
+		{">1 >2 <1a2b", ">1 >2 <1a <2c", "without faults, the reply is 2c"},
 		{">1 >2 <1a2b", ">1 >2 <1a <2b", ""},
-		{">0a <0a >0b <0b", ">0a <0a >0b <0c", "without faults: <0c"},
+		{">0a <0a >0b <0b", ">0a <0a >0b <0c", "without faults, the reply is <0c"},
 		{">0a >0b <0b", ">0a >0b <0c", ""},
 		{">0a >0b <0a >0c <0b", ">0a >0b <0a >0c <0c", ""},
 	};
@@ -222,37 +221,16 @@ static void stored_records_stay_within_their_text(void **state)
 	buf_clear(&line);
 }
 
-static void older_files_have_their_facts(void **state)
+static void giving_up_survives_json(void **state)
 {
-	static const char *const texts[] = {"Prepare INSERT INTO t", "Execute INSERT INTO t",
-					    "POST /a.B/List (gRPC)", "POST /List/Add (gRPC)",
-					    "Query SELECT 1",        "Parse a; Bind (UPDATE t)"};
-	json_t *j = json_pack("{s:s, s:s, s:s, s:[s, s]}", "note", "never read, as on #12", "difference",
-			      "overtaken by the request of 3.000012s", "message", "expired while running db: process 7",
-			      "hints", "other", "the driver gave up at its first error reply during an outage");
-	char *node = older_busiest_node(j);
+	json_t *j = json_object();
 
-	assert_string_equal(node, "db");
-	assert_int_equal(older_gave_up(j), GAVE_UP_AT_ERROR);
-	assert_int_equal(older_repeats(j), 12);
-	assert_int_equal(older_overtaken_by(j), 3000012000);
-	assert_true(!older_busiest_node(NULL) && !older_gave_up(NULL) && !older_repeats(NULL) &&
-		    older_overtaken_by(NULL) < 0);
-	for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
-		struct records records;
-
-		json_object_set_new(j, "text", json_string(texts[i]));
-		records = records_of_event(j);
-		assert_int_equal(records.v->operation.changes, i % 2);
-		records_clear(&records);
-	}
 	for (enum gave_up how = GAVE_UP_NOT; how <= GAVE_UP_AT_ERROR; how++) {
 		gave_up_store(how, j);
 		assert_int_equal(gave_up_load(j), how);
 	}
-	assert_int_equal(json_array_size(json_object_get(j, "hints")), 4);
+	assert_int_equal(json_array_size(json_object_get(j, "hints")), 2);
 	json_decref(j);
-	free(node);
 }
 
 int main(void)
@@ -263,7 +241,7 @@ int main(void)
 		cmocka_unit_test(exchanges_overlap_in_a_log),
 		cmocka_unit_test(a_usual_reply_is_that_of_the_same_request),
 		cmocka_unit_test(stored_records_stay_within_their_text),
-		cmocka_unit_test(older_files_have_their_facts),
+		cmocka_unit_test(giving_up_survives_json),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

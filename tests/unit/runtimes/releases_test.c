@@ -6,6 +6,7 @@
 #include "base/parse/json_get.h"
 #include "base/whole_file.h"
 #include "symptom/formats.h"
+#include "symptom/former.h"
 #include "symptom/named_error.h"
 
 #include <errno.h>

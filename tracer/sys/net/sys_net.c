@@ -84,14 +84,16 @@ static int create(struct call *c, int family, int type, int protocol, struct fil
 			   type & SOCK_NONBLOCK ? O_NONBLOCK : 0, out);
 }
 
-/* Go tries MPTCP for every listener. PAM, su and sudo try the audit socket. */
-static bool is_probe(int family, int protocol)
+/* Refuses a kind of socket. Those that programs only try, and can do without, get a warning only under -v. */
+static struct verdict refuse_socket(struct call *c, int error, int family, int type, int protocol)
 {
 	enum { PROTOCOL_MPTCP = 262, PROTOCOL_AUDIT = 9 };
 
-	if (family == AF_NETLINK)
-		return protocol == PROTOCOL_AUDIT;
-	return (family == AF_INET || family == AF_INET6) && protocol == PROTOCOL_MPTCP;
+	if (family == AF_NETLINK && protocol == PROTOCOL_AUDIT)
+		return call_refuse_probe(c, error, "the kernel's audit log; su, sudo and PAM ask for it, and then work without it");
+	if ((family == AF_INET || family == AF_INET6) && protocol == PROTOCOL_MPTCP)
+		return call_refuse_probe(c, error, "Multipath TCP; Go programs ask for it, and then use plain TCP");
+	return call_refuse(c, error, "socket family %d type %d protocol %d", family, type & K_SOCK_TYPE_MASK, protocol);
 }
 
 struct verdict sys_socket(struct call *c)
@@ -101,8 +103,7 @@ struct verdict sys_socket(struct call *c)
 	int rc = create(c, family, type, protocol, &f);
 
 	if (rc == -EAFNOSUPPORT || rc == -ESOCKTNOSUPPORT || rc == -EPROTONOSUPPORT || rc == -EPERM)
-		return (is_probe(family, protocol) ? call_refuse_probe : call_refuse)(c, -rc, "socket family %d type %d protocol %d",
-										      family, type & K_SOCK_TYPE_MASK, protocol);
+		return refuse_socket(c, -rc, family, type, protocol);
 	if (rc)
 		return REPLY(rc);
 	call_note(c, "%s", f->ops->kind);
