@@ -102,7 +102,8 @@ part_redis_replicas() {
 	answers 125 'redis: two names of one address' ' [ab] and another target are one server' "${calm[@]}" ./test.sh set
 	answers 1 'redis: the addresses reach both servers' 'is not linearizable' \
 		"${calm[@]}" ./test.sh set -targets redis://a,redis://127.0.0.2 -within 1s
-	succeeds 'redis: a target may be repeated' "${calm[@]}" ./test.sh set -targets redis://a,redis://a
+	sed -i 's|redis://b|redis://a|' test.sh
+	succeeds 'redis: a target may be repeated' "${calm[@]}" ./test.sh set
 }
 
 part_final_reads() {
@@ -159,6 +160,8 @@ part_http() {
 	answers 0 'http: redirects, and an error with status 200' ' 1 unknown, 0 refused' \
 		"${calm[@]}" -env DROP=3 ./test.sh register -http-value rows.0.v -http-error error
 	hides_password http
+	# The single client has the first target. The second only gives the login for its redirects.
+	local calm=("${calm[@]}" -accept untested-target)
 	troubles http web1 'Host: web1.*"v"' register -http-value rows.0.v
 	wrong_password http 'status 401'
 }
@@ -210,10 +213,10 @@ part_postgres() {
 	answers 1 'postgres: it is not serializable' '^FAIL .* not serializable: G2' "${calm[@]}" "${skew[@]}" -consistency serializable
 	succeeds 'postgres: kv' "${calm[@]}" ./test.sh kv -keys 2
 	succeeds 'postgres: bank' "${calm[@]}" ./test.sh bank -isolation read-committed -keys 2
-	succeeds 'postgres: register, with MD5 and a plain password' "${calm[@]}" -env "PGPASSWORD=$password" \
-		./test.sh register -keys 1 -targets 'postgresql://old@db/postgres,postgres://plain@db/postgres?sslmode=disable'
-	says 'postgres: with a cas' '"type":"ok".*"f":"cas"' "$history"
 	wrong_password postgres 'password authentication failed'
+	script "SIMRUN_NODE=db $postgres $data &" 'postgresql://old@db/postgres,postgres://plain@db/postgres?sslmode=disable'
+	succeeds 'postgres: register, with MD5 and a plain password' "${calm[@]}" -env "PGPASSWORD=$password" ./test.sh register -keys 1
+	says 'postgres: with a cas' '"type":"ok".*"f":"cas"' "$history"
 }
 
 part_postgres_levels() {

@@ -61,7 +61,7 @@ orders() {
 
 events() {
 	printf 'wrong\nsimrun-test: {"failed":"a"}\nhalf simrun-test: {"passed":"b"}\nlast\n' >printed
-	answers 1 "an excerpt keeps the text before a runner's event" 'driver \| half $' "${flaky[@]}" -runs 2 -shrink 0 sh -c 'cat printed; exit 1'
+	answers 2 "an excerpt keeps the text before a runner's event" 'driver \| half $' "${flaky[@]}" -runs 2 -shrink 0 sh -c 'cat printed; exit 1'
 	silent 'and has no event' 'simrun-test'
 }
 

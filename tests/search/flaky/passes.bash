@@ -47,7 +47,7 @@ unhunted_tests() {
 # The wall-clock limits follow from what a command of several short runs takes on this host.
 ended_runs() {
 	local started=$SECONDS limit
-	go_tests 1 Ends -runs 2
+	go_tests 2 Ends -runs 2
 	limit=$((SECONDS - started + 2))
 	equal 'a crash loses only its test' "$(results)" \
 		'EndsBefore:passed EndsByExit:always-fails EndsByPanic:always-fails EndsLater:passed'
@@ -55,7 +55,7 @@ ended_runs() {
 	equal 'so does a hang' "$(results)" 'Stuck:cannot-run StuckLater:passed'
 	go_tests 2 Stuck -j 1 -for $((2 * limit))s
 	equal 'an abandoned run is no pass' "$(member 'stuck$' .result)" not-reached
-	go_tests 1 Leak -runs 2
+	go_tests 2 Leak -runs 2
 	equal 'a failure after the last test counts' "$(member 'outside its tests' .result)" always-fails
 }
 
@@ -137,7 +137,7 @@ services() {
 s = socket.create_server(("127.0.0.1", 0)); print(s.getsockname()[1], flush=True); time.sleep(600)' >port &
 	server=$!
 	await $server test -s port
-	SHOP_SETTINGS=1 exits 1 'tests that need the host' "${flaky[@]}" -runs 2 python3 -m unittest -k Outside
+	SHOP_SETTINGS=1 exits 2 'tests that need the host' "${flaky[@]}" -runs 2 python3 -m unittest -k Outside
 	kill $server
 	equal 'a missing server is no failure' "$(results)" 'database:cannot-run variable:always-fails'
 	says 'the port' "connects to port $(<port) of the host"
@@ -166,7 +166,7 @@ known_assertions() {
 		answers 1 "$filter: another one" 'KeyError' "$@"
 	done
 	echo always >mode
-	answers 1 'a known test that never passes' 'it never passed' "$@"
+	answers 2 'a known test that never passes' 'it never passed' "$@"
 }
 
 case $name in

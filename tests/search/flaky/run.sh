@@ -125,7 +125,7 @@ def load_tests(loader, tests, pattern):
     tests.addTests([large, Made("test_size", [1]), doctest.DocTestSuite(__name__)])
     return tests
 END
-	exits 1 'unittest: load_tests' simrun flaky -runs 2 -timeout 5m -json "$json" python3 -m unittest discover -s made
+	exits 2 'unittest: load_tests' simrun flaky -runs 2 -timeout 5m -json "$json" python3 -m unittest discover -s made
 	equal 'unittest: a doctest and tests with parameters run as they were made; no function is called natively' \
 		"$(jq -r .result "$json" | sort | xargs) $(find . -name called | wc -l)" 'always-fails passed passed passed 0'
 }
