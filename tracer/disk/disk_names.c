@@ -60,7 +60,7 @@ static void hold_times(struct sim *s, struct dnode *n)
 
 	if (!n->times)
 		n->times = inodes_hold(&s->vfs->inodes, n->dev, n->ino);
-	if (n->times && dnode_stat(s->disks, n, &st))
+	if (n->times && !run_has(s->cfg, BEHAVIOUR_STORES_DATED_AT_REMOVAL) && dnode_stat(s->disks, n, &st))
 		mapped_times_update(s, n->path_fd, &st);
 }
 

@@ -1,8 +1,10 @@
 #include "tracer/vfs/mapped_times.h"
 
 #include "kernel/abi/timespec.h"
+#include "base/io.h"
 #include "base/mem.h"
 #include "kernel/wall.h"
+#include "run/behaviour.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/files.h"
 #include "tracer/vfs/vfs.h"
@@ -122,4 +124,17 @@ void mapped_times_update(struct sim *s, int fd, const struct stat *st)
 
 	if (t)
 		compare(s, t, fd, st);
+}
+
+/* It does so with and without the disk model, because guests must not notice whether a run has one. */
+void mapped_times_will_remove(struct sim *s, int dir, const char *name, const struct stat *st)
+{
+	int fd;
+
+	if (!mapped_inode(s, st) || !run_has(s->cfg, BEHAVIOUR_STORES_DATED_AT_REMOVAL))
+		return;
+	fd = view_openat(dir, name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
+	if (fd >= 0)
+		mapped_times_update(s, fd, st);
+	close_keeping_errno(fd);
 }

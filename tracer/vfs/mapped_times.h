@@ -25,5 +25,7 @@ void mapped_times_proc_ended(struct sim *s, const struct proc *p);
 bool mapped_times_wanted(const struct sim *s, const struct stat *st);
 /* `fd` is any descriptor of the file. */
 void mapped_times_update(struct sim *s, int fd, const struct stat *st);
+/* Dates the stores to the file `dir`/`name`, which is about to be removed, because a power loss may bring it back. */
+void mapped_times_will_remove(struct sim *s, int dir, const char *name, const struct stat *st);
 
 #endif

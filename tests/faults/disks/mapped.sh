@@ -74,4 +74,20 @@ simrun "${lost[@]}" bash ./other.sh driver >../out 2>&1 </dev/null
 says 'what the driver writes to a mapped file is durable' '^left: 2'
 simrun "${lost[@]}" -fault bit-rot:node=n1,at=1s,offset=2,files=db bash ./other.sh node >../out 2>&1 </dev/null
 says 'bit rot makes no store durable' '^left: 0'
+cat >dated.py <<'END'
+import mmap, os, time
+for name in "abc":
+    fd = os.open(name, os.O_RDWR | os.O_CREAT)
+    os.write(fd, b"old")
+    mmap.mmap(fd, 3)[:] = b"new"
+time.sleep(1)
+os.rename("a", "moved"), os.link("b", "linked"), os.unlink("c")
+time.sleep(1)
+print("times", *(os.stat(file).st_mtime_ns for file in ("moved", "linked", fd)))
+END
+dated=(-seed 1 -epoch 2030-01-01T00:00:00Z sh -c 'SIMRUN_NODE=n1 python3 -S dated.py | cat')
+capture simrun -faults none "${dated[@]}"
+without_model=$(grep '^times ' ../out)
+answers 0 'the disk model does not change the times of mapped files' "^${without_model:-no times}\$" \
+	simrun -accept idle-fault -fault power:node=n1,at=1h "${dated[@]}"
 done_testing

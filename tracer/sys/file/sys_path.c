@@ -9,6 +9,7 @@
 #include "tracer/sandbox/files.h"
 #include "tracer/vfs/inode_flags.h"
 #include "tracer/vfs/input_use.h"
+#include "tracer/vfs/mapped_times.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/vfs/resolve.h"
 #include "tracer/sandbox/copy_up.h"
@@ -180,6 +181,7 @@ static int64_t remove_name(struct call *c, struct vpath *v, void *arg)
 	if (undeletable(c, v, &st))
 		return -EPERM;
 	use_removal(c, v, &st);
+	mapped_times_will_remove(c->sim, v->parent, v->text, &st);
 	if (c->sim->disks)
 		was = disks_hold(c->sim, v->parent, v->text);
 	if (sandbox_unlinkat(c->sim, v->parent, v->text, flags) < 0) {
@@ -394,8 +396,10 @@ static int move_name(struct call *c, struct vpath *from, struct vpath *to, unsig
 	if (view_fstatat(from->parent, name, &moved, AT_SYMLINK_NOFOLLOW) < 0)
 		return -errno;
 	had = !view_fstatat(to->parent, to->text, &replaced, AT_SYMLINK_NOFOLLOW);
-	if (had)
+	if (had) {
 		use_removal(c, to, &replaced);
+		mapped_times_will_remove(c->sim, to->parent, to->text, &replaced);
+	}
 	protected = undeletable(c, from, &moved) || (had ? undeletable(c, to, &replaced) : may_create(c, to) < 0);
 	if (((flags & WHITEOUT) || protected) && had && (flags & NOREPLACE))
 		return -EEXIST;
