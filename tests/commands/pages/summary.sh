@@ -51,8 +51,8 @@ kill $!
 wait $! 2>/dev/null
 says 'an interrupted hunt has a page' '1 new find.*interrupted: ' "$(printed_page)"
 
-exits 1 'a suite' simrun flaky -j 1 -runs 3 sh -c 'exit 1'
-equal 'it has the count, its page and the verdict' "$(tail -n 3 "$out_file" | cut -d ' ' -f 1 | xargs)" '1 report: FAIL'
+exits 2 'a suite' simrun flaky -j 1 -runs 3 sh -c 'exit 1'
+equal 'it has the count, its page and the verdict' "$(tail -n 3 "$out_file" | cut -d ' ' -f 1 | xargs)" '1 report: INCONCLUSIVE'
 equal 'its page links to its find' "$(links "$(printed_page)")" '1 1'
 silent 'and has no plot of 0 runs' '<b>0</b> runs' "$(printed_page)"
 

@@ -88,7 +88,7 @@ secret_in_a_message() {
 red_job() {
 	checkout red
 	printf '%s\n' 'import os' 'def test_green(): pass' 'def test_red(): assert not os.getenv("BAD_DAY")' >test_day.py
-	answers 1 'flaky searches only the failed test, and the job stays red' '^1 test: 1 passed' env BAD_DAY=1 bash -e "$red"
+	answers 2 'flaky searches only the failed test, and the job stays red' '^1 test: 1 passed' env BAD_DAY=1 bash -e "$red"
 }
 
 first_night

@@ -30,7 +30,7 @@ answers 0 'but no later than -max-stall' '0 flaky' simrun flaky -runs 9 -max-sta
 
 python=(/usr/bin/python3 -S server.py)
 late='late-message:data=GET,which=reply,on=driver,peer=driver,for=1s'
-answers 0 'data= ignores messages within a node' '^PASS' simrun -fault "$late" "${python[@]}" sleeps
+answers 2 'data= ignores messages within a node' 'late-message.1 had no effect .never triggered' simrun -fault "$late" "${python[@]}" sleeps
 answers 1 'except with local=yes' overtaken simrun -fault "$late,local=yes" "${python[@]}" sleeps
 answers 1 'a reply is overtaken within one process, which is likely' \
 	'fails if the reply to GET /v2/users/\*/token/\* is 6[0-9] ms late' \
