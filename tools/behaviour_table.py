@@ -15,9 +15,7 @@ def main() -> None:
     for source in re.split(r"^SINCE\(", path.read_text(), flags=re.MULTILINE)[1:]:
         row = ROW.match(source)
         if not row:
-            sys.exit(
-                f"{path}: invalid row {source.split(',')[0]}; the comment at the top of the file has its form"
-            )
+            sys.exit(f"{path}: invalid row {source.split(',')[0]}; the comment at the top of the file has its form")
         name, release, strings = row.group(1, 2, 3)
         text = re.sub(r"\\(.)", r"\1", "".join(re.findall(STRING, strings)))
         print(f"| {release.lower().replace('_', '.')} | `{name}` | {text} |")
