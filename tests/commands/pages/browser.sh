@@ -37,14 +37,14 @@ jq -n '{tests: [{name: "healthy", command: ["true"]}, {name: "missing"},
 	{name: "</div><img src=x onerror=\"window.injected=1\">", command: ["false"]}]}'
 END
 chmod +x ctest
-exits 1 'a suite' simrun flaky -j 1 -runs 2 -shard 1/1 -html reports/suite.html ./ctest
+exits 2 'a suite' simrun flaky -j 1 -runs 2 -shard 1/1 -html reports/suite.html ./ctest
 # The large suite is a merge of that journal, with many copies of the test that passed.
 jq -cs '(map(select(.test.name == "healthy")) | last) as $line |
 	.[:-1] + [range(24997) as $i | $line | .test += {name: "case \($i)", ms: ($i * 1000), lacks_hunt: ($i < 7)}] + .[-1:] |
 	(length - 2) as $states | to_entries[] | .key as $n | .value | if has("done") then .done = ([$n, $states] | min) else . end' \
 	.simrun/shards/*/*.jsonl >journal
 mv journal .simrun/shards/*/*.jsonl
-answers 1 'a suite of 25,000 tests' '^25000 tests: ' simrun merge -html reports/large.html -junit large.xml
+answers 2 'a suite of 25,000 tests' '^25000 tests: ' simrun merge -html reports/large.html -junit large.xml
 equal 'JUnit names those that got no hunt' "$(grep -c '^    <system-out>not tested: it uses threads' large.xml)" 7
 cd .. && mv job/reports moved && rm -r job
 

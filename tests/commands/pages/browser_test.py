@@ -203,13 +203,13 @@ def hunts(b):
 
 
 def suites(b):
-    open_moved(b, "suite", "FAILED")
+    open_moved(b, "suite", "UNKNOWN")
     check("a suite lists all tests", texts(b, ".result"), ["always failing", "not runnable", "passed"])
     b.click("#shown a")
     check("a test leads to its find", text(b, "#shown a") in text(b, ".find:target"))
     b.navigate(lambda: b.press(".links a"))
     check("and that to its run", text(b, "#verdict"), "FAIL")
-    open_moved(b, "large", "FAILED")
+    open_moved(b, "large", "UNKNOWN")
     check(
         "the document has few of 25,000 rows", [text(b, "#range"), len(texts(b, ".name"))], ["1\u2013100 of 25000", 100]
     )

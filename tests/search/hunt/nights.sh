@@ -206,13 +206,13 @@ suite() {
 	project suite
 	echo 'simrun fail "number $(od -An -N4 -tu4 /dev/urandom | tr -d " " | tr 0-9 g-p)"' >test.sh
 	for n in 1 2; do
-		exits 1 "flaky, search $n" simrun flaky -j 1 -for 1h -until-fail sh test.sh
+		exits 2 "flaky, search $n" simrun flaky -j 1 -for 1h -until-fail sh test.sh
 		equal "it has seed $n" "$(seed "$out_file")" $n
 		values+=("$(grep -om1 'number [g-p]*' "$out_file")")
 	done
 	equal 'a failed test keeps its seed' "${values[1]}" "${values[0]}"
 	rm .simrun/corpus/tests.json
-	answers 1 'another test' 'number [g-p]' simrun flaky -j 1 -for 1h -until-fail sh test.sh
+	answers 2 'another test' 'number [g-p]' simrun flaky -j 1 -for 1h -until-fail sh test.sh
 	silent_text 'gets the new one' "${values[0]}"
 	echo true >test.sh
 	capture simrun flaky -j 1 -for 1s sh test.sh
