@@ -36,6 +36,7 @@
 #include "tracer/preempt/probes.h"
 #include "tracer/preempt/ticks.h"
 #include "tracer/preempt/yield.h"
+#include "tracer/process/fail_stop.h"
 #include "tracer/process/deliver.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/trap.h"
@@ -490,6 +491,12 @@ static bool jump_to_stop(struct sim *s)
 	return true;
 }
 
+static void end_stuck_run(struct sim *s, bool timers_fire)
+{
+	if (!fail_stop_ends_stuck_run(s))
+		report_deadlock(s, timers_fire);
+}
+
 static void step(struct sim *s)
 {
 	struct sched_node *n;
@@ -512,9 +519,9 @@ static void step(struct sim *s)
 			return;
 		server_wait_notice(s);
 		if (!sync_has_late_thread(s) && hang_is_final(s, fault_is_planned(s)))
-			report_deadlock(s, true);
+			end_stuck_run(s, true);
 		else if (only_waits(s) || (!jump_to_fault(s) && !vclock_jump(&s->kern.clock)))
-			report_deadlock(s, false);
+			end_stuck_run(s, false);
 		return;
 	}
 	t = thread_task(container_of(n, struct thread, run));

@@ -437,6 +437,23 @@ const struct process_failure *fail_stop_unnamed(const struct node *n)
 	return st && st->unnamed.pid ? &st->unnamed : NULL;
 }
 
+bool fail_stop_ends_stuck_run(struct sim *s)
+{
+	for (unsigned i = 1; i < s->nnodes && run_has(s->cfg, BEHAVIOUR_ONE_VERDICT); i++) {
+		const struct node *n = s->nodes[i];
+		const struct fail_stop *st = state_of(n);
+
+		if (!st || !st->erred.has_ended || !node_host(n)->awaits_disk)
+			continue;
+		sim_verdict(s, CLASS_INCONCLUSIVE,
+			    "no thread can run while %s is down after a disk error that never ends; "
+			    "add for= or then=continue to that fault",
+			    n->name);
+		return true;
+	}
+	return false;
+}
+
 void fail_stop_result(struct sim *s)
 {
 	struct run_result *r = s->res;

@@ -69,6 +69,12 @@ const struct fail_stop_restart *fail_stop_restart_at(const struct node *n, size_
 /* Returns the node's first exit or abort that was restarted although it did not name its disk error, or NULL. */
 const struct process_failure *fail_stop_unnamed(const struct node *n);
 /*
+ * Ends a run in which no thread can run any more without a verdict, if this rule keeps a node down because its disk
+ * never works again. Returns whether it has. The others may only wait for that node, or for a pipe that simrun keeps
+ * open for its restart, so this is no deadlock of the program.
+ */
+bool fail_stop_ends_stuck_run(struct sim *s);
+/*
  * Takes back the pass of a run in which a node has not started again, or has stopped and was not checked afterwards.
  * Gives a failed run the hints that name the options of this rule.
  */

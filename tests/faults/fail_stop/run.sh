@@ -108,6 +108,8 @@ part_scripts() {
 	succeeds 'before it, a node with errors is restarted' "${run[@]}" bash script.sh refuse
 	exits 1 'but not a stuck one' "${run[@]}" bash script.sh stuck
 	answers 2 'an unchecked stop is no pass' 'no phase without faults followed' "${run[@]}" bash script.sh abort :
+	answers 2 'a script that reads the pipe of a stopped node is no deadlock' 'is down after a disk error that never ends' \
+		simrun -fault disk-error:node=db,scope=data sh -c "SIMRUN_NODE=db sh -c 'sleep 0.1; echo >>log; exit 0' | cat"
 	answers 1 'simrun fail counts' 'lost rows' "${run[@]}" bash script.sh exit 'simrun quiet 1s; simrun fail "lost rows"'
 	exits 1 'so does the exit of a node in the foreground' "${run[@]}" sh -ec "SIMRUN_NODE=db sh -c '$writer'; simrun quiet 1s"
 	exits 1 'or after wait' "${run[@]}" sh -ec "SIMRUN_NODE=db sh -c '$writer' & wait \$!; simrun quiet 1s"
