@@ -138,11 +138,11 @@ transparency() {
 	unchanged 'execs' sh -c './optimized 1; ./paths forks; exec ./optimized 2'
 	unchanged 'a busy-wait site is found' ./optimized counts
 	rm -rf .simrun
-	unchanged 'a switch' -switch at=main,hold=1ms ./optimized threads
+	unchanged 'a switch' -switch at=main,hold=1ms -accept idle-switch ./optimized threads
 	unchanged 'a thread profile' -thread-profile own ./optimized threads
 	for seed in 1 2 3; do unchanged "-preempt, seed $seed" -seed $seed -preempt heavy ./optimized threads signals; done
 	unchanged 'the plain sandbox' -sandbox plain ./optimized forks library
-	answers 0 'a program that reads its code is no find' 'warning: simrun disturbed the program: .* line coverage' \
+	answers 2 'a program that reads its code is no find' 'warning: simrun disturbed the program: .* line coverage' \
 		simrun hunt -runs 3 ./paths checks-itself
 }
 

@@ -64,7 +64,7 @@ done
 
 exits 1 'a power loss' simrun -q -disk posix -fault power:node=n1,at=0.5s,policy=all-lost ./guest.sh power
 clean 'a power loss: the names of files are plain text' "$(unsafe out)"
-exits 2 'explore' simrun -explore crashes ./guest.sh fail
+exits 1 'explore' simrun -explore crashes ./guest.sh fail
 clean 'explore: its message is plain text' "$(unsafe out)"
 
 exits 1 'escapes' simrun -v -faults none ./guest.sh fail

@@ -40,12 +40,13 @@ for mode in '' buffered; do
 	name=${mode:-direct}
 	shows "$name: a power loss before a write" '^file: ----' "$mode write wait" -fault power:call=pwrite64,when=1,policy=none-lost
 	shows "$name: and after it" '^file: a---' "$mode write wait" -fault power:call=pwrite64,when=1,after,policy=none-lost
-	shows "$name: disk-error" 'b=-5 file: a---' "$mode write wait write wait" -fault disk-error:call=pwrite64,path=data,when=2
+	shows "$name: disk-error" 'b=-5 file: a---' "$mode write wait write wait" -fault disk-error:call=pwrite64,path=data,when=2,then=continue
 	shows "$name: bad-write" 'a=4096 file: ----' "$mode write wait" -fault bad-write:call=pwrite64,how=lost
 	shows "$name: fsync-lie" 'a=4096 file: ----' "$mode RWF_DSYNC wait" -fault fsync-lie:call=pwritev2 "${power[@]}"
 done
-shows 'disk-full' 'e=-28.*file: abcd' 'write write write write RWF_DSYNC wait' -fault disk-full:call=pwrite64+pwritev2
-shows 'fsync-error' 'S=-5' 'write wait sync wait' -fault fsync-error:call=fdatasync
+shows 'disk-full' 'e=-28.*file: abcd' 'write write write write RWF_DSYNC wait' \
+	-fault disk-full:call=pwrite64+pwritev2,then=continue
+shows 'fsync-error' 'S=-5' 'write wait sync wait' -fault fsync-error:call=fdatasync,then=continue
 shows 'disk-slow delays only the request' '^0 ms events: a=4096 R=4096 30[01] ms' 'read write time wait time' \
 	-fault disk-slow:call=pread64,by=300ms
 shows 'a buffered request delays io_submit' '^300 ms' 'buffered read time' -fault disk-slow:call=pread64,by=300ms

@@ -41,7 +41,7 @@ twice=repeated-request:data=^POST
 http 'chunks arrive twice, and the copy is no trigger' '200 n=1 200 n=2' $twice,when=1+ "${chunks[@]}"
 http 'a later copy' '200 n=1 200 n=1 200 n=2' $twice,gap=1500ms "$post" '' "$get"
 http 'one request of a pipeline' '200 n=1 200 n=2 200 n=3' $twice,gap=100ms "$post$post"
-answers 0 'no copy in a quiet period' '^n=1' simrun -fault $twice,gap=2s \
+answers 2 'no copy in a quiet period' '^n=1' simrun -fault $twice,gap=2s \
 	sh -c "$bank; ./bank talk 8080 '$post' >/dev/null; simrun quiet 1h; sleep 5; ./bank talk 8080 '$get'"
 
 http 'a reply ends after 11 bytes' '20 EOF 200 n=1' partial-message:data=^POST,which=reply,bytes=11 "$post"

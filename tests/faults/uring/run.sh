@@ -32,7 +32,7 @@ shows 'but only once it has completed' 'file: ----' 'link sync submit' "${power[
 slow=(-fault 'delay:call=pwrite64,by=1500ms')
 shows 'a power loss drops a write in flight' 'file: ----' 'write submit' "${slow[@]}" -fault power:node=db,at=1s,policy=none-lost
 shows 'a crash completes it' 'file: a---' 'write submit' "${slow[@]}" -fault crash:node=db,at=1s
-shows 'disk-error breaks a chain' 'a=-5 S=-125' 'link sync wait' -fault disk-error:call=pwrite64,path=data
+shows 'disk-error breaks a chain' 'a=-5 S=-125' 'link sync wait' -fault disk-error:call=pwrite64,path=data,then=continue
 shows 'disk-slow delays only the request' '^0 ms events: a=4096 30[01] ms' 'write submit time wait time' \
 	-fault delay:call=pwrite64,by=300ms
 shows '-disk-cost overlaps' ' 5[01] ms' 'direct write write write wait time' -disk-cost 50ms
@@ -73,7 +73,8 @@ for i in 1 2 3; do
 done
 END
 client=(bash client.sh serve)
-succeeds 'Linux never gives a request EAGAIN or EINTR' simrun -seeds 1-3 -faults none -fault eagain:node=db,at=0s,for=1h,p=1 \
+succeeds 'Linux never gives a request EAGAIN or EINTR' simrun -seeds 1-3 -faults none -accept idle-fault \
+	-fault eagain:node=db,at=0s,for=1h,p=1 \
 	-fault eintr:node=db,at=0s,for=1h,p=1 -fault short:node=db,at=0s,for=1h,p=1 "${client[@]}"
 exits 1 'a fault hits one message' simrun -faults none -fault crash:node=db,call=sendto,peer=driver,when=2 "${client[@]}"
 answers 1 'its conversation has the earlier ones' 'db -> driver.*request 1' simrun replay -messages all seed-1

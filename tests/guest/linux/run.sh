@@ -39,7 +39,7 @@ files=(file_sparse file_inode_flags memfd_reopen mmap_times mmap_many mmap_prote
 others=(mem_resident mem_resident_steps id_caps_files proc_init sched_privileged time_timer_clocks pty_termio)
 for name in "${files[@]}" "${others[@]}"; do cp "$top/build/tests/guest/$name" . || exit 1; done
 for name in "${files[@]}"; do
-	passes "$name with the disk model" -faults none -fault power:at=1h,node=n "$simrun" start n -- "./$name"
+	passes "$name with the disk model" -faults none -fault power:at=1h,node=n -accept idle-fault "$simrun" start n -- "./$name"
 done
 
 passes 'a sparse file has no blocks' -faults none -keep sh -c 'truncate -s 1M /tmp/simrun-sparse; stat -c "%b blocks." /tmp/simrun-sparse'

@@ -3,7 +3,7 @@
 
 # The script runs as the node n. A power loss in its future turns the disk model on.
 as_node() { # AT SCRIPT
-	sim -v -fault "power:node=n,at=$1,downtime=1s,policy=all-lost" sh -c 'SIMRUN_NODE=n sh -c "$0" & wait $!' "$2"
+	sim -v -accept idle-fault -fault "power:node=n,at=$1,downtime=1s,policy=all-lost" sh -c 'SIMRUN_NODE=n sh -c "$0" & wait $!' "$2"
 }
 
 as_node 1h 'cp /bin/true prog && ./prog && cat /bin/false >prog && { ./prog; [ $? = 1 ]; }'

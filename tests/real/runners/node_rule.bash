@@ -11,7 +11,7 @@ field() { # PYTHON-EXPRESSION of the result r
 # Runs SCRIPT with frequent crashes and pauses. EXPECTED: the nodes, and the kinds of faults that hit them.
 rule() { # NAME EXPECTED SCRIPT [OPTION...]
 	sim -json result.json -faults crash:rate=1/s,downtime=100ms -faults pause:rate=1/s,for=100ms "${@:4}" \
-		bash -c "exec 2>&1; $3"
+		-accept no-fault bash -c "exec 2>&1; $3"
 	equal "$1" "$status $(field '*[n.split(":")[0] for n in r.get("auto_nodes", [])], "-", *sorted(r["faults"])')" "0 $2"
 }
 

@@ -133,13 +133,16 @@ silences() {
 	answers 1 'a long one does not' 'no timeout ended' env CONFIG=long.json ./hunt "$test" -env SERVER=shop -runs 40 -shrink 0
 }
 
-slow='./till 1 || { ./naps poll 0 800' options=(-faults lost-message -shrink 0 -runs 3)
+slow='./till 1 || { ./naps ready 0 800' options=(-faults lost-message -shrink 0 -runs 3)
 
+# Some late messages leave the run cheap, so that most runs with faults have a verdict.
 costly_passes() {
-	answers 0 'a pass lists a costly run' 'the end of run 3, which cost many times the usual \(simrun replay ' ./hunt "$slow; }" "${options[@]}" -fault-counts
-	equal 'and has finished another one last' "$(jq -sc 'map(select(.run) | [.run, has("no_evidence")])' runs.json)" '[[1,false],[3,true],[2,false]]'
+	answers 0 'a pass lists a costly run' 'the end of run 5, which cost many times the usual \(simrun replay ' \
+		./hunt "$slow; }" "${options[@]}" -fault-counts -faults late-message -runs 6
+	equal 'and has finished another one last' "$(jq -sc 'map(select(.run) | [.run, has("no_evidence")])' runs.json)" \
+		'[[1,false],[3,false],[4,false],[5,true],[6,true],[2,false]]'
 	says 'which counts in the table' '<td class="pass">1<' .simrun/passed.html
-	answers 0 'the command makes the whole run' '^rounds ' simrun replay .simrun/hunt-1-3
+	answers 0 'the command makes the whole run' '^rounds ' simrun replay .simrun/hunt-1-5
 }
 
 costly_failures() {

@@ -35,7 +35,7 @@ replies 'a silence ends with a reset' 'PING@0 broken@60 broken@0 7@0' -fault sil
 replies 'after another trigger, the next message is hit' 'PING@0 done@0 PING@0 7@1' -fault late-message:at=300ms
 replies 'data= triggers other kinds' 'PING@0 broken@0 broken@0 0@0' -fault crash:node=db,data=UPDATE,downtime=1ms
 replies 'an exempt node is spared' "$untouched" -faults exempt=db -fault lost-message:data=UPDATE
-answers 0 'max_down counts a held connection' 'crash.1 .*too many nodes' simrun -faults max_down=1 -fault late-message:data=PING \
+answers 2 'max_down counts a held connection' 'crash.1 .*too many nodes' simrun -faults max_down=1 -fault late-message:data=PING \
 	-fault crash:node=third,at=300ms sh -c "SIMRUN_NODE=third sleep 9 & $start; ./shop talk PING"
 replies 'the driver can be paused by name' 'PING@0 done@2 PING@0 7@0' -fault pause:node=driver,data=UPDATE,for=2s
 replies 'peer=driver matches a syscall' 'PING@0 done@0 PING@0 7@1' -fault pause:node=db,call=sendto,peer=driver,when=4
