@@ -21,10 +21,12 @@ static void add_value(const struct fault_param *p, int64_t n, struct buf *out)
 }
 
 /* Empty when there is none. */
-static void add_default(const struct fault_param *p, struct buf *out)
+static void add_default(const struct fault_kind *k, const struct fault_param *p, struct buf *out)
 {
 	if (p->required)
 		buf_adds(out, "required");
+	else if (!strcmp(p->name, "then") && fault_kind_fails_disk(k))
+		buf_adds(out, "restart, or continue with -fail-stop off");
 	else if (!fault_value_is_text(p->type))
 		add_value(p, p->def, out);
 	else
@@ -71,7 +73,7 @@ void fault_list_kind(const struct fault_kind *k)
 	printf("%-14s %s\n", k->name, k->help);
 	for (const struct fault_param *p = k->params; p->name; p++) {
 		struct buf def = {0}, drawn = {0};
-		add_default(p, &def);
+		add_default(k, p, &def);
 		add_drawn(k, p, &drawn);
 		printf("    %-10s %-7s %s", p->name, type_name(p->type), p->help);
 		if (p->words)
@@ -85,7 +87,7 @@ void fault_list_kind(const struct fault_kind *k)
 		buf_clear(&drawn);
 	}
 	if (k->calls)
-		printf("    watches %s\n", k->calls);
+		printf("    watches %s%s\n", k->calls, fault_kind_has(k, "evict") ? ", and writes with O_DSYNC or O_SYNC" : "");
 	printf("    preset: %s; counts ", level_text(k));
 	print_effects(k);
 	printf("\n");
@@ -112,7 +114,7 @@ static void markdown_kind(const struct fault_kind *k)
 	printf("| `%s` | %s | %s | ", k->name, k->help, level_text(k));
 	for (const struct fault_param *p = k->params; p->name; p++) {
 		struct buf def = {0}, drawn = {0};
-		add_default(p, &def);
+		add_default(k, p, &def);
 		add_drawn(k, p, &drawn);
 		printf("%s`%s`: ", p == k->params ? "" : "<br>", p->name);
 		print_cell(p->help);

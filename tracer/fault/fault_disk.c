@@ -453,6 +453,8 @@ void fault_disk_full_act(struct faults *fs, struct fault *f, struct call *c)
 		return;
 	}
 	f->used += room - left + MIN(more, left);
+	if (MIN(more, left))
+		disk_space_note_growth(fs, realfile_io(file));
 	/* What fits is written: a short count, and the error next time. */
 	if (fits < n) {
 		c->fault.by = f;

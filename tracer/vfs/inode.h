@@ -49,6 +49,7 @@ struct inode_times {
 	bool gone;      /* its last name was removed */
 	bool memfd;
 	uint32_t flags; /* see inode_flags.h */
+	int64_t charged_ns; /* when disk-full last charged for growing it; 0: never */
 	struct holes holes;
 	struct mapped_stores stores;
 };

@@ -35,7 +35,7 @@ pages 'call= can name such a write' bbb dsync call=pwrite64
 space() { # STATUS NAME REGEX CASE SETTINGS [OPTION...]
 	answers "$1" "$2" "$3" simrun -check -fail-stop off -fault "disk-full:node=db,at=1s$5" "${@:6}" sh -c "SIMRUN_NODE=db ./space $4 2 | cat"
 }
-cases=(unlink ftruncate truncate o_trunc punch rename links open sparse stores)
+cases=(unlink ftruncate truncate o_trunc punch rename links open sparse small stores)
 for case in "${cases[@]}"; do space 0 "space: $case" '^as on Linux' "$case" ''; done
 for case in open stores; do
 	space 0 "$case, with the disk model in the plain sandbox" '^as on Linux' $case '' -sandbox plain -fault power:node=db,at=1h -accept idle-fault
@@ -43,6 +43,17 @@ done
 space 1 'an unhandled store fails the run' 'SIGBUS at address' unhandled ''
 space 1 'the faults of a hunt spare stores' '!stores\(map, 0\)' stores ,scope=data
 space 0 'unless they are asked for' '^as on Linux' stores ,scope=data,mapped=sigbus
+
+shows() { # NAME EXPECTED SETTINGS: the free blocks before a write and after it, and then those of the driver
+	capture simrun -check -fail-stop off -fault "disk-full:node=db,$3" sh -c \
+		'SIMRUN_NODE=db sh -c "sleep 2; stat -fc %a .; dd if=/dev/zero of=f bs=9000 count=1; stat -fc %a ." | cat; stat -fc %a .'
+	equal "$1" "$(grep -x '[0-9]*' out | xargs)" "${2//ALL/8388608}"
+}
+shows 'statfs shows what the node has left' '2 0 ALL' at=1s,free=8192
+shows 'a fault of a hunt shows once it has hit' 'ALL 0 ALL' at=1s,free=8192,scope=data
+shows 'a single failed write leaves no full disk' 'ALL ALL ALL' call=write,path=f,when=1
+answers 0 'the list has the default of then=' 'default restart' simrun faults disk-full
+answers 0 'and the writes that fsync-error watches' 'watches .*O_DSYNC' simrun faults fsync-error
 
 echo 'head -c 9 /dev/zero >ballast; : >log; for step in : : "$1" :; do sleep 2; $step; echo a long line >>log && echo yes || echo no; done' >store.sh
 writes() { # NAME EXPECTED SETTINGS ACTION: whether a write succeeds before a quiet period, in it, after ACTION, and later

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <stdlib.h>
+#include <sys/statvfs.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -53,6 +54,36 @@ static void fill_the_disk(void)
 {
 	sleep(delay_s);
 	fill();
+}
+
+static unsigned long free_blocks(void)
+{
+	struct statvfs by_path, by_fd;
+
+	assert(!statvfs(".", &by_path) && !fstatvfs(log_fd, &by_fd) && by_path.f_bavail == by_fd.f_bavail);
+	return by_path.f_bavail * by_path.f_frsize / BLOCK;
+}
+
+static void create_small(const char *path)
+{
+	const int fd = create(path);
+
+	assert(write(fd, block, 3) == 3 && !close(fd));
+}
+
+static void test_small_files(void)
+{
+	create_small("a");
+	create_small("b");
+	fill_the_disk();
+	assert(free_blocks() == 0);
+	assert(!unlink("a") && !unlink("b") && free_blocks() == 2);
+	/* Files that come and go on the full disk do not enlarge it. */
+	for (int i = 0; i < 10; i++) {
+		create_small("c");
+		assert(!unlink("c"));
+	}
+	assert(free_blocks() == 2 && fill() == 2 && free_blocks() == 0);
 }
 
 static void test_freeing(void)
@@ -162,6 +193,8 @@ int main(int argc, char **argv)
 	log_fd = create("log");
 	if (is("stores") || is("unhandled"))
 		test_stores();
+	else if (is("small"))
+		test_small_files();
 	else
 		test_freeing();
 	puts("as on Linux");

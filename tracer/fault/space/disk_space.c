@@ -1,6 +1,6 @@
 /*
  * Gives space back to a full disk. fault_disk_full_act() charges what a node writes; this file credits what the node
- * removes, truncates or punches out. A file counts with the bytes that writing it would have been charged.
+ * removes, truncates or punches out.
  */
 #include "tracer/fault/space/disk_space.h"
 
@@ -71,12 +71,40 @@ bool disk_space_is_limited_by(const struct fault *f, const struct node *n)
 	       fault_match_caller(fs, f, &(struct fault_origin){.node = n}) == FAULT_MATCHES;
 }
 
-static bool is_limited(const struct faults *fs, const struct node *n)
+/* Returns a fault that limits the node's disk now, or NULL. */
+static const struct fault *limit_of(const struct faults *fs, const struct node *n)
 {
 	list_each(f, &fs->live, struct fault, in_live)
 		if (disk_space_is_limited_by(f, n))
-			return true;
-	return false;
+			return f;
+	return NULL;
+}
+
+/*
+ * Returns whether statfs() shows the capacity of this active fault. A fault that is aimed at certain files or syscalls
+ * shows from its first hit until its last, so that a program which waits for free space can go on afterwards.
+ */
+static bool shows_in_statfs(const struct fault *f)
+{
+	if (f->seen >= f->pick.last && !disk_space_stays_full(f))
+		return false;
+	return f->effect[EFFECT_CALLS_FAILED] || f->effect[EFFECT_CALLS_SHORTENED] ||
+	       !(fault_spec_number(&f->spec, "scope") || f->spec.calls || f->spec.has_when || f->spec.path);
+}
+
+uint64_t disk_space_show_free(struct call *c, uint64_t blocks)
+{
+	if (!c->sim->faults)
+		return blocks;
+	list_each(f, &c->sim->faults->live, struct fault, in_live) {
+		if (!disk_space_is_limited_by(f, sim_node_of(c->sim, c->proc)) || !shows_in_statfs(f) ||
+		    disk_space_left(f) / HOLES_BLOCK >= blocks)
+			continue;
+		blocks = disk_space_left(f) / HOLES_BLOCK;
+		if (f->first_ns < 0)
+			fault_acted(f);
+	}
+	return blocks;
 }
 
 static void give_back(struct faults *fs, const struct node *n, uint64_t bytes)
@@ -105,14 +133,29 @@ static const struct inode_times *times_of(const struct sim *s, const struct stat
 	return inodes_find_times(&s->vfs->inodes, st->st_dev, st->st_ino);
 }
 
-/* Returns the file's size without its holes, and with the space that is reserved beyond its end. */
-static uint64_t bytes_of(const struct sim *s, const struct stat *st)
+void disk_space_note_growth(struct faults *fs, const struct realfile *rf)
+{
+	struct inode_times *t = inodes_find_times(&fs->s->vfs->inodes, rf->dev, rf->ino);
+
+	if (t)
+		t->charged_ns = fault_now(fs);
+}
+
+/*
+ * Returns the space that the file takes on the node's disk, in whole blocks. A file that has grown during the fault
+ * counts by the byte, as it was charged; otherwise writing and removing small files would enlarge the disk.
+ */
+static uint64_t bytes_of(const struct sim *s, const struct node *n, const struct stat *st)
 {
 	const struct inode_times *t = times_of(s, st);
+	const struct fault *f = limit_of(s->faults, n);
+	const struct holes *holes = t ? &t->holes : &(const struct holes){0};
 
 	if (!S_ISREG(st->st_mode) || (t && t->memfd))
 		return 0;
-	return t ? holes_bytes_used(&t->holes, (uint64_t)st->st_size) : (uint64_t)st->st_size;
+	if (f && t && t->charged_ns > 0 && t->charged_ns >= f->started_ns)
+		return holes_bytes_used(holes, (uint64_t)st->st_size);
+	return holes_blocks_used(holes, (uint64_t)st->st_size) * HOLES_BLOCK;
 }
 
 /* Returns whether removing one name frees the file. A host's file counts only the links that the run has made. */
@@ -161,11 +204,11 @@ void disk_space_before(struct call *c)
 	const enum shrinking how = shrinking_of(c);
 	struct stat st;
 
-	if (!how || !is_limited(c->sim->faults, sim_node_of(c->sim, c->proc)) || !stat_target(c, how, &st) ||
+	if (!how || !limit_of(c->sim->faults, sim_node_of(c->sim, c->proc)) || !stat_target(c, how, &st) ||
 	    (how == REMOVES_PATH && !goes_with_its_name(c->sim, &st)))
 		return;
 	c->fault.target_key = inodes_key(st.st_dev, st.st_ino);
-	c->fault.target_bytes = bytes_of(c->sim, &st);
+	c->fault.target_bytes = bytes_of(c->sim, sim_node_of(c->sim, c->proc), &st);
 }
 
 void disk_space_after(struct call *c, int64_t result)
@@ -177,7 +220,7 @@ void disk_space_after(struct call *c, int64_t result)
 	if (!before || result < 0)
 		return;
 	if (stat_target(c, shrinking_of(c), &st) && inodes_key(st.st_dev, st.st_ino) == c->fault.target_key)
-		after = bytes_of(c->sim, &st);
+		after = bytes_of(c->sim, sim_node_of(c->sim, c->proc), &st);
 	give_back(c->sim->faults, sim_node_of(c->sim, c->proc), before - MIN(before, after));
 }
 
@@ -187,9 +230,9 @@ void disk_space_file_closing(struct sim *s, struct realfile *rf)
 	char path[PATH_MAX];
 	struct stat st;
 
-	if (!t || !is_limited(s->faults, rf->opener) || disks_guest_opens(s, t) > 1 || view_fstat(rf->fd, &st) < 0)
+	if (!t || !limit_of(s->faults, rf->opener) || disks_guest_opens(s, t) > 1 || view_fstat(rf->fd, &st) < 0)
 		return;
 	if ((t->created ? !st.st_nlink : t->links <= 0 && vfs_fd_is_unlinked(s, rf->fd)) &&
 	    vfs_fd_path(s, rf->fd, path) >= 0 && !disk_space_ignores_path(path))
-		give_back(s->faults, rf->opener, bytes_of(s, &st));
+		give_back(s->faults, rf->opener, bytes_of(s, rf->opener, &st));
 }

@@ -29,6 +29,10 @@ bool disk_space_awaits_freeing(const struct fault_spec *spec);
 bool disk_space_stays_full(const struct fault *f);
 /* Returns whether the path is in /dev, /proc or /sys, whose files take no space on a disk. */
 bool disk_space_ignores_path(const char *path);
+/* Records that a disk-full fault has charged for bytes that are added to the file. */
+void disk_space_note_growth(struct faults *fs, const struct realfile *rf);
+/* Returns the free blocks that statfs() shows to the caller, of the `blocks` that its disk has free without faults. */
+uint64_t disk_space_show_free(struct call *c, uint64_t blocks);
 
 /* These two surround each syscall, and give back the space that it frees. */
 void disk_space_before(struct call *c);

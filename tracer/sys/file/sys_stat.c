@@ -6,6 +6,7 @@
 #include "kernel/cred.h"
 #include "kernel/ipc/mqueue.h"
 #include "kernel/pipe.h"
+#include "tracer/fault/space/disk_space.h"
 #include "tracer/procfs/procfs.h"
 #include "tracer/procfs/stat_file.h"
 #include "tracer/sandbox/files.h"
@@ -299,8 +300,8 @@ struct verdict sys_faccessat2(struct call *c)
 
 enum fs_kind { FS_DISK, FS_TMPFS, FS_PROC, FS_SYS, FS_PIPE, FS_SOCK, FS_ANON };
 
-/* A disk of 64 GiB, half of it free, whatever the host has. */
-static void fill_statfs(struct statfs *b, enum fs_kind kind)
+/* A disk of 64 GiB, whatever the host has. Half of it is free, unless a disk-full fault leaves less. */
+static void fill_statfs(struct call *c, struct statfs *b, enum fs_kind kind)
 {
 	static const long magic[] = {[FS_DISK] = EXT4_SUPER_MAGIC, [FS_TMPFS] = TMPFS_MAGIC, [FS_PROC] = PROC_SUPER_MAGIC,
 				     [FS_SYS] = SYSFS_MAGIC, [FS_PIPE] = PIPEFS_MAGIC, [FS_SOCK] = SOCKFS_MAGIC,
@@ -315,7 +316,7 @@ static void fill_statfs(struct statfs *b, enum fs_kind kind)
 	if (!space)
 		return;
 	b->f_blocks = kind == FS_DISK ? 1u << 24 : 1u << 18;
-	b->f_bfree = b->f_bavail = b->f_blocks / 2;
+	b->f_bfree = b->f_bavail = kind == FS_DISK ? disk_space_show_free(c, b->f_blocks / 2) : b->f_blocks / 2;
 	b->f_files = 1u << 22;
 	b->f_ffree = 1u << 21;
 }
@@ -363,7 +364,7 @@ struct verdict sys_statfs(struct call *c)
 	vfs_leave_ids(c);
 	if (rc < 0)
 		return FAIL(-rc);
-	fill_statfs(&b, v.kind == VPATH_REAL  ? fs_kind_real(c, &v.st) :
+	fill_statfs(c, &b, v.kind == VPATH_REAL  ? fs_kind_real(c, &v.st) :
 			v.kind == VPATH_SYNTH ? fs_kind_synth(v.text) :
 						fs_kind_file(c, v.file));
 	vpath_release(&v);
@@ -377,6 +378,6 @@ struct verdict sys_fstatfs(struct call *c)
 
 	if (!f)
 		return FAIL(EBADF);
-	fill_statfs(&b, fs_kind_file(c, f));
+	fill_statfs(c, &b, fs_kind_file(c, f));
 	return copy_out(c, c->arg[1], &b, sizeof b) ? FAIL(EFAULT) : REPLY(0);
 }
