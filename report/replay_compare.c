@@ -315,6 +315,12 @@ static bool outlasts_timeout(const struct rundir_record *rec, const struct run_r
 	return rec->at_wall_limit && res->calls >= rec->calls;
 }
 
+/* Returns whether the recording ended with an error of simrun or of its host, and the replay got past that point. */
+static bool outlasts_error(const struct rundir_record *rec, const struct run_result *res)
+{
+	return !strcmp(rec->cls, verdict_class_name(CLASS_HARNESS)) && res->calls >= rec->calls;
+}
+
 /*
  * Adds a note if another version of simrun made the recording. Another commit of the same version is mentioned only if
  * the replay differs, because it may have a corrected result.
@@ -357,6 +363,16 @@ void replay_compare(struct replay_comparison *c, const char *dir, const struct r
 			 "the recorded run timed out and this one went further, so their hashes are not compared\n");
 		c->differs = false;
 	}
+	if (c->differs && !c->inputs_changed && outlasts_error(rec, &out->res)) {
+		buf_adds(
+			&c->notes,
+			"the recorded run ended with an error of simrun or its host that does not occur now, so the hashes are not compared\n");
+		c->differs = false;
+	}
+	if (c->differs && !c->inputs_changed && strcmp(rec->version, SIMRUN_VERSION) != 0)
+		buf_adds(
+			&c->notes,
+			"the run may depend on a result that was corrected between these versions: see \"Corrected results\" in compatibility.md\n");
 	if (c->differs && inputs->restorable)
 		buf_adds(&c->notes, "add -inputs recorded to replay the recorded files\n");
 	if (c->differs && !c->inputs_changed && inputs->machine.len) {

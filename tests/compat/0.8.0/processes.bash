@@ -25,3 +25,13 @@ done
 corrected 'an edge of UDP' ./udp_edge
 corrected 'the set-user-ID bit' ./fd_write_set_id
 corrected 'a clog' -fault clog:on=driver,call=access,path=/lan-clog,from=peer,to=driver,for=1h ./lan_clogged
+
+# ldd tries the 32-bit linker first, where there is one. That ended a run of the release with an error.
+if [ -x /lib/ld-linux.so.2 ]; then
+	rm -rf .simrun
+	run "$old" -seed 1 -faults none ldd /bin/true
+	ended 'ldd: the release' 125
+	run "$new" replay .simrun/seed-1
+	ended 'ldd: its run replays past the error' 0 'hashes are not compared'
+	clean 'ldd: no warning' "$("$new" -faults none ldd /bin/true 2>&1 | grep 32-bit)"
+fi

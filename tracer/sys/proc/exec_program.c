@@ -94,6 +94,12 @@ static int follow_scripts(struct call *c, int *fd, struct strvec *words)
 
 /* ---- ELF files ---- */
 
+/* Returns whether the launch only asks a dynamic linker for its version, as ldd does with that of each architecture. */
+static bool probes_linker(const struct launch *l)
+{
+	return strstr(l->path, "/ld-linux") && l->argv[0] && l->argv[1] && !strcmp(l->argv[1], "--version");
+}
+
 /* Returns -ENOEXEC with a warning if the file is a 32-bit program, as a kernel without support for those does. Else 0.
  */
 static int refuse_32_bit(struct call *c, const struct launch *l, int fd)
@@ -105,6 +111,8 @@ static int refuse_32_bit(struct call *c, const struct launch *l, int fd)
 	if (header.e_machine != ARCH_ELF_MACHINE_32 &&
 	    (header.e_machine != ARCH_ELF_MACHINE || header.e_ident[EI_CLASS] != ELFCLASS32))
 		return 0;
+	if (probes_linker(l))
+		return (int)call_refuse_probe(c, ENOEXEC, "execve of the 32-bit linker %.150s", l->path).value;
 	return (int)call_refuse(c, ENOEXEC, "execve of %.150s: 32-bit programs are not supported", l->path).value;
 }
 
