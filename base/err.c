@@ -53,12 +53,12 @@ void bug_at(const char *file, int line, const char *fmt, ...)
 {
 	va_list ap;
 
+	if (bug_hook)
+		bug_hook();
 	fprintf(stderr, "simrun: internal error at %s:%d: ", file, line);
 	va_start(ap, fmt);
 	vfprintf(stderr, fmt, ap);
 	va_end(ap);
 	fputc('\n', stderr);
-	if (bug_hook)
-		bug_hook();
 	abort();
 }

@@ -34,7 +34,7 @@ _Noreturn void bug_at(const char *file, int line, const char *fmt, ...) __attrib
 			BUG("expected %s", #cond);                                                                 \
 	} while (0)
 
-/* Called by bug_at after its message, so that a run can add its state and the reproduce line. */
+/* Called by bug_at before its message. It may exit with a better one, if it knows that the host is the cause. */
 extern void (*bug_hook)(void);
 
 #endif

@@ -7,6 +7,8 @@
 #include "kernel/wall.h"
 #include "netsim/net.h"
 #include "run/result/trace/events.h"
+#include "tracer/core/host/fds.h"
+#include "tracer/disk/disks.h"
 #include "tracer/filter/outer_filter.h"
 #include "tracer/snapshot/branch.h"
 #include "symptom/failure.h"
@@ -573,6 +575,15 @@ static bool fails_early(struct sim *s, int64_t *checked_ns)
 	return early_check_fails(s);
 }
 
+/* Ends the run if the supervisor lacks descriptors even without those of the disk model. No guest has noticed yet. */
+static void check_descriptors(struct sim *s)
+{
+	if (s->disks && host_fds_ran_out(s))
+		disks_park_all(s);
+	if (host_fds_ran_out(s))
+		host_fds_end_run(s);
+}
+
 void sim_loop(struct sim *s)
 {
 	int64_t checked_ns = 0;
@@ -583,6 +594,7 @@ void sim_loop(struct sim *s)
 		if (s->branching && !branch_step(s))
 			break;
 		step(s);
+		check_descriptors(s);
 		limits_check_processes(s);
 		epoch_step(s);
 		if (host_signals.attention && !s->finished)

@@ -31,9 +31,6 @@ void gm_before_step(pid_t tid)
 
 /* ---- hosts that refuse process_vm_readv(2) and process_vm_writev(2), such as Docker 20.10 ---- */
 
-/* Guests can use up the supervisor's descriptors. This one makes room then. */
-static int reserve = -1;
-
 /* Only the plain sandbox comes here, so /proc is the host's. -1: the process is gone, or closed to us. */
 static int open_of_process(pid_t tid, const char *name, int flags)
 {
@@ -42,11 +39,6 @@ static int open_of_process(pid_t tid, const char *name, int flags)
 
 	snprintf(path, sizeof path, "/proc/%d/%s", tid, name);
 	fd = proc_file_open(AT_FDCWD, path, flags | O_CLOEXEC);
-	if (fd < 0 && errno == EMFILE && reserve >= 0) {
-		close(reserve);
-		reserve = -1;
-		return open_of_process(tid, name, flags);
-	}
 	if (fd < 0 && errno != ENOENT && errno != ESRCH && errno != EACCES)
 		BUG("cannot open %s: %s", path, strerror(errno));
 	return fd;
@@ -69,8 +61,6 @@ static ssize_t copy_through_proc(pid_t tid, struct iovec local, uint64_t addr, b
 		copied = (writes ? pwritev : preadv)(mem, &local, 1, (off_t)addr);
 		close(mem);
 	}
-	if (reserve < 0)
-		reserve = proc_file_open(AT_FDCWD, "/proc", O_PATH | O_CLOEXEC);
 	return copied;
 }
 

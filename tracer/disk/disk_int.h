@@ -162,11 +162,6 @@ void dnode_forget_links(struct disks *d, struct dnode *n);
 bool dnode_stands_at(struct disks *d, const struct dnode *n, struct dnode *dir, const char *name);
 /* Absolute path, as far as it has one; for people. */
 void dnode_path(struct disks *d, const struct dnode *n, char out[4096]);
-/*
- * If `error` says that descriptors have run out, closes one of the model's and returns true, so that the caller can try
- * again. It ends the run if there is none to close, because changes would otherwise go unrecorded.
- */
-bool disk_make_room(struct disks *d, int error);
 
 /* ---- disk_copy.c ---- */
 

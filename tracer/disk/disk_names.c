@@ -66,12 +66,9 @@ static void hold_times(struct sim *s, struct dnode *n)
 
 struct dnode *disks_hold(struct sim *s, int parent, const char *name)
 {
+	const int fd = view_openat(parent, name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
 	struct dnode *n;
-	int fd;
 
-	do
-		fd = view_openat(parent, name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
-	while (fd < 0 && disk_make_room(s->disks, errno));
 	if (fd < 0)
 		return NULL;
 	n = dnode_get(s->disks, fd);

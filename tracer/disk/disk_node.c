@@ -46,11 +46,10 @@ static int try_open_path(struct disks *d, int fd, const struct stat *st)
 
 static int open_path(struct disks *d, int fd, const struct stat *st)
 {
-	int own;
+	const int own = try_open_path(d, fd, st);
 
-	while ((own = try_open_path(d, fd, st)) < 0)
-		if (!disk_make_room(d, errno))
-			BUG("cannot hold a file: %s", strerror(errno));
+	if (own < 0)
+		BUG("cannot hold a file: %s", strerror(errno));
 	return own;
 }
 
@@ -140,18 +139,15 @@ static int regain_write_access(struct disks *d, struct dnode *n)
 /* Opens the file with this access mode, whatever its permissions are. Returns the descriptor or -errno. */
 static int open_contents(struct disks *d, const struct dnode *n, int access)
 {
-	int fd;
+	int fd = vfs_reopen(d->s, n->path_fd, access);
 
-	do {
+	if (fd == -EACCES) {
+		struct elevation el;
+
+		disk_elevate(&el);
 		fd = vfs_reopen(d->s, n->path_fd, access);
-		if (fd == -EACCES) {
-			struct elevation el;
-
-			disk_elevate(&el);
-			fd = vfs_reopen(d->s, n->path_fd, access);
-			elevation_end(&el);
-		}
-	} while (fd < 0 && disk_make_room(d, -fd));
+		elevation_end(&el);
+	}
 	return fd;
 }
 

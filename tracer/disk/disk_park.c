@@ -12,6 +12,7 @@
 #include "base/io.h"
 #include "base/mem.h"
 #include "run/behaviour.h"
+#include "tracer/core/host/fds.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/files.h"
@@ -25,8 +26,8 @@
 
 enum {
 	OPEN_FILES = 256,          /* files are parked while more are open; each has one or two descriptors */
+	OPEN_FILES_SCARCE = 64,    /* the same when the host has few descriptors left */
 	ATTEMPTS = 4,              /* to park a file, for each one that is opened */
-	IN_USE_FILES = 4,          /* callers may be using the descriptors of so many of the most recent files */
 	COPY_BYTES_MAX = 16 << 20, /* a removed file with more data stays open; -max-files bounds their number */
 };
 
@@ -199,13 +200,13 @@ static void mark_used(struct disks *d, struct dnode *n)
 	list_add_tail(&d->open_nodes, &n->in_open);
 }
 
-/* Parks a few of the least recently used files. It makes few attempts, so it never reaches a file that is in use. */
-static void park_some(struct disks *d)
+/* Tries to park the least recently used files, until `kept` are open or it has made that many attempts. */
+static void park_oldest(struct disks *d, unsigned attempts, unsigned kept)
 {
 	if (d->is_parking)
 		return;
 	d->is_parking = true;
-	for (unsigned i = 0; i < ATTEMPTS && d->nopen > OPEN_FILES; i++) {
+	for (unsigned i = 0; i < attempts && d->nopen > kept; i++) {
 		struct dnode *n = dnode_ref(list_first(&d->open_nodes, struct dnode, in_open));
 
 		mark_used(d, n); /* if it stays open, the others get their turn */
@@ -213,6 +214,11 @@ static void park_some(struct disks *d)
 		dnode_drop_unchecked(d, n);
 	}
 	d->is_parking = false;
+}
+
+void disks_park_all(struct sim *s)
+{
+	park_oldest(s->disks, s->disks->nopen, 0);
 }
 
 void dnode_release_file(struct disks *d, struct dnode *n)
@@ -236,26 +242,8 @@ void dnode_set_fd(struct disks *d, struct dnode *n, int path_fd)
 	n->path_fd = path_fd;
 	d->nopen++;
 	mark_used(d, n);
-	park_some(d);
-}
-
-bool disk_make_room(struct disks *d, int error)
-{
-	unsigned left = d->nopen;
-
-	if (error != EMFILE && error != ENFILE)
-		return false;
-	list_each(n, &d->open_nodes, struct dnode, in_open) {
-		if (left-- <= IN_USE_FILES)
-			break;
-		if (n->rw_fd >= 0) {
-			close(n->rw_fd);
-			n->rw_fd = -1;
-			n->released = false;
-			return true;
-		}
-	}
-	BUG("no file descriptor is left to keep track of unsynced files; raise the hard limit (ulimit -Hn)");
+	/* With so few attempts, parking never reaches a file whose descriptor a caller is using. */
+	park_oldest(d, ATTEMPTS, host_fds_are_scarce() ? OPEN_FILES_SCARCE : OPEN_FILES);
 }
 
 /* ---- opening again ---- */
@@ -284,17 +272,12 @@ static void unpark(struct disks *d, struct dnode *n)
 	struct elevation el;
 	char path[PATH_MAX];
 
-	for (bool again = fd < 0; again;) {
-		int error;
-
-		disk_make_room(d, errno);
+	if (fd < 0) {
 		disk_elevate(&el);
-		errno = 0;
 		fd = open_parked(n);
-		error = errno;
+		if (fd < 0 && (errno == EMFILE || errno == ENFILE))
+			BUG("cannot open a parked file: %s", strerror(errno));
 		elevation_end(&el);
-		errno = error;
-		again = fd < 0 && (error == EMFILE || error == ENFILE);
 	}
 	if (fd >= 0) {
 		dnode_set_fd(d, n, fd);

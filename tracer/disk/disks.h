@@ -54,6 +54,8 @@ void disks_closing(struct sim *s, struct realfile *rf);
 
 /* Returns how many open files of guests hold these times. It may be called without sim.disks. */
 unsigned disks_guest_opens(const struct sim *s, const struct inode_times *times);
+/* Closes every descriptor that the model can open again. Call it only between syscalls. */
+void disks_park_all(struct sim *s);
 
 /* ---- names ---- */
 

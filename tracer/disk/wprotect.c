@@ -1,6 +1,7 @@
 #include "tracer/disk/wprotect.h"
 
 #include "base/mem.h"
+#include "tracer/core/host/fds.h"
 #include "tracer/filter/outer_filter.h"
 #include "tracer/core/proc_file.h"
 #include "tracer/core/ptrace.h"
@@ -52,7 +53,7 @@ static int fetch_uffd(struct task *t, bool in_call)
 		return -1;
 	theirs = guest_call(t, in_call, SYS_userfaultfd, O_CLOEXEC | USER_MODE_ONLY);
 	if (theirs >= 0) {
-		ours = (int)syscall(SYS_pidfd_getfd, pidfd, theirs, 0);
+		ours = host_fds_note((int)syscall(SYS_pidfd_getfd, pidfd, theirs, 0));
 		guest_call(t, in_call, SYS_close, theirs);
 	}
 	close(pidfd);

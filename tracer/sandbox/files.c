@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/seen_path.h"
 #include "base/whole_file.h"
+#include "tracer/core/host/fds.h"
 #include "tracer/guest/guest_files.h"
 #include "tracer/sandbox/file_calls.h"
 
@@ -25,22 +26,22 @@ int view_open(const char *path, int flags)
 
 int view_openat(int dir, const char *path, int flags, mode_t mode)
 {
-	return calls->open(dir, path, &(struct open_how){.flags = (unsigned)flags, .mode = mode});
+	return host_fds_note(calls->open(dir, path, &(struct open_how){.flags = (unsigned)flags, .mode = mode}));
 }
 
 int view_openat2(int dir, const char *path, const struct open_how *how)
 {
-	return calls->open(dir, path, how);
+	return host_fds_note(calls->open(dir, path, how));
 }
 
 int view_reopen(int fd, int flags)
 {
-	return calls->reopen(fd, flags);
+	return host_fds_note(calls->reopen(fd, flags));
 }
 
 int view_dup(int fd)
 {
-	return calls->dup(fd);
+	return host_fds_note(calls->dup(fd));
 }
 
 int view_read(const char *path, struct buf *out)

@@ -3,6 +3,7 @@
 #include "base/array.h"
 #include "base/io.h"
 #include "base/mem.h"
+#include "tracer/core/host/fds.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/builder.h"
 #include "tracer/core/sim.h"
@@ -34,7 +35,7 @@ int elevation_begin(struct elevation *el)
 	all = cap_dup(el->caps);
 	rc = !all || cap_fill(all, CAP_EFFECTIVE, CAP_PERMITTED) < 0 ? -1 : cap_set_proc(all);
 	cap_free(all);
-	el->cwd = openat(sandbox.proc, "self/cwd", O_PATH | O_CLOEXEC);
+	el->cwd = host_fds_note(openat(sandbox.proc, "self/cwd", O_PATH | O_CLOEXEC));
 	if (!rc && el->cwd >= 0 && !fchdir(sandbox.proc))
 		return 0;
 	elevation_end(el);

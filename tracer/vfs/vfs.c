@@ -5,6 +5,7 @@
 #include "kernel/pipe.h"
 #include "kernel/wall.h"
 #include "run/host_files/record.h"
+#include "tracer/core/host/fds.h"
 #include "tracer/sandbox/files.h"
 #include "tracer/sandbox/node_root.h"
 #include "tracer/sandbox/parts.h"
@@ -64,16 +65,6 @@ static void act_as_supervisor(void)
 	sandbox.caller = (struct file_caller){.uid = view_uid(), .gid = view_gid(), .caps = view_uid() ? 0 : FILE_CAPS};
 }
 
-static void raise_limits(void)
-{
-	struct rlimit r = {.rlim_cur = 1 << 20, .rlim_max = 1 << 20};
-
-	if (!setrlimit(RLIMIT_NOFILE, &r) || getrlimit(RLIMIT_NOFILE, &r) < 0)
-		return;
-	r.rlim_cur = r.rlim_max; /* an ordinary user: as far as allowed */
-	setrlimit(RLIMIT_NOFILE, &r);
-}
-
 static void find_devnodes(struct vfs *v)
 {
 	/* Numbers of Documentation/admin-guide/devices.txt. */
@@ -131,7 +122,7 @@ int vfs_init(struct sim *s, const struct shared_dirs *shared, struct err *e)
 	act_as_supervisor();
 	if (!v->switch_ids && !sandbox.plain && drop_file_caps() < 0)
 		return err_set(e, errno, "cannot drop capabilities");
-	raise_limits();
+	host_fds_begin();
 	umask(0);
 	return 0;
 }

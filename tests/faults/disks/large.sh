@@ -11,7 +11,7 @@ count=1100 limit=1024
 
 states() { sed -nE 's/^([0-9]+) old, ([0-9]+) new, ([0-9]+) moved$/\1 \2 \3/p; /^warning/p' out; }
 leaves() { # ACTION POLICY EXPECTED [OPTION...]
-	capture prlimit --nofile=$limit simrun -disk posix -fault "power:node=db,call=getpriority,policy=$2" "${@:4}" \
+	capture prlimit --nofile="$limit" simrun -disk posix -fault "power:node=db,call=getpriority,policy=$2" "${@:4}" \
 		sh -c "SIMRUN_NODE=db ./many $1 $count | cat"
 	equal "$count files, $1, $2 ${*:4}" "$(states)" "${3//N/$count}"
 }
@@ -27,9 +27,36 @@ done
 
 # The hunt's branches begin at snapshots in which most files are parked.
 for sandbox in auto plain; do
-	answers 0 "a hunt with snapshots, -sandbox $sandbox" '^PASS' prlimit --nofile=$limit simrun hunt -sandbox $sandbox -j 1 -runs 4 -faults power \
+	answers 0 "a hunt with snapshots, -sandbox $sandbox" '^PASS' prlimit --nofile="$limit" simrun hunt -sandbox $sandbox -j 1 -runs 4 -faults power \
 		sh -c "SIMRUN_NODE=db sh -c './many remove $count; sleep 3' & sleep 5"
 done
+
+# The host's limit on descriptors either leaves the hash alone, or ends the run as an error that names it.
+cat >hold.py <<'END'
+import os, sys
+for i in range(int(sys.argv[2])):
+    os.write(os.open(f"held{i}", os.O_CREAT | os.O_RDWR) if sys.argv[1] == "file" else os.memfd_create("held"), b"x")
+print("all are open")
+END
+cat >hold <<'END'
+#!/bin/sh
+# hold LIMIT SANDBOX KIND COUNT
+exec prlimit --nofile="$1" simrun -seed 1 -epoch 2024-01-01T00:00:00Z -sandbox "$2" -accept idle-fault -fault power:node=db,at=1h \
+	sh -c "SIMRUN_NODE=db python3 -S hold.py $3 $4 | cat"
+END
+chmod +x hold
+for sandbox in auto plain; do
+	answers 0 "950 open files under a limit of 1024, -sandbox $sandbox" '^all are open' ./hold 1024 $sandbox file 950
+	equal 'they have the hash of a higher limit' "$(grep 'determinism hash' out)" "$(./hold 4096 $sandbox file 950 2>&1 | grep 'determinism hash')"
+	for kind in file memfd; do
+		answers 125 "too many of the kind $kind, -sandbox $sandbox" 'limit of 1024 open files.*ulimit -Hn' ./hold 1024 $sandbox $kind 1015
+		silent 'the guest gets no error' 'Too many open files'
+	done
+done
+answers 0 'such a run replays under a higher limit' 'hashes are not compared' prlimit --nofile=4096 simrun replay .simrun/seed-1
+if simrun -sandbox namespaces true >/dev/null 2>&1; then
+	limit=256 leaves replace all-lost 'N 0 0'
+fi
 
 cat >segments.py <<'END'
 import mmap, os, sys, time

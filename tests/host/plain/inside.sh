@@ -93,8 +93,8 @@ part_limits() {
 	capture simrun -faults none cat unreadable closed/file
 	silent 'a true denial is not' 'make it readable'
 	echo old >open
-	answers 0 'a file is copied when no descriptor is left' '^600 old' prlimit --nofile=902 simrun -faults none perl -e '
-		open F, "<open"; open $f[$n++], "<", "/etc/passwd" or last for 1 .. 1000;
+	answers 0 'a file is copied when few descriptors are left' '^600 old' prlimit --nofile=902 simrun -faults none perl -e '
+		open F, "<open"; open $f[$n++], "<", "/etc/passwd" or die $! for 1 .. 850;
 		chmod 0600, \*F or die $!; printf "%o %s", (stat F)[2] & 0777, <F>'
 }
 
@@ -133,7 +133,7 @@ part_memory() {
 	answers 125 'the host refuses process_vm_readv' 'process_vm_readv is refused' simrun -sandbox namespaces true
 	answers 0 'doctor passes, and names the cost' '^OK +sandbox .*slower without process_vm_readv' simrun doctor
 	answers 125 'too few descriptors are refused' 'at least 902 descriptors.*ulimit -n' prlimit --nofile=901 simrun true
-	answers 0 "guests use up the supervisor's descriptors" '^Too many open files' prlimit --nofile=902 simrun -faults none \
+	answers 125 "guests use up the supervisor's descriptors" 'limit of 902 open files' prlimit --nofile=902 simrun -faults none \
 		perl -e 'open $f[$n++], "<", "/etc/passwd" or last for 1 .. 1000; syswrite STDOUT, "$!\n"'
 }
 

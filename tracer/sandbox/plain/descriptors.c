@@ -4,6 +4,7 @@
 #include "base/err.h"
 #include "base/io.h"
 #include "base/mem.h"
+#include "tracer/core/host/fds.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/sandbox/plain/calls.h"
 #include "tracer/sandbox/vdir.h"
@@ -70,41 +71,13 @@ int plain_dup(int fd)
 	return copy;
 }
 
-static struct {
-	int fd[4]; /* as many as store_copy() has open at once */
-	unsigned count, releases;
-} reserve;
-
-void descriptors_release_reserve(void)
-{
-	reserve.releases++;
-	while (reserve.count)
-		close_keeping_errno(reserve.fd[--reserve.count]);
-}
-
-void descriptors_restore_reserve(void)
-{
-	const int error = errno;
-
-	ENSURE(reserve.releases);
-	if (--reserve.releases)
-		return;
-	while (reserve.count < ARRAY_LEN(reserve.fd) &&
-	       (reserve.fd[reserve.count] = fcntl(sandbox.proc, F_DUPFD_CLOEXEC, 3)) >= 0)
-		reserve.count++;
-	errno = error;
-}
-
 static void list_numbers(struct vdir *out)
 {
-	int dir;
+	const int dir = host_fds_note(openat(sandbox.proc, "self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC));
 
-	descriptors_release_reserve();
-	dir = openat(sandbox.proc, "self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (dir < 0 || vdir_read(out, dir) < 0)
 		BUG("cannot list the descriptors: %s", strerror(errno));
 	close(dir);
-	descriptors_restore_reserve();
 }
 
 /* Start with {0}, and go on to the end. */
@@ -132,10 +105,8 @@ static bool scan_next(struct scan *s)
 
 void descriptors_begin(void)
 {
-	descriptors_release_reserve(); /* its numbers change, so they must not count as inherited */
 	for (struct scan s = {0}; scan_next(&s);)
 		map_put(&inherited, (uint64_t)s.fd, &inherited);
-	descriptors_restore_reserve();
 }
 
 /* The sandbox never opens a host's file for writing, so such a descriptor is of simrun's own output. */

@@ -21,12 +21,6 @@ const struct bind *descriptor_bind(int fd);
 
 /* Those that are open now are not the sandbox's, and the other functions ignore them. */
 void descriptors_begin(void);
-/*
- * Guests can use up the supervisor's descriptors. Between these two calls a few are free, which must be closed again.
- * Pairs can be nested. Both keep errno.
- */
-void descriptors_release_reserve(void);
-void descriptors_restore_reserve(void);
 bool descriptors_exist(const struct inode *n);
 /* Makes all descriptors of the host's file `n` refer to dir/path. */
 void descriptors_move(const struct inode *n, int dir, const char *path);

@@ -231,16 +231,11 @@ static int make_copy(struct inode *n, bool with_data)
 
 int store_copy(struct inode *n, bool with_data)
 {
-	int rc;
-
 	if (n->stored)
 		return 0;
 	if (n->removed)
 		return fail_with(ENOENT);
-	descriptors_release_reserve();
-	rc = make_copy(n, with_data);
-	descriptors_restore_reserve();
-	return rc;
+	return make_copy(n, with_data);
 }
 
 int store_claim(struct inode *n, bool with_data)

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "kernel/chardev.h"
 #include "kernel/pipe.h"
+#include "tracer/core/host/fds.h"
 #include "tracer/disk/disks.h"
 #include "tracer/procfs/procfs.h"
 #include "tracer/sandbox/files.h"
@@ -554,7 +555,7 @@ struct verdict sys_memfd_create(struct call *c)
 	if (n < 0)
 		return FAIL(n == -EFAULT ? EFAULT : EINVAL);
 	call_note(c, "%s", name);
-	fd = memfd_create(name, flags | MFD_CLOEXEC);
+	fd = host_fds_note(memfd_create(name, flags | MFD_CLOEXEC));
 	if (fd < 0)
 		return FAIL(errno);
 	view_fstat(fd, &st);

@@ -1,5 +1,6 @@
 /* Memory that is more than private and anonymous: mappings of files, shared memory, executable pages. */
 #include "kernel/chardev.h"
+#include "tracer/core/host/fds.h"
 #include "tracer/core/layout.h"
 #include "tracer/core/maps.h"
 #include "tracer/sandbox/view.h"
@@ -169,7 +170,7 @@ static struct verdict map_zero(struct call *c, const struct file *f)
 		arg[3] |= MAP_ANONYMOUS;
 		return mem_map_fd(c, -1, arg);
 	}
-	zeros = memfd_create(MAPS_ZERO_MEMFD, MFD_CLOEXEC);
+	zeros = host_fds_note(memfd_create(MAPS_ZERO_MEMFD, MFD_CLOEXEC));
 	if (zeros < 0)
 		return observe_fail(c, -ENOMEM);
 	if (!ftruncate(zeros, (off_t)arg[1]))

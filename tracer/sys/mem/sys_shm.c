@@ -8,6 +8,7 @@
 #include "base/err.h"
 #include "kernel/cred.h"
 #include "kernel/ipc/sysv_shm.h"
+#include "tracer/core/host/fds.h"
 #include "tracer/sandbox/files.h"
 #include "tracer/sys/mem/mem.h"
 #include "tracer/core/ptrace.h"
@@ -45,7 +46,7 @@ static int make_memory(const struct shm_segment *seg)
 	int fd;
 
 	snprintf(name, sizeof name, "SYSV%08x", (unsigned)seg->perm.key);
-	fd = memfd_create(name, MFD_CLOEXEC);
+	fd = host_fds_note(memfd_create(name, MFD_CLOEXEC));
 	if (fd >= 0 && ftruncate(fd, (off_t)seg->size) < 0) {
 		close(fd);
 		return -1;

@@ -4,6 +4,7 @@
 #include "arch/arch.h"
 #include "base/err.h"
 #include "base/mem.h"
+#include "tracer/core/host/fds.h"
 #include "tracer/core/maps.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
@@ -225,7 +226,7 @@ static bool map_queues(struct uring *ring, const struct io_uring_params *p)
 
 	ring->shared_size = arch_page_up(p->sq_off.array + p->sq_entries * sizeof *ring->sq_array);
 	ring->size = ring->shared_size + arch_page_up(p->sq_entries * sizeof *ring->sqes);
-	ring->memfd = memfd_create(ANONYMOUS_MEMFD, MFD_CLOEXEC);
+	ring->memfd = host_fds_note(memfd_create(ANONYMOUS_MEMFD, MFD_CLOEXEC));
 	if (ring->memfd < 0)
 		return false;
 	if (!ftruncate(ring->memfd, (off_t)ring->size))
