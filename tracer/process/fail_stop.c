@@ -349,6 +349,16 @@ void fail_stop_note_failed_request(struct sim *s, int64_t took_ns)
 	}
 }
 
+/*
+ * Returns whether a node that runs on may be waiting for a restart. One that serves no requests and has not named its
+ * error shows no sign of that. It may have ignored the error, and a restart would then repeat the work that it has lost.
+ */
+static bool may_await_restart(const struct sim *s, const struct fail_stop *st)
+{
+	return !run_has(s->cfg, BEHAVIOUR_ONE_VERDICT) || last_words_has_listened(st->node) ||
+	       error_log_named_ago_ns(&st->erred.log, s->kern.clock.now_ns) != INT64_MAX;
+}
+
 /* A script may fail at the first error, so its nodes restart first. One message without a reply may be a farewell. */
 void fail_stop_checks_begin(struct sim *s, int64_t for_ns, bool sees_errors)
 {
@@ -368,6 +378,8 @@ void fail_stop_checks_begin(struct sim *s, int64_t for_ns, bool sees_errors)
 		if ((timer_armed(&node_host(st->node)->restart_timer) && !node_host(st->node)->is_ending) ||
 		    node_host(st->node)->awaits_disk)
 			node_restart_at(s, st->node, now);
+		else if (!may_await_restart(s, st))
+			continue;
 		else if (!sees_errors && st->erred.last_request_ns - st->erred.first_request_ns < silence_ns)
 			restart_soon(s, st);
 		else

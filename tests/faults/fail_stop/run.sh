@@ -91,7 +91,7 @@ part_unnamed() {
 # head writes the rest after a short write. Only with a second hit of the fault does it get ENOSPC.
 part_short() {
 	local full=disk-full:node=db,call=write,path=log,free=5,then=restart
-	local test=(sh -c 'SIMRUN_NODE=db sh -c "head -c 9 /dev/zero >log; sleep 9" & sleep 1; simrun quiet 1s; sleep 1')
+	local test=(sh -c 'SIMRUN_NODE=db sh -c "head -c 9 /dev/zero >log; nc -l 7001" & sleep 1; simrun quiet 1s; sleep 1')
 	succeeds 'a node completes a short write' simrun -fault "$full,when=1" "${test[@]}"
 	says 'the warning claims no error' '^warning: simrun kills and restarts db after a short write to a full disk$'
 	answers 0 'an errno after it is a disk error' '^warning: simrun kills and restarts db after its disk error$' \
@@ -110,6 +110,11 @@ part_scripts() {
 	answers 2 'an unchecked stop is no pass' 'no phase without faults followed' "${run[@]}" bash script.sh abort :
 	answers 2 'a script that reads the pipe of a stopped node is no deadlock' 'is down after a disk error that never ends' \
 		simrun -fault disk-error:node=db,scope=data sh -c "SIMRUN_NODE=db sh -c 'sleep 0.1; echo >>log; exit 0' | cat"
+	local once=(simrun -fault 'disk-error:node=db,path=log,call=write,when=1' sh -c
+		'SIMRUN_NODE=db perl -e "$0" "$1" & sleep 1; simrun quiet 1h; sleep 1; [ -s log ]'
+		'open F, ">>log"; syswrite F, "row" or warn $ARGV[0] eq "named" ? $! : "done"; sleep 99')
+	exits 1 'no restart hides the write that a worker has lost in silence' "${once[@]}" silent
+	succeeds 'a worker that names its error is restarted' "${once[@]}" named
 	answers 1 'simrun fail counts' 'lost rows' "${run[@]}" bash script.sh exit 'simrun quiet 1s; simrun fail "lost rows"'
 	exits 1 'so does the exit of a node in the foreground' "${run[@]}" sh -ec "SIMRUN_NODE=db sh -c '$writer'; simrun quiet 1s"
 	exits 1 'or after wait' "${run[@]}" sh -ec "SIMRUN_NODE=db sh -c '$writer' & wait \$!; simrun quiet 1s"
