@@ -45,7 +45,7 @@ outcomes_of_case() { # FORMAT/CASE
 	[ ! -f find.pin.json ] || echo "$1 find.pin.json retest: $(retested find.pin.json)"
 	[ -d corpus ] || return 0
 	mkdir known && jq '.directory = ".."' find.pin.json >known/find.pin.json
-	run "$simrun" hunt -v -j 1 -runs 4 -shrink 0 -corpus corpus -known known -finds "$work/reports/finds.json" \
+	run "$simrun" hunt -v -j 1 -runs 24 -shrink 0 -corpus corpus -known known -finds "$work/reports/finds.json" \
 		-faults power sh unsynced.sh
 	echo "$1 corpus and -known: status $status, $(grep -oE '[0-9]+ records? read' "$out")," \
 		"$(jq -cs 'map([.symptom.key, .known])' "$work/reports/finds.json")"
