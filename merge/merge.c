@@ -103,14 +103,13 @@ static void add_unseen_finds(struct merge *m, const struct attempt *a)
 
 /*
  * Counts a run towards the find for its group of runs with the same symptom, and creates that find from the group's
- * first run. This is for shards that recorded no list of finds: a killed shard writes none, and an earlier release
- * wrote only some text for each run directory.
+ * first run. This is for shards that recorded no list of finds, as a killed one does not. The run's `line` may say what
+ * the find needs.
  */
-static void add_by_symptom(struct merge *m, const struct attempt *a, struct trial *o, const char *recorded,
-			   size_t group)
+static void add_by_symptom(struct merge *m, const json_t *line, struct trial *o, size_t group)
 {
 	struct find *find = finds_of_group(&m->finds, group);
-	char *needs = recorded ? json_exact_text(json_object_get(json_object_get(a->end, "finds"), recorded)) : NULL;
+	char *needs = json_exact_text(json_object_get(line, "needs"));
 
 	if (!find || find->pin) {
 		find = finds_append(&m->finds, find_new(&m->finds.groups.v[group].failure, o, o->dir ? o->dir : ""));
@@ -121,8 +120,7 @@ static void add_by_symptom(struct merge *m, const struct attempt *a, struct tria
 	free(needs);
 }
 
-static void add_finds(struct merge *m, const struct attempt *a, const json_t *line, struct trial *o,
-		      const char *recorded)
+static void add_finds(struct merge *m, const struct attempt *a, const json_t *line, struct trial *o)
 {
 	groups_add(&m->finds.groups, o->run, &o->res);
 	add_listed_finds(m, a, line, o);
@@ -134,7 +132,7 @@ static void add_finds(struct merge *m, const struct attempt *a, const json_t *li
 		if (!failure_shown_by(&m->finds.groups.v[g].failure, &o->res))
 			continue;
 		if (!json_object_get(a->end, "find_list") && !o->known)
-			add_by_symptom(m, a, o, recorded, g);
+			add_by_symptom(m, line, o, g);
 		find = finds_of_group(&m->finds, g);
 		if (find && !o->command.len)
 			buf_add(&o->command, find->record.command.data, find->record.command.len);
@@ -160,7 +158,7 @@ static void report_run(struct merge *m, const struct journal_run *run, const jso
 		json_object_set_new(o->members, "shard", json_integer((json_int_t)run->attempt->shard));
 	}
 	if (r->hunt && outcome_is_bad(&o->res))
-		add_finds(m, run->attempt, line, o, recorded);
+		add_finds(m, run->attempt, line, o);
 	if (verdict_status(o->res.cls) == STATUS_FAIL && !ftruncate(m->spool, 0) && !lseek(m->spool, 0, SEEK_SET))
 		record_load_output(line, o->cfg.output_fd = m->spool);
 	reporter_note_excused(r, o, false);
@@ -350,7 +348,7 @@ static void describe_hunt(struct merge *m)
 		buf_addf(&m->reporter.hunt_scope, "from shard %" PRIu64 ", which made %zu of the runs:\n%s",
 			 longest->shard, longest->nruns, scope);
 	free(scope);
-	if (longest && json_object_get(longest->end, "tested")) { /* journals of earlier releases lack the lists */
+	if (longest && json_object_get(longest->end, "tested")) {
 		strvec_addf(&m->reporter.summary.tested,
 			    "these lists are those of shard %" PRIu64 ", which made %zu of the runs", longest->shard,
 			    longest->nruns);

@@ -9,7 +9,7 @@ _Static_assert(GAPS < 8 * sizeof(gap_set), "a gap_set must hold every gap");
 
 /*
  * A gap's sentence has its subject between `before` and `after`. Users give the names to -accept, and journals store
- * them, so a name never changes. Journals up to 0.8.0 have the sentences, so a new wording needs a row for gaps_load().
+ * them, so a name never changes.
  */
 static const struct {
 	const char *name, *before, *after;
@@ -130,28 +130,16 @@ void gaps_remove(struct buf *gaps, enum gap gap, const char *subject)
 	*gaps = rest;
 }
 
-/* Sets *entry from a sentence of n bytes. GAP_OTHER, the last kind, matches any. */
-static void read_sentence(const char *line, size_t n, struct gap_entry *entry)
-{
-	for (entry->gap = 0;; entry->gap++) {
-		const size_t before = strlen(kinds[entry->gap].before), after = strlen(kinds[entry->gap].after);
-
-		if (n >= before + after && !memcmp(line, kinds[entry->gap].before, before) &&
-		    !memcmp(line + n - after, kinds[entry->gap].after, after)) {
-			set_subject(entry, line + before, n - before - after);
-			return;
-		}
-	}
-}
-
 void gaps_load(struct buf *gaps, const char *stored)
 {
 	for (size_t n; *stored; stored += n + (stored[n] == '\n')) {
 		struct gap_entry entry;
 
 		n = strcspn(stored, "\n");
-		if (!read_line(stored, &entry))
-			read_sentence(stored, n, &entry);
+		if (!read_line(stored, &entry)) {
+			entry.gap = GAP_OTHER;
+			set_subject(&entry, stored, n);
+		}
 		gap_add(gaps, entry.gap, entry.subject);
 	}
 }

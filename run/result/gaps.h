@@ -31,7 +31,7 @@ enum gap {
 	GAP_UNREACHED_PROPERTY,
 	GAP_NO_SETUP,
 	GAP_UNSTARTED_NODE,   /* a node */
-	GAP_FAILED_NODE,      /* a node; only in journals of 0.8.0 and earlier */
+	GAP_FAILED_NODE,      /* a node; only migrate() adds it */
 	GAP_UNFINISHED_WORK,  /* a workload, or the driver */
 	GAP_UNFINISHED_CHECK, /* a program of "finally" */
 	GAP_UNTESTED_TARGET,  /* a phrase of workload_untested() */
@@ -66,10 +66,7 @@ bool gaps_contain(const struct buf *gaps, enum gap gap, const char *subject);
 void gaps_add_all(struct buf *gaps, const struct buf *from, gap_set kinds);
 /* Removes the gap with this subject, or all of its kind if `subject` is NULL. */
 void gaps_remove(struct buf *gaps, enum gap gap, const char *subject);
-/*
- * Adds the gaps of a list that was read from a file. Releases up to 0.8.0 stored each gap as its sentence, and this
- * converts those.
- */
+/* Adds the gaps of a list that was read from a file. A line of another form becomes a GAP_OTHER. */
 void gaps_load(struct buf *gaps, const char *stored);
 
 /* Appends the sentence that describes a gap, and a newline. */

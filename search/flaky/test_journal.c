@@ -135,8 +135,6 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 	if (test->reproduction.summary.len)
 		test->reproduction.match = match_at(json_object_get(j, "reproduction"), "match");
 	tally_add_doubts(&test->doubts, json_object_get(j, "doubts"));
-	if (!json_object_get(j, "doubts") && result == TEST_PASSED && test->reason.len) /* of -strict, up to 0.8.0 */
-		tally_doubt(&test->doubts, "%s", test->reason.data);
 	load_text(&test->notes, json_object_get(j, "notes"));
 	free(name);
 	return true;

@@ -461,8 +461,6 @@ json_t *find_json(const struct find *find)
 					    "avoided_runs", (json_int_t)find->avoided_runs, "stall_ns",
 					    (json_int_t)find->stall_ns, "tolerated", find->tolerated, "diffuse",
 					    find->is_diffuse, "demands", demands_json(&find->demands)));
-	if (find->gave_up)
-		json_object_set_new(j, "gave_up", json_true());
 	if (find->is_unclear)
 		json_object_set_new(j, "unclear", json_true());
 	if (find->unexplained_runs)
@@ -508,7 +506,6 @@ struct find *find_from_json(const json_t *j)
 	find->unexplained_runs = (uint64_t)json_number_at(j, "unexplained_runs");
 	find->stall_ns = (int64_t)(uint64_t)json_number_at(j, "stall_ns");
 	find->demands = demands_from_json(json_object_get(j, "demands"));
-	find->gave_up = json_flag_at(j, "gave_up");
 	find->is_unclear = json_flag_at(j, "unclear");
 	find->tolerated = json_is_true(json_object_get(j, "tolerated"));
 	return find;

@@ -34,13 +34,9 @@ struct find {
 	unsigned ingredients;
 	enum harm harm;   /* the least harm with which a run has shown the find */
 	int64_t stall_ns; /* the length of the stall that the find needs, or 0 */
-	/*
-	 * The find does not fail the command, because its stall exceeds -max-stall, something has expired, or the
-	 * driver gave up.
-	 */
+	/* The find does not fail the command, because its stall exceeds -max-stall, or something has expired. */
 	bool tolerated;
 	bool is_unclear; /* outcome_unclear() holds for all its runs */
-	bool gave_up; /* in a journal of 0.8.0 or earlier: it is tolerated because the driver only ran out of retries */
 	bool is_diffuse; /* the find has no proved cause, and its faults fire too often for a reader to follow */
 
 	uint64_t count;             /* the number of runs that showed the find */

@@ -63,7 +63,7 @@ static bool lacks_retry(const struct find *find)
 {
 	const struct find_record *f = &find->record;
 
-	if (find->gave_up || failure_is_of_system(&f->failure))
+	if (failure_is_of_system(&f->failure))
 		return false;
 	return f->shrunk || !f->dir ? f->lacks_retry : find->harm > HARM_JITTER && find_lacks_retry(f->dir);
 }
@@ -137,9 +137,7 @@ static void report_find(const struct find *find, struct reporter *r)
 		entry->pin = xstrdup(find->pin);
 		add_avoidance(find, r->o->cfg.verbose, &entry->remark);
 	} else if (entry->status == FIND_TOLERATED) {
-		entry->label = find->gave_up    ? "gave up after its retries"
-			       : find->stall_ns ? "beyond -max-stall"
-						: "only at a later date";
+		entry->label = find->stall_ns ? "beyond -max-stall" : "only at a later date";
 	} else {
 		for (size_t i = 0; i < find->other_tests.n; i++)
 			find_say_as(&entry->body, ROLE_ALSO, "another test fails: %s", find->other_tests.v[i]);

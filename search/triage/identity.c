@@ -52,12 +52,6 @@ static bool only_earlier_is_tolerated(const struct identity *earlier, const stru
 	return earlier->find->tolerated && !later->find->tolerated;
 }
 
-/* Returns whether exactly one of the two failures is tolerated because the driver ran out of retries. */
-static bool only_one_gave_up(const struct identity *earlier, const struct identity *later)
-{
-	return earlier->find->gave_up != later->find->gave_up;
-}
-
 /* ---- symptoms ---- */
 
 /* Returns whether both failures are undone reads. One option accepts all of those, so they form one find. */
@@ -484,7 +478,6 @@ const struct identity_rule identity_rules[] = {
 	{only_earlier_lacks_retry,   {DIFF, 0,    0,     0,    0,    DIFF}},
 	{need_date_and_fault,        {DIFF, DIFF, 0,     0,    0,    DIFF}},
 	{only_earlier_is_tolerated,  {DIFF, 0,    0,     0,    0,    DIFF}},
-	{only_one_gave_up,           {DIFF, DIFF, 0,     0,    0,    DIFF}},
 	{only_one_is_beyond_quiet,   {DIFF, DIFF, 0,     0,    0,    DIFF}},
 
 	{both_need_stall,            {SAME, SAME, 0,     0,    0,    SAME}},

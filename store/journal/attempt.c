@@ -27,7 +27,7 @@ static json_t *parse_line(const struct attempt *a, size_t offset, size_t length)
 {
 	json_t *line = json_loadb(a->data + offset, length, JSON_ALLOW_NUL, NULL);
 
-	migrate_journal_line(line, a->header);
+	migrate_journal_line(line, a->header, a->end);
 	return line;
 }
 

@@ -2,7 +2,6 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "judge/giving_up.h"
 #include "run/result.h"
 #include "run/result_fields.h"
 #include "run/spool.h"
@@ -149,8 +148,6 @@ bool record_load(const json_t *record, struct trial *o)
 	fields_load(record, outcome_fields, o);
 	fields_load(record, result_fields, &o->res);
 	load_gaps(&o->res.gaps);
-	if (json_is_true(json_object_get(record, "out_of_retries")) && o->res.symptoms.len) /* 0.8.0 stored a failure */
-		giving_up_apply(&o->res);
 	o->known &= verdict_status(o->res.cls) == STATUS_FAIL;
 	properties = json_dumps(json_object_get(result, "properties"), JSON_COMPACT);
 	if (properties)

@@ -4,9 +4,13 @@
 #include "base/parse/json_get.h"
 #include "base/parse/prefix.h"
 #include "base/parse/json_text.h"
+#include "judge/command.h"
+#include "judge/giving_up.h"
+#include "run/result.h"
 #include "run/result/cause.h"
 #include "store/migrate/behaviour_keys.h"
 #include "store/migrate/events.h"
+#include "store/migrate/gaps.h"
 #include "store/migrate/sentences.h"
 
 #include <stdlib.h>
@@ -206,10 +210,14 @@ static void migrate_find(json_t *find)
 	free(needs);
 }
 
-static void migrate_finds(const json_t *finds)
+/* Also drops the finds that 0.8.0 tolerated because the driver gave up. Their runs become inconclusive. */
+static void migrate_finds(json_t *finds)
 {
-	for (size_t i = 0; i < json_array_size(finds); i++)
-		migrate_find(json_array_get(finds, i));
+	for (size_t i = json_array_size(finds); i--;)
+		if (json_flag_at(json_array_get(finds, i), "gave_up"))
+			json_array_remove(finds, i);
+		else
+			migrate_find(json_array_get(finds, i));
 }
 
 static void migrate_test(json_t *test)
@@ -218,6 +226,43 @@ static void migrate_test(json_t *test)
 		json_object_set_new(test, "result", json_string("undecided"));
 	reword(test, "reason", SENTENCE_CAUSE);
 	migrate_finds(json_object_get(test, "finds"));
+	/* The reason of a passing test said what it had not tested. */
+	if (has_text(test, "result", "passed") && *json_text_at(test, "reason") && !json_object_get(test, "doubts")) {
+		json_object_set_new(
+			test, "doubts",
+			json_pack("{s:O, s:i}", "gaps", json_object_get(test, "reason"), "passed", PASSED_OTHERS));
+		name_gaps(json_object_get(test, "doubts"), "gaps");
+	}
+}
+
+/* Converts the line of a run whose driver only gave up. 0.8.0 stored that as a tolerated failure. */
+static void migrate_giving_up(json_t *line)
+{
+	static const char *const of_failure[] = {"symptoms", "group", "last_line", "gave_up"};
+	json_t *result = json_object_get(line, "result");
+	struct run_result res = {0};
+
+	if (!json_flag_at(line, "out_of_retries") || !result_verdict_from_json(result, &res) ||
+	    verdict_status(res.cls) != STATUS_FAIL)
+		return;
+	snprintf(res.message, sizeof res.message, "%s", json_text_at(result, "message"));
+	snprintf(res.last_line, sizeof res.last_line, "%s", json_text_at(result, "last_line"));
+	buf_adds(&res.symptoms, json_text_at(line, "res.symptoms"));
+	buf_adds(&res.hints, json_text_at(line, "res.hints"));
+	giving_up_apply(&res);
+	for (size_t i = 0; i < ARRAY_LEN(of_failure); i++) {
+		char name[32];
+
+		snprintf(name, sizeof name, "res.%s", of_failure[i]);
+		json_object_del(line, name);
+		json_object_del(result, of_failure[i]);
+	}
+	json_object_update_new(result, json_pack("{s:s, s:s, s:o, s:b}", "verdict", verdict_name(res.cls), "class",
+						 verdict_class_name(res.cls), "message",
+						 json_bytes(res.message, strlen(res.message)), "tolerated_giving_up", 1));
+	json_object_set_new(line, "res.message", json_exact(res.message));
+	json_object_set_new(line, "res.hints", json_exact(res.hints.data));
+	run_result_clear(&res);
 }
 
 /* Converts the line of a run. It has the members of struct run_result, as texts, beside the object of -json. */
@@ -242,17 +287,22 @@ static void migrate_journal_run(json_t *line, bool is_of_hunt)
 			json_array_append_new(output, json_string(failed_node));
 	if (is_of_hunt && !json_integer_value(json_object_get(line, "index")))
 		json_object_set_new(line, "control", json_true());
+	name_gaps(line, "res.gaps");
+	migrate_giving_up(line);
 	json_decref(symptoms);
 	free(text);
 }
 
 /* A line without a header is converted too. That changes nothing in one of today's form. */
-void migrate_journal_line(json_t *line, const json_t *header)
+void migrate_journal_line(json_t *line, const json_t *header, const json_t *end)
 {
 	if (json_integer_value(json_object_get(header, "format")) == STORED_FORMAT)
 		return;
 	if (json_object_get(line, "result"))
 		migrate_journal_run(line, json_is_object(json_object_get(json_object_get(header, "sweep"), "hunt")));
+	/* f92f6d7 had no list of finds, but a text for each run directory. */
+	json_object_set(line, "needs", json_object_get(json_object_get(end, "finds"), json_text_at(line, "dir")));
+	name_gaps(line, "gaps");
 	migrate_test(json_object_get(line, "test"));
 	migrate_finds(json_object_get(line, "find_list"));
 }

@@ -31,7 +31,10 @@ enum stored_kind {
  * report. Returns 0, or -1 with *e if the format is unknown or a former member is invalid.
  */
 int migrate(enum stored_kind kind, json_t *j, struct err *e);
-/* The same for a line of a shard's journal. `header` is the journal's first line, or NULL if that is damaged. */
-void migrate_journal_line(json_t *line, const json_t *header);
+/*
+ * The same for a line of a shard's journal. `header` and `end` are the journal's first and last lines, or NULL if those
+ * are damaged, missing or not yet read.
+ */
+void migrate_journal_line(json_t *line, const json_t *header, const json_t *end);
 
 #endif

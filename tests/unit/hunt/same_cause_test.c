@@ -75,7 +75,7 @@ struct side {
 	const char *accepted_by; /* the pin file that has accepted it in a shard or in a round of flaky */
 	const char *env;         /* a variable of its run, as NAME=VALUE */
 	int64_t stall_ms;
-	bool unshrunk, cut_short, lacks_retry, tolerated, gave_up, matched;
+	bool unshrunk, cut_short, lacks_retry, tolerated, matched;
 	bool has_outage;  /* so flaky does not rate it as likely */
 	bool is_proved;   /* as demands.are_needed */
 	bool unisolated;  /* its run has other tests too */
@@ -255,11 +255,6 @@ static const struct row {
 	{"no fault after a date", {DATE}, {0}, "===.=="},
 	{"a failure after a tolerated one", {.tolerated = true}, {0}, ".==.=."},
 	{"a tolerated one after a failure", {0}, {.tolerated = true}, "===.=="},
-	{"giving up after a failure", {PAUSE}, {PAUSE, .tolerated = true, .gave_up = true}, "..=..."},
-	{"giving up twice",
-	 {PAUSE, .tolerated = true, .gave_up = true},
-	 {PAUSE, .tolerated = true, .gave_up = true},
-	 "=.==.="},
 	{"a silence that ends", {ENDLESS_SILENCE}, {SILENCE}, "..=>.="},
 	{"a silence that does not end", {SILENCE}, {ENDLESS_SILENCE}, "..=>.="},
 	{"two of those", {ENDLESS_SILENCE}, {ENDLESS_SILENCE}, "===>.="},
@@ -415,7 +410,6 @@ static struct find *find_of(const struct side *side)
 	find->record.cut_short = side->cut_short;
 	find->record.lacks_retry = side->lacks_retry;
 	find->tolerated = side->tolerated;
-	find->gave_up = side->gave_up;
 	find->matched = side->matched;
 	find->stall_ns += side->stall_ms * 1000000;
 	find->demands = (struct demands){.outage = side->has_outage, .are_needed = side->is_proved};

@@ -181,20 +181,20 @@ static void test_gap_of_an_older_journal(void **state)
 	tally_clear(&tally);
 }
 
-static void test_each_gap_has_its_own_name_and_sentence(void **state)
+static void test_each_gap_has_its_own_name(void **state)
 {
 	for (enum gap gap = 0; gap < GAP_OTHER; gap++) {
-		struct buf name = {0}, sentence = {0}, loaded = {0};
+		struct buf name = {0}, stored = {0}, loaded = {0};
 		gap_set set = 0;
 
 		gap_set_say(&name, GAP_BIT(gap));
 		assert_int_equal(gap_set_parse(&set, name.data, &(struct err){0}), 0);
 		assert_int_equal(set, GAP_BIT(gap));
-		gap_say(&sentence, gap, "");
-		gaps_load(&loaded, sentence.data);
+		gap_add(&stored, gap, "");
+		gaps_load(&loaded, stored.data);
 		assert_true(gaps_have(&loaded, gap));
 		buf_clear(&name);
-		buf_clear(&sentence);
+		buf_clear(&stored);
 		buf_clear(&loaded);
 	}
 }
@@ -262,7 +262,7 @@ int main(void)
 		cmocka_unit_test(test_unreached_properties),
 		cmocka_unit_test(test_gaps),
 		cmocka_unit_test(test_gap_of_an_older_journal),
-		cmocka_unit_test(test_each_gap_has_its_own_name_and_sentence),
+		cmocka_unit_test(test_each_gap_has_its_own_name),
 		cmocka_unit_test(test_doubts_of_several_hunts),
 		cmocka_unit_test(test_thin_runs),
 		cmocka_unit_test(test_evidence),

@@ -3,6 +3,7 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "run/result.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -48,13 +49,14 @@ static void expect(enum stored_kind kind, const char *stored, const char *expect
 
 static void expect_line(const char *header, const char *stored, const char *expected)
 {
-	json_t *first = parse(header), *line = parse(stored);
+	json_t *first = parse(header), *line = parse(stored), *last = parse("{`finds`: {`d`: `a crash`}}");
 
 	for (int i = 0; i < 2; i++) {
-		migrate_journal_line(line, first);
+		migrate_journal_line(line, first, last);
 		assert_json(line, expected ?: stored);
 	}
 	json_decref(first);
+	json_decref(last);
 	json_decref(line);
 }
 
@@ -142,6 +144,30 @@ static void journal_lines_follow_their_header(void **state)
 		    "{`find_list`: [{`needs`: `  a\\n  main is preempted\\n`, `kept_needs`: [1]}]}");
 }
 
+static void journals_get_gaps_and_needs(void **state)
+{
+	expect_line("{}", "{`gaps`: `-fault a.1 had no effect\\nodd\\n`}", "{`gaps`: `idle-fault\\ta.1\\nother\\todd\\n`}");
+	expect_line("{}", "{`test`: {`result`: `passed`, `reason`: `every test was skipped`}}",
+		    "{`test`: {`result`: `passed`, `reason`: `every test was skipped`,"
+		    "`doubts`: {`gaps`: `all-skipped\\t\\n`, `passed`: 2}}}");
+	expect_line("{}", "{`dir`: `d`}", "{`dir`: `d`, `needs`: `a crash`}");
+}
+
+static void giving_up_is_no_failure(void **state)
+{
+	json_t *line = parse("{`out_of_retries`: true, `res.last_line`: `x`, `find_list`: [{`gave_up`: true}],"
+			     "`result`: {`verdict`: `fail`, `class`: `exit`, `message`: `m`, `last_line`: `x`}}");
+	struct run_result res = {0};
+
+	migrate_journal_line(line, NULL, NULL);
+	assert_true(result_verdict_from_json(json_object_get(line, "result"), &res));
+	assert_true(res.cls == CLASS_INCONCLUSIVE && res.out_of_retries);
+	assert_non_null(strstr(json_text_at(line, "res.message"), "m: x"));
+	assert_null(json_object_get(line, "res.last_line"));
+	assert_json(json_object_get(line, "find_list"), "[]");
+	json_decref(line);
+}
+
 static void any_json_is_accepted(void **state)
 {
 	json_t *odd = parse("[1, {`config`: 1, `causes`: [2], `events`: [3], `sentences`: [4], `key`: 5, `note`: 6}]");
@@ -167,6 +193,8 @@ int main(void)
 		cmocka_unit_test(writes_are_guessed_from_texts),
 		cmocka_unit_test(corpus_events_keep_their_ids),
 		cmocka_unit_test(journal_lines_follow_their_header),
+		cmocka_unit_test(journals_get_gaps_and_needs),
+		cmocka_unit_test(giving_up_is_no_failure),
 		cmocka_unit_test(any_json_is_accepted),
 	};
 
