@@ -1,5 +1,5 @@
 # simrun. Targets: all (default), check, check-changed, check-long, check-san, soak, bench, lint, fuzz, clean.
-# packaging/rules.mk: schemas, install, uninstall, deb, dist, bindist.
+# packaging/rules.mk: schemas, manual, install, uninstall, deb, dist, bindist.
 # SAN=1: with ASan and UBSan. PARTS="NAME...": only these suites of tests/suites.tsv, or those of these folders.
 VERSION := 0.9.0
 PREFIX ?= /usr/local

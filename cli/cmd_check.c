@@ -184,7 +184,7 @@ static int set_repeat(void *to, const char *arg, struct err *e)
 
 static const struct option options[] = {
 	{"history", "FILE", 0, "the history to check; - is standard input", TEXT_IN(struct check_command, history)},
-	{"model", "NAME|./SO", 0, "a model from the list below, or a shared object with your own\n"
+	{"model", "NAME|./SO", 0, "a built-in model, or a shared object with your own\n"
 	 "(default: inferred from the operations)", TEXT_IN(struct check_command, model)},
 	{"order", "ORDER", 0, "the order that a linearization must respect: realtime (default), process,\n"
 	 "explicit (\"after\" edges only) or none; separate several with commas", .set = set_order},

@@ -1,6 +1,7 @@
 /* simrun pack [OPTIONS] seed-N|DIR: writes one archive with a run and everything that it needs of the host. */
 #include "base/printable.h"
 #include "cli/cmd.h"
+#include "cli/pack_all.h"
 #include "run/exit_codes.h"
 #include "store/pack/layout.h"
 #include "store/pack/pack_run.h"
@@ -34,6 +35,9 @@ static int add_included(void *to, const char *path, struct err *e)
 static const struct option options[] = {
 	{"o", "FILE", 0, "the archive (default: the run directory's path and " PACK_SUFFIX ")",
 	 NAME_IN(struct pack_options, output, "a file name")},
+	{"all", "DIR", 0,
+	 "for the end of a CI job: write a public archive and a pin of\nevery run below the current directory into DIR",
+	 NAME_IN(struct pack_options, all, "a directory")},
 	{"list", NULL, 0, "name every file whose content is in the archive", FLAG_IN(struct pack_options, list)},
 	{"public", NULL, 0, "also leave out files of unknown origin, and the values of\n-env NAME",
 	 FLAG_IN(struct pack_options, is_public)},
@@ -53,15 +57,17 @@ int cmd_pack(int argc, char **argv)
 	struct err e = {0};
 	int rc = options_parse_mixed(options, &o, argc - 1, argv + 1, set_run, &e), status = STATUS_PASS;
 
+	if (!rc && o.all && (o.run || o.output || o.mask || o.is_private))
+		rc = err_set(&e, 0, "-all packs every run as with -public; use it without RUN, -o, -mask and -private");
 	if (!rc && o.mask && (o.output || o.list || o.is_public || o.is_private))
 		rc = err_set(&e, 0, "-mask writes no archive; use it without -o, -list, -public and -private");
 	if (!rc && o.is_public && o.is_private)
 		rc = err_set(&e, 0, "-public and -private exclude each other");
-	if (!rc && o.included.n && !o.is_public)
+	if (!rc && o.included.n && !o.is_public && !o.all)
 		rc = err_set(&e, 0, "-include needs -public; other archives hold files of any origin");
 	if (!rc && o.mask && !o.run && o.harmless.n)
 		rc = err_set(&e, 0, "-env names a secret of a run; add the run directory");
-	if (!rc && !o.run && !o.mask && !(o.run = run_list_newest(&e)))
+	if (!rc && !o.run && !o.mask && !o.all && !(o.run = run_list_newest(&e)))
 		rc = -1;
 	if (rc == OPTIONS_HELP) {
 		printf("usage: simrun pack [OPTIONS] [RUN]\n"
@@ -73,6 +79,8 @@ int cmd_pack(int argc, char **argv)
 		options_help(options, stdout);
 	} else if (rc < 0) {
 		status = usage_error(&e);
+	} else if (o.all) {
+		status = pack_all(o.all, &o);
 	} else if (pack_run(&o, &e) < 0) {
 		printable_error(e.msg);
 		status = STATUS_HARNESS;

@@ -1,5 +1,5 @@
 /*
- * Command-line options as a table: parsing, -h and the check of the manual (tools/lint.sh, through -h) are made from it.
+ * Command-line options as a table: parsing, -h and the options in simrun(1) (tools/manual_page.py) are made from it.
  *
  * One or two dashes are the same; a value is the next word or follows "=". -j2 and --jobs mean -j. Options end at the first
  * word that is none, or after "--".

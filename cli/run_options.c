@@ -253,8 +253,6 @@ static const struct option options[] = {
 	 .set = set_model},
 	{"catalog", "PATH", FOR_RUN | FOR_HUNT, "declare the properties in Go or Python sources, or an ELF file",
 	 LIST_IN(OPTS, scenario.catalog)},
-	{"ops", "N", FOR_NEW | OPTION_REPRO, "upper limit on the result of simrun_budget()",
-	 NUMBER_IN(OPTS, scenario.ops, 1, INT64_MAX)},
 	{"grace", "D", FOR_NEW | OPTION_REPRO,
 	 "virtual time from SIGTERM to SIGKILL for nodes that still run\n"
 	 "at the end; default 5s; 0 sends SIGKILL at once", .set = set_grace},
@@ -275,12 +273,13 @@ static const struct option options[] = {
 	 "stop at the first run that does not pass; without -seeds,\ntry seeds from 1 upwards",
 	 FLAG_IN(OPTS, until_fail)},
 	{"until-output", "REGEX", FOR_RUN | FOR_HUNT,
-	 "stop at the first run in which a process prints a matching\nline; without -seeds as above",
+	 "stop at the first run in which a process prints a matching\nline; without -seeds,\ntry seeds from 1 upwards",
 	 REGEX_IN(OPTS, cfg.until_output)},
-	{"max-failures", "N", FOR_RUN | FOR_EXPLORE | FOR_HUNT | FOR_RETEST, "stop after this many failures; without -seeds as above",
+	{"max-failures", "N", FOR_RUN | FOR_EXPLORE | FOR_HUNT | FOR_RETEST,
+	 "stop after this many failures; without -seeds,\ntry seeds from 1 upwards",
 	 NUMBER_IN(OPTS, max_failures, 1, UINT64_MAX)},
 	{"for", "D", FOR_NEW | FOR_SHRINK | FOR_RETEST,
-	 "start no run after this wall-clock time, for example 10m;\nwithout -seeds as above",
+	 "start no run after this wall-clock time, for example 10m;\nwithout -seeds, try seeds from 1 upwards",
 	 SECONDS_IN(OPTS, for_s)},
 	{"R", NULL, FOR_RUN,
 	 "record failing seeds, and first run those that failed\nearlier with the same options",
@@ -292,9 +291,6 @@ static const struct option options[] = {
 	 FLAG_IN(OPTS, check)},
 
 	{.group = GROUP_LIMITS},
-	{"snapshots", "on|off|stats", FOR_ALL,
-	 "whether runs with a common start continue from a snapshot of it;\ndefault on. stats also counts them",
-	 .set = snapshots_option},
 	{"max-memory", "SIZE", FOR_ALL | OPTION_REPRO,
 	 "limit on the memory of each run, or none; default: half of\nthe machine's, divided by -j",
 	 .set = set_max_memory},
@@ -335,8 +331,6 @@ static const struct option options[] = {
 	{"no-switch", "LINES", FOR_NEW | OPTION_REPRO,
 	 "let no switch preempt a thread in these lines, as in\nbank.c:31..33, or in this function; may be repeated",
 	 .set = set_no_switch},
-	{"thread-profile", "own|deep|explain", FOR_NEW | OPTION_REPRO,
-	 "write the accesses that threads share to threads.json in\nthe run directory", .set = set_thread_profile},
 
 	{.group = GROUP_MACHINE},
 	{"epoch", "T", FOR_NEW | OPTION_REPRO,
@@ -384,6 +378,15 @@ static const struct option options[] = {
 	 FLAG_IN(OPTS, cfg.verbose)},
 	{"q", NULL, FOR_NEW | FOR_REPLAY | FOR_SHRINK, "do not show the output of guests", FLAG_IN(OPTS, quiet)},
 	{"debug-epoch", "T", FOR_NEW | OPTION_HIDDEN, "", .set = set_debug_epoch},
+
+	{.group = GROUP_REPRODUCTION},
+	{"thread-profile", "own|deep|explain", FOR_NEW | OPTION_REPRO,
+	 "write the accesses that threads share to threads.json in\nthe run directory", .set = set_thread_profile},
+	{"ops", "N", FOR_NEW | OPTION_REPRO, "upper limit on the result of simrun_budget()",
+	 NUMBER_IN(OPTS, scenario.ops, 1, INT64_MAX)},
+	{"snapshots", "on|off|stats", FOR_ALL,
+	 "whether runs with a common start continue from a snapshot of it;\ndefault on. stats also counts them",
+	 .set = snapshots_option},
 };
 /* clang-format on */
 

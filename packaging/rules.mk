@@ -1,5 +1,5 @@
 # Installation, packages and archives. docs/guides/install.md describes the targets.
-.PHONY: schemas install uninstall deb dist bindist
+.PHONY: schemas manual install uninstall deb dist bindist
 
 # Only the program links this object. It takes the place of the library's base/commit.o, which names no commit. A new
 # commit thus changes neither the library nor the unit tests.
@@ -40,6 +40,11 @@ $(SCHEMAS): $(B)/%.schema.json: $(B)/write-schema tools/schemas/types.txt
 	$(Q)$^ $* >$@
 
 schemas check check-long soak: $(SCHEMAS)
+
+# These two pages are committed, so that they can be read without a build. make lint checks that they are current.
+manual: $(B)/simrun
+	$(Q)tools/manual_page.py $< <docs/simrun.1 >$(B)/simrun.1 && cp $(B)/simrun.1 docs/
+	$(Q)$< init -manual >$(B)/simrun-config.5 && cp $(B)/simrun-config.5 docs/
 
 INSTALLED := $(B)/simrun $(B)/sdk/libsimrun.a $(COMPLETIONS) $(SCHEMAS)
 DISTDIR ?= $(B)/dist

@@ -44,6 +44,7 @@ enum option_group {
 	GROUP_MACHINE,
 	GROUP_LIMITS,
 	GROUP_OUTPUT,
+	GROUP_REPRODUCTION, /* a search sets them to repeat one of its runs, or they serve to measure simrun */
 	OPTION_GROUPS
 };
 

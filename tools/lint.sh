@@ -127,26 +127,9 @@ done
 clean 'headers: each compiles alone, and twice' "$bad"
 
 # ---- the manual ----
-# "-name ARG" of each option in a help text.
-help_options() { sed -n 's/^  -\([A-Za-z][a-z-]*\)\( [^ ][^ ]*\)\{0,1\}\( .*\)\{0,1\}$/\1\2/p' | sort; }
-# The same from a section of the manual.
-manual_options() { # SECTION
-	awk -v s="$1" '/^\.S[sh] / { on = ($0 == ".Ss " s) } on && /^\.It Fl / { print }' docs/simrun.1 |
-		sed 's/^\.It Fl //; s/ Ar / /' | sort
-}
 if [ -x "$simrun" ]; then
-	clean 'manual: the options of run are those of -h' \
-		"$(diff <("$simrun" help run | help_options) <(manual_options Run))"
-	clean 'manual: the options of start are those of -h' \
-		"$(diff <("$simrun" start -h | help_options) <(manual_options Start))"
-	clean 'manual: the options of workload are those of -h' \
-		"$(diff <("$simrun" help workload | help_options) <(manual_options Workload))"
-	clean 'manual: the options of check are those of -h' \
-		"$(diff <("$simrun" help check | help_options) <(manual_options Check))"
-	# replay names those of run that it takes.
-	clean 'manual: replay takes the options of -h' \
-		"$(diff <("$simrun" help replay | help_options | cut -d' ' -f1) \
-			<(awk '/^\.S[sh] / { on = ($0 == ".Ss Replay") } on && /^\.Fl / { print $2 } on && /^\.It Fl / { print $3 }' docs/simrun.1 | sort))"
+	clean 'docs/simrun.1: its options are those that make manual writes' \
+		"$(tools/manual_page.py "$simrun" <docs/simrun.1 | diff - docs/simrun.1)"
 	clean 'manual: every command is in the synopsis' \
 		"$("$simrun" help all | sed -n '/^commands/,/^$/s/^  \([a-z]*\) .*/\1/p' |
 			while read -r c; do

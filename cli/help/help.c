@@ -23,6 +23,7 @@ static const struct {
 	[GROUP_MACHINE] = {"machine", "the simulated machine"},
 	[GROUP_LIMITS] = {"limits", "limits and speed"},
 	[GROUP_OUTPUT] = {"output", "output"},
+	[GROUP_REPRODUCTION] = {"reproduction", "reproduction and measurement only"},
 };
 
 static bool is_listed(const char *list, const char *name)
@@ -112,7 +113,7 @@ static void print_overview(void)
 	     "and simrun help COMMAND all of them. simrun help TOPIC explains one of these:");
 	printf("  status");
 	for (enum option_group g = GROUP_OWN + 1; g < OPTION_GROUPS; g++)
-		printf(", %s", groups[g].topic);
+		printf(" %s", groups[g].topic);
 	putchar('\n');
 }
 

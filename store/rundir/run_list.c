@@ -11,6 +11,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fts.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -55,11 +56,11 @@ static int oldest_first(const void *x, const void *y)
 	return order ? order : strverscmp(a->path, b->path);
 }
 
-static int read_in(const char *parent, struct run_list *list, struct err *e)
+/* Adds the run directories in `parent` to the list, and sorts it. */
+static int add_runs_in(const char *parent, struct run_list *list, struct err *e)
 {
 	DIR *dir = opendir(parent);
 
-	*list = (struct run_list){0};
 	if (!dir)
 		return errno == ENOENT ? 0 : err_set(e, errno, "cannot read %s", parent);
 	for (const struct dirent *entry; (entry = readdir(dir));)
@@ -72,7 +73,27 @@ static int read_in(const char *parent, struct run_list *list, struct err *e)
 
 int run_list_read(struct run_list *list, struct err *e)
 {
-	return read_in(RUNDIR_PARENT, list, e);
+	*list = (struct run_list){0};
+	return add_runs_in(RUNDIR_PARENT, list, e);
+}
+
+int run_list_read_tree(struct run_list *list, struct err *e)
+{
+	FTS *tree = fts_open((char *[]){".", NULL}, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
+	int rc = 0;
+
+	*list = (struct run_list){0};
+	if (!tree)
+		return err_set(e, errno, "cannot read the current directory");
+	for (FTSENT *entry; !rc && (entry = fts_read(tree));) {
+		if (entry->fts_level == FTS_ROOTLEVEL || entry->fts_name[0] != '.')
+			continue;
+		if (!strcmp(entry->fts_name, RUNDIR_PARENT) && (entry->fts_info == FTS_D || entry->fts_info == FTS_SL))
+			rc = add_runs_in(entry->fts_path + strlen("./"), list, e);
+		fts_set(tree, entry, FTS_SKIP);
+	}
+	fts_close(tree);
+	return rc;
 }
 
 void run_list_clear(struct run_list *list)
@@ -117,10 +138,10 @@ int run_list_remove(const struct listed_run *run, struct err *e)
 
 void run_list_trim_unnoticed(size_t kept)
 {
-	struct run_list list;
+	struct run_list list = {0};
 
 	unfinished_remove_stale(UNNOTICED_DIR);
-	read_in(UNNOTICED_DIR, &list, &(struct err){0});
+	add_runs_in(UNNOTICED_DIR, &list, &(struct err){0});
 	for (size_t i = 0; i + kept < list.n; i++)
 		run_list_remove(&list.v[i], &(struct err){0});
 	run_list_clear(&list);

@@ -19,6 +19,11 @@ struct run_list {
 
 /* Fills *list with the run directories in .simrun. Returns 0, also if there is no .simrun, or -1 with *e. */
 int run_list_read(struct run_list *list, struct err *e);
+/*
+ * The same for every .simrun at or below the current directory, because simrun flaky stores a find beside its test.
+ * Hidden directories are not searched. The caller clears *list, also after an error.
+ */
+int run_list_read_tree(struct run_list *list, struct err *e);
 void run_list_clear(struct run_list *list);
 /*
  * Returns the path of the newest run directory, and prints a note that names it; this is for commands that were given

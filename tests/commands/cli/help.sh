@@ -29,6 +29,8 @@ answers 0 'so has flaky' 'wall clock instead; default: in some runs$' simrun hel
 answers 0 'a plain run has none' 'wall clock instead; default off$' simrun help run
 answers 0 'a topic' '^  -preempt ' simrun help threads
 silent 'it has only its own options' '^  -seeds '
+silent 'it lacks those that only repeat a run' '^  -sched-seed '
+answers 0 'those have a topic of their own' '^  -sched-seed ' simrun help reproduction
 answers 0 'the exit statuses' '^  124 ' simrun help status
 
 printf '#!/bin/sh\necho "got $*"\n' >t.sh
