@@ -15,8 +15,8 @@ fi
 
 measure() { # ARGUMENT...
 	local TIMEFORMAT='cpu %U %S'
-	{ time "$simrun" hunt -j 1 -shrink 0 "$@" || true; } >"$work/out" 2>&1
-	grep -qE '^[0-9]+ runs: [1-9][0-9]* passed' "$work/out" || { cat "$work/out" >&2 && exit 1; }
+	{ time "$simrun" hunt -j 1 -shrink 0 -json "$work/runs" "$@" || true; } >"$work/out" 2>&1
+	grep -q '"verdict":"pass"' "$work/runs" || { cat "$work/out" >&2 && exit 1; }
 	awk '$1 == "cpu" { print $2 + $3 }' "$work/out"
 }
 

@@ -18,7 +18,6 @@ from typing import Any
 ROOT = Path(__file__).resolve().parent.parent
 SIMRUN = str(Path(os.environ.get("SIMRUN", ROOT / "build/simrun")).resolve())
 STOP_SECONDS = 600  # after SIGINT, simrun makes one more run to store its best plan, and reports
-FIND = re.compile(r"^failure \d+ of \d+,.*?^reproduce: [^\n]*?(\.simrun/\S+)", re.MULTILINE | re.DOTALL)
 KIND_GROUPS = {
     # These end no process and no connection, and separate no nodes.
     "timing": {
@@ -212,6 +211,7 @@ class Cost:
     generators: dict[str, list[str]] = field(default_factory=dict)  # by the number of a failed run; its lead first
     later_seconds: float = 0  # for shrinking a library's finds after the search
     report: str = ""  # what simrun printed
+    reported: list[Json] = field(default_factory=list)  # the lines of a hunt's -finds that are new and stored
     first_seconds: float = 0  # the CPU time of the first run
     stored_at: dict[str, float] = field(default_factory=dict)  # the CPU time at which each run directory appeared
     shrunk_at: dict[str, float] = field(default_factory=dict)
@@ -221,8 +221,8 @@ class Cost:
 
     def timeouts(self) -> list[float]:
         """The CPU times of the report's finds that only exceed a wall-clock limit. A hunt does not shrink those."""
-        finds = [find for find in FIND.finditer(self.report) if re.match(r"[^:]*: timeout: ", find[0])]
-        return [self.stored_at.get(find[1], self.seconds) for find in finds]
+        finds = [find for find in self.reported if find["message"].startswith("timeout: ")]
+        return [self.stored_at.get(find["run_folder"], self.seconds) for find in finds]
 
     def note_stored(self, work: Path) -> None:
         """A search stores a failed run at once, but may print its result only after shrinking it."""
@@ -295,11 +295,19 @@ class Progress:
         """The summary is a second witness, in case a binary stores its runs in another way."""
         if not self.cost.runs:
             raise CannotMeasure(f"{self.bug.name}: simrun made no run\n{self.cost.report}")
-        for find in FIND.finditer(self.cost.report):
-            if find[1] == self.cost.find and re.search(
-                r"^  (had \d+ fault|faults: (\d+ had an effect|simrun injected))", find[0], re.MULTILINE
-            ):
-                raise CannotMeasure(f"{self.bug.name}: the find's run was replaced, but is not shrunk\n{find[0]}")
+        if any(find["run_folder"] == self.cost.find and not find["shrunk"] for find in self.cost.reported):
+            raise CannotMeasure(f"{self.bug.name}: the find's run was replaced, but is not shrunk\n{self.cost.report}")
+
+
+def search_command(bug: Bug, simrun: str, options: list[str], finds_fd: int) -> list[str]:
+    """The command of a search. A hunt writes its finds to the descriptor."""
+    finds = ["-finds", f"/dev/fd/{finds_fd}"] if options[0] == "hunt" else []
+    # A shell's background job ignores SIGINT, and so would simrun.
+    return ["env", "--default-signal=INT", *bug.environment, simrun, *simrun_arguments(options + finds, bug.command)]
+
+
+def is_new_and_stored(find: Json) -> bool:
+    return "run_folder" in find and "known" not in find and not find["tolerated"]
 
 
 def search_once(
@@ -319,13 +327,19 @@ def search_once(
     """
     progress = Progress(bug, explained)
     cost, partial = progress.cost, b""
-    # A shell's background job ignores SIGINT, and so would simrun.
-    command = ["env", "--default-signal=INT", *bug.environment, simrun, *simrun_arguments(options, bug.command)]
     with (
         tempfile.TemporaryFile("w+", errors="replace") as errors,
+        tempfile.TemporaryFile("w+", errors="replace") as finds,
         tempfile.TemporaryFile() as output,
         open(f"/proc/self/fd/{output.fileno()}", "rb") as results,
-        subprocess.Popen(command, cwd=bug.directory, stdin=subprocess.DEVNULL, stdout=output, stderr=errors) as process,
+        subprocess.Popen(
+            search_command(bug, simrun, options, finds.fileno()),
+            cwd=bug.directory,
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=errors,
+            pass_fds=[finds.fileno()],
+        ) as process,
     ):
         meter, has_ended = Meter(process.pid), False
         try:
@@ -345,6 +359,8 @@ def search_once(
             process.kill()
         errors.seek(0)
         cost.report = errors.read()
+        finds.seek(0)
+        cost.reported = list(filter(is_new_and_stored, map(json.loads, finds)))
     if not keep:
         shutil.rmtree(bug.directory / ".simrun", ignore_errors=True)
     if has_ended and process.returncode < 0:

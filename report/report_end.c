@@ -208,7 +208,7 @@ static bool print_finds(struct reporter *r)
 {
 	struct console_text text = {0};
 
-	summary_text_finds(&r->summary, r->o->cfg.verbose, r->raw, &text);
+	summary_text_finds(&r->summary, r->o->cfg.verbose, &text);
 	reporter_print(r, &text);
 	return r->summary.nfinds > 0;
 }
@@ -228,9 +228,6 @@ static void print_short_pass(struct reporter *r, const struct tally *tally)
 	report_durable(r->out, r->o->cfg.durable);
 	value_counts_print(&r->values, false, r->out);
 	reporter_pass_warnings(r, &text);
-	reporter_print(r, &text);
-	if (!r->on_terminal) /* the last line has the same counts, but scripts read this one */
-		print_counts(r, tally);
 	reporter_pass_brief(r, &text);
 	reporter_print(r, &text);
 }

@@ -42,9 +42,7 @@ void reporter_announce(struct reporter *r, const struct trial *t)
 	if (map_increment(&r->announced, t->run) > 1 || r->o->quiet)
 		return;
 	find_heading_of_run(&t->res, &heading);
-	/* In a log, the values of this run would contradict those of the shrunk run that follows. */
-	reporter_message(r, "run %" PRIu64 " failed (%s); to see it now: %s", t->run,
-			 r->on_terminal ? heading.data : "its explanation follows", t->command.data);
+	reporter_message(r, "run %" PRIu64 " failed (%s); to see it now: %s", t->run, heading.data, t->command.data);
 	buf_clear(&heading);
 }
 

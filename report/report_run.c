@@ -35,9 +35,6 @@
 
 enum { AUTO_NODE_LINES = 10 };
 
-/* Explains the words of a verdict line, which scripts read and which therefore cannot change. */
-#define LEGEND "virtual time is simulated time; the driver is the test command"
-
 static const char *what_runs(const struct run_options *o)
 {
 	if (!o->cfg.argv) /* its stored runs each have a program of their own */
@@ -60,7 +57,6 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 	r->summary.program = what_runs(o);
 	r->summary.start_ms = sweep_now_ms();
 	r->out = printable_stream(r->raw);
-	r->on_terminal = isatty(fileno(r->raw));
 	status_line_start();
 	for (size_t i = 0; i < o->scenario.catalog.n; i++) {
 		struct properties ps = {0};
@@ -195,19 +191,17 @@ static void print_values(const struct trial *o, FILE *out)
 	json_decref(values);
 }
 
-/* Prints the verdict line of a run. Scripts read it, so its words may differ from 0.7.0 only on a terminal. */
 static void print_verdict(struct reporter *r, const struct trial *o)
 {
 	FILE *out = r->out;
-	const bool plainer = r->on_terminal;
 	const struct run_result *res = &o->res;
 	const char *class = verdict_class_name(res->cls);
 
 	print_word_and_times(o, out);
 	if (res->horizon && !*class)
-		fprintf(out, "  hit the time horizon%s", plainer ? " (the scenario's duration is over)" : "");
+		fputs("  hit the time horizon (the scenario's duration is over)", out);
 	if (*res->no_evidence && !*class)
-		fprintf(out, "  no evidence%s", plainer ? " that anything was tested" : "");
+		fputs("  no evidence that anything was tested", out);
 	if (*class)
 		fprintf(out, "  %s: ", class);
 	if (res->cls == CLASS_NONDETERMINISM) /* its message has several lines */
@@ -218,7 +212,7 @@ static void print_verdict(struct reporter *r, const struct trial *o)
 		fputs("  output matched", out);
 	else if (o->checked)
 		fputs("  two runs, no difference", out);
-	if (!(plainer && r->hunt) || r->o->cfg.verbose) /* a find has sentences in place of the ids of faults */
+	if (!r->hunt || r->o->cfg.verbose) /* a find has sentences in place of the ids of faults */
 		cause_print(res, out);
 	fputc('\n', out);
 	print_values(o, out);
@@ -315,22 +309,12 @@ static void report_hidden_output(struct reporter *r, const struct trial *o)
 
 static void print_screen_head(struct reporter *r, const struct trial *o)
 {
-	const bool for_scripts = !r->on_terminal;
 	struct buf heading = {0};
 
 	find_heading_of_run(&o->res, &heading);
-	if (for_scripts)
-		print_verdict(r, o);
-	else
-		print_word_and_times(o, r->out);
-	if (for_scripts && !r->explanation && !o->res.judged)
-		groups_print_symptoms(&o->res, NULL, "", r->out);
-	else if (!for_scripts || !strstr(heading.data, o->res.message))
-		fprintf(r->out, "  %s%s\n", for_scripts ? "symptom: " : "", heading.data);
-	if (!for_scripts)
-		print_values(o, r->out);
-	else if (!r->explanation)
-		fputs("  (" LEGEND "; the seed decides all random choices)\n", r->out);
+	print_word_and_times(o, r->out);
+	fprintf(r->out, "  %s\n", heading.data);
+	print_values(o, r->out);
 	fputs(r->explanation ? r->explanation_title : "", r->out);
 	buf_clear(&heading);
 }
@@ -348,11 +332,6 @@ static void print_screen_tail(struct reporter *r, const struct trial *o)
 		cause_print_run(r->o, &o->res, r->out);
 	fprintf(r->out, "run folder: %s\n", o->dir);
 	reporter_print_repro(r);
-	if (!r->on_terminal)
-		fprintf(r->out, "(%sa repeat is exact if it has the same hash of its syscalls, or \"host calls\")\n",
-			strstr(r->culprit_command.data ?: "", " -epoch ")
-				? "with -epoch, simulated time starts at the same date; "
-				: "");
 	print_hash(r, &o->res);
 }
 
@@ -426,19 +405,6 @@ static void report_alone(struct reporter *r, const struct trial *o, const char *
 	print_hash(r, &o->res);
 }
 
-/* Prints the lines that scripts read for a hunt's failed run. Its find explains it at the end. */
-static void report_run_of_find(struct reporter *r, const struct trial *o)
-{
-	print_verdict(r, o);
-	groups_print_symptoms(&o->res, NULL, "  ", r->out);
-	if (r->groups.n == 1)
-		fputs("  (" LEGEND ")\n"
-		      "  (simrun then tries fewer faults; "
-		      "the details and commands below are for the failing rerun with the fewest)\n",
-		      r->out);
-	fprintf(r->out, "  run folder: %s\n", o->dir);
-}
-
 /* alike: how many have failed like this one. */
 static void report_among_many(struct reporter *r, const struct trial *o, const char *dir, bool culprit, uint64_t alike)
 {
@@ -456,10 +422,7 @@ static void report_among_many(struct reporter *r, const struct trial *o, const c
 		return;
 	fflush(stderr);
 	if (r->hunt && dir && o->command.len && outcome_is_bad(&o->res) && !r->o->cfg.verbose) {
-		if (r->on_terminal)
-			reporter_announce(r, o);
-		else
-			report_run_of_find(r, o);
+		reporter_announce(r, o);
 		return;
 	}
 	show_verdict(r, o);

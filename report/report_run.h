@@ -44,7 +44,6 @@ struct reporter {
 	bool hunt;             /* the runs are those of a hunt, which supplies these parts of the summary: */
 	struct buf hunt_caveat, hunt_scope;
 	size_t lists_from, lists_to; /* the part of hunt_scope, or of `said`, that repeats the summary's lists */
-	bool on_terminal;      /* the text goes to one, so it need not have the lines for scripts */
 	bool silent;           /* REPORT_NONE */
 	bool own_text;         /* REPORT_SEARCH; then: */
 	struct buf said;       /* what it has printed, for the page */

@@ -1,12 +1,10 @@
 #include "report/report_screen.h"
 
 #include "base/mem.h"
-#include "base/parse/json_get.h"
 #include "report/find/describe.h"
 #include "report/report_cause.h"
 #include "report/report_disk.h"
 #include "report/text/conversation_text.h"
-#include "report/text/terminal.h"
 #include "run/result.h"
 #include "run/result/undone.h"
 #include "store/migrate/load.h"
@@ -48,10 +46,7 @@ static bool is_repetition(const struct reporter *r, const struct trial *t, const
 			  const struct find_line *line)
 {
 	const bool is_of_driver = !*failure->node || !strcmp(failure->node, "driver");
-	const char *reason = json_text_at(json_object_get(failure->symptom, "example"), "reason");
 
-	if (line->role == ROLE_REASON) /* in a pipe, the verdict line has the whole message */
-		return !r->on_terminal && strstr(cause_history(&t->res) ?: t->res.message, reason);
 	if (r->explanation)
 		return false;
 	if (line->role == ROLE_CRASH) /* the details have the whole stack */
@@ -74,10 +69,7 @@ static void add_record_lines(const struct reporter *r, const struct trial *t, st
 	find_lines_clear(&lines);
 }
 
-/*
- * Marks the lines of stack traces so that they are shown even if the screen is full, and returns their number. A log
- * can scroll, so it gets them beyond its limit of rows.
- */
+/* Marks the lines of stack traces so that they are shown beyond the limit of rows, and returns their number. */
 static size_t keep_stacks(struct find_lines *lines)
 {
 	size_t n = 0;
@@ -102,11 +94,10 @@ static bool has_only_checker_details(const struct trial *t)
 void report_screen_body(const struct reporter *r, const struct trial *t, const struct console_text *head,
 			const struct console_text *tail, struct console_text *out)
 {
-	enum { LOG_COLUMNS = 100, LOG_ROWS = 30, SPARE_ROWS = 1 /* for the prompt, or a line of the driver */ };
+	enum { COLUMNS = 100, ROWS = 30, SPARE_ROWS = 1 /* for the prompt, or a line of the driver */ };
 	const struct run_result *res = &t->res;
 	struct find_record f = {.failure = failure_of(res, NULL), .dir = xstrdup(t->dir)};
-	size_t columns = LOG_COLUMNS, rows = LOG_ROWS;
-	const bool is_log = !terminal_size(r->raw, &columns, &rows);
+	size_t rows = ROWS;
 
 	if (r->explanation) {
 		causes_read(&f.causes, f.dir);
@@ -119,15 +110,14 @@ void report_screen_body(const struct reporter *r, const struct trial *t, const s
 		if (!has_only_checker_details(t) && res->details.len) /* the page has the checker's report */
 			find_say_each(&f.notes, ROLE_STACKS, res->details.data, 0);
 	}
-	if (r->explanation || !is_log) /* otherwise each has a line "symptom:" */
-		say_other_failures(res, &f.notes);
+	say_other_failures(res, &f.notes);
 	add_record_lines(r, t, &f);
-	rows += is_log ? keep_stacks(&f.notes) : 0;
-	rows -= MIN(console_rows(head, columns) + console_rows(tail, columns) + SPARE_ROWS, rows);
-	if (is_log && r->explanation) /* like a hunt's find */
+	rows += keep_stacks(&f.notes);
+	rows -= MIN(console_rows(head, COLUMNS) + console_rows(tail, COLUMNS) + SPARE_ROWS, rows);
+	if (r->explanation) /* like a hunt's find */
 		find_lines_show(&f.notes, out);
 	else
-		find_lines_fit(&f.notes, columns, rows, out);
+		find_lines_fit(&f.notes, COLUMNS, rows, out);
 	find_record_clear(&f);
 }
 

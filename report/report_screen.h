@@ -1,4 +1,4 @@
-/* A single run that has failed, shown like a find: on one screen, or in 30 rows of a log. */
+/* A single run that has failed, shown like a find: in about 30 rows. */
 #ifndef REPORT_REPORT_SCREEN_H
 #define REPORT_REPORT_SCREEN_H
 

@@ -8,9 +8,8 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from bench.building import read_tables
-from bench.measuring import FIND, Bug, CannotMeasure, Cause, Cost, Json, Meter, read_json, read_run, run_all, run_number
+from bench.measuring import Bug, CannotMeasure, Cause, Cost, Json, Meter, read_json, read_run, run_all, run_number
 
-REPRODUCE = re.compile(r"^ *reproduce: .* replay .*?(\.simrun/\S+)", re.MULTILINE)
 LABELS = ["bug", "unpromised", "false"]
 UNLABELLED, NOT_SHRUNK, TIMEOUT = "unlabelled", "not shrunk", "timeout"
 ALL_LABELS = [*LABELS, UNLABELLED, NOT_SHRUNK, TIMEOUT]
@@ -152,14 +151,14 @@ def first_of_each_symptom(work: Path, folders: list[str]) -> list[str]:
     return list(firsts.values())
 
 
-def cut_short(report: str) -> set[str]:
+def cut_short(cost: Cost) -> set[str]:
     """A shrink that is postponed or interrupted also replaces the run's directory."""
-    return {find[1] for find in FIND.finditer(report) if "the cause may be incomplete" in find[0]}
+    return {find["run_folder"] for find in cost.reported if "the cause may be incomplete" in find.get("explanation", "")}
 
 
 def finish_find(bug: Bug, cost: Cost, simrun: Path, cap: float) -> None:
     """The search of a single bug has ended at its first shrunk run. If that is unfinished, the rest counts too."""
-    if cost.find in cut_short(cost.report):
+    if cost.find in cut_short(cost):
         is_shrunk, seconds = shrink(simrun, bug.directory, cost.find, cap - cost.seconds)
         cost.seconds += seconds
         cost.found = is_shrunk and bug.cause.is_shown_by(read_run(bug.directory / f"{cost.find}.shrunk"))
@@ -170,12 +169,13 @@ def collect_finds(search: Bug, cost: Cost, simrun: Path, is_hunt: bool, spare_se
     work, spent = search.directory, 0.0
     if is_hunt and not cost.passes:
         raise CannotMeasure(f"{search.name}: no run passed\n{cost.report}")
-    folders = REPRODUCE.findall(cost.report) if is_hunt else first_of_each_symptom(work, list(cost.stored_at))
+    reported = [find["run_folder"] for find in cost.reported]
+    folders = reported if is_hunt else first_of_each_symptom(work, list(cost.stored_at))
     shutil.rmtree(keep, ignore_errors=True)
     for folder in dict.fromkeys(folders):
         failed = cost.stored_at.get(re.sub(r"\.\d$", "", folder), cost.seconds)
         explained = cost.shrunk_at.get(folder)
-        is_shrunk = explained is not None and folder not in cut_short(cost.report)
+        is_shrunk = explained is not None and folder not in cut_short(cost)
         number = run_number(folder)
         if read_json(work / folder / "result.json", {}).get("verdict") != "fail":
             continue

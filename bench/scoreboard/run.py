@@ -103,7 +103,8 @@ def stored_search(row: Row, who: Contender, seed: int, args: argparse.Namespace)
         cost, parts = measure(row, who, seed, path)
         log = path.with_suffix(".log")
         log.write_text(cost.report)
-        stored = {"cap": row.cap, "cost": asdict(replace(cost, report="")), "parts": parts, "load": os.getloadavg()[0]}
+        brief = replace(cost, report="", reported=[])
+        stored = {"cap": row.cap, "cost": asdict(brief), "parts": parts, "load": os.getloadavg()[0]}
         save(path, stored)
         print(f"{row.name} {seed}, {who.label}: {cost.runs} runs, {cost.seconds:.1f} s  {log}", file=sys.stderr)
     for find in stored["cost"]["finds"]:

@@ -177,10 +177,10 @@ def libraries():
     yield "each find has a label", labels, ["bug", "unpromised", "not shrunk", "unlabelled"]
     notes = {"a": "needs 1 fault", "b": "shrinking ran out of time, so the cause may be incomplete"}
     notes["c"] = "shrinking was interrupted, so the cause may be incomplete"
-    report = "".join(f"failure 1 of 2, x\n  {note}\nreproduce: replay .simrun/{run}\n" for run, note in notes.items())
-    yield "a postponed or interrupted shrink is unfinished", cut_short(report), {".simrun/b", ".simrun/c"}
-    report = "failure 1 of 1, in 1 run: timeout: the limit expired\nreproduce: replay .simrun/a\n"
-    stuck = Cost(9, 9, passes=8, report=report, stored_at={".simrun/a": 5})
+    hunt = Cost(reported=[{"run_folder": run, "explanation": note} for run, note in notes.items()])
+    yield "a postponed or interrupted shrink is unfinished", cut_short(hunt), {"b", "c"}
+    timeout = {"run_folder": ".simrun/a", "message": "timeout: the limit expired"}
+    stuck = Cost(9, 9, passes=8, reported=[timeout], stored_at={".simrun/a": 5})
     yield "a timeout is a find", [library.labels(stuck, cap) for cap in (4, 5)], [[], ["timeout"]]
     yield "and fails a control", score_control(stuck, 8).outcome, "FAILED"
     hang = find("hangs")

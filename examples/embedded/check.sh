@@ -19,6 +19,6 @@ if [ "${1-}" = soak ]; then
 else
 	power=(simrun -fault 'power:node=db,policy=all-lost,event=faults_end,downtime=10ms')
 	succeeds 'SQLite survives a power loss' "${power[@]}" ./test.sh
-	answers 1 'with SYNC=FULL it loses a commit' '^FAIL .* linearizability: ' "${power[@]}" -env SYNC=FULL ./test.sh
+	fails_with 'with SYNC=FULL it loses a commit' '^linearizability: ' "${power[@]}" -env SYNC=FULL ./test.sh
 fi
 done_testing

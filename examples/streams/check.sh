@@ -10,7 +10,7 @@ hunt=(simrun hunt -c simrun.json)
 lost='^failure 1 .*an acknowledged write is lost' twice='^failure 1 .*two clients hold one lock'
 
 if have redis redis-server redis-cli; then
-	answers 0 'Redis Streams pass' '^60 runs: 60 passed' "${hunt[@]}" -runs 60 -disk-error-panics any "$here/redis-log.sh"
+	answers 0 'Redis Streams pass' "$(all_pass 60)" "${hunt[@]}" -runs 60 -disk-error-panics any "$here/redis-log.sh"
 	answers 1 'appendfsync everysec loses messages' "$lost" \
 		"${hunt[@]}" -runs 100 -until-fail -env APPENDFSYNC=everysec "$here/redis-log.sh"
 	says 'the cause is an unsynced write' 'cause: .*incr\.aof.* never made durable'

@@ -30,7 +30,7 @@ native() { # NAME
 repeat() { # NAME
 	local driver=()
 	[ ! -f test.sh ] || driver=(./test.sh)
-	capture simrun hunt -c simrun.json -check -runs 10 -shrink 0 "${driver[@]}"
+	capture simrun hunt -fault-counts -c simrun.json -check -runs 10 -shrink 0 "${driver[@]}"
 	says "$1: hunt -check makes 10 runs" '^10 runs: [1-9]'
 	silent "$1: each repeats" 'nondetermini|disturbed'
 	[ ! -f log.json ] || succeeds "$1: the workload log passes" simrun -c log.json -faults none

@@ -10,16 +10,16 @@ time_limit=1200
 cp "$here/simrun.json" .
 
 example() { # NAME UNSAFE_SETTING FAULT FAILURE [OPTION...]
-	local name=$1 unsafe=$2 fault=$3 failure="^FAIL .* $4" command=("${@:5}" "$here/$1.sh") faults=()
+	local name=$1 unsafe=$2 fault=$3 failure="$4" command=("${@:5}" "$here/$1.sh") faults=()
 	[ "$name" != postgres ] || faults=(-faults +disk-error:call=write+pwrite64+pwritev) # see README.md
 	if [ "$soak" ]; then
 		answers 0 "$name: a hunt of 200 runs passes" '^200 runs: (1[89][0-9]|200) passed, 0 failed' \
-			simrun hunt -c simrun.json -runs 200 "${faults[@]}" "${command[@]}"
-		answers 1 "$name: a hunt catches $unsafe" "$failure" \
+			simrun hunt -fault-counts -c simrun.json -runs 200 "${faults[@]}" "${command[@]}"
+		fails_with "$name: a hunt catches $unsafe" "$failure" \
 			simrun hunt -c simrun.json -runs 100 -until-fail -shrink 0 -env "$unsafe" "${command[@]}"
 	else
 		succeeds "$name: the safe configuration passes" simrun -c simrun.json -fault "$fault" "${command[@]}"
-		answers 1 "$name: $unsafe is caught" "$failure" \
+		fails_with "$name: $unsafe is caught" "$failure" \
 			simrun -c simrun.json -seeds 1-30 -until-fail -fault "$fault" -env "$unsafe" "${command[@]}"
 	fi
 }
@@ -30,7 +30,7 @@ if have redis redis-server; then
 	at_sync='node=primary,call=fdatasync,path=*.incr.aof,downtime=1ms'
 	undo=(-c simrun.json -seeds 1-20 -until-fail -faults none
 		-fault "crash:$at_sync,when=2" -fault "power:$at_sync,when=3,policy=all-lost")
-	answers 1 'redis: a crash and a power loss undo a read' 'symptom: a read was undone' \
+	fails_with 'redis: a crash and a power loss undo a read' 'symptom: a read was undone' \
 		simrun "${undo[@]}" -env UNDONE_READS=fail "$here/redis.sh"
 	seed=$(sed -nE 's/^FAIL seed ([0-9]+).*/\1/p' "$out_file")
 	succeeds 'redis: the script accepts that by default' simrun "${undo[@]:0:2}" -seed "$seed" "${undo[@]:5}" "$here/redis.sh"

@@ -2,7 +2,6 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "report/text/terminal.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -21,22 +20,6 @@ static void add_runs(const struct summary_find *find, bool verbose, struct buf *
 	buf_addf(out, "in %" PRIu64 " run%s", find->count, find->count == 1 ? "" : "s");
 	if (verbose)
 		buf_addf(out, ", first in run %" PRIu64, find->run);
-}
-
-/*
- * Appends the lines of a find. On a terminal they are shortened to leave room for the lines in `others`, and for those
- * that end the command.
- */
-static void add_body(const struct summary_find *find, FILE *stream, const struct console_text *others,
-		     struct console_text *out)
-{
-	enum { LAST_ROWS = 4 }; /* the path of the page, an empty line, the verdict and the prompt */
-	size_t columns, rows;
-
-	if (stream && terminal_size(stream, &columns, &rows))
-		find_lines_fit(&find->body, columns, rows - MIN(console_rows(others, columns) + LAST_ROWS, rows), out);
-	else
-		find_lines_show(&find->body, out);
 }
 
 static void add_command(const struct summary_find *find, struct console_text *out)
@@ -74,32 +57,24 @@ static void add_known(const struct summary_find *find, bool verbose, struct cons
 	buf_clear(&runs);
 }
 
-/*
- * Appends one find of a hunt with its heading, body and command. `after` has the later lines that must fit on the same
- * screen.
- */
+/* Appends one find of a hunt with its heading, body and command. */
 static void add_find(const struct summary *s, const struct summary_find *find, size_t number, bool verbose,
-		     FILE *stream, const struct console_text *after, struct console_text *out)
+		     struct console_text *out)
 {
 	const struct console_form form = {.colour = find->status == FIND_NEW ? CONSOLE_RED : CONSOLE_BOLD};
-	struct console_text others = {0};
 	struct buf runs = {0};
 
 	add_runs(find, verbose, &runs);
+	console_add_gap(out);
 	if (find->status == FIND_MATCH)
-		console_add(&others, form, "%s in run %" PRIu64, find->heading.data, find->run);
+		console_add(out, form, "%s in run %" PRIu64, find->heading.data, find->run);
 	else if (find->status == FIND_NEW)
-		console_add(&others, form, "failure %zu of %zu, %s: %s", number, summary_count(s, FIND_NEW), runs.data,
+		console_add(out, form, "failure %zu of %zu, %s: %s", number, summary_count(s, FIND_NEW), runs.data,
 			    find->heading.data);
 	else
-		console_add(&others, form, "%s, %s: %s", find->label, runs.data, find->heading.data);
-	console_add_gap(out);
-	console_append(out, &others);
-	add_command(find, &others);
-	console_append(&others, after);
-	add_body(find, stream, &others, out);
+		console_add(out, form, "%s, %s: %s", find->label, runs.data, find->heading.data);
+	find_lines_show(&find->body, out);
 	add_command(find, out);
-	console_clear(&others);
 	buf_clear(&runs);
 }
 
@@ -142,69 +117,49 @@ static void add_folded(const struct summary *s, struct console_text *out)
 }
 
 /*
- * On a terminal, appends an index with one row for each find, because all but the last have scrolled away. It is left
- * out unless at least two finds were shown whole.
+ * Appends an index with one row for each find, because all but the last have scrolled away. It is left out unless at
+ * least two finds were shown whole.
  */
-static void add_index(const struct summary *s, FILE *stream, bool folds, struct console_text *out)
+static void add_index(const struct summary *s, bool folds, struct console_text *out)
 {
-	enum { OTHER_ROWS = 6 }; /* its title, the count of the rest, and the rows that end the command */
-	size_t columns, rows, n = 0, whole = 0, width = 0;
+	size_t n = 0, whole = 0, width = 0;
 
-	if (!stream || !terminal_size(stream, &columns, &rows) || !summary_count(s, FIND_NEW))
+	for (const struct summary_find *find = s->finds; find < s->finds + s->nfinds; find++) {
+		width = MAX(width, strlen(basename(find->dir ?: "")));
+		whole += find->count && !(folds && summary_folds(s, find));
+	}
+	if (whole < 2 || !summary_count(s, FIND_NEW))
 		return;
-	for (size_t i = 0; i < s->nfinds; i++)
-		width = MAX(width, strlen(basename(s->finds[i].dir ?: "")));
 	console_add_gap(out);
 	console_add(out, FORM(.colour = CONSOLE_BOLD), "all failures:");
 	for (enum find_status status = 0; status < FIND_STATUSES; status++)
 		for (const struct summary_find *find = s->finds; find < s->finds + s->nfinds; find++) {
 			char number[24];
 
-			if (find->status != status || !find->count || ++n > rows - OTHER_ROWS)
+			if (find->status != status || !find->count)
 				continue;
-			whole += !folds || !summary_folds(s, find);
-			snprintf(number, sizeof number, "%zu", n);
+			snprintf(number, sizeof number, "%zu", ++n);
 			console_add(out, FORM(.indent = status == FIND_NEW ? 0 : 2, .fit = CONSOLE_CUT), "%3s  %-*s  %s",
 				    status == FIND_NEW ? number : find->label ?: find->pin ? "known" : "match", (int)width,
 				    basename(find->dir ?: ""), find->heading.data);
 		}
-	if (n > rows - OTHER_ROWS)
-		console_add(out, FORM(.indent = 2), "and %zu more", n - (rows - OTHER_ROWS));
-	if (whole < 2)
-		console_clear(out);
 }
 
-void summary_text_finds(const struct summary *s, bool verbose, FILE *stream, struct console_text *out)
+void summary_text_finds(const struct summary *s, bool verbose, struct console_text *out)
 {
-	enum { SHORT_INDEX = 4 }; /* a longer one would leave the last find too few rows */
 	static const enum find_status order[] = {FIND_TOLERATED, FIND_NEW, FIND_MATCH};
-	FILE *screen = stream && !verbose && isatty(fileno(stream)) ? stream : NULL;
-	struct console_text folded = {0}, index = {0}, after = {0}, nothing = {0};
 
-	if (screen)
-		add_folded(s, &folded);
-	add_index(s, stream, screen, &index);
-	console_append(&after, &folded);
-	console_append(&after, s->nfinds <= SHORT_INDEX ? &index : &nothing);
 	for (size_t i = 0; i < s->nfinds; i++)
 		if (s->finds[i].status == FIND_KNOWN)
 			add_known(&s->finds[i], verbose, out);
 	for (size_t k = 0; k < ARRAY_LEN(order); k++) {
-		for (size_t i = 0, number = 0; i < s->nfinds; i++) {
-			const struct summary_find *find = &s->finds[i];
-			const bool shares_screen =
-				(i + 1 < s->nfinds && summary_folds(s, find + 1)) ||
-				(find->status == FIND_NEW && number + 1 == summary_count(s, FIND_NEW));
-
-			if (find->status == order[k] && !(screen && summary_folds(s, find)))
-				add_find(s, find, ++number, verbose, screen, shares_screen ? &after : &nothing, out);
-		}
-		console_append(out, order[k] == FIND_NEW ? &folded : &nothing);
+		for (size_t i = 0, number = 0; i < s->nfinds; i++)
+			if (s->finds[i].status == order[k] && (verbose || !summary_folds(s, &s->finds[i])))
+				add_find(s, &s->finds[i], ++number, verbose, out);
+		if (order[k] == FIND_NEW && !verbose)
+			add_folded(s, out);
 	}
-	console_append(out, &index);
-	console_clear(&after);
-	console_clear(&index);
-	console_clear(&folded);
+	add_index(s, !verbose, out);
 }
 
 static void add_heading_of_test(const struct summary_find *find, struct console_text *out)
@@ -214,18 +169,11 @@ static void add_heading_of_test(const struct summary_find *find, struct console_
 		    find->heading.data);
 }
 
-void summary_show_find_of_test(const struct summary_find *find, const char *before, FILE *stream,
-			       struct console_text *out)
+void summary_show_find_of_test(const struct summary_find *find, struct console_text *out)
 {
-	struct console_text others = {0};
-
-	add_heading_of_test(find, &others);
-	console_append(out, &others);
-	add_command(find, &others);
-	console_add_each(&others, FORM(.fit = CONSOLE_WRAP), before);
+	add_heading_of_test(find, out);
 	if (!find->pin)
-		add_body(find, stream, &others, out);
-	console_clear(&others);
+		find_lines_show(&find->body, out);
 }
 
 void summary_text_find_of_test(const struct summary_find *find, struct buf *out)

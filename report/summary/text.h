@@ -4,22 +4,15 @@
 
 #include "report/summary/summary.h"
 
-/*
- * Appends the finds of a hunt, the accepted ones first. If `stream` is a terminal and `verbose` is false, each find is
- * shortened to fit its screen. `stream` may be NULL.
- */
-void summary_text_finds(const struct summary *s, bool verbose, FILE *stream, struct console_text *out);
+/* Appends the finds of a hunt, the accepted ones first. With `verbose`, none is folded; see summary_folds(). */
+void summary_text_finds(const struct summary *s, bool verbose, struct console_text *out);
 /*
  * Appends the common heading "failures 2 to 6 of 6, in 13 runs: ..." of the finds in which the test's script merely
  * gave up at a failed request; see summary_folds(). Returns the first of them, or NULL if there is none.
  */
 const struct summary_find *summary_text_folded(const struct summary *s, struct buf *out);
-/*
- * Appends one find of a suite's test, without its command. If `stream` is a terminal, the find is shortened to fit the
- * screen together with the lines in `before`. Both may be NULL.
- */
-void summary_show_find_of_test(const struct summary_find *find, const char *before, FILE *stream,
-			       struct console_text *out);
+/* Appends one find of a suite's test, without its command. */
+void summary_show_find_of_test(const struct summary_find *find, struct console_text *out);
 /* Appends one find of a suite's test, without its command, as plain text for a file. */
 void summary_text_find_of_test(const struct summary_find *find, struct buf *out);
 /* Appends the find's line "reproduce:" as plain text, or why its run cannot be replayed. */

@@ -7,7 +7,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-enum { USUAL_COLUMNS = 80, USUAL_ROWS = 24, TAB_COLUMNS = 8 };
+enum { TAB_COLUMNS = 8 };
 
 bool terminal_is_capable(FILE *stream)
 {
@@ -21,17 +21,6 @@ size_t terminal_width(FILE *stream)
 	struct winsize size;
 
 	return ioctl(fileno(stream), TIOCGWINSZ, &size) < 0 ? 0 : size.ws_col;
-}
-
-bool terminal_size(FILE *stream, size_t *columns, size_t *rows)
-{
-	struct winsize size;
-
-	if (ioctl(fileno(stream), TIOCGWINSZ, &size) < 0)
-		return false;
-	*columns = MAX((size_t)size.ws_col, (size_t)USUAL_COLUMNS);
-	*rows = MAX((size_t)size.ws_row, (size_t)USUAL_ROWS);
-	return true;
 }
 
 /*

@@ -11,11 +11,6 @@
 bool terminal_is_capable(FILE *stream);
 /* Returns the terminal's number of columns; 0 if that is unknown, or if the stream is no terminal. */
 size_t terminal_width(FILE *stream);
-/*
- * Gets the size that a find must fit, which is that of the terminal but at least 80 by 24. Returns false if the stream
- * is no terminal.
- */
-bool terminal_size(FILE *stream, size_t *columns, size_t *rows);
 /* Returns the length of the longest run of whole words that fits, or else of the first word. */
 size_t terminal_words_within(const char *text, size_t columns);
 /* Returns an upper bound on the rows that the text takes on a terminal that breaks long lines itself. */

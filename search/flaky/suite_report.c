@@ -330,7 +330,7 @@ static void print_test(struct reporter *r, const struct test_record *test, const
 		struct console_text text = {0};
 
 		summary_text_find_of_test(find, &r->said);
-		summary_show_find_of_test(find, i ? NULL : out.data, r->o->cfg.verbose ? NULL : r->raw, &text);
+		summary_show_find_of_test(find, &text);
 		reporter_print(r, &text);
 		if (find->dir)
 			reporter_say_command(r, find->command);

@@ -69,7 +69,7 @@ merged() { # BINARY DIR
 	run "$1" merge -json "$work/reports/merged.json" "$2"
 	echo "status $status"
 	jq -c '[.seed, .verdict, .class, .determinism_hash, .run_folder]' "$work/reports/merged.json"
-	grep -oE '^[0-9]+ (seeds|runs): [0-9]+ passed, [0-9]+ failed|^reproduce: ' "$out" | uniq
+	grep -oE '^(PASS|FAIL|INCONCLUSIVE)  |^reproduce: ' "$out" | uniq
 }
 
 journals() { # NAME STATUS COMMAND ARGS...

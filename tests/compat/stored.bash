@@ -43,7 +43,8 @@ cp ".simrun/seed-$seed/plan.json" "$work/reports/plan.json"
 run "$new" -q -R -seeds 1-12 -until-fail -json "$work/reports/again.json" "${crashes[@]}"
 equal '-R runs the seed of .simrun/failed first' "$seed" "$(jq -s '.[0].seed' "$work/reports/again.json")"
 run "$new" -q -model append -env BUG=1 -plan "$work/reports/plan.json" ./cluster.sh
-ended 'a plan reproduces its failure' 1 "FAIL seed $seed " 'not linearizable'
+ended 'a plan reproduces its failure' 1 "FAIL seed $seed "
+failed_with 'a plan reproduces its verdict' 'not linearizable'
 recorded 'a run from a plan' "$fails" -model append -env BUG=1 -plan "$work/reports/plan.json" ./cluster.sh
 recorded 'power loss' 'any(.faults.power.effective > 0)' -seeds 1-4 "${power[@]}"
 recorded 'power loss with a shared mapping' 'any(.faults.power.effective > 0)' -seeds 1-2 -env MAPPED=1 "${power[@]}"

@@ -16,13 +16,15 @@ equal 'subcommands: output and exit status as natively' "$native" "$(sed '/^prop
 
 enter tool
 run simrun -faults none simrun fail 'from the driver'
-ended 'simrun as the driver' 1 'assert: driver: from the driver'
+ended 'simrun as the driver' 1
+failed_with 'simrun as the driver: its message' '^assert: driver: from the driver'
 run simrun -faults none sh -c 'simrun prop eventually never 1h false; echo unreached'
 ended 'eventually: the time limit is virtual' 1 'FAIL seed 1  3600.' 'never: not true within 60m'
 run simrun -faults none sh -c 'simrun prop eventually absent 1s no-such-program'
 ended 'eventually: a missing program is false' 1 'absent: not true within 1s'
 run simrun -faults none sh -c 'simrun op ok "$(simrun op invoke 1 put k a)"; simrun op ok "$(simrun op invoke 1 get k)" b'
-ended 'op: the history is checked' 1 'history of 2 operations is not linearizable'
+ended 'op: the history is checked' 1
+failed_with 'op: the verdict' 'history of 2 operations is not linearizable'
 run simrun -faults none sh -c 'simrun event name "{"'
 ended 'a malformed message fails the run' 1 'the message was: {"simrun":"event"'
 run simrun -faults none bash -c 'text=$(printf "%100000s" | tr " " "\1"); simrun op invoke 1 put "$text" "$text"'

@@ -73,6 +73,31 @@ silent() { expect_grep 1 -E "$@"; }      # NAME REGEX [FILE]: there is output, a
 says_text() { expect_grep 0 -F "$@"; }   # NAME TEXT [FILE]
 silent_text() { expect_grep 1 -F "$@"; } # NAME TEXT [FILE]
 
+# Prints "CLASS: MESSAGE", and a line "symptom: TEXT" for each symptom, from the result.json of each stored run that the
+# output names.
+stored_failures() {
+	local dir
+	sed -nE 's/^ *(run folder:|reproduce: .* replay) //p' "$out_file" | while IFS= read -r dir; do
+		jq -r '"\(.class): \(.message)", "symptom: \(.symptoms[]? | .text, (.heading // empty))"' "$dir/result.json"
+	done
+}
+
+# These pass if a line of stored_failures matches.
+failed_with() { stored_failures >"$work/failures" 2>&1; says "$@" "$work/failures"; }           # NAME REGEX
+failed_with_text() { stored_failures >"$work/failures" 2>&1; says_text "$@" "$work/failures"; } # NAME TEXT
+
+# The command ends with status 1, and failed_with passes.
+fails_with() { # NAME REGEX COMMAND...
+	capture "${@:3}"
+	local got=$?
+	if [ "$got" = 1 ]; then failed_with "$1" "$2"; else not_ok "$1" "status $got, not 1: $(show "$out_file")"; fi
+}
+
+# Prints a regular expression for the last line of a search in which each of the RUNS has passed.
+all_pass() { # RUNS
+	echo "^PASS  0 failures in $1 runs? \([^)]*\)(\$|; no fault|; not everything|; [0-9]+ runs? had an error)"
+}
+
 # Passes if a sentence in the cause.json of a shrunk run matches.
 cause_says() { # NAME REGEX [RUN_DIRECTORY]
 	jq -r '.[].sentences[]' "${3:-.simrun/seed-1.shrunk}/cause.json" >"$work/sentences"
@@ -145,7 +170,7 @@ last_hash() { # [FILE]
 often_finds() { # NAME ARGUMENTS...
 	local seed status finds=0
 	for ((seed = 1; seed <= 8 && finds < 3; seed++)); do
-		capture simrun hunt -j 1 -seed "$seed" -until-fail -shrink 0 "${@:2}"
+		capture simrun hunt -fault-counts -j 1 -seed "$seed" -until-fail -shrink 0 "${@:2}"
 		status=$?
 		if ((status > 1)) || ! grep -aqE '^[0-9]+ runs: [1-9][0-9]* passed' "$out_file"; then
 			not_ok "$1" "seed $seed, status $status: $(show "$out_file")"

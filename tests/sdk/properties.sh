@@ -34,7 +34,7 @@ violated() { # KIND VERDICT: holds in a run, and is violated with this verdict
 	sim 0 "$1 holds" -seed 1 ./prop "$1"
 	says_text "$1 holds: the run passes" 'PASS seed 1 '
 	sim 1 "$1 is violated" -seed 1 ./prop "$1" bad
-	says_text "$1 is violated: verdict" "$2"
+	failed_with_text "$1 is violated: verdict" "$2"
 	silent_text "$1 is violated: nothing runs on" "end of $1"
 	natively 0 "end of $1" "$1"
 }
@@ -59,7 +59,7 @@ number() { # MODE MESSAGE HOLDS-LEFT HOLDS-RIGHT MARGIN BAD-LEFT BAD-RIGHT
 	sim 0 "$1 holds" -seeds 1-2 ./prop "$1" - "$3" "$4"
 	says_text "$1 holds: margin" "$2  (smallest margin $5)"
 	sim 1 "$1 is violated" -seed 1 ./prop "$1" - "$6" "$7"
-	says_text "$1 is violated: verdict" "property: driver: always \"$2\" is false: {\"left\":$6,\"right\":$7"
+	failed_with_text "$1 is violated: verdict" "property: driver: always \"$2\" is false: {\"left\":$6,\"right\":$7"
 	natively 134 "simrun: always: $2: {\"left\":$6,\"right\":$7" "$1" - "$6" "$7"
 }
 number gt 'left > right' 5 3 2 3 3
@@ -141,11 +141,11 @@ says_text 'eventually: the table' '  eventually              1           1  a le
 says_text 'eventually sleeps within/100 between calls' 'PASS seed 1  0.1'
 sim 1 'eventually never becomes true' -seed 1 ./prop eventually bad
 says_text 'eventually: verdict' 'FAIL seed 1  5.0'
-says_text 'eventually: class and message' 'liveness: driver: a leader is elected: not true within 5s (sdk/prop.c:'
+failed_with_text 'eventually: class and message' 'liveness: driver: a leader is elected: not true within 5s (sdk/prop.c:'
 sim 0 'eventually: an answer that was asked for in time' -seed 1 ./prop eventually-slow ok 8
 sim 1 'eventually: a condition that does not return' -seed 1 ./prop eventually-slow ok 3600
 says_text 'eventually: a condition that does not return: when' 'FAIL seed 1  10.0'
-says_text 'eventually: a condition that does not return: why' \
+failed_with_text 'eventually: a condition that does not return: why' \
 	'liveness: driver: an answer comes: not true within 5s: the condition has not returned after 10s (sdk/prop.c:'
 
 # ---- events, randomness, size of the work, buggify, quiet, setup ----
@@ -156,7 +156,7 @@ cp .simrun/seed-1/result.json out
 says_text 'an event is in the result' '"name": "client resumed"'
 natively 0 'end of event' event
 sim 1 'an event whose details are no JSON' -seed 1 ./prop bad-event
-says_text 'a message that cannot be understood: verdict' 'assert: driver: message:1:'
+failed_with_text 'a message that cannot be understood: verdict' 'assert: driver: message:1:'
 sim 0 'budget' -seed 1 ./prop budget
 says_text 'budget: all' '200 operations'
 sim 0 'budget with -ops' -seed 1 -keep -ops 63 ./prop budget
@@ -191,20 +191,20 @@ for m in kv cas append queue set counter list-append; do
 	sim 1 "bad history of $m" -seed 1 -model $m ./history $m bad
 	class=linearizability
 	[ $m = list-append ] && class=isolation
-	says_text "bad history of $m: class" "  $class: history of"
+	failed_with_text "bad history of $m: class" "$class: history of"
 	equal "bad history of $m: history.jsonl" "$(head -c 25 .simrun/seed-1/history.jsonl)" '{"index":0,"type":"invoke'
 	equal "bad history of $m: timeline.html" "$(head -c 15 .simrun/seed-1/timeline.html | tr '[:upper:]' '[:lower:]')" '<!doctype html>'
 	simrun check -history .simrun/seed-1/history.jsonl -model $m >out 2>&1
 	equal "bad history of $m: simrun check agrees" $? 1
 done
-says_text 'the anomalies are named' 'G2'
+failed_with_text 'the anomalies are named' 'G2'
 sim 0 'the model is kv if nothing else is said' -seed 1 ./history kv
 sim 1 'the model is kv, and the history is not' -seed 1 ./history queue
-says_text 'an operation that the model does not have' 'assert: history (model kv): operation "enqueue" is not one of get, put'
+failed_with_text 'an operation that the model does not have' 'assert: history (model kv): operation "enqueue" is not one of get, put'
 sim 1 'a typo in an operation' -seed 1 ./history kv typo
-says_text 'a typo is named' 'assert: history (model kv): operation "pu" is not one of get, put'
+failed_with_text 'a typo is named' 'assert: history (model kv): operation "pu" is not one of get, put'
 sim 1 'a value of the wrong type' -seed 1 ./history kv type
-says_text 'a wrong type is named' 'assert: history (model kv): operation "put"'
+failed_with_text 'a wrong type is named' 'assert: history (model kv): operation "put"'
 sim 0 'an unknown write may have happened' -seed 1 ./history kv unknown
 sim 0 'a write without completion may have happened' -seed 1 -keep ./history kv pending
 equal 'an operation that never returned has no completion' "$(grep -c '"id":0' .simrun/seed-1/history.jsonl)" 1
@@ -268,7 +268,7 @@ config <<'JSON'
 JSON
 sim 1 'liveness: it does not finish' -fault-counts -c simrun.json
 says_text 'liveness: verdict' 'FAIL seed 1  15.000000s virtual'
-says_text 'liveness: message' 'liveness: client did not finish within 10s of the recovery phase starting at 5.000s'
+failed_with_text 'liveness: message' 'liveness: client did not finish within 10s of the recovery phase starting at 5.000s'
 says_text 'liveness: the recovery phase' 'recovery: the fault period ended; faults stop, partitions, clogs, slowdowns and pauses end, 0 crashed nodes restart now, everything must finish by 15.000s'
 sim 1 'liveness: a sweep groups by class and node' -seeds 1-2 -c simrun.json
 says_text 'liveness: the group' '2  liveness · client: did not finish after recovery (seeds 1, 2)'
@@ -280,7 +280,7 @@ sim 2 'the time horizon' -seeds 1-2 -c simrun.json true
 says_text 'the time horizon is counted' '2 seeds: 2 passed (2 hit the time horizon), 0 failed'
 sed -i 's/"sleep", "100"/"false"/' simrun.json
 sim 1 'a workload that fails' -c simrun.json
-says_text 'a workload that fails: verdict' 'exit: client exited with status 1'
+failed_with_text 'a workload that fails: verdict' 'exit: client exited with status 1'
 sim 1 'failures are grouped' -seeds 1-8 sh -c 'case $(simrun random) in
 	*[0-4]) SIMRUN_NODE=n1 sh -c "kill -ABRT \$\$";; *[567]) SIMRUN_NODE=n2 sh -c "kill -ABRT \$\$";; *) exit 4;; esac; exit 0'
 equal 'failures are grouped by symptom, and replicas count as one' "$(sed -n 's/^  *[0-9]*  \(.*\) (seeds* .*/\1/p' out | sort | tr '\n' ';')" \
@@ -289,7 +289,7 @@ config <<'JSON'
 {"workload": {"name": "client", "command": ["true"], "directory": "."}, "finally": {"name": "check", "cmd": "exit 7"}}
 JSON
 sim 1 'a final program that fails' -c simrun.json
-says_text 'a final program that fails: verdict' 'exit: check exited with status 7'
+failed_with_text 'a final program that fails: verdict' 'exit: check exited with status 7'
 config <<'JSON'
 {"finally": {"name": "check", "cmd": "echo checked"}, "checker": {"model": "queue"}}
 JSON
@@ -316,7 +316,7 @@ config <<'JSON'
 {"forbid_output": ["^panic:", "deadlock"]}
 JSON
 sim 1 'forbidden output' -c simrun.json sh -c 'echo fine; echo panic: now; sleep 1; simrun fail later'
-says_text 'forbidden output: verdict' 'output: driver printed a forbidden line (it matches "^panic:"): panic: now'
+failed_with_text 'forbidden output: verdict' 'output: driver printed a forbidden line (it matches "^panic:"): panic: now'
 silent_text 'forbidden output ends the run' assert
 sim 1 'forbidden output without the end of its line' -c simrun.json sh -c 'printf "panic: now"'
 sim 0 'output that is not forbidden' -c simrun.json sh -c 'echo no panic: now'
@@ -475,9 +475,9 @@ sim 1 'a script: a bad history' -seed 1 ./script.sh v2
 sim 1 'a script: a violated property' -seed 1 ./script.sh v1 false
 says_text 'a script: a violated property: verdict' 'property: driver: always "shell always" is false'
 sim 1 'simrun fail' -seed 1 sh -c 'simrun fail "it broke"; echo on'
-says_text 'simrun fail: verdict' 'assert: driver: it broke'
+failed_with_text 'simrun fail: verdict' 'assert: driver: it broke'
 sim 1 'prop eventually in vain' -seed 1 sh -c 'simrun prop eventually never 2s false'
-says_text 'prop eventually in vain: verdict' 'liveness: driver: never: not true within 2s'
+failed_with_text 'prop eventually in vain: verdict' 'liveness: driver: never: not true within 2s'
 simrun prop eventually never 50ms false
 equal 'prop eventually in vain, natively' $? 1
 for words in 'op' 'op invoke 1' 'op ok' 'op frobnicate 1' 'prop' 'prop always m' 'prop always m maybe' 'prop sometimes m 1 = 2' \
@@ -491,9 +491,9 @@ sim 1 'lines of messages' -seed 1 -model queue sh -c '
 	echo "{\"type\":\"invoke\",\"process\":1,\"f\":\"enqueue\",\"key\":\"q\",\"value\":\"a\"}" >>"$SIMRUN_OUTPUT"
 	echo "{\"type\":\"ok\",\"process\":1}" >>"$SIMRUN_OUTPUT"
 	printf "{\"type\":\"invoke\",\"process\":2,\"id\":\"x\",\"f\":\"dequeue\",\"key\":\"q\"}\n{\"type\":\"ok\",\"id\":\"x\",\"value\":\"b\"}" >>"$SIMRUN_OUTPUT"'
-says_text 'lines of messages are checked' 'linearizability: history of 2 operations is not linearizable (model queue)'
+failed_with_text 'lines of messages are checked' 'linearizability: history of 2 operations is not linearizable (model queue)'
 sim 1 'a line that is none' -seed 1 sh -c 'echo "not a message" >"$SIMRUN_OUTPUT"'
-says_text 'a line that is none: verdict' "assert: driver: message:1:1: expected '{'"
+failed_with_text 'a line that is none: verdict' "assert: driver: message:1:1: expected '{'"
 sim 1 'a message that is unknown' -seed 1 sh -c 'echo "{\"simrun\":\"frobnicate\"}" >"$SIMRUN_OUTPUT"'
 says_text 'a message that is unknown: verdict' 'there is no message "frobnicate"; the message was: {"simrun":"frobnicate"}'
 sim 1 'a completion without an operation' -seed 1 sh -c 'echo "{\"type\":\"ok\",\"process\":1}" >"$SIMRUN_OUTPUT"'
@@ -561,7 +561,7 @@ GO
 	sim 1 'a Go program: a violated property' -seed 1 ./goprog bad
 	says_text 'a Go program: verdict' 'property: driver: always "go holds" is false: [1,"x"] (gosrc/main.go:'
 	sim 1 'a Go program: a bad history' -seed 1 ./goprog stale
-	says_text 'a Go program: the history' 'linearizability: history of 2 operations'
+	failed_with_text 'a Go program: the history' 'linearizability: history of 2 operations'
 	sim 0 'a Go program twice' -check -seeds 1-2 ./goprog
 	empty 'reference_map.tsv names tests that there are' "$(python3 "$top/tests/sdk/reference_map.py" 2>&1 <<<"$tap_names")"
 else

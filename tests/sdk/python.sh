@@ -15,9 +15,9 @@ answers 2 'natively: inconclusive exits' 'inconclusive: no leader' "${program[@]
 answers 0 'every message is accepted, and the run is deterministic' '^True 4 False True [0-9]{10,}$' \
 	"$simrun" -check -ops 4 -faults none "${program[@]}" all
 answers 1 'a false property' 'always "holds" is false: \{"n":1\} \(python/program.py:[0-9]+\)' "$simrun" "${program[@]}" false
-answers 1 'a stale read' '^FAIL.*linearizab' "$simrun" "${program[@]}" stale
-answers 1 'eventually' 'liveness: driver: settles: not true within' "$simrun" "${program[@]}" stuck
-answers 1 'fail' 'assert: driver: lost \(python/program.py' "$simrun" "${program[@]}" fail
+fails_with 'a stale read' 'linearizab' "$simrun" "${program[@]}" stale
+fails_with 'eventually' 'liveness: driver: settles: not true within' "$simrun" "${program[@]}" stuck
+fails_with 'fail' 'assert: driver: lost \(python/program.py' "$simrun" "${program[@]}" fail
 answers 2 'inconclusive' '^INCONCLUSIVE.*no leader' "$simrun" "${program[@]}" inconclusive
 answers 2 'a sweep reports a property that is never reached' 'settles.*never reached \(python/program.py' \
 	"$simrun" -seeds 1-2 -catalog python/program.py "${program[@]}" none

@@ -27,7 +27,7 @@ EOF
 chmod +x under
 
 rule() {
-	answers 1 'a leader with a stuck disk breaks the promise' \
+	fails_with 'a leader with a stuck disk breaks the promise' \
 		'liveness: no write succeeded for 5\.[0-9]s, although only n1 was faulty \(-available 5s\)' \
 		./under "$stuck" stubborn -available 5s
 	says 'the find names the healthy nodes' 'healthy: n2 and n3$'
@@ -80,7 +80,7 @@ partial() {
 goroutines() {
 	have goroutines go || return
 	CGO_ENABLED=0 go build -o go-server "${server%.py}.go" || exit 1
-	answers 1 'a stuck disk of a Go server breaks the promise' 'liveness: no write succeeded' simrun -seed 1 -grace 0 -fault "$stuck" \
+	fails_with 'a stuck disk of a Go server breaks the promise' 'liveness: no write succeeded' simrun -seed 1 -grace 0 -fault "$stuck" \
 		sh -c 'SIMRUN_NODE=n1 ./go-server & simrun workload register -targets http://n1:7001 -write-percent 100 -timeout 500ms -for 14s -available 5s'
 	says 'the find shows the thread that syncs' 'n1: .*waits for an injected delay of fsync'
 	silent 'but not the idle goroutine that takes connections' 'waits in .*(Accept|Serve|netpoll|gopark)'

@@ -143,7 +143,7 @@ says 'virtual sleep: takes virtual time' '^PASS seed 7  100[0-9]{3}\.'
 
 # ---- a failing run ----
 run 1 'a program that fails' -seed 9 sh -c 'echo hello; exit 3'
-says 'a failing run: verdict, class' '^FAIL seed 9 .* exit: '
+failed_with 'a failing run: verdict, class' '^exit: '
 says 'a failing run: how to repeat it' '^reproduce: .*simrun -seed 9 (-epoch [^ ]+ )?-- sh -c '
 says 'a failing run: its folder' '\.simrun/seed-9$'
 for f in run.json plan.json trace.jsonl result.json output/driver; do
@@ -284,7 +284,7 @@ rm -rf .simrun
 run 124 '-timeout' -timeout 1s -seed 1 sh -c 'while :; do :; done'
 says '-timeout: verdict' '^TIMEOUT seed 1 '
 run 1 'deadlock' -seed 1 sh -c 'kill -STOP $$'
-says 'deadlock: class' ' deadlock: '
+failed_with 'deadlock: class' '^deadlock: '
 ${CC:-gcc} -g -D_GNU_SOURCE -pthread -I"$top/tests/guest/programs" -o idle "$top/tests/guest/programs/thread/thread_idle.c"
 run 1 'deadlock after a long wait' -seed 1 ./idle deadlock
 says 'deadlock after a long wait: backtrace' '#[0-9].* forgotten'
@@ -348,7 +348,7 @@ run 0 'init: to a file of another name' init other.json
 clean 'init: the same' "$(cmp simrun.json other.json && "$simrun" init - | cmp - other.json)"
 # As it is, and with all comments taken as members, it is read; what fails is that there is no such program.
 run 1 'init: is a configuration' -c simrun.json -seed 1
-says 'init: its workload is started' 'client exited with status 127'
+failed_with 'init: its workload is started' 'client exited with status 127'
 sed 's,^\( *\)// ",\1",' simrun.json >full.json
 equal 'init: every member is there' "$(grep -c '^ *"' full.json)" 33
 run 2 'init: its comments are members' -c full.json -seed 1 true

@@ -77,16 +77,36 @@ mistakes() {
 screen() {
 	local fails=(simrun -seed 3 -faults none -fault 'pause:node=web,at=1s,for=500ms' sh -c "$web sleep 2; echo no luck; exit 1")
 
-	answers 1 'a failing run on a terminal' '^FAIL seed 3 .* exited with status 1: no luck$' \
-		"${terminal[@]/%80x24/100x24}" "${fails[@]}"
+	answers 1 'a failing run' '^FAIL seed 3 .* exited with status 1: no luck$' "${fails[@]}"
 	clean 'it has the sentences of a find' \
 		"$(said '^  faults: 1 had an effect: web .* 500 ms' '^  page: ' '^reproduce: ' '^determinism hash ' 2>&1)"
 	equal 'the reason follows the output once' "$(grep -v '^reproduce: ' "$out_file" | grep -c 'no luck')" 2
-	answers 1 'a pipe keeps its lines' '^FAIL seed 3 .*  exit: the driver exited with status 1  \[faults: ' "${fails[@]}"
-	says 'also the run directory' '^run folder: '
-	exits 1 'a run with many stacks' "${terminal[@]}" simrun -faults none sh -c 'mkfifo f; for i in 1 2 3 4 5 6 7 8; do cat f & done; wait'
-	says 'it is shortened' 'the page has the rest'
-	holds 'to one screen' "$(fold -w 80 "$out_file" | wc -l) <= 23"
+	says 'it names the run directory' '^run folder: '
+}
+
+# Prints the output without the wall-clock times, and without the lines about progress.
+steady_text() {
+	tr -d '\r' <"$out_file" | sed -E '/^(progress: |simrun: (to watch|a run without faults))/d; s/[0-9.]+s real//; s/ (in [0-9.]+s )?\([0-9.]+( [a-z]+\/)?s\)//'
+}
+
+same_text() { # NAME STATUS ARGUMENT...
+	local piped
+	rm -rf .simrun
+	exits "$2" "$1 in a pipe" simrun "${@:3}"
+	piped=$(steady_text)
+	rm -rf .simrun
+	capture env TERM=dumb "${terminal[@]/%80x24/900x24}" sh -c 'exec "$@" 2>&1' - simrun "${@:3}"
+	equal "$1: a terminal gets the same text" "$(steady_text)" "$piped"
+}
+
+one_text() {
+	local given=(-j 1 -seed 1 -epoch 2030-01-01 -faults none -fault 'crash:node=db,at=1s,downtime=1ms')
+	local db='SIMRUN_NODE=db sh -c "echo >>starts; sleep 9" & sleep 2;'
+	local fails=(sh -c "$db seq 40; [ \$(wc -l <starts) = 1 ] || simrun fail lost")
+
+	same_text 'a failing run' 1 "${given[@]}" "${fails[@]}"
+	same_text 'a failing hunt' 1 hunt -runs 2 "${given[@]}" "${fails[@]}"
+	same_text 'a passing hunt' 0 hunt -runs 2 "${given[@]}" sh -c "$db"
 }
 
 headings() {
@@ -105,5 +125,6 @@ headings() {
 starter
 mistakes
 screen
+one_text
 headings
 done_testing

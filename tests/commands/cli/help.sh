@@ -97,6 +97,6 @@ client 9 no
 exits 1 'a wrong reply after an outage' simrun "${outage[@]}"
 silent 'it is not blamed on the script' '^hint:'
 printf '%s\n' 'SIMRUN_NODE=db /usr/bin/python3 -S server.py &' 'sleep 0.5' ': </dev/tcp/127.0.0.1/7001' 'sleep 9' 'exit 1' >client.sh
-answers 1 'a failure after a probe of the port and a later outage' '^FAIL .* crash' simrun "${outage[@]}"
+answers 1 'a failure after a probe of the port and a later outage' '^  faults: .* crashes' simrun "${outage[@]}"
 silent 'the probe is no unanswered request' '^hint:'
 done_testing

@@ -61,7 +61,7 @@ faults=(-fault 'crash:node=n1,at=1s,downtime=10ms' -fault 'pause:node=n1,at=0.5s
 	-fault 'crash:node=n1,at=2s,downtime=10ms')
 export SIMRUN=$simrun
 "$simrun" -q -seed 9 -sched random -preempt light -env SIMRUN "${faults[@]}" sh ./twice.sh >out 2>&1
-says 'a run with five faults fails' '^FAIL seed 9 .* exit: '
+failed_with 'a run with five faults fails' '^exit: '
 says 'a run with five faults fails: what to do about them' '^to see which faults it needs: .*simrun shrink seed-9$'
 shrink() { # STATUS WHAT ARGS...
 	local want=$1 what=$2 got
@@ -119,7 +119,7 @@ replay 125 '-gdb of nobody' seed-5 -until 1.05s -gdb n3 </dev/null
 says '-gdb of nobody: says who there is' 'no process n3 at 1\.05.*; there are driver:3 \(bash\), n1:'
 
 "$simrun" -q -faults none -seed 6 bash ./two.sh crash >out 2>&1
-says 'a crash' '^FAIL seed 6 .* crash: n2: process [0-9]+ \(frozen\), thread [0-9]+: SIGSEGV at address 0x0'
+failed_with 'a crash' '^crash: n2: process [0-9]+ \(frozen\), thread [0-9]+: SIGSEGV at address 0x0'
 says 'a crash: its place' '#0 +0x[0-9a-f]+ inner\+0x'
 replay 1 '-gdb at the failure' seed-6 -gdb n2 <<'END'
 set width 0
@@ -145,7 +145,7 @@ a=$("$SIMRUN" op invoke 2 get k); "$SIMRUN" op ok "$a" w
 wait
 END
 "$simrun" -q -faults none -seed 11 -env SIMRUN bash ./stale.sh >out 2>&1
-says 'a history that fails' '^FAIL seed 11 .* linearizability: '
+failed_with 'a history that fails' '^linearizability: '
 replay 0 '-gdb where a history failed' seed-11 -gdb n1 <<<'print rounds'
 says '-gdb where a history failed: when' 'stopped at 1\.50[0-9]*s; gdb gets n1'
 

@@ -90,7 +90,7 @@ part_redis_replicas() {
 	have 'redis with replicas' redis-server redis-cli || return
 	script "SIMRUN_NODE=a $redis --port 7001 & SIMRUN_NODE=b $redis --port 7002 --replicaof ::1 7001 &" 'redis://[::1]:7002,redis://a:7001'
 	local cut=(simrun -fault 'cut:from=a,to=b,event=setup_complete,for=2s')
-	answers 1 'redis: reads go to the replica too' '^FAIL .* linearizability: .*stale read' "${cut[@]}" ./test.sh register
+	fails_with 'redis: reads go to the replica too' '^linearizability: .*stale read' "${cut[@]}" ./test.sh register
 	answers 0 'redis: transactions do not' ' 0 unknown, 0 refused' "${cut[@]}" ./test.sh list-append -write-percent 20
 	local silence=(simrun -fault 'silence:on=a,peer=b,data=SADD,lasts=beyond-quiet' ./test.sh set -model set-final)
 	answers 0 "redis: the final phase outlasts a replica's timeout" '^PASS seed 1 +[67][0-9]\.' "${silence[@]}"
@@ -100,7 +100,7 @@ part_redis_replicas() {
 	says 'redis: it took place' '^master$'
 	script "SIMRUN_NODE=a $redis --bind 127.0.0.1 & SIMRUN_NODE=b $redis --bind 127.0.0.2 &" redis://a,redis://b
 	answers 125 'redis: two names of one address' ' [ab] and another target are one server' "${calm[@]}" ./test.sh set
-	answers 1 'redis: the addresses reach both servers' 'is not linearizable' \
+	fails_with 'redis: the addresses reach both servers' 'is not linearizable' \
 		"${calm[@]}" ./test.sh set -targets redis://a,redis://127.0.0.2 -within 1s
 	sed -i 's|redis://b|redis://a|' test.sh
 	succeeds 'redis: a target may be repeated' "${calm[@]}" ./test.sh set
@@ -210,7 +210,7 @@ part_postgres() {
 	troubles postgres db COMMIT list-append
 	hides_password postgres
 	succeeds 'postgres: repeatable read keeps its promise' "${calm[@]}" "${skew[@]}"
-	answers 1 'postgres: it is not serializable' '^FAIL .* not serializable: G2' "${calm[@]}" "${skew[@]}" -consistency serializable
+	fails_with 'postgres: it is not serializable' ' not serializable: G2' "${calm[@]}" "${skew[@]}" -consistency serializable
 	succeeds 'postgres: kv' "${calm[@]}" ./test.sh kv -keys 2
 	succeeds 'postgres: bank' "${calm[@]}" ./test.sh bank -isolation read-committed -keys 2
 	wrong_password postgres 'password authentication failed'

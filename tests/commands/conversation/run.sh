@@ -86,39 +86,6 @@ binary_protocol() {
 	silent 'needs no such line' '^writes may be'
 }
 
-# The rows of the find that begins with REGEX, on a terminal of 80 columns. $wide takes two columns.
-wide=$'\xe5\xad\x97'
-rows_of() { # REGEX
-	sed -n "/$1/,/^reproduce:/p" "$out_file" | sed "s/$wide/xx/g" | fold -w 80 | wc -l
-}
-
-screens() {
-	local terminal=(env NO_COLOR=1 python3 "$top/tests/commands/pages/on_terminal.py") long rows
-	long=$(printf "$wide%.0s" {1..90})
-	local search=(-j 1 -runs 2 -shrink 0 -faults none "${late[@]}" -junit "$work/junit.xml"
-		sh -c "$server echo $long; echo $long; $shop pay")
-
-	echo '{"forbid_output": ["ERROR"]}' >forbid.json
-	answers 1 'a terminal gets a plainer verdict' '^FAIL seed 6 .* printed a forbidden line' \
-		"${terminal[@]}" 80 simrun -seed 6 -c forbid.json echo ERROR
-	exits 1 'a find on a tall terminal' "${terminal[@]}" 80x200 simrun hunt "${search[@]}"
-	holds 'is longer than a usual screen' "$(rows_of '^failure 1') > 24"
-	silent 'and is whole' 'shortened'
-	exits 1 'a find on a usual terminal' "${terminal[@]}" 80x24 simrun hunt "${search[@]}"
-	holds "leaves rows for the report's path and the prompt" "$(rows_of '^failure 1') <= 22"
-	clean 'keeps what decides, and says where the rest is' "$(said '^  faults: 1 had an effect' '== fault: clog' 'arrives at 4\.' \
-		'same request as on' "driver \| $wide" 'the page has the rest' '^  page: ' '^reproduce: ' 2>&1)"
-	says 'JUnit has the whole find' ';  timeline ' "$work/junit.xml"
-	for rows in {24..29}; do
-		"${terminal[@]}" "80x$rows" simrun hunt -j 1 -runs 2 -shrink 0 -faults none "${late[@]}" \
-			sh -c "$server echo 1 $long; echo 2 $long; echo 3 $long; $shop pay" 2>&1 | sed -nE 's/.* driver \| ([0-9]) .*/\1/p' | xargs
-	done >"$out_file"
-	says 'a screen lacks the first line before a failed property' '^[23]'
-	silent 'but never the last' '[12]$'
-	answers 1 'the find of a failing test' 'the page has the rest' "${terminal[@]}" 80x24 simrun flaky "${search[@]}"
-	holds 'fits too' "$(rows_of ': failed in') > 10 && $(rows_of ': failed in') <= 23"
-}
-
 mcp() { # TOOL ARGUMENTS
 	local line
 	coproc simrun mcp
@@ -169,6 +136,5 @@ finds
 binary_protocol
 tools
 page
-screens
 stack_traces
 done_testing

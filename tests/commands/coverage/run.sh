@@ -70,7 +70,7 @@ passing_hunt() {
 	silent 'it leaves out what no user can change' 'no target that|start-up \(the first'
 	says 'it suggests a command' '^next: simrun hunt -faults crash -for 10m ./test.sh$'
 	says 'it lists what it did not test' '^not tested:$'
-	says 'it has the counts' '^12 runs: 12 passed'
+	says 'it has the counts' "$(all_pass 12)"
 	says 'it names its page' '^report: .simrun/passed.html$'
 	says_text 'the source is text there' 'the log is &lt;b&gt;too' .simrun/passed.html
 	mkdir reports && cp .simrun/passed.html reports/page

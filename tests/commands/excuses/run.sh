@@ -29,7 +29,7 @@ reports_of() { # PROGRAM VARIABLE SYMPTOM
 	answers 0 "$1: -panics warn accepts it" "^warning: a sanitizer reported in db: .*$3.*-panics fail" \
 		simrun -faults none -panics warn "${test[@]}"
 	hash=$(last_hash)
-	answers 1 "$1: a run fails by default" "^FAIL .* crash: db: .*$3" simrun -faults none "${test[@]}"
+	fails_with "$1: a run fails by default" "^crash: db: .*$3" simrun -faults none "${test[@]}"
 	equal "$1: in the same run" "$(last_hash)" "$hash"
 	succeeds "$1: exitcode=0 wins" simrun -faults none -env "$2=exitcode=0" "${test[@]}"
 	answers 1 "$1: log_path hides nothing" "$3" simrun -faults none -env "$2=log_path=report" "${test[@]}"
@@ -47,7 +47,7 @@ sanitizers() {
 	answers 1 "the driver's report counts" "$overflow" "${run[@]}" ./ubsan exit
 	echo '{"faults_after_setup": true}' >setup.json
 	for ending in 'kill -9 $!' 'simrun inconclusive' 'exit 1'; do
-		answers 1 "'$ending' hides no report" "crash: db: $overflow" "${run[@]}" -c setup.json sh -c "SIMRUN_NODE=db ./ubsan & sleep 1; $ending"
+		fails_with "'$ending' hides no report" "crash: db: $overflow" "${run[@]}" -c setup.json sh -c "SIMRUN_NODE=db ./ubsan & sleep 1; $ending"
 	done
 	succeeds 'a log line is no report' "${run[@]}" sh -c 'echo "12:30:45: runtime error: no such key" >&2'
 	capture "${once[@]}" sh -c 'SIMRUN_NODE=a ./ubsan & sleep 1'
@@ -124,7 +124,7 @@ refused() { # STATUS NAME REGEX COMMAND
 
 links() {
 	cp "$here"/{link.sh,throw.sh} . && gcc -o till "$top/tests/search/messages/till.c" || exit 1
-	capture "${hunt[@]}" -runs 30 -until-fail -shrink 0 -faults refuse bash link.sh false
+	capture "${hunt[@]}" -fault-counts -runs 30 -until-fail -shrink 0 -faults refuse bash link.sh false
 	says "the error of a client's link is no failure" ' 0 failed, [0-9]+ gave up in '
 	refused 1 'but no assertion that it causes' 'exempt=driver' 'sh throw.sh java.lang.AssertionError'
 	refused 1 'nor a check that quotes it' 'exempt=driver' 'simrun fail "an order is lost: connection refused"'
@@ -168,7 +168,7 @@ failed_starts() {
 	local crash=(simrun -fault 'crash:node=db,at=50ms,downtime=10ms')
 	local start='SIMRUN_NODE=db sh -c "mkdir lock && sleep 0.1 && : >ready && sleep 999" &'
 
-	answers 1 'polling for a dead server is its failed start' '^FAIL .* exit: db ' "${crash[@]}" \
+	fails_with 'polling for a dead server is its failed start' '^exit: db ' "${crash[@]}" \
 		sh -c "$start until [ -e ready ]; do sleep 0.5; done"
 	says 'the hint names the setting' 'give it a restart policy'
 	succeeds 'a script may start it again' "${crash[@]}" sh -c "$start sleep 5; rmdir lock; $start until [ -e ready ]; do sleep 0.5; done; sleep 20"
@@ -254,7 +254,7 @@ unchecked() {
 
 	echo '{"checker": {"model": "deque", "budget": 1}}' >budget.json
 	answers 2 'an unchecked violation is no pass' 'exceeded its budget' simrun -c budget.json bash -c "$lost"
-	answers 1 'with the usual budget it fails' '^FAIL .*linearizability' simrun -model deque bash -c "$lost"
+	fails_with 'with the usual budget it fails' 'linearizability' simrun -model deque bash -c "$lost"
 	answers 1 'a crash during the shutdown fails' SIGSEGV \
 		"${once[@]}" sh -c 'SIMRUN_NODE=db sh -c "trap \"kill -SEGV \$\$\" TERM; sleep 9 & wait" & sleep 1'
 	gcc -g -pthread -o counter "$top/tests/threads/races/counter.c" || exit 1

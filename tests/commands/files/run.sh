@@ -114,7 +114,7 @@ verdicts() {
 	fresh
 	exits 1 'a failure that only the history check finds' simrun sh -c '
 		echo state >db; simrun op ok "$(simrun op invoke 1 put k 1)"; simrun op ok "$(simrun op invoke 1 get k)" 2'
-	says 'it is one' '^FAIL .* linearizability: '
+	failed_with 'it is one' '^linearizability: '
 	says 'its files are kept' '^state$' "$kept/db"
 	exits 1 'a crash, checked' simrun -check sh -c 'ulimit -c unlimited; kill -ABRT $$'
 	equal 'its core dump is kept' "$(head -c 4 "$kept/core" | tail -c 3)" ELF

@@ -28,7 +28,7 @@ says 'a bad status in simrun.json: where and what' 'bad.json:1: inconclusive_exi
 
 stale='simrun op ok $(simrun op invoke 1 put k new); simrun op ok $(simrun op invoke 1 get k) old'
 exits 1 'a bad history' simrun -check sh -c "$stale; simrun inconclusive"
-says 'a bad history: wins over the command' '^FAIL seed 1 .* linearizability: '
+failed_with 'a bad history: wins over the command' '^linearizability: '
 exits 1 'a bad history and an exit status' simrun -inconclusive-exit 2 sh -c "$stale; exit 2"
 exits 1 'a violated property' simrun sh -c 'simrun prop always p false; simrun inconclusive'
 exits 1 'a crashed node' simrun -faults none -inconclusive-exit 2 sh -c 'SIMRUN_NODE=n sh -c "kill -SEGV \$\$"; exit 2'

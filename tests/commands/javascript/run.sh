@@ -121,7 +121,8 @@ special_waits() {
 	says 'a file that a loader has rewritten has none' 'loaded in built.js$'
 	says 'the awaits of a Worker' 'apart in \[worker eval\]:1$'
 	says 'a blocked thread has its line' 'blocks in waits.js:10$'
-	silent 'the symptom, which pin files store, has no JavaScript' '^symptom: .*\.js'
+	stored_failures >"$work/failures"
+	silent 'the symptom, which pin files store, has no JavaScript' '^symptom: .*\.js' "$work/failures"
 }
 
 loaders() {
@@ -179,7 +180,7 @@ bad_heaps() {
 	E
 	fails 'a damaged heap' damaged.js
 	says 'it was read' 'round 0 of [1-9].* at damaged.js:4'
-	says 'and the run keeps its verdict' '^FAIL seed 1 .*late'
+	failed_with 'and the run keeps its verdict' late
 }
 
 unknown_release() {

@@ -43,12 +43,12 @@ part_bugs() {
 	compile log_store && script ./log_store
 	local after_delete=(simrun -fault 'power:node=db,policy=all-lost,data=delete_ok,lag=5ms,downtime=3s')
 	local in_write=(simrun -fault 'power:node=db,lose=tail-data:./log@1,data=v[0-9]+n[0-9]{5}-,moment=before-sync,downtime=3s')
-	answers 1 'a lost tombstone' "symptom: $deleted" "${after_delete[@]}" -env BUG=tombstone ./test.sh kv -clients 1
+	fails_with 'a lost tombstone' "symptom: $deleted" "${after_delete[@]}" -env BUG=tombstone ./test.sh kv -clients 1
 	succeeds 'a synced one' "${after_delete[@]}" ./test.sh kv -clients 1
-	answers 1 'a torn value' "assert: .*$damaged: key [0-9]+: write [0-9]+ of [0-9]{5} bytes has [0-9]+ zero bytes at offset" \
+	fails_with 'a torn value' "assert: .*$damaged: key [0-9]+: write [0-9]+ of [0-9]{5} bytes has [0-9]+ zero bytes at offset" \
 		"${in_write[@]}" -env BUG=torn ./test.sh kv -clients 1 -rate 50
 	succeeds 'one that recovery drops' "${in_write[@]}" ./test.sh kv -clients 1 -rate 50
-	answers 1 "another key's value" "assert: .*a read returns another key's value: key [01]: it is write [0-9]+ of key [01]$" \
+	fails_with "another key's value" "assert: .*a read returns another key's value: key [01]: it is write [0-9]+ of key [01]$" \
 		"${calm[@]}" -env BUG=collision ./test.sh kv
 }
 
@@ -67,7 +67,7 @@ part_headings() {
 	printf '{"process":0,"key":"%s","f":"%s",%s,"start":%s,"end":%s}\n' a write '"value":1' 1 2 a delete '"value":null' 3 4 \
 		b write '"value":2' 5 6 b read '"output":null' 7 8 a read '"output":1' 9 10 >two.jsonl
 	answers 1 'the earlier of two is the problem' '^problem +a read returns a stale value' simrun check -model register two.jsonl
-	says 'so is the verdict' '^FAIL .*: stale read: '
+	failed_with 'so is the verdict' ': stale read: '
 	equal 'and the first evidence' "$(grep -o '^key "."' "$out_file" | xargs)" 'key b key a'
 }
 
@@ -112,7 +112,7 @@ part_python() {
 	answers 1 "the store's assertion fails the run" '^FAIL .*AssertionError: the index is wrong' "${run[@]}" -v ./test.sh kv
 	says 'with its traceback' 'store.py", line [0-9]+, in perform'
 	script "${store[*]} listen defect"
-	answers 1 'so does an error of the language' '^FAIL .*AttributeError' "${run[@]}" ./test.sh kv
+	fails_with 'so does an error of the language' 'AttributeError' "${run[@]}" ./test.sh kv
 	script "${store[*]} zeros"
 	answers 125 'a line with zero bytes is shown whole' 'malformed answer.*"a  z"}' "${run[@]}" ./test.sh kv
 	script "${store[*]} http" http://db:7001

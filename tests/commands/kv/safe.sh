@@ -44,7 +44,7 @@ prepare_etcd() {
 }
 
 "prepare_$system" || exit 2
-succeeds "$system: a hunt of $runs runs" simrun hunt -seed 1 -runs "$runs" "${options[@]}" "${@:3}" ./test.sh
-holds "$system: nine of ten runs have a verdict" "10 * $(sed -nE 's/^[0-9]+ runs: ([0-9]+) passed.*/\1/p' "$out_file") >= 9 * $runs"
+succeeds "$system: a hunt of $runs runs" simrun hunt -json "$work/runs.json" -seed 1 -runs "$runs" "${options[@]}" "${@:3}" ./test.sh
+holds "$system: nine of ten runs have a verdict" "10 * $(jq -s 'map(select(.verdict == "pass")) | length' "$work/runs.json") >= 9 * $runs"
 sed 's/^/# /' "$out_file"
 done_testing

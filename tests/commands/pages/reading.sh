@@ -51,7 +51,6 @@ sources() {
 }
 
 retries() {
-	local terminal=(env NO_COLOR=1 python3 "$top/tests/commands/pages/on_terminal.py" 80x24)
 	cat >once.sh <<'END'
 SIMRUN_NODE=db ./registers "$1" &
 trap "kill $!; sleep 0.01" EXIT
@@ -73,15 +72,12 @@ END
 
 	ordered_hunt 'a missing retry, and then a bug' '{kind: "crash", node: "db", at: "500ms", downtime: "5s"}' \
 		'{kind: "crash", node: "db", at: "1500ms", downtime: "1ms"}' -shrink 0 -html hunt.html sh once.sh 504
-	equal 'a pipe gets both, the bug first' "$(grep -oE '^failure [12] of 2|apple is lost$|^reproduce' "$out_file" | uniq | tail -n 5 | xargs)" \
+	equal 'the bug comes first' "$(grep -oE '^failure [12] of 2|apple is lost$|^reproduce' "$out_file" | uniq | tail -n 5 | xargs)" \
 		'failure 1 of 2 apple is lost reproduce failure 2 of 2 reproduce'
 	says 'the write is shown with its acknowledgement' 'db -> driver #1 +OK apple'
 	tr -d '\n' <hunt.html >line.html
 	says 'the page begins with a list' '<nav.*#find-1">[^<]*apple is lost.*#retries">failure 2 of 2.*</nav>.*id="retries"' line.html
-	exits 1 'the same on a terminal' "${terminal[@]}" simrun hunt -j 1 -max-stall 0 -corpus "$work/ordered/corpus" \
-		-plan "$work/ordered/plan.json" -runs 3 -shrink 0 sh once.sh 504
 	says 'folds the missing retry' '^failure 2 of 2, in 1 run: the script gave up at one failed request'
-	holds 'and has both on one screen' "$(sed -n '/^failure 1/,$p' "$out_file" | fold -w 80 | wc -l) < 24"
 }
 
 violation_before_giving_up() {

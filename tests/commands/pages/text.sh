@@ -63,7 +63,7 @@ equal "each seed has the checker's verdict" "$(grep -c '^  also: history' out)" 
 exits 1 'a valid history, and the driver fails' simrun sh -c 'simrun op ok "$(simrun op invoke 1 put k v)"; exit 1'
 silent 'no verdict on the history' 'also:|linearizable'
 exits 1 'a history that is not of its model, and the driver fails' simrun sh -c 'simrun op invoke 1 what k v; exit 1'
-says 'the failure is that of the driver' '^FAIL .* exit: '
+failed_with 'the failure is that of the driver' '^exit: '
 exits 1 'a trace on a pipe' bash -o pipefail -c 'simrun -faults none -trace events:- sh stale.sh 0 | cat'
 says 'cannot be read back, so its end is printed' '^ +6\.0[0-9]*s  driver +ok 62: '
 

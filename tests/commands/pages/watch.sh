@@ -33,7 +33,7 @@ with_finds() {
 	mkdir real && ln -sf real/page.html r.html && ln r.json other.json
 	"${endless[@]}" "${reports[@]}" -env API_KEY=madeup1 sh shop.sh 1 >"$out_file" 2>&1 &
 	await $! grep -qs '<b>cause:</b> db crashes' r.html
-	says 'the run is named before the end' '(run folder:|to see it now: simrun replay) .simrun/hunt-1-2$'
+	says 'the run is named before the end' 'to see it now: simrun replay .simrun/hunt-1-2$'
 	silent 'but its find is not printed yet' 'reproduce:|failure 1 of|db crashes'
 	says 'JUnit has the cause' 'cause:  db crashes' r.xml
 	equal 'and so has -finds' "$(jq -sc 'map([.shrunk, .unfinished])' r.json)" '[[true,null],[false,true]]'
@@ -41,7 +41,7 @@ with_finds() {
 	says 'it plots the finds' '<b>1</b> find<' r.html
 	silent 'and masks the command' madeup r.html
 	end_with TERM
-	equal 'each line is there once' "$(grep -cE 'reproduce:|failure 1 of|FAIL run' "$out_file")" 3
+	equal 'each line is there once' "$(grep -cE 'reproduce:|failure 1 of|to see it now' "$out_file")" 3
 	says 'the final page links to a copy, behind the symbolic link' 'href="page.html.runs/1/report.html"' real/page.html
 	equal 'a hard link gets the final report too' "$(jq -sc 'map(.shrunk)' r.json other.json)" '[true,true]'
 }
@@ -67,7 +67,7 @@ written_once() {
 	"${hunt[@]}" -junit /dev/fd/3 sh shop.sh 1 3>&1 >"$out_file" 2>&1 | cat >"$work/piped"
 	equal 'a pipe gets one report' "$(junit_errors "$work/piped")" '[]'
 	{ "${hunt[@]}" -finds /dev/stdout sh shop.sh 0 && echo later; } >"$out_file" 2>&1
-	clean 'redirected output is not replaced' "$(said '^later$' '^2 runs: ')"
+	clean 'redirected output is not replaced' "$(said '^later$' '^PASS  ')"
 	succeeds 'a device' "${hunt[@]}" -html /dev/null -junit /dev/null sh shop.sh 0
 }
 
@@ -104,9 +104,8 @@ END
 }
 
 index() {
-	exits 1 'three finds on a terminal' env NO_COLOR=1 python3 "$top/tests/commands/pages/on_terminal.py" 80x24 "${hunt[@]}" sh shop.sh 3
-	equal 'the last screen has a row for each, and the last find' \
-		"$(fold -w 80 "$out_file" | tail -n 23 | grep -cE '^  [123]  hunt-.*  Test|^failure 3 of 3')" 4
+	exits 1 'three finds' "${hunt[@]}" sh shop.sh 3
+	equal 'the last lines have a row for each' "$(tail -n 6 "$out_file" | grep -cE '^  [123]  hunt-.*  Test')" 3
 }
 
 in_browser() {

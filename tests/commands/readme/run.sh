@@ -54,7 +54,7 @@ readme_find() {
 	capture bash -c "$(grep '^    simrun shrink ' ../README.md)"
 	shown=$(code_block README.md console | grep -vxF '...' | sed -E "$numbers")
 	empty 'README: the find has the lines that the README shows' \
-		"$(grep -vxFf <(sed -E "$numbers" "$out_file") <<<"${shown:-the README shows no find}")"
+		"$(grep -vxFf <(sed -E "s/^FAIL seed .* real /FAIL ... /; $numbers" "$out_file") <<<"${shown:-the README shows no find}")"
 }
 
 # Counts the rows of docs/bugs-found.md that end with a pin file. A find was known before if its column "Report" has a
@@ -99,17 +99,17 @@ readme_cluster() {
 	one_run=$(grep '^    simrun -seed .*cluster\.sh' "$top/README.md")
 	code_block README.md sh >cluster.sh
 	chmod +x cluster.sh
-	answers 1 'README: its seed gives a stale read' '^FAIL .* linearizability: .*stale read' bash -c "$one_run"
+	fails_with 'README: its seed gives a stale read' '^linearizability: .*stale read' bash -c "$one_run"
 	hash=$(last_hash)
 	capture bash -c "$one_run"
 	equal 'README: the same seed gives the same run' "$(last_hash)" "$hash"
-	answers 1 'README: also on a host whose programs start more slowly' '^FAIL .* stale read' \
+	fails_with 'README: also on a host whose programs start more slowly' ' stale read' \
 		bash -c "${one_run/.\/cluster.sh/sh -c \"sleep 0.05; ./cluster.sh\"}"
 	succeeds 'README: the cluster passes without faults' simrun -faults none ./cluster.sh
 	[ -n "${WHOLE-}" ] || return 0
 	answers 1 'README: its hunt shows that' '^failure [0-9]+ of .*: key [0-9]+: ' bash -c "$command"
 	says 'README: that hunt also has runs that pass' '^[0-9]+ runs: [1-9][0-9]* passed'
-	grep -aoE '^(FAIL run [0-9]+|[0-9]+ runs: .*)' "$out_file" | sed 's/^/# /'
+	grep -aoE '^[0-9]+ runs: .*' "$out_file" | sed 's/^/# /'
 }
 
 # ---- what the commands name ----
@@ -264,7 +264,7 @@ test_row() {
 		;;
 	'simrun init')
 		row_gives 0 'simrun\.json'
-		answers 1 "$row: simrun starts the file's workload" 'client exited with status 127' simrun -c simrun.json
+		fails_with "$row: simrun starts the file's workload" 'client exited with status 127' simrun -c simrun.json
 		;;
 	'simrun mcp')
 		printf '{"jsonrpc":"2.0",%s}\n' '"id":1,"method":"initialize","params":{"protocolVersion":"2025-06-18"}' \

@@ -75,7 +75,7 @@ part_lock() {
 	finds "a release of another owner's lock" two-holders leased-lock BUG=release lock -for 60s
 	finds 'a renew without an effect' two-holders leased-lock BUG=renew lock -for 20s
 	finds 'a token that goes back' fence leased-lock BUG=token lock
-	answers 1 'a lease without an end' 'liveness: .*lock [01] was still held' "${calm[@]}" -env BUG=eternal ./test.sh lock -for 20s
+	fails_with 'a lease without an end' 'liveness: .*lock [01] was still held' "${calm[@]}" -env BUG=eternal ./test.sh lock -for 20s
 	answers 1 'a single run with a clock fault names the option' 'had a clock fault.* -faults -clock-jump,' \
 		"${calm[@]}" -fault clock-jump:node=db,by=1h,at=1s ./test.sh lock -lease 100ms
 	exits 1 'a hunt finds that the lock trusts its clock' simrun hunt -runs 40 -until-fail -faults clock-jump ./test.sh lock

@@ -29,7 +29,7 @@ exit 2
 END
 chmod +x panics
 panic='panic: assignment to entry in nil map in main\.\(\*Store\)\.Recover \(main\.go:12\)'
-stayed_down='^FAIL seed 1 .* exit: db exited with status [12] and stayed down'
+stayed_down='^FAIL seed 1 .* db exited with status [12] and stayed down'
 
 part_panics() {
 	local command
@@ -38,7 +38,7 @@ part_panics() {
 	says 'its warning shows the panic' "node db crashed: $panic; -panics fail"
 	for command in 'exec ./panics' './panics 2>log' './panics 2>/dev/null; exit 1' './panics 2>&1 | cat' './panics; echo done'; do
 		node fail "$command"
-		says "a panic is a crash: $command" "^FAIL seed 1 .*db: $panic"
+		failed_with "a panic is a crash: $command" "db: $panic"
 	done
 	says 'run.json records the option' '"panics": *"fail"' .simrun/seed-1/run.json
 	answers 1 'the crash replays' "db: $panic" simrun replay .simrun/seed-1
@@ -56,7 +56,7 @@ part_python() {
 	printf 'import signal, time\nsignal.signal(15, lambda *_: 1 / 0)\ntime.sleep(60)\n' >stops.py
 	printf 'import socket\ns = socket.create_server(("", 80))\n1 / 0\n' >serves.py
 	node fail "$python -S raises.py 2>/dev/null"
-	says 'an uncaught exception is a crash' "^FAIL seed 1 .*db: KeyError: 'state' in <module> \(raises.py:1\)"
+	failed_with 'an uncaught exception is a crash' "db: KeyError: 'state' in <module> \(raises.py:1\)"
 	node fail "$python -S handles.py"
 	says 'a handled exception is none' "$stayed_down"
 	sed -i '/giving up/d' handles.py
@@ -67,12 +67,12 @@ part_python() {
 	says 'and if it is a group' "$stayed_down"
 	echo 'raise ExceptionGroup("tasks", [ValueError()])' >group.py
 	node fail "$python -S group.py"
-	says 'an uncaught group is a crash' '^FAIL seed 1 .*crash: db: '
+	failed_with 'an uncaught group is a crash' 'crash: db: '
 	printf 'import sys, traceback\nsys.excepthook = lambda *error: sys.__excepthook__(*error)\n1 / 0\n' >hooked.py
 	node fail "$python -S -m hooked"
-	says "an uncaught one is a crash also through the program's hook" '^FAIL seed 1 .*db: ZeroDivisionError'
+	failed_with "an uncaught one is a crash also through the program's hook" 'db: ZeroDivisionError'
 	node fail "$python -S serves.py; sleep 60"
-	says "a server's exception is a crash, although its wrapper goes on" '^FAIL seed 1 .*db: ZeroDivisionError'
+	failed_with "a server's exception is a crash, although its wrapper goes on" 'db: ZeroDivisionError'
 	exits 0 'an interpreter that a stop fault ends' simrun -v -panics fail -faults none -fault stop:node=db,at=2s \
 		sh -c "SIMRUN_NODE=db $python -S stops.py & sleep 3"
 	says 'that interpreter has printed a traceback' 'db *\| ZeroDivisionError'
@@ -81,7 +81,7 @@ part_python() {
 # With an argument, the program panics. Without one, it prints a stack trace and later exits with an error.
 twins() { # NAME SYMPTOM COMMAND...
 	local script='simrun start db -- "$@" & db=$!; (sleep 5; kill $db 2>/dev/null) & wait $db; echo "db: $?"'
-	answers 1 "$1: an uncaught panic" "^FAIL seed 1 .*db: $2" "${run[@]}" -panics fail sh -c "$script" sh "${@:3}" panic
+	fails_with "$1: an uncaught panic" "db: $2" "${run[@]}" -panics fail sh -c "$script" sh "${@:3}" panic
 	answers 0 "$1: a handled one" 'db: [12]$' "${run[@]}" -v -panics fail sh -c "$script" sh "${@:3}"
 	says "$1: its stack trace was printed" 'db *\| .*no footer'
 }
@@ -101,7 +101,7 @@ part_runtimes() {
 
 part_deadlocks() {
 	cc -g -pthread -o stuck "$programs/stuck.c"
-	answers 1 'a cycle of locks' '^symptom: no thread can run: deadlock in transfer \(stuck\.c:17\) and in audit \(stuck\.c:24\)$' \
+	fails_with 'a cycle of locks' '^symptom: no thread can run: deadlock in transfer \(stuck\.c:17\) and in audit \(stuck\.c:24\)$' \
 		"${run[@]}" ./stuck order
 	equal 'its key has the two functions' "$(symptoms key)" 'deadlock: blocked in transfer in audit'
 	exits 1 'the same cycle with a bystander' "${run[@]}" ./stuck order bystander
@@ -112,7 +112,7 @@ part_deadlocks() {
 
 part_sources() {
 	exits 1 'failing tests' "${run[@]}" sh -c "cat $outputs/gtest.txt; exit 1"
-	says 'the report names them' '^symptom: Fruit\.Pears: Failed out of order \(g\.cc:4\)$'
+	failed_with 'the report names them' '^symptom: Fruit\.Pears: Failed out of order \(g\.cc:4\)$'
 	equal 'each is a symptom' "$(symptoms test)" 'Fruit.Apples|Fruit.Pears'
 	exits 1 'a test before much output' "${run[@]}" sh -c "cat $outputs/gtest.txt; seq 200000; exit 1"
 	equal 'it is still named' "$(symptoms location)" 'g.cc:2|g.cc:4'
@@ -185,16 +185,16 @@ part_checker() {
 
 part_forbidden() {
 	echo '{"forbid_output": ["panic:"]}' >forbid.json
-	answers 1 'a forbidden line' '^FAIL seed 1 .* printed a forbidden line .it matches "panic:"' "${run[@]}" -c forbid.json sh -c \
+	fails_with 'a forbidden line' ' printed a forbidden line .it matches "panic:"' "${run[@]}" -c forbid.json sh -c \
 		"while read -r line; do echo \"\$line\"; done <$outputs/go-map.txt; sleep 1; echo later"
 	says 'the stack trace is kept' 'main\.go:18' .simrun/seed-1/output/driver
 	silent 'the run ends after it' later .simrun/seed-1/output/driver
-	answers 1 'the verdict stands if the driver then passes' 'forbidden line' "${run[@]}" -c forbid.json sh -c 'echo panic: x; echo y'
+	fails_with 'the verdict stands if the driver then passes' 'forbidden line' "${run[@]}" -c forbid.json sh -c 'echo panic: x; echo y'
 	drop_behaviours .simrun/seed-1 AWAITS_STACK_TRACE
 	capture simrun replay .simrun/seed-1
 	says 'a run without the recorded option shows the line' 'panic: x'
 	silent 'and ends at once' '^y$|\| y$'
-	answers 1 'a node that never stops printing' 'forbidden line' "${run[@]}" -c forbid.json sh -c 'while :; do echo panic: x; done'
+	fails_with 'a node that never stops printing' 'forbidden line' "${run[@]}" -c forbid.json sh -c 'while :; do echo panic: x; done'
 }
 
 # Runs a node that exits with STATUS, and prints how often it was started.

@@ -28,29 +28,18 @@ mask() { # EXPRESSION...
 	masks+=("$@")
 }
 
-# Prints the command, its masked output and its exit status. RUNNER is a command that executes it.
-record() { # RUNNER... -- COMMAND...
-	local runner=() word line=\$ status
-	while [ "$1" != -- ]; do runner+=("$1") && shift; done
-	shift
+# Prints the command, its masked output and its exit status.
+piped() { # COMMAND...
+	local word line=\$ status
 	for word; do
 		[[ $word =~ ^[-+./:=,@[:alnum:]_]+$ ]] || word=${word@Q}
 		line+=" $word"
 	done
-	out_file=$work/output capture "${runner[@]}" "$@"
+	out_file=$work/output capture env "$@"
 	status=$?
 	printf '%s\n' "$line"
 	sed -E "${masks[@]/#/-e}" "$work/output"
 	printf '[exit status %d]\n\n' "$status"
-}
-
-piped() { # COMMAND...
-	record env -- "$@"
-}
-
-# Standard output is a terminal of 100 columns and 30 rows, without colours. Standard error is left out.
-on_screen() { # COMMAND...
-	err_file=$work/errors record env NO_COLOR=1 TERM=xterm python3 "$top/tests/commands/pages/on_terminal.py" 100x30 -- "$@"
 }
 
 # Writes standard input, as a shell script, to an executable file.

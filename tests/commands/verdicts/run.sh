@@ -195,11 +195,11 @@ no_tests() {
 }
 
 malformed_fail() {
-	answers 1 'simrun fail with several words fails' 'assert: driver: two words' simrun sh -c 'simrun fail two words; true'
+	fails_with 'simrun fail with several words fails' 'assert: driver: two words' simrun sh -c 'simrun fail two words; true'
 	exits 1 'and replays' simrun replay seed-1
 	says 'to the same run' '^the same run as recorded'
-	answers 1 'with a message like an option' 'assert: driver: -ERR x' simrun sh -c 'simrun fail "-ERR x"; true'
-	answers 1 'without a message' 'assert: driver: .*without a message' simrun sh -c 'simrun fail; true'
+	fails_with 'with a message like an option' 'assert: driver: -ERR x' simrun sh -c 'simrun fail "-ERR x"; true'
+	fails_with 'without a message' 'assert: driver: .*without a message' simrun sh -c 'simrun fail; true'
 	succeeds 'its help is no failure' simrun simrun fail -h
 	exits 129 'natively it is a usage error' simrun fail two words
 	exits 129 'and so is an unknown option' simrun fail '-ERR x'

@@ -47,7 +47,7 @@ pin() { # BUG OPTION...
 cell() { # ARG...
 	echo "$bug" >bug
 	if allowed; then
-		answers 0 "$name: passes" '[1-9][0-9]* passed.*, 0 failed' simrun "$@"
+		succeeds "$name: passes" simrun "$@"
 	elif [[ $bug = throw && $workload =~ ^(register|queue|ids) ]]; then # no cas, or no set-up
 		answers 2 "$name: no verdict" KeyError simrun "$@"
 	elif [[ $bug = throw && $1 = hunt ]]; then # no write succeeds in its run without faults
@@ -55,7 +55,7 @@ cell() { # ARG...
 	elif [ "$workload/$bug" = bank/sticky ]; then # the accounts are never opened
 		answers 2 "$name: no verdict" 'was not ready' simrun "$@"
 	else
-		answers 1 "$name: fails" ' (linearizability|isolation|liveness|assert): ' simrun "$@"
+		fails_with "$name: fails" '^(linearizability|isolation|liveness|assert): ' simrun "$@"
 	fi
 }
 

@@ -15,7 +15,7 @@ part_workloads() {
 	local name
 	for name in "${workloads[@]}"; do
 		succeeds "$name: a correct store passes" "${calm[@]}" ./cluster.sh "$name" none "${client[@]}"
-		answers 1 "$name: a planted bug is caught" '^FAIL .* (linearizability|isolation): history of' \
+		fails_with "$name: a planted bug is caught" '^(linearizability|isolation): history of' \
 			"${calm[@]}" ./cluster.sh "$name" logic "${client[@]}"
 	done
 	answers 0 'natively' '^[1-9][0-9]* acknowledged, 0 unknown' \
@@ -28,7 +28,7 @@ part_models() {
 	local name options
 	while read -r name options; do
 		read -ra options <<<"$options"
-		answers 1 "$name: stale reads fail the first model" '^FAIL .* (linearizability|isolation): ' \
+		fails_with "$name: stale reads fail the first model" '^(linearizability|isolation): ' \
 			"${calm[@]}" ./cluster.sh "$name" stale -write-percent 30 "${client[@]}"
 		succeeds "$name: and pass with ${options[*]}" \
 			"${calm[@]}" ./cluster.sh "$name" stale -write-percent 30 "${options[@]}" "${client[@]}"
@@ -38,9 +38,9 @@ part_models() {
 		list-append -consistency serializable
 	X
 	succeeds "the run's -model wins" "${calm[@]}" -model set-final ./cluster.sh set stale "${client[@]}"
-	answers 1 'a weak model still finds a lost element' '^FAIL .*model set-full.*lost' \
+	fails_with 'a weak model still finds a lost element' 'model set-full.*lost' \
 		"${calm[@]}" ./cluster.sh set logic -model set-full -within 2s "${client[@]}"
-	answers 1 'the model kv' '^FAIL .*model kv' "${calm[@]}" ./cluster.sh register logic -model kv -for 10s "${client[@]}"
+	fails_with 'the model kv' 'model kv' "${calm[@]}" ./cluster.sh register logic -model kv -for 10s "${client[@]}"
 	succeeds 'the model causal-register' "${calm[@]}" ./cluster.sh register none -model causal-register "${client[@]}"
 	succeeds 'the model total-queue' "${calm[@]}" ./cluster.sh queue logic -model total-queue "${client[@]}"
 }
@@ -54,7 +54,7 @@ part_commands() {
 		-cas "$(ask cas "$key"',"from":$FROM,"to":$TO')")
 	succeeds 'commands: register' "${calm[@]}" -keep ./cluster.sh register none "${short[@]}" -keys 1 "${register[@]}"
 	says 'commands: with a cas' '"type":"ok".*"f":"cas"' .simrun/seed-1/history.jsonl
-	answers 1 'commands: a bug is caught' '^FAIL .* linearizability: ' \
+	fails_with 'commands: a bug is caught' '^linearizability: ' \
 		"${calm[@]}" ./cluster.sh register sticky "${short[@]}" "${register[@]}"
 	succeeds 'commands: set' "${calm[@]}" ./cluster.sh set none "${short[@]}" \
 		-read "$(ask read)" -add "$(ask add '"element":$VALUE')"
@@ -146,7 +146,7 @@ part_targets() {
 		"${calm[@]}" -fault crash:node=s7002,at=50ms,downtime=1h ./cluster.sh set none,none \
 		-- sh -c 'sleep 0.1; nc -z 127.0.0.1 "$SIMRUN_TARGET" || export SIMRUN_TARGET=7001; exec ./store client'
 	for name in set counter; do
-		answers 1 "$name-final: a lost write is a violation" '^FAIL .* linearizability: history of .* is not valid' \
+		fails_with "$name-final: a lost write is a violation" '^linearizability: history of .* is not valid' \
 			simrun -fault crash:node=s7001,at=1s,downtime=10ms ./cluster.sh "$name" forget -model "$name-final" -within 3s "${client[@]}"
 	done
 	succeeds 'a write that appears just in time is none' "${calm[@]}" sh -c ': >shown; (sleep 3.3; ln -f added shown) &
@@ -154,20 +154,20 @@ part_targets() {
 }
 
 part_final() {
-	answers 1 'a target that does not catch up' '^FAIL .* liveness: .*did not catch up within 3s.*7002 lacks' \
+	fails_with 'a target that does not catch up' '^liveness: .*did not catch up within 3s.*7002 lacks' \
 		"${calm[@]}" ./cluster.sh set none,read-only -model set-final -within 3s "${client[@]}"
-	answers 1 'targets that disagree' '^FAIL .* liveness: .*did not catch up.*7002 reads .* where 7001 reads .*, for key [0-2]' \
+	fails_with 'targets that disagree' '^liveness: .*did not catch up.*7002 reads .* where 7001 reads .*, for key [0-2]' \
 		"${calm[@]}" ./cluster.sh register none,none -within 3s -- sh -c \
 		'while read -r line; do case $line in *\"key\":3*) SIMRUN_TARGET=7001 ./store client ;; *) ./store client ;; esac <<X
 $line
 X
 done'
-	answers 1 'no target accepts a write' '^FAIL .* liveness: .*no target accepted a write within 3s.*"code":11' \
+	fails_with 'no target accepts a write' '^liveness: .*no target accepted a write within 3s.*"code":11' \
 		"${calm[@]}" -fault pause:node=s7001,at=1s,for=1ms ./cluster.sh register read-only,read-only -rate 2 -within 3s "${client[@]}"
-	answers 1 'a target that no longer answers' '^FAIL .* liveness: .*b did not answer the final reads within 3s' \
+	fails_with 'a target that no longer answers' '^liveness: .*b did not answer the final reads within 3s' \
 		"${calm[@]}" simrun workload ids -targets a,b -clients 1 -for 200ms -within 3s \
 		-generate '[ $TARGET = a ] || mkdir once 2>/dev/null && echo $$'
-	answers 1 'a lost write that the model allows' '^FAIL .* liveness: .*every target lacks the acknowledged' \
+	fails_with 'a lost write that the model allows' '^liveness: .*every target lacks the acknowledged' \
 		"${calm[@]}" ./cluster.sh list-append sticky -consistency read-uncommitted -within 3s "${client[@]}"
 	succeeds 'the final phase ends the faults' simrun -fault crash:node=s7001,at=1s,downtime=1h ./cluster.sh set none "${client[@]}"
 	answers 0 'a load that a fault has covered goes on' '^PASS seed 1  [5-9]\.' \
@@ -181,7 +181,7 @@ done'
 		"${calm[@]}" -c order.json simrun workload register -for 1s -within 3.5s -write : -read :
 	answers 2 'too few operations' 'too few operations: [0-9]+ succeeded before the final phase, and 1000 are needed' \
 		"${calm[@]}" ./cluster.sh set none -rate 1 -min-ops 1000 "${client[@]}"
-	answers 1 'a violation wins over too few' '^FAIL .* linearizability: ' \
+	fails_with 'a violation wins over too few' '^linearizability: ' \
 		"${calm[@]}" ./cluster.sh set sticky -rate 1 -min-ops 1000 "${client[@]}"
 	answers 2 'a script that does not wait' 'the run ended before the workload had finished' \
 		"${calm[@]}" sh -c 'simrun workload ids -generate "echo \$\$" & sleep 0.5'
@@ -232,7 +232,7 @@ part_config() {
 	says 'set-up ends when the server answers' 'setup is complete, says clients#1; faults begin' .simrun/seed-1/trace.jsonl
 	says 'the final phase follows the duration' 'clients.* acknowledged, ' .simrun/seed-1/trace.jsonl
 	says 'one server is partitioned from its clients' '"groups": ?"(server\|clients|clients\|server)"' .simrun/seed-1/plan.json
-	answers 1 'simrun.json: a bug' '^FAIL .*wrong-total' simrun -c simrun.json -env BUG=logic
+	fails_with 'simrun.json: a bug' 'wrong-total' simrun -c simrun.json -env BUG=logic
 	answers 1 'without a driver, a find names a node to debug' ' replay -gdb server ' \
 		simrun hunt -c simrun.json -runs 1 -shrink 0 -env BUG=logic
 	sed 's/"min_ops": 5/"model": "kv"/' simrun.json >bad.json
@@ -268,9 +268,9 @@ part_never_worked() {
 	says 'an older run keeps its failure' 'verdict: .*no target accepted a write'
 	answers 2 'only an empty queue can be read' 'no dequeue of an element succeeded.*status 7' \
 		"${calm[@]}" simrun workload queue "${brief[@]}" -enqueue ': >full' -dequeue '[ ! -e full ] || exit 7'
-	answers 1 'writes that stop' '^FAIL .* liveness: .*no target accepted a write' \
+	fails_with 'writes that stop' '^liveness: .*no target accepted a write' \
 		"${calm[@]}" simrun workload set "${brief[@]}" -add 'set -C; echo $VALUE >one' -read 'cat one || :'
-	answers 1 'reads that stop at the first write' '^FAIL .* liveness: ' \
+	fails_with 'reads that stop at the first write' '^liveness: ' \
 		"${calm[@]}" simrun workload set "${brief[@]}" -add ': >stuck; exit 1' -read '[ ! -e stuck ]'
 }
 
@@ -341,9 +341,9 @@ part_hunts() {
 		./cluster.sh set none -for 500ms "${client[@]}"
 	says 'and its runs record that' '"faults_after_setup": ?true' .simrun/hunt-1-8/run.json
 	for name in "${workloads[@]}"; do
-		answers 0 "$name: a hunt of the correct store passes" "^$runs runs: $runs passed" \
+		answers 0 "$name: a hunt of the correct store passes" "$(all_pass "$runs")" \
 			simrun hunt -runs "$runs" ./cluster.sh "$name" none "${client[@]}"
-		answers 1 "$name: a hunt finds that writes are not logged" '^FAIL run .* (linearizability|isolation|liveness): ' \
+		fails_with "$name: a hunt finds that writes are not logged" '^(linearizability|isolation|liveness): ' \
 			simrun hunt -runs 200 -until-fail -shrink 0 -faults crash ./cluster.sh "$name" forget "${client[@]}"
 	done
 }

@@ -81,7 +81,7 @@ checks() {
 	chmod +x template/*
 	succeeds "a template's last command waits for it" simrun -templates template "${slow[@]}" sh cluster.sh
 	answers 2 'a test that ends without a check kills it' '^warning: the action a was still running' simrun "${slow[@]}" sh cluster.sh
-	answers 1 'an action that never ends fails the run' 'liveness: the action a for n1 did not finish within 5m' \
+	fails_with 'an action that never ends fails the run' 'liveness: the action a for n1 did not finish within 5m' \
 		simrun -action 'a=sleep 1d' -fault action:name=a,node=n1,at=1s sh cluster.sh 'simrun quiet 1s'
 	have 'the workload' redis-server || return
 	cat >redis.sh <<'EOF'

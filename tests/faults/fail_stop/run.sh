@@ -58,7 +58,7 @@ part_rule() {
 	answers 1 'also before a long report' 'SIGABRT' "${run[@]}" sh load.sh report
 	answers 1 'a bad access' 'SIGSEGV' "${run[@]}" sh load.sh segv
 	answers 1 'a damaged heap' 'double free' "${run[@]}" sh load.sh heap
-	answers 1 'lost data' 'not linearizable|never appears' simrun -fault "$plain+,then=restart" \
+	fails_with 'lost data' 'not linearizable|never appears' simrun -fault "$plain+,then=restart" \
 		-fault crash:node=db,at=700ms,downtime=10ms sh load.sh ignore
 	local short=disk-full:node=db,call=write,path=log,when=3,free=5,then=restart
 	answers 1 'a failed start on a healthy disk' 'cannot parse the log' simrun -fault "$short" sh load.sh torn
@@ -247,7 +247,7 @@ part_locks() {
 }
 
 memory_error() { # NAME REGEX VARIABLE=VALUE COMMAND
-	answers 1 "$1" "^FAIL .*$2" simrun -env "$3" -fault "$error" sh -c "SIMRUN_NODE=db $4 & sleep 1; simrun quiet 1s"
+	fails_with "$1" "$2" simrun -env "$3" -fault "$error" sh -c "SIMRUN_NODE=db $4 & sleep 1; simrun quiet 1s"
 }
 
 part_asan() {

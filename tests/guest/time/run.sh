@@ -142,7 +142,7 @@ hunts() {
 	else
 		not_ok 'a hunt varies the costs' "$(cat "$out_file")"
 	fi
-	answers 0 'a hunt keeps costs that were given' '[1-9][0-9]* passed' simrun hunt -seed 1 -runs 60 -j 1 -disk-cost 0 "${slow[@]}"
+	succeeds 'a hunt keeps costs that were given' simrun hunt -seed 1 -runs 60 -j 1 -disk-cost 0 "${slow[@]}"
 }
 
 long() {

@@ -122,7 +122,7 @@ part_flaky() {
 part_sdks() {
 	answers 1 'the C SDK reports a property' '^FAIL.*has an argument' simrun ./property
 	answers 1 'the Go SDK reports a property' '^FAIL.*has an argument' simrun ./property-go
-	answers 1 'the Python SDK records a history, and the checker rejects it' 'not linearizable' \
+	fails_with 'the Python SDK records a history, and the checker rejects it' 'not linearizable' \
 		simrun -model kv -env "PYTHONPATH=$top/sdk/python/src" python3 -S -c 'import simrun
 simrun.put(1, "x", "new").ok()
 simrun.get(2, "x").ok("")'

@@ -13,8 +13,8 @@ exceeds() { # NAME LIMIT VALUE COMMAND [OPTION...]
 	shift 4
 	exits 1 "$name: fails" "${as[@]}" simrun -q -faults none "-max-$limit" "$value" "$@" \
 		sh -c 'SIMRUN_NODE=idle sleep 1000 & SIMRUN_NODE=n1 sh -c "$0"' "$command"
-	says "$name: names the class, the node, the limit and the option" \
-		"^FAIL seed 1 .* limit: n1: the run exceeded its limit of $value .*; -max-$limit raises it\$"
+	failed_with "$name: names the class, the node, the limit and the option" \
+		"^limit: n1: the run exceeded its limit of $value .*; -max-$limit raises it\$"
 }
 as=()
 
@@ -41,7 +41,7 @@ exceeds 'files, by stores to a mapping' files 8M './runaway mapped-file 64'
 exceeds 'files, with a disk model' files 8M 'head -c 64M /dev/zero >big' -fault power:node=n1,at=100s
 exits 0 'files: deleted ones do not count' simrun -max-files 8M sh -c 'for i in 1 2 3 4; do head -c 5M /dev/zero >f && rm f || exit; done'
 exits 1 'files: /dev/full' simrun -max-files 8M sh -c 'echo x >/dev/full'
-says 'files: /dev/full is not the limit' '^FAIL .* exit: '
+failed_with 'files: /dev/full is not the limit' '^exit: '
 
 exceeds 'processes' processes 50 'for i in $(seq 200); do sleep 100 & done'
 exits 1 'processes: a replay' simrun replay -q seed-1

@@ -21,7 +21,7 @@ stuck() {
 	capture "${run[@]}" "${leave[@]}" ./bare
 	answers 1 'without any symbol it has offsets' '^    sender waits .*, in bare\+0x[0-9a-f]+, from bare\+' simrun shrink -j 1 -runs 3 seed-1
 	clean 'shrink has the form of a find, and the lines for scripts' \
-		"$(said '^  debug: ' '^  keep: ' '^FAIL seed 1 .* assert: ' '^run folder: ' '^reproduce: ' '^determinism hash ')"
+		"$(said '^  debug: ' '^  keep: ' '^FAIL seed 1 ' '^run folder: ' '^reproduce: ' '^determinism hash ')"
 	equal 'and names the failure once' "$(grep -c 'it stays' "$out_file")" 1
 	answers 1 'with -v it has the trace' '^trace:' simrun shrink -v -j 1 -runs 2 seed-1
 	answers 1 'a daemon without messages has its worker too' '^    db waits .*, in await_work ' \

@@ -117,7 +117,7 @@ equal 'a failure on ext4 does not join a find that needs posix' "$(finds) $(grep
 
 # Only every fifth run can fail, so the fault is aimed.
 exits 0 '-known: accepted finds do not fail the hunt' \
-	"${hunt[@]}" -known both -json known.json -junit known.xml -env SAME=1 -runs 10 "${aimed[@]}"
+	"${hunt[@]}" -fault-counts -known both -json known.json -junit known.xml -env SAME=1 -runs 10 "${aimed[@]}"
 says '... they are reported' '^known, in [0-9]+ runs?.*both/[ab].pin.json'
 silent '... but not as failures' '^(FAIL|failure [0-9])'
 known=$(jq -r 'select(.known) | .known' known.json | grep -c '^both/' | grep -vx 0)

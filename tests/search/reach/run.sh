@@ -84,7 +84,7 @@ for _ in {1..10}; do
 	(exec 3<>/dev/tcp/127.0.0.1/7000 && echo B >&3) || $1
 done
 END
-	capture "${hunt[@]}" -runs 40 -faults refuse bash client.sh 'exit 1'
+	capture "${hunt[@]}" -fault-counts -runs 40 -faults refuse bash client.sh 'exit 1'
 	says 'a driver may give up on its link to a cluster' ' 0 failed, [0-9]+ gave up in '
 	finds 'but not fail its check' wrong 40 -faults refuse bash client.sh 'simrun fail wrong'
 	succeeds 'unless it is exempt' "${hunt[@]}" -runs 40 -faults refuse,exempt=driver bash client.sh 'simrun fail wrong'

@@ -53,7 +53,7 @@ late_client() {
 
 # The statistics also count the second job's copy of the first run, if that ends before the hunt does.
 two_jobs() {
-	answers 0 'two jobs' '^6 runs: 6 passed' simrun hunt -j 2 -runs 6 -faults pause -snapshots stats \
+	answers 0 'two jobs' "$(all_pass 6)" simrun hunt -j 2 -runs 6 -faults pause -snapshots stats \
 		sh -c 'SIMRUN_NODE=a ./server serve 7001 2100 & ./server ask 7001 10'
 	says 'two jobs: every later run is a branch' '^simrun: snapshots: 5 of [67] runs'
 }

@@ -12,15 +12,15 @@ result='simrun prop reachable started'
 ticker='while sleep 1; do :; done'
 
 is_idle() { # NAME SCRIPT
-	answers 1 "idle: $1" "^FAIL .* idle: .*$idle" "${run[@]}" bash -c "$2"
+	fails_with "idle: $1" "^idle: .*$idle" "${run[@]}" bash -c "$2"
 }
 
 is_stuck() { # NAME SCRIPT
-	answers 1 "deadlock: $1" '^FAIL .* deadlock: ' "${run[@]}" bash -c "$2"
+	fails_with "deadlock: $1" '^deadlock: ' "${run[@]}" bash -c "$2"
 }
 
 is_undecided() { # NAME SCRIPT
-	answers 1 "hang: $1" '^FAIL .* hang: ' "${run[@]}" bash -c "$2"
+	fails_with "hang: $1" '^hang: ' "${run[@]}" bash -c "$2"
 }
 
 # Writes timed.json: a scenario with a duration. An argument is a node's command, or after -w the workload's.
@@ -41,7 +41,7 @@ timed() {
 # Only a cycle of locks is proved. The other verdicts at the end of the duration are guesses, and so unclear.
 ends_in_cycle() { # NAME COMMAND...
 	timed "${@:2}"
-	answers 1 "duration: $1" '^FAIL .* deadlock: .* is stuck at the end of the duration' "${run[@]}" -c timed.json
+	fails_with "duration: $1" '^deadlock: .* is stuck at the end of the duration' "${run[@]}" -c timed.json
 }
 
 ends_stuck() { # NAME COMMAND...
@@ -87,7 +87,7 @@ part_go() {
 	have 'hangs in Go' go || return 0
 	CGO_ENABLED=0 go build -ldflags '-s -w' -o stuck "$programs/stuck.go"
 	answers 1 'Go: two locks in a stripped server' "$hung" "${run[@]}" ./stuck locks
-	says 'the symptom names both' '^symptom: .*deadlock in main.dropPeer \(stuck.go:23\) and in main.addRoute \(stuck.go:17\)$'
+	failed_with 'the symptom names both' '^symptom: .*deadlock in main.dropPeer \(stuck.go:23\) and in main.addRoute \(stuck.go:17\)$'
 	says 'a goroutine has its number' ', goroutine [0-9]+: waits in sync.\(\*Mutex\).Lock$'
 	says 'goroutines that stand at one line are shown once' ', goroutine [0-9]+ and 49 more: waits in runtime.chanrecv1$'
 	silent "the runtime's threads are left out" 'sysmon'
@@ -100,7 +100,7 @@ part_go() {
 	is_undecided 'Go: a send beside a server' './stuck send'
 	is_undecided 'Go: a channel as a semaphore' './stuck semaphore'
 	silent 'no line calls it a deadlock' deadlock
-	says 'its symptom names the line' '^symptom: no thread can run: blocked in .*stuck.go:[0-9]+'
+	failed_with 'its symptom names the line' '^symptom: no thread can run: blocked in .*stuck.go:[0-9]+'
 	is_undecided 'Go: workers that receive under a lock' './stuck turns'
 	CGO_ENABLED=0 go test -c -o stuck.test "$programs/stuck_test.go"
 	answers 1 'Go: a test that is stuck beside its server' "$hung" "${run[@]}" ./stuck.test
@@ -121,7 +121,7 @@ part_go() {
 	answers 0 'Go: nor is a long timer' '^PASS' "${run[@]}" ./stuck timer
 	answers 0 'Go: nor a deadlock that the driver outlives' '^PASS' "${run[@]}" sh -c './stuck locks & sleep 600'
 	ends_stuck 'Go: two locks' './stuck locks'
-	says 'the symptom names both' '^symptom: .*deadlock in main.dropPeer .* and in main.addRoute '
+	failed_with 'the symptom names both' '^symptom: .*deadlock in main.dropPeer .* and in main.addRoute '
 	ends_stuck 'Go: two locks beside an endless sleep' './stuck locks' 'sleep infinity'
 	ends_warned 'Go: two locks and idle workers, while a timer runs' './stuck locks' "$ticker"
 	ends_warned 'Go: workers that receive under a lock' './stuck turns'
@@ -215,7 +215,8 @@ part_servers() {
 	is_stuck 'a test beside an idle server' "$py tcp & $py forever; :"
 	silent 'it gets no hint' 'idle server'
 	is_stuck 'a reader beside an idle server' "mkfifo fifo; $py tcp & cat fifo; :"
-	silent 'the symptom does not name the server' '^symptom: .*servers.py'
+	stored_failures >"$work/failures"
+	silent 'the symptom does not name the server' '^symptom: .*servers.py' "$work/failures"
 	is_stuck 'a handler in an event loop' "$py stuck_handler & $py ask; :"
 	is_stuck 'a UDP client beside a listener' "$py tcp & $py udp_registered; :"
 	is_stuck 'a server that misses its stop' "$py misses_stop & sleep 1; kill \$!; wait"
@@ -266,11 +267,11 @@ part_durations() {
 	answers 0 'after a fault, that is a warning' 'may be stuck' "${run[@]}" "${fault[@]}" -c timed.json
 	for kind in unread_child nested_future lost_wakeup; do
 		ends_stuck "$kind" "$py tcp" "$py $kind"
-		says 'its symptom names the line' "^symptom: deadlock in $kind.*servers.py:"
+		failed_with 'its symptom names the line' "^symptom: deadlock in $kind.*servers.py:"
 	done
 	for kind in unread_child unread_socket nested_future; do
 		ends_stuck "$kind, while another node has a timer" "$ticker" "$result; $py $kind"
-		says 'its symptom names the line' "^symptom: deadlock in $kind.*servers.py:"
+		failed_with 'its symptom names the line' "^symptom: deadlock in $kind.*servers.py:"
 	done
 	ends_warned 'a node that may be finished, while another has a timer' "$ticker" "$py dead_worker"
 	ends_well 'a wait that an alarm will end' "$py alarm"
@@ -284,7 +285,7 @@ part_durations() {
 	ends_stuck 'a stuck process beside a server of its node' "$py tcp & $py lost_wakeup"
 	ends_stuck 'a full pipe beside a server of its node' "$py tcp & $py unread_child"
 	ends_hung 'an input that is never closed' "$py tcp" "sleep infinity & $py unclosed_input"
-	says 'its symptom names the parent' '^symptom: blocked in unclosed_input'
+	failed_with 'its symptom names the parent' '^symptom: blocked in unclosed_input'
 	for kind in transfers locks_after_self_check; do
 		timed "$py $kind" 'sleep 1; sleep infinity'
 		answers 2 "$kind, after a fault" '^UNKNOWN .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
@@ -333,11 +334,11 @@ part_deadlines() {
 	cc -g -pthread -o pool "$programs/pool.c"
 	timed './pool cycle'
 	add_member '"guessed_hangs": "warn"'
-	answers 1 'a cycle still fails' '^FAIL .* deadlock: ' "${run[@]}" -c timed.json
+	fails_with 'a cycle still fails' '^deadlock: ' "${run[@]}" -c timed.json
 	silent 'and is no guess' guess
 	timed "$py locks_in_handler" "$ticker" -w "$py ask"
 	add_member '"liveness": {"within": "5s"}'
-	answers 1 'a missed deadline' '^FAIL .* liveness: w did not finish' "${run[@]}" -c timed.json
+	fails_with 'a missed deadline' '^liveness: w did not finish' "${run[@]}" -c timed.json
 	says 'it shows the client' ' in ask \(servers.py:[0-9]+\)'
 	says 'and the server' ' in locks_in_handler.* \(servers.py:[0-9]+\)'
 	answers 0 'its replay runs a command' '^still here' simrun replay -exec 'sleep 2; echo still here' seed-1
@@ -423,7 +424,7 @@ part_clients() {
 	cp "$programs/relay.py" .
 	for kind in own_pool unread_child; do
 		ends_hung "$kind, with a client node" "$result; $py ask 7000" "$py $kind 7000"
-		says 'its symptom names only that wait' "^symptom: blocked in ${kind}[^ ]* \(relay.py:[0-9]+\)$"
+		failed_with 'its symptom names only that wait' "^symptom: blocked in ${kind}[^ ]* \(relay.py:[0-9]+\)$"
 	done
 	ends_warned "a node's long poll beside a producer" "$py long_poll 7000" "$result; $py ask 7000"
 	ends_warned "a node's long poll for a future" "$py future_poll 7000" "$result; $py ask 7000"
@@ -446,7 +447,7 @@ part_tasks() {
 	for interpreter in /usr/bin/python3 ${OTHER_PYTHONS:-}; do
 		py="$interpreter -B tasks.py"
 		is_stuck "tasks that wait for locks in a server ($interpreter)" "$py locks server"
-		says 'the symptom names the await' '^symptom: .*deadlock in holding \(tasks.py:10\)$'
+		failed_with 'the symptom names the await' '^symptom: .*deadlock in holding \(tasks.py:10\)$'
 		says 'tasks that stand at one line are shown once' ', a task and 1 more: waits in Lock.acquire$'
 		says 'a stack leads through an asynchronous generator' '#[1-9] +transfer in tasks.py:17$'
 		is_idle 'tasks that take turns' "$py turns server"
@@ -461,7 +462,7 @@ part_tasks() {
 	ends_warned 'tasks that wait for events' "$result; $py flusher"
 	ends_warned 'a lock that a session keeps' "$py sessions server"
 	answers 1 'too many tasks are reported' 'too many asyncio tasks' "${run[@]}" bash -c "$py crowd server"
-	says 'they are no deadlock' '^FAIL .* idle: '
+	failed_with 'they are no deadlock' '^idle: '
 }
 
 part_pools() {

@@ -100,7 +100,7 @@ finds() { # NAME...
 twins() { # RUNS NAME...
 	local name
 	for name in "${@:2}"; do
-		answers 0 "$name: the correct twin passes $1 runs" "$1 passed, 0 failed" \
+		answers 0 "$name: the correct twin passes $1 runs" "$(all_pass "$1")" \
 			"${hunt[@]}" -runs "$1" -snapshots stats "${java[@]}" "$name" fixed
 		says "$name: runs continue from snapshots" 'snapshots: [1-9][0-9]* of'
 		echo "# $name: $(grep -o 'snapshots: .* skipped' "$out_file")"

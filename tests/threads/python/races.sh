@@ -13,7 +13,7 @@ cp "$top"/tests/threads/python/races/*.py .
 [ $# -gt 0 ] || set -- aba check_act counter double_checked drained_queue lock_order lost_wakeup refcount ring seqlock torn_pair
 
 runs_to_find() {
-	sed -n 's/^FAIL run \([0-9]*\) .*/\1/p' "$out_file" | head -n 1
+	sed -n 's/^reproduce: .*hunt-[0-9]*-\([0-9]*\).*/\1/p' "$out_file" | head -n 1
 }
 
 for name; do
@@ -23,7 +23,7 @@ for name; do
 	echo "# $name: run $(runs_to_find)"
 	answers 1 "$name: the find replays" '^FAIL' simrun replay "$(sed -n 's/^reproduce: .* replay //p' "$out_file" | head -n 1)"
 	[ "$twin_runs" -gt 0 ] || continue
-	answers 0 "$name: the correct twin passes $twin_runs runs" "$twin_runs passed" \
+	answers 0 "$name: the correct twin passes $twin_runs runs" "$(all_pass "$twin_runs")" \
 		simrun hunt -q -j 1 -runs "$twin_runs" "$python" "$name.py" fixed
 	if [ "$twin_runs" -ge 100 ] && [ -f "$top/tests/threads/races/$name.c" ]; then
 		gcc -O2 -g -pthread -o "$name" "$top/tests/threads/races/$name.c" || exit 1

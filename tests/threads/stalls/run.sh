@@ -41,7 +41,7 @@ within_the_limit() {
 	answers 0 'a correct test passes' 'a slow machine: a thread was late by up to' \
 		simrun hunt -fault-counts -j 1 -timeout 2m -runs 24 ./late join 245
 	says '... in every run' '24 passed'
-	answers 0 '-max-stall 0 tries none' '12 passed' "${hunt[@]}" -max-stall 0 -runs 12 ./late sleep 245
+	answers 0 '-max-stall 0 tries none' "$(all_pass 12)" "${hunt[@]}" -max-stall 0 -runs 12 ./late sleep 245
 }
 
 beyond_the_limit() {

@@ -116,7 +116,7 @@ hunt_bug() { # SOURCE RUNS_OF_THE_TWIN
 	fi
 	answers 1 "$name is found" '^failure 1' simrun hunt -q -until-fail -runs 500 "${race[@]}"
 	answers 1 "$name replays" 'the same run as recorded' simrun replay "$(found_in)"
-	[ ${#correct[@]} = 0 ] || answers 0 "$name: the correct twin passes $2 runs" " $2 passed" simrun hunt -q -runs "$2" "${correct[@]}"
+	[ ${#correct[@]} = 0 ] || answers 0 "$name: the correct twin passes $2 runs" "$(all_pass "$2")" simrun hunt -q -runs "$2" "${correct[@]}"
 }
 
 for name in lock_order first_writer during_exit hand_over shared_seed; do

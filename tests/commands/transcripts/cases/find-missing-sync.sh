@@ -22,5 +22,5 @@ SIMRUN_NODE=db ./store | { read -r line && : >acknowledged; cat; }
 END
 mask 's/-epoch [^ ]+/-epoch DATE/' 's/\([0-9]+ runs\)/(N runs)/' 's/[0-9]+(\.[0-9]+)? ?[mu]?s\b/TIME/g' '/^simrun: /d' '/^slow: /d'
 piped simrun -sched fifo -disk posix -fault power:node=db,at=1s,downtime=1ms,policy=all-lost ./test.sh
-on_screen simrun shrink seed-1
+piped simrun shrink seed-1
 piped simrun shrink seed-1

@@ -6,4 +6,4 @@ sleep 8
 [ "$(wc -l <starts)" = 1 ] || simrun fail 'db has restarted'
 END
 piped sh -c 'simrun hunt -q -runs 2 -faults none -fault crash:node=db,at=1s ./test.sh |
-	grep -E "^(FAIL|  run folder:|failure |reproduce:|report:|[0-9]+ runs:)"'
+	grep -E "^(FAIL|failure |reproduce:|report:|[0-9]+ runs:)"'

@@ -5,4 +5,3 @@ SIMRUN_NODE=db sleep 9 &
 sleep 3
 END
 piped simrun hunt -runs 2 -faults none -fault crash:node=db,at=1s ./test.sh
-on_screen simrun hunt -runs 2 -faults none -fault crash:node=db,at=1s ./test.sh

@@ -11,4 +11,3 @@ mask 's/(at the failure, )[0-9.]+s/\1TIME/'
 mask 's/-epoch [^ ]+/-epoch DATE/' 's/([0-9]\.[0-9])[0-9]{3}s/\1...s/g' 's/[0-9.]+m?s before/TIME before/'
 options=(-model cas-register -faults none -fault 'crash:node=db,at=123456us,downtime=4567891us')
 piped simrun "${options[@]}" ./test.sh
-on_screen simrun "${options[@]}" ./test.sh

@@ -170,11 +170,7 @@ class SimulatedTest:
         headline = result.failure().get("message", "")
         if result.status == STATUS_INCONCLUSIVE:
             headline = result.text.strip().rpartition("\n")[2]
-        # A hunt's last paragraph describes the shrunk failure; the text before it is about the search.
-        search, separator, find = result.text.partition("\n\nfailure 1 of ")
-        if separator:
-            self.item.add_report_section("call", "simrun", search)
-        parts = (CONTROL_CHARACTER.sub("?", headline), traceback, separator + find if separator else search)
+        parts = (CONTROL_CHARACTER.sub("?", headline), traceback, result.text)
         _fail("\n\n".join(part.strip("\n") for part in parts if part))
 
     def _check_reached(self, result: Result) -> None:
