@@ -72,11 +72,13 @@ END
 
 	ordered_hunt 'a missing retry, and then a bug' '{kind: "crash", node: "db", at: "500ms", downtime: "5s"}' \
 		'{kind: "crash", node: "db", at: "1500ms", downtime: "1ms"}' -shrink 0 -html hunt.html sh once.sh 504
-	equal 'the bug comes first' "$(grep -oE '^failure [12] of 2|apple is lost$|^reproduce' "$out_file" | uniq | tail -n 5 | xargs)" \
+	equal 'the bug comes first' "$(grep -oE '^failure [12] of 2|apple is lost$|^reproduce' "$out_file" | sed -n '/^failure 1/,$p' | uniq | head -n 5 | xargs)" \
 		'failure 1 of 2 apple is lost reproduce failure 2 of 2 reproduce'
 	says 'the write is shown with its acknowledgement' 'db -> driver #1 +OK apple'
 	tr -d '\n' <hunt.html >line.html
 	says 'the page begins with a list' '<nav.*#find-1">[^<]*apple is lost.*#retries">failure 2 of 2.*</nav>.*id="retries"' line.html
+	exits 1 'the same without -v' simrun hunt -j 1 -max-stall 0 -corpus "$work/ordered/corpus" \
+		-plan "$work/ordered/plan.json" -runs 3 -shrink 0 sh once.sh 504
 	says 'folds the missing retry' '^failure 2 of 2, in 1 run: the script gave up at one failed request'
 }
 

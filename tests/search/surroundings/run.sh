@@ -190,8 +190,8 @@ ask 127.0.0.1 && [ "$(wc -l <starts)" = 1 ] || simrun fail wrong
 END
 	ordered_hunt 'a bug with the same symptom' '{kind: "pause", node: "web", at: "2s", for: "9s"}' \
 		'{kind: "crash", node: "web", at: "1s", downtime: "1ms"}' bash two.sh
-	equal 'is listed before the missing retry' "$(grep -oE '^failure [12]|retry each request' "$out_file" | xargs)" \
-		'failure 1 failure 2 retry each request'
+	equal 'is listed before the missing retry' "$(grep -oE '^failure [12]|must retry' "$out_file" | xargs)" \
+		'failure 1 failure 2 must retry'
 }
 
 [ $# -gt 0 ] || set -- setup address calendar expiry retries

@@ -98,7 +98,7 @@ static void explained_finds_come_first(void **state)
 	add_series(&f);
 	add(&f, "explained", (struct find){.record.shrunk = true, .harm = HARM_DISK});
 	finds_report(&f, &r);
-	summary_text_finds(&r.summary, false, NULL, &lines);
+	summary_text_finds(&r.summary, true, &lines);
 	console_plain(&lines, &text);
 	console_clear(&lines);
 	at = text.data;
