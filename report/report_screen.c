@@ -110,6 +110,8 @@ void report_screen_body(const struct reporter *r, const struct trial *t, const s
 		if (!has_only_checker_details(t) && res->details.len) /* the page has the checker's report */
 			find_say_each(&f.notes, ROLE_STACKS, res->details.data, 0);
 	}
+	if (*res->stayed_down || res->guessed_hang) /* the symptom alone does not say why the run has not passed */
+		find_say_as(&f.notes, ROLE_REASON, "%s", res->message);
 	say_other_failures(res, &f.notes);
 	add_record_lines(r, t, &f);
 	rows += keep_stacks(&f.notes);

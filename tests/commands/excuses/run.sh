@@ -174,7 +174,8 @@ failed_starts() {
 	succeeds 'a script may start it again' "${crash[@]}" sh -c "$start sleep 5; rmdir lock; $start until [ -e ready ]; do sleep 0.5; done; sleep 20"
 	succeeds 'also after it has polled for a while' "${crash[@]}" \
 		sh -c "$start simrun setup-complete; for _ in \$(seq 20); do sleep 1; done; rmdir lock; $start sleep 1"
-	answers 1 'if it does not, the run fails at its end' '^FAIL .* 300\.[0-9]+s .* and stayed down' "${crash[@]}" sh -c "$start sleep 300"
+	answers 1 'if it does not, the run fails at its end' '^FAIL .* 300\.[0-9]+s ' "${crash[@]}" sh -c "$start sleep 300"
+	failed_with 'because the server is down' ' and stayed down'
 }
 
 # Prints the status of a run, and the server that its result blames for staying down.

@@ -67,7 +67,7 @@ part_headings() {
 	printf '{"process":0,"key":"%s","f":"%s",%s,"start":%s,"end":%s}\n' a write '"value":1' 1 2 a delete '"value":null' 3 4 \
 		b write '"value":2' 5 6 b read '"output":null' 7 8 a read '"output":1' 9 10 >two.jsonl
 	answers 1 'the earlier of two is the problem' '^problem +a read returns a stale value' simrun check -model register two.jsonl
-	failed_with 'so is the verdict' ': stale read: '
+	says 'so is the verdict' '^FAIL .*: stale read: '
 	equal 'and the first evidence' "$(grep -o '^key "."' "$out_file" | xargs)" 'key b key a'
 }
 

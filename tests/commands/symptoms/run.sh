@@ -29,7 +29,7 @@ exit 2
 END
 chmod +x panics
 panic='panic: assignment to entry in nil map in main\.\(\*Store\)\.Recover \(main\.go:12\)'
-stayed_down='^FAIL seed 1 .* db exited with status [12] and stayed down'
+stayed_down='^exit: db exited with status [12] and stayed down'
 
 part_panics() {
 	local command
@@ -44,7 +44,7 @@ part_panics() {
 	answers 1 'the crash replays' "db: $panic" simrun replay .simrun/seed-1
 	for command in './panics; exec sh -c "exit 2"' './panics; sh -c "exit 2"' './panics; sleep 60' "cat $outputs/go-map.txt >&2; exit 1"; do
 		node fail "$command"
-		says "no crash: ${command//$outputs/}" "^PASS seed|$stayed_down"
+		says "no crash: ${command//$outputs/}" '^PASS seed|reason: db exited with status [12] and stayed down'
 	done
 	answers 1 'a hunt fails by default' "$panic" simrun hunt -runs 1 -shrink 0 sh -c 'SIMRUN_NODE=db ./panics & sleep 1'
 	exits 0 'a hunt with -panics warn' simrun hunt -panics warn -runs 1 sh -c 'SIMRUN_NODE=db ./panics & sleep 1'
@@ -58,13 +58,13 @@ part_python() {
 	node fail "$python -S raises.py 2>/dev/null"
 	failed_with 'an uncaught exception is a crash' "db: KeyError: 'state' in <module> \(raises.py:1\)"
 	node fail "$python -S handles.py"
-	says 'a handled exception is none' "$stayed_down"
+	failed_with 'a handled exception is none' "$stayed_down"
 	sed -i '/giving up/d' handles.py
 	node fail "$python -S handles.py"
-	says 'also if its traceback is the last output' "$stayed_down"
+	failed_with 'also if its traceback is the last output' "$stayed_down"
 	sed -i 's|1 / 0|raise ExceptionGroup("tasks", [ValueError()])|' handles.py
 	node fail "$python -S handles.py"
-	says 'and if it is a group' "$stayed_down"
+	failed_with 'and if it is a group' "$stayed_down"
 	echo 'raise ExceptionGroup("tasks", [ValueError()])' >group.py
 	node fail "$python -S group.py"
 	failed_with 'an uncaught group is a crash' 'crash: db: '

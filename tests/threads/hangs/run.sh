@@ -11,6 +11,11 @@ fault=(-fault 'crash:node=n1,at=500ms,downtime=100ms')
 result='simrun prop reachable started'
 ticker='while sleep 1; do :; done'
 
+is_unclear() { # NAME REGEX COMMAND...
+	exits 2 "$1" "${@:3}"
+	failed_with "$1" "$2"
+}
+
 is_idle() { # NAME SCRIPT
 	fails_with "idle: $1" "^idle: .*$idle" "${run[@]}" bash -c "$2"
 }
@@ -46,19 +51,19 @@ ends_in_cycle() { # NAME COMMAND...
 
 ends_stuck() { # NAME COMMAND...
 	timed "${@:2}"
-	answers 2 "duration: $1" '^UNKNOWN .* deadlock: .* is stuck at the end of the duration' "${run[@]}" -c timed.json
+	is_unclear "duration: $1" '^deadlock: .* is stuck at the end of the duration' "${run[@]}" -c timed.json
 }
 
 ends_hung() { # NAME COMMAND...
 	local last=n1
 	[[ ${*: -2:1} != -w ]] || last=w
 	timed "${@:2}"
-	answers 2 "duration: $1" "^UNKNOWN .* hang: $last is stuck at the end of the duration" "${run[@]}" -c timed.json
+	is_unclear "duration: $1" "^hang: $last is stuck at the end of the duration" "${run[@]}" -c timed.json
 }
 
 # Runs timed.json.
 gets_no_reply() { # NAME SERVER
-	answers 2 "$1" "^UNKNOWN .* hang: w is stuck .*, waiting for $2" "${run[@]}" -c timed.json
+	is_unclear "$1" "^hang: w is stuck .*, waiting for $2" "${run[@]}" -c timed.json
 }
 
 ends_well() { # NAME COMMAND...
@@ -79,7 +84,7 @@ with_faults() { # deadlock|hang|warning NAME FAULT...
 	if [[ $1 = warning ]]; then
 		answers 0 "faults: $2" 'a thread may be stuck at the end' "${run[@]}" "${options[@]}" -c timed.json
 	else
-		answers 2 "faults: $2" "^UNKNOWN .* $1: .* is stuck at the end" "${run[@]}" "${options[@]}" -c timed.json
+		is_unclear "faults: $2" "^$1: .* is stuck at the end" "${run[@]}" "${options[@]}" -c timed.json
 	fi
 }
 
@@ -142,7 +147,7 @@ part_go() {
 	ends_stuck 'Go: a lock that is held until a peer connects' './stuck barrier' 'sleep 1; sleep infinity'
 	answers 0 'after a fault, that is a warning' 'may be stuck' "${run[@]}" "${fault[@]}" -c timed.json
 	timed './stuck locks' 'sleep 1; sleep infinity'
-	answers 2 'but two locks remain a deadlock' '^UNKNOWN .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
+	is_unclear 'but two locks remain a deadlock' '^deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
 	answers 2 'a hunt reports them' 'deadlock in main.dropPeer' simrun hunt -runs 20 -faults none -until-fail -c timed.json
 	ends_well 'Go: an idle server' './stuck idle'
 	ends_well 'Go: a long timer' './stuck timer'
@@ -256,7 +261,7 @@ part_durations() {
 	ends_warned 'a lock that is taken twice, while a timer runs' "$py locks_twice" "$ticker"
 	ends_stuck 'a task that locks twice' "$py stuck_handler" -w "$py ask"
 	timed "$py stuck_handler" "$py ask"
-	answers 2 'the same after a fault' '^UNKNOWN .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
+	is_unclear 'the same after a fault' '^deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
 	ends_warned 'a long poll, and a producer in another server' "$py silent_handler" "$py prefetch" -w "$result; $py ask"
 	ends_warned 'a standby for a lease' "$py lease" "$py ask" "$py ask"
 	timed "$py ask" "$py lease" -w "$result; sleep 1; $py ask"
@@ -288,12 +293,12 @@ part_durations() {
 	failed_with 'its symptom names the parent' '^symptom: blocked in unclosed_input'
 	for kind in transfers locks_after_self_check; do
 		timed "$py $kind" 'sleep 1; sleep infinity'
-		answers 2 "$kind, after a fault" '^UNKNOWN .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
+		is_unclear "$kind, after a fault" '^deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
 	done
 	timed "$py locks_twice" "$py subscriber"
 	answers 0 'a lock beside a read, after a fault' 'may be stuck' "${run[@]}" "${fault[@]}" -c timed.json
 	timed "$py locks_in_handler" "$py ask"
-	answers 2 'a handler that locks twice, after a fault' '^UNKNOWN .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
+	is_unclear 'a handler that locks twice, after a fault' '^deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
 	for kind in dead_worker stuck_task mutual_read unfinished_job in_test flood; do
 		ends_hung "$kind" "$py $kind"
 	done
@@ -303,7 +308,7 @@ part_durations() {
 		ends_hung "$kind, with a result and beside a server" "$py tcp" "$result; $py $kind"
 	done
 	timed "$py tcp" "$result; $py barrier_after_request"
-	answers 2 'a fault does not excuse a process that reads no socket' '^UNKNOWN .* hang: ' "${run[@]}" "${fault[@]}" -c timed.json
+	is_unclear 'a fault does not excuse a process that reads no socket' '^hang: ' "${run[@]}" "${fault[@]}" -c timed.json
 	ends_warned 'a daemon that waits for a signal' "$py daemon"
 	ends_warned 'a daemon that watches its standard input' "sleep infinity | $py supervised"
 	ends_stuck 'handlers of signals that cannot come' "$py unused_handlers"
