@@ -1,6 +1,6 @@
 /*
  * The run hash: XXH3-64, chained. Each feed's digest seeds the next one, so the value after N feeds depends on all of
- * them in order. What enters: see docs/reference/determinism.md. Never an address, a real pid, or padding.
+ * them in order. What enters: see docs/design/determinism.md. Never an address, a real pid, or padding.
  */
 #ifndef BASE_RUNHASH_H
 #define BASE_RUNHASH_H

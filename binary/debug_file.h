@@ -1,5 +1,5 @@
 /*
- * The separate debug file of a program, from the places where gdb looks (docs/reference/debug-files.md).
+ * The separate debug file of a program, from the places where gdb looks (docs/guides/debugging.md).
  *
  * It is no input of a run: it can be installed or removed at any time. So only text for readers and line coverage may
  * depend on it, and never a switch, a verdict, the trace or the key of a symptom or cause.

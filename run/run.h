@@ -35,7 +35,7 @@ enum trace_level { TRACE_OFF, TRACE_EVENTS, TRACE_CALLS, TRACE_BYTES };
 /* Which unnamed process trees become nodes when one of their processes listens. */
 enum auto_nodes { AUTO_NODES_LISTENERS, AUTO_NODES_RESTARTABLE };
 
-/* docs/reference/sandbox.md compares them. */
+/* docs/reference/hosts.md compares them. */
 enum sandbox_kind { SANDBOX_NAMESPACES, SANDBOX_PLAIN };
 
 /* Where guests' mappings begin: where the kernel puts them without randomization, or lower (tracer/core/layout.h). */

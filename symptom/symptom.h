@@ -1,4 +1,4 @@
-/* What failed, in the words of the most specific source (docs/reference/verdicts.md). */
+/* What failed, in the words of the most specific source (docs/design/verdicts.md). */
 #ifndef SYMPTOM_SYMPTOM_H
 #define SYMPTOM_SYMPTOM_H
 

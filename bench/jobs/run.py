@@ -12,14 +12,14 @@ from bench.jobs.measure import JOBS, ROUNDS, jobs_table, large_ratio, measure_jo
 from bench.measuring import ROOT, SIMRUN, CannotMeasure  # noqa: E402
 from bench.results.tables import fill_some, measured_jobs  # noqa: E402
 
-PAGE = ROOT / "docs/results.md"
+PAGE = ROOT / "bench/results/README.md"
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, epilog="$SIMRUN names the binary; default: build/simrun")
     parser.add_argument("names", nargs="*", metavar="JOB", help=f"default: all of {', '.join(JOBS)}")
     parser.add_argument("--rounds", type=int, default=ROUNDS, help=f"samples of each time; default {ROUNDS}")
-    parser.add_argument("--write", action="store_true", help="also put the table into docs/results.md")
+    parser.add_argument("--write", action="store_true", help="also put the table into bench/results/README.md")
     args = parser.parse_args()
     if unknown := [name for name in args.names if name not in JOBS]:
         parser.error(f"unknown job '{unknown[0]}'; --help lists the jobs")

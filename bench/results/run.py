@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures docs/results.md with one binary on this machine, and writes its tables.
+"""Measures bench/results/README.md with one binary on this machine, and writes its tables.
 
 The scoreboard stores each search, so a later call makes only the missing ones. The page needs them all.
 """
@@ -21,7 +21,7 @@ from bench.results.tables import all_tables, fill  # noqa: E402
 from bench.scoreboard.rows import CACHE  # noqa: E402
 from bench.scoreboard.run import save  # noqa: E402
 
-PAGE = ROOT / "docs/results.md"
+PAGE = ROOT / "bench/results/README.md"
 GENERATORS_PAGE = ROOT / "docs/design/hunt.md"
 
 

@@ -1,4 +1,4 @@
-"""The searches of docs/results.md, as arguments of the scoreboard, and their stored results."""
+"""The searches of bench/results/README.md, as arguments of the scoreboard, and their stored results."""
 
 import re
 import shlex

@@ -1,4 +1,4 @@
-"""The figures of docs/results.md that need no search: tight loops, jobs beside native runs, and history checks."""
+"""The figures of README.md that need no search: tight loops, jobs beside native runs, and history checks."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""The tables of docs/results.md. Each stands between the lines `<!-- table: NAME -->` and `<!-- end -->`."""
+"""The tables of bench/results/README.md. Each stands between the lines `<!-- table: NAME -->` and `<!-- end -->`."""
 
 import re
 from collections import Counter

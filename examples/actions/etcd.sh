@@ -1,6 +1,6 @@
 #!/bin/bash
 # Three etcd members, and the action that replaces one: it removes the member, and adds it again without its data.
-# $ETCD names the program. docs/guides/actions.md explains it.
+# $ETCD names the program. docs/guides/writing-a-test.md explains actions.
 #
 #   simrun hunt -durable 'create:*' -durable 'rename:*' -action 'replace=./etcd.sh replace' ./etcd.sh
 # shellcheck disable=SC2046 # the words of member() are separate arguments

@@ -1,6 +1,6 @@
 #!/bin/bash
 # A Redis Cluster of three primaries and three replicas, and the action that upgrades one of them to the program $NEW.
-# Replicas never take over, so no write may be lost. docs/guides/actions.md explains it.
+# Replicas never take over, so no write may be lost. docs/guides/writing-a-test.md explains actions.
 #
 #   simrun hunt -c redis-cluster.json -env NEW=/path/to/redis-server ./redis-cluster.sh
 options() { # N

@@ -1,4 +1,4 @@
-/* The failures that a rule of docs/reference/excused-runs.md has excused. Reports count and list them. */
+/* The failures that a rule of docs/reference/verdicts.md has excused. Reports count and list them. */
 #ifndef RUN_RESULT_EXCUSED_H
 #define RUN_RESULT_EXCUSED_H
 

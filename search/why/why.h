@@ -1,4 +1,4 @@
-/* simrun why: continues a failing run from successive moments with fresh randomness (docs/guides/why.md). */
+/* simrun why: continues a failing run from successive moments with fresh randomness (docs/guides/debugging.md). */
 #ifndef SEARCH_WHY_WHY_H
 #define SEARCH_WHY_WHY_H
 

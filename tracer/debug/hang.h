@@ -1,5 +1,5 @@
 /*
- * Recognises a run in which only the periodic timers of runtimes still fire (docs/reference/verdicts.md).
+ * Recognises a run in which only the periodic timers of runtimes still fire (docs/design/verdicts.md).
  *
  * Limits:
  * - At the end of a duration, a socketserver or its client looks stuck if only service_actions() would end a wait. A

@@ -1,5 +1,5 @@
 /*
- * Tells idle servers from a deadlock, in a run that cannot end (docs/reference/verdicts.md).
+ * Tells idle servers from a deadlock, in a run that cannot end (docs/design/verdicts.md).
  *
  * Limits:
  * - A server that still accepts clients counts as idle even if its background tasks wait for each other's futures,

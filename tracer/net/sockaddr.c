@@ -13,7 +13,7 @@ enum { SIN6_LEN_RFC2133 = 24, SUN_PATH_AT = offsetof(struct sockaddr_un, sun_pat
 
 /*
  * How many bytes say something. What is behind the end of a path, or pads a sockaddr_in, is what the caller's stack held, which
- * is not the same in every run (docs/reference/determinism.md).
+ * is not the same in every run (docs/design/determinism.md).
  */
 static size_t meant(const struct rawaddr *r)
 {

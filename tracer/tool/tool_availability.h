@@ -1,5 +1,5 @@
 /*
- * Checks the promise of `simrun workload -available` (docs/reference/availability.md). Without a promise it only
+ * Checks the promise of `simrun workload -available` (docs/design/verdicts.md). Without a promise it only
  * measures. It makes no syscall and no random choice, so it changes a run only by failing it.
  */
 #ifndef TRACER_TOOL_AVAILABILITY_H

@@ -1,6 +1,6 @@
 /*
  * What the nodes of a run sent to each other, with the faults between the messages. run_result.conversation and
- * CONVERSATION_FILE hold one JSON object a line (docs/reference/conversation.md). The few that a find shows are its
+ * CONVERSATION_FILE hold one JSON object a line (tools/schemas/types.txt). The few that a find shows are its
  * excerpt (excerpt.h).
  */
 #ifndef CONVERSATION_CONVERSATION_H

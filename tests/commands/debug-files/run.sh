@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Separate debug files (docs/reference/debug-files.md). Usage: run.sh [PART...]
+# Separate debug files (docs/guides/debugging.md). Usage: run.sh [PART...]
 # shellcheck disable=SC2317 # the parts are called by name
 set -u
 here=$(cd "$(dirname "$0")" && pwd)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Bugs that the rules of docs/reference/excused-runs.md might hide. Arguments: the parts to run.
+# Bugs that the rules of docs/reference/verdicts.md might hide. Arguments: the parts to run.
 # shellcheck disable=SC2016 # guests expand what is in single quotes
 # shellcheck disable=SC2317 # the arguments name the functions
 set -u
@@ -15,7 +15,8 @@ rules_of() { sed -n 's/^| \[\{0,1\}\([a-z`][^]|]*[^]| ]\).*/\1/p' "$1" | sort -u
 table() {
 	local file name
 
-	equal 'each rule has a test' "$(rules_of "$here/README.md")" "$(rules_of "$top/docs/reference/excused-runs.md")"
+	equal 'each rule has a test' "$(rules_of "$here/README.md")" \
+		"$(rules_of <(sed -n '/^## Excused failures/,/^## A failure/p' "$top/docs/reference/verdicts.md"))"
 	while IFS='|' read -r file name; do
 		grep -qF -- "$name" "$top/$file" && echo found || echo "$file lacks '$name'"
 	done < <(sed -n 's/^|.*| `\([^`]*\)` | \(.*\) |$/\1|\2/p' "$here/README.md") >tests

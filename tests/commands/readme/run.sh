@@ -57,8 +57,8 @@ readme_find() {
 		"$(grep -vxFf <(sed -E "s/^FAIL seed .* real /FAIL ... /; $numbers" "$out_file") <<<"${shown:-the README shows no find}")"
 }
 
-# Counts the rows of docs/bugs-found.md that end with a pin file. A find was known before if its column "Report" has a
-# text that does not begin with "no", or if its row says "Known before".
+# Counts the rows of examples/systems/bugs-found.md that end with a pin file. A find was known before if its column
+# "Report" has a text that does not begin with "no", or if its row says "Known before".
 readme_counts() {
 	local all posix known
 	read -r all posix known < <(awk -F ' *[|] *' '
@@ -69,7 +69,7 @@ readme_counts() {
 			posix += is_posix
 			known += /Known before/ || (has_reports && $(NF - 2) !~ /^($|no |none)/)
 		}
-		END { print all, posix, known }' "$top/docs/bugs-found.md")
+		END { print all, posix, known }' "$top/examples/systems/bugs-found.md")
 	says_text 'README: the number of pinned finds' "[$all pinned finds]" "$top/README.md"
 	says_text 'README: those that need -disk posix' " $posix need \`-disk posix\`" "$top/README.md"
 	says_text 'README: those that were known before' " $known were known before" "$top/README.md"

@@ -29,12 +29,12 @@ END
 chmod +x "$project/test.sh"
 
 checkout() { # NAME
-	cp -r "$project" "$work/$1" && cd "$work/$1" && mkdir -p known .simrun/results || exit 1
+	cp -r "$project" "$work/$1" && cd "$work/$1" && mkdir -p known simrun-upload .simrun || exit 1
 }
 
 first_night() {
 	checkout first
-	rm -r known .simrun
+	rm -r known simrun-upload .simrun
 	exits 0 'a job begins' bash -e "$begin"
 	answers 1 'the hunt finds the bug' 'a mail is sent twice' bash -e "$night"
 	silent_text 'its log lacks the secret' "$secret"
@@ -63,12 +63,11 @@ changes() {
 	sed -i 's/| wc/| uniq &/' "$project/test.sh"
 	checkout fixed
 	answers 0 'the pin passes with the fix' '^PASS pins/' bash -e "$change"
-	mkdir upload unmasked
 	exits 0 'a job without a failure is collected' bash "$collect"
-	exits 0 "the project's own directories stay" rmdir upload unmasked
 	equal 'it uploads its report' "$(ls simrun-upload)" pins.xml
 	rm -r .simrun
-	exits 0 'a job that ended before it began is collected' bash "$collect"
+	exits 0 'the next job begins in that checkout' bash -e "$begin"
+	exits 0 'a job that ended before its first run is collected' bash "$collect"
 	empty 'it uploads nothing of the last job' "$(ls simrun-upload 2>&1)"
 }
 
@@ -84,6 +83,22 @@ secret_in_a_message() {
 	empty 'the upload lacks the secret' "$(grep -rlF "$secret" simrun-upload{,/seed-1.pin.json} 2>&1)"
 }
 
+# simrun flaky stores its finds beside their tests, so runs in several directories can have one name.
+several_directories() {
+	checkout several
+	mkdir -p lib/queue .hidden
+	for directory in . lib/queue .hidden; do (cd "$directory" && capture simrun sh -c 'exit 1'); done
+	mkdir .simrun/damaged
+	echo '{' >.simrun/damaged/run.json
+	answers 125 'a damaged run fails the collection' '^runs packed and pinned: 2 of 3' bash "$collect"
+	equal 'the other runs are collected under distinct names' "$(cd simrun-upload && LC_ALL=C && echo *)" \
+		'lib-queue-seed-1.pin.json lib-queue-seed-1.tar.zst seed-1.pin.json seed-1.tar.zst'
+	answers 1 'the pin of a subdirectory works' '^FAIL ' \
+		simrun retest -runs 1 simrun-upload/lib-queue-seed-1.pin.json
+	answers 129 'no private archive is collected' '-all packs every run as with -public' \
+		simrun pack -all out -private
+}
+
 # Guests do not get the variable, so the search passes.
 red_job() {
 	checkout red
@@ -95,5 +110,6 @@ first_night
 second_night
 changes
 secret_in_a_message
+several_directories
 if command -v pytest >/dev/null; then red_job; else skip 'a red job' 'pytest is not installed'; fi
 done_testing

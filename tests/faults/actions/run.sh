@@ -183,7 +183,7 @@ hunt() {
 	mv server.old server
 }
 
-# The example of docs/guides/actions.md.
+# The example of examples/actions/.
 example() {
 	have 'the example' etcd etcdctl || return
 	cp "$top/examples/actions/etcd.sh" .

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Nothing leaks: a program that prints what it can learn (leaks/probe.py) says the same, and has the same hash, whatever is
-# changed around it on purpose; and every source that docs/reference/determinism.md lists has a guest that would notice.
+# changed around it on purpose; and every source that docs/design/determinism.md lists has a guest that would notice.
 # shellcheck disable=SC2317 # functions are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -116,14 +116,14 @@ else
 	skip 'the same as an ordinary user' 'not root'
 fi
 
-# ---- the table of docs/reference/determinism.md and the guests ----
-rows=$(sed -n '/^| source /,/^$/p' "$top/docs/reference/determinism.md" | sed '1,2d' | sed 's/^| *\(.*[^ ]\) *| .*$/\1/')
+# ---- the table of docs/design/determinism.md and the guests ----
+rows=$(sed -n '/^| source /,/^$/p' "$top/docs/design/determinism.md" | sed '1,2d' | sed 's/^| *\(.*[^ ]\) *| .*$/\1/')
 listed=$(cut -f 1 "$top/tests/host/leaks/rows.tsv")
-clean 'every source of docs/reference/determinism.md is in leaks/rows.tsv, and no other' "$(diff <(sort <<<"$rows") <(sort <<<"$listed"))"
+clean 'every source of docs/design/determinism.md is in leaks/rows.tsv, and no other' "$(diff <(sort <<<"$rows") <(sort <<<"$listed"))"
 clean 'what leaks/rows.tsv names exists' "$(cut -f 2 "$top/tests/host/leaks/rows.tsv" | tr ' ' '\n' | while read -r g; do
 	compgen -G "$top/tests/guest/programs/*/$g.c" >/dev/null || [ -e "$top/tests/$g" ] || echo "$g"
 done)"
-files=$(sed -n '/^## The files of/,/^## Left/p' "$top/docs/reference/determinism.md")
-clean 'docs/reference/determinism.md names every file of /proc' "$("$work/simrun" ls /proc /proc/self/ /proc/net/ 2>&1 | grep -x '[a-z][a-z0-9_-]*' |
+files=$(sed -n '/^## The files of/,/^## Left/p' "$top/docs/design/determinism.md")
+clean 'docs/design/determinism.md names every file of /proc' "$("$work/simrun" ls /proc /proc/self/ /proc/net/ 2>&1 | grep -x '[a-z][a-z0-9_-]*' |
 	while read -r f; do grep -qw "$f" <<<"$files" || echo "$f"; done)"
 done_testing

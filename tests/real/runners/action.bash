@@ -96,5 +96,5 @@ action_lint() {
 
 action_example() {
 	equal 'action: the docs show the checked workflow' \
-		"$(sed -n '/^    name: hunt$/,/^$/s/^    //p' "$top/docs/reference/test-runners.md")" "$(cat "$here/action/workflow.yml")"
+		"$(sed -n '/^    name: hunt$/,/^$/s/^    //p' "$top/docs/guides/ci.md")" "$(cat "$here/action/workflow.yml")"
 }

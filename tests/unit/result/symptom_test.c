@@ -256,12 +256,12 @@ static void the_manual_lists_every_format(void **state)
 {
 	struct buf manual = {0};
 
-	load("docs/reference/verdicts.md", &manual);
+	load("docs/design/verdicts.md", &manual);
 	for (size_t i = 0; format_name(i); i++) {
 		char *row = xasprintf("\n| %s |", format_name(i));
 
 		if (!strstr(manual.data, row))
-			fail_msg("docs/reference/verdicts.md has no row for %s", format_name(i));
+			fail_msg("docs/design/verdicts.md has no row for %s", format_name(i));
 		free(row);
 	}
 	buf_clear(&manual);

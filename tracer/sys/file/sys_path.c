@@ -328,7 +328,7 @@ static int make_link(struct call *c, struct vpath *from, struct vpath *to)
 	return 0;
 }
 
-/* Overlays have boundaries where the host has none: docs/reference/sandbox.md. */
+/* Overlays have boundaries where the host has none: docs/design/plain-sandbox.md. */
 static void hint_cross_device(struct call *c, int rc)
 {
 	if (rc == -EXDEV && call_fs(c)->root < 0) /* in a node's root, volumes are boundaries as in Docker */
