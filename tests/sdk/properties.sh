@@ -372,7 +372,7 @@ sim 0 'a node that the script kills during a stop stays down' -timeout 2m -fault
 sim 0 'a loss of power beside a stop' -fault stop:node=a,at=1s,downtime=5s -fault power:node=b,with=a,at=2s,downtime=1s \
 	sh -c 'SIMRUN_NODE=a sleep 99 & SIMRUN_NODE=b sleep 99 & sleep 9'
 silent_text 'a loss of power starts only what it took down' 'could not be started again'
-sim 1 'a node dies of a signal' -faults none sh -c 'SIMRUN_NODE=a sh -c "kill -PIPE \$\$" & SIMRUN_NODE=b sleep 9 & sleep 1; kill -9 $!; wait'
+sim 1 'a node dies of a signal' -faults none sh -c 'SIMRUN_NODE=a sh -c "kill -PIPE \$\$" & SIMRUN_NODE=b sleep 9 & sleep 1; kill -9 $!; sleep 1'
 says_text 'a node that a signal of its own ends is named' 'warning: node a ended by itself'
 silent_text 'one that the script kills is not' 'node b ended'
 echo 'import os, socket, time; s = socket.create_server(("", 7000 + os.getpid())); time.sleep(1)' >listens.py
