@@ -267,7 +267,7 @@ t 0 '^note: -initial has no effect with model list-append' "lists begin empty" -
 printf '{"process":0,"f":"put","key":"x","value":"1"}\n{"process":1,"f":"get","key":"x","output":"1"}\n' >"$tmp/timeless.jsonl"
 t 0 'warning: the operations of .*timeless.jsonl. have no times .*all of them are treated as concurrent' "operations without times are said to be concurrent" "$tmp/timeless.jsonl"
 printf '{"type":"invoke","process":0,"f":"put","key":"x","value":"1"}\n{"type":"info","process":0,"f":"put"}\n{"type":"invoke","process":1,"f":"get","key":"x"}\n' >"$tmp/open.jsonl"
-t 0 'warning: no operation of .*open.jsonl. completed: nothing was checked' "a history in which nothing completed" "$tmp/open.jsonl"
+t 2 'warning: no operation of .*open.jsonl. completed: nothing was checked' "a history in which nothing completed" "$tmp/open.jsonl"
 sed 's/}$/,"time":1}/' "$tmp/timeless.jsonl" >"$tmp/when.jsonl"
 t 125 'when.jsonl:1:1: a whole operation .* needs "start" and "end"' "a time that is no interval" "$tmp/when.jsonl"
 sed '1s/}$/,"start":1,"end":2}/' "$tmp/timeless.jsonl" >"$tmp/when.jsonl"
@@ -297,7 +297,7 @@ for m in queue list-append bank; do
 	t 125 "nameless.jsonl:1:1: history .model $m.: an operation without a name" "no name, of $m" -model $m "$tmp/nameless.jsonl"
 done
 printf '{"type":"invoke","process":0,"f":"txn","value":[["r","x",null]]}\n{"type":"info","process":0,"f":"txn","value":[["r","x",null]]}\n' >"$tmp/unread.jsonl"
-t 0 'model     list-append \(guessed' "transactions of which no read is known" "$tmp/unread.jsonl"
+t 2 'model     list-append \(guessed' "transactions of which no read is known" "$tmp/unread.jsonl"
 printf '{"process":0,"f":"add","key":"s","value":"a","start":0,"end":1}\n{"process":1,"f":"read","key":"s","output":["a","a"],"start":2,"end":3}\n' >"$tmp/twice-in.jsonl"
 t 1 'duplicate element: process 1.s read \(line 2\) shows twice "a"' "a set that shows an element twice" -timeline none "$tmp/twice-in.jsonl"
 t 1 'not sequentially consistent' "the same by search" -timeline none -model set -initial '["a"]' -order process "$tmp/twice-in.jsonl"
@@ -378,7 +378,7 @@ register|6, but it was invoked with 5|invoke write 5;info write 6
 register|ok|invoke write 5;ok write null;invoke write 5;ok write 5;invoke read null;ok read 5
 cas-register|\[1 3\], but it was invoked with \[1 2\]|invoke cas [1, 2];ok cas [1, 3]
 cas-register|\[1 3\], but it was invoked with \[1 2\]|invoke cas [1, 2];fail cas [1, 3]
-cas-register|ok|invoke cas [1, 2];fail cas "timed-out"
+cas-register|ok|invoke cas [1, 2];fail cas "timed-out";invoke write 1;ok write 1
 register|4, but it was invoked with 3|invoke read 3;ok read 4
 queue|2, but it was invoked with 1|invoke enqueue 1;ok enqueue 2
 counter|2, but it was invoked with 1|invoke add 1;ok add 2
