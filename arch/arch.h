@@ -12,8 +12,6 @@
 #error "simrun does not support this architecture"
 #endif
 
-/* Of a stored run that names none. */
-#define ARCH_NAME_OF_OLD_RUNS "x86_64"
 /* Every page size is a multiple of this. */
 #define ARCH_PAGE_MIN 4096
 

@@ -7,6 +7,7 @@
 #include "run/config/scenario.h"
 #include "symptom/example.h"
 #include "symptom/failure.h"
+#include "symptom/former.h"
 #include "symptom/symptom.h"
 #include "run/result/undone.h"
 
@@ -222,7 +223,6 @@ static void failed(struct check *c, struct run_result *res)
 	res->violation = first_violation(c, &example);
 	set_symptom(c, example, res);
 	snprintf(res->violation.summary, sizeof res->violation.summary, "%.*s", (int)sizeof res->violation.summary - 1, c->summary);
-	res->history_fails_ns = res->violation.at_ns;
 	free(group);
 }
 
@@ -308,7 +308,7 @@ static bool is_valid(void *j, const struct buf *history)
 	return verdict_on(j, history, true) == LINEARIZABLE;
 }
 
-/* Replaces the checker's symptom. Its key becomes the former one, so that the pins of earlier releases match. */
+/* Replaces the checker's symptom. Pins with that symptom's key still match. */
 static void set_undone_symptom(const struct undone_reads *undone, struct run_result *res)
 {
 	struct symptom symptom = {.source = SYMPTOM_CHECKER, .key = UNDONE_READ_KEY};
@@ -319,7 +319,7 @@ static void set_undone_symptom(const struct undone_reads *undone, struct run_res
 	SYMPTOM_SET(symptom.shown.message, symptom.message);
 	symptom_quote(&symptom, res->violation.summary);
 	j = symptom_json(&symptom, NULL);
-	json_object_set(j, "former_key", json_object_get(json_array_get(usual, 0), "key"));
+	former_key_inherit(j, json_array_get(usual, 0));
 	symptoms_store(&res->symptoms, json_pack("[o]", j));
 	buf_adds(&res->hints, UNDONE_READ_HINT "\n");
 	json_decref(usual);

@@ -59,6 +59,11 @@ bool verdict_is_stuck(enum verdict_class c)
 	return c == CLASS_DEADLOCK || c == CLASS_HANG || c == CLASS_LIVENESS;
 }
 
+bool verdict_is_of_history(enum verdict_class c)
+{
+	return c == CLASS_LINEARIZABILITY || c == CLASS_ISOLATION;
+}
+
 bool verdict_by_host(const struct run_result *r)
 {
 	bool by_size = r->cls == CLASS_LIMIT && (r->limit == LIMIT_MEMORY || r->limit == LIMIT_FILES);
@@ -244,6 +249,24 @@ static void set_json(json_t *j, const char *key, const struct buf *text)
 		json_object_set_new(j, key, v);
 }
 
+json_t *symptom_public(const json_t *symptom)
+{
+	json_t *copy = json_deep_copy(symptom);
+
+	json_object_del(copy, "former_key");
+	return copy;
+}
+
+static void set_symptoms(json_t *j, const struct buf *text)
+{
+	json_t *list;
+
+	set_json(j, "symptoms", text);
+	list = json_object_get(j, "symptoms");
+	for (size_t i = 0; i < json_array_size(list); i++)
+		json_array_set_new(list, i, symptom_public(json_array_get(list, i)));
+}
+
 /* One object a line. */
 static json_t *json_objects(const struct buf *lines)
 {
@@ -341,7 +364,7 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 		json_object_set_new(j, "last_line", json_bytes(r->last_line, strlen(r->last_line)));
 	if (*r->group)
 		json_object_set_new(j, "group", json_bytes(r->group, strlen(r->group)));
-	set_json(j, "symptoms", &r->symptoms);
+	set_symptoms(j, &r->symptoms);
 	if (r->cls == CLASS_TIMEOUT)
 		json_object_set_new(j, "wall_clock_limit", json_boolean(!r->timed_out_idle));
 	json_object_set_new(j, "time_horizon", json_boolean(r->horizon));
@@ -350,8 +373,8 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 	if (r->ops.all)
 		json_object_set_new(j, "operations", json_ops(&r->ops));
 	set_json(j, "availability", &r->availability);
-	if (r->history_fails_ns)
-		json_object_set_new(j, "history_fails_ns", json_integer(r->history_fails_ns));
+	if (verdict_is_of_history(r->cls) && r->violation.at_ns)
+		json_object_set_new(j, "history_fails_ns", json_integer(r->violation.at_ns));
 	if (*r->violation.summary)
 		json_object_set_new(j, "violation", json_violation(&r->violation));
 	if (*r->recent_faults)

@@ -18,6 +18,8 @@ const char *verdict_class_name(enum verdict_class c);
 enum exit_status verdict_status(enum verdict_class c);
 /* A deadlock, a hang or a missed deadline, which the waits of its threads explain. */
 bool verdict_is_stuck(enum verdict_class c);
+/* Returns whether the class says that the history violates its model. */
+bool verdict_is_of_history(enum verdict_class c);
 /* Whether the host decided where the run ended, so that its hash cannot be compared with another run's. */
 bool verdict_by_host(const struct run_result *r);
 /* "pass", "fail", "unknown", "unrepeatable", "timeout", "invalid", "inconclusive", "error". */
@@ -37,6 +39,8 @@ void result_copy(struct run_result *to, const struct run_result *from);
 
 /* The object of one seed, as documented in simrun(1). The caller releases it. */
 json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct run_result *r);
+/* Returns a copy of a symptom for reports, without the key that only serves to match older pins. NULL stays NULL. */
+json_t *symptom_public(const json_t *symptom);
 /* Reads back the members of such an object that decide its outcome. False if it has no valid verdict. */
 bool result_verdict_from_json(const json_t *j, struct run_result *r);
 /* The lines of `text` as an array of strings. */

@@ -290,7 +290,6 @@ struct run_result {
 	struct buf gaps;         /* what it left untested: see run/result/gaps.h; owned */
 	bool has_targets;        /* it had a node that faults can hit */
 	bool inconclusive;       /* the check of the history ran out of its budget */
-	int64_t history_fails_ns; /* when the operations that show it had ended; 0: not known, or it does not fail */
 	struct history_violation violation; /* also if the run has failed for another reason */
 	char recent_faults[640]; /* those that were active or recent at the failure, one per line */
 	struct buf edges;        /* of instrumented programs: see edges_seen.h; owned */

@@ -52,14 +52,22 @@ struct node_order {
 	char **argv;      /* the program of all later starts; NULL: as before */
 };
 
+/* What -h prints. A guest's output enters the hash, so a guest gets a text that never changes. */
+enum tool_help {
+	TOOL_HELP_WHOLE, /* in the simrun process */
+	TOOL_HELP_LINE,
+	/* A run of this release or an earlier one gets the whole help, and that release's for `simrun workload`. */
+	TOOL_HELP_0_5_0,
+	TOOL_HELP_0_6_0,
+	TOOL_HELP_0_7_0,
+	TOOL_HELP_0_8_0,
+};
+
 struct tool {
 	/* Set by the executor. */
 	const struct guest_view *guest; /* of the syscall that the supervisor is handling; NULL in the simrun process */
 	bool simulated;
-	bool has_old_help;        /* the run is older than the built-in clients, and its output is part of its hash */
-	bool has_help_without_kv; /* the same for the workload kv and tcp:// */
-	bool has_help_without_undone_reads; /* the same for -undone-reads */
-	bool has_help_without_log;          /* the same for the workloads log, watch and lock */
+	enum tool_help help;
 	char *const *env;
 	FILE *out, *err;
 	int64_t now_ns; /* CLOCK_MONOTONIC */

@@ -36,10 +36,8 @@ int64_t failure_time(const struct run_result *res)
 
 int64_t failure_time_in_json(const json_t *result)
 {
-	const int64_t violation_ns = json_count_at(json_object_get(result, "violation"), "at_ns"); /* not in 0.1.0 */
-
 	return time_of(json_array_get(json_object_get(result, "symptoms"), 0),
-		       violation_ns ? violation_ns : json_count_at(result, "history_fails_ns"),
+		       json_count_at(json_object_get(result, "violation"), "at_ns"),
 		       json_count_at(result, "virtual_ns"));
 }
 
@@ -309,8 +307,7 @@ bool failure_has_last_line_of(const struct failure *stored, const struct failure
 /* The first word of a message is often the type of an exception. */
 static bool fails_at_same_line(const struct failure *stored, const struct failure *later)
 {
-	const char *test = json_text_at(later->symptom, "test");
-	json_t *then = symptom_assertion(stored->symptom, test), *now = symptom_assertion(later->symptom, test);
+	json_t *then = symptom_assertion(stored->symptom), *now = symptom_assertion(later->symptom);
 	const char *before = json_text_at(then, "message"), *message = json_text_at(now, "message");
 	const char *location = json_text_at(now, "location");
 	const bool same = !strcmp(failure_key(stored), failure_key(later)) && *location &&

@@ -15,7 +15,7 @@ struct failure {
 	enum verdict_class cls;
 	char *node;
 	char *text;      /* of its symptom; or the verdict's message, with the last line of output */
-	json_t *symptom; /* see symptom_json(); NULL if the result is no failure, or if f92f6d7 or 0.1.0 stored it */
+	json_t *symptom; /* see symptom_json(); NULL if the result is no failure, or was stored without one */
 	int64_t at_ns;   /* when it happened, which a check may notice much later */
 	/* The program may have been edited since. The symptom has only "key", and "text" if it is a test's assertion.
 	 */

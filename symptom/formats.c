@@ -9,7 +9,6 @@
 enum {
 	IS_TEST = 1,         /* a test runner prints it */
 	SIGNAL_RAISES = 2,   /* a request to end often becomes such a report, which is then no crash */
-	WAS_LAST_LINE = 4,   /* an earlier release did not read it */
 	ANY_STATUS = -1,     /* every status but 0 */
 	BY_SIGNAL = -2,      /* the program aborts after it */
 	CONTEXT_BEFORE = 20, /* lines that are kept around the opening line of an old report */
@@ -44,7 +43,7 @@ static const struct format {
 	{"Go test", 0, IS_TEST, "--- FAIL: ", "--- FAIL: ([^ ]+) \\(", read_go_test},
 	{"libtest", 0, IS_TEST, NULL, "^    ([^ ]+( - .* \\(line [0-9]+\\))?)$", read_libtest},
 	{"pytest", 0, IS_TEST, ".py", "^(FAILED|ERROR) ([^ ]+\\.py(::.*| - .*)?)$", read_pytest},
-	{"pytest subtest", 0, IS_TEST | WAS_LAST_LINE, "SUBFAILED", PYTEST_SUBTEST, read_pytest_subtest},
+	{"pytest subtest", 0, IS_TEST, "SUBFAILED", PYTEST_SUBTEST, read_pytest_subtest},
 	{"unittest", 0, IS_TEST, ": ", "^(FAIL|ERROR): ([^ ]+) \\(([^ )]+)\\)", read_unittest},
 	{"JUnit 4", 0, IS_TEST, ") ", "^[0-9]+\\) (.+)", read_junit4},
 	{"JUnit 5", 0, IS_TEST, "MethodSource [", "MethodSource \\[className = '([^']*)', methodName = '([^']*)'",
@@ -52,10 +51,10 @@ static const struct format {
 	{"Surefire", 0, IS_TEST, "<<< ", "^(\\[ERROR\\] )?(.+) Time elapsed: .*<<< (FAILURE|ERROR)!", read_surefire},
 	{"GoogleTest", 0, IS_TEST, "[  FAILED  ] ", "\\[  FAILED  \\] ([^ ,]+).* \\([0-9]+ ms\\)$", read_googletest},
 	{"TAP", 0, IS_TEST, "not ok", "^ *not ok( [0-9]+)?( - | |$)(.*)", read_tap},
-	{FORMAT_NODE_SPEC, 0, IS_TEST | WAS_LAST_LINE, "\u2716 ", "^\u2716 (.+)", read_node_spec},
-	{FORMAT_LATE_ERROR, 0, IS_TEST | WAS_LAST_LINE, " asynchronous activity ", LATE_ERROR, read_late_error},
-	{"Minitest", 0, IS_TEST | WAS_LAST_LINE, "#test_", "^([^ ].*#test_.*):$", read_minitest},
-	{"RSpec", 0, IS_TEST | WAS_LAST_LINE, ") ", "^  [0-9]+\\) (.+)", read_rspec},
+	{FORMAT_NODE_SPEC, 0, IS_TEST, "\u2716 ", "^\u2716 (.+)", read_node_spec},
+	{FORMAT_LATE_ERROR, 0, IS_TEST, " asynchronous activity ", LATE_ERROR, read_late_error},
+	{"Minitest", 0, IS_TEST, "#test_", "^([^ ].*#test_.*):$", read_minitest},
+	{"RSpec", 0, IS_TEST, ") ", "^  [0-9]+\\) (.+)", read_rspec},
 };
 
 /*
@@ -94,14 +93,6 @@ static const char *const all_skipped[] = {
 const char *format_name(size_t i)
 {
 	return i < ARRAY_LEN(formats) ? formats[i].name : NULL;
-}
-
-bool format_was_last_line(const char *name)
-{
-	for (const struct format *f = formats; f < formats + ARRAY_LEN(formats); f++)
-		if (!strcmp(f->name, name))
-			return f->flags & WAS_LAST_LINE;
-	return false;
 }
 
 static bool opens(const struct format *f, const char *line, struct captures *c)

@@ -41,8 +41,6 @@ bool formats_no_test_ran(const struct printed *p);
  */
 void formats_capture(struct buf *text, const char *data, size_t n, size_t keep);
 
-/* Whether stored runs and pin files may know a failure in this format by its last line. */
-bool format_was_last_line(const char *name);
 /* The name of each format in turn; NULL after the last. */
 const char *format_name(size_t i);
 

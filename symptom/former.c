@@ -1,10 +1,85 @@
 #include "symptom/former.h"
 
+#include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "base/parse/json_text.h"
 #include "base/parse/match.h"
-#include "base/parse/prefix.h"
 
+#include <stdlib.h>
 #include <string.h>
+
+/* The formats of failing tests that some release did not read. */
+#define UNREAD_TESTS "^(pytest subtest|Node\\.js spec|Node\\.js late error|Minitest|RSpec)$"
+
+void former_note_reading(struct symptom *s, const struct symptom *then, bool has_frame)
+{
+	s->former.reading = (struct symptom_shown){.has_frame = has_frame, .line = then->line};
+	SYMPTOM_SET(s->former.reading.message, then->message);
+	SYMPTOM_SET(s->former.reading.function, then->function);
+	SYMPTOM_SET(s->former.reading.file, then->file);
+}
+
+/* Returns the symptom that a last line was. `lead` says how the program ended. */
+static struct symptom of_last_line(enum symptom_source source, const char *lead, const char *line)
+{
+	struct symptom then = {.source = source};
+	char *text = xasprintf("%s: %s", lead, line);
+
+	SYMPTOM_SET(then.message, text);
+	free(text);
+	return then;
+}
+
+/* Returns the symptom that earlier parsers made of the output of `s`. */
+static struct symptom as_read(const struct symptom *s, const struct former_run *run)
+{
+	const bool is_unread_crash = s->source == SYMPTOM_CRASH && *s->former.unread_line;
+	struct symptom then = *s;
+
+	if (is_unread_crash && strcmp(s->node, "driver") != 0) {
+		char *lead = xasprintf("%s exited with status 2", s->node);
+
+		then = of_last_line(SYMPTOM_LAST_WORDS, lead, s->former.unread_line);
+		free(lead);
+	} else if (is_unread_crash || s->former.was_last_line || text_matches(s->format ?: "", UNREAD_TESTS, NULL)) {
+		then = of_last_line(SYMPTOM_LAST_LINE, run->group, run->last_line);
+	} else {
+		then.shown = s->former.reading;
+		symptom_take_heading(&then);
+	}
+	return then;
+}
+
+/* Gives `j` the key of `then` as its former key, unless that is its own. */
+static void add_other_key(json_t *j, const struct symptom *then, const char *const *replicas)
+{
+	struct buf text = {0};
+	json_t *key;
+
+	symptom_add_key(then, replicas, &text);
+	key = json_bytes(text.data, text.len);
+	if (!json_equal(key, json_object_get(j, "key")))
+		json_object_set(j, "former_key", key);
+	json_decref(key);
+	buf_clear(&text);
+}
+
+void former_key_add(json_t *j, const struct symptom *s, const struct former_run *run)
+{
+	const struct symptom read = as_read(s, run);
+	struct symptom named = *s;
+
+	if (*s->former.key)
+		memcpy(named.key, s->former.key, sizeof named.key);
+	add_other_key(j, &read, run->replicas);
+	if (s->source != SYMPTOM_CRASH || !*s->former.unread_line)
+		add_other_key(j, &named, run->former_replicas);
+}
+
+void former_key_inherit(json_t *j, const json_t *then)
+{
+	json_object_set(j, "former_key", json_object_get(then, "key"));
+}
 
 /* Releases up to 0.5.0 ended the name of a pytest case at " - ". */
 static bool is_cut_name(const json_t *symptom, const char *key)
@@ -19,16 +94,4 @@ bool symptom_has_stored_key(const json_t *symptom, const char *key)
 {
 	return !strcmp(json_text_at(symptom, "key"), key) || is_cut_name(symptom, key) ||
 	       (*key && !strcmp(json_text_at(symptom, "former_key"), key));
-}
-
-/* The text is "TEST: MESSAGE (FILE:LINE)", or "TEST fails (FILE:LINE)". It may lack the line or the location. */
-json_t *former_assertion(const char *text, const char *test)
-{
-	const char *rest = text_after(text, test) ?: "", *message = text_after(rest, ": "), *open = strrchr(rest, '(');
-	const bool is_located =
-		open && open != message && text_matches(open, "^\\([^()]+(\\.[[:alpha:]]+|:[0-9]+)\\)$", NULL);
-	const size_t n = !message ? 0 : is_located ? (size_t)(open - message) - 1 : strlen(message);
-
-	return json_pack("{s:s%, s:s%}", "message", message ?: "", n, "location", is_located ? open + 1 : "",
-			 is_located ? strlen(open) - 2 : 0);
 }

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "symptom/formats.h"
+#include "symptom/former.h"
 #include "symptom/readers.h"
 
 #include <string.h>
@@ -90,11 +91,6 @@ void python_group_read(const struct printed *p, size_t at, struct symptom *s)
 			*s = one;
 		}
 	}
-	if (best == RANK_NONE)
-		return;
-	/* Pin files of earlier releases have the key of the group's own line. */
-	s->misread = (struct symptom_shown){.has_frame = true, .line = group.line};
-	SYMPTOM_SET(s->misread.message, group.message);
-	SYMPTOM_SET(s->misread.function, group.function);
-	SYMPTOM_SET(s->misread.file, group.file);
+	if (best != RANK_NONE)
+		former_note_reading(s, &group, true);
 }

@@ -75,7 +75,7 @@ static bool is_named_in(const char *name, const char *whole)
 static bool is_regrouped_test(const char *test, const json_t *stored, const json_t *symptom)
 {
 	const char *other = json_text_at(symptom, "test");
-	json_t *then = symptom_assertion(stored, test), *now = symptom_assertion(symptom, other);
+	json_t *then = symptom_assertion(stored), *now = symptom_assertion(symptom);
 	const char *message = json_text_at(then, "message"), *location = json_text_at(then, "location");
 	bool same;
 

@@ -54,7 +54,7 @@ bool read_go_panic(const struct printed *p, size_t at, const struct captures *c,
 		lock = printed_find(p, stack, p->n, "^sync\\.\\(\\*(RW)?Mutex\\)\\.R?Lock\\(", NULL);
 	read_go_frames(p, lock < p->n ? lock : stack + 1, s);
 	if (printed_find(p, at + 1, at + FRAMES_LINES, "^goroutine [0-9]+ .*\\]:$", NULL) == p->n && stack < p->n)
-		SYMPTOM_SET(s->unread_line, printed_at(p, p->n - 1)); /* every goroutine has labels */
+		SYMPTOM_SET(s->former.unread_line, printed_at(p, p->n - 1)); /* every goroutine has labels */
 	return true;
 }
 

@@ -219,7 +219,7 @@ bool symptom_same_template(const char *a, const char *b)
 }
 
 /* A test's message holds the values of one run. Its name identifies it, and its location tells assertions apart. */
-static void add_key(const struct symptom *s, const char *const *replicas, struct buf *out)
+void symptom_add_key(const struct symptom *s, const char *const *replicas, struct buf *out)
 {
 	struct buf masked = {0};
 
@@ -273,22 +273,8 @@ json_t *symptom_json(const struct symptom *s, const char *const *replicas)
 	move_text(j, "text", &text);
 	if (*s->shown.message || s->shown.has_frame)
 		set_heading(j, s);
-	add_key(s, replicas, &text);
+	symptom_add_key(s, replicas, &text);
 	move_text(j, "key", &text);
-	if (*s->former) {
-		struct symptom former = {.source = s->source == SYMPTOM_LAST_WORDS ? s->source : SYMPTOM_LAST_LINE};
-
-		SYMPTOM_SET(former.message, s->former);
-		add_key(&former, replicas, &text);
-		move_text(j, "former_key", &text);
-	} else if (*s->misread.message) {
-		struct symptom former = *s;
-
-		former.shown = s->misread;
-		symptom_take_heading(&former);
-		add_key(&former, replicas, &text);
-		move_text(j, "former_key", &text);
-	}
 	set_text(j, "format", s->format);
 	set_text(j, "node", s->node);
 	if (s->ended_ns)
@@ -310,12 +296,10 @@ const char *symptom_test_of_key(const char *key)
 	return text_after(text_after(key, source_names[SYMPTOM_TEST]) ?: "", ": ");
 }
 
-json_t *symptom_assertion(const json_t *symptom, const char *test)
+json_t *symptom_assertion(const json_t *symptom)
 {
 	if (json_object_get(symptom, "assertion")) /* of a recorded failure */
 		return json_incref(json_object_get(symptom, "assertion"));
-	if (!json_object_get(symptom, "message"))
-		return former_assertion(json_text_at(symptom, "text"), test);
 	return json_pack("{s:s, s:s}", "message", json_text_at(symptom, "message"), "location",
 			 json_text_at(symptom, "location"));
 }

@@ -30,6 +30,14 @@ struct symptom_shown {
 	unsigned line;
 };
 
+/* The facts from which former_key_add() computes the key that an earlier release gave a symptom. */
+struct symptom_former {
+	struct symptom_shown reading; /* the message and the frame that it read; see former_note_reading() */
+	char key[400];                /* what it had for symptom.key, if that differs */
+	char unread_line[200];        /* the last line of a report in which it saw no crash */
+	bool was_last_line;           /* it took the run's last line instead */
+};
+
 /* Every text may be empty, and is cut to fit. */
 struct symptom {
 	enum symptom_source source;
@@ -38,15 +46,13 @@ struct symptom {
 	char test[256];
 	char message[400];
 	char key[400];                 /* what identifies it, if the test or the message does not */
-	char former[400];              /* the message that an earlier release made of the last line */
-	char unread_line[200];         /* the last line of a report in which earlier releases saw no crash */
 	char function[200], file[120]; /* the first frame of the program's own code; the file has no directory */
 	unsigned line;
 	char lines[SYMPTOM_LINES * 200]; /* the output that matters; each line ends with a newline */
 	bool handled;                    /* the program has caught the exception, and has only logged it */
 	int64_t ended_ns;                /* when the node ended, if the run went on without it; otherwise 0 */
 	struct symptom_shown shown;
-	struct symptom_shown misread; /* what earlier releases made of a mixed report, or of an exception group */
+	struct symptom_former former;
 };
 
 /* Copies text into a member of a symptom, without the blanks around it. */
@@ -81,8 +87,10 @@ bool symptom_same_template(const char *a, const char *b);
 json_t *symptom_json(const struct symptom *s, const char *const *replicas);
 /* NULL unless it is the key of a test's symptom. */
 const char *symptom_test_of_key(const char *key);
-/* The "message" and "location" of this test's symptom, from any release. The caller releases the object. */
-json_t *symptom_assertion(const json_t *symptom, const char *test);
+/* Appends the key that symptom_json() gives the symptom. */
+void symptom_add_key(const struct symptom *s, const char *const *replicas, struct buf *out);
+/* Returns a new object with the "message" and "location" of a test's symptom, also of a recorded failure's. */
+json_t *symptom_assertion(const json_t *symptom);
 /* The list that run_result.symptoms holds as text. It is empty for a result without symptoms. The caller owns it. */
 json_t *symptoms_parse(const struct buf *text);
 /* The reverse. It releases the list. */

@@ -106,7 +106,7 @@ parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|
 parsers+='|run/line_store|symptom/(digest|exception|outage|retries|runtimes|test_runners)|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
 parsers+='|cli/starter/script_variables|tracer/debug/v8/source|workload/wire/postgres_message'
 parsers+='|tracer/process/program_name|search/triage/find_sites' # a shell's script, and a trigger's expression
-parsers+='|store/migrate/(migrate|events|gaps)|symptom/former' # the sentences of older files
+parsers+='|store/migrate/(migrate|events)' # the sentences of older files
 clean 'text: no source looks for a phrase; give the fact a member' \
 	"$({ printf '%s\n' "${all_c[@]}" "${all_h[@]}" | grep -vxFf tools/lint-exempt.txt; find trial store report engine search merge run/result symptom catalog judge -name '*.[ch]'; } |
 		sort -u | grep -vE "^($parsers)\.c$" |

@@ -74,7 +74,7 @@ int exec_step(struct tool *t, int argc, char **argv, struct err *e)
 	if (n >= 0 && name_at < argc)
 		n = options_parse(table, &x, argc - name_at - 1, argv + name_at + 1, NULL, e);
 	if (n < 0)
-		return n == OPTIONS_HELP ? exec_help(t->out) : -1;
+		return n != OPTIONS_HELP ? -1 : tool_fixed_help(t, argv[0]) ? 0 : exec_help(t->out);
 	if (name_at + 1 + n >= argc)
 		return err_set(e, 0, "no %s; expected simrun exec NODE COMMAND [ARGS]",
 			       name_at < argc ? "command" : "node");

@@ -42,7 +42,7 @@ int restart_step(struct tool *t, int argc, char **argv, struct err *e)
 	if (n >= 0 && name_at < argc)
 		n = options_parse(table, &order, argc - name_at - 1, argv + name_at + 1, NULL, e);
 	if (n < 0)
-		return n == OPTIONS_HELP ? restart_help(t->out) : -1;
+		return n != OPTIONS_HELP ? -1 : tool_fixed_help(t, argv[0]) ? 0 : restart_help(t->out);
 	if (name_at == argc)
 		return err_set(e, 0, "no node; expected simrun %s NODE", argv[0]);
 	order.node = argv[name_at];

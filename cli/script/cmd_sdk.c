@@ -397,6 +397,8 @@ int sdk_step(struct tool *t, int argc, char **argv, struct err *e)
 	struct words w = {0};
 	int n = options_parse(c->options, &w, argc - 1, argv + 1, NULL, e);
 
+	if (n == OPTIONS_HELP && tool_fixed_help(t, c->name))
+		return 0;
 	if (n == OPTIONS_HELP) {
 		fprintf(t->out, "usage: simrun %s%s %s\n\n%s\nOutside a simulation, the command has no effect.\n", c->name,
 			c->options->name ? " [OPTIONS]" : "", c->usage, c->about);

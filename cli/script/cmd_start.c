@@ -199,7 +199,8 @@ int start_step(struct tool *t, int argc, char **argv, struct err *e)
 		n = options_parse(table, &s, argc - at - 1, argv + at + 1, NULL, e);
 	}
 	if (n == OPTIONS_HELP) {
-		start_help(t->out);
+		if (!tool_fixed_help(t, argv[0]))
+			start_help(t->out);
 		return 0;
 	}
 	if (n < 0)

@@ -78,76 +78,46 @@ static const struct option table[] = {
 	OPTIONS_END,
 };
 
-static void old_options(FILE *out, const char *targets, unsigned more)
-{
-	fprintf(out,
-		"options:\n"
-		"  -targets A,B,C          %s in SIMRUN_TARGET\n"
-		"  -for DURATION           how long operations are generated (default: 10s)\n"
-		"  -read COMMAND           prints the value of $KEY, the set's elements or the count\n"
-		"  -write COMMAND          sets $KEY to $VALUE\n"
-		"\n"
-		"simrun help workload lists %u more options.\n",
-		targets, more);
-}
-
 /* Prints the workloads with their models. Those whose only model has their own name share the last line. */
-static void list_workloads(const struct tool *t)
+static void list_workloads(FILE *out)
 {
 	struct buf shared = {0};
 
 	for (const struct workload_kind *const *kind = workload_kinds; *kind; kind++) {
 		const struct workload_model *model = (*kind)->models;
 
-		if ((t->has_help_without_kv && *kind == &kind_kv) || (t->has_help_without_log && *kind == &kind_log))
-			break; /* the later ones are newer still */
-		if (!t->has_help_without_log && !model[1].name && !strcmp(model->name, (*kind)->name)) {
+		if (!model[1].name && !strcmp(model->name, (*kind)->name)) {
 			buf_addf(&shared, "%s%s", shared.len ? ", " : "", model->name);
 			continue;
 		}
-		fprintf(t->out, "  %-12s", (*kind)->name);
+		fprintf(out, "  %-12s", (*kind)->name);
 		for (; model->name; model++)
-			fprintf(t->out, " %s%s", model->name, model[1].name ? "," : "\n");
+			fprintf(out, " %s%s", model->name, model[1].name ? "," : "\n");
 	}
 	if (shared.len)
-		fprintf(t->out, "  %s: the model of the same name\n", shared.data);
+		fprintf(out, "  %s: the model of the same name\n", shared.data);
 	buf_clear(&shared);
 }
 
-/* Stored runs depend on the texts of 0.5.0, which has all flags, of 0.6.0, which lacks kv, and of 0.7.0 and 0.8.0. */
-static void help(const struct tool *t)
+static void help(FILE *out)
 {
-	const bool is_old = t->has_old_help, lacks_kv = t->has_help_without_kv;
-	FILE *out = t->out;
-
-	fputs(is_old ? "usage: " : "usage: simrun workload NAME [OPTIONS] -targets URL,...\n       ", out);
-	fputs("simrun workload NAME [OPTIONS] -- CLIENT [ARGS]\n"
+	fputs("usage: simrun workload NAME [OPTIONS] -targets URL,...\n"
+	      "       simrun workload NAME [OPTIONS] -- CLIENT [ARGS]\n"
 	      "       simrun workload NAME [OPTIONS] -read COMMAND -write COMMAND ...\n"
 	      "\n"
-	      "Generates operations from the seed, records their history and has it checked.\n",
-	      out);
-	if (!is_old)
-		fprintf(out, "There are built-in clients for %sredis://, postgres://, etcd:// and http://.\n",
-			lacks_kv ? "" : "tcp://, ");
-	fprintf(out, "CLIENT reads one JSON request a line and answers each with one line:\n%s", lacks_kv ? "\n" : "");
-	fputs("  {\"type\":\"write\",\"msg_id\":1,\"key\":0,\"value\":3}     {\"type\":\"write_ok\"}\n"
+	      "Generates operations from the seed, records their history and has it checked.\n"
+	      "There are built-in clients for tcp://, redis://, postgres://, etcd:// and http://.\n"
+	      "CLIENT reads one JSON request a line and answers each with one line:\n"
+	      "  {\"type\":\"write\",\"msg_id\":1,\"key\":0,\"value\":3}     {\"type\":\"write_ok\"}\n"
 	      "\n"
 	      "A COMMAND is for the shell, and gets $TARGET. Its exit status 0 means ok, and any\n"
 	      "other unknown. Beware of clients that exit with 0 after an error.\n"
 	      "\n"
 	      "workloads, and their models from the strongest:\n",
 	      out);
-	list_workloads(t);
+	list_workloads(out);
 	fputc('\n', out);
-	if (is_old)
-		old_options(out, "what the clients connect to; each gets one", 16);
-	else if (lacks_kv)
-		old_options(out, "URLs, or any names that your clients get", 22);
-	else if (t->has_help_without_log)
-		old_options(out, "URLs, or any names that your clients get",
-			    t->has_help_without_undone_reads ? 24 : 26);
-	else
-		help_options_to(out, table, "workload", "targets for read write");
+	help_options_to(out, table, "workload", "targets for read write");
 }
 
 int workload_command_step(struct tool *t, int argc, char **argv, struct err *e)
@@ -159,7 +129,8 @@ int workload_command_step(struct tool *t, int argc, char **argv, struct err *e)
 	*spec = (struct workload_spec){.name = first == 2 ? argv[1] : NULL};
 	n = options_parse(table, spec, argc - first, argv + first, NULL, e);
 	if (n == OPTIONS_HELP) {
-		help(t);
+		if (!tool_fixed_help(t, argv[0]))
+			help(t->out);
 		return 0;
 	}
 	if (n < 0)

@@ -11,6 +11,9 @@ void tool_step(struct tool *t, int argc, char **argv);
 /* Frees what the step has set. */
 void tool_clear(struct tool *t);
 
+/* Prints what a guest gets for -h in place of the help of the subcommand `name`. Returns false if it gets the help. */
+bool tool_fixed_help(const struct tool *t, const char *name);
+
 /* The step functions return 0, or -1 with *e for a bad command line. */
 int start_step(struct tool *t, int argc, char **argv, struct err *e);
 int exec_step(struct tool *t, int argc, char **argv, struct err *e);

@@ -110,7 +110,7 @@ static void result(void *ctx, struct trial *t)
 {
 	struct replay *rp = ctx;
 
-	/* earlier releases did not require evidence for a pass, and their runs keep their status */
+	/* A replay needs no more evidence than the recorded run did. */
 	if (!rp->rec.no_evidence)
 		*t->res.no_evidence = 0;
 	rp->ended = !t->res.stopped && !t->cfg.gdb; /* under gdb, the run may have continued past the stop */

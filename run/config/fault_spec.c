@@ -50,7 +50,7 @@ static int set_exhaustion(struct fault_spec *f, const char *value, struct err *e
 	return err_set(e, 0, "invalid may_exhaust_client '%s'; expected client-link, dense or long-outage", value);
 }
 
-/* Plans of 0.7.0, and faults in the text of -fault, have that member only as the beginning of the id. */
+/* Returns the exhaustion with which an id begins. The text of a fault, as in -fault and pins, has it only there. */
 static enum exhaustion exhaustion_in_id(const char *id)
 {
 	for (enum exhaustion x = EXHAUSTS_AT_LINK; x <= EXHAUSTS_BY_LENGTH; x++) {

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/parse/json_text.h"
 #include "run/host_files/roots.h"
+#include "run/stored_format.h"
 
 #include <inttypes.h>
 #include <limits.h>
@@ -10,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { FORMAT = 1, NANOSECONDS = 1000000000 };
+enum { NANOSECONDS = 1000000000 };
 
 static const char *const use_names[] = {"entry", "stat", "read", "executed"};
 static const struct {
@@ -104,7 +105,7 @@ static void add_json(struct buf *out, json_t *j)
 
 void inputs_format(const struct inputs *in, struct buf *out)
 {
-	json_t *head = json_pack("{s:i, s:I, s:I, s:I}", "format", FORMAT, "uid", (json_int_t)in->uid, "gid",
+	json_t *head = json_pack("{s:i, s:I, s:I, s:I}", "format", STORED_FORMAT, "uid", (json_int_t)in->uid, "gid",
 				 (json_int_t)in->gid, "whole_shared", (json_int_t)in->whole_shared);
 	json_t *hidden = json_array(), *value;
 	const char *name;
@@ -114,7 +115,6 @@ void inputs_format(const struct inputs *in, struct buf *out)
 	set_text(head, "home", in->home);
 	set_text(head, "kernel", in->kernel);
 	set_text(head, "archive", in->archive);
-	json_object_set_new(head, "mount_details", json_true());
 	if (in->incomplete)
 		json_object_set_new(head, "incomplete", json_true());
 	if (in->of_mirror)
@@ -294,8 +294,6 @@ static int get_head(struct inputs *in, json_t *j, struct err *e)
 	json_t *item;
 	size_t i;
 
-	if (json_integer_value(json_object_get(j, "format")) != FORMAT)
-		return err_set(e, 0, "unknown format; a later simrun may have written it");
 	in->directory = json_exact_text(json_object_get(j, "directory"));
 	in->cwd = json_exact_text(json_object_get(j, "cwd"));
 	in->home = json_exact_text(json_object_get(j, "home"));
@@ -322,34 +320,6 @@ static int get_head(struct inputs *in, json_t *j, struct err *e)
 	return get_cpu(&in->cpu, json_object_get(j, "cpu"), e);
 }
 
-/* On some stacks of overlays, no file has the device of its directory. */
-static bool device_has_files(const struct inputs *in, uint32_t device)
-{
-	for (size_t i = 0; i < in->n; i++)
-		if (S_ISREG(in->v[i]->mode) && in->v[i]->device == device)
-			return true;
-	return false;
-}
-
-/*
- * Releases up to 0.3.0 did not record `covered` and `new_device`. A file on another device than its directory was a
- * mount. A mount with the device of its parent lay in a rebuilt directory (tracer/sandbox/mounts/tree.c), on the tmpfs
- * of "/".
- */
-static void infer_mount_details(struct inputs *in)
-{
-	for (size_t i = 1; i < in->n; i++) {
-		struct input *f = in->v[i], *above = inputs_parent(in, f->path);
-
-		f->covered = f->text && f->device != above->device && device_has_files(in, above->device);
-		if (!in->uid || !f->mount || f->device != above->device || input_root_at(in, f->path))
-			continue;
-		while (!above->mount && above->path[1])
-			above = inputs_parent(in, above->path);
-		above->new_device = in->v[0]->device;
-	}
-}
-
 int inputs_from_json(struct inputs *in, json_t *j, struct err *e)
 {
 	const struct input *cwd;
@@ -360,8 +330,6 @@ int inputs_from_json(struct inputs *in, json_t *j, struct err *e)
 	if (get_head(in, j, e) < 0 || input_roots_from_json(in, json_object_get(j, "roots"), e) < 0)
 		return -1;
 	json_array_foreach(json_object_get(j, "files"), i, item) if (get_input(in, item, e) < 0) return -1;
-	if (!json_object_get(j, "mount_details") && !in->of_mirror)
-		infer_mount_details(in);
 	cwd = inputs_find(in, in->cwd);
 	return cwd && S_ISDIR(cwd->mode) ? 0 : err_set(e, 0, "'files' lacks the working directory");
 }

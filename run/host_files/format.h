@@ -19,7 +19,7 @@
 void inputs_format(const struct inputs *in, struct buf *out);
 /*
  * The JSON is untrusted. On success every path is absolute, normalised and unique, and its parent is a directory of
- * the record. Clear *in in either case.
+ * the record. Clear *in in either case. For a stored file, call stored_inputs_parse() instead.
  */
 int inputs_from_json(struct inputs *in, json_t *j, struct err *e);
 

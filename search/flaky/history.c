@@ -6,6 +6,7 @@
 #include "run/observed.h"
 #include "search/flaky/stored.h"
 #include "search/flaky/results/junit_names.h"
+#include "store/migrate/migrate.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -23,14 +24,15 @@ static const char *key_of(const struct test_record *test, char key[KEY_BYTES])
 	return key;
 }
 
+/* Returns the history file, or an empty history if it is missing, damaged or of a later release. */
 static json_t *read_tries(const char *path)
 {
 	json_t *all = json_load_file(path, 0, NULL);
 
-	if (json_is_object(all))
+	if (json_is_object(all) && migrate(STORED_TESTS, all, &(struct err){0}) == 0)
 		return all;
 	json_decref(all);
-	return json_object();
+	return json_pack("{s:i}", "format", STORED_FORMAT);
 }
 
 void history_load(struct suite *s, const char *corpus, bool continues)

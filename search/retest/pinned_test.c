@@ -10,6 +10,7 @@
 #include "search/flaky/flaky.h"
 #include "search/flaky/origin.h"
 #include "search/flaky/test_options.h"
+#include "store/migrate/retest.h"
 #include "store/pin/recorded_failure.h"
 #include "store/rundir/inputs.h"
 
@@ -28,39 +29,6 @@ enum {
 	FEW_SHUFFLES = 4, /* for a find that was not isolated, whose runs may be long */
 	NAMES_SHOWN = 3,
 };
-
-/* ---- finds of earlier releases ---- */
-
-/*
- * Prepares *p for a retest of a stored run that does not record how its test was built and selected (the member
- * "runner" of run.json or of a pin). It infers p->of_flaky and p->is_prebuilt from the stored configuration, and adds a
- * gap if the failure depended on other tests. Returns 0, or -1 with *e if the command needs a file that `simrun flaky`
- * had kept and that is now missing.
- */
-static int prepare_without_origin(struct pinned_test *p, struct err *e)
-{
-	const struct subject *s = p->subject;
-
-	p->is_prebuilt = s->o.cfg.test && env_get(s->o.env.v, "CARGO_MANIFEST_DIR");
-	p->of_flaky = s->o.cfg.test;
-	for (char *const *word = s->o.cfg.argv; *word; word++) {
-		const char *value = strchr(*word, '='), *kept = NULL;
-
-		if (value && !strcmp(basename(value), "simrun.cjs")) {
-			kept = value + 1;
-		} else if (strstr(*word, KEPT_DIR)) {
-			kept = s->o.cfg.test ? KEPT_DIR : NULL;
-			p->is_prebuilt = true;
-		}
-		if (kept && !s->o.cfg.at && access(kept, F_OK) < 0)
-			return err_set(e, 0, "it needs %s; run simrun flaky -list with the test command first", kept);
-	}
-	for (size_t i = 0; i < s->rec.causes.n; i++)
-		if (word_in(s->rec.causes.v[i].kind, "order parallel"))
-			gap_add(&p->gaps, GAP_PINNED_TEST,
-				"may not have run with the tests that it needs, because the pin has no \"runner\"");
-	return 0;
-}
 
 /* ---- today's tests ---- */
 
@@ -299,13 +267,14 @@ int pinned_test_prepare(struct pinned_test *p, struct subject *s, const char *na
 	char *run_directory;
 	int rc;
 
-	*p = (struct pinned_test){.subject = s, .name = name, .of_flaky = true};
+	*p = (struct pinned_test){.subject = s, .name = name, .of_flaky = s->o.test_origin || s->o.cfg.test};
 	if (s->o.test_origin && read_origin(p, e) < 0) {
 		err_wrap(e, "%s", name);
 		return STATUS_HARNESS;
 	}
 	run_directory = getcwd(NULL, 0);
-	rc = s->o.test_origin ? find_tests(p, run_directory, e) : prepare_without_origin(p, e);
+	rc = s->o.test_origin ? find_tests(p, run_directory, e)
+			      : migrate_test_without_runner(&s->o.cfg, &s->rec.causes, &p->is_prebuilt, &p->gaps, e);
 	free(run_directory);
 	if (rc < 0) {
 		err_wrap(e, "%s: not tested", name);

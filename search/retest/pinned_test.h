@@ -21,7 +21,7 @@
 struct pinned_test {
 	struct subject *subject;
 	const char *name;
-	bool of_flaky;    /* simrun flaky made the stored run, perhaps in a release that stored no origin */
+	bool of_flaky;    /* simrun flaky made the stored run, which may still lack an origin */
 	bool is_prebuilt; /* the test is compiled, and has no origin to build it from */
 	struct test_origin origin;
 	struct strvec command, users_env_options;

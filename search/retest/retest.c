@@ -7,6 +7,7 @@
 #include "run/host_files/epoch.h"
 #include "run/result.h"
 #include "search/retest/rehunt.h"
+#include "store/migrate/retest.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -264,16 +265,6 @@ static void lose_stored_timing(struct subject *s)
 	free(longer);
 }
 
-/*
- * Gives a run of an earlier release today's default of -panics. Only a hunt, whose bounds have a longest stall, had
- * that default already, so its `warn` was the user's choice and stays.
- */
-static void renew_panics(struct run_options *o)
-{
-	if (!run_has(&o->cfg, BEHAVIOUR_ONE_VERDICT) && !json_object_get(o->bounds, "max_stall_ns"))
-		o->cfg.panics = PANICS_FAIL;
-}
-
 static int configure(struct retest *r)
 {
 	struct run_options *o = &r->subject.o;
@@ -284,7 +275,7 @@ static int configure(struct retest *r)
 	o->accepted_gaps = r->options->accepted_gaps;
 	r->close.ignores_gaps = true; /* the engine's tally has them */
 	o->max_failures = r->options->max_failures;
-	renew_panics(o);
+	migrate_for_retest(&o->cfg, o->bounds);
 	run_options_override(o, r->options);
 	if (r->checks_pin)
 		lose_stored_timing(&r->subject);
@@ -304,9 +295,6 @@ static int configure(struct retest *r)
 	if (o->cfg.epoch_follows)
 		around->stored.cfg.epoch_s = o->cfg.epoch_s = epoch_estimate(&o->cfg, o->cfg.hidden, NULL);
 	o->cfg.mirror = NULL; /* today's files are under test */
-	/* The workload of 0.2.0, the first to have simrun on every PATH, differs only in wrong passes. */
-	if (run_has(&o->cfg, BEHAVIOUR_SIMRUN_ON_EVERY_PATH))
-		run_set_behaviour(&o->cfg, BEHAVIOUR_WORKLOAD_CHECKS_ALL, true);
 	return 0;
 }
 

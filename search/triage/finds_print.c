@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "base/parse/json_text.h"
+#include "run/result.h"
 #include "run/result/failed_calls.h"
 
 #include <inttypes.h>
@@ -81,12 +82,12 @@ json_t *find_public_json(const struct find *find)
 
 	find_heading(&f->failure, true, &message);
 	find_lines_text(&f->notes, &notes);
-	j = json_pack("{s:o*, s:O*, s:o, s:I, s:o*, s:b, s:o*, s:o*, s:o*, s:b, s:b, s:b}", "message",
-		      text_json(message.data), "symptom", f->failure.symptom, "causes", causes_json(&f->causes), "runs",
-		      (json_int_t)find->count, "known", text_json(find->pin), "matched_output", find->matched,
-		      "run_folder", text_json(f->dir), "reproduce", text_json(f->command.data), "explanation",
-		      text_json(notes.data), "shrunk", f->shrunk, "lacks_retry", lacks_retry(find), "tolerated",
-		      find->tolerated);
+	j = json_pack("{s:o*, s:o*, s:o, s:I, s:o*, s:b, s:o*, s:o*, s:o*, s:b, s:b, s:b}", "message",
+		      text_json(message.data), "symptom", symptom_public(f->failure.symptom), "causes",
+		      causes_json(&f->causes), "runs", (json_int_t)find->count, "known", text_json(find->pin),
+		      "matched_output", find->matched, "run_folder", text_json(f->dir), "reproduce",
+		      text_json(f->command.data), "explanation", text_json(notes.data), "shrunk", f->shrunk,
+		      "lacks_retry", lacks_retry(find), "tolerated", find->tolerated);
 	if (find->is_unclear)
 		json_object_set_new(j, "unclear", json_true());
 	if (find->other_tests.n)

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "base/parse/match.h"
 #include "base/parse/prefix.h"
 #include "base/parse/json_text.h"
 #include "judge/command.h"
@@ -95,8 +96,30 @@ static void reword_failure(json_t *j, const char *member, const char *class)
 		reword(j, member, SENTENCE_CHECKER);
 }
 
+/*
+ * Returns a new object with the "message" and "location" in the text of a symptom of the test `test`. The text is
+ * "TEST: MESSAGE (FILE:LINE)", or "TEST fails (FILE:LINE)". It may lack the line or the location.
+ */
+static json_t *split_assertion(const char *text, const char *test)
+{
+	const char *rest = text_after(text, test) ?: "", *message = text_after(rest, ": "), *open = strrchr(rest, '(');
+	const bool is_located =
+		open && open != message && text_matches(open, "^\\([^()]+(\\.[[:alpha:]]+|:[0-9]+)\\)$", NULL);
+	const size_t n = !message ? 0 : is_located ? (size_t)(open - message) - 1 : strlen(message);
+
+	return json_pack("{s:s%, s:s%}", "message", message ?: "", n, "location", is_located ? open + 1 : "",
+			 is_located ? strlen(open) - 2 : 0);
+}
+
 static void migrate_symptom(json_t *symptom)
 {
+	json_object_del(symptom, "former_key");
+	if (*json_text_at(symptom, "test") && !json_object_get(symptom, "message")) {
+		json_t *parts = split_assertion(json_text_at(symptom, "text"), json_text_at(symptom, "test"));
+
+		json_object_set(symptom, "message", json_object_get(parts, "message"));
+		json_decref(parts);
+	}
 	if (has_text(symptom, "source", "checker")) {
 		reword(symptom, "text", SENTENCE_CHECKER);
 		reword(symptom, "heading", SENTENCE_CHECKER);
@@ -149,8 +172,18 @@ static void add_gave_up(json_t *result)
 	}
 }
 
+/* Adds "violation", of which 0.1.0 stored only the time. */
+static void add_violation(json_t *result)
+{
+	if (json_count_at(result, "history_fails_ns") && !json_object_get(result, "violation"))
+		json_object_set_new(result, "violation",
+				    json_pack("{s:s, s:I, s:[]}", "message", json_text_at(result, "message"), "at_ns",
+					      (json_int_t)json_count_at(result, "history_fails_ns"), "operations"));
+}
+
 static int migrate_result(json_t *result, struct err *e)
 {
+	add_violation(result);
 	if (has_text(result, "class", "timeout"))
 		add_facts_of_timeout(result);
 	add_gave_up(result);
@@ -162,7 +195,27 @@ static int migrate_result(json_t *result, struct err *e)
 
 static int migrate_run(json_t *run, struct err *e)
 {
+	if (!json_object_get(run, "architecture"))
+		json_object_set_new(run, "architecture", json_string("x86_64"));
 	return behaviour_keys_replace(json_object_get(run, "config"), e);
+}
+
+/* A pin's "assertion" was the text of its test's symptom. Later releases also stored the parts of that text. */
+static void migrate_assertion(json_t *failure)
+{
+	const char *text = json_string_value(json_object_get(failure, "assertion"));
+	const char *test = strstr(json_text_at(failure, "symptom"), ": ");
+
+	if (text && !*text)
+		json_object_del(failure, "assertion");
+	else if (text && json_object_get(failure, "assertion_message"))
+		json_object_set_new(failure, "assertion",
+				    json_pack("{s:s, s:s}", "message", json_text_at(failure, "assertion_message"),
+					      "location", json_text_at(failure, "assertion_location")));
+	else if (text)
+		json_object_set_new(failure, "assertion", split_assertion(text, test ? test + 2 : ""));
+	json_object_del(failure, "assertion_message");
+	json_object_del(failure, "assertion_location");
 }
 
 static int migrate_pin(json_t *pin, struct err *e)
@@ -173,6 +226,7 @@ static int migrate_pin(json_t *pin, struct err *e)
 	if (json_is_object(scenario) && !json_object_size(scenario)) /* 0.6.0 kept one that had only "vary" */
 		json_object_del(config, "scenario");
 	reword_failure(failure, "message", json_text_at(failure, "class"));
+	migrate_assertion(failure);
 	migrate_causes(json_object_get(pin, "causes"), e);
 	return behaviour_keys_replace(config, e);
 }
@@ -257,9 +311,10 @@ static void migrate_giving_up(json_t *line)
 		json_object_del(line, name);
 		json_object_del(result, of_failure[i]);
 	}
-	json_object_update_new(result, json_pack("{s:s, s:s, s:o, s:b}", "verdict", verdict_name(res.cls), "class",
-						 verdict_class_name(res.cls), "message",
-						 json_bytes(res.message, strlen(res.message)), "tolerated_giving_up", 1));
+	json_object_update_new(result,
+			       json_pack("{s:s, s:s, s:o, s:b}", "verdict", verdict_name(res.cls), "class",
+					 verdict_class_name(res.cls), "message",
+					 json_bytes(res.message, strlen(res.message)), "tolerated_giving_up", 1));
 	json_object_set_new(line, "res.message", json_exact(res.message));
 	json_object_set_new(line, "res.hints", json_exact(res.hints.data));
 	run_result_clear(&res);
@@ -318,11 +373,12 @@ static int migrate_event(json_t *event, struct err *e)
 }
 
 static const struct {
-	const char *number; /* the member with the format number; NULL: this kind has none */
-	int (*convert)(json_t *j, struct err *e);
+	const char *number;                       /* the member with the format number; NULL: this kind has none */
+	int (*convert)(json_t *j, struct err *e); /* NULL: no member needs that */
 } kinds[] = {
 	[STORED_RUN] = {"format", migrate_run},     [STORED_RESULT] = {"format", migrate_result},
 	[STORED_PIN] = {"simrun_pin", migrate_pin}, [STORED_CORPUS_RECORD] = {"format", migrate_corpus_record},
+	[STORED_INPUTS] = {"format", NULL},         [STORED_TESTS] = {"format", NULL},
 	[STORED_CAUSES] = {NULL, migrate_causes},   [STORED_EVENT] = {NULL, migrate_event},
 };
 
@@ -339,5 +395,5 @@ int migrate(enum stored_kind kind, json_t *j, struct err *e)
 			       member, STORED_FORMAT);
 	if (member)
 		json_object_set_new(j, member, json_integer(STORED_FORMAT));
-	return kinds[kind].convert(j, e);
+	return kinds[kind].convert ? kinds[kind].convert(j, e) : 0;
 }

@@ -1,27 +1,27 @@
 /*
  * Converts the files of every release to today's form, in memory, so that other code reads only that form. A file is
- * never rewritten, because archives and corpora have digests of their files.
+ * never rewritten, because archives and corpora have digests of their files. The files of 0.8.0 and earlier have no
+ * format number, or the number 1, and are told apart by their members.
  */
 #ifndef STORE_MIGRATE_MIGRATE_H
 #define STORE_MIGRATE_MIGRATE_H
 
 #include "base/err.h"
-#include "run/behaviour.h"
+#include "run/stored_format.h"
 
 #include <jansson.h>
-
-/*
- * The format number of new files, which is the last release that has changed the form of any. The files of 0.8.0 and
- * earlier have no number, or the number 1; migrate() tells them apart by their members.
- */
-enum { STORED_FORMAT = RELEASE_0_9_0 };
 
 enum stored_kind {
 	STORED_RUN,    /* run.json */
 	STORED_RESULT, /* result.json */
 	STORED_PIN,
 	STORED_CORPUS_RECORD,
-	/* These two are lists or their items, and have no number. Converting one of today's form does not change it. */
+	STORED_INPUTS, /* inputs.json; see also stored_inputs_parse() */
+	STORED_TESTS,  /* tests.json, in the corpus of simrun flaky */
+	/*
+	 * These two have the number of their run directory. A later release may add them to it, so converting one of
+	 * today's form does not change it.
+	 */
 	STORED_CAUSES, /* cause.json */
 	STORED_EVENT,  /* a line of conversation.jsonl */
 };

@@ -6,6 +6,7 @@
 #include "base/tmpdir.h"
 #include "image/libarchive.h"
 #include "run/host_files/format.h"
+#include "store/migrate/inputs.h"
 #include "store/pack/layout.h"
 #include "store/rundir/inputs.h"
 #include "store/rundir/rundir.h"
@@ -191,7 +192,7 @@ static int parse_inputs(struct unpacker *u, const struct buf *text)
 {
 	json_error_t error;
 	json_t *j = json_loadb(text->data, text->len, 0, &error);
-	int rc = j ? inputs_from_json(u->in, j, u->e) : err_set(u->e, 0, "%s", error.text);
+	int rc = j ? stored_inputs_parse(u->in, j, u->e) : err_set(u->e, 0, "%s", error.text);
 	int64_t needed;
 	struct statvfs fs;
 

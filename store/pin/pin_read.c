@@ -86,16 +86,23 @@ static bool all_strings(const json_t *list)
 	return json_is_array(list);
 }
 
+static bool is_failure_member(const char *key, json_t *v)
+{
+	const char *message, *location;
+
+	if (!strcmp(key, RECORDED_OTHER_TESTS))
+		return all_strings(v);
+	if (!strcmp(key, "assertion"))
+		return json_unpack(v, "{s:s, s:s !}", "message", &message, "location", &location) == 0;
+	return json_is_string(v) && word_index(RECORDED_FAILURE_KEYS, key, strlen(key)) >= 0;
+}
+
 static bool is_failure(const json_t *j)
 {
 	const char *key;
 	json_t *v;
 
-	json_object_foreach((json_t *)(uintptr_t)j, key,
-			    v) if (!strcmp(key, RECORDED_OTHER_TESTS)
-					   ? !all_strings(v)
-					   : !json_is_string(v) || word_index(RECORDED_FAILURE_KEYS, key, strlen(key)) <
-									   0) return false;
+	json_object_foreach((json_t *)(uintptr_t)j, key, v) if (!is_failure_member(key, v)) return false;
 	return json_string_value(json_object_get(j, "class")) != NULL;
 }
 
@@ -132,7 +139,9 @@ static const struct {
 } members[] = {
 	{"$schema", false, is_text, "the location of a JSON Schema"},
 	{"simrun_pin", true, NULL, NULL},
-	{"failure", false, is_failure, "an object of strings with \"class\", and any of " RECORDED_FAILURE_KEYS},
+	{"failure", false, is_failure,
+	 "an object with any of the strings " RECORDED_FAILURE_KEYS ", the list " RECORDED_OTHER_TESTS
+	 " and the object assertion; \"class\" is required"},
 	{"causes", false, is_array, "a list of objects, as in " CAUSE_FILE},
 	{"directory", true, is_text, "a path, relative to the pin file"},
 	{"argv", true, NULL, NULL},

@@ -66,16 +66,32 @@ json_t *recorded_failure_read(const char *dir)
 	if (failure && json_is_string(value))
 		json_object_set(failure, "symptom", value);
 	value = json_array_get(json_object_get(result, "symptoms"), 0);
-	if (failure && *json_text_at(value, "test") && *json_text_at(value, "text"))
-		json_object_set(failure, "assertion", json_object_get(value, "text"));
-	if (json_object_get(failure, "assertion") && json_is_string(json_object_get(value, "message"))) {
-		json_object_set(failure, "assertion_message", json_object_get(value, "message"));
-		json_object_set_new(failure, "assertion_location", json_string(json_text_at(value, "location")));
-	}
+	if (failure && *json_text_at(value, "test"))
+		json_object_set_new(failure, "assertion", symptom_assertion(value));
 	if (failure && (value = json_object_get(result, RECORDED_OTHER_TESTS)))
 		json_object_set(failure, RECORDED_OTHER_TESTS, value);
 	json_decref(result);
 	return failure;
+}
+
+/* Returns the symptom of a recorded failure, as struct failure has it, or NULL if there is none. */
+static json_t *load_symptom(const json_t *failure)
+{
+	const char *key = json_text_at(failure, "symptom"), *test = strstr(key, ": ");
+	json_t *assertion = json_object_get(failure, "assertion"), *j;
+	struct symptom s = {0};
+	struct buf text = {0};
+
+	if (!*key)
+		return NULL;
+	SYMPTOM_SET(s.test, test ? test + 2 : "");
+	SYMPTOM_SET(s.message, json_text_at(assertion, "message"));
+	SYMPTOM_SET(s.file, json_text_at(assertion, "location"));
+	if (assertion)
+		symptom_text(&s, &text);
+	j = json_pack("{s:s, s:s, s:O*}", "key", key, "text", text.data ?: "", "assertion", assertion);
+	buf_clear(&text);
+	return j;
 }
 
 struct failure recorded_failure_load(const json_t *failure)
@@ -91,14 +107,8 @@ struct failure recorded_failure_load(const json_t *failure)
 	snprintf(then.last_line, sizeof then.last_line, "%s", json_text_at(failure, "last_line"));
 	f = failure_of(&then, NULL);
 	f.stored = true;
-	if (*json_text_at(failure, "symptom"))
-		f.symptom = json_pack("{s:s, s:s}", "key", json_text_at(failure, "symptom"), "text",
-				      json_text_at(failure, "assertion"));
-	if (f.symptom && json_object_get(failure, "assertion") && json_object_get(failure, "assertion_message"))
-		json_object_set_new(f.symptom, "assertion",
-				    json_pack("{s:s, s:s}", "message", json_text_at(failure, "assertion_message"),
-					      "location", json_text_at(failure, "assertion_location")));
-	if (!json_object_get(failure, "last_line")) { /* as in run directories of 0.1.0 */
+	f.symptom = load_symptom(failure);
+	if (!json_object_get(failure, "last_line")) { /* then any matches */
 		free(f.last_line);
 		f.last_line = NULL;
 	}

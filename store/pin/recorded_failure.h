@@ -6,10 +6,12 @@
 
 #include <jansson.h>
 
-/* The members of result.json that identify a failure, as for word_index(). All are strings.
- * "symptom" is the key of the first of its "symptoms". "assertion" is its text, if the key is only a test's name. */
-#define RECORDED_FAILURE_KEYS                                                                                          \
-	"class|node|message|group|last_line|symptom|assertion|assertion_message|assertion_location"
+/*
+ * The members that identify a failure and are strings, as for word_index(). "symptom" is the key of the first of the
+ * "symptoms" of result.json, and the others are copied from there. If that key is only a test's name, the object
+ * "assertion" has the symptom's "message" and "location".
+ */
+#define RECORDED_FAILURE_KEYS "class|node|message|group|last_line|symptom"
 /* The name of one more member, which lists the keys of the other tests that fail with the same find of a hunt. */
 #define RECORDED_OTHER_TESTS "other_tests"
 

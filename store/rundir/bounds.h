@@ -11,7 +11,7 @@ enum { BOUND_UNKNOWN = -1 };
 
 struct bounds {
 	struct fault_config faults; /* only the preset, by_default and the settings of kinds */
-	bool has_faults;            /* releases before 0.4.0 stored none */
+	bool has_faults;            /* "faults" is optional */
 	int64_t max_stall_ns, ops;
 };
 

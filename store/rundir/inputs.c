@@ -8,6 +8,7 @@
 #include "run/host_files/format.h"
 #include "run/host_files/roots.h"
 #include "run/host_files/source.h"
+#include "store/migrate/inputs.h"
 #include "store/rundir/image_users.h"
 
 #include <dirent.h>
@@ -62,7 +63,7 @@ int inputs_load(const char *run_dir, struct inputs *in, struct err *e)
 	*in = (struct inputs){0};
 	if (!access(path, F_OK) || errno != ENOENT) {
 		j = json_load_file(path, 0, &error);
-		rc = !j ? err_set(e, 0, "%s", error.text) : inputs_from_json(in, j, e) < 0 ? -1 : 1;
+		rc = !j ? err_set(e, 0, "%s", error.text) : stored_inputs_parse(in, j, e) < 0 ? -1 : 1;
 	}
 	if (rc < 0) {
 		err_wrap(e, "%s is damaged", path);

@@ -20,7 +20,7 @@ struct inputs_state {
  */
 int inputs_take(run_fn *run, const struct run_config *cfg, struct run_result *res, struct err *e);
 /*
- * Reads the run directory's inputs.json into *in. Returns 1, 0 if there is no such file (as in runs of 0.1.0), or -1
+ * Reads the run directory's inputs.json into *in. Returns 1, 0 if there is no such file, or -1
  * with *e if it is damaged.
  */
 int inputs_load(const char *run_dir, struct inputs *in, struct err *e);

@@ -8,6 +8,7 @@
 #include "masking/of_run.h"
 #include "run/host_files/format.h"
 #include "run/result.h"
+#include "store/migrate/inputs.h"
 #include "store/migrate/load.h"
 #include "store/rundir/inputs.h"
 #include "store/rundir/rundir_secrets.h"
@@ -138,12 +139,17 @@ static void get_binaries(const json_t *j, struct strvec *out)
 static int read_result(const json_t *j, struct rundir_record *rec, struct err *e)
 {
 	static const struct member_type types[] = {
-		{"verdict", JSON_STRING, true},     {"class", JSON_STRING, true},
-		{"message", JSON_STRING, true},     {"determinism_hash", JSON_STRING, true},
-		{"host_calls", JSON_INTEGER, true}, {"virtual_ns", JSON_INTEGER, true},
-		{"node", JSON_STRING, false},       {"group", JSON_STRING, false},
-		{"last_line", JSON_STRING, false},  {"history_fails_ns", JSON_INTEGER, false},
-		{"violation", JSON_OBJECT, false},  {0},
+		{"verdict", JSON_STRING, true},
+		{"class", JSON_STRING, true},
+		{"message", JSON_STRING, true},
+		{"determinism_hash", JSON_STRING, true},
+		{"host_calls", JSON_INTEGER, true},
+		{"virtual_ns", JSON_INTEGER, true},
+		{"node", JSON_STRING, false},
+		{"group", JSON_STRING, false},
+		{"last_line", JSON_STRING, false},
+		{"violation", JSON_OBJECT, false},
+		{0},
 	};
 	const char *hash = json_string_value(json_object_get(j, "determinism_hash"));
 	const char *class = json_string_value(json_object_get(j, "class"));
@@ -158,7 +164,7 @@ static int read_result(const json_t *j, struct rundir_record *rec, struct err *e
 	rec->calls = (uint64_t)json_integer_value(json_object_get(j, "host_calls"));
 	rec->cls = xstrdup(class);
 	rec->at_wall_limit = json_is_true(json_object_get(j, "wall_clock_limit"));
-	if (json_object_get(j, "history_fails_ns") ||
+	if ((verdict_is_of_history(verdict_class_named(class)) && json_object_get(j, "violation")) ||
 	    failure_time_in_json(j) < json_integer_value(json_object_get(j, "virtual_ns")))
 		rec->early_failure_ns = failure_time_in_json(j);
 	return 0;
@@ -204,14 +210,14 @@ static int load_outcome(const char *dir, struct rundir_record *rec, struct err *
 	return rc;
 }
 
-/* Checks that inputs.json is undamaged. Returns 1, 0 if there is none (as in runs of 0.1.0), or -1 with *e. */
+/* Checks that inputs.json is undamaged. Returns 1, 0 if there is none, or -1 with *e. */
 static int check_inputs(const char *dir, struct err *e)
 {
 	struct inputs inputs = {0};
 	json_t *j;
 	int rc = load_json(dir, INPUTS_FILE, 0, &j, e);
 
-	if (rc > 0 && inputs_from_json(&inputs, j, e) < 0)
+	if (rc > 0 && stored_inputs_parse(&inputs, j, e) < 0)
 		rc = err_wrap(e, INPUTS_FILE " is damaged");
 	else if (rc > 0)
 		rundir_learn_file_secrets(dir, &inputs);
@@ -307,13 +313,11 @@ static int load(const char *dir, struct run_options *o, struct rundir_record *re
 int rundir_load(const char *dir, struct run_options *o, struct rundir_record *rec, struct err *e)
 {
 	const int rc = load(dir, o, rec, e);
-	const json_t *key = json_object_get(rec->header, "architecture");
+	const char *recorded = json_string_value(json_object_get(rec->header, "architecture"));
 	struct buf name = {0};
-	const char *recorded;
 
 	/* Another architecture's configuration may be invalid here, so this error replaces that of load(). */
-	recorded = key ? json_string_value(key) : ARCH_NAME_OF_OLD_RUNS;
-	if (!rec->header || !recorded || !strcmp(recorded, ARCH_NAME))
+	if (!recorded || !strcmp(recorded, ARCH_NAME))
 		return rc;
 	buf_add_escaped(&name, recorded, strnlen(recorded, 40));
 	err_set(e, 0,

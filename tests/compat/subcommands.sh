@@ -19,7 +19,7 @@ chmod +x bare orphan
 mkdir dir
 
 for command in op prop event fail setup-complete quiet buggify budget random start; do
-	try "$command" -h
+	try "$command" -h | sed -n '1p; $p' # a guest gets a shorter text
 	[ "$command" != fail ] || continue # with wrong arguments it ends a simulation: see tests/commands/verdicts/run.sh
 	try "$command" -no-such-option
 	try "$command" a b c d e f

@@ -33,6 +33,11 @@ run simrun -faults none -ops 4 sh -c 'echo "budget $(simrun budget 9)"; test "$(
 ended 'budget and random' 0 'budget 4'
 run simrun -faults none bash -c 'exec 5<"$(command -v simrun)"; echo "budget $(/dev/fd/5 budget 7)"'
 ended 'execution by descriptor' 0 'budget 7'
+run simrun -faults none sh -c 'for name in start exec stop workload op; do simrun $name -h; done'
+equal 'a guest gets one line of help, since it enters the hash' "$(grep -oE 'run: simrun help [a-z]+$|^usage' "$out" | cut -d ' ' -f 4 | xargs)" \
+	'start exec stop workload op'
+run simrun -faults none simrun help workload
+ended 'the command that it names has the help' 0 'usage: simrun workload'
 mkdir other
 cp /bin/echo other/simrun
 run simrun -faults none other/simrun op unchanged

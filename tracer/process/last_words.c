@@ -13,6 +13,7 @@
 #include "run/behaviour.h"
 #include "run/result/excused.h"
 #include "symptom/formats.h"
+#include "symptom/former.h"
 #include "tracer/core/call.h"
 #include "tracer/core/output.h"
 #include "tracer/core/sim.h"
@@ -242,11 +243,7 @@ static void untangle(const struct proc *p, int status, struct symptom *symptom)
 	if ((status ? formats_uncaught(&text, status, false, &whole)
 		    : formats_last_report(&text, ABORT_REPORT_LINES, &whole)) &&
 	    whole.format == symptom->format && strcmp(whole.message, symptom->message) != 0 && !*whole.key) {
-		SYMPTOM_SET(whole.misread.message, symptom->message);
-		SYMPTOM_SET(whole.misread.function, symptom->function);
-		SYMPTOM_SET(whole.misread.file, symptom->file);
-		whole.misread.line = symptom->line;
-		whole.misread.has_frame = *symptom->file;
+		former_note_reading(&whole, symptom, *symptom->file);
 		*symptom = whole;
 	}
 	printed_clear(&text);

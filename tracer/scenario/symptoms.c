@@ -8,6 +8,7 @@
 #include "run/result/excused.h"
 #include "symptom/env_hint.h"
 #include "symptom/formats.h"
+#include "symptom/former.h"
 #include "symptom/outage.h"
 #include "tracer/core/output.h"
 #include "tracer/core/sim.h"
@@ -32,8 +33,7 @@ struct choice {
 	const struct node *blamed; /* may be NULL */
 	struct printed output;     /* of the blamed node */
 	const char **replicas;
-	const char **former_replicas; /* these two by program_former_name() */
-	char former_key[sizeof((struct symptom *)0)->key];
+	const char **former_replicas; /* by program_former_name() */
 	json_t *list;
 };
 
@@ -75,28 +75,12 @@ static bool reports_outage(const struct choice *c, const struct symptom *symptom
 	       (symptom->source == SYMPTOM_LAST_LINE && outage_precedes_giving_up(last->symptom.lines));
 }
 
-/* Gives `now` the key of an earlier release, which took the last line of this crash's report for the symptom. */
-static void add_key_of_unread_crash(const struct choice *c, const struct symptom *crash, json_t *now)
-{
-	const bool is_driver = !strcmp(crash->node, "driver");
-	struct symptom former = {.source = is_driver ? SYMPTOM_LAST_LINE : SYMPTOM_LAST_WORDS};
-	char *text = is_driver ? xasprintf("%s: %s", c->sim->res->group, c->sim->res->last_line)
-			       : xasprintf("%s exited with status 2: %s", crash->node, crash->unread_line);
-	json_t *j;
-
-	SYMPTOM_SET(former.message, text);
-	j = symptom_json(&former, c->replicas);
-	json_object_set(now, "former_key", json_object_get(j, "key"));
-	json_decref(j);
-	free(text);
-}
-
 static void add(struct choice *c, struct symptom *symptom)
 {
 	struct run_result *r = c->sim->res;
 	const bool is_outage = r->cls == CLASS_EXIT && c->blamed && !*c->sim->lost_node && !*r->stayed_down &&
 			       !r->unnamed_stop && !wrong_port_was_last(c->sim) && reports_outage(c, symptom);
-	json_t *now, *former;
+	json_t *now;
 
 	r->out_of_patience &= is_outage;
 	if (!*symptom->node && c->blamed)
@@ -104,15 +88,7 @@ static void add(struct choice *c, struct symptom *symptom)
 	now = symptom_json(symptom, c->replicas);
 	if (is_outage)
 		json_object_set_new(now, "outage_error", json_true());
-	if (*c->former_key)
-		memcpy(symptom->key, c->former_key, sizeof symptom->key);
-	*c->former_key = 0;
-	former = symptom_json(symptom, c->former_replicas);
-	if (!json_equal(json_object_get(now, "key"), json_object_get(former, "key")))
-		json_object_set(now, "former_key", json_object_get(former, "key"));
-	if (*symptom->unread_line && symptom->source == SYMPTOM_CRASH)
-		add_key_of_unread_crash(c, symptom, now);
-	json_decref(former);
+	former_key_add(now, symptom, &(struct former_run){r->group, r->last_line, c->replicas, c->former_replicas});
 	json_array_append_new(c->list, now);
 }
 
@@ -123,10 +99,10 @@ static void quote_output(const struct choice *c, struct symptom *symptom)
 }
 
 /* For a failure that says nothing itself, it matters which program has failed. */
-static void key_by_program(struct choice *c, struct symptom *symptom, const struct node *n, const char *what)
+static void key_by_program(struct symptom *symptom, const struct node *n, const char *what)
 {
 	snprintf(symptom->key, sizeof symptom->key, "%.100s %.200s", program_of(n, false), what);
-	snprintf(c->former_key, sizeof c->former_key, "%.100s %.200s", program_of(n, true), what);
+	snprintf(symptom->former.key, sizeof symptom->former.key, "%.100s %.200s", program_of(n, true), what);
 }
 
 static void add_property(struct choice *c)
@@ -157,24 +133,13 @@ static void add_forbidden_line(struct choice *c)
 	add(c, &symptom);
 }
 
-static void set_former_last_line(const struct choice *c, struct symptom *symptom)
-{
-	char *former = xasprintf("%s: %s", c->sim->res->group, c->sim->res->last_line);
-
-	SYMPTOM_SET(symptom->former, former);
-	free(former);
-}
-
 static bool add_tests(struct choice *c)
 {
 	struct symptom *tests = xnewn(struct symptom, SYMPTOMS_MAX);
 	const size_t n = formats_failing_tests(&c->output, tests);
 
-	for (size_t i = 0; i < n; i++) {
-		if (format_was_last_line(tests[i].format))
-			set_former_last_line(c, &tests[i]);
+	for (size_t i = 0; i < n; i++)
 		add(c, &tests[i]);
-	}
 	free(tests);
 	return n;
 }
@@ -190,7 +155,7 @@ static void name_long_trace(const struct node *dead, const struct process_failur
 	    formats_final_trace(&output, &trace)) {
 		char *text = xasprintf("%s %s: %s", dead->name, ending_of(death->status).text, trace.message);
 
-		SYMPTOM_SET(symptom->former, symptom->message);
+		former_note_reading(symptom, symptom, false);
 		SYMPTOM_SET(symptom->message, text);
 		memcpy(symptom->lines, trace.lines, sizeof trace.lines);
 		free(text);
@@ -215,7 +180,7 @@ static void add_death(struct choice *c, const struct node *dead, const struct pr
 
 	if (symptom.source == SYMPTOM_LAST_WORDS) {
 		if (!*symptom.message)
-			key_by_program(c, &symptom, dead, ending_of(death->status).text);
+			key_by_program(&symptom, dead, ending_of(death->status).text);
 		text = xasprintf("%s %s%s%s", dead->name, ending_of(death->status).text, *symptom.message ? ": " : "",
 				 symptom.message);
 		SYMPTOM_SET(symptom.message, text);
@@ -277,10 +242,8 @@ static bool add_crash_or_death(struct choice *c)
 	has_crash = find_own_crash(c, &crash);
 	if (!(has_crash && is_assertion(&crash)) && add_dead_node(c))
 		return true;
-	if (!has_crash && formats_final_trace(&c->output, &crash)) {
-		set_former_last_line(c, &crash);
-		has_crash = true;
-	}
+	if (!has_crash && formats_final_trace(&c->output, &crash))
+		has_crash = crash.former.was_last_line = true;
 	if (has_crash)
 		add(c, &crash);
 	return has_crash;
@@ -302,7 +265,7 @@ static bool add_reason_of_exit(struct choice *c)
 		return true;
 	former.list = json_array();
 	if (add_crash_or_death(&former))
-		json_object_set(last, "former_key", json_object_get(json_array_get(former.list, 0), "key"));
+		former_key_inherit(last, json_array_get(former.list, 0));
 	json_decref(former.list);
 	return true;
 }
@@ -360,7 +323,7 @@ static void add_last_resort(struct choice *c)
 	if (r->cls == CLASS_DEADLOCK || r->cls == CLASS_HANG)
 		SYMPTOM_SET(symptom.key, "deadlock");
 	else if (!*r->last_line && *r->group)
-		key_by_program(c, &symptom, c->blamed, r->group);
+		key_by_program(&symptom, c->blamed, r->group);
 	if (c->sim->deadlock && (r->cls == CLASS_DEADLOCK || r->cls == CLASS_HANG))
 		symptom.shown = c->sim->deadlock->shown;
 	if (r->cls == CLASS_EXIT)
@@ -378,10 +341,10 @@ static void add_key_of_liveness(struct sim *s)
 
 	c.former_replicas = c.replicas;
 	if (!add_dead_node(&c)) {
-		key_by_program(&c, &symptom, NULL, WORKLOAD_LOST_WRITE_GROUP);
+		key_by_program(&symptom, NULL, WORKLOAD_LOST_WRITE_GROUP);
 		add(&c, &symptom);
 	}
-	json_object_set(json_array_get(symptoms, 0), "former_key", json_object_get(json_array_get(c.list, 0), "key"));
+	former_key_inherit(json_array_get(symptoms, 0), json_array_get(c.list, 0));
 	symptoms_store(&s->res->symptoms, symptoms);
 	json_decref(c.list);
 	free(c.replicas);

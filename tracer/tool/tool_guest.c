@@ -291,6 +291,17 @@ static void fail_with_words(struct tool *t, char *const *words)
 	buf_clear(&text);
 }
 
+static enum tool_help help_of(const struct run_config *cfg)
+{
+	if (run_has(cfg, BEHAVIOUR_ONE_LINE_OF_HELP))
+		return TOOL_HELP_LINE;
+	if (run_has(cfg, BEHAVIOUR_HELP_COUNTS_UNDONE_READS))
+		return TOOL_HELP_0_8_0;
+	if (run_has(cfg, BEHAVIOUR_READS_OWN_TARGET))
+		return TOOL_HELP_0_7_0;
+	return run_has(cfg, BEHAVIOUR_LOADS_CLIENTS_ONCE) ? TOOL_HELP_0_6_0 : TOOL_HELP_0_5_0;
+}
+
 /* Runs the subcommand's next step, given the result of the last action. False if the guest's memory is unusable. */
 static bool step(struct call *c, struct mailbox *m, int64_t result)
 {
@@ -307,10 +318,7 @@ static bool step(struct call *c, struct mailbox *m, int64_t result)
 	t.state.result = result;
 	t.control = control_node;
 	t.action_delay_ns = action_delay_ns;
-	t.has_old_help = !run_has(c->sim->cfg, BEHAVIOUR_LOADS_CLIENTS_ONCE);
-	t.has_help_without_kv = !run_has(c->sim->cfg, BEHAVIOUR_READS_OWN_TARGET);
-	t.has_help_without_undone_reads = !run_has(c->sim->cfg, BEHAVIOUR_HELP_COUNTS_UNDONE_READS);
-	t.has_help_without_log = !run_has(c->sim->cfg, BEHAVIOUR_HELP_LISTS_LOG);
+	t.help = help_of(c->sim->cfg);
 	t.now_ns = mono_now(c->k, c->proc->node);
 	t.out = open_memstream(&out, &out_len);
 	t.err = open_memstream(&err, &err_len);

@@ -194,8 +194,6 @@ part_ruby() {
 	have ruby ruby rspec || return
 	echo 'require "minitest/autorun"; class T < Minitest::Test; def test_a; end; def test_b; flunk "odd"; end; end' >t.rb
 	answers 1 minitest 'T#test_b: odd \(t\.rb:1\)' simrun ruby t.rb
-	equal 'minitest: earlier pins know its last line' \
-		"$(jq '.symptoms[0].former_key | test("^last_line.*assertions")' .simrun/*/result.json | uniq)" true
 	echo 'describe("Cart") { it("adds") { expect(1).to eq 2 } }' >a_spec.rb
 	answers 1 rspec 'Cart adds: expected: 2 got: 1 \(a_spec\.rb:1\)' simrun -env-all rspec a_spec.rb
 }

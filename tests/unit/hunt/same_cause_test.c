@@ -9,6 +9,7 @@
 #include "search/triage/finds.h"
 #include "store/migrate/migrate.h"
 #include "store/pin/recorded_failure.h"
+#include "symptom/symptom.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -424,11 +425,8 @@ static json_t *recorded_failure_of(const struct side *side)
 
 	if (!side->has_no_symptom)
 		json_object_set_new(j, "symptom", json_string(failure_key(&failure)));
-	if (json_object_get(failure.symptom, "test")) {
-		json_object_set(j, "assertion", json_object_get(failure.symptom, "text"));
-		json_object_set(j, "assertion_message", json_object_get(failure.symptom, "message"));
-		json_object_set(j, "assertion_location", json_object_get(failure.symptom, "location"));
-	}
+	if (json_object_get(failure.symptom, "test"))
+		json_object_set_new(j, "assertion", symptom_assertion(failure.symptom));
 	if (side->other_test)
 		json_object_set_new(j, RECORDED_OTHER_TESTS, json_pack("[s]", side->other_test));
 	failure_clear(&failure);

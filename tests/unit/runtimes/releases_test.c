@@ -169,11 +169,37 @@ static void suites_that_test_nothing(void **state)
 static json_t *first_symptom(const char *file, int status)
 {
 	struct printed p;
+	json_t *j;
 
 	load_lines(file, &p);
 	assert_true(read_symptoms(&p, status) > 0);
 	printed_clear(&p);
-	return symptom_json(found, NULL);
+	j = symptom_json(found, NULL);
+	former_key_add(j, found, &(struct former_run){.group = "exited", .last_line = "the end"});
+	return j;
+}
+
+static void expect_former_key(struct symptom s, const char *key)
+{
+	const struct former_run run = {"exited", "the end", NULL, (const char *const[]){"db", NULL}};
+	json_t *j = symptom_json(&s, NULL);
+
+	former_key_add(j, &s, &run);
+	assert_string_equal(json_text_at(j, "former_key"), key);
+	json_decref(j);
+}
+
+static void former_keys(void **state)
+{
+	expect_former_key((struct symptom){SYMPTOM_TEST, "Minitest", .test = "T#test_b"}, "last_line: exited: the end");
+	expect_former_key((struct symptom){SYMPTOM_TEST, "pytest", .test = "test_b"}, "");
+	expect_former_key((struct symptom){SYMPTOM_CRASH, .message = "Error", .former.was_last_line = true},
+			  "last_line: exited: the end");
+	expect_former_key((struct symptom){SYMPTOM_CRASH, .node = "a", .message = "db", .former.unread_line = "end"},
+			  "last_words: a exited with status N: end");
+	expect_former_key((struct symptom){SYMPTOM_VERDICT, .key = "node", .former.key = "node a.js"},
+			  "verdict: node a.js");
+	expect_former_key((struct symptom){SYMPTOM_LAST_WORDS, .message = "db is down"}, "last_words: N is down");
 }
 
 /* The key and the text are those that release 0.8.0 stored. */
@@ -195,6 +221,7 @@ int main(void)
 		cmocka_unit_test(outputs_that_are_cut),
 		cmocka_unit_test(a_group_names_an_error_if_all_its_members_do),
 		cmocka_unit_test(suites_that_test_nothing),
+		cmocka_unit_test(former_keys),
 		cmocka_unit_test(older_pins_match),
 	};
 

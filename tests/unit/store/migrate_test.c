@@ -71,6 +71,34 @@ static void results_get_facts_from_their_sentences(void **state)
 	       "{`hints`: [`other`, `the driver gave up at its first error reply`], `format`: 10, `gave_up`: `at_error`}");
 }
 
+static void assertions_get_their_parts(void **state)
+{
+	json_t *pin = parse("{`failure`: {`symptom`: `test: t`, `assertion`: `t: 1 != 2 (a.go:5)`}}");
+
+	assert_int_equal(migrate(STORED_PIN, pin, &(struct err){0}), 0);
+	assert_json(json_object_get(pin, "failure"),
+		    "{`symptom`: `test: t`, `assertion`: {`message`: `1 != 2`, `location`: `a.go:5`}}");
+	json_decref(pin);
+	expect(STORED_RESULT, "{`symptoms`: [{`test`: `t`, `text`: `t: odd (a.go:5)`, `former_key`: `k`}]}",
+	       "{`symptoms`: [{`test`: `t`, `text`: `t: odd (a.go:5)`, `message`: `odd`}], `format`: 10}");
+}
+
+static void violations_get_their_time(void **state)
+{
+	expect(STORED_RESULT, "{`message`: `m`, `history_fails_ns`: 7}",
+	       "{`message`: `m`, `history_fails_ns`: 7, `format`: 10,"
+	       "`violation`: {`message`: `m`, `at_ns`: 7, `operations`: []}}");
+}
+
+static void later_formats_are_refused(void **state)
+{
+	json_t *j = parse("{`format`: 11}");
+
+	assert_int_equal(migrate(STORED_INPUTS, j, &(struct err){0}), -1);
+	assert_int_equal(migrate(STORED_TESTS, j, &(struct err){0}), -1);
+	json_decref(j);
+}
+
 static void only_simruns_own_failures_are_reworded(void **state)
 {
 	expect(STORED_RESULT, "{`class`: `output`, `message`: `db printed what \\`a*$1\\` forbids: $2`}",
@@ -146,7 +174,8 @@ static void journal_lines_follow_their_header(void **state)
 
 static void journals_get_gaps_and_needs(void **state)
 {
-	expect_line("{}", "{`gaps`: `-fault a.1 had no effect\\nodd\\n`}", "{`gaps`: `idle-fault\\ta.1\\nother\\todd\\n`}");
+	expect_line("{}", "{`gaps`: `-fault a.1 had no effect\\nodd\\n`}",
+		    "{`gaps`: `idle-fault\\ta.1\\nother\\todd\\n`}");
 	expect_line("{}", "{`test`: {`result`: `passed`, `reason`: `every test was skipped`}}",
 		    "{`test`: {`result`: `passed`, `reason`: `every test was skipped`,"
 		    "`doubts`: {`gaps`: `all-skipped\\t\\n`, `passed`: 2}}}");
@@ -187,6 +216,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(results_get_facts_from_their_sentences),
+		cmocka_unit_test(assertions_get_their_parts),
+		cmocka_unit_test(violations_get_their_time),
+		cmocka_unit_test(later_formats_are_refused),
 		cmocka_unit_test(only_simruns_own_failures_are_reworded),
 		cmocka_unit_test(causes_get_places_and_preemptions),
 		cmocka_unit_test(events_get_facts_from_their_notes),
