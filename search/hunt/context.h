@@ -55,13 +55,11 @@ struct hunt_context {
 	bool is_expensive;            /* it had EXPENSIVE_RUN_CALLS syscalls or more */
 	bool has_long_startup;        /* its start-up has a known end, and is a good part of its cost */
 	bool spares_startup;          /* faults could fire during start-up, but most runs get none there */
-	bool has_hooks;       /* it had threads in a runtime that can report switch points (run_config.runtime_hooks) */
-	bool has_jit_threads; /* it had threads in a process that generates code */
+	bool has_hooks; /* it had threads in a runtime that can report switch points (run_config.runtime_hooks) */
 
 	/* What all runs so far have shown. */
 	int64_t timeouts_ns[OBSERVED_TIMEOUTS]; /* the guests' timeouts below LONGEST_OUTAGE_NS */
 	bool shows_no_sharing;                  /* the thread profiles have found no location for a switch */
-	unsigned empty_store_profiles;          /* consecutive store profiles (jit.c) that have shown no shared word */
 };
 
 /* Fills the context from the run without faults, which has passed with this seed. */

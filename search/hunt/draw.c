@@ -3,208 +3,107 @@
  *
  * 1. The run gets a new seed, and a start-up of its own if the hunt can afford one (starts.h).
  * 2. One generator is the *lead*. Each run credits all generators with their shares of its cost, and its lead pays for
- *    it, so the lead is the one with the most credit. A share is the row's weight times the rating that the row gives
- *    the generator's work in this hunt. The lead adds its least tried choice. To aim, it may repeat a known run up to
- *    its trigger.
+ *    it, so the lead is the one with the most credit. A share is the weight of the generator's family in this sort of
+ *    test, times a factor for the work that the generator has left. The lead adds its least tried choice. To aim, it
+ *    may repeat a known run up to its trigger.
  * 3. In half of the small runs, that is all, because one fault can cure or hide what another shows. In the others, each
  *    further generator joins by chance. It begins at the lead's trigger, so that the aim holds.
  *
  * Runs have a *size*, which grows with the cost of the runs since the last new find. Small runs are best while shallow
  * bugs remain, because they are cheap to explain. Large ones have more faults and longer loads, and are more often
- * mixed. The generators that put many faults into one run then also get higher ratings.
+ * mixed. The generators that put many faults into one run then also get larger shares.
  *
- * Only the user's options, or having nothing to hit, give a generator the rating 0. A guess about the system changes
+ * Only the user's options, or having nothing to hit, give a generator the share 0. A guess about the system changes
  * only the order. tests/unit/hunt/draw_test.c lists the pairs that no run has, each with its reason.
  */
 #include "search/hunt/draw.h"
 
 #include "base/mem.h"
-#include "search/hunt/situation.h"
 #include "search/hunt/weighted.h"
 
 #include <math.h>
 
-/* The probability that the lead is alone in its run, for the smallest and the largest runs. */
-static const double small_alone_chance = 0.5, large_alone_chance = 0.3;
-/* The probability that a run which `load` would have alone gets a series of restarts. */
-static const double load_restarts_chance = 0.5;
+/* The sorts of test, as guessed from the run without faults. sort_of_test() has the order in which they are tried. */
+enum test_sort {
+	TEST_CLUSTER,     /* some nodes under test are replicas of each other */
+	TEST_APPLICATION, /* the test declares a dependency, so a client of that is under test */
+	TEST_STORE,       /* a node under test syncs files, or a checker checks a history */
+	TEST_PROGRAM,     /* any other test, such as a unit test or a server without data */
+	TEST_SORTS
+};
+
+/* The generators of a family find similar bugs, and so have the same weight. */
+enum generator_family {
+	FAMILY_CRASH_POINTS, /* restarts and disk errors at chosen syscalls */
+	FAMILY_CHAINS,       /* many restarts or outages in one run */
+	FAMILY_OUTAGES,      /* one node is away for longer than the timeouts */
+	FAMILY_CONNECTIONS,  /* faults of single messages, and many faults of connections at once */
+	FAMILY_OTHER_FAULTS, /* the remaining faults, and other loads */
+	FAMILY_THREADS,      /* thread switches */
+	FAMILY_DELAYS,       /* one delay or jump in time, at a chosen place */
+	FAMILY_BACKGROUND,   /* small changes, which mostly serve to join other runs */
+	FAMILIES
+};
 
 /*
- * One line of a generator's ratings. It applies if the generator reports all flags of `work`, and all situations of
- * `when` hold (situation.h). The rating is then the first of its columns, in this order, that has a value and whose
- * situation holds. If there is none, the next line is tried. Without any, new work has the rating 1 and stale work 1/4.
- *
- * The rating multiplies the generator's weight as the lead. A rating below 1 also multiplies its chance to join a run.
+ * The weight of each generator of a family as the lead, relative to the others in its column. No weight is 0, because
+ * the sort of a test is only a guess. docs/design/hunt.md has the evidence.
  */
-struct rating {
-	unsigned work, when;
-	double other_values, retest, cluster, application, history, store, flaky_test, program;
-	double any;  /* in every other situation */
-	bool grows;  /* the values are those of the largest runs; the smallest have the rating 1 */
-	bool halves; /* the rating halves with each consecutive store profile without a shared word */
-};
-
-enum { RATINGS_MAX = 10, HALVINGS_MAX = 5 };
-static const double new_rating = 1, stale_rating = 0.25;
-
-/* The generators join, configure a run and describe themselves in this order. */
 /* clang-format off */
-static const struct row {
-	const struct hunt_generator *generator;
-	double weight;    /* its share of the cost as the lead, relative to the others and before the rating */
-	unsigned joins;   /* the percentage of mixed runs that it joins; 0 if it can only lead */
-	const char *what; /* its name in the list of what was not tested; NULL: it reports that itself, or never */
-	struct rating ratings[RATINGS_MAX];
-} table[] = {
-	/* A store begins with the tour. For a cluster, one run with many faults tests more. */
-	{&tour_generator, 30, 0, "single faults of the usual kinds", {
-		{WORK_NEW, .other_values = 0.25, .cluster = 4, .application = 1, .history = 32, .store = 32, .any = 1},
-	}},
-	/* New runs find shallow bugs sooner than extended ones, above all in a cluster. */
-	{&kept_generator, 15, 0, NULL, {
-		{WORK_FROM_CORPUS, .any = 4},
-		{.cluster = 0.25, .any = 1},
-	}},
-	/* The few runs that pay for a start-up should test it, above all if it creates files. */
-	{&startup_generator, 50, 0, NULL, {
-		{.history = 32, .store = 32, .any = 1},
-	}},
-	/* Replicas mask one node's loss, and a stock server without a checked history may only serve the test. */
-	{&storage_generator, 70, 0, "crash states", {
-		{WORK_STALE, .any = 0.125},
-		{.retest = 1, .cluster = 0.125, .history = 1},
-		{WORK_IN_STOCK_SERVER, .any = 0.125},
-		{.store = 1, .any = 0.25},
-	}},
-	{&moving_generator, 100, 80, "outages that follow messages", {
-		{.cluster = 5, .grows = true},
-		{.any = 0.125},
-	}},
-	/* Without a checked history, a store may only serve the test. */
-	{&restart_generator, 50, 70, "series of restarts", {
-		{.cluster = 12, .history = 8, .store = 4, .grows = true},
-		{.retest = 1, .any = 0.25},
-	}},
-	{&timed_generator, 30, 25, "faults at random times", {
-		{.any = 1},
-	}},
-	/* Dense faults find crashes of daemons and network libraries. */
-	{&dense_generator, 45, 10, "dense faults", {
-		{.history = 0.25},
-		{.when = IF_NO_LINKS, .any = 0.25},
-		{.application = 4, .any = 1},
-	}},
-	/* A system whose history is checked is meant to survive much more than mild faults. */
-	{&mild_generator, 50, 10, "mild faults", {
-		{WORK_AFTER_HARSH, .history = 0.25, .any = 4},
-		{.when = IF_MILD, .history = 0.25, .any = 4},
-		{.cluster = 0.125, .history = 0.125, .store = 0.25, .any = 1},
-	}},
-	/* The user's promise of availability is tested first. A lone server has no peer that could take over. */
-	{&outage_generator, 12, 4, NULL, {
-		{WORK_PROBE | WORK_FIRST, IF_AVAILABLE, .any = 128},
-		{WORK_PROBE | WORK_NEW, IF_AVAILABLE, .any = 32},
-		{WORK_PROBE, .any = 4},
-		{.other_values = 0.25, .retest = 0.25},
-		{WORK_STALE, .any = 1},
-		{.when = IF_LONE_SERVER, .any = 1},
-		{WORK_IN_DEPENDENCY, .any = 16},
-		{.any = 4},
-	}},
-	/* The user waits for a kind that -faults names. Most bugs of clusters and applications need no disk error. */
-	{&named_generator, 20, 10, NULL, {
-		{WORK_FIRST, .any = 32},
-		{WORK_DISK_ERROR, .cluster = 1, .application = 1},
-		{WORK_NEW, .any = 4},
-	}},
-	/* In an application, a client library is under test. Stores and clusters gain more from other faults. */
-	{&message_generator, 70, 15, NULL, {
-		{WORK_NEW, IF_PINNED_MESSAGE, .any = 4}, /* a retest never has WORK_FIRST */
-		{WORK_STALE, IF_PINNED_MESSAGE, .any = 1},
-		{WORK_FIRST | WORK_BETWEEN_TIERS, .application = 16, .any = 4},
-		{WORK_FIRST, .application = 16, .history = 0.5, .store = 1, .any = 4},
-		{WORK_NEW | WORK_BETWEEN_TIERS, .application = 4, .any = 1},
-		{WORK_NEW, .application = 4, .history = 0.125, .store = 0.25, .any = 1},
-		{WORK_STALE | WORK_BETWEEN_TIERS, .application = 1, .any = 0.25},
-		{WORK_STALE, .application = 1, .history = 0.03125, .store = 0.0625, .any = 0.25},
-	}},
-	/* Where faults have a target, the mild runs have late timers too. */
-	{&timer_generator, 5, 10, NULL, {
-		{.program = 1, .any = 0.25},
-	}},
-	{&ending_generator, 2, 80, "a restart before the final reads", {
-		{WORK_NEW, .any = 1},
-	}},
-	/* Unusual values of -vary make background work frequent, and each combination gets only some dozens of runs. */
-	{&load_generator, 12, 20, "other loads", {
-		{.other_values = 4, .program = 0.25, .any = 1},
-	}},
-	{&jit_generator, 12, 0, "watchpoints", {
-		{.when = IF_JIT_THREADS, .program = 4, .halves = true},
-		{.program = 1, .any = 0.25, .halves = true},
-	}},
-	/*
-	 * A thread profile costs as much as 15 to 30 runs with faults, and only a client's threads are worth that at once.
-	 * At the rating 1, a race that one of eight runs shows would often outlast a hunt of some hundred runs, and the
-	 * messages of a dependency would take nearly all early runs.
-	 */
-	{&thread_generator, 16, 15, "thread switches", {
-		{.when = IF_JOINING, .any = 1},
-		{.when = IF_NO_SHARING, .any = 0.25},
-		{.retest = 1, .program = 1},
-		{WORK_FIRST, IF_THREADED_CLIENT, .application = 32},
-		{WORK_NEW, IF_THREADED_CLIENT, .any = 4},
-		{WORK_STALE, IF_THREADED_CLIENT, .any = 1},
-		{WORK_UNPROFILED, .any = 0.25},
-		{WORK_NEW, .application = 0.25, .any = 4},
-		{WORK_STALE, .application = 0.25, .any = 1},
-	}},
-	/* In a flaky test, noise stands in for the switches that no profile can aim. */
-	{&noise_generator, 3, 10, "timing noise", {
-		{.when = IF_NO_SHARING, .retest = 8, .flaky_test = 4},
-		{.retest = 8, .flaky_test = 1, .any = 0.25},
-	}},
-	/* A flaky test's first hunt has five runs, of which two may be profiles, and must include a stall. */
-	{&stall_generator, 6, 15, "stalls", {
-		{.when = IF_JOINING, .any = 1},
-		{.when = IN_RETEST, .program = 4, .any = 0.25},
-		{WORK_FIRST, .flaky_test = 32},
-		{.when = IF_IDLE_NODES, .any = 4},
-		{WORK_NEW, .history = 0.25, .any = 1},
-	}},
-	/* The hunts of flaky tests are short and many, and a cluster's script is not under test. */
-	{&syscall_generator, 6, 8, "late syscalls", {
-		{.retest = 32, .history = 0.25},
-		{WORK_IN_SCRIPT, .any = 0.25},
-		{WORK_FIRST, .flaky_test = 1, .any = 4},
-	}},
-	{&walk_generator, 14, 0, "a delay at each line", {
-		{WORK_AT_ASSERTION, .any = 2},
-	}},
-	/* A retest has little else to try, and a browser's threads are not under test. */
-	{&reply_generator, 14, 0, "late replies", {
-		{WORK_NEW | WORK_IN_BROWSER, .any = 32},
-		{WORK_STALE | WORK_IN_BROWSER, .any = 8},
-		{WORK_NEW, .retest = 32, .any = 1},
-		{WORK_STALE, .retest = 8, .any = 0.25},
-	}},
-	/* A run with a tick cannot share a start-up. Noise can, and tests all but the start of a second. */
-	{&tick_generator, 2, 0, "delays of 1 ms before clock reads and I/O", {
-		{.retest = 32},
-		{.when = IF_LONG_STARTUP, .any = 0.25},
-		{.when = IF_RUNNER_LOADS, .flaky_test = 0.25},
-		{WORK_NEW, .program = 1, .any = 0.25},
-	}},
-	/* The few boundaries must get their runs among those of all the faults. */
-	{&date_generator, 6, 0, NULL, {
-		{WORK_NEW, .program = 1, .any = 8},
-	}},
-	/* Only a run with its own start-up can have other costs, so where those are rare, more of them get others. */
-	{&machine_generator, 2, 20, "other costs of syscalls", {
-		{.when = IF_RARE_STARTUP, .any = 4},
-	}},
+static const double weights[FAMILIES][TEST_SORTS] = {
+	/*                       cluster  application  store  program */
+	[FAMILY_CRASH_POINTS] = {112,     112,         112,   4},
+	[FAMILY_CHAINS]       = {96,      6,           48,    6},
+	[FAMILY_OUTAGES]      = {20,      12,          6,     6},
+	[FAMILY_CONNECTIONS]  = {5,       56,          5,     16},
+	[FAMILY_OTHER_FAULTS] = {4,       8,           8,     8},
+	[FAMILY_THREADS]      = {3,       2,           4,     4},
+	[FAMILY_DELAYS]       = {1,       2,           1,     3},
+	[FAMILY_BACKGROUND]   = {0.5,     0.5,         0.5,   1},
 };
 /* clang-format on */
+
+/* The factor by which each level of work multiplies a weight. Stale work also joins other runs that much less often. */
+static const double work_factors[] = {[WORK_STALE] = 1.0 / 3, [WORK_NEW] = 1, [WORK_EARLY] = 4, [WORK_URGENT] = 32};
+
+/* The percentage of the mixed runs that a generator joins. One that NEVER joins needs a run of its own choice. */
+enum joins { NEVER, RARELY = 5, SOMETIMES = 15, MOSTLY = 75 };
+
+/* The probability that the lead is alone in its run, for the smallest and the largest runs. */
+static const double small_alone_chance = 0.5, large_alone_chance = 0.3;
+
+/* The generators join, configure a run and describe themselves in this order. */
+static const struct row {
+	const struct hunt_generator *generator;
+	enum generator_family family;
+	enum joins joins;
+	const char *what; /* its name in the list of what was not tested; NULL: it reports that itself, or never */
+} table[] = {
+	{&tour_generator, FAMILY_OTHER_FAULTS, NEVER, "single faults of the usual kinds"},
+	{&kept_generator, FAMILY_OTHER_FAULTS, NEVER, NULL},
+	{&storage_generator, FAMILY_CRASH_POINTS, NEVER, "crash states"},
+	{&moving_generator, FAMILY_CHAINS, MOSTLY, "outages that follow messages"},
+	{&restart_generator, FAMILY_CHAINS, MOSTLY, "series of restarts"},
+	{&timed_generator, FAMILY_OTHER_FAULTS, SOMETIMES, "faults at random times"},
+	{&dense_generator, FAMILY_CONNECTIONS, RARELY, "dense faults"},
+	{&mild_generator, FAMILY_OTHER_FAULTS, RARELY, "mild faults"},
+	{&outage_generator, FAMILY_OUTAGES, RARELY, NULL},
+	{&named_generator, FAMILY_OTHER_FAULTS, SOMETIMES, NULL},
+	{&message_generator, FAMILY_CONNECTIONS, RARELY, NULL},
+	{&timer_generator, FAMILY_BACKGROUND, RARELY, NULL},
+	{&ending_generator, FAMILY_BACKGROUND, MOSTLY, "a restart before the final reads"},
+	{&load_generator, FAMILY_OTHER_FAULTS, SOMETIMES, "other loads"},
+	{&jit_generator, FAMILY_DELAYS, NEVER, "watchpoints"},
+	{&thread_generator, FAMILY_THREADS, SOMETIMES, "thread switches"},
+	{&noise_generator, FAMILY_BACKGROUND, RARELY, "timing noise"},
+	{&stall_generator, FAMILY_DELAYS, SOMETIMES, "stalls"},
+	{&syscall_generator, FAMILY_DELAYS, RARELY, "late syscalls"},
+	{&walk_generator, FAMILY_DELAYS, NEVER, "a delay at each line"},
+	{&reply_generator, FAMILY_DELAYS, NEVER, "late replies"},
+	{&tick_generator, FAMILY_BACKGROUND, NEVER, "delays of 1 ms before clock reads and I/O"},
+	{&date_generator, FAMILY_DELAYS, NEVER, NULL},
+	{&machine_generator, FAMILY_BACKGROUND, SOMETIMES, "other costs of syscalls"},
+};
 
 _Static_assert(ARRAY_LEN(table) == GENERATORS && GENERATORS <= 32, "each row has a bit");
 
@@ -237,52 +136,52 @@ bool draw_admits(const struct draw *d, unsigned row)
 	return !d->h->focus || (d->h->focus->dimensions & generator_at(row)->dimension);
 }
 
-/*
- * Returns the factor that *r, one line of a generator's ratings, gives in these situations (flags of enum situation,
- * such as IN_CLUSTER). That is the first factor that is set for one of the situations, or else r->any, which may be 0.
- */
-static double first_column(const struct rating *r, unsigned situations)
+static enum test_sort sort_of_test(const struct hunt_context *h)
 {
-	const struct {
-		enum situation situation;
-		double value;
-	} columns[] = {
-		{IN_OTHER_VALUES, r->other_values}, {IN_RETEST, r->retest},   {IN_CLUSTER, r->cluster},
-		{IN_APPLICATION, r->application},   {IN_HISTORY, r->history}, {IN_STORE, r->store},
-		{IN_FLAKY_TEST, r->flaky_test},     {IN_PROGRAM, r->program},
-	};
+	const struct profile *p = &h->profile;
 
-	for (size_t i = 0; i < ARRAY_LEN(columns); i++)
-		if ((situations & columns[i].situation) && columns[i].value > 0)
-			return columns[i].value;
-	return r->any;
+	if (p->replicas)
+		return TEST_CLUSTER;
+	if (p->dependencies)
+		return TEST_APPLICATION;
+	return h->has_targets && (p->stores || h->has_history) ? TEST_STORE : TEST_PROGRAM;
 }
 
 /*
- * Returns the factor by which the weight of the generator number `row` is multiplied for the run `t`. It depends on
- * what the generator has left to try, and on the sort of system under test. It is 0 only if the generator is excluded
- * or has nothing to try.
+ * Returns whether the test seems to be about the data that its nodes keep on disk. It does not if no node syncs, or if
+ * only installed servers do and no history is checked, because those may merely serve the test. A retest has crash
+ * points only if its find needs a restart or a disk error.
  */
-static double rating_of(const struct draw *d, unsigned row, const struct recipe *t)
+static bool tests_stored_data(const struct hunt_context *h)
+{
+	for (uint64_t left = h->profile.stores; left; left &= left - 1)
+		if (!h->profile.seen.node[__builtin_ctzll(left)].is_stock)
+			return true;
+	return h->has_history || h->focus;
+}
+
+/* Returns what the generator table[row] could add to the run `t`, which is WORK_NONE if the hunt excludes it. */
+static enum work work_of(const struct draw *d, unsigned row, const struct recipe *t)
 {
 	const bool is_allowed = draw_admits(d, row) && !(d->without >> row & 1);
-	const unsigned work = is_allowed ? generator_at(row)->work(d->self[row], t) : WORK_NONE;
-	unsigned situations;
+	const enum work work = is_allowed ? generator_at(row)->work(d->self[row], t) : WORK_NONE;
 
-	if (work == WORK_NONE)
-		return 0;
-	ENSURE(!(work & WORK_NEW) != !(work & WORK_STALE));
-	situations = situations_of(d->h, t);
-	for (const struct rating *r = table[row].ratings; r < table[row].ratings + RATINGS_MAX; r++) {
-		const double value = first_column(r, situations);
+	ENSURE(work < ARRAY_LEN(work_factors));
+	return work;
+}
 
-		if (value == 0 || (r->work & ~work) || (r->when & ~situations))
-			continue;
-		if (r->halves)
-			return value / (1 << MIN(d->h->empty_store_profiles, (unsigned)HALVINGS_MAX));
-		return r->grows ? recipe_by_size(t, new_rating, value) : value;
-	}
-	return work & WORK_NEW ? new_rating : stale_rating;
+/*
+ * Returns the weight of the generator table[row] as the lead of the run `t`. It is 0 only if the generator is excluded
+ * or has nothing to try. Chains are costly to explain, so the smallest runs give them the factor of stale work.
+ */
+static double weight_of(const struct draw *d, unsigned row, const struct recipe *t)
+{
+	const enum generator_family family = table[row].family;
+	const bool is_beside_the_point = family == FAMILY_CRASH_POINTS && !tests_stored_data(d->h);
+	const double weight = weights[family][is_beside_the_point ? TEST_PROGRAM : sort_of_test(d->h)];
+	const double growth = family == FAMILY_CHAINS ? recipe_by_size(t, work_factors[WORK_STALE], 1) : 1;
+
+	return weight * growth * work_factors[work_of(d, row, t)];
 }
 
 static const struct recipe any_run = {.start.is_own = true};
@@ -290,7 +189,7 @@ static const struct recipe any_run = {.start.is_own = true};
 bool draw_has_work(const struct draw *d)
 {
 	for (unsigned row = 0; row < GENERATORS; row++)
-		if (rating_of(d, row, &any_run) > 0)
+		if (work_of(d, row, &any_run) != WORK_NONE)
 			return true;
 	return false;
 }
@@ -316,7 +215,7 @@ static int take_lead(struct draw *d, const struct recipe *t)
 	int lead = -1;
 
 	for (unsigned row = 0; row < GENERATORS; row++)
-		total += d->share[row] = table[row].weight * rating_of(d, row, t);
+		total += d->share[row] = weight_of(d, row, t);
 	if (total == 0)
 		return -1;
 	for (unsigned row = 0; row < GENERATORS; row++)
@@ -347,17 +246,21 @@ void draw_reset_size(struct draw *d)
 }
 
 /*
- * Returns the probability that the generator table[row] adds to a run for which another was chosen as the main one.
- * `density` scales it. `is_alone` means that the run would otherwise only have a changed workload. That tests little
- * without a fault, so the generators of restarts still get a chance, and no others do.
+ * Returns the probability that the generator table[row] adds to a run that another leads. `density` scales it.
+ * `is_alone` means that the run would otherwise only have a changed workload. That tests little without a fault, so the
+ * generators of restarts still get their chance, and no others do.
  */
-static double chance_to_join(unsigned row, bool is_alone, double density)
+static double chance_to_join(const struct draw *d, unsigned row, bool is_alone, double density)
 {
-	if (!is_alone)
-		return density * table[row].joins / 100;
-	return generator_at(row) == &ending_generator    ? 1
-	       : generator_at(row) == &restart_generator ? load_restarts_chance
-							 : 0;
+	const enum test_sort sort = sort_of_test(d->h);
+	enum joins joins = table[row].joins;
+
+	if (is_alone && generator_at(row) != &ending_generator && generator_at(row) != &restart_generator)
+		return 0;
+	/* Bugs of applications and programs seldom need a chain, whose many faults can hide what the lead shows. */
+	if (table[row].family == FAMILY_CHAINS && (sort == TEST_APPLICATION || sort == TEST_PROGRAM))
+		joins = SOMETIMES;
+	return density * joins / 100;
 }
 
 void draw_run(struct draw *d, struct recipe *t)
@@ -385,9 +288,9 @@ void draw_run(struct draw *d, struct recipe *t)
 	/* Step 3: other generators join. A random density makes some mixed runs sparse and others crowded. */
 	density = (double)rng_range(rng, 50, 150) / 100;
 	for (unsigned row = 0; row < GENERATORS; row++) {
-		if (row == (unsigned)lead || !random_chance(rng, chance_to_join(row, is_alone, density)))
+		if (row == (unsigned)lead || !random_chance(rng, chance_to_join(d, row, is_alone, density)))
 			continue;
-		if (random_chance(rng, rating_of(d, row, t)))
+		if (random_chance(rng, work_factors[work_of(d, row, t)]))
 			add(d, row, t);
 	}
 }
@@ -458,7 +361,7 @@ void draw_describe(const struct draw *d, struct hunt_scope *scope)
 	struct buf list = {0};
 
 	for (unsigned row = 0; row < GENERATORS; row++)
-		if (table[row].what && !(d->has_run >> row & 1) && rating_of(d, row, &any_run) > 0)
+		if (table[row].what && !(d->has_run >> row & 1) && work_of(d, row, &any_run) != WORK_NONE)
 			buf_addf(&list, "%s%s", list.len ? ", " : "", table[row].what);
 	if (list.len)
 		strvec_addf(&scope->untested, "%s (the hunt was too short)", list.data);

@@ -24,25 +24,13 @@ struct hunt_scope {
 	uint64_t switch_runs; /* the number of runs with thread switches */
 };
 
-/* What a generator reports about its next choice. The table in draw.c decides how much that is worth. */
+/* How pressing a generator's next choice is. draw.c multiplies the generator's weight by a factor for each level. */
 enum work {
-	WORK_NONE = 0,       /* the options exclude the generator, or it has nothing to hit */
-	WORK_STALE = 1 << 0, /* it would repeat or vary what it has tried */
-	WORK_NEW = 1 << 1,   /* it has something untried, or chooses at random and never runs out */
-
-	/* Marks that a generator may add to WORK_STALE or WORK_NEW. They state what only that generator knows. */
-	WORK_FIRST = 1 << 2,           /* the choice is among the generator's first few */
-	WORK_FROM_CORPUS = 1 << 3,     /* faults: -corpus has supplied runs to extend */
-	WORK_IN_STOCK_SERVER = 1 << 4, /* storage: all nodes that it could restart are installed programs */
-	WORK_AFTER_HARSH = 1 << 5,     /* mild: a run with harsher faults has failed */
-	WORK_PROBE = 1 << 6,           /* outage: the choice is a test of availability */
-	WORK_IN_DEPENDENCY = 1 << 7,   /* outage: the next node is a dependency */
-	WORK_DISK_ERROR = 1 << 8,      /* named: -faults names no kind, so the choice is a failing or full disk */
-	WORK_BETWEEN_TIERS = 1 << 9,   /* messages: some go between servers that are not replicas of each other */
-	WORK_UNPROFILED = 1 << 10,     /* threads: no run has taken a thread profile yet */
-	WORK_IN_SCRIPT = 1 << 11,      /* syscalls: the next class is the driver's, in a test that has other targets */
-	WORK_AT_ASSERTION = 1 << 12,   /* walk: a log names the assertion that has failed natively */
-	WORK_IN_BROWSER = 1 << 13,     /* replies: a browser makes the requests */
+	WORK_NONE,   /* the options exclude the generator, or it has nothing to hit */
+	WORK_STALE,  /* it would repeat or vary what it has tried, or has little to aim at */
+	WORK_NEW,    /* it has something untried, or chooses at random and never runs out */
+	WORK_EARLY,  /* the choice is from a short list, or an earlier result or an option points to it */
+	WORK_URGENT, /* even the shortest hunt should try the choice, as when the user or a retested find names it */
 };
 
 /*
@@ -57,8 +45,8 @@ struct hunt_generator {
 	 */
 	void *(*create)(struct hunt_context *h, const struct run_result *first);
 	/*
-	 * Returns flags of enum work for what the generator could add to the run. t->lead is NULL if it would be the
-	 * lead. It changes nothing, and makes no guess about the system: those belong in the table of draw.c.
+	 * Returns the level of enum work for what the generator could add to the run, and changes nothing. t->lead is
+	 * NULL if the generator would be the lead.
 	 */
 	unsigned (*work)(void *self, const struct recipe *t);
 	/*
@@ -95,9 +83,9 @@ struct hunt_generator {
 };
 
 extern const struct hunt_generator tour_generator, kept_generator, timed_generator, dense_generator, mild_generator,
-	timer_generator, moving_generator, outage_generator, restart_generator, startup_generator, ending_generator,
-	named_generator, storage_generator, message_generator, load_generator, jit_generator, thread_generator,
-	noise_generator, stall_generator, syscall_generator, walk_generator, reply_generator, tick_generator,
-	date_generator, machine_generator;
+	timer_generator, moving_generator, outage_generator, restart_generator, ending_generator, named_generator,
+	storage_generator, message_generator, load_generator, jit_generator, thread_generator, noise_generator,
+	stall_generator, syscall_generator, walk_generator, reply_generator, tick_generator, date_generator,
+	machine_generator;
 
 #endif

@@ -39,11 +39,15 @@ struct aim {
 	unsigned runs_left;
 };
 
+enum { EMPTY_PROFILES_MAX = 2 }; /* after so many store profiles in a row without a shared word, the work is stale */
+
 struct jit_search {
 	struct hunt_context *h;
 	struct store_profile first; /* has only the list of the threads that the first run started */
 	struct aim aim;
+	bool has_generated_code; /* the first run had threads in a process that generates code */
 	unsigned profiles, profiles_running;
+	unsigned empty_profiles; /* consecutive store profiles that have shown no shared word */
 	uint64_t runs, words;
 };
 
@@ -56,7 +60,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 		memcpy(&js->first, first->stores.data, sizeof js->first);
 	h->has_hooks = js->first.has_hooks;
 	for (unsigned i = 0; i < js->first.nbirths; i++)
-		h->has_jit_threads |= js->first.births[i].generated;
+		js->has_generated_code |= js->first.births[i].generated;
 	if (!ARCH_X86_CODE) /* without watchpoints, the generator has no work */
 		js->first.nbirths = 0;
 	return js;
@@ -76,10 +80,20 @@ static void release(void *self, struct recipe *t)
 	((struct jit_search *)self)->profiles_running -= profile_of(t) != NULL;
 }
 
-/* Returns WORK_NEW if the hunt's first run has started a thread, so races are possible, and otherwise WORK_NONE. */
+/*
+ * Returns WORK_NONE unless the hunt's first run has started a thread, so that races are possible. Otherwise returns
+ * WORK_EARLY if a process with threads generates code, and WORK_NEW if none does. Either becomes WORK_STALE while the
+ * latest store profiles have shown no shared word.
+ */
 static unsigned work(void *self, const struct recipe *t)
 {
-	return ((const struct jit_search *)self)->first.nbirths ? WORK_NEW : WORK_NONE;
+	const struct jit_search *js = self;
+
+	if (!js->first.nbirths)
+		return WORK_NONE;
+	if (js->empty_profiles >= EMPTY_PROFILES_MAX)
+		return WORK_STALE;
+	return js->has_generated_code ? WORK_EARLY : WORK_NEW;
 }
 
 /* ---- profiles ---- */
@@ -230,7 +244,7 @@ static bool add(void *self, struct recipe *t)
 	else if (js->aim.profile.nwords)
 		choose_switches(js, t);
 	else
-		js->h->empty_store_profiles++; /* the run only has another seed */
+		js->empty_profiles++; /* the run only has another seed */
 	return true;
 }
 
@@ -255,7 +269,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	t->used = js->aim.profile.compared / PAGES_PER_STOP;
 	js->profiles++;
 	js->aim.runs_left = MIN(FIRST_RUNS_PER_PROFILE * js->profiles, (unsigned)RUNS_PER_PROFILE_MAX);
-	js->h->empty_store_profiles = js->aim.profile.nwords ? 0 : js->h->empty_store_profiles + 1;
+	js->empty_profiles = js->aim.profile.nwords ? 0 : js->empty_profiles + 1;
 	return 0;
 }
 

@@ -117,9 +117,10 @@ static uint64_t stallable_nodes(const struct hunt_context *h)
 }
 
 /*
- * Returns whether the run can get a stall, as flags of enum work. That needs a wait with a timeout in the first run, or
- * a node's restart that another generator has added. The result is WORK_NEW until each timeout has had TRIES stalls,
- * and then WORK_STALE. WORK_FIRST is added from the hunt's third run until the first stall.
+ * Returns WORK_NONE if the run cannot get a stall, which needs a wait with a timeout in the first run, or a node's
+ * restart that another generator has added. Otherwise the result is WORK_NEW until each timeout has had TRIES stalls,
+ * and then WORK_STALE. A flaky test's first hunt has five runs, of which two may be profiles, and must include a stall.
+ * So its first stall is WORK_URGENT from the third run on.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
@@ -133,8 +134,8 @@ static unsigned work(void *self, const struct recipe *t)
 			       : WORK_NONE;
 	if (!ss->places.ntimeouts)
 		return WORK_NONE;
-	if (ss->h->budget.runs > 1 && !ss->chosen && ss->short_left == ss->nshort)
-		return WORK_NEW | WORK_FIRST;
+	if (ss->h->aim && ss->h->budget.runs > 1 && !ss->chosen && ss->short_left == ss->nshort)
+		return WORK_URGENT;
 	return ss->chosen < (uint64_t)TRIES * ss->places.ntimeouts ? WORK_NEW : WORK_STALE;
 }
 

@@ -12,8 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { EARLY_RUNS = 6 }; /* so many of the runs that the generator leads are WORK_FIRST */
-
 struct late_class {
 	const struct event_class *cls;
 	int64_t at_ns[OBSERVED_SAMPLES]; /* the times of some of the class's syscalls after start-up */
@@ -25,7 +23,6 @@ struct syscall_search {
 	struct hunt_context *h;
 	struct late_class *v;
 	size_t n;
-	uint64_t runs;
 };
 
 /*
@@ -102,8 +99,9 @@ static struct late_class *next_class(const struct syscall_search *ss, int64_t fr
 }
 
 /*
- * Returns whether the run can get a delay of one syscall at or after t->from_ns, as flags of enum work. The result is
- * WORK_NEW if a class of such syscalls is untried, WORK_STALE if all are tried, and WORK_NONE if no delay is possible.
+ * Returns WORK_NONE if the run cannot get a delay of one syscall at or after t->from_ns. Otherwise returns WORK_NEW if
+ * a class of such syscalls is untried, and WORK_STALE if all are tried. In a retest, whose find then has such a delay,
+ * it returns WORK_URGENT.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
@@ -112,10 +110,9 @@ static unsigned work(void *self, const struct recipe *t)
 
 	if (!next || !recipe_room_for_stall(t, ss->h->max_stall_ns))
 		return WORK_NONE;
-	if (next->tries)
-		return WORK_STALE;
-	return WORK_NEW | (ss->runs < EARLY_RUNS ? WORK_FIRST : 0) |
-	       (ss->h->has_targets && !next->cls->node ? WORK_IN_SCRIPT : 0);
+	if (ss->h->focus)
+		return WORK_URGENT;
+	return next->tries ? WORK_STALE : WORK_NEW;
 }
 
 /*
@@ -144,7 +141,6 @@ static bool add(void *self, struct recipe *t)
 		recipe_repeat(t, ss->h->profile.seed, fault.at_ns);
 		t->first_fault_ns = fault.at_ns;
 		*(size_t *)(t->state = xnew(size_t)) = (size_t)(late - ss->v);
-		ss->runs++;
 	}
 	plan_insert(&t->plan, t->plan.n, &fault);
 	return true;

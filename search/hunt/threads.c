@@ -27,7 +27,7 @@ enum {
 enum {
 	PROFILE_COST = 1000,   /* the cost of reading and patching the files for a profile, in guest stops */
 	SWITCHES_WEIGHT = 100, /* the weight of a run with aimed switches, against preempt_weight() */
-	EARLY_RUNS = 16,       /* so many of the runs that the generator leads are new work */
+	EARLY_RUNS = 16,       /* so many of the runs that the generator leads can be WORK_EARLY */
 	FRUITFUL_RUNS = 64,    /* replaces EARLY_RUNS once one of those runs has failed */
 };
 
@@ -183,21 +183,45 @@ static void add_profile(struct thread_search *ts, struct recipe *t)
 }
 
 /*
- * Returns whether this generator has thread switches to try, as flags of enum work. As the run's main generator it
- * always has: WORK_NEW in its early runs, and then WORK_STALE. It adds to another generator's run only if it knows a
- * location for a switch, or a thread profile is due.
+ * Returns whether a node that is no dependency sends from several threads, in a test without a checked history. Such a
+ * node is probably a client whose threads share a connection or a pool.
+ */
+static bool has_threaded_client(const struct hunt_context *h)
+{
+	const struct observed *seen = &h->profile.seen;
+
+	for (size_t i = 0; i < seen->run.nnodes && !h->has_history; i++)
+		if (seen->node[i].has_sending_threads && !seen->node[i].is_dependency)
+			return true;
+	return false;
+}
+
+/*
+ * Returns how pressing a run with thread switches is. The generator adds to another's run only if it knows a location
+ * for a switch, or a thread profile is due. As the lead it always has work, which is stale if the profiles have shown
+ * no location.
+ *
+ * A profile costs as much as 15 to 30 runs with faults, so the early runs are WORK_EARLY only once a profile has been
+ * paid for, or if a client has threads. Beside a dependency, whose messages would take nearly all early runs, the first
+ * runs of such a client are WORK_URGENT.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct thread_search *ts = self;
-	const unsigned age = ts->runs < (ts->has_failed ? FRUITFUL_RUNS : EARLY_RUNS) ? WORK_NEW : WORK_STALE;
+	const struct hunt_context *h = ts->h;
 
 	/* Hooks change a run from its start, and holds would add to a stall. */
-	if (t->lead && ((t->repeats && ts->h->has_hooks) || recipe_stall_ns(t) || t->lead == &jit_generator))
+	if (t->lead && ((t->repeats && h->has_hooks) || recipe_stall_ns(t) || t->lead == &jit_generator))
 		return WORK_NONE;
 	if (t->lead)
 		return ts->known.nsites || profile_is_due(ts, t) ? WORK_NEW : WORK_NONE;
-	return age | (ts->runs < EARLY_RUNS / 2 ? WORK_FIRST : 0) | (ts->known.profiles ? 0 : WORK_UNPROFILED);
+	if (h->shows_no_sharing)
+		return WORK_STALE;
+	if (ts->runs >= (ts->has_failed ? FRUITFUL_RUNS : EARLY_RUNS))
+		return WORK_NEW;
+	if (has_threaded_client(h))
+		return h->profile.dependencies && ts->runs < EARLY_RUNS / 2 ? WORK_URGENT : WORK_EARLY;
+	return ts->known.nsites ? WORK_EARLY : WORK_NEW;
 }
 
 /*

@@ -34,7 +34,8 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 
 /*
  * Returns whether there are ticks to try, or a run must still list the possible ones. The result is WORK_NEW for the
- * first TRIES ticks, WORK_STALE for later ones, and WORK_NONE if none is left.
+ * first TRIES ticks, WORK_STALE for later ones, and WORK_NONE if none is left. In a retest, whose find then has a tick,
+ * all are WORK_URGENT.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
@@ -42,6 +43,8 @@ static unsigned work(void *self, const struct recipe *t)
 
 	if (!ts->wants_list && !ts->nuntried)
 		return WORK_NONE;
+	if (ts->h->focus)
+		return WORK_URGENT;
 	return ts->runs < TRIES ? WORK_NEW : WORK_STALE;
 }
 

@@ -55,14 +55,14 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 }
 
 /*
- * Returns whether the generator of dates has something to try: WORK_NEW until each calendar boundary, such as a
- * midnight, has had a run that crosses it, and then WORK_STALE. Returns WORK_NONE if there is no boundary.
+ * Returns WORK_EARLY until each calendar boundary, such as a midnight, has had a run that crosses it, and then
+ * WORK_STALE. Returns WORK_NONE if there is no boundary.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct date_search *ds = self;
 
-	return ds->runs < ds->calendar.n ? WORK_NEW : ds->calendar.n ? WORK_STALE : WORK_NONE;
+	return ds->runs < ds->calendar.n ? WORK_EARLY : ds->calendar.n ? WORK_STALE : WORK_NONE;
 }
 
 /*

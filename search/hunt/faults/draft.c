@@ -122,8 +122,6 @@ static bool is_only_early(const struct draft *d, const struct event_class *cls)
 
 static double time_weight(const struct draft *d, const struct event_class *cls)
 {
-	if (d->aims_at_startup)
-		return cls->first.time_ns < d->profile->seen.run.startup.time_ns;
 	return is_only_early(d, cls) ? 0.2 : 1;
 }
 

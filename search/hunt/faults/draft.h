@@ -19,11 +19,10 @@ struct draft {
 	struct rng *rng;
 	struct recipe *trial;
 	bool leads;
-	bool few_restarts;    /* the hunt cannot yet afford many restarts, each of which costs a start-up */
-	int restarts_left;    /* how many more faults that may restart a node can be chosen */
-	bool aims_at_startup; /* only events of the first start may be triggers */
-	kind_set barred;      /* the kinds that must not be chosen */
-	int64_t each_ns;      /* the longest duration of the next fault */
+	bool few_restarts; /* the hunt cannot yet afford many restarts, each of which costs a start-up */
+	int restarts_left; /* how many more faults that may restart a node can be chosen */
+	kind_set barred;   /* the kinds that must not be chosen */
+	int64_t each_ns;   /* the longest duration of the next fault */
 	unsigned nadded;
 };
 

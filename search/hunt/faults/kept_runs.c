@@ -206,7 +206,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 
 /*
  * Returns WORK_NEW if there is an earlier run with a new behaviour that a further fault could extend, and otherwise
- * WORK_NONE. It adds WORK_FROM_CORPUS if -corpus has supplied such runs.
+ * WORK_NONE. It returns WORK_EARLY instead if -corpus has supplied such runs.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
@@ -214,7 +214,7 @@ static unsigned work(void *self, const struct recipe *t)
 
 	if (!k->events.n || !k->h->has_targets)
 		return WORK_NONE;
-	return WORK_NEW | (k->has_corpus_runs ? WORK_FROM_CORPUS : 0);
+	return k->has_corpus_runs ? WORK_EARLY : WORK_NEW;
 }
 
 /*
@@ -286,7 +286,7 @@ static size_t load(void *self, const json_t *record)
 {
 	struct kept_runs *k = self;
 
-	/* Kept runs get no higher rating in a hunt that continues another, which divides its runs as that one did. */
+	/* Kept runs get no larger share in a hunt that continues another, which divides its runs as that one did. */
 	k->has_corpus_runs |= json_object_get(record, "trial") && !k->h->corpus->tried;
 	return kept_events_load(&k->events, record);
 }

@@ -92,11 +92,17 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return l;
 }
 
+/*
+ * Returns WORK_NONE if the load cannot change, and otherwise WORK_NEW. With unusual values of -vary it returns
+ * WORK_EARLY, because those make background work frequent, and each combination gets only some dozens of runs.
+ */
 static unsigned load_work(void *self, const struct recipe *t)
 {
 	const struct loads *l = self;
 
-	return l->may_lengthen || l->may_hasten || l->may_mix ? WORK_NEW : WORK_NONE;
+	if (!l->may_lengthen && !l->may_hasten && !l->may_mix)
+		return WORK_NONE;
+	return l->h->has_other_values ? WORK_EARLY : WORK_NEW;
 }
 
 static void draft_longer(struct draft *d)

@@ -172,8 +172,8 @@ static bool has_runs_after_harsh_left(const struct hunt_context *h)
 }
 
 /*
- * Returns WORK_NEW if short delays or graceful stops can affect a node, and otherwise WORK_NONE. It adds
- * WORK_AFTER_HARSH while extra runs are due after a failure under harsher faults.
+ * Returns WORK_NEW if short delays or graceful stops can affect a node, and otherwise WORK_NONE. It returns
+ * WORK_EARLY instead under -faults mild, and while extra runs are due after a failure under harsher faults.
  */
 static unsigned mild_work(void *self, const struct recipe *t)
 {
@@ -181,7 +181,7 @@ static unsigned mild_work(void *self, const struct recipe *t)
 
 	if (!(profile_usable(hunt_workload(h)) & (kinds_that(is_jitter) | kind_bit(kind_named("stop")))))
 		return WORK_NONE;
-	return WORK_NEW | (has_runs_after_harsh_left(h) ? WORK_AFTER_HARSH : 0);
+	return h->options->faults.preset == LEVEL_MILD || has_runs_after_harsh_left(h) ? WORK_EARLY : WORK_NEW;
 }
 
 static bool add_mild(void *self, struct recipe *t)

@@ -200,9 +200,10 @@ static int least_tried_kind(const struct hunt_context *h, kind_set kinds)
 }
 
 /*
- * Returns how urgent a run with the least tried kind from named_kinds() is, as flags of enum work. The result is
- * WORK_STALE if half of the hunt's runs have had that kind, and otherwise WORK_NEW. WORK_FIRST is added if the kind is
- * untried and no hunt has it by default, and for actions until a quarter of the runs have had one.
+ * Returns how pressing a run with the least tried kind from named_kinds() is. The result is WORK_STALE if half of the
+ * hunt's runs have had that kind. Otherwise it is WORK_NEW for the default disk errors, and WORK_EARLY for a kind that
+ * -faults names. Actions, and kinds that no hunt has by default, are WORK_URGENT until a quarter of the runs have had
+ * one.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
@@ -216,10 +217,10 @@ static unsigned work(void *self, const struct recipe *t)
 	if (2 * runs >= h->budget.runs)
 		return WORK_STALE;
 	if (are_errors)
-		return WORK_NEW | WORK_DISK_ERROR;
-	if (is_action((unsigned)kind) && 4 * runs < h->budget.runs)
-		return WORK_NEW | WORK_FIRST;
-	return WORK_NEW | (!runs && fault_kinds[kind].weight == 0 ? WORK_FIRST : 0);
+		return WORK_NEW;
+	if (4 * runs < h->budget.runs && (is_action((unsigned)kind) || fault_kinds[kind].weight == 0))
+		return WORK_URGENT;
+	return WORK_EARLY;
 }
 
 static void draft_named(struct draft *d)

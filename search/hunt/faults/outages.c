@@ -438,9 +438,10 @@ static void draft_probe(struct draft *d)
 /* ---- the generator of both ---- */
 
 /*
- * Returns what the outage generator would try next, as flags of enum work. That is a test of availability (WORK_PROBE)
- * if one is waiting, and otherwise a long outage. The latter is WORK_NEW until each node has had its initial one or
- * two, and then WORK_STALE.
+ * Returns how pressing the outage generator's next choice is. That choice is a test of availability if one is waiting,
+ * and those come first if the user has promised availability with -available. Otherwise it is a long outage, which is
+ * WORK_NEW, or WORK_EARLY for a dependency, until each node has had its initial one or two. It is WORK_STALE after
+ * that, and with unusual values of -vary, since the search with the usual values has the same outages.
  */
 static unsigned outage_work(void *self, const struct recipe *t)
 {
@@ -449,16 +450,18 @@ static unsigned outage_work(void *self, const struct recipe *t)
 	const struct probe_choice probe = next_probe(h);
 
 	if (!t->lead && probe.rank < URGENT_PROBES)
-		return WORK_NEW | WORK_FIRST | WORK_PROBE;
+		return h->load.available_ns ? WORK_URGENT : WORK_NEW;
 	if (!t->lead && h->load.available_ns && probe.rank != UINT64_MAX)
-		return (probe.rank < 2 * ARRAY_LEN(probes) ? WORK_NEW : WORK_STALE) | WORK_PROBE;
+		return probe.rank < 2 * ARRAY_LEN(probes) ? WORK_URGENT : WORK_NEW;
 	if (node < 0)
 		return WORK_NONE;
 	if (!openings_left(h, (unsigned)node))
 		return WORK_STALE;
 	if (t->lead)
 		return WORK_NONE; /* an opening outage is alone in its run, so that the nodes' roles are known */
-	return WORK_NEW | (h->profile.dependencies >> node & 1 ? WORK_IN_DEPENDENCY : 0);
+	if (h->has_other_values)
+		return WORK_STALE;
+	return h->profile.dependencies >> node & 1 ? WORK_EARLY : WORK_NEW;
 }
 
 static bool add_outage(void *self, struct recipe *t)

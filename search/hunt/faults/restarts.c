@@ -495,44 +495,6 @@ const struct hunt_generator restart_generator = {"restarts",
 						 .cost = draft_cost,
 						 .describe = describe_restarts};
 
-/* ---- the first start ---- */
-
-/*
- * Returns WORK_NEW if the run is one of the few that may have faults during start-up, and a node can be restarted at a
- * syscall; otherwise WORK_NONE. Every third such run is left to the other generators.
- */
-static unsigned startup_work(void *self, const struct recipe *t)
-{
-	const struct hunt_context *h = self;
-
-	if (!hunt_exposes_startup(h, t) || t->start.number % 3 == 0 || !has_crash_points(h, &h->profile))
-		return WORK_NONE;
-	return WORK_NEW;
-}
-
-static void draft_startup(struct draft *d)
-{
-	d->aims_at_startup = true;
-	add_series(d);
-}
-
-static bool add_startup(void *self, struct recipe *t)
-{
-	return draft_with(self, t, draft_startup);
-}
-
-/*
- * Returns the syscalls of a usual run as the cost of a run with restarts during start-up. The start-up itself does not
- * count, because starts.c has a separate budget for that.
- */
-static double startup_cost(void *self, const struct recipe *t, const struct run_result *res)
-{
-	return (double)((const struct hunt_context *)self)->usual_calls;
-}
-
-const struct hunt_generator startup_generator = {"start-up", DIMENSION_FAULTS, .work = startup_work, .add = add_startup,
-						 .cost = startup_cost};
-
 /* ---- the ending ---- */
 
 static uint64_t nodes_to_restart(const struct hunt_context *h, const char *name)

@@ -207,7 +207,8 @@ static bool has_dense_fault(const struct plan *plan)
 
 /*
  * Returns WORK_NEW if the hunt can make a dense run, one with many overlapping faults, and otherwise WORK_NONE. -faults
- * mild excludes so many delays, and a retest has them only if its find is from a dense run.
+ * mild excludes so many delays, and a retest has them only if its find is from a dense run. Without a link,
+ * only threads can be paused, and the result is WORK_STALE.
  */
 static unsigned dense_work(void *self, const struct recipe *t)
 {
@@ -216,7 +217,7 @@ static unsigned dense_work(void *self, const struct recipe *t)
 	if (!(profile_usable(hunt_workload(h)) & kinds_that(is_dense)) || h->options->faults.preset == LEVEL_MILD ||
 	    (h->focus && !has_dense_fault(h->focus->find.plan)))
 		return WORK_NONE;
-	return WORK_NEW;
+	return profile_has_links(&h->profile) ? WORK_NEW : WORK_STALE;
 }
 
 static bool add_dense(void *self, struct recipe *t)

@@ -133,14 +133,20 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 }
 
 /*
- * Returns WORK_NEW while the tour has untried faults that matter most for this sort of system, a single store or a
- * cluster. Returns WORK_STALE while it has other untried faults, and then WORK_NONE.
+ * Returns WORK_URGENT while the tour has untried faults that matter most for a store or a cluster, and WORK_NEW while
+ * it has such faults for another system. Returns WORK_STALE while it has other untried faults, and then WORK_NONE. With
+ * unusual values of -vary all are stale, since the search with the usual values has the same tour.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct tour *tour = self;
+	const struct hunt_context *h = tour->h;
 
-	return tour->first ? WORK_NEW : tour->later ? WORK_STALE : WORK_NONE;
+	if (!tour->first || h->has_other_values)
+		return tour->first | tour->later ? WORK_STALE : WORK_NONE;
+	if (h->profile.replicas || (!h->profile.dependencies && (h->has_history || h->profile.stores)))
+		return WORK_URGENT;
+	return WORK_NEW;
 }
 
 /*

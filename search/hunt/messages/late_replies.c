@@ -159,8 +159,9 @@ static struct delay next_untried(const struct reply_search *rs)
 }
 
 /*
- * Returns WORK_NEW while some reply of the first run has not been tried with each delay, and then WORK_STALE. It adds
- * WORK_IN_BROWSER if a browser makes the requests. Returns WORK_NONE if there is no reply to delay.
+ * Returns WORK_EARLY while some reply of the first run has not been tried with each delay, and then WORK_STALE. In a
+ * retest, and if a browser makes the requests, those are WORK_URGENT and WORK_EARLY, because little else is worth
+ * trying: a browser's threads are not under test. Returns WORK_NONE if there is no reply to delay.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
@@ -168,7 +169,9 @@ static unsigned work(void *self, const struct recipe *t)
 
 	if (!rs->n)
 		return WORK_NONE;
-	return (next_untried(rs).reply ? WORK_NEW : WORK_STALE) | (rs->has_browser ? WORK_IN_BROWSER : 0);
+	if (rs->has_browser || rs->h->focus)
+		return next_untried(rs).reply ? WORK_URGENT : WORK_EARLY;
+	return next_untried(rs).reply ? WORK_EARLY : WORK_STALE;
 }
 
 static bool add(void *self, struct recipe *t)

@@ -347,20 +347,26 @@ static struct coverage coverage_of(const struct mover *mv)
 }
 
 /*
- * Returns what is left to try at single messages, as flags of enum work. The result is WORK_NEW while some class of
- * messages has an untried fault, and then WORK_STALE. WORK_FIRST is added while a class has had no fault at all.
+ * Returns WORK_EARLY while some class of messages has had no fault at all, WORK_NEW while one has an untried fault, and
+ * then WORK_STALE. The result is one level higher if a history is checked through different programs under test, such
+ * as a proxy and its store. If a retested find has a fault at a message, all untried faults are WORK_URGENT.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct mover *mv = self;
+	const struct hunt_context *h = mv->h;
 	const struct coverage c = coverage_of(mv);
-	const unsigned tiers = mv->has_tiers ? WORK_BETWEEN_TIERS : 0;
+	const bool has_proxy = mv->has_tiers && h->has_history && !h->profile.dependencies;
 
-	if (!c.pairs || (!c.untried_pairs && mv->h->focus && mv->h->focus->at_sites))
+	if (!c.pairs || (!c.untried_pairs && h->focus && h->focus->at_sites))
 		return WORK_NONE;
+	if (h->focus && focus_is_on_messages(h->focus))
+		return c.untried_pairs ? WORK_URGENT : WORK_NEW;
 	if (has_first_pass(mv, RANK_LATER))
-		return WORK_NEW | WORK_FIRST | tiers;
-	return (c.untried_pairs ? WORK_NEW : WORK_STALE) | tiers;
+		return has_proxy ? WORK_URGENT : WORK_EARLY;
+	if (c.untried_pairs)
+		return has_proxy ? WORK_EARLY : WORK_NEW;
+	return has_proxy ? WORK_NEW : WORK_STALE;
 }
 
 /*

@@ -120,14 +120,19 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 }
 
 /*
- * Returns WORK_NEW if the run can get timing noise, and otherwise WORK_NONE. It cannot if it repeats an earlier run,
- * because noise changes a run from its start, or if it has a stall, to which the delays would add.
+ * Returns WORK_NONE if the run cannot get timing noise: if it repeats an earlier run, because noise changes a run from
+ * its start, or if it has a stall, to which the delays would add. Otherwise returns WORK_URGENT in a retest, whose find
+ * then has noise, WORK_EARLY in a flaky test for which no thread profile can aim a switch, and else WORK_NEW.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct noise *n = self;
 
-	return n->is_enabled && !t->repeats && recipe_room_for_stall(t, INT64_MAX / 2) ? WORK_NEW : WORK_NONE;
+	if (!n->is_enabled || t->repeats || !recipe_room_for_stall(t, INT64_MAX / 2))
+		return WORK_NONE;
+	if (n->h->focus)
+		return WORK_URGENT;
+	return n->h->aim && n->h->shows_no_sharing ? WORK_EARLY : WORK_NEW;
 }
 
 /*

@@ -113,15 +113,12 @@ static bool needs_points(const struct storage_search *ss)
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct storage_search *ss = self;
-	bool is_all_stock = true;
 
 	if (!ss->restartable || !(needs_points(ss) || has_states(ss, DEPTH_FIRST) || has_states(ss, DEPTH_RECOVERY)))
 		return WORK_NONE;
 	if (ss->listings > 1)
 		return is_at_sites(ss) ? WORK_NONE : WORK_STALE;
-	for (uint64_t left = ss->restartable; left; left &= left - 1)
-		is_all_stock &= ss->h->profile.seen.node[__builtin_ctzll(left)].is_stock;
-	return WORK_NEW | (is_all_stock ? WORK_IN_STOCK_SERVER : 0);
+	return WORK_NEW;
 }
 
 /* ---- choosing ---- */

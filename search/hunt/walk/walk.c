@@ -91,9 +91,8 @@ static bool needs_profile(const struct walk *w)
 }
 
 /*
- * Returns whether a line or write of the test has yet to be delayed, or a run must still list the lines, as flags of
- * enum work. The result is WORK_NEW until each has had one delay, and WORK_STALE for further delays, such as at a
- * line's later executions.
+ * Returns WORK_EARLY while a line or write of the test has yet to be delayed, or a run must still list the lines.
+ * Returns WORK_NEW for further delays, such as at a line's later executions, and then WORK_NONE.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
@@ -102,8 +101,7 @@ static unsigned work(void *self, const struct recipe *t)
 
 	if (!next && !needs_profile(w))
 		return WORK_NONE;
-	return (needs_profile(w) || !next->round ? WORK_NEW : WORK_STALE) |
-	       (w->places.aim.source ? WORK_AT_ASSERTION : 0);
+	return needs_profile(w) || !next->round ? WORK_EARLY : WORK_NEW;
 }
 
 /*

@@ -32,7 +32,7 @@ static const struct {
 	const char *reason;
 } apart[] = {
 	{"tour", NULL, "a textbook fault is alone, so that the roles of the nodes are those of the first run"},
-	{AIMED "|start-up", AIMED "|start-up", "each needs a run of its own choice"},
+	{AIMED, AIMED, "each needs a run of its own choice"},
 	{AIMED, "machine|noise", "these change a run from its start, so it would not reach the trigger"},
 	{"stalls|syscalls|replies", "stalls|syscalls|timers", "the delays could add up to more than -max-stall"},
 	{"replies", "threads", "the same"},
@@ -48,6 +48,8 @@ struct system {
 	uint32_t only;       /* a bit for each row that may run; 0: all */
 	bool is_test;        /* of `simrun flaky` */
 	bool has_own_load, is_long;
+	bool is_store;      /* the servers neither talk to each other nor are replicas */
+	bool is_stock;      /* the servers are installed programs, and no history is checked */
 	bool keeps_finding; /* each run brings a new find, so the runs stay small */
 	struct corpus *corpus;
 	int64_t within_ns;
@@ -103,6 +105,9 @@ static void observe(const struct system *s, int64_t end_ns, struct buf *out)
 	for (unsigned i = 1; i <= SERVERS; i++) {
 		node[i] = (struct observed_node){
 			.program = 1, .kinds = ALL_KINDS, .peers = 15U & ~(1U << i), .sends = 99};
+		node[i].is_stock = s->is_stock;
+		if (s->is_store)
+			node[i].peers = 1;
 		node[i].changes_files = node[i].syncs = true;
 		node[i].checked_ns = end_ns;
 		snprintf(node[i].name, sizeof node[i].name, "n%u", i);
@@ -114,7 +119,8 @@ static void observe(const struct system *s, int64_t end_ns, struct buf *out)
 	}
 	for (unsigned n = 0; n < 4; n++) {
 		add_exchange(&o.messages, 0, 1, n, end_ns / 5 * (n + 1) + NS_PER_MS);
-		add_exchange(&o.messages, 1, 2, n, end_ns / 5 * (n + 1) + 9 * NS_PER_MS);
+		if (!s->is_store)
+			add_exchange(&o.messages, 1, 2, n, end_ns / 5 * (n + 1) + 9 * NS_PER_MS);
 	}
 	o.run.message_bytes = o.messages.len;
 	observed_pack(out, &o);
@@ -140,7 +146,8 @@ static void add_thread_profile(struct buf *out, int lines)
 
 static struct run_result result_of(const struct system *s)
 {
-	struct run_result res = {.cls = CLASS_PASS, .calls = CALLS, .ops.ok = 9, .polled_ns = NS_PER_MS};
+	struct run_result res = {
+		.cls = CLASS_PASS, .calls = CALLS, .ops.ok = s->is_stock ? 0 : 9, .polled_ns = NS_PER_MS};
 	struct store_profile stores = {.births = {{"n1", 2 * NS_PER_S, true}}, .nbirths = 1, .nwords = 1};
 
 	res.virtual_ns = (s->is_long ? 200 : 5) * NS_PER_S;
@@ -274,7 +281,7 @@ static void only_the_listed_pairs_never_occur(void **state)
 		for (unsigned b = 0; b < GENERATORS; b++)
 			p.expected[a] |= (uint32_t)(a == b || !reason_against(a, b)) << b;
 	for (uint32_t left = rows(NULL); left; left &= ~(1U << p.lead)) {
-		const uint32_t aimed = left & rows(AIMED "|start-up"); /* these go first, as they join no other run */
+		const uint32_t aimed = left & rows(AIMED); /* these go first, as they join no other run */
 
 		p.lead = (unsigned)__builtin_ctz(aimed ?: left);
 		p.runs = 0;
@@ -481,7 +488,7 @@ static void a_retest_is_no_harsher_than_its_find(void **state)
 	assert_true(c.dense_max > 1);
 }
 
-/* One has twice the weight of the other, and its runs cost four times as much. */
+/* Both have the same weight, and the runs of one cost four times as much. */
 static void the_leads_share_the_cost_by_their_weights(void **state)
 {
 	const struct census c = census_of(
@@ -489,7 +496,24 @@ static void the_leads_share_the_cost_by_their_weights(void **state)
 		900);
 	const double ratio = (double)c.leads[__builtin_ctz(rows("restarts"))] / c.leads[__builtin_ctz(rows("moving"))];
 
-	assert_in_range((unsigned)(100 * ratio), 190, 210);
+	assert_in_range((unsigned)(100 * ratio), 390, 410);
+}
+
+/* Returns how many of the first runs of a hunt the named generator leads. */
+static unsigned leads_of(const char *name, struct system s, unsigned runs)
+{
+	return census_of(s, runs).leads[__builtin_ctz(rows(name))];
+}
+
+static void the_tour_comes_first_and_crash_points_next(void **state)
+{
+	const struct system cluster = {0}, store = {.is_store = true}, stock = {.is_store = true, .is_stock = true};
+
+	assert_int_equal(leads_of("tour", cluster, 1), 1);
+	assert_int_equal(leads_of("tour", store, 1), 1);
+	assert_in_range(leads_of("storage", cluster, 100), 15, 50);
+	assert_in_range(leads_of("storage", store, 100), 25, 55);
+	assert_in_range(leads_of("storage", stock, 100), 1, 5);
 }
 
 int main(void)
@@ -502,6 +526,7 @@ int main(void)
 		cmocka_unit_test(the_options_rule_out_handovers),
 		cmocka_unit_test(avoiding_a_crash_point_keeps_the_sequences),
 		cmocka_unit_test(the_leads_share_the_cost_by_their_weights),
+		cmocka_unit_test(the_tour_comes_first_and_crash_points_next),
 		cmocka_unit_test(a_long_outage_outlasts_the_timeouts_within_its_bounds),
 		cmocka_unit_test(the_options_exclude_what_they_do_not_allow),
 		cmocka_unit_test(a_silence_between_replicas_lasts_only_if_the_test_waits),

@@ -274,7 +274,7 @@ static void check_tour(const char *faults, const char *const *expected)
 		struct buf text = {0};
 		struct recipe t;
 
-		assert_true(tour_generator.work(tour, NULL) == WORK_NEW);
+		assert_true(tour_generator.work(tour, NULL) >= WORK_NEW);
 		lead(x, &tour_generator, tour, &t);
 		fault_spec_print(&t.plan.v->spec, &text);
 		if (fnmatch(*expected, text.data, 0))
@@ -282,7 +282,7 @@ static void check_tour(const char *faults, const char *const *expected)
 		buf_clear(&text);
 		recipe_clear(&t);
 	}
-	assert_true(tour_generator.work(tour, NULL) != WORK_NEW);
+	assert_true(tour_generator.work(tour, NULL) < WORK_NEW);
 	tour_generator.destroy(tour);
 	profile_clear(&first);
 	fixture_free(x);
