@@ -63,6 +63,18 @@ static void name_frame(struct stack_frame *f, const struct code_map *m, const st
 	free(plain);
 }
 
+/*
+ * Returns whether the function is one of Go in a program whose table simrun cannot read, as before Go 1.18. Such a
+ * program may also have functions of C, whose names have no package.
+ */
+static bool is_of_older_go(const struct code_map *m, const struct source_location *at)
+{
+	const char *extension = at->path ? strrchr(at->path, '.') : NULL;
+
+	return m->go.data && !m->go.n && at->function && strchr(at->function, '.') &&
+	       (!extension || !strcmp(extension, ".go") || !strcmp(extension, ".s"));
+}
+
 void stack_add(struct stack *s, struct code_map *m, uint64_t address, uint64_t pc, bool returns)
 {
 	struct inlined_calls calls;
@@ -91,7 +103,7 @@ void stack_add(struct stack *s, struct code_map *m, uint64_t address, uint64_t p
 					  .map = m,
 					  .returns = returns,
 					  .inlined = i + 1 < n,
-					  .is_go = go_index < m->go.n};
+					  .is_go = go_index < m->go.n || is_of_older_go(m, &calls.v[i])};
 		name_frame(f, m, &calls.v[i]);
 	}
 }

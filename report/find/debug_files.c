@@ -138,7 +138,7 @@ static bool has_offset_in(const char *file, const char *details, const struct fi
 	bool has = strstr(details, offset);
 
 	for (size_t i = 0; i < lines->n; i++)
-		has |= lines->v[i].role != ROLE_OUTPUT && strstr(lines->v[i].text, offset);
+		has |= lines->v[i].role != ROLE_OUTPUT && !lines->v[i].is_detail && strstr(lines->v[i].text, offset);
 	free(offset);
 	return has;
 }
@@ -163,8 +163,7 @@ void debug_files_hint(const struct find_record *f, const char *details, struct f
 			buf_addf(&text, "%s%s", text.len ? " and " : "for source lines in ", seen.without_lines.v[i]);
 	if (!text.len)
 		return;
-	buf_adds(&text, ", install its debug symbols (or point -debug-dir or DEBUGINFOD_URLS to them); "
-			"then, to print this report again with those lines, run: ");
+	buf_adds(&text, ", install its debug symbols or set DEBUGINFOD_URLS, and run: ");
 	debug_files_command(f->failure.cls == CLASS_TIMEOUT ? "replay" : "shrink", &text);
 	shell_quote(&text, f->dir);
 	find_lines_add(lines, ROLE_HINT, RANK_CONTEXT, text.data);

@@ -436,9 +436,8 @@ void find_say_keep(const struct find_record *f, struct find_lines *out)
 		return;
 	shell_quote(&program, program_invocation_name);
 	shell_quote(&dir, f->dir);
-	find_say_as(out, ROLE_RETEST, "%s retest %s  # checks your fix", program.data, dir.data);
-	find_say_as(out, ROLE_KEEP, "%s pin %s bug.pin.json  # a regression test: `simrun retest bug.pin.json` runs it",
-		    program.data, dir.data);
+	find_say_as(out, ROLE_RETEST, "%s retest %s", program.data, dir.data);
+	find_say_as(out, ROLE_KEEP, "%s pin %s bug.pin.json", program.data, dir.data);
 	out->v[out->n - 1].rank = RANK_CONTEXT; /* a full screen needs its row for the timeline, and the page has it */
 	buf_clear(&program);
 	buf_clear(&dir);
@@ -448,7 +447,19 @@ struct quotation {
 	struct find_lines *out;
 	const char *node;        /* that failed */
 	bool has_counterexample; /* which says more than the checker's message in the output */
+	bool is_brief;
+	bool is_explained; /* by a verified cause, so the lines that are merely rare add nothing */
 };
+
+/* Makes a detail of each earlier line of output that ends with the same `n` bytes as the last line. */
+static void hide_repeated_output(struct find_lines *lines, size_t n)
+{
+	const struct find_line *last = &lines->v[lines->n - 1];
+
+	for (struct find_line *line = lines->v; line < last; line++)
+		line->is_detail |= line->role == ROLE_OUTPUT && strlen(line->text) >= n &&
+				   !strcmp(line->text + strlen(line->text) - n, last->text + strlen(last->text) - n);
+}
 
 static void quote_output(void *ctx, const struct spool_line *line, enum output_reason reason)
 {
@@ -465,7 +476,10 @@ static void quote_output(void *ctx, const struct spool_line *line, enum output_r
 		rank = RANK_SYMPTOM;
 	output_excerpt_format(
 		&(struct spool_line){.time_ns = -1, .node = line->node, .text = line->text, .len = line->len}, &text);
-	find_lines_add_at(q->out, ROLE_OUTPUT, rank, line->time_ns, text.data);
+	find_lines_add_at(q->out, ROLE_OUTPUT, rank, line->time_ns, text.data)->is_detail =
+		q->is_brief && q->is_explained && reason == OUTPUT_RARE;
+	if (q->is_brief)
+		hide_repeated_output(q->out, text.len);
 	buf_clear(&text);
 }
 
@@ -474,10 +488,12 @@ static bool has_counterexample(const struct failure *f)
 	return json_array_size(json_object_get(json_object_get(f->symptom, "example"), "counterexample"));
 }
 
-static void add_output(const struct find_record *f, struct output_excerpt excerpt, struct find_lines *out)
+static void add_output(const struct find_record *f, struct output_excerpt excerpt, bool verbose, struct find_lines *out)
 {
-	struct quotation q = {out, excerpt.node ?: "driver", has_counterexample(&f->failure)};
+	struct quotation q = {out, excerpt.node ?: "driver", has_counterexample(&f->failure), .is_brief = !verbose};
 
+	for (size_t i = 0; i < f->causes.n; i++)
+		q.is_explained |= f->causes.v[i].proved && !f->causes.v[i].is_unverified;
 	excerpt.adds_driver = f->failure.cls == CLASS_TIMEOUT; /* its last lines say how far the test has got */
 	output_excerpt_of_dir(&excerpt, f->dir, quote_output, &q);
 }
@@ -585,10 +601,23 @@ static bool lists_needed_faults(const struct find_lines *notes)
 	return false;
 }
 
+/* Adds why the history is invalid. The reason cites lines of the history, so it begins with the path of that file. */
+static void say_reason(const struct find_record *f, struct find_lines *out)
+{
+	const char *reason = json_text_at(json_object_get(f->failure.symptom, "example"), "reason");
+	char *path = f->dir ? xasprintf("%s/history.jsonl", f->dir) : NULL;
+
+	if (*reason && path && !access(path, F_OK))
+		find_say_as(out, ROLE_REASON, "in %s: %s", path, reason);
+	else if (*reason)
+		find_say_as(out, ROLE_REASON, "%s", reason);
+	free(path);
+}
+
 void find_record_lines(const struct find_record *f, bool verbose, struct find_lines *out)
 {
 	const json_t *symptom = f->failure.symptom;
-	const char *reason = json_text_at(json_object_get(symptom, "example"), "reason");
+	struct thread_focus focus = {.failure = &f->failure};
 	struct plan plan = {0};
 	struct excerpt messages;
 	json_t *run, *result, *events, *shown;
@@ -596,8 +625,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	int64_t failure_ns;
 
 	/* Add the parts that need no run directory. */
-	if (*reason)
-		find_say_as(out, ROLE_REASON, "%s", reason);
+	say_reason(f, out);
 	find_say_counterexample(out, &f->failure, f->dir);
 	find_quote_sources(f, out);
 	if (!f->dir || access(f->dir, F_OK))
@@ -635,10 +663,13 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 					   end_of_violation(symptom, result), programs_of(run, "workload"), shown,
 					   .adds_unusual = true, .usual = f->usual_output,
 					   .test_end_ns = messages.test_end_ns},
-		   out);
-	conversation_lines(&messages, out);
+		   verbose, out);
+	focus.failure_ns = failure_ns;
+	exchanges_index(&focus.exchanges, events);
+	conversation_lines(&messages, verbose ? NULL : &focus, out);
 	stacks_add_crash(result, out);
-	stacks_add_blocked(result, out);
+	stacks_add_blocked(result, verbose ? NULL : &focus, out);
+	exchanges_clear(&focus.exchanges);
 	stacks_add_double_closes(result, out);
 	/* Add the hints and the next steps. */
 	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) /* no retry would remove a violation */

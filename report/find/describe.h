@@ -16,7 +16,8 @@ void find_heading_of_run(const struct run_result *res, struct buf *out);
 /*
  * Adds the lines of a find's report that follow from its failure and its run directory: its counterexample, source
  * lines, timeline and hints, its page, and how to debug it. The notes that the search has stored in *f are not added.
- * `verbose` adds the faults in the syntax of -fault, and the options of the verified fix.
+ * `verbose` adds the faults in the syntax of -fault, and the options of the verified fix. Without it, idle threads and
+ * the messages and output that are beside the point are marked as details.
  */
 void find_record_lines(const struct find_record *f, bool verbose, struct find_lines *out);
 /* Adds the commands that test a fix and that keep the find as a test, if it has a run directory. */

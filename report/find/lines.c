@@ -149,30 +149,34 @@ static int by_place(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-void find_lines_each(const struct find_lines *l, find_line_visitor *visit, void *ctx)
+static void visit_in_order(const struct find_lines *l, bool with_details, find_line_visitor *visit, void *ctx)
 {
 	const struct find_line **sorted = xnewn(const struct find_line *, l->n + 1);
 	bool has[ROLES] = {0};
 	enum line_role previous = ROLES;
+	size_t n = 0;
 
-	for (size_t i = 0; i < l->n; i++) {
-		sorted[i] = &l->v[i];
-		has[l->v[i].role] = true;
-	}
-	qsort(sorted, l->n, sizeof(const struct find_line *), by_place);
-	for (size_t i = 0; i < l->n; i++) {
+	for (size_t i = 0; i < l->n; i++)
+		if (with_details || !l->v[i].is_detail) {
+			sorted[n++] = &l->v[i];
+			has[l->v[i].role] = true;
+		}
+	qsort(sorted, n, sizeof(const struct find_line *), by_place);
+	for (size_t i = 0; i < n; i++) {
 		const enum line_role role = sorted[i]->role;
 		const enum line_role part = role == ROLE_NEEDED && !has[ROLE_CAUSE] ? ROLE_CAUSE : part_of(role);
-		const char *label = roles[part].label;
 
 		if (role == ROLE_FAULT_START && !has[ROLE_OUTPUT] && !has[ROLE_MESSAGE] && !has[ROLE_EVENT])
 			continue;
-		if (part == ROLE_OUTPUT && has[ROLE_MESSAGE])
-			label = "timeline (#N is a connection):";
-		visit(ctx, sorted[i], part == previous ? NULL : label);
+		visit(ctx, sorted[i], part == previous ? NULL : roles[part].label);
 		previous = part;
 	}
 	free(sorted);
+}
+
+void find_lines_each(const struct find_lines *l, find_line_visitor *visit, void *ctx)
+{
+	visit_in_order(l, true, visit, ctx);
 }
 
 static void show_line(void *out, const struct find_line *line, const char *label)
@@ -191,15 +195,12 @@ static void show_line(void *out, const struct find_line *line, const char *label
 		form = FORM(.indent = LABEL_INDENT + deeper);
 	if (layout != LAYOUT_WHOLE && line->role != ROLE_OUTPUT && !line->is_kept)
 		form.fit = CONSOLE_WRAP;
-	if (line->role == ROLE_PAGE)
-		console_add(out, form, "%s  # shows the failing run in a browser", line->text);
-	else
-		console_add_each(out, form, *line->text ? line->text : "\n");
+	console_add_each(out, form, *line->text ? line->text : "\n");
 }
 
 void find_lines_show(const struct find_lines *l, struct console_text *out)
 {
-	find_lines_each(l, show_line, out);
+	visit_in_order(l, false, show_line, out);
 }
 
 static void show_unless_source(void *out, const struct find_line *line, const char *label)
@@ -212,7 +213,7 @@ void find_lines_text(const struct find_lines *l, struct buf *out)
 {
 	struct console_text text = {0};
 
-	find_lines_each(l, show_unless_source, &text);
+	visit_in_order(l, false, show_unless_source, &text);
 	console_plain(&text, out);
 	console_clear(&text);
 }

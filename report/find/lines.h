@@ -63,6 +63,7 @@ struct find_line {
 	enum line_role role;
 	enum line_rank rank;
 	bool is_deep;      /* it is indented below the line before it, or keeps its columns */
+	bool is_detail;    /* only pages show it; find_record_lines() marks none for -v */
 	bool is_kept;      /* scripts read it, so a screen has it even without room */
 	bool is_quotation; /* a sentence that quotes a guest, whose text may name any source file */
 	bool notes_matter; /* its notes get a row of their own if the line is cut */
@@ -99,11 +100,14 @@ const char *line_role_name(enum line_role role);
 enum line_role line_role_named(const char *name);
 
 typedef void find_line_visitor(void *ctx, const struct find_line *line, const char *label);
-/* Visits the lines in the order in which a find shows them. Only the first line of each part has a label. */
+/*
+ * Visits all lines, with the details, in the order in which a page shows them. Only the first line of each part has a
+ * label.
+ */
 void find_lines_each(const struct find_lines *l, find_line_visitor *visit, void *ctx);
-/* Appends the labelled lines as plain text for a file. It leaves out source code, because such files get published. */
+/* Like find_lines_show(), but as plain text for a file. It leaves out source code, because such files get published. */
 void find_lines_text(const struct find_lines *l, struct buf *out);
-/* Appends all lines, with their labels, for the console. */
+/* Appends the lines that are not details, with their labels, for the console. */
 void find_lines_show(const struct find_lines *l, struct console_text *out);
 /* Appends the most important lines that fit a screen. A find without a page gets all its lines. */
 void find_lines_fit(const struct find_lines *l, size_t columns, size_t rows, struct console_text *out);

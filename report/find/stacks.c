@@ -123,19 +123,22 @@ static void describe_blocked(const json_t *thread, const struct stack *stack, st
 		buf_addf(out, "; %" PRId64 " threads have this stack", json_count_at(thread, "threads"));
 }
 
-void stacks_add_blocked(const json_t *result, struct find_lines *out)
+void stacks_add_blocked(const json_t *result, const struct thread_focus *focus, struct find_lines *out)
 {
 	const json_t *threads = postmortem(result, "blocked");
 	const size_t before = out->n;
 
-	for (size_t i = 0; i < json_array_size(threads) && out->n - before < BLOCKED_SHOWN; i++) {
+	for (size_t i = 0, shown = 0; i < json_array_size(threads) && shown < BLOCKED_SHOWN; i++) {
 		const json_t *thread = json_array_get(threads, i);
+		const bool is_detail = focus && !thread_focus_has(focus, thread);
 		struct stack stack = stack_of(thread);
 		struct buf text = {0};
 
 		describe_blocked(thread, &stack, &text);
-		if (!shows_wait(out, before, json_text_at(thread, "node"), &stack))
-			find_lines_add(out, ROLE_WAIT, out->n == before ? RANK_REACTION : RANK_CONTEXT, text.data);
+		if (!shows_wait(out, before, json_text_at(thread, "node"), &stack)) {
+			find_lines_add(out, ROLE_WAIT, shown ? RANK_CONTEXT : RANK_REACTION, text.data)->is_detail = is_detail;
+			shown += !is_detail;
+		}
 		stack_clear(&stack);
 		buf_clear(&text);
 	}

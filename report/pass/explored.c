@@ -4,14 +4,16 @@
 
 #include <inttypes.h>
 
-/* The text that follows "N of M". */
-static const char *const names[EXPLORED_ROWS] = {
-	[EXPLORED_LINES] = "source lines ran",
-	[EXPLORED_REQUESTS] = "request faults tried so far (ways to lose, delay or fail a type of request to a server)",
+/* The text that follows "N of M", and the explanation that only the page adds. */
+static const struct {
+	const char *name, *meaning;
+} rows[EXPLORED_ROWS] = {
+	[EXPLORED_LINES] = {"source lines ran", ""},
+	[EXPLORED_REQUESTS] = {"request faults tried", " (ways to lose, delay or fail a type of request to a server)"},
 	[EXPLORED_CRASHES] =
-		"crash points tried so far (places between file operations; many crashes hit the same one)",
-	[EXPLORED_RECOVERY] = "crash points in recovery tried so far (a second crash while a server restarts)",
-	[EXPLORED_SWITCHES] = "thread switch points tried so far (places where threads access the same memory)",
+		{"crash points tried", " (places between file operations; many crashes hit the same one)"},
+	[EXPLORED_RECOVERY] = {"crash points in recovery tried", " (a second crash while a server restarts)"},
+	[EXPLORED_SWITCHES] = {"thread switch points tried", " (places where threads access the same memory)"},
 };
 
 bool explored_is_thin(const struct explored *e)
@@ -31,7 +33,7 @@ void explored_text(const struct explored *e, size_t most, struct console_text *o
 			continue;
 		ENSURE(c->done <= c->total);
 		console_add(out, FORM(shown++ ? NULL : "explored:", .column = sizeof "explored:"),
-			    "%" PRIu64 " of %" PRIu64 " %s", c->done, c->total, names[i]);
+			    "%" PRIu64 " of %" PRIu64 " %s", c->done, c->total, rows[i].name);
 	}
 }
 
@@ -44,10 +46,10 @@ void explored_html(const struct explored *e, struct buf *out)
 
 		if (c->total)
 			buf_addf(out,
-				 "%s<tr><td class=\"n\">%" PRIu64 " of %" PRIu64 "<td>%s<td><progress value=\"%" PRIu64
+				 "%s<tr><td class=\"n\">%" PRIu64 " of %" PRIu64 "<td>%s%s<td><progress value=\"%" PRIu64
 				 "\" max=\"%" PRIu64 "\"></progress></tr>\n",
 				 shown++ ? "" : "<div class=\"panel\" id=\"explored\"><table>\n", c->done, c->total,
-				 names[i], c->done, c->total);
+				 rows[i].name, rows[i].meaning, c->done, c->total);
 	}
 	buf_adds(out, shown ? "</table></div>\n" : "");
 }

@@ -5,6 +5,7 @@
 #include "base/parse/json_get.h"
 #include "base/printable.h"
 #include "base/strvec.h"
+#include "run/result/conversation/exchanges.h"
 #include "run/result/conversation/records.h"
 #include "symptom/failure.h"
 
@@ -78,16 +79,24 @@ static void add_text(const char *text, size_t width, struct buf *line)
 	buf_addf(line, "%.*s%s", (int)n, text, text[n] ? "..." : "");
 }
 
+/* How much of a conversation is shown. */
+enum extent {
+	EXTENT_BRIEF,   /* the excerpt of a find */
+	EXTENT_EXCERPT, /* the same under -v */
+	EXTENT_WHOLE,   /* the list of -messages */
+};
+
 /*
- * Appends a message's text. For a binary message it adds the size and the callers, and an excerpt omits its bytes
- * unless they have readable strings; the page has them.
+ * Appends a message's text, and the size of a binary message. An excerpt omits the bytes of a binary message unless
+ * they have readable strings; the page has them. A brief one also omits the functions that sent it.
  */
-static void add_content(const json_t *event, bool is_excerpt, size_t width, struct buf *line)
+static void add_content(const json_t *event, enum extent extent, size_t width, struct buf *line)
 {
-	const char *callers = json_text_at(event, "callers");
+	const char *callers = extent == EXTENT_BRIEF ? "" : json_text_at(event, "callers");
 	const int64_t bytes = json_count_at(event, "bytes");
 	struct records binary = json_flag_at(event, "binary") ? records_of_event(event) : (struct records){0};
-	const bool has_text = !is_excerpt || !binary.n || binary.v[0].role != DECODED_OPAQUE;
+	const bool has_text = extent == EXTENT_WHOLE || !binary.n ||
+			      (binary.v[0].role != DECODED_OPAQUE && (extent == EXTENT_EXCERPT || !event_has_only_noise(event)));
 
 	add_text(has_text ? json_text_at(event, "text") : "", width, line);
 	if (binary.n) {
@@ -98,7 +107,7 @@ static void add_content(const json_t *event, bool is_excerpt, size_t width, stru
 	records_clear(&binary);
 }
 
-static void add_notes(const struct excerpt_line *l, bool is_excerpt, struct buf *line)
+static void add_notes(const struct excerpt_line *l, enum extent extent, struct buf *line)
 {
 	const json_t *event = l->event;
 	const char *source = json_text_at(event, "source");
@@ -106,15 +115,17 @@ static void add_notes(const struct excerpt_line *l, bool is_excerpt, struct buf 
 
 	if (l->request) {
 		buf_adds(line, "  [reply to ");
-		add_content(l->request, is_excerpt, REQUEST_WIDTH, line);
+		add_content(l->request, extent, REQUEST_WIDTH, line);
 		buf_addc(line, ']');
 	}
 	if (*note)
 		buf_addf(line, "  [%.*s]", WHOLE_WIDTH, note);
 	if (*difference)
 		buf_addf(line, "  [%.*s]", WHOLE_WIDTH, difference);
-	if (*source && !(is_excerpt && !strcmp(source, TALK_SOURCE_OMITTED)))
+	if (*source && (extent == EXTENT_WHOLE || strcmp(source, TALK_SOURCE_OMITTED) != 0))
 		buf_addf(line, "  at %.*s", WHOLE_WIDTH, source);
+	else if (extent == EXTENT_BRIEF && *json_text_at(event, "callers"))
+		buf_addf(line, "  sent by %.*s", EXCERPT_WIDTH, json_text_at(event, "callers"));
 }
 
 static void add_columns(const json_t *event, int times, int routes, struct buf *line)
@@ -143,8 +154,9 @@ static enum line_rank rank_of(const struct excerpt_line *l)
 	return has_kind(l->event, "fault") ? RANK_SYMPTOM : is_missing(l->event) ? RANK_REACTION : ranks[l->relevance];
 }
 
-static void add_messages(const struct excerpt *x, bool is_excerpt, struct find_lines *out)
+static void add_messages(const struct excerpt *x, enum extent extent, struct find_lines *out)
 {
+	const bool is_excerpt = extent != EXTENT_WHOLE;
 	const int times = is_excerpt ? 0 : width_of(x, add_time), routes = width_of(x, add_route);
 
 	for (const struct excerpt_line *l = x->v; l < x->v + x->n; l++) {
@@ -157,12 +169,13 @@ static void add_messages(const struct excerpt *x, bool is_excerpt, struct find_l
 		if (is_wait(l->event))
 			continue;
 		add_columns(l->event, times, routes, &text);
-		add_content(l->event, is_excerpt, is_excerpt && !l->is_named ? EXCERPT_WIDTH : WHOLE_WIDTH, &text);
-		add_notes(l, is_excerpt, &notes);
+		add_content(l->event, extent, is_excerpt && !l->is_named ? EXCERPT_WIDTH : WHOLE_WIDTH, &text);
+		add_notes(l, extent, &notes);
 		buf_addf(&text, "%s", notes.len ? notes.data : "");
 		printable_add(&escaped, notes.data, notes.len);
 		line = find_lines_add_at(out, role, rank_of(l), is_excerpt ? json_count_at(l->event, "time_ns") : -1,
 					 text.data);
+		line->is_detail = extent == EXTENT_BRIEF && l->is_aside;
 		line->follows = l->follows < out->n ? l->follows : 0;
 		line->notes_at = strlen(line->text) - MIN(escaped.len, strlen(line->text));
 		line->notes_matter =
@@ -175,21 +188,24 @@ static void add_messages(const struct excerpt *x, bool is_excerpt, struct find_l
 
 /*
  * Adds a line for each waiting thread. The first two get priority, because threads that wait for locks come first, and
- * a deadlock takes two.
+ * a deadlock takes two. Those that `focus` leaves out are details; it may be NULL.
  */
-static void add_waits(const struct excerpt *x, struct find_lines *out)
+static void add_waits(const struct excerpt *x, const struct thread_focus *focus, struct find_lines *out)
 {
 	for (size_t i = 0, shown = 0; i < x->n; i++) {
 		const json_t *event = x->v[i].event;
 		struct buf text = {0};
+		bool is_detail;
 
 		if (!is_wait(event))
 			continue;
+		is_detail = focus && !thread_focus_has(focus, event);
 		buf_addf(&text, "%.*s ", NAME_WIDTH, json_text_at(event, "node"));
 		if (*json_text_at(event, "program"))
 			buf_addf(&text, "(%.*s) ", NAME_WIDTH, json_text_at(event, "program"));
 		buf_addf(&text, "%.*s", WHOLE_WIDTH, json_text_at(event, "text"));
-		find_lines_add(out, ROLE_WAIT, shown++ < 2 ? RANK_REACTION : RANK_CONTEXT, text.data);
+		find_lines_add(out, ROLE_WAIT, shown < 2 ? RANK_REACTION : RANK_CONTEXT, text.data)->is_detail = is_detail;
+		shown += !is_detail;
 		buf_clear(&text);
 	}
 }
@@ -202,7 +218,7 @@ static void explain_hidden(const struct excerpt *x, struct find_lines *out)
 	for (size_t i = 0; i < x->n; i++) {
 		struct records records = records_of_event(x->v[i].event);
 
-		hides |= records.n && records.v[0].hides_strings && records.v[0].role != DECODED_OPAQUE;
+		hides |= !x->v[i].is_aside && records.n && records.v[0].hides_strings && records.v[0].role != DECODED_OPAQUE;
 		records_clear(&records);
 	}
 	if (hides)
@@ -211,11 +227,11 @@ static void explain_hidden(const struct excerpt *x, struct find_lines *out)
 			       "to see their bytes, replay with -pcap FILE");
 }
 
-void conversation_lines(const struct excerpt *excerpt, struct find_lines *out)
+void conversation_lines(const struct excerpt *excerpt, const struct thread_focus *focus, struct find_lines *out)
 {
-	add_messages(excerpt, true, out);
+	add_messages(excerpt, focus ? EXTENT_BRIEF : EXTENT_EXCERPT, out);
 	explain_hidden(excerpt, out);
-	add_waits(excerpt, out);
+	add_waits(excerpt, focus, out);
 }
 
 static void add_effects(const json_t *events, const char *kind, const char *lead, struct find_lines *out)
@@ -324,8 +340,8 @@ void conversation_lines_of_run(const struct run_result *res, const char *nodes, 
 	if (nodes && !has_traffic(events))
 		add_absence(&res->conversation, nodes, out);
 	else
-		add_messages(&x, !nodes, out);
-	add_waits(&x, out);
+		add_messages(&x, nodes ? EXTENT_WHOLE : EXTENT_EXCERPT, out);
+	add_waits(&x, NULL, out);
 	free(x.v);
 	failure_clear(&failure);
 	json_decref(events);

@@ -3,6 +3,7 @@
 #define REPORT_TEXT_CONVERSATION_TEXT_H
 
 #include "report/find/lines.h"
+#include "report/find/thread_focus.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/conversation/excerpt.h"
 
@@ -10,9 +11,9 @@ struct run_result;
 
 /*
  * Adds to a find's report the excerpt's messages between nodes, and the threads that were waiting at the end, under
- * their titles.
+ * their titles. `focus` is NULL for -v. Otherwise the messages and threads that are beside the point become details.
  */
-void conversation_lines(const struct excerpt *excerpt, struct find_lines *out);
+void conversation_lines(const struct excerpt *excerpt, const struct thread_focus *focus, struct find_lines *out);
 /* Adds notes on the syscalls that faults made fail, on restarts, and on the connections that faults left behind. */
 void conversation_effect_lines(const json_t *events, bool with_syscalls, bool with_leaks, struct find_lines *out);
 /*

@@ -127,7 +127,8 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "slow-link", .group = FAULT_NETWORK, .level = LEVEL_LIGHT, .flags = KIND_WINDOW,
 		.help = "packets take longer",
-		.phrase = "packets{links} take {delay} longer{for}",
+		.phrase = "packets{links} take {delay} longer[ (plus up to {jitter} of jitter)]"
+			  "[ and are limited to {bandwidth} per second]{for}",
 		.params = {FROM, TO, NODES, TIME("delay", 0, 3600 * SEC, 1 * MS, 1 * SEC, 100 * MS, "how much longer"),
 			   TIME("jitter", 0, 3600 * SEC, 1, 200 * MS, 0, "maximum additional random delay"),
 			   {.name = "bandwidth", .type = FV_BYTES, .min = 0, .max = 1ll << 40, .def = 0,
@@ -139,7 +140,7 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "reset", .group = FAULT_NETWORK, .level = LEVEL_LIGHT, .flags = KIND_WINDOW,
 		.help = "resets TCP connections: the established ones, or each when it reaches a byte count",
-		.phrase = "connections{links} are reset[ after {bytes}]{for}",
+		.phrase = "connections{links} are reset[ after {bytes}][ (at most {count} of them)]{for}",
 		.params = {FROM, TO, NODES, AT_BYTE, CONNECTIONS, FOR(10 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CONNECTIONS_RESET, EFFECTS},
 		.weight = 1, .milder = "clog",
@@ -147,7 +148,7 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "half-close", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
 		.help = "ends TCP connections in one direction: the receiver reads EOF, the sender is not notified, and its data is lost",
-		.phrase = "connections{links} are closed in one direction[ after {bytes}]{for}",
+		.phrase = "connections{links} are closed in one direction[ after {bytes}][ (at most {count} of them)]{for}",
 		.params = {FROM, TO, NODES, AT_BYTE, CONNECTIONS, FOR(10 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CONNECTIONS_ENDED, EFFECTS},
 		.weight = 0.2, .milder = "clog",
@@ -190,7 +191,7 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "loss", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
 		.help = "drops packets; TCP retransmits them, so they arrive late",
-		.phrase = "packets{links} are lost{p}{for}",
+		.phrase = "packets{links} are lost[ in bursts of about {burst}]{p}{for}",
 		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "how likely each"), BURST, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DROPPED, EFFECTS},
 		.weight = 0.3, .plainer = "cut",
@@ -198,7 +199,7 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "duplicate", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
 		.help = "datagrams arrive twice",
-		.phrase = "datagrams{links} arrive twice{p}{for}",
+		.phrase = "datagrams{links} arrive twice[ in bursts of about {burst}]{p}{for}",
 		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "how likely each"), BURST, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DUPLICATED, EFFECTS},
 		.weight = 1, .need = NEED_DATAGRAMS,
@@ -206,7 +207,7 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "reorder", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
 		.help = "reorders datagrams",
-		.phrase = "datagrams{links} are reordered{p}{for}",
+		.phrase = "datagrams{links} are reordered by up to {delay}[ in bursts of about {burst}]{p}{for}",
 		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "how likely each"), BURST,
 			   TIME("delay", 1, 3600 * SEC, 1 * MS, 1 * SEC, 10 * MS, "maximum delay of a datagram"),
 			   FOR(100 * MS, 20 * SEC, 5 * SEC)},
@@ -216,14 +217,14 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "corrupt", .group = FAULT_NETWORK, .level = LEVEL_NAMED, .flags = KIND_WINDOW,
 		.help = "flips a bit in a datagram (in no preset, as checksums catch nearly all such errors)",
-		.phrase = "datagrams{links} are corrupted{p}{for}",
+		.phrase = "datagrams{links} are corrupted[ in bursts of about {burst}]{p}{for}",
 		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "how likely each"), BURST, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_CORRUPTED, EFFECTS},
 	},
 	{
 		.name = "corrupt-stream", .group = FAULT_NETWORK, .level = LEVEL_NAMED, .flags = KIND_WINDOW,
 		.help = "flips a bit in TCP data, undetected by the checksum (in no preset, as this is rare)",
-		.phrase = "TCP data{links} is corrupted{p}{for}",
+		.phrase = "TCP data{links} is corrupted[ in bursts of about {burst}]{p}{for}",
 		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "the probability per segment"), BURST, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_CORRUPTED, EFFECTS},
 	},
@@ -289,7 +290,7 @@ const struct fault_kind fault_kinds[] = {
 		.name = "eagain", .group = FAULT_CALLS, .level = LEVEL_DEFAULT, .flags = KIND_CALL | KIND_WINDOW,
 		.help = "non-blocking descriptors return EAGAIN for a while; as a random fault: on TCP and UDP only, where a kernel could "
 			"do so",
-		.phrase = "{call:a read or write} fails with EAGAIN{p}{for}",
+		.phrase = "{call:a read or write} fails with EAGAIN[ (the descriptor is ready {wait} later)]{p}{for}",
 		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"),
 			   TIME("wait", 1, 3600 * SEC, 10 * US, 20 * MS, 1 * MS, "time until the descriptor is ready again"),
 			   FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
@@ -383,7 +384,8 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "fsync-error", .group = FAULT_DISKS, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW | KIND_DISK,
 		.help = "writeback fails: fsync reports the error once, and the dirty pages are marked clean",
-		.phrase = "{call:a sync} fails with {errno}{p}{for}",
+		.phrase = "{call:a sync} fails with {errno}"
+			  "{evict:| (its pages leave the cache)| (its pages leave the cache at the restart)}{p}{for}",
 		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), ERRNO(EIO), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER), FAILING_DISK, EVICT},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "fsync+fdatasync+msync",
@@ -391,7 +393,8 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "fsync-lie", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW | KIND_DISK,
 		.help = "fsync reports success but makes nothing durable",
-		.phrase = "{call:a sync} makes nothing durable{p}{for}",
+		.phrase = "{call:a sync} makes nothing durable"
+			  "{what:| (only for files)| (only for directories)| (only for O_DSYNC)| (only for mappings)}{p}{for}",
 		.params = {WHOSE, CHANCE(10, 100, 100, "how likely each"),
 			   {.name = "what", .type = FV_WORD, .to = 0, .words = "all|files|directories|dsync|mappings",
 			    .help = "fsync of files or of directories, writes through O_DSYNC, msync"},
@@ -411,7 +414,8 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "disk-full", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
 		.help = "the disk is full: files cannot grow or be created until space is freed",
-		.phrase = "{call:a write} finds the disk full{p}{until:| until it frees space}{for}",
+		.phrase = "{call:a write} finds the disk full[ after {free}][ (with {errno})]"
+			  "{mapped:| (stores to mapped holes get SIGBUS)|}{p}{until:| until it frees space}{for}",
 		.params = {WHOSE, {.name = "free", .type = FV_BYTES, .min = 0, .max = 1ll << 50, .from = 1, .to = 64 << 10, .def = 0,
 				   .help = "bytes left; the write that exceeds them is short, and the next one fails"},
 			   ERRNO(ENOSPC), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER), FAILING_DISK, FULL_DISK},
@@ -445,7 +449,7 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "bad-write", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
 		.help = "silently corrupts a write: it is lost, overwrites other data, or has a bit flipped",
-		.phrase = "{call:a write} {how:is lost|is misdirected|has a bit flipped}{p}{for}",
+		.phrase = "{call:a write} {how:is lost|is misdirected|has a bit flipped}[ (by {distance})]{p}{for}",
 		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"),
 			   {.name = "how", .type = FV_WORD, .to = 2, .words = "lost|misdirected|flipped", .help = "the kind of corruption"},
 			   {.name = "distance", .type = FV_BYTES, .min = 0, .max = 1ll << 40, .from = 0, .to = 0, .def = 4096,
@@ -457,7 +461,7 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "bad-read", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
 		.help = "a read silently returns wrong data; the next read may be correct",
-		.phrase = "{call:a read} returns {how:another block|a flipped bit|zeros|random bytes}{p}{for}",
+		.phrase = "{call:a read} returns {how:another block|a flipped bit|zeros|random bytes}[ ({distance} away)]{p}{for}",
 		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"),
 			   {.name = "how", .type = FV_WORD, .to = 3, .words = "misdirected|flipped|zero|garbage",
 			    .help = "another block of the file; a flipped bit; zeros; random bytes"},
@@ -470,7 +474,8 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "bit-rot", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_NODES_ONLY | KIND_DISK,
 		.help = "corrupts data at rest in a file that the node has written",
-		.phrase = "a file[ {files}] of {node} {how:gets a flipped bit|gets zeros|gets random bytes|is truncated|gets old data}",
+		.phrase = "a file[ {files}] of {node} {how:gets a flipped bit|gets zeros|gets random bytes|is truncated|gets old data}"
+			  "[ ({bytes})][ at {offset} from its start]",
 		.params = {NODE, {.name = "files", .type = FV_TEXT, .help = "a pattern as for path=; default: any file"},
 			   {.name = "how", .type = FV_WORD, .to = 4, .words = "flip|zero|garbage|truncate|stale",
 			    .help = "a flipped bit; a block of zeros; a block of random bytes; truncation; a block's previous contents"},
@@ -505,7 +510,7 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "clock-strobe", .group = FAULT_CLOCKS, .level = LEVEL_HEAVY, .flags = KIND_WINDOW | KIND_NODES_ONLY,
 		.help = "a node's wall clock jumps back and forth",
-		.phrase = "the clock of {node} jumps back and forth by {by}{for}",
+		.phrase = "the clock of {node} jumps back and forth by {by} every {period}{for}",
 		.params = {NODE, TIME("by", 1, 10 * YEAR, 4 * MS, 262 * SEC, 200 * MS, "how far"),
 			   TIME("period", 1 * US, 3600 * SEC, 1 * MS, 1 * SEC, 10 * MS, "the duration of each jump"),
 			   FOR(10 * MS, 32 * SEC, 5 * SEC)},
@@ -582,7 +587,7 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "longer-load", .group = FAULT_RUN, .level = LEVEL_NONE, .flags = KIND_NO_FAULT | KIND_FOR_RUN,
 		.help = "the load of simrun workload lasts longer, as far as the duration of the run allows",
-		.phrase = "the load lasts {by} longer",
+		.phrase = "the load lasts {by} longer[, at 1/{slower} of its rate]",
 		.params = LONGER_LOAD_PARAMS,
 		.effects = {EFFECT_LOADS_LENGTHENED, EFFECTS},
 	},

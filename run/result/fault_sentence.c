@@ -3,7 +3,7 @@
  *
  *     {SETTING}        the setting's value, or its default
  *     {SETTING:a|b}    one text for each word that the setting can have
- *     [...]            only if the first setting in it was given, and is not zero
+ *     [...]            only if the first setting in it was given, and is not its default
  *     {node}           the target
  *     {message}        the affected message
  *     {call:NOUN}      the affected syscalls; NOUN unless call= names them
@@ -299,7 +299,8 @@ static bool is_given(const struct sentence *s, const char *section)
 	const int i = fault_param_index(s->f->kind, name, strcspn(name, ":}"));
 
 	ENSURE(i >= 0);
-	return plan_nodes(s->entry, i) || s->f->val[i].n;
+	return plan_nodes(s->entry, i) || s->f->val[i].text ||
+	       (s->f->val[i].set && s->f->val[i].n != s->f->kind->params[i].def);
 }
 
 static void add_phrase(const struct sentence *s)
@@ -582,6 +583,13 @@ static void add_outcome(const struct fault_outcome *o, struct buf *out)
 		buf_adds(out, "; its command failed");
 }
 
+static void add_lasting(const struct sentence *s)
+{
+	add_choice(s->out, "|, and so at every retry|, also beyond simrun quiet", fault_lasts(s->f));
+	if (fault_lasts(s->f) == LASTS_RETRIES && is_given(s, "{times}"))
+		buf_addf(s->out, " (at most %" PRId64 " times)", fault_spec_number(s->f, "times"));
+}
+
 static void add_sigkill(const struct sentence *s)
 {
 	if (!s->entry->outcome.effect[EFFECT_SIGKILLS] || !fault_kind_has(s->f->kind, "grace"))
@@ -623,7 +631,7 @@ void fault_sentence(const struct plan *plan, const struct plan_entry *entry, con
 		add_trigger(&s);
 		add_late_start(&s);
 	}
-	add_choice(out, "|, and so at every retry|, also beyond simrun quiet", fault_lasts(s.f));
+	add_lasting(&s);
 	add_outcome(&entry->outcome, out);
 	add_sigkill(&s);
 	add_restart(&s);

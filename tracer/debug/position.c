@@ -438,7 +438,7 @@ void position_each_wait(struct sim *s, const char *late_node, void (*visit)(stru
 			add_frames(b, ", in ", frames, &text);
 			visit(s, &(struct brief_wait){node, text.data, b->thread->proc,
 						      is_command && !has_own_line(b) ? b->thread->comm : NULL,
-						      is_command, b->is_await});
+						      is_command, b->is_await, wanted <= WANTS_LOCK});
 			strvec_add(&nodes, node);
 			buf_clear(&text);
 		}

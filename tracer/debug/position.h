@@ -29,6 +29,7 @@ struct brief_wait {
 	const char *program; /* of a command that has no source lines; or NULL */
 	bool is_command;     /* a descendant of the driver, unless it only lets time pass */
 	bool is_await;
+	bool wants_lock; /* or a fault holds up its syscall */
 };
 
 /* The same in brief. A node with threads in its own code has only those. */

@@ -502,6 +502,7 @@ static void add_wait(struct sim *s, const struct brief_wait *w)
 	struct talk_event *e = add_event(s->recorder, TALK_WAIT, sim_elapsed_ns(s), w->node, xstrdup(w->text));
 
 	e->is_await = w->is_await;
+	e->wants_lock = w->wants_lock;
 	e->is_cut_off = map_count(&s->recorder->cut_off, (uint64_t)w->proc->pid);
 	e->process = w->is_command ? w->proc->pid : 0;
 	e->program = w->program ? xstrdup(w->program) : NULL;

@@ -117,6 +117,7 @@ void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf 
 			buf_addf(out, ",\"process\":%d", e->process);
 		add_member(out, "program", e->program);
 		buf_adds(out, e->is_cut_off ? ",\"cut_off\":true" : "");
+		buf_adds(out, e->wants_lock ? ",\"wants_lock\":true" : "");
 		if (e->kind == TALK_DATA && !e->from_client)
 			buf_adds(out, ",\"reply\":true");
 		if (e->is_routine)

@@ -68,6 +68,7 @@ struct talk_event {
 	bool is_buffered;  /* it was written, but TCP has never sent it */
 	bool is_regrouped; /* TCP has joined or split the program's writes, so its text may not be one request */
 	bool is_await;     /* of a wait: it is a chain of async functions */
+	bool wants_lock;   /* of a wait: it is for a lock, or in a syscall that a fault holds up */
 	bool is_cut_off;   /* of a wait: its process awaits a connection that has lost a message, or its server */
 	bool in_excerpt;
 

@@ -30,6 +30,8 @@ enum {
 struct mark {
 	enum relevance offered, taken;
 	bool is_named;
+	bool is_operation; /* of the symptom's example */
+	bool is_to_the_point;
 	struct turn *follows;
 	size_t line;
 };
@@ -43,7 +45,8 @@ struct chooser {
 	struct map shapes; /* the number of requests with each shape, from any node to any node */
 	struct map peers;  /* routes */
 	size_t room, used;
-	bool has_named; /* the symptom names an exchange */
+	bool has_named;           /* the symptom names an exchange */
+	const json_t *operations; /* of the symptom's example; or NULL */
 };
 
 static struct mark *mark_of(const struct chooser *c, const struct turn *t)
@@ -287,8 +290,14 @@ static void offer_named(struct chooser *c, const json_t *symptom)
 	const char *text = operations ? "" : json_text_at(symptom, "text");
 	unsigned of_clients = 0, of_peers = 0;
 
-	for (size_t i = 0; i < json_array_size(operations); i++)
-		offer(c, exchange_of_operation(&c->x, json_array_get(operations, i)), RELEVANCE_DECIDING);
+	for (size_t i = 0; i < json_array_size(operations); i++) {
+		const struct turn *request = exchange_of_operation(&c->x, json_array_get(operations, i));
+
+		offer(c, request, RELEVANCE_DECIDING);
+		if (request)
+			mark_of(c, request)->is_operation = true;
+	}
+	c->operations = operations;
 	for (size_t n; *text; text += MAX(n, (size_t)1))
 		if ((n = word_length(text)) > 1)
 			name_word(c, text, n);
@@ -437,6 +446,33 @@ static size_t exchange_around(const struct chooser *c, struct turn *t, struct tu
 	return n;
 }
 
+/* Returns whether the exchange of `t` has the key of an operation of the symptom's example. */
+static bool has_failed_key(const struct chooser *c, const struct turn *t)
+{
+	for (size_t i = 0; i < json_array_size(c->operations); i++) {
+		const char *key = json_text_at(json_array_get(c->operations, i), "key");
+
+		if (!*key || exchange_has_word(t->request ?: t, key, strlen(key)))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Returns whether the exchange of `t` is about the key or the message that failed, or shows what a fault did. If the
+ * symptom names no exchange, that holds for each one that can be read.
+ */
+static bool is_to_the_point(const struct chooser *c, const struct turn *t, enum relevance relevance)
+{
+	if (relevance == RELEVANCE_HIT || !turn_is(t, "data") || is_trigger(t) || mark_of(c, t)->is_operation ||
+	    *json_text_at(t->event, "note"))
+		return true;
+	if (c->operations && c->has_named)
+		return has_failed_key(c, t) && (relevance >= RELEVANCE_UNUSUAL || !c->first_fault || t > c->first_fault);
+	return relevance >= RELEVANCE_UNUSUAL ||
+	       (!c->has_named && turn_is_readable(t) && !event_has_only_noise(t->event));
+}
+
 static void take(struct chooser *c, struct turn *t, enum relevance relevance)
 {
 	struct turn *turns[EXCHANGE_TURNS];
@@ -454,6 +490,7 @@ static void take(struct chooser *c, struct turn *t, enum relevance relevance)
 
 		m->taken = MAX(m->taken, relevance);
 		m->is_named |= mark_of(c, t)->is_named;
+		m->is_to_the_point |= is_to_the_point(c, t, relevance);
 		if (i && !m->follows && turns[i - 1] < turns[i])
 			m->follows = turns[i - 1];
 	}
@@ -500,7 +537,7 @@ static bool is_missed(const struct chooser *c, const struct turn *missing)
 static void add_line(const struct chooser *c, struct turn *t, struct excerpt *out)
 {
 	struct mark *m = mark_of(c, t);
-	struct excerpt_line line = {t->event, m->taken, .is_named = m->is_named};
+	struct excerpt_line line = {t->event, m->taken, .is_aside = m->taken && !m->is_to_the_point, .is_named = m->is_named};
 
 	m->line = out->n;
 	if (m->follows) {

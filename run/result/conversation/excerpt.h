@@ -25,6 +25,7 @@ struct excerpt_line {
 	enum relevance relevance;
 	size_t follows;        /* the previous line of its exchange is so many lines earlier; 0: it is the first */
 	bool is_followed;      /* its exchange has a later line */
+	bool is_aside;         /* its exchange is not about the key or the message that failed */
 	bool is_named;         /* by the symptom, so its text must not be cut */
 	const json_t *request; /* that it answers, if other messages are between the two; or NULL */
 };

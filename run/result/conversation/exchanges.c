@@ -126,6 +126,59 @@ bool turn_is_readable(const struct turn *t)
 	return false;
 }
 
+/* Returns the length of the longest word that does not mix upper and lower case. Digits count as either case. */
+static size_t longest_plain_word(const char *text)
+{
+	size_t lower = 0, upper = 0, longest = 0;
+
+	for (const unsigned char *c = (const unsigned char *)text; *c; c++) {
+		const bool is_either = isdigit(*c) || strchr("._-/:", *c);
+
+		lower = is_either || islower(*c) ? lower + 1 : 0;
+		upper = is_either || isupper(*c) ? upper + 1 : 0;
+		longest = MAX(longest, MAX(lower, upper));
+	}
+	return longest;
+}
+
+bool event_has_only_noise(const json_t *event)
+{
+	/*
+	 * One random byte in six continues a word of a given case. A word counts if random data needs 40 times the
+	 * message's size to have one as long; with both cases, at most one random message in 20 then has such a word.
+	 */
+	enum { BYTE_ODDS = 6, MESSAGE_ODDS = 40 };
+	double bytes_needed = 1;
+
+	if (!json_flag_at(event, "binary"))
+		return false;
+	for (size_t n = longest_plain_word(json_text_at(event, "text")); n; n--)
+		bytes_needed *= BYTE_ODDS;
+	return bytes_needed < MESSAGE_ODDS * (double)json_count_at(event, "bytes");
+}
+
+bool exchanges_all_answered(const struct exchanges *x, const char *node, int64_t ns)
+{
+	struct strvec clients = {0}; /* those with a later request */
+	bool is_owed = false, has_request;
+
+	for (const struct turn *t = x->end; t-- > x->v;) {
+		bool is_last;
+
+		if (!t->is_request || t->ns > ns || strcmp(t->to, node) != 0)
+			continue;
+		is_last = !strvec_has(&clients, t->from);
+		if (is_last)
+			strvec_add(&clients, t->from);
+		/* A client that has closed the connection, and has gone on with another request, no longer waits. */
+		if (!t->answer || t->answer->ns > ns)
+			is_owed |= is_last || !t->next;
+	}
+	has_request = clients.n > 0;
+	strvec_clear(&clients);
+	return has_request && !is_owed;
+}
+
 bool turn_is_redirected(const struct turn *request)
 {
 	const struct decoded_message *reply = request->answer ? records_main(&request->answer->records) : NULL;

@@ -44,6 +44,16 @@ bool turn_is(const struct turn *t, const char *kind);
 bool turn_asks(const struct turn *t);
 /* Whether its text tells it from other messages. */
 bool turn_is_readable(const struct turn *t);
+/*
+ * Returns whether the event is a binary message whose strings are no longer than those that random bytes of its size
+ * have by chance, as in encrypted or compressed data.
+ */
+bool event_has_only_noise(const json_t *event);
+/*
+ * Returns whether `node` has received requests, and has left none of its clients waiting at `ns`. Its threads are then
+ * idle, as far as its messages show.
+ */
+bool exchanges_all_answered(const struct exchanges *x, const char *node, int64_t ns);
 /* Whether its answer only names another server. */
 bool turn_is_redirected(const struct turn *request);
 /* Whether the request or its answer has these `n` bytes as a whole word. */

@@ -40,7 +40,7 @@ const json_t *conversation_quote_trigger(const json_t *events, const char *fault
 	if (at == json_array_size(events))
 		return NULL;
 	exchanges_index(&x, events);
-	is_readable = turn_is_readable(&x.v[at]);
+	is_readable = turn_is_readable(&x.v[at]) && !event_has_only_noise(x.v[at].event);
 	if (is_readable)
 		add_message(&x.v[at], out);
 	exchanges_clear(&x);

@@ -102,6 +102,11 @@ static void test_targets_and_settings(void **state)
 		{"late-message:on=a,data=GET.*cart",
 		 "when a first sends \"GET ... cart\", the message is held back for 1 s"},
 		{"late-message:on=a,data=GET", "when a first sends \"GET\", the message is held back for 1 s"},
+		{"slow-link:from=a,to=b,delay=1ms,bandwidth=30000,at=0s",
+		 "packets from a to b take 1 ms longer and are limited to 30000 bytes per second for 5 s, at 0 s"},
+		{"slow-link:delay=1ms,jitter=0s,bandwidth=0,at=0s", "packets take 1 ms longer for 5 s, at 0 s"},
+		{"bit-rot:node=a,files=wal,how=zero,offset=0,at=1s",
+		 "a file wal of a gets zeros at 0 bytes from its start, at 1 s"},
 		{"clog:nodes=a,at=1s", "packets from and to a are held back for 1 s, at 1 s"},
 		{"power:node=a,with=b,spec=most,disk=wipe,at=1s",
 		 "a loses power together with b for 1 s and gets an empty disk, at 1 s"},
@@ -183,6 +188,58 @@ static bool check_kind(const struct fault_kind *kind, const char *trigger, const
 	return valid;
 }
 
+/* Returns whether a sentence may leave out the setting, because the find reports its effect in another way. */
+static bool is_reported_elsewhere(const struct fault_kind *kind, const struct fault_param *p)
+{
+	/* The report of a power loss lists what the first four did. The timeline has the restarts and SIGKILLs. */
+	static const char names[] = "policy|state|stores|lose|then|grace";
+	/* These only choose what the fault can hit, or save CPU time. */
+	static const char choices[] = "scope|local|doze";
+
+	return (kind->flags & KIND_GENERATOR) || is_about_lasting(kind, p) ||
+	       word_index(names, p->name, strlen(p->name)) >= 0 || word_index(choices, p->name, strlen(p->name)) >= 0;
+}
+
+/* Appends the sentence of a fault that has its required settings, and `setting`. */
+static void add_sentence_with(const struct fault_kind *kind, const char *setting, struct buf *out)
+{
+	struct buf fault = {0};
+	struct plan plan = {0};
+
+	buf_addf(&fault, "%s:", kind->name);
+	add_settings(&fault, kind, false);
+	buf_addf(&fault, "%s%s", setting, kind->flags & KIND_AT_START ? "id=x" : "at=1s");
+	add(&plan, fault.data);
+	fault_sentence(&plan, &plan.v[0], NULL, out);
+	plan_clear(&plan);
+	buf_clear(&fault);
+}
+
+static void test_every_setting_changes_the_sentence(void **state)
+{
+	static const char *const values[] = {
+		[FV_TIME] = "7s", [FV_COUNT] = "7",   [FV_BYTES] = "7",      [FV_CHANCE] = "7%", [FV_ERRNO] = "EDQUOT",
+		[FV_NODE] = "a",  [FV_NODES] = "b+c", [FV_GROUPS] = "a|b+c", [FV_TEXT] = "x"};
+
+	for (const struct fault_kind *kind = fault_kinds; kind < fault_kinds + fault_nkinds(); kind++)
+		for (const struct fault_param *p = kind->params; p->name; p++) {
+			const char *word = p->words ? strchr(p->words, '|') + 1 : NULL; /* the second one */
+			struct buf setting = {0}, with = {0}, without = {0};
+
+			if (p->required || is_reported_elsewhere(kind, p))
+				continue;
+			buf_addf(&setting, "%s=%.*s,", p->name, word ? (int)strcspn(word, "|") : 99,
+				 word ?: values[p->type]);
+			add_sentence_with(kind, setting.data, &with);
+			add_sentence_with(kind, "", &without);
+			if (!strcmp(with.data, without.data))
+				fail_msg("%s:%s is only '%s'", kind->name, setting.data, with.data);
+			buf_clear(&setting);
+			buf_clear(&with);
+			buf_clear(&without);
+		}
+}
+
 static void test_every_kind_with_every_trigger(void **state)
 {
 	static const char *const triggers[][2] = {
@@ -222,7 +279,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_triggers),       cmocka_unit_test(test_targets_and_settings),
-		cmocka_unit_test(test_outcomes),       cmocka_unit_test(test_every_kind_with_every_trigger),
+		cmocka_unit_test(test_outcomes),
+		cmocka_unit_test(test_every_setting_changes_the_sentence),       cmocka_unit_test(test_every_kind_with_every_trigger),
 		cmocka_unit_test(test_lasting_faults),
 	};
 

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "run/result/conversation/excerpt.h"
+#include "run/result/conversation/exchanges.h"
 #include "store/migrate/migrate.h"
 #include "symptom/example.h"
 
@@ -166,11 +167,86 @@ static void servers_are_named_only_if_certain(void **state)
 		       "stale: key k: write of 3 at c was acknowledged, then read returned 2");
 }
 
+/* Checks which requests of the excerpt are not asides. `symptom` is JSON. */
+static void expect_brief(const char *symptom, const char *lines, const char *expected)
+{
+	json_t *events = conversation_of(lines), *j = json_loads(symptom, 0, NULL);
+	const struct excerpt x = excerpt_choose(events, j);
+	struct buf shown = {0};
+
+	assert_non_null(j);
+	for (const struct excerpt_line *l = x.v; l < x.v + x.n; l++)
+		if (!l->is_aside && !strcmp(json_text_at(l->event, "from"), "driver"))
+			buf_addf(&shown, "%s|", json_text_at(l->event, "text"));
+	assert_string_equal(shown.data, expected);
+	buf_clear(&shown);
+	free(x.v);
+	json_decref(j);
+	json_decref(events);
+}
+
+static void a_brief_excerpt_follows_the_key(void **state)
+{
+	static const char lines[] = "*driver>b 1 SET pear 3|*b<driver 1 OK|*driver>b 2 SET plum 4|*b<driver 2 OK|fault|"
+				    "!driver>b 3 SET fig 5|*b<driver 3 OK|*driver>b 4 GET pear|*b<driver 4 2|"
+				    "*driver>b 5 GET plum|*b<driver 5 4|failure";
+
+	expect_brief("{}", lines, "SET pear 3|SET plum 4|SET fig 5|GET pear|GET plum|");
+	/* The last request stays, because it may have caused the failure. */
+	expect_brief("{\"text\":\"pear is lost\"}", lines, "SET pear 3|SET fig 5|GET pear|GET plum|");
+	expect_brief("{\"example\":{\"operations\":[{\"key\":\"pear\",\"call_ns\":80000000,\"return_ns\":90000000},"
+		     "{\"key\":\"pear\",\"call_ns\":10000000,\"return_ns\":20000000}]}}",
+		     lines, "SET pear 3|SET fig 5|GET pear|");
+}
+
+static bool is_noise(const char *text, int bytes)
+{
+	json_t *event = json_pack("{s:b, s:s, s:i}", "binary", true, "text", text, "bytes", bytes);
+	const bool is = event_has_only_noise(event);
+
+	json_decref(event);
+	return is;
+}
+
+static void ciphertext_names_no_message(void **state)
+{
+	assert_true(is_noise("IkrEp fAJt z7qa J3do'", 417));
+	assert_true(is_noise("abcde", 4096));
+	assert_false(is_noise("alice", 31));
+	assert_false(is_noise("x9Qz orders/eu-7", 4096));
+	assert_false(is_noise("PUBLISH", 400));
+}
+
+static bool has_answered(const char *lines)
+{
+	json_t *events = conversation_of(lines);
+	struct exchanges x;
+	bool has;
+
+	exchanges_index(&x, events);
+	has = exchanges_all_answered(&x, "db", INT64_MAX);
+	exchanges_clear(&x);
+	json_decref(events);
+	return has;
+}
+
+static void a_server_is_idle_once_it_has_answered(void **state)
+{
+	assert_true(has_answered("driver>db 1 one|db<driver 1 1"));
+	assert_true(has_answered("driver>db 1 one|driver>db 1 close|driver>db 2 one|db<driver 2 1"));
+	assert_false(has_answered("driver>db 1 one|driver>db 1 close"));
+	assert_false(has_answered("driver>db 1 stuck|driver>db 2 health|db<driver 2 ok"));
+	assert_false(has_answered("db>driver 1 one"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(messages_are_chosen),
 		cmocka_unit_test(a_reply_follows_an_earlier_close),
+		cmocka_unit_test(a_brief_excerpt_follows_the_key),
+		cmocka_unit_test(ciphertext_names_no_message),
+		cmocka_unit_test(a_server_is_idle_once_it_has_answered),
 		cmocka_unit_test(servers_are_named_only_if_certain),
 	};
 
