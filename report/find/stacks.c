@@ -136,7 +136,8 @@ void stacks_add_blocked(const json_t *result, const struct thread_focus *focus, 
 
 		describe_blocked(thread, &stack, &text);
 		if (!shows_wait(out, before, json_text_at(thread, "node"), &stack)) {
-			find_lines_add(out, ROLE_WAIT, shown ? RANK_CONTEXT : RANK_REACTION, text.data)->is_detail = is_detail;
+			find_lines_add(out, ROLE_WAIT, shown ? RANK_CONTEXT : RANK_REACTION, text.data)->is_detail =
+				is_detail;
 			shown += !is_detail;
 		}
 		stack_clear(&stack);

@@ -10,8 +10,7 @@ static const struct {
 } rows[EXPLORED_ROWS] = {
 	[EXPLORED_LINES] = {"source lines ran", ""},
 	[EXPLORED_REQUESTS] = {"request faults tried", " (ways to lose, delay or fail a type of request to a server)"},
-	[EXPLORED_CRASHES] =
-		{"crash points tried", " (places between file operations; many crashes hit the same one)"},
+	[EXPLORED_CRASHES] = {"crash points tried", " (places between file operations; many crashes hit the same one)"},
 	[EXPLORED_RECOVERY] = {"crash points in recovery tried", " (a second crash while a server restarts)"},
 	[EXPLORED_SWITCHES] = {"thread switch points tried", " (places where threads access the same memory)"},
 };
@@ -46,8 +45,8 @@ void explored_html(const struct explored *e, struct buf *out)
 
 		if (c->total)
 			buf_addf(out,
-				 "%s<tr><td class=\"n\">%" PRIu64 " of %" PRIu64 "<td>%s%s<td><progress value=\"%" PRIu64
-				 "\" max=\"%" PRIu64 "\"></progress></tr>\n",
+				 "%s<tr><td class=\"n\">%" PRIu64 " of %" PRIu64
+				 "<td>%s%s<td><progress value=\"%" PRIu64 "\" max=\"%" PRIu64 "\"></progress></tr>\n",
 				 shown++ ? "" : "<div class=\"panel\" id=\"explored\"><table>\n", c->done, c->total,
 				 rows[i].name, rows[i].meaning, c->done, c->total);
 	}

@@ -95,8 +95,9 @@ static void add_content(const json_t *event, enum extent extent, size_t width, s
 	const char *callers = extent == EXTENT_BRIEF ? "" : json_text_at(event, "callers");
 	const int64_t bytes = json_count_at(event, "bytes");
 	struct records binary = json_flag_at(event, "binary") ? records_of_event(event) : (struct records){0};
-	const bool has_text = extent == EXTENT_WHOLE || !binary.n ||
-			      (binary.v[0].role != DECODED_OPAQUE && (extent == EXTENT_EXCERPT || !event_has_only_noise(event)));
+	const bool has_text =
+		extent == EXTENT_WHOLE || !binary.n ||
+		(binary.v[0].role != DECODED_OPAQUE && (extent == EXTENT_EXCERPT || !event_has_only_noise(event)));
 
 	add_text(has_text ? json_text_at(event, "text") : "", width, line);
 	if (binary.n) {
@@ -204,7 +205,8 @@ static void add_waits(const struct excerpt *x, const struct thread_focus *focus,
 		if (*json_text_at(event, "program"))
 			buf_addf(&text, "(%.*s) ", NAME_WIDTH, json_text_at(event, "program"));
 		buf_addf(&text, "%.*s", WHOLE_WIDTH, json_text_at(event, "text"));
-		find_lines_add(out, ROLE_WAIT, shown < 2 ? RANK_REACTION : RANK_CONTEXT, text.data)->is_detail = is_detail;
+		find_lines_add(out, ROLE_WAIT, shown < 2 ? RANK_REACTION : RANK_CONTEXT, text.data)->is_detail =
+			is_detail;
 		shown += !is_detail;
 		buf_clear(&text);
 	}
@@ -218,7 +220,8 @@ static void explain_hidden(const struct excerpt *x, struct find_lines *out)
 	for (size_t i = 0; i < x->n; i++) {
 		struct records records = records_of_event(x->v[i].event);
 
-		hides |= !x->v[i].is_aside && records.n && records.v[0].hides_strings && records.v[0].role != DECODED_OPAQUE;
+		hides |= !x->v[i].is_aside && records.n && records.v[0].hides_strings &&
+			 records.v[0].role != DECODED_OPAQUE;
 		records_clear(&records);
 	}
 	if (hides)

@@ -468,7 +468,8 @@ static bool is_to_the_point(const struct chooser *c, const struct turn *t, enum 
 	    *json_text_at(t->event, "note"))
 		return true;
 	if (c->operations && c->has_named)
-		return has_failed_key(c, t) && (relevance >= RELEVANCE_UNUSUAL || !c->first_fault || t > c->first_fault);
+		return has_failed_key(c, t) &&
+		       (relevance >= RELEVANCE_UNUSUAL || !c->first_fault || t > c->first_fault);
 	return relevance >= RELEVANCE_UNUSUAL ||
 	       (!c->has_named && turn_is_readable(t) && !event_has_only_noise(t->event));
 }
@@ -537,7 +538,8 @@ static bool is_missed(const struct chooser *c, const struct turn *missing)
 static void add_line(const struct chooser *c, struct turn *t, struct excerpt *out)
 {
 	struct mark *m = mark_of(c, t);
-	struct excerpt_line line = {t->event, m->taken, .is_aside = m->taken && !m->is_to_the_point, .is_named = m->is_named};
+	struct excerpt_line line = {t->event, m->taken, .is_aside = m->taken && !m->is_to_the_point,
+				    .is_named = m->is_named};
 
 	m->line = out->n;
 	if (m->follows) {

@@ -36,8 +36,11 @@ finds() {
 	local runs
 	for runs in 8 0; do
 		exits 1 "a hunt with -shrink $runs" simrun hunt -j 1 -runs 60 -until-fail -shrink "$runs" -faults pause sh -c "$server $shop pay"
-		clean "its find has messages, and the server's thread" "$(said '== fault: pause on shop$' 'driver -> shop .*POST' \
-			'shop waits for .* in serve \(shop.py:' '== the run fails' 2>&1)"
+		clean 'its find has messages' "$(said '== fault: pause on shop$' 'driver -> shop .*POST' \
+			'== the run fails' 2>&1)"
+		equal "its conversation has the server's thread" "$(jq -sr 'map(select(.kind == "wait").node) | unique | join(" ")' \
+			"$(sed -n 's/^reproduce: .* replay //p' "$out_file")/conversation.jsonl")" shop
+		silent 'which the find omits, because the server has answered' 'shop waits for'
 		silent 'but no line like those of the run without faults' 'shop \| payment'
 		holds 'and is short' "$(sed -n '/^failure 1/,/^reproduce/p' "$out_file" | wc -l) <= 40"
 	done

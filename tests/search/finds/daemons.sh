@@ -74,10 +74,12 @@ logs() {
 }
 
 messages() {
-	answers 1 'a binary message has its size and its senders, without the wrapper' 'driver -> sink #2 +12 bytes, sync_backup < main$' \
-		"${hunt[@]}" -runs 1 sh -c "$sink ./daemon binary"
+	exits 1 'a hunt with binary messages' "${hunt[@]}" -runs 1 sh -c "$sink ./daemon binary"
+	equal 'the last request has its size and its senders, without the wrapper' \
+		"$(jq -sc 'map(select(.kind == "data" and .from == "driver")) | last | [.bytes, .callers]' \
+			"$(sed -n 's/^reproduce: .* replay //p' "$out_file")/conversation.jsonl")" '[12,"sync_backup < main"]'
 	silent_text 'but not its bytes' '\x00'
-	says_text 'which are on the page' '\\x00\\x02' "$(sed -n 's/^  page:   \(.*\)  #.*/\1/p' "$out_file")"
+	says_text 'which are on the page' '\\x00\\x02' "$(sed -n 's/^  page: *//p' "$out_file")"
 	succeeds 'a hunt of such messages' simrun hunt -j 1 -seed 1 -runs 1 -html page.html sh -c "$sink ./daemon binary; :"
 	says 'says that it does not know them' 'cannot recognise them' page.html
 	silent 'and has no table of them' 'other requests' page.html

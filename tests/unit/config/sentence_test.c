@@ -278,9 +278,11 @@ static void test_lasting_faults(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_triggers),       cmocka_unit_test(test_targets_and_settings),
+		cmocka_unit_test(test_triggers),
+		cmocka_unit_test(test_targets_and_settings),
 		cmocka_unit_test(test_outcomes),
-		cmocka_unit_test(test_every_setting_changes_the_sentence),       cmocka_unit_test(test_every_kind_with_every_trigger),
+		cmocka_unit_test(test_every_setting_changes_the_sentence),
+		cmocka_unit_test(test_every_kind_with_every_trigger),
 		cmocka_unit_test(test_lasting_faults),
 	};
 
