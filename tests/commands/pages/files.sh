@@ -12,7 +12,7 @@ run=.simrun/seed-1
 page=$run/report.html
 
 exits 1 'a failing run' simrun -q "${faults[@]}" -env SECRET=hunter2 -json result ./cluster.sh
-says 'the report names its page' "^  page: +$page  #"
+says 'the report names its page' "^  page: +$page\$"
 equal 'so does JSON' "$(jq -r .page_file result)" $page
 exits 0 'timeline.html is still there' test -s $run/timeline.html
 equal 'the states of the nodes, in tenths of seconds' \

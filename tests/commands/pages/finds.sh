@@ -44,7 +44,7 @@ equal 'an empty line precedes it' "$(grep -B1 '^failure 1' "$out_file" | grep -c
 says 'the fault is a sentence' '^  (cause|fault):  db crashes .simrun kills it. and stays down for 1 ms'
 says 'the first line after the fault is shown' '^ +1\.[0-9]+s  db \| db recovers$'
 says 'and the last lines of the driver' '^ +5\.[0-9]+s  driver \| checking$'
-says 'the page is named' "^  page:   $dir/report.html  #"
+says 'the page is named' "^  page:   $dir/report.html\$"
 says 'and the debugger, on the node and not on the shell' "^  debug:  simrun replay -gdb db $dir$"
 silent 'there is no bookkeeping' ':id=|tested:|behaviours? seen|^faults:|first in run'
 silent 'a pipe gets no escape sequence' "$escape"
