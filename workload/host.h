@@ -9,6 +9,7 @@
 #define WORKLOAD_HOST_H
 
 #include "base/buf.h"
+#include "workload/record.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -72,6 +73,10 @@ struct workload_host {
 	int64_t (*record)(struct workload_host *host, const char *message);
 	/* How many of n operations are to be made. */
 	int64_t (*budget)(struct workload_host *host, int64_t n);
+	/* Sees each step of the fill. May be NULL. */
+	void (*fill_progressed)(struct workload_host *host, const struct fill_progress *fill);
+	/* Returns the number of syscalls that the whole run has made. It may be NULL without AGE_WHILE_CHEAP. */
+	uint64_t (*calls)(struct workload_host *host);
 	/* Declares the end of set-up. Returns for how long faults may last at most. */
 	int64_t (*begin_faults)(struct workload_host *host);
 	/* At the end of the load: for how much longer it is to go on. May be NULL. */

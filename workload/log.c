@@ -48,6 +48,11 @@ static json_t *log_probe(struct generator *g)
 	return log_poll(g, 0, 0);
 }
 
+static json_t *log_fill(struct generator *g)
+{
+	return log_send(g, g->filled % g->keys);
+}
+
 static bool has_commits(const struct generator *g)
 {
 	return generator_offers(g, "commit_offsets") && generator_offers(g, "list_committed_offsets");
@@ -190,6 +195,7 @@ const struct workload_kind kind_log = {
 		       "\"offsets\":{\"KEY\":N} to a list, with whole numbers from 0",
 	.optional = (const char *const[]){"commit_offsets", "list_committed_offsets", NULL},
 	.probe = log_probe,
+	.fill = log_fill,
 	.generate = log_generate,
 	.result = log_result,
 	.completed = log_completed,

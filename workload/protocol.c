@@ -18,7 +18,7 @@ static const int64_t definite_codes[] = {
 
 static int append_text(const char *text, size_t n, void *out)
 {
-	buf_addf(out, "%.*s", (int)n, text);
+	buf_add(out, text, n);
 	return 0;
 }
 

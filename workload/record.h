@@ -11,6 +11,20 @@
 /* Without -available, measurements and hunts assume this bound. */
 #define USUAL_AVAILABLE_NS INT64_C(30000000000)
 
+/* The guests' variables that age a store: the number of writes in set-up, and the least time from the first to the load. */
+#define FILL_VARIABLE "SIMRUN_FILL"
+#define AGE_VARIABLE "SIMRUN_AGE"
+#define AGE_WHILE_CHEAP_TEXT "auto"
+
+enum fill_stage { FILL_NONE, FILL_WRITES, FILL_IDLES, FILL_DONE, FILL_REFUSED };
+
+/* How far a workload's fill has come. */
+struct fill_progress {
+	enum fill_stage stage;
+	int64_t writes;    /* including one that is open or has failed */
+	int64_t length_ns; /* with the idle time */
+};
+
 /* How the history is to be checked. An empty string stands for the checker's default. */
 struct workload_checker {
 	char model[24], consistency[48], order[16], initial[24], undone_reads[8];
@@ -24,6 +38,10 @@ struct workload_record {
 	int64_t available_ns, timeout_ns, writes_per_s;
 	bool has_free_rate, has_free_mix; /* a hunt may change them */
 	bool was_liveness;                /* up to 0.6.0, its lost write had that class */
+	bool has_free_fill;               /* it can have a fill, and lacks -fill */
+	bool has_large_fill;              /* the writes of such a fill have large values */
+	struct fill_progress fill;
+	int64_t fill_start_ns; /* since the start of the run */
 };
 
 #endif

@@ -2,6 +2,7 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "checker/txn/txn.h"
 #include "vclock/clock.h"
 #include "workload/kind.h"
@@ -33,6 +34,16 @@ int workload_parse_retention(const char *text, int64_t *retention, struct err *e
 		*retention = RETENTION_ANY;
 	else if (*end || *retention < 1 || *retention == INT64_MAX)
 		return err_set(e, 0, "expected the number of messages that a key keeps, from 1, or any");
+	return 0;
+}
+
+int workload_parse_fill(const char *text, int64_t *fill, struct err *e)
+{
+	uint64_t writes;
+
+	if (parse_u64(text, &writes, &(struct err){0}) < 0 || writes > WORKLOAD_FILL_MAX)
+		return err_set(e, 0, "expected a number of writes from 0 to %d", WORKLOAD_FILL_MAX);
+	*fill = (int64_t)writes ?: FILL_OFF;
 	return 0;
 }
 
@@ -141,6 +152,8 @@ int workload_spec_check(const struct workload_spec *spec, struct err *e)
 			       "-available must be more than twice -timeout (default: 2s); raise it, or lower that");
 	if (spec->retention && kind != &kind_log)
 		return err_set(e, 0, "-retention applies only to the workload log; leave it out");
+	if (spec->fill > 0 && !kind->fill)
+		return err_set(e, 0, "-fill applies only to the workloads kv, list-append and log; leave it out");
 	if (spec->lease_ns && kind != &kind_lock)
 		return err_set(e, 0, "-lease applies only to the workload lock; leave it out");
 	if (spec->lease_ns % NS_PER_MS)
@@ -164,7 +177,7 @@ void workload_spec_complete(struct workload_spec *spec)
 	const struct wire_protocol *protocol = wire_protocol_of(spec);
 
 	default_to(&spec->clients, MAX(count_targets(spec), 4U));
-	default_to(&spec->keys, kind->keys);
+	default_to(&spec->keys, spec->fill > 0 && kind->filled_keys ? kind->filled_keys : kind->keys);
 	default_to(&spec->rate, 20);
 	default_to(&spec->write_percent, 50);
 	default_to(&spec->for_ns, 10 * NS_PER_S);

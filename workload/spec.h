@@ -8,11 +8,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { WORKLOAD_CLIENTS_MAX = 256, WORKLOAD_KEYS_MAX = 1000, WORKLOAD_RATE_MAX = 1000000 };
+enum { WORKLOAD_CLIENTS_MAX = 256, WORKLOAD_KEYS_MAX = 1000, WORKLOAD_RATE_MAX = 1000000, WORKLOAD_FILL_MAX = 1000000 };
 #define WORKLOAD_TIME_MAX INT64_C(31536000000000000) /* a year, in nanoseconds */
 
 /* The retention of a store that may drop any prefix of a log. */
 enum { RETENTION_ANY = -1 };
+/* The value of `fill` for -fill 0, and that of `age_ns` for a fill and an idle time that end once they get costly. */
+enum { FILL_OFF = -1, AGE_WHILE_CHEAP = -1 };
 
 /* The operations that a shell command can perform. */
 enum shell_op {
@@ -38,6 +40,8 @@ struct workload_spec {
 	int64_t available_ns; /* the promise of -available; 0: none */
 	int64_t retention;    /* of log: so many of a key's newest messages are kept; 0: all are */
 	int64_t lease_ns;     /* of lock */
+	int64_t fill;         /* the number of writes before the load */
+	int64_t age_ns;       /* the load begins at least so long after the fill has begun */
 	const char *model, *consistency, *order;
 	const char *undone_reads; /* "fail" or "accept" */
 	bool has_other_checker;   /* the run has its own order or a custom model, which may allow stale reads */
@@ -55,6 +59,8 @@ void workload_spec_complete(struct workload_spec *spec);
 void workload_split_targets(const struct workload_spec *spec, const char *list, struct strvec *targets);
 /* Parses the value of -retention. Returns 0, or -1 with *e. */
 int workload_parse_retention(const char *text, int64_t *retention, struct err *e);
+/* Parses the value of -fill. Returns 0, or -1 with *e. */
+int workload_parse_fill(const char *text, int64_t *fill, struct err *e);
 /* The operation for requests of this type, which must have one. */
 enum shell_op shell_op_find(const char *type);
 

@@ -38,6 +38,16 @@ static int64_t key_of(const json_t *step)
 	return json_integer_value(json_array_get(step, 1));
 }
 
+/* Returns a step that appends to the key, and replaces the key if its list has become long. */
+static json_t *append_step(struct generator *g, struct key_state *key)
+{
+	json_t *step = write_step(g, "append", key->key);
+
+	if (++key->appends == APPENDS_PER_KEY)
+		*key = (struct key_state){.key = g->unused_key++};
+	return step;
+}
+
 static json_t *txn_generate(struct generator *g, bool appends)
 {
 	json_t *steps = json_array();
@@ -49,9 +59,7 @@ static json_t *txn_generate(struct generator *g, bool appends)
 			json_array_append_new(steps, read_step(key->key));
 			continue;
 		}
-		json_array_append_new(steps, write_step(g, appends ? "append" : "w", key->key));
-		if (appends && ++key->appends == APPENDS_PER_KEY)
-			*key = (struct key_state){.key = g->unused_key++};
+		json_array_append_new(steps, appends ? append_step(g, key) : write_step(g, "w", key->key));
 	}
 	return txn_request(steps);
 }
@@ -120,6 +128,11 @@ static json_t *list_generate(struct generator *g)
 	return txn_generate(g, true);
 }
 
+static json_t *list_fill(struct generator *g)
+{
+	return txn_request(json_pack("[o]", append_step(g, &g->key[g->filled % g->keys])));
+}
+
 static json_t *list_result(const json_t *request, const json_t *value)
 {
 	return txn_result(request, value, result_numbers);
@@ -165,6 +178,7 @@ const struct workload_kind kind_list_append = {
 	.fewest_keys = 1,
 	.has_transactions = true,
 	.probe = txn_probe,
+	.fill = list_fill,
 	.generate = list_generate,
 	.result = list_result,
 	.completed = list_completed,

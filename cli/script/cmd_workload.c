@@ -27,6 +27,11 @@ static int set_retention(void *to, const char *value, struct err *e)
 	return workload_parse_retention(value, &((struct workload_spec *)to)->retention, e);
 }
 
+static int set_fill(void *to, const char *value, struct err *e)
+{
+	return workload_parse_fill(value, &((struct workload_spec *)to)->fill, e);
+}
+
 static const struct option table[] = {
 	{"targets", "A,B,C", 0, "URLs, or any names that your clients get in SIMRUN_TARGET", .set = set_targets},
 	{"clients", "N", 0, "number of clients (default: 4, or one for each target)",
@@ -37,6 +42,7 @@ static const struct option table[] = {
 	{"write-percent", "N", 0, "share of writes among the operations (default: 50)",
 	 NUMBER_IN(SPEC, write_percent, 1, 100)},
 	{"keys", "N", 0, "number of keys or accounts", NUMBER_IN(SPEC, keys, 1, WORKLOAD_KEYS_MAX)},
+	{"fill", "N", 0, "kv, list-append, log: writes before the load (default: a hunt chooses)", .set = set_fill},
 	{"timeout", "DURATION", 0, "after this time an operation is unknown (default: 2s)", DURATION_IN(timeout_ns)},
 	{"setup", "DURATION", 0, "time limit until every target answers (default: 60s)", DURATION_IN(setup_ns)},
 	{"within", "DURATION", 0, "time limit of the final phase (default: 60s or more)", DURATION_IN(within_ns)},

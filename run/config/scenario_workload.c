@@ -125,6 +125,13 @@ static int take_keys(struct parser *p, const json_t *j, void *to)
 	return take_count(p, j, to, &spec_of(to)->keys, WORKLOAD_KEYS_MAX);
 }
 
+static int take_fill(struct parser *p, const json_t *j, void *to)
+{
+	if (json_is_integer(j) && !json_integer_value(j))
+		return add_option(p, to, "0");
+	return take_count(p, j, to, &spec_of(to)->fill, WORKLOAD_FILL_MAX);
+}
+
 static int take_min_ops(struct parser *p, const json_t *j, void *to)
 {
 	return take_count(p, j, to, &spec_of(to)->min_ops, INT64_MAX);
@@ -216,6 +223,8 @@ static const struct field generate_fields[] = {
 	{"rate", take_rate, "50", .help = "operations a second, of all clients; default 20"},
 	{"write_percent", take_write_percent, "90", .help = "the share of writes among the operations; default 50"},
 	{"keys", take_keys, "2", .help = "the number of keys or accounts"},
+	{"fill", take_fill, "300",
+	 .help = "for kv, list-append and log, the number of writes before the load; by default, a hunt chooses"},
 	{"timeout", take_timeout, "\"1s\"", .help = "the time after which an operation is unknown; default 2s"},
 	{"setup", take_duration, "\"2m\"", .help = "the time limit until every target answers; default 60s"},
 	{"within", take_duration, "\"30s\"", .help = "the time limit of the final phase; default: that of `liveness`"},

@@ -262,6 +262,12 @@ void phase_setup_complete(struct sim *s, const struct proc *p)
 		fault_setup_ends(s);
 }
 
+void phase_unbound_setup(struct sim *s)
+{
+	if (s->phases->now == PHASE_SETUP)
+		timer_cancel(&s->kern.clock, &s->phases->end);
+}
+
 void phase_faults(struct sim *s)
 {
 	s->phases->setup_seen = true;

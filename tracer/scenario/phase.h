@@ -19,6 +19,8 @@ enum fault_phase phase_now(const struct sim *s);
 
 /* A guest says that setup is complete, or with NULL all nodes are ready. The first report counts. */
 void phase_setup_complete(struct sim *s, const struct proc *p);
+/* Removes the time limit of setup, which a workload's fill would exceed. Each of its writes has a limit of its own. */
+void phase_unbound_setup(struct sim *s);
 /* With test templates, faults begin here, and the template ends them. */
 void phase_faults(struct sim *s);
 /* How long the fault phase may still last; INT64_MAX: it has no bound. */

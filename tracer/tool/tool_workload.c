@@ -1,5 +1,7 @@
 #include "tracer/tool/tool_workload.h"
 
+#include "base/duration.h"
+#include "base/env.h"
 #include "base/mem.h"
 #include "kernel/wall.h"
 #include "masking/of_run.h"
@@ -79,6 +81,23 @@ static int64_t budget(struct workload_host *host, int64_t n)
 	return send_message(host, message);
 }
 
+static void fill_progressed(struct workload_host *host, const struct fill_progress *fill)
+{
+	struct sim *s = call_of(host)->sim;
+	struct workload_record *record = &s->res->workload;
+
+	if (record->fill.stage == FILL_NONE) {
+		record->fill_start_ns = sim_elapsed_ns(s);
+		phase_unbound_setup(s);
+	}
+	record->fill = *fill;
+}
+
+static uint64_t calls(struct workload_host *host)
+{
+	return call_of(host)->sim->hash.calls;
+}
+
 static int64_t begin_faults(struct workload_host *host)
 {
 	phase_setup_complete(call_of(host)->sim, call_of(host)->proc);
@@ -154,11 +173,32 @@ static void take_run_options(struct workload_spec *spec, const struct scenario *
 		spec->within_ns = sc->within_ns - sc->within_ns / 1000;
 }
 
+/*
+ * Takes the fill and the age from the variables of the run, which a script cannot remove. -fill wins over the first.
+ * Returns 0, or -1 with *e.
+ */
+static int take_variables(struct workload_spec *spec, const struct run_config *cfg, struct err *e)
+{
+	const char *fill = env_get((char *const *)cfg->env, FILL_VARIABLE);
+	const char *age = env_get((char *const *)cfg->env, AGE_VARIABLE);
+	struct err why = {0};
+
+	if (fill && !spec->fill && workload_kind_find(spec->name)->fill &&
+	    workload_parse_fill(fill, &spec->fill, &why) < 0)
+		return err_set(e, 0, "invalid " FILL_VARIABLE ": %s", why.msg);
+	if (age && !strcmp(age, AGE_WHILE_CHEAP_TEXT))
+		spec->age_ns = AGE_WHILE_CHEAP;
+	else if (age && (duration_parse_or_zero(age, &spec->age_ns, &why) < 0 || spec->age_ns > WORKLOAD_TIME_MAX))
+		return err_set(e, 0, "invalid " AGE_VARIABLE ": expected a duration of at most a year, such as 10m");
+	return 0;
+}
+
 /* A shell command costs a process for each operation, so more of them would leave a hunt few runs. */
 static void note_freedom(const struct workload_spec *spec, struct workload_record *record)
 {
 	const struct workload_kind *kind = workload_kind_find(spec->name);
 
+	record->has_large_fill = kind->has_texts;
 	record->has_free_rate = !spec->rate && (spec->client || wire_is_wanted(spec));
 	record->has_free_mix = !spec->write_percent && kind != &kind_ids && kind != &kind_lock &&
 			       !(workload_model_find(kind, spec->model)->flags & MODEL_FINAL_READS);
@@ -189,6 +229,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 	struct err e = {0};
 
 	take_run_options(&spec, sc);
+	take_variables(&spec, s->cfg, &e);
 	if (s->sdk->workload)
 		err_set(&e, 0, "a run has one history, so it can have only one workload");
 	if (*e.msg || workload_spec_check(&spec, &e) < 0) {
@@ -200,6 +241,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 		return false;
 	}
 	note_freedom(&spec, &s->res->workload);
+	s->res->workload.has_free_fill = !t->workload.fill && workload_kind_find(spec.name)->fill;
 	if (has_deadline && s->observer)
 		observe_workload_deadline(s, spec.within_ns);
 	limit_size(&spec, sc, &s->res->workload);
@@ -218,6 +260,8 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 					 .get = get,
 					 .record = send_message,
 					 .budget = budget,
+					 .fill_progressed = fill_progressed,
+					 .calls = calls,
 					 .begin_faults = begin_faults,
 					 .longer_load = longer_load,
 					 .other_load = other_load,
@@ -278,6 +322,7 @@ static void warn_of_targets(struct sim *s, const struct workload *w)
 
 /* ---- the end ---- */
 
+/* A refused fill is a gap only if the test has asked for it with -fill. */
 static void warn_of_failed_writes(struct sim *s, const char *warning)
 {
 	struct buf text = {0};
@@ -285,7 +330,8 @@ static void warn_of_failed_writes(struct sim *s, const char *warning)
 	buf_adds(&text, warning);
 	secrets_mask_labelled_of_run(s->cfg, &text); /* it can quote a client's command */
 	buf_addf(&s->res->warnings, "%s\n", text.data);
-	gap_add(&s->res->gaps, GAP_FAILED_WRITES, "");
+	if (s->res->workload.fill.stage != FILL_REFUSED || !s->res->workload.has_free_fill)
+		gap_add(&s->res->gaps, GAP_FAILED_WRITES, "");
 	buf_clear(&text);
 }
 
