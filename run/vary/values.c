@@ -38,6 +38,17 @@ json_t *values_unusual(const struct run_config *cfg)
 	return collect(cfg, false);
 }
 
+json_t *values_of_age(const struct run_config *cfg)
+{
+	const char *fill = env_get((char *const *)cfg->env_options, FILL_VARIABLE);
+	const char *age = env_get((char *const *)cfg->env_options, AGE_VARIABLE);
+
+	/* A variable of -vary is handled like any other of those. */
+	if (!fill || !strcmp(fill, "0") || (cfg->scenario && json_object_get(cfg->scenario->vary, FILL_VARIABLE)))
+		return NULL;
+	return json_pack("{s:s, s:s*}", FILL_VARIABLE, fill, AGE_VARIABLE, age);
+}
+
 static char *assignment(const char *name, const char *value)
 {
 	struct buf raw = {0}, text = {0};
@@ -85,7 +96,8 @@ static struct strvec replaced(const char *const *list, json_t *values)
 	}
 	json_object_foreach(values, name, value)
 	{
-		strvec_addf(&result, "%s=%s", name, json_string_value(value));
+		if (!json_is_null(value))
+			strvec_addf(&result, "%s=%s", name, json_string_value(value));
 	}
 	return result;
 }

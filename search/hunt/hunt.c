@@ -93,7 +93,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 		return SOURCE_END;
 	if (search_state(h->search) != SEARCH_READY)
 		return search_state(h->search) == SEARCH_WAITS ? SOURCE_WAIT : SOURCE_END;
-	search = turns_next(h->turns, &t->cfg);
+	search = turns_next(h->turns, count_unaccepted_finds(h), &t->cfg);
 	refresh(h, search);
 	search_count_finds(search, count_unaccepted_finds(h));
 	search_use_job(search, h->en.lane);
@@ -109,6 +109,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	t->growth = ((const struct recipe *)t->user)->growth;
 	t->records_find = t->control || !h->o->shrink_runs || t->cfg.until_output;
 	t->deadline_ms = h->triage.deadline_ms;
+	turns_configure(h->turns, t);
 	costly_limit(&h->costly, &h->o->run, t);
 	return SOURCE_TRIAL;
 }

@@ -103,12 +103,12 @@ static bool test_operations(void *ctx, int64_t n, bool *happens)
 	return shrinker_may_polish(s);
 }
 
-/* Lowers the number of the workload's operations by bisection. */
+/* Lowers the number of the workload's operations by bisection, unless each step would repeat a fill. */
 static void pass_operations(struct shrinker *s)
 {
 	int64_t most = s->best.ops ? MIN(s->best.ops, s->ops_asked) : s->ops_asked;
 
-	if (shrinker_may_polish(s))
+	if (shrinker_may_polish(s) && !shrinker_is_aged(s))
 		shrink_number(&most, test_operations, s);
 }
 
@@ -143,7 +143,7 @@ static void pass_keys_and_clients(struct shrinker *s)
 	int64_t keys = s->best.keys ? MIN(s->best.keys, s->workload.keys) : s->workload.keys;
 	int64_t clients = s->best.clients ? MIN(s->best.clients, s->workload.clients) : s->workload.clients;
 
-	if (shrinker_may_polish(s) && shrink_number(&keys, test_keys, s))
+	if (shrinker_may_polish(s) && !shrinker_is_aged(s) && shrink_number(&keys, test_keys, s))
 		shrink_number(&clients, test_clients, s);
 }
 
@@ -280,6 +280,7 @@ static const struct {
 	{pass_merge, NULL, true},
 	{pass_plainer_faults, NULL, true},
 	{pass_failed_calls, NULL, false},
+	{pass_age, runs_for_age, false},
 	{pass_keys_and_clients, NULL, false},
 	{pass_operations, NULL, false},
 	{pass_remove_faults, NULL, false},
@@ -305,8 +306,9 @@ static const struct {
 
 static void run_passes(struct shrinker *s)
 {
-	/* First test the causes that would mislead the other passes: values, Go's random choices and the clock. */
-	s->granted = s->charged + runs_for_values(s);
+	/* First test what would slow down or mislead the other passes: age, values, Go's random choices and the clock. */
+	s->granted = s->charged + runs_for_age(s) + runs_for_values(s);
+	pass_age(s);
 	pass_values(s);
 	if (pass_draw_cause(s)) {
 		pass_machine(s);
@@ -409,6 +411,7 @@ void shrinker_describe(const struct shrinker *s, const json_t *events, struct fi
 		find_say_switches(out, s->best.cfg.switches, s->threads);
 	describe_unknown(s, out);
 	describe_load(s, out);
+	age_describe(s, out);
 	if (s->best.clients)
 		find_say_as(out, ROLE_SCOPE, "needs %" PRId64 " of %" PRId64 " clients", s->best.clients,
 			    s->workload.clients);

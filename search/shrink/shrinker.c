@@ -151,12 +151,13 @@ static bool may_cut(const struct shrinker *s, const struct candidate *c)
 	return c->cfg.env == s->best.cfg.env;
 }
 
-/* Applies the candidate to a run's options as candidate_configure() does, and also applies its values of -vary. */
+/* Applies the candidate to a run's options as candidate_configure() does, and also its age and values of -vary. */
 static void shrinker_configure(const struct candidate *c, struct run_config *cfg, struct fault_config *faults,
 			       struct scenario *scenario)
 {
 	candidate_configure(c, cfg, faults, scenario);
-	if (scenario->vary) {
+	if (scenario->vary || env_get((char *const *)cfg->env, FILL_VARIABLE) ||
+	    env_get((char *const *)c->cfg.env, FILL_VARIABLE)) {
 		cfg->env = c->cfg.env;
 		cfg->env_options = c->cfg.env_options;
 	}
@@ -434,6 +435,8 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	/* Accept the candidate, and keep what the passes need from its result. */
 	s->best = *a->of;
 	s->setup = a->res.setup;
+	if (a->res.workload.clients) /* a fill changes the default number of keys */
+		s->workload = a->res.workload;
 	s->accepted++;
 	s->loses_power = a->res.disks.len;
 	s->closes_twice = a->res.double_closes.len;
@@ -603,7 +606,7 @@ bool shrinker_undo_early_ends(struct shrinker *s)
 	s->order = (struct thread_order){0};
 	s->draws = DRAWS_IRRELEVANT;
 	s->setup = SETUP_OPEN;
-	s->needs_posix = s->needs_throttle = s->fewest_faults = s->fewest_losses = false;
+	s->needs_posix = s->needs_throttle = s->needs_age = s->fewest_faults = s->fewest_losses = false;
 	s->inexact_losses = s->shortest_stall = s->tear_needs_no_sync = false;
 	s->accepted = s->charged = s->cut = s->timeouts = s->machine = 0;
 	strvec_clear(&s->needed_variables);

@@ -116,7 +116,7 @@ struct shrinker {
 	struct thread_order order;
 	enum draws_role draws;
 	bool ran_go;
-	bool needs_posix, needs_throttle;
+	bool needs_posix, needs_throttle, needs_age;
 	bool has_wait_storm;     /* the best run has a long loop of very short waits */
 	unsigned machine;        /* the dimensions that pass_machine() could not reset */
 	bool had_power_loss;     /* the recorded run had a power loss */
@@ -293,6 +293,7 @@ static inline bool shrinker_may_polish(const struct shrinker *s)
 
 /* ---- the passes, in the order of passes.c ---- */
 
+void pass_age(struct shrinker *s);
 void pass_values(struct shrinker *s);
 /*
  * Tests whether a random choice of Go's runtime is the whole cause, and returns true if so. The best run then has no
@@ -340,6 +341,7 @@ void pass_values_cause(struct shrinker *s);
  * Each runs_for_NAME() returns how many runs of the budget to reserve for the shrinking step pass_NAME(). That step
  * makes those runs even after the time limit, until the deadline.
  */
+unsigned runs_for_age(const struct shrinker *s);
 unsigned runs_for_values(const struct shrinker *s);
 unsigned runs_for_late_faults(const struct shrinker *s);
 unsigned runs_for_failed_calls(const struct shrinker *s);
@@ -351,6 +353,10 @@ unsigned runs_for_order(const struct shrinker *s);
 unsigned runs_for_race(const struct shrinker *s);
 /* Returns how many runs the search for switches must leave for pass_decision_cause(), which obeys the time limit. */
 unsigned runs_for_decision(const struct shrinker *s);
+/* Returns whether the best run fills a store. A candidate that cannot use the best run's snapshots repeats that. */
+bool shrinker_is_aged(const struct shrinker *s);
+/* Appends a line to the find's report that says whether the failure needs its aged store, if the best run has one. */
+void age_describe(const struct shrinker *s, struct find_lines *out);
 /* Returns whether runs have shown that the failure is independent of thread order. */
 bool order_is_irrelevant(const struct shrinker *s);
 /*

@@ -207,10 +207,10 @@ enum headway headway_of(const struct run_result *res)
 	return res->setup != SETUP_OPEN ? HEADWAY_SET_UP : seen.run.startup.served ? HEADWAY_SERVED : HEADWAY_NONE;
 }
 
-static bool shows_defect(const struct run_result *res)
+bool has_defect_symptom(const struct run_result *res)
 {
 	json_t *symptoms = symptoms_parse(&res->symptoms);
-	bool shows = *res->violation.summary;
+	bool shows = false;
 
 	for (size_t i = 0; i < json_array_size(symptoms); i++)
 		shows |= formats_is_defect(json_array_get(symptoms, i));
@@ -223,7 +223,8 @@ bool combination_check_setup(struct run_result *res, enum headway usual)
 	const bool is_too_large = res->cls == CLASS_TIMEOUT || res->cls == CLASS_LIMIT;
 
 	/* Without syscalls, the supervisor was killed, and has reported neither the set-up nor the faults. */
-	if (!(setup_may_excuse(res->cls) || is_too_large) || !res->calls || res->faults.len || shows_defect(res))
+	if (!(setup_may_excuse(res->cls) || is_too_large) || !res->calls || res->faults.len ||
+	    *res->violation.summary || has_defect_symptom(res))
 		return false;
 	if (headway_of(res) >= usual && !(res->setup == SETUP_OPEN && setup_cannot_work(res)))
 		return false;

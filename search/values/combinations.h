@@ -62,6 +62,8 @@ struct combination combination_of(const struct combinations *all, const json_t *
 /* How far a run got: nowhere, to the first request that a node served, or to the end of its set-up. */
 enum headway { HEADWAY_NONE, HEADWAY_SERVED, HEADWAY_SET_UP };
 enum headway headway_of(const struct run_result *res);
+/* Returns whether a program of the run has had a fatal signal, or has failed a run-time check. */
+bool has_defect_symptom(const struct run_result *res);
 /*
  * Reclassifies a run with non-default -vary values as CLASS_SETUP if it failed, without a fault, before it got as far
  * as a run with the default values (`usual`). A crash or a failed check stays a failure. Returns whether the run was

@@ -19,12 +19,16 @@ enum {
 	JOINED_FAST_PERCENT = 8,    /* the same if it joins */
 	OTHER_MIX_PERCENT = 40,     /* the load has another mix of reads and writes */
 	MOSTLY_WRITES_PERCENT = 70, /* that mix has mostly writes, and not mostly reads */
+	NARROW_LINK_PERCENT = 30,   /* with an aged store, the links between one node and its peers have little bandwidth */
 };
 
 /* The probability that draft_grow_load() lengthens the load, for the smallest and the largest runs. */
 static const double small_growth_chance = 0.1, large_growth_chance = 0.5;
 
 enum { LONGER_FACTOR = 4, FAST_TIMES = 10, LONG_FAST_TIMES = 3 };
+
+/* The range of that bandwidth, in bytes a second. The data of a fill then takes from seconds to minutes. */
+enum { NARROWEST_LINK = 500000, WIDEST_NARROW_LINK = 10000000 };
 
 struct loads {
 	struct hunt_context *h;
@@ -111,6 +115,30 @@ static void draft_longer(struct draft *d)
 }
 
 /*
+ * Limits the bandwidth between one node and its peers during the whole load, so that the transfer of an aged store can
+ * outlast a timeout. The final phase ends that fault.
+ */
+static void draft_narrow_link(struct draft *d)
+{
+	const unsigned kind = kind_named("slow-link");
+	const struct trigger start = {.node = -1, .time_ns = MAX(profile_load_start_ns(d->profile), d->trial->from_ns)};
+	struct chosen_fault link;
+
+	if (draft_weight(d, kind) <= 0 || d->options->preset == LEVEL_MILD)
+		return;
+	link = draft_choose_fault(d, kind, &start);
+	if (!profile_peers(d->profile, kind, link.node))
+		return;
+	link.at_clients = false;
+	link.duration_ns = LONGER_FACTOR * (d->profile->seen.run.last_ns - d->profile->seen.run.first_ns);
+	draft_add_fault(d, &link);
+	fault_spec_put(draft_last_entry(d), "delay", NS_PER_MS);
+	fault_spec_drop(draft_last_entry(d), "jitter");
+	fault_spec_put(draft_last_entry(d), "bandwidth", draw_magnitude(d->rng, NARROWEST_LINK, WIDEST_NARROW_LINK));
+	fault_entry_apply_options(draft_last_entry(d), d->options, d->rng);
+}
+
+/*
  * Makes `simrun workload` run longer, faster or with another mix of reads and writes, each by its own chance. The first
  * two are rarer if another generator is the run's main one, because that one is charged for the run's cost. Returns
  * whether it has changed anything.
@@ -121,7 +149,7 @@ static bool add_load(void *self, struct recipe *t)
 	struct rng *rng = &l->h->rng;
 	const bool leads = t->lead == &load_generator;
 	struct fault_spec spec = fault_spec_of("other-load");
-	bool is_long, is_fast, is_mixed;
+	bool is_long, is_fast, is_mixed, is_narrow;
 
 	do {
 		is_long = l->may_lengthen && percent_chance(rng, leads ? LEAD_LONG_PERCENT : JOINED_LONG_PERCENT);
@@ -140,7 +168,9 @@ static bool add_load(void *self, struct recipe *t)
 		fault_spec_put(&spec, "at", at_ns);
 		recipe_add_fault(t, &spec, at_ns);
 	}
-	return (is_long && draft_with(l->h, t, draft_longer)) || is_fast || is_mixed;
+	is_narrow = l->h->load.fill.stage == FILL_DONE && percent_chance(rng, NARROW_LINK_PERCENT) &&
+		    draft_with(l->h, t, draft_narrow_link);
+	return (is_long && draft_with(l->h, t, draft_longer)) || is_fast || is_mixed || is_narrow;
 }
 
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)

@@ -1,5 +1,6 @@
 #include "search/hunt/memory/stored_failures.h"
 
+#include "base/env.h"
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "run/config/switch_spec.h"
@@ -93,6 +94,7 @@ void stored_failures_keep(struct stored_failures *r, const struct trial *t)
 			    json_pack("{s:O*, s:b, s:b, s:I, s:o*}", "switches", t->cfg.switches, "runtime_hooks",
 				      t->cfg.runtime_hooks, "throttle", t->cfg.throttle, "throttle_from_ns",
 				      (json_int_t)t->cfg.throttle_from_ns, "vary", values_of(&t->cfg)));
+	json_object_set_new(json_object_get(record, "run"), "age", values_of_age(&t->cfg));
 	if (r->h->corpus->tried)
 		json_object_set_new(record, "passes", json_integer(0));
 	if (!t->control)
@@ -156,12 +158,16 @@ bool stored_failures_take(struct stored_failures *r, struct recipe *t)
 	return true;
 }
 
-/* Gives the run the stored values of -vary. A value that -vary no longer lists becomes the usual one. */
-static void use_values(struct recipe *t, const json_t *stored, struct run_config *cfg)
+/* Gives the run the stored age and values of -vary. A value that -vary no longer lists becomes the usual one. */
+static void use_values(struct recipe *t, const json_t *run, struct run_config *cfg)
 {
-	json_t *values = json_object(), *list;
+	static const char *const of_age[] = {FILL_VARIABLE, AGE_VARIABLE};
+	json_t *values = json_object(), *stored = json_object_get(run, "vary"), *age = json_object_get(run, "age"), *list;
 	const char *name;
 
+	for (size_t i = 0; i < ARRAY_LEN(of_age); i++)
+		if (json_is_string(json_object_get(age, of_age[i])) && !env_get((char *const *)cfg->env, FILL_VARIABLE))
+			json_object_set(values, of_age[i], json_object_get(age, of_age[i]));
 	json_object_foreach(cfg->scenario->vary, name, list)
 	{
 		for (size_t i = 1; i < json_array_size(list); i++)
@@ -186,7 +192,7 @@ void stored_failures_configure(struct recipe *t, struct run_config *cfg)
 	cfg->runtime_hooks |= json_flag_at(run, "runtime_hooks");
 	cfg->throttle = json_flag_at(run, "throttle");
 	cfg->throttle_from_ns = json_count_at(run, "throttle_from_ns");
-	use_values(t, json_object_get(run, "vary"), cfg);
+	use_values(t, run, cfg);
 }
 
 void stored_failures_settle(struct stored_failures *r, const struct trial *t)

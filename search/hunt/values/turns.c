@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "run/line_store.h"
 #include "run/vary/values.h"
+#include "search/hunt/values/aged.h"
 #include "search/values/combinations.h"
 
 #include <inttypes.h>
@@ -41,6 +42,7 @@ struct turns {
 	json_t *wanted;                /* the records of `failed` that have not had their turn */
 	struct combinations combinations;
 	struct turn turn[COMBINATIONS_MAX];
+	struct aged *aged;
 	struct combination proposal;
 	enum novelty novelty; /* what `proposal` would add */
 	enum headway usual;
@@ -66,6 +68,7 @@ struct turns *turns_new(const struct hunt_options *o, uint64_t seed, struct sear
 	all->corpus = corpus;
 	all->wanted = json_array();
 	all->turn[0].search = usual;
+	all->aged = aged_new(o, usual, corpus, avoidance);
 	combinations_init(&all->combinations, o->watcher ? NULL : o->run.scenario.vary, seed);
 	value_counts_expect(counts, all->combinations.vary);
 	counts->has_gains = all->combinations.names;
@@ -191,16 +194,26 @@ static struct turn *choose(struct turns *all)
 	return turn;
 }
 
-struct search *turns_next(struct turns *all, struct run_config *cfg)
+struct search *turns_next(struct turns *all, size_t finds, struct run_config *cfg)
 {
-	struct turn *turn = choose(all);
+	struct search *aged = aged_next(all->aged, finds, cfg);
+	struct turn *turn;
 
+	if (aged)
+		return aged;
+	turn = choose(all);
 	ENSURE(search_state(turn->search) == SEARCH_READY);
 	all->runs++;
 	turn->runs++;
 	if (turn != all->turn)
 		values_env_use(&turn->env, cfg);
 	return turn->search;
+}
+
+void turns_configure(struct turns *all, struct trial *t)
+{
+	if (aged_search_of(all->aged, t))
+		aged_configure(all->aged, t);
 }
 
 /* ---- results ---- */
@@ -216,12 +229,14 @@ static unsigned index_of(const struct turns *all, const struct trial *t)
 
 struct search *turns_search_of(struct turns *all, const struct trial *t)
 {
-	return all->turn[index_of(all, t)].search;
+	return aged_search_of(all->aged, t) ?: all->turn[index_of(all, t)].search;
 }
 
 void turns_check_setup(struct turns *all, struct trial *t)
 {
-	if (t->control ? index_of(all, t) : ((const struct recipe *)t->user)->values.env.n)
+	if (aged_search_of(all->aged, t))
+		aged_check_setup(all->aged, t);
+	else if (t->control ? index_of(all, t) : ((const struct recipe *)t->user)->values.env.n)
 		combination_check_setup(&t->res, all->usual);
 }
 
@@ -310,7 +325,7 @@ static void note_lines(struct turns *all, const struct trial *t)
 	json_decref(values);
 }
 
-size_t turns_learn(struct turns *all, struct trial *t)
+static size_t learn_combination(struct turns *all, struct trial *t)
 {
 	const unsigned index = index_of(all, t);
 	const uint64_t cost = RUN_COST + recipe_own_calls(t->user, &t->res);
@@ -338,6 +353,17 @@ size_t turns_learn(struct turns *all, struct trial *t)
 	return found;
 }
 
+size_t turns_learn(struct turns *all, struct trial *t)
+{
+	size_t found;
+
+	if (aged_search_of(all->aged, t))
+		return aged_learn(all->aged, t);
+	found = learn_combination(all, t);
+	aged_count_other(all->aged, t, found);
+	return found;
+}
+
 uint64_t turns_behaviours(const struct turns *all)
 {
 	return all->combinations.names ? all->behaviours : search_behaviours(all->turn[0].search);
@@ -362,6 +388,7 @@ void turns_conclude(struct turns *all, struct hunt_scope *scope)
 			    "%u other combination%s of values, in %" PRIu64 " of %" PRIu64
 			    " runs; the rest of these lists is about the usual values",
 			    others, others == 1 ? "" : "s", all->runs - all->turn[0].runs, all->runs);
+	aged_conclude(all->aged, scope);
 	if (all->novelty)
 		strvec_add(&scope->untested,
 			   all->novelty >= NOVELTY_PAIR ? "some pairs of values" : "some combinations of values");
@@ -377,6 +404,7 @@ void turns_free(struct turns *all)
 	map_each(&all->shown_by, i)
 		free(all->shown_by.vals[i]);
 	map_clear(&all->shown_by);
+	aged_free(all->aged);
 	combinations_clear(&all->combinations);
 	corpus_close(&all->failed);
 	json_decref(all->wanted);

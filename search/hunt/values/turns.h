@@ -1,6 +1,6 @@
 /*
  * The searches of a hunt: one for each combination of -vary, because each has its own start-up, files and messages.
- * Without -vary there is only the usual one.
+ * Without -vary there is only the usual one, and perhaps that of an aged store (aged.h).
  *
  * A few combinations are active at a time, so that their snapshots fit into memory, and the one that has cost least
  * gets the next run. The usual one always keeps a third of the cost. Activating another takes a start-up in each job,
@@ -24,9 +24,11 @@ struct turns *turns_new(const struct hunt_options *o, uint64_t seed, struct sear
 			const struct avoidance *avoidance, struct value_counts *counts);
 /*
  * Returns the search that gets the next run, and gives *cfg that search's values of -vary. The search with the usual
- * values must be in the state SEARCH_READY.
+ * values must be in the state SEARCH_READY. `finds` is the number of the hunt's finds.
  */
-struct search *turns_next(struct turns *all, struct run_config *cfg);
+struct search *turns_next(struct turns *all, size_t finds, struct run_config *cfg);
+/* Adapts a trial to its turn. Call it after the search has configured the trial. */
+void turns_configure(struct turns *all, struct trial *t);
 struct search *turns_search_of(struct turns *all, const struct trial *t);
 /* Corrects the verdict of a run whose set-up has failed under unusual values. Call it before triage. */
 void turns_check_setup(struct turns *all, struct trial *t);

@@ -1,0 +1,26 @@
+/*
+ * Reads the probe of a hunt: one run without faults, with a large fill and a long idle time. It shows how old the store
+ * must be to make file operations that it does not make under the usual load, such as those of a compaction.
+ */
+#ifndef HUNT_VALUES_PROBE_H
+#define HUNT_VALUES_PROBE_H
+
+#include "run/observed.h"
+#include "run/run.h"
+
+/* The age at which the runs of the aged turn begin their load. */
+struct store_age {
+	int64_t writes;   /* 0: the probe has shown nothing new */
+	int64_t age_ns;   /* the time from the first write to the load; 0: the store does not idle */
+	unsigned classes; /* the number of new classes of file operations */
+	char last[128];   /* the syscall and path of the one that came last */
+};
+
+/* Returns the number of writes that the probe asks for. `load` is from the usual run without faults. */
+int64_t probe_writes(const struct workload_record *load);
+/* Compares a probe of `simrun workload` with the usual run without faults. */
+struct store_age probe_age_of_workload(const struct observed *usual, const struct observed *probe);
+/* Does the same for a test with its own client, which was asked for `writes` writes in its set-up. */
+struct store_age probe_age_of_client(const struct observed *usual, const struct observed *probe, int64_t writes);
+
+#endif
