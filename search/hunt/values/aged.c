@@ -11,8 +11,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The probe comes after QUIET_RUNS runs without a new find, or after STALE_RUNS if those were costly or alike. */
-enum { QUIET_RUNS = 200, STALE_RUNS = 16, QUIET_COST = 1000000 };
+/*
+ * The probe waits for a number of runs without a new find. That number grows with the kinds of faults that the hunt
+ * can inject, within these bounds. The least is also enough if the runs have cost QUIET_COST syscalls.
+ */
+enum { QUIET_RUNS_PER_KIND = 14, FEWEST_QUIET_RUNS = 28, MOST_QUIET_RUNS = 200, QUIET_COST = 1000000 };
 
 enum {
 	USUAL_SHARES = 2, /* the other runs cost at least so many times as much as the aged ones */
@@ -43,7 +46,6 @@ struct aged {
 	bool may_probe;
 	size_t finds;
 	uint64_t quiet_runs, quiet_cost; /* since the last new find */
-	uint64_t stale_runs;             /* since the last new find or behaviour */
 
 	struct store_age age;
 	struct strvec untested;
@@ -86,15 +88,24 @@ static json_t *variables_of(const struct aged *a, enum step step)
 
 /* ---- choosing ---- */
 
+static uint64_t count_fault_kinds(const struct aged *a)
+{
+	uint64_t kinds = 0;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		kinds += search_profile(a->usual)->weight[kind] > 0;
+	return kinds;
+}
+
 static bool is_probe_due(const struct aged *a)
 {
 	if (!a->may_probe || (a->o->run.max_runs && a->all_runs + USING_RUNS > a->o->run.max_runs))
 		return false;
-	if (a->quiet_runs >= QUIET_RUNS)
+	if (a->quiet_runs >= MOST_QUIET_RUNS)
 		return true;
 	/* Most tests with their own client ignore the variable, so they get no early probe. */
-	return !has_own_client(a) &&
-	       (a->stale_runs >= STALE_RUNS || (a->quiet_runs >= STALE_RUNS && a->quiet_cost >= QUIET_COST));
+	return !has_own_client(a) && a->quiet_runs >= FEWEST_QUIET_RUNS &&
+	       (a->quiet_runs >= QUIET_RUNS_PER_KIND * count_fault_kinds(a) || a->quiet_cost >= QUIET_COST);
 }
 
 /* Creates the search of the present step. It has the usual run's seed, so the two differ only by the age. */
@@ -116,7 +127,7 @@ struct search *aged_next(struct aged *a, size_t finds, struct run_config *cfg)
 {
 	a->all_runs++;
 	if (finds > a->finds)
-		a->quiet_runs = a->quiet_cost = a->stale_runs = 0;
+		a->quiet_runs = a->quiet_cost = 0;
 	a->finds = finds;
 	if (a->is_over)
 		return NULL;
@@ -294,7 +305,7 @@ static bool can_age(const struct aged *a)
 	       (has_own_client(a) || a->load.has_free_fill);
 }
 
-void aged_count_other(struct aged *a, const struct trial *t, size_t behaviours)
+void aged_count_other(struct aged *a, const struct trial *t)
 {
 	const uint64_t cost = RUN_START_CALLS + recipe_own_calls(t->user, &t->res);
 
@@ -308,7 +319,6 @@ void aged_count_other(struct aged *a, const struct trial *t, size_t behaviours)
 	a->others_cost += cost;
 	a->quiet_runs++;
 	a->quiet_cost += cost;
-	a->stale_runs = behaviours ? 0 : a->stale_runs + 1;
 }
 
 /* ---- the end ---- */

@@ -28,8 +28,8 @@ void aged_configure(const struct aged *a, struct trial *t);
 void aged_check_setup(const struct aged *a, struct trial *t);
 /* Gives the result of such a trial to its search. Returns the number of behaviours that are new to that search. */
 size_t aged_learn(struct aged *a, struct trial *t);
-/* Counts any other run of the hunt, which has shown so many new behaviours. */
-void aged_count_other(struct aged *a, const struct trial *t, size_t behaviours);
+/* Counts any other run of the hunt. */
+void aged_count_other(struct aged *a, const struct trial *t);
 /* Adds what the probe has shown to the hunt's summary, and the counts of the aged search to the corpus's. */
 void aged_conclude(struct aged *a, struct hunt_scope *scope);
 void aged_free(struct aged *a);

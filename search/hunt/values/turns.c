@@ -360,7 +360,7 @@ size_t turns_learn(struct turns *all, struct trial *t)
 	if (aged_search_of(all->aged, t))
 		return aged_learn(all->aged, t);
 	found = learn_combination(all, t);
-	aged_count_other(all->aged, t, found);
+	aged_count_other(all->aged, t);
 	return found;
 }
 

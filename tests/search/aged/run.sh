@@ -1,0 +1,108 @@
+#!/usr/bin/env bash
+# run.sh [long|PART...]: the fill of simrun workload, and the probe and the aged turn of a hunt.
+# shellcheck disable=SC2317 # parts are called by name
+set -u
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/lib/command.sh
+. "$here/../../lib/command.sh"
+out_file=$work/out
+python=/usr/bin/python3
+requires 'aged stores' $python
+cp "$here/store.py" . || exit 1
+cat >test.sh <<END
+#!/bin/sh
+SIMRUN_NODE=db $python -S -B store.py serve &
+simrun workload "\$@" -targets tcp://db:7001 -for 3s
+END
+cat >own.sh <<END
+#!/bin/sh -e
+SIMRUN_NODE=db $python -S -B store.py serve &
+$python -S -B store.py fill
+simrun setup-complete
+$python -S -B store.py check
+END
+chmod +x test.sh own.sh
+calm=(simrun -faults none)
+hunt=(simrun hunt -j 1 -seed 1 -for 1h -runs 70 -faults crash -json runs.json)
+
+# Prints how many of the last hunt's runs had a fill.
+aged_runs() { jq -s 'map(select(.age)) | length' runs.json; }
+# Prints the guests' variables that age the store in a run directory.
+age_of() { jq -r '[.environment[] | select(test("^SIMRUN_(FILL|AGE)="))] | join(" ")' "$1/run.json"; }
+failed_run() { find .simrun -maxdepth 1 -name 'hunt-1-*' | head -1; }
+
+part_fill() {
+	local name crash=(-fault 'crash:node=db,event=setup_complete,lag=1s,downtime=10ms')
+	for name in kv list-append log; do
+		local test=(-env SEGMENT=3000 "${crash[@]}" ./test.sh "$name")
+		[ "$name" != kv ] || test[1]=SEGMENT=4000000
+		succeeds "$name: a correct store passes with a fill" simrun "${test[@]}" -fill 200
+		succeeds "$name: a lost segment needs the fill" simrun -env BUG=forgets "${test[@]}"
+		fails_with "$name: and fails with it" '(linearizability|isolation|liveness)' simrun -env BUG=forgets "${test[@]}" -fill 200
+	done
+	fails_with 'an exception during the fill is a failure' OverflowError "${calm[@]}" -env BUG=raises ./test.sh kv -fill 99
+	succeeds '-fill 0 wins over the variable' "${calm[@]}" -env BUG=raises -env SIMRUN_FILL=99 ./test.sh kv -fill 0
+	answers 125 'an invalid variable' 'invalid SIMRUN_AGE: expected a duration' "${calm[@]}" -env SIMRUN_AGE=old ./test.sh kv
+	answers 129 'a workload without a fill' 'applies only to the workloads kv, list' simrun workload set -fill 1 -- cat
+	answers 129 'an invalid fill' 'a number of writes from 0' simrun workload kv -fill 1G -- cat
+	jq -n --arg store "$python -S -B store.py serve" '{nodes: [{name: "db", cmd: $store}], duration: "1s",
+		workload: {name: "client", generate: {name: "kv", targets: ["tcp://db:7001"], fill: 99}}}' >short.json
+	succeeds 'the duration does not limit the fill' "${calm[@]}" -c short.json
+}
+
+part_size() {
+	rm -rf .simrun
+	exits 1 'a hunt finds the loss of a full segment' "${hunt[@]}" -until-fail -env BUG=forgets ./test.sh kv
+	says 'the find says what it needs' 'needs an aged store'
+	equal 'the fill ends nine writes before the second segment' "$(age_of "$(failed_run)")" SIMRUN_FILL=48
+	exits 0 'the find can be pinned' simrun pin -o lost.pin.json "$(failed_run)"
+	exits 1 'and its retest has the fill' simrun retest lost.pin.json
+}
+
+part_time() {
+	rm -rf .simrun
+	exits 1 "a hunt finds a loss behind an hour's timer" "${hunt[@]}" -until-fail -env BUG=tidies ./test.sh kv
+	equal 'the store idles until just before it' "$(age_of "$(failed_run)" | grep -c 'SIMRUN_AGE=59m5[89]')" 1
+}
+
+part_correct() {
+	succeeds 'a correct store passes' "${hunt[@]}" ./test.sh kv
+	holds 'it has had aged runs, but fewer than a third' "$(aged_runs) > 3 && $(aged_runs) < 70 / 3"
+	succeeds 'a short hunt' "${hunt[@]}" -runs 28 ./test.sh kv
+	equal 'has no probe' "$(aged_runs)" 0
+	succeeds 'a hunt with -fill 0' "${hunt[@]}" ./test.sh kv -fill 0
+	equal 'has none either' "$(aged_runs)" 0
+	succeeds 'a store without new file operations' "${hunt[@]}" -env SEGMENT=999999999 ./test.sh kv
+	equal 'gets only the probe' "$(aged_runs)" 1
+}
+
+part_limits() {
+	succeeds 'a refused write leaves the status alone' "${hunt[@]}" -env BUG=refuses ./test.sh kv
+	equal 'and ends the probe' "$(aged_runs)" 1
+	succeeds 'so does a limit of files' "${hunt[@]}" -max-files 20M ./test.sh kv
+	succeeds 'keys may expire' "${hunt[@]}" -v -env BUG=expires ./test.sh kv
+	says 'the hunt then leaves out the idle time' 'idle time, after which the test fails'
+	holds 'but not the fill' "$(aged_runs) > 3"
+	fails_with 'a crash in the probe is a find' OverflowError "${hunt[@]}" -until-fail -shrink 0 -env BUG=raises ./test.sh kv
+}
+
+part_shrink() {
+	rm -rf .simrun
+	exits 1 'a run with a needless fill' simrun -env BUG=unsynced -env SIMRUN_FILL=99 \
+		-fault 'crash:node=db,at=4500ms,downtime=10ms' ./test.sh kv
+	exits 0 'is shrunk' simrun shrink .simrun/seed-1
+	equal 'to one without it' "age: $(age_of .simrun/seed-1.shrunk)" 'age: '
+}
+
+part_own_client() {
+	rm -rf .simrun
+	exits 1 'a test with its own client takes part' "${hunt[@]}" -runs 260 -until-fail -env BUG=forgets -env SEGMENT=20000 ./own.sh
+	says 'and its find needs the fill' 'needs an aged store'
+}
+
+case ${1:-} in
+'') set -- fill size ;;
+long) set -- time correct limits shrink own_client ;;
+esac
+for part; do "part_$part"; done
+done_testing

@@ -1,0 +1,145 @@
+"""A store for the workloads kv, list-append and log, which appends each change to a segment and syncs it.
+
+SEGMENT is the size of a segment, and BUG one of these:
+  forgets   a restart reads only the newest segment
+  raises    the store ends with an exception when its first segment is full
+  refuses   it accepts no write once its first segment is full
+  expires   it forgets all keys after an hour
+  tidies    after an hour, it renames its segment, and a restart then misses that
+  unsynced  it writes no change to its segment
+"""
+
+import json
+import os
+import selectors
+import socket
+import sys
+import time
+
+BUG = os.environ.get("BUG", "")
+SEGMENT = int(os.environ.get("SEGMENT", "4194304"))
+HOUR = 3600
+
+
+class Store:
+    def __init__(self) -> None:
+        os.makedirs("data", exist_ok=True)
+        numbers = sorted(int(name) for name in os.listdir("data") if name.isdigit()) or [0]
+        self.number, self.size = numbers[-1], 0
+        self.values: dict[str, str | None] = {}
+        self.lists: dict[str, list[int]] = {}
+        for number in numbers[-1:] if BUG == "forgets" else numbers:
+            self.file = open(f"data/{number}", "ab+", 0)  # noqa: SIM115
+            self.file.seek(0)
+            text = self.file.read()
+            self.size = self.file.truncate(text.rfind(b"\n") + 1)
+            for line in text[: self.size].splitlines():
+                self.apply(json.loads(line))
+
+    def apply(self, change: list) -> None:
+        for function, key, value in change:
+            if function == "append":
+                self.lists.setdefault(str(key), []).append(value)
+            elif function == "w":
+                self.values[str(key)] = value
+
+    def start_segment(self) -> None:
+        self.number, self.size = self.number + 1, 0
+        self.file = open(f"data/{self.number}", "ab", 0)  # noqa: SIM115
+
+    def save(self, change: list) -> None:
+        if self.size > SEGMENT:
+            if BUG == "raises":
+                raise OverflowError("the segment is full")
+            self.start_segment()
+        if BUG != "unsynced":
+            self.size += self.file.write(json.dumps(change).encode() + b"\n")
+        os.fsync(self.file.fileno())
+
+    def transact(self, steps: list) -> list:
+        self.save(steps)
+        results = []
+        for step in steps:
+            self.apply([step])
+            results.append(["r", step[1], list(self.lists.get(str(step[1]), []))] if step[0] == "r" else step)
+        return results
+
+    def perform(self, request: dict) -> dict:
+        kind, key = request["type"], str(request.get("key"))
+        if kind == "read":
+            return {"value": self.values.get(key)}
+        if kind == "poll":
+            ((key, first),) = request["offsets"].items()
+            return {"msgs": {key: list(enumerate(self.lists.get(key, [])))[first : first + 500]}}
+        if kind == "txn":
+            return {"txn": self.transact(request["txn"])}
+        if kind == "send":
+            self.transact([["append", key, request["msg"]]])
+            return {"offset": len(self.lists[key]) - 1}
+        if kind not in ("write", "delete"):
+            return {"type": "error", "code": 10}
+        if BUG == "refuses" and self.size > SEGMENT:
+            return {"type": "error", "code": 14, "text": "quota exceeded"}
+        self.transact([["w", key, request.get("value")]])
+        return {}
+
+    def end_hour(self) -> None:
+        if BUG == "expires":
+            self.values.clear()
+        elif BUG == "tidies":
+            os.rename(f"data/{self.number}", "data/old")
+            self.start_segment()
+
+
+def serve() -> None:
+    store, hour_ends = Store(), time.monotonic() + HOUR
+    ready, listener = selectors.DefaultSelector(), socket.create_server(("127.0.0.1", 7001))
+    ready.register(listener, selectors.EVENT_READ)
+    while True:
+        if time.monotonic() >= hour_ends:
+            store.end_hour()
+            hour_ends += 1000 * HOUR
+        for key, _ in ready.select(min(hour_ends - time.monotonic(), HOUR)):
+            if key.fileobj is listener:
+                ready.register(listener.accept()[0], selectors.EVENT_READ, bytearray())
+                continue
+            try:
+                key.data.extend(part := key.fileobj.recv(1 << 18))
+                if part.endswith(b"\n"):
+                    request = json.loads(key.data)
+                    answer = {"type": request["type"] + "_ok"} | store.perform(request)
+                    key.fileobj.sendall(json.dumps(answer).encode() + b"\n")
+                    key.data.clear()
+            except ConnectionError:
+                part = b""
+            if not part:
+                ready.unregister(key.fileobj).fileobj.close()
+
+
+def ask(request: dict) -> dict:
+    """Sends the request until the store answers it."""
+    while True:
+        try:
+            with socket.create_connection(("127.0.0.1", 7001)) as server:
+                server.sendall(json.dumps(request).encode() + b"\n")
+                return json.loads(server.makefile().readline())
+        except (OSError, ValueError):
+            time.sleep(0.05)
+
+
+def fill() -> None:
+    """The set-up of a test with its own client."""
+    ask({"type": "write", "key": "first", "value": "kept"})
+    for number in range(int(os.environ.get("SIMRUN_FILL", "0"))):
+        ask({"type": "write", "key": number, "value": "x" * 100})
+
+
+def check() -> None:
+    for _ in range(10):
+        time.sleep(0.1)
+        ask({"type": "write", "key": "last", "value": "x"})
+        if ask({"type": "read", "key": "first"})["value"] != "kept":
+            sys.exit("the first key is lost")
+
+
+{"serve": serve, "fill": fill, "check": check}[sys.argv[1]]()
