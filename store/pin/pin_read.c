@@ -92,7 +92,7 @@ static bool is_failure_member(const char *key, json_t *v)
 
 	if (!strcmp(key, RECORDED_OTHER_TESTS))
 		return all_strings(v);
-	if (!strcmp(key, "assertion"))
+	if (!strcmp(key, RECORDED_ASSERTION))
 		return json_unpack(v, "{s:s, s:s !}", "message", &message, "location", &location) == 0;
 	return json_is_string(v) && word_index(RECORDED_FAILURE_KEYS, key, strlen(key)) >= 0;
 }

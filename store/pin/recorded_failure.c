@@ -67,7 +67,7 @@ json_t *recorded_failure_read(const char *dir)
 		json_object_set(failure, "symptom", value);
 	value = json_array_get(json_object_get(result, "symptoms"), 0);
 	if (failure && *json_text_at(value, "test"))
-		json_object_set_new(failure, "assertion", symptom_assertion(value));
+		json_object_set_new(failure, RECORDED_ASSERTION, symptom_assertion(value));
 	if (failure && (value = json_object_get(result, RECORDED_OTHER_TESTS)))
 		json_object_set(failure, RECORDED_OTHER_TESTS, value);
 	json_decref(result);
@@ -78,7 +78,7 @@ json_t *recorded_failure_read(const char *dir)
 static json_t *load_symptom(const json_t *failure)
 {
 	const char *key = json_text_at(failure, "symptom"), *test = strstr(key, ": ");
-	json_t *assertion = json_object_get(failure, "assertion"), *j;
+	json_t *assertion = json_object_get(failure, RECORDED_ASSERTION), *j;
 	struct symptom s = {0};
 	struct buf text = {0};
 

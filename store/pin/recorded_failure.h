@@ -8,10 +8,11 @@
 
 /*
  * The members that identify a failure and are strings, as for word_index(). "symptom" is the key of the first of the
- * "symptoms" of result.json, and the others are copied from there. If that key is only a test's name, the object
- * "assertion" has the symptom's "message" and "location".
+ * "symptoms" of result.json, and the others are copied from there.
  */
 #define RECORDED_FAILURE_KEYS "class|node|message|group|last_line|symptom"
+/* The member with the symptom_assertion() of that symptom, if its key is only a test's name. */
+#define RECORDED_ASSERTION "assertion"
 /* The name of one more member, which lists the keys of the other tests that fail with the same find of a hunt. */
 #define RECORDED_OTHER_TESTS "other_tests"
 

@@ -64,8 +64,8 @@
 /* Members of a symptom, as result.json has them. */
 #define OTHER_SYMPTOM .symptom = "'key':'last_line: lost key','text':'lost key'"
 #define TEST(name, message, line)                                                                                      \
-	.symptom = "'key':'test: " name "','test':'" name "','text':'" message "','message':'" message                 \
-		   "','location':'t.py:" #line "'"
+	.symptom = "'key':'test: " name "','test':'" name "','text':'" name ": " message " (t.py:" #line               \
+		   ")','message':'" message "','location':'t.py:" #line "'"
 #define STALE_READ .symptom = "'key':'checker: stale read','text':'stale read'"
 #define UNDONE_READ .symptom = "'key':'checker: " UNDONE_READ_KEY "','former_key':'checker: stale read','text':'undone'"
 #define USUAL_SYMPTOM "'key':'last_line: wrong sum','text':'wrong sum','source':'last_line'"
@@ -202,7 +202,7 @@ static const struct row {
 	{"another test of the pin",
 	 {TEST("a", "sum is 1", 3), .other_test = "test: b"},
 	 {TEST("b", "sum is 2", 9)},
-	 ".==..."},
+	 "..=..."},
 
 	{"two undone reads with two remedies",
 	 {UNDONE_READ, SYNC("'write:a'"), POWER},

@@ -2,6 +2,7 @@
 #include "base/mem.h"
 #include "run/result.h"
 #include "store/journal/record.h"
+#include "store/migrate/migrate.h"
 #include "trial/tally.h"
 
 #include <ctype.h>
@@ -26,6 +27,7 @@ static struct trial trial_of(char letter)
 	while (*line != tolower(letter));
 	fclose(file);
 	record = json_loads(strchr(line, '{'), 0, NULL);
+	migrate_journal_line(record, NULL, NULL); /* one run is of 0.8.0 */
 	assert_true(record_load(record, &t));
 	t.members = json_incref(json_object_get(record, "result"));
 	json_decref(record);

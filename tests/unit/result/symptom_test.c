@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "report/groups.h"
 #include "run/result.h"
+#include "store/migrate/migrate.h"
 #include "store/pin/recorded_failure.h"
 #include "symptom/formats.h"
 
@@ -414,6 +415,19 @@ static json_t *assertion(const char *test, const char *message, const char *func
 	return symptom_json(&s, NULL);
 }
 
+/* Replaces the failure by what a pin file gives that has only the key and the text of its symptom. */
+static void read_from_older_pin(struct failure *f)
+{
+	json_t *text = json_object_get(f->symptom, "test") ? json_object_get(f->symptom, "text") : NULL;
+	json_t *pin = json_pack("{s:{s:s, s:s, s:O*}}", "failure", "class", "exit", "symptom", failure_key(f),
+				"assertion", text);
+
+	assert_int_equal(migrate(STORED_PIN, pin, &(struct err){0}), 0);
+	failure_clear(f);
+	*f = recorded_failure_load(json_object_get(pin, "failure"));
+	json_decref(pin);
+}
+
 static void regrouped_assertions(void **state)
 {
 	static const struct {
@@ -453,8 +467,7 @@ static void regrouped_assertions(void **state)
 
 		if (failure_is_regrouped(&then, &now) != rows[i].same)
 			fail_msg("row %zu: %s", i, failure_key(&now));
-		json_object_del(then.symptom, "message");
-		json_object_del(then.symptom, "location");
+		read_from_older_pin(&then);
 		if (failure_is_regrouped(&then, &now) != rows[i].same)
 			fail_msg("row %zu, as in an older pin file: %s", i, failure_key(&now));
 		failure_clear(&then);
