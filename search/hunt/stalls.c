@@ -120,7 +120,8 @@ static uint64_t stallable_nodes(const struct hunt_context *h)
  * Returns WORK_NONE if the run cannot get a stall, which needs a wait with a timeout in the first run, or a node's
  * restart that another generator has added. Otherwise the result is WORK_NEW until each timeout has had TRIES stalls,
  * and then WORK_STALE. A flaky test's first hunt has five runs, of which two may be profiles, and must include a stall.
- * So its first stall is WORK_URGENT from the third run on.
+ * So its first stall is WORK_URGENT from the third run on. In any other hunt without targets, new stalls are
+ * WORK_EARLY, or the early thread switches would take nearly all runs.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
@@ -136,7 +137,9 @@ static unsigned work(void *self, const struct recipe *t)
 		return WORK_NONE;
 	if (ss->h->aim && ss->h->budget.runs > 1 && !ss->chosen && ss->short_left == ss->nshort)
 		return WORK_URGENT;
-	return ss->chosen < (uint64_t)TRIES * ss->places.ntimeouts ? WORK_NEW : WORK_STALE;
+	if (ss->chosen >= (uint64_t)TRIES * ss->places.ntimeouts)
+		return WORK_STALE;
+	return ss->h->has_targets || ss->h->aim ? WORK_NEW : WORK_EARLY;
 }
 
 /*

@@ -45,7 +45,7 @@ answers 1 'a bug in the shutdown' '^failure 1 .*unclean' \
 answers 1 'a bug in the shutdown, in two runs' '^failure 1 .*unclean' simrun hunt -j 1 -runs 2 -shrink 0 \
 	-faults crash:downtime=1ms -c simrun.json sh test.sh '[ ! -e restarted ] || simrun fail unclean' :
 # Without snapshots, no run confirms the failure. The first branch is whole, and gets the milder kind.
-answers 1 'a bad history' 'lineariz' simrun hunt -j 1 -runs 5 -shrink 0 -faults pause,crash:downtime=1ms -json "$json" \
+fails_with 'a bad history' 'lineariz' simrun hunt -j 1 -runs 5 -shrink 0 -faults pause,crash:downtime=1ms -json "$json" \
 	-until-fail -snapshots off -c simrun.json sh test.sh : \
 	'[ -e restarted ] || exit 0; simrun op ok $(simrun op invoke 1 put k new); simrun op ok $(simrun op invoke 1 get k) old'
 holds 'a bad history: after the first branch' "$(wc -l <"$json") > 2"

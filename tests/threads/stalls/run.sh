@@ -48,7 +48,7 @@ beyond_the_limit() {
 	answers 0 'a longer stall does not fail the hunt' '^beyond -max-stall, in [0-9]+ run' \
 		"${hunt[@]}" -until-fail -runs 18 -json long.json ./late sleep 1950
 	says '... but is listed' 'fails if thread [0-9]+ is 2s late'
-	says '... and the hunt goes on' '^18 runs'
+	says '... and the hunt goes on' '^PASS  0 failures in 18 runs'
 	says '... and -json marks its runs' '"tolerated_stall_ns":2000000000' long.json
 	answers 1 '-max-stall raises the limit' 'is 2s late' "${hunt[@]}" -max-stall 2s -runs 12 ./late sleep 1950
 	answers 1 'the least stall counts, and not the one that was tried' 'is 490ms late' \
@@ -102,7 +102,7 @@ random_numbers() {
 	# shellcheck disable=SC2016
 	local coin='[ $(($(od -An -N1 -tu1 /dev/urandom) % 3)) != 0 ]' dir seed
 	answers 1 'a hunt names random numbers as the cause' '^  ([a-z]+:)? +depends on random numbers.*passes with -random-seed [1-8]$' \
-		"${hunt[@]}" -runs 12 sh -c "$coin"
+		"${hunt[@]}" -seed 3 -runs 12 sh -c "$coin" # the first run fails with this seed
 	dir=$(stored)
 	equal 'cause.json has it' "$(cause "$dir" .kind)" random
 	seed=$(simrun -q -seeds 1-20 sh -c "$coin" | sed -n 's/^FAIL seed \([0-9]*\).*/\1/p' | head -n 1)
