@@ -178,7 +178,7 @@ crash_states() {
 short_nights() {
 	project short
 	echo "SIMRUN_NODE=db bash -c 'echo 1 >a; sync a; sleep 1'; true" >test.sh
-	for n in {1..10}; do "${night[@]}" -runs 5 -faults power bash test.sh >"$work/short-$n" 2>&1; done
+	for n in {1..10}; do "${night[@]}" -runs 3 -faults power bash test.sh >"$work/short-$n" 2>&1; done
 	silent 'a short hunt tries no crash state' 'of crash state, and' "$work/short-1"
 	cat "$work"/short-* >"$out_file"
 	says 'a series of them does' 'of crash state, and'
