@@ -660,13 +660,13 @@ int engine_close(struct engine *en)
 		snapshots_end();
 	if (*en->e.msg) {
 		reporter_message(&en->reporter, "%s", en->e.msg);
-		buf_addf(&en->reporter.summary.alerts, "%s\n", en->e.msg);
+		en->reporter.document.error = xstrdup(en->e.msg);
 		tally_worsen(tally, STATUS_HARNESS);
 	}
 	if (en->journal)
 		journaling_end(en);
 	reporter_complete_tally(&en->reporter, tally);
-	if (en->started || !*en->e.msg) {
+	if (en->started || en->reporter.document.ntests || !*en->e.msg) {
 		reporter_end(&en->reporter, tally);
 		last = en->reporter.last_line;
 	}

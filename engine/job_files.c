@@ -118,7 +118,7 @@ void job_files_attach(struct engine *en, const struct source *source, struct job
 	attach_trace(en, source, job);
 	if (job->trial.dir && !earlier_failure_exists(job->trial.dir)) /* only the result shows if it is the same run */
 		begin_directory(en, &job->trial);
-	if ((source->aside || en->reporter.silent) && !source->stores) {
+	if ((source->aside || en->reporter.style == REPORT_NONE) && !source->stores) {
 		cfg->verbose = false;
 		return;
 	}

@@ -3,6 +3,7 @@
 #include "base/parse/json_text.h"
 #include "base/text.h"
 #include "report/find/describe.h"
+#include "report/summary/shard_part.h"
 #include "run/result.h"
 #include "store/journal/journal.h"
 #include "store/journal/record.h"
@@ -42,40 +43,10 @@ void journaling_add(struct engine *en, const struct trial *t)
 	journal_add(en->journal, t, output, &en->tally);
 }
 
-/* Returns the members of the journal's end line that come from the reporter. */
-static json_t *report_members(struct engine *en)
-{
-	const struct tally *tally = &en->tally;
-	struct reporter *r = &en->reporter;
-	json_t *line = json_object();
-	struct buf scope = {0};
-
-	if (en->o->shard.of == SHARD_OF_TESTS && r->summary.excused.n) /* other journals have them in their runs */
-		json_object_set_new(line, "excused",
-				    json_pack("{s:I, s:I, s:o}", "stopped", (json_int_t)tally->stopped, "warned",
-					      (json_int_t)tally->warned, "failures",
-					      unnoticed_excused_json(&r->summary.excused)));
-	buf_add(&scope, r->hunt_scope.data, r->hunt_scope.len);
-	for (size_t i = 0; i < r->nwarnings; i++)
-		if (!r->warnings[i].seeds) /* a merge gets the other warnings from the runs */
-			buf_addf(&scope, "warning: %s\n", r->warnings[i].text);
-	if (scope.len)
-		json_object_set_new(line, "scope", json_exact(scope.data));
-	buf_clear(&scope);
-	reach_end(&r->reach);
-	if (r->reach.takes_lines)
-		json_object_set_new(line, "lines", line_table_json(&r->reach.table));
-	if (r->hunt) {
-		json_object_set_new(line, "tested", strings_json((const char *const *)r->summary.tested.v));
-		json_object_set_new(line, "untested", strings_json((const char *const *)r->summary.untested.v));
-	}
-	return line;
-}
-
 void journaling_end(struct engine *en)
 {
 	struct err e = {0};
 
-	if (journal_end(en->journal, report_members(en), &en->tally, en->e.msg, &e) < 0)
+	if (journal_end(en->journal, shard_part_json(&en->reporter, &en->tally), &en->tally, en->e.msg, &e) < 0)
 		reporter_message(&en->reporter, "%s", e.msg);
 }

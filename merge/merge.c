@@ -5,7 +5,7 @@
 #include "base/printable.h"
 #include "base/tmpdir.h"
 #include "merge/selection.h"
-#include "report/report_run.h"
+#include "report/summary/shard_part.h"
 #include "run/result.h"
 #include "search/flaky/suite_report.h"
 #include "search/flaky/test_journal.h"
@@ -151,13 +151,13 @@ static void report_run(struct merge *m, const struct journal_run *run, const jso
 	o->members = json_incref(json_object_get(line, "result"));
 	tally_add(&m->tally, o);
 	m->tally.elapsed_ms = MAX(m->tally.elapsed_ms, run->ms);
-	r->summary.start_ms = sweep_now_ms() - m->tally.elapsed_ms;
-	if (r->hunt) {
+	r->start_ms = sweep_now_ms() - m->tally.elapsed_ms;
+	if (r->style == REPORT_HUNT) {
 		o->run = m->tally.done;
 		o->behaviours = m->behaviours = MAX(m->behaviours, o->behaviours);
 		json_object_set_new(o->members, "shard", json_integer((json_int_t)run->attempt->shard));
 	}
-	if (r->hunt && outcome_is_bad(&o->res))
+	if (r->style == REPORT_HUNT && outcome_is_bad(&o->res))
 		add_finds(m, run->attempt, line, o);
 	if (verdict_status(o->res.cls) == STATUS_FAIL && !ftruncate(m->spool, 0) && !lseek(m->spool, 0, SEEK_SET))
 		record_load_output(line, o->cfg.output_fd = m->spool);
@@ -288,16 +288,17 @@ static void describe_unfinished(const struct selection *s, const struct attempt 
 static void report_open_shards(struct merge *m, struct buf *open)
 {
 	const struct selection *s = m->selection;
-	struct buf *out = &m->reporter.incomplete, text = {0};
+	struct console_text *out = &m->reporter.document.part[PART_ALERTS];
+	struct buf text = {0};
 	const uint64_t count = list_shards(s, is_open, open);
 	unsigned lines = 0;
 
 	if (!count)
 		return;
-	buf_addf(out, "INCOMPLETE %" PRIu64 " of %" PRIu64 " shards did not finish: %s\n", count, s->shards,
+	console_say(out, "INCOMPLETE %" PRIu64 " of %" PRIu64 " shards did not finish: %s", count, s->shards,
 		 open->data);
 	if (list_shards(s, is_missing, &text))
-		buf_addf(out, "  missing: shard%s %s\n", strpbrk(text.data, ",-") ? "s" : "", text.data);
+		console_say(out, "  missing: shard%s %s", strpbrk(text.data, ",-") ? "s" : "", text.data);
 	for (uint64_t k = 0; k < s->shards; k++) {
 		const struct attempt *a = s->counted[k];
 		char name[32];
@@ -308,9 +309,9 @@ static void report_open_shards(struct merge *m, struct buf *open)
 		if (a)
 			describe_unfinished(s, a, &text);
 		snprintf(name, sizeof name, "shard %" PRIu64, k + 1);
-		summary_add_test(&m->reporter.summary, name, OUTCOME_ERROR, "incomplete", a ? text.data : "missing");
+		summary_add_test(&m->reporter.document, name, OUTCOME_ERROR, "incomplete", a ? text.data : "missing");
 		if (a && lines++ < UNFINISHED_LINES)
-			buf_addf(out, "  %s is %s\n", name, text.data);
+			console_say(out, "  %s is %s", name, text.data);
 		if (a && attempt_ended_by(a, "error"))
 			tally_worsen(&m->tally, STATUS_HARNESS);
 	}
@@ -319,42 +320,20 @@ static void report_open_shards(struct merge *m, struct buf *open)
 	buf_clear(&text);
 }
 
-static void load_phrases(struct strvec *to, const json_t *list)
-{
-	for (size_t i = 0; i < json_array_size(list); i++) {
-		char *phrase = json_exact_text(json_array_get(list, i));
-
-		if (phrase)
-			strvec_add(to, phrase);
-		free(phrase);
-	}
-}
-
 /*
- * Reports a hunt's finds and what it tested. Each shard has its own summary of what it tested. These differ little, so
- * the report uses that of the shard with the most runs.
+ * Reports a hunt's finds and what it tested. Each shard has its own lists of what it tested. These differ little, so
+ * the report uses those of the shard with the most runs.
  */
 static void describe_hunt(struct merge *m)
 {
 	const struct selection *s = m->selection;
 	const struct attempt *longest = NULL;
-	char *scope;
 
 	for (uint64_t k = 0; k < s->shards; k++)
 		if (s->counted[k] && s->counted[k]->end && (!longest || s->counted[k]->nruns > longest->nruns))
 			longest = s->counted[k];
-	scope = longest ? json_exact_text(json_object_get(longest->end, "scope")) : NULL;
-	if (scope)
-		buf_addf(&m->reporter.hunt_scope, "from shard %" PRIu64 ", which made %zu of the runs:\n%s",
-			 longest->shard, longest->nruns, scope);
-	free(scope);
-	if (longest && json_object_get(longest->end, "tested")) {
-		strvec_addf(&m->reporter.summary.tested,
-			    "these lists are those of shard %" PRIu64 ", which made %zu of the runs", longest->shard,
-			    longest->nruns);
-		load_phrases(&m->reporter.summary.tested, json_object_get(longest->end, "tested"));
-		load_phrases(&m->reporter.summary.untested, json_object_get(longest->end, "untested"));
-	}
+	if (longest)
+		shard_part_join_scope(&m->reporter.document, longest->end, longest->shard, longest->nruns);
 	for (uint64_t k = 0; k < s->shards; k++)
 		if (s->counted[k])
 			add_unseen_finds(m, s->counted[k]);
@@ -374,16 +353,6 @@ static void add_gaps(struct tally *tally, const struct attempt *a)
 	free(text);
 }
 
-/* Adds the excused runs of a shard of `simrun flaky`, whose journal lists tests and not runs. */
-static void add_excused(struct merge *m, const struct attempt *a)
-{
-	const json_t *excused = json_object_get(a->end, "excused");
-
-	m->tally.stopped += (uint64_t)json_count_at(excused, "stopped");
-	m->tally.warned += (uint64_t)json_count_at(excused, "warned");
-	unnoticed_import_excused(&m->reporter.summary.excused, json_object_get(excused, "failures"));
-}
-
 /* Adds the totals in the last line of each shard's journal to the tally, and prints the end of the report. */
 static void conclude(struct merge *m, struct buf *open)
 {
@@ -393,8 +362,7 @@ static void conclude(struct merge *m, struct buf *open)
 	for (uint64_t k = 0; k < s->shards; k++)
 		if (s->counted[k]) {
 			add_gaps(tally, s->counted[k]);
-			add_excused(m, s->counted[k]);
-			line_table_add_json(&m->reporter.reach.table, json_object_get(s->counted[k]->end, "lines"));
+			shard_part_join(&m->reporter, tally, s->counted[k]->end);
 			tally->enough |= attempt_ended_by(s->counted[k], "failures");
 			tally->time_over |= attempt_ended_by(s->counted[k], "time");
 			tally->elapsed_ms =

@@ -80,29 +80,29 @@ size_t coverage_missing(const struct coverage *c)
 	return n;
 }
 
-static void print_one(const struct covered *v, int width, FILE *out)
+static void add_one(const struct covered *v, int width, struct buf *out)
 {
 	const char *what = coverage_missing_how(v);
 	struct buf margin = {0};
 
-	fprintf(out, "  %-*s %13" PRIu64 " %11" PRIu64 "  ", width, property_kind_name(v->p.kind), v->seeds_reached, v->seeds_true);
-	printable_put(out, v->p.message);
+	buf_addf(out, "  %-*s %13" PRIu64 " %11" PRIu64 "  ", width, property_kind_name(v->p.kind), v->seeds_reached, v->seeds_true);
+	printable_add(out, v->p.message, strlen(v->p.message));
 	if (v->p.has_margin) {
 		property_print_margin(&v->p, &margin);
-		fprintf(out, "  (%s margin %s)", v->p.kind == PROP_SOMETIMES ? "largest" : "smallest", margin.data);
+		buf_addf(out, "  (%s margin %s)", v->p.kind == PROP_SOMETIMES ? "largest" : "smallest", margin.data);
 	}
 	if (what)
-		fprintf(out, "  <- %s", what);
+		buf_addf(out, "  <- %s", what);
 	if (what && v->p.location) {
-		fputs(" (", out);
-		printable_put(out, short_location(v->p.location));
-		fputc(')', out);
+		buf_adds(out, " (");
+		printable_add(out, short_location(v->p.location), strlen(short_location(v->p.location)));
+		buf_addc(out, ')');
 	}
-	fputc('\n', out);
+	buf_addc(out, '\n');
 	buf_clear(&margin);
 }
 
-void coverage_print(const struct coverage *c, FILE *out)
+void coverage_text(const struct coverage *c, const char *unit, struct buf *out)
 {
 	int width = 11;
 
@@ -110,9 +110,9 @@ void coverage_print(const struct coverage *c, FILE *out)
 		return;
 	for (size_t i = 0; i < c->n; i++)
 		width = MAX(width, (int)strlen(property_kind_name(c->v[i].p.kind)));
-	fprintf(out, "%-*s %s\n", width + 2, "property", c->counts_runs ? " runs reached   runs true" : "seeds reached  seeds true");
+	buf_addf(out, "%-*s %4ss reached %5ss true\n", width + 2, "property", unit, unit);
 	for (size_t i = 0; i < c->n; i++)
-		print_one(&c->v[i], width, out);
+		add_one(&c->v[i], width, out);
 }
 
 void coverage_clear(struct coverage *c)

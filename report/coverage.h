@@ -18,7 +18,6 @@ struct coverage {
 	struct covered *v;
 	size_t n, cap;
 	uint64_t seeds; /* that count: those that were carried out */
-	bool counts_runs; /* as in a hunt, where runs share seeds */
 };
 
 /* What is known before any run. */
@@ -29,7 +28,8 @@ void coverage_add(struct coverage *c, const struct buf *properties);
 const char *coverage_missing_how(const struct covered *v);
 /* How many fail a sweep: never reached, or never true. */
 size_t coverage_missing(const struct coverage *c);
-void coverage_print(const struct coverage *c, FILE *out);
+/* Appends the table, unless it is empty. `unit` is "seed" or "run". */
+void coverage_text(const struct coverage *c, const char *unit, struct buf *out);
 void coverage_clear(struct coverage *c);
 
 #endif

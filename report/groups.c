@@ -85,7 +85,7 @@ bool groups_says_more(const struct run_result *r)
 	return more;
 }
 
-void groups_print_symptoms(const struct run_result *r, const struct failure_group *only, const char *indent, FILE *out)
+void groups_text_symptoms(const struct run_result *r, const struct failure_group *only, const char *indent, struct buf *out)
 {
 	struct failures all = failures_of(r);
 
@@ -94,9 +94,9 @@ void groups_print_symptoms(const struct run_result *r, const struct failure_grou
 
 		if ((only && !failure_same_symptom(&only->failure, f)) || !failure_says_more(f) || strstr(r->message, text))
 			continue;
-		fprintf(out, "%ssymptom: ", indent);
-		printable_put(out, shown_text(f));
-		fputc('\n', out);
+		buf_addf(out, "%ssymptom: ", indent);
+		printable_add(out, shown_text(f), strlen(shown_text(f)));
+		buf_addc(out, '\n');
 	}
 	failures_clear(&all);
 }
@@ -110,12 +110,7 @@ static int most_first(const void *a, const void *b)
 	return x < y ? -1 : x > y; /* as they came up */
 }
 
-void groups_print(const struct groups *g, FILE *out)
-{
-	groups_print_as(g, "failures", "seed", out);
-}
-
-void groups_print_as(const struct groups *g, const char *heading, const char *unit, FILE *out)
+void groups_text(const struct groups *g, const char *heading, const char *unit, struct buf *out)
 {
 	const struct failure_group **order = xnewn(const struct failure_group *, g->n + 1);
 
@@ -123,29 +118,29 @@ void groups_print_as(const struct groups *g, const char *heading, const char *un
 		order[i] = &g->v[i];
 	qsort(order, g->n, sizeof *order, most_first);
 	if (g->n)
-		fprintf(out, "%s:\n", heading);
+		buf_addf(out, "%s:\n", heading);
 	for (size_t i = 0; i < g->n; i++) {
 		const struct failure_group *v = order[i];
-		fprintf(out, "  %5" PRIu64 "  %s", v->count, verdict_class_name(v->failure.cls));
+		buf_addf(out, "  %5" PRIu64 "  %s", v->count, verdict_class_name(v->failure.cls));
 		if (*v->failure.node)
-			fprintf(out, " \xc2\xb7 %s", v->failure.node);
-		fputs(": ", out);
-		printable_put(out, v->what);
-		fprintf(out, " (%s%s", unit, v->count == 1 ? "" : "s");
+			buf_addf(out, " \xc2\xb7 %s", v->failure.node);
+		buf_adds(out, ": ");
+		printable_add(out, v->what, strlen(v->what));
+		buf_addf(out, " (%s%s", unit, v->count == 1 ? "" : "s");
 		for (uint64_t k = 0; k < MIN(v->count, (uint64_t)ARRAY_LEN(v->seed)); k++)
-			fprintf(out, "%s %" PRIu64, k ? "," : "", v->seed[k]);
-		fprintf(out, "%s)\n", v->count > ARRAY_LEN(v->seed) ? " …" : "");
+			buf_addf(out, "%s %" PRIu64, k ? "," : "", v->seed[k]);
+		buf_addf(out, "%s)\n", v->count > ARRAY_LEN(v->seed) ? " …" : "");
 	}
 	free(order);
 }
 
-void groups_print_example(const struct groups *g, const char *unit, FILE *out)
+void groups_text_example(const struct groups *g, const char *unit, struct buf *out)
 {
 	if (!g->n || !strcmp(g->v->failure.text, g->v->what) || !strcmp(json_text_at(g->v->failure.symptom, "heading"), g->v->what))
 		return;
-	fprintf(out, "  in %s %" PRIu64 ": ", unit, g->v->seed[0]);
-	printable_put(out, g->v->failure.text);
-	fputc('\n', out);
+	buf_addf(out, "  in %s %" PRIu64 ": ", unit, g->v->seed[0]);
+	printable_add(out, g->v->failure.text, strlen(g->v->failure.text));
+	buf_addc(out, '\n');
 }
 
 void groups_clear(struct groups *g)

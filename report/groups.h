@@ -33,14 +33,12 @@ bool groups_cover(const struct groups *g, const struct run_result *r);
 uint64_t groups_add(struct groups *g, uint64_t seed, const struct run_result *r);
 /* Whether the run's first symptom says more than its verdict. */
 bool groups_says_more(const struct run_result *r);
-/* Prints a line for each symptom of the run that says more than its verdict. `only` may be NULL. */
-void groups_print_symptoms(const struct run_result *r, const struct failure_group *only, const char *indent, FILE *out);
-/* "  3  liveness · client: did not finish after recovery (seeds 1, 5, 9)", the most frequent first. */
-void groups_print(const struct groups *g, FILE *out);
-/* The same under another heading. `unit` is "seed" or "run". */
-void groups_print_as(const struct groups *g, const char *heading, const char *unit, FILE *out);
-/* Prints the whole message of the first run, if that says more than the line of its group. */
-void groups_print_example(const struct groups *g, const char *unit, FILE *out);
+/* Appends a line for each symptom of the run that says more than its verdict. `only` may be NULL. */
+void groups_text_symptoms(const struct run_result *r, const struct failure_group *only, const char *indent, struct buf *out);
+/* "  3  liveness · client: did not finish after recovery (seeds 1, 5, 9)", the most frequent first. `unit` is "seed" or "run". */
+void groups_text(const struct groups *g, const char *heading, const char *unit, struct buf *out);
+/* Appends the whole message of the first run, if that says more than the line of its group. */
+void groups_text_example(const struct groups *g, const char *unit, struct buf *out);
 void groups_clear(struct groups *g);
 
 #endif

@@ -6,19 +6,15 @@
 #include "run/run.h"
 #include "trial/settings.h"
 
-#include <stdio.h>
-
 /* Appends the faults that were active or recent at the failure, separated by commas. */
 void cause_add_faults(struct buf *out, const struct run_result *res);
 /* Returns the checker's verdict if the history is invalid but the run failed in another way; otherwise NULL. */
 const char *cause_history(const struct run_result *res);
-/* Continues a verdict line with the recent faults and the result of cause_history(). Prints no final newline. */
-void cause_print(const struct run_result *res, FILE *out);
-/* Prints the faults of one run: a sentence, or their counts by kind. Returns false and prints nothing if there were
+/* Appends the faults of one run: a sentence, or their counts by kind. Returns false and appends nothing if there were
  * none. */
-bool cause_print_run(const struct run_options *o, const struct run_result *res, FILE *out);
+bool cause_add_run(const struct run_options *o, const struct run_result *res, struct buf *out);
 bool cause_tally_is_empty(const struct fault_tally *tally);
-/* Prints the faults of a sweep as a table, or as one line. */
-void cause_print_tally(const struct fault_tally *tally, bool table, FILE *out);
+/* Appends the faults of a sweep as a table, or as one line. */
+void cause_add_tally(const struct fault_tally *tally, bool table, struct buf *out);
 
 #endif

@@ -137,13 +137,15 @@ void report_disks(const struct buf *disks, const char *folder, size_t most, stru
 	}
 }
 
-void report_durable(FILE *out, const json_t *rules)
+void report_durable(const json_t *rules, struct buf *out)
 {
 	for (size_t i = 0, n = json_array_size(rules); i < n; i++) {
 		const char *rule = json_string_value(json_array_get(rules, i));
 
-		fputs(i ? ", " : "durable by -durable, which hides missing syncs: ", out);
-		printable_put(out, strcmp(rule, DURABLE_SETUP) ? rule : "everything written before the end of set-up");
-		fputs(i + 1 < n ? "" : "\n", out);
+		if (!strcmp(rule, DURABLE_SETUP))
+			rule = "everything written before the end of set-up";
+		buf_adds(out, i ? ", " : "durable by -durable, which hides missing syncs: ");
+		printable_add(out, rule, strlen(rule));
+		buf_adds(out, i + 1 < n ? "" : "\n");
 	}
 }

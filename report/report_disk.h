@@ -11,7 +11,7 @@ struct json_t;
  * it also lists what was lost, torn or reordered; `folder` says in words where the rest of a long list is.
  */
 void report_disks(const struct buf *disks, const char *folder, size_t most, struct find_lines *out);
-/* Prints a line that names the rules of -durable, if there are any. */
-void report_durable(FILE *out, const struct json_t *rules);
+/* Appends a line that names the rules of -durable, if there are any. */
+void report_durable(const struct json_t *rules, struct buf *out);
 
 #endif

@@ -16,7 +16,6 @@ void reporter_message(struct reporter *r, const char *fmt, ...)
 	va_list ap;
 
 	status_line_hide();
-	fflush(r->out);
 	va_start(ap, fmt);
 	buf_vaddf(&message, fmt, ap);
 	va_end(ap);
@@ -49,42 +48,37 @@ void reporter_announce(struct reporter *r, const struct trial *t)
 void reporter_print(struct reporter *r, struct console_text *text)
 {
 	status_line_hide();
-	fflush(r->out);
 	console_flush(text, r->raw);
 }
 
-void reporter_line(struct reporter *r, struct console_form form, const char *fmt, ...)
+void reporter_position(struct reporter *r, const struct buf *position)
 {
-	struct console_text line = {0};
+	struct console_text text = {0};
+
+	if (!position->len)
+		return;
+	console_say(&text, "a run was interrupted here:");
+	console_add_each(&text, FORM(.indent = 2), position->data);
+	reporter_print(r, &text);
+}
+
+void reporter_say_text(struct reporter *r, struct console_text *text)
+{
+	console_append(&r->document.part[PART_SAID], text);
+	reporter_print(r, text);
+}
+
+void reporter_say(struct reporter *r, const char *fmt, ...)
+{
+	struct console_text lines = {0};
 	struct buf text = {0};
 	va_list ap;
 
 	va_start(ap, fmt);
 	buf_vaddf(&text, fmt, ap);
 	va_end(ap);
-	console_add(&line, form, "%s", text.len ? text.data : "");
-	reporter_print(r, &line);
-	buf_clear(&text);
-}
-
-void reporter_say_text(struct reporter *r, struct console_text *text)
-{
-	console_plain(text, &r->said);
-	reporter_print(r, text);
-}
-
-void reporter_say(struct reporter *r, const char *fmt, ...)
-{
-	const size_t from = r->said.len;
-	va_list ap;
-
-	status_line_hide();
-	va_start(ap, fmt);
-	buf_vaddf(&r->said, fmt, ap);
-	va_end(ap);
-	fputs(r->said.data + from, r->out);
-	fflush(r->out);
-	fflush(r->raw);
+	console_take(&lines, &text);
+	reporter_say_text(r, &lines);
 }
 
 void reporter_say_command(struct reporter *r, const char *command)
@@ -95,15 +89,16 @@ void reporter_say_command(struct reporter *r, const char *command)
 	reporter_say_text(r, &line);
 }
 
-const char *reporter_unit(const struct reporter *r)
+void reporter_add_operations(const struct op_counts *ops, struct buf *out)
 {
-	return summary_unit(&r->summary);
+	buf_addf(out, "%" PRIu64 " operations: %" PRIu64 " ok, %" PRIu64 " failed, %" PRIu64 " unknown", ops->all, ops->ok,
+		 ops->failed, ops->all - ops->ok - ops->failed);
 }
 
-void reporter_print_auto_nodes(struct reporter *r)
+void reporter_add_auto_nodes(const struct reporter *r, struct buf *out)
 {
 	for (size_t i = 0; i < r->auto_nodes.n; i++)
-		fprintf(r->out, "listening process became node %s\n", r->auto_nodes.v[i]);
+		buf_addf(out, "listening process became node %s\n", r->auto_nodes.v[i]);
 	if (r->more_auto_nodes)
-		fputs("more listening processes became nodes; -json lists them all\n", r->out);
+		buf_adds(out, "more listening processes became nodes; -json lists them all\n");
 }

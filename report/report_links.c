@@ -8,23 +8,23 @@
 
 enum { LINES_MAX = 10 };
 
-static void print_link(FILE *out, const json_t *j)
+static void add_link(struct buf *out, const json_t *j)
 {
 	const char *comma = "";
 
-	fprintf(out, "link %s > %s: of %" JSON_INTEGER_FORMAT " packets ", json_string_value(json_object_get(j, "from")),
+	buf_addf(out, "link %s > %s: of %" JSON_INTEGER_FORMAT " packets ", json_string_value(json_object_get(j, "from")),
 		json_string_value(json_object_get(j, "to")), json_integer_value(json_object_get(j, "packets")));
 	for (size_t i = 0; i < ARRAY_LEN(counts); i++) {
 		json_int_t v = json_integer_value(json_object_get(j, counts[i].name));
 		if (!v)
 			continue;
-		fprintf(out, "%s%" JSON_INTEGER_FORMAT " %s", comma, v, counts[i].said);
+		buf_addf(out, "%s%" JSON_INTEGER_FORMAT " %s", comma, v, counts[i].said);
 		comma = ", ";
 	}
-	fputc('\n', out);
+	buf_addc(out, '\n');
 }
 
-void report_links(FILE *out, const struct buf *links)
+void report_links(const struct buf *links, struct buf *out)
 {
 	unsigned lines = 0, more = 0;
 
@@ -32,11 +32,11 @@ void report_links(FILE *out, const struct buf *links)
 	     s = nl + 1) {
 		json_t *j = lines < LINES_MAX ? json_loadb(s, (size_t)(nl - s), 0, NULL) : NULL;
 		if (j)
-			print_link(out, j);
+			add_link(out, j);
 		more += !j;
 		lines++;
 		json_decref(j);
 	}
 	if (more)
-		fprintf(out, "  … and %u links more: \"links\" with -json\n", more);
+		buf_addf(out, "  … and %u links more: \"links\" with -json\n", more);
 }

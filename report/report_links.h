@@ -4,8 +4,6 @@
 
 #include "base/buf.h"
 
-#include <stdio.h>
-
-void report_links(FILE *out, const struct buf *links);
+void report_links(const struct buf *links, struct buf *out);
 
 #endif

@@ -8,7 +8,5 @@
 
 /* Prints every line of a run's output from the file `spool`, with its time and node. */
 void report_all_output(FILE *out, int spool);
-/* Prints the few lines of a run's output that matter for its failure, indented. */
-void report_failure_output(FILE *out, const struct run_result *res, int spool);
 
 #endif

@@ -1,4 +1,4 @@
-/* The parts of text that the report of a run (report_run.c) shares with that of the command (report_end.c). */
+/* The parts of text that the report of a run (run_text.c) shares with that of the command (summary/closing.c). */
 #ifndef REPORT_REPORT_PARTS_H
 #define REPORT_REPORT_PARTS_H
 
@@ -8,16 +8,10 @@
 
 enum { VERDICT_LINES = 20 }; /* in a job summary */
 
-/* Returns the word by which the report counts runs: "run" or "seed". */
-const char *reporter_unit(const struct reporter *r);
-void reporter_print_operations(struct reporter *r, const struct op_counts *ops);
-void reporter_print_auto_nodes(struct reporter *r);
-/* Prints what the passing runs have shown about the availability of writes, if anything. */
-void reporter_print_availability(struct reporter *r);
-/* Prints the hints of the first run that did not pass. */
-void reporter_print_hints(struct reporter *r);
-/* Prints the hints of the first run that did not pass, and the command that reproduces it. */
-void reporter_print_repro(struct reporter *r);
+/* Appends the counts of the operations, without a newline. */
+void reporter_add_operations(const struct op_counts *ops, struct buf *out);
+/* Appends a line for each listening process that has become a node. */
+void reporter_add_auto_nodes(const struct reporter *r, struct buf *out);
 /*
  * Appends the warnings of a passing hunt's short text: exceptions that the test did not notice, and excused failures.
  */

@@ -53,19 +53,19 @@ static void add_survived(const struct reporter *r, struct console_text *out)
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		if (!(fault_kinds[kind].flags & KIND_NO_FAULT))
-			count[sort_of(kind)] += r->survived.kind[kind].effective;
+			count[sort_of(kind)] += r->pass.survived.kind[kind].effective;
 	for (size_t sort = 0; sort < ARRAY_LEN(nouns); sort++)
 		if (count[sort])
 			buf_addf(&text, "%s%" PRIu64 " %s", text.len ? ", " : "", count[sort],
 				 nouns[sort][count[sort] > 1]);
-	if (r->summary.switch_runs)
+	if (r->pass.switch_runs)
 		buf_addf(&text, "%s%" PRIu64 " run%s with forced thread switches", text.len ? ", " : "",
-			 r->summary.switch_runs, r->summary.switch_runs == 1 ? "" : "s");
+			 r->pass.switch_runs, r->pass.switch_runs == 1 ? "" : "s");
 	outages_text(&r->reach.outages, text.len ? "; " : "", &text);
 	if (text.len)
 		console_add(out, ROW("survived:"), "%s", text.data);
-	if (text.len && r->summary.outage)
-		console_add(out, ROW(NULL), "%s", r->summary.outage);
+	if (text.len && r->pass.outage)
+		console_add(out, ROW(NULL), "%s", r->pass.outage);
 	buf_clear(&text);
 }
 
@@ -104,8 +104,8 @@ static void add_untested(const struct reporter *r, struct console_text *out)
 {
 	struct buf blocked = {0};
 
-	for (size_t i = 0; i < r->blocked.n; i++)
-		buf_addf(&blocked, "%s%s", i ? "; " : "", r->blocked.v[i]);
+	for (size_t i = 0; i < r->pass.blocked.n; i++)
+		buf_addf(&blocked, "%s%s", i ? "; " : "", r->pass.blocked.v[i]);
 	if (blocked.len)
 		console_add(out, ROW("untested:"), "%s; the report lists the rest", blocked.data);
 	buf_clear(&blocked);
@@ -124,16 +124,15 @@ void reporter_pass_warnings(const struct reporter *r, struct console_text *out)
 		console_add(out, FORM_WARNING, "the test passed despite %zu exception%s or error exit%s%s %s",
 			    errors->n, errors->n == 1 ? "" : "s", errors->n == 1 ? "" : "s",
 			    errors->n == 1 ? ":" : "; the report lists them, and the rarest is:", errors->v->text.data);
-	add_excused(&r->summary.excused, out);
+	add_excused(&r->excused, out);
 }
 
 void reporter_pass_brief(const struct reporter *r, struct console_text *out)
 {
-	const struct explored explored = reach_explored(&r->reach, &r->summary.explored);
+	const struct explored explored = reach_explored(&r->reach, &r->pass.explored);
 	struct console_text head = {0}, tail = {0};
 	size_t used;
 
-	console_add_each(&head, FORM(NULL), r->totals.len ? r->totals.data : NULL);
 	add_survived(r, &head);
 	availability_text(&r->availability, &head);
 	add_untested(r, &tail);
@@ -148,12 +147,12 @@ void reporter_pass_brief(const struct reporter *r, struct console_text *out)
 
 void reporter_pass_advice(const struct reporter *r, struct console_text *out)
 {
-	for (size_t i = 0; i < r->pass_notes.n; i++)
-		console_add(out, FORM("note:", .fit = CONSOLE_WRAP), "%s", r->pass_notes.v[i]);
-	if (!r->next_command.len)
+	for (size_t i = 0; i < r->pass.notes.n; i++)
+		console_add(out, FORM("note:", .fit = CONSOLE_WRAP), "%s", r->pass.notes.v[i]);
+	if (!r->pass.next_command.len)
 		return;
-	console_add(out, FORM("next:", .colour = CONSOLE_BOLD), "%s", r->next_command.data);
-	console_add(out, FORM(.column = sizeof "next:", .fit = CONSOLE_WRAP), "because %s", r->next_reason);
+	console_add(out, FORM("next:", .colour = CONSOLE_BOLD), "%s", r->pass.next_command.data);
+	console_add(out, FORM(.column = sizeof "next:", .fit = CONSOLE_WRAP), "because %s", r->pass.next_reason);
 }
 
 /* ---- the lists ---- */
@@ -208,9 +207,9 @@ void reporter_pass_lists(const struct reporter *r, struct console_text *out)
 	outages_text(&reach->outages, "", &text);
 	add_line(out, &text);
 	add_errors(out, &reach->unnoticed, EXCUSE_NONE, "exceptions that the test did not notice");
-	add_errors(out, &r->summary.excused, EXCUSE_STOP, "nodes that exited after a disk error");
-	add_errors(out, &r->summary.excused, EXCUSE_RESTART, "nodes that simrun restarted after a disk error");
-	add_errors(out, &r->summary.excused, EXCUSE_POLICY,
+	add_errors(out, &r->excused, EXCUSE_STOP, "nodes that exited after a disk error");
+	add_errors(out, &r->excused, EXCUSE_RESTART, "nodes that simrun restarted after a disk error");
+	add_errors(out, &r->excused, EXCUSE_POLICY,
 		   "nodes that exited with an error, and were restarted by their policy");
 	requests_untested_writes(&reach->requests, &writes);
 	add_title(out, writes.n, "write requests that were not yet tested with these faults");

@@ -1,22 +1,18 @@
-/* What `simrun run` and `simrun replay` say about runs: the lines for people, and the JSON objects. */
+/* The reporter of a command. It sums up the runs, prints what cannot wait for the end, and fills the command's document. */
 #ifndef TRACER_REPORT_RUN_H
 #define TRACER_REPORT_RUN_H
 
 #include "base/buf.h"
 #include "base/map.h"
 #include "report/availability.h"
-#include "report/coverage.h"
 #include "report/lines/reach.h"
-#include "run/edges_seen.h"
-#include "run/fault_tally.h"
-#include "report/groups.h"
 #include "report/summary/last_line.h"
 #include "report/summary/page_files.h"
 #include "report/summary/summary.h"
-#include "report/text/console.h"
 #include "report/value_counts.h"
+#include "run/edges_seen.h"
+#include "run/fault_tally.h"
 #include "trial/settings.h"
-#include "trial/tally.h"
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -30,64 +26,70 @@ struct warning {
 enum report_style {
 	REPORT_RUN,    /* one run, at length */
 	REPORT_SWEEP,  /* the runs that fail, and a summary */
-	REPORT_HUNT,   /* the same, with the hunt's own parts of the summary */
-	REPORT_SEARCH, /* the search prints its own text with reporter_say() */
+	REPORT_HUNT,   /* the finds, and a summary */
+	REPORT_SEARCH, /* the search writes its own text */
 	REPORT_NONE,   /* runs are not reported; the command may still use the files and the progress line */
+};
+
+/* What only the report of a hunt that passes needs. The hunt supplies all but the faults. */
+struct pass_facts {
+	struct fault_tally survived; /* the faults of the runs that passed */
+	struct explored explored;    /* struct reach has the row of the source lines */
+	const char *outage;          /* the entry of the document's `tested` with the longest outage; or NULL */
+	uint64_t switch_runs;        /* that had thread switches */
+	struct strvec blocked;       /* the untested things that only a change of the test can reach */
+	struct strvec notes;         /* sentences that even the short form shows */
+	struct buf next_command;
+	const char *next_reason; /* static; it follows the word "because" */
 };
 
 struct reporter {
 	const struct run_options *o;
-	FILE *raw;             /* standard output or error */
-	FILE *out;             /* the same, with guests' text escaped: see printable.h */
-	FILE *json;            /* NULL: none */
-	bool many;             /* more than one seed */
-	bool hunt;             /* the runs are those of a hunt, which supplies these parts of the summary: */
-	struct buf hunt_caveat, hunt_scope;
-	size_t lists_from, lists_to; /* the part of hunt_scope, or of `said`, that repeats the summary's lists */
-	bool silent;           /* REPORT_NONE */
-	bool own_text;         /* REPORT_SEARCH; then: */
-	struct buf said;       /* what it has printed, for the page */
-	struct buf totals;     /* its counts; also the line on the corpus of a hunt */
+	enum report_style style;
+	bool many;      /* the style is not REPORT_RUN */
+	bool lists_all; /* -v or -fault-counts: a passing hunt gets its long form */
+	bool own_cases; /* the command writes its JUnit test cases itself, in place of one for each run */
 	const struct find_lines *explanation; /* of a shrunk run, which is then shown like a find; or NULL */
 	const char *explanation_title;        /* the line before it */
-	bool own_cases;        /* the command writes its JUnit test cases itself, in place of one for each run */
-	struct buf incomplete; /* the lines on the shards that a merge lacks */
+	int64_t start_ms;
+
+	struct document document;
+	struct last_line last_line; /* the caller prints it after reporter_clear() */
+
+	/* Where the report goes. */
+	FILE *raw;  /* standard output or error */
+	FILE *json; /* NULL: none */
+	struct report_file junit, finds;
+	struct page_files page;
+	struct page_files live_page; /* of a hunt without -html */
+	bool announces_page;         /* a stored find gets the command a page without -html too, and its path is printed */
+	bool draft_lost, page_lost;  /* one could not be written */
+
+	/* The totals of the runs. */
 	struct coverage coverage;
 	struct groups groups;  /* of failures */
 	struct groups gave_up; /* of runs of the class inconclusive */
 	struct fault_tally faults;
-	struct fault_tally survived; /* the faults of the runs that passed */
 	struct edges_seen edges; /* of instrumented programs, in all seeds */
 	struct reach reach;
 	struct value_counts values;
-	struct buf next_command; /* that a hunt suggests if it passes */
-	const char *next_reason; /* static; it follows the word "because" */
-	struct strvec blocked;   /* the untested things that only a change of the test can reach */
-	bool lists_all;          /* a passing hunt gets its long form */
-	struct map announced;    /* the runs that reporter_announce() has named */
-	struct last_line last_line; /* the caller prints it after reporter_clear() */
-	struct strvec pass_notes; /* sentences that even the short form of a passing hunt shows */
 	struct availability_totals availability;
-	struct op_counts ops; /* of all histories */
-	struct summary summary;
-	struct report_file junit, finds;
-	struct buf finds_text; /* the lines of -finds */
-	struct page_files page;
-	struct page_files live_page; /* of a hunt without -html */
-	bool draft_lost;       /* one could not be written, which was reported */
-	bool announces_page;   /* a stored find gets the command a page without -html too, and its path is printed */
-	bool page_lost;        /* could not be written */
-	struct buf verdicts;   /* the lines of the first seeds that did not pass, for the summary of a step */
-	uint64_t nverdicts;
+	struct op_counts ops;     /* of all histories */
+	struct unnoticed excused; /* the distinct failures that tally_excused() counts */
+	struct pass_facts pass;
 	struct warning *warnings;
 	size_t nwarnings;
 	struct strvec auto_nodes; /* the first that any seed had */
 	bool more_auto_nodes;
+	struct {
+		uint64_t index;
+		struct console_text hints, commands;
+	} culprit; /* the first run that did not pass, or was looked for; if there is none, it has no commands */
+
+	/* What has been printed. */
+	struct map announced; /* the runs that reporter_announce() has named */
+	uint64_t nverdicts;   /* of a sweep's runs */
 	bool said_why_slow;
-	bool has_culprit;      /* a seed that did not pass, or was looked for; of the one that comes first: */
-	uint64_t culprit_index, culprit;
-	struct buf culprit_command, culprit_hints;
-	bool culprit_shrinks;  /* faults had a part in it, and it has a run folder */
 };
 
 /* Opens what has to be opened; -1 with *e. */
@@ -95,17 +97,15 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 /* Whether a run is reported at length, and keeps its run directory. */
 bool reporter_is_culprit(const struct reporter *r, const struct run_result *res);
 /*
- * Lists the run's excused failures in the summary. If one is new and the run has no command, this stores the run and
+ * Lists the run's excused failures for the report. If one is new and the run has no command, this stores the run and
  * sets t->command. `is_shard` says that a merge may show it, even if this command writes no page.
  */
 void reporter_note_excused(struct reporter *r, struct trial *t, bool is_shard);
 void reporter_trial(struct reporter *r, const struct trial *t);
 /* Writes one line to the file of -json, if there is one. */
 void reporter_json(struct reporter *r, const json_t *object);
-/* Prints the lines after all that r->out has got, and clears `text`. */
+/* Prints the lines at once, and clears `text`. */
 void reporter_print(struct reporter *r, struct console_text *text);
-/* Prints one line in the same way. */
-void reporter_line(struct reporter *r, struct console_form form, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 /* Like reporter_print(), and keeps the lines for the page. */
 void reporter_say_text(struct reporter *r, struct console_text *text);
 /* Prints a search's own text, and keeps it for the page. */
@@ -116,10 +116,10 @@ void reporter_say_command(struct reporter *r, const char *command);
 void reporter_complete_tally(const struct reporter *r, struct tally *tally);
 /*
  * Writes a running hunt's page, -junit and -finds, each marked as unfinished. It then removes the finds and the lists
- * from the summary. The next draft is due in `pause_ms`.
+ * from the document. The next draft is due in `pause_ms`.
  */
 void reporter_draft(struct reporter *r, const struct tally *tally, const struct reach *reach, int64_t pause_ms);
-/* After the last trial: the summary, and the command that reproduces. */
+/* Completes the document after the last trial, prints its text, and writes its page and its job summary. */
 void reporter_end(struct reporter *r, const struct tally *tally);
 /* A message about simrun's own work, on stderr. */
 void reporter_message(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
@@ -131,6 +131,8 @@ void reporter_announce(struct reporter *r, const struct trial *t);
 void reporter_position(struct reporter *r, const struct buf *position);
 /* Writes the file of -coverage. Returns `status`, or that of an error if a command that has passed gets no lines. */
 int reporter_write_coverage(struct reporter *r, int status);
+/* Writes the files of -junit and -finds, for reporter_clear(). Returns false if one of them, or the page, was lost. */
+bool reporter_end_files(struct reporter *r);
 /* Closes; false when output was lost (a full disk). */
 bool reporter_clear(struct reporter *r);
 

@@ -165,27 +165,27 @@ void value_counts_gaps(const struct value_counts *c, struct buf *gaps)
 	}
 }
 
-static void print_count(const char *before, long long n, const char *noun, FILE *out)
+static void add_count(const char *before, long long n, const char *noun, struct buf *out)
 {
 	if (n)
-		fprintf(out, "%s%lld %s%s", before, n, noun, n == 1 ? "" : "s");
+		buf_addf(out, "%s%lld %s%s", before, n, noun, n == 1 ? "" : "s");
 }
 
-static void print_value(const char *value, const json_t *counts, bool has_gains, FILE *out)
+static void add_value(const char *value, const json_t *counts, bool has_gains, struct buf *out)
 {
-	fprintf(out, "  %s", value);
-	print_count(": ", count(counts, VALUE_RUNS), "run", out);
+	buf_addf(out, "  %s", value);
+	add_count(": ", count(counts, VALUE_RUNS), "run", out);
 	if (count(counts, VALUE_FAILED))
-		fprintf(out, ", %lld failed", count(counts, VALUE_FAILED));
-	print_count("; first to reach ", count(counts, VALUE_LINES), "source line", out);
-	print_count("; alone in showing ", count(counts, VALUE_BEHAVIOURS), "behaviour", out);
+		buf_addf(out, ", %lld failed", count(counts, VALUE_FAILED));
+	add_count("; first to reach ", count(counts, VALUE_LINES), "source line", out);
+	add_count("; alone in showing ", count(counts, VALUE_BEHAVIOURS), "behaviour", out);
 	if (has_gains && !count(counts, VALUE_LINES) && !count(counts, VALUE_BEHAVIOURS) &&
 	    !count(counts, VALUE_FAILED))
-		fputs("; added nothing", out);
-	fputc('\n', out);
+		buf_adds(out, "; added nothing");
+	buf_addc(out, '\n');
 }
 
-void value_counts_print(const struct value_counts *c, bool with_table, FILE *out)
+void value_counts_text(const struct value_counts *c, bool with_table, struct buf *out)
 {
 	struct buf untested = {0};
 	size_t tested = 0, invalid = 0;
@@ -203,24 +203,24 @@ void value_counts_print(const struct value_counts *c, bool with_table, FILE *out
 		}
 		if (!with_table)
 			continue;
-		fputs(tested++ ? "" : "values:\n", out);
-		print_value(key, item, c->has_gains && !is_usual, out);
+		buf_adds(out, tested++ ? "" : "values:\n");
+		add_value(key, item, c->has_gains && !is_usual, out);
 	}
 	json_object_foreach(c->invalid, key, item)
 	{
 		if (invalid++ >= INVALID_SHOWN)
 			continue;
-		fprintf(out, "invalid, because its set-up fails: %s: ", key);
-		printable_put(out, json_string_value(item));
-		fputc('\n', out);
+		buf_addf(out, "invalid, because its set-up fails: %s: ", key);
+		printable_add(out, json_string_value(item), strlen(json_string_value(item)));
+		buf_addc(out, '\n');
 	}
 	if (invalid > INVALID_SHOWN)
-		fprintf(out, "and %zu more; -json has the values of each run\n", invalid - INVALID_SHOWN);
+		buf_addf(out, "and %zu more; -json has the values of each run\n", invalid - INVALID_SHOWN);
 	if (value_counts_doubt(c))
-		fprintf(out, "a set-up fails although its values work in other seeds; repeat it with %s\n",
+		buf_addf(out, "a set-up fails although its values work in other seeds; repeat it with %s\n",
 			value_counts_doubt(c));
 	if (untested.len)
-		fprintf(out, "values not tested:%s\n", untested.data);
+		buf_addf(out, "values not tested:%s\n", untested.data);
 	buf_clear(&untested);
 }
 

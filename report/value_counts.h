@@ -37,8 +37,8 @@ void value_counts_gaps(const struct value_counts *c, struct buf *gaps);
  * NULL if there is none.
  */
 const char *value_counts_doubt(const struct value_counts *c);
-/* Prints the values that are invalid or untested, and with `with_table` also the counts of the others. */
-void value_counts_print(const struct value_counts *c, bool with_table, FILE *out);
+/* Appends the values that are invalid or untested, and with `with_table` also the counts of the others. */
+void value_counts_text(const struct value_counts *c, bool with_table, struct buf *out);
 void value_counts_clear(struct value_counts *c);
 
 /* Returns the run's values of -vary as a new JSON reference, or NULL. It also works for a run from a journal. */

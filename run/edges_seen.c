@@ -64,13 +64,13 @@ void edges_seen_clear(struct edges_seen *e)
 	*e = (struct edges_seen){0};
 }
 
-void edges_seen_print(const struct edges_seen *e, FILE *out)
+void edges_seen_text(const struct edges_seen *e, struct buf *out)
 {
 	uint64_t passed, known;
 
 	edges_seen_count(e, &passed, &known);
 	if (known)
-		fprintf(out, "edges: %" PRIu64 " of %" PRIu64 " seen\n", passed, known);
+		buf_addf(out, "edges: %" PRIu64 " of %" PRIu64 " seen\n", passed, known);
 }
 
 json_t *edges_seen_json(const struct buf *run)

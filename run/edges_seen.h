@@ -23,7 +23,7 @@ void edges_seen_add(struct edges_seen *e, const struct buf *run);
 void edges_seen_count(const struct edges_seen *e, uint64_t *passed, uint64_t *known);
 void edges_seen_clear(struct edges_seen *e);
 /* "edges: 37 of 52 seen"; nothing when there are none. */
-void edges_seen_print(const struct edges_seen *e, FILE *out);
+void edges_seen_text(const struct edges_seen *e, struct buf *out);
 /* {"seen": 37, "known": 52} of one run. */
 json_t *edges_seen_json(const struct buf *run);
 

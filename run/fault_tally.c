@@ -37,7 +37,7 @@ void fault_tally_add(struct fault_tally *t, const struct buf *faults)
 	}
 }
 
-bool fault_tally_print(const struct fault_tally *t, FILE *out)
+bool fault_tally_table(const struct fault_tally *t, struct buf *out)
 {
 	bool any = false;
 
@@ -45,15 +45,15 @@ bool fault_tally_print(const struct fault_tally *t, FILE *out)
 		if (!t->kind[i].applied)
 			continue;
 		if (!any)
-			fprintf(out, "%-14s %6s %8s %12s\n", "fault", "seeds", "applied", "with effect");
+			buf_addf(out, "%-14s %6s %8s %12s\n", "fault", "seeds", "applied", "with effect");
 		any = true;
-		fprintf(out, "  %-12s %6" PRIu64 " %8" PRIu64 " %12" PRIu64 "%s\n", fault_kinds[i].name, t->kind[i].seeds,
+		buf_addf(out, "  %-12s %6" PRIu64 " %8" PRIu64 " %12" PRIu64 "%s\n", fault_kinds[i].name, t->kind[i].seeds,
 			t->kind[i].applied, t->kind[i].effective, t->kind[i].effective ? "" : "  <- never had an effect");
 	}
 	return any;
 }
 
-bool fault_tally_line(const struct buf *faults, const struct buf *idle, FILE *out)
+bool fault_tally_line(const struct buf *faults, const struct buf *idle, struct buf *out)
 {
 	enum { NAMED = 20 };
 	const char *sep = "faults: ";
@@ -62,25 +62,25 @@ bool fault_tally_line(const struct buf *faults, const struct buf *idle, FILE *ou
 	struct line l;
 
 	for (size_t at = 0; next_line(faults, &at, &l); sep = ", ") {
-		fprintf(out, "%s%s %u", sep, l.kind->name, l.applied);
+		buf_addf(out, "%s%s %u", sep, l.kind->name, l.applied);
 		if (l.effective < l.applied)
-			fprintf(out, " (%u with effect)", l.effective);
+			buf_addf(out, " (%u with effect)", l.effective);
 	}
 	any = !strcmp(sep, ", ");
 	if (any)
-		fputc('\n', out);
+		buf_addc(out, '\n');
 	sep = "faults without effect: ";
 	for (size_t at = 0; at < idle->len; sep = ", ") {
 		const char *s = idle->data + at;
 		size_t n = strcspn(s, "\n");
 		if (named++ < NAMED)
-			fprintf(out, "%s%.*s", sep, (int)n, s);
+			buf_addf(out, "%s%.*s", sep, (int)n, s);
 		at += n + 1;
 	}
 	if (named > NAMED)
-		fprintf(out, " and %u more", named - NAMED);
+		buf_addf(out, " and %u more", named - NAMED);
 	if (!strcmp(sep, ", "))
-		fputc('\n', out);
+		buf_addc(out, '\n');
 	return any || idle->len;
 }
 

@@ -19,9 +19,9 @@ struct fault_tally {
 /* `faults`: run_result.faults of one run. */
 void fault_tally_add(struct fault_tally *t, const struct buf *faults);
 /* A table, a line for each kind; false, and nothing, when none was applied. */
-bool fault_tally_print(const struct fault_tally *t, FILE *out);
+bool fault_tally_table(const struct fault_tally *t, struct buf *out);
 /* One run: "faults: crash 3, clog 2 of which 1 had an effect; without effect: clog-2". False, and nothing, when there were none. */
-bool fault_tally_line(const struct buf *faults, const struct buf *idle, FILE *out);
+bool fault_tally_line(const struct buf *faults, const struct buf *idle, struct buf *out);
 /* {"crash": {"applied": 3, "effective": 3}} */
 json_t *fault_tally_json(const struct buf *faults);
 

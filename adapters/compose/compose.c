@@ -12,7 +12,7 @@
 #define PROJECT_VARIABLE "COMPOSE_PROJECT_NAME"
 
 /* What the images of all nodes have. */
-struct summary {
+struct document {
 	struct buf template_nodes; /* their names, with commas */
 	json_t *driver_nodes;
 	bool health_checks;
@@ -52,7 +52,7 @@ static const char *take_role(struct container *c)
 	return list;
 }
 
-static void note_image(struct container *c, const struct image_facts *image, struct summary *all)
+static void note_image(struct container *c, const struct image_facts *image, struct document *all)
 {
 	const json_t *check = json_object_get(c->node, "healthcheck");
 	const char *name = text_at(c->node, "name");
@@ -114,7 +114,7 @@ static int add_services(struct translation *t, json_t *containers)
 }
 
 /* It comes last, so that a refused key is reported before any image is unpacked. */
-static int inspect_images(struct translation *t, const json_t *containers, struct summary *all)
+static int inspect_images(struct translation *t, const json_t *containers, struct document *all)
 {
 	for (size_t i = 0; i < json_array_size(containers); i++) {
 		const json_t *pair = json_array_get(containers, i);
@@ -132,7 +132,7 @@ static int inspect_images(struct translation *t, const json_t *containers, struc
 /* ---- the scenario ---- */
 
 /* A node with drivers is the test's client, and a crash would take the test's own state. */
-static void add_templates(struct translation *t, const struct summary *all)
+static void add_templates(struct translation *t, const struct document *all)
 {
 	const bool has_servers =
 		json_array_size(all->driver_nodes) < json_array_size(json_object_get(t->scenario, "nodes"));
@@ -149,7 +149,7 @@ static void add_templates(struct translation *t, const struct summary *all)
 		}
 }
 
-static int finish_scenario(struct translation *t, const struct summary *all)
+static int finish_scenario(struct translation *t, const struct document *all)
 {
 	json_t *extension = json_object_get(t->project, EXTENSION);
 	char grace[32];
@@ -204,7 +204,7 @@ static int check_extension(struct translation *t)
 static int translate(struct translation *t)
 {
 	static const struct key_policy policy = {"", "name|version|services|networks|volumes|configs|secrets", NULL};
-	struct summary all = {.driver_nodes = json_array()};
+	struct document all = {.driver_nodes = json_array()};
 	json_t *containers = json_array();
 	int rc = keys_check(t, NULL, t->project, &policy);
 

@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "report/markup.h"
+#include "report/render/markup.h"
 #include "report/sources/sources.h"
 
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 #include "base/duration.h"
 #include "base/mem.h"
 #include "base/printable.h"
-#include "report/markup.h"
+#include "report/render/markup.h"
 
 #include <inttypes.h>
 #include <string.h>

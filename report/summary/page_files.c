@@ -5,7 +5,7 @@
 #include "base/printable.h"
 #include "base/whole_file.h"
 #include "masking/masking.h"
-#include "report/page/run_page.h"
+#include "store/rundir/pages.h"
 #include "run/config/paths.h"
 #include "store/rundir/claim.h"
 #include "store/rundir/relative_path.h"
@@ -79,7 +79,7 @@ int page_files_open(struct page_files *f, const char *path, bool wants_drafts, s
 	*f = (struct page_files){0};
 	if (!path)
 		return 0;
-	if (report_file_open(&f->out, path, MASK_MARKUP, wants_drafts, e) < 0)
+	if (report_file_open(&f->out, path, wants_drafts, e) < 0)
 		return -1;
 	f->path = xstrdup(path);
 	if (fstat(fileno(f->out.file), &st) < 0 || !S_ISREG(st.st_mode) || !(real = realpath(path, NULL)))
@@ -111,7 +111,7 @@ void page_files_open_live(struct page_files *f)
 	f->path = n > 1 ? xasprintf(RUNDIR_PARENT "/.live-%d.html", n) : xstrdup(RUNDIR_PARENT "/.live.html");
 	/* The user has not named this path, so a link there must not be followed. */
 	if ((unlink(f->path) < 0 && errno != ENOENT) ||
-	    report_file_open(&f->out, f->path, MASK_MARKUP, true, &(struct err){0}) < 0)
+	    report_file_open(&f->out, f->path, true, &(struct err){0}) < 0)
 		page_files_clear(f);
 }
 
@@ -239,43 +239,59 @@ static size_t copy_once(struct page_files *f, const char *dir)
 	return f->copied.n;
 }
 
-bool page_files_link(struct page_files *f, const char *dir, struct buf *url)
+/* Replaces *url by that of the file `name` in the run directory `dir`, which a page reaches by the URL `base`. */
+static void set_url(char **url, const char *base, const char *dir, const char *name)
 {
-	char *page = xasprintf("%s/" RUN_PAGE_NAME, dir), *path = NULL;
-	char *real = access(page, R_OK) ? NULL : realpath(dir, NULL);
+	char *path = base ? xasprintf("%s/%s", dir, name) : NULL;
+
+	free(*url);
+	*url = path && !access(path, R_OK) ? xasprintf("%s/%s", base, name) : NULL;
+	free(path);
+}
+
+static void link_folder(struct page_files *f, struct document_folder *folder)
+{
+	char *page = folder->unmasked ? xasprintf("%s/" RUN_PAGE_NAME, folder->unmasked) : NULL, *path = NULL;
+	char *real = page && !access(page, R_OK) ? realpath(folder->unmasked, NULL) : NULL;
 	const size_t number = real && f->folder && !f->home ? copy_once(f, real) : 0;
+	struct buf url = {0};
 
 	if (number)
 		path = xasprintf("%s/%zu", basename(f->folder), number);
 	else if (real && f->home)
 		path = relative_path(f->home, real);
+	if (path && !masking_would_change(path)) /* the document has been masked already */
+		for (const unsigned char *c = (const unsigned char *)path; *c; c++)
+			buf_addf(&url, isalnum(*c) || strchr("/._-", *c) ? "%c" : "%%%02X", *c);
+	set_url(&folder->page_url, url.data, real, RUN_PAGE_NAME);
+	set_url(&folder->timeline_url, url.data, real, "timeline.html");
+	buf_clear(&url);
 	free(page);
-	free(real);
-	if (!path)
-		return false;
-	for (const unsigned char *c = (const unsigned char *)path; *c; c++)
-		buf_addf(url, isalnum(*c) || strchr("/._-", *c) ? "%c" : "%%%02X", *c);
-	buf_addc(url, '/');
 	free(path);
-	return true;
+	free(real);
 }
 
-static bool replace_page(const char *path, const struct buf *page)
+static void link_runs(struct page_files *f, struct document_runs *runs)
 {
-	struct buf masked = {0};
-	bool ok;
+	for (size_t i = 0; i < runs->n; i++)
+		link_folder(f, &runs->v[i].folder);
+}
 
-	buf_add(&masked, page->data, page->len);
-	masking_apply(&masked, MASK_MARKUP);
-	ok = !whole_file_replace(AT_FDCWD, path, masked.data, masked.len);
-	buf_clear(&masked);
-	return ok;
+void page_files_link(struct page_files *f, struct document *d)
+{
+	for (enum find_status status = 0; status < FIND_STATUSES; status++)
+		for (struct document_find *find = d->finds; find < d->finds + d->nfinds; find++)
+			if (find->status == status) {
+				link_folder(f, &find->folder);
+				link_runs(f, &find->samples);
+			}
+	link_runs(f, &d->others);
 }
 
 bool page_files_end(struct page_files *f, const struct buf *page)
 {
 	struct err e = {0};
-	const bool ok = f->out.file ? report_file_end(&f->out, page) : replace_page(f->path, page);
+	const bool ok = f->out.file ? report_file_end(&f->out, page) : !whole_file_replace(AT_FDCWD, f->path, page->data, page->len);
 
 	if (!ok) {
 		err_set(&e, errno, "cannot write '%s'", f->path);

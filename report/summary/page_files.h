@@ -10,7 +10,7 @@
 
 #include "base/buf.h"
 #include "base/err.h"
-#include "base/strvec.h"
+#include "report/document/document.h"
 #include "report/summary/report_file.h"
 
 #include <stdio.h>
@@ -50,8 +50,8 @@ bool page_files_begin(struct page_files *f, const char *dir);
  * which replaces that of the last such hunt.
  */
 bool page_files_begin_pass(struct page_files *f);
-/* Appends the URL of a run directory's pages, up to its last slash. Returns false if they cannot be linked. */
-bool page_files_link(struct page_files *f, const char *dir, struct buf *url);
+/* Gives each run directory of the document its URLs, if it has pages to link to. The most important are copied first. */
+void page_files_link(struct page_files *f, struct document *d);
 /* Writes the final page. Returns false, after a message, if that fails. */
 bool page_files_end(struct page_files *f, const struct buf *page);
 void page_files_clear(struct page_files *f);

@@ -3,7 +3,6 @@
 #include "base/io.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
-#include "masking/masking.h"
 #include "store/rundir/private_file.h"
 
 #include <dirent.h>
@@ -33,11 +32,11 @@ static bool is_open_twice(int fd)
 	return found;
 }
 
-int report_file_open(struct report_file *f, const char *path, enum mask_format format, bool wants_drafts, struct err *e)
+int report_file_open(struct report_file *f, const char *path, bool wants_drafts, struct err *e)
 {
 	struct stat st;
 
-	*f = (struct report_file){.format = format};
+	*f = (struct report_file){0};
 	if (!path)
 		return 0;
 	f->file = fopen(path, "we");
@@ -82,8 +81,10 @@ static bool replace(const struct report_file *f, const struct buf *text)
 	return ok;
 }
 
-static bool write_draft(struct report_file *f, const struct buf *text)
+bool report_file_draft(struct report_file *f, const struct buf *text)
 {
+	if (!f->real)
+		return true;
 	if (!f->has_draft) {
 		f->has_draft = true;
 		return overwrite(fileno(f->file), text);
@@ -96,43 +97,18 @@ static bool write_draft(struct report_file *f, const struct buf *text)
 	       !truncate(f->real, (off_t)text->len);
 }
 
-static struct buf masked_copy(const struct report_file *f, const struct buf *text)
-{
-	struct buf copy = {0};
-
-	buf_add(&copy, text->data, text->len);
-	masking_apply(&copy, f->format);
-	return copy;
-}
-
-bool report_file_draft(struct report_file *f, const struct buf *text)
-{
-	struct buf masked;
-	bool ok;
-
-	if (!f->real)
-		return true;
-	masked = masked_copy(f, text);
-	ok = write_draft(f, &masked);
-	buf_clear(&masked);
-	return ok;
-}
-
 /*
  * Writes the final report and closes the file. If interim reports have replaced the file, the one that was first opened
  * gets the text too, because the caller may read it by a descriptor or a hard link.
  */
 bool report_file_end(struct report_file *f, const struct buf *text)
 {
-	struct buf masked;
 	bool ok;
 
 	if (!f->file)
 		return true;
-	masked = masked_copy(f, text);
-	ok = f->has_draft ? write_draft(f, &masked) && overwrite(fileno(f->file), &masked)
-			  : !write_fully(fileno(f->file), masked.data, masked.len);
-	buf_clear(&masked);
+	ok = f->has_draft ? report_file_draft(f, text) && overwrite(fileno(f->file), text)
+			  : !write_fully(fileno(f->file), text->data, text->len);
 	ok = !fclose(f->file) && ok;
 	f->file = NULL;
 	return ok;

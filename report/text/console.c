@@ -37,6 +37,23 @@ void console_add_each(struct console_text *t, struct console_form form, const ch
 	}
 }
 
+void console_take(struct console_text *t, struct buf *text)
+{
+	console_add_each(t, FORM(NULL), text->data);
+	buf_clear(text);
+}
+
+void console_say(struct console_text *t, const char *fmt, ...)
+{
+	struct buf text = {0};
+	va_list ap;
+
+	va_start(ap, fmt);
+	buf_vaddf(&text, fmt, ap);
+	va_end(ap);
+	console_take(t, &text);
+}
+
 void console_add_gap(struct console_text *t)
 {
 	console_add_each(t, FORM(NULL), "\n");

@@ -46,6 +46,10 @@ void console_add(struct console_text *t, struct console_form form, const char *f
 	__attribute__((format(printf, 3, 4)));
 /* Appends each line of `lines`, which may be NULL, in this form. */
 void console_add_each(struct console_text *t, struct console_form form, const char *lines);
+/* Formats a text like printf(), and appends each of its lines in the plain form. */
+void console_say(struct console_text *t, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* Appends each line of `text` in the plain form, and then clears `text`. */
+void console_take(struct console_text *t, struct buf *text);
 /* Appends an empty line. */
 void console_add_gap(struct console_text *t);
 /* Appends a copy of the lines of `from`. */

@@ -12,7 +12,7 @@ void excused_runs_note(struct engine *en, const struct trial *t, json_t *account
 		account_set(account, ACCOUNT_EXCUSED_RUNS, json_array());
 	json_array_append_new(account_get(account, ACCOUNT_EXCUSED_RUNS),
 			      json_pack("{s:b, s:o}", "stopped", excuse == EXCUSE_STOP, "failures",
-					unnoticed_export_excused(&en->reporter.summary.excused, t)));
+					unnoticed_export_excused(&en->reporter.excused, t)));
 }
 
 void excused_runs_count(struct engine *en, const json_t *account)
@@ -24,6 +24,6 @@ void excused_runs_count(struct engine *en, const json_t *account)
 
 		en->tally.stopped += json_flag_at(run, "stopped");
 		en->tally.warned += !json_flag_at(run, "stopped");
-		unnoticed_import_excused(&en->reporter.summary.excused, json_object_get(run, "failures"));
+		unnoticed_import_excused(&en->reporter.excused, json_object_get(run, "failures"));
 	}
 }

@@ -115,7 +115,7 @@ static int list_tests(struct flaky *f, struct err *e)
 		return -1;
 	for (size_t i = 0; i < l->left_out.n; i++) {
 		reporter_say(&f->en.reporter, "left out: %s\n", l->left_out.v[i]);
-		strvec_add(&f->en.reporter.summary.gaps, l->left_out.v[i]);
+		strvec_add(&f->en.reporter.document.gaps, l->left_out.v[i]);
 	}
 	if (l->output.len) {
 		reporter_say(&f->en.reporter, "%s%s", l->output.data,
@@ -249,7 +249,7 @@ static void flaky(struct flaky *f, bool only_list)
 {
 	struct err *e = &f->en.e;
 
-	f->en.reporter.summary.kind = SUMMARY_SUITE;
+	f->en.reporter.document.kind = DOCUMENT_SUITE;
 	f->en.reporter.announces_page = true;
 	f->en.reporter.last_line.out = only_list ? NULL : f->en.reporter.raw;
 	if (f->failed && report_files_read(&f->reported, f->failed, f->runner, e) < 0) {
@@ -268,7 +268,7 @@ static void flaky(struct flaky *f, bool only_list)
 						      ? "this shard has no test; use fewer shards\n"
 					      : f->failed ? "the reports of -failed have no failed test\n"
 							  : "the command selects no test\n");
-		summary_add_test(&f->en.reporter.summary, "verdict", OUTCOME_ERROR, "unknown", "no test was selected");
+		summary_add_test(&f->en.reporter.document, "verdict", OUTCOME_ERROR, "unknown", "no test was selected");
 		tally_worsen(&f->en.tally, STATUS_UNKNOWN);
 	} else if (only_list) {
 		print_names(f);

@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/parse/json_text.h"
 #include "base/printable.h"
-#include "report/summary/text.h"
+#include "report/render/render.h"
 #include "search/hunt/noise/noise.h"
 
 #include <inttypes.h>
@@ -106,9 +106,9 @@ void suite_report_news(struct reporter *r, struct test_record *test)
 	test->announced |= 1U << test->result;
 	add_printable(&name, test->listed->name);
 	if (test->result == TEST_ALWAYS_FAILS) /* it may yet pass in its suite */
-		reporter_say(r, "failing by itself: %s\n", name.data);
+		console_say(&r->document.part[PART_NOTES], "failing by itself: %s\n", name.data);
 	else if (test->result < TEST_NOT_REACHED)
-		reporter_say(r, "%s: %s\n", results[test->result].words, name.data);
+		console_say(&r->document.part[PART_NOTES], "%s: %s\n", results[test->result].words, name.data);
 	buf_clear(&name);
 }
 
@@ -213,12 +213,12 @@ static void add_headline(const struct test_record *test, struct buf *out)
 static void add_find(struct reporter *r, const struct test_record *test, struct find *find)
 {
 	const struct find_record *record = &find->record;
-	struct summary_find *entry = summary_add_find(&r->summary, find_status_of(find), record);
+	struct document_find *entry = summary_add_find(&r->document, find_status_of(find), record);
 	const bool is_brief =
 		likelihood_of(test, find) == LIKELIHOOD_POSSIBLE && !r->o->cfg.verbose && find->reported != REPORT_SAME;
 
 	entry->count = find->count;
-	entry->test = r->summary.ntests - 1;
+	entry->test = r->document.ntests - 1;
 	entry->pin = find->pin ? xstrdup(basename(find->pin)) : NULL;
 	entry->label = find->tolerated && find->stall_ns ? "beyond -max-stall" : NULL;
 	find_mark_unclear(find, entry);
@@ -280,8 +280,8 @@ static void add_test(struct reporter *r, const struct test_record *test, const s
 {
 	const bool is_open = is_missed(test) && !(r->o->accepted_gaps & GAP_BIT(GAP_NOT_REPRODUCED));
 	const bool doubted = row->status == STATUS_PASS && (test->is_doubted || is_open);
-	struct summary *s = &r->summary;
-	struct summary_test *entry = summary_add_test(s, test->listed->name, doubted ? OUTCOME_ERROR : row->outcome,
+	struct document *d = &r->document;
+	struct document_test *entry = summary_add_test(d, test->listed->name, doubted ? OUTCOME_ERROR : row->outcome,
 						      doubted ? "unknown" : row->key, NULL);
 	struct buf reason = {0};
 
@@ -289,17 +289,17 @@ static void add_test(struct reporter *r, const struct test_record *test, const s
 	entry->ms = test->ms;
 	entry->runs = test->tally.done;
 	entry->failed_runs = test->tally.count[OUTCOME_FAILED];
-	entry->first_find = s->nfinds;
+	entry->first_find = d->nfinds;
 	entry->nfinds = test->finds.n;
 	for (size_t i = 0; i < test->finds.n; i++)
 		add_find(r, test, test->finds.v[i]);
 	if (test->finds.n && test->result != TEST_FLAKY)
-		find_say_each(&s->finds[entry->first_find].remark, ROLE_NOTE, test->notes.data, 2);
+		find_say_each(&d->finds[entry->first_find].remark, ROLE_NOTE, test->notes.data, 2);
 	if (test->reason.len)
 		add_printable(&reason, test->reason.data);
 	entry->reason = reason.data;
 	if (test->finds.n && !reason.len)
-		entry->message = xasprintf("%s: %s", row->words, s->finds[entry->first_find].heading.data);
+		entry->message = xasprintf("%s: %s", row->words, d->finds[entry->first_find].heading);
 	else if (is_missed(test) && !reason.len)
 		entry->message =
 			xstrndup(test->reproduction.summary.data, strcspn(test->reproduction.summary.data, "\n"));
@@ -312,10 +312,11 @@ static void add_test(struct reporter *r, const struct test_record *test, const s
 	entry->hunts = entry->untested ? 0 : test->hunts; /* the record also counts a hunt of one plain run */
 }
 
-/* Prints a test and its finds. `rank` is its number in the list, or 0 if the list is not numbered. */
-static void print_test(struct reporter *r, const struct test_record *test, const struct summary_test *entry,
+/* Lists a test and its finds. `rank` is its number in the list, or 0 if the list is not numbered. */
+static void list_test(struct reporter *r, const struct test_record *test, const struct document_test *entry,
 		       size_t rank)
 {
+	struct console_text *lists = &r->document.part[PART_LISTS];
 	struct buf out = {0};
 
 	buf_adds(&out, test->finds.n ? "\n" : "  ");
@@ -324,37 +325,29 @@ static void print_test(struct reporter *r, const struct test_record *test, const
 	add_headline(test, &out);
 	if (test->result != TEST_FLAKY && test->finds.n)
 		buf_add(&out, test->notes.data, test->notes.len);
-	reporter_say(r, "%s", out.data);
-	for (size_t i = 0; i < test->finds.n; i++) {
-		const struct summary_find *find = &r->summary.finds[entry->first_find + i];
-		struct console_text text = {0};
-
-		summary_text_find_of_test(find, &r->said);
-		summary_show_find_of_test(find, &text);
-		reporter_print(r, &text);
-		if (find->dir)
-			reporter_say_command(r, find->command);
-	}
-	buf_clear(&out);
+	console_take(lists, &out);
+	for (size_t i = 0; i < test->finds.n; i++)
+		render_find_of_test(&r->document.finds[entry->first_find + i], lists);
 }
 
 /* ---- all tests ---- */
 
 /*
- * Prints the list of `n` tests that share one result. Of those that have only a name, or repeat the previous test's
- * reason, it prints at most NAMES_SHOWN.
+ * Lists `n` tests that share one result. Of those that have only a name, or repeat the previous test's
+ * reason, it lists at most NAMES_SHOWN.
  */
-static void print_list(struct reporter *r, const struct test_record *tests, const struct summary_test *entries,
+static void list_tests(struct reporter *r, const struct test_record *tests, const struct document_test *entries,
 		       size_t n)
 {
 	const char *heading = results[tests->result].heading;
+	struct console_text *lists = &r->document.part[PART_LISTS];
 	size_t plain = 0;
 
 	if (heading)
-		reporter_say(r, "\n%s (%zu):\n", heading, n);
+		console_say(lists, "\n%s (%zu):\n", heading, n);
 	for (size_t i = 0; !heading && i < n; i++)
 		if (tests[i].finds.n || tests[i].reason.len) {
-			reporter_say(r, "\nnotes on tests that passed:\n");
+			console_say(lists, "\nnotes on tests that passed:\n");
 			break;
 		}
 	for (size_t i = 0; i < n; i++) {
@@ -364,12 +357,12 @@ static void print_list(struct reporter *r, const struct test_record *tests, cons
 
 		if (tests->result == TEST_FLAKY &&
 		    tests[i].likelihood != (i ? tests[i - 1].likelihood : LIKELIHOOD_LIKELY))
-			reporter_say(r, "\n%s:\n", row_by_likelihood(&tests[i], FAIL_ON_LIKELY)->heading);
+			console_say(lists, "\n%s:\n", row_by_likelihood(&tests[i], FAIL_ON_LIKELY)->heading);
 		if (says_more || ((heading || repeats) && plain++ < NAMES_SHOWN))
-			print_test(r, &tests[i], &entries[i], tests->result == TEST_FLAKY ? i + 1 : 0);
+			list_test(r, &tests[i], &entries[i], tests->result == TEST_FLAKY ? i + 1 : 0);
 	}
 	if (plain > NAMES_SHOWN)
-		reporter_say(r, "  and %zu more; -json lists them all\n", plain - NAMES_SHOWN);
+		console_say(lists, "  and %zu more; -json lists them all\n", plain - NAMES_SHOWN);
 }
 
 static void add_to_tally(struct tally *tally, const struct test_record *test, const struct result_row *row)
@@ -415,44 +408,44 @@ void suite_report_judge(struct tally *tally, enum fail_on fail_on, struct test_r
 	buf_clear(&why);
 }
 
-static void add_gap(struct summary *s, size_t tests, const char *what)
+static void add_gap(struct document *d, size_t tests, const char *what)
 {
 	if (tests)
-		strvec_addf(&s->gaps, "%zu test%s %s", tests, plural(tests), what);
+		strvec_addf(&d->gaps, "%zu test%s %s", tests, plural(tests), what);
 }
 
-static void add_coverage(struct summary *s, const struct test_record *tests, const size_t *counts, size_t unhunted,
+static void add_coverage(struct document *d, const struct test_record *tests, const size_t *counts, size_t unhunted,
 			 size_t other_unhunted)
 {
 	uint64_t ran = 0, runs = 0, hunts = 0;
 
-	for (size_t i = 0; i < s->ntests; i++) {
+	for (size_t i = 0; i < d->ntests; i++) {
 		const uint64_t decided = tests[i].tally.count[OUTCOME_PASSED] + tests[i].tally.count[OUTCOME_FAILED];
 
 		ran += decided > 0;
 		runs += decided;
-		hunts += decided ? s->tests[i].hunts : 0;
+		hunts += decided ? d->tests[i].hunts : 0;
 	}
 	if (ran)
-		strvec_addf(&s->tested,
+		strvec_addf(&d->tested,
 			    "%" PRIu64 " of %zu test%s, with %" PRIu64 " run%s and %" PRIu64 " hunt%s in all", ran,
-			    s->ntests, plural(s->ntests), runs, plural(runs), hunts, plural(hunts));
-	add_gap(s, counts[TEST_ALWAYS_FAILS], "that never passed in the simulation");
-	add_gap(s, counts[TEST_CANNOT_RUN], "that simrun cannot run");
-	add_gap(s, counts[TEST_DEPENDS], "that cannot pass without other tests");
-	add_gap(s, counts[TEST_NOT_REACHED], "that the search did not reach");
-	add_gap(s, counts[TEST_UNDECIDED], "whose failure was not decided in time");
-	add_gap(s, counts[TEST_SKIPPED], "that the runner skipped");
-	add_gap(s, unhunted, "with threads or timers got no hunt");
-	add_gap(s, other_unhunted, "whose process has threads got no hunt");
+			    d->ntests, plural(d->ntests), runs, plural(runs), hunts, plural(hunts));
+	add_gap(d, counts[TEST_ALWAYS_FAILS], "that never passed in the simulation");
+	add_gap(d, counts[TEST_CANNOT_RUN], "that simrun cannot run");
+	add_gap(d, counts[TEST_DEPENDS], "that cannot pass without other tests");
+	add_gap(d, counts[TEST_NOT_REACHED], "that the search did not reach");
+	add_gap(d, counts[TEST_UNDECIDED], "whose failure was not decided in time");
+	add_gap(d, counts[TEST_SKIPPED], "that the runner skipped");
+	add_gap(d, unhunted, "with threads or timers got no hunt");
+	add_gap(d, other_unhunted, "whose process has threads got no hunt");
 	if (!ARCH_X86_CODE)
-		strvec_add(&s->gaps, UNTESTED_SWITCHES);
+		strvec_add(&d->gaps, UNTESTED_SWITCHES);
 }
 
 static void add_totals(struct reporter *r, const struct tally *tally, const size_t *counts, size_t n, size_t unhunted,
 		       size_t other_unhunted)
 {
-	struct buf *line = &r->summary.counts, *out = &r->totals;
+	struct buf text = {0}, *out = &text;
 
 	if (!ARCH_X86_CODE)
 		buf_addf(out, "\nnot tested: " UNTESTED_SWITCHES);
@@ -462,12 +455,12 @@ static void add_totals(struct reporter *r, const struct tally *tally, const size
 		buf_addf(out, "%s %zu %stest%s whose process has threads",
 			 unhunted ? "," : "\nnot hunted:", other_unhunted, unhunted ? "other " : "",
 			 plural(other_unhunted));
-	buf_addf(line, "%s%zu test%s: %zu passed", tally->signal ? "interrupted: " : "", n, plural(n),
+	buf_addf(out, "\n%s%zu test%s: %zu passed", tally->signal ? "interrupted: " : "", n, plural(n),
 		 counts[TEST_PASSED]);
 	for (enum test_result result = 0; result < TEST_PASSED; result++)
 		if (counts[result] || result == TEST_FLAKY)
-			buf_addf(line, ", %zu %s", counts[result], results[result].words);
-	buf_addf(out, "\n%s; %" PRIu64 " run%s in %.1fs\n", line->data, tally->done, plural(tally->done),
+			buf_addf(out, ", %zu %s", counts[result], results[result].words);
+	buf_addf(out, "; %" PRIu64 " run%s in %.1fs\n", tally->done, plural(tally->done),
 		 (double)tally->elapsed_ms / 1000);
 	if (counts[TEST_NOT_REACHED] && tally->time_over)
 		buf_addf(out, "the budget ended before every test was reached; raise -for or -j\n");
@@ -477,13 +470,14 @@ static void add_totals(struct reporter *r, const struct tally *tally, const size
 			 unhunted, plural(unhunted));
 	if (counts[TEST_SKIPPED] == n)
 		buf_addf(out, "every test was skipped; guests get none of your variables without -env or -env-all\n");
+	console_take(&r->document.part[PART_NOTES], out);
 }
 
 /*
- * Prints how many flaky tests are likely to fail in real runs, how many only might, and for how many that is undecided.
+ * Notes how many flaky tests are likely to fail in real runs, how many only might, and for how many that is undecided.
  * They are the first `flaky` of `tests`.
  */
-static void print_likelihoods(struct reporter *r, enum fail_on fail_on, const struct test_record *tests, size_t flaky)
+static void note_likelihoods(struct reporter *r, enum fail_on fail_on, const struct test_record *tests, size_t flaky)
 {
 	size_t counts[LIKELIHOODS] = {0};
 
@@ -491,25 +485,25 @@ static void print_likelihoods(struct reporter *r, enum fail_on fail_on, const st
 		counts[tests[i].likelihood]++;
 	if (!flaky)
 		return;
-	reporter_say(r, "\nof the flaky tests: %zu likely, %zu undecided, %zu only possible%s\n",
+	console_say(&r->document.part[PART_NOTES], "\nof the flaky tests: %zu likely, %zu undecided, %zu only possible%s\n",
 		     counts[LIKELIHOOD_LIKELY], counts[LIKELIHOOD_UNDECIDED], counts[LIKELIHOOD_POSSIBLE],
 		     fail_on == FAIL_ON_ANY && counts[LIKELIHOOD_POSSIBLE] ? ", which -fail-on likely accepts" : "");
 }
 
 /*
- * Prints whether each failure named by -failed was reproduced, also for tests that the report lists only through their
+ * Notes whether each failure named by -failed was reproduced, also for tests that the report lists only through their
  * subtests.
  */
-static void print_reproductions(struct reporter *r, struct tally *tally, const struct test_record *tests, size_t n)
+static void note_reproductions(struct reporter *r, struct tally *tally, const struct test_record *tests, size_t n)
 {
 	size_t missed = 0;
 
 	for (size_t i = 0, printed = 0; i < n; i++) {
 		if (tests[i].reproduction.match)
-			reporter_say(r, "%s%s", printed++ ? "" : "\n", tests[i].reproduction.summary.data);
+			console_say(&r->document.part[PART_NOTES], "%s%s", printed++ ? "" : "\n", tests[i].reproduction.summary.data);
 		missed += is_missed(&tests[i]);
 	}
-	add_gap(&r->summary, missed, "whose reported failure was not reproduced");
+	add_gap(&r->document, missed, "whose reported failure was not reproduced");
 	if (missed)
 		gap_add(&tally->gaps, GAP_NOT_REPRODUCED, "");
 }
@@ -538,8 +532,8 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 		if (tests[i].finds.n)
 			qsort_r(tests[i].finds.v, tests[i].finds.n, sizeof(struct find *), compare_finds, &tests[i]);
 	qsort(tests, n, sizeof *tests, compare_tests);
-	ENSURE(!r->summary.ntests);
-	r->summary.kind = SUMMARY_SUITE;
+	ENSURE(!r->document.ntests);
+	r->document.kind = DOCUMENT_SUITE;
 	for (size_t i = 0; i < n; i++)
 		write_json(r, &tests[i]);
 	while (n && tests[n - 1].folded)
@@ -553,17 +547,15 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 		add_test(r, &tests[i], row_of(&tests[i], fail_on));
 	}
 	count_reported_runs(tally, tests, with_folded);
-	r->lists_from = r->said.len;
 	for (size_t i = 0; i < n; i += counts[tests[i].result])
-		print_list(r, &tests[i], &r->summary.tests[i], counts[tests[i].result]);
-	r->lists_to = r->said.len;
-	print_reproductions(r, tally, tests, with_folded);
-	print_likelihoods(r, fail_on, tests, counts[TEST_FLAKY]);
-	add_coverage(&r->summary, tests, counts, unhunted, other_unhunted);
+		list_tests(r, &tests[i], &r->document.tests[i], counts[tests[i].result]);
+	note_reproductions(r, tally, tests, with_folded);
+	note_likelihoods(r, fail_on, tests, counts[TEST_FLAKY]);
+	add_coverage(&r->document, tests, counts, unhunted, other_unhunted);
 	add_totals(r, tally, counts, n, unhunted, other_unhunted);
 	if (counts[TEST_SKIPPED] == n)
 		gap_add(&tally->gaps, GAP_ALL_SKIPPED, "");
 	r->last_line.tests = n;
-	if (r->summary.gaps.n)
-		snprintf(r->last_line.doubt, sizeof r->last_line.doubt, "not tested: %s", r->summary.gaps.v[0]);
+	if (r->document.gaps.n)
+		snprintf(r->last_line.doubt, sizeof r->last_line.doubt, "not tested: %s", r->document.gaps.v[0]);
 }

@@ -420,8 +420,8 @@ static void compare_conversations(struct hunt *h)
 			h->en.tally.signal =
 				control_compare_dir(find->record.dir, timeout_s, h->triage.deadline_ms, h->controls);
 		if (control_is_needed(find->record.dir))
-			buf_addf(
-				&h->en.reporter.hunt_scope,
+			console_say(
+				&h->en.reporter.document.part[PART_NOTES],
 				"the messages of %s are not compared with a run without faults; simrun shrink does that\n",
 				find->record.dir);
 	}

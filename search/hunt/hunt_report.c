@@ -2,7 +2,6 @@
 #include "search/hunt/hunt_state.h"
 
 #include "base/mem.h"
-#include "report/summary/text.h"
 #include "report/text/status_line.h"
 #include "search/hunt/advice/next_hunt.h"
 #include "search/hunt/faults/fault_scope.h"
@@ -134,9 +133,18 @@ void hunt_show_progress(void *ctx)
 	buf_clear(&text);
 }
 
-static void describe_search(struct hunt *h, struct reporter *r)
+static void add_phrases(struct console_text *out, const char *heading, const struct strvec *phrases)
 {
-	struct buf *out = &r->hunt_scope;
+	if (phrases->n)
+		console_say(out, "%s:", heading);
+	for (size_t i = 0; i < phrases->n; i++)
+		console_say(out, "  %s", phrases->v[i]);
+}
+
+/* Gives the report what the hunt has and has not tested, and appends the notes on its search to `out`. */
+static void describe_search(struct hunt *h, struct reporter *r, struct buf *out)
+{
+	struct console_text *lists = &r->document.part[PART_LISTS];
 	const struct tally *tally = &h->en.tally;
 	const bool verbose = h->o->run.cfg.verbose;
 	const bool learns = !tally_bad(tally) && h->last_new_run * 10 > tally->done * 9;
@@ -148,26 +156,26 @@ static void describe_search(struct hunt *h, struct reporter *r)
 	turns_conclude(h->turns, &scope);
 	h->walk = scope.walk;
 	if (scope.note)
-		strvec_addf(&r->pass_notes, "not tested: %s", scope.note);
-	r->summary.tested = scope.tested;
-	r->summary.untested = scope.untested;
-	r->summary.outage = scope.outage;
-	r->summary.explored = scope.explored;
-	r->summary.switch_runs = scope.switch_runs;
-	r->lists_from = out->len;
-	if (verbose || !tally_bad(tally))
-		summary_text_scope(&r->summary, out);
-	else
+		strvec_addf(&r->pass.notes, "not tested: %s", scope.note);
+	r->document.tested = scope.tested;
+	r->document.untested = scope.untested;
+	r->pass.outage = scope.outage;
+	r->pass.explored = scope.explored;
+	r->pass.switch_runs = scope.switch_runs;
+	if (verbose || !tally_bad(tally)) {
+		add_phrases(lists, "tested", &scope.tested);
+		add_phrases(lists, "not tested", &scope.untested);
+	} else {
 		for (size_t i = 0; i < scope.opaque.n; i++)
-			buf_addf(out, "not tested, among other things: %s\n", scope.opaque.v[i]);
-	r->blocked = scope.opaque;
+			console_say(lists, "not tested, among other things: %s", scope.opaque.v[i]);
+	}
+	r->pass.blocked = scope.opaque;
 	if (scope.blocked)
-		strvec_add(&r->blocked, scope.blocked);
-	r->lists_to = out->len;
+		strvec_add(&r->pass.blocked, scope.blocked);
 	if (!h->o->watcher) /* the command of a suite's test does not work alone */
-		r->next_reason = next_hunt_command(
+		r->pass.next_reason = next_hunt_command(
 			h->o, &r->faults, learns || tally->done < FEW_RUNS || explored_is_thin(&scope.explored),
-			&r->next_command);
+			&r->pass.next_command);
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
 	if (verbose || !tally_bad(tally))
 		pace_describe_expenses(&h->pace, out);
@@ -180,16 +188,15 @@ static void describe_search(struct hunt *h, struct reporter *r)
 			 h->triage.runs == 1 ? "" : "s");
 }
 
-static void conclude_memory(struct hunt *h, struct reporter *r)
+static void conclude_memory(struct hunt *h, struct reporter *r, struct buf *out)
 {
 	const struct corpus *c = &h->memory.corpus;
 	const size_t open = stored_failures_open(search_stored_failures(h->search));
 	struct tally *tally = &h->en.tally;
-	struct buf *out = &r->hunt_scope;
 
 	if (open && !tally_bad(tally) && !tally->found && !tally->signal) {
-		buf_addf(
-			&r->hunt_caveat,
+		console_say(
+			&r->document.part[PART_ALERTS],
 			"no pass: the hunt was too short to repeat %zu failed run%s of earlier hunts; raise -for or -runs\n",
 			open, open == 1 ? "" : "s");
 		tally_worsen(tally, STATUS_UNKNOWN);
@@ -197,9 +204,13 @@ static void conclude_memory(struct hunt *h, struct reporter *r)
 	memory_conclude(&h->memory, tally->done, tally_bad(tally) ? NULL : out);
 	if (h->memory.changed && !tally_bad(tally))
 		reporter_warn(r, "%s changed during the hunt, so some runs tested an older version", h->memory.changed);
-	if (c->path && (h->o->corpus || h->journal || h->o->run.cfg.verbose))
-		buf_addf(&r->totals, "corpus %s: %" PRIu64 " record%s read, %" PRIu64 " added\n", c->path, c->loaded,
+	if (c->path && (h->o->corpus || h->journal || h->o->run.cfg.verbose)) {
+		const size_t from = out->len;
+
+		buf_addf(out, "corpus %s: %" PRIu64 " record%s read, %" PRIu64 " added\n", c->path, c->loaded,
 			 c->loaded == 1 ? "" : "s", c->added);
+		console_say(&r->document.part[PART_BRIEF], "%s", out->data + from);
+	}
 	if (c->damaged)
 		reporter_warn(r, "%" PRIu64 " files of the corpus are damaged or not simrun's, and were ignored",
 			      c->damaged);
@@ -212,27 +223,30 @@ void hunt_conclude(struct hunt *h)
 	struct tally *tally = &h->en.tally;
 	struct reporter *r = &h->en.reporter;
 	const struct finds *finds = &h->triage.finds;
+	struct buf alerts = {0}, notes = {0};
 	struct err e = {0};
 
 	hunt_measure(h);
 	map_clear(&h->watch.told);
 	if (search_state(h->search) != SEARCH_BASELINE) {
-		pace_describe_shortfall(&h->pace, &h->o->run, tally, search_has_targets(h->search), &r->hunt_caveat);
-		describe_search(h, r);
-		conclude_memory(h, r);
+		pace_describe_shortfall(&h->pace, &h->o->run, tally, search_has_targets(h->search), &alerts);
+		console_take(&r->document.part[PART_ALERTS], &alerts);
+		describe_search(h, r, &notes);
+		conclude_memory(h, r, &notes);
 	} else if (tally->worst != STATUS_HARNESS) {
-		buf_addf(&r->hunt_scope, "the run without faults %s, so nothing else was tested\n",
+		buf_addf(&notes, "the run without faults %s, so nothing else was tested\n",
 			 tally_bad(tally) || tally->known ? "does not pass" : "is inconclusive");
-		strvec_add(&r->summary.untested, "any fault or schedule, because the run without faults did not pass");
+		strvec_add(&r->document.untested, "any fault or schedule, because the run without faults did not pass");
 		if (h->undecided.len)
-			buf_addf(&r->hunt_scope, "see what it did: %s\n", h->undecided.data);
+			buf_addf(&notes, "see what it did: %s\n", h->undecided.data);
 		if (h->other_seeds && !h->flaky.len && !tally->signal)
-			buf_addf(&r->hunt_scope, "nor does it pass with %" PRIu64 " other seed%s\n", h->other_seeds,
+			buf_addf(&notes, "nor does it pass with %" PRIu64 " other seed%s\n", h->other_seeds,
 				 h->other_seeds == 1 ? "" : "s");
 		if (tally->known && !tally_bad(tally))
 			tally_doubt(tally, "the run without faults has a known failure");
 		tally->enough = true;
 	}
+	console_take(&r->document.part[PART_NOTES], &notes);
 	if (tally_bad(tally))
 		unnoticed_clear(&r->reach.unnoticed);
 	if (unnoticed_end(&r->reach.unnoticed, h->seed, &e) < 0)

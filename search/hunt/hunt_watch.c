@@ -93,9 +93,9 @@ static void write_drafts(struct hunt *h, int64_t pause_ms)
 	finds_report(&h->triage.finds, r);
 	finds_report(&provisional, r);
 	search_describe(h->search, &scope);
-	r->summary.tested = scope.tested;
-	r->summary.untested = scope.untested;
-	r->summary.explored = scope.explored;
+	r->document.tested = scope.tested;
+	r->document.untested = scope.untested;
+	r->pass.explored = scope.explored;
 	reach_end(&reach);
 	reporter_draft(r, &h->en.tally, &reach, pause_ms);
 	strvec_clear(&scope.opaque);
@@ -105,14 +105,14 @@ static void write_drafts(struct hunt *h, int64_t pause_ms)
 
 void hunt_measure(struct hunt *h)
 {
-	struct summary *s = &h->en.reporter.summary;
-	const int64_t began_ms = cpu_ms(), ms = sweep_now_ms() - s->start_ms;
+	struct progress *progress = &h->en.reporter.document.progress;
+	const int64_t began_ms = cpu_ms(), ms = sweep_now_ms() - h->en.reporter.start_ms;
 	struct hunt_scope scope = {0};
 
 	search_describe(h->search, &scope);
-	progress_raise(&s->progress, ms, SERIES_CLASSES, scope.classes);
-	progress_raise(&s->progress, ms, SERIES_LINES, line_store_count_reached());
-	progress_raise(&s->progress, ms, SERIES_FINDS, finds_failures(&h->triage.finds));
+	progress_raise(progress, ms, SERIES_CLASSES, scope.classes);
+	progress_raise(progress, ms, SERIES_LINES, line_store_count_reached());
+	progress_raise(progress, ms, SERIES_FINDS, finds_failures(&h->triage.finds));
 	strvec_clear(&scope.tested);
 	strvec_clear(&scope.untested);
 	strvec_clear(&scope.opaque);

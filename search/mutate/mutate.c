@@ -137,7 +137,7 @@ static uint64_t run_control(struct engine *en)
 
 		reporter_message(&en->reporter, "the run %s without any mutation, with seed %" PRIu64 ": %s",
 				 fails ? "fails" : "does not pass", r.seed, r.why.data);
-		summary_add_test(&en->reporter.summary, mutations->what, fails ? OUTCOME_FAILED : OUTCOME_ERROR,
+		summary_add_test(&en->reporter.document, mutations->what, fails ? OUTCOME_FAILED : OUTCOME_ERROR,
 				 "mutation", r.why.data);
 		tally_worsen(&en->tally, STATUS_UNKNOWN);
 	}
@@ -181,7 +181,7 @@ static enum finding report_round(const struct round *r)
 	const enum finding finding = describe(r, &text);
 
 	reporter_say(&r->en->reporter, "  %-27s %s\n", r->mutation->what, text.data);
-	summary_add_test(&r->en->reporter.summary, r->mutation->what, as_test[finding], "mutation", text.data);
+	summary_add_test(&r->en->reporter.document, r->mutation->what, as_test[finding], "mutation", text.data);
 	buf_clear(&text);
 	return finding;
 }

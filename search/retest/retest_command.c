@@ -36,10 +36,10 @@ static struct run_result shown_result(const struct retest *r)
 }
 
 /*
- * Adds a warning to the summary for each other failure that the retest met, and that does not fail it. Such runs may
+ * Adds a warning to the document for each other failure that the retest met, and that does not fail it. Such runs may
  * have ended before the stored failure could show.
  */
-static void add_other_failures(struct summary *summary, const struct retest *r)
+static void add_other_failures(struct document *document, const struct retest *r)
 {
 	struct buf lines = {0};
 
@@ -54,12 +54,12 @@ static void add_other_failures(struct summary *summary, const struct retest *r)
 		printable_add(&lines, res->message, strcspn(res->message, "\n"));
 		buf_addc(&lines, '\n');
 	}
-	summary_add_gaps(summary, r->name, &lines);
+	summary_add_gaps(document, r->name, &lines);
 	buf_clear(&lines);
 }
 
-/* Adds the retest to the summary as one test case, whose name stays the same whichever neighbour fails. */
-static void add_test(struct summary *summary, const struct retest *r)
+/* Adds the retest to the document as one test case, whose name stays the same whichever neighbour fails. */
+static void add_test(struct document *document, const struct retest *r)
 {
 	const struct retest_failure *failure = retest_first_failure(r);
 	struct trial shown = {.cfg.seed = r->subject.seed, .res = shown_result(r)};
@@ -72,13 +72,13 @@ static void add_test(struct summary *summary, const struct retest *r)
 		buf_adds(&shown.command, "simrun retest ");
 		shell_quote(&shown.command, r->name);
 	}
-	summary_add_run_as_test(summary, &shown, shown.command.data)->group = xstrdup(r->name);
+	summary_add_run_as_test(document, &shown, shown.command.data)->group = xstrdup(r->name);
 	gaps_say(&gaps, &r->gaps);
 	if (!ARCH_X86_CODE)
 		buf_adds(&gaps, UNTESTED_SWITCHES "\n");
-	summary_add_gaps(summary, r->name, &gaps);
+	summary_add_gaps(document, r->name, &gaps);
 	buf_clear(&gaps);
-	add_other_failures(summary, r);
+	add_other_failures(document, r);
 	buf_clear(&shown.command);
 }
 
@@ -107,8 +107,8 @@ static void report(struct reporter *reporter, const struct retest *r)
 	for (size_t i = 0; i < json_array_size(r->objects); i++)
 		if (json_is_object(json_array_get(r->objects, i)))
 			reporter_json(reporter, json_array_get(r->objects, i));
-	add_test(&reporter->summary, r);
-	reporter->summary.elapsed_ms += r->elapsed_ms;
+	add_test(&reporter->document, r);
+	reporter->document.elapsed_ms += r->elapsed_ms;
 }
 
 int retest_command(struct run_options *o, const struct strvec *runs, const char *known)

@@ -124,7 +124,7 @@ void retest_count_listed(struct retest *r, size_t group)
 			r->en.tally.unclear -= !r->listed[i].is_accepted;
 			r->en.tally.unclear += unclear != NULL;
 		}
-	unnoticed_remove_accepted(&r->en.reporter.summary.excused, &r->groups.v[group].failure);
+	unnoticed_remove_accepted(&r->en.reporter.excused, &r->groups.v[group].failure);
 	if (unclear)
 		r->en.tally.why_unclear = unclear;
 	else

@@ -57,6 +57,7 @@ static void print_failure(const struct retest *r, const struct retest_failure *f
 	const struct run_result *res = &f->res;
 	const struct failure_group *group = &r->groups.v[f - r->failures];
 	const uint64_t count = group->count;
+	struct buf symptoms = {0};
 	const char *how = f->same              ? " in the same way"
 			  : f->cause.len       ? " with the same cause"
 			  : r->subject.failure ? " in another way"
@@ -75,7 +76,9 @@ static void print_failure(const struct retest *r, const struct retest_failure *f
 		printable_put(out, res->last_line);
 	}
 	fputc('\n', out);
-	groups_print_symptoms(res, group, "    ", out);
+	groups_text_symptoms(res, group, "    ", &symptoms);
+	fputs(symptoms.data ?: "", out);
+	buf_clear(&symptoms);
 	if (f->cause.len)
 		fputs(f->cause.data, out);
 	if (!f->is_accepted || f->counts)

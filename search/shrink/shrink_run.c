@@ -401,7 +401,7 @@ static void print_found(struct last_run *last, const struct buf *conversation)
 	s->en.reporter.explanation_title = out->data;
 	if (s->en.reporter.explanation)
 		return;
-	fputs(out->data, s->en.reporter.out);
+	console_say(&text, "%s", out->data);
 	find_lines_show(notes, &text);
 	reporter_print(&s->en.reporter, &text);
 }

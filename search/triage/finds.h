@@ -43,7 +43,7 @@ void finds_clear(struct finds *f);
 json_t *find_public_json(const struct find *find);
 enum find_status find_status_of(const struct find *find);
 /* If the find is an unclear failure, says so in its entry of the summary. */
-void find_mark_unclear(const struct find *find, struct summary_find *entry);
+void find_mark_unclear(const struct find *find, struct document_find *entry);
 /* Stores the output of the run without faults, which may be NULL, in each find that lacks it. */
 void finds_set_usual_output(const struct finds *f, json_t *usual);
 /* Adds the finds to the reporter's summary, and to the file of -finds, in the order of their rank. */

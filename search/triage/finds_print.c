@@ -117,7 +117,7 @@ static void write_find(const struct find *find, struct buf *out)
 	json_decref(j);
 }
 
-void find_mark_unclear(const struct find *find, struct summary_find *entry)
+void find_mark_unclear(const struct find *find, struct document_find *entry)
 {
 	if (!find->is_unclear || entry->status != FIND_NEW)
 		return;
@@ -127,7 +127,7 @@ void find_mark_unclear(const struct find *find, struct summary_find *entry)
 
 static void report_find(const struct find *find, struct reporter *r)
 {
-	struct summary_find *entry = summary_add_find(&r->summary, find_status_of(find), &find->record);
+	struct document_find *entry = summary_add_find(&r->document, find_status_of(find), &find->record);
 
 	entry->count = find->count;
 	entry->run = find->run;
@@ -161,7 +161,7 @@ static void report_find(const struct find *find, struct reporter *r)
 	if (entry->status == FIND_NEW && !entry->lacks_retry)
 		find_say_keep(&find->record, &entry->body);
 	if (r->finds.file)
-		write_find(find, &r->finds_text);
+		write_find(find, &r->document.finds_json);
 }
 
 /*

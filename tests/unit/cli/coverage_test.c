@@ -27,25 +27,22 @@ static void add_seed(struct coverage *c, const char *json)
 	buf_clear(&b);
 }
 
-static char *printed(void (*print)(const void *, FILE *), const void *what)
+static char *table_of(const struct coverage *c)
 {
-	char *text = NULL;
-	size_t n;
-	FILE *f = open_memstream(&text, &n);
+	struct buf text = {0};
 
-	print(what, f);
-	fclose(f);
-	return text;
+	buf_addf(&text, "%s", "");
+	coverage_text(c, "seed", &text);
+	return text.data;
 }
 
-static void print_coverage(const void *c, FILE *f)
+static char *list_of(const struct groups *g)
 {
-	coverage_print(c, f);
-}
+	struct buf text = {0};
 
-static void print_groups(const void *g, FILE *f)
-{
-	groups_print(g, f);
+	buf_addf(&text, "%s", "");
+	groups_text(g, "failures", "seed", &text);
+	return text.data;
 }
 
 static void seeds_are_counted(void **state)
@@ -61,7 +58,7 @@ static void seeds_are_counted(void **state)
 		     "{\"kind\":\"reachable\",\"message\":\"line\\nbreak\",\"location\":\"n.c:1\",\"reached\":false,\"true\":false},"
 		     "{\"kind\":\"always\",\"message\":\"half\",\"reached\":true,\"true\":true,\"margin\":0.5}]");
 	add_seed(&c, "");
-	text = printed(print_coverage, &c);
+	text = table_of(&c);
 	assert_string_equal(text, "property      seeds reached  seeds true\n"
 				  "  sometimes               1           1  a crash\n"
 				  "  always                  2           2  m  (smallest margin 2)\n"
@@ -99,7 +96,7 @@ static void nothing_is_printed_of_nothing(void **state)
 {
 	struct coverage c = {0};
 	struct groups g = {0};
-	char *text = printed(print_coverage, &c), *more = printed(print_groups, &g);
+	char *text = table_of(&c), *more = list_of(&g);
 
 	assert_string_equal(text, "");
 	assert_string_equal(more, "");
@@ -145,7 +142,7 @@ static void failures_are_grouped(void **state)
 	groups_add(&g, 11, &exit1);
 	groups_add(&g, 12, &crash1);
 	groups_add(&g, 13, &crash2);
-	text = printed(print_groups, &g);
+	text = list_of(&g);
 	assert_string_equal(text, "failures:\n"
 				  "      7  liveness · client: did not finish (seeds 2, 3, 4, 5, 6 …)\n"
 				  "      2  exit: the driver exited with status N (seeds 1, 11)\n"

@@ -1,6 +1,5 @@
 /* How finds share the time of a hunt, and the order in which they are listed. */
 #include "base/mem.h"
-#include "report/summary/text.h"
 #include "search/triage/budget.h"
 #include "search/triage/finds.h"
 
@@ -87,9 +86,6 @@ static void explained_finds_come_first(void **state)
 	struct reporter r = {.o = &o};
 	struct finds f = {0};
 	struct find *posix = add(&f, "posix", (struct find){.record.shrunk = true});
-	struct console_text lines = {0};
-	struct buf text = {0};
-	const char *at;
 
 	posix->record.causes = (struct causes){.v = xnew(struct cause), .n = 1};
 	posix->record.causes.v->needs_posix = true;
@@ -98,15 +94,10 @@ static void explained_finds_come_first(void **state)
 	add_series(&f);
 	add(&f, "explained", (struct find){.record.shrunk = true, .harm = HARM_DISK});
 	finds_report(&f, &r);
-	summary_text_finds(&r.summary, true, &lines);
-	console_plain(&lines, &text);
-	console_clear(&lines);
-	at = text.data;
-	for (size_t i = 0; at && i < ARRAY_LEN(order); i++)
-		at = strstr(at, order[i]);
-	assert_non_null(at);
-	buf_clear(&text);
-	summary_clear(&r.summary);
+	assert_int_equal(r.document.nfinds, ARRAY_LEN(order));
+	for (size_t i = 0; i < ARRAY_LEN(order); i++)
+		assert_non_null(strstr(r.document.finds[i].heading, order[i]));
+	document_clear(&r.document);
 	finds_clear(&f);
 }
 

@@ -1,42 +1,11 @@
-#include "report/report_progress.h"
+/* The progress of a sweep or a hunt as SVG plots. */
+#include "report/render/render.h"
 
 #include "base/mem.h"
 
 #include <inttypes.h>
 
 enum { WIDTH = 360, HEIGHT = 170, LEFT = 46, RIGHT = WIDTH - 16, TOP = 10, BOTTOM = HEIGHT - 22 };
-
-static void note_change(struct progress *p)
-{
-	p->stride = MAX(p->stride, (uint64_t)1);
-	if (++p->changes % p->stride)
-		return;
-	p->sample[p->n++] = p->now;
-	if (p->n < PROGRESS_SAMPLES)
-		return;
-	p->n /= 2;
-	for (size_t i = 0; i < p->n; i++)
-		p->sample[i] = p->sample[2 * i + 1];
-	p->stride *= 2;
-}
-
-void progress_add(struct progress *p, int64_t ms, bool failed, uint64_t behaviours)
-{
-	p->now.ms = ms;
-	p->now.total[SERIES_RUNS]++;
-	p->now.total[SERIES_FAILURES] += failed;
-	p->now.total[SERIES_BEHAVIOURS] = MAX(p->now.total[SERIES_BEHAVIOURS], behaviours);
-	note_change(p);
-}
-
-void progress_raise(struct progress *p, int64_t ms, enum progress_series series, uint64_t total)
-{
-	p->now.ms = ms;
-	if (total <= p->now.total[series])
-		return;
-	p->now.total[series] = total;
-	note_change(p);
-}
 
 /*
  * Returns the distance between an axis's ticks: the least of 1, 2, 5, 10, 20, … that divides the range into at most
@@ -105,7 +74,7 @@ static void add_plot(const struct progress *p, enum progress_series series, cons
 	buf_clear(&path);
 }
 
-void progress_html(const struct progress *p, const char *unit, struct buf *out)
+void render_plots(const struct progress *p, const char *unit, struct buf *out)
 {
 	static const char *const names[][2] = {
 		[SERIES_FAILURES] = {"failed", "failed"},

@@ -2,19 +2,19 @@
 	.section .rodata
 	.globl summary_page_html, summary_page_css, summary_tests_html, summary_tests_js, summary_live_js
 summary_page_html:
-	.incbin "report/summary/page.html"
+	.incbin "report/render/page.html"
 	.byte 0
 summary_page_css:
 	.incbin "report/page/theme.css"
-	.incbin "report/summary/page.css"
+	.incbin "report/render/page.css"
 	.byte 0
 summary_tests_html:
-	.incbin "report/summary/tests.html"
+	.incbin "report/render/tests.html"
 	.byte 0
 summary_tests_js:
-	.incbin "report/summary/tests.js"
+	.incbin "report/render/tests.js"
 	.byte 0
 summary_live_js:
-	.incbin "report/summary/live.js"
+	.incbin "report/render/live.js"
 	.byte 0
 	.section .note.GNU-stack,"",@progbits

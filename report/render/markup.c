@@ -1,6 +1,6 @@
-#include "report/markup.h"
+#include "report/render/markup.h"
 
-#include "run/result.h"
+#include "base/parse/json_text.h"
 
 #include <jansson.h>
 #include <string.h>

@@ -1,10 +1,9 @@
-/* The progress of a sweep or a hunt over wall-clock time, as SVG plots. */
-#ifndef REPORT_REPORT_PROGRESS_H
-#define REPORT_REPORT_PROGRESS_H
-
-#include "base/buf.h"
+/* The progress of a sweep or a hunt over wall-clock time. */
+#ifndef REPORT_DOCUMENT_PROGRESS_H
+#define REPORT_DOCUMENT_PROGRESS_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 enum progress_series {
@@ -35,7 +34,5 @@ struct progress {
 void progress_add(struct progress *p, int64_t ms, bool failed, uint64_t behaviours);
 /* Raises the total of a series that progress_add() does not count, such as the finds, to `total` at the time `ms`. */
 void progress_raise(struct progress *p, int64_t ms, enum progress_series series, uint64_t total);
-/* Appends a plot of the runs, and one of each other series whose total is not 0. `unit` is "seeds" or "runs". */
-void progress_html(const struct progress *p, const char *unit, struct buf *out);
 
 #endif
