@@ -3,7 +3,7 @@
 #define REPORT_AVAILABILITY_H
 
 #include "base/strvec.h"
-#include "report/find/lines.h"
+#include "report/document/lines.h"
 
 #include <jansson.h>
 

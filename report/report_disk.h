@@ -2,7 +2,7 @@
 #ifndef TRACER_REPORT_DISK_H
 #define TRACER_REPORT_DISK_H
 
-#include "report/find/lines.h"
+#include "report/document/lines.h"
 
 struct json_t;
 

@@ -2,7 +2,7 @@
 #include "report/report_parts.h"
 
 #include "base/mem.h"
-#include "report/text/terminal.h"
+#include "report/document/terminal.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 #ifndef REPORT_FIND_CLOCK_HINT_H
 #define REPORT_FIND_CLOCK_HINT_H
 
-#include "report/find/lines.h"
+#include "report/document/lines.h"
 #include "run/config/plan/plan.h"
 
 /* Names the option that excludes clock faults if the plan has one, because many locks assume that clocks are right. */

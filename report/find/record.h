@@ -2,7 +2,7 @@
 #ifndef REPORT_FIND_RECORD_H
 #define REPORT_FIND_RECORD_H
 
-#include "report/find/lines.h"
+#include "report/document/lines.h"
 #include "run/config/plan/plan.h"
 #include "run/result/cause.h"
 #include "symptom/failure.h"

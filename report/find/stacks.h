@@ -2,7 +2,7 @@
 #ifndef REPORT_FIND_STACKS_H
 #define REPORT_FIND_STACKS_H
 
-#include "report/find/lines.h"
+#include "report/document/lines.h"
 #include "report/find/thread_focus.h"
 
 #include <jansson.h>

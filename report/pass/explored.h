@@ -2,7 +2,7 @@
 #ifndef REPORT_PASS_EXPLORED_H
 #define REPORT_PASS_EXPLORED_H
 
-#include "report/text/console.h"
+#include "report/document/console.h"
 
 #include <stdbool.h>
 #include <stdint.h>

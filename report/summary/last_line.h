@@ -2,7 +2,7 @@
 #ifndef REPORT_SUMMARY_LAST_LINE_H
 #define REPORT_SUMMARY_LAST_LINE_H
 
-#include "report/text/console.h"
+#include "report/document/console.h"
 #include "trial/tally.h"
 
 /*

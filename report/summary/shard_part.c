@@ -2,7 +2,7 @@
 
 #include "base/parse/json_get.h"
 #include "base/parse/json_text.h"
-#include "run/result.h"
+#include "store/rundir/rundir.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

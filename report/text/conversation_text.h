@@ -2,7 +2,7 @@
 #ifndef REPORT_TEXT_CONVERSATION_TEXT_H
 #define REPORT_TEXT_CONVERSATION_TEXT_H
 
-#include "report/find/lines.h"
+#include "report/document/lines.h"
 #include "report/find/thread_focus.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/conversation/excerpt.h"

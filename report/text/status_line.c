@@ -2,7 +2,7 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
-#include "report/text/terminal.h"
+#include "report/document/terminal.h"
 #include "trial/worker.h"
 
 #include <inttypes.h>

@@ -2,7 +2,7 @@
 #ifndef FLAKY_COMPANY_H
 #define FLAKY_COMPANY_H
 
-#include "report/find/lines.h"
+#include "report/document/lines.h"
 #include "search/flaky/suite.h"
 
 enum company { COMPANY_ORDER, COMPANY_PARALLEL };

@@ -19,7 +19,7 @@ program() { # LANGUAGE LETTERS PLACE COMMAND
 	exits 1 "$name: a violated always" simrun -seed 1 "$p" bad
 	says_text "$name: a violated always: verdict" "property: driver: always \"$l violated\" is false: {\"left\":1} ($place:"
 	exits 1 "$name: an unreachable" simrun -seed 1 "$p" unreachable
-	says_text "$name: an unreachable: verdict" "property: driver: unreachable \"$l not here\" was reached"
+	failed_with_text "$name: an unreachable: verdict" "property: driver: unreachable \"$l not here\" was reached"
 	"$simrun" -q -keep -seed 1 "$p" >out 2>&1
 	cp .simrun/seed-1/trace.jsonl out
 	says_text "$name: an event" "event $l event from driver: {\\\"x\\\":1}"

@@ -197,7 +197,7 @@ for m in kv cas append queue set counter list-append; do
 	simrun check -history .simrun/seed-1/history.jsonl -model $m >out 2>&1
 	equal "bad history of $m: simrun check agrees" $? 1
 done
-failed_with_text 'the anomalies are named' 'G2'
+says_text 'the anomalies are named' 'G2'
 sim 0 'the model is kv if nothing else is said' -seed 1 ./history kv
 sim 1 'the model is kv, and the history is not' -seed 1 ./history queue
 failed_with_text 'an operation that the model does not have' 'assert: history (model kv): operation "enqueue" is not one of get, put'
@@ -473,7 +473,7 @@ equal 'a script: operations' "$(grep -oE '"type":"[a-z]*"' .simrun/seed-1/histor
 equal 'a script: happens-before' "$(grep -c '"after":\[1\]' .simrun/seed-1/history.jsonl)" 1
 sim 1 'a script: a bad history' -seed 1 ./script.sh v2
 sim 1 'a script: a violated property' -seed 1 ./script.sh v1 false
-says_text 'a script: a violated property: verdict' 'property: driver: always "shell always" is false'
+failed_with_text 'a script: a violated property: verdict' 'property: driver: always "shell always" is false'
 sim 1 'simrun fail' -seed 1 sh -c 'simrun fail "it broke"; echo on'
 failed_with_text 'simrun fail: verdict' 'assert: driver: it broke'
 sim 1 'prop eventually in vain' -seed 1 sh -c 'simrun prop eventually never 2s false'
@@ -526,7 +526,7 @@ sim 1 'lines of sdk.jsonl' -seed 1 sh -c '
 	echo "{\"antithesis_setup\":{\"status\":\"complete\",\"details\":null}}" >>"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"
 	echo "{\"my event\":{\"x\":1}}" >>"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"
 	echo "{\"antithesis_assert\":{\"hit\":true,\"must_hit\":true,\"assert_type\":\"always\",\"display_type\":\"Always\",\"message\":\"never bad\",\"condition\":false,\"id\":\"never bad\",\"details\":{\"n\":1}}}" >>"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"'
-says_text 'an assertion of Antithesis: verdict' 'property: driver: always "never bad" is false: {"n":1}'
+failed_with_text 'an assertion of Antithesis: verdict' 'property: driver: always "never bad" is false: {"n":1}'
 says_text 'a catalogued assertion of Antithesis' 'often  <- never reached (b/c.py:7)'
 says_text 'an event of Antithesis' 'event my event from driver: {\"x\":1}' .simrun/seed-1/trace.jsonl
 sim 0 'ANTITHESIS_STOP_FAULTS' -seed 1 -keep sh -c '"$ANTITHESIS_STOP_FAULTS" 2.5 && ! "$ANTITHESIS_STOP_FAULTS" x'
@@ -559,7 +559,7 @@ GO
 	says_text 'a Go program: its properties' '  always                  1           1  go numbers  (smallest margin 1)'
 	says_text 'a Go program: its catalogue' 'go unreached  <- never reached (gosrc/main.go:'
 	sim 1 'a Go program: a violated property' -seed 1 ./goprog bad
-	says_text 'a Go program: verdict' 'property: driver: always "go holds" is false: [1,"x"] (gosrc/main.go:'
+	failed_with_text 'a Go program: verdict' 'property: driver: always "go holds" is false: [1,"x"] (gosrc/main.go:'
 	sim 1 'a Go program: a bad history' -seed 1 ./goprog stale
 	failed_with_text 'a Go program: the history' 'linearizability: history of 2 operations'
 	sim 0 'a Go program twice' -check -seeds 1-2 ./goprog

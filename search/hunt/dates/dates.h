@@ -2,7 +2,7 @@
 #ifndef HUNT_DATES_DATES_H
 #define HUNT_DATES_DATES_H
 
-#include "report/find/lines.h"
+#include "report/document/lines.h"
 #include "search/hunt/generator.h"
 
 /* Returns whether the hunt has given the run another date. */

@@ -78,7 +78,7 @@ s = x.parse("j.xml").getroot()
 f = s.findall("testcase/failure")
 print(s.tag, s.get("name"), s.get("tests"), len(s.findall("testcase")), int(s.get("failures")) == len(f) > 0, s.get("errors"),
     all(e.get("type") == "exit" and "status 1" in e.get("message") and "-seed " in e.text for e in f))' 2>&1)" 'testsuite sh 40 40 True 0 True'
-says 'step summary: heading' "^### simrun: sh, $(grep -c '^FAIL seed' out) of 40 seeds failed" step.md
+says 'step summary: heading' "^### simrun: sh, FAIL .* in 40 runs .* $(grep -c '^FAIL seed' out) failed runs" step.md
 says 'step summary: a seed' "^$(grep -m1 -oE '^FAIL seed [0-9]+' out) " step.md
 says 'step summary: the command' '^reproduce: .* -seed ' step.md
 printf '#!/bin/sh\nprintf "<&\\"\\001\\377>\\n"; kill -STOP $$\n' >odd
@@ -116,7 +116,7 @@ PY
 run 1 '-html of one, with odd characters' -html r.html -seed 3 ./odd
 says '-html of one: they are escaped' '&lt;&amp;&quot;' r.html
 run 0 '-html of what passes' -html r.html -seed 3 true
-says '-html of what passes' '<h1>true <span class="good">passed</span></h1>' r.html
+says '-html of what passes' '<h1>true <span class="good">PASS</span></h1>' r.html
 run 125 '-html into nowhere' -html /no/such/dir/r true
 run 125 '-html on a full disk' -html /dev/full true
 rm -rf .simrun odd j.xml r.html step.md

@@ -34,7 +34,7 @@ says 'JUnit has both finds of the one run' '>TestOrders: an order is lost .*;Tes
 untested=$(sed -n '/<h3>Not tested/,/<.ul>/s/^<li>//p' "$first")
 equal 'JUnit has the same untested things' "$(sed 's/&#10;/\n/g' "$work/xml" | sed -n 's/.*not tested: //p')" "$untested"
 equal 'and so has the job summary' "$(sed -n 's/^not tested: //p' "$work/step")" "$untested"
-says 'which counts the finds' '^### simrun: sh, 2 new finds; 2 runs: 1 passed, 1 failed$' "$work/step"
+says 'which counts the finds' '^### simrun: sh, FAIL  2 distinct failures in 2 runs ' "$work/step"
 exits 1 'a second hunt' "${hunt[@]}" sh shop.sh 1
 second=$(printed_page)
 equal 'each has its own page' "$(links "$first") $(links "$second")" '2 2 1 1'
@@ -49,7 +49,7 @@ equal 'the page tells them apart' "$(grep -o 'class="badge">[a-z]*' "$(printed_p
 await $! grep -qs '"verdict":"fail"' "$work/json"
 kill $!
 wait $! 2>/dev/null
-says 'an interrupted hunt has a page' '1 new find.*interrupted: ' "$(printed_page)"
+says 'an interrupted hunt has a page' '<b>interrupted after 1 failure in ' "$(printed_page)"
 
 exits 2 'a suite' simrun flaky -j 1 -runs 3 sh -c 'exit 1'
 equal 'it has the count, its page and the verdict' "$(tail -n 3 "$out_file" | cut -d ' ' -f 1 | xargs)" '1 report: INCONCLUSIVE'

@@ -21,7 +21,7 @@ killed_without_find() {
 	"${endless[@]}" "${reports[@]}" sh -c 'sh shop.sh 0 && ! ls -A | grep -E "^\.?r\."' >"$out_file" 2>&1 &
 	await $! has_runs r.html
 	end_with KILL
-	says 'the page of a killed hunt is no pass' '<span>running</span></h1>' r.html
+	says 'the page of a killed hunt is no pass' '<span>RUNNING</span></h1>' r.html
 	says 'it has its time' 'last written [0-9-]+ [0-9:]+ UTC' r.html
 	says 'guests have seen no report and no temporary file' ' [1-9][0-9]* passed, 0 failed' r.html
 	equal 'JUnit has an error' "$(junit_errors r.xml)" "['unfinished']"
@@ -79,9 +79,9 @@ two_hunts() {
 	await $first has_runs .simrun/.live.html
 	answers 1 'a second hunt has its own page' 'open .simrun/.live-2.html$' \
 		env NO_COLOR=1 python3 "$top/tests/commands/pages/on_terminal.py" 100x40 sh -c 'exec "$@" 2>&1' sh "${hunt[@]}" sh shop.sh 1
-	says 'which ends with its verdict' '>failed</span></h1>' .simrun/.live-2.html
+	says 'which ends with its verdict' '>FAIL</span></h1>' .simrun/.live-2.html
 	end_with TERM $first
-	says 'the first was interrupted' '>interrupted</span></h1>' .simrun/.live.html
+	says 'the first was interrupted' '<b>interrupted after ' .simrun/.live.html
 	equal 'which is no pass in JUnit either' "$(junit_errors r.xml)" "['unfinished']"
 	equal 'nor in -finds' "$(jq .unfinished r.json)" true
 }
@@ -127,7 +127,7 @@ read_only_directory() {
 	await $! has_runs closed/r.html
 	equal 'a file in a read-only directory gets drafts' $? 0
 	end_with TERM
-	says 'and the final page' '>interrupted</span></h1>' closed/r.html
+	says 'and the final page' '<b>interrupted after ' closed/r.html
 	chmod 755 closed
 }
 

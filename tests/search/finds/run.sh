@@ -126,7 +126,7 @@ equal '... JSON marks every failed run' "$(jq -r 'select(.class != "") | .run' k
 says '... JUnit skips them' "failures=\"0\" errors=\"0\" skipped=\"$known\"" known.xml
 echo '{}' >both/simrun.json
 exits 0 '-known: -until-fail goes on, and simrun.json is no pin' "${hunt[@]}" -known both -until-fail -env SAME=1 "${store[@]}"
-says '... to the last run' '^20 runs'
+says '... to the last run' '^PASS .* in 20 runs'
 
 cp both/a.pin.json pins
 exits 1 '-known: another cause with the same symptom fails' "${hunt[@]}" -known pins -env SAME=1 "${store[@]}"

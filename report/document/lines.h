@@ -2,11 +2,11 @@
  * The lines that explain a find. Each has a role, which decides its label, its place and its form, so that no renderer
  * reads its words. Writers may add lines in any order.
  */
-#ifndef REPORT_FIND_LINES_H
-#define REPORT_FIND_LINES_H
+#ifndef REPORT_DOCUMENT_LINES_H
+#define REPORT_DOCUMENT_LINES_H
 
 #include "base/buf.h"
-#include "report/text/console.h"
+#include "report/document/console.h"
 
 #include <stdbool.h>
 #include <stdint.h>

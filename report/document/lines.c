@@ -1,9 +1,9 @@
-#include "report/find/lines.h"
+#include "report/document/lines.h"
 
 #include "base/array.h"
 #include "base/mem.h"
 #include "base/printable.h"
-#include "report/text/terminal.h"
+#include "report/document/terminal.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* The size and abilities of a terminal, and how much text fits on it. console.h renders the lines of a report. */
-#ifndef REPORT_TEXT_TERMINAL_H
-#define REPORT_TEXT_TERMINAL_H
+#ifndef REPORT_DOCUMENT_TERMINAL_H
+#define REPORT_DOCUMENT_TERMINAL_H
 
 #include "base/buf.h"
 

@@ -1,4 +1,4 @@
-#include "report/text/terminal.h"
+#include "report/document/terminal.h"
 
 #include "base/mem.h"
 

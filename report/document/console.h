@@ -2,8 +2,8 @@
  * The renderer of a report's text. A writer builds a list of line records, each with its label, colour and way of
  * wrapping. The renderer never reads the words of a line. A pipe, a file or a page gets each record as one plain line.
  */
-#ifndef REPORT_TEXT_CONSOLE_H
-#define REPORT_TEXT_CONSOLE_H
+#ifndef REPORT_DOCUMENT_CONSOLE_H
+#define REPORT_DOCUMENT_CONSOLE_H
 
 #include "base/buf.h"
 

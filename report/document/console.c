@@ -1,10 +1,10 @@
-#include "report/text/console.h"
+#include "report/document/console.h"
 
 #include "base/array.h"
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/printable.h"
-#include "report/text/terminal.h"
+#include "report/document/terminal.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
