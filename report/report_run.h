@@ -108,7 +108,7 @@ void reporter_json(struct reporter *r, const json_t *object);
 void reporter_print(struct reporter *r, struct console_text *text);
 /* Like reporter_print(), and keeps the lines for the page. */
 void reporter_say_text(struct reporter *r, struct console_text *text);
-/* Prints a search's own text, and keeps it for the page. */
+/* Prints whole lines of a search's own text, and keeps them for the page. */
 void reporter_say(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* The same for the line "reproduce: COMMAND". */
 void reporter_say_command(struct reporter *r, const char *command);

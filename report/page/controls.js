@@ -219,12 +219,6 @@ function explanation() {
   return FAILED && injected.length && injected.length <= 3 ? [...causes, injected.join("; ")] : causes;
 }
 
-// Returns the symptom's text if it adds something to the verdict's message, and otherwise "".
-function symptomText() {
-  const text = run.symptoms?.[0]?.text;
-  return typeof text === "string" && !String(run.message).includes(text) && run.symptoms[0].source !== "verdict" ? text : "";
-}
-
 function fillHeader() {
   const program = (run.argv ?? []).map((word) => (typeof word === "string" ? word : "…")).join(" ");
   const facts = [`seed ${run.seed}`, program.slice(0, 80), `${formatDuration(run.end)} virtual`, count(faultsById.size, "fault")];
@@ -233,12 +227,10 @@ function fillHeader() {
   document.title = printable(`simrun: ${run.class || run.verdict || "run"}, seed ${run.seed}`);
   $("verdict").textContent = printable(run.verdict ?? "no result");
   if (["pass", "fail"].includes(run.verdict)) $("verdict").className = run.verdict;
-  // Of a long message, the heading has only the first clause.
-  const [, heading, reason] = /^(?=.{90})(.{20,}?): (.*)/s.exec(run.message ?? "") ?? [null, run.message, ""];
-  $("message").textContent = printable([run.class, heading].filter(Boolean).join(": "));
-  $("reason").textContent = printable([symptomText(), reason].filter(Boolean).join(" · "));
-  if (example && run.example) $("message").textContent = printable(`${run.class}: ${run.example}`);
-  if (example) $("reason").textContent = printable([!run.example && symptomText(), example.reason].filter(Boolean).join(" · "));
+  const message = [run.class, run.message].filter(Boolean).join(": ");
+  const heading = (example && run.example) || run.heading || message;
+  $("message").textContent = printable(heading);
+  $("reason").textContent = printable(example ? (example.reason ?? "") : heading.includes(run.message ?? "") ? "" : message);
   $("reason").hidden = !$("reason").textContent;
   const [headline, ...sentences] = explanation();
   $("headline").textContent = printable(headline ?? "");

@@ -2,10 +2,13 @@
 #include "report/page/run_page.h"
 
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "base/text.h"
 #include "base/whole_file.h"
 #include "masking/masking.h"
+#include "report/find/describe.h"
 #include "report/page/recording.h"
+#include "run/result.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/conversation/excerpt.h"
 #include "run/result/fault_sentence.h"
@@ -14,6 +17,7 @@
 #include "store/migrate/load.h"
 #include "store/rundir/rundir.h"
 #include "symptom/example.h"
+#include "symptom/symptom.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -238,6 +242,26 @@ static void add_ops(struct buf *b, const struct recording *r)
 	buf_addf(b, "\"opsOmitted\":%zu,", r->nops - kept);
 }
 
+/* Appends the member "heading" of a failed run: the words that the console has for it. */
+static void add_heading(struct buf *b, const json_t *result)
+{
+	struct run_result *res = xnew(struct run_result);
+	struct buf heading = {0};
+
+	if (result_verdict_from_json(result, res) && verdict_status(res->cls) == STATUS_FAIL) {
+		snprintf(res->message, sizeof res->message, "%s", json_text_at(result, "message"));
+		snprintf(res->last_line, sizeof res->last_line, "%s", json_text_at(result, "last_line"));
+		snprintf(res->node, sizeof res->node, "%s", json_text_at(result, "node"));
+		symptoms_store(&res->symptoms, json_deep_copy(json_object_get(result, "symptoms")) ?: json_array());
+		find_heading_of_run(res, &heading);
+		add_string(b, "\"heading\":", heading.data ?: "");
+		buf_addc(b, ',');
+	}
+	buf_clear(&heading);
+	buf_clear(&res->symptoms);
+	free(res);
+}
+
 static void add_summary(struct buf *b, const struct recording *r, int dir, const char *path)
 {
 	static const char *const keys[] = {"verdict",  "class",     "message",       "details",          "hints",
@@ -256,6 +280,7 @@ static void add_summary(struct buf *b, const struct recording *r, int dir, const
 		buf_addf(b, ",\"seed\":\"%" JSON_INTEGER_FORMAT "\"", json_integer_value(seed));
 	buf_addf(b, ",\"end\":%" PRId64 ",\"failure\":%" PRId64 ",\"hasTrace\":%d,\"hasTimeline\":%d,", r->end_ns,
 		 r->failure_ns, r->has_trace, !faccessat(dir, "timeline.html", F_OK, 0));
+	add_heading(b, r->result);
 	add_json(b, "why", r->why);
 	for (size_t i = 0; i < json_array_size(r->causes); i++)
 		json_object_del(json_array_get(r->causes, i), "places"); /* they can be values of -vary */

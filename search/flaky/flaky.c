@@ -218,17 +218,16 @@ static void print_names(struct flaky *f)
 static void hunt_tests(struct flaky *f)
 {
 	struct run_options *run = &f->o->run;
+	char shard[64] = "";
 	struct err e = {0};
 
 	/* One test that never ends must not take the whole budget. */
 	if (run->for_s && !INPUT_GIVEN(run, timeout_s))
 		run->cfg.timeout_s = MIN(run->cfg.timeout_s,
 					 MAX(run->for_s / BUDGET_PER_RUN_TIMEOUT, (int64_t)RUN_TIMEOUT_AT_LEAST_S));
-	reporter_say(&f->en.reporter, "hunting %zu test%s", f->suite.n, f->suite.n == 1 ? "" : "s");
 	if (run->shard.count)
-		reporter_say(&f->en.reporter, " (shard %" PRIu64 " of %" PRIu64 ")", run->shard.number,
-			     run->shard.count);
-	reporter_say(&f->en.reporter, "\n");
+		snprintf(shard, sizeof shard, " (shard %" PRIu64 " of %" PRIu64 ")", run->shard.number, run->shard.count);
+	reporter_say(&f->en.reporter, "hunting %zu test%s%s\n", f->suite.n, f->suite.n == 1 ? "" : "s", shard);
 	f->en.tally.needs_match = run->cfg.until_output;
 	if (!f->memory.opening.len)
 		seeds_next(&run->seeds, &f->suite.seed);

@@ -5,7 +5,7 @@
 . "$(dirname "$0")/../../lib/command.sh"
 programs=$top/tests/threads/hangs/programs
 run=(simrun -faults none -timeout 1m)
-hung='^FAIL .* deadlock: .*only periodic timers of a runtime fire'
+hung='deadlock: .*only periodic timers of a runtime fire'
 idle='a server is idle, and nothing is left that could connect'
 fault=(-fault 'crash:node=n1,at=500ms,downtime=100ms')
 result='simrun prop reachable started'
@@ -91,7 +91,7 @@ with_faults() { # deadlock|hang|warning NAME FAULT...
 part_go() {
 	have 'hangs in Go' go || return 0
 	CGO_ENABLED=0 go build -ldflags '-s -w' -o stuck "$programs/stuck.go"
-	answers 1 'Go: two locks in a stripped server' "$hung" "${run[@]}" ./stuck locks
+	fails_with 'Go: two locks in a stripped server' "$hung" "${run[@]}" ./stuck locks
 	failed_with 'the symptom names both' '^symptom: .*deadlock in main.dropPeer \(stuck.go:23\) and in main.addRoute \(stuck.go:17\)$'
 	says 'a goroutine has its number' ', goroutine [0-9]+: waits in sync.\(\*Mutex\).Lock$'
 	says 'goroutines that stand at one line are shown once' ', goroutine [0-9]+ and 49 more: waits in runtime.chanrecv1$'
@@ -100,7 +100,7 @@ part_go() {
 	answers 1 'Go: a deadlock that Go notices is named by a lock' 'asleep.* in main.(addRoute|dropPeer) ' "${run[@]}" ./stuck asleep
 	answers 124 "Go: a timeout names a stuck server's goroutine" 'a lock is wanted by .*goroutine' \
 		simrun -faults none -timeout 4s sh -c './stuck locks & while :; do sleep 1; done'
-	answers 1 'Go: a reply that never comes' "$hung" "${run[@]}" ./stuck reply
+	fails_with 'Go: a reply that never comes' "$hung" "${run[@]}" ./stuck reply
 	is_undecided 'Go: a wait after a request to its own server' './stuck test'
 	is_undecided 'Go: a send beside a server' './stuck send'
 	is_undecided 'Go: a channel as a semaphore' './stuck semaphore'
@@ -108,9 +108,9 @@ part_go() {
 	failed_with 'its symptom names the line' '^symptom: no thread can run: blocked in .*stuck.go:[0-9]+'
 	is_undecided 'Go: workers that receive under a lock' './stuck turns'
 	CGO_ENABLED=0 go test -c -o stuck.test "$programs/stuck_test.go"
-	answers 1 'Go: a test that is stuck beside its server' "$hung" "${run[@]}" ./stuck.test
-	answers 1 'Go: a datagram that never comes' "$hung" "${run[@]}" ./stuck udp-reply
-	answers 1 'Go: a UDP client that waits beside its server' "$hung" "${run[@]}" ./stuck udp-client
+	fails_with 'Go: a test that is stuck beside its server' "$hung" "${run[@]}" ./stuck.test
+	fails_with 'Go: a datagram that never comes' "$hung" "${run[@]}" ./stuck udp-reply
+	fails_with 'Go: a UDP client that waits beside its server' "$hung" "${run[@]}" ./stuck udp-client
 	answers 1 'Go: the verdict waits for a planned fault' '^FAIL seed [0-9]+ +[67][0-9]\.[0-9]+s virtual' \
 		"${run[@]}" -fault reset:at=1m ./stuck reply
 	answers 124 'Go: an idle server is no deadlock' "$idle" "${run[@]}" ./stuck idle
@@ -136,7 +136,7 @@ part_go() {
 	ends_well 'Go: a generator in a server' './stuck generator'
 	ends_warned 'Go: a generator and a long poll' "./stuck generator & sleep 1; bash -c 'exec <>/dev/tcp/127.0.0.1/7000; echo >&0; cat'"
 	timed './stuck hub' -w "$result; sleep 1; bash -c 'exec <>/dev/tcp/127.0.0.1/7000; echo >&0; cat'"
-	answers 2 'Go: a blocked send, and a workload without a reply' '^symptom: blocked in .*main.main.func' "${run[@]}" -c timed.json
+	is_unclear 'Go: a blocked send, and a workload without a reply' '^symptom: blocked in .*main.main.func' "${run[@]}" -c timed.json
 	with_faults hang 'Go: the same after a restart, and with keepalive on a slow link' crash:node=n3,at=100ms,downtime=100ms \
 		slow-link:at=5s,for=1m
 	with_faults hang 'Go: a clogged link holds only keepalive probes' clog:from=n3,to=w,at=5s,for=1m
@@ -157,20 +157,20 @@ part_java() {
 	local java=(java -Xint -Xshare:auto Stuck)
 	have 'hangs in Java' javac || return 0
 	javac -d . "$programs/Stuck.java"
-	answers 1 'Java: two monitors' "$hung" "${run[@]}" "${java[@]}" monitors
+	fails_with 'Java: two monitors' "$hung" "${run[@]}" "${java[@]}" monitors
 	says 'it names one thread' '\(add-route\): waits'
 	says 'and the other' '\(drop-peer\): waits'
 	silent "the JVM's threads are left out" 'VM Periodic|JLI_Launch'
-	answers 1 'Java: a latch that nobody opens' "$hung" "${run[@]}" "${java[@]}" latch
-	answers 1 'Java: a stuck command beside a server' "$hung" "${run[@]}" "${java[@]}" command
+	fails_with 'Java: a latch that nobody opens' "$hung" "${run[@]}" "${java[@]}" latch
+	fails_with 'Java: a stuck command beside a server' "$hung" "${run[@]}" "${java[@]}" command
 	is_undecided 'Java: a full queue beside a server' "${java[*]} put"
-	answers 1 'Java: a wait with the longest time limit' "$hung" "${run[@]}" "${java[@]}" terminates
+	fails_with 'Java: a wait with the longest time limit' "$hung" "${run[@]}" "${java[@]}" terminates
 	answers 124 'Java: an idle server is no deadlock' "$idle" "${run[@]}" "${java[@]}" idle
 	answers 124 'Java: nor is one on any UDP port' "$idle" "${run[@]}" "${java[@]}" udp
 	answers 0 'Java: nor is a thread that wakes every second' '^PASS' "${run[@]}" "${java[@]}" polls
 	answers 0 'Java: nor a long timer' '^PASS' "${run[@]}" "${java[@]}" timer
 	answers 0 "Java: nor a timer in a thread with a name of the JVM's" '^PASS' "${run[@]}" "${java[@]}" namesake
-	answers 1 "Java: a Cleaner with another name is the JVM's" "$hung" "${run[@]}" "${java[@]}" cleaner
+	fails_with "Java: a Cleaner with another name is the JVM's" "$hung" "${run[@]}" "${java[@]}" cleaner
 	ends_in_cycle 'Java: two monitors, while a timer runs' "${java[*]} monitors" "$ticker"
 	timed "${java[*]} nested"
 	with_faults deadlock "Java: the JVM's timers expire during a pause" pause:node=n1,at=10s,for=1m
