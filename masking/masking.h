@@ -1,7 +1,7 @@
 /*
  * Masks secrets in everything that a command prints or publishes (docs/reference/secrets.md). Code that builds a report
- * does not mask. It writes to standard output or error, to a stream of masked_stream.h, or to a report file, and those
- * call masking_apply().
+ * does not mask. It fills the command's document, which closing_mask() masks, or it writes to standard output or error,
+ * or to a stream of masked_stream.h. All of those call masking_apply().
  *
  * The secrets are shared with all processes that the command forks, in both directions. A supervisor learns the values
  * of a private file when a guest opens it, and the command then masks them in its report.

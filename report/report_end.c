@@ -141,8 +141,7 @@ void reporter_end(struct reporter *r, const struct tally *tally)
 	names_page = !text_first && write_page(r, is_pass);
 	render_text(d, names_page && is_pass && !r->lists_all, &text); /* without a page, a pass keeps its long form */
 	if (names_page)
-		console_say(&text, "report: %s%s", r->page.path,
-			    d->kind == DOCUMENT_HUNT && d->nfinds ? "  # an overview of the whole search" : "");
+		console_say(&text, "report: %s", r->page.path);
 	reporter_print(r, &text);
 	if (!r->many)
 		say_doubt(r, tally);

@@ -44,7 +44,7 @@ static void offer_exclusion(const struct find *find, const struct plan *given, s
 	if (find->record.shrunk && kinds.n)
 		find_say_as(
 			out, ROLE_HINT,
-			"if this system need not survive %s, turn that off with `-faults %s` (the minus means \"without\")",
+			"if this system need not survive %s, turn that off with `-faults %s`",
 			kinds.n == 1 && strvec_has(&kinds, "power") ? "a power loss" : "such faults of its disk",
 			option.data);
 	strvec_clear(&kinds);

@@ -15,7 +15,7 @@ links() { # PAGE
 	done < <(grep -o 'href="[^"#]\+' "$1" | cut -c7-)
 	echo "$all $good"
 }
-printed_page() { sed -n 's/  # .*//; s/^report: //p' "$out_file"; }
+printed_page() { sed -n 's/^report: //p' "$out_file"; }
 hashes() { jq -r .determinism_hash "$work/json"; }
 
 # ---- without -html ----
