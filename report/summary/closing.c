@@ -344,11 +344,11 @@ static void scatter(void *ctx, char *text)
 void closing_mask(struct document *d)
 {
 	struct buf all = {0};
-	const char *from;
 
 	document_each_text(d, gather, &all);
-	from = all.data;
 	if (masking_apply(&all, MASK_TEXT)) {
+		const char *from = all.data;
+
 		document_each_text(d, scatter, (void *)&from);
 		ENSURE(from == all.data + all.len);
 	}
