@@ -296,7 +296,7 @@ static void report_open_shards(struct merge *m, struct buf *open)
 	if (!count)
 		return;
 	console_say(out, "INCOMPLETE %" PRIu64 " of %" PRIu64 " shards did not finish: %s", count, s->shards,
-		 open->data);
+		    open->data);
 	if (list_shards(s, is_missing, &text))
 		console_say(out, "  missing: shard%s %s", strpbrk(text.data, ",-") ? "s" : "", text.data);
 	for (uint64_t k = 0; k < s->shards; k++) {

@@ -91,8 +91,8 @@ void reporter_say_command(struct reporter *r, const char *command)
 
 void reporter_add_operations(const struct op_counts *ops, struct buf *out)
 {
-	buf_addf(out, "%" PRIu64 " operations: %" PRIu64 " ok, %" PRIu64 " failed, %" PRIu64 " unknown", ops->all, ops->ok,
-		 ops->failed, ops->all - ops->ok - ops->failed);
+	buf_addf(out, "%" PRIu64 " operations: %" PRIu64 " ok, %" PRIu64 " failed, %" PRIu64 " unknown", ops->all,
+		 ops->ok, ops->failed, ops->all - ops->ok - ops->failed);
 }
 
 void reporter_add_auto_nodes(const struct reporter *r, struct buf *out)

@@ -102,8 +102,8 @@ void run_text_verdict(const struct reporter *r, const struct trial *t, struct co
 
 static void add_hash(const struct run_result *res, unsigned indent, struct console_text *out)
 {
-	console_add(out, FORM(.indent = indent), "determinism hash %016" PRIx64 " over %" PRIu64 " host calls", res->hash,
-		    res->calls);
+	console_add(out, FORM(.indent = indent), "determinism hash %016" PRIx64 " over %" PRIu64 " host calls",
+		    res->hash, res->calls);
 }
 
 /* ---- what to do about a run that has not passed ---- */

@@ -218,7 +218,7 @@ void value_counts_text(const struct value_counts *c, bool with_table, struct buf
 		buf_addf(out, "and %zu more; -json has the values of each run\n", invalid - INVALID_SHOWN);
 	if (value_counts_doubt(c))
 		buf_addf(out, "a set-up fails although its values work in other seeds; repeat it with %s\n",
-			value_counts_doubt(c));
+			 value_counts_doubt(c));
 	if (untested.len)
 		buf_addf(out, "values not tested:%s\n", untested.data);
 	buf_clear(&untested);

@@ -39,7 +39,7 @@ enum case_status { CASE_PASSED, CASE_FAILED, CASE_SKIPPED, CASE_ERROR, CASE_STAT
 /* A run directory. */
 struct document_folder {
 	char *path;
-	char *unmasked; /* the same path, for finding its files; no renderer shows it */
+	char *unmasked;                /* the same path, for finding its files; no renderer shows it */
 	char *page_url, *timeline_url; /* as seen from the page that is being written */
 	bool exists;
 };

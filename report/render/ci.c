@@ -66,7 +66,9 @@ static bool add_finds_of_run(const struct document *d, const struct document_tes
  */
 static void add_result(const struct document *d, const struct document_test *test, struct buf *out)
 {
-	const char *element = test->status == CASE_FAILED ? "failure" : test->status == CASE_ERROR ? "error" : "skipped";
+	const char *element = test->status == CASE_FAILED  ? "failure"
+			      : test->status == CASE_ERROR ? "error"
+							   : "skipped";
 	struct buf text = {0};
 	const bool replaced = add_finds_of_run(d, test, &text);
 
@@ -174,7 +176,8 @@ void render_job_summary(const struct document *d, struct buf *out)
 	render_text(d, false, &lines);
 	console_append(&lines, &d->part[PART_VERDICT]);
 	console_plain(&lines, &whole);
-	buf_addf(&text, "%.*s%s", STEP_TEXT_MAX, whole.data, whole.len > STEP_TEXT_MAX ? "\n… the log has the rest\n" : "");
+	buf_addf(&text, "%.*s%s", STEP_TEXT_MAX, whole.data,
+		 whole.len > STEP_TEXT_MAX ? "\n… the log has the rest\n" : "");
 	add_untested(d, whole.data, &text);
 	add_heading(d, out);
 	add_fence(&text, out);

@@ -159,7 +159,8 @@ static void add_sources(struct buf *b, const struct document_find *find)
 	for (const struct document_source *source = find->sources; source < find->sources + find->nsources; source++) {
 		add_between(b, SOURCES_BEGIN "<pre class=\"source\"><b>", source->path, "</b>");
 		for (unsigned i = 0; i < source->lines.n; i++) {
-			buf_addf(b, "<span%s><i>%u</i>", source->named >> i & 1 ? " class=\"named\"" : "", source->first + i);
+			buf_addf(b, "<span%s><i>%u</i>", source->named >> i & 1 ? " class=\"named\"" : "",
+				 source->first + i);
 			add_between(b, "", source->lines.v[i], "");
 			buf_adds(b, "</span>");
 		}
@@ -187,8 +188,8 @@ static void add_circumstances(struct buf *b, const struct document_run *run)
  */
 static void add_sample(const struct document *d, struct buf *b, const struct document_run *run, bool is_lead)
 {
-	buf_addf(b, "<details id=\"%s-%" PRIu64 "\"><summary><b>%s %" PRIu64 "</b>", document_unit(d), run->number, document_unit(d),
-		 run->number);
+	buf_addf(b, "<details id=\"%s-%" PRIu64 "\"><summary><b>%s %" PRIu64 "</b>", document_unit(d), run->number,
+		 document_unit(d), run->number);
 	add_between(b, " ", run->verdict, "");
 	buf_addf(b, "</summary>\n<p class=\"dim\">%s</p>\n", run->facts);
 	if (!is_lead) {
@@ -202,8 +203,7 @@ static void add_sample(const struct document *d, struct buf *b, const struct doc
 	buf_adds(b, "</details>\n");
 }
 
-static void add_find_heading(const struct document *d, struct buf *b, const struct document_find *find,
-			     size_t number)
+static void add_find_heading(const struct document *d, struct buf *b, const struct document_find *find, size_t number)
 {
 	buf_addf(b, "<article class=\"panel find %s\" id=\"find-%td\">\n<p class=\"about\">",
 		 status_names[find->status], find - d->finds + 1);
@@ -396,8 +396,8 @@ static void add_properties(const struct document *d, struct buf *b)
 		 "<th class=\"n\">%ss true<th class=\"n\">margin<th>message<th>where</tr>\n",
 		 document_unit(d), document_unit(d));
 	for (const struct document_property *p = all; p < all + d->page.nproperties; p++) {
-		buf_addf(b, "<tr><td>%s<td class=\"n\">%" PRIu64 "<td class=\"n\">%" PRIu64 "<td class=\"n\">%s<td>", p->kind,
-			 p->reached, p->held, p->margin ?: "");
+		buf_addf(b, "<tr><td>%s<td class=\"n\">%" PRIu64 "<td class=\"n\">%" PRIu64 "<td class=\"n\">%s<td>",
+			 p->kind, p->reached, p->held, p->margin ?: "");
 		markup_adds(b, p->message);
 		add_between(b, " <b class=\"bad\">", p->missing, "</b>");
 		buf_adds(b, "<td class=\"dim\">");
@@ -418,7 +418,9 @@ static void add_faults(const struct document *d, struct buf *b)
 		 "<th class=\"n\">applied<th class=\"n\">with effect</tr>\n",
 		 document_unit(d));
 	for (const struct document_fault *f = all; f < all + d->page.nfaults; f++)
-		buf_addf(b, "<tr><td>%s<td class=\"n\">%" PRIu64 "<td class=\"n\">%" PRIu64 "<td class=\"n\">%" PRIu64 "</tr>\n",
+		buf_addf(b,
+			 "<tr><td>%s<td class=\"n\">%" PRIu64 "<td class=\"n\">%" PRIu64 "<td class=\"n\">%" PRIu64
+			 "</tr>\n",
 			 f->kind, f->runs, f->applied, f->effective);
 	buf_adds(b, "</table></div>\n");
 }

@@ -1,4 +1,5 @@
-/* The forms in which users get a command's document: text, a job summary, JUnit XML and a page. Each function appends. */
+/* The forms in which users get a command's document: text, a job summary, JUnit XML and a page. Each function appends.
+ */
 #ifndef REPORT_RENDER_RENDER_H
 #define REPORT_RENDER_RENDER_H
 

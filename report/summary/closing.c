@@ -83,7 +83,8 @@ static void add_totals(const struct reporter *r, const struct tally *tally, stru
 			    " ok operations",
 			    tally->thin, tally->thin == 1 ? "is" : "are", tally->control_ops);
 	if (tally->ended_early)
-		console_say(out, "%" PRIu64 " of the passes ended as soon as a restarted node had answered a few requests",
+		console_say(out,
+			    "%" PRIu64 " of the passes ended as soon as a restarted node had answered a few requests",
 			    tally->ended_early);
 	if (tally->needs_match && !tally->found && tally->worst != STATUS_PASS)
 		console_say(out, "no seed printed a line that matches");
@@ -394,7 +395,8 @@ static void add_pending_failures(struct document *d)
 		for (size_t i = 0; is_pending && i < d->ntests; i++)
 			is_pending = d->tests[i].run != find->run;
 		if (is_pending)
-			summary_add_test(d, "unexplained", OUTCOME_FAILED, "unfinished", find->heading)->run = find->run;
+			summary_add_test(d, "unexplained", OUTCOME_FAILED, "unfinished", find->heading)->run =
+				find->run;
 	}
 }
 

@@ -110,8 +110,7 @@ void page_files_open_live(struct page_files *f)
 	/* A hidden name, because scripts take the other entries for run directories. */
 	f->path = n > 1 ? xasprintf(RUNDIR_PARENT "/.live-%d.html", n) : xstrdup(RUNDIR_PARENT "/.live.html");
 	/* The user has not named this path, so a link there must not be followed. */
-	if ((unlink(f->path) < 0 && errno != ENOENT) ||
-	    report_file_open(&f->out, f->path, true, &(struct err){0}) < 0)
+	if ((unlink(f->path) < 0 && errno != ENOENT) || report_file_open(&f->out, f->path, true, &(struct err){0}) < 0)
 		page_files_clear(f);
 }
 
@@ -291,7 +290,8 @@ void page_files_link(struct page_files *f, struct document *d)
 bool page_files_end(struct page_files *f, const struct buf *page)
 {
 	struct err e = {0};
-	const bool ok = f->out.file ? report_file_end(&f->out, page) : !whole_file_replace(AT_FDCWD, f->path, page->data, page->len);
+	const bool ok = f->out.file ? report_file_end(&f->out, page)
+				    : !whole_file_replace(AT_FDCWD, f->path, page->data, page->len);
 
 	if (!ok) {
 		err_set(&e, errno, "cannot write '%s'", f->path);

@@ -50,7 +50,8 @@ bool page_files_begin(struct page_files *f, const char *dir);
  * which replaces that of the last such hunt.
  */
 bool page_files_begin_pass(struct page_files *f);
-/* Gives each run directory of the document its URLs, if it has pages to link to. The most important are copied first. */
+/* Gives each run directory of the document its URLs, if it has pages to link to. The most important are copied first.
+ */
 void page_files_link(struct page_files *f, struct document *d);
 /* Writes the final page. Returns false, after a message, if that fails. */
 bool page_files_end(struct page_files *f, const struct buf *page);

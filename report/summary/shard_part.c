@@ -31,7 +31,8 @@ json_t *shard_part_json(struct reporter *r, const struct tally *tally)
 	if (r->o->shard.of == SHARD_OF_TESTS && r->excused.n) /* other journals have them in their runs */
 		json_object_set_new(part, "excused",
 				    json_pack("{s:I, s:I, s:o}", "stopped", (json_int_t)tally->stopped, "warned",
-					      (json_int_t)tally->warned, "failures", unnoticed_excused_json(&r->excused)));
+					      (json_int_t)tally->warned, "failures",
+					      unnoticed_excused_json(&r->excused)));
 	reach_end(&r->reach);
 	if (r->reach.takes_lines)
 		json_object_set_new(part, "lines", line_table_json(&r->reach.table));
@@ -66,9 +67,11 @@ void shard_part_join_scope(struct document *d, const json_t *part, uint64_t shar
 	char *scope = json_exact_text(json_object_get(part, "scope"));
 
 	if (scope)
-		console_say(&d->part[PART_NOTES], "from shard %" PRIu64 ", which made %zu of the runs:\n%s", shard, runs, scope);
+		console_say(&d->part[PART_NOTES], "from shard %" PRIu64 ", which made %zu of the runs:\n%s", shard,
+			    runs, scope);
 	if (json_object_get(part, "tested"))
-		strvec_addf(&d->tested, "these lists are those of shard %" PRIu64 ", which made %zu of the runs", shard, runs);
+		strvec_addf(&d->tested, "these lists are those of shard %" PRIu64 ", which made %zu of the runs", shard,
+			    runs);
 	add_phrases(&d->tested, json_object_get(part, "tested"));
 	add_phrases(&d->untested, json_object_get(part, "untested"));
 	free(scope);

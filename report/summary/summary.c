@@ -148,10 +148,10 @@ static void add_sample(struct document_runs *runs, const struct trial *t, const 
 	const struct run_result *res = &t->res;
 	struct buf verdict = {0}, details = {0};
 	struct document_run run = {.number = number_of(t),
-				  .faults = faults_of(res),
-				  .also = copy(cause_history(res)),
-				  .command = copy(command),
-				  .folder = folder_at(t->dir)};
+				   .faults = faults_of(res),
+				   .also = copy(cause_history(res)),
+				   .command = copy(command),
+				   .folder = folder_at(t->dir)};
 
 	if (outcome_of(res) == OUTCOME_PASSED)
 		buf_adds(&verdict, "output matched");
@@ -189,7 +189,8 @@ static bool sample(struct document *d, const struct groups *groups, const struct
 	return true;
 }
 
-void summary_add_run(struct document *d, const struct groups *groups, const struct trial *t, const char *command, int64_t ms)
+void summary_add_run(struct document *d, const struct groups *groups, const struct trial *t, const char *command,
+		     int64_t ms)
 {
 	const struct run_result *res = &t->res;
 	struct document_cell cell = {.index = t->index, .number = number_of(t), .status = outcome_as_test(t)};

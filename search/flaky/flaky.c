@@ -226,7 +226,8 @@ static void hunt_tests(struct flaky *f)
 		run->cfg.timeout_s = MIN(run->cfg.timeout_s,
 					 MAX(run->for_s / BUDGET_PER_RUN_TIMEOUT, (int64_t)RUN_TIMEOUT_AT_LEAST_S));
 	if (run->shard.count)
-		snprintf(shard, sizeof shard, " (shard %" PRIu64 " of %" PRIu64 ")", run->shard.number, run->shard.count);
+		snprintf(shard, sizeof shard, " (shard %" PRIu64 " of %" PRIu64 ")", run->shard.number,
+			 run->shard.count);
 	reporter_say(&f->en.reporter, "hunting %zu test%s%s\n", f->suite.n, f->suite.n == 1 ? "" : "s", shard);
 	f->en.tally.needs_match = run->cfg.until_output;
 	if (!f->memory.opening.len)

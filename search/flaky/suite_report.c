@@ -282,7 +282,7 @@ static void add_test(struct reporter *r, const struct test_record *test, const s
 	const bool doubted = row->status == STATUS_PASS && (test->is_doubted || is_open);
 	struct document *d = &r->document;
 	struct document_test *entry = summary_add_test(d, test->listed->name, doubted ? OUTCOME_ERROR : row->outcome,
-						      doubted ? "unknown" : row->key, NULL);
+						       doubted ? "unknown" : row->key, NULL);
 	struct buf reason = {0};
 
 	entry->result = row_by_likelihood(test, FAIL_ON_LIKELY)->words;
@@ -314,7 +314,7 @@ static void add_test(struct reporter *r, const struct test_record *test, const s
 
 /* Lists a test and its finds. `rank` is its number in the list, or 0 if the list is not numbered. */
 static void list_test(struct reporter *r, const struct test_record *test, const struct document_test *entry,
-		       size_t rank)
+		      size_t rank)
 {
 	struct console_text *lists = &r->document.part[PART_LISTS];
 	struct buf out = {0};
@@ -485,9 +485,10 @@ static void note_likelihoods(struct reporter *r, enum fail_on fail_on, const str
 		counts[tests[i].likelihood]++;
 	if (!flaky)
 		return;
-	console_say(&r->document.part[PART_NOTES], "\nof the flaky tests: %zu likely, %zu undecided, %zu only possible%s\n",
-		     counts[LIKELIHOOD_LIKELY], counts[LIKELIHOOD_UNDECIDED], counts[LIKELIHOOD_POSSIBLE],
-		     fail_on == FAIL_ON_ANY && counts[LIKELIHOOD_POSSIBLE] ? ", which -fail-on likely accepts" : "");
+	console_say(&r->document.part[PART_NOTES],
+		    "\nof the flaky tests: %zu likely, %zu undecided, %zu only possible%s\n", counts[LIKELIHOOD_LIKELY],
+		    counts[LIKELIHOOD_UNDECIDED], counts[LIKELIHOOD_POSSIBLE],
+		    fail_on == FAIL_ON_ANY && counts[LIKELIHOOD_POSSIBLE] ? ", which -fail-on likely accepts" : "");
 }
 
 /*
@@ -500,7 +501,8 @@ static void note_reproductions(struct reporter *r, struct tally *tally, const st
 
 	for (size_t i = 0, printed = 0; i < n; i++) {
 		if (tests[i].reproduction.match)
-			console_say(&r->document.part[PART_NOTES], "%s%s", printed++ ? "" : "\n", tests[i].reproduction.summary.data);
+			console_say(&r->document.part[PART_NOTES], "%s%s", printed++ ? "" : "\n",
+				    tests[i].reproduction.summary.data);
 		missed += is_missed(&tests[i]);
 	}
 	add_gap(&r->document, missed, "whose reported failure was not reproduced");

@@ -42,11 +42,9 @@ static void offer_exclusion(const struct find *find, const struct plan *given, s
 		strvec_add(&kinds, kind);
 	}
 	if (find->record.shrunk && kinds.n)
-		find_say_as(
-			out, ROLE_HINT,
-			"if this system need not survive %s, turn that off with `-faults %s`",
-			kinds.n == 1 && strvec_has(&kinds, "power") ? "a power loss" : "such faults of its disk",
-			option.data);
+		find_say_as(out, ROLE_HINT, "if this system need not survive %s, turn that off with `-faults %s`",
+			    kinds.n == 1 && strvec_has(&kinds, "power") ? "a power loss" : "such faults of its disk",
+			    option.data);
 	strvec_clear(&kinds);
 	buf_clear(&option);
 }
