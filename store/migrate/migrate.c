@@ -1,5 +1,6 @@
 #include "store/migrate/migrate.h"
 
+#include "arch/stored.h"
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "base/parse/match.h"
@@ -196,7 +197,7 @@ static int migrate_result(json_t *result, struct err *e)
 static int migrate_run(json_t *run, struct err *e)
 {
 	if (!json_object_get(run, "architecture"))
-		json_object_set_new(run, "architecture", json_string("x86_64"));
+		json_object_set_new(run, "architecture", json_string(ARCH_NAME_OF_OLD_RUNS));
 	return behaviour_keys_replace(json_object_get(run, "config"), e);
 }
 
