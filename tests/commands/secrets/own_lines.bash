@@ -72,6 +72,10 @@ test_pages() {
 	cat "$out_file" page junit >>all
 	says "so has the find's page" '"argv":\["false","-a","\*+","-u","app:\*+"' all
 	silent 'no report has a secret of the command' madeup all
+	answers 1 'a terminal wraps a line within a passphrase' '^FAIL seed 1 ' \
+		env NO_COLOR=1 DB_PASSWORD='madeup1x madeup2y madeup3z madeup4w madeup5v madeup6u' \
+		python3 "$top/tests/commands/pages/on_terminal.py" 80 simrun -env DB_PASSWORD sh -c 'simrun fail "refused $DB_PASSWORD"'
+	silent 'and shows no word of it' madeup
 }
 
 test_rarest() {
