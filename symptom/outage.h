@@ -1,4 +1,4 @@
-/* The errors with which a client reports that it cannot reach a server (docs/reference/finds.md#retries). */
+/* The errors with which a client reports that it cannot reach a server (docs/design/verdicts.md). */
 #ifndef SYMPTOM_OUTAGE_H
 #define SYMPTOM_OUTAGE_H
 
