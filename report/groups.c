@@ -143,6 +143,14 @@ void groups_text_example(const struct groups *g, const char *unit, struct buf *o
 	buf_addc(out, '\n');
 }
 
+void groups_remove(struct groups *g, size_t index)
+{
+	ENSURE(index < g->n);
+	failure_clear(&g->v[index].failure);
+	free(g->v[index].what);
+	memmove(&g->v[index], &g->v[index + 1], (--g->n - index) * sizeof *g->v);
+}
+
 void groups_clear(struct groups *g)
 {
 	for (size_t i = 0; i < g->n; i++) {

@@ -39,6 +39,8 @@ void groups_text_symptoms(const struct run_result *r, const struct failure_group
 void groups_text(const struct groups *g, const char *heading, const char *unit, struct buf *out);
 /* Appends the whole message of the first run, if that says more than the line of its group. */
 void groups_text_example(const struct groups *g, const char *unit, struct buf *out);
+/* Removes the group with this index. Later groups move up. */
+void groups_remove(struct groups *g, size_t index);
 void groups_clear(struct groups *g);
 
 #endif

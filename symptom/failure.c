@@ -185,6 +185,24 @@ bool failure_is_undone_read(const struct failure *f)
 
 /* ---- sameness ---- */
 
+bool failure_names_its_cause(const struct failure *f)
+{
+	return failure_is_undone_read(f);
+}
+
+static bool is_from_checker(const struct failure *f)
+{
+	return !strcmp(json_text_at(f->symptom, "source"), "checker");
+}
+
+bool failure_can_accompany(const struct failure *a, const struct failure *b)
+{
+	if (failure_names_its_cause(a) || failure_names_its_cause(b))
+		return false;
+	return is_from_checker(a) != is_from_checker(b) ||
+	       (*json_text_at(a->symptom, "test") && *json_text_at(b->symptom, "test"));
+}
+
 /* Scripts report many causes with one exit status, so their last line tells failures apart. */
 static bool same_verdict(const struct failure *a, const struct failure *b)
 {

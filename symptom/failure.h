@@ -1,7 +1,7 @@
 /*
  * One failure of a run: what failed, when, and whether another failure is the same (docs/reference/verdicts.md).
  * Two failures can have the same symptom, the same assertion, or the same cause. Only further runs show a cause, so
- * identity_compare() in search/triage/identity.h compares those.
+ * signature_compare() in search/triage/signature.h compares those.
  */
 #ifndef SYMPTOM_FAILURE_H
 #define SYMPTOM_FAILURE_H
@@ -46,6 +46,16 @@ const char *failure_key(const struct failure *f);
 /* Returns whether it is a history whose only violations are undone reads (run/result/undone.h). */
 bool failure_is_undone_read(const struct failure *f);
 #define UNDONE_READ_KEY "a read was undone"
+/*
+ * Returns whether the symptom itself says what the cause is. All such failures with one symptom are one find, whatever
+ * their faults, and no remedy joins them to other finds.
+ */
+bool failure_names_its_cause(const struct failure *f);
+/*
+ * Returns whether two symptoms count as one failure if the same runs show both. That holds for two failing tests, and
+ * for an invalid history with any other symptom, such as the test's own assertion.
+ */
+bool failure_can_accompany(const struct failure *a, const struct failure *b);
 /* Returns whether it is a lock that has two holders, has a wrong token or never becomes free. */
 bool failure_is_of_lease(const struct failure *f);
 /* Whether its symptom says more than the verdict's message and the last line do. */

@@ -343,8 +343,7 @@ static void add_remedy(json_t *list, const struct parked *p)
 
 /* ---- the two locations ---- */
 
-/* Returns the function, source and line of one side of a race as a JSON object, which is empty if `f` is NULL. */
-static json_t *side_json(const struct stack_frame *f)
+json_t *race_side_json(const struct stack_frame *f)
 {
 	struct buf name = {0};
 	json_t *j;
@@ -383,10 +382,10 @@ static void set_sides(json_t *details, const struct parked *p)
 
 	json_object_set_new(details, "parked",
 			    watched ? code_side_json(json_text_at(hold, "code"))
-				    : side_json(own->at ? own->at : p->hold.at));
+				    : race_side_json(own->at ? own->at : p->hold.at));
 	json_object_set_new(details, "other",
 			    watched ? code_side_json(json_text_at(json_object_get(hold, "watched"), "code"))
-				    : side_json(p->other[main_side(p)].at));
+				    : race_side_json(p->other[main_side(p)].at));
 }
 
 /*

@@ -4,6 +4,8 @@
 
 #include "run/result/cause.h"
 
+struct stack_frame;
+
 #define CAUSE_RACE "race"
 /* The function of Go's runtime that a goroutine enters after its last statement. */
 #define GOROUTINE_END "runtime.goexit1"
@@ -22,6 +24,8 @@ bool race_add_cause(const json_t *threads, struct causes *out);
  * has that stack only if the thread's own stack has none of the program's code.
  */
 void race_say_creator(struct cause *cause, const json_t *hold);
+/* Returns the function, source and line of one side of a race as a new JSON object, which is empty if `f` is NULL. */
+json_t *race_side_json(const struct stack_frame *f);
 /* Returns whether the cause is a race in which a conflicting access of another thread was seen. */
 bool race_has_conflict(const struct cause *cause);
 /*

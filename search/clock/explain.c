@@ -1,5 +1,7 @@
 /* Finds the ticks and the part of the date that a failure needs. */
 #include "base/mem.h"
+#include "binary/code/stack.h"
+#include "engine/threads/race.h"
 #include "engine/threads/stall.h"
 #include "run/host_files/epoch.h"
 #include "search/clock/clock.h"
@@ -13,6 +15,7 @@ enum {
 	DAY = 86400,
 	WEEKS_OF_YEAR = 52 * 7 * DAY,
 	NEARBY_S = 600,
+	FRAMES_SHOWN = 3,
 	FEW_TICKS = 7,          /* this many ticks delay a thread by less than an ordinary preemption */
 	BURST_NS = 50 * 1000000 /* a healthy machine has at most one such preemption in this time */
 };
@@ -154,11 +157,31 @@ static bool needs_second(struct explanation *x)
 	return x->best->epoch_fraction_ns && !adopt_if_fails(x, cfg);
 }
 
+/*
+ * Adds the location of a tick to its cause. `location` has its frames as JSON. A delay of I/O is one side of a race
+ * between syscalls, so the cause's details get that side too.
+ */
+static void say_location(struct cause *cause, const struct buf *location, bool is_io)
+{
+	json_t *frames = json_loadb(location->data, location->len, 0, NULL);
+	struct stack stack = {0};
+	struct buf text = {0};
+
+	stack_from_json(&stack, frames);
+	stack_short(&stack, FRAMES_SHOWN, &text);
+	cause_say(cause, "  the %s is in %s", is_io ? "I/O" : "later read", text.data);
+	if (is_io)
+		json_object_update_new(cause->details, json_pack("{s:o, s:{}}", "parked",
+								 race_side_json(stack_first_own(&stack)), "other"));
+	buf_clear(&text);
+	stack_clear(&stack);
+	json_decref(frames);
+}
+
 static void say_tick(struct explanation *x, struct tick tick)
 {
 	const char *unit = tick.kind == TICK_WALL && needs_second(x) ? "second" : "millisecond";
 	const bool is_alone = x->best->first_tick == tick.id;
-	const int length = (int)x->location.len;
 	struct cause *cause = causes_add(x->out, kinds[TICK].name);
 
 	cause->disturbs = true;
@@ -169,11 +192,10 @@ static void say_tick(struct explanation *x, struct tick tick)
 	else
 		cause_say(cause, "needs a tick: fails if a new %s begins between two reads of the %s clock", unit,
 			  tick.kind == TICK_WALL ? "wall" : "monotonic");
-	if (length)
-		cause_say(cause, "  the %s is in %.*s", tick.kind == TICK_IO ? "I/O" : "later read", length,
-			  x->location.data);
 	cause->details =
 		json_pack("{s:I,s:I}", "first_tick", (json_int_t)x->best->first_tick, "last_tick", (json_int_t)tick.id);
+	if (x->location.len)
+		say_location(cause, &x->location, tick.kind == TICK_IO);
 }
 
 static bool has_healthy_ticks(struct explanation *x, const struct buf *sorted, size_t count)

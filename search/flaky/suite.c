@@ -10,7 +10,6 @@
 #include "search/flaky/runners/unit.h"
 #include "search/flaky/suite_report.h"
 #include "search/flaky/test_journal.h"
-#include "search/triage/identity.h"
 #include "symptom/symptom.h"
 
 #include <fcntl.h>
@@ -166,14 +165,12 @@ void suite_update(struct suite *s, struct test_record *test)
 
 static void apply_pins_of(const struct suite *s, const char *name, struct find *find)
 {
-	struct identity later = identity_of(find);
 	struct finds pins = {0};
+	const struct find *pin;
 
-	later.cfg = &s->o->run.cfg;
 	finds_read_known(&pins, s->o->known, name, &(struct err){0}); /* the command has checked them */
-	for (size_t i = 0; !find->pin && i < pins.n; i++)
-		if (identity_compare(IDENTITY_FLAKY_KNOWN, identity_of(pins.v[i]), later) == SAMENESS_SAME)
-			find->pin = xstrdup(pins.v[i]->pin);
+	if (!find->pin && (pin = finds_accepting_pin(&pins, find, &s->o->run.cfg)))
+		find->pin = xstrdup(pin->pin);
 	finds_clear(&pins);
 }
 

@@ -5,7 +5,7 @@
 #include "search/flaky/account.h"
 #include "search/flaky/failed/reproduction.h"
 #include "search/flaky/suite.h"
-#include "search/triage/identity.h"
+#include "search/triage/signature.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -127,19 +127,40 @@ static bool hides_reported(const struct test_record *test, const struct find *fi
 					   failure_report_match(report, &find->record.failure);
 }
 
-/*
- * Returns the facts by which identity_compare() decides whether two finds are the same. They include those that only
- * `simrun flaky` knows, such as whether -failed names the failure.
- */
-static struct identity identity_in_test(const struct test_record *test, const struct find *find)
+/* Returns whether the later find is another chance to explain a likely failure for which shrinking found no cause. */
+static bool retries_missing_cause(const struct test_record *test, struct find *earlier, struct find *later)
 {
-	struct identity id = identity_of(find);
+	return lacks_cause(earlier) && is_likely(test, earlier) && is_likely(test, later) &&
+	       failure_same_symptom(&earlier->record.failure, &later->record.failure);
+}
 
-	id.flaky.rating = rate_find(find, test->limits);
-	id.flaky.is_reported = reproduction_is_shown_by(test, find);
-	id.flaky.repeats_unreported = reproduction_repeats_other(test, &find->record.failure);
-	id.flaky.is_unisolated = find == test->unisolated;
-	return id;
+/*
+ * Returns whether the report lists two finds of the test as one. It has an entry for each assertion and each rating,
+ * apart from assertions with one fix. Only the likely failures that the user looks for get one for each cause.
+ */
+static bool share_entry(const struct test_record *test, struct find *earlier, struct find *later)
+{
+	const struct failure *a = &earlier->record.failure, *b = &later->record.failure;
+	const struct rating then = rate_find(earlier, test->limits), now = rate_find(later, test->limits);
+	const bool same_rating = then.likelihood == now.likelihood && then.obstacle == now.obstacle;
+
+	if (reproduction_is_shown_by(test, earlier) != reproduction_is_shown_by(test, later) ||
+	    find_status_of(earlier) != find_status_of(later))
+		return false;
+	if (find_is_accepted(earlier))
+		return finds_are_one(earlier, later);
+	if (retries_missing_cause(test, earlier, later))
+		return true;
+	if (earlier == test->unisolated || earlier->matched)
+		return false;
+	if (!failure_same_assertion(a, b))
+		return same_rating && signature_shares_fix(signature(earlier), signature(later));
+	if (reproduction_repeats_other(test, b) && (!is_likely(test, later) || is_likely(test, earlier)))
+		return true;
+	if (!is_likely(test, earlier))
+		return same_rating && failure_same_symptom(a, b);
+	return same_rating && finds_are_one(earlier, later) &&
+	       signature_shares_cause(signature(earlier), signature(later));
 }
 
 /*
@@ -154,16 +175,16 @@ void test_record_add_find(struct test_record *test, struct find *find)
 		find->count += test_record_drop_unisolated(test);
 	for (size_t i = 0; i < test->finds.n; i++) {
 		struct find *earlier = test->finds.v[i];
-		const struct identity then = identity_in_test(test, earlier), now = identity_in_test(test, find);
-		const enum sameness sameness = identity_compare(IDENTITY_FLAKY, then, now);
-		const bool says_more =
-			!find_is_accepted(earlier) &&
-			(!earlier->record.shrunk || now.flaky.rating.delay_ns < then.flaky.rating.delay_ns);
+		const bool is_shorter =
+			rate_find(find, test->limits).delay_ns < rate_find(earlier, test->limits).delay_ns;
+		const bool says_more = !earlier->pin && (!earlier->record.shrunk || is_shorter ||
+							 retries_missing_cause(test, earlier, find) ||
+							 (find_proved_cause(find) && !find_proved_cause(earlier)));
 
-		if (sameness == SAMENESS_DIFFERENT)
+		if (!share_entry(test, earlier, find))
 			continue;
 		earlier->count = find->count += earlier->count;
-		test->finds.v[i] = (sameness == SAMENESS_REPLACES || says_more) && find->record.shrunk ? find : earlier;
+		test->finds.v[i] = says_more && find->record.shrunk ? find : earlier;
 		find_free(test->finds.v[i] == find ? earlier : find);
 		return;
 	}

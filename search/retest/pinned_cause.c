@@ -7,8 +7,8 @@
 
 #include "base/mem.h"
 #include "base/remove_tree.h"
-#include "engine/threads/race.h"
 #include "search/shrink/shrink_run.h"
+#include "search/triage/signature.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -19,15 +19,9 @@ enum {
 	CAUSES_PARTS = 3, /* the last third of -for is left for shrinking them */
 };
 
-/*
- * Returns whether a cause is a race or names places, such as the rules of a missing sync. Only those can be compared.
- */
-static bool has_placed_cause(const struct causes *causes)
+static bool has_comparable_cause(const struct retest *r)
 {
-	for (size_t i = 0; i < causes->n; i++)
-		if (causes->v[i].places.n || !strcmp(causes->v[i].kind, CAUSE_RACE))
-			return true;
-	return false;
+	return signature_has_cause((struct signature){.causes = &r->subject.rec.causes});
 }
 
 /*
@@ -62,14 +56,13 @@ static void examine(struct retest *r, size_t group, int64_t max_ms)
 
 bool retest_needs_time_for_causes(const struct retest *r)
 {
-	return r->deadline_ms && r->nlisted && !r->checks_pin && !retest_first_failure(r) &&
-	       has_placed_cause(&r->subject.rec.causes) &&
+	return r->deadline_ms && r->nlisted && !r->checks_pin && !retest_first_failure(r) && has_comparable_cause(r) &&
 	       r->deadline_ms - sweep_now_ms() < r->options->for_s * 1000 / CAUSES_PARTS;
 }
 
 void retest_compare_causes(struct retest *r)
 {
-	if (!has_placed_cause(&r->subject.rec.causes))
+	if (!has_comparable_cause(r))
 		return;
 	for (size_t i = 0; i < r->groups.n && !retest_first_failure(r) && !r->en.tally.signal; i++) {
 		const int64_t left_ms = r->deadline_ms ? r->deadline_ms - sweep_now_ms() : 0;

@@ -359,6 +359,7 @@ static void run_all(struct retest *r, const char *from)
 	if (r->at_sites)
 		rehunt_end(r->at_sites, &r->tested);
 	r->at_sites = NULL;
+	retest_join_same_runs(r);
 	if (!r->checks_pin)
 		retest_keep_failures(r, from);
 	retest_compare_causes(r);

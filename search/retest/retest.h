@@ -22,11 +22,13 @@ enum retest_sort { SORT_CLOSE, SORT_DISTANT, SORT_HUNTED, SORTS };
 
 /* The runs with one symptom that did not pass, represented by the first of them. */
 struct retest_failure {
-	bool counts;      /* the failure fails the retest; otherwise it is only listed */
-	bool is_accepted; /* a listed failure that -known or the bounds accept; any other is unclear */
-	uint64_t number;  /* the number of the run that the members below describe; runs that count are preferred */
-	bool same;        /* the run has the stored symptom */
-	struct buf cause; /* printable lines on its cause, if it counts only because it has the stored cause */
+	bool counts;        /* the failure fails the retest; otherwise it is only listed */
+	bool is_accepted;   /* a listed failure that -known or the bounds accept; any other is unclear */
+	uint64_t number;    /* the number of the run that the members below describe; runs that count are preferred */
+	bool same;          /* the run has the stored symptom */
+	struct buf cause;   /* printable lines on its cause, if it counts only because it has the stored cause */
+	struct buf runs;    /* the numbers of all runs with the symptom, each as a uint64_t */
+	struct strvec also; /* the texts of the further symptoms that exactly those runs have */
 	enum retest_sort sort;
 	struct candidate run; /* owns its plan, its switches and its thread profile */
 	struct run_result res;
@@ -104,6 +106,8 @@ void retest_treat_match_as_failure(struct run_result *res);
 bool retest_matches_stored(const struct retest *r, const struct failure *failure, struct cause *cause);
 bool retest_has_stored_symptom(const struct retest *r, const struct run_result *res);
 void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sort sort, bool counts);
+/* After the last run, joins the failures that the same runs show, if failure_can_accompany() allows it. */
+void retest_join_same_runs(struct retest *r);
 /*
  * Makes the failure with index `group`, which so far was only to be mentioned in the report, fail the retest. No other
  * failure may be failing the retest yet.
@@ -138,7 +142,7 @@ int retest_update_services(struct retest *r);
 bool retest_needs_time_for_causes(const struct retest *r);
 /*
  * Unless the retest has already failed, shrinks the failures with other symptoms than the stored one. The first that
- * has the stored race or missing sync then fails the retest.
+ * has the stored race, missing sync or failed syscalls then fails the retest.
  */
 void retest_compare_causes(struct retest *r);
 

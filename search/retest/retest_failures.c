@@ -4,7 +4,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "run/result.h"
-#include "search/triage/identity.h"
+#include "search/triage/signature.h"
 #include "store/pin/recorded_failure.h"
 
 #include <inttypes.h>
@@ -30,6 +30,8 @@ static void clear_failure(struct retest_failure *f)
 	json_decref(f->run.cfg.thread_profile);
 	run_result_clear(&f->res);
 	buf_clear(&f->cause);
+	buf_clear(&f->runs);
+	strvec_clear(&f->also);
 	free(f->dir);
 }
 
@@ -48,15 +50,17 @@ static bool precedes(const struct retest_failure *a, const struct retest_failure
 
 bool retest_matches_stored(const struct retest *r, const struct failure *failure, struct cause *cause)
 {
-	struct failure stored_failure = recorded_failure_load(r->subject.failure);
-	const struct identity stored = {.failure = &stored_failure,
-					.other_tests = json_object_get(r->subject.failure, RECORDED_OTHER_TESTS),
-					.causes = &r->subject.rec.causes,
-					.switches = r->around.stored.cfg.switches};
-	const struct identity now = {.failure = failure, .causes = &(struct causes){cause, cause ? 1 : 0}};
-	const bool same = identity_compare(IDENTITY_RETEST, stored, now) == SAMENESS_SAME;
+	struct failure then = recorded_failure_load(r->subject.failure);
+	const struct signature stored = {.failure = &then,
+					 .other_keys = json_object_get(r->subject.failure, RECORDED_OTHER_TESTS),
+					 .causes = &r->subject.rec.causes,
+					 .switches = r->around.stored.cfg.switches};
+	bool same = cause && signature_shares_cause(stored, (struct signature){.causes = &(struct causes){cause, 1}});
 
-	failure_clear(&stored_failure);
+	/* An edit may have added a log line or renamed the test. That is no proof, but may fail a retest. */
+	same |= failure && (signature_has_symptom(stored, failure) || failure_has_last_line_of(&then, failure) ||
+			    failure_is_regrouped(&then, failure));
+	failure_clear(&then);
 	return same;
 }
 
@@ -87,6 +91,7 @@ static void offer_as_representative(struct retest *r, size_t group, struct retes
 	json_incref(f.run.cfg.switches);
 	json_incref(f.run.cfg.thread_profile);
 	result_copy(&f.res, &t->res);
+	buf_add(&f.runs, r->failures[group].runs.data, r->failures[group].runs.len);
 	clear_failure(&r->failures[group]);
 	r->failures[group] = f;
 }
@@ -103,10 +108,39 @@ void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sor
 			r->failures[i] = (struct retest_failure){.number = UINT64_MAX, .is_accepted = true};
 		if (i < known && !failure_shown_by(&r->groups.v[i].failure, &t->res))
 			continue;
+		buf_add(&r->failures[i].runs, &f.number, sizeof f.number);
 		offer_as_representative(r, i, f, t);
 		if (!counts && outcome_of(&t->res) == OUTCOME_FAILED)
 			ARRAY_APPEND(r->listed, r->nlisted, (struct retest_listed){t->run - 1, i, t->known});
 	}
+}
+
+/* Returns whether the symptom `other` counts as a part of the symptom `group`, because the same runs show both. */
+static bool accompanies(const struct retest *r, size_t other, size_t group)
+{
+	const struct retest_failure *f = &r->failures[group], *g = &r->failures[other];
+
+	return f->counts && g->counts && retest_rank(r, f) < retest_rank(r, g) && f->runs.len == g->runs.len &&
+	       !memcmp(f->runs.data, g->runs.data, f->runs.len) &&
+	       failure_can_accompany(&r->groups.v[group].failure, &r->groups.v[other].failure);
+}
+
+void retest_join_same_runs(struct retest *r)
+{
+	for (size_t other = r->groups.n; other--;)
+		for (size_t group = 0; group < r->groups.n; group++) {
+			if (!accompanies(r, other, group))
+				continue;
+			strvec_add(&r->failures[group].also, r->groups.v[other].what);
+			for (size_t i = 0; i < r->failures[other].also.n; i++)
+				strvec_add(&r->failures[group].also, r->failures[other].also.v[i]);
+			clear_failure(&r->failures[other]);
+			memmove(&r->failures[other], &r->failures[other + 1],
+				(r->groups.n - other - 1) * sizeof *r->failures);
+			groups_remove(&r->groups, other);
+			r->nlisted = 0; /* its indexes are stale, and it is not needed once a failure counts */
+			break;
+		}
 }
 
 void retest_count_listed(struct retest *r, size_t group)

@@ -79,6 +79,11 @@ static void print_failure(const struct retest *r, const struct retest_failure *f
 	groups_text_symptoms(res, group, "    ", &symptoms);
 	fputs(symptoms.data ?: "", out);
 	buf_clear(&symptoms);
+	for (size_t i = 0; i < f->also.n; i++) {
+		fputs("    the same runs also fail with: ", out);
+		printable_put(out, f->also.v[i]);
+		fputc('\n', out);
+	}
 	if (f->cause.len)
 		fputs(f->cause.data, out);
 	if (!f->is_accepted || f->counts)

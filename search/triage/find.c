@@ -11,6 +11,7 @@
 #include "report/find/describe.h"
 #include "run/result.h"
 #include "run/vary/values.h"
+#include "search/triage/find_values.h"
 #include "store/pack/folder.h"
 
 #include <stdlib.h>
@@ -22,6 +23,8 @@ static unsigned ingredients_of_kind(const struct fault_kind *kind)
 {
 	if (fault_kind_has(kind, "downtime"))
 		return INGREDIENT_RESTART | (kind->flags & KIND_DISK ? INGREDIENT_LOST_OPERATION : 0);
+	if (kind->flags & KIND_ACTION)
+		return INGREDIENT_ACTION;
 	if (kind->flags & KIND_STALL)
 		return INGREDIENT_DELAY;
 	switch (kind->group) {
@@ -86,28 +89,11 @@ unsigned find_needed_faults(const struct find *find)
 	return find->ingredients & ~INGREDIENTS_OF_THREADS;
 }
 
-unsigned find_foreign_faults(const struct find *find, unsigned ingredients)
+unsigned ingredients_beyond(unsigned needed, unsigned ingredients)
 {
-	const unsigned implied = find->ingredients & INGREDIENT_LOST_OPERATION ? INGREDIENT_RESTART : 0;
+	const unsigned implied = needed & INGREDIENT_LOST_OPERATION ? INGREDIENT_RESTART : 0;
 
-	return ingredients & ~(find->ingredients | implied | INGREDIENTS_OF_TIMING);
-}
-
-bool find_needs_absent_disk_error(const struct find *find, unsigned ingredients)
-{
-	return find->record.shrunk && !find->record.cut_short && !plan_is_chain(&find->record.plan) &&
-	       (find->ingredients & ~ingredients & INGREDIENT_DISK_ERROR);
-}
-
-/*
- * Returns whether the find needs faults that are more severe than the level `harm`. An unshrunk find may not need its
- * worst fault, so it counts as more severe only if its faults are not mild and `harm` is.
- */
-bool find_is_harsher(const struct find *find, enum harm harm)
-{
-	if (find->pin && harm == HARM_ABRUPT_STOP && find->harm == HARM_CRASH)
-		return false; /* to the program, an unhandled SIGTERM is the same as the pinned crash */
-	return find->record.shrunk || find->pin ? harm < find->harm : harm <= HARM_MILD && find->harm > HARM_MILD;
+	return ingredients & ~(needed | implied | INGREDIENTS_OF_TIMING);
 }
 
 static bool is_race(const struct cause *cause)
@@ -157,7 +143,7 @@ void find_explain(struct find *find)
 	demands_shrink(&find->demands, &find->record.plan, &find->record.causes);
 	find->stall_ns = causes_stall_ns(&find->record.causes);
 	find->ingredients |= find->stall_ns ? INGREDIENT_STALL : 0;
-	if (find_is_undone_read(find)) /* its remedy would also hide the loss of acknowledged writes to that file */
+	if (find_symptom_is_cause(find)) /* its remedy would also hide other failures, such as lost writes */
 		return;
 	avoidance_learn(&find->avoidance, &find->record.causes, &find->record.plan);
 	describe_avoidance(find);
@@ -173,7 +159,7 @@ void find_learn(struct find *find, const struct plan *applied)
 		avoidance_learn_outage(&find->avoidance, applied);
 		describe_avoidance(find);
 	}
-	if (!(find->record.shrunk || find->pin) || find->avoidance.remedy || find_is_undone_read(find) ||
+	if (!(find->record.shrunk || find->pin) || find->avoidance.remedy || find_symptom_is_cause(find) ||
 	    !(find->ingredients & INGREDIENT_RESTART) || plan_is_chain(&find->record.plan))
 		return;
 	avoidance_learn_only_point(&find->avoidance, applied);
@@ -191,76 +177,6 @@ static void list_values(struct find_lines *out, const struct trial *t)
 		find_say_as(out, ROLE_SCOPE, "found with %s", text);
 	free(text);
 	json_decref(unusual);
-}
-
-static struct strvec needed_values(const struct find *find)
-{
-	for (size_t i = 0; i < find->record.causes.n; i++)
-		if (!strcmp(find->record.causes.v[i].kind, CAUSE_VALUES))
-			return find->record.causes.v[i].places;
-	return (struct strvec){0};
-}
-
-/* Returns whether a run with `cfg` has exactly the values of -vary that the pinned find needs. */
-static bool has_needed_values(const struct find *find, const struct run_config *cfg)
-{
-	const struct strvec needed = needed_values(find);
-	json_t *unusual = values_unusual(cfg);
-	bool has = true;
-
-	for (size_t i = 0; has && i < needed.n; i++) {
-		char *value = xstrdup(needed.v[i]), *name = strsep(&value, "=");
-		/* The environment itself may have a runtime's defaults before the value. */
-		const char *own =
-			env_get((char *const *)cfg->env_options, name) ?: env_get((char *const *)cfg->env, name);
-		/* pin_insert_secrets() puts the name in place of a secret that is not exported. */
-		const bool is_withheld = value && !strcmp(value, name);
-
-		has = own && value && (!strcmp(own, value) || (is_withheld && json_object_get(unusual, name)));
-		free(name);
-	}
-	json_decref(unusual);
-	return has;
-}
-
-/*
- * Returns whether the run has the usual value for a variable of which the find needs an unusual one. Any other unusual
- * value, such as a still smaller buffer, most likely shows the same bug.
- */
-static bool has_usual_value_instead(const struct find *find, const struct run_config *cfg)
-{
-	json_t *all = values_of(cfg), *unusual = values_unusual(cfg), *value;
-	const char *name;
-	bool needs = false;
-
-	json_object_foreach(all, name, value)
-	{
-		const char *needed = env_get(needed_values(find).v, name);
-
-		needs |= needed && !json_object_get(unusual, name) && strcmp(needed, json_string_value(value)) != 0;
-	}
-	json_decref(all);
-	json_decref(unusual);
-	return needs;
-}
-
-bool find_needs_other_values(const struct find *find, const struct run_config *cfg)
-{
-	return find->pin ? !has_needed_values(find, cfg) : has_usual_value_instead(find, cfg);
-}
-
-bool find_needs_more_values(const struct find *a, const struct find *b)
-{
-	const struct strvec needed = needed_values(a);
-	bool needs = false;
-
-	for (size_t i = 0; b->record.shrunk && i < needed.n; i++) {
-		char *name = xstrndup(needed.v[i], strcspn(needed.v[i], "="));
-
-		needs |= !env_get(needed_values(b).v, name);
-		free(name);
-	}
-	return needs;
 }
 
 static void list_faults(struct find_lines *out, struct trial *t)
@@ -365,6 +281,7 @@ const struct cause *find_proved_cause(const struct find *find)
 void find_free(struct find *find)
 {
 	find_record_clear(&find->record);
+	plan_clear(&find->listed_faults);
 	strvec_clear(&find->also);
 	strvec_clear(&find->other_tests);
 	json_decref(find->pinned_tests);
@@ -384,6 +301,11 @@ bool find_shares_symptom(const struct find *a, const struct find *b)
 		if (find_has_group(a, b->groups[i]))
 			return true;
 	return false;
+}
+
+bool find_needs_more_values(const struct find *a, const struct find *b)
+{
+	return b->record.shrunk && find_values_exceed(&a->record.causes, &b->record.causes);
 }
 
 bool find_take_if_simpler(struct find *find, struct find *other)
@@ -461,6 +383,8 @@ json_t *find_json(const struct find *find)
 					    "avoided_runs", (json_int_t)find->avoided_runs, "stall_ns",
 					    (json_int_t)find->stall_ns, "tolerated", find->tolerated, "diffuse",
 					    find->is_diffuse, "demands", demands_json(&find->demands)));
+	if (find_plan(find)->n)
+		json_object_set_new(j, "faults", plan_faults_json(find_plan(find), true));
 	if (find->is_unclear)
 		json_object_set_new(j, "unclear", json_true());
 	if (find->unexplained_runs)
@@ -480,9 +404,11 @@ static void read_text(struct buf *to, const json_t *value)
 struct find *find_from_json(const json_t *j)
 {
 	const json_t *also = json_object_get(j, "also"), *tests = json_object_get(j, "other_tests");
+	const json_t *faults = json_object_get(j, "faults");
 	struct find *find = xnew(struct find);
 
-	if (!find_record_from_json(&find->record, j)) {
+	if (!find_record_from_json(&find->record, j) ||
+	    (faults && plan_faults_from_json(&find->listed_faults, faults, &(struct err){0}) < 0)) {
 		find_free(find);
 		return NULL;
 	}

@@ -23,12 +23,14 @@ enum ingredient {
 	INGREDIENT_CLOCK = 1 << 5,
 	INGREDIENT_SWITCH = 1 << 6,
 	INGREDIENT_STALL = 1 << 7,
+	INGREDIENT_ACTION = 1 << 8,
 	INGREDIENTS_OF_THREADS = INGREDIENT_SWITCH | INGREDIENT_STALL,
 	INGREDIENTS_OF_TIMING = INGREDIENTS_OF_THREADS | INGREDIENT_DELAY,
 };
 
 struct find {
 	struct find_record record; /* record.dir is NULL only for a pin that no run has matched */
+	struct plan listed_faults; /* those of record.plan, if the find was read from JSON; see find_plan() */
 	struct demands demands;
 	/* The families of faults (enum ingredient) that the find needs, or that its run had if it is not shrunk. */
 	unsigned ingredients;
@@ -49,7 +51,7 @@ struct find {
 
 	char *pin;             /* the path of the pin file that accepts the find, or NULL */
 	struct failure pinned; /* the failure in that file */
-	json_t *pinned_tests;  /* the keys of the other tests that fail in the pinned run, or NULL */
+	json_t *pinned_tests;  /* the keys of the further symptoms of the pinned run, or NULL */
 
 	struct avoidance avoidance;
 	/* The options that avoid the find, as in "-durable write:log"; empty if there are none. */
@@ -90,18 +92,27 @@ static inline bool find_fails_command(const struct find *find)
 	return !find_is_accepted(find) && !find->matched;
 }
 
-/*
- * Returns whether the find's symptom is an undone read. It is false for the pins of releases up to 0.7.0, which have
- * another symptom.
- */
-static inline bool find_is_undone_read(const struct find *find)
+/* Returns failure_names_its_cause() for the find's symptom, or for the stored symptom of a pin. */
+static inline bool find_symptom_is_cause(const struct find *find)
 {
-	return failure_is_undone_read(find->pin ? &find->pinned : &find->record.failure);
+	return failure_names_its_cause(find->pinned.stored ? &find->pinned : &find->record.failure);
+}
+
+/* Returns the find's faults. Unlike record.plan, they are also known for a find of another process or of a journal. */
+static inline const struct plan *find_plan(const struct find *find)
+{
+	return find->record.plan.n ? &find->record.plan : &find->listed_faults;
 }
 
 static inline bool find_is_beyond_quiet(const struct find *find)
 {
-	return plan_lasting(&find->record.plan, LASTS_BEYOND_QUIET);
+	return plan_lasting(find_plan(find), LASTS_BEYOND_QUIET);
+}
+
+/* Returns whether shrinking has finished, and has left no long plan that a generator chose. */
+static inline bool find_is_minimal(const struct find *find)
+{
+	return find->record.shrunk && !find->record.cut_short && !plan_is_chain(find_plan(find));
 }
 
 /*
@@ -120,19 +131,10 @@ void ingredients_remove(struct plan *plan, unsigned ingredients);
  */
 unsigned find_needed_faults(const struct find *find);
 /*
- * Returns those sorts of fault in the set `ingredients` that the find does not need, and that therefore suggest another
- * cause. Delays, switches and stalls are left out, because they may only set the timing.
+ * Returns those sorts of fault in the set `ingredients` that are not in the set `needed`, and that therefore suggest
+ * another cause. Delays, switches and stalls are left out, because they may only set the timing.
  */
-unsigned find_foreign_faults(const struct find *find, unsigned ingredients);
-
-/* Returns whether shrinking has shown that the find needs a disk error, and the set `ingredients` has none. */
-bool find_needs_absent_disk_error(const struct find *find, unsigned ingredients);
-
-/*
- * Returns whether the find needs faults that are more severe than the level `harm`. A failure at that level then shows
- * that the symptom also has a milder cause.
- */
-bool find_is_harsher(const struct find *find, enum harm harm);
+unsigned ingredients_beyond(unsigned needed, unsigned ingredients);
 
 /*
  * Returns a new, unshrunk find for a failure of the trial. It is assumed to need all faults of the run, and its count
@@ -176,17 +178,12 @@ bool find_take_if_simpler(struct find *find, struct find *other);
 void find_absorb(struct find *into, struct find *other);
 
 json_t *find_other_tests_json(const struct find *find);
-/* Returns the find as a new JSON object without its plan, in the form in which a shard stores it for merging. */
+/* Returns the find as a new JSON object, in the form in which a shard stores it for merging. */
 json_t *find_json(const struct find *find);
-/* Returns a new find from an object of find_json(), with an empty plan, or NULL if the object is invalid. */
+/* Returns a new find from an object of find_json(), with an empty record.plan, or NULL if the object is invalid. */
 struct find *find_from_json(const json_t *j);
 void find_free(struct find *find);
 
-/*
- * Returns whether a run with `cfg` lacks a value of -vary that the find needs. A pin needs exactly its own values. For
- * any other find, every unusual value of the variable counts.
- */
-bool find_needs_other_values(const struct find *find, const struct run_config *cfg);
 /* Returns whether `b` is shrunk, and `a` needs an unusual value of a variable of -vary that `b` does not need. */
 bool find_needs_more_values(const struct find *a, const struct find *b);
 

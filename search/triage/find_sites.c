@@ -12,11 +12,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum site_type { SITE_MESSAGE, SITE_FILE, SITE_LOST_FILE, SITE_TYPES };
+enum site_type { SITE_MESSAGE, SITE_FILE, SITE_LOST_FILE, SITE_ACTION, SITE_TYPES };
 
 struct fault_site {
 	enum site_type type;
-	const char *text; /* a regular expression, a glob or a path; NULL: there is no site */
+	const char *text; /* a regular expression, a glob, a path or the name of an action; NULL: there is no site */
 	const char *node; /* the node that sends the message or writes the file; may be NULL */
 };
 
@@ -99,10 +99,15 @@ static bool are_other_routes(struct fault_site a, struct fault_site b)
 
 static bool is_same_site(struct fault_site a, struct fault_site b)
 {
-	struct strvec x = words_of(a), y = words_of(b);
-	const bool same = a.type == b.type && !are_other_routes(a, b) &&
-			  (has_all(&x, &y) || has_all(&y, &x) || covers_file(a, b) || covers_file(b, a));
+	struct strvec x, y;
+	bool same;
 
+	if (a.type != b.type || a.type == SITE_ACTION)
+		return a.type == b.type && !strcmp(a.text, b.text);
+	x = words_of(a);
+	y = words_of(b);
+	same = !are_other_routes(a, b) &&
+	       (has_all(&x, &y) || has_all(&y, &x) || covers_file(a, b) || covers_file(b, a));
 	strvec_clear(&x);
 	strvec_clear(&y);
 	return same;
@@ -114,6 +119,8 @@ static struct fault_site site_of(const struct plan_entry *entry)
 {
 	const struct fault_spec *f = &entry->spec;
 
+	if (f->kind->flags & KIND_ACTION)
+		return (struct fault_site){SITE_ACTION, fault_spec_text(f, "name"), NULL};
 	if (f->trigger.type == TRIGGER_DATA && !f->path)
 		return (struct fault_site){SITE_MESSAGE, f->trigger.text, f->on};
 	return (struct fault_site){SITE_FILE, f->path, f->on ? f->on : plan_target(entry)};
@@ -133,7 +140,7 @@ static bool acts_on_site(const struct plan_entry *entry)
 		return false;
 	if (site.type == SITE_MESSAGE)
 		return entry->spec.kind->flags & KIND_MESSAGE;
-	return (entry->spec.kind->flags & KIND_CALL) || !fault_spec_by_call(&entry->spec);
+	return (entry->spec.kind->flags & (KIND_CALL | KIND_ACTION)) || !fault_spec_by_call(&entry->spec);
 }
 
 static struct disk_selectors lost_by(const struct plan_entry *entry)
@@ -192,6 +199,19 @@ bool sites_differ(const struct plan *pinned, const struct plan *plan)
 	for (size_t type = 0; type < SITE_TYPES; type++)
 		if (sites[type] && others[type] == sites[type])
 			return true;
+	return false;
+}
+
+bool sites_lack_action(const struct plan *needed, const struct plan *plan)
+{
+	plan_each(action, needed) {
+		bool lacks = site_of(action).type == SITE_ACTION && acts_on_site(action);
+
+		plan_each(entry, plan)
+			lacks = lacks && !(acts_on_site(entry) && is_same_site(site_of(action), site_of(entry)));
+		if (lacks)
+			return true;
+	}
 	return false;
 }
 

@@ -1,7 +1,8 @@
 /*
- * The site of a fault is the message (data=) or file (path=, lose=) that it names. -known tells bugs apart by it.
- * Two sites are the same if one has all words of the other. Numbers, directories and the node's name do not count.
- * A file is also the same as a glob that matches its name. Two whole HTTP routes must have the same words.
+ * The site of a fault is the message (data=), the file (path=, lose=) or the action that it names. It is a part of a
+ * failure's signature. Two messages or files are the same if one has all words of the other. Numbers, directories and
+ * the node's name do not count. A file is also the same as a glob that matches its name. Two whole HTTP routes must
+ * have the same words, and two actions the same name.
  *
  * A late message or a failing write acts on its site. For a crash or a pause the site only gives the time, and one bug
  * can have many such sites.
@@ -17,10 +18,12 @@
  */
 bool sites_is_file_of(const struct plan_entry *entry, const char *path, const char *node);
 /*
- * Returns whether the faults of the two plans hit different things: both hit messages, both hit files, or both lose
- * files, and `plan` hits none of those that `pinned` does.
+ * Returns whether the faults of the two plans hit different things: both hit messages, both hit files, both lose
+ * files, or both run actions, and `plan` has none of those that `pinned` has.
  */
 bool sites_differ(const struct plan *pinned, const struct plan *plan);
+/* Returns whether `needed` has run an action that `plan` has not. */
+bool sites_lack_action(const struct plan *needed, const struct plan *plan);
 /*
  * Removes from `plan` the faults that hit other messages or files than those of `pinned` do. Returns whether there were
  * any.

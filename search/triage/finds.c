@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "run/result.h"
 #include "search/hunt/hunt.h"
-#include "search/triage/identity.h"
+#include "search/triage/signature.h"
 #include "store/pin/pin.h"
 #include "store/pin/recorded_failure.h"
 
@@ -39,19 +39,47 @@ struct find *finds_of_group(const struct finds *f, size_t group)
 	return first;
 }
 
-struct find *finds_alike(const struct finds *f, const struct find *other, const struct run_config *cfg)
+bool finds_are_one(const struct find *earlier, const struct find *later)
 {
-	struct identity later = identity_of(other);
+	if (earlier->pin || later->pin)
+		return earlier->pin && later->pin && !strcmp(earlier->pin, later->pin);
+	return (!earlier->tolerated || later->tolerated) &&
+	       signature_compare(signature(earlier), signature(later)) != LIKENESS_DIFFERENT;
+}
+
+/* Returns whether the pin accepts the find, whose run had the options `cfg`. */
+static bool accepts(const struct find *pin, const struct find *find, const struct run_config *cfg)
+{
+	struct signature later = signature(find);
 
 	later.cfg = cfg;
-	for (int same_symptom = 1; same_symptom >= 0; same_symptom--)
-		for (size_t i = 0; i < f->n; i++) {
-			const enum identity_column column = f->v[i]->pin ? IDENTITY_KNOWN : IDENTITY_HUNT;
+	return pin->refused != find->index + 1 && signature_compare(signature(pin), later) == LIKENESS_SAME;
+}
 
+struct find *finds_alike(const struct finds *f, const struct find *other, const struct run_config *cfg)
+{
+	for (int same_symptom = 1; same_symptom >= 0; same_symptom--)
+		for (size_t i = 0; i < f->n; i++)
 			if (find_shares_symptom(f->v[i], other) == same_symptom &&
-			    identity_compare(column, identity_of(f->v[i]), later) == SAMENESS_SAME)
+			    (f->v[i]->pin ? accepts(f->v[i], other, cfg) : finds_are_one(f->v[i], other)))
 				return f->v[i];
-		}
+	return NULL;
+}
+
+const struct find *finds_accepting_pin(const struct finds *pins, const struct find *find, const struct run_config *cfg)
+{
+	struct signature later = signature(find);
+
+	later.cfg = cfg;
+	for (size_t i = 0; i < pins->n; i++) {
+		const struct find *pin = pins->v[i];
+		/* Runs of a whole suite are not shrunk, so they show no cause. A pin without faults needs no more. */
+		const bool needs_same = find->record.shrunk || find_needed_faults(pin);
+
+		if (pin->pinned.symptom &&
+		    signature_compare(signature(pin), later) >= (needs_same ? LIKENESS_SAME : LIKENESS_PROBABLE))
+			return pin;
+	}
 	return NULL;
 }
 
@@ -73,7 +101,7 @@ void finds_merge(struct finds *f, struct find *find, const struct run_result *re
 	if (res)
 		add_own_group(f, find, res);
 	for (size_t i = 0; i < f->n; i++) {
-		if (identity_compare(IDENTITY_MERGE, identity_of(f->v[i]), identity_of(find)) != SAMENESS_SAME)
+		if (!finds_are_one(f->v[i], find))
 			continue;
 		if (!f->v[i]->avoided_by.len)
 			buf_add(&f->v[i]->avoided_by, find->avoided_by.data, find->avoided_by.len);
@@ -127,7 +155,7 @@ static bool is_of_other_test(const struct subject *s, const char *test)
 	return test && pinned && strcmp(test, pinned) != 0;
 }
 
-static int read_pin(struct finds *f, const char *path, const char *test, struct err *e)
+int finds_read_pin(struct finds *f, const char *path, const char *test, struct err *e)
 {
 	struct subject s = {0};
 	int rc;
@@ -175,7 +203,7 @@ int finds_read_known(struct finds *f, const char *dir, const char *test, struct 
 		char *path = xasprintf("%s%s%s", dir, dir[strlen(dir) - 1] == '/' ? "" : "/", names[i]->d_name);
 
 		if (rc == 0)
-			rc = read_pin(f, path, test, e);
+			rc = finds_read_pin(f, path, test, e);
 		free(path);
 		free(names[i]);
 	}
@@ -190,11 +218,8 @@ bool finds_know(const struct finds *f, const struct run_result *res)
 
 	for (size_t i = 0; knows && i < all.n; i++) {
 		knows = false;
-		for (size_t k = 0; k < f->n; k++) {
-			const struct identity pin = identity_of(f->v[k]);
-
-			knows |= f->v[k]->pin && identity_has_symptom(&pin, &all.v[i]);
-		}
+		for (size_t k = 0; k < f->n; k++)
+			knows |= f->v[k]->pin && signature_has_symptom(signature(f->v[k]), &all.v[i]);
 	}
 	failures_clear(&all);
 	return knows;

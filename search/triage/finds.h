@@ -21,7 +21,17 @@ size_t finds_failures(const struct finds *f);
 /* Returns the first find with this group's symptom, or NULL. It prefers a find that is neither known nor tolerated. */
 struct find *finds_of_group(const struct finds *f, size_t group);
 /*
- * Returns the first find or pin that is the same failure as `other` (identity.h), or NULL. It prefers those that share
+ * Returns whether two finds are listed as one: their signatures are not different, or one pin has accepted both. A
+ * known or tolerated find never takes in one that fails the command.
+ */
+bool finds_are_one(const struct find *earlier, const struct find *later);
+/*
+ * Returns the first of the pins that accepts a failure which simrun flaky saw outside the test's own hunt, or NULL.
+ * `cfg` has the options of the command.
+ */
+const struct find *finds_accepting_pin(const struct finds *pins, const struct find *find, const struct run_config *cfg);
+/*
+ * Returns the first find or pin that is the same failure as `other` (signature.h), or NULL. It prefers those that share
  * a symptom with it. `cfg` has the options of the run that `other` came from.
  */
 struct find *finds_alike(const struct finds *f, const struct find *other, const struct run_config *cfg);
@@ -35,6 +45,8 @@ void finds_merge(struct finds *f, struct find *find, const struct run_result *re
  * test. Returns 0, or -1 with *e.
  */
 int finds_read_known(struct finds *f, const char *dir, const char *test, struct err *e);
+/* Does the same for one pin file. */
+int finds_read_pin(struct finds *f, const char *path, const char *test, struct err *e);
 /* Returns whether each symptom of the failed run is that of one of the pins. Causes are not compared. */
 bool finds_know(const struct finds *f, const struct run_result *res);
 void finds_clear(struct finds *f);

@@ -178,8 +178,8 @@ static unsigned unexplained_rank(const struct find *find)
  */
 static bool goes_before(const struct find *a, const struct find *b)
 {
-	if (find_is_undone_read(a) != find_is_undone_read(b))
-		return find_is_undone_read(b);
+	if (find_symptom_is_cause(a) != find_symptom_is_cause(b))
+		return find_symptom_is_cause(b);
 	if (lacks_retry(a) != lacks_retry(b))
 		return lacks_retry(b);
 	if (find_is_beyond_quiet(a) != find_is_beyond_quiet(b))

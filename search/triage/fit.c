@@ -2,11 +2,11 @@
 
 #include "judge/giving_up.h"
 #include "run/result.h"
-#include "search/clock/clock.h"
 #include "search/hunt/dates/dates.h"
 #include "search/triage/likely/triage_likely.h"
 #include "search/hunt/recipe.h"
 #include "search/triage/runs.h"
+#include "search/triage/signature.h"
 
 /*
  * These limit the shrinks for one symptom, the runs with only milder faults for one find, and the shrinks that try to
@@ -21,11 +21,6 @@ bool triage_has_avoided(const struct trial *t, const struct find *find)
 	return recipe->avoids && t->run > find->avoided_after && !avoidance_is_empty(&find->avoidance);
 }
 
-static bool has_ingredients(struct trial *t, const struct find *find)
-{
-	return !find->ingredients || (find->ingredients & ingredients_of_run(t));
-}
-
 static bool has_proved_sync(const struct find *find)
 {
 	const struct cause *cause = find_proved_cause(find);
@@ -35,7 +30,7 @@ static bool has_proved_sync(const struct find *find)
 
 bool triage_rules_out(struct trial *t, const struct find *find)
 {
-	return find_needs_absent_disk_error(find, ingredients_of_run(t)) ||
+	return signature_rules_out(signature(find), signature_of_run(t)) ||
 	       (has_proved_sync(find) && triage_has_avoided(t, find));
 }
 
@@ -80,31 +75,15 @@ bool triage_fits(struct trial *t, const struct find *find)
 {
 	if (find->pin && !has_pinned_assertion(t, find))
 		return false;
-	if (find_is_beyond_quiet(find) && !plan_lasting(trial_applied(t), LASTS_BEYOND_QUIET))
-		return false;
-	if (find_needs_other_values(find, &t->cfg))
-		return false;
 	if (find->tolerated && recipe_stall_ns(t->user) < find->stall_ns)
 		return false;
-	if ((clock_blames_date(&find->record.causes) && !t->cfg.usual_epoch_s) ||
-	    clock_precedes_expiry(&find->record.causes, t->cfg.epoch_s) ||
-	    (find->record.lacks_retry && t->res.gave_up == GAVE_UP_NOT))
-		return false;
-	if (find_is_harsher(find, harm_of_plan(trial_applied(t))) || triage_rules_out(t, find))
-		return false;
-	return has_ingredients(t, find) && !(find->avoidance.remedy && triage_has_avoided(t, find));
+	return signature_fits(signature(find), signature_of_run(t)) &&
+	       !(find->avoidance.remedy && triage_has_avoided(t, find));
 }
 
 bool triage_may_shrink(const struct triage *tr, const struct trial *t)
 {
 	return tr->o->shrink_runs && verdict_status(t->res.cls) == STATUS_FAIL && !verdict_by_host(&t->res);
-}
-
-/* Returns whether the find is a pin, and only further runs can show that it accepts this run. */
-static bool needs_proof(struct trial *t, const struct find *find)
-{
-	return find->pin &&
-	       (find->avoidance.remedy || find_needed_faults(find) || find_foreign_faults(find, ingredients_of_run(t)));
 }
 
 struct find *triage_harsher_find(const struct finds *f, size_t group, enum harm harm)
@@ -114,7 +93,7 @@ struct find *triage_harsher_find(const struct finds *f, size_t group, enum harm 
 	for (size_t i = 0; i < f->n; i++)
 		if (find_has_group(f->v[i], group) && (!mildest || f->v[i]->harm < mildest->harm))
 			mildest = f->v[i];
-	return mildest && find_is_harsher(mildest, harm) ? mildest : NULL;
+	return mildest && signature_is_harsher(signature(mildest), harm) ? mildest : NULL;
 }
 
 struct find *triage_hiding_find(const struct triage *tr, struct trial *t, size_t group)
@@ -169,11 +148,12 @@ struct find *triage_obvious_find(const struct triage *tr, struct trial *t, size_
 	for (size_t i = 0; i < tr->finds.n; i++) {
 		struct find *find = tr->finds.v[i];
 
-		if (find_has_group(find, group) && find_is_undone_read(find)) /* that symptom says what the cause is */
+		if (find_has_group(find, group) && find_symptom_is_cause(find))
 			return find;
 		if (!find_has_group(find, group) || !triage_fits(t, find))
 			continue;
-		if (needs_proof(t, find))
+		if (find->pin &&
+		    (find->avoidance.remedy || signature_needs_proof(signature(find), signature_of_run(t))))
 			return NULL;
 		remedies += fitting && (find->avoidance.remedy || fitting->avoidance.remedy);
 		if (!fitting || (find_is_accepted(fitting) && !find_is_accepted(find)) ||

@@ -17,8 +17,8 @@ bool triage_may_tolerate(const struct triage *tr, const struct trial *t);
  */
 bool triage_fits(struct trial *t, const struct find *find);
 /*
- * Returns whether the run cannot have the find's cause: it had the sync that fixes the find, or it had no disk error
- * and the find needs one.
+ * Returns whether the run cannot have the find's cause: it had the sync that fixes the find, or it lacks a disk error
+ * or an action that the find needs.
  */
 bool triage_rules_out(struct trial *t, const struct find *find);
 /* Returns whether the symptom has finds, and triage_rules_out() holds for each of them. */

@@ -143,7 +143,7 @@ static bool is_other_bug(const struct suspect *s, struct find *known)
 bool triage_accepts(const struct suspect *s, struct find *known)
 {
 	const unsigned needed = find_needed_faults(known);
-	const unsigned foreign = find_foreign_faults(known, ingredients_of_run(s->t));
+	const unsigned foreign = ingredients_beyond(known->ingredients, ingredients_of_run(s->t));
 	const bool other_site = needs_other_site(s, &known->record.plan) && !has_pinned_message(s, known);
 
 	/* One of several faults may only set the timing of the others, which shrinking can show. */

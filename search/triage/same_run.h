@@ -1,11 +1,11 @@
-/* Tests that fail in one shrunk run are one find. Private to triage. */
+/* Tests that fail in one shrunk run are one find, and so are an assertion and a history. Private to triage. */
 #ifndef SEARCH_TRIAGE_SAME_RUN_H
 #define SEARCH_TRIAGE_SAME_RUN_H
 
 #include "search/triage/triage.h"
 
 /*
- * Adds the group's failing test to a find that was shrunk from this same run, if the shrunk run fails that test too.
+ * Adds the group's symptom to a find that was shrunk from this same run, if the shrunk run has that symptom too.
  * Returns that find, or NULL.
  */
 struct find *triage_join_same_run(struct triage *tr, const struct trial *t, size_t group);

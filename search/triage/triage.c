@@ -6,7 +6,7 @@
  * 1. Shrink the run if it could improve on the finds of its symptom. It could if it fails with milder faults, if it is
  *    likely while they are not, or if a find still has a long chain of faults and the run's chain is no longer.
  * 2. Give it to a pin of -known that accepts the faults that it needs.
- * 3. Give it to a find whose shrunk run fails this test too, or whose remedy removes the failure, or that needs only a
+ * 3. Give it to a find whose shrunk run has this symptom too, or whose remedy removes the failure, or that needs only a
  *    restart if the run also fails without lost operations.
  * 4. If enough runs of the symptom have been shrunk in vain, give it to one of that symptom's finds unshrunk. Do so too
  *    if time is up, unless the run cannot have their causes. This step never chooses a known or tolerated find.
@@ -26,13 +26,14 @@
 #include "search/hunt/dates/dates.h"
 #include "search/hunt/recipe.h"
 #include "search/triage/disk_options.h"
+#include "search/triage/find_values.h"
 #include "search/triage/fit.h"
-#include "search/triage/identity.h"
 #include "search/triage/known.h"
 #include "search/triage/lasting.h"
 #include "search/triage/likely/triage_likely.h"
 #include "search/triage/runs.h"
 #include "search/triage/same_run.h"
+#include "search/triage/signature.h"
 #include "store/pack/folder.h"
 
 #include <fcntl.h>
@@ -102,12 +103,9 @@ static void match_pins(struct triage *tr, const struct trial *t, size_t group)
 {
 	struct failure own = failure_of(&t->res, failure_key(failure_of_group(tr, group)));
 
-	for (size_t i = 0; i < tr->finds.n && tr->finds.v[i]->pin; i++) {
-		const struct identity pin = identity_of(tr->finds.v[i]);
-
-		if (verdict_status(t->res.cls) == STATUS_FAIL && identity_has_symptom(&pin, &own))
+	for (size_t i = 0; i < tr->finds.n && tr->finds.v[i]->pin; i++)
+		if (verdict_status(t->res.cls) == STATUS_FAIL && signature_has_symptom(signature(tr->finds.v[i]), &own))
 			find_add_group(tr->finds.v[i], group);
-	}
 	failure_clear(&own);
 }
 
@@ -240,7 +238,7 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 static bool may_join_unshrunk(const struct exam *x, const struct find *find, size_t group)
 {
 	return x->may_shrink && !find->pin && find_proved_cause(find) &&
-	       !failure_is_undone_read(failure_of_group(x->tr, group)) &&
+	       !failure_names_its_cause(failure_of_group(x->tr, group)) &&
 	       !((find->ingredients | ingredients_of_run(x->t)) & INGREDIENT_SWITCH);
 }
 
@@ -329,8 +327,8 @@ static struct find *find_by_restart(const struct exam *x, size_t group)
 }
 
 /*
- * Returns the first pin of -known that has no remedy, and that further runs show to be this failure (triage_accepts()),
- * or NULL.
+ * Returns the first pin of -known that further runs show to be this failure (triage_accepts()), or NULL. It skips the
+ * pins with a remedy or a place, because only that remedy or shrinking can show their cause.
  */
 static struct find *find_accepting_pin(const struct exam *x, size_t group)
 {
@@ -341,8 +339,8 @@ static struct find *find_accepting_pin(const struct exam *x, size_t group)
 	for (size_t i = 0; x->t->dir && i < f->n && f->v[i]->pin; i++) {
 		struct find *find = f->v[i];
 
-		if (find_has_group(find, group) && !find->avoidance.remedy && triage_fits(x->t, find) &&
-		    triage_accepts(&suspect, find))
+		if (find_has_group(find, group) && !find->avoidance.remedy && !signature_is_located(signature(find)) &&
+		    triage_fits(x->t, find) && triage_accepts(&suspect, find))
 			return find;
 	}
 	return NULL;
@@ -359,7 +357,7 @@ static bool tolerate(const struct exam *x, struct find *find)
 	struct run_result res;
 	bool fails;
 
-	if (find_is_undone_read(find)) /* all later undone reads join this find, also those without a stall */
+	if (find_symptom_is_cause(find)) /* all later runs with the symptom join this find, also without a stall */
 		return false;
 	if (recipe_has_date(x->t->user))
 		return clock_blames_expiry(&find->record.causes);
@@ -608,7 +606,7 @@ int triage_open(struct triage *tr, struct err *e)
 		return err_wrap(e, "-known");
 	for (size_t i = 0; i < tr->finds.n; i++)
 		/* A pin that needs other values is avoided only once a run has matched it. */
-		if (!find_needs_other_values(tr->finds.v[i], &tr->o->run.cfg))
+		if (!find_values_lack(&tr->finds.v[i]->record.causes, &tr->o->run.cfg, true))
 			avoidance_merge(&tr->avoidance, &tr->finds.v[i]->avoidance);
 	return 0;
 }

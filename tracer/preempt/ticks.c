@@ -10,6 +10,8 @@
 #include "tracer/debug/thread_stack.h"
 
 #include <inttypes.h>
+#include <jansson.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 /*
@@ -20,7 +22,6 @@ enum {
 	PERIOD_NS = 50000000,
 	TRAPS_PER_PERIOD = 256, /* of one thread; its further reads stay in the vDSO */
 	TICKS_MAX = 1 << 17,
-	FRAMES_SHOWN = 3,
 };
 
 /* Event n of a period, up to `events`, has a tick with the probability 1 / (odds + n / 4). */
@@ -158,8 +159,14 @@ static void note_location(struct sim *s, struct task *t)
 	raw_stack_leave_vdso(s, t, &raw);
 	raw_stack_symbolise(&raw, &stack);
 	stack_use_debug_files(&stack);
-	if (stack_first_own(&stack) && stack_first_own(&stack)->line) /* else it is probably an engine such as V8 */
-		stack_short(&stack, FRAMES_SHOWN, &s->res->tick_location);
+	if (stack_first_own(&stack) && stack_first_own(&stack)->line) { /* else it is probably an engine such as V8 */
+		json_t *frames = stack_to_json(&stack);
+		char *text = json_dumps(frames, JSON_COMPACT);
+
+		buf_adds(&s->res->tick_location, text);
+		free(text);
+		json_decref(frames);
+	}
 	raw_stack_clear(&raw);
 	stack_clear(&stack);
 }

@@ -1,5 +1,5 @@
 /* Tests what each command answers to "is this the same failure?", for pairs of finds and pins. */
-#include "search/triage/identity.h"
+#include "search/triage/signature.h"
 
 #include "base/mem.h"
 #include "engine/threads/race.h"
@@ -11,6 +11,8 @@
 #include "store/pin/recorded_failure.h"
 #include "symptom/symptom.h"
 
+#include <fnmatch.h>
+#include <glob.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -53,6 +55,13 @@
 		"{'kind':'failed-syscall','details':{'syscalls':[{'call':'write','path':'log','stack':[{'function':'" function \
 		"','own':true}]}]}}"
 
+#define TICK_IN(function, line)                                                                                        \
+	.cause = "{'kind':'tick','details':{'parked':{'function':'" function "','source':'a.c','line':" #line "}}}"
+#define RACE_BETWEEN(parked, other, line)                                                                              \
+	.cause = "{'kind':'race','key':'race','places':['a.c:" #line "'],'details':{'variables':['n'],'parked':"       \
+		 "{'function':'" parked "','source':'a.c'},'other':{'function':'" other "','source':'a.c'}}}"
+
+#define ACTION(name) .fault = "action:node=db,at=1s,name=" name
 #define POWER .fault = "power:node=db,at=1s"
 #define CRASH .fault = "crash:node=db,at=1s"
 #define PAUSE .fault = "pause:node=db,at=1s,for=20s"
@@ -99,53 +108,53 @@ static const struct row {
 	 */
 	const char *expected;
 } rows[] = {
-	{"one race", {RACE("'a.c:1','a.c:2'")}, {RACE("'a.c:2','a.c:1'")}, "===.=="},
-	{"another pair of its lines", {RACE("'a.c:1','a.c:2'")}, {RACE("'a.c:2','a.c:3'")}, "===.=="},
-	{"its known side", {RACE("'a.c:1','a.c:2'")}, {RACE("'a.c:2'")}, "===.=="},
-	{"other lines", {RACE("'a.c:1','a.c:2'")}, {RACE("'a.c:11','a.c:22'")}, "..=.=."},
-	{"two races with one known side", {RACE("'a.c:9'")}, {RACE("'a.c:15'")}, "..=.=."},
-	{"a file with a blank", {RACE("'my test.c:5'")}, {RACE("'my test.c:10'")}, "..=.=."},
+	{"one race", {RACE("'a.c:1','a.c:2'")}, {RACE("'a.c:2','a.c:1'")}, "======"},
+	{"another pair of its lines", {RACE("'a.c:1','a.c:2'")}, {RACE("'a.c:2','a.c:3'")}, "======"},
+	{"its known side", {RACE("'a.c:1','a.c:2'")}, {RACE("'a.c:2'")}, "======"},
+	{"other lines", {RACE("'a.c:1','a.c:2'")}, {RACE("'a.c:11','a.c:22'")}, "..=..."},
+	{"two races with one known side", {RACE("'a.c:9'")}, {RACE("'a.c:15'")}, "..=..."},
+	{"a file with a blank", {RACE("'my test.c:5'")}, {RACE("'my test.c:10'")}, "..=..."},
 	{"two C++ functions",
 	 {RACE("'Stock::add(int, char const*)'")},
 	 {RACE("'Orders::add(int, char const*)'")},
-	 "..=.=."},
-	{"one C++ function", {RACE("'add(int, int)','get()'")}, {RACE("'add(int, int)'")}, "===.=="},
+	 "..=..."},
+	{"one C++ function", {RACE("'add(int, int)','get()'")}, {RACE("'add(int, int)'")}, "======"},
 	{"a race with another symptom", {RACE("'a.c:1'")}, {RACE("'a.c:1'"), OTHER_SYMPTOM}, "..=..."},
 	{"one remedy for two symptoms",
 	 {PROVED_RACE("'a.c:1'", "a.c:1-2")},
 	 {PROVED_RACE("'a.c:2'", "a.c:1-2"), OTHER_SYMPTOM},
-	 "=....="},
-	{"two remedies", {PROVED_RACE("'a.c:1'", "a.c:1-2")}, {PROVED_RACE("'a.c:7'", "a.c:7-8")}, "..=.=."},
+	 "=.==.="},
+	{"two remedies", {PROVED_RACE("'a.c:1'", "a.c:1-2")}, {PROVED_RACE("'a.c:7'", "a.c:7-8")}, "..=..."},
 	{"a race without locations", {PROVED_RACE("'a.c:1'", "a.c:1-2")}, {KEYLESS_RACE}, "===.=="},
-	{"a race and a crash", {RACE("'a.c:1'")}, {ONLY_CRASH, CRASH}, "..=.=."},
-	{"a race and a missing sync", {RACE("'a.c:1'")}, {SYNC("'write:log'"), POWER}, "..=.=."},
+	{"a race and a crash", {RACE("'a.c:1'")}, {ONLY_CRASH, CRASH}, "..=..."},
+	{"a race and a missing sync", {RACE("'a.c:1'")}, {SYNC("'write:log'"), POWER}, "..=..."},
 	{"a stall after a race", {RACE("'a.c:1'")}, {STALL}, "===.=="},
-	{"a race after a stall", {STALL}, {RACE("'a.c:1'")}, "..=.=."},
+	{"a race after a stall", {STALL}, {RACE("'a.c:1'")}, "..=..."},
 
-	{"an old race", {OLD_RACE("a.c:1 a.c:2", AT("a.c", 2), AT("a.c", 1))}, {RACE("'a.c:1'")}, "===.=="},
-	{"an old race with one known side", {OLD_RACE("? a.c:9", AT("a.c", 9), UNKNOWN)}, {RACE("'a.c:9'")}, "===.=="},
-	{"two of those",
+	{"an old race", {OLD_RACE("a.c:1 a.c:2", AT("a.c", 2), AT("a.c", 1))}, {RACE("'a.c:1'")}, "======"},
+	{"an old race with one known side", {OLD_RACE("? a.c:9", AT("a.c", 9), UNKNOWN)}, {RACE("'a.c:9'")}, "======"},
+	{"two old races with one known side",
 	 {OLD_RACE("? a.c:9", AT("a.c", 9), UNKNOWN)},
 	 {OLD_RACE("? a.c:15", AT("a.c", 15), UNKNOWN)},
-	 "..=.=."},
+	 "..=..."},
 	{"an old race with a blank",
 	 {OLD_RACE("my test.c:5 my test.c:6", AT("my test.c", 5), AT("my test.c", 6))},
 	 {RACE("'my test.c:6'")},
-	 "===.=="},
+	 "======"},
 	{"a file that is named like its last word",
 	 {OLD_RACE("? my test.c:5", AT("my test.c", 5), UNKNOWN)},
 	 {RACE("'test.c:5'")},
-	 "..=.=."},
+	 "..=..."},
 	{"an old race in C++",
 	 {OLD_RACE("? add(int, int)", IN("add(int, int)"), UNKNOWN)},
 	 {RACE("'add(int, int)'")},
-	 "===.=="},
-	{"two of those",
+	 "======"},
+	{"two old races in C++",
 	 {OLD_RACE("? add(int, int)", IN("add(int, int)"), UNKNOWN)},
 	 {OLD_RACE("? sub(int, int)", IN("sub(int, int)"), UNKNOWN)},
-	 "..=.=."},
+	 "..=..."},
 
-	{"one missing sync", {SYNC("'write:log'"), POWER}, {SYNC("'write:log','create:log'"), POWER}, "===..="},
+	{"one missing sync", {SYNC("'write:log'"), POWER}, {SYNC("'write:log','create:log'"), POWER}, "======"},
 	{"syncs of two files with a blank",
 	 {SYNC("'write:my log'"), POWER},
 	 {SYNC("'write:my index'"), POWER},
@@ -153,7 +162,7 @@ static const struct row {
 	{"an old one with a blank",
 	 {OLD_SYNC("write:my log", "'write:my log'"), POWER},
 	 {SYNC("'write:my log','create:x'"), POWER},
-	 "===..="},
+	 "======"},
 	{"a rule that only posix needs",
 	 {OLD_SYNC("write:log", "'write:log','create:data/*'"), POWER},
 	 {SYNC("'create:data/*'"), POWER},
@@ -162,7 +171,7 @@ static const struct row {
 	{"a crash after a missing sync", {SYNC("'write:log'"), POWER}, {ONLY_CRASH, CRASH}, "..=..."},
 
 	{"a race on a moved line", {RACE_IN("f", 1, "'n'")}, {RACE_IN("f", 5, "'n'"), OTHER_SYMPTOM}, "..=..."},
-	{"that with one symptom", {RACE_IN("f", 1, "'n'")}, {RACE_IN("f", 5, "'n'")}, "..=.=."},
+	{"that with one symptom", {RACE_IN("f", 1, "'n'")}, {RACE_IN("f", 5, "'n'")}, ".==.=."},
 	{"another variable", {RACE_IN("f", 1, "'n'")}, {RACE_IN("f", 1, "'m'"), OTHER_SYMPTOM}, "......"},
 	{"an unknown variable", {RACE_IN("f", 1, "'n'")}, {RACE_IN("f", 5, ""), OTHER_SYMPTOM}, "..=..."},
 	{"another function", {RACE_IN("f", 1, "")}, {RACE_IN("g", 5, ""), OTHER_SYMPTOM}, "......"},
@@ -174,7 +183,7 @@ static const struct row {
 	{"one sync for two symptoms",
 	 {SYNC("'write:log'"), POWER},
 	 {SYNC("'write:log'"), POWER, OTHER_SYMPTOM},
-	 "=.=..="},
+	 "=.==.="},
 	{"two syncs for two symptoms",
 	 {OLD_SYNC("write:a", "'write:a'"), POWER},
 	 {OLD_SYNC("write:b", "'write:b'"), POWER, OTHER_SYMPTOM},
@@ -182,11 +191,30 @@ static const struct row {
 	{"one remedy, and then posix",
 	 {SYNC("'write:log'"), POWER},
 	 {KEYED_POSIX_SYNC, POWER, OTHER_SYMPTOM},
-	 "=....="},
+	 "=.==.="},
 	{"one remedy, but first posix",
 	 {KEYED_POSIX_SYNC, POWER},
 	 {SYNC("'write:log'"), POWER, OTHER_SYMPTOM},
 	 "......"},
+
+	{"a moved race of an unknown variable", {RACE_IN("f", 1, "")}, {RACE_IN("f", 5, "")}, "..=..."},
+	{"a moved race of two functions", {RACE_BETWEEN("f", "g", 1)}, {RACE_BETWEEN("g", "f", 5)}, ".==.=."},
+	{"a race with a third function", {RACE_BETWEEN("f", "g", 1)}, {RACE_BETWEEN("f", "h", 5)}, "..=..."},
+	{"ticks in one function", {TICK_IN("f", 1)}, {TICK_IN("f", 2)}, "======"},
+	{"ticks in two functions", {TICK_IN("f", 1)}, {TICK_IN("g", 7)}, "..=..."},
+	{"a race in the function of a tick", {TICK_IN("f", 1)}, {RACE_IN("f", 2, "'n'")}, "======"},
+	{"a race in another function", {TICK_IN("f", 1)}, {RACE_IN("g", 7, "'n'")}, "..=..."},
+	{"a tick after a race elsewhere", {RACE_IN("g", 7, "'n'")}, {TICK_IN("f", 1)}, "..=..."},
+	{"a tick and an unshrunk run", {TICK_IN("f", 1)}, {.unshrunk = true}, "=.=.=="},
+	{"a pin of a tick without a place", {.cause = "{'kind':'tick'}"}, {TICK_IN("f", 1)}, "===.=="},
+
+	{"one action", {ACTION("replace")}, {ACTION("replace")}, "===>=="},
+	{"two actions", {ACTION("replace")}, {ACTION("upgrade")}, "..=>.."},
+	{"actions that differ in a number", {ACTION("to-1")}, {ACTION("to-2")}, "..=>.."},
+	{"an action after a pause", {PAUSE}, {ACTION("replace")}, "..=>.."},
+	{"a pause after an action", {ACTION("replace")}, {PAUSE}, "..=>.."},
+	{"an action after no fault", {0}, {ACTION("replace")}, "..=>.."},
+	{"a fault that a cut-short shrink has left", {0}, {CRASH, .cut_short = true}, "=.=>.="},
 
 	{"one symptom", {0}, {0}, "===>=="},
 	{"two symptoms", {0}, {OTHER_SYMPTOM}, "......"},
@@ -202,14 +230,14 @@ static const struct row {
 	{"another test of the pin",
 	 {TEST("a", "sum is 1", 3), .other_test = "test: b"},
 	 {TEST("b", "sum is 2", 9)},
-	 "..=..."},
+	 ".==.=."},
 
 	{"two undone reads with two remedies",
 	 {UNDONE_READ, SYNC("'write:a'"), POWER},
 	 {UNDONE_READ, SYNC("'write:b'"), POWER},
-	 "===..="},
+	 "===.=="},
 	{"another test after an undone read", {UNDONE_READ, .other_test = "test: b"}, {TEST("b", "x", 9)}, "..=..."},
-	{"two undone reads", {UNDONE_READ, CRASH}, {UNDONE_READ, PAUSE}, "===>.="},
+	{"two undone reads", {UNDONE_READ, CRASH}, {UNDONE_READ, PAUSE}, "===>=="},
 	{"a stale read after an undone one",
 	 {UNDONE_READ, SYNC("'write:log'"), POWER},
 	 {STALE_READ, SYNC("'write:log'"), POWER},
@@ -217,14 +245,14 @@ static const struct row {
 	{"an old pin of what is now an undone read",
 	 {STALE_READ, ONLY_CRASH, CRASH},
 	 {UNDONE_READ, ONLY_CRASH, CRASH},
-	 ".==..."},
+	 ".==.=."},
 	{"that with a missing sync",
 	 {STALE_READ, SYNC("'write:log'"), POWER},
 	 {UNDONE_READ, SYNC("'write:log'"), POWER},
-	 ".==..."},
+	 ".==.=."},
 	{"an undone read after another symptom", {ONLY_CRASH, CRASH}, {UNDONE_READ, ONLY_CRASH, CRASH}, "......"},
 
-	{"one failed write", {FAILED_WRITE("f"), DISK_ERROR}, {FAILED_WRITE("f"), DISK_ERROR, OTHER_SYMPTOM}, "=....="},
+	{"one failed write", {FAILED_WRITE("f"), DISK_ERROR}, {FAILED_WRITE("f"), DISK_ERROR, OTHER_SYMPTOM}, "=.==.="},
 	{"two failed writes",
 	 {FAILED_WRITE("f"), DISK_ERROR},
 	 {FAILED_WRITE("g"), DISK_ERROR, OTHER_SYMPTOM},
@@ -232,36 +260,32 @@ static const struct row {
 	{"a tolerated failed write",
 	 {FAILED_WRITE("f"), DISK_ERROR},
 	 {FAILED_WRITE("f"), DISK_ERROR, OTHER_SYMPTOM, .tolerated = true},
-	 "......"},
+	 "=.=..="},
 
 	{"one value", {VALUES("'N=1'")}, {VALUES("'N=1'"), .env = "N=1"}, "===.=="},
 	{"another value", {VALUES("'N=1'")}, {VALUES("'N=2'"), .env = "N=2"}, "=.=..="},
 	{"no value", {VALUES("'N=1'")}, {0}, "..=..."},
 	{"a value that may be needed", {VALUES("'N=1'")}, {.env = "N=1", .unshrunk = true}, "===.=="},
 
-	{"one lost file", {LOSES("log")}, {LOSES("log")}, "===>.="},
-	{"another lost file", {LOSES("log")}, {LOSES("index")}, "=.=>.="},
-	{"a refused run", {CRASH, .refuses_later = true}, {CRASH}, "=.=>.="},
-	{"a refused run with a remedy",
-	 {SYNC("'write:log'"), POWER, .refuses_later = true},
-	 {SYNC("'write:log'"), POWER},
-	 "===..="},
+	{"one lost file", {LOSES("log")}, {LOSES("log")}, "===>=="},
+	{"another lost file", {LOSES("log")}, {LOSES("index")}, "..=>.."},
+	{"a refused run", {CRASH, .refuses_later = true}, {CRASH}, "=.=>=="},
 
-	{"a bug after a missing retry", {CRASH, .lacks_retry = true}, {CRASH}, ".==>.."},
+	{"a bug after a missing retry", {CRASH, .lacks_retry = true}, {CRASH}, ".==>=."},
 	{"that before shrinking", {CRASH, .lacks_retry = true}, {CRASH, .unshrunk = true}, "=.==.="},
-	{"two missing retries", {CRASH, .lacks_retry = true}, {CRASH, .lacks_retry = true}, "===>.="},
-	{"a fault after a date", {DATE}, {PAUSE}, "..=.=."},
+	{"two missing retries", {CRASH, .lacks_retry = true}, {CRASH, .lacks_retry = true}, "===>=="},
+	{"a fault after a date", {DATE}, {PAUSE}, "..=..."},
 	{"a date after a fault", {PAUSE}, {DATE}, "..=>.."},
-	{"two dates with a fault", {DATE, PAUSE}, {DATE, PAUSE}, "===..="},
-	{"no fault after a date", {DATE}, {0}, "===.=="},
+	{"two dates with a fault", {DATE, PAUSE}, {DATE, PAUSE}, "===.=="},
+	{"no fault after a date", {DATE}, {0}, "..=..."},
 	{"a failure after a tolerated one", {.tolerated = true}, {0}, ".==.=."},
 	{"a tolerated one after a failure", {0}, {.tolerated = true}, "===.=="},
-	{"a silence that ends", {ENDLESS_SILENCE}, {SILENCE}, "..=>.="},
-	{"a silence that does not end", {SILENCE}, {ENDLESS_SILENCE}, "..=>.="},
-	{"two of those", {ENDLESS_SILENCE}, {ENDLESS_SILENCE}, "===>.="},
+	{"a silence that ends", {ENDLESS_SILENCE}, {SILENCE}, "..=>.."},
+	{"a silence that does not end", {SILENCE}, {ENDLESS_SILENCE}, "..=>.."},
+	{"two silences that do not end", {ENDLESS_SILENCE}, {ENDLESS_SILENCE}, "===>=="},
 
-	{"no stall after a stall", {STALL}, {0}, "..=.=."},
-	{"two stalls", {STALL}, {STALL, CRASH}, "======"},
+	{"no stall after a stall", {STALL}, {0}, "..=..."},
+	{"two stalls", {STALL}, {STALL, CRASH}, "..==.."},
 	{"a stall after a crash", {CRASH}, {STALL}, "..=..."},
 	{"a longer tolerated stall",
 	 {.stall_ms = 200, .tolerated = true},
@@ -270,7 +294,7 @@ static const struct row {
 	{"a shorter tolerated stall",
 	 {.stall_ms = 300, .tolerated = true},
 	 {.stall_ms = 200, .tolerated = true},
-	 "===.=="},
+	 "===>=="},
 	{"tolerated stalls with two texts",
 	 {.stall_ms = 200, .tolerated = true},
 	 {.stall_ms = 200, .tolerated = true, OTHER_SYMPTOM},
@@ -278,28 +302,28 @@ static const struct row {
 	{"tolerated dates with two texts",
 	 {DATE, .tolerated = true},
 	 {DATE, .tolerated = true, OTHER_SYMPTOM},
-	 "...=.."},
-	{"a tolerated stall after a date", {DATE, .tolerated = true}, {.stall_ms = 200, .tolerated = true}, "===.=="},
+	 "......"},
+	{"a tolerated stall after a date", {DATE, .tolerated = true}, {.stall_ms = 200, .tolerated = true}, "..=..."},
 
-	{"a race without the disk error", {RACE("'a.c:1'"), DISK_ERROR}, {RACE("'a.c:1'")}, ".==..."},
+	{"a race without the disk error", {RACE("'a.c:1'"), DISK_ERROR}, {RACE("'a.c:1'")}, "..=..."},
 	{"that after an unfinished shrink",
 	 {RACE("'a.c:1'"), DISK_ERROR, .cut_short = true},
 	 {RACE("'a.c:1'")},
-	 "===..="},
+	 "=.==.="},
 	{"a milder fault of one family", {PAUSE}, {.fault = "pause:node=db,at=1s,for=1ms"}, "..=>.."},
-	{"one race with a milder fault", {RACE("'a.c:1'"), PAUSE}, {RACE("'a.c:1'")}, "===..="},
+	{"one race with a milder fault", {RACE("'a.c:1'"), PAUSE}, {RACE("'a.c:1'")}, "======"},
 	{"a stall after a race with a remedy",
 	 {PROVED_RACE("'a.c:1'", "a.c:1-2")},
 	 {RACE("'a.c:7'"), .stall_ms = 50},
-	 "===.=="},
+	 "..=..."},
 	{"a milder fault", {POWER}, {CRASH}, "..=>.."},
-	{"a harsher fault", {CRASH}, {POWER}, "=.=>.="},
-	{"a power loss that only crashes", {CRASH}, {ONLY_CRASH, POWER}, "===>.="},
+	{"a harsher fault", {CRASH}, {POWER}, "..=>.."},
+	{"a power loss that only crashes", {CRASH}, {ONLY_CRASH, POWER}, "===>=="},
 	{"no cause after a missing sync", {SYNC("'write:log'"), POWER}, {POWER}, "..=..."},
 	{"a crash after a pause", {PAUSE}, {CRASH}, "..=>.."},
-	{"a crash after no fault", {0}, {CRASH}, "=.=>=="},
+	{"a crash after no fault", {0}, {CRASH}, "..=>.."},
 	{"a crash that may not be needed", {CRASH}, {CRASH, .unshrunk = true}, "=.==.="},
-	{"a pause after a race", {KEYLESS_RACE}, {PAUSE}, "..=.=."},
+	{"a pause after a race", {KEYLESS_RACE}, {PAUSE}, "..=..."},
 
 	{"one pin", {.accepted_by = "a.json"}, {.accepted_by = "a.json", OTHER_SYMPTOM}, "...=.="},
 	{"two pins", {.accepted_by = "a.json"}, {.accepted_by = "b.json"}, "===.=."},
@@ -449,9 +473,8 @@ static struct find *pin_of(const struct side *side)
 /* Puts the finds into one group or into two, as a hunt does by their symptoms. */
 static void add_groups(struct find *earlier, struct find *later)
 {
-	const struct identity pin = identity_of(earlier);
 	const bool shared = earlier->pinned.stored
-				    ? identity_has_symptom(&pin, &later->record.failure)
+				    ? signature_has_symptom(signature(earlier), &later->record.failure)
 				    : failure_same_symptom(&earlier->record.failure, &later->record.failure);
 
 	find_add_group(earlier, 0);
@@ -527,14 +550,26 @@ static char ask_flaky_known(const struct row *row, struct find *earlier, struct 
 {
 	const char *env[] = {row->later.env, NULL};
 	const struct run_config cfg = {.env = (void *)env, .env_options = (void *)env};
-	struct identity failure = identity_of(later);
+	struct finds pins = {0};
 	bool same;
 
-	failure.cfg = &cfg;
-	same = identity_compare(IDENTITY_FLAKY_KNOWN, identity_of(earlier), failure) == SAMENESS_SAME;
-	find_free(earlier);
+	finds_append(&pins, earlier);
+	same = finds_accepting_pin(&pins, later, &cfg);
+	finds_clear(&pins);
 	find_free(later);
 	return same ? '=' : '.';
+}
+
+/* Returns the find as a journal keeps it, and frees the original. */
+static struct find *through_journal(struct find *find)
+{
+	json_t *j = find_json(find);
+	struct find *read = find_from_json(j);
+
+	assert_non_null(read);
+	json_decref(j);
+	find_free(find);
+	return read;
 }
 
 static char ask_merge(const struct row *row, struct find *earlier, struct find *later)
@@ -542,10 +577,10 @@ static char ask_merge(const struct row *row, struct find *earlier, struct find *
 	struct finds finds = {0};
 	bool same;
 
-	add_groups(earlier, later);
 	set_accepting_pins(row, earlier, later);
-	plan_clear(&earlier->record.plan); /* a journal has no plans */
-	plan_clear(&later->record.plan);
+	earlier = through_journal(earlier);
+	later = through_journal(later);
+	add_groups(earlier, later);
 	finds_merge(&finds, earlier, NULL);
 	finds_merge(&finds, later, NULL);
 	same = finds.n == 1;
@@ -553,15 +588,17 @@ static char ask_merge(const struct row *row, struct find *earlier, struct find *
 	return same ? '=' : '.';
 }
 
-static void ask_all(const struct row *row, char answers[IDENTITY_COLUMNS + 1])
+enum column { HUNT, KNOWN, RETEST, FLAKY, FLAKY_KNOWN, MERGE, COLUMNS };
+
+static void ask_all(const struct row *row, char answers[COLUMNS + 1])
 {
-	answers[IDENTITY_HUNT] = ask_hunt(row, find_of(&row->earlier), find_of(&row->later));
-	answers[IDENTITY_KNOWN] = ask_hunt(row, pin_of(&row->earlier), find_of(&row->later));
-	answers[IDENTITY_RETEST] = ask_retest(row, pin_of(&row->earlier), find_of(&row->later));
-	answers[IDENTITY_FLAKY] = ask_flaky(row, find_of(&row->earlier), find_of(&row->later));
-	answers[IDENTITY_FLAKY_KNOWN] = ask_flaky_known(row, pin_of(&row->earlier), find_of(&row->later));
-	answers[IDENTITY_MERGE] = ask_merge(row, find_of(&row->earlier), find_of(&row->later));
-	answers[IDENTITY_COLUMNS] = 0;
+	answers[HUNT] = ask_hunt(row, find_of(&row->earlier), find_of(&row->later));
+	answers[KNOWN] = ask_hunt(row, pin_of(&row->earlier), find_of(&row->later));
+	answers[RETEST] = ask_retest(row, pin_of(&row->earlier), find_of(&row->later));
+	answers[FLAKY] = ask_flaky(row, find_of(&row->earlier), find_of(&row->later));
+	answers[FLAKY_KNOWN] = ask_flaky_known(row, pin_of(&row->earlier), find_of(&row->later));
+	answers[MERGE] = ask_merge(row, find_of(&row->earlier), find_of(&row->later));
+	answers[COLUMNS] = 0;
 }
 
 /* ---- tests ---- */
@@ -571,7 +608,7 @@ static void finds_are_compared(void **state)
 	size_t wrong = 0;
 
 	for (const struct row *row = rows; row < rows + ARRAY_LEN(rows); row++) {
-		char answers[IDENTITY_COLUMNS + 1];
+		char answers[COLUMNS + 1];
 
 		ask_all(row, answers);
 		if (strcmp(answers, row->expected) != 0) {
@@ -582,34 +619,91 @@ static void finds_are_compared(void **state)
 	assert_int_equal(wrong, 0);
 }
 
-/* Compares the answers in each row of the reference's table with those of the same row in the code. */
-static void the_reference_shows_the_table(void **state)
+/* Shards must join what one hunt joins, and -known must accept nothing that a retest of its pin would pass over. */
+static void commands_agree(void **state)
 {
-	static const char *const cells[] = {[SAMENESS_SKIP] = " |",
-					    [SAMENESS_DIFFERENT] = " differ |",
-					    [SAMENESS_SAME] = " same |",
-					    [SAMENESS_REPLACES] = " replaces |"};
-	FILE *page = fopen("docs/reference/same-failure.md", "r");
-	char line[512];
+	for (const struct row *row = rows; row < rows + ARRAY_LEN(rows); row++) {
+		char answers[COLUMNS + 1];
 
-	assert_non_null(page);
-	do
-		assert_non_null(fgets(line, sizeof line, page));
-	while (strcmp(line, "|---|---|---|---|---|---|---|\n") != 0);
-	for (size_t i = 0; i < identity_rule_count; i++) {
-		struct buf expected = {0};
-
-		buf_adds(&expected, "|");
-		for (size_t column = 0; column < IDENTITY_COLUMNS; column++)
-			buf_adds(&expected, cells[identity_rules[i].answers[column]]);
-		buf_adds(&expected, "\n");
-		assert_non_null(fgets(line, sizeof line, page));
-		assert_string_equal(strchr(line + 1, '|') ?: line, expected.data);
-		buf_clear(&expected);
+		ask_all(row, answers);
+		if (!row->earlier.accepted_by && !row->later.accepted_by && answers[HUNT] != answers[MERGE])
+			fail_msg("%s: a hunt and a merge differ", row->name);
+		if (answers[KNOWN] == '=' && answers[RETEST] != '=')
+			fail_msg("%s: -known accepts what a retest misses", row->name);
 	}
-	assert_non_null(fgets(line, sizeof line, page));
-	assert_string_equal(line, "\n");
-	fclose(page);
+}
+
+/* Returns the signature of a shrunk find that is like the pin. `failure` gets its symptom, and borrows the pin's. */
+static struct signature as_found(const struct find *pin, struct failure *failure)
+{
+	struct signature s = signature(pin);
+
+	*failure = pin->pinned;
+	failure->stored = false;
+	s.failure = failure;
+	return s;
+}
+
+/* Reads the pin files of a folder that may have other JSON files too. */
+static void read_pins(struct finds *pins, const char *dir)
+{
+	char *pattern = xasprintf("%s*.pin.json", dir);
+	struct err e = {0};
+	glob_t files = {0};
+
+	glob(pattern, 0, NULL, &files);
+	for (size_t i = 0; i < files.gl_pathc; i++)
+		if (finds_read_pin(pins, files.gl_pathv[i], NULL, &e) < 0)
+			fail_msg("%s", e.msg);
+	globfree(&files);
+	free(pattern);
+}
+
+/* Returns whether the two pins are among the distinct bugs that their files alone do not tell apart. */
+static bool look_alike(const struct find *a, const struct find *b)
+{
+	static const char *const sets[] = {
+		"*/isync/@(doubled|old-state).*",                   /* one glob of lose= covers both files */
+		"*/pebble/@(lost-marker|manifest-name).*",          /* one rule of -durable fixes both */
+		"*/rclone/@(empty-listing|empty-lock|no-backup).*", /* only the time of a restart differs */
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(sets); i++)
+		if (!fnmatch(sets[i], a->pin, FNM_EXTMATCH) && !fnmatch(sets[i], b->pin, FNM_EXTMATCH))
+			return true;
+	return false;
+}
+
+/* The pins of one system in examples/systems/ are distinct bugs. */
+static void pins_accept_only_their_own_failures(void **state)
+{
+	size_t pairs = 0, wrong = 0;
+	glob_t systems;
+
+	assert_int_equal(glob("examples/systems/*/", GLOB_ONLYDIR, NULL, &systems), 0);
+	for (size_t d = 0; d < systems.gl_pathc; d++) {
+		struct finds pins = {0};
+
+		read_pins(&pins, systems.gl_pathv[d]);
+		for (size_t i = 0; i < pins.n; i++)
+			for (size_t k = 0; k < pins.n; k++) {
+				struct failure failure;
+				const enum likeness likeness =
+					signature_compare(signature(pins.v[i]), as_found(pins.v[k], &failure));
+
+				pairs += i < k;
+				if (i == k ? likeness == LIKENESS_SAME
+					   : likeness == LIKENESS_DIFFERENT || look_alike(pins.v[i], pins.v[k]))
+					continue;
+				print_error("%s and %s have the likeness %d\n", pins.v[i]->pin, pins.v[k]->pin,
+					    likeness);
+				wrong++;
+			}
+		finds_clear(&pins);
+	}
+	globfree(&systems);
+	assert_true(pairs > 100);
+	assert_int_equal(wrong, 0);
 }
 
 static void places_are_stored(void **state)
@@ -648,7 +742,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(finds_are_compared),
-		cmocka_unit_test(the_reference_shows_the_table),
+		cmocka_unit_test(commands_agree),
+		cmocka_unit_test(pins_accept_only_their_own_failures),
 		cmocka_unit_test(places_are_stored),
 		cmocka_unit_test(a_replaced_symptom_is_still_reported),
 	};

@@ -1,0 +1,49 @@
+/* Two threads lose an update of a file or of a variable. The macro WORK chooses the function that races. */
+#include <assert.h>
+#include <fcntl.h>
+#include <pthread.h>
+#include <unistd.h>
+
+static int stock, orders;
+static volatile int visits;
+
+void *restock(void *arg)
+{
+	char n = 0;
+
+	pread(stock, &n, 1, 0);
+	n++, pwrite(stock, &n, 1, 0);
+	return arg;
+}
+
+void *order(void *arg)
+{
+	char n = 0;
+
+	pread(orders, &n, 1, 0);
+	n++, pwrite(orders, &n, 1, 0);
+	return arg;
+}
+
+void *visit(void *arg)
+{
+	const int n = visits;
+
+	visits = n + 1;
+	return arg;
+}
+
+int main(void)
+{
+	pthread_t a, b;
+	char x = 0, y = 0;
+
+	stock = open("stock", O_RDWR | O_CREAT | O_TRUNC, 0600);
+	orders = open("orders", O_RDWR | O_CREAT | O_TRUNC, 0600);
+	pthread_create(&a, NULL, WORK, NULL);
+	usleep(100);
+	pthread_create(&b, NULL, WORK, NULL);
+	pthread_join(a, NULL), pthread_join(b, NULL);
+	pread(stock, &x, 1, 0), pread(orders, &y, 1, 0);
+	assert(x + y + visits == 2);
+}
