@@ -97,6 +97,24 @@ void avoidance_learn_outage(struct avoidance *a, const struct plan *applied)
 			add_outage(a, entry);
 }
 
+static const char *action_of(const struct fault_spec *f)
+{
+	return f->kind->flags & KIND_ACTION ? fault_spec_text(f, "name") : NULL;
+}
+
+static bool has_action(const struct avoidance *a, const struct fault_spec *f)
+{
+	return action_of(f) && strvec_has(&a->actions, action_of(f));
+}
+
+void avoidance_learn_action(struct avoidance *a, const struct plan *plan)
+{
+	plan_each(entry, plan)
+		if (plan_mattered(entry) && plan_count_faults(plan, INT64_MAX) == 1 && action_of(&entry->spec) &&
+		    !has_action(a, &entry->spec))
+			strvec_add(&a->actions, action_of(&entry->spec));
+}
+
 bool avoidance_leaves_nothing(const struct avoidance *a, const struct plan *plan, const struct plan *given)
 {
 	plan_each(entry, plan)
@@ -156,11 +174,14 @@ void avoidance_merge(struct avoidance *into, const struct avoidance *other)
 		add_crash_point(into, entry);
 	plan_each(entry, &other->outages)
 		add_outage(into, entry);
+	for (size_t i = 0; i < other->actions.n; i++)
+		if (!strvec_has(&into->actions, other->actions.v[i]))
+			strvec_add(&into->actions, other->actions.v[i]);
 }
 
 bool avoidance_is_empty(const struct avoidance *a)
 {
-	return !a->remedy && !a->crash_points.n && !a->outages.n;
+	return !a->remedy && !a->crash_points.n && !a->outages.n && !a->actions.n;
 }
 
 void avoidance_prune(const struct avoidance *a, struct plan *plan, const struct plan *given)
@@ -172,7 +193,8 @@ void avoidance_prune(const struct avoidance *a, struct plan *plan, const struct 
 		/* power-at-sync stays, because a sequence that begins at a known crash point can show another bug. */
 		const bool may_choose_one = a->crash_points.n && fault_kind_has(f->kind, "changes");
 
-		keep[i] = !(may_choose_one || has_crash_point(a, f) || has_outage(a, f)) || plan_lookup(given, f->id);
+		keep[i] = !(may_choose_one || has_crash_point(a, f) || has_outage(a, f) || has_action(a, f)) ||
+			  plan_lookup(given, f->id);
 		all &= keep[i];
 	}
 	if (!all)
@@ -197,6 +219,8 @@ void avoidance_describe(const struct avoidance *a, struct buf *out)
 	}
 	if (a->outages.n)
 		buf_addf(&text, "%sno outages like those that the script did not survive", text.len ? ", " : "");
+	for (size_t i = 0; i < a->actions.n; i++)
+		buf_addf(&text, "%sno action `%s`", text.len ? ", " : "", a->actions.v[i]);
 	if (text.len)
 		printable_add(out, text.data, text.len);
 	buf_clear(&text);
@@ -205,6 +229,7 @@ void avoidance_describe(const struct avoidance *a, struct buf *out)
 void avoidance_clear(struct avoidance *a)
 {
 	json_decref(a->remedy);
+	strvec_clear(&a->actions);
 	plan_clear(&a->outages);
 	plan_clear(&a->crash_points);
 	*a = (struct avoidance){0};

@@ -10,6 +10,7 @@ struct avoidance {
 	json_t *remedy;           /* the options that fix the known causes (run/result/cause.h); may be NULL */
 	struct plan crash_points; /* faults that restart a node at a syscall */
 	struct plan outages;      /* outages that a script without retries did not survive; longer ones count too */
+	struct strvec actions;    /* the names of actions that cause a failure by themselves */
 };
 
 /*
@@ -28,6 +29,8 @@ void avoidance_learn_only_point(struct avoidance *a, const struct plan *applied)
  * sole effective fault of the run's plan `applied`, and names its nodes.
  */
 void avoidance_learn_outage(struct avoidance *a, const struct plan *applied);
+/* Makes later runs avoid an action, if it is the only fault of the shrunk plan. */
+void avoidance_learn_action(struct avoidance *a, const struct plan *plan);
 /*
  * Returns whether all faults that the hunt has added to the user's plan `given` are outages that *a says to avoid, so
  * that the run would test nothing without them. Returns false if the hunt has added none.
@@ -36,8 +39,8 @@ bool avoidance_leaves_nothing(const struct avoidance *a, const struct plan *plan
 void avoidance_merge(struct avoidance *into, const struct avoidance *other);
 bool avoidance_is_empty(const struct avoidance *a);
 /*
- * Removes from the plan the faults that are known to cause a failure: the outages and the restarts at crash points that
- * *a lists. The user's own faults, which are in `given`, stay.
+ * Removes from the plan the faults that are known to cause a failure: the outages, the actions and the restarts at
+ * crash points that *a lists. The user's own faults, which are in `given`, stay.
  */
 void avoidance_prune(const struct avoidance *a, struct plan *plan, const struct plan *given);
 /*

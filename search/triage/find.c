@@ -146,6 +146,8 @@ void find_explain(struct find *find)
 	if (find_symptom_is_cause(find)) /* its remedy would also hide other failures, such as lost writes */
 		return;
 	avoidance_learn(&find->avoidance, &find->record.causes, &find->record.plan);
+	if (!find->pin) /* a run with several actions would join this find, while a pin makes further runs to check */
+		avoidance_learn_action(&find->avoidance, &find->record.plan);
 	describe_avoidance(find);
 }
 

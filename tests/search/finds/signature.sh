@@ -40,7 +40,7 @@ exits 1 'but not an action that differs only in a number' \
 exits 1 '... also if the pinned action runs and does no harm' "${aimed[@]}" -action replace-1=true -known known \
 	-fault "$(run_of replace-1)" -fault "$(run_of replace-2)" sh data.sh
 
-both=(-runs 16 -faults action -action 'replace=rm -f data' -action 'upgrade=echo garbage >data' sh data.sh)
+both=(-runs 24 -faults action -action 'replace=rm -f data' -action 'upgrade=echo garbage >data' sh data.sh)
 needed_actions() { jq -rs 'map(.faults[] | capture("name=(?<name>[a-z]+)").name) | sort | join(" ")' finds.json; }
 exits 1 'a hunt with two harmful actions' "${hunt[@]}" -shard 1/1 "${both[@]}"
 equal '... has a find for each' "$(needed_actions)" 'replace upgrade'
