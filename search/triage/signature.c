@@ -95,12 +95,27 @@ static bool symptom_is_cause(struct signature s)
 
 /* ---- fixes ---- */
 
+/* Returns whether two races have a variable in common. The result is probable if the variables of one are unknown. */
+static enum likeness compare_variables(const struct cause *a, const struct cause *b)
+{
+	const json_t *x = json_object_get(a->details, "variables"), *y = json_object_get(b->details, "variables");
+
+	for (size_t i = 0; i < json_array_size(x); i++)
+		for (size_t k = 0; k < json_array_size(y); k++)
+			if (json_equal(json_array_get(x, i), json_array_get(y, k)))
+				return LIKENESS_SAME;
+	return json_array_size(x) && json_array_size(y) ? LIKENESS_DIFFERENT : LIKENESS_PROBABLE;
+}
+
 /*
  * Returns whether one remedy has made both shrunk runs pass. If only the earlier one needs -disk posix, the result is
- * false, so that a failure on a real file system is not hidden behind it.
+ * false, so that a failure on a real file system is not hidden behind it. If the program `may_be_edited`, the lines
+ * of a remedy may now hold a race on another variable.
  */
-static bool share_remedy(const struct cause *earlier, const struct cause *later)
+static bool share_remedy(const struct cause *earlier, const struct cause *later, bool may_be_edited)
 {
+	if (may_be_edited && compare_variables(earlier, later) == LIKENESS_DIFFERENT)
+		return false;
 	return earlier->key && later->key && earlier->proved && later->proved &&
 	       json_equal(earlier->remedy, later->remedy) && (!earlier->needs_posix || later->needs_posix);
 }
@@ -111,7 +126,7 @@ bool signature_shares_fix(struct signature earlier, struct signature later)
 		return false;
 	for (size_t i = 0; i < earlier.causes->n; i++)
 		for (size_t k = 0; k < later.causes->n; k++)
-			if (share_remedy(&earlier.causes->v[i], &later.causes->v[k]))
+			if (share_remedy(&earlier.causes->v[i], &later.causes->v[k], is_stored(earlier)))
 				return true;
 	/* One mishandled error can show in many ways. If the symptoms differ, the stacks must match too. */
 	return failed_calls_alike(earlier.causes, later.causes, !share_symptom(earlier, later));
@@ -160,18 +175,6 @@ static bool has_side_in(const struct cause *race, const json_t *place)
 			return true;
 	}
 	return false;
-}
-
-/* Returns whether two races have a variable in common. The result is probable if the variables of one are unknown. */
-static enum likeness compare_variables(const struct cause *a, const struct cause *b)
-{
-	const json_t *x = json_object_get(a->details, "variables"), *y = json_object_get(b->details, "variables");
-
-	for (size_t i = 0; i < json_array_size(x); i++)
-		for (size_t k = 0; k < json_array_size(y); k++)
-			if (json_equal(json_array_get(x, i), json_array_get(y, k)))
-				return LIKENESS_SAME;
-	return json_array_size(x) && json_array_size(y) ? LIKENESS_DIFFERENT : LIKENESS_PROBABLE;
 }
 
 /*
