@@ -186,7 +186,7 @@ def open_moved(b, name, verdict):
 
 
 def hunts(b):
-    open_moved(b, "hunt", "FAILED")
+    open_moved(b, "hunt", "FAIL")
     lines = [f"shop_test.go:{line}" for line in (31, 58, 74)]
     check("each find has its source line", sorted(texts(b, "h3 mark")), lines)
     check("the page begins with a list of them", texts(b, "nav a"), texts(b, ".find h3"))
@@ -198,18 +198,18 @@ def hunts(b):
     directory = text(b, "#find-3 code").split()[-1]
     b.navigate(lambda: b.press("#find-3 .links a"))
     check("its link works after the move", text(b, "#command").split()[-1], directory)
-    open_moved(b, "pass", "PASSED")
+    open_moved(b, "pass", "PASS")
     check("a pass has no find, and says what it covered", texts(b, "h3"), ["Tested", "Not tested"])
 
 
 def suites(b):
-    open_moved(b, "suite", "UNKNOWN")
+    open_moved(b, "suite", "INCONCLUSIVE")
     check("a suite lists all tests", texts(b, ".result"), ["always failing", "not runnable", "passed"])
     b.click("#shown a")
     check("a test leads to its find", text(b, "#shown a") in text(b, ".find:target"))
     b.navigate(lambda: b.press(".links a"))
     check("and that to its run", text(b, "#verdict"), "FAIL")
-    open_moved(b, "large", "UNKNOWN")
+    open_moved(b, "large", "INCONCLUSIVE")
     check(
         "the document has few of 25,000 rows", [text(b, "#range"), len(texts(b, ".name"))], ["1\u2013100 of 25000", 100]
     )
