@@ -4,6 +4,10 @@
 #include <pthread.h>
 #include <unistd.h>
 
+#ifndef WORK
+#define WORK restock
+#endif
+
 static int stock, orders;
 static volatile int visits;
 
