@@ -201,8 +201,10 @@ static void each_definition(Dwarf_Die *parent, unsigned depth, struct line_row *
 		if (tag != DW_TAG_subprogram && may_define_functions(tag))
 			each_definition(&die, depth + 1, row, fn, ctx);
 		else if (tag == DW_TAG_subprogram && !dwarf_hasattr(&die, DW_AT_declaration) &&
-			 !dwarf_decl_line(&die, &row->at.line) && (row->at.path = dwarf_decl_file(&die)))
+			 !dwarf_decl_line(&die, &row->at.line) && (row->at.path = dwarf_decl_file(&die))) {
+			row->defined = die_text(&die, DW_AT_linkage_name) ?: die_text(&die, DW_AT_name);
 			fn(ctx, row);
+		}
 	} while (!dwarf_siblingof(&die, &die));
 }
 

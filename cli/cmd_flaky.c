@@ -38,6 +38,7 @@ static const struct option changed_options[] = {
 	{"json", .help = "write one JSON object per test; - is standard output"},
 	{"junit", .help = "write JUnit XML, with one test case per test"},
 	{"v", .help = "show the output of each hunt and of its runs"},
+	{"unreached", .flags = OPTION_REFUSED, .help = "use simrun hunt on one test"},
 	{"finds", .flags = OPTION_REFUSED, .help = "use -json, which has the finds of each test"},
 	{"fault-counts", .flags = OPTION_REFUSED, .help = "use simrun hunt on one test"},
 	{"catalog", .flags = OPTION_REFUSED, .help = "use simrun hunt on one test"},

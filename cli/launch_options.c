@@ -56,6 +56,10 @@ int launch_parse(struct launch *l, int argc, char **argv, struct err *e)
 	}
 	if (!rc && o->trace_path && strcmp(o->trace_path, "-") != 0)
 		rc = err_set(e, 0, "all tasks would write the one file of -trace; give only the level");
+	if (!rc && o->unreached_path)
+		rc = err_set(
+			e, 0,
+			"all tasks would write the one file of -unreached; with -coverage, the page has the functions");
 	if (!rc) {
 		l->command = argv[0];
 		take_words(l, table, argc - 1, argv + 1);

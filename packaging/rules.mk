@@ -34,7 +34,7 @@ $(B)/write-schema: $(wildcard tools/schemas/*.[ch]) $(B)/libsimrun.a
 	$(call say,CC $@)
 	$(Q)$(CC) $(filter-out -MMD -MP,$(ALLCFLAGS)) $(LDFLAGS) -o $@ $(filter-out %.h,$^) $(LIBS)
 
-SCHEMAS := $(patsubst %,$(B)/%.schema.json,config pin result find flaky why check catalog syscalls)
+SCHEMAS := $(patsubst %,$(B)/%.schema.json,config pin result find unreached flaky why check catalog syscalls)
 $(SCHEMAS): $(B)/%.schema.json: $(B)/write-schema tools/schemas/types.txt
 	@rm -f $@
 	$(Q)$^ $* >$@

@@ -164,6 +164,7 @@ bool reporter_end_files(struct reporter *r)
 		render_junit(&r->document, &xml);
 	ok = report_file_end(&r->junit, &xml);
 	ok = report_file_end(&r->finds, &r->document.finds_json) && ok;
+	ok = report_file_end(&r->unreached, &r->document.unreached_json) && ok;
 	buf_clear(&xml);
 	return ok && !r->page_lost;
 }

@@ -8,8 +8,10 @@
 #include <string.h>
 
 enum { BRANCHES_MAX = 4, OUTPUT_MAX = 3, QUOTATION_COLUMNS = 200 };
-/* A passing hunt has twelve lines: BRIEF_LINES, the count of runs, the path of the page and the verdict. */
+/* A pass has BRIEF_LINES before its page and its verdict. It gets more rather than cut "explored:" to too few. */
 enum { BRIEF_LINES = 9, EXPLORED_LEAST = 3 };
+/* How many of the functions that never ran a pass names, and how many it does with -v. */
+enum { UNREACHED_NAMED = 3, UNREACHED_LISTED = 20 };
 
 #define ROW(label) FORM(label, .column = sizeof "survived:", .fit = CONSOLE_WRAP)
 #define ITEM FORM(.indent = 2, .fit = CONSOLE_WRAP)
@@ -135,6 +137,7 @@ void reporter_pass_brief(const struct reporter *r, struct console_text *out)
 
 	add_survived(r, &head);
 	availability_text(&r->availability, &head);
+	unreached_text(&r->reach.unreached, UNREACHED_NAMED, &tail);
 	add_untested(r, &tail);
 	reporter_pass_advice(r, &tail);
 	used = MIN(head.n + tail.n, (size_t)(BRIEF_LINES - EXPLORED_LEAST));
@@ -147,10 +150,20 @@ void reporter_pass_brief(const struct reporter *r, struct console_text *out)
 
 void reporter_pass_advice(const struct reporter *r, struct console_text *out)
 {
+	struct buf wider = {0};
+
 	for (size_t i = 0; i < r->pass.notes.n; i++)
 		console_add(out, FORM("note:", .fit = CONSOLE_WRAP), "%s", r->pass.notes.v[i]);
 	if (!r->pass.next_command.len)
 		return;
+	if (unreached_advice(&r->reach.unreached, &wider)) {
+		console_add(out, FORM("next:", .colour = CONSOLE_BOLD, .fit = CONSOLE_WRAP), "%s", wider.data);
+		if (r->pass.has_untried)
+			console_add(out, FORM(.column = sizeof "next:"), "for the untried faults: %s",
+				    r->pass.next_command.data);
+		buf_clear(&wider);
+		return;
+	}
 	console_add(out, FORM("next:", .colour = CONSOLE_BOLD), "%s", r->pass.next_command.data);
 	console_add(out, FORM(.column = sizeof "next:", .fit = CONSOLE_WRAP), "because %s", r->pass.next_reason);
 }
@@ -204,6 +217,7 @@ void reporter_pass_lists(const struct reporter *r, struct console_text *out)
 
 	reach_text_counts(reach, true, &text);
 	add_line(out, &text);
+	unreached_text(&reach->unreached, UNREACHED_LISTED, out);
 	outages_text(&reach->outages, "", &text);
 	add_line(out, &text);
 	add_errors(out, &reach->unnoticed, EXCUSE_NONE, "exceptions that the test did not notice");

@@ -52,6 +52,7 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 	}
 	if (report_file_open(&r->junit, o->junit_path, is_hunt, e) < 0 ||
 	    report_file_open(&r->finds, o->finds_path, is_hunt, e) < 0 ||
+	    report_file_open(&r->unreached, o->unreached_path, false, e) < 0 ||
 	    page_files_open(&r->page, o->html_path, is_hunt, e) < 0)
 		return -1;
 	if (reach_open(&r->reach, o->coverage_path, o->cfg.covers_lines && (o->coverage_path || is_hunt), e) < 0)
@@ -284,6 +285,7 @@ bool reporter_clear(struct reporter *r)
 	strvec_clear(&r->auto_nodes);
 	report_file_clear(&r->junit);
 	report_file_clear(&r->finds);
+	report_file_clear(&r->unreached);
 	page_files_clear(&r->live_page);
 	document_clear(&r->document);
 	page_files_clear(&r->page);

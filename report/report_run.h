@@ -41,6 +41,7 @@ struct pass_facts {
 	struct strvec notes;         /* sentences that even the short form shows */
 	struct buf next_command;
 	const char *next_reason; /* static; it follows the word "because" */
+	bool has_untried; /* that command has faults that this hunt has not tried, and is not just a larger sample */
 };
 
 struct reporter {
@@ -59,7 +60,7 @@ struct reporter {
 	/* Where the report goes. */
 	FILE *raw;  /* standard output or error */
 	FILE *json; /* NULL: none */
-	struct report_file junit, finds;
+	struct report_file junit, finds, unreached;
 	struct page_files page;
 	struct page_files live_page; /* of a hunt without -html */
 	bool announces_page;         /* a stored find gets the command a page without -html too, and its path is printed */
@@ -131,7 +132,7 @@ void reporter_announce(struct reporter *r, const struct trial *t);
 void reporter_position(struct reporter *r, const struct buf *position);
 /* Writes the file of -coverage. Returns `status`, or that of an error if a command that has passed gets no lines. */
 int reporter_write_coverage(struct reporter *r, int status);
-/* Writes the files of -junit and -finds, for reporter_clear(). Returns false if one of them, or the page, was lost. */
+/* Writes the files of -junit, -finds and -unreached, for reporter_clear(). Returns false if one of them, or the page, was lost. */
 bool reporter_end_files(struct reporter *r);
 /* Closes; false when output was lost (a full disk). */
 bool reporter_clear(struct reporter *r);

@@ -12,13 +12,14 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { ENTRY_MAX = 24 << 20, GO_MOD_MAX = 1 << 20 };
+enum { ENTRY_MAX = 32 << 20, GO_MOD_MAX = 1 << 20 };
 /* A larger program would add about a tenth to a hunt of a minute, or more (bench/coverage.sh). */
 enum { DEFAULT_LINES_MAX = 40000 };
 
-/* An entry of the cache. The lines, the blocks, the marks, the name and the sources follow it. */
+/* An entry of the cache. The lines, the blocks, the marks, the byte is_tested, the symbols, the name and the sources
+ * follow it. */
 struct entry {
-	uint64_t gap, size, nlines, nblocks, nsources;
+	uint64_t gap, size, nlines, nblocks, nsources, names_size;
 };
 
 /* Supervisors inherit this. */
@@ -118,7 +119,9 @@ static struct line_program view(const struct entry *e)
 	p.lines = (const void *)(e + 1);
 	p.blocks = (const void *)(p.lines + p.nlines);
 	p.marks = (void *)(p.blocks + p.nblocks);
-	p.name = (const char *)(p.marks + p.nlines);
+	p.is_tested = p.marks + p.nlines;
+	p.names = (const char *)(p.is_tested + 1);
+	p.name = p.names + e->names_size;
 	p.sources = p.name + strlen(p.name) + 1;
 	return p;
 }
@@ -130,7 +133,7 @@ static enum line_gap scan_file(struct code_map *m, struct line_scan *scan)
 	if (package_in_native(m, 0, NULL))
 		return LINES_NO_SOURCES;
 	line_scan(m, locate, scan);
-	if (scan->nblocks * sizeof *scan->blocks + scan->nlines * sizeof *scan->lines > ENTRY_MAX)
+	if (scan->nblocks * sizeof *scan->blocks + scan->nlines * sizeof *scan->lines + scan->names.len > ENTRY_MAX)
 		return LINES_TOO_MANY;
 	if (store.by_default && scan->nlines > DEFAULT_LINES_MAX)
 		return LINES_NOT_BY_DEFAULT;
@@ -148,6 +151,7 @@ static void add_entry(struct code_map *m, const struct memo_key *key)
 	e.nlines = scan.nlines;
 	e.nblocks = scan.nblocks;
 	e.nsources = scan.sources.n;
+	e.names_size = scan.names.len;
 	buf_add(&b, &e, sizeof e);
 	if (e.nlines) {
 		buf_add(&b, scan.lines, e.nlines * sizeof *scan.lines);
@@ -155,6 +159,9 @@ static void add_entry(struct code_map *m, const struct memo_key *key)
 		memset(buf_reserve(&b, e.nlines), LINE_NOT_RUN, e.nlines);
 		b.len += e.nlines;
 	}
+	buf_addc(&b, 0);
+	if (e.names_size)
+		buf_add(&b, scan.names.data, e.names_size);
 	buf_add(&b, basename(m->path), strlen(basename(m->path)) + 1);
 	for (size_t i = 0; i < e.nsources; i++)
 		buf_add(&b, scan.sources.v[i], strlen(scan.sources.v[i]) + 1);

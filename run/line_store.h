@@ -26,7 +26,7 @@ enum line_gap {
 	LINE_GAPS
 };
 
-/* One executable file. It never changes, apart from its marks. */
+/* One executable file. It never changes, apart from its marks and `is_tested`. */
 struct line_program {
 	enum line_gap gap;
 	uint64_t size;
@@ -34,6 +34,9 @@ struct line_program {
 	const struct code_line *lines;
 	const struct line_block *blocks;
 	atomic_uchar *marks; /* an enum line_mark for each line */
+	atomic_uchar
+		*is_tested;  /* a node under test or the driver has mapped it, and it is no small tool of the system */
+	const char *names;   /* as in struct line_scan */
 	const char *name;    /* without its directory */
 	const char *sources; /* their paths, each ending with a NUL */
 };

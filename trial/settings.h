@@ -53,6 +53,7 @@ struct run_options {
 	const char *json_path; /* "-": standard output; NULL: none */
 	const char *junit_path; /* NULL: none */
 	const char *finds_path; /* NULL: none */
+	const char *unreached_path; /* likewise */
 	const char *html_path;  /* NULL: none */
 	const char *coverage_path; /* NULL: none */
 	bool coverage_off;      /* -coverage off */

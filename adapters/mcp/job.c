@@ -35,12 +35,13 @@ static _Noreturn void exec_command(const struct mcp_job *job, const struct mcp_t
 	/* The commands that simrun prints must work in any directory. */
 	char *self = strchr(program_invocation_name, '/') ? realpath(program_invocation_name, NULL) : NULL;
 	struct strvec words = {0};
-	char json_path[32], **argv;
+	char json_path[32], unreached_path[32], **argv;
 
 	dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
 	dup2(mcp_tool_executes(tool) ? job->output : job->printed, STDOUT_FILENO);
 	dup2(job->printed, STDERR_FILENO);
 	fcntl(job->objects, F_SETFD, 0);
+	fcntl(job->unreached, F_SETFD, 0);
 	if (directory && chdir(directory) < 0) {
 		dprintf(STDERR_FILENO, "simrun: cannot change directory to '%s': %s\n", directory, strerror(errno));
 		_exit(STATUS_HARNESS);
@@ -51,7 +52,8 @@ static _Noreturn void exec_command(const struct mcp_job *job, const struct mcp_t
 	if (mcp_tool_executes(tool))
 		rundir_check(rundir_find(json_string_value(json_object_get(args, "run")) ?: ""), &(struct err){0});
 	snprintf(json_path, sizeof json_path, "/proc/self/fd/%d", job->objects);
-	mcp_tool_words(tool, args, json_path, &words);
+	snprintf(unreached_path, sizeof unreached_path, "/proc/self/fd/%d", job->unreached);
+	mcp_tool_words(tool, args, json_path, unreached_path, &words);
 	argv = xnewn(char *, words.n + 2);
 	argv[0] = self ? self : program_invocation_name;
 	memcpy(argv + 1, words.v, words.n * sizeof *argv);
@@ -83,7 +85,7 @@ static pid_t fork_stoppable(void)
 
 static void close_files(const struct mcp_job *job)
 {
-	const int fds[] = {job->pidfd, job->printed, job->output, job->objects};
+	const int fds[] = {job->pidfd, job->printed, job->output, job->objects, job->unreached};
 
 	for (size_t i = 0; i < ARRAY_LEN(fds); i++)
 		if (fds[i] >= 0)
@@ -105,9 +107,10 @@ int mcp_job_start(struct mcp_job *job, const struct mcp_tool *tool, const json_t
 				.pidfd = -1,
 				.printed = memfd_create("printed", MFD_CLOEXEC),
 				.output = memfd_create("output", MFD_CLOEXEC),
+				.unreached = memfd_create("unreached", MFD_CLOEXEC),
 				.objects = memfd_create("objects", MFD_CLOEXEC)};
 	signal(SIGCHLD, SIG_DFL); /* if it is ignored, the kernel discards the exit status */
-	if (job->printed >= 0 && job->output >= 0 && job->objects >= 0)
+	if (job->printed >= 0 && job->output >= 0 && job->objects >= 0 && job->unreached >= 0)
 		job->pid = fork_stoppable();
 	if (!job->pid)
 		exec_command(job, tool, args);
@@ -225,6 +228,7 @@ void mcp_job_finish(struct mcp_job *job, struct mcp_outcome *outcome)
 	read_objects(job);
 	if (job->line.len)
 		mcp_tally_add(&job->tally, job->line.data, job->line.len);
+	job->tally.unreached = json_loadfd(job->unreached, 0, NULL);
 	outcome->tally = job->tally;
 	outcome->printed = read_text(job->printed);
 	outcome->output = read_text(job->output);

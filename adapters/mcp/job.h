@@ -9,8 +9,8 @@
 
 struct mcp_job {
 	pid_t pid;
-	int pidfd;                    /* readable when the process has ended */
-	int printed, output, objects; /* files in memory */
+	int pidfd;                               /* readable when the process has ended */
+	int printed, output, objects, unreached; /* files in memory */
 	off_t objects_read;
 	struct buf line; /* the start of an object that is still being written */
 	struct mcp_tally tally;

@@ -188,8 +188,9 @@ static json_t *tell_search(const json_t *args, const struct mcp_tally *tally)
 
 	json_array_foreach(tally->finds, i, run)
 		json_array_append_new(failures, stored_failure(run, json_string_value(json_object_get(run, "run_folder"))));
-	return json_pack("{s:I, s:I, s:I, s:o, s:o}", "runs", tally->objects, "passed", passed(tally), "inconclusive",
-			 inconclusive(tally), "failures", failures, "properties", properties(&tally->properties));
+	return json_pack("{s:I, s:I, s:I, s:o, s:o, s:O*}", "runs", tally->objects, "passed", passed(tally), "inconclusive",
+			 inconclusive(tally), "failures", failures, "properties", properties(&tally->properties),
+			 "unreached", tally->unreached);
 }
 
 static json_t *tell_tests(const json_t *args, const struct mcp_tally *tally)
@@ -373,7 +374,8 @@ static const struct mcp_tool tools[] = {
 		check_params, tell_check, CHECKS, NULL, NULL},
 	{"simrun_hunt", "hunt",
 	 "Looks for bugs in an unmodified program, or a script that starts a cluster. Chooses faults and thread switches by itself, and "
-	 "learns from each run. Reports each distinct failure, shrunk, with its run directory, and says what was and was not tested.",
+	 "learns from each run. Reports each distinct failure, shrunk, with its run directory, and says what was and was not tested. "
+	 "Its member unreached has the functions that never ran and the waits that never ended, with their source lines.",
 	 hunt_params, tell_search, CHECKS, "report", NULL},
 	{"simrun_flaky", "flaky",
 	 "Finds the flaky tests of a suite of go test, cargo test, pytest or another runner. It first builds and lists the tests outside "
@@ -526,11 +528,16 @@ int mcp_tool_check(const struct mcp_tool *t, const json_t *args, struct err *e)
 	return 0;
 }
 
-void mcp_tool_words(const struct mcp_tool *t, const json_t *args, const char *json_path, struct strvec *words)
+void mcp_tool_words(const struct mcp_tool *t, const json_t *args, const char *json_path, const char *unreached_path,
+		    struct strvec *words)
 {
 	bool needs_json = t->style != UTILITY;
 
 	strvec_add(words, t->command);
+	if (t->params == hunt_params) {
+		strvec_add(words, "-unreached");
+		strvec_add(words, unreached_path);
+	}
 	for (const struct param *p = t->params; p->name; p++) {
 		const json_t *v = json_object_get(args, p->name);
 		bool last = p->kind == TEXTS && !p->option;

@@ -29,8 +29,12 @@ json_t *mcp_tools_list(void);
 const struct mcp_tool *mcp_tool_find(const char *name);
 /* Returns 0, or -1 with *e if the arguments do not match the tool's schema. */
 int mcp_tool_check(const struct mcp_tool *t, const json_t *args, struct err *e);
-/* The words of the command, "run", "-seeds", "1-20", …, with its objects going to json_path. The arguments are checked. */
-void mcp_tool_words(const struct mcp_tool *t, const json_t *args, const char *json_path, struct strvec *words);
+/*
+ * The words of the command, "run", "-seeds", "1-20", …, with its objects going to json_path, and a hunt's -unreached to
+ * unreached_path. The arguments are checked.
+ */
+void mcp_tool_words(const struct mcp_tool *t, const json_t *args, const char *json_path, const char *unreached_path,
+		    struct strvec *words);
 /* NULL if the tool is a command of simrun. */
 mcp_builtin *mcp_tool_builtin(const struct mcp_tool *t);
 /* Whether the standard output and the exit status are those of a command that the caller gave. */

@@ -78,6 +78,7 @@ void mcp_tally_release(struct mcp_tally *t)
 	json_decref(t->last);
 	json_decref(t->failures);
 	json_decref(t->finds);
+	json_decref(t->unreached);
 	json_decref(t->test_counts);
 	json_decref(t->tests);
 	tally_clear(&t->runs);

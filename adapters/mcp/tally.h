@@ -14,6 +14,7 @@ struct mcp_tally {
 	json_t *failures;     /* the first runs that neither passed nor were inconclusive */
 	json_t *finds;        /* the first of those that have a run directory */
 	struct coverage properties;
+	json_t *unreached; /* what -unreached of a hunt has written; or NULL */
 	/* The objects of simrun flaky are tests, and count only here. */
 	json_t *test_counts; /* by result */
 	json_t *tests;       /* the first that neither passed nor were skipped; the command writes the worst first */

@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "binary/code/code_role.h"
 #include "binary/code/code_scan.h"
+#include "binary/code/file_calls.h"
 #include "binary/code/package.h"
 
 #include <fnmatch.h>
@@ -20,6 +21,7 @@
 struct row {
 	uint64_t address;
 	uint32_t source, number;
+	const char *defined; /* of a definition: its function, or NULL */
 };
 
 enum { FOREIGN = 1, FIRST_SOURCE };
@@ -34,6 +36,7 @@ struct scan {
 	struct map foreign_folders;   /* of Go: the hashes of the directories of the library and of packages */
 	struct map definition_of;     /* of Go: the hash of a function's name -> 1 + its index in `definitions` */
 	struct map line_of;           /* line_key() -> 1 + the index of the line */
+	struct file_calls calls;
 	struct row *rows, *definitions;
 	size_t nrows, ndefinitions;
 };
@@ -64,7 +67,7 @@ static bool is_own(const struct scan *s, const struct line_row *row, const char 
 		return code_own_in_native(NULL, path) && !is_of_sdk(path) &&
 		       !package_in_native(s->m->debug ?: s->m, row->address, path);
 	return !map_get(&s->foreign_folders, folder_key(path)) && code_own_in_go(function, path) &&
-	       !package_in_go(s->m, function, path);
+	       !package_in_go(s->m, function, path) && fnmatch("simrun[./]*", function, 0) != 0; /* the Go SDK */
 }
 
 static uintptr_t add_source(struct scan *s, const struct line_row *row)
@@ -96,6 +99,7 @@ static void add_go_definition(struct scan *s, const char *function, struct row r
 	if (known) {
 		s->definitions[known - 1].number = MIN(s->definitions[known - 1].number, row.number);
 	} else if (!strstr(function, ".func") && !strstr(function, "-range")) { /* closures */
+		row.defined = function;
 		ARRAY_APPEND(s->definitions, s->ndefinitions, row);
 		map_put(&s->definition_of, key, (void *)s->ndefinitions);
 	}
@@ -113,10 +117,10 @@ static bool add_row(void *ctx, const struct line_row *from)
 	}
 	if (source < FIRST_SOURCE) {
 		if (from->at.function)
-			ARRAY_APPEND(s->rows, s->nrows, (struct row){from->address, no_source, 0});
+			ARRAY_APPEND(s->rows, s->nrows, (struct row){from->address, .source = no_source});
 		return false;
 	}
-	row = (struct row){from->address, (uint32_t)(source - FIRST_SOURCE), (uint32_t)from->at.line};
+	row = (struct row){from->address, (uint32_t)(source - FIRST_SOURCE), (uint32_t)from->at.line, from->defined};
 	if (row.address)
 		ARRAY_APPEND(s->rows, s->nrows, row);
 	else
@@ -167,7 +171,7 @@ static void add_block(struct scan *s, uint64_t offset, const struct row *row)
 	uintptr_t line = (uintptr_t)map_get(&s->line_of, line_key(row->source, row->number));
 
 	if (!line) {
-		ARRAY_APPEND(out->lines, out->nlines, (struct code_line){row->source, row->number, false});
+		ARRAY_APPEND(out->lines, out->nlines, (struct code_line){row->source, .number = row->number});
 		line = out->nlines;
 		map_put(&s->line_of, line_key(row->source, row->number), (void *)line);
 	}
@@ -186,6 +190,7 @@ static const struct row *add_function(struct scan *s, const struct code_function
 	const struct row *end = s->rows + s->nrows;
 	const uint64_t offset = (uint64_t)(f->bytes - s->m->unwind.data);
 	const struct row *open = NULL;
+	uintptr_t line = 0; /* 1 + the index of the latest own line, to which inlined code of a library belongs */
 	struct code_body b = {0};
 	uint64_t block = 0;
 
@@ -197,9 +202,13 @@ static const struct row *add_function(struct scan *s, const struct code_function
 			block = i->address;
 		for (; row < end && row->address <= i->address; row++) {
 			open = row->address == i->address && row->source != no_source ? row : NULL;
-			if (open)
-				add_block(s, offset + block - f->address, open);
+			if (!open)
+				continue;
+			add_block(s, offset + block - f->address, open);
+			line = (uintptr_t)map_get(&s->line_of, line_key(open->source, open->number));
 		}
+		if (line)
+			file_calls_add(&s->calls, f, i, (uint32_t)line - 1);
 		if (open && s->m->go.n && i->branch_target)
 			add_block(s, offset + block - f->address, open);
 	}
@@ -209,24 +218,59 @@ static const struct row *add_function(struct scan *s, const struct code_function
 	return row;
 }
 
+/* Adds the symbol to the scan's names, and returns 1 + its offset; or 0 for NULL. */
+static uint32_t add_name(struct line_scan *out, const char *symbol)
+{
+	const size_t offset = out->names.len;
+
+	if (!symbol)
+		return 0;
+	buf_add(&out->names, symbol, strlen(symbol) + 1);
+	return (uint32_t)offset + 1;
+}
+
+static void mark_file_calls(struct scan *s)
+{
+	file_calls_end(&s->calls);
+	for (const struct file_call *c = s->calls.v; c < s->calls.v + s->calls.n; c++) {
+		struct code_line *line = &s->out->lines[c->line];
+		struct code_function callee;
+
+		line->changes_files |= c->changes_files;
+		if (c->is_to_own && !line->callee && code_map_find(s->m, c->target, &callee))
+			line->callee = add_name(s->out, code_map_name(s->m, &callee));
+	}
+	file_calls_clear(&s->calls);
+}
+
 /* The first lines of a function may have no code. */
 static void mark_definitions(struct scan *s)
 {
 	enum { HEAD_LINES_MAX = 100 };
+	struct map named_from = {0}; /* 1 + the index of a line -> the number of the definition that has named it */
 
 	for (const struct row *d = s->definitions; d < s->definitions + s->ndefinitions; d++) {
+		struct code_line *first;
 		uintptr_t line = 0;
 
 		for (uint32_t k = 0; k < HEAD_LINES_MAX && !line; k++)
 			line = (uintptr_t)map_get(&s->line_of, line_key(d->source, d->number + k));
-		if (line)
-			s->out->lines[line - 1].begins_function = true;
+		if (!line)
+			continue;
+		first = &s->out->lines[line - 1];
+		first->begins_function = true;
+		/* A function without code, such as an unused one, must not lend its name to the next one. */
+		if (d->defined && d->number > (uintptr_t)map_get(&named_from, line)) {
+			first->function = add_name(s->out, d->defined);
+			map_put(&named_from, line, (void *)(uintptr_t)d->number);
+		}
 	}
+	map_clear(&named_from);
 }
 
 void line_scan(struct code_map *m, source_locator *locate, struct line_scan *out)
 {
-	struct scan s = {.m = m, .locate = locate, .out = out};
+	struct scan s = {.m = m, .locate = locate, .out = out, .calls.map = m};
 	struct code_function f;
 
 	*out = (struct line_scan){0};
@@ -239,6 +283,7 @@ void line_scan(struct code_map *m, source_locator *locate, struct line_scan *out
 	for (const struct row *row = s.rows; row < s.rows + s.nrows;)
 		row = code_map_find(m, row->address, &f) ? add_function(&s, &f, row) : row + 1;
 	mark_definitions(&s);
+	mark_file_calls(&s);
 	map_clear(&s.source_of_pointer);
 	map_clear(&s.source_of_name);
 	map_clear(&s.foreign_folders);
@@ -251,6 +296,7 @@ void line_scan(struct code_map *m, source_locator *locate, struct line_scan *out
 void line_scan_clear(struct line_scan *scan)
 {
 	strvec_clear(&scan->sources);
+	buf_clear(&scan->names);
 	free(scan->lines);
 	free(scan->blocks);
 	*scan = (struct line_scan){0};

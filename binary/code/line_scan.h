@@ -5,6 +5,7 @@
 #ifndef BINARY_CODE_LINE_SCAN_H
 #define BINARY_CODE_LINE_SCAN_H
 
+#include "base/buf.h"
 #include "base/strvec.h"
 #include "binary/code/code_map.h"
 
@@ -12,6 +13,10 @@ struct code_line {
 	uint32_t source; /* an index of line_scan.sources */
 	uint32_t number;
 	bool begins_function; /* it is the first line with code of a function that is no closure */
+	bool changes_files;   /* by a call that file_calls.h recognises */
+	/* The next two are 1 + an offset in line_scan.names, or 0. */
+	uint32_t function; /* the symbol of the function that it begins */
+	uint32_t callee;   /* that of the program's function through which it changes files */
 };
 
 /* A thread that reaches this offset of the file executes the line before it can branch or wait. */
@@ -24,6 +29,7 @@ struct line_scan {
 	struct strvec sources;
 	struct code_line *lines;
 	struct line_block *blocks; /* by offset, which several may share */
+	struct buf names;          /* symbols, each ending with a NUL */
 	size_t nlines, nblocks;
 	bool has_refused; /* a source file was left out because of `locate` */
 };

@@ -135,6 +135,7 @@ void document_rewind(struct document *d, size_t ntests)
 	buf_clear(&d->page.explored);
 	buf_clear(&d->page.reached);
 	buf_clear(&d->finds_json);
+	buf_clear(&d->unreached_json);
 	d->nfinds = 0;
 	d->ntests = ntests;
 	d->tested = d->untested = (struct strvec){0};

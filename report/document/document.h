@@ -151,7 +151,8 @@ struct document {
 	struct document_runs others;    /* that neither passed nor failed, or that were looked for */
 	struct progress progress;
 	struct document_page page;
-	struct buf finds_json; /* the lines of -finds */
+	struct buf finds_json;     /* the lines of -finds */
+	struct buf unreached_json; /* the line of -unreached */
 };
 
 /* Returns the word by which the document counts runs: "run" or "seed". */
@@ -166,7 +167,7 @@ bool document_folds(const struct document *d, const struct document_find *find);
 
 typedef void text_visitor(void *ctx, char *text);
 /*
- * Visits each plain text of the document that is neither NULL nor static. That leaves out the HTML and `finds_json`.
+ * Visits each plain text of the document that is neither NULL nor static. That leaves out the HTML and the JSON.
  * The same walk frees the texts, so a new member that it lacks shows as a leak, and does not just stay unmasked.
  */
 void document_each_text(struct document *d, text_visitor *visit, void *ctx);

@@ -10,12 +10,23 @@
 
 static const char *const gap_names[LINE_GAPS] = {"", "stripped", "no-sources", "interpreted", "too-many", "large"};
 
-static void add_gap(struct line_table *t, const char *name, enum line_gap why, uint64_t size)
+const char *line_gap_reason(enum line_gap why)
+{
+	static const char *const reasons[LINE_GAPS] = {[LINES_STRIPPED] = "no line table",
+						       [LINES_NO_SOURCES] = "sources not found",
+						       [LINES_INTERPRETED] = "interpreted",
+						       [LINES_TOO_MANY] = "too many lines",
+						       [LINES_NOT_BY_DEFAULT] = "large, so only with -coverage FILE"};
+
+	return reasons[why];
+}
+
+static void add_gap(struct line_table *t, const char *name, enum line_gap why, uint64_t size, bool is_tested)
 {
 	for (size_t i = 0; i < t->ngaps; i++)
 		if (!strcmp(t->gaps[i].name, name))
 			return;
-	ARRAY_APPEND(t->gaps, t->ngaps, (struct table_gap){xstrdup(name), why, size});
+	ARRAY_APPEND(t->gaps, t->ngaps, (struct table_gap){xstrdup(name), why, size, is_tested});
 }
 
 /*
@@ -60,6 +71,9 @@ static void join_lines(struct table_file *f)
 		} else {
 			last->mark = MAX(last->mark, f->lines[i].mark);
 			last->begins_function |= f->lines[i].begins_function;
+			last->changes_files |= f->lines[i].changes_files;
+			last->function = last->function ?: f->lines[i].function;
+			last->callee = last->callee ?: f->lines[i].callee;
 		}
 	}
 	f->n = kept;
@@ -109,14 +123,17 @@ static void add_program(void *table, const struct line_program *p)
 	const char *path = p->sources;
 
 	if (p->gap && (p->gap == LINES_TOO_MANY || p->gap == LINES_NOT_BY_DEFAULT || !strstr(p->name, ".so")))
-		add_gap(t, p->name, p->gap, p->size);
+		add_gap(t, p->name, p->gap, p->size, *p->is_tested);
 	for (size_t i = 0; i < p->nsources; i++, path += strlen(path) + 1)
 		add_file(t, path);
 	for (size_t i = 0; i < p->nlines; i++) {
 		const struct code_line *line = &p->lines[i];
 		struct table_file *f = &t->files[first + line->source];
 
-		ARRAY_APPEND(f->lines, f->n, (struct table_line){line->number, p->marks[i], line->begins_function});
+		ARRAY_APPEND(f->lines, f->n,
+			     (struct table_line){line->number, p->marks[i], line->begins_function, line->changes_files,
+						 line->function ? p->names + line->function - 1 : NULL,
+						 line->callee ? p->names + line->callee - 1 : NULL});
 	}
 }
 
@@ -124,7 +141,7 @@ void line_table_add_store(struct line_table *t)
 {
 	line_store_each(add_program, t);
 	if (memo_is_full())
-		add_gap(t, "further programs", LINES_TOO_MANY, 0);
+		add_gap(t, "further programs", LINES_TOO_MANY, 0, false);
 	sort_and_merge(t);
 }
 
@@ -132,6 +149,20 @@ void line_table_add_store(struct line_table *t)
 
 static const char mark_letters[] = "nfrNFR"; /* not run, after a fault, run */
 enum { MARKS = LINE_WITHOUT_FAULT + 1 };
+
+/* Returns [index of the line, whether it changes files, function, callee] for each line that has any of those. */
+static json_t *symbols_json(const struct table_file *f)
+{
+	json_t *all = json_array();
+
+	for (const struct table_line *line = f->lines; line < f->lines + f->n; line++)
+		if (line->function || line->changes_files)
+			json_array_append_new(all, json_pack("[I, b, o?, o?]", (json_int_t)(line - f->lines),
+							     line->changes_files,
+							     line->function ? json_exact(line->function) : NULL,
+							     line->callee ? json_exact(line->callee) : NULL));
+	return all;
+}
 
 json_t *line_table_json(const struct line_table *t)
 {
@@ -143,11 +174,11 @@ json_t *line_table_json(const struct line_table *t)
 		for (const struct table_line *line = f->lines; line < f->lines + f->n; line++)
 			buf_addf(&text, "%" PRIu32 "%c", line->number,
 				 mark_letters[line->mark + MARKS * line->begins_function]);
-		json_array_append_new(files, json_pack("[o, s]", json_exact(f->path), text.data));
+		json_array_append_new(files, json_pack("[o, s, o]", json_exact(f->path), text.data, symbols_json(f)));
 	}
 	for (const struct table_gap *g = t->gaps; g < t->gaps + t->ngaps; g++)
-		json_array_append_new(
-			gaps, json_pack("[o, s, I]", json_exact(g->name), gap_names[g->why], (json_int_t)g->size));
+		json_array_append_new(gaps, json_pack("[o, s, I, b]", json_exact(g->name), gap_names[g->why],
+						      (json_int_t)g->size, g->is_tested));
 	buf_clear(&text);
 	return json_pack("{s:o, s:o}", "files", files, "gaps", gaps);
 }
@@ -161,7 +192,35 @@ static void parse_lines(struct table_file *f, const char *text)
 
 		if (!letter || !number || number > UINT32_MAX)
 			return;
-		ARRAY_APPEND(f->lines, f->n, (struct table_line){(uint32_t)number, code % MARKS, code >= MARKS});
+		ARRAY_APPEND(f->lines, f->n,
+			     (struct table_line){(uint32_t)number, code % MARKS, .begins_function = code >= MARKS});
+	}
+}
+
+/* Returns a copy of the symbol that the table owns, or NULL if `j` is no text. */
+static const char *keep_symbol(struct line_table *t, const json_t *j)
+{
+	char *symbol = json_exact_text(j);
+
+	if (!symbol)
+		return NULL;
+	strvec_add(&t->symbols, symbol);
+	free(symbol);
+	return t->symbols.v[t->symbols.n - 1];
+}
+
+static void parse_symbols(struct line_table *t, const struct table_file *f, const json_t *all)
+{
+	const json_t *row;
+
+	for (size_t i = 0; (row = json_array_get(all, i)); i++) {
+		const size_t at = (size_t)json_integer_value(json_array_get(row, 0));
+
+		if (at >= f->n)
+			continue;
+		f->lines[at].changes_files = json_is_true(json_array_get(row, 1));
+		f->lines[at].function = keep_symbol(t, json_array_get(row, 2));
+		f->lines[at].callee = keep_symbol(t, json_array_get(row, 3));
 	}
 }
 
@@ -173,8 +232,12 @@ void line_table_add_json(struct line_table *t, const json_t *j)
 		char *path = json_exact_text(json_array_get(json_array_get(files, i), 0));
 		const char *lines = json_string_value(json_array_get(json_array_get(files, i), 1));
 
-		if (path && lines)
-			parse_lines(add_file(t, path), lines);
+		if (path && lines) {
+			struct table_file *f = add_file(t, path);
+
+			parse_lines(f, lines);
+			parse_symbols(t, f, json_array_get(json_array_get(files, i), 2));
+		}
 		free(path);
 	}
 	for (size_t i = 0; i < json_array_size(gaps); i++) {
@@ -184,7 +247,8 @@ void line_table_add_json(struct line_table *t, const json_t *j)
 
 		for (enum line_gap k = LINES_STRIPPED; name && why && k < LINE_GAPS; k++)
 			if (!strcmp(why, gap_names[k]))
-				add_gap(t, name, k, (uint64_t)json_integer_value(json_array_get(gap, 2)));
+				add_gap(t, name, k, (uint64_t)json_integer_value(json_array_get(gap, 2)),
+					json_is_true(json_array_get(gap, 3)));
 		free(name);
 	}
 	sort_and_merge(t);
@@ -217,5 +281,6 @@ void line_table_clear(struct line_table *t)
 		free(t->gaps[i].name);
 	free(t->files);
 	free(t->gaps);
+	strvec_clear(&t->symbols);
 	*t = (struct line_table){0};
 }

@@ -10,7 +10,8 @@
 struct table_line {
 	uint32_t number;
 	enum line_mark mark;
-	bool begins_function;
+	bool begins_function, changes_files;
+	const char *function, *callee; /* symbols as in struct code_line, or NULL; the store or the table owns them */
 };
 
 struct table_file {
@@ -24,15 +25,19 @@ struct table_gap {
 	char *name;
 	enum line_gap why;
 	uint64_t size;
+	bool is_tested; /* as in struct line_program */
 };
 
 struct line_table {
 	struct table_file *files; /* by path */
 	struct table_gap *gaps;   /* the largest program first, since a test's shell commands are small */
+	struct strvec symbols;    /* those that came from JSON */
 	size_t nfiles, ngaps;
 	uint64_t count[LINE_WITHOUT_FAULT + 1]; /* of lines, by mark */
 };
 
+/* Returns why a program has no line coverage, in a few words. */
+const char *line_gap_reason(enum line_gap why);
 /* Adds the coverage that this command's runs have collected (run/line_store.h) to the table. */
 void line_table_add_store(struct line_table *t);
 /* Adds the coverage in the JSON of line_table_json() to the table. The JSON is untrusted; damaged parts are skipped. */

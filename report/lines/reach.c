@@ -31,6 +31,7 @@ void reach_add_run(struct reach *r, const struct trial *t)
 	observed_view(&t->res.observed, &seen);
 	if (outcome_of(&t->res) == OUTCOME_PASSED)
 		outages_add(&r->outages, &seen);
+	unreached_add_run(&r->unreached, &seen);
 	unnoticed_add(&r->unnoticed, t, &r->outages, &r->output);
 }
 
@@ -42,6 +43,7 @@ void reach_end(struct reach *r)
 	if (r->takes_lines)
 		line_table_add_store(&r->table);
 	branches_find(&r->table, &r->branches);
+	unreached_find(&r->unreached, &r->table);
 	rare_output_end(&r->output);
 }
 
@@ -73,6 +75,7 @@ void reach_clear(struct reach *r)
 {
 	if (r->file)
 		fclose(r->file);
+	unreached_clear(&r->unreached);
 	branches_clear(&r->branches);
 	line_table_clear(&r->table);
 	rare_output_clear(&r->output);
@@ -119,11 +122,6 @@ void reach_text_missing(const struct reach *r, struct buf *out)
 
 void reach_text_gaps(const struct reach *r, struct buf *out)
 {
-	static const char *const reasons[LINE_GAPS] = {[LINES_STRIPPED] = "no line table",
-						       [LINES_NO_SOURCES] = "sources not found",
-						       [LINES_INTERPRETED] = "interpreted",
-						       [LINES_TOO_MANY] = "too many lines",
-						       [LINES_NOT_BY_DEFAULT] = "large, so only with -coverage FILE"};
 	static const enum line_gap order[] = {LINES_TOO_MANY, LINES_NOT_BY_DEFAULT, LINES_NO_SOURCES, LINES_INTERPRETED,
 					      LINES_STRIPPED};
 	const char *separator = "no line coverage of ";
@@ -141,7 +139,7 @@ void reach_text_gaps(const struct reach *r, struct buf *out)
 		if (n > GAP_NAMES_MAX)
 			buf_addf(out, " and %zu more", n - GAP_NAMES_MAX);
 		if (n)
-			buf_addf(out, " (%s)", reasons[order[k]]);
+			buf_addf(out, " (%s)", line_gap_reason(order[k]));
 		separator = n ? "; " : separator;
 	}
 }

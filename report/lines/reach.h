@@ -5,6 +5,7 @@
 #include "base/err.h"
 #include "report/lines/branches.h"
 #include "report/lines/rare_output.h"
+#include "report/lines/unreached.h"
 #include "report/pass/explored.h"
 #include "report/pass/unnoticed.h"
 
@@ -15,6 +16,7 @@ struct reach {
 	FILE *file;
 	struct line_table table;
 	struct branches branches;
+	struct unreached unreached;
 	struct rare_output output;
 	struct request_table requests;
 	struct outages outages;
@@ -30,8 +32,8 @@ int reach_open(struct reach *r, const char *path, bool takes_lines, struct err *
  */
 void reach_add_run(struct reach *r, const struct trial *t);
 /*
- * Collects the line coverage, and finds the uncovered branches and the rare output. Call it after the last run; further
- * calls do nothing.
+ * Collects the line coverage, and finds the uncovered branches and functions, and the rare output. Call it after the
+ * last run; further calls do nothing.
  */
 void reach_end(struct reach *r);
 /* Writes and closes the file of -coverage, if there is one. Returns 0, or -1 with *e. */

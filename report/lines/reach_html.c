@@ -124,6 +124,7 @@ static void add_output(const struct rare_output *output, struct buf *out)
 
 void reach_html(const struct reach *r, struct buf *out)
 {
+	unreached_html(&r->unreached, out);
 	requests_html(&r->requests, &r->outages, out);
 	unnoticed_html(&r->unnoticed, "unnoticed", "Exceptions that the test did not notice", out);
 	add_lines(r, out);

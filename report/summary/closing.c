@@ -357,6 +357,7 @@ void closing_mask(struct document *d)
 	masking_apply(&d->page.explored, MASK_MARKUP);
 	masking_apply(&d->page.reached, MASK_MARKUP);
 	masking_apply(&d->finds_json, MASK_JSON);
+	masking_apply(&d->unreached_json, MASK_JSON);
 }
 
 /* ---- the whole document ---- */
@@ -380,6 +381,7 @@ void closing_end(struct reporter *r, const struct tally *tally)
 		add_totals(r, tally, &d->part[PART_NOTES]);
 	add_verdict(r, tally);
 	describe_page(r, &r->reach);
+	unreached_json(&r->reach.unreached, &d->unreached_json);
 	closing_mask(d);
 }
 

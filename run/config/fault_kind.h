@@ -48,6 +48,7 @@ enum fault_need {
 	NEED_BUGGIFY_SITES,
 	NEED_OTHER_NODES,
 	NEED_NAME, /* its clients find its address by name */
+	NEED_LOOKUPS, /* it looks up names while it is running */
 };
 
 /* What was done, counted where it was done. */

@@ -127,8 +127,7 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "slow-link", .group = FAULT_NETWORK, .level = LEVEL_LIGHT, .flags = KIND_WINDOW,
 		.help = "packets take longer",
-		.phrase = "packets{links} take {delay} longer[ (plus up to {jitter} of jitter)]"
-			  "[ and are limited to {bandwidth} per second]{for}",
+		.phrase = "packets{links} take {delay} longer[ (jitter: {jitter})][ and are limited to {bandwidth} per second]{for}",
 		.params = {FROM, TO, NODES, TIME("delay", 0, 3600 * SEC, 1 * MS, 1 * SEC, 100 * MS, "how much longer"),
 			   TIME("jitter", 0, 3600 * SEC, 1, 200 * MS, 0, "maximum additional random delay"),
 			   {.name = "bandwidth", .type = FV_BYTES, .min = 0, .max = 1ll << 40, .def = 0,
@@ -261,6 +260,7 @@ const struct fault_kind fault_kinds[] = {
 		.params = {WHOSE, CHANCE(50, 100, 100, "how likely each"), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "open+openat+openat2+connect+sendto+sendmsg+sendmmsg+write+writev",
+		.weight = 1, .need = NEED_LOOKUPS,
 	},
 
 	/* ---- calls ---- */
@@ -384,17 +384,16 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "fsync-error", .group = FAULT_DISKS, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW | KIND_DISK,
 		.help = "writeback fails: fsync reports the error once, and the dirty pages are marked clean",
-		.phrase = "{call:a sync} fails with {errno}"
-			  "{evict:| (its pages leave the cache)| (its pages leave the cache at the restart)}{p}{for}",
-		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), ERRNO(EIO), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER), FAILING_DISK, EVICT},
+		.phrase = "{call:a sync} fails with {errno}{evict:| (pages are evicted)| (pages are evicted at the restart)}{p}{for}",
+		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), ERRNO(EIO), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER),
+			   FAILING_DISK, EVICT},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "fsync+fdatasync+msync",
 	},
 	{
 		.name = "fsync-lie", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW | KIND_DISK,
 		.help = "fsync reports success but makes nothing durable",
-		.phrase = "{call:a sync} makes nothing durable"
-			  "{what:| (only for files)| (only for directories)| (only for O_DSYNC)| (only for mappings)}{p}{for}",
+		.phrase = "{call:a sync} makes nothing durable{what:| in files| in directories| with O_DSYNC| in mappings}{p}{for}",
 		.params = {WHOSE, CHANCE(10, 100, 100, "how likely each"),
 			   {.name = "what", .type = FV_WORD, .to = 0, .words = "all|files|directories|dsync|mappings",
 			    .help = "fsync of files or of directories, writes through O_DSYNC, msync"},

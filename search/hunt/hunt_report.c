@@ -175,7 +175,7 @@ static void describe_search(struct hunt *h, struct reporter *r, struct buf *out)
 	if (!h->o->watcher) /* the command of a suite's test does not work alone */
 		r->pass.next_reason = next_hunt_command(
 			h->o, &r->faults, learns || tally->done < FEW_RUNS || explored_is_thin(&scope.explored),
-			&r->pass.next_command);
+			&r->pass.has_untried, &r->pass.next_command);
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
 	if (verbose || !tally_bad(tally))
 		pace_describe_expenses(&h->pace, out);

@@ -10,6 +10,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/disk/latency.h"
 #include "tracer/fault/call_place.h"
+#include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/observe/observer.h"
 #include "tracer/vfs/realfile.h"
@@ -53,8 +54,13 @@ void observe_timeout(const struct call *c, int64_t ns)
 
 void observe_wait(const struct call *c)
 {
-	if (c->tries == 1 && timer_armed(&c->thread->deadline))
-		observe_timeout(c, c->thread->deadline.at_ns - c->k->clock.now_ns);
+	const int64_t ns = c->thread->deadline.at_ns - c->k->clock.now_ns;
+
+	if (c->tries != 1 || !timer_armed(&c->thread->deadline))
+		return;
+	observe_timeout(c, ns);
+	if (c->sim->observer)
+		long_waits_begin(&c->sim->observer->long_waits, c, ns);
 }
 
 /* `setting` points to a struct itimerspec or itimerval, whose second half is the time to the first expiry. */
@@ -204,6 +210,21 @@ static void observe_send(struct call *c, const struct node *n, struct file *f)
 		true);
 }
 
+/*
+ * Notes whether the node looks up a name while it is running. Lookups in its first second do not count, because many
+ * correct servers refuse to start if those fail.
+ */
+static void note_lookup(struct call *c, const struct node *n)
+{
+	struct observed_node *on = &c->sim->observer->node[n->index];
+	const bool may_look_up =
+		(c->row->flags & (SYSF_OPEN_ARG1 | SYSF_OPEN_ARG2)) || c->nr == SYS_connect || c->nr == SYS_sendto;
+
+	if (may_look_up && !on->looks_up_names && samples_races(c->sim) && !node_is_dependency(n) &&
+	    sim_elapsed_ns(c->sim) - on->first_ns >= NS_PER_S)
+		on->looks_up_names = fault_concerns_names(c);
+}
+
 /* ---- all syscalls ---- */
 
 static void note_progress(struct sim *s, struct node *n)
@@ -237,6 +258,8 @@ void observe_call(struct call *c)
 	if (!c->row || n->index >= OBSERVED_NODES_MAX)
 		return;
 	note_progress(c->sim, n);
+	long_waits_end(&o->long_waits, c, &o->node[n->index]);
+	note_lookup(c, n);
 	startup_call(&o->startup, c);
 	observer_note_zones(c);
 	observe_timer(c);

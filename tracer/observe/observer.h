@@ -7,6 +7,7 @@
 #include "run/config/fault_match.h"
 #include "run/observed.h"
 #include "tracer/observe/expense_watch.h"
+#include "tracer/observe/long_waits.h"
 #include "tracer/observe/startup.h"
 
 struct node;
@@ -26,6 +27,7 @@ struct observer {
 	bool driver_has_forked;
 	struct startup_watch startup;
 	struct expense_watch expenses;
+	struct long_waits long_waits;
 	struct map opened_zones; /* by thread: the name of the zone whose file it has just opened */
 	struct rng rng;          /* for samples */
 };

@@ -6,11 +6,15 @@
 #include "binary/code/code_role.h"
 #include "binary/simrun_note.h"
 #include "run/line_store.h"
+#include "tracer/core/nodehost.h"
 #include "tracer/patch/state.h"
 #include "tracer/sandbox/files.h"
 #include "tracer/vfs/vfs.h"
 
 #include <limits.h>
+
+/* A smaller program of the distribution, such as sleep or curl, is taken to serve the test. */
+enum { TOOL_BYTES_MAX = 1 << 20 };
 
 /* A mapping with breakpoints. A forked child shares its parent's list, so the entries last until the run ends. */
 struct covered_mapping {
@@ -27,7 +31,7 @@ static bool takes_coverage(const struct sim *s)
 }
 
 /* A file that is not the program's own has no blocks. */
-static const struct line_program *program_of(struct sim *s, int fd)
+static const struct line_program *program_of(struct sim *s, int fd, bool is_dependency)
 {
 	static const struct line_program none;
 	struct line_program *p;
@@ -41,8 +45,10 @@ static const struct line_program *program_of(struct sim *s, int fd)
 		return p;
 	p = xnew(struct line_program);
 	map_put(&s->patch->line_programs, code_file_id(&st), p);
-	if (vfs_fd_path(s, fd, path) > 0 && code_own_file(path) && !tool_is_simrun(fd))
-		line_store_add(path, fd, p);
+	if (vfs_fd_path(s, fd, path) <= 0 || !code_own_file(path) || tool_is_simrun(fd) || !line_store_add(path, fd, p))
+		return p;
+	if (!is_dependency && (p->size >= TOOL_BYTES_MAX || !code_of_distribution(path)))
+		*p->is_tested = true;
 	return p;
 }
 
@@ -114,7 +120,7 @@ void line_coverage_mapped(struct task *t, int host_fd, uint64_t off, uint64_t le
 
 	if (!takes_coverage(t->sim))
 		return;
-	m.program = program_of(t->sim, host_fd);
+	m.program = program_of(t->sim, host_fd, node_is_dependency(t->thread->proc->node));
 	if (!m.program->nblocks || !set_breakpoints(t, &m))
 		return;
 	patch->covered = xmemdup(&m, sizeof m);

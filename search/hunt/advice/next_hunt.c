@@ -86,18 +86,19 @@ static void add_options(const char *options, const struct buf *kinds, struct buf
 }
 
 const char *next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool is_incomplete,
-			      struct buf *out)
+			      bool *has_untried, struct buf *out)
 {
 	const struct run_options *o = &hunt->run;
 	struct buf further = {0};
 	struct run_options program = *o;
 	const char *reason = is_incomplete
-				     ? "the search ended before it had tried everything; the report lists the rest"
+				     ? "the search ended before it had tried everything"
 				     : "a hunt is only a sample, and a longer one tries more timings and combinations";
 	char stall[32];
 
 	if (!is_incomplete)
 		further_faults(&o->faults, faults, &further);
+	*has_untried = is_incomplete || further.len;
 	shell_quote(out, program_invocation_name);
 	buf_adds(out, " hunt ");
 	add_options(o->repro.len ? o->repro.data : "", &further, out);

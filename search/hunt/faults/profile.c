@@ -138,6 +138,8 @@ static bool meets_need_of_kind(const struct profile *p, unsigned kind, unsigned 
 		return p->seen.run.buggify_calls > 0;
 	case NEED_NAME:
 		return n->is_movable;
+	case NEED_LOOKUPS:
+		return n->looks_up_names;
 	case NEED_OTHER_NODES:
 		return node && profile_peers(p, kind, node);
 	default:
@@ -216,6 +218,9 @@ static void find_targets(struct profile *p, unsigned kind, const struct fault_co
 	const struct fault_setting *set = &options->kind[kind];
 	const int pinned = fault_param_index(&fault_kinds[kind], "node", 4);
 	const double weight = profile_kind_weight(options, kind);
+	/* A node that the user has named may be moved, and the user may want the lookups of a start-up to fail. */
+	const bool is_asked_for = (fault_kinds[kind].need == NEED_NAME && set->param[pinned].set) ||
+				  (fault_kinds[kind].need == NEED_LOOKUPS && set->on);
 
 	if (weight == 0 && allows_for_stores(options, kind))
 		find_store_targets(p, kind);
@@ -228,8 +233,7 @@ static void find_targets(struct profile *p, unsigned kind, const struct fault_co
 					       ? !strcmp(set->param[pinned].lo.text, n->name)
 					       : kind_set_has(n->kinds, kind);
 
-		if (is_target &&
-		    (meets_need_of_kind(p, kind, i) || (fault_kinds[kind].need == NEED_NAME && set->param[pinned].set)))
+		if (is_target && (meets_need_of_kind(p, kind, i) || is_asked_for))
 			p->targets[kind] |= 1ull << i;
 	}
 	if (p->targets[kind] && p->seen.run.last_ns > p->seen.run.first_ns)

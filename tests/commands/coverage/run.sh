@@ -86,7 +86,7 @@ passing_hunt() {
 	exits 0 'a hunt without coverage' simrun hunt -fault-counts -runs 2 -coverage off -known 'my pins' -max-stall 5ms -j 1 ./test.sh
 	says 'the next command keeps the known finds and the limits' "^next: simrun hunt .*-known 'my pins' -max-stall 5ms -j 1 "
 	silent 'it has no lines' 'source lines|line coverage'
-	silent 'its page replaces the last one' store.c .simrun/passed.html
+	silent 'its page replaces the last one' 'store.c</code>' .simrun/passed.html
 }
 
 rare_output() {

@@ -63,10 +63,10 @@ writes result point run -seed 3 -explore crashes:2 "${store[@]}"
 writes result mutation mutate -seed 4 "${power[@]}" sh store.sh 'sync data'
 writes result symptoms shrink seed-1
 writes why inevitable why -samples 2 -moments 4 seed-1
-writes result behaviours hunt -runs 20 -shrink 0 -faults power -shard 1/1 -shard-dir "$work/hunt" "${store[@]}"
+writes result behaviours hunt -unreached "$json/unreached" -runs 20 -shrink 0 -faults power -shard 1/1 -shard-dir "$work/hunt" "${store[@]}"
 writes result shard merge -finds "$json/finds" "$work/hunt"
 says 'merge writes the faults of a find' '"faults":\["power' "$json/finds"
-outputs+=(-find "$json/finds")
+outputs+=(-find "$json/finds" -unreached "$json/unreached")
 exits 0 'a pin file of a power loss' simrun pin seed-1.shrunk power.pin.json
 jq '{"$schema": "pin.schema.json"} + .' power.pin.json >named.pin.json
 writes result chosen_as retest -runs 4 named.pin.json

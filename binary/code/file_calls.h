@@ -1,0 +1,36 @@
+/*
+ * Finds the calls in a program's own code that change files, directly or through its other functions. It knows the
+ * functions of the C, C++, Rust and Go libraries by their names. It cannot follow function pointers, and does not count
+ * write(), which may as well go to a socket.
+ */
+#ifndef BINARY_CODE_FILE_CALLS_H
+#define BINARY_CODE_FILE_CALLS_H
+
+#include "binary/code/code_scan.h"
+
+struct file_call {
+	uint64_t caller, target; /* the addresses of functions; the target is 0 for an imported one */
+	uint32_t line;           /* as given to file_calls_add() */
+	bool changes_files;
+	bool is_to_own; /* it does so through a function of the program; file_calls_end() sets this */
+};
+
+/* All zero but for `map` at first. */
+struct file_calls {
+	struct code_map *map;
+	struct file_call *v;
+	size_t n;
+	struct map slots; /* the address of an entry of the GOT -> its Elf64_Rela */
+	struct map known; /* the address of a function or of such an entry -> whether its name says that it changes
+			     files */
+	bool has_slots;
+};
+
+/* Records the instruction of function `f` if it is a call. */
+void file_calls_add(struct file_calls *calls, const struct code_function *f, const struct code_insn *insn,
+		    uint32_t line);
+/* Marks the calls of the functions that change files through the recorded calls. */
+void file_calls_end(struct file_calls *calls);
+void file_calls_clear(struct file_calls *calls);
+
+#endif
