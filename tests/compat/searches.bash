@@ -69,7 +69,7 @@ merged() { # BINARY DIR
 	run "$1" merge -json "$work/reports/merged.json" "$2"
 	echo "status $status"
 	jq -c '[.seed, .verdict, .class, .determinism_hash, .run_folder]' "$work/reports/merged.json"
-	grep -oE '^(PASS|FAIL|INCONCLUSIVE)  |^reproduce: ' "$out" | uniq
+	grep -om 1 '^reproduce: ' "$out"
 }
 
 journals() { # NAME STATUS COMMAND ARGS...
