@@ -11,7 +11,7 @@
 /* Without -available, measurements and hunts assume this bound. */
 #define USUAL_AVAILABLE_NS INT64_C(30000000000)
 
-/* The guests' variables that age a store: the number of writes in set-up, and the least time from the first to the load. */
+/* The guests' variables that age a store: its writes in set-up, and the least time from the first to the load. */
 #define FILL_VARIABLE "SIMRUN_FILL"
 #define AGE_VARIABLE "SIMRUN_AGE"
 #define AGE_WHILE_CHEAP_TEXT "auto"

@@ -49,7 +49,7 @@ struct aged {
 
 	struct store_age age;
 	struct strvec untested;
-	uint64_t all_runs, runs;   /* that have started: of the hunt, and of the aged search */
+	uint64_t all_runs, runs;    /* that have started: of the hunt, and of the aged search */
 	uint64_t others_cost, cost; /* of the finished runs of the other searches, and of the aged one */
 };
 
@@ -226,7 +226,8 @@ static void give_up_for_sameness(struct aged *a, const struct fill_progress *fil
 	if (has_own_client(a))
 		buf_adds(&why, "the set-up ignores " FILL_VARIABLE ", or its writes cause no new file operation");
 	else
-		buf_addf(&why, "%" PRId64 " writes and an age of %s caused no new file operation", fill->writes, length);
+		buf_addf(&why, "%" PRId64 " writes and an age of %s caused no new file operation", fill->writes,
+			 length);
 	give_up(a, why.data);
 	buf_clear(&why);
 }

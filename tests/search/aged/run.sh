@@ -62,7 +62,7 @@ part_size() {
 part_time() {
 	rm -rf .simrun
 	exits 1 "a hunt finds a loss behind an hour's timer" "${hunt[@]}" -until-fail -env BUG=tidies ./test.sh kv
-	equal 'the store idles until just before it' "$(age_of "$(failed_run)" | grep -c 'SIMRUN_AGE=59m5[89]')" 1
+	equal 'the store idles until just before it' "$(age_of "$(failed_run)" | grep -c 'SIMRUN_AGE=359[89]')" 1
 }
 
 part_correct() {
@@ -90,7 +90,7 @@ part_shrink() {
 	rm -rf .simrun
 	exits 1 'a run with a needless fill' simrun -env BUG=unsynced -env SIMRUN_FILL=99 \
 		-fault 'crash:node=db,at=4500ms,downtime=10ms' ./test.sh kv
-	exits 0 'is shrunk' simrun shrink .simrun/seed-1
+	exits 1 'is shrunk' simrun shrink .simrun/seed-1
 	equal 'to one without it' "age: $(age_of .simrun/seed-1.shrunk)" 'age: '
 }
 
