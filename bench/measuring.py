@@ -29,7 +29,7 @@ KIND_GROUPS = {
         *("reset", "half-close", "lost-message", "backlog", "full"),
     },
     "restart": {"crash", "crash-at-change", "stop"},
-    "power": {"power", "power-at-change", "power-at-sync"},
+    "power": {"power", "power-at-change", "power-at-sync", "crash-points"},
     "disk": {"disk-error", "disk-full", "fsync-error"},
     "clock": {"clock-jump", "clock-strobe", "clock-drift"},
 }

@@ -108,7 +108,7 @@ static bool raise_shared_limit(struct engine *en, struct trial *t)
 
 static bool is_cut_short(const struct trial *t)
 {
-	return (t->cfg.ends_after_recovery && t->res.stopped) || t->res.shutdown == SHUTDOWN_SKIPPED;
+	return t->res.shutdown == SHUTDOWN_SKIPPED;
 }
 
 /*
@@ -151,7 +151,7 @@ static void seek_workload_end(const struct engine *en, struct job *job)
 	cfg->until_calls = 0;
 	cfg->check_ns = cfg->until_ns = 0;
 	cfg->guest_out = cfg->guest_err = -1;
-	cfg->verbose = cfg->shows_early_deaths = cfg->ends_after_recovery = false;
+	cfg->verbose = cfg->shows_early_deaths = false;
 }
 
 /* Takes the answer from the run of seek_workload_end(), and gives the job its own configuration again. */
@@ -207,13 +207,12 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 		cfg->until_calls = 0; /* only the whole run can be a find */
 	} else if (is_cut_short(&job->trial) && (outcome_of(res) != OUTCOME_PASSED || res->matched_output)) {
 		/* A replay would go on, so only the whole run can be a find. */
-		cfg->ends_after_recovery = cfg->ends_at_verdict = false;
+		cfg->ends_at_verdict = false;
 	} else if (res->later_epoch_s) { /* it met a file that is newer than its date */
 		cfg->epoch_s = res->later_epoch_s;
 		cfg->epoch_follows = ++job->date_restarts < DATE_RESTARTS_MAX;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else {
-		res->ended_early = cfg->ends_after_recovery && res->stopped && !res->too_costly;
 		cfg->until_calls = 0;
 		if (res->too_costly)
 			snprintf(res->no_evidence, sizeof res->no_evidence,

@@ -50,7 +50,7 @@ struct tally {
 				  */
 	uint64_t stopped, warned; /* runs with EXCUSE_STOP; and with EXCUSE_WARNING or EXCUSE_POLICY */
 	uint64_t invalid, gave_up, unchecked, empty; /* the undecided runs, by the four reasons of OUTCOME_UNDECIDED */
-	uint64_t ended_early;                        /* passes that run_config.ends_after_recovery has stopped */
+	uint64_t ended_early;                        /* passes with run_result.ended_early, from older journals */
 	uint64_t idle;                               /* timeouts that were found idle before the wall-clock limit */
 	uint64_t horizons;                           /* runs that reached the virtual time limit */
 	uint64_t controls, faulted, affected;        /* `affected`: a fault had an effect */

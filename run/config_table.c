@@ -359,7 +359,6 @@ const struct config_row config_table[] = {
 	{"survey", ROW_UNRECORDED | ROW_BRANCH, .option = {NUMBER_IN(CFG, survey, 0, INT32_MAX)}},
 	{"survey_scope", ROW_UNRECORDED | ROW_BRANCH, .option = {NUMBER_IN(CFG, survey_scope, 0, SURVEY_RECOVERY)}},
 	{"survey_from_ns", ROW_UNRECORDED | ROW_BRANCH, .option = {TIME_IN(CFG, survey_from_ns, 0, INT64_MAX)}},
-	{"ends_after_recovery", ROW_UNRECORDED | ROW_BRANCH, .option = {FLAG_IN(CFG, ends_after_recovery)}},
 	{"brief_stacks", ROW_UNRECORDED | ROW_BRANCH, .option = {FLAG_IN(CFG, brief_stacks)}},
 	{"omits_waits", ROW_UNRECORDED | ROW_BRANCH, .option = {FLAG_IN(CFG, omits_waits)}},
 	{"check_ns", ROW_UNRECORDED | ROW_BRANCH, .option = {TIME_IN(CFG, check_ns, 0, INT64_MAX)}},

@@ -12,8 +12,8 @@
 
 enum survey_scope {
 	SURVEY_ALL,      /* every point of the run */
-	SURVEY_SAMPLE,   /* the first points of each class from survey_from_ns on, and ever fewer of the later ones */
-	SURVEY_RECOVERY, /* a smaller sample, of the nodes that restart after survey_from_ns */
+	SURVEY_RECOVERY, /* of the nodes that restart after survey_from_ns, the first points of each class and a few
+			    later ones */
 };
 
 struct crash_point {
@@ -29,7 +29,6 @@ struct crash_point {
 	bool after;        /* the point is after it */
 	char node[64], call[24];
 	char pattern[64]; /* for path=; empty if the syscall concerns no file */
-	char changed[64]; /* the same for the file of the newest pending operation */
 	char where[80];   /* with SURVEY_ALL: the trigger, by a count of syscalls */
 	size_t size;      /* of the record, with the path and padding */
 	char path[];      /* may be empty */

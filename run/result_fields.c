@@ -46,6 +46,7 @@ const struct result_field result_fields[] = {
 	{BUFFER(idle_faults)},
 	{BUFFER(disks)},
 	{BUFFER(survey)},
+	{BUFFER(crash_pairs)},
 	{BUFFER(links)},
 	{BUFFER(dependencies)},
 	{BUFFER(conversation)},

@@ -119,7 +119,6 @@ struct run_config {
 	unsigned survey;         /* points at which power could be lost are listed, with so many states: run_result.survey; 0: no */
 	enum survey_scope survey_scope;
 	int64_t survey_from_ns;  /* since the start */
-	bool ends_after_recovery; /* with SURVEY_RECOVERY: the run stops once the restarted node has answered a few requests */
 	bool brief_stacks;       /* nobody reads the result's stacks, so they need no JavaScript */
 	bool omits_waits;        /* a liveness failure does not say where the threads wait */
 	int64_t check_ns;        /* the run ends there with run_result.failed_early if a node is dead; 0: no such check */
@@ -249,6 +248,7 @@ struct run_result {
 	struct buf postmortem;   /* of a failed run: the JSON object of tracer/debug/postmortem.h, or empty; owned */
 	bool test_was_read;      /* a guest has read run_config.test or .test_order */
 	struct buf stores;       /* a struct store_profile, or empty; owned */
+	struct buf crash_pairs;  /* an array of struct crash_pair: see run/config/plan/crash_pairs.h; owned */
 	struct buf survey;       /* see run/crash_points.h; owned */
 	struct buf host_changes; /* files and directories that it opened and the host had changed after `since`, one per line; owned */
 	struct buf digests;      /* "path xxh3" of every executed binary, one per line, sorted; owned */
@@ -264,8 +264,8 @@ struct run_result {
 	char last_line[256];     /* of class exit: the last line that the node printed */
 	struct buf observed;     /* see observed.h; owned */
 	enum setup_state setup;
-	bool stopped;            /* at until_ns or until_event, or by ends_after_recovery, before its end */
-	bool ended_early;        /* by the last of those; the engine sets it */
+	bool stopped;            /* at until_ns or until_event, before its end */
+	bool ended_early;        /* only in stored results: a hunt stopped the run once a restarted node had answered */
 	bool failed_early;       /* at run_config.check_ns; only its symptoms count, and it does not replay */
 	bool too_costly;         /* it has stopped at run_config.until_calls */
 	uint64_t storm_waits;    /* very short waits in long loops, as there would be without -throttle */

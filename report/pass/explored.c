@@ -10,8 +10,9 @@ static const struct {
 } rows[EXPLORED_ROWS] = {
 	[EXPLORED_LINES] = {"source lines ran", ""},
 	[EXPLORED_REQUESTS] = {"request faults tried", " (ways to lose, delay or fail a type of request to a server)"},
-	[EXPLORED_CRASHES] = {"crash points tried", " (places between file operations; many crashes hit the same one)"},
-	[EXPLORED_RECOVERY] = {"crash points in recovery tried", " (a second crash while a server restarts)"},
+	[EXPLORED_CRASHES] = {"crash points seen so far were tried",
+			      " (each is a file operation with one way to fail)"},
+	[EXPLORED_RECOVERY] = {"crash points seen in recovery were tried", " (a second crash while a server restarts)"},
 	[EXPLORED_SWITCHES] = {"thread switch points tried", " (places where threads access the same memory)"},
 };
 

@@ -10,8 +10,8 @@
 enum explored_row {
 	EXPLORED_LINES,
 	EXPLORED_REQUESTS, /* pairs of a class of messages and a fault */
-	EXPLORED_CRASHES,  /* classes of crash points */
-	EXPLORED_RECOVERY, /* classes of crash points while a node recovers from a crash */
+	EXPLORED_CRASHES,  /* pairs of a class of crash points and a variant of fault */
+	EXPLORED_RECOVERY, /* the same while a node recovers from a crash */
 	EXPLORED_SWITCHES, /* instructions with conflicting accesses of threads */
 	EXPLORED_ROWS,
 };

@@ -96,7 +96,7 @@ enum fault_effect {
 };
 const char *fault_effect_name(enum fault_effect e); /* "processes_killed" */
 
-enum { FAULT_PARAMS_MAX = 11, KIND_EFFECTS_MAX = 4 };
+enum { FAULT_PARAMS_MAX = 15, KIND_EFFECTS_MAX = 4 };
 
 struct fault_kind {
 	const char *name;

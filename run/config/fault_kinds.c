@@ -4,6 +4,7 @@
 #include "fsfaults/selector.h"
 #include "run/config/fault_config.h"
 #include "run/config/kind_set.h"
+#include "run/config/plan/crash_pairs.h"
 #include "run/config/plan/kind_settings.h"
 
 #include <errno.h>
@@ -389,6 +390,7 @@ const struct fault_kind fault_kinds[] = {
 			   FAILING_DISK, EVICT},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "fsync+fdatasync+msync",
+		.store_weight = 1,
 	},
 	{
 		.name = "fsync-lie", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW | KIND_DISK,
@@ -646,6 +648,13 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "the action `{name}` runs for {node}",
 		.params = {{.name = "name", .type = FV_TEXT, .required = true, .help = "the NAME of an -action"}, NODE},
 		.effects = {EFFECT_ACTIONS_STARTED, EFFECT_ACTIONS_SUCCEEDED, EFFECT_ACTIONS_FAILED, EFFECTS},
+	},
+	{
+		.name = "crash-points", .group = FAULT_RUN, .level = LEVEL_NAMED, .flags = GENERATOR | KIND_DISK,
+		.help = "restarts and disk errors at the least tried pairs of a crash point and a variant",
+		.phrase = "nodes get faults at up to {pairs} of their least tried crash points",
+		.params = CRASH_POINTS_PARAMS,
+		.effects = {EFFECT_FAULTS_CHOSEN, EFFECTS},
 	},
 };
 

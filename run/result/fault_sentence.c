@@ -262,8 +262,17 @@ static void add_chance(const struct sentence *s, const char *unused)
 {
 	const struct fault_spec *f = s->f;
 
-	if ((f->kind->flags & KIND_CALL) && (fault_trigger_recurs(&f->trigger) ? f->trigger.has_nth : f->has_when))
-		add_occurrences(s->out, f->trigger.has_nth ? f->trigger.nth : f->when, UINT64_MAX);
+	if ((f->kind->flags & KIND_CALL) && f->trigger.since_ns && f->when.first == 1 && s->entry->outcome.fired) {
+		buf_adds(s->out, f->when.last == 1 ? " at " : " from ");
+		sentence_add_time(s->out, s->entry->outcome.first_ns);
+	} else if (f->kind->flags & KIND_CALL) {
+		if (fault_trigger_recurs(&f->trigger) ? f->trigger.has_nth : f->has_when)
+			add_occurrences(s->out, f->trigger.has_nth ? f->trigger.nth : f->when, UINT64_MAX);
+		if (f->trigger.since_ns) {
+			buf_adds(s->out, " after ");
+			sentence_add_time(s->out, f->trigger.since_ns);
+		}
+	}
 	if (!fault_kind_has(f->kind, "p") || fault_spec_number(f, "p") >= 1000000)
 		return;
 	buf_adds(s->out, " with a probability of ");

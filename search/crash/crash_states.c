@@ -14,15 +14,14 @@
 enum {
 	BATCH = 4, /* consecutive states taken from one point; all but the first continue from its snapshot */
 	RECOVERY_POINTS_MAX = 256, /* the most unfinished recovery points in a class; later runs keep listing more */
-	ALL_LOST = 1,              /* the numbered state in which everything is lost */
 	ALL_KEPT = 2,              /* the numbered state in which nothing is lost */
 };
 
 struct crash_class {
 	struct listed_point **points; /* the points that have untried states */
 	size_t n;
-	unsigned tries, earlier_tries;
-	bool was_reached, has_lost_all;
+	unsigned tries;
+	bool was_reached;
 };
 
 /* ---- the states of a point ---- */
@@ -38,11 +37,11 @@ static void add_state(int *states, unsigned *n, int state)
  * Returns how many crash states a crash point has, and stores them in `states` unless that is NULL. The states that
  * lose only one kind of file operation come first, because they reveal a missing sync, which few random states do.
  */
-static unsigned list_states(const struct crash_states *cs, const struct listed_point *p, int *states)
+static unsigned list_states(const struct listed_point *p, int *states)
 {
 	const struct crash_point *at = p->at;
-	const bool numbered = cs->numbered_only && p->depth == DEPTH_FIRST;
-	const bool loses = numbered || (!cs->without_power && !at->sync_follows && at->states > 1);
+	const bool numbered = p->depth == DEPTH_FIRST;
+	const bool loses = numbered || (!at->sync_follows && at->states > 1);
 	const bool has_sorts = at->actions & (at->actions - 1);
 	unsigned n = 0;
 
@@ -69,18 +68,16 @@ static void retire(struct listed_point *p)
 }
 
 /* Removes and returns one of the point's untried states. `skip` is its index among the untried ones. */
-static struct crash_state take(struct crash_states *cs, struct listed_point *p, unsigned skip)
+static struct crash_state take(struct listed_point *p, unsigned skip)
 {
 	struct crash_state taken = {.point = p, .nth = p->cls->tries++};
 
 	ENSURE(skip < p->left);
 	if (!p->untried) {
 		p->untried = xnewn(int, p->total);
-		list_states(cs, p, p->untried);
+		list_states(p, p->untried);
 	}
 	taken.state = p->untried[skip];
-	taken.is_leading = !taken.nth || (taken.state == ALL_LOST && !p->cls->has_lost_all);
-	p->cls->has_lost_all |= taken.state == ALL_LOST;
 	memmove(p->untried + skip, p->untried + skip + 1, (--p->left - skip) * sizeof *p->untried);
 	if (!p->left)
 		retire(p);
@@ -97,8 +94,6 @@ static struct crash_class *class_of(struct crash_states *cs, enum crash_depth de
 	if (!cls) {
 		map_put(&level->by_id, id, cls = xnew(struct crash_class));
 		ARRAY_APPEND(level->classes, level->nclasses, cls);
-		cls->earlier_tries = cs->earlier_tries ? cs->earlier_tries(cs, depth, id) : 0;
-		cls->was_reached = cls->earlier_tries;
 	}
 	return cls;
 }
@@ -126,18 +121,13 @@ void crash_states_add(struct crash_states *cs, enum crash_depth depth, const str
 					   .earlier = copy,
 					   .seed = seed,
 					   .first = level->states};
-		p->left = p->total = list_states(cs, p, NULL);
+		p->left = p->total = list_states(p, NULL);
 		ENSURE(p->total);
 		level->states += p->total;
 		level->has_more |= at->has_more;
 		ARRAY_APPEND(level->points, level->npoints, p);
 		ARRAY_APPEND(cls->points, cls->n, p);
 	}
-}
-
-static unsigned all_tries(const struct crash_class *cls)
-{
-	return cls->earlier_tries + cls->tries;
 }
 
 /*
@@ -148,8 +138,8 @@ static bool precedes(const struct crash_class *a, const struct crash_class *b)
 {
 	const bool a_loses = a->points[0]->total > 1, b_loses = b->points[0]->total > 1;
 
-	if (all_tries(a) != all_tries(b))
-		return all_tries(a) < all_tries(b);
+	if (a->tries != b->tries)
+		return a->tries < b->tries;
 	return a_loses != b_loses ? a_loses : a->n < b->n;
 }
 
@@ -170,7 +160,7 @@ unsigned crash_states_least_tries(const struct crash_states *cs, enum crash_dept
 
 	if (level->batch_left && level->batch->left)
 		return 0;
-	return cls ? all_tries(cls) : UINT_MAX;
+	return cls ? cls->tries : UINT_MAX;
 }
 
 bool crash_states_by_class(struct crash_states *cs, enum crash_depth depth, struct crash_state *out)
@@ -187,7 +177,7 @@ bool crash_states_by_class(struct crash_states *cs, enum crash_depth depth, stru
 		level->batch_left = BATCH;
 	}
 	level->batch_left--;
-	*out = take(cs, p, p->cls->tries < BATCH ? 0 : (unsigned)rng_below(&cs->rng, p->left));
+	*out = take(p, p->cls->tries < BATCH ? 0 : (unsigned)rng_below(&cs->rng, p->left));
 	/* A point with a single state cannot share its snapshot, so it is charged as a whole batch. */
 	p->cls->tries += p->total == 1 && p->cls->tries > 1 ? BATCH - 1 : 0;
 	return true;
@@ -201,7 +191,7 @@ bool crash_states_in_order(struct crash_states *cs, enum crash_depth depth, stru
 		level->in_order++;
 	if (level->in_order == level->npoints)
 		return false;
-	*out = take(cs, level->points[level->in_order], 0);
+	*out = take(level->points[level->in_order], 0);
 	return true;
 }
 
@@ -211,17 +201,12 @@ void crash_states_count(struct crash_states *cs, const struct crash_state *state
 	state->point->cls->was_reached = true;
 }
 
-void crash_state_postpone_class(const struct crash_state *state, unsigned tries)
-{
-	state->point->cls->tries += tries;
-}
-
 /* ---- runs ---- */
 
-struct fault_spec crash_state_fault(const struct crash_states *cs, const struct crash_state *state)
+struct fault_spec crash_state_fault(const struct crash_state *state)
 {
 	const struct crash_point *at = state->point->at;
-	struct fault_spec f = fault_spec_of(state->state == STATE_CRASH && !cs->without_crash ? "crash" : "power");
+	struct fault_spec f = fault_spec_of("power");
 
 	fault_spec_put_text(&f, "node", at->node);
 	if (state->state > 0) {
@@ -232,7 +217,7 @@ struct fault_spec crash_state_fault(const struct crash_states *cs, const struct 
 
 		fault_spec_put_text(&f, "lose", lose);
 		free(lose);
-	} else if (cs->without_crash) {
+	} else {
 		fault_spec_put_text(&f, "policy", disk_policy_name(DISK_NONE_LOST));
 	}
 	fault_spec_put(&f, *at->pattern ? "since" : "at", at->since_ns);
@@ -270,7 +255,7 @@ void crash_state_snapshot(const struct crash_state *state, const struct run_conf
 
 /* ---- summary and clean-up ---- */
 
-size_t crash_classes_reached(const struct crash_level *level)
+static size_t crash_classes_reached(const struct crash_level *level)
 {
 	size_t reached = 0;
 

@@ -1,5 +1,5 @@
 /*
- * Chooses the crash states that `hunt` and -explore try, and their order. A store has thousands of states but few
+ * Chooses the crash states that -explore tries, and their order. A store has thousands of states but few
  * classes of crash point, and a bug usually lies in a rare class. So the least tried class comes next, with a few
  * states of one of its points. The run of a state can list the crash points of its own recovery, which have
  * DEPTH_RECOVERY.
@@ -36,18 +36,11 @@ enum { STATE_CRASH = 0, STATE_LOSES = -1 };
 struct crash_state {
 	struct listed_point *point;
 	int state;
-	unsigned nth;    /* how many tries the class had before this one */
-	bool is_leading; /* this is the first state of its class, or the class's first that loses everything */
+	unsigned nth; /* how many tries the class had before this one */
 };
 
 struct crash_states {
-	/* Set by the caller. */
-	bool numbered_only; /* DEPTH_FIRST points have only their numbered states */
-	bool without_power, without_crash;
-	struct rng rng;
-	/* Returns how many tries earlier searches gave a class, or 0 if none reached it. May be NULL. */
-	unsigned (*earlier_tries)(struct crash_states *cs, enum crash_depth depth, uint64_t cls);
-
+	struct rng rng; /* the caller initialises it */
 	struct crash_level {
 		struct listed_point **points; /* in the order in which they were listed */
 		size_t npoints, in_order;
@@ -83,11 +76,9 @@ bool crash_states_by_class(struct crash_states *cs, enum crash_depth depth, stru
 bool crash_states_in_order(struct crash_states *cs, enum crash_depth depth, struct crash_state *out);
 /* Counts a state as tested. Call this when its run has reached the crash point. */
 void crash_states_count(struct crash_states *cs, const struct crash_state *state);
-/* Counts `tries` extra tries for the class of the state's crash point, so that other classes are chosen first. */
-void crash_state_postpone_class(const struct crash_state *state, unsigned tries);
 
-/* Returns the crash or power fault that produces the state, without an id or a downtime. */
-struct fault_spec crash_state_fault(const struct crash_states *cs, const struct crash_state *state);
+/* Returns the power loss that produces the state, without an id or a downtime. */
+struct fault_spec crash_state_fault(const struct crash_state *state);
 /* Configures a run to list the crash points of its recovery from `state`, with at most `states` states each. */
 void crash_state_list_recovery(const struct crash_state *state, unsigned states, struct run_config *cfg);
 /* Requests a snapshot just before the state's crash point, from which the point's other states can start. */
@@ -96,7 +87,6 @@ void crash_state_snapshot(const struct crash_state *state, const struct run_conf
 
 /* Appends a summary such as "all 41 classes of crash state, and 697 of 697 states; in recovery, 12 of 30 classes". */
 void crash_states_describe(const struct crash_states *cs, struct buf *out);
-size_t crash_classes_reached(const struct crash_level *level);
 void crash_states_clear(struct crash_states *cs);
 
 #endif

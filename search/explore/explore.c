@@ -101,7 +101,7 @@ static void describe_faults(const struct explorer *x, struct attempt *a)
 			    disk_policy_name(DISK_EACH), a->state.state);
 		return;
 	}
-	second = crash_state_fault(&x->states, &a->state);
+	second = crash_state_fault(&a->state);
 	add_text(&a->faults, &p->earlier->v->spec);
 	add_text(&a->faults, &second);
 	fault_spec_clear(&second);
@@ -381,7 +381,7 @@ static void explore(struct explorer *x)
 
 int explore_crashes(struct run_options *o)
 {
-	struct explorer x = {.states = {.numbered_only = true, .without_crash = true}};
+	struct explorer x = {0};
 	int status;
 
 	if (seeds_count(&o->seeds) != 1 || !seeds_next(&o->seeds, &x.seed)) {

@@ -190,7 +190,7 @@ void avoidance_prune(const struct avoidance *a, struct plan *plan, const struct 
 
 	for (size_t i = 0; i < plan->n; i++) {
 		const struct fault_spec *f = &plan->v[i].spec;
-		/* power-at-sync stays, because a sequence that begins at a known crash point can show another bug. */
+		/* crash-points stays, because a sequence that begins at a known crash point can show another bug. */
 		const bool may_choose_one = a->crash_points.n && fault_kind_has(f->kind, "changes");
 
 		keep[i] = !(may_choose_one || has_crash_point(a, f) || has_outage(a, f) || has_action(a, f)) ||

@@ -81,7 +81,7 @@ static const struct row {
 } table[] = {
 	{&tour_generator, FAMILY_OTHER_FAULTS, NEVER, "single faults of the usual kinds"},
 	{&kept_generator, FAMILY_OTHER_FAULTS, NEVER, NULL},
-	{&storage_generator, FAMILY_CRASH_POINTS, NEVER, "crash states"},
+	{&storage_generator, FAMILY_CRASH_POINTS, SOMETIMES, "crash points"},
 	{&moving_generator, FAMILY_CHAINS, MOSTLY, "outages that follow messages"},
 	{&restart_generator, FAMILY_CHAINS, MOSTLY, "series of restarts"},
 	{&timed_generator, FAMILY_OTHER_FAULTS, SOMETIMES, "faults at random times"},

@@ -281,9 +281,7 @@ static void result(void *ctx, struct trial *t)
 	if (t->control && t->res.cls == CLASS_PASS)
 		begin_search(h, t);
 	/* Tell the engine what to report and to keep. */
-	if (t->res.ended_early)
-		t->members = json_pack("{s:b}", "ended_early", true);
-	else if (t->res.shutdown == SHUTDOWN_SKIPPED)
+	if (t->res.shutdown == SHUTDOWN_SKIPPED)
 		t->members = json_pack("{s:b}", "skipped_shutdown", true);
 	t->behaviours = turns_behaviours(h->turns);
 	if (t->run == 1)

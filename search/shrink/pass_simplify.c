@@ -136,12 +136,12 @@ void pass_lasting(struct shrinker *s)
 
 /*
  * Returns whether dropping this setting makes a fault simpler, and does not merely give it another value. Other passes
- * handle targets, durations and the state of the disk. `scope` and `then` stay, because without them even a corrected
- * store could fail.
+ * handle targets, durations and the state of the disk. `scope`, `then` and `evict` stay, because without them even a
+ * corrected store could fail.
  */
 static bool has_plain_default(const struct fault_param *param)
 {
-	if (param->required || word_index("policy|state|lasts|scope|then", param->name, strlen(param->name)) >= 0)
+	if (param->required || word_index("policy|state|lasts|scope|then|evict", param->name, strlen(param->name)) >= 0)
 		return false;
 	switch (param->type) {
 	case FV_WORD:

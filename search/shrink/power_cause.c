@@ -612,10 +612,13 @@ static bool has_fault(const struct shrinker *s, const char *kind)
 	return false;
 }
 
-static bool has_failed_sync(const json_t *losses)
+/* Returns whether the sync of a blamed operation has failed. A chain can also have lost such writes without harm. */
+static bool has_failed_sync(struct shrinker *s)
 {
-	for (size_t i = 0; i < json_array_size(losses); i++)
-		if (json_object_get(json_array_get(losses, i), "fsync_failed"))
+	const json_t *op;
+
+	for (size_t next = 0; (op = power_culprit(s, &next));)
+		if (json_object_get(op, "fsync_failed"))
 			return true;
 	return false;
 }
@@ -725,7 +728,7 @@ void pass_power_cause(struct shrinker *s)
 	if (!json_object_size(x.culprits)) {
 		if (s->had_power_loss && !json_array_size(s->losses))
 			explain_crash(s);
-	} else if (has_fault(s, "fsync-lie") || has_failed_sync(s->losses)) {
+	} else if (has_fault(s, "fsync-lie") || has_failed_sync(s)) {
 		explain_broken_sync(&x);
 	} else {
 		explain_missing_sync(&x);

@@ -95,6 +95,7 @@ FAULT_START(fault_reseed_start);
 FAULT_START(fault_moving_outage_start);
 FAULT_START(fault_at_change_start);
 FAULT_START(fault_at_sync_start);
+FAULT_START(fault_crash_points_start);
 
 /* load/ */
 FAULT_START(fault_longer_load_start);

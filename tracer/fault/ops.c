@@ -90,6 +90,7 @@ static const struct fault_ops ops[] = {
 	{.name = "other-load", .start = fault_other_load_start},
 	{.name = "power-at-sync", .start = fault_at_sync_start},
 	{.name = "action", .choose = fault_choose_action, .start = fault_action_start, .stop = fault_action_stop},
+	{.name = "crash-points", .start = fault_crash_points_start},
 };
 
 const struct fault_ops *fault_ops_of(const struct fault_kind *k)

@@ -20,9 +20,7 @@
 #include <string.h>
 
 enum {
-	SAMPLED_FIRST = 48,   /* points of a class that a sample has all of */
-	RECOVERY_FIRST = 4,   /* the same for a recovery */
-	RECOVERY_REPLIES = 4, /* a node that has answered so many requests counts as recovered */
+	RECOVERY_FIRST = 4,   /* points of a class that the sample of a recovery has all of */
 	NEWEST_OPS = 64,      /* that decide a class; also the most whose states a sample counts */
 	MAPPED_STATES = 8,    /* assumed for stores, which the disk model sees only at the sync or the power loss */
 };
@@ -96,8 +94,11 @@ struct pending survey_pending(const struct sim *s, const struct node *n)
 		p.set |= member(mix_text(mix_word(disk_action_of(op), (uint64_t)growth), pattern));
 		p.actions |= 1U << disk_action_of(op);
 		p.predates_crash |= op->at_ns <= node_host(n)->crashed_ns || p.count == NEWEST_OPS;
-		if (!p.count++)
-			memcpy(p.newest, pattern, strlen(pattern));
+		p.of_action[disk_action_of(op)]++;
+		if (p.count++)
+			continue;
+		memcpy(p.newest, pattern, strlen(pattern));
+		p.newest_spans_pages = op->kind == DISK_WRITE && op->off % DISK_PAGE + op->len > DISK_PAGE;
 	}
 	return p;
 }
@@ -118,10 +119,9 @@ static bool is_in_sample(struct sim *s, uint64_t cls)
 {
 	struct survey *y = s->faults->survey;
 	const uint64_t count = map_increment(&y->counts, cls);
-	const uint64_t first = s->cfg->survey_scope == SURVEY_RECOVERY ? RECOVERY_FIRST : SAMPLED_FIRST;
 	uint64_t step = 1;
 
-	while (count > step * first)
+	while (count > step * RECOVERY_FIRST)
 		step *= 2;
 	if (count % step)
 		((struct crash_point *)(s->res->survey.data + (uintptr_t)map_get(&y->offsets, cls) - 1))->has_more = true;
@@ -153,7 +153,6 @@ static void add_point(struct sim *s, const struct node *n, struct surveyed_node 
 	if (s->cfg->survey_scope != SURVEY_ALL && !is_in_sample(s, p->cls))
 		return;
 	p->actions = pending.actions;
-	snprintf(p->changed, sizeof p->changed, "%s", pending.newest);
 	count_states(s, n, pending, syncs, p);
 	snprintf(p->node, sizeof p->node, "%s", n->name);
 	if (s->cfg->survey_scope == SURVEY_ALL)
@@ -187,8 +186,6 @@ static void count_replies(struct call *c, struct surveyed_node *sn)
 		return;
 	sn->replies += !reads && sn->has_request;
 	sn->has_request = reads;
-	if (sn->replies > RECOVERY_REPLIES && c->sim->cfg->ends_after_recovery)
-		c->sim->event_seen = true;
 }
 
 /* It changes files, or a store has: where its disk is not as it was at the last point; any other: where something was told since. */

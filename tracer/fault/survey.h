@@ -7,6 +7,7 @@
 #ifndef TRACER_SURVEY_H
 #define TRACER_SURVEY_H
 
+#include "fsfaults/selector.h"
 #include "tracer/core/call.h"
 #include "tracer/fault/call_place.h"
 
@@ -17,6 +18,8 @@ struct run_config;
 struct pending {
 	uint64_t set; /* of the sorts of operation, each with the pattern of its file */
 	unsigned actions, count;
+	unsigned of_action[DISK_ACTIONS]; /* the count for each enum disk_action */
+	bool newest_spans_pages;          /* the newest is a write to several pages */
 	char newest[NAME_PATTERN_MAX];
 	bool predates_crash; /* one is older than the node's last crash, or there are too many to tell */
 };

@@ -650,7 +650,7 @@ bool stage_has_verdict(const struct sim *s)
 	const struct run_result *r = s->res;
 
 	/* The engine finishes the runs that it has stopped, if they fail. */
-	return (!r->stopped || r->too_costly || s->cfg->ends_after_recovery) && !run_wants_restart(r);
+	return (!r->stopped || r->too_costly) && !run_wants_restart(r);
 }
 
 bool stage_fail_late(struct sim *s, enum verdict_class cls, const char *node)

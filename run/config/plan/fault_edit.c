@@ -1,5 +1,6 @@
 /* What searches ask of a fault, and how they change it. */
 #include "base/mem.h"
+#include "run/config/plan/crash_pairs.h"
 #include "run/config/plan/fault_selector.h"
 #include "run/config/fault_spec.h"
 #include "vclock/clock.h"
@@ -50,8 +51,10 @@ bool fault_spec_may_inject(const struct fault_spec *f, const struct fault_kind *
 		return f->kind == k;
 	if (fault_kind_has(f->kind, "syncs") && !strcmp(k->name, "crash"))
 		return fault_spec_number(f, "crashes");
-	if (fault_kind_has(f->kind, "syncs") && !strcmp(k->name, "partition"))
+	if (fault_kind_has(f->kind, "isolation") && !strcmp(k->name, "partition"))
 		return fault_spec_number(f, "isolation");
+	if (fault_kind_has(f->kind, "kinds"))
+		return crash_pairs_lists(fault_spec_text(f, "kinds") ?: "crash+power", k->name);
 	if (outage < 0)
 		return !strcmp(k->name, f->kind->flags & KIND_DISK ? "power" : "crash");
 	if (!strcmp(k->name, "reset"))

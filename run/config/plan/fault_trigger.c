@@ -126,7 +126,7 @@ int fault_trigger_check(struct fault_spec *f, struct err *e)
 	if (t->type != TRIGGER_NONE && (f->at_ns != VCLOCK_NEVER || (f->calls && !acts_on_calls)))
 		return err_set(e, 0, "%s: both %s= and %s= are triggers; expected one trigger", kind,
 			       fault_trigger_name(t), f->at_ns != VCLOCK_NEVER ? "at" : "call");
-	if (t->since_ns && (acts_on_calls || !f->calls || !fault_spec_by_call(f)))
+	if (t->since_ns && ((acts_on_calls && !fault_kind_fails_disk(f->kind)) || !f->calls || !fault_spec_by_call(f)))
 		return err_set(e, 0, "%s: since= narrows the trigger call=; to start at a time, use at=", kind);
 	if (t->log && t->type != TRIGGER_OUTPUT)
 		return err_set(e, 0, "%s: log= selects the files for output=REGEX, which is missing", kind);

@@ -76,16 +76,31 @@
 	 TIME("down", 0, 3600 * SEC, 1 * MS, 30 * MS, 10 * MS, "time until each restart"), \
 	 {.name = "again", .type = FV_CHANCE, .min = 0, .max = ALL_OF_IT, .def = 70 * PERCENT, \
 	  .help = "the probability that the node goes down again soon after its restart"}, MOST_FAULTS}
+#define HANDOVER \
+	TIME("down", 0, 3600 * SEC, 0, 0, 16 * MS, "time from each power loss until the restart"), \
+	TIME("isolation", 0, 3600 * SEC, 0, 0, 0, \
+	     "a minority of the members is isolated for up to this time, or until a power loss; 0s: no handover"), \
+	{.name = "members", .type = FV_NODES, .help = "the cluster for the handover; default: all targets"}
 #define AT_SYNC_PARAMS \
 	{{.name = "syncs", .type = FV_COUNT, .min = 1, .max = 1 << 30, .def = 20, \
 	  .help = "mean number of syncs between two faults"}, \
 	 {.name = "crashes", .type = FV_CHANCE, .min = 0, .max = ALL_OF_IT, .def = 50 * PERCENT, \
 	  .help = "the probability that the node only crashes, and loses power after it has acted on cached data"}, \
-	 TIME("down", 0, 3600 * SEC, 0, 0, 16 * MS, "time from each power loss until the restart"), \
-	 TIME("isolation", 0, 3600 * SEC, 0, 0, 0, \
-	      "a minority of the members is isolated for up to this time, or until a power loss; 0s: no handover"), \
-	 {.name = "members", .type = FV_NODES, .help = "the cluster for the handover; default: all targets"}, \
-	 MOST_FAULTS}
+	 HANDOVER, MOST_FAULTS}
+#define CRASH_POINTS_PARAMS \
+	{{.name = "points", .type = FV_COUNT, .min = 1, .max = 1 << 30, .def = 20, \
+	  .help = "mean number of crash points between two pairs that have been tried before"}, \
+	 {.name = "pairs", .type = FV_COUNT, .min = 1, .max = 10000, .def = 12, .help = "maximum number of pairs"}, \
+	 {.name = "tried", .type = FV_TEXT, .check = crash_pairs_check_tries, \
+	  .help = "how often earlier runs have tried each pair; a hunt sets this"}, \
+	 {.name = "kinds", .type = FV_TEXT, .check = crash_pairs_check_kinds, \
+	  .help = "the allowed kinds, joined by +, among " CRASH_PAIR_KINDS "; default: crash+power"}, \
+	 {.name = "only", .type = FV_WORD, .words = "any|" PAIR_FAMILY_WORDS, .help = "takes only the pairs that begin so"}, \
+	 {.name = "files", .type = FV_TEXT, .help = "takes only the pairs at these patterns of file names, joined by +"}, \
+	 {.name = "nodes", .type = FV_NODES, .help = "the nodes that get faults; default: all targets"}, \
+	 {.name = "stores", .type = FV_NODES, .help = "those that may get disk errors; default: all"}, \
+	 EVICT, TIME("crash-down", 0, 3600 * SEC, 0, 0, 0, "time from each crash until the restart; 0s: random"), \
+	 HANDOVER, MOST_FAULTS}
 #define LONGER_LOAD_PARAMS \
 	{TIME("by", 1, 86400 * SEC, 0, 0, 10 * SEC, "how much longer"), \
 	 {.name = "slower", .type = FV_COUNT, .min = 0, .max = 1000, \

@@ -35,6 +35,11 @@ static bool may_restart_node(unsigned kind)
 
 bool draft_with(struct hunt_context *h, struct recipe *t, void (*fill)(struct draft *d))
 {
+	return draft_with_state(h, t, fill, NULL);
+}
+
+bool draft_with_state(struct hunt_context *h, struct recipe *t, void (*fill)(struct draft *d), void *generator)
+{
 	const struct profile *whole = hunt_exposes_startup(h, t) ? &h->profile : hunt_workload(h);
 	const uint64_t restarts = budget_restarts(&h->budget, h->has_long_startup ? h->calls - h->usual_calls : 0);
 	struct profile later = profile_from(whole, t->from_ns, h->options);
@@ -45,6 +50,7 @@ bool draft_with(struct hunt_context *h, struct recipe *t, void (*fill)(struct dr
 			  .tries = &h->tries,
 			  .rng = &h->rng,
 			  .trial = t,
+			  .generator = generator,
 			  .leads = !t->generators,
 			  .few_restarts = restarts < FEW_RESTARTS,
 			  .restarts_left = (int)MIN(restarts, (uint64_t)DRAFT_FAULTS_MAX),

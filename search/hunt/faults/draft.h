@@ -18,6 +18,7 @@ struct draft {
 	struct map *tries;
 	struct rng *rng;
 	struct recipe *trial;
+	void *generator; /* the state that draft_with_state() was given, or NULL */
 	bool leads;
 	bool few_restarts; /* the hunt cannot yet afford many restarts, each of which costs a start-up */
 	int restarts_left; /* how many more faults that may restart a node can be chosen */
@@ -32,6 +33,8 @@ struct draft {
  * has already made the run repeat an earlier run's faults. Generators of faults call this from their add().
  */
 bool draft_with(struct hunt_context *h, struct recipe *t, void (*fill)(struct draft *d));
+/* The same for a generator that has its own state, which `fill` finds in d->generator. */
+bool draft_with_state(struct hunt_context *h, struct recipe *t, void (*fill)(struct draft *d), void *generator);
 /* Returns the syscalls of a run, with a penalty if it failed or tested little. It serves as a generator's cost(). */
 double draft_cost(void *context, const struct recipe *t, const struct run_result *res);
 
@@ -129,8 +132,15 @@ bool has_own_length(const struct fault_config *options, unsigned kind);
  */
 int64_t draft_moving_length(const struct draft *d, unsigned kind);
 /*
- * Returns whether the plan has a power-at-sync entry that follows its power losses with a handover: partitions that
- * make the members without the lost write the majority. Defined in restarts.c.
+ * Sets `count` and the setting named `rate` of *spec, an entry that chooses its restarts while the run goes on
+ * (tracer/fault/online/). The rate is the number of events for each restart, and at least `least`. It follows from the
+ * number of `events` in the first run, so that a short workload gets as many restarts as a long one. Defined in
+ * restarts.c.
+ */
+void draft_pace_restarts(struct draft *d, struct fault_spec *spec, const char *rate, int64_t events, int64_t least);
+/*
+ * Returns whether the plan has an entry that follows its power losses with a handover: partitions that make the members
+ * without the lost write the majority. Defined in search/hunt/storage/storage.c.
  */
 bool has_handover(const struct plan *plan);
 /* named.c: chooses the trigger for a kind that fails the node's disk. */

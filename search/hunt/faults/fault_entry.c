@@ -285,7 +285,8 @@ static void set_stall(struct fault_spec *entry, const struct profile *p, const s
 /*
  * Completes the plan's entry for a disk error: which files it hits (scope=), how long it lasts, and whether the node
  * may exit and be restarted (then=). A full disk often keeps a few free bytes, which cut a record short. scope= is not
- * set if -faults gives a path, because the node may only read that file.
+ * set if -faults gives a path, because the node may only read that file. Unless -faults names fsync-error, a restart
+ * evicts the failed pages, because few stores survive a recovery that still sees them.
  */
 static void set_disk_error(struct fault_spec *entry, const struct profile *p, const struct fault_config *options,
 			   const struct chosen_fault *f, struct rng *r)
@@ -298,6 +299,8 @@ static void set_disk_error(struct fault_spec *entry, const struct profile *p, co
 		fault_spec_put_text(entry, "scope", "data");
 	if (profile_checks_node(p, f->node))
 		fault_spec_put_text(entry, "then", "restart");
+	if (fault_kind_has(entry->kind, "evict") && !options->kind[f->kind].on)
+		fault_spec_put_text(entry, "evict", "restart");
 	if (is_aimed)
 		fault_spec_drop(entry, "for");
 	else if (!*f->when.other) /* a shorter period would mostly have no syscall on a file */

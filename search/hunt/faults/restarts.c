@@ -1,7 +1,6 @@
 /*
- * Runs with many restarts, and the restart before the final reads. Unlike the crash states of search/hunt/storage/,
- * they have new seeds and random losses, and build on each other's damage. That reaches the bugs that depend on the
- * data.
+ * Runs with many restarts, and the restart before the final reads. Unlike the pairs of search/hunt/storage/, they
+ * have random losses, and can hit several nodes at once. That reaches the bugs that depend on the data.
  */
 #include "search/hunt/faults/draft.h"
 
@@ -28,11 +27,8 @@ enum {
 	BLACKOUT_PERCENT = 50,           /* a cluster then gets a blackout too */
 };
 
-/* The probability that a run gets power losses before syncs, for the smallest and the largest runs. */
-static const double small_sequence_chance = 0.33, large_sequence_chance = 0.5, large_cluster_sequence_chance = 0.67;
-
 enum { SERIES_CANDIDATES = 4, SERIES_FAULTS = 16, REPEATS_MAX = 8, FEW_REPEATS = 2 };
-enum { CHANGES_MIN = 8, SYNCS_MIN = 4, TORN_PERCENT = 15, SHUTDOWNS = 6, SHUTDOWNS_EVERY = 5 };
+enum { CHANGES_MIN = 8, TORN_PERCENT = 15, SHUTDOWNS = 6, SHUTDOWNS_EVERY = 5 };
 /* The numbers of restarts that a run may choose itself, not counting a second one in a recovery. */
 enum { RESTARTS_MIN = 3, RESTARTS_MAX = 12, LARGE_RESTARTS_MAX = 36 };
 
@@ -243,13 +239,7 @@ static bool may_choose_nodes(const struct draft *d, unsigned kind)
 	return true;
 }
 
-/*
- * Completes and adds *spec, an entry of the plan that chooses its restarts while the run goes on
- * (tracer/fault/online/). Its setting named `rate` is the number of events for each restart, and at least `least`. That
- * follows from the number of `events` in the first run, so that a short workload gets as many restarts as a long one.
- */
-static void add_chosen_restarts(struct draft *d, struct fault_spec *spec, const char *rate, int64_t events,
-				int64_t least)
+void draft_pace_restarts(struct draft *d, struct fault_spec *spec, const char *rate, int64_t events, int64_t least)
 {
 	const int64_t most = MIN((int64_t)recipe_by_size(d->trial, RESTARTS_MAX, LARGE_RESTARTS_MAX), d->restarts_left);
 	const int64_t faults_each = fault_spec_may_inject(spec, fault_spec_of("partition").kind) ? 3 : 2;
@@ -258,68 +248,6 @@ static void add_chosen_restarts(struct draft *d, struct fault_spec *spec, const 
 	events /= d->few_restarts ? RESTARTS_MIN : draw_magnitude(d->rng, most / 4, most);
 	fault_spec_put(spec, rate, MAX(events, least));
 	fault_spec_put(spec, "count", faults_each * (d->few_restarts ? 1 : most));
-	draft_add_for_load(d, spec);
-}
-
-/*
- * Returns the set of the node and its replicas if they can have a handover, and otherwise 0. That takes three or more
- * nodes that sync files and may be partitioned. It does not check the option max_down.
- */
-static uint64_t handover_members(const struct profile *p, const struct fault_config *options, unsigned node)
-{
-	const unsigned partition = kind_named("partition");
-	const uint64_t members = profile_replicas(p, node) & p->targets[partition] & p->stores;
-
-	return __builtin_popcountll(members) >= 3 && profile_takes_any_setting(p, options, partition) ? members : 0;
-}
-
-/* Returns whether max_down rules out a handover, which takes out a minority and briefly one more member. */
-static bool exceeds_max_down(const struct fault_config *options, uint64_t members)
-{
-	return options->plan.max_down && (int)options->plan.max_down <= (__builtin_popcountll(members) - 1) / 2;
-}
-
-/* Returns the plan's entry of the kind power-at-sync, or NULL. */
-static const struct fault_spec *sequence_entry(const struct plan *plan)
-{
-	plan_each(entry, plan)
-		if (entry->spec.kind == &fault_kinds[kind_named("power-at-sync")])
-			return &entry->spec;
-	return NULL;
-}
-
-bool has_handover(const struct plan *plan)
-{
-	const struct fault_spec *spec = sequence_entry(plan);
-
-	return spec && fault_spec_number(spec, "isolation");
-}
-
-/*
- * Adds a power-at-sync entry, which cuts a node's power just before some of its syncs, sometimes after a crash and a
- * restart. Returns false if no target syncs, or the options exclude power losses.
- */
-static bool add_sequences(struct draft *d)
-{
-	const struct profile *p = d->profile;
-	const unsigned crash = kind_named("crash"), power = kind_named("power");
-	const int64_t syncs = profile_count_events(p, power, EVENT_SYNC);
-	const uint64_t replicas = p->replicas & p->stores & p->targets[power];
-	const uint64_t members = replicas ? handover_members(p, d->options, random_member(d->rng, replicas)) : 0;
-	struct fault_spec spec = fault_spec_of("power-at-sync");
-
-	if (!syncs || !profile_takes_any_setting(p, d->options, power) || draft_weight(d, power) == 0 ||
-	    !may_choose_nodes(d, power))
-		return false;
-	if (!profile_takes_any_setting(p, d->options, crash) || has_own_length(d->options, crash))
-		fault_spec_put(&spec, "crashes", 0);
-	fault_spec_put(&spec, "down", draft_length(d, power, fault_spec_number(&spec, "down")));
-	if (members && !exceeds_max_down(d->options, members)) {
-		fault_entry_nodes(&spec, "members", p, members, 0);
-		fault_spec_put(&spec, "isolation", draft_moving_length(d, kind_named("partition")));
-	}
-	add_chosen_restarts(d, &spec, "syncs", syncs, SYNCS_MIN);
-	return true;
 }
 
 /*
@@ -344,7 +272,8 @@ static bool add_restarts_at_changes(struct draft *d)
 		return false;
 	spec = fault_spec_of((unsigned)kind == power ? "power-at-change" : "crash-at-change");
 	fault_spec_put(&spec, "down", draft_length(d, (unsigned)kind, rng_range(d->rng, 1, 30) * NS_PER_MS));
-	add_chosen_restarts(d, &spec, "changes", changes, CHANGES_MIN);
+	draft_pace_restarts(d, &spec, "changes", changes, CHANGES_MIN);
+	draft_add_for_load(d, &spec);
 	return true;
 }
 
@@ -383,23 +312,16 @@ static bool add_shutdowns(struct draft *d)
 }
 
 /*
- * Adds restarts to the run in one of several patterns: power losses before syncs or during shutdowns, torn writes,
- * restarts at random file changes, or restarts at one class of syscalls. Replicas mask what one node has lost, so a
- * cluster gets fewer shutdowns, and often a power loss of most nodes together. It gets power losses before syncs only
- * if this is the run's main generator, because their handover must be the run's only outage.
+ * Adds restarts to the run in one of several patterns: power losses during shutdowns, torn writes, restarts at random
+ * file changes, or restarts at one class of syscalls. Replicas mask what one node has lost, so a cluster gets fewer
+ * shutdowns, and often a power loss of most nodes together.
  */
 static void draft_restarts(struct draft *d)
 {
 	const bool has_replicas = d->profile->replicas;
-	const double sequence_chance = recipe_by_size(
-		d->trial, small_sequence_chance, has_replicas ? large_cluster_sequence_chance : large_sequence_chance);
-	uint64_t turn;
+	const uint64_t turn = map_increment(d->tries, mix_text(0, "restarts"));
 
-	/* First choice: power losses before syncs. */
-	if ((d->leads || !has_replicas) && random_chance(d->rng, sequence_chance) && add_sequences(d))
-		return;
-	/* Otherwise, at fixed turns: power losses in shutdowns. */
-	turn = map_increment(d->tries, mix_text(0, "restarts"));
+	/* At fixed turns: power losses in shutdowns. */
 	if (turn % (has_replicas ? 4 * SHUTDOWNS_EVERY : SHUTDOWNS_EVERY) == (has_replicas ? 0 : 2) && add_shutdowns(d))
 		return;
 	/* Otherwise, sometimes: torn writes. */
@@ -444,56 +366,8 @@ static bool add_restarts(void *self, struct recipe *t)
 	return draft_with(self, t, draft_restarts);
 }
 
-/*
- * Counts, for the summary, the power losses and the handovers that a finished run's power-at-sync entry has injected. A
- * handover is recognised as a fault whose trigger has a lag. Returns 0.
- */
-static size_t learn_restarts(void *self, struct recipe *t, const struct run_result *res)
-{
-	struct hunt_context *h = self;
-	const struct fault_spec *generator = sequence_entry(&t->plan);
-	/* the prefix of the id of each fault that this entry has chosen */
-	const char *id = generator ? generator->id : NULL;
-
-	plan_each(entry, t->applied) {
-		if (!id || strncmp(entry->spec.id, id, strlen(id)) != 0 || !plan_had_effect(entry))
-			continue;
-		if (entry->spec.trigger.has_lag)
-			map_increment(&h->tries, mix_text(0, "handovers"));
-		else if (entry->spec.kind->flags & KIND_DISK)
-			map_increment(&h->tries, mix_text(0, "losses at syncs"));
-	}
-	return 0;
-}
-
-static void describe_restarts(void *self, struct hunt_scope *scope)
-{
-	const struct hunt_context *h = self;
-	const struct profile *p = hunt_workload(h);
-	const uint64_t handovers = map_count(&h->tries, mix_text(0, "handovers"));
-	const uint64_t losses = map_count(&h->tries, mix_text(0, "losses at syncs"));
-	const uint64_t replicas = p->weight[kind_named("power")] > 0 ? p->replicas & p->stores : 0;
-
-	if (losses)
-		strvec_addf(&scope->tested, "power losses before a sync or after a crash: %" PRIu64, losses);
-	if (handovers)
-		strvec_addf(&scope->tested, "power losses with a handover: %" PRIu64, handovers);
-	for (uint64_t left = replicas; left && !scope->note; left &= left - 1)
-		if (exceeds_max_down(&h->options->faults,
-				     handover_members(p, &h->options->faults, __builtin_ctzll(left))))
-			scope->note =
-				"the loss of a write that one member has not synced (max_down rules out the handover)";
-	if (scope->note)
-		strvec_add(&scope->untested, scope->note);
-}
-
-const struct hunt_generator restart_generator = {"restarts",
-						 DIMENSION_FAULTS,
-						 .work = restart_work,
-						 .add = add_restarts,
-						 .learn = learn_restarts,
-						 .cost = draft_cost,
-						 .describe = describe_restarts};
+const struct hunt_generator restart_generator = {"restarts", DIMENSION_FAULTS, .work = restart_work,
+						 .add = add_restarts, .cost = draft_cost};
 
 /* ---- the ending ---- */
 

@@ -1,326 +1,437 @@
-/* The generator for the crash states of search/crash/: a run has one of them, or a second one in its recovery. */
-#include "search/hunt/generator.h"
+/*
+ * The generator `storage`, which works through the pairs of a class of crash point and a variant. Each run chooses its
+ * own faults, by an entry of the kind crash-points (tracer/fault/online/crash_points.c). This file sets up that entry,
+ * and carries the counts from one run to the next.
+ */
+#include "search/hunt/faults/draft.h"
 
 #include "base/mem.h"
-#include "search/crash/crash_states.h"
-#include "search/hunt/faults/fault_entry.h"
+#include "search/hunt/storage/pair_list.h"
 #include "search/hunt/weighted.h"
 #include "trial/tally.h"
-#include "vclock/clock.h"
 
 #include <inttypes.h>
-#include <limits.h>
 #include <stdlib.h>
-#include <string.h>
 
 enum {
-	STATES_MAX = 32,    /* the most crash states of one crash point */
-	FIRST_TRIES = 4,    /* the tries of each class before any recovery is interrupted */
-	WHOLE_PERCENT = 12, /* the share of runs that go on to the end; only a later read shows some losses */
-	RUNG_CALLS = 400,   /* the least syscalls between two snapshots of a cheap run that lists points */
-	RUNGS = 24,         /* the most snapshots of such a run */
-	FAILED_TRIES = 32,  /* the tries for which a class is postponed after a run failed or missed its point */
+	PAIRS_MIN = 2,  /* in the first run, and after a failure, which can hide others; each pass doubles the number */
+	PAIRS_MAX = 16, /* while there are untried pairs */
+	ERRORS_MAX = 4, /* in a run that has only disk errors, because a long chain of those is costly to shrink */
+	FAULTS_EACH = 4,   /* a pair's own fault, a power loss, and two partitions for its handover */
+	POINTS_MIN = 4,    /* the least mean number of points between two pairs that were tried before */
+	BARREN_RUNS = 3,   /* after so many runs without a first try, the untried pairs count as out of reach */
+	STARTUP_EVERY = 3, /* one run in so many begins before the load, if faults may fire then */
+	SKIPS_FAILING_PERCENT = 75, /* the runs that skip the pairs which keep failing */
 };
-static const int64_t downtime_ns = 10 * NS_PER_MS;
 
-/* The recipe.state of a run that this generator leads. */
-struct attempt {
-	struct crash_state state; /* if it has no point, the run only lists the crash points */
-	bool may_end_early;
-	char id[sizeof((struct fault_spec){0}).id];
-};
+static const char *const kinds[] = {"crash", "power", "stop", "disk-error", "disk-full", "fsync-error"};
+
+/*
+ * The families to which successive runs are limited, while those have untried pairs. PAIR_FAMILIES means no limit. A
+ * run without a limit takes crashes and power losses first, so the others would otherwise wait for long.
+ */
+static const enum pair_family turns[] = {PAIR_FAMILIES, PAIR_FAMILIES, PAIR_STOP, PAIR_FAMILIES, PAIR_ERROR};
 
 struct storage_search {
 	struct hunt_context *h;
-	bool is_listing;
-	bool is_over;         /* there is nothing to try, and no further run is to list points */
-	uint64_t restartable; /* a bit for each node whose crash states are tried */
-	struct crash_states states;
-	double spent[CRASH_DEPTHS];
-	enum crash_depth depth; /* the depth of the state that was tried last */
-	uint64_t listings, ended_early;
+	struct pair_list pairs;
+	uint64_t started;                   /* the runs that it has added to */
+	unsigned barren_runs;               /* the consecutive runs that it has led and that had no first try */
+	size_t out_of_reach[PAIR_FAMILIES]; /* the untried pairs that the family's last barren turn has left */
+	int64_t pairs_each;
+	uint64_t losses, handovers; /* for the summary */
 };
 
+/* Returns the plan's first entry of the kind crash-points that the user has not given, or NULL. */
+static const struct fault_spec *own_entry(const struct storage_search *ss, const struct plan *plan)
+{
+	plan_each(entry, plan)
+		if (fault_kind_has(entry->spec.kind, "tried") &&
+		    !plan_lookup(&ss->h->options->faults.plan, entry->spec.id))
+			return &entry->spec;
+	return NULL;
+}
+
+/* ---- targets ---- */
+
+static bool is_at_sites(const struct hunt_context *h)
+{
+	return h->focus && h->focus->at_sites;
+}
+
 /*
- * Returns the nodes that the named kind can hit, or 0 if -faults gives that kind any setting but a downtime. A crash
- * state needs its own trigger and losses.
+ * Returns the first fault of the retested find if a pair can begin with it at a file, and otherwise NULL. That fault's
+ * kind and file, which the pin stores, identify the find's pair also after an edit of the program.
  */
-static uint64_t targets_of(const struct storage_search *ss, const char *name)
+static const struct fault_spec *pinned_fault(const struct hunt_context *h)
+{
+	const struct plan_entry *first = NULL;
+
+	if (!h->focus || is_at_sites(h))
+		return NULL;
+	plan_each(entry, h->focus->find.plan)
+		if (plan_mattered(entry) && entry->spec.path &&
+		    crash_pair_family(entry->spec.kind->name) < PAIR_FAMILIES &&
+		    (!first || plan_fired_at(entry) < plan_fired_at(first)))
+			first = entry;
+	return first ? &first->spec : NULL;
+}
+
+/* Returns whether a pair's disk error of this kind agrees with the settings that -faults or a pin gives the kind. */
+static bool suits_error(const struct hunt_context *h, const struct profile *p, unsigned kind)
+{
+	const struct fault_spec *pinned = pinned_fault(h);
+
+	if (!h->focus)
+		return profile_takes_any_setting(p, &h->options->faults, kind) && !h->options->faults.kind[kind].calls;
+	return pinned && pinned->kind == &fault_kinds[kind] && fault_spec_number(pinned, "scope") &&
+	       fault_spec_number(pinned, "then");
+}
+
+/* Returns the nodes whose pairs may begin with this kind of fault. */
+static uint64_t targets_of(const struct hunt_context *h, const struct profile *p, const char *name)
 {
 	const unsigned kind = kind_named(name);
+	const bool is_error = crash_pair_family(name) == PAIR_ERROR;
+	uint64_t nodes = 0;
 
-	return profile_takes_any_setting(&ss->h->profile, &ss->h->options->faults, kind) ? ss->h->profile.targets[kind]
-											 : 0;
+	if (is_error ? !suits_error(h, p, kind) : !profile_takes_any_setting(p, &h->options->faults, kind))
+		return 0;
+	if (crash_pair_family(name) == PAIR_STOP && has_own_length(&h->options->faults, kind))
+		return 0;
+	for (unsigned i = 1; i < p->seen.run.nnodes; i++)
+		nodes |= (uint64_t)(p->seen.node[i].changes_files && (!is_error || profile_checks_node(p, i))) << i;
+	return nodes & p->targets[kind] & ~p->dependencies;
 }
 
-static bool is_at_sites(const struct storage_search *ss)
+static uint64_t all_targets(const struct hunt_context *h, const struct profile *p)
 {
-	return ss->h->focus && ss->h->focus->at_sites;
-}
+	uint64_t nodes = 0;
 
-static uint64_t key_of(enum crash_depth depth, uint64_t cls)
-{
-	return mix_word(mix_text(cls, "crash states"), depth);
-}
-
-static uint64_t listing_key(void)
-{
-	return mix_text(0, "crash points");
-}
-
-static unsigned earlier_tries(struct crash_states *cs, enum crash_depth depth, uint64_t cls)
-{
-	return corpus_recall(container_of(cs, struct storage_search, states)->h->corpus, key_of(depth, cls)) % INT_MAX;
+	for (size_t i = 0; i < ARRAY_LEN(kinds); i++)
+		nodes |= targets_of(h, p, kinds[i]);
+	return nodes;
 }
 
 static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct storage_search *ss = xnew(struct storage_search);
-	const struct observed *seen = &h->profile.seen;
 
-	ss->h = h;
-	rng_init(&ss->states.rng, h->profile.seed, "hunt storage");
-	ss->states.earlier_tries = earlier_tries;
-	ss->states.without_power = !targets_of(ss, "power");
-	ss->states.without_crash = !targets_of(ss, "crash");
-	for (unsigned i = 0; i < seen->run.nnodes; i++)
-		ss->restartable |= (uint64_t)(seen->node[i].changes_files && !seen->node[i].is_dependency) << i;
-	ss->restartable &= ss->states.without_power ? targets_of(ss, "crash") : targets_of(ss, "power");
-	if (is_at_sites(ss) && !focus_is_on_files(h->focus))
-		ss->restartable = 0;
-	h->has_disk_faults |= ss->restartable != 0;
+	*ss = (struct storage_search){.h = h, .pairs_each = PAIRS_MIN};
+	pair_list_init(&ss->pairs, h->corpus);
+	h->has_disk_faults |= all_targets(h, &h->profile) != 0;
 	return ss;
 }
 
-static bool has_states(const struct storage_search *ss, enum crash_depth depth)
+/* Appends the patterns of the files that the targets change and that a fault of the retested find names. */
+static void add_pinned_files(const struct hunt_context *h, struct buf *out)
 {
-	return crash_states_least_tries(&ss->states, depth) != UINT_MAX;
+	const struct observed *seen = &h->profile.seen;
+
+	for (const struct event_class *cls = seen->cls; cls < seen->cls + seen->run.nclasses; cls++)
+		if (cls->kind <= EVENT_SYNC && focus_has_file(h->focus, &h->profile, cls->node, cls->text) &&
+		    !(out->len && crash_pairs_lists(out->data, cls->text)))
+			buf_addf(out, "%s%s", out->len ? "+" : "", cls->text);
+}
+
+static bool has_pinned_files(const struct hunt_context *h)
+{
+	struct buf files = {0};
+	bool has_any;
+
+	add_pinned_files(h, &files);
+	has_any = files.len;
+	buf_clear(&files);
+	return has_any;
+}
+
+/* Returns whether the runs have stopped meeting untried pairs. One try is often not enough, so the search goes on. */
+static bool is_stale(const struct storage_search *ss)
+{
+	return ss->barren_runs >= (pair_list_untried(&ss->pairs, PAIR_FAMILIES) ? BARREN_RUNS : 1);
 }
 
 /*
- * Returns whether the next run must be one that only lists the crash points. One is needed at the beginning, and
- * another, under a new seed, once all listed crash states outside recoveries have been tried.
- */
-static bool needs_points(const struct storage_search *ss)
-{
-	return !ss->is_over && !ss->is_listing && !has_states(ss, DEPTH_FIRST);
-}
-
-/*
- * Returns WORK_NEW while there are crash points to list or crash states to try, and otherwise WORK_NONE. Once the
- * points have been listed under a second seed, it returns WORK_STALE instead, which gets fewer runs.
+ * Returns WORK_NEW while runs meet untried pairs, or WORK_EARLY in the retest of a pair, and then WORK_STALE. In a
+ * cluster it joins no run, because its handover must be the run's only outage.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
 	const struct storage_search *ss = self;
+	const struct hunt_context *h = ss->h;
 
-	if (!ss->restartable || !(needs_points(ss) || has_states(ss, DEPTH_FIRST) || has_states(ss, DEPTH_RECOVERY)))
+	if (!all_targets(h, hunt_workload(h)) || (t->lead && (h->profile.replicas || own_entry(ss, &t->plan))))
 		return WORK_NONE;
-	if (ss->listings > 1)
-		return is_at_sites(ss) ? WORK_NONE : WORK_STALE;
-	return WORK_NEW;
+	if (is_at_sites(h) && (is_stale(ss) || !focus_is_on_files(h->focus) || !has_pinned_files(h)))
+		return WORK_NONE;
+	if (is_stale(ss))
+		return WORK_STALE;
+	return pinned_fault(h) ? WORK_EARLY : WORK_NEW;
 }
 
-/* ---- choosing ---- */
+/* ---- the handover ---- */
 
-/* Returns whether to try a first crash or one in a recovery. After the first tries, the two share the cost evenly. */
-static enum crash_depth choose_depth(const struct storage_search *ss)
+/*
+ * Returns the set of the node and its replicas if they can have a handover, and otherwise 0. That takes three or more
+ * nodes that sync files and may be partitioned. It does not check the option max_down.
+ */
+static uint64_t handover_members(const struct profile *p, const struct fault_config *options, unsigned node)
 {
-	const struct crash_level *last = &ss->states.level[ss->depth];
+	const unsigned partition = kind_named("partition");
+	const uint64_t members = profile_replicas(p, node) & p->targets[partition] & p->stores;
 
-	if (last->batch_left && last->batch->left)
-		return ss->depth;
-	if (!has_states(ss, DEPTH_RECOVERY) || crash_states_least_tries(&ss->states, DEPTH_FIRST) < FIRST_TRIES)
-		return DEPTH_FIRST;
-	return has_states(ss, DEPTH_FIRST) && ss->spent[DEPTH_FIRST] < ss->spent[DEPTH_RECOVERY] ? DEPTH_FIRST
-												 : DEPTH_RECOVERY;
+	return __builtin_popcountll(members) >= 3 && profile_takes_any_setting(p, options, partition) ? members : 0;
 }
 
-static void add_state(struct storage_search *ss, struct attempt *a, struct recipe *t)
+/* Returns whether max_down rules out a handover, which takes out a minority and briefly one more member. */
+static bool exceeds_max_down(const struct fault_config *options, uint64_t members)
 {
-	const struct listed_point *p = a->state.point;
-	struct fault_spec spec = crash_state_fault(&ss->states, &a->state);
+	return options->plan.max_down && (int)options->plan.max_down <= (__builtin_popcountll(members) - 1) / 2;
+}
 
-	recipe_repeat(t, p->seed, p->at->since_ns);
-	t->is_complete = a->state.is_leading;
-	t->shared_ns = p->at->since_ns;
-	if (p->earlier)
-		recipe_set_plan(t, p->earlier);
-	fault_spec_put(&spec, "downtime", downtime_ns);
-	fault_entry_apply_options(&spec, &ss->h->options->faults, &ss->states.rng);
-	memcpy(a->id, recipe_add_fault(t, &spec, t->shared_ns), sizeof a->id);
-	/* Most runs end after the recovery. A replay goes to the end, so a run that -keep stores must do so too. */
-	a->may_end_early =
-		!a->state.is_leading && !ss->h->options->keep && !percent_chance(&ss->states.rng, WHOLE_PERCENT);
+bool has_handover(const struct plan *plan)
+{
+	plan_each(entry, plan)
+		if (fault_kind_has(entry->spec.kind, "isolation") && fault_spec_number(&entry->spec, "isolation"))
+			return true;
+	return false;
+}
+
+static void put_handover(struct draft *d, struct fault_spec *spec)
+{
+	const struct profile *p = d->profile;
+	const uint64_t replicas = p->replicas & p->stores & targets_of(d->h, p, "power");
+	const uint64_t members = replicas ? handover_members(p, d->options, random_member(d->rng, replicas)) : 0;
+
+	if (!members || exceeds_max_down(d->options, members))
+		return;
+	fault_entry_nodes(spec, "members", p, members, 0);
+	fault_spec_put(spec, "isolation", draft_moving_length(d, kind_named("partition")));
+}
+
+/* ---- a run ---- */
+
+/* Sets the entry's kinds of fault, their nodes and their downtimes. Returns false if no kind has a target. */
+static bool put_kinds(struct draft *d, struct fault_spec *spec, bool is_at_pin)
+{
+	const unsigned crash = kind_named("crash"), power = kind_named("power"), fsync = kind_named("fsync-error");
+	uint64_t nodes = 0, stores = UINT64_MAX;
+	struct buf names = {0};
+
+	for (size_t i = 0; i < ARRAY_LEN(kinds); i++) {
+		const uint64_t targets = targets_of(d->h, d->profile, kinds[i]);
+		const bool is_error = crash_pair_family(kinds[i]) == PAIR_ERROR;
+
+		/* A retest has a disk error only at its find's file, since the program need not survive it elsewhere.
+		 */
+		if (!targets || draft_weight(d, kind_named(kinds[i])) == 0 || (is_error && d->h->focus && !is_at_pin))
+			continue;
+		buf_addf(&names, "%s%s", names.len ? "+" : "", kinds[i]);
+		nodes |= targets;
+		stores &= is_error ? targets : UINT64_MAX;
+	}
+	if (!nodes)
+		return false;
+	fault_spec_put_text(spec, "kinds", names.data);
+	buf_clear(&names);
+	fault_entry_nodes(spec, "nodes", d->profile, nodes, 0);
+	if (stores != UINT64_MAX)
+		fault_entry_nodes(spec, "stores", d->profile, stores ?: 1, 0); /* the driver gets no pair */
+	if (is_at_pin && pinned_fault(d->h)->kind == &fault_kinds[fsync])
+		fault_spec_put(spec, "evict", fault_spec_number(pinned_fault(d->h), "evict"));
+	else if (!d->options->kind[fsync].on)
+		fault_spec_put_text(spec, "evict", "restart");
+	fault_spec_put(spec, "down", draft_length(d, power, fault_spec_number(spec, "down")));
+	if (has_own_length(d->options, crash))
+		fault_spec_put(spec, "crash-down", MAX(draft_length(d, crash, 0), (int64_t)1));
+	return true;
+}
+
+/* Returns the family to which the next run is limited, or PAIR_FAMILIES. */
+static enum pair_family next_family(const struct storage_search *ss)
+{
+	const enum pair_family turn = turns[ss->started % ARRAY_LEN(turns)];
+
+	if (turn == PAIR_FAMILIES || ss->h->focus || pair_list_untried(&ss->pairs, turn) <= ss->out_of_reach[turn])
+		return PAIR_FAMILIES;
+	return turn;
+}
+
+static void put_counts(const struct storage_search *ss, struct draft *d, struct fault_spec *spec)
+{
+	const unsigned kind = kind_named(targets_of(d->h, d->profile, "power") ? "power" : "crash");
+	const int64_t syncs = profile_count_events(d->profile, kind, EVENT_SYNC);
+	struct buf tried = {0};
+
+	pair_list_tries(&ss->pairs, percent_chance(d->rng, SKIPS_FAILING_PERCENT), &tried);
+	if (tried.len)
+		fault_spec_put_text(spec, "tried", tried.data);
+	buf_clear(&tried);
+	draft_pace_restarts(d, spec, "points", syncs ?: profile_count_events(d->profile, kind, EVENT_FILE), POINTS_MIN);
+	if (d->few_restarts) {
+		fault_spec_put(spec, "pairs", 1);
+	} else if (is_stale(ss)) {
+		fault_spec_put(spec, "pairs", fault_spec_number(spec, "count"));
+		return;
+	} else {
+		const int64_t most = fault_spec_number(spec, "only") == PAIR_ERROR + 1 ? ERRORS_MAX : PAIRS_MAX;
+
+		fault_spec_put(spec, "pairs", MIN(MIN(ss->pairs_each, most), (int64_t)d->restarts_left));
+	}
+	/* The run lists its points only until it has used up `count`. */
+	fault_spec_put(spec, "count", FAULTS_EACH * (fault_spec_number(spec, "pairs") + 1));
+}
+
+static void draft_pairs(struct draft *d)
+{
+	const struct storage_search *ss = d->generator;
+	const struct fault_spec *pinned = pinned_fault(d->h);
+	/* Two of three runs of a retest aim at the find's pair. The third finds the bug if it has moved to another
+	 * file. */
+	const bool is_at_pin = pinned && ss->started % 3 != 2 && has_pinned_files(d->h);
+	const enum pair_family family = is_at_pin ? crash_pair_family(pinned->kind->name) : next_family(ss);
+	struct fault_spec spec = fault_spec_of("crash-points");
+	struct buf files = {0};
+
+	if (!put_kinds(d, &spec, is_at_pin))
+		return;
+	if (family != PAIR_FAMILIES)
+		fault_spec_put(&spec, "only", family + 1);
+	if (is_at_pin || is_at_sites(d->h)) {
+		add_pinned_files(d->h, &files);
+		fault_spec_put_text(&spec, "files", files.data);
+		buf_clear(&files);
+	}
+	if (family != PAIR_STOP)
+		put_handover(d, &spec);
+	put_counts(ss, d, &spec);
+	if (ss->started % STARTUP_EVERY == STARTUP_EVERY - 1 && !fault_spec_number(&spec, "isolation")) {
+		fault_spec_put(&spec, "at", d->profile->seen.run.first_ns);
+		recipe_add_fault(d->trial, &spec, d->profile->seen.run.first_ns);
+	} else {
+		draft_add_for_load(d, &spec);
+	}
 }
 
 static bool add(void *self, struct recipe *t)
 {
 	struct storage_search *ss = self;
-	struct attempt *a = t->state = xnew(struct attempt);
+	const bool has_added = draft_with_state(ss->h, t, draft_pairs, ss);
 
-	if (needs_points(ss)) {
-		recipe_repeat(t, ss->listings++ ? 1 + rng_below(&ss->states.rng, SEED_LIMIT) : ss->h->profile.seed, 0);
-		return ss->is_listing = t->is_complete = true;
-	}
-	ss->depth = choose_depth(ss);
-	ENSURE(crash_states_by_class(&ss->states, ss->depth, &a->state));
-	add_state(ss, a, t);
+	ss->started++;
+	if (!has_added || t->lead != &storage_generator || is_stale(ss))
+		return has_added;
+	/* No other fault may hide a pair's first try. A restart before the final reads ends the open sequences. */
+	t->is_complete = true;
+	if (!is_at_sites(ss->h) && ending_generator.work(ss->h, t) == WORK_NEW)
+		ending_generator.add(ss->h, t);
 	return true;
 }
 
-static void configure(void *self, struct recipe *t, struct run_config *cfg)
-{
-	const struct storage_search *ss = self;
-	const struct attempt *a = t->state;
+/* ---- results ---- */
 
-	if (t->lead != &storage_generator)
-		return;
-	if (!a->state.point) {
-		cfg->survey = STATES_MAX;
-		cfg->survey_scope = SURVEY_SAMPLE;
-		/* Faults during start-up are left to the few runs that the hunt makes for them. */
-		if (ss->h->spares_startup || ss->h->options->scenario.faults_after_setup)
-			cfg->survey_from_ns = ss->h->profile.seen.run.startup.time_ns + cfg->call_cost_ns;
-		if (!ss->h->is_expensive)
-			t->start.points.every_syscalls = MAX(ss->h->calls / RUNGS, (uint64_t)RUNG_CALLS);
-		return;
+/* Counts the power losses and the handovers that the entry with this id has injected. Only a handover has a lag. */
+static void count_losses(struct storage_search *ss, const char *id, const struct plan *applied)
+{
+	plan_each(entry, applied) {
+		if (strncmp(entry->spec.id, id, strlen(id)) != 0 || !plan_had_effect(entry))
+			continue;
+		ss->handovers += entry->spec.trigger.has_lag;
+		ss->losses += fault_kind_has(entry->spec.kind, "lose");
 	}
-	crash_state_list_recovery(&a->state, a->state.point->depth == DEPTH_FIRST ? STATES_MAX : 1, cfg);
-	cfg->ends_after_recovery = a->may_end_early;
-	if (a->state.point->left && !ss->h->is_expensive)
-		crash_state_snapshot(&a->state, cfg, &t->start.points);
-}
-
-static void release(void *self, struct recipe *t)
-{
-	if (t->lead == &storage_generator && !((const struct attempt *)t->state)->state.point)
-		((struct storage_search *)self)->is_listing = false;
-}
-
-/* ---- learning ---- */
-
-static bool is_in_focus(const struct storage_search *ss, const struct crash_point *at, unsigned node)
-{
-	return !is_at_sites(ss) || focus_has_file(ss->h->focus, &ss->h->profile, node, at->pattern) ||
-	       focus_has_file(ss->h->focus, &ss->h->profile, node, at->changed);
-}
-
-/*
- * Adds the crash points that a run has listed, for the nodes that may be restarted. A scenario can exempt a node from
- * single kinds, and a fault that names its node would override that.
- */
-static void add_points(struct storage_search *ss, enum crash_depth depth, const struct recipe *t,
-		       const struct run_result *res)
-{
-	struct buf points = {0};
-
-	for (struct crash_point *at = NULL; (at = crash_points_next(&res->survey, at));) {
-		const int node = profile_node(&ss->h->profile, at->node);
-		const uint64_t crashing = ss->states.without_crash ? UINT64_MAX : targets_of(ss, "crash");
-
-		if (node >= 0 && ((ss->restartable & crashing) >> node & 1) && is_in_focus(ss, at, (unsigned)node))
-			buf_add(&points, at, at->size);
-	}
-	crash_states_add(&ss->states, depth, &points, t->seed, depth == DEPTH_FIRST ? NULL : &t->plan);
-	buf_clear(&points);
-}
-
-/* Returns the syscalls that the run has executed after the snapshot from which it could probably continue. */
-static double cost(void *self, const struct recipe *t, const struct run_result *res)
-{
-	const struct storage_search *ss = self;
-	const struct listed_point *p = ((const struct attempt *)t->state)->state.point;
-	const uint64_t skipped = p ? p->at->calls - MIN(p->at->calls, ss->h->calls / RUNGS / 2) : t->start.shared_calls;
-
-	/* an earlier hunt paid for the listing */
-	if (!p && ss->listings == 1 && corpus_recall(ss->h->corpus, listing_key()))
-		return -RUN_START_CALLS;
-	return (double)(res->calls - MIN(skipped, res->calls));
-}
-
-static void learn_state(struct storage_search *ss, const struct recipe *t, const struct run_result *res)
-{
-	const struct attempt *a = t->state;
-	const bool was_reached = plan_fired_at(plan_lookup(t->applied, a->id)) >= 0;
-	const enum crash_depth depth = a->state.point->depth;
-
-	ss->spent[depth] += cost(ss, t, res) + RUNG_CALLS;
-	if (was_reached && outcome_of(res) != OUTCOME_ERROR) {
-		const uint64_t key = key_of(depth, a->state.point->at->cls);
-
-		corpus_note(ss->h->corpus, key, corpus_recall(ss->h->corpus, key) + a->state.nth + 1);
-		crash_states_count(&ss->states, &a->state);
-		ss->ended_early += res->ended_early;
-	}
-	if (recipe_is_mixed(t)) /* the other generators may have caused its failure, or changed its recovery */
-		return;
-	if (!was_reached || outcome_of(res) != OUTCOME_PASSED)
-		crash_state_postpone_class(&a->state, FAILED_TRIES);
-	else if (depth == DEPTH_FIRST)
-		add_points(ss, DEPTH_RECOVERY, t, res);
 }
 
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct storage_search *ss = self;
-	const struct attempt *a = t->lead == &storage_generator ? t->state : NULL;
+	const struct fault_spec *entry = own_entry(ss, &t->plan);
+	const bool has_passed = res->cls == CLASS_PASS;
+	size_t first_tries;
+	int64_t only;
 
-	if (a && a->state.point) {
-		learn_state(ss, t, res);
-	} else if (a) {
-		if (outcome_of(res) == OUTCOME_PASSED)
-			add_points(ss, DEPTH_FIRST, t, res);
-		corpus_note(ss->h->corpus, listing_key(), 1);
-		ss->is_over = !has_states(ss, DEPTH_FIRST) || is_at_sites(ss);
-	}
+	if (!entry || outcome_of(res) == OUTCOME_ERROR)
+		return 0;
+	first_tries = pair_list_learn(&ss->pairs, &res->crash_pairs, entry->id, t->applied, has_passed);
+	count_losses(ss, entry->id, t->applied);
+	if (t->lead != &storage_generator)
+		return 0;
+	only = fault_spec_number(entry, "only");
+	if (only && !first_tries && !ss->h->focus)
+		ss->out_of_reach[only - 1] = pair_list_untried(&ss->pairs, (enum pair_family)(only - 1));
+	else
+		ss->barren_runs = first_tries ? 0 : ss->barren_runs + 1;
+	ss->pairs_each = has_passed ? MIN(2 * ss->pairs_each, (int64_t)PAIRS_MAX) : PAIRS_MIN;
 	return 0;
+}
+
+static double cost(void *self, const struct recipe *t, const struct run_result *res)
+{
+	return draft_cost(((struct storage_search *)self)->h, t, res);
+}
+
+static void describe_handovers(const struct storage_search *ss, struct hunt_scope *scope)
+{
+	const struct fault_config *options = &ss->h->options->faults;
+	const struct profile *p = hunt_workload(ss->h);
+	const uint64_t replicas = p->weight[kind_named("power")] > 0 ? p->replicas & p->stores : 0;
+
+	if (ss->losses)
+		strvec_addf(&scope->tested, "power losses before a sync or after a crash: %" PRIu64, ss->losses);
+	if (ss->handovers)
+		strvec_addf(&scope->tested, "power losses with a handover: %" PRIu64, ss->handovers);
+	for (uint64_t left = replicas; left; left &= left - 1) {
+		if (!exceeds_max_down(options, handover_members(p, options, __builtin_ctzll(left))))
+			continue;
+		scope->note = "the loss of a write that one member has not synced (max_down rules out the handover)";
+		strvec_add(&scope->untested, scope->note);
+		break;
+	}
+}
+
+static bool maps_stored_files(const struct hunt_context *h)
+{
+	const struct profile *p = &h->profile;
+
+	for (uint64_t left = p->targets[kind_named("crash")] | p->targets[kind_named("power")]; left; left &= left - 1)
+		if (p->seen.node[__builtin_ctzll(left)].maps_files && !(p->dependencies >> __builtin_ctzll(left) & 1))
+			return true;
+	return false;
 }
 
 static void describe(void *self, struct hunt_scope *scope)
 {
 	const struct storage_search *ss = self;
-	const struct crash_level *recovery = &ss->states.level[DEPTH_RECOVERY];
-	const bool has_tried = ss->states.level[DEPTH_FIRST].tried;
-	struct buf phrase = {0};
-	bool has_stores = false;
+	struct explored_count first = {0}, recovery = {0};
 
-	for (uint64_t left = targets_of(ss, "crash") | targets_of(ss, "power"); left; left &= left - 1) {
-		const struct observed_node *n = &ss->h->profile.seen.node[__builtin_ctzll(left)];
+	for (size_t i = 0; i < ss->pairs.n; i++) {
+		struct explored_count *row = crash_pair_key_in_recovery(ss->pairs.v[i].key) ? &recovery : &first;
 
-		has_stores |= n->maps_files && !n->is_dependency;
+		row->done += ss->pairs.v[i].was_tested;
+		row->total++;
 	}
-	scope->classes += crash_classes_reached(&ss->states.level[DEPTH_FIRST]);
-	for (enum crash_depth depth = DEPTH_FIRST; depth <= DEPTH_RECOVERY; depth++)
-		scope->explored.row[depth == DEPTH_FIRST ? EXPLORED_CRASHES : EXPLORED_RECOVERY] =
-			(struct explored_count){crash_classes_reached(&ss->states.level[depth]),
-						ss->states.level[depth].nclasses};
-	if (has_stores)
+	scope->explored.row[EXPLORED_CRASHES] = first;
+	scope->explored.row[EXPLORED_RECOVERY] = recovery;
+	scope->classes += first.done;
+	if (first.done + recovery.done)
+		strvec_addf(&scope->tested,
+			    "%spairs of a crash point and a fault: %" PRIu64 " of %" PRIu64
+			    " seen so far; in recovery, %" PRIu64 " of %" PRIu64,
+			    is_at_sites(ss->h) ? "at the pinned file, " : "", first.done, first.total, recovery.done,
+			    recovery.total);
+	if (is_at_sites(ss->h))
+		return;
+	describe_handovers(ss, scope);
+	if (maps_stored_files(ss->h))
 		strvec_add(
 			&scope->untested,
 			"crash states between stores to mapped files (simrun -explore crashes tries each syscall there)");
-	if (!ss->states.level[DEPTH_FIRST].nclasses)
-		return;
-	buf_adds(&phrase, is_at_sites(ss) ? "at the pinned file: " : "");
-	if (has_tried)
-		crash_states_describe(&ss->states, &phrase);
-	else
-		buf_addf(&phrase, "any of the %zu classes of crash state",
-			 (size_t)ss->states.level[DEPTH_FIRST].nclasses);
-	if (ss->ended_early)
-		buf_addf(&phrase, "; %" PRIu64 " of these runs ended early, without a final check", ss->ended_early);
-	strvec_add(has_tried ? &scope->tested : &scope->untested, phrase.data);
-	buf_clear(&phrase);
-	if (recovery->nclasses && !crash_classes_reached(recovery))
-		strvec_add(&scope->untested, "a second crash aimed at a crash state, during or after a node's recovery "
-					     "(the hunt was too short; crashes that were not aimed do not count)");
 }
 
 static void destroy(void *self)
 {
 	struct storage_search *ss = self;
 
-	crash_states_clear(&ss->states);
+	pair_list_clear(&ss->pairs);
 	free(ss);
 }
 
@@ -330,10 +441,8 @@ const struct hunt_generator storage_generator = {
 	.create = create,
 	.work = work,
 	.add = add,
-	.configure = configure,
 	.learn = learn,
 	.cost = cost,
-	.release = release,
 	.describe = describe,
 	.destroy = destroy,
 };

@@ -27,3 +27,12 @@ rm -rf .simrun
 run "$old" -seed 1 -keep -disk posix -fault power:node=db,call=getpriority,policy=posix-random sh -c 'SIMRUN_NODE=db ./many map 300 | cat'
 ended 'removed mapped files: the release' 0
 clean 'removed mapped files: its run replays' "$(replay_complaints "$new" .simrun/seed-1)"
+
+# The release's power-at-sync has fixed odds in place of the orphan rule.
+gcc -o indexed_log "$top/tests/search/online/indexed_log.c" || exit 1
+sequences=(-seed 1 -keep -fault 'power-at-sync:at=1ms,syncs=6,crashes=100%' sh -c 'SIMRUN_NODE=db ./indexed_log correct & wait $!')
+rm -rf .simrun
+run "$old" "${sequences[@]}"
+ended 'sequences: the release' 0
+holds 'sequences: its run has crashes' "$(jq '[.faults[] | select(.kind == "crash")] | length' .simrun/seed-1/plan.json) > 0"
+clean 'sequences: its run replays' "$(replay_complaints "$new" .simrun/seed-1)"

@@ -29,11 +29,9 @@ hunts() {
 	answers 1 'and reaches the end of a long one' 'SIGABRT|header is gone' simrun hunt -c late.json -runs 300 -until-fail -j 1 -shrink 0
 	succeeds 'the correct store passes' simrun hunt -fault-counts -c none.json -runs 80 -j 1
 	says 'and the hunt says what it covered' \
-		'^  all [0-9]+ classes of crash state, and [1-9][0-9]* of (more than )?[0-9]+ states; in recovery, (all|[1-9][0-9]* of) [0-9]+ classes$'
-	silent 'so a second crash is not untested' 'a second crash aimed at'
-	answers 0 'in a short hunt it is' '^  a second crash aimed at' simrun hunt -fault-counts -c none.json -runs 16 -j 1 -faults crash,power
+		'^  pairs of a crash point and a fault: [1-9][0-9]* of [0-9]+ seen so far; in recovery, [1-9][0-9]* of [0-9]+$'
 	capture simrun hunt -fault-counts -c none.json -runs 30 -j 1 -faults crash
-	says 'with -faults crash there are crash states' 'classes of crash state'
+	says 'with -faults crash there are pairs' 'pairs of a crash point and a fault: [1-9]'
 	silent 'but no power losses' '^  crash .*power'
 }
 
@@ -61,11 +59,11 @@ variations() {
 	: >log
 	answers 1 '-explore finds its points after a store to a mapping' '^FAIL db loses power before fsync' \
 		simrun -explore crashes -j 1 sh -c "$acks"
-	answers 0 'a hunt names the stores as not tested' '^  crash states between stores to mapped files' simrun hunt -fault-counts -runs 2 sh -c "$acks"
-	capture simrun hunt -fault-counts -runs 2 sh -c 'SIMRUN_NODE=db sh -c "echo a >f; sleep 1"; true'
+	answers 0 'a hunt names the stores as not tested' '^  crash states between stores to mapped files' simrun hunt -fault-counts -accept no-fault -runs 2 sh -c "$acks"
+	capture simrun hunt -fault-counts -accept no-fault -runs 2 sh -c 'SIMRUN_NODE=db sh -c "echo a >f; sleep 1"; true'
 	silent 'but not the mappings of libraries' 'mapped files'
 	for dir in /dev/shm /tmp/hsperfdata_test; do
-		succeeds "a mapping in $dir" simrun hunt -fault-counts -runs 2 sh -c "mkdir -p $dir && cp -r . $dir && cd $dir || exit; $acks"
+		succeeds "a mapping in $dir" simrun hunt -fault-counts -accept no-fault -runs 2 sh -c "mkdir -p $dir && cp -r . $dir && cd $dir || exit; $acks"
 		silent 'it is no stored data' 'mapped files'
 	done
 	succeeds '-explore knows its fault among others' simrun -explore crashes:1 -j 1 -faults pause:rate=2/s \
@@ -82,23 +80,15 @@ build_server() {
 	(cd "$top/bench/deep/bugs/planted" && ./build.sh "$OLDPWD") || exit 1
 }
 
-early_ends() {
+snapshots() {
 	for snapshots in off on; do
-		capture simrun hunt -fault-counts -c lsm.json -runs 80 -j 1 -snapshots $snapshots -json $snapshots.json
+		capture simrun hunt -c lsm.json -runs 30 -j 1 -snapshots $snapshots -json $snapshots.json
 	done
-	equal 'a hunt makes the same runs without snapshots' "$(jq -r .determinism_hash on.json)" "$(jq -r .determinism_hash off.json)"
-	early=$(jq -s 'map(select(.ended_early)) | length' on.json)
-	holds 'runs of a server end once it has recovered' "$early > 5"
-	says 'the summary counts them apart' "^$early of the passes ended as soon as a restarted node had answered"
-	says 'and so does the coverage' "; $early of these runs ended early, without a final check\$"
+	equal 'the hunt has all its runs' "$(jq -r .determinism_hash on.json | wc -l)" 30
+	equal 'and makes the same without snapshots' "$(jq -r .determinism_hash on.json)" "$(jq -r .determinism_hash off.json)"
 }
 
 server_hunts() {
-	capture simrun hunt -fault-counts -c lsm.json -runs 40 -j 1 -shard 1/1
-	early=$(sed -n 's/ of the passes ended as soon as.*//p' "$out_file")
-	answers 0 'so does a merge' "^${early:?} of the passes ended as soon as" simrun merge
-	capture simrun hunt -fault-counts -c lsm.json -runs 40 -j 1 -keep
-	silent 'a run that is kept goes to its end' 'ended early'
 	exits 1 'a bug of two crashes is found' simrun hunt -c lsm.json -env BUG=lsm-interrupted-recovery -runs 400 -until-fail -j 1 -shrink 0
 	find=$(sed -n 's/^reproduce: simrun replay //p' "$out_file" | head -n 1)
 	answers 1 'and replays' 'is corrupted, and is not the newest' simrun replay "$find"
@@ -111,7 +101,7 @@ more)
 	explore_all
 	variations
 	build_server
-	early_ends
+	snapshots
 	;;
 soak)
 	build_server

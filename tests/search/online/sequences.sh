@@ -51,8 +51,9 @@ correct 5 -fault $handover,crashes=0% -faults max_down=2
 equal 'but not among five' "$(applied .kind)" '["power"]'
 correct 5 -fault $handover,members=n0+n1+n2
 equal 'members= names the cluster' "$(applied '.groups // empty | splits("[|+]")')" '["n0","n1","n2"]'
-capture simrun hunt -j 1 -seed 1 -runs 40 -fault-counts sh cluster.sh 3 late
+# A short write tears a member's record, so these hunts have no full disk.
+capture simrun hunt -j 1 -seed 1 -runs 16 -faults -disk-full -fault-counts sh cluster.sh 3 late
 says 'a hunt of a cluster has handovers' 'power losses with a handover: [1-9]'
 answers 0 'a pass says that max_down rules the handover out' 'max_down rules out the handover' \
-	simrun hunt -j 1 -seed 1 -runs 12 -faults max_down=1 sh cluster.sh 3 late
+	simrun hunt -j 1 -seed 1 -runs 12 -faults -disk-full,max_down=1 sh cluster.sh 3 late
 done_testing

@@ -82,7 +82,7 @@ jq '.bounds.all_kinds = false' crash.json >narrow.json
 # The fix no longer writes the file of the pin's trigger.
 succeeds 'unless the bounds have none' simrun retest -accept idle-pin -runs 24 narrow.json
 echo 'echo new >settings.tmp; sync; mv settings.tmp settings; sync; echo new >cache.tmp; mv cache.tmp cache' >save.sh
-answers 0 'the fix passes beside a bug at another file' 'at the pinned file: all ' simrun retest -accept idle-pin -runs 48 crash.json
+answers 0 'the fix passes beside a bug at another file' 'at the pinned file, pairs of a crash point and a fault: [1-9]' simrun retest -accept idle-pin -runs 48 crash.json
 
 # The stored times are those of an older app, which wrote its entry after one second.
 cat >app.sh <<'END'

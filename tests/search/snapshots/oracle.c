@@ -207,6 +207,7 @@ static void describe_difference(const struct outcome *x, const struct outcome *y
 		{"properties", &a->properties, &b->properties},
 		{"power losses", &a->disks, &b->disks},
 		{"crash points", &a->survey, &b->survey},
+		{"crash pairs", &a->crash_pairs, &b->crash_pairs},
 		{"observations", &a->observed, &b->observed},
 		{"switches", &a->threads, &b->threads},
 		{"store profile", &a->stores, &b->stores},

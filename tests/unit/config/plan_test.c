@@ -212,6 +212,8 @@ static void test_kinds_that_an_entry_may_inject(void **state)
 		{"power-at-change:at=1s", "power"},
 		{"power-at-sync:at=1s", "power|crash"},
 		{"power-at-sync:at=1s,crashes=0%,isolation=1s", "power|partition"},
+		{"crash-points:at=1s", "power|crash"},
+		{"crash-points:at=1s,kinds=stop+fsync-error,isolation=1s", "stop|fsync-error|partition"},
 		{"moving-outage:at=1s", "partition"},
 		{"moving-outage:at=1s,outage=pause", "pause"},
 		{"moving-outage:at=1s,outage=clog,resets=half", "clog|reset"},
@@ -228,7 +230,7 @@ static void test_kinds_that_an_entry_may_inject(void **state)
 	}
 	for (const struct fault_kind *k = fault_kinds; k < fault_kinds + fault_nkinds(); k++)
 		generators += (k->flags & KIND_GENERATOR) != 0;
-	assert_int_equal(generators, 4); /* a new one needs a case */
+	assert_int_equal(generators, 5); /* a new one needs a case */
 }
 
 int main(void)

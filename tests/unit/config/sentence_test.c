@@ -158,7 +158,9 @@ static void add_settings(struct buf *fault, const struct fault_kind *kind, bool 
 		[FV_GROUPS] = "a|b+c", [FV_TEXT] = "write:x", [FV_SEED] = "7"};
 
 	for (const struct fault_param *p = kind->params; p->name; p++)
-		if ((all && !is_about_lasting(kind, p)) || p->required)
+		if (all && !strcmp(p->name, "tried"))
+			buf_adds(fault, "tried=0123456701,kinds=stop,");
+		else if ((all && !is_about_lasting(kind, p) && strcmp(p->name, "kinds") != 0) || p->required)
 			buf_addf(fault, "%s=%s,", p->name, p->words ? strrchr(p->words, '|') + 1 : values[p->type]);
 	if ((kind->flags & KIND_CALL) && !kind->calls)
 		buf_adds(fault, "call=write,");

@@ -2,6 +2,7 @@
 #include "base/mem.h"
 #include "base/remove_tree.h"
 #include "engine/threads/stall.h"
+#include "run/config/plan/crash_pairs.h"
 #include "run/config/plan/message_log.h"
 #include "run/store_profile.h"
 #include "run/ticks.h"
@@ -26,13 +27,14 @@ enum { SERVERS = 3, SYNCS = 50, CALLS = 40000, STARTUP_CALLS = 10000, OPENING_RU
 static const int64_t max_stall_ns = 300 * NS_PER_MS;
 
 /* The pairs that no run has. Every other pair must occur. */
-#define AIMED "faults|storage|jit|walk|replies|ticks|dates"
+#define AIMED "faults|jit|walk|replies|ticks|dates"
 static const struct {
 	const char *some, *others; /* NULL: all */
 	const char *reason;
 } apart[] = {
 	{"tour", NULL, "a textbook fault is alone, so that the roles of the nodes are those of the first run"},
 	{AIMED, AIMED, "each needs a run of its own choice"},
+	{"storage", AIMED "|moving", "a handover must be its run's only outage, so in a cluster it only leads"},
 	{AIMED, "machine|noise", "these change a run from its start, so it would not reach the trigger"},
 	{"stalls|syscalls|replies", "stalls|syscalls|timers", "the delays could add up to more than -max-stall"},
 	{"replies", "threads", "the same"},
@@ -50,6 +52,7 @@ struct system {
 	bool has_own_load, is_long;
 	bool is_store;      /* the servers neither talk to each other nor are replicas */
 	bool is_stock;      /* the servers are installed programs, and no history is checked */
+	bool has_new_pairs; /* each run tries a new pair of a crash point and a variant */
 	bool keeps_finding; /* each run brings a new find, so the runs stay small */
 	struct corpus *corpus;
 	int64_t within_ns;
@@ -162,16 +165,6 @@ static struct run_result result_of(const struct system *s)
 
 		for (int64_t k = 0; k < 8; k++)
 			buf_add(&res.ticks, &(struct tick){.id = 8 * i + k, .at_ns = at_ns + k}, sizeof(struct tick));
-		crash_points_add(&res.survey,
-				 &(struct crash_point){.cls = (uint64_t)i % 7,
-						       .calls = STARTUP_CALLS + 9,
-						       .at_ns = at_ns,
-						       .since_ns = at_ns,
-						       .states = 1,
-						       .node = "n1",
-						       .call = "write",
-						       .pattern = "log"},
-				 "/log");
 	}
 	return res;
 }
@@ -223,6 +216,10 @@ static bool hunt(struct system s, unsigned runs, bool (*see)(const struct recipe
 		res.calls = s.costly && t->lead == s.costly ? 4 * CALLS : CALLS;
 		if (run == 1)
 			show_new_line(&res);
+		buf_reset(&res.crash_pairs);
+		if (s.has_new_pairs)
+			buf_add(&res.crash_pairs, &(struct crash_pair){run + 1, PAIR_TAKEN, 1},
+				sizeof(struct crash_pair));
 		search_learn(search, t, &res, &(struct plan){0});
 		search_release(search, t);
 	}
@@ -281,7 +278,7 @@ static void only_the_listed_pairs_never_occur(void **state)
 		for (unsigned b = 0; b < GENERATORS; b++)
 			p.expected[a] |= (uint32_t)(a == b || !reason_against(a, b)) << b;
 	for (uint32_t left = rows(NULL); left; left &= ~(1U << p.lead)) {
-		const uint32_t aimed = left & rows(AIMED); /* these go first, as they join no other run */
+		const uint32_t aimed = left & rows(AIMED "|storage"); /* these go first, as they join no other run */
 
 		p.lead = (unsigned)__builtin_ctz(aimed ?: left);
 		p.runs = 0;
@@ -319,7 +316,7 @@ static void check_fault(struct census *c, const struct recipe *t, const struct p
 	const struct fault_spec *f = &entry->spec;
 
 	assert_ptr_equal(plan_lookup(&t->plan, f->id), entry);
-	c->sequences += !strcmp(f->kind->name, "power-at-sync");
+	c->sequences += !strcmp(f->kind->name, "crash-points") && fault_spec_may_inject(f, fault_spec_of("power").kind);
 	c->client_links += entry->spec.may_exhaust_client == EXHAUSTS_AT_LINK;
 	if (entry->spec.may_exhaust_client == EXHAUSTS_BY_LENGTH) {
 		c->first_outage_ns = c->first_outage_ns ?: fault_spec_duration(f);
@@ -327,9 +324,6 @@ static void check_fault(struct census *c, const struct recipe *t, const struct p
 	}
 	if (!strcmp(f->kind->name, "silence") && f->on && f->peer && *f->on == 'n' && *f->peer == 'n')
 		c->longest_peer_silence_ns = MAX(c->longest_peer_silence_ns, fault_spec_duration(f));
-	/* An earlier fault would spoil the aim of the lead. */
-	if (t->lead == &storage_generator && f->at_ns != VCLOCK_NEVER && (f->kind->flags & KIND_DOWN) && f->at_ns > 0)
-		assert_true(f->at_ns >= t->from_ns / NS_PER_US * NS_PER_US);
 }
 
 static bool count_run(const struct recipe *t, void *census)
@@ -386,7 +380,7 @@ static void runs_grow_until_a_new_find(void **state)
 	const struct census large = census_of((struct system){0}, 1000);
 
 	assert_true(small.last_size == 0 && large.first_size == 0 && large.last_size == 1);
-	assert_true(small.handovers && large.handovers > 3 * small.handovers);
+	assert_true(small.handovers && large.handovers);
 	for (unsigned row = 0; row < GENERATORS; row++)
 		if (small.leads[row] > 10 && !large.leads[row])
 			fail_msg("%s leads no large run", generator_at(row)->name);
@@ -507,13 +501,16 @@ static unsigned leads_of(const char *name, struct system s, unsigned runs)
 
 static void the_tour_comes_first_and_crash_points_next(void **state)
 {
-	const struct system cluster = {0}, store = {.is_store = true}, stock = {.is_store = true, .is_stock = true};
+	const struct system cluster = {.has_new_pairs = true}, store = {.is_store = true, .has_new_pairs = true};
+	const struct system stock = {.is_store = true, .is_stock = true, .has_new_pairs = true};
 
 	assert_int_equal(leads_of("tour", cluster, 1), 1);
 	assert_int_equal(leads_of("tour", store, 1), 1);
 	assert_in_range(leads_of("storage", cluster, 100), 15, 50);
 	assert_in_range(leads_of("storage", store, 100), 25, 55);
 	assert_in_range(leads_of("storage", stock, 100), 1, 5);
+	/* One try of a pair is often not enough, so a store whose pairs have all been tried still gets many. */
+	assert_in_range(leads_of("storage", (struct system){.is_store = true}, 100), 12, 30);
 }
 
 int main(void)

@@ -126,7 +126,8 @@ bool handover_skips_sync(struct handover *h)
 	return true;
 }
 
-void handover_move(struct handover *h, struct online *o, struct call *c, const struct call_place *place)
+/* Moves the isolation to the members that may have what the calling node loses in its power loss at this syscall. */
+static void move_isolation(struct handover *h, struct online *o, struct call *c, const struct call_place *place)
 {
 	const struct node *n = sim_node_of(c->sim, c->proc);
 	const uint64_t informed = h->members & ~isolated_now(h) & ~bit_of(n->index);
@@ -138,4 +139,17 @@ void handover_move(struct handover *h, struct online *o, struct call *c, const s
 	h->skipped_syncs_left = SKIPPED_SYNCS * (minority_size(h, o) + 1);
 	online_end_within(h->partition, lag_ns - gap_ns);
 	isolate(h, o, informed, bit_of(h->last_receiver[n->index]), lag_ns, c, place);
+}
+
+struct fault *handover_cut_power(struct handover *h, struct online *o, struct fault_spec *spec, struct call *c,
+				 const struct call_place *place)
+{
+	struct fault *loss;
+
+	fault_spec_put_text(spec, "node", sim_node_of(c->sim, c->proc)->name);
+	fault_spec_put(spec, "downtime", online_setting(o, "down"));
+	loss = online_add(o, spec, c, place);
+	if (loss)
+		move_isolation(h, o, c, place);
+	return loss;
 }

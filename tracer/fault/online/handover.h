@@ -34,9 +34,11 @@ bool handover_skips_node(const struct handover *h, const struct online *o, const
  */
 bool handover_skips_sync(struct handover *h);
 /*
- * Replaces the present partition by one that isolates the members which still have the calling node's lost writes. Call
- * it after the generator has added a power loss of that node at this syscall.
+ * Adds *spec, a power loss, for the calling node at this syscall and with the downtime of the setting `down`. It then
+ * replaces the present partition by one that isolates the members which still have the lost writes. Returns the power
+ * loss, or NULL, and clears *spec, as online_add() does.
  */
-void handover_move(struct handover *h, struct online *o, struct call *c, const struct call_place *place);
+struct fault *handover_cut_power(struct handover *h, struct online *o, struct fault_spec *spec, struct call *c,
+				 const struct call_place *place);
 
 #endif

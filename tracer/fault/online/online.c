@@ -7,6 +7,8 @@
 
 #include <stdio.h>
 
+enum { LEAST_ODDS = 4 }; /* a syscall is chosen with a probability of at most one in this number */
+
 void online_begin(struct online *o, struct fault *entry, const char *calls)
 {
 	struct online **last = &entry->fs->online;
@@ -22,6 +24,19 @@ void online_begin(struct online *o, struct fault *entry, const char *calls)
 int64_t online_setting(const struct online *o, const char *name)
 {
 	return fault_spec_number(&o->entry->spec, name);
+}
+
+bool online_choose_by_setting(struct online *o, const char *chance)
+{
+	return (int64_t)rng_below(&o->entry->rng, 1000000) < online_setting(o, chance);
+}
+
+bool online_choose_by_class(struct online_classes *all, uint64_t cls, int64_t mean, struct rng *r)
+{
+	const uint64_t count = map_increment(&all->counts, cls);
+	const uint64_t odds = (uint64_t)mean * all->counts.len * count / ++all->total;
+
+	return !rng_below(r, MAX(odds, (uint64_t)LEAST_ODDS));
 }
 
 static bool is_spent(const struct online *o)

@@ -9,12 +9,14 @@
 #ifndef TRACER_FAULT_ONLINE_ONLINE_H
 #define TRACER_FAULT_ONLINE_ONLINE_H
 
+#include "base/map.h"
 #include "run/config/fault_spec.h"
 #include "tracer/fault/call_place.h"
 
 struct fault;
 struct faults;
 struct node;
+struct rng;
 
 /* Generators leave the nodes from this index on alone. */
 enum { ONLINE_NODES_MAX = 64 };
@@ -28,6 +30,12 @@ struct online {
 	unsigned made;
 	void (*call)(struct online *o, struct call *c, const struct call_place *place);
 	void (*line)(struct online *o, const struct node *n, const char *line); /* may be NULL */
+};
+
+/* How often each class of syscalls has occurred. */
+struct online_classes {
+	struct map counts;
+	uint64_t total;
 };
 
 /* ---- for the engine ---- */
@@ -44,6 +52,13 @@ void online_line(struct faults *fs, const struct node *n, const char *line);
 /* Registers a generator for the plan's `entry`. It will see the syscalls of the set `calls`, such as "%disk". */
 void online_begin(struct online *o, struct fault *entry, const char *calls);
 int64_t online_setting(const struct online *o, const char *name);
+/* Returns true with the probability that the named setting gives in millionths. */
+bool online_choose_by_setting(struct online *o, const char *chance);
+/*
+ * Counts a syscall of the class `cls`, a hash that similar syscalls share, and returns at random whether it gets a
+ * fault. On average one syscall in `mean` does, and a rare class gets as many faults as a frequent one.
+ */
+bool online_choose_by_class(struct online_classes *all, uint64_t cls, int64_t mean, struct rng *r);
 /*
  * Returns whether a fault of this kind may hit the node now: the node is a target, is up, and is not a starting
  * dependency.

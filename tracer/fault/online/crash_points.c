@@ -1,0 +1,304 @@
+/*
+ * The generator crash-points works through the *pairs* of a class of crash point and a variant (variants.h). It takes
+ * an untried pair as soon as it meets one. Otherwise it chooses a class at random, and takes its least tried variant.
+ * The setting tried= has the counts of earlier runs, and run_result.crash_pairs gets the pairs of this one.
+ *
+ * A class is the program, the syscall, the pattern of its file, the sorts of operation that are pending, and whether
+ * the node is recovering. Stored runs repeat these choices, so a change needs a row of run/behaviours.def.
+ */
+#include "base/mem.h"
+#include "kernel/abi/syscalls.h"
+#include "base/mix.h"
+#include "tracer/disk/latency.h"
+#include "tracer/fault/fault_effects.h"
+#include "tracer/fault/fault_engine.h"
+#include "tracer/fault/online/handover.h"
+#include "tracer/fault/online/variants.h"
+
+#include <string.h>
+
+enum {
+	FIRST_ACKS = 4,       /* the orphan rule waits for so many acknowledgements in the first try of a crash */
+	FIRST_ERROR_ACKS = 2, /* the same for a disk error */
+	ACKS_MAX = 32,        /* later tries choose the number at random, up to this */
+	GAP_MAX = 2,          /* the most acknowledgements that a node makes between two of its pairs */
+	SILENT_EVENTS = 64,   /* after so many changes and syncs without a send, a recovery or a gap is over */
+	RARER = 4,            /* once tried, changes and the variants after CRASH_DATA are chosen so much less often */
+};
+
+/* A node that has been up for this long has finished its recovery, even if no client has come yet. */
+static const int64_t recovery_max_ns = 100 * NS_PER_MS;
+
+struct watched_node {
+	struct orphans orphans;
+	uint32_t pair;          /* the key of the pair that has left the orphans */
+	unsigned recovered;     /* the last incarnation that has finished its recovery */
+	unsigned silent_events; /* the changes and syncs since its last send or pair */
+	unsigned gap;           /* the acknowledgements that must precede its next pair */
+	uint64_t last_change;   /* a hash of the syscall and the file of its last change or sync */
+	bool has_changed;       /* it has changed or synced a file since its last send */
+	bool has_sent;
+	bool is_known;          /* `variants` has been computed */
+	unsigned variants;      /* a bit for each variant that the settings allow on this node */
+};
+
+struct crash_points {
+	struct online online;
+	struct callset syncs, files;
+	struct map tries, met; /* by the key of a pair */
+	struct online_classes classes;
+	int64_t pairs_left;
+	struct handover handover;
+	struct watched_node node[ONLINE_NODES_MAX];
+};
+
+/* ---- what the settings allow ---- */
+
+/* Returns whether the setting, a list of nodes, includes this one. An absent setting includes all. */
+static bool includes_node(const struct online *o, const char *setting, const struct node *n)
+{
+	const char *names = fault_spec_text(&o->entry->spec, setting);
+	struct node *named[ONLINE_NODES_MAX];
+
+	for (unsigned i = names ? fault_parse_nodes(o->entry->fs, names, named, ARRAY_LEN(named)) : 0; i-- > 0;)
+		if (named[i] == n)
+			return true;
+	return !names;
+}
+
+static unsigned allowed_variants(const struct online *o, const struct node *n)
+{
+	unsigned set = 0;
+
+	if (node_is_dependency(n) || !includes_node(o, "nodes", n))
+		return 0;
+	for (enum variant v = 0; v < VARIANTS; v++) {
+		const struct fault_kind *kind = fault_spec_of(variant_kind(v)).kind;
+
+		if (fault_spec_may_inject(&o->entry->spec, kind) && fault_takes_part(o->entry->fs, n, kind) &&
+		    (variant_family(v) != PAIR_ERROR || includes_node(o, "stores", n)))
+			set |= 1U << v;
+	}
+	return set >> CRASH_DATA & 1 ? set & ~(1U << LOSE_NOTHING) : set;
+}
+
+/* Returns whether files= admits the point: it lists the syscall's file, or that of the newest pending operation. */
+static bool is_at_files(const struct online *o, const struct point *at)
+{
+	const char *files = fault_spec_text(&o->entry->spec, "files");
+
+	return !files || crash_pairs_lists(files, at->place->pattern) || crash_pairs_lists(files, at->pending.newest);
+}
+
+/* ---- faults ---- */
+
+static void report(const struct point *at, uint32_t key, enum pair_news news, unsigned fault)
+{
+	const struct crash_pair record = {key, news, fault};
+
+	buf_add(&at->c->sim->res->crash_pairs, &record, sizeof record);
+}
+
+/* Adds the variant's first fault, and returns whether it could. After a crash or an error, the orphan rule goes on. */
+static bool inject(struct crash_points *p, const struct point *at, enum variant v, bool is_first_try)
+{
+	struct online *o = &p->online;
+	struct watched_node *w = &p->node[at->node->index];
+	struct fault_spec spec = variant_fault(v, at, o);
+	const int64_t first_acks = variant_family(v) == PAIR_ERROR ? FIRST_ERROR_ACKS : FIRST_ACKS;
+
+	if (variant_family(v) == PAIR_POWER)
+		return handover_cut_power(&p->handover, o, &spec, at->c, at->place);
+	fault_spec_put_text(&spec, "node", at->node->name);
+	if (variant_family(v) == PAIR_CRASH)
+		fault_spec_put(&spec, "downtime", online_setting(o, "crash-down") ?: orphans_crash_downtime_ns(o));
+	else if (v == GRACEFUL_STOP)
+		fault_spec_put(&spec, "downtime", online_setting(o, "down"));
+	if (!online_add(o, &spec, at->c, at->place))
+		return false;
+	if (variant_orphans(v, at) && (w->variants >> LOSE_ALL & 1))
+		orphans_begin(&w->orphans, at->c->sim, variant_orphans(v, at),
+			      is_first_try ? first_acks : draw_magnitude(&o->entry->rng, 1, ACKS_MAX));
+	return true;
+}
+
+static bool is_past_recovery(const struct point *at)
+{
+	return fault_now(at->c->sim->faults) - node_host(at->node)->up_since_ns > recovery_max_ns;
+}
+
+/* Adds the power loss that the orphan rule asks for at this syscall. */
+static void end_sequence(struct crash_points *p, const struct point *at)
+{
+	struct watched_node *w = &p->node[at->node->index];
+	struct fault_spec spec = fault_spec_of("power");
+
+	if (!w->orphans.has_acked && is_past_recovery(at))
+		report(at, w->pair, PAIR_ENDED_IDLE, 0);
+	orphans_lose(&w->orphans, at->c, &spec);
+	spec.after = at->event == AT_SEND;
+	handover_cut_power(&p->handover, &p->online, &spec, at->c, at->place);
+	w->orphans = (struct orphans){0};
+	w->gap = 1;
+}
+
+/* ---- pairs ---- */
+
+struct choice {
+	enum variant variant; /* VARIANTS if the point has none to take */
+	uint32_t key;
+	uint64_t rank; /* 0 for an untried pair */
+};
+
+/*
+ * Reports the point's new pairs, and returns the one to take first. `site` identifies the syscall and its file, and
+ * `cls` also what is pending. The latter hardly matters to a stop or a failed write, so those have one pair for a site.
+ */
+static struct choice least_tried(struct crash_points *p, const struct point *at, uint64_t site, uint64_t cls)
+{
+	const int64_t only = online_setting(&p->online, "only");
+	struct choice best = {VARIANTS, 0, UINT64_MAX};
+
+	for (unsigned left = variants_at(at) & p->node[at->node->index].variants; left; left &= left - 1) {
+		const enum variant v = (enum variant)__builtin_ctz(left);
+		const uint32_t key =
+			crash_pair_key(mix_word(v >= CALL_ERROR ? site : cls, v), variant_family(v), at->in_recovery);
+		const uint64_t tries = map_count(&p->tries, key), rank = tries * (v > CRASH_DATA ? RARER : 1);
+
+		if (map_increment(&p->met, key) == 1)
+			report(at, key, PAIR_MET, 0);
+		if (rank < best.rank && tries < PAIR_SKIPPED && (!only || only - 1 == variant_family(v)))
+			best = (struct choice){v, key, rank};
+	}
+	return best;
+}
+
+static void on_point(struct crash_points *p, const struct point *at, bool may_inject)
+{
+	struct online *o = &p->online;
+	struct watched_node *w = &p->node[at->node->index];
+	struct rng *rng = &o->entry->rng;
+	const bool is_change = at->event == AT_CHANGE;
+	const uint64_t program = mix_text(0, node_host(at->node)->program);
+	const uint64_t site = mix_text(mix_text(program, at->c->row->name), at->place->pattern);
+	const uint64_t cls =
+		mix_word(mix_word(site, at->pending.set), is_change ? w->last_change : at->pending.newest_spans_pages);
+	const struct choice best = least_tried(p, at, site, cls);
+	const unsigned fault = o->made + 1;
+
+	if (best.variant == VARIANTS)
+		return;
+	/* A store has far more classes of changes than of syncs, so for further tries all changes count as one. */
+	if (best.rank && ((is_change && rng_below(rng, RARER)) ||
+			  !online_choose_by_class(&p->classes, is_change ? 0 : mix_word(cls, at->in_recovery),
+						  online_setting(o, "points"), rng)))
+		return;
+	/* Half of the run's pairs are kept for untried ones, which may come late. */
+	if (!may_inject || (best.rank && 2 * p->pairs_left <= online_setting(o, "pairs")) ||
+	    !inject(p, at, best.variant, !best.rank))
+		return;
+	report(at, best.key, PAIR_TAKEN, fault);
+	map_increment(&p->tries, best.key);
+	p->pairs_left--;
+	w->pair = best.key;
+	w->gap = (unsigned)rng_range(rng, 1, GAP_MAX);
+	w->silent_events = 0;
+}
+
+/* ---- syscalls ---- */
+
+/* Sets at->event and at->is_output. Returns false if the syscall is neither a send, a sync nor a change of a file. */
+static bool classify(const struct crash_points *p, struct point *at, const struct node *peer)
+{
+	struct call *c = at->c;
+
+	if (peer && peer != at->node)
+		at->event = AT_SEND;
+	else if (callset_has(&p->syncs, c->nr) || writes_synchronously(c))
+		at->event = AT_SYNC;
+	else if (callset_has(&p->files, c->nr) && *at->place->pattern && call_changes_files(c))
+		at->event = AT_CHANGE;
+	else
+		return false;
+	at->is_output = at->event == AT_CHANGE && strstr(c->row->name, "write") && c->arg[0] <= 2;
+	return true;
+}
+
+/*
+ * Follows the end of the node's recovery, and of the gap after its last pair. Sends mark both. For a node that never
+ * sends, such as a batch job, they end by time.
+ */
+static void track_progress(struct watched_node *w, const struct point *at)
+{
+	if (at->event == AT_SEND)
+		w->gap -= w->gap && w->has_changed;
+	else if (++w->silent_events > SILENT_EVENTS || (!w->has_sent && is_past_recovery(at)))
+		w->gap = 0;
+	else
+		return;
+	w->has_sent |= at->event == AT_SEND;
+	w->recovered = at->node->incarnation;
+	w->silent_events = 0;
+}
+
+/* Returns whether the run may take a pair at this point. */
+static bool may_take_pair(struct crash_points *p, const struct point *at)
+{
+	const struct online *o = &p->online;
+
+	if (handover_skips_node(&p->handover, o, at->node) ||
+	    (at->event == AT_SYNC ? handover_skips_sync(&p->handover) : p->handover.skipped_syncs_left))
+		return false;
+	/* The last fault of `count` is kept for the power loss that may follow. */
+	return p->pairs_left > 0 && o->made + 1 < online_setting(o, "count") &&
+	       (at->in_recovery || !p->node[at->node->index].gap);
+}
+
+static void on_call(struct online *o, struct call *c, const struct call_place *place)
+{
+	struct crash_points *p = container_of(o, struct crash_points, online);
+	const struct node *n = sim_node_of(c->sim, c->proc);
+	const struct node *peer = place->peer ? fault_find_node(o->entry->fs, place->peer) : NULL;
+	struct watched_node *w = &p->node[n->index % ONLINE_NODES_MAX];
+	struct point at = {.c = c, .place = place, .node = n};
+	bool is_point = true;
+
+	if (n->index >= ONLINE_NODES_MAX || !fault_can_go_down(n))
+		return;
+	if (!w->is_known)
+		w->variants = allowed_variants(o, n);
+	w->is_known = true;
+	if (!w->variants || !classify(p, &at, peer))
+		return;
+	/* Of the sends, only an acknowledgement to a client is a point. */
+	if (at.event == AT_SEND)
+		is_point = !handover_see_send(&p->handover, o, peer, c, place) && w->has_changed;
+	track_progress(w, &at);
+	/* A node with orphans gets no pair, and neither does its recovery from a fault in a recovery. */
+	if (w->orphans.sort && !at.is_output && orphans_see(&w->orphans, c, at.event)) {
+		if (!handover_skips_node(&p->handover, o, n))
+			end_sequence(p, &at);
+	} else if (is_point && !w->orphans.sort && n->incarnation - w->recovered <= 1) {
+		at.in_recovery = n->incarnation != w->recovered;
+		at.pending = survey_pending(c->sim, n);
+		if (is_at_files(o, &at))
+			on_point(p, &at, may_take_pair(p, &at));
+	}
+	if (!at.is_output)
+		w->has_changed = at.event != AT_SEND;
+	if (at.event != AT_SEND)
+		w->last_change = mix_text(mix_text(0, c->row->name), place->pattern);
+}
+
+bool fault_crash_points_start(struct faults *fs, struct fault *f)
+{
+	struct crash_points *p = xnew(struct crash_points);
+
+	crash_pairs_read_tries(fault_spec_text(&f->spec, "tried") ?: "", &p->tries);
+	p->pairs_left = fault_spec_number(&f->spec, "pairs");
+	ENSURE(callset_parse("%sync", &p->syncs, &(struct err){0}) == 0);
+	ENSURE(callset_parse("%disk", &p->files, &(struct err){0}) == 0);
+	p->online.call = on_call;
+	online_begin(&p->online, f, "%disk+%sync+%write");
+	return true;
+}
