@@ -1,7 +1,7 @@
 /*
  * Answers the question "is this the same failure?" for every command. signature() reduces a find or a pin to its
  * symptom, its cause and what it needs, and signature_compare() compares two of those. Neither makes a run, and neither
- * knows which command asks. A command only decides how much likeness it requires (docs/reference/same-failure.md).
+ * knows which command asks. A command only decides how much likeness it requires (docs/design/same-failure.md).
  *
  * The comparison is not plain equality. One race shows as many pairs of lines, and a run that is not fully shrunk has
  * faults that it does not need.

@@ -1,5 +1,5 @@
 /*
- * The table of "Details of syscall faults" in docs/reference/faults.md, as a program. Each case reports whether it was
+ * The table of "Short and refused transfers" in docs/design/faults.md, as a program. Each case reports whether it was
  * hit: cut short, interrupted, or answered with EAGAIN.
  *
  *     io_cases short|eintr|eagain   that fault is active; exactly the cases that Linux could hit must be hit
