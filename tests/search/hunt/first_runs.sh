@@ -26,8 +26,8 @@ exits 0 'a hunt with a named kind' "${hunt[@]}" -fault-counts -runs 30 -faults d
 holds 'has it in several runs' "$(runs_with bit-rot) >= 4"
 sed -i 3q runs.json
 holds 'and in one of the first' "$(runs_with bit-rot) == 1"
-says 'it first says what its preset lacks' 'the preset default leaves out power, disk-slow'
-says 'and again in its pass' '^  power, disk-slow.*left out by the options'
+says 'it first says what its preset lacks' 'the preset default leaves out resolve, power, disk-slow'
+says 'and again in its pass' '^  resolve, power, disk-slow.*left out by the options'
 answers 1 'an added kind keeps power losses' 'db loses power' "${hunt[@]}" -runs 2 -shrink 0 -faults +fsync-error sh store.sh checked
 silent 'and leaves out nothing' 'leaves out'
 answers 0 'a pass names an excluded kind' '^  stop \(left out by the options' "${hunt[@]}" -fault-counts -runs 12 -faults +bit-rot,-stop sh store.sh anything
