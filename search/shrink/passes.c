@@ -306,8 +306,7 @@ static const struct {
 
 static void run_passes(struct shrinker *s)
 {
-	/* First test what would slow down or mislead the other passes: age, values, Go's random choices and the clock.
-	 */
+	/* First test what would slow down or mislead the others: age, values, Go's random choices and the clock. */
 	s->granted = s->charged + runs_for_age(s) + runs_for_values(s);
 	pass_age(s);
 	pass_values(s);

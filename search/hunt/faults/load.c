@@ -19,8 +19,7 @@ enum {
 	JOINED_FAST_PERCENT = 8,    /* the same if it joins */
 	OTHER_MIX_PERCENT = 40,     /* the load has another mix of reads and writes */
 	MOSTLY_WRITES_PERCENT = 70, /* that mix has mostly writes, and not mostly reads */
-	NARROW_LINK_PERCENT =
-		30, /* with an aged store, the links between one node and its peers have little bandwidth */
+	NARROW_LINK_PERCENT = 30,   /* with an aged store, the links of one node have little bandwidth */
 };
 
 /* The probability that draft_grow_load() lengthens the load, for the smallest and the largest runs. */

@@ -162,8 +162,8 @@ bool stored_failures_take(struct stored_failures *r, struct recipe *t)
 static void use_values(struct recipe *t, const json_t *run, struct run_config *cfg)
 {
 	static const char *const of_age[] = {FILL_VARIABLE, AGE_VARIABLE};
-	json_t *values = json_object(), *stored = json_object_get(run, "vary"), *age = json_object_get(run, "age"),
-	       *list;
+	json_t *values = json_object(), *list;
+	const json_t *stored = json_object_get(run, "vary"), *age = json_object_get(run, "age");
 	const char *name;
 
 	for (size_t i = 0; i < ARRAY_LEN(of_age); i++)
