@@ -451,14 +451,22 @@ struct quotation {
 	bool is_explained; /* by a verified cause, so the lines that are merely rare add nothing */
 };
 
-/* Makes a detail of each earlier line of output that ends with the same `n` bytes as the last line. */
+/*
+ * Makes a detail of each earlier line of output that the last line repeats, unless that is a detail itself. `n` is the
+ * length of the last line without its time.
+ */
 static void hide_repeated_output(struct find_lines *lines, size_t n)
 {
 	const struct find_line *last = &lines->v[lines->n - 1];
+	const char *repeated = last->text + strlen(last->text) - n;
 
-	for (struct find_line *line = lines->v; line < last; line++)
-		line->is_detail |= line->role == ROLE_OUTPUT && strlen(line->text) >= n &&
-				   !strcmp(line->text + strlen(line->text) - n, last->text + strlen(last->text) - n);
+	for (struct find_line *line = lines->v; !last->is_detail && line < last; line++) {
+		const char *end = line->text + strlen(line->text) - MIN(n, strlen(line->text));
+
+		/* The name of one node can be the end of another's. */
+		line->is_detail |=
+			line->role == ROLE_OUTPUT && !strcmp(end, repeated) && (end == line->text || end[-1] == ' ');
+	}
 }
 
 static void quote_output(void *ctx, const struct spool_line *line, enum output_reason reason)
