@@ -287,6 +287,7 @@ void find_free(struct find *find)
 	strvec_clear(&find->also);
 	strvec_clear(&find->other_tests);
 	json_decref(find->pinned_tests);
+	json_decref(find->pinned_switches);
 	free(find->pin);
 	failure_clear(&find->pinned);
 	avoidance_clear(&find->avoidance);

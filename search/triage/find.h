@@ -49,9 +49,10 @@ struct find {
 	bool matched;               /* the find is no failure, but the run that -until-output looks for */
 	enum report_match reported; /* how well the find matches the report of simrun flaky -failed; set at the end */
 
-	char *pin;             /* the path of the pin file that accepts the find, or NULL */
-	struct failure pinned; /* the failure in that file */
-	json_t *pinned_tests;  /* the keys of the further symptoms of the pinned run, or NULL */
+	char *pin;               /* the path of the pin file that accepts the find, or NULL */
+	struct failure pinned;   /* the failure in that file */
+	json_t *pinned_tests;    /* the keys of the further symptoms of the pinned run, or NULL */
+	json_t *pinned_switches; /* the context switches of the pinned run, or NULL */
 
 	struct avoidance avoidance;
 	/* The options that avoid the find, as in "-durable write:log"; empty if there are none. */

@@ -142,6 +142,7 @@ static struct find *take_pin(struct subject *s, const char *path)
 			      .pin = xstrdup(path),
 			      .pinned = recorded_failure_load(s->failure)};
 	find->pinned_tests = json_incref(json_object_get(s->failure, RECORDED_OTHER_TESTS));
+	find->pinned_switches = json_incref(s->o.cfg.switches);
 	s->plan = (struct plan){0};
 	s->rec.causes = (struct causes){0};
 	find_explain(find);

@@ -10,6 +10,7 @@
 #include "search/triage/find_values.h"
 #include "store/pin/recorded_failure.h"
 
+#include <ctype.h>
 #include <string.h>
 
 /* ---- signatures ---- */
@@ -28,6 +29,7 @@ struct signature signature(const struct find *find)
 	const bool is_pin = find->pinned.stored;
 	struct signature s = {.failure = is_pin ? &find->pinned : &record->failure,
 			      .other_keys = find->pinned_tests,
+			      .switches = find->pinned_switches,
 			      .groups = find->groups,
 			      .ngroups = find->ngroups,
 			      .causes = &record->causes,
@@ -151,9 +153,10 @@ bool signature_is_located(struct signature s)
 /* Returns the length of a function's name without Go's suffix for closures, whose numbers a new subtest changes. */
 static size_t function_length(const char *name)
 {
-	const char *closure = strstr(name, ".func");
-
-	return closure ? (size_t)(closure - name) : strlen(name);
+	for (const char *closure = name; (closure = strstr(closure, ".func")); closure++)
+		if (isdigit((unsigned char)closure[strlen(".func")]))
+			return (size_t)(closure - name);
+	return strlen(name);
 }
 
 /*
@@ -177,9 +180,36 @@ static bool has_side_in(const struct cause *race, const json_t *place)
 	return false;
 }
 
+/* Returns whether `j` holds, at any depth, a stack frame with the switch's source file and offset in its function. */
+static bool has_frame_at(json_t *j, const json_t *context_switch)
+{
+	const char *source = basename(json_text_at(j, "source")), *name;
+	bool has = *source && !strcmp(source, basename(json_text_at(context_switch, "source"))) &&
+		   json_count_at(j, "offset") && json_count_at(j, "offset") == json_count_at(context_switch, "offset");
+	json_t *member;
+
+	for (size_t i = 0; i < json_array_size(j); i++)
+		has = has || has_frame_at(json_array_get(j, i), context_switch);
+	json_object_foreach(j, name, member) has = has || has_frame_at(member, context_switch);
+	return has;
+}
+
+/*
+ * Returns whether the race involves an instruction at which the stored run has a switch. An instruction keeps its
+ * offset when its function moves, so this tells a moved race from another one in the same function.
+ */
+static bool has_stored_instruction(struct signature stored, const struct cause *race)
+{
+	for (size_t i = 0; i < json_array_size(stored.switches); i++)
+		if (has_frame_at(json_object_get(race->details, "holds"), json_array_get(stored.switches, i)))
+			return true;
+	return false;
+}
+
 /*
  * Compares two located causes, of which `then` belongs to `earlier`. The lines of a stored race may have moved. It is
- * then still the same if it has kept its functions and a variable, and probably the same if it has kept one function.
+ * then still the same if it has kept its functions, a variable and an instruction, and probably the same if it has kept
+ * one function.
  */
 static enum likeness compare_place(struct signature earlier, const struct cause *then, const struct cause *now)
 {
@@ -192,12 +222,14 @@ static enum likeness compare_place(struct signature earlier, const struct cause 
 		return LIKENESS_SAME;
 	if (!then->key || !now->key) /* a tick can hit any syscall of the function that races */
 		return keeps_function ? LIKENESS_SAME : LIKENESS_DIFFERENT;
+	/* Pins up to 0.5.0 name the function of a race only in their switches. */
 	for (size_t i = 0; !then->details && i < json_array_size(earlier.switches); i++)
 		keeps_function |= has_side_in(now, json_array_get(earlier.switches, i));
 	if (!is_stored(earlier) || !keeps_function)
 		return LIKENESS_DIFFERENT;
-	return MIN(compare_variables(then, now),
-		   keeps_parked && (keeps_other || !json_object_size(other)) ? LIKENESS_SAME : LIKENESS_PROBABLE);
+	if (keeps_parked && (keeps_other || !json_object_size(other)) && has_stored_instruction(earlier, now))
+		return compare_variables(then, now);
+	return MIN(compare_variables(then, now), LIKENESS_PROBABLE);
 }
 
 /*

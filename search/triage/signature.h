@@ -39,9 +39,9 @@ struct signature {
 	bool is_shrunk;          /* otherwise the members above list all that its run had */
 	bool is_minimal;         /* shrinking has finished, so each of its faults is needed */
 
-	/* The caller may add these. */
+	/* The caller may set these. */
 	const struct run_config *cfg; /* the options of its run, which have the values of -vary */
-	const json_t *switches;       /* of a stored run; pins up to 0.5.0 name the function of a race only there */
+	const json_t *switches;       /* of a pin or a stored run; they say where in its function a race is */
 };
 
 enum likeness {

@@ -37,11 +37,28 @@ void *visit(void *arg)
 	return arg;
 }
 
-int main(void)
+static int is_refund; /* selects one of the two races of pay() */
+
+void *pay(void *arg)
+{
+	int n;
+
+	if (is_refund) {
+		n = visits;
+		visits = n + 1;
+		return arg;
+	}
+	n = visits + 2;
+	visits = n - 1;
+	return arg;
+}
+
+int main(int argc, char **argv)
 {
 	pthread_t a, b;
 	char x = 0, y = 0;
 
+	is_refund = argc > 1;
 	stock = open("stock", O_RDWR | O_CREAT | O_TRUNC, 0600);
 	orders = open("orders", O_RDWR | O_CREAT | O_TRUNC, 0600);
 	pthread_create(&a, NULL, WORK, NULL);

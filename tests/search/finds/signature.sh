@@ -99,4 +99,9 @@ pin_find
 build visit '/usleep/d; 1s/^/\n\n\n\n\n/'
 exits 0 '... the pin accepts it after its lines have moved' "${hunt[@]}" -runs 30 -known known ./races
 holds '... in some runs' "$(known_runs) > 0"
+
+build pay /usleep/d
+exits 1 'one of two races on a variable in one function' "${hunt[@]}" -runs 100 -until-fail ./races
+pin_find
+exits 1 '... the pin does not accept the other' "${hunt[@]}" -runs 100 -until-fail -known known ./races refund
 done_testing

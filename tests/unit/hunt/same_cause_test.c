@@ -43,8 +43,10 @@
 #define KEYLESS_RACE .cause = "{'kind':'race'}"
 #define STALL .cause = "{'kind':'" CAUSE_SLOW_MACHINE "','details':{'stall_ns':50000000}}"
 
+/* The race's thread is preempted at offset 34 of its function. */
+#define HOLD "'holds':[{'stack':[{'source':'a.c','offset':34}]}],"
 #define RACE_IN(function, line, variables)                                                                             \
-	.cause = "{'kind':'race','key':'race','places':['a.c:" #line "'],'details':{'variables':[" variables           \
+	.cause = "{'kind':'race','key':'race','places':['a.c:" #line "'],'details':{" HOLD "'variables':[" variables   \
 		 "],'parked':{'function':'" function "','source':'a.c'}}}"
 #define KEYED_POSIX_SYNC                                                                                               \
 	.cause = "{'kind':'missing-sync','key':'k','needs_posix':true,'proved':true,'remedy':{'durable':['write:log']}}"
@@ -58,8 +60,8 @@
 #define TICK_IN(function, line)                                                                                        \
 	.cause = "{'kind':'tick','details':{'parked':{'function':'" function "','source':'a.c','line':" #line "}}}"
 #define RACE_BETWEEN(parked, other, line)                                                                              \
-	.cause = "{'kind':'race','key':'race','places':['a.c:" #line "'],'details':{'variables':['n'],'parked':"       \
-		 "{'function':'" parked "','source':'a.c'},'other':{'function':'" other "','source':'a.c'}}}"
+	.cause = "{'kind':'race','key':'race','places':['a.c:" #line "'],'details':{" HOLD "'variables':['n'],"        \
+		 "'parked':{'function':'" parked "','source':'a.c'},'other':{'function':'" other "','source':'a.c'}}}"
 
 #define ACTION(name) .fault = "action:node=db,at=1s,name=" name
 #define POWER .fault = "power:node=db,at=1s"
@@ -94,6 +96,7 @@ struct side {
 	/* These describe only its pin. */
 	const char *other_test;      /* the key of another test that fails in the pinned run */
 	const char *switch_function; /* in which the pinned run has a switch */
+	int switch_offset;           /* in its function, of a switch of the pinned run */
 	bool has_no_symptom;         /* 0.1.0 wrote it */
 	bool refuses_later;          /* further runs have shown that the later failure needs another message or file */
 };
@@ -171,7 +174,9 @@ static const struct row {
 	{"a crash after a missing sync", {SYNC("'write:log'"), POWER}, {ONLY_CRASH, CRASH}, "..=..."},
 
 	{"a race on a moved line", {RACE_IN("f", 1, "'n'")}, {RACE_IN("f", 5, "'n'"), OTHER_SYMPTOM}, "..=..."},
-	{"that with one symptom", {RACE_IN("f", 1, "'n'")}, {RACE_IN("f", 5, "'n'")}, ".==.=."},
+	{"that with one symptom", {RACE_IN("f", 1, "'n'"), .switch_offset = 34}, {RACE_IN("f", 5, "'n'")}, ".==.=."},
+	{"another instruction", {RACE_IN("f", 1, "'n'"), .switch_offset = 9}, {RACE_IN("f", 5, "'n'")}, "..=..."},
+	{"functions that only look like closures", {TICK_IN("p.funcA", 1)}, {TICK_IN("p.funcB", 7)}, "..=..."},
 	{"another variable", {RACE_IN("f", 1, "'n'")}, {RACE_IN("f", 1, "'m'"), OTHER_SYMPTOM}, "......"},
 	{"an unknown variable", {RACE_IN("f", 1, "'n'")}, {RACE_IN("f", 5, ""), OTHER_SYMPTOM}, "..=..."},
 	{"another function", {RACE_IN("f", 1, "")}, {RACE_IN("g", 5, ""), OTHER_SYMPTOM}, "......"},
@@ -197,9 +202,18 @@ static const struct row {
 	 {SYNC("'write:log'"), POWER, OTHER_SYMPTOM},
 	 "......"},
 
-	{"a moved race of an unknown variable", {RACE_IN("f", 1, "")}, {RACE_IN("f", 5, "")}, "..=..."},
-	{"a moved race of two functions", {RACE_BETWEEN("f", "g", 1)}, {RACE_BETWEEN("g", "f", 5)}, ".==.=."},
-	{"a race with a third function", {RACE_BETWEEN("f", "g", 1)}, {RACE_BETWEEN("f", "h", 5)}, "..=..."},
+	{"a moved race of an unknown variable",
+	 {RACE_IN("f", 1, ""), .switch_offset = 34},
+	 {RACE_IN("f", 5, "")},
+	 "..=..."},
+	{"a moved race of two functions",
+	 {RACE_BETWEEN("f", "g", 1), .switch_offset = 34},
+	 {RACE_BETWEEN("g", "f", 5)},
+	 ".==.=."},
+	{"a race with a third function",
+	 {RACE_BETWEEN("f", "g", 1), .switch_offset = 34},
+	 {RACE_BETWEEN("f", "h", 5)},
+	 "..=..."},
 	{"ticks in one function", {TICK_IN("f", 1)}, {TICK_IN("f", 2)}, "======"},
 	{"ticks in two functions", {TICK_IN("f", 1)}, {TICK_IN("g", 7)}, "..=..."},
 	{"a race in the function of a tick", {TICK_IN("f", 1)}, {RACE_IN("f", 2, "'n'")}, "======"},
@@ -465,6 +479,7 @@ static struct find *pin_of(const struct side *side)
 	pin->pin = xstrdup("known/a.json");
 	pin->pinned = recorded_failure_load(failure);
 	pin->pinned_tests = json_incref(json_object_get(failure, RECORDED_OTHER_TESTS));
+	pin->pinned_switches = json_pack("[{s:s,s:i}]", "source", "a.c", "offset", side->switch_offset);
 	pin->refused = side->refuses_later; /* the later run has the index 0 */
 	json_decref(failure);
 	return pin;
