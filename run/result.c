@@ -16,27 +16,9 @@ static const struct {
 	const char *name;
 	enum exit_status status;
 } classes[] = {
-	[CLASS_PASS] = {"", STATUS_PASS},
-	[CLASS_EXIT] = {"exit", STATUS_FAIL},
-	[CLASS_DEADLOCK] = {"deadlock", STATUS_FAIL},
-	[CLASS_CRASH] = {"crash", STATUS_FAIL},
-	[CLASS_TIMEOUT] = {"timeout", STATUS_TIMEOUT},
-	[CLASS_UNKNOWN] = {"unknown", STATUS_UNKNOWN},
-	[CLASS_HARNESS] = {"harness", STATUS_HARNESS},
-	[CLASS_NONDETERMINISM] = {"nondeterminism", STATUS_UNREPEATABLE},
-	[CLASS_UNREPEATABLE] = {"unrepeatable", STATUS_UNREPEATABLE},
-	[CLASS_ASSERT] = {"assert", STATUS_FAIL},
-	[CLASS_PROPERTY] = {"property", STATUS_FAIL},
-	[CLASS_LINEARIZABILITY] = {"linearizability", STATUS_FAIL},
-	[CLASS_ISOLATION] = {"isolation", STATUS_FAIL},
-	[CLASS_LIVENESS] = {"liveness", STATUS_FAIL},
-	[CLASS_OUTPUT] = {"output", STATUS_FAIL},
-	/* The run says nothing about what it was to test: neither pass nor failure. */
-	[CLASS_SETUP] = {"harness", STATUS_UNKNOWN},
-	[CLASS_LIMIT] = {"limit", STATUS_FAIL},
-	[CLASS_INCONCLUSIVE] = {"inconclusive", STATUS_UNKNOWN},
-	[CLASS_IDLE] = {"idle", STATUS_FAIL},
-	[CLASS_HANG] = {"hang", STATUS_FAIL},
+#define CLASS(NAME, name, status) {name, status},
+#include "run/classes.def"
+#undef CLASS
 };
 
 bool verdict_is_blocked(enum verdict_class c)

@@ -174,10 +174,12 @@ static inline uint64_t guest_seed(const struct run_config *cfg, uint64_t seed)
 	return seed ^ cfg->random_seed << 32;
 }
 
-enum verdict_class { CLASS_PASS, CLASS_EXIT, CLASS_DEADLOCK, CLASS_CRASH, CLASS_TIMEOUT, CLASS_UNKNOWN, CLASS_HARNESS,
-	             CLASS_NONDETERMINISM, CLASS_UNREPEATABLE, CLASS_ASSERT, CLASS_PROPERTY, CLASS_LINEARIZABILITY,
-	             CLASS_ISOLATION, CLASS_LIVENESS, CLASS_OUTPUT, CLASS_SETUP, CLASS_LIMIT, CLASS_INCONCLUSIVE, CLASS_IDLE, CLASS_HANG,
-	             VERDICT_CLASSES };
+enum verdict_class {
+#define CLASS(NAME, name, status) CLASS_##NAME,
+#include "run/classes.def"
+#undef CLASS
+	VERDICT_CLASSES
+};
 
 /* The earliest violation that the checker found in a run's history. */
 struct history_violation {
