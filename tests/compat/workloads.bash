@@ -28,5 +28,5 @@ if ((format < 7)); then
 	run "$old" -keep -seed 4 -faults none simrun workload set -targets redis://127.0.0.1 -setup 1s
 	ended 'URLs without a client' 125 'needs a client program'
 	run "$new" replay seed-4
-	ended 'corrected: they get a built-in client' 3 'was not ready within 1s'
+	ended 'corrected: they get a built-in client' 2 'was not ready within 1s'
 fi

@@ -85,7 +85,7 @@ static unsigned run_suite(void)
 {
 	static char name[] = "test";
 	struct hunt_options o = {.run = {.for_s = BUDGET_MS / 1000, .jobs = 1, .cfg.timeout_s = 600}};
-	struct engine en = {.reporter.out = stderr};
+	struct engine en = {0};
 	struct test_record *records[TESTS];
 	unsigned passed = 0;
 
@@ -95,7 +95,7 @@ static unsigned run_suite(void)
 		records[i] = &suite.tests[i];
 	}
 	rounds_run(&(struct suite){.en = &en, .o = &o, .tests = records, .n = TESTS});
-	buf_clear(&en.reporter.said);
+	document_clear(&en.reporter.document);
 	for (size_t i = 0; i < TESTS; i++)
 		passed += suite.tests[i].result == TEST_PASSED;
 	return passed;

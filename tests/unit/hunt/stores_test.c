@@ -179,7 +179,7 @@ static void take_turns(const char *names, unsigned rich, unsigned order[RUNS])
 	turns = turns_new(&o, 1, usual, NULL, NULL, &counts);
 	for (unsigned run = 0; run < RUNS; run++) {
 		struct trial t = {.cfg = o.run.cfg};
-		struct search *search = turns_next(turns, &t.cfg);
+		struct search *search = turns_next(turns, 0, &t.cfg);
 
 		order[run] = number_of_values(&t.cfg);
 		t.user = search_next(search, &t.cfg);
