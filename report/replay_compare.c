@@ -364,15 +364,14 @@ void replay_compare(struct replay_comparison *c, const char *dir, const struct r
 		c->differs = false;
 	}
 	if (c->differs && !c->inputs_changed && outlasts_error(rec, &out->res)) {
-		buf_adds(
-			&c->notes,
-			"the recorded run ended with an error of simrun or its host that does not occur now, so the hashes are not compared\n");
+		buf_adds(&c->notes,
+			 "the recorded run ended with an error of simrun or its host that does not occur now, "
+			 "so the hashes are not compared\n");
 		c->differs = false;
 	}
 	if (c->differs && !c->inputs_changed && strcmp(rec->version, SIMRUN_VERSION) != 0)
-		buf_adds(
-			&c->notes,
-			"the run may depend on a result that was corrected between these versions: see \"Corrected results\" in compatibility.md\n");
+		buf_adds(&c->notes, "the run may depend on a result that was corrected between these versions: "
+				    "see \"Corrected results\" in compatibility.md\n");
 	if (c->differs && inputs->restorable)
 		buf_adds(&c->notes, "add -inputs recorded to replay the recorded files\n");
 	if (c->differs && !c->inputs_changed && inputs->machine.len) {

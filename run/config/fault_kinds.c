@@ -358,27 +358,7 @@ const struct fault_kind fault_kinds[] = {
 		.help = "power loss: the node's processes end, and writes that are not durable are lost, torn or reordered",
 		.phrase = "{node} loses power[ together with {with}]{spec:| with a majority| with all nodes}{for}"
 			  "{disk:| and gets an empty disk| and gets another disk}[ and is rolled back by {back}]",
-		.params = {NODE, {.name = "with", .type = FV_NODES, .help = "other nodes that lose power at the same time"},
-			   {.name = "spec", .type = FV_WORD, .to = 2, .words = "one|most|all",
-			    .help = "that node; a majority; all nodes (unless `with` is given)"},
-			   {.name = "moment", .type = FV_WORD, .to = 3, .words = "now|before-sync|after-sync|at-change",
-			    .help = "the trigger once the fault is due: at once, at the node's next sync syscall, or at one that changes "
-				    "files"},
-			   DOWNTIME,
-			   {.name = "policy", .type = FV_WORD, .to = 0, .words = DISK_POLICY_WORDS,
-			    .help = "which pending operations survive; any: a random state that the file system allows"},
-			   {.name = "state", .type = FV_COUNT, .min = 0, .max = 1 << 30, .def = 0,
-			    .help = "for prefix, adversary and each: the state's number, from 1; 0: random"},
-			   {.name = "disk", .type = FV_WORD, .to = 0, .words = "keep|wipe|swap",
-			    .help = "wipe: the node restarts with an empty disk; swap: with the disk of the next node that lost power"},
-			   TIME("back", 0, VCLOCK_NEVER, 0, 0, 0, "rolls the disk back by this much time, as from a snapshot, including "
-				"durable data; 0s: no rollback"),
-			   {.name = "stores", .type = FV_WORD, .to = 0, .words = "together|by-call",
-			    .help = "stores to a page of a shared mapping form one operation between two syncs or writes of the file, or "
-				    "between two syscalls of the node (slow)"},
-			   {.name = "lose", .type = FV_TEXT, .check = disk_losses_check,
-			    .help = "loses only these operations and those that need them, whatever the policy, as in "
-				    "create:data/*@1+write:log"}},
+		.params = POWER_PARAMS,
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECT_OPERATIONS_LOST, EFFECTS},
 		.weight = 6, .need = NEED_FILES, .milder = "crash",
 	},

@@ -1,4 +1,4 @@
-/* The settings that several fault kinds share. Only fault_kinds.c includes this. */
+/* The settings that several fault kinds share, and the longest lists of one kind. Only fault_kinds.c includes this. */
 #ifndef CONFIG_PLAN_KIND_SETTINGS_H
 #define CONFIG_PLAN_KIND_SETTINGS_H
 
@@ -67,6 +67,29 @@
 		 "and the final checks"}, \
 	{.name = "mapped", .type = FV_WORD, .words = "auto|sigbus|spare", \
 	 .help = "whether a store to a mapped hole gets SIGBUS; auto: only without scope=data and call="}
+
+#define POWER_PARAMS \
+	{NODE, {.name = "with", .type = FV_NODES, .help = "other nodes that lose power at the same time"}, \
+	 {.name = "spec", .type = FV_WORD, .to = 2, .words = "one|most|all", \
+	  .help = "that node; a majority; all nodes (unless `with` is given)"}, \
+	 {.name = "moment", .type = FV_WORD, .to = 3, .words = "now|before-sync|after-sync|at-change", \
+	  .help = "the trigger once the fault is due: at once, at the node's next sync syscall, or at one that changes " \
+	 	"files"}, \
+	 DOWNTIME, \
+	 {.name = "policy", .type = FV_WORD, .to = 0, .words = DISK_POLICY_WORDS, \
+	  .help = "which pending operations survive; any: a random state that the file system allows"}, \
+	 {.name = "state", .type = FV_COUNT, .min = 0, .max = 1 << 30, .def = 0, \
+	  .help = "for prefix, adversary and each: the state's number, from 1; 0: random"}, \
+	 {.name = "disk", .type = FV_WORD, .to = 0, .words = "keep|wipe|swap", \
+	  .help = "wipe: the node restarts with an empty disk; swap: with the disk of the next node that lost power"}, \
+	 TIME("back", 0, VCLOCK_NEVER, 0, 0, 0, "rolls the disk back by this much time, as from a snapshot, including " \
+	 	"durable data; 0s: no rollback"), \
+	 {.name = "stores", .type = FV_WORD, .to = 0, .words = "together|by-call", \
+	  .help = "stores to a page of a shared mapping form one operation between two syncs or writes of the file, or " \
+	 	"between two syscalls of the node (slow)"}, \
+	 {.name = "lose", .type = FV_TEXT, .check = disk_losses_check, \
+	  .help = "loses only these operations and those that need them, whatever the policy, as in " \
+	 	"create:data/*@1+write:log"}}
 
 #define GENERATOR (KIND_NO_FAULT | KIND_GENERATOR | KIND_FOR_RUN)
 #define MOST_FAULTS {.name = "count", .type = FV_COUNT, .min = 1, .max = 10000, .def = 40, .help = "maximum number of faults"}

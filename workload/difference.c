@@ -1,0 +1,64 @@
+#include "workload/difference.h"
+
+#include <inttypes.h>
+
+enum { DIFFERENCE_MAX = 80 };
+
+void add_shortened_result(struct buf *out, const json_t *result)
+{
+	struct buf text = {0};
+
+	buf_add_json(&text, result);
+	buf_addf(out, "%.*s%s", DIFFERENCE_MAX, text.data, text.len > DIFFERENCE_MAX ? "..." : "");
+	buf_clear(&text);
+}
+
+static void describe_disagreement(struct workload *w, const struct client *a, const struct client *b)
+{
+	size_t i = 0;
+
+	while (json_equal(json_array_get(a->results, i), json_array_get(b->results, i)))
+		i++;
+	buf_addf(&w->difference, "%s reads ", a->shown);
+	add_shortened_result(&w->difference, json_array_get(a->results, i));
+	buf_addf(&w->difference, " where %s reads ", b->shown);
+	add_shortened_result(&w->difference, json_array_get(b->results, i));
+	if (w->kind->final_key)
+		buf_addf(&w->difference, ", for key %" PRId64, w->kind->final_key(&w->generator, i));
+}
+
+static bool lacks_write(const struct workload *w, const struct client *client)
+{
+	struct buf what = {0};
+	const bool lacks = w->kind->lacks && w->kind->lacks(&w->generator, client->results, &what);
+
+	buf_clear(&what);
+	return lacks;
+}
+
+static bool targets_differ(const struct workload *w, const struct client *a, const struct client *b)
+{
+	return w->kind->reads_differ ? lacks_write(w, a) != lacks_write(w, b) : !json_equal(a->results, b->results);
+}
+
+void compare_targets(struct workload *w)
+{
+	const struct client *first = &w->client[0], *other = NULL;
+
+	buf_reset(&w->difference);
+	for (size_t i = 1; i < w->targets.n && !other; i++)
+		if (targets_differ(w, first, &w->client[i]))
+			other = &w->client[i];
+	for (size_t i = 0; i < w->targets.n && w->kind->lacks && !w->difference.len; i++) {
+		struct buf what = {0};
+
+		if (w->kind->lacks(&w->generator, w->client[i].results, &what))
+			buf_addf(&w->difference, "%s lacks %s", other ? w->client[i].shown : "every target", what.data);
+		buf_clear(&what);
+	}
+	if (other && !w->difference.len)
+		describe_disagreement(w, other, first);
+	if (!w->difference.len && w->kind->find_loss && w->host->checks_all)
+		w->kind->find_loss(&w->generator, first->results, &w->difference);
+	w->only_writes_lack = w->difference.len && !other;
+}
