@@ -60,32 +60,33 @@ static bool is_at_sites(const struct hunt_context *h)
 }
 
 /*
- * Returns the first fault of the retested find if a pair can begin with it at a file, and otherwise NULL. That fault's
- * kind and file, which the pin stores, identify the find's pair also after an edit of the program.
+ * Returns the first or the last fault of the retested find with which a pair can begin at a file, or NULL. `kind`,
+ * unless NULL, narrows the choice. Such a fault's kind and file identify its pair also after an edit of the program.
  */
-static const struct fault_spec *pinned_fault(const struct hunt_context *h)
+static const struct fault_spec *pinned_fault(const struct hunt_context *h, const struct fault_kind *kind, bool is_last)
 {
-	const struct plan_entry *first = NULL;
+	const struct plan_entry *chosen = NULL;
 
 	if (!h->focus || is_at_sites(h))
 		return NULL;
-	plan_each(entry, h->focus->find.plan)
-		if (plan_mattered(entry) && entry->spec.path &&
-		    crash_pair_family(entry->spec.kind->name) < PAIR_FAMILIES &&
-		    (!first || plan_fired_at(entry) < plan_fired_at(first)))
-			first = entry;
-	return first ? &first->spec : NULL;
+	plan_each(entry, h->focus->find.plan) {
+		if (!plan_mattered(entry) || !entry->spec.path || (kind && entry->spec.kind != kind) ||
+		    crash_pair_family(entry->spec.kind->name) == PAIR_FAMILIES)
+			continue;
+		if (!chosen || (plan_fired_at(entry) >= plan_fired_at(chosen)) == is_last)
+			chosen = entry;
+	}
+	return chosen ? &chosen->spec : NULL;
 }
 
 /* Returns whether a pair's disk error of this kind agrees with the settings that -faults or a pin gives the kind. */
 static bool suits_error(const struct hunt_context *h, const struct profile *p, unsigned kind)
 {
-	const struct fault_spec *pinned = pinned_fault(h);
+	const struct fault_spec *pinned = pinned_fault(h, &fault_kinds[kind], false);
 
 	if (!h->focus)
 		return profile_takes_any_setting(p, &h->options->faults, kind) && !h->options->faults.kind[kind].calls;
-	return pinned && pinned->kind == &fault_kinds[kind] && fault_spec_number(pinned, "scope") &&
-	       fault_spec_number(pinned, "then");
+	return pinned && fault_spec_number(pinned, "scope") && fault_spec_number(pinned, "then");
 }
 
 /* Returns the nodes whose pairs may begin with this kind of fault. */
@@ -166,7 +167,7 @@ static unsigned work(void *self, const struct recipe *t)
 		return WORK_NONE;
 	if (is_stale(ss))
 		return WORK_STALE;
-	return pinned_fault(h) ? WORK_EARLY : WORK_NEW;
+	return pinned_fault(h, NULL, false) ? WORK_EARLY : WORK_NEW;
 }
 
 /* ---- the handover ---- */
@@ -215,6 +216,7 @@ static void put_handover(struct draft *d, struct fault_spec *spec)
 static bool put_kinds(struct draft *d, struct fault_spec *spec, bool is_at_pin)
 {
 	const unsigned crash = kind_named("crash"), power = kind_named("power"), fsync = kind_named("fsync-error");
+	const struct fault_spec *pinned_sync = pinned_fault(d->h, &fault_kinds[fsync], false);
 	uint64_t nodes = 0, stores = UINT64_MAX;
 	struct buf names = {0};
 
@@ -237,8 +239,8 @@ static bool put_kinds(struct draft *d, struct fault_spec *spec, bool is_at_pin)
 	fault_entry_nodes(spec, "nodes", d->profile, nodes, 0);
 	if (stores != UINT64_MAX)
 		fault_entry_nodes(spec, "stores", d->profile, stores ?: 1, 0); /* the driver gets no pair */
-	if (is_at_pin && pinned_fault(d->h)->kind == &fault_kinds[fsync])
-		fault_spec_put(spec, "evict", fault_spec_number(pinned_fault(d->h), "evict"));
+	if (pinned_sync)
+		fault_spec_put(spec, "evict", fault_spec_number(pinned_sync, "evict"));
 	else if (!d->options->kind[fsync].on)
 		fault_spec_put_text(spec, "evict", "restart");
 	fault_spec_put(spec, "down", draft_length(d, power, fault_spec_number(spec, "down")));
@@ -270,6 +272,10 @@ static void put_counts(const struct storage_search *ss, struct draft *d, struct 
 	draft_pace_restarts(d, spec, "points", syncs ?: profile_count_events(d->profile, kind, EVENT_FILE), POINTS_MIN);
 	if (d->few_restarts) {
 		fault_spec_put(spec, "pairs", 1);
+	} else if (d->h->focus && fault_spec_text(spec, "files") && !is_at_sites(d->h)) {
+		/* A retest has few runs, and need not keep its failure simple. */
+		fault_spec_put(spec, "points", POINTS_MIN);
+		fault_spec_put(spec, "pairs", MIN(PAIRS_MAX, d->restarts_left));
 	} else if (is_stale(ss)) {
 		fault_spec_put(spec, "pairs", fault_spec_number(spec, "count"));
 		return;
@@ -285,9 +291,11 @@ static void put_counts(const struct storage_search *ss, struct draft *d, struct 
 static void draft_pairs(struct draft *d)
 {
 	const struct storage_search *ss = d->generator;
-	const struct fault_spec *pinned = pinned_fault(d->h);
-	/* Two of three runs of a retest aim at the find's pair. The third finds the bug if it has moved to another
-	 * file. */
+	/*
+	 * The runs of a retest take turns: they aim at the find's first pair, at its last, and at any, in case the bug
+	 * has moved to another file.
+	 */
+	const struct fault_spec *pinned = pinned_fault(d->h, NULL, ss->started % 3 == 1);
 	const bool is_at_pin = pinned && ss->started % 3 != 2 && has_pinned_files(d->h);
 	const enum pair_family family = is_at_pin ? crash_pair_family(pinned->kind->name) : next_family(ss);
 	struct fault_spec spec = fault_spec_of("crash-points");
