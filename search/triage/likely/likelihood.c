@@ -54,8 +54,12 @@ struct rating rate_find(const struct find *find, struct likely_limits limits)
 {
 	const struct demands *d = &find->demands;
 	const struct likely_delays most = likely_delays(find, limits);
-	/* A run with many switches or faults can pass by luck once they change. A stall comes alone. */
+	/* A run with many switches or faults can pass by luck once they change, so only a shrunk find proves a need. */
 	const bool is_proved = d->are_needed && find->record.shrunk && !find->record.cut_short;
+	/* A stall needs no shrinking if nothing else exceeds the limits, because only the stall has then changed. */
+	const bool exceeds_otherwise = d->outage || d->holds_ns > most.delay_ns || d->fault_ns > most.delay_ns ||
+				       d->message_ns > most.reply_ns;
+	const bool needs_stall = exceeds_otherwise ? is_proved : d->are_needed;
 	const int64_t longest_ns = MAX(MAX(find->stall_ns, d->holds_ns), MAX(d->fault_ns, d->message_ns));
 	const struct {
 		enum obstacle obstacle;
@@ -65,7 +69,7 @@ struct rating rate_find(const struct find *find, struct likely_limits limits)
 		{OBSTACLE_OUTAGE, d->outage, is_proved, longest_ns, 0},
 		{OBSTACLE_MIDNIGHT, clock_blames_midnight(&find->record.causes), true, longest_ns, 0},
 		{OBSTACLE_ORDER, d->reordered, find->record.causes.n > 0, longest_ns, 0},
-		{d->stalls_reply ? OBSTACLE_REPLY : OBSTACLE_DELAY, find->stall_ns > most.stall_ns, d->are_needed,
+		{d->stalls_reply ? OBSTACLE_REPLY : OBSTACLE_DELAY, find->stall_ns > most.stall_ns, needs_stall,
 		 find->stall_ns, most.stall_ns},
 		{OBSTACLE_DELAY, d->holds_ns > most.delay_ns, is_proved, d->holds_ns, most.delay_ns},
 		{OBSTACLE_DELAY, d->fault_ns > most.delay_ns, is_proved, d->fault_ns, most.delay_ns},

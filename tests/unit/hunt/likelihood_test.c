@@ -42,6 +42,8 @@ static const struct row {
 	{"a long pause", "possible", .fault = "pause:at=1s,for=100ms"},
 	{"an outage", "possible", .fault = "crash:at=1s"},
 	{"an unshrunk outage", "undecided", .fault = "crash:at=1s", .unshrunk = true},
+	{"an unshrunk outage with a stall", "undecided", .fault = "crash:at=1s", .stall_ms = 220, .unshrunk = true},
+	{"an unshrunk race with a stall", "undecided", .holds_ms = 60, .stall_ms = 220, .unshrunk = true},
 	{"an order of the project", "likely", .cause = "order"},
 	{"another order", "possible", .cause = "order", .reordered = true},
 	{"a shuffled pass that was not isolated", "undecided", .reordered = true, .unshrunk = true},
