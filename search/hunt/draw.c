@@ -1,7 +1,8 @@
 /*
  * How a hunt chooses a run. draw_run() has the three steps:
  *
- * 1. The run gets a new seed, and a start-up of its own if the hunt can afford one (starts.h).
+ * 1. The run gets a new seed, and a start-up of its own if the hunt can afford one (starts.h). If the user has given
+ *    faults, the first run with them gets nothing else.
  * 2. One generator is the *lead*. Each run credits all generators with their shares of its cost, and its lead pays for
  *    it, so the lead is the one with the most credit. A share is the weight of the generator's family in this sort of
  *    test, times a factor for the work that the generator has left. The lead adds its least tried choice. To aim, it
@@ -263,6 +264,19 @@ static double chance_to_join(const struct draw *d, unsigned row, bool is_alone, 
 	return density * joins / 100;
 }
 
+/*
+ * Returns whether the next run is the first with the faults of -fault or -plan, and records that it has been chosen.
+ * No generator adds to that run, so a failure that needs only those faults shows at once, and in its simplest form. A
+ * retest has no such run, because it begins with a replay of its find.
+ */
+static bool take_given_faults_alone(struct draw *d)
+{
+	const bool is_due = d->h->options->faults.plan.n && !d->h->focus && !d->has_tried_given;
+
+	d->has_tried_given = true;
+	return is_due;
+}
+
 void draw_run(struct draw *d, struct recipe *t)
 {
 	struct rng *rng = &d->h->rng;
@@ -273,7 +287,7 @@ void draw_run(struct draw *d, struct recipe *t)
 	/* Step 1: the size, the seed and the start-up. */
 	t->size = pow(d->cost_since_find / growth_cost, 2);
 	starts_choose(d->starts, t);
-	if (t->start.only_loads || (lead = take_lead(d, t)) < 0)
+	if (take_given_faults_alone(d) || t->start.only_loads || (lead = take_lead(d, t)) < 0)
 		return;
 
 	/* Step 2: the lead adds its choice. It is always alone in the first run that it leads. */

@@ -19,6 +19,7 @@ struct draw {
 	double credit[GENERATORS]; /* what each has earned less what its runs cost; a run without faults costs 1 */
 	double cost_since_find;    /* the cost of the runs since the last new find, in the same unit */
 	uint32_t has_led, has_run; /* a bit for each generator that has led a run, or has been in one */
+	bool has_tried_given;      /* the run that has only the user's own faults, if any, has been chosen */
 };
 
 /* Returns the generator with this index in the table of all generators (draw.c). */

@@ -46,6 +46,7 @@ static const struct {
 
 struct system {
 	const char *faults;  /* NULL: the default */
+	const char *fault;   /* as for -fault; or NULL */
 	const char *find[2]; /* the faults of a find that is retested */
 	uint32_t only;       /* a bit for each row that may run; 0: all */
 	bool is_test;        /* of `simrun flaky` */
@@ -196,6 +197,8 @@ static bool hunt(struct system s, unsigned runs, bool (*see)(const struct recipe
 	run_options_init(&o.run);
 	if (s.faults)
 		assert_int_equal(fault_config_add(&o.run.faults, s.faults, &(struct err){0}), 0);
+	if (s.fault)
+		assert_int_equal(fault_config_add_spec(&o.run.faults, s.fault, &(struct err){0}), 0);
 	fault_config_complete(&o.run.faults);
 	o.run.cfg.faults = &o.run.faults;
 	o.run.cfg.test = s.is_test ? "test" : NULL;
@@ -513,6 +516,19 @@ static void the_tour_comes_first_and_crash_points_next(void **state)
 	assert_in_range(leads_of("storage", (struct system){.is_store = true}, 100), 12, 30);
 }
 
+static bool has_generator(const struct recipe *t, void *unused)
+{
+	return t->generators != 0;
+}
+
+static void a_given_fault_is_first_tried_alone(void **state)
+{
+	const struct system given = {.faults = "default", .fault = "pause:node=n1,at=1s"};
+
+	assert_false(hunt(given, 1, has_generator, NULL));
+	assert_true(hunt(given, 2, has_generator, NULL));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -524,6 +540,7 @@ int main(void)
 		cmocka_unit_test(avoiding_a_crash_point_keeps_the_sequences),
 		cmocka_unit_test(the_leads_share_the_cost_by_their_weights),
 		cmocka_unit_test(the_tour_comes_first_and_crash_points_next),
+		cmocka_unit_test(a_given_fault_is_first_tried_alone),
 		cmocka_unit_test(a_long_outage_outlasts_the_timeouts_within_its_bounds),
 		cmocka_unit_test(the_options_exclude_what_they_do_not_allow),
 		cmocka_unit_test(a_silence_between_replicas_lasts_only_if_the_test_waits),
