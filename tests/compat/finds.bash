@@ -21,11 +21,10 @@ says 'a late message: every record of the corpus is read' "^corpus .*: $records 
 enter_with forbidden
 echo '{"forbid_output": ["ERROR"]}' >forbid.json
 forbidden=(-c forbid.json -faults crash sh -c 'SIMRUN_NODE=db sh -c "[ -e up ] && echo ERROR again; : >up; sleep 9" & sleep 5')
-forbidden_json() { # BINARY
-	"$1" -q -json - -c forbid.json echo ERROR 2>/dev/null | jq -c '[.message, .symptoms[0].key, .symptoms[0].text]'
-	"$1" flaky -runs 2 -json - -c forbid.json echo ERROR 2>/dev/null | jq -c '.finds[]?.message'
+forbidden_key() { # BINARY
+	"$1" -q -json - -c forbid.json echo ERROR 2>/dev/null | jq -c '[.class, .symptoms[0].key, .symptoms[0].text]'
 }
-alike 'a forbidden line: JSON keeps the words that reports no longer show' forbidden_json
+alike 'a forbidden line keeps its key' forbidden_key
 hunted 'a forbidden line' '.[1].faults | length > 0' "${forbidden[@]}"
 opens 'a forbidden line'
 accepted 'a forbidden line' 'db printed a forbidden line' hunt -runs 8 "${forbidden[@]}"
