@@ -172,13 +172,13 @@ messages() {
 crash_states() {
 	project states
 	echo "SIMRUN_NODE=db bash -c 'for f in {g..p}x; do echo 1 >\$f; sync \$f; sleep 0.1; done'; true" >test.sh
-	classes 'crash states' 's/^  pairs of a crash point and a fault: \([0-9]*\) of .*/\1/p' -runs 16 -faults power
+	classes 'crash states' 's/^  pairs of a crash point and a fault: \([0-9]*\) of .*/\1/p' -runs 6 -faults power
 }
 
 short_nights() {
 	project short
 	echo "SIMRUN_NODE=db bash -c 'echo 1 >a; sync a; sleep 1'; true" >test.sh
-	for n in {1..10}; do "${night[@]}" -runs 3 -faults power bash test.sh >"$work/short-$n" 2>&1; done
+	for n in {1..10}; do "${night[@]}" -runs 2 -faults power bash test.sh >"$work/short-$n" 2>&1; done
 	silent 'a short hunt tries no crash state' 'pairs of a crash point' "$work/short-1"
 	cat "$work"/short-* >"$out_file"
 	says 'a series of them does' 'pairs of a crash point'

@@ -58,11 +58,11 @@ for kind in crash stop pause partition reset; do
 done
 says 'a hunt: says what it left out' 'start-up of dependencies: db$'
 
-exits 0 'a hunt without the option' simrun hunt -j 1 -runs 40 -json runs.json -faults power,disk-slow,reset "${named[@]}"
+exits 0 'a hunt without the option' simrun hunt -j 1 -runs 80 -json runs.json -faults power,disk-slow,reset "${named[@]}"
 with_disks=$(grep -cE '"(power|disk-slow)":\{' runs.json)
 with_resets=$(grep -c '"reset":{' runs.json)
 only_resets=$(grep '"reset":{' runs.json | grep -cvE '"(power|disk-slow)":\{')
-# Crash states are short branches, so half of the cost is more than half of the runs. Half of those are mixed.
+# Most runs of a store's hunt go to its crash points, and some of those have a reset too.
 holds 'a hunt without the option: disks get runs, and so do links' "$with_disks >= 10 && $with_resets >= 6 && $only_resets >= 3"
 
 if have 'a stock server' redis-server redis-cli; then

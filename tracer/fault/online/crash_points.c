@@ -38,8 +38,8 @@ struct watched_node {
 	uint64_t last_change;   /* a hash of the syscall and the file of its last change or sync */
 	bool has_changed;       /* it has changed or synced a file since its last send */
 	bool has_sent;
-	bool is_known;          /* `variants` has been computed */
-	unsigned variants;      /* a bit for each variant that the settings allow on this node */
+	bool is_known;     /* `variants` has been computed */
+	unsigned variants; /* a bit for each variant that the settings allow on this node */
 };
 
 struct crash_points {
