@@ -48,7 +48,6 @@ if [ "${1-}" = go ]; then
 	go build -o slots_go "$sources/slots.go" || exit 1
 	syncs_again slots_go
 	done_testing
-	exit
 fi
 for program in slots segments; do cc -g -O1 -o $program "$sources/$program.c" || exit 1; done
 mkdir data index
