@@ -2,6 +2,7 @@
 #ifndef REPORT_FIND_DESCRIBE_H
 #define REPORT_FIND_DESCRIBE_H
 
+#include "report/find/cause_lines.h"
 #include "report/find/record.h"
 #include "report/text/output_excerpt.h"
 
@@ -58,11 +59,5 @@ void find_say_specs(struct find_lines *out, const struct plan *plan);
  * which may be NULL, name their servers. Returns whether there is a counterexample.
  */
 bool find_say_counterexample(struct find_lines *out, const struct failure *f, const char *dir);
-/* Adds the lines that describe the causes, with their fixes and scopes. */
-void find_say_causes(struct find_lines *out, const struct causes *causes);
-/* Appends the description of the causes, with their fixes and scopes, as plain text. */
-void find_causes_text(const struct causes *causes, struct buf *out);
-/* Adds a note for each switch that fired in code. `threads` is the threads_result() of a run with `switches`. */
-void find_say_switches(struct find_lines *out, const json_t *switches, const json_t *threads);
 
 #endif
