@@ -17,7 +17,7 @@ program() { # LANGUAGE LETTERS PLACE COMMAND
 	says_text "$name: the smallest margin of an always" "$l at most four  (smallest margin 0)"
 	says_text "$name: reachable" "  reachable               2           2  $l reached"
 	exits 1 "$name: a violated always" simrun -seed 1 "$p" bad
-	says_text "$name: a violated always: verdict" "property: driver: always \"$l violated\" is false: {\"left\":1} ($place:"
+	failed_with_text "$name: a violated always: verdict" "property: driver: always \"$l violated\" is false: {\"left\":1} ($place:"
 	exits 1 "$name: an unreachable" simrun -seed 1 "$p" unreachable
 	failed_with_text "$name: an unreachable: verdict" "property: driver: unreachable \"$l not here\" was reached"
 	"$simrun" -q -keep -seed 1 "$p" >out 2>&1

@@ -154,7 +154,7 @@ END
 	local dir
 	dir=$(sed -n 's/^reproduce: simrun replay //p' out | tail -n 1)
 	exits 1 'retest' simrun retest -runs 3 "$dir"
-	equal 'it lists both tests' "$(grep -o 'symptom: .*' out | xargs)" 'symptom: apples fails symptom: pears fails'
+	equal 'it lists both tests' "$(grep -oE '(symptom|also fail with): .*' out | xargs)" 'symptom: apples fails also fail with: pears fails'
 	simrun pin "$dir" two.pin.json >/dev/null
 	sed -i 's/not ok 1/ok 1/' two.sh
 	answers 1 'its pin still fails when only the first test is mended' 'fails in the same way' simrun retest -runs 1 two.pin.json

@@ -31,7 +31,7 @@ evidence() {
 	exits 2 'its replay has the same status' simrun replay seed-1
 	sed -i '/"no_evidence"/d' .simrun/seed-1/result.json
 	answers 0 'a run of an earlier release keeps its status' '^PASS seed 1' simrun replay seed-1
-	answers 2 'a hunt' '^INCONCLUSIVE .*; no run reached a verdict: no evidence' simrun hunt -runs 2 -c simrun.json
+	answers 2 'a hunt' '^INCONCLUSIVE .*: no evidence' simrun hunt -runs 2 -c simrun.json
 	for k in 1 2; do capture simrun -faults none -seeds 1-2 -shard "$k/2" -shard-dir shards -c simrun.json; done
 	answers 2 'a merge' '^2 seeds: 0 passed.* 2 without evidence' simrun merge shards
 	sed -i -E 's/,"no_evidence":"[^"]*"//' shards/*.jsonl
@@ -88,7 +88,7 @@ gaps() {
 	answers 2 'in a merge' 'not tested.*crash.1 had no effect' simrun merge -junit merge.xml idle
 	says 'JUnit has an error for it' '<error .*not tested' merge.xml
 	succeeds 'a merge takes -accept' simrun merge -accept idle-fault idle
-	sed -i 's/"idle-fault\\tcrash.1/"-fault crash.1 had no effect/' idle/*.jsonl
+	sed -i 's/"idle-fault\\tcrash.1/"-fault crash.1 had no effect/; 1s/"format":10/"format":1/' idle/*.jsonl
 	silent 'a journal of 0.8.0 has only sentences' '"res.gaps":"idle-fault' idle/*.jsonl
 	answers 2 'which a merge still knows' 'crash.1 had no effect.*-accept idle-fault$' simrun merge idle
 	capture simrun -seeds 1-2 -shard 1/1 -shard-dir accepted -accept idle-fault "${idle[@]}" sh restarts.sh

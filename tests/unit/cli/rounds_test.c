@@ -85,7 +85,7 @@ static unsigned run_suite(void)
 {
 	static char name[] = "test";
 	struct hunt_options o = {.run = {.for_s = BUDGET_MS / 1000, .jobs = 1, .cfg.timeout_s = 600}};
-	struct engine en = {0};
+	struct engine en = {.reporter.raw = stderr};
 	struct test_record *records[TESTS];
 	unsigned passed = 0;
 
