@@ -8,7 +8,7 @@ set -u
 . "$top/tests/lib/ordered_hunt.bash"
 mkdir src && cp "$top/tests/commands/pages/registers.c" src/
 ${CC:-gcc} -g -o registers src/registers.c || exit 1
-hunt=(simrun hunt -j 1 -runs 2 -shrink 0 -max-stall 0 -faults none)
+hunt=(simrun hunt -j 1 -runs 2 -shrink 0 -faults none)
 
 violation() {
 	cat >load.sh <<'END'

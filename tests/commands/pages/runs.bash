@@ -24,5 +24,5 @@ check names Names '74: got </script><img src=x onerror="window.injected=1">'
 exit $status
 END
 # shellcheck disable=SC2034 # the suites use it
-hunt=(simrun hunt -timeout 5m -j 1 -max-stall 0 -runs 2 -shrink 8 -faults none)
+hunt=(simrun hunt -timeout 5m -j 1 -runs 2 -shrink 8 -faults none)
 for node in db stock names; do hunt+=(-fault "crash:node=$node,at=1s,downtime=1ms"); done

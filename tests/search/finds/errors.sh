@@ -37,7 +37,7 @@ says 'the find has the first' 'the 1st write to 000004.table is cut short'
 says 'and the second' 'the 2nd write to 000004.table fails with ENOSPC'
 
 varied() { # OPTION...: two symptoms
-	capture "${hunt[@]}" -runs 8 -shrink 30 -fault 'disk-error:node=db,path=*.table,at=550ms' "$@"
+	capture "${hunt[@]}" -runs 8 -shrink 16 -fault 'disk-error:node=db,path=*.table,at=550ms' "$@"
 }
 varied -vary TEXT=lost,damaged sh -c 'exec sh test.sh drops $TEXT'
 equal 'one syscall with two symptoms is one find' "$(grep -c '^failure [0-9]' out)" 1

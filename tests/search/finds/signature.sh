@@ -27,7 +27,7 @@ grep -qs value data || simrun fail 'the data is lost'
 END
 actions=(-action 'replace-1=rm -f data' -action 'replace-2=echo garbage >data' -action 'backup=cp data copy; true')
 run_of() { echo "action:node=db,at=1s,name=$1"; }
-aimed=("${hunt[@]}" -runs 2 -shrink 8 -faults none -max-stall 0 "${actions[@]}")
+aimed=("${hunt[@]}" -runs 2 -shrink 8 -faults none "${actions[@]}")
 
 exits 1 'an action loses data' "${aimed[@]}" -fault "$(run_of replace-1)" sh data.sh
 pin_find

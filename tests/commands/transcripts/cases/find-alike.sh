@@ -15,5 +15,5 @@ sleep 3
 [ "$(cat ./*.starts | wc -l)" != 4 ] || simrun fail 'both have restarted'
 END
 mask 's/^ +[0-9]+\.[0-9]{3}s/    TIME/'
-hunt='simrun hunt -j 1 -runs 2 -shrink 0 -max-stall 0 -faults none -fault crash:node=db,at=1s -fault crash:node=mydb,at=1s'
+hunt='simrun hunt -j 1 -runs 2 -shrink 0 -faults none -fault crash:node=db,at=1s -fault crash:node=mydb,at=1s'
 piped sh -c "$hunt ./test.sh 2>&1 | grep ERROR"

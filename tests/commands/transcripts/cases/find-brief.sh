@@ -25,7 +25,7 @@ sleep 1
 python3 -IS store.py
 END
 mask 's/^ +[0-9]+\.[0-9]{3}s/    TIME/'
-hunt='simrun hunt -j 1 -runs 2 -shrink 0 -max-stall 0 -faults none -fault crash:node=db,at=3s,downtime=1ms'
+hunt='simrun hunt -j 1 -runs 2 -shrink 0 -faults none -fault crash:node=db,at=3s,downtime=1ms'
 piped sh -c "$hunt ./test.sh 2>&1 | sed -n '/^failure 1/,/^  page:/p'"
 piped grep -c -m 1 'db waits for accept' .simrun/hunt-1-2/summary.html
 piped sh -c "$hunt -v ./test.sh 2>&1 | sed -n '/^failure 1/,/^    db waits/p'"
