@@ -41,12 +41,22 @@ static int set_seeds(void *to, const char *v, struct err *e)
 	return seeds_parse(&o->seeds, v, e);
 }
 
+int restore_given_faults(struct run_options *o, struct err *e)
+{
+	if (o->faults.plan.n)
+		return 0;
+	for (size_t i = 0; i < o->fault_options.n; i++)
+		if (fault_config_add_spec(&o->faults, o->fault_options.v[i], e) < 0)
+			return -1;
+	return 0;
+}
+
 static int set_faults(void *to, const char *v, struct err *e)
 {
 	struct run_options *o = to;
 
 	o->cfg.faults = &o->faults;
-	if (fault_config_add(&o->faults, v, e) < 0)
+	if (fault_config_add(&o->faults, v, e) < 0 || restore_given_faults(o, e) < 0)
 		return -1;
 	o->faults_said = !fault_config_empty(&o->faults);
 	return 0;
@@ -58,6 +68,7 @@ static int set_fault(void *to, const char *v, struct err *e)
 
 	o->cfg.faults = &o->faults;
 	o->faults_said = true;
+	strvec_add(&o->fault_options, v);
 	return fault_config_add_spec(&o->faults, v, e);
 }
 

@@ -32,4 +32,10 @@ int set_templates(void *to, const char *v, struct err *e);
 int set_grace(void *to, const char *v, struct err *e);
 int set_inconclusive_exit(void *to, const char *v, struct err *e);
 
+/*
+ * Adds the faults of -fault again if the word `none` has emptied the list of specific faults. That word takes back the
+ * faults of a configuration file, but never those of the command line. Returns 0, or -1 with *e.
+ */
+int restore_given_faults(struct run_options *o, struct err *e);
+
 #endif

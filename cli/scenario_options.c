@@ -77,7 +77,7 @@ static int apply_file(struct run_options *o, const char *name, struct err *e)
 			err_set(e, errno, "cannot read '%s'", o->scenario.catalog.v[i]);
 			return scenario_blame(&o->scenario, name, "catalog", e);
 		}
-	if (o->scenario.faults && apply_file_faults(o, name, e) < 0)
+	if (o->scenario.faults && (apply_file_faults(o, name, e) < 0 || restore_given_faults(o, e) < 0))
 		return -1;
 	return apply_file_options(o, name, e);
 }

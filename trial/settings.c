@@ -21,6 +21,7 @@ void run_options_clear(struct run_options *o)
 	json_decref(o->bounds);
 	strvec_clear(&o->hidden);
 	strvec_clear(&o->compose_files);
+	strvec_clear(&o->fault_options);
 	files_options_clear(&o->files);
 	scenario_clear(&o->scenario);
 	strvec_clear(&o->env);

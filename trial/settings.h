@@ -65,6 +65,7 @@ struct run_options {
 	struct strvec hidden;  /* what cfg.hidden points to */
 	struct strvec env;     /* the whole environment of the guests */
 	struct fault_config faults; /* cfg.faults, when there is something */
+	struct strvec fault_options; /* the values of -fault, which -faults none does not take back */
 	json_t *switches, *no_switch, *thread_profile, *durable; /* what cfg points to; owned */
 	json_t *test_origin;   /* "runner" of run.json, which simrun flaky writes for retest; owned; NULL: none */
 	json_t *compose_origin; /* the same for "compose": see run/config/node/compose_origin.h */

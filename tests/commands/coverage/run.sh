@@ -91,7 +91,7 @@ passing_hunt() {
 
 rare_output() {
 	# shellcheck disable=SC2016 # the guest's shell expands it
-	exits 0 'a hunt of a script' simrun hunt -fault-counts -runs 9 -fault crash:node=db,at=1h -faults none sh -c \
+	exits 0 'a hunt of a script' simrun hunt -fault-counts -runs 9 -faults none sh -c \
 		'echo "always here $$"; [ $(($(od -An -N1 -tu1 /dev/urandom) % 4)) != 0 ] || echo "seldom here $$ password hunter2"; sleep 1'
 	says 'a rare line has its runs, and no secret' '^  (only run [0-9]+|run [0-9]+ and [1-3] more): driver \| seldom here N password \*+$'
 	silent 'a line of every run is not listed' 'always here N'

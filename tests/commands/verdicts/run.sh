@@ -94,6 +94,14 @@ gaps() {
 	capture simrun -seeds 1-2 -shard 1/1 -shard-dir accepted -accept idle-fault "${idle[@]}" sh restarts.sh
 	succeeds 'a merge takes -accept from its shards' simrun merge accepted
 	succeeds 'a fault that fires passes' simrun "${crash[@]}" sh restarts.sh
+	local late=(-fault 'crash:node=db,at=1h') node=(sh -c 'SIMRUN_NODE=db sleep 9 & sleep 2')
+	exits 2 'a later -faults none keeps a -fault' simrun "${late[@]}" -faults none "${node[@]}"
+	exits 2 'also in a hunt' simrun hunt -runs 2 "${late[@]}" -faults none "${node[@]}"
+	echo '{"faults": "none"}' >none.json
+	exits 2 'so does a later file' simrun "${late[@]}" -c none.json "${node[@]}"
+	echo '{"faults": {"at": ["crash:node=db,at=1h"]}}' >late.json
+	exits 2 'a file can give that fault' simrun -c late.json "${node[@]}"
+	succeeds 'which -faults none removes' simrun -c late.json -fault crash:node=db,at=1s -faults none "${node[@]}"
 	local short=(sh -c 'SIMRUN_NODE=db sleep 100 &')
 	answers 2 'a sweep of a node in which no fault had an effect' '-accept no-fault$' simrun -seeds 1-3 "${short[@]}"
 	succeeds 'a single run needs no fault' simrun "${short[@]}"
