@@ -5,6 +5,7 @@
 #include "base/parse/json_text.h"
 #include "base/parse/line_template.h"
 #include "base/text.h"
+#include "masking/key_words.h"
 #include "run/config/fault_value.h"
 
 #include <stdlib.h>
@@ -12,6 +13,7 @@
 #include <wordexp.h>
 
 #define SHAPE_PLACEHOLDER "${SIMRUN_ENV_SHAPE:"
+#define WORD_PLACEHOLDER "${SIMRUN_ENV_WORD_" /* followed by the word's number from 1, a colon and the name */
 
 /* ---- the strings of a document ---- */
 
@@ -154,6 +156,46 @@ static void add_placeholder(const struct walk *w, const struct secret *x, struct
 	buf_addf(out, "%s%s}", x->kind == SECRET_SHAPE ? SHAPE_PLACEHOLDER : SECRET_PLACEHOLDER, x->name);
 }
 
+/* Returns the index of the longest word from `from` on with which the text begins, or words->n if there is none. */
+static size_t word_at(const struct strvec *words, size_t from, const char *text)
+{
+	size_t best = words->n;
+
+	for (size_t i = from; i < words->n; i++)
+		if (!strncmp(text, words->v[i], strlen(words->v[i])) &&
+		    (best == words->n || strlen(words->v[i]) > strlen(words->v[best])))
+			best = i;
+	return best;
+}
+
+/*
+ * If the text begins with words of a secret as a symptom's key has them, and they are at least `shortest` bytes long,
+ * adds a placeholder for each word and returns their length. Otherwise returns 0. Each word has its own placeholder,
+ * because the rest of the message decides which words the key drops.
+ */
+static size_t replace_words(const struct walk *w, const char *text, size_t shortest, struct buf *out)
+{
+	const struct secret *x = w->syntax == SECRETS_IN_TEXT ? secrets_words_at(w->secrets, text) : NULL;
+	struct buf placeholders = {0};
+	struct strvec words = {0};
+	size_t n = 0;
+
+	if (!x)
+		return 0;
+	key_words_split(x->value, &words);
+	for (size_t i = 0; (!n || text[n] == ' ') && (i = word_at(&words, i, text + n + (n > 0))) < words.n; i++) {
+		buf_addf(&placeholders, "%s" WORD_PLACEHOLDER "%zu:%s}", n ? " " : "", i + 1, x->name);
+		n += (n > 0) + strlen(words.v[i]);
+	}
+	if (n && n >= shortest) {
+		secrets_named(w->secrets, x->name)->replaced = true;
+		buf_adds(out, placeholders.data);
+	}
+	buf_clear(&placeholders);
+	strvec_clear(&words);
+	return n >= shortest ? n : 0;
+}
+
 static void replace(const struct walk *w, const char *text, struct buf *out)
 {
 	const struct secret *x = whole_secret(w, text);
@@ -164,7 +206,7 @@ static void replace(const struct walk *w, const char *text, struct buf *out)
 		add_placeholder(w, x, out);
 		return;
 	}
-	for (size_t n; *text; text += x ? n : 1) {
+	for (size_t n, words; *text; text += words ?: x ? n : 1) {
 		while (more && (scan.value < text || (w->in_symptom && !secret_shape_reveals(scan.value, scan.length))))
 			more = secret_scan_next(&scan);
 		x = secrets_at(w->secrets, text, w->syntax != SECRETS_IN_TEXT, &n);
@@ -172,9 +214,11 @@ static void replace(const struct walk *w, const char *text, struct buf *out)
 			x = secrets_add_found(w->secrets, &scan, NULL);
 			n = scan.length;
 		}
-		if (x)
+		/* Of two matches with one length, a whole value is preferred, and otherwise the words. */
+		words = replace_words(w, text, x && n == x->length ? n + 1 : n, out);
+		if (!words && x)
 			add_placeholder(w, x, out);
-		else
+		else if (!words)
 			buf_addc(out, *text);
 	}
 }
@@ -261,6 +305,28 @@ static const char *take_placeholder(const char **text, const char *start, char *
 	return value;
 }
 
+/* If *text begins with the placeholder of a word whose variable is set, skips it, adds the word and returns true. */
+static bool expand_word(const char **text, char *const *values, struct buf *out)
+{
+	struct strvec words = {0};
+	const char *rest, *value;
+	unsigned long number;
+	char *end;
+
+	if (strncmp(*text, WORD_PLACEHOLDER, strlen(WORD_PLACEHOLDER)) != 0)
+		return false;
+	number = strtoul(*text + strlen(WORD_PLACEHOLDER), &end, 10);
+	rest = end;
+	if (!(value = take_placeholder(&rest, ":", values)))
+		return false;
+	key_words_split(value, &words);
+	if (number && number <= words.n) /* a new value may have fewer words */
+		buf_adds(out, words.v[number - 1]);
+	strvec_clear(&words);
+	*text = rest;
+	return true;
+}
+
 static void expand(const struct walk *w, const char *text, struct buf *out)
 {
 	while (*text) {
@@ -272,7 +338,7 @@ static void expand(const struct walk *w, const char *text, struct buf *out)
 		value = value ? shape : take_placeholder(&text, SECRET_PLACEHOLDER, w->values);
 		if (value)
 			buf_adds(out, value);
-		else
+		else if (!expand_word(&text, w->values, out))
 			buf_addc(out, *text++);
 	}
 }

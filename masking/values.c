@@ -5,6 +5,7 @@
 #include "base/parse/line_template.h"
 #include "base/whole_file.h"
 #include "masking/forms.h"
+#include "masking/key_words.h"
 #include "masking/matcher.h"
 
 #include <ctype.h>
@@ -24,7 +25,8 @@ struct secret_matchers {
 	struct matcher forms;    /* the distinctive values, shapes and lines */
 	struct matcher tails;    /* their ends */
 	struct matcher labelled; /* the other values, which count only after a label */
-	struct strvec derived;   /* owns the texts from forms.h */
+	struct matcher words;    /* what a symptom's key leaves of the distinctive values */
+	struct strvec derived;   /* owns the texts from forms.h and key_words.h */
 };
 
 static void drop_matchers(struct secrets *s)
@@ -36,6 +38,7 @@ static void drop_matchers(struct secrets *s)
 	matcher_clear(&s->matchers->forms);
 	matcher_clear(&s->matchers->tails);
 	matcher_clear(&s->matchers->labelled);
+	matcher_clear(&s->matchers->words);
 	strvec_clear(&s->matchers->derived);
 	free(s->matchers);
 	s->matchers = NULL;
@@ -422,6 +425,23 @@ static void add_without_numbers(const char *value, struct strvec *forms)
 	buf_clear(&form);
 }
 
+/*
+ * Adds the forms that the value has in a symptom's key. Only the whole of a presumed value or a URL counts, because
+ * harmless text has their pieces too. A key has no more than one line.
+ */
+static void add_key_words(struct secret_matchers *m, struct secret *x)
+{
+	const bool pieces = !x->presumed && !has_common_start(x) && !strchr(x->value, '\n');
+	const size_t first = m->derived.n;
+
+	key_words_add_forms(x->value, pieces, &m->derived);
+	for (size_t i = first; i < m->derived.n; i++) {
+		matcher_add(&m->words, m->derived.v[i], x);
+		if (!pieces)
+			matcher_require_whole(&m->words);
+	}
+}
+
 static void add_derived(struct secret_matchers *m, struct secret *x)
 {
 	struct strvec forms = {0};
@@ -429,6 +449,7 @@ static void add_derived(struct secret_matchers *m, struct secret *x)
 
 	if (x->kept || x->kind != SECRET_VALUE || !x->distinctive)
 		return;
+	add_key_words(m, x);
 	secret_add_encodings(x->value, &forms);
 	encodings = forms.n;
 	if (!strstr(x->value, "://")) /* that form of a URL fits harmless ones too */
@@ -485,6 +506,13 @@ struct secret *secrets_at(struct secrets *s, const char *text, bool exact, size_
 	return exact ? matcher_at(&m->values, text, MATCH_EXACT, n) : matcher_at(&m->forms, text, MATCH_LOOSE, n);
 }
 
+struct secret *secrets_words_at(struct secrets *s, const char *text)
+{
+	size_t n;
+
+	return matcher_at(&matchers_of(s)->words, text, MATCH_LOOSE, &n);
+}
+
 struct secret *secrets_within(struct secrets *s, const char *data, size_t n)
 {
 	return matcher_within(&matchers_of(s)->certain, data, n);
@@ -510,10 +538,11 @@ static void mask_at(struct secrets *s, struct matcher *m, enum match_mode mode, 
 
 static void mask_values(struct secrets *s, const struct buf *text, char *masked)
 {
-	struct matcher *forms = &matchers_of(s)->forms;
+	struct matcher *const all[] = {&matchers_of(s)->forms, &matchers_of(s)->words};
 
-	for (size_t at = 0; (at = matcher_skip(forms, text->data, at, text->len)) < text->len; at++)
-		mask_at(s, forms, MATCH_LOOSE, text->data + at, masked + at);
+	for (size_t i = 0; i < ARRAY_LEN(all); i++)
+		for (size_t at = 0; (at = matcher_skip(all[i], text->data, at, text->len)) < text->len; at++)
+			mask_at(s, all[i], MATCH_LOOSE, text->data + at, masked + at);
 }
 
 /* Test runners abbreviate a long value, as in "abc...xyz" and "abc[20 chars]xyz". */
@@ -533,8 +562,15 @@ static void mask_tails(struct secrets *s, const struct buf *text, char *masked)
 
 void secrets_mask_values(struct secrets *s, struct buf *text)
 {
-	mask_values(s, text, text->data);
-	mask_tails(s, text, text->data);
+	char *masked;
+
+	if (!text->len)
+		return;
+	masked = xmemdup(text->data, text->len); /* matches overlap, so the search needs the original */
+	mask_values(s, text, masked);
+	mask_tails(s, text, masked);
+	memcpy(text->data, masked, text->len);
+	free(masked);
 }
 
 void secrets_mask_piece(struct secrets *s, const struct buf *text, char *masked)

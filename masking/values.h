@@ -82,6 +82,8 @@ bool secrets_is_kept(const struct secrets *s, const char *value, size_t n);
  * encoded, escaped or cut short.
  */
 struct secret *secrets_at(struct secrets *s, const char *text, bool exact, size_t *n);
+/* Returns the value whose words begin the text as they would in a symptom's key (see key_words.h), or NULL. */
+struct secret *secrets_words_at(struct secrets *s, const char *text);
 /* A distinctive value, and no presumed one, that the bytes contain; or NULL. A NUL must follow them. */
 struct secret *secrets_within(struct secrets *s, const char *data, size_t n);
 /* Overwrites the values, and all that has the form of a secret, with stars. Returns whether there was any. */

@@ -194,7 +194,8 @@ void symptom_add_template(struct buf *out, const char *line)
 
 	line_template(shape, sizeof shape, line);
 	buf_adds(&seen, " ");
-	for (char *word = strtok_r(shape, " ,;[]", &rest); word; word = strtok_r(NULL, " ,;[]", &rest)) {
+	for (char *word = strtok_r(shape, TEMPLATE_SEPARATORS, &rest); word;
+	     word = strtok_r(NULL, TEMPLATE_SEPARATORS, &rest)) {
 		char *padded = xasprintf(" %s ", word);
 
 		if (!strstr(seen.data, padded))

@@ -34,6 +34,35 @@ test_pin() {
 	answers 125 'pin -env with an unknown name' 'no such variable' simrun pin -env NOTHING seed-1 other.json
 }
 
+# A symptom's key splits a message at some characters, and drops the words that it already has.
+test_key() {
+	local n=0 secret message
+	local hunt=(simrun hunt -j 1 -runs 2 -shrink 2 -env DB_PASSWORD)
+	while IFS='|' read -r secret message; do
+		project "key$((n += 1))"
+		mkdir reports known
+		echo "simrun fail \"$message\"" >t.sh
+		exits 1 "$secret in $message" env "DB_PASSWORD=$secret" simrun -env DB_PASSWORD -json reports/run.json sh t.sh
+		exits 0 '... is pinned' simrun pin seed-1 known/a.pin.json
+		exits 1 '... and hunted' simrun hunt -j 1 -runs 2 -shrink 2 -env "DB_PASSWORD=$secret" -shard 1/1 \
+			-finds reports/finds.json -html reports/page.html sh t.sh
+		clean '... and no report has a word of it' \
+			"$(grep -raoE '.{0,30}(madeup|washer).' reports known .simrun/shards/*/*.jsonl)"
+		capture env "DB_PASSWORD=$secret" "${hunt[@]}" -known known -finds finds.json sh t.sh
+		equal '... but the pin accepts it' "$(jq -r .known finds.json)" known/a.pin.json
+	done <<-'EOF'
+		madeup[monkey]dishwasher|bad $DB_PASSWORD
+		madeup[monkey]dishwasher|bad monkey $DB_PASSWORD
+		madeup monkey dishwasher|bad monkey $DB_PASSWORD
+		a7;madeup<&>washer,|try 3 with $DB_PASSWORD
+		madeup,madeup;washer|value=$DB_PASSWORD.
+	EOF
+	jq '.failure.symptom = "property: value=madeup madeup washer."' known/a.pin.json >old.json
+	mv old.json known/a.pin.json
+	capture env DB_PASSWORD='madeup,madeup;washer' "${hunt[@]}" -known known -finds finds.json sh t.sh
+	equal 'so does a pin that has the words, as those of 0.8.0 do' "$(jq -r .known finds.json)" known/a.pin.json
+}
+
 test_nodes() {
 	project nodes
 	echo STRIPE_KEY=madeup3 >.env
@@ -199,7 +228,7 @@ test_strings() {
 . "$top/tests/commands/secrets/own_lines.bash"
 # shellcheck source=tests/commands/secrets/reports.bash
 . "$top/tests/commands/secrets/reports.bash"
-[ $# != 0 ] || set -- pin forms strings harmless mask nodes archive unused stand_in origins python passed identifiers next ignored mail \
+[ $# != 0 ] || set -- pin key forms strings harmless mask nodes archive unused stand_in origins python passed identifiers next ignored mail \
 	targets values reproduce pages rarest reports syntax ordinary split escapes constants shards mcp pytest modes plain init
 for part; do
 	if declare -F "test_$part" >/dev/null; then "test_$part"; else not_ok "$part" 'no such part'; fi
