@@ -75,9 +75,11 @@ const struct find *finds_accepting_pin(const struct finds *pins, const struct fi
 		const struct find *pin = pins->v[i];
 		/* Runs of a whole suite are not shrunk, so they show no cause. A pin without faults needs no more. */
 		const bool needs_same = find->record.shrunk || find_needed_faults(pin);
+		struct signature pinned = signature(pin);
 
+		pinned.other_keys = NULL; /* the pin does not say at which assertions its other tests fail */
 		if (pin->pinned.symptom &&
-		    signature_compare(signature(pin), later) >= (needs_same ? LIKENESS_SAME : LIKENESS_PROBABLE))
+		    signature_compare(pinned, later) >= (needs_same ? LIKENESS_SAME : LIKENESS_PROBABLE))
 			return pin;
 	}
 	return NULL;

@@ -136,6 +136,8 @@ bool signature_shares_fix(struct signature earlier, struct signature later)
 
 /* ---- places ---- */
 
+static const char *const sides[] = {"parked", "other"}; /* of a race, in its details */
+
 /* Returns whether the cause has a place: the lines of a race, the rules of a sync, or the I/O that a tick delays. */
 static bool is_located(const struct cause *cause)
 {
@@ -165,7 +167,6 @@ static size_t function_length(const char *name)
  */
 static bool has_side_in(const struct cause *race, const json_t *place)
 {
-	static const char *const sides[] = {"parked", "other"};
 	const char *function = json_text_at(place, "function");
 	const size_t n = function_length(function);
 
@@ -177,6 +178,20 @@ static bool has_side_in(const struct cause *race, const json_t *place)
 		    !strcmp(basename(json_text_at(side, "source")), basename(json_text_at(place, "source"))))
 			return true;
 	}
+	return false;
+}
+
+/* Returns whether a side of one race is on the same source line as a side of the other. */
+static bool shares_line(const struct cause *a, const struct cause *b)
+{
+	for (size_t i = 0; i < ARRAY_LEN(sides); i++)
+		for (size_t k = 0; k < ARRAY_LEN(sides); k++) {
+			const json_t *x = json_object_get(a->details, sides[i]), *y = json_object_get(b->details, sides[k]);
+
+			if (json_count_at(x, "line") && json_count_at(x, "line") == json_count_at(y, "line") &&
+			    !strcmp(basename(json_text_at(x, "source")), basename(json_text_at(y, "source"))))
+				return true;
+		}
 	return false;
 }
 
@@ -220,8 +235,9 @@ static enum likeness compare_place(struct signature earlier, const struct cause 
 
 	if (cause_shares_place(then, now))
 		return LIKENESS_SAME;
-	if (!then->key || !now->key) /* a tick can hit any syscall of the function that races */
-		return keeps_function ? LIKENESS_SAME : LIKENESS_DIFFERENT;
+	/* A tick can hit any syscall of a race, but another line of its function may as well belong to another race. */
+	if (!then->key || !now->key)
+		return !keeps_function ? LIKENESS_DIFFERENT : shares_line(then, now) ? LIKENESS_SAME : LIKENESS_PROBABLE;
 	/* Pins up to 0.5.0 name the function of a race only in their switches. */
 	for (size_t i = 0; !then->details && i < json_array_size(earlier.switches); i++)
 		keeps_function |= has_side_in(now, json_array_get(earlier.switches, i));
@@ -323,15 +339,20 @@ bool signature_needs_proof(struct signature earlier, struct signature run)
 	       has_other_faults(earlier, run);
 }
 
-/* Compares two failures with one symptom: by their conditions, then by their places, and else by their faults. */
-static enum likeness compare_explanations(struct signature earlier, struct signature later)
+/* Returns whether the signature has a race or a missing sync, whose place says more than the place of a tick. */
+static bool has_keyed_cause(struct signature s)
+{
+	for (size_t i = 0; i < s.causes->n; i++)
+		if (s.causes->v[i].key)
+			return true;
+	return false;
+}
+
+/* Compares two failures with one symptom by their faults. */
+static enum likeness compare_faults(struct signature earlier, struct signature later)
 {
 	const unsigned faults = earlier.families & ~INGREDIENTS_OF_THREADS;
 
-	if (lacks_condition(earlier, later))
-		return LIKENESS_DIFFERENT;
-	if (signature_is_located(earlier) && signature_is_located(later))
-		return compare_places(earlier, later, false);
 	/* A missing sync is always named. A race need not be, because the scheduler alone can trigger it. */
 	if (has_proved_sync(earlier) || lacks_faults(earlier, later))
 		return LIKENESS_DIFFERENT;
@@ -340,6 +361,24 @@ static enum likeness compare_explanations(struct signature earlier, struct signa
 	if (later.is_shrunk ? faults && !(faults & later.families) : signature_needs_proof(earlier, later))
 		return LIKENESS_PROBABLE;
 	return LIKENESS_SAME;
+}
+
+/* Compares two failures with one symptom: by their conditions, then by their places, and else by their faults. */
+static enum likeness compare_explanations(struct signature earlier, struct signature later)
+{
+	enum likeness by_place;
+
+	if (lacks_condition(earlier, later))
+		return LIKENESS_DIFFERENT;
+	if (!signature_is_located(earlier) || !signature_is_located(later))
+		return compare_faults(earlier, later);
+	by_place = compare_places(earlier, later, false);
+	if (has_keyed_cause(earlier) && has_keyed_cause(later))
+		return by_place;
+	/* A tick may only set the timing of a fault, so the faults must agree too. A switch can stand in for it. */
+	earlier.families |= INGREDIENT_SWITCH;
+	later.families |= INGREDIENT_SWITCH;
+	return MIN(by_place, compare_faults(earlier, later));
 }
 
 enum likeness signature_compare(struct signature earlier, struct signature later)

@@ -37,7 +37,7 @@ void *visit(void *arg)
 	return arg;
 }
 
-static int is_refund; /* selects one of the two races of pay() */
+static int is_refund; /* selects one of the two races of pay() and of book() */
 
 void *pay(void *arg)
 {
@@ -50,6 +50,20 @@ void *pay(void *arg)
 	}
 	n = visits + 2;
 	visits = n - 1;
+	return arg;
+}
+
+void *book(void *arg)
+{
+	char n = 0;
+
+	if (is_refund) {
+		pread(stock, &n, 1, 0);
+		n++, pwrite(stock, &n, 1, 0);
+		return arg;
+	}
+	pread(orders, &n, 1, 0);
+	n++, pwrite(orders, &n, 1, 0);
 	return arg;
 }
 

@@ -93,6 +93,11 @@ for pinned in restock order; do
 	exits 1 '... but not the same race in another function' "${hunt[@]}" -runs 100 -until-fail -known known ./races
 done
 
+build book
+exits 1 'one of two races between syscalls in one function' "${hunt[@]}" -runs 100 -until-fail ./races
+pin_find
+exits 1 '... the pin does not accept the other' "${hunt[@]}" -runs 100 -until-fail -known known ./races refund
+
 build visit /usleep/d
 exits 1 'a race on a variable' "${hunt[@]}" -runs 100 -until-fail ./races
 pin_find
