@@ -89,8 +89,6 @@ void tally_worsen(struct tally *t, enum exit_status status);
 void tally_doubt(struct tally *t, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* Returns the number of runs with an error, or with a failure that is not accepted, even an unclear one. */
 uint64_t tally_bad(const struct tally *t);
-/* Returns the number of runs in which something failed, but which do not fail the command. */
-uint64_t tally_excused(const struct tally *t);
 /* Returns whether a run's warning can be dropped, because it describes a gap that another run has closed. */
 bool tally_refutes(const struct tally *t, const char *warning);
 /*

@@ -135,11 +135,6 @@ uint64_t tally_bad(const struct tally *t)
 	return t->count[OUTCOME_FAILED] - t->known + t->count[OUTCOME_ERROR];
 }
 
-uint64_t tally_excused(const struct tally *t)
-{
-	return t->known + t->out_of_retries + t->invalid + t->stopped + t->warned;
-}
-
 bool tally_refutes(const struct tally *t, const char *warning)
 {
 	static const gap_set closable = GAP_BIT(GAP_UNFINISHED_WORK) | GAP_BIT(GAP_AVAILABILITY) |

@@ -76,7 +76,7 @@ struct reporter {
 	struct value_counts values;
 	struct availability_totals availability;
 	struct op_counts ops;     /* of all histories */
-	struct unnoticed excused; /* the distinct failures that tally_excused() counts */
+	struct unnoticed excused; /* the distinct failures that do not fail the command */
 	struct pass_facts pass;
 	struct warning *warnings;
 	size_t nwarnings;

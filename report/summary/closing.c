@@ -219,6 +219,16 @@ void closing_doubt(const struct tally *tally, struct buf *out)
 		accepted_gaps_add(out, "", tally_accepted_gaps(tally));
 }
 
+/* Returns the number of accepted runs whose failure needs more than the command's bounds allow. */
+static uint64_t tolerated_runs(const struct document *d, const struct tally *tally)
+{
+	uint64_t n = 0;
+
+	for (size_t i = 0; i < d->nfinds; i++)
+		n += d->finds[i].status == FIND_TOLERATED ? d->finds[i].count : 0;
+	return MIN(n, tally->known); /* a run may show several finds */
+}
+
 static void add_verdict(struct reporter *r, const struct tally *tally)
 {
 	struct document *d = &r->document;
@@ -232,6 +242,7 @@ static void add_verdict(struct reporter *r, const struct tally *tally)
 	for (size_t i = 0; d->kind != DOCUMENT_SWEEP && i < d->nfinds; i++)
 		l->finds += d->finds[i].status == FIND_NEW && !d->finds[i].is_unclear;
 	l->known_finds = document_count(d, FIND_KNOWN);
+	l->excused += tolerated_runs(d, tally);
 	l->lacks_effect = d->kind != DOCUMENT_SUITE;
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		l->lacks_effect &= !r->faults.kind[kind].effective || (fault_kinds[kind].flags & KIND_NO_FAULT);

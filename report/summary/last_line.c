@@ -32,7 +32,7 @@ void last_line_count(struct last_line *l, const struct tally *tally)
 	l->unclear += tally->unclear;
 	l->undecided += tally->count[OUTCOME_UNDECIDED] + tally->count[OUTCOME_ERROR];
 	l->has_idle_run |= tally->idle > 0;
-	l->excused += tally_excused(tally) - tally->invalid - tally->out_of_retries;
+	l->excused += tally->stopped + tally->warned;
 	l->interrupted |= tally->signal != 0;
 	l->accepted_gaps |= tally_accepted_gaps(tally);
 	command_judge(tally, &why);

@@ -23,7 +23,10 @@ struct last_line {
 	char doubt[768]; /* why the command does not pass although no run failed; may be empty */
 };
 
-/* Adds the counts of the tally and its accepted gaps, and notes why it is inconclusive. */
+/*
+ * Adds the counts of the tally and its accepted gaps, and notes why it is inconclusive. It leaves out the runs of
+ * tally.known. The caller adds those that a pin accepts to `known_finds`, as finds, and the others to `excused`.
+ */
 void last_line_count(struct last_line *l, const struct tally *tally);
 /* Appends the line for a command that ends with this exit status. */
 void last_line_add(const struct last_line *l, int status, struct console_text *out);

@@ -82,10 +82,24 @@ static void add_test(struct document *document, const struct retest *r)
 	buf_clear(&shown.command);
 }
 
+/* Returns the number of accepted runs that no pin of -known accepts. */
+static uint64_t tolerated_runs(const struct retest *r)
+{
+	uint64_t n = 0;
+
+	for (size_t i = 0; i < r->nlisted; i++) {
+		const struct retest_failure *f = &r->failures[r->listed[i].group];
+
+		n += r->listed[i].is_accepted && !f->counts && !(r->known && finds_know(r->known, &f->res));
+	}
+	return MIN(n, r->en.tally.known); /* a run may show several failures */
+}
+
 /* Adds one retest to the counts of the command's last line. */
 static void count(struct last_line *last, const struct retest *r)
 {
 	last_line_count(last, &r->en.tally);
+	last->excused += tolerated_runs(r);
 	last->tests++;
 	last->ms += r->elapsed_ms;
 	last->lacks_effect &= !r->en.tally.affected;

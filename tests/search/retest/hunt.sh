@@ -35,6 +35,7 @@ equal 'they have only the pinned kind and node' "$(jq -r '.plan[]' "$json" | gre
 answers 1 'the listed run replays' 'another bug' simrun replay "$(jq -r '.listed_folder // empty' "$json")"
 mkdir known && cp pin.json known/ && capture simrun pin "$(jq -r '.listed_folder // empty' "$json")" known/other.json
 answers 0 '-known accepts it' '^PASS  0 new failures .*1 known failure \(-known\)' simrun retest -runs 40 -known known pin.json
+silent '... and does not count its runs as excused too' 'had an error that simrun excuses'
 answers 2 'pin -check of a pin that no longer fails' 'may pass with its bug' simrun pin -check -runs 6 pin.json
 
 db 'echo 1 >a'
