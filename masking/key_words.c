@@ -64,7 +64,8 @@ static void add_sequence(const struct strvec *words, size_t first, size_t next, 
 void key_words_add_forms(const char *value, bool pieces, struct strvec *forms)
 {
 	/* A single word counts if it is long, or if it is at least half of the value. */
-	const size_t shortest_word = MAX(MIN((strlen(value) + 1) / 2, (size_t)MATCH_SHORTEST_PIECE), (size_t)SHORTEST_FORM);
+	const size_t shortest_word =
+		MAX(MIN((strlen(value) + 1) / 2, (size_t)MATCH_SHORTEST_PIECE), (size_t)SHORTEST_FORM);
 	struct strvec words = {0};
 
 	if (!strpbrk(value, TEMPLATE_SEPARATORS "\t"))
@@ -72,7 +73,8 @@ void key_words_add_forms(const char *value, bool pieces, struct strvec *forms)
 	key_words_split(value, &words);
 	add_whole(&words, forms);
 	for (size_t i = 0; pieces && i < words.n; i++) {
-		add_form(words.v[i], shortest_word, forms);
+		if (!strstr(words.v[i], "\":")) /* other JSON has the name of a member too */
+			add_form(words.v[i], shortest_word, forms);
 		for (size_t next = i + 1; next < words.n && next <= i + 1 + DROPPED_MAX; next++)
 			add_sequence(&words, i, next, forms);
 	}

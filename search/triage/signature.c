@@ -186,7 +186,8 @@ static bool shares_line(const struct cause *a, const struct cause *b)
 {
 	for (size_t i = 0; i < ARRAY_LEN(sides); i++)
 		for (size_t k = 0; k < ARRAY_LEN(sides); k++) {
-			const json_t *x = json_object_get(a->details, sides[i]), *y = json_object_get(b->details, sides[k]);
+			const json_t *x = json_object_get(a->details, sides[i]),
+				     *y = json_object_get(b->details, sides[k]);
 
 			if (json_count_at(x, "line") && json_count_at(x, "line") == json_count_at(y, "line") &&
 			    !strcmp(basename(json_text_at(x, "source")), basename(json_text_at(y, "source"))))
@@ -237,7 +238,9 @@ static enum likeness compare_place(struct signature earlier, const struct cause 
 		return LIKENESS_SAME;
 	/* A tick can hit any syscall of a race, but another line of its function may as well belong to another race. */
 	if (!then->key || !now->key)
-		return !keeps_function ? LIKENESS_DIFFERENT : shares_line(then, now) ? LIKENESS_SAME : LIKENESS_PROBABLE;
+		return !keeps_function          ? LIKENESS_DIFFERENT
+		       : shares_line(then, now) ? LIKENESS_SAME
+						: LIKENESS_PROBABLE;
 	/* Pins up to 0.5.0 name the function of a race only in their switches. */
 	for (size_t i = 0; !then->details && i < json_array_size(earlier.switches); i++)
 		keeps_function |= has_side_in(now, json_array_get(earlier.switches, i));

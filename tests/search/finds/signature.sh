@@ -94,8 +94,15 @@ for pinned in restock order; do
 done
 
 build book
-exits 1 'one of two races between syscalls in one function' "${hunt[@]}" -runs 100 -until-fail ./races
+cause() { jq -r '.causes[0].kind' finds.json; }
+for seed in {1..40}; do # most hunts show the race with a switch first
+	capture simrun hunt -j 1 -seed "$seed" -finds finds.json -runs 60 -until-fail ./races
+	[ "$(cause)" != tick ] || break
+done
+equal 'a tick shows one of two races in one function' "$(cause)" tick
 pin_find
+exits 0 '... the pin accepts it' simrun hunt -j 1 -seed "$seed" -finds finds.json -runs 60 -known known ./races
+holds '... in some runs' "$(known_runs) > 0"
 exits 1 '... the pin does not accept the other' "${hunt[@]}" -runs 100 -until-fail -known known ./races refund
 
 build visit /usleep/d

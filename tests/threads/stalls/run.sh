@@ -49,6 +49,7 @@ beyond_the_limit() {
 		"${hunt[@]}" -until-fail -runs 18 -json long.json ./late sleep 1950
 	says '... but is listed' 'fails if thread [0-9]+ is 2s late'
 	says '... and the hunt goes on' '^PASS  0 failures in 18 runs'
+	says '... and counts its runs as excused' '; [0-9]+ runs? had an error that simrun excuses'
 	says '... and -json marks its runs' '"tolerated_stall_ns":2000000000' long.json
 	answers 1 '-max-stall raises the limit' 'is 2s late' "${hunt[@]}" -max-stall 2s -runs 12 ./late sleep 1950
 	answers 1 'the least stall counts, and not the one that was tried' 'is 490ms late' \
