@@ -7,6 +7,7 @@
 #include "run/host_files/epoch.h"
 #include "run/result.h"
 #include "search/retest/rehunt.h"
+#include "search/triage/own_syncs.h"
 #include "store/migrate/retest.h"
 
 #include <inttypes.h>
@@ -277,6 +278,11 @@ static int configure(struct retest *r)
 	o->max_failures = r->options->max_failures;
 	migrate_for_retest(&o->cfg, o->bounds);
 	run_options_override(o, r->options);
+	own_syncs_keep(&r->subject.rec.causes, &r->subject.plan);
+	if (r->drops_no_switch)
+		o->cfg.no_switch = NULL;
+	r->avoiding = remedy_apply(r->avoided, &o->cfg, &r->e);
+	ENSURE(r->avoiding); /* shrinking has just run with these remedies */
 	if (r->checks_pin)
 		lose_stored_timing(&r->subject);
 	*around = (struct neighbourhood){.options = o, .seed = r->seed, .length_ns = NS_PER_MS};
@@ -362,6 +368,7 @@ static void run_all(struct retest *r, const char *from)
 	retest_join_same_runs(r);
 	if (!r->checks_pin)
 		retest_keep_failures(r, from);
+	retest_find_known_cause(r);
 	retest_compare_causes(r);
 	conclude(r);
 }
@@ -403,6 +410,8 @@ void retest_clear(struct retest *r)
 	plan_clear(&r->around.profile);
 	fault_config_clear(&r->around.bounds.faults);
 	json_decref(r->objects);
+	json_decref(r->avoiding);
+	json_decref(r->met_remedy);
 	pinned_test_clear(&r->test);
 	subject_clear(&r->subject);
 }

@@ -47,8 +47,13 @@ struct retest {
 	const struct run_options *options; /* of the command */
 	const struct finds *known;         /* the pins of -known; may be NULL */
 	uint64_t seed;                     /* chooses the neighbours and the hunt */
-	bool checks_pin; /* the stored run gets another seed and environment, and no run directory is kept */
+	bool checks_pin;       /* the stored run gets another seed and environment, and no run directory is kept */
+	const json_t *avoided; /* the remedies of the known bugs that earlier attempts have met; may be NULL */
+	bool drops_no_switch;  /* the stored -no-switch is left out; see retest_exempts_own_race() */
 
+	json_t *avoiding;           /* owns the lists of options to which `avoided` has been added */
+	const struct find *met_pin; /* the pin of -known that explains the first failure, or NULL */
+	json_t *met_remedy;         /* what prevents that failure in today's code */
 	struct subject subject;
 	struct pinned_test test;
 	struct neighbourhood around;
@@ -145,6 +150,16 @@ bool retest_needs_time_for_causes(const struct retest *r);
  * has the stored race, missing sync or failed syscalls then fails the retest.
  */
 void retest_compare_causes(struct retest *r);
+/*
+ * Returns whether the stored -no-switch has cancelled a switch that the stored failure needs. The hunt added it for
+ * another race, and an edit has since moved the stored race to those lines.
+ */
+bool retest_exempts_own_race(const struct retest *r);
+/*
+ * Shrinks the first failure if a pin of -known has its symptom. If it has that pin's cause and not the stored one, sets
+ * r->met_pin and r->met_remedy, so that the caller can repeat the retest without that bug.
+ */
+void retest_find_known_cause(struct retest *r);
 
 /* ---- commands; they return the exit status, and do not return after a signal ---- */
 

@@ -4,6 +4,7 @@
 #include "arch/arch.h"
 #include "base/mem.h"
 #include "base/printable.h"
+#include "base/remove_tree.h"
 #include "base/text.h"
 #include "run/result.h"
 #include "store/pack/folder.h"
@@ -125,6 +126,55 @@ static void report(struct reporter *reporter, const struct retest *r)
 	reporter->document.elapsed_ms += r->elapsed_ms;
 }
 
+/* Discards the results and run directories of *r, and runs the retest `next` in its place. */
+static void begin_again(struct retest *r, const struct retest *next)
+{
+	for (size_t i = 0; i < r->groups.n; i++)
+		if (r->failures[i].dir)
+			remove_tree_at(AT_FDCWD, r->failures[i].dir);
+	retest_clear(r);
+	*r = *next;
+	retest_run(r);
+}
+
+/*
+ * Runs the retest, and begins again if the stored -no-switch hides the stored race. It also begins again, with the
+ * remedy, if its first failure is a known bug, because the other runs with that symptom may have either cause. `start`
+ * is the user's directory. Returns the number of known bugs that it has met.
+ */
+static size_t run_attempts(struct retest *r, struct reporter *reporter, int start)
+{
+	enum { ATTEMPTS_PER_PIN = 3 }; /* one race can need several remedies */
+	json_t *avoided = json_object();
+	struct retest next = *r;
+	struct strvec met = {0};
+	size_t count;
+
+	retest_run(r);
+	if (!r->en.tally.signal && retest_exempts_own_race(r) && fchdir(start) == 0) {
+		reporter_message(reporter,
+				 "%s: its race has moved into the lines of its -no-switch; retesting without that",
+				 r->name);
+		next.drops_no_switch = true;
+		begin_again(r, &next);
+	}
+	next.avoided = avoided;
+	for (size_t left = ATTEMPTS_PER_PIN * r->known->n; left && r->met_pin && fchdir(start) == 0; left--) {
+		if (!strvec_has(&met, r->met_pin->pin)) {
+			strvec_add(&met, r->met_pin->pin);
+			reporter_message(reporter, "%s: the known bug of %s has the same symptom; retesting without it",
+					 r->name, r->met_pin->pin);
+		}
+		remedy_merge(avoided, r->met_remedy);
+		begin_again(r, &next);
+	}
+	r->avoided = NULL;
+	json_decref(avoided);
+	count = met.n;
+	strvec_clear(&met);
+	return count;
+}
+
 int retest_command(struct run_options *o, const struct strvec *runs, const char *known)
 {
 	const int start = open(".", O_PATH | O_DIRECTORY | O_CLOEXEC);
@@ -141,7 +191,7 @@ int retest_command(struct run_options *o, const struct strvec *runs, const char 
 	for (size_t i = 0; i < runs->n && !sig && !*e.msg; i++) {
 		struct retest r = {.name = runs->v[i], .options = o, .known = &pins, .seed = seed};
 
-		retest_run(&r);
+		last.known_finds += run_attempts(&r, &reporter, start);
 		report(&reporter, &r);
 		count(&last, &r);
 		sig = r.en.tally.signal;

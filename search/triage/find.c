@@ -12,6 +12,7 @@
 #include "run/result.h"
 #include "run/vary/values.h"
 #include "search/triage/find_values.h"
+#include "search/triage/own_syncs.h"
 #include "store/pack/folder.h"
 
 #include <stdlib.h>
@@ -124,6 +125,7 @@ static bool fires_often(const struct plan *plan)
  */
 void find_explain(struct find *find)
 {
+	own_syncs_keep(&find->record.causes, &find->record.plan);
 	/* A power loss is both a restart and a loss of operations. The cause says which of the two matters. */
 	find->ingredients = ingredients_of_plan(&find->record.plan);
 	for (size_t i = 0; i < find->record.causes.n; i++) {
@@ -148,6 +150,14 @@ void find_explain(struct find *find)
 	avoidance_learn(&find->avoidance, &find->record.causes, &find->record.plan);
 	if (!find->pin) /* a run with several actions would join this find, while a pin makes further runs to check */
 		avoidance_learn_action(&find->avoidance, &find->record.plan);
+	describe_avoidance(find);
+}
+
+void find_forget_race_remedy(struct find *find)
+{
+	if (!json_object_get(find->avoidance.remedy, "no_switch"))
+		return;
+	avoidance_clear(&find->avoidance);
 	describe_avoidance(find);
 }
 

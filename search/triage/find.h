@@ -149,6 +149,11 @@ void find_set_dir(struct find *find, const char *dir);
  */
 void find_explain(struct find *find);
 /*
+ * Stops avoiding a pinned race by the lines of its -no-switch, because an edit may have moved another race there. The
+ * first run that shows the pinned race must then be shrunk, and find_absorb() gives the pin the present lines.
+ */
+void find_forget_race_remedy(struct find *find);
+/*
  * Learns from `applied`, the plan of another run that has shown the find, which faults later runs should leave out to
  * avoid this failure. If the find needs a restart and has no remedy, that is the run's crash point. If the find is
  * frequent and only shows that the driver does not retry, it is the run's outage.

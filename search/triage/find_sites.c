@@ -3,7 +3,6 @@
 #include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/strvec.h"
-#include "fsfaults/selector.h"
 #include "run/config/plan/message_log.h"
 #include "search/shrink/losses.h"
 
@@ -143,7 +142,7 @@ static bool acts_on_site(const struct plan_entry *entry)
 	return (entry->spec.kind->flags & (KIND_CALL | KIND_ACTION)) || !fault_spec_by_call(&entry->spec);
 }
 
-static struct disk_selectors lost_by(const struct plan_entry *entry)
+struct disk_selectors sites_lost_by(const struct plan_entry *entry)
 {
 	const char *text = fault_kind_has(entry->spec.kind, "lose") ? fault_spec_text(&entry->spec, "lose") : NULL;
 	struct disk_selectors lost = {0};
@@ -162,7 +161,7 @@ static bool is_foreign_site(const struct plan *pinned, struct fault_site site)
 	size_t sites = 0, same = 0;
 
 	plan_each(entry, pinned) {
-		struct disk_selectors lost = lost_by(entry);
+		struct disk_selectors lost = sites_lost_by(entry);
 
 		if (acts_on_site(entry) && site_of(entry).type == site.type) {
 			sites++;
@@ -184,7 +183,7 @@ bool sites_differ(const struct plan *pinned, const struct plan *plan)
 
 	plan_each(entry, plan) {
 		const struct fault_site site = site_of(entry);
-		struct disk_selectors lost = lost_by(entry);
+		struct disk_selectors lost = sites_lost_by(entry);
 
 		if (acts_on_site(entry)) {
 			sites[site.type]++;

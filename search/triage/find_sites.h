@@ -10,8 +10,11 @@
 #ifndef SEARCH_TRIAGE_FIND_SITES_H
 #define SEARCH_TRIAGE_FIND_SITES_H
 
+#include "fsfaults/selector.h"
 #include "run/config/plan/plan.h"
 
+/* Returns the selectors of the fault's lose=, or none if the fault had no effect. The caller clears them. */
+struct disk_selectors sites_lost_by(const struct plan_entry *entry);
 /*
  * Returns whether the fault's path= names the file `path` on `node`. Numbers, directories and the node's name are
  * ignored.

@@ -2,7 +2,9 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "binary/code/stack.h"
 #include "engine/threads/race.h"
+#include "run/config/source_range.h"
 #include "run/result/failed_calls.h"
 #include "search/clock/clock.h"
 #include "search/hunt/recipe.h"
@@ -11,6 +13,7 @@
 #include "store/pin/recorded_failure.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* ---- signatures ---- */
@@ -222,10 +225,28 @@ static bool has_stored_instruction(struct signature stored, const struct cause *
 	return false;
 }
 
+static bool names_function(const struct cause *race)
+{
+	return *json_text_at(json_object_get(race->details, "parked"), "function");
+}
+
+/* Returns whether the remedy of the race `then` forbids a switch at the line where the race `now` is preempted. */
+static bool remedy_covers(const struct cause *then, const struct cause *now)
+{
+	const json_t *parked = json_object_get(now->details, "parked");
+	struct stack_frame at = {.source = xstrdup(json_text_at(parked, "source")),
+				 .line = (int)json_number_at(parked, "line")};
+	const json_t *ranges = json_object_get(then->remedy, "no_switch");
+	const bool covers = source_ranges_check(ranges, &(struct err){0}) == 0 && source_ranges_contain(ranges, &at);
+
+	free(at.source);
+	return covers;
+}
+
 /*
  * Compares two located causes, of which `then` belongs to `earlier`. The lines of a stored race may have moved. It is
  * then still the same if it has kept its functions, a variable and an instruction, and probably the same if it has kept
- * one function.
+ * one function. Its former lines may now hold another race, which has other variables or functions.
  */
 static enum likeness compare_place(struct signature earlier, const struct cause *then, const struct cause *now)
 {
@@ -234,7 +255,13 @@ static enum likeness compare_place(struct signature earlier, const struct cause 
 	const bool keeps_other = has_side_in(now, other);
 	bool keeps_function = keeps_parked || keeps_other;
 
+	if (is_stored(earlier) && compare_variables(then, now) == LIKENESS_DIFFERENT)
+		return LIKENESS_DIFFERENT;
 	if (cause_shares_place(then, now))
+		return is_stored(earlier) && names_function(then) && names_function(now) && !keeps_function
+			       ? LIKENESS_PROBABLE
+			       : LIKENESS_SAME;
+	if (is_stored(earlier) && keeps_function && remedy_covers(then, now))
 		return LIKENESS_SAME;
 	/* A tick can hit any syscall of a race, but another line of its function may as well belong to another race. */
 	if (!then->key || !now->key)

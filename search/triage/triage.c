@@ -30,6 +30,7 @@
 #include "search/triage/fit.h"
 #include "search/triage/known.h"
 #include "search/triage/lasting.h"
+#include "search/triage/likely/likelihood.h"
 #include "search/triage/likely/triage_likely.h"
 #include "search/triage/runs.h"
 #include "search/triage/same_run.h"
@@ -604,10 +605,14 @@ int triage_open(struct triage *tr, struct err *e)
 		tr->deadline_ms = sweep_now_ms() + budget_deadline_ms(tr->o->run.for_s * 1000);
 	if (tr->o->known && finds_read_known(&tr->finds, tr->o->known, tr->o->run.cfg.test, e) < 0)
 		return err_wrap(e, "-known");
-	for (size_t i = 0; i < tr->finds.n; i++)
+	for (size_t i = 0; i < tr->finds.n; i++) {
+		/* A search that does not shrink every failure can recognise a pinned race only by its stored lines. */
+		if (tr->o->shrink_runs && !(tr->o->likely && tr->o->likely->report))
+			find_forget_race_remedy(tr->finds.v[i]);
 		/* A pin that needs other values is avoided only once a run has matched it. */
 		if (!find_values_lack(&tr->finds.v[i]->record.causes, &tr->o->run.cfg, true))
 			avoidance_merge(&tr->avoidance, &tr->finds.v[i]->avoidance);
+	}
 	return 0;
 }
 

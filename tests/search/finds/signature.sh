@@ -76,6 +76,25 @@ exits 1 'two faults cause one symptom each' "${hunt[@]}" -runs 2 -faults none -m
 	-fault crash:node=db,at=1s -fault crash:node=web,at=1s sh apart.sh
 equal '... which are two finds' "$(new_finds)" 2
 
+# ---- two missing syncs with one symptom ----
+
+cat >files.sh <<'END'
+echo old | tee a >b; sync
+acked=$(SIMRUN_NODE=db sh -c '[ -e started ] && exit; touch started; sync; for f in a b; do
+	echo new >>$f; case $SYNCED in *$f*) sync $f; esac; done; echo ok; sleep 5')
+[ -z "$acked" ] || [ "$(cat a b | grep -c new)" = 2 ] || simrun fail 'a line is lost'
+END
+loses() { lose=(-faults none -max-stall 0 -fault "power:node=db,at=1s,lose=write:./$1" sh files.sh); }
+loses a
+exits 1 'one of two files loses a write' "${hunt[@]}" -runs 2 "${lose[@]}"
+pin_find
+equal '... and the fix syncs both' "$(jq '.causes[0].remedy.durable | length' known/bug.pin.json)" 2
+own=$(jq -r '.faults[0] | capture("lose=write:./(?<file>[ab])").file' known/bug.pin.json) # shrinking may take either
+loses "$own"
+exits 0 '... the pin accepts its file' "${hunt[@]}" -runs 3 -known known "${lose[@]}"
+loses "$(tr ab ba <<<"$own")"
+exits 1 '... but not the other' "${hunt[@]}" -runs 3 -known known -env "SYNCED=$own" "${lose[@]}"
+
 # ---- races ----
 
 requires 'races' cc
@@ -116,4 +135,35 @@ build pay /usleep/d
 exits 1 'one of two races on a variable in one function' "${hunt[@]}" -runs 100 -until-fail ./races
 pin_find
 exits 1 '... the pin does not accept the other' "${hunt[@]}" -runs 100 -until-fail -known known ./races refund
+
+# Six more lines move the race on `balance` to the former lines of the race on `stock`.
+bank() { # FIXED_VARIABLES [SED_SCRIPT]
+	sed "${2:-}" "$here/bank.c" >bank.c
+	cc -g -pthread "-DFIXED=\"$1\"" -o bank bank.c || exit 1
+}
+moved='1s/^/\n\n\n\n\n\n/'
+raced() { jq -rs 'map(select(.known | not).causes[0].details.variables[0]) | sort | join(" ")' finds.json; }
+bank ''
+exits 1 'two races with one symptom' "${hunt[@]}" -runs 60 ./bank
+equal '... are two finds' "$(raced)" 'balance stock'
+for variable in balance stock; do
+	mkdir $variable
+	exits 0 "... $variable is pinned" simrun pin \
+		"$(jq -r "select(.causes[0].details.variables[0] == \"$variable\").run_folder" finds.json)" $variable/pin.json
+	jq 'del(.config.no_switch)' $variable/pin.json >plain.json && mv plain.json $variable/pin.json
+done
+retest=(simrun retest -j 1 -runs 30)
+exits 1 'a retest fails beside a known race' "${retest[@]}" -known balance stock/pin.json
+bank '' "$moved"
+exits 1 'another race moves to the pinned lines' "${hunt[@]}" -runs 60 -known stock ./bank
+equal '... and only it is new' "$(raced)" balance
+exits 1 '... its retest fails, although the other is known' \
+	"${retest[@]}" -known stock balance/pin.json
+bank stock "$moved"
+exits 1 '... it is also new once the pinned race is fixed' "${hunt[@]}" -runs 60 -until-fail -known stock ./bank
+jq --slurpfile other stock/pin.json '.directory = "." | .config += $other[0].causes[0].remedy' balance/pin.json >second.json
+exits 1 'a retest ignores a stored -no-switch that now covers its own race' "${retest[@]}" second.json
+bank stock
+exits 1 'the retest of a fixed race meets the other' "${retest[@]}" stock/pin.json
+exits 0 '... which -known accepts' "${retest[@]}" -known balance stock/pin.json
 done_testing
