@@ -76,7 +76,7 @@ END
 hunt=(simrun hunt -timeout 300 -shrink 0 -faults 'cut,partition')
 exits 1 'one server: a hunt cuts the link to the driver' "${hunt[@]}" -v -until-fail -runs 60 bash client.sh
 says 'one server: the fault names the driver' '^  ([a-z]+:)? +(cut|partition):.*driver'
-exits 2 'a kind for UDP alone' simrun hunt -fault-counts -timeout 300 -runs 2 -faults reorder bash client.sh
+exits 2 'a kind for UDP alone' simrun hunt -fault-counts -timeout 300 -runs 2 -max-stall 0 -faults reorder bash client.sh
 says 'a kind for UDP alone: the links are not denied' '^  reorder \(no target that they could affect'
 exits 2 'exempt=driver' "${hunt[@]}" -fault-counts -runs 3 -max-stall 0 -faults exempt=driver bash client.sh
 says 'exempt=driver: the summary says what is missing' '^  the links between the nodes and the clients that are exempt$'
