@@ -129,7 +129,7 @@ clean 'headers: each compiles alone, and twice' "$bad"
 # ---- the manual ----
 if [ -x "$simrun" ]; then
 	clean 'docs/simrun.1: its options are those that make manual writes' \
-		"$(tools/manual_page.py "$simrun" <docs/simrun.1 | diff - docs/simrun.1)"
+		"$(diff <(tools/manual_page.py "$simrun" <docs/simrun.1) docs/simrun.1)"
 	clean 'manual: every command is in the synopsis' \
 		"$("$simrun" help all | sed -n '/^commands/,/^$/s/^  \([a-z]*\) .*/\1/p' |
 			while read -r c; do

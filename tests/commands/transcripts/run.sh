@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # run.sh [-update] [NAME...]: compares the whole output of commands with stored transcripts.
 #
-# cases/NAME.sh runs in an empty directory, and cases/NAME.txt is what it prints, after the masks below. With -update,
+# cases/NAME.sh runs in an empty directory, and expected/NAME.txt is what it prints, after the masks below. With -update,
 # the suite rewrites the .txt files; review them with git diff. A transcript must not depend on the host or on a hunt's
 # choices, so a case gives its faults with -fault or -plan, and masks what still varies.
 # shellcheck disable=SC2317 # the cases call the functions
 set -u
 cases=$(realpath "$(dirname "$0")/cases")
+expected=${cases%/*}/expected
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
 
@@ -55,10 +56,10 @@ for name in "${names[@]}"; do
 	mkdir "$name"
 	# shellcheck source=/dev/null
 	(cd "$name" && . "$cases/$name.sh") >"$work/transcript" 2>&1
-	[ -z "$updates" ] || cp "$work/transcript" "$cases/$name.txt"
+	[ -z "$updates" ] || cp "$work/transcript" "$expected/$name.txt"
 	if ! grep -q '^\$ ' "$work/transcript"; then
 		not_ok "$name" "the case has recorded no command: $(show "$work/transcript")"
-	elif difference=$(diff -u "$cases/$name.txt" "$work/transcript" 2>&1); then
+	elif difference=$(diff -u "$expected/$name.txt" "$work/transcript" 2>&1); then
 		ok "$name"
 	else
 		not_ok "$name" "$difference"$'\n'"if the change is intended: tests/commands/transcripts/run.sh -update $name"
