@@ -79,14 +79,19 @@ static const struct fault_spec *pinned_fault(const struct hunt_context *h, const
 	return chosen ? &chosen->spec : NULL;
 }
 
-/* Returns whether a pair's disk error of this kind agrees with the settings that -faults or a pin gives the kind. */
+/*
+ * Returns whether a pair's disk error of this kind agrees with the settings that -faults or a pin gives the kind. A
+ * pair has scope=data, and has then=restart only if the run has -fail-stop on. A pin can have then=restart without that
+ * option, and a pair would then leave a correct store down.
+ */
 static bool suits_error(const struct hunt_context *h, const struct profile *p, unsigned kind)
 {
 	const struct fault_spec *pinned = pinned_fault(h, &fault_kinds[kind], false);
 
 	if (!h->focus)
 		return profile_takes_any_setting(p, &h->options->faults, kind) && !h->options->faults.kind[kind].calls;
-	return pinned && fault_spec_number(pinned, "scope") && fault_spec_number(pinned, "then");
+	return pinned && fault_spec_number(pinned, "scope") && fault_spec_number(pinned, "then") &&
+	       h->options->cfg.fail_stop;
 }
 
 /* Returns the nodes whose pairs may begin with this kind of fault. */

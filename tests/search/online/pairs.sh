@@ -87,6 +87,14 @@ answers 1 'its retest finds it after an edit' 'a key is lost' simrun retest -j 1
 sed -i.cached '1s/"$2"/correct/' test.sh
 succeeds 'and passes after the fix' simrun retest -j 1 -runs 24 cached.pin.json
 mv test.sh.cached test.sh
+# Only the fault of this pin asks for a restart, and not its configuration. All pins of 0.8.0 with a disk error are so.
+printf '%s\n' 'bash test.sh slots exits' '[ -e fixed ] || simrun fail bug' >unfixed.sh
+rm -rf .simrun
+exits 1 'a run with a disk error fails' simrun -seed 1 -fail-stop off \
+	-fault disk-error:node=db,call=pwrite64,path=pages,when=2,scope=data,then=restart bash unfixed.sh
+capture simrun pin .simrun/seed-1 error.pin.json
+touch fixed
+succeeds 'its retest restarts the store after each disk error' simrun retest -j 1 -runs 12 -until-fail error.pin.json
 syncs_again slots
 answers 1 'with +fsync-error, its recovery sees the failed page' 'a key is lost' \
 	"${hunt[@]}" -runs 60 -faults +fsync-error bash test.sh slots exits
