@@ -230,15 +230,18 @@ static bool names_function(const struct cause *race)
 	return *json_text_at(json_object_get(race->details, "parked"), "function");
 }
 
-/* Returns whether the remedy of the race `then` forbids a switch at the line where the race `now` is preempted. */
+/* Returns whether the remedy of the race `then` forbids a switch where the race `now` is preempted. */
 static bool remedy_covers(const struct cause *then, const struct cause *now)
 {
 	const json_t *parked = json_object_get(now->details, "parked");
-	struct stack_frame at = {.source = xstrdup(json_text_at(parked, "source")),
+	struct stack_frame at = {.function = xstrdup(json_text_at(parked, "function")),
+				 .managed = true, /* the name is already as a report prints it */
+				 .source = xstrdup(json_text_at(parked, "source")),
 				 .line = (int)json_number_at(parked, "line")};
 	const json_t *ranges = json_object_get(then->remedy, "no_switch");
 	const bool covers = source_ranges_check(ranges, &(struct err){0}) == 0 && source_ranges_contain(ranges, &at);
 
+	free(at.function);
 	free(at.source);
 	return covers;
 }
@@ -261,8 +264,6 @@ static enum likeness compare_place(struct signature earlier, const struct cause 
 		return is_stored(earlier) && names_function(then) && names_function(now) && !keeps_function
 			       ? LIKENESS_PROBABLE
 			       : LIKENESS_SAME;
-	if (is_stored(earlier) && keeps_function && remedy_covers(then, now))
-		return LIKENESS_SAME;
 	/* A tick can hit any syscall of a race, but another line of its function may as well belong to another race. */
 	if (!then->key || !now->key)
 		return !keeps_function          ? LIKENESS_DIFFERENT
@@ -273,6 +274,8 @@ static enum likeness compare_place(struct signature earlier, const struct cause 
 		keeps_function |= has_side_in(now, json_array_get(earlier.switches, i));
 	if (!is_stored(earlier) || !keeps_function)
 		return LIKENESS_DIFFERENT;
+	if (remedy_covers(then, now))
+		return LIKENESS_SAME;
 	if (keeps_parked && (keeps_other || !json_object_size(other)) && has_stored_instruction(earlier, now))
 		return compare_variables(then, now);
 	return MIN(compare_variables(then, now), LIKENESS_PROBABLE);
