@@ -31,7 +31,7 @@ says 'it is listed' 'unclear.*another bug'
 silent 'and has no line for scripts' '^reproduce: '
 equal 'half of the runs are those of the hunt' "$(jq -s 'map(select(.chosen_as == "hunt")) | length' "$json")" 20
 equal 'they have only the pinned kind and node' "$(jq -r '.plan[]' "$json" | grep -v ^reseed |
-	sed -E 's/:.*node=([a-z]+).*/ \1/' | sort -u)" 'crash db'
+	sed -E 's/^crash-points:.*kinds=([^,]+),.*nodes=([^,]+).*/\1 \2/; s/:.*node=([a-z]+).*/ \1/' | sort -u)" 'crash db'
 answers 1 'the listed run replays' 'another bug' simrun replay "$(jq -r '.listed_folder // empty' "$json")"
 mkdir known && cp pin.json known/ && capture simrun pin "$(jq -r '.listed_folder // empty' "$json")" known/other.json
 answers 0 '-known accepts it' '^PASS  0 new failures .*1 known failure \(-known\)' simrun retest -runs 40 -known known pin.json
