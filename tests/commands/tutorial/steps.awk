@@ -12,8 +12,12 @@ kind && /^```$/ { kind = ""; next }
 kind { print >file(kind); next }
 
 /^## / { heading = substr($0, 4) }
-/^<!-- exit [0-9]+ -->$/ { status = $3 }
-/^<!-- expect .* -->$/ { patterns = patterns substr($0, 13, length($0) - 16) "\n" }
+/^<!-- exit [0-9]+ -->$/ { status = $3; next }
+/^<!-- expect .* -->$/ { patterns = patterns substr($0, 13, length($0) - 16) "\n"; next }
+/^<!-- *(exit|expect)/ {
+	print FILENAME ":" FNR ": expected <!-- exit NUMBER --> or <!-- expect PATTERN -->" >"/dev/stderr"
+	exit 1
+}
 
 /^```/ {
 	kind = substr($0, 4)
