@@ -120,5 +120,7 @@ faults=()
 for i in 1 2 3 4 5; do faults+=(-fault "power:node=db,call=wait4,since=${i}s,when=1,downtime=1ms,policy=none-lost"); done
 exits 130 'a hunt with a costly chain' ./watched INTERRUPT=6 hunt -j 1 -runs 9 -max-stall 0 "${faults[@]}" sh chain.sh
 says 'has not shrunk it yet' 'needs at most 5 faults'
-equal 'and searches again within three runs' "$(runs '.run == 3')" 1
+# The log has run 3 twice if the hunt repeats it to confirm its failure.
+between=$(jq -s 'map(.run) | index(3) - index(2) - 1' ends)
+holds 'and searches again within three runs' "${between:--1} >= 0 && ${between:--1} <= 3"
 done_testing

@@ -128,8 +128,8 @@ if have 'a retry' python3; then
 		simrun setup-complete
 		python3 -S retry.py
 	END
-	answers 1 'a find with messages' '^  timeline .#N' simrun hunt -c setup.json -j 1 -runs 20 -until-fail \
-		-dependency db -faults lost-message -snapshots stats sh once.sh
+	answers 1 'a find with messages' 's  driver -> db #[0-9]+ +put' simrun hunt -c setup.json -j 1 -runs 20 \
+		-until-fail -dependency db -faults lost-message -snapshots stats sh once.sh
 	silent 'they are compared' 'not compared'
 	equal 'with those of the first run, so only the stored run follows' "$(whole_runs)" 2
 	lose=lost-message:on=driver,data=put

@@ -59,9 +59,12 @@ two_jobs() {
 }
 
 all_faults() {
-	local script='SIMRUN_NODE=a ./server serve 7001 2100 & ./server ask 7001 10'
-	succeeds 'default faults' simrun hunt -j 1 -runs 12 -check -snapshots stats sh -c "$script"
-	holds 'default faults: branch' "$(branches) >= 9"
+	local script='SIMRUN_NODE=a ./server serve 7001 2100 & ./server ask 7001 10' length own
+	succeeds 'default faults' simrun hunt -v -j 1 -runs 12 -check -snapshots stats -json all.json sh -c "$script"
+	read -r length own < <(sed -n 's/^  start-up (the first \([0-9]*\) of .* new seeds in \([0-9]*\) of .*/\1 \2/p' "$out_file")
+	holds 'default faults: every run that shares a start-up is a branch' "$(branches) >= 12 - ${own:-0} && $(branches) >= 6"
+	holds 'default faults: new start-ups after the first take at most a fifth of the syscalls' \
+		"${own:-0} > 1 && 5 * (${own:-0} - 1) * ${length:-0} <= $(jq -s 'map(.host_calls) | add' all.json)"
 	succeeds 'only restarts' simrun hunt -fault-counts -j 1 -runs 6 -faults crash sh -c "$script"
 	says 'only restarts: are named as the cost' '^[0-9]+% of the syscalls repeated start-up, mostly because faults restart'
 	succeeds 'no snapshots' simrun hunt -fault-counts -j 1 -runs 5 -faults pause -snapshots off sh -c "$script"
@@ -134,8 +137,9 @@ END
 	chmod +x held_up
 	answers 2 'too little time' '^INCONCLUSIVE .* -accept no-search$' ./held_up simrun hunt -v -j 1 -for 1s -faults pause \
 		sh -c 'seq -f %0999g 400; SIMRUN_NODE=a ./server serve 7001 10 & ./server ask 7001 3'
-	sed -n '/^PASS run 1 /{n;p}' "$out_file" >"$work/first"
-	says 'too little time: is said first' '^little was tested: .* after 0 runs with faults; -for [0-9ms]+ should' "$work/first"
+	sed -n '/^INCONCLUSIVE /{x;p};h' "$out_file" >"$work/alert"
+	says 'too little time: is said just before the verdict' \
+		'^little was tested: .* after 0 runs with faults; -for [0-9ms]+ should' "$work/alert"
 	equal 'a hunt that cannot use a profile takes none' "$(profiles 4)" '[]'
 	says 'and says so' 'too short for a thread profile'
 	equal 'a short hunt takes a short one' "$(profiles 8)" '[4000]'
