@@ -100,7 +100,7 @@ part_redis_replicas() {
 	says 'redis: it took place' '^master$'
 	script "SIMRUN_NODE=a $redis --bind 127.0.0.1 & SIMRUN_NODE=b $redis --bind 127.0.0.2 &" redis://a,redis://b
 	answers 125 'redis: two names of one address' ' [ab] and another target are one server' "${calm[@]}" ./test.sh set
-	fails_with 'redis: the addresses reach both servers' 'is not linearizable' \
+	fails_with 'redis: the addresses reach both servers' 'a read returns a stale value' \
 		"${calm[@]}" ./test.sh set -targets redis://a,redis://127.0.0.2 -within 1s
 	sed -i 's|redis://b|redis://a|' test.sh
 	succeeds 'redis: a target may be repeated' "${calm[@]}" ./test.sh set
@@ -119,7 +119,7 @@ part_final_reads() {
 		answers 1 "$name: a dead target" 'redis://b:7002 did not answer the final reads' "${crash[@]}" "$name"
 	done
 	restarting "exec $redis --dir b --port 7002"
-	answers 1 'a second primary' 'did not catch up.*redis://b:7002 lacks' "${crash[@]}" list-append
+	fails_with 'a second primary' 'did not catch up.*redis://b:7002 lacks' "${crash[@]}" list-append
 	restarting "exec $redis --dir b --port 7002 --replicaof a 7001"
 	succeeds 'a replica is excused' "${crash[@]}" list-append
 	answers 2 'two addresses of one server' 'the target redis://127.0.0.2:7001 reached the same server as redis://a:7001' \

@@ -8,7 +8,7 @@ set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
 out_file=$work/out
-lost='assert: driver: an acknowledged write is lost'
+lost='driver: an acknowledged write is lost'
 
 code_block() { # PAGE LANGUAGE [NUMBER]
 	awk -v fence="\`\`\`$2" -v wanted="${3-1}" '

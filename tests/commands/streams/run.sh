@@ -121,7 +121,7 @@ part_redis() {
 	equal 'redis: it gets every request' "$(succeeded)" 'commit_offsets list_committed_offsets poll send'
 	succeeds 'redis: log with retention' "${calm[@]}" ./test.sh log -retention 3
 	says 'redis: it trims' '"first":[1-9][0-9]' "$history"
-	answers 1 'redis: a restart loses the streams' 'linearizability' "${calm[@]}" -fault crash:node=db,at=2s,downtime=10ms ./test.sh log
+	fails_with 'redis: a restart loses the streams' 'linearizability' "${calm[@]}" -fault crash:node=db,at=2s,downtime=10ms ./test.sh log
 	succeeds 'redis: lock' "${calm[@]}" ./test.sh lock
 	equal 'redis: it gets every request' "$(succeeded)" 'acquire release renew'
 }

@@ -56,8 +56,8 @@ ordered_hunt 'a failed write, and then a sequence' \
 	'{kind: "disk-error", node: "db", call: "write", path: "log-*", at: "1s", for: "1s"},
 	 {kind: "crash", node: "db", at: "2s", downtime: "1ms"}' \
 	'{kind: "crash", id: "c", node: "db", call: "fdatasync", path: "MANIFEST", when: "2", downtime: "1ms"},
-	 {kind: "power", node: "db", "end-of": "c", lag: "20ms", downtime: "1ms", policy: "all-lost"}' \
-	-seed 1 -env BUGS=manifest,sync-error "${wide[@]}"
+	 {kind: "power", node: "db", "end-of": "c", lag: "120ms", downtime: "1ms", policy: "all-lost"}' \
+	-seed 1 -env BUGS=manifest,sync-error "${wide[@]}" -keys 32 -write-percent 80
 says 'the sequence does not join the find of the disk error' 'fix: .*fsync .MANIFEST'
 says 'which stays a find' '^FAIL +2 distinct failures'
 done_testing
