@@ -154,15 +154,21 @@ static void seek_workload_end(const struct engine *en, struct job *job)
 	cfg->verbose = cfg->shows_early_deaths = false;
 }
 
-/* Takes the answer from the run of seek_workload_end(), and gives the job its own configuration again. */
-static void learn_workload_end(struct engine *en, struct job *job)
+/*
+ * Takes the answer from the run of seek_workload_end(), and gives the job its own configuration again. Returns false if
+ * simrun or its host ended that run. That is no answer, so the error becomes the job's result.
+ */
+static bool learn_workload_end(struct engine *en, struct job *job)
 {
 	const struct run_result *res = &job->trial.res;
+	const bool has_answer = !verdict_by_host(res);
 
-	en->workload_end = res->cls == CLASS_PASS && !res->horizon ? WORKLOAD_FINITE : WORKLOAD_ENDLESS;
+	if (has_answer)
+		en->workload_end = res->cls == CLASS_PASS && !res->horizon ? WORKLOAD_FINITE : WORKLOAD_ENDLESS;
 	memcpy(&job->trial.cfg, &job->own_cfg, sizeof job->own_cfg);
 	job->trial.cfg.workload_end = en->workload_end;
 	job->seeks_workload_end = false;
+	return has_answer;
 }
 
 /*
@@ -196,7 +202,8 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 	} else if (res->needs_workload_end) {
 		seek_workload_end(en, job);
 	} else if (job->seeks_workload_end && !run_wants_restart(res)) {
-		learn_workload_end(en, job);
+		if (!learn_workload_end(en, job))
+			return false;
 	} else if (res->needs_copies) { /* it writes a hard link that a reader has mapped */
 		run_set_behaviour(cfg, BEHAVIOUR_MAPS_LINKED_FILES, false);
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);

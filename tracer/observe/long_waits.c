@@ -22,6 +22,11 @@ struct long_wait {
 	int64_t stack_length_ns;
 };
 
+static bool has_planned_faults(const struct sim *s)
+{
+	return s->cfg->faults && s->cfg->faults->plan.n;
+}
+
 void long_waits_begin(struct long_waits *w, const struct call *c, int64_t ns)
 {
 	struct sim *s = c->sim;
@@ -45,7 +50,7 @@ void long_waits_begin(struct long_waits *w, const struct call *c, int64_t ns)
 	raw_stack_clear(&wait->stack);
 	wait->stack_length_ns = ns;
 	/* The stack is taken now, because most tests kill their nodes at the end. One run without faults is enough. */
-	if (!s->cfg->faults->plan.n && w->stacks[n->index]++ < STACKS_OF_NODE)
+	if (!has_planned_faults(s) && w->stacks[n->index]++ < STACKS_OF_NODE)
 		raw_stack_take(s, c->task, &wait->stack);
 }
 
@@ -70,7 +75,7 @@ void long_waits_conclude(struct long_waits *w, const struct sim *s, struct obser
 		struct stack stack = {0};
 		struct buf text = {0};
 
-		if (!wait->is_open || s->cfg->faults->plan.n || n == OBSERVED_OPEN_WAITS)
+		if (!wait->is_open || has_planned_faults(s) || n == OBSERVED_OPEN_WAITS)
 			continue;
 		raw_stack_symbolise(&wait->stack, &stack);
 		own = stack_first_own(&stack);
