@@ -41,14 +41,21 @@ static bool targets_differ(const struct workload *w, const struct client *a, con
 	return w->kind->reads_differ ? lacks_write(w, a) != lacks_write(w, b) : !json_equal(a->results, b->results);
 }
 
+/* Returns the index of the first target whose results differ from those of target 0, or 0 if all agree. */
+static size_t first_differing(const struct workload *w)
+{
+	for (size_t i = 1; i < w->targets.n; i++)
+		if (targets_differ(w, &w->client[0], &w->client[i]))
+			return i;
+	return 0;
+}
+
 void compare_targets(struct workload *w)
 {
-	const struct client *first = &w->client[0], *other = NULL;
+	const struct client *first = &w->client[0];
+	const size_t other = first_differing(w);
 
 	buf_reset(&w->difference);
-	for (size_t i = 1; i < w->targets.n && !other; i++)
-		if (targets_differ(w, first, &w->client[i]))
-			other = &w->client[i];
 	for (size_t i = 0; i < w->targets.n && w->kind->lacks && !w->difference.len; i++) {
 		struct buf what = {0};
 
@@ -57,7 +64,7 @@ void compare_targets(struct workload *w)
 		buf_clear(&what);
 	}
 	if (other && !w->difference.len)
-		describe_disagreement(w, other, first);
+		describe_disagreement(w, &w->client[other], first);
 	if (!w->difference.len && w->kind->find_loss && w->host->checks_all)
 		w->kind->find_loss(&w->generator, first->results, &w->difference);
 	w->only_writes_lack = w->difference.len && !other;

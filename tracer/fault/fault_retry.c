@@ -10,6 +10,7 @@
 #include "tracer/core/gmem.h"
 #include "tracer/fault/message_reader.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -314,6 +315,7 @@ static struct driver_request *request_of(struct retry_watch *w, const struct pro
 	j = job_with_pid(w, 0);
 	if (!j)
 		return &w->foreground;
+	assert(top->parent); /* a process that is no job yet was chosen by is_in_background() */
 	*j = (struct job){.pid = top->pid, .shell = top->parent->pid, .request.reply_ns = w->all.reply_ns};
 	return &j->request;
 }

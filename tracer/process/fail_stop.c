@@ -351,7 +351,8 @@ void fail_stop_note_failed_request(struct sim *s, int64_t took_ns)
 
 /*
  * Returns whether a node that runs on may be waiting for a restart. One that serves no requests and has not named its
- * error shows no sign of that. It may have ignored the error, and a restart would then repeat the work that it has lost.
+ * error shows no sign of that. It may have ignored the error, and a restart would then repeat the work that it has
+ * lost.
  */
 static bool may_await_restart(const struct sim *s, const struct fail_stop *st)
 {

@@ -308,7 +308,9 @@ known_needs() {
 	echo 'for n in 1 2; do echo ack; sleep 1; echo $n | dd of=log oflag=append,sync conv=notrunc status=none; done' >db.sh
 	exits 1 'a bug that needs a crash' "${hunt[@]}" -faults crash sh acks.sh
 	mkdir known && pin_find known/early.json
-	answers 0 '-known accepts it when a power loss shows it' '^known, in' "${known[@]}" -shrink 0 -faults power sh acks.sh
+	answers 0 '-known accepts it when a power loss shows it' '^known, in' "${known[@]}" -shrink 0 -runs 2 -faults none \
+		-fault power:node=db,at=500ms,downtime=1ms sh acks.sh
+	answers 0 'and with the power losses that a hunt chooses' '^known, in' "${known[@]}" -faults power sh acks.sh
 	for shrink in 0 30; do
 		echo 'for n in 1 2; do echo $n >>log; echo ack; sleep 1; done' >db.sh
 		answers 1 "but not a missing sync (-shrink $shrink)" '^known, not seen' \

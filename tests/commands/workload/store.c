@@ -13,6 +13,7 @@
  * The client's bugs are "no-commit", which does not send writes, and "throw", an error for one type of request.
  */
 #include <arpa/inet.h>
+#include <err.h>
 #include <fcntl.h>
 #include <jansson.h>
 #include <poll.h>
@@ -183,8 +184,8 @@ static json_t *answer_to(const char *line, size_t len, int log)
 	json_decref(copy);
 	if (writes && !is(bug, "sticky") && !(restarted && is(bug, "deaf"))) {
 		json_decref(answer);
-		if (!is(bug, "forget") && (write(log, line, len) != (ssize_t)len || fsync(log)))
-			exit(1);
+		if (!is(bug, "forget") && (dprintf(log, "%.*s", (int)len, line) < 0 || fsync(log)))
+			err(1, "cannot write the log");
 		answer = is(bug, "read-only")
 				 ? failure(11)
 				 : perform(state, request, is(bug, "logic") && ++changes % MISTAKE_PERIOD == 0);
@@ -207,7 +208,7 @@ static int recover(const char *port)
 	struct stat status;
 
 	if (!lines || fstat(log, &status))
-		exit(1);
+		err(1, "cannot open the log");
 	state = json_object();
 	for (json_t *request; fgets(line, sizeof line, lines) && strchr(line, '\n'); good += (off_t)strlen(line)) {
 		const bool is_lost = is(bug, "lose-one") && good + (off_t)strlen(line) == status.st_size;
@@ -220,7 +221,7 @@ static int recover(const char *port)
 		json_decref(request);
 	}
 	if (ferror(lines) || ftruncate(log, good) || fsync(log) || fsync(directory))
-		exit(1);
+		err(1, "cannot recover the log");
 	fclose(lines);
 	return log;
 }

@@ -36,7 +36,7 @@ int main(int argc, char **argv)
 			clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &at, NULL);
 		else if (!strcmp(argv[1], "poll"))
 			ppoll(NULL, 0, &span, NULL);
-		else if (!strcmp(argv[1], "ready")) /* it never waits or comes back empty, so -throttle leaves it alone */
+		else if (!strcmp(argv[1], "ready")) /* it never waits or is empty, so -throttle leaves it alone */
 			ppoll(&(struct pollfd){.fd = 1, .events = POLLOUT}, 1, &span, NULL);
 		else
 			sem_timedwait(&never, &at);

@@ -84,7 +84,7 @@ END
 	capture simrun pin "$found" dice.json
 	answers 1 'and so does its pin' 'dice: odd' simrun retest -j 1 -runs 8 dice.json
 	runs=8 finds 'retries may be accepted' 'dice:passed,sh check retry:passed' -env SIMRUN_RETRIES=pass sh check retry
-	answers 1 'a retry in the output of a plain run' 'tried it again' simrun -check -env SIMRUN_RETRIES=fail echo 't.py::a RERUN'
+	answers 1 'a retry in the output of a plain run' 'passed only on a retry' simrun -check -env SIMRUN_RETRIES=fail echo 't.py::a RERUN'
 	exits 1 'a misspelt value accepts none' simrun -env SIMRUN_RETRIES=Fail echo 't.py::a RERUN'
 }
 
