@@ -53,7 +53,9 @@ for path in directory.glob("*.schema.json"):
 
 for name, (file, table, item) in TABLES.items():
     in_table = set(re.findall(item, re.search(table, (top / file).read_text(), re.DOTALL)[0]))
-    for word in in_table ^ set(types[name].get("enum") or types[name]["properties"]):
+    # The migration removes these before the table's reader sees the file.
+    former = {"assertion_message", "assertion_location"} if name == "failure" else set()
+    for word in (in_table | former) ^ set(types[name].get("enum") or types[name]["properties"]):
         print(f"{name}: '{word}' is only in {file if word in in_table else 'types.txt'}")
 
 for name, files in WRITERS.items():

@@ -40,7 +40,7 @@ for case in "${cases[@]}"; do space 0 "space: $case" '^as on Linux' "$case" ''; 
 for case in open stores; do
 	space 0 "$case, with the disk model in the plain sandbox" '^as on Linux' $case '' -sandbox plain -fault power:node=db,at=1h -accept idle-fault
 done
-space 1 'an unhandled store fails the run' 'SIGBUS at address' unhandled ''
+space 1 'an unhandled store fails the run' 'db: SIGBUS in stores' unhandled ''
 space 1 'the faults of a hunt spare stores' '!stores\(map, 0\)' stores ,scope=data
 space 0 'unless they are asked for' '^as on Linux' stores ,scope=data,mapped=sigbus
 
