@@ -580,22 +580,29 @@ static void add_late_start(const struct sentence *s)
 
 /* ---- the whole ---- */
 
+/* Returns whether add_outcome() says how many times the fault was applied. */
+static bool shows_count(const struct fault_outcome *o)
+{
+	return !o->without_effect && o->applied > 1;
+}
+
 static void add_outcome(const struct fault_outcome *o, struct buf *out)
 {
 	if (o->without_effect && !o->fired && o->suppressed)
 		buf_addf(out, " (suppressed: %s)", o->suppressed);
 	else if (o->without_effect)
 		buf_adds(out, " (without effect)");
-	else if (o->applied > 1)
+	else if (shows_count(o))
 		buf_addf(out, " (%u times)", o->applied);
 	if (o->effect[EFFECT_ACTIONS_FAILED])
 		buf_adds(out, "; its command failed");
 }
 
+/* Says how long a fault at a message lasts. The limit on its retries is left out if the actual count follows. */
 static void add_lasting(const struct sentence *s)
 {
 	add_choice(s->out, "|, and so at every retry|, also beyond simrun quiet", fault_lasts(s->f));
-	if (fault_lasts(s->f) == LASTS_RETRIES && is_given(s, "{times}"))
+	if (fault_lasts(s->f) == LASTS_RETRIES && is_given(s, "{times}") && !shows_count(&s->entry->outcome))
 		buf_addf(s->out, " (at most %" PRId64 " times)", fault_spec_number(s->f, "times"));
 }
 
