@@ -122,9 +122,14 @@ disguises() {
 
 silences() {
 	local test='(./shop persist 0; : >ended) & sleep 5; simrun quiet 1h; sleep 300; [ -e ended ] || simrun fail deaf'
+	local first_failure='map(select(.run and .verdict == "fail").run) | min' usual seed
 
 	answers 1 'a hunt finds a client without a timeout' 'no timeout ended the wait.*lasts=retries' ./hunt "$test" -env SERVER=shop -runs 40
-	exits 1 'and does so early on request' ./hunt "$test" -env SERVER=shop -faults lasts=beyond-quiet -runs 6 -shrink 0
+	usual=$(jq -s "$first_failure" runs.json)
+	for seed in 1 2 3; do
+		exits 1 "and on request in half as many runs, with seed $seed" \
+			./hunt "$test" -env SERVER=shop -faults lasts=beyond-quiet -runs $((usual / 2)) -shrink 0 -seed "$seed"
+	done
 	succeeds 'the named option leaves the fault out' ./hunt "$test" -env SERVER=shop -faults lasts=retries -runs 40
 	succeeds 'a client with a timeout passes' ./hunt "$test" -env SERVER=shop -env FIXED=1 -runs 40
 	echo '{"duration": "1h", "liveness": {"within": "20s"}}' >short.json
