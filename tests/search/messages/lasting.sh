@@ -140,14 +140,24 @@ silences() {
 
 slow='./till 1 || { ./naps ready 0 800' options=(-faults lost-message -shrink 0 -runs 3)
 
-# Some late messages leave the run cheap, so that most runs with faults have a verdict.
+# A run is costly only if the last of six requests is the first to fail, so most runs with faults have a verdict. The
+# first costly run is postponed, and those that follow while it waits stay unfinished. The hunt grows until it has one.
 costly_passes() {
-	answers 0 'a pass lists a costly run' 'the end of run 5, which cost many times the usual \(simrun replay ' \
-		./hunt "$slow; }" "${options[@]}" -fault-counts -faults late-message -runs 6
-	equal 'and has finished another one last' "$(jq -sc 'map(select(.run) | [.run, has("no_evidence")])' runs.json)" \
-		'[[1,false],[3,false],[4,false],[5,true],[6,true],[2,false]]'
-	says 'which counts in the table' '<td class="pass">1<' .simrun/passed.html
-	answers 0 'the command makes the whole run' '^rounds ' simrun replay .simrun/hunt-1-5
+	local test='for path in a b c d e; do ./till 1 "POST /$path" || exit 0; done; '"$slow; }"
+	local runs status unfinished
+
+	for runs in 18 24 30; do
+		capture ./hunt "$test" "${options[@]}" -fault-counts -runs "$runs"
+		status=$?
+		unfinished=$(jq -s 'map(select(.run and has("no_evidence")).run) | min' runs.json)
+		[ "$unfinished" = null ] || break
+	done
+	equal 'a hunt with a few costly runs passes' "$status" 0
+	says 'and lists an unfinished one' "the end of run $unfinished, .*simrun replay .simrun/hunt-[0-9]+-$unfinished\\)"
+	equal 'it has finished an earlier one last' \
+		"$(jq -sc "map(select(.run)) | last | [.run < $unfinished, has(\"no_evidence\")]" runs.json)" '[true,false]'
+	says 'which counts in the table' 'POST /charges<.*<td class="pass">1<' .simrun/passed.html
+	answers 0 'the command makes the whole run' '^rounds ' simrun replay .simrun/hunt-*-"$unfinished"
 }
 
 costly_failures() {
