@@ -10,6 +10,7 @@
 #include "store/rundir/input_store.h"
 #include "store/rundir/inputs.h"
 
+#include <errno.h>
 #include <fnmatch.h>
 #include <fts.h>
 #include <string.h>
@@ -83,6 +84,12 @@ static bool file_holds_secret(const char *path)
 	ssize_t n = PIECE + OVERLAP;
 
 	for (off_t at = 0; !found && n == PIECE + OVERLAP; at += PIECE) {
+		/* A hole has no secret, and reading the holes of a sparse file can take minutes. */
+		at = lseek(fd, at, SEEK_DATA);
+		if (at < 0) {
+			found = errno != ENXIO;
+			break;
+		}
 		buf_reset(&piece);
 		n = pread(fd, buf_reserve(&piece, PIECE + OVERLAP), PIECE + OVERLAP, at);
 		piece.len = (size_t)MAX(n, 0);
