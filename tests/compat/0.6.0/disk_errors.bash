@@ -12,4 +12,5 @@ END
 aborts=(-j 1 -fault 'disk-error:node=db,call=write,path=log,when=3' sh load.sh)
 hunted 'an abort after a disk error' '.[1].faults | any(.kind == "disk-error")' "${aborts[@]}"
 opens 'an abort after a disk error'
-accepted 'an abort after a disk error' 'known, in ' hunt -runs 2 "${aborts[@]}"
+# By default the node is now restarted, and the run does not fail.
+accepted 'an abort after a disk error' 'known, in ' hunt -runs 2 "${aborts[@]/%when=3/when=3,then=continue}"

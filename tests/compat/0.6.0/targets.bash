@@ -21,7 +21,7 @@ enter_with targets
 gcc -O1 -o store "$(tests_of commands/workload)/store.c" -ljansson || exit 1
 cp "$(tests_of commands/workload)/cluster.sh" . || exit 1
 lossy=(-fault 'crash:node=s7001,at=300ms,downtime=10ms' ./cluster.sh set forget -model set-final -for 500ms -within 1s -clients 1 -- ./store client)
-renamed 'a lost write under set-final' ' liveness: ' '(model set-final): lost' "${lossy[@]}"
+renamed 'a lost write under set-final' ' liveness: ' '(model set-final: lost)' "${lossy[@]}"
 
 cat >cas.sh <<'X'
 SIMRUN_NODE=db sh -c 'echo >>starts; sleep 99' &
@@ -30,7 +30,7 @@ simrun op -json ok "$(simrun op -json invoke 0 write x 1)"
 for n in 1 2 3 4; do simrun op -json ok "$(simrun op -json invoke 0 cas x "[$n,$((n + 1))]")"; done
 simrun op -json ok "$(simrun op -json invoke 0 read x)" $(($(wc -l <starts) > 1 ? 4 : 5))
 X
-renamed 'a stale read after four cas' twice 'stale read' -fault crash:node=db,at=300ms,downtime=10ms -model cas-register sh cas.sh
+renamed 'a stale read after four cas' twice 'returns a stale value' -fault crash:node=db,at=300ms,downtime=10ms -model cas-register sh cas.sh
 
 have 'built-in clients' redis-server /usr/bin/python3 || return 0
 cat >replica.sh <<'X'

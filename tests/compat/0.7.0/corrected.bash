@@ -13,7 +13,8 @@ changed() { # NAME OLD_STATUS NEW_STATUS ARGUMENT...
 }
 
 enter_with corrected
-changed 'reserved space' 1 0 -fault disk-full:at=1s,free=0 \
+# The write now succeeds, so the given fault has no effect, which is a gap.
+changed 'reserved space' 1 2 -fault disk-full:at=1s,free=0 \
 	sh -c 'SIMRUN_NODE=db sh -c ": >f; fallocate -n -l 8192 f; sleep 2; echo >>f"'
 changed 'a dead server in set-up' 0 1 -fault crash:node=db,at=100ms,downtime=10ms \
 	sh -c 'SIMRUN_NODE=db sh -c "mkdir lock && sleep 99" & for _ in $(seq 15); do sleep 1; done'
