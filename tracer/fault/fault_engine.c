@@ -556,6 +556,7 @@ bool fault_last_chance(struct sim *s)
 
 	if (!fs || fault_forbidden(fs) || !run_has(s->cfg, BEHAVIOUR_FAULTS_END_EVENT))
 		return false;
+	fs->fault_ends++;
 	fault_event(s, s->nodes[0], FAULTS_END_EVENT);
 	/* Nodes that are only now coming back still count as down. */
 	list_each(f, &fs->due, struct fault, in_due)

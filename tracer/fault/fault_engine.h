@@ -116,6 +116,7 @@ struct faults {
 	bool by_call;        /* some fault is so */
 	bool has_disk_history; /* the disk model keeps earlier versions */
 	bool has_healed;     /* there has been a quiet period or a recovery */
+	int64_t fault_ends;  /* how often the event faults_end has happened */
 	struct fault_journal *journal; /* NULL: the plan cannot change. See fault_journal.h */
 	int64_t head_start_ns; /* fault_draw_since() */
 	int64_t origin_ns;   /* the run's start, on its clock */

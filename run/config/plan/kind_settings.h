@@ -122,6 +122,8 @@
 	 {.name = "files", .type = FV_TEXT, .help = "takes only the pairs at these patterns of file names, joined by +"}, \
 	 {.name = "nodes", .type = FV_NODES, .help = "the nodes that get faults; default: all targets"}, \
 	 {.name = "stores", .type = FV_NODES, .help = "those that may get disk errors; default: all"}, \
+	 {.name = "checks", .type = FV_COUNT, .min = 0, .max = 1 << 30, \
+	  .help = "disk errors end when so many phases without faults have begun; 0: they do not end"}, \
 	 EVICT, TIME("crash-down", 0, 3600 * SEC, 0, 0, 0, "time from each crash until the restart; 0s: random"), \
 	 HANDOVER, MOST_FAULTS}
 #define LONGER_LOAD_PARAMS \

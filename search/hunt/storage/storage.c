@@ -242,8 +242,10 @@ static bool put_kinds(struct draft *d, struct fault_spec *spec, bool is_at_pin)
 	fault_spec_put_text(spec, "kinds", names.data);
 	buf_clear(&names);
 	fault_entry_nodes(spec, "nodes", d->profile, nodes, 0);
-	if (stores != UINT64_MAX)
+	if (stores != UINT64_MAX) {
 		fault_entry_nodes(spec, "stores", d->profile, stores ?: 1, 0); /* the driver gets no pair */
+		fault_spec_put(spec, "checks", (int64_t)d->profile->seen.run.fault_ends);
+	}
 	if (pinned_sync)
 		fault_spec_put(spec, "evict", fault_spec_number(pinned_sync, "evict"));
 	else if (!d->options->kind[fsync].on)

@@ -96,6 +96,10 @@ capture simrun pin .simrun/seed-1 error.pin.json
 touch fixed
 succeeds 'its retest restarts the store after each disk error' simrun retest -j 1 -runs 12 -until-fail error.pin.json
 syncs_again slots
+# This script stores twelve more keys after its only quiet period. Nothing would check a store that stops then.
+sed 's/^simrun quiet 1h/simrun quiet 2s; sleep 3; for key in {m..x}; do ask "+$key"; done/' test.sh >late.sh
+succeeds 'no disk error follows the last quiet period' "${hunt[@]}" -runs 40 bash late.sh slots exits
+silent 'so every run has a verdict' inconclusive
 answers 1 'with +fsync-error, its recovery sees the failed page' 'a key is lost' \
 	"${hunt[@]}" -runs 60 -faults +fsync-error bash test.sh slots exits
 says 'and the find says so' 'the pages of the failed sync stay in the cache'

@@ -82,6 +82,17 @@ static unsigned allowed_variants(const struct online *o, const struct node *n)
 	return set >> CRASH_DATA & 1 ? set & ~(1U << LOSE_NOTHING) : set;
 }
 
+/*
+ * Returns whether the last phase without faults has begun. No disk error may follow that, because a node that stops
+ * after it would go unchecked.
+ */
+static bool is_past_checks(const struct online *o)
+{
+	const int64_t checks = online_setting(o, "checks");
+
+	return checks && o->entry->fs->fault_ends >= checks;
+}
+
 /* Returns whether files= admits the point: it lists the syscall's file, or that of the newest pending operation. */
 static bool is_at_files(const struct online *o, const struct point *at)
 {
@@ -165,6 +176,8 @@ static struct choice least_tried(struct crash_points *p, const struct point *at,
 			crash_pair_key(mix_word(v >= CALL_ERROR ? site : cls, v), variant_family(v), at->in_recovery);
 		const uint64_t tries = map_count(&p->tries, key), rank = tries * (v > CRASH_DATA ? RARER : 1);
 
+		if (variant_family(v) == PAIR_ERROR && is_past_checks(&p->online))
+			continue;
 		if (map_increment(&p->met, key) == 1)
 			report(at, key, PAIR_MET, 0);
 		if (rank < best.rank && tries < PAIR_SKIPPED && (!only || only - 1 == variant_family(v)))
