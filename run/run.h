@@ -279,6 +279,7 @@ struct run_result {
 		int64_t retransmit_ns; /* TCP was last due to resend something that a link had lost */
 	} latest;
 	char stayed_down[64];    /* the first server that has exited with an error and stayed down (judge/node_end.h); or empty */
+	int stayed_down_status;  /* its wait status */
 	bool guessed_hang;       /* the failure is a hang at the end of the duration that no cycle of locks proves */
 	bool unseen_wait;        /* the failure is the exit of stayed_down, for which the script may have waited */
 	bool unnamed_stop;       /* the failure is a node's stop after a disk error that its output does not name */

@@ -184,8 +184,10 @@ const struct process_failure *server_exit_result(struct sim *s)
 	end = death ?: unclear ?: stop;
 	if (!end || !stage_has_verdict(s))
 		return NULL;
-	if (end != stop)
+	if (end != stop) {
 		SYMPTOM_SET(r->stayed_down, end->symptom.node);
+		r->stayed_down_status = end->status;
+	}
 	if (death)
 		r->guessed_hang = r->unnamed_stop = r->unseen_wait = false;
 	if (r->cls == CLASS_SETUP)

@@ -10,6 +10,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 
 /*
  * The probe waits for a number of runs without a new find. That number grows with the kinds of faults that the hunt
@@ -40,7 +41,8 @@ struct aged {
 		struct values_env env;
 	} step[STEPS];
 	enum step now;
-	bool is_over; /* the probe has shown that there is nothing to search */
+	bool is_over;   /* the probe has shown that there is nothing to search */
+	bool met_limit; /* a limit of resources has ended the step's run without faults */
 
 	struct workload_record load; /* of the usual run without faults */
 	bool may_probe;
@@ -49,6 +51,7 @@ struct aged {
 
 	struct store_age age;
 	struct strvec untested;
+	const char *note;           /* the first entry of `untested` that a failed run has caused; or NULL */
 	uint64_t all_runs, runs;    /* that have started: of the hunt, and of the aged search */
 	uint64_t others_cost, cost; /* of the finished runs of the other searches, and of the aged one */
 };
@@ -175,6 +178,20 @@ static bool has_idled(const struct aged *a, const struct trial *t)
 	return step_of(a, t) == STEP_IDLE_PROBE || (step_of(a, t) == STEP_SEARCH && a->age.age_ns);
 }
 
+/* Returns whether the wait status is the one with which timeout(1) reports its deadline. */
+static bool is_deadline(int status)
+{
+	return WIFEXITED(status) && WEXITSTATUS(status) == STATUS_TIMEOUT;
+}
+
+/* Returns whether a node has exited with an error, even if the run then failed for the lack of that node. */
+static bool has_node_exited(const struct run_result *res)
+{
+	if (*res->stayed_down)
+		return !is_deadline(res->stayed_down_status);
+	return res->cls == CLASS_EXIT && strcmp(res->node, "driver") != 0 && !is_deadline(res->exit_status);
+}
+
 /*
  * Returns whether a failed run without faults shows a bug of the system. It does not if the store has refused the
  * fill, if the run has met a limit or a deadline, or if keys may have expired while it idled.
@@ -182,22 +199,29 @@ static bool has_idled(const struct aged *a, const struct trial *t)
 static bool shows_bug(const struct aged *a, const struct trial *t)
 {
 	const struct run_result *res = &t->res;
-	const bool is_exit = res->cls == CLASS_EXIT;
 
 	if (res->cls == CLASS_LIMIT || res->cls == CLASS_TIMEOUT)
 		return false;
-	if (res->cls == CLASS_CRASH || res->cls == CLASS_ASSERT || has_defect_symptom(res) ||
-	    (is_exit && strcmp(res->node, "driver") != 0))
+	if (res->cls == CLASS_CRASH || res->cls == CLASS_ASSERT || has_defect_symptom(res) || has_node_exited(res))
 		return true;
 	if (has_own_client(a))
-		return *res->violation.summary || (is_exit && res->setup != SETUP_OPEN);
+		return *res->violation.summary ||
+		       (res->cls == CLASS_EXIT && res->setup != SETUP_OPEN && !is_deadline(res->exit_status));
 	return !has_idled(a, t) && (*res->violation.summary || !strcmp(res->group, WORKLOAD_LOST_WRITE_GROUP));
 }
 
-void aged_check_setup(const struct aged *a, struct trial *t)
+void aged_check_setup(struct aged *a, struct trial *t)
 {
+	if (t->control)
+		a->met_limit = t->res.cls == CLASS_LIMIT;
 	if (t->control && t->res.cls != CLASS_PASS && !shows_bug(a, t))
 		t->res.cls = CLASS_SETUP;
+}
+
+/* Puts the last entry of `untested` into the short summary too, because its failed run may hide a bug. */
+static void note_last_untested(struct aged *a)
+{
+	a->note = a->note ?: a->untested.v[a->untested.n - 1];
 }
 
 static void give_up(struct aged *a, const char *why)
@@ -212,6 +236,8 @@ static void give_up_after_run(struct aged *a, const struct trial *t)
 	char *text = values_text(variables), *why = xasprintf("with %s, %s", text, t->res.message);
 
 	give_up(a, why);
+	if (t->res.cls == CLASS_SETUP)
+		note_last_untested(a);
 	free(why);
 	free(text);
 	json_decref(variables);
@@ -243,6 +269,7 @@ static void learn_probe(struct aged *a, const struct trial *t)
 		char *why = xasprintf("write %" PRId64 " of the fill has failed", fill->writes);
 
 		give_up(a, why);
+		note_last_untested(a);
 		free(why);
 		return;
 	}
@@ -250,11 +277,17 @@ static void learn_probe(struct aged *a, const struct trial *t)
 		a->now = STEP_PLAIN_PROBE;
 		return;
 	}
-	if (t->res.cls == CLASS_PASS && a->now == STEP_PLAIN_PROBE && !has_own_client(a))
+	if (a->met_limit) { /* a longer or faster load could meet the limit too */
+		give_up_after_run(a, t);
+		return;
+	}
+	if (t->res.cls == CLASS_PASS && a->now == STEP_PLAIN_PROBE && !has_own_client(a)) {
 		strvec_addf(&a->untested,
 			    "idle time, after which the test fails, as it does if keys expire (-env " FILL_VARIABLE
 			    "=%" PRId64 " -env " AGE_VARIABLE "=" AGE_WHILE_CHEAP_TEXT " shows that)",
 			    probe_writes(&a->load));
+		note_last_untested(a);
+	}
 	observed_view(&t->res.observed, &probe);
 	a->age = has_own_client(a) ? probe_age_of_client(usual, &probe, probe_writes(&a->load))
 				   : probe_age_of_workload(usual, &probe);
@@ -328,6 +361,7 @@ void aged_conclude(struct aged *a, struct hunt_scope *scope)
 {
 	for (size_t i = 0; i < a->untested.n; i++)
 		strvec_add(&scope->untested, a->untested.v[i]);
+	scope->note = scope->note ?: a->note;
 	if (a->runs && !a->is_over) {
 		json_t *variables = variables_of(a, STEP_SEARCH);
 		char *text = values_text(variables);

@@ -25,7 +25,7 @@ struct search *aged_search_of(const struct aged *a, const struct trial *t);
 /* Adapts the time limit and the snapshots of such a trial. Call it after the search has configured the trial. */
 void aged_configure(const struct aged *a, struct trial *t);
 /* Makes such a trial invalid if it has no faults, and shows only that the test cannot take the fill. */
-void aged_check_setup(const struct aged *a, struct trial *t);
+void aged_check_setup(struct aged *a, struct trial *t);
 /* Gives the result of such a trial to its search. Returns the number of behaviours that are new to that search. */
 size_t aged_learn(struct aged *a, struct trial *t);
 /* Counts any other run of the hunt. */

@@ -11,7 +11,7 @@ requires 'aged stores' $python
 cp "$here/store.py" . || exit 1
 cat >test.sh <<END
 #!/bin/sh
-SIMRUN_NODE=db $python -S -B store.py serve &
+SIMRUN_NODE=db \${UNDER-} $python -S -B store.py serve &
 simrun workload "\$@" -targets tcp://db:7001 -for 3s
 END
 cat >own.sh <<END
@@ -79,11 +79,17 @@ part_correct() {
 part_limits() {
 	succeeds 'a refused write leaves the status alone' "${hunt[@]}" -env BUG=refuses ./test.sh kv
 	equal 'and ends the probe' "$(aged_runs)" 1
-	succeeds 'so does a limit of files' "${hunt[@]}" -max-files 20M ./test.sh kv
-	succeeds 'keys may expire' "${hunt[@]}" -v -env BUG=expires ./test.sh kv
-	says 'the hunt then leaves out the idle time' 'idle time, after which the test fails'
+	says 'which the pass says' '^note: not tested: an aged store \(write [0-9]+ of the fill has failed'
+	succeeds 'a limit of files that an aged load can exceed' "${hunt[@]}" -max-files 5M ./test.sh kv
+	equal 'ends the probe too' "$(aged_runs)" 1
+	succeeds "a node's deadline is no find" "${hunt[@]}" -runs 34 -env 'UNDER=timeout 20' ./test.sh kv
+	equal 'and ends the probe as well' "$(aged_runs)" 1
+	succeeds 'keys may expire' "${hunt[@]}" -env BUG=expires ./test.sh kv
+	says 'the hunt then leaves out the idle time' '^note: not tested: idle time, after which the test fails'
 	holds 'but not the fill' "$(aged_runs) > 3"
 	fails_with 'a crash in the probe is a find' OverflowError "${hunt[@]}" -until-fail -shrink 0 -env BUG=raises ./test.sh kv
+	exits 1 'so is an exit with an error' "${hunt[@]}" -until-fail -shrink 0 -env BUG=exits ./test.sh kv
+	says "with the node's last words" '^failure 1.*cannot rotate'
 }
 
 part_shrink() {

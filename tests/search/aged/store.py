@@ -3,6 +3,7 @@
 SEGMENT is the size of a segment, and BUG one of these:
   forgets   a restart reads only the newest segment
   raises    the store ends with an exception when its first segment is full
+  exits     it exits with status 1 then
   refuses   it accepts no write once its first segment is full
   expires   it forgets all keys after an hour
   tidies    after an hour, it renames its segment, and a restart then misses that
@@ -51,6 +52,8 @@ class Store:
         if self.size > SEGMENT:
             if BUG == "raises":
                 raise OverflowError("the segment is full")
+            if BUG == "exits":
+                sys.exit("fatal: cannot rotate")
             self.start_segment()
         if BUG != "unsynced":
             self.size += self.file.write(json.dumps(change).encode() + b"\n")
