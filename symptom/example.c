@@ -102,6 +102,7 @@ static void set_counterexample(json_t *example, const struct part_result *p)
 	}
 	json_object_set_new(example, "counterexample", list);
 	json_object_set_new(example, "is_minimal", json_boolean(!p->core_unsure));
+	json_object_set_new(example, "is_realtime", json_boolean(p->part->realtime));
 }
 
 /* The operations are in the order of their calls. */

@@ -445,7 +445,8 @@ bool find_say_counterexample(struct find_lines *out, const struct failure *f, co
 		return false;
 	for (size_t i = 0; (op = json_array_get(ops, i)); i++)
 		is_minimal &= !json_flag_at(op, "is_context");
-	find_say_as(out, ROLE_HISTORY, "%scounterexample:", is_minimal ? "minimal " : "");
+	find_say_as(out, ROLE_HISTORY, "%scounterexample%s:", is_minimal ? "minimal " : "",
+		    json_flag_at(example, "is_realtime") ? " to linearizability" : "");
 	events = dir ? conversation_load(AT_FDCWD, dir, "all") : NULL;
 	exchanges_index(&exchanges, events);
 	for (size_t i = 0; (op = json_array_get(ops, i)); i++)
