@@ -114,6 +114,7 @@ struct hostproc {
 	struct resident resident;
 	uint64_t vdso;           /* where our vDSO image lies */
 	unsigned execs;          /* grows with each execve */
+	int64_t first_lookup_ns; /* when its program first looked up a name, since the start of the run; 0: never */
 	unsigned copied_in;      /* 1 + execs when a branch copied it or an ancestor; 0: none did */
 	struct patch_proc *patch;     /* private to tracer/patch */
 	struct preempt_proc *preempt; /* private to tracer/preempt */

@@ -85,6 +85,21 @@ static bool is_library(const char *path)
 	return !strncmp(path, "/lib", strlen("/lib"));
 }
 
+static void note_lookup(const struct call *c, struct launch *l)
+{
+	struct hostproc *h = proc_host(c->proc);
+
+	l->resolves_names = true;
+	h->first_lookup_ns = h->first_lookup_ns ?: sim_elapsed_ns(c->sim);
+}
+
+bool fault_is_past_first_lookups(const struct call *c)
+{
+	const int64_t first_ns = proc_host(c->proc)->first_lookup_ns;
+
+	return first_ns && sim_elapsed_ns(c->sim) - first_ns >= NS_PER_S;
+}
+
 /*
  * Inspects a file that the program has opened. /etc/hosts counts as a name lookup; in other files, the function records
  * which machines' addresses occur.
@@ -99,7 +114,7 @@ static void note_open(struct call *c, struct launch *l, int64_t fd)
 	if (!rf || !S_ISREG(rf->type) || !fault_call_path(c, path, sizeof path) || is_library(path))
 		return;
 	if (!strcmp(path + strlen(path) - MIN(strlen(path), strlen("/etc/hosts")), "/etc/hosts")) {
-		l->resolves_names = true;
+		note_lookup(c, l);
 		return;
 	}
 	n = pread(rf->fd, text, sizeof text, 0);
@@ -126,7 +141,8 @@ static void note_address(struct call *c, struct launch *l, uint64_t address, uin
 		m->found_by_number = true;
 	else if (m && m != s->machine)
 		m->found_by_name = true;
-	l->resolves_names |= a.port == DNS_PORT;
+	if (a.port == DNS_PORT)
+		note_lookup(c, l);
 }
 
 void fault_watch_addresses(struct call *c, int64_t result)

@@ -11,6 +11,7 @@
 #include "kernel/abi/syscalls.h"
 #include "run/behaviour.h"
 #include "symptom/printed.h"
+#include "tracer/fault/fault_effects.h"
 #include "tracer/fault/space/disk_space.h"
 #include "tracer/process/fail_stop.h"
 #include "tracer/process/unanswered.h"
@@ -99,6 +100,8 @@ bool fault_spares_call(const struct fault *f, struct call *c)
 {
 	struct node *n = sim_node_of(c->sim, c->proc);
 
+	if (f->spec.kind->need == NEED_LOOKUPS)
+		return fault_spec_number(&f->spec, "scope") && !fault_is_past_first_lookups(c);
 	if (!fault_kind_fails_disk(f->spec.kind))
 		return false;
 	if (fault_spec_number(&f->spec, "scope") &&

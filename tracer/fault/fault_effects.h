@@ -62,6 +62,12 @@ FAULT_ACT(fault_resolve_act);
 bool fault_concerns_fork(struct call *c);
 bool fault_concerns_thread(struct call *c);
 bool fault_concerns_names(struct call *c);
+/*
+ * Returns whether the caller's program made its first name lookup at least a second ago. Earlier lookups are taken to
+ * belong to its start, and many correct servers refuse to start if those fail. It returns false if no node has an
+ * address of its own, because a program can then look up only its own host.
+ */
+bool fault_is_past_first_lookups(const struct call *c);
 
 /* fault_disk.c */
 FAULT_CHOOSE(fault_choose_power);

@@ -210,10 +210,7 @@ static void observe_send(struct call *c, const struct node *n, struct file *f)
 		true);
 }
 
-/*
- * Notes whether the node looks up a name while it is running. Lookups in its first second do not count, because many
- * correct servers refuse to start if those fail.
- */
+/* Notes whether a program of the node looks up a name after its start. */
 static void note_lookup(struct call *c, const struct node *n)
 {
 	struct observed_node *on = &c->sim->observer->node[n->index];
@@ -221,7 +218,7 @@ static void note_lookup(struct call *c, const struct node *n)
 		(c->row->flags & (SYSF_OPEN_ARG1 | SYSF_OPEN_ARG2)) || c->nr == SYS_connect || c->nr == SYS_sendto;
 
 	if (may_look_up && !on->looks_up_names && samples_races(c->sim) && !node_is_dependency(n) &&
-	    sim_elapsed_ns(c->sim) - on->first_ns >= NS_PER_S)
+	    fault_is_past_first_lookups(c))
 		on->looks_up_names = fault_concerns_names(c);
 }
 

@@ -154,6 +154,7 @@ struct hostproc *hostproc_copy(struct sim *s, const struct hostproc *o, pid_t tg
 	h->visit = o->visit;
 	h->vdso = o->vdso;
 	h->execs = o->execs;
+	h->first_lookup_ns = o->first_lookup_ns;
 	h->copied_in = o->copied_in;
 	return h;
 }

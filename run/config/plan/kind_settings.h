@@ -56,6 +56,10 @@
 	{.name = "then", .type = FV_WORD, .words = "continue|restart", \
 	 .help = "restart: the node may stop or answer with errors, and is restarted when the disk works again"}
 
+#define LOOKUPS \
+	{.name = "scope", .type = FV_WORD, .words = "any|running", \
+	 .help = "running: not the first lookup of a program, nor those of the following second"}
+
 #define EVICT \
 	{.name = "evict", .type = FV_WORD, .words = "never|now|restart", \
 	 .help = "when the failed pages leave the cache, so that reads return the data on disk; restart: when the " \

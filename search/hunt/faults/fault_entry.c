@@ -331,6 +331,8 @@ struct fault_spec fault_entry(const struct profile *p, const struct fault_config
 		set_stall(entry, p, f, r);
 	if (fault_kind_fails_disk(k))
 		set_disk_error(entry, p, options, f, r);
+	if (k->need == NEED_LOOKUPS && !options->kind[f->kind].on) /* a correct server may refuse to start */
+		fault_spec_put_text(entry, "scope", "running");
 	if (fault_kind_has(k, "count") && percent_chance(r, AT_ONCE_PERCENT))
 		fault_spec_drop(entry, "bytes"); /* the connections end at once */
 	if (!(k->flags & KIND_AT_START))

@@ -71,11 +71,14 @@ int main(int argc, char **argv)
 
 	if (argc > 1)
 		print_usage(argv[0]);
+	sleep((unsigned)strtoul(getenv("DELAY") ?: "0", NULL, 10));
 	look_up(getenv("PEER_AT_START"));
 	pthread_create(&thread, NULL, retain, NULL);
 	rotate();
 	for (;;) {
 		look_up(getenv("PEER"));
+		if (getenv("OPTIONAL_PEER"))
+			gethostbyname(getenv("OPTIONAL_PEER"));
 		if (write(log_fd, "x", 1) == 1 && lseek(log_fd, 0, SEEK_CUR) > SEGMENT_BYTES)
 			rotate(); /* when full */
 		sleep(1);

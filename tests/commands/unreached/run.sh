@@ -64,6 +64,14 @@ lookups() {
 	says 'with the kind resolve' '"resolve' "$work/runs.json"
 	succeeds 'a node that looks up a name only at its start passes' "${hunt[@]}" -env PEER_AT_START=db "${test[@]}"
 	silent 'and gets no such fault' '"resolve' "$work/runs.json"
+	succeeds 'so does one that starts slowly' "${hunt[@]}" -env DELAY=2 -env PEER_AT_START=db "${test[@]}"
+	silent 'and it gets none either' '"resolve' "$work/runs.json"
+	succeeds 'a node that needs a name only to start survives crashes and failed lookups' "${hunt[@]}" -env DELAY=2 \
+		-env PEER_AT_START=db -env OPTIONAL_PEER=db "${test[@]}"
+	says 'although it gets that fault' '"resolve' "$work/runs.json"
+	succeeds 'scope=running skips the first lookup' simrun -env PEER_AT_START=db -env OPTIONAL_PEER=db \
+		-fault resolve:node=app,at=0s,scope=running "${test[@]: -3}"
+	exits 1 'the default scope does not' simrun -env PEER_AT_START=db -fault resolve:node=app,at=0s "${test[@]: -3}"
 }
 
 shards() {

@@ -136,6 +136,7 @@ static int exec_setup(struct sim *s, struct task *t, const struct exec_program *
 	if (rc)
 		return rc;
 	h->execs++;
+	h->first_lookup_ns = 0;
 	h->resident = (struct resident){0};
 	patch_exec(t);
 	h->vdso = hostproc_aux(h, AT_SYSINFO_EHDR);
