@@ -1,6 +1,7 @@
 #include "binary/code/code_role.h"
 
 #include "base/mem.h"
+#include "binary/code/python_paths.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -184,4 +185,25 @@ bool code_own_file(const char *path)
 
 	return !name || !strstr(name, ".so") ||
 	       (!code_of_system(path) && !has_prefix(jvm_libraries, name) && !strstr(path, "/lib-dynload/"));
+}
+
+/*
+ * Returns whether a file is under PREFIX/lib/, for an interpreter in PREFIX/bin/ or PREFIX/lib/. conda keeps the
+ * libraries of Python's standard modules there. /usr/local is no such prefix, because users install their own there.
+ */
+static bool is_installed_with(const char *path, const char *interpreter)
+{
+	const char *name = strrchr(interpreter, '/');
+	const char *directory = name ? memrchr(interpreter, '/', (size_t)(name - interpreter)) : NULL;
+	const size_t prefix = directory ? (size_t)(directory - interpreter) : 0;
+
+	return !has_prefix("/usr/local/bin/ /usr/local/lib/ ", interpreter) && !strncmp(path, interpreter, prefix) &&
+	       has_prefix("/lib/ ", path + prefix);
+}
+
+bool code_extends_python(const char *path, const char *interpreter)
+{
+	if (python_role_of(path) != PYTHON_OWN || !strcmp(path, interpreter))
+		return false;
+	return strstr(path, "-packages/") || (code_own_file(path) && !is_installed_with(path, interpreter));
 }

@@ -31,5 +31,10 @@ bool code_of_system(const char *path);
 bool code_of_distribution(const char *path);
 /* False for a shared library in those directories, and for those of a JVM and of Python's standard library. */
 bool code_own_file(const char *path);
+/*
+ * Returns whether a file is native code of a Python program: an extension module of an installed package, or any file
+ * that is neither the system's nor installed with the interpreter. `interpreter` is the path of python or libpython.
+ */
+bool code_extends_python(const char *path, const char *interpreter);
 
 #endif

@@ -354,8 +354,8 @@ static void describe(void *self, struct hunt_scope *scope)
 			    ts->runs_with_other_cpus == 1 ? "" : "s");
 	if (ts->h->has_hooks && INPUT_GIVEN(ts->h->options, runtime_hooks) && !ts->h->options->cfg.runtime_hooks)
 		strvec_add(&scope->untested, "switches in Python and Java code: -runtime-hooks is off");
-	else if (ts->h->has_hooks && ts->runs_with_switches)
-		strvec_add(&scope->untested, "aimed switches in the native libraries of Python and Java processes");
+	else if (ts->h->has_jvm && ts->runs_with_switches)
+		strvec_add(&scope->untested, "aimed switches in the native libraries of Java processes");
 	if (!ts->known.profiles)
 		strvec_add(&scope->untested, "aimed thread switches: the hunt was too short for a thread profile");
 	else if (ts->was_cut_short)

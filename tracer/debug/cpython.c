@@ -31,11 +31,11 @@ enum {
 enum { FRAMES_MAX = 64, THREADS_MAX = 1 << 14, CHARACTERS_MAX = 1024, LINE_TABLE_MAX = 1 << 20 };
 
 static const struct cpython_layout layouts[] = {
-	{11, 40, 0, 16, 152, 72, 8, 56, 32, 48, 69, 72, 184, 48, 72, 80, -1},
-	{12, 40, 0, 72, 136, 72, 0, 56, 0, 8, 70, 68, 192, 40, 56, 72, -1},
-	{13, 632, 7264, 7344, 152, 88, -1, 72, 0, 8, 70, 68, 200, 40, 56, 72, -1},
-	{14, 808, 7272, 7344, 152, 88, -1, 72, 0, 8, 74, 68, 208, 40, 56, 72, -1},
-	{15, 936, 7264, 7336, 176, 112, -1, 72, 0, 8, 74, 68, 208, 40, 56, 72, 2},
+	{11, 40, 0, 16, 152, 72, 8, 56, 32, 48, 69, 72, 184, 48, 72, 80, -1, -1},
+	{12, 40, 0, 72, 136, 72, 0, 56, 0, 8, 70, 68, 192, 40, 56, 72, -1, 24},
+	{13, 632, 7264, 7344, 152, 88, -1, 72, 0, 8, 70, 68, 200, 40, 56, 72, -1, 32},
+	{14, 808, 7272, 7344, 152, 88, -1, 72, 0, 8, 74, 68, 208, 40, 56, 72, -1, 32},
+	{15, 936, 7264, 7336, 176, 112, -1, 72, 0, 8, 74, 68, 208, 40, 56, 72, 2, 32},
 };
 
 uint64_t cpython_number(const struct task *t, uint64_t address, size_t bytes)
@@ -77,6 +77,7 @@ static bool is_interpreter(struct sim *s, const struct task *t, uint64_t at, str
 	/* Only a build without the global interpreter lock has the second function. Its objects are larger. */
 	if (!out->file || !cpython_symbol(out, "Py_AddPendingCall") || cpython_symbol(out, "_Py_DecRefShared"))
 		return false;
+	out->runtime = cpython_symbol(out, "_PyRuntime");
 	version = word_at(t, cpython_symbol(out, "Py_Version")) >> 16;
 	for (size_t i = 0; i < ARRAY_LEN(layouts); i++)
 		if (version == (MAJOR << 8 | layouts[i].minor))
@@ -123,30 +124,53 @@ static struct cpython_layout with_debug_offsets(const struct cpython_layout *kno
 /* In _PyRuntime, it follows the head of the list. */
 uint64_t cpython_main_interpreter(const struct cpython *py, const struct task *t)
 {
-	const uint64_t runtime = cpython_symbol(py, "_PyRuntime");
+	const struct cpython_layout l = with_debug_offsets(py->layout, t, py->runtime);
 
-	return word_at(t, runtime + with_debug_offsets(py->layout, t, runtime).first_interpreter + sizeof(uint64_t));
+	return word_at(t, py->runtime + l.first_interpreter + sizeof(uint64_t));
+}
+
+/* Returns the innermost frame of a PyThreadState, or 0. */
+static uint64_t frame_of_state(const struct cpython_layout *l, const struct task *t, uint64_t state)
+{
+	const uint64_t frame = word_at(t, state + l->frame);
+
+	return frame && l->c_frame >= 0 ? word_at(t, frame + (unsigned)l->c_frame) : frame;
+}
+
+uint64_t cpython_thread_state(const struct cpython *py, const struct task *t, uint64_t pthread)
+{
+	const struct cpython_layout l = with_debug_offsets(py->layout, t, py->runtime);
+	unsigned steps = 0;
+
+	for (uint64_t in = word_at(t, py->runtime + l.first_interpreter); in && steps++ < THREADS_MAX;
+	     in = word_at(t, in + l.next_interpreter))
+		for (uint64_t th = word_at(t, in + l.first_thread); th && steps++ < THREADS_MAX;
+		     th = word_at(t, th + THREAD_NEXT))
+			if (pthread - word_at(t, th + l.thread_id) <= arch_linux.pthread_reach &&
+			    frame_of_state(&l, t, th))
+				return th;
+	return 0;
+}
+
+bool cpython_holds_gil(const struct cpython *py, const struct task *t, uint64_t state)
+{
+	enum {
+		RUNNING_STATE = 576, /* _PyRuntimeState.gilstate.tstate_current of 3.11 */
+		ACTIVE = 1 << 4,     /* PyThreadState._status.active */
+	};
+
+	if (!state)
+		return false;
+	if (py->layout->thread_status < 0)
+		return word_at(t, py->runtime + RUNNING_STATE) == state;
+	return cpython_number(t, state + (unsigned)py->layout->thread_status, 1) & ACTIVE;
 }
 
 static uint64_t current_frame(const struct cpython *py, const struct task *t, uint64_t pthread)
 {
-	const uint64_t runtime = cpython_symbol(py, "_PyRuntime");
-	const struct cpython_layout l = with_debug_offsets(py->layout, t, runtime);
-	unsigned steps = 0;
+	const uint64_t state = cpython_thread_state(py, t, pthread);
 
-	for (uint64_t in = word_at(t, runtime + l.first_interpreter); in && steps++ < THREADS_MAX;
-	     in = word_at(t, in + l.next_interpreter))
-		for (uint64_t th = word_at(t, in + l.first_thread); th && steps++ < THREADS_MAX;
-		     th = word_at(t, th + THREAD_NEXT)) {
-			const bool matches = pthread - word_at(t, th + l.thread_id) <= arch_linux.pthread_reach;
-			uint64_t frame = matches ? word_at(t, th + l.frame) : 0;
-
-			if (frame && l.c_frame >= 0)
-				frame = word_at(t, frame + (unsigned)l.c_frame);
-			if (frame)
-				return frame;
-		}
-	return 0;
+	return state ? frame_of_state(py->layout, t, state) : 0;
 }
 
 /* A compact str has its characters after its header, each of `width` bytes. */

@@ -20,11 +20,12 @@ struct cpython_layout {
 	unsigned ascii_text, compact_text;       /* the sizes of PyASCIIObject and PyCompactUnicodeObject */
 	unsigned coroutine_frame;                /* PyCoroObject */
 	int awaiting;                            /* no offset: the state of a frame that is suspended in an await */
+	int thread_status;                       /* PyThreadState._status; -1: _PyRuntime names the running thread */
 };
 
 struct cpython {
-	struct code_map *file; /* the program, or libpython */
-	uint64_t bias;
+	struct code_map *file;  /* the program, or libpython */
+	uint64_t bias, runtime; /* `runtime` is the address of _PyRuntime */
 	const struct cpython_layout *layout;
 };
 
@@ -33,6 +34,10 @@ bool cpython_find(struct sim *s, const struct task *t, struct cpython *out);
 /* The address of what the interpreter exports under this name; 0 if there is nothing. */
 uint64_t cpython_symbol(const struct cpython *py, const char *name);
 uint64_t cpython_main_interpreter(const struct cpython *py, const struct task *t);
+/* Returns the address of the PyThreadState of the thread with this pthread_self(), or 0 if it runs no Python code. */
+uint64_t cpython_thread_state(const struct cpython *py, const struct task *t, uint64_t pthread);
+/* Returns whether the thread with this PyThreadState, which may be 0, holds the global interpreter lock (GIL). */
+bool cpython_holds_gil(const struct cpython *py, const struct task *t, uint64_t state);
 /* 0 if it cannot be read. */
 uint64_t cpython_number(const struct task *t, uint64_t address, size_t bytes);
 /* Appends a _PyInterpreterFrame, if it has code. False: it and its callers are not the program's. */

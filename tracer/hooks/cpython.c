@@ -83,5 +83,6 @@ void hooks_thread_created(struct sim *s, struct task *t)
 	}
 	if (!p)
 		hooks_expect(t);
+	hooks_proc_of(t)->python = py;
 	call_on_return(t, CPYTHON_IMAGE_ADDRESS + header.entry);
 }

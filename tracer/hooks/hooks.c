@@ -38,6 +38,13 @@ struct hooks_proc *hooks_proc_of(const struct task *t)
 	return p && p->execs == h->execs ? p : NULL;
 }
 
+const struct cpython *hooked_python(const struct task *t)
+{
+	const struct hooks_proc *p = hooks_proc_of(t);
+
+	return p && p->python.file ? &p->python : NULL;
+}
+
 void hooks_expect(const struct task *t)
 {
 	const struct hostproc *h = proc_host(t->thread->proc);

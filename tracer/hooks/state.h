@@ -3,6 +3,7 @@
 #define TRACER_HOOKS_STATE_H
 
 #include "binary/code/stack.h"
+#include "tracer/debug/cpython.h"
 #include "tracer/guest/hooks.h"
 #include "tracer/hooks/hooks.h"
 #include "tracer/hooks/python_line.h"
@@ -28,6 +29,7 @@ struct hooks_proc {
 	uint64_t log;     /* the address of hook_link.log; 0: the hooks have not begun */
 	struct map sites; /* address of a struct hook_site -> struct runtime_site */
 	const struct sync_state *armed_for;
+	struct cpython python; /* its `file` is NULL in a JVM */
 };
 
 /* struct preempt_state.hooks */
@@ -51,6 +53,8 @@ struct hooks_state {
 struct hooks_state *hooks_state_of(struct sim *s);
 /* NULL if the thread's process has no hooks. */
 struct hooks_proc *hooks_proc_of(const struct task *t);
+/* Returns the interpreter of the thread's process, or NULL unless that is a CPython with hooks. */
+const struct cpython *hooked_python(const struct task *t);
 
 /* ---- code.c ---- */
 

@@ -278,8 +278,11 @@ static void follow_actor(struct profile *p, const struct task *t, struct hold *h
 void explain_hold(struct sim *s, struct task *t, const struct switch_state *by, const struct point *point)
 {
 	struct profile *p = s->preempt->sync->profile;
-	struct hold *h = begin_hold(s, t, by);
+	struct hold *h;
 
+	if (p && point && !point->site && hooked_python(t)) /* the Python lines in the log precede the hold */
+		events_load(s, t);
+	h = begin_hold(s, t, by);
 	if (h && !point)
 		hold_find_goroutine(s, t, h);
 	if (h && by->spec.stall && by->spec.at == SWITCH_AT_WAKE) /* it precedes the time slice */

@@ -7,6 +7,9 @@
  * restores the byte, and the next hit elsewhere puts the int3 back, so no instruction is moved or single-stepped. An
  * instruction rests after some hits by one thread, until another thread runs.
  *
+ * In CPython, hooks report the Python code. The native code under test is then only what code_extends_python() accepts,
+ * and a process without such code gets no int3. Two accesses under the global interpreter lock (GIL) do not conflict.
+ *
  * profile_races.c finds conflicts and the lock order. profile_result.c writes what engine/threads/ reads.
  */
 #ifndef TRACER_SYNC_PROFILE_H
@@ -39,6 +42,8 @@ struct actor {
 	} held[LOCKS_HELD_MAX];
 	unsigned nheld;
 	struct recent_accesses *recent; /* explain.c; one allocation, or NULL */
+	uint64_t python_state;          /* cpython_thread_state(), looked up once in a time slice */
+	bool has_python_state;          /* that lookup has been made */
 };
 
 enum sharing { SHARING_NONE, SHARING_ORDERED, SHARING_CONFLICT };
@@ -58,7 +63,8 @@ struct profile_site {
 	bool capped;       /* it had more passes than were seen */
 	unsigned depth;    /* calls away from the code under test */
 	enum sharing sharing;
-	unsigned hits, passes; /* passes are the hits while the process could race */
+	unsigned hits, passes;  /* passes are the hits while the process could race */
+	unsigned python_passes; /* those under the GIL, or on behalf of the interpreter */
 	struct site_count {
 		struct actor *actor;
 		unsigned hits, passes;
@@ -211,7 +217,7 @@ struct access {
 	struct profile_site *site;
 	struct site_pass cause; /* the call of the code under test that led here, else the site itself */
 	uint64_t location;
-	bool writes;
+	bool writes, holds_gil;
 	uint64_t event;
 	int64_t time_ns;
 };

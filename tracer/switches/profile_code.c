@@ -2,10 +2,12 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "binary/code/code_role.h"
+#include "binary/code/interpreter.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/maps.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/debug/v8/heap.h"
+#include "tracer/hooks/state.h"
 #include "tracer/switches/profile.h"
 
 #include <stdlib.h>
@@ -276,15 +278,38 @@ static bool is_skipped_node(const struct sim *s, const struct sync_file *file)
 	return json_is_true(json_object_get(s->cfg->thread_profile, "skips_node")) && v8_file_is_node(file->map);
 }
 
+/* Returns whether the mapping is native code under test in a Python process. libpython's launcher is not. */
+static bool is_extension(struct sim *s, const struct cpython *py, const struct mapping *map)
+{
+	const struct sync_file *file = map->perm[2] == 'x' && code_extends_python(map->path, py->file->path)
+					       ? sync_file_open(s, map->path)
+					       : NULL;
+
+	return file && !code_is_interpreter(file->map);
+}
+
+static bool has_extension(struct sim *s, const struct task *t, const struct cpython *py)
+{
+	bool found = false;
+	struct maps it;
+
+	maps_open(&it, s->host_proc, t->tid);
+	while (!found && maps_next(&it))
+		found = is_extension(s, py, &it.m);
+	maps_close(&it);
+	return found;
+}
+
 static bool describe_module(struct sim *s, const struct task *t, const struct mapping *map, struct module *out)
 {
 	const struct hostproc *h = proc_host(t->thread->proc);
 	const struct sync_state *y = s->preempt->sync;
+	const struct cpython *py = hooked_python(t);
 	struct sync_file *file = sync_file_open(s, map->path);
 	const uint64_t entry = hostproc_aux(h, AT_ENTRY);
 	const bool is_program = entry >= map->lo && entry < map->hi;
 
-	if (!file || is_skipped_node(s, file))
+	if (!file || is_skipped_node(s, file) || (py && file->map == py->file))
 		return false;
 	for (size_t i = 0; i < file->map->unwind.file.nsegments; i++) {
 		const Elf64_Phdr *p = &file->map->unwind.file.segments[i];
@@ -293,7 +318,7 @@ static bool describe_module(struct sim *s, const struct task *t, const struct ma
 			continue;
 		*out = (struct module){file,  map->lo, map->hi, map->lo - map->off + p->p_offset - p->p_vaddr,
 				       false, false};
-		out->is_system = code_of_system(map->path) && !is_program;
+		out->is_system = py ? !is_extension(s, py, map) : code_of_system(map->path) && !is_program;
 		if (is_program && !code_map_count(file->map))
 			sim_warn(
 				s,
@@ -317,16 +342,21 @@ static void add_shared(struct profile_proc *p, const struct mapping *m)
 static void list_mappings(struct sim *s, const struct task *t, struct profile_proc *p)
 {
 	const uint64_t vdso = proc_host(t->thread->proc)->vdso;
+	const struct cpython *py = hooked_python(t);
 	struct module m;
 	struct maps it;
 
+	if (py && !has_extension(s, t, py))
+		return;
 	maps_open(&it, s->host_proc, t->tid);
 	while (maps_next(&it)) {
 		if (it.m.perm[3] == 's' && it.m.perm[1] == 'w')
 			add_shared(p, &it.m);
 		if (it.m.perm[2] != 'x' || it.m.perm[3] != 'p')
 			continue;
-		if (!*it.m.path && vdso - it.m.lo > s->vvar_len && !s->hooks->owns_mapping(t->thread->proc, it.m.lo))
+		/* Python's hooks and the callbacks of ctypes are in such memory, but they are not under test. */
+		if (!py && !*it.m.path && vdso - it.m.lo > s->vvar_len &&
+		    !s->hooks->owns_mapping(t->thread->proc, it.m.lo))
 			s->preempt->sync->profile->generated = true;
 		if (describe_module(s, t, &it.m, &m))
 			ARRAY_APPEND(p->modules, p->nmodules, m);

@@ -75,7 +75,8 @@ void profile_access(struct profile *p, const struct access *a)
 
 	for (unsigned i = 0; i < n; i++) {
 		const struct access *earlier = &l->recent[i];
-		if (earlier->actor != a->actor && (earlier->writes || a->writes))
+		if (earlier->actor != a->actor && (earlier->writes || a->writes) &&
+		    !(earlier->holds_gil && a->holds_gil))
 			compare(p, earlier, a);
 		if (earlier->actor == a->actor && earlier->site == a->site && earlier->cause.site == a->cause.site)
 			same = i;

@@ -16,6 +16,8 @@ static unsigned rank_of(const struct profile_site *site)
 		return RANKS;
 	if (site->sharing == SHARING_CONFLICT)
 		return site->own || site->interprocess ? 0 : 2;
+	if (site->python_passes == site->passes) /* no other Python thread could run during a hold */
+		return RANKS;
 	if (site->starts_actor)
 		return 1;
 	if (site->own)

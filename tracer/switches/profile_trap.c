@@ -1,9 +1,11 @@
 /* What the profile does when a thread hits one of its int3s. */
+#include "arch/thread.h"
 #include "arch/x86_code.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "binary/x86.h"
 #include "tracer/core/gmem.h"
+#include "tracer/hooks/state.h"
 #include "tracer/patch/insn.h"
 #include "tracer/preempt/watchdog.h"
 #include "tracer/switches/explain.h"
@@ -92,6 +94,7 @@ void profile_load(struct sim *s, const struct task *t)
 		return;
 	if (!proc || !proc->maps_read)
 		profile_read_maps(s, t);
+	t->preempt->sync.actor->has_python_state = false;
 	wake_resting(s, t, t->preempt->sync.actor);
 }
 
@@ -230,6 +233,20 @@ static const struct site_pass *current_call(const struct actor *actor, const str
 												   : NULL;
 }
 
+/* Returns whether the thread holds the global lock of a CPython with hooks. */
+static bool holds_gil(const struct task *t, const struct regs *r)
+{
+	const struct cpython *py = hooked_python(t);
+	struct actor *thread = t->preempt->sync.actor;
+
+	if (!py)
+		return false;
+	if (!thread->has_python_state)
+		thread->python_state = cpython_thread_state(py, t, arch_pthread(t->tid, r));
+	thread->has_python_state = true;
+	return cpython_holds_gil(py, t, thread->python_state);
+}
+
 /* Returns the actor's hits of the site so far. */
 static unsigned record(struct sim *s, struct task *t, struct profile_site *site, const struct regs *r)
 {
@@ -245,6 +262,12 @@ static unsigned record(struct sim *s, struct task *t, struct profile_site *site,
 		follow_call(s, t, site, r);
 	if (!racing)
 		return hits;
+	if (hooked_python(t) && !site->own && !call) { /* the interpreter has called the library */
+		site->python_passes++;
+		return hits;
+	}
+	a.holds_gil = holds_gil(t, r);
+	site->python_passes += a.holds_gil;
 	site->driven |= site->own || call;
 	site->concurrent |= !site->is_go || p->sources || p->spawner || p->goroutines.len > 1;
 	if (site->spawns) {
@@ -252,7 +275,10 @@ static unsigned record(struct sim *s, struct task *t, struct profile_site *site,
 		p->spawned = a.event;
 	}
 	if (site->own) {
-		profile_follow(a.actor, &a.cause);
+		if (a.holds_gil) /* the site may not be listed, so it must be no successor and no start */
+			a.actor->last = a.cause;
+		else
+			profile_follow(a.actor, &a.cause);
 		a.actor->last_sp = r->sp;
 	}
 	if (call)
@@ -308,6 +334,8 @@ void profile_hit(struct sim *s, struct task *t, const struct regs *r)
 
 	watchdog_begin(s); /* the traps are finite, and their time says nothing about a busy wait */
 	arm_stepped(s, t);
+	if (p->explains && hooked_python(t)) /* an explanation needs Python's lines and native accesses in order */
+		events_load(s, t);
 	if (!spend_trap(s, p) || !m)
 		return;
 	/* An entry that is also a site is armed again by its expansion, and counts as a second trap. */

@@ -267,6 +267,21 @@ bool sync_holds_slice(struct sim *s, struct task *t)
 	return own->released;
 }
 
+/*
+ * Returns whether the profile observes native code in the thread's process. It observes none in a JVM with hooks. In
+ * Python, the explanation of a switch at a Python line leaves it out, because its accesses would displace the line's.
+ */
+static bool profiles_native_code(const struct sync_state *y, const struct task *t)
+{
+	bool has_native_point = false;
+
+	if (!hooked_python(t))
+		return !hooks_proc_of(t);
+	for (unsigned i = 0; i < y->npoints; i++)
+		has_native_point |= y->points[i].file != NULL;
+	return !y->explain || has_native_point;
+}
+
 void sync_load(struct sim *s, struct task *t)
 {
 	const struct sync_state *y = s->preempt->sync;
@@ -279,7 +294,7 @@ void sync_load(struct sim *s, struct task *t)
 	}
 	if (y && y->npoints)
 		switch_load(s, t);
-	if (ARCH_X86_CODE && y && y->profile && !hooks_proc_of(t))
+	if (ARCH_X86_CODE && y && y->profile && profiles_native_code(y, t))
 		profile_load(s, t);
 }
 

@@ -9,6 +9,7 @@
 #include "run/store_profile.h"
 #include "tracer/core/maps.h"
 #include "tracer/hooks/hooks.h"
+#include "tracer/hooks/jvm.h"
 #include "tracer/sandbox/files.h"
 #include "tracer/watchpoints/memory_copy.h"
 #include "tracer/preempt/state.h"
@@ -104,6 +105,7 @@ void stores_thread_starts(struct sim *s, const struct task *t)
 		return;
 	if (hooks_replace_watchpoints(s, creator)) {
 		x->result.has_hooks |= !*options->node;
+		x->result.has_jvm |= !*options->node && jvm_is_launcher(creator);
 		return;
 	}
 	if (!*options->node)

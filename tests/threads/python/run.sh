@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Switch points and stacks in CPython (tracer/hooks, tracer/guest/cpython, tracer/debug/cpython.c). TAP; run.sh [long].
+# Switch points and stacks in CPython (tracer/hooks, tracer/guest/cpython, tracer/debug/cpython.c). TAP; run.sh [long|native].
 # PYTHON names the interpreter.
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -97,13 +97,39 @@ hunts() {
 	silent 'it uses no watchpoints' watchpoints
 	answers 0 'a branch of a snapshot equals a whole run' '^simrun: snapshots: [1-9]' \
 		simrun hunt -fault-counts -q -j 1 -runs 10 -sched random -cpus 2 -check -snapshots stats "$python" stuck.py busy
-	says 'a hunt says what hooks do not see' 'aimed switches in the native libraries of Python'
+	silent 'it lists no native libraries as untested' 'aimed switches in the native libraries'
 	answers 1 '-switch auto has the same sites' "$lost" simrun -seeds 1-40 -until-fail -switch auto "$python" account.py
 	answers 1 'a shrink names both sides' 'meanwhile writes self\.balance in Account\.deposit \(account\.py:15\)' \
 		simrun shrink "$(sed -n 's/^FAIL seed \([0-9]*\) .*/\1/p' "$out_file" | head -n 1)"
 }
 
+native() {
+	local packages=lib/python3.11/site-packages profile=.simrun/seed-1/threads.json plain
+	local hunt=(simrun hunt -q -j 1 -seed 1 -until-fail -runs 100) observe=(simrun -runtime-hooks on -thread-profile own -keep)
+	mkdir -p $packages
+	gcc -g -shared -fPIC -o libtable.so "$top/tests/threads/python/table.c" && strip -o $packages/table.so libtable.so || exit 1
+	answers 1 'a hunt finds a race in a library, and names its line' 'is preempted for .*\(table\.c:[0-9]+\)' \
+		"${hunt[@]}" "$python" table.py free ./libtable.so
+	says 'and the other access' 'meanwhile (reads|writes) (values|flags)'
+	answers 1 'the find replays' '^FAIL' simrun replay "$(sed -n 's/^reproduce: .* replay //p' "$out_file" | head -n 1)"
+	answers 1 'a hunt finds it in a stripped library of a package' 'SIGABRT' \
+		"${hunt[@]}" -shrink 0 "$python" table.py free $packages/table.so
+	succeeds 'the race needs a switch' simrun -runtime-hooks on "$python" table.py free ./libtable.so
+	plain=$(last_hash)
+	capture "${observe[@]}" "$python" table.py free ./libtable.so
+	equal 'a profile of the library does not change the run' "$(last_hash)" "$plain"
+	says 'it has the conflict' '"file":"libtable\.so"[^}]*},"role":"own","sharing":"conflict"' $profile
+	silent 'and nothing of the interpreter or its modules' '"file":"[^"]*python' $profile
+	capture "${observe[@]}" "$python" table.py locked ./libtable.so
+	silent 'code that keeps the global lock has no switch points' '"file":' $profile
+	capture "${observe[@]}" "$python" table.py standard
+	silent 'neither have the standard modules' '"file":' $profile
+}
+
 case ${1-} in
+native)
+	native
+	;;
 long)
 	environments
 	hunts

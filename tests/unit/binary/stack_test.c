@@ -35,6 +35,21 @@ static void own_code(void **state)
 	assert_false(code_own_file("/usr/lib/x86_64-linux-gnu/libc.so.6"));
 }
 
+static void extensions_of_python(void **state)
+{
+	const char *system = "/usr/bin/python3.11", *conda = "/opt/conda/bin/python3.12";
+
+	assert_true(code_extends_python("/src/shop/libtable.so", system));
+	assert_true(code_extends_python("/usr/lib/python3/dist-packages/yaml/_yaml.so", system));
+	assert_true(code_extends_python("/opt/conda/lib/python3.12/site-packages/_duckdb.so", conda));
+	assert_true(code_extends_python("/usr/local/lib/libtable.so", "/usr/local/lib/libpython3.13.so.1.0"));
+	assert_false(code_extends_python(system, system));
+	assert_false(code_extends_python("/usr/lib/x86_64-linux-gnu/libffi.so.8", conda));
+	assert_false(code_extends_python("/opt/conda/lib/libz.so.1", conda));
+	assert_false(code_extends_python("/opt/conda/lib/python3.12/lib-dynload/zlib.so", conda));
+	assert_false(code_extends_python("/usr/lib/python3/dist-packages/coverage/tracer.so", system));
+}
+
 static void shows(const char *frames, unsigned max, const char *expected)
 {
 	json_t *j = json_loads(frames, 0, NULL), *again;
@@ -110,8 +125,8 @@ static void inlined_frames(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(own_code), cmocka_unit_test(short_form),
-					   cmocka_unit_test(inlined_frames)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(own_code), cmocka_unit_test(extensions_of_python),
+					   cmocka_unit_test(short_form), cmocka_unit_test(inlined_frames)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
