@@ -149,6 +149,18 @@ static void replace(json_t **old, json_t *new)
 	*old = new;
 }
 
+/* Returns whether every read in the part's counterexample has returned a value. */
+static bool reads_only_values(const struct part_result *p)
+{
+	for (uint32_t k = 0; k < p->ncore; k++) {
+		const struct op *o = op_of_lop(p->part, p->core[k]);
+
+		if (o->reads && o->out == VAL_NULL)
+			return false;
+	}
+	return true;
+}
+
 /* The reported violation that was complete first. It has no operations if they are not known. */
 static struct history_violation first_violation(const struct check *c, json_t **example)
 {
@@ -156,7 +168,7 @@ static struct history_violation first_violation(const struct check *c, json_t **
 	struct history_violation first = {0};
 
 	if (p) {
-		struct history_violation v = {0};
+		struct history_violation v = {.finds_its_key = reads_only_values(p)};
 		for (uint32_t k = 0; k < p->ncore; k++)
 			add_needed_op(&v, op_of_lop(p->part, p->core[k]));
 		if (p->ncore && p->why.why != WHY_SEARCH && p->why.nop)

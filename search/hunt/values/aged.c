@@ -204,6 +204,8 @@ static bool shows_bug(const struct aged *a, const struct trial *t)
 		return false;
 	if (res->cls == CLASS_CRASH || res->cls == CLASS_ASSERT || has_defect_symptom(res) || has_node_exited(res))
 		return true;
+	if (res->violation.finds_its_key)
+		return true;
 	if (has_own_client(a))
 		return *res->violation.summary ||
 		       (res->cls == CLASS_EXIT && res->setup != SETUP_OPEN && !is_deadline(res->exit_status));

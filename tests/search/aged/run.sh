@@ -87,6 +87,7 @@ part_limits() {
 	succeeds 'keys may expire' "${hunt[@]}" -env BUG=expires ./test.sh kv
 	says 'the hunt then leaves out the idle time' '^note: not tested: idle time, after which the test fails'
 	holds 'but not the fill' "$(aged_runs) > 3"
+	fails_with 'an older value is no expiry' linearizability "${hunt[@]}" -until-fail -shrink 0 -env BUG=reverts ./test.sh kv
 	fails_with 'a crash in the probe is a find' OverflowError "${hunt[@]}" -until-fail -shrink 0 -env BUG=raises ./test.sh kv
 	exits 1 'so is an exit with an error' "${hunt[@]}" -until-fail -shrink 0 -env BUG=exits ./test.sh kv
 	says "with the node's last words" '^failure 1.*cannot rotate'

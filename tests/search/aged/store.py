@@ -6,6 +6,7 @@ SEGMENT is the size of a segment, and BUG one of these:
   exits     it exits with status 1 then
   refuses   it accepts no write once its first segment is full
   expires   it forgets all keys after an hour
+  reverts   after an hour, each key has its first value again
   tidies    after an hour, it renames its segment, and a restart then misses that
   unsynced  it writes no change to its segment
 """
@@ -28,6 +29,7 @@ class Store:
         numbers = sorted(int(name) for name in os.listdir("data") if name.isdigit()) or [0]
         self.number, self.size = numbers[-1], 0
         self.values: dict[str, str | None] = {}
+        self.first_values: dict[str, str | None] = {}
         self.lists: dict[str, list[int]] = {}
         for number in numbers[-1:] if BUG == "forgets" else numbers:
             self.file = open(f"data/{number}", "ab+", 0)  # noqa: SIM115
@@ -43,6 +45,7 @@ class Store:
                 self.lists.setdefault(str(key), []).append(value)
             elif function == "w":
                 self.values[str(key)] = value
+                self.first_values.setdefault(str(key), value)
 
     def start_segment(self) -> None:
         self.number, self.size = self.number + 1, 0
@@ -89,6 +92,8 @@ class Store:
     def end_hour(self) -> None:
         if BUG == "expires":
             self.values.clear()
+        elif BUG == "reverts":
+            self.values.update(self.first_values)
         elif BUG == "tidies":
             os.rename(f"data/{self.number}", "data/old")
             self.start_segment()
