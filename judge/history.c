@@ -149,13 +149,13 @@ static void replace(json_t **old, json_t *new)
 	*old = new;
 }
 
-/* Returns whether every read in the part's counterexample has returned a value. */
+/* Returns whether every read in the part's counterexample has returned a value. The model kv has "" for none. */
 static bool reads_only_values(const struct part_result *p)
 {
 	for (uint32_t k = 0; k < p->ncore; k++) {
 		const struct op *o = op_of_lop(p->part, p->core[k]);
 
-		if (o->reads && o->out == VAL_NULL)
+		if (o->reads && (o->out == VAL_NULL || o->out == VAL_EMPTY_STRING))
 			return false;
 	}
 	return true;
