@@ -362,7 +362,7 @@ static const struct option options[] = {
 	{"junit", "FILE", FOR_NEW | FOR_RETEST, "write the results as JUnit XML", TEXT_IN(OPTS, junit_path)},
 	{"html", "FILE", FOR_NEW, "write the report as an HTML page", TEXT_IN(OPTS, html_path)},
 	{"finds", "FILE", FOR_HUNT, "write one JSON object per find, with its causes", TEXT_IN(OPTS, finds_path)},
-	{"unreached", "FILE", FOR_HUNT, "write the functions that never ran and the waits that never ended, as JSON",
+	{"unreached", "FILE", FOR_HUNT, "write the functions that never ran and the waits that never timed out, as JSON",
 	 TEXT_IN(OPTS, unreached_path)},
 	{"coverage", "FILE|off", FOR_RUN | FOR_HUNT | FOR_RETEST, "write which source lines ran, as an LCOV tracefile",
 	 .set = set_coverage},

@@ -4,6 +4,7 @@
 #include "checker/check.h"
 #include "checker/report/report.h"
 #include "checker/model/user.h"
+#include "judge/expiry.h"
 #include "run/config/scenario.h"
 #include "symptom/example.h"
 #include "symptom/failure.h"
@@ -149,18 +150,6 @@ static void replace(json_t **old, json_t *new)
 	*old = new;
 }
 
-/* Returns whether every read in the part's counterexample has returned a value. The model kv has "" for none. */
-static bool reads_only_values(const struct part_result *p)
-{
-	for (uint32_t k = 0; k < p->ncore; k++) {
-		const struct op *o = op_of_lop(p->part, p->core[k]);
-
-		if (o->reads && (o->out == VAL_NULL || o->out == VAL_EMPTY_STRING))
-			return false;
-	}
-	return true;
-}
-
 /* The reported violation that was complete first. It has no operations if they are not known. */
 static struct history_violation first_violation(const struct check *c, json_t **example)
 {
@@ -168,7 +157,7 @@ static struct history_violation first_violation(const struct check *c, json_t **
 	struct history_violation first = {0};
 
 	if (p) {
-		struct history_violation v = {.finds_its_key = reads_only_values(p)};
+		struct history_violation v = {.is_no_expiry = expiry_is_ruled_out(p)};
 		for (uint32_t k = 0; k < p->ncore; k++)
 			add_needed_op(&v, op_of_lop(p->part, p->core[k]));
 		if (p->ncore && p->why.why != WHY_SEARCH && p->why.nop)

@@ -185,7 +185,7 @@ enum verdict_class {
 struct history_violation {
 	char summary[512]; /* empty: there is none */
 	int64_t at_ns;     /* when its last operation had ended; 0: not known */
-	bool finds_its_key; /* it is of one key, and each of its reads has returned a value, so no expiry explains it */
+	bool is_no_expiry; /* the expiry of keys cannot explain it */
 	uint32_t nops;
 	int64_t op[64]; /* the ids of its operations; of more, the last ones */
 };

@@ -375,7 +375,7 @@ static const struct mcp_tool tools[] = {
 	{"simrun_hunt", "hunt",
 	 "Looks for bugs in an unmodified program, or a script that starts a cluster. Chooses faults and thread switches by itself, and "
 	 "learns from each run. Reports each distinct failure, shrunk, with its run directory, and says what was and was not tested. "
-	 "Its member unreached has the functions that never ran and the waits that never ended, with their source lines.",
+	 "Its member unreached has the functions that never ran and the waits that never timed out, with their source lines.",
 	 hunt_params, tell_search, CHECKS, "report", NULL},
 	{"simrun_flaky", "flaky",
 	 "Finds the flaky tests of a suite of go test, cargo test, pytest or another runner. It first builds and lists the tests outside "

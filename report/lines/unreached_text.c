@@ -61,7 +61,7 @@ void unreached_text(const struct unreached *u, size_t most, struct console_text 
 		add_unknown(u->unknown, &rows[0]);
 	add_list(u->calls, u->ncalls, most, "call", "of code that changes files ", &rows[1]);
 	if (u->nwaits)
-		buf_addf(&rows[2], "%zu wait%s never ended: ", u->nwaits, u->nwaits == 1 ? "" : "s");
+		buf_addf(&rows[2], "%zu wait%s never timed out: ", u->nwaits, u->nwaits == 1 ? "" : "s");
 	for (size_t i = 0; i < MIN(u->nwaits, most - 1); i++) {
 		buf_adds(&rows[2], i ? "; " : "");
 		add_wait(&u->waits[i], &rows[2]);
@@ -110,7 +110,7 @@ void unreached_html(const struct unreached *u, struct buf *out)
 	buf_adds(out, "<section id=\"unreached\"><h2>What no run reached</h2>\n<div class=\"panel\"><table>\n");
 	for (size_t i = 0; i < u->nwaits; i++) {
 		add_wait(&u->waits[i], &text);
-		add_row("a wait that never ended", &text, out);
+		add_row("a wait that never timed out", &text, out);
 	}
 	for (size_t i = 0; i < u->ncalls; i++) {
 		add_code(&u->calls[i], u->calls[i].path, &text);

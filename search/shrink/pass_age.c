@@ -59,7 +59,8 @@ void age_describe(const struct shrinker *s, struct find_lines *out)
 	char *text = values_text(age);
 
 	if (age && s->needs_age)
-		find_say_as(out, ROLE_SCOPE, "needs an aged store: this run fails only with %s", text);
+		find_say_as(out, ROLE_SCOPE,
+			    "needs an aged store: this run has %s, and a new store does not show the failure", text);
 	else if (age)
 		find_say_as(out, ROLE_SCOPE, "found with %s", text);
 	free(text);

@@ -1,6 +1,6 @@
 /*
  * Watches the sleeps and the waits with a long timeout in the nodes under test. A hunt that passes names those that
- * never ended, because no run has tested the code that follows them.
+ * never timed out, because no run has tested the code that follows their timeouts.
  */
 #ifndef TRACER_OBSERVE_LONG_WAITS_H
 #define TRACER_OBSERVE_LONG_WAITS_H

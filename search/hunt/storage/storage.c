@@ -431,8 +431,8 @@ static void describe(void *self, struct hunt_scope *scope)
 		strvec_addf(&scope->tested,
 			    "%spairs of a crash point and a fault: %" PRIu64 " of %" PRIu64
 			    " seen so far; in recovery, %" PRIu64 " of %" PRIu64,
-			    is_at_sites(ss->h) ? "at the pinned file, " : "", first.done, first.total, recovery.done,
-			    recovery.total);
+			    is_at_sites(ss->h) ? "in the runs that aimed at the pinned file, " : "", first.done,
+			    first.total, recovery.done, recovery.total);
 	if (is_at_sites(ss->h))
 		return;
 	describe_handovers(ss, scope);

@@ -28,32 +28,37 @@ enum {
 	FILL_GROWTH = 100,     /* a run with a fill may take so many times as long as a usual one */
 };
 
-/* The steps, in their order. The second is made only if the first has failed after its idle time. */
-enum step { STEP_IDLE_PROBE, STEP_PLAIN_PROBE, STEP_SEARCH, STEPS };
+/*
+ * The second probe is made only if the first has failed after its idle time. The two searches then take turns. One
+ * search cannot serve both, because its fill ends before a threshold, and a timer often has no work until after that.
+ */
+enum step { STEP_IDLE_PROBE, STEP_PLAIN_PROBE, STEP_SIZE_SEARCH, STEP_TIME_SEARCH, STEPS };
+
+struct aged_step {
+	bool is_open;          /* it may get runs */
+	struct search *search; /* NULL until the step begins */
+	struct values_env env;
+	struct store_age age;
+	struct corpus corpus;
+	uint64_t runs, cost; /* the runs that have started, and the cost of those that have finished */
+};
 
 struct aged {
 	const struct hunt_options *o;
 	const struct search *usual;
 	const struct avoidance *avoidance;
-	struct corpus *usual_corpus, corpus;
-	struct {
-		struct search *search; /* NULL until the step begins */
-		struct values_env env;
-	} step[STEPS];
-	enum step now;
-	bool is_over;   /* the probe has shown that there is nothing to search */
-	bool met_limit; /* a limit of resources has ended the step's run without faults */
+	struct corpus *usual_corpus;
+	struct aged_step step[STEPS];
+	bool met_limit; /* a limit of resources has ended the probe */
 
 	struct workload_record load; /* of the usual run without faults */
-	bool may_probe;
 	size_t finds;
 	uint64_t quiet_runs, quiet_cost; /* since the last new find */
 
-	struct store_age age;
 	struct strvec untested;
 	const char *note;           /* the first entry of `untested` that a failed run has caused; or NULL */
-	uint64_t all_runs, runs;    /* that have started: of the hunt, and of the aged search */
-	uint64_t others_cost, cost; /* of the finished runs of the other searches, and of the aged one */
+	uint64_t all_runs;          /* of the hunt, that have started */
+	uint64_t others_cost, cost; /* of the finished runs of the other searches, and of the aged ones */
 };
 
 struct aged *aged_new(const struct hunt_options *o, const struct search *usual, struct corpus *corpus,
@@ -70,6 +75,11 @@ static bool has_own_client(const struct aged *a)
 	return !a->load.clients;
 }
 
+static bool is_probe(enum step step)
+{
+	return step < STEP_SIZE_SEARCH;
+}
+
 static json_t *duration_json(int64_t ns)
 {
 	char text[32];
@@ -81,10 +91,11 @@ static json_t *duration_json(int64_t ns)
 /* Returns a new object with the variables of the step's runs. */
 static json_t *variables_of(const struct aged *a, enum step step)
 {
-	const int64_t writes = step == STEP_SEARCH ? a->age.writes : probe_writes(&a->load);
-	json_t *age = step == STEP_IDLE_PROBE                ? json_string(AGE_WHILE_CHEAP_TEXT)
-		      : step == STEP_SEARCH && a->age.age_ns ? duration_json(a->age.age_ns)
-							     : NULL;
+	const struct store_age *own = &a->step[step].age;
+	const int64_t writes = is_probe(step) ? probe_writes(&a->load) : own->writes;
+	json_t *age = step == STEP_IDLE_PROBE ? json_string(AGE_WHILE_CHEAP_TEXT)
+		      : own->age_ns           ? duration_json(own->age_ns)
+					      : NULL;
 
 	return json_pack("{s:o, s:o*}", FILL_VARIABLE, json_sprintf("%" PRId64, writes), AGE_VARIABLE, age);
 }
@@ -102,7 +113,7 @@ static uint64_t count_fault_kinds(const struct aged *a)
 
 static bool is_probe_due(const struct aged *a)
 {
-	if (!a->may_probe || (a->o->run.max_runs && a->all_runs + USING_RUNS > a->o->run.max_runs))
+	if (a->o->run.max_runs && a->all_runs + USING_RUNS > a->o->run.max_runs)
 		return false;
 	if (a->quiet_runs >= MOST_QUIET_RUNS)
 		return true;
@@ -111,41 +122,53 @@ static bool is_probe_due(const struct aged *a)
 	       (a->quiet_runs >= QUIET_RUNS_PER_KIND * count_fault_kinds(a) || a->quiet_cost >= QUIET_COST);
 }
 
-/* Creates the search of the present step. It has the usual run's seed, so the two differ only by the age. */
-static void begin_step(struct aged *a)
+/* Creates the search of the step. It has the usual run's seed, so the two differ only by the age. */
+static void begin_step(struct aged *a, enum step step)
 {
-	json_t *variables = variables_of(a, a->now);
+	struct aged_step *own = &a->step[step];
+	json_t *variables = variables_of(a, step);
 	char *name = values_text(variables);
 	const bool has_corpus =
-		a->now == STEP_SEARCH && a->usual_corpus && corpus_open_beside(&a->corpus, a->usual_corpus, name);
+		!is_probe(step) && a->usual_corpus && corpus_open_beside(&own->corpus, a->usual_corpus, name);
 
-	a->step[a->now].env = values_env_make(&a->o->run.cfg, variables);
-	a->step[a->now].search = search_new(a->o, search_profile(a->usual)->seed, has_corpus ? &a->corpus : NULL);
-	search_avoid(a->step[a->now].search, a->avoidance);
+	own->env = values_env_make(&a->o->run.cfg, variables);
+	own->search = search_new(a->o, search_profile(a->usual)->seed, has_corpus ? &own->corpus : NULL);
+	search_avoid(own->search, a->avoidance);
 	free(name);
 	json_decref(variables);
 }
 
+/* Returns the open step that has cost the least and can make a run now, or STEPS if there is none. */
+static enum step cheapest_step(const struct aged *a)
+{
+	enum step best = STEPS;
+
+	for (enum step step = STEP_IDLE_PROBE; step < STEPS; step++) {
+		const struct aged_step *own = &a->step[step];
+
+		if (own->is_open && (!own->search || search_state(own->search) == SEARCH_READY) &&
+		    (best == STEPS || own->cost < a->step[best].cost))
+			best = step;
+	}
+	return best;
+}
+
 struct search *aged_next(struct aged *a, size_t finds, struct run_config *cfg)
 {
+	const bool has_probed = a->step[STEP_IDLE_PROBE].search || a->step[STEP_PLAIN_PROBE].search;
+	const enum step step = cheapest_step(a);
+
 	a->all_runs++;
 	if (finds > a->finds)
 		a->quiet_runs = a->quiet_cost = 0;
 	a->finds = finds;
-	if (a->is_over)
+	if (step == STEPS || (!has_probed && !is_probe_due(a)) || USUAL_SHARES * a->cost > a->others_cost)
 		return NULL;
-	if (!a->step[a->now].search) {
-		const bool has_probed = a->step[STEP_IDLE_PROBE].search || a->step[STEP_PLAIN_PROBE].search;
-
-		if (!has_probed && !is_probe_due(a))
-			return NULL;
-		begin_step(a);
-	}
-	if (search_state(a->step[a->now].search) != SEARCH_READY || USUAL_SHARES * a->cost > a->others_cost)
-		return NULL;
-	a->runs += a->now == STEP_SEARCH;
-	values_env_use(&a->step[a->now].env, cfg);
-	return a->step[a->now].search;
+	if (!a->step[step].search)
+		begin_step(a, step);
+	a->step[step].runs++;
+	values_env_use(&a->step[step].env, cfg);
+	return a->step[step].search;
 }
 
 /* Returns the step of a trial, or STEPS if it belongs to another search. */
@@ -167,7 +190,7 @@ void aged_configure(const struct aged *a, struct trial *t)
 {
 	if (t->control)
 		t->growth = FILL_GROWTH;
-	if (step_of(a, t) != STEP_SEARCH) /* no run continues from a probe */
+	if (is_probe(step_of(a, t))) /* no run continues from a probe */
 		t->cfg.snapshot_points = NULL;
 }
 
@@ -175,7 +198,7 @@ void aged_configure(const struct aged *a, struct trial *t)
 
 static bool has_idled(const struct aged *a, const struct trial *t)
 {
-	return step_of(a, t) == STEP_IDLE_PROBE || (step_of(a, t) == STEP_SEARCH && a->age.age_ns);
+	return step_of(a, t) == STEP_IDLE_PROBE || step_of(a, t) == STEP_TIME_SEARCH;
 }
 
 /* Returns whether the wait status is the one with which timeout(1) reports its deadline. */
@@ -204,7 +227,7 @@ static bool shows_bug(const struct aged *a, const struct trial *t)
 		return false;
 	if (res->cls == CLASS_CRASH || res->cls == CLASS_ASSERT || has_defect_symptom(res) || has_node_exited(res))
 		return true;
-	if (res->violation.finds_its_key)
+	if (res->violation.is_no_expiry)
 		return true;
 	if (has_own_client(a))
 		return *res->violation.summary ||
@@ -229,12 +252,11 @@ static void note_last_untested(struct aged *a)
 static void give_up(struct aged *a, const char *why)
 {
 	strvec_addf(&a->untested, "an aged store (%s)", why);
-	a->is_over = true;
 }
 
 static void give_up_after_run(struct aged *a, const struct trial *t)
 {
-	json_t *variables = variables_of(a, a->now);
+	json_t *variables = variables_of(a, step_of(a, t));
 	char *text = values_text(variables), *why = xasprintf("with %s, %s", text, t->res.message);
 
 	give_up(a, why);
@@ -260,13 +282,16 @@ static void give_up_for_sameness(struct aged *a, const struct fill_progress *fil
 	buf_clear(&why);
 }
 
-/* Chooses the next step. A probe that a deadline has ended still shows the operations up to then. */
+/* Opens the next steps. A probe that a deadline has ended still shows the operations up to then. */
 static void learn_probe(struct aged *a, const struct trial *t)
 {
 	const struct observed *usual = &search_profile(a->usual)->seen;
 	const struct fill_progress *fill = &t->res.workload.fill;
+	const enum step step = step_of(a, t);
+	struct aged_step *size = &a->step[STEP_SIZE_SEARCH], *time = &a->step[STEP_TIME_SEARCH];
 	struct observed probe;
 
+	a->step[step].is_open = false;
 	if (fill->stage == FILL_REFUSED) { /* a longer or faster load could meet the refusal too */
 		char *why = xasprintf("write %" PRId64 " of the fill has failed", fill->writes);
 
@@ -275,15 +300,15 @@ static void learn_probe(struct aged *a, const struct trial *t)
 		free(why);
 		return;
 	}
-	if (t->res.cls == CLASS_SETUP && a->now == STEP_IDLE_PROBE && fill->stage >= FILL_IDLES) {
-		a->now = STEP_PLAIN_PROBE;
+	if (t->res.cls == CLASS_SETUP && step == STEP_IDLE_PROBE && fill->stage >= FILL_IDLES) {
+		a->step[STEP_PLAIN_PROBE].is_open = true;
 		return;
 	}
 	if (a->met_limit) { /* a longer or faster load could meet the limit too */
 		give_up_after_run(a, t);
 		return;
 	}
-	if (t->res.cls == CLASS_PASS && a->now == STEP_PLAIN_PROBE && !has_own_client(a)) {
+	if (t->res.cls == CLASS_PASS && step == STEP_PLAIN_PROBE && !has_own_client(a)) {
 		strvec_addf(&a->untested,
 			    "idle time, after which the test fails, as it does if keys expire (-env " FILL_VARIABLE
 			    "=%" PRId64 " -env " AGE_VARIABLE "=" AGE_WHILE_CHEAP_TEXT " shows that)",
@@ -291,11 +316,15 @@ static void learn_probe(struct aged *a, const struct trial *t)
 		note_last_untested(a);
 	}
 	observed_view(&t->res.observed, &probe);
-	a->age = has_own_client(a) ? probe_age_of_client(usual, &probe, probe_writes(&a->load))
-				   : probe_age_of_workload(usual, &probe);
-	if (a->age.writes)
-		a->now = STEP_SEARCH;
-	else if (t->res.cls == CLASS_PASS)
+	size->age = has_own_client(a) ? probe_age_of_client(usual, &probe, probe_writes(&a->load))
+				      : probe_age_of_workload(usual, &probe, FILL_WRITES);
+	if (step == STEP_IDLE_PROBE)
+		time->age = probe_age_of_workload(usual, &probe, FILL_IDLES);
+	size->is_open = size->age.writes;
+	time->is_open = time->age.writes;
+	if (size->is_open || time->is_open)
+		return;
+	if (t->res.cls == CLASS_PASS)
 		give_up_for_sameness(a, fill);
 	else
 		give_up_after_run(a, t);
@@ -310,20 +339,25 @@ static uint64_t cost_of(const struct aged *a, const struct trial *t)
 								: LARGE_WRITE_COST;
 
 	return RUN_START_CALLS + recipe_own_calls(recipe, &t->res) + (a->load.has_large_fill ? LARGE_LOAD_COST : 0) +
-	       per_write * (uint64_t)a->age.writes;
+	       per_write * (uint64_t)a->step[step_of(a, t)].age.writes;
 }
 
 size_t aged_learn(struct aged *a, struct trial *t)
 {
-	ENSURE(step_of(a, t) == a->now);
-	if (a->now != STEP_SEARCH) {
+	const enum step step = step_of(a, t);
+
+	ENSURE(step < STEPS);
+	if (is_probe(step)) {
 		learn_probe(a, t);
 		return 0;
 	}
 	a->cost += cost_of(a, t);
-	if (t->control && t->res.cls != CLASS_PASS)
+	a->step[step].cost += cost_of(a, t);
+	if (t->control && t->res.cls != CLASS_PASS) {
 		give_up_after_run(a, t);
-	return search_learn(a->step[STEP_SEARCH].search, t->user, &t->res, trial_applied(t));
+		a->step[step].is_open = false;
+	}
+	return search_learn(a->step[step].search, t->user, &t->res, trial_applied(t));
 }
 
 /* Returns whether the test has a store that a hunt can age. The user's own fill or age stays as it is. */
@@ -349,8 +383,7 @@ void aged_count_other(struct aged *a, const struct trial *t)
 		return;
 	if (!a->others_cost) { /* this run has given the usual search its profile */
 		a->load = t->res.workload;
-		a->may_probe = can_age(a);
-		a->now = has_own_client(a) ? STEP_PLAIN_PROBE : STEP_IDLE_PROBE;
+		a->step[has_own_client(a) ? STEP_PLAIN_PROBE : STEP_IDLE_PROBE].is_open = can_age(a);
 	}
 	a->others_cost += cost;
 	a->quiet_runs++;
@@ -359,23 +392,30 @@ void aged_count_other(struct aged *a, const struct trial *t)
 
 /* ---- the end ---- */
 
+static void describe_search(const struct aged *a, enum step step, struct hunt_scope *scope)
+{
+	const struct aged_step *own = &a->step[step];
+	json_t *variables = variables_of(a, step);
+	char *text = values_text(variables);
+
+	strvec_addf(&scope->tested,
+		    "an aged store (%s) in %" PRIu64 " runs, with %u new kind%s of file operation, such as %s", text,
+		    own->runs, own->age.classes, own->age.classes == 1 ? "" : "s", own->age.last);
+	free(text);
+	json_decref(variables);
+}
+
 void aged_conclude(struct aged *a, struct hunt_scope *scope)
 {
 	for (size_t i = 0; i < a->untested.n; i++)
 		strvec_add(&scope->untested, a->untested.v[i]);
 	scope->note = scope->note ?: a->note;
-	if (a->runs && !a->is_over) {
-		json_t *variables = variables_of(a, STEP_SEARCH);
-		char *text = values_text(variables);
-
-		strvec_addf(&scope->tested,
-			    "an aged store (%s) in %" PRIu64 " runs, with %u new kind%s of file operation, such as %s",
-			    text, a->runs, a->age.classes, a->age.classes == 1 ? "" : "s", a->age.last);
-		free(text);
-		json_decref(variables);
+	for (enum step step = STEP_SIZE_SEARCH; step < STEPS; step++) {
+		if (a->step[step].runs && a->step[step].is_open)
+			describe_search(a, step, scope);
+		if (a->step[step].runs && a->usual_corpus)
+			corpus_add_counts(a->usual_corpus, &a->step[step].corpus);
 	}
-	if (a->runs && a->usual_corpus)
-		corpus_add_counts(a->usual_corpus, &a->corpus);
 }
 
 void aged_free(struct aged *a)
@@ -384,8 +424,8 @@ void aged_free(struct aged *a)
 		if (a->step[step].search)
 			search_free(a->step[step].search);
 		values_env_clear(&a->step[step].env);
+		corpus_close(&a->step[step].corpus);
 	}
-	corpus_close(&a->corpus);
 	strvec_clear(&a->untested);
 	free(a);
 }

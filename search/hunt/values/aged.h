@@ -1,9 +1,10 @@
 /*
- * The aged turn of a hunt: one more search, whose runs begin with a store that has much data or has idled for long.
+ * The aged turn of a hunt: one search whose runs begin with a store that has much data, and one whose store has also
+ * idled for long.
  *
  * Once the usual search has had no new find for a while, the hunt makes a probe (probe.h). If that shows new file
- * operations, the aged search gets up to a third of the cost. Its runs differ from the usual ones only in two variables
- * of the guests, so run directories and pins keep the age as they keep any variable.
+ * operations, the aged searches share up to a third of the cost. Their runs differ from the usual ones only in two
+ * variables of the guests, so run directories and pins keep the age as they keep any variable.
  */
 #ifndef HUNT_VALUES_AGED_H
 #define HUNT_VALUES_AGED_H
@@ -30,7 +31,7 @@ void aged_check_setup(struct aged *a, struct trial *t);
 size_t aged_learn(struct aged *a, struct trial *t);
 /* Counts any other run of the hunt. */
 void aged_count_other(struct aged *a, const struct trial *t);
-/* Adds what the probe has shown to the hunt's summary, and the counts of the aged search to the corpus's. */
+/* Adds what the probe has shown to the hunt's summary, and the counts of the aged searches to the corpus's. */
 void aged_conclude(struct aged *a, struct hunt_scope *scope);
 void aged_free(struct aged *a);
 

@@ -43,7 +43,7 @@ static bool is_first_of_new(const struct observed *usual, const struct observed 
 {
 	const struct event_class *cls = &probe->cls[index];
 
-	if (!cls->aged.stage || !is_new(usual, cls))
+	if (!is_new(usual, cls))
 		return false;
 	for (const struct event_class *other = probe->cls; other < probe->cls + probe->run.nclasses; other++)
 		if (other->id == cls->id && other->aged.stage && other->aged.length_ns < cls->aged.length_ns)
@@ -51,7 +51,8 @@ static bool is_first_of_new(const struct observed *usual, const struct observed 
 	return true;
 }
 
-struct store_age probe_age_of_workload(const struct observed *usual, const struct observed *probe)
+struct store_age probe_age_of_workload(const struct observed *usual, const struct observed *probe,
+				       enum fill_stage stage)
 {
 	const struct event_class *last = NULL;
 	struct store_age age = {0};
@@ -59,20 +60,20 @@ struct store_age probe_age_of_workload(const struct observed *usual, const struc
 	for (size_t i = 0; i < probe->run.nclasses; i++) {
 		const struct event_class *cls = &probe->cls[i];
 
-		if (!is_first_of_new(usual, probe, i))
+		if (cls->aged.stage != stage || !is_first_of_new(usual, probe, i))
 			continue;
 		age.classes++;
-		if (cls->aged.stage == FILL_WRITES)
-			age.writes = MAX(age.writes, MAX(cls->aged.writes - LEAD_WRITES, (int64_t)1));
 		if (!last || cls->aged.length_ns > last->aged.length_ns)
 			last = cls;
 	}
 	if (!last)
 		return age;
 	name_last(&age, last);
-	if (last->aged.stage == FILL_IDLES) {
+	if (stage == FILL_IDLES) {
 		age.age_ns = MAX(last->aged.length_ns - lead_ns, (int64_t)0) / NS_PER_MS * NS_PER_MS;
-		age.writes = age.writes ?: last->aged.writes; /* the timer's work may need any part of the data */
+		age.writes = last->aged.writes; /* the timer's work may need any part of the data */
+	} else {
+		age.writes = MAX(last->aged.writes - LEAD_WRITES, (int64_t)1);
 	}
 	return age;
 }

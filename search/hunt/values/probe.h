@@ -8,7 +8,7 @@
 #include "run/observed.h"
 #include "run/run.h"
 
-/* The age at which the runs of the aged turn begin their load. */
+/* The age at which the runs of an aged search begin their load. */
 struct store_age {
 	int64_t writes;   /* 0: the probe has shown nothing new */
 	int64_t age_ns;   /* the time from the first write to the load; 0: the store does not idle */
@@ -18,9 +18,13 @@ struct store_age {
 
 /* Returns the number of writes that the probe asks for. `load` is from the usual run without faults. */
 int64_t probe_writes(const struct workload_record *load);
-/* Compares a probe of `simrun workload` with the usual run without faults. */
-struct store_age probe_age_of_workload(const struct observed *usual, const struct observed *probe);
-/* Does the same for a test with its own client, which was asked for `writes` writes in its set-up. */
+/*
+ * Returns the age for the operations that a probe of `simrun workload` first made in this stage, which is FILL_WRITES
+ * or FILL_IDLES. It leaves out those of the usual run without faults.
+ */
+struct store_age probe_age_of_workload(const struct observed *usual, const struct observed *probe,
+				       enum fill_stage stage);
+/* Returns the fill for a test with its own client, which was asked for `writes` writes in its set-up. */
 struct store_age probe_age_of_client(const struct observed *usual, const struct observed *probe, int64_t writes);
 
 #endif

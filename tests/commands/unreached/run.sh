@@ -26,7 +26,7 @@ code_and_waits() {
 	passes 'a broker passes' ./broker
 	lists 'functions that change files come first' "$functions" 'remove_segment:true apply_retention:true print_usage:false'
 	lists 'a rotation that ran only at the start is a call' '.calls | map(.name, .file, .line)' "rotate $PWD/broker.c $(line_of 'when full')"
-	lists 'only the longer sleep never ended' '.waits | map(.node, (.length_ns / 1e9 | round), .file, .line)' \
+	lists 'only the longer sleep never timed out' '.waits | map(.node, (.length_ns / 1e9 | round), .file, .line)' \
 		"db 60 broker.c $(line_of 'sleep(period)')"
 	says 'the page has the whole list' 'print_usage \(/' .simrun/passed.html
 	passes 'with a short period' ./broker -env PERIOD=2

@@ -63,6 +63,9 @@ part_time() {
 	rm -rf .simrun
 	exits 1 "a hunt finds a loss behind an hour's timer" "${hunt[@]}" -until-fail -env BUG=tidies ./test.sh kv
 	equal 'the store idles until just before it' "$(age_of "$(failed_run)" | grep -c 'SIMRUN_AGE=359[89]')" 1
+	rm -rf .simrun
+	exits 1 'and a loss by a timer that needs a full segment' "${hunt[@]}" -until-fail -shrink 0 -env BUG=merges ./test.sh kv
+	equal "its store has the probe's whole fill" "$(age_of "$(failed_run)" | grep -c 'SIMRUN_FILL=1300')" 1
 }
 
 part_correct() {
@@ -88,6 +91,7 @@ part_limits() {
 	says 'the hunt then leaves out the idle time' '^note: not tested: idle time, after which the test fails'
 	holds 'but not the fill' "$(aged_runs) > 3"
 	fails_with 'an older value is no expiry' linearizability "${hunt[@]}" -until-fail -shrink 0 -env BUG=reverts ./test.sh kv
+	fails_with 'nor is a loss beside an older key' linearizability "${hunt[@]}" -until-fail -shrink 0 -env BUG=drops ./test.sh kv
 	fails_with 'a crash in the probe is a find' OverflowError "${hunt[@]}" -until-fail -shrink 0 -env BUG=raises ./test.sh kv
 	exits 1 'so is an exit with an error' "${hunt[@]}" -until-fail -shrink 0 -env BUG=exits ./test.sh kv
 	says "with the node's last words" '^failure 1.*cannot rotate'

@@ -7,6 +7,8 @@ SEGMENT is the size of a segment, and BUG one of these:
   refuses   it accepts no write once its first segment is full
   expires   it forgets all keys after an hour
   reverts   after an hour, each key has its first value again
+  drops     after an hour, it forgets the keys with even numbers
+  merges    after an hour, it moves its full segments away, and a restart then misses them
   tidies    after an hour, it renames its segment, and a restart then misses that
   unsynced  it writes no change to its segment
 """
@@ -94,6 +96,11 @@ class Store:
             self.values.clear()
         elif BUG == "reverts":
             self.values.update(self.first_values)
+        elif BUG == "drops":
+            self.values = {key: value for key, value in self.values.items() if int(key) % 2}
+        elif BUG == "merges":
+            for number in range(self.number):
+                os.rename(f"data/{number}", f"data/merged-{number}")
         elif BUG == "tidies":
             os.rename(f"data/{self.number}", "data/old")
             self.start_segment()

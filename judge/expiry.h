@@ -1,0 +1,13 @@
+/* Tells a violation that the expiry of keys could explain from one that it cannot. */
+#ifndef JUDGE_EXPIRY_H
+#define JUDGE_EXPIRY_H
+
+#include "checker/check.h"
+
+/*
+ * Returns whether the violation of this key is no expiry. That holds if each read of the counterexample has returned a
+ * value, or if the store has kept a value that is older than the lost one, because old keys expire first.
+ */
+bool expiry_is_ruled_out(const struct part_result *p);
+
+#endif
