@@ -55,6 +55,17 @@ bool loss_is_partial(const json_t *op)
 	return strncmp(class, word, strlen(word)) != 0;
 }
 
+bool losses_have_tear(const struct buf *disks)
+{
+	json_t *losses = losses_parse(disks);
+	bool has_tear = false;
+
+	for (size_t i = 0; i < json_array_size(losses); i++)
+		has_tear |= loss_is_partial(json_array_get(losses, i));
+	json_decref(losses);
+	return has_tear;
+}
+
 /*
  * Returns whether a selector of lose= covers the operation. An operation's number counts within its class, so a
  * selector with another pattern than the class's matches only if it has no range.

@@ -1,4 +1,4 @@
-/* The operations that the power losses of a run affected, as run_result.disks lists them. Private to shrinking. */
+/* The operations that the power losses of a run affected, as run_result.disks lists them. */
 #ifndef SEARCH_SHRINK_LOSSES_H
 #define SEARCH_SHRINK_LOSSES_H
 
@@ -20,6 +20,8 @@ json_t *rounds_parse(const struct buf *disks);
 json_t *losses_parse(const struct buf *disks);
 /* Returns whether the operation was torn, so that a part of it survived. */
 bool loss_is_partial(const json_t *op);
+/* Returns whether any power loss of the run tore an operation. */
+bool losses_have_tear(const struct buf *disks);
 /*
  * Returns whether the fault's lose= names the operation. Other operations are lost only because they depend on one that
  * it names.

@@ -129,9 +129,11 @@ bool signature_shares_fix(struct signature earlier, struct signature later)
 {
 	if (symptom_is_cause(earlier) || symptom_is_cause(later))
 		return false;
+	/* A remedy that was not enough for similar runs does not explain another symptom. */
 	for (size_t i = 0; i < earlier.causes->n; i++)
 		for (size_t k = 0; k < later.causes->n; k++)
-			if (share_remedy(&earlier.causes->v[i], &later.causes->v[k], is_stored(earlier)))
+			if (share_remedy(&earlier.causes->v[i], &later.causes->v[k], is_stored(earlier)) &&
+			    (!later.causes->v[k].is_unverified || share_symptom(earlier, later)))
 				return true;
 	/* One mishandled error can show in many ways. If the symptoms differ, the stacks must match too. */
 	return failed_calls_alike(earlier.causes, later.causes, !share_symptom(earlier, later));

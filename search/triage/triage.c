@@ -25,6 +25,7 @@
 #include "search/clock/clock.h"
 #include "search/hunt/dates/dates.h"
 #include "search/hunt/recipe.h"
+#include "search/shrink/losses.h"
 #include "search/triage/disk_options.h"
 #include "search/triage/find_values.h"
 #include "search/triage/fit.h"
@@ -262,8 +263,10 @@ static bool has_cause_of(const struct exam *x, const struct find *find, size_t g
 		return true;
 	/*
 	 * One rule can remove several bugs. A failure on ext4 must not join a find that needs posix, which users skip.
+	 * A torn write can occur on ext4 too, and may do no harm there only because the files then have other contents.
 	 */
-	if (causes_need_posix(&find->record.causes) && fails_with_same_losses(x, group, true))
+	if (causes_need_posix(&find->record.causes) &&
+	    (losses_have_tear(&x->t->res.disks) || fails_with_same_losses(x, group, true)))
 		return false;
 	return triage_passes(
 		x->tr, (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .all_lost = true});

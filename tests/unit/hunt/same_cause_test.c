@@ -39,6 +39,8 @@
 		 "],'proved':true,'remedy':{'durable':[" rules "]}}"
 #define POSIX_SYNC(rules)                                                                                              \
 	.cause = "{'kind':'missing-sync','needs_posix':true,'proved':true,'remedy':{'durable':[" rules "]}}"
+#define UNVERIFIED_SYNC                                                                                                \
+	.cause = "{'kind':'missing-sync','key':'k','passed_once':true,'remedy':{'durable':['write:log']}}"
 #define ONLY_CRASH .cause = "{'kind':'crash'}"
 #define KEYLESS_RACE .cause = "{'kind':'race'}"
 #define STALL .cause = "{'kind':'" CAUSE_SLOW_MACHINE "','details':{'stall_ns':50000000}}"
@@ -189,6 +191,10 @@ static const struct row {
 	 {SYNC("'write:log'"), POWER},
 	 {SYNC("'write:log'"), POWER, OTHER_SYMPTOM},
 	 "=.==.="},
+	{"a sync that is not enough for the second symptom",
+	 {SYNC("'write:log'"), POWER},
+	 {UNVERIFIED_SYNC, POWER, OTHER_SYMPTOM},
+	 "......"},
 	{"two syncs for two symptoms",
 	 {OLD_SYNC("write:a", "'write:a'"), POWER},
 	 {OLD_SYNC("write:b", "'write:b'"), POWER, OTHER_SYMPTOM},
