@@ -34,8 +34,10 @@ bool line_names_error(const char *line, int error)
 	/* Java's FileDescriptor.sync() and SQLite replace the errno with words of their own. */
 	if (text_matches(line, "SyncFailedException|disk I/O error|SQLITE_IOERR|unable to open database file", NULL))
 		return true;
+	/* A short write has no errno, so programs describe it in words of their own. */
 	if (error == ENOSPC)
-		return text_matches(line, "database or disk is full|SQLITE_FULL|StorageFull|[Ss]hort write", NULL);
+		return text_matches(line, "database or disk is full|SQLITE_FULL|StorageFull", NULL) ||
+		       text_matches(line, "[Ss]hort write|wrote only [0-9]+ of [0-9]+", NULL);
 	/* This is musl's text. Before a colon, these words only introduce another error. */
 	return error == EIO && text_matches(line, "I/O error($|[\"')])", NULL);
 }

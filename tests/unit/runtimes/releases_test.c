@@ -214,6 +214,15 @@ static void older_pins_match(void **state)
 	json_decref(subtest);
 }
 
+static void a_short_write_names_a_full_disk(void **state)
+{
+	static const char line[] = "FATAL:  could not extend file \"base/5/16384\": wrote only 7948 of 8192 bytes";
+
+	assert_true(line_names_error(line, ENOSPC));
+	assert_false(line_names_error(line, EIO));
+	assert_false(line_names_error("wrote only the header", ENOSPC));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -223,6 +232,7 @@ int main(void)
 		cmocka_unit_test(suites_that_test_nothing),
 		cmocka_unit_test(former_keys),
 		cmocka_unit_test(older_pins_match),
+		cmocka_unit_test(a_short_write_names_a_full_disk),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
