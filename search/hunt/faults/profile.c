@@ -186,10 +186,13 @@ static bool syncs_files(const struct observed *seen, unsigned node)
 
 /*
  * Returns whether the kind is a disk error that stores get by default. Such an error leads to a restart with
- * half-written files, so -crash and -power, which say that a system need not survive that, exclude it.
+ * half-written files, so -crash and -power, which say that a system need not survive that, exclude it. A failed
+ * sync is an I/O error too, so -disk-error also excludes fsync-error.
  */
 static bool allows_for_stores(const struct fault_config *options, unsigned kind)
 {
+	if (kind == kind_named("fsync-error") && options->kind[kind_named("disk-error")].off)
+		return false;
 	return fault_kinds[kind].store_weight > 0 && options->by_default && options->preset != LEVEL_MILD &&
 	       !options->kind[kind].off && !options->kind[kind_named("crash")].off &&
 	       !options->kind[kind_named("power")].off;

@@ -40,6 +40,7 @@ syncs_again() { # SERVER
 	find=$(last_find)
 	equal "$1: it needs the failed fsync and a restart" "$(fired "$find" '.kind == "fsync-error"')" '[false,true]'
 	equal "$1: the restart evicts the failed page" "$(fired "$find" '.evict // empty')" '["restart"]'
+	succeeds "$1: -disk-error leaves out the failed fsync too" "${hunt[@]}" -runs 40 -faults -disk-error bash test.sh "$1" again
 	succeeds "$1: a store that exits instead passes" "${hunt[@]}" -runs 40 bash test.sh "$1" exits
 }
 
