@@ -244,11 +244,18 @@ static void run_handler(struct sim *s, struct task *t)
 	waiting_hold(s, t);
 }
 
+/* Completes the syscall with the result that a fault has given it. */
+static void answer_for_fault(struct sim *s, struct task *t)
+{
+	struct call *c = &t->call;
+
+	complete(s, t, t->park == PARK_STOP ? mem_fail(c, c->fault.answer) : REPLY(c->fault.answer));
+}
+
 /* Injected faults come first. True: the call is not performed now. */
 static bool faulted(struct sim *s, struct task *t)
 {
 	struct call *c = &t->call;
-	bool stopped = t->park == PARK_STOP;
 
 	s->current = t;
 	s->kern.current = t->thread;
@@ -256,7 +263,7 @@ static bool faulted(struct sim *s, struct task *t)
 	case FAULT_GOES_ON:
 		return false;
 	case FAULT_ANSWERED:
-		complete(s, t, stopped ? mem_fail(c, c->fault.answer) : REPLY(c->fault.answer));
+		answer_for_fault(s, t);
 		return true;
 	case FAULT_PUT_ASIDE:
 		return true;
@@ -310,7 +317,10 @@ void dispatch_retry(struct sim *s, struct task *t)
 {
 	if (!t->call.tries)
 		t->thread->timed_out = false; /* a fault had put it aside */
-	run_handler(s, t);
+	if (t->call.fault.answered) /* one fault has failed it, and another has then held its thread */
+		answer_for_fault(s, t);
+	else
+		run_handler(s, t);
 }
 
 static struct verdict try_request(struct sim *s, struct call *c)

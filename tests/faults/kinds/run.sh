@@ -135,6 +135,8 @@ script 'n n1 log log 3 10; wait; cat o.n1'
 try 'delay: a call begins later' "e['calls_delayed'] == 1" '' -fault delay:call=fsync,when=2,by=3s
 clean 'delay: the run took longer' "$([ "$(field a.json virtual_ns)" -gt 3000000000 ] || show a.json)"
 try 'errno: a call fails' "e['calls_failed'] == 1" '^fsync EIO$' -fault errno:call=fsync,errno=EIO,when=2,path=log
+try 'errno: a pause at the same call does not hide the error' "e['calls_failed'] == 1" '^fsync EIO$' \
+	-fault errno:call=fsync,errno=EIO,when=2,path=log -fault pause:call=fsync,when=2,path=log,for=10ms
 try 'errno on another path does nothing' "e['calls_failed'] == 0 and p[0]['without_effect']" '' -fault errno:call=fsync,errno=EIO,path=*.db
 script 'n n1 make 10; wait; cat o.n1'
 try 'fork: no new process' "e['calls_failed'] == 10" '^made 0 processes, 10 threads, 10 of memory, 10 files$' -fault fork:node=n1
