@@ -1,4 +1,6 @@
-/* What no run of a hunt has reached: the program's functions and calls that never ran, and waits that never timed out. */
+/*
+ * What no run of a hunt has reached: the program's functions and calls that never ran, and waits that never timed out.
+ */
 #ifndef REPORT_LINES_UNREACHED_H
 #define REPORT_LINES_UNREACHED_H
 
