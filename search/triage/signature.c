@@ -125,15 +125,20 @@ static bool share_remedy(const struct cause *earlier, const struct cause *later,
 	       json_equal(earlier->remedy, later->remedy) && (!earlier->needs_posix || later->needs_posix);
 }
 
+/* Returns whether a remedy was enough for the runs like the earlier one, but not for those like the later one. */
+static bool needs_more(const struct cause *earlier, const struct cause *later)
+{
+	return later->is_unverified && !earlier->is_unverified;
+}
+
 bool signature_shares_fix(struct signature earlier, struct signature later)
 {
 	if (symptom_is_cause(earlier) || symptom_is_cause(later))
 		return false;
-	/* A remedy that was not enough for similar runs does not explain another symptom. */
 	for (size_t i = 0; i < earlier.causes->n; i++)
 		for (size_t k = 0; k < later.causes->n; k++)
 			if (share_remedy(&earlier.causes->v[i], &later.causes->v[k], is_stored(earlier)) &&
-			    (!later.causes->v[k].is_unverified || share_symptom(earlier, later)))
+			    (share_symptom(earlier, later) || !needs_more(&earlier.causes->v[i], &later.causes->v[k])))
 				return true;
 	/* One mishandled error can show in many ways. If the symptoms differ, the stacks must match too. */
 	return failed_calls_alike(earlier.causes, later.causes, !share_symptom(earlier, later));
