@@ -1,4 +1,4 @@
-/* Tells a violation that the expiry of keys could explain from one that it cannot. */
+/* Decides whether the expiry of keys could explain a violation, so that a hunt does not report it after idle time. */
 #ifndef JUDGE_EXPIRY_H
 #define JUDGE_EXPIRY_H
 

@@ -34,7 +34,7 @@ bool line_names_error(const char *line, int error)
 	/* Java's FileDescriptor.sync() and SQLite replace the errno with words of their own. */
 	if (text_matches(line, "SyncFailedException|disk I/O error|SQLITE_IOERR|unable to open database file", NULL))
 		return true;
-	/* A short write has no errno, so programs describe it in words of their own. */
+	/* SQLite and Rust have their own names for a full disk. A short write has no errno, so programs describe it. */
 	if (error == ENOSPC)
 		return text_matches(line, "database or disk is full|SQLITE_FULL|StorageFull", NULL) ||
 		       text_matches(line, "[Ss]hort write|wrote only [0-9]+ of [0-9]+", NULL);

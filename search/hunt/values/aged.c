@@ -56,9 +56,9 @@ struct aged {
 	uint64_t quiet_runs, quiet_cost; /* since the last new find */
 
 	struct strvec untested;
-	const char *note;           /* the first entry of `untested` that a failed run has caused; or NULL */
-	uint64_t all_runs;          /* of the hunt, that have started */
-	uint64_t others_cost, cost; /* of the finished runs of the other searches, and of the aged ones */
+	const char *note;     /* the first entry of `untested` that a failed run has caused; or NULL */
+	uint64_t all_runs;    /* of the hunt, that have started */
+	uint64_t others_cost; /* of the finished runs of the other searches */
 };
 
 struct aged *aged_new(const struct hunt_options *o, const struct search *usual, struct corpus *corpus,
@@ -153,6 +153,12 @@ static enum step cheapest_step(const struct aged *a)
 	return best;
 }
 
+/* Returns the cost of the finished aged runs, without the probes. */
+static uint64_t total_cost(const struct aged *a)
+{
+	return a->step[STEP_SIZE_SEARCH].cost + a->step[STEP_TIME_SEARCH].cost;
+}
+
 struct search *aged_next(struct aged *a, size_t finds, struct run_config *cfg)
 {
 	const bool has_probed = a->step[STEP_IDLE_PROBE].search || a->step[STEP_PLAIN_PROBE].search;
@@ -162,7 +168,7 @@ struct search *aged_next(struct aged *a, size_t finds, struct run_config *cfg)
 	if (finds > a->finds)
 		a->quiet_runs = a->quiet_cost = 0;
 	a->finds = finds;
-	if (step == STEPS || (!has_probed && !is_probe_due(a)) || USUAL_SHARES * a->cost > a->others_cost)
+	if (step == STEPS || (!has_probed && !is_probe_due(a)) || USUAL_SHARES * total_cost(a) > a->others_cost)
 		return NULL;
 	if (!a->step[step].search)
 		begin_step(a, step);
@@ -249,17 +255,17 @@ static void note_last_untested(struct aged *a)
 	a->note = a->note ?: a->untested.v[a->untested.n - 1];
 }
 
-static void give_up(struct aged *a, const char *why)
+static void add_untested(struct aged *a, const char *why)
 {
 	strvec_addf(&a->untested, "an aged store (%s)", why);
 }
 
-static void give_up_after_run(struct aged *a, const struct trial *t)
+static void add_untested_after_run(struct aged *a, const struct trial *t)
 {
 	json_t *variables = variables_of(a, step_of(a, t));
 	char *text = values_text(variables), *why = xasprintf("with %s, %s", text, t->res.message);
 
-	give_up(a, why);
+	add_untested(a, why);
 	if (t->res.cls == CLASS_SETUP)
 		note_last_untested(a);
 	free(why);
@@ -267,7 +273,7 @@ static void give_up_after_run(struct aged *a, const struct trial *t)
 	json_decref(variables);
 }
 
-static void give_up_for_sameness(struct aged *a, const struct fill_progress *fill)
+static void add_untested_for_sameness(struct aged *a, const struct fill_progress *fill)
 {
 	struct buf why = {0};
 	char length[32];
@@ -278,7 +284,7 @@ static void give_up_for_sameness(struct aged *a, const struct fill_progress *fil
 	else
 		buf_addf(&why, "%" PRId64 " writes and an age of %s caused no new file operation", fill->writes,
 			 length);
-	give_up(a, why.data);
+	add_untested(a, why.data);
 	buf_clear(&why);
 }
 
@@ -295,7 +301,7 @@ static void learn_probe(struct aged *a, const struct trial *t)
 	if (fill->stage == FILL_REFUSED) { /* a longer or faster load could meet the refusal too */
 		char *why = xasprintf("write %" PRId64 " of the fill has failed", fill->writes);
 
-		give_up(a, why);
+		add_untested(a, why);
 		note_last_untested(a);
 		free(why);
 		return;
@@ -305,7 +311,7 @@ static void learn_probe(struct aged *a, const struct trial *t)
 		return;
 	}
 	if (a->met_limit) { /* a longer or faster load could meet the limit too */
-		give_up_after_run(a, t);
+		add_untested_after_run(a, t);
 		return;
 	}
 	if (t->res.cls == CLASS_PASS && step == STEP_PLAIN_PROBE && !has_own_client(a)) {
@@ -325,9 +331,9 @@ static void learn_probe(struct aged *a, const struct trial *t)
 	if (size->is_open || time->is_open)
 		return;
 	if (t->res.cls == CLASS_PASS)
-		give_up_for_sameness(a, fill);
+		add_untested_for_sameness(a, fill);
 	else
-		give_up_after_run(a, t);
+		add_untested_after_run(a, t);
 }
 
 /* Returns the cost of an aged run, in syscalls. A history also costs about a syscall for each operation. */
@@ -351,10 +357,9 @@ size_t aged_learn(struct aged *a, struct trial *t)
 		learn_probe(a, t);
 		return 0;
 	}
-	a->cost += cost_of(a, t);
 	a->step[step].cost += cost_of(a, t);
 	if (t->control && t->res.cls != CLASS_PASS) {
-		give_up_after_run(a, t);
+		add_untested_after_run(a, t);
 		a->step[step].is_open = false;
 	}
 	return search_learn(a->step[step].search, t->user, &t->res, trial_applied(t));
