@@ -63,7 +63,7 @@ static const struct option own_options[] = {
 	{"j", .help = "number of parallel runs; default: one for each available CPU,\nor 1 with -runs or -seed"},
 	{"for", .help = "start no run after this wall-clock time; default 1m,\nunless -runs is given"},
 	{"shard", .help = "be part K of N of a hunt, for simrun merge; the parts divide\n-runs, and share a corpus"},
-	{"until-fail", .help = "stop at the first failure"},
+	{"until-fail", .help = "stop at the first failure that is not unclear"},
 	{"until-output",
 	 .help = "stop at the first run in which a process prints a matching\nline; other failures do not stop the hunt"},
 	{"max-failures", .help = "stop after this many failed runs"},

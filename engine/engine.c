@@ -303,6 +303,13 @@ static void drop_trials(struct round *r, uint64_t from_index)
 	}
 }
 
+/* Returns whether -until-fail stops the search at this trial. */
+static bool stops_search(const struct source *source, const struct trial *t)
+{
+	return source->until_fail && outcome_is_bad(&t->res) && !t->known && !t->unclear &&
+	       !(source->outlasts_unclear && outcome_unclear(&t->res));
+}
+
 static void count(struct round *r, const struct trial *t)
 {
 	struct tally *tally = &r->en->tally;
@@ -312,8 +319,7 @@ static void count(struct round *r, const struct trial *t)
 	if (o->max_failures && tally_bad(tally) >= o->max_failures)
 		r->closed = tally->enough = true;
 	/* Earlier trials go on, because the first one that is found must not depend on -j. */
-	if ((r->source->until_fail && outcome_is_bad(&t->res) && !t->known && !t->unclear) ||
-	    (tally->needs_match && t->res.matched_output)) {
+	if (stops_search(r->source, t) || (tally->needs_match && t->res.matched_output)) {
 		r->closed = tally->found = true;
 		r->drop_from = MIN(r->drop_from, t->index);
 	}
@@ -347,7 +353,7 @@ static void finish(struct round *r, struct job *job)
 		job_files_store(en, job);
 	if (!r->source->aside && !t->postponed)
 		report(r, t);
-	if (t->is_unconfirmed && r->source->until_fail) /* as count() will */
+	if (t->is_unconfirmed && stops_search(r->source, t)) /* as count() will */
 		drop_trials(r, t->index);
 	if (!t->kept)
 		release(r, job);

@@ -65,6 +65,7 @@ struct source {
 	bool keeps_snapshots; /* the snapshots stay for the next source */
 	bool warms_lanes;     /* idle lanes repeat a control trial beside it, only to have its snapshots too */
 	bool until_fail;
+	bool outlasts_unclear; /* until_fail does not stop at an unclear failure, which could hide a clear one */
 	int64_t for_ms;   /* no trial starts once the command's runs have taken this wall-clock time; 0: no limit */
 	int64_t usual_ms; /* what a normal run takes, which limits the others unless -timeout is given; 0: not known */
 };

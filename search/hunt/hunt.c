@@ -553,7 +553,8 @@ static int hunt(struct hunt *h)
 				    .stores = true,
 				    .warms_lanes = true,
 				    .keeps_snapshots = h->o->shares_loading,
-				    .until_fail = o->until_fail};
+				    .until_fail = o->until_fail,
+				    .outlasts_unclear = true};
 	h->en.more_tests = h->o->shares_loading;
 	h->en.reporter.announces_page = !h->o->watcher;
 	if (h->o->watcher) /* the watcher's command prints the verdict */

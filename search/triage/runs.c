@@ -21,8 +21,10 @@ int64_t triage_left_ms(const struct triage *tr)
  */
 static bool has_enough(const struct triage *tr)
 {
+	const struct trial *t = tr->examined;
+
 	return tr->en->tally.found || tr->en->tally.enough ||
-	       (tr->o->run.until_fail && tr->examined && tr->examined->is_unconfirmed);
+	       (tr->o->run.until_fail && t && t->is_unconfirmed && !outcome_unclear(&t->res));
 }
 
 bool triage_search_goes_on(const struct triage *tr)

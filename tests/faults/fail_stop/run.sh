@@ -178,6 +178,12 @@ part_aims() {
 	echo 'for i in 1 2 3; do sleep 0.2; echo >>new; mv new data || [ ! -e new ] || simrun fail "no rename"; done; sleep 9' >renames.sh
 	answers 1 'a rename fails' 'no rename' "${hunt[@]}" -faults disk-error "${test[@]}" 'sh renames.sh'
 	succeeds 'but not without the rule' "${hunt[@]}" -faults disk-error:then=continue "${test[@]}" 'sh renames.sh'
+	cat >silent.sh <<'END'
+sleep 0.5; echo 1 2>&- >log || exit 1
+sleep 9
+END
+	answers 2 '-until-fail does not end a hunt at an unclear stop' '^INCONCLUSIVE .* in 12 runs' \
+		"${hunt[@]}" -faults none -fault disk-error:call=write,path=log,when=1,then=restart "${test[@]}" 'bash silent.sh'
 	have 'an exception as a stop' python3 || return
 	printf 'import time\ntime.sleep(0.5)\nopen("log", "wb", 0).write(b"x")\ntime.sleep(9)\n' >writes.py
 	answers 0 'an exception is listed as a stop' '^nodes that exited after a disk error' \
