@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* The Job repeats a shard up to RETRIES times if it is killed or exits with 125. */
 enum { RETRIES = 3, RESTRICTED_ID = 1000 };
 
 #define CONTAINER "simrun"

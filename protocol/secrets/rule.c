@@ -20,6 +20,7 @@
 #define ENDS_VALUE " \t\r\n\"'`\\<>"
 
 enum { SHORTEST_DISTINCTIVE = 6, LONGEST_WORD = 11, SHORTEST_TOKEN = 20, LONGEST_COUNT = 3, KEY_LINE = 40 };
+/* A labelled constant in source code is a secret only if it has letters, digits and SHORTEST_GENERATED characters. */
 enum { SHORTEST_GENERATED = 8, SHORTEST_KEY = 16, LONGEST_LOGIN = 256, LONGEST_PORT = 5 };
 
 /* ---- words ---- */
