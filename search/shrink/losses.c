@@ -103,19 +103,30 @@ bool loss_is_chosen(const json_t *op, const struct fault_spec *fault)
 	return found;
 }
 
-bool loss_follows_crash_at_sync(const json_t *op, const struct plan *plan)
+/* Returns whether a fault of this kind hit the operation's node at a later sync of its file. */
+static bool is_hit_at_sync(const json_t *op, const struct plan *plan, const char *kind)
 {
 	const char *slash = strrchr(json_text_at(op, "path"), '/');
 
 	plan_each(entry, plan) {
 		const struct fault_spec *f = &entry->spec;
 
-		if (!strcmp(f->kind->name, "crash") && f->calls && strstr(f->calls, "sync") && f->path && slash &&
+		if (!strcmp(f->kind->name, kind) && f->calls && strstr(f->calls, "sync") && f->path && slash &&
 		    fnmatch(f->path, slash + 1, 0) == 0 && plan_fired_at(entry) >= json_number_at(op, "at_ns") &&
 		    !strcmp(plan_target(entry) ?: "", json_text_at(op, "node")))
 			return true;
 	}
 	return false;
+}
+
+bool loss_follows_crash_at_sync(const json_t *op, const struct plan *plan)
+{
+	return is_hit_at_sync(op, plan, "crash");
+}
+
+bool loss_is_at_own_sync(const json_t *op, const struct plan *plan)
+{
+	return is_hit_at_sync(op, plan, "power");
 }
 
 bool is_plain_power_loss(const struct fault_spec *fault)

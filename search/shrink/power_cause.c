@@ -182,6 +182,18 @@ static void correct_culprits(struct explanation *x)
 }
 
 /*
+ * Returns the iterator of the first culprit that the program was not about to sync, or else of the first one. If a
+ * failure needs several losses, a sync of any of them prevents it, but the program may have all the others already.
+ */
+static void *likeliest_culprit(const struct explanation *x)
+{
+	for (void *it = json_object_iter(x->culprits); it; it = json_object_iter_next(x->culprits, it))
+		if (!loss_is_at_own_sync(json_object_iter_value(it), x->s->best.plan))
+			return it;
+	return json_object_iter(x->culprits);
+}
+
+/*
  * Finds the -durable rules that remove the failure, and stores the result of the run with them in x->with_remedy. The
  * failure needs all the lost operations that shrinking has left, so it starts with the rule for one of them. If a
  * random policy chooses the losses, it takes the rules for all, because any sync changes the policy's choices, and a
@@ -189,7 +201,7 @@ static void correct_culprits(struct explanation *x)
  */
 static void prove_remedy(struct explanation *x)
 {
-	void *first = json_object_iter(x->culprits);
+	void *first = likeliest_culprit(x);
 	json_t *losses;
 
 	if (x->is_random) {

@@ -58,4 +58,19 @@ exits 1 'an early acknowledgement: the run fails' simrun -q -seed 1 -sched fifo 
 exits 1 'an early acknowledgement: it is shrunk' simrun shrink seed-1
 silent 'the recovery, which syncs, is not blamed' 'after the restart'
 equal 'the sync after the write is' "$(cause '[.remedy.durable, .proved]')" '[["write:./log"],true]'
+
+# Two nodes keep a copy each. The power fails just as the first syncs its copy, and the second has no sync at all.
+cat >copies.sh <<'END'
+: >first; : >second
+SIMRUN_NODE=a sh -c '[ -e a ] || { : >a && sync && echo 1 >first && cat first && sync first; }; exec sleep 99' |
+	{ read -r line && : >seen; cat; } &
+SIMRUN_NODE=b sh -c 'sleep 0.1; [ -e b ] || { : >b && sync && echo 1 >second; }; exec sleep 99' &
+sleep 0.15
+[ -e seen ] && [ -s second ] || exit 0
+sleep 2
+[ -s first ] || [ -s second ] || simrun fail 'both copies are lost'
+END
+explain 'two losses' -fault power:node=a,call=fsync,path=first,downtime=1ms,lose=write:first \
+	-fault power:node=b,at=1s,downtime=1ms,lose=write:second sh copies.sh
+says 'the find advises the sync that the program lacks' '^  fix: +fsync .second.$'
 done_testing
