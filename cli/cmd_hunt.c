@@ -68,7 +68,7 @@ static const struct option own_options[] = {
 	 .help = "stop at the first run in which a process prints a matching\nline; other failures do not stop the hunt"},
 	{"max-failures", .help = "stop after this many failed runs"},
 	{"faults", .help = "narrow or widen the kinds of fault, as in crash,partition or\n"
-			   "+fsync-error; also driver, exempt=NODE, max_down=N"},
+			   "+bit-rot; also driver, exempt=NODE, max_down=N"},
 	{"preempt", .help = "preempt threads in every run; default: in some runs"},
 	{"disk", .help = "the nodes' file system; default: posix in most runs, because\n"
 			 "it can lose all that ext4 can"},

@@ -9,6 +9,7 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 int64_t fault_scope_outage_ns(const struct plan_entry *entry, const struct run_result *res, const struct observed *run)
 {
@@ -192,6 +193,22 @@ static void describe_full_disk(const struct fault_scope *s, const struct profile
 		strvec_add(&out->untested, "a full disk (-faults +disk-full)");
 }
 
+/* Names the harsher forms of the disk faults that had an effect, because a hunt injects those only on request. */
+static void describe_harsher_forms(const struct fault_scope *s, const struct fault_config *options,
+				   struct hunt_scope *out)
+{
+	const unsigned sync = kind_named("fsync-error"), full = kind_named("disk-full");
+	const int until = fault_param_index(&fault_kinds[full], "until", strlen("until"));
+
+	ENSURE(until >= 0);
+	if (s->tally.kind[sync].effective && !options->kind[sync].on)
+		strvec_add(&out->untested,
+			   "a recovery that still sees the pages of a failed sync (-faults +fsync-error)");
+	if (s->tally.kind[full].effective && !options->kind[full].param[until].set)
+		strvec_add(&out->untested,
+			   "a disk that stays full until the node frees space (-faults +disk-full:until=freed)");
+}
+
 static void describe_given(const struct fault_scope *s, const struct plan *given, struct hunt_scope *out)
 {
 	struct buf list = {0};
@@ -307,6 +324,7 @@ void fault_scope_describe(const struct fault_scope *s, const struct profile *p, 
 	describe_kinds(s, p, o, out);
 	describe_optional(s, p, bad_disks, out);
 	describe_full_disk(s, p, out);
+	describe_harsher_forms(s, &o->faults, out);
 	describe_optional(s, p, shortages, out);
 	if (!by_preset)
 		describe_left_out(&o->faults, out);

@@ -161,7 +161,8 @@ has_errors() { # HUNT_ARGUMENT...
 part_defaults() {
 	answers 0 'a default hunt counts the stops' 'exits after a disk error, .*: [1-9]' simrun hunt -fault-counts -j 1 -seed 1 -runs 30 sh load.sh exit
 	says 'and lists their messages' '^  db \| (giving up|cannot )'
-	says_text 'of the faults of disks, only corruption is left out' '  corruption (as with -faults +bit-rot)'
+	says_text 'of the kinds of disk faults, only corruption is left out' '  corruption (as with -faults +bit-rot)'
+	says 'and the form of a full disk that lasts' '^  a disk that stays full .*until=freed'
 	says 'also on its page' 'stop after a disk error, in [0-9]+ runs?: <code>' .simrun/passed.html
 	equal 'a quiet period is enough' "$(has_errors bash script.sh exit)" '0 1'
 	equal 'a test without one gets no errors' "$(has_errors bash script.sh exit :)" '0 0'
