@@ -18,6 +18,8 @@ void reporter_add_auto_nodes(const struct reporter *r, struct buf *out);
 void reporter_pass_warnings(const struct reporter *r, struct console_text *out);
 /* Appends the short text of a passing hunt: what it survived, explored and left untested, and the next step. */
 void reporter_pass_brief(const struct reporter *r, struct console_text *out);
+/* Appends how far a hunt had got when it was interrupted without a failure, and names its page. */
+void reporter_interrupted_brief(const struct reporter *r, struct console_text *out);
 /* Appends the lists of a passing hunt's long text, such as uncovered lines and rare output. */
 void reporter_pass_lists(const struct reporter *r, struct console_text *out);
 /* Appends the notes of a passing hunt, and the command that it suggests next. */

@@ -63,6 +63,9 @@ static void add_survived(const struct reporter *r, struct console_text *out)
 	if (r->pass.switch_runs)
 		buf_addf(&text, "%s%" PRIu64 " run%s with forced thread switches", text.len ? ", " : "",
 			 r->pass.switch_runs, r->pass.switch_runs == 1 ? "" : "s");
+	if (r->pass.aged_runs)
+		buf_addf(&text, "%s%" PRIu64 " run%s with an aged store", text.len ? ", " : "", r->pass.aged_runs,
+			 r->pass.aged_runs == 1 ? "" : "s");
 	outages_text(&r->reach.outages, text.len ? "; " : "", &text);
 	if (text.len)
 		console_add(out, ROW("survived:"), "%s", text.data);
@@ -146,6 +149,17 @@ void reporter_pass_brief(const struct reporter *r, struct console_text *out)
 	console_append(out, &tail);
 	console_clear(&head);
 	console_clear(&tail);
+}
+
+void reporter_interrupted_brief(const struct reporter *r, struct console_text *out)
+{
+	const struct explored explored = reach_explored(&r->reach, &r->pass.explored);
+
+	reporter_pass_warnings(r, out);
+	explored_text(&explored, EXPLORED_ROWS, out);
+	unreached_text(&r->reach.unreached, UNREACHED_NAMED, out);
+	if (r->live_page.path)
+		console_add(out, FORM("report:"), "%s", r->live_page.path);
 }
 
 void reporter_pass_advice(const struct reporter *r, struct console_text *out)

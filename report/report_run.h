@@ -37,6 +37,7 @@ struct pass_facts {
 	struct explored explored;    /* struct reach has the row of the source lines */
 	const char *outage;          /* the entry of the document's `tested` with the longest outage; or NULL */
 	uint64_t switch_runs;        /* that had thread switches */
+	uint64_t aged_runs;          /* that had an aged store */
 	struct strvec blocked;       /* the untested things that only a change of the test can reach */
 	struct strvec notes;         /* sentences that even the short form shows */
 	struct buf next_command;

@@ -197,6 +197,8 @@ static void describe_hunt(struct reporter *r, const struct tally *tally)
 		reporter_pass_brief(r, &part[PART_BRIEF]);
 	}
 	describe_runs(r, tally);
+	if (tally->signal && tally->done && !tally_bad(tally) && r->announces_page)
+		reporter_interrupted_brief(r, &part[PART_NOTES]);
 	if ((tally->signal || tally->worst == STATUS_HARNESS) && !tally_bad(tally))
 		mark_unfinished(&r->document, "a signal or an error has ended the hunt");
 }

@@ -22,6 +22,7 @@ struct hunt_scope {
 	const char *blocked;            /* the entry of `untested` that shows a flaw of the test itself; or NULL */
 	struct explored explored;
 	uint64_t switch_runs; /* the number of runs with thread switches */
+	uint64_t aged_runs;   /* the number of runs with an aged store */
 };
 
 /* How pressing a generator's next choice is. draw.c multiplies the generator's weight by a factor for each level. */

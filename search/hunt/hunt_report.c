@@ -162,6 +162,7 @@ static void describe_search(struct hunt *h, struct reporter *r, struct buf *out)
 	r->pass.outage = scope.outage;
 	r->pass.explored = scope.explored;
 	r->pass.switch_runs = scope.switch_runs;
+	r->pass.aged_runs = scope.aged_runs;
 	if (verbose || !tally_bad(tally)) {
 		add_phrases(lists, "tested", &scope.tested);
 		add_phrases(lists, "not tested", &scope.untested);

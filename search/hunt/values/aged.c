@@ -408,6 +408,7 @@ static void describe_search(const struct aged *a, enum step step, struct hunt_sc
 		    own->runs, own->age.classes, own->age.classes == 1 ? "" : "s", own->age.last);
 	free(text);
 	json_decref(variables);
+	scope->aged_runs += own->runs;
 }
 
 void aged_conclude(struct aged *a, struct hunt_scope *scope)

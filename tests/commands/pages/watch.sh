@@ -82,6 +82,7 @@ two_hunts() {
 	says 'which ends with its verdict' '>FAIL</span></h1>' .simrun/.live-2.html
 	end_with TERM $first
 	says 'the first was interrupted' '<b>interrupted after ' .simrun/.live.html
+	says 'and names its page' '^report: .simrun/.live.html$' "$work/first"
 	equal 'which is no pass in JUnit either' "$(junit_errors r.xml)" "['unfinished']"
 	equal 'nor in -finds' "$(jq .unfinished r.json)" true
 }
