@@ -1,7 +1,10 @@
 /* A loss of power of one node: what the model decides is carried out, and told in words that a maintainer can check. */
 #include "tracer/disk/disk_int.h"
 
+#include "base/map.h"
 #include "base/mem.h"
+#include "base/mix.h"
+#include "base/parse/json_get.h"
 #include "kernel/node.h"
 #include "run/result/trace/events.h"
 #include "tracer/core/host_signals.h"
@@ -109,14 +112,28 @@ static void add_line(struct buf *to, const json_t *j)
 	free(text);
 }
 
+/*
+ * Returns whether the results list the operation `j`, after `listed` others. Beyond TOLD_MAX they have only the first of
+ * each sort on each path, because a find can blame only a listed operation. `seen` has the sorts and paths so far.
+ */
+static bool is_told(const json_t *j, size_t listed, struct map *seen)
+{
+	const uint64_t key = mix_text(mix_text(0, json_text_at(j, "path")), json_text_at(j, "what"));
+	const bool is_first = !map_get(seen, key);
+
+	map_put(seen, key, seen);
+	return listed < (size_t)(is_first ? 2 * TOLD_MAX : TOLD_MAX);
+}
+
 /* The list. Before names are set back: paths are those that the node knew. */
 static json_t *losses_json(struct disks *d, struct disk_crash *c, const struct power_loss *p, bool too_many)
 {
 	json_t *list = json_array(), **listed = xnewn(json_t *, c->nloss + 1);
+	struct map seen = {0};
 
 	for (size_t i = 0; i < c->nloss; i++) {
 		json_t *j = fate_text(&c->loss[i]) ? loss_json(d, &c->loss[i]) : NULL;
-		if (j && json_array_size(list) < TOLD_MAX) {
+		if (j && is_told(j, json_array_size(list), &seen)) {
 			json_array_append(list, j);
 			listed[i] = c->loss[i].fate != DISK_KEPT && !p->back_ns ? j : NULL;
 		}
@@ -129,6 +146,7 @@ static json_t *losses_json(struct disks *d, struct disk_crash *c, const struct p
 	}
 	disk_classify(d, c, p->node, listed);
 	free(listed);
+	map_clear(&seen);
 	return list;
 }
 
@@ -156,8 +174,9 @@ static void tell(struct disks *d, struct disk_crash *c, struct power_loss *p)
 	json_object_set_new(j, "lost", json_integer(p->lost));
 	json_object_set_new(j, "torn", json_integer(p->torn));
 	json_object_set_new(j, "operations", losses_json(d, c, p, n > TOLD_MAX));
-	if (n > TOLD_MAX)
-		json_object_set_new(j, "more", json_integer((json_int_t)(n - TOLD_MAX)));
+	n -= json_array_size(json_object_get(j, "operations"));
+	if (n)
+		json_object_set_new(j, "more", json_integer((json_int_t)n));
 	add_line(&d->s->res->disks, j);
 	json_decref(j);
 	if (p->back_ns)

@@ -73,4 +73,19 @@ END
 explain 'two losses' -fault power:node=a,call=fsync,path=first,downtime=1ms,lose=write:first \
 	-fault power:node=b,at=1s,downtime=1ms,lose=write:second sh copies.sh
 says 'the find advises the sync that the program lacks' '^  fix: +fsync .second.$'
+
+# The write that matters comes after more lost writes than the results list.
+cat >many.sh <<'END'
+: >index; : >map
+SIMRUN_NODE=db bash -c '[ -e begun ] || { : >begun && sync; for i in {1..2100}; do echo $i; done >>index; echo 1 >>map; }
+	exec sleep 99' &
+sleep 0.9
+[ -s map ] || exit 0
+sleep 1
+[ -s map ] || simrun fail 'the map is lost'
+END
+explain 'many losses' -fault power:node=db,at=1s,downtime=1ms,policy=all-lost sh many.sh
+says 'the find advises a sync of the last file' '^  fix: +fsync .map.$'
+equal 'whose write the first run lists too' \
+	"$(jq -c '.power_losses[0] | [(.operations[-1].path | endswith("map")), .more]' .simrun/seed-1/result.json)" '[true,100]'
 done_testing
