@@ -568,6 +568,8 @@ static void show_file_systems(const struct explanation *x, struct cause *cause)
 				   : is_avoided(x->on[profile])  ? &avoiding
 								 : &untried;
 
+		if (list == &untried && profile == DISK_EXT4 && x->s->needs_posix) /* pass_disk() has tried it */
+			continue;
 		buf_addf(list, "%s%s", list->len ? ", " : "", disk_profile_name(profile));
 	}
 	cause_show(cause, PART_SCOPE, "reproduced on %s%s%s%s%s%s%s",
