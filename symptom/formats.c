@@ -155,6 +155,13 @@ bool formats_last_report(const struct printed *p, size_t last_lines, struct symp
 	return false;
 }
 
+bool formats_follows_reason(const char *line)
+{
+	return text_matches(line, "^Crash dump is being written to: ", NULL) || /* Erlang */
+	       text_matches(line, "\\[MY-[0-9]+\\] \\[Server\\] (Aborting$|MySQL Server - end|.*: Shutdown complete)",
+			    NULL);
+}
+
 size_t formats_logged_exception(const struct printed *p)
 {
 	enum { LINES_AFTER = 3 };

@@ -16,6 +16,8 @@ bool formats_uncaught(const struct printed *stderr_text, int status, bool asked_
 bool formats_last_report(const struct printed *p, size_t last_lines, struct symptom *out);
 /* The line that names an exception whose stack trace a program has logged just before its last lines; or p->n. */
 size_t formats_logged_exception(const struct printed *p);
+/* Returns whether a runtime or server prints this line after the reason for its exit, whatever that reason is. */
+bool formats_follows_reason(const char *line);
 /* A stack trace of Java or Node.js that the program has printed itself, and with which the output ends. */
 bool formats_final_trace(const struct printed *p, struct symptom *out);
 /* The first report of any runtime that begins within a few lines after line `from`. */

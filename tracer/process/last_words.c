@@ -322,6 +322,27 @@ static void show_line_before_fragment(const struct proc *p, struct symptom *symp
 	printed_clear(&recent);
 }
 
+/* Takes the last words from the line with the reason, if the runtime has printed a closing line after that. */
+static void skip_closing_line(const struct proc *p, struct symptom *symptom)
+{
+	const struct symptom then = *symptom;
+	struct printed recent;
+
+	if (!formats_follows_reason(symptom->message))
+		return;
+	printed_split(&recent, proc_host(p)->recent_text.data, proc_host(p)->recent_text.len);
+	for (size_t i = recent.n; i-- > 0;) {
+		const char *line = printed_at(&recent, i);
+
+		if (text_matches(line, "[[:alpha:]]", NULL) && !formats_follows_reason(line)) {
+			SYMPTOM_SET(symptom->message, line_message(line));
+			former_note_reading(symptom, &then, false);
+			break;
+		}
+	}
+	printed_clear(&recent);
+}
+
 static struct symptom own_symptom(const struct proc *p, bool asked_to_end)
 {
 	struct symptom symptom;
@@ -333,6 +354,7 @@ static struct symptom own_symptom(const struct proc *p, bool asked_to_end)
 	    !formats_uncaught(&text, WEXITSTATUS(p->exit_status), asked_to_end, &symptom)) {
 		symptom = (struct symptom){.source = SYMPTOM_LAST_WORDS};
 		quote_recent(p, &symptom);
+		skip_closing_line(p, &symptom);
 		show_line_before_fragment(p, &symptom);
 	} else {
 		untangle(p, WEXITSTATUS(p->exit_status), &symptom);

@@ -105,6 +105,11 @@ headings() {
 		./daemon exit $'no space\n' +2027-01-01T0
 	ending "or the driver's" 'the driver exited with status 101: no space' ./daemon exit $'no space\n' +2027-01-0
 	ending 'words need no newline' 'the driver exited with status 101: no space' ./daemon exit $'started\n' 'no space'
+	ending "Erlang's last line is no reason" 'db exited with status 101: no space' sh -c 'SIMRUN_NODE=db "$@" || exit 1' sh \
+		./daemon exit $'no space\r\n' $'\r\nCrash dump is being written to: erl_crash.dump...done\r\n'
+	ending "nor are MySQL's" 'db exited with status 101: no space' sh -c 'SIMRUN_NODE=db "$@" || exit 1' sh \
+		./daemon exit $'no space\n' $'[ERROR] [MY-010119] [Server] Aborting\n' \
+		$'[System] [MY-015016] [Server] MySQL Server - end.\n'
 }
 
 stuck
