@@ -159,7 +159,7 @@ void reporter_interrupted_brief(const struct reporter *r, struct console_text *o
 	explored_text(&explored, EXPLORED_ROWS, out);
 	unreached_text(&r->reach.unreached, UNREACHED_NAMED, out);
 	if (r->live_page.path)
-		console_add(out, FORM("report:"), "%s", r->live_page.path);
+		console_say(out, "report: %s", r->live_page.path);
 }
 
 void reporter_pass_advice(const struct reporter *r, struct console_text *out)
