@@ -691,6 +691,7 @@ static void read_pins(struct finds *pins, const char *dir)
 static bool look_alike(const struct find *a, const struct find *b)
 {
 	static const char *const sets[] = {
+		"*/chroma/@(empty-map|half-saved).*",               /* only the file of the crash differs */
 		"*/isync/@(doubled|old-state).*",                   /* one glob of lose= covers both files */
 		"*/pebble/@(lost-marker|manifest-name).*",          /* one rule of -durable fixes both */
 		"*/rclone/@(empty-listing|empty-lock|no-backup).*", /* only the time of a restart differs */
