@@ -1,31 +1,13 @@
 /* Explains the power losses of the smallest run: names the missing sync, proves it, and tries the file systems. */
 #include "base/parse/json_get.h"
 #include "base/mem.h"
-#include "base/parse/prefix.h"
-#include "base/text.h"
 #include "fsfaults/crash.h"
 #include "fsfaults/selector.h"
 #include "run/result.h"
-#include "search/shrink/sync_trials.h"
+#include "search/shrink/explanation.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-enum { CLASSES_SHOWN = 4 };
-
-struct explanation {
-	struct shrinker *s;
-	/* Maps each class of lost operations that matters to one operation of it, whose "count" is their number. */
-	json_t *culprits;
-	json_t *needed;          /* the same for the classes that the remedy makes durable */
-	bool is_random;          /* a policy chooses what is lost, because lose= did not give the failure */
-	enum disk_profile disk;  /* the file system of the runs with the remedy */
-	bool has_budget;         /* the budget allowed a run with the remedy */
-	bool blames_no_recovery; /* runs have shown that a sync after a restart is not the fix */
-	enum probe_result with_remedy;
-	struct neighbour_results neighbours;
-	enum probe_result on[DISK_PROFILES];
-};
 
 /*
  * Returns whether `op` is more likely to have caused the failure than `shown`, an older operation of the same sort on
@@ -64,33 +46,6 @@ static void add_to_class(const struct explanation *x, json_t *classes, const jso
 
 /* ---- the remedy ---- */
 
-static int by_text(const void *a, const void *b)
-{
-	return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
-/*
- * Returns a new remedy with a -durable rule for each key of `classes`. A key names a sort of disk operation and its
- * files, as in "write:log". Each rule makes the sync that loss_say() advises. The rules are sorted, so that their order
- * does not depend on the run.
- */
-static json_t *remedy_for(json_t *classes)
-{
-	struct strvec names = {0};
-	json_t *rules = json_array();
-
-	for (void *it = json_object_iter(classes); it; it = json_object_iter_next(classes, it))
-		strvec_addf(&names, "%s%s",
-			    loss_needs_sync_in_recovery(json_object_iter_value(it)) ? DURABLE_AT_RESTART : "",
-			    json_object_iter_key(it));
-	if (names.n)
-		qsort(names.v, names.n, sizeof *names.v, by_text);
-	for (size_t i = 0; i < names.n; i++)
-		json_array_append_new(rules, json_string(names.v[i]));
-	strvec_clear(&names);
-	return json_pack("{s:o}", "durable", rules);
-}
-
 /*
  * Returns a copy of the best run with -durable rules that sync the disk operations in x->needed. With `all_lost`, each
  * power loss discards all that it can.
@@ -100,7 +55,7 @@ static struct candidate remedied(const struct explanation *x, bool all_lost)
 	struct candidate c = shrinker_copy(x->s);
 
 	c.cfg.disk = x->disk;
-	shrinker_add_remedy(x->s, shrinker_hold(x->s, remedy_for(x->needed)), &c);
+	shrinker_add_remedy(x->s, shrinker_hold(x->s, remedy_for_classes(x->needed)), &c);
 	plan_each(entry, c.plan)
 		if (all_lost && is_plain_power_loss(&entry->spec))
 			set_plain_state(&entry->spec, EVERYTHING_LOST);
@@ -112,11 +67,6 @@ static enum probe_result with_remedy(const struct explanation *x, bool all_lost,
 	const struct candidate c = remedied(x, all_lost);
 
 	return probe_candidate(x->s, &c, losses);
-}
-
-static bool is_avoided(enum probe_result outcome)
-{
-	return outcome == PASSES || outcome == RECOVERS || outcome == FAILS_OTHERWISE;
 }
 
 /*
@@ -241,8 +191,9 @@ static void choose_and_prove_remedy(struct explanation *x)
 		if (!loss_needs_sync_in_recovery(op))
 			continue;
 		blames_recovery = true;
-		needs_recovery = needs_recovery && !x->s->tear_needs_no_sync &&
-				 !fails_without_recovery(x->s, op, shrinker_hold(x->s, remedy_for(x->culprits)));
+		needs_recovery =
+			needs_recovery && !x->s->tear_needs_no_sync &&
+			!fails_without_recovery(x->s, op, shrinker_hold(x->s, remedy_for_classes(x->culprits)));
 	}
 	if (!needs_recovery)
 		stop_blaming_recovery(x);
@@ -394,228 +345,6 @@ static void take_stacks(struct explanation *x)
 	json_decref(losses);
 }
 
-/* ---- the sentences ---- */
-
-static bool needs_posix(const json_t *op)
-{
-	return json_object_get(op, "needs_posix");
-}
-
-static bool has_several_culprits(const struct shrinker *s)
-{
-	size_t next = 0;
-
-	power_culprit(s, &next);
-	return power_culprit(s, &next) != NULL;
-}
-
-static void say_operations(const struct explanation *x, struct cause *cause, bool sync_helps)
-{
-	const char *class;
-	json_t *op;
-	size_t shown = 0, untested = 0;
-
-	/* The first few of many are mostly harmless, and a reader would take them for the cause. */
-	if (json_object_size(x->culprits) > CLASSES_SHOWN && (x->is_random || !x->s->fewest_losses)) {
-		cause_say_as(
-			cause, PART_CAUSE,
-			"%zu kinds of operation were lost, which " CAUSE_FILE " lists; which matter is not known%s",
-			json_object_size(x->culprits), x->s->fewest_losses ? "" : "; shrink the run again to find out");
-		return;
-	}
-	json_object_foreach(x->culprits, class, op) if (shown++ < CLASSES_SHOWN)
-		loss_say(cause, shown > 1 ? "and " : "", op, sync_helps && json_object_get(x->needed, class));
-	json_object_foreach(x->needed, class, op)
-	{
-		if (json_object_get(op, "untested"))
-			untested++;
-		else if (!json_object_get(x->culprits, class) && shown++ < CLASSES_SHOWN)
-			loss_say(cause,
-				 needs_posix(op) ? "on posix it can also fail because " : "it can also fail because ",
-				 op, true);
-	}
-	if (shown > CLASSES_SHOWN)
-		cause_say_as(cause, PART_CAUSE, "and %zu more kinds of operation, which " CAUSE_FILE " lists",
-			     shown - CLASSES_SHOWN);
-	if (untested) {
-		cause_say(cause, "%zu of the rules below may not be needed; shrink the run again to find out",
-			  untested);
-		cause_show(
-			cause, PART_NOTE,
-			"simrun also synced %zu other kind%s of operation; shrink the run again to see if that matters",
-			untested, untested == 1 ? "" : "s");
-	}
-	if (!has_several_culprits(x->s))
-		return;
-	if (!x->s->fewest_losses)
-		cause_say_as(cause, PART_NOTE,
-			     "not all of these operations may matter; shrink the run again to find the fewest");
-	else if (x->is_random)
-		cause_say_as(cause, PART_NOTE,
-			     "not all of these operations may matter: lose= cannot describe this state of the disk");
-}
-
-static void say_proof(const struct explanation *x, struct cause *cause)
-{
-	const char *syncs = !is_avoided(x->with_remedy)       ? "a sync"
-			    : json_object_size(x->needed) > 1 ? "these syncs"
-							      : "this sync";
-	static const char *const results[] = {
-		[NOT_RUN] = "not proved: no run got a verdict with",
-		[FAILS_ALIKE] = "no sync is known to help: it also fails with",
-		[PASSES] = "passes with",
-		[RECOVERS] = "has too few operations for a pass, but does not fail with",
-		[FAILS_OTHERWISE] = "fails in another way with",
-	};
-	json_t *remedy = remedy_for(x->needed);
-	const json_t *rules = json_object_get(remedy, "durable");
-	struct buf options = {0}, key = {0};
-
-	for (size_t i = 0; i < json_array_size(rules); i++) {
-		const char *rule = json_string_value(json_array_get(rules, i));
-		const char *class = text_after(rule, DURABLE_AT_RESTART) ?: rule;
-
-		buf_adds(&options, " -durable ");
-		shell_quote(&options, rule);
-		/* A run on ext4 must get the same key. */
-		if (is_avoided(x->with_remedy) && !needs_posix(json_object_get(x->needed, class)))
-			strvec_add(&cause->places, class);
-	}
-	if (cause->places.n)
-		qsort(cause->places.v, cause->places.n, sizeof *cause->places.v, by_text);
-	for (size_t i = 0; i < cause->places.n; i++)
-		buf_addf(&key, "%s %s", i ? "" : "durable", cause->places.v[i]);
-	if (x->s->tear_needs_no_sync && x->has_budget && is_avoided(x->with_remedy))
-		buf_adds(&options, " (unlike a sync, that also prevents tearing)");
-	cause_say(cause, "%s%s",
-		  x->has_budget ? results[x->with_remedy] : "not proved: the shrink ended before a run with",
-		  options.data);
-	cause->proved = x->with_remedy == PASSES;
-	cause->is_unverified = cause->proved && !x->s->tear_needs_no_sync && !neighbours_pass(&x->neighbours);
-	if (cause->is_unverified)
-		neighbours_say_doubt(cause, &x->neighbours, syncs);
-	else
-		loss_show_proof(cause, x->with_remedy, syncs, x->has_budget, x->s->tear_needs_no_sync);
-	if (is_avoided(x->with_remedy)) {
-		cause->remedy = json_incref(remedy);
-		cause->key = xstrdup(key.data);
-	}
-	json_decref(remedy);
-	buf_clear(&options);
-	buf_clear(&key);
-}
-
-/*
- * Appends a list such as "ext4, xfs and posix" of the file systems on which the run fails, or with `failing` false, of
- * those on which it does not. Returns their names as a new array.
- */
-static json_t *add_file_systems(const struct explanation *x, bool failing, const char *last_word, struct buf *out)
-{
-	json_t *names = json_array();
-
-	for (enum disk_profile profile = 0; profile < DISK_PROFILES; profile++)
-		if (failing ? x->on[profile] == FAILS_ALIKE : is_avoided(x->on[profile]))
-			json_array_append_new(names, json_string(disk_profile_name(profile)));
-	for (size_t i = 0, n = json_array_size(names); i < n; i++)
-		buf_addf(out, "%s%s",
-			 !i          ? ""
-			 : i + 1 < n ? ", "
-				     : last_word,
-			 json_string_value(json_array_get(names, i)));
-	return names;
-}
-
-static bool has_restart_after(const struct shrinker *s, const json_t *op)
-{
-	const char *node = json_text_at(op, "node");
-	const int64_t lost_ns = json_number_at(op, "lost_ns");
-
-	for (size_t i = 0; i < json_array_size(s->rounds); i++) {
-		const json_t *round = json_array_get(s->rounds, i);
-
-		if (!strcmp(json_text_at(round, "node"), node) && json_number_at(round, "at_ns") > lost_ns)
-			return true;
-	}
-	plan_each(entry, s->best.plan) {
-		const char *target = plan_target(entry);
-
-		if (fault_kind_has(entry->spec.kind, "downtime") && plan_fired_at(entry) > lost_ns &&
-		    (!target || !strcmp(target, node)))
-			return true;
-	}
-	return false;
-}
-
-/*
- * Returns whether the lost operation may matter only because the node then creates its file again, and a later restart
- * interrupts that. pass_before_sync() cannot always show this: it tries one point, and no fault fires during set-up.
- */
-static bool may_only_repeat_creation(const struct explanation *x)
-{
-	const json_t *op = json_object_iter_value(json_object_iter(x->culprits));
-
-	return x->s->fewest_faults && json_object_size(x->culprits) == 1 &&
-	       !strcmp(json_text_at(op, "selector"), "create") && has_restart_after(x->s, op);
-}
-
-/* Says which of the real file systems show the failure. The strict model of POSIX is named only if none does. */
-static void show_file_systems(const struct explanation *x, struct cause *cause)
-{
-	struct buf failing = {0}, avoiding = {0}, untried = {0};
-
-	for (enum disk_profile profile = 0; profile < DISK_POSIX; profile++) {
-		struct buf *list = x->on[profile] == FAILS_ALIKE ? &failing
-				   : is_avoided(x->on[profile])  ? &avoiding
-								 : &untried;
-
-		if (list == &untried && profile == DISK_EXT4 && x->s->needs_posix) /* pass_disk() has tried it */
-			continue;
-		buf_addf(list, "%s%s", list->len ? ", " : "", disk_profile_name(profile));
-	}
-	cause_show(cause, PART_SCOPE, "reproduced on %s%s%s%s%s%s%s",
-		   failing.len ? "simulated " : "a simulated file system that guarantees no more than POSIX",
-		   failing.len ? failing.data : "", avoiding.len ? "; this power loss does not cause it on " : "",
-		   avoiding.len ? avoiding.data : "", untried.len ? "; simrun has not yet tried its models of " : "",
-		   untried.len ? untried.data : "",
-		   cause->needs_posix ? "; to ignore such failures, add -disk ext4" : "");
-	buf_clear(&failing);
-	buf_clear(&avoiding);
-	buf_clear(&untried);
-}
-
-static void say_file_systems(const struct explanation *x, struct cause *cause)
-{
-	struct buf failing = {0}, others = {0};
-	json_t *possible = add_file_systems(x, true, " and ", &failing);
-	json_t *not_seen = add_file_systems(x, false, " or ", &others);
-
-	cause->needs_posix =
-		json_array_size(possible) == 1 && is_avoided(x->on[DISK_EXT4]) && !may_only_repeat_creation(x);
-	loss_say_scope(cause, failing.data, others.len ? others.data : NULL, json_array_size(possible) < DISK_PROFILES);
-	show_file_systems(x, cause);
-	if (may_only_repeat_creation(x))
-		cause_say_as(
-			cause, PART_SCOPE,
-			"a restart follows this loss, so a crash during the first creation may be enough, on any file system");
-	json_object_set_new(cause->details, "possible_on", possible);
-	json_object_set_new(cause->details, "not_seen_on", not_seen);
-	buf_clear(&failing);
-	buf_clear(&others);
-}
-
-static struct cause *add_cause(const struct explanation *x, const char *kind)
-{
-	struct cause *cause = causes_add(&x->s->causes, kind);
-	json_t *ops = json_array(), *all = json_copy(x->needed), *op;
-	const char *class;
-
-	json_object_update(all, x->culprits);
-	json_object_foreach(all, class, op) json_array_append(ops, op);
-	cause->details = json_pack("{s:o}", "operations", ops);
-	json_decref(all);
-	return cause;
-}
-
 /* ---- the pass ---- */
 
 static bool has_fault(const struct shrinker *s, const char *kind)
@@ -646,8 +375,8 @@ static void explain_broken_sync(struct explanation *x)
 	struct cause *cause;
 
 	take_stacks(x);
-	cause = add_cause(x, "broken-sync");
-	say_operations(x, cause, false);
+	cause = explanation_add_cause(x, "broken-sync");
+	explanation_say_operations(x, cause, false);
 	cause_say_as(cause, PART_FIX,
 		     has_fault(x->s, "fsync-lie")
 			     ? "no sync helps while fsync-lie makes syncs do nothing"
@@ -672,18 +401,20 @@ static void explain_missing_sync(struct explanation *x)
 	retry_file_systems(x);
 	try_ext4_zeros(x);
 	if (!torn && x->with_remedy == PASSES)
-		x->neighbours = try_neighbours(x->s, shrinker_hold(x->s, remedy_for(x->needed)));
+		x->neighbours = try_neighbours(x->s, shrinker_hold(x->s, remedy_for_classes(x->needed)));
 	/* Write the cause. */
-	cause = add_cause(x, torn ? "torn-operation" : is_avoided(x->with_remedy) ? "missing-sync" : "lost-operation");
-	say_operations(x, cause, !torn && is_avoided(x->with_remedy));
+	cause = explanation_add_cause(x, torn                         ? "torn-operation"
+					 : is_avoided(x->with_remedy) ? "missing-sync"
+								      : "lost-operation");
+	explanation_say_operations(x, cause, !torn && is_avoided(x->with_remedy));
 	if (torn)
 		cause_say_as(cause, PART_FIX,
 			     "no sync helps: the power can fail before the sync, so recovery must expect this state");
 	if (torn && x->is_random && has_several_culprits(x->s))
 		cause_say_as(cause, PART_FIX,
 			     "that is shown only for the torn operation; a sync of another lost one may help");
-	say_proof(x, cause);
-	say_file_systems(x, cause);
+	explanation_say_proof(x, cause);
+	explanation_say_file_systems(x, cause);
 }
 
 static void explain_crash(struct shrinker *s)
