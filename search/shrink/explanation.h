@@ -32,11 +32,11 @@ json_t *remedy_for_classes(json_t *classes);
 
 /* Adds a cause of this kind to the shrinker, with the blamed operations as its details, and returns it. */
 struct cause *explanation_add_cause(const struct explanation *x, const char *kind);
-/* Names the lost operations. With `sync_helps`, it also advises a sync of each that the remedy has. */
+/* Adds the lost operations to the cause. With `sync_helps`, it advises a sync for those that the remedy covers. */
 void explanation_say_operations(const struct explanation *x, struct cause *cause, bool sync_helps);
 /* Says how the run ended with the remedy, and gives the cause that remedy and its key if it helped. */
 void explanation_say_proof(const struct explanation *x, struct cause *cause);
-/* Says on which file systems the failure shows. */
+/* Adds to the cause on which simulated file systems the failure shows, and whether it needs -disk posix. */
 void explanation_say_file_systems(const struct explanation *x, struct cause *cause);
 
 #endif
