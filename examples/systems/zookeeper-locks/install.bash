@@ -1,12 +1,5 @@
 # shellcheck shell=bash
-jars org.apache.zookeeper:zookeeper{,-jute}:3.10.0 org.slf4j:slf4j-{api,simple}:2.0.13 commons-io:commons-io:2.17.0 \
-	io.dropwizard.metrics:metrics-core:4.1.12.1 org.xerial.snappy:snappy-java:1.1.10.5 \
-	io.netty:netty-{handler,common,buffer,transport,codec}:4.1.138.Final
-go_build client . github.com/go-zookeeper/zk@v1.0.4
-# The three limits have no defaults, so they are those of zoo_sample.cfg. The admin server would need Jetty.
-for n in 1 2 3; do
-	mkdir data/$n && echo $n >data/$n/myid
-	printf '%s\n' dataDir=data/$n clientPort=700$n clientPortAddress=127.0.0.1 admin.enableServer=false \
-		tickTime=2000 initLimit=10 syncLimit=5 \
-		server.1=127.0.0.1:8001:9001 server.2=127.0.0.1:8002:9002 server.3=127.0.0.1:8003:9003 >build/$n.cfg
-done
+# shellcheck source=examples/systems/lib/zookeeper.bash
+. ../lib/zookeeper.bash
+# The three limits have no defaults, so they are those of zoo_sample.cfg.
+install_zookeeper tickTime=2000 initLimit=10 syncLimit=5
