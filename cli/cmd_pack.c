@@ -18,15 +18,25 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Returns the path in `dir` of a run's files, without their suffix: "a/.simrun/seed-1" gives "DIR/a-seed-1". */
-static char *output_stem(const char *dir, const char *run)
+/*
+ * Returns the path in `dir` of a run's files, without their suffix: "a/.simrun/seed-1" gives "DIR/a-seed-1".
+ * It adds a number if `taken` has that path, as it can for the folders "a/b" and "a-b", and adds the result to `taken`.
+ */
+static char *output_stem(const char *dir, const char *run, struct strvec *taken)
 {
 	const char *name = strrchr(run, '/') + 1;
 	const size_t project_length = (size_t)(name - run) - strlen(RUNDIR_PARENT "/");
-	char *stem = xasprintf("%s/%.*s%s", dir, (int)project_length, run, name);
+	char *plain = xasprintf("%s/%.*s%s", dir, (int)project_length, run, name), *stem;
 
-	for (char *slash = stem + strlen(dir) + 1; (slash = strchr(slash, '/'));)
+	for (char *slash = plain + strlen(dir) + 1; (slash = strchr(slash, '/'));)
 		*slash = '-';
+	stem = xstrdup(plain);
+	for (unsigned number = 2; strvec_has(taken, stem); number++) {
+		free(stem);
+		stem = xasprintf("%s-%u", plain, number);
+	}
+	strvec_add(taken, stem);
+	free(plain);
 	return stem;
 }
 
@@ -69,9 +79,10 @@ static bool write_in_child(int (*write_file)(const struct pack_options *, struct
 	return false;
 }
 
-static bool pack_and_pin(const char *dir, const char *run, struct pack_options o)
+/* Writes the archive and the pin of a run. A run that cannot have a public archive still gets its pin. */
+static bool pack_and_pin(const char *dir, const char *run, struct pack_options o, struct strvec *stems)
 {
-	char *stem = output_stem(dir, run);
+	char *stem = output_stem(dir, run, stems);
 	char *archive = xasprintf("%s" PACK_SUFFIX, stem), *pin = xasprintf("%s.pin.json", stem);
 	bool written;
 
@@ -80,7 +91,7 @@ static bool pack_and_pin(const char *dir, const char *run, struct pack_options o
 	o.output = archive;
 	written = write_in_child(write_archive, &o);
 	o.output = pin;
-	written = written && write_in_child(write_pin, &o);
+	written &= write_in_child(write_pin, &o);
 	free(pin);
 	free(archive);
 	free(stem);
@@ -94,6 +105,7 @@ static bool pack_and_pin(const char *dir, const char *run, struct pack_options o
 static int pack_all(const char *dir, const struct pack_options *o)
 {
 	struct run_list runs;
+	struct strvec stems = {0};
 	struct err e = {0};
 	size_t packed = 0;
 	int status = STATUS_HARNESS;
@@ -103,10 +115,11 @@ static int pack_all(const char *dir, const struct pack_options *o)
 		printable_error(e.msg);
 	} else {
 		for (size_t i = 0; i < runs.n; i++)
-			packed += pack_and_pin(dir, runs.v[i].path, *o);
+			packed += pack_and_pin(dir, runs.v[i].path, *o, &stems);
 		printf("runs packed and pinned: %zu of %zu\n", packed, runs.n);
 		status = packed == runs.n ? STATUS_PASS : STATUS_HARNESS;
 	}
+	strvec_clear(&stems);
 	run_list_clear(&runs);
 	return status;
 }

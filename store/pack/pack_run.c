@@ -1,6 +1,7 @@
 #include "store/pack/pack_run.h"
 
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "base/parse/json_text.h"
 #include "base/printable.h"
 #include "base/text.h"
@@ -173,6 +174,11 @@ static int remove_secrets(const struct pack_options *o, struct stored_run *r, st
 {
 	if (run_secrets_find(secrets, r, o, e) < 0 || (!o->is_public && run_secrets_inspect(secrets, r, e) < 0))
 		return -1;
+	if (o->is_public && json_flag_at(secrets->header, "env_all"))
+		return err_set(e, 0,
+			       "%s cannot have a public archive, because -env-all has stored your whole environment; "
+			       "run it with -env NAME for each variable that it needs",
+			       o->run);
 	return o->is_public || (!o->is_private && run_secrets_any(secrets)) ? run_secrets_remove(secrets, r, e) : 0;
 }
 

@@ -139,7 +139,7 @@ test_archive() {
 
 test_unused() {
 	project unused
-	capture env CI_TOKEN=madeup1 simrun -env-all false
+	capture env CI_TOKEN=madeup1 simrun -env CI_TOKEN false
 	capture simrun pack -public -o a.tar.zst seed-1
 	answers 3 'a missing value gets a stand-in' 'lacks .CI_TOKEN; guests get a stand-in' simrun replay a.tar.zst
 	says 'which is enough to see the failure' 'still fails in the same way'

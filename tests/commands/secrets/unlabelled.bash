@@ -25,8 +25,9 @@ test_passed() {
 	capture simrun pin seed-1 a.json
 	silent 'the failure in a pin lacks a key' madeup1 a.json
 	answers 1 'and still matches' 'fails in the same way' env "${all[@]}" LATER=x simrun retest -runs 1 a.json
-	capture simrun -env-all false
-	answers 0 'pack warns of -env-all' '^warning: -env-all' simrun pack -public seed-1
+	capture env CI_TOKEN=madeup1 simrun -env-all false
+	answers 0 'pack warns of -env-all' '^warning: -env-all' simrun pack seed-1
+	answers 125 'and refuses a public archive' 'cannot have a public archive' simrun pack -public seed-1
 }
 
 test_identifiers() {

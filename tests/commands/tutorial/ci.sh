@@ -65,7 +65,7 @@ changes() {
 	answers 0 'the pin passes with the fix' '^PASS pins/' bash -e "$change"
 	exits 0 'a job without a failure is collected' bash "$collect"
 	equal 'it uploads its report' "$(ls simrun-upload)" pins.xml
-	rm -r .simrun
+	exits 1 'a job leaves a failure' simrun false
 	exits 0 'the next job begins in that checkout' bash -e "$begin"
 	exits 0 'a job that ended before its first run is collected' bash "$collect"
 	empty 'it uploads nothing of the last job' "$(ls simrun-upload 2>&1)"
@@ -83,16 +83,24 @@ secret_in_a_message() {
 	empty 'the upload lacks the secret' "$(grep -rlF "$secret" simrun-upload{,/seed-1.pin.json} 2>&1)"
 }
 
+whole_environment() {
+	checkout environment
+	exits 1 'a failure has the whole environment' env DEPLOY_HOOK=$secret simrun -env-all false
+	answers 125 'its archive is refused' 'cannot have a public archive' bash "$collect"
+	equal 'only its pin is uploaded' "$(ls simrun-upload)" seed-1.pin.json
+	silent_text 'the pin lacks the variable' "$secret" simrun-upload/seed-1.pin.json
+}
+
 # simrun flaky stores its finds beside their tests, so runs in several directories can have one name.
 several_directories() {
 	checkout several
-	mkdir -p lib/queue .hidden
-	for directory in . lib/queue .hidden; do (cd "$directory" && capture simrun sh -c 'exit 1'); done
+	mkdir -p lib/queue lib-queue .hidden
+	for directory in . lib/queue lib-queue .hidden; do (cd "$directory" && capture simrun sh -c 'exit 1'); done
 	mkdir .simrun/damaged
 	echo '{' >.simrun/damaged/run.json
-	answers 125 'a damaged run fails the collection' '^runs packed and pinned: 2 of 3' bash "$collect"
+	answers 125 'a damaged run fails the collection' '^runs packed and pinned: 3 of 4' bash "$collect"
 	equal 'the other runs are collected under distinct names' "$(cd simrun-upload && LC_ALL=C && echo *)" \
-		'lib-queue-seed-1.pin.json lib-queue-seed-1.tar.zst seed-1.pin.json seed-1.tar.zst'
+		"$(echo {lib-queue-seed-1-2,lib-queue-seed-1,seed-1}.{pin.json,tar.zst})"
 	answers 1 'the pin of a subdirectory works' '^FAIL ' \
 		simrun retest -runs 1 simrun-upload/lib-queue-seed-1.pin.json
 	answers 129 'no private archive is collected' '-all packs every run as with -public' \
@@ -110,6 +118,7 @@ first_night
 second_night
 changes
 secret_in_a_message
+whole_environment
 several_directories
 if command -v pytest >/dev/null; then red_job; else skip 'a red job' 'pytest is not installed'; fi
 done_testing
