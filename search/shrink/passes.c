@@ -402,16 +402,6 @@ static void describe_unknown(const struct shrinker *s, struct find_lines *out)
 			    s->draws == DRAWS_UNCONTROLLED ? "cannot control" : "has not checked all");
 }
 
-/* Returns whether a sync has failed in the run, and its pages were never evicted. Few stores survive that. */
-static bool keeps_failed_pages(const struct plan *plan)
-{
-	plan_each(entry, plan)
-		if (fault_kind_has(entry->spec.kind, "evict") && plan_had_effect(entry) &&
-		    !fault_spec_number(&entry->spec, "evict"))
-			return true;
-	return false;
-}
-
 void shrinker_describe(const struct shrinker *s, const json_t *events, struct find_lines *out)
 {
 	if (shrinker_needs_fault(s) && !has_only_late_event(s)) /* a reseed alone is no fault */
@@ -431,7 +421,7 @@ void shrinker_describe(const struct shrinker *s, const json_t *events, struct fi
 		find_say_as(
 			out, ROLE_SCOPE,
 			"only on a file system that guarantees no more than POSIX, not on ext4; to ignore such finds, add -disk ext4");
-	if (keeps_failed_pages(s->best.plan))
+	if (plan_keeps_failed_pages(s->best.plan))
 		find_say_as(out, ROLE_SCOPE,
 			    "the pages of the failed sync stay in the cache, so a recovery still sees them; "
 			    "without -faults +fsync-error, a hunt drops them at a restart");

@@ -49,6 +49,15 @@ bool plan_mattered(const struct plan_entry *entry)
 	return fault_spec_is_fault(&entry->spec) && plan_had_effect(entry);
 }
 
+bool plan_keeps_failed_pages(const struct plan *p)
+{
+	plan_each(entry, p)
+		if (fault_kind_has(entry->spec.kind, "evict") && plan_had_effect(entry) &&
+		    !fault_spec_number(&entry->spec, "evict"))
+			return true;
+	return false;
+}
+
 bool plan_has_fault(const struct plan *p)
 {
 	plan_each(entry, p)

@@ -85,6 +85,8 @@ int64_t plan_fired_at(const struct plan_entry *entry);
 bool plan_had_effect(const struct plan_entry *entry);
 /* Whether the entry is a fault, and had an effect. */
 bool plan_mattered(const struct plan_entry *entry);
+/* Returns whether a sync has failed in the run, and its pages were never evicted. Few stores survive that. */
+bool plan_keeps_failed_pages(const struct plan *p);
 /* Whether some entry is a fault, unlike a reseed. */
 bool plan_has_fault(const struct plan *p);
 /* The faults that fired by this time and had an effect. */

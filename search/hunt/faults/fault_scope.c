@@ -33,6 +33,10 @@ void fault_scope_add(struct fault_scope *s, const struct profile *p, const struc
 		moves |= entry->spec.trigger.since_ns && entry->spec.peer && fault_kind_has(entry->spec.kind, "for") &&
 			 plan_had_effect(entry);
 	s->moving_runs += moves;
+	s->kept_failed_pages |= plan_keeps_failed_pages(applied);
+	plan_each(entry, applied)
+		s->stayed_full |= fault_kind_has(entry->spec.kind, "until") && plan_had_effect(entry) &&
+				  fault_spec_number(&entry->spec, "until");
 	plan_each(entry, applied)
 		for (uint64_t left = p->clients | p->other_clients; left; left &= left - 1)
 			if (entry->spec.kind->group == FAULT_NETWORK && plan_had_effect(entry) &&
@@ -193,18 +197,13 @@ static void describe_full_disk(const struct fault_scope *s, const struct profile
 		strvec_add(&out->untested, "a full disk (-faults +disk-full)");
 }
 
-/* Names the harsher forms of the disk faults that had an effect, because a hunt injects those only on request. */
-static void describe_harsher_forms(const struct fault_scope *s, const struct fault_config *options,
-				   struct hunt_scope *out)
+/* Names the harsher form of a disk fault if only its milder form had an effect. A hunt injects it only on request. */
+static void describe_harsher_forms(const struct fault_scope *s, struct hunt_scope *out)
 {
-	const unsigned sync = kind_named("fsync-error"), full = kind_named("disk-full");
-	const int until = fault_param_index(&fault_kinds[full], "until", strlen("until"));
-
-	ENSURE(until >= 0);
-	if (s->tally.kind[sync].effective && !options->kind[sync].on)
+	if (s->tally.kind[kind_named("fsync-error")].effective && !s->kept_failed_pages)
 		strvec_add(&out->untested,
 			   "a recovery that still sees the pages of a failed sync (-faults +fsync-error)");
-	if (s->tally.kind[full].effective && !options->kind[full].param[until].set)
+	if (s->tally.kind[kind_named("disk-full")].effective && !s->stayed_full)
 		strvec_add(&out->untested,
 			   "a disk that stays full until the node frees space (-faults +disk-full:until=freed)");
 }
@@ -324,7 +323,7 @@ void fault_scope_describe(const struct fault_scope *s, const struct profile *p, 
 	describe_kinds(s, p, o, out);
 	describe_optional(s, p, bad_disks, out);
 	describe_full_disk(s, p, out);
-	describe_harsher_forms(s, &o->faults, out);
+	describe_harsher_forms(s, out);
 	describe_optional(s, p, shortages, out);
 	if (!by_preset)
 		describe_left_out(&o->faults, out);

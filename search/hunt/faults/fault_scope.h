@@ -8,13 +8,15 @@
 
 struct fault_scope {
 	struct fault_tally tally;
-	uint64_t lossy_runs;  /* the runs in which a power loss lost or tore an operation */
-	uint64_t moving_runs; /* the runs in which a moving outage had an effect */
-	uint64_t stops;       /* the exits after disk errors, in runs that passed */
-	int64_t outage_ns;    /* the longest outage in a run that passed */
-	unsigned disks;       /* a bit for each file system that had a power loss */
-	uint64_t hit_clients; /* a bit for each client whose link a fault has affected */
-	bool *given;          /* whether each fault of -fault or -plan has had an effect; NULL before their first run */
+	uint64_t lossy_runs;    /* the runs in which a power loss lost or tore an operation */
+	uint64_t moving_runs;   /* the runs in which a moving outage had an effect */
+	uint64_t stops;         /* the exits after disk errors, in runs that passed */
+	int64_t outage_ns;      /* the longest outage in a run that passed */
+	unsigned disks;         /* a bit for each file system that had a power loss */
+	uint64_t hit_clients;   /* a bit for each client whose link a fault has affected */
+	bool kept_failed_pages; /* whether the pages of a failed sync have stayed in the cache in some run */
+	bool stayed_full;       /* whether a disk has stayed full until its node freed space */
+	bool *given; /* whether each fault of -fault or -plan has had an effect; NULL before their first run */
 };
 
 void fault_scope_add(struct fault_scope *s, const struct profile *p, const struct recipe *t,

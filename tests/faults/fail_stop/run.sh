@@ -174,6 +174,22 @@ part_defaults() {
 	equal 'a dependency gets none' "$(has_errors -dependency db sh load.sh exit)" '0 0'
 }
 
+# The list of what was not tested follows the faults that ran, whichever option has chosen them.
+part_forms() {
+	local hunt=(simrun hunt -fault-counts -j 1 -seed 1 -runs 4) cached='still sees the pages' lasting='disk that stays full'
+	local store=(sh -c 'SIMRUN_NODE=db sh -c "while sleep 0.1; do echo >>log; sync log; done" & sleep 3')
+	answers 0 'evicted pages leave the cached ones untested' "$cached" \
+		"${hunt[@]}" -faults fsync-error:evict=restart "${store[@]}"
+	answers 0 'a given fault keeps the pages' 'with an effect: fsync-error' \
+		"${hunt[@]}" -faults none -fault fsync-error:node=db,at=1s,for=1s "${store[@]}"
+	silent 'so they are tested' "$cached"
+	answers 0 'a disk that heals leaves the lasting one untested' "$lasting" \
+		"${hunt[@]}" -faults disk-full:until=healed "${store[@]}"
+	answers 0 'a given fault keeps the disk full' 'with an effect: disk-full' \
+		"${hunt[@]}" -faults none -fault disk-full:node=db,at=1s,until=freed "${store[@]}"
+	silent 'so that is tested' "$lasting"
+}
+
 part_aims() {
 	local hunt=(simrun hunt -j 1 -seed 1 -runs 12 -shrink 0 -until-fail) test=(sh -c 'SIMRUN_NODE=db $0 & sleep 1; simrun quiet 1s')
 	echo 'for i in 1 2 3; do sleep 0.2; echo >>new; mv new data || [ ! -e new ] || simrun fail "no rename"; done; sleep 9' >renames.sh
@@ -312,7 +328,7 @@ part_hunts() {
 }
 
 case ${1:-} in
-'') set -- rule unnamed short scripts option scope defaults aims python go rust locks asan counts ;;
+'') set -- rule unnamed short scripts option scope defaults forms aims python go rust locks asan counts ;;
 soak) set -- hunts java etcd msan ;;
 esac
 for part; do "part_$part"; done
