@@ -154,12 +154,13 @@ void reporter_pass_brief(const struct reporter *r, struct console_text *out)
 void reporter_interrupted_brief(const struct reporter *r, struct console_text *out)
 {
 	const struct explored explored = reach_explored(&r->reach, &r->pass.explored);
+	const char *page = r->live_page.path ?: r->o->html_path;
 
 	reporter_pass_warnings(r, out);
 	explored_text(&explored, EXPLORED_ROWS, out);
 	unreached_text(&r->reach.unreached, UNREACHED_NAMED, out);
-	if (r->live_page.path)
-		console_say(out, "report: %s", r->live_page.path);
+	if (page)
+		console_say(out, "report: %s", page);
 }
 
 void reporter_pass_advice(const struct reporter *r, struct console_text *out)

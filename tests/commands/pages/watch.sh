@@ -129,6 +129,7 @@ read_only_directory() {
 	equal 'a file in a read-only directory gets drafts' $? 0
 	end_with TERM
 	says 'and the final page' '<b>interrupted after ' closed/r.html
+	says 'which the hunt names' '^report: closed/r.html$'
 	chmod 755 closed
 }
 

@@ -112,6 +112,7 @@ two_tests 'echo >>c; echo >>a; echo >>b; echo x >>a' 'grep -q x a' '[ -s b ] || 
 equal 'a remedy that only changes what the policy takes: joins no finds' "$(finds)" 2
 two_tests ': >x; sync x; : >y' '[ -e x ]' '[ -e y ]' policy=all-lost
 equal 'a failure on ext4 does not join a find that needs posix' "$(finds) $(grep -c 'no more than POSIX' "$out_file")" '2 1'
+silent 'that find does not call ext4 untried' 'not yet tried its models of ext4'
 
 # ---- known finds ----
 
