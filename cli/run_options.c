@@ -284,7 +284,7 @@ static const struct option options[] = {
 	 "stop at the first run that does not pass; without -seeds,\ntry seeds from 1 upwards",
 	 FLAG_IN(OPTS, until_fail)},
 	{"until-output", "REGEX", FOR_RUN | FOR_HUNT,
-	 "stop at the first run in which a process prints a matching\nline; without -seeds,\ntry seeds from 1 upwards",
+	 "stop at the first run in which a process prints a matching\nline; without -seeds, try seeds from 1 upwards",
 	 REGEX_IN(OPTS, cfg.until_output)},
 	{"max-failures", "N", FOR_RUN | FOR_EXPLORE | FOR_HUNT | FOR_RETEST,
 	 "stop after this many failures; without -seeds,\ntry seeds from 1 upwards",

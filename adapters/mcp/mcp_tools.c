@@ -264,7 +264,7 @@ static const struct param hunt_params[] = {
 	{"model", "the model for checking the recorded history; default kv", TEXT, "-model", false},
 	{"corpus", "a directory that keeps what was learnt for the next hunt", TEXT, "-corpus", false},
 	{"jobs", "number of parallel runs; default: one for each available CPU, or 1 with runs or seed", NUMBER, "-j", false},
-	{"until_fail", "stop at the first failure", FLAG, "-until-fail", false},
+	{"until_fail", "stop at the first failure that is not unclear", FLAG, "-until-fail", false},
 	VARY,
 	OPTIONS_OF("hunt"),
 	DIRECTORY,

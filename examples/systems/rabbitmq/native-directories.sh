@@ -16,7 +16,9 @@ cp -a data intact
 
 mv "$store/config" "$store/config.tmp"
 start
-wait "$server" || grep -m1 'exit:{error,enoent}' server.log
+grep 'BOOT FAILED' server.log
+if wait "$server"; then exit 1; fi
+grep -m1 'exit:{error,enoent}' server.log
 
 rm -r data && mv intact data && rm -r "$store"
 start
