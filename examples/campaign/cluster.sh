@@ -19,5 +19,5 @@ for i in "${!nodes[@]}"; do
 	pids+=($!)
 done
 python3 -I -S "$here/workload.py" "$target" bootstrap || exit 1
-simrun workload register -model kv -targets "$(seq -s , 0 $((${#nodes[@]} - 1)))" -clients "${CLIENTS:-4}" \
+simrun workload register -model kv -targets "${asked:-$(seq -s , 0 $((${#nodes[@]} - 1)))}" -clients "${CLIENTS:-4}" \
 	-for "${LOAD:-20}" -rate $((${CLIENTS:-4} * 20)) -- python3 -I -S "$here/workload.py" "$target"

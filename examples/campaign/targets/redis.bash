@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Sourced by cluster.sh for the names of the nodes, by campaign.sh for its faults, and by node.sh to be a node; $dir is theirs.
 names='redis1 redis2'
+asked=0 # the clients ask only the primary
 faults=(-faults default,partition)
 
 serve() { # number: becomes the server
