@@ -3,6 +3,8 @@
 # $ETCD names the program. docs/guides/writing-a-test.md explains actions.
 #
 #   simrun hunt -durable 'create:*' -durable 'rename:*' -action 'replace=./etcd.sh replace' ./etcd.sh
+#
+# Without -durable the hunt fails, because etcd does not sync the name of its first log (examples/systems/bugs-found.md).
 # shellcheck disable=SC2046 # the words of member() are separate arguments
 member() { # N STATE
 	echo "${ETCD:-etcd}" --name "n$1" --data-dir "data/$1" --logger zap --initial-cluster-state "$2" \
