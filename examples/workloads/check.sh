@@ -38,7 +38,8 @@ if have redis redis-server; then
 	if have 'redis: natively' strace; then exits 0 'redis: a read is undone natively' "$here/native-read-undone.sh"; fi
 fi
 if have etcd etcd etcdctl; then
-	example etcd READS=serializable 'partition:groups=etcd1|etcd2+etcd3,event=setup_complete,for=3s' 'linearizability: .*stale read'
+	example etcd READS=serializable 'partition:groups=etcd1|etcd2+etcd3,event=setup_complete,for=3s' 'linearizability: .*stale read' \
+		-durable 'restart:write:*.wal' # see README.md
 	succeeds 'etcd with an operator passes' simrun -c simrun.json -faults none -env SNAPSHOT_EVERY=5 "$here/operated-etcd.sh"
 	for action in compact 'upgrade 3' promote; do says "the operator gets through: $action" "^operator: $action"; done
 fi

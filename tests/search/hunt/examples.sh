@@ -103,6 +103,8 @@ for name in $names; do
 		continue
 	fi
 	read -ra args <<<"$options"
+	# NATS 2.9.10 forgets a stream whose metadata was torn (examples/systems/bugs-found.md).
+	[ "$name" != nats-sync ] || args+=(-durable 'write:meta.*')
 	[ -z "$program" ] || args+=("$program")
 	cd "$work/$example" || exit 1
 	if [ "$pattern" = - ]; then passes "$name" "${args[@]}"; else finds "$name" "$pattern" "${args[@]}"; fi
