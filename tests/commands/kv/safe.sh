@@ -21,7 +21,7 @@ prepare_sqlite() {
 
 prepare_redis() {
 	requires redis redis-server
-	options+=(-env SYNC_LOG=1)
+	options+=(-env SYNC_LOG=1 -faults +disk-error:call=write+pwrite64+pwritev -faults -fsync-error)
 	script redis://db "$top/examples/lib/redis-repaired.sh" . --bind 127.0.0.1 --save '' --appendonly yes --appendfsync always
 }
 
