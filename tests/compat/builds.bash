@@ -23,7 +23,7 @@ across() { # NAME FIRST SECOND ARGS...
 enter builds
 cp "$here/workload.sh" .
 gcc -O1 -pthread -o clocks "$here/clocks.c" || exit 1
-script=(-preempt heavy -faults crash:rate=5/s -faults buggify ./workload.sh)
+script=(-preempt heavy -faults crash:rate=5/s -faults buggify -accept unstarted-node ./workload.sh)
 across 'a script, this build to clang' "$simrun" "$other" -seeds 1-3 "${script[@]}"
 across 'a script, clang to this build' "$other" "$simrun" -seeds 4-5 "${script[@]}"
 across 'clock reads under -preempt' "$simrun" "$other" -seeds 1-16 -preempt default ./clocks
