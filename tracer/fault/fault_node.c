@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "netsim/net.h"
+#include "tracer/process/fail_stop.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -216,6 +217,7 @@ void fault_pause_stop(struct faults *fs, struct fault *f)
 {
 	if (f->spec.kind->flags & KIND_DOWN)
 		end_outage(fs, f->node, f->effect[EFFECT_TURNS_HELD] > 0);
+	fail_stop_note_pause(f->node, f->started_ns);
 	list_each(p, &fs->s->kern.proc_list, struct proc, in_kern)
 		list_each(t, &p->threads, struct thread, in_proc)
 			if (t->held == &f->effect[EFFECT_TURNS_HELD])

@@ -1,6 +1,7 @@
 #include "tracer/process/error_log.h"
 
 #include "base/array.h"
+#include "base/err.h"
 #include "base/mem.h"
 #include "symptom/named_error.h"
 
@@ -51,6 +52,13 @@ void error_log_write(struct error_log *log, uint64_t writer, const char *data, s
 		if (newline)
 			end_line(log);
 	}
+}
+
+void error_log_skip_pause(struct error_log *log, int64_t from_ns, int64_t now_ns)
+{
+	ENSURE(from_ns <= now_ns);
+	log->written_ns += now_ns - MAX(log->written_ns, from_ns);
+	log->named_ns += now_ns - MAX(log->named_ns, from_ns);
 }
 
 int64_t error_log_named_ago_ns(const struct error_log *log, int64_t now_ns)

@@ -142,6 +142,14 @@ void fail_stop_note_write(const struct call *c, const struct file *f)
 		st->erred.short_file = 0;
 }
 
+void fail_stop_note_pause(const struct node *n, int64_t from_ns)
+{
+	struct fail_stop *st = state_of(n);
+
+	if (st)
+		error_log_skip_pause(&st->erred.log, from_ns, node_host(n)->sim->kern.clock.now_ns);
+}
+
 void fail_stop_note_report(const struct node *n)
 {
 	struct fail_stop *st = state_of(n);
