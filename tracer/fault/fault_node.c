@@ -215,9 +215,10 @@ bool fault_pause_start(struct faults *fs, struct fault *f)
 
 void fault_pause_stop(struct faults *fs, struct fault *f)
 {
-	if (f->spec.kind->flags & KIND_DOWN)
+	if (f->spec.kind->flags & KIND_DOWN) {
 		end_outage(fs, f->node, f->effect[EFFECT_TURNS_HELD] > 0);
-	fail_stop_note_pause(f->node, f->started_ns);
+		fail_stop_note_pause(f->node, f->started_ns);
+	}
 	list_each(p, &fs->s->kern.proc_list, struct proc, in_kern)
 		list_each(t, &p->threads, struct thread, in_proc)
 			if (t->held == &f->effect[EFFECT_TURNS_HELD])

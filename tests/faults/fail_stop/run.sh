@@ -76,16 +76,16 @@ part_rule() {
 }
 
 part_unnamed() {
-	local mode run=(simrun -json run.json -fault "$plain")
+	local mode run=(simrun -json run.json -fault "$plain") at_exit=node=db,call=exit_group,when=1,for=3s
 
 	for mode in unnamed unnamed-abort late; do
 		answers 2 "a stop that does not name the error is unclear: $mode" 'add -disk-error-panics any' "${run[@]}" sh load.sh "$mode"
 		equal 'its result has that fact' "$(jq -c 'select(.verdict) | [.unnamed_stop, .node]' run.json)" '[true,"db"]'
 	done
-	for mode in pause pause-thread; do
-		answers 0 "a $mode between the message and the exit does not count" "$stopped" \
-			"${run[@]}" -fault "$mode:node=db,call=exit_group,when=1,for=3s" sh load.sh exit
-	done
+	answers 0 'a pause between the message and the exit does not count' "$stopped" \
+		"${run[@]}" -fault "pause:$at_exit" sh load.sh exit
+	answers 2 'that of one thread does, because the others could run on' 'add -disk-error-panics any' \
+		"${run[@]}" -fault "pause-thread:$at_exit" sh load.sh exit
 	answers 0 'the option accepts a stop without the name' "$stopped" "${run[@]}" -disk-error-panics any sh load.sh unnamed
 	answers 1 'it hides no later failure' 'lost rows' "${run[@]}" bash script.sh unnamed 'simrun quiet 1s; sleep 1; simrun fail "lost rows"'
 	answers 2 'a hunt shows it, and names the option' '^  ([a-z]+:)? +the stop does not name' \
