@@ -12,8 +12,7 @@ cp "$here/simrun.json" .
 example() { # NAME UNSAFE_SETTING FAULT FAILURE [OPTION...]
 	local name=$1 unsafe=$2 fault=$3 failure="$4" command=("${@:5}" "$here/$1.sh") faults=()
 	# README.md names the bugs that these options avoid.
-	[ "$name" = etcd ] || faults=(-faults +disk-error:call=write+pwrite64+pwritev)
-	[ "$name" != redis ] || faults+=(-faults -fsync-error)
+	[ "$name" = etcd ] || faults=(-faults +disk-error:call=write+pwrite64+pwritev -faults -fsync-error)
 	if [ "$soak" ]; then
 		answers 0 "$name: a hunt of 200 runs passes" '^200 runs: (1[89][0-9]|200) passed, 0 failed' \
 			simrun hunt -fault-counts -c simrun.json -runs 200 "${faults[@]}" "${command[@]}"
