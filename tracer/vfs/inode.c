@@ -100,6 +100,15 @@ struct inode_times *inodes_times(struct inodes *in, const struct stat *st)
 	return t;
 }
 
+void inodes_drop_host_times(struct inodes *in, const struct stat *st)
+{
+	if (!inodes_find_times(in, st->st_dev, st->st_ino)) {
+		struct inode_times *t = inodes_times(in, st);
+
+		t->atime = t->btime = in->boot;
+	}
+}
+
 void inodes_touch(struct inodes *in, const struct stat *st, unsigned what, struct timespec now)
 {
 	struct inode_times *t = inodes_times(in, st);

@@ -63,6 +63,11 @@ uint64_t inodes_number(struct inodes *in, dev_t dev, ino_t ino);
 dev_t inodes_dev(struct inodes *in, dev_t dev);
 /* The times of this inode, from now on kept here. `st` is the host's. */
 struct inode_times *inodes_times(struct inodes *in, const struct stat *st);
+/*
+ * Dates the access and the birth of an untouched file of the host at the boot. The host's own O_TRUNC has that effect,
+ * and guests must see the same times if simrun truncates the file instead, as it does when it models disks.
+ */
+void inodes_drop_host_times(struct inodes *in, const struct stat *st);
 struct inode_times *inodes_find_times(const struct inodes *in, dev_t dev, ino_t ino); /* NULL: as the host has them */
 void inodes_touch(struct inodes *in, const struct stat *st, unsigned what, struct timespec now);
 /* A file was opened: the times that it should hold on to (NULL: none yet), and its end. */

@@ -22,6 +22,13 @@ differs_on_disk 'a write with O_DSYNC' "${second_sync[@]}" sh -c 'SIMRUN_NODE=db
 differs_on_disk 'freed space' -fault disk-full:node=db,at=1s sh -c 'SIMRUN_NODE=db ./space unlink 2 | cat'
 differs_on_disk 'a mapped hole' -fault disk-full:node=db,at=1s sh -c 'SIMRUN_NODE=db ./space stores 2 | cat'
 
+# With disk faults, the release keeps the host's time of access for a truncated file.
+rm -rf .simrun
+echo old >truncated
+run "$old" -seed 1 -keep -fault power:node=db,at=1s sh -c 'SIMRUN_NODE=db sleep 9 & : >truncated; stat truncated; sleep 2'
+ended 'a truncated file: the release' 0
+clean 'a truncated file: its run replays' "$(replay_complaints "$new" .simrun/seed-1)"
+
 # The release keeps all of these files open and mapped.
 rm -rf .simrun
 run "$old" -seed 1 -keep -disk posix -fault power:node=db,call=getpriority,policy=posix-random sh -c 'SIMRUN_NODE=db ./many map 300 | cat'

@@ -58,6 +58,16 @@ part_files() { # USER
 		for ((i = 0; i < 500; i++)); do echo $i >&3; done; readlink /proc/self/fd/3; stat -c "%h %s %y" d second; rm second'
 	all_same "an open file that has only another name ($1)"
 	begin "$1"
+	# A branch without disk faults can descend from a run that models disks, so guests must not notice that model.
+	echo old >truncated
+	chown --reference=. truncated
+	local truncate=(-seed 1 -epoch 2030-01-01T00:00:00Z
+		sh -c 'SIMRUN_NODE=n1 sleep 9 & echo new >truncated; stat -c "times: %x %w" truncated; sleep 2')
+	local plain modelled
+	plain=$("${as[@]}" "$simrun" -faults none "${truncate[@]}" 2>&1 | grep '^times: ')
+	modelled=$("${as[@]}" "$simrun" -fault power:node=n1,at=1s "${truncate[@]}" 2>&1 | grep '^times: ')
+	equal "a truncated file of the host has the same times with a model of disks ($1)" "$modelled" "${plain:-some times}"
+	begin "$1"
 	cp "$work/exit" .
 	oracle 31 -faults none -seed 1 ./exit
 	all_same "a snapshot before the driver's execve ($1)"

@@ -124,6 +124,8 @@ static int take_real(struct opening *o, int fd, bool created, struct file **out)
 		if (!created && (o->flags & (O_WRONLY | O_RDWR | O_TRUNC)))
 			mapped_links_check(s, &st);
 		if (!created && S_ISREG(st.st_mode) && truncates_itself(o)) {
+			if (run_has(s->cfg, BEHAVIOUR_TRUNCATION_DROPS_HOST_TIMES))
+				inodes_drop_host_times(&s->vfs->inodes, &st);
 			disks_will_resize(s, fd, 0);
 			if (ftruncate(fd, 0) < 0) {
 				rc = -errno; /* a sealed memfd */
