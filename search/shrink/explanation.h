@@ -36,7 +36,7 @@ struct cause *explanation_add_cause(const struct explanation *x, const char *kin
 void explanation_say_operations(const struct explanation *x, struct cause *cause, bool sync_helps);
 /* Says how the run ended with the remedy, and gives the cause that remedy and its key if it helped. */
 void explanation_say_proof(const struct explanation *x, struct cause *cause);
-/* Adds to the cause on which simulated file systems the failure shows, and whether it needs -disk posix. */
+/* Adds a line to the cause that names the file systems which show the failure, or says that it needs -disk posix. */
 void explanation_say_file_systems(const struct explanation *x, struct cause *cause);
 
 #endif

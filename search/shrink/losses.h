@@ -29,7 +29,10 @@ bool losses_have_tear(const struct buf *disks);
 bool loss_is_chosen(const json_t *op, const struct fault_spec *fault);
 /* Returns whether the operation's node crashed at a later sync of its file. The program then has that sync already. */
 bool loss_follows_crash_at_sync(const json_t *op, const struct plan *plan);
-/* Returns whether the operation's node lost power at a later sync of its file, which the program therefore has. */
+/*
+ * Returns whether the operation's node lost power at a later sync of the operation's file. The program then already
+ * makes that sync, so a find must not advise it.
+ */
 bool loss_is_at_own_sync(const json_t *op, const struct plan *plan);
 /* Returns whether the fault is a power loss that discards only what is not durable, without back= or disk=. */
 bool is_plain_power_loss(const struct fault_spec *fault);

@@ -19,7 +19,7 @@ struct error_log {
 void error_log_add_errno(struct error_log *log, int error);
 /* Reads what the node has written to a log. `writer` identifies the thread and the descriptor. */
 void error_log_write(struct error_log *log, uint64_t writer, const char *data, size_t size, int64_t now_ns);
-/* Leaves the time from `from_ns` until now out of the ages of the lines, because a fault has paused the node. */
+/* Makes error_log_named_ago_ns() ignore the time from `from_ns` until now, during which the node was paused. */
 void error_log_skip_pause(struct error_log *log, int64_t from_ns, int64_t now_ns);
 /* Returns how long ago the node last named one of the errnos, or INT64_MAX if it never did. */
 int64_t error_log_named_ago_ns(const struct error_log *log, int64_t now_ns);

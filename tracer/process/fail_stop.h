@@ -38,7 +38,10 @@ bool fail_stop_is_awaited(const struct node *n);
 void fail_stop_note_output(const struct node *n, const char *data, size_t size);
 /* Notes that the syscall has written this text to a standard stream or a regular file, which may be a log. */
 void fail_stop_note_log(const struct call *c, const char *data, size_t size);
-/* Notes that a pause of the whole node ends. It may have come between the node's last words and its exit. */
+/*
+ * Keeps a pause of the whole node, from `from_ns` until now, from counting against the time in which the node must exit
+ * after it has named its error. The node cannot exit while it is paused.
+ */
 void fail_stop_note_pause(const struct node *n, int64_t from_ns);
 /* Notes that a sanitizer has reported in the node. The node may not stop after that. */
 void fail_stop_note_report(const struct node *n);
