@@ -16,4 +16,4 @@ link lsm lsm/server.c lsm/engine.c
 link paxos paxos/server.c common/journal.c common/service.c
 link vr vr/server.c common/journal.c common/service.c
 link client common/client.c
-cp raft.json lsm.json paxos.json vr.json "$out"
+cp raft.json raft-log.json lsm.json lsm-files.json paxos.json vr.json "$out"

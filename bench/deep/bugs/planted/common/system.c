@@ -187,6 +187,12 @@ void file_remove(const char *name)
 	CHECKED(unlink(name));
 }
 
+void file_rename(const char *from, const char *to)
+{
+	CHECKED(rename(from, to));
+	directory_sync();
+}
+
 void file_replace(const char *name, void *record, size_t size)
 {
 	char temporary[FILE_NAME_MAX];
@@ -198,8 +204,7 @@ void file_replace(const char *name, void *record, size_t size)
 	file_write(fd, record, size, 0);
 	file_sync(fd);
 	close(fd);
-	CHECKED(rename(temporary, name));
-	directory_sync();
+	file_rename(temporary, name);
 }
 
 bool file_load(const char *name, void *record, size_t size)

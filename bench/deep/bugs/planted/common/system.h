@@ -41,6 +41,8 @@ void file_write(int fd, const void *data, size_t size, off_t offset);
 void file_truncate(int fd, off_t size);
 void file_sync(int fd);
 void file_remove(const char *name);
+/* Returns when the new name is durable. */
+void file_rename(const char *from, const char *to);
 /* Seals the record, and makes it the file's contents atomically and durably. */
 void file_replace(const char *name, void *record, size_t size);
 /* Reads what file_replace() wrote. Returns false if the file does not exist. */

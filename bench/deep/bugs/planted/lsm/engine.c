@@ -1,6 +1,7 @@
 #include "engine.h"
 
 #include <fcntl.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -40,6 +41,23 @@ static struct record memtable[KEYS];
 static struct log_file manifest, wal = {-1, 0};
 static uint32_t wal_number, last_file_number, sequence;
 
+/*
+ * Returns whether the store has its layout with many files (MANY_FILES=1). Each table's index is then a file of its
+ * own, its records are written one at a time, and flushes, merges and recoveries update a file of statistics.
+ */
+static bool has_many_files(void)
+{
+	return getenv("MANY_FILES");
+}
+
+static void save_statistics(void)
+{
+	uint32_t statistics[] = {0, sequence, version.table_count};
+
+	if (has_many_files())
+		file_replace("statistics", statistics, sizeof statistics);
+}
+
 /* ---- logs ---- */
 
 static void log_append(struct log_file *log, void *record, size_t size)
@@ -77,7 +95,14 @@ static void start_wal(void)
 
 static void start_manifest(void)
 {
-	file_replace("manifest", &version, sizeof version);
+	/* The bug: the old manifest is removed before the rename, so a stop between the two leaves none. */
+	if (manifest.size && planted("lsm-removed-manifest")) {
+		file_replace("manifest.next", &version, sizeof version);
+		file_remove("manifest");
+		file_rename("manifest.next", "manifest");
+	} else {
+		file_replace("manifest", &version, sizeof version);
+	}
 	manifest = (struct log_file){file_open("manifest", 0), sizeof version};
 }
 
@@ -110,6 +135,9 @@ static void remove_obsolete_files(void)
 	for (int i = 0, count = directory_list("table", numbers); i < count; i++)
 		if (!table_is_live(numbers[i]))
 			file_remove(file_name("table", numbers[i]));
+	for (int i = 0, count = has_many_files() ? directory_list("index", numbers) : 0; i < count; i++)
+		if (!table_is_live(numbers[i]))
+			file_remove(file_name("index", numbers[i]));
 }
 
 /* ---- tables ---- */
@@ -120,11 +148,38 @@ static void open_table(struct table *table, uint32_t number)
 
 	table->fd = file_open(file_name("table", number), 0);
 	SIMRUN_ASSERT(table->fd >= 0, "the manifest names table %u, which is missing", number);
+	if (has_many_files()) {
+		SIMRUN_ASSERT(file_load(file_name("index", number), &table->index, size), "index %u is missing",
+			      number);
+		return;
+	}
 	SIMRUN_ASSERT(file_read(table->fd, &table->index, size, 0) == size && record_intact(&table->index, size),
 		      "table %u is corrupted", number);
 }
 
-static void add_table(const struct record records[KEYS])
+/* Writes the sorted records one at a time, and then the table's index as a separate file. */
+static void write_separately(struct table *table, uint32_t number, const struct record *sorted, uint32_t count,
+			     bool is_merge)
+{
+	int index_fd;
+
+	for (const struct record *record = sorted; record < sorted + count; record++) {
+		uint32_t *offset = &table->index.offsets[record->key];
+
+		/* The bug: a merge leaves out a record that it cannot write, and goes on with the next. */
+		if (!is_merge || !planted("lsm-skipped-record"))
+			file_write(table->fd, record, sizeof *record, *offset);
+		else if (pwrite(table->fd, record, sizeof *record, *offset) != sizeof *record)
+			*offset = 0;
+	}
+	index_fd = file_open(file_name("index", number), O_CREAT | O_TRUNC);
+	record_seal(&table->index, sizeof table->index);
+	file_write(index_fd, &table->index, sizeof table->index, 0);
+	file_sync(index_fd);
+	close(index_fd);
+}
+
+static void add_table(const struct record records[KEYS], bool is_merge)
 {
 	static struct record sorted[KEYS];
 	uint32_t number = ++last_file_number, count = 0;
@@ -137,9 +192,13 @@ static void add_table(const struct record records[KEYS])
 			sorted[count++] = records[key];
 		}
 	}
-	record_seal(&table.index, sizeof table.index);
-	file_write(table.fd, &table.index, sizeof table.index, 0);
-	file_write(table.fd, sorted, count * sizeof *sorted, sizeof table.index);
+	if (has_many_files()) {
+		write_separately(&table, number, sorted, count, is_merge);
+	} else {
+		record_seal(&table.index, sizeof table.index);
+		file_write(table.fd, &table.index, sizeof table.index, 0);
+		file_write(table.fd, sorted, count * sizeof *sorted, sizeof table.index);
+	}
 	file_sync(table.fd);
 	directory_sync();
 	tables[version.table_count] = table;
@@ -167,10 +226,11 @@ static struct record search_tables(uint32_t key)
 static void flush_memtable(void)
 {
 	if (sequence > version.sequence)
-		add_table(memtable);
+		add_table(memtable, false);
 	version.first_wal = wal_number;
 	version.sequence = sequence;
 	save_version();
+	save_statistics();
 	memset(memtable, 0, sizeof memtable);
 	log_line("flushed the memtable up to sequence %u", sequence);
 }
@@ -183,8 +243,9 @@ static void merge_tables(void)
 		merged[key] = search_tables(key);
 	while (version.table_count)
 		close(tables[--version.table_count].fd);
-	add_table(merged);
+	add_table(merged, true);
 	save_version();
+	save_statistics();
 	log_line("merged the tables into table %u", version.tables[0]);
 }
 
@@ -255,6 +316,7 @@ void engine_open(void)
 	if (torn || sequence > version.sequence)
 		flush_memtable();
 	remove_obsolete_files();
+	save_statistics();
 	log_line("recovered up to sequence %u with %u tables", sequence, version.table_count);
 }
 

@@ -2,6 +2,7 @@
  * raft NUMBER: one of three servers of a key-value store. It has pre-votes, a leader that steps down without a quorum,
  * pipelined replication, snapshots, and reads that a round of heartbeats confirms (read index).
  */
+#include <stdlib.h>
 #include <string.h>
 
 #include "../common/net.h"
@@ -82,7 +83,7 @@ static void apply_committed(void)
 		if (entry->key != NO_KEY)
 			machine.values[entry->key] = entry->value;
 	}
-	if (machine.index >= storage.snapshot.index + SNAPSHOT_INTERVAL) {
+	if (machine.index >= storage.snapshot.index + SNAPSHOT_INTERVAL && !getenv("WHOLE_LOG")) {
 		storage_compact(machine);
 		log_line("saved a snapshot at index %u", machine.index);
 	}

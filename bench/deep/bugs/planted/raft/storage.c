@@ -1,6 +1,7 @@
 #include "storage.h"
 
 #include <fcntl.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -21,6 +22,7 @@ struct commit_record {
 struct segment {
 	uint32_t first, count;
 	int fd;
+	size_t skipped; /* the bytes of torn tails that precede its next entry; only a planted bug leaves any */
 };
 
 struct storage storage;
@@ -65,7 +67,10 @@ static bool load_segment(struct segment *segment)
 		storage.entries[++storage.last] = *entry;
 	}
 	whole = size == segment->count * sizeof *entries;
-	if (!whole) {
+	/* The bug: new entries follow the torn one, and the next recovery ends the log before them. */
+	if (!whole && planted("raft-kept-torn-entry")) {
+		segment->skipped = size - segment->count * sizeof *entries;
+	} else if (!whole) {
 		log_line("cutting off a torn log after index %u", storage.last);
 		file_truncate(segment->fd, segment->count * sizeof *entries);
 	}
@@ -79,7 +84,7 @@ static void load_log(void)
 
 	segment_count = directory_list("log", numbers);
 	for (int i = 0; i < segment_count; i++)
-		segments[i] = (struct segment){numbers[i], 0, file_open(file_name("log", numbers[i]), 0)};
+		segments[i] = (struct segment){numbers[i], 0, file_open(file_name("log", numbers[i]), 0), 0};
 	storage.first = segment_count ? numbers[0] : storage.snapshot.index + 1;
 	storage.last = storage.first - 1;
 	for (int i = 0; i < segment_count; i++)
@@ -114,6 +119,8 @@ void storage_recover(void)
 	reconcile_log_with_snapshot();
 	storage.commit = storage.snapshot.index;
 	commit_fd = file_open("commit", O_CREAT);
+	if (getenv("WHOLE_LOG")) /* the leader tells it the commit index, and repairs a log that is too short */
+		return;
 	if (file_read(commit_fd, &commit, sizeof commit, 0) == sizeof commit && record_intact(&commit, sizeof commit))
 		storage.commit = MAX(storage.commit, commit.index);
 	SIMRUN_ASSERT(storage.commit <= storage.last, "the log ends at %u, before the commit index %u", storage.last,
@@ -151,7 +158,7 @@ static struct segment *segment_with_room(void)
 
 	if (!segment_count || segments[segment_count - 1].count == SEGMENT_ENTRIES) {
 		SIMRUN_ASSERT(segment_count < FILES_MAX, "too many segments");
-		segments[segment_count++] = (struct segment){first, 0, file_open(file_name("log", first), O_CREAT)};
+		segments[segment_count++] = (struct segment){first, 0, file_open(file_name("log", first), O_CREAT), 0};
 		directory_sync();
 	}
 	return &segments[segment_count - 1];
@@ -169,7 +176,7 @@ void storage_append(const struct entry *entries, uint32_t count)
 			stored[i] = entries[i];
 			record_seal(&stored[i], sizeof *stored);
 		}
-		file_write(segment->fd, stored, n * sizeof *stored, segment->count * sizeof *stored);
+		file_write(segment->fd, stored, n * sizeof *stored, segment->skipped + segment->count * sizeof *stored);
 		file_sync(segment->fd);
 		segment->count += n;
 		storage.last += n;
@@ -187,7 +194,7 @@ void storage_truncate(uint32_t index)
 		segment->count -= n;
 		storage.last -= n;
 		if (segment->count) {
-			file_truncate(segment->fd, segment->count * sizeof(struct entry));
+			file_truncate(segment->fd, segment->skipped + segment->count * sizeof(struct entry));
 			file_sync(segment->fd);
 		} else {
 			remove_segment(segment_count - 1);
