@@ -202,6 +202,7 @@ void sock_init(struct sock *s, struct net *n, const struct sock_ops *ops, struct
 	s->cred = *cred;
 	s->peercred = (struct sock_cred){0, UINT32_MAX, UINT32_MAX};
 	s->id = ++n->next_id;
+	s->created_ns = n->k->clock.now_ns;
 	s->rcvtimeo_ns = s->sndtimeo_ns = VCLOCK_NEVER;
 	s->opt[OPT_RCVLOWAT] = 1;
 	s->opt[OPT_SNDBUF] = s->opt[OPT_RCVBUF] = 212992; /* net.core.wmem_default, rmem_default */

@@ -175,6 +175,7 @@ struct sock {
 	struct node *node;       /* whose process uses it: what links it crosses */
 	struct machine *machine; /* whose addresses and ports it has, since it was made */
 	uint64_t id;
+	int64_t created_ns;
 	struct list in_net;
 	uint16_t family, type, protocol;
 	bool listening;

@@ -309,6 +309,7 @@ const struct config_row config_table[] = {
 	{"exit_answers", ROW_BRANCH | ROW_LOCAL, .option = {OTHER_IN(CFG, exit_answers)},
 	 .write = write_exit_answers, .read = read_exit_answers},
 	{"zeroed_exit", ROW_LOCAL, .option = {NUMBER_IN(CFG, zeroed_exit, 0, INT64_MAX)}},
+	{"leftover_check", ROW_LOCAL, .option = {CHOICE_IN(CFG, leftover_check, "value", "watch|control|examine|cleared")}},
 	{"failed_exit", ROW_LOCAL, .option = {TEXT_IN(CFG, failed_exit)}},
 	{"disk_error_restart_ns", 0, .stored = {0, INT64_MAX},
 	 .option = {"disk-error-restart", "D", FOR_NEW | FOR_RETEST,

@@ -42,6 +42,14 @@ enum sandbox_kind { SANDBOX_NAMESPACES, SANDBOX_PLAIN };
 /* Where guests' mappings begin: where the kernel puts them without randomization, or lower (tracer/core/layout.h). */
 enum address_layout { LAYOUT_KERNEL, LAYOUT_LOWER, LAYOUT_LOWEST };
 
+/* How a run looks for the leaks and spinning threads that faults leave behind (tracer/scenario/leftover/leftover.h). */
+enum leftover_check {
+	LEFTOVER_WATCH,   /* it only counts, and asks for another attempt if it has a suspicion */
+	LEFTOVER_CONTROL, /* it has no faults, and shows whether a thread spins anyway */
+	LEFTOVER_EXAMINE, /* it takes stacks, slows down spinning threads, goes on after the test, and can fail */
+	LEFTOVER_CLEARED, /* an earlier attempt has refuted the suspicion, so it does not look */
+};
+
 /* How much of the guests' output one of the command's descriptors has been given. */
 struct echoed {
 	uint64_t bytes, hash;
@@ -102,6 +110,7 @@ struct run_config {
 	enum { GIVING_UP_FAILS, GIVING_UP_ALLOWED, GIVING_UP_CONFIRMED } giving_up;
 	struct exit_answers exit_answers; /* which error exits of nodes the test expects */
 	uint64_t zeroed_exit;    /* to measure such an answer, the parent gets status 0 for the exit with this id; 0: for none */
+	enum leftover_check leftover_check;
 	const char *failed_exit; /* in a stored run of 0.9.0: the node whose exit failed it; NULL: none did */
 	int64_t disk_error_restart_ns; /* a node that runs on is restarted when its disk has worked so long; 0: no such restart */
 	enum sandbox_kind sandbox;  /* of a stored run: as recorded, until the engine adapts it to this machine */
@@ -321,6 +330,7 @@ struct run_result {
 	bool met_workload;       /* it must be repeated with scenario.faults_after_setup */
 	bool needs_workload_end; /* it must be repeated once run_config.workload_end is known */
 	uint64_t unmeasured_exit; /* it must be repeated once run_config.exit_answers has this exit; 0: no */
+	enum leftover_check next_leftover_check; /* it must be repeated with this; LEFTOVER_WATCH: no */
 	struct echoed echoed[2];
 	struct branch_report branch;
 	enum limit_kind limit;   /* with CLASS_LIMIT: the one that was exceeded */
@@ -333,7 +343,7 @@ struct run_result {
 static inline bool run_wants_restart(const struct run_result *res)
 {
 	return res->again || res->later_epoch_s || res->needs_copies || res->met_workload || res->needs_workload_end ||
-	       res->unmeasured_exit;
+	       res->unmeasured_exit || res->next_leftover_check;
 }
 
 /* Runs the simulation in this process, which afterwards is fit for nothing but reporting (it has entered the run's

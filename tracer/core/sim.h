@@ -131,6 +131,7 @@ struct sim {
 	size_t nrefusals;
 	struct json_t *double_closes; /* private to tracer/debug/double_close.c; may be NULL */
 	struct postmortem *postmortem; /* private to tracer/debug/postmortem.c; may be NULL */
+	struct leftovers *leftovers; /* private to tracer/scenario/leftover; NULL: the run does not look for any */
 	struct buf scratch;          /* call_scratch() */
 	struct seccomp_notif *notif;
 	struct observer *observer;   /* NULL: none. See observe.h */
