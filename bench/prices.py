@@ -1,10 +1,12 @@
 """The cost of a run, which follows from what the run has done. scoreboard/README.md has the method and its error."""
 
+import re
 from collections.abc import Mapping
+from pathlib import Path
 
-# Microseconds for each count of scoreboard/meter.c. scoreboard/fit.py prints this table. A change of a price changes
-# the budgets of metered hunts, so their stored results no longer apply.
-PRICES = {"starts": 11000.0, "branches": 3900.0, "syscalls": 25.0, "programs": 3600.0, "threads": 370.0}
+TABLE = Path(__file__).resolve().parent.parent / "run/result/prices.def"
+# Microseconds for each count of scoreboard/meter.c. They are the prices with which a hunt divides its own cost.
+PRICES = {name: float(us) for name, us in re.findall(r"^PRICE\((\w+), (\d+)\)", TABLE.read_text(), re.MULTILINE)}
 
 
 def price(counts: Mapping[str, int], prices: Mapping[str, float] = PRICES) -> float:

@@ -235,6 +235,7 @@ struct run_result {
 	bool ran_go;             /* a node under test has executed a Go program */
 	bool used_site;          /* one of run_config.sites was counted in a process */
 	uint64_t calls, hash;
+	uint64_t new_programs, new_threads; /* that it has started; of a branch, since its snapshot */
 	uint64_t trace_hash;     /* of the trace's lines, but for calls and the verdict on the history; 0: no trace */
 	uint64_t *windows;       /* hash after every RUNHASH_WINDOW calls; owned */
 	size_t nwindows;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Fits the prices of bench/prices.py to the CPU time of the runs of short hunts, and prints them with their error.
+"""Fits run/result/prices.def to the CPU time of the runs of short hunts, and prints the prices with their error.
 
 The hunts' runs are stored, so a second call makes only the missing hunts. See README.md.
 """
@@ -92,7 +92,8 @@ def main() -> None:
         ratios = hunt_ratio(hunt, PRICES), hunt_ratio(hunt, held_out), run_factor(hunt, PRICES)
         seconds = sum(run["cpu_us"] for run in hunt) / 1e6
         lines.append([f"`{name}`", len(hunt), f"{seconds:.1f}", *(f"{ratio:.2f}" for ratio in ratios)])
-    print(f"{machine()}\n\nPRICES = {fit(list(hunts.values()))}\n\nThe error of the prices in bench/prices.py:\n")
+    table = "".join(f"PRICE({name}, {us:.0f})\n" for name, us in fit(list(hunts.values())).items())
+    print(f"{machine()}\n\n{table}\nThe error of the prices in run/result/prices.def:\n")
     heading = ["Row", "Runs", "CPU seconds", "Cost / CPU time", "The same, fitted without the row"]
     print(markdown([*heading, "Median factor for one run"], lines))
 

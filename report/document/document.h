@@ -124,6 +124,7 @@ struct document_fault {
 /* What only the page shows, apart from its runs. */
 struct document_page {
 	char *title, *command_line;
+	uint64_t search_us, explaining_us; /* how a hunt has divided the cost of its runs; otherwise 0 */
 	int64_t written_s;     /* since the epoch */
 	int64_t next_draft_ms; /* from then; 0: the page is final */
 	struct document_property *properties;

@@ -400,6 +400,7 @@ int spawn_process(struct sim *s, struct proc *p, const struct launch *l)
 	p->host = hostproc_new(s, (pid_t)tid);
 	proc_host(p)->fs = fs_new(s, l->root ? "/" : l->cwd);
 	th = thread_new(&s->kern, p, p->pid);
+	s->res->new_threads++;
 	th->sigmask = 0;
 	task_new(s, th, (pid_t)tid, (pid_t)tid);
 	thread_wake(&s->kern, th);

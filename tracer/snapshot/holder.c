@@ -190,6 +190,7 @@ static void take_configuration(struct sim *s, const struct order *o)
 	s->cfg = cfg;
 	s->res->real_ms = -real_ms();
 	s->res->guests_us = 0;
+	s->res->new_programs = s->res->new_threads = 0;
 	s->res->branch = (struct branch_report){.is_branch = true, .from_syscall = s->hash.calls};
 	s->deadline_ms = cfg->timeout_s ? real_ms() + cfg->timeout_s * 1000 : INT64_MAX;
 	if (cfg->pin_cpu >= 0) {

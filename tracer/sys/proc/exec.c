@@ -365,6 +365,7 @@ static void replaced(struct call *c, struct launch *l, const char *simrun, const
 	task_drop_tables(t); /* its process's: its own are the process's now */
 	requests_drop(c->sim, p);
 	proc_exec(c->k, p);
+	c->sim->res->new_programs++;
 	set_comm(t->thread, l->path);
 	/* Every real descriptor but the clock page's is close-on-exec. */
 	free(h->installed);

@@ -124,6 +124,7 @@ static struct task *child_task(struct sim *s, struct call *c, const struct spawn
 	struct thread *th = thread_new(c->k, p, pid);
 	struct task *t = task_new(s, th, tid, proc_host(p)->tgid);
 
+	s->res->new_threads++;
 	t->steppable = true;
 	if (sp->flags & CLONE_THREAD)
 		task_inherit_tables(t, c->task, sp->flags);
