@@ -5,8 +5,8 @@
 #   tools/lint_new.sh FILE...         only these files
 #   tools/lint_new.sh -fix [FILE...]  reformat the files first
 #
-# Without FILE or LINT_ALL, the files that are as in the last release are skipped, also if a file that they include
-# has changed. They would take ten CPU minutes. Python is always checked.
+# Without FILE or LINT_ALL, the files that are as in the commit of tools/lint-base.txt are skipped, also if a file that
+# they include has changed. They would take ten CPU minutes. Python is always checked.
 # TIDY_NODES limits the states that clang's analyzer explores in one function. The soak tier uses clang's own limit,
 # 225000, which takes much longer.
 # ruff and mypy are installed on first use, at the versions of tools/lint-requirements.txt, into $LINT_VENV.

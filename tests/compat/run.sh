@@ -7,7 +7,7 @@
 #   run.sh formatN PART...  only these parts, or folders of parts; the end of this file has those of each release
 #
 # Each find is replayed, also from its archive, and its pin file is retested. The other commands get only the first
-# find and the first of some parts, and the two most expensive finds and most workloads are left out, unless
+# find and the first of some parts, and the most expensive finds and most workloads are left out, unless
 # EVERY_FIND is set.
 # shellcheck disable=SC2034,SC2317 # the parts use the variables and functions
 set -u

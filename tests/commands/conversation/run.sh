@@ -35,7 +35,8 @@ replays() {
 finds() {
 	local runs
 	for runs in 8 0; do
-		exits 1 "a hunt with -shrink $runs" simrun hunt -j 1 -runs 60 -until-fail -shrink "$runs" -faults pause sh -c "$server $shop pay"
+		exits 1 "a hunt with -shrink $runs" simrun hunt -j 1 -runs 2 -shrink "$runs" -faults none \
+			-fault pause:node=shop,output=payment,for=3s sh -c "$server $shop pay"
 		clean 'its find has messages' "$(said '== fault: pause on shop$' 'driver -> shop .*POST' \
 			'== the run fails' 2>&1)"
 		equal "its conversation has the server's thread" "$(jq -sr 'map(select(.kind == "wait").node) | unique | join(" ")' \

@@ -101,7 +101,7 @@ SIMRUN_NODE=a sh -c 'echo started >>starts; while :; do echo tick; sleep 1; done
 sleep 10
 [ "$(wc -l <starts)" -le 1 ]
 END
-exits 1 'a hunt' simrun hunt -runs 40 -faults crash -html hunt.html sh fragile.sh
+exits 1 'a hunt' simrun hunt -runs 6 -faults crash -fault crash:node=a,at=5s,downtime=1s -html hunt.html sh fragile.sh
 says 'its page counts runs' '<figcaption><b>[0-9]+</b> runs<' hunt.html
 says 'and plots the behaviours' '<figcaption><b>[1-9][0-9]*</b> behaviours? seen<' hunt.html
 says 'its command is a replay' '<dt>reproduce<dd><code>simrun replay ' hunt.html

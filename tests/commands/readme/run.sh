@@ -9,6 +9,7 @@ set -u
 . "$(dirname "$0")/../../lib/command.sh"
 out_file=$work/out
 lost='driver: an acknowledged write is lost'
+power_loss=power:node=primary,at=7s,policy=all-lost # makes tests/commands/readme/cluster.sh lose a write
 
 code_block() { # PAGE LANGUAGE [NUMBER]
 	awk -v fence="\`\`\`$2" -v wanted="${3-1}" '
@@ -28,10 +29,11 @@ first_hunt() {
 	remedy=$(sed -n 's/.* With `\(.*\)` before the `insert`, the hunt passes.*/\1/p' "$top/$page")
 	code_block $page sh >commit.sh
 	chmod +x commit.sh
-	answers 1 'README: the hunt fails' '^failure 1 of 1, .*a committed row is lost' \
+	# CI makes this hunt anyway, in examples/first/demo.sh.
+	[ -z "${WHOLE-}" ] || answers 1 'README: the hunt fails' '^failure 1 of 1, .*a committed row is lost' \
 		bash -c "${command/hunt/hunt -runs 200}"
 	# The first find differs between hosts, and one that needs several power losses has another sentence.
-	answers 1 'README: so does a hunt with one power loss after the last commit' '^  (cause|fault):  db loses power' \
+	answers 1 'README: it fails with one power loss after the last commit' '^  (cause|fault):  db loses power' \
 		bash -c "${command/hunt/hunt -runs 2 -fault power:node=db,at=2303ms,downtime=1ms,policy=all-lost}"
 	clean 'README: it names the cause that the page shows, and the demo has this script' \
 		"$(grep -qxF -- "${cause:-?}" "$out_file" || show "$out_file"; cmp commit.sh "$top/examples/first/commit.sh")"
@@ -120,7 +122,7 @@ fix_cluster() { sed -i 's/#fix //' cluster.sh; }
 # RUN fails because of the first of its two faults.
 failing_run() {
 	buggy_cluster
-	capture simrun -fault power:node=primary,at=7s,policy=all-lost -fault pause:node=primary,at=17s,for=1ms ./cluster.sh
+	capture simrun -fault "$power_loss" -fault pause:node=primary,at=17s,for=1ms ./cluster.sh
 }
 
 # RUN is a run of the script in "Writing a test".
@@ -172,8 +174,8 @@ test_search() {
 	case $row in
 	'simrun hunt -for 1h -corpus '*)
 		buggy_cluster
-		row_gives 1 "$lost" '-for 1h' '-for 1h -runs 25 -shrink 4'
-		capture bash -c "${row/-for 1h/-runs 2 -shrink 0}"
+		row_gives 1 "$lost" '-for 1h' "-for 1h -runs 3 -shrink 4 -fault $power_loss"
+		capture bash -c "${row/-for 1h/-runs 2 -shrink 0 -fault $power_loss}"
 		says "$row: the next hunt continues" '^corpus .*: [1-9][0-9]* records? read'
 		;;
 	'simrun hunt -until-fail ./program')
@@ -182,7 +184,7 @@ test_search() {
 		;;
 	'simrun hunt -html report.html '*)
 		buggy_cluster
-		row_gives 1 "$lost" hunt 'hunt -runs 25 -shrink 4'
+		row_gives 1 "$lost" hunt "hunt -runs 2 -shrink 4 -fault $power_loss"
 		says "$row: the page has the failure" 'an acknowledged write is lost' report.html
 		;;
 	'simrun -seeds '*' ./cluster.sh')

@@ -60,7 +60,8 @@ part_log() {
 		"${calm[@]}" -env KEEP=2 -env BUG=twice ./test.sh log -retention 2 -rate 100 -model log-at-least-once
 	finds 'retention that the test does not declare' lost log KEEP=3 log
 	answers 1 'that names the option' 'which -retention would accept' simrun check "$history" -timeline none
-	exits 1 'a hunt finds what a restart loses' simrun hunt -runs 20 -until-fail -faults crash ./test.sh log
+	exits 1 'a hunt finds what a restart loses' simrun hunt -runs 2 -faults none \
+		-fault crash:node=db,at=1s,downtime=10ms ./test.sh log
 	says 'the find names the operations and their server' 'key [0-9]: [a-z_]+ of [0-9]+ at db '
 	answers 1 'writes must be available' 'no write succeeded for' \
 		"${calm[@]}" -fault pause:node=db,at=1s,for=9s ./test.sh log -for 12s -timeout 1s -available 3s
@@ -100,7 +101,8 @@ part_lock() {
 	fails_with 'a lease without an end' 'liveness: .*lock [01] was still held' "${calm[@]}" -env BUG=eternal ./test.sh lock -for 20s
 	answers 1 'a single run with a clock fault names the option' 'had a clock fault.* -faults -clock-jump,' \
 		"${calm[@]}" -fault clock-jump:node=db,by=1h,at=1s ./test.sh lock -lease 100ms
-	exits 1 'a hunt finds that the lock trusts its clock' simrun hunt -runs 40 -until-fail -faults clock-jump ./test.sh lock
+	exits 1 'a hunt finds that the lock trusts its clock' simrun hunt -runs 2 -faults none \
+		-fault clock-jump:node=db,by=1h,at=1s ./test.sh lock -lease 100ms
 	says 'the find names the option' 'needs a clock fault.* -faults -clock-jump,'
 }
 

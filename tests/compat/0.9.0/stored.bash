@@ -19,15 +19,18 @@ for workload in log:drop watch:no-deletes lock:token; do
 	opens "a failure of $workload"
 done
 
-enter_with aged
-cp "$(tests_of search/aged)/store.py" .
-cat >aged.sh <<'END'
-SIMRUN_NODE=db /usr/bin/python3 -S -B store.py serve &
-simrun workload kv -targets tcp://db:7001 -for 3s
-END
-hunted 'an aged store' '.[0].environment | any(test("^SIMRUN_FILL="))' -j 1 -seed 1 -runs 70 -shrink 0 -faults crash \
-	-env BUG=forgets sh aged.sh
-opens 'an aged store'
+# The release needs about 40 runs of a store in Python for this find.
+if [ -n "${EVERY_FIND-}" ]; then
+	enter_with aged
+	cp "$(tests_of search/aged)/store.py" .
+	cat >aged.sh <<-'END'
+		SIMRUN_NODE=db /usr/bin/python3 -S -B store.py serve &
+		simrun workload kv -targets tcp://db:7001 -for 3s
+	END
+	hunted 'an aged store' '.[0].environment | any(test("^SIMRUN_FILL="))' -j 1 -seed 1 -runs 70 -shrink 0 -faults crash \
+		-env BUG=forgets sh aged.sh
+	opens 'an aged store'
+fi
 
 enter_with orphan
 gcc -g -O1 -o segments "$(tests_of search/online)/segments.c" || exit 1

@@ -2,6 +2,7 @@
 # A correct program, a crash, a deadlock and a race for each runtime, in the release on the PATH and in Debian's.
 # Each failure must have status 1, and name the line that a comment marks in the program.
 # run.sh [LANGUAGE...]; RELEASES may be "default" or "debian".
+# The races of Debian's releases need the longest hunts, so they are tested only if RELEASES is set.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -82,6 +83,7 @@ while read -r language source tool cases; do
 			continue
 		fi
 		for name in $cases; do
+			[[ -n ${RELEASES-} || $release = default || ! $name =~ race|await ]] || continue
 			equal "$language, $release: $name" "$(result_of "$name")" "$(expected_of "$name" "$source")"
 		done
 	done

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# run.sh [long|PART...]: the fill of simrun workload, and the probe and the aged turn of a hunt.
+# run.sh [long|soak|PART...]: the fill of simrun workload, and the probe and the aged turn of a hunt.
 # shellcheck disable=SC2317 # parts are called by name
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
@@ -9,10 +9,12 @@ out_file=$work/out
 python=/usr/bin/python3
 requires 'aged stores' $python
 cp "$here/store.py" . || exit 1
+# The fixed rate keeps a hunt from multiplying the load, which would triple the cost of its runs.
 cat >test.sh <<END
 #!/bin/sh
 SIMRUN_NODE=db \${UNDER-} $python -S -B store.py serve &
-simrun workload "\$@" -targets tcp://db:7001 -for 3s
+name=\$1 && shift
+simrun workload "\$name" -targets tcp://db:7001 -for 3s -rate 20 "\$@"
 END
 cat >own.sh <<END
 #!/bin/sh -e
@@ -24,6 +26,8 @@ END
 chmod +x test.sh own.sh
 calm=(simrun -faults none)
 hunt=(simrun hunt -j 1 -seed 1 -for 1h -runs 70 -faults crash -json runs.json)
+# A hunt for the tests of the probe alone. Its runs restart nothing, so they are cheap, and five of them follow the probe.
+probe=(simrun hunt -j 1 -seed 1 -for 1h -runs 34 -faults pause:for=10ms..100ms -json runs.json)
 
 # Prints how many of the last hunt's runs had a fill.
 aged_runs() { jq -s 'map(select(.age)) | length' runs.json; }
@@ -52,16 +56,15 @@ part_fill() {
 
 part_size() {
 	rm -rf .simrun
-	exits 1 'a hunt finds the loss of a full segment' "${hunt[@]}" -until-fail -env BUG=forgets ./test.sh kv
-	says 'the find says what it needs' 'needs an aged store'
+	exits 1 'a hunt finds the loss of a full segment' "${hunt[@]}" -until-fail -shrink 0 -env BUG=forgets ./test.sh kv
 	equal 'the fill ends nine writes before the second segment' "$(age_of "$(failed_run)")" SIMRUN_FILL=48
 	exits 0 'the find can be pinned' simrun pin -o lost.pin.json "$(failed_run)"
-	exits 1 'and its retest has the fill' simrun retest lost.pin.json
+	exits 1 'and its retest has the fill' simrun retest -runs 1 lost.pin.json
 }
 
 part_time() {
 	rm -rf .simrun
-	exits 1 "a hunt finds a loss behind an hour's timer" "${hunt[@]}" -until-fail -env BUG=tidies ./test.sh kv
+	exits 1 "a hunt finds a loss behind an hour's timer" "${hunt[@]}" -until-fail -shrink 0 -env BUG=tidies ./test.sh kv
 	equal 'the store idles until just before it' "$(age_of "$(failed_run)" | grep -c 'SIMRUN_AGE=359[89]')" 1
 	rm -rf .simrun
 	exits 1 'and a loss by a timer that needs a full segment' "${hunt[@]}" -until-fail -shrink 0 -env BUG=merges ./test.sh kv
@@ -72,30 +75,31 @@ part_correct() {
 	succeeds 'a correct store passes' "${hunt[@]}" ./test.sh kv
 	holds 'it has had aged runs, but fewer than a third' "$(aged_runs) > 3 && $(aged_runs) < 70 / 3"
 	says 'which the pass counts' ' [0-9]+ runs with an aged store'
-	succeeds 'a short hunt' "${hunt[@]}" -runs 28 ./test.sh kv
+	succeeds 'a short hunt' "${probe[@]}" -runs 28 ./test.sh kv
 	equal 'has no probe' "$(aged_runs)" 0
-	succeeds 'a hunt with -fill 0' "${hunt[@]}" ./test.sh kv -fill 0
+	succeeds 'a hunt with -fill 0' "${probe[@]}" ./test.sh kv -fill 0
 	equal 'has none either' "$(aged_runs)" 0
-	succeeds 'a store without new file operations' "${hunt[@]}" -env SEGMENT=999999999 ./test.sh kv
+	succeeds 'a store without new file operations' "${probe[@]}" -env SEGMENT=999999999 ./test.sh kv
 	equal 'gets only the probe' "$(aged_runs)" 1
 }
 
 part_limits() {
-	succeeds 'a refused write leaves the status alone' "${hunt[@]}" -env BUG=refuses ./test.sh kv
+	local failing=("${probe[@]}" -until-fail -shrink 0)
+	succeeds 'a refused write leaves the status alone' "${probe[@]}" -env BUG=refuses ./test.sh kv
 	equal 'and ends the probe' "$(aged_runs)" 1
 	says 'which the pass says' '^note: not tested: an aged store \(write [0-9]+ of the fill has failed'
-	succeeds 'a limit of files that an aged load can exceed' "${hunt[@]}" -max-files 5M ./test.sh kv
+	succeeds 'a limit of files that an aged load can exceed' "${probe[@]}" -max-files 5M ./test.sh kv
 	equal 'ends the probe too' "$(aged_runs)" 1
-	succeeds "a node's deadline is no find" "${hunt[@]}" -runs 34 -env 'UNDER=timeout 20' ./test.sh kv
+	succeeds "a node's deadline is no find" "${probe[@]}" -env 'UNDER=timeout 20' ./test.sh kv
 	equal 'and ends the probe as well' "$(aged_runs)" 1
-	succeeds 'the test can declare that keys expire' "${hunt[@]}" -env BUG=expires ./test.sh kv -retention any
+	succeeds 'the test can declare that keys expire' "${probe[@]}" -env BUG=expires ./test.sh kv -retention any
 	says 'the hunt then leaves out the idle time' '^note: not tested: idle time, after which the test fails'
 	holds 'but not the fill' "$(aged_runs) > 3"
-	fails_with 'an older value is no expiry' linearizability "${hunt[@]}" -until-fail -shrink 0 -env BUG=reverts ./test.sh kv -retention any
-	fails_with 'nor is a loss beside an older key' linearizability "${hunt[@]}" -until-fail -shrink 0 -env BUG=drops ./test.sh kv -retention any
-	fails_with 'a crash in the probe is a find' OverflowError "${hunt[@]}" -until-fail -shrink 0 -env BUG=raises ./test.sh kv
-	exits 1 'so is an exit with an error' "${hunt[@]}" -until-fail -shrink 0 -env BUG=exits ./test.sh kv
-	says "with the node's last words" '^failure 1.*cannot rotate'
+	fails_with 'an older value is no expiry' linearizability "${failing[@]}" -env BUG=reverts ./test.sh kv -retention any
+	fails_with 'nor is a loss beside an older key' linearizability "${failing[@]}" -env BUG=drops ./test.sh kv -retention any
+	fails_with 'a crash in the probe is a find' OverflowError "${failing[@]}" -env BUG=raises ./test.sh kv
+	exits 1 'so is an exit with an error' "${failing[@]}" -finds finds.json -env BUG=exits ./test.sh kv
+	equal "with the node's last words" "$(jq '.message | contains("cannot rotate")' finds.json)" true
 }
 
 part_shrink() {
@@ -104,18 +108,23 @@ part_shrink() {
 		-fault 'crash:node=db,at=4500ms,downtime=10ms' ./test.sh kv
 	exits 1 'is shrunk' simrun shrink .simrun/seed-1
 	equal 'to one without it' "age: $(age_of .simrun/seed-1.shrunk)" 'age: '
+	exits 1 'a run that needs its fill' simrun -env BUG=forgets -env SEGMENT=3000 -env SIMRUN_FILL=200 \
+		-fault 'crash:node=db,event=setup_complete,lag=1s,downtime=10ms' ./test.sh list-append -rate 5 -min-ops 2
+	answers 1 'its find says what it needs' 'needs an aged store' simrun shrink seed-1
 }
 
 part_hangs() {
-	fails_with 'a hang in the fill is a find' liveness "${hunt[@]}" -until-fail -shrink 0 -env BUG=hangs ./test.sh kv
-	fails_with 'so is one in the idle time' liveness "${hunt[@]}" -until-fail -shrink 0 -env BUG=sleeps ./test.sh kv
-	fails_with 'and a loss of all keys' linearizability "${hunt[@]}" -until-fail -shrink 0 -env BUG=expires ./test.sh kv
+	local failing=("${probe[@]}" -until-fail -shrink 0)
+	fails_with 'a hang in the fill is a find' liveness "${failing[@]}" -env BUG=hangs ./test.sh kv
+	fails_with 'so is one in the idle time' liveness "${failing[@]}" -env BUG=sleeps ./test.sh kv
+	fails_with 'and a loss of all keys' linearizability "${failing[@]}" -env BUG=expires ./test.sh kv
 }
 
 part_expiry() {
 	rm -rf .simrun
 	exits 1 'a run whose keys expire' "${calm[@]}" -env BUG=expires -env SIMRUN_FILL=20 -env SIMRUN_AGE=2h ./test.sh kv -rate 5 -min-ops 2
 	answers 1 'its find names the option' '-retention any' simrun shrink .simrun/seed-1
+	equal 'and keeps the idle time' "$(age_of .simrun/seed-1.shrunk | grep -c SIMRUN_AGE=)" 1
 }
 
 part_own_client() {
@@ -126,7 +135,8 @@ part_own_client() {
 
 case ${1:-} in
 '') set -- fill size ;;
-long) set -- time correct limits hangs shrink expiry own_client ;;
+long) set -- correct limits hangs shrink expiry ;;
+soak) set -- time own_client ;;
 esac
 for part; do "part_$part"; done
 done_testing

@@ -9,10 +9,14 @@ here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/lib/ordered_hunt.bash
 . "$top/tests/lib/ordered_hunt.bash"
 
-hunt=(simrun hunt -timeout 2m)
-finds() { grep -c '^failure [0-9]* of' "$out_file"; }
-# The run directory of the find whose text matches.
-find_dir() { awk -v RS= -v re="$1" '/^failure/ && $0 ~ re { print $NF; exit }' "$out_file"; }
+listed=(-finds "$work/finds.json")
+hunt=(simrun hunt -timeout 2m "${listed[@]}")
+# Prints the number of finds that no pin has accepted.
+finds() { jq -s 'map(select(.known | not)) | length' "$work/finds.json"; }
+# Prints the run directory of each new find whose cause is a missing sync of this file.
+find_dir() { # FILE
+	jq -r --arg key "durable write:$1" 'select((.known | not) and .causes[0].key == $key).run_folder' "$work/finds.json"
+}
 
 five_bugs() {
 	local -A symptom=([ASSERTION]='Assertion .now.tv_sec >= last' [DEADLOCK]='no thread can run'
@@ -55,9 +59,11 @@ fi
 cc -g -o store "$here/store.c"
 touch data/a data/b
 echo 'SIMRUN_NODE=n1 ./store write | ./store check' >store.sh
-store=(-faults power -disk ext4 -runs 20 sh store.sh)
-# Each run but the first loses records of data/a.
+# Each run but the first loses records of data/a, or with the second array of data/b.
 aimed=(-fault 'power:node=n1,at=700ms,policy=all-lost,downtime=1ms' -disk ext4 sh store.sh)
+aimed_at_b=("${aimed[@]/700ms/2200ms}")
+loss_of_a='{kind: "power", node: "n1", at: "700ms", policy: "all-lost", downtime: "1ms"}'
+loss_of_b=${loss_of_a/700ms/2200ms}
 
 # ---- one find for each cause ----
 
@@ -69,18 +75,16 @@ says '... and what was avoided' '[0-9]+ later runs avoided this bug'
 equal '... which later fails only in every fifth run' \
 	"$(jq -r 'select(.class == "exit") | .run % 5' one.json | tail -n +2 | sort -u)" 0
 
-exits 1 'one symptom of two missing syncs' "${hunt[@]}" -json first.json -env SAME=1 "${store[@]}"
+ordered_hunt 'one symptom of two missing syncs' "$loss_of_a" "$loss_of_b" "${listed[@]}" -env SAME=1 -disk ext4 sh store.sh
 equal '... is two finds' "$(finds)" 2
-a=$(find_dir 'fsync .data/a') b=$(find_dir 'fsync .data/b')
+a=$(find_dir data/a) b=$(find_dir data/b)
 holds '... one for each file' "${#a} && ${#b}"
-later=$(grep -l '"durable"' "$a/run.json" "$b/run.json")
-answers 1 'the find that was made with avoidance replays' 'the same run as recorded' simrun replay "${later%/*}"
 mkdir pins both
 capture simrun pin "$a" both/a.pin.json
 capture simrun pin "$b" both/b.pin.json
 answers 1 '... and the pins hold' 'in the same way' simrun retest -runs 2 both/a.pin.json both/b.pin.json
-capture "${hunt[@]}" -json second.json -env SAME=1 "${store[@]}"
-equal 'the hunt is deterministic' "$(jq -r .determinism_hash second.json)" "$(jq -r .determinism_hash first.json)"
+for name in first second; do capture "${hunt[@]}" -json $name.json -env SAME=1 -runs 12 "${aimed[@]}"; done
+equal 'a hunt with a find is deterministic' "$(jq -r .determinism_hash second.json)" "$(jq -r .determinism_hash first.json)"
 
 cat >two.sh <<'EOF'
 SIMRUN_NODE=n bash -c 'echo >>starts; for i in 1 2 3; do
@@ -90,9 +94,9 @@ done' 2>/dev/null
 EOF
 restart='{kind: "crash", node: "n", at: "1500ms", downtime: "1ms"}'
 jump='{kind: "clock-jump", node: "n", at: "1500ms", by: "-1h"}'
-ordered_hunt 'one symptom of a restart and of a clock jump' "$restart" "$jump" sh two.sh
+ordered_hunt 'one symptom of a restart and of a clock jump' "$restart" "$jump" "${listed[@]}" sh two.sh
 equal '... is two finds' "$(finds)" 2
-ordered_hunt 'one symptom of a clock jump and of a restart' "$jump" "$restart" sh two.sh
+ordered_hunt 'one symptom of a clock jump and of a restart' "$jump" "$restart" "${listed[@]}" sh two.sh
 equal '... is two finds' "$(finds)" 2
 
 # One run fails two tests, so the order of the finds is fixed. two_tests CHANGES FIRST_CHECK SECOND_CHECK SETTINGS
@@ -120,19 +124,22 @@ silent 'that find does not call ext4 untried' 'not yet tried its models of ext4'
 exits 0 '-known: accepted finds do not fail the hunt' \
 	"${hunt[@]}" -fault-counts -known both -json known.json -junit known.xml -env SAME=1 -runs 10 "${aimed[@]}"
 says '... they are reported' '^known, in [0-9]+ runs?.*both/[ab].pin.json'
-silent '... but not as failures' '^(FAIL|failure [0-9])'
+equal '... but not as failures' "$(finds)" 0
 known=$(jq -r 'select(.known) | .known' known.json | grep -c '^both/' | grep -vx 0)
 says '... the summary counts them' " 0 failed, $known known"
 equal '... JSON marks every failed run' "$(jq -r 'select(.class != "") | .run' known.json | wc -l)" "$known"
 says '... JUnit skips them' "failures=\"0\" errors=\"0\" skipped=\"$known\"" known.xml
 echo '{}' >both/simrun.json
-exits 0 '-known: -until-fail goes on, and simrun.json is no pin' "${hunt[@]}" -known both -until-fail -env SAME=1 "${store[@]}"
-says '... to the last run' '^PASS .* in 20 runs'
+exits 0 '-known: -until-fail goes on, and simrun.json is no pin' "${hunt[@]}" -known both -until-fail -env SAME=1 \
+	-json known.json -runs 12 "${aimed[@]}"
+equal '... to the last run' "$(jq -sc '[length, (.[:-1] | any(.known))]' known.json)" '[12,true]'
 
 cp both/a.pin.json pins
-exits 1 '-known: another cause with the same symptom fails' "${hunt[@]}" -known pins -env SAME=1 "${store[@]}"
+exits 1 '-known: another cause with the same symptom fails' "${hunt[@]}" -known pins -env SAME=1 -runs 2 "${aimed_at_b[@]}"
 equal '... as one find' "$(finds)" 1
-says '... which is the other file' 'fsync .data/b'
+b=$(find_dir data/b)
+equal '... which is the other file, in a run that avoided the first' "$(jq -c .config.durable "$b/run.json")" '["write:data/a"]'
+answers 1 '... and that run replays' 'the same run as recorded' simrun replay "$b"
 exits 1 '-known: another symptom with the same cause fails' "${hunt[@]}" -known pins -runs 5 "${aimed[@]}"
 says '... and the pin is not seen' '^known, not seen: pins/a.pin.json'
 
@@ -149,7 +156,7 @@ for k in 1 2; do
 	capture "${hunt[@]}" -shard $k/2 -env EITHER=1 -runs 30 "${aimed[@]}"
 	equal "shard $k has the find" "$(finds)" 1
 done
-exits 1 'merge: fails' simrun merge .simrun/shards
+exits 1 'merge: fails' simrun merge "${listed[@]}" .simrun/shards
 equal '... with one find for the cause' "$(finds)" 1
 says '... in all failed runs' "^failure 1 of 1, in $(sed -n 's/^30 runs: .* \([0-9]*\) failed.*/\1/p' "$out_file") runs"
 rm -r .simrun/shards
@@ -175,10 +182,13 @@ says "... and the driver's" '^ +[0-9.]+s  driver \| starting$'
 
 # ---- -until-output ----
 
-exits 1 '-until-output: other failures give status 1' "${hunt[@]}" -until-output 'the second has lost' "${store[@]}"
-says '... but do not stop the hunt' '^output matched in run [0-9]+'
+until_output=("${hunt[@]}" -until-output 'the second has lost' -faults none -shrink 0 -runs 4 -json until.json)
+exits 1 '-until-output: other failures give status 1' "${until_output[@]}" "${aimed[@]}"
+equal '... but do not stop the hunt' "$(jq -sc 'map(.verdict)' until.json)" '["pass","fail","fail","fail"]'
+capture "${until_output[@]}" "${aimed_at_b[@]}"
+equal '... as a match does' "$(jq -sc 'map(.verdict)' until.json)" '["pass","fail"]'
 answers 1 '... and the run replays' 'the second has lost' simrun replay "$(sed -n 's/^reproduce: .* //p' "$out_file" | tail -n 1)"
-exits 0 '-until-output: a match alone gives status 0' "${hunt[@]}" -until-output again -faults crash -runs 20 \
+exits 0 '-until-output: a match alone gives status 0' "${hunt[@]}" -until-output again -fault crash:node=n,at=1s -runs 2 \
 	sh -c 'SIMRUN_NODE=n sh -c "[ ! -e started ] || echo again; : >started; sleep 3"'
 says '... and names the run' '^output matched in run [0-9]+'
 exits 2 '-until-output: no match gives status 2' "${hunt[@]}" -until-output never -runs 3 echo other

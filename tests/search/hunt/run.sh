@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # simrun hunt on small shell programs: its search, its finds, its options and its corpus.
-# "sample" ends after one find and one use of a corpus.
+# "sample" ends after one find and one use of a corpus, and "more" runs only the rest.
 # shellcheck disable=SC2016 # the guests expand these
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -23,36 +23,40 @@ EOF
 hashes() { jq -r .determinism_hash "$1" | tr '\n' ' '; }
 find_dir() { sed -n 's/^reproduce: simrun replay //p' out | head -n 1; }
 
-# The faults are fixed, because the first find of a search differs between hosts. Shrinking must remove the pause.
-seed=3
-unsynced=(-seed "$seed" -until-fail -runs 20 -env SYNC=nothing -fault 'pause:node=n1,at=200ms,for=10ms'
-	-fault 'power:node=n1,at=1200ms,policy=all-lost' sh store.sh)
-exits 1 'unsynced data: found' simrun hunt -v -json a.json -junit a.xml -html a.html "${unsynced[@]}"
-says 'unsynced data: the cause' '^failure 1 of 1, .*: the driver exited with status 1: record [0-9-]+ is lost'
-says 'unsynced data: the fault' '^  ([a-z]+:)? +power:.*node=n1'
-says 'the summary names what was tested' '^tested:'
-says 'and what was not' '^  I/O errors, failed syncs, corruption'
-says_text 'nor were shortages' '  too many open files, failed allocations (as with -faults +emfile,+enomem)'
-says 'JUnit has the command' "reproduce: simrun replay \.simrun/hunt-$seed-" a.xml
-equal 'the command is under the find, and the hash under the unshrunk run' \
-	"$(grep -m1 'not shrunk:' a.xml | grep -oE 'reproduce:|not shrunk:|determinism hash:' | uniq | xargs)" \
-	'reproduce: not shrunk: determinism hash:'
-says 'the page has the command' "simrun replay \.simrun/hunt-$seed-" a.html
-dir=$(find_dir)
-equal 'one run directory is kept' "$(echo .simrun/hunt-*)" "$dir"
-equal 'it is shrunk' "$(jq '.faults | length' "$dir/plan.json")" 1
-equal 'one object for each run' "$(jq -s 'length > 0 and [.[].run] == [range(1; length + 1)]' a.json)" true
-exits 1 'the find replays' simrun replay "$dir"
-says 'to its hash' '^the same run as recorded'
+sample() {
+	# The faults are fixed, because the first find of a search differs between hosts. Shrinking must remove the pause.
+	seed=3
+	unsynced=(-seed "$seed" -until-fail -runs 20 -env SYNC=nothing -fault 'pause:node=n1,at=200ms,for=10ms'
+		-fault 'power:node=n1,at=1200ms,policy=all-lost' sh store.sh)
+	exits 1 'unsynced data: found' simrun hunt -v -json a.json -junit a.xml -html a.html "${unsynced[@]}"
+	says 'unsynced data: the cause' '^failure 1 of 1, .*: the driver exited with status 1: record [0-9-]+ is lost'
+	says 'unsynced data: the fault' '^  ([a-z]+:)? +power:.*node=n1'
+	says 'the summary names what was tested' '^tested:'
+	says 'and what was not' '^  I/O errors, failed syncs, corruption'
+	says_text 'nor were shortages' '  too many open files, failed allocations (as with -faults +emfile,+enomem)'
+	says 'JUnit has the command' "reproduce: simrun replay \.simrun/hunt-$seed-" a.xml
+	equal 'the command is under the find, and the hash under the unshrunk run' \
+		"$(grep -m1 'not shrunk:' a.xml | grep -oE 'reproduce:|not shrunk:|determinism hash:' | uniq | xargs)" \
+		'reproduce: not shrunk: determinism hash:'
+	says 'the page has the command' "simrun replay \.simrun/hunt-$seed-" a.html
+	dir=$(find_dir)
+	equal 'one run directory is kept' "$(echo .simrun/hunt-*)" "$dir"
+	equal 'it is shrunk' "$(jq '.faults | length' "$dir/plan.json")" 1
+	equal 'one object for each run' "$(jq -s 'length > 0 and [.[].run] == [range(1; length + 1)]' a.json)" true
+	exits 1 'the find replays' simrun replay "$dir"
+	says 'to its hash' '^the same run as recorded'
 
-exits 1 'the same hunt again' simrun hunt -shrink 0 "${unsynced[@]}"
-equal 'leaves the first find in place' "$(find_dir) $(jq '.faults | length' "$dir/plan.json")" "$dir-2 1"
+	exits 1 'the same hunt again' simrun hunt -shrink 0 "${unsynced[@]}"
+	equal 'leaves the first find in place' "$(find_dir) $(jq '.faults | length' "$dir/plan.json")" "$dir-2 1"
 
-lossy=(-corpus corpus -shrink 0 -env SYNC=nothing sh store.sh)
-exits 1 'corpus: a first hunt' simrun hunt -until-fail -runs 200 "${lossy[@]}"
-says 'corpus: its search finds the unsynced data' '^failure 1 of 1, .*: record [0-9-]+ is lost'
-exits 1 'corpus: the next tries its failure first' simrun hunt -seed 9 -runs 2 "${lossy[@]}"
-says 'corpus: records are read' '^corpus .*: [1-9][0-9]* records? read'
+	lossy=(-corpus corpus -shrink 0 -env SYNC=nothing sh store.sh)
+	exits 1 'corpus: a first hunt' simrun hunt -until-fail -runs 200 "${lossy[@]}"
+	says 'corpus: its search finds the unsynced data' '^failure 1 of 1, .*: record [0-9-]+ is lost'
+	exits 1 'corpus: the next tries its failure first' simrun hunt -seed 9 -runs 2 "${lossy[@]}"
+	says 'corpus: records are read' '^corpus .*: [1-9][0-9]* records? read'
+}
+
+[ "${1-}" = more ] || sample
 [ "${1-}" != sample ] || done_testing
 
 for delay in pause:for=2s crash:downtime=2s; do
@@ -64,9 +68,10 @@ done
 exits 0 'a short hunt' simrun hunt -j 1 -fault-counts -runs 5 sh -c 'sleep 1 & wait'
 says 'one run is singular' ' in 1 run([,;]|$)'
 
-exits 1 'unsynced directory: found' simrun hunt -until-fail -runs 300 -env SYNC=file sh store.sh
-says 'it needs posix' 'no more than POSIX'
-exits 0 'and passes on ext4' simrun hunt -fault-counts -runs 20 -disk ext4 -env SYNC=file sh store.sh
+lost_name=(-finds finds.json -fault 'power:node=n1,at=1200ms,policy=all-lost' -env SYNC=file sh store.sh)
+exits 1 'unsynced directory: found' simrun hunt -runs 2 -disk posix "${lost_name[@]}"
+equal 'it needs posix' "$(jq '.causes[0].needs_posix' finds.json)" true
+exits 0 'and passes on ext4' simrun hunt -fault-counts -runs 8 -disk ext4 "${lost_name[@]}"
 says 'which is named as tested' 'power [0-9]+ on ext4(,|$)'
 
 safe=(-env SYNC=directory sh store.sh)

@@ -31,8 +31,14 @@ sleep 1
 END
 settings() { echo "timeout=1 key=0 other= expected=1 fail='simrun fail \"charged twice\"' $*" >settings; }
 settings
-pin_find 'a double charge' late.json -dependency bank bash test.sh
-says 'needs a late message' '"late-message:' late.json
+# Pins the failure after a late message, with the bounds of a default hunt. Such a hunt could just as well begin with a lost reply.
+pin_late_message() { # NAME FILE
+	pin_find "$1" given.json -runs 2 -fault 'late-message:for=1.1s,data=POST.*HTTP,peer=bank,on=driver,when=1' \
+		-dependency bank bash test.sh
+	jq '.bounds += {faults: {preset: "default"}, all_kinds: true}' given.json >"$2"
+}
+pin_late_message 'a double charge' late.json
+equal 'needs a late message' "$(jq -r '.faults[] | split(":")[0]' late.json)" late-message
 settings timeout=300
 answers 1 'a longer timeout leaves it to a lost reply' '1 had an effect: .*the reply is lost' \
 	simrun retest -runs 20 -until-fail late.json
@@ -58,7 +64,7 @@ fi
 
 go_failure() { echo "fail='echo \"--- FAIL: $1 (0.00s)\"; echo \"    pay_test.go:$2\"; echo FAIL'"; }
 settings "$(go_failure TestCharge '12: charged 2 times')"
-pin_find 'a failing test' test.json -dependency bank bash test.sh
+pin_late_message 'a failing test' test.json
 settings timeout=300 "$(go_failure TestCharge/by_card '15: charged 3 times')"
 answers 1 'its assertion counts in a subtest' 'in the same way' simrun retest -runs 20 -until-fail test.json
 settings timeout=300 "$(go_failure TestRefund '30: nothing is refunded')"

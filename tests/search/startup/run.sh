@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A hunt finds the end of start-up, executes it once, and says what its budget allows.
-# run.sh postgres: a data directory that was prepared before the hunt.
+# run.sh soak: how often a hunt injects a fault before the first request, and a data directory that was prepared before the hunt.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -97,15 +97,19 @@ killed_process() {
 		simrun why -j 1 -snapshots stats -samples 3 -moments 1 -from 1s seed-1
 }
 
+node="SIMRUN_NODE=a sh -c 'echo >>starts; exec sleep 99' &" check="test \$(wc -l <starts) = 1 || exit 1"
+
+# Only about half of all hunts of 40 runs find this, so three of eight seeds would depend on the host's programs.
+work_before_request() {
+	often_finds 'work before the only request gets faults' -runs 80 -faults crash:downtime=1ms \
+		sh -c "$node SIMRUN_NODE=b ./server serve 7001 6000 & sleep 5; $check; ./server ask 7001 1"
+}
+
 early_faults() {
-	local node="SIMRUN_NODE=a sh -c 'echo >>starts; exec sleep 99' &" check="test \$(wc -l <starts) = 1 || exit 1"
 	local hunt=(simrun hunt -j 1 -runs 40 -faults crash:downtime=1ms -json "$work/early.json")
 	answers 1 'a fragile setup' '^  ([a-z]+:)? +needs a fault before setup-complete' \
 		"${hunt[@]}" sh -c "$node sleep 5; $check; simrun setup-complete; sleep 1"
 	holds 'a fragile setup: most runs spare it' "$(jq -s 'map(select(.verdict == "pass")) | length' "$work/early.json") >= 32"
-	# Only about half of all hunts of 40 runs find this, so three of eight seeds would depend on the host's programs.
-	often_finds 'work before the only request gets faults' -runs 80 -faults crash:downtime=1ms \
-		sh -c "$node SIMRUN_NODE=b ./server serve 7001 6000 & sleep 5; $check; ./server ask 7001 1"
 	answers 1 'a short hunt interrupts the first start' '^failure 1 .*empty file' simrun hunt -j 1 -runs 32 -until-fail -shrink 0 sh -c \
 		'SIMRUN_NODE=a sh -c "[ -e id ] || echo 1 >id; [ -s id ] || simrun fail \"empty file\"; exec ./server serve 7001 2100" &
 		./server ask 7001 10'
@@ -166,11 +170,12 @@ END
 
 share_with_users
 chmod 777 . "$work"
-if [ "${1-}" = postgres ]; then
+"${CC:-cc}" -O1 -pthread -o server "$top/tests/search/startup/server.c"
+if [ "${1-}" = soak ]; then
+	work_before_request
 	postgres
 	done_testing
 fi
-"${CC:-cc}" -O1 -pthread -o server "$top/tests/search/startup/server.c"
 yes | head -c 17M >large
 echo y >linked
 ln linked other_name
