@@ -8,6 +8,7 @@
 #include "search/hunt/faults/waste.h"
 #include "search/hunt/focus.h"
 #include "search/hunt/recipe.h"
+#include "search/hunt/storage/pair_list.h"
 
 /* The signals by which a run counts as new (-feedback). Shards' journals store these values, so they are fixed. */
 enum feedback {
@@ -37,7 +38,8 @@ struct hunt_context {
 	struct rng rng;
 	struct budget budget;
 	struct waste waste;
-	struct map tries; /* counts how often the generators of faults have made each choice */
+	struct map tries;       /* counts how often the generators of faults have made each choice */
+	struct pair_list pairs; /* shared by the generators `storage`, which initialises and clears it, and `errors` */
 
 	/* What the run without faults has shown. */
 	bool has_profile;

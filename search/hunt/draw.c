@@ -35,7 +35,8 @@ enum test_sort {
 
 /* The generators of a family find similar bugs, and so have the same weight. */
 enum generator_family {
-	FAMILY_CRASH_POINTS, /* restarts and disk errors at chosen syscalls */
+	FAMILY_CRASH_POINTS, /* restarts at chosen syscalls */
+	FAMILY_DISK_ERRORS,  /* failed reads, writes and syncs at chosen syscalls */
 	FAMILY_CHAINS,       /* many restarts or outages in one run */
 	FAMILY_OUTAGES,      /* one node is away for longer than the timeouts */
 	FAMILY_CONNECTIONS,  /* faults of single messages, and many faults of connections at once */
@@ -54,6 +55,7 @@ enum generator_family {
 static const double weights[FAMILIES][TEST_SORTS] = {
 	/*                       cluster  application  store  program */
 	[FAMILY_CRASH_POINTS] = {112,     112,         112,   4},
+	[FAMILY_DISK_ERRORS]  = {16,      32,          80,    4},
 	[FAMILY_CHAINS]       = {96,      6,           48,    6},
 	[FAMILY_OUTAGES]      = {20,      12,          6,     6},
 	[FAMILY_CONNECTIONS]  = {5,       56,          5,     16},
@@ -83,6 +85,7 @@ static const struct row {
 	{&tour_generator, FAMILY_OTHER_FAULTS, NEVER, "single faults of the usual kinds"},
 	{&kept_generator, FAMILY_OTHER_FAULTS, NEVER, NULL},
 	{&storage_generator, FAMILY_CRASH_POINTS, SOMETIMES, "crash points"},
+	{&error_generator, FAMILY_DISK_ERRORS, RARELY, "disk errors at single syscalls"},
 	{&moving_generator, FAMILY_CHAINS, MOSTLY, "outages that follow messages"},
 	{&restart_generator, FAMILY_CHAINS, MOSTLY, "series of restarts"},
 	{&timed_generator, FAMILY_OTHER_FAULTS, SOMETIMES, "faults at random times"},
@@ -178,7 +181,8 @@ static enum work work_of(const struct draw *d, unsigned row, const struct recipe
 static double weight_of(const struct draw *d, unsigned row, const struct recipe *t)
 {
 	const enum generator_family family = table[row].family;
-	const bool is_beside_the_point = family == FAMILY_CRASH_POINTS && !tests_stored_data(d->h);
+	const bool is_about_files = family == FAMILY_CRASH_POINTS || family == FAMILY_DISK_ERRORS;
+	const bool is_beside_the_point = is_about_files && !tests_stored_data(d->h);
 	const double weight = weights[family][is_beside_the_point ? TEST_PROGRAM : sort_of_test(d->h)];
 	const double growth = family == FAMILY_CHAINS ? recipe_by_size(t, work_factors[WORK_STALE], 1) : 1;
 

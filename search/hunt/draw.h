@@ -4,7 +4,7 @@
 
 #include "search/hunt/starts.h"
 
-enum { GENERATORS = 24 };
+enum { GENERATORS = 25 };
 
 /*
  * The state with which a hunt chooses generators. The caller sets the first three members and zeroes the rest. The

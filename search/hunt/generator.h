@@ -85,8 +85,8 @@ struct hunt_generator {
 
 extern const struct hunt_generator tour_generator, kept_generator, timed_generator, dense_generator, mild_generator,
 	timer_generator, moving_generator, outage_generator, restart_generator, ending_generator, named_generator,
-	storage_generator, message_generator, load_generator, jit_generator, thread_generator, noise_generator,
-	stall_generator, syscall_generator, walk_generator, reply_generator, tick_generator, date_generator,
-	machine_generator;
+	storage_generator, error_generator, message_generator, load_generator, jit_generator, thread_generator,
+	noise_generator, stall_generator, syscall_generator, walk_generator, reply_generator, tick_generator,
+	date_generator, machine_generator;
 
 #endif

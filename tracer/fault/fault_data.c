@@ -11,6 +11,7 @@
 #include "kernel/abi/syscalls.h"
 #include "run/behaviour.h"
 #include "symptom/printed.h"
+#include "tracer/fault/fault_data.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/space/disk_space.h"
 #include "tracer/process/fail_stop.h"
@@ -66,8 +67,7 @@ static bool is_own_file(struct call *c, const struct file *f)
 	return rf && !rf->memfd && f != call_file(c, 2) && (!l || f->id >= l->first_own_file);
 }
 
-/* Returns whether the syscall acts on the node's data files. */
-static bool is_about_data(struct call *c)
+bool call_is_about_data(struct call *c)
 {
 	const char *args = c->row->args;
 	const bool has_descriptor = sysarg_next(&args) == ARG_FD;
@@ -105,7 +105,7 @@ bool fault_spares_call(const struct fault *f, struct call *c)
 	if (!fault_kind_fails_disk(f->spec.kind))
 		return false;
 	if (fault_spec_number(&f->spec, "scope") &&
-	    (!is_about_data(c) || (fault_spec_number(&f->spec, "then") && fail_stop_is_awaited(n))))
+	    (!call_is_about_data(c) || (fault_spec_number(&f->spec, "then") && fail_stop_is_awaited(n))))
 		return true;
 	return uses_fail_stop(f) && fault_exceeds_max_down(f->fs, n);
 }

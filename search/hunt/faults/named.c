@@ -9,25 +9,15 @@
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 
-#include <stdio.h>
 #include <string.h>
 
 /* The probabilities, in percent, of the following choices. */
 enum {
 	REPEATED_PERCENT = 30,      /* an aimed error also hits the next few syscalls of its class */
-	ONE_FILE_PERCENT = 60,      /* an error in a recovery hits one syscall on one file */
 	LATER_RESTART_PERCENT = 75, /* a restart follows a fault of the disk, or an action */
 };
 
-enum { AIMED_PERCENT = 70, RECOVERY_ERROR_PERCENT = 35, NAMED_MAX = 4, REPEATS_MAX = 3, RECOVERY_NTH_MAX = 4 };
-
-/* The groups of syscalls that may fail in a recovery. The run without faults has no recovery to take classes from. */
-static const char *const recovery_calls[] = {
-	"open+openat",
-	"read+pread64+readv+preadv",
-	"write+pwrite64+writev+pwritev",
-	"rename+renameat+renameat2+ftruncate+truncate+unlink+unlinkat",
-};
+enum { AIMED_PERCENT = 70, NAMED_MAX = 4, REPEATS_MAX = 3 };
 
 /*
  * Returns whether this kind of disk error may fail any file syscall of the node, also open() and rename(). Most
@@ -107,50 +97,19 @@ struct trigger draft_aim_disk_error(const struct draft *d, unsigned kind, unsign
 	return t;
 }
 
-/* Adds a disk error of this kind to the recovery that follows the fault `restart`, whose id is `id`. */
-static void add_recovery_error(struct draft *d, unsigned kind, const struct chosen_fault *restart, const char *id)
-{
-	const struct trigger at_file = draft_aim_disk_error(d, kind, restart->node);
-	struct chosen_fault f = {.kind = kind, .node = restart->node};
-	struct fault_spec *spec;
-
-	f.when = (struct trigger){.node = -1, .time_ns = restart->when.time_ns, .at_end = true};
-	snprintf(f.when.other, sizeof f.when.other, "%s", id);
-	f.duration_ns = d->profile->seen.run.startup.time_ns + draft_brief_ns(d);
-	draft_add_fault(d, &f);
-	if (!fails_any_call(d, kind, f.node) || !is_free_to_aim(d, kind))
-		return;
-	spec = draft_last_entry(d);
-	fault_spec_put_text(spec, "call", recovery_calls[rng_below(d->rng, ARRAY_LEN(recovery_calls))]);
-	if (*at_file.text && percent_chance(d->rng, ONE_FILE_PERCENT)) {
-		const uint64_t nth = (uint64_t)draw_magnitude(d->rng, 1, RECOVERY_NTH_MAX);
-
-		fault_spec_drop(spec, "p");
-		fault_spec_put_text(spec, "path", at_file.text);
-		spec->trigger.has_nth = true;
-		spec->trigger.nth = (struct fault_when){nth, nth, 1};
-		fault_entry_apply_options(spec, d->options, d->rng);
-	}
-}
-
 /*
- * Adds a restart of the node some time after a fault of its disk or an action, and sometimes a disk error in that
- * recovery. Most damage to files shows only when their node reads them again.
+ * Adds a restart of the node some time after a fault of its disk or an action. Most damage to files shows only when
+ * their node reads them again.
  */
 static void add_later_restart(struct draft *d, const struct chosen_fault *damage)
 {
 	const int kind = draft_choose_kind(d, kinds_that(restarts_node));
 	const int64_t left_ns = MAX(d->profile->seen.run.last_ns - damage->when.time_ns, (int64_t)0);
 	struct chosen_fault f = {.kind = (unsigned)kind, .node = damage->node, .duration_ns = draft_brief_ns(d)};
-	const char *id;
 
 	f.when = (struct trigger){.node = -1, .time_ns = damage->when.time_ns + rng_range(d->rng, 0, left_ns / 2)};
-	if (kind < 0 || !(d->profile->targets[kind] >> f.node & 1))
-		return;
-	id = draft_add_fault(d, &f);
-	if (fault_kind_fails_disk(&fault_kinds[damage->kind]) && profile_checks_node(d->profile, f.node) &&
-	    percent_chance(d->rng, RECOVERY_ERROR_PERCENT))
-		add_recovery_error(d, damage->kind, &f, id);
+	if (kind >= 0 && (d->profile->targets[kind] >> f.node & 1))
+		draft_add_fault(d, &f);
 }
 
 /* ---- the generator ---- */

@@ -320,12 +320,14 @@ static void draft_restarts(struct draft *d)
 {
 	const bool has_replicas = d->profile->replicas;
 	const uint64_t turn = map_increment(d->tries, mix_text(0, "restarts"));
+	const bool is_first_for_cluster = has_replicas && d->leads && !d->few_restarts &&
+					  map_increment(d->tries, mix_text(0, "led restarts")) == 1;
 
 	/* At fixed turns: power losses in shutdowns. */
 	if (turn % (has_replicas ? 4 * SHUTDOWNS_EVERY : SHUTDOWNS_EVERY) == (has_replicas ? 0 : 2) && add_shutdowns(d))
 		return;
-	/* Otherwise, sometimes: torn writes. */
-	if (percent_chance(d->rng, TORN_PERCENT) && add_torn_writes(d))
+	/* Otherwise, sometimes: torn writes. A cluster gets them in the first run that this generator leads. */
+	if ((percent_chance(d->rng, TORN_PERCENT) || is_first_for_cluster) && add_torn_writes(d))
 		return;
 	/* Otherwise: restarts at random file changes, or a series at one class. Each is the other's fallback. */
 	if (!(percent_chance(d->rng, has_replicas                              ? CLUSTER_AT_CHANGES_PERCENT

@@ -106,8 +106,7 @@ size_t pair_list_untried(const struct pair_list *list, enum pair_family family)
 	size_t untried = 0;
 
 	for (size_t i = 0; i < list->n; i++)
-		untried += !list->v[i].tries &&
-			   (family == PAIR_FAMILIES || crash_pair_key_family(list->v[i].key) == family);
+		untried += !list->v[i].tries && crash_pair_key_family(list->v[i].key) == family;
 	return untried;
 }
 

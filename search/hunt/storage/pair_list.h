@@ -29,7 +29,7 @@ size_t pair_list_learn(struct pair_list *list, const struct buf *records, const 
 		       bool has_passed);
 /* Appends the value of tried=. With `skips_failing`, it keeps the run from the pairs whose last tries have failed. */
 void pair_list_tries(const struct pair_list *list, bool skips_failing, struct buf *out);
-/* Returns the number of pairs of this family, or of all for PAIR_FAMILIES, that no run has attempted. */
+/* Returns the number of pairs of this family that no run has attempted. */
 size_t pair_list_untried(const struct pair_list *list, enum pair_family family);
 void pair_list_clear(struct pair_list *list);
 

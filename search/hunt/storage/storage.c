@@ -1,12 +1,13 @@
 /*
- * The generator `storage`, which works through the pairs of a class of crash point and a variant. Each run chooses its
- * own faults, by an entry of the kind crash-points (tracer/fault/online/crash_points.c). This file sets up that entry,
- * and carries the counts from one run to the next.
+ * The generators `storage` and `errors`, which work through the pairs of a class of crash point and a variant. `errors`
+ * has the pairs that begin with a disk error, and `storage` all others. In a retest, `storage` has them all. Each run
+ * chooses its own faults, by an entry of the kind crash-points (tracer/fault/online/crash_points.c). This file sets up
+ * that entry, and carries the counts from one run to the next.
  */
 #include "search/hunt/faults/draft.h"
 
 #include "base/mem.h"
-#include "search/hunt/storage/pair_list.h"
+#include "search/hunt/storage/rare_steps.h"
 #include "search/hunt/weighted.h"
 #include "trial/tally.h"
 
@@ -16,31 +17,53 @@
 enum {
 	PAIRS_MIN = 2,  /* in the first run, and after a failure, which can hide others; each pass doubles the number */
 	PAIRS_MAX = 16, /* while there are untried pairs */
-	ERRORS_MAX = 4, /* in a run that has only disk errors, because a long chain of those is costly to shrink */
-	FAULTS_EACH = 4,   /* a pair's own fault, a power loss, and two partitions for its handover */
-	POINTS_MIN = 4,    /* the least mean number of points between two pairs that were tried before */
-	BARREN_RUNS = 3,   /* after so many runs without a first try, the untried pairs count as out of reach */
-	STARTUP_EVERY = 3, /* one run in so many begins before the load, if faults may fire then */
+	ERRORS_MIN = 4, /* like PAIRS_MIN, for disk errors; every other one is in a recovery */
+	ERRORS_MAX = 8, /* like PAIRS_MAX, but less, because a long chain of disk errors is costly to shrink */
+	AIM_EVERY = 2,  /* one run in so many is aimed at a rare step, until each step has had a run */
+	LATER_AIM_EVERY = 4, /* the same from then on */
+	FAULTS_EACH = 4,     /* a pair's own fault, a power loss, and two partitions for its handover */
+	POINTS_MIN = 4,      /* the least mean number of points between two pairs that were tried before */
+	BARREN_RUNS = 3,     /* after so many runs without a first try, the untried pairs count as out of reach */
+	STARTUP_EVERY = 3,   /* one run in so many begins before the load, if faults may fire then */
 	SKIPS_FAILING_PERCENT = 75, /* the runs that skip the pairs which keep failing */
 };
 
 static const char *const kinds[] = {"crash", "power", "stop", "disk-error", "disk-full", "fsync-error"};
 
 /*
- * The families to which successive runs are limited, while those have untried pairs. PAIR_FAMILIES means no limit. A
- * run without a limit takes crashes and power losses first, so the others would otherwise wait for long.
+ * One run of `storage` in this many has only graceful stops, while some of those are untried. The other runs take
+ * crashes and power losses first, so the stops would otherwise wait for long.
  */
-static const enum pair_family turns[] = {PAIR_FAMILIES, PAIR_FAMILIES, PAIR_STOP, PAIR_FAMILIES, PAIR_ERROR};
+enum { STOPS_EVERY = 5, STOPS_TURN = 2 };
 
 struct storage_search {
 	struct hunt_context *h;
-	struct pair_list pairs;
-	uint64_t started;                   /* the runs that it has added to */
-	unsigned barren_runs;               /* the consecutive runs that it has led and that had no first try */
-	size_t out_of_reach[PAIR_FAMILIES]; /* the untried pairs that the family's last barren turn has left */
+	const struct hunt_generator *generator; /* the one whose state this is */
+	uint64_t started;                       /* the runs that it has added to */
+	unsigned barren_runs;                   /* the consecutive runs that it has led and that had no first try */
+	size_t unreached_stops;                 /* the untried stops that their last barren turn has left */
 	int64_t pairs_each;
 	uint64_t losses, handovers; /* for the summary */
 };
+
+static bool owns_errors(const struct storage_search *ss)
+{
+	return ss->generator == &error_generator;
+}
+
+/* Returns whether the generator has the pairs of this family. */
+static bool owns_family(const struct storage_search *ss, enum pair_family family)
+{
+	return ss->h->focus ? !owns_errors(ss) : owns_errors(ss) == (family == PAIR_ERROR);
+}
+
+/* Returns the family to which the entry's setting only= limits it, or PAIR_FAMILIES. */
+static enum pair_family family_of_entry(const struct fault_spec *entry)
+{
+	const int64_t only = fault_spec_number(entry, "only");
+
+	return only ? (enum pair_family)(only - 1) : PAIR_FAMILIES;
+}
 
 /* Returns the plan's first entry of the kind crash-points that the user has not given, or NULL. */
 static const struct fault_spec *own_entry(const struct storage_search *ss, const struct plan *plan)
@@ -110,23 +133,41 @@ static uint64_t targets_of(const struct hunt_context *h, const struct profile *p
 	return nodes & p->targets[kind] & ~p->dependencies;
 }
 
-static uint64_t all_targets(const struct hunt_context *h, const struct profile *p)
+/* Returns the nodes at which any of the generator's pairs may begin. */
+static uint64_t all_targets(const struct storage_search *ss, const struct profile *p)
 {
 	uint64_t nodes = 0;
 
 	for (size_t i = 0; i < ARRAY_LEN(kinds); i++)
-		nodes |= targets_of(h, p, kinds[i]);
+		if (owns_family(ss, crash_pair_family(kinds[i])))
+			nodes |= targets_of(ss->h, p, kinds[i]);
 	return nodes;
+}
+
+static int64_t fewest_pairs(const struct storage_search *ss)
+{
+	return owns_errors(ss) ? ERRORS_MIN : PAIRS_MIN;
+}
+
+static struct storage_search *new_search(struct hunt_context *h, const struct hunt_generator *generator)
+{
+	struct storage_search *ss = xnew(struct storage_search);
+
+	*ss = (struct storage_search){.h = h, .generator = generator};
+	ss->pairs_each = fewest_pairs(ss);
+	h->has_disk_faults |= all_targets(ss, &h->profile) != 0;
+	return ss;
 }
 
 static void *create(struct hunt_context *h, const struct run_result *first)
 {
-	struct storage_search *ss = xnew(struct storage_search);
+	pair_list_init(&h->pairs, h->corpus);
+	return new_search(h, &storage_generator);
+}
 
-	*ss = (struct storage_search){.h = h, .pairs_each = PAIRS_MIN};
-	pair_list_init(&ss->pairs, h->corpus);
-	h->has_disk_faults |= all_targets(h, &h->profile) != 0;
-	return ss;
+static void *create_errors(struct hunt_context *h, const struct run_result *first)
+{
+	return new_search(h, &error_generator);
 }
 
 /* Appends the patterns of the files that the targets change and that a fault of the retested find names. */
@@ -154,7 +195,11 @@ static bool has_pinned_files(const struct hunt_context *h)
 /* Returns whether the runs have stopped meeting untried pairs. One try is often not enough, so the search goes on. */
 static bool is_stale(const struct storage_search *ss)
 {
-	return ss->barren_runs >= (pair_list_untried(&ss->pairs, PAIR_FAMILIES) ? BARREN_RUNS : 1);
+	bool has_untried = false;
+
+	for (enum pair_family family = 0; ss->barren_runs && family < PAIR_FAMILIES; family++)
+		has_untried |= owns_family(ss, family) && pair_list_untried(&ss->h->pairs, family);
+	return ss->barren_runs >= (has_untried ? BARREN_RUNS : 1);
 }
 
 /*
@@ -166,7 +211,7 @@ static unsigned work(void *self, const struct recipe *t)
 	const struct storage_search *ss = self;
 	const struct hunt_context *h = ss->h;
 
-	if (!all_targets(h, hunt_workload(h)) || (t->lead && (h->profile.replicas || own_entry(ss, &t->plan))))
+	if (!all_targets(ss, hunt_workload(h)) || (t->lead && (h->profile.replicas || own_entry(ss, &t->plan))))
 		return WORK_NONE;
 	if (is_at_sites(h) && (is_stale(ss) || !focus_is_on_files(h->focus) || !has_pinned_files(h)))
 		return WORK_NONE;
@@ -217,8 +262,11 @@ static void put_handover(struct draft *d, struct fault_spec *spec)
 
 /* ---- a run ---- */
 
-/* Sets the entry's kinds of fault, their nodes and their downtimes. Returns false if no kind has a target. */
-static bool put_kinds(struct draft *d, struct fault_spec *spec, bool is_at_pin)
+/*
+ * Sets the entry's kinds of fault, their nodes and their downtimes. The kinds include the disk errors only if
+ * `has_errors`. Returns false if no kind has a target, or with `has_errors` no disk error.
+ */
+static bool put_kinds(struct draft *d, struct fault_spec *spec, bool has_errors)
 {
 	const unsigned crash = kind_named("crash"), power = kind_named("power"), fsync = kind_named("fsync-error");
 	const struct fault_spec *pinned_sync = pinned_fault(d->h, &fault_kinds[fsync], false);
@@ -229,20 +277,19 @@ static bool put_kinds(struct draft *d, struct fault_spec *spec, bool is_at_pin)
 		const uint64_t targets = targets_of(d->h, d->profile, kinds[i]);
 		const bool is_error = crash_pair_family(kinds[i]) == PAIR_ERROR;
 
-		/* A retest has a disk error only at its find's file, since the program need not survive it elsewhere.
-		 */
-		if (!targets || draft_weight(d, kind_named(kinds[i])) == 0 || (is_error && d->h->focus && !is_at_pin))
+		if (!targets || draft_weight(d, kind_named(kinds[i])) == 0 || (is_error && !has_errors))
 			continue;
 		buf_addf(&names, "%s%s", names.len ? "+" : "", kinds[i]);
 		nodes |= targets;
 		stores &= is_error ? targets : UINT64_MAX;
 	}
-	if (!nodes)
-		return false;
-	fault_spec_put_text(spec, "kinds", names.data);
+	if (nodes)
+		fault_spec_put_text(spec, "kinds", names.data);
 	buf_clear(&names);
+	if (!nodes || (has_errors && stores == UINT64_MAX))
+		return false;
 	fault_entry_nodes(spec, "nodes", d->profile, nodes, 0);
-	if (stores != UINT64_MAX) {
+	if (has_errors) {
 		fault_entry_nodes(spec, "stores", d->profile, stores ?: 1, 0); /* the driver gets no pair */
 		fault_spec_put(spec, "checks", (int64_t)d->profile->seen.run.fault_ends);
 	}
@@ -259,11 +306,11 @@ static bool put_kinds(struct draft *d, struct fault_spec *spec, bool is_at_pin)
 /* Returns the family to which the next run is limited, or PAIR_FAMILIES. */
 static enum pair_family next_family(const struct storage_search *ss)
 {
-	const enum pair_family turn = turns[ss->started % ARRAY_LEN(turns)];
-
-	if (turn == PAIR_FAMILIES || ss->h->focus || pair_list_untried(&ss->pairs, turn) <= ss->out_of_reach[turn])
+	if (owns_errors(ss))
+		return PAIR_ERROR;
+	if (ss->started % STOPS_EVERY != STOPS_TURN || ss->h->focus)
 		return PAIR_FAMILIES;
-	return turn;
+	return pair_list_untried(&ss->h->pairs, PAIR_STOP) > ss->unreached_stops ? PAIR_STOP : PAIR_FAMILIES;
 }
 
 static void put_counts(const struct storage_search *ss, struct draft *d, struct fault_spec *spec)
@@ -272,7 +319,7 @@ static void put_counts(const struct storage_search *ss, struct draft *d, struct 
 	const int64_t syncs = profile_count_events(d->profile, kind, EVENT_SYNC);
 	struct buf tried = {0};
 
-	pair_list_tries(&ss->pairs, percent_chance(d->rng, SKIPS_FAILING_PERCENT), &tried);
+	pair_list_tries(&ss->h->pairs, percent_chance(d->rng, SKIPS_FAILING_PERCENT), &tried);
 	if (tried.len)
 		fault_spec_put_text(spec, "tried", tried.data);
 	buf_clear(&tried);
@@ -287,7 +334,7 @@ static void put_counts(const struct storage_search *ss, struct draft *d, struct 
 		fault_spec_put(spec, "pairs", fault_spec_number(spec, "count"));
 		return;
 	} else {
-		const int64_t most = fault_spec_number(spec, "only") == PAIR_ERROR + 1 ? ERRORS_MAX : PAIRS_MAX;
+		const int64_t most = owns_errors(ss) ? ERRORS_MAX : PAIRS_MAX;
 
 		fault_spec_put(spec, "pairs", MIN(MIN(ss->pairs_each, most), (int64_t)d->restarts_left));
 	}
@@ -308,8 +355,11 @@ static void draft_pairs(struct draft *d)
 	struct fault_spec spec = fault_spec_of("crash-points");
 	struct buf files = {0};
 
-	if (!put_kinds(d, &spec, is_at_pin))
+	/* A retest has a disk error only at its find's file, since the program need not survive one elsewhere. */
+	if (!put_kinds(d, &spec, family == PAIR_ERROR)) {
+		fault_spec_clear(&spec);
 		return;
+	}
 	if (family != PAIR_FAMILIES)
 		fault_spec_put(&spec, "only", family + 1);
 	if (is_at_pin || is_at_sites(d->h)) {
@@ -328,13 +378,32 @@ static void draft_pairs(struct draft *d)
 	}
 }
 
+/*
+ * Aims the run at a rare step if it is its turn. `errors` begins with such a run, because the handling of errors is
+ * least tested there. `storage` begins with the frequent steps, and in a cluster never aims, because its handover needs
+ * an earlier partition.
+ */
+static void aim_in_turn(const struct storage_search *ss, struct recipe *t)
+{
+	struct hunt_context *h = ss->h;
+	const bool for_errors = owns_errors(ss);
+	const uint64_t nodes = all_targets(ss, hunt_workload(h));
+	const unsigned every = rare_steps_are_left(h, nodes, for_errors) ? AIM_EVERY : LATER_AIM_EVERY;
+
+	if (t->lead == ss->generator && !h->focus && (for_errors || !h->profile.replicas) &&
+	    ss->started % every == !for_errors && next_family(ss) != PAIR_STOP)
+		rare_steps_aim(h, t, nodes, for_errors);
+}
+
 static bool add(void *self, struct recipe *t)
 {
 	struct storage_search *ss = self;
-	const bool has_added = draft_with_state(ss->h, t, draft_pairs, ss);
+	bool has_added;
 
+	aim_in_turn(ss, t);
+	has_added = draft_with_state(ss->h, t, draft_pairs, ss);
 	ss->started++;
-	if (!has_added || t->lead != &storage_generator || is_stale(ss))
+	if (!has_added || t->lead != ss->generator || is_stale(ss))
 		return has_added;
 	/* No other fault may hide a pair's first try. A restart before the final reads ends the open sequences. */
 	t->is_complete = true;
@@ -362,20 +431,19 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	const struct fault_spec *entry = own_entry(ss, &t->plan);
 	const bool has_passed = res->cls == CLASS_PASS;
 	size_t first_tries;
-	int64_t only;
 
-	if (!entry || outcome_of(res) == OUTCOME_ERROR)
+	if (!entry || !owns_family(ss, family_of_entry(entry)) || outcome_of(res) == OUTCOME_ERROR)
 		return 0;
-	first_tries = pair_list_learn(&ss->pairs, &res->crash_pairs, entry->id, t->applied, has_passed);
-	count_losses(ss, entry->id, t->applied);
-	if (t->lead != &storage_generator)
+	first_tries = pair_list_learn(&ss->h->pairs, &res->crash_pairs, entry->id, t->applied, has_passed);
+	if (!owns_errors(ss))
+		count_losses(ss, entry->id, t->applied);
+	if (t->lead != ss->generator)
 		return 0;
-	only = fault_spec_number(entry, "only");
-	if (only && !first_tries && !ss->h->focus)
-		ss->out_of_reach[only - 1] = pair_list_untried(&ss->pairs, (enum pair_family)(only - 1));
+	if (family_of_entry(entry) == PAIR_STOP && !first_tries && !ss->h->focus)
+		ss->unreached_stops = pair_list_untried(&ss->h->pairs, PAIR_STOP);
 	else
 		ss->barren_runs = first_tries ? 0 : ss->barren_runs + 1;
-	ss->pairs_each = has_passed ? MIN(2 * ss->pairs_each, (int64_t)PAIRS_MAX) : PAIRS_MIN;
+	ss->pairs_each = has_passed ? MIN(2 * ss->pairs_each, (int64_t)PAIRS_MAX) : fewest_pairs(ss);
 	return 0;
 }
 
@@ -418,10 +486,10 @@ static void describe(void *self, struct hunt_scope *scope)
 	const struct storage_search *ss = self;
 	struct explored_count first = {0}, recovery = {0};
 
-	for (size_t i = 0; i < ss->pairs.n; i++) {
-		struct explored_count *row = crash_pair_key_in_recovery(ss->pairs.v[i].key) ? &recovery : &first;
+	for (size_t i = 0; i < ss->h->pairs.n; i++) {
+		struct explored_count *row = crash_pair_key_in_recovery(ss->h->pairs.v[i].key) ? &recovery : &first;
 
-		row->done += ss->pairs.v[i].was_tested;
+		row->done += ss->h->pairs.v[i].was_tested;
 		row->total++;
 	}
 	scope->explored.row[EXPLORED_CRASHES] = first;
@@ -446,7 +514,7 @@ static void destroy(void *self)
 {
 	struct storage_search *ss = self;
 
-	pair_list_clear(&ss->pairs);
+	pair_list_clear(&ss->h->pairs);
 	free(ss);
 }
 
@@ -460,4 +528,15 @@ const struct hunt_generator storage_generator = {
 	.cost = cost,
 	.describe = describe,
 	.destroy = destroy,
+};
+
+const struct hunt_generator error_generator = {
+	.name = "errors",
+	.dimension = DIMENSION_FAULTS,
+	.create = create_errors,
+	.work = work,
+	.add = add,
+	.learn = learn,
+	.cost = cost,
+	.destroy = free,
 };

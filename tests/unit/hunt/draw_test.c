@@ -34,7 +34,8 @@ static const struct {
 } apart[] = {
 	{"tour", NULL, "a textbook fault is alone, so that the roles of the nodes are those of the first run"},
 	{AIMED, AIMED, "each needs a run of its own choice"},
-	{"storage", AIMED "|moving", "a handover must be its run's only outage, so in a cluster it only leads"},
+	{"storage|errors", AIMED "|moving", "a handover must be its run's only outage, so in a cluster they only lead"},
+	{"storage", "errors", "a run has one entry that chooses pairs"},
 	{AIMED, "machine|noise", "these change a run from its start, so it would not reach the trigger"},
 	{"stalls|syscalls|replies", "stalls|syscalls|timers", "the delays could add up to more than -max-stall"},
 	{"replies", "threads", "the same"},
@@ -281,7 +282,8 @@ static void only_the_listed_pairs_never_occur(void **state)
 		for (unsigned b = 0; b < GENERATORS; b++)
 			p.expected[a] |= (uint32_t)(a == b || !reason_against(a, b)) << b;
 	for (uint32_t left = rows(NULL); left; left &= ~(1U << p.lead)) {
-		const uint32_t aimed = left & rows(AIMED "|storage"); /* these go first, as they join no other run */
+		const uint32_t aimed =
+			left & rows(AIMED "|storage|errors"); /* these go first, as they join no other run */
 
 		p.lead = (unsigned)__builtin_ctz(aimed ?: left);
 		p.runs = 0;

@@ -4,12 +4,15 @@
  * The setting tried= has the counts of earlier runs, and run_result.crash_pairs gets the pairs of this one.
  *
  * A class is the program, the syscall, the pattern of its file, the sorts of operation that are pending, and whether
- * the node is recovering. Stored runs repeat these choices, so a change needs a row of run/behaviours.def.
+ * the node is recovering. With only=error, the run takes only disk errors, and has further points: reads, opens,
+ * and the syscalls of a recovery. Stored runs repeat these choices, so a change needs a row of run/behaviours.def.
  */
 #include "base/mem.h"
 #include "kernel/abi/syscalls.h"
 #include "base/mix.h"
+#include "run/behaviour.h"
 #include "tracer/disk/latency.h"
+#include "tracer/fault/fault_data.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/online/handover.h"
@@ -26,6 +29,16 @@ enum {
 	RARER = 4,            /* once tried, changes and the variants after CRASH_DATA are chosen so much less often */
 };
 
+/* The constants of only=error. */
+enum {
+	READ_BACK_ACKS =
+		8, /* the acknowledgements after a failed syscall, so that clients can read what it has damaged */
+	POSITION_STEP = 4, /* each class of a file's reads or writes reaches so many times as far as the one before */
+	POSITIONS = 5,     /* the number of those classes */
+};
+
+#define READ_CALLS "read+pread64+readv+preadv+preadv2"
+
 /* A node that has been up for this long has finished its recovery, even if no client has come yet. */
 static const int64_t recovery_max_ns = 100 * NS_PER_MS;
 
@@ -35,6 +48,7 @@ struct watched_node {
 	unsigned recovered;     /* the last incarnation that has finished its recovery */
 	unsigned silent_events; /* the changes and syncs since its last send or pair */
 	unsigned gap;           /* the acknowledgements that must precede its next pair */
+	unsigned erred;         /* the last incarnation whose recovery has got a disk error, plus one */
 	uint64_t last_change;   /* a hash of the syscall and the file of its last change or sync */
 	bool has_changed;       /* it has changed or synced a file since its last send */
 	bool has_sent;
@@ -44,7 +58,11 @@ struct watched_node {
 
 struct crash_points {
 	struct online online;
-	struct callset syncs, files;
+	struct callset syncs, files, reads;
+	bool takes_errors;     /* it has only=error, and the further points of that setting */
+	uint64_t met_tries;    /* the sum of the earlier tries of the pairs in `met` */
+	struct map is_data;    /* by node, syscall and pattern: 1 if such a syscall has acted on the node's data */
+	struct map positions;  /* by node, pattern and direction: the reads or writes since an open or a sync */
 	struct map tries, met; /* by the key of a pair */
 	struct online_classes classes;
 	int64_t pairs_left;
@@ -110,13 +128,30 @@ static void report(const struct point *at, uint32_t key, enum pair_news news, un
 	buf_add(&at->c->sim->res->crash_pairs, &record, sizeof record);
 }
 
-/* Adds the variant's first fault, and returns whether it could. After a crash or an error, the orphan rule goes on. */
-static bool inject(struct crash_points *p, const struct point *at, enum variant v, bool is_first_try)
+/*
+ * Returns whether this try of the variant is a crash that no power loss follows. Every other crash before a change is
+ * one, beginning with the first. The power loss would undo the first half of the interrupted work, such as a removal
+ * before a rename, and so could repair the damage before a client sees it. A cluster hides that damage anyway, and its
+ * handover needs the power loss.
+ */
+static bool is_crash_alone(const struct online *o, const struct point *at, enum variant v, uint64_t tries)
+{
+	return variant_family(v) == PAIR_CRASH && at->event == AT_CHANGE && tries % 2 == 0 &&
+	       !online_setting(o, "isolation") && run_has(at->c->sim->cfg, BEHAVIOUR_PAIRS_OF_ALL_ERRORS);
+}
+
+/*
+ * Adds the first fault of a variant that has been tried `tries` times, and returns whether it could. After a crash or
+ * an error, the orphan rule mostly goes on.
+ */
+static bool inject(struct crash_points *p, const struct point *at, enum variant v, uint64_t tries)
 {
 	struct online *o = &p->online;
 	struct watched_node *w = &p->node[at->node->index];
 	struct fault_spec spec = variant_fault(v, at, o);
-	const int64_t first_acks = variant_family(v) == PAIR_ERROR ? FIRST_ERROR_ACKS : FIRST_ACKS;
+	const int64_t first_acks = v == CALL_ERROR && p->takes_errors ? READ_BACK_ACKS
+				   : variant_family(v) == PAIR_ERROR  ? FIRST_ERROR_ACKS
+								      : FIRST_ACKS;
 
 	if (variant_family(v) == PAIR_POWER)
 		return handover_cut_power(&p->handover, o, &spec, at->c, at->place);
@@ -127,9 +162,14 @@ static bool inject(struct crash_points *p, const struct point *at, enum variant 
 		fault_spec_put(&spec, "downtime", online_setting(o, "down"));
 	if (!online_add(o, &spec, at->c, at->place))
 		return false;
-	if (variant_orphans(v, at) && (w->variants >> LOSE_ALL & 1))
+	if (p->takes_errors && at->in_recovery) {
+		/* Another power loss would lead to another recovery, and the run would take no other pairs. */
+		w->orphans = (struct orphans){};
+		w->erred = at->node->incarnation + 1;
+	} else if (variant_orphans(v, at) && (w->variants >> LOSE_ALL & 1) && !is_crash_alone(o, at, v, tries)) {
 		orphans_begin(&w->orphans, at->c->sim, variant_orphans(v, at),
-			      is_first_try ? first_acks : draw_magnitude(&o->entry->rng, 1, ACKS_MAX));
+			      tries ? draw_magnitude(&o->entry->rng, 1, ACKS_MAX) : first_acks);
+	}
 	return true;
 }
 
@@ -168,9 +208,10 @@ struct choice {
 static struct choice least_tried(struct crash_points *p, const struct point *at, uint64_t site, uint64_t cls)
 {
 	const int64_t only = online_setting(&p->online, "only");
+	const unsigned variants = p->takes_errors ? variants_of_errors(at) : variants_at(at);
 	struct choice best = {VARIANTS, 0, UINT64_MAX};
 
-	for (unsigned left = variants_at(at) & p->node[at->node->index].variants; left; left &= left - 1) {
+	for (unsigned left = variants & p->node[at->node->index].variants; left; left &= left - 1) {
 		const enum variant v = (enum variant)__builtin_ctz(left);
 		const uint32_t key =
 			crash_pair_key(mix_word(v >= CALL_ERROR ? site : cls, v), variant_family(v), at->in_recovery);
@@ -178,49 +219,103 @@ static struct choice least_tried(struct crash_points *p, const struct point *at,
 
 		if (variant_family(v) == PAIR_ERROR && is_past_checks(&p->online))
 			continue;
-		if (map_increment(&p->met, key) == 1)
+		if (map_increment(&p->met, key) == 1) {
 			report(at, key, PAIR_MET, 0);
+			p->met_tries += tries < PAIR_SKIPPED ? tries : 0;
+		}
 		if (rank < best.rank && tries < PAIR_SKIPPED && (!only || only - 1 == variant_family(v)))
 			best = (struct choice){v, key, rank};
 	}
 	return best;
 }
 
-static void on_point(struct crash_points *p, const struct point *at, bool may_inject)
+/*
+ * Counts the syscall, and returns its position among the node's reads or writes of such a file since the last open or
+ * sync: 0 for the first, 1 up to the 4th, 2 up to the 16th, and so on. Any other syscall gets 0. Each position is a
+ * class of its own, because different code writes a file's header, its records, and the larger files of a compaction.
+ */
+static uint64_t position_in_file(struct crash_points *p, const struct point *at)
+{
+	const uint64_t file = mix_text(at->node->index, at->place->pattern);
+	const bool reads = callset_has(&p->reads, at->c->nr);
+	uint64_t position = 0;
+
+	if (at->event == AT_SYNC || (at->c->row->flags & (SYSF_OPEN_ARG1 | SYSF_OPEN_ARG2))) {
+		map_del(&p->positions, mix_word(file, false));
+		map_del(&p->positions, mix_word(file, true));
+	}
+	if (at->event == AT_SYNC || (!reads && !strstr(at->c->row->name, "write")))
+		return 0;
+	for (uint64_t earlier = map_increment(&p->positions, mix_word(file, reads)) - 1; earlier;
+	     earlier /= POSITION_STEP)
+		position++;
+	return MIN(position, (uint64_t)POSITIONS - 1);
+}
+
+/* Returns a hash of the program, the syscall and the pattern of its file. */
+static uint64_t site_of(const struct point *at)
+{
+	return mix_text(mix_text(mix_text(0, node_host(at->node)->program), at->c->row->name), at->place->pattern);
+}
+
+/*
+ * Returns at random whether the run repeats the pair `key`, which has been tried before, at a point of the class `cls`.
+ * It repeats no disk error that has had more tries than the average. Otherwise the first syscalls of a recovery would
+ * get most of them.
+ */
+static bool repeats_pair(struct crash_points *p, const struct point *at, uint64_t cls, uint32_t key)
+{
+	struct rng *rng = &p->online.entry->rng;
+	const int64_t points = online_setting(&p->online, "points");
+	/* A store has far more classes of changes than of syncs, so for further crashes all changes count as one. */
+	const bool is_minor = at->event == AT_CHANGE && !p->takes_errors;
+	bool is_chosen;
+
+	if (is_minor && rng_below(rng, RARER))
+		return false;
+	is_chosen = online_choose_by_class(&p->classes, is_minor ? 0 : mix_word(cls, at->in_recovery), points, rng);
+	/* points= counts only changes and syncs. Otherwise a store that mostly reads would use up its pairs at once. */
+	p->classes.total -= at->is_read;
+	return is_chosen && (!p->takes_errors || map_count(&p->tries, key) <= 1 + p->met_tries / p->met.len);
+}
+
+/* Takes the point's first pair, if that is due. `site` identifies the syscall and its file. */
+static void on_point(struct crash_points *p, const struct point *at, uint64_t site, bool may_inject)
 {
 	struct online *o = &p->online;
 	struct watched_node *w = &p->node[at->node->index];
 	struct rng *rng = &o->entry->rng;
 	const bool is_change = at->event == AT_CHANGE;
-	const uint64_t program = mix_text(0, node_host(at->node)->program);
-	const uint64_t site = mix_text(mix_text(program, at->c->row->name), at->place->pattern);
-	const uint64_t cls =
-		mix_word(mix_word(site, at->pending.set), is_change ? w->last_change : at->pending.newest_spans_pages);
+	const uint64_t context = is_change ? w->last_change : at->pending.newest_spans_pages;
+	const uint64_t cls = p->takes_errors ? site : mix_word(mix_word(site, at->pending.set), context);
 	const struct choice best = least_tried(p, at, site, cls);
 	const unsigned fault = o->made + 1;
 
-	if (best.variant == VARIANTS)
-		return;
-	/* A store has far more classes of changes than of syncs, so for further tries all changes count as one. */
-	if (best.rank && ((is_change && rng_below(rng, RARER)) ||
-			  !online_choose_by_class(&p->classes, is_change ? 0 : mix_word(cls, at->in_recovery),
-						  online_setting(o, "points"), rng)))
+	if (best.variant == VARIANTS || (best.rank && !repeats_pair(p, at, cls, best.key)))
 		return;
 	/* Half of the run's pairs are kept for untried ones, which may come late. */
 	if (!may_inject || (best.rank && 2 * p->pairs_left <= online_setting(o, "pairs")) ||
-	    !inject(p, at, best.variant, !best.rank))
+	    !inject(p, at, best.variant, map_count(&p->tries, best.key)))
 		return;
 	report(at, best.key, PAIR_TAKEN, fault);
 	map_increment(&p->tries, best.key);
 	p->pairs_left--;
 	w->pair = best.key;
-	w->gap = (unsigned)rng_range(rng, 1, GAP_MAX);
+	w->gap = p->takes_errors && at->in_recovery ? READ_BACK_ACKS : (unsigned)rng_range(rng, 1, GAP_MAX);
 	w->silent_events = 0;
 }
 
 /* ---- syscalls ---- */
 
-/* Sets at->event and at->is_output. Returns false if the syscall is neither a send, a sync nor a change of a file. */
+static bool reads_file(const struct crash_points *p, const struct call *c)
+{
+	return callset_has(&p->reads, c->nr) || (c->row->flags & (SYSF_OPEN_ARG1 | SYSF_OPEN_ARG2));
+}
+
+/*
+ * Sets at->event, at->is_output and at->is_read. Returns false if the syscall is neither a send, a sync nor a change of
+ * a file. With only=error, it also accepts reads and opens of files.
+ */
 static bool classify(const struct crash_points *p, struct point *at, const struct node *peer)
 {
 	struct call *c = at->c;
@@ -231,6 +326,8 @@ static bool classify(const struct crash_points *p, struct point *at, const struc
 		at->event = AT_SYNC;
 	else if (callset_has(&p->files, c->nr) && *at->place->pattern && call_changes_files(c))
 		at->event = AT_CHANGE;
+	else if (p->takes_errors && *at->place->pattern && reads_file(p, c))
+		at->is_read = true;
 	else
 		return false;
 	at->is_output = at->event == AT_CHANGE && strstr(c->row->name, "write") && c->arg[0] <= 2;
@@ -267,13 +364,44 @@ static bool may_take_pair(struct crash_points *p, const struct point *at)
 	       (at->in_recovery || !p->node[at->node->index].gap);
 }
 
+/* Returns whether a disk error with scope=data can hit the point. It remembers only a yes, as that seldom changes. */
+static bool is_at_data(struct crash_points *p, const struct point *at)
+{
+	const uint64_t key = mix_word(site_of(at), at->node->index);
+
+	return map_count(&p->is_data, key) || (call_is_about_data(at->c) && map_increment(&p->is_data, key));
+}
+
+/*
+ * Handles a point under only=error. A recovery gets at most one error, so that a second one does not hide that the
+ * first was ignored. It can get that error during a sequence, because most stores restart after the sequence's error.
+ */
+static void on_error_point(struct crash_points *p, struct point *at)
+{
+	const struct watched_node *w = &p->node[at->node->index];
+	const unsigned incarnation = at->node->incarnation;
+	uint64_t position;
+
+	if (at->event == AT_SEND || at->is_output || !is_at_data(p, at))
+		return;
+	position = position_in_file(p, at);
+	at->in_recovery = incarnation != w->recovered;
+	if (at->in_recovery ? incarnation - w->recovered > 1 || w->erred > incarnation
+			    : w->orphans.sort != ORPHANS_NONE)
+		return;
+	if (at->event == AT_SYNC || fault_spec_text(&p->online.entry->spec, "files"))
+		at->pending = survey_pending(at->c->sim, at->node);
+	if (is_at_files(&p->online, at))
+		on_point(p, at, position ? mix_word(site_of(at), position) : site_of(at), may_take_pair(p, at));
+}
+
 static void on_call(struct online *o, struct call *c, const struct call_place *place)
 {
 	struct crash_points *p = container_of(o, struct crash_points, online);
 	const struct node *n = sim_node_of(c->sim, c->proc);
 	const struct node *peer = place->peer ? fault_find_node(o->entry->fs, place->peer) : NULL;
 	struct watched_node *w = &p->node[n->index % ONLINE_NODES_MAX];
-	struct point at = {.c = c, .place = place, .node = n};
+	struct point at = {.c = c, .place = place, .node = n, .event = AT_CHANGE};
 	bool is_point = true;
 
 	if (n->index >= ONLINE_NODES_MAX || !fault_can_go_down(n))
@@ -283,6 +411,10 @@ static void on_call(struct online *o, struct call *c, const struct call_place *p
 	w->is_known = true;
 	if (!w->variants || !classify(p, &at, peer))
 		return;
+	if (at.is_read) { /* a read ends neither a recovery nor a sequence */
+		on_error_point(p, &at);
+		return;
+	}
 	/* Of the sends, only an acknowledgement to a client is a point. */
 	if (at.event == AT_SEND)
 		is_point = !handover_see_send(&p->handover, o, peer, c, place) && w->has_changed;
@@ -291,11 +423,13 @@ static void on_call(struct online *o, struct call *c, const struct call_place *p
 	if (w->orphans.sort && !at.is_output && orphans_see(&w->orphans, c, at.event)) {
 		if (!handover_skips_node(&p->handover, o, n))
 			end_sequence(p, &at);
+	} else if (p->takes_errors) {
+		on_error_point(p, &at);
 	} else if (is_point && !w->orphans.sort && n->incarnation - w->recovered <= 1) {
 		at.in_recovery = n->incarnation != w->recovered;
 		at.pending = survey_pending(c->sim, n);
 		if (is_at_files(o, &at))
-			on_point(p, &at, may_take_pair(p, &at));
+			on_point(p, &at, site_of(&at), may_take_pair(p, &at));
 	}
 	if (!at.is_output)
 		w->has_changed = at.event != AT_SEND;
@@ -311,7 +445,10 @@ bool fault_crash_points_start(struct faults *fs, struct fault *f)
 	p->pairs_left = fault_spec_number(&f->spec, "pairs");
 	ENSURE(callset_parse("%sync", &p->syncs, &(struct err){0}) == 0);
 	ENSURE(callset_parse("%disk", &p->files, &(struct err){0}) == 0);
+	ENSURE(callset_parse(READ_CALLS, &p->reads, &(struct err){0}) == 0);
+	p->takes_errors = fault_spec_number(&f->spec, "only") == PAIR_ERROR + 1 &&
+			  run_has(fs->s->cfg, BEHAVIOUR_PAIRS_OF_ALL_ERRORS);
 	p->online.call = on_call;
-	online_begin(&p->online, f, "%disk+%sync+%write");
+	online_begin(&p->online, f, p->takes_errors ? "%disk+%sync+%write+" READ_CALLS : "%disk+%sync+%write");
 	return true;
 }

@@ -80,7 +80,7 @@ static unsigned partial_losses(const struct point *at)
 	return set;
 }
 
-static unsigned disk_errors(const struct point *at)
+unsigned variants_of_errors(const struct point *at)
 {
 	if (at->is_output || at->event == AT_SEND)
 		return 0;
@@ -111,7 +111,7 @@ unsigned variants_at(const struct point *at)
 		set |= 1U << (LOSE_ACTION + DISK_WRITES);
 	if (at->event != AT_SEND && !at->is_output)
 		set |= 1U << GRACEFUL_STOP;
-	return set | (may_lose ? partial_losses(at) : 0) | disk_errors(at);
+	return set | (may_lose ? partial_losses(at) : 0) | variants_of_errors(at);
 }
 
 /* ---- their faults ---- */

@@ -34,6 +34,7 @@ struct point {
 	enum orphan_event event;
 	struct pending pending;
 	bool is_output;   /* it writes to a file as its standard output or error, which is mostly a log */
+	bool is_read;     /* it reads a file, or opens one without changing it; `event` is then left at AT_CHANGE */
 	bool in_recovery; /* the node has restarted, and has not sent anything yet */
 };
 
@@ -42,6 +43,8 @@ const char *variant_kind(enum variant v);
 enum pair_family variant_family(enum variant v);
 /* Returns a bit for each variant that can have an effect at the point, whether or not its kind is allowed. */
 unsigned variants_at(const struct point *at);
+/* Returns a bit for each disk error that can have an effect at the point, also if it is a read or in a recovery. */
+unsigned variants_of_errors(const struct point *at);
 /* Returns the variant's first fault at the point, without its node, its trigger and its downtime. */
 struct fault_spec variant_fault(enum variant v, const struct point *at, struct online *o);
 /* Returns what the orphan rule follows after the variant's first fault at the point. */
