@@ -1,4 +1,4 @@
-# simrun. Targets: all (default), check, check-changed, check-long, check-san, soak, bench, lint, fuzz, clean.
+# simrun. Targets: all (default), check, check-changed, check-long, check-san, check-systems, soak, bench, lint, fuzz, clean.
 # packaging/rules.mk: schemas, manual, install, uninstall, deb, dist, bindist.
 # SAN=1: with ASan and UBSan. PARTS="NAME...": only these suites of tests/suites.tsv, or those of these folders.
 VERSION := 0.9.0
@@ -61,7 +61,7 @@ say = @$(if $(V),:,echo '  $(1)')
 
 .DELETE_ON_ERROR:
 .SUFFIXES:
-.PHONY: all check check-changed check-long check-san soak bench lint fuzz clean units guests FORCE
+.PHONY: all check check-changed check-long check-san check-systems soak bench lint fuzz clean units guests FORCE
 all: $(if $(filter build,$(B)),simrun,$(B)/simrun)
 
 simrun: $(B)/simrun
@@ -164,9 +164,12 @@ check: all units guests $(B)/simrun-debug $(B)/tests/commands/options/observers
 	tests/check.sh $(PARTS)
 
 check-changed:
-	parts=$$(tools/changed_suites.sh $(SINCE)) && $(MAKE) --no-print-directory check PARTS="$$parts"
+	@targets=$$(tools/changed_suites.sh $(SINCE)) && echo "$${targets:-no suite of CI tests a changed file}" && \
+		echo "$$targets" | { status=0; while read -r target parts; do \
+			[ -z "$$target" ] || $(MAKE) --no-print-directory $$target PARTS="$$parts" </dev/null || status=1; \
+		done; exit $$status; }
 
-check-long soak: all guests $(B)/simrun-debug $(B)/simrun-metered $(B)/tests/commands/options/observers
+check-long check-systems soak: all guests $(B)/simrun-debug $(B)/simrun-metered $(B)/tests/commands/options/observers
 	tests/check.sh -tier $@ $(PARTS)
 
 check-san: guests

@@ -4,13 +4,15 @@
 #   tests/check.sh [-tier TIER] [SUITE...]   the suites of one tier (default: check), or only those named
 #   tests/check.sh [-tier TIER] FOLDER...    its suites in these folders, such as tests/search
 #   tests/check.sh -total TIER...            the failures and the sum of the last runs of these tiers
+#   tests/check.sh -costs TIER...            the CPU time of their suites in those runs, and the ten most expensive
 #
 #   SIMRUN         the binary (default: build/simrun)
-#   JOBS           suites at a time (default: the number of CPUs; soak: 1)
-#   LIMIT          wall-clock seconds for one suite (default: 1800; soak: no limit)
+#   JOBS           suites at a time (default: the number of CPUs; soak and check-systems: 1)
+#   LIMIT          wall-clock seconds for one suite (default: 1800; check-systems: no limit)
 #   FAIL_ON_SKIP   if set, a skipped test fails unless tests/allowed-skips.tsv lists it
 #
-# The output of each suite is in build/TIER/SUITE.log.
+# The output of each suite is in build/TIER/SUITE.log. Without SUITE or FOLDER, the tiers soak and check-systems resume:
+# they count the earlier results of each suite that has passed with the same command and the same code of simrun.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 table=tests/suites.tsv
@@ -41,6 +43,15 @@ total() { # TIER...
 		passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
 	done
 	finish
+}
+
+costs() { # TIER...
+	local target name _
+	while IFS=$'\t' read -r target name _; do
+		[[ " $* " = *" $target "* && -s build/$target/$name.time ]] || continue
+		awk -v row="$target $name" 'END { print $2 + $3, row }' "build/$target/$name.time"
+	done <"$table" | sort -rn | awk 'NR <= 10 { printf "# %6.0f CPU s  %s %s\n", $1, $2, $3 } { sum += $1 }
+		END { printf "# %.1f CPU minutes in %d suites\n", sum / 60, NR }'
 }
 
 # A suite that no row calls would never run.
@@ -95,10 +106,17 @@ report() { # SUITE STATUS
 		printf '%s' "$notes"
 	} | if [ "$f" = 0 ]; then cat; else tee -a "$logs/failures"; fi
 	passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
+	# A suite that has only skipped tests runs again, because its programs may have been installed since.
+	[[ -z $resumes || $f != 0 || $p = 0 ]] || stamp "$1" >"$logs/$1.passed"
+}
+
+# Prints what must stay the same for the result of a suite to count in a later run.
+stamp() { # SUITE
+	echo "$code_sum ${commands[$1]}"
 }
 
 start() { # SUITE COMMAND
-	rm -f "$logs/$1.time"
+	rm -f "$logs/$1".{time,passed}
 	# shellcheck disable=SC2016 # the inner shell expands it
 	timeout -k 10 "$limit" bash -c 'TIMEFORMAT="%R %U %S"; { time $3 bash -c "$1" 2>&1; } 2>"$2"' - "$2" "$logs/$1.time" \
 		"$wrapper" >"$logs/$1.log" </dev/null &
@@ -144,12 +162,13 @@ select_suites() { # SUITE|FOLDER...
 tier=check
 case ${1-} in
 -total) shift && total "${@:-check}" ;;
+-costs) shift && costs "${@:-check}" && exit ;;
 -tier) tier=${2-} && shift $(($# < 2 ? 1 : 2)) ;;
 esac
 declare -A commands=() running=()
 suites=()
 while IFS=$'\t' read -r row_tier suite command || [ -n "$row_tier" ]; do
-	[[ $row_tier =~ ^(#.*|check|check-long|check-san|lint|soak)?$ ]] ||
+	[[ $row_tier =~ ^(#.*|check|check-long|check-san|check-systems|lint|soak)?$ ]] ||
 		die "$table: unknown tier '$row_tier'; expected a make target, a name and a command, separated by tabs"
 	[[ -n $tier && $row_tier = "$tier" ]] || continue
 	[[ -n $command && -z ${commands[$suite]-} ]] || die "$table: $tier $suite: expected one row, with a command"
@@ -165,9 +184,14 @@ export SIMRUN
 ! "$SIMRUN" doctor 2>/dev/null | grep -q '^OK *sandbox *plain' || export SIMRUN_SANDBOX=plain
 unset MAKEFLAGS MAKELEVEL MFLAGS # some tests run make themselves
 unset DEBUGINFOD_URLS            # not every suite sources tests/lib/tap.sh
-jobs=${JOBS:-$(nproc)} limit=${LIMIT:-1800}
-if [ "$tier" = soak ]; then
-	jobs=${JOBS:-1} limit=${LIMIT:-0}
+jobs=${JOBS:-$(nproc)} limit=${LIMIT:-1800} resumes=
+[ "$tier" != check-systems ] || limit=${LIMIT:-0}
+if [[ $tier = soak || $tier = check-systems ]]; then
+	jobs=${JOBS:-1} resumes=1
+	# Unlike the binary, its library does not name the commit, so a commit that only repairs a test keeps the other results.
+	code=${SIMRUN%/*}/libsimrun.a
+	[ -f "$code" ] || code=$SIMRUN
+	code_sum=$(cksum <"$code")
 else
 	export LOAD_NICE=${LOAD_NICE:-19} # the suites are each other's load
 fi
@@ -181,6 +205,10 @@ trap 'kill "${!running[@]}" 2>/dev/null; wait; exit 130' INT TERM HUP
 check_table
 for suite in "${suites[@]}"; do
 	wait_for $((jobs - 1))
+	if [[ -n $resumes && $# = 0 ]] && stamp "$suite" | cmp -s - "$logs/$suite.passed"; then
+		report "$suite" 0
+		continue
+	fi
 	if reason=$(grep -soP "^suite\t$suite\t\K.*" "tests/skip-$(uname -m).tsv"); then
 		commands[$suite]="echo '1..0 # SKIP' ${reason@Q}"
 	fi
@@ -188,5 +216,6 @@ for suite in "${suites[@]}"; do
 done
 wait_for 0
 echo "$passed $failed $skipped" >"$logs/total"
+[[ -z $resumes || $# != 0 ]] || costs "$tier"
 echo "# $tier: $SECONDS s"
 finish

@@ -49,8 +49,8 @@ clean 'arch: that rule reports each kind of line' \
 mapfile -t test_files < <(find tests -type f ! -name '*.pyc' | sort)
 clean 'tests: no folder has more than 42 files' \
 	"$(dirname "${test_files[@]}" | sort | uniq -c | awk '$1 > 42 { print $2 ": " $1 " files" }')"
-clean 'tests: only the runners and their tables are outside the folders' \
-	"$(find tests -maxdepth 1 -type f ! -name check.sh ! -name soak.sh ! -name README.md ! -name '*.tsv')"
+clean 'tests: only the runner and its tables are outside the folders' \
+	"$(find tests -maxdepth 1 -type f ! -name check.sh ! -name README.md ! -name '*.tsv')"
 clean 'tests: each suite has a run.sh' \
 	"$(for d in tests/*/; do
 		[[ $d = tests/lib/ || -x ${d}run.sh ]] || for suite in "$d"*; do [ -x "$suite/run.sh" ] || echo "$suite"; done

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Each target natively and with faults; what simrun says of partitions is compared with the probes, and so is something untrue;
 # reads that any replica answers are found to be stale; the simulator knows no target.
-# SEEDS: how many of each (default 2). Make soak takes 100, of a whole campaign.
+# SEEDS: how many of each (default 2). With more, each run is a whole campaign.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/lib/example_begin.bash

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Sourced by the check.sh of examples with planted bugs. SEEDS: how many the correct program must pass (default 50; make soak
-# takes 500). TWICE: how many are run twice and compared (default 4; make soak takes 60, under load).
+# Sourced by the check.sh of examples with planted bugs. SEEDS: how many the correct program must pass (default 50).
+# TWICE: how many are run twice and compared (default 4); from 10 on, they run under load.
 # shellcheck source=tests/lib/command.sh
 . "$here/../../tests/lib/command.sh"
 sdk=$top/sdk seeds=${SEEDS:-50}

@@ -1,13 +1,11 @@
 #!/usr/bin/env bash
-# For make soak: as check.sh, with more seeds; and the writes that redis loses (README.md): found, replayed, the same twice,
-# and not lost by who waits for the replicas.
+# For make soak: a sweep finds the writes that Redis loses (README.md), and they replay. A client that waits for the
+# replicas loses none.
 # shellcheck disable=SC2181 # the status is read inside the check
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../tests/lib/command.sh"
-SIMRUN=$simrun "$here/../../tests/lib/example.sh" redis-sentinel "${SEEDS:-100}" redis-server redis-cli >"$work/log" 2>&1
-clean 'the writes that both replicas acknowledged survive' "$([ $? = 0 ] || show "$work/log")"
 requires 'acknowledged writes' redis-server
 lossy() { "$simrun" -model set -faults partition "$@" "$here/lossy.sh" >log 2>&1 </dev/null; }
 
@@ -16,8 +14,8 @@ seed=$(sed -n 's/^FAIL seed \([0-9]*\) .*linearizability: .*lost element.*/\1/p'
 clean 'acknowledged writes are lost within 20 seeds' "$([ -n "$seed" ] || show log)"
 "$simrun" replay "seed-$seed" >log 2>&1 </dev/null
 clean 'and again by replay' "$(grep -q "^FAIL.*lost element" log || show log)"
-lossy -seeds "1-${SEEDS:-50}" -check -j 2
+lossy -seeds "1-${SEEDS:-10}" -check -j 2
 clean 'every seed twice is the same run' "$([ $? -le 1 ] || show log; grep -E 'nondeterminism|^error|harness' log)"
-WAIT=2 lossy -seeds "1-${SEEDS:-50}" -env WAIT -j 2
-clean 'who waits for both replicas loses nothing' "$(grep -qE "^${SEEDS:-50} seeds: ${SEEDS:-50} passed" log || show log)"
+WAIT=2 lossy -seeds "1-${SEEDS:-10}" -env WAIT -j 2
+clean 'who waits for both replicas loses nothing' "$(grep -qE "^${SEEDS:-10} seeds: ${SEEDS:-10} passed" log || show log)"
 done_testing

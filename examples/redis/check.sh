@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # The example passes natively and, with crashes, for one seed, run twice; and three, with a shorter
 # sleep, have the same hashes two at a time, while every CPU is busy, and with a longer environment outside.
-# tests/soak.sh does it for 200.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../tests/lib/command.sh"

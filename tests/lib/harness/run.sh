@@ -154,9 +154,55 @@ for row in 'check a true' $'check-lnog\ta\ttrue'; do
 	echo "$row" >tree/tests/suites.tsv
 	prints "runner: refuses the row ${row//$'\t'/,}" 2 '*unknown tier*separated by tabs' "${runner[@]}" tree/tests/check.sh
 done
-prints 'every part of tests/soak.sh is in the table, and no other' 0 '' diff \
-	<(sed -n 's/^part_\([a-z]*\)().*/\1/p' "$top/tests/soak.sh" | sort) \
-	<(sed -n 's|^soak\t.*tests/soak.sh ||p' "$top/tests/suites.tsv" | sort)
+rm -r tree/tests/group
+
+# Each suite appends its name to a file. The suite b fails until it is repaired, and c only skips.
+printf 'soak\t%s\t%s\n' a 'printf a >>ran; echo 1..1; echo ok 1' b 'printf b >>ran; echo 1..1; [ -e repaired ] && echo ok 1' \
+	c 'printf c >>ran; echo "1..0 # SKIP why"' >tree/tests/suites.tsv
+echo old >tree/build/libsimrun.a
+soak() { # NAME STATUS COUNTS SUITES_THAT_RUN [SUITE]
+	: >tree/ran
+	prints "soak: $1" "$2" "*"$'\n'"$3" "${runner[@]}" JOBS=1 SIMRUN=build/simrun tree/tests/check.sh -tier soak "${@:5}"
+	prints "soak: $1: runs $4" 0 "$4" cat tree/ran
+}
+soak 'a first attempt' 1 '1 passed, 1 failed, 1 skipped' abc
+touch tree/repaired
+soak 'resumes, and counts the earlier results' 0 '2 passed, 0 failed, 1 skipped' bc
+soak 'repeats a named suite' 0 '1 passed, 0 failed, 0 skipped' a a
+sed -i 's/printf a/:; &/' tree/tests/suites.tsv
+soak 'repeats an edited row' 0 '2 passed, 0 failed, 1 skipped' ac
+echo new >tree/build/libsimrun.a
+soak 'starts again after a change of simrun' 0 '2 passed, 0 failed, 1 skipped' abc
+echo '9 60 30' >tree/build/soak/b.time
+prints 'runner: lists the costs' 0 '# *90 CPU s  soak b*# 1.5 CPU minutes in 3 suites' tree/tests/check.sh -costs soak
+prints 'every system has a row in check-systems, and no other' 0 '' diff \
+	<(cd "$top/examples/systems" && dirname -- */simrun.json | sort) \
+	<(sed -n 's|^check-systems\t.*examples/systems/check.sh ||p' "$top/tests/suites.tsv" | sort)
+
+# make check-changed, in a repository of its own.
+mkdir -p changed/{tools,tests/group/b}
+cp "$top/tools/changed_suites.sh" changed/tools
+printf '%s\t%s\t%s\n' check units tests/unit/run.sh check a tests/group/a/run.sh check-long a 'X=1 tests/group/a/run.sh long' \
+	check-long b tests/group/b/run.sh soak a 'tests/group/a/run.sh soak' >changed/tests/suites.tsv
+printf '%s\t%s\n' 'src/disk/*' tests/group/a '*.md' b >changed/tests/claims.tsv
+echo 'cc tests/group/a/guest.c' >changed/tests/group/b/run.sh
+git -C changed init -q && git -C changed add . && git -C changed -c user.name=test -c user.email=test commit -qm first
+selects() { # NAME TARGETS FILE...
+	(cd changed && git clean -qfd && mkdir -p src/disk tests/group/a && for file in "${@:3}"; do touch "$file"; done)
+	prints "changed_suites.sh: $1" 0 "$2" changed/tools/changed_suites.sh
+}
+selects 'no change selects nothing' ''
+selects 'a claimed file selects long suites too' $'check units a\ncheck-long a' src/disk/x.c
+selects 'an unclaimed file selects all of check' check src/loop.c
+selects 'and keeps the long suites of other files' $'check\ncheck-long b' src/loop.c x.md
+selects "a suite's file selects the suites that use it" $'check a\ncheck-long a b' tests/group/a/guest.c
+unknown_claims() {
+	local word
+	grep -v '^#' "$top/tests/claims.tsv" | cut -f 2 | xargs -n 1 | sort -u | while read -r word; do
+		grep -qP "^(check|check-long|lint)\t($word\t|.*\s$word/)" "$top/tests/suites.tsv" || echo "$word"
+	done
+}
+clean 'tests/claims.tsv names only suites of CI' "$(unknown_claims)"
 
 unit() { # NAME STATUS PATTERN CODE
 	mkdir -p tree/tests/unit/x tree/build/tests/unit/x

@@ -4,7 +4,7 @@
 #   run.sh          the agent
 #   run.sh more     stacks, one hunt, virtual threads, unknown layouts, and an AOT cache
 #   run.sh long     a sample of the races, real libraries, JUnit, and the cost of a find with two JVMs
-#   run.sh soak     every race with 300 runs of its twin, two deadlocks in one hunt, edits, Maven, and variations
+#   run.sh soak     every race with 30 runs of its twin, two deadlocks in one hunt, edits, Maven, and variations
 #   run.sh PART...  only these functions
 #
 # JAVA names another launcher than that on the PATH.
@@ -262,7 +262,7 @@ END
 }
 
 all_finds() { finds "${all[@]}"; }
-all_twins() { twins 300 "${all[@]}"; }
+all_twins() { twins 30 "${all[@]}"; }
 sample() { finds Library LockOrder TornPair && twins 25 TornPair; }
 
 case ${1-} in

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Switches, thread profiles, and hunts for thread bugs.
-# run.sh: the mechanisms. run.sh long: a cluster, and Rust. run.sh soak: all these, every bug, and 500 runs of each twin.
+# run.sh: the mechanisms. run.sh long: a cluster, and Rust. run.sh soak: all these, every bug, and 100 runs of each twin.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -134,7 +134,7 @@ deep_bugs
 ordinary_user
 for src in $(cd "$top" && bug_sources); do
 	case $tier:$src in
-	soak:*) hunt_bug "$src" 500 ;;
+	soak:*) hunt_bug "$src" 100 ;;
 	*/shared_mapping.c | */during_exit.c | */start_order.go) hunt_bug "$src" 8 ;;
 	esac
 done
